@@ -56,6 +56,9 @@ type Alert struct {
 	First, Last time.Time
 	// PacketNumber is the packet's position in its source, from 1; 0 when there is none.
 	PacketNumber uint64
+	// Target is the end that is attacked and Outcome how the attack ended, where the detector knows.
+	Target  Side
+	Outcome Outcome
 }
 
 // NewID makes an identifier that sorts by time: 48 bits of milliseconds, then random bits (UUID version 7, RFC 9562).

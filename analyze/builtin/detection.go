@@ -1,0 +1,37 @@
+// Package builtin describes the detections that come with the program: what each is called, what it means and what to do about it.
+//
+// The detections themselves are in the packages below it, in analyze/webattack and in analyze/scenario. Each of them lists its own as Detection values.
+package builtin
+
+import "fengsui/analyze/alert"
+
+// Part is a group of detections that one engine runs.
+type Part string
+
+// The parts.
+const (
+	Signatures Part = "signatures"
+	Web        Part = "web"
+	Scenarios  Part = "scenarios"
+	Sigma      Part = "sigma"
+)
+
+// Text is one text in both languages.
+type Text struct {
+	ZH string `json:"zh"`
+	EN string `json:"en"`
+}
+
+// Detection describes one built-in rule.
+type Detection struct {
+	Part Part
+	// Category groups the detections of a part, in lower case with hyphens: reverse-shell.
+	Category string
+	// ID is how alerts name it: the sid of a signature, otherwise Alert.Rule. No two detections share one.
+	ID         string
+	Level      alert.Level
+	Title      Text
+	Meaning    Text
+	Advice     Text
+	Techniques []string // of ATT&CK
+}
