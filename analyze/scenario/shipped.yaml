@@ -20,6 +20,42 @@ steps:
     condition: (login and failed and not routine) or windows
   bucket: {holds: 10, leak: 2m}
 ---
+scenario: password-burst
+title: Logins are refused faster than a person types
+title_zh: 高频登录失败
+stage: access
+techniques: [T1110.001]
+by: [source.ip, target]
+steps:
+- match: *refused
+  bucket: {holds: 5, leak: 3s}
+---
+scenario: short-sessions
+title: Many SSH or RDP sessions end before anything is done
+title_zh: SSH 或远程桌面口令暴力破解
+stage: access
+techniques: [T1110.001]
+by: [source.ip, destination.ip, destination.port]
+steps:
+# A refusal is encrypted, but its session is smaller than the smallest that runs a command or draws a screen.
+- match:
+  - {network.protocol: ssh, source.packets|gte: 6, destination.packets|lte: 24, destination.bytes|lte: 5000}
+  - {network.protocol: rdp, source.packets|gte: 6, destination.packets|lte: 16, destination.bytes|lte: 4000}
+  bucket: {holds: 8, leak: 1m}
+---
+scenario: web-login-guessing
+title: A login page is submitted again and again
+title_zh: 网站登录口令暴力破解
+stage: access
+techniques: [T1110.001]
+by: [source.ip, target, url.path]
+steps:
+- match:
+    posted: {http.request.method: POST, url.path|re|i: '(log[_-]?[io]n|sign[_-]?in|j_security_check|xmlrpc)[a-z]*(\.[a-z]+)?/?$'}
+    polled: {url.path|contains: [qrcode, islogin, loginstat]}
+    condition: posted and not polled
+  bucket: {holds: 30, leak: 10s}
+---
 scenario: password-spraying
 title: One address tries many accounts
 title_zh: 同一地址尝试大量账号
@@ -114,13 +150,73 @@ steps:
 scenario: port-scan
 title: Many ports of one machine are tried
 title_zh: 端口扫描
-level: low
 stage: reconnaissance
 techniques: [T1046]
 by: [source.ip, destination.ip]
 steps:
-- match: {network.transport: tcp, source.packets|lte: 3, destination.port|lt: 32768}
+- match:
+  - {network.transport: tcp, source.packets|lte: 3, destination.port|lt: 32768}
+  - {network.transport: udp, destination.packets: 0, destination.port|lt: 10000}
+  - {network.transport: [tcp, udp], event.type: denied, destination.port|lt: 32768}
   bucket: {holds: 25, leak: 1m, distinct: destination.port}
+---
+scenario: host-sweep
+title: One port is tried on many inside machines
+title_zh: 内网端口探测
+stage: reconnaissance
+techniques: [T1046]
+by: [source.ip, destination.port]
+quiet: 12h
+steps:
+# A connection without data. Windows looks for peers that share updates on 7680, and BitTorrent on its own ports.
+- match:
+    probe: {fengsui.flow.tcp_flags_client: [S, CES, RS, ARS]}
+    peers: {destination.port: [7680, 6881, 6882, 6883, 6889, 51413]}
+    condition: probe and not peers
+  direction: internal
+  bucket: {holds: 6, leak: 10s, distinct: destination.ip}
+---
+scenario: ping-sweep
+title: Many inside addresses are pinged
+title_zh: 内网存活主机探测
+stage: reconnaissance
+techniques: [T1018]
+by: [source.ip]
+quiet: 24h
+steps:
+- match: {network.transport: icmp, fengsui.icmp.type: [8, 13, 17]}
+  direction: internal
+  bucket: {holds: 12, leak: 2s, distinct: destination.ip}
+---
+scenario: outbound-scan
+title: An inside machine scans the internet
+title_zh: 内网主机对外扫描
+level: high
+stage: movement
+techniques: [T1046]
+by: [source.ip, destination.port]
+quiet: 12h
+steps:
+# When the uplink is down, every browser fails on 80 and 443.
+- match:
+    unanswered: {fengsui.flow.tcp_flags_client: [S, CES, RS]}
+    usual: {destination.port: [80, 443, 7680, 6881, 6882, 6883, 6889, 51413]}
+    condition: unanswered and not usual
+  direction: outbound
+  bucket: {holds: 20, leak: 30s, distinct: destination.ip}
+---
+scenario: web-scan
+title: Many pages that do not exist are asked for
+title_zh: 网站目录扫描
+stage: reconnaissance
+techniques: [T1595.003]
+by: [source.ip, target]
+steps:
+- match:
+    missing: {http.response.status_code: [400, 403, 404]}
+    static: {url.path|endswith: [.png, .jpg, .jpeg, .gif, .svg, .webp, .ico, .css, .js, .map, .woff, .woff2, .ttf, .ts, .m4s, .deb, .rpm, .pom, .jar, .gz, .xz]}
+    condition: missing and not static
+  bucket: {holds: 25, leak: 10s, distinct: url.path}
 ---
 scenario: spreading
 title: A machine calls on the remote administration of many others
@@ -133,6 +229,19 @@ steps:
 - match: {destination.port: [22, 23, 135, 445, 3389, 5985], source.packets|gte: 1}
   direction: internal
   bucket: {holds: 30, leak: 1m, distinct: destination.ip}
+---
+scenario: smb-worm
+title: A machine opens SMB 1 sessions with several others
+title_zh: 疑似蠕虫经 SMBv1 传播
+level: high
+stage: movement
+techniques: [T1210]
+by: [source.ip]
+quiet: 12h
+steps:
+# Few machines still talk SMB 1, and those with one or two old servers. So a few targets suffice.
+- match: {fengsui.smb.command: SMB1_COMMAND_TREE_CONNECT_ANDX, destination.port: 445}
+  bucket: {holds: 4, leak: 10m, distinct: destination.ip}
 ---
 scenario: exploit-answered
 title: A request with an exploit was answered with success
@@ -329,6 +438,7 @@ steps:
 scenario: dns-flaw
 title: DNS messages break the protocol
 title_zh: DNS 协议异常
+techniques: [T1071.004]
 level: low
 by: [source.ip, destination.ip]
 steps:
