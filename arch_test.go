@@ -61,7 +61,7 @@ var fences = []struct {
 	{"github.com/hillu/go-yara", []string{"analyze/yara"}, "cgo stays behind one build tag in one package"},
 	{"github.com/cilium/ebpf", []string{"node/agent/activity"}, "one place loads programs into a kernel"},
 	{"github.com/google/nftables", []string{"node/enforce"}, "only one place may touch a firewall"},
-	{"github.com/goccy/go-yaml", []string{"node/config", "node/website", "analyze/webpage", "node/agent/baseline", "node/soc/plan", "node/linkage/drive", "capture/event/generate", "capture/normalize", "capture/yamltext", "analyze/dataclass", "analyze/sigma", "analyze/specimen", "analyze/scenario"}, "YAML is read where settings, plans, field names, mapping packs, Sigma rules and scenarios come in"},
+	{"github.com/goccy/go-yaml", []string{"node/config", "node/website", "analyze/webpage", "node/agent/baseline", "node/soc/plan", "node/linkage/drive", "capture/event/generate", "capture/normalize", "capture/yamltext", "analyze/dataclass", "analyze/sigma", "analyze/specimen", "analyze/scenario", "analyze/builtin"}, "YAML is read where settings, plans, field names, mapping packs, Sigma rules and scenarios come in"},
 	{"github.com/danielgtaylor/huma/v2", []string{"node/api"}, "one description of the API, and everything that is made from it"},
 	{"github.com/prometheus/client_golang", []string{"node/monitor"}, "parts expose plain counters; one place publishes them"},
 	{"google.golang.org/protobuf", []string{"cascade", "node/exchange", "capture/logs/push"}, "protobuf is the wire between sites, and of some who push logs"},

@@ -106,7 +106,7 @@ func (m *bench) begin(dir, name, token string) (*Node, error) {
 	if err := port.Close(); err != nil {
 		return nil, err
 	}
-	if err := Init(m.ctx, cfg, InitOptions{Token: token}); err != nil {
+	if err := Init(m.ctx, cfg, InitOptions{Token: token, NoBuiltin: true}); err != nil {
 		return nil, err
 	}
 	return run(cfg)

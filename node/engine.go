@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 
 	"fengsui/analyze/alert"
+	"fengsui/analyze/builtin/catalog"
 	"fengsui/analyze/engine"
 	"fengsui/analyze/intel"
 	"fengsui/analyze/sigma"
@@ -35,14 +36,46 @@ type ruleBook struct {
 	intel *intel.Set
 	sigma *sigma.Detector // kept as a whole over swaps of the others: it counts over time
 
+	sigmaRuleCount int
+
 	others map[string]engine.Detector // of the parts that keep their own knowledge
+
+	signatureSet layered[signature.Source, *signature.Set]
+	sigmaSet     layered[sigma.File, *sigma.Set]
 }
 
 func newRuleBook(cfg *config.Config) *ruleBook {
-	return &ruleBook{
+	r := &ruleBook{
 		engine: engine.New(nil), shared: &signature.Shared{}, others: map[string]engine.Detector{},
 		opt: signature.Options{HomeNet: cfg.HomeNet, ExternalNet: cfg.ExternalNet, Vars: cfg.Vars, Names: &signature.Names{}},
 	}
+	r.signatureSet.compile, r.signatureSet.install = r.compileSignatures, r.installSignatures
+	r.sigmaSet.compile, r.sigmaSet.install = r.compileSigma, r.installSigma
+	return r
+}
+
+// inForce counts the signatures and Sigma rules, and tells whether the web attack detector runs.
+func (r *ruleBook) inForce() (signatures, sigmaRules int, web bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.rules != nil {
+		signatures = r.rules.Len()
+	}
+	return signatures, r.sigmaRuleCount, r.others[webDetector] != nil
+}
+
+// webDetector is the web attack detector among the others.
+const webDetector = "web"
+
+// setBuiltin puts the built-in signatures, Sigma rules and web attack detector into force.
+func (r *ruleBook) setBuiltin(set catalog.Set) {
+	var sources []signature.Source
+	if set.Signatures != "" {
+		sources = append(sources, signature.Source{Name: catalog.Source, Text: set.Signatures})
+	}
+	r.signatureSet.setBuiltin(sources)
+	r.sigmaSet.setBuiltin(set.Sigma)
+	r.use(webDetector, set.Web)
 }
 
 func (r *ruleBook) worker(emit func(*alert.Alert)) pipeline.Inspector {
@@ -83,6 +116,9 @@ func (r *ruleBook) swapLocked() {
 func (r *ruleBook) use(name string, d engine.Detector) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if d == nil && r.others[name] == nil {
+		return
+	}
 	if r.others[name] = d; d == nil {
 		delete(r.others, name)
 	}
@@ -106,10 +142,13 @@ func (b signatureBuilder) Build(docs []policy.Document) (func(context.Context) (
 		byName[name] = d.Key
 		sources = append(sources, signature.Source{Name: name, Text: string(d.Body)})
 	}
-	set, refusals := signature.Compile(sources, b.opt)
-	reasons := map[policy.Key][]string{}
+	return b.signatureSet.build(sources, byName)
+}
+
+func (r *ruleBook) compileSignatures(sources []signature.Source) (*signature.Set, []ruleRefusal) {
+	set, refusals := signature.Compile(sources, r.opt)
+	var list []ruleRefusal
 	for _, f := range refusals {
-		key := byName[f.File]
 		text := fmt.Sprintf("line %d", f.Line)
 		if f.SID != 0 {
 			text += fmt.Sprintf(", sid %d", f.SID)
@@ -117,15 +156,17 @@ func (b signatureBuilder) Build(docs []policy.Document) (func(context.Context) (
 		if f.Keyword != "" {
 			text += ", " + f.Keyword
 		}
-		reasons[key] = append(reasons[key], text+": "+f.Reason)
+		list = append(list, ruleRefusal{f.File, text + ": " + f.Reason})
 	}
-	return func(context.Context) (int, error) {
-		b.mu.Lock()
-		defer b.mu.Unlock()
-		b.rules = set
-		b.swapLocked()
-		return set.Len(), nil
-	}, joinReasons(reasons)
+	return set, list
+}
+
+func (r *ruleBook) installSignatures(set *signature.Set) int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.rules = set
+	r.swapLocked()
+	return set.Len()
 }
 
 // sigmaRules builds the sets of Sigma rules.
@@ -144,22 +185,27 @@ func (b sigmaBuilder) Build(docs []policy.Document) (func(context.Context) (int,
 			files = append(files, f)
 		}
 	}
-	set, refused := sigma.Compile(files, rule.Options{Values: b.values})
-	reasons := map[policy.Key][]string{}
+	return b.sigmaSet.build(files, byName)
+}
+
+func (r *ruleBook) compileSigma(files []sigma.File) (*sigma.Set, []ruleRefusal) {
+	set, refused := sigma.Compile(files, rule.Options{Values: r.values})
+	var list []ruleRefusal
 	for _, e := range refused {
-		key := byName[e.File]
-		reasons[key] = append(reasons[key], strings.TrimPrefix(e.Error(), key.String()+": "))
+		_, reason, _ := strings.Cut(e.Error(), ": ") // without the document's name, which the verdict has
+		list = append(list, ruleRefusal{e.File, reason})
 	}
-	return func(context.Context) (int, error) {
-		b.mu.Lock()
-		defer b.mu.Unlock()
-		b.sigma = nil
-		if len(set.Rules()) > 0 {
-			b.sigma = sigma.NewDetector(set)
-		}
-		b.swapLocked()
-		return len(set.Rules()), nil
-	}, joinReasons(reasons)
+	return set, list
+}
+
+func (r *ruleBook) installSigma(set *sigma.Set) int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.sigma, r.sigmaRuleCount = nil, len(set.Rules()); r.sigmaRuleCount > 0 {
+		r.sigma = sigma.NewDetector(set)
+	}
+	r.swapLocked()
+	return r.sigmaRuleCount
 }
 
 // checkSigma says why a document of Sigma rules should not be signed. It may name rules of others, so only what is wrong in itself counts.

@@ -9,6 +9,7 @@ import (
 
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/builtin"
 	"fengsui/node/config"
 	"fengsui/node/enrol"
 )
@@ -19,6 +20,8 @@ type InitOptions struct {
 	Logger   *slog.Logger
 	Progress func(step string) // one line a step; nil = nobody watches
 	Recovery func(key string)  // shows the recovery key of a new site to a person, who must keep it; nil = none is made
+
+	NoBuiltin bool // a new site is only offered built-in detection
 
 	socket net.PacketConn // to ask the parent with, instead of a UDP socket: see Options
 }
@@ -42,6 +45,9 @@ func Init(ctx context.Context, cfg config.Config, opt InitOptions) error {
 	}
 	if opt.Token == "" && cfg.Probe {
 		return errors.New("a probe watches for a site above it: give that site's token with --invite")
+	}
+	if !opt.NoBuiltin {
+		c.Begin = func() error { return builtin.MarkNewSite(cfg.Data) }
 	}
 	if opt.Token == "" {
 		return explain(&cfg, enrol.Create(c))

@@ -15,7 +15,7 @@ func (s *sim) root(site string) (n *simNode, key string) {
 	s.t.Helper()
 	n = s.machine(site, "n1")
 	n.listen()
-	if err := Init(s.t.Context(), n.cfg, InitOptions{Logger: s.log, Recovery: func(k string) { key = k }, socket: n.socket}); err != nil {
+	if err := Init(s.t.Context(), n.cfg, InitOptions{NoBuiltin: true, Logger: s.log, Recovery: func(k string) { key = k }, socket: n.socket}); err != nil {
 		s.t.Fatal(err)
 	}
 	n.silence()

@@ -79,7 +79,7 @@ func (s *sim) enrol(site, node, token, addr string) *simNode {
 		n.cfg.Listen = addr
 	}
 	n.listen()
-	err := Init(s.t.Context(), n.cfg, InitOptions{Token: token, Logger: s.log.With("node", site+"/"+node, "init", true), socket: n.socket})
+	err := Init(s.t.Context(), n.cfg, InitOptions{Token: token, NoBuiltin: true, Logger: s.log.With("node", site+"/"+node, "init", true), socket: n.socket})
 	if err != nil {
 		s.t.Fatalf("init %s/%s: %v", site, node, err)
 	}

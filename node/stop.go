@@ -35,6 +35,7 @@ func (n *Node) stages() []stage {
 		{name: "questions", budget: 3 * time.Second, run: n.questions().Run, again: true, why: "it asks the cascade, and proposes"},
 		{name: "share", budget: 3 * time.Second, run: n.runShare, why: "it reads the journal and the ledger"},
 		{name: "documents", budget: 10 * time.Second, run: n.detect.keeper.Run, again: true, close: n.detect.close, why: "detection keeps its rules until the last packet"},
+		{name: "built-in detection", budget: time.Second, run: n.detect.builtin.Run, again: true, why: "it issues a document"},
 		{name: "library", budget: 10 * time.Second, run: n.intel.Run, again: true, why: "it proposes, and shelves the last sightings"},
 		{name: "files", budget: 3 * time.Second, run: n.specimens.Run, again: true, why: "it raises alerts"},
 		{name: "assets", budget: 4 * time.Second, run: n.assets.Run, again: true, why: "what the last flows showed is still entered"},

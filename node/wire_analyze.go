@@ -14,6 +14,7 @@ import (
 	"fengsui/capture/pipeline"
 	"fengsui/cascade/issue"
 	"fengsui/node/api"
+	"fengsui/node/builtin"
 	"fengsui/node/enforce"
 	"fengsui/node/policy"
 	"fengsui/node/policy/keeper"
@@ -34,6 +35,7 @@ type detection struct {
 
 	suppressions *policy.Suppressions
 	watch        *watch.Book
+	builtin      *builtin.Service
 
 	closeOnce sync.Once
 }
@@ -65,7 +67,9 @@ func openDetection(n *Node) (*detection, error) {
 	}); err != nil {
 		return nil, err
 	}
+	d.builtin = d.openBuiltin()
 	d.applier = policy.New(map[string]policy.Builder{
+		policy.KindBuiltin:    d.builtin,
 		policy.KindRuleset:    d.rules.signatures(),
 		policy.KindSigma:      d.rules.sigmaRules(),
 		policy.KindScenario:   watch.Scenarios{Book: d.watch},
@@ -129,10 +133,11 @@ func (d *detection) close() error {
 func (d *detection) status() api.Detection {
 	sum := d.applier.Summary()
 	out := api.Detection{
-		Generation: d.rules.generation(), Signatures: sum.Sizes[policy.KindRuleset], Sigma: sum.Sizes[policy.KindSigma],
+		Generation: d.rules.generation(), Scenarios: d.watch.Running(), Builtin: d.builtin.State(),
 		Indicators: sum.Sizes[policy.KindIndicators],
 		Blocked:    sum.Sizes[policy.KindBlocklist], Documents: []api.AppliedDocument{},
 	}
+	out.Signatures, out.Sigma, out.Web = d.rules.inForce()
 	for _, v := range sum.Verdicts {
 		state := "refused"
 		if v.Applied {

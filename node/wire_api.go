@@ -51,7 +51,7 @@ func (n *Node) ports() api.Ports {
 		Office: n.office,
 		Assets: n.assets, Clouds: n.clouds,
 		Rollouts: n.rollouts(), Questions: queryPort{n},
-		Editing: n.editor(), Trials: n.detect.bench, Doctor: n.doctor, Feeds: n.feeds.Feeds, Platforms: n.foreign,
+		Builtin: n.detect.builtin, Editing: n.editor(), Trials: n.detect.bench, Doctor: n.doctor, Feeds: n.feeds.Feeds, Platforms: n.foreign,
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"fengsui/cascade/wire"
 	"fengsui/node/api"
+	"fengsui/node/builtin"
 	"fengsui/node/policy"
 	"fengsui/node/policy/edit"
 	"fengsui/node/soc/triage"
@@ -30,6 +31,11 @@ func (p policiesPort) Issue(ctx context.Context, r api.PolicyRequest) (api.Polic
 	}
 	if r.Kind == policy.KindSigma {
 		if err := checkSigma(r.Name, r.Body); err != nil {
+			return api.Policy{}, err
+		}
+	}
+	if r.Kind == policy.KindBuiltin {
+		if err := builtin.Check(r.Body); err != nil {
 			return api.Policy{}, err
 		}
 	}

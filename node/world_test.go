@@ -75,11 +75,11 @@ func freePort(t testing.TB) string {
 	return c.LocalAddr().String()
 }
 
-// add initialises a node; token "" makes a root.
+// add initialises a node; token "" makes a root. Its site has no rules but those that the test issues.
 func (w *world) add(site, node, token string, via ...string) *testNode {
 	w.t.Helper()
 	n := w.plan(site, node, via...)
-	if err := Init(w.t.Context(), n.cfg, InitOptions{Token: token, Logger: w.log.With("node", site+"/"+node, "init", true)}); err != nil {
+	if err := Init(w.t.Context(), n.cfg, InitOptions{Token: token, NoBuiltin: true, Logger: w.log.With("node", site+"/"+node, "init", true)}); err != nil {
 		w.t.Fatalf("init %s/%s: %v", site, node, err)
 	}
 	return n

@@ -153,7 +153,7 @@ func (p *post) alert(s *sighting, way *passage) *alert.Alert {
 	sc, a := p.scenario, sigma.Quote(s.Event)
 	a.Detector, a.Rule, a.Msg, a.Class, a.Grade, a.Severity = Name, sc.Name, sc.Title, Name, sc.Level, max(int(sc.Level)-1, 1)
 	a.Time, a.First, a.Last, a.Entity, a.Events = s.at, s.at, s.at, p.step.entity(s), slices.Clone(way.events)
-	a.Metadata = map[string][]string{}
+	a.Metadata, a.Target, a.Outcome = map[string][]string{}, sc.Target, sc.Outcome
 	label := func(name, value string) {
 		if value != "" {
 			a.Metadata[name] = append(a.Metadata[name], value)

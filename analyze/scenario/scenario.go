@@ -22,7 +22,7 @@ const (
 	LabelWhyZH = "why_zh"
 )
 
-// Shipped are the scenarios that come with the program. None runs before it is issued.
+// Shipped are the scenarios that come with the program. The text uses no key that an earlier release refuses, so it can be issued to any site.
 //
 //go:embed shipped.yaml
 var Shipped string
@@ -35,6 +35,9 @@ type Scenario struct {
 	Stage          correlate.Stage
 	Techniques     []string
 	Off            string // why it does not run; "" when it does
+	// Target and Outcome go into its alerts. No file says them: the built-in scenarios have them.
+	Target  alert.Side
+	Outcome alert.Outcome
 
 	within time.Duration // from one step to the next
 	quiet  time.Duration // of a key after its alert

@@ -76,6 +76,12 @@ func (f *Finding) alert() *alert.Alert {
 	if t := f.Rule.Techniques(); len(t) > 0 {
 		a.Metadata = map[string][]string{"mitre_technique_id": t}
 	}
+	if f.Rule.TitleZH != "" {
+		if a.Metadata == nil {
+			a.Metadata = map[string][]string{}
+		}
+		a.Metadata["title_zh"] = []string{f.Rule.TitleZH}
+	}
 	a.First, a.Last = a.Time, a.Time
 	if m := f.Match; m != nil {
 		a.First, a.Last, a.Entity, a.Events = time.Unix(0, m.First).UTC(), time.Unix(0, m.Last).UTC(), f.group(), nil

@@ -163,6 +163,9 @@ type Detection struct {
 	Indicators int               `json:"indicators"`
 	Blocked    int               `json:"blocked"` // entries of the block lists in force
 	Documents  []AppliedDocument `json:"documents"`
+	Scenarios  int               `json:"scenarios"`
+	Web        bool              `json:"web"` // the web attack detector runs
+	Builtin    string            `json:"builtin" enum:"on,off,offered" doc:"built-in detection; its rules are among those counted"`
 }
 
 // AppliedDocument is one document this node has dealt with.

@@ -71,6 +71,7 @@ type Ports struct {
 	SM2         SM2Port
 	Directories []string // on the node's machine: where callers from the network may name paths
 
+	Builtin   BuiltinPort
 	Editing   EditingPort
 	Trials    TrialsPort
 	Doctor    DoctorPort

@@ -240,6 +240,7 @@ func commands() []command {
 		linkageActCommand("block", "have devices block an attacker"), linkageActCommand("isolate", "have devices cut a host off"),
 		linkageListCommand(), linkageShowCommand(), linkageApproveCommand(), linkageLiftCommand(),
 		decoySetCommand(), decoyListCommand(), decoyRemoveCommand(), decoyTouchesCommand(), decoyShowCommand(), decoyReportCommand(),
+		builtinListCommand(), builtinShowCommand(), builtinSwitchCommand(true), builtinSwitchCommand(false),
 		detectCommand(),
 		sigmaCommand(), scenarioShippedCommand(), scenarioTryCommand(), dnsNamesCommand(),
 		businessLearnCommand(), businessCheckCommand(), businessListCommand(), businessShowCommand(), businessTraceCommand(), businessVerifyCommand(),

@@ -36,6 +36,7 @@ a new root site (a province). With the token of ` + "`fengsui site invite`" + ` 
 (--wait gives up earlier); may be repeated at any point.
 
 The first node of a site shows the site's recovery key, once: it opens the site's backups (` + "`fengsui help node backup`" + `).
+A new site has built-in detection on; --builtin=false leaves it to be switched on later (` + "`fengsui builtin on`" + `).
 
 Flags of a new configuration: --site, --name, --node, --listen, --advertise, --enforce off|nftables, --probe, and --set KEY=VALUE for any
 other key (` + "`fengsui help config`" + `).
@@ -74,6 +75,7 @@ func runNodeInit(ctx context.Context, e Env, args []string) error {
 	data := f.String("data", e.Getenv("FENGSUI_DATA"), "data directory")
 	invite := f.String("invite", "", "file with the token")
 	wait := f.Duration("wait", 0, "give up when not enrolled by then; 0 = never")
+	builtin := f.Bool("builtin", true, "a new site has built-in detection on")
 	s := settings{map[string]string{}}
 	s.flags(f)
 	if err := f.parse(args, 0, 0, ""); err != nil {
@@ -100,7 +102,7 @@ func runNodeInit(ctx context.Context, e Env, args []string) error {
 		waiting, cancel = context.WithTimeout(ctx, *wait)
 	}
 	defer cancel()
-	err = node.Init(waiting, *cfg, node.InitOptions{Token: token, Logger: logger, Progress: func(step string) {
+	err = node.Init(waiting, *cfg, node.InitOptions{Token: token, NoBuiltin: !*builtin, Logger: logger, Progress: func(step string) {
 		if last != step { // a step may be tried many times
 			fmt.Fprintf(e.Stderr, "%s\n", text.Clean(step))
 		}

@@ -120,7 +120,7 @@ Each rule that matched is one line: level, events, files, id, title.
 func scenarioShippedCommand() command {
 	return command{
 		name: "scenario shipped", summary: "print the scenarios that come with the program, to be edited and issued",
-		help: `None runs before it is issued.
+		help: `They run as part of built-in detection. One that is issued replaces the built-in one of its name.
 
     fengsui scenario shipped > scenarios.yaml
     fengsui policy issue scenario base scenarios.yaml`,

@@ -56,7 +56,9 @@ func runNodeStatus(ctx context.Context, e Env, args []string) error {
 		"address", fmt.Sprintf("%s (others use %s)", s.Listen, s.Advertise),
 		"site", fmt.Sprintf("leader %s, applied index %d in term %d", leader, s.Cluster.Index, s.Cluster.Term),
 		"parent", parent,
-		"detection", fmt.Sprintf("%d signatures, %d Sigma rules, %d indicators, %d blocked", s.Detection.Signatures, s.Detection.Sigma, s.Detection.Indicators, s.Detection.Blocked),
+		"detection", fmt.Sprintf("%d signatures, %d Sigma rules, %d indicators, %d blocked, %d scenarios",
+			s.Detection.Signatures, s.Detection.Sigma, s.Detection.Indicators, s.Detection.Blocked, s.Detection.Scenarios),
+		"built-in", builtinState(s.Detection.Builtin),
 		"alerts", fmt.Sprintf("%d raised, %d folded, %d committed, %d waiting, %d on disk without quorum, %d shed", s.Pipeline.Alerts, s.Pipeline.Folded, s.Pipeline.Committed, s.Pipeline.Queued, s.Pipeline.Spooled, s.Pipeline.Shed),
 		"key", s.Certificate.Fingerprint + ", certificate until " + when(s.Certificate.NotAfter),
 	}

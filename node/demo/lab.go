@@ -158,9 +158,9 @@ func (l *Lab) lay(site string) error {
 }
 
 // Init makes a node with `fengsui node init`. invite is a token, "" for the first node of a root. It returns when the node is
-// enrolled, which for a site's first node means approved.
+// enrolled, which for a site's first node means approved. Built-in detection is left off: the stories count the alerts of the rules that they issue.
 func (l *Lab) Init(ctx context.Context, n *Node, name, invite string, settings ...string) error {
-	args := []string{"node", "init", "--json", "--data", n.Data, "--site", n.Site, "--node", n.Name, "--listen", n.Addr}
+	args := []string{"node", "init", "--json", "--builtin=false", "--data", n.Data, "--site", n.Site, "--node", n.Name, "--listen", n.Addr}
 	if name != "" {
 		args = append(args, "--name", name)
 	}

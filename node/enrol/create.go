@@ -26,6 +26,7 @@ type Config struct {
 	Logger     *slog.Logger
 	Progress   func(step string) // one line a step, for a person; nil = nobody watches
 	Recovery   func(key string)  // shows the recovery key of a new site to a person, once; nil = none is made
+	Begin      func() error      // called before the keys of a directory that holds no node yet are made; may be nil
 	Now        func() time.Time  // nil = time.Now
 	Socket     net.PacketConn    // to ask the parent with; nil = a UDP socket of its own
 }
@@ -112,7 +113,9 @@ func prepare(cfg *Config) (s store, release func(), done bool, err error) {
 	m, err := s.member()
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return s, release, false, nil
+		if err = nil; cfg.Begin != nil {
+			err = cfg.Begin()
+		}
 	case err != nil:
 	case m.Site != cfg.Site || m.Node != cfg.Node:
 		err = fmt.Errorf("%s already belongs to %s/%s, not to %s/%s: choose another data directory", cfg.Dir, m.Site, m.Node, cfg.Site, cfg.Node)

@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"fengsui/analyze/alert"
+	"fengsui/analyze/builtin/catalog"
 	"fengsui/analyze/scenario"
 	"fengsui/analyze/sigma"
 	"fengsui/analyze/signature"
@@ -72,7 +73,7 @@ func (r *Rules) Text(ctx context.Context, id RuleID) (text string, err error) {
 			sid, _ := one.First("sid")
 			gid, _ := one.First("gid")
 			if sid == strconv.Itoa(int(id.SID)) && cmp.Or(gid, "1") == strconv.Itoa(int(id.GID)) {
-				text = one.Text
+				text = cmp.Or(text, one.Text)
 			}
 		})
 	case scenario.Name:
@@ -100,7 +101,19 @@ func (r *Rules) bodies(ctx context.Context, kind string, each func(string)) erro
 			each(text)
 		}
 	}
+	each(builtinText(kind)) // last: an issued rule replaces the built-in one of its name
 	return err
+}
+
+// builtinText is the built-in rules that would be a document of a kind.
+func builtinText(kind string) string {
+	switch kind {
+	case policy.KindScenario:
+		return scenario.Shipped
+	case policy.KindSigma:
+		return string(sigma.Bundle(catalog.Select(nil).Sigma))
+	}
+	return catalog.Select(nil).Signatures
 }
 
 func (r *Rules) signatures(ctx context.Context, each func(*rule.Rule)) error {

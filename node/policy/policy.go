@@ -32,6 +32,7 @@ const (
 	KindPlan       = "plan"
 	KindCalendar   = "calendar"
 	KindCatalog    = "catalog"
+	KindBuiltin    = "builtin"
 )
 
 const (
@@ -43,7 +44,7 @@ const (
 
 // Kinds lists the kinds in the order they are applied at a start: block lists before anything is compiled.
 func Kinds() []string {
-	return []string{KindBlocklist, KindRuleset, KindSigma, KindModel, KindScenario, KindTraits, KindBusiness, KindWebsites, KindPacks, KindIndicators, KindMasking, KindClasses, KindSuppress, KindPlan, KindCalendar, KindCatalog}
+	return []string{KindBlocklist, KindBuiltin, KindRuleset, KindSigma, KindModel, KindScenario, KindTraits, KindBusiness, KindWebsites, KindPacks, KindIndicators, KindMasking, KindClasses, KindSuppress, KindPlan, KindCalendar, KindCatalog}
 }
 
 // Known says whether a kind is applied here.

@@ -40,11 +40,12 @@ type Book struct {
 
 	memory scenario.Memory
 
-	mu        sync.Mutex
-	site      scenario.Site
-	scenarios []*scenario.Scenario
-	model     *dnswatch.Model // nil: the shipped one
-	running   bool
+	mu      sync.Mutex
+	issued  []*scenario.Scenario // also those that are off: they replace the built-in ones of their names
+	builtin []*scenario.Scenario
+	model   *dnswatch.Model // nil: the shipped one
+	running int
+	loaded  bool // the issued ones have been built: a detector made earlier would forget their baselines
 }
 
 // Inside reads which addresses are a site's own.
@@ -87,7 +88,7 @@ type Scenarios struct{ *Book }
 func (b Scenarios) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var list []*scenario.Scenario
 	refused := map[policy.Key]string{}
-	inside, err := Inside(b.HomeNet, b.Vars)
+	_, err := Inside(b.HomeNet, b.Vars)
 	for _, d := range fromAbove(docs) {
 		var reasons []string
 		if list, reasons = Read(list, sigma.Unbundle(d.Name, d.Body), rule.Options{Values: b.Values}); err != nil {
@@ -97,10 +98,21 @@ func (b Scenarios) Build(docs []policy.Document) (func(context.Context) (int, er
 			refused[d.Key] = policy.Reasons(reasons)
 		}
 	}
-	list = scenario.On(list)
 	return func(context.Context) (int, error) {
-		return len(list), b.change(func() { b.scenarios, b.site = list, scenario.Site{Inside: inside, Places: b.Places} })
+		return len(scenario.On(list)), b.change(func() { b.issued, b.loaded = list, true })
 	}, refused
+}
+
+// SetBuiltin puts built-in scenarios into force beside the issued ones.
+func (b *Book) SetBuiltin(list []*scenario.Scenario) error {
+	return b.change(func() { b.builtin = list })
+}
+
+// Running counts the scenarios in force.
+func (b *Book) Running() int {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.running
 }
 
 // Models builds the documents of the kind "model".
@@ -131,12 +143,23 @@ func fromAbove(docs []policy.Document) []policy.Document {
 func (b *Book) change(set func()) (err error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if set(); len(b.scenarios) == 0 {
-		if b.running {
+	if set(); !b.loaded {
+		return nil
+	}
+	replaced := func(s *scenario.Scenario) bool {
+		return slices.ContainsFunc(b.issued, func(issued *scenario.Scenario) bool { return issued.Name == s.Name })
+	}
+	list := scenario.On(slices.Concat(b.issued, slices.DeleteFunc(slices.Clone(b.builtin), replaced)))
+	if len(list) == 0 {
+		if b.running > 0 {
 			b.Use(nil)
 		}
-		b.running = false
+		b.running = 0
 		return nil
+	}
+	inside, err := Inside(b.HomeNet, b.Vars)
+	if err != nil {
+		return err
 	}
 	model := b.model
 	if model == nil {
@@ -144,8 +167,8 @@ func (b *Book) change(set func()) (err error) {
 			return err
 		}
 	}
-	b.running = true
-	b.Use(scenario.NewDetector(b.scenarios, b.site, model, &b.memory))
+	b.running = len(list)
+	b.Use(scenario.NewDetector(list, scenario.Site{Inside: inside, Places: b.Places}, model, &b.memory))
 	return nil
 }
 

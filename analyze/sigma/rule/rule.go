@@ -13,6 +13,7 @@ type Rule struct {
 	Line       int // where its document begins
 	ID, Name   string
 	Title      string
+	TitleZH    string // of the custom attribute title_zh
 	Status     string
 	Level      string // informational, low, medium, high, critical, or ""
 	Tags       []string
@@ -190,7 +191,7 @@ func (r *reader) rule(doc *node) (*Rule, error) {
 	for _, f := range []struct {
 		key string
 		to  *string
-	}{{"title", &out.Title}, {"id", &out.ID}, {"name", &out.Name}, {"status", &out.Status}, {"level", &out.Level}} {
+	}{{"title", &out.Title}, {"title_zh", &out.TitleZH}, {"id", &out.ID}, {"name", &out.Name}, {"status", &out.Status}, {"level", &out.Level}} {
 		if v := doc.get(f.key); v != nil {
 			if v.kind == isList || v.kind == isMap {
 				return nil, v.errorf("%s is text", f.key)

@@ -1,0 +1,69 @@
+// Package catalog joins the parts of built-in detection, and turns a choice among them into what the engines take.
+package catalog
+
+import (
+	"fmt"
+	"slices"
+	"sync"
+
+	"fengsui/analyze/builtin"
+	"fengsui/analyze/builtin/logrules"
+	"fengsui/analyze/builtin/scenarios"
+	"fengsui/analyze/engine"
+	"fengsui/analyze/scenario"
+	"fengsui/analyze/sigma"
+	"fengsui/gmcrypto"
+)
+
+// Source is the name of built-in rules among the files of a rule set.
+const Source = "built-in"
+
+// Detections lists every built-in detection. The caller must not change the list.
+var Detections = sync.OnceValue(func() []builtin.Detection {
+	return slices.Concat(scenarios.Detections(), logrules.Detections())
+})
+
+// Find returns the detection with an ID.
+func Find(id string) (builtin.Detection, bool) {
+	all := Detections()
+	if i := slices.IndexFunc(all, func(d builtin.Detection) bool { return d.ID == id }); i >= 0 {
+		return all[i], true
+	}
+	return builtin.Detection{}, false
+}
+
+// Set is some of the detections, ready for the engines. The zero Set has none.
+type Set struct {
+	Signatures string          // in Suricata's syntax
+	Web        engine.Detector // nil: none
+	Scenarios  []*scenario.Scenario
+	Sigma      []sigma.File
+}
+
+// Select returns the detections for which on is true; nil selects all.
+func Select(on func(*builtin.Detection) bool) (set Set) {
+	chosen, parts := map[string]bool{}, map[builtin.Part]bool{}
+	for _, d := range Detections() {
+		if on == nil || on(&d) {
+			chosen[d.ID], parts[d.Part] = true, true
+		}
+	}
+	off := func(id string) bool { return !chosen[id] }
+	if parts[builtin.Scenarios] {
+		set.Scenarios = scenarios.List(off)
+	}
+	if parts[builtin.Sigma] {
+		set.Sigma = logrules.Files(off)
+	}
+	return set
+}
+
+// Digest tells apart the built-in detection of two programs.
+var Digest = sync.OnceValue(func() string {
+	set := Select(nil)
+	text := fmt.Append(nil, Detections(), set.Signatures, scenario.Shipped)
+	for _, f := range set.Sigma {
+		text = append(text, f.Text...)
+	}
+	return fmt.Sprintf("%.6x", gmcrypto.SM3(text))
+})

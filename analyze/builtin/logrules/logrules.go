@@ -1,0 +1,90 @@
+// Package logrules holds the built-in Sigma rules, for Linux, Windows, web servers and databases.
+//
+// A file in rules/ is a category. Its rules are plain Sigma with these custom attributes: title_zh, description_zh, advice and advice_zh. The name of a
+// rule is its ID. Advice that a rule leaves out is that of the rule before it.
+package logrules
+
+import (
+	"bytes"
+	"cmp"
+	"embed"
+	"fmt"
+	"io/fs"
+	"path"
+	"strings"
+	"sync"
+
+	"github.com/goccy/go-yaml"
+
+	"fengsui/analyze/alert"
+	"fengsui/analyze/builtin"
+	"fengsui/analyze/sigma"
+	"fengsui/analyze/sigma/rule"
+)
+
+//go:embed rules/*.yaml
+var files embed.FS
+
+type entry struct {
+	builtin.Detection
+	text []byte
+}
+
+var entries = sync.OnceValue(func() (all []entry) {
+	names, _ := fs.Glob(files, "rules/*.yaml") // the pattern is well formed
+	for _, name := range names {
+		some, err := read(name)
+		if err != nil {
+			panic(fmt.Errorf("%s: %w", name, err)) // the files are part of the program, and a test reads them
+		}
+		all = append(all, some...)
+	}
+	return all
+})
+
+var levels = map[string]alert.Level{"critical": alert.Critical, "high": alert.High, "medium": alert.Medium, "low": alert.Low}
+
+func read(name string) (list []entry, err error) {
+	text, err := files.ReadFile(name)
+	if err != nil {
+		return nil, err
+	}
+	var advice builtin.Text
+	for document := range bytes.SplitSeq(text, []byte("\n---\n")) {
+		var r struct {
+			Name, Level, Title, Description, Advice string
+			Tags                                    []string
+			TitleZH                                 string `yaml:"title_zh"`
+			DescriptionZH                           string `yaml:"description_zh"`
+			AdviceZH                                string `yaml:"advice_zh"`
+		}
+		if err := yaml.Unmarshal(document, &r); err != nil {
+			return nil, err
+		}
+		advice = builtin.Text{ZH: cmp.Or(r.AdviceZH, advice.ZH), EN: cmp.Or(r.Advice, advice.EN)}
+		list = append(list, entry{text: document, Detection: builtin.Detection{
+			Part: builtin.Sigma, Category: strings.TrimSuffix(path.Base(name), ".yaml"), ID: r.Name, Level: levels[r.Level],
+			Title: builtin.Text{ZH: r.TitleZH, EN: r.Title}, Meaning: builtin.Text{ZH: r.DescriptionZH, EN: r.Description}, Advice: advice,
+			Techniques: (&rule.Rule{Tags: r.Tags}).Techniques(),
+		}})
+	}
+	return list, nil
+}
+
+// Files returns the rules that are not off, one a file.
+func Files(off func(id string) bool) (list []sigma.File) {
+	for _, e := range entries() {
+		if off == nil || !off(e.ID) {
+			list = append(list, sigma.File{Name: "built-in/" + e.ID, Text: e.text})
+		}
+	}
+	return list
+}
+
+// Detections describes them all.
+func Detections() (list []builtin.Detection) {
+	for _, e := range entries() {
+		list = append(list, e.Detection)
+	}
+	return list
+}

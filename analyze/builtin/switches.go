@@ -1,0 +1,116 @@
+package builtin
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"golang.org/x/text/width"
+)
+
+// All is the selector of every detection.
+const All = "all"
+
+// SwitchesMax is how many lines a list of switches may have.
+const SwitchesMax = 2000
+
+// Selector names detections: All, a part, "part/category", or an ID.
+type Selector string
+
+// Selects tells whether d is among them.
+func (s Selector) Selects(d *Detection) bool {
+	part, category, both := strings.Cut(string(s), "/")
+	if both {
+		return part == string(d.Part) && category == d.Category
+	}
+	return s == All || part == string(d.Part) || part == d.ID
+}
+
+// Switch turns detections on or off.
+type Switch struct {
+	On       bool
+	Selector Selector
+	Line     int // where it was read, from 1
+}
+
+// String is its line in a document.
+func (s Switch) String() string {
+	if s.On {
+		return "on " + string(s.Selector)
+	}
+	return "off " + string(s.Selector)
+}
+
+// Switches are the lines of one document. Of those that select a detection, the last counts.
+type Switches []Switch
+
+// ParseSwitches reads lines of "on SELECTOR…" and "off SELECTOR…"; "#" starts a comment. It takes selectors that name nothing, because the document may
+// come from a newer program: Check finds those.
+func ParseSwitches(text string) (Switches, error) {
+	var list Switches
+	number := 0
+	for line := range strings.Lines(strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\r", "\n")) {
+		number++
+		line, _, _ = strings.Cut(width.Fold.String(line), "#")
+		words := strings.FieldsFunc(strings.ToLower(line), func(r rune) bool { return strings.ContainsRune(" \t\n,、\u00a0\u200b\ufeff", r) })
+		switch {
+		case len(words) == 0:
+			continue
+		case words[0] != "on" && words[0] != "off":
+			return nil, fmt.Errorf("line %d: %.40q is neither on nor off", number, words[0])
+		case len(words) == 1:
+			return nil, fmt.Errorf("line %d: %s wants all, a part, PART/CATEGORY or the id of a detection", number, words[0])
+		case len(list)+len(words)-1 > SwitchesMax:
+			return nil, fmt.Errorf("line %d: more than %d switches", number, SwitchesMax)
+		}
+		for _, word := range words[1:] {
+			list = append(list, Switch{On: words[0] == "on", Selector: Selector(word), Line: number})
+		}
+	}
+	return list, nil
+}
+
+// String is the document.
+func (l Switches) String() string {
+	var b strings.Builder
+	for _, s := range l {
+		b.WriteString(s.String() + "\n")
+	}
+	return b.String()
+}
+
+// Check reports the first switch that names none of the detections.
+func (l Switches) Check(all []Detection) error {
+	for _, s := range l {
+		if !slices.ContainsFunc(all, func(d Detection) bool { return s.Selector.Selects(&d) }) {
+			err := fmt.Errorf("%.60q is no part, category or id of a built-in detection", s.Selector)
+			if s.Line > 0 {
+				err = fmt.Errorf("line %d: %w", s.Line, err)
+			}
+			return err
+		}
+	}
+	return nil
+}
+
+// Says tells what the list says of a detection; said is false when no switch selects it.
+func (l Switches) Says(d *Detection) (on, said bool) {
+	for _, s := range slices.Backward(l) {
+		if s.Selector.Selects(d) {
+			return s.On, true
+		}
+	}
+	return false, false
+}
+
+// With appends a switch, and drops the earlier ones that it wholly overrides.
+func (l Switches) With(next Switch, all []Detection) Switches {
+	overridden := func(s Switch) bool {
+		if next.Selector == All || next.Selector == s.Selector {
+			return true
+		}
+		selected := slices.DeleteFunc(slices.Clone(all), func(d Detection) bool { return !s.Selector.Selects(&d) })
+		return s.Selector != All && len(selected) > 0 && !slices.ContainsFunc(selected, func(d Detection) bool { return !next.Selector.Selects(&d) })
+	}
+	return append(slices.DeleteFunc(slices.Clone(l), overridden), next)
+}

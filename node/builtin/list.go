@@ -1,0 +1,65 @@
+package builtin
+
+import (
+	"slices"
+	"strings"
+
+	"fengsui/analyze/builtin"
+	"fengsui/analyze/builtin/catalog"
+	"fengsui/node/api"
+)
+
+// List counts all detections by category, and describes those that f selects.
+func (s *Service) List(f api.BuiltinFilter) (api.Builtin, error) {
+	chosen, err := selection(true, strings.Fields(f.Select))
+	if err != nil {
+		return api.Builtin{}, err
+	}
+	return s.list(chosen), nil
+}
+
+// selection reads selectors as a person typed them.
+func selection(on bool, selectors []string) (list builtin.Switches, err error) {
+	for _, word := range selectors {
+		list = append(list, builtin.Switch{On: on, Selector: builtin.Selector(strings.ToLower(word))})
+	}
+	return list, refusal(list.Check(catalog.Detections()))
+}
+
+func (s *Service) list(chosen builtin.Switches) api.Builtin {
+	docs, _ := s.inForce()
+	out := api.Builtin{State: state(docs), Version: s.cfg.Version, Digest: catalog.Digest(), Detections: []api.BuiltinDetection{}}
+	for _, d := range catalog.Detections() {
+		one := describe(docs, &d)
+		if _, selected := chosen.Says(&d); selected {
+			out.Detections = append(out.Detections, one)
+		}
+		i := slices.IndexFunc(out.Groups, func(g api.BuiltinGroup) bool { return g.Part == one.Part && g.Category == one.Category })
+		if i < 0 {
+			i, out.Groups = len(out.Groups), append(out.Groups, api.BuiltinGroup{Part: one.Part, Category: one.Category})
+		}
+		if out.Groups[i].Total++; one.On {
+			out.Groups[i].On++
+		}
+	}
+	return out
+}
+
+// Detection describes one.
+func (s *Service) Detection(id string) (api.BuiltinDetection, error) {
+	d, ok := catalog.Find(id)
+	if !ok {
+		return api.BuiltinDetection{}, api.Problemf(api.CodeNotFound, "see: fengsui builtin list all", "no built-in detection has the id %.60q", id)
+	}
+	docs, _ := s.inForce()
+	return describe(docs, &d), nil
+}
+
+func describe(docs []document, d *builtin.Detection) api.BuiltinDetection {
+	out := api.BuiltinDetection{
+		ID: d.ID, Part: string(d.Part), Category: d.Category, Level: int(d.Level), Techniques: d.Techniques,
+		Title: api.BuiltinText(d.Title), Meaning: api.BuiltinText(d.Meaning), Advice: api.BuiltinText(d.Advice),
+	}
+	out.On, out.OffBy = decide(docs, d)
+	return out
+}

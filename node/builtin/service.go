@@ -1,0 +1,169 @@
+// Package builtin puts the detections that come with the program into force, as the policies of the kind "builtin" say.
+//
+// A detection runs when some policy switches it on and none switches it off, so a site and every site above it each have a veto. A new site issues
+// "on all" for itself at its first start. A site that was upgraded has no such policy: there built-in detection is offered, and nothing runs.
+package builtin
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"sync"
+
+	"fengsui/analyze/builtin"
+	"fengsui/analyze/builtin/catalog"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/api"
+	"fengsui/node/policy"
+	"fengsui/node/policy/rollout"
+)
+
+// Names of the policies that Switch writes. The first counts at its issuer alone, whomever it is sent to.
+const (
+	NameSite    = "site"
+	NameSubtree = "subtree"
+)
+
+// Config is what a Service needs.
+type Config struct {
+	Site     identity.Site
+	Version  string                  // of the program
+	Data     string                  // the node's data directory
+	Founder  bool                    // this node was the first of its site
+	Install  func(catalog.Set) error // puts detections into force, in place of those before
+	Policies func() *rollout.Desk    // not called before Run
+	Logger   *slog.Logger
+}
+
+// Service keeps built-in detection in force on one node.
+type Service struct {
+	cfg Config
+
+	mu        sync.Mutex
+	isNew     bool // the site is new, and its own policy is not in the ledger yet
+	documents []document
+	installed chan struct{} // closed at the next change of documents
+}
+
+// document is a policy in force.
+type document struct {
+	policy.Key
+	version  uint64
+	switches builtin.Switches
+}
+
+// New returns a Service. Nothing is in force before the first documents are built.
+func New(cfg Config) *Service {
+	return &Service{cfg: cfg, isNew: cfg.Founder && marked(cfg.Data), installed: make(chan struct{})}
+}
+
+func (s *Service) key(name string) policy.Key {
+	return policy.Key{Issuer: s.cfg.Site.String(), Kind: policy.KindBuiltin, Name: name}
+}
+
+// Check says why a document should not be signed: a selector that names nothing is most likely mistyped.
+func Check(body []byte) error {
+	text, err := policy.Text(body)
+	var list builtin.Switches
+	if err == nil {
+		list, err = builtin.ParseSwitches(text)
+	}
+	if err == nil {
+		err = list.Check(catalog.Detections())
+	}
+	return refusal(err)
+}
+
+func refusal(err error) error {
+	if err == nil {
+		return nil
+	}
+	return api.Problemf(api.CodeBadRequest, "see: fengsui builtin list", "%v", err)
+}
+
+// Build implements policy.Builder.
+func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
+	var read []document
+	refused := map[policy.Key]string{}
+	for _, d := range docs {
+		list, err := builtin.ParseSwitches(string(d.Body))
+		if err != nil {
+			refused[d.Key] = err.Error()
+		} else if d.Name != NameSite || d.Key == s.key(NameSite) {
+			read = append(read, document{d.Key, d.Version, list})
+		}
+	}
+	return func(context.Context) (int, error) { return s.install(read) }, refused
+}
+
+func (s *Service) install(docs []document) (running int, err error) {
+	s.mu.Lock()
+	s.isNew = s.isNew && !slices.ContainsFunc(docs, func(d document) bool { return d.Key == s.key(NameSite) })
+	if s.isNew { // the first packet must not wait for the ledger
+		docs = append(docs, document{Key: s.key(NameSite), switches: everything()})
+	}
+	s.mu.Unlock()
+
+	var set catalog.Set
+	if len(docs) > 0 { // a site that has not switched it on does not pay for reading it
+		set = catalog.Select(func(d *builtin.Detection) bool {
+			on, _ := decide(docs, d)
+			if on {
+				running++
+			}
+			return on
+		})
+	}
+	if err := s.cfg.Install(set); err != nil {
+		return 0, err
+	}
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	close(s.installed)
+	s.documents, s.installed = docs, make(chan struct{})
+	return running, nil
+}
+
+func everything() builtin.Switches { return builtin.Switches{{On: true, Selector: builtin.All}} }
+
+// decide tells whether a detection runs, and which policy switches it off.
+func decide(docs []document, d *builtin.Detection) (on bool, offBy string) {
+	for _, doc := range docs {
+		switch wanted, said := doc.switches.Says(d); {
+		case said && !wanted:
+			return false, doc.String()
+		case said:
+			on = true
+		}
+	}
+	return on, ""
+}
+
+func (s *Service) inForce() ([]document, <-chan struct{}) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.documents, s.installed
+}
+
+// State is api.BuiltinOn, api.BuiltinOff or api.BuiltinOffered.
+func (s *Service) State() string {
+	docs, _ := s.inForce()
+	return state(docs)
+}
+
+func state(docs []document) string {
+	decided := slices.ContainsFunc(docs, func(d document) bool {
+		return slices.ContainsFunc(d.switches, func(s builtin.Switch) bool { return s.On || s.Selector == builtin.All })
+	})
+	if !decided {
+		return api.BuiltinOffered
+	}
+	all := catalog.Detections()
+	for i := range all {
+		if on, _ := decide(docs, &all[i]); on {
+			return api.BuiltinOn
+		}
+	}
+	return api.BuiltinOff
+}

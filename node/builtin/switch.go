@@ -1,0 +1,129 @@
+package builtin
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"fengsui/analyze/builtin"
+	"fengsui/analyze/builtin/catalog"
+	"fengsui/cascade/issue"
+	"fengsui/cascade/wire"
+	"fengsui/federation/durable"
+	"fengsui/node/api"
+	"fengsui/node/policy"
+)
+
+const (
+	// markFile is in a data directory from `node init` until the site's own policy is in the ledger.
+	markFile = "new-site"
+
+	retryAfter  = 250 * time.Millisecond
+	installWait = 20 * time.Second // a large rule set is compiled again with the built-in signatures
+)
+
+// MarkNewSite makes the node of a data directory switch built-in detection on at its first start, if it founds a site.
+func MarkNewSite(data string) error {
+	return durable.WriteFile(filepath.Join(data, markFile), []byte("Built-in detection is switched on at the first start.\n"), 0o600)
+}
+
+func marked(data string) bool {
+	_, err := os.Stat(filepath.Join(data, markFile))
+	return err == nil
+}
+
+// Run issues the policy of a new site, and then waits for ctx to end.
+func (s *Service) Run(ctx context.Context) error {
+	for s.cfg.Founder && marked(s.cfg.Data) {
+		_, err := s.change(ctx, NameSite, nil)
+		if err == nil {
+			break
+		}
+		s.cfg.Logger.Debug("the policy of built-in detection waits for the ledger", "error", err)
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-time.After(retryAfter):
+		}
+	}
+	if err := os.Remove(filepath.Join(s.cfg.Data, markFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("remove the mark of a new site: %w", err)
+	}
+	<-ctx.Done()
+	return nil
+}
+
+// Switch adds to the site's policy, waits until this node runs the new version, and returns the selected detections.
+func (s *Service) Switch(ctx context.Context, r api.BuiltinSwitch) (api.Builtin, error) {
+	chosen, err := selection(r.On, r.Select)
+	if err != nil {
+		return api.Builtin{}, err
+	}
+	name := NameSite
+	if r.Subtree {
+		name = NameSubtree
+	}
+	version, err := s.change(ctx, name, chosen)
+	if err != nil {
+		return api.Builtin{}, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, installWait)
+	defer cancel()
+	for {
+		docs, changed := s.inForce()
+		if slices.ContainsFunc(docs, func(d document) bool { return d.Key == s.key(name) && d.version >= version }) {
+			return s.list(chosen), nil
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return api.Builtin{}, api.Problemf(api.CodeTimeout, "see: fengsui policy status builtin "+name, "version %d is issued, but this node does not run it yet", version)
+		}
+	}
+}
+
+// change issues one of the site's policies with more switches, and returns its version. With none it only begins the policy of a new site.
+func (s *Service) change(ctx context.Context, name string, more builtin.Switches) (uint64, error) {
+	desk := s.cfg.Policies()
+	kept, err := desk.Shelf.Dossier(issue.Key{Issuer: s.cfg.Site, Kind: policy.KindBuiltin, Name: name})
+	if err != nil {
+		return 0, err
+	}
+	var list builtin.Switches
+	newest := kept.Newest()
+	switch {
+	case newest == nil && name == NameSite && s.cfg.Founder && marked(s.cfg.Data):
+		list = everything()
+	case len(more) == 0:
+		return newest.GetVersion(), nil
+	case newest != nil:
+		body, err := desk.Shelf.Body(kept.Version(newest.GetVersion()))
+		if err != nil {
+			return 0, err
+		}
+		text, err := policy.Text(body)
+		if err == nil {
+			list, err = builtin.ParseSwitches(text)
+		}
+		if err != nil {
+			return 0, api.Problemf(api.CodeConflict, "roll it back: fengsui policy rollback builtin "+name, "the policy builtin %s cannot be read: %v", name, err)
+		}
+	}
+	for _, one := range more {
+		list = list.With(one, catalog.Detections())
+	}
+	if len(list) > builtin.SwitchesMax {
+		return 0, api.Problemf(api.CodeBadRequest, "switch whole categories", "the policy would have more than %d switches", builtin.SwitchesMax)
+	}
+	draft := issue.Draft{Kind: policy.KindBuiltin, Name: name, Body: []byte(list.String()), Replaces: newest.GetVersion(), First: newest == nil}
+	if name == NameSite {
+		draft.Terms = &wire.Terms{Sites: []string{s.cfg.Site.String()}}
+	}
+	doc, err := desk.Publisher.Issue(ctx, draft)
+	return doc.GetVersion(), desk.Committed(ctx, err)
+}

@@ -1,0 +1,137 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"fengsui/analyze/alert"
+	"fengsui/analyze/builtin"
+	"fengsui/node/api"
+)
+
+const selectorHelp = `A SELECTOR is all, a part (signatures, web, scenarios, sigma), PART/CATEGORY, or the id of a detection.`
+
+func builtinListCommand() command {
+	return command{
+		name: "builtin list", args: "[SELECTOR…] [--json]", summary: "list the built-in detections, and which are on",
+		help: `Without a SELECTOR it counts them by category. ` + selectorHelp + `
+
+    fengsui builtin list signatures/mining` + nodeFlagsHelp,
+		run: func(ctx context.Context, e Env, args []string) error {
+			f := newFlags(e).forNode()
+			if err := f.parse(args, 0, -1, ""); err != nil {
+				return err
+			}
+			c, err := f.client()
+			if err != nil {
+				return err
+			}
+			b, err := c.Builtin(ctx, strings.Join(f.args, " "))
+			switch {
+			case err != nil:
+				return err
+			case len(f.args) > 0:
+				return printAll(f, b.Detections, []string{"id", "category", "state", "level", "title…"}, func(d api.BuiltinDetection) []any {
+					return []any{d.ID, d.Part + "/" + d.Category, onOff(d.On), alert.Level(d.Level).String(), d.Title.ZH + " · " + d.Title.EN}
+				})
+			case *f.json:
+				return printJSON(e.Stdout, b)
+			}
+			fmt.Fprintf(e.Stdout, "built-in detection of %s (%s): %s\n", b.Version, b.Digest, builtinState(b.State))
+			return printAll(f, b.Groups, []string{"category", "on", "all"}, func(g api.BuiltinGroup) []any { return []any{g.Part + "/" + g.Category, g.On, g.Total} })
+		},
+	}
+}
+
+func onOff(on bool) string {
+	if on {
+		return "on"
+	}
+	return "off"
+}
+
+func builtinState(state string) string {
+	if state == api.BuiltinOffered {
+		return "not switched on yet; to do so: fengsui builtin on"
+	}
+	return state
+}
+
+func builtinShowCommand() command {
+	return command{
+		name: "builtin show", args: "ID [--json]", summary: "say what a built-in detection means, and what to do about its alerts",
+		help: `ID is the sid or the rule of an alert.
+
+    fengsui builtin show password-guessing` + nodeFlagsHelp,
+		run: func(ctx context.Context, e Env, args []string) error {
+			f := newFlags(e).forNode()
+			if err := f.parse(args, 1, 1, "the id of a detection"); err != nil {
+				return err
+			}
+			c, err := f.client()
+			if err != nil {
+				return err
+			}
+			d, err := c.BuiltinDetection(ctx, f.args[0])
+			if err != nil {
+				return err
+			}
+			if *f.json {
+				return printJSON(e.Stdout, d)
+			}
+			state := onOff(d.On)
+			if d.OffBy != "" {
+				state += ", by the policy " + d.OffBy
+			}
+			return pairs(e.Stdout, "id", d.ID, "category", d.Part+"/"+d.Category, "state", state, "level", alert.Level(d.Level).String(),
+				"ATT&CK", strings.Join(d.Techniques, " "), "名称", d.Title.ZH, "含义", d.Meaning.ZH, "处置建议", d.Advice.ZH,
+				"title", d.Title.EN, "meaning", d.Meaning.EN, "what to do", d.Advice.EN)
+		},
+	}
+}
+
+// builtinSwitchCommand is `builtin on` or `builtin off`.
+func builtinSwitchCommand(on bool) command {
+	args, least, example := "SELECTOR…", 1, "fengsui builtin off port-scan signatures/mining"
+	if on {
+		args, least, example = "[SELECTOR…]", 0, "fengsui builtin on --subtree"
+	}
+	return command{
+		name: "builtin " + onOff(on), args: args + " [--subtree] [--json]", summary: "switch built-in detections " + onOff(on),
+		help: selectorHelp + `
+The change is the next version of this site's policy "builtin site", or with --subtree of "builtin subtree", which also holds at every site below.
+A detection runs when some policy switches it on and none switches it off.
+
+    ` + example + nodeFlagsHelp,
+		run: func(ctx context.Context, e Env, args []string) error {
+			f := newFlags(e).forNode()
+			subtree := f.Bool("subtree", false, "also at every site below")
+			if err := f.parse(args, least, -1, "what to switch: all, a part, PART/CATEGORY or an id"); err != nil {
+				return err
+			}
+			c, err := f.client()
+			if err != nil {
+				return err
+			}
+			r := api.BuiltinSwitch{On: on, Select: f.args, Subtree: *subtree}
+			if len(r.Select) == 0 {
+				r.Select = []string{builtin.All}
+			}
+			b, err := c.SwitchBuiltin(ctx, r)
+			if err != nil {
+				return err
+			}
+			if *f.json {
+				return printJSON(e.Stdout, b)
+			}
+			held := slices.DeleteFunc(slices.Clone(b.Detections), func(d api.BuiltinDetection) bool { return d.On == on })
+			fmt.Fprintf(e.Stdout, "detections switched %s: %d\n", onOff(on), len(b.Detections)-len(held))
+			if len(held) > 0 {
+				fmt.Fprintf(e.Stdout, "still off: %d, such as %s by the policy %s\n", len(held), held[0].ID, held[0].OffBy)
+			}
+			return nil
+		},
+	}
+}
