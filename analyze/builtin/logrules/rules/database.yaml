@@ -1,0 +1,97 @@
+name: database-os-command
+title: A database was used to run system commands
+title_zh: 数据库被用来执行系统命令
+description: The statement calls or creates something that runs commands of the operating system.
+description_zh: 语句调用或创建了能执行操作系统命令的功能。
+advice: Ask the database administrator. If it was someone else, disable the account, undo the change, and look for SQL injection in the application.
+advice_zh: 向数据库管理员核实。如非本人操作，停用该账号，撤销变更，并排查应用是否存在 SQL 注入。
+level: critical
+tags: [attack.t1059, attack.t1505.001]
+logsource: {category: database}
+detection:
+  command: {query|re|i: '\b(xp_cmdshell\s+N?[''"@]|sp_oacreate\s|sys_(exec|eval)\s*\(|copy\s.*\s(from|to)\s+program\s|create\s+(aggregate\s+)?function\s.*\ssoname\s|dbms_java\.runjava|runtime\.getruntime)'}
+  logged: {fengsui.logsource.category: database}
+  condition: command and logged
+---
+name: database-command-enabled
+title: SQL Server was allowed to run system commands
+title_zh: SQL Server 的命令执行功能被开启
+description: xp_cmdshell or OLE automation was turned on, so a database account can now run commands of the operating system.
+description_zh: xp_cmdshell 或 OLE 自动化被开启，数据库账号从此可以执行操作系统命令。
+level: high
+tags: [attack.t1505.001]
+logsource: {product: windows, service: application}
+detection:
+  enabled: {EventID: 15457}
+  option: [xp_cmdshell, Ole Automation Procedures]
+  turned_off: ['from 1 to 0', '从 1 更改为 0']
+  condition: enabled and option and not turned_off
+---
+name: database-file-access
+title: A database was used to read or write files of its server
+title_zh: 数据库被用来读写服务器文件
+description: The statement reads a system file, or writes a result as a script for a web server.
+description_zh: 语句读取了系统文件，或把查询结果写成了网页脚本。
+level: high
+tags: [attack.t1005, attack.t1505.003]
+logsource: {category: database}
+detection:
+  file:
+  - query|re|i: '(load_file|pg_read_file|pg_read_binary_file|lo_import)\s*\(\s*(0x|''(/etc/|/root/|/proc/|[a-z]:))'
+  - query|re|i: '(into\s+(out|dump)file|general_log_file\s*=|\sto(\s+disk\s*=)?)\s*''[^'']*[/\\][^'']*\.(php|jspx?|aspx?|so|dll)'''
+  logged: {fengsui.logsource.category: database}
+  condition: file and logged
+---
+name: database-hashes-read
+title: The password hashes of a database were read
+title_zh: 数据库账号的口令散列被查询
+description: The statement reads the system table of password hashes. Tools for backup and migration do so too.
+description_zh: 语句查询了保存口令散列的系统表。迁移和备份工具也会这样做。
+level: medium
+tags: [attack.t1003]
+logsource: {category: database}
+detection:
+  hashes: {query|re|i: 'select\s.*\b(passwd|rolpassword|authentication_string|password|password_hash|spare4)\b.*\sfrom\s+(pg_catalog\.)?(pg_shadow|pg_authid|mysql\.user|sys\.sql_logins|sys\.user\$|(sys\.)?sysusers)'}
+  logged: {fengsui.logsource.category: database}
+  condition: hashes and logged
+---
+name: database-administrator-granted
+title: A database account was made an administrator
+title_zh: 数据库账号被授予最高权限
+description: From now on the account can read and change all data and the configuration.
+description_zh: 该账号从此可以读写全部数据并修改数据库配置。
+level: medium
+tags: [attack.t1098]
+logsource: {category: database}
+detection:
+  granted: {query|re|i: '^\s*(grant\s+(sys)?dba\s+to|grant\s+all(\s+privileges)?\s+on\s+\*\.\*|(create|alter)\s+(user|role)\s.*\ssuperuser\b|alter\s+server\s+role\s+\[?sysadmin\]?\s+add|(exec\s+)?sp_addsrvrolemember)'}
+  logged: {fengsui.logsource.category: database}
+  condition: granted and logged
+---
+name: database-audit-disabled
+title: Database auditing was turned off
+title_zh: 数据库审计或日志被关闭
+description: What is done in the database from now on leaves no record.
+description_zh: 此后的数据库操作不再留下记录。
+level: high
+tags: [attack.t1562.001]
+logsource: {category: database}
+detection:
+  disabled: {query|re|i: '^\s*(noaudit\s|(call\s+)?sp_set_enable_audit\s*\(\s*0|alter\s+system\s+set\s+(audit_trail|log_statement|pgaudit\.log)\s*(=|to)\s*''?(none|false)|alter\s+server\s+audit\s.*state\s*=\s*off|set\s+global\s+server_audit_logging\s*=\s*(0|off))'}
+  logged: {fengsui.logsource.category: database}
+  condition: disabled and logged
+---
+name: database-injection-error
+title: A database ran a statement that looks injected
+title_zh: 数据库执行了带注入特征的语句
+description: The statement has the typical form of time-based or error-based injection, so an application has put outside input into SQL.
+description_zh: 语句包含延时或报错注入的典型写法，说明应用把外部输入拼进了 SQL。
+advice: Find the application by its account and address, and the injected parameter in its access log. Use bound parameters there, and find out what was exposed.
+advice_zh: 根据数据库账号和来源找到对应的应用，在其访问日志中定位注入点，改用参数化查询，并评估数据泄露范围。
+level: medium
+tags: [attack.t1190]
+logsource: {category: database}
+detection:
+  injected: {query|re|i: '\b(and|or)\s+(\d+\s*=\s*)?\(?\s*(select\s+(\d+\s+from\s+\(?\s*(select\s*\(?)?)?)?(pg_sleep|sleep|updatexml|extractvalue|dbms_pipe\.receive_message)\s*\(|union\s+(all\s+)?select\s+(null\s*,\s*){2,}null\s*(--|#)|'';\s*waitfor\s+delay'}
+  logged: {fengsui.logsource.category: database}
+  condition: injected and logged
