@@ -59,6 +59,10 @@ type Alert struct {
 	// Target is the end that is attacked and Outcome how the attack ended, where the detector knows.
 	Target  Side
 	Outcome Outcome
+	// Client is the end that opened the connection, Home the one that the rule's header places in the home network; either may be unknown.
+	Client, Home Side
+	// Status is the HTTP status of the response, 0 when none was seen.
+	Status int
 }
 
 // NewID makes an identifier that sorts by time: 48 bits of milliseconds, then random bits (UUID version 7, RFC 9562).

@@ -25,6 +25,8 @@ type eve struct {
 	TxID      *uint64   `json:"tx_id,omitempty"`
 	Alert     eveAlert  `json:"alert"`
 	AppProto  string    `json:"app_proto,omitempty"`
+	Direction string    `json:"direction,omitempty"`
+	HTTP      *eveHTTP  `json:"http,omitempty"`
 	Fengsui   *eveExtra `json:"fengsui,omitempty"`
 }
 
@@ -37,12 +39,24 @@ type eveAlert struct {
 	Category    string              `json:"category"`
 	Severity    int                 `json:"severity"`
 	Metadata    map[string][]string `json:"metadata,omitempty"`
+	Source      *eveEnd             `json:"source,omitempty"` // the attacker
+	Target      *eveEnd             `json:"target,omitempty"`
+}
+
+type eveEnd struct {
+	IP   string  `json:"ip"`
+	Port *uint16 `json:"port,omitempty"`
+}
+
+type eveHTTP struct {
+	Status int `json:"status,omitempty"`
 }
 
 type eveExtra struct {
 	ID        string `json:"id,omitempty"`
 	Detector  string `json:"detector"`
 	Indicator string `json:"indicator,omitempty"`
+	Outcome   string `json:"outcome,omitempty"`
 	Count     uint64 `json:"count,omitempty"`
 	First     string `json:"first,omitempty"`
 	Last      string `json:"last,omitempty"`
@@ -63,11 +77,17 @@ func (a *Alert) AppendEVE(dst []byte) ([]byte, error) {
 			Action: a.Action, GID: a.GID, SignatureID: a.SID, Rev: a.Rev, Signature: a.Msg, Category: a.Class,
 			Severity: a.Severity, Metadata: a.Metadata,
 		},
-		Fengsui: &eveExtra{ID: hex.EncodeToString(a.ID[:]), Detector: a.Detector, Indicator: a.Indicator},
+		Fengsui: &eveExtra{ID: hex.EncodeToString(a.ID[:]), Detector: a.Detector, Indicator: a.Indicator, Outcome: string(a.Outcome)},
 	}
 	if a.Proto == "TCP" || a.Proto == "UDP" || a.Proto == "SCTP" {
 		src, dst := a.Src.Port(), a.Dst.Port()
 		e.SrcPort, e.DestPort = &src, &dst
+	}
+	if a.Target != SideUnknown && a.Src.IsValid() && a.Dst.IsValid() {
+		e.Alert.Source, e.Alert.Target = &eveEnd{e.SrcIP, e.SrcPort}, &eveEnd{e.DestIP, e.DestPort}
+		if a.Target == SideSource {
+			e.Alert.Source, e.Alert.Target = e.Alert.Target, e.Alert.Source
+		}
 	}
 	if a.HasTx {
 		tx := a.TxID
@@ -120,6 +140,7 @@ func ParseEVE(line []byte) (*Alert, error) {
 		a.TxID, a.HasTx = *e.TxID, true
 	}
 	a.First, a.Last = a.Time, a.Time
+	a.sides(&e)
 	if x := e.Fengsui; x != nil {
 		if err := a.extra(x); err != nil {
 			return nil, err
@@ -128,8 +149,28 @@ func ParseEVE(line []byte) (*Alert, error) {
 	return a, nil
 }
 
+// sides takes what a line says of the roles of its ends.
+func (a *Alert) sides(e *eve) {
+	switch e.Direction {
+	case "to_server":
+		a.Client = SideSource
+	case "to_client":
+		a.Client = SideDestination
+	}
+	switch t := e.Alert.Target; {
+	case t == nil:
+	case t.IP == e.DestIP:
+		a.Target = SideDestination
+	case t.IP == e.SrcIP:
+		a.Target = SideSource
+	}
+	if e.HTTP != nil {
+		a.Status = e.HTTP.Status
+	}
+}
+
 func (a *Alert) extra(x *eveExtra) error {
-	a.Detector, a.Indicator = x.Detector, x.Indicator
+	a.Detector, a.Indicator, a.Outcome = x.Detector, x.Indicator, ParseOutcome(x.Outcome)
 	if raw, err := hex.DecodeString(x.ID); err != nil || len(raw) != len(a.ID) && x.ID != "" {
 		return fmt.Errorf("decode alert: id %q is not 16 bytes in hexadecimal", x.ID)
 	} else {

@@ -21,6 +21,8 @@ type foldKey struct {
 	src, dst  netip.Addr
 	dport     uint16
 	from, to  string // zones: tenants of a cloud may have the same addresses
+	outcome   Outcome
+	refused   bool // a request that got through must not hide among those that were turned down
 }
 
 type fold struct {
@@ -30,8 +32,8 @@ type fold struct {
 	end   time.Time
 }
 
-// Fold turns repeats into a count: of the alerts that agree in detector, rule, indicator, entity, zones, addresses and destination port within a window, the first is
-// emitted at once and the others as one tally when the window closes.
+// Fold turns repeats into a count: of the alerts that agree in detector, rule, indicator, entity, zones, addresses, destination port and outcome within a window,
+// the first is emitted at once and the others as one tally when the window closes.
 type Fold struct {
 	// Passed counts alerts let through unfolded because the table was full.
 	Passed uint64
@@ -59,7 +61,10 @@ func (f *Fold) Add(a *Alert) {
 	}
 	f.Advance(a.Time)
 	label := func(name string) string { return strings.Join(a.Metadata[name], " ") }
-	key := foldKey{a.Detector, a.GID, a.SID, a.Indicator, a.Rule, a.Entity, a.Src.Addr(), a.Dst.Addr(), a.Dst.Port(), label(zone.LabelSource), label(zone.LabelDestination)}
+	key := foldKey{
+		a.Detector, a.GID, a.SID, a.Indicator, a.Rule, a.Entity, a.Src.Addr(), a.Dst.Addr(), a.Dst.Port(), label(zone.LabelSource), label(zone.LabelDestination),
+		a.Outcome, a.Refused(),
+	}
 	if have := f.live[key]; have != nil {
 		have.last = a
 		have.count += a.Count

@@ -1,5 +1,10 @@
 package alert
 
+import (
+	"net/netip"
+	"slices"
+)
+
 // Side names one end of an alert.
 type Side uint8
 
@@ -19,3 +24,74 @@ const (
 	OutcomeFailed    Outcome = "failed"
 	OutcomeSucceeded Outcome = "likely_succeeded"
 )
+
+// LabelOutcome is the key under which a rule's metadata says what its match means.
+const LabelOutcome = "outcome"
+
+// Other is the opposite end.
+func (s Side) Other() Side {
+	switch s {
+	case SideSource:
+		return SideDestination
+	case SideDestination:
+		return SideSource
+	}
+	return SideUnknown
+}
+
+// String is the word of the rule keyword target: src_ip, dest_ip, or "".
+func (s Side) String() string {
+	switch s {
+	case SideSource:
+		return "src_ip"
+	case SideDestination:
+		return "dest_ip"
+	}
+	return ""
+}
+
+// ParseSide is the other direction; any other word is SideUnknown.
+func ParseSide(word string) Side {
+	switch word {
+	case "src_ip":
+		return SideSource
+	case "dest_ip":
+		return SideDestination
+	}
+	return SideUnknown
+}
+
+// End returns the address and port of a side; the zero value when the alert has none.
+func (a *Alert) End(s Side) netip.AddrPort {
+	switch s {
+	case SideSource:
+		return a.Src
+	case SideDestination:
+		return a.Dst
+	}
+	return netip.AddrPort{}
+}
+
+// outcomes lists them, the least grave first.
+var outcomes = []Outcome{OutcomeFailed, OutcomeAttempt, OutcomeSucceeded}
+
+// ParseOutcome returns the first of the words that is an outcome, or "".
+func ParseOutcome(words ...string) Outcome {
+	for _, word := range words {
+		if slices.Contains(outcomes, Outcome(word)) {
+			return Outcome(word)
+		}
+	}
+	return ""
+}
+
+// Graver returns the outcome of two alerts together: one success among failures is a success.
+func (o Outcome) Graver(other Outcome) Outcome {
+	if slices.Index(outcomes, other) > slices.Index(outcomes, o) {
+		return other
+	}
+	return o
+}
+
+// Refused tells whether the HTTP server turned the request down. A 5xx says that the request has reached the application, so it is no refusal.
+func (a *Alert) Refused() bool { return a.Status >= 400 && a.Status < 500 || a.Status == 501 }

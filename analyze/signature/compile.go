@@ -100,7 +100,7 @@ func (c *compiler) mirror(sigs []*sig) []*sig {
 		}
 		m := *s
 		m.src, m.dst, m.srcPort, m.dstPort = s.dst, s.src, s.dstPort, s.srcPort
-		m.Duplicate = true
+		m.Duplicate, m.Home = true, s.Home.Other()
 		sigs = append(sigs, &m)
 		*c.order(&m) = *c.order(s)
 		c.prefilter[&m] = c.prefilter[s]

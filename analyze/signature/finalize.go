@@ -130,6 +130,7 @@ func (w *Worker) report(m *match, action Action) {
 	if _, frame := m.tx.(*proto.Frame); m.tx != nil && !frame {
 		a.TxID, a.HasTx = m.tx.ID(), true
 	}
+	w.fillRoles(a, m)
 	w.emit(a)
 	if len(s.tags) > 0 {
 		w.tag(s)

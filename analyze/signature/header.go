@@ -45,6 +45,7 @@ func (b *builder) header() *Refusal {
 	}
 	s.txBoth = src.Direction == rule.BothInTransaction
 	s.bothWays = src.Direction == rule.BothWays
+	s.Home = homeSide(src.Src.Text, src.Dst.Text)
 	var err error
 	word := src.Src
 	if s.src, err = b.c.addresses.set(word.Text); err == nil {

@@ -1,6 +1,7 @@
 package signature
 
 import (
+	"fengsui/analyze/alert"
 	"fengsui/analyze/signature/address"
 	"fengsui/analyze/signature/field"
 	"fengsui/analyze/signature/inspect"
@@ -46,7 +47,8 @@ type Meta struct {
 	Priority    int
 	metadata    string // as written
 	References  []string
-	Target      string // "src_ip", "dest_ip" or ""
+	Target      string     // "src_ip", "dest_ip" or ""
+	Home        alert.Side // the end that the header places in the home network
 	File        string
 	Line        int
 	NoAlert     bool

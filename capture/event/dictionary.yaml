@@ -818,3 +818,6 @@ fengsui.alert.events: {type: uint, list: true, means: "event.sequence of the eve
 fengsui.logsource.product: {type: text, means: "where Sigma rules look for it: windows, linux, cisco, …"}
 fengsui.logsource.category: {type: text, means: "process_creation, webserver, dns, firewall, …"}
 fengsui.logsource.service: {type: text, means: "sshd, auditd, security, …"}
+fengsui.alert.attacker: {type: ip, means: "the end of an alert that attacks"}
+fengsui.alert.victim: {type: ip, means: "the end of an alert that is attacked or compromised"}
+fengsui.alert.outcome: {type: text, means: "of an attack: attempt, failed, likely_succeeded"}

@@ -740,6 +740,9 @@ const (
 	LogsourceProduct
 	LogsourceCategory
 	LogsourceService
+	AlertAttacker
+	AlertVictim
+	AlertOutcome
 )
 
 // names are the texts by number. Never written.
@@ -1479,6 +1482,9 @@ var names = [...]string{
 	LogsourceProduct:                      "fengsui.logsource.product",
 	LogsourceCategory:                     "fengsui.logsource.category",
 	LogsourceService:                      "fengsui.logsource.service",
+	AlertAttacker:                         "fengsui.alert.attacker",
+	AlertVictim:                           "fengsui.alert.victim",
+	AlertOutcome:                          "fengsui.alert.outcome",
 }
 
 // kinds are the types of values by number, where they are not one text. Never written.
@@ -1790,6 +1796,8 @@ var kinds = [len(names)]kind{
 	WinlogProcessPid:                      {TypeUint, false},
 	WinlogProcessThreadID:                 {TypeUint, false},
 	AlertEvents:                           {TypeUint, true},
+	AlertAttacker:                         {TypeIP, false},
+	AlertVictim:                           {TypeIP, false},
 }
 
 // secrets are what fields tell of people, by number. Never written.
