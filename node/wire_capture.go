@@ -57,7 +57,7 @@ func openSensor(n *Node) (*sensor.Sensor, error) {
 	})
 	cfg := sensor.Config{
 		Site: n.site, Node: n.cfg.Node, Intake: n.intake, FoldWindow: n.cfg.FoldWindow, Sources: sources, Logger: log,
-		Pipeline:  pipeline.Config{IgnoreChecksums: !n.cfg.ChecksumValidation, Files: files, Frames: func(app flow.App) []string { return n.detect.rules.engine.Frames(app) }},
+		Pipeline:  pipeline.Config{IgnoreChecksums: !n.cfg.ChecksumValidation, Repairs: repairs(n.cfg.Mirror), Files: files, Frames: func(app flow.App) []string { return n.detect.rules.engine.Frames(app) }},
 		Inspector: func(emit func(*alert.Alert)) pipeline.Inspector { return n.detect.worker(emit) },
 		Judge: func(emit func(*alert.Alert)) sensor.Judge {
 			j := n.detect.rules.engine.NewJudge(n.detect.suppressions.Gate(emit))
@@ -78,6 +78,18 @@ func openSensor(n *Node) (*sensor.Sensor, error) {
 		n.evidence = cfg.Evidence
 	}
 	return sensor.New(cfg)
+}
+
+func repairs(m config.Mirror) pipeline.Repairs {
+	r := pipeline.Repairs{Offload: m.ChecksumAuto, ZeroLength: m.ZeroLength}
+	r.SynAckFirst, r.OneSided, r.Midstream = m.SynAckFirst, m.AsyncOneside, m.Midstream
+	switch {
+	case m.VLANAuto:
+		r.VLAN = flow.VLANAuto
+	case !m.VLANTracking:
+		r.VLAN = flow.VLANIgnore
+	}
+	return r
 }
 
 // readZones lists the zones of the configuration and of its file.

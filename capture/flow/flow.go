@@ -136,5 +136,10 @@ type links struct {
 	chain      *Flow         // in the hash bucket, or in the free list
 	seen       time.Duration // age of the capture at its latest packet
 	list       uint8
-	clientB    bool // the client is the pair that stands second in the key
+	clientB    bool   // the client is the pair that stands second in the key
+	hash       uint64 // decides its bucket
+	spilled    bool   // hashed with its tags, see siblingsMax
+	joined     bool   // one direction has other tags than the key
+	joinedB    bool   // it is that of the pair that stands second
+	vlan       uint64 // those tags
 }

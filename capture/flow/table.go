@@ -23,6 +23,7 @@ type Config struct {
 	ICMP     Timeouts // 30 s, 300 s
 	Other    Timeouts // 30 s, 300 s
 	Worker   uint16   // goes into the flow IDs
+	VLAN     VLANMode
 }
 
 func (c *Config) fill() {
@@ -51,6 +52,7 @@ type Stats struct {
 	Created, Now, Peak              uint64
 	TCP, UDP, ICMP, ICMPv6, Others  uint64 // created, by transport
 	TimedOut, Evicted, Reused, Ends uint64
+	VLANMismatch                    uint64 // flows whose directions carry different tags
 }
 
 // list is a chain of flows that share a timeout, least recently used first.
@@ -76,6 +78,7 @@ type Table struct {
 	seed    uint64
 	lists   [lists]list
 	count   int
+	spilled int // flows that are hashed with their tags
 	free    *Flow
 	nextID  uint64
 	clock   packet.Clock
@@ -124,13 +127,9 @@ func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, fresh bool) {
 	t.advance(p.Time)
 	var opening stream.Opening
 	var renewed bool
-	bucket := &t.buckets[key.Hash(t.seed)&t.mask]
-	for f = *bucket; f != nil; f = f.link.chain {
-		if f.Key == key {
-			break
-		}
-	}
+	f, hash, spilled := t.find(&key, swapped, true)
 	if f != nil {
+		hash, spilled = f.link.hash, f.link.spilled
 		dir = f.direction(swapped)
 		switch {
 		case t.age-f.link.seen > t.lists[f.link.list].timeout:
@@ -149,7 +148,10 @@ func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, fresh bool) {
 		if isError(p) {
 			return nil, ToServer, false
 		}
-		f = t.create(key, swapped, p)
+		f = t.create(key, hash, swapped, p)
+		if f.link.spilled = spilled; spilled {
+			t.spilled++
+		}
 		f.Opening = opening
 		dir = f.direction(swapped)
 		fresh = true
@@ -160,16 +162,12 @@ func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, fresh bool) {
 
 // Peek finds the flow of a packet without counting it.
 func (t *Table) Peek(p *packet.Packet) *Flow {
-	key, _, ok := MakeKey(p)
+	key, swapped, ok := MakeKey(p)
 	if !ok {
 		return nil
 	}
-	for f := t.buckets[key.Hash(t.seed)&t.mask]; f != nil; f = f.link.chain {
-		if f.Key == key {
-			return f
-		}
-	}
-	return nil
+	f, _, _ := t.find(&key, swapped, false)
+	return f
 }
 
 // isError tells ICMP errors, which belong to the flow they speak of and begin none.
@@ -191,7 +189,7 @@ func (f *Flow) direction(swapped bool) Direction {
 	return ToClient
 }
 
-func (t *Table) create(key Key, swapped bool, p *packet.Packet) *Flow {
+func (t *Table) create(key Key, hash uint64, swapped bool, p *packet.Packet) *Flow {
 	for n := 0; t.count >= t.cfg.FlowsMax && n < evictMax; n++ {
 		t.stats.Evicted++
 		t.finish(t.least(), EndEvicted)
@@ -204,7 +202,7 @@ func (t *Table) create(key Key, swapped bool, p *packet.Packet) *Flow {
 	}
 	*f = Flow{ID: t.nextID, Key: key, Kind: p.Kind, Proto: p.Proto, VLAN: p.VLAN, VLANs: p.VLANs, VNI: p.VNI, First: p.Time, Last: p.Time}
 	t.nextID++
-	f.link.clientB = swapped
+	f.link.clientB, f.link.hash = swapped, hash
 	src, dst := netip.AddrPortFrom(p.Src, p.SrcPort), netip.AddrPortFrom(p.Dst, p.DstPort)
 	f.Client, f.Server = src, dst
 	group := 3
@@ -233,7 +231,7 @@ func (t *Table) create(key Key, swapped bool, p *packet.Packet) *Flow {
 	if t.count >= len(t.buckets) {
 		t.grow()
 	}
-	b := &t.buckets[key.Hash(t.seed)&t.mask]
+	b := &t.buckets[hash&t.mask]
 	f.link.chain = *b
 	*b = f
 	f.link.list = uint8(group * states)
@@ -252,7 +250,7 @@ func (t *Table) grow() {
 	for _, f := range old {
 		for f != nil {
 			next := f.link.chain
-			b := &t.buckets[f.Key.Hash(t.seed)&t.mask]
+			b := &t.buckets[f.link.hash&t.mask]
 			f.link.chain = *b
 			*b = f
 			f = next
@@ -362,12 +360,15 @@ func (t *Table) finish(f *Flow, why EndReason) {
 	t.stats.Ends++
 	t.end(f)
 	t.unlink(f)
-	b := &t.buckets[f.Key.Hash(t.seed)&t.mask]
+	b := &t.buckets[f.link.hash&t.mask]
 	for *b != f {
 		b = &(*b).link.chain
 	}
 	*b = f.link.chain
 	t.count--
+	if f.link.spilled {
+		t.spilled--
+	}
 	*f = Flow{}
 	f.link.chain = t.free
 	t.free = f

@@ -32,8 +32,10 @@ func (p *Packet) decodeIPv6(b []byte) Event {
 	if n > len(b)-40 {
 		return p.fail(EventIPv6Truncated)
 	}
-	if n == 0 && len(b) > 0xffff+40 { // merged by the kernel beyond what the field can say
+	if n == 0 && (len(b) > 0xffff+40 || p.byFrame) { // merged by the kernel beyond what the field can say
 		n = len(b) - 40
+	} else if n == 0 && Proto(b[6]) == ProtoTCP {
+		p.noteZeroLength(b)
 	}
 	first := binary.BigEndian.Uint32(b)
 	p.IPVersion = 6

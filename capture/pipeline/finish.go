@@ -14,6 +14,7 @@ func (w *Pipeline) endFlow(f *flow.Flow) {
 	w.ctx = proto.NewContext(f, f.Last, &l.live)
 	w.ctx.Files = w.cfg.Files
 	if f.TCP != nil {
+		w.countSession(f)
 		w.makePseudo(f, flow.ToServer)
 		w.makePseudo(f, flow.ToClient)
 		f.TCP.Flush()

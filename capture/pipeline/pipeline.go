@@ -25,6 +25,7 @@ type Config struct {
 	Midstream       bool // follow TCP sessions whose handshake was not seen
 	AsyncOneside    bool // follow TCP sessions of which one direction is seen
 	NoTunnels       bool // do not look into GRE, IP in IP, VXLAN, GENEVE, Teredo
+	Repairs         Repairs
 	// RawChunk is how many new bytes of a stream gather before inspectors see them, 2560 when zero. A parser's
 	// completed message is shown at once.
 	RawChunk int
@@ -80,6 +81,7 @@ func New(cfg Config, insp []Inspector, sink Sink) *Pipeline {
 	}
 	cfg.Stream.Midstream = cfg.Midstream
 	cfg.Stream.AsyncOneway = cfg.AsyncOneside
+	cfg.Stream.Repairs, cfg.Flow.VLAN = cfg.Repairs.Repairs, cfg.Repairs.VLAN
 	cfg.Stream.Raw = len(insp) > 0
 	if cfg.Flow.FlowsMax <= 0 {
 		cfg.Flow.FlowsMax = flow.FlowsMax

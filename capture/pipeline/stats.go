@@ -30,6 +30,7 @@ type Stats struct {
 	TxLost         uint64     // transactions let go because a flow had too many
 	ParserFailed   uint64     // flows whose parser gave up
 	Shed           ShedStats  // what was not done because of load
+	Mirror         MirrorStats
 }
 
 // InvalidBy returns the malformations seen, by the name of the decode event.

@@ -26,10 +26,14 @@ type layer struct {
 	secondDir flow.Direction
 	wantsTLS  bool // TLS was announced
 	stream    int  // bytes its stream holds, as booked
+	senders   [2]sender
 }
 
 // packet takes a decoded packet through all stages, then what it carries inside.
 func (w *Pipeline) packet(p *packet.Packet, level int) {
+	if p.ZeroLength() {
+		w.zeroLength(p)
+	}
 	w.count(p)
 	switch {
 	case p.Invalid != packet.EventNone || p.Kind == packet.KindNone:
@@ -140,6 +144,9 @@ func (w *Pipeline) handle(p *packet.Packet) {
 // have changed.
 func (w *Pipeline) tcp(p *packet.Packet, f *flow.Flow, l *layer, dir flow.Direction) flow.Direction {
 	s := f.TCP
+	if s.State < stream.StateEstablished {
+		dir = w.orient(p, f, dir)
+	}
 	if !w.follow(p, f, dir) {
 		return dir
 	}
@@ -170,12 +177,11 @@ func (w *Pipeline) tcp(p *packet.Packet, f *flow.Flow, l *layer, dir flow.Direct
 
 // follow takes a segment into its session. It returns whether the segment fits.
 func (w *Pipeline) follow(p *packet.Packet, f *flow.Flow, dir flow.Direction) bool {
-	if !w.cfg.IgnoreChecksums && p.TransportChecksum() == packet.ChecksumBad {
-		w.stats.BadChecksum++
+	if !w.checksumFits(p, f.Layer.(*layer)) || !w.streams.Packet(f.TCP, p, dir) {
 		return false
 	}
-	if !w.streams.Packet(f.TCP, p, dir) {
-		return false
+	if f.TCP.Unconfirmed() {
+		return true // it stays among the new flows, which give way first: anybody can forge one side
 	}
 	switch f.TCP.State {
 	case stream.StateEstablished, stream.StateFinWait1, stream.StateFinWait2, stream.StateClosing, stream.StateCloseWait:

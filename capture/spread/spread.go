@@ -223,6 +223,7 @@ func (s *Spread) pick(f *source.Frame) int {
 	for k := 1; k < len(s.layers) && p.DecodeInner(&s.layers[k]); k++ {
 		p = &s.layers[k]
 	}
+	p.UseFrameLength() // it belongs to the worker of its flow, whether that reads it or not
 	i := 0
 	if h, ok := pairOf(p); ok {
 		slot := &s.owner[h]

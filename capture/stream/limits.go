@@ -10,6 +10,8 @@ type Config struct {
 	Midstream   bool  // pick up sessions whose handshake was not seen
 	AsyncOneway bool  // follow sessions of which one direction is seen
 	Raw         bool  // keep bytes for Raw (pattern matching); without it only the parser holds them
+
+	Repairs Repairs
 }
 
 func (c *Config) fill() {

@@ -123,6 +123,11 @@ type Session struct {
 	alt     []synAck
 	syns    []Opening // SYNs seen before the handshake was complete; the server answers one of them
 	again   Opening   // a SYN within a session: the server's answer tells whether it begins another
+
+	guessed     bool      // followed because of Config.Repairs
+	lone        Direction // the side that is seen while a guessed session is Async
+	answerFirst bool      // its first packet was a SYN/ACK
+	offered     bool      // which offered window scaling
 }
 
 // Size is how many bytes the side dir sent, as far as sequence numbers tell (the rule keyword stream_size).
@@ -240,4 +245,5 @@ func (a *Assembler) Release(s *Session) {
 func (s *Session) SwapSides() {
 	s.side[0], s.side[1] = s.side[1], s.side[0]
 	s.lastTS[0], s.lastTS[1] = s.lastTS[1], s.lastTS[0]
+	s.lone = s.lone.Other()
 }

@@ -26,6 +26,11 @@ func (a *Assembler) step(s *Session, p *packet.Packet, dir Direction) bool {
 	if f&(packet.SYN|packet.FIN) == packet.SYN|packet.FIN {
 		Note(p, EventFinSyn)
 	}
+	if s.guessed {
+		if ok, done := a.revise(s, p, dir); done {
+			return ok
+		}
+	}
 	switch s.State {
 	case StateNone:
 		return a.open(s, p, dir)
@@ -55,6 +60,11 @@ func (a *Assembler) step(s *Session, p *packet.Packet, dir Direction) bool {
 
 // Renewal tells whether a packet begins another session on the same addresses and ports, and with which SYN where that came before.
 func (s *Session) Renewal(p *packet.Packet, dir Direction) (Opening, bool) {
+	if s.guessed && p.TCP.Flags&(packet.SYN|packet.RST|packet.FIN) == packet.SYN {
+		if o, wrong := s.refuted(p, dir); wrong {
+			return o, true
+		}
+	}
 	over := s.State >= StateTimeWait
 	x, y := &s.side[packet.ToServer], &s.side[packet.ToClient]
 	switch f := p.TCP.Flags; {
@@ -85,6 +95,8 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP
 	x, y := &s.side[dir], &s.side[dir.Other()]
 	switch {
+	case a.PicksUp(s, p):
+		s.guessed, s.lone, s.Async = true, dir, a.cfg.Repairs.OneSided
 	case t.Flags&packet.RST != 0:
 		Note(p, EventRSTNoSession)
 		return false
@@ -97,7 +109,10 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 		return true
 	case t.Flags&packet.SYN != 0: // SYN/ACK without its SYN
 		if !a.cfg.Midstream && !a.cfg.AsyncOneway {
-			return false
+			if !a.cfg.Repairs.SynAckFirst && !a.cfg.Repairs.OneSided {
+				return false
+			}
+			s.guessed, s.answerFirst, s.offered = true, true, t.Options.HasWScale
 		}
 		s.State, s.Midstream = StateSynRecv, true
 		a.stats.Midstream++
@@ -317,17 +332,23 @@ func (a *Assembler) asyncStart(s *Session, p *packet.Packet, dir Direction) bool
 	if dir != packet.ToServer {
 		return false
 	}
-	if !a.cfg.AsyncOneway {
+	off := x.offset(t.Seq)
+	first := off == 0 || off == s.synData
+	if !a.cfg.AsyncOneway && (!a.cfg.Repairs.OneSided || !first || y.known) {
 		a.ahead(s, x, p)
 		return false
 	}
-	if off := x.offset(t.Seq); off != 0 && off != s.synData {
+	if !first {
 		Note(p, EventAsyncWrongSeq)
 		return false
 	}
 	s.State, s.Async = StateEstablished, true
 	y.adopt(t.Ack - 1)
 	s.scaled = x.wscale > 0
+	if !a.cfg.AsyncOneway {
+		s.guessed, s.lone = true, dir
+		s.scaled, y.wscale = true, 14 // the server's scale is unknown, should it be seen after all
+	}
 	return a.data(s, p, dir)
 }
 

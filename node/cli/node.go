@@ -210,6 +210,9 @@ func writeConfig(e Env, dir, path string, values map[string]string) error {
 	for k, v := range values {
 		given[k] = v
 	}
+	if _, ok := given["capture.external_net"]; !ok {
+		b.WriteString(config.NewSiteDefaults)
+	}
 	section := ""
 	for _, k := range config.Keys() {
 		v, ok := given[k.Path]

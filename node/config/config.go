@@ -28,7 +28,8 @@ type Config struct {
 	ExternalNet        string            // capture.external_net: EXTERNAL_NET in the rule language
 	Vars               map[string]string // capture.vars: further address and port variables for rules, such as HTTP_PORTS: "[80,8080]"
 	ChecksumValidation bool              // capture.checksum_validation: leave packets with wrong checksums out of streams
-	FoldWindow         time.Duration     // capture.fold_window: repeats of one alert inside this time become a count
+	Mirror             Mirror
+	FoldWindow         time.Duration // capture.fold_window: repeats of one alert inside this time become a count
 
 	Zones     []zone.Zone // zones: the parts of the network, for telling north-south from east-west
 	Places    string      // places_file: where public addresses are, as CSV; "" = not known
@@ -226,6 +227,7 @@ func Default() *Config {
 		Vars:               map[string]string{},
 		Adopt:              true,
 		ChecksumValidation: true,
+		Mirror:             Mirror{ChecksumAuto: true, VLANTracking: true, VLANAuto: true, ZeroLength: true, SynAckFirst: true, AsyncOneside: true, Midstream: true},
 		FoldWindow:         time.Minute,
 		Store:              Store{EventDays: HistoryDaysMin, LogDays: HistoryDaysMin, AlertDays: 366, Seal: []string{"credential", "person", "excerpt", "phone", "identity", "card", "email"}},
 		Files:              Files{Digests: []string{"md5", "sha256", "sm3"}},

@@ -96,6 +96,8 @@ func dumpValue(p any) string {
 	switch v := p.(type) {
 	case *string:
 		return fmt.Sprintf("%q", *v)
+	case autoBool:
+		return v.String()
 	case *bool:
 		return fmt.Sprint(*v)
 	case *int:

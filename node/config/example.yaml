@@ -62,12 +62,24 @@ capture:
       repeat: 1
   # What counts as inside and outside for rules.
   home_net: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16]
+  # `node init` writes any, so that attacks between private addresses are detected too.
   external_net: "!$HOME_NET"
   # Further variables for rules.
   vars:
     HTTP_PORTS: [80, 8080]
-  # Leave packets with wrong checksums out of streams. Set to false where network cards fill in checksums (checksum offload).
-  checksum_validation: true
+  # true: TCP segments with a wrong checksum are not used. false: checksums are not looked at. auto: as true, except for senders whose checksums are
+  # left to the network card (checksum offload).
+  checksum_validation: auto
+  # true: packets with different VLAN tags belong to different flows. false: tags are ignored. auto: as true, but the two directions may differ.
+  vlan_tracking: auto
+  # Take the frame's length where the IP header of a TCP segment says 0 (segmentation offload).
+  zero_length: true
+  # Follow TCP sessions whose SYN/ACK is captured before their SYN,
+  synack_first: true
+  # of which only one direction is captured,
+  async_oneside: true
+  # or whose handshake was not captured.
+  midstream: true
   # Repeats of the same alert between the same addresses inside this time become a count.
   fold_window: 1m
 

@@ -10,7 +10,7 @@ import (
 
 // key describes one setting: where it stands in the file, what it means, where its value goes, and what values are good.
 // ptr returns a pointer whose type decides the form: *string, *bool, *int, *int64 (a size), *float64, *time.Duration,
-// *[]string, *map[string]string.
+// *[]string, *map[string]string, autoBool.
 type key[T any] struct {
 	path  string
 	doc   string
@@ -35,7 +35,12 @@ func keys() []key[Config] {
 		{path: "capture.home_net", doc: "HOME_NET of rules", ptr: func(c *Config) any { return &c.HomeNet }, check: checkNotEmpty},
 		{path: "capture.external_net", doc: "EXTERNAL_NET of rules", ptr: func(c *Config) any { return &c.ExternalNet }, check: checkNotEmpty},
 		{path: "capture.vars", doc: "further variables of rules", ptr: func(c *Config) any { return &c.Vars }, check: checkNotEmpty},
-		{path: "capture.checksum_validation", doc: "leave packets with wrong checksums out of streams", ptr: func(c *Config) any { return &c.ChecksumValidation }},
+		{path: "capture.checksum_validation", doc: "leave packets with wrong checksums out of streams: true, false or auto", ptr: func(c *Config) any { return autoBool{&c.ChecksumValidation, &c.Mirror.ChecksumAuto} }},
+		{path: "capture.vlan_tracking", doc: "VLAN tags tell flows apart: true, false or auto", ptr: func(c *Config) any { return autoBool{&c.Mirror.VLANTracking, &c.Mirror.VLANAuto} }},
+		{path: "capture.zero_length", doc: "take the frame's length where an IP header says 0", ptr: func(c *Config) any { return &c.Mirror.ZeroLength }},
+		{path: "capture.synack_first", doc: "follow TCP sessions whose SYN/ACK is captured before their SYN", ptr: func(c *Config) any { return &c.Mirror.SynAckFirst }},
+		{path: "capture.async_oneside", doc: "follow TCP sessions of which one direction is captured", ptr: func(c *Config) any { return &c.Mirror.AsyncOneside }},
+		{path: "capture.midstream", doc: "follow TCP sessions whose handshake was not captured", ptr: func(c *Config) any { return &c.Mirror.Midstream }},
 		{path: "capture.fold_window", doc: "repeats of one alert inside this time become a count", ptr: func(c *Config) any { return &c.FoldWindow }},
 		{path: "zones_file", doc: "file with more zones, a line each", ptr: func(c *Config) any { return &c.ZonesFile }, check: checkNotEmpty, file: true},
 		{path: "packs", doc: "directory with more mapping packs", ptr: func(c *Config) any { return &c.Packs }, check: checkNotEmpty, file: true},

@@ -195,6 +195,9 @@ func (r *reader) section(n ast.Node, prefix string) {
 			continue
 		}
 		path := prefix + name
+		if _, nested := r.seen[path]; nested && name == externalNetPath {
+			continue
+		}
 		if path == sourcesPath {
 			r.sources(v.Value)
 			continue
@@ -246,6 +249,9 @@ func (r *reader) keyName(v *ast.MappingValueNode, prefix string) (string, bool) 
 		return "", false
 	}
 	path := prefix + s.Value
+	if s.Value == externalNetPath {
+		path += " (in one line)" // see NewSiteDefaults
+	}
 	if line, again := r.seen[path]; again {
 		r.add(v.Key, path, fmt.Sprintf("given twice, first on line %d", line), "keep one of them")
 		return "", false

@@ -74,6 +74,9 @@ func setField[T any](r *reader, k key[T], path string, into *T, n ast.Node) {
 		if list, isList := n.(*ast.SequenceNode); !ok && isList && (k.path == "capture.home_net" || k.path == "capture.external_net") {
 			text, ok = ruleList(list) // [a,b] is a list to YAML and one value to rules
 		}
+		if _, auto := p.(autoBool); auto && n.Type() == ast.BoolType {
+			text, ok = n.GetToken().Value, true
+		}
 		if !ok {
 			wrong(wanted(p))
 			return
@@ -87,6 +90,8 @@ func setField[T any](r *reader, k key[T], path string, into *T, n ast.Node) {
 
 func wanted(p any) string {
 	switch p.(type) {
+	case autoBool:
+		return "true, false or auto"
 	case *int, *float64:
 		return "a number"
 	case *int64:
@@ -112,6 +117,8 @@ func setText[T any](k key[T], into *T, dir, text string) string {
 			text = filepath.Join(dir, text)
 		}
 		*p = text
+	case autoBool:
+		return p.set(text)
 	case *bool:
 		b, err := strconv.ParseBool(text)
 		if err != nil {

@@ -16,6 +16,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/signature"
+	"fengsui/capture/pipeline"
 )
 
 const casesDir = "../../../shared/data/suricata-verify-dev"
@@ -107,11 +108,16 @@ func TestConformance(t *testing.T) {
 
 func runCase(t *testing.T, dir string) outcome {
 	t.Helper()
+	return runRepaired(t, dir, pipeline.Repairs{})
+}
+
+func runRepaired(t *testing.T, dir string, repairs pipeline.Repairs) outcome {
+	t.Helper()
 	var want expectation
 	readJSON(t, filepath.Join(dir, "expected.json"), &want)
 	s := &settings{
 		rules: []string{filepath.Join(dir, "test.rules")}, external: "!$HOME_NET", checksums: want.Options.Checksums == nil || *want.Options.Checksums,
-		midstream: want.Options.Midstream, async: want.Options.Async,
+		midstream: want.Options.Midstream, async: want.Options.Async, repairs: repairs,
 	}
 	if name := want.Options.ThresholdFile; name != "" {
 		s.thresholds = filepath.Join(dir, name)

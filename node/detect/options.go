@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"fengsui/capture/eve"
+	"fengsui/capture/pipeline"
 )
 
 // settings are the command line, read.
@@ -28,6 +29,7 @@ type settings struct {
 	checksums  bool
 	midstream  bool
 	async      bool
+	repairs    pipeline.Repairs
 	thresholds string
 	categories string
 	reputation []string
@@ -75,6 +77,7 @@ func (s *settings) flags(x *raw) *flag.FlagSet {
 	set.BoolVar(&s.checksums, "checksum-validation", true, "")
 	set.BoolVar(&s.midstream, "midstream", false, "")
 	set.BoolVar(&s.async, "async-oneside", false, "")
+	set.Var(repairFlag{&s.repairs}, "repair", "")
 	set.StringVar(&s.thresholds, "threshold-file", "", "")
 	set.StringVar(&s.categories, "reputation-categories", "", "")
 	set.Var(&x.reputation, "reputation", "")
@@ -105,6 +108,7 @@ func parse(args []string, stdout io.Writer) (*settings, error) {
 		return nil, errors.New(strings.Replace(err.Error(), "flag provided but not defined: ", "unknown flag -", 1))
 	}
 	s.rules, s.pcaps, s.reputation, s.indicators, s.yara = x.rules, x.pcaps, x.reputation, x.indicators, x.yara
+	s.repairs.ZeroLength = s.repairs.ZeroLength || !s.checksums // both come from capturing on the sending host
 	s.stats = time.Duration(x.seconds) * time.Second
 	if set.NArg() > 0 {
 		return nil, fmt.Errorf("argument %q is not understood; files are given by --rules and --pcap", set.Arg(0))

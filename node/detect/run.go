@@ -102,7 +102,7 @@ func checkTraffic(s *settings) error {
 }
 
 func (s *settings) pipeline() pipeline.Config {
-	return pipeline.Config{IgnoreChecksums: !s.checksums, Midstream: s.midstream, AsyncOneside: s.async}
+	return pipeline.Config{IgnoreChecksums: !s.checksums, Midstream: s.midstream, AsyncOneside: s.async, Repairs: s.repairs}
 }
 
 // Traffic runs captures through a rule set, in one worker. emit is called for each alert, in order.
@@ -130,6 +130,6 @@ func Traffic(ctx context.Context, set *signature.Set, pcaps []string, cfg pipeli
 			break
 		}
 	}
-	sum.take(pipe.Stats(), time.Since(begun))
+	sum.take(cfg, pipe.Stats(), time.Since(begun))
 	return sum, errors.Join(failed, ctx.Err())
 }

@@ -27,6 +27,7 @@ type Summary struct {
 	evicted, txLost       uint64
 	cut, forgotten        uint64 // by rules
 	budget                budget.Stats
+	faults                []pipeline.Fault
 	records               uint64 // of EVE
 	eveFile               string
 	rules                 []ruleCount
@@ -39,7 +40,8 @@ type Summary struct {
 	evidenceDir           string
 }
 
-func (s *Summary) take(st pipeline.Stats, elapsed time.Duration) {
+func (s *Summary) take(cfg pipeline.Config, st pipeline.Stats, elapsed time.Duration) {
+	s.faults = cfg.Faults(&st)
 	s.Packets, s.Bytes, s.Flows, s.Elapsed = st.Packets, st.Bytes, st.Flows.Created, elapsed
 	s.Invalid, s.BadChecksum = st.Invalid, st.BadChecksum
 	s.evicted, s.txLost = st.Flows.Evicted, st.TxLost
@@ -68,7 +70,7 @@ func (s *Summary) take(st pipeline.Stats, elapsed time.Duration) {
 func (j *job) summary() Summary {
 	t := j.totals()
 	var s Summary
-	s.take(t.Pipeline, j.elapsed)
+	s.take(j.s.pipeline(), t.Pipeline, j.elapsed)
 	s.Alerts, s.Loaded, s.Refused, s.CutOff, s.kernelDrops = t.Alerts, t.RulesLoaded, t.RulesRefused, j.cutOff, t.KernelDrops
 	for _, src := range j.sources {
 		s.filtered += src.Counters().Filtered
@@ -172,4 +174,5 @@ func (s *Summary) troubles(b *strings.Builder) {
 		fmt.Fprintf(b, "%d TCP segments with a wrong checksum were not used; if the capture was taken on a host that leaves checksums to its card, "+
 			"give --checksum-validation=false\n", s.BadChecksum)
 	}
+	writeFaults(b, s.faults)
 }

@@ -14,9 +14,11 @@ traffic
   --filter EXPR                only packets that match, as tcpdump writes it: 'tcp port 80 and not host 10.0.0.1'
   --workers N                  packet threads; default 1
   --unordered                  workers do not wait for each other at thresholds of hosts: faster, the alerts a threshold lets pass may differ from run to run
-  --checksum-validation=false  use packets whose checksum is wrong (captures taken on the sending host)
+  --checksum-validation=false  use packets whose checksum is wrong or whose IP length is 0 (captures taken on the sending host)
   --midstream                  follow TCP sessions whose start is missing
   --async-oneside              follow TCP sessions of which one direction is missing
+  --repair LIST                make up for faults of the capture as a node does: all, or some of checksum_offload, zero_length, vlan_mismatch,
+                               synack_first, one_direction, midstream
 
 rules
   --rules FILE                 rule file, folder of *.rules, or .tar.gz of them; repeatable; read again on SIGHUP while packets flow

@@ -1,0 +1,81 @@
+package stream
+
+import "fengsui/capture/packet"
+
+// Repairs say which sessions are followed although the capture lacks part of their handshake. Unlike with Config.Midstream and Config.AsyncOneway, such a
+// session is only a guess: a real handshake replaces it, and the usual checks apply again as soon as both sides are seen.
+type Repairs struct {
+	SynAckFirst bool // the SYN/ACK is captured before its SYN
+	OneSided    bool // only one direction is captured
+	Midstream   bool // the handshake is missing
+}
+
+// Unconfirmed tells whether the session is a guess from the packets of one side.
+func (s *Session) Unconfirmed() bool { return s.guessed && s.Async }
+
+// PicksUp tells whether p would begin a guessed session in mid-stream. Segments without data do not: scans and late acknowledgements are no sessions.
+func (a *Assembler) PicksUp(s *Session, p *packet.Packet) bool {
+	return s.State == StateNone && a.cfg.Repairs.Midstream && !a.cfg.Midstream && len(p.Payload) > 0 &&
+		p.TCP.Flags&(packet.SYN|packet.RST|packet.ACK) == packet.ACK
+}
+
+// revise compares a packet with what was guessed. done means that the packet needs nothing more, and ok whether it fits then.
+func (a *Assembler) revise(s *Session, p *packet.Packet, dir Direction) (ok, done bool) {
+	t := &p.TCP
+	x, y := &s.side[dir], &s.side[dir.Other()]
+	kind := t.Flags & (packet.SYN | packet.ACK | packet.RST)
+	switch {
+	case s.State == StateSynRecv && kind == packet.SYN && s.missingSyn(p, dir) && a.cfg.Repairs.SynAckFirst:
+		x.start(opening(p))
+		s.agree(t.Options.HasWScale && s.offered)
+		s.Midstream = false
+		a.stats.Midstream--
+		return true, true
+	case s.State == StateSynRecv && kind == packet.ACK && dir == packet.ToClient:
+		s.lone = dir
+		return false, !a.cfg.Repairs.OneSided
+	case !s.Async || dir == s.lone:
+	case kind == packet.SYN|packet.ACK && !s.Midstream && t.Seq == x.isn && t.Ack == y.isn+1: // the SYN/ACK was only captured late
+		x.wscale, x.hasTS, x.ts = t.Options.WScale, t.Options.HasTimestamp, t.Options.TSVal
+		s.agree(t.Options.HasWScale)
+		s.Async = false
+		return true, true
+	case kind == packet.ACK:
+		s.Async = false
+		x.limit = max(x.limit, x.acked+unseenWindow)
+	}
+	return false, false
+}
+
+// unseenWindow is how far beyond the last acknowledgement a side may be when it is first seen.
+const unseenWindow = 1 << 20
+
+// agree settles the options of a handshake whose packets came in the wrong order. The session is no guess any more.
+func (s *Session) agree(scaled bool) {
+	client, server := &s.side[packet.ToServer], &s.side[packet.ToClient]
+	if !scaled {
+		client.wscale, server.wscale = 0, 0
+	}
+	s.scaled, s.stamps, s.guessed = scaled, client.hasTS && server.hasTS, false
+}
+
+// missingSyn tells whether p is the SYN that the session's first packet, a SYN/ACK, answered.
+func (s *Session) missingSyn(p *packet.Packet, dir Direction) bool {
+	return s.answerFirst && dir == packet.ToServer && p.TCP.Seq == s.side[dir].isn
+}
+
+// refuted tells whether a SYN or SYN/ACK shows the guess to be wrong, so that a decoy sent ahead of a handshake cannot hide the session that follows.
+func (s *Session) refuted(p *packet.Packet, dir Direction) (Opening, bool) {
+	x, y := &s.side[dir], &s.side[dir.Other()]
+	switch {
+	case !s.Async && s.State != StateSynRecv:
+		return Opening{}, false
+	case p.TCP.Flags&packet.ACK == 0 && s.Midstream:
+		return Opening{}, !s.missingSyn(p, dir)
+	case p.TCP.Flags&packet.ACK == 0: // only the client is seen, and it uses its port again
+		return Opening{}, x.fin >= 0 && p.TCP.Seq != x.isn
+	case s.Midstream:
+		return Opening{}, p.TCP.Seq != x.isn
+	}
+	return y.says(), dir == packet.ToClient && p.TCP.Ack == y.isn+1 && p.TCP.Seq != x.isn
+}

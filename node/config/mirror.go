@@ -1,0 +1,43 @@
+package config
+
+import "strconv"
+
+// autoBool is a setting that is true, false or auto. auto implies true.
+type autoBool struct{ value, auto *bool }
+
+func (a autoBool) set(text string) (complaint string) {
+	if text == "auto" {
+		*a.value, *a.auto = true, true
+		return ""
+	}
+	b, err := strconv.ParseBool(text)
+	if err != nil {
+		return "is not true, false or auto"
+	}
+	*a.value, *a.auto = b, false
+	return ""
+}
+
+func (a autoBool) String() string {
+	if *a.auto {
+		return "auto"
+	}
+	return strconv.FormatBool(*a.value)
+}
+
+// Mirror says which faults of mirror ports and network cards are made up for.
+type Mirror struct {
+	ChecksumAuto bool // capture.checksum_validation is auto
+	VLANTracking bool // capture.vlan_tracking
+	VLANAuto     bool // it is auto
+	ZeroLength   bool // capture.zero_length
+	SynAckFirst  bool // capture.synack_first
+	AsyncOneside bool // capture.async_oneside
+	Midstream    bool // capture.midstream
+}
+
+const externalNetPath = "capture.external_net"
+
+// NewSiteDefaults is what a new configuration file says besides the given settings. It is written in one line so that a capture section can still be
+// appended to the file; external_net in that section wins.
+const NewSiteDefaults = "# Attackers may have private addresses too. \"!$HOME_NET\" makes rules ignore them.\n" + externalNetPath + ": any\n"

@@ -1,0 +1,41 @@
+package config
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestTrueFalseOrAuto(t *testing.T) {
+	for text, want := range map[string][2]bool{"": {true, true}, "auto": {true, true}, "true": {true, false}, "false": {false, false}, "False": {false, false}} {
+		file := minimal
+		if text != "" {
+			file += "capture: {checksum_validation: " + text + "}\n"
+		}
+		c, err := Parse("f.yaml", "/", []byte(file))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := [2]bool{c.ChecksumValidation, c.Mirror.ChecksumAuto}; got != want {
+			t.Errorf("%q: validation and auto are %v, want %v", text, got, want)
+		}
+	}
+	if _, err := Parse("f.yaml", "/", []byte(minimal+"capture: {vlan_tracking: maybe}\n")); err == nil || !strings.Contains(err.Error(), "is not true, false or auto") {
+		t.Errorf("a wrong word: %v", err)
+	}
+}
+
+func TestNewSiteDefaultsGiveWayToACaptureSection(t *testing.T) {
+	const own = "capture:\n  external_net: 10.0.0.0/8\n"
+	for text, want := range map[string]string{
+		"": "!$HOME_NET", NewSiteDefaults: "any", NewSiteDefaults + "capture:\n  fold_window: 5s\n": "any",
+		NewSiteDefaults + own: "10.0.0.0/8", own + NewSiteDefaults: "10.0.0.0/8",
+	} {
+		c, err := Parse("f.yaml", "/", []byte(minimal+text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if c.ExternalNet != want {
+			t.Errorf("%q: external_net is %s, want %s", text, c.ExternalNet, want)
+		}
+	}
+}
