@@ -21,7 +21,7 @@ DEBIAN := chromium tcpdump tshark tcpreplay nmap rpm nftables openssh-server frr
 .PHONY: lab lab-short bench-county bench-peers
 
 help: ## what can be made
-	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-15s %s\n", $$1, $$2}'
+	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-20s %s\n", $$1, $$2}'
 
 run: build ## build, then tell the whole story: three tiers on this machine
 	bin/fengsui demo
@@ -201,6 +201,7 @@ $(WEB)/node_modules/.package-lock.json: $(WEB)/package-lock.json
 	@touch $@
 
 include deploy/deploy.mk
+-include deploy/make/*.mk
 
 clean: ## remove what was built
 	rm -rf bin dist .cache node/console/dist/* $(WEB)/node_modules
