@@ -1,0 +1,80 @@
+package signatures
+
+import (
+	"embed"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"fengsui/analyze/alert"
+	"fengsui/analyze/builtin"
+	"fengsui/analyze/correlate"
+)
+
+//go:embed rules/*.txt
+var files embed.FS
+
+// pack is every entry of the embedded files. They are part of the program and its tests read them, so a fault in them is a bug.
+var pack = sync.OnceValue(func() []entry {
+	all, err := readAll(files)
+	if err != nil {
+		panic(err)
+	}
+	return all
+})
+
+// Detections lists the pack's detections in the order of their sids.
+func Detections() []builtin.Detection {
+	var all []builtin.Detection
+	for _, e := range pack() {
+		if !e.helper {
+			d := e.Detection
+			d.Techniques = slices.Clone(d.Techniques)
+			all = append(all, d)
+		}
+	}
+	return all
+}
+
+// Rules returns the rule text, a rule a line, without the detections whose ID off reports. A nil off leaves out none.
+func Rules(off func(id string) bool) string {
+	var detections, helpers strings.Builder
+	for _, e := range pack() {
+		if !e.helper && (off == nil || !off(e.ID)) {
+			e.write(&detections)
+		}
+	}
+	text := detections.String()
+	for _, e := range pack() {
+		// Both isset and isnotset end so.
+		if e.helper && strings.Contains(text, "set,"+e.bit+";") {
+			e.write(&helpers)
+		}
+	}
+	return helpers.String() + text
+}
+
+var severities = map[alert.Level]string{alert.Critical: "Critical", alert.High: "Major", alert.Medium: "Minor", alert.Low: "Informational"}
+
+func (e *entry) write(b *strings.Builder) {
+	if e.helper {
+		fmt.Fprintf(b, "alert %s (msg:\"Sets %s\"; %s noalert; sid:%s; rev:%s;)\n", e.header, e.bit, e.options, e.ID, e.rev)
+		return
+	}
+	// Priorities are Suricata's 1 to 3, for readers of EVE that know no signature_severity.
+	priority := max(1, int(e.Level)-1)
+	fmt.Fprintf(b, "alert %s (msg:\"%s\"; %s target:%s; classtype:%s; priority:%d; ", e.header, e.Title.EN, e.options, e.target, e.class, priority)
+	for _, cve := range e.cves {
+		fmt.Fprintf(b, "reference:cve,%s; ", strings.TrimPrefix(cve, "CVE-"))
+	}
+	fmt.Fprintf(b, "metadata:title_zh %s, %s %s, %s %s, signature_severity %s",
+		e.Title.ZH, correlate.LabelTechnique, e.Techniques[0], correlate.LabelStage, e.stage, severities[e.Level])
+	for _, cve := range e.cves {
+		fmt.Fprintf(b, ", cve %s", cve)
+	}
+	if e.outcome != "" {
+		fmt.Fprintf(b, ", outcome %s", e.outcome)
+	}
+	fmt.Fprintf(b, "; sid:%s; rev:%s;)\n", e.ID, e.rev)
+}

@@ -1,0 +1,197 @@
+package signatures
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"fengsui/analyze/alert"
+	"fengsui/analyze/builtin"
+	"fengsui/analyze/correlate"
+)
+
+const firstSID, lastSID = 9100000, 9199999
+
+// entry is one block of a source file: a detection, or a helper that sets a flowbit for detections.
+type entry struct {
+	builtin.Detection
+	stage                       correlate.Stage
+	class, target, outcome, rev string
+	cves                        []string
+	header, options             string
+	helper                      bool
+	bit                         string // that a helper sets
+}
+
+var levels = map[string]alert.Level{"critical": alert.Critical, "high": alert.High, "medium": alert.Medium, "low": alert.Low}
+
+// readAll reads every category, and returns the entries in the order of their sids.
+func readAll(from fs.FS) ([]entry, error) {
+	names, err := fs.Glob(from, "rules/*.txt")
+	if err != nil {
+		return nil, err
+	}
+	var all []entry
+	for _, name := range names {
+		text, err := fs.ReadFile(from, name)
+		if err != nil {
+			return nil, err
+		}
+		entries, err := read(strings.TrimSuffix(path.Base(name), ".txt"), string(text))
+		if err != nil {
+			return nil, fmt.Errorf("%s:%w", name, err)
+		}
+		all = append(all, entries...)
+	}
+	slices.SortFunc(all, func(a, b entry) int { return cmp.Compare(a.ID, b.ID) })
+	for i := 1; i < len(all); i++ {
+		if all[i].ID == all[i-1].ID {
+			return nil, fmt.Errorf("sid %s is used twice", all[i].ID)
+		}
+	}
+	return all, nil
+}
+
+// read reads the file of one category. Its errors begin with the line's number.
+func read(category, text string) ([]entry, error) {
+	defaults := entry{Detection: builtin.Detection{Part: builtin.Signatures, Category: category}, rev: "1"}
+	var all []entry
+	var starts []int
+	current := &defaults
+	for i, line := range strings.Split(text, "\n") {
+		key, value, _ := strings.Cut(strings.TrimSpace(line), " ")
+		if key == "" || key[0] == '#' {
+			continue
+		}
+		if sid, err := strconv.Atoi(key); err == nil {
+			if sid < firstSID || sid > lastSID {
+				return nil, fmt.Errorf("%d: sid %d is not between %d and %d", i+1, sid, firstSID, lastSID)
+			}
+			all, starts = append(all, defaults), append(starts, i+1)
+			current = &all[len(all)-1]
+			current.ID, key = strconv.Itoa(sid), "defaults"
+		}
+		if err := current.set(key, value); err != nil {
+			return nil, fmt.Errorf("%d: %w", i+1, err)
+		}
+	}
+	for i := range all {
+		if err := all[i].check(); err != nil {
+			return nil, fmt.Errorf("%d: sid %s: %w", starts[i], all[i].ID, err)
+		}
+	}
+	return all, nil
+}
+
+func (e *entry) set(key, value string) error {
+	switch key {
+	case "defaults":
+		for word := range strings.FieldsSeq(value) {
+			if err := e.setWord(word); err != nil {
+				return err
+			}
+		}
+		return nil
+	case "title":
+		return setText(&e.Title, value)
+	case "means":
+		return setText(&e.Meaning, value)
+	case "advice":
+		return setText(&e.Advice, value)
+	case "rule":
+		return e.setRule(value)
+	}
+	return fmt.Errorf("unknown key %q", key)
+}
+
+func (e *entry) setWord(word string) error {
+	name, value, _ := strings.Cut(word, ":")
+	switch {
+	case word == "helper":
+		e.helper = true
+	case levels[word] != 0:
+		e.Level = levels[word]
+	case correlate.IsTechnique(word):
+		e.Techniques = []string{word}
+	case slices.Contains(correlate.Stages, correlate.Stage(word)):
+		e.stage = correlate.Stage(word)
+	case word == "likely_succeeded", word == "failed":
+		e.outcome = word
+	case strings.HasPrefix(word, "CVE-"):
+		e.cves = append(slices.Clip(e.cves), word)
+	case word == "target:src_ip", word == "target:dest_ip":
+		e.target = value
+	case name == "class":
+		e.class = value
+	case name == "rev":
+		e.rev = value
+	default:
+		return fmt.Errorf("unknown word %q", word)
+	}
+	return nil
+}
+
+func setText(to *builtin.Text, value string) error {
+	zh, en, _ := strings.Cut(value, " | ")
+	if zh == "" || en == "" {
+		return errors.New(`a text is "Chinese | English"`)
+	}
+	*to = builtin.Text{ZH: zh, EN: en}
+	return nil
+}
+
+func (e *entry) setRule(value string) error {
+	header, options, ok := strings.Cut(value, ": ")
+	if !ok || !strings.HasSuffix(options, ";") {
+		return errors.New(`a rule is "HEADER: OPTIONS;"`)
+	}
+	if !strings.Contains(header, " ") {
+		header += " any any -> any any"
+	}
+	e.header, e.options = header, widen(options)
+	if _, rest, ok := strings.Cut(options, "flowbits:set,"); ok {
+		e.bit, _, _ = strings.Cut(rest, ";")
+	}
+	return nil
+}
+
+// widen turns each wide:"text" into a content in UTF-16LE. The zero after the last character is left out, so that the text may also end a buffer.
+func widen(options string) string {
+	var b strings.Builder
+	for {
+		before, rest, ok := strings.Cut(options, `wide:"`)
+		b.WriteString(before)
+		if !ok {
+			return b.String()
+		}
+		var text string
+		text, options, _ = strings.Cut(rest, `"`)
+		wide := strings.Join(strings.Split(text, ""), "|00|")
+		b.WriteString(`content:"` + strings.ReplaceAll(wide, `\`, "|5c|") + `"`)
+	}
+}
+
+func (e *entry) check() error {
+	switch {
+	case e.options == "":
+		return errors.New("the rule is missing")
+	case e.helper != (e.bit != ""):
+		return errors.New("helpers, and only they, set a flowbit")
+	case e.helper && !strings.HasPrefix(e.bit, "fengsui."):
+		return errors.New(`the name of a flowbit begins with "fengsui."`)
+	case e.helper:
+		return nil
+	case e.Title.EN == "" || e.Meaning.EN == "" || e.Advice.EN == "":
+		return errors.New("title, means or advice is missing")
+	case e.Level == 0 || e.Techniques == nil || e.stage == "" || e.class == "" || e.target == "":
+		return errors.New("level, technique, stage, class or target is missing")
+	case strings.ContainsAny(e.Title.ZH, `,;"\`) || strings.ContainsAny(e.Title.EN, `;"\`):
+		return errors.New("the title has a character that would end it in a rule")
+	}
+	return nil
+}
