@@ -156,7 +156,7 @@ by: [source.ip, destination.ip]
 steps:
 - match:
   - {network.transport: tcp, source.packets|lte: 3, destination.port|lt: 32768}
-  - {network.transport: udp, destination.packets: 0, destination.port|lt: 10000}
+  - {network.transport: udp, destination.packets: 0, source.port|gt: 1024, destination.port|lt: 10000}
   - {network.transport: [tcp, udp], event.type: denied, destination.port|lt: 32768}
   bucket: {holds: 25, leak: 1m, distinct: destination.port}
 ---

@@ -34,7 +34,7 @@ func Play(ctx context.Context, path string, sink pipeline.Sink, inspectors ...pi
 		}
 		return files.ReadLogs(path, sink.Event)
 	}
-	p := pipeline.New(pipeline.Config{IgnoreChecksums: true}, inspectors, sink)
+	p := pipeline.New(pipeline.Config{IgnoreChecksums: true, Repairs: pipeline.AllRepairs()}, inspectors, sink)
 	defer p.Close()
 	return p.Run(ctx, source.PcapFile(path, source.FileOptions{}))
 }

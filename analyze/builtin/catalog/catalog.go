@@ -9,6 +9,7 @@ import (
 	"fengsui/analyze/builtin"
 	"fengsui/analyze/builtin/logrules"
 	"fengsui/analyze/builtin/scenarios"
+	"fengsui/analyze/builtin/signatures"
 	"fengsui/analyze/engine"
 	"fengsui/analyze/scenario"
 	"fengsui/analyze/sigma"
@@ -20,7 +21,7 @@ const Source = "built-in"
 
 // Detections lists every built-in detection. The caller must not change the list.
 var Detections = sync.OnceValue(func() []builtin.Detection {
-	return slices.Concat(scenarios.Detections(), logrules.Detections())
+	return slices.Concat(signatures.Detections(), scenarios.Detections(), logrules.Detections())
 })
 
 // Find returns the detection with an ID.
@@ -49,6 +50,9 @@ func Select(on func(*builtin.Detection) bool) (set Set) {
 		}
 	}
 	off := func(id string) bool { return !chosen[id] }
+	if parts[builtin.Signatures] {
+		set.Signatures = signatures.Rules(off)
+	}
 	if parts[builtin.Scenarios] {
 		set.Scenarios = scenarios.List(off)
 	}

@@ -32,6 +32,12 @@ func (o *office) attack(name string, n int) {
 	switch o.at(11); name {
 	case "password-guessing":
 		o.every(slow/2, 60, func(int) { o.login(foe, "root", "failure") })
+	case "password-burst":
+		o.every(slow/100, 20, func(int) { o.login(foe, "root", "failure") })
+	case "short-sessions":
+		o.every(slow/4, 60, func(int) { o.ssh(foe, 3300) })
+	case "web-login-guessing":
+		o.every(slow/20, 200, func(int) { o.http(foe, "POST", pick("/login.jsp", "/api/signin", "/wp-login.php", "/sys/loginCheck.do"), "", 200) })
 	case "password-spraying":
 		o.every(slow*5, 40, func(i int) { o.login(foe, person(i), "failure") })
 	case "password-guessed":
@@ -52,6 +58,16 @@ func (o *office) attack(name string, n int) {
 		o.flow(me, foe, []int{3389, 5938, 1080, 1194, 445, 5900, 9001, 21116, 7000, 443}[n], 90_000)
 	case "port-scan":
 		o.every(slow/4, 100, func(i int) { o.flow(foe, portal, 1+i, 60) })
+	case "host-sweep":
+		o.every(slow/20, 30, func(i int) { o.probe(me, desk(20+i), 6379) })
+	case "ping-sweep":
+		o.every(slow/100, 100, func(i int) { o.ping(me, desk(20+i)) })
+	case "outbound-scan":
+		o.every(slow/10, 100, func(int) { o.probe(me, o.anywhere(), 23) })
+	case "web-scan":
+		o.every(slow/20, 200, func(int) { o.http(foe, "GET", "/"+o.text(letters, 6), "", 404) })
+	case "smb-worm":
+		o.every(slow*2, 8, func(i int) { o.add("smb", me, desk(20+i), 445, event.SMBCommand, "SMB1_COMMAND_TREE_CONNECT_ANDX") })
 	case "spreading":
 		o.every(slow/4, 100, func(i int) { o.flow(me, desk(20+i), 445, 60) })
 	case "exploit-answered":
@@ -127,6 +143,9 @@ func TestMadeDay(t *testing.T) {
 			if o.routine(n); day == learnDays {
 				o.work(n)
 			}
+		}
+		for n := 0; n < hosts && day == learnDays; n++ {
+			o.chores(n)
 		}
 		clear(vain)
 		events, o.midnight = o.play(judge), o.midnight.AddDate(0, 0, 1)

@@ -114,6 +114,20 @@ func (o *office) flow(from, to string, port, bytes int) {
 	o.add("flow", from, to, port, event.NetworkTransport, "tcp", event.SourceBytes, bytes, event.SourcePackets, 1+bytes/200, event.DestinationPackets, bytes/200)
 }
 
+// probe is a connection that nobody answers.
+func (o *office) probe(from, to string, port int) {
+	o.add("flow", from, to, port, event.NetworkTransport, "tcp", event.SourcePackets, 2, event.FlowTCPFlagsClient, "S")
+}
+
+func (o *office) ping(from, to string) {
+	o.add("flow", from, to, 0, event.NetworkTransport, "icmp", event.ICMPType, 8)
+}
+
+// ssh is a session in which the server sends so many bytes.
+func (o *office) ssh(from string, bytes int) {
+	o.add("ssh", from, gateway, 22, event.SourcePackets, 20, event.DestinationPackets, bytes/200, event.DestinationBytes, bytes)
+}
+
 func (o *office) tls(from, to, name string) {
 	o.add("tls", from, to, 443, event.TLSClientServerName, name, event.TLSClientJA3, "0")
 }
@@ -226,5 +240,21 @@ func (o *office) work(n int) {
 		o.every(2, 100, func(i int) { o.flow(me, desk(i), 5985, 9000) })
 	case n%1000 == 136: // looks after the database
 		o.sql(me, "DROP", "TABLE permits_2019", 0)
+	}
+}
+
+// chores is what looks like a scan or like guessing in that day, and is none.
+func (o *office) chores(n int) {
+	me := desk(n)
+	o.at(8.5 + 9*o.Float64())
+	o.every(3, 2, func(int) { o.http(me, "POST", "/login.jsp", "", 200) })
+	o.every(0.1, 30, func(i int) { o.http(me, "GET", fmt.Sprint("/old/", i, ".png"), "", 404) })
+	o.every(1, 3, func(i int) { o.probe(me, fmt.Sprint("10.0.9.", 1+i), 9100) }) // printers that are switched off
+	o.every(1, 8, func(i int) { o.probe(me, desk(n+1+i), 7680) })                // Windows looks for peers with updates
+	switch {
+	case n%1000 == 137: // watches which machines are up
+		o.every(0.1, 100, func(i int) { o.ping(me, desk(i)) })
+	case n%100 == 38: // runs a script that does one thing in each session
+		o.every(2, 30, func(int) { o.ssh(me, o.about(9000)) })
 	}
 }
