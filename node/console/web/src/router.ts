@@ -55,6 +55,7 @@ const routes: RouteRecordRaw[] = [
   { path: '/risk/entries', component: () => import('./pages/risk/Entries.vue'), meta: { right: 'alerts', rail: 'risk', tab: 'assessment.title' } },
   { path: '/policies', name: 'policies', component: () => import('./pages/Policies.vue'), meta: { right: 'policies', rail: 'policies' } },
   { path: '/policies/:kind/:name', name: 'policy', props: true, component: () => import('./pages/Policy.vue'), meta: { right: 'policies', rail: 'policies' } },
+  { path: '/policies/builtin', component: () => import('./pages/Builtin.vue'), meta: { right: 'policies', rail: 'policies' } },
   { path: '/policies/rules', name: 'rules', component: () => import('./pages/Rules.vue'), meta: { right: 'policies', rail: 'policies' } },
   { path: '/policies/rules/sid/:sid', name: 'rule', props: true, component: () => import('./pages/Rules.vue'), meta: { right: 'policies', rail: 'policies' } },
   { path: '/sensors', name: 'sensors', component: () => import('./pages/Sensors.vue'), meta: { right: 'look', rail: 'sensors' } },

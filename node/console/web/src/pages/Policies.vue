@@ -9,7 +9,7 @@ import Empty from '../parts/Empty.vue'
 import Meter from '../parts/Meter.vue'
 import Trouble from '../parts/Trouble.vue'
 import { may } from '../session'
-import { nameOf } from '../tree'
+import { nameOf, tree } from '../tree'
 import { bytes, clock, some } from '../words/say'
 import Cell from './policies/Cell.vue'
 import Drift from './policies/Drift.vue'
@@ -32,6 +32,7 @@ const lagging = (p: Policy) => states.filter((s) => s !== 'applied' && p.sites?.
       <h1 class="page-title">{{ t('policies.title') }}</h1>
       <p class="second">{{ policies && t('policies.summary', { n: policies.length, whole: policies.filter((p) => !lagging(p).length).length }) }}</p>
       <button class="button" :aria-expanded="!!drift" @click="drift = drift ? '' : '1'">{{ t('rollout.drift') }}</button>
+      <RouterLink class="button" :class="{ main: tree.status?.detection.builtin === 'offered' }" to="/policies/builtin">{{ t('builtin.title') }}</RouterLink>
       <RouterLink class="button" to="/policies/rules">
         <Search class="icon" aria-hidden="true" />
         {{ t('policies.find') }}

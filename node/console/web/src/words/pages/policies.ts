@@ -5,6 +5,7 @@ export default {
     title: ['策略', 'Policies'],
     summary: ['{n} 份，{whole} 份已处处生效', '{n} in all, {whole} in force everywhere'],
     kind: {
+      builtin: ['内置检测', 'Built-in detection'],
       ruleset: ['规则集', 'Rule set'],
       indicators: ['情报指标', 'Indicators'],
       library: ['情报库', 'Library'],

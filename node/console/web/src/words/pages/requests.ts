@@ -84,6 +84,7 @@ export default {
     'label-sites': ['给站点加标签', 'label sites'],
     'rollback-policy': ['回退策略', 'roll a policy back'],
     'put-rule': ['改规则', 'change a rule'],
+    'switch-builtin': ['启用或停用内置检测', 'switch built-in detection'],
     'intel-decide': ['增删情报', 'decide about an indicator'],
     'intel-import': ['导入情报', 'import intelligence'],
     'intel-export': ['导出情报', 'export intelligence'],

@@ -1,0 +1,157 @@
+<script setup lang="ts">
+import { computed, ref, shallowRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useOneOf, useParam } from '../address'
+import { client, take, type Schemas } from '../api/client'
+import { useChosen } from '../list'
+import { useAction, useLoad } from '../load'
+import Ask from '../parts/Ask.vue'
+import Choice from '../parts/Choice.vue'
+import Close from '../parts/Close.vue'
+import Empty from '../parts/Empty.vue'
+import Fires from '../parts/Fires.vue'
+import Opening from '../parts/Opening.vue'
+import Split from '../parts/Split.vue'
+import Topic from '../parts/Topic.vue'
+import Trouble from '../parts/Trouble.vue'
+import { may } from '../session'
+import { toast } from '../toast'
+import { nameOf, tree } from '../tree'
+import { word } from '../words/node'
+import { said } from './office/office'
+import Guidance from './policies/Guidance.vue'
+
+type Detection = Schemas['BuiltinDetection']
+
+/** The detections that come with the program, and their switches. */
+const { t } = useI18n()
+const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/builtin', { ...o, params: { query: { select: 'all' } } })))
+const all = computed(() => data.value?.detections ?? [])
+const running = (list: Detection[]) => list.filter((d) => d.on).length
+
+const parts = ['all', 'signatures', 'web', 'scenarios', 'sigma'] as const
+const part = useOneOf('part', parts)
+const wanted = useParam('category')
+const text = useParam('text')
+const ofPart = computed(() => all.value.filter((d) => part.value === 'all' || d.part === part.value))
+const categories = computed(() => (part.value === 'all' ? [] : [...new Set(ofPart.value.map((d) => d.category))]))
+const category = computed({ get: () => (categories.value.includes(wanted.value) ? wanted.value : ''), set: (v) => (wanted.value = v) })
+const shown = computed(() => {
+  const words = text.value.toLowerCase().split(/\s+/)
+  const has = (d: Detection) => words.every((w) => [d.id, d.title.zh, d.title.en, ...d.techniques].join(' ').toLowerCase().includes(w))
+  return ofPart.value.filter((d) => (!category.value || d.category === category.value) && has(d))
+})
+const id = useChosen('id', () => shown.value.map((d) => d.id))
+const chosen = computed(() => all.value.find((d) => d.id === id.value))
+const offBy = (d: Detection) => (d.off_by ? t('builtin.off_by', { site: nameOf(d.off_by.split('/')[0]!) }) : t('builtin.state.off'))
+
+// A part or a category is switched by its name, so that it also holds for what later versions add to it.
+const selection = computed(() => (text.value.trim() ? shown.value.map((d) => d.id) : [category.value ? `${part.value}/${category.value}` : part.value]))
+const asking = shallowRef<{ on: boolean; select: string[]; n: number }>()
+const subtree = ref(false)
+const action = useAction()
+function ask(on: boolean, select: string[], n: number) {
+  asking.value = { on, select, n }
+  subtree.value = false
+  action.wrong.value = ''
+}
+const change = ({ on, select }: { on: boolean; select: string[] }) =>
+  action.run(async () => {
+    const after = await take(client.POST('/api/v1/builtin', { body: { on, select, subtree: subtree.value } }))
+    const held = after.detections.filter((d) => d.on !== on).length
+    toast(held ? t('builtin.held', { n: held }) : t(on ? 'builtin.done.on' : 'builtin.done.off', { n: after.detections.length }))
+    asking.value = undefined
+    await reload()
+  })
+</script>
+
+<template>
+  <Split :side="t('builtin.detection')">
+    <h1 class="page-title heading">{{ t('builtin.title') }}</h1>
+    <Opening v-if="data" :says="data.state === 'offered' ? t('builtin.offered') : t('builtin.sentence', { on: running(all), all: all.length })">
+      {{ t('builtin.version', { version: data.version, digest: data.digest }) }}
+    </Opening>
+    <div class="bar">
+      <Choice v-model="part" :label="t('builtin.column.category')" :options="parts.map((value) => ({ value, label: t(`builtin.part.${value}`) }))" />
+      <select v-if="categories.length" v-model="category" :aria-label="t('builtin.column.category')">
+        <option value="">{{ t('builtin.part.all') }}</option>
+        <option v-for="c in categories" :key="c" :value="c">{{ word('builtin.category', c) }}</option>
+      </select>
+      <input v-model.lazy="text" type="search" :aria-label="t('builtin.find')" :placeholder="t('builtin.find')" />
+      <span class="push" />
+      <template v-if="may('issue')">
+        <button v-if="running(shown)" class="button" @click="ask(false, selection, shown.length)">{{ t('builtin.these.off', { n: shown.length }) }}…</button>
+        <button v-if="running(shown) < shown.length" class="button main" @click="ask(true, selection, shown.length)">
+          {{ t('builtin.these.on', { n: shown.length }) }}…
+        </button>
+      </template>
+    </div>
+    <Trouble :text="wrong" />
+    <Empty v-if="data && !shown.length" :title="t('builtin.no_match')" :help="t('builtin.no_match_help')" />
+    <table v-else class="list">
+      <thead>
+        <tr>
+          <th v-for="c in ['level', 'title', 'category', 'state']" :key="c" :class="c">{{ t(`builtin.column.${c}`) }}</th>
+        </tr>
+      </thead>
+      <tbody>
+        <tr v-for="d in shown" :key="d.id" class="row" :aria-selected="d.id === id" @click="id = d.id">
+          <td><Fires :severity="d.level" word /></td>
+          <td>
+            <button>{{ said(d.title) }}</button>
+          </td>
+          <td class="second">{{ t(`builtin.part.${d.part}`) }} · {{ word('builtin.category', d.category) }}</td>
+          <td :class="d.on ? 'second' : 'warn'">{{ d.on ? t('builtin.state.on') : offBy(d) }}</td>
+        </tr>
+      </tbody>
+    </table>
+    <Ask
+      v-if="asking"
+      :title="t(asking.on ? 'builtin.these.on' : 'builtin.these.off', { n: asking.n })"
+      :then="[t(asking.on ? 'builtin.then.on' : 'builtin.then.off')]"
+      :verb="t(asking.on ? 'builtin.verb.on' : 'builtin.verb.off')"
+      :danger="!asking.on"
+      :ready="!action.busy.value"
+      :wrong="action.wrong.value"
+      @yes="change(asking)"
+      @no="asking = undefined"
+    >
+      <label v-if="tree.root?.children?.length" class="inline">
+        <input v-model="subtree" type="checkbox" />
+        {{ t('builtin.subtree') }}
+      </label>
+    </Ask>
+    <template v-if="chosen" #side>
+      <Topic>
+        <p class="spread">
+          <Fires :severity="chosen.level" word />
+          <Close @click="id = ''" />
+        </p>
+        <h2 class="title">{{ said(chosen.title) }}</h2>
+        <p class="note mono">{{ chosen.id }}</p>
+      </Topic>
+      <Topic><Guidance :detection="chosen" /></Topic>
+      <Topic>
+        <p class="spread">
+          <span :class="{ warn: !chosen.on }">{{ chosen.on ? t('builtin.state.on') : offBy(chosen) }}</span>
+          <button v-if="may('issue')" class="button" @click="ask(!chosen.on, [chosen.id], 1)">{{ t(chosen.on ? 'builtin.verb.off' : 'builtin.verb.on') }}…</button>
+        </p>
+      </Topic>
+    </template>
+  </Split>
+</template>
+
+<style scoped>
+.heading {
+  padding: 12px 20px 0;
+}
+.level {
+  width: 110px;
+}
+.category {
+  width: 30%;
+}
+.state {
+  width: 150px;
+}
+</style>
