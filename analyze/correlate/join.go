@@ -30,6 +30,14 @@ type Finding struct {
 	Stage          Stage
 	Level          alert.Level
 	First, Last    time.Time
+	Roles          Roles // of its alerts; left out, they follow from stage and addresses
+}
+
+// alert is as much of an alert as a finding tells.
+func (f *Finding) alert() *alert.Alert {
+	src, _ := netip.ParseAddr(f.Source) // either may be missing
+	dst, _ := netip.ParseAddr(f.Target)
+	return &alert.Alert{Src: netip.AddrPortFrom(src, 0), Dst: netip.AddrPortFrom(dst, f.Port), Metadata: map[string][]string{LabelStage: {string(f.Stage)}}}
 }
 
 // Attack is findings that belong together.
@@ -109,17 +117,22 @@ func (a *Attack) at(f *Finding) *Attack {
 // roles tells the machine that is harmed from the other end, and whether the finding goes out from that machine.
 func (j *joiner) roles(f *Finding) (victim, other party, outward bool) {
 	source, target := f.party(f.Source), f.party(cmp.Or(f.Target, f.host()))
+	r := f.Roles
+	if r == (Roles{}) && f.Stage != "" {
+		r = RolesOf(f.alert(), nil)
+	}
+	unknown := r.Attacker == alert.SideUnknown && r.Victim == alert.SideUnknown
 	switch {
 	case source.name == "":
 		return target, party{}, true
-	case f.Port == dnsPort && (f.Stage.inside() || !source.public()): // a resolver is nobody's accomplice
-		return source, party{}, true
-	case f.Target == "" && f.Stage == Control: // and neither is the host that logged the question
-		return source, party{}, true
+	case r.Victim == alert.SideSource && r.Attacker == alert.SideUnknown, unknown && f.Port == dnsPort && !source.public():
+		return source, party{}, true // neither a resolver nor the host that logged a question is an accomplice
+	case r.Victim == alert.SideSource:
+		outward = true
 	case source.public() != target.public():
-		outward = target.public() && (f.Stage.inside() || f.Stage == "")
-	default: // on one side: many government networks use public addresses inside
-		outward = f.Stage == Control || j.attackers[target].at(f) != nil && slices.Contains(j.attackers[target].Victims, source.name)
+		outward = unknown && target.public()
+	default: // on one side, as where a network uses public addresses inside: what goes from a victim to its attacker is an answer
+		outward = j.attackers[target].at(f) != nil && slices.Contains(j.attackers[target].Victims, source.name)
 	}
 	if outward {
 		return source, target, true

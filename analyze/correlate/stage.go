@@ -31,6 +31,7 @@ func (s Stage) inside() bool { return s.rank() > Access.rank() }
 // Labels in the metadata of alerts.
 const (
 	LabelStage     = "attack_stage"
+	LabelTarget    = "attack_target" // of Emerging Threats: the kind of machine
 	LabelTactic    = "mitre_tactic_name"
 	LabelTechnique = "mitre_technique_id"
 )
@@ -54,11 +55,11 @@ var signs = index(map[Stage]string{
 	Impact:       "Crypto Currency Mining Activity Detected|Denial of Service|impact|T1485|T1486|T1489|T1490|T1491|T1496|T1531|T1565",
 })
 
-func index(lists map[Stage]string) map[string]Stage {
-	all := map[string]Stage{}
-	for stage, list := range lists {
+func index[T comparable](lists map[T]string) map[string]T {
+	all := map[string]T{}
+	for value, list := range lists {
 		for sign := range strings.SplitSeq(list, "|") {
-			all[sign] = stage
+			all[sign] = value
 		}
 	}
 	return all
