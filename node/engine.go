@@ -30,6 +30,7 @@ type ruleBook struct {
 	values map[string][]string // of placeholders in Sigma rules
 
 	marks atomic.Pointer[intel.Set] // the indicators in force, for events
+	home  atomic.Pointer[string]    // HOME_NET once it has changed
 
 	mu    sync.Mutex
 	rules *signature.Set
@@ -80,6 +81,15 @@ func (r *ruleBook) setBuiltin(set catalog.Set) {
 
 func (r *ruleBook) worker(emit func(*alert.Alert)) pipeline.Inspector {
 	return r.engine.NewWorker(emit)
+}
+
+// options are what signatures are compiled with now.
+func (r *ruleBook) options() signature.Options {
+	opt := r.opt
+	if home := r.home.Load(); home != nil {
+		opt.HomeNet = *home
+	}
+	return opt
 }
 
 func (r *ruleBook) generation() uint64 { return r.engine.Swaps() }
@@ -146,7 +156,7 @@ func (b signatureBuilder) Build(docs []policy.Document) (func(context.Context) (
 }
 
 func (r *ruleBook) compileSignatures(sources []signature.Source) (*signature.Set, []ruleRefusal) {
-	set, refusals := signature.Compile(sources, r.opt)
+	set, refusals := signature.Compile(sources, r.options())
 	var list []ruleRefusal
 	for _, f := range refusals {
 		text := fmt.Sprintf("line %d", f.Line)

@@ -44,6 +44,7 @@ import (
 	"fengsui/node/release"
 	"fengsui/node/sensor"
 	"fengsui/node/sensor/governor"
+	"fengsui/node/settings"
 	"fengsui/node/share"
 	"fengsui/node/shelf"
 	"fengsui/node/soc/cases"
@@ -82,6 +83,8 @@ type Node struct {
 
 	live      atomic.Pointer[config.Config] // cfg with what reloads have changed: wire_machine.go
 	reloading sync.Mutex
+	settings  *settings.Manager // sources, inputs, home networks: wire_settings.go
+	agents    agents
 	backups   *backup.Keeper
 	releases  *release.Desk
 
@@ -94,7 +97,7 @@ type Node struct {
 	packs    *packBook            // what logs mean: wire_logs.go
 	intel    *intel.Library       // threat intelligence: wire_intel.go
 	sensor   *sensor.Sensor       // sources and replays: wire_capture.go
-	evidence *evidence.Store      // packets behind alerts; nil when none are kept
+	evidence *evidence.Store      // packets behind alerts
 	kept     *file.Store          // files carried by traffic; nil when none are kept
 	governor *governor.Governor   // what packets and uploads may use of the machine: wire_capture.go
 	codec    *journal.Codec       // batches of records, packed and unpacked

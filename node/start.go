@@ -39,6 +39,7 @@ func open(cfg *config.Config, opt Options) (*Node, error) {
 		{"check the cryptography", gmcrypto.SelfTest},      // a wrong processor or binary must not touch a key
 		{"lock the data directory", n.takeDirectory},       // a second start must not touch a file
 		{"open the node's credentials", n.takeCredentials}, // who are we
+		{"read the settings", n.readSettings},              // parts open with them
 		{"watch the node", n.openMonitor},                  // from here on everything can be counted
 		{"open the mesh", n.openMesh},                      // the port and the ledger
 		{"open the history", n.openHistory},                // what has left the ledger
@@ -47,31 +48,32 @@ func open(cfg *config.Config, opt Options) (*Node, error) {
 		{"open the way into the ledger", n.openIntake},     //
 		{"read the rules of privacy", n.openPrivate},       // nothing is stored before they are known
 		{"read what is known of addresses", n.openEnrichment},
-		{"open the event journal", n.openEvents},   //
-		{"open what is shared", n.openShare},       //
-		{"open the files", n.openSpecimens},        //
-		{"compile the mapping packs", n.openPacks}, // documents may add to them
-		{"open the office", n.openOffice},          // cases ask its directory
-		{"open the websites", n.openWebsites},      // documents name them
-		{"open the cases", n.openCases},            // documents may replace their plan
-		{"open the data assets", n.openData},       // documents bring their classes
-		{"open weaknesses and risk", n.openRisk},   // … and their catalogue
-		{"open detection", n.openDetection},        // it puts the documents of all those into force
-		{"look for weaknesses", n.tapWeaknesses},   //
-		{"open the library", n.openIntel},          // it detects
-		{"open the inputs of logs", n.openLogs},    //
-		{"let platforms in", n.openPlatforms},      // they stand in the tree
-		{"open self-inspection", n.openDoctor},     // other nodes ask for it
-		{"open triage", n.openTriage},              //
-		{"open the inventory", n.openAssets},       //
-		{"open the clouds", n.openClouds},          //
-		{"open the tree", n.openTree},              // handlers for the parent and the children
-		{"let hosts in", n.openHosts},              // their updates are the tree's blobs
-		{"open linkage and decoys", n.openHands},   // they follow triage and cases, and isolate hosts
-		{"prepare backups", n.openBackups},         //
-		{"prepare upgrades", n.openReleases},       //
-		{"open the door for people", n.openPeople}, //
-		{"open the local API", n.openAPI},          // last: it answers for all of the above
+		{"open the event journal", n.openEvents},      //
+		{"open what is shared", n.openShare},          //
+		{"open the files", n.openSpecimens},           //
+		{"compile the mapping packs", n.openPacks},    // documents may add to them
+		{"open the office", n.openOffice},             // cases ask its directory
+		{"open the websites", n.openWebsites},         // documents name them
+		{"open the cases", n.openCases},               // documents may replace their plan
+		{"open the data assets", n.openData},          // documents bring their classes
+		{"open weaknesses and risk", n.openRisk},      // … and their catalogue
+		{"open detection", n.openDetection},           // it puts the documents of all those into force
+		{"look for weaknesses", n.tapWeaknesses},      //
+		{"open the library", n.openIntel},             // it detects
+		{"open the inputs of logs", n.openLogs},       //
+		{"open sources and inputs", n.attachSettings}, //
+		{"let platforms in", n.openPlatforms},         // they stand in the tree
+		{"open self-inspection", n.openDoctor},        // other nodes ask for it
+		{"open triage", n.openTriage},                 //
+		{"open the inventory", n.openAssets},          //
+		{"open the clouds", n.openClouds},             //
+		{"open the tree", n.openTree},                 // handlers for the parent and the children
+		{"let hosts in", n.openHosts},                 // their updates are the tree's blobs
+		{"open linkage and decoys", n.openHands},      // they follow triage and cases, and isolate hosts
+		{"prepare backups", n.openBackups},            //
+		{"prepare upgrades", n.openReleases},          //
+		{"open the door for people", n.openPeople},    //
+		{"open the local API", n.openAPI},             // last: it answers for all of the above
 	}
 	for _, s := range steps {
 		if err := s.do(); err != nil {

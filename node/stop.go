@@ -95,6 +95,9 @@ func (n *Node) close() error {
 	if n.detect != nil {
 		faults = append(faults, n.detect.close())
 	}
+	if n.evidence != nil {
+		_ = n.evidence.Close() // a sensor that has run has closed it, and reported its faults
+	}
 	if n.events != nil {
 		faults = append(faults, n.events.Close())
 	}

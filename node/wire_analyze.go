@@ -43,7 +43,7 @@ type detection struct {
 // openDetection makes the engine and puts into force what the ledger holds, before the first packet is read.
 func openDetection(n *Node) (*detection, error) {
 	d := &detection{n: n, rules: newRuleBook(n.cfg), suppressions: &policy.Suppressions{Site: n.cfg.Site}}
-	d.bench = &trial.Bench{Options: d.rules.opt}
+	d.bench = &trial.Bench{Options: d.rules.opt, HomeNet: n.settings.HomeNet}
 	d.bench.Options.Names = nil
 	port := uint16(0)
 	if ap, err := netip.ParseAddrPort(n.mesh.link.Addr().String()); err == nil {

@@ -47,9 +47,10 @@ func (n *Node) ports() api.Ports {
 		Evidence: evidencePort{n}, People: n.people, Saved: savedPort{n}, Intel: n.intel, Site: n.siteName(), Root: n.proofs.Root, Metrics: n.metrics.Handler(),
 		Audit: booksPort{n}, Recorder: n.recorder, Requests: n.requests(), Rescued: n.rescued,
 		SM2: n.proofs, Directories: n.cfg.Console.Directories, Reload: n.reload, Releases: n.releases,
-		Hosts:  n.hosts,
-		Office: n.office,
-		Assets: n.assets, Clouds: n.clouds,
+		Settings: settingsPort{n.settings, n},
+		Hosts:    n.hosts,
+		Office:   n.office,
+		Assets:   n.assets, Clouds: n.clouds,
 		Rollouts: n.rollouts(), Questions: queryPort{n},
 		Builtin: n.detect.builtin, Editing: n.editor(), Trials: n.detect.bench, Doctor: n.doctor, Feeds: n.feeds.Feeds, Platforms: n.foreign,
 	}

@@ -1,12 +1,14 @@
 package node
 
 import (
+	"cmp"
 	"crypto/md5"  //nolint:gosec // indicators come as MD5; nothing is secured by it
 	"crypto/sha1" //nolint:gosec // the same
 	"crypto/sha256"
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"runtime"
 	"runtime/debug"
 	"time"
@@ -33,16 +35,9 @@ import (
 // 23 000 rules below 450 MB; more would be a little faster.
 const gcPercent = 60
 
-// openSensor joins the sources of the configuration, and replays, with detection and the way into the ledger.
+// openSensor joins sources and replays with detection and the way into the ledger.
 func openSensor(n *Node) (*sensor.Sensor, error) {
 	log := n.log.With("part", "capture")
-	var sources []sensor.Source
-	for _, c := range n.cfg.Capture {
-		sources = append(sources, sensor.Source{
-			Name: c.Name, Path: c.Pcap, Speed: c.Speed, Repeat: c.Repeat, Interface: c.Interface, Filter: c.Filter,
-			Workers: c.Workers, SnapLen: c.SnapLen, RingBytes: c.RingBytes, Promiscuous: c.Promiscuous,
-		})
-	}
 	files, beside, err := openFiles(n)
 	if err != nil {
 		return nil, err
@@ -56,7 +51,7 @@ func openSensor(n *Node) (*sensor.Sensor, error) {
 		Alarm: n.overloaded,
 	})
 	cfg := sensor.Config{
-		Site: n.site, Node: n.cfg.Node, Intake: n.intake, FoldWindow: n.cfg.FoldWindow, Sources: sources, Logger: log,
+		Site: n.site, Node: n.cfg.Node, Intake: n.intake, FoldWindow: n.cfg.FoldWindow, Logger: log,
 		Pipeline:  pipeline.Config{IgnoreChecksums: !n.cfg.ChecksumValidation, Repairs: repairs(n.cfg.Mirror), Files: files, Frames: func(app flow.App) []string { return n.detect.rules.engine.Frames(app) }},
 		Inspector: func(emit func(*alert.Alert)) pipeline.Inspector { return n.detect.worker(emit) },
 		Judge: func(emit func(*alert.Alert)) sensor.Judge {
@@ -67,16 +62,15 @@ func openSensor(n *Node) (*sensor.Sensor, error) {
 		OpenFile: openFile, OpenInterface: openInterface(n.cfg.Limits.Workers),
 		Events: n.events, Zones: n.known.zones, Assets: n.known.assets, Enrich: n.known.tag, Governor: n.governor, Beside: beside,
 	}
-	if e := n.cfg.Evidence; e.Dir != "" {
-		cfg.Evidence, err = evidence.NewStore(evidence.StoreConfig{
-			Vault: sealfile.Vault{Sealer: n.cred.Sealer}, Dir: e.Dir, FilesMax: e.Files, BytesMax: e.Bytes,
-			Limits: evidence.Limits{RingBytes: int(e.RingBytes), Before: e.Before, After: e.After, Bytes: int(e.CutBytes)},
-		})
-		if err != nil {
-			return nil, err
-		}
-		n.evidence = cfg.Evidence
+	e := n.cfg.Evidence
+	n.evidence, err = evidence.NewStore(evidence.StoreConfig{
+		Vault: sealfile.Vault{Sealer: n.cred.Sealer}, Dir: cmp.Or(e.Dir, filepath.Join(n.cfg.Data, evidenceDir)), FilesMax: e.Files, BytesMax: e.Bytes,
+		Limits: evidence.Limits{RingBytes: int(e.RingBytes), Before: e.Before, After: e.After, Bytes: int(e.CutBytes)},
+	})
+	if err != nil {
+		return nil, err
 	}
+	cfg.Evidence, cfg.EvidenceOff = n.evidence, !n.settings.Evidence()
 	return sensor.New(cfg)
 }
 
@@ -90,6 +84,13 @@ func repairs(m config.Mirror) pipeline.Repairs {
 		r.VLAN = flow.VLANIgnore
 	}
 	return r
+}
+
+func sensorSource(c config.Capture) sensor.Source {
+	return sensor.Source{
+		Name: c.Name, Path: c.Pcap, Speed: c.Speed, Repeat: c.Repeat, Interface: c.Interface, Filter: c.Filter,
+		Workers: c.Workers, SnapLen: c.SnapLen, RingBytes: c.RingBytes, Promiscuous: c.Promiscuous,
+	}
 }
 
 // readZones lists the zones of the configuration and of its file.
@@ -235,11 +236,12 @@ func (n *Node) countLoad() {
 	number(monitor.Counter, "fengsui_shed_flow_bytes_total", "Payload of flows let go because of load.", func(l api.LoadStatus) float64 { return float64(l.FlowBytes) })
 	number(monitor.Gauge, "fengsui_traffic_memory_bytes", "Bytes held for the traffic being read.", func(l api.LoadStatus) float64 { return float64(l.Held) })
 	number(monitor.Counter, "fengsui_traffic_memory_given_way_total", "Times a flow had to let go of what it held because that memory was full.", func(l api.LoadStatus) float64 { return float64(l.GaveWay) })
-	if n.evidenceStatus() == nil {
-		return
-	}
 	evidence := func(kind monitor.Kind, name, help string, read func(*api.EvidenceStatus) uint64) {
-		n.addNumber(kind, name, help, func() uint64 { return read(n.evidenceStatus()) })
+		n.addFamily(monitor.Family{Name: name, Help: help, Kind: kind, Read: func(emit func(float64, ...string)) {
+			if st := n.evidenceStatus(); st != nil {
+				emit(float64(read(st)))
+			}
+		}})
 	}
 	evidence(monitor.Gauge, "fengsui_evidence_files", "Files of alerts' packets on disk.", func(e *api.EvidenceStatus) uint64 { return e.Files })
 	evidence(monitor.Gauge, "fengsui_evidence_bytes", "Size of those files.", func(e *api.EvidenceStatus) uint64 { return e.Bytes })

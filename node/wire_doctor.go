@@ -23,7 +23,7 @@ func (n *Node) openDoctor() error {
 		Shelves: []doctor.Shelf{
 			{Kind: "store", Days: min(c.Store.EventDays, c.Store.LogDays), Dirs: []string{in(storeDir)}},
 			{Kind: "archive", Days: c.History.Days, Dirs: []string{in(archiveDir)}},
-			{Kind: "evidence", Dirs: []string{c.Evidence.Dir, c.Files.Store}},
+			{Kind: "evidence", Dirs: []string{n.evidence.Dir(), c.Files.Store}},
 			{Kind: "ledger", Dirs: []string{in(stateDir), in(raftDir)}},
 			{Kind: "waiting", Dirs: []string{in(eventsDir), in(spoolDir)}},
 		},

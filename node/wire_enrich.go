@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"time"
 
 	"fengsui/capture/asset"
@@ -14,17 +15,17 @@ import (
 	"fengsui/capture/place"
 	"fengsui/capture/zone"
 	"fengsui/federation/durable"
-	"fengsui/node/watch"
 )
 
 // enrichment is what this site knows of addresses. Zones are added where packets are read.
 type enrichment struct {
 	places *place.Table
 	zones  *zone.Table
-	home   func(netip.Addr) bool
 	assets *asset.Live // assets_file, and the directory
 	seen   *asset.Seen
 	file   string
+
+	homeNet atomic.Pointer[func(netip.Addr) bool] // see home
 }
 
 const (
@@ -63,11 +64,8 @@ func (n *Node) openEnrichment() error {
 		k.seen = asset.NewSeen(time.Now())
 	}
 	n.known = k
-	if k.home, err = watch.Inside(n.cfg.HomeNet, n.cfg.Vars); err != nil {
+	if err := k.setHome(n.cfg.HomeNet, n.cfg.Vars); err != nil {
 		return err
-	}
-	if k.home(netip.IPv4Unspecified()) { // "any" suits rules, and does not say whose an address is
-		k.home = netip.Addr.IsPrivate
 	}
 	k.zones, err = openZones(n.cfg)
 	return err

@@ -5,7 +5,6 @@ import (
 	"net/netip"
 	"slices"
 
-	"fengsui/capture/logs/agent"
 	"fengsui/federation/link"
 	"fengsui/node/agent/visit"
 	"fengsui/node/fleet"
@@ -30,10 +29,12 @@ func (n *Node) openHosts() (err error) {
 			n.specimens.Offer(specimens.Sample{Name: s.Path, From: "host", Where: host, Data: s.Content})
 		},
 	}
-	for _, in := range n.cfg.Inputs {
-		if a, ok := in.Run.(*agent.Config); ok {
-			cfg.Events = a.Take
+	cfg.Takes = func() bool { return n.agentInput() != nil }
+	cfg.Events = func(ctx context.Context, host string, batches []byte) error {
+		if a := n.agentInput(); a != nil {
+			return a.Take(ctx, host, batches)
 		}
+		return errNoAgents
 	}
 	if n.hosts, err = fleet.Open(cfg); err != nil {
 		return err

@@ -38,7 +38,7 @@ func inputZone(s string) (*time.Location, error) {
 	return config.ParseZone(s)
 }
 
-// openLogs joins the inputs of the configuration with mapping packs, the event journal and the ledger.
+// openLogs joins inputs with mapping packs, the event journal and the ledger.
 func (n *Node) openLogs() error {
 	cfg := collect.Config{
 		Journal: n.events, Packs: n.packs.packs, Dir: filepath.Join(n.cfg.Data, positionsDir),
@@ -51,27 +51,40 @@ func (n *Node) openLogs() error {
 		n.known.tag(e)
 		n.detect.rules.mark(e)
 	}
-	from := &agents{}
 	n.mesh.link.Handle(link.KindAgent, func(ctx context.Context, s *link.Stream) {
-		if err := from.serve(ctx, s); err != nil && ctx.Err() == nil {
+		if err := n.agents.serve(ctx, s); err != nil && ctx.Err() == nil {
 			n.log.Info("an agent was not served to its end", "error", err)
 		}
 	})
-	for _, in := range n.cfg.Inputs {
-		if a, ok := in.Run.(*agent.Config); ok {
-			a.Streams = from.run
-		}
-		zone, err := inputZone(in.Zone)
-		if err != nil {
-			return fmt.Errorf("input %s: %w", in.Name, err)
-		}
-		if in.Pack != "" && !n.packs.packs.Has(in.Pack) {
-			return fmt.Errorf("input %s: there is no mapping pack %q; `fengsui normalize packs` lists them", in.Name, in.Pack)
-		}
-		cfg.Inputs = append(cfg.Inputs, collect.Input{Name: in.Name, Kind: in.Type, Unit: in.Unit, Pack: in.Pack, Zone: zone, Run: in.Run})
-	}
 	n.logs = collect.New(cfg)
 	return nil
+}
+
+// checkInput finds what the configuration alone cannot tell of an input.
+func (n *Node) checkInput(in config.Input) error {
+	if in.Pack != "" && !n.packs.packs.Has(in.Pack) {
+		return fmt.Errorf("there is no mapping pack %q; `fengsui normalize packs` lists them", in.Pack)
+	}
+	_, err := inputZone(in.Zone)
+	return err
+}
+
+func (n *Node) addInput(ctx context.Context, in config.Input) error {
+	if a, ok := in.Run.(*agent.Config); ok && a.Streams == nil {
+		a.Streams = n.agents.run
+	}
+	zone, _ := inputZone(in.Zone) // checkInput has seen it
+	return n.logs.Add(ctx, collect.Input{Name: in.Name, Kind: in.Type, Unit: in.Unit, Pack: in.Pack, Zone: zone, Run: in.Run})
+}
+
+// agentInput is the input that takes what hosts send, nil while there is none.
+func (n *Node) agentInput() (found *agent.Config) {
+	for _, in := range n.logs.Inputs() {
+		if a, ok := in.Run.(*agent.Config); ok {
+			found = a
+		}
+	}
+	return found
 }
 
 // judgeLogs makes what looks at collected events: the same rules and the same way out as for traffic.

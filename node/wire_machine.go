@@ -63,12 +63,17 @@ func (n *Node) reload() (config.Reloaded, error) {
 	if err == nil {
 		err = CheckConfig(next)
 	}
+	was := n.live.Load()
+	var now *config.Config
+	var r config.Reloaded
+	if err == nil {
+		now, r = was.Reload(next, n.started)
+		r.Failed, err = n.settings.Reload(context.Background(), now)
+	}
 	if err != nil {
 		n.log.Error("the configuration is refused: the node goes on as it was", "error", err)
 		return config.Reloaded{}, api.Problemf(api.CodeRefused, "the node goes on as it was", "%v", err)
 	}
-	was := n.live.Load()
-	now, r := was.Reload(next, n.started)
 	n.live.Store(now)
 	n.log.Info("the configuration was read again", "applied", strings.Join(r.Applied, ","), "needs_restart", strings.Join(r.Restart, ","))
 	if g := now.Governor; g != was.Governor { // else what `uplink limit` has set stays

@@ -106,6 +106,7 @@ func (d *detection) fault(kind string) string {
 // benchFor gives the kinds that judge packets an engine or a firewall of their own.
 func (d *detection) benchFor(kind string) keeper.Bench {
 	book, wall := newRuleBook(d.n.cfg), &trial.Firewall{}
+	book.home.Store(d.rules.home.Load())
 	switch kind {
 	case policy.KindRuleset:
 		return keeper.Bench{Builder: book.signatures(), Worker: book.worker, Cost: func(ctx context.Context) (uint64, error) { return trial.Cost(ctx, book.rules) }}

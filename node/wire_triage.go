@@ -32,7 +32,7 @@ type triagePort struct {
 }
 
 func (n *Node) openTriage() error {
-	p := &triagePort{n: n, rules: &exhibit.Rules{Heads: n.detect.keeper.Heads, Options: n.detect.rules.opt}}
+	p := &triagePort{n: n, rules: &exhibit.Rules{Heads: n.detect.keeper.Heads, Options: n.detect.rules.options}}
 	p.acts = &acts.Log{Site: n.site, Tree: &n.lineage, Ledger: n.table(state.TableActs), Sealer: n.cred.Sealer, Logger: n.log.With("part", "triage")}
 	p.Desk = triage.New(triage.Config{Log: p.acts, Alerts: n.alertFeed(), Settle: n.settle, Blockable: p.blockable, People: p.people, Clocks: n.clocks})
 	n.triage = p
@@ -183,10 +183,10 @@ func (p evidencePort) Open(ctx context.Context, r api.EvidenceRequest) (found io
 			return nil, api.Problemf(api.CodeNotFound, "set files.store to keep files from now on", "this node keeps no files")
 		}
 		found, err = p.n.kept.Open(r.Name)
-	case p.n.evidence == nil:
-		return nil, api.Problemf(api.CodeNotFound, "set evidence.dir to keep packets from now on", "this node keeps no packets")
 	default:
-		found, err = p.n.evidence.Open(r.Name)
+		if found, err = p.n.evidence.Open(r.Name); errors.Is(err, fs.ErrNotExist) && !p.n.settings.Evidence() {
+			return nil, api.Problemf(api.CodeNotFound, "to keep them from now on: fengsui capture evidence on", "this node keeps no packets")
+		}
 	}
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, api.Problemf(api.CodeNotFound, "ask the node that saw it; the oldest files give way to new ones", "nothing under the name %q is on this node", r.Name)

@@ -78,6 +78,7 @@ type Ports struct {
 	Feeds     func(id string) Feeds
 	Hosts     *fleet.Fleet
 	Platforms *platform.Gateway
+	Settings  SettingsPort
 }
 
 // NodePort tells about the node and its surroundings.

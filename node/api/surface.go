@@ -107,7 +107,7 @@ func Handler(ports Ports, log *slog.Logger) http.Handler {
 
 // groups lists the files of calls.
 func groups() []func(*surface) {
-	return []func(*surface){nodeRoutes, directoryRoutes, inventoryRoutes, cloudRoutes, dutyRoutes, notifyRoutes, siteRoutes, policyRoutes, alertRoutes, websiteRoutes, searchRoutes, intelRoutes, evidenceRoutes, specimenRoutes, businessRoutes, dataRoutes, replayRoutes, bookRoutes, loginRoutes, selfRoutes, userRoutes, editingRoutes, builtinRoutes, inspectionRoutes, platformRoutes, hostRoutes, caseRoutes, linkageRoutes, decoyRoutes, registerRoutes, paperRoutes, reportRoutes, weaknessRoutes, riskRoutes}
+	return []func(*surface){nodeRoutes, directoryRoutes, inventoryRoutes, cloudRoutes, dutyRoutes, notifyRoutes, siteRoutes, policyRoutes, alertRoutes, websiteRoutes, searchRoutes, intelRoutes, evidenceRoutes, specimenRoutes, businessRoutes, dataRoutes, replayRoutes, bookRoutes, loginRoutes, selfRoutes, userRoutes, editingRoutes, builtinRoutes, inspectionRoutes, platformRoutes, hostRoutes, caseRoutes, linkageRoutes, decoyRoutes, registerRoutes, paperRoutes, reportRoutes, weaknessRoutes, riskRoutes, settingsRoutes}
 }
 
 // description is the head of the OpenAPI document.

@@ -109,8 +109,9 @@ func beNode(ctx context.Context, f *flags, s settings, self string, hangup <-cha
 func nodeReloadCommand() command {
 	return command{
 		name: "node reload", args: "[--json]", summary: "read the configuration again, and say what needs a restart",
-		help: `Puts log.level, parent.*, governor.link and .upward, backup.* and upgrade.keys into force, and names every other key that has changed. A
-configuration with a mistake changes nothing. SIGHUP does the same and answers in the log.
+		help: `Puts capture.sources, capture.home_net, inputs, console.log_directories, log.level, parent.*, governor.link and .upward, backup.* and upgrade.keys
+into force, and names every other key that has changed. Sources and inputs that have not changed go on undisturbed; one that cannot be opened is named
+and tried again. A configuration with a mistake changes nothing. SIGHUP does the same and answers in the log.
 
     fengsui node reload` + nodeFlagsHelp,
 		run: func(ctx context.Context, e Env, args []string) error {
@@ -128,6 +129,9 @@ configuration with a mistake changes nothing. SIGHUP does the same and answers i
 			}
 			if *f.json {
 				return printJSON(e.Stdout, r)
+			}
+			for _, why := range r.Failed {
+				fmt.Fprintf(e.Stderr, "not opened, and tried again: %s\n", text.Clean(why))
 			}
 			return pairs(e.Stdout, "applied", cmp.Or(strings.Join(r.Applied, ", "), "nothing"), "needs a restart", cmp.Or(strings.Join(r.Restart, ", "), "nothing"))
 		},

@@ -231,7 +231,7 @@ func commands() []command {
 		channelSetCommand(), channelListCommand(), channelRemoveCommand(), notifyRulesCommand(), notifyTestCommand(), notifyListCommand(), notifyConfirmCommand(),
 		captureReplayCommand(),
 		agentCommand(),
-	}, agentCommands(), hostCommands(), []command{
+	}, collectCommands(), agentCommands(), hostCommands(), []command{
 		storeTailCommand(), storeVerifyCommand(), storeBackupCommand(), storeRestoreCommand(), storeMoveCommand(),
 		ledgerBalanceCommand(), ledgerReceiptsCommand(), ledgerExportCommand(), ledgerVerifyCommand(), ledgerResumeCommand(), auditListCommand(), auditVerifyCommand(), auditExportCommand(),
 		uplinkLimitCommand(),

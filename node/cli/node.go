@@ -227,7 +227,7 @@ func writeConfig(e Env, dir, path string, values map[string]string) error {
 			}
 			section, name = s, "  "+rest
 		}
-		if k.Path == "parent.via" || k.Path == "parent.others" || k.Path == "upgrade.keys" {
+		if k.Path == "parent.via" || k.Path == "parent.others" || k.Path == "upgrade.keys" || k.Path == "console.log_directories" {
 			var items []string
 			for _, item := range strings.Split(v, ",") {
 				items = append(items, strconv.Quote(strings.TrimSpace(item)))

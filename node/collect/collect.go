@@ -6,6 +6,7 @@ import (
 	"errors"
 	"log/slog"
 	"runtime"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -65,13 +66,16 @@ type Input struct {
 // Collector runs inputs.
 type Collector struct {
 	cfg            Config
-	inputs         []*input
 	patient, hasty []*desk
 	waiting        atomic.Int32    // desks that wait for the journal
 	broken         atomic.Bool     // the journal has refused what could wait
 	told           atomic.Int64    // when a panic of detection was last written to the log
 	ctx            context.Context // ends when nothing may wait any longer
 	ended          context.Context
+
+	mu      sync.Mutex
+	inputs  []*input // replaced, never changed
+	running *running // nil while Run does not run
 }
 
 // desksPerCore is how many lines may be worked on at once, for each core: one that waits for the disk should not keep a core idle.
@@ -87,7 +91,7 @@ func New(cfg Config) *Collector {
 		c.hasty = append(c.hasty, newDesk(c, false))
 	}
 	for _, in := range cfg.Inputs {
-		c.inputs = append(c.inputs, &input{Input: in, c: c, senders: map[string]*logs.Sender{}, log: cfg.Logger.With("input", in.Name)})
+		c.inputs = append(c.inputs, c.newInput(in))
 	}
 	return c
 }
@@ -108,13 +112,9 @@ func (c *Collector) Run(ctx context.Context) error {
 	defer stop()
 	c.ctx = last
 	all := crew.Group{Stop: cancel}
-	for _, in := range c.inputs {
-		all.Go(func() { in.run(ctx) })
-	}
-	if len(c.inputs) > 0 { // a node without them is not woken ten times a second
-		all.Go(func() { c.tidy(ctx) })
-	}
+	c.setRunning(&running{ctx: ctx, all: &all})
 	<-ctx.Done()
+	c.setRunning(nil)
 	timer := time.AfterFunc(stopPatience, stop)
 	defer timer.Stop()
 	all.Wait()
@@ -180,7 +180,7 @@ const silencesMax = 16
 
 // listen forgets senders that have gone silent, and reports them.
 func (c *Collector) listen(now time.Time) {
-	for _, in := range c.inputs {
+	for _, in := range c.list() {
 		missed := in.forget(now)
 		if more := len(missed) - silencesMax; more > 0 {
 			missed = missed[:silencesMax]
@@ -197,7 +197,7 @@ func (c *Collector) listen(now time.Time) {
 // took counts a line of a sender.
 func (c *Collector) took(from *logs.Sender, size int, now int64) {
 	if from.Took(size, now); from.Back() {
-		for _, in := range c.inputs {
+		for _, in := range c.list() {
 			if in.Name == from.Input {
 				in.remember(from)
 			}
@@ -206,7 +206,7 @@ func (c *Collector) took(from *logs.Sender, size int, now int64) {
 }
 
 func (c *Collector) each(f func(*logs.Sender)) {
-	for _, in := range c.inputs {
+	for _, in := range c.list() {
 		for _, s := range in.all() {
 			f(s)
 		}

@@ -29,6 +29,7 @@ type desk struct {
 	reader *normalize.Reader
 	judge  Judge
 
+	tally []tally // of keepLast
 	batch event.Batch
 	from  []*logs.Sender // of each event of the batch
 	since int64          // when the first came in
@@ -162,6 +163,7 @@ func (d *desk) handOver() error {
 		d.from = d.from[:0]
 		d.turn++
 	}()
+	d.keepLast()
 	err := d.append()
 	if d.patient {
 		d.c.broken.Store(err != nil) // until it works again each line goes alone, so that whoever brings it hears that it was not taken

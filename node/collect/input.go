@@ -30,6 +30,11 @@ type input struct {
 	log *slog.Logger
 
 	opened atomic.Uint32 // spreads goroutines over desks
+	first  chan error    // how the first attempt to open went
+	last   lastLines
+
+	cancel context.CancelFunc // these two under the collector's lock; nil before the start
+	ended  chan struct{}
 
 	mu      sync.Mutex
 	senders map[string]*logs.Sender
@@ -74,7 +79,9 @@ func (in *input) run(ctx context.Context) {
 			in.is(StateDone, nil)
 			return
 		}
+		err = Explain(err)
 		in.is(StateFailed, err)
+		in.tellOpened(err)
 		if time.Since(started) > retryMost {
 			pause = retryFirst
 		}
@@ -198,6 +205,7 @@ func (in *input) Listening(at net.Addr) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	in.at = append(in.at, at.String())
+	in.tellOpened(nil)
 }
 
 // TLS implements logs.Intake.
@@ -223,7 +231,7 @@ type Status struct {
 // Status lists the inputs in the order of the configuration.
 func (c *Collector) Status() []Status {
 	var out []Status
-	for _, in := range c.inputs {
+	for _, in := range c.list() {
 		in.mu.Lock()
 		s := Status{Name: in.Name, Kind: in.Kind, State: cmp.Or(in.state, StateWaiting), At: slices.Clone(in.at), Fault: in.fault}
 		if in.gone.Lines > 0 || len(in.gone.Faults) > 0 {

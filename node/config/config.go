@@ -181,6 +181,7 @@ type Console struct {
 	PassphraseFile string   // console.passphrase_file: of the PKCS#12 file and of the SM2 keys
 	Rate           int      // console.rate: calls a second of one account; 0 = default
 	Directories    []string // console.directories: where people of the console may have backups and exports written and captures read
+	LogDirectories []string // console.log_directories: where people of the console may have log files read
 }
 
 // TLCP names the PEM files of the unit's own pair of SM2 certificates; all "" = a pair of the site's authority.
@@ -235,6 +236,7 @@ func Default() *Config {
 		UpgradeKeys:        []string{},
 		History:            History{Days: 365},
 		Enforce:            Enforce{Mode: EnforceOff, Namespace: NamespaceHost},
+		Console:            Console{LogDirectories: []string{"/var/log"}},
 		Log:                Log{Level: "info", Format: "text"},
 	}
 }

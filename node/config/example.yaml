@@ -37,7 +37,8 @@ adopt: true
 # File whose first line is the passphrase of this node's private key (mode 0600). Leave out for an unencrypted key file.
 passphrase_file: /etc/fengsui/passphrase
 
-# What this node watches. A node without sources serves its site and detects nothing itself.
+# What this node watches. A node without sources serves its site and detects nothing itself. `fengsui node reload` applies changes to sources and home_net.
+# Both can be set in the console or by `fengsui capture` instead; what this file says cannot be changed there.
 capture:
   # Each source is either a network interface (needs CAP_NET_RAW) or a capture file to replay.
   sources:
@@ -107,7 +108,7 @@ packs: /etc/fengsui/packs
 # What placeholders of Sigma rules (expand) mean here, one a line: Administrators = root, admin*. Left out: none, and rules with placeholders are refused.
 sigma_values_file: /etc/fengsui/sigma-values.txt
 
-# Where logs come from: each input is one way in. All of them may say:
+# Where logs come from: each input is one way in. `fengsui node reload` applies changes; the console and `fengsui input` add more. All of them may say:
 #   name       what the input is called. Default: its type. Names differ.
 #   unit       the organization its senders belong to.
 #   pack       the mapping pack its lines are read by. Default: found by each line.
@@ -257,7 +258,7 @@ websites:
 
 # The packets behind each alert: <alert id>.pcapng. The alerts of replays as well.
 evidence:
-  # Directory. Left out: none are kept.
+  # Directory. Left out: none are kept, unless the console or `fengsui capture evidence on` has them kept in the data directory.
   dir: /var/lib/fengsui/evidence
   # Its size, oldest files go first. 0: 1 GiB, 10000 files.
   bytes: 0
@@ -309,6 +310,8 @@ console:
   rate: 0
   # Where people of the console may have backups and exports written, and captures replayed from. Left out: nowhere.
   directories: [/var/backups/fengsui]
+  # Where inputs that are made in the console may read log files. The data directory never is.
+  log_directories: [/var/log]
   # Plain HTTP, which is served on loopback alone: behind a proxy on this machine, and for a first look.
   plain: false
 

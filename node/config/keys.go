@@ -95,6 +95,7 @@ func keys() []key[Config] {
 		{path: "console.passphrase_file", doc: "file with the passphrase of the PKCS#12 file and the SM2 keys", ptr: func(c *Config) any { return &c.Console.PassphraseFile }, check: checkNotEmpty, file: true},
 		{path: "console.rate", doc: "calls a second of one account; 0 = default", ptr: func(c *Config) any { return &c.Console.Rate }},
 		{path: "console.directories", doc: "where the console may write backups and exports and read captures", ptr: func(c *Config) any { return &c.Console.Directories }, check: checkAbsolute},
+		{path: "console.log_directories", doc: "where inputs that are made in the console may read log files", ptr: func(c *Config) any { return &c.Console.LogDirectories }, check: checkAbsolute},
 		{path: "console.plain", doc: "without TLS, on loopback alone", ptr: func(c *Config) any { return &c.Console.Plain }},
 		{path: "metrics.listen", doc: "TCP address for Prometheus metrics and health", ptr: func(c *Config) any { return &c.Metrics.Listen }, check: checkMetrics},
 		{path: "log.level", doc: "debug, info, warn or error", ptr: func(c *Config) any { return &c.Log.Level }, check: oneOf("debug", "info", "warn", "error")},

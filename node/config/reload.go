@@ -11,12 +11,16 @@ import (
 // live lists the keys that a running node takes over.
 var live = []string{
 	"parent.via", "parent.others", "governor.link", "governor.upward", "backup.every", "backup.dir", "backup.parent", "backup.quota", "upgrade.keys", "log.level",
+	"capture.home_net", "console.log_directories",
 }
+
+func isLive(path string) bool { return slices.Contains(live, path) }
 
 // Reloaded tells what became of the keys that have changed.
 type Reloaded struct {
 	Applied []string `json:"applied"`
 	Restart []string `json:"restart" doc:"in force only after a restart"`
+	Failed  []string `json:"failed,omitempty" doc:"sources and inputs that could not be opened, with the cause; they are tried again"`
 }
 
 // Reload returns the configuration of a node that has run with c since started, once it has taken from next what it can. A key also counts as changed when the
@@ -26,23 +30,31 @@ func (c *Config) Reload(next *Config, started time.Time) (*Config, Reloaded) {
 	for _, k := range keys() {
 		same := dumpValue(k.ptr(c)) == dumpValue(k.ptr(next))
 		switch {
-		case !same && slices.Contains(live, k.path):
+		case !same && isLive(k.path):
 			reflect.ValueOf(k.ptr(&merged)).Elem().Set(reflect.ValueOf(k.ptr(next)).Elem())
 			r.Applied = append(r.Applied, k.path)
 		case !same, k.file && writtenSince(k.ptr(c), started):
 			r.Restart = append(r.Restart, k.path)
 		}
 	}
+	fixed := len(r.Applied)
 	for path, dump := range map[string]func(*Config, *strings.Builder){
 		sourcesPath: (*Config).dumpSources, zonesPath: (*Config).dumpZones, inputsPath: (*Config).dumpInputs, sharePath: (*Config).dumpShares,
 	} {
 		var was, is strings.Builder
 		dump(c, &was)
 		dump(next, &is)
-		if was.String() != is.String() {
+		switch {
+		case was.String() == is.String():
+		case path == sourcesPath || path == inputsPath:
+			r.Applied = append(r.Applied, path)
+		default:
 			r.Restart = append(r.Restart, path)
 		}
 	}
+	merged.Capture, merged.Inputs = next.Capture, next.Inputs
+	merged.given = slices.Concat(slices.DeleteFunc(slices.Clone(c.given), isLive), slices.DeleteFunc(slices.Clone(next.given), func(k string) bool { return !isLive(k) }))
+	slices.Sort(r.Applied[fixed:])
 	slices.Sort(r.Restart)
 	return &merged, r
 }

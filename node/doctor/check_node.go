@@ -69,7 +69,9 @@ func buffers(f *facts) finding {
 
 func rights(f *facts) finding {
 	var lacking []string
-	if f.capabilities&capNetRaw == 0 && slices.ContainsFunc(f.config.Capture, func(c config.Capture) bool { return c.Interface != "" }) {
+	captures := slices.ContainsFunc(f.config.Capture, func(c config.Capture) bool { return c.Interface != "" }) ||
+		slices.ContainsFunc(f.Status.Capture, func(c api.CaptureStatus) bool { return c.Kind == "interface" && c.Error != "" }) // added since
+	if f.capabilities&capNetRaw == 0 && captures {
 		lacking = append(lacking, "CAP_NET_RAW")
 	}
 	if f.capabilities&capNetAdmin == 0 && f.config.Enforce.Mode != config.EnforceOff {

@@ -70,6 +70,6 @@ func missing(answer *query.Answer, a *api.Alert) error {
 			return api.Problemf(api.CodeRefused, "", "%s does not give it: %s", a.Origin, s.GetText())
 		}
 	}
-	return api.Problemf(api.CodeNotFound, "packets are kept where evidence.dir is set, from the end of their flow until they give way to newer ones",
+	return api.Problemf(api.CodeNotFound, "where keeping evidence is switched on, packets are kept from the end of their flow until they give way to newer ones",
 		"%s/%s has no evidence of this alert", a.Origin, a.Sensor)
 }

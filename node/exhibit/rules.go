@@ -42,7 +42,7 @@ const textsMax = 1024
 // Rules finds rules in the policies of a site.
 type Rules struct {
 	Heads   func() ([]policy.Head, error)
-	Options signature.Options // as the node compiles
+	Options func() signature.Options // as the node compiles; nil: the defaults
 
 	mu       sync.Mutex
 	versions string // of the documents that texts are from
@@ -170,7 +170,10 @@ func (r *Rules) try(ctx context.Context, req *request, e *api.Exhibit) error {
 		if err != nil {
 			return err
 		}
-		options := r.Options
+		var options signature.Options
+		if r.Options != nil {
+			options = r.Options()
+		}
 		options.Names = &signature.Names{} // those of the running engine hold its data sets
 		// A rule that is gone explains nothing; the packets are given all the same.
 		if explainer, err = signature.NewExplainer([]signature.Source{{Name: "rule", Text: text}}, options, req.Rule.GID, req.Rule.SID); err == nil {

@@ -46,7 +46,7 @@ func (f *Fleet) Overview() (o Overview, err error) {
 	if o.Here, _, err = f.figuresNow(); err != nil {
 		return o, err
 	}
-	o.Pace, o.Events = Pace(o.Here.Hosts), f.cfg.Events != nil
+	o.Pace, o.Events = Pace(o.Here.Hosts), f.takesEvents()
 	err = f.figures.Each("", figuresKey, func(it shelf.Item[Figures]) bool {
 		if v := it.Value; it.Origin != f.cfg.Site && v.Hosts > 0 {
 			v.Site, v.At, v.Trend = it.Origin.String(), it.At, v.Trend[max(0, len(v.Trend)-trendDays-recentKept):]

@@ -44,6 +44,7 @@ type Config struct {
 
 	// Those who are told what hosts report. Each may be nil.
 	Events  func(ctx context.Context, host string, batches []byte) error
+	Takes   func() bool // whether Events takes any now; nil: always
 	Survey  vuln.Intake
 	Sighted func(...asset.Sighting) error
 	Sample  func(host string, s *visit.Sample)
@@ -192,4 +193,9 @@ func (f *Fleet) raise(host string, s *Status, rule, subject string, severity int
 		Detector: Detector, Rule: rule, Indicator: subject, Class: "Host security", Severity: severity, Entity: "host:" + host, Dst: netip.AddrPortFrom(at, 0),
 		Msg: host + ": " + text, Metadata: map[string][]string{"title_zh": {host + "：" + chinese}},
 	})
+}
+
+// takesEvents tells whether hosts are to send their processes, connections and logs.
+func (f *Fleet) takesEvents() bool {
+	return f.cfg.Events != nil && (f.cfg.Takes == nil || f.cfg.Takes())
 }

@@ -126,7 +126,7 @@ func Pace(hosts int) time.Duration {
 
 func (f *Fleet) talk(ctx context.Context, conn net.Conn, m *Member, from netip.Addr) error {
 	due := time.Since(m.KeySince) > renewAfter
-	if err := visit.Write(conn, visit.Welcome{Findings: f.statusOf(m).Findings, Renew: due, Events: f.cfg.Events != nil}); err != nil {
+	if err := visit.Write(conn, visit.Welcome{Findings: f.statusOf(m).Findings, Renew: due, Events: f.takesEvents()}); err != nil {
 		return err
 	}
 	var r visit.Report
@@ -162,7 +162,7 @@ func (f *Fleet) talk(ctx context.Context, conn net.Conn, m *Member, from netip.A
 		}
 	}
 	f.visits.Add(1)
-	if err := visit.Write(conn, answer); err != nil || f.cfg.Events == nil || answer.Order != nil {
+	if err := visit.Write(conn, answer); err != nil || !f.takesEvents() || answer.Order != nil {
 		return err
 	}
 	return f.takeEvents(ctx, conn, m.ID)

@@ -99,8 +99,9 @@ type Applier struct {
 	builders map[string]Builder
 	log      *slog.Logger
 
-	mu   sync.Mutex
-	last map[string]result // by kind
+	mu      sync.Mutex
+	last    map[string]result // by kind
+	forgets int               // calls of Forget
 }
 
 type result struct {
@@ -164,6 +165,7 @@ func (a *Applier) ApplyKind(ctx context.Context, kind string, heads []Head) ([]V
 	print := fingerprint(mine)
 	a.mu.Lock()
 	res, known := a.last[kind]
+	forgets := a.forgets
 	a.mu.Unlock()
 	if known && res.fingerprint == print && !res.failed {
 		return res.verdicts, nil
@@ -175,16 +177,18 @@ func (a *Applier) ApplyKind(ctx context.Context, kind string, heads []Head) ([]V
 	fresh.fingerprint = print
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	fresh.failed = fresh.failed || forgets != a.forgets // built before a setting changed
 	a.last[kind] = fresh
 	return fresh.verdicts, nil
 }
 
-// Forget makes the next call for each kind put its documents into force anew, though they have not changed.
-func (a *Applier) Forget() {
+// Forget makes the next call for these kinds, or for all, put their documents into force anew, though they have not changed.
+func (a *Applier) Forget(kinds ...string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	a.forgets++
 	for kind, res := range a.last {
-		res.failed = true
+		res.failed = res.failed || len(kinds) == 0 || slices.Contains(kinds, kind)
 		a.last[kind] = res
 	}
 }

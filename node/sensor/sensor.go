@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"fengsui/analyze/alert"
@@ -67,6 +68,7 @@ type Config struct {
 	Assets        asset.Directory                                                 // nil: alerts do not name what they are about
 	Enrich        func(e *event.Event)                                            // adds what is known of an event's addresses; nil: nothing
 	Evidence      *evidence.Store                                                 // nil: no packets are kept; closed when Run ends
+	EvidenceOff   bool                                                            // none are kept until KeepEvidence says so
 	Events        Events                                                          // nil: flows, transactions, files and anomalies are not kept
 	Governor      *governor.Governor                                              // nil: nothing is shed; run by Run
 	Beside        []Task                                                          // run by Run for as long as a worker may need them
@@ -75,10 +77,15 @@ type Config struct {
 
 // Sensor runs sources and replays.
 type Sensor struct {
-	cfg     Config
-	sources []*watched
-	total   totals
-	logs    *outlet // of what is found in events that others collect
+	cfg   Config
+	total totals
+	logs  *outlet // of what is found in events that others collect
+
+	recording atomic.Bool // new workers keep evidence
+
+	sourcesMu sync.Mutex
+	sources   []*watched // replaced, never changed
+	running   *running   // nil while no source may start
 
 	sample recent.Sample
 	begun  chan struct{} // closed by Run
@@ -109,8 +116,9 @@ func New(cfg Config) (*Sensor, error) {
 	s := &Sensor{cfg: cfg, workers: map[*worker]bool{}, begun: make(chan struct{})}
 	s.logs = newOutlet(context.Background(), s, nil)
 	for _, c := range cfg.Sources {
-		s.sources = append(s.sources, &watched{Source: c, state: "starting"})
+		s.sources = append(s.sources, newWatched(c))
 	}
+	s.recording.Store(cfg.Evidence != nil && !cfg.EvidenceOff)
 	return s, nil
 }
 
@@ -130,9 +138,7 @@ func (s *Sensor) Run(ctx context.Context) error {
 			}
 		})
 	}
-	for _, w := range s.sources {
-		sources.Go(func() { s.supervise(ctx, w) })
-	}
+	s.setRunning(&running{ctx, &sources})
 	if s.cfg.Governor != nil {
 		sources.Go(func() {
 			if err := s.cfg.Governor.Run(ctx); err != nil {
@@ -148,6 +154,7 @@ func (s *Sensor) Run(ctx context.Context) error {
 			s.logs.advance(now)
 		}
 	}
+	s.setRunning(nil)
 	sources.Wait()
 	s.mu.Lock()
 	s.base = nil // no replay starts any more
@@ -188,6 +195,11 @@ func (s *Sensor) Flush() { s.logs.flush() }
 // watched is a configured source and how it is doing.
 type watched struct {
 	Source
+	last  lastPackets
+	first chan error // how the first attempt to open went
+
+	cancel context.CancelFunc // these two under sourcesMu; nil before the start
+	ended  chan struct{}
 
 	mu     sync.Mutex
 	state  string
@@ -222,6 +234,7 @@ func (s *Sensor) supervise(ctx context.Context, w *watched) {
 	for wait := retryFirst; ; wait = min(2*wait, retryMost) {
 		began := time.Now()
 		err := s.runSource(ctx, w)
+		w.tellOpened(err)
 		switch {
 		case ctx.Err() != nil:
 			w.set("stopped", nil, nil, nil)
@@ -271,7 +284,7 @@ func (s *Sensor) runSource(ctx context.Context, w *watched) error {
 	errs := make(chan error, len(runs))
 	for _, src := range runs {
 		go func() { // waited for below
-			err := s.pump(ctx, src, s.newWorker(w.Name, out), out)
+			err := s.pump(ctx, sampled{src, w}, s.newWorker(w.Name, out), out)
 			cancel() // one worker of an interface that ends takes the others with it: they share the traffic
 			errs <- err
 		}()
@@ -324,8 +337,8 @@ func (s *Sensor) Counts() (raised, emitted uint64) {
 
 // Sources tells how the configured sources are doing.
 func (s *Sensor) Sources() []api.CaptureStatus {
-	list := make([]api.CaptureStatus, 0, len(s.sources))
-	for _, w := range s.sources {
+	list := []api.CaptureStatus{}
+	for _, w := range s.list() {
 		w.mu.Lock()
 		c := w.before
 		for _, r := range w.runs {

@@ -32,7 +32,7 @@ type worker struct {
 func (s *Sensor) newWorker(name string, out *outlet) *worker {
 	w := &worker{tap: s.sample.NewTap()}
 	var list []pipeline.Inspector
-	if s.cfg.Evidence != nil {
+	if s.recording.Load() {
 		w.rec = s.cfg.Evidence.NewRecorder()
 		list = append(list, w.rec) // first: a frame belongs to its flow before an alert asks for it
 	}
@@ -124,7 +124,7 @@ func addShed(a, b pipeline.ShedStats) pipeline.ShedStats {
 
 // Evidence tells what was kept of alerts' packets; false when none are kept.
 func (s *Sensor) Evidence() (evidence.Stats, bool) {
-	if s.cfg.Evidence == nil {
+	if !s.recording.Load() {
 		return evidence.Stats{}, false
 	}
 	return s.cfg.Evidence.Stats(), true

@@ -48,6 +48,19 @@ type Book struct {
 	loaded  bool // the issued ones have been built: a detector made earlier would forget their baselines
 }
 
+// SetHomeNet changes HomeNet for the scenarios that are built from now on.
+func (b *Book) SetHomeNet(homeNet string) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.HomeNet = homeNet
+}
+
+func (b *Book) homeNet() string {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.HomeNet
+}
+
 // Inside reads which addresses are a site's own.
 func Inside(homeNet string, vars map[string]string) (func(netip.Addr) bool, error) {
 	set, err := address.Parse(cmp.Or(vars["HOME_NET"], homeNet), func(name string) (string, bool) {
@@ -88,7 +101,7 @@ type Scenarios struct{ *Book }
 func (b Scenarios) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var list []*scenario.Scenario
 	refused := map[policy.Key]string{}
-	_, err := Inside(b.HomeNet, b.Vars)
+	_, err := Inside(b.homeNet(), b.Vars)
 	for _, d := range fromAbove(docs) {
 		var reasons []string
 		if list, reasons = Read(list, sigma.Unbundle(d.Name, d.Body), rule.Options{Values: b.Values}); err != nil {

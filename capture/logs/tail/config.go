@@ -16,6 +16,8 @@ import (
 type Config struct {
 	Paths []string
 	Rules
+
+	scope *Scope // nil: any file
 }
 
 // Rules say how files are read, wherever they lie.
@@ -95,6 +97,9 @@ func (r *Rules) Check() string {
 
 // Run implements logs.Input.
 func (c *Config) Run(ctx context.Context, in logs.Intake) error {
+	if c.scope != nil {
+		return Follow(ctx, in, confined{local(c.Paths), c.scope}, c.Rules)
+	}
 	return Follow(ctx, in, local(c.Paths), c.Rules)
 }
 

@@ -89,6 +89,12 @@ func (b bells) ring() {
 	}
 }
 
+// Rebuild has the documents of some kinds put into force anew: a setting that they are built with has changed.
+func (k *Keeper) Rebuild(kinds ...string) {
+	k.cfg.Applier.Forget(kinds...)
+	k.wakes.ring()
+}
+
 // Run works until ctx ends, and then returns nil. Each kind has a loop of its own: a block list does not wait while rules are compiled.
 func (k *Keeper) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)

@@ -15,7 +15,16 @@ import (
 // Bench is where drafts are judged.
 type Bench struct {
 	Options signature.Options // the site's variables; without Names, which would be shared
+	HomeNet func() string     // takes the place of that in Options; may be nil
 	running sync.Mutex
+}
+
+func (b *Bench) options() signature.Options {
+	o := b.Options
+	if b.HomeNet != nil {
+		o.HomeNet = b.HomeNet()
+	}
+	return o
 }
 
 // OneLine writes a draft as it stands in a rule set.
@@ -56,7 +65,7 @@ func sources(draft string) []signature.Source {
 
 // Check lists what a node would refuse the rule for.
 func (b *Bench) Check(draft string) []api.RuleMistake {
-	set, refusals := signature.Compile(sources(draft), b.Options)
+	set, refusals := signature.Compile(sources(draft), b.options())
 	if set.Len() == 0 && len(refusals) == 0 {
 		return []api.RuleMistake{{Line: 1, Column: 1, Reason: "there is no rule here"}}
 	}

@@ -1,0 +1,64 @@
+package tail
+
+import (
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+)
+
+// Scope limits which files an input reads, wherever its patterns and symbolic links lead.
+type Scope struct {
+	Within []string // directories; a file must lie below one of them
+	Except []string // files and directories that are never read
+}
+
+// Confine makes the input read only what the scope allows.
+func (c *Config) Confine(s Scope) { c.scope = &s }
+
+// locate follows the links in a path that exists, and returns the allowed directory in which it ends and its name there.
+func (s *Scope) locate(path string) (dir, name string, err error) {
+	target, err := filepath.EvalSymlinks(path)
+	if err != nil {
+		return "", "", err
+	}
+	below := func(d string) bool {
+		if dir, err = filepath.EvalSymlinks(d); err != nil {
+			return false
+		}
+		name, err = filepath.Rel(dir, target)
+		return err == nil && filepath.IsLocal(name)
+	}
+	if slices.ContainsFunc(s.Except, below) || !slices.ContainsFunc(s.Within, below) {
+		return "", "", fmt.Errorf("%s is outside the directories that this input may read: %w", path, fs.ErrPermission)
+	}
+	return dir, name, nil
+}
+
+// Allows tells whether a path exists and may be read.
+func (s *Scope) Allows(path string) bool {
+	_, _, err := s.locate(path)
+	return err == nil
+}
+
+// confined is the files of this machine within a scope.
+type confined struct {
+	local
+	scope *Scope
+}
+
+// List implements Place.
+func (c confined) List() ([]Entry, error) {
+	list, err := c.local.List()
+	return slices.DeleteFunc(list, func(e Entry) bool { return !c.scope.Allows(e.Path) }), err
+}
+
+// Open implements Place. A link that is put in the file's place meanwhile cannot lead out of the directory.
+func (c confined) Open(path string) (File, error) {
+	dir, name, err := c.scope.locate(path)
+	if err != nil {
+		return nil, err
+	}
+	return os.OpenInRoot(dir, name)
+}

@@ -1,0 +1,172 @@
+package config
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Values are the keys of one capture source or input with their values, as JSON has them: text, number, true or false, or a list of texts.
+type Values map[string]any
+
+// Text returns the value of a key if it is text.
+func (v Values) Text(name string) string {
+	s, _ := v[name].(string)
+	return s
+}
+
+// interfaceKeys are the keys of a source that is an interface.
+func interfaceKeys() []key[Capture] {
+	return slices.DeleteFunc(sourceKeys(), func(k key[Capture]) bool { return k.path == "pcap" || k.path == "speed" || k.path == "repeat" })
+}
+
+// ParseInterface reads an entry of capture.sources that names an interface.
+func ParseInterface(v Values) (Capture, error) {
+	s := Capture{Speed: 1, Repeat: 1, Promiscuous: true}
+	if err := setValues(interfaceKeys(), &s, "", v); err != nil {
+		return s, err
+	}
+	if s.Interface == "" {
+		return s, errors.New("interface is not given; `fengsui capture interfaces` lists those of this machine")
+	}
+	s.Name = cmp.Or(s.Name, s.Interface)
+	return s, nil
+}
+
+// ParseInput reads an entry of inputs. Relative file names are relative to dir.
+func ParseInput(v Values, dir string) (Input, error) {
+	var in Input
+	i := slices.Index(transportNames(), v.Text("type"))
+	if i < 0 {
+		return in, fmt.Errorf("type: %s is not one of %s", quote(v.Text("type")), strings.Join(transportNames(), ", "))
+	}
+	in.Run = transports()[i].open()
+	if err := setValues(in.keys(), &in, dir, v); err != nil {
+		return in, err
+	}
+	if why := in.Run.Check(); why != "" {
+		return in, errors.New(why)
+	}
+	in.Name = cmp.Or(in.Name, in.Type)
+	return in, nil
+}
+
+func (in *Input) keys() []key[Input] { return append(inputKeys(), settingKeys(in.Run.Settings())...) }
+
+// Values returns every setting that is not empty, defaults too.
+func (in Input) Values() Values { return valuesOf(in.keys(), &in) }
+
+// Files returns the settings that name a file, set or not.
+func (in Input) Files() map[string]string {
+	out := map[string]string{}
+	for _, s := range in.Run.Settings() {
+		if name, ok := s.To.(*string); ok && s.File {
+			out[s.Name] = *name
+		}
+	}
+	return out
+}
+
+// Values returns every setting that is not empty, defaults too.
+func (s Capture) Values() Values {
+	if s.Interface != "" {
+		return valuesOf(interfaceKeys(), &s)
+	}
+	return valuesOf(slices.DeleteFunc(sourceKeys(), func(k key[Capture]) bool {
+		return slices.Contains([]string{"workers", "snaplen", "ring", "promiscuous"}, k.path)
+	}), &s)
+}
+
+// Given tells whether the file, the environment or a flag has set a key.
+func (c *Config) Given(path string) bool { return slices.Contains(c.given, path) }
+
+func setValues[T any](fields []key[T], into *T, dir string, v Values) error {
+	for _, name := range slices.Sorted(maps.Keys(v)) {
+		i := slices.IndexFunc(fields, func(k key[T]) bool { return k.path == name })
+		if i < 0 {
+			hint := "keys here are " + strings.Join(names(fields), ", ")
+			if near := Nearest(name, names(fields)); near != "" {
+				hint = "did you mean " + near + "?"
+			}
+			return fmt.Errorf("%s: unknown key; %s", quote(name), hint)
+		}
+		if complaint := setValue(fields[i], into, dir, v[name]); complaint != "" {
+			return fmt.Errorf("%s: %s", name, complaint)
+		}
+	}
+	return nil
+}
+
+func setValue[T any](k key[T], into *T, dir string, value any) string {
+	var text string
+	switch v := value.(type) {
+	case string:
+		text = v
+	case bool:
+		text = strconv.FormatBool(v)
+	case int:
+		text = strconv.Itoa(v)
+	case float64:
+		text = strconv.FormatFloat(v, 'f', -1, 64)
+	case []any:
+		return setList(k, into, v)
+	default:
+		return "is not text, a number, true or false, or a list of texts"
+	}
+	if complaint := setText(k, into, dir, text); complaint != "" {
+		return quote(text) + " " + complaint
+	}
+	return ""
+}
+
+func setList[T any](k key[T], into *T, items []any) string {
+	p, ok := k.ptr(into).(*[]string)
+	if !ok {
+		return "is a list, want one value"
+	}
+	list := make([]string, len(items))
+	for i, item := range items {
+		if list[i], ok = item.(string); !ok {
+			return fmt.Sprintf("item %d is not text", i+1)
+		}
+		if complaint := k.check(list[i]); complaint != "" {
+			return quote(list[i]) + " " + complaint
+		}
+	}
+	*p = list
+	return ""
+}
+
+func valuesOf[T any](fields []key[T], of *T) Values {
+	out := Values{}
+	for _, k := range fields {
+		switch p := k.ptr(of).(type) {
+		case *string:
+			if *p != "" {
+				out[k.path] = *p
+			}
+		case *bool:
+			out[k.path] = *p
+		case *int:
+			out[k.path] = *p
+		case *float64:
+			out[k.path] = *p
+		case *int64, *time.Duration:
+			out[k.path] = dumpValue(p)
+		case *[]string:
+			var list []any
+			for _, item := range *p {
+				list = append(list, item)
+			}
+			if list != nil {
+				out[k.path] = list
+			}
+		}
+	}
+	return out
+}

@@ -1,0 +1,131 @@
+package sensor
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+)
+
+// running is what sources are started with while Run runs.
+type running struct {
+	ctx context.Context
+	all *sync.WaitGroup
+}
+
+// openWait is how long Add waits for a source to open or to fail.
+const openWait = 10 * time.Second
+
+func newWatched(c Source) *watched {
+	return &watched{Source: c, state: "starting", first: make(chan error, 1)}
+}
+
+// tellOpened passes on how the first attempt to open went.
+func (w *watched) tellOpened(err error) {
+	select {
+	case w.first <- err:
+	default:
+	}
+}
+
+// list returns the sources as they are now; the slice is never changed.
+func (s *Sensor) list() []*watched {
+	s.sourcesMu.Lock()
+	defer s.sourcesMu.Unlock()
+	return s.sources
+}
+
+func (s *Sensor) named(name string) *watched {
+	list := s.list()
+	if i := slices.IndexFunc(list, func(w *watched) bool { return w.Name == name }); i >= 0 {
+		return list[i]
+	}
+	return nil
+}
+
+// setRunning starts all sources, or with nil lets none start any more.
+func (s *Sensor) setRunning(r *running) {
+	s.sourcesMu.Lock()
+	defer s.sourcesMu.Unlock()
+	s.running = r
+	for _, w := range s.sources {
+		s.start(w)
+	}
+}
+
+// start runs a source if the sensor runs, and tells whether it does; called with sourcesMu held.
+func (s *Sensor) start(w *watched) bool {
+	if s.running == nil {
+		return false
+	}
+	ctx, cancel := context.WithCancel(s.running.ctx)
+	ended := make(chan struct{})
+	w.cancel, w.ended = cancel, ended
+	s.running.all.Go(func() {
+		defer close(ended)
+		defer cancel()
+		s.supervise(ctx, w)
+	})
+	return true
+}
+
+// stop ends a source and waits for it: its flows end, and their alerts come out.
+func (s *Sensor) stop(w *watched) {
+	s.sourcesMu.Lock()
+	cancel, ended := w.cancel, w.ended
+	s.sourcesMu.Unlock()
+	if cancel != nil {
+		cancel()
+		<-ended
+	}
+}
+
+// Add takes one more source. While the sensor runs, it returns why the source could not be opened; an interface stays and is tried again. Add, Remove and
+// KeepEvidence must not be called at the same time.
+func (s *Sensor) Add(ctx context.Context, c Source) error {
+	w := newWatched(c)
+	s.sourcesMu.Lock()
+	s.sources = append(slices.Clip(s.sources), w)
+	started := s.start(w)
+	s.sourcesMu.Unlock()
+	if !started {
+		return nil
+	}
+	select {
+	case err := <-w.first:
+		return err
+	case <-time.After(openWait):
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// Remove ends the source that has these settings.
+func (s *Sensor) Remove(c Source) {
+	list := s.list()
+	i := slices.IndexFunc(list, func(w *watched) bool { return w.Source == c })
+	if i < 0 {
+		return
+	}
+	s.stop(list[i])
+	s.sourcesMu.Lock()
+	defer s.sourcesMu.Unlock()
+	s.sources = slices.Delete(slices.Clone(list), i, i+1)
+}
+
+// KeepEvidence says whether the packets behind alerts are kept. Interfaces are opened anew for it; files that are being read go on as they began.
+func (s *Sensor) KeepEvidence(on bool) {
+	on = on && s.cfg.Evidence != nil
+	if s.recording.Swap(on) == on {
+		return
+	}
+	for _, w := range s.list() {
+		if w.Interface != "" {
+			s.stop(w)
+			s.sourcesMu.Lock()
+			s.start(w)
+			s.sourcesMu.Unlock()
+		}
+	}
+}

@@ -1,0 +1,106 @@
+package sensor
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	"fengsui/capture/packet"
+	"fengsui/capture/source"
+	"fengsui/node/api"
+)
+
+const (
+	packetsKept = 20  // of a source; a worker adds at most as many in a second
+	headBytes   = 160 // of a frame: enough for its headers
+)
+
+// lastPackets are the beginnings of some of a source's newest frames, to show that it works.
+type lastPackets struct {
+	mu   sync.Mutex
+	ring [packetsKept]head
+	next int
+}
+
+type head struct {
+	at           time.Time
+	link         packet.LinkType
+	size, length int
+	data         [headBytes]byte
+}
+
+// offer never waits: a frame that meets another worker or a reader is left out.
+func (l *lastPackets) offer(f *source.Frame) {
+	if !l.mu.TryLock() {
+		return
+	}
+	h := &l.ring[l.next]
+	h.at, h.link, h.length, h.size = f.Time, f.Link, f.OrigLen, copy(h.data[:], f.Data)
+	l.next = (l.next + 1) % packetsKept
+	l.mu.Unlock()
+}
+
+// sampled is a source that says when it has opened, and leaves some of its frames with what watches it.
+type sampled struct {
+	source.Source
+	of *watched
+}
+
+// Run implements source.Source.
+func (s sampled) Run(ctx context.Context, emit func(*source.Frame) error) error {
+	second, left, opened := int64(0), packetsKept, false
+	return s.Source.Run(ctx, func(f *source.Frame) error {
+		if now := f.Time.Unix(); now != second {
+			if second, left = now, packetsKept; !opened {
+				opened = true
+				s.of.tellOpened(nil)
+			}
+		}
+		if left > 0 && len(f.Data) > 0 {
+			left--
+			s.of.last.offer(f)
+		}
+		return emit(f)
+	})
+}
+
+// Last returns the headers of some of a source's newest packets, the newest first; false when there is no such source.
+func (s *Sensor) Last(name string) ([]api.LastPacket, bool) {
+	w := s.named(name)
+	if w == nil {
+		return nil, false
+	}
+	w.last.mu.Lock()
+	heads := slices.Concat(w.last.ring[w.last.next:], w.last.ring[:w.last.next])
+	w.last.mu.Unlock()
+	out := []api.LastPacket{}
+	for _, h := range slices.Backward(heads) {
+		if h.size > 0 {
+			out = append(out, h.shown())
+		}
+	}
+	return out, true
+}
+
+func (h *head) shown() api.LastPacket {
+	var p packet.Packet
+	frame := make([]byte, max(h.size, min(h.length, 1<<18))) // zeros stand for what was not kept
+	copy(frame, h.data[:h.size])
+	p.Decode(h.at, frame, len(frame), h.link)
+	out := api.LastPacket{Time: h.at, Length: h.length, Protocol: "other"}
+	if p.VLANs > 0 {
+		out.VLAN = p.VLAN[p.VLANs-1]
+	}
+	const arp = 0x0806
+	switch {
+	case p.Src.IsValid():
+		out.Protocol = cmp.Or(map[packet.Proto]string{1: "ICMP", 6: "TCP", 17: "UDP", 47: "GRE", 58: "ICMPv6"}[p.Proto], "IP "+strconv.Itoa(int(p.Proto)))
+		out.SrcIP, out.SrcPort, out.DestIP, out.DestPort = p.Src.String(), p.SrcPort, p.Dst.String(), p.DstPort
+	case p.EtherType == arp:
+		out.Protocol = "ARP"
+	}
+	return out
+}

@@ -1,0 +1,147 @@
+package settings
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"fengsui/node/api"
+	"fengsui/node/config"
+)
+
+// Limits of what is stored.
+const (
+	sourcesMax   = 32
+	inputsMax    = 64
+	fileBytesMax = 256 << 10
+)
+
+// PutSource adds a capture interface, or replaces the settings of one.
+func (m *Manager) PutSource(ctx context.Context, c api.CollectChange) (api.Collected, error) {
+	values := named(c)
+	source, err := config.ParseInterface(values)
+	if err != nil {
+		return api.Collected{}, api.Problemf(api.CodeBadRequest, "", "%v", err)
+	}
+	if len(c.Files) > 0 {
+		return api.Collected{}, api.Problemf(api.CodeBadRequest, "", "a capture source takes no files")
+	}
+	err = m.change(ctx, func(was *state, s *stored) (string, error) {
+		if err := place(was.sources, kindSource, c.Name, source.Name, sourcesMax); err != nil {
+			return "", err
+		}
+		others := slices.DeleteFunc(slices.Clone(was.sources), func(it item) bool { return it.origin == api.OriginAPI && it.name == c.Name })
+		if err := clash(others, sourceItem(api.OriginAPI, source)); err != nil {
+			return "", api.Problemf(api.CodeConflict, "", "%v", err)
+		}
+		s.Sources = with(s.Sources, c.Name, entry{Name: source.Name, Settings: values})
+		return kindSource + " " + source.Name, nil
+	})
+	return find(m.Settings().Sources, source.Name), err
+}
+
+// PutInput adds a log input, or replaces the settings of one.
+func (m *Manager) PutInput(ctx context.Context, c api.CollectChange) (api.Collected, error) {
+	values := named(c)
+	for key, text := range c.Files {
+		if len(text) > fileBytesMax {
+			return api.Collected{}, api.Problemf(api.CodeTooLarge, "", "the text of %.40q is larger than %d KiB", key, fileBytesMax>>10)
+		}
+		values[key] = filesDir // stands for the file until all is checked
+	}
+	in, err := config.ParseInput(values, m.dir)
+	if err != nil {
+		return api.Collected{}, api.Problemf(api.CodeBadRequest, "", "%v", err)
+	}
+	err = m.change(ctx, func(was *state, s *stored) (string, error) {
+		if err := place(was.inputs, kindInput, c.Name, in.Name, inputsMax); err != nil {
+			return "", err
+		}
+		others := slices.DeleteFunc(slices.Clone(was.inputs), func(it item) bool { return it.origin == api.OriginAPI && it.name == c.Name })
+		if err := clash(others, inputItem(api.OriginAPI, in)); err != nil {
+			return "", api.Problemf(api.CodeConflict, "", "%v", err)
+		}
+		if !c.Operator {
+			if err := permitted(was, c, in); err != nil {
+				return "", err
+			}
+		}
+		if err := readable(was.file, in, !c.Operator); err != nil {
+			return "", api.Problemf(api.CodeRefused, "", "input %s: %v", in.Name, err)
+		}
+		for key, text := range c.Files {
+			if _, ok := in.Files()[key]; !ok {
+				return "", api.Problemf(api.CodeBadRequest, "", "%s does not name a file", key)
+			}
+			if values[key], err = keepFile(m.dir, strings.TrimPrefix(text, "\ufeff")); err != nil {
+				return "", err
+			}
+		}
+		s.Inputs = with(s.Inputs, c.Name, entry{Name: in.Name, Settings: values, Confined: !c.Operator})
+		return kindInput + " " + in.Name, nil
+	})
+	return find(m.Settings().Inputs, in.Name), err
+}
+
+// named copies the settings of a change; what is replaced keeps its name unless they give another.
+func named(c api.CollectChange) config.Values {
+	values := config.Values{}
+	if c.Name != "" {
+		values["name"] = c.Name
+	}
+	maps.Copy(values, c.Settings)
+	return values
+}
+
+func find(list []api.Collected, name string) api.Collected {
+	if i := slices.IndexFunc(list, func(c api.Collected) bool { return c.Name == name && c.Origin == api.OriginAPI }); i >= 0 {
+		return list[i]
+	}
+	return api.Collected{}
+}
+
+// changeable says why there is no stored item of that name.
+func changeable(list []item, kind, name string) error {
+	switch {
+	case slices.ContainsFunc(list, func(it item) bool { return it.name == name && it.origin == api.OriginAPI }):
+		return nil
+	case slices.ContainsFunc(list, func(it item) bool { return it.name == name }):
+		return errFromFile(kind + " " + name)
+	}
+	return api.Problemf(api.CodeNotFound, "", "this node has no %s %q", kind, name)
+}
+
+// place says why an item called name cannot replace the one called old, or be added when old is empty.
+func place(list []item, kind, old, name string, most int) error {
+	if old != "" {
+		if err := changeable(list, kind, old); err != nil {
+			return err
+		}
+	}
+	switch {
+	case strings.Contains(name, "/") || strings.Trim(name, ".") == "" || name != strings.TrimSpace(name) || kind == kindSource && name == "replays":
+		return api.Problemf(api.CodeBadRequest, "", "name: %q cannot be used; choose one without slashes, and without spaces at its ends", name)
+	case name != old && slices.ContainsFunc(list, func(it item) bool { return it.name == name }):
+		return api.Problemf(api.CodeConflict, "give this one another name, or change that one", "there is already the %s %s", kind, name)
+	case old == "" && len(list) >= most:
+		return api.Problemf(api.CodeRefused, "remove one first", "a node has at most %d %ss", most, kind)
+	}
+	return nil
+}
+
+// RemoveSource ends a capture source.
+func (m *Manager) RemoveSource(ctx context.Context, name string) error {
+	return m.change(ctx, func(was *state, s *stored) (string, error) {
+		s.Sources = slices.DeleteFunc(slices.Clone(s.Sources), func(e entry) bool { return e.Name == name })
+		return "", changeable(was.sources, kindSource, name)
+	})
+}
+
+// RemoveInput ends a log input.
+func (m *Manager) RemoveInput(ctx context.Context, name string) error {
+	return m.change(ctx, func(was *state, s *stored) (string, error) {
+		s.Inputs = slices.DeleteFunc(slices.Clone(s.Inputs), func(e entry) bool { return e.Name == name })
+		return "", changeable(was.inputs, kindInput, name)
+	})
+}

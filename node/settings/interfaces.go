@@ -1,0 +1,53 @@
+package settings
+
+import (
+	"fmt"
+	"net"
+	"os"
+	"strconv"
+	"strings"
+
+	"fengsui/node/api"
+)
+
+// Interfaces lists those of this machine, and which source reads each.
+func (m *Manager) Interfaces() ([]api.NetworkInterface, error) {
+	list, err := net.Interfaces()
+	if err != nil {
+		return nil, fmt.Errorf("list the network interfaces: %w", err)
+	}
+	counts, running := received(), m.now.Load().running()
+	out := []api.NetworkInterface{}
+	for _, i := range list {
+		one := api.NetworkInterface{
+			Name: i.Name, Up: i.Flags&net.FlagUp != 0, Carrier: i.Flags&net.FlagRunning != 0, Loopback: i.Flags&net.FlagLoopback != 0, MAC: i.HardwareAddr.String(),
+			Addresses: []string{}, Received: counts[i.Name],
+		}
+		addrs, _ := i.Addrs() // it may have gone meanwhile
+		for _, a := range addrs {
+			if n, ok := a.(*net.IPNet); ok && !n.IP.IsLinkLocalUnicast() {
+				one.Addresses = append(one.Addresses, n.String())
+			}
+		}
+		for _, it := range running {
+			if it.source.Interface == i.Name {
+				one.Source = it.name
+			}
+		}
+		out = append(out, one)
+	}
+	return out, nil
+}
+
+// received is how many packets each interface has taken, where the system tells.
+func received() map[string]uint64 {
+	counts := map[string]uint64{}
+	text, _ := os.ReadFile("/proc/self/net/dev")
+	for line := range strings.Lines(string(text)) {
+		name, rest, _ := strings.Cut(line, ":")
+		if fields := strings.Fields(rest); len(fields) > 1 {
+			counts[strings.TrimSpace(name)], _ = strconv.ParseUint(fields[1], 10, 64)
+		}
+	}
+	return counts
+}

@@ -1,0 +1,283 @@
+package settings
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"fengsui/node/api"
+	"fengsui/node/config"
+)
+
+// Parts are what settings are put into force in. An Add that fails has still added: the part tries again until the Remove.
+type Parts struct {
+	AddSource    func(context.Context, config.Capture) error
+	RemoveSource func(config.Capture)
+	Sources      func() []api.CaptureStatus
+
+	CheckInput  func(config.Input) error // what the configuration alone cannot tell
+	AddInput    func(context.Context, config.Input) error
+	RemoveInput func(name string)
+	Inputs      func() []api.InputStatus
+
+	HomeNet  func(rule string) // in the language of rules
+	Evidence func(keep bool)
+}
+
+// Manager holds the settings of one node.
+type Manager struct {
+	dir   string
+	log   *slog.Logger
+	parts Parts
+	now   atomic.Pointer[state] // in force; readers do not wait for a change
+
+	changing sync.Mutex
+}
+
+// Open reads the settings in the data directory of a configuration.
+func Open(file *config.Config, log *slog.Logger) (*Manager, error) {
+	s, err := read(file.Data)
+	if err != nil {
+		return nil, err
+	}
+	m := &Manager{dir: file.Data, log: log}
+	m.now.Store(m.plan(file, s))
+	return m, nil
+}
+
+// Attach hands all sources and inputs to the parts, which do not run yet, and were made with HomeNet and Evidence. The error is about the configuration file.
+func (m *Manager) Attach(parts Parts) error {
+	m.parts = parts
+	was := m.now.Load()
+	if err := m.check(was.file); err != nil {
+		return err
+	}
+	next := m.plan(was.file, was.stored)
+	none := *next
+	none.sources, none.inputs = nil, nil
+	m.now.Store(&none)
+	m.apply(context.Background(), next, "")
+	for _, it := range slices.Concat(next.sources, next.inputs) {
+		if it.unused != nil {
+			m.log.Error("a stored source or input is not used", "name", it.name, "error", it.unused)
+		}
+	}
+	return nil
+}
+
+func (m *Manager) check(file *config.Config) error {
+	for _, in := range file.Inputs {
+		if err := m.parts.CheckInput(in); err != nil {
+			return fmt.Errorf("input %s: %w", in.Name, err)
+		}
+	}
+	return nil
+}
+
+// Reload puts a configuration file that was read again into force. It returns what could not be opened; after an error nothing has changed.
+func (m *Manager) Reload(ctx context.Context, file *config.Config) (failed []string, err error) {
+	m.changing.Lock()
+	defer m.changing.Unlock()
+	if err := m.check(file); err != nil {
+		return nil, err
+	}
+	if file.Store.Off && len(file.Inputs) > 0 {
+		return nil, errors.New("inputs: this node was started with store.off, and keeps no logs until it is restarted")
+	}
+	for _, err := range m.apply(ctx, m.plan(file, m.now.Load().stored), "") {
+		failed = append(failed, err.Error())
+	}
+	slices.Sort(failed)
+	return failed, nil
+}
+
+// apply makes the parts run what next says, and leaves alone what has not changed. It returns what could not be opened, by its label. The port of the input
+// whose label is exclusive must not be shared.
+func (m *Manager) apply(ctx context.Context, next *state, exclusive string) map[string]error {
+	was := m.now.Swap(next)
+	before, after := was.running(), next.running()
+	for _, it := range before {
+		switch {
+		case slices.ContainsFunc(after, it.same):
+		case it.isSource():
+			m.parts.RemoveSource(it.source)
+		default:
+			m.parts.RemoveInput(it.name)
+		}
+	}
+	if next.homeNet() != was.homeNet() {
+		m.parts.HomeNet(next.homeNet())
+	}
+	if keep := next.evidence().Keep; keep != was.evidence().Keep {
+		m.parts.Evidence(keep)
+	}
+	failed := map[string]error{}
+	for _, it := range after {
+		if slices.ContainsFunc(before, it.same) {
+			continue
+		}
+		var err error
+		if it.isSource() {
+			err = m.parts.AddSource(ctx, it.source)
+		} else {
+			if it.label() == exclusive {
+				err = portFree(it.input)
+			}
+			if err == nil {
+				err = m.parts.AddInput(ctx, it.input)
+			}
+		}
+		if err != nil {
+			failed[it.label()] = fmt.Errorf("%s: %w", it.label(), err)
+		}
+	}
+	return failed
+}
+
+// change edits the stored settings, puts them into force and stores them. edit returns the label of the source or input that has to open, or "".
+func (m *Manager) change(ctx context.Context, edit func(was *state, s *stored) (label string, err error)) error {
+	m.changing.Lock()
+	defer m.changing.Unlock()
+	defer func() { m.now.Load().stored.sweep(m.dir) }()
+	ctx = context.WithoutCancel(ctx) // what was begun is finished or taken back; every wait has its own limit
+	was := m.now.Load()
+	s := was.stored
+	label, err := edit(was, &s)
+	if err != nil {
+		return err
+	}
+	next := m.plan(was.file, s)
+	for _, it := range slices.Concat(next.sources, next.inputs) {
+		if it.label() == label && it.origin == api.OriginAPI && it.unused != nil {
+			return api.Problemf(api.CodeRefused, "", "%s: %v", label, it.unused)
+		}
+	}
+	if err = m.apply(ctx, next, label)[label]; err != nil {
+		err = api.Problemf(api.CodeRefused, "nothing was changed", "%v", err)
+	} else {
+		err = s.write(m.dir)
+	}
+	if err != nil {
+		m.apply(ctx, was, "")
+	}
+	return err
+}
+
+// HomeNet is HOME_NET as it is in force.
+func (m *Manager) HomeNet() string { return m.now.Load().homeNet() }
+
+// Evidence tells whether the packets behind alerts are to be kept.
+func (m *Manager) Evidence() bool { return m.now.Load().evidence().Keep }
+
+// Settings tells what is set, and how each source and input is doing.
+func (m *Manager) Settings() api.Settings {
+	now := m.now.Load()
+	out := api.Settings{
+		Node: now.file.Node, Sources: []api.Collected{}, Inputs: []api.Collected{}, HomeNetworks: now.homeNetworks(), Evidence: now.evidence(),
+		LogDirectories: append([]string{}, now.file.Console.LogDirectories...),
+	}
+	sources, inputs := m.parts.Sources(), m.parts.Inputs()
+	for _, it := range now.sources {
+		c := it.shown()
+		if i := slices.IndexFunc(sources, func(s api.CaptureStatus) bool { return s.Name == it.name }); i >= 0 && it.unused == nil {
+			c.State, c.Error, c.Count = sources[i].State, sources[i].Error, sources[i].Packets
+			sources = slices.Delete(sources, i, i+1) // the file may give two sources one name
+		}
+		out.Sources = append(out.Sources, c)
+	}
+	for _, it := range now.inputs {
+		c := it.shown()
+		if i := slices.IndexFunc(inputs, func(s api.InputStatus) bool { return s.Name == it.name }); i >= 0 && it.unused == nil {
+			c.State, c.Error, c.Count, c.Listens = inputs[i].State, inputs[i].Error, inputs[i].Lines, inputs[i].Listens
+		}
+		out.Inputs = append(out.Inputs, c)
+	}
+	return out
+}
+
+// errFromFile refuses to change what the configuration file says.
+func errFromFile(what string) error {
+	return api.Problemf(api.CodeConflict, "change it there, then: fengsui node reload", "%s is set in the configuration file", what)
+}
+
+// SetHomeNetworks says which addresses are inside; none means the default.
+func (m *Manager) SetHomeNetworks(ctx context.Context, networks []string) (api.HomeNetworks, error) {
+	list, err := ParseNetworks(networks)
+	if err != nil {
+		return api.HomeNetworks{}, api.Problemf(api.CodeBadRequest, "", "%v", err)
+	}
+	err = m.change(ctx, func(was *state, s *stored) (string, error) {
+		if was.homeNetworks().Origin == api.OriginFile {
+			return "", errFromFile("capture.home_net")
+		}
+		s.HomeNetworks = list
+		return "", nil
+	})
+	return m.now.Load().homeNetworks(), err
+}
+
+// KeepEvidence says whether the packets behind alerts are kept.
+func (m *Manager) KeepEvidence(ctx context.Context, keep bool) (api.EvidenceSetting, error) {
+	err := m.change(ctx, func(was *state, s *stored) (string, error) {
+		if was.evidence().Origin == api.OriginFile {
+			return "", api.Problemf(api.CodeConflict, "change it there, and restart the node", "evidence.dir is set in the configuration file")
+		}
+		s.Evidence = &keep
+		return "", nil
+	})
+	return m.now.Load().evidence(), err
+}
+
+// Steps of the setup.
+const (
+	stepAccount      = "account"
+	stepHome         = "home_networks"
+	stepInterface    = "interface"
+	stepInputs       = "inputs"
+	stepEvidence     = "evidence"
+	stepNotification = "notification"
+)
+
+// Setup tells how far the first steps are. The caller knows whether the site has its accounts, and whether anybody is notified.
+func (m *Manager) Setup(accounts, notified bool) api.Setup {
+	now := m.now.Load()
+	used := func(it item) bool { return it.unused == nil }
+	out := api.Setup{Complete: true}
+	for _, step := range []struct {
+		id   string
+		done bool
+	}{
+		{stepAccount, accounts},
+		{stepHome, now.homeNetworks().Origin != api.OriginDefault},
+		{stepInterface, slices.ContainsFunc(now.sources, used)},
+		{stepInputs, slices.ContainsFunc(now.inputs, used)},
+		{stepEvidence, now.evidence().Origin != api.OriginDefault},
+		{stepNotification, notified},
+	} {
+		state := "done"
+		if !step.done {
+			if state = "skipped"; !slices.Contains(now.stored.Skipped, step.id) {
+				state, out.Complete = "open", false
+			}
+		}
+		out.Steps = append(out.Steps, api.SetupStep{ID: step.id, State: state})
+	}
+	return out
+}
+
+// Skip says that a step does not apply at this node, or that it does.
+func (m *Manager) Skip(ctx context.Context, step string, skipped bool) error {
+	if !slices.Contains([]string{stepInterface, stepInputs, stepNotification}, step) {
+		return api.Problemf(api.CodeBadRequest, "", "only %s, %s and %s can be skipped", stepInterface, stepInputs, stepNotification)
+	}
+	return m.change(ctx, func(_ *state, s *stored) (string, error) {
+		if s.Skipped = slices.DeleteFunc(slices.Clone(s.Skipped), func(other string) bool { return other == step }); skipped {
+			s.Skipped = append(s.Skipped, step)
+		}
+		return "", nil
+	})
+}

@@ -1,0 +1,79 @@
+package settings
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/width"
+)
+
+// networksMax bounds the home networks.
+const networksMax = 1024
+
+// ParseNetworks reads addresses, networks and ranges (a-b) as people write them, several to a text, and returns them as networks.
+func ParseNetworks(texts []string) ([]string, error) {
+	text := strings.NewReplacer("。", ".", "~", "-", "—", "-", "–", "-", "\ufeff", "").Replace(width.Fold.String(strings.Join(texts, ",")))
+	text = strings.NewReplacer(" - ", "-", " -", "-", "- ", "-").Replace(text)
+	var out []string
+	for i, word := range strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(",;、[]", r) }) {
+		list, why := prefixes(word)
+		if why != "" {
+			return nil, fmt.Errorf("entry %d, %.60q, %s", i+1, word, why)
+		}
+		for _, p := range list {
+			if !slices.Contains(out, p.String()) {
+				out = append(out, p.String())
+			}
+		}
+		if len(out) > networksMax {
+			return nil, fmt.Errorf("there are more than %d networks; join some", networksMax)
+		}
+	}
+	return out, nil
+}
+
+func prefixes(word string) (list []netip.Prefix, why string) {
+	const neither = "is no address, network or range; write such as 10.20.0.0/16 or 10.20.1.1-10.20.1.99"
+	if p, err := netip.ParsePrefix(word); err == nil {
+		list = []netip.Prefix{p.Masked()}
+	} else {
+		from, to, isRange := strings.Cut(word, "-")
+		if !isRange {
+			to = from
+		}
+		first, _ := netip.ParseAddr(from)
+		last, _ := netip.ParseAddr(to)
+		if !first.IsValid() || first.BitLen() != last.BitLen() || first.Zone()+last.Zone() != "" || last.Less(first) {
+			return nil, neither
+		}
+		list = cover(first, last)
+	}
+	if list[0].Bits() == 0 {
+		return nil, "is every address, and nothing would be outside; list the networks to protect"
+	}
+	return list, ""
+}
+
+// cover returns the fewest networks that hold exactly the addresses from first to last.
+func cover(first, last netip.Addr) (list []netip.Prefix) {
+	for first.IsValid() && !last.Less(first) {
+		p := netip.PrefixFrom(first, 0)
+		for p.Masked().Addr() != first || last.Less(lastOf(p)) {
+			p = netip.PrefixFrom(first, p.Bits()+1)
+		}
+		list, first = append(list, p), lastOf(p).Next()
+	}
+	return list
+}
+
+func lastOf(p netip.Prefix) netip.Addr {
+	b := p.Addr().AsSlice()
+	for i := p.Bits(); i < len(b)*8; i++ {
+		b[i/8] |= 0x80 >> (i % 8)
+	}
+	a, _ := netip.AddrFromSlice(b)
+	return a
+}

@@ -1,0 +1,168 @@
+package settings
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"fengsui/node/api"
+	"fengsui/node/config"
+)
+
+// state is the configuration file and the stored settings, and what follows from both. It is never changed.
+type state struct {
+	file            *config.Config
+	stored          stored
+	sources, inputs []item
+}
+
+// Kinds of items, as messages call them.
+const (
+	kindSource = "source"
+	kindInput  = "input"
+)
+
+// item is a source or an input.
+type item struct {
+	kind, name, origin string
+	values             config.Values
+	source             config.Capture
+	input              config.Input
+	print              string // differs when it has to be opened anew
+	unused             error  // why a stored one does not run
+}
+
+func (it item) isSource() bool { return it.kind == kindSource }
+func (it item) label() string  { return it.kind + " " + it.name }
+
+func (it item) same(other item) bool { return it.kind == other.kind && it.print == other.print }
+
+func (it item) shown() api.Collected {
+	c := api.Collected{Name: it.name, Origin: it.origin, Settings: it.values, State: "starting"}
+	if it.unused != nil {
+		c.State, c.Error = "unused", it.unused.Error()
+	}
+	return c
+}
+
+func (s *state) running() []item {
+	return slices.DeleteFunc(slices.Concat(s.sources, s.inputs), func(it item) bool { return it.unused != nil })
+}
+
+func sourceItem(origin string, c config.Capture) item {
+	return item{kind: kindSource, name: c.Name, origin: origin, values: c.Values(), source: c, print: fmt.Sprintf("%#v", c)}
+}
+
+func inputItem(origin string, in config.Input) item {
+	it := item{kind: kindInput, name: in.Name, origin: origin, values: in.Values(), input: in}
+	written := map[string]int64{} // new tokens or certificates are a change too
+	for key, path := range in.Files() {
+		if info, err := os.Stat(path); err == nil {
+			written[key] = info.ModTime().UnixNano()
+		}
+	}
+	it.print = fmt.Sprintf("%#v %v", it.values, written)
+	return it
+}
+
+// plan joins the configuration file with the stored settings.
+func (m *Manager) plan(file *config.Config, s stored) *state {
+	out := &state{file: file, stored: s}
+	for _, c := range file.Capture {
+		out.sources = append(out.sources, sourceItem(api.OriginFile, c))
+	}
+	for _, e := range s.Sources {
+		it := item{kind: kindSource, name: e.Name, origin: api.OriginAPI, values: e.Settings}
+		c, err := config.ParseInterface(e.Settings)
+		if err == nil {
+			it = sourceItem(api.OriginAPI, c)
+			err = clash(out.sources, it)
+		}
+		it.unused = err
+		out.sources = append(out.sources, it)
+	}
+	for _, in := range file.Inputs {
+		out.inputs = append(out.inputs, inputItem(api.OriginFile, in))
+	}
+	for _, e := range s.Inputs {
+		out.inputs = append(out.inputs, m.storedInput(file, e, out.inputs))
+	}
+	return out
+}
+
+func (m *Manager) storedInput(file *config.Config, e entry, before []item) item {
+	in, err := config.ParseInput(e.Settings, m.dir)
+	if err != nil {
+		return item{kind: kindInput, name: e.Name, origin: api.OriginAPI, values: e.Settings, unused: err}
+	}
+	it := inputItem(api.OriginAPI, in)
+	if files, ok := in.Run.(confinable); ok && e.Confined {
+		files.Confine(scope(file))
+		it.print += fmt.Sprint(scope(file))
+	}
+	switch it.unused = clash(before, it); {
+	case it.unused != nil:
+	case file.Store.Off:
+		it.unused = errors.New("this node keeps no logs: store.off is set in the configuration file")
+	case m.parts.CheckInput != nil:
+		it.unused = m.parts.CheckInput(in)
+	}
+	return it
+}
+
+// clash says why an item cannot run beside those before it.
+func clash(before []item, it item) error {
+	for _, other := range before {
+		where := other.label()
+		if other.origin == api.OriginFile {
+			where += " of the configuration file"
+		}
+		switch {
+		case other.unused != nil:
+		case it.isSource() && other.source.Interface == it.source.Interface:
+			return fmt.Errorf("interface %s is already captured by %s", it.source.Interface, where)
+		case other.name == it.name:
+			return fmt.Errorf("the name is taken by %s", where)
+		case it.input.Type == "agent" && other.input.Type == "agent":
+			return fmt.Errorf("a node has one input of type agent, and that is %s", where)
+		}
+	}
+	return nil
+}
+
+func (s *state) homeNet() string {
+	if s.homeNetworks().Origin == api.OriginAPI {
+		return "[" + strings.Join(s.stored.HomeNetworks, ",") + "]"
+	}
+	return s.file.HomeNet
+}
+
+func (s *state) homeNetworks() api.HomeNetworks {
+	text, variable := s.file.Vars["HOME_NET"]
+	if !variable {
+		text = s.file.HomeNet
+	}
+	out := api.HomeNetworks{Networks: []string{text}, Origin: api.OriginDefault}
+	if inner := strings.TrimSuffix(strings.TrimPrefix(text, "["), "]"); !strings.ContainsAny(inner, "[]") {
+		out.Networks = strings.Split(inner, ",")
+	}
+	switch {
+	case variable || s.file.Given("capture.home_net") || text != config.Default().HomeNet:
+		out.Origin = api.OriginFile
+	case len(s.stored.HomeNetworks) > 0:
+		out.Networks, out.Origin = s.stored.HomeNetworks, api.OriginAPI
+	}
+	return out
+}
+
+func (s *state) evidence() api.EvidenceSetting {
+	switch {
+	case s.file.Evidence.Dir != "":
+		return api.EvidenceSetting{Keep: true, Origin: api.OriginFile}
+	case s.stored.Evidence != nil:
+		return api.EvidenceSetting{Keep: *s.stored.Evidence, Origin: api.OriginAPI}
+	}
+	return api.EvidenceSetting{Origin: api.OriginDefault}
+}

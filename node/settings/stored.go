@@ -1,0 +1,102 @@
+package settings
+
+import (
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"fengsui/federation/durable"
+	"fengsui/node/config"
+)
+
+// Names in the data directory.
+const (
+	FileName = "settings.json"
+	filesDir = "settings.d" // tokens and certificates that came with inputs
+)
+
+// stored is the content of settings.json.
+type stored struct {
+	Sources      []entry  `json:"sources,omitempty"`
+	Inputs       []entry  `json:"inputs,omitempty"`
+	HomeNetworks []string `json:"home_networks,omitempty"`
+	Evidence     *bool    `json:"evidence,omitempty"` // nil: nobody has decided
+	Skipped      []string `json:"skipped,omitempty"`  // steps of the setup
+}
+
+// entry is one source or input.
+type entry struct {
+	Name     string        `json:"name"`
+	Settings config.Values `json:"settings"`
+	Confined bool          `json:"confined,omitempty"` // made over the network: it reads only in console.log_directories
+}
+
+func index(list []entry, name string) int {
+	return slices.IndexFunc(list, func(e entry) bool { return e.Name == name })
+}
+
+// with returns a copy of the list in which e takes the place of the entry called name, or stands last.
+func with(list []entry, name string, e entry) []entry {
+	list = slices.Clone(list)
+	if i := index(list, name); i >= 0 {
+		list[i] = e
+		return list
+	}
+	return append(list, e)
+}
+
+func read(dir string) (s stored, err error) {
+	path := filepath.Join(dir, FileName)
+	text, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return s, nil
+	}
+	if err != nil {
+		return s, err
+	}
+	if err := json.Unmarshal(text, &s); err != nil {
+		return s, fmt.Errorf("%s is damaged: %w; correct it, or remove it and add the interfaces and inputs again", path, err)
+	}
+	return s, nil
+}
+
+func (s stored) write(dir string) error {
+	text, err := json.MarshalIndent(s, "", "  ")
+	if err != nil {
+		return err
+	}
+	if err := durable.WriteFile(filepath.Join(dir, FileName), append(text, '\n'), 0o600); err != nil {
+		return fmt.Errorf("store the settings: %w", err)
+	}
+	return nil
+}
+
+// keepFile stores the text of a file that an input names, and returns its name relative to the data directory.
+func keepFile(dir, text string) (string, error) {
+	if err := durable.EnsureDir(filepath.Join(dir, filesDir), 0o700); err != nil {
+		return "", err
+	}
+	name := filepath.Join(filesDir, rand.Text())
+	return name, durable.WriteFile(filepath.Join(dir, name), []byte(text), 0o600)
+}
+
+// sweep removes the stored files that no input names. One that stays is removed by the next change.
+func (s stored) sweep(dir string) {
+	named := map[string]bool{}
+	for _, e := range s.Inputs {
+		for key := range e.Settings {
+			named[filepath.Base(e.Settings.Text(key))] = true
+		}
+	}
+	files, _ := os.ReadDir(filepath.Join(dir, filesDir))
+	for _, f := range files {
+		if !named[f.Name()] {
+			_ = os.Remove(filepath.Join(dir, filesDir, f.Name()))
+		}
+	}
+}
