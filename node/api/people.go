@@ -245,6 +245,7 @@ type NewUser struct {
 	Roles  []user.Role `json:"roles,omitempty"`
 	Groups []string    `json:"groups,omitempty" maxItems:"32"`
 	Until  time.Time   `json:"until,omitzero"`
+	Sole   bool        `json:"sole,omitempty" doc:"the site's only officer: system and security administrator, duty officer and analyst. At the local socket only"`
 }
 
 // UserChange is what is to be different. What is left out stays.

@@ -36,7 +36,14 @@ func userRoutes(s *surface) {
 		if err := mayName(CallerOf(ctx), u.Roles); err != nil {
 			return FirstPassword{}, err
 		}
-		a, first, err := people.Add(ctx, user.Profile{Name: u.Name, Full: u.Full, Unit: u.Unit, Phone: u.Phone}, u.Roles, u.Until, u.Groups...)
+		add := people.Add
+		if u.Sole {
+			if !CallerOf(ctx).local() {
+				return FirstPassword{}, Problemf(CodeNotAllowed, "ask the node's operator: fengsui user add --sole", "an account with two offices cannot be made from the console")
+			}
+			add = people.AddSole
+		}
+		a, first, err := add(ctx, user.Profile{Name: u.Name, Full: u.Full, Unit: u.Unit, Phone: u.Phone}, u.Roles, u.Until, u.Groups...)
 		if err != nil {
 			return FirstPassword{}, personal(err)
 		}

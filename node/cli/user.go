@@ -12,10 +12,11 @@ import (
 
 func userAddCommand() command {
 	return command{
-		name: "user add", args: "NAME --role ROLE[,ROLE…] [--group GROUPS] [--full NAME] [--unit UNIT] [--phone NUMBER] [--until 2027-01-31] [--link] [--json]", summary: "make an account for the console",
+		name: "user add", args: "NAME --role ROLE[,ROLE…] | --sole [--group GROUPS] [--full NAME] [--unit UNIT] [--phone NUMBER] [--until 2027-01-31] [--link] [--json]", summary: "make an account for the console",
 		help: `Prints the first password, which has to be changed at the first login; a second factor is bound there too. With --link it prints an
 address instead that opens the account once, within the hour, at this node.
-Roles: system, security, auditor (nobody holds two of these three), duty, analyst, leader, unit.
+Roles: system, security, auditor (nobody holds two of these three), duty, analyst, leader, unit. --sole is for a site with one
+officer: system, security, duty and analyst in one account, which the compliance check reports as a gap.
 
     fengsui user add chen --role duty --full 陈志远 --unit 值班室` + nodeFlagsHelp,
 		run: func(ctx context.Context, e Env, args []string) error {
@@ -25,12 +26,13 @@ Roles: system, security, auditor (nobody holds two of these three), duty, analys
 			f.Var(&roles, "role", "what the account may do; more than one, separated by commas")
 			full, unit, phone := f.String("full", "", "what people call them"), f.String("unit", "", "where they work"), f.String("phone", "", "where they can be reached")
 			until := f.String("until", "", "last day of the account")
+			sole := f.Bool("sole", false, "the site's only officer")
 			link := f.Bool("link", false, "print an address that opens the account once")
 			if err := f.parse(args, 1, 1, "one name to log in with"); err != nil {
 				return err
 			}
-			r := api.NewUser{Name: f.args[0], Full: *full, Unit: *unit, Phone: *phone, Roles: chosen[user.Role](roles), Groups: groups}
-			if len(r.Roles)+len(r.Groups) == 0 {
+			r := api.NewUser{Name: f.args[0], Full: *full, Unit: *unit, Phone: *phone, Roles: chosen[user.Role](roles), Groups: groups, Sole: *sole}
+			if len(r.Roles)+len(r.Groups) == 0 && !r.Sole {
 				return usagef("want --role or --group")
 			}
 			if *until != "" {

@@ -65,7 +65,7 @@ func office(role user.Role, zh, en string) check {
 	return func(f *facts) finding {
 		c := about(string(role), zh, en)
 		if n := count(f.active(), func(a user.Account) bool { return slices.Contains(a.Roles, role) }); n > 0 {
-			return c.holds(true, "%[1]s %[3]d 人，不能兼任其他两员", "%[2]s: %[3]d, who may hold neither of the other two offices", zh, strings.ToLower(en), n)
+			return c.holds(true, "%[1]s %[3]d 人", "%[2]s: %[3]d", zh, strings.ToLower(en), n)
 		}
 		return c.lacks("还没有%[1]s", "there is no %[2]s yet", zh, strings.ToLower(en)).otherwise("给一个人 %s 角色", "give somebody the role %s", role)
 	}

@@ -82,6 +82,7 @@ func TestEveryFindingFollowsItsFacts(t *testing.T) {
 		"unused":           func(f *facts) { f.now = f.now.Add(91 * day) },
 		"system":           func(f *facts) { f.Accounts[0].Stopped = "left" },
 		"security":         func(f *facts) { f.Accounts[1].Until = f.now.Add(-day) },
+		"separation":       func(f *facts) { f.Accounts[0].Roles = user.SoleRoles() },
 		"auditor":          func(f *facts) { f.Accounts[2].Roles = nil },
 		"console":          func(f *facts) { f.config.Console.Plain = true },
 		"clients":          func(f *facts) { f.config.Console.Clients = []string{"0.0.0.0/0"} },

@@ -218,6 +218,10 @@ type Change struct {
 
 // Add makes an account and returns its first password, which has to be changed at the first login.
 func (b *Book) Add(ctx context.Context, p Profile, roles []Role, until time.Time, groups ...string) (Account, string, error) {
+	return b.addBy(ctx, ourCharter(), p, roles, until, groups)
+}
+
+func (b *Book) addBy(ctx context.Context, rules charter, p Profile, roles []Role, until time.Time, groups []string) (Account, string, error) {
 	if err := errors.Join(p.check(), checkRoles(roles)); err != nil {
 		return Account{}, "", err
 	}
@@ -225,7 +229,7 @@ func (b *Book) Add(ctx context.Context, p Profile, roles []Role, until time.Time
 		return Account{}, "", invalidf("an account needs a role or a group")
 	}
 	first := firstPassword()
-	c := accountCommand{Index: b.index(p.Name), Profile: b.seal(p), Roles: roles, Groups: groups, First: b.verifier(first), Charter: ourCharter()}
+	c := accountCommand{Index: b.index(p.Name), Profile: b.seal(p), Roles: roles, Groups: groups, First: b.verifier(first), Charter: rules}
 	if !until.IsZero() {
 		ns := until.UnixNano()
 		c.Until = &ns
@@ -270,7 +274,7 @@ func (b *Book) Alter(ctx context.Context, number uint32, c Change) (Account, err
 	if old.Source != "" && (c.Roles != nil || c.Groups != nil) || old.Source == SourceAbove && c.Until != nil {
 		return old, invalidf("what this account may do follows from its groups in the directory, or from its admission: change those")
 	}
-	cmd := accountCommand{Number: number, If: c.If, Roles: c.Roles, Groups: c.Groups, Stopped: c.Stopped, Charter: ourCharter()}
+	cmd := accountCommand{Number: number, If: c.If, Roles: c.Roles, Groups: c.Groups, Stopped: c.Stopped, Charter: charterOf(old.Own)}
 	if c.Profile != nil {
 		c.Profile.Name = old.Name // sessions, tokens and the audit know people by it
 		if err := c.Profile.check(); err != nil {

@@ -39,7 +39,7 @@ func (b *Book) SetGroup(ctx context.Context, g Group) error {
 		}
 	}
 	g.Roles = append([]Role{}, union(g.Roles)...)
-	_, err := b.propose(ctx, KindGroup, groupCommand{Group: g, Charter: ourCharter()})
+	_, err := b.propose(ctx, KindGroup, groupCommand{Group: g, Charter: soleCharter()}) // a group gives no office
 	return err
 }
 
@@ -48,7 +48,7 @@ func (b *Book) RemoveGroup(ctx context.Context, name string) error {
 	if err := checkName(name); err != nil {
 		return err
 	}
-	_, err := b.propose(ctx, KindGroup, groupCommand{Group: Group{Name: name}, Remove: true, Charter: ourCharter()})
+	_, err := b.propose(ctx, KindGroup, groupCommand{Group: Group{Name: name}, Remove: true, Charter: soleCharter()}) // a group gives no office
 	return err
 }
 
