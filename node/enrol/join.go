@@ -39,6 +39,9 @@ func Join(ctx context.Context, cfg Config, token string, via []string) error {
 	}
 	defer release()
 	if done {
+		if c, err := Load(cfg.Dir, cfg.Passphrase); err == nil && c.IsTop() && t.GetPurpose() != wire.PurposeNode {
+			return fmt.Errorf("%s holds %s as a site of its own, which cannot join a parent: choose another data directory", cfg.Dir, cfg.Site)
+		}
 		return s.recovery(&cfg)
 	}
 	if t.GetPurpose() == wire.PurposeNode {
