@@ -64,7 +64,7 @@ func printHelp(w io.Writer) error {
 	for _, c := range commands() {
 		fmt.Fprintf(&b, "  %s  %s\n", text.Pad(c.name, width), c.summary)
 	}
-	b.WriteString("\nStart with `fengsui demo`. `fengsui help COMMAND` explains one command, `fengsui help config` the configuration file.\n")
+	b.WriteString("\nStart with `fengsui setup`, or see `fengsui demo`. `fengsui help COMMAND` explains one command, `fengsui help config` the configuration file.\n")
 	_, err := io.WriteString(w, b.String())
 	return err
 }

@@ -189,7 +189,7 @@ func unknownCommand(args []string) string {
 // commands is the dispatch table, in the order help lists it.
 func commands() []command {
 	return slices.Concat([]command{
-		demoCommand(),
+		setupCommand(), demoCommand(),
 		nodeInitCommand(), nodeRunCommand(), nodeStatusCommand(), nodeDoctorCommand(), nodeInviteCommand(),
 		nodeReloadCommand(), configCheckCommand(),
 		upgradeCommand(), upgradeStatusCommand(), upgradeCancelCommand(), bundleKeyCommand(), bundleMakeCommand(), bundleVerifyCommand(),

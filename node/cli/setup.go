@@ -1,0 +1,444 @@
+package cli
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/term"
+	"golang.org/x/text/width"
+
+	"fengsui/node/api"
+	"fengsui/node/cli/text"
+	"fengsui/node/config"
+	"fengsui/node/soc/user"
+)
+
+// trialSite is the code of a site whose operator has given none. No division of GB/T 2260 has it.
+const trialSite = "999999"
+
+func setupCommand() command {
+	return command{
+		name: "setup", args: "[--site CODE --name NAME | --invite FILE] [--data DIR] [--console IP:PORT] [--interface NAME] [--foreground] [--yes] [--json]",
+		summary: "make a site, start it, and print a link to its console",
+		help: `Does what ` + "`node init`, `node run` and `user add --link`" + ` do. At a terminal it asks for what the flags leave open; with --yes, or without a terminal,
+it takes the defaults. Run again, it changes nothing that is there: it starts a stopped node, and prints a new link while the first is unused.
+
+  --site, --name     the site's GB/T 2260 code and its name. The code cannot be changed later. Default: ` + trialSite + `, for a trial
+  --invite FILE      join the site that made this token (` + "`fengsui site invite`" + `); "-" is standard input. --wait gives up after a time
+  --data DIR         default: /var/lib/fengsui for root, else ~/.local/share/fengsui
+  --console IP:PORT  default: all addresses, the first free port from 8443
+  --user NAME        of the first account, which is system and security administrator, duty officer and analyst. Default: admin
+  --separate-duties  three accounts instead: admin (system), security (security, duty, analyst) and auditor
+  --interface NAME   capture it at once; --home NETWORKS sets the home networks
+  --foreground       run the node in this process. Otherwise: by systemd where the package is installed, else in the background
+  --lang zh|en       default: English when LANG says so, else Chinese
+
+--node, --listen, --advertise, --enforce, --probe and --set KEY=VALUE are those of ` + "`fengsui node init`" + `.
+
+    fengsui setup --site 440106 --name 天河区 --interface eth1`,
+		run: runSetup,
+	}
+}
+
+// setup is one run of the command.
+type setup struct {
+	e       Env
+	f       *flags
+	values  map[string]string // of the configuration, by key path
+	english bool
+	answers *bufio.Reader // nil: nobody is asked
+
+	data, invite, user, home  string
+	interfaces                list
+	wait                      time.Duration
+	foreground, separate, yes bool
+
+	token  string
+	known  map[string]string // what the token says
+	result setupResult
+}
+
+// setupResult is what --json prints.
+type setupResult struct {
+	Site        string         `json:"site"`
+	Node        string         `json:"node"`
+	Data        string         `json:"data"`
+	RecoveryKey string         `json:"recovery_key,omitempty"`
+	Started     string         `json:"started"` // before, systemd, background, foreground
+	PID         int            `json:"pid"`
+	Stop        string         `json:"stop"`
+	Console     string         `json:"console,omitempty"`
+	Accounts    []setupAccount `json:"accounts,omitempty"`
+}
+
+type setupAccount struct {
+	Name  string      `json:"name"`
+	Roles []user.Role `json:"roles"`
+	Link  string      `json:"link"`
+}
+
+func runSetup(ctx context.Context, e Env, args []string) error {
+	s := &setup{e: e, f: newFlags(e), values: map[string]string{}}
+	if err := s.parse(args); err != nil {
+		return err
+	}
+	client := api.NewClient(filepath.Join(s.data, api.SocketName))
+	defer func() { _ = client.Close() }() // only idle connections
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	node, err := s.bringUp(ctx, client)
+	if err == nil {
+		err = s.finish(ctx, client)
+	}
+	if err != nil && *s.f.json && s.result.RecoveryKey != "" { // it is never shown again
+		fmt.Fprintf(e.Stderr, "recovery key: %s\n", s.result.RecoveryKey)
+	}
+	if node == nil {
+		return err
+	}
+	if err != nil {
+		cancel()
+	}
+	return errors.Join(err, node.wait())
+}
+
+func (s *setup) parse(args []string) error {
+	f := s.f
+	(&settings{s.values}).flags(f)
+	f.Func("console", "sets console.listen", func(v string) error { s.values["console.listen"] = v; return nil })
+	f.StringVar(&s.data, "data", s.e.Getenv("FENGSUI_DATA"), "data directory")
+	f.StringVar(&s.invite, "invite", "", "file with the token")
+	f.DurationVar(&s.wait, "wait", 0, "give up when not enrolled by then; 0 = never")
+	f.StringVar(&s.user, "user", "admin", "name of the first account")
+	f.BoolVar(&s.separate, "separate-duties", false, "three accounts")
+	f.Var(&s.interfaces, "interface", "to capture")
+	f.StringVar(&s.home, "home", "", "home networks")
+	f.BoolVar(&s.foreground, "foreground", false, "run the node in this process")
+	f.BoolVar(&s.yes, "yes", false, "ask nothing")
+	lang := f.String("lang", "", "zh or en")
+	if err := f.parse(args, 0, 0, ""); err != nil {
+		return err
+	}
+	if *lang != "" && *lang != "zh" && *lang != "en" {
+		return usagef("--lang %s: want zh or en", *lang)
+	}
+	if s.separate && (s.user == "security" || s.user == "auditor") {
+		return usagef("--user %s: with --separate-duties that is the name of another account", s.user)
+	}
+	s.english = strings.HasPrefix(cmp.Or(*lang, s.e.Getenv("LC_ALL"), s.e.Getenv("LC_MESSAGES"), s.e.Getenv("LANG")), "en")
+	if in, ok := s.e.Stdin.(*os.File); ok && term.IsTerminal(int(in.Fd())) && !s.yes && !*f.json {
+		s.answers = bufio.NewReader(in)
+	}
+	if s.data == "" && os.Geteuid() == 0 {
+		s.data = dataDefault
+	}
+	if home := s.e.Getenv("HOME"); s.data == "" && home != "" {
+		s.data = filepath.Join(cmp.Or(s.e.Getenv("XDG_DATA_HOME"), filepath.Join(home, ".local", "share")), "fengsui")
+	}
+	var err error
+	if s.data, err = filepath.Abs(cmp.Or(s.data, "fengsui-data")); err != nil {
+		return fmt.Errorf("find the data directory: %w", err)
+	}
+	s.token, s.known, err = readToken(s.e, s.invite)
+	return err
+}
+
+func (s *setup) words(zh, en string) string {
+	if s.english {
+		return en
+	}
+	return zh
+}
+
+// say tells the person a line; with --json nothing is said.
+func (s *setup) say(zh, en string, args ...any) {
+	if !*s.f.json {
+		fmt.Fprintln(s.e.Stdout, fmt.Sprintf(s.words(zh, en), args...))
+	}
+}
+
+// bringUp makes the node where there is none, and starts it where it does not run. It returns the node that runs in this process, if one does.
+func (s *setup) bringUp(ctx context.Context, client *api.Client) (*started, error) {
+	_, err := os.Stat(filepath.Join(s.data, config.FileName))
+	fresh := errors.Is(err, fs.ErrNotExist)
+	if errors.Is(err, fs.ErrPermission) {
+		return nil, fmt.Errorf("%s belongs to another user: run this with sudo, or choose another directory with --data", s.data)
+	}
+	if st, err := client.Status(ctx); err == nil {
+		s.result.Started = "before"
+		return nil, s.checkRunning(st)
+	}
+	if fresh {
+		_ = os.Remove(filepath.Join(s.data, joiningName)) // of a run that ended before it wrote anything
+		if err := s.interview(ctx); err != nil {
+			return nil, err
+		}
+		if err := s.fillDefaults(); err != nil {
+			return nil, err
+		}
+	} else if err := s.addConsole(); err != nil {
+		return nil, err
+	}
+	if err := s.initNode(ctx); err != nil {
+		return nil, err
+	}
+	return s.start(ctx, client)
+}
+
+// checkRunning refuses flags that the node which runs here does not agree with.
+func (s *setup) checkRunning(st api.Status) error {
+	if site := s.known["site"]; site != "" && (site != st.Site || st.Parent == nil && len(st.Cluster.Nodes) < 2) {
+		return fmt.Errorf("%s holds %s/%s, which was not made by this invitation: choose another directory with --data", s.data, st.Site, st.Node)
+	}
+	if s.foreground {
+		return fmt.Errorf("%s/%s runs already, as process %d: stop it first, or leave out --foreground", st.Site, st.Node, st.PID)
+	}
+	if len(s.values) == 0 {
+		return nil
+	}
+	_, err := initConfig(s.e, s.data, s.values, nil)
+	return err
+}
+
+// interview asks for what the flags leave open.
+func (s *setup) interview(ctx context.Context) error {
+	if s.answers == nil || s.token != "" || s.values["site"] != "" {
+		return nil
+	}
+	s.say("烽燧初始化。直接回车即采用方括号中的默认值。\n", "Fengsui setup. Enter takes the default in brackets.\n")
+	_, err := s.ask(ctx, "上级站点发来的邀请文件（独立部署请直接回车）", "Invitation file from the parent site (none for a standalone site)", "", func(path string) (err error) {
+		if path == "-" {
+			return errors.New(s.words("请输入文件路径", "give the path of a file"))
+		}
+		s.token, s.known, err = readToken(s.e, path)
+		return err
+	})
+	if err == nil && s.token == "" {
+		s.values["site"], err = s.ask(ctx, "行政区划代码（6 位，如 440106；以后不能修改）", "Division code (6 digits, such as 440106; it cannot be changed later)", trialSite, s.valid("site",
+			s.words("应为 6 位数字，如 440106", "want 6 digits, such as 440106")))
+	}
+	if err == nil && s.token == "" && s.values["name"] == "" {
+		s.values["name"], err = s.ask(ctx, "站点名称", "Name of the site", s.defaultName(), s.valid("name", s.words("最多 64 个字", "want at most 64 characters")))
+	}
+	if err == nil && !s.separate {
+		var one string
+		one, err = s.ask(ctx, "是否只有一名安全员（y：一个账号；n：三员分立，三个账号）", "Is there one security officer only (y: one account; n: three, with duties separated)", "y", func(a string) error {
+			if !slices.Contains([]string{"y", "yes", "是", "n", "no", "否"}, strings.ToLower(a)) {
+				return errors.New(s.words("请输入 y 或 n", "answer y or n"))
+			}
+			return nil
+		})
+		s.separate = slices.Contains([]string{"n", "no", "否"}, strings.ToLower(one))
+	}
+	s.say("", "")
+	return err
+}
+
+// valid checks an answer as the configuration will.
+func (s *setup) valid(key, complaint string) func(string) error {
+	return func(answer string) error {
+		values := map[string]string{"site": trialSite, "node": "n1", "data": ".", "listen": "127.0.0.1:7400", key: answer}
+		text, err := json.Marshal(values)
+		if err == nil {
+			_, err = config.Parse("answer", s.data, text)
+		}
+		if err != nil {
+			return errors.New(complaint)
+		}
+		return nil
+	}
+}
+
+// ask puts a question until check takes the answer.
+func (s *setup) ask(ctx context.Context, zh, en, preset string, check func(string) error) (string, error) {
+	for {
+		fmt.Fprintf(s.e.Stdout, "%s: ", strings.TrimSuffix(s.words(zh, en)+" ["+preset+"]", " []"))
+		var line string
+		read := make(chan error, 1)
+		go func() { // a terminal cannot be interrupted; the program ends when ctx does
+			var err error
+			line, err = s.answers.ReadString('\n')
+			read <- err
+		}()
+		select {
+		case <-ctx.Done():
+			return "", ctx.Err()
+		case err := <-read:
+			if err != nil {
+				return "", errors.New("the question was not answered, and nothing was made; --yes takes the defaults")
+			}
+		}
+		answer := cmp.Or(strings.TrimSpace(line), preset)
+		if narrow := width.Fold.String(answer); strings.Trim(narrow, "0123456789yYnN") == "" { // typed with a Chinese input method
+			answer = narrow
+		}
+		err := check(answer)
+		if err == nil {
+			return answer, nil
+		}
+		fmt.Fprintf(s.e.Stdout, "  %s\n", text.Clean(err.Error()))
+	}
+}
+
+func (s *setup) defaultName() string {
+	if s.values["site"] == trialSite {
+		return s.words("试用站点", "Trial site")
+	}
+	return s.values["site"]
+}
+
+// initNode is `fengsui node init`.
+func (s *setup) initNode(ctx context.Context) error {
+	var out bytes.Buffer
+	joining := filepath.Join(s.data, joiningName)
+	e := Env{Stdin: strings.NewReader(s.token), Stdout: &out, Stderr: io.Discard, Environ: s.e.Environ}
+	args := []string{"--json", "--data", s.data, "--wait", s.wait.String()}
+	for _, key := range slices.Sorted(maps.Keys(s.values)) {
+		args = append(args, "--set", key+"="+s.values[key])
+	}
+	if s.token != "" {
+		s.say("正在加入。若邀请需要审批，请上级执行 fengsui site approve %s。", "Joining. If the invitation needs approval, the parent runs: fengsui site approve %s", s.known["site"])
+		args, e.Stderr = append(args, "--invite", "-"), s.e.Stderr
+		if err := errors.Join(os.MkdirAll(s.data, 0o700), os.WriteFile(joining, nil, 0o600)); err != nil {
+			return fmt.Errorf("make the data directory: %w", err)
+		}
+	} else if _, err := os.Stat(joining); err == nil && !enrolled(s.data) {
+		return fmt.Errorf("%s is waiting to join its parent: run this again with the same --invite", s.data)
+	}
+	if err := runNodeInit(ctx, e, args); err != nil {
+		return err
+	}
+	if err := json.Unmarshal(out.Bytes(), &s.result); err != nil {
+		return fmt.Errorf("read what node init says: %w", err)
+	}
+	_ = os.Remove(joining) // it means nothing once the node is enrolled
+	if key := s.result.RecoveryKey; key != "" {
+		s.say("已创建站点 %s，数据目录 %s\n", "Made the site %s in %s\n", s.result.Site, s.data)
+		s.say("恢复密钥：%s\n  用于解密本站点的备份，只显示这一次。请抄写下来，不要保存在这台机器上。\n",
+			"Recovery key: %s\n  It opens the site's backups and is shown only now. Write it down and keep it away from this machine.\n", key)
+	}
+	return nil
+}
+
+// finish sets what the flags ask for in the running node, makes the first accounts, and says how to go on.
+func (s *setup) finish(ctx context.Context, client *api.Client) error {
+	st, err := client.Status(ctx)
+	if err != nil {
+		return err
+	}
+	r := &s.result
+	r.Site, r.Node, r.Data, r.PID, r.Console = st.Site, st.Node, s.data, st.PID, s.consoleURL(st)
+	s.tellStarted()
+	refused := s.collect(ctx, client) // the link is worth having all the same
+	if r.Console != "" {
+		if err := s.accounts(ctx, client, st); err != nil {
+			return err
+		}
+	}
+	s.tellConsole(st)
+	if *s.f.json {
+		return errors.Join(printJSON(s.e.Stdout, r), refused)
+	}
+	return refused
+}
+
+func (s *setup) collect(ctx context.Context, client *api.Client) error {
+	var faults []error
+	if s.home != "" {
+		_, err := client.SetHomeNetworks(ctx, []string{s.home})
+		faults = append(faults, err)
+	}
+	for _, name := range s.interfaces {
+		now, err := client.Settings(ctx)
+		if err == nil && !slices.ContainsFunc(now.Sources, func(c api.Collected) bool { return c.Settings.Text("interface") == name }) {
+			if _, err = client.PutCollected(ctx, api.RouteSources, "", api.CollectRequest{Settings: config.Values{"interface": name}}); err == nil {
+				s.say("已开始采集网卡 %s。", "Capturing %s.", name)
+			}
+		}
+		faults = append(faults, err)
+	}
+	return errors.Join(faults...)
+}
+
+// accounts makes the first accounts of a site, and a link for each administrator or auditor who has no password of their own yet.
+func (s *setup) accounts(ctx context.Context, client *api.Client, st api.Status) error {
+	wanted := []api.NewUser{{Name: s.user, Sole: true}}
+	if s.separate {
+		wanted = []api.NewUser{
+			{Name: s.user, Roles: []user.Role{user.RoleSystem}},
+			{Name: "security", Roles: []user.Role{user.RoleSecurity, user.RoleDuty, user.RoleAnalyst}},
+			{Name: "auditor", Roles: []user.Role{user.RoleAuditor}},
+		}
+	}
+	users, err := client.Users(ctx)
+	if err != nil {
+		return err
+	}
+	if len(users) == 0 && len(st.Cluster.Nodes) == 1 { // a further node finds the accounts of its site
+		for _, u := range wanted {
+			made, err := client.AddUser(ctx, u)
+			if err != nil {
+				return err
+			}
+			users = append(users, made.User)
+		}
+	}
+	for _, u := range users {
+		if !u.Fresh || len(u.Factors) > 0 || u.Stopped != "" || !slices.ContainsFunc(u.Roles, user.Role.IsOffice) {
+			continue
+		}
+		l, err := client.LinkUser(ctx, u.Number)
+		if err != nil {
+			return err
+		}
+		s.result.Accounts = append(s.result.Accounts, setupAccount{u.Name, u.Roles, s.result.Console + "/welcome#" + l.Link})
+	}
+	return nil
+}
+
+func (s *setup) tellConsole(st api.Status) {
+	r, flag := &s.result, ""
+	if s.data != dataDefault {
+		flag = " --data " + shellWord(s.data)
+	}
+	switch {
+	case r.Console == "" && config.Peek(filepath.Join(s.data, config.FileName), config.Overrides{}).Probe:
+		s.say("\n本节点是探针，没有控制台。添加采集网卡：fengsui capture add 网卡名%s", "\nThis node is a probe and has no console. To capture: fengsui capture add INTERFACE%s", flag)
+		return
+	case r.Console == "":
+		s.say("\n本节点没有开启控制台。请先停止节点，再运行一次本命令。", "\nThis node has no console. Stop it, and run this command again.")
+		return
+	case len(r.Accounts) == 0:
+		s.say("\n控制台：%s\n  忘记口令时：fengsui user reset 账号%s", "\nConsole: %s\n  For a lost password: fengsui user reset NAME%s", r.Console, flag)
+		return
+	}
+	s.say("\n请在浏览器中打开下面的链接，设置口令并完成初始设置。链接一小时内有效，只能使用一次。", "\nOpen this link in a browser to set a password and finish the setup. It works once, within the hour.")
+	for _, a := range r.Accounts {
+		s.say("\n  账号 %s：\n  %s", "\n  Account %s:\n  %s", text.Clean(a.Name), a.Link)
+	}
+	if strings.HasPrefix(st.Console, "https:") {
+		s.say("\n浏览器会提示证书不受信任，因为证书由本站点自己签发。导入根证书后不再提示：fengsui site root%s",
+			"\nThe browser will warn of the certificate, which this site has made itself. Install its root to end that: fengsui site root%s", flag)
+	}
+}
+
+// shellWord quotes a text for a command that is to be copied.
+func shellWord(s string) string {
+	if !strings.ContainsAny(s, " \t\n\"'\\$`&;|<>()*?[]#~!{}") {
+		return s
+	}
+	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+}

@@ -1,0 +1,283 @@
+package cli
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/netip"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"fengsui/node/api"
+	"fengsui/node/config"
+)
+
+const (
+	meshPort    = 7400
+	consolePort = 8443
+	portsTried  = 100
+	logName     = "fengsui.log" // of a node in the background; that of the run before is kept beside it
+	startWait   = 15 * time.Minute
+	quorumWait  = time.Minute
+)
+
+// fillDefaults gives a new configuration what nobody has chosen.
+func (s *setup) fillDefaults() (err error) {
+	v := s.values
+	if s.token == "" {
+		v["site"], v["node"] = cmp.Or(v["site"], trialSite), cmp.Or(v["node"], "n1")
+		v["name"] = cmp.Or(v["name"], s.defaultName())
+	}
+	if v["listen"] == "" {
+		if v["listen"], err = freeAddress("udp", meshPort); err != nil {
+			return err
+		}
+	}
+	if at, err := netip.ParseAddrPort(v["listen"]); err == nil && at.Addr().IsUnspecified() && v["advertise"] == "" {
+		v["advertise"] = netip.AddrPortFrom(ownAddress(), at.Port()).String()
+	}
+	if _, given := v["console.listen"]; !given && v["probe"] != "true" {
+		v["console.listen"], err = freeAddress("tcp", consolePort)
+	}
+	return err
+}
+
+// freeAddress is all addresses of this machine with the first free port from one on.
+func freeAddress(network string, from int) (string, error) {
+	for port := from; port < from+portsTried; port++ {
+		address := "0.0.0.0:" + strconv.Itoa(port)
+		var socket io.Closer
+		var err error
+		if network == "udp" {
+			socket, err = net.ListenPacket(network, address)
+		} else {
+			socket, err = net.Listen(network, address)
+		}
+		if err == nil {
+			return address, socket.Close()
+		}
+	}
+	return "", fmt.Errorf("no %s port from %d to %d is free: give --listen and --console", network, from, from+portsTried-1)
+}
+
+// ownAddress is where others most likely reach this machine: at the interface of the default route, else at the first that has an address.
+func ownAddress() netip.Addr {
+	routes, _ := os.ReadFile("/proc/self/net/route")
+	list, _ := net.Interfaces()
+	best := netip.AddrFrom4([4]byte{127, 0, 0, 1})
+	for _, i := range list {
+		addrs, _ := i.Addrs()
+		for _, a := range addrs {
+			p, err := netip.ParsePrefix(a.String())
+			if err != nil || i.Flags&net.FlagUp == 0 || !p.Addr().Is4() || !p.Addr().IsGlobalUnicast() {
+				continue
+			}
+			if bytes.Contains(routes, []byte("\n"+i.Name+"\t00000000\t")) {
+				return p.Addr()
+			}
+			if best.IsLoopback() {
+				best = p.Addr()
+			}
+		}
+	}
+	return best
+}
+
+// consoleURL is the console as a browser on another machine finds it.
+func (s *setup) consoleURL(st api.Status) string {
+	u, err := url.Parse(st.Console)
+	if err != nil || u.Hostname() != "localhost" { // which stands for all addresses
+		return st.Console
+	}
+	host := ownAddress().String()
+	if names := config.Peek(filepath.Join(s.data, config.FileName), config.Overrides{}).Console.Names; len(names) > 0 {
+		host = names[0]
+	}
+	u.Host = net.JoinHostPort(host, u.Port())
+	return u.String()
+}
+
+// addConsole gives a console to a node that `node init` has made without one.
+func (s *setup) addConsole() error {
+	path := filepath.Join(s.data, config.FileName)
+	cfg, err := config.Load(path, config.Overrides{Environ: settingsOf(s.e)})
+	if err != nil || cfg.Probe || cfg.Given("console.listen") {
+		return err
+	}
+	address := s.values["console.listen"]
+	if address == "" {
+		if address, err = freeAddress("tcp", consolePort); err != nil {
+			return err
+		}
+	}
+	old, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	more := fmt.Sprintf("\nconsole:\n  listen: %q\n", address)
+	if _, err := config.Parse(path, s.data, append(old, more...)); err != nil {
+		return fmt.Errorf("%s has no console, and one cannot be added to it: write `listen: %s` under console, and run this again", path, address)
+	}
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0) // in place: the file keeps its owner
+	if err != nil {
+		return err
+	}
+	_, err = file.WriteString(more)
+	return errors.Join(err, file.Close())
+}
+
+// unitFor names the systemd unit that runs the node of a data directory, "" where the package is not installed under root or has none for it.
+func unitFor(root, data string) string {
+	there := func(path string) bool {
+		_, err := os.Stat(filepath.Join(root, path))
+		return err == nil
+	}
+	unit, file := "fengsui", "fengsui.service"
+	if name, ok := strings.CutPrefix(data, dataDefault+"-"); ok && name != "" && !strings.Contains(name, "/") {
+		unit, file = "fengsui@"+name, "fengsui@.service"
+	} else if data != dataDefault {
+		return ""
+	}
+	installed := slices.ContainsFunc([]string{"etc", "usr/lib", "lib"}, func(dir string) bool { return there(dir + "/systemd/system/" + file) })
+	if !installed || !there("run/systemd/system") {
+		return ""
+	}
+	return unit
+}
+
+// started is a node that this command has started.
+type started struct {
+	ended chan struct{}
+	err   error
+}
+
+func begin(run func() error) *started {
+	n := &started{ended: make(chan struct{})}
+	go func() {
+		defer close(n.ended)
+		n.err = run()
+	}()
+	return n
+}
+
+func (n *started) wait() error {
+	<-n.ended
+	return n.err
+}
+
+// start starts the node and waits until it takes changes. It returns the node if that runs in this process.
+func (s *setup) start(ctx context.Context, client *api.Client) (*started, error) {
+	if s.foreground {
+		s.result.Started = "foreground"
+		node := begin(func() error { return runNodeRun(ctx, s.e, []string{"--data", s.data}) })
+		if err := ready(ctx, client, node.ended); !errors.Is(err, errEnded) {
+			return node, err
+		}
+		return nil, cmp.Or(node.wait(), ctx.Err(), errEnded)
+	}
+	if unit := unitFor("/", s.data); unit != "" {
+		s.result.Started = "systemd"
+		if out, err := exec.CommandContext(ctx, "systemctl", "enable", "--now", unit).CombinedOutput(); err != nil {
+			return nil, fmt.Errorf("systemctl enable --now %s: %w: %s; see: journalctl -u %s", unit, err, bytes.TrimSpace(out), unit)
+		}
+		return nil, ready(ctx, client, nil)
+	}
+	s.result.Started = "background"
+	node, err := s.detach()
+	if err != nil {
+		return nil, err
+	}
+	if err = ready(ctx, client, node.ended); errors.Is(err, errEnded) {
+		log, _ := os.ReadFile(filepath.Join(s.data, logName))
+		lines := strings.Split(strings.TrimSpace(string(log)), "\n")
+		return nil, fmt.Errorf("%w: %s", err, strings.TrimPrefix(lines[len(lines)-1], "fengsui: node run: "))
+	}
+	return nil, err
+}
+
+// detach runs the node in a session of its own, which outlives this command and its terminal.
+func (s *setup) detach() (*started, error) {
+	self, err := os.Executable()
+	if err != nil {
+		return nil, fmt.Errorf("find this program: %w", err)
+	}
+	path := filepath.Join(s.data, logName)
+	_ = os.Rename(path, path+".1") // there is none at the first start
+	log, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
+	if err != nil {
+		return nil, fmt.Errorf("open the node's log: %w", err)
+	}
+	defer func() { _ = log.Close() }() // the node has its own copy
+	cmd := exec.Command(self, "node", "run", "--data", s.data)
+	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = s.data, s.e.Environ, log, log, &syscall.SysProcAttr{Setsid: true}
+	if err := cmd.Start(); err != nil {
+		return nil, fmt.Errorf("start the node: %w", err)
+	}
+	return begin(cmd.Wait), nil
+}
+
+var errEnded = errors.New("the node did not start")
+
+// ready waits until the node answers and its site has a leader.
+func ready(ctx context.Context, client *api.Client, ended <-chan struct{}) error {
+	tick := time.NewTicker(100 * time.Millisecond)
+	defer tick.Stop()
+	for end := time.Now().Add(startWait); time.Now().Before(end); {
+		st, err := client.Status(ctx)
+		switch {
+		case err == nil && st.State == "running":
+			return nil
+		case err == nil && time.Since(st.Started) > quorumWait:
+			return fmt.Errorf("the node runs as process %d, and takes no changes (%s): see `fengsui node status`", st.PID, cmp.Or(st.ReadOnly, "its site has no leader"))
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-ended:
+			return errEnded
+		case <-tick.C:
+		}
+	}
+	return fmt.Errorf("the node has not answered within %v", startWait)
+}
+
+// tellStarted says how the node runs and how to stop it.
+func (s *setup) tellStarted() {
+	r := &s.result
+	r.Stop = "kill " + strconv.Itoa(r.PID)
+	unit := unitFor("/", s.data)
+	if groups, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", r.PID)); unit != "" && (r.Started == "systemd" || bytes.Contains(groups, []byte("/"+unit+".service"))) {
+		r.Stop = "systemctl stop " + unit
+	}
+	switch r.Started {
+	case "before":
+		s.say("节点 %s/%s 已在运行。停止：%s", "The node %s/%s runs already. To stop it: %s", r.Site, r.Node, r.Stop)
+	case "systemd":
+		s.say("节点已由 systemd 启动，并已设为开机自启。停止：%s", "systemd runs the node, also after a reboot. To stop it: %s", r.Stop)
+	case "foreground":
+		s.say("节点在前台运行。按 Ctrl-C 停止。", "The node runs in the foreground. Ctrl-C stops it.")
+	default:
+		s.say("节点已在后台运行，日志在 %s。\n  停止：%s\n  停止或重启机器后，再运行一次本命令即可启动。",
+			"The node runs in the background, and logs to %s.\n  To stop it: %s\n  After that, or after a reboot, this command starts it again.", filepath.Join(s.data, logName), r.Stop)
+	}
+}
+
+// joiningName marks a data directory whose invitation has not been granted yet. Without it a second run could make a root of trust there.
+const joiningName = "joining"
+
+// enrolled tells whether a node has its certificate.
+func enrolled(data string) bool {
+	_, err := os.Stat(filepath.Join(data, "node.crt"))
+	return err == nil
+}
