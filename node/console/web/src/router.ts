@@ -59,6 +59,7 @@ const routes: RouteRecordRaw[] = [
   { path: '/policies/rules', name: 'rules', component: () => import('./pages/Rules.vue'), meta: { right: 'policies', rail: 'policies' } },
   { path: '/policies/rules/sid/:sid', name: 'rule', props: true, component: () => import('./pages/Rules.vue'), meta: { right: 'policies', rail: 'policies' } },
   { path: '/sensors', name: 'sensors', component: () => import('./pages/Sensors.vue'), meta: { right: 'look', rail: 'sensors' } },
+  { path: '/setup', name: 'setup', component: () => import('./pages/Setup.vue'), meta: { right: 'system', rail: 'sensors' } },
   { path: '/reports', name: 'reports', component: () => import('./pages/Reports.vue'), meta: { right: 'cases', rail: 'reports', tab: 'periodic.reports' } },
   {
     path: '/reports/statistics',

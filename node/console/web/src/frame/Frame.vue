@@ -10,6 +10,7 @@ import Keys from './Keys.vue'
 import OnDuty from './OnDuty.vue'
 import Rail from './Rail.vue'
 import Scope from './Scope.vue'
+import SetupLink from './SetupLink.vue'
 import Sound from './Sound.vue'
 import Toast from './Toast.vue'
 import { live } from '../live'
@@ -41,6 +42,7 @@ onBeforeUnmount(() => (document.title = t('name')))
       <Scope v-if="tree.root && may('look')" :root="tree.root" />
       <b v-else class="region">{{ session.me?.site }}</b>
       <Find class="middle" />
+      <SetupLink />
       <InForce />
       <b class="broken bad" role="status">{{ live.broken ? t('top.broken', { at: clock(live.last) }) : '' }}</b>
       <OnDuty />

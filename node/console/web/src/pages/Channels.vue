@@ -10,9 +10,10 @@ import Empty from '../parts/Empty.vue'
 import Split from '../parts/Split.vue'
 import Topic from '../parts/Topic.vue'
 import Trouble from '../parts/Trouble.vue'
-import Edit, { type Field } from './office/Edit.vue'
+import ChannelForm from './office/ChannelForm.vue'
+import Edit from './office/Edit.vue'
 import NotifyRules from './office/NotifyRules.vue'
-import { failureOf, optionsOf, useContacts, ways } from './office/office'
+import { failureOf, useContacts } from './office/office'
 
 /** The gateways through which people are reached, and the rules that use them. */
 type Channel = Schemas['NotifyChannel']
@@ -22,28 +23,6 @@ const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/notify/c
 const { personOptions } = useContacts()
 const editing = ref<Partial<Channel>>()
 const testing = ref('')
-
-const secret: Field = { name: 'secret', type: 'password' }
-const roots: Field = { name: 'roots', type: 'long' }
-const body: Field = { name: 'body', type: 'long', example: '{"mobile": "{phone}", "content": "{text}", "key": "{secret}"}' }
-const forms: Record<Channel['kind'], [example: string, ...Field[]]> = {
-  sms: ['https://sms.example.gov.cn/send', { name: 'user' }, secret, body, { name: 'expect', wide: true, example: '"code":0' }, roots],
-  mail: ['smtps://mail.example.gov.cn:465', { name: 'from', type: 'email', required: true, wide: true }, { name: 'user' }, secret, roots],
-  wecom: ['https://qyapi.weixin.qq.com/cgi-bin/webhook/send?key=…', roots],
-  dingtalk: ['https://oapi.dingtalk.com/robot/send?access_token=…', secret, roots],
-  webhook: ['https://oa.example.gov.cn/hook', secret, roots],
-  file: ['/srv/exchange/out'],
-}
-function fields(c: Channel): Field[] {
-  const [example, ...more] = forms[c.kind]
-  const fresh = [
-    { name: 'id', required: true },
-    { name: 'kind', required: true, options: optionsOf('channels.way', ways) },
-  ]
-  return [...(c.version ? [] : fresh), { name: 'address', required: true, wide: true, example }, ...more, { name: 'off', type: 'checkbox' }]
-}
-const save = (body: Channel) => take(client.POST('/api/v1/notify/channels', { body }))
-const remove = () => take(client.DELETE('/api/v1/notify/channels/{id}', { params: { path: { id: editing.value!.id! } } }))
 
 async function test({ person }: { person?: string }) {
   const [sent] = await take(client.POST('/api/v1/notify/tests', { body: { channel: testing.value, to: person ? [{ person }] : [] } }))
@@ -101,18 +80,7 @@ async function test({ person }: { person?: string }) {
       </table>
     </Topic>
     <NotifyRules v-if="data" :present="data.filter((s) => !s.channel.off).map((s) => s.channel.kind)" />
-    <Edit
-      v-if="editing"
-      :title="editing.id ?? t('channels.add')"
-      :help="t('channels.help')"
-      words="channels.field"
-      :value="editing"
-      :fields="fields"
-      :save="save"
-      :remove="editing.id ? remove : undefined"
-      @done="reload"
-      @close="editing = undefined"
-    />
+    <ChannelForm v-if="editing" :channel="editing" @done="reload" @close="editing = undefined" />
     <Edit
       v-if="testing"
       :title="testing"

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useOneOf, useParam } from '../address'
 import { client, take, type Schemas } from '../api/client'
@@ -11,20 +11,25 @@ import RollCall from '../parts/RollCall.vue'
 import Split from '../parts/Split.vue'
 import Topic from '../parts/Topic.vue'
 import Trouble from '../parts/Trouble.vue'
+import { may } from '../session'
 import { word } from '../words/node'
 import { clock, count } from '../words/say'
+import CollectSettings from './sensors/CollectSettings.vue'
 import FeedPanel from './sensors/FeedPanel.vue'
 
 /** Where this node's packets and logs come from: zones × ways of collecting, and below them the feeds of the chosen cell. */
 type Feed = Schemas['Feed']
 const { t } = useI18n()
-const views = ['zones', 'list'] as const
+const views = ['zones', 'list', ...(may('system') ? (['settings'] as const) : [])] as const
 const view = useOneOf('view', views)
 const cell = useParam('cell')
 const id = useParam('feed')
 const { data, wrong } = useLoad((o) => take(client.GET('/api/v1/feeds', { ...o, params: { query: { id: id.value } } })), { every: 3000, watch: () => id.value })
 
 const feeds = computed(() => data.value?.feeds ?? [])
+// Who finds nothing collected gets the settings, and stays with them after adding the first source.
+const empty = computed(() => !!data.value && !feeds.value.length)
+watch(empty, (now, before) => before && !now && may('system') && (view.value = 'settings'))
 const dead = (list: Feed[]) => list.filter((f) => f.state === 'silent' || f.state === 'failed').length
 const losing = (list: Feed[]) => list.filter((f) => f.state === 'losing').length
 const rate = (n: number) => (n && n < 10 ? n.toFixed(1) : count(Math.round(n)))
@@ -67,8 +72,11 @@ useKeys([
       <Choice v-model="view" :label="t('sensors.title')" :options="views.map((value) => ({ value, label: t(`sensors.view.${value}`) }))" />
     </header>
     <Trouble :text="wrong" />
-    <Empty v-if="data && !feeds.length" :title="t('sensors.none')" :help="t('sensors.none_help')" />
-    <template v-else-if="data">
+    <Empty v-if="data && !feeds.length" :title="t('sensors.none')" :help="t(may('system') ? 'sensors.none_add' : 'sensors.none_help')">
+      <RouterLink v-if="may('system')" to="/setup">{{ t('setup.title') }}</RouterLink>
+    </Empty>
+    <CollectSettings v-if="may('system') && (view === 'settings' || empty)" />
+    <template v-else-if="data && feeds.length">
       <table v-if="view === 'zones'" class="matrix">
         <thead>
           <tr>
@@ -125,7 +133,7 @@ useKeys([
         </table>
       </Topic>
     </template>
-    <template v-if="chosen && data" #side><FeedPanel :feed="chosen" :seconds="data.step_ns / 1e9" @close="id = ''" /></template>
+    <template v-if="chosen && data && view !== 'settings'" #side><FeedPanel :feed="chosen" :seconds="data.step_ns / 1e9" @close="id = ''" /></template>
   </Split>
 </template>
 

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { Check, Play, RadioTower, ShieldCheck } from '@lucide/vue'
+import { Check, ListChecks, Play, RadioTower, ShieldCheck } from '@lucide/vue'
 import { computed, onMounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
@@ -10,6 +10,7 @@ import { useLoad } from '../load'
 import Beacons from '../parts/Beacons.vue'
 import { home } from '../router'
 import { look, may, session } from '../session'
+import { loadSetup } from '../setup'
 import BindFactor from './people/BindFactor.vue'
 import NewPassword from './people/NewPassword.vue'
 import Secret from './people/Secret.vue'
@@ -30,6 +31,9 @@ const { data: glimpse } = useLoad(async (o) => (entered.value && session.me ? ta
   watch: () => entered.value,
 })
 const tree = computed(() => ((glimpse.value?.sites.length ?? 0) > 1 ? glimpse.value : undefined))
+const { data: setup, busy } = useLoad(async (o) => (entered.value && !todo.value.length ? loadSetup(o) : undefined), { watch: () => [entered.value, now.value] })
+/** A site without sites below it whose checklist is open; until that is known, it is taken to be. */
+const fresh = computed(() => may('system') && !tree.value && (busy.value || !setup.value?.complete))
 
 onMounted(async () => {
   const link = location.hash.slice(1)
@@ -68,11 +72,15 @@ onMounted(async () => {
             <BindFactor v-else-if="now === step" @bound="codes = $event" />
           </template>
           <p v-else class="go">
-            <button class="button main" :disabled="now !== step" @click="router.replace(home())">
+            <button v-if="fresh" class="button main" :disabled="now !== step" @click="router.replace('/setup')">
+              <ListChecks class="icon" aria-hidden="true" />
+              {{ t('welcome.setup') }}
+            </button>
+            <button class="button" :class="{ main: !fresh }" :disabled="now !== step" @click="router.replace(home())">
               <Play class="icon" aria-hidden="true" />
               {{ t('welcome.enter') }}
             </button>
-            <button v-if="may('system')" class="button" :disabled="now !== step" @click="router.replace('/sensors')">
+            <button v-if="may('system') && !fresh" class="button" :disabled="now !== step" @click="router.replace('/sensors')">
               <RadioTower class="icon" aria-hidden="true" />
               {{ t('welcome.sensors') }}
             </button>

@@ -2,11 +2,14 @@
 import { X } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import Newest from './Newest.vue'
+import { causeOf } from './settings'
 import { client, take, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import Bars from '../../parts/Bars.vue'
 import Topic from '../../parts/Topic.vue'
 import Trouble from '../../parts/Trouble.vue'
+import { may } from '../../session'
 import { told } from '../../words/node'
 import { ago, clock, count } from '../../words/say'
 
@@ -17,6 +20,7 @@ const { t } = useI18n()
 const { data: status } = useLoad((o) => take(client.GET('/api/v1/status', { ...o })), { every: 5000 })
 const tones = { read: 'low', unread: 'medium', lost: 'critical' } as const
 const probe = computed(() => feed.kind === 'capture')
+const kind = computed(() => (probe.value ? 'sources' : 'inputs'))
 const terms = computed(() => (probe.value ? (['read', 'lost'] as const) : (['read', 'unread', 'lost'] as const)))
 const input = computed(() => status.value?.inputs.find((i) => i.name === feed.input))
 
@@ -36,7 +40,7 @@ const bars = computed(() => {
     </p>
     <h2 class="title">{{ feed.asset || feed.name }}</h2>
     <p class="second">{{ t(`sensors.means.${feed.state}`, { span: feed.last && ago(feed.last) }) }}</p>
-    <Trouble :text="told(feed.error)" />
+    <Trouble :text="causeOf(feed.error) ?? told(feed.error)" />
   </Topic>
   <Topic>
     <Bars
@@ -59,6 +63,9 @@ const bars = computed(() => {
         </p>
       </template>
     </div>
+  </Topic>
+  <Topic v-if="may('alerts') && feed.id !== 'capture:replays'" :title="t(`collect.${kind}.newest`)">
+    <Newest :kind :name="feed.input ?? feed.name" />
   </Topic>
   <Topic
     v-if="probe && status"

@@ -50,6 +50,7 @@ export default {
     ],
     copy: ['复制', 'Copy'],
     go: ['进去看看', 'Look inside'],
+    setup: ['开始初始设置', 'Start the setup'],
     enter: ['进控制台', 'Open the console'],
     sensors: ['看探针', 'See the sensors'],
     not_yet: ['绑定后可用', 'after binding'],

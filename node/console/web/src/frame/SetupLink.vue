@@ -1,0 +1,17 @@
+<script setup lang="ts">
+import { ListChecks } from '@lucide/vue'
+import { useI18n } from 'vue-i18n'
+import { useLoad } from '../load'
+import { loadSetup, progress, setup } from '../setup'
+
+/** The way back to the checklist, above every page until it is complete. */
+const { t } = useI18n()
+useLoad(loadSetup, { every: 30_000 })
+</script>
+
+<template>
+  <RouterLink v-if="setup && !setup.complete" class="inline" to="/setup">
+    <ListChecks class="icon" aria-hidden="true" />
+    {{ t('setup.short', progress()) }}
+  </RouterLink>
+</template>

@@ -1,0 +1,124 @@
+<script setup lang="ts">
+import { Check, Minus } from '@lucide/vue'
+import { useI18n } from 'vue-i18n'
+import { client, take } from '../api/client'
+import { useAction, useLoad } from '../load'
+import Split from '../parts/Split.vue'
+import Trouble from '../parts/Trouble.vue'
+import { may } from '../session'
+import { loadSetup, progress, setup } from '../setup'
+import CollectedList from './sensors/CollectedList.vue'
+import HomeNetworks from './sensors/HomeNetworks.vue'
+import KeepEvidence from './sensors/KeepEvidence.vue'
+import { useSettings } from './sensors/settings'
+import Accounts from './setup/Accounts.vue'
+import Notification from './setup/Notification.vue'
+
+/** The first steps at a node, each done in place and in any order. */
+const { t } = useI18n()
+const { wrong, reload: reloadSteps } = useLoad(loadSetup, { every: 5000 })
+const { data: settings, wrong: unread, reload: reloadSettings } = useSettings()
+const { run, wrong: refused } = useAction()
+const reload = () => Promise.all([reloadSteps(), reloadSettings()])
+const optional = ['interface', 'inputs', 'notification']
+const skip = (step: string, skipped: boolean) => run(() => take(client.PUT('/api/v1/setup/{step}', { params: { path: { step } }, body: { skipped } })).then(reload))
+</script>
+
+<template>
+  <Split side="">
+    <header>
+      <h1 class="page-title">{{ t('setup.title') }}</h1>
+      <span v-if="setup" class="second" role="status">{{ setup.complete ? t('setup.complete') : t('setup.progress', progress()) }}</span>
+      <RouterLink v-if="may('alerts')" class="button" :class="{ main: setup?.complete }" to="/alerts">{{ t('setup.alerts') }}</RouterLink>
+    </header>
+    <Trouble :text="wrong || unread || refused" />
+    <ol v-if="setup && settings">
+      <li v-for="({ id, state }, i) in setup.steps" :id="id" :key="id" :class="state">
+        <i aria-hidden="true">
+          <Check v-if="state === 'done'" class="icon" />
+          <Minus v-else-if="state === 'skipped'" class="icon" />
+          <template v-else>{{ i + 1 }}</template>
+        </i>
+        <div class="about">
+          <h2 class="region">
+            {{ t(`setup.${id}.title`) }}
+            <span class="note">{{ t(`setup.state.${state}`) }}</span>
+          </h2>
+          <p class="second">{{ t(`setup.${id}.help`) }}</p>
+          <button v-if="optional.includes(id) && state !== 'done'" class="link skip" @click="skip(id, state === 'open')">
+            {{ t(state === 'open' ? 'setup.skip' : 'setup.unskip') }}
+          </button>
+        </div>
+        <div class="work">
+          <Accounts v-if="id === 'account'" @changed="reload" />
+          <HomeNetworks v-else-if="id === 'home_networks'" :home="settings.home_networks" @changed="reload" />
+          <CollectedList v-else-if="id === 'interface'" kind="sources" :settings @changed="reload" />
+          <CollectedList v-else-if="id === 'inputs'" kind="inputs" :settings @changed="reload" />
+          <KeepEvidence v-else-if="id === 'evidence'" :evidence="settings.evidence" @changed="reload" />
+          <Notification v-else @changed="reload" />
+        </div>
+      </li>
+    </ol>
+  </Split>
+</template>
+
+<style scoped>
+header {
+  display: flex;
+  align-items: center;
+  gap: 12px;
+  padding: 12px 20px;
+  border-bottom: 1px solid var(--line);
+}
+header .button {
+  margin-left: auto;
+}
+ol > li {
+  display: grid;
+  grid-template-columns: 28px minmax(200px, 360px) minmax(0, 760px);
+  align-items: start;
+  gap: 16px;
+  padding: 16px 20px;
+  border-bottom: 1px solid var(--line);
+}
+i {
+  display: grid;
+  place-items: center;
+  height: 28px;
+  margin-top: -3px;
+  border: 1px solid var(--line2);
+  border-radius: 50%;
+  color: var(--ink2);
+  font-style: normal;
+}
+.open > i {
+  border-color: var(--accent);
+  color: var(--accent);
+  font-weight: 600;
+}
+.done > i {
+  border: 0;
+  background: var(--ink2);
+  color: var(--surface);
+}
+.about {
+  padding-right: 16px;
+}
+h2 .note {
+  margin-left: 6px;
+  font-weight: 400;
+}
+.work {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr);
+  gap: 8px;
+}
+@media (max-width: 900px) {
+  ol > li {
+    grid-template-columns: 28px minmax(0, 1fr);
+  }
+  .work {
+    grid-column: 2;
+  }
+}
+</style>

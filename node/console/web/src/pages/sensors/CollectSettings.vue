@@ -1,0 +1,28 @@
+<script setup lang="ts">
+import { useI18n } from 'vue-i18n'
+import CollectedList from './CollectedList.vue'
+import HomeNetworks from './HomeNetworks.vue'
+import KeepEvidence from './KeepEvidence.vue'
+import { useSettings } from './settings'
+import Topic from '../../parts/Topic.vue'
+import Trouble from '../../parts/Trouble.vue'
+
+/** What this node collects, for who may change it. */
+const { t } = useI18n()
+const { data, wrong, reload } = useSettings()
+</script>
+
+<template>
+  <Trouble :text="wrong" />
+  <template v-if="data">
+    <Topic v-for="kind in ['sources', 'inputs'] as const" :key="kind" :title="t(`collect.${kind}.title`)" :note="t('collect.at_once', { node: data.node })">
+      <CollectedList :kind :settings="data" @changed="reload" />
+    </Topic>
+    <Topic :title="t('collect.home.title')" :note="t('collect.home.note')">
+      <HomeNetworks :home="data.home_networks" @changed="reload" />
+    </Topic>
+    <Topic :title="t('collect.evidence.title')" :note="t('collect.evidence.note')">
+      <KeepEvidence :evidence="data.evidence" @changed="reload" />
+    </Topic>
+  </template>
+</template>

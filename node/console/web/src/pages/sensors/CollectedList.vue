@@ -1,0 +1,119 @@
+<script setup lang="ts">
+import { Plus } from '@lucide/vue'
+import { computed, ref, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import InputForm from './InputForm.vue'
+import Newest from './Newest.vue'
+import { causeOf, changed, inputTypes, type Collected, type Kind } from './settings'
+import SourceForm from './SourceForm.vue'
+import { client, type Schemas } from '../../api/client'
+import { useAction } from '../../load'
+import Ask from '../../parts/Ask.vue'
+import { toast } from '../../toast'
+import { word } from '../../words/node'
+import { count } from '../../words/say'
+
+/** The capture sources or the log inputs of this node, to add, change and remove. */
+const { kind, settings } = defineProps<{ kind: Kind; settings: Schemas['Settings'] }>()
+const emit = defineEmits<{ changed: [] }>()
+const { t } = useI18n()
+const { run, busy, wrong } = useAction()
+const list = computed(() => settings[kind])
+const editing = ref<{ one?: Collected }>()
+const removing = ref('')
+const shown = ref('')
+
+// What was just added shows its packets or lines at once.
+watch(list, (now, before) => (shown.value = now.find((c) => !before.some((b) => b.name === c.name))?.name ?? shown.value))
+
+function where({ settings: s, listens }: Collected) {
+  if (kind === 'sources') return [s.interface ?? s.pcap, s.filter].filter(Boolean).join(' · ')
+  const place = listens?.[0] ?? s.listen ?? s.paths ?? s.units ?? s.address ?? s.brokers ?? s.targets
+  return [word('sensors.kinds', String(s.type)), s.protocol && String(s.protocol).toUpperCase(), place && [place].flat().join(' ')].filter(Boolean).join(' · ')
+}
+const editable = (c: Collected) => kind === 'sources' || String(c.settings.type) in inputTypes
+
+function close() {
+  editing.value = undefined
+  removing.value = wrong.value = ''
+  emit('changed')
+}
+const remove = () =>
+  run(async () => {
+    await changed(client.DELETE(`/api/v1/settings/${kind}/{name}`, { params: { path: { name: removing.value } } }))
+    toast(t('office.removed'))
+    close()
+  })
+</script>
+
+<template>
+  <div class="collected" :class="kind">
+    <div v-for="c in list" :key="c.origin + c.name" class="one">
+      <div class="line">
+        <b class="clip name">{{ c.name }}</b>
+        <span class="second clip where" :title="where(c)">{{ where(c) }}</span>
+        <span :class="c.error ? 'bad' : 'second'">{{ word('collect.state', c.state) }}</span>
+        <span class="second number">{{ t(`collect.${kind}.count`, { n: count(c.count) }) }}</span>
+        <span class="inline tools">
+          <span v-if="c.origin === 'file'" class="tag" :title="t('collect.from_file_help')">{{ t('collect.from_file') }}</span>
+          <button v-if="c.state !== 'unused'" class="button small" :aria-expanded="shown === c.name" @click="shown = shown === c.name ? '' : c.name">
+            {{ t(`collect.${kind}.newest`) }}
+          </button>
+          <template v-if="c.origin !== 'file'">
+            <button v-if="editable(c)" class="button small" @click="editing = { one: c }">{{ t('office.edit') }}</button>
+            <button class="button small" @click="removing = c.name">{{ t('office.remove') }}</button>
+          </template>
+        </span>
+      </div>
+      <p v-if="c.error" class="bad">{{ causeOf(c.error) ?? c.error }}</p>
+      <Newest v-if="shown === c.name && c.state !== 'unused'" :kind :name="c.name" />
+    </div>
+    <p>
+      <button class="button add" :class="{ main: !list.length }" @click="editing = {}">
+        <Plus class="icon" aria-hidden="true" />
+        {{ t(`collect.${kind}.add`) }}
+      </button>
+    </p>
+    <SourceForm v-if="editing && kind === 'sources'" :source="editing.one" @close="close" />
+    <InputForm v-else-if="editing" :input="editing.one" :directories="settings.log_directories" :names="list.map((c) => c.name)" @close="close" />
+    <Ask
+      v-if="removing"
+      danger
+      :title="t('collect.remove', { name: removing })"
+      :then="[t(`collect.${kind}.remove_then`), t('collect.remove_stays')]"
+      :verb="t('office.remove')"
+      :wrong
+      :ready="!busy"
+      @yes="remove"
+      @no="close"
+    />
+  </div>
+</template>
+
+<style scoped>
+.collected,
+.one {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr);
+  gap: 8px;
+}
+.one {
+  padding-bottom: 8px;
+  border-bottom: 1px solid var(--line);
+}
+.line {
+  display: flex;
+  align-items: center;
+  gap: 14px;
+  white-space: nowrap;
+}
+.name {
+  max-width: 180px;
+}
+.where {
+  flex: 1;
+}
+.tools {
+  flex: none;
+}
+</style>

@@ -1,0 +1,46 @@
+<script setup lang="ts">
+import { ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { changed } from './settings'
+import { client, type Schemas } from '../../api/client'
+import { useAction } from '../../load'
+import Trouble from '../../parts/Trouble.vue'
+import { toast } from '../../toast'
+
+/** Which addresses are protected. The node reads what is typed, and answers with the networks that it has understood. */
+const { home } = defineProps<{ home: Schemas['HomeNetworks'] }>()
+const emit = defineEmits<{ changed: [] }>()
+const { t } = useI18n()
+const { run, busy, wrong } = useAction()
+const text = ref(home.networks.join(', '))
+const save = () =>
+  run(async () => {
+    const { networks } = await changed(client.PUT('/api/v1/settings/home-networks', { body: { networks: [text.value] } }))
+    text.value = networks.join(', ')
+    toast(t('office.saved'))
+    emit('changed')
+  })
+</script>
+
+<template>
+  <p v-if="home.origin === 'file'">
+    <span class="mono">{{ home.networks.join(', ') }}</span>
+    {{ ' ' }}
+    <span class="tag" :title="t('collect.from_file_help')">{{ t('collect.from_file') }}</span>
+  </p>
+  <form v-else class="home" @submit.prevent="save">
+    <div class="line">
+      <textarea v-model="text" name="networks" class="mono" rows="2" required :aria-label="t('collect.home.title')" :aria-invalid="!!wrong" />
+      <button class="button" :class="{ main: home.origin === 'default' }" :disabled="busy">{{ t('office.save') }}</button>
+    </div>
+    <Trouble :text="wrong" />
+  </form>
+</template>
+
+<style scoped>
+.line {
+  display: flex;
+  align-items: flex-start;
+  gap: 8px;
+}
+</style>

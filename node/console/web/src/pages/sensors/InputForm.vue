@@ -1,0 +1,123 @@
+<script setup lang="ts">
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { inputTypes, put, type Collected } from './settings'
+import { useAction } from '../../load'
+import Ask from '../../parts/Ask.vue'
+import { toast } from '../../toast'
+import { word } from '../../words/node'
+import Secret from '../people/Secret.vue'
+
+/** A log input. The form shows the keys that people usually set; others that the input has stay as they are. */
+const { input, directories, names } = defineProps<{ input?: Collected; directories: string[]; names: string[] }>()
+const emit = defineEmits<{ close: [] }>()
+const { t } = useI18n()
+const { run, busy, wrong } = useAction()
+const lists = ['paths', 'units']
+const asText = (settings: Record<string, unknown>) =>
+  Object.fromEntries(Object.entries(settings).map(([key, v]) => [key, lists.includes(key) && Array.isArray(v) ? v.join('\n') : v])) as Record<string, string>
+const fresh = (type: string) => asText({ ...inputTypes[type], type })
+const form = ref(input ? asText(input.settings) : fresh('syslog'))
+const type = computed(() => form.value.type!)
+const has = (key: string) => key in inputTypes[type.value]!
+const secure = computed(() => has('tls') && form.value.protocol !== 'udp')
+
+/** Senders over HTTP prove themselves by a token, which is made here and shown once. */
+const newToken = () => [...crypto.getRandomValues(new Uint8Array(20))].map((b) => b.toString(16).padStart(2, '0')).join('')
+const token = ref(input ? '' : newToken())
+const text = ref('')
+const fileKey = computed(() => ({ wef: 'clients', snmptrap: 'secrets_file' })[type.value])
+const unusedName = computed(() => Array.from({ length: 99 }, (_, i) => type.value + (i ? `-${i + 1}` : '')).find((name) => !names.includes(name)))
+
+function choose(e: Event) {
+  const { name = '', unit = '' } = form.value
+  form.value = { ...fresh((e.target as HTMLSelectElement).value), name, unit }
+  text.value = ''
+}
+
+const save = () =>
+  run(async () => {
+    const values: Record<string, unknown> = { ...form.value, name: form.value.name || input?.name || unusedName.value }
+    for (const key of lists) if (has(key)) values[key] = (form.value[key] ?? '').split('\n').flatMap((line) => line.trim() || [])
+    if (has('listen')) values.listen = form.value.listen!.replace('：', ':').replace(/^:?(\d+)$/, '0.0.0.0:$1')
+    if (has('tls') && !secure.value) values.tls = false
+    const files: Record<string, string> = {}
+    if (type.value === 'http' && token.value) files.tokens_file = `${token.value}\n`
+    if (fileKey.value && text.value.trim()) files[fileKey.value] = text.value
+    toast(t('collect.receiving', await put('inputs', input?.name, values, files)))
+    emit('close')
+  })
+</script>
+
+<template>
+  <Ask
+    class="wide"
+    :title="input?.name ?? t('collect.inputs.add')"
+    :verb="t(input ? 'office.save' : 'collect.receive')"
+    :wrong="wrong"
+    :ready="!busy"
+    @yes="save"
+    @no="emit('close')"
+  >
+    <div class="pair">
+      <label class="labelled">
+        {{ t('collect.field.type') }}
+        <select :value="type" name="type" :disabled="!!input" @change="choose">
+          <option v-for="(_, name) in inputTypes" :key="name" :value="name">{{ word('sensors.kinds', name) }} ({{ name }})</option>
+        </select>
+      </label>
+      <label class="labelled">
+        {{ t('collect.field.name') }}
+        <input v-model.trim="form.name" name="name" :placeholder="unusedName" maxlength="64" autocomplete="off" />
+      </label>
+    </div>
+    <p class="second">{{ t(`collect.type.${type}`) }}</p>
+    <div class="pair">
+      <label v-if="has('listen')" class="labelled">
+        {{ t('collect.field.listen') }}
+        <input v-model.trim="form.listen" name="listen" required autocomplete="off" />
+      </label>
+      <label v-if="has('protocol')" class="labelled">
+        {{ t('collect.field.protocol') }}
+        <select v-model="form.protocol" name="protocol">
+          <option v-for="p in ['udp', 'tcp', 'relp']" :key="p" :value="p">{{ p.toUpperCase() }}</option>
+        </select>
+      </label>
+      <label v-if="has('start')" class="labelled">
+        {{ t('collect.field.start') }}
+        <select v-model="form.start" name="start">
+          <option v-for="s in ['end', 'beginning']" :key="s" :value="s">{{ t(`collect.start_at.${s}`) }}</option>
+        </select>
+      </label>
+      <label class="labelled">
+        {{ t('collect.field.unit') }}
+        <input v-model.trim="form.unit" name="unit" maxlength="64" autocomplete="off" />
+      </label>
+    </div>
+    <label v-if="has('paths')" class="labelled">
+      {{ t('collect.field.paths', { directories: directories.join(t('word.comma')) }) }}
+      <textarea v-model="form.paths" name="paths" class="mono" rows="3" required placeholder="/var/log/nginx/*.log" />
+    </label>
+    <label v-if="has('units')" class="labelled">
+      {{ t('collect.field.units') }}
+      <textarea v-model="form.units" name="units" class="mono" rows="2" placeholder="sshd.service" />
+    </label>
+    <label v-if="fileKey" class="labelled">
+      {{ t(`collect.field.${fileKey}`) }}
+      <textarea v-model="text" class="mono" rows="3" :required="type === 'wef' && !input" :placeholder="form[fileKey] ? t('collect.unchanged') : ''" />
+    </label>
+    <label v-if="secure" class="inline">
+      <input v-model="form.tls" type="checkbox" />
+      {{ t('collect.field.tls') }}
+    </label>
+    <template v-if="type === 'http'">
+      <Secret v-if="token" :title="t('collect.token')" :lines="[token]" />
+      <p v-else>
+        <button type="button" class="link" @click="token = newToken()">{{ t('collect.new_token') }}</button>
+      </p>
+    </template>
+    <p v-if="!input" class="note">{{ t('collect.other_types') }}</p>
+  </Ask>
+</template>
+
+<style scoped src="./form.css"></style>

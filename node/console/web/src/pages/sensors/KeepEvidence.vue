@@ -1,0 +1,42 @@
+<script setup lang="ts">
+import { useI18n } from 'vue-i18n'
+import { changed } from './settings'
+import { client, type Schemas } from '../../api/client'
+import { useAction } from '../../load'
+import Choice from '../../parts/Choice.vue'
+import Trouble from '../../parts/Trouble.vue'
+import { toast } from '../../toast'
+
+/** Whether the packets behind alerts are kept. */
+defineProps<{ evidence: Schemas['EvidenceSetting'] }>()
+const emit = defineEmits<{ changed: [] }>()
+const { t } = useI18n()
+const { run, wrong } = useAction()
+const set = (choice: string) =>
+  run(async () => {
+    await changed(client.PUT('/api/v1/settings/evidence', { body: { keep: choice === 'on' } }))
+    toast(t('office.saved'))
+    emit('changed')
+  })
+</script>
+
+<template>
+  <div class="evidence">
+    <p v-if="evidence.origin === 'file'" class="inline">
+      {{ t('collect.evidence.on') }}
+      <span class="tag" :title="t('collect.from_file_help')">{{ t('collect.from_file') }}</span>
+    </p>
+    <p v-else-if="evidence.origin === 'default'" class="inline">
+      <button class="button main" @click="set('on')">{{ t('collect.evidence.on') }}</button>
+      <button class="button" @click="set('off')">{{ t('collect.evidence.off') }}</button>
+    </p>
+    <Choice
+      v-else
+      :model-value="evidence.keep ? 'on' : 'off'"
+      :label="t('collect.evidence.title')"
+      :options="['on', 'off'].map((value) => ({ value, label: t(`collect.evidence.${value}`) }))"
+      @update:model-value="set"
+    />
+    <Trouble :text="wrong" />
+  </div>
+</template>

@@ -1,0 +1,109 @@
+<script setup lang="ts">
+import { reactive, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { put, type Collected } from './settings'
+import { client, take, type Schemas } from '../../api/client'
+import { useAction, useLoad } from '../../load'
+import Ask from '../../parts/Ask.vue'
+import { toast } from '../../toast'
+import { count } from '../../words/say'
+
+/** Chooses one of the machine's interfaces. How many packets each receives shows which is the mirror port. */
+const { source } = defineProps<{ source?: Collected }>()
+const emit = defineEmits<{ close: [] }>()
+const { t } = useI18n()
+const { run, busy, wrong } = useAction()
+const form = reactive({ interface: '', name: '', filter: '', promiscuous: true, ...source?.settings })
+const rates = ref<Record<string, number>>({})
+let before: { at: number; list: Schemas['NetworkInterface'][] } | undefined
+const { data, wrong: unread } = useLoad(
+  async (o) => {
+    const list = await take(client.GET('/api/v1/settings/interfaces', o))
+    const at = performance.now()
+    for (const old of before?.list ?? []) {
+      const received = list.find((i) => i.name === old.name)?.received ?? 0
+      rates.value[old.name] = Math.max(0, Math.round(((received - old.received) * 1000) / (at - before!.at)))
+    }
+    before = { at, list }
+    return list.sort((a, b) => Number(a.loopback) - Number(b.loopback))
+  },
+  { every: 1500 },
+)
+const taken = (i: Schemas['NetworkInterface']) => !!i.source && i.source !== source?.name
+const stateOf = (i: Schemas['NetworkInterface']) => (taken(i) ? 'taken' : !i.up ? 'down' : i.loopback ? 'loopback' : i.carrier ? 'up' : 'no_link')
+
+const save = () =>
+  run(async () => {
+    toast(t('collect.capturing', await put('sources', source?.name, form)))
+    emit('close')
+  })
+</script>
+
+<template>
+  <Ask
+    class="wide"
+    :title="source?.name ?? t('collect.sources.add')"
+    :verb="t(source ? 'office.save' : 'collect.start')"
+    :wrong="wrong || unread"
+    :ready="!busy && !!form.interface"
+    @yes="save"
+    @no="emit('close')"
+  >
+    <p class="second">{{ t('collect.choose') }}</p>
+    <div class="interfaces">
+      <table>
+        <thead>
+          <tr>
+            <th v-for="h in ['interface', 'addresses', 'state']" :key="h">{{ t(`collect.column.${h}`) }}</th>
+            <th class="number">{{ t('collect.column.rate') }}</th>
+          </tr>
+        </thead>
+        <tbody>
+          <tr v-for="i in data" :key="i.name" class="row" :aria-selected="form.interface === i.name" @click="taken(i) || (form.interface = i.name)">
+            <td>
+              <label class="inline">
+                <input v-model="form.interface" type="radio" name="interface" :value="i.name" :disabled="taken(i)" />
+                <b>{{ i.name }}</b>
+              </label>
+            </td>
+            <td class="mono clip addresses">{{ i.addresses.join(' ') || t('collect.no_address') }}</td>
+            <td class="second">{{ t(`collect.link.${stateOf(i)}`) }}</td>
+            <td class="number">{{ i.name in rates ? count(rates[i.name]) : '…' }}</td>
+          </tr>
+        </tbody>
+      </table>
+    </div>
+    <div class="pair">
+      <label class="labelled">
+        {{ t('collect.field.name') }}
+        <input v-model.trim="form.name" name="name" :placeholder="form.interface" maxlength="64" autocomplete="off" />
+      </label>
+      <label class="labelled">
+        {{ t('collect.field.filter') }}
+        <input v-model.trim="form.filter" name="filter" placeholder="not port 22" autocomplete="off" />
+      </label>
+    </div>
+    <label class="inline">
+      <input v-model="form.promiscuous" type="checkbox" />
+      {{ t('collect.field.promiscuous') }}
+    </label>
+  </Ask>
+</template>
+
+<style scoped src="./form.css"></style>
+<style scoped>
+.interfaces {
+  max-height: 250px;
+  margin: 0 -20px;
+  overflow: auto;
+}
+input[type='radio'] {
+  width: 16px;
+  height: 16px;
+  margin: 0;
+  accent-color: var(--accent);
+}
+.addresses {
+  max-width: 220px;
+}
+</style>

@@ -1,0 +1,65 @@
+import { client, Problem, take, type Schemas } from '../../api/client'
+import { useLoad } from '../../load'
+import { may } from '../../session'
+import { i18n } from '../../words'
+
+export type Collected = Schemas['Collected']
+export type Kind = 'sources' | 'inputs'
+
+/** What this node collects. Only who may change it gets an answer. */
+export const useSettings = () => useLoad(async (o) => (may('system') ? take(client.GET('/api/v1/settings', o)) : undefined), { every: 3000 })
+
+/** The inputs that the console may set, with the keys that its form shows. The node keeps the others as they are. */
+export const inputTypes: Record<string, Record<string, string | boolean>> = {
+  syslog: { listen: '0.0.0.0:514', protocol: 'udp', tls: false },
+  file: { paths: '', start: 'end' },
+  http: { listen: '0.0.0.0:9200', tls: true },
+  netflow: { listen: '0.0.0.0:2055' },
+  snmptrap: { listen: '0.0.0.0:162' },
+  journald: { units: '', start: 'end' },
+  agent: {},
+  wef: { listen: '0.0.0.0:5986' },
+  suricata: { paths: '', start: 'end' },
+  zeek: { paths: '', start: 'end' },
+}
+
+const causes = {
+  no_right: /capturing (\S+): no right to capture/,
+  no_interface: /capturing (\S+): no such interface/,
+  down: /capturing (\S+): the interface is down/,
+  captured: /interface (\S+) is already captured/,
+  in_use: /listen \w+ (\S+): bind: address already in use/,
+  low_port: /listen \w+ (\S+): bind: permission denied/,
+  foreign: /listen \w+ (\S+): bind: cannot assign/,
+  address: /^listen: "(.*)" is not an address/,
+  outside: /^(.+) is outside the directories whose logs may be read from the console: (.*)$/,
+  relative: /^paths: "(.*)" is no whole path/,
+  no_directory: /there is no directory (.+) on the node/,
+  directory: /: (\/.*) is a directory/,
+  unreadable: /the node may not read (.+?): give/,
+  filter: /is no filter: column (\d+)/,
+  name: /there is already the \w+ (.+)$/,
+  agent: /one input of type agent/,
+  network: /^entry (\d+), "(.*)", is no address/,
+  everything: /^entry (\d+), "(.*)", is every address/,
+}
+
+/** Why a source or input does not open, with the remedy, in the reader's language; undefined for what is rare. */
+export function causeOf(text = ''): string | undefined {
+  for (const [name, pattern] of Object.entries(causes)) {
+    const found = pattern.exec(text)
+    if (found) return i18n.global.t(`collect.cause.${name}`, found.slice(1))
+  }
+}
+
+/** Takes the answer to a change; a common refusal is thrown in the reader's words. */
+export const changed = <T>(call: Promise<{ data?: T; error?: unknown; response: Response }>) =>
+  take(call).catch((e) => Promise.reject((e instanceof Problem && causeOf(e.message)) || e))
+
+/** Adds a source or input, or replaces the one of that name. Empty values mean the default. */
+export function put(kind: Kind, name: string | undefined, values: Record<string, unknown>, files?: Record<string, string>) {
+  const body = { settings: Object.fromEntries(Object.entries(values).filter(([, v]) => String(v ?? '') !== '')), files }
+  return changed(
+    name ? client.PUT(`/api/v1/settings/${kind}/{name}`, { params: { path: { name } }, body }) : client.POST(`/api/v1/settings/${kind}`, { body }),
+  )
+}

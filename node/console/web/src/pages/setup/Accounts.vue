@@ -1,0 +1,58 @@
+<script setup lang="ts">
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { client, take, type Schemas } from '../../api/client'
+import { useLoad } from '../../load'
+import Trouble from '../../parts/Trouble.vue'
+import { may } from '../../session'
+import { called, rolesOf } from '../people/people'
+import Secret from '../people/Secret.vue'
+import UserForm from '../people/UserForm.vue'
+
+/** Who works here, what one account for everything costs, and which work nobody may do yet. */
+const emit = defineEmits<{ changed: [] }>()
+const { t } = useI18n()
+const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/users', o)))
+const users = computed(() => data.value?.filter((u) => !u.stopped) ?? [])
+const held = (...roles: string[]) => users.value.some((u) => roles.every((r) => u.roles.some((own) => own === r)))
+const roles = computed(() => ['system', ...(may('roles') ? ['security', 'auditor'] : []), 'duty', 'analyst', 'leader'])
+const adding = ref(false)
+const made = ref<Schemas['FirstPassword']>()
+
+function done(first?: Schemas['FirstPassword']) {
+  adding.value = false
+  made.value = first ?? made.value
+  reload()
+  emit('changed')
+}
+</script>
+
+<template>
+  <Trouble :text="wrong" />
+  <ul>
+    <li v-for="u in users.slice(0, 8)" :key="u.number" class="inline account">
+      <b>{{ called(u) }}</b>
+      <span class="second">{{ rolesOf(u.roles) }}</span>
+    </li>
+  </ul>
+  <p v-if="held('system', 'security')" class="second">
+    {{ t('setup.account.sole') }}
+    <RouterLink :to="{ path: '/admin/compliance', query: { clause: 'mlps 8.1.4.2 d' } }">{{ t('setup.account.compliance') }}</RouterLink>
+  </p>
+  <p v-if="data && !held('security')" class="warn">
+    {{ t('setup.account.no_security') }}
+    <code>fengsui user add NAME --role security,analyst --link</code>
+  </p>
+  <p v-if="data && !held('duty') && !held('analyst')" class="warn">{{ t('setup.account.no_triage') }}</p>
+  <Secret v-if="made" :title="t('setup.account.password', made.user)" :lines="[made.password]" />
+  <p>
+    <button class="button" @click="adding = true">{{ t('setup.account.add') }}</button>
+  </p>
+  <UserForm v-if="adding" :roles :groups="[]" @done="done" />
+</template>
+
+<style scoped>
+.account {
+  margin-right: 20px;
+}
+</style>
