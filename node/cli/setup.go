@@ -14,6 +14,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -46,7 +47,7 @@ it takes the defaults. Run again, it changes nothing that is there: it starts a 
   --foreground       run the node in this process. Otherwise: by systemd where the package is installed, else in the background
   --lang zh|en       default: English when LANG says so, else Chinese
 
---node, --listen, --advertise, --enforce, --probe and --set KEY=VALUE are those of ` + "`fengsui node init`" + `.
+--node, --listen, --advertise, --enforce, --probe, --builtin and --set KEY=VALUE are those of ` + "`fengsui node init`" + `.
 
     fengsui setup --site 440106 --name 天河区 --interface eth1`,
 		run: runSetup,
@@ -65,6 +66,7 @@ type setup struct {
 	interfaces                list
 	wait                      time.Duration
 	foreground, separate, yes bool
+	builtin                   bool
 
 	token  string
 	known  map[string]string // what the token says
@@ -127,6 +129,7 @@ func (s *setup) parse(args []string) error {
 	f.Var(&s.interfaces, "interface", "to capture")
 	f.StringVar(&s.home, "home", "", "home networks")
 	f.BoolVar(&s.foreground, "foreground", false, "run the node in this process")
+	f.BoolVar(&s.builtin, "builtin", true, "a new site has built-in detection on")
 	f.BoolVar(&s.yes, "yes", false, "ask nothing")
 	lang := f.String("lang", "", "zh or en")
 	if err := f.parse(args, 0, 0, ""); err != nil {
@@ -305,7 +308,7 @@ func (s *setup) initNode(ctx context.Context) error {
 	var out bytes.Buffer
 	joining := filepath.Join(s.data, joiningName)
 	e := Env{Stdin: strings.NewReader(s.token), Stdout: &out, Stderr: io.Discard, Environ: s.e.Environ}
-	args := []string{"--json", "--data", s.data, "--wait", s.wait.String()}
+	args := []string{"--json", "--data", s.data, "--wait", s.wait.String(), "--builtin=" + strconv.FormatBool(s.builtin)}
 	for _, key := range slices.Sorted(maps.Keys(s.values)) {
 		args = append(args, "--set", key+"="+s.values[key])
 	}
