@@ -136,6 +136,11 @@ func (e *Engine) NewWorker(emit func(*alert.Alert)) *Worker {
 }
 
 func (w *Worker) take(rs *Ruleset) {
+	for _, in := range w.insp {
+		if r, ok := in.(interface{ Retire() }); ok { // it holds alerts back
+			r.Retire()
+		}
+	}
 	w.rs = rs
 	w.insp = w.insp[:0]
 	for _, d := range rs.Detectors {

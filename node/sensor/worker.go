@@ -186,7 +186,7 @@ func (g *guard) alert(a *alert.Alert) {
 	}
 	if g.rec != nil {
 		q := evidence.Request{ID: a.ID, Rule: rule(a), Time: a.Time, Comment: comment(a)}
-		if g.flow != nil {
+		if q.FlowID = a.FlowID; q.FlowID == 0 && g.flow != nil { // an alert that has waited is raised during another flow's packet
 			q.FlowID = g.flow.ID
 		}
 		if name := g.rec.Cut(q); name != "" {
