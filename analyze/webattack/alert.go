@@ -1,0 +1,152 @@
+package webattack
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"fengsui/analyze/alert"
+	"fengsui/analyze/webattack/syntax"
+)
+
+// How many characters an alert quotes.
+const (
+	nameMax    = 60
+	excerptMax = 100
+)
+
+var secretWords = []string{"pass", "pwd", "secret", "token", "auth", "session", "credential", "apikey", "api-key", "api_key", "mima", "密码", "口令"}
+
+// secretName tells whether a parameter or header is called like a password.
+func secretName(name string) bool {
+	var low [64]byte
+	n := copy(low[:], name)
+	for i, c := range low[:n] {
+		if c-'A' < 26 {
+			low[i] = c | 0x20
+		}
+	}
+	return containsAny(view(low[:n]), secretWords)
+}
+
+// excerpt quotes an attack from where it begins: what stands before it is the user's own. It ends at a password that follows.
+func excerpt(value string, from int) string {
+	value = value[from:min(from+4*excerptMax, len(value))]
+	for i := range len(value) {
+		if value[i] != '=' && value[i] != ':' && value[i] != '>' {
+			continue
+		}
+		key := strings.TrimRight(value[:i], `"' `)
+		key = key[strings.LastIndexAny(key, "&;,{<\"' ?\n")+1:]
+		if secretName(key) && !strings.Contains(key, "/") {
+			value = value[:i+1] + "…"
+			break
+		}
+	}
+	return shown(value, excerptMax)
+}
+
+// shown returns a copy of at most n printable characters. Numbers as long as those of phones and identity cards are masked.
+func shown(s string, n int) string {
+	var out []rune
+	digits := 0
+	for _, r := range s {
+		if len(out) == n {
+			out = append(out, '…')
+			break
+		}
+		if digits++; r < '0' || r > '9' {
+			digits = 0
+		}
+		if r == unicode.ReplacementChar || !unicode.IsPrint(r) {
+			r = '·'
+		}
+		if out = append(out, r); digits >= 11 {
+			for i := len(out) - digits + 3; i < len(out); i++ {
+				out[i] = '*'
+			}
+		}
+	}
+	return string(out)
+}
+
+// requestLine names a request without its query and session id.
+func requestLine(method, uri string) string {
+	if i := strings.IndexAny(uri, "?;"); i >= 0 {
+		uri = uri[:i]
+	}
+	return strings.TrimSpace(shown(method, 16) + " " + shown(uri, excerptMax))
+}
+
+var partNames = [...]text{
+	partPath: {ZH: "路径", EN: "the path"}, partQuery: {ZH: "查询参数", EN: "query parameter"}, partBody: {ZH: "请求体字段", EN: "body field"},
+	partHeader: {ZH: "请求头", EN: "header"}, partCookie: {ZH: "Cookie", EN: "cookie"}, partFile: {ZH: "上传文件", EN: "uploaded file"},
+}
+
+var layersInChinese = map[layer]string{layerOverlong: "超长 UTF-8", layerWide: "全角字符", layerHex: "十六进制"}
+
+func (f *finding) why(request string) text {
+	where := partNames[f.part]
+	switch {
+	case f.name != "":
+		where = text{ZH: where.ZH + " " + f.name + " ", EN: where.EN + " " + f.name}
+	case f.part == partBody:
+		where = text{ZH: "请求体", EN: "the body"}
+	case f.part != partPath:
+		where.EN = "a " + where.EN
+	}
+	why := text{ZH: fmt.Sprintf("%s：%s中发现：%s", request, where.ZH, f.Form.ZH), EN: fmt.Sprintf("%s: %s has %s", request, where.EN, f.Form.EN)}
+	if len(f.layers) > 0 {
+		var zh, en []string
+		for _, l := range f.layers {
+			name, has := layersInChinese[l]
+			if !has {
+				name = string(l)
+			}
+			zh, en = append(zh, name), append(en, string(l))
+		}
+		why.ZH += "（解码：" + strings.Join(zh, " → ") + "）"
+		why.EN += " (decoded: " + strings.Join(en, " → ") + ")"
+	}
+	return why
+}
+
+// alert words a finding, or returns nil for a doubtful one that nothing confirms. The caller adds where it was seen.
+func (f *finding) alert(at time.Time, request string, status int, v verdict) *alert.Alert {
+	if f.Doubtful && v.outcome != alert.OutcomeSucceeded {
+		return nil
+	}
+	d := &detections[f.Class]
+	level, stage := d.level, "access"
+	switch {
+	case v.outcome == alert.OutcomeFailed:
+		level = alert.Medium
+	case v.outcome != alert.OutcomeSucceeded:
+	case d.level == alert.High:
+		level, stage = alert.Critical, "execution"
+	default:
+		level = alert.High
+	}
+	why := f.why(request)
+	zh, en := []string{why.ZH}, []string{why.EN}
+	if f.excerpt != "" && f.Class != syntax.Smuggling {
+		zh, en = append(zh, "攻击内容："+f.excerpt), append(en, "Payload: "+f.excerpt)
+	}
+	switch {
+	case status == 0:
+		zh, en = append(zh, "未见响应"), append(en, "No response was seen")
+	case v.reason.EN == "":
+		zh, en = append(zh, fmt.Sprintf("状态码 %d，未见得手迹象", status)), append(en, fmt.Sprintf("Status %d, with no sign that it worked", status))
+	default:
+		zh, en = append(zh, fmt.Sprintf("状态码 %d，%s", status, v.reason.ZH)), append(en, fmt.Sprintf("Status %d: %s", status, v.reason.EN))
+	}
+	return &alert.Alert{
+		ID: alert.NewID(at), Time: at, First: at, Last: at, Count: 1, Detector: Name, Rule: d.id, Msg: d.title.EN, Class: "Web Application Attack", Action: "allowed",
+		Grade: level, Severity: max(1, int(level)-1), Target: alert.SideDestination, Outcome: v.outcome,
+		Metadata: map[string][]string{
+			"title_zh": {d.title.ZH}, "mitre_technique_id": slices.Clone(d.techniques), "attack_stage": {stage}, "why": en, "why_zh": zh,
+		},
+	}
+}

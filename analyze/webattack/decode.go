@@ -1,0 +1,304 @@
+package webattack
+
+import (
+	"bytes"
+	"compress/gzip"
+	"io"
+	"slices"
+	"strings"
+	"unicode/utf16"
+	"unicode/utf8"
+	"unsafe"
+
+	"golang.org/x/text/encoding/simplifiedchinese"
+	"golang.org/x/text/transform"
+
+	"fengsui/analyze/webattack/syntax"
+)
+
+// Each decoder appends to dst, and leaves what it cannot read as it is: servers are as tolerant.
+
+// view reads b as a string for as long as b is not changed.
+func view(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
+
+func hexValue(c byte) int {
+	switch {
+	case c-'0' < 10:
+		return int(c - '0')
+	case c|0x20-'a' < 6:
+		return int(c|0x20-'a') + 10
+	}
+	return -1
+}
+
+// hexNumber reads n digits from i on, or returns -1.
+func hexNumber(s string, i, n int) rune {
+	if i+n > len(s) {
+		return -1
+	}
+	var r rune
+	for ; n > 0; i, n = i+1, n-1 {
+		v := hexValue(s[i])
+		if v < 0 {
+			return -1
+		}
+		r = r<<4 | rune(v)
+	}
+	return r
+}
+
+func decodePath(dst []byte, s string) []byte { return decodePercent(dst, s, '+') }
+func decodeForm(dst []byte, s string) []byte { return decodePercent(dst, s, ' ') }
+
+func decodePercent(dst []byte, s string, plus byte) []byte {
+	for i := 0; i < len(s); i++ {
+		c := s[i]
+		if c == '+' {
+			c = plus
+		} else if c == '%' {
+			if r := hexNumber(s, i+1, 2); r >= 0 {
+				c, i = byte(r), i+2
+			} else if r = hexNumber(s, i+2, 4); r >= 0 && s[i+1]|0x20 == 'u' {
+				dst, i = utf8.AppendRune(dst, r), i+5
+				continue
+			}
+		}
+		dst = append(dst, c)
+	}
+	return dst
+}
+
+// decodeEscapes undoes \uXXXX, \xXX and octal escapes. Other backslashes may be those of a Windows path.
+func decodeEscapes(dst []byte, s string) []byte { return unescape(dst, s, false) }
+
+// decodeString reads the inside of a string of JSON, or of a quoted field of a log.
+func decodeString(dst []byte, s string) []byte { return unescape(dst, s, true) }
+
+func unescape(dst []byte, s string, all bool) []byte {
+	for i := 0; i < len(s); i++ {
+		c := s[i]
+		if c != '\\' || i+1 == len(s) {
+			dst = append(dst, c)
+			continue
+		}
+		next := s[i+1]
+		if r := hexNumber(s, i+2, 4); next == 'u' && r >= 0 {
+			dst, i = utf8.AppendRune(dst, r), i+5
+		} else if r = hexNumber(s, i+2, 2); next == 'x' && r >= 0 {
+			dst, i = append(dst, byte(r)), i+3
+		} else if !all && next-'0' < 2 && i+3 < len(s) && s[i+2]-'0' < 8 && s[i+3]-'0' < 8 {
+			dst, i = append(dst, (next-'0')<<6|(s[i+2]-'0')<<3|(s[i+3]-'0')), i+3
+		} else if k := strings.IndexByte(`nrtbf"'\/`, next); all && k >= 0 {
+			dst, i = append(dst, "\n\r\t\b\f\"'\\/"[k]), i+1
+		} else {
+			dst = append(dst, c)
+		}
+	}
+	return dst
+}
+
+var entities = map[string]byte{
+	"lt": '<', "gt": '>', "amp": '&', "quot": '"', "apos": '\'', "colon": ':', "lpar": '(', "rpar": ')', "sol": '/', "bsol": '\\', "Tab": '\t', "NewLine": '\n',
+	"equals": '=', "grave": '`', "semi": ';', "period": '.', "dollar": '$', "lbrace": '{', "rbrace": '}', "num": '#', "LT": '<', "GT": '>', "QUOT": '"',
+}
+
+// decodeEntities undoes numeric character references, and the named ones that stand for punctuation.
+func decodeEntities(dst []byte, s string) []byte {
+	for i := 0; i < len(s); i++ {
+		if s[i] != '&' || i+2 >= len(s) {
+			dst = append(dst, s[i])
+			continue
+		}
+		if s[i+1] != '#' {
+			name, _, ends := strings.Cut(s[i+1:min(i+9, len(s))], ";")
+			if c, known := entities[name]; ends && known {
+				dst, i = append(dst, c), i+len(name)+1
+			} else {
+				dst = append(dst, '&')
+			}
+			continue
+		}
+		from, base := i+2, 10
+		if s[from]|0x20 == 'x' {
+			from, base = from+1, 16
+		}
+		end, r := from, 0
+		for ; end < len(s) && hexValue(s[end]) >= 0 && hexValue(s[end]) < base && r <= utf8.MaxRune; end++ {
+			r = r*base + hexValue(s[end])
+		}
+		if end == from {
+			dst = append(dst, '&')
+			continue
+		}
+		if dst, i = utf8.AppendRune(dst, rune(r)), end-1; end < len(s) && s[end] == ';' {
+			i++
+		}
+	}
+	return dst
+}
+
+// decodeOverlong turns overlong UTF-8 into the ASCII that careless decoders make of it.
+func decodeOverlong(dst []byte, s string) []byte {
+	for i := 0; i < len(s); i++ {
+		c := s[i]
+		switch {
+		case c&0xfe == 0xc0 && i+1 < len(s):
+			c, i = c<<6&0x40|s[i+1]&0x3f, i+1
+		case c == 0xe0 && i+2 < len(s) && s[i+1]&0xfe == 0x80:
+			c, i = s[i+1]<<6&0x40|s[i+2]&0x3f, i+2
+		}
+		dst = append(dst, c)
+	}
+	return dst
+}
+
+// decodeWide turns full-width signs into ASCII, as Windows does when it converts text. Chinese is written with them, so a value with other letters that are not
+// ASCII is left as it is.
+func decodeWide(dst []byte, s string) []byte {
+	begin := len(dst)
+	for _, r := range s {
+		switch {
+		case r >= 0xff01 && r <= 0xff5e:
+			r -= 0xfee0
+		case r == '∕' || r == '⁄':
+			r = '/'
+		case r == '∖':
+			r = '\\'
+		case r == 'ʼ' || r == 'ʹ':
+			r = '\''
+		case r >= utf8.RuneSelf:
+			return append(dst[:begin], s...)
+		}
+		dst = append(dst, byte(r))
+	}
+	return dst
+}
+
+// gbk decodes GBK, whose second bytes look like \, | and `.
+type gbk struct{ decoder transform.Transformer }
+
+func (g *gbk) decode(dst []byte, s string) []byte {
+	if g.decoder == nil {
+		g.decoder = simplifiedchinese.GBK.NewDecoder()
+	}
+	dst = slices.Grow(dst, 3*len(s))
+	room := dst[len(dst):cap(dst)]
+	n, _, err := g.decoder.Transform(room, unsafe.Slice(unsafe.StringData(s), len(s)), true)
+	if err != nil || bytes.ContainsRune(room[:n], utf8.RuneError) {
+		return append(dst, s...)
+	}
+	return dst[:len(dst)+n]
+}
+
+func isUTF16(s string) bool {
+	return strings.HasPrefix(s, "\xff\xfe") || strings.HasPrefix(s, "\xfe\xff") || strings.HasPrefix(s, "<\x00?\x00") || strings.HasPrefix(s, "\x00<\x00?")
+}
+
+func decodeUTF16(dst []byte, s string) []byte {
+	high := 1
+	if s[0] == 0xfe || s[0] == 0 {
+		high = 0
+	}
+	for i := 0; i+1 < len(s); i += 2 {
+		if r := rune(s[i+high])<<8 | rune(s[i+1-high]); r != 0xfeff && !utf16.IsSurrogate(r) {
+			dst = utf8.AppendRune(dst, r)
+		}
+	}
+	return dst
+}
+
+var base64Values = func() (t [256]int8) {
+	for i := range t {
+		t[i] = int8(strings.IndexByte("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/", byte(i)))
+	}
+	t['-'], t['_'], t[' '] = 62, 63, 62 // a plus that was not escaped arrives as a space
+	return t
+}()
+
+const gzipMagic = "\x1f\x8b\x08"
+
+// packed tells whether bytes that are no text are worth decoding to their end.
+func packed(b []byte) bool { return syntax.IsObject(view(b)) || strings.HasPrefix(view(b), gzipMagic) }
+
+// binary tells whether text begins with control bytes among its first n.
+func binary(s string, n int) bool {
+	for i := range min(n, len(s)) {
+		if c := s[i]; c < '\t' || c > '\r' && c < ' ' && c != 0x1b {
+			return true
+		}
+	}
+	return false
+}
+
+// readable tells whether the beginning of what a token decodes to is text. Most tokens are random, and end here.
+func readable(b []byte) bool {
+	for len(b) > 3 {
+		r, n := utf8.DecodeRune(b)
+		if r == utf8.RuneError || r < '\t' || r > '\r' && r < ' ' {
+			return false
+		}
+		b = b[n:]
+	}
+	return true
+}
+
+const sniffed = 9 // bytes by which a decoded token is told
+
+// decodeBase64 appends nothing unless the whole of s is Base64 of text or of an object.
+func decodeBase64(dst []byte, s string) []byte {
+	begin, bits, have := len(dst), 0, 0
+	s = strings.TrimRight(s, "=\r\n")
+	for i := range len(s) {
+		v := base64Values[s[i]]
+		if v < 0 {
+			if s[i] == '\n' || s[i] == '\r' {
+				continue
+			}
+			return dst[:begin]
+		}
+		if bits, have = bits<<6&0xffff|int(v), have+6; have >= 8 {
+			have -= 8
+			if dst = append(dst, byte(bits>>have)); len(dst)-begin == sniffed && !readable(dst[begin:]) && !packed(dst[begin:]) {
+				return dst[:begin]
+			}
+		}
+	}
+	return keepReadable(dst, begin)
+}
+
+// decodeHex is decodeBase64 for hexadecimal digits.
+func decodeHex(dst []byte, s string) []byte {
+	begin := len(dst)
+	s = strings.TrimPrefix(s, "0x")
+	for i := 0; i < len(s); i += 2 {
+		r := hexNumber(s, i, 2)
+		if dst = append(dst, byte(r)); r < 0 || len(dst)-begin == sniffed && !readable(dst[begin:]) && !packed(dst[begin:]) {
+			return dst[:begin]
+		}
+	}
+	return keepReadable(dst, begin)
+}
+
+func keepReadable(dst []byte, begin int) []byte {
+	if b := dst[begin:]; !packed(b) && !utf8.Valid(b) {
+		return dst[:begin]
+	}
+	return dst
+}
+
+const unpackedMax = 128 << 10
+
+// unzipper unpacks gzip inside a value, as the view states of JSF are sent.
+type unzipper struct {
+	from   strings.Reader
+	reader gzip.Reader
+}
+
+func (u *unzipper) decode(dst []byte, s string) []byte {
+	if u.from.Reset(s); u.reader.Reset(&u.from) != nil {
+		return dst
+	}
+	dst = slices.Grow(dst, unpackedMax)
+	n, _ := io.ReadFull(&u.reader, dst[len(dst):len(dst)+unpackedMax]) // what came before an error is judged
+	return dst[:len(dst)+n]
+}

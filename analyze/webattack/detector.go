@@ -1,0 +1,55 @@
+// Package webattack finds attacks on web applications in HTTP requests, whatever the application: in traffic (HTTP/1 and HTTP/2) and in access logs.
+//
+// A request is taken apart into values (request.go, body.go), each value is decoded layer by layer (value.go, decode.go), and package syntax judges every
+// layer. A request gives at most one alert for each class of attack. In traffic the alert waits for the response, which says how the attack ended
+// (outcome.go).
+//
+// # Limits
+//
+// Of a request, what the HTTP parser keeps: by default 100 KiB of a body and of each uploaded file. 6 layers of encoding, 128 KiB of what is unpacked, and
+// 2 MiB of text for all layers together; a request that needs more is counted. An alert waits 15 s for its response, and 4096 requests of a worker wait at once.
+package webattack
+
+import (
+	"sync/atomic"
+
+	"fengsui/analyze/engine"
+	"fengsui/analyze/webattack/syntax"
+)
+
+// Name is the detector's name in alerts.
+const Name = "web"
+
+// Detector judges requests. It does not use the Ext slots of flows and transactions.
+type Detector struct {
+	on              syntax.Set
+	partly, hurried atomic.Uint64
+}
+
+var (
+	_ engine.TrafficDetector = (*Detector)(nil)
+	_ engine.EventDetector   = (*Detector)(nil)
+)
+
+// New makes a detector without the detections for whose ID off returns true. off may be nil, and is not kept.
+func New(off func(id string) bool) *Detector {
+	d := &Detector{}
+	for class := range syntax.Classes {
+		if off == nil || !off(detections[class].id) {
+			d.on |= class.Set()
+		}
+	}
+	return d
+}
+
+// Name implements engine.Detector.
+func (*Detector) Name() string { return Name }
+
+// Stats counts where a limit was reached.
+type Stats struct {
+	Partly  uint64 // requests that were judged in part only
+	Hurried uint64 // attacks that were reported without waiting for the response
+}
+
+// Stats returns the counts of all workers.
+func (d *Detector) Stats() Stats { return Stats{Partly: d.partly.Load(), Hurried: d.hurried.Load()} }

@@ -1,0 +1,132 @@
+package syntax
+
+import (
+	"strconv"
+	"strings"
+)
+
+var (
+	formArithmetic = Form{"arithmetic in a template expression", "模板表达式中的算术探测"}
+	formReach      = Form{"a template expression that reaches into the runtime", "访问运行环境的模板表达式"}
+	formJava       = Form{"an OGNL, SpEL or EL expression that calls Java", "调用 Java 类的 OGNL、SpEL 或 EL 表达式"}
+	formLoader     = Form{"a property path to the class loader", "指向类加载器的属性路径"}
+)
+
+var delimiters = [...]struct{ open, close string }{
+	{"${", "}"}, {"#{", "}"}, {"%{", "}"}, {"*{", "}"}, {"{{", "}}"}, {"{%", "%}"}, {"<%", "%>"}, {"<#", ">"}, {"[#", "]"}, {"#set", "\n"}, {"@(", ")"}, {"{", "}"},
+}
+
+var (
+	// reaches lead from a template's variables to classes, modules or processes. They count inside the delimiters of a template.
+	reaches = []string{
+		"__class__", "__globals__", "__mro__", "__subclasses__", "__builtins__", "__import__", "__init__", "__base", `\x5f\x5f`, "|attr(", "config.items(", "lipsum.",
+		"getclass(", ".class.", "forname(", "classloader", "getruntime", "processbuilder", "scriptengine", "java.lang.", "java.io.", "java.util.scanner", "t(java",
+		"?new(", "freemarker.template", "?api", "constructor.constructor", "constructor(", "mainmodule", "child_process", "process.env", "_self.env",
+		"filter('system", `filter("system`, "map('system", `map("system`, "system(", "popen(", "exec(", "passthru(", "eval(", "phpinfo(", "md5(", "file.open(", "file.read(",
+		"#context", "#application", "#request", "#attr", "#parameters", "applicationscope", "pagecontext.get", "getparameter(", "$smarty.", "system.diagnostics",
+		"script:javascript:", "script:js:", "dns:address|", "url:utf-8:", "file:utf-8:", "%x(", "settings.secret_key", "getenv(", "get_flashed_messages.",
+	}
+	// javaCalls need no delimiters: many flaws evaluate a whole parameter.
+	javaCalls = []string{
+		"_memberaccess", "@java.lang.", "@ognl.", "@org.apache.", "#context[", "#context.get(", "t(java.", "t(org.spring", "getruntime().exec(", "getclass().forname(",
+		"class.forname(\"java", "class.forname('java", "newjava.lang.processbuilder(", "newprocessbuilder(", "getenginebyname(", "xwork.methodaccessor", "java.lang.runtime.getruntime(",
+	}
+	loaderPaths = []string{"class.module.classloader", "class.classloader", "class['classloader']", `class["classloader"]`}
+)
+
+func (c *Checker) expression() Hit {
+	s := c.low
+	if i := strings.Index(s, "classloader"); i > 0 {
+		if i = indexAny(s, loaderPaths); i >= 0 && !strings.Contains(s[:i], " ") {
+			return Hit{Form: formLoader, At: i}
+		}
+	}
+	if c.Marks&(Paren|Sigil) != 0 && hasAny(s, "java", "#", "getruntime", "forname", "processbuilder", "@o", "getengine") {
+		if i := c.indexPacked(javaCalls); i >= 0 && c.Marks&(Paren|Equals) != 0 && !strings.Contains(s, ".java:") {
+			return Hit{Form: formJava, At: i, Doubtful: i == 0 && named(c.Name, freeText) && !strings.ContainsAny(s, `'"`)}
+		}
+	}
+	if c.Marks&(Brace|Angle|Sigil) == 0 {
+		return Hit{}
+	}
+	read := 0 // what an earlier expression covered is not searched again
+	for i := 0; i < len(s); i++ {
+		if !oneOf(s[i], "$#%*{<[@") {
+			continue
+		}
+		for _, d := range delimiters {
+			if !strings.HasPrefix(s[i:], d.open) {
+				continue
+			}
+			body, _, closed := strings.Cut(window(s, i+len(d.open), 40), d.close)
+			if result, is := arithmetic(body); is && (closed || d.open == "#set") && (len(d.open) > 1 || i == 0 && strings.Contains(body, "*")) {
+				return Hit{Form: formArithmetic, At: i, Expect: result}
+			}
+			if d.open == "{{" && closed && i == 0 && len(s) == len(body)+4 && (strings.TrimSpace(body) == "config" || strings.TrimSpace(body) == "self") {
+				return Hit{Form: formReach, Doubtful: named(c.Name, freeText)}
+			}
+			if i < read || d.open == "{" && !startsAny(body, "if ", "if(", "if:", "php", "system(", "$smarty", "pboot:", "literal") {
+				break
+			}
+			whole := window(s, i, 2048)
+			if d.open != "{" && d.open != "<#" {
+				whole, _, _ = strings.Cut(whole, d.close)
+			}
+			if read = i + len(whole); indexAny(whole, reaches) >= 0 || d.open == "<%" && strings.Count(whole, "`") == 2 {
+				return Hit{Form: formReach, At: i, Expect: digestOf(c.Text, s)}
+			}
+			break
+		}
+	}
+	return Hit{}
+}
+
+// indexPacked searches the value without its white space, and returns the position in the value itself.
+func (c *Checker) indexPacked(needles []string) int {
+	packed := c.scratch[:0]
+	for i := range len(c.low) {
+		if !blank(c.low[i]) {
+			packed = append(packed, c.low[i])
+		}
+	}
+	c.scratch = packed
+	n := indexAny(view(packed), needles)
+	for i := 0; n >= 0; i++ {
+		if !blank(c.low[i]) {
+			if n--; n < 0 {
+				return i
+			}
+		}
+	}
+	return -1
+}
+
+// arithmetic reads "7*7" or "1000+337". Nobody writes that into a template but to see whether it is evaluated.
+func arithmetic(body string) (result string, is bool) {
+	if _, assigned, has := strings.Cut(body, "="); has {
+		body = assigned
+	}
+	body = strings.Trim(body, " {}()")
+	if i := strings.IndexByte(body, ')'); i >= 0 {
+		body = body[:i]
+	}
+	i := strings.IndexAny(body, "*+-")
+	if i < 0 {
+		return "", false
+	}
+	left, right := strings.Trim(body[:i], ` '"`), strings.Trim(body[i+1:], ` '"`)
+	if !allOf(left, digit) || !allOf(right, digit) || len(left) > 9 || len(right) > 9 || body[i] == '-' && len(left) < 5 {
+		return "", false
+	}
+	a, _ := strconv.ParseInt(left, 10, 64) // nine digits fit
+	b, _ := strconv.ParseInt(right, 10, 64)
+	switch body[i] {
+	case '*':
+		a *= b
+	case '+':
+		a += b
+	default:
+		a -= b
+	}
+	return strconv.FormatInt(a, 10), true
+}

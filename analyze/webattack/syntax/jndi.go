@@ -1,0 +1,69 @@
+package syntax
+
+import "strings"
+
+var (
+	formJNDI   = Form{"a JNDI lookup", "JNDI 查找表达式"}
+	formLookup = Form{"a Log4j lookup that reveals the server's Java", "探测服务器 Java 环境的 Log4j 查找表达式"}
+)
+
+const lookupDepthMax = 32
+
+// jndi resolves lookups from the inside out, as Log4j does, and so sees through ${${lower:j}ndi:…} and ${${::-j}ndi:…}.
+func (c *Checker) jndi() Hit {
+	s := c.low
+	first := strings.Index(s, "${")
+	if first < 0 {
+		return Hit{}
+	}
+	var open [lookupDepthMax]struct{ out, at int }
+	out, depth := c.scratch[:0], 0
+	defer func() { c.scratch = out }()
+	for i := first; i < len(s); i++ {
+		switch {
+		case s[i] == '$' && at(s, i+1) == '{':
+			if depth == len(open) { // the outermost is given up
+				depth = copy(open[:], open[1:])
+			}
+			open[depth].out, open[depth].at = len(out), i
+			depth++
+			i++
+		case depth == 0:
+		case s[i] == '}':
+			depth--
+			lookup := view(out[open[depth].out:])
+			if lookup == "java:version" || lookup == "java:os" || lookup == "java:runtime" || lookup == "java:vm" {
+				if depth == 0 {
+					return Hit{Form: formLookup, At: open[0].at}
+				}
+			}
+			out = append(out[:open[depth].out], resolve(lookup)...)
+		case strings.HasPrefix(s[i:], "ı"): // its upper case is I
+			out = append(out, 'i')
+			i++
+		default:
+			out = append(out, s[i])
+		}
+		// Seen before the closing brace, which a log may have cut off.
+		if depth > 0 {
+			if lookup := window(view(out), open[depth-1].out, 16); strings.HasPrefix(lookup, "jndi:") && strings.Contains(lookup[5:], ":") {
+				return Hit{Form: formJNDI, At: open[0].at}
+			}
+		}
+	}
+	return Hit{}
+}
+
+// resolve returns what a lookup stands for, where that does not depend on the server.
+func resolve(lookup string) string {
+	if _, fallback, has := strings.Cut(lookup, ":-"); has {
+		return window(fallback, 0, 64)
+	}
+	switch kind, argument, _ := strings.Cut(lookup, ":"); kind {
+	case "lower", "upper":
+		return window(argument, 0, 64)
+	case "date":
+		return window(strings.Trim(argument, "'"), 0, 64)
+	}
+	return ""
+}

@@ -1,0 +1,124 @@
+package syntax
+
+import "strings"
+
+var (
+	formClimb   = Form{"a path that leaves its directory", "跳出所在目录的路径"}
+	formSystem  = Form{"the path of a system or configuration file", "系统文件或配置文件的路径"}
+	formWrapper = Form{"a URL scheme that reads or runs local content", "可读取或执行本地内容的伪协议"}
+	formRemote  = Form{"a remote file to be included", "远程文件包含"}
+)
+
+var (
+	// systemFiles are named by absolute paths in attacks only.
+	systemFiles = []string{
+		"etc/passwd", "etc/shadow", "etc/group", "etc/hosts", "etc/issue", "etc/sudoers", "etc/crontab", "etc/my.cnf", "etc/mysql/my.cnf", "etc/ssh/ssh",
+		"proc/self/", "proc/1/", "proc/version", "proc/net/", "proc/cmdline", "windows/win.ini", "winnt/win.ini", "windows/system.ini", "boot.ini",
+		"system32/config/", "system32/drivers/etc/", "system32/inetsrv/", "windows/repair/", "web-inf/web.xml", "web-inf/classes/", ".ssh/id_",
+		".ssh/authorized_keys", ".bash_history", ".aws/credentials", ".kube/config", "secrets/kubernetes.io", ".htpasswd",
+	}
+	// privateFiles count one directory up.
+	privateFiles = []string{"web-inf", "meta-inf", "config", "conf/", ".env", ".git", ".properties", ".ini", ".yml", ".log", ".sql", ".bak", ".htaccess", "database", "etc/"}
+	pageTypes    = words("jpg jpeg png gif svg webp ico bmp css js map woff woff2 ttf html htm shtml mp4 mp3 pdf doc docx xls xlsx vue ts md")
+	wrappers     = []string{"php://", "expect://", "phar://", "zip://", "glob://", "compress.zlib://", "compress.bzip2://", "data://text/", "netdoc:/", "jar:file:", "jar:http", "gopher://", "dict://"}
+	includeNames = words("file page include inc path template tpl module lang dir root doc document folder load require conf abspath basepath")
+)
+
+func slash(c byte) bool { return c == '/' || c == '\\' }
+
+func (c *Checker) traversal() Hit {
+	s := strings.TrimSpace(c.low)
+	if s == "" || len(s) > 8192 {
+		return Hit{}
+	}
+	lead, typed := strings.Index(c.low, s[:1]), named(c.Name, freeText)
+	if c.Marks&Colon != 0 && c.Place != Path {
+		if startsAny(s, wrappers...) || strings.HasPrefix(s, "data:text/plain") && hasAny(s, "<?", "base64,pd9") {
+			return Hit{Form: formWrapper, At: lead, Doubtful: typed && !hasAny(s, "resource=", ",")}
+		}
+		if c.remote(s) {
+			return Hit{Form: formRemote, At: lead}
+		}
+	}
+	if c.Marks&(Slash|Backslash) == 0 || c.Marks&Dot == 0 && !hasAny(s, "etc", "proc", "system32", "windows") {
+		return Hit{}
+	}
+	if !strings.Contains(s, "..") && (c.Place == Header || strings.HasPrefix(s, "http") || c.Place == Path && !hasAny(s, "etc/", "web-inf", "proc/", ".ini", "/.")) {
+		return Hit{}
+	}
+	clean, above, first, odd := c.walk(s)
+	if first >= 0 && strings.ContainsAny(s[:first], "\n<{") || first > 0 && strings.Count(s[:first], " ") > 1 {
+		return Hit{} // a link in a text
+	}
+	system := indexAny(clean, systemFiles)
+	if system > 0 && clean[system-1] != '/' {
+		system = -1
+	}
+	if first < 0 {
+		absolute := slash(s[0]) || at(s, 1) == ':' || strings.HasPrefix(s, "file:") || s[0] == '~' || strings.HasPrefix(s, "web-inf") || strings.HasPrefix(s, "./")
+		if system >= 0 && absolute && !strings.Contains(clean[:system], " ") && (c.Place != Path || system == 0 || clean[system] == '.' || clean[system] == 'w') {
+			return Hit{Form: formSystem, At: lead, Doubtful: typed}
+		}
+		return Hit{}
+	}
+	page := pageTypes[clean[strings.LastIndexByte(clean, '.')+1:]] && c.Marks&Control == 0
+	h := Hit{Form: formClimb, At: lead + first}
+	switch {
+	case system >= 0, odd, above >= 4, above >= 2 && !page, above >= 3 && c.Place != Body:
+	case above >= 1 && !page && (c.Place == Path || indexAny(clean, privateFiles) >= 0):
+	case c.Place == Path && (c.Marks&Backslash != 0 || strings.Contains(clean, "web-inf")):
+	default:
+		return Hit{}
+	}
+	return h
+}
+
+// walk follows a path. It returns what is left of it, how far above its start it gets, where its first step up stands (-1: none), and whether a step up is
+// spelled to get past a filter.
+func (c *Checker) walk(s string) (clean string, above, first int, odd bool) {
+	out, depth := c.scratch[:0], 0
+	first = -1
+	for i := 0; i < len(s); i++ {
+		end := skip(s, i, func(c byte) bool { return !slash(c) })
+		name := s[i:end]
+		if equals := strings.LastIndexByte(name, '='); equals >= 0 && strings.HasSuffix(name, "..") {
+			name, depth = name[equals+1:], 0
+		}
+		bare, _, parameter := strings.Cut(name, ";")
+		switch dots := strings.Trim(bare, ".\x00") == ""; {
+		case name == "" || name == ".":
+		case dots && len(bare) >= 2 && len(bare) <= 5 && (end < len(s) || name == ".."):
+			if first < 0 {
+				first = i
+			}
+			odd = odd || parameter || len(bare) > 2 && (strings.HasPrefix(s[end:], "/./") || slash(at(s, end+1)) || strings.Contains(bare, "\x00"))
+			if len(bare) != 3 { // three dots stand for what is left out
+				depth--
+			}
+			above = max(above, -depth)
+		default:
+			depth++
+			out = append(append(out, name...), '/')
+		}
+		i = end
+	}
+	c.scratch = out
+	return strings.TrimSuffix(view(out), "/"), above, first, odd
+}
+
+// remote tells whether a value is a URL for include(): it names text or script, and cuts off what the application would append.
+func (c *Checker) remote(s string) bool {
+	if c.Place != Query && c.Place != Body || !startsAny(s, "http://", "https://", "ftp://") {
+		return false
+	}
+	file := strings.TrimRight(s, "?\x00#")
+	kind := file[strings.LastIndexByte(file, '.')+1:]
+	host := file[strings.IndexByte(file, ':')+1:]
+	switch {
+	case strings.Contains(file, "?"):
+		return false
+	case len(file) < len(s) && (kind == "txt" || kind == "inc" || s[len(s)-1] == 0):
+		return true
+	}
+	return named(c.Name, includeNames) && (len(file) < len(s) && s[len(s)-1] == '?' || digit(at(host, 2)) && (kind == "txt" || kind == "php" || kind == "inc"))
+}

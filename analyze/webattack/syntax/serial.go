@@ -1,0 +1,146 @@
+package syntax
+
+import (
+	"strconv"
+	"strings"
+)
+
+var (
+	formJavaObject = Form{"a serialized Java object with a class that exploits use", "含利用链类的 Java 序列化对象"}
+	formNETObject  = Form{"a serialized .NET object with a class that exploits use", "含利用链类的 .NET 序列化对象"}
+	formPHPObject  = Form{"a serialized PHP object", "PHP 序列化对象"}
+	formXMLObject  = Form{"XML that builds objects which run code", "可构造代码执行对象的 XML"}
+	formScripted   = Form{"serialized data that calls a function when it is read", "读取时即调用函数的序列化数据"}
+	formAutoType   = Form{"a JSON type hint that names a class which exploits use", "指向利用链类的 JSON 类型标记（autoType）"}
+)
+
+var (
+	// gadgets are parts of the names of classes whose reading has effects. Applications that exchange objects have no reason to send them.
+	gadgets = []string{
+		"functors.", "collections.map.lazymap", "collections4.map.lazymap", "tiedmapentry", "transformingcomparator", "beancomparator", "templatesimpl", "jdbcrowsetimpl",
+		"badattributevalueexpexception", "annotationinvocationhandler", "unicastref", "remoteobjectinvocationhandler", "methodclosure", "convertedclosure", "bsh.xthis",
+		"org.python.core", "mchange.v2", "syndication.feed", "rometools", "javassist.", "mozilla.javascript", "tangosol.", "jtatransactionmanager", "methodinvoketypeprovider",
+		"diskfileitem", "pojonode", "signedobject", "java.lang.runtime", "processbuilder", "scriptenginemanager", "urlclassloader", "javax.naming.", "com.sun.jndi",
+		"xmlapplicationcontext", "bcel.", "hibernate.engine.spi.typedvalue", "clojure.", "aspectj.weaver", "swinglazyvalue", "beanfactorypointcutadvisor", "xbean.",
+	}
+	netGadgets = []string{
+		"objectdataprovider", "textformattingrunproperties", "system.diagnostics.process", "delegateserializationholder", "activitysurrogateselector", "windowsidentity",
+		"assemblyinstaller", "psobject", "claimsidentity", "axhost+state", "sessionsecuritytoken", "xamlreader",
+	}
+	// typeHints count in JSON only, where they make the server resolve a name, open a connection or skip its own check.
+	typeHints = []string{
+		"java.net.", "java.lang.class", "java.lang.autocloseable", "java.lang.exception", "java.io.", "datasource", "jndi", "com.sun.", "sun.rmi", "javax.", "ch.qos.logback",
+		"hikariconfig", "org.apache.", "com.mysql.", "org.h2.", "oracle.jdbc", "ehcache", "groovy", "jodd.", "br.com.anteros",
+	}
+	xmlGadgets = []string{
+		"java.beans.xmldecoder", "java.lang.processbuilder", "java.lang.runtime", "java.beans.eventhandler", "jdk.nashorn", "templatesimpl", "jdbcrowsetimpl", "imageio$containsfilter",
+		"unitofworkchangeset", "xmlapplicationcontext", "objectdataprovider", "system.diagnostics.process", "java.io.printwriter", "sun.rmi.", "javax.naming.ldap",
+	}
+	scripted = []string{
+		"!!python/object/apply", "!!python/object/new", "!!javax.script", "!!com.sun.", "!!java.net.url", "!!org.springframework", "!ruby/object:gem::", "_$$nd_func$$_",
+		"cos\nsystem\n", "cposix\nsystem\n", "cnt\nsystem\n", "cos\npopen\n", "csubprocess\n", "c__builtin__\neval\n", "cbuiltins\neval\n", "cbuiltins\nexec\n", "c__builtin__\nexec\n",
+	}
+)
+
+const (
+	javaMagic = "\xac\xed\x00\x05"
+	netMagic  = "\x00\x01\x00\x00\x00\xff\xff\xff\xff"
+)
+
+// IsObject tells whether bytes begin like a serialized object of Java, Hessian, .NET or Python.
+func IsObject(b string) bool {
+	return startsAny(b, javaMagic, netMagic, "\xff\x01", "\x80\x02", "\x80\x03", "\x80\x04", "\x80\x05", "c\x02\x00", "c\x01\x00", "H\x02\x00")
+}
+
+// Binary judges bytes that are no text.
+func (c *Checker) Binary(b string) (h Hit, found bool) {
+	if !IsObject(b) && !strings.Contains(b, javaMagic) {
+		return Hit{}, false
+	}
+	c.begin(Value{Text: b})
+	h = c.object()
+	h.Class = Deserialization
+	return h, h.found()
+}
+
+func (c *Checker) object() Hit {
+	s := c.low
+	switch {
+	case strings.Contains(s, netMagic) || strings.HasPrefix(s, "\xff\x01"):
+		if i := indexAny(s, netGadgets); i >= 0 {
+			return Hit{Form: formNETObject, At: i}
+		}
+	case at(s, 0) == 0x80:
+		if i := indexAny(s, []string{"system", "popen", "subprocess", "eval", "exec"}); i >= 0 && i < 64 && hasAny(s[:i+4], "posix", "os", "nt", "builtin", "subp") {
+			return Hit{Form: formScripted, At: i}
+		}
+	case strings.Contains(s, javaMagic) || IsObject(c.Text):
+		if i := indexAny(s, gadgets); i >= 0 {
+			return Hit{Form: formJavaObject, At: i}
+		}
+		// A URL as the key of a map is resolved when it is read.
+		if i := strings.Index(s, "\x0cjava.net.url"); i >= 0 && i < 160 && strings.Contains(s[:i], "java.util.hashmap") {
+			return Hit{Form: formJavaObject, At: i + 1}
+		}
+	}
+	return Hit{}
+}
+
+func (c *Checker) serialized() Hit {
+	s := c.low
+	if c.Marks&Control != 0 {
+		if h := c.object(); h.found() {
+			return h
+		}
+	}
+	if c.Marks&Brace != 0 && c.Marks&Colon != 0 {
+		if i := phpObject(s); i >= 0 {
+			return Hit{Form: formPHPObject, At: i}
+		}
+	}
+	if c.Marks&Angle != 0 && hasAny(s, "java", "sun.", "jdk.", "system.", "provider", "oracle.", "springframework") {
+		if i := indexAny(s, xmlGadgets); i >= 0 && strings.LastIndexByte(s[:i], '<') > strings.LastIndexByte(s[:i], '>') {
+			return Hit{Form: formXMLObject, At: strings.LastIndexByte(s[:i], '<')}
+		}
+	}
+	if hasAny(s, "!!", "!ruby", "_$$") || s[0] == 'c' && strings.Contains(window(s, 0, 16), "\n") {
+		if i := indexAny(s, scripted); i >= 0 {
+			return Hit{Form: formScripted, At: i}
+		}
+	}
+	return Hit{}
+}
+
+// phpObject finds O:4:"Name":1:{ with a length that fits. Plain stdClass has no methods that could run.
+func phpObject(s string) int {
+	for i := 0; i+8 < len(s); i++ {
+		if s[i+1] != ':' || s[i] != 'o' && s[i] != 'c' || wordByte(at(s, i-1)) {
+			continue
+		}
+		from := i + 2
+		if s[from] == '+' || s[from] == ' ' {
+			from++
+		}
+		end := skip(s, from, digit)
+		if end == from || end-from > 3 || window(s, end, 2) != `:"` {
+			continue
+		}
+		n, _ := strconv.Atoi(s[from:end]) // digits
+		if rest := window(s, end+2+n, 10); strings.HasPrefix(rest, `":`) && strings.Contains(rest, ":{") && window(s, end+2, n) != "stdclass" {
+			return i
+		}
+	}
+	return -1
+}
+
+// TypeHint judges the class that a JSON document names for one of its objects. hinted says that a key such as @type names it, and not a place in an array.
+func (c *Checker) TypeHint(class string, hinted bool) (h Hit, found bool) {
+	if len(class) > 512 || !strings.Contains(class, ".") || strings.Contains(class, "/") {
+		return Hit{}, false
+	}
+	c.begin(Value{Text: class})
+	s := c.low
+	found = indexAny(s, gadgets) >= 0 || indexAny(s, netGadgets) >= 0 || hinted && indexAny(s, typeHints) >= 0 ||
+		strings.Count(s, ".") > 1 && hasAny(s, "jndi", "connectionsource", "hikariconfig", "managerlookup")
+	return Hit{Class: Deserialization, Form: formAutoType}, found
+}

@@ -1,0 +1,156 @@
+package syntax
+
+import "strings"
+
+// Kinds of SQL tokens. Punctuation is its own kind.
+const (
+	tokenEnd      = 0
+	tokenNumber   = 'n'
+	tokenString   = 's'
+	tokenWord     = 'w'
+	tokenName     = 'q' // in back quotes or brackets
+	tokenVariable = 'v'
+	tokenOperator = 'o'
+	tokenBad      = 'x'
+)
+
+// sqlLexer reads the union of MySQL, SQL Server, Oracle, PostgreSQL and SQLite, in lower case.
+type sqlLexer struct {
+	s    string
+	pos  int
+	kind byte
+	text string
+
+	comment   int  // where the comment that ends the text begins, 0 for none
+	versioned bool // inside or behind MySQL's /*! … */, whose content is run
+	unclosed  bool // the last string runs to the end, where the application closes it
+}
+
+func (l *sqlLexer) space() {
+	for s := l.s; l.pos < len(s); {
+		switch c, rest := s[l.pos], s[l.pos:]; {
+		case blank(c) || c == 0xa0 || c == 0xc2 && at(rest, 1) == 0xa0:
+			l.pos++
+		case c == '/' && strings.HasPrefix(rest, "/*!"):
+			l.pos, l.versioned = l.pos+3, true
+			if end := skip(s, l.pos, digit); end-l.pos >= 5 {
+				l.pos = end
+			}
+		case c == '*' && l.versioned && at(rest, 1) == '/':
+			l.pos += 2
+		case c == '/' && at(rest, 1) == '*':
+			l.skipComment(2, "*/")
+		case c == '#', c == '-' && at(rest, 1) == '-':
+			l.skipComment(1, "\n")
+		default:
+			return
+		}
+	}
+}
+
+func (l *sqlLexer) skipComment(open int, end string) {
+	begin := l.pos
+	if n := strings.Index(l.s[begin+open:], end); n >= 0 {
+		l.pos += open + n + len(end)
+	} else {
+		l.pos = len(l.s)
+	}
+	if l.pos == len(l.s) {
+		l.comment = begin
+	}
+}
+
+func sqlWordByte(c byte) bool { return wordByte(c) || c == '$' || c >= 0x80 && c != 0xa0 && c != 0xc2 }
+func hexDigit(c byte) bool    { return digit(c) || c >= 'a' && c <= 'f' }
+
+func (l *sqlLexer) next() {
+	l.space()
+	s, i := l.s, l.pos
+	if i >= len(s) {
+		l.kind, l.text = tokenEnd, ""
+		return
+	}
+	end := i + 1
+	switch c := s[i]; {
+	case c == '\'' || c == '"':
+		l.kind, end = tokenString, l.stringEnd(i)
+	case digit(c) || c == '.' && digit(at(s, end)) && l.kind != tokenWord:
+		l.kind, end = tokenNumber, numberEnd(s, i)
+	case c == '\\' && at(s, end) == 'n':
+		l.kind, end = tokenNumber, end+1
+	case c == '$' && at(s, end) == '$':
+		l.kind, end = tokenString, len(s)
+		if n := strings.Index(s[i+2:], "$$"); n >= 0 {
+			end = i + n + 4
+		}
+	case sqlWordByte(c):
+		l.kind, end = tokenWord, skip(s, i, sqlWordByte)
+	case c == '`' || c == '[':
+		l.kind = tokenBad
+		if n := strings.IndexAny(window(s, end, 64), "`]"); n >= 0 {
+			l.kind, end = tokenName, end+n+1
+		}
+	case c == '@':
+		l.kind, end = tokenVariable, skip(s, end, func(c byte) bool { return wordByte(c) || c == '@' || c == '.' })
+	case oneOf(c, "(),;.{}"):
+		l.kind = c
+	case oneOf(c, "=<>!|&+-*/%^~:"):
+		l.kind = tokenOperator
+		for _, long := range [...]string{"<=>", "->>", "<=", ">=", "<>", "!=", "==", "||", "&&", "::", ":=", "<<", ">>", "->", "@>"} {
+			if strings.HasPrefix(s[i:], long) {
+				end = i + len(long)
+				break
+			}
+		}
+	default:
+		l.kind = tokenBad
+	}
+	l.text, l.pos = s[i:end], end
+}
+
+func (l *sqlLexer) stringEnd(i int) int {
+	s, quote := l.s, l.s[i]
+	for i++; i < len(s); i++ {
+		if s[i] == quote {
+			if at(s, i+1) != quote {
+				return i + 1
+			}
+			i++
+		} else if s[i] == '\\' && i+2 < len(s) && s[i+1] == '\\' {
+			i++
+		}
+	}
+	l.unclosed = true
+	return len(s)
+}
+
+func numberEnd(s string, i int) int {
+	if s[i] == '0' && oneOf(at(s, i+1), "xb") && hexDigit(at(s, i+2)) {
+		return skip(s, i+2, hexDigit)
+	}
+	if i = skip(s, i, digit); at(s, i) == '.' {
+		i = skip(s, i+1, digit)
+	}
+	if at(s, i) == 'e' && digit(at(s, i+1)) {
+		i = skip(s, i+1, digit)
+	}
+	return i
+}
+
+// take passes over the current token if it is one of these.
+func (l *sqlLexer) take(texts ...string) bool {
+	for _, t := range texts {
+		if l.text == t {
+			l.next()
+			return true
+		}
+	}
+	return false
+}
+
+// peek returns the text of the next token.
+func (l *sqlLexer) peek() string {
+	ahead := *l
+	ahead.next()
+	return ahead.text
+}

@@ -1,0 +1,61 @@
+package syntax
+
+import "strings"
+
+var (
+	formShellContent = Form{"script that runs what a request gives it", "执行请求内容的脚本"}
+	formScriptFile   = Form{"a file that the server would run as script", "会被服务器当作脚本执行的文件"}
+	formHiddenType   = Form{"a file name that hides a script's extension", "隐藏脚本扩展名的文件名"}
+	formHiddenScript = Form{"server-side script inside a picture", "夹带服务端脚本的图片"}
+	formServerConfig = Form{"a configuration file that makes the server run other files", "让服务器执行其他文件的配置文件"}
+)
+
+var (
+	scriptTypes  = words("php php3 php4 php5 php7 php8 pht phtml phar jsp jspx jspf jsw jsv asp aspx ashx asmx asa asax ascx cshtml cfm cfml")
+	taggedTypes  = words("cer cdx shtml inc") // scripts for some servers, and other things too
+	pictureTypes = words("jpg jpeg png gif bmp ico webp")
+	articleTypes = words("txt md rst html htm log json xml csv wiki diff patch eml")
+)
+
+// File judges an uploaded file by its name and its first bytes.
+func (c *Checker) File(name, content string) (h Hit, found bool) {
+	c.begin(Value{Text: name})
+	base := c.low[strings.LastIndexAny(c.low, `/\`)+1:]
+	kind := base[strings.LastIndexByte(base, '.')+1:]
+	script, picture, article, tagged := scriptTypes[kind] && kind != base, pictureTypes[kind], articleTypes[kind], taggedTypes[kind]
+	config := base == ".htaccess" || base == ".user.ini" || base == "web.config"
+	hidden, double := hiddenType(base)
+	tag := serverTag(content)
+	if tag >= 0 || config {
+		c.begin(Value{Text: content, Place: Body})
+	}
+	h = Hit{Class: Upload, At: max(tag, 0)}
+	switch {
+	case tag >= 0 && webShell(c.low[tag:]) && (!article || !IsText(c.low[:tag])):
+		h.Form = formShellContent
+	case hidden || double && tag >= 0:
+		h.Form = formHiddenType
+	case script || tagged && tag >= 0:
+		h.Form = formScriptFile
+	case picture && tag >= 0 && (strings.HasPrefix(c.low[tag:], "<?php") || strings.HasPrefix(c.low[tag:], "<%@ page")):
+		h.Form = formHiddenScript
+	case config && hasAny(c.low, "x-httpd-php", "sethandler", "addhandler", "auto_prepend_file", "auto_append_file", "scriptprocessor"):
+		h.Form = formServerConfig
+	}
+	return h, h.found()
+}
+
+// hiddenType tells whether a script's extension is followed by what servers cut off (a.php., a.asp;.jpg, a.php::$DATA), or by another extension.
+func hiddenType(base string) (hidden, double bool) {
+	for i := range len(base) {
+		if base[i] != '.' {
+			continue
+		}
+		end := skip(base, i+1, wordByte)
+		if rest := base[end:]; rest != "" && scriptTypes[base[i+1:end]] {
+			hidden = hidden || strings.Trim(rest, ". \t\r\n") == "" || startsAny(rest, ";", "\x00", "%00", "::$", "%20", "%0a", ":")
+			double = true
+		}
+	}
+	return hidden, double
+}

@@ -1,0 +1,61 @@
+package syntax
+
+import "strings"
+
+var (
+	formEntity    = Form{"an external entity", "外部实体"}
+	formDTD       = Form{"a document type that is loaded from elsewhere", "从外部加载的 DTD"}
+	formInclude   = Form{"an XInclude of a file or URL", "引用文件或 URL 的 XInclude"}
+	formExpansion = Form{"entities that expand one another many times", "多层嵌套膨胀的实体"}
+)
+
+func (c *Checker) xxe() Hit {
+	s, nested := c.low, 0
+	for i := 0; i < len(s); i++ {
+		n := strings.IndexByte(s[i:], '<')
+		if n < 0 {
+			break
+		}
+		i += n
+		if at(s, i+1) != '!' {
+			if name := s[i+1 : skip(s, i+1, wordByte)]; strings.HasPrefix(s[i+1+len(name):], ":include") {
+				tag, _, _ := strings.Cut(window(s, i, 400), ">")
+				if _, target, has := strings.Cut(tag, "href="); has && (hasAny(window(target, 0, 10), ":/", `"/`, "'/", "../")) {
+					return Hit{Form: formInclude, At: i}
+				}
+			}
+			continue
+		}
+		entity := strings.HasPrefix(s[i:], "<!entity")
+		if !entity && !strings.HasPrefix(s[i:], "<!doctype") {
+			continue
+		}
+		from := skip(s, skip(s, i+2, letter), func(c byte) bool { return blank(c) || c == '%' })
+		from = skip(s, skip(s, from, func(c byte) bool { return !blank(c) && c != '>' && c != '[' && c != '<' }), blank)
+		rest, _, _ := strings.Cut(window(s, from, 600), ">")
+		switch external := startsAny(rest, "system", "public") && strings.ContainsAny(rest, `"'`); {
+		case external && entity:
+			return Hit{Form: formEntity, At: i}
+		case external && foreignDTD(rest):
+			return Hit{Form: formDTD, At: i}
+		case entity && strings.Count(rest, "&") > 4 && !strings.Contains(rest, "&#"):
+			if nested++; nested == 2 {
+				return Hit{Form: formExpansion, At: i}
+			}
+		}
+	}
+	return Hit{}
+}
+
+// foreignDTD tells whether an external identifier is no published document type: those lie on a named host and end in .dtd.
+func foreignDTD(identifier string) bool {
+	i := strings.Index(identifier, ":/")
+	if i < 0 {
+		return false
+	}
+	url := identifier[i+2:]
+	url = strings.TrimPrefix(url[:skip(url, 0, func(c byte) bool { return c != '"' && c != '\'' })], "/")
+	host, path, _ := strings.Cut(url, "/")
+	published := strings.HasSuffix(path, ".dtd") && host != "" && !digit(host[0]) && !strings.Contains(host, ":") && (identifier[0] == 'p' || strings.Contains(path, "/"))
+	return !published && !strings.HasSuffix(host, "w3.org")
+}

@@ -1,0 +1,199 @@
+package webattack
+
+import (
+	"bytes"
+	"net/netip"
+	"slices"
+	"time"
+
+	"fengsui/analyze/alert"
+	"fengsui/analyze/engine"
+	"fengsui/capture/flow"
+	"fengsui/capture/packet"
+	"fengsui/capture/proto"
+	"fengsui/capture/proto/http"
+	"fengsui/capture/proto/http2"
+	"fengsui/capture/stream"
+)
+
+const (
+	patience   = 15 * time.Second // for a response
+	waitingMax = 4096
+	overlap    = 128 // bytes of a response that are read again, for a proof that two packets share
+)
+
+type exchange struct{ flow, tx uint64 }
+
+// network tells flows apart whose alerts may get different zones.
+type network struct {
+	vlan [3]uint16
+	vni  uint32
+}
+
+// attack is a request with findings, whose alerts wait for the response.
+type attack struct {
+	exchange
+	findings       []finding
+	verdicts       []verdict
+	request, app   string
+	client, server netip.AddrPort
+	network        network
+	at             time.Time
+	packet         uint64
+	status         int
+	after          time.Duration
+	read           int // bytes of the response's body that were looked at
+	reported       bool
+}
+
+// inspector judges the requests of one worker.
+type inspector struct {
+	*scanner
+	emit    func(*alert.Alert)
+	judged  [512]exchange        // lately: an HTTP/2 stream is shown again for every frame
+	waiting map[uint64][]*attack // by flow
+	count   int                  // of those in waiting
+	queue   []*attack            // oldest first; reported ones leave it late
+}
+
+// NewInspector implements engine.TrafficDetector.
+func (d *Detector) NewInspector(emit func(*alert.Alert)) engine.Inspector {
+	return &inspector{scanner: newScanner(d), emit: emit, waiting: map[uint64][]*attack{}}
+}
+
+// Stream implements engine.Inspector.
+func (*inspector) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chunk) {}
+
+// Transaction implements engine.Inspector.
+func (in *inspector) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
+	var t *http.Transaction
+	switch tx := tx.(type) {
+	case *http.Transaction:
+		t = tx
+	case *http2.Transaction:
+		t = &tx.Transaction
+	}
+	if t == nil || !t.RequestSeen || !t.Complete(flow.ToServer) || in.detector.on == 0 {
+		return
+	}
+	id := exchange{f.ID, t.TxID + 1}
+	if slot := &in.judged[(id.flow*31+id.tx)%uint64(len(in.judged))]; dir == flow.ToServer && *slot != id && in.find(id) == nil {
+		*slot = id
+		if found := in.request(t); len(found) > 0 {
+			in.wait(&attack{
+				exchange: id, findings: found, request: requestLine(view(t.Request.Method), view(t.Request.RawURI)), app: tx.Protocol(),
+				client: f.Client, server: f.Server, network: network{f.VLAN, f.VNI}, at: p.Time, packet: p.Number,
+			})
+		}
+	}
+	if a := in.find(id); a != nil && a.answered(t, p.Time) {
+		in.report(a)
+	}
+}
+
+func (in *inspector) find(id exchange) *attack {
+	if in.count > 0 {
+		for _, a := range in.waiting[id.flow] {
+			if a.tx == id.tx {
+				return a
+			}
+		}
+	}
+	return nil
+}
+
+func (in *inspector) wait(a *attack) {
+	a.verdicts = slices.Repeat([]verdict{{outcome: alert.OutcomeAttempt}}, len(a.findings))
+	if in.count >= waitingMax {
+		in.detector.hurried.Add(1)
+		in.raise(a)
+		return
+	}
+	if len(in.queue) >= 2*waitingMax {
+		in.queue = slices.DeleteFunc(in.queue, func(a *attack) bool { return a.reported })
+	}
+	in.waiting[a.flow], in.queue = append(in.waiting[a.flow], a), append(in.queue, a)
+	in.count++
+}
+
+// answered looks at what has come of the response, and tells whether there is nothing more to wait for.
+func (a *attack) answered(t *http.Transaction, now time.Time) bool {
+	if now.Sub(a.at) > patience { // the same result whether or not another flow's packet came first
+		return true
+	}
+	r := &t.Response
+	if t.Progress(flow.ToClient) < http.InBody || r.Status == 0 {
+		return t.Complete(flow.ToClient)
+	}
+	if a.status == 0 {
+		a.status, a.after = r.Status, now.Sub(a.at)
+	}
+	done, kind := t.Complete(flow.ToClient), r.Get("content-type")
+	from := min(max(0, a.read-overlap), len(r.Body.Data))
+	if done && len(r.Body.Data) < 8<<10 {
+		from = 0
+	}
+	seen := response{status: a.status, after: a.after, html: kind == nil || bytes.Contains(kind, []byte("html")), body: view(r.Body.Data[from:]), whole: done && from == 0}
+	a.read = len(r.Body.Data)
+	proved := true
+	for i := range a.findings {
+		if a.verdicts[i].outcome != alert.OutcomeSucceeded {
+			a.verdicts[i] = a.findings[i].judge(&seen)
+		}
+		proved = proved && a.verdicts[i].outcome == alert.OutcomeSucceeded
+	}
+	return done || proved || r.Body.Truncated
+}
+
+// Packet implements engine.Inspector. It reports attacks that have waited long enough, since a silent flow ends only minutes later.
+func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
+	for len(in.queue) > 0 {
+		a := in.queue[0]
+		if !a.reported {
+			waited := p.Time.Sub(a.at)
+			// The sensor takes an alert's VLAN from the flow at hand, so one of the same network is waited for.
+			if waited <= patience || waited <= 2*patience && (f == nil || a.network != network{f.VLAN, f.VNI}) {
+				return
+			}
+			in.report(a)
+		}
+		in.queue[0], in.queue = nil, in.queue[1:]
+	}
+}
+
+// FlowEnd implements engine.Inspector.
+func (in *inspector) FlowEnd(f *flow.Flow) {
+	for in.count > 0 && len(in.waiting[f.ID]) > 0 {
+		in.report(in.waiting[f.ID][0])
+	}
+}
+
+// Retire reports what still waits: the engine goes on with another ruleset.
+func (in *inspector) Retire() {
+	for _, a := range in.queue {
+		if !a.reported {
+			in.report(a)
+		}
+	}
+}
+
+func (in *inspector) report(a *attack) {
+	if rest := slices.DeleteFunc(in.waiting[a.flow], func(b *attack) bool { return a == b }); len(rest) > 0 {
+		in.waiting[a.flow] = rest
+	} else {
+		delete(in.waiting, a.flow)
+	}
+	in.count--
+	in.raise(a)
+}
+
+func (in *inspector) raise(a *attack) {
+	for i := range a.findings {
+		if out := a.findings[i].alert(a.at, a.request, a.status, a.verdicts[i]); out != nil {
+			out.Proto, out.AppProto, out.Src, out.Dst = "TCP", a.app, a.client, a.server
+			out.FlowID, out.TxID, out.HasTx, out.PacketNumber = a.flow, a.tx-1, true, a.packet
+			in.emit(out)
+		}
+	}
+	a.reported, a.findings, a.verdicts = true, nil, nil
+}

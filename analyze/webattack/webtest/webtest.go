@@ -1,0 +1,129 @@
+// Package webtest makes HTTP requests from the lines of a list, and shows them to a detector as packets.
+//
+// A line is a label, a place and a value, separated by tabs. In a value ⏎, ⇥ and ␀ stand for a line feed, a tab and a NUL. The places:
+//
+//	query[:NAME]  form[:NAME]  field[:NAME]  json[:NAME]  xml  cookie[:NAME]   the value is encoded as a client would (field: in a multipart form)
+//	target  header:NAME  body:TYPE  file:NAME  put:PATH                        the value is sent as it stands
+//	bytes:TYPE                                                                 the same after percent-decoding
+package webtest
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/binary"
+	"encoding/json"
+	"encoding/xml"
+	"fmt"
+	"net/url"
+	"strings"
+
+	"fengsui/analyze/alert"
+	"fengsui/analyze/engine"
+	"fengsui/capture/flow"
+	"fengsui/capture/packettest"
+	"fengsui/capture/pipeline"
+	"fengsui/capture/source"
+)
+
+// Case is one line of a list.
+type Case struct{ Label, Place, Value, Request string }
+
+// Read reads a list. Empty lines and those that begin with # are passed over.
+func Read(list string) ([]Case, error) {
+	var cases []Case
+	for n, line := range strings.Split(list, "\n") {
+		if line == "" || line[0] == '#' {
+			continue
+		}
+		f := strings.SplitN(line, "\t", 3)
+		if len(f) != 3 {
+			return nil, fmt.Errorf("line %d: want a label, a place and a value", n+1)
+		}
+		request := Request(f[1], strings.NewReplacer("⏎", "\n", "⇥", "\t", "␀", "\x00").Replace(f[2]))
+		if request == "" {
+			return nil, fmt.Errorf("line %d: cannot put the value into %q", n+1, f[1])
+		}
+		cases = append(cases, Case{f[0], f[1], f[2], request})
+	}
+	return cases, nil
+}
+
+// Request makes a browser's request with value in a place, or "" if there is no such place.
+func Request(place, value string) string {
+	kind, detail, _ := strings.Cut(place, ":")
+	name, method, target, contentType, body, extra := cmp.Or(detail, "item"), "POST", "/app/view", "", "", ""
+	agent := "User-Agent: Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/126.0.0.0 Safari/537.36\r\n"
+	const boundary, multipart = "--FormBoundary7MA4YWxk", "multipart/form-data; boundary=FormBoundary7MA4YWxk"
+	switch kind {
+	case "query":
+		method, target = "GET", target+"?"+name+"="+url.QueryEscape(value)
+	case "target":
+		method, target = "GET", value
+	case "header":
+		if method, extra = "GET", name+": "+value+"\r\n"; name == "User-Agent" {
+			agent = ""
+		}
+	case "cookie":
+		method, extra = "GET", "Cookie: lang=zh; "+name+"="+url.PathEscape(value)+"\r\n"
+	case "form":
+		contentType, body = "application/x-www-form-urlencoded", "page=1&"+name+"="+url.QueryEscape(value)
+	case "json":
+		b, _ := json.Marshal(map[string]any{"page": 1, "data": map[string]string{name: value}}) // strings always can be
+		contentType, body = "application/json", string(b)
+	case "xml":
+		var b bytes.Buffer
+		_ = xml.EscapeText(&b, []byte(value)) // a buffer takes everything
+		contentType, body = "application/xml", `<?xml version="1.0"?><request><item>`+b.String()+"</item></request>"
+	case "field":
+		contentType, body = multipart, boundary+"\r\nContent-Disposition: form-data; name=\""+name+"\"\r\n\r\n"+value+"\r\n"+boundary+"--\r\n"
+	case "file":
+		contentType = multipart
+		body = boundary + "\r\nContent-Disposition: form-data; name=\"file\"; filename=\"" + name + "\"\r\nContent-Type: application/octet-stream\r\n\r\n" + value + "\r\n" + boundary + "--\r\n"
+	case "put":
+		method, target, contentType, body = "PUT", name, "text/plain", value
+	case "body":
+		contentType, body = name, value
+	case "bytes":
+		var err error
+		if body, err = url.PathUnescape(value); err != nil {
+			return ""
+		}
+		contentType = name
+	default:
+		return ""
+	}
+	if contentType != "" {
+		extra = fmt.Sprintf("Content-Type: %s\r\nContent-Length: %d\r\n", contentType, len(body))
+	}
+	return method + " " + target + " HTTP/1.1\r\nHost: portal.example\r\n" + agent + "Accept: */*\r\n" + extra + "\r\n" + body
+}
+
+// Response makes a response with a page.
+func Response(status int, page string) string {
+	return fmt.Sprintf("HTTP/1.1 %d X\r\nContent-Type: text/html\r\nContent-Length: %d\r\n\r\n%s", status, len(page), page)
+}
+
+// Send adds what one side says to a conversation, in segments.
+func Send(v *packettest.Conversation, dir flow.Direction, data string) {
+	for ; data != ""; data = data[min(len(data), 1400):] {
+		v.Send(dir, []byte(data[:min(len(data), 1400)])).Ack(1 - dir)
+	}
+}
+
+// Exchange returns the alerts of one request and its response, which may be "".
+func Exchange(d engine.Detector, request, response string) ([]*alert.Alert, error) {
+	c := packettest.NewCapture()
+	v := c.TCP(packettest.Client, packettest.Server).Handshake()
+	Send(v, flow.ToServer, request)
+	Send(v, flow.ToClient, response)
+	v.Close()
+	return Run(d, source.PcapBytes("exchange", c.Pcap(binary.LittleEndian, false)))
+}
+
+// Run returns the alerts of a capture.
+func Run(d engine.Detector, src source.Source) (alerts []*alert.Alert, err error) {
+	w := engine.New(&engine.Ruleset{Detectors: []engine.Detector{d}}).NewWorker(func(a *alert.Alert) { alerts = append(alerts, a) })
+	err = pipeline.New(pipeline.Config{IgnoreChecksums: true, Midstream: true}, []pipeline.Inspector{w}, nil).Run(context.Background(), src)
+	return alerts, err
+}
