@@ -346,7 +346,8 @@ func (t *tree) hearParent(ctx context.Context, news <-chan *wire.HeartbeatReply)
 // lineEvery is how often the leader looks whether the other nodes know what it knows of the line upward.
 const lineEvery = 2 * time.Second
 
-// tellLine lets the other nodes know when the site is cut off: only the leader holds the line, and people may be logged in at any.
+// tellLine lets the other nodes know when the site is cut off: only the leader holds the line, and people may be logged in at any. It also
+// tells them whether this node has a source.
 func (n *Node) tellLine(ctx context.Context) error {
 	tick := time.NewTicker(lineEvery)
 	defer tick.Stop()
@@ -362,8 +363,8 @@ func (n *Node) tellLine(ctx context.Context) error {
 				cut = p.CutSince.UTC().Format(time.RFC3339)
 			}
 		}
-		if meta := n.metaOf(n.cfg.Node); meta.Cut != cut {
-			meta.Cut = cut
+		if meta, role := n.metaOf(n.cfg.Node), n.role(); meta.Cut != cut || meta.Role != role {
+			meta.Cut, meta.Role = cut, role
 			if err := n.mesh.gossip.UpdateMeta(meta); err != nil { // it spreads all the same, only later
 				n.log.Debug("the other nodes have not heard of the line upward yet", "error", err)
 			}

@@ -32,6 +32,8 @@ const settleBudget = 5 * time.Second
 func (n *Node) ports() api.Ports {
 	return api.Ports{
 		Tree:      treePort{n.tree.helm},
+		SelfTest:  n.selfTester().Run,
+		Upload:    n.sensor.Upload,
 		Triage:    n.triage,
 		Cases:     api.CasesPort{Engine: n.cases, Caller: n.caseCaller},
 		Linkage:   n.hands.linkage,
@@ -89,7 +91,7 @@ func problem(err error) error {
 type nodePort struct{ n *Node }
 
 // Status says what the node says about itself.
-func (p nodePort) Status(context.Context) (api.Status, error) {
+func (p nodePort) Status(ctx context.Context) (api.Status, error) {
 	n := p.n
 	c := n.cred.Certificate()
 	in := n.intake.Stats()
@@ -107,7 +109,7 @@ func (p nodePort) Status(context.Context) (api.Status, error) {
 		out.Console = n.console.URL()
 	}
 	out.Load, out.Evidence, out.History, out.Events = n.loadStatus(), n.evidenceStatus(), n.historyStatus(), n.eventsStatus()
-	out.Share = n.shareStatus()
+	out.Share, out.BlindSpots = n.shareStatus(), n.blindSpots(ctx)
 	out.Pipeline.Alerts, out.Pipeline.Records = n.sensor.Counts()
 	out.Pipeline.Folded = out.Pipeline.Alerts - min(out.Pipeline.Alerts, out.Pipeline.Records)
 	if !out.Cluster.Quorum { // for a moment at every start and change of leader; if it lasts, there is a reason
@@ -170,7 +172,7 @@ func (n *Node) parentStatus() *api.ParentStatus {
 func (p nodePort) Health(ctx context.Context) (api.Health, error) {
 	words := map[monitor.State]string{monitor.OK: "ok", monitor.Degraded: "degraded", monitor.Failing: "failing"}
 	r := p.n.health.Report(ctx)
-	out := api.Health{Status: words[r.State], Checks: []api.HealthCheck{}}
+	out := api.Health{Status: words[r.State], Checks: []api.HealthCheck{}, BlindSpots: p.n.blindSpots(ctx)}
 	for _, f := range r.Findings {
 		out.Checks = append(out.Checks, api.HealthCheck{Name: f.Name, Status: words[f.State], Detail: f.Detail})
 	}

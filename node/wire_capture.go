@@ -59,6 +59,7 @@ func openSensor(n *Node) (*sensor.Sensor, error) {
 			j.Cover = n.private.cover
 			return j
 		},
+		Hints:    n.replayHints,
 		OpenFile: openFile, OpenInterface: openInterface(n.cfg.Limits.Workers),
 		Events: n.events, Zones: n.known.zones, Assets: n.known.assets, Enrich: n.known.tag, Governor: n.governor, Beside: beside,
 	}

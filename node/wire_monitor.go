@@ -39,6 +39,7 @@ func (n *Node) watchParts() {
 	n.countEvents()
 	n.countShare()
 	n.watchMachine()
+	n.watchBlindSpots()
 	n.health.Add("ledger", n.checkLedger)
 	n.health.Add("state machine", n.checkState)
 	n.health.Add("parts", n.checkParts)

@@ -58,6 +58,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} sees nothing on {{ $labels.source }}"
           description: Look at the cable and the mirror port.
+      - alert: FengsuiBlind
+        expr: fengsui_blind_spots{severity="blind"} > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} misses attacks, or tells nobody of them"
+          description: fengsui node status names the cause and the remedy.
       - alert: FengsuiDiskFilling
         expr: predict_linear(fengsui_disk_free_bytes[6h], 3 * 86400) < 2 ^ 30
         for: 1h

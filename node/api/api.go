@@ -36,6 +36,8 @@ type Status struct {
 	History     HistoryStatus   `json:"history"`
 	Events      EventsStatus    `json:"events"`
 	Share       []ShareStatus   `json:"share"`
+
+	BlindSpots []BlindSpot `json:"blind_spots" doc:"why this node may miss attacks, the worst first"`
 }
 
 // EventsStatus tells how events come from where they are taken to the store.
@@ -209,6 +211,8 @@ type Root struct {
 type Health struct {
 	Status string        `json:"status"`
 	Checks []HealthCheck `json:"checks"`
+
+	BlindSpots []BlindSpot `json:"blind_spots" doc:"as in the status; they do not change this status"`
 }
 
 // HealthCheck is one thing looked at.
@@ -431,6 +435,10 @@ type Replay struct {
 	Alerts    uint64    `json:"alerts"`    // alert records handed to the ledger
 	Committed uint64    `json:"committed"` // alert records the ledger has accepted
 	CutOff    bool      `json:"cut_off"`   // the file ends inside a packet; everything before was read
+
+	First time.Time   `json:"first_packet,omitzero" doc:"time of the first packet, once the replay has ended"`
+	Last  time.Time   `json:"last_packet,omitzero"`
+	Hints []BlindSpot `json:"hints,omitempty" doc:"what may have hidden attacks, once the replay has ended"`
 }
 
 // Enforcement is what the block lists do on this node.

@@ -32,7 +32,7 @@ const jsonType = "application/json"
 func wellFormed(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
 	p := checkHead(r, ctx.Operation())
-	if p == nil {
+	if p == nil && !operationOf(ctx).streams {
 		p = readBody(w, r, ctx.Operation())
 	}
 	if p != nil {

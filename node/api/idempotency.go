@@ -66,7 +66,7 @@ func (s *surface) idempotent(ctx huma.Context, next func(huma.Context)) {
 // keyed tells whether a call takes a key: one that changes something, for somebody who is known. Those of platforms may be repeated as they are.
 func keyed(o *huma.Operation) bool {
 	ours, _ := o.Metadata[metaOperation].(*operation)
-	return o.Method != http.MethodGet && ours != nil && !ours.open && !ours.reads && !ours.platform && answersJSON(o)
+	return o.Method != http.MethodGet && ours != nil && !ours.open && !ours.reads && !ours.streams && !ours.platform && answersJSON(o)
 }
 
 // attempt carries a write out. That goes on when the caller's line breaks, so that the answer is there when the caller is back.

@@ -71,11 +71,14 @@ type Ports struct {
 	SM2         SM2Port
 	Directories []string // on the node's machine: where callers from the network may name paths
 
-	Builtin   BuiltinPort
-	Editing   EditingPort
-	Trials    TrialsPort
-	Doctor    DoctorPort
-	Feeds     func(id string) Feeds
+	Builtin BuiltinPort
+	Editing EditingPort
+	Trials  TrialsPort
+	Doctor  DoctorPort
+	Feeds   func(id string) Feeds
+
+	SelfTest  func(context.Context, SelfTestRequest) (SelfTest, error)
+	Upload    func(ctx context.Context, name string, capture io.Reader) (Replay, error)
 	Hosts     *fleet.Fleet
 	Platforms *platform.Gateway
 	Settings  SettingsPort

@@ -11,6 +11,7 @@ import (
 func nodeRoutes(s *surface) {
 	const tag = "node"
 	situationRoutes(s)
+	selfTestRoutes(s)
 	machineRoutes(s, tag)
 	answers(s, tag, operation{method: "GET", path: RouteStatus, id: "status", need: user.RightLook, summary: "What the node says about itself"}, func(ctx context.Context, _ *nothing) (Status, error) {
 		return s.ports.Node.Status(ctx)
@@ -82,6 +83,7 @@ type Malformed struct {
 
 func replayRoutes(s *surface) {
 	const tag = "replays"
+	uploadRoutes(s)
 	answers(s, tag, operation{method: "POST", path: RouteReplays, id: "start-replay", noted: true, need: user.RightSystem, waits: true, summary: "Run a capture file through the node's detection"}, func(ctx context.Context, in *content[ReplayRequest]) (Replay, error) {
 		r := in.Body
 		if err := s.onMachine(ctx, r.Path); err != nil {

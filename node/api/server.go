@@ -189,7 +189,7 @@ func (s *Server) guard(next http.Handler) http.Handler {
 				refuse(w, Problemf(CodeInternal, "this is a bug: please report it", "the call broke inside the node"))
 			}
 		}()
-		r.Body = http.MaxBytesReader(w, s.timed(w, r.Body), bodyBytesMax)
+		r.Body = http.MaxBytesReader(w, s.timed(w, r.Body), BodyLimit(r, bodyBytesMax))
 		ctx := WithCaller(r.Context(), &Caller{UID: who.uid})
 		if s.cfg.Acting != nil {
 			ctx = s.cfg.Acting(ctx, who.uid)

@@ -179,6 +179,7 @@ type operation struct {
 	text         string // more of it, for who builds on it
 	waits        bool   // as long as the caller stays: replays run for hours when paced, a first backup copies all history
 	reads        bool   // changes nothing though it is no GET: it takes no Idempotency-Key, and ends when its caller goes
+	streams      bool   // reads its body itself, while it arrives: it cannot be sent again under an Idempotency-Key
 	body         int64  // most bytes; 0 = 1 MiB
 	status       int    // of success; 0 = 200
 }

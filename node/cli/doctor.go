@@ -18,7 +18,8 @@ const reportBytesMax = 16 << 20
 func nodeDoctorCommand() command {
 	return command{
 		name: "node doctor", args: "[--compliance] [--export FILE] [--verify FILE] [--lang zh|en] [--json]", summary: "find what is wrong with a node, or missing for an inspection",
-		help: `Looks at disk, clock, time service, buffers, rights, volume encryption, certificates, links and backups, and says for each what to do.
+		help: `Looks at disk, clock, time service, buffers, rights, volume encryption, certificates, links and backups, and whether the node is blind:
+sources, rules, traffic, mirror faults, notification and duty. It says for each what to do.
 Of a node that does not run it looks at the machine alone. The exit code is 1 when something is missing.
 
 --compliance lists the clauses of 等保 level 3, 密评 and T/DSAG 003 §6.7 with their live evidence. --export writes them for the inspector,

@@ -60,6 +60,10 @@ func runCaptureReplay(ctx context.Context, e Env, args []string) error {
 		r.ID, r.State, r.Packets, r.Flows, r.Alerts, r.Committed, r.Ended.Sub(r.Started).Round(time.Millisecond)); err != nil {
 		return err
 	}
+	if !r.First.IsZero() {
+		fmt.Fprintf(e.Stderr, "captured from %s to %s; alerts and events are listed under the time of this replay\n", when(r.First), when(r.Last))
+	}
+	printBlindSpots(e.Stderr, r.Hints, "en")
 	if r.CutOff {
 		fmt.Fprintf(e.Stderr, "%s ends inside a packet: the file is cut off; everything before was read\n", text.Clean(r.Path))
 	}

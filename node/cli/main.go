@@ -229,7 +229,7 @@ func commands() []command {
 		cloudSetCommand(), cloudListCommand(), cloudRemoveCommand(), cloudPostureCommand(),
 		dutyShowCommand(), dutyRosterCommand(), dutySwapCommand(), dutyNoteCommand(),
 		channelSetCommand(), channelListCommand(), channelRemoveCommand(), notifyRulesCommand(), notifyTestCommand(), notifyListCommand(), notifyConfirmCommand(),
-		captureReplayCommand(),
+		captureReplayCommand(), selfTestCommand(),
 		agentCommand(),
 	}, collectCommands(), agentCommands(), hostCommands(), []command{
 		storeTailCommand(), storeVerifyCommand(), storeBackupCommand(), storeRestoreCommand(), storeMoveCommand(),

@@ -114,7 +114,9 @@ func runNodeStatus(ctx context.Context, e Env, args []string) error {
 	for _, in := range s.Inputs {
 		t.Row(" ", in.Name, strings.Join(append([]string{in.Type}, in.Listens...), " "), in.State, fmt.Sprintf("%d lines", in.Lines), inputNotes(in))
 	}
-	return t.Print(e.Stdout)
+	err = t.Print(e.Stdout)
+	printBlindSpots(e.Stdout, s.BlindSpots, "en")
+	return err
 }
 
 // inputNotes says what an operator should look at.

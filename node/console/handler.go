@@ -82,7 +82,7 @@ func (s *Server) calls(next http.Handler) http.Handler {
 			ctx = s.cfg.Acting(ctx, who.Session)
 		}
 		r = r.WithContext(ctx)
-		r.Body = http.MaxBytesReader(w, r.Body, bodyBytesMax)
+		r.Body = http.MaxBytesReader(w, r.Body, api.BodyLimit(r, bodyBytesMax))
 		answer := &observed{ResponseWriter: w}
 		next.ServeHTTP(answer, r)
 		if reason := reasons[answer.status]; reason != "" {

@@ -2,12 +2,14 @@ package exchange
 
 import (
 	"net/netip"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"fengsui/capture/event"
 	"fengsui/cascade/wire"
+	"fengsui/node/api"
 )
 
 // KindAlert is what alerts are called among events.
@@ -17,6 +19,10 @@ const KindAlert = "alert"
 func FillEvent(e *event.Event, a *wire.Alert, origin string, class wire.Class, id []byte) {
 	e.Reset(KindAlert, instant(a.Timestamp))
 	e.Class, e.Ingest, e.Severity = event.ClassAlert, a.Detected, severity(a)
+	if a.Detected != 0 && slices.ContainsFunc(a.Metadata, func(l *wire.Alert_Label) bool { return l.Key == api.LabelReplay }) { // see api.Alert.When
+		e.At(event.TimeClaimed, e.When())
+		e.Time = a.Detected
+	}
 	e.Str(event.Message, a.Signature)
 	e.Str(event.EventID, hexadecimal(id))
 	e.Str(event.Site, origin)

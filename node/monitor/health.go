@@ -44,6 +44,7 @@ type Health struct {
 	checks []*registered
 	budget time.Duration
 	asking singleflight.Group
+	blind  func(context.Context) any
 }
 
 type registered struct {
@@ -60,6 +61,29 @@ func (h *Health) Add(name string, c Check) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.checks = append(h.checks, &registered{name: name, check: c})
+}
+
+// SetBlindSpots registers what the health page shows beside the checks. It has no say in the page's status.
+func (h *Health) SetBlindSpots(list func(context.Context) any) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.blind = list
+}
+
+// blindSpots returns nil when there is no answer within the budget: the page must come while a part hangs.
+func (h *Health) blindSpots(ctx context.Context) any {
+	h.mu.Lock()
+	list := h.blind
+	h.mu.Unlock()
+	if list == nil {
+		return nil
+	}
+	select {
+	case r := <-h.asking.DoChan("blind spots", func() (any, error) { return list(context.WithoutCancel(ctx)), nil }):
+		return r.Val
+	case <-time.After(h.budget):
+		return nil
+	}
 }
 
 // Finding is the outcome of one check.

@@ -80,7 +80,8 @@ func (h *Health) serve(w http.ResponseWriter, req *http.Request) {
 	body := struct {
 		Status string    `json:"status"`
 		Checks []finding `json:"checks"`
-	}{r.State.String(), []finding{}}
+		Blind  any       `json:"blind_spots,omitempty"`
+	}{r.State.String(), []finding{}, h.blindSpots(req.Context())}
 	for _, f := range r.Findings {
 		body.Checks = append(body.Checks, finding{f.Name, f.State.String(), f.Detail})
 	}

@@ -37,12 +37,13 @@ type page struct {
 
 // observer is the sink of one worker. It copies events to a page; a goroutine of its own hands full pages on, so that the worker never waits for a disk.
 type observer struct {
-	keep    Events
-	judge   Judge  // sees what was kept, on the writer's goroutine; nil: nobody does
-	source  string // where the packets come from
-	patient bool   // a file waits for a page; the wire cannot
-	arrived int64  // of a file's events: when they were read, as of this page
-	enrich  func(e *event.Event)
+	keep     Events
+	judge    Judge  // sees what was kept, on the writer's goroutine; nil: nobody does
+	source   string // where the packets come from
+	patient  bool   // a file waits for a page; the wire cannot
+	arrived  int64  // of a file's events: when they were read, as of this page
+	replayed bool   // its events are stored under that time, and keep their own beside it
+	enrich   func(e *event.Event)
 
 	open *page
 	lost map[string]uint64
@@ -70,6 +71,9 @@ func (o *observer) Event(e *event.Event) {
 	}
 	e.Ingest = o.arrived
 	e.Str(event.Collector, o.source)
+	if o.replayed {
+		e.At(event.TimeClaimed, e.When())
+	}
 	if o.enrich != nil {
 		o.enrich(e)
 	}

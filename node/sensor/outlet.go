@@ -3,12 +3,14 @@ package sensor
 import (
 	"context"
 	"log/slog"
+	"maps"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"fengsui/analyze/alert"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/api"
 	"fengsui/node/exchange"
 	"fengsui/node/intake"
 )
@@ -22,6 +24,8 @@ type outlet struct {
 	ctx   context.Context
 	log   *slog.Logger
 	known exchange.Known
+
+	replayed string // name of a capture that is read with its own times; "" for all else
 
 	raised  atomic.Uint64
 	emitted atomic.Uint64
@@ -66,10 +70,20 @@ func (o *outlet) flush() {
 
 // emit hands a folded alert on; called with mu held.
 func (o *outlet) emit(a *alert.Alert) {
-	class, r, err := exchange.AlertRecord(o.known.Label(a), o.site, o.node, time.Now())
+	now := time.Now()
+	if a = o.known.Label(a); o.replayed != "" {
+		marked := *a
+		marked.Metadata = map[string][]string{api.LabelReplay: {o.replayed}}
+		maps.Copy(marked.Metadata, a.Metadata)
+		a = &marked
+	}
+	class, r, err := exchange.AlertRecord(a, o.site, o.node, now)
 	if err != nil {
 		o.log.Error("an alert could not be encoded", "sid", a.SID, "error", err)
 		return
+	}
+	if o.replayed != "" {
+		r.At = now.UnixNano() // see api.Alert.When
 	}
 	o.emitted.Add(1)
 	o.total.emitted.Add(1)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"strconv"
 	"sync"
 	"time"
@@ -57,6 +58,15 @@ func (s *Sensor) Start(ctx context.Context, r api.ReplayRequest) (api.Replay, er
 	if err != nil {
 		return api.Replay{}, api.Problemf(api.CodeRefused, "", "%v", err)
 	}
+	j, err := s.begin(ctx, r, src)
+	if err != nil {
+		return api.Replay{}, err
+	}
+	return j.status(), nil
+}
+
+// begin makes a job of an opened capture.
+func (s *Sensor) begin(ctx context.Context, r api.ReplayRequest, src source.Source) (*replay, error) {
 	select { // a node says that it is ready when its parts are started, which may be before they run
 	case <-s.begun:
 	case <-ctx.Done():
@@ -64,7 +74,7 @@ func (s *Sensor) Start(ctx context.Context, r api.ReplayRequest) (api.Replay, er
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.base == nil {
-		return api.Replay{}, api.Problemf(api.CodeUnavailable, "", "the node is not ready to read captures")
+		return nil, api.Problemf(api.CodeUnavailable, "", "the node is not ready to read captures")
 	}
 	running := 0
 	for _, j := range s.jobs {
@@ -73,7 +83,7 @@ func (s *Sensor) Start(ctx context.Context, r api.ReplayRequest) (api.Replay, er
 		}
 	}
 	if running >= replaysAtOnce {
-		return api.Replay{}, api.Problemf(api.CodeBusy, "wait for one to end, or cancel one", "%d replays are running", running)
+		return nil, api.Problemf(api.CodeBusy, "wait for one to end, or cancel one", "%d replays are running", running)
 	}
 	s.number++
 	ctx, cancel := context.WithCancel(s.base)
@@ -82,6 +92,9 @@ func (s *Sensor) Start(ctx context.Context, r api.ReplayRequest) (api.Replay, er
 		src: src, job: &intake.Job{}, state: "running",
 	}
 	j.out = newOutlet(ctx, s, j.job)
+	if !r.Rebase {
+		j.out.replayed = filepath.Base(r.Path)
+	}
 	j.work = s.newWorker("replay "+j.id, j.out)
 	s.jobs = append([]*replay{j}, s.jobs...)
 	for _, old := range s.jobs[min(len(s.jobs), replaysKept):] {
@@ -89,7 +102,7 @@ func (s *Sensor) Start(ctx context.Context, r api.ReplayRequest) (api.Replay, er
 	}
 	s.jobs = s.jobs[:min(len(s.jobs), replaysKept)]
 	s.wg.Go(func() { s.runReplay(ctx, j) })
-	return j.status(), nil
+	return j, nil
 }
 
 // readable answers the commonest mistakes in one line.
@@ -108,7 +121,7 @@ func readable(path string) error {
 
 func (s *Sensor) runReplay(ctx context.Context, j *replay) {
 	defer j.cancel()
-	src, work, out := j.src, j.work, j.out // nobody else changes them
+	src, work, out := &timed{Source: j.src}, j.work, j.out // nobody else changes them
 	err := s.pump(ctx, src, work, out)
 	out.flush()
 	state := "done"
@@ -122,9 +135,14 @@ func (s *Sensor) runReplay(ctx context.Context, j *replay) {
 	if waitErr := j.job.Wait(ctx); waitErr != nil && state == "done" {
 		state = "cancelled"
 	}
+	var hints []api.BlindSpot
+	if stats := work.pipe.Stats(); s.cfg.Hints != nil {
+		hints = s.cfg.Hints(s.cfg.Pipeline.Faults(&stats))
+	}
 	j.mu.Lock()
 	j.state, j.err, j.ended = state, err, time.Now()
 	j.last = j.counted()
+	j.last.First, j.last.Last, j.last.Hints = src.first, src.last, hints
 	j.src, j.work, j.out = nil, nil, nil
 	j.mu.Unlock()
 	close(j.done)

@@ -58,6 +58,8 @@ type Config struct {
 	Sources    []Source
 	// Inspector makes the judge of one pipeline; it calls emit from the pipeline's goroutine.
 	Inspector func(emit func(*alert.Alert)) pipeline.Inspector
+	// Hints words the faults of a replayed capture; nil: they are not told.
+	Hints func([]pipeline.Fault) []api.BlindSpot
 	// Judge makes what looks at events; nil: nobody does.
 	Judge func(emit func(*alert.Alert)) Judge
 	// OpenFile and OpenInterface open sources; an interface may give several, each of which gets a pipeline of its own. Repeat counts
@@ -89,6 +91,7 @@ type Sensor struct {
 
 	sample recent.Sample
 	begun  chan struct{} // closed by Run
+	health healthBook
 
 	workersMu sync.Mutex
 	workers   map[*worker]bool   // that have not ended
@@ -152,6 +155,7 @@ func (s *Sensor) Run(ctx context.Context) error {
 			tick.Stop()
 		case now := <-tick.C:
 			s.logs.advance(now)
+			s.watchHealth(now)
 		}
 	}
 	s.setRunning(nil)
@@ -277,6 +281,9 @@ func (s *Sensor) runSource(ctx context.Context, w *watched) error {
 		}
 	}
 	out := newOutlet(ctx, s, job)
+	if w.Path != "" && w.Speed <= 0 {
+		out.replayed = w.Name
+	}
 	w.set("running", nil, out, runs)
 	defer out.flush()
 	ctx, cancel := context.WithCancel(ctx)

@@ -22,6 +22,8 @@ import (
 
 // worker is one pipeline with what stands around it: the recorder of evidence in front, and the guard between pipeline and judge.
 type worker struct {
+	source string
+
 	pipe *pipeline.Pipeline
 	tap  *recent.Tap
 	rec  *evidence.Recorder // nil: no evidence is kept
@@ -45,10 +47,10 @@ func (s *Sensor) newWorker(name string, out *outlet) *worker {
 	var sink pipeline.Sink
 	if s.cfg.Events != nil {
 		w.seen = observe(s.cfg.Events, s.newJudge(out), name, out.job != nil)
-		w.seen.enrich = s.cfg.Enrich
+		w.seen.enrich, w.seen.replayed = s.cfg.Enrich, out.replayed != ""
 		sink = zone.NewSink(s.cfg.Zones, w.seen)
 	}
-	w.pipe = pipeline.New(cfg, append(list, g), sink)
+	w.source, w.pipe = name, pipeline.New(cfg, append(list, g), sink)
 	s.workersMu.Lock()
 	s.workers[w] = true
 	s.workersMu.Unlock()
@@ -80,6 +82,7 @@ func (s *Sensor) retire(w *worker) {
 	if s.workers[w] {
 		delete(s.workers, w)
 		w.pipe.Close()
+		s.health.keep(w)
 		st := w.pipe.Stats().Shed
 		st.Level, st.Budget.Most, st.Budget.Held = 0, 0, [budget.Uses]int64{}
 		s.shed = addShed(s.shed, st)

@@ -78,7 +78,8 @@ func (r *rows) add(e *event.Event) {
 	size := len(b) - stream
 	b[stream-2], b[stream-1] = byte(size)|0x80, byte(size>>7)
 	at, claimed := e.Time, false
-	if at <= r.oldest || at > r.newest {
+	replayed := e.Ingest != 0 && e.Ingest != at && e.Find(event.TimeClaimed) != nil // detection needed the capture's time
+	if replayed || at <= r.oldest || at > r.newest {
 		if at, claimed = e.Ingest, true; at <= r.oldest || at > r.newest {
 			at = r.now
 		}

@@ -94,7 +94,7 @@ func (b *Board) forget(w window) {
 }
 
 func (b *Board) count(a *api.Alert, w window) {
-	at := a.Time
+	at := a.When()
 	if at.After(a.Received) { // a sensor whose clock is ahead must not hide its alerts in the future
 		at = a.Received
 	}

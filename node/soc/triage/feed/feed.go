@@ -61,7 +61,7 @@ func Part(a *api.Alert) *triage.Group {
 	if a.SID != 0 {
 		g.Rule = strconv.FormatUint(uint64(a.SID), 10)
 	}
-	if late := a.Detected.Sub(a.Time); late > 0 && late < lateMax {
+	if late := a.Detected.Sub(a.When()); late > 0 && late < lateMax {
 		g.Last = a.Time
 	}
 	if g.First = g.Last; !a.Received.IsZero() {

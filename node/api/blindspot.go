@@ -1,0 +1,73 @@
+package api
+
+import (
+	"context"
+	"time"
+
+	"fengsui/node/soc/user"
+)
+
+// RouteSelfTest runs a self-test.
+const RouteSelfTest = Prefix + "/selftest"
+
+// Severities of a blind spot.
+const (
+	SeverityBlind   = "blind"   // attacks go unnoticed, or nobody hears of them
+	SeverityWarning = "warning" // some do
+	SeverityNote    = "note"    // nothing is missed
+)
+
+// BlindSpot is a reason why a node may miss attacks.
+type BlindSpot struct {
+	ID       string  `json:"id" doc:"no_source, no_rules, no_traffic, no_notification, nobody_on_duty, or a fault of the capture: bad_checksum, checksum_offload, zero_length, vlan_mismatch, synack_first, one_direction, midstream"`
+	Severity string  `json:"severity" enum:"blind,warning,note"`
+	Source   string  `json:"source,omitempty" doc:"the capture source or log input that it is about"`
+	Title    Wording `json:"title"`
+	Detail   Wording `json:"detail"`
+	Advice   Wording `json:"advice"`
+	Count    uint64  `json:"count,omitempty" doc:"segments or sessions with the fault"`
+	Of       uint64  `json:"of,omitempty" doc:"all segments or sessions"`
+}
+
+// States of a stage of the self-test.
+const (
+	StagePassed   = "passed"
+	StageNotSetUp = "not_set_up"
+	StageFailed   = "failed"
+	StageSkipped  = "skipped" // the test stopped earlier
+)
+
+// SelfTestRequest asks for a self-test.
+type SelfTestRequest struct {
+	Timeout time.Duration `json:"timeout_ns,omitempty" minimum:"0" maximum:"60000000000" doc:"for the whole test; 0 = 20 s"`
+}
+
+// SelfTest tells how far a harmless test event came.
+type SelfTest struct {
+	ID         string          `json:"id" doc:"of the test event; notifications name it"`
+	Passed     bool            `json:"passed" doc:"no stage failed"`
+	Stages     []SelfTestStage `json:"stages"`
+	BlindSpots []BlindSpot     `json:"blind_spots" doc:"as in the status"`
+}
+
+// SelfTestStage is one step on the way of an alert.
+type SelfTestStage struct {
+	ID     string        `json:"id" enum:"detection,ledger,notification,parent"`
+	State  string        `json:"state" enum:"passed,not_set_up,failed,skipped"`
+	Title  Wording       `json:"title"`
+	Detail Wording       `json:"detail"`
+	Advice Wording       `json:"advice" doc:"empty when there is nothing to do"`
+	Took   time.Duration `json:"took_ns"`
+}
+
+func selfTestRoutes(s *surface) {
+	o := operation{method: "POST", path: RouteSelfTest, id: "selftest", noted: true, need: user.RightSystem, summary: "Pass a harmless test event through detection, ledger, notification and the parent"}
+	answers(s, "node", o, func(ctx context.Context, in *content[SelfTestRequest]) (SelfTest, error) {
+		return s.ports.SelfTest(ctx, in.Body)
+	})
+}
+
+// SelfTest passes a harmless test event along the way of an alert.
+func (c *Client) SelfTest(ctx context.Context, r SelfTestRequest) (SelfTest, error) {
+	return post[SelfTest](ctx, c, RouteSelfTest, r)
+}

@@ -1,0 +1,244 @@
+package blindspot
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"fengsui/node/api"
+	"fengsui/node/sensor"
+	"fengsui/node/soc/notify"
+)
+
+// Kinds of blind spots, besides those of pipeline.FaultKind.
+const (
+	NoSource       = "no_source"
+	NoRules        = "no_rules"
+	NoTraffic      = "no_traffic"
+	NoNotification = "no_notification"
+	NobodyOnDuty   = "nobody_on_duty"
+)
+
+const (
+	firstPacketWithin = 5 * time.Second
+	silentAfter       = 5 * time.Minute
+)
+
+// Facts is what is known of a node.
+type Facts struct {
+	Now, Started time.Time
+	Capture      []api.CaptureStatus
+	Health       map[string]sensor.Health // of Capture, by name
+	Inputs       []api.InputStatus
+	Detection    api.Detection
+	Children     bool          // sites below report to this one
+	Siblings     bool          // another node of the site has a source
+	Reach        *notify.Reach // nil: nobody is notified here, as at a probe
+}
+
+// Watches tells whether a node has a source of packets or logs that has not come to its end.
+func Watches(capture []api.CaptureStatus, inputs []api.InputStatus) bool {
+	return readsPackets(capture) || readsLogs(inputs)
+}
+
+func readsPackets(list []api.CaptureStatus) bool {
+	return slices.ContainsFunc(list, func(c api.CaptureStatus) bool { return c.Kind == "interface" || c.State == "running" })
+}
+
+func readsLogs(list []api.InputStatus) bool {
+	return slices.ContainsFunc(list, func(in api.InputStatus) bool { return in.State != "done" })
+}
+
+// Find lists the blind spots, the worst first.
+func Find(f Facts) []api.BlindSpot {
+	list := append([]api.BlindSpot{}, f.source()...)
+	list = append(list, f.rules()...)
+	list = append(list, f.traffic()...)
+	for _, c := range f.Capture {
+		list = append(list, ofSource(c.Name, f.Health[c.Name].Recent)...)
+	}
+	return sorted(append(list, f.people()...))
+}
+
+func sorted(list []api.BlindSpot) []api.BlindSpot {
+	order := []string{api.SeverityBlind, api.SeverityWarning, api.SeverityNote}
+	slices.SortStableFunc(list, func(a, b api.BlindSpot) int { return slices.Index(order, a.Severity) - slices.Index(order, b.Severity) })
+	return list
+}
+
+// say fills the same values into both languages.
+func say(zh, en string, args ...any) api.Wording {
+	return api.Wording{ZH: fmt.Sprintf(zh, args...), EN: fmt.Sprintf(en, args...)}
+}
+
+// relays tells that the node rightly has no source.
+func (f *Facts) relays() bool { return !Watches(f.Capture, f.Inputs) && (f.Children || f.Siblings) }
+
+func (f *Facts) source() []api.BlindSpot {
+	if Watches(f.Capture, f.Inputs) {
+		return nil
+	}
+	s := api.BlindSpot{
+		ID: NoSource, Severity: api.SeverityBlind, Title: say("没有接入流量或日志", "No traffic or log source"),
+		Detail: say("没有监听网口，也没有日志输入，发现不了任何攻击", "no interface is captured and no logs are received, so no attack can be detected"),
+		Advice: say("在控制台的初始设置里添加镜像网口或日志输入（配置文件：capture.sources、inputs）", "add a mirror interface or a log input under Setup in the console, or as capture.sources or inputs in the configuration"),
+	}
+	switch {
+	case f.Siblings:
+		s.Severity, s.Detail = api.SeverityNote, say("本节点不采集，由本站点的其他节点采集", "this node has none; other nodes of the site do")
+	case f.Children:
+		s.Severity, s.Detail = api.SeverityNote, say("本节点不采集，只接收下级的告警", "this node has none; it receives the alerts of the sites below")
+	}
+	return []api.BlindSpot{s}
+}
+
+// Rules counts what judges traffic and logs. Indicators do not count: they find only what is known already.
+func Rules(d api.Detection) int {
+	n := d.Signatures + d.Sigma + d.Scenarios
+	if d.Web {
+		n++
+	}
+	return n
+}
+
+func noRules(d api.Detection) api.BlindSpot {
+	return api.BlindSpot{
+		ID: NoRules, Severity: api.SeverityBlind, Title: say("没有生效的检测规则", "No detection rules in force"),
+		Detail: say("特征规则、Sigma 规则、行为场景和 Web 攻击检测都没有生效", "no signature, Sigma rule or scenario is in force, and the web attack detector is off"),
+		Advice: map[bool]api.Wording{
+			false: say("启用内置检测（fengsui builtin on），或签发一份规则集", "switch on built-in detection (fengsui builtin on), or issue a rule set"),
+			true:  say("内置检测的各项都已关闭：用 fengsui builtin list 查看，或签发一份规则集", "every part of built-in detection is switched off: see fengsui builtin list, or issue a rule set"),
+		}[d.Builtin == api.BuiltinOn],
+	}
+}
+
+func (f *Facts) rules() []api.BlindSpot {
+	d, s := f.Detection, noRules(f.Detection)
+	switch {
+	case Rules(d) == 0 && f.relays() && !f.Siblings:
+		s.Severity = api.SeverityNote
+	case Rules(d) == 0:
+	case readsPackets(f.Capture) && d.Signatures == 0 && !d.Web:
+		s.Severity, s.Title = api.SeverityWarning, say("没有检测流量内容的规则", "No rules for the content of traffic")
+		s.Detail = say("在采集流量，但没有特征规则，Web 攻击检测也没有开", "traffic is captured, but no signature is in force and the web attack detector is off")
+	case readsLogs(f.Inputs) && d.Sigma+d.Scenarios == 0 && !d.Web:
+		s.Severity, s.Title = api.SeverityWarning, say("没有检测日志的规则", "No rules for logs")
+		s.Detail = say("在接收日志，但没有 Sigma 规则或行为场景", "logs are received, but no Sigma rule or scenario is in force")
+	default:
+		return nil
+	}
+	return []api.BlindSpot{s}
+}
+
+// traffic finds sources that deliver nothing. An input without logs makes a node blind only if nothing else delivers.
+func (f *Facts) traffic() (list []api.BlindSpot) {
+	var quiet []api.BlindSpot
+	delivering := false
+	for _, c := range f.Capture {
+		if s, silent := f.silentSource(c); silent {
+			list = append(list, s)
+		} else {
+			delivering = delivering || c.State == "running"
+		}
+	}
+	for _, in := range f.Inputs {
+		if s, silent := f.silentInput(in); silent {
+			quiet = append(quiet, s)
+		} else {
+			delivering = delivering || in.State != "done"
+		}
+	}
+	for _, s := range quiet {
+		if delivering {
+			s.Severity = api.SeverityWarning
+		}
+		list = append(list, s)
+	}
+	return list
+}
+
+func (f *Facts) silentSource(c api.CaptureStatus) (s api.BlindSpot, silent bool) {
+	h := f.Health[c.Name]
+	s = api.BlindSpot{
+		ID: NoTraffic, Severity: api.SeverityBlind, Source: c.Name, Title: say("%s 没有流量", "No traffic on %s", c.Name),
+		Advice: say("检查网线、交换机的镜像配置和这个网口的过滤条件", "check the cable, the switch's mirror session and this source's filter"),
+	}
+	switch {
+	case c.Kind != "interface":
+		return s, false
+	case c.Error != "":
+		s.Detail = say("网口打不开：%s", "the interface cannot be captured: %s", c.Error)
+		s.Advice = say("检查网口名称、链路状态和抓包权限（CAP_NET_RAW）", "check the interface's name, its link, and the right to capture (CAP_NET_RAW)")
+	case f.Now.Sub(h.Since) < firstPacketWithin:
+		return s, false
+	case c.Packets == 0:
+		s.Detail = say("开始监听以来没有收到一个报文", "no packet has arrived since capture began")
+	case f.Now.Sub(cmp.Or(h.LastPacket, h.Since)) > silentAfter:
+		s.Detail = say("已有 %d 分钟没有收到报文", "no packet has arrived for %d minutes", int(f.Now.Sub(cmp.Or(h.LastPacket, h.Since)).Minutes()))
+	case f.Now.Sub(cmp.Or(h.LastTCP, h.Since)) > silentAfter:
+		s.Severity, s.Title = api.SeverityWarning, say("%s 没有 TCP 流量", "No TCP traffic on %s", c.Name)
+		s.Detail = say("有报文，但已有 %d 分钟没有 TCP：没有配置镜像的端口只收得到广播", "packets arrive, but no TCP for %d minutes: a port that mirrors nothing receives only broadcasts",
+			int(f.Now.Sub(cmp.Or(h.LastTCP, h.Since)).Minutes()))
+	default:
+		return s, false
+	}
+	return s, true
+}
+
+func (f *Facts) silentInput(in api.InputStatus) (s api.BlindSpot, silent bool) {
+	s = api.BlindSpot{
+		ID: NoTraffic, Severity: api.SeverityBlind, Source: in.Name, Title: say("%s 没有日志", "No logs on %s", in.Name),
+		Advice: say("检查发送方的目的地址、端口和中间的防火墙", "check the senders' destination address and port, and firewalls on the way"),
+	}
+	switch {
+	case in.State == "failed":
+		s.Detail = say("输入没有运行：%s", "the input does not run: %s", in.Error)
+		s.Advice = say("检查这个输入的地址、端口或路径", "check this input's address, port or path")
+	case in.State == "done" || f.Now.Sub(f.Started) < firstPacketWithin:
+		return s, false
+	case in.Lines == 0:
+		s.Detail = say("启动以来没有收到一条日志", "no line has arrived since it started")
+	case in.Count > 0 && len(in.Silent) >= in.Count:
+		s.Detail = say("所有发送方（%d 个）都已停止发送", "all senders (%d) have stopped sending", in.Count)
+	default:
+		return s, false
+	}
+	return s, true
+}
+
+func (f *Facts) people() (list []api.BlindSpot) {
+	r := f.Reach
+	if r == nil {
+		return nil
+	}
+	if r.Deliveries == 0 {
+		list = append(list, NotNotified(*r))
+	}
+	if !r.OnDuty {
+		s := api.BlindSpot{
+			ID: NobodyOnDuty, Severity: api.SeverityBlind, Title: say("现在没有人值班", "Nobody is on duty"),
+			Detail: say("高危告警没有指定的人接手", "high and critical alerts are addressed to nobody"),
+			Advice: say("登记人员并排班（控制台“值班”，或 fengsui duty roster）", "enter persons and a roster (Duty in the console, or fengsui duty roster)"),
+		}
+		if r.Deliveries > 0 { // a robot or webhook still gets them
+			s.Severity = api.SeverityWarning
+		}
+		list = append(list, s)
+	}
+	return list
+}
+
+// NotNotified says why an alert would go out on no channel.
+func NotNotified(r notify.Reach) api.BlindSpot {
+	s := api.BlindSpot{
+		ID: NoNotification, Severity: api.SeverityBlind, Title: say("告警通知不到人", "Nobody is notified of alerts"),
+		Detail: say("没有用于告警的通知通道，只有盯着控制台才看得到告警", "no notification channel is on for alerts, so they are seen only in the console"),
+		Advice: say("添加短信、邮件或群机器人通道（控制台“管理 → 通知”，或 fengsui channel set）", "add a channel for SMS, mail or a chat robot (Admin → Notification in the console, or fengsui channel set)"),
+	}
+	if r.Channels > 0 {
+		s.Detail = say("只有短信或邮件通道，而现在没有留了手机号或邮箱的值班人员", "the only channels are SMS or mail, and nobody on duty has a number or address for them")
+		s.Advice = say("排班，并在通讯录里填上值班人员的手机号或邮箱", "enter a roster, and the phone number or mail address of those on it")
+	}
+	return s
+}

@@ -1,0 +1,90 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"fengsui/node/api"
+	"fengsui/node/cli/text"
+)
+
+func selfTestCommand() command {
+	return command{
+		name: "selftest", args: "[--strict] [--timeout 20s] [--lang zh|en] [--json]", summary: "pass a harmless test event along the way of an alert",
+		help: `Sends a test event through detection, the ledger, notification and the parent site, and says of each whether it passed, is not set up, or
+failed and what to do. Whoever would be told of an alert gets a message marked as a test. The event is in no list or count of alerts.
+
+The exit code is 1 when a stage failed. With --strict it is also 1 while the node is blind: no source, no traffic, nobody to notify.
+
+    fengsui selftest --lang zh` + nodeFlagsHelp,
+		run: runSelfTest,
+	}
+}
+
+func runSelfTest(ctx context.Context, e Env, args []string) error {
+	f := newFlags(e).forNode()
+	strict := f.Bool("strict", false, "also fail while the node is blind")
+	timeout := f.Duration("timeout", 20*time.Second, "for the whole test, at most 1m")
+	lang := f.String("lang", "en", "zh or en")
+	if err := f.parse(args, 0, 0, ""); err != nil {
+		return err
+	}
+	if *lang != "zh" && *lang != "en" {
+		return usagef("--lang %s: want zh or en", *lang)
+	}
+	if *timeout <= 0 || *timeout > time.Minute {
+		return usagef("--timeout %s: want more than 0 and at most 1m", *timeout)
+	}
+	c, err := f.client()
+	if err != nil {
+		return err
+	}
+	r, err := c.SelfTest(ctx, api.SelfTestRequest{Timeout: *timeout})
+	if err != nil {
+		return err
+	}
+	if *f.json {
+		err = printJSON(e.Stdout, r)
+	} else {
+		printSelfTest(e, r, *lang)
+	}
+	if err == nil && (!r.Passed || *strict && slices.ContainsFunc(r.BlindSpots, func(s api.BlindSpot) bool { return s.Severity == api.SeverityBlind })) {
+		return exitError(1)
+	}
+	return err
+}
+
+func printSelfTest(e Env, r api.SelfTest, lang string) {
+	states := map[string]api.Wording{
+		api.StagePassed: {ZH: "通过", EN: "passed"}, api.StageNotSetUp: {ZH: "未设置", EN: "not set up"},
+		api.StageFailed: {ZH: "失败", EN: "FAILED"}, api.StageSkipped: {ZH: "未测", EN: "skipped"},
+	}
+	for _, s := range r.Stages {
+		state := text.Pad(states[s.State].In(lang), 11)
+		if s.State == api.StageFailed {
+			state = text.NewStyle(e.Stdout, e.Getenv).Bad(state)
+		}
+		fmt.Fprintln(e.Stdout, state, text.Pad(s.Title.In(lang), 13), text.Clean(s.Detail.In(lang)))
+		if advice := s.Advice.In(lang); advice != "" {
+			fmt.Fprintln(e.Stdout, text.Pad("", 25), "→", text.Clean(advice))
+		}
+	}
+	printBlindSpots(e.Stdout, slices.DeleteFunc(r.BlindSpots, func(s api.BlindSpot) bool { return s.Severity == api.SeverityNote }), lang)
+}
+
+// printBlindSpots writes each with its remedy.
+func printBlindSpots(w io.Writer, list []api.BlindSpot, lang string) {
+	labels := map[string]api.Wording{
+		api.SeverityBlind: {ZH: "盲区", EN: "BLIND"}, api.SeverityWarning: {ZH: "注意", EN: "warning"}, api.SeverityNote: {ZH: "说明", EN: "note"},
+	}
+	colon := api.Wording{ZH: "：", EN: ": "}.In(lang)
+	for _, s := range list {
+		fmt.Fprintln(w, text.Pad(labels[s.Severity].In(lang), 11), text.Clean(s.Title.In(lang)+colon+s.Detail.In(lang)))
+		if s.Severity != api.SeverityNote {
+			fmt.Fprintln(w, text.Pad("", 11), "→", text.Clean(s.Advice.In(lang)))
+		}
+	}
+}

@@ -1,0 +1,112 @@
+// Package selftest passes a harmless test event along the way of an alert, and says where it stopped.
+//
+// A made-up HTTP session goes through a pipeline with the node's settings and meets a test signature. The alert becomes a record in the lane of urgent
+// alerts, from where it climbs like any other. The record has a type of its own, which every reader of alerts passes over, in older releases too: so it
+// is in no list or count, and cannot cause a block or an incident. A notification that says it is a test goes to whoever would get an alert.
+package selftest
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"fengsui/capture/pipeline"
+	"fengsui/cascade/journal"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/api"
+	"fengsui/node/intake"
+	"fengsui/node/soc/notify"
+)
+
+// RecordType is the type of a test event's record.
+const RecordType = "selftest"
+
+const (
+	timeoutDefault = 20 * time.Second
+	pollEvery      = 50 * time.Millisecond
+)
+
+// Tester tests one node. Notifier is nil at a probe; all other fields are required.
+type Tester struct {
+	Site     identity.Site
+	Node     string
+	Pipeline pipeline.Config
+	Intake   *intake.Intake
+	Notifier *notify.Notifier
+	Status   func(context.Context) (api.Status, error)
+	Balance  func(context.Context) (api.Balances, error)
+	Settle   func(context.Context) // returns when this node's state holds what was committed
+
+	running sync.Mutex
+}
+
+// outcome is how a stage ended.
+type outcome struct {
+	state          string
+	detail, advice api.Wording
+}
+
+func say(zh, en string, args ...any) api.Wording {
+	return api.Wording{ZH: fmt.Sprintf(zh, args...), EN: fmt.Sprintf(en, args...)}
+}
+
+func run(stage *api.SelfTestStage, f func() outcome) (goOn bool) {
+	began := time.Now()
+	o := f()
+	stage.State, stage.Detail, stage.Advice, stage.Took = o.state, o.detail, o.advice, time.Since(began)
+	return o.state != api.StageFailed
+}
+
+// Run makes one test. A stage that fails is a result, not an error.
+func (t *Tester) Run(ctx context.Context, r api.SelfTestRequest) (api.SelfTest, error) {
+	if !t.running.TryLock() {
+		return api.SelfTest{}, api.Problemf(api.CodeBusy, "wait for it to end", "a self-test is running")
+	}
+	defer t.running.Unlock()
+	status, err := t.Status(ctx)
+	if err != nil {
+		return api.SelfTest{}, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, cmp.Or(r.Timeout, timeoutDefault))
+	defer cancel()
+	id, skipped := t.Intake.NewID(), say("测试停在了前面的环节", "the test stopped before")
+	stages := []api.SelfTestStage{
+		{ID: "detection", Title: say("检测", "Detection")},
+		{ID: "ledger", Title: say("入账", "Ledger")},
+		{ID: "notification", Title: say("通知", "Notification")},
+		{ID: "parent", Title: say("上报", "Parent site")},
+	}
+	for i := range stages {
+		stages[i].State, stages[i].Detail = api.StageSkipped, skipped
+	}
+	var record *journal.Record
+	run(&stages[0], func() (o outcome) {
+		record, o = t.detect(id, &status)
+		return o
+	})
+	if record != nil && run(&stages[1], func() outcome { return t.commit(ctx, record) }) {
+		var both sync.WaitGroup
+		both.Go(func() { run(&stages[2], func() outcome { return t.notify(ctx, id.String()) }) })
+		both.Go(func() { run(&stages[3], func() outcome { return t.climb(ctx, status.Parent) }) })
+		both.Wait()
+	}
+	out := api.SelfTest{ID: id.String(), Passed: true, Stages: stages, BlindSpots: status.BlindSpots}
+	for _, s := range stages {
+		out.Passed = out.Passed && s.State != api.StageFailed
+	}
+	return out, nil
+}
+
+// until asks again and again, and tells whether done said yes before ctx ended.
+func until(ctx context.Context, done func() bool) bool {
+	for !done() {
+		select {
+		case <-ctx.Done():
+			return false
+		case <-time.After(pollEvery):
+		}
+	}
+	return true
+}
