@@ -34,7 +34,7 @@ import (
 //	GET URI ## FIELD ### BODY       an HTTP request, of any method in capitals
 //	200 ## FIELD ### BODY           an HTTP response, of any status
 //	dns TYPE NAME                   a query
-//	cert CN=a,O=b,until=YEAR        a TLS handshake with a self-signed certificate
+//	cert CN=a,O=b,until=YEAR        a TLS handshake with a self-signed certificate; also serial=N and sha512=1
 //	rpc UUID OPNUM STUB             a DCE/RPC bind and call
 //	open NAME, put SHARE NAME DATA  SMB2: a request to open a file; a whole session that writes one
 //	smb1> COMMAND DATA, smb1< …     an SMB1 message; DATA follows the 32 bytes of the header
@@ -258,6 +258,10 @@ func (s *script) cert(subject string) {
 		switch key, value, _ := strings.Cut(part, "="); key {
 		case "until":
 			template.NotAfter = time.Date(s.number(value), 12, 31, 23, 59, 59, 0, time.UTC)
+		case "sha512":
+			// The name of sha512WithRSAEncryption, without the time that making an RSA key takes.
+			oid := s.data("`x 06092a864886f70d01010d`")
+			template.ExtraExtensions = []pkix.Extension{{Id: []int{1, 2, 3}, Value: oid}}
 		case "serial":
 			template.SerialNumber = big.NewInt(int64(s.number(value)))
 		default:
