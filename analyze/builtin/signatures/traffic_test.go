@@ -26,7 +26,7 @@ import (
 // The traffic of a case is a list of steps separated by " ;; ", all between one client and one server:
 //
 //	port N                          the server's port from here on
-//	outside                         the server has a public address from here on
+//	outside, visitor                the server, the client has a public address from here on
 //	times N STEP                    the step N times
 //	> DATA, < DATA                  TCP to the server, to the client
 //	udp> DATA, udp< DATA            a datagram
@@ -74,6 +74,8 @@ func (s *script) step(step string) {
 		s.port(s.number(rest))
 	case "outside":
 		s.server = netip.AddrPortFrom(netip.MustParseAddr("203.0.113.9"), s.server.Port())
+	case "visitor":
+		s.client = netip.MustParseAddrPort("198.51.100.7:50000")
 	case "times":
 		for range s.number(first) {
 			s.step(more)
@@ -265,7 +267,7 @@ func (s *script) cert(subject string) {
 		case "serial":
 			template.SerialNumber = big.NewInt(int64(s.number(value)))
 		default:
-			template.Subject.ExtraNames = append(template.Subject.ExtraNames, pkix.AttributeTypeAndValue{Type: []int{2, 5, 4, attributes[key]}, Value: value})
+			template.Subject.ExtraNames = append(template.Subject.ExtraNames, pkix.AttributeTypeAndValue{Type: []int{2, 5, 4, attributes[key]}, Value: string(s.data(value))})
 		}
 	}
 	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
