@@ -50,7 +50,7 @@ func TestANewSiteDetectsWithoutAnyPolicyIssued(t *testing.T) {
 	w := newWorld(t)
 	n, log := w.fresh("440106", "")
 	n.start()
-	if d := n.detection(); d.Builtin != api.BuiltinOn || d.Scenarios == 0 || d.Sigma == 0 {
+	if d := n.detection(); d.Builtin != api.BuiltinOn || d.Scenarios == 0 || d.Sigma == 0 || d.Signatures == 0 || !d.Web {
 		t.Fatalf("at the first start: %+v", d)
 	}
 	line := time.Now().UTC().Format(time.RFC3339) + " gw sshd[7]: Failed password for admin from 192.0.2.8 port 4711 ssh2\n"

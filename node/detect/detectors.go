@@ -10,12 +10,13 @@ import (
 	"maps"
 
 	"fengsui/analyze/intel"
+	"fengsui/analyze/webattack"
 	"fengsui/analyze/yara"
 	"fengsui/capture/file"
 	"fengsui/gmcrypto"
 )
 
-// load reads what judges beside the rules: indicators and YARA rules.
+// load reads what judges beside the rules: indicators, the web attack detector and YARA rules.
 func (j *job) load() error {
 	wanted := maps.Clone(j.s.digests) // by filemd5 and its like
 	if wanted == nil {
@@ -33,6 +34,9 @@ func (j *job) load() error {
 			wanted[name] = true
 		}
 		j.more = append(j.more, intel.NewDetector(set))
+	}
+	if j.s.builtin {
+		j.more = append(j.more, webattack.New(nil))
 	}
 	if len(j.s.yara) > 0 {
 		set, err := readYARA(j.s.yara)

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"fengsui/analyze/builtin/catalog"
+	"fengsui/analyze/builtin/signatures"
 	"fengsui/analyze/signature"
 )
 
@@ -62,6 +64,9 @@ func loadNamed(s *settings, names *signature.Names) (*signature.Set, []signature
 	sources, opt, err := s.ruleFiles().Read(names)
 	if err != nil {
 		return nil, nil, err
+	}
+	if s.builtin {
+		sources = append(sources, signature.Source{Name: catalog.Source, Text: signatures.Rules(nil)})
 	}
 	if s.digests == nil {
 		s.digests = map[string]bool{}

@@ -30,6 +30,7 @@ type settings struct {
 	midstream  bool
 	async      bool
 	repairs    pipeline.Repairs
+	builtin    bool
 	thresholds string
 	categories string
 	reputation []string
@@ -70,6 +71,7 @@ func (s *settings) flags(x *raw) *flag.FlagSet {
 	set.BoolVar(&s.unordered, "unordered", false, "")
 	set.BoolVar(&s.json, "json", false, "")
 	set.BoolVar(&s.refused, "refused", false, "")
+	set.BoolVar(&s.builtin, "builtin", false, "")
 	set.StringVar(&s.homeNet, "home-net", "", "")
 	set.StringVar(&s.external, "external-net", "!$HOME_NET", "")
 	set.Var(Pairs(s.vars), "var", "")
@@ -137,8 +139,8 @@ func parse(args []string, stdout io.Writer) (*settings, error) {
 // check finds options that contradict each other.
 func (s *settings) check(typesGiven bool, seconds int) error {
 	switch {
-	case len(s.rules) == 0 && len(s.indicators) == 0 && len(s.yara) == 0 && s.eve == "" && s.extract == "":
-		return errors.New("no rules: give --rules FILE (or only --eve FILE to write what is seen)")
+	case len(s.rules) == 0 && !s.builtin && len(s.indicators) == 0 && len(s.yara) == 0 && s.eve == "" && s.extract == "":
+		return errors.New("no rules: give --rules FILE or --builtin (or only --eve FILE to write what is seen)")
 	case len(s.pcaps) == 0 && s.iface == "":
 		return errors.New("no traffic: give --pcap FILE or --interface NAME")
 	case len(s.pcaps) > 0 && s.iface != "":

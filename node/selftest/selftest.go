@@ -1,7 +1,7 @@
 // Package selftest passes a harmless test event along the way of an alert, and says where it stopped.
 //
 // A made-up HTTP session goes through a pipeline with the node's settings and meets a test signature. The alert becomes a record in the lane of urgent
-// alerts, from where it climbs like any other. The record has a type of its own, which every reader of alerts passes over, in older releases too: so it
+// alerts, which is forwarded to the parent like any other. The record has a type of its own, which every reader of alerts passes over, in older releases too: so it
 // is in no list or count, and cannot cause a block or an incident. A notification that says it is a test goes to whoever would get an alert.
 package selftest
 
@@ -89,7 +89,7 @@ func (t *Tester) Run(ctx context.Context, r api.SelfTestRequest) (api.SelfTest, 
 	if record != nil && run(&stages[1], func() outcome { return t.commit(ctx, record) }) {
 		var both sync.WaitGroup
 		both.Go(func() { run(&stages[2], func() outcome { return t.notify(ctx, id.String()) }) })
-		both.Go(func() { run(&stages[3], func() outcome { return t.climb(ctx, status.Parent) }) })
+		both.Go(func() { run(&stages[3], func() outcome { return t.forward(ctx, status.Parent) }) })
 		both.Wait()
 	}
 	out := api.SelfTest{ID: id.String(), Passed: true, Stages: stages, BlindSpots: status.BlindSpots}

@@ -162,8 +162,8 @@ func delivered(notices []*notify.Notice) outcome {
 	return outcome{state: api.StagePassed, detail: say("测试通知已交给通道：%s", "the test notification was accepted by: %s", strings.Join(slices.Compact(took), ", "))}
 }
 
-// climb waits until the parent has acknowledged all that this site's lanes of urgent alerts hold now, the test record among it.
-func (t *Tester) climb(ctx context.Context, parent *api.ParentStatus) outcome {
+// forward waits until the parent has acknowledged all that this site's lanes of urgent alerts hold now, the test record among it.
+func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome {
 	if parent == nil {
 		return outcome{state: api.StageNotSetUp, detail: say("本站点没有上级", "this site has no parent")}
 	}

@@ -8,7 +8,7 @@ import (
 	"fengsui/capture/pipeline"
 )
 
-// Faults are judged over the last healthSamples steps, so that a mirror port that was mended stops being reported.
+// Faults are judged over the last healthSamples steps, so that a mirror port that was repaired stops being reported.
 const (
 	healthStep    = 10 * time.Second
 	healthSamples = 60

@@ -13,6 +13,7 @@ import (
 	"fengsui/analyze/engine"
 	"fengsui/analyze/scenario"
 	"fengsui/analyze/sigma"
+	"fengsui/analyze/webattack"
 	"fengsui/gmcrypto"
 )
 
@@ -21,7 +22,7 @@ const Source = "built-in"
 
 // Detections lists every built-in detection. The caller must not change the list.
 var Detections = sync.OnceValue(func() []builtin.Detection {
-	return slices.Concat(signatures.Detections(), scenarios.Detections(), logrules.Detections())
+	return slices.Concat(signatures.Detections(), webattack.Detections(), scenarios.Detections(), logrules.Detections())
 })
 
 // Find returns the detection with an ID.
@@ -52,6 +53,9 @@ func Select(on func(*builtin.Detection) bool) (set Set) {
 	off := func(id string) bool { return !chosen[id] }
 	if parts[builtin.Signatures] {
 		set.Signatures = signatures.Rules(off)
+	}
+	if parts[builtin.Web] {
+		set.Web = webattack.New(off)
 	}
 	if parts[builtin.Scenarios] {
 		set.Scenarios = scenarios.List(off)
