@@ -12,11 +12,13 @@ import (
 	"fengsui/node/builtin"
 	"fengsui/node/config"
 	"fengsui/node/enrol"
+	"fengsui/node/format"
 )
 
 // InitOptions say how a data directory is set up.
 type InitOptions struct {
 	Token    string // of an invitation; "" makes a topmost site
+	Version  string // of the program
 	Logger   *slog.Logger
 	Progress func(step string) // one line a step; nil = nobody watches
 	Recovery func(key string)  // shows the recovery key of a new site to a person, who must keep it; nil = none is made
@@ -32,13 +34,16 @@ func Init(ctx context.Context, cfg config.Config, opt InitOptions) error {
 	if err := gmcrypto.SelfTest(); err != nil {
 		return fmt.Errorf("check the cryptography: %w", err)
 	}
+	if err := lockAndMigrate(&cfg, opt.Logger); err != nil {
+		return err
+	}
 	pass, err := cfg.Passphrase()
 	if err != nil {
 		return err
 	}
 	c := enrol.Config{
 		Dir: cfg.Data, Site: identity.Site(cfg.Site), Name: cfg.Name, Node: cfg.Node, Passphrase: pass, Logger: opt.Logger, Progress: opt.Progress,
-		Socket: opt.socket, Recovery: opt.Recovery,
+		Socket: opt.socket, Recovery: opt.Recovery, Release: opt.Version,
 	}
 	if cfg.Advertise != "" {
 		c.Advertise = []string{cfg.Advertise}
@@ -50,7 +55,12 @@ func Init(ctx context.Context, cfg config.Config, opt InitOptions) error {
 		c.Begin = func() error { return builtin.MarkNewSite(cfg.Data) }
 	}
 	if opt.Token == "" {
-		return explain(&cfg, enrol.Create(c))
+		err = enrol.Create(c)
+	} else {
+		err = enrol.Join(ctx, c, opt.Token, cfg.Parent.Via)
 	}
-	return explain(&cfg, enrol.Join(ctx, c, opt.Token, cfg.Parent.Via))
+	if err != nil {
+		return explain(&cfg, err)
+	}
+	return format.Mark(cfg.Data)
 }

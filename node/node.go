@@ -38,6 +38,7 @@ import (
 	"fengsui/node/fleet"
 	"fengsui/node/history"
 	"fengsui/node/intake"
+	"fengsui/node/migrate"
 	"fengsui/node/monitor"
 	"fengsui/node/platform"
 	"fengsui/node/records"
@@ -107,6 +108,7 @@ type Node struct {
 	shelves  *shelf.Store         // what was observed, outside the ledger: wire_history.go
 	intake   *intake.Intake       // detectors → ledger
 	spool    *intake.Spool        // … while there is no quorum
+	oldSpool *migrate.Spool       // … and what an earlier release left on disk: wire_format.go
 	triage   *triagePort          // what people do about alerts: wire_triage.go
 	hands    hands                // linkage and decoys: wire_hands.go
 	cases    *cases.Engine        // … and about incidents, warnings and tickets: wire_cases.go

@@ -17,6 +17,7 @@ import (
 	"fengsui/node/backup"
 	"fengsui/node/config"
 	"fengsui/node/enrol"
+	"fengsui/node/format"
 	"fengsui/node/state"
 )
 
@@ -103,11 +104,17 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Refou
 	if err := enrol.Restore(enrol.Config{Dir: cfg.Data, Site: out.Site, Node: cfg.Node, Passphrase: pass, Logger: opt.Logger, Progress: opt.Progress}, copied.NewestKeys(key), key); err != nil {
 		return nil, err
 	}
+	if err := format.Mark(cfg.Data); err != nil {
+		return nil, err
+	}
 	return out, durable.Remove(filepath.Join(cfg.Data, restoringFile))
 }
 
 // clearFor makes room for a restored state, and touches nothing that a node or a person may have put there.
 func clearFor(dir string) error {
+	if err := format.Check(dir); err != nil {
+		return err
+	}
 	if _, err := enrol.Load(dir, nil); !errors.Is(err, enrol.ErrNotEnrolled) {
 		return fmt.Errorf("%s holds a node already: restore into an empty directory", dir)
 	}
@@ -135,6 +142,9 @@ func clearFor(dir string) error {
 // RecoverQuorum makes a stopped node the only one of its site, with what it has. It is for a site most of whose nodes are gone for ever: what only
 // they had is lost, and none of the old nodes may be started again. Without accept it only tells what there is.
 func RecoverQuorum(cfg config.Config, log *slog.Logger, accept bool) (*Refounded, error) {
+	if err := lockAndMigrate(&cfg, log); err != nil {
+		return nil, err
+	}
 	pass, err := cfg.Passphrase()
 	if err != nil {
 		return nil, err

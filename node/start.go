@@ -37,7 +37,9 @@ func open(cfg *config.Config, opt Options) (*Node, error) {
 		do   func() error
 	}{
 		{"check the cryptography", gmcrypto.SelfTest},      // a wrong processor or binary must not touch a key
+		{"read the data's format", n.checkFormat},          // a newer release's directory is not touched, not even its lock
 		{"lock the data directory", n.takeDirectory},       // a second start must not touch a file
+		{"open the data directory", n.migrate},             // an older one is converted
 		{"open the node's credentials", n.takeCredentials}, // who are we
 		{"read the settings", n.readSettings},              // parts open with them
 		{"watch the node", n.openMonitor},                  // from here on everything can be counted
@@ -46,6 +48,7 @@ func open(cfg *config.Config, opt Options) (*Node, error) {
 		{"open the shelves", n.openShelves},                // what never was in it
 		{"open the ledger's readers", n.openReaders},       //
 		{"open the way into the ledger", n.openIntake},     //
+		{"open a migrated spool", n.openOldSpool},          //
 		{"read the rules of privacy", n.openPrivate},       // nothing is stored before they are known
 		{"read what is known of addresses", n.openEnrichment},
 		{"open the event journal", n.openEvents},      //

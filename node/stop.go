@@ -19,6 +19,7 @@ func (n *Node) stages() []stage {
 		{name: "cascade", budget: 3 * time.Second, run: n.tree.run, why: "sessions end while the ledger still takes their last batch"},
 		{name: "line", budget: 2 * time.Second, run: n.tellLine, again: true, why: "it asks the cascade, and tells by gossip"},
 		{name: "intake", budget: 4 * time.Second, drain: n.intake.Drain, run: n.intake.Run, close: n.spool.Close, why: "what was detected goes into the ledger, or to disk, before the ledger goes"},
+		{name: "migrated spool", budget: 3 * time.Second, run: n.oldSpool.Run, again: true, why: "it proposes"},
 		{name: "repeats", budget: time.Second, close: n.flushRepeats, why: "nobody raises an alert any more, and the intake still takes their counts"},
 		{name: "events", budget: 3 * time.Second, run: n.events.Run, close: n.events.Close, why: "what was observed is on disk before the node ends"},
 	}

@@ -99,7 +99,7 @@ func (p nodePort) Status(ctx context.Context) (api.Status, error) {
 		Version: n.opt.Version, Site: n.site.String(), SiteName: n.siteName(), Node: n.cfg.Node, State: "running", Started: n.started, PID: os.Getpid(),
 		Listen: n.mesh.link.Addr().String(), Advertise: n.mesh.link.Advertise(), Cluster: n.clusterStatus(), Parent: n.parentStatus(),
 		Capture: n.sensor.Sources(), Inputs: n.inputsStatus(), Detection: n.detect.status(),
-		Pipeline: api.PipelineStatus{Queued: in.Queued, Spooled: in.Spooled, Exposed: in.Exposed, Committed: in.Committed, Shed: in.Shed},
+		Pipeline: api.PipelineStatus{Queued: in.Queued, Spooled: in.Spooled + n.oldSpool.Waiting(), Exposed: in.Exposed, Committed: in.Committed, Shed: in.Shed},
 		Certificate: api.Certificate{
 			Fingerprint: c.Fingerprint().String(), NotBefore: c.NotBefore(), NotAfter: c.NotAfter(), RenewAt: n.cred.RenewAt(),
 		},
@@ -156,7 +156,9 @@ func (n *Node) parentStatus() *api.ParentStatus {
 		if out.Since.IsZero() {
 			out.Since = st.Since
 		}
-		if beat.Err != nil {
+		if errors.Is(beat.Err, link.ErrKindUnknown) {
+			out.Error += ": it runs release " + register.FirstRelease + ", which is too old for this one, " + n.opt.Version + ": upgrade it; alerts wait here"
+		} else if beat.Err != nil {
 			out.Error += ": " + beat.Err.Error()
 		}
 	}
@@ -335,6 +337,9 @@ func (p sitesPort) RemoveNode(ctx context.Context, node, reason string) (api.Nod
 		if alone := heldOnlyBy(node, runs, p.n.mesh.voters()); alone > 0 {
 			return out, api.Problemf(api.CodeConflict, "wait until `fengsui node status` of another node shows none to be fetched", "%d segments of history lie on %s only", alone, node)
 		}
+	}
+	if err := p.n.listUnregistered(ctx, node); err != nil {
+		return out, problem(err)
 	}
 	if err := p.n.tree.register.Revoke(ctx, register.Decision{Purpose: wire.PurposeNode, Site: p.n.site, Node: node, By: p.n.by(ctx), Reason: reason}); err != nil {
 		return out, problem(err)

@@ -68,6 +68,7 @@ func openTree(n *Node) (*tree, error) {
 		Site: n.site, Node: n.cfg.Node, Ledger: n.table(tableRegister), Issuer: authority, Secrets: authority,
 		Tree: &n.lineage, Trust: enrol.Signatures{Credentials: n.cred}, Above: t.askAbove,
 		Root: func() gmcrypto.Fingerprint { return n.cred.Root().Fingerprint() }, Nodes: n.mesh.addrs, Leads: n.mesh.cluster.IsLeader, Alive: n.mesh.alive, Logger: log,
+		Release: n.opt.Version,
 	}); err != nil {
 		return nil, err
 	}

@@ -19,6 +19,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/backup"
 	"fengsui/node/config"
+	"fengsui/node/format"
 	"fengsui/node/monitor"
 	"fengsui/node/release"
 	"fengsui/node/sensor/governor"
@@ -38,6 +39,9 @@ type Process struct {
 
 // CheckConfig reads the files that a configuration names, as a start would, and changes nothing.
 func CheckConfig(cfg *config.Config) error {
+	if err := format.Check(cfg.Data); err != nil {
+		return err
+	}
 	if missing := cfg.Missing(); len(missing) > 0 {
 		return missing
 	}

@@ -159,7 +159,13 @@ func (t *tree) check(context.Context) (monitor.State, string) {
 	if way := t.pilot.Way(); t.n.mesh.cluster.IsLeader() && (way.Role == topology.Backup || way.Role == topology.Direct) {
 		return monitor.Degraded, fmt.Sprintf("%s does not answer: the line is held at %s (%s)", t.n.parent().GetSite(), way.Site, way.Role)
 	}
-	if named, count := t.clocksOff(); count > 0 {
+	view, _ := t.view() // a ledger that cannot be read is told of elsewhere
+	for s := range view.All() {
+		if s.TooOld {
+			return monitor.Degraded, fmt.Sprintf("%s runs release %s, which is too old to deliver its alerts: upgrade it", s.Site, register.FirstRelease)
+		}
+	}
+	if named, count := steer.ClocksOff(view); count > 0 {
 		return monitor.Degraded, fmt.Sprintf("clocks that are off: %d (%s): is NTP running there?", count, named)
 	}
 	return monitor.OK, ""

@@ -122,8 +122,11 @@ type verifier struct {
 // named in the report. What is wrong is a *Fault where a record or lane can be named.
 func Verify(r io.Reader, root *gmcrypto.Fingerprint) (*Report, error) {
 	in := bufio.NewReaderSize(r, 256<<10)
-	start := make([]byte, len(magic))
-	if _, err := io.ReadFull(in, start); err != nil || string(start) != magic {
+	if start, err := in.ReadSlice('\n'); err != nil || string(start) != magic {
+		var number int
+		if _, err := fmt.Sscanf(string(start), "fengsui export v%d\n", &number); err == nil && number > 1 {
+			return nil, fmt.Errorf("the export has format %d and was written by a newer release; this program reads up to format 1: install the newer release", number)
+		}
 		return nil, errors.New("this is no export of a ledger, or of another version")
 	}
 	v := &verifier{signed: map[journal.Lane][]*journal.Signed{}, grants: map[journal.Hash]*journal.Signed{}, sum: gmcrypto.NewSM3()}

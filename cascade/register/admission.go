@@ -59,6 +59,9 @@ func (s *Server) enrol(ctx context.Context, c *wire.Conn, peer identity.Peer, re
 		return wire.Refuse(wire.CodeBusy, "too many enrolments under way: try again in a minute")
 	}
 	vouch()
+	if err := s.turnAwayFirstRelease(ctx, c, req, r); err != nil {
+		return err
+	}
 	out, err := s.propose(ctx, KindClaim, cmd)
 	if err != nil {
 		return err

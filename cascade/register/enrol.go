@@ -112,7 +112,7 @@ func attempt(ctx context.Context, cfg EnrolConfig, r identity.Request) (*Enrolle
 	defer wire.Bind(ctx, conn)()
 	c := wire.NewConn(conn)
 	req := &wire.EnrolRequest{
-		Version: wire.Version, Purpose: cfg.Token.Purpose, InviteId: cfg.Token.InviteId, Request: cfg.Request,
+		Version: enrolVersion, Purpose: cfg.Token.Purpose, InviteId: cfg.Token.InviteId, Request: cfg.Request,
 		Name: cfg.Name, Addresses: cfg.Addresses,
 	}
 	verifier := Verifier(cfg.Token.Secret)

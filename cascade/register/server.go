@@ -51,6 +51,9 @@ type ServerConfig struct {
 	Now    func() time.Time // default time.Now
 	Logger *slog.Logger
 
+	// Release is the version of this program, which a newcomer that is too old is told. Empty: nobody is checked.
+	Release string
+
 	Tree  *topology.Lineage
 	Trust Trust // believes charts
 	// Above opens a stream for a renewal to the parent: a site that was moved here is certified by one above its code.
@@ -132,6 +135,9 @@ func errOtherBody(want string) error {
 // proved: until then the peer is a stranger who has cost nothing but a look at this replica.
 func (s *Server) ServeEnrol(ctx context.Context, conn net.Conn, peer identity.Peer, vouch func()) error {
 	return s.serve(ctx, conn, peer, func(ctx context.Context, c *wire.Conn, up *wire.RegisterUp) error {
+		if up.GetHeartbeat() != nil && peer.Role == identity.RoleNode { // only the first release sends them here
+			return s.heartbeats(ctx, c, peer, up.GetHeartbeat(), true)
+		}
 		if up.GetEnrol() == nil {
 			return errOtherBody("enrolment")
 		}
@@ -145,7 +151,7 @@ func (s *Server) ServeHeartbeats(ctx context.Context, conn net.Conn, peer identi
 		if up.GetHeartbeat() == nil {
 			return errOtherBody("heartbeats")
 		}
-		return s.heartbeats(ctx, c, peer, up.GetHeartbeat())
+		return s.heartbeats(ctx, c, peer, up.GetHeartbeat(), false)
 	})
 }
 

@@ -29,7 +29,7 @@ type session struct {
 
 // heartbeats serves a session: silence for HeartbeatLost, a broken stream or a revocation end
 // it, and the link is then offline unless another session has taken over.
-func (s *Server) heartbeats(ctx context.Context, c *wire.Conn, peer identity.Peer, first *wire.Heartbeat) error {
+func (s *Server) heartbeats(ctx context.Context, c *wire.Conn, peer identity.Peer, first *wire.Heartbeat, tooOld bool) error {
 	if _, err := wire.CheckVersion(first.GetVersion()); err != nil {
 		return err
 	}
@@ -54,6 +54,9 @@ func (s *Server) heartbeats(ctx context.Context, c *wire.Conn, peer identity.Pee
 		}
 	}()
 	for beat := first; ; {
+		if tooOld {
+			markTooOld(beat.GetSummary())
+		}
 		if err := v.beat(ctx, c, beat); err != nil {
 			return err
 		}

@@ -20,8 +20,7 @@ func serverAddress(node, address string) raft.ServerAddress {
 
 // hostPort is the other direction.
 func hostPort(a raft.ServerAddress) string {
-	_, address, _ := strings.Cut(string(a), "@")
-	return address
+	return string(a[strings.IndexByte(string(a), '@')+1:]) // a log that is being converted has no names here
 }
 
 func serversOf(conf raft.Configuration, leader raft.ServerID) []Server {

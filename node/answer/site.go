@@ -48,7 +48,7 @@ func (s *Site) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) 
 	var err error
 	switch q.GetStore() {
 	case "", Alerts:
-		if q.GetLimit() == 0 && s.Mirror != nil && !s.inSeals(q) && s.Mirror.Current(ctx) { // the store counts faster than the ledger is read
+		if q.GetLimit() == 0 && s.Mirror != nil && !s.inSeals(q) && !records.ByFields(q.GetExpr()) && s.Mirror.Current(ctx) { // the store counts faster than the ledger is read
 			own := fmt.Sprintf("{%s=%q} %s:=%q", event.Node, s.Node, event.Site, s.Records.Site())
 			n, sums, err = s.events(ctx, event.ClassAlert, q, found, own)
 		} else {

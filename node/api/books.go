@@ -62,6 +62,8 @@ type Balances struct {
 	Site  string    `json:"site"`
 	Root  bool      `json:"root"` // this site has no parent
 	Lanes []Balance `json:"lanes"`
+
+	Alerts AlertTotal `json:"alerts"` // the classes alert and alarm together
 }
 
 // HistoryStatus tells of closed history, which lies in files outside the ledger.

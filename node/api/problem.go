@@ -71,9 +71,17 @@ func (p *Problem) MarshalJSON() ([]byte, error) {
 
 // UnmarshalJSON implements json.Unmarshaler.
 func (p *Problem) UnmarshalJSON(b []byte) error {
-	var d document
+	var d struct {
+		document
+		Message string `json:"message"` // a node of the first release
+	}
 	err := json.Unmarshal(b, &d)
 	*p = Problem{Code: d.Code, Message: d.Detail, Hint: d.Hint}
+	if d.Detail == "" && d.Code == CodeNoSuchRoute && d.Message != "" {
+		p.Message, p.Hint = "the node still runs the first release, 7c67176", "restart it with this program, or use its own"
+	} else if d.Detail == "" {
+		p.Message = d.Message
+	}
 	return err
 }
 

@@ -28,6 +28,8 @@ type TopologySite struct {
 	Children []TopologySite    `json:"children"`
 	Foreign  bool              `json:"foreign,omitempty"` // a platform of another maker
 	Version  string            `json:"version,omitempty"` // of its program
+	TooOld   bool              `json:"too_old,omitempty" doc:"its release cannot deliver records: upgrade it"`
+	Alerts   uint64            `json:"alerts" doc:"all its alerts: counts.alert and counts.alarm, which has those of the two worst levels"`
 
 	Probe    bool           `json:"probe,omitempty"`
 	Key      string         `json:"key,omitempty" doc:"fingerprint of the site's key"`

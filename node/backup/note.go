@@ -16,6 +16,7 @@ import (
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/enrol"
+	"fengsui/node/format"
 )
 
 const (
@@ -34,6 +35,7 @@ const (
 // Note says what a backup holds.
 type Note struct {
 	Format   int                `json:"format"`
+	Data     int                `json:"data_format,omitempty"` // format of the state and segments; absent: 2
 	At       time.Time          `json:"at"`
 	Node     string             `json:"node"` // that made it
 	Version  string             `json:"version"`
@@ -70,6 +72,10 @@ func Open(path string) (*Copy, error) {
 		path = filepath.Join(path, names[len(names)-1])
 	}
 	c, err := readNote(path)
+	if newer, ok := errors.AsType[*format.NewerError](err); ok {
+		newer.What = "the backup " + path
+		return nil, newer
+	}
 	if err != nil {
 		return nil, fmt.Errorf("the backup %s is damaged: %w", path, err)
 	}
@@ -108,6 +114,19 @@ func parseNote(b []byte, dir string) (*Copy, error) {
 	raw, tail, ok := bytes.Cut(b, []byte("\n"))
 	if !ok {
 		return nil, errors.New("its note is cut off")
+	}
+	var declared struct { // first alone: a newer note may give its other fields other types
+		Format int `json:"format"`
+		Data   int `json:"data_format"`
+	}
+	if err := json.Unmarshal(raw, &declared); err != nil {
+		return nil, fmt.Errorf("its note: %w", err)
+	}
+	if declared.Data > format.Current {
+		return nil, &format.NewerError{What: "the backup", Found: declared.Data, Most: format.Current}
+	}
+	if declared.Format > noteFormat {
+		return nil, &format.NewerError{What: "the backup", Found: declared.Format, Most: noteFormat}
 	}
 	c := &Copy{dir: dir, raw: raw}
 	if err := json.Unmarshal(raw, &c.Note); err != nil {

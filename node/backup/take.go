@@ -16,6 +16,7 @@ import (
 	"fengsui/federation/fsm"
 	"fengsui/gmcrypto"
 	"fengsui/node/enrol"
+	"fengsui/node/format"
 )
 
 // Site is the running site as a backup needs it.
@@ -61,7 +62,7 @@ func Take(ctx context.Context, s Site, dir string) (*Taken, error) {
 		return nil, err
 	}
 	at := time.Now().UTC().Truncate(time.Second)
-	note := Note{Format: noteFormat, At: at, Node: s.Node, Version: s.Version, State: at.Format(nameForm) + stateSuffix, Keys: keys}
+	note := Note{Format: noteFormat, Data: format.Current, At: at, Node: s.Node, Version: s.Version, State: at.Format(nameForm) + stateSuffix, Keys: keys}
 	if err := s.writeState(filepath.Join(dir, note.State), &note); err != nil {
 		return nil, fmt.Errorf("copying the state: %w", err)
 	}

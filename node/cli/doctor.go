@@ -11,6 +11,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/cli/text"
 	"fengsui/node/doctor"
+	"fengsui/node/format"
 )
 
 const reportBytesMax = 16 << 20
@@ -67,6 +68,9 @@ func (v visit) diagnose(ctx context.Context, c *api.Client) error {
 	if err != nil {
 		dir, _ := v.flags.dataDir() // none for a node elsewhere
 		if _, gone := os.Stat(dir); gone != nil || api.CodeOf(err) != api.CodeNotRunning {
+			return err
+		}
+		if err := format.Check(dir); err != nil {
 			return err
 		}
 		d.Findings = doctor.Machine(dir)

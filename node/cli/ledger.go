@@ -43,6 +43,11 @@ are still missing between others, or that two lives share a lane.
 			if b.Root {
 				fmt.Fprintf(e.Stderr, "%s is the top of the tree: it delivers to nobody\n", b.Site)
 			}
+			var total api.AlertTotal // summed here: a node of an earlier release sends none
+			for _, l := range b.Lanes {
+				total.Add(l)
+			}
+			fmt.Fprintf(e.Stderr, "total of alerts (classes alert and alarm): %d produced, %d delivered, %d shed, %d pending\n", total.Produced, total.Delivered, total.Shed, total.Pending)
 			for _, l := range b.Lanes {
 				if l.Halted {
 					fmt.Fprintf(e.Stderr, "%s/%d/%s is halted: its origin signed another head at record %d than the one here (see: fengsui help ledger resume)\n", l.Origin, l.Epoch, l.Class, l.Disputed)
@@ -57,6 +62,9 @@ are still missing between others, or that two lives share a lane.
 
 // life is how an epoch is written for people: the second in which it began.
 func life(epoch uint32) string {
+	if epoch < 1<<16 { // format 1 counted its lives
+		return fmt.Sprintf("epoch %d", epoch)
+	}
 	return time.Unix(int64(epoch), 0).Format("2006-01-02 15:04:05")
 }
 

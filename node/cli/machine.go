@@ -158,6 +158,9 @@ running node. --show prints all settings, each marked as given or default, witho
 			if err == nil {
 				err = node.CheckConfig(cfg)
 			}
+			if err == nil && node.MigrationDue(cfg) {
+				fmt.Fprintf(e.Stderr, "%s has format 1: the next start migrates it\n", cfg.Data)
+			}
 			switch {
 			case err != nil:
 				return err

@@ -21,6 +21,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/cli/text"
 	"fengsui/node/config"
+	"fengsui/node/format"
 	"fengsui/node/monitor"
 )
 
@@ -102,7 +103,7 @@ func runNodeInit(ctx context.Context, e Env, args []string) error {
 		waiting, cancel = context.WithTimeout(ctx, *wait)
 	}
 	defer cancel()
-	err = node.Init(waiting, *cfg, node.InitOptions{Token: token, NoBuiltin: !*builtin, Logger: logger, Progress: func(step string) {
+	err = node.Init(waiting, *cfg, node.InitOptions{Token: token, Version: version, NoBuiltin: !*builtin, Logger: logger, Progress: func(step string) {
 		if last != step { // a step may be tried many times
 			fmt.Fprintf(e.Stderr, "%s\n", text.Clean(step))
 		}
@@ -295,7 +296,14 @@ func (f *flags) load(s settings) (*config.Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	return config.Load(path, config.Overrides{Environ: settingsOf(f.env), Flags: s.values})
+	overrides := config.Overrides{Environ: settingsOf(f.env), Flags: s.values}
+	cfg, err := config.Load(path, overrides)
+	if err != nil { // the keys that are unknown here may be those of a newer release
+		if dir := config.Peek(path, overrides).Data; dir != "" {
+			return nil, cmp.Or(format.Check(dir), err)
+		}
+	}
+	return cfg, err
 }
 
 // defaultTTL is how long an invitation is good for unless told otherwise.

@@ -13,11 +13,13 @@ import (
 	"fengsui/capture/event"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/sealfile"
+	"fengsui/node"
 	"fengsui/node/cli/text"
 	"fengsui/node/config"
 	"fengsui/node/enrol"
 	"fengsui/node/eventstore/engine"
 	"fengsui/node/eventstore/upkeep"
+	"fengsui/node/format"
 )
 
 // storeDir is where a node keeps its events.
@@ -62,8 +64,14 @@ func (f *flags) owner() (dir string, cfg *config.Config, cred *enrol.Credentials
 	if dir, err = f.dataDir(); err != nil {
 		return dir, nil, nil, err
 	}
+	if err := format.Check(dir); err != nil {
+		return dir, nil, nil, err
+	}
 	if cfg, err = config.Load(filepath.Join(dir, config.FileName), config.Overrides{}); err != nil {
 		return dir, nil, nil, err
+	}
+	if node.MigrationDue(cfg) {
+		return dir, nil, nil, fmt.Errorf("%s has format 1: start the node once, which migrates it", dir)
 	}
 	pass, err := cfg.Passphrase()
 	if err == nil {

@@ -14,6 +14,7 @@ import (
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/enrol"
 )
 
 // Roll is the keys of a site's nodes by name.
@@ -117,8 +118,14 @@ func (d *Door) node(p identity.Peer) error {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if key, ok := d.learned[p.Node]; ok && key == p.Key.Fingerprint() {
+	// A zero fingerprint is a node whose key was not recorded when the site was made: its certificate vouches for it until it has registered.
+	if key, ok := d.learned[p.Node]; ok && (key == p.Key.Fingerprint() || key == gmcrypto.Fingerprint{}) {
 		return nil
+	}
+	if _, ok := d.learned[enrol.AnyNode]; ok { // this node has never heard from its site
+		if listed, fault := register.Roll(d.register); fault == nil && len(listed) == 0 {
+			return nil
+		}
 	}
 	return err
 }
@@ -132,8 +139,8 @@ func (d *Door) Roll() (Roll, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	roll := maps.Clone(d.learned)
-	for name := range roll {
-		if m, err := register.NodeKnown(d.register, d.site, name); err != nil || m {
+	for name, key := range roll {
+		if m, err := register.NodeKnown(d.register, d.site, name); err != nil || m || key == (gmcrypto.Fingerprint{}) {
 			delete(roll, name) // the register's word goes first, also when it is that a node was revoked
 		}
 	}

@@ -21,6 +21,7 @@ type Config struct {
 	Site       identity.Site
 	Name       string // of the site
 	Node       string
+	Release    string // version of this program, for messages
 	Passphrase []byte
 	Advertise  []string // addresses the node will be reached at; told when it enrols
 	Logger     *slog.Logger

@@ -182,7 +182,14 @@ func ask(ctx context.Context, cfg *Config, t *wire.Token, node *gmcrypto.Private
 				addr := t.GetAddresses()[next%len(t.GetAddresses())]
 				next++
 				say("asking " + t.GetParent() + " at " + addr)
-				s, err := transport.OpenStream(ctx, link.Target{Addr: addr, Site: identity.Site(t.GetParent())}, link.KindEnrol)
+				at := link.Target{Addr: addr, Site: identity.Site(t.GetParent())}
+				if err := checkRelease(ctx, cfg, transport, at); wire.CodeOf(err) == wire.CodeVersion {
+					return nil, err
+				} else if err != nil {
+					faults = append(faults, err)
+					continue
+				}
+				s, err := transport.OpenStream(ctx, at, link.KindEnrol)
 				if err == nil {
 					return s, nil
 				}

@@ -17,6 +17,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/eventstore/logsql"
 	"fengsui/node/exchange"
+	"fengsui/node/records/fieldquery"
 )
 
 // Config is what a Reader needs; Signer, Archive and Logger may be nil.
@@ -56,6 +57,8 @@ func New(cfg Config) (*Reader, error) {
 // judge is what a filter asks of records. It belongs to one goroutine.
 type judge struct {
 	filter       *logsql.Filter
+	fields       *fieldquery.Expr        // instead of a filter
+	seen         map[journal.Lane]uint64 // records up to these are passed over
 	event        *event.Event
 	row          *logsql.Row
 	since, until time.Time
@@ -64,11 +67,10 @@ type judge struct {
 }
 
 func newJudge(expr string, since, until time.Time, origin string) (judge, error) {
-	f, err := logsql.ParseFilter(expr, time.Now())
+	j, err := parseJudge(expr)
 	if err != nil {
 		return judge{}, api.Problemf(api.CodeBadRequest, "see: fengsui help query", "%v", err)
 	}
-	j := judgeOf(f)
 	j.since, j.until = since, until
 	if origin != "" {
 		if j.origin, err = identity.ParseSite(origin); err != nil {
@@ -87,7 +89,7 @@ func judgeOf(f *logsql.Filter) judge {
 }
 
 // blind says whether the judge can decide without reading payloads.
-func (j judge) blind() bool { return j.filter == nil || j.filter.All() }
+func (j judge) blind() bool { return j.fields == nil && (j.filter == nil || j.filter.All()) }
 
 // fill makes the judge's row that of an alert.
 func (j judge) fill(a *wire.Alert, e *journal.Entry, rec *journal.Record) {
@@ -97,7 +99,7 @@ func (j judge) fill(a *wire.Alert, e *journal.Entry, rec *journal.Record) {
 
 // batch says whether any record of a batch can be chosen.
 func (j judge) batch(e *journal.Entry) bool {
-	return (j.origin == "" || j.origin == e.Origin) && (j.id == journal.ID{} || e.Holds(j.id)) && (j.since.IsZero() || e.To >= j.since.UnixNano()) && (j.until.IsZero() || e.From < j.until.UnixNano())
+	return e.First > j.seen[e.Lane] && (j.origin == "" || j.origin == e.Origin) && (j.id == journal.ID{} || e.Holds(j.id)) && (j.since.IsZero() || e.To >= j.since.UnixNano()) && (j.until.IsZero() || e.From < j.until.UnixNano())
 }
 
 // times says whether the event's time fits.
@@ -114,6 +116,9 @@ func (r *Reader) open(j judge, e *journal.Entry, rec *journal.Record) *wire.Aler
 	if err != nil {
 		// It was accepted from a child as bytes; one bad payload must not hide the rest.
 		r.cfg.Logger.Warn("a record cannot be read", "lane", e.Lane.String(), "id", rec.ID.String(), "error", err)
+		return nil
+	}
+	if j.fields != nil && !j.fields.Match(fieldRow(a, e, rec)) {
 		return nil
 	}
 	if !j.blind() {
@@ -157,7 +162,7 @@ func (r *Reader) Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, 
 	}
 	from := cursor{}
 	if !f.Newest {
-		if from, err = startOf(f.After); err != nil {
+		if from, err = j.startOf(f.After); err != nil {
 			return page, err
 		}
 	}
@@ -188,7 +193,7 @@ func (r *Reader) AlertIDs(ctx context.Context, f api.AlertFilter) (api.AlertIDPa
 	if err != nil {
 		return page, err
 	}
-	from, err := startOf(f.After)
+	from, err := j.startOf(f.After)
 	if err != nil {
 		return page, err
 	}
@@ -224,7 +229,7 @@ func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.
 	case api.TailStart:
 		from = cursor{1, 1}
 	default:
-		from, err = startOf(req.After)
+		from, err = j.startOf(req.After)
 	}
 	if err != nil {
 		return err
@@ -306,11 +311,10 @@ func (f *Found) Get(name string) string {
 // Search looks through this site's own alerts, in the order in which they were received, the newest first, and calls found for each match. The error
 // wraps ErrCut when ctx ended or the limit of records was reached first; matched then counts what was seen.
 func (r *Reader) Search(ctx context.Context, q Question, found func(*Found)) (matched uint64, err error) {
-	f, err := logsql.ParseFilter(q.Expr, time.Now())
+	j, err := parseJudge(q.Expr)
 	if err != nil {
 		return 0, err
 	}
-	j := judgeOf(f)
 	j.origin, j.since, j.until = r.cfg.Site, q.Since, q.Until
 	seen := 0
 	w := r.walk(cursor{}, true)

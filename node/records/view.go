@@ -147,6 +147,7 @@ func (r *Reader) Balance(top bool) (api.Balances, error) {
 			a.Signed = l.Ends.Last() // whoever asks for a signature here gets one
 		}
 		out.Lanes = append(out.Lanes, a)
+		out.Alerts.Add(a)
 	}
 	return out, err
 }

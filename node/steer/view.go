@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/cascade/register"
 	"fengsui/cascade/wire"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
@@ -60,7 +61,7 @@ func describe(s *wire.SiteState, chart *topology.Chart) api.TopologySite {
 	out := api.TopologySite{
 		Site: s.GetSite(), Name: s.GetName(), Parent: s.GetParent(), Link: "offline", Nodes: []api.TopologyNode{}, Children: []api.TopologySite{},
 		Foreign: platform.Foreign(s), Version: s.GetVersion(), Key: hex.EncodeToString(s.GetKey()), Offset: (*time.Duration)(s.Offset),
-		Backlog: s.GetBacklog(), Chart: s.GetChart(), Probe: s.GetProbe(), Trouble: s.GetTrouble(),
+		Backlog: s.GetBacklog(), Chart: s.GetChart(), Probe: s.GetProbe(), Trouble: s.GetTrouble(), TooOld: register.TooOld(s),
 	}
 	if p.Parent != "" {
 		out.Place, out.Role = &p, chart.RoleOf(identity.Site(s.GetParent()), site)
@@ -73,12 +74,11 @@ func describe(s *wire.SiteState, chart *topology.Chart) api.TopologySite {
 			Name: n.GetNode(), Addr: n.GetAddress(), Alive: n.GetAlive(), Leader: n.GetLeader(), Version: cmp.Or(n.GetVersion(), s.GetVersion()),
 		})
 	}
-	if len(s.GetCounts()) > 0 {
-		out.Counts = map[string]uint64{}
-		for _, c := range s.GetCounts() {
-			out.Counts[c.GetClass().Word()] = c.GetProduced()
-		}
+	out.Counts = map[string]uint64{wire.ClassAlert.Word(): 0, wire.ClassAlarm.Word(): 0}
+	for _, c := range s.GetCounts() {
+		out.Counts[c.GetClass().Word()] = c.GetProduced()
 	}
+	out.Alerts = out.Counts[wire.ClassAlert.Word()] + out.Counts[wire.ClassAlarm.Word()]
 	return out
 }
 

@@ -71,7 +71,7 @@ func (p *printer) site(s api.TopologySite, branch, stem string) {
 // quiet tells a site without children that is well, or shares the fate of its parent.
 func (p *printer) quiet(s api.TopologySite) bool {
 	odd := func(n api.TopologyNode) bool { return !n.Alive || n.Version != p.version }
-	well := s.Link == "online" && !s.ClockOff && s.Backlog < backlogQuiet && !slices.ContainsFunc(s.Nodes, odd)
+	well := s.Link == "online" && !s.ClockOff && !s.TooOld && s.Backlog < backlogQuiet && !slices.ContainsFunc(s.Nodes, odd)
 	return len(s.Children) == 0 && (well || s.Link == "unknown") && (s.Place == nil || s.Place.Settled() && s.Role == topology.Parent)
 }
 
@@ -110,6 +110,7 @@ func notesOf(s api.TopologySite) (list []string) {
 			list = append(list, fmt.Sprintf(format, args...))
 		}
 	}
+	note(s.TooOld, "too old: upgrade it, its alerts wait there")
 	note(s.ClockOff, "clock is off")
 	note(s.Probe, "probe")
 	note(s.Foreign, "another maker's")

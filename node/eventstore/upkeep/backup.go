@@ -18,6 +18,7 @@ import (
 
 	"fengsui/federation/durable"
 	"fengsui/gmcrypto/sealfile"
+	"fengsui/node/format"
 )
 
 // Ends of names in a backup.
@@ -65,6 +66,9 @@ func backupDay(ctx context.Context, dir, to, name, day string, engine Engine, va
 		return err
 	}
 	old, err := readNote(target, name, day, vault)
+	if _, newer := errors.AsType[*format.NewerError](err); newer {
+		return err
+	}
 	if !errors.Is(err, fs.ErrNotExist) && (err != nil || !now.covers(old)) { // it may be the only copy of what the store has lost
 		aside := day + "." + strconv.FormatInt(time.Now().UnixNano(), 10)
 		if err := durable.Move(target, filepath.Join(to, aside)); err != nil {
@@ -113,7 +117,7 @@ func backupDay(ctx context.Context, dir, to, name, day string, engine Engine, va
 
 // describe begins the note of a day whose parts lie in from.
 func describe(dir, from, day string) (note, error) {
-	n := note{Parts: map[string]int64{}}
+	n := note{Format: format.Current, Parts: map[string]int64{}}
 	list, err := parts(from)
 	if err != nil {
 		return n, err

@@ -12,11 +12,13 @@ import (
 
 	"fengsui/federation/durable"
 	"fengsui/gmcrypto/sealfile"
+	"fengsui/node/format"
 )
 
 // note is what a backup says of one of its days.
 type note struct {
-	Parts   map[string]int64 `json:"parts"` // with the size of each one's sealed file
+	Format  int              `json:"format,omitempty"` // absent: 2
+	Parts   map[string]int64 `json:"parts"`            // with the size of each one's sealed file
 	Rows    uint64           `json:"rows"`
 	Sources []string         `json:"sources"` // see sources
 }
@@ -25,6 +27,9 @@ func readNote(dir, name, day string, vault sealfile.Vault) (n note, err error) {
 	text, err := read(filepath.Join(dir, noteName), vault, purpose(name, day, ""))
 	if err == nil {
 		err = json.Unmarshal(text, &n)
+	}
+	if n.Format > format.Current {
+		err = &format.NewerError{What: "the backup in " + dir, Found: n.Format, Most: format.Current}
 	}
 	return n, err
 }

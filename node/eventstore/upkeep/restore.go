@@ -17,6 +17,7 @@ import (
 
 	"fengsui/federation/durable"
 	"fengsui/gmcrypto/sealfile"
+	"fengsui/node/format"
 )
 
 // Restore brings back the days of a backup that the storage has not and, while no engine runs, what it lacks of the others. What is damaged in
@@ -31,6 +32,9 @@ func Restore(ctx context.Context, from, dir, name string, engine Engine, vault s
 		n, err := readNote(filepath.Join(from, e.Name()), name, day, vault)
 		if !e.IsDir() || errors.Is(err, fs.ErrNotExist) {
 			continue // a copy that was interrupted, or no day
+		}
+		if _, newer := errors.AsType[*format.NewerError](err); newer {
+			return out, err
 		}
 		if err != nil {
 			out.Damaged = append(out.Damaged, fmt.Sprintf("%s: %v", e.Name(), err))

@@ -1,0 +1,71 @@
+package journal
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+
+	"go.etcd.io/bbolt"
+)
+
+// Importer fills a journal that no node is running on with records that already have a sequence and times.
+// It is good for one write transaction.
+type Importer struct{ s store }
+
+// NewImporter writes into the journal's bucket.
+func NewImporter(b *bbolt.Bucket) Importer { return Importer{store{b}} }
+
+// SaltedPart is a part whose random bytes are given, so that several sites can form the same batch.
+func SaltedPart(tag Tag, data []byte, salt Hash) Part {
+	return Part{Tag: tag, Data: data, salt: salt[:saltBytes]}
+}
+
+// Life puts a life on record, with its grant if it has one.
+func (i Importer) Life(l Life, at int64) error {
+	if l.Grant != nil {
+		return i.s.putLife(l.Grant, at)
+	}
+	return i.s.put(inLives, lifeKey(l.Origin, l.Epoch, l.Life), binary.BigEndian.AppendUint64(nil, uint64(at)))
+}
+
+// Imported is a batch with its place and times.
+type Imported struct {
+	Lane
+	Life      Hash
+	First     uint64 // must follow the last sequence of the lane
+	Ingest    int64
+	Received  int64
+	Batch     *Batch
+	Delivered bool // the parent holds the lane up to and including this batch
+}
+
+// Add appends a batch to its lane and to the journal of its class.
+func (i Importer) Add(b Imported, sealer Sealer) error {
+	lane, err := i.s.lane(b.Lane)
+	if err != nil {
+		return err
+	}
+	if b.First != lane.Ends.Last()+1 {
+		return fmt.Errorf("lane %s: sequence %d follows %d", b.Lane, b.First, lane.Ends.Last())
+	}
+	e := &Entry{Lane: b.Lane, First: b.First, Before: Genesis(b.Origin, b.Epoch, b.Class, b.Life), Ingest: b.Ingest, Outline: b.Batch.Outline}
+	e.sealed = b.Batch.Seal(sealer, b.Class)
+	if len(lane.Ends) > 0 {
+		e.Before = lane.Ends[0].After
+	}
+	if taken, err := i.s.take(lane, e, lane.Ends.Hash(), b.Received); err != nil || !taken {
+		return errors.Join(fmt.Errorf("lane %s does not take sequence %d", b.Lane, b.First), err)
+	}
+	if !b.Delivered {
+		return i.s.putLane(lane)
+	}
+	lane.Above = lane.Ends
+	class, err := i.s.class(b.Class)
+	if err != nil {
+		return err
+	}
+	if class.Above == e.Position {
+		class.Above = class.Next
+	}
+	return errors.Join(i.s.putLane(lane), i.s.putClass(class))
+}

@@ -1,0 +1,156 @@
+package cluster
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"fengsui/federation/durable"
+	"fengsui/federation/fsm"
+
+	"github.com/hashicorp/raft"
+)
+
+// Converting a site's state to another format, each node by itself:
+//
+// A node applies its whole log (Replay), converts the result, and keeps it as its only snapshot, with an empty log (Resume). The snapshot has the
+// term of the last entry, and an index that grows with that entry's and differs from node to node. So an election prefers the same logs as before,
+// and its winner has every committed entry. No other node matches the winner at any index, so each is sent the winner's snapshot: the replicas
+// are equal, whatever their logs were and however the conversion draws its random numbers.
+
+// indexStride leaves an index for each node of a site at every old index.
+const indexStride = 64
+
+// convertedFile marks the snapshot that a node made of its own converted state.
+const convertedFile = "converted"
+
+// History is where a node's log ends.
+type History struct {
+	Index, Term uint64 // of the last entry; 0 when the node has none
+	CurrentTerm uint64
+	Servers     []Server
+}
+
+// Replay applies every entry of the log in cfg.Dir to cfg.FSM, committed or not. The node must not run.
+func Replay(cfg Config) (h History, err error) {
+	err = offline(&cfg, func(s *storage) error {
+		if err := s.reconcile(&cfg); err != nil {
+			return err
+		}
+		_, last, err := s.applyLog(&cfg)
+		if err != nil {
+			return err
+		}
+		snapshots, err := s.snaps.List()
+		if err != nil {
+			return fmt.Errorf("listing the snapshots: %w", err)
+		}
+		if len(snapshots) > 0 {
+			h.Index, h.Term = snapshots[0].Index, snapshots[0].Term
+		}
+		if last > h.Index {
+			var l raft.Log
+			if err := s.logs.GetLog(last, &l); err != nil {
+				return fmt.Errorf("reading log entry %d: %w", last, err)
+			}
+			h.Index, h.Term = l.Index, l.Term
+		}
+		if h.CurrentTerm, err = s.logs.GetUint64([]byte(keyTerm)); err != nil {
+			return fmt.Errorf("reading the term: %w", err)
+		}
+		h.Servers, err = s.servers()
+		return err
+	})
+	return h, err
+}
+
+// Resume makes the empty cfg.Dir go on from a history, with cfg.FSM as the state at its end. Nothing may have been applied to cfg.FSM.
+func Resume(cfg Config, h History) error {
+	return offline(&cfg, func(s *storage) error {
+		if h.Index == 0 {
+			return nil
+		}
+		// Votes are not carried over, so the node may not vote in its old term again.
+		if err := s.logs.SetUint64([]byte(keyTerm), max(h.CurrentTerm, h.Term)+1); err != nil {
+			return err
+		}
+		var conf raft.Configuration
+		var names []string
+		for _, server := range h.Servers {
+			member := raft.Server{Suffrage: raft.Nonvoter, ID: raft.ServerID(server.Node), Address: serverAddress(server.Node, server.Address)}
+			if server.Voter {
+				member.Suffrage = raft.Voter
+			}
+			conf.Servers, names = append(conf.Servers, member), append(names, server.Node)
+		}
+		if len(names) >= indexStride {
+			return fmt.Errorf("the site has %d nodes, at most %d can be converted", len(names), indexStride-1)
+		}
+		slices.Sort(names)
+		index := h.Index*indexStride + uint64(slices.Index(names, cfg.Node)+1)
+		if err := carryOut(cfg.FSM, &raft.Log{Index: index, Term: h.Term, Type: raft.LogNoop}, true); err != nil {
+			return err
+		}
+		snapshot, err := cfg.FSM.Snapshot()
+		if err != nil {
+			return err
+		}
+		defer snapshot.Release()
+		_, trans := raft.NewInmemTransport("") // it only writes addresses down
+		sink, err := s.snaps.Create(raft.SnapshotVersionMax, index, h.Term, conf, index, trans)
+		if err != nil {
+			return fmt.Errorf("beginning a snapshot: %w", err)
+		}
+		if err := snapshot.Persist(sink); err != nil {
+			return err
+		}
+		return durable.WriteFile(filepath.Join(cfg.Dir, "snapshots", sink.ID(), convertedFile), nil, 0o600)
+	})
+}
+
+// offline runs f on the files of a node that does not run.
+func offline(cfg *Config, f func(*storage) error) (err error) {
+	cfg.Layer = nobody{}
+	if *cfg, err = cfg.withDefaults(); err != nil {
+		return err
+	}
+	s, err := openFiles(cfg, newLogAdapter(cfg.Logger))
+	if err != nil {
+		return err
+	}
+	return errors.Join(f(s), s.close())
+}
+
+// follower is the state as raft drives it.
+type follower struct {
+	*fsm.FSM
+	dir string
+}
+
+// Restore installs the leader's snapshot and then drops the one made by Resume: that may have a higher index, and the next start would prefer it.
+func (f follower) Restore(source io.ReadCloser) error {
+	if err := f.FSM.Restore(source); err != nil {
+		return err
+	}
+	dir := filepath.Join(f.dir, "snapshots")
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return fmt.Errorf("listing the snapshots: %w", err)
+	}
+	for _, e := range entries {
+		path := filepath.Join(dir, e.Name())
+		if _, err := os.Stat(filepath.Join(path, convertedFile)); err != nil {
+			continue
+		}
+		if err := durable.Move(path, path+".tmp"); err != nil { // a start removes what is left of it
+			return err
+		}
+		if err := os.RemoveAll(path + ".tmp"); err != nil {
+			return fmt.Errorf("removing the converted snapshot: %w", err)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,206 @@
+package api
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"io"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"fengsui/node/records/fieldquery"
+)
+
+// FirstPrefix stands before the routes of the first release. They are served on the local socket only, as they were then.
+const FirstPrefix = "/v1"
+
+// object is a JSON object on its way between the two forms.
+type object = map[string]any
+
+// firstRoute is a route of the first release, served by today's route of the same name.
+type firstRoute struct {
+	pattern string
+	params  bool               // it reads URL parameters; the others ignored them
+	request func(object) error // changes the body
+	answer  func(object)       // changes the answer, or each line of it
+}
+
+func firstRoutes() []firstRoute {
+	return []firstRoute{
+		{pattern: "GET /status"},
+		{pattern: "GET /health"},
+		{pattern: "GET /metrics"},
+		{pattern: "GET /topology", answer: firstTopology},
+		{pattern: "GET /enforcement"},
+		{pattern: "GET /ledger/balance", answer: firstBalance},
+		{pattern: "GET /invites"},
+		{pattern: "POST /invites"},
+		{pattern: "GET /sites"},
+		{pattern: "POST /sites/{site}/approve"},
+		{pattern: "POST /sites/{site}/reject"},
+		{pattern: "POST /sites/{site}/revoke"},
+		{pattern: "DELETE /nodes/{node}", params: true},
+		{pattern: "GET /policies"},
+		{pattern: "POST /policies", request: firstPolicy},
+		{pattern: "GET /policies/{kind}/{name}", params: true},
+		{pattern: "GET /policies/{kind}/{name}/status", params: true},
+		{pattern: "GET /alerts", params: true, answer: firstAlerts},
+		{pattern: "GET /alerts/tail", params: true, answer: firstAlert},
+		{pattern: "POST /query", request: firstQuery, answer: firstAlerts},
+		{pattern: "GET /replays"},
+		{pattern: "POST /replays"},
+		{pattern: "GET /replays/{id}", params: true},
+		{pattern: "DELETE /replays/{id}"},
+	}
+}
+
+// withFirstRoutes serves the routes of the first release before next, with their fields and meanings.
+func withFirstRoutes(next http.Handler) http.Handler {
+	mux := http.NewServeMux()
+	paths := map[string]bool{}
+	for _, route := range firstRoutes() {
+		method, path, _ := strings.Cut(route.pattern, " ")
+		mux.HandleFunc(method+" "+FirstPrefix+path, func(w http.ResponseWriter, r *http.Request) { route.serve(next, w, r) })
+		paths[path] = true
+	}
+	for path := range paths {
+		mux.HandleFunc(FirstPrefix+path, func(w http.ResponseWriter, r *http.Request) {
+			refuseFirst(w, Problemf(CodeBadMethod, "", "%s does not take %s", r.URL.Path, r.Method))
+		})
+	}
+	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
+		refuseFirst(w, Problemf(CodeNoSuchRoute, "later routes begin with "+Prefix, "no route %s", r.URL.Path))
+	})
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasPrefix(r.URL.Path, FirstPrefix+"/") {
+			mux.ServeHTTP(w, r)
+		} else {
+			next.ServeHTTP(w, r)
+		}
+	})
+}
+
+func (f firstRoute) serve(next http.Handler, w http.ResponseWriter, old *http.Request) {
+	r := old.Clone(old.Context())
+	r.URL.Path, r.URL.RawPath, r.URL.RawQuery = Prefix+strings.TrimPrefix(r.URL.Path, FirstPrefix), "", ""
+	if old.URL.RawPath != "" {
+		r.URL.RawPath = Prefix + strings.TrimPrefix(old.URL.RawPath, FirstPrefix)
+	}
+	r.Header.Del("Accept")
+	r.Header.Del("If-None-Match")
+	var err error
+	if f.params {
+		err = firstParams(r.URL, old.URL.Query())
+	}
+	if err == nil && r.Method == http.MethodPost {
+		err = f.readBody(r)
+	}
+	if err != nil {
+		refuseFirst(w, err)
+		return
+	}
+	out := &firstWriter{ResponseWriter: w, change: f.answer}
+	next.ServeHTTP(out, r)
+	out.finish()
+}
+
+func firstParams(u *url.URL, q url.Values) error {
+	for name := range q {
+		if v := q.Get(name); v == "" || (name == "newest" || name == "wait") && v != "true" {
+			q.Del(name)
+		}
+	}
+	if u.Path == RouteAlerts && q.Has("form") {
+		if form := q.Get("form"); form != "ids" {
+			return Problemf(CodeBadRequest, "", "form is %q, want ids or nothing", form)
+		}
+		u.Path = RouteAlertIDs
+		q.Del("form")
+	}
+	if q.Has("q") {
+		expr, err := firstExpr(q.Get("q"))
+		if err != nil {
+			return err
+		}
+		q.Set("q", expr)
+	}
+	u.RawQuery = q.Encode()
+	return nil
+}
+
+// firstExpr checks an expression, and marks it as one of the field=value language.
+func firstExpr(source string) (string, error) {
+	e, err := fieldquery.Parse(source, time.Now())
+	if err != nil {
+		return "", Problemf(CodeBadRequest, "see: fengsui help query", "%v", err)
+	}
+	if e.All() {
+		return "*", nil
+	}
+	return fieldquery.Mark(source), nil
+}
+
+// readBody gives the request today's form. The first release took any content type, null for what is not given, and names in any case.
+func (f firstRoute) readBody(r *http.Request) error {
+	d := json.NewDecoder(r.Body)
+	d.UseNumber()
+	var given object
+	err := d.Decode(&given)
+	if large, ok := errors.AsType[*http.MaxBytesError](err); ok {
+		return Problemf(CodeTooLarge, "", "the request is over %d bytes", large.Limit)
+	}
+	if err != nil {
+		return Problemf(CodeBadRequest, "", "read the request at byte %d: %v", d.InputOffset(), err)
+	}
+	if _, err := d.Token(); !errors.Is(err, io.EOF) {
+		return Problemf(CodeBadRequest, "", "read the request: more than one value")
+	}
+	body := object{}
+	for name, v := range given {
+		if v != nil {
+			body[strings.ToLower(name)] = v
+		}
+	}
+	if f.request != nil {
+		if err := f.request(body); err != nil {
+			return err
+		}
+	}
+	b, err := json.Marshal(body)
+	r.Body, r.ContentLength, r.TransferEncoding = io.NopCloser(bytes.NewReader(b)), int64(len(b)), nil
+	r.Header.Set("Content-Type", "application/json")
+	return err
+}
+
+// firstPolicy signs what it is given, as the first release did: each node says whether it could apply it.
+func firstPolicy(body object) error {
+	body["empty"], body["shrink"], body["force"] = true, true, true
+	return nil
+}
+
+func firstQuery(body object) (err error) {
+	if source, ok := body["expr"].(string); ok || body["expr"] == nil {
+		body["expr"], err = firstExpr(source)
+	}
+	return err
+}
+
+// refuseFirst answers with a problem in the first release's form.
+func refuseFirst(w http.ResponseWriter, err error) {
+	p, ok := errors.AsType[*Problem](err)
+	if !ok {
+		p = Problemf(CodeInternal, "", "%v", err)
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.Header().Del("Content-Length")
+	w.WriteHeader(p.GetStatus())
+	_ = json.NewEncoder(w).Encode(firstProblem{p.Code, p.Message, p.Hint}) // the caller has gone: nobody to tell
+}
+
+type firstProblem struct {
+	Code    Code   `json:"code"`
+	Message string `json:"message"`
+	Hint    string `json:"hint,omitempty"`
+}

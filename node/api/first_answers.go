@@ -1,0 +1,165 @@
+package api
+
+import (
+	"bytes"
+	"encoding/json"
+	"net/http"
+	"strconv"
+)
+
+// In the first release all alerts were of one class; now those of the two worst levels have their own.
+const (
+	classAlert = "alert"
+	classAlarm = "alarm"
+
+	// alarmEpoch is added to the epoch of an alarm. The two classes are numbered apart, and (origin, epoch, class, seq) must name one record.
+	alarmEpoch = 1 << 31
+)
+
+// firstWriter changes an answer line by line, and a refusal as a whole.
+type firstWriter struct {
+	http.ResponseWriter
+	change  func(object)
+	refused bool
+	held    []byte
+}
+
+// WriteHeader holds a refusal back.
+func (w *firstWriter) WriteHeader(status int) {
+	if w.refused = status >= http.StatusBadRequest; !w.refused {
+		w.Header().Del("Content-Length")
+		w.ResponseWriter.WriteHeader(status)
+	}
+}
+
+// Write passes on every line that is complete.
+func (w *firstWriter) Write(p []byte) (int, error) {
+	if w.change == nil && !w.refused {
+		return w.ResponseWriter.Write(p)
+	}
+	w.held = append(w.held, p...)
+	for !w.refused {
+		line, rest, whole := bytes.Cut(w.held, []byte("\n"))
+		if !whole {
+			break
+		}
+		if w.held = rest; len(line) == 0 {
+			continue
+		}
+		if err := w.line(line); err != nil {
+			return 0, err
+		}
+	}
+	return len(p), nil
+}
+
+func (w *firstWriter) line(b []byte) error {
+	d := json.NewDecoder(bytes.NewReader(b))
+	d.UseNumber()
+	var v object
+	if err := d.Decode(&v); err != nil {
+		return err
+	}
+	w.change(v)
+	return json.NewEncoder(w.ResponseWriter).Encode(v)
+}
+
+// Unwrap lets http.ResponseController reach the connection.
+func (w *firstWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
+func (w *firstWriter) finish() {
+	switch {
+	case w.refused:
+		p := &Problem{}
+		if err := json.Unmarshal(w.held, p); err != nil || p.Code == "" {
+			p = Problemf(CodeInternal, "", "%s", bytes.TrimSpace(w.held))
+		}
+		refuseFirst(w.ResponseWriter, p)
+	case len(w.held) > 0:
+		_ = w.line(w.held) // the caller has gone: nobody to tell
+	}
+}
+
+func objectsOf(v any) (list []object) {
+	items, _ := v.([]any)
+	for _, item := range items {
+		if o, ok := item.(object); ok {
+			list = append(list, o)
+		}
+	}
+	return list
+}
+
+// numberOf is 0 for what is absent.
+func numberOf(v any) uint64 {
+	text, _ := v.(json.Number)
+	n, _ := strconv.ParseUint(string(text), 10, 64)
+	return n
+}
+
+func sumOf(a, b any) json.Number { return json.Number(strconv.FormatUint(numberOf(a)+numberOf(b), 10)) }
+
+func firstAlert(a object) {
+	if a["class"] != classAlarm {
+		return
+	}
+	a["class"] = classAlert
+	if epoch := numberOf(a["epoch"]); epoch > 0 { // rows of a query have none
+		a["epoch"] = epoch | alarmEpoch
+	}
+}
+
+func firstAlerts(page object) {
+	for _, name := range []string{"alerts", "ids", "rows"} {
+		for _, a := range objectsOf(page[name]) {
+			firstAlert(a)
+		}
+	}
+}
+
+// firstTopology counts all alerts as one class, and nothing else. A site behind one that is offline was called offline.
+func firstTopology(site object) {
+	if counts, ok := site["counts"].(object); ok {
+		site["counts"] = object{classAlert: sumOf(counts[classAlert], counts[classAlarm])}
+	}
+	if site["link"] == "unknown" {
+		site["link"] = "offline"
+	}
+	for _, child := range objectsOf(site["children"]) {
+		firstTopology(child)
+	}
+}
+
+// firstBalance has one lane for the alerts of each origin and epoch, and no others.
+func firstBalance(balance object) {
+	lanes, at := []object{}, map[[2]any]object{}
+	for _, l := range objectsOf(balance["lanes"]) {
+		if l["class"] != classAlert && l["class"] != classAlarm {
+			continue
+		}
+		key := [2]any{l["origin"], l["epoch"]}
+		if at[key] == nil {
+			at[key] = object{"origin": l["origin"], "epoch": l["epoch"], "class": classAlert}
+			lanes = append(lanes, at[key])
+		}
+		for _, name := range []string{"produced", "shed", "delivered", "pending"} {
+			at[key][name] = sumOf(at[key][name], l[name])
+		}
+	}
+	balance["lanes"] = lanes
+}
+
+// AlertTotal is the account of all alerts in a ledger, of both classes and every origin.
+type AlertTotal struct {
+	Produced  uint64 `json:"produced"`
+	Delivered uint64 `json:"delivered"`
+	Shed      uint64 `json:"shed"`
+	Pending   uint64 `json:"pending"`
+}
+
+// Add counts a lane, if it is one of alerts.
+func (t *AlertTotal) Add(l Balance) {
+	if l.Class == classAlert || l.Class == classAlarm {
+		t.Produced, t.Delivered, t.Shed, t.Pending = t.Produced+l.Produced, t.Delivered+l.Delivered, t.Shed+l.Shed, t.Pending+l.Pending
+	}
+}

@@ -1,0 +1,79 @@
+// Package format numbers the layout of data directories, backups and exports, and refuses those of a newer release.
+//
+// Format 1 is the data directory of the first release. Format 2 has the hash-chained journal. A number changes only when an earlier release
+// could no longer read what is written.
+package format
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"fengsui/federation/durable"
+)
+
+// Current is the format that this program writes.
+const Current = 2
+
+// File is the name of the file that holds the number in a data directory.
+const File = "format"
+
+// NewerError says that something was written by a newer release.
+type NewerError struct {
+	What        string // "the data directory /var/lib/fengsui"
+	Found, Most int
+}
+
+// Error says what to do.
+func (e *NewerError) Error() string {
+	return fmt.Sprintf("%s has format %d and was written by a newer release; this program reads up to format %d. Nothing was changed: install the newer release",
+		e.What, e.Found, e.Most)
+}
+
+// Of returns the format that a data directory declares, 0 if it declares none. A newer one is a *NewerError. It writes nothing.
+func Of(dir string) (int, error) {
+	path := filepath.Join(dir, File)
+	b, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return 0, checkMember(dir)
+	}
+	if err != nil {
+		return 0, fmt.Errorf("read the format of the data directory: %w", err)
+	}
+	n, err := strconv.Atoi(strings.TrimSpace(strings.TrimPrefix(string(b), "\ufeff")))
+	switch {
+	case err != nil || n < 1:
+		return 0, fmt.Errorf("%s should hold the format of the data directory as a number, and holds %.40q: restore the file, or run the release that wrote it", path, b)
+	case n > Current:
+		return n, &NewerError{"the data directory " + dir, n, Current}
+	}
+	return n, checkMember(dir)
+}
+
+// checkMember refuses a membership file of a newer release. Its own number is 1 in formats 1 and 2. Other faults are reported by whoever uses the file.
+func checkMember(dir string) error {
+	path := filepath.Join(dir, "member.json")
+	var m struct {
+		Format int `json:"format"`
+	}
+	if b, err := os.ReadFile(path); err == nil && json.Unmarshal(b, &m) == nil && m.Format > 1 {
+		return &NewerError{path, m.Format, 1}
+	}
+	return nil
+}
+
+// Check refuses a data directory of a newer release. It writes nothing.
+func Check(dir string) error {
+	_, err := Of(dir)
+	return err
+}
+
+// Mark declares that a data directory has the current format.
+func Mark(dir string) error {
+	return durable.WriteFile(filepath.Join(dir, File), []byte(strconv.Itoa(Current)+"\n"), 0o600)
+}

@@ -1,0 +1,79 @@
+package migrate
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"fengsui/federation/durable"
+	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/enrol"
+)
+
+// oldKeys is the opened file of the site's key. It tells the formats apart: format 1 holds one PEM block, format 2 a JSON list of them.
+type oldKeys struct {
+	sealer  *gmcrypto.Sealer
+	context []byte
+	siteKey []byte
+}
+
+func (k *oldKeys) format1() bool { return bytes.HasPrefix(k.siteKey, []byte("-----BEGIN ")) }
+
+func readKeys(dir string, site identity.Site, passphrase []byte) (*oldKeys, error) {
+	files := map[string][]byte{}
+	for _, name := range []string{dataKeyFile, siteKeyFile} {
+		b, err := os.ReadFile(filepath.Join(dir, name))
+		if err != nil {
+			return nil, fmt.Errorf("read %s: %w", name, err)
+		}
+		files[name] = b
+	}
+	var member enrol.Member
+	if b, err := os.ReadFile(filepath.Join(dir, memberFile)); err == nil && json.Unmarshal(b, &member) == nil {
+		site = member.Site
+	}
+	node, err := gmcrypto.LoadKey(filepath.Join(dir, nodeKeyFile), passphrase)
+	if err != nil {
+		return nil, err
+	}
+	k := &oldKeys{context: []byte("fengsui site key v1|" + site.String())}
+	ring, err := node.Decrypt(files[dataKeyFile])
+	if err == nil {
+		k.sealer, err = gmcrypto.NewSealer(slices.Collect(slices.Chunk(ring, gmcrypto.DataKeySize))...)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("open %s with the node's key: %w", filepath.Join(dir, dataKeyFile), err)
+	}
+	if k.siteKey, err = k.sealer.Open(nil, files[siteKeyFile], k.context); err != nil {
+		return nil, fmt.Errorf("open %s with the site's data key: %w", filepath.Join(dir, siteKeyFile), err)
+	}
+	return k, nil
+}
+
+func (k *oldKeys) writeSiteKey(path string) error {
+	list, err := json.Marshal([]string{string(k.siteKey)})
+	if err != nil {
+		return fmt.Errorf("encode the site's key: %w", err)
+	}
+	return durable.WriteFile(path, k.sealer.Seal(nil, list, k.context), 0o600)
+}
+
+// signer signs with the site's key.
+type signer struct{ cred *enrol.Credentials }
+
+// Sign implements journal.Signer.
+func (s signer) Sign(label gmcrypto.Label, msg []byte) ([]byte, error) {
+	return s.cred.SiteKey().Sign(label, msg)
+}
+
+// Chain implements journal.Signer.
+func (s signer) Chain() (list [][]byte) {
+	for _, c := range s.cred.SiteChain() {
+		list = append(list, c.Raw())
+	}
+	return list
+}

@@ -1,0 +1,190 @@
+package migrate
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+
+	"fengsui/cascade/journal"
+	"fengsui/cascade/wire"
+	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/identity"
+)
+
+// What this file computes must never change: sites that migrate with different releases have to arrive at the same hashes.
+
+// reader takes big-endian fields off a byte slice. After the first that does not fit, all read as zero.
+type reader struct {
+	b   []byte
+	off int
+	err error
+}
+
+func (r *reader) take(n int) []byte {
+	if r.err == nil && (n < 0 || len(r.b)-r.off < n) {
+		r.err = fmt.Errorf("%d bytes wanted at byte %d of %d", n, r.off, len(r.b))
+	}
+	if r.err != nil {
+		return nil
+	}
+	r.off += n
+	return r.b[r.off-n : r.off : r.off]
+}
+
+func (r *reader) number(bytes int) (n uint64) {
+	for _, b := range r.take(bytes) {
+		n = n<<8 | uint64(b)
+	}
+	return n
+}
+
+func (r *reader) text() string { return string(r.take(int(r.number(1)))) }
+
+func (r *reader) lane() journal.Lane {
+	return journal.Lane{Origin: identity.Site(r.text()), Epoch: uint32(r.number(4)), Class: wire.Class(r.number(1))}
+}
+
+func (r *reader) end() error {
+	if r.err == nil && r.off != len(r.b) {
+		r.err = fmt.Errorf("%d bytes left over at byte %d", len(r.b)-r.off, r.off)
+	}
+	return r.err
+}
+
+func appendText(b []byte, s string) []byte { return append(append(b, byte(len(s))), s...) }
+
+// A stored record of format 1 is: version(1)=1 id(16) at(8) ingest(8) received(8) size(4) n(1) type(n) sealed payload.
+const (
+	offsetID       = 1
+	offsetIngest   = offsetID + 16 + 8
+	offsetReceived = offsetIngest + 8
+)
+
+// oldRecord is a record of format 1.
+type oldRecord struct {
+	id                   journal.ID
+	at, ingest, received int64
+	kind                 string
+	payload              []byte // sealed in a stored record
+}
+
+func parseStored(b []byte) (o oldRecord, err error) {
+	r := reader{b: b}
+	if v := r.number(1); r.err == nil && v != 1 {
+		return o, fmt.Errorf("a stored record of version %d", v)
+	}
+	copy(o.id[:], r.take(len(o.id)))
+	o.at, o.ingest, o.received = int64(r.number(8)), int64(r.number(8)), int64(r.number(8))
+	r.take(4)
+	o.kind = r.text()
+	o.payload = r.take(len(b) - r.off)
+	return o, r.err
+}
+
+// open replaces the sealed payload by its content.
+func (o *oldRecord) open(s *gmcrypto.Sealer, l journal.Lane) (err error) {
+	context := append(append(appendText(nil, string(l.Origin)), byte(l.Class)), o.id[:]...)
+	o.payload, err = s.Open(nil, o.payload, context)
+	return err
+}
+
+// parseSpooled reads a record as the spool of format 1 encodes it.
+func parseSpooled(b []byte) (o oldRecord, class wire.Class, err error) {
+	err = eachField(b, func(f field) {
+		switch f.number {
+		case 1:
+			copy(o.id[:], f.content)
+		case 4:
+			class = wire.Class(f.value)
+		case 6:
+			o.kind = string(f.content)
+		case 7:
+			o.at = int64(f.value)
+		case 9:
+			o.payload = f.content
+		}
+	})
+	if err == nil && !class.Valid() {
+		err = fmt.Errorf("a record of class %d", class)
+	}
+	return o, class, err
+}
+
+// convert gives the record its present form. An alert is split into what happened and to whom, so that an export can leave the addresses out.
+func (o *oldRecord) convert() journal.Record {
+	r := journal.Record{ID: o.id, At: o.at, Type: o.kind, Parts: []journal.Part{{Tag: journal.What, Data: o.payload}}}
+	if o.kind != "alert" {
+		return r
+	}
+	var what, who []byte
+	var level uint8
+	err := eachField(o.payload, func(f field) {
+		switch f.number {
+		case 4, 7, 8, 9, 10, 35: // flow, addresses, ports, indicator
+			who = append(who, f.whole...)
+			return
+		case 36: // 1 is the worst here, and the least in a record
+			if f.value >= 1 && f.value <= 4 {
+				level = uint8(5 - f.value)
+			}
+		}
+		what = append(what, f.whole...)
+	})
+	if err != nil { // format 1 relayed payloads unread
+		return r
+	}
+	salt := gmcrypto.SM3([]byte("fengsui format 1 salt"), o.payload)
+	r.Level, r.Parts = level, []journal.Part{{Tag: journal.What, Data: what}, journal.SaltedPart(journal.Who, who, salt)}
+	return r
+}
+
+// lifeOf names the life of an epoch of format 1, which had no names for them.
+func lifeOf(l journal.Lane) journal.Hash {
+	return gmcrypto.SM3(binary.BigEndian.AppendUint32(appendText([]byte("fengsui format 1 life"), string(l.Origin)), l.Epoch))
+}
+
+// field is one field of a protobuf message.
+type field struct {
+	number  uint64
+	value   uint64 // of a varint
+	content []byte // of any other
+	whole   []byte // with its tag
+}
+
+var errMessage = errors.New("not a protobuf message")
+
+// eachField walks a protobuf message. Decoding and encoding it again would make the hashes depend on the version of the library.
+func eachField(b []byte, visit func(field)) error {
+	for len(b) > 0 {
+		tag, n := binary.Uvarint(b)
+		if n <= 0 {
+			return errMessage
+		}
+		f, size := field{number: tag >> 3}, uint64(0)
+		switch tag & 7 {
+		case 0, 2:
+			v, more := binary.Uvarint(b[n:])
+			if more <= 0 {
+				return errMessage
+			}
+			if n += more; tag&7 == 0 {
+				f.value = v
+			} else {
+				size = v
+			}
+		case 1:
+			size = 8
+		case 5:
+			size = 4
+		default:
+			return errMessage
+		}
+		if size > uint64(len(b)-n) {
+			return errMessage
+		}
+		end := n + int(size)
+		f.content, f.whole, b = b[n:end], b[:end], b[end:]
+		visit(f)
+	}
+	return nil
+}

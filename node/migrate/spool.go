@@ -1,0 +1,273 @@
+package migrate
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"fengsui/cascade/journal"
+	"fengsui/cascade/wire"
+	"fengsui/federation/durable"
+	"fengsui/federation/ledger"
+	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/identity"
+)
+
+const (
+	termFile     = "term" // in waitingDir: the last Raft term of format 1
+	spoolContext = "fengsui intake spool v1"
+	retryAfter   = 500 * time.Millisecond
+
+	// A batch's number must mean the same records at every attempt, so this never changes.
+	spoolBatchRecords = 256
+)
+
+// segments lists the files of a spool, the oldest first.
+func segments(dir string) (names []string, err error) {
+	entries, err := os.ReadDir(dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	for _, e := range entries {
+		if strings.HasSuffix(e.Name(), ".seg") {
+			names = append(names, e.Name())
+		}
+	}
+	return names, err
+}
+
+// keepSpool copies the old spool to where Spool finds it.
+func keepSpool(from, to string, term uint64) error {
+	names, err := segments(from)
+	if err != nil || len(names) == 0 {
+		return err
+	}
+	if err := durable.EnsureDir(to, 0o700); err != nil {
+		return err
+	}
+	for _, name := range names {
+		b, err := os.ReadFile(filepath.Join(from, name))
+		if err == nil {
+			err = durable.WriteFile(filepath.Join(to, name), b, 0o600)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return durable.WriteFile(filepath.Join(to, termFile), strconv.AppendUint(nil, term, 10), 0o600)
+}
+
+// eachFrame calls f for the frames of a segment: u32 length, u32 CRC-32C, sealed record. It returns where the file is damaged, or -1.
+// A last frame that is cut short is a write that was never confirmed.
+func eachFrame(b []byte, f func(sealed []byte) error) (damage int, err error) {
+	table := crc32.MakeTable(crc32.Castagnoli)
+	for at := 0; len(b)-at >= 8; {
+		size := int(binary.BigEndian.Uint32(b[at:]))
+		if size <= 0 || size > wire.RecordPayloadBytesMax+4096 {
+			return at, nil
+		}
+		if size > len(b)-at-8 {
+			break
+		}
+		body := b[at+8 : at+8+size]
+		if crc32.Checksum(body, table) != binary.BigEndian.Uint32(b[at+4:]) {
+			return at, nil
+		}
+		if err := f(body); err != nil {
+			return -1, err
+		}
+		at += 8 + size
+	}
+	return -1, nil
+}
+
+// Spool hands the spool of a migrated data directory to the ledger.
+//
+// Format 1 spooled records whose commit was in doubt, and the ledger recognised them by their ids. Whether they were committed is known only when
+// the site has agreed on one node's migrated state, so the spool waits for that.
+type Spool struct {
+	Dir     string // the data directory
+	Site    identity.Site
+	Sealer  *gmcrypto.Sealer
+	Codec   *journal.Codec
+	Journal *ledger.Handle
+	Applied func() (index, term uint64) // of this node's state
+	Append  func(ctx context.Context, batches [][]byte) ([]journal.Answer, error)
+	Logger  *slog.Logger
+
+	waiting atomic.Uint64
+}
+
+// Waiting is how many records wait, including those that the ledger may have already.
+func (s *Spool) Waiting() uint64 { return s.waiting.Load() }
+
+// Run delivers what there is, and returns nil when ctx ends.
+func (s *Spool) Run(ctx context.Context) error {
+	for pause := retryAfter; ctx.Err() == nil; pause = min(2*pause, 10*retryAfter) {
+		err := s.deliver(ctx)
+		if err == nil {
+			break
+		}
+		if ctx.Err() == nil {
+			s.Logger.Warn("alerts spooled by the earlier release are not in the ledger yet", "records", s.Waiting(), "error", err)
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(pause):
+		}
+	}
+	<-ctx.Done()
+	return nil
+}
+
+func (s *Spool) deliver(ctx context.Context) error {
+	dir := filepath.Join(s.Dir, waitingDir)
+	text, err := os.ReadFile(filepath.Join(dir, termFile))
+	if errors.Is(err, fs.ErrNotExist) { // nothing was spooled, or all is delivered
+		return os.RemoveAll(dir)
+	}
+	if err != nil {
+		return err
+	}
+	term, err := strconv.ParseUint(strings.TrimSpace(string(text)), 10, 64)
+	if err != nil {
+		return fmt.Errorf("read %s: %w", filepath.Join(dir, termFile), err)
+	}
+	var count uint64
+	damaged, err := s.each(dir, func([]byte) error { count++; return nil })
+	if err != nil {
+		return err
+	}
+	s.waiting.Store(count)
+	if err := s.agreed(ctx, term); err != nil {
+		return err
+	}
+	d := &delivery{Spool: s, seen: map[journal.ID]bool{}, numbers: map[wire.Class]uint64{}}
+	if _, err := s.each(dir, func(sealed []byte) error { return d.add(ctx, sealed) }); err != nil {
+		return err
+	}
+	if err := d.flush(ctx); err != nil {
+		return err
+	}
+	for _, where := range damaged {
+		s.Logger.Error("a spool segment of the earlier release is damaged: the records before the damage are in the ledger", "where", where, "kept", filepath.Join(s.Dir, keptDir, spoolDir))
+	}
+	s.Logger.Info("the spool of the earlier release is in the ledger", "records", count)
+	s.waiting.Store(0)
+	return errors.Join(durable.Remove(filepath.Join(dir, termFile)), os.RemoveAll(dir))
+}
+
+// agreed waits until this node has applied an entry of a later term. From then on its state is the site's, and no longer the one it migrated itself.
+func (s *Spool) agreed(ctx context.Context, term uint64) error {
+	tick := time.NewTicker(retryAfter / 5)
+	defer tick.Stop()
+	for {
+		if _, now := s.Applied(); now > term {
+			return nil
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-tick.C:
+		}
+	}
+}
+
+func (s *Spool) each(dir string, f func(sealed []byte) error) (damaged []string, err error) {
+	names, err := segments(dir)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range names {
+		b, err := os.ReadFile(filepath.Join(dir, name))
+		if err != nil {
+			return nil, err
+		}
+		at, err := eachFrame(b, f)
+		if err != nil {
+			return nil, err
+		}
+		if at >= 0 {
+			damaged = append(damaged, fmt.Sprintf("%s, byte %d", name, at))
+		}
+	}
+	return damaged, nil
+}
+
+// delivery is one attempt. Every attempt forms the same batches under the same numbers, so the ledger takes each once.
+type delivery struct {
+	*Spool
+	process journal.Process
+	seen    map[journal.ID]bool
+	numbers map[wire.Class]uint64
+	class   wire.Class
+	batch   []journal.Record
+	size    int
+}
+
+func (d *delivery) add(ctx context.Context, sealed []byte) error {
+	if d.process == (journal.Process{}) {
+		sum := gmcrypto.SM3(sealed) // a sealed record begins with random bytes: no other spool has this name
+		copy(d.process[:], sum[:])
+	}
+	r, class, err := d.open(sealed)
+	if err != nil {
+		d.Logger.Error("a record spooled by the earlier release cannot be read", "error", err, "kept", filepath.Join(d.Dir, keptDir, spoolDir))
+		return nil
+	}
+	if known, err := migrated(d.Journal, r.ID); err != nil || known || d.seen[r.ID] {
+		return err
+	}
+	d.seen[r.ID] = true
+	if class != d.class || len(d.batch) == spoolBatchRecords || d.size+r.Size() > journal.BatchBytesMax/2 {
+		if err := d.flush(ctx); err != nil {
+			return err
+		}
+	}
+	d.class, d.batch, d.size = class, append(d.batch, r), d.size+r.Size()
+	return nil
+}
+
+func (d *delivery) open(sealed []byte) (r journal.Record, class wire.Class, err error) {
+	plain, err := d.Sealer.Open(nil, sealed, []byte(spoolContext))
+	if err != nil {
+		return r, 0, err
+	}
+	old, class, err := parseSpooled(plain)
+	if err != nil {
+		return r, 0, err
+	}
+	r = old.convert()
+	return r, class, r.Check()
+}
+
+func (d *delivery) flush(ctx context.Context) error {
+	if len(d.batch) == 0 {
+		return nil
+	}
+	b, err := d.Codec.Form(d.batch)
+	if err != nil {
+		return err
+	}
+	d.numbers[d.class]++
+	formed := journal.Formed{Origin: d.Site, Class: d.class, Process: d.process, Number: d.numbers[d.class], Outline: b.Outline, Sealed: b.Seal(d.Sealer, d.class)}
+	answers, err := d.Append(ctx, [][]byte{formed.Encode()})
+	if err != nil {
+		return err
+	}
+	if len(answers) != 1 || answers[0].Verdict == journal.Early {
+		return fmt.Errorf("the ledger did not take batch %d", formed.Number)
+	}
+	d.batch, d.size = nil, 0
+	return nil
+}

@@ -1,0 +1,157 @@
+package migrate
+
+import (
+	"bytes"
+	"encoding/binary"
+	"fmt"
+
+	"go.etcd.io/bbolt"
+
+	"fengsui/cascade/journal"
+	"fengsui/cascade/wire"
+	"fengsui/federation/ledger"
+	"fengsui/gmcrypto/identity"
+)
+
+// The table of records in format 1. Its keys, big endian:
+//
+//	'l' class(1) n(1) origin(n) epoch(4)          lane: high(8) delivered(8) shed(8) bytes(8) at(8)
+//	'r' n(1) origin(n) epoch(4) class(1) seq(8)   stored record
+//	'i' id(16)                                    own record: epoch(4) class(1) seq(8)
+//	'o'                                           own site: epoch(4) n(1) origin(n)
+const (
+	oldTableName = "upload"
+
+	kindAppend = 200 // own records
+	kindAccept = 201 // records from a child
+	kindAcked  = 202 // what the parent holds
+	kindEpoch  = 203 // a new epoch of the own lanes
+)
+
+// oldLane is how far a lane has come.
+type oldLane struct {
+	journal.Lane
+	high, delivered uint64
+}
+
+func laneKey(l journal.Lane) []byte {
+	return binary.BigEndian.AppendUint32(appendText([]byte{'l', byte(l.Class)}, string(l.Origin)), l.Epoch)
+}
+
+func recordKey(l journal.Lane, seq uint64) []byte {
+	b := binary.BigEndian.AppendUint32(appendText([]byte{'r'}, string(l.Origin)), l.Epoch)
+	return binary.BigEndian.AppendUint64(append(b, byte(l.Class)), seq)
+}
+
+func getLane(b *bbolt.Bucket, l journal.Lane) oldLane {
+	r := reader{b: b.Get(laneKey(l))}
+	return oldLane{l, r.number(8), r.number(8)}
+}
+
+func putLane(b *bbolt.Bucket, l oldLane) error {
+	v := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, l.high), l.delivered)
+	return b.Put(laneKey(l.Lane), append(v, make([]byte, 24)...))
+}
+
+func oldLanes(b *bbolt.Bucket) (list []oldLane, err error) {
+	c := b.Cursor()
+	for k, _ := c.Seek([]byte{'l'}); len(k) > 0 && k[0] == 'l'; k, _ = c.Next() {
+		r := reader{b: k, off: 1}
+		l := journal.Lane{Class: wire.Class(r.number(1)), Origin: identity.Site(r.text()), Epoch: uint32(r.number(4))}
+		if err := r.end(); err != nil {
+			return nil, fmt.Errorf("the key of a lane: %w", err)
+		}
+		list = append(list, getLane(b, l))
+	}
+	return list, nil
+}
+
+// oldTable applies the entries of a format 1 log that the node had not applied when it stopped.
+type oldTable struct{}
+
+// Apply implements fsm.Table. The state machine undoes what a refused command has written.
+func (oldTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
+	b, r, at := tx.Bucket(), &reader{b: c.Body}, uint64(c.At.UnixNano())
+	own := reader{b: b.Get([]byte{'o'})}
+	epoch := max(uint32(own.number(4)), 1)
+	var err error
+	switch c.Kind {
+	case kindAppend:
+		err = applyAppend(b, r, epoch, at)
+	case kindAccept:
+		err = applyAccept(b, r, at)
+	case kindAcked:
+		for n := r.number(2); n > 0 && r.err == nil && err == nil; n-- {
+			l, seq := getLane(b, r.lane()), r.number(8)
+			if l.delivered = max(l.delivered, min(seq, l.high)); l.high > 0 {
+				err = putLane(b, l)
+			}
+		}
+	case kindEpoch:
+		origin, next := r.text(), uint32(r.number(4))
+		err = b.Put([]byte{'o'}, appendText(binary.BigEndian.AppendUint32(nil, max(epoch, next)), origin))
+	}
+	if err != nil {
+		return nil, err
+	}
+	return nil, r.end()
+}
+
+// readStored takes a stored record off a command, with the time at which this site received it.
+func readStored(r *reader, at uint64) ([]byte, error) {
+	stored := bytes.Clone(r.take(int(r.number(4))))
+	if _, err := parseStored(stored); err != nil {
+		return nil, err
+	}
+	binary.BigEndian.PutUint64(stored[offsetReceived:], at)
+	return stored, nil
+}
+
+func applyAppend(b *bbolt.Bucket, r *reader, epoch uint32, at uint64) error {
+	origin := identity.Site(r.text())
+	for n := r.number(2); n > 0; n-- {
+		l := getLane(b, journal.Lane{Origin: origin, Epoch: epoch, Class: wire.Class(r.number(1))})
+		stored, err := readStored(r, at)
+		if err != nil {
+			return err
+		}
+		id := append([]byte{'i'}, stored[offsetID:offsetID+16]...)
+		if b.Get(id) != nil {
+			continue
+		}
+		binary.BigEndian.PutUint64(stored[offsetIngest:], at)
+		if err := addRecord(b, &l, stored); err != nil {
+			return err
+		}
+		place := append(binary.BigEndian.AppendUint32(nil, epoch), byte(l.Class))
+		if err := b.Put(id, binary.BigEndian.AppendUint64(place, l.high)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func applyAccept(b *bbolt.Bucket, r *reader, at uint64) error {
+	r.text() // the child that brought them
+	for batches := r.number(2); batches > 0 && r.err == nil; batches-- {
+		l, seq := getLane(b, r.lane()), r.number(8)
+		for n := r.number(2); n > 0; n, seq = n-1, seq+1 {
+			stored, err := readStored(r, at)
+			if err == nil && seq == l.high+1 { // others are repeats, or lie behind a hole
+				err = addRecord(b, &l, stored)
+			}
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func addRecord(b *bbolt.Bucket, l *oldLane, stored []byte) error {
+	l.high++
+	if err := b.Put(recordKey(l.Lane, l.high), stored); err != nil {
+		return err
+	}
+	return putLane(b, *l)
+}

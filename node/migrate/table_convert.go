@@ -1,0 +1,275 @@
+package migrate
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"go.etcd.io/bbolt"
+
+	"fengsui/cascade/issue"
+	"fengsui/cascade/journal"
+	"fengsui/cascade/register"
+	"fengsui/federation/cluster"
+	"fengsui/federation/durable"
+	"fengsui/federation/fsm"
+	"fengsui/node/enrol"
+	"fengsui/node/state"
+)
+
+// recordsPerTx bounds the memory of a conversion.
+const recordsPerTx = 4096
+
+// ownIDs is a bucket inside the journal's with the ids of the own records of format 1. A node's spool is compared with it, however late that node returns.
+var ownIDs = []byte("format1")
+
+// unchanged lists the tables whose rows are the same in both formats.
+var unchanged = []string{state.TableRegister, state.TableIssue}
+
+// ledger converts the state and the Raft log.
+func (m *migration) ledger(cred *enrol.Credentials) (h cluster.History, err error) {
+	copies := filepath.Join(m.work, copiesDir)
+	for _, name := range []string{stateDir, raftDir} {
+		if err := copyTree(filepath.Join(m.Dir, name), filepath.Join(copies, name)); err != nil {
+			return h, err
+		}
+	}
+	m.done("copies")
+	old, err := fsm.Open(filepath.Join(copies, stateDir), []fsm.Spec{
+		{Name: state.TableRegister, Kinds: register.Kinds(), Table: register.NewTable()},
+		{Name: state.TableIssue, Kinds: issue.Kinds(), Table: issue.NewTable()},
+		{Name: oldTableName, Kinds: []uint16{kindAppend, kindAccept, kindAcked, kindEpoch}, Table: oldTable{}},
+	})
+	if err != nil {
+		return h, err
+	}
+	defer func() { _ = old.Close() }() // a second Close; the first one's error counts
+	if h, err = cluster.Replay(m.raft(cred, copies, old)); err != nil {
+		return h, err
+	}
+	m.done("log")
+	codec, err := journal.NewCodec()
+	if err != nil {
+		return h, err
+	}
+	err = old.View(func(tx *bbolt.Tx) error {
+		c := &converter{from: tx, cred: cred, codec: codec}
+		if err := c.write(filepath.Join(m.work, stateDir)); err != nil {
+			return err
+		}
+		m.done("state")
+		next, err := fsm.Open(filepath.Join(m.work, stateDir), state.Tables(cred.Member.Site))
+		if err != nil {
+			return err
+		}
+		if err = next.View(c.check); err == nil {
+			err = cluster.Resume(m.raft(cred, m.work, next), h)
+		}
+		return errors.Join(err, next.Close())
+	})
+	if err := errors.Join(err, old.Close()); err != nil {
+		return h, err
+	}
+	m.done("snapshot")
+	return h, os.RemoveAll(copies)
+}
+
+func (m *migration) raft(cred *enrol.Credentials, dir string, f *fsm.FSM) cluster.Config {
+	// The address is required, and not used; the reserve on the disk is made when the node runs.
+	return cluster.Config{Node: cred.Member.Node, Dir: filepath.Join(dir, raftDir), Advertise: "127.0.0.1:1", FSM: f, FreeBytesMin: 4096, Logger: m.Logger}
+}
+
+// converter makes the new state of the old one.
+type converter struct {
+	from  *bbolt.Tx
+	cred  *enrol.Credentials
+	codec *journal.Codec
+}
+
+func (c *converter) records() *bbolt.Bucket { return c.from.Bucket([]byte(oldTableName)) }
+
+func (c *converter) write(dir string) (err error) {
+	if err := durable.EnsureDir(dir, 0o700); err != nil {
+		return err
+	}
+	db, err := bbolt.Open(filepath.Join(dir, stateFile), 0o600, &bbolt.Options{NoSync: true, NoFreelistSync: true, FreelistType: bbolt.FreelistMapType, PageSize: c.from.DB().Info().PageSize})
+	if err != nil {
+		return fmt.Errorf("create the new state: %w", err)
+	}
+	defer func() { err = errors.Join(err, db.Sync(), db.Close()) }()
+	lanes, err := oldLanes(c.records())
+	if err != nil {
+		return err
+	}
+	if err := db.Update(func(tx *bbolt.Tx) error { return c.begin(tx, lanes) }); err != nil {
+		return err
+	}
+	merged := merge{from: c.records()}
+	for _, l := range lanes {
+		if err := merged.push(l, 1); err != nil {
+			return err
+		}
+	}
+	for len(merged.heads) > 0 {
+		if err := db.Update(func(tx *bbolt.Tx) error { return c.addRecords(tx, &merged) }); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// begin writes everything but the records.
+func (c *converter) begin(tx *bbolt.Tx, lanes []oldLane) error {
+	for _, name := range unchanged {
+		from := c.from.Bucket([]byte(name))
+		to, err := tx.CreateBucket([]byte(name))
+		if err != nil {
+			return err
+		}
+		if err := errors.Join(from.ForEach(to.Put), to.SetSequence(from.Sequence())); err != nil {
+			return fmt.Errorf("copy the table %s: %w", name, err)
+		}
+	}
+	b, err := tx.CreateBucket([]byte(state.TableJournal))
+	if err != nil {
+		return err
+	}
+	ids, err := b.CreateBucket(ownIDs)
+	if err != nil {
+		return err
+	}
+	cursor := c.records().Cursor()
+	for k, _ := cursor.Seek([]byte{'i'}); len(k) > 0 && k[0] == 'i'; k, _ = cursor.Next() {
+		if err := ids.Put(k[1:], []byte{1}); err != nil {
+			return err
+		}
+	}
+	for _, l := range lanes {
+		if err := c.addLife(journal.NewImporter(b), l.Lane); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// addLife puts the life of a lane on record. That of another site gets this site's grant: the parent takes no relayed records without one.
+func (c *converter) addLife(to journal.Importer, l journal.Lane) (err error) {
+	life := journal.Life{Origin: l.Origin, Epoch: l.Epoch, Life: lifeOf(l)}
+	// A grant is verified at its own time, and at this one the site's certificates were all valid.
+	at := int64(0)
+	for _, crt := range c.cred.SiteChain() {
+		at = max(at, crt.NotBefore().UnixNano())
+	}
+	if site := c.cred.Member.Site; l.Origin != site {
+		grant := journal.Statement{Kind: journal.Granted, By: site, Lane: journal.Lane{Origin: l.Origin, Epoch: l.Epoch}, Head: life.Life, At: at}
+		if life.Grant, err = grant.Sign(signer{c.cred}); err != nil {
+			return err
+		}
+	}
+	return to.Life(life, at)
+}
+
+func (c *converter) addRecords(tx *bbolt.Tx, merged *merge) error {
+	to := journal.NewImporter(tx.Bucket([]byte(state.TableJournal)))
+	for n := 0; n < recordsPerTx && len(merged.heads) > 0; n++ {
+		h, err := merged.pop()
+		if err != nil {
+			return err
+		}
+		if err := h.open(c.cred.Sealer, h.lane.Lane); err != nil {
+			return fmt.Errorf("record %d of lane %s: %w", h.seq, h.lane.Lane, err)
+		}
+		batch, err := c.codec.Form([]journal.Record{h.convert()})
+		if err != nil {
+			return fmt.Errorf("record %d of lane %s: %w", h.seq, h.lane.Lane, err)
+		}
+		err = to.Add(journal.Imported{
+			Lane: h.lane.Lane, Life: lifeOf(h.lane.Lane), First: h.seq, Ingest: h.ingest, Received: h.received, Batch: batch, Delivered: h.seq <= h.lane.delivered,
+		}, c.cred.Sealer)
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// check reads the new state as a node would, and compares it with the old one.
+func (c *converter) check(tx *bbolt.Tx) error {
+	for _, name := range unchanged {
+		to := tx.Bucket([]byte(name))
+		err := c.from.Bucket([]byte(name)).ForEach(func(k, v []byte) error {
+			if !bytes.Equal(to.Get(k), v) {
+				return fmt.Errorf("row %q of the table %s differs after the conversion", k, name)
+			}
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	b := tx.Bucket([]byte(state.TableJournal))
+	found, err := c.checkRecords(b)
+	if err != nil {
+		return err
+	}
+	lanes, err := oldLanes(c.records())
+	if err != nil {
+		return err
+	}
+	for _, l := range lanes {
+		now, err := journal.LaneOf(b, l.Lane)
+		if err != nil {
+			return err
+		}
+		if found[l.Lane] != l.high || now.Produced() != l.high || now.Delivered() != l.delivered {
+			return fmt.Errorf("lane %s had %d records, %d of them delivered; after the conversion %d can be read, %d are delivered",
+				l.Lane, l.high, l.delivered, found[l.Lane], now.Delivered())
+		}
+	}
+	return nil
+}
+
+// checkRecords compares every new record with its old one, and counts them by lane.
+func (c *converter) checkRecords(b *bbolt.Bucket) (map[journal.Lane]uint64, error) {
+	found := map[journal.Lane]uint64{}
+	classes, err := journal.Classes(b)
+	if err != nil {
+		return nil, err
+	}
+	for _, class := range classes {
+		for page := (&journal.Page{}); !page.End; {
+			if page, err = journal.Read(b, class, page.Next, 1<<20); err != nil {
+				return nil, err
+			}
+			for _, e := range page.Entries {
+				if err := c.checkRecord(e); err != nil {
+					return nil, fmt.Errorf("record %d of lane %s after the conversion: %w", e.First, e.Lane, err)
+				}
+				found[e.Lane]++
+			}
+		}
+	}
+	return found, nil
+}
+
+func (c *converter) checkRecord(e *journal.Entry) error {
+	old, err := parseStored(c.records().Get(recordKey(e.Lane, e.First)))
+	if err == nil {
+		err = old.open(c.cred.Sealer, e.Lane)
+	}
+	if err != nil {
+		return err
+	}
+	list, err := c.codec.Records(e, c.cred.Sealer)
+	if err != nil {
+		return err
+	}
+	want, got := old.convert(), list[0]
+	if got.ID != old.id || got.At != old.at || got.Type != old.kind || e.Received != old.received || e.Ingest != old.ingest ||
+		len(got.Payload()) != len(old.payload) || !bytes.Equal(got.Payload(), want.Payload()) {
+		return errors.New("it differs from the old one")
+	}
+	return nil
+}
