@@ -1,0 +1,360 @@
+package override
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"fengsui/analyze/sigma"
+	"fengsui/analyze/signature"
+	"fengsui/analyze/signature/rule"
+)
+
+// Outcome is what one change has done.
+type Outcome struct {
+	Matched int    // rules that it selects; of a modify, those that it alters
+	Kept    int    // of these, disabled ones that keep running without alerts because others need them
+	Failed  int    // of these, left as they were because the engine would refuse them
+	Reason  string // for the first that failed
+}
+
+// Place is where a signature begins: the number of its source from 0, and its line from 1.
+type Place struct{ Source, Line int }
+
+// Effect is what the changes have made of one signature.
+type Effect struct {
+	On      bool   // it raises alerts, unless it says noalert itself
+	Silent  bool   // it is disabled, and runs for the bits that it sets
+	Text    string // with level, threshold and modifications; not commented out
+	Changes []int  // indexes of the changes that decide about it
+}
+
+// Result is rules with the changes applied.
+type Result struct {
+	Sources  []signature.Source // every rule is in the line where it was
+	Options  signature.Options  // with the classtypes of sources and changes
+	Outcomes []Outcome          // one for each change
+	Effects  map[Place]Effect
+}
+
+// Apply applies changes to signatures. Compile Result.Sources with Result.Options.
+func Apply(sources []signature.Source, opt signature.Options, changes []Change) Result {
+	res := Result{Sources: sources, Options: opt, Outcomes: make([]Outcome, len(changes)), Effects: map[Place]Effect{}}
+	if classes := Classes(sources, changes); classes != nil {
+		for name, class := range opt.Classes {
+			if _, defined := classes[name]; !defined {
+				classes[name] = class
+			}
+		}
+		res.Options.Classes = classes
+	}
+	if !slices.ContainsFunc(changes, func(c Change) bool { return c.selects.sigma == nil }) {
+		return res
+	}
+	a := applier{changes: changes, outcomes: res.Outcomes, opt: res.Options, modified: map[*entry]*rule.Rule{}}
+	a.opt.Names, a.opt.Thresholds = nil, "" // trying rules must leave no trace
+	for i, s := range sources {
+		a.all = append(a.all, entries(i, s.Name, s.Text)...)
+	}
+	a.choose()
+	a.modify()
+	a.enable()
+	a.keepBits()
+	res.Sources = a.write(sources, res.Effects)
+	return res
+}
+
+type applier struct {
+	changes  []Change
+	outcomes []Outcome
+	opt      signature.Options
+	all      []*entry
+	modified map[*entry]*rule.Rule
+}
+
+// choose finds for every signature the changes that select it. Selectors read the rule as its source has it.
+func (a *applier) choose() {
+	bySID, patterns := map[uint32][]int{}, []int{}
+	for i, c := range a.changes {
+		if c.selects.matches != nil || c.Action == Class {
+			patterns = append(patterns, i)
+		}
+		for _, id := range c.selects.ids {
+			bySID[id.first] = append(bySID[id.first], i)
+		}
+	}
+	for _, e := range a.all {
+		var chosen []int
+		for _, i := range bySID[e.sid] {
+			if slices.ContainsFunc(a.changes[i].selects.ids, func(r idRange) bool { return r.holds(e) }) {
+				chosen = append(chosen, i)
+			}
+		}
+		for _, i := range patterns {
+			if a.changes[i].selectsByPattern(e) {
+				chosen = append(chosen, i)
+			}
+		}
+		slices.Sort(chosen)
+		for _, i := range slices.Compact(chosen) {
+			switch a.changes[i].Action {
+			case Disable, Enable:
+				e.on, e.switched = a.changes[i].Action == Enable, i+1
+			case Level:
+				e.level = i + 1
+			case Threshold:
+				e.threshold = i + 1
+			case Modify:
+				e.modifies = append(e.modifies, i+1)
+				continue
+			}
+			a.outcomes[i].Matched++
+		}
+		e.lower = ""
+	}
+}
+
+func (c *Change) selectsByPattern(e *entry) bool {
+	switch {
+	case c.Action == Class:
+		return strings.EqualFold(e.option("classtype"), c.Selector)
+	case c.Action == Enable && !e.shipped && strings.HasSuffix(e.file, "deleted.rules"): // withdrawn by their authors; suricata-update ignores them too
+		return false
+	case c.Action == Threshold && (e.option("threshold") != "" || e.option("detection_filter") != ""): // as in threshold.config: counting is part of such a rule
+		return false
+	}
+	return c.selects.matches(e)
+}
+
+func (a *applier) fail(change int, e *entry, reason string) {
+	o := &a.outcomes[change-1]
+	if o.Failed++; o.Reason == "" {
+		o.Reason = fmt.Sprintf("sid %d: %s", e.sid, reason)
+	}
+}
+
+// current is a signature with its modifications.
+func (a *applier) current(e *entry) *rule.Rule {
+	if r := a.modified[e]; r != nil {
+		return r
+	}
+	return e.rule
+}
+
+// refused says why the engine would refuse some of these signatures, whose ids differ.
+func (a *applier) refused(list []*entry) map[*entry]string {
+	reasons := map[*entry]string{}
+	if len(list) == 0 {
+		return reasons
+	}
+	var text strings.Builder
+	for _, e := range list {
+		text.WriteString(a.current(e).Text + "\n")
+	}
+	_, refusals := signature.Compile([]signature.Source{{Text: text.String()}}, a.opt)
+	for _, r := range refusals {
+		if r.Line >= 1 && r.Line <= len(list) {
+			reasons[list[r.Line-1]] = strings.TrimPrefix(r.Keyword+": "+r.Reason, ": ")
+		}
+	}
+	return reasons
+}
+
+// ruleBytesMax bounds what modifications make of a rule: each of them could multiply its length.
+const ruleBytesMax = 64 << 10
+
+func (a *applier) modify() {
+	var altered []*entry
+	for _, e := range a.all {
+		e.modifies = slices.DeleteFunc(e.modifies, func(n int) bool { return !e.on || !a.modifyOne(e, n) })
+		if a.modified[e] != nil {
+			altered = append(altered, e)
+		}
+	}
+	reasons := a.refused(altered)
+	for _, e := range altered {
+		if reason, bad := reasons[e]; bad {
+			for _, n := range e.modifies {
+				a.fail(n, e, reason)
+			}
+			delete(a.modified, e)
+			e.modifies = nil
+		}
+	}
+}
+
+// modifyOne tells whether the change has altered the rule.
+func (a *applier) modifyOne(e *entry, n int) bool {
+	c, before := &a.changes[n-1], a.current(e).Text
+	found := len(c.pattern.FindAllStringIndex(before, -1))
+	if found == 0 {
+		return false
+	}
+	a.outcomes[n-1].Matched++
+	if found*len(c.template) > ruleBytesMax {
+		a.fail(n, e, "the rule would be too long")
+		return false
+	}
+	after := strings.TrimSpace(c.pattern.ReplaceAllString(before, c.template))
+	if strings.HasPrefix(after, "#") { // Oinkmaster's way to disable a rule
+		e.on, e.switched = false, n
+		return false
+	}
+	next := entry{rule: parseRule(after)}
+	switch {
+	case next.rule == nil || !next.identify():
+		a.fail(n, e, "what comes out is no rule")
+	case next.id() != e.id() || next.rev < e.rev:
+		a.fail(n, e, "it would change the rule's id, or lower its rev")
+	default:
+		a.modified[e] = next.rule
+		return true
+	}
+	return false
+}
+
+// enable leaves those commented out that have an enabled copy, or that the engine refuses.
+func (a *applier) enable() {
+	taken := a.shippedIDs()
+	var woken []*entry
+	for _, e := range a.all {
+		if e.on && !e.shipped {
+			if e.on = !taken[e.id()]; e.on {
+				taken[e.id()], woken = true, append(woken, e)
+			}
+		}
+	}
+	reasons := a.refused(woken)
+	for _, e := range woken {
+		if reason, bad := reasons[e]; bad {
+			a.fail(e.switched, e, reason)
+			e.on = false
+		}
+	}
+}
+
+func (a *applier) shippedIDs() map[[2]uint32]bool {
+	ids := map[[2]uint32]bool{}
+	for _, e := range a.all {
+		if e.shipped {
+			ids[e.id()] = true
+		}
+	}
+	return ids
+}
+
+// keepBits keeps the disabled rules running that change a bit which a running rule tests. One that its source has commented out is only brought back
+// for a rule that an override has enabled: what the source ships is otherwise left as it is.
+func (a *applier) keepBits() {
+	setters, taken := map[string][]*entry{}, a.shippedIDs()
+	var queue, woken []*entry
+	for _, e := range a.all {
+		if e.on {
+			taken[e.id()], queue = true, append(queue, e)
+			continue
+		}
+		changed, _ := bits(e.rule)
+		for _, name := range changed {
+			setters[name] = append(setters[name], e)
+		}
+	}
+	for i := 0; i < len(queue); i++ {
+		_, tested := bits(a.current(queue[i]))
+		for _, name := range tested {
+			for _, e := range setters[name] {
+				if e.silent || !e.shipped && (queue[i].shipped || taken[e.id()] || strings.HasSuffix(e.file, "deleted.rules")) {
+					continue
+				}
+				if e.silent, taken[e.id()], queue = true, true, append(queue, e); !e.shipped {
+					woken = append(woken, e)
+				}
+			}
+		}
+	}
+	for e := range a.refused(woken) {
+		e.silent = false
+	}
+}
+
+// text is the signature as it is compiled.
+func (a *applier) text(e *entry) string {
+	r := a.current(e)
+	if e.silent {
+		return rewrite(r, "alert", []string{"alert", "noalert", "tag", "filestore", "bypass"}, "noalert;")
+	}
+	var without, with []string
+	if e.level != 0 {
+		l := levels[a.changes[e.level-1].Value]
+		without, with = append(without, "priority", severityKey), append(with, "priority:"+l.priority+";", "metadata:"+severityKey+" "+l.severity+";")
+	}
+	if e.threshold != 0 {
+		without, with = append(without, "threshold", "detection_filter"), append(with, "threshold:"+a.changes[e.threshold-1].Value+";")
+	}
+	if with == nil {
+		return r.Text
+	}
+	return rewrite(r, r.Action.Text, without, with...)
+}
+
+func (a *applier) write(sources []signature.Source, effects map[Place]Effect) []signature.Source {
+	texts, copied := make([]strings.Builder, len(sources)), make([]int, len(sources))
+	for _, e := range a.all {
+		var deciding []int
+		for _, n := range append([]int{e.switched, e.level, e.threshold}, e.modifies...) {
+			if n != 0 {
+				deciding = append(deciding, n-1)
+			}
+		}
+		if deciding == nil && !e.silent {
+			continue
+		}
+		text := a.text(e)
+		effects[Place{e.source, e.line}] = Effect{On: e.on, Silent: e.silent, Text: text, Changes: deciding}
+		if e.silent && e.switched != 0 {
+			a.outcomes[e.switched-1].Kept++
+		}
+		if !e.on && !e.silent {
+			text = "# " + text
+		}
+		b := &texts[e.source]
+		b.WriteString(sources[e.source].Text[copied[e.source]:e.start])
+		b.WriteString(text + strings.Repeat("\n", e.lines-1))
+		copied[e.source] = e.end
+	}
+	out := slices.Clone(sources)
+	for i := range out {
+		if copied[i] > 0 {
+			texts[i].WriteString(out[i].Text[copied[i]:])
+			out[i].Text = texts[i].String()
+		}
+	}
+	return out
+}
+
+// ApplySigma applies changes to a set of Sigma rules that has not judged an event yet. It returns one outcome for each change.
+func ApplySigma(set *sigma.Set, changes []Change) []Outcome {
+	outcomes := make([]Outcome, len(changes))
+	set.Disable(func(r *sigma.Rule) bool {
+		switched := -1
+		for i := range changes {
+			c := &changes[i]
+			if c.selects.sigma == nil || !c.selects.sigma(r.Rule) {
+				continue
+			}
+			if outcomes[i].Matched++; c.Action == Level {
+				r.Level = c.Value
+			} else {
+				switched = i
+			}
+		}
+		off := switched >= 0 && changes[switched].Action == Disable
+		if off && r.Counted() && r.Window == nil {
+			outcomes[switched].Kept++
+		}
+		return off
+	})
+	return outcomes
+}
+
+// ForSigma tells whether the change is for Sigma rules.
+func (c Change) ForSigma() bool { return c.selects.sigma != nil }

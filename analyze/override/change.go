@@ -1,0 +1,292 @@
+package override
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/width"
+
+	"fengsui/analyze/signature"
+)
+
+// Actions of a change.
+const (
+	Disable   = "disable"
+	Enable    = "enable"
+	Level     = "level"
+	Threshold = "threshold"
+	Modify    = "modify"
+	Class     = "classification"
+)
+
+// Limits of one list. Patterns are tried on every rule, ids are looked up.
+const (
+	ChangesMax   = 20_000
+	PatternsMax  = 1000
+	lineBytesMax = 16 << 10
+)
+
+// Change is one override. Its selector is one of
+//
+//	2019401, 1:2019401, 1:2019401:3, 2019400-2019499   ids, also several with commas
+//	group:emerging-info, emerging-info.rules           the rule's file, with * and ?
+//	filename:rules/*info*                              the file's path
+//	classtype:misc-activity
+//	metadata:deployment Perimeter
+//	re:heartbleed                                      anywhere in the rule, in any case
+//	*                                                  every signature
+//	sigma:ID, sigma:*, sigma:re:TITLE, sigma:group:FOLDER, sigma:product:…, sigma:category:…, sigma:service:…, sigma:tag:…
+type Change struct {
+	Action   string
+	Selector string // of a classification: its name
+	Value    string // the level, the threshold, the pattern, or a classification's description and priority
+	With     string // what replaces the pattern
+	Note     string
+	Line     int
+
+	selects  selector
+	pattern  *regexp.Regexp
+	template string
+}
+
+// Problem is a line that is no override.
+type Problem struct {
+	Line   int
+	Reason string
+}
+
+// Error is "line N: reason".
+func (p Problem) Error() string { return fmt.Sprintf("line %d: %s", p.Line, p.Reason) }
+
+// levels gives for each level the priority, and the signature_severity that decides an alert's level. Never written.
+var levels = map[string]struct{ priority, severity string }{
+	"critical": {"1", "Critical"}, "high": {"1", "Major"}, "medium": {"2", "Minor"}, "low": {"3", "Informational"},
+}
+
+// chineseLevels are the console's words for them. Never written.
+var chineseLevels = map[string]string{"严重": "critical", "危急": "critical", "高危": "high", "中危": "medium", "低危": "low"}
+
+// Parse reads a list of overrides.
+func Parse(text string) ([]Change, []Problem) { return parseLines(text, ParseLine) }
+
+func parseLines(text string, parse func(string) (Change, error)) (changes []Change, problems []Problem) {
+	number, patterns := 0, 0
+	for line := range strings.Lines(strings.TrimPrefix(text, "\ufeff")) {
+		number++
+		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
+			continue
+		}
+		c, err := parse(line)
+		if err != nil {
+			problems = append(problems, Problem{number, err.Error()})
+		} else {
+			if c.Line = number; c.selects.matches != nil || c.selects.sigma != nil {
+				patterns++
+			}
+			changes = append(changes, c)
+		}
+		if len(changes)+len(problems) > ChangesMax || patterns > PatternsMax {
+			return nil, []Problem{{number, fmt.Sprintf("a list holds at most %d overrides, and %d of them may select by something else than single ids", ChangesMax, PatternsMax)}}
+		}
+	}
+	return changes, problems
+}
+
+// ParseLine reads one override.
+func ParseLine(line string) (Change, error) {
+	line = strings.TrimSpace(line)
+	if len(line) > lineBytesMax || strings.ContainsAny(line, "\n\r") {
+		return Change{}, fmt.Errorf("an override is one line of at most %d KiB", lineBytesMax>>10)
+	}
+	if strings.HasPrefix(line, "config") {
+		return parseClass(line)
+	}
+	words, note, err := split(line)
+	if err != nil {
+		return Change{}, err
+	}
+	return New(words, note)
+}
+
+// New makes an override of its words: the action, the selector, and what the action needs.
+func New(words []string, note string) (c Change, err error) {
+	if len(words) < 2 {
+		return c, errors.New("want an action and the rules that it is for, such as: disable 2019401")
+	}
+	if strings.ContainsAny(strings.Join(words, ""), "\n\r") {
+		return c, errors.New("an override is one line")
+	}
+	c = Change{Action: strings.ToLower(words[0]), Selector: words[1], Note: strings.Join(strings.Fields(note), " ")}
+	rest := words[2:]
+	switch c.Action {
+	case Disable, Enable:
+		c.Selector = strings.Join(words[1:], " ")
+	case Level:
+		word := strings.ToLower(strings.Join(rest, " "))
+		if c.Value = cmp.Or(chineseLevels[word], word); levels[c.Value].priority == "" {
+			return c, fmt.Errorf("the level is %.40q: want critical, high, medium or low", word)
+		}
+	case Threshold:
+		c.Value, err = thresholdOf(strings.Join(rest, " "))
+	case Modify:
+		if len(rest) != 2 {
+			return c, errors.New(`want: modify SELECTOR "PATTERN" "REPLACEMENT"`)
+		}
+		c.Value, c.With = rest[0], rest[1]
+		err = c.compileModify()
+	default:
+		return c, fmt.Errorf("the action is %.40q: want disable, enable, level, threshold or modify", words[0])
+	}
+	if err != nil {
+		return c, err
+	}
+	if c.selects, c.Selector, err = parseSelector(c.Selector); err != nil {
+		return c, err
+	}
+	if c.selects.sigma != nil && (c.Action == Threshold || c.Action == Modify) {
+		return c, fmt.Errorf("%s is for signatures; a Sigma rule is narrowed by a Sigma filter, and counted by a correlation", c.Action)
+	}
+	return c, nil
+}
+
+// thresholdOf has the engine judge a threshold, and writes it in one way.
+func thresholdOf(text string) (string, error) {
+	words := strings.Fields(strings.ReplaceAll(width.Narrow.String(text), ",", " "))
+	if len(words) != 8 || strings.ContainsAny(text, `;()\"`) {
+		return "", errors.New("want a threshold such as: type limit, track by_src, count 1, seconds 60")
+	}
+	var parts []string
+	for i := 0; i < len(words); i += 2 {
+		parts = append(parts, words[i]+" "+words[i+1])
+	}
+	text = strings.Join(parts, ", ")
+	_, refused := signature.Compile([]signature.Source{{Text: "alert tcp any any -> any any (threshold:" + text + "; sid:1;)"}}, signature.Options{})
+	if len(refused) > 0 {
+		return "", fmt.Errorf("threshold: %s", refused[0].Reason)
+	}
+	return text, nil
+}
+
+var (
+	escapedDollar = regexp.MustCompile(`\\+\$`)
+	templatePart  = regexp.MustCompile(`\\g<(\w+)>|\\(\d\d?)|\$\{(\d+)\}|\\*\$|\\\\`)
+)
+
+// compileModify takes the replacement as suricata-update does: groups are \1, \g<1> or ${1}, and any other $ is itself.
+func (c *Change) compileModify() (err error) {
+	if c.Value == "" {
+		return errors.New("the pattern is empty")
+	}
+	// Files in use write $HOME_NET with one to three backslashes.
+	if c.pattern, err = regexp.Compile(escapedDollar.ReplaceAllLiteralString(c.Value, `\$`)); err != nil {
+		return fmt.Errorf("the pattern (RE2 syntax): %w", err)
+	}
+	c.template = templatePart.ReplaceAllStringFunc(c.With, func(part string) string {
+		m := templatePart.FindStringSubmatch(part)
+		group := cmp.Or(m[1], m[2], m[3])
+		switch {
+		case part == `\\`:
+			return `\`
+		case group == "":
+			return "$$"
+		}
+		if n, isNumber := number(group); isNumber && int(n) > c.pattern.NumSubexp() || !isNumber && c.pattern.SubexpIndex(group) < 0 {
+			err = fmt.Errorf("the replacement names the group %s, which the pattern does not have", group)
+		}
+		return "${" + group + "}"
+	})
+	return err
+}
+
+// String is the change as a line of a list.
+func (c Change) String() string {
+	if c.Action == Class {
+		return "config classification: " + c.Selector + "," + c.Value
+	}
+	line := c.Action + " " + quote(c.Selector)
+	if c.Action == Modify {
+		line += " " + quote(c.Value) + " " + quote(c.With)
+	} else if c.Value != "" {
+		line += " " + c.Value
+	}
+	if c.Note != "" {
+		line += " # " + c.Note
+	}
+	return line
+}
+
+// Subject is equal for two changes of which the later leaves nothing of the earlier.
+func (c Change) Subject() string {
+	switch c.Action {
+	case Enable:
+		return Disable + "\n" + c.Selector
+	case Modify:
+		return Modify + "\n" + c.Selector + "\n" + c.Value
+	}
+	return c.Action + "\n" + c.Selector
+}
+
+func quote(word string) string {
+	if word != "" && !strings.ContainsAny(word, `"'\#`) && !strings.ContainsFunc(word, unicode.IsSpace) {
+		return word
+	}
+	if !strings.Contains(word, "'") {
+		return "'" + word + "'"
+	}
+	return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(word) + `"`
+}
+
+// split cuts a line into words as a shell does, but keeps a backslash that escapes nothing: it belongs to a regular expression.
+func split(line string) (words []string, note string, err error) {
+	var word strings.Builder
+	var open rune
+	begun, runes := false, []rune(line)
+	for i := 0; i < len(runes); i++ {
+		switch r := runes[i]; {
+		case open != 0 && r == open:
+			open = 0
+		case r == '\\' && open != '\'' && i+1 < len(runes) && (strings.ContainsRune(`\"`, runes[i+1]) || open == 0 && strings.ContainsRune(`' `, runes[i+1])):
+			i++
+			word.WriteRune(runes[i])
+			begun = true
+		case open != 0:
+			word.WriteRune(r)
+		case r == '"' || r == '\'':
+			open, begun = r, true
+		case r == '#' && !begun:
+			return words, string(runes[i+1:]), nil
+		case !unicode.IsSpace(r):
+			word.WriteRune(r)
+			begun = true
+		case begun:
+			words, begun = append(words, word.String()), false
+			word.Reset()
+		}
+	}
+	if open != 0 {
+		return nil, "", fmt.Errorf("the quote %c is not closed", open)
+	}
+	if begun {
+		words = append(words, word.String())
+	}
+	return words, "", nil
+}
+
+// Naming returns a test for the changes that a text names: a whole line, an action with its selector, or a selector alone.
+func Naming(text string) func(Change) bool {
+	if whole, err := ParseLine(text); err == nil {
+		return func(c Change) bool { return c.Action == whole.Action && c.Subject() == whole.Subject() }
+	}
+	action, selector, _ := strings.Cut(strings.TrimSpace(text), " ")
+	if action != Level && action != Threshold && action != Modify && action != Class {
+		action, selector = "", text
+	}
+	if _, stored, err := parseSelector(selector); err == nil {
+		selector = stored
+	}
+	return func(c Change) bool { return c.Selector == selector && (action == "" || c.Action == action) }
+}

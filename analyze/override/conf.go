@@ -1,0 +1,147 @@
+package override
+
+import (
+	"errors"
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"golang.org/x/text/width"
+
+	"fengsui/analyze/signature"
+)
+
+// confKinds are suricata-update's files and Suricata's classification.config, in the order in which they are applied. Never written.
+var confKinds = []string{Class, Disable, Enable, Modify}
+
+// ConfKind tells by its name which of these a file is, such as disable.conf or local-enable.conf; "" for any other.
+func ConfKind(name string) string {
+	base := strings.ToLower(path.Base(strings.ReplaceAll(name, `\`, "/")))
+	if !strings.Contains(base, ".conf") {
+		return ""
+	}
+	for _, kind := range confKinds {
+		if strings.Contains(base, kind) {
+			return kind
+		}
+	}
+	return ""
+}
+
+// ConfOrder is the place of a file among others that are read together; a list in our own form comes last.
+func ConfOrder(name string) int {
+	if i := slices.Index(confKinds, ConfKind(name)); i >= 0 {
+		return i
+	}
+	return len(confKinds)
+}
+
+// ParseFile reads disable.conf, enable.conf, modify.conf or classification.config, and a file of any other name as a list of overrides.
+func ParseFile(name, text string) ([]Change, []Problem) {
+	switch kind := ConfKind(name); kind {
+	case Class:
+		return parseLines(text, parseClass)
+	case Modify:
+		return parseLines(text, parseModify)
+	case Disable, Enable:
+		return parseLines(text, func(line string) (Change, error) {
+			selector, note := line, ""
+			if at := trailingNote.FindStringIndex(line); at != nil {
+				selector, note = line[:at[0]], line[at[1]:]
+			}
+			return New([]string{kind, selector}, note)
+		})
+	}
+	return Parse(text)
+}
+
+var trailingNote = regexp.MustCompile(`[\s\x{3000}]#`)
+
+// parseModify reads `SELECTOR "FROM" "TO"`, Oinkmaster's `modifysid SELECTOR "FROM" | "TO"`, and `metadata-add SELECTOR KEY VALUE`.
+func parseModify(line string) (Change, error) {
+	words, note, err := split(line)
+	switch {
+	case err != nil:
+		return Change{}, err
+	case len(words) == 5 && words[0] == "modifysid" && words[3] == "|":
+		words = []string{words[1], words[2], words[4]}
+	case len(words) == 4 && words[0] == "metadata-add":
+		words = []string{words[1], `(?P<` + groupName(words[2]) + `>;)\s*\)$`, "; metadata:" + words[2] + " " + words[3] + ";)"}
+	case len(words) != 3:
+		return Change{}, errors.New(`want: SELECTOR "PATTERN" "REPLACEMENT"`)
+	}
+	return New(append([]string{Modify}, words...), note)
+}
+
+// groupName makes the patterns that add different keys differ, so that one does not replace the other in a list.
+func groupName(key string) string { return "add_" + notWord.ReplaceAllString(key, "_") }
+
+var (
+	notWord   = regexp.MustCompile(`\W`)
+	classLine = regexp.MustCompile(`^config\s+classification\s*[:：]\s*([\w-]+)\s*[,，]\s*(.+?)\s*[,，]\s*([0-9０-９]+)\s*(#.*)?$`)
+)
+
+func parseClass(line string) (Change, error) {
+	m := classLine.FindStringSubmatch(line)
+	if m == nil {
+		return Change{}, errors.New("want: config classification: NAME,DESCRIPTION,PRIORITY")
+	}
+	priority, ok := number(width.Narrow.String(m[3]))
+	if !ok || priority < 1 || priority > 255 {
+		return Change{}, fmt.Errorf("the priority is %.20s: want 1 to 255", m[3])
+	}
+	return Change{Action: Class, Selector: strings.ToLower(m[1]), Value: fmt.Sprintf("%s,%d", m[2], priority)}, nil
+}
+
+// classMark begins a line of a rule set that defines a classtype. For Suricata, and for versions that do not know it, it is a comment.
+const classMark = "#@"
+
+// ClassLines writes a classification.config as lines of a rule set.
+func ClassLines(text string) (string, []Problem) {
+	changes, problems := parseLines(text, parseClass)
+	var b strings.Builder
+	for _, c := range changes {
+		b.WriteString(classMark + c.String() + "\n")
+	}
+	return b.String(), problems
+}
+
+// Classes gathers the classtypes that rule sets define, then those of the changes; nil when there are none.
+func Classes(sources []signature.Source, changes []Change) (classes map[string]signature.Class) {
+	add := func(c Change) {
+		i := strings.LastIndexByte(c.Value, ',')
+		priority, _ := number(c.Value[i+1:])
+		if classes == nil {
+			classes = map[string]signature.Class{}
+		}
+		classes[c.Selector] = signature.Class{Text: c.Value[:i], Priority: int(priority)}
+	}
+	for _, s := range sources {
+		for line := range strings.Lines(s.Text) {
+			if rest, ok := strings.CutPrefix(line, classMark); ok {
+				if c, err := parseClass(strings.TrimSpace(rest)); err == nil {
+					add(c)
+				}
+			}
+		}
+	}
+	for _, c := range changes {
+		if c.Action == Class {
+			add(c)
+		}
+	}
+	return classes
+}
+
+// UnknownClasses lists the classtypes of a set that nothing defines. Their rules have priority 3, unless they give their own.
+func UnknownClasses(set *signature.Set) (names []string) {
+	set.Rules(func(m *signature.Meta) {
+		if m.Class != "" && strings.EqualFold(m.Category, m.Class) { // the engine gives such a class its name for a description
+			names = append(names, m.Class)
+		}
+	})
+	slices.Sort(names)
+	return slices.Compact(names)
+}

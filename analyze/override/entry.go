@@ -1,0 +1,161 @@
+package override
+
+import (
+	"slices"
+	"strings"
+
+	"fengsui/analyze/signature/rule"
+)
+
+// entry is one signature of a source, enabled or commented out.
+type entry struct {
+	rule          *rule.Rule
+	source        int
+	line, lines   int // where it begins, and how many it takes
+	start, end    int // in the source's text, without the last line break
+	file          string
+	gid, sid, rev uint32
+	lower         string
+
+	shipped bool // enabled in the source
+	on      bool
+	silent  bool // disabled, and kept for the bits that it sets
+
+	// Numbers of the changes that decide about it, from 1.
+	switched, level, threshold int
+	modifies                   []int
+}
+
+func (e *entry) option(name string) string {
+	value, _ := e.rule.First(name)
+	return rule.Unquote(value)
+}
+
+func (e *entry) lowered() string {
+	if e.lower == "" {
+		e.lower = strings.ToLower(e.rule.Text)
+	}
+	return e.lower
+}
+
+func (e *entry) id() [2]uint32 { return [2]uint32{e.gid, e.sid} }
+
+// parseRule returns nil for what is not one rule.
+func parseRule(text string) (parsed *rule.Rule) {
+	rule.Read("", text, func(r *rule.Rule) { parsed = r }, func(*rule.Problem) {})
+	return parsed
+}
+
+// FileLine is the comment that tells from which file the rules behind it are.
+func FileLine(name string) string {
+	if !strings.HasSuffix(name, ".rules") {
+		name += ".rules"
+	}
+	return "# " + strings.Join(strings.Fields(strings.ToValidUTF8(name, "_")), "_") + "\n"
+}
+
+// FileOf reads a FileLine, without the name of the archive.
+func FileOf(line string) (string, bool) {
+	name, ok := strings.CutPrefix(line, "# ")
+	if !ok || !strings.HasSuffix(name, ".rules") || strings.ContainsAny(name, " \t") || strings.Contains(name, "://") {
+		return "", false
+	}
+	return name[strings.LastIndexByte(name, ':')+1:], true
+}
+
+// entries lists the signatures of a text. Lines are joined as rule.Read joins them.
+func entries(source int, file, text string) (list []*entry) {
+	for at, line := 0, 1; at < len(text); {
+		e := entry{source: source, line: line, start: at}
+		var joined string
+		for more := true; more; {
+			raw, _, _ := strings.Cut(text[at:], "\n")
+			e.end, at, e.lines = at+len(raw), min(at+len(raw)+1, len(text)), e.lines+1
+			part := strings.TrimRight(raw, " \t\r\f\v")
+			comment := joined == "" && strings.HasPrefix(strings.TrimLeft(part, " \t"), "#")
+			if more = !comment && strings.HasSuffix(part, `\`) && at < len(text) && len(joined) < 64<<10; more {
+				part = part[:len(part)-1]
+			}
+			joined += part
+		}
+		line += e.lines
+		if name, ok := FileOf(joined); ok {
+			file = name
+		}
+		joined = strings.TrimSpace(joined)
+		if !strings.HasSuffix(joined, ")") {
+			continue
+		}
+		if e.rule = parseRule(strings.TrimLeft(joined, "# \t")); e.rule != nil && e.identify() {
+			e.file, e.shipped = file, joined[0] != '#'
+			e.on = e.shipped
+			list = append(list, &e)
+		}
+	}
+	return list
+}
+
+func (e *entry) identify() (ok bool) {
+	if e.gid, ok = number(e.option("gid")); !ok {
+		e.gid = 1
+	}
+	e.rev, _ = number(e.option("rev"))
+	e.sid, ok = number(e.option("sid"))
+	return ok
+}
+
+// bits lists the flowbits, xbits, hostbits and flowints that a rule changes, and those that it tests.
+func bits(r *rule.Rule) (changed, tested []string) {
+	for _, o := range r.Options {
+		if o.Name != "flowbits" && o.Name != "xbits" && o.Name != "hostbits" && o.Name != "flowint" {
+			continue
+		}
+		words := strings.Split(o.Value, ",")
+		if len(words) < 2 {
+			continue
+		}
+		verb, names, space := words[0], words[1], strings.Replace(o.Name, "hostbits", "xbits", 1)
+		if o.Name == "flowint" {
+			verb, names = names, verb
+		}
+		into := &tested
+		if slices.Contains([]string{"set", "unset", "toggle", "=", "+", "-"}, strings.ToLower(strings.TrimSpace(verb))) {
+			into = &changed
+		}
+		for name := range strings.SplitSeq(names, "|") {
+			*into = append(*into, space+" "+strings.TrimSpace(name))
+		}
+	}
+	return changed, tested
+}
+
+// rewrite writes a rule with another action, without some options and with others at its end.
+func rewrite(r *rule.Rule, action string, without []string, with ...string) string {
+	var b strings.Builder
+	arrow := [...]string{rule.OneWay: "->", rule.BothWays: "<>", rule.BothInTransaction: "=>"}[r.Direction]
+	b.WriteString(strings.Join([]string{action, r.Proto.Text, r.Src.Text, r.SrcPorts.Text, arrow, r.Dst.Text, r.DstPorts.Text, "("}, " "))
+	for _, o := range r.Options {
+		if o.Name == "metadata" && slices.Contains(without, severityKey) {
+			items := strings.Split(rule.Unquote(o.Value), ",")
+			items = slices.DeleteFunc(items, func(item string) bool { return strings.HasPrefix(strings.TrimSpace(item), severityKey+" ") })
+			if o.Value = strings.TrimSpace(strings.Join(items, ",")); o.Value == "" {
+				continue
+			}
+		}
+		if slices.Contains(without, o.Name) {
+			continue
+		}
+		b.WriteString(o.Name)
+		if o.HasValue {
+			b.WriteString(":" + o.Value)
+		}
+		if strings.HasSuffix(o.Value, `\`) { // it would escape the semicolon
+			b.WriteByte(' ')
+		}
+		b.WriteString("; ")
+	}
+	return b.String() + strings.Join(with, " ") + ")"
+}
+
+// severityKey is the metadata that decides the level of an alert.
+const severityKey = "signature_severity"

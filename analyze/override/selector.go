@@ -1,0 +1,236 @@
+package override
+
+import (
+	"errors"
+	"fmt"
+	"path"
+	"regexp"
+	"regexp/syntax"
+	"slices"
+	"strconv"
+	"strings"
+
+	"golang.org/x/text/width"
+
+	sigmarule "fengsui/analyze/sigma/rule"
+)
+
+// selector has one of its fields set.
+type selector struct {
+	ids     []idRange // single ids, which are looked up
+	matches func(*entry) bool
+	sigma   func(*sigmarule.Rule) bool
+}
+
+type idRange struct{ gid, first, last, rev uint32 }
+
+func (r idRange) holds(e *entry) bool {
+	return e.gid == r.gid && e.sid >= r.first && e.sid <= r.last && (r.rev == 0 || e.rev == r.rev)
+}
+
+var uuidForm = regexp.MustCompile(`^(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
+
+// parseSelector also returns the selector as it is stored.
+func parseSelector(text string) (s selector, stored string, err error) {
+	text = strings.TrimSpace(text)
+	if uuidForm.MatchString(text) {
+		text = "sigma:" + text
+	}
+	if ids, stored, ok := parseIDs(text); ok {
+		if slices.ContainsFunc(ids, func(r idRange) bool { return r.first != r.last }) {
+			return selector{matches: func(e *entry) bool { return slices.ContainsFunc(ids, func(r idRange) bool { return r.holds(e) }) }}, stored, nil
+		}
+		return selector{ids: ids}, stored, nil
+	}
+	by, value := cutSelector(text)
+	stored = by + ":" + value
+	switch {
+	case text == "*":
+		return selector{matches: func(*entry) bool { return true }}, text, nil
+	case by == "re" && value != "":
+		s.matches, err = textMatcher(value)
+	case by == "sigma" && value != "":
+		s.sigma, err = sigmaMatcher(value)
+	case by == "filename" && value != "":
+		s.matches, err = fileMatcher(value, func(file string) []string { return []string{file} })
+	case by == "group" && value != "":
+		s.matches, err = fileMatcher(value, groupNames)
+	case (by == "classtype" || by == "class") && value != "":
+		s.matches, stored = func(e *entry) bool { return strings.EqualFold(e.option("classtype"), value) }, "classtype:"+value
+	case by == "metadata" && len(strings.Fields(value)) >= 2:
+		s.matches = metadataMatcher(value)
+	case strings.HasSuffix(text, ".rules") && value == "":
+		s.matches, err = fileMatcher(text, groupNames)
+		stored = text
+	default:
+		err = fmt.Errorf("%.80q selects no rules: want ids such as 2019401, group:FILE, classtype:NAME, metadata:KEY VALUE, re:PATTERN, sigma:ID or *", text)
+	}
+	return s, stored, err
+}
+
+// cutSelector cuts at the first colon, which may be a Chinese one.
+func cutSelector(text string) (by, value string) {
+	i := strings.IndexAny(text, ":：")
+	if i < 0 {
+		return text, ""
+	}
+	value, ascii := strings.CutPrefix(text[i:], ":")
+	if !ascii {
+		value = strings.TrimPrefix(value, "：")
+	}
+	return strings.ToLower(strings.TrimSpace(text[:i])), strings.TrimSpace(value)
+}
+
+func number(text string) (uint32, bool) {
+	n, err := strconv.ParseUint(strings.TrimSpace(text), 10, 32)
+	return uint32(n), err == nil
+}
+
+// parseIDs reads [gid:]sid[:rev] and [gid:]sid-[gid:]sid, with commas between them.
+func parseIDs(text string) (ids []idRange, stored string, ok bool) {
+	var written []string
+	text = strings.NewReplacer(": ", ":", " :", ":", " - ", "-").Replace(width.Narrow.String(strings.ReplaceAll(text, "、", ",")))
+	for _, item := range strings.Fields(strings.ReplaceAll(text, ",", " ")) {
+		item = strings.TrimPrefix(item, "sid:")
+		from, to, isRange := strings.Cut(item, "-")
+		r, ok := parseID(from)
+		if isRange && ok {
+			var end idRange
+			end, ok = parseID(to)
+			r.last, ok = end.first, ok && end.first >= r.first && r.rev == 0
+		}
+		if !ok {
+			return nil, "", false
+		}
+		if r.gid == 1 && r.rev == 0 && !isRange {
+			item = strconv.FormatUint(uint64(r.first), 10)
+		}
+		ids, written = append(ids, r), append(written, item)
+	}
+	return ids, strings.Join(written, ","), len(ids) > 0
+}
+
+func parseID(text string) (r idRange, ok bool) {
+	parts := strings.Split(text, ":")
+	if len(parts) == 1 {
+		parts = []string{"1", parts[0]}
+	}
+	if len(parts) > 3 {
+		return r, false
+	}
+	for i, part := range parts {
+		if *[]*uint32{&r.gid, &r.first, &r.rev}[i], ok = number(part); !ok {
+			return r, false
+		}
+	}
+	r.last = r.first
+	return r, true
+}
+
+func textMatcher(pattern string) (func(*entry) bool, error) {
+	re, err := regexp.Compile("(?i)" + pattern)
+	if err != nil {
+		return nil, fmt.Errorf("re (RE2 syntax): %w", err)
+	}
+	needed := neededText(pattern)
+	return func(e *entry) bool { return strings.Contains(e.lowered(), needed) && re.MatchString(e.rule.Text) }, nil
+}
+
+// neededText is a text that every match holds, in lower case. Looking for it first spares most rules the regular expression.
+func neededText(pattern string) (longest string) {
+	tree, err := syntax.Parse(pattern, syntax.Perl)
+	if err != nil {
+		return ""
+	}
+	parts := []*syntax.Regexp{tree}
+	if tree.Op == syntax.OpConcat {
+		parts = tree.Sub
+	}
+	for _, p := range parts {
+		if p.Op == syntax.OpLiteral && len(string(p.Rune)) > len(longest) {
+			longest = string(p.Rune)
+		}
+	}
+	return strings.ToLower(longest)
+}
+
+// glob compiles a pattern as fnmatch reads it: * also passes slashes.
+func glob(pattern string) (*regexp.Regexp, error) {
+	expr := strings.NewReplacer(`\*`, ".*", `\?`, ".", `\[!`, "[^", `\[`, "[", `\]`, "]").Replace(regexp.QuoteMeta(pattern))
+	re, err := regexp.Compile("(?i)^" + expr + "$")
+	if err != nil {
+		return nil, fmt.Errorf("%.80q is no pattern of names", pattern)
+	}
+	return re, nil
+}
+
+func groupNames(file string) []string {
+	base := path.Base(file)
+	return []string{base, strings.TrimSuffix(base, path.Ext(base))}
+}
+
+func fileMatcher(pattern string, names func(file string) []string) (func(*entry) bool, error) {
+	re, err := glob(pattern)
+	return func(e *entry) bool { return slices.ContainsFunc(names(e.file), re.MatchString) }, err
+}
+
+func metadataMatcher(pair string) func(*entry) bool {
+	pair = strings.Join(strings.Fields(pair), " ")
+	return func(e *entry) bool {
+		for _, o := range e.rule.Options {
+			if o.Name != "metadata" {
+				continue
+			}
+			for item := range strings.SplitSeq(strings.Trim(o.Value, `"`), ",") {
+				if strings.EqualFold(strings.TrimSpace(item), pair) {
+					return true
+				}
+			}
+		}
+		return false
+	}
+}
+
+func sigmaMatcher(text string) (func(*sigmarule.Rule) bool, error) {
+	by, value := cutSelector(text)
+	if by == "re" {
+		re, err := regexp.Compile("(?i)" + value)
+		if err != nil {
+			return nil, fmt.Errorf("re (RE2 syntax): %w", err)
+		}
+		return func(r *sigmarule.Rule) bool { return re.MatchString(r.Title) }, nil
+	}
+	names, known := map[string]func(*sigmarule.Rule) []string{
+		"product":  func(r *sigmarule.Rule) []string { return []string{r.Source.Product} },
+		"category": func(r *sigmarule.Rule) []string { return []string{r.Source.Category} },
+		"service":  func(r *sigmarule.Rule) []string { return []string{r.Source.Service} },
+		"status":   func(r *sigmarule.Rule) []string { return []string{r.Status} },
+		"tag":      func(r *sigmarule.Rule) []string { return r.Tags },
+		"group":    sigmaGroups,
+	}[by]
+	if !known {
+		names, value = func(r *sigmarule.Rule) []string { return []string{r.ID, r.Name, r.Title} }, text
+	}
+	if value == "" {
+		return nil, errors.New("sigma:" + by + " needs a value, such as sigma:product:windows")
+	}
+	re, err := glob(value)
+	return func(r *sigmarule.Rule) bool {
+		return slices.ContainsFunc(names(r), func(name string) bool { return name != "" && re.MatchString(name) })
+	}, err
+}
+
+// sigmaGroups lists the folders of a rule, each alone and with those around it, and its file.
+func sigmaGroups(r *sigmarule.Rule) []string {
+	file := r.File
+	if _, inner, ok := strings.Cut(file, ": "); ok { // behind the name of its document
+		file = inner
+	}
+	names, parts := groupNames(file), strings.Split(path.Dir(file), "/")
+	for i := range parts {
+		for j := i + 1; j <= len(parts); j++ {
+			names = append(names, strings.Join(parts[i:j], "/"))
+		}
+	}
+	return names
+}
