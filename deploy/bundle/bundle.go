@@ -84,25 +84,31 @@ func Open(r io.ReaderAt, size int64, trusted []string) (*Bundle, error) {
 }
 
 func readHead(r io.Reader) (*Bundle, int64, error) {
+	b := &Bundle{}
+	signer, size, err := readFrame(r, label, &b.Manifest, &b.Key)
+	b.Signer = signer
+	return b, size, err
+}
+
+// readFrame reads the manifest in front of a file, and checks its signature by the key that it names.
+func readFrame(r io.Reader, label gmcrypto.Label, into any, keyField *[]byte) (signer gmcrypto.Fingerprint, size int64, err error) {
 	var prefix struct{ Magic, Length uint32 }
 	if err := binary.Read(r, binary.LittleEndian, &prefix); err != nil || prefix.Magic != magic || prefix.Length > headBytesMax {
-		return nil, 0, errors.New("it does not begin with a manifest")
+		return signer, 0, errors.New("it does not begin with a manifest")
 	}
 	head := make([]byte, prefix.Length)
 	if _, err := io.ReadFull(r, head); err != nil {
-		return nil, 0, err
+		return signer, 0, err
 	}
 	manifest, signature, _ := bytes.Cut(head, []byte("\n"))
-	b := &Bundle{}
-	if err := json.Unmarshal(manifest, &b.Manifest); err != nil {
-		return nil, 0, err
+	if err := json.Unmarshal(manifest, into); err != nil {
+		return signer, 0, err
 	}
-	key, err := gmcrypto.ParsePublicKey(b.Key)
+	key, err := gmcrypto.ParsePublicKey(*keyField)
 	if err != nil {
-		return nil, 0, err
+		return signer, 0, err
 	}
-	b.Signer = key.Fingerprint()
-	return b, prefixBytes + int64(len(head)), key.Verify(label, manifest, signature)
+	return key.Fingerprint(), prefixBytes + int64(len(head)), key.Verify(label, manifest, signature)
 }
 
 // Program unpacks the program, which is the archive's first file.

@@ -51,10 +51,15 @@ func Make(c Content, key *gmcrypto.PrivateKey) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("pack the bundle: %w", err)
 	}
-	manifest, err := json.Marshal(Manifest{
+	return frame(key, label, archive, Manifest{
 		Format: format, Version: c.Version, Arch: c.Arch, Key: key.Public().Bytes(),
 		ProgramBytes: int64(len(c.Program)), Bytes: int64(len(archive)), Digest: gmcrypto.SM3(archive),
 	})
+}
+
+// frame puts the signed manifest in front of an archive.
+func frame(key *gmcrypto.PrivateKey, label gmcrypto.Label, archive []byte, fields any) ([]byte, error) {
+	manifest, err := json.Marshal(fields)
 	if err != nil {
 		return nil, fmt.Errorf("write the manifest: %w", err)
 	}
