@@ -13,6 +13,7 @@ import (
 	"fengsui/analyze/builtin/catalog"
 	"fengsui/analyze/engine"
 	"fengsui/analyze/intel"
+	"fengsui/analyze/override"
 	"fengsui/analyze/sigma"
 	"fengsui/analyze/sigma/rule"
 	"fengsui/analyze/signature"
@@ -155,8 +156,9 @@ func (b signatureBuilder) Build(docs []policy.Document) (func(context.Context) (
 	return b.signatureSet.build(sources, byName)
 }
 
-func (r *ruleBook) compileSignatures(sources []signature.Source) (*signature.Set, []ruleRefusal) {
-	set, refusals := signature.Compile(sources, r.options())
+func (r *ruleBook) compileSignatures(sources []signature.Source, overrides []override.Change) (*signature.Set, []ruleRefusal) {
+	changed := override.Apply(sources, r.options(), overrides)
+	set, refusals := signature.Compile(changed.Sources, changed.Options)
 	var list []ruleRefusal
 	for _, f := range refusals {
 		text := fmt.Sprintf("line %d", f.Line)
@@ -198,8 +200,9 @@ func (b sigmaBuilder) Build(docs []policy.Document) (func(context.Context) (int,
 	return b.sigmaSet.build(files, byName)
 }
 
-func (r *ruleBook) compileSigma(files []sigma.File) (*sigma.Set, []ruleRefusal) {
+func (r *ruleBook) compileSigma(files []sigma.File, overrides []override.Change) (*sigma.Set, []ruleRefusal) {
 	set, refused := sigma.Compile(files, rule.Options{Values: r.values})
+	override.ApplySigma(set, overrides)
 	var list []ruleRefusal
 	for _, e := range refused {
 		_, reason, _ := strings.Cut(e.Error(), ": ") // without the document's name, which the verdict has

@@ -6,17 +6,19 @@ import (
 	"slices"
 	"sync"
 
+	"fengsui/analyze/override"
 	"fengsui/node/policy"
 )
 
-// layered is a rule set that is compiled from issued documents and built-in rules together, each of which changes on its own.
+// layered is a rule set that is compiled from issued documents and built-in rules together, with local overrides. Each of the three changes on its own.
 type layered[File, Set any] struct {
-	compile func([]File) (Set, []ruleRefusal)
+	compile func([]File, []override.Change) (Set, []ruleRefusal)
 	install func(Set) (size int)
 
-	mu              sync.Mutex // held from compiling to installing, so that the last set installed has the newest of both
+	mu              sync.Mutex // held from compiling to installing, so that the last set installed has the newest of all
 	issued, builtin []File
-	changes         int // of builtin
+	overrides       []override.Change
+	changes         int // of builtin and overrides
 }
 
 // ruleRefusal is a rule that was left out of a set.
@@ -25,10 +27,13 @@ type ruleRefusal struct{ file, reason string }
 // build is policy.Builder's Build. A built-in rule that is refused, because an issued one has its id, refuses no document.
 func (l *layered[File, Set]) build(issued []File, documents map[string]policy.Key) (func(context.Context) (int, error), map[policy.Key]string) {
 	l.mu.Lock()
-	builtin, changes := l.builtin, l.changes
+	builtin, overrides, changes := l.builtin, l.overrides, l.changes
 	l.mu.Unlock()
 
-	set, refusals := l.compile(slices.Concat(issued, builtin))
+	set, refusals := l.compile(slices.Concat(issued, builtin), overrides)
+	if len(overrides) > 0 { // a document is judged without them: they may be taken back, and differ from site to site
+		_, refusals = l.compile(slices.Concat(issued, builtin), nil)
+	}
 	reasons := map[policy.Key][]string{}
 	for _, r := range refusals {
 		if key, ok := documents[r.file]; ok {
@@ -55,8 +60,25 @@ func (l *layered[File, Set]) setBuiltin(files []File) {
 	}
 }
 
+// setOverrides compiles the set again with other overrides.
+func (l *layered[File, Set]) setOverrides(list []override.Change) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !slices.EqualFunc(list, l.overrides, func(a, b override.Change) bool { return a.String() == b.String() }) {
+		l.overrides, l.changes = list, l.changes+1
+		l.recompile()
+	}
+}
+
+// layers returns what is in force beside the documents. The caller must not change it.
+func (l *layered[File, Set]) layers() ([]File, []override.Change) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.builtin, l.overrides
+}
+
 // recompile is called with mu held.
 func (l *layered[File, Set]) recompile() (size int) {
-	set, _ := l.compile(slices.Concat(l.issued, l.builtin)) // the documents in force were accepted before
+	set, _ := l.compile(slices.Concat(l.issued, l.builtin), l.overrides) // the documents in force were accepted before
 	return l.install(set)
 }

@@ -55,6 +55,7 @@ import (
 	"fengsui/node/soc/report"
 	"fengsui/node/soc/specimens"
 	"fengsui/node/soc/user"
+	"fengsui/node/updates"
 	"fengsui/node/watch/systems"
 	"fengsui/node/website"
 )
@@ -96,6 +97,7 @@ type Node struct {
 	detect   *detection           // engine, documents, enforcement: wire_analyze.go
 	websites *website.Watcher     // rounds over websites: wire_websites.go
 	packs    *packBook            // what logs mean: wire_logs.go
+	updates  *updates.Service     // rule updates: wire_updates.go
 	intel    *intel.Library       // threat intelligence: wire_intel.go
 	sensor   *sensor.Sensor       // sources and replays: wire_capture.go
 	evidence *evidence.Store      // packets behind alerts

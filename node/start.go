@@ -63,6 +63,7 @@ func open(cfg *config.Config, opt Options) (*Node, error) {
 		{"open detection", n.openDetection},           // it puts the documents of all those into force
 		{"look for weaknesses", n.tapWeaknesses},      //
 		{"open the library", n.openIntel},             // it detects
+		{"open rule updates", n.openUpdates},          // they fill the library
 		{"open the inputs of logs", n.openLogs},       //
 		{"open sources and inputs", n.attachSettings}, //
 		{"let platforms in", n.openPlatforms},         // they stand in the tree

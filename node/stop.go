@@ -38,6 +38,7 @@ func (n *Node) stages() []stage {
 		{name: "documents", budget: 10 * time.Second, run: n.detect.keeper.Run, again: true, close: n.detect.close, why: "detection keeps its rules until the last packet"},
 		{name: "built-in detection", budget: time.Second, run: n.detect.builtin.Run, again: true, why: "it issues a document"},
 		{name: "library", budget: 10 * time.Second, run: n.intel.Run, again: true, why: "it proposes, and shelves the last sightings"},
+		{name: "updates", budget: 10 * time.Second, run: n.updates.Run, again: true, why: "it issues documents, and fills the library"},
 		{name: "files", budget: 3 * time.Second, run: n.specimens.Run, again: true, why: "it raises alerts"},
 		{name: "assets", budget: 4 * time.Second, run: n.assets.Run, again: true, why: "what the last flows showed is still entered"},
 		{name: "hosts", budget: 3 * time.Second, run: n.hosts.Run, again: true, why: "it proposes, and raises alerts"},

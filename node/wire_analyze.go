@@ -70,6 +70,7 @@ func openDetection(n *Node) (*detection, error) {
 	d.builtin = d.openBuiltin()
 	d.applier = policy.New(map[string]policy.Builder{
 		policy.KindBuiltin:    d.builtin,
+		policy.KindOverrides:  overridesBuilder{d},
 		policy.KindRuleset:    d.rules.signatures(),
 		policy.KindSigma:      d.rules.sigmaRules(),
 		policy.KindScenario:   watch.Scenarios{Book: d.watch},

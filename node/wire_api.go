@@ -53,6 +53,7 @@ func (n *Node) ports() api.Ports {
 		Hosts:    n.hosts,
 		Office:   n.office,
 		Assets:   n.assets, Clouds: n.clouds,
+		Updates:  n.updates,
 		Rollouts: n.rollouts(), Questions: queryPort{n},
 		Builtin: n.detect.builtin, Editing: n.editor(), Trials: n.detect.bench, Doctor: n.doctor, Feeds: n.feeds.Feeds, Platforms: n.foreign,
 	}

@@ -17,12 +17,16 @@ import (
 type policiesPort struct{ n *Node }
 
 func (n *Node) editor() *edit.Editor {
-	return &edit.Editor{Desk: n.rollouts(), Bench: n.detect.bench, Issue: policiesPort{n}.Issue}
+	return &edit.Editor{Desk: n.rollouts(), Bench: n.detect.bench, Issue: policiesPort{n}.Issue, Builtin: n.detect.rules.builtinRules, Values: n.detect.rules.values}
 }
 
 // Issue signs and commits a document.
 func (p policiesPort) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, error) {
 	if err := editable(r.Kind, r.Name); err != nil {
+		return api.Policy{}, err
+	}
+	skipped, err := p.n.editor().Unpack(ctx, &r)
+	if err != nil {
 		return api.Policy{}, err
 	}
 	if !r.Empty && policy.Empty(r.Body) {
@@ -42,7 +46,9 @@ func (p policiesPort) Issue(ctx context.Context, r api.PolicyRequest) (api.Polic
 	if err := p.n.editor().Guard(r); err != nil {
 		return api.Policy{}, err
 	}
-	return p.n.rollouts().Issue(ctx, r)
+	issued, err := p.n.rollouts().Issue(ctx, r)
+	issued.Skipped = skipped
+	return issued, err
 }
 
 // editable refuses the documents that people do not issue by hand.

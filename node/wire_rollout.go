@@ -109,6 +109,7 @@ func (d *detection) benchFor(kind string) keeper.Bench {
 	book.home.Store(d.rules.home.Load())
 	switch kind {
 	case policy.KindRuleset:
+		_, book.signatureSet.overrides = d.rules.signatureSet.layers()
 		return keeper.Bench{Builder: book.signatures(), Worker: book.worker, Cost: func(ctx context.Context) (uint64, error) { return trial.Cost(ctx, book.rules) }}
 	case policy.KindIndicators:
 		return keeper.Bench{Builder: book.indicators(), Worker: book.worker}

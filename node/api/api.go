@@ -280,6 +280,9 @@ type PolicyRequest struct {
 	Terms   PolicyTerms  `json:"terms,omitzero"`
 	Rollout *RolloutPlan `json:"rollout,omitempty"` // absent: everywhere at once
 	Force   bool         `json:"force,omitempty"`   // sign it though this node would refuse it, or it is over the cost limit
+
+	Files       []PolicyFile `json:"files,omitempty" maxItems:"2000" doc:"instead of a body: files and archives, which become one"`
+	SkipRefused bool         `json:"skip_refused,omitempty" doc:"leave out the signatures and Sigma rules that the engine refuses"`
 }
 
 // Policy is one document as the ledger of the answering site has it.
@@ -300,6 +303,8 @@ type Policy struct {
 	Withdrawn bool        `json:"withdrawn,omitempty"`
 	Rollout   *Rollout    `json:"rollout,omitempty"` // of this version, or the one that it has cut short
 	Hold      *PolicyAct  `json:"hold,omitempty"`    // at the answering site
+
+	Skipped *SkippedRules `json:"skipped,omitempty" doc:"only in the answer to issuing"`
 }
 
 // PolicyState is what one node did with the newest version it has seen.

@@ -48,6 +48,9 @@ type PolicyChanges struct {
 	Removed  int            `json:"removed"`
 	Changes  []PolicyChange `json:"changes" doc:"the first 500"`
 	Mistakes []RuleMistake  `json:"mistakes,omitempty" doc:"of a draft: in the rules among the listed changes"`
+
+	Skipped *SkippedRules `json:"skipped,omitempty" doc:"of a draft"`
+	Refusal string        `json:"refusal,omitempty" doc:"of a preview: why it would not be signed"`
 }
 
 // PolicyChange is one line that was added (New), removed (Old) or changed (both).
@@ -90,8 +93,15 @@ type TrafficRule struct {
 	Msg      string              `json:"msg"`
 	Level    int                 `json:"level" doc:"of its alerts, 1 the worst; 0: the rule is refused"`
 	Metadata map[string][]string `json:"metadata,omitempty"`
-	Off      bool                `json:"off" doc:"commented out"`
-	Text     string              `json:"text"`
+	Off      bool                `json:"off" doc:"commented out, or disabled by an override"`
+	Text     string              `json:"text" doc:"as its set has it"`
+
+	Commented bool           `json:"commented,omitempty" doc:"in its set"`
+	Builtin   bool           `json:"builtin,omitempty"`
+	Group     string         `json:"group,omitempty" doc:"the file that it came from"`
+	Class     string         `json:"class,omitempty"`
+	Silent    bool           `json:"silent,omitempty" doc:"it is off, and runs without alerts for the flowbits that it sets"`
+	Overrides []RuleOverride `json:"overrides,omitempty" doc:"those that decide about it"`
 }
 
 // RuleDraft is one rule, in as many lines as its writer likes.
@@ -151,6 +161,10 @@ type TrialHit struct {
 type EditingPort interface {
 	Changes(ctx context.Context, issuer, kind, name string, from, to uint64) (PolicyChanges, error)
 	Preview(ctx context.Context, r PolicyRequest) (PolicyChanges, error)
+	Unpack(ctx context.Context, r *PolicyRequest) (*SkippedRules, error)
+	Refusal(ctx context.Context, r PolicyRequest) (string, error)
+	Overrides(ctx context.Context) ([]RuleOverride, error)
+	ChangeOverrides(ctx context.Context, r OverrideRequest) (OverrideResult, error)
 	Rollback(ctx context.Context, kind, name string, r RollbackRequest) (Policy, error)
 	Rules(ctx context.Context, f RuleFilter) (RuleList, error)
 	PutRule(ctx context.Context, r RuleEdit) (Policy, error)
@@ -177,7 +191,11 @@ func editingRoutes(s *surface) {
 		})
 	answers(s, tag, operation{method: "POST", path: RoutePolicyPreview, id: "preview-policy", reads: true, need: user.RightIssue, body: bodyBytesMax, summary: "What issuing would change"},
 		func(ctx context.Context, in *content[PolicyRequest]) (PolicyChanges, error) {
-			return s.ports.Editing.Preview(ctx, in.Body)
+			out, err := s.preview(ctx, &in.Body)
+			if err == nil {
+				out.Refusal, err = s.ports.Editing.Refusal(ctx, in.Body)
+			}
+			return out, err
 		})
 	type back struct {
 		Kind string `path:"kind"`
@@ -217,6 +235,8 @@ func (c *Client) RollbackPolicy(ctx context.Context, kind, name string, r Rollba
 
 func policyRoutes(s *surface) {
 	rolloutRoutes(s)
+	overrideRoutes(s)
+	updateRoutes(s)
 	const tag = "policies"
 	answers(s, tag, operation{method: "POST", path: RoutePolicies, id: "issue-policy", second: user.MatterPolicies, need: user.RightIssue, body: bodyBytesMax, summary: "Sign and commit a document, or a newer version of one"}, func(ctx context.Context, in *content[PolicyRequest]) (Policy, error) {
 		return s.ports.Policies.Issue(ctx, in.Body)

@@ -31,6 +31,7 @@ type Ports struct {
 	Tree      TreePort
 	Policies  PoliciesPort
 	Rollouts  RolloutsPort
+	Updates   UpdatesPort
 	Questions QuestionsPort
 	Alerts    AlertsPort
 	Triage    TriagePort

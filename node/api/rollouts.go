@@ -173,7 +173,7 @@ func rolloutRoutes(s *surface) {
 		})
 	answers(s, tag, operation{method: "POST", path: RoutePolicyCheck, id: "check-policy", reads: true, noted: true, need: user.RightIssue, body: bodyBytesMax, summary: "What each site would do with a draft"},
 		func(ctx context.Context, in *content[PolicyCheckRequest]) (PolicyCheck, error) {
-			changes, err := s.ports.Editing.Preview(ctx, in.Body.PolicyRequest)
+			changes, err := s.preview(ctx, &in.Body.PolicyRequest)
 			if err != nil {
 				return PolicyCheck{}, err
 			}

@@ -208,6 +208,8 @@ func commands() []command {
 		policyIssueCommand(), policyListCommand(), policyStatusCommand(), policyShowCommand(), policyDiffCommand(), policyRollbackCommand(),
 		policyCheckCommand(), policyPauseCommand(), policyResumeCommand(), policyWithdrawCommand(), policyHoldCommand(), policyReleaseCommand(),
 		policyDriftCommand(), policyLabelCommand(),
+		overrideAddCommand(), overrideListCommand(), overrideRemoveCommand(), overrideImportCommand(),
+		updatesListCommand(), updatesEnableCommand(), updatesDisableCommand(), updatesRemoveCommand(), updatesPullCommand(), updatesPackCommand(), updatesTrustCommand(), updatesImportCommand(),
 		platformInviteCommand(), platformListCommand(), platformRevokeCommand(),
 		fileJudgeCommand(), fileListCommand(), fileShowCommand(),
 		weaknessImportCommand(), weaknessListCommand(), weaknessShowCommand(), weaknessTicketCommand(), weaknessRetestCommand(), weaknessDecideCommand(), weaknessForgetCommand(),

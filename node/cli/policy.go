@@ -2,7 +2,6 @@ package cli
 
 import (
 	"bufio"
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -11,13 +10,11 @@ import (
 	"slices"
 	"strings"
 
-	sigmarules "fengsui/analyze/sigma"
 	"fengsui/node/api"
 	"fengsui/node/cli/rolltext"
 	"fengsui/node/cli/text"
-	"fengsui/node/detect"
 	"fengsui/node/policy"
-	"fengsui/node/sigma"
+	"fengsui/node/rules/rulefile"
 )
 
 // policyBytesMax bounds what one document may hold; the node has the final say.
@@ -25,9 +22,10 @@ const policyBytesMax = 32 << 20
 
 func policyIssueCommand() command {
 	return command{
-		name: "policy issue", args: "KIND NAME FILE… [--target SITE…] [--canary SITE…] [--share PERCENT…] [--empty] [--shrink] [--force] [--json]", summary: "send a rule set, indicator list or block list down the tree",
+		name: "policy issue", args: "KIND NAME FILE… [--target SITE…] [--canary SITE…] [--share PERCENT…] [--empty] [--shrink] [--skip-refused] [--force] [--json]", summary: "send a rule set, indicator list or block list down the tree",
 		help: `KIND is ruleset (Suricata rules), sigma (Sigma rules over logs and flows; files, or a folder with all its *.yml), scenario (behaviour over time), business (descriptions of systems), model (of generated names), traits (of files), packs (mapping packs for logs), indicators (one a line, such as "ip 203.0.113.7") or blocklist (addresses and prefixes, one a line; enforced by nodes
-that may). FILE "-" is standard input; rules may also come as a folder or a .tar.gz of *.rules; several files become one document. Issuing the same NAME again replaces it everywhere by
+that may). FILE "-" is standard input; files may also come in a folder, a .tar.gz or a .zip; several files become one document. A classification.config among rules
+is read. --skip-refused leaves out the rules that the engine refuses. KIND overrides is local changes to rules: see "override add". Issuing the same NAME again replaces it everywhere by
 a newer version. --target 440100 means that site and everything below it; without a target it is for everything below this site.
 KIND catalog is what is known of flaws: KEV, EPSS, NVD or CNNVD, which are condensed before they are signed, or the package of a warning.
 A document without any entry is refused, because it would put out of force what NAME held; where that is meant, say --empty and no FILE.
@@ -60,35 +58,37 @@ func readBody(e Env, f *flags) ([]byte, error) {
 	if !slices.Contains(kinds, f.args[0]) {
 		return nil, usagef("unknown kind %q; kinds are %s", f.args[0], strings.Join(kinds, ", "))
 	}
-	if f.args[0] == "catalog" && len(f.args) > 2 {
-		return condensedCatalog(e, f.args[2:])
+	kind, names := f.args[0], f.args[2:]
+	inputs, err := readInputs(e, kind, names)
+	if err != nil || len(names) == 0 {
+		return nil, err
 	}
-	var body []byte
-	if (f.args[0] == "sigma" || (f.args[0] == "scenario" || f.args[0] == "business") && !slices.Contains(f.args, "-")) && len(f.args) > 2 {
-		files, err := sigma.ReadRules(f.args[2:])
+	if kind == policy.KindCatalog && !slices.ContainsFunc(inputs, func(in rulefile.Input) bool { return in.Content == nil || rulefile.IsArchive(in.Content) }) && !slices.Contains(names, "-") {
+		return condensedCatalog(e, names) // it says what was not read
+	}
+	body, err := rulefile.Join(kind, inputs)
+	if len(body) > policyBytesMax && kind != policy.KindSigma { // nodes read gzip
+		body = squeezed(body)
+	}
+	return body, err
+}
+
+// readInputs reads files, folders and standard input.
+func readInputs(e Env, kind string, names []string) ([]rulefile.Input, error) {
+	inputs := make([]rulefile.Input, len(names))
+	for i, name := range names {
+		var err error
+		if name == "-" {
+			inputs[i].Name = "standard-input"
+			inputs[i].Content, err = readInput(e, name, rulefile.BytesMax)
+		} else {
+			inputs[i], err = rulefile.ReadPath(kind, name)
+		}
 		if err != nil {
 			return nil, err
 		}
-		body, f.args = sigmarules.Bundle(files), f.args[:2]
 	}
-	for _, name := range f.args[2:] {
-		read := func() ([]byte, error) { return readInput(e, name, policyBytesMax) }
-		if f.args[0] == "ruleset" && detect.Several(name) {
-			read = func() ([]byte, error) { return detect.ReadRules(name) }
-		}
-		part, err := read()
-		if err != nil {
-			return nil, err
-		}
-		if len(body) > 0 && !bytes.HasSuffix(body, []byte("\n")) {
-			body = append(body, '\n')
-		}
-		if len(body) > 0 && f.args[0] == "packs" {
-			body = append(body, "---\n"...)
-		}
-		body = append(body, part...)
-	}
-	return body, nil
+	return inputs, nil
 }
 
 // issueAsking issues a document. Where it would shrink by half or more, a person at a terminal is asked; a script has to say --shrink.
@@ -106,6 +106,7 @@ func issueAsking(e Env, f *flags, shrink bool, issue func(shrink bool) (api.Poli
 	if err != nil {
 		return err
 	}
+	printSkipped(e, p.Skipped)
 	if *f.json {
 		return printJSON(e.Stdout, p)
 	}

@@ -34,6 +34,7 @@ func readDraft(f *flags, args []string) (r api.PolicyRequest, err error) {
 	f.BoolVar(&r.Empty, "empty", false, "a document without any entry is meant")
 	f.BoolVar(&r.Shrink, "shrink", false, "losing half of the entries or more, or sites, is meant")
 	f.BoolVar(&r.Force, "force", false, "sign what this node would refuse")
+	f.BoolVar(&r.SkipRefused, "skip-refused", false, "leave out the rules that the engine refuses")
 	mandatory, fallback := f.Bool("mandatory", false, "no site may hold it"), f.Bool("default", false, "a nearer site's own replaces it")
 	plan := waveFlags(f)
 	const want = "a kind, a name and at least one file"
@@ -147,6 +148,7 @@ site also tries it on a sample of its own recent traffic, beside what it runs no
 			if progress.Done(); err != nil {
 				return err
 			}
+			printSkipped(e, out.Changes.Skipped)
 			if *f.json {
 				return errors.Join(printJSON(e.Stdout, out), rolltext.Objection(out))
 			}

@@ -1,8 +1,6 @@
 package detect
 
 import (
-	"archive/tar"
-	"compress/gzip"
 	"errors"
 	"fmt"
 	"io"
@@ -10,51 +8,30 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"slices"
 	"strings"
 
+	"fengsui/analyze/override"
 	"fengsui/analyze/signature"
+	"fengsui/node/rules/rulefile"
 )
 
 // Limits on what is read.
 const (
 	ruleFileBytesMax = 256 << 20
 	dataFileBytesMax = 64 << 20
-	archiveFilesMax  = 10000
 )
 
 // files are the rule files of a run, and what rules may read beside them.
 type files struct {
-	sources []signature.Source
-	packed  map[string][]byte // files of archives by the name their rules have
+	sources  []signature.Source
+	classes  []signature.Source // of classification.config
+	packed   map[string][]byte  // files of archives by the name their rules have
+	archives map[string]string  // by the names of their rule files
 }
 
-// Several tells whether a path holds several rule files: a folder, or an archive of them.
-func Several(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.IsDir() || packed(path)
-}
-
-func packed(path string) bool {
-	return strings.HasSuffix(path, ".tar.gz") || strings.HasSuffix(path, ".tgz")
-}
-
-// ReadRules joins the rule files of a path into one text, each under its name.
-func ReadRules(path string) ([]byte, error) {
-	f, err := readRules([]string{path})
-	if err != nil {
-		return nil, err
-	}
-	var text []byte
-	for _, s := range f.sources {
-		text = fmt.Appendf(text, "# %s\n%s\n", s.Name, s.Text)
-	}
-	return text, nil
-}
-
-// readRules loads every path: a rule file, a folder of *.rules, or an archive of them.
+// readRules loads every path: a rule file, a folder of *.rules, an archive of them, or a classification.config.
 func readRules(paths []string) (*files, error) {
-	f := &files{packed: map[string][]byte{}}
+	f := &files{packed: map[string][]byte{}, archives: map[string]string{}}
 	for _, p := range paths {
 		info, err := os.Stat(p)
 		switch {
@@ -64,8 +41,6 @@ func readRules(paths []string) (*files, error) {
 			return nil, fmt.Errorf("rules: %w", err)
 		case info.IsDir():
 			err = f.folder(p)
-		case packed(p):
-			err = f.archive(p)
 		default:
 			err = f.file(p)
 		}
@@ -77,18 +52,52 @@ func readRules(paths []string) (*files, error) {
 }
 
 func (f *files) file(name string) error {
-	text, err := readLimited(name, ruleFileBytesMax)
+	content, err := readLimited(name, ruleFileBytesMax)
 	if err != nil {
 		return fmt.Errorf("rules: %w", err)
 	}
-	f.sources = append(f.sources, signature.Source{Name: name, Text: string(text)})
+	inner, packed, err := rulefile.Unpack(rulefile.File{Name: name, Content: content})
+	if err != nil {
+		return fmt.Errorf("rules: %w", err)
+	}
+	if !packed {
+		return f.add(name, inner[0].Content)
+	}
+	before := len(f.sources)
+	for _, file := range inner {
+		full := name + ":" + file.Name
+		if !strings.HasSuffix(full, ".rules") && override.ConfKind(file.Name) != override.Class {
+			f.packed[full] = file.Content
+			continue
+		}
+		f.archives[full] = name
+		if err := f.add(full, file.Content); err != nil {
+			return err
+		}
+	}
+	if len(f.sources) == before {
+		return fmt.Errorf("rules: archive %s holds no *.rules file", name)
+	}
+	return nil
+}
+
+func (f *files) add(name string, content []byte) error {
+	if override.ConfKind(name) != override.Class || strings.HasSuffix(name, ".rules") {
+		f.sources = append(f.sources, signature.Source{Name: name, Text: strings.TrimPrefix(string(content), "\ufeff")})
+		return nil
+	}
+	lines, err := rulefile.ClassLines(rulefile.File{Name: name, Content: content})
+	if err != nil {
+		return fmt.Errorf("rules: %w", err)
+	}
+	f.classes = append(f.classes, signature.Source{Name: name, Text: lines})
 	return nil
 }
 
 func (f *files) folder(dir string) error {
 	before := len(f.sources)
 	err := filepath.WalkDir(dir, func(p string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || !strings.HasSuffix(p, ".rules") {
+		if err != nil || d.IsDir() || !strings.HasSuffix(p, ".rules") && override.ConfKind(p) != override.Class {
 			return err
 		}
 		return f.file(p)
@@ -102,58 +111,10 @@ func (f *files) folder(dir string) error {
 	return nil
 }
 
-func (f *files) archive(name string) error {
-	in, err := os.Open(name)
-	if err != nil {
-		return fmt.Errorf("rules: %w", err)
-	}
-	defer in.Close() //nolint:errcheck // opened for reading only
-	z, err := gzip.NewReader(in)
-	if err != nil {
-		return fmt.Errorf("rules: %s is no gzip file: %w", name, err)
-	}
-	before := len(f.sources)
-	r := tar.NewReader(z)
-	left := int64(ruleFileBytesMax)
-	for n := 0; ; n++ {
-		h, err := r.Next()
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		if err != nil {
-			return fmt.Errorf("rules: %s is no tar archive: %w", name, err)
-		}
-		if n == archiveFilesMax {
-			return fmt.Errorf("rules: %s holds more than %d files", name, archiveFilesMax)
-		}
-		if h.Typeflag != tar.TypeReg {
-			continue
-		}
-		text, err := io.ReadAll(io.LimitReader(r, left+1))
-		if err != nil {
-			return fmt.Errorf("rules: %s: %s: %w", name, h.Name, err)
-		}
-		if left -= int64(len(text)); left < 0 {
-			return fmt.Errorf("rules: %s unpacks to more than %d MiB", name, ruleFileBytesMax>>20)
-		}
-		inner := name + ":" + path.Clean(h.Name)
-		if strings.HasSuffix(h.Name, ".rules") {
-			f.sources = append(f.sources, signature.Source{Name: inner, Text: string(text)})
-		} else {
-			f.packed[inner] = text
-		}
-	}
-	if len(f.sources) == before {
-		return fmt.Errorf("rules: archive %s holds no *.rules file", name)
-	}
-	slices.SortStableFunc(f.sources[before:], func(a, b signature.Source) int { return strings.Compare(a.Name, b.Name) })
-	return nil
-}
-
 // read gives a file that a rule names; the name is relative to the rule's file.
 func (f *files) read(ruleFile, name string) ([]byte, error) {
-	if archive, inner, ok := strings.Cut(ruleFile, ".gz:"); ok {
-		full := archive + ".gz:" + path.Join(path.Dir(inner), name)
+	if archive, ok := f.archives[ruleFile]; ok {
+		full := archive + ":" + path.Join(path.Dir(ruleFile[len(archive)+1:]), name)
 		if text, ok := f.packed[full]; ok {
 			return text, nil
 		}

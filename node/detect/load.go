@@ -2,17 +2,19 @@ package detect
 
 import (
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
 	"fengsui/analyze/builtin/catalog"
 	"fengsui/analyze/builtin/signatures"
+	"fengsui/analyze/override"
 	"fengsui/analyze/signature"
 )
 
 // RuleFiles say which rules are meant and what they need beside their text. Zero fields leave the defaults of package signature.
 type RuleFiles struct {
-	Files       []string // rule files, folders of *.rules, .tar.gz of them
+	Files       []string // rule files, folders of *.rules, archives of them, classification.config
 	HomeNet     string
 	ExternalNet string
 	Vars        map[string]string
@@ -29,6 +31,7 @@ func (r *RuleFiles) Read(names *signature.Names) ([]signature.Source, signature.
 		return nil, signature.Options{}, err
 	}
 	opt := signature.Options{HomeNet: r.HomeNet, ExternalNet: r.ExternalNet, Vars: r.Vars, ReadFile: f.read, Names: names}
+	opt.Classes = override.Classes(slices.Concat(f.sources, f.classes), nil)
 	if r.Thresholds != "" {
 		text, err := readLimited(r.Thresholds, dataFileBytesMax)
 		if err != nil {
@@ -76,6 +79,13 @@ func loadNamed(s *settings, names *signature.Names) (*signature.Set, []signature
 	}
 	set, refusals := signature.Compile(sources, opt)
 	return set, refusals, nil
+}
+
+// WarnOfClasses names the classtypes that nothing defines.
+func WarnOfClasses(w io.Writer, set *signature.Set) {
+	if names := override.UnknownClasses(set); len(names) > 0 {
+		fmt.Fprintf(w, "warning: unknown classtype %.300s: priority 3 is used; give a classification.config with the rules\n", strings.Join(names, ", "))
+	}
 }
 
 // ReadVars reads a vars file: a line each, "NAME: VALUE".

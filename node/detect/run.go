@@ -67,6 +67,7 @@ func run(ctx context.Context, s *settings, stdout, stderr io.Writer) error {
 	}
 	j.refused = len(refusals)
 	printRefusals(stderr, refusals, s.refused)
+	WarnOfClasses(stderr, set)
 	err = j.run(ctx)
 	if closeErr := j.close(); err == nil {
 		err = closeErr

@@ -15,6 +15,7 @@ import (
 	"testing"
 
 	"fengsui/analyze/alert"
+	"fengsui/node/rules/rulefile"
 )
 
 // udpFrame makes an Ethernet frame with one UDP datagram without checksum.
@@ -126,9 +127,24 @@ func TestRunArchive(t *testing.T) {
 		t.Errorf("%d %q %q", code, out, log)
 	}
 	// As one text, the way a site issues them.
-	text, err := ReadRules(archive)
-	if err != nil || !Several(archive) || strings.Count(string(text), "sid:") != 2 || strings.Contains(string(text), "LICENSE") {
+	in, err := rulefile.ReadPath("ruleset", archive)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, err := rulefile.Join("ruleset", []rulefile.Input{in})
+	if err != nil || strings.Count(string(text), "sid:") != 2 || strings.Contains(string(text), "LICENSE") {
 		t.Errorf("%q, %v", text, err)
+	}
+}
+
+func TestClassificationConfigGivesThePriority(t *testing.T) {
+	rules := write(t, "own.rules", `alert udp any any -> any any (msg:"leak"; content:"hello"; classtype:data-leak; sid:1;)`+"\n")
+	classes, capture := write(t, "classification.config", "config classification: data-leak,Data leaves the site,1\n"), pcapFile(t, 1, udpFrame("say hello"))
+	if _, out, log := runCommand("--rules", rules, "--pcap", capture); !strings.Contains(out, "priority 3") || !strings.Contains(log, "unknown classtype data-leak") {
+		t.Errorf("without it: %q %q", out, log)
+	}
+	if _, out, log := runCommand("--rules", rules, "--rules", classes, "--pcap", capture); !strings.Contains(out, "priority 1") || strings.Contains(log, "unknown classtype") {
+		t.Errorf("with it: %q %q", out, log)
 	}
 }
 

@@ -27,4 +27,5 @@
 // suppress: a [Suppression] a line, as name=value. scenario: YAML of analyze/scenario, joined as Sigma rules are. model: JSON of analyze/dnswatch.
 // catalog: one file that analyze/vuln/catalog reads.
 // websites: YAML of node/website. builtin: switches of analyze/builtin, a line each.
+// overrides: local changes to rules, of analyze/override.
 package policy

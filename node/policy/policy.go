@@ -17,6 +17,7 @@ import (
 // Kinds of documents a node applies.
 const (
 	KindRuleset    = "ruleset"
+	KindOverrides  = "overrides"
 	KindSigma      = "sigma"
 	KindBusiness   = "business"
 	KindScenario   = "scenario"
@@ -44,7 +45,7 @@ const (
 
 // Kinds lists the kinds in the order they are applied at a start: block lists before anything is compiled.
 func Kinds() []string {
-	return []string{KindBlocklist, KindBuiltin, KindRuleset, KindSigma, KindModel, KindScenario, KindTraits, KindBusiness, KindWebsites, KindPacks, KindIndicators, KindMasking, KindClasses, KindSuppress, KindPlan, KindCalendar, KindCatalog}
+	return []string{KindBlocklist, KindBuiltin, KindOverrides, KindRuleset, KindSigma, KindModel, KindScenario, KindTraits, KindBusiness, KindWebsites, KindPacks, KindIndicators, KindMasking, KindClasses, KindSuppress, KindPlan, KindCalendar, KindCatalog}
 }
 
 // Known says whether a kind is applied here.

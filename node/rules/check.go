@@ -12,6 +12,7 @@ import (
 
 	"fengsui/analyze/signature"
 	"fengsui/analyze/signature/rule"
+	"fengsui/node/detect"
 )
 
 // refusal is one refused rule in JSON.
@@ -52,6 +53,7 @@ func Check(_ context.Context, args []string, stdout, stderr io.Writer) int {
 		return end("check", stderr, err)
 	}
 	set, refusals := signature.Compile(sources, opt)
+	detect.WarnOfClasses(stderr, set)
 	t := totals{Accepted: set.Len(), Refused: len(refusals), ByKeyword: map[string]int{}}
 	for _, r := range refusals {
 		t.ByKeyword[cmp.Or(r.Keyword, "(form)")]++

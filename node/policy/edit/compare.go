@@ -128,7 +128,7 @@ func compare(kind, before, after string) api.PolicyChanges {
 func title(kind, text string) string {
 	first, _, _ := strings.Cut(text, "\n")
 	comment, ok := strings.CutPrefix(first, "#")
-	if !ok || kind == policy.KindSigma || kind == policy.KindScenario || kind == policy.KindBusiness || len([]rune(comment)) > titleMax || sidOf(comment) != 0 {
+	if !ok || kind == policy.KindSigma || kind == policy.KindScenario || kind == policy.KindBusiness || strings.HasSuffix(comment, ".rules") || len([]rune(comment)) > titleMax || sidOf(comment) != 0 {
 		return ""
 	}
 	return strings.Trim(comment, "#*-= \t\r")

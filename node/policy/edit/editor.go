@@ -4,7 +4,11 @@ import (
 	"context"
 	"reflect"
 	"slices"
+	"strings"
+	"sync"
 
+	"fengsui/analyze/sigma"
+	"fengsui/analyze/signature"
 	"fengsui/cascade/issue"
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
@@ -19,6 +23,12 @@ type Editor struct {
 	Desk  *rollout.Desk
 	Bench *trial.Bench
 	Issue func(context.Context, api.PolicyRequest) (api.Policy, error)
+	// Builtin returns the built-in rules that are in force.
+	Builtin func() ([]signature.Source, []sigma.File)
+	Values  map[string][]string // of placeholders in Sigma rules
+
+	mu    sync.Mutex
+	layer *layer // the last that was worked out
 }
 
 // text is empty for a body that no node can read: such a document has no entries, and must not stand in the way of its replacement.
@@ -76,15 +86,27 @@ func (e *Editor) Preview(ctx context.Context, r api.PolicyRequest) (out api.Poli
 	out = compare(r.Kind, old, text)
 	out.From = d.GetVersion()
 	out.Leaves, _ = e.Desk.Leaves(ctx, r) // what is wrong with its terms is said by the check, and by issuing
-	for _, c := range out.Changes {
-		if r.Kind == policy.KindRuleset && c.New != "" && ctx.Err() == nil {
-			for _, m := range e.Bench.Check(c.New) {
-				m.Line = c.Line
-				out.Mistakes = append(out.Mistakes, m)
-			}
-		}
+	if r.Kind == policy.KindRuleset {
+		out.Mistakes = e.mistakes(out.Changes)
 	}
 	return out, ctx.Err()
+}
+
+// mistakes compiles the new rules together, and looks closer only at those that are refused.
+func (e *Editor) mistakes(changes []api.PolicyChange) (list []api.RuleMistake) {
+	var text strings.Builder
+	for _, c := range changes {
+		text.WriteString(strings.TrimRight(c.New, "\\ \t\f\v\r") + "\n")
+	}
+	_, refusals := signature.Compile([]signature.Source{{Text: text.String()}}, e.Bench.Options)
+	for _, f := range refusals {
+		c := changes[f.Line-1]
+		for _, m := range e.Bench.Check(c.New) {
+			m.Line = c.Line
+			list = append(list, m)
+		}
+	}
+	return list
 }
 
 // versions finds two versions of a document. Without to it is the newest; without from the last before it that differs, nil if none does: a change of

@@ -1,12 +1,15 @@
 package edit
 
 import (
+	"cmp"
 	"context"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
 
 	"fengsui/analyze/alert"
+	"fengsui/analyze/override"
 	"fengsui/analyze/signature"
 	"fengsui/cascade/issue"
 	"fengsui/node/api"
@@ -27,10 +30,14 @@ func hasSID(text string, sid uint32) bool {
 	return strings.Contains(text, strconv.FormatUint(uint64(sid), 10)) && sidOf(text) == sid
 }
 
-// Rules looks through the newest version of every rule set that this site holds.
+// Rules looks through the built-in signatures and the newest version of every rule set that this site holds, with the overrides applied.
 func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, error) {
 	out := api.RuleList{Rules: []api.TrafficRule{}}
-	all, err := e.Desk.Shelf.Documents()
+	sets, err := e.ruleSets()
+	if err != nil {
+		return out, err
+	}
+	layer, err := e.layerOver(ctx, sets)
 	if err != nil {
 		return out, err
 	}
@@ -42,46 +49,43 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 		text = strings.ToLower(text)
 		return !slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(text, w) })
 	}
-	for _, d := range all {
-		h := d.GetHeader()
-		if h.GetKind() != policy.KindRuleset || ctx.Err() != nil {
-			continue
-		}
-		set, err := e.text(d)
-		if err != nil {
-			return out, err
-		}
-		out.Total += entries(policy.KindRuleset, set)
-		for l := range lines(policy.KindRuleset, set) {
+	var compiled []signature.Source
+	for i, set := range sets {
+		r := api.TrafficRule{Issuer: set.issuer, Name: set.name, Version: set.version, Builtin: set.issuer == ""}
+		for l := range lines(policy.KindRuleset, set.Text) {
+			if file, ok := override.FileOf(l.text); ok {
+				r.Group = strings.TrimSuffix(path.Base(file), ".rules")
+			}
+			effect, overridden := layer.effects[override.Place{Source: i, Line: l.number}]
+			if r.Off = overridden && !effect.On || !overridden && !l.entry(); !r.Off {
+				out.Total++
+			}
 			text, ok := l.rule()
 			if !ok || !wanted(text) {
 				continue
 			}
 			state, count := "on", &out.On
-			if !l.entry() {
+			if r.Off {
 				state, count = "off", &out.Off
 			}
 			if *count++; len(out.Rules) < rulesListed && (f.State == "" || f.State == state) {
-				out.Rules = append(out.Rules, api.TrafficRule{Issuer: h.GetIssuer(), Name: h.GetName(), Version: h.GetVersion(), SID: sidOf(text), Off: !l.entry(), Text: text})
+				r.SID, r.Text, r.Commented, r.Silent, r.Overrides = sidOf(text), text, !l.entry(), effect.Silent, nil
+				for _, n := range effect.Changes {
+					r.Overrides = append(r.Overrides, layer.list[n])
+				}
+				out.Rules = append(out.Rules, r)
+				compiled = append(compiled, signature.Source{Name: strconv.Itoa(len(compiled)), Text: cmp.Or(effect.Text, text)})
 			}
 		}
 	}
-	e.describe(out.Rules)
-	return out, ctx.Err()
-}
-
-// describe fills in what the engine makes of the rules.
-func (e *Editor) describe(rules []api.TrafficRule) {
-	var text strings.Builder
-	for _, r := range rules {
-		text.WriteString(r.Text + "\n")
-	}
-	set, _ := signature.Compile([]signature.Source{{Text: text.String()}}, e.Bench.Options) // a refused rule stays without a level
+	set, _ := signature.Compile(compiled, layer.options) // a refused rule stays without a level
 	set.Rules(func(m *signature.Meta) {
-		r := &rules[m.Line-1]
-		r.Rev, r.Msg, r.Metadata = m.Rev, m.Msg, m.Metadata()
+		i, _ := strconv.Atoi(m.File)
+		r := &out.Rules[i]
+		r.Rev, r.Msg, r.Metadata, r.Class = m.Rev, m.Msg, m.Metadata(), m.Class
 		r.Level = int((&alert.Alert{Severity: m.Priority, Metadata: r.Metadata}).Level())
 	})
+	return out, ctx.Err()
 }
 
 // PutRule issues an own rule set with one rule added or replaced. Every other byte of it stays.

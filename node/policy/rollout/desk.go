@@ -62,18 +62,26 @@ func (d *Desk) Issue(ctx context.Context, r api.PolicyRequest) (none api.Policy,
 		}
 	}
 	if !r.Force {
-		const hint = `nothing was signed; where other sites differ from this one, add --force (in the API "force": true)`
-		switch here, err := d.Keeper.Rehearse(ctx, d.key(r.Kind, r.Name), r.Body, false); {
-		case err != nil:
+		if err := d.Vet(ctx, r); err != nil {
 			return none, err
-		case here.Reason != "":
-			return none, api.Problemf(api.CodeBadRequest, hint, "%s %s would be refused: %s", r.Kind, r.Name, wire.Clip(here.Reason))
-		case here.Cost > trial.CostMax:
-			return none, api.Problemf(api.CodeBadRequest, "`fengsui rules profile` names the costly rules; --force signs it all the same",
-				"with %s %s the rules would cost %d steps a packet, over the limit of %d", r.Kind, r.Name, here.Cost, trial.CostMax)
 		}
 	}
 	return d.publish(ctx, draft)
+}
+
+// Vet refuses a document that this node would refuse, or that costs too much.
+func (d *Desk) Vet(ctx context.Context, r api.PolicyRequest) error {
+	const hint = `nothing was signed; where other sites differ from this one, add --force (in the API "force": true)`
+	switch here, err := d.Keeper.Rehearse(ctx, d.key(r.Kind, r.Name), r.Body, false); {
+	case err != nil:
+		return err
+	case here.Reason != "":
+		return api.Problemf(api.CodeBadRequest, hint, "%s %s would be refused: %s", r.Kind, r.Name, wire.Clip(here.Reason))
+	case here.Cost > trial.CostMax:
+		return api.Problemf(api.CodeBadRequest, "`fengsui rules profile` names the costly rules; --force signs it all the same",
+			"with %s %s the rules would cost %d steps a packet, over the limit of %d", r.Kind, r.Name, here.Cost, trial.CostMax)
+	}
+	return nil
 }
 
 func (d *Desk) publish(ctx context.Context, draft issue.Draft) (api.Policy, error) {

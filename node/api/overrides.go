@@ -1,0 +1,84 @@
+package api
+
+import (
+	"context"
+
+	"fengsui/node/soc/user"
+)
+
+// RouteOverrides lists and changes the local changes to rules.
+const RouteOverrides = Prefix + "/rule-overrides"
+
+// PolicyFile is a file, or a .tar.gz or .zip of files.
+type PolicyFile struct {
+	Name    string `json:"name" minLength:"1" maxLength:"255"`
+	Content []byte `json:"content"`
+}
+
+// SkippedRules are those that were left out of a rule set because the engine refuses them.
+type SkippedRules struct {
+	Count   int      `json:"count"`
+	Reasons []string `json:"reasons" doc:"the first 20"`
+}
+
+// RuleOverride is one local change to rules, which updates of those rules leave in force.
+type RuleOverride struct {
+	Issuer   string `json:"issuer"`
+	Name     string `json:"name" doc:"of its policy"`
+	Text     string `json:"text" doc:"as it stands there"`
+	Action   string `json:"action" enum:"disable,enable,level,threshold,modify,classification"`
+	Selector string `json:"selector"`
+	Value    string `json:"value,omitempty" doc:"the level, the threshold, the pattern, or a class's description and priority"`
+	With     string `json:"with,omitempty" doc:"what replaces the pattern"`
+	Note     string `json:"note,omitempty"`
+	Matched  int    `json:"matched" doc:"rules of this site that it selects"`
+	Kept     int    `json:"kept,omitempty" doc:"of these, disabled ones that run without alerts because other rules need them"`
+	Failed   int    `json:"failed,omitempty" doc:"of these, left as they were because the engine would refuse them"`
+	Reason   string `json:"reason,omitempty" doc:"for the first that failed"`
+}
+
+// OverrideRequest changes this site's overrides. One that is added replaces an earlier one of the same sort for the same selector.
+type OverrideRequest struct {
+	Name   string       `json:"name,omitempty" maxLength:"64" doc:"of the policy; absent: local"`
+	Add    []string     `json:"add,omitempty" maxItems:"1000" doc:"lines such as: disable 2019401 # too noisy"`
+	Remove []string     `json:"remove,omitempty" maxItems:"1000" doc:"each a whole line, an action with its selector, or a selector"`
+	Files  []PolicyFile `json:"files,omitempty" maxItems:"100" doc:"to add: disable.conf, enable.conf, modify.conf, classification.config, lists of overrides, or archives of them"`
+}
+
+// OverrideResult is what came of it.
+type OverrideResult struct {
+	Policy  Policy         `json:"policy"`
+	Added   []RuleOverride `json:"added"`
+	Removed int            `json:"removed"`
+}
+
+// preview makes the body of a request, and compares it with what it would replace.
+func (s *surface) preview(ctx context.Context, r *PolicyRequest) (PolicyChanges, error) {
+	skipped, err := s.ports.Editing.Unpack(ctx, r)
+	if err != nil {
+		return PolicyChanges{}, err
+	}
+	out, err := s.ports.Editing.Preview(ctx, *r)
+	out.Skipped = skipped
+	return out, err
+}
+
+func overrideRoutes(s *surface) {
+	const tag = "policies"
+	answers(s, tag, operation{method: "GET", path: RouteOverrides, id: "rule-overrides", need: user.RightPolicies, summary: "The overrides in force at this site, in the order in which they apply"},
+		func(ctx context.Context, _ *nothing) ([]RuleOverride, error) { return s.ports.Editing.Overrides(ctx) })
+	answers(s, tag, operation{method: "POST", path: RouteOverrides, id: "change-rule-overrides", second: user.MatterPolicies, need: user.RightIssue, body: 8 << 20, summary: "Add and remove overrides of rules"},
+		func(ctx context.Context, in *content[OverrideRequest]) (OverrideResult, error) {
+			return s.ports.Editing.ChangeOverrides(ctx, in.Body)
+		})
+}
+
+// Overrides lists the overrides that are in force at the site.
+func (c *Client) Overrides(ctx context.Context) ([]RuleOverride, error) {
+	return get[[]RuleOverride](ctx, c, RouteOverrides, nil)
+}
+
+// ChangeOverrides adds and removes overrides of the site.
+func (c *Client) ChangeOverrides(ctx context.Context, r OverrideRequest) (OverrideResult, error) {
+	return post[OverrideResult](ctx, c, RouteOverrides, r)
+}

@@ -1,0 +1,172 @@
+// Package rulefile makes the body of a policy of files as people have them: single files, folders, and .tar.gz, .tar and .zip archives. The command line,
+// the API and rule updates all read through it, so they take the same files.
+//
+// An archive is known by its content, and unpacked in memory: its names never reach a file system.
+package rulefile
+
+import (
+	"archive/tar"
+	"archive/zip"
+	"bytes"
+	"compress/gzip"
+	"errors"
+	"fmt"
+	"io"
+	"path"
+	"slices"
+	"strings"
+)
+
+// Limits of all files that are read together.
+const (
+	BytesMax = 256 << 20 // unpacked
+	FilesMax = 20_000
+)
+
+// ErrDamaged is the error of an archive that is cut off or corrupt.
+var ErrDamaged = errors.New("is cut off or damaged")
+
+// File is a file with its content.
+type File struct {
+	Name    string
+	Content []byte
+}
+
+func isGzip(b []byte) bool { return bytes.HasPrefix(b, []byte("\x1f\x8b")) }
+func isZip(b []byte) bool {
+	return bytes.HasPrefix(b, []byte("PK\x03\x04")) || bytes.HasPrefix(b, []byte("PK\x05\x06"))
+}
+func isTar(b []byte) bool {
+	return len(b) >= 263 && (string(b[257:263]) == "ustar\x00" || string(b[257:263]) == "ustar ")
+}
+
+// IsArchive tells whether content holds several files.
+func IsArchive(content []byte) bool {
+	if isGzip(content) {
+		z, err := gzip.NewReader(bytes.NewReader(content))
+		if err != nil {
+			return false
+		}
+		head := make([]byte, 512)
+		n, _ := io.ReadFull(z, head) // what is shorter is no archive
+		return isTar(head[:n])
+	}
+	return isZip(content) || isTar(content)
+}
+
+// budget is what has been unpacked so far.
+type budget struct{ bytes, files int }
+
+// read reads one file to its end. Its errors follow the name of the archive.
+func (b *budget) read(r io.Reader) ([]byte, error) {
+	content, err := io.ReadAll(io.LimitReader(r, int64(BytesMax-b.bytes)+1))
+	if b.bytes += len(content); b.bytes > BytesMax {
+		return nil, fmt.Errorf("unpacks to more than %d MiB", BytesMax>>20)
+	}
+	return content, damaged(err)
+}
+
+func (b *budget) count() error {
+	if b.files++; b.files > FilesMax {
+		return fmt.Errorf("holds more than %d files", FilesMax)
+	}
+	return nil
+}
+
+func damaged(err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("%w: %w", ErrDamaged, err)
+}
+
+// Unpack lists the files of an archive, sorted by their paths. Any other file is returned alone, without its gzip, and packed is false.
+func Unpack(f File) (files []File, packed bool, err error) { return new(budget).unpack(f) }
+
+func (b *budget) unpack(f File) (files []File, packed bool, err error) {
+	var r io.Reader = bytes.NewReader(f.Content)
+	name := f.Name
+	if isGzip(f.Content) {
+		name = strings.TrimSuffix(name, ".gz")
+		if r, err = gzip.NewReader(r); err != nil {
+			return nil, false, fmt.Errorf("%s %w", f.Name, damaged(err))
+		}
+	}
+	switch packed = IsArchive(f.Content); {
+	case isZip(f.Content):
+		files, err = b.unzip(f.Content)
+	case packed:
+		files, err = b.untar(r)
+	case bytes.HasPrefix(f.Content, []byte("Rar!\x1a")), bytes.HasPrefix(f.Content, []byte("7z\xbc\xaf")), bytes.HasPrefix(f.Content, []byte("\xfd7zXZ")),
+		bytes.HasPrefix(f.Content, []byte("\x28\xb5\x2f\xfd")), bytes.HasPrefix(f.Content, []byte("BZh9")):
+		err = errors.New("is packed in a format that is not read: use .zip or .tar.gz")
+	default:
+		files = []File{{Name: name}}
+		if files[0].Content, err = b.read(r); err == nil && slices.Contains([]string{".tar", ".tgz", ".zip"}, path.Ext(strings.TrimSuffix(name, ".gz"))) {
+			err = fmt.Errorf("%w: it is no gzip, tar or zip archive, although its name says so", ErrDamaged)
+		}
+	}
+	if err != nil {
+		return nil, packed, fmt.Errorf("%s %w", f.Name, err)
+	}
+	if packed {
+		files = slices.DeleteFunc(files, func(f File) bool { return strings.HasPrefix(path.Base(f.Name), "._") }) // macOS adds one to every file
+		slices.SortStableFunc(files, func(x, y File) int { return strings.Compare(x.Name, y.Name) })
+	}
+	return files, packed, nil
+}
+
+func (b *budget) untar(r io.Reader) (files []File, err error) {
+	for archive := tar.NewReader(r); ; {
+		h, err := archive.Next()
+		if errors.Is(err, io.EOF) {
+			_, err = b.read(r) // gzip's checksum stands at the very end
+			return files, err
+		}
+		if err != nil {
+			return nil, damaged(err)
+		}
+		if err := b.count(); err != nil {
+			return nil, err
+		}
+		content, err := b.read(archive)
+		if err != nil {
+			return nil, err
+		}
+		if h.Typeflag == tar.TypeReg {
+			files = append(files, File{path.Clean(h.Name), content})
+		}
+	}
+}
+
+func (b *budget) unzip(content []byte) (files []File, err error) {
+	archive, err := zip.NewReader(bytes.NewReader(content), int64(len(content)))
+	if err != nil {
+		return nil, damaged(err)
+	}
+	for _, f := range archive.File {
+		if err := b.count(); err != nil {
+			return nil, err
+		}
+		if !f.Mode().IsRegular() {
+			continue
+		}
+		if f.Flags&1 != 0 {
+			return nil, errors.New("is protected by a password: pack it without one")
+		}
+		r, err := f.Open()
+		if err != nil {
+			return nil, damaged(err)
+		}
+		content, err := b.read(r)
+		if err := errors.Join(err, r.Close()); err != nil {
+			return nil, err
+		}
+		name := f.Name
+		if decoded, err := decode([]byte(name)); err == nil { // Chinese Windows writes names in GBK
+			name = decoded
+		}
+		files = append(files, File{path.Clean(strings.ReplaceAll(name, `\`, "/")), content})
+	}
+	return files, nil
+}

@@ -1,0 +1,49 @@
+package rulefile
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+)
+
+// ReadPath reads a file, or of a folder the files that belong into a policy of that kind.
+func ReadPath(kind, name string) (Input, error) {
+	b, in := &budget{}, Input{File: File{Name: filepath.Base(name)}}
+	info, err := os.Stat(name)
+	if err != nil {
+		return in, fmt.Errorf("read %s: %w", name, errors.Unwrap(err))
+	}
+	if !info.IsDir() {
+		in.Content, err = b.readFile(name)
+		return in, err
+	}
+	in.Folder = []File{}
+	err = fs.WalkDir(os.DirFS(name), ".", func(inner string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() || !Wanted(kind, inner) {
+			return err
+		}
+		if err := b.count(); err != nil {
+			return fmt.Errorf("%s %w", name, err)
+		}
+		content, err := b.readFile(filepath.Join(name, inner))
+		in.Folder = append(in.Folder, File{inner, content})
+		return err
+	})
+	return in, err
+}
+
+func (b *budget) readFile(name string) ([]byte, error) {
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", name, errors.Unwrap(err))
+	}
+	defer func() { _ = f.Close() }() // only read
+	content, err := io.ReadAll(io.LimitReader(f, int64(BytesMax-b.bytes)+1))
+	if b.bytes += len(content); b.bytes > BytesMax {
+		return nil, fmt.Errorf("read %s: more than %d MiB", name, BytesMax>>20)
+	}
+	return content, err
+}
