@@ -16,7 +16,7 @@ const press = (within, name) => within.getByRole('button', { name, exact: true }
 
 async function draft(page, text) {
   await page.fill('dialog textarea', text)
-  await press(page, '看改动')
+  await press(page, '预览变更')
   await page.waitForSelector('dialog .changes')
 }
 
@@ -45,6 +45,7 @@ export const pages = [
   { name: 'policies', path: '/policies', role: 'security', ready: 'tr.row' },
   { name: 'policy', path: '/policies/blocklist/demo', role: 'security', ready: '.changes' },
   { name: 'rules', path: '/policies/rules/sid/9000001', role: 'security', ready: 'textarea', prepare: work },
+  { name: 'updates', path: '/policies/updates?source=et-open', role: 'security', ready: 'tr.row' },
 ]
 
 export default async function ({ step, person, demo, open, shot, check, call }) {
@@ -110,6 +111,35 @@ export default async function ({ step, person, demo, open, shot, check, call }) 
     },
     { short: true },
   )
+
+  await step('several files are taken, and what would be refused is not offered for signing', async () => {
+    const page = await person('security')
+    const file = (name, text) => ({ name, mimeType: 'text/plain', buffer: Buffer.from(text) })
+    await open(page, '/policies', 'tr.row')
+    await press(page, '新策略…')
+    await page.fill('dialog [name=name]', 'vendor')
+    await page.setInputFiles('dialog input[type=file]', [file('a.rules', rule(1000301, '/a')), file('b.rules', rule(1000302, '/b', 'no_such_keyword; '))])
+    await press(page, '预览变更')
+    await page.getByText('无法签发').waitFor()
+    assert.ok(await page.getByRole('button', { name: '签发', exact: true }).isDisabled())
+    await press(page, '跳过有问题的规则，重新校验')
+    await page.getByText('跳过 1 条').waitFor()
+    await press(page, '签发')
+    await inForce(page, 1, 4)
+  })
+
+  await step('a rule is disabled by an override, which leaves its set alone', async () => {
+    const page = await person('security')
+    await open(page, '/policies/rules/sid/1000301', 'textarea')
+    await press(page, '停用…')
+    await press(page, '停用')
+    await page.getByRole('button', { name: '启用…' }).waitFor()
+    assert.match(await atCounty('vendor'), /^alert .*sid:1000301/m)
+    await open(page, '/policies/overrides', 'td:has-text("1000301")')
+    await check(page, 'the overrides')
+    await press(page, '撤销')
+    await page.getByText('暂无规则调整').waitFor()
+  })
 
   await step('a rule is written, and reaches the county', async () => {
     const page = await person('security')

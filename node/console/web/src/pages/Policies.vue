@@ -33,6 +33,8 @@ const lagging = (p: Policy) => states.filter((s) => s !== 'applied' && p.sites?.
       <p class="second">{{ policies && t('policies.summary', { n: policies.length, whole: policies.filter((p) => !lagging(p).length).length }) }}</p>
       <button class="button" :aria-expanded="!!drift" @click="drift = drift ? '' : '1'">{{ t('rollout.drift') }}</button>
       <RouterLink class="button" :class="{ main: tree.status?.detection.builtin === 'offered' }" to="/policies/builtin">{{ t('builtin.title') }}</RouterLink>
+      <RouterLink class="button" to="/policies/updates">{{ t('updates.title') }}</RouterLink>
+      <RouterLink class="button" to="/policies/overrides">{{ t('overrides.title') }}</RouterLink>
       <RouterLink class="button" to="/policies/rules">
         <Search class="icon" aria-hidden="true" />
         {{ t('policies.find') }}

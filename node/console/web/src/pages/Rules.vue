@@ -106,7 +106,7 @@ useKeys([
             <Fires :severity="r.level" />
             <span class="clip name">{{ titleOf(r) || r.text }}</span>
             <span>{{ r.off ? t('rules.off') : hitsOf(r.sid) }}</span>
-            <span class="note clip">{{ r.sid }}:{{ r.rev }} · {{ r.name }}</span>
+            <span class="note clip">{{ r.sid }}:{{ r.rev }} · {{ r.builtin ? t('overrides.builtin') : r.name }}</span>
           </RouterLink>
         </li>
         <li v-if="list && found[state] > list.rules.length" class="note end">{{ t('rules.more', { n: count(found[state] - list.rules.length) }) }}</li>

@@ -2,12 +2,12 @@
 import { Upload } from '@lucide/vue'
 import { ref } from 'vue'
 
-/** A button that asks for a file; the same file may be chosen again. */
+/** A button that asks for a file; the same file may be chosen again. Of several, each is told by itself. */
+defineProps<{ multiple?: boolean }>()
 const emit = defineEmits<{ picked: [File] }>()
 const input = ref<HTMLInputElement>()
 function picked() {
-  const file = input.value!.files?.[0]
-  if (file) emit('picked', file)
+  for (const file of input.value!.files ?? []) emit('picked', file)
   input.value!.value = ''
 }
 </script>
@@ -17,5 +17,5 @@ function picked() {
     <Upload class="icon" aria-hidden="true" />
     <slot />
   </button>
-  <input ref="input" type="file" hidden @change="picked" />
+  <input ref="input" type="file" :multiple hidden @change="picked" />
 </template>

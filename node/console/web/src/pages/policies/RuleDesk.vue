@@ -17,6 +17,8 @@ import { nameOf } from '../../tree'
 import { bytes, clock, count, some, titleOf } from '../../words/say'
 import Cell from './Cell.vue'
 import Hits from './Hits.vue'
+import Override from './Override.vue'
+import { effectOf, takeBack, type Action } from './overrides'
 import { addressOf, base64, mayChange, states, statusOf, those } from './policy'
 import RuleText from './RuleText.vue'
 import Silenced from './Silenced.vue'
@@ -59,7 +61,7 @@ function tryOn(file: File) {
   })
 }
 
-const set = rule && { ...rule, kind: 'ruleset' }
+const set = rule && !rule.builtin ? { ...rule, kind: 'ruleset' } : undefined
 const { data: status } = useLoad(async (o) => set && statusOf(set, o), { every: 3000 })
 const lagging = computed(() =>
   states
@@ -70,17 +72,19 @@ const lagging = computed(() =>
 
 const hindrance = computed(() => {
   if (!may('issue')) return t('rules.no_right')
+  if (rule?.builtin) return t('rules.builtin')
   if (rule && !mayChange(rule)) return t('rules.from_above', { site: nameOf(rule.issuer) })
   return mistake.value ? t('rules.wrong') : changed.value ? '' : t('rules.unchanged')
 })
-const asking = ref<'put' | 'on' | 'off'>()
+const asking = ref(false)
+const overriding = ref<Action>()
 const name = ref(rule?.name ?? 'local')
 const { run, busy, wrong } = useAction()
 async function issue() {
-  const edit = asking.value === 'put' ? { text: text.value, off: rule?.off } : { text: rule!.text, off: !rule!.off }
+  const edit = { text: text.value, off: rule?.commented }
   const p = await take(client.POST('/api/v1/rules', { body: { ...edit, name: name.value, sid: rule?.sid, replaces: rule?.version } }))
-  if (asking.value === 'put') sessionStorage.removeItem(draftKey)
-  asking.value = undefined
+  sessionStorage.removeItem(draftKey)
+  asking.value = false
   toast(t('policies.done', { n: p.version }))
   emit('issued', /[;(]\s*sid\s*:\s*(\d+)/.exec(edit.text)?.[1] ?? '')
 }
@@ -93,17 +97,17 @@ async function issue() {
         <div class="spread">
           <h2 class="title clip">{{ rule ? titleOf(rule) || rule.sid : t('rules.fresh') }}</h2>
           <p class="inline">
-            <button v-if="rule && mayChange(rule)" class="button" @click="asking = rule.off ? 'on' : 'off'">
-              {{ t(rule.off ? 'rules.verb.on' : 'rules.verb.off') }}…
+            <button v-if="rule && may('issue')" class="button" @click="overriding = rule.off ? 'enable' : 'disable'">
+              {{ t(rule.off ? 'overrides.action.enable' : 'overrides.action.disable') }}…
             </button>
-            <button class="button main" :disabled="!!hindrance" @click="asking = 'put'">
+            <button v-if="!rule?.builtin" class="button main" :disabled="!!hindrance" @click="asking = true">
               {{ rule ? t('rules.into', { n: rule.version + 1 }) : t('rules.verb.put') }}…
             </button>
           </p>
         </div>
         <p class="spread">
           <span class="inline second">
-            {{ rule && `${rule.sid}:${rule.rev} · ${rule.name} v${rule.version}` }}
+            {{ rule && `${rule.sid}:${rule.rev} · ${rule.builtin ? t('overrides.builtin') : `${rule.name} v${rule.version}`}` }}
             <span v-if="rule?.off" class="tag">{{ t('rules.off') }}</span>
             <button v-if="changed" class="link" @click="text = original">{{ t('rules.discard') }}</button>
           </span>
@@ -130,20 +134,39 @@ async function issue() {
     </Topic>
     <Ask
       v-if="asking"
-      :title="t(`rules.ask.${asking}`)"
-      :then="[t('rules.then', { name })]"
-      :verb="t(`rules.verb.${asking}`)"
+      :title="t('rules.ask.put')"
+      :then="[t('rules.then', { name }), ...(rule?.group ? [t('rules.edit_lost')] : [])]"
+      :verb="t('rules.verb.put')"
       :ready="!busy"
       :wrong="wrong"
       @yes="run(issue)"
-      @no="asking = undefined"
+      @no="asking = false"
     >
       <label v-if="!rule" class="labelled">
         {{ t('policies.kind.ruleset') }}
         <input v-model.trim="name" required />
       </label>
     </Ask>
+    <Override v-if="overriding" :action="overriding" :rule @done="emit('issued', String(rule?.sid))" @close="overriding = undefined" />
     <template #side>
+      <Topic v-if="rule" :title="t('overrides.local')">
+        <template #end>
+          <RouterLink to="/policies/overrides">{{ t('overrides.all') }}</RouterLink>
+        </template>
+        <p v-for="o in rule.overrides" :key="o.issuer + o.text">
+          {{ effectOf(o) }}
+          <span class="note">{{ [o.selector, nameOf(o.issuer), o.note].filter(Boolean).join(' · ') }}</span>
+          <button v-if="mayChange(o)" class="link undo" :disabled="busy" @click="run(() => takeBack(o).then(() => emit('issued', String(rule.sid))))">
+            {{ t('overrides.remove') }}
+          </button>
+        </p>
+        <p v-if="rule.silent" class="second">{{ t('overrides.silent') }}</p>
+        <p v-else-if="!rule.overrides" class="second">{{ t('overrides.lasts') }}</p>
+        <Trouble :text="asking ? '' : wrong" />
+        <p v-if="may('issue')" class="inline">
+          <button v-for="a in ['level', 'threshold'] as const" :key="a" class="button small" @click="overriding = a">{{ t(`overrides.action.${a}`) }}…</button>
+        </p>
+      </Topic>
       <Topic :title="t('rules.cost')" :note="t('rules.on_capture')">
         <template v-if="trial">
           <div v-for="k in ['packets', 'checks', 'matches'] as const" :key="k" class="cost">
@@ -189,6 +212,9 @@ async function issue() {
   display: flex;
   flex-wrap: wrap;
   gap: 3px;
+}
+.undo {
+  margin-left: 8px;
 }
 .cost {
   display: grid;

@@ -66,6 +66,8 @@ export async function base64(content: Blob): Promise<string> {
   return btoa(text)
 }
 
+export const filesOf = (files: File[]) => Promise.all(files.map(async (f) => ({ name: f.name, content: await base64(f) })))
+
 export async function contentOf(p: Named) {
   const { body = '' } = await take(client.GET('/api/v1/policies/{kind}/{name}', { params: paramsOf(p) }))
   return Uint8Array.from(atob(body), (c) => c.charCodeAt(0))

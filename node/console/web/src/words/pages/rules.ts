@@ -4,7 +4,7 @@ export default {
   rules: {
     title: ['规则', 'Rules'],
     total: ['{n} 条启用', '{n} on'],
-    write: ['写一条', 'Write one'],
+    write: ['新建规则', 'Write one'],
     fresh: ['新规则', 'New rule'],
     find: ['规则号、名称或内容', 'Number, name or content'],
     all: ['全部', 'All'],
@@ -23,21 +23,22 @@ export default {
     instead: ['没有 {keyword} 这一项，应为 {instead}。', 'There is no {keyword}; {instead} was probably meant.'],
     mend: ['改成 {instead}', 'Write {instead}'],
     discard: ['放弃草稿', 'Discard the draft'],
-    into: ['放进 v{n}', 'Put into v{n}'],
+    into: ['保存为 v{n}', 'Put into v{n}'],
     no_right: ['可以试，签发要安全管理员', 'A security administrator issues it'],
-    from_above: ['可以试，要由 {site} 修改', 'Only {site} changes it'],
+    from_above: ['原文由 {site} 维护，本站可以停用或调整', 'Only {site} edits it; this site can override it'],
     wrong: ['还有错误', 'There is a mistake'],
     unchanged: ['还没有改动', 'Nothing changed yet'],
     verb: {
       put: ['签发', 'Issue'],
-      on: ['启用', 'Switch on'],
-      off: ['停用', 'Switch off'],
     },
     ask: {
       put: ['签发这条规则？', 'Issue this rule?'],
-      on: ['启用这条规则？', 'Switch this rule on?'],
-      off: ['停用这条规则？', 'Switch this rule off?'],
     },
+    builtin: ['内置规则可以停用或调整，原文不能修改', 'A built-in rule can be overridden, not edited'],
+    edit_lost: [
+      '如果该规则集来自更新源或厂商，对原文的修改会在下次更新时丢失；停用、级别和阈值请用“本地调整”',
+      'If the set comes from a source or a vendor, its next update undoes this edit; overrides last',
+    ],
     then: ['规则集 {name} 的下一个版本会立即下发，其余规则不变', 'The next version of the rule set {name} goes out at once; its other rules stay'],
     try: ['拿报文试一试', 'Try it on a capture'],
     try_help: [

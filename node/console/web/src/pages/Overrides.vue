@@ -1,0 +1,109 @@
+<script setup lang="ts">
+import { Plus } from '@lucide/vue'
+import { computed, ref, shallowRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useParam } from '../address'
+import { client, take } from '../api/client'
+import { useAction, useLoad } from '../load'
+import Ask from '../parts/Ask.vue'
+import Empty from '../parts/Empty.vue'
+import PickFile from '../parts/PickFile.vue'
+import Trouble from '../parts/Trouble.vue'
+import { may } from '../session'
+import { toast } from '../toast'
+import { nameOf } from '../tree'
+import { count } from '../words/say'
+import Override from './policies/Override.vue'
+import { change, effectOf, takeBack } from './policies/overrides'
+import { filesOf, mayChange } from './policies/policy'
+
+/** The local changes to rules that are in force at this site, in the order in which they apply. */
+const { t } = useI18n()
+const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/rule-overrides', o)))
+const { run, busy, wrong: refused } = useAction()
+const q = useParam('q')
+const shownMax = 500
+const found = computed(() => data.value?.filter((o) => o.text.toLowerCase().includes(q.value.toLowerCase())) ?? [])
+const adding = ref(false)
+const files = shallowRef<File[]>([])
+
+async function importFiles() {
+  const { added } = await change({ files: await filesOf(files.value) })
+  files.value = []
+  toast(t('overrides.imported', { n: count(added.length) }))
+  await reload()
+}
+</script>
+
+<template>
+  <div class="page">
+    <header class="bar">
+      <RouterLink to="/policies">{{ t('policies.title') }}</RouterLink>
+      <h1 class="page-title">{{ t('overrides.title') }}</h1>
+      <p class="second">{{ t('overrides.order') }}</p>
+      <input v-model="q" class="push" type="search" :aria-label="t('overrides.find')" :placeholder="t('overrides.find')" />
+      <template v-if="may('issue')">
+        <PickFile multiple @picked="files = [...files, $event]">{{ t('overrides.import') }}</PickFile>
+        <button class="button main" @click="adding = true">
+          <Plus class="icon" aria-hidden="true" />
+          {{ t('overrides.add') }}…
+        </button>
+      </template>
+    </header>
+    <Trouble :text="wrong || (files.length ? '' : refused)" />
+    <Empty v-if="data?.length === 0" :title="t('overrides.none')" :help="t('overrides.none_help')" />
+    <table v-else-if="data" class="list">
+      <thead>
+        <tr>
+          <th v-for="h in ['selector', 'what', 'matched', 'note', 'issuer']" :key="h">{{ t(`overrides.${h}`) }}</th>
+        </tr>
+      </thead>
+      <tbody>
+        <tr v-for="(o, i) in found.slice(0, shownMax)" :key="i">
+          <td class="mono">
+            <RouterLink v-if="/^\d+$/.test(o.selector)" :to="`/policies/rules/sid/${o.selector}`">{{ o.selector }}</RouterLink>
+            <template v-else>{{ o.selector }}</template>
+          </td>
+          <td>{{ effectOf(o) }}</td>
+          <td>
+            <span :class="{ warn: !o.matched }">{{ o.matched ? count(o.matched) : t('overrides.no_match') }}</span>
+            <p v-if="o.kept" class="note">{{ t('overrides.kept', { n: count(o.kept) }) }}</p>
+            <p v-if="o.failed" class="note bad">{{ t('overrides.failed', { n: count(o.failed), why: o.reason }) }}</p>
+          </td>
+          <td class="second">{{ o.note }}</td>
+          <td>
+            <span class="spread second">
+              {{ nameOf(o.issuer) }}
+              <button v-if="mayChange(o)" class="link" :disabled="busy" @click="run(() => takeBack(o).then(reload))">{{ t('overrides.remove') }}</button>
+            </span>
+          </td>
+        </tr>
+        <tr v-if="found.length > shownMax">
+          <td colspan="5" class="note">{{ t('rules.more', { n: count(found.length - shownMax) }) }}</td>
+        </tr>
+      </tbody>
+    </table>
+    <Override v-if="adding" action="disable" @done="reload" @close="adding = false" />
+    <Ask
+      v-if="files.length"
+      :title="t('overrides.import_ask')"
+      :then="[files.map((f) => f.name).join(t('word.comma')), t('overrides.reach')]"
+      :verb="t('overrides.import_verb')"
+      :ready="!busy"
+      :wrong="refused"
+      @yes="run(importFiles)"
+      @no="((files = []), (refused = ''))"
+    />
+  </div>
+</template>
+
+<style scoped src="./office/office.css"></style>
+<style scoped>
+.page {
+  height: 100%;
+  overflow: auto;
+}
+.page > .trouble {
+  margin-inline: 20px;
+}
+</style>

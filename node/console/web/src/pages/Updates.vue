@@ -1,0 +1,194 @@
+<script setup lang="ts">
+import { Plus } from '@lucide/vue'
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useParam } from '../address'
+import { client, take, type Schemas } from '../api/client'
+import { useAction, useLoad } from '../load'
+import Ask from '../parts/Ask.vue'
+import Close from '../parts/Close.vue'
+import Split from '../parts/Split.vue'
+import Topic from '../parts/Topic.vue'
+import Trouble from '../parts/Trouble.vue'
+import { may } from '../session'
+import { toast } from '../toast'
+import { tree } from '../tree'
+import { word } from '../words/node'
+import { count } from '../words/say'
+import { minute } from '../words/time'
+import Edit, { type Field } from './office/Edit.vue'
+import Offline from './policies/Offline.vue'
+import { addressOf } from './policies/policy'
+import Skipped from './policies/Skipped.vue'
+import { resultOf } from './policies/updates'
+import Working from './policies/Working.vue'
+
+/** Where rules and data come from, and what came of the last update of each source. */
+type Source = Schemas['UpdateSource']
+type Settings = Schemas['UpdateSettings'] & { name: string }
+const { t } = useI18n()
+const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/updates', o)), { every: 3000 })
+const { run, busy, wrong: refused } = useAction()
+const name = useParam('source')
+const chosen = computed(() => data.value?.sources.find((s) => s.name === name.value))
+const enabling = ref<Source>()
+const editing = ref<Partial<Settings>>()
+const titleOf = (s: Source) => s.title ?? s.name
+const licenceOf = (s: Source) => (word('updates.terms', s.name) === s.name ? s.licence : word('updates.terms', s.name))
+const at = (source: string) => ({ params: { path: { name: source } } })
+const save = ({ name: source, ...body }: Settings) => take(client.POST('/api/v1/updates/sources/{name}', { ...at(source), body }))
+const remove = () => take(client.DELETE('/api/v1/updates/sources/{name}', at(editing.value!.name!)))
+const contentOf = (s: Source) => (s.kind === 'indicators' ? { path: '/intel', query: { source: s.name } } : addressOf({ ...s, issuer: tree.root?.site ?? '' }))
+
+function fields(): Field[] {
+  const kinds = ['ruleset', 'sigma', 'catalog', 'indicators'].map((value) => ({ value, label: t(`updates.kind.${value}`) }))
+  const fresh = !editing.value?.name
+  const list: Field[] = [
+    { name: 'url', wide: true, required: fresh, example: fresh ? 'https://' : t('updates.form.stays') },
+    { name: 'hours', type: 'number', required: true },
+    { name: 'proxy', example: 'http://' },
+    { name: 'user' },
+    { name: 'secret', type: 'password' },
+    { name: 'roots', type: 'long' },
+    { name: 'at_once', type: 'checkbox' },
+  ]
+  if (fresh) return [{ name: 'name', required: true, example: 'provincial-cert' }, { name: 'kind', required: true, options: kinds }, ...list]
+  return !chosen.value?.custom && (chosen.value?.own_url || chosen.value?.proxy) ? [...list, { name: 'default_url', type: 'checkbox' }] : list
+}
+
+async function turn(s: Source, enabled: boolean) {
+  await save({ name: s.name, enabled })
+  enabling.value = undefined
+  await reload()
+}
+
+async function pull(s: Source, shrink = false) {
+  name.value = s.name
+  const result = await take(client.POST('/api/v1/updates/sources/{name}/pull', { ...at(s.name), body: { shrink } })).finally(reload)
+  if (result.state !== 'failed') toast(resultOf(result))
+}
+</script>
+
+<template>
+  <Split :side="t('updates.source')" :width="380">
+    <header class="bar">
+      <RouterLink to="/policies">{{ t('policies.title') }}</RouterLink>
+      <h1 class="page-title">{{ t('updates.title') }}</h1>
+      <p class="second">{{ t('updates.lead') }}</p>
+      <button v-if="may('issue')" class="button small push" @click="editing = { kind: 'ruleset', hours: 24, enabled: true }">
+        <Plus class="icon" aria-hidden="true" />
+        {{ t('updates.add') }}
+      </button>
+    </header>
+    <Trouble :text="wrong || (enabling ? '' : refused)" />
+    <table v-if="data" class="list">
+      <thead>
+        <tr>
+          <th class="wide">{{ t('updates.source') }}</th>
+          <th class="narrow">{{ t('updates.state') }}</th>
+          <th>{{ t('updates.last') }}</th>
+          <th v-if="may('issue')" class="actions">{{ t('updates.actions') }}</th>
+        </tr>
+      </thead>
+      <tbody>
+        <tr v-for="s in data.sources" :key="s.name" class="row" :aria-selected="s === chosen" @click="name = s.name">
+          <td>
+            <button>{{ titleOf(s) }}</button>
+            <p class="note">{{ [t(`updates.kind.${s.kind}`), s.licence && licenceOf(s)].filter(Boolean).join(' · ') }}</p>
+          </td>
+          <td :class="{ second: !s.enabled }">{{ s.enabled ? t('updates.every', { n: s.hours }) : t('updates.off') }}</td>
+          <td>
+            <span v-if="s.running">{{ t('updates.running') }}</span>
+            <template v-else-if="s.last">
+              <span :class="{ bad: s.last.state === 'failed' }">{{ resultOf(s.last) }}</span>
+              <p class="note">{{ minute(s.last.at) }} {{ s.last.offline ? t('updates.offline') : '' }}</p>
+            </template>
+            <span v-else class="second">—</span>
+          </td>
+          <td v-if="may('issue')" @click.stop>
+            <span class="inline">
+              <button class="button small" :disabled="busy" @click="s.enabled ? run(() => turn(s, false)) : (enabling = s)">
+                {{ t(s.enabled ? 'updates.disable' : 'updates.enable') }}
+              </button>
+              <button v-if="s.enabled" class="button small" :disabled="busy || s.running" @click="run(() => pull(s))">{{ t('updates.now') }}</button>
+            </span>
+          </td>
+        </tr>
+      </tbody>
+    </table>
+    <Ask
+      v-if="enabling"
+      :title="t('updates.enable_ask', { name: titleOf(enabling) })"
+      :then="[
+        t('updates.fetches', { url: enabling.url ?? '—', n: enabling.hours }),
+        t(enabling.at_once || enabling.kind === 'indicators' ? 'updates.goes_at_once' : 'updates.goes_staged'),
+        ...(enabling.licence ? [`${t('updates.licence')}: ${licenceOf(enabling)}`] : []),
+      ]"
+      :verb="t('updates.enable')"
+      :ready="!busy"
+      :wrong="refused"
+      @yes="run(() => turn(enabling!, true))"
+      @no="enabling = undefined"
+    />
+    <Edit
+      v-if="editing"
+      :title="editing.name ?? t('updates.add')"
+      words="updates.form"
+      :value="editing"
+      :fields
+      :save
+      :remove="editing.name && chosen?.custom ? remove : undefined"
+      @done="reload"
+      @close="editing = undefined"
+    />
+    <template #side>
+      <Topic v-if="chosen">
+        <p class="spread second">
+          {{ chosen.name }}
+          <Close @click="name = ''" />
+        </p>
+        <h2 class="title">{{ titleOf(chosen) }}</h2>
+        <p class="note long">{{ chosen.url }}</p>
+        <dl v-if="chosen.updated">
+          <dt>{{ t('updates.in_force') }}</dt>
+          <dd>
+            <RouterLink :to="contentOf(chosen)">{{ t('updates.entries', { n: count(chosen.entries), at: minute(chosen.updated) }) }}</RouterLink>
+          </dd>
+        </dl>
+        <dl v-if="chosen.next">
+          <dt>{{ t('updates.next') }}</dt>
+          <dd>{{ minute(chosen.next) }}</dd>
+        </dl>
+        <Working v-if="chosen.running" :title="t('updates.running')" />
+        <template v-else-if="chosen.last">
+          <Trouble v-if="chosen.last.error" :text="t('updates.untouched', { result: resultOf(chosen.last) })" />
+          <p class="note long">{{ chosen.last.error }}</p>
+          <Skipped :skipped="chosen.last.skipped" />
+        </template>
+        <p v-if="may('issue')" class="inline">
+          <button class="button" @click="editing = { name: chosen.name, hours: chosen.hours, at_once: !!chosen.at_once }">{{ t('updates.settings') }}…</button>
+          <button v-if="chosen.enabled && chosen.last?.failure === 'shrunk'" class="button" :disabled="busy" @click="run(() => pull(chosen!, true))">
+            {{ t('updates.accept') }}
+          </button>
+        </p>
+      </Topic>
+      <Offline v-if="data" :updates="data" @changed="reload" />
+    </template>
+  </Split>
+</template>
+
+<style scoped src="./office/office.css"></style>
+<style scoped>
+.wide {
+  width: 38%;
+}
+.narrow {
+  width: 110px;
+}
+.actions {
+  width: 190px;
+}
+.long {
+  overflow-wrap: anywhere;
+}
+</style>

@@ -1,0 +1,118 @@
+<script setup lang="ts">
+import { ref, shallowRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { client, Problem, take, type Schemas } from '../../api/client'
+import { base64, useAction } from '../../load'
+import Ask from '../../parts/Ask.vue'
+import PickFile from '../../parts/PickFile.vue'
+import Topic from '../../parts/Topic.vue'
+import Trouble from '../../parts/Trouble.vue'
+import { may } from '../../session'
+import { bytes } from '../../words/say'
+import { dated } from '../../words/time'
+import Edit from '../office/Edit.vue'
+import { resultOf } from './updates'
+import Working from './Working.vue'
+
+/** Offline packages: the upload, what came of it, and the keys that may sign them. */
+defineProps<{ updates: Schemas['Updates'] }>()
+const emit = defineEmits<{ changed: [] }>()
+const { t } = useI18n()
+const { run, busy, wrong } = useAction()
+const packageBytesMax = 64 << 20
+const file = shallowRef<File>()
+const shrink = ref(false)
+const results = shallowRef<Schemas['UpdateResult'][]>([])
+const trusting = ref(false)
+const refusals: Record<string, string> = { "package's key is not trusted": 'untrusted', 'no update package': 'damaged', 'package is older': 'older' }
+const refusal = ref('')
+
+async function upload() {
+  refusal.value = ''
+  try {
+    results.value = await take(client.POST('/api/v1/updates/package', { body: { body: await base64(file.value!), shrink: shrink.value } }))
+  } catch (e) {
+    refusal.value = Object.entries(refusals).find(([text]) => e instanceof Problem && e.message.includes(text))?.[1] ?? ''
+    throw e
+  }
+  close()
+  emit('changed')
+}
+function close() {
+  file.value = undefined
+  shrink.value = false
+  wrong.value = refusal.value = ''
+}
+const trust = (body: Schemas['UpdateKey']) => take(client.POST('/api/v1/updates/keys', { body }))
+const distrust = (fingerprint: string) =>
+  take(client.DELETE('/api/v1/updates/keys/{fingerprint}', { params: { path: { fingerprint } } })).then(() => emit('changed'))
+</script>
+
+<template>
+  <Topic :title="t('updates.offline')">
+    <template #end>
+      <PickFile v-if="may('issue')" @picked="file = $event">{{ t('updates.upload') }}</PickFile>
+    </template>
+    <p class="second">{{ t('updates.offline_help') }}</p>
+    <code class="long">fengsui updates pack et-open sigmahq cisa-kev epss --key updates.key --out updates.tar.zst</code>
+    <dl v-if="updates.package">
+      <dt>{{ t('updates.package') }}</dt>
+      <dd>{{ dated(updates.package) }}</dd>
+    </dl>
+    <dl v-for="r in results" :key="r.source">
+      <dt>{{ r.source }}</dt>
+      <dd :class="{ bad: r.state === 'failed' }">{{ resultOf(r) }}</dd>
+    </dl>
+    <Ask
+      v-if="file"
+      :title="t('updates.upload_ask')"
+      :then="[`${file.name} · ${bytes(file.size)}`, t('updates.upload_then')]"
+      :verb="t('overrides.import_verb')"
+      :ready="!busy && file.size <= packageBytesMax"
+      :wrong="refusal ? t(`updates.package_is.${refusal}`) : wrong"
+      @yes="run(upload)"
+      @no="close"
+    >
+      <label class="inline">
+        <input v-model="shrink" type="checkbox" />
+        {{ t('updates.allow_shrink') }}
+      </label>
+      <Trouble :text="file.size > packageBytesMax ? t('updates.too_large', { size: bytes(packageBytesMax) }) : ''" />
+      <Working v-if="busy" :title="t('updates.checking')" />
+    </Ask>
+  </Topic>
+  <Topic :title="t('updates.keys')">
+    <template #end>
+      <button v-if="may('issue')" class="button small" @click="trusting = true">{{ t('updates.trust') }}</button>
+    </template>
+    <p v-if="!updates.keys.length" class="second">{{ t('updates.no_key') }}</p>
+    <div v-for="k in updates.keys" :key="k.fingerprint">
+      <p class="spread">
+        <span>{{ k.note }}</span>
+        <button v-if="may('issue')" class="link" :disabled="busy" @click="run(() => distrust(k.fingerprint))">{{ t('updates.distrust') }}</button>
+      </p>
+      <code class="note long">{{ k.fingerprint }}</code>
+    </div>
+    <Trouble :text="file ? '' : wrong" />
+    <Edit
+      v-if="trusting"
+      :title="t('updates.trust')"
+      :help="t('updates.trust_help')"
+      words="updates.form"
+      :value="{}"
+      :fields="[
+        { name: 'fingerprint', required: true, wide: true },
+        { name: 'note', wide: true },
+      ]"
+      :save="trust"
+      @done="emit('changed')"
+      @close="trusting = false"
+    />
+  </Topic>
+</template>
+
+<style scoped>
+.long {
+  overflow-wrap: anywhere;
+}
+</style>

@@ -1,0 +1,25 @@
+import { client, take, type Schemas } from '../../api/client'
+import { toast } from '../../toast'
+import { i18n } from '../../words'
+
+export type Override = Schemas['RuleOverride']
+export type Action = 'disable' | 'enable' | 'level' | 'threshold'
+
+const { t } = i18n.global
+
+export const levels = ['critical', 'high', 'medium', 'low']
+export const change = (body: Schemas['OverrideRequest']) => take(client.POST('/api/v1/rule-overrides', { body }))
+
+/** What an override does, in the reader's words. */
+export function effectOf(o: Override): string {
+  const { type, track, count, seconds } = Object.fromEntries((o.value ?? '').split(', ').map((part) => part.split(' ')))
+  if (o.action === 'level') return t('overrides.level_is', { level: t(`severity.${levels.indexOf(o.value!) + 1}`) })
+  if (o.action === 'threshold' && seconds) return `${t(`overrides.track.${track}`)} · ${t(`overrides.type.${type}`, { count, seconds })}`
+  if (o.action === 'modify') return `${t('overrides.action.modify')} ${o.value} → ${o.with ?? ''}`
+  return `${t(`overrides.action.${o.action}`)} ${o.value ?? ''}`.trim()
+}
+
+export async function takeBack(o: Override) {
+  await change({ name: o.name, remove: [o.text] })
+  toast(t('overrides.removed'))
+}
