@@ -98,8 +98,15 @@ func unescape(dst []byte, s string, all bool) []byte {
 }
 
 var entities = map[string]byte{
-	"lt": '<', "gt": '>', "amp": '&', "quot": '"', "apos": '\'', "colon": ':', "lpar": '(', "rpar": ')', "sol": '/', "bsol": '\\', "Tab": '\t', "NewLine": '\n',
-	"equals": '=', "grave": '`', "semi": ';', "period": '.', "dollar": '$', "lbrace": '{', "rbrace": '}', "num": '#', "LT": '<', "GT": '>', "QUOT": '"',
+	"lt": '<', "gt": '>', "amp": '&', "quot": '"', "apos": '\'', "colon": ':', "lpar": '(', "rpar": ')', "sol": '/', "bsol": '\\', "tab": '\t', "newline": '\n',
+	"equals": '=', "grave": '`', "semi": ';', "period": '.', "dollar": '$', "lbrace": '{', "rbrace": '}', "num": '#',
+}
+
+func entity(name string, ends bool) (c byte, known bool) {
+	if ends {
+		c, known = entities[strings.ToLower(name)]
+	}
+	return c, known
 }
 
 // decodeEntities undoes numeric character references, and the named ones that stand for punctuation.
@@ -111,7 +118,7 @@ func decodeEntities(dst []byte, s string) []byte {
 		}
 		if s[i+1] != '#' {
 			name, _, ends := strings.Cut(s[i+1:min(i+9, len(s))], ";")
-			if c, known := entities[name]; ends && known {
+			if c, known := entity(name, ends); known {
 				dst, i = append(dst, c), i+len(name)+1
 			} else {
 				dst = append(dst, '&')

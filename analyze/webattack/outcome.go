@@ -33,7 +33,7 @@ var proofs = [...]struct {
 	{reads, text{ZH: "响应中有系统口令文件的内容", EN: "the response holds the system's password file"}, []string{"root:x:0:0:", "root:*:0:0:", "root:$6$", "root:$y$", "cm9vdDp4OjA6MD"}},
 	{reads, text{ZH: "响应中有 Windows 系统文件的内容", EN: "the response holds a system file of Windows"}, []string{"; for 16-bit app support", "[boot loader]"}},
 	{1<<syntax.Traversal | 1<<syntax.XXE, text{ZH: "响应中有配置文件、源代码或私钥", EN: "the response holds a configuration file, source code or a private key"}, []string{
-		"<web-app", " PRIVATE KEY-----", "<?php", "PD9waHA", "jdbc:mysql://", "jdbc:oracle:", "<connectionStrings", "PATH=/usr/",
+		"<web-app", " PRIVATE KEY-----", "<?php", "PD9waHA", "jdbc:mysql://", "jdbc:oracle:", "<connectionStrings", "PATH=/usr/", "repositoryformatversion", "DB_PASSWORD=",
 	}},
 	{runs, text{ZH: "响应中有系统命令的输出", EN: "the response holds the output of a command"}, []string{
 		") gid=", `nt authority\`, `iis apppool\`, "Windows IP Configuration", "Windows IP 配置", "Volume Serial Number is", " GNU/Linux\n", "drwxr-x", "<title>phpinfo()", " - phpinfo()</title>",

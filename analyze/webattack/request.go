@@ -73,9 +73,9 @@ func (s *scanner) target(uri string) {
 func (s *scanner) path(path string) {
 	s.value(path)
 	// Routes take parameters from the path: /item/1 and 1=1.
-	if odd := strings.IndexAny(path, "%( "); odd > 0 {
+	if odd := strings.IndexAny(path, "%( +"); odd > 0 {
 		if rest := path[strings.LastIndexByte(path[:odd], '/')+1:]; len(rest) < len(path) {
-			s.value(strings.TrimSuffix(rest, "/"))
+			s.encoded(strings.TrimSuffix(rest, "/"))
 		}
 	}
 	if !strings.Contains(path, "/../") && (strings.Contains(path, "%2e") || strings.Contains(path, "%2E")) {
@@ -115,7 +115,7 @@ func plainName(name string) bool {
 	for {
 		i := strings.IndexByte(name, '%')
 		if i < 0 {
-			return syntax.MarksOf(name)&^(syntax.Dot|syntax.Other|syntax.High|syntax.Colon) == 0 && !strings.Contains(name, "Loader")
+			return syntax.MarksOf(name)&^(syntax.Dot|syntax.Other|syntax.High|syntax.Colon) == 0 && !strings.Contains(name, "Loader") && !strings.Contains(name, "proto")
 		}
 		if c := hexNumber(name, i+1, 2); !plainName(name[:i]) || c != '[' && c != ']' && c != '$' && c != ':' && c < 0x80 {
 			return false

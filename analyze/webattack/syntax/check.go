@@ -153,7 +153,7 @@ var checks = [...]struct {
 	{Traversal, Slash | Backslash | Colon, (*Checker).traversal},
 	{Command, ^Marks(0), (*Checker).command},
 	{Expression, Brace | Paren | Angle | Sigil | Dot, (*Checker).expression},
-	{Code, Paren | Angle | Backslash, (*Checker).code},
+	{Code, ^Marks(0), (*Checker).code},
 	{Deserialization, Control | Brace | Angle | Sigil | Separator, (*Checker).serialized},
 	{XXE, Angle, (*Checker).xxe},
 }
@@ -161,7 +161,7 @@ var checks = [...]struct {
 // Check returns at most one hit for each class in want. The result is valid until the next call.
 func (c *Checker) Check(v Value, want Set) []Hit {
 	c.hits = c.hits[:0]
-	if v.Marks&^(Dot|High|Other|Equals|Plus|Percent) == 0 && !takesCommand(v.Name) && (v.Marks&Dot == 0 || !strings.Contains(v.Text, "lass")) {
+	if v.Marks&^(Dot|High|Other|Equals|Plus|Percent) == 0 && !takesCommand(v.Name) && (v.Marks&(Dot|Other) == 0 || !hasAny(v.Text, "lass", "proto")) {
 		return nil
 	}
 	c.begin(v)

@@ -5,6 +5,7 @@ import "strings"
 var (
 	formCall       = Form{"a call that runs code or commands, or reads files", "执行代码、命令或读写文件的函数调用"}
 	formServerCode = Form{"a block of server-side script", "服务端脚本代码块"}
+	formPrototype  = Form{"a property path to the prototype of all objects", "指向对象原型的属性路径（原型污染）"}
 	formInvoke     = Form{"a route to a class of the framework itself", "直接调用框架内部类的路由"}
 )
 
@@ -17,7 +18,7 @@ var (
 	// methods are the same for languages in which they belong to a module.
 	methods = []string{
 		"os.system", "os.popen", "os.execute", "io.popen", "subprocess.call", "subprocess.run", "subprocess.popen", "subprocess.check_output", "subprocess.getoutput",
-		"mainmodule.require", "process.binding", "process.start", "pty.spawn", `".execute`, "'.execute", "server.createobject",
+		"mainmodule.require", "process.binding", "process.spawn", "constructor._load", "constructor.constructor", "process.start", "pty.spawn", `".execute`, "'.execute", "server.createobject",
 	}
 )
 
@@ -28,9 +29,15 @@ func (c *Checker) code() Hit {
 			return Hit{Form: formInvoke, At: i}
 		}
 	}
+	if startsAny(s, "__proto__[", "__proto__.", "constructor[prototype]", "constructor.prototype.") && !named(c.Name, freeText) {
+		return Hit{Form: formPrototype}
+	}
+	if i := strings.Index(s, "{php}"); i >= 0 && strings.Contains(s[i:], "{/php}") {
+		return Hit{Form: formServerCode, At: i}
+	}
 	if c.Marks&Angle != 0 {
 		short := !named(c.Name, freeText) && (c.Place != Body || strings.Count(s, "\n") < 2) // and no pasted file
-		if i := serverTag(s); i >= 0 && (short && s[i+1] == '?' && hasAny(s[i:], "(", "`", ";") || webShell(s[i:])) {
+		if i := serverTag(s); i >= 0 && (short && s[i+1] == '?' && hasAny(s[i:], "(", "`", ";", "$", `"`, "'") || webShell(s[i:])) {
 			return Hit{Form: formServerCode, At: i, Expect: digestOf(c.Text, s)}
 		}
 	}
@@ -52,12 +59,15 @@ func (c *Checker) code() Hit {
 
 // runs tells where the dangerous call whose parenthesis stands at open begins, or -1.
 func runs(s string, open int) (begin int, sure bool) {
-	end := open
-	if strings.HasSuffix(s[:end], "/**/") {
-		end -= 4
-	} else if s[end-1] == ' ' {
-		end--
+	if begin = indirect(s, open); begin >= 0 {
+		return begin, true
 	}
+	near := max(0, open-32)
+	lead := strings.TrimRight(s[near:open], " \t\r\n")
+	if i := strings.LastIndex(lead, "/*"); i >= 0 && strings.HasSuffix(lead, "*/") {
+		lead = strings.TrimRight(lead[:i], " ")
+	}
+	end := near + len(lead)
 	for begin = end; begin > 0 && end-begin < 24 && wordByte(s[begin-1]); {
 		begin--
 	}
@@ -78,7 +88,7 @@ func runs(s string, open int) (begin int, sure bool) {
 			return begin, true
 		}
 	case printers[name]:
-		if first == "md5" && at(argument, 3) == '(' || name == "write" && strings.HasSuffix(s[:begin], "response.") && digit(at(argument, 0)) {
+		if (first == "md5" || first == "chr") && at(argument, 3) == '(' || name == "write" && strings.HasSuffix(s[:begin], "response.") && digit(at(argument, 0)) {
 			return begin, true
 		}
 	case before == '.' && !oneOf(at(s, begin-2), `'"`) || before == '.' && name == "execute":
@@ -98,6 +108,30 @@ func runs(s string, open int) (begin int, sure bool) {
 		}
 	}
 	return -1, false
+}
+
+// indirect tells where a call of a computed name begins, or -1: ('sys'.'tem')('id'), $_GET['f']($x).
+func indirect(s string, open int) int {
+	if !oneOf(s[open-1], `)]"'`) {
+		return -1
+	}
+	near := max(0, open-32)
+	if i := strings.LastIndex(s[near:open], "$_"); i >= 0 && s[open-1] == ']' && startsAny(s[near+i+2:], "get[", "post[", "request[", "cookie[") {
+		return near + i
+	}
+	var name [12]byte
+	n, i := len(name), open-1
+	for ; i >= near && n > 0 && (wordByte(s[i]) || oneOf(s[i], `()[]'". `)); i-- {
+		if letter(s[i]) || s[i] == '_' {
+			n--
+			name[n] = s[i]
+		}
+	}
+	switch string(name[n:]) {
+	case "system", "exec", "passthru", "shell_exec", "assert", "phpinfo":
+		return i + 1
+	}
+	return -1
 }
 
 // serverTag returns where PHP, JSP or ASP code begins, or -1. Two bytes turn up in any picture, so text must follow them.

@@ -21,13 +21,14 @@ func (c *Checker) jndi() Hit {
 	defer func() { c.scratch = out }()
 	for i := first; i < len(s); i++ {
 		switch {
-		case s[i] == '$' && at(s, i+1) == '{':
+		case s[i] == '$' && at(s, i+1) == '{', s[i] == '{' && s[i-1] == '}' && at(view(out), len(out)-1) == '$':
 			if depth == len(open) { // the outermost is given up
 				depth = copy(open[:], open[1:])
 			}
 			open[depth].out, open[depth].at = len(out), i
-			depth++
-			i++
+			if depth++; s[i] == '$' {
+				i++
+			}
 		case depth == 0:
 		case s[i] == '}':
 			depth--

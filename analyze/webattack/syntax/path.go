@@ -15,12 +15,12 @@ var (
 		"etc/passwd", "etc/shadow", "etc/group", "etc/hosts", "etc/issue", "etc/sudoers", "etc/crontab", "etc/my.cnf", "etc/mysql/my.cnf", "etc/ssh/ssh",
 		"proc/self/", "proc/1/", "proc/version", "proc/net/", "proc/cmdline", "windows/win.ini", "winnt/win.ini", "windows/system.ini", "boot.ini",
 		"system32/config/", "system32/drivers/etc/", "system32/inetsrv/", "windows/repair/", "web-inf/web.xml", "web-inf/classes/", ".ssh/id_",
-		".ssh/authorized_keys", ".bash_history", ".aws/credentials", ".kube/config", "secrets/kubernetes.io", ".htpasswd",
+		".ssh/authorized_keys", ".bash_history", ".aws/credentials", ".kube/config", "secrets/kubernetes.io", ".htpasswd", ".git/config", ".git/head", ".git/index", ".svn/entries", ".svn/wc.db",
 	}
 	// privateFiles count one directory up.
 	privateFiles = []string{"web-inf", "meta-inf", "config", "conf/", ".env", ".git", ".properties", ".ini", ".yml", ".log", ".sql", ".bak", ".htaccess", "database", "etc/"}
 	pageTypes    = words("jpg jpeg png gif svg webp ico bmp css js map woff woff2 ttf html htm shtml mp4 mp3 pdf doc docx xls xlsx vue ts md")
-	wrappers     = []string{"php://", "expect://", "phar://", "zip://", "glob://", "compress.zlib://", "compress.bzip2://", "data://text/", "netdoc:/", "jar:file:", "jar:http", "gopher://", "dict://"}
+	wrappers     = []string{"php://", "expect://", "phar://", "zip://", "glob://", "compress.zlib://", "compress.bzip2://", "data://text/", "netdoc:/", "jar:file:", "jar:http", "gopher://", "dict://", "ssh2.", "rar://", "zlib://", "ogg://"}
 	includeNames = words("file page include inc path template tpl module lang dir root doc document folder load require conf abspath basepath")
 )
 
@@ -54,9 +54,12 @@ func (c *Checker) traversal() Hit {
 	if system > 0 && clean[system-1] != '/' {
 		system = -1
 	}
+	if first < 0 && c.Place == Path && strings.HasSuffix(s, "/.env") {
+		return Hit{Form: formSystem}
+	}
 	if first < 0 {
-		absolute := slash(s[0]) || at(s, 1) == ':' || strings.HasPrefix(s, "file:") || s[0] == '~' || strings.HasPrefix(s, "web-inf") || strings.HasPrefix(s, "./")
-		if system >= 0 && absolute && !strings.Contains(clean[:system], " ") && (c.Place != Path || system == 0 || clean[system] == '.' || clean[system] == 'w') {
+		absolute := slash(s[0]) || at(s, 1) == ':' || strings.HasPrefix(s, "file:") || s[0] == '~' || s[0] == '.' || strings.HasPrefix(s, "web-inf")
+		if system >= 0 && absolute && !strings.Contains(clean[:system], " ") && (c.Place != Path || system == 0 || oneOf(clean[system], ".w") || clean[0] == '@') {
 			return Hit{Form: formSystem, At: lead, Doubtful: typed}
 		}
 		return Hit{}
@@ -117,7 +120,7 @@ func (c *Checker) remote(s string) bool {
 	switch {
 	case strings.Contains(file, "?"):
 		return false
-	case len(file) < len(s) && (kind == "txt" || kind == "inc" || s[len(s)-1] == 0):
+	case len(file) < len(s) && (kind == "txt" || kind == "inc" || s[len(s)-1] == 0 || strings.Contains(c.Name, "path")):
 		return true
 	}
 	return named(c.Name, includeNames) && (len(file) < len(s) && s[len(s)-1] == '?' || digit(at(host, 2)) && (kind == "txt" || kind == "php" || kind == "inc"))

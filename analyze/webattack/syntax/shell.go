@@ -26,14 +26,15 @@ var programs = func() map[string]program {
 	all := map[string]program{}
 	for kind, names := range map[program]string{
 		alone | telling: "whoami ifconfig ipconfig netstat systeminfo tasklist uname printenv",
-		alone:           "id ls pwd dir hostname ps env sh bash reboot calc",
-		onFiles:         "cat tac nl head tail more less type rm touch cp mv chmod sh bash python python3 python2 perl php ruby del base64 xxd od strings ls",
+		alone:           "id ls pwd dir hostname ps env sh bash reboot calc who",
+		onFiles:         "cat tac nl head tail more less type rm touch cp mv chmod sh bash python python3 python2 perl php ruby del base64 xxd od strings ls base32 zcat gunzip",
 		onHosts:         "ping curl wget nslookup dig host nc ncat netcat telnet tftp ftp ssh socat traceroute tracert",
 		onNumber:        "sleep timeout chmod expr",
 		onWords:         "echo printf",
 		known: "cmd powershell pwsh certutil bitsadmin mshta regsvr32 rundll32 wmic cscript wscript reg schtasks net net1 sc taskkill zsh dash ksh csh busybox " +
 			"awk sed grep find xargs tar dd kill killall pkill mkfifo mknod mkdir chown crontab useradd passwd sudo su nohup openssl node lua java cd ip " +
-			"iptables systemctl tee which eval exec set rev sort scp shutdown start df",
+			"iptables systemctl tee which eval exec set rev sort scp shutdown start df " +
+			"time strace flock gcc gdb regedit iwr iex irm invoke-webrequest invoke-expression invoke-restmethod get-content start-process start-sleep",
 	} {
 		for name := range strings.FieldsSeq(names) {
 			all[name] |= kind
@@ -72,6 +73,9 @@ func (c *Checker) command() Hit {
 	if i := strings.Index(s, "<!--#exec"); i >= 0 && strings.Contains(window(s, i, 24), "=") {
 		return Hit{Form: formWholeCommand, At: i}
 	}
+	if startsAny(s, "$shell -c", "${shell} -c", "$0 -c") {
+		return Hit{Form: formWholeCommand}
+	}
 	if c.Place != Path {
 		if k := readCall(s); k.kind != 0 {
 			if h, decided := c.wholeCommand(k); decided {
@@ -96,6 +100,9 @@ func (c *Checker) command() Hit {
 		}
 		k := readCall(window(s, i+1, 256))
 		if k.kind == 0 {
+			if k.name != "" && gap(k.rest) > 0 && hasAny(window(k.rest, 0, 32), " /etc/passwd", " /etc/shadow", "}/etc/") && s[i] != '\n' { // any program will do
+				return Hit{Form: formChained, At: from}
+			}
 			continue
 		}
 		if h := c.chained(k, from, s[from:i+1]); h.found() && !h.Doubtful {
@@ -120,11 +127,17 @@ func (c *Checker) wholeCommand(k call) (h Hit, decided bool) {
 	switch {
 	case takesCommand(c.Name) && (k.argued || bare && (k.kind&telling != 0 || k.disguised || k.name == "id")):
 	case k.argued && indexAny(c.low, hostileArguments) >= 0:
-	case k.argued && (k.disguised && !strings.HasPrefix(k.name, "/") || strings.HasPrefix(k.rest, " /c ") || strings.HasSuffix(k.name, "sh") && startsAny(k.rest, " -c ", " -i")):
+	case k.argued && (k.disguised && !strings.HasPrefix(k.name, "/") || strings.HasPrefix(k.rest, " /c ") || k.interprets()):
 	default:
 		return Hit{}, k.argued && named(c.Name, freeText)
 	}
 	return h, true
+}
+
+// interprets tells whether a command hands script to an interpreter, or is PowerShell's way to fetch some.
+func (k *call) interprets() bool {
+	name := k.name[strings.LastIndexByte(k.name, '/')+1:]
+	return startsAny(name, "iex", "invoke-") || (strings.HasSuffix(name, "sh") || startsAny(name, "python", "perl", "php", "ruby")) && startsAny(k.rest, " -c ", " -i", " -e ", " -r ")
 }
 
 // chained judges a command behind the separator at from.
@@ -247,6 +260,9 @@ func (k *call) arguments(braces bool) bool {
 	}
 	a := k.rest[n:]
 	if oneOf(at(a, 0), "<>") {
+		if strings.HasPrefix(a, "<<<") {
+			return true
+		}
 		a = strings.TrimLeft(a, "<>& ")
 		return at(a, 0) == '/' && strings.Count(window(a, 0, 12), "/") > 1
 	}
@@ -271,6 +287,8 @@ func (k *call) arguments(braces bool) bool {
 		return len(word) > 1 || after == ""
 	case startsAny(a, "./", "../", "~/", "$(", "`", `c:\`, "c:/", `\\`, `..\`, "%temp%", "%windir%", "%systemroot%", "http://", "https://", "ftp://"):
 		return k.kind != onWords || a[0] != 'h'
+	case programs[word]&telling != 0 && last, k.name == "iex" && at(a, 0) == '(':
+		return true
 	case k.kind&onHosts != 0:
 		return dotted && last || strings.Count(word, ".") == 3 && digit(word[0]) || word == "localhost" || strings.Contains(word, "$(") || dot > 0 && at(a, end) == '`'
 	case k.kind&onNumber != 0 && allOf(word, digit):

@@ -17,7 +17,7 @@ var (
 	formCondition = Form{"an added SQL condition", "附加的 SQL 条件"}
 	formOrder     = Form{"a probe for the number of columns", "探测列数的子句"}
 	formCutOff    = Form{"a quote and a comment that cuts off the statement", "用引号和注释截断语句"}
-	formStatement = Form{"a whole SQL statement about the database server itself", "针对数据库服务器本身的完整 SQL 语句"}
+	formStatement = Form{"a whole SQL statement about the database server or its passwords", "查询数据库服务器信息或口令的完整 SQL 语句"}
 	formLoneQuote = Form{"an unmatched quote", "未闭合的引号"}
 )
 
@@ -27,6 +27,9 @@ func (c *Checker) sql() Hit {
 	if c.Marks&Quote != 0 {
 		for _, quote := range []byte("'\"`") {
 			if i := strings.IndexByte(c.low, quote); i >= 0 && (!h.found() || h.Doubtful) {
+				if at(c.low, i-1) == '\\' && at(c.low, i+1) == quote {
+					i++
+				}
 				if quoted := c.sqlQuoted(i); quoted.found() {
 					h = quoted
 				}
@@ -65,8 +68,8 @@ func (c *Checker) sqlBare() Hit {
 	first, word := p.kind, p.text
 	switch word {
 	case "select", "exec", "execute", "waitfor", "copy", "declare":
-		// Reporting tools send whole queries, so only those about the server itself count.
-		if p.statement() && p.tail() && p.signs&(signProbe|signCatalog|signInfo) != 0 {
+		// Reporting tools send whole queries, so only those about the server itself or its passwords count.
+		if p.statement() && p.tail() && (p.signs&(signProbe|signCatalog|signInfo) != 0 || hasAny(c.low, "password", "passwd") && len(c.low) < 120) {
 			return Hit{Form: formStatement, Delay: p.delay, Doubtful: named(c.Name, freeText)}
 		}
 		return Hit{}
@@ -100,7 +103,13 @@ func (c *Checker) sqlBare() Hit {
 
 func (c *Checker) sqlQuoted(quote int) Hit {
 	p := sqlParser{sqlLexer: sqlLexer{s: c.low, pos: quote + 1}, constant: true, signs: signLiteral}
-	if p.next(); !p.tail() {
+	if p.next(); p.take(".") || p.kind == '(' || sqlProbes[p.text] { // a plus between them has become a space
+		if p.operand(); p.signs&(signProbe|signSubquery) == 0 {
+			return Hit{}
+		}
+		return Hit{Form: cmp.Or(strongForm(p.signs), formSubquery), At: quote, Delay: p.delay}
+	}
+	if !p.tail() {
 		return c.sqlBroken(&p, quote)
 	}
 	s, lead, rest := p.signs, c.low[:quote], c.low[quote+1:]
@@ -138,6 +147,10 @@ func tidy(comment string) bool {
 func (c *Checker) sqlBroken(p *sqlParser, from int) Hit {
 	form := strongForm(p.signs)
 	if form.EN == "" {
+		end := strings.TrimRight(c.low, " -")
+		if cut := strings.HasPrefix(c.low[len(end):], "--") || strings.HasSuffix(end, "#"); cut && p.signs&signLogic != 0 && c.Marks&Quote != 0 && oneOf(c.low[from], `'"`) {
+			return Hit{Form: formCondition, At: from}
+		}
 		return Hit{}
 	}
 	if is, _ := libinjection.IsSQLi(c.Text); !is && p.signs&(signUnion|signProbe) == 0 {

@@ -40,6 +40,8 @@ func (l *sqlLexer) space() {
 			l.pos += 2
 		case c == '/' && at(rest, 1) == '*':
 			l.skipComment(2, "*/")
+		case digit(c) && strings.HasPrefix(rest[1:], ".e") && oneOf(at(rest, 3), "(),."): // MySQL drops this broken number
+			l.pos += 3
 		case c == '#', c == '-' && at(rest, 1) == '-':
 			l.skipComment(1, "\n")
 		default:
@@ -96,7 +98,7 @@ func (l *sqlLexer) next() {
 		l.kind = c
 	case oneOf(c, "=<>!|&+-*/%^~:"):
 		l.kind = tokenOperator
-		for _, long := range [...]string{"<=>", "->>", "<=", ">=", "<>", "!=", "==", "||", "&&", "::", ":=", "<<", ">>", "->", "@>"} {
+		for _, long := range [...]string{"<=>", "->>", "<=", ">=", "<>", "!=", "==", "||", "&&", "::", ":=", "<<", ">>", "->"} {
 			if strings.HasPrefix(s[i:], long) {
 				end = i + len(long)
 				break

@@ -75,7 +75,7 @@ func (p *sqlParser) operators() bool {
 			p.signs, p.condition = p.signs|signLogic, true
 		case "&&", "||":
 			p.signs, p.condition = p.signs|signSymbolic, true
-		case "=", "==", "<", ">", "<=", ">=", "<>", "!=", "<=>", "like", "rlike", "regexp", "ilike", "glob", "in", "between", "is":
+		case "=", "==", "<", ">", "<=", ">=", "<>", "!=", "<=>", "like", "rlike", "regexp", "ilike", "glob", "in", "between", "is", "~":
 			compare = true
 		case "not", "sounds":
 			p.next()

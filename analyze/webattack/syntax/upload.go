@@ -21,7 +21,7 @@ var (
 func (c *Checker) File(name, content string) (h Hit, found bool) {
 	c.begin(Value{Text: name})
 	base := c.low[strings.LastIndexAny(c.low, `/\`)+1:]
-	kind := base[strings.LastIndexByte(base, '.')+1:]
+	kind := strings.TrimLeft(base[strings.LastIndexByte(base, '.')+1:], " ")
 	script, picture, article, tagged := scriptTypes[kind] && kind != base, pictureTypes[kind], articleTypes[kind], taggedTypes[kind]
 	config := base == ".htaccess" || base == ".user.ini" || base == "web.config"
 	hidden, double := hiddenType(base)

@@ -8,11 +8,12 @@ import (
 )
 
 var (
-	formScript    = Form{"a script element", "script 标签"}
-	formHandler   = Form{"an event handler attribute", "事件处理属性"}
-	formScriptURL = Form{"a URL that runs script", "可执行脚本的 URL"}
-	formElement   = Form{"an element that loads other content", "加载外部内容的标签"}
-	formBreakout  = Form{"script that leaves a quoted string", "跳出字符串的脚本"}
+	formScript     = Form{"a script element", "script 标签"}
+	formHandler    = Form{"an event handler attribute", "事件处理属性"}
+	formScriptURL  = Form{"a URL that runs script", "可执行脚本的 URL"}
+	formElement    = Form{"an element that loads other content", "加载外部内容的标签"}
+	formBareScript = Form{"script for the visitor's browser", "在访问者浏览器中运行的脚本"}
+	formBreakout   = Form{"script that leaves a quoted string", "跳出字符串的脚本"}
 )
 
 var (
@@ -25,7 +26,7 @@ var (
 
 	// stealing is what script does to a visitor, or to hide itself; probing is how a tester sees that it runs.
 	stealing = []string{".cookie", "eval(", "atob(", "fromcharcode", "localstorage", "sendbeacon", "unescape(", "constructor"}
-	probing  = []string{"alert", "prompt", "confirm(", "confirm`", "document.domain", "fetch(", "import(", "location=", "top[", "window[", "self[", `\u00`, "[]["}
+	probing  = []string{"alert", "prompt", "confirm(", "confirm`", "document.domain", "fetch(", "import(", "location=", "top[", "window[", "self[", `\u00`, "[][", "[]+[]", "${eval"}
 )
 
 // interest is how plainly script must be hostile to count.
@@ -59,6 +60,9 @@ func (c *Checker) xss() Hit {
 	}
 	if c.Marks&(Paren|Quote) == 0 {
 		return Hit{}
+	}
+	if startsAny(c.low, "window[", "self[", "top[", "this[", "document.location", "document.write(", "new image", "[].", "[][", "(![]") && hostileScript.met(c.low) {
+		return Hit{Form: formBareScript, Doubtful: named(c.Name, freeText)}
 	}
 	if h := c.looseHandler(); h.found() {
 		return h
@@ -110,7 +114,8 @@ func (c *Checker) elements(s string, need interest) Hit {
 			if is := libinjection.IsXSS(s[i:next]); is || name == "form" {
 				form = formElement
 			}
-		case need == anyScript && (name == "meta" && strings.Contains(s[end:next], "refresh") || name == "base" && attributes > 0) && i == 0:
+		case need == anyScript && (name == "meta" && strings.Contains(s[end:next], "refresh") || (name == "base" || name == "applet") && attributes > 0 ||
+			name == "style" && strings.HasPrefix(s[next:], "@import")) && i == 0:
 			form = formElement
 		}
 		if form.EN != "" {
