@@ -120,7 +120,7 @@ func (e *Editor) skipSignatures(ctx context.Context, key policy.Key, body []byte
 		}
 	}
 	text := string(body)
-	_, refusals := signature.Compile([]signature.Source{{Text: text}}, e.Bench.Options)
+	_, refusals := signature.Compile([]signature.Source{{Text: text}}, e.Bench.Current())
 	slices.SortStableFunc(refusals, func(a, b signature.Refusal) int { return cmp.Compare(a.Line, b.Line) })
 	var out bytes.Buffer
 	for l := range lines(policy.KindRuleset, text) {

@@ -19,7 +19,8 @@ type Bench struct {
 	running sync.Mutex
 }
 
-func (b *Bench) options() signature.Options {
+// Current returns the options as they are now.
+func (b *Bench) Current() signature.Options {
 	o := b.Options
 	if b.HomeNet != nil {
 		o.HomeNet = b.HomeNet()
@@ -65,7 +66,7 @@ func sources(draft string) []signature.Source {
 
 // Check lists what a node would refuse the rule for.
 func (b *Bench) Check(draft string) []api.RuleMistake {
-	set, refusals := signature.Compile(sources(draft), b.options())
+	set, refusals := signature.Compile(sources(draft), b.Current())
 	if set.Len() == 0 && len(refusals) == 0 {
 		return []api.RuleMistake{{Line: 1, Column: 1, Reason: "there is no rule here"}}
 	}

@@ -77,9 +77,9 @@ func (b *Bench) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, err
 
 func (b *Bench) watch(draft string) (*signature.Set, *signature.Explainer, error) {
 	var gid, sid uint32
-	set, _ := signature.Compile(sources(draft), b.options()) // the explainer says the same
+	set, _ := signature.Compile(sources(draft), b.Current()) // the explainer says the same
 	set.Rules(func(m *signature.Meta) { gid, sid = m.GID, m.SID })
-	e, err := signature.NewExplainer(sources(draft), b.options(), gid, sid)
+	e, err := signature.NewExplainer(sources(draft), b.Current(), gid, sid)
 	return set, e, err
 }
 
