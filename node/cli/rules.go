@@ -37,7 +37,7 @@ func standalone(c func() command, run func(ctx context.Context, args []string, s
 func rulesCheckCommand() command {
 	return command{
 		name: "rules check", args: "FILE… [--keywords] [--json]", summary: "say which rules are refused, where and why",
-		help: `Compiles rule files, folders of *.rules and .tar.gz of them, and lists what is refused: file:line:column, sid, keyword, reason; then the
+		help: `Compiles rule files, folders of *.rules and archives of them, and lists what is refused: file:line:column, sid, keyword, reason; then the
 totals by keyword. With --keywords it also counts the rules that use each keyword. Exit code 1 when something is refused.
 
     fengsui rules check local.rules

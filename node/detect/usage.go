@@ -21,7 +21,7 @@ traffic
                                synack_first, one_direction, midstream
 
 rules
-  --rules FILE                 rule file, folder of *.rules, or .tar.gz of them; repeatable; read again on SIGHUP while packets flow
+  --rules FILE                 rule file, folder of *.rules, .tar.gz or .zip of them, or classification.config; repeatable; read again on SIGHUP while packets flow
   --builtin                    also the built-in signatures and the web attack detector; "scenario try" runs the scenarios
   --refused                    list every refused rule, not only the table by keyword
   --home-net LIST              default [192.168.0.0/16,10.0.0.0/8,172.16.0.0/12]
