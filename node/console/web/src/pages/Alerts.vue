@@ -17,6 +17,7 @@ import Table from './alerts/Table.vue'
 import Opening from './cases/Opening.vue'
 import { client, take } from '../api/client'
 import type { Kind } from '../cases'
+import { whyNoAlerts } from '../blind'
 import { useKeys } from '../keys'
 import { useLoad } from '../load'
 import Empty from '../parts/Empty.vue'
@@ -141,7 +142,11 @@ useKeys([
         <Trouble :text="wrong || (open ? '' : loaded.wrong.value)" />
         <Refused v-if="!open" :deciding />
         <Progress v-if="busy" :title="t('alerts.gathering')" />
-        <Empty v-else-if="listing && !rows.length" :title="t(narrowed ? 'alerts.no_match' : 'alerts.none')" :help="narrowed ? '' : t('alerts.none_help')">
+        <Empty
+          v-else-if="listing && !rows.length"
+          :title="t(narrowed ? 'alerts.no_match' : 'alerts.none')"
+          :help="narrowed ? '' : whyNoAlerts(t('alerts.none_help'))"
+        >
           <button v-if="narrowed" class="link" @click="clear">{{ t('alerts.clear_all') }}</button>
         </Empty>
         <button v-if="waiting" class="waiting button small" @click="toTop">{{ t('alerts.waiting', { n: waiting }) }}</button>

@@ -12,6 +12,7 @@ import { download, useAction, useLoad } from '../../load'
 import Ask from '../../parts/Ask.vue'
 import Progress from '../../parts/Progress.vue'
 import Trouble from '../../parts/Trouble.vue'
+import { replayNote, whenOf } from '../../replayed'
 import { may } from '../../session'
 import { nameOf, siteOf, tree, unheard } from '../../tree'
 import { bytes, clock } from '../../words/say'
@@ -61,11 +62,12 @@ const facts = computed(() =>
     ['column.target', endpoint(a.dest_ip, a.dest_port), a.dest_ip],
     ['flow.asset', [a.asset, a.unit, a.entity].filter(Boolean).join(' · ')],
     ['flow.session', session.value],
+    ['flow.replay', replayNote(a, true)],
   ].filter(([, value]) => value),
 )
 const system = computed(() => a.metadata?.business_system?.[0])
 const traceable = computed(() => system.value && a.events?.length && a.origin === tree.root?.site)
-const around = (hours: number) => new Date(Date.parse(a.time) + hours * 3_600_000).toJSON()
+const around = (hours: number) => new Date(Date.parse(whenOf(a)) + hours * 3_600_000).toJSON()
 const search = computed(() => ({
   name: 'search',
   query: {

@@ -1,6 +1,7 @@
 import type { Alert, Schemas } from '../../api/client'
 import { i18n } from '../../words'
 import { bytes, titleOf } from '../../words/say'
+import { whenOf } from '../../replayed'
 
 /** Texts by the names of docs/fields.md. */
 export type Fields = Record<string, string>
@@ -18,7 +19,8 @@ const filled = (fields: Record<string, unknown>): Fields => Object.fromEntries(O
 
 function ofAlert(a: Alert): Row {
   const fields = filled({
-    '@timestamp': a.time,
+    '@timestamp': whenOf(a),
+    'fengsui.time.claimed': whenOf(a) !== a.time && a.time,
     message: a.msg,
     'fengsui.site': a.origin,
     'rule.id': a.sid || a.rule,

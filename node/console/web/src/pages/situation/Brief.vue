@@ -8,6 +8,7 @@ import Parts from '../risk/Parts.vue'
 import { usePosture } from '../risk/risk'
 import { useScope } from '../../address'
 import { client, take } from '../../api/client'
+import { undetected } from '../../blind'
 import { term } from '../../cases'
 import { now } from '../../clock'
 import { chartOf, levelsOf, sum, toAlerts, type Figures } from '../../figures'
@@ -52,6 +53,7 @@ const { data: incidents, wrong } = useLoad(
 const sentence = computed(() => {
   const graded = incidents.value?.rows.filter((c) => c.level && !c.closed) ?? []
   if (graded[0]) return t('brief.handling', { site: nameOf(site.site), level: term(graded[0].level?.name) }, graded.length)
+  if (s.own && undetected.value.length) return t('blind.opening', s.needs.length)
   return waiting.value ? t('brief.sentence', { site: nameOf(site.site) }, urgent.value) : t('situation.asking')
 })
 </script>

@@ -10,6 +10,7 @@ import Side from './Side.vue'
 import type { Situation } from './situation'
 import { useParam } from '../../address'
 import type { Alert } from '../../api/client'
+import { whyNoAlerts } from '../../blind'
 import { total } from '../../books'
 import { toAlerts, type Figures } from '../../figures'
 import { useKeys } from '../../keys'
@@ -93,7 +94,7 @@ useKeys([{ keys: ['.'], says: 'keys.hold', does: () => (held.value = !held.value
           @focusin="focused = true"
           @focusout="focused = false"
         />
-        <Empty v-else :title="t('situation.none')" :help="t('situation.none_help')">
+        <Empty v-else :title="t('situation.none')" :help="whyNoAlerts(t('situation.none_help'))">
           <RouterLink to="/sensors">{{ t('situation.to_sensors') }}</RouterLink>
         </Empty>
       </section>

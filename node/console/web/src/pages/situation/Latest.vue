@@ -4,6 +4,7 @@ import { useRouter } from 'vue-router'
 import type { Alert } from '../../api/client'
 import Fires from '../../parts/Fires.vue'
 import Road from '../../parts/Road.vue'
+import { replayNote, whenOf } from '../../replayed'
 import { cutSince, pathTo, placeOf, tree } from '../../tree'
 import { clock, count, latency, titleOf } from '../../words/say'
 
@@ -26,10 +27,11 @@ function road(a: Alert) {
   <table class="latest" :aria-label="t('situation.live')">
     <tbody>
       <tr v-for="a in alerts" :key="a.id" class="row" @click="router.push(`/alerts/${a.id}`)">
-        <td class="when second">{{ clock(a.time) }}</td>
+        <td class="when second">{{ clock(whenOf(a)) }}</td>
         <td class="level"><Fires :severity="a.level" word /></td>
         <td class="clip">
           <RouterLink class="plain" :class="{ grave: a.level === 1 }" :to="`/alerts/${a.id}`" @click.stop>{{ titleOf(a) }}</RouterLink>
+          <span v-if="replayNote(a)" class="note replayed">{{ replayNote(a) }}</span>
         </td>
         <td v-if="!discreet" class="whom clip second">{{ a.asset || a.dest_ip || a.entity }}</td>
         <td class="where clip second">{{ (zoned && a.zone) || placeOf(a.origin) }}</td>
@@ -70,6 +72,9 @@ tr:last-child td {
 }
 .far :deep(svg) {
   min-width: 34px;
+}
+.replayed {
+  margin-left: 8px;
 }
 .grave {
   font-weight: 600;

@@ -2,6 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Situation } from './situation'
+import { undetected } from '../../blind'
 import { now } from '../../clock'
 import { read } from '../../deadline'
 import { nameOf } from '../../tree'
@@ -23,6 +24,7 @@ const first = computed(() => (s.needs[0]?.clock?.due ? read(s.needs[0].clock, no
         <span class="bad">{{ ago(s.cut, now) }}</span>
       </template>
     </i18n-t>
+    <span v-else-if="s.own && undetected.length && !first" class="bad">{{ t('blind.opening', s.needs.length) }}</span>
     <i18n-t v-else-if="first" :keypath="first.state === 'over' ? 'situation.over' : 'situation.left'" :plural="s.needs.length" scope="global">
       <template #n>{{ s.needs.length }}</template>
       <template #time>

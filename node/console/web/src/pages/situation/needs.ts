@@ -3,6 +3,7 @@ import { useI18n } from 'vue-i18n'
 import type { RouteLocationRaw } from 'vue-router'
 import { useScope } from '../../address'
 import { client, take } from '../../api/client'
+import { blindSpots, remedyOf } from '../../blind'
 import { addressOf, due, dutyOf, joined, momentsOf, presses, terms } from '../../cases'
 import { now } from '../../clock'
 import { read, type Moments } from '../../deadline'
@@ -13,6 +14,7 @@ import { cutSince, everySite, nameOf, silentBelow, siteOf, tree, unheard } from 
 import { waiting } from '../../watch'
 import { told, word } from '../../words/node'
 import { count, some } from '../../words/say'
+import { worded } from '../../words/wording'
 import { noticeOf, type Policy } from '../policies/policy'
 
 /** Something that waits for a person. */
@@ -123,6 +125,19 @@ export function useNeeds() {
         help: t('needs.compare'),
         to: '/sites',
       }))
+  const blind = () =>
+    blindSpots.value.map<Need>((s) => {
+      const remedy = remedyOf(s)
+      return {
+        key: `${s.id} ${s.source}`,
+        urgent: s.severity === 'blind',
+        state: t(`blind.state.${s.severity}`),
+        title: worded(s.title),
+        help: worded(s.detail),
+        verb: remedy && t(`blind.verb.${remedy.verb}`),
+        to: remedy?.to,
+      }
+    })
   const unwell = () =>
     (health.value?.checks ?? [])
       .filter((c) => c.status !== 'ok' && !(c.name === 'parent' && cutSince.value))
@@ -136,7 +151,7 @@ export function useNeeds() {
       }))
 
   const needs = computed(() => {
-    const own = site.value === tree.root ? [...above(), ...refused(), ...joining(), ...unwell()] : []
+    const own = site.value === tree.root ? [...above(), ...blind(), ...refused(), ...joining(), ...unwell()] : []
     return [...clocks(), ...alerts(1), ...alerts(2), ...below(), ...own].sort(
       (a, b) => Number(b.urgent) - Number(a.urgent) || ends(a) - ends(b) || began(a) - began(b),
     )

@@ -8,6 +8,7 @@ import { levelsOf, placesBelow, sum, useFigures, zonesOf } from '../../figures'
 import { listen } from '../../live'
 import { useLoad } from '../../load'
 import type { Pulse } from '../../parts/Wire.vue'
+import { whenOf } from '../../replayed'
 import { may } from '../../session'
 import { cutSince, nameOf, pathTo, tree } from '../../tree'
 import { some } from '../../words/say'
@@ -77,7 +78,7 @@ function useLatest(origins: () => string[] | undefined, covers: (code: string) =
   onScopeDispose(stop)
   return computed(() => {
     const once = new Map([...streamed.value, ...(data.value?.alerts ?? [])].map((a) => [a.id, a]))
-    return [...once.values()].filter((a) => covers(a.origin)).sort((a, b) => Date.parse(b.time) - Date.parse(a.time))
+    return [...once.values()].filter((a) => covers(a.origin)).sort((a, b) => Date.parse(whenOf(b)) - Date.parse(whenOf(a)))
   })
 }
 

@@ -170,6 +170,7 @@ export default {
     },
     flow: {
       title: ['流量', 'Traffic'],
+      replay: ['抓包文件', 'Capture'],
       search: ['查看会话', 'Show sessions'],
       asset: ['资产', 'Asset'],
       session: ['会话', 'Session'],

@@ -131,6 +131,8 @@ export default {
     alerts: ['看告警', 'read alerts'],
     backup: ['备份', 'back up'],
     'set-upward': ['改上行限速', 'limit the line upward'],
+    'upload-capture': ['上传抓包', 'upload a capture'],
+    selftest: ['自测', 'run the self-test'],
     'start-replay': ['回放抓包', 'replay a capture'],
   },
 } satisfies Words

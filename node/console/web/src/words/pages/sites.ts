@@ -20,7 +20,7 @@ export default {
   },
   ladder: {
     delivered: ['已送达 {n}', '{n} delivered'],
-    produced: ['产生 {n}', '{n} produced'],
+    produced: ['账本记录 {n}', '{n} in the ledger'],
     all: ['收到全部，没有待送', 'nothing is pending'],
     last: ['{at} 之后的事还不知道', 'knows nothing after {at}'],
     retries: ['正在自动重连', 'trying again by itself'],
@@ -34,8 +34,8 @@ export default {
     critical: ['危急告警无人接手', 'critical, untaken'],
   },
   books: {
-    title: ['记录送达', 'Delivery'],
-    produced: ['产生', 'produced'],
+    title: ['告警和审计记录送达', 'Alert and audit records'],
+    produced: ['入账', 'recorded'],
     delivered: ['送达', 'delivered'],
     shed: ['舍弃', 'shed'],
     pending: ['待送', 'pending'],

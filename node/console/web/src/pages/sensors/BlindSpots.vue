@@ -1,0 +1,30 @@
+<script setup lang="ts">
+import { useI18n } from 'vue-i18n'
+import type { BlindSpot } from '../../blind'
+import { worded } from '../../words/wording'
+
+/** Reasons why attacks may be missed, each with its remedy. */
+defineProps<{ spots?: BlindSpot[] }>()
+const { t } = useI18n()
+</script>
+
+<template>
+  <ul v-if="spots?.length" class="spots">
+    <li v-for="(s, i) in spots" :key="i">
+      <b :class="{ bad: s.severity === 'blind', warn: s.severity === 'warning' }">{{ t(`blind.state.${s.severity}`) }}</b>
+      <div>
+        <p>{{ t('cases.colon', [worded(s.title), worded(s.detail)]) }}</p>
+        <p v-if="s.severity !== 'note'" class="second">{{ worded(s.advice) }}</p>
+      </div>
+    </li>
+  </ul>
+</template>
+
+<style scoped>
+li {
+  display: grid;
+  grid-template-columns: 6em minmax(0, 1fr);
+  margin-top: 8px;
+  overflow-wrap: anywhere;
+}
+</style>

@@ -1,0 +1,76 @@
+<script setup lang="ts">
+import { onBeforeUnmount, ref, shallowRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import BlindSpots from './BlindSpots.vue'
+import { refusalOf, send } from './upload'
+import { take, type Schemas } from '../../api/client'
+import { useAction } from '../../load'
+import PickFile from '../../parts/PickFile.vue'
+import Progress from '../../parts/Progress.vue'
+import Topic from '../../parts/Topic.vue'
+import Trouble from '../../parts/Trouble.vue'
+import { may } from '../../session'
+import { bytes, clock, count } from '../../words/say'
+import { dated } from '../../words/time'
+
+/** Runs a capture from this computer through the node's detection. */
+const emit = defineEmits<{ done: [Schemas['Replay']] }>()
+const { t } = useI18n()
+const { run, busy, wrong } = useAction()
+const name = ref('')
+const part = ref(0)
+const result = shallowRef<Schemas['Replay']>()
+let sending: AbortController | undefined
+const cancel = () => sending?.abort()
+onBeforeUnmount(cancel)
+
+async function upload(file: File) {
+  const { signal } = (sending = new AbortController())
+  name.value = file.name
+  part.value = 0
+  result.value = undefined
+  const refusal = await refusalOf(file)
+  if (refusal) {
+    wrong.value = t(`upload.${refusal}`, { name: file.name, size: bytes(file.size) })
+    return
+  }
+  try {
+    result.value = (await take(send(file, signal, (p) => (part.value = p)))) as Schemas['Replay']
+  } catch (e) {
+    if (!signal.aborted) throw e
+    wrong.value = t('upload.cancelled')
+    return
+  }
+  if (result.value.state !== 'done') wrong.value = t('upload.broken', { why: result.value.error || result.value.state })
+  emit('done', result.value)
+}
+</script>
+
+<template>
+  <Topic class="capture-upload" :title="t('upload.title')">
+    <template #end>
+      <PickFile v-if="may('system') && !busy" @picked="(file) => run(() => upload(file))">{{ t('upload.pick') }}</PickFile>
+    </template>
+    <p class="second">{{ t(may('system') ? 'upload.help' : 'upload.right') }}</p>
+    <Progress v-if="busy" :title="t('upload.sending', { name })" :part @cancel="cancel" />
+    <Trouble :text="wrong" />
+    <div v-if="result" class="result" role="status">
+      <p class="spread">
+        <b>{{ t('upload.done', { name, packets: count(result.packets), flows: count(result.flows), alerts: count(result.alerts) }) }}</b>
+        <RouterLink v-if="result.alerts && may('alerts')" :to="{ path: '/alerts', query: { from: result.started } }">{{ t('upload.alerts') }}</RouterLink>
+      </p>
+      <p v-if="result.first_packet && result.last_packet" class="second">
+        {{ t('upload.times', { first: dated(result.first_packet), last: dated(result.last_packet), at: clock(result.started) }) }}
+      </p>
+      <p v-if="result.cut_off" class="warn">{{ t('upload.cut') }}</p>
+      <BlindSpots :spots="result.hints" />
+    </div>
+  </Topic>
+</template>
+
+<style scoped>
+.result {
+  margin-top: 8px;
+  overflow-wrap: anywhere;
+}
+</style>

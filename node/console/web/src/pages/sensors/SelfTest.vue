@@ -1,0 +1,52 @@
+<script setup lang="ts">
+import { shallowRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { client, take, type Schemas } from '../../api/client'
+import { useAction } from '../../load'
+import Progress from '../../parts/Progress.vue'
+import Topic from '../../parts/Topic.vue'
+import Trouble from '../../parts/Trouble.vue'
+import { may } from '../../session'
+import { worded } from '../../words/wording'
+
+/** Passes a test event along the way of an alert, and shows how far it came. */
+const emit = defineEmits<{ done: [Schemas['SelfTest']] }>()
+const { t } = useI18n()
+const { run, busy, wrong } = useAction()
+const result = shallowRef<Schemas['SelfTest']>()
+
+async function test() {
+  result.value = undefined
+  result.value = await take(client.POST('/api/v1/selftest', { body: {} }))
+  emit('done', result.value)
+}
+</script>
+
+<template>
+  <Topic class="selftest" :title="t('selftest.title')">
+    <template #end>
+      <button v-if="may('system')" class="button small" :disabled="busy" @click="run(test)">{{ t('selftest.run') }}</button>
+    </template>
+    <p class="second">{{ t(may('system') ? 'selftest.help' : 'selftest.right') }}</p>
+    <Progress v-if="busy" :title="t('selftest.running')" />
+    <Trouble :text="wrong" />
+    <ol v-if="result" aria-live="polite">
+      <li v-for="s in result.stages" :key="s.id">
+        <b :class="{ bad: s.state === 'failed', second: s.state === 'not_set_up' || s.state === 'skipped' }">{{ t(`selftest.state.${s.state}`) }}</b>
+        <div>
+          <p>{{ t('cases.colon', [worded(s.title), worded(s.detail)]) }}</p>
+          <p v-if="worded(s.advice)" class="second">{{ worded(s.advice) }}</p>
+        </div>
+      </li>
+    </ol>
+  </Topic>
+</template>
+
+<style scoped>
+li {
+  display: grid;
+  grid-template-columns: 6em minmax(0, 1fr);
+  margin-top: 8px;
+  overflow-wrap: anywhere;
+}
+</style>

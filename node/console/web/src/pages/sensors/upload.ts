@@ -1,0 +1,30 @@
+/** As UploadBytesMax of the API. */
+const bytesMax = 2 ** 30
+
+// pcap in both byte orders and resolutions, pcapng, gzip, zstd (also a skippable frame), lz4
+const captures = /^(a1b2c3d4|d4c3b2a1|a1b23c4d|4d3cb2a1|0a0d0d0a|1f8b|28b52ffd|5.2a4d18|04224d18|02214c18)/
+// zip, rar, 7z, xz, bzip2
+const archives = /^(504b0304|52617221|377abcaf|fd377a58|425a68)/
+
+/** Why the node would refuse a file. A browser that is refused while it still sends may never read the answer. */
+export async function refusalOf(file: Blob): Promise<'empty' | 'large' | 'archive' | 'format' | undefined> {
+  if (!file.size) return 'empty'
+  if (file.size > bytesMax) return 'large'
+  const head = [...new Uint8Array(await file.slice(0, 4).arrayBuffer())].map((b) => b.toString(16).padStart(2, '0')).join('')
+  return captures.test(head) ? undefined : archives.test(head) ? 'archive' : 'format'
+}
+
+/** Sends the file as it is read from disk. fetch cannot tell how far it is. */
+export const send = (file: File, signal: AbortSignal, progress: (part: number) => void) =>
+  new Promise<{ data?: unknown; error?: unknown; response: Response }>((resolve, reject) => {
+    const call = new XMLHttpRequest()
+    call.open('POST', `/api/v1/replay-upload?${new URLSearchParams({ name: file.name.slice(-200) })}`)
+    call.setRequestHeader('Content-Type', 'application/octet-stream')
+    call.responseType = 'json'
+    call.upload.onprogress = (e) => progress(e.loaded / file.size)
+    call.onload = () =>
+      resolve({ data: call.response, error: call.response, response: new Response(null, { status: call.status, statusText: call.statusText }) })
+    call.onerror = call.onabort = reject
+    signal.onabort = () => call.abort()
+    call.send(file)
+  })
