@@ -1,0 +1,4 @@
+.PHONY: e2e-first-alert
+e2e-first-alert: build ## from an empty folder to an alert on live traffic, by one command and Chromium, in a network namespace
+	@$(MAKE) --no-print-directory debian DEBIAN="chromium fonts-noto-cjk iproute2"
+	node node/console/web/e2e/first-alert.mjs bin/fengsui
