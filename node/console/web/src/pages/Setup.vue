@@ -21,7 +21,8 @@ const { data: settings, wrong: unread, reload: reloadSettings } = useSettings()
 const { run, wrong: refused } = useAction()
 const reload = () => Promise.all([reloadSteps(), reloadSettings()])
 const optional = ['interface', 'inputs', 'notification']
-const skip = (step: string, skipped: boolean) => run(() => take(client.PUT('/api/v1/setup/{step}', { params: { path: { step } }, body: { skipped } })).then(reload))
+const skip = (step: string, skipped: boolean) =>
+  run(() => take(client.PUT('/api/v1/setup/{step}', { params: { path: { step } }, body: { skipped } })).then(reload))
 </script>
 
 <template>

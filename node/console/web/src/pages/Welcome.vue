@@ -31,7 +31,9 @@ const { data: glimpse } = useLoad(async (o) => (entered.value && session.me ? ta
   watch: () => entered.value,
 })
 const tree = computed(() => ((glimpse.value?.sites.length ?? 0) > 1 ? glimpse.value : undefined))
-const { data: setup, busy } = useLoad(async (o) => (entered.value && !todo.value.length ? loadSetup(o) : undefined), { watch: () => [entered.value, now.value] })
+const { data: setup, busy } = useLoad(async (o) => (entered.value && !todo.value.length ? loadSetup(o) : undefined), {
+  watch: () => [entered.value, now.value],
+})
 /** A site without sites below it whose checklist is open; until that is known, it is taken to be. */
 const fresh = computed(() => may('system') && !tree.value && (busy.value || !setup.value?.complete))
 

@@ -70,6 +70,7 @@ const deeds: [kind: number, said: RegExp, verb: string, rest?: (...found: string
   [530, /(.*)/s, 'disclose', told],
   [531, /^traced(.*)/s, 'trace'],
   [531, /^taken as (.*)/s, 'export'],
+  [531, /^read the last lines of(.*)/s, 'last_lines'],
   [531, /^(?:searched for)?(.*)/s, 'search'],
   [571, /./, 'platform'],
   [630, /^saved[:;]? ?(.*)/, 'card.saved'],

@@ -33,5 +33,13 @@ const remove = () => take(client.DELETE('/api/v1/notify/channels/{id}', { params
 </script>
 
 <template>
-  <Edit :title="channel.id ?? t('channels.add')" :help="t('channels.help')" words="channels.field" :value="channel" :fields="fields" :save="save" :remove="channel.id ? remove : undefined" />
+  <Edit
+    :title="channel.id ?? t('channels.add')"
+    :help="t('channels.help')"
+    words="channels.field"
+    :value="channel"
+    :fields="fields"
+    :save="save"
+    :remove="channel.id ? remove : undefined"
+  />
 </template>

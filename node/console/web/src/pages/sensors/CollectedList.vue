@@ -26,9 +26,9 @@ const shown = ref('')
 // What was just added shows its packets or lines at once.
 watch(list, (now, before) => (shown.value = now.find((c) => !before.some((b) => b.name === c.name))?.name ?? shown.value))
 
-function where({ settings: s, listens }: Collected) {
-  if (kind === 'sources') return [s.interface ?? s.pcap, s.filter].filter(Boolean).join(' · ')
-  const place = listens?.[0] ?? s.listen ?? s.paths ?? s.units ?? s.address ?? s.brokers ?? s.targets
+function where({ name, settings: s }: Collected) {
+  if (kind === 'sources') return [s.interface ?? s.pcap, s.filter].filter((text) => text && text !== name).join(' · ')
+  const place = s.listen ?? s.paths ?? s.units ?? s.address ?? s.brokers ?? s.targets
   return [word('sensors.kinds', String(s.type)), s.protocol && String(s.protocol).toUpperCase(), place && [place].flat().join(' ')].filter(Boolean).join(' · ')
 }
 const editable = (c: Collected) => kind === 'sources' || String(c.settings.type) in inputTypes

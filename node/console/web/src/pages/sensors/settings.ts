@@ -59,7 +59,5 @@ export const changed = <T>(call: Promise<{ data?: T; error?: unknown; response: 
 /** Adds a source or input, or replaces the one of that name. Empty values mean the default. */
 export function put(kind: Kind, name: string | undefined, values: Record<string, unknown>, files?: Record<string, string>) {
   const body = { settings: Object.fromEntries(Object.entries(values).filter(([, v]) => String(v ?? '') !== '')), files }
-  return changed(
-    name ? client.PUT(`/api/v1/settings/${kind}/{name}`, { params: { path: { name } }, body }) : client.POST(`/api/v1/settings/${kind}`, { body }),
-  )
+  return changed(name ? client.PUT(`/api/v1/settings/${kind}/{name}`, { params: { path: { name } }, body }) : client.POST(`/api/v1/settings/${kind}`, { body }))
 }

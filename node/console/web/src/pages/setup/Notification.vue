@@ -21,7 +21,9 @@ const on = computed(() => channels.value?.filter((s) => !s.channel.off).map((s) 
 const mine = computed(() => contacts.value?.persons.find((p) => p.account === session.me?.name))
 
 async function takeDuty(person: Schemas['DirectoryPerson']) {
-  const { id } = await take(client.POST('/api/v1/directory/persons', { body: { ...person, ...(mine.value && { id: mine.value.id, version: mine.value.version }) } }))
+  const { id } = await take(
+    client.POST('/api/v1/directory/persons', { body: { ...person, ...(mine.value && { id: mine.value.id, version: mine.value.version }) } }),
+  )
   const shifts = [{ name: t('setup.notification.all_day'), start: '00:00', turns: [{ post: 'officer' as const, persons: [id!] }] }]
   await take(client.PUT('/api/v1/duty/roster', { body: { from: dayOf(serverTime()), shifts } }))
 }

@@ -78,6 +78,7 @@ export default {
     node: ['节点', 'node'],
   },
   deed: {
+    last_lines: ['查看最新日志', 'read the newest lines of'],
     card: {
       saved: ['保存', 'Save'],
       removed: ['删除', 'Remove'],

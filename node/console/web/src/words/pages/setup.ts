@@ -16,7 +16,10 @@ export default {
     },
     account: {
       title: ['账号', 'Accounts'],
-      help: ['需要有人管理系统、下发策略、处置告警。只有一名安全员时，一个账号即可。', 'Somebody must run the system, issue policies and handle alerts. With one officer, one account is enough.'],
+      help: [
+        '需要有人管理系统、下发策略、处置告警。只有一名安全员时，一个账号即可。',
+        'Somebody must run the system, issue policies and handle alerts. With one officer, one account is enough.',
+      ],
       sole: [
         '一个账号兼任系统管理员和安全管理员，不符合等保的三员分立要求。人员到位后请分设账号。',
         'One account is both system and security administrator, which does not meet the separation of duties of MLPS. Separate them when there are more people.',
@@ -36,7 +39,10 @@ export default {
     },
     interface: {
       title: ['采集网卡', 'Capture interface'],
-      help: ['选择接入交换机镜像口的网卡。只想监测本机时，选择本机的业务网卡。', 'Choose the interface that the switch mirrors to. To watch only this machine, choose the one it serves on.'],
+      help: [
+        '选择接入交换机镜像口的网卡。只想监测本机时，选择本机的业务网卡。',
+        'Choose the interface that the switch mirrors to. To watch only this machine, choose the one it serves on.',
+      ],
     },
     inputs: {
       title: ['日志接入', 'Log inputs'],
@@ -61,7 +67,10 @@ export default {
       roster: ['已排班。', 'There is a roster.'],
       plan: ['值班表', 'Roster'],
       me: ['由我接收告警', 'Notify me'],
-      me_help: ['把你加入通讯录，并排为全天值班。以后可在值班表中调整。', 'Enters you in the directory, on duty around the clock. The roster can be changed later.'],
+      me_help: [
+        '把你加入通讯录，并排为全天值班。以后可在值班表中调整。',
+        'Enters you in the directory, on duty around the clock. The roster can be changed later.',
+      ],
       all_day: ['全天', 'All day'],
       field: {
         name: ['姓名', 'Name'],
@@ -192,7 +201,10 @@ export default {
       relative: ['“{0}”不是绝对路径，应以 / 开头。', '“{0}” is not an absolute path: begin with /.'],
       no_directory: ['节点所在机器上没有目录 {0}。', 'There is no directory {0} on the machine of the node.'],
       directory: ['{0} 是目录，请写明其中的文件，如 {0}/*.log。', '{0} is a directory. Name its files, such as {0}/*.log.'],
-      unreadable: ['节点无权读取 {0}。请授予读权限，如 setfacl -m u:fengsui:rX {0}。', 'The node may not read {0}. Allow it, such as by: setfacl -m u:fengsui:rX {0}'],
+      unreadable: [
+        '节点无权读取 {0}。请授予读权限，如 setfacl -m u:fengsui:rX {0}。',
+        'The node may not read {0}. Allow it, such as by: setfacl -m u:fengsui:rX {0}',
+      ],
       filter: ['过滤条件第 {0} 个字符处有语法错误。', 'The filter has a mistake at character {0}.'],
       name: ['名称“{0}”已被使用。', 'The name “{0}” is taken.'],
       agent: ['一个节点只需要一路主机代理接入。', 'A node has only one input for host agents.'],
@@ -200,7 +212,10 @@ export default {
         '第 {0} 项“{1}”无法识别。请写成 10.20.0.0/16 或 10.20.1.1-10.20.1.99 的形式。',
         'Entry {0}, “{1}”, is not understood. Write such as 10.20.0.0/16 or 10.20.1.1-10.20.1.99.',
       ],
-      everything: ['第 {0} 项“{1}”包含所有地址，将无法区分内外。请只填要保护的网段。', 'Entry {0}, “{1}”, is every address. List only the networks to protect.'],
+      everything: [
+        '第 {0} 项“{1}”包含所有地址，将无法区分内外。请只填要保护的网段。',
+        'Entry {0}, “{1}”, is every address. List only the networks to protect.',
+      ],
     },
   },
 } satisfies Words
