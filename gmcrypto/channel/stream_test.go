@@ -388,13 +388,24 @@ func TestRekeying(t *testing.T) {
 		first := a.out.secret
 		want := make([]byte, 500_000)
 		_, _ = rand.Read(want)
+		written := make(chan error, 1)
 		go func() {
-			_, _ = a.Write(want)
-			_ = a.CloseWrite()
+			_, err := a.Write(want)
+			written <- err
 		}()
-		got, err := io.ReadAll(b)
-		if err != nil || !bytes.Equal(got, want) || a.out.secret == first {
-			t.Fatalf("limits %v: %d bytes, %v", limits, len(got), err)
+		got := make([]byte, len(want))
+		_, err := io.ReadFull(b, got)
+		if err := errors.Join(err, <-written); err != nil || !bytes.Equal(got, want) {
+			t.Fatalf("limits %v: other bytes, or %v", limits, err)
+		}
+		// The secrets are compared before the end of the stream, which wipes the reader's.
+		if a.out.secret == first || a.out.secret != b.in.secret {
+			t.Fatalf("limits %v: the secret has not changed, or not at both ends alike", limits)
+		}
+		go func() { written <- a.CloseWrite() }()
+		rest, err := io.ReadAll(b)
+		if err := errors.Join(err, <-written); err != nil || len(rest) > 0 || b.in.secret != [32]byte{} {
+			t.Fatalf("limits %v: at the end %d more bytes, a secret that is kept, or %v", limits, len(rest), err)
 		}
 	}
 }
