@@ -105,6 +105,8 @@ func TestStorageFailureStopsTheNode(t *testing.T) {
 			s.leader().persist(record(1))
 			if c.leader {
 				s.passTo(sick)
+				// A new leader first writes an entry of its own. Were that to fail, it would stop before anything is proposed.
+				sick.persist(record(6))
 			}
 			c.fault(disk)
 			if !c.leader {
