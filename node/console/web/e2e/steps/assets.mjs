@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { claim, fill, press, scan, submit } from '../assets.mjs'
 import { watched } from '../casework.mjs'
+import { raise } from '../traffic.mjs'
 
 export const pages = [
   { name: 'assets', path: '/assets?ip=10.106.8.11&at=440106', role: 'duty', ready: '.peers .line' },
@@ -55,6 +56,19 @@ export default async function (stage) {
     await page.waitForSelector('.side .alerts .fires')
     await page.locator('.first', { hasText: /有 [1-9] 天.*\d\d:\d\d/ }).waitFor()
     await examine(page, { name: 'address-outside' })
+    await clear()
+  })
+
+  // The demo's attack is of this kind only by a scenario, which keeps quiet for an hour once a site has seen it. So the step brings its own.
+  await step('an exploited weakness shows under its kind of monitoring', async () => {
+    const options = 'msg:"Exploit of a portal"; classtype:web-application-attack; priority:1; metadata:mitre_technique_id T1190;'
+    await raise(stage, 'sibling', { sid: 9900190, options })
+    const duty = await person('duty')
+    await until('the exploit under its kind', async () => {
+      await open(duty, '/watch/threats?span=1h', '.five section')
+      return duty.locator('.five .weakness .newest', { hasText: 'Exploit of a portal' }).count()
+    })
+    await watched(stage, duty, 'weakness')
     await clear()
   })
 
