@@ -22,8 +22,7 @@ func processAttributes(userns bool) *syscall.SysProcAttr {
 func lockThread() { runtime.LockOSThread() }
 
 // userNamespaces tells whether the kernel lets us have a user namespace, by making one for a process that ends at once.
-func userNamespaces() bool {
-	cmd := exec.Command("/proc/self/exe", "version")
+func userNamespaces(cmd *exec.Cmd) bool {
 	cmd.SysProcAttr = processAttributes(true)
 	return cmd.Run() == nil
 }

@@ -2,11 +2,14 @@
 
 package demo
 
-import "syscall"
+import (
+	"os/exec"
+	"syscall"
+)
 
 // processAttributes: only Linux can tie a child's life to ours.
 func processAttributes(bool) *syscall.SysProcAttr { return &syscall.SysProcAttr{} }
 
 func lockThread() {}
 
-func userNamespaces() bool { return false }
+func userNamespaces(*exec.Cmd) bool { return false }

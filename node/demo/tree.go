@@ -83,7 +83,7 @@ func enforcing(n *Node) []string {
 		return nil
 	}
 	if os.Geteuid() != 0 {
-		n.userns = userNamespaces()
+		n.userns = userNamespaces(n.lab.command("version"))
 	}
 	return []string{"enforce.mode=nftables", "enforce.namespace=private"}
 }
