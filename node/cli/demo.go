@@ -9,6 +9,7 @@ import (
 	"syscall"
 
 	"fengsui/node/cli/text"
+	"fengsui/node/console"
 	"fengsui/node/demo"
 )
 
@@ -49,6 +50,9 @@ func runDemo(ctx context.Context, e Env, args []string) error {
 	f.Uint64Var(&o.Seed, "seed", 1, "of the relay's decisions by chance")
 	if err := f.parse(args, 0, 0, ""); err != nil {
 		return err
+	}
+	if !console.Built() {
+		fmt.Fprintln(e.Stderr, "fengsui:", console.NotBuilt)
 	}
 	o.JSON, o.Rules = *f.json, rules
 	if !signal.Ignored(syscall.SIGHUP) { // a closed terminal ends the demo; nohup keeps it

@@ -23,6 +23,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/cli/text"
 	"fengsui/node/config"
+	"fengsui/node/console"
 	"fengsui/node/monitor"
 	"fengsui/node/release"
 )
@@ -94,6 +95,9 @@ func beNode(ctx context.Context, f *flags, s settings, self string, hangup <-cha
 	logger, err := monitor.NewLoggerAt(systemd.Journal(e.Stderr, e.Getenv("JOURNAL_STREAM")), process.Level, cfg.Log.Level, cfg.Log.Format)
 	if err != nil {
 		return err
+	}
+	if !console.Built() {
+		logger.Warn(console.NotBuilt)
 	}
 	running := cmp.Or(e.Getenv(upgrade.EnvRelease), version)
 	return node.Run(ctx, *cfg, node.Options{Logger: logger, Version: running, Engine: []string{self, EngineWord}, Process: process, Ready: func() {

@@ -10,6 +10,15 @@ import (
 //go:embed all:dist
 var dist embed.FS
 
+// NotBuilt is what a program without the pages says, at its start and in a browser.
+const NotBuilt = "this program was built without the console: build it with make build"
+
+// Built tells whether this program holds the console's pages.
+func Built() bool {
+	_, err := fs.Stat(dist, "dist/index.html")
+	return err == nil
+}
+
 // Pages are the console's files.
 func Pages() fs.FS {
 	f, err := fs.Sub(dist, "dist")

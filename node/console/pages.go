@@ -67,7 +67,7 @@ func (p pages) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 		if name = "index.html"; p[name] == nil {
-			http.Error(w, "this program was built without the console: make console build", http.StatusNotFound)
+			http.Error(w, NotBuilt, http.StatusNotFound)
 			return
 		}
 	}
