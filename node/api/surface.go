@@ -8,7 +8,6 @@ import (
 	"log/slog"
 	"net/http"
 	"reflect"
-	"strings"
 	"sync"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -17,7 +16,6 @@ import (
 	"fengsui/federation/cluster"
 	"fengsui/federation/ledger"
 	"fengsui/node/once"
-	"fengsui/node/release"
 	"fengsui/node/soc/user"
 )
 
@@ -126,39 +124,6 @@ func description() huma.Config {
 		"platform": {Type: "http", Scheme: "bearer", Description: "the token of a foreign platform"},
 	}
 	return c
-}
-
-// schemaName gives the empty object a name that OpenAPI allows: huma's has braces in it. The short names of other packages get their package in front.
-func schemaName(t reflect.Type, hint string) string {
-	if t == reflect.TypeFor[struct{}]() {
-		return "Empty"
-	}
-	if t.Kind() == reflect.Pointer {
-		t = t.Elem()
-	}
-	if t.PkgPath() == "fengsui/node/fleet" || strings.HasPrefix(t.PkgPath(), "fengsui/node/agent/") {
-		return "Fleet" + t.Name()
-	}
-	if strings.HasPrefix(t.PkgPath(), "fengsui/node/website") || t.PkgPath() == "fengsui/analyze/webpage" {
-		return "Website" + t.Name()
-	}
-	if t.PkgPath() == reflect.TypeFor[release.Order]().PkgPath() {
-		return "Upgrade" + t.Name()
-	}
-	if prefix := map[string]string{
-		"specimens": "Specimen", "fengsui/analyze/specimen": "Specimen",
-		"fengsui/node/data": "Data", "fengsui/analyze/dataclass": "Data",
-		"triage": "Triage", "cases": "Case", "directory": "Directory", "duty": "Duty", "notify": "Notify", "office": "Office",
-		"fengsui/node/linkage": "Linkage", "fengsui/node/linkage/drive": "Linkage", "fengsui/node/decoy": "Decoy", "fengsui/node/decoy/mimic": "Decoy",
-		"weakness": "Weakness", "posture": "Posture", "estate": "Estate", "fengsui/analyze/risk": "Risk", "fengsui/analyze/vuln": "Vuln", "fengsui/analyze/vuln/catalog": "Catalog",
-		"inventory": "Inventory", "fengsui/analyze/asset": "Found", "fengsui/node/cloud/tenancy": "Cloud", "fengsui/node/cloud/provider": "Cloud",
-		"intel": "Intel", "intel/cloud": "IntelCloud", "fengsui/analyze/intel/claim": "Intel",
-		"fengsui/analyze/business": "Business", "fengsui/node/watch/systems": "Business", "fengsui/node/watch/trace": "Leak",
-		"stats": "Stats", "report": "Report", "plan/outline": "Plan", "fengsui/federation/topology": "Topology",
-	}[strings.TrimPrefix(t.PkgPath(), "fengsui/node/soc/")]; prefix != "" {
-		return prefix + t.Name()
-	}
-	return huma.DefaultSchemaNamer(t, hint)
 }
 
 // operation describes a call.

@@ -1,0 +1,84 @@
+package api
+
+import (
+	_ "embed"
+	"log/slog"
+	"net/http"
+	"reflect"
+	"strings"
+	"sync"
+
+	"github.com/danielgtaylor/huma/v2"
+)
+
+// schemaNamesText pins the name of each Go type in the OpenAPI document. Clients are generated from these names, so they
+// must stay when a type is renamed or moved.
+//
+//go:embed schema_names.txt
+var schemaNamesText string
+
+// schemaTable is schema_names.txt.
+type schemaTable struct {
+	names    map[string]string // by Go type
+	prefixes map[string]string // by Go package: what most of its names begin with
+}
+
+var pinnedNames = sync.OnceValue(func() schemaTable { return readSchemaTable(schemaNamesText) })
+
+func readSchemaTable(text string) schemaTable {
+	table, votes := schemaTable{map[string]string{}, map[string]string{}}, map[[2]string]int{}
+	for line := range strings.Lines(text) {
+		name, goType, ok := strings.Cut(strings.TrimSpace(line), " ")
+		if !ok || name == "#" {
+			continue
+		}
+		table.names[goType] = name
+		dot := strings.LastIndex(goType, ".")
+		if prefix, ok := strings.CutSuffix(name, goType[dot+1:]); ok && dot > 0 {
+			pkg := goType[:dot]
+			votes[[2]string{pkg, prefix}]++
+			if votes[[2]string{pkg, prefix}] > votes[[2]string{pkg, table.prefixes[pkg]}] {
+				table.prefixes[pkg] = prefix
+			}
+		}
+	}
+	return table
+}
+
+// name returns the pinned name. A new type is named like the others of its package until `make generate` pins it.
+func (table schemaTable) name(t reflect.Type, hint string) string {
+	for t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	if t == reflect.TypeFor[struct{}]() {
+		return "Empty" // huma's name for it has braces, which OpenAPI does not allow
+	}
+	if name, ok := table.names[goTypeName(t)]; ok {
+		return name
+	}
+	if prefix := table.prefixes[t.PkgPath()]; prefix != "" {
+		return prefix + t.Name()
+	}
+	return huma.DefaultSchemaNamer(t, hint)
+}
+
+func schemaName(t reflect.Type, hint string) string { return pinnedNames().name(t, hint) }
+
+func goTypeName(t reflect.Type) string { return t.PkgPath() + "." + t.Name() }
+
+// SchemaTypes returns the Go type behind each schema of the OpenAPI document, as schema_names.txt writes it.
+// Anonymous types are left out: they are named after their operation or field.
+func SchemaTypes() map[string]string {
+	schemas := build(http.NewServeMux(), Ports{}, slog.New(slog.DiscardHandler)).huma.OpenAPI().Components.Schemas
+	types := map[string]string{}
+	for name := range schemas.Map() {
+		t := schemas.TypeFromRef("#/components/schemas/" + name)
+		for t != nil && t.Kind() == reflect.Pointer {
+			t = t.Elem()
+		}
+		if t != nil && t.Name() != "" {
+			types[name] = goTypeName(t)
+		}
+	}
+	return types
+}
