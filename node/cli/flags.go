@@ -48,7 +48,7 @@ func (f *flags) parse(args []string, least, most int, want string) error {
 	for len(args) > 0 {
 		if err := f.Parse(args); err != nil {
 			if errors.Is(err, flag.ErrHelp) {
-				return err
+				return helpAsked{f.FlagSet}
 			}
 			return usagef("%s", strings.Replace(err.Error(), "flag provided but not defined: ", "unknown flag -", 1))
 		}

@@ -1,0 +1,95 @@
+// Command notice lists what the program is made of, from the Go module graph and the console's lock file.
+//
+//	notice text           NOTICE: origins.txt, then every library with its licence
+//	notice licences       the licence texts of those libraries
+//	notice sbom VERSION   the same libraries as a CycloneDX bill of materials
+//
+// It runs in the repository's root.
+package main
+
+import (
+	_ "embed"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+)
+
+// origins is the part of NOTICE that no graph knows: data, fonts and test files.
+//
+//go:embed origins.txt
+var origins string
+
+func main() {
+	if err := run(os.Stdout, os.Args[1:]); err != nil {
+		fmt.Fprintln(os.Stderr, "notice:", err)
+		os.Exit(1)
+	}
+}
+
+func run(w io.Writer, args []string) error {
+	modules, modulesErr := goModules()
+	lock, lockErr := os.ReadFile(console + "/package-lock.json")
+	if err := errors.Join(modulesErr, lockErr); err != nil {
+		return err
+	}
+	packages, err := npmPackages(lock)
+	if err != nil {
+		return err
+	}
+	switch {
+	case len(args) == 1 && args[0] == "text":
+		fmt.Fprint(w, origins)
+		list(w, "Go modules in the program, unmodified", modules)
+		list(w, "npm packages that the console depends on, unmodified", packages)
+		return nil
+	case len(args) == 1 && args[0] == "licences":
+		return texts(w, append(modules, packages...))
+	case len(args) == 2 && args[0] == "sbom":
+		return sbom(w, args[1], append(modules, packages...))
+	}
+	return errors.New("usage: notice text | licences | sbom VERSION")
+}
+
+func list(w io.Writer, title string, parts []part) {
+	fmt.Fprintf(w, "\n%s\n%s\n", title, strings.Repeat("-", len(title)))
+	for _, p := range parts {
+		fmt.Fprintf(w, "%-26s %s %s\n", p.licence, p.name, p.version)
+	}
+}
+
+func texts(w io.Writer, parts []part) error {
+	for _, p := range parts {
+		if _, err := os.Stat(p.dir); err != nil {
+			return fmt.Errorf("%s is not downloaded (make build does that): %w", p.name, err)
+		}
+		files, err := licenceTexts(p.dir)
+		if err != nil {
+			return err
+		}
+		fmt.Fprintf(w, "==== %s %s (%s)\n\n%s\n", p.name, p.version, p.licence, strings.Join(files, "\n"))
+	}
+	return nil
+}
+
+// sbom writes CycloneDX 1.5. It has no time and no serial number, so that one source gives one file.
+func sbom(w io.Writer, version string, parts []part) error {
+	component := func(kind string, p part) map[string]any {
+		purl := "pkg:" + p.kind + "/" + strings.NewReplacer("@", "%40").Replace(p.name) + "@" + strings.ReplaceAll(p.version, "+", "%2B")
+		return map[string]any{
+			"type": kind, "bom-ref": purl, "purl": purl, "name": p.name, "version": p.version, "licenses": []any{map[string]string{"expression": p.licence}},
+		}
+	}
+	var components []any
+	for _, p := range parts {
+		components = append(components, component("library", p))
+	}
+	enc := json.NewEncoder(w)
+	enc.SetIndent("", "  ")
+	return enc.Encode(map[string]any{
+		"bomFormat": "CycloneDX", "specVersion": "1.5", "version": 1, "components": components,
+		"metadata": map[string]any{"component": component("application", part{kind: "generic", name: "fengsui", version: version, licence: "Apache-2.0"})},
+	})
+}

@@ -1,0 +1,136 @@
+package main
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+const console = "node/console/web"
+
+// part is a library in the program.
+type part struct {
+	kind          string // as in a package URL
+	name, version string
+	licence       string // an SPDX expression
+	dir           string
+}
+
+func sorted(parts map[string]part) []part {
+	list := slices.SortedFunc(maps.Values(parts), func(a, b part) int { return cmp.Or(cmp.Compare(a.name, b.name), cmp.Compare(a.version, b.version)) })
+	return slices.CompactFunc(list, func(a, b part) bool { return a.name == b.name && a.version == b.version })
+}
+
+// goModules lists the modules that the program imports on any processor that it is released for.
+func goModules() ([]part, error) {
+	parts := map[string]part{}
+	for _, arch := range []string{"amd64", "arm64", "loong64", "riscv64"} {
+		cmd := exec.Command("go", "list", "-deps", "-f", "{{with .Module}}{{if not .Main}}{{.Path}} {{.Version}} {{.Dir}}{{end}}{{end}}", ".")
+		cmd.Env, cmd.Stderr = append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH="+arch), os.Stderr
+		out, err := cmd.Output()
+		if err != nil {
+			return nil, fmt.Errorf("go list: %w", err)
+		}
+		for line := range strings.Lines(string(out)) {
+			f := strings.SplitN(strings.TrimSpace(line), " ", 3)
+			if len(f) < 3 || parts[f[0]].name != "" {
+				continue
+			}
+			files, err := licenceTexts(f[2])
+			if err != nil {
+				return nil, err
+			}
+			licence := recognise(files)
+			if licence == "" {
+				return nil, fmt.Errorf("the licence of %s is not recognised: read it in %s and, if we may ship it, add it to internal/cmd/notice", f[0], f[2])
+			}
+			parts[f[0]] = part{"golang", f[0], f[1], licence, f[2]}
+		}
+	}
+	return sorted(parts), nil
+}
+
+var licenceFile = regexp.MustCompile(`(?i)^(licen[cs]e|copying|notice)([-_][\w-]+)?(\.md|\.txt|\.mit)?$`)
+
+func licenceTexts(dir string) (texts []string, _ error) {
+	files, err := os.ReadDir(dir)
+	if err != nil {
+		return nil, err
+	}
+	for _, f := range files {
+		if !f.IsDir() && licenceFile.MatchString(f.Name()) {
+			text, err := os.ReadFile(filepath.Join(dir, f.Name()))
+			if err != nil {
+				return nil, err
+			}
+			texts = append(texts, string(text))
+		}
+	}
+	return texts, nil
+}
+
+// licences are known by a phrase of their own. One that is not here stops the build until somebody has read it.
+var licences = []struct{ id, phrase, without string }{
+	{"Apache-2.0", "apache license version 2 0", ""},
+	{"BSD-2-Clause", "redistributions in binary form must reproduce", "endorse or promote"},
+	{"BSD-3-Clause", "endorse or promote products", ""},
+	{"ISC", "distribute this software for any purpose with or without fee", ""},
+	{"MIT", "permission is hereby granted free of charge to any person obtaining a copy", ""},
+	{"MPL-2.0", "mozilla public license version 2 0", ""},
+	{"Unlicense", "free and unencumbered software released into the public domain", ""},
+}
+
+var notWord = regexp.MustCompile(`[^a-z0-9]+`)
+
+// recognise names every licence that the texts hold.
+func recognise(texts []string) string {
+	var ids []string
+	for _, l := range licences {
+		if slices.ContainsFunc(texts, func(text string) bool {
+			text = notWord.ReplaceAllString(strings.ToLower(text), " ")
+			return strings.Contains(text, l.phrase) && (l.without == "" || !strings.Contains(text, l.without))
+		}) {
+			ids = append(ids, l.id)
+		}
+	}
+	return strings.Join(ids, " AND ")
+}
+
+// npmPackages lists the console's dependencies and theirs, without the tools that build it.
+func npmPackages(lockFile []byte) ([]part, error) {
+	var lock struct {
+		Packages map[string]struct {
+			Version, License string
+			Dependencies     map[string]string
+		}
+	}
+	if err := json.Unmarshal(lockFile, &lock); err != nil {
+		return nil, fmt.Errorf("package-lock.json: %w", err)
+	}
+	parts := map[string]part{}
+	for queue := []string{""}; len(queue) > 0; queue = queue[1:] {
+		for name := range lock.Packages[queue[0]].Dependencies {
+			at := path.Join(queue[0], "node_modules", name)
+			for dir := queue[0]; lock.Packages[at].Version == "" && dir != "."; { // as Node looks for it: from here upward
+				dir = path.Dir(dir)
+				at = path.Join(dir, "node_modules", name)
+			}
+			p := lock.Packages[at]
+			if p.License == "" {
+				return nil, fmt.Errorf("package-lock.json has no licence of %s", name)
+			}
+			if parts[at].name == "" {
+				parts[at], queue = part{"npm", name, p.Version, p.License, path.Join(console, at)}, append(queue, at)
+			}
+		}
+	}
+	return sorted(parts), nil
+}

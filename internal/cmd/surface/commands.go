@@ -1,0 +1,256 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"go/ast"
+	"go/types"
+	"reflect"
+	"slices"
+	"strings"
+
+	"fengsui/node/cli"
+)
+
+// commandFacts lists commands with their flags, and the fields of the JSON that each can print.
+// The fields are found in the source: every value that the command's code can hand to encoding/json.
+func commandFacts(s *source, all []cli.Description, schemas map[string]string) (commands, printed facts, err error) {
+	commands, printed = facts{}, facts{}
+	inAPI := map[string]bool{}
+	for _, goType := range schemas {
+		inAPI[goType] = true
+	}
+	for _, c := range all {
+		start := s.start(c)
+		if start == nil {
+			return nil, nil, fmt.Errorf("the code of the command %q is not found at %s:%d", c.Name, c.File, c.Line)
+		}
+		w := &walk{source: s, command: c.Name + ":", printed: printed, inAPI: inAPI, seen: map[string]bool{}}
+		w.visit(start, scope{})
+		commands.add(c.Name)
+		for _, f := range c.Flags {
+			if b, ok := f.Value.(interface{ IsBoolFlag() bool }); ok && b.IsBoolFlag() {
+				commands.add(c.Name, "--"+f.Name)
+			} else {
+				commands.add(c.Name, "--"+f.Name, "VALUE")
+			}
+		}
+		if len(c.Flags) == 0 {
+			for _, f := range w.flags {
+				commands.add(c.Name, f)
+			}
+		}
+	}
+	return commands, printed, nil
+}
+
+// start finds the code of a command: the literal or the call that makes its row of the table, with its name in it.
+// Where the name is computed, it is the function that runs the command.
+func (s *source) start(c cli.Description) ast.Node {
+	var maker, runner ast.Node
+	group, verb, _ := strings.Cut(c.Name, " ")
+	for _, file := range s.commands {
+		name := s.fset.Position(file.Pos()).Filename
+		here := strings.HasSuffix(c.File, strings.TrimPrefix(name, "fengsui"))
+		for n := range ast.Preorder(file) {
+			switch n := n.(type) {
+			case *ast.CompositeLit:
+				if run := keyed(n, "run"); run != nil && s.text(keyed(n, "name")) == c.Name {
+					return run
+				}
+			case *ast.CallExpr:
+				if len(n.Args) == 0 || !isCommand(s.info.TypeOf(n)) {
+					continue
+				}
+				first := n.Args[0]
+				if row, ok := first.(*ast.CompositeLit); ok {
+					first = keyed(row, "name")
+				}
+				if word := s.text(first); word == c.Name || word == verb && verb != "" && strings.HasPrefix(callee(n.Fun).String(), group) {
+					maker = n
+				}
+			case *ast.FuncLit, *ast.FuncDecl:
+				if here && runner == nil && s.fset.Position(n.Pos()).Line == c.Line {
+					runner = n
+				}
+			}
+		}
+	}
+	return cmp.Or(maker, runner)
+}
+
+func isCommand(t types.Type) bool { return t != nil && t.String() == "fengsui/node/cli.command" }
+
+// walk follows the calls of one command.
+type walk struct {
+	*source
+	command string
+	printed facts
+	flags   []string
+	inAPI   map[string]bool // Go types whose fields api.txt lists
+	seen    map[string]bool
+}
+
+// value is what is known of an expression: its type and, of a map that is written out, its entries.
+type value struct {
+	typ     types.Type
+	entries map[string]value
+}
+
+// scope holds what the caller passed for a function's type parameters and parameters of interface type.
+type scope map[types.Object]value
+
+func (sc scope) resolve(t types.Type) types.Type {
+	if p, ok := t.(*types.TypeParam); ok && sc[p.Obj()].typ != nil {
+		return sc[p.Obj()].typ
+	}
+	return t
+}
+
+func (w *walk) valueOf(e ast.Expr, sc scope) value {
+	if id, ok := e.(*ast.Ident); ok && sc[w.info.Uses[id]].typ != nil {
+		return sc[w.info.Uses[id]]
+	}
+	v := value{typ: sc.resolve(w.info.TypeOf(e))}
+	if lit, ok := e.(*ast.CompositeLit); ok {
+		if _, ok := v.typ.Underlying().(*types.Map); ok {
+			v.entries = map[string]value{}
+			for _, entry := range lit.Elts {
+				kv := entry.(*ast.KeyValueExpr)
+				v.entries[cmp.Or(w.text(kv.Key), "*")] = w.valueOf(kv.Value, sc)
+			}
+		}
+	}
+	return v
+}
+
+func (w *walk) visit(code ast.Node, sc scope) {
+	arguments := map[*ast.Ident][]ast.Expr{}
+	for n := range ast.Preorder(code) {
+		switch n := n.(type) {
+		case *ast.CallExpr:
+			arguments[callee(n.Fun)] = n.Args
+		case *ast.Ident:
+			if fn, ok := w.info.Uses[n].(*types.Func); ok {
+				w.call(n, fn.Origin(), arguments[n], sc)
+			}
+		}
+	}
+}
+
+func callee(e ast.Expr) *ast.Ident {
+	switch e := e.(type) {
+	case *ast.Ident:
+		return e
+	case *ast.SelectorExpr:
+		return e.Sel
+	case *ast.IndexExpr:
+		return callee(e.X)
+	case *ast.IndexListExpr:
+		return callee(e.X)
+	}
+	return nil
+}
+
+// call follows one use of a function. Where it is only named, there are no arguments.
+func (w *walk) call(id *ast.Ident, fn *types.Func, args []ast.Expr, sc scope) {
+	name := fn.FullName()
+	if len(args) > 0 && slices.Contains([]string{"(*encoding/json.Encoder).Encode", "encoding/json.Marshal", "encoding/json.MarshalIndent"}, name) {
+		w.fields("", w.valueOf(args[0], sc), sc, nil)
+	}
+	if strings.HasPrefix(name, "(*flag.FlagSet).") && len(args) >= 3 {
+		if flag := cmp.Or(w.text(args[0]), w.text(args[1])); flag != "" && strings.HasPrefix(fn.Name(), "Bool") {
+			w.flags = append(w.flags, "--"+flag)
+		} else if flag != "" {
+			w.flags = append(w.flags, "--"+flag+" VALUE")
+		}
+	}
+	decl := w.functions[name]
+	if results := fn.Signature().Results(); decl == nil || name == "fengsui/node/cli.commands" || len(args) == 0 && results.Len() == 1 && isCommand(results.At(0).Type()) {
+		return // help lists the other commands, and does not run them
+	}
+	inner, signature := scope{}, w.info.Defs[decl.Name].(*types.Func).Signature()
+	for i := range signature.TypeParams().Len() {
+		t := sc.resolve(w.info.Instances[id].TypeArgs.At(i))
+		inner[signature.TypeParams().At(i).Obj()] = value{typ: t}
+		name += " " + t.String()
+	}
+	for i := range min(len(args), signature.Params().Len()) {
+		if p := signature.Params().At(i); types.Identical(p.Type(), types.Universe.Lookup("any").Type()) {
+			inner[p] = w.valueOf(args[i], sc)
+			name += fmt.Sprint(" ", inner[p])
+		}
+	}
+	if !w.seen[name] {
+		w.seen[name] = true
+		w.visit(decl.Body, inner)
+	}
+}
+
+// fields notes the JSON of a value as encoding/json writes it. Types of the API are opened at the top only.
+func (w *walk) fields(at string, v value, sc scope, within []types.Type) {
+	note := func(kind string) {
+		if at != "" {
+			w.printed.add(w.command, at, kind)
+		}
+	}
+	t := sc.resolve(v.typ)
+	if p, ok := t.Underlying().(*types.Pointer); ok {
+		t = sc.resolve(p.Elem())
+	}
+	switch methods := types.NewMethodSet(types.NewPointer(t)); {
+	case methods.Lookup(nil, "MarshalText") != nil:
+		note("string")
+		return
+	case methods.Lookup(nil, "MarshalJSON") != nil:
+		note("any")
+		return
+	}
+	for key, entry := range v.entries {
+		w.fields(at+"."+key, entry, sc, within)
+	}
+	switch u := t.Underlying().(type) {
+	case *types.Basic:
+		switch {
+		case u.Info()&types.IsString != 0:
+			note("string")
+		case u.Info()&types.IsBoolean != 0:
+			note("boolean")
+		default:
+			note("number")
+		}
+	case *types.Struct:
+		note("object")
+		if !slices.Contains(within, t) && (strings.Trim(at, "[]") == "" || !w.inAPI[types.Unalias(t).String()]) {
+			w.members(at, u, sc, append(within, t))
+		}
+	case *types.Map:
+		if note("object"); v.entries == nil && !slices.Contains(within, t) {
+			w.fields(at+".*", value{typ: u.Elem()}, sc, append(within, t))
+		}
+	case interface{ Elem() types.Type }: // a slice or an array
+		if types.Identical(u.(types.Type), types.NewSlice(types.Typ[types.Byte])) {
+			note("string")
+		} else if !slices.Contains(within, t) {
+			w.fields(at+"[]", value{typ: u.Elem()}, sc, append(within, t))
+		}
+	default:
+		note("any")
+	}
+}
+
+func (w *walk) members(at string, s *types.Struct, sc scope, within []types.Type) {
+	for i := range s.NumFields() {
+		field, tag := s.Field(i), reflect.StructTag(s.Tag(i)).Get("json")
+		name, _, _ := strings.Cut(tag, ",")
+		t := field.Type().Underlying()
+		if p, ok := t.(*types.Pointer); ok {
+			t = p.Elem().Underlying()
+		}
+		if embedded, ok := t.(*types.Struct); ok && field.Embedded() && tag == "" {
+			w.members(at, embedded, sc, within)
+		} else if field.Exported() && tag != "-" {
+			w.fields(at+"."+cmp.Or(name, field.Name()), value{typ: field.Type()}, sc, within)
+		}
+	}
+}

@@ -1,0 +1,105 @@
+// Command surface guards what other people's programs rely on.
+//
+//	surface write    brings the files of deploy/surface, the OpenAPI document and its schema names up to date
+//	surface check    fails if one of them is not up to date
+//	surface goapi    compares the exported Go API of the libraries with that of each release
+//
+// The lists in deploy/surface only grow: a line that the program no longer offers is an error in both modes.
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"fengsui/node/api"
+	"fengsui/node/cli"
+	"fengsui/node/config"
+)
+
+const (
+	listsDir     = "deploy/surface"
+	documentFile = "docs/openapi.json"
+	namesFile    = "node/api/schema_names.txt"
+)
+
+func main() {
+	err := errors.New("usage: surface write|check|goapi")
+	if len(os.Args) == 2 {
+		switch mode := os.Args[1]; mode {
+		case "write", "check":
+			err = update(mode == "write")
+		case "goapi":
+			err = compareReleases()
+		}
+	}
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+}
+
+func update(write bool) error {
+	document, err := api.Document()
+	if err != nil {
+		return err
+	}
+	var indented bytes.Buffer
+	if err := json.Indent(&indented, append(document, '\n'), "", "\t"); err != nil {
+		return err
+	}
+	routes, err := apiFacts(document)
+	if err != nil {
+		return err
+	}
+	for _, route := range []string{api.RouteMetrics, api.RouteDocument, api.RouteTAXII} { // served beside the document
+		routes.add("route GET", route)
+	}
+	code, err := loadSource()
+	if err != nil {
+		return err
+	}
+	schemas := api.SchemaTypes()
+	commands, printed, err := commandFacts(code, cli.Describe(context.Background()), schemas)
+	if err != nil {
+		return err
+	}
+	keys := facts{}
+	for _, k := range config.Keys() {
+		keys.add("key", k.Path)
+		if k.Env != "" {
+			keys.add("variable", k.Env, k.Path)
+		}
+	}
+	faults := []error{
+		store(documentFile, write, func(string) (string, error) { return indented.String(), nil }),
+		store(namesFile, write, func(old string) (string, error) { return pinNames(old, schemas) }),
+	}
+	for name, now := range map[string]facts{"api": routes, "commands": commands, "json": printed, "config": keys, "metrics": metricFacts(code)} {
+		faults = append(faults, store(filepath.Join(listsDir, name+".txt"), write, now.extend))
+	}
+	return errors.Join(faults...)
+}
+
+// store replaces a file by what next makes of it, or only says that it would.
+func store(name string, write bool, next func(old string) (string, error)) error {
+	old, err := os.ReadFile(name)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	text, err := next(string(old))
+	switch {
+	case err != nil:
+		return fmt.Errorf("%s: %w", name, err)
+	case text == string(old):
+		return nil
+	case !write:
+		return fmt.Errorf("%s is not up to date: run make generate, and commit what it changes", name)
+	}
+	return os.WriteFile(name, []byte(text), 0o644)
+}

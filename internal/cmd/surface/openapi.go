@@ -1,0 +1,126 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"path"
+	"strings"
+)
+
+// schema is the part of JSON Schema that clients depend on.
+type schema struct {
+	Ref                  string `json:"$ref"`
+	Type                 any    // a name, or a list of names
+	Items                *schema
+	Properties           map[string]*schema
+	AdditionalProperties json.RawMessage
+	Required             []string
+	Enum                 []any
+}
+
+type content map[string]struct{ Schema *schema }
+
+type document struct {
+	Paths map[string]map[string]struct {
+		OperationID string
+		Parameters  []struct {
+			Name, In string
+			Required bool
+			Schema   *schema
+		}
+		RequestBody struct{ Content content }
+		Responses   map[string]struct{ Content content }
+	}
+	Components struct{ Schemas map[string]*schema }
+}
+
+// apiFacts lists routes, parameters, schemas and fields. "takes X" marks what callers send: that must not require more later.
+func apiFacts(text []byte) (facts, error) {
+	var d document
+	if err := json.Unmarshal(text, &d); err != nil {
+		return nil, fmt.Errorf("read the OpenAPI document: %w", err)
+	}
+	f := facts{}
+	for name, s := range d.Components.Schemas {
+		f.value("field", name, s)
+	}
+	for route, methods := range d.Paths {
+		for method, o := range methods {
+			f.add("route", strings.ToUpper(method), route, o.OperationID)
+			f.add("takes", o.OperationID)
+			for _, p := range o.Parameters {
+				f.value("parameter", o.OperationID+" "+p.In+" "+p.Name, p.Schema)
+				if p.Required {
+					f.add("requires", o.OperationID, p.Name)
+				}
+			}
+			for media, c := range o.RequestBody.Content {
+				f.value("request", o.OperationID+" "+media, c.Schema)
+				d.sent(f, c.Schema)
+			}
+			for status, r := range o.Responses {
+				if !strings.HasPrefix(status, "2") { // every refusal has one form, which is a schema
+					continue
+				}
+				f.add("response", o.OperationID, status)
+				for media, c := range r.Content {
+					f.value("response", o.OperationID+" "+status+" "+media, c.Schema)
+				}
+			}
+		}
+	}
+	return f, nil
+}
+
+// values returns the schema of a map's values.
+func (s *schema) values() *schema {
+	var v *schema
+	if json.Unmarshal(s.AdditionalProperties, &v) != nil { // absent, true or false
+		return nil
+	}
+	return v
+}
+
+func (f facts) value(kind, at string, s *schema) {
+	switch {
+	case s == nil:
+		return
+	case s.Ref != "":
+		f.add(kind, at, path.Base(s.Ref))
+	case s.Items != nil:
+		f.value(kind, at+"[]", s.Items)
+	case s.values() != nil:
+		f.value(kind, at+".*", s.values())
+	case s.Type == nil:
+		f.add(kind, at, "any")
+	default:
+		f.add(kind, at, fmt.Sprint(s.Type))
+	}
+	for _, v := range s.Enum {
+		f.add(kind, at, fmt.Sprintf("= %q", fmt.Sprint(v)))
+	}
+	for name, p := range s.Properties {
+		f.value(kind, at+"."+name, p)
+	}
+}
+
+// sent notes what is required in each schema that a request can hold.
+func (d *document) sent(f facts, s *schema) {
+	if s == nil {
+		return
+	}
+	if name := path.Base(s.Ref); s.Ref != "" {
+		if s = d.Components.Schemas[name]; s == nil || f["takes "+name] {
+			return
+		}
+		f.add("takes", name)
+		for _, field := range s.Required {
+			f.add("requires", name, field)
+		}
+	}
+	d.sent(f, s.Items)
+	d.sent(f, s.values())
+	for _, p := range s.Properties {
+		d.sent(f, p)
+	}
+}

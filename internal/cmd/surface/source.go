@@ -1,0 +1,161 @@
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"go/ast"
+	"go/constant"
+	"go/importer"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"io"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// listed is what go list says of a package.
+type listed struct {
+	ImportPath, Dir, Export string
+	GoFiles, Imports        []string
+	DepOnly                 bool
+}
+
+// compiled has the packages compiled as the program is, and returns them, each after its imports, with an importer of their types.
+func compiled(fset *token.FileSet, dir string, patterns ...string) ([]listed, types.Importer, error) {
+	cmd := exec.Command("go", append([]string{"list", "-trimpath", "-buildvcs=false", "-export", "-deps", "-json=ImportPath,Dir,Export,GoFiles,Imports,DepOnly"}, patterns...)...)
+	cmd.Dir, cmd.Env, cmd.Stderr = dir, append(os.Environ(), "CGO_ENABLED=0"), os.Stderr
+	out, err := cmd.Output()
+	if err != nil {
+		return nil, nil, fmt.Errorf("go list in %s: %w", dir, err)
+	}
+	var all []listed
+	exports := map[string]string{}
+	for dec := json.NewDecoder(bytes.NewReader(out)); dec.More(); {
+		var p listed
+		if err := dec.Decode(&p); err != nil {
+			return nil, nil, err
+		}
+		all, exports[p.ImportPath] = append(all, p), p.Export
+	}
+	return all, importer.ForCompiler(fset, "gc", func(name string) (io.ReadCloser, error) { return os.Open(exports[name]) }), nil
+}
+
+// printers are the packages beside node/cli that read a command's flags or print its results.
+var printers = []string{"fengsui/node/demo", "fengsui/node/detect", "fengsui/node/rules", "fengsui/node/sigma"}
+
+// source is the typed syntax of the packages that make commands and metrics.
+type source struct {
+	fset      *token.FileSet
+	info      *types.Info
+	commands  []*ast.File
+	metrics   []*ast.File
+	functions map[string]*ast.FuncDecl // of commands, by full name
+}
+
+func loadSource() (*source, error) {
+	s := newSource()
+	all, imports, err := compiled(s.fset, ".", ".")
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range all {
+		prints := strings.HasPrefix(p.ImportPath, "fengsui/node/cli") || slices.Contains(printers, p.ImportPath)
+		measures := slices.Contains(p.Imports, "fengsui/node/monitor")
+		if !prints && !measures {
+			continue
+		}
+		var files []*ast.File
+		for _, name := range p.GoFiles {
+			text, err := os.ReadFile(filepath.Join(p.Dir, name))
+			if err != nil {
+				return nil, err
+			}
+			file, err := parser.ParseFile(s.fset, path.Join(p.ImportPath, name), text, parser.SkipObjectResolution)
+			if err != nil {
+				return nil, err
+			}
+			files = append(files, file)
+		}
+		if measures {
+			s.metrics = append(s.metrics, files...)
+		}
+		if err := s.check(p.ImportPath, files, imports, prints); err != nil {
+			return nil, err
+		}
+	}
+	return s, nil
+}
+
+func newSource() *source {
+	return &source{fset: token.NewFileSet(), functions: map[string]*ast.FuncDecl{}, info: &types.Info{
+		Types: map[ast.Expr]types.TypeAndValue{}, Uses: map[*ast.Ident]types.Object{}, Defs: map[*ast.Ident]types.Object{}, Instances: map[*ast.Ident]types.Instance{},
+	}}
+}
+
+func (s *source) check(name string, files []*ast.File, imports types.Importer, prints bool) error {
+	if _, err := (&types.Config{Importer: imports}).Check(name, s.fset, files, s.info); err != nil || !prints {
+		return err
+	}
+	s.commands = append(s.commands, files...)
+	for _, file := range files {
+		for _, d := range file.Decls {
+			if fn, ok := d.(*ast.FuncDecl); ok && fn.Body != nil {
+				s.functions[s.info.Defs[fn.Name].(*types.Func).FullName()] = fn
+			}
+		}
+	}
+	return nil
+}
+
+// text returns the value of a constant string, and "" for any other expression.
+func (s *source) text(e ast.Expr) string {
+	if v := s.info.Types[e].Value; v != nil && v.Kind() == constant.String {
+		return constant.StringVal(v)
+	}
+	return ""
+}
+
+// keyed returns the value of one field in a struct literal.
+func keyed(lit *ast.CompositeLit, field string) ast.Expr {
+	for _, e := range lit.Elts {
+		if kv, ok := e.(*ast.KeyValueExpr); ok {
+			if key, ok := kv.Key.(*ast.Ident); ok && key.Name == field {
+				return kv.Value
+			}
+		}
+	}
+	return nil
+}
+
+var metricName = regexp.MustCompile(`^fengsui_[a-z0-9_]+$`)
+
+// metricFacts reads names from the source, because a running node publishes only those of the parts that it has switched on.
+// Labels are found where they stand in one literal with the name.
+func metricFacts(s *source) facts {
+	f := facts{}
+	for _, file := range s.metrics {
+		for n := range ast.Preorder(file) {
+			switch n := n.(type) {
+			case *ast.BasicLit:
+				if metricName.MatchString(s.text(n)) {
+					f.add("metric", s.text(n))
+				}
+			case *ast.CompositeLit:
+				name := s.text(keyed(n, "Name"))
+				if labels, ok := keyed(n, "Labels").(*ast.CompositeLit); ok && metricName.MatchString(name) {
+					for _, label := range labels.Elts {
+						f.add("metric", name, "label", s.text(label))
+					}
+				}
+			}
+		}
+	}
+	return f
+}

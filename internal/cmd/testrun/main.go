@@ -1,0 +1,174 @@
+// Command testrun runs the Go tests for `make test` and `make test-system`, and reports what was skipped and why.
+//
+//	testrun [-race] [-count N] PACKAGE...   every test that needs nothing but Go; notes the skipped ones
+//	testrun [-race] -system                 the tests that were noted; here a skip is a failure
+//
+// Only the tests named in .ci/skips.txt may be skipped by both.
+package main
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+
+	"fengsui/internal/testenv"
+)
+
+const (
+	excusesFile = ".ci/skips.txt"
+	skippedFile = ".cache/skipped-tests.txt"
+)
+
+// alone are packages that run whole trees on the real clock. Beside other tests their sites take each other for dead.
+var alone = []string{"fengsui/node", "fengsui/node/demo"}
+
+// runner says how go test is called.
+type runner struct {
+	race, system bool
+	count        int
+	out          io.Writer
+}
+
+func main() {
+	r := runner{out: os.Stdout}
+	flag.BoolVar(&r.race, "race", false, "with the race detector")
+	flag.BoolVar(&r.system, "system", false, "run what the last run skipped")
+	flag.IntVar(&r.count, "count", 1, "run each test so many times")
+	flag.Parse()
+	if err := r.main(flag.Args()); err != nil {
+		if !errors.Is(err, errFailed) {
+			fmt.Fprintln(os.Stderr, "testrun:", err)
+		}
+		os.Exit(1)
+	}
+}
+
+var errFailed = errors.New("tests failed")
+
+func (r runner) main(patterns []string) error {
+	text, err := os.ReadFile(excusesFile)
+	if err != nil {
+		return err
+	}
+	excused, err := parseExcuses(string(text))
+	if err != nil {
+		return err
+	}
+	res := newResults(r.out)
+	if r.system {
+		err = r.runSkipped(res, excused)
+	} else {
+		err = r.runAll(res, patterns)
+	}
+	if err != nil {
+		return err
+	}
+	if !res.report(excused, r.system) {
+		return errFailed
+	}
+	return nil
+}
+
+func (r runner) runAll(res *results, patterns []string) error {
+	list := exec.Command("go", append([]string{"list", "-f", "{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}"}, patterns...)...)
+	list.Stderr = os.Stderr
+	packages, err := list.Output()
+	if err != nil {
+		return fmt.Errorf("go list: %w", err)
+	}
+	if err := r.run(res, strings.Fields(string(packages))); err != nil {
+		return err
+	}
+	var noted strings.Builder
+	for _, t := range res.with("skip") {
+		fmt.Fprintln(&noted, t.pkg, t.name)
+	}
+	if err := os.MkdirAll(filepath.Dir(skippedFile), 0o755); err != nil {
+		return err
+	}
+	return os.WriteFile(skippedFile, []byte(noted.String()), 0o644)
+}
+
+func (r runner) runSkipped(res *results, excused excuses) error {
+	noted, err := os.ReadFile(skippedFile)
+	if err != nil {
+		return fmt.Errorf("run make test first: %w", err)
+	}
+	byRace := map[bool][]test{}
+	for line := range strings.Lines(string(noted)) {
+		pkg, name, _ := strings.Cut(strings.TrimSpace(line), " ")
+		t := test{pkg, name}
+		e := excused.of(t)
+		if e != nil && e.how != withoutRace {
+			res.outcomes[t] = &outcome{action: "skip"}
+			continue
+		}
+		race := r.race && e == nil
+		byRace[race] = append(byRace[race], t)
+		res.outcomes[t] = &outcome{action: "skip", reason: "was not run"} // until its result arrives
+	}
+	for _, r.race = range []bool{true, false} {
+		packages, pattern := selection(byRace[r.race])
+		if err := r.run(res, packages, "-run", pattern); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// selection returns the packages of the tests, and a pattern for -run that matches their names and no others.
+func selection(tests []test) (packages []string, pattern string) {
+	var names []string
+	for _, t := range tests {
+		packages = append(packages, t.pkg)
+		names = append(names, "^"+strings.ReplaceAll(regexp.QuoteMeta(t.name), "/", "$/^")+"$")
+	}
+	return slices.Compact(slices.Sorted(slices.Values(packages))), strings.Join(names, "|")
+}
+
+// run tests the packages: most of them side by side, then those that need the machine for themselves.
+func (r runner) run(res *results, packages []string, flags ...string) error {
+	groups := [][]string{slices.DeleteFunc(slices.Clone(packages), func(p string) bool { return slices.Contains(alone, p) })}
+	for _, p := range alone {
+		if slices.Contains(packages, p) {
+			groups = append(groups, []string{p})
+		}
+	}
+	for _, group := range groups {
+		if len(group) == 0 {
+			continue
+		}
+		if err := res.follow(r.command(append(slices.Clone(flags), group...))); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r runner) command(args []string) *exec.Cmd {
+	// Vet is part of make check. Without the race detector the flags are those of the shipped program, and so is the cache.
+	flags := []string{"test", "-json", "-vet=off", "-trimpath", "-shuffle=on", "-count=" + strconv.Itoa(r.count), "-timeout=" + strconv.Itoa(20*r.count) + "m"}
+	env := append(os.Environ(), "CGO_ENABLED=0")
+	if r.race {
+		// The detector waits a second at every exit unless told otherwise.
+		flags, env = append(flags, "-race"), append(env, "CGO_ENABLED=1", "GORACE=atexit_sleep_ms=0 "+os.Getenv("GORACE"))
+	} else {
+		// Many tests mostly wait, so more of them run than there are processors. The race detector leaves no room for that.
+		flags = append(flags, "-p="+strconv.Itoa(runtime.GOMAXPROCS(0)+1), "-parallel="+strconv.Itoa(runtime.GOMAXPROCS(0)+1))
+	}
+	if !r.system {
+		env = append(env, testenv.Variable+"=off", "CI=") // with CI set, some tests fail where they would skip
+	}
+	cmd := exec.Command("go", append(flags, args...)...)
+	cmd.Env, cmd.Stderr = env, os.Stderr
+	return cmd
+}

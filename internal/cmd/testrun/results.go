@@ -1,0 +1,179 @@
+package main
+
+import (
+	"bufio"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// test names a test or a subtest; with an empty name, the package.
+type test struct{ pkg, name string }
+
+func (t test) String() string { return strings.TrimSpace(t.pkg + " " + t.name) }
+
+type outcome struct {
+	action  string // pass, fail or skip
+	reason  string // of a skip
+	seconds float64
+}
+
+// results gathers what go test -json says. It prints a line for each package, and the output of what fails.
+type results struct {
+	out      io.Writer
+	outcomes map[test]*outcome
+	running  map[test][]string // output so far
+}
+
+func newResults(out io.Writer) *results {
+	return &results{out: out, outcomes: map[test]*outcome{}, running: map[test][]string{}}
+}
+
+func (r *results) follow(cmd *exec.Cmd) error {
+	events, err := cmd.StdoutPipe()
+	if err != nil {
+		return err
+	}
+	if err := cmd.Start(); err != nil {
+		return err
+	}
+	failed := len(r.with("fail"))
+	readErr := r.read(events)
+	if err := cmd.Wait(); err != nil && len(r.with("fail")) == failed {
+		return fmt.Errorf("go test: %w", err)
+	}
+	return readErr
+}
+
+func (r *results) read(events io.Reader) error {
+	for lines := bufio.NewReader(events); ; {
+		line, err := lines.ReadBytes('\n')
+		if errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		var e struct {
+			Action, Package, Test, Output string
+			Elapsed                       float64
+		}
+		if json.Unmarshal(line, &e) != nil {
+			e.Action, e.Output = "build-output", string(line)
+		}
+		switch t := (test{e.Package, e.Test}); e.Action {
+		case "build-output":
+			fmt.Fprint(r.out, e.Output)
+		case "output":
+			r.running[t] = append(r.running[t], e.Output)
+		case "pass", "fail", "skip":
+			r.end(t, e.Action, e.Elapsed)
+		}
+	}
+}
+
+var logLine = regexp.MustCompile(`^\s+\S+\.go:\d+: (.*)`)
+
+func (r *results) end(t test, action string, seconds float64) {
+	if t.name == "" { // a panic or a time-out leaves tests without an end
+		for open := range r.running {
+			if open.pkg == t.pkg && open.name != "" && action == "fail" {
+				r.end(open, "fail", 0)
+			}
+		}
+	}
+	o, output := &outcome{action: action, seconds: seconds}, r.running[t]
+	delete(r.running, t)
+	switch {
+	case action == "fail":
+		fmt.Fprint(r.out, strings.Join(output, ""))
+	case t.name == "":
+		fmt.Fprintf(r.out, "ok  \t%s\t%.3fs\n", t.pkg, seconds)
+	case action == "skip":
+		for _, line := range output {
+			if m := logLine.FindStringSubmatch(line); m != nil {
+				o.reason = strings.TrimSpace(m[1])
+			}
+		}
+	}
+	if before := r.outcomes[t]; before == nil || before.action != "fail" { // of several runs, a failure counts
+		r.outcomes[t] = o
+	}
+}
+
+// with lists the tests that ended so. A package is listed only if it failed, and none of its tests did.
+func (r *results) with(action string) []test {
+	var list []test
+	for t, o := range r.outcomes {
+		if o.action == action && t.name != "" {
+			list = append(list, t)
+		}
+	}
+	for t, o := range r.outcomes {
+		if t.name == "" && action == "fail" && o.action == action && !slices.ContainsFunc(list, func(other test) bool { return other.pkg == t.pkg }) {
+			list = append(list, t)
+		}
+	}
+	slices.SortFunc(list, func(a, b test) int { return cmp.Compare(a.String(), b.String()) })
+	return list
+}
+
+// report prints the summary and says whether all is well. If strict, a skip without an excuse is a failure.
+func (r *results) report(excused excuses, strict bool) bool {
+	r.slowest("packages", func(t test) bool { return t.name == "" })
+	r.slowest("tests", func(t test) bool { return t.name != "" && !strings.Contains(t.name, "/") })
+	var failures []string
+	for _, t := range r.with("fail") {
+		failures = append(failures, t.String())
+	}
+	reasons, skipped := map[string][]test{}, 0
+	for _, t := range r.with("skip") {
+		reason := cmp.Or(r.outcomes[t].reason, "no reason given")
+		e := excused.of(t)
+		if strict && (e == nil || e.how == withoutRace) {
+			failures = append(failures, fmt.Sprintf("%s skipped: %s (provide what it needs, or give the reason in %s)", t, reason, excusesFile))
+			continue
+		}
+		if e != nil {
+			reason = e.why + " (" + e.how + ")"
+		}
+		reasons[reason] = append(reasons[reason], t)
+		skipped++
+	}
+	if skipped > 0 {
+		fmt.Fprintln(r.out, "\nSkipped, by reason:")
+	}
+	for _, reason := range slices.Sorted(maps.Keys(reasons)) {
+		more := ""
+		if len(reasons[reason]) > 1 {
+			more = ", ..."
+		}
+		fmt.Fprintf(r.out, "%5d  %.160s: %s%s\n", len(reasons[reason]), reason, reasons[reason][0], more)
+	}
+	if skipped > 0 && !strict {
+		fmt.Fprintf(r.out, "make test-system runs these, except those that %s lists.\n", excusesFile)
+	}
+	fmt.Fprintln(r.out)
+	for _, f := range failures {
+		fmt.Fprintln(r.out, "FAILED", f)
+	}
+	fmt.Fprintf(r.out, "%d passed, %d failed, %d skipped\n", len(r.with("pass")), len(failures), skipped)
+	return len(failures) == 0
+}
+
+func (r *results) slowest(title string, keep func(test) bool) {
+	list := slices.DeleteFunc(slices.Collect(maps.Keys(r.outcomes)), func(t test) bool { return !keep(t) || r.outcomes[t].seconds < 1 })
+	slices.SortFunc(list, func(a, b test) int { return cmp.Compare(r.outcomes[b].seconds, r.outcomes[a].seconds) })
+	if len(list) > 0 {
+		fmt.Fprintf(r.out, "\nSlowest %s:\n", title)
+	}
+	for _, t := range list[:min(len(list), 8)] {
+		fmt.Fprintf(r.out, "%5.0fs %s\n", r.outcomes[t].seconds, t)
+	}
+}

@@ -1,0 +1,95 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+const events = `{"Action":"pass","Package":"fengsui/a","Test":"TestGood"}
+{"Action":"output","Package":"fengsui/a","Test":"TestRoot","Output":"    a_test.go:9: needs root\n"}
+{"Action":"skip","Package":"fengsui/a","Test":"TestRoot"}
+{"Action":"skip","Package":"fengsui/a","Test":"TestSoakLong/part"}
+{"Action":"pass","Package":"fengsui/a","Elapsed":2}
+`
+
+func summary(t *testing.T, events string, strict bool) (string, bool) {
+	t.Helper()
+	excused, err := parseExcuses("# comment\na TestSoak* make:soak takes ten minutes\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var out strings.Builder
+	res := newResults(&out)
+	if err := res.read(strings.NewReader(events)); err != nil {
+		t.Fatal(err)
+	}
+	ok := res.report(excused, strict)
+	return out.String(), ok
+}
+
+func TestSkipsAreCountedOrFail(t *testing.T) {
+	out, ok := summary(t, events, false)
+	if !ok || !strings.Contains(out, "1  needs root: fengsui/a TestRoot") || !strings.Contains(out, "takes ten minutes") || !strings.HasSuffix(out, "\n1 passed, 0 failed, 2 skipped\n") {
+		t.Errorf("%v\n%s", ok, out)
+	}
+	out, ok = summary(t, events, true)
+	if ok || !strings.Contains(out, "FAILED fengsui/a TestRoot skipped: needs root") || !strings.HasSuffix(out, "\n1 passed, 1 failed, 1 skipped\n") {
+		t.Errorf("strict: %v\n%s", ok, out)
+	}
+}
+
+func TestNoFailureIsLost(t *testing.T) {
+	for want, more := range map[string]string{
+		"does not compile": `{"Action":"build-output","Output":"does not compile\n"}` + "\n" + `{"Action":"fail","Package":"fengsui/b"}`,
+		"panic: timed out": `{"Action":"output","Package":"fengsui/b","Test":"TestX","Output":"panic: timed out\n"}` + "\n" + `{"Action":"fail","Package":"fengsui/b"}`,
+		"FAILED fengsui/b": `{"Action":"fail","Package":"fengsui/b","Test":"TestX"}` + "\n" + `{"Action":"pass","Package":"fengsui/b","Test":"TestX"}`,
+	} {
+		if out, ok := summary(t, events+more+"\n", false); ok || !strings.Contains(out, want) || !strings.Contains(out, " 1 failed") {
+			t.Errorf("%s: %v\n%s", want, ok, out)
+		}
+	}
+}
+
+func TestSelectionNamesExactlyTheSkipped(t *testing.T) {
+	packages, pattern := selection([]test{{"b", "TestA/x.(y)"}, {"a", "TestB"}, {"b", "TestC"}})
+	if got := strings.Join(packages, " ") + " " + pattern; got != `a b ^TestA$/^x\.\(y\)$|^TestB$|^TestC$` {
+		t.Error(got)
+	}
+}
+
+// An excuse must not outlive its test, nor point to a way of running it that does not exist.
+func TestEveryExcuseNamesWhatExists(t *testing.T) {
+	t.Chdir("../../..")
+	read := func(patterns ...string) (all string) {
+		for _, pattern := range patterns {
+			names, _ := filepath.Glob(pattern)
+			for _, name := range names {
+				text, err := os.ReadFile(name)
+				if err != nil {
+					t.Fatal(err)
+				}
+				all += string(text)
+			}
+		}
+		return all
+	}
+	excused, err := parseExcuses(read(excusesFile))
+	if err != nil || len(excused) == 0 {
+		t.Fatal(excusesFile, err)
+	}
+	makefiles := read("Makefile", "deploy/*.mk", "deploy/make/*.mk")
+	for _, e := range excused {
+		code := read("." + strings.TrimPrefix(e.pkg, "fengsui") + "/*_test.go")
+		top, _, _ := strings.Cut(e.pattern, "/")
+		if !regexp.MustCompile(`func ` + strings.ReplaceAll(top, "*", `\w*`) + `\(`).MatchString(code) {
+			t.Errorf("%s has no %s", e.pkg, e.pattern)
+		}
+		kind, what, _ := strings.Cut(e.how, ":")
+		if kind == "make" && !strings.Contains(makefiles, "\n"+what+":") || kind == "child" && !strings.Contains(code, "func "+what+"(") || kind == "env" && !strings.Contains(code, what) {
+			t.Errorf("%s %s: there is no %s", e.pkg, e.pattern, e.how)
+		}
+	}
+}
