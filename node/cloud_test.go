@@ -35,6 +35,7 @@ func overlayCapture() []byte {
 }
 
 func TestAProbeOnAComputeNodeFillsTheFourViewsOfTheCloud(t *testing.T) {
+	t.Parallel()
 	w, ctx := newWorld(t), t.Context()
 	city := w.add("440100", "n1", "").start()
 	token := city.invite(api.InviteRequest{Purpose: "site", Site: "44010001", Approve: true})

@@ -32,6 +32,7 @@ func held(t *testing.T, n *Node) (ids []string) {
 
 // Alerts leave the state, can still be read, travel into a backup, and are there when the site begins anew.
 func TestHistoryOutlivesTheMachine(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := &bench{LedgerBench: LedgerBench{Dir: t.TempDir(), Capture: w.pcap, Rules: sample.Rules(), Progress: func(string) {}}, ctx: t.Context()}
 	if err := m.makeTemplates(); err != nil {

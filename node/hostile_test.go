@@ -76,6 +76,7 @@ type attacker struct {
 // TestEveryCallWithHostileInput spoils each parameter and each member of the body of every call in the document, one at a time while the rest is in
 // order, so that it gets as deep into a real node as it can. A new route is covered by being in the document.
 func TestEveryCallWithHostileInput(t *testing.T) {
+	t.Parallel()
 	a := &attacker{portal: newPortal(newWorld(t)), schemas: jsonschema.NewCompiler(), outside: t.TempDir(), sessions: map[user.Role]*http.Client{}}
 	text, err := api.Document()
 	a.check(err)

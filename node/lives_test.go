@@ -16,6 +16,7 @@ import (
 // A county's machine burns, its site is revoked and invited again on a new machine; later somebody starts an old copy of the first disk in its place. Every
 // alert of every life is at city and province, and the books tell the lives apart.
 func TestEveryLifeOfACountyArrives(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	ctx := t.Context()
 	province := w.add("440000", "n1", "").start()

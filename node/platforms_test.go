@@ -14,6 +14,7 @@ import (
 
 	"fengsui/cascade/issue"
 	"fengsui/cascade/wire"
+	"fengsui/internal/testenv"
 	"fengsui/node/api"
 	"fengsui/node/platform"
 )
@@ -49,6 +50,8 @@ func whoApplied(st api.PolicyStatus) (list []string) {
 
 // The client knows docs/platforms.md and nothing else. It stands below a city, and everything is looked at from the province.
 func TestAPythonPlatformRegistersUploadsTakesPoliciesAndAnswers(t *testing.T) {
+	t.Parallel()
+	testenv.Programs(t, "python3")
 	if testing.Short() {
 		t.Skip("it starts a process")
 	}

@@ -52,6 +52,7 @@ level: low
 
 // TestSigmaRulesJudgeEvents issues Sigma rules at the top; they judge lines of a log and traffic one site below.
 func TestSigmaRulesJudgeEvents(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	top := w.add("440000", "n1", "").start()
 	log := filepath.Join(w.dir, "auth.log")
@@ -108,6 +109,7 @@ func TestSigmaRulesJudgeEvents(t *testing.T) {
 
 // TestScenariosBecomeAnAttack issues scenarios and a model at the top. A log and traffic one site below raise alerts, which the top shows as one attack.
 func TestScenariosBecomeAnAttack(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	top := w.add("440000", "n1", "").start()
 	log := filepath.Join(w.dir, "auth.log")

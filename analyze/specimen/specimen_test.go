@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"fengsui/internal/testenv"
 )
 
 func learn(t testing.TB, documents ...string) *Knowledge {
@@ -31,6 +33,7 @@ func TestVerdicts(t *testing.T) {
 
 // Debian's clamav-testfiles has one harmless program in wrappings that real tools made.
 func TestAProgramIsFoundInRealWrappings(t *testing.T) {
+	testenv.System(t, "clamav-testfiles")
 	k := learn(t)
 	judge := func(name string) Report {
 		data, err := os.ReadFile("/usr/share/clamav-testfiles/clam" + name)

@@ -19,6 +19,7 @@ import (
 	"fengsui/capture/proto"
 	"fengsui/capture/source"
 	"fengsui/capture/stream"
+	"fengsui/internal/testenv"
 )
 
 var _ pipeline.Inspector = (*Recorder)(nil)
@@ -144,12 +145,7 @@ func TestCutHoldsTheFlow(t *testing.T) {
 
 // TestTsharkReadsIt asks tshark for what we wrote.
 func TestTsharkReadsIt(t *testing.T) {
-	if _, err := exec.LookPath("tshark"); err != nil {
-		if os.Getenv("CI") != "" {
-			t.Fatal(err)
-		}
-		t.Skip("tshark is not installed: make debian")
-	}
+	testenv.Programs(t, "tshark")
 	w := newWorld(t, StoreConfig{})
 	w.judge.rule = 7
 	w.ip(datagram(client, server, "before"))

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"fengsui/internal/testenv"
 )
 
 func zipOf(t testing.TB, names ...string) []byte {
@@ -111,6 +113,7 @@ func TestIdentify(t *testing.T) {
 
 // TestIdentifyLikeFile compares the first words with what file(1) says of the same bytes where it is installed.
 func TestIdentifyLikeFile(t *testing.T) {
+	testenv.System(t, "file")
 	program, err := exec.LookPath("file")
 	if err != nil {
 		t.Skip("file(1) is not installed")

@@ -21,6 +21,7 @@ import (
 	"fengsui/capture/packet"
 	"fengsui/capture/packettest"
 	"fengsui/capture/source"
+	"fengsui/internal/testenv"
 )
 
 var (
@@ -139,12 +140,7 @@ func ask(t *testing.T, file, expr string) int {
 
 func needTcpdump(t *testing.T) {
 	t.Helper()
-	if _, err := exec.LookPath("tcpdump"); err != nil {
-		if os.Getenv("CI") != "" {
-			t.Fatal("CI has tcpdump")
-		}
-		t.Skip("tcpdump is not installed: make debian")
-	}
+	testenv.Programs(t, "tcpdump")
 }
 
 func count(t *testing.T, file, expr string) int {

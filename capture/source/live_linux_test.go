@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"fengsui/internal/testenv"
 )
 
 func TestLiveRefusals(t *testing.T) {
@@ -19,6 +21,7 @@ func TestLiveRefusals(t *testing.T) {
 
 // TestLiveLoopback captures a datagram on the loopback interface, once and not twice.
 func TestLiveLoopback(t *testing.T) {
+	testenv.System(t, "the right to capture")
 	if err := CheckInterface("lo"); errors.Is(err, ErrRights) {
 		if !strings.Contains(err.Error(), "setcap") {
 			t.Errorf("the error does not say what to do: %v", err)

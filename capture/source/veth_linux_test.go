@@ -13,6 +13,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"fengsui/internal/testenv"
 )
 
 // vethChild is set in the process that has a network of its own.
@@ -21,14 +23,8 @@ const vethChild = "FENGSUI_TEST_VETH"
 // TestLiveOnVeth runs the TestVeth tests of this file in a process with a user and a network namespace of its own, where
 // it may make interfaces whoever runs it.
 func TestLiveOnVeth(t *testing.T) {
-	for _, tool := range []string{"ip", "tcpreplay"} {
-		if _, err := exec.LookPath(tool); err != nil {
-			if os.Getenv("CI") != "" {
-				t.Fatal(err)
-			}
-			t.Skipf("%s is not installed: make debian", tool)
-		}
-	}
+	testenv.System(t, "namespaces")
+	testenv.Programs(t, "ip", "tcpreplay")
 	cmd := exec.Command("/proc/self/exe", "-test.run", "^TestVeth", "-test.v", "-test.timeout", "2m")
 	cmd.Env = append(os.Environ(), vethChild+"=1")
 	cmd.SysProcAttr = &syscall.SysProcAttr{

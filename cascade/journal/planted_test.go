@@ -3,10 +3,11 @@ package journal
 import (
 	"encoding/json"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"fengsui/internal/testenv"
 )
 
 // planted are mistakes somebody could make. Each is laid over the source for one build of the tests, and the tests must find it.
@@ -69,10 +70,10 @@ func withBug(t *testing.T, file, right, wrong, run string) (string, error) {
 	if err := os.WriteFile(list, overlay, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	args := []string{"test", "-vet=off", "-count=1", "-timeout=2m", "-overlay", list, "-run", run, filepath.Dir(path)}
+	args := []string{"-vet=off", "-count=1", "-timeout=2m", "-overlay", list, "-run", run, filepath.Dir(path)}
 	if filepath.Dir(path) == dir {
 		args = append(args, "-seeds=2000")
 	}
-	out, err := exec.CommandContext(t.Context(), "go", args...).CombinedOutput()
+	out, err := testenv.Go(t, "test", args...).CombinedOutput()
 	return string(out), err
 }

@@ -68,14 +68,15 @@ func TestOtherFormatsUnpackAndRun(t *testing.T) {
 	}
 	r.pack("$E2E_BINARY", "1.0.0", "deb rpm image bundle")
 	want := r.host(`"$E2E_BINARY" version`)
+	const hasBill = `; grep -q pkg:golang/go.etcd.io/bbolt@ "$(find . -name sbom.cdx.json)"`
 	for format, script := range map[string]string{
-		"deb": `dpkg-deb -x "$USB"/*.deb .; usr/bin/fengsui version; test -s usr/share/man/man1/fengsui-node.1.gz`,
-		"rpm": `rpm --root "$PWD" -i "$USB"/*.rpm; rpm --root "$PWD" -V fengsui; chroot . /usr/bin/fengsui version
+		"deb": `dpkg-deb -x "$USB"/*.deb .; usr/bin/fengsui version; test -s usr/share/man/man1/fengsui-node.1.gz` + hasBill,
+		"rpm": `rpm --root "$PWD" -i "$USB"/*.rpm; rpm --root "$PWD" -V fengsui; chroot . /usr/bin/fengsui version` + hasBill + `
 			rpm --root "$PWD" -e fengsui; test -z "$(find usr -type f)"`,
 		"image": `mkdir image; tar -xf "$USB"/*.oci.tar -C image; umoci unpack --image image:1.0.0 run
 			inside() { chroot --userspec 65532:65532 run/rootfs /usr/bin/fengsui "$@"; }
-			inside version; inside node init --data /var/lib/fengsui --site 440000 --node n1 --listen 127.0.0.1:7400`,
-		"bundle": `tar -xf "$USB"/*.tar.zst; cksum --quiet -c CHECKSUMS; ./fengsui version`,
+			inside version; inside node init --data /var/lib/fengsui --site 440000 --node n1 --listen 127.0.0.1:7400` + hasBill,
+		"bundle": `tar -xf "$USB"/*.tar.zst; cksum --quiet -c CHECKSUMS; ./fengsui version` + hasBill,
 	} {
 		if got := r.host("cd " + t.TempDir() + "; " + script); !strings.Contains(got, want) {
 			t.Errorf("%s: %s", format, got)

@@ -7,12 +7,15 @@ import (
 	"os/exec"
 	"syscall"
 	"testing"
+
+	"fengsui/internal/testenv"
 )
 
 // inTinyFileSystem runs a test again in a child with a mount namespace of its own, where
 // the directory named by the environment variable is a file system of 48 MiB.
 func inTinyFileSystem(t *testing.T, name, variable string) {
 	t.Helper()
+	testenv.System(t, "namespaces")
 	dir := t.TempDir()
 	script := `mount -t tmpfs -o size=48m tmpfs "$0" || { echo "cannot mount"; exit 0; }; exec "$@"`
 	cmd := exec.Command("/bin/sh", "-c", script, dir, os.Args[0], "-test.run=^"+name+"$", "-test.v")

@@ -13,6 +13,7 @@ import (
 
 	"fengsui/federation/fsm"
 	"fengsui/federation/fsm/fsmtest"
+	"fengsui/internal/testenv"
 
 	"github.com/hashicorp/raft"
 )
@@ -25,6 +26,7 @@ func TestFullDisk(t *testing.T) {
 		onTinyDisk(t, dir)
 		return
 	}
+	testenv.System(t, "namespaces")
 	cmd := exec.Command(os.Args[0], "-test.run=^TestFullDisk$", "-test.v")
 	cmd.Env = append(os.Environ(), "FSM_TEST_DISK="+t.TempDir())
 	cmd.SysProcAttr = &syscall.SysProcAttr{

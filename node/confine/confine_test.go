@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"fengsui/internal/testenv"
 )
 
 func TestMain(m *testing.M) {
@@ -50,6 +52,7 @@ func TestMain(m *testing.M) {
 }
 
 func TestAChildReachesNothing(t *testing.T) {
+	testenv.System(t, "namespaces")
 	inside, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -22,6 +22,7 @@ import (
 	"golang.org/x/crypto/ssh"
 
 	"fengsui/analyze/alert"
+	"fengsui/internal/testenv"
 	"fengsui/node/confine"
 	"fengsui/node/decoy/cell"
 	"fengsui/node/decoy/mimic"
@@ -179,6 +180,7 @@ func TestEveryTouchIsAnAlertWithItsTranscript(t *testing.T) {
 			s.alarms(t, "web.connect", `\x1b[2J`)
 		},
 		"smb": func(t *testing.T, address string) {
+			testenv.Programs(t, "smbclient")
 			_, port, _ := net.SplitHostPort(address)
 			out, err := exec.Command("smbclient", "//127.0.0.1/C$", "-s", "/dev/null", "-p", port, "-U", `OFFICE\admin%`+stolen, "-n", "PC7", "-c", "ls").CombinedOutput()
 			if !strings.Contains(string(out), "tree connect failed: NT_STATUS_ACCESS_DENIED") {
@@ -208,6 +210,7 @@ func TestEveryTouchIsAnAlertWithItsTranscript(t *testing.T) {
 }
 
 func TestADecoyIsNoBridge(t *testing.T) {
+	testenv.System(t, "namespaces")
 	s := newSite(t, playing("ssh"), playing("web"), playing("redis"))
 	beyond := must(net.Listen("tcp", "127.0.0.1:0"))
 	defer func() { _ = beyond.Close() }()

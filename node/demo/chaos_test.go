@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -15,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"fengsui/internal/testenv"
 	"fengsui/node/api"
 	"fengsui/node/demo/sample"
 )
@@ -29,8 +29,7 @@ func labConfig(t *testing.T) LabConfig {
 	c := LabConfig{Environ: []string{"TEST_AS_FENGSUI=1"}, Seed: 1}
 	if raceDetector {
 		c.Binary = filepath.Join(t.TempDir(), "fengsui")
-		build := exec.Command("go", "build", "-trimpath", "-ldflags", "-s -w", "-o", c.Binary, "fengsui") // as the Makefile does, so that it is compiled once
-		build.Env = append(os.Environ(), "CGO_ENABLED=0")
+		build := testenv.Go(t, "build", "-ldflags", "-s -w", "-o", c.Binary, "fengsui")
 		if out, err := build.CombinedOutput(); err != nil {
 			t.Fatalf("build the program: %v: %s", err, out)
 		}
@@ -49,6 +48,7 @@ func grow(t *testing.T) *tree {
 	if testing.Short() {
 		t.Skip("starts eight processes")
 	}
+	testenv.System(t, "namespaces") // the county enforces in one
 	l, err := NewLab(labConfig(t))
 	if err != nil {
 		t.Fatal(err)

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"fengsui/internal/testenv"
 	"fengsui/node/api"
 	"fengsui/node/demo/sample"
 )
@@ -18,12 +19,7 @@ func TestFullDiskLosesNothingAccepted(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts a process and fills a disk")
 	}
-	if os.Geteuid() != 0 {
-		if os.Getenv("CI") != "" {
-			t.Fatal("in CI this runs as root")
-		}
-		t.Skip("needs root: mounts a small disk")
-	}
+	testenv.Root(t) // to mount a small disk
 	disk := t.TempDir()
 	size := func(flags uintptr, bytes string) {
 		t.Helper()

@@ -22,6 +22,7 @@ import (
 	"time"
 
 	"fengsui/capture/source"
+	"fengsui/internal/testenv"
 	"fengsui/node/cli"
 	"fengsui/node/demo/sample"
 )
@@ -45,6 +46,7 @@ func long(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts eight processes")
 	}
+	testenv.System(t, "namespaces") // the county enforces in one
 }
 
 // program is a run of this binary as fengsui, with what it says line by line.
@@ -445,6 +447,7 @@ func TestInterruptedDemoLeavesNothing(t *testing.T) {
 
 // TestDeadChildIsNamed kills one process behind the demo's back.
 func TestDeadChildIsNamed(t *testing.T) {
+	testenv.Programs(t, "pgrep")
 	long(t)
 	p := launch(t, nil, "", "--json")
 	dir, _ := p.step("start")["dir"].(string)

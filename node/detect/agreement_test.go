@@ -16,6 +16,7 @@ import (
 
 	"fengsui/analyze/signature"
 	"fengsui/capture/eve"
+	"fengsui/internal/testenv"
 )
 
 const (
@@ -40,6 +41,7 @@ const (
 
 func loadRuleset(tb testing.TB) *signature.Set {
 	tb.Helper()
+	testenv.System(tb, "the large rule set of ../shared")
 	if _, err := os.Stat(rulesetFile); err != nil && os.Getenv("CI") == "" {
 		tb.Skipf("%s is not here", rulesetFile)
 	}

@@ -12,10 +12,12 @@ import (
 	"time"
 
 	"fengsui/capture/source"
+	"fengsui/internal/testenv"
 )
 
 // TestLive listens on the loopback interface while datagrams pass, reads EVE as it is written, and ends as Ctrl-C ends it.
 func TestLive(t *testing.T) {
+	testenv.System(t, "the right to capture")
 	if err := source.CheckInterface("lo"); err != nil {
 		if errors.Is(err, source.ErrRights) && os.Getenv("CI") == "" {
 			t.Skip(err)

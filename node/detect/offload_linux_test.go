@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"fengsui/capture/source"
+	"fengsui/internal/testenv"
 )
 
 // offloadEnv says what a process of TestOffloading is: "wire" has a network of its own, "peer" another one, with a server.
@@ -37,12 +38,8 @@ func child(t *testing.T, role, test string, flags uintptr) *exec.Cmd {
 // TestOffloading: on a wire with the kernel's ordinary offloading, where checksums are left to the card and segments are merged, every attack is seen,
 // also when the clock is set back by an hour amid a flow.
 func TestOffloading(t *testing.T) {
-	if _, err := exec.LookPath("ip"); err != nil {
-		if os.Getenv("CI") != "" {
-			t.Fatal(err)
-		}
-		t.Skip("ip is not installed: make debian")
-	}
+	testenv.System(t, "namespaces")
+	testenv.Programs(t, "ip")
 	cmd := child(t, "wire", "TestInsideOffloading", syscall.CLONE_NEWUSER|syscall.CLONE_NEWNET)
 	out, err := cmd.CombinedOutput()
 	if err != nil && cmd.ProcessState == nil {

@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"fengsui/internal/testenv"
 	"fengsui/node/config"
 
 	"github.com/vishvananda/netlink"
@@ -42,12 +43,7 @@ func TestMain(m *testing.M) {
 
 func needRoot(t *testing.T) {
 	t.Helper()
-	if os.Geteuid() != 0 {
-		if os.Getenv("CI") != "" {
-			t.Fatal("in CI this runs as root")
-		}
-		t.Skip("needs root: makes network namespaces and nftables tables in them")
-	}
+	testenv.Root(t) // for network namespaces, and nftables tables in them
 }
 
 // rig is a router (where the Enforcer works) between a left and a right host, each in a namespace of its own.

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"fengsui/internal/testenv"
 	"fengsui/node/linkage/drive"
 	"fengsui/node/soc/plan"
 )
@@ -25,9 +26,13 @@ type box struct {
 
 // newBox takes so many connections, and hangs up on the rest.
 func newBox(t testing.TB, kind string, logins int) box {
-	if testing.Short() || os.Geteuid() != 0 && os.Getenv("CI") == "" {
-		t.Skip("needs root: makes namespaces, and a firewall in them")
+	if testing.Short() {
+		t.Skip("makes namespaces, and a firewall in them")
 	}
+	testenv.Root(t)
+	testenv.Programs(t, "ip", "nft")
+	testenv.Unpacked(t, "openssh") // box.sh runs both
+	testenv.Unpacked(t, "frr")
 	b := box{dir: t.TempDir()}
 	holder := exec.Command("sh", "testdata/box.sh", kind, b.dir)
 	holder.Stderr = os.Stderr

@@ -10,10 +10,10 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
-	"os/exec"
 	"testing"
 
 	"fengsui/analyze/asset"
+	"fengsui/internal/testenv"
 	"fengsui/node/probe/probetest"
 )
 
@@ -29,6 +29,9 @@ func services(s asset.Sighting) (text string) {
 func TestPacketsAndConnectionsFindTheSame(t *testing.T) {
 	for name, connect := range map[string]bool{"packets": false, "connections": true} {
 		t.Run(name, func(t *testing.T) {
+			if !connect {
+				testenv.Root(t)
+			}
 			t.Parallel()
 			p, at := Prober{Pace: unpaced, Connect: connect}, probetest.Network().Addr().Next()
 			if alive, err := p.echo(t.Context(), at); !connect && !alive {
@@ -60,9 +63,7 @@ func TestPacketsAndConnectionsFindTheSame(t *testing.T) {
 }
 
 func TestNmapSpeaksOurWords(t *testing.T) {
-	if _, err := exec.LookPath("nmap"); err != nil {
-		t.Skip(err)
-	}
+	testenv.Programs(t, "nmap")
 	at := probetest.Network().Addr().Next()
 	probetest.Greet(t, at, 2201, "SSH-2.0-OpenSSH_8.0\r\n")
 	list, err := Nmap(t.Context(), []netip.Addr{at}, []uint16{2201, 2202}, 100)

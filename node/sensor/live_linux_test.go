@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"fengsui/capture/packettest"
+	"fengsui/internal/testenv"
 	"fengsui/node/detect"
 )
 
@@ -34,14 +35,8 @@ func TestLiveDetect(t *testing.T) {
 	if os.Getenv(insideEnv)+os.Getenv(detectEnv) != "" {
 		t.Skip("this is a child")
 	}
-	for _, tool := range []string{"ip", "tcpreplay", "tshark"} {
-		if _, err := exec.LookPath(tool); err != nil {
-			if os.Getenv("CI") != "" {
-				t.Fatal(err)
-			}
-			t.Skipf("%s is not installed: make debian", tool)
-		}
-	}
+	testenv.System(t, "namespaces")
+	testenv.Programs(t, "ip", "tcpreplay", "tshark")
 	cmd := exec.Command("/proc/self/exe", "-test.run", "^TestInsideLiveDetect$", "-test.v", "-test.timeout", "3m")
 	cmd.Env = append(os.Environ(), insideEnv+"=1")
 	cmd.SysProcAttr = &syscall.SysProcAttr{

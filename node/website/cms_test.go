@@ -23,6 +23,7 @@ import (
 	"time"
 
 	"fengsui/capture/logs/sqltable/sqltest"
+	"fengsui/internal/testenv"
 	"fengsui/node/website/browser"
 )
 
@@ -41,6 +42,7 @@ type cms struct {
 }
 
 func (c *cms) start(t *testing.T) {
+	server := testenv.Unpacked(t, c.name)
 	free, err := net.Listen("tcp", "127.0.0.1:0")
 	check(t, err)
 	back, dir := free.Addr().String(), t.TempDir()
@@ -55,7 +57,7 @@ func (c *cms) start(t *testing.T) {
 	}
 	script, err := filepath.Abs("testdata/cms/" + c.name + ".sh")
 	check(t, err)
-	setup, php := exec.Command("bash", "-e", script), exec.CommandContext(t.Context(), "php", "-d", "opcache.enable_cli=1", "-S", back, "-t", "root")
+	setup, php := server.Command("bash", "-e", script), exec.CommandContext(t.Context(), server.Runner(), "php", "-d", "opcache.enable_cli=1", "-S", back, "-t", "root")
 	setup.Dir, setup.Env, php.Dir, php.Env = dir, env, dir, env
 	if out, err := setup.CombinedOutput(); err != nil {
 		t.Fatalf("set up %s: %v\n%s", c.name, err, out)

@@ -22,6 +22,7 @@ import (
 	"fengsui/analyze/vuln"
 	"fengsui/analyze/webpage"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/testenv"
 	"fengsui/node/soc/cabinet"
 	"fengsui/node/soc/cabinet/cabinettest"
 	"fengsui/node/soc/permit"
@@ -258,6 +259,7 @@ func TestTheBrowserComesAfterAChangeAndOnceADay(t *testing.T) {
 
 // D-6.4.1-f, and a page that tries to reach inward.
 func TestJudgeInTheBrowser(t *testing.T) {
+	testenv.System(t, "Chromium")
 	if testing.Short() || browser.Find() == "" {
 		t.Skip("it takes Chromium")
 	}

@@ -3,10 +3,11 @@ package registry_test
 import (
 	"encoding/json"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"fengsui/internal/testenv"
 )
 
 // TestAMadeUpProtocol adds a protocol the way doc.go of package proto says: a package of its own, and an entry in three places. The tree is not
@@ -68,7 +69,7 @@ func TestAMadeUpProtocol(t *testing.T) {
 	if err := os.WriteFile(file, list, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.CommandContext(t.Context(), "go", "run", "-overlay", file, "./capture/proto/echo/try")
+	cmd := testenv.Go(t, "run", "-overlay", file, "./capture/proto/echo/try")
 	cmd.Dir = root
 	out, err := cmd.CombinedOutput()
 	if got := string(out); err != nil || !strings.Contains(got, "alert: heard") || !strings.Contains(got, `"echo":{"text":"hello"}`) {

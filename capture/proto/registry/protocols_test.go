@@ -18,6 +18,7 @@ import (
 	"fengsui/capture/pipeline"
 	"fengsui/capture/proto/registry"
 	"fengsui/capture/source"
+	"fengsui/internal/testenv"
 )
 
 var update = flag.Bool("update", false, "write the golden files and docs/protocols.md anew")
@@ -199,12 +200,7 @@ func TestEveryParserIsShown(t *testing.T) {
 
 // TestTsharkAgrees counts the same things with tshark.
 func TestTsharkAgrees(t *testing.T) {
-	if _, err := exec.LookPath("tshark"); err != nil {
-		if os.Getenv("CI") != "" {
-			t.Fatal(err)
-		}
-		t.Skip("tshark is not installed")
-	}
+	testenv.Programs(t, "tshark")
 	for i := range protocols {
 		s := &protocols[i]
 		if s.tshark == nil {

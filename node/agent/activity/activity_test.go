@@ -15,6 +15,8 @@ import (
 	"github.com/cilium/ebpf"
 	"github.com/cilium/ebpf/asm"
 	"golang.org/x/sys/unix"
+
+	"fengsui/internal/testenv"
 )
 
 // The audit subsystem has no namespaces, so no test gives the kernel rules: these records are written by hand.
@@ -66,8 +68,9 @@ func FuzzAudit(f *testing.F) {
 
 // The test starts itself in a namespace of processes, and the programs hear of that alone.
 func TestTheKernelTellsThroughEBPF(t *testing.T) {
-	if _, err := os.Stat("/sys/kernel/btf/vmlinux"); err != nil || os.Geteuid() != 0 {
-		t.Skip("needs root, and a kernel with BTF")
+	testenv.Root(t)
+	if _, err := os.Stat("/sys/kernel/btf/vmlinux"); err != nil {
+		t.Skip("needs a kernel with BTF")
 	}
 	if os.Getpid() != 1 {
 		self := exec.CommandContext(t.Context(), os.Args[0], "-test.run", t.Name())

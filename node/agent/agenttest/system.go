@@ -7,6 +7,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
+
+	"fengsui/internal/testenv"
 )
 
 // Write puts files, by their paths, under root.
@@ -30,9 +32,8 @@ func control(name, version string) string {
 // System returns the root of a Debian 12 with one package, which owns /usr/sbin/NAME.
 func System(t testing.TB, name, version string) string {
 	t.Helper()
-	if _, err := exec.LookPath("dpkg"); (err != nil || os.Geteuid() != 0) && os.Getenv("CI") == "" {
-		t.Skip("needs dpkg and root: installs packages in a directory of its own")
-	}
+	testenv.Root(t) // packages are installed into a directory of the test
+	testenv.Programs(t, "dpkg")
 	root := t.TempDir()
 	Write(t, root, 0o644, map[string]string{
 		"etc/os-release":                      "ID=debian\nVERSION_ID=\"12\"\nPRETTY_NAME=\"Debian 12\"\n",

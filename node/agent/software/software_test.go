@@ -3,11 +3,11 @@ package software
 import (
 	"cmp"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"fengsui/internal/testenv"
 	"fengsui/node/agent/agenttest"
 )
 
@@ -62,9 +62,8 @@ func upgrades(t *testing.T, root string, build func(t testing.TB, name, version 
 func TestDpkg(t *testing.T) { upgrades(t, agenttest.System(t, "portal", "1.0-1"), agenttest.Deb) }
 
 func TestRPM(t *testing.T) {
-	if _, err := exec.LookPath("rpmbuild"); (err != nil || os.Geteuid() != 0) && os.Getenv("CI") == "" {
-		t.Skip("needs rpmbuild and root: installs packages in a directory of its own")
-	}
+	testenv.Root(t) // packages are installed into a directory of the test
+	testenv.Programs(t, "rpmbuild")
 	do := func(command ...string) {
 		if err := run(t.Context(), command, func([]byte) {}); err != nil {
 			t.Fatal(err)

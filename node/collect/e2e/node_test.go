@@ -27,7 +27,7 @@ type node struct {
 	at     map[string]string // where each input listens
 }
 
-// program names what is played against. Only the make target does, and it installs the senders and servers.
+// program names what is played against. Only the make target does, and it unpacks the senders and servers.
 func program(t *testing.T) string {
 	t.Helper()
 	binary := os.Getenv("E2E_BINARY")

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"golang.org/x/text/encoding/simplifiedchinese"
+
+	"fengsui/internal/testenv"
 )
 
 // same checks that the bytes a sender was given can be made again from its event.
@@ -129,7 +131,9 @@ action(type="omelasticsearch" server="127.0.0.1" serverport="{http}" template="d
 	if err := os.WriteFile(filepath.Join(dir, "in.log"), []byte(text+"\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	run(t, "rsyslogd", exec.Command("rsyslogd", "-n", "-f", write(t, "rsyslog.conf", config, 0o600), "-i", filepath.Join(dir, "pid")))
+	server := testenv.Unpacked(t, "rsyslog")
+	modules, _ := filepath.Glob(string(server) + "/usr/lib/*/rsyslog") // one folder, called by the processor
+	run(t, "rsyslogd", server.Command("rsyslogd", "-n", "-M", strings.Join(modules, ":")+"/", "-f", write(t, "rsyslog.conf", config, 0o600), "-i", filepath.Join(dir, "pid")))
 	for _, input := range []string{"udp", "tcp", "tls", "relp", "http"} {
 		t.Run(input, func(t *testing.T) { same(t, n.find(t, input, "rswort"), text) })
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"fengsui/capture/logs/sqltable/sqltest"
+	"fengsui/internal/testenv"
 )
 
 // TestServers has a node fetch logs from an SSH server, PostgreSQL, MariaDB and a Kafka broker, and syslog-ng send some.
@@ -70,11 +71,12 @@ func kafkaBroker(t *testing.T) (address string) {
 
 // sshServer runs OpenSSH and returns a directory it shows, and the input that reads it.
 func sshServer(t *testing.T) (dir, input string) {
+	server := testenv.Unpacked(t, "openssh")
 	dir = t.TempDir()
 	address := free(t)
 	_, port, _ := net.SplitHostPort(address)
 	for _, key := range []string{"host", "user"} {
-		command(t, "ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", filepath.Join(dir, key))
+		command(t, server.Runner(), "ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", filepath.Join(dir, key))
 	}
 	host, err := os.ReadFile(filepath.Join(dir, "host.pub"))
 	if err != nil {
@@ -85,20 +87,21 @@ func sshServer(t *testing.T) (dir, input string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := os.MkdirAll("/run/sshd", 0o755); err != nil { // sshd gives up its rights there
-		t.Skip(err)
-	}
 	config := write(t, "sshd_config", fmt.Sprintf("Port %s\nListenAddress 127.0.0.1\nHostKey %s/host\nAuthorizedKeysFile %s/user.pub\nStrictModes no\nPermitRootLogin prohibit-password\nPidFile none\nSubsystem sftp internal-sftp\n", port, dir, dir), 0o600)
-	run(t, "sshd", exec.Command("/usr/sbin/sshd", "-D", "-e", "-f", config))
+	sshd := server.Command("sshd", "-D", "-e", "-f", config)
+	if os.Geteuid() == 0 { // then it wants an account and a directory to give up its rights in: it gets them in a mount namespace
+		passwd := write(t, "passwd", "root:*:0:0::/run:/bin/sh\nsshd:*:65534:65534::/run/sshd:/bin/false\n", 0o644)
+		const private = `mount -t tmpfs tmpfs /run; mkdir -m 755 /run/sshd; mount --bind "$0" /etc/passwd; exec "$@"`
+		sshd = exec.Command("unshare", append([]string{"--mount", "sh", "-ec", private, passwd}, sshd.Args...)...)
+	}
+	run(t, "sshd", sshd)
 	return dir, fmt.Sprintf("  - {type: sftp, name: sftp, address: %q, user: %s, key_file: %s/user, known_hosts: %s, paths: [%s/*.log], every: 1s}", address, me.Username, dir, known, dir)
 }
 
-// syslogNG follows a file and sends it over TCP. Debian does not let it be installed beside rsyslog, so the Makefile unpacks it.
+// syslogNG follows a file and sends it over TCP.
 func syslogNG(t *testing.T, n *node) {
-	root := os.Getenv("SYSLOG_NG")
-	if root == "" {
-		t.Skip("SYSLOG_NG does not say where it is unpacked")
-	}
+	server := testenv.Unpacked(t, "syslog-ng")
+	root := string(server)
 	dir := t.TempDir()
 	text := "ngwort 交换机 up"
 	if err := os.WriteFile(filepath.Join(dir, "in.log"), []byte(text+"\n"), 0o600); err != nil {
@@ -114,8 +117,7 @@ log { source(in); destination(out); };
 	if len(modules) == 0 {
 		t.Fatalf("%s holds no syslog-ng", root)
 	}
-	cmd := exec.Command(root+"/usr/sbin/syslog-ng", "-F", "--no-caps", "-f", config, "-R", dir+"/persist", "-p", dir+"/pid", "-c", dir+"/control", "--module-path", modules[0])
-	cmd.Env = append(os.Environ(), "LD_LIBRARY_PATH="+root+"/usr/lib:"+root+"/usr/lib/syslog-ng")
+	cmd := server.Command("syslog-ng", "-F", "--no-caps", "-f", config, "-R", dir+"/persist", "-p", dir+"/pid", "-c", dir+"/control", "--module-path", modules[0])
 	run(t, "syslog-ng", cmd)
 	same(t, n.find(t, "ng", "ngwort"), text)
 }

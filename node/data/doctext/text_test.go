@@ -15,6 +15,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"fengsui/analyze/personal"
+	"fengsui/internal/testenv"
 	"fengsui/node/confine"
 	"fengsui/node/export/paper"
 	"fengsui/node/export/sheet"
@@ -121,6 +122,7 @@ func TestFormatsThatAreReadHere(t *testing.T) {
 
 // The files of testdata were made by qpdf, Pillow and xlwt.
 func TestFormatsThatOtherProgramsRead(t *testing.T) {
+	testenv.Programs(t, "pdftotext", "tesseract", "catdoc")
 	if testing.Short() {
 		t.Skip("it starts processes")
 	}

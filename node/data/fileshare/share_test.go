@@ -11,6 +11,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"fengsui/internal/testenv"
 )
 
 func check(t *testing.T, err error) {
@@ -56,7 +58,7 @@ func TestAFolderIsNotLeft(t *testing.T) {
 }
 
 // samba serves one connection, as under inetd.
-func samba(t *testing.T, config string) (address string) {
+func samba(t *testing.T, server testenv.Server, config string) (address string) {
 	l, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	check(t, err)
 	ended := make(chan struct{})
@@ -70,7 +72,7 @@ func samba(t *testing.T, config string) (address string) {
 		defer conn.Close()
 		socket, _ := conn.File()
 		defer socket.Close()
-		cmd := exec.CommandContext(t.Context(), "/usr/sbin/smbd", "-s", config, "--no-process-group")
+		cmd := exec.CommandContext(t.Context(), server.Runner(), "smbd", "-s", config, "--no-process-group")
 		cmd.Stdin, cmd.SysProcAttr = socket, &syscall.SysProcAttr{Setpgid: true}
 		if err := cmd.Start(); err == nil {
 			_ = cmd.Wait()
@@ -81,22 +83,23 @@ func samba(t *testing.T, config string) (address string) {
 }
 
 func TestAShareOfSamba(t *testing.T) {
-	if os.Getenv("FENGSUI_SAMBA") == "" {
-		t.Skip("make test-samba")
-	}
+	testenv.Root(t)
+	server := testenv.Unpacked(t, "samba")
 	state := t.TempDir()
 	config, text := state+"/smb.conf", "[global]\nload printers = no\nserver signing = mandatory\nlog file = "+state+"/log\n"
 	for _, key := range []string{"private dir", "lock directory", "state directory", "cache directory", "pid directory", "ncalrpc dir"} {
 		text += fmt.Sprintf("%s = %s\n", key, state)
 	}
 	check(t, os.WriteFile(config, []byte(text+"[office]\npath = "+tree(t)+"\n"), 0o600))
-	add := exec.Command("smbpasswd", "-c", config, "-s", "-a", "root")
+	add := server.Command("smbpasswd", "-c", config, "-s", "-a", "root")
 	add.Stdin = strings.NewReader("tide-48\ntide-48\n")
-	check(t, add.Run())
+	if out, err := add.CombinedOutput(); err != nil {
+		t.Fatalf("smbpasswd: %v: %s", err, out)
+	}
 
-	s, err := SMB(t.Context(), samba(t, config), "office/docs", "root", "tide-48")
+	s, err := SMB(t.Context(), samba(t, server, config), "office/docs", "root", "tide-48")
 	walk(t, s, err)
-	if _, err := SMB(t.Context(), samba(t, config), "office", "root", "wrong"); err == nil {
+	if _, err := SMB(t.Context(), samba(t, server, config), "office", "root", "wrong"); err == nil {
 		t.Error("a wrong password was good enough")
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"fengsui/capture/event"
+	"fengsui/internal/testenv"
 	"fengsui/node/eventstore/engine"
 )
 
@@ -60,7 +61,7 @@ func cluster(t *testing.T) *engine.Store {
 	}
 	dir := t.TempDir()
 	binary := filepath.Join(dir, "victoria-logs")
-	if out, err := exec.Command("go", "build", "-o", binary, "github.com/VictoriaMetrics/VictoriaLogs/app/victoria-logs").CombinedOutput(); err != nil {
+	if out, err := testenv.Go(t, "build", "-ldflags", "-s -w", "-o", binary, "github.com/VictoriaMetrics/VictoriaLogs/app/victoria-logs").CombinedOutput(); err != nil {
 		t.Fatalf("build VictoriaLogs: %v: %s", err, out)
 	}
 	start := func(name string, args ...string) string {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"fengsui/capture/event"
+	"fengsui/internal/testenv"
 	"fengsui/node/eventstore/engine"
 )
 
@@ -88,6 +89,7 @@ func TestRetentionBelowTheFloorIsRefused(t *testing.T) {
 }
 
 func TestEnginesStepBackAndComeForward(t *testing.T) {
+	testenv.Root(t) // to raise a priority again
 	dir := t.TempDir()
 	s := embedded(t, dir)
 	nice := func() (all []int) {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"fengsui/capture/event"
+	"fengsui/internal/testenv"
 )
 
 func open(t testing.TB, cfg Config) *Journal {
@@ -305,6 +306,7 @@ func TestAJournalThatFillsWhileIdleLooksForRoom(t *testing.T) {
 }
 
 func TestAFullDiskIsNoEnd(t *testing.T) {
+	testenv.Root(t)
 	dir := t.TempDir()
 	if err := syscall.Mount("none", dir, "tmpfs", 0, "size=64k"); err != nil {
 		t.Skip("a small disk can only be made by root: ", err)

@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"fengsui/internal/testenv"
 )
 
 const attack = `) Tj /JavaScript </w:t><w:fldSimple w:instr="DDE">`
@@ -68,9 +70,7 @@ func TestDigest(t *testing.T) {
 }
 
 func TestAnotherProgramReadsThePDF(t *testing.T) {
-	if _, err := exec.LookPath("pdftotext"); err != nil {
-		t.Skip("no pdftotext (poppler-utils)")
-	}
+	testenv.Programs(t, "pdftotext")
 	cmd := exec.CommandContext(t.Context(), "pdftotext", "-raw", "-", "-")
 	cmd.Stdin = bytes.NewReader(printed(t, sample(), PDF))
 	out, err := cmd.Output()

@@ -4,7 +4,9 @@
 #   box.sh sshd DIR               serves one connection on standard input and output
 #   box.sh passes DIR ADDRESS     succeeds if the device lets a packet go to the address
 set -eu
-PATH=/usr/sbin:/usr/bin:/sbin:/bin:/usr/lib/frr
+PATH=/usr/sbin:/usr/bin:/sbin:/bin
+servers=$(cd "$(dirname "$0")/../../../.cache/servers" && pwd) # deploy/unpack openssh frr
+ssh=$servers/openssh/run frr=$servers/frr/run
 dir=$2
 within() { exec nsenter --target "$(cat "$dir/pid")" --net --mount --uts "$@"; }
 
@@ -13,30 +15,35 @@ firewall | router)
 	echo $$ >"$dir/pid"
 	exec unshare --net --mount --uts --pid --kill-child sh "$0" inside "$dir" "$1"
 	;;
-sshd) within /usr/sbin/sshd -i -f "$dir/sshd_config" ;;
+sshd) within "$ssh" sshd -i -f "$dir/sshd_config" ;;
 passes) within bash -c "echo >/dev/udp/$3/9" 2>/dev/null ;;
 inside)
 	[ $$ = 1 ]
 	hostname "$3"
-	ssh-keygen -q -t ed25519 -N '' -f "$dir/host"
-	ssh-keygen -q -t ed25519 -N '' -f "$dir/key"
+	"$ssh" ssh-keygen -q -t ed25519 -N '' -f "$dir/host"
+	"$ssh" ssh-keygen -q -t ed25519 -N '' -f "$dir/key"
 	printf '%s\n' "HostKey $dir/host" "AuthorizedKeysFile $dir/key.pub" 'StrictModes no' 'PrintLastLog no' 'PidFile none' >"$dir/sshd_config"
 	for private in /run /var/log /var/tmp; do mount -t tmpfs tmpfs $private; done
 	mkdir -m 755 /run/sshd
-	sed 's|^root:.*|root:*:0:0::/run:/bin/sh|' /etc/passwd >/run/passwd
-	echo 'root:*:::::::' >/run/shadow
-	mount --bind /run/passwd /etc/passwd
-	mount --bind /run/shadow /etc/shadow
+	# The device has an /etc of its own, with the accounts that the servers' packages would have made.
+	mkdir -p /run/etc/pam.d /run/etc/frr
+	cp -a /etc/ld.so.cache /etc/alternatives /run/etc
+	for file in protocols services iproute2; do [ ! -e /etc/$file ] || cp -a /etc/$file /run/etc; done
+	printf '%s\n' 'root:*:0:0::/run:/bin/sh' 'sshd:*:100:65534::/run/sshd:/bin/false' 'frr:*:101:101::/run/frr:/bin/false' >/run/etc/passwd
+	printf '%s\n' 'root:*:0:' 'frr:*:101:' 'frrvty:*:102:frr' >/run/etc/group
+	printf '%s\n' 'auth sufficient pam_rootok.so' 'account sufficient pam_rootok.so' >/run/etc/pam.d/frr
+	touch /run/etc/frr/vtysh.conf
+	mount --bind /run/etc /etc
 	ip link set lo up
 	ip route add default dev lo
 	if [ "$3" = router ]; then
 		install -d -o frr -g frr /run/frr
 		for daemon in zebra mgmtd staticd; do
-			if command -v $daemon; then $daemon -d -f /dev/null; fi
+			if [ -e "$servers/frr/usr/lib/frr/$daemon" ]; then "$frr" $daemon -d -f /dev/null; fi
 		done >/dev/null 2>&1
-		echo 'ForceCommand vtysh' >>"$dir/sshd_config"
+		echo "ForceCommand '$frr' vtysh" >>"$dir/sshd_config"
 	fi
-	ssh-keygen -l -f "$dir/host" | cut -d ' ' -f 2
+	"$ssh" ssh-keygen -l -f "$dir/host" | cut -d ' ' -f 2
 	cat >/dev/null
 	;;
 esac

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"fengsui/analyze/intel/claim"
+	"fengsui/internal/testenv"
 	"fengsui/node/soc/intel/remote"
 	"fengsui/node/soc/intel/taxii"
 )
@@ -27,6 +28,7 @@ func (s *site) feed(kind, url string) {
 }
 
 func TestAPythonClientReadsByTAXII(t *testing.T) {
+	testenv.Programs(t, "python3")
 	s := newSite(t)
 	s.take("cert", names(0, 5), false)
 	s.decide(Add, "203.0.113.7:443", claim.Profile{})

@@ -1,4 +1,4 @@
-// Package sqltest starts Debian's PostgreSQL and MariaDB for a test, on loopback, and ends them with it. Each costs a second or two: share one among subtests.
+// Package sqltest starts Debian's PostgreSQL and MariaDB, unpacked by deploy/unpack, for a test, on loopback, and ends them with it. Each costs a second or two: share one among subtests.
 package sqltest
 
 import (
@@ -15,6 +15,8 @@ import (
 
 	_ "github.com/go-sql-driver/mysql" // registers "mysql"
 	_ "github.com/jackc/pgx/v5/stdlib" // registers "pgx"
+
+	"fengsui/internal/testenv"
 )
 
 // Server is a running database.
@@ -25,6 +27,7 @@ type Server struct {
 	DB       *sql.DB // as User, in Database
 	Log      string  // the file into which the server writes its standard error
 
+	files     testenv.Server
 	dir, port string
 	owner     *syscall.Credential
 }
@@ -32,34 +35,26 @@ type Server struct {
 // PostgreSQL starts one that trusts every user it knows. Settings are like "log_statement=all".
 func PostgreSQL(t testing.TB, settings ...string) *Server {
 	t.Helper()
-	found, _ := filepath.Glob("/usr/lib/postgresql/*/bin/initdb")
-	if len(found) == 0 {
-		t.Skip("PostgreSQL is not installed: make debian")
-	}
-	s, bin := prepare(t, "postgres", "postgres"), filepath.Dir(slices.Max(found))
-	s.run(t, bin+"/initdb", "-D", "data", "-U", s.User, "-A", "trust", "-E", "UTF8", "--no-locale", "--no-sync")
+	s := prepare(t, "postgresql", "postgres", "postgres")
+	s.run(t, "initdb", "-D", "data", "-U", s.User, "-A", "trust", "-E", "UTF8", "--no-locale", "--no-sync")
 	s.choosePort(t)
 	args := []string{"-D", "data", "-k", s.dir, "-p", s.port, "-h", "127.0.0.1", "-F"}
 	for _, setting := range settings {
 		args = append(args, "-c", setting)
 	}
-	s.serve(t, s.command(bin+"/postgres", args...), syscall.SIGQUIT, "pgx", "postgres://postgres@"+s.Address+"/postgres?sslmode=disable")
+	s.serve(t, s.command("postgres", args...), syscall.SIGQUIT, "pgx", "postgres://postgres@"+s.Address+"/postgres?sslmode=disable")
 	return s
 }
 
 // MariaDB starts one. Options are like "--general-log".
 func MariaDB(t testing.TB, options ...string) *Server {
 	t.Helper()
-	const program = "/usr/sbin/mariadbd"
-	if _, err := os.Stat(program); err != nil {
-		t.Skip("MariaDB is not installed: make debian")
-	}
-	s := prepare(t, "root", "test")
-	small := []string{"--no-defaults", "--datadir=" + s.dir + "/data", "--tmpdir=" + s.dir, "--innodb-log-file-size=4M", "--innodb-buffer-pool-size=16M", "--skip-name-resolve"}
+	s := prepare(t, "mariadb", "root", "test")
+	small := []string{"--no-defaults", "--basedir=" + string(s.files) + "/usr", "--datadir=" + s.dir + "/data", "--tmpdir=" + s.dir, "--innodb-log-file-size=4M", "--innodb-buffer-pool-size=16M", "--skip-name-resolve"}
 	s.run(t, "mariadb-install-db", append(small, "--auth-root-authentication-method=normal")...)
 	s.choosePort(t)
 	args := slices.Concat(small, []string{"--socket=" + s.dir + "/s", "--port=" + s.port, "--bind-address=127.0.0.1", "--character-set-server=utf8mb4"}, options)
-	s.serve(t, s.command(program, args...), syscall.SIGKILL, "mysql", "root@tcp("+s.Address+")/test")
+	s.serve(t, s.command("mariadbd", args...), syscall.SIGKILL, "mysql", "root@tcp("+s.Address+")/test")
 	s.Exec(t, "ALTER DATABASE test CHARACTER SET utf8mb4")
 	return s
 }
@@ -81,18 +76,19 @@ func check(t testing.TB, err error) {
 	}
 }
 
-func prepare(t testing.TB, user, database string) *Server {
+func prepare(t testing.TB, server, user, database string) *Server {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("databases take their time to start")
 	}
+	files := testenv.Unpacked(t, server)
 	dir, err := os.MkdirTemp("", "fengsui-sql") // another user cannot enter t.TempDir
 	check(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	s := &Server{User: user, Database: database, Log: filepath.Join(dir, "log"), dir: dir}
+	s := &Server{User: user, Database: database, Log: filepath.Join(dir, "log"), files: files, dir: dir}
 	if os.Getuid() == 0 { // neither runs as root
 		const nobody = 65534
-		s.owner = &syscall.Credential{Uid: nobody, Gid: nobody}
+		s.files, s.owner = files.ForEverybody(t), &syscall.Credential{Uid: nobody, Gid: nobody}
 		check(t, os.Chown(dir, nobody, nobody))
 	}
 	return s
@@ -107,7 +103,7 @@ func (s *Server) choosePort(t testing.TB) {
 }
 
 func (s *Server) command(program string, args ...string) *exec.Cmd {
-	cmd := exec.Command(program, args...)
+	cmd := s.files.Command(program, args...)
 	cmd.Dir, cmd.SysProcAttr = s.dir, &syscall.SysProcAttr{Credential: s.owner}
 	return cmd
 }
@@ -146,7 +142,7 @@ func (s *Server) serve(t testing.TB, cmd *exec.Cmd, stop os.Signal, driver, sour
 		case <-time.After(50 * time.Millisecond):
 		case <-ctx.Done():
 			said, _ := os.ReadFile(s.Log)
-			t.Fatalf("%s does not answer:\n%s", cmd.Path, said)
+			t.Fatalf("%s does not answer:\n%s", cmd.Args[1], said)
 		}
 	}
 }

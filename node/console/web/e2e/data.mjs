@@ -1,9 +1,10 @@
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { chmod, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
+import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 
 /** Nobody, with numbers of the right form. */
@@ -19,17 +20,19 @@ export function citizen(n) {
 
 /** Runs Debian's PostgreSQL, filled by `sql`, while `does` works with its address. */
 export async function withDatabase({ until }, sql, does) {
-  const bin = join('/usr/lib/postgresql', (await readdir('/usr/lib/postgresql')).at(-1), 'bin')
   const cwd = await mkdtemp(join(tmpdir(), 'database-'))
+  // A copy, because another user may not be able to enter the checkout.
+  await promisify(execFile)('cp', ['-a', fileURLToPath(new URL('../../../../.cache/servers/postgresql', import.meta.url)), cwd])
+  const runner = join(cwd, 'postgresql', 'run')
   const as = process.getuid() ? { cwd } : { cwd, uid: 65534, gid: 65534 } // it does not run as root
-  const run = (program, ...args) => promisify(execFile)(join(bin, program), args, as)
+  const run = (program, ...args) => promisify(execFile)(runner, [program, ...args], as)
   await chmod(cwd, 0o1777)
   await run('initdb', '-D', 'data', '-U', 'postgres', '-A', 'trust', '-E', 'UTF8', '--no-locale', '--no-sync')
   const free = createServer().listen(0, '127.0.0.1')
   await once(free, 'listening')
   const at = ['-h', '127.0.0.1', '-p', String(free.address().port)]
   await once(free.close(), 'close')
-  const server = spawn(join(bin, 'postgres'), ['-D', 'data', '-k', cwd, '-F', ...at], { ...as, stdio: 'ignore' })
+  const server = spawn(runner, ['postgres', '-D', 'data', '-k', cwd, '-F', ...at], { ...as, stdio: 'ignore' })
   const ended = once(server, 'exit')
   process.once('exit', () => server.kill('SIGQUIT'))
   try {

@@ -1,4 +1,4 @@
-cp -rL /usr/share/wordpress root
+cp -rL "$SERVER_ROOT/usr/share/wordpress" root
 cat >root/wp-config.php <<END
 <?php
 const DB_NAME = 'test', DB_USER = 'root', DB_PASSWORD = '', DB_HOST = '$DATABASE', DB_CHARSET = 'utf8mb4', WP_HOME = '$URL', WP_SITEURL = '$URL';
