@@ -43,7 +43,8 @@ func (n *Node) openClouds() error {
 		Known: func() []*asset.Machine { return n.assets.Machines(n.site) },
 		Alerts: func(ctx context.Context, since time.Time, take func(tenancy.Threat, map[string][]string)) (bool, error) {
 			return sweep.Next(ctx, since, portion, func(a *api.Alert) {
-				take(tenancy.Threat{ID: a.ID, Origin: identity.Site(a.Origin), At: a.Detected, Level: a.Level, Msg: a.Msg, Source: a.SrcIP, Target: a.DestIP}, a.Metadata)
+				from, to := a.Ends(a.SrcIP, a.DestIP)
+				take(tenancy.Threat{ID: a.ID, Origin: identity.Site(a.Origin), At: a.Detected, Level: a.Level, Msg: a.Msg, Source: from, Target: to}, a.Metadata)
 			})
 		},
 	})

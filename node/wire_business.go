@@ -21,6 +21,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/monitor"
 	"fengsui/node/privacy"
+	"fengsui/node/soc/triage"
 	"fengsui/node/soc/user"
 	"fengsui/node/watch/systems"
 	"fengsui/node/watch/trace"
@@ -191,7 +192,7 @@ func (p businessPort) Evidence(ctx context.Context, r api.TraceEvidenceRequest) 
 	files, err := t.Files(mask)
 	if a != nil && err == nil {
 		if !r.Clear { // the trace says who it was, as the rules for exports allow
-			a.Entity, a.Line, a.SrcIP = "", "", ""
+			a.Entity, a.Line, a.SrcIP, a.Roles = "", "", "", triage.Roles{Outcome: a.Outcome}
 		}
 		files["alert.json"], err = json.MarshalIndent(a, "", "  ")
 	}

@@ -61,7 +61,7 @@ func openSensor(n *Node) (*sensor.Sensor, error) {
 		},
 		Hints:    n.replayHints,
 		OpenFile: openFile, OpenInterface: openInterface(n.cfg.Limits.Workers),
-		Events: n.events, Zones: n.known.zones, Assets: n.known.assets, Enrich: n.known.tag, Governor: n.governor, Beside: beside,
+		Events: n.events, Zones: n.known.zones, Assets: n.known.assets, Home: n.known.inside, Enrich: n.known.tag, Governor: n.governor, Beside: beside,
 	}
 	e := n.cfg.Evidence
 	n.evidence, err = evidence.NewStore(evidence.StoreConfig{

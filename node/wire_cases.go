@@ -93,8 +93,13 @@ func (n *Node) hopOf(ctx context.Context, group string) (cases.Hop, identity.Sit
 	if errors.Is(err, triage.ErrUnknown) || errors.Is(err, triage.ErrInvalid) {
 		err = fmt.Errorf("%w: %w", cases.ErrInvalid, err)
 	}
+	from, to := g.Parties()
+	if g.Victim != "" {
+		g.Asset = g.VictimAsset
+	}
 	return cases.Hop{
-		At: g.First, Source: g.Source, Target: cmp.Or(g.Target, g.Entity), Asset: g.Asset, How: cmp.Or(g.TitleZH, g.Msg), Count: g.Count, Level: g.Level, Group: group,
+		At: g.First, Source: from, Target: cmp.Or(to, g.Entity), Asset: g.Asset, How: cmp.Or(g.TitleZH, g.Msg), Count: g.Count, Level: g.Level, Group: group,
+		Outcome: string(g.Outcome), Own: g.OwnHost(),
 	}, g.Origin, err
 }
 

@@ -1,10 +1,12 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
 	"io/fs"
+	"net/netip"
 	"strings"
 	"time"
 
@@ -34,7 +36,7 @@ type triagePort struct {
 func (n *Node) openTriage() error {
 	p := &triagePort{n: n, rules: &exhibit.Rules{Heads: n.detect.keeper.Heads, Options: n.detect.rules.options}}
 	p.acts = &acts.Log{Site: n.site, Tree: &n.lineage, Ledger: n.table(state.TableActs), Sealer: n.cred.Sealer, Logger: n.log.With("part", "triage")}
-	p.Desk = triage.New(triage.Config{Log: p.acts, Alerts: n.alertFeed(), Settle: n.settle, Blockable: p.blockable, People: p.people, Clocks: n.clocks})
+	p.Desk = triage.New(triage.Config{Log: p.acts, Alerts: n.alertFeed(), Settle: n.settle, Blockable: p.blockable, Owner: p.owner, People: p.people, Clocks: n.clocks})
 	n.triage = p
 	n.addNumber(monitor.Counter, "fengsui_alerts_suppressed_total", "Alerts that a suppression has held back.", n.detect.suppressions.Held)
 	n.addNumber(monitor.Counter, "fengsui_acts_refused_total", "Acts and sessions of other sites that were not believed.", p.acts.Refused)
@@ -90,6 +92,17 @@ func (p *triagePort) blockable(at identity.Site, address string) error {
 		}
 	}
 	return policy.Blockable(address, append(p.n.detect.protected(), p.n.mesh.protected(nodes)...))
+}
+
+// owner asks the directory of a site, and of this one also its home network and its file of assets.
+func (p *triagePort) owner(at identity.Site, address string) (asset string, own bool) {
+	registered := p.n.office.Asset(at, address)
+	asset, own = registered.Name, registered.Unit != ""
+	if a, err := netip.ParseAddr(address); err == nil && at == p.n.site {
+		listed, _ := p.n.known.assets.Find(a)
+		asset, own = cmp.Or(asset, listed.Name), own || p.n.known.inside(a)
+	}
+	return asset, own
 }
 
 // runOrders issues blocks and suppressions until ctx ends.

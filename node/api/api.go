@@ -1,6 +1,10 @@
 package api
 
-import "time"
+import (
+	"time"
+
+	"fengsui/node/soc/triage"
+)
 
 // SocketName is the file name of the local API inside the data directory.
 const SocketName = "fengsui.sock"
@@ -369,6 +373,7 @@ type Alert struct {
 	First     time.Time           `json:"first"`
 	Last      time.Time           `json:"last"`
 	Metadata  map[string][]string `json:"metadata,omitempty"`
+	triage.Roles
 }
 
 // AlertFilter chooses alerts. Zero values do not filter. It travels as URL parameters of the same names.

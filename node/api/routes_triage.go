@@ -142,13 +142,13 @@ func triageRoutes(s *surface) {
 	decide := func(orders bool) func(context.Context, *content[triage.Decision]) (triage.Outcome, error) {
 		return func(ctx context.Context, in *content[triage.Decision]) (triage.Outcome, error) {
 			if in.Body.Orders() != orders {
-				return triage.Outcome{}, Problemf(CodeBadRequest, "", "blocks and suppressions go to %s, all else to %s", RouteOrders, RouteActs)
+				return triage.Outcome{}, Problemf(CodeBadRequest, "", "blocks, isolations and suppressions go to %s, all else to %s", RouteOrders, RouteActs)
 			}
 			return triaged(desk.Decide(ctx, desk.Me(ctx), in.Body))
 		}
 	}
 	answers(s, tag, operation{method: "POST", path: RouteActs, id: "triage", need: user.RightTriage, summary: "Take groups, mark them false, hand them on, write a note"}, decide(false))
-	answers(s, tag, operation{method: "POST", path: RouteOrders, id: "triage-order", second: user.MatterPolicies, need: user.RightTriage, summary: "Block or suppress"}, decide(true))
+	answers(s, tag, operation{method: "POST", path: RouteOrders, id: "triage-order", second: user.MatterPolicies, need: user.RightTriage, summary: "Block the attacker, isolate the victim, or suppress"}, decide(true))
 	answers(s, tag, operation{method: "POST", path: RouteUndo, id: "undo-triage", need: user.RightTriage, summary: "Take acts back"},
 		func(ctx context.Context, in *content[UndoRequest]) (triage.Outcome, error) {
 			return triaged(desk.Undo(ctx, desk.Me(ctx), in.Body.Acts))
@@ -173,6 +173,7 @@ func (c *Client) AlertGroups(ctx context.Context, f triage.Filter) (triage.Listi
 	v := values("scope", string(f.Scope), "q", f.Text, "attack", string(f.Attack), "after", f.After, "limit", strconv.Itoa(f.Limit), "mine", strconv.FormatBool(f.Mine))
 	v["level"], v["state"], v["kind"], v["site"], v["zone"], v["id"] = f.Levels, f.States, f.Kinds, f.Sites, f.Zones, f.IDs
 	v["threat"], v["cause"], v["device"], v["watch"] = f.Threats, f.Causes, f.Devices, f.Watches
+	v["outcome"] = f.Outcomes
 	return get[triage.Listing](ctx, c, RouteAlertGroups, withPeriod(v, f))
 }
 

@@ -15,16 +15,18 @@ type Levels [4]uint64
 
 // Situation counts the alerts that this site's ledger holds, by the time at which they happened.
 type Situation struct {
-	Since    time.Time             `json:"since" doc:"where the last hour begins: on a whole minute"`
-	Sites    map[string]SiteAlerts `json:"sites" doc:"by origin"`
-	Hours    []Period              `json:"hours" doc:"24, the present one last"`
-	Days     []Period              `json:"days" doc:"30 days of Beijing time, today last"`
-	Kinds    []ValueCount          `json:"kinds" doc:"the most frequent in the last hour"`
-	Sources  []ValueCount          `json:"sources" doc:"likewise; empty without the right alerts"`
-	Targets  []ValueCount          `json:"targets" doc:"likewise; empty without the right alerts"`
-	Zones    []ValueCount          `json:"zones"`
-	Counting bool                  `json:"counting" doc:"not all alerts are counted yet: ask again"`
-	Rough    bool                  `json:"rough" doc:"there were too many different values to count each: the lists give lower bounds"`
+	Since     time.Time             `json:"since" doc:"where the last hour begins: on a whole minute"`
+	Sites     map[string]SiteAlerts `json:"sites" doc:"by origin"`
+	Hours     []Period              `json:"hours" doc:"24, the present one last"`
+	Days      []Period              `json:"days" doc:"30 days of Beijing time, today last"`
+	Kinds     []ValueCount          `json:"kinds" doc:"the most frequent in the last hour"`
+	Attackers []ValueCount          `json:"attackers" doc:"likewise; empty without the right alerts"`
+	Victims   []ValueCount          `json:"victims" doc:"likewise"`
+	Sources   []ValueCount          `json:"sources" doc:"likewise; empty without the right alerts"`
+	Targets   []ValueCount          `json:"targets" doc:"likewise; empty without the right alerts"`
+	Zones     []ValueCount          `json:"zones"`
+	Counting  bool                  `json:"counting" doc:"not all alerts are counted yet: ask again"`
+	Rough     bool                  `json:"rough" doc:"there were too many different values to count each: the lists give lower bounds"`
 }
 
 // SiteAlerts are those of one origin: critical, high, medium, low.
@@ -56,7 +58,7 @@ func situationRoutes(s *surface) {
 		}
 		out, err := s.ports.Situation.Situation(ctx, time.Now(), func(origin string) bool { return len(wanted) == 0 || wanted[origin] })
 		if !CallerOf(ctx).May(user.RightAlerts) {
-			out.Sources, out.Targets = []ValueCount{}, []ValueCount{}
+			out.Sources, out.Targets, out.Attackers, out.Victims = []ValueCount{}, []ValueCount{}, []ValueCount{}, []ValueCount{}
 		}
 		return out, err
 	})

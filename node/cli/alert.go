@@ -14,6 +14,7 @@ import (
 
 	"fengsui/node/api"
 	"fengsui/node/cli/text"
+	"fengsui/node/exchange"
 )
 
 func alertListCommand() command {
@@ -130,9 +131,14 @@ func showAlert(e Env, a api.Alert) error {
 	}
 	add("source", endpoint(a.SrcIP, a.SrcPort))
 	add("destination", endpoint(a.DestIP, a.DestPort))
+	add("attacker", withName(a.Attacker, a.AttackerAsset))
+	add("victim", withName(a.Victim, a.VictimAsset))
+	add("outcome", outcomeText(a.Roles))
 	add("about", a.Entity)
 	for _, key := range slices.Sorted(maps.Keys(a.Metadata)) {
-		add(key, strings.Join(a.Metadata[key], ", "))
+		if !slices.Contains(exchange.RoleLabels(), key) {
+			add(key, strings.Join(a.Metadata[key], ", "))
+		}
 	}
 	if len(a.Events) > 0 {
 		add("events", strings.Trim(fmt.Sprint(a.Events), "[]"))

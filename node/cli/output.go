@@ -84,7 +84,10 @@ func alertRow(a api.Alert) []any {
 	if a.Entity != "" {
 		what += " [" + a.Entity + "]"
 	}
-	return []any{when(a.Detected), a.Origin + "/" + a.Sensor, a.Severity, endpoint(a.SrcIP, a.SrcPort), endpoint(a.DestIP, a.DestPort), a.Count, what}
+	return []any{
+		when(a.Detected), a.Origin + "/" + a.Sensor, a.Severity, endpoint(a.SrcIP, a.SrcPort), endpoint(a.DestIP, a.DestPort), a.Count,
+		a.Attacker, a.Victim, string(a.Outcome), what,
+	}
 }
 
-var alertHeader = []string{"detected", "sensor", "severity>", "source", "destination", "count>", "alert…"}
+var alertHeader = []string{"detected", "sensor", "severity>", "source", "destination", "count>", "attacker", "victim", "outcome", "alert…"}

@@ -18,11 +18,11 @@ const exampleGroup = "440106-20261225-9f2c41d07be3a6558c10"
 
 func triageListCommand() command {
 	return command{
-		name: "triage list", args: "[WORD…] [--scope SITE] [--attack ID] [--state STATE,…] [--level 1,…] [--threat KIND,…] [--since TIME] [--until TIME] [--limit N] [--json]",
+		name: "triage list", args: "[WORD…] [--scope SITE] [--attack ID] [--state STATE,…] [--level 1,…] [--threat KIND,…] [--outcome OUTCOME,…] [--since TIME] [--until TIME] [--limit N] [--json]",
 		summary: "list groups of like alerts, and who has them",
 		help: `A group is the alerts of one rule between one source and one target, at one site on one day. WORDs must occur in message, rule or addresses.
 States are open, taken, handed, false and done; levels go from 1 (critical) to 4 (low). Without --since, the last 24 hours.
-Threats are malware, attack, data, violation and other.
+Threats are malware, attack, data, violation and other. Outcomes are attempt, failed and likely_succeeded.
 
     fengsui triage list --state open --level 1,2` + nodeFlagsHelp,
 		run: func(ctx context.Context, e Env, args []string) (err error) {
@@ -30,12 +30,13 @@ Threats are malware, attack, data, violation and other.
 			scope, states, levels := f.String("scope", "", "this site and all below it"), f.String("state", "", "only these"), f.String("level", "", "only these")
 			from, to, limit := f.String("since", "", "not older than this"), f.String("until", "", "older than this"), f.Int("limit", 100, "how many at most")
 			attack, threats := f.String("attack", "", "only the groups of this attack"), f.String("threat", "", "only these")
+			outcomes := f.String("outcome", "", "only these")
 			if err := f.parse(args, 0, -1, ""); err != nil {
 				return err
 			}
 			split := func(s string) []string { return strings.Fields(strings.ReplaceAll(s, ",", " ")) }
 			filter := triage.Filter{Scope: triage.Scope(*scope), Text: strings.Join(f.args, " "), States: split(*states), Levels: split(*levels), Limit: *limit}
-			filter.Attack, filter.Threats = triage.ID(*attack), split(*threats)
+			filter.Attack, filter.Threats, filter.Outcomes = triage.ID(*attack), split(*threats), split(*outcomes)
 			if filter.From, err = parseTime(*from); err != nil {
 				return usagef("--since: %v", err)
 			}
@@ -54,8 +55,8 @@ Threats are malware, attack, data, violation and other.
 			if !list.Partial.IsZero() {
 				fmt.Fprintf(e.Stderr, "groups before %s are missing: they are too many, or the event store does not answer\n", when(list.Partial))
 			}
-			return printAll(f, list.Groups, []string{"group", "last", "level", "count", "source", "state", "alert…"}, func(g triage.Group) []any {
-				return []any{string(g.ID), when(g.Last), alert.Level(g.Level).String(), g.Count, g.Source, standing(g.Standing), g.Msg}
+			return printAll(f, list.Groups, []string{"group", "last", "level", "count", "source", "attacker", "victim", "outcome", "state", "alert…"}, func(g triage.Group) []any {
+				return []any{string(g.ID), when(g.Last), alert.Level(g.Level).String(), g.Count, g.Source, g.Attacker, g.Victim, string(g.Outcome), standing(g.Standing), g.Msg}
 			})
 		},
 	}
@@ -102,9 +103,10 @@ func printAttack(f *flags, a *triage.Attack) error {
 	defer fmt.Fprintln(f.env.Stdout)
 	return errors.Join(
 		pairs(f.env.Stdout, "attack", fmt.Sprintf("%s: %s, %d alerts in %d groups", a.ID, alert.Level(a.Level), a.Alerts, a.Groups),
-			"attackers", strings.Join(a.Attackers, " "), "victims", strings.Join(a.Victims, " "), "techniques", strings.Join(a.Techniques, " ")),
-		printAll(f, a.Steps, []string{"first", "stage", "source", "target", "count", "alert…"}, func(g triage.Group) []any {
-			return []any{when(g.First), string(g.Stage), g.Source, cmp.Or(g.Target, g.Entity), g.Count, g.Msg}
+			"attackers", strings.Join(a.Attackers, " "), "victims", strings.Join(a.Victims, " "), "outcome", string(a.Outcome),
+			"techniques", strings.Join(a.Techniques, " ")),
+		printAll(f, a.Steps, []string{"first", "stage", "source", "target", "count", "outcome", "alert…"}, func(g triage.Group) []any {
+			return []any{when(g.First), string(g.Stage), g.Source, cmp.Or(g.Target, g.Entity), g.Count, string(g.Outcome), g.Msg}
 		}))
 }
 
@@ -137,6 +139,8 @@ func triageShowCommand() command {
 			}
 			g := found.Group
 			if err := pairs(e.Stdout, "group", string(g.ID), "alert", g.Msg, "source", g.Source, "target", cmp.Or(g.Target, g.Entity),
+				"attacker", cmp.Or(withName(g.Attacker, g.AttackerAsset), "unknown"), "victim", cmp.Or(withName(g.Victim, g.VictimAsset), "unknown"),
+				"outcome", cmp.Or(groupOutcome(&g), "unknown"),
 				"matches", fmt.Sprintf("%d from %s to %s", g.Count, when(g.First), when(g.Last)), "state", standing(g.Standing)); err != nil {
 				return err
 			}
@@ -155,8 +159,10 @@ func deed(a *triage.Act) string {
 		s += " to " + a.To.String()
 	case a.Order != nil && a.Verb == triage.False:
 		s += ", suppressed until " + when(a.Order.Until)
+	case a.Order != nil && a.Isolate:
+		s = "isolate " + a.Order.Source + " until " + when(a.Order.Until)
 	case a.Order != nil:
-		s += " until " + when(a.Order.Until)
+		s += " " + a.Order.Source + " until " + when(a.Order.Until)
 	}
 	switch {
 	case a.Undone:
@@ -186,10 +192,11 @@ func refusal(ctx context.Context, c *api.Client, g *triage.Group, a *triage.Act)
 
 func triageActCommand() command {
 	return command{
-		name: "triage act", args: "VERB GROUP… [--text TEXT] [--to NAME|SITE] [--suppress pair|source|target] [--hours N] [--over] [--json]",
-		summary: "take groups, mark them false, block their source, hand them on",
-		help: `VERB is take, false, block, hand, note, close or reopen. false and note need --text, hand needs --to. With false, --suppress also silences the rule at the
-group's site, for 720 hours; block has that site drop the source for 24; --hours says otherwise. What somebody else has is left alone without --over.
+		name: "triage act", args: "VERB GROUP… [--text TEXT] [--to NAME|SITE] [--suppress pair|source|target] [--hours N] [--address IP] [--confirm IP,…] [--over] [--json]",
+		summary: "take groups, mark them false, block the attacker, isolate the victim, hand them on",
+		help: `VERB is take, false, block, isolate, hand, note, close or reopen. false and note need --text, hand needs --to. With false, --suppress also silences the rule
+at the group's site, for 720 hours. block has that site drop the attacker for 24, isolate the victim; --hours says otherwise, and --address names another end.
+An address of the site's own is dropped only when --confirm repeats it. What somebody else has is left alone without --over.
 
     fengsui triage act false ` + exampleGroup + ` --text "our own scanner" --suppress source` + nodeFlagsHelp,
 		run: func(ctx context.Context, e Env, args []string) error {
@@ -199,11 +206,13 @@ group's site, for 720 hours; block has that site drop the source for 24; --hours
 			f.StringVar(&d.Suppress, "suppress", "", "silence the rule for the pair, the source or the target")
 			f.IntVar(&d.Hours, "hours", 0, "how long a block or suppression lasts")
 			f.BoolVar(&d.Over, "over", false, "also what somebody else has")
+			f.StringVar(&d.Address, "address", "", "the end to block or isolate, instead of the attacker or the victim")
+			confirm := f.String("confirm", "", "addresses of the site's own that may be dropped")
 			to := f.String("to", "", "an account of this site, or the code of a site")
 			if err := f.parse(args, 2, -1, "a verb and the id of a group"); err != nil {
 				return err
 			}
-			d.Verb = triage.Verb(f.args[0])
+			d.Verb, d.Confirm = triage.Verb(f.args[0]), strings.FieldsFunc(*confirm, func(r rune) bool { return strings.ContainsRune(",，、 ", r) })
 			for _, id := range f.args[1:] {
 				d.Groups = append(d.Groups, triage.ID(id))
 			}
@@ -220,8 +229,8 @@ group's site, for 720 hours; block has that site drop the source for 24; --hours
 			if err != nil {
 				return err
 			}
-			if d.Verb == triage.Block && len(out.Done) > 0 {
-				fmt.Fprintln(e.Stderr, "the block is ordered; a site that does not enforce refuses it, which `fengsui triage show` tells")
+			if dropped := addressesOf(out.Done); dropped != "" {
+				fmt.Fprintf(e.Stderr, "the block is ordered for %s; a site that does not enforce refuses it, which `fengsui triage show` tells\n", text.Clean(dropped))
 			}
 			return printOutcome(e, f, out)
 		},
@@ -253,6 +262,9 @@ func triageUndoCommand() command {
 
 func printOutcome(e Env, f *flags, out triage.Outcome) error {
 	for _, r := range out.Refused {
+		if r.Code == "confirm" {
+			r.Text += " (--confirm " + r.Address + ")"
+		}
 		fmt.Fprintln(e.Stderr, text.Clean(string(r.Group)+": "+r.Text))
 	}
 	err := printAll(f, out.Done, []string{"group", "act"}, func(r triage.Receipt) []any { return []any{string(r.Group), r.Act} })

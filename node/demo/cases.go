@@ -77,7 +77,7 @@ func breachIncident(ctx context.Context, c *api.Client) error {
 		return cases.Entry{What: cases.MemberJoined, Said: said{"duty": duty, "name": name, "office": office, "phone": phone}}
 	}
 	_, err := playCase(ctx, c,
-		cases.Opening{Kind: cases.KindIncident, Title: "政务服务网服务器被控制，向外反弹命令行", Address: shell.Source, Groups: []string{string(shell.ID)}},
+		cases.Opening{Kind: cases.KindIncident, Title: "政务服务网服务器被控制，向外反弹命令行", Groups: []string{string(shell.ID)}},
 		phoned("事发单位", "何俊杰", "陈志远", time.Time{}),
 		cases.Entry{What: "核实", Said: said{"class": "失陷主机事件", "影响对象": "其他重要网络和信息系统", "系统损失": "较大"}},
 		phoned("县委网信办", "许静", "周敏", time.Time{}), phoned("县政府", "刘建国", "周敏", time.Time{}),

@@ -32,9 +32,9 @@ func AlertRecord(a *alert.Alert, origin identity.Site, node string, detected tim
 		FlowId: a.FlowID, SrcIp: bytesOf(src), SrcPort: uint32(a.Src.Port()), DestIp: bytesOf(dst), DestPort: uint32(a.Dst.Port()), Indicator: text(a.Indicator),
 		Entity: text(a.Entity), Line: text(a.Line),
 	}
-	for _, key := range slices.Sorted(maps.Keys(a.Metadata)) {
+	for _, key := range slices.SortedFunc(maps.Keys(a.Metadata), oursFirst) {
 		part := what
-		if key == labelAsset || key == labelUnit || key == labelZone {
+		if key == labelAsset || key == labelUnit || key == labelZone || key == labelAttackerAsset {
 			part = who
 		}
 		for _, value := range a.Metadata[key] {
@@ -56,6 +56,17 @@ func AlertRecord(a *alert.Alert, origin identity.Site, node string, detected tim
 		r.Parts = append(r.Parts, journal.Part{Tag: part.tag, Data: b})
 	}
 	return classOf(a.Level()), r, nil
+}
+
+// oursFirst orders labels so that a rule with too many of its own does not crowd out those of the origin.
+func oursFirst(a, b string) int {
+	switch x, y := strings.HasPrefix(a, "fengsui_"), strings.HasPrefix(b, "fengsui_"); {
+	case x == y:
+		return strings.Compare(a, b)
+	case x:
+		return -1
+	}
+	return 1
 }
 
 // grave turns a level of the standard, 1 the worst, into how the ledger counts: 4 the gravest, 0 for what has none.

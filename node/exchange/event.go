@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/alert"
 	"fengsui/capture/event"
 	"fengsui/cascade/wire"
 	"fengsui/node/api"
@@ -66,7 +67,16 @@ func FillEvent(e *event.Event, a *wire.Alert, origin string, class wire.Class, i
 		e.At(event.EventStart, time.Unix(0, a.First))
 		e.At(event.EventEnd, time.Unix(0, a.Last))
 	}
-	for key, values := range labels(a.Metadata) {
+	metadata := labels(a.Metadata)
+	src, dst := ends[0].of, ends[1].of
+	roles, _ := readRoles(&alert.Alert{
+		Detector: a.Detector, Msg: a.Signature, Class: a.Category, Proto: a.Proto, AppProto: a.AppProto, Indicator: a.Indicator, Metadata: metadata, Src: src, Dst: dst,
+	})
+	at := [...]netip.Addr{alert.SideSource: src.Addr(), alert.SideDestination: dst.Addr()}
+	e.Addr(event.AlertAttacker, at[roles.Attacker])
+	e.Addr(event.AlertVictim, at[roles.Victim])
+	e.Str(event.AlertOutcome, string(roles.Outcome))
+	for key, values := range metadata {
 		e.Strs(e.Name("rule.metadata."+key), values)
 	}
 }

@@ -97,5 +97,6 @@ func Local(a *wire.Alert, origin string, id []byte) api.Alert {
 	if dst.IsValid() {
 		out.DestIP = dst.Addr().String()
 	}
+	SetRoles(&out)
 	return out
 }

@@ -48,11 +48,8 @@ func (f *follower) alerts(ctx context.Context) error {
 	for _, a := range rules {
 		var causes []cause
 		for _, g := range slices.Backward(list.Groups) {
-			target := g.Source
-			if a.Whom == plan.Target {
-				target = g.Target
-			}
-			if g.State != triage.StateFalse && g.State != triage.StateDone && a.Alert.Fits(g.Level, g.Count, g.Detector, g.Rule, g.Category) && f.meant(a, target) {
+			target := aimOf(a, &g)
+			if target != "" && g.State != triage.StateFalse && g.State != triage.StateDone && a.Alert.Fits(g.Level, g.Count, g.Detector, g.Rule, g.Category) && f.meant(a, target) {
 				causes = append(causes, cause{Order{Target: target, Group: string(g.ID), Reason: cmp.Or(g.TitleZH, g.Msg)}, cmp.Or(g.Received, g.Last)})
 			}
 		}
@@ -64,7 +61,24 @@ func (f *follower) alerts(ctx context.Context) error {
 	return err
 }
 
-// meant keeps a rule from turning on the victim, who is the source of every alert about an answer.
+// aimOf is the address that a rule means: a block is for the attacker and an isolation for the victim. A rule that says the opposite, such as "isolate the
+// source", means that end of the packets. No block is for the victim.
+func aimOf(a plan.Act, g *triage.Group) string {
+	attacker, victim := g.Parties()
+	switch {
+	case a.Do == plan.Isolate && a.Whom == plan.Target:
+		return victim
+	case a.Do == plan.Isolate:
+		return g.Source
+	case a.Whom != plan.Target:
+		return attacker
+	case g.Target == g.Victim && g.VictimInside:
+		return ""
+	}
+	return g.Target
+}
+
+// meant keeps a block off the site's own addresses unless the rule allows them, and an isolation off all others.
 func (f *follower) meant(a plan.Act, target string) bool {
 	inside := f.cfg.Inside(network(target).Addr())
 	if a.Do == plan.Isolate {

@@ -167,6 +167,13 @@ func (r Rules) Ways(where Where, seals *Seals) *Ways {
 			w.fields[one.Field], w.drop[one.Field] = way(one.How, kindOf(one.Field)), one.How == Hide
 		}
 	}
+	for _, end := range [...]event.Name{event.SourceIP, event.DestinationIP} { // an alert's attacker and victim repeat them
+		for _, role := range [...]event.Name{event.AlertAttacker, event.AlertVictim} {
+			if way := w.fields[end]; way != nil && !w.drop[role] {
+				w.fields[role], w.drop[role] = way, w.drop[end]
+			}
+		}
+	}
 	for _, f := range w.fields {
 		w.any = w.any || f != nil
 	}

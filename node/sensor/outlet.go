@@ -40,7 +40,7 @@ type totals struct{ raised, emitted atomic.Uint64 }
 
 func newOutlet(ctx context.Context, s *Sensor, job *intake.Job) *outlet {
 	o := &outlet{site: s.cfg.Site, node: s.cfg.Node, in: s.cfg.Intake, job: job, ctx: ctx, log: s.cfg.Logger, total: &s.total}
-	o.known = exchange.Known{Assets: s.cfg.Assets, Zones: s.cfg.Zones}
+	o.known = exchange.Known{Assets: s.cfg.Assets, Zones: s.cfg.Zones, Home: s.cfg.Home}
 	o.fold = alert.NewFold(s.cfg.FoldWindow, func() [16]byte { return s.cfg.Intake.NewID() }, o.emit)
 	return o
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net/netip"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -68,6 +69,7 @@ type Config struct {
 	OpenInterface func(c Source, notice func(why error)) ([]source.Source, error) // notice: the interface is away, or (nil) back
 	Zones         *zone.Table                                                     // nil: alerts are not told where they go
 	Assets        asset.Directory                                                 // nil: alerts do not name what they are about
+	Home          func(netip.Addr) bool                                           // the home network; nil: the private addresses
 	Enrich        func(e *event.Event)                                            // adds what is known of an event's addresses; nil: nothing
 	Evidence      *evidence.Store                                                 // nil: no packets are kept; closed when Run ends
 	EvidenceOff   bool                                                            // none are kept until KeepEvidence says so

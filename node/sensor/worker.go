@@ -24,10 +24,11 @@ import (
 type worker struct {
 	source string
 
-	pipe *pipeline.Pipeline
-	tap  *recent.Tap
-	rec  *evidence.Recorder // nil: no evidence is kept
-	seen *observer          // nil: no events are kept
+	pipe  *pipeline.Pipeline
+	tap   *recent.Tap
+	guard *guard
+	rec   *evidence.Recorder // nil: no evidence is kept
+	seen  *observer          // nil: no events are kept
 }
 
 // newWorker makes the worker of a source or replay of that name; retire ends it.
@@ -39,7 +40,7 @@ func (s *Sensor) newWorker(name string, out *outlet) *worker {
 		list = append(list, w.rec) // first: a frame belongs to its flow before an alert asks for it
 	}
 	g := &guard{zones: s.cfg.Zones, rec: w.rec, id: s.cfg.Intake.NewID, raise: out.raise}
-	g.judge = s.cfg.Inspector(g.alert)
+	g.judge, w.guard = s.cfg.Inspector(g.alert), g
 	cfg := s.cfg.Pipeline
 	if s.cfg.Governor != nil {
 		cfg.Load = s.cfg.Governor
@@ -63,6 +64,7 @@ func (w *worker) frame(f *source.Frame) {
 	}
 	w.tap.Frame(f)
 	w.pipe.Frame(f)
+	w.guard.expire(f.Time)
 	if w.seen != nil {
 		w.seen.tick()
 	}
@@ -70,6 +72,7 @@ func (w *worker) frame(f *source.Frame) {
 
 // retire takes a worker that has ended out of the books; what it counted stays.
 func (s *Sensor) retire(w *worker) {
+	w.guard.release(func(*alert.Alert) bool { return true })
 	w.tap.Flush()
 	if w.seen != nil {
 		w.seen.close()
@@ -144,6 +147,8 @@ type guard struct {
 
 	flow *flow.Flow // of the call that is under way
 	p    *packet.Packet
+
+	waiting []*alert.Alert // for a response, the oldest first
 }
 
 // Packet implements pipeline.Inspector.
@@ -162,6 +167,9 @@ func (g *guard) Stream(p *packet.Packet, f *flow.Flow, dir flow.Direction, c *st
 // Transaction implements pipeline.Inspector.
 func (g *guard) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
 	g.flow, g.p = f, p
+	if len(g.waiting) > 0 && dir == flow.ToClient {
+		g.answered(f, tx)
+	}
 	g.judge.Transaction(p, f, dir, tx)
 }
 
@@ -169,14 +177,22 @@ func (g *guard) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, 
 func (g *guard) FlowEnd(f *flow.Flow) {
 	g.flow, g.p = f, nil
 	g.judge.FlowEnd(f)
+	if len(g.waiting) > 0 {
+		g.release(func(a *alert.Alert) bool { return a.FlowID == f.ID })
+	}
 	g.flow = nil
 }
 
 // alert completes a finding of the judge and hands it on.
 func (g *guard) alert(a *alert.Alert) {
 	a.ID = g.id()
+	if f := g.flow; f != nil && a.Client == alert.SideUnknown {
+		if a.Client = alert.SideSource; a.Src == f.Server && a.Dst == f.Client {
+			a.Client = alert.SideDestination
+		}
+	}
 	if g.zones.Empty() && g.rec == nil {
-		g.raise(a)
+		g.pass(a)
 		return
 	}
 	extra := make(map[string][]string, len(a.Metadata)+5) // the rule's own map is shared by all its alerts
@@ -197,7 +213,7 @@ func (g *guard) alert(a *alert.Alert) {
 		}
 	}
 	a.Metadata = extra
-	g.raise(a)
+	g.pass(a)
 }
 
 // tags returns the innermost VLAN and the VNI of what is being judged.

@@ -31,8 +31,11 @@ func (e *Engine) hops(ctx context.Context, within identity.Site, groups []string
 	return hops, first, nil
 }
 
-// ownEnd is the address that an attack concerns: its target, unless only its source is an asset, as of a miner that calls out.
+// ownEnd is the address that an attack concerns. Of alerts without roles that is the target, unless only the source is an asset.
 func (e *Engine) ownEnd(site identity.Site, hop Hop) string {
+	if hop.Own != "" {
+		return hop.Own
+	}
 	if known := func(address string) bool { return e.Directory.Asset(site, address) != Asset{} }; known(hop.Source) && !known(hop.Target) {
 		return hop.Source
 	}

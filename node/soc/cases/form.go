@@ -148,7 +148,7 @@ func (c *course) source(from string, with *event) string {
 		}
 	case "告警", "经过.攻击路径":
 		for _, hop := range c.path() {
-			add(fmt.Sprintf("%s → %s：%s", hop.Source, hop.Target, hop.How))
+			add(strings.TrimPrefix(fmt.Sprintf("%s → %s：%s", hop.Source, hop.Target, hop.How), " → "))
 		}
 	default:
 		if name, ok := strings.CutPrefix(from, "经过."); ok {

@@ -145,7 +145,8 @@ func (b *Book) targets(ctx context.Context, scope triage.Scope) (map[identity.Si
 	found, err := b.cfg.Alerts(ctx, triage.Filter{Scope: scope, States: []string{"open", "taken", "handed"}, Limit: 10_000})
 	all := map[identity.Site]map[netip.Addr]bool{}
 	for _, g := range found.Groups {
-		if a, err := netip.ParseAddr(g.Target); err == nil && g.Source != "" {
+		_, victim := g.Parties()
+		if a, err := netip.ParseAddr(victim); err == nil && g.Source != "" {
 			if all[g.Origin] == nil {
 				all[g.Origin] = map[netip.Addr]bool{}
 			}

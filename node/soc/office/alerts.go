@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/alert"
 	"fengsui/node/soc/duty"
 	"fengsui/node/soc/notify"
 	"fengsui/node/soc/triage"
@@ -123,9 +124,26 @@ func (l lane) message(key, link string, title, body notify.Text) notify.Message 
 }
 
 func (l lane) one(g *triage.Group) notify.Message {
-	words := []string{g.First.In(duty.Zone).Format("01-02 15:04"), g.Origin.String(), strings.Trim(g.Source+" → "+g.Target, " →"), g.Asset}
-	where := strings.Join(slices.DeleteFunc(words, func(w string) bool { return w == "" }), " · ")
-	return l.message(string(g.ID), "/alerts/"+string(g.ID), notify.Text{ZH: cmp.Or(g.TitleZH, g.Msg), EN: g.Msg}, notify.Text{ZH: where})
+	body := func(attacker, victim, outcome string) string {
+		words := []string{g.First.In(duty.Zone).Format("01-02 15:04"), g.Origin.String()}
+		if g.Attacker != "" {
+			words = append(words, attacker+" "+g.Attacker)
+		}
+		if g.Victim != "" {
+			words = append(words, victim+" "+g.Victim)
+		}
+		if !g.Known() {
+			words = append(words, strings.Trim(g.Source+" → "+g.Target, " →"))
+		}
+		return strings.Join(slices.DeleteFunc(append(words, g.Asset, outcome), func(w string) bool { return w == "" }), " · ")
+	}
+	outcome := outcomes[g.Outcome]
+	return l.message(string(g.ID), "/alerts/"+string(g.ID), notify.Text{ZH: cmp.Or(g.TitleZH, g.Msg), EN: g.Msg},
+		notify.Text{ZH: body("攻击源", "受害者", outcome.ZH), EN: body("attacker", "victim", outcome.EN)})
+}
+
+var outcomes = map[alert.Outcome]notify.Text{
+	alert.OutcomeAttempt: {ZH: "攻击尝试", EN: "attempt"}, alert.OutcomeFailed: {ZH: "攻击失败", EN: "failed"}, alert.OutcomeSucceeded: {ZH: "疑似成功", EN: "likely succeeded"},
 }
 
 func (l lane) rest(groups int, now time.Time) notify.Message {

@@ -197,9 +197,10 @@ func (d *Desk) addAlerts(ctx context.Context, p *picture) error {
 	p.partial = list.Next != "" || !list.Partial.IsZero()
 	for i := range list.Groups {
 		g := &list.Groups[i]
-		s, source := p.find(g.Origin, g.Target), p.find(g.Origin, g.Source)
-		if s == nil || source != nil && actsItself(g) {
-			s = source
+		from, to := g.Parties()
+		s, source := p.find(g.Origin, to), p.find(g.Origin, g.Source)
+		if attacker := p.find(g.Origin, from); s == nil || attacker != nil && attacker == source && actsItself(g) {
+			s = attacker
 		}
 		if s == nil || g.Stage == "" && !slices.Contains(seeAttacks, g.Detector) {
 			continue

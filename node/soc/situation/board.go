@@ -37,6 +37,8 @@ const (
 	bySource
 	byTarget
 	byZone
+	byAttacker
+	byVictim
 	aspects
 )
 
@@ -117,11 +119,11 @@ func (b *Board) count(a *api.Alert, w window) {
 	}
 	m := b.minutes[at.Unix()/60]
 	if m == nil {
-		m = &minute{sites: map[string]api.Levels{}, values: [aspects]map[value]uint64{{}, {}, {}, {}}}
+		m = &minute{sites: map[string]api.Levels{}, values: [aspects]map[value]uint64{{}, {}, {}, {}, {}, {}}}
 		b.minutes[at.Unix()/60] = m
 	}
 	m.sites[a.Origin] = plus(m.sites[a.Origin], one)
-	for aspect, text := range [aspects]string{byKind: a.Category, bySource: a.SrcIP, byTarget: a.DestIP, byZone: a.Zone} {
+	for aspect, text := range [aspects]string{byKind: a.Category, bySource: a.SrcIP, byTarget: a.DestIP, byZone: a.Zone, byAttacker: a.Attacker, byVictim: a.Victim} {
 		v, known := value{a.Origin, text}, m.values[aspect]
 		switch {
 		case text == "":

@@ -61,7 +61,7 @@ func (b *Board) sumHours(out *api.Situation, w window, within func(string) bool)
 }
 
 func (b *Board) sumMinutes(out *api.Situation, within func(string) bool) {
-	sums := [aspects]map[string]uint64{{}, {}, {}, {}}
+	sums := [aspects]map[string]uint64{{}, {}, {}, {}, {}, {}}
 	for _, m := range b.minutes {
 		out.Rough = out.Rough || m.crowded
 		for aspect, values := range m.values {
@@ -73,6 +73,7 @@ func (b *Board) sumMinutes(out *api.Situation, within func(string) bool) {
 		}
 	}
 	out.Kinds, out.Sources, out.Targets = top(sums[byKind], topMax), top(sums[bySource], topMax), top(sums[byTarget], topMax)
+	out.Attackers, out.Victims = top(sums[byAttacker], topMax), top(sums[byVictim], topMax)
 	out.Zones = top(sums[byZone], zonesMax)
 }
 

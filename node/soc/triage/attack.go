@@ -22,6 +22,7 @@ type Attack struct {
 	Level      int               `json:"level" doc:"of its gravest group; a breach is at least 2, and 1 from four stages on"`
 	Raised     bool              `json:"raised,omitempty" doc:"the level is graver than that of any of its groups"`
 	Breached   bool              `json:"breached" doc:"some stage lies beyond trying"`
+	Outcome    alert.Outcome     `json:"outcome,omitempty" enum:"attempt,failed,likely_succeeded" doc:"the gravest of its groups"`
 	Stages     []correlate.Stage `json:"stages" doc:"in the order in which they were reached"`
 	Attackers  []string          `json:"attackers,omitempty" doc:"the first 32"`
 	Victims    []string          `json:"victims,omitempty" doc:"the first 32"`
@@ -99,7 +100,7 @@ func (d *Desk) correlate(groups []*Group, now time.Time) (j joined, err error) {
 			j.rows = append(j.rows, row{g, standings[i]})
 			findings = append(findings, correlate.Finding{
 				Site: string(g.Origin), Source: g.Source, Target: g.Target, Port: g.Port, Entity: g.Entity, Stage: g.Stage, Level: alert.Level(g.Level),
-				First: g.First.Add(-ahead[g.Origin]), Last: g.Last.Add(-ahead[g.Origin]), ID: string(g.ID),
+				First: g.First.Add(-ahead[g.Origin]), Last: g.Last.Add(-ahead[g.Origin]), ID: string(g.ID), Roles: g.sides(),
 			})
 		}
 	}
@@ -132,6 +133,7 @@ func (j joined) describe(a *correlate.Attack, now time.Time) Attack {
 			out.Open++
 		}
 		out.Alerts, out.Raised = out.Alerts+g.Count, out.Raised && g.Level > out.Level
+		out.Outcome = out.Outcome.Graver(g.Outcome)
 		for technique := range strings.FieldsSeq(g.Techniques) {
 			if len(out.Techniques) < correlate.NamesMax && correlate.IsTechnique(technique) && !slices.Contains(out.Techniques, technique) {
 				out.Techniques = append(out.Techniques, technique)

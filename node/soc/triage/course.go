@@ -20,9 +20,11 @@ const (
 	False  Verb = "false" // with an order: suppress the like
 	Close  Verb = "close"
 	Reopen Verb = "reopen"
-	Block  Verb = "block" // the source; also takes a group that nobody has
-	Note   Verb = "note"
-	Undo   Verb = "undo"
+	Block  Verb = "block" // the attacker; also takes a group that nobody has
+	// Isolate cuts the victim off. It is a verb of decisions only: its act is a Block that says so, which older nodes carry out as well.
+	Isolate Verb = "isolate"
+	Note    Verb = "note"
+	Undo    Verb = "undo"
 )
 
 // State is how far a group has been dealt with.
@@ -56,7 +58,7 @@ func (p Person) covers(other Person) bool {
 	return p.Site == other.Site && (p.Name == "" || p.Name == other.Name)
 }
 
-// Order is a block or a suppression, to be obeyed at the group's site.
+// Order is a block or a suppression, to be obeyed at the group's site. Source is the address that a block drops, whichever end of the alerts it was.
 type Order struct {
 	Likeness
 	Until time.Time `json:"until"`
@@ -64,15 +66,16 @@ type Order struct {
 
 // Deed is what an act says. It travels between sites as JSON: fields are only ever added.
 type Deed struct {
-	Verb   Verb      `json:"verb"`
-	By     Person    `json:"by"`
-	Text   string    `json:"text,omitempty"`
-	To     *Person   `json:"to,omitempty"`
-	Order  *Order    `json:"order,omitempty"`
-	Over   bool      `json:"over,omitempty" doc:"done in the knowledge that somebody else had the group"`
-	Undoes string    `json:"undoes,omitempty"`
-	UpTo   time.Time `json:"up_to,omitzero" doc:"the newest alert that was known when the group was closed"`
-	Count  uint64    `json:"count,omitempty" doc:"and how many matches were"`
+	Verb    Verb      `json:"verb"`
+	By      Person    `json:"by"`
+	Text    string    `json:"text,omitempty"`
+	To      *Person   `json:"to,omitempty"`
+	Order   *Order    `json:"order,omitempty"`
+	Over    bool      `json:"over,omitempty" doc:"done in the knowledge that somebody else had the group"`
+	Isolate bool      `json:"isolate,omitempty" doc:"a block that cuts a host of the site off"`
+	Undoes  string    `json:"undoes,omitempty"`
+	UpTo    time.Time `json:"up_to,omitzero" doc:"the newest alert that was known when the group was closed"`
+	Count   uint64    `json:"count,omitempty" doc:"and how many matches were"`
 }
 
 // Act is a deed in the course of its group.
@@ -86,11 +89,13 @@ type Act struct {
 
 // Standing is what the acts of a group amount to.
 type Standing struct {
-	State      State     `json:"state" enum:"open,taken,handed,false,done"`
-	Holder     *Person   `json:"holder,omitempty" doc:"who has it, was handed it, or ended it"`
-	Blocked    time.Time `json:"blocked,omitzero" doc:"until when its source is to be blocked"`
-	Suppressed time.Time `json:"suppressed,omitzero" doc:"until when its like is to be suppressed"`
-	Acts       int       `json:"acts,omitempty"`
+	State          State     `json:"state" enum:"open,taken,handed,false,done"`
+	Holder         *Person   `json:"holder,omitempty" doc:"who has it, was handed it, or ended it"`
+	Blocked        time.Time `json:"blocked,omitzero" doc:"until when an address is to be blocked for it"`
+	BlockedAddress string    `json:"blocked_address,omitempty" doc:"which; of several, the one that is blocked longest"`
+	Isolated       time.Time `json:"isolated,omitzero" doc:"until when its victim is to be cut off"`
+	Suppressed     time.Time `json:"suppressed,omitzero" doc:"until when its like is to be suppressed"`
+	Acts           int       `json:"acts,omitempty"`
 
 	upTo      time.Time
 	upToCount uint64
@@ -106,7 +111,10 @@ func (s *Standing) at(now time.Time, g *Group) Standing {
 		out.State, out.Holder = StateOpen, nil
 	}
 	if s.Blocked.Before(now) {
-		out.Blocked = time.Time{}
+		out.Blocked, out.BlockedAddress = time.Time{}, ""
+	}
+	if s.Isolated.Before(now) {
+		out.Isolated = time.Time{}
 	}
 	if s.Suppressed.Before(now) {
 		out.Suppressed = time.Time{}
@@ -179,7 +187,12 @@ func (s *Standing) apply(a *Act) {
 	case Reopen:
 		s.State, s.Holder = StateOpen, nil
 	case Block:
-		if s.Blocked = a.Order.outlasts(s.Blocked); s.State == StateOpen {
+		if a.Isolate {
+			s.Isolated = a.Order.outlasts(s.Isolated)
+		} else if a.Order != nil && !a.Order.Until.Before(s.Blocked) {
+			s.Blocked, s.BlockedAddress = a.Order.Until, a.Order.Source
+		}
+		if s.State == StateOpen {
 			s.State, s.Holder = StateTaken, &by
 		}
 	}

@@ -19,17 +19,19 @@ var ErrInvalid = errors.New("that cannot be done")
 
 // Decision is what somebody wants done with groups.
 type Decision struct {
-	Verb     Verb    `json:"verb" enum:"take,hand,false,close,reopen,block,note"`
-	Groups   []ID    `json:"groups" minItems:"1" maxItems:"500"`
-	Text     string  `json:"text,omitempty" maxLength:"1000" doc:"the note, or the reason; false needs one"`
-	To       *Person `json:"to,omitempty" doc:"hand: somebody of this site, or a site that has the group"`
-	Suppress string  `json:"suppress,omitempty" enum:"pair,source,target" doc:"false: also silence the rule at the group's site, for both its ends or for one"`
-	Hours    int     `json:"hours,omitempty" minimum:"1" maximum:"2160" doc:"how long a block (24) or a suppression (720) lasts"`
-	Over     bool    `json:"over,omitempty" doc:"also where somebody else has the group, or has ended it"`
+	Verb     Verb     `json:"verb" enum:"take,hand,false,close,reopen,block,isolate,note"`
+	Groups   []ID     `json:"groups" minItems:"1" maxItems:"500"`
+	Text     string   `json:"text,omitempty" maxLength:"1000" doc:"the note, or the reason; false needs one"`
+	To       *Person  `json:"to,omitempty" doc:"hand: somebody of this site, or a site that has the group"`
+	Suppress string   `json:"suppress,omitempty" enum:"pair,source,target" doc:"false: also silence the rule at the group's site, for both its ends or for one"`
+	Hours    int      `json:"hours,omitempty" minimum:"1" maximum:"2160" doc:"how long a block (24) or a suppression (720) lasts"`
+	Over     bool     `json:"over,omitempty" doc:"also where somebody else has the group, or has ended it"`
+	Address  string   `json:"address,omitempty" maxLength:"64" doc:"block, isolate: this end of the groups; without it, the attacker or the victim"`
+	Confirm  []string `json:"confirm,omitempty" maxItems:"500" doc:"block, isolate: the site's own addresses that may be dropped; any other is refused with the code confirm"`
 }
 
 // Orders tells whether a decision becomes a policy.
-func (d Decision) Orders() bool { return d.Verb == Block || d.Suppress != "" }
+func (d Decision) Orders() bool { return d.Verb.cuts() || d.Suppress != "" }
 
 // How long orders last unless somebody says.
 const (
@@ -45,16 +47,19 @@ type Outcome struct {
 
 // Receipt names an act, so that it can be undone.
 type Receipt struct {
-	Group ID     `json:"group" maxLength:"64"`
-	Act   string `json:"act" maxLength:"32"`
+	Group   ID     `json:"group" maxLength:"64"`
+	Act     string `json:"act" maxLength:"32"`
+	Address string `json:"address,omitempty" maxLength:"64" doc:"that is blocked or isolated"`
 }
 
 // Refusal is why one group was left as it is.
 type Refusal struct {
-	Group  ID      `json:"group"`
-	Code   string  `json:"code" enum:"unknown,held,address,broad,foreign,site,above,old"`
-	Text   string  `json:"text"`
-	Holder *Person `json:"holder,omitempty" doc:"held: by whom"`
+	Group   ID      `json:"group"`
+	Code    string  `json:"code" enum:"unknown,held,address,broad,foreign,site,above,old,confirm,victim,no_attacker,no_victim"`
+	Text    string  `json:"text"`
+	Holder  *Person `json:"holder,omitempty" doc:"held: by whom"`
+	Address string  `json:"address,omitempty" doc:"confirm, victim: which"`
+	Asset   string  `json:"asset,omitempty" doc:"and what stands there"`
 }
 
 func refuse(code, format string, args ...any) *Refusal {
@@ -85,6 +90,9 @@ func (d *Desk) Decide(ctx context.Context, by Person, want Decision) (Outcome, e
 // complete checks what does not depend on the group, and fills in the receiver's name.
 func (d *Desk) complete(want *Decision) error {
 	want.Text = strings.TrimSpace(want.Text)
+	if err := want.checkAddresses(); err != nil {
+		return err
+	}
 	switch {
 	case want.Text == "" && (want.Verb == False || want.Verb == Note):
 		return fmt.Errorf("%w: %q needs a text", ErrInvalid, want.Verb)
@@ -117,7 +125,7 @@ func (d *Desk) complete(want *Decision) error {
 // judge returns the deed that a decision is for one group, or why there is none; neither when the group is as wanted.
 func (d *Desk) judge(by Person, want *Decision, g *Group, s Standing) (*Deed, *Refusal) {
 	deed := &Deed{Verb: want.Verb, By: by, Text: want.Text, To: want.To}
-	if s.Holder != nil && !s.Holder.covers(by) && want.Verb != Note && want.Verb != Block {
+	if s.Holder != nil && !s.Holder.covers(by) && want.Verb != Note && !want.Verb.cuts() {
 		if deed.Over = want.Over; !want.Over {
 			return nil, &Refusal{Code: "held", Text: fmt.Sprintf("%s was first: it is %s", s.Holder, s.State), Holder: s.Holder}
 		}
@@ -126,18 +134,24 @@ func (d *Desk) judge(by Person, want *Decision, g *Group, s Standing) (*Deed, *R
 		return time.Now().Add(time.Duration(cmp.Or(want.Hours, hours)) * time.Hour).UTC().Truncate(time.Second)
 	}
 	switch {
-	case want.Verb == Take && s.State == StateTaken && !deed.Over, want.Verb == Reopen && s.State == StateOpen, want.Verb == Close && s.State == StateDone,
-		want.Verb == Block && !s.Blocked.IsZero() && want.Hours == 0:
+	case want.Verb == Take && s.State == StateTaken && !deed.Over, want.Verb == Reopen && s.State == StateOpen, want.Verb == Close && s.State == StateDone:
 		return nil, nil
 	case want.Verb == Hand && !d.cfg.Log.Tree.Contains(want.To.Site, g.Origin):
 		return nil, refuse("site", "%s does not see alerts of %s", want.To.Site, g.Origin)
 	case want.Verb == Close:
 		deed.UpTo, deed.Count = g.Last, g.Count
-	case want.Verb == Block:
-		if err := d.cfg.Blockable(g.Origin, g.Source); err != nil {
-			return nil, refuse("address", "its source cannot be blocked: %v", err)
+	case want.Verb.cuts():
+		address, refusal := d.aim(want, g)
+		if refusal != nil {
+			return nil, refusal
 		}
-		deed.Order = &Order{Likeness{Source: g.Source}, lasts(blockHours)}
+		if want.Hours == 0 && (want.Verb == Block && s.BlockedAddress == address || want.Verb == Isolate && !s.Isolated.IsZero() && want.Address == "") {
+			return nil, nil
+		}
+		if refusal := d.unconfirmed(want, g, address); refusal != nil {
+			return nil, refusal
+		}
+		deed.Verb, deed.Isolate, deed.Order = Block, want.Verb == Isolate, &Order{Likeness{Source: address}, lasts(blockHours)}
 	case want.Suppress != "" && g.Detector == "platform":
 		return nil, refuse("foreign", "a foreign platform has raised it, and takes no suppressions: change the rule there")
 	case want.Suppress != "":
@@ -202,7 +216,7 @@ func (d *Desk) enter(ctx context.Context, verb Verb, ids []ID, judge func(i int,
 			continue
 		}
 		for i, act := range made {
-			out.Done = append(out.Done, Receipt{idOf(drafts[i].Case), act})
+			out.Done[i].Act = act
 		}
 		return out, nil
 	}
@@ -231,6 +245,11 @@ func (d *Desk) draft(ids []ID, judge func(i int, c course) (*Deed, *Refusal)) (o
 			if err != nil {
 				return out, nil, fmt.Errorf("write an act: %w", err)
 			}
+			receipt := Receipt{Group: id}
+			if deed.Verb == Block {
+				receipt.Address = deed.Order.Source
+			}
+			out.Done = append(out.Done, receipt)
 			drafts = append(drafts, acts.Draft{Case: id.asCase(), Seen: read[0], Body: body, Expires: expires})
 		}
 	}

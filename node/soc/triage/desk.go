@@ -22,14 +22,15 @@ type Alerts interface {
 	Stored(ctx context.Context, scope Scope, from, to time.Time, most int, show func(*Group)) error
 }
 
-// Config is what a Desk needs; all of it is required.
+// Config is what a Desk needs; all of it is required, unless it says what nil means.
 type Config struct {
 	Log       *acts.Log
 	Alerts    Alerts
-	Settle    func(ctx context.Context)                    // waits until this node holds what was committed
-	Blockable func(at identity.Site, address string) error // says why an address must not be blocked
-	People    func() ([]Person, error)                     // who at this site may be handed a group
-	Clocks    func() Clocks                                // nil: all are right
+	Settle    func(ctx context.Context)                                       // waits until this node holds what was committed
+	Blockable func(at identity.Site, address string) error                    // says why an address must not be blocked
+	Owner     func(at identity.Site, address string) (asset string, own bool) // what this site knows of an address of a site; nil: nothing
+	People    func() ([]Person, error)                                        // who at this site may be handed a group
+	Clocks    func() Clocks                                                   // nil: all are right
 }
 
 // Desk shows groups and takes decisions. Any goroutine may use it.
@@ -56,6 +57,16 @@ func (d *Desk) Group(ctx context.Context, id ID) (Group, []Act, error) {
 	found, err := d.find(ctx, id)
 	if err != nil {
 		return Group{}, nil, err
+	}
+	if one := []*Group{found}; found.undecided() {
+		among, err := d.around(ctx, found)
+		if err == nil {
+			err = d.followUp(one, among)
+		}
+		if err != nil {
+			return Group{}, nil, err
+		}
+		found = one[0]
 	}
 	read, err := d.cfg.Log.Read(id.asCase())
 	if err != nil {

@@ -32,7 +32,10 @@ func add(groups map[ID]*Group, part *Group) {
 	part.ID = part.Identify()
 	part.active.set(part.First)
 	part.active.set(part.Last)
-	for _, text := range []*string{&part.Detector, &part.Rule, &part.Indicator, &part.Entity, &part.Msg, &part.Category, &part.Zone, &part.Asset, &part.TitleZH, &part.Techniques} {
+	for _, text := range []*string{
+		&part.Detector, &part.Rule, &part.Indicator, &part.Entity, &part.Msg, &part.Category, &part.Zone, &part.Asset,
+		&part.AttackerAsset, &part.VictimAsset, &part.TitleZH, &part.Techniques,
+	} {
 		if len(*text) > textMax {
 			*text = strings.ToValidUTF8((*text)[:textMax], "") + cutMark
 		}

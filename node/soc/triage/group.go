@@ -40,18 +40,20 @@ type Group struct {
 	ID     ID            `json:"id" doc:"the same at every tier"`
 	Origin identity.Site `json:"origin"`
 	Likeness
-	Level    int           `json:"level" doc:"1 critical to 4 low"`
-	Msg      string        `json:"msg"`
-	TitleZH  string        `json:"title_zh,omitempty" doc:"the rule's Chinese title"`
-	Category string        `json:"category,omitempty"`
-	Port     uint16        `json:"port,omitempty" doc:"of the target"`
-	Zone     string        `json:"zone,omitempty" doc:"of the site's own end"`
-	Asset    string        `json:"asset,omitempty" doc:"what stands there"`
-	Count    uint64        `json:"count" doc:"matches, folded repeats included"`
-	First    time.Time     `json:"first"`
-	Last     time.Time     `json:"last"`
-	Received time.Time     `json:"-"` // when this site committed the newest; zero for groups from the event store
-	Climb    time.Duration `json:"climb_ns,omitempty" doc:"from the detection of the newest to its commit here; absent for groups from the event store"`
+	Roles
+	OutcomeFrom ID            `json:"outcome_from,omitempty" doc:"the group between the same two that has raised its outcome"`
+	Level       int           `json:"level" doc:"1 critical to 4 low"`
+	Msg         string        `json:"msg"`
+	TitleZH     string        `json:"title_zh,omitempty" doc:"the rule's Chinese title"`
+	Category    string        `json:"category,omitempty"`
+	Port        uint16        `json:"port,omitempty" doc:"of the target"`
+	Zone        string        `json:"zone,omitempty" doc:"of the site's own end"`
+	Asset       string        `json:"asset,omitempty" doc:"what stands there"`
+	Count       uint64        `json:"count" doc:"matches, folded repeats included"`
+	First       time.Time     `json:"first"`
+	Last        time.Time     `json:"last"`
+	Received    time.Time     `json:"-"` // when this site committed the newest; zero for groups from the event store
+	Climb       time.Duration `json:"climb_ns,omitempty" doc:"from the detection of the newest to its commit here; absent for groups from the event store"`
 	Standing
 
 	Stage      correlate.Stage `json:"stage,omitempty" doc:"of an attack, as far as its rule tells"`
@@ -84,6 +86,12 @@ func join(a, b *Group) *Group {
 		sum.active[i] |= word
 	}
 	sum.Count, sum.Level = a.Count+b.Count, min(a.Level, b.Level)
+	if !b.Known() {
+		sum.Roles = a.Roles
+	}
+	if sum.Outcome = b.Outcome.Graver(a.Outcome); sum.Outcome != b.Outcome {
+		sum.HTTPStatus = a.HTTPStatus
+	}
 	if a.First.Before(b.First) {
 		sum.First = a.First
 	}

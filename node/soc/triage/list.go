@@ -48,6 +48,8 @@ type Filter struct {
 	Causes  []string `query:"cause,explode" maxItems:"8"`
 	Devices []string `query:"device,explode" maxItems:"8"`
 	Watches []string `query:"watch,explode" maxItems:"8"`
+
+	Outcomes []string `query:"outcome,explode" maxItems:"3" enum:"attempt,failed,likely_succeeded"`
 }
 
 // Listing is a page of groups, and figures about all that the filter chooses.
@@ -55,7 +57,7 @@ type Listing struct {
 	Groups  []Group            `json:"groups" doc:"by their newest alert, the newest first"`
 	Next    string             `json:"next,omitempty"`
 	Total   int                `json:"total"`
-	Facets  map[string][]Tally `json:"facets" doc:"level, state, kind, site, zone, threat, cause, device, watch: each counted under all other filters"`
+	Facets  map[string][]Tally `json:"facets" doc:"level, state, kind, site, zone, threat, cause, device, watch, outcome: each counted under all other filters"`
 	Bars    []Bar              `json:"bars" doc:"how many of them had alerts in each step"`
 	From    time.Time          `json:"from"`
 	To      time.Time          `json:"to"`
@@ -132,6 +134,9 @@ func (d *Desk) during(ctx context.Context, f *Filter, now time.Time) (groups []*
 		return nil, out, fmt.Errorf("%w: from must lie before to, by ten years at most", ErrInvalid)
 	}
 	groups, out.Partial, err = d.gather(ctx, f.Scope, out.From, out.To)
+	if err == nil {
+		err = d.followUp(groups, groups)
+	}
 	return slices.DeleteFunc(groups, func(g *Group) bool { return !g.within(out.From, f.To) || !f.Scope.covers(d.cfg.Log.Tree, g.Origin) }), out, err
 }
 
@@ -158,11 +163,11 @@ func (g *Group) says(words []string) bool {
 	if len(words) == 0 {
 		return true
 	}
-	text := strings.ToLower(strings.Join([]string{g.Msg, g.TitleZH, g.Rule, g.Source, g.Target, g.Indicator, g.Entity, g.Asset}, " "))
+	text := strings.ToLower(strings.Join([]string{g.Msg, g.TitleZH, g.Rule, g.Source, g.Target, g.Indicator, g.Entity, g.Asset, g.AttackerAsset}, " "))
 	return !slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(text, w) })
 }
 
-type facets [9]struct {
+type facets [10]struct {
 	name   string
 	chosen []string
 	counts map[string]int
@@ -179,6 +184,7 @@ func newFacets(f *Filter) *facets {
 		{name: "cause", chosen: f.Causes},
 		{name: "device", chosen: f.Devices},
 		{name: "watch", chosen: f.Watches},
+		{name: "outcome", chosen: f.Outcomes},
 	}
 	for i := range all {
 		all[i].counts = map[string]int{}
@@ -188,7 +194,7 @@ func newFacets(f *Filter) *facets {
 
 // count tells whether a group passes all facets, and counts it in each for which it passes the others.
 func (f *facets) count(g *Group, state State) bool {
-	values := [...]string{strconv.Itoa(g.Level), string(state), g.Category, g.Origin.String(), g.Zone, g.Threat, g.Cause, g.Device, g.Watch}
+	values := [...]string{strconv.Itoa(g.Level), string(state), g.Category, g.Origin.String(), g.Zone, g.Threat, g.Cause, g.Device, g.Watch, string(g.Outcome)}
 	failed := -1
 	for i, v := range values {
 		if len(f[i].chosen) > 0 && !slices.Contains(f[i].chosen, v) {

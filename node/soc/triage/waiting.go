@@ -42,6 +42,9 @@ func (d *Desk) Waiting(ctx context.Context, me Person, scope Scope) (Waiting, er
 		out.Partial = horizon
 	}
 	groups = slices.DeleteFunc(groups, func(g *Group) bool { return !scope.covers(d.cfg.Log.Tree, g.Origin) || !g.within(from, time.Time{}) })
+	if err := d.followUp(groups, groups); err != nil {
+		return out, err
+	}
 	standings, err := d.standingsOf(groups)
 	if err != nil {
 		return out, err

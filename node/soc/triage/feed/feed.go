@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"math"
-	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"fengsui/analyze/category"
 	"fengsui/analyze/correlate"
 	"fengsui/capture/event"
+	"fengsui/capture/zone"
 	"fengsui/cascade/journal"
 	"fengsui/cascade/wire"
 	"fengsui/federation/topology"
@@ -55,7 +55,7 @@ func Part(a *api.Alert) *triage.Group {
 		Likeness: triage.Likeness{Detector: a.Detector, Rule: a.Rule, Indicator: a.Indicator, Entity: a.Entity, Source: a.SrcIP, Target: a.DestIP},
 		Level:    min(max(a.Level, 1), 4), Msg: a.Msg, Category: a.Category, Port: a.DestPort, Zone: a.Zone, Asset: a.Asset, Count: max(a.Count, 1),
 		TitleZH: strings.Join(a.Metadata["title_zh"], " "), Last: a.Detected, Received: a.Received,
-		Stage: stageOf(a), Techniques: strings.Join(a.Metadata[correlate.LabelTechnique], " "),
+		Roles: a.Roles, Stage: stageOf(a), Techniques: strings.Join(a.Metadata[correlate.LabelTechnique], " "),
 	}
 	g.Buckets = category.Of(category.Signs{Detector: g.Detector, Class: g.Category, Stage: string(g.Stage), Techniques: g.Techniques, Port: g.Port})
 	if a.SID != 0 {
@@ -72,8 +72,8 @@ func Part(a *api.Alert) *triage.Group {
 
 // stageOf knows besides what rules say that a machine which turns to a listed address or name is calling home.
 func stageOf(a *api.Alert) correlate.Stage {
-	if from, err := netip.ParseAddr(a.SrcIP); err == nil && a.Detector == alert.Intel {
-		if from.IsPrivate() && a.SrcPort > a.DestPort { // as a client: a server answers listed scanners all day
+	if a.SrcIP != "" && a.Detector == alert.Intel {
+		if a.Victim == a.SrcIP && a.SrcPort > a.DestPort { // as a client: a server answers listed scanners all day
 			return correlate.Control
 		}
 		return ""
@@ -163,12 +163,13 @@ func (f *Feed) Fresh(ctx context.Context, since time.Time, show func(*triage.Gro
 	return missed, err
 }
 
-// gathering adds up by likeness and day, and keeps of each group what its newest alert says.
+// gathering adds up by likeness, outcome and day, and keeps of each group what its newest alert says.
 const gathering = `| math floor((_time + %s) / 1d) as day
-| stats by (fengsui.site, rule.ruleset, rule.id, threat.indicator.name, %s, source.ip, destination.ip, day)
+| stats by (fengsui.site, rule.ruleset, rule.id, threat.indicator.name, %s, source.ip, destination.ip, rule.metadata.fengsui_outcome, day)
 	sum(event.count) matches, min(_time) oldest, max(_time) latest,
-	row_max(_time, _msg, event.sequence, event.severity, event.ingested, rule.category, source.port, destination.port,
-		rule.metadata.fengsui_*, rule.metadata.title_zh, rule.metadata.attack_stage, rule.metadata.mitre_*) newest
+	row_max(_time, _msg, event.sequence, event.severity, event.ingested, rule.category, source.port, destination.port, network.transport, network.protocol,
+		rule.metadata.fengsui_*, rule.metadata.title_zh, rule.metadata.attack_stage, rule.metadata.mitre_*,
+		rule.metadata.attack_target, rule.metadata.outcome, rule.metadata.source_zone, rule.metadata.destination_zone) newest
 | sort by (latest desc) limit %d`
 
 // Stored implements triage.Alerts.
@@ -216,11 +217,12 @@ func (s stored) time(name string) time.Time {
 	return t
 }
 
-func (s stored) label(name string) string {
-	var values []string
+func (s stored) labels(name string) (values []string) {
 	_ = json.Unmarshal([]byte(s["rule.metadata."+name]), &values)
-	return strings.Join(values, " ")
+	return values
 }
+
+func (s stored) label(name string) string { return strings.Join(s.labels(name), " ") }
 
 func (s stored) part() *triage.Group {
 	a := api.Alert{
@@ -232,6 +234,11 @@ func (s stored) part() *triage.Group {
 	for _, name := range []string{correlate.LabelStage, correlate.LabelTactic, correlate.LabelTechnique} {
 		a.Metadata[name] = strings.Fields(s.label(name))
 	}
+	for _, name := range append(exchange.RoleLabels(), correlate.LabelTarget, alert.LabelOutcome, zone.LabelSource, zone.LabelDestination) {
+		a.Metadata[name] = s.labels(name)
+	}
+	a.Proto, a.AppProto = strings.ToUpper(s["network.transport"]), s["network.protocol"]
+	exchange.SetRoles(&a)
 	if a.Detected.IsZero() { // the store leaves it out where both are the same
 		a.Detected = a.Time
 	}

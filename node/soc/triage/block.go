@@ -1,0 +1,94 @@
+package triage
+
+import (
+	"cmp"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"fengsui/analyze/correlate"
+)
+
+// cuts tells whether a verb has an address dropped.
+func (v Verb) cuts() bool { return v == Block || v == Isolate }
+
+// checkAddresses writes the addresses of a decision as groups have them.
+func (want *Decision) checkAddresses() error {
+	if !want.Verb.cuts() && (want.Address != "" || len(want.Confirm) > 0) {
+		return fmt.Errorf("%w: only %q and %q name addresses", ErrInvalid, Block, Isolate)
+	}
+	list := append([]string{want.Address}, want.Confirm...)
+	for i, text := range list {
+		if i == 0 && text == "" {
+			continue
+		}
+		a, err := netip.ParseAddr(strings.TrimSpace(text))
+		if err != nil {
+			return fmt.Errorf("%w: %.64q is no IP address", ErrInvalid, text)
+		}
+		list[i] = a.Unmap().String()
+	}
+	want.Address, want.Confirm = list[0], list[1:]
+	return nil
+}
+
+// owner says what stands at one end of a group, and whether that is the site's own. The origin has said so when the alert was raised; the directory knows of
+// what was registered since, and of alerts from older nodes. In doubt an address is the site's own, which costs a question.
+func (d *Desk) owner(g *Group, address string) (asset string, own bool) {
+	if d.cfg.Owner != nil {
+		asset, own = d.cfg.Owner(g.Origin, address)
+	}
+	switch {
+	case address == g.Attacker:
+		asset = cmp.Or(asset, g.AttackerAsset)
+	case address == g.Victim:
+		asset = cmp.Or(asset, g.VictimAsset)
+	}
+	a, _ := netip.ParseAddr(address) // what is none is not private
+	said := address == g.Source && g.SourceInside || address == g.Target && g.TargetInside
+	unplaced := g.Asset != "" && !g.SourceInside && !g.TargetInside // an older node has named an asset, and not said at which end
+	return asset, own || said || unplaced || asset != "" || correlate.Private(a)
+}
+
+// aim returns the address that a block or an isolation of a group drops, or why there is none.
+func (d *Desk) aim(want *Decision, g *Group) (string, *Refusal) {
+	address, _ := g.Parties()
+	if want.Verb == Isolate {
+		address = g.OwnHost()
+	}
+	address = cmp.Or(want.Address, address)
+	switch {
+	case address == "" && want.Verb == Isolate:
+		return "", refuse("no_victim", "it does not tell which host is the victim: name the address")
+	case address == "":
+		return "", refuse("no_attacker", "it does not tell the attacker's address, so there is nothing to block")
+	case address != g.Source && address != g.Target:
+		return "", refuse("address", "%s is at neither end of these alerts", address)
+	}
+	if err := d.cfg.Blockable(g.Origin, address); err != nil {
+		return "", refuse("address", "%s cannot be blocked: %v", address, err)
+	}
+	return address, nil
+}
+
+// unconfirmed refuses to drop one of the site's own addresses unless the decision repeats it.
+func (d *Desk) unconfirmed(want *Decision, g *Group, address string) (r *Refusal) {
+	asset, own := d.owner(g, address)
+	named := address
+	if asset != "" {
+		named += " (" + asset + ")"
+	}
+	switch {
+	case want.Verb == Block && own && address == g.Victim && address != g.Attacker:
+		r = refuse("victim", "%s is the victim: to cut it off, isolate it", named)
+	case slices.Contains(want.Confirm, address), want.Verb == Block && !own:
+		return nil
+	case want.Verb == Isolate:
+		r = refuse("confirm", "isolating %s cuts the host off the network: confirm its address", named)
+	default:
+		r = refuse("confirm", "%s is an address of site %s itself: confirm it to block it", named, g.Origin)
+	}
+	r.Address, r.Asset = address, asset
+	return r
+}

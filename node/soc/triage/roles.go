@@ -1,0 +1,137 @@
+package triage
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"fengsui/analyze/alert"
+	"fengsui/analyze/correlate"
+	"fengsui/gmcrypto/identity"
+)
+
+// Roles is who attacks whom in an alert or a group, and how it ended. What cannot be told is left out.
+type Roles struct {
+	Attacker       string        `json:"attacker,omitempty" doc:"the address that attacks, or that a compromised host calls; absent when that cannot be told"`
+	Victim         string        `json:"victim,omitempty" doc:"the address that is attacked or compromised; absent when that cannot be told"`
+	Outcome        alert.Outcome `json:"outcome,omitempty" enum:"attempt,failed,likely_succeeded"`
+	AttackerInside bool          `json:"attacker_inside,omitempty" doc:"the attacker's address is one of the origin's own"`
+	VictimInside   bool          `json:"victim_inside,omitempty" doc:"likewise"`
+	AttackerAsset  string        `json:"attacker_asset,omitempty" doc:"what stands at the attacker's address"`
+	VictimAsset    string        `json:"victim_asset,omitempty" doc:"likewise"`
+	HTTPStatus     int           `json:"http_status,omitempty" doc:"of the response, where one was seen in time"`
+
+	SourceInside, TargetInside bool `json:"-"` // whatever their roles
+}
+
+// Known tells whether either end has a role.
+func (r Roles) Known() bool { return r.Attacker != "" || r.Victim != "" }
+
+// Ends returns attacker and victim; where neither is known, source and target.
+func (r Roles) Ends(source, target string) (from, to string) {
+	if r.Known() {
+		return r.Attacker, r.Victim
+	}
+	return source, target
+}
+
+// Parties returns attacker and victim; where neither is known, source and target.
+func (g *Group) Parties() (from, to string) { return g.Ends(g.Source, g.Target) }
+
+// OwnHost is the site's host that the group concerns: the victim, or the attacker when a host of the site attacks a stranger. It is "" without roles.
+func (g *Group) OwnHost() string {
+	if g.Victim != "" && g.AttackerInside && !g.VictimInside {
+		return g.Attacker
+	}
+	return g.Victim
+}
+
+// sides says the roles as correlate does.
+func (g *Group) sides() correlate.Roles {
+	side := func(address string) alert.Side {
+		switch address {
+		case "":
+			return alert.SideUnknown
+		case g.Source:
+			return alert.SideSource
+		}
+		return alert.SideDestination
+	}
+	return correlate.Roles{Attacker: side(g.Attacker), Victim: side(g.Victim), Outcome: g.Outcome}
+}
+
+// followSpan is how long after an attempt a success between the same two is taken for its result.
+const followSpan = 10 * time.Minute
+
+// pair is an attacker and a victim at one site.
+type pair struct {
+	site             identity.Site
+	attacker, victim string
+}
+
+func (g *Group) pair() pair { return pair{g.Origin, g.Attacker, g.Victim} }
+
+// undecided tells that what follows may still show that a group has succeeded. A scan succeeds in nothing, and a honeypot is never compromised.
+func (g *Group) undecided() bool {
+	return g.Outcome == alert.OutcomeAttempt && g.Attacker != "" && g.Victim != "" && g.Stage != correlate.Reconnaissance && g.Detector != "decoy"
+}
+
+// proves tells that a group shows its attacker to have got in: it says so, or the victim calls back. A listed address is contacted for many reasons.
+func (g *Group) proves() bool {
+	callsBack := g.Stage == correlate.Control && g.Victim == g.Source && g.Detector != alert.Intel
+	return g.Attacker != "" && g.Victim != "" && (g.Outcome == alert.OutcomeSucceeded || callsBack)
+}
+
+// followedBy returns the group as the earliest of the proofs that follow it leaves it. Groups are shared among readers, so it changes none.
+func (g *Group) followedBy(proofs []*Group) *Group {
+	var found *Group
+	for _, p := range proofs {
+		if p.ID != g.ID && !p.Last.Before(g.First) && p.First.Sub(g.Last) <= followSpan && (found == nil || p.First.Before(found.First)) {
+			found = p
+		}
+	}
+	if found == nil {
+		return g
+	}
+	raised := *g
+	raised.Outcome, raised.OutcomeFrom = alert.OutcomeSucceeded, found.ID
+	return &raised
+}
+
+// proofsMax bounds the proofs of one pair that are looked at.
+const proofsMax = 64
+
+// followUp raises, in place, the outcome of the attempts that a success follows. What somebody has marked false proves nothing.
+func (d *Desk) followUp(groups, among []*Group) error {
+	var candidates []*Group
+	for _, g := range among {
+		if g.proves() {
+			candidates = append(candidates, g)
+		}
+	}
+	if len(candidates) == 0 {
+		return nil
+	}
+	standings, err := d.standingsOf(candidates)
+	if err != nil {
+		return err
+	}
+	proofs := map[pair][]*Group{}
+	for i, g := range candidates {
+		if s := standings[i]; (s == nil || s.State != StateFalse) && len(proofs[g.pair()]) < proofsMax {
+			proofs[g.pair()] = append(proofs[g.pair()], g)
+		}
+	}
+	for i, g := range groups {
+		if g.undecided() {
+			groups[i] = g.followedBy(proofs[g.pair()])
+		}
+	}
+	return nil
+}
+
+// around returns groups among which are those that may follow one.
+func (d *Desk) around(ctx context.Context, g *Group) ([]*Group, error) {
+	groups, _, err := d.gather(ctx, Scope(g.Origin+"!"), dayOf(g.Last), g.Last.Add(followSpan))
+	return slices.DeleteFunc(groups, func(other *Group) bool { return other.pair() != g.pair() }), err
+}
