@@ -186,7 +186,7 @@ func (g *guard) FlowEnd(f *flow.Flow) {
 // alert completes a finding of the judge and hands it on.
 func (g *guard) alert(a *alert.Alert) {
 	a.ID = g.id()
-	if f := g.flow; f != nil && a.Client == alert.SideUnknown {
+	if f := g.flow; f != nil && f.ID == a.FlowID && a.Client == alert.SideUnknown {
 		if a.Client = alert.SideSource; a.Src == f.Server && a.Dst == f.Client {
 			a.Client = alert.SideDestination
 		}
