@@ -4,6 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import Attacks from './alerts/Attacks.vue'
 import Bulk from './alerts/Bulk.vue'
+import Confirm from './alerts/Confirm.vue'
 import { bulkMax, useDeciding, verbKeys } from './alerts/deciding'
 import Facets from './alerts/Facets.vue'
 import { useFilter } from './alerts/filter'
@@ -181,6 +182,14 @@ useKeys([
       @close="close"
     />
     <Opening v-if="opening" v-bind="opening" @close="opening = undefined" />
+    <Confirm
+      v-if="deciding.confirming"
+      :verb="deciding.confirming.details.verb"
+      :hosts="deciding.confirming.hosts"
+      :wrong="deciding.wrong"
+      @yes="deciding.confirm"
+      @no="deciding.dismiss"
+    />
     <Question v-if="deciding.question" v-bind="deciding.question" :wrong="deciding.wrong" @answer="deciding.answer" @cancel="deciding.dismiss" />
   </div>
 </template>

@@ -3,7 +3,7 @@ import { ChevronDown, ChevronRight } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useFilter } from './filter'
-import { title, type Group } from './group'
+import { hasRoles, outcome, title, type Group } from './group'
 import { client, take, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import Fires from '../../parts/Fires.vue'
@@ -41,7 +41,7 @@ function moves(a: Attack) {
   }
   return runs.map((run) => {
     const each = (of: (g: Group) => string | undefined, most: number) => some([...new Set(run.flatMap((g) => of(g) ?? []))], most)
-    const [from, to] = [each((g) => g.source, 1), each((g) => g.target ?? g.entity, 1)]
+    const [from, to] = [each((g) => (hasRoles(g) ? g.attacker : g.source), 1), each((g) => (hasRoles(g) ? g.victim : g.target) ?? g.entity, 1)]
     return { ...run[0]!, ends: between(from, to), sites: each((g) => nameOf(g.origin), 2), count: run.reduce((n, g) => n + g.count, 0) }
   })
 }
@@ -62,6 +62,7 @@ function moves(a: Attack) {
           <Fires :severity="a.level" word />
           <span class="mono clip">{{ parties(a) }}</span>
           <span class="way clip">{{ a.stages.map(stage).join(' › ') }}</span>
+          <span v-if="a.outcome === 'likely_succeeded'" class="bad">{{ outcome(a) }}</span>
           <span class="second">{{ t('attacks.size', { n: count(a.alerts), open: count(a.open) }) }}</span>
         </button>
         <div v-if="a === chosen" class="story">

@@ -21,7 +21,12 @@ const undoable = (a: Schemas['TriageAct']) => may('triage') && !a.undone && a.ve
       <span class="second">{{ clock(a.at) }}</span>
       <div>
         <component :is="a.undone ? 's' : 'span'">
-          {{ who(a.by) }} {{ te(`alerts.act.${a.verb}`) ? t(`alerts.act.${a.late ? 'late' : a.verb}`, { to: who(a.to), source: a.order?.source }) : a.verb }}
+          {{ who(a.by) }}
+          {{
+            te(`alerts.act.${a.verb}`)
+              ? t(`alerts.act.${a.late ? 'late' : a.isolate ? 'isolate' : a.verb}`, { to: who(a.to), source: a.order?.source })
+              : a.verb
+          }}
         </component>
         <p v-if="a.text" class="second text">{{ a.text }}</p>
         <Order v-if="a.order && !a.undone && Date.parse(a.order.until) > now" :act="a" :origin />

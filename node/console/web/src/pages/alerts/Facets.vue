@@ -42,6 +42,14 @@ const leave = (e: KeyboardEvent) => e.isComposing || emit('leave')
     <Facet v-slot="{ value }" v-model="filter.state" :title="t('alerts.column.state')" :values="inOrder('state', ['open', 'taken', 'handed', 'false', 'done'])">
       {{ t(`alerts.state.${value}`) }}
     </Facet>
+    <Facet
+      v-slot="{ value }"
+      v-model="filter.outcome"
+      :title="t('alerts.column.outcome')"
+      :values="inOrder('outcome', ['likely_succeeded', 'attempt', 'failed'])"
+    >
+      {{ t(`alerts.outcome.${value}`) }}
+    </Facet>
     <Facet v-slot="{ value }" v-model="filter.kind" :title="t('alerts.kind')" :values="counts.kind ?? []">{{ reason(value) }}</Facet>
     <Facet v-slot="{ value }" v-model="filter.site" :title="t('alerts.column.site')" :values="counts.site ?? []">{{ nameOf(value) }}</Facet>
     <Facet v-model="filter.zone" :title="t('alerts.zone')" :values="counts.zone ?? []" />

@@ -65,6 +65,7 @@ const facts = computed(() =>
     ['flow.replay', replayNote(a, true)],
   ].filter(([, value]) => value),
 )
+const suspect = computed(() => a.attacker || a.src_ip)
 const system = computed(() => a.metadata?.business_system?.[0])
 const traceable = computed(() => system.value && a.events?.length && a.origin === tree.root?.site)
 const around = (hours: number) => new Date(Date.parse(whenOf(a)) + hours * 3_600_000).toJSON()
@@ -148,10 +149,10 @@ const search = computed(() => ({
         {{ t('business.trace.title') }}
       </RouterLink>
     </p>
-    <p v-if="a.src_ip" class="item">
+    <p v-if="suspect" class="item">
       <Waypoints class="icon" aria-hidden="true" />
-      {{ t('alerts.evidence.related', { source: a.src_ip }) }}
-      <RouterLink class="link" :to="{ path: '/alerts', query: { q: a.src_ip, span: '7d' } }">{{ t('alerts.evidence.show') }}</RouterLink>
+      {{ t('alerts.evidence.related', { source: suspect }) }}
+      <RouterLink class="link" :to="{ path: '/alerts', query: { q: suspect, span: '7d' } }">{{ t('alerts.evidence.show') }}</RouterLink>
     </p>
   </section>
   <Ask

@@ -3,7 +3,7 @@ import { Columns3, Download, Pause, Play } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useColumns, useFilter } from './filter'
-import { standing, title } from './group'
+import { outcome, standing, title } from './group'
 import Period from './Period.vue'
 import { useScope } from '../../address'
 import { client, take, type Schemas } from '../../api/client'
@@ -43,8 +43,23 @@ const cell = (value: unknown = '') =>
 const { run, wrong } = useAction()
 async function save() {
   const { groups, total } = await take(client.GET('/api/v1/triage/export', { params: { query: { ...query(), limit: 10_000 } } }))
-  const head = ['time', 'level', 'what', 'source', 'target', 'asset', 'site', 'state', 'count'].map((c) => t(`alerts.column.${c}`))
-  const lines = groups.map((g) => [beijing(g.last), t(`severity.${g.level}`), title(g), g.source, g.target, g.asset, nameOf(g.origin), standing(g), g.count])
+  const head = ['time', 'level', 'what', 'source', 'target', 'asset', 'site', 'state', 'count', 'attacker', 'victim', 'outcome'].map((c) =>
+    t(`alerts.column.${c}`),
+  )
+  const lines = groups.map((g) => [
+    beijing(g.last),
+    t(`severity.${g.level}`),
+    title(g),
+    g.source,
+    g.target,
+    g.asset,
+    nameOf(g.origin),
+    standing(g),
+    g.count,
+    g.attacker,
+    g.victim,
+    outcome(g),
+  ])
   download('alerts.csv', new Blob(['\ufeff', ...[head, ...lines].map((line) => line.map(cell).join() + '\r\n')], { type: 'text/csv' }))
   toast(t('alerts.exported', { n: count(groups.length), all: count(total) }))
 }

@@ -6,9 +6,10 @@ import Climb from './Climb.vue'
 import Course from './Course.vue'
 import type { Deciding } from './deciding'
 import Findings from './Findings.vue'
-import { endpoint, isMe, standing, title, type Group, type Verb } from './group'
+import { endpoint, isMe, standing, title, toBlock, toIsolate, type Group, type Verb } from './group'
 import InCases from './InCases.vue'
 import Refused from './Refused.vue'
+import Roles from './Roles.vue'
 import type { Schemas } from '../../api/client'
 import type { Kind } from '../../cases'
 import Fires from '../../parts/Fires.vue'
@@ -40,7 +41,11 @@ const verdict = computed(() => {
   ].join('')
 })
 const main = computed<Verb>(() => (g.state === 'false' || g.state === 'done' ? 'reopen' : g.state === 'taken' && isMe(g.holder) ? 'close' : 'take'))
-const begin = (verb: Verb) => deciding.begin(verb, [g])
+const begin = (verb: Verb, address?: string) => deciding.begin(verb, [g], address)
+const address = computed(() => toBlock(g))
+const blocked = computed(() => g.blocked_address === address.value)
+// Roles may be unknown or wrong, so a person may block the other end too.
+const others = computed(() => [g.source, g.target].filter((end): end is string => !!end && end !== address.value && end !== toIsolate(g)))
 
 async function copy() {
   await navigator.clipboard.writeText(`${location.origin}/alerts/${g.id}`)
@@ -61,6 +66,7 @@ async function copy() {
         <button :aria-label="t('word.close')" :title="t('word.close')" @click="$emit('close')"><X class="icon" /></button>
       </p>
       <h2 class="title">{{ title(g) }}</h2>
+      <Roles v-if="g.source || g.target || g.outcome" :group="g" />
       <p class="second">
         {{ verdict }}
         <b v-if="g.state !== 'open'" class="standing">{{ standing(g) }}</b>
@@ -71,13 +77,17 @@ async function copy() {
           <kbd v-if="main !== 'reopen'">{{ main === 'take' ? 'A' : 'C' }}</kbd>
         </button>
         <button class="button" @click="begin('hand')">{{ t('alerts.verb.hand') }}…</button>
-        <button v-if="g.source" class="button" :disabled="!!g.blocked" @click="begin('block')">
-          {{ t(g.blocked ? 'alerts.blocked' : 'alerts.verb.block') }}
+        <button v-if="address" class="button" :disabled="blocked" @click="begin('block')">
+          {{ t(blocked ? 'alerts.block.done' : 'alerts.block.address', { address }) }}
+        </button>
+        <button v-if="toIsolate(g)" class="button" :disabled="!!g.isolated" @click="begin('isolate')">
+          {{ g.isolated ? t('alerts.isolated') : `${t('alerts.verb.isolate')}…` }}
         </button>
         <button class="button" @click="begin('false')">{{ t('alerts.verb.false') }}…</button>
         <Menu class="button" :label="t('alerts.further')">
           <template #button><Ellipsis class="icon" /></template>
           <button @click="begin('note')">{{ t('alerts.verb.note') }}…</button>
+          <button v-for="end in others" :key="end" @click="begin('block', end)">{{ t('alerts.block.address', { address: end }) }}</button>
           <button v-if="main === 'take'" @click="begin('close')">{{ t('alerts.verb.close') }}</button>
           <button v-if="main !== 'reopen' && g.holder" @click="begin('reopen')">{{ t('alerts.verb.reopen') }}</button>
         </Menu>

@@ -24,6 +24,12 @@ const receivers = computed(() => {
 })
 const places = computed(() => some([...new Set(groups.map((g) => nameOf(g.origin)))]))
 
+/** A suppression goes by the packets' source and target, and either may be the victim: so it names them. */
+function ends(kept: string) {
+  const [g, second] = groups
+  const list = second || !kept ? [] : [kept !== 'target' && g?.source, kept !== 'source' && g?.target].filter(Boolean)
+  return list.length ? ` (${list.join(' → ')})` : ''
+}
 function answer() {
   emit('answer', { verb, text: text.value, to: to.value, ...(suppress.value && { suppress: suppress.value, hours: days.value * 24 }) })
 }
@@ -51,7 +57,7 @@ function enter(e: KeyboardEvent) {
     <label v-if="verb === 'false'" class="labelled">
       {{ t('alerts.suppress.title') }}
       <select v-model="suppress">
-        <option v-for="s in ['', 'pair', 'source', 'target']" :key="s" :value="s">{{ t(`alerts.suppress.${s || 'none'}`) }}</option>
+        <option v-for="s in ['', 'pair', 'source', 'target']" :key="s" :value="s">{{ t(`alerts.suppress.${s || 'none'}`) }}{{ ends(s) }}</option>
       </select>
     </label>
     <label v-if="suppress" class="labelled">

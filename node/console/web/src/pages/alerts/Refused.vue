@@ -9,7 +9,7 @@ const { t } = useI18n()
 </script>
 
 <template>
-  <div v-if="!deciding.question && (deciding.wrong || deciding.refusal)" class="refused spread">
+  <div v-if="!deciding.question && !deciding.confirming && (deciding.wrong || deciding.refusal)" class="refused spread">
     <Trouble :text="deciding.wrong || deciding.refusal" />
     <button v-if="deciding.contested" class="button small" @click="deciding.insist()">
       {{ t('alerts.insist', { verb: t(`alerts.verb.${deciding.contested}`) }) }}

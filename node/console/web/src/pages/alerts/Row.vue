@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { ShieldBan } from '@lucide/vue'
 import { computed } from 'vue'
-import { endpoint, standing, subject, title, wayUp, type Group } from './group'
+import { hasRoles, outcome, parties, standing, subject, title, wayUp, type Group } from './group'
 import Fires from '../../parts/Fires.vue'
 import Road from '../../parts/Road.vue'
 import { placeOf } from '../../tree'
@@ -12,7 +12,7 @@ const { group: g } = defineProps<{ group: Group; narrow: boolean; columns: strin
 defineEmits<{ open: []; select: [upTo: boolean] }>()
 const tiers = computed(() => wayUp(g.origin).length)
 const took = computed(() => (g.climb_ns ? latency(new Date(0).toJSON(), new Date(g.climb_ns / 1e6).toJSON()) : ''))
-const flow = computed(() => [g.source, endpoint(g.target, g.port)].filter(Boolean).join(' → '))
+const flow = computed(() => parties(g))
 </script>
 
 <template>
@@ -25,11 +25,12 @@ const flow = computed(() => [g.source, endpoint(g.target, g.port)].filter(Boolea
     <div v-if="narrow" role="gridcell" class="lines">
       <p class="inline">
         <span class="what clip">{{ title(g) }}</span>
+        <span v-if="g.outcome === 'likely_succeeded'" class="tag bad">{{ outcome(g) }}</span>
         <span v-if="g.count > 1" class="tag">×{{ count(g.count) }}</span>
       </p>
       <p class="note second number clip">{{ placeOf(g.origin) }}</p>
       <p class="note clip">{{ [subject(g), g.state !== 'open' && standing(g)].filter(Boolean).join(' · ') }}</p>
-      <p class="note number clip">{{ g.source }}</p>
+      <p class="note number clip">{{ hasRoles(g) ? g.attacker : g.source }}</p>
     </div>
     <template v-else>
       <span role="gridcell" class="named" :title="title(g)">
@@ -37,10 +38,13 @@ const flow = computed(() => [g.source, endpoint(g.target, g.port)].filter(Boolea
         <span v-if="g.detector === 'signature'" class="note">{{ $t('alerts.rule', { id: g.rule }) }}</span>
       </span>
       <span v-if="columns.includes('flow')" role="gridcell" class="second clip" :title="flow">{{ flow }}</span>
+      <span v-if="columns.includes('outcome')" role="gridcell" class="note clip" :class="{ bad: g.outcome === 'likely_succeeded' }" :title="outcome(g)">
+        {{ outcome(g) }}
+      </span>
       <span v-if="columns.includes('asset')" role="gridcell" class="second clip" :title="g.asset || g.entity">{{ g.asset || g.entity }}</span>
       <span v-if="columns.includes('site')" role="gridcell" class="second clip" :title="placeOf(g.origin)">{{ placeOf(g.origin) }}</span>
       <span v-if="columns.includes('state')" role="gridcell" class="note inline">
-        <ShieldBan v-if="g.blocked" class="icon" role="img" :aria-label="$t('alerts.blocked')" />
+        <ShieldBan v-if="g.blocked || g.isolated" class="icon" role="img" :aria-label="$t(g.blocked ? 'alerts.blocked' : 'alerts.isolated')" />
         <span class="clip" :title="standing(g)">{{ standing(g) }}</span>
       </span>
       <span v-if="columns.includes('count')" role="gridcell" class="number">{{ count(g.count) }}</span>
@@ -86,6 +90,9 @@ const flow = computed(() => [g.source, endpoint(g.target, g.port)].filter(Boolea
   gap: 8px;
   height: 20px;
   overflow: hidden;
+}
+.group .bad {
+  color: var(--critical-text);
 }
 .critical.open .what {
   font-weight: 600;

@@ -17,7 +17,8 @@ const headHeight = 30
 const ahead = 100 // rows before the end at which more are asked for
 const widths: Record<string, string> = {
   flow: 'minmax(min(250px, 24%), 5.6fr)',
-  asset: 'minmax(0, 3fr)',
+  outcome: 'minmax(50px, 1.3fr)',
+  asset: 'minmax(0, 2.6fr)',
   site: 'minmax(94px, 2.2fr)',
   state: 'minmax(0, 1.9fr)',
   count: '40px',

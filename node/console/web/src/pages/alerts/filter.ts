@@ -24,8 +24,9 @@ export function useFilter() {
     cause: useList('cause'),
     device: useList('device'),
     watch: useList('watch'),
+    outcome: useList('outcome'),
   })
-  const open = { q: '', attack: '', mine: '', level: [], state: [], kind: [], site: [], zone: [], threat: [], cause: [], device: [], watch: [] }
+  const open = { q: '', attack: '', mine: '', level: [], state: [], kind: [], site: [], zone: [], threat: [], cause: [], device: [], watch: [], outcome: [] }
   const range = () => ({
     scope: filter.scope || undefined,
     from: filter.from || new Date((Date.parse(filter.to) || serverTime()) - spans[filter.span] * 3_600_000).toISOString(),
@@ -45,12 +46,13 @@ export function useFilter() {
     cause: filter.cause,
     device: filter.device,
     watch: filter.watch,
+    outcome: filter.outcome as NonNullable<Group['outcome']>[],
   })
   const narrowed = computed(() => (Object.keys(open) as (keyof typeof open)[]).some((name) => filter[name].length))
   return { filter, range, query, narrowed, clear: () => Object.assign(filter, open) }
 }
 
-const optional = ['flow', 'asset', 'site', 'state', 'count', 'road'] as const
+const optional = ['flow', 'outcome', 'asset', 'site', 'state', 'count', 'road'] as const
 
 /** The columns of the wide table that can be hidden. */
 export function useColumns() {

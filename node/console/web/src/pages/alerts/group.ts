@@ -12,8 +12,25 @@ export const title = (g: Group) => (i18n.global.locale.value === 'zh' && g.title
 
 export const endpoint = (ip = '', port?: number) => (!port ? ip : ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`)
 
+export const hasRoles = (g: Group) => !!(g.attacker || g.victim)
+
+/** The victim, with its port where it is the target of the packets. */
+const victim = (g: Group) => (g.victim === g.target ? endpoint(g.victim, g.port) : g.victim)
+
 /** What was aimed at, by its name where it has one. */
-export const subject = (g: Group) => g.asset || endpoint(g.target, g.port) || g.entity || ''
+export const subject = (g: Group) => g.asset || (hasRoles(g) ? victim(g) : endpoint(g.target, g.port)) || g.entity || ''
+
+/** Attacker → victim; two ends without roles get no arrow that would give them some. */
+export const parties = (g: Group) =>
+  hasRoles(g) ? `${g.attacker || '?'} → ${victim(g) || g.entity || '?'}` : [g.source, endpoint(g.target, g.port)].filter(Boolean).join(' ↔ ')
+
+/** What a block drops: the attacker, or the source where no roles are known. */
+export const toBlock = (g: Group) => (hasRoles(g) ? g.attacker : g.source)
+
+/** What an isolation cuts off: the victim, or a host of the site that attacks a stranger. */
+export const toIsolate = (g: Group) => (g.victim_inside ? g.victim : g.victim && g.attacker_inside ? g.attacker : undefined)
+
+export const outcome = (g: Pick<Group, 'outcome'>) => (g.outcome ? i18n.global.t(`alerts.outcome.${g.outcome}`) : '')
 
 /** A colleague by name; somebody of another site with that site. */
 export function who(p?: Person): string {

@@ -33,7 +33,7 @@ function road(a: Alert) {
           <RouterLink class="plain" :class="{ grave: a.level === 1 }" :to="`/alerts/${a.id}`" @click.stop>{{ titleOf(a) }}</RouterLink>
           <span v-if="replayNote(a)" class="note replayed">{{ replayNote(a) }}</span>
         </td>
-        <td v-if="!discreet" class="whom clip second">{{ a.asset || a.dest_ip || a.entity }}</td>
+        <td v-if="!discreet" class="whom clip second">{{ a.asset || a.victim || a.dest_ip || a.entity }}</td>
         <td class="where clip second">{{ (zoned && a.zone) || placeOf(a.origin) }}</td>
         <td class="times number second">{{ a.count > 1 ? `×${count(a.count)}` : '' }}</td>
         <td class="far"><Road v-bind="road(a)" /></td>

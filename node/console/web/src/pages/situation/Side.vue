@@ -34,7 +34,7 @@ const { data: posture } = usePosture()
 const { covers } = useScope()
 const repairs = computed(() => due.value.filter((d) => d.case.kind === 'ticket' && covers(d.case.site)).slice(0, 4))
 
-const aspects = ['kinds', 'sources', 'targets'] as const
+const aspects = ['kinds', 'attackers', 'victims'] as const
 const aspect = useOneOf('most', aspects)
 const options = computed(() => aspects.slice(0, may('alerts') ? 3 : 1).map((value) => ({ value, label: t(`situation.${value}`) })))
 const most = computed(() =>

@@ -133,7 +133,8 @@ export default {
     triage: {
       take: ['接手告警', 'take alerts'],
       false: ['标为误报', 'mark false'],
-      block: ['阻断来源', 'block the source'],
+      block: ['封禁地址', 'block an address'],
+      isolate: ['隔离主机', 'isolate a host'],
       hand: ['转交告警', 'hand alerts on'],
       note: ['写备注', 'write a note'],
       close: ['办结告警', 'close alerts'],

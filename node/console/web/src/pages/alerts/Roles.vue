@@ -1,0 +1,54 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { Group } from './group'
+
+/** Who attacks whom, and how it ended. */
+const { group: g } = defineProps<{ group: Group }>()
+const { t } = useI18n()
+const own = (inside?: boolean, asset?: string) => (inside ? asset || t('alerts.roles.inside') : '')
+const victim = computed(() => g.victim || (g.attacker && g.entity))
+</script>
+
+<template>
+  <dl class="roles">
+    <div class="attacker">
+      <dt class="note">{{ t('alerts.column.attacker') }}</dt>
+      <dd :class="g.attacker ? 'mono' : 'second'">{{ g.attacker || t('alerts.roles.unknown') }}</dd>
+      <dd class="note">{{ own(g.attacker_inside, g.attacker_asset) }}</dd>
+    </div>
+    <div class="victim">
+      <dt class="note">{{ t('alerts.column.victim') }}</dt>
+      <dd :class="victim ? 'mono' : 'second'">{{ victim || t('alerts.roles.unknown') }}</dd>
+      <dd class="note">{{ own(g.victim_inside, g.victim_asset) }}</dd>
+    </div>
+    <div class="outcome">
+      <dt class="note">{{ t('alerts.column.outcome') }}</dt>
+      <dd :class="{ bad: g.outcome === 'likely_succeeded', second: !g.outcome }">
+        {{ t(g.outcome ? `alerts.outcome.${g.outcome}` : 'alerts.roles.unknown') }}
+      </dd>
+      <dd class="note">
+        <RouterLink v-if="g.outcome_from" class="link" :to="`/alerts/${g.outcome_from}`">{{ t('alerts.roles.followed') }}</RouterLink>
+        <template v-else-if="g.http_status">HTTP {{ g.http_status }}</template>
+      </dd>
+    </div>
+  </dl>
+</template>
+
+<style scoped>
+.roles {
+  display: grid;
+  grid-template-columns: repeat(3, minmax(0, 1fr));
+  gap: 12px;
+  margin-block: 8px;
+  padding: 8px 12px;
+  border-radius: 6px;
+  background: var(--sunken);
+}
+dd {
+  margin: 0;
+}
+.bad {
+  font-weight: 600;
+}
+</style>
