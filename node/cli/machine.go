@@ -92,7 +92,8 @@ func beNode(ctx context.Context, f *flags, s settings, self string, hangup <-cha
 	if err != nil {
 		return err
 	}
-	logger, err := monitor.NewLoggerAt(systemd.Journal(e.Stderr, e.Getenv("JOURNAL_STREAM")), process.Level, cfg.Log.Level, cfg.Log.Format)
+	stderr := boundLog(e.Stderr, cfg.Data, logBytesMax)
+	logger, err := monitor.NewLoggerAt(systemd.Journal(stderr, e.Getenv("JOURNAL_STREAM")), process.Level, cfg.Log.Level, cfg.Log.Format)
 	if err != nil {
 		return err
 	}
