@@ -69,6 +69,9 @@ func TestANewSiteDetectsWithoutAnyPolicyIssued(t *testing.T) {
 	if d, err := n.BuiltinDetection(t.Context(), raised.Rule); err != nil || !d.On || d.Title.ZH != raised.Metadata["title_zh"][0] || d.Advice.ZH == "" {
 		t.Errorf("%+v, %v", d, err)
 	}
+	if g, err := n.AlertGroup(t.Context(), raised.ID); err != nil || g.Builtin == nil || g.Builtin.ID != raised.Rule {
+		t.Errorf("the alert comes without its meaning: %+v, %v", g, err)
+	}
 	n.applied(policy.KindBuiltin, "site", 1, "applied", "440106/n1")
 
 	// What is switched off stays off, also when init is run again.

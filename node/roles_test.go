@@ -74,6 +74,9 @@ func TestBlocksNameTheAttackerAndIncidentsTheVictim(t *testing.T) {
 		if g.Attacker != c.attacker || g.Victim != c.victim || g.Source != c.victim || g.Asset != c.asset || g.Outcome != alert.OutcomeSucceeded {
 			t.Fatalf("%s: %+v", c.words, g)
 		}
+		if d := sure(city.AlertGroup(ctx, string(g.ID))).Builtin; d != nil {
+			t.Errorf("%s: an issued rule is taken for the built-in one with its sid, %s", c.words, d.Title.EN)
+		}
 		block := triage.Decision{Verb: triage.Block, Groups: []triage.ID{g.ID}}
 		if c.inside != "" {
 			if out := sure(city.Triage(ctx, block)); len(out.Done) != 0 || out.Refused[0].Code != "confirm" || out.Refused[0].Asset != c.inside {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/url"
 
+	"fengsui/node/soc/triage"
 	"fengsui/node/soc/user"
 )
 
@@ -74,6 +75,15 @@ type BuiltinPort interface {
 	List(f BuiltinFilter) (Builtin, error)
 	Detection(id string) (BuiltinDetection, error)
 	Switch(ctx context.Context, r BuiltinSwitch) (Builtin, error)
+}
+
+// builtinOf finds the built-in detection behind a group. An issued rule may have taken its id, so the title must agree too.
+func (s *surface) builtinOf(g *triage.Group) *BuiltinDetection {
+	d, err := s.ports.Builtin.Detection(g.Rule)
+	if err != nil || d.Title.ZH != g.TitleZH {
+		return nil
+	}
+	return &d
 }
 
 func builtinRoutes(s *surface) {

@@ -40,6 +40,8 @@ type AlertGroup struct {
 	Acts   []triage.Act `json:"acts" doc:"of all tiers, the oldest first"`
 	Alert  *PlacedAlert `json:"alert,omitempty" doc:"the one that was asked for, or the newest; absent when the ledger keeps it no longer"`
 	Parent string       `json:"parent,omitempty" doc:"of this site"`
+
+	Builtin *BuiltinDetection `json:"builtin,omitempty" doc:"what it means and what to do, if a built-in detection has raised it"`
 }
 
 // AlertRule is the rule that raised an alert, as it is written now.
@@ -130,7 +132,13 @@ func triageRoutes(s *surface) {
 			return w, err
 		})
 	answers(s, tag, operation{method: "GET", path: RouteAlertGroup, id: "alert-group", need: user.RightAlerts, summary: "One group, and who did what about it"},
-		func(ctx context.Context, in *which) (AlertGroup, error) { return triaged(desk.Open(ctx, in.ID)) })
+		func(ctx context.Context, in *which) (AlertGroup, error) {
+			found, err := triaged(desk.Open(ctx, in.ID))
+			if err == nil {
+				found.Builtin = s.builtinOf(&found.Group)
+			}
+			return found, err
+		})
 	answers(s, tag, operation{method: "GET", path: RouteAlertRule, id: "alert-rule", need: user.RightPolicies, summary: "The rule that raised it"},
 		func(ctx context.Context, in *which) (AlertRule, error) { return triaged(desk.Rule(ctx, in.ID)) })
 	answers(s, tag, operation{method: "POST", path: RouteAlertEvidence, id: "alert-evidence", reads: true, second: user.MatterRaw, fetch: true, need: user.RightRaw, summary: "Packets, matched bytes and log lines, from the site that raised it"},

@@ -144,6 +144,9 @@ func triageShowCommand() command {
 				"matches", fmt.Sprintf("%d from %s to %s", g.Count, when(g.First), when(g.Last)), "state", standing(g.Standing)); err != nil {
 				return err
 			}
+			if d := found.Builtin; d != nil {
+				fmt.Fprintf(e.Stdout, "\n%s\n%s\n\n%s\n%s\n", d.Meaning.ZH, d.Advice.ZH, d.Meaning.EN, d.Advice.EN)
+			}
 			fmt.Fprintln(e.Stdout)
 			return printAll(f, found.Acts, []string{"act", "at", "by", "what…"}, func(a triage.Act) []any {
 				return []any{a.ID, when(a.At), a.By.String(), deed(&a) + refusal(ctx, c, &g, &a)}

@@ -14,13 +14,15 @@ import Trouble from '../parts/Trouble.vue'
 import { may } from '../session'
 import { word } from '../words/node'
 import { clock, count } from '../words/say'
+import CaptureUpload from './sensors/CaptureUpload.vue'
 import CollectSettings from './sensors/CollectSettings.vue'
 import FeedPanel from './sensors/FeedPanel.vue'
+import SelfTest from './sensors/SelfTest.vue'
 
 /** Where this node's packets and logs come from: zones × ways of collecting, and below them the feeds of the chosen cell. */
 type Feed = Schemas['Feed']
 const { t } = useI18n()
-const views = ['zones', 'list', ...(may('system') ? (['settings'] as const) : [])] as const
+const views = ['zones', 'list', ...(may('system') ? (['settings', 'test'] as const) : [])] as const
 const view = useOneOf('view', views)
 const cell = useParam('cell')
 const id = useParam('feed')
@@ -29,7 +31,7 @@ const { data, wrong } = useLoad((o) => take(client.GET('/api/v1/feeds', { ...o, 
 const feeds = computed(() => data.value?.feeds ?? [])
 // Who finds nothing collected gets the settings, and stays with them after adding the first source.
 const empty = computed(() => !!data.value && !feeds.value.length)
-watch(empty, (now, before) => before && !now && may('system') && (view.value = 'settings'))
+watch(empty, (now, before) => before && !now && may('system') && view.value !== 'test' && (view.value = 'settings'))
 const dead = (list: Feed[]) => list.filter((f) => f.state === 'silent' || f.state === 'failed').length
 const losing = (list: Feed[]) => list.filter((f) => f.state === 'losing').length
 const rate = (n: number) => (n && n < 10 ? n.toFixed(1) : count(Math.round(n)))
@@ -72,10 +74,14 @@ useKeys([
       <Choice v-model="view" :label="t('sensors.title')" :options="views.map((value) => ({ value, label: t(`sensors.view.${value}`) }))" />
     </header>
     <Trouble :text="wrong" />
-    <Empty v-if="data && !feeds.length" :title="t('sensors.none')" :help="t(may('system') ? 'sensors.none_add' : 'sensors.none_help')">
+    <Empty v-if="empty && view !== 'test'" :title="t('sensors.none')" :help="t(may('system') ? 'sensors.none_add' : 'sensors.none_help')">
       <RouterLink v-if="may('system')" to="/setup">{{ t('setup.title') }}</RouterLink>
     </Empty>
-    <CollectSettings v-if="may('system') && (view === 'settings' || empty)" />
+    <template v-if="view === 'test'">
+      <SelfTest />
+      <CaptureUpload />
+    </template>
+    <CollectSettings v-else-if="may('system') && (view === 'settings' || empty)" />
     <template v-else-if="data && feeds.length">
       <table v-if="view === 'zones'" class="matrix">
         <thead>
@@ -133,7 +139,7 @@ useKeys([
         </table>
       </Topic>
     </template>
-    <template v-if="chosen && data && view !== 'settings'" #side><FeedPanel :feed="chosen" :seconds="data.step_ns / 1e9" @close="id = ''" /></template>
+    <template v-if="chosen && data && ['zones', 'list'].includes(view)" #side><FeedPanel :feed="chosen" :seconds="data.step_ns / 1e9" @close="id = ''" /></template>
   </Split>
 </template>
 

@@ -7,9 +7,11 @@ import Split from '../parts/Split.vue'
 import Trouble from '../parts/Trouble.vue'
 import { may } from '../session'
 import { loadSetup, progress, setup } from '../setup'
+import CaptureUpload from './sensors/CaptureUpload.vue'
 import CollectedList from './sensors/CollectedList.vue'
 import HomeNetworks from './sensors/HomeNetworks.vue'
 import KeepEvidence from './sensors/KeepEvidence.vue'
+import SelfTest from './sensors/SelfTest.vue'
 import { useSettings } from './sensors/settings'
 import Accounts from './setup/Accounts.vue'
 import Notification from './setup/Notification.vue'
@@ -60,6 +62,8 @@ const skip = (step: string, skipped: boolean) =>
         </div>
       </li>
     </ol>
+    <SelfTest />
+    <CaptureUpload />
   </Split>
 </template>
 

@@ -110,7 +110,7 @@ async function copy() {
         <Climb v-if="detail.alert" :alert="detail.alert" :parent="detail.parent" />
         <p v-else class="note">{{ t('alerts.road.gone') }}</p>
       </section>
-      <Findings v-if="read" :key="read.alert.id" v-bind="read" />
+      <Findings v-if="read" :key="read.alert.id" v-bind="read" :builtin="detail?.builtin" />
     </div>
   </aside>
 </template>

@@ -10,6 +10,7 @@ export default {
       zones: ['按区域', 'By zone'],
       list: ['列表', 'List'],
       settings: ['采集设置', 'Settings'],
+      test: ['自测与抓包回放', 'Test'],
     },
     none: ['本节点还没有采集流量和日志', 'This node collects no traffic or logs yet'],
     none_help: [
