@@ -58,7 +58,7 @@ test-stress: ## the packages that start goroutines (or PACKAGES), COUNT (20) tim
 	@$(TESTRUN) -count $(COUNT) $(if $(filter ./...,$(PACKAGES)),$(CONCURRENT),$(PACKAGES))
 
 test-short: ## make test without its slowest tests and without the console's
-	FENGSUI_SYSTEM_TESTS=off $(AS_SHIPPED) -short $(PACKAGES)
+	SYSTEM_TESTS=off $(AS_SHIPPED) -short $(PACKAGES)
 
 # The parts that need C libraries, each behind a build tag. Add a tag with its package of Debian.
 TAGS := yara hyperscan libpcap

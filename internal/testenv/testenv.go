@@ -10,8 +10,8 @@ import (
 	"testing"
 )
 
-// Variable is set to "off" by `make test`.
-const Variable = "FENGSUI_SYSTEM_TESTS"
+// Variable is set to "off" by `make test`. It does not begin with FENGSUI_: a node refuses such variables that it does not know.
+const Variable = "SYSTEM_TESTS"
 
 // System marks a test that needs what the words say, such as "namespaces".
 func System(t testing.TB, needs string) {
