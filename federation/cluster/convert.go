@@ -34,9 +34,24 @@ type History struct {
 	Servers     []Server
 }
 
-// Replay applies every entry of the log in cfg.Dir to cfg.FSM, committed or not. The node must not run.
-func Replay(cfg Config) (h History, err error) {
+// translated is a log whose commands are rewritten as they are read.
+type translated struct {
+	walStore
+	translate func([]byte) ([]byte, error)
+}
+
+// GetLog reads one entry.
+func (t translated) GetLog(index uint64, l *raft.Log) (err error) {
+	if err = t.walStore.GetLog(index, l); err == nil && l.Type == raft.LogCommand {
+		l.Data, err = t.translate(l.Data)
+	}
+	return err
+}
+
+// Replay applies every entry of the log in cfg.Dir to cfg.FSM, committed or not; translate gives each the present encoding. The node must not run.
+func Replay(cfg Config, translate func(entry []byte) ([]byte, error)) (h History, err error) {
 	err = offline(&cfg, func(s *storage) error {
+		s.logs.walStore = translated{s.logs.walStore, translate}
 		if err := s.reconcile(&cfg); err != nil {
 			return err
 		}

@@ -22,7 +22,8 @@ func alertListCommand() command {
 		name: "alert list", args: "[EXPR] [--origin SITE] [--since TIME] [--until TIME] [--limit N] [--oldest] [--json]",
 		summary: "list alerts of this site's ledger, own and received",
 		help: `The newest alerts, in ledger order, newest last; --oldest starts from the beginning instead. EXPR chooses, such as
-'event.severity:>=高危 source.ip:ipv4_range(198.51.100.0/24)' or a word. Times are 2026-03-12T08:00:00+08:00, or an age such as 15m.
+'event.severity:>=高危 source.ip:ipv4_range(198.51.100.0/24)', 'sid=1000001 and dest_port=80', or a word.
+Times are 2026-03-12T08:00:00+08:00, or an age such as 15m.
 
     fengsui alert list --since 15m 'event.severity:>=高危'` + nodeFlagsHelp,
 		run: runAlertList,

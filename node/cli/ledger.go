@@ -21,7 +21,8 @@ func ledgerBalanceCommand() command {
 		help: `One line for each origin, class and life. A life begins when a site starts with an empty ledger, or finds that another
 goes on under its name; it is named by its first second. Signed is how far the origin has signed for its records, produced
 what this site holds, delivered what its parent holds, shed what was given up, pending the rest. More than one strand means that records
-are still missing between others, or that two lives share a lane.
+are still missing between others, or that two lives share a lane. Alerts of the two worst levels are of the class alarm; the total
+of both classes is printed on standard error, and is "alerts" with --json.
 
     fengsui ledger balance` + nodeFlagsHelp,
 		run: func(ctx context.Context, e Env, args []string) error {

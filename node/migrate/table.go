@@ -3,12 +3,17 @@ package migrate
 import (
 	"bytes"
 	"encoding/binary"
+	"errors"
 	"fmt"
+	"hash/crc32"
+	"math"
+	"time"
 
 	"go.etcd.io/bbolt"
 
 	"fengsui/cascade/journal"
 	"fengsui/cascade/wire"
+	"fengsui/federation/fsm"
 	"fengsui/federation/ledger"
 	"fengsui/gmcrypto/identity"
 )
@@ -64,6 +69,30 @@ func oldLanes(b *bbolt.Bucket) (list []oldLane, err error) {
 		list = append(list, getLane(b, l))
 	}
 	return list, nil
+}
+
+// translateEntry encodes a log entry of format 1 anew. That is: 1, 0, commands(2), then for each kind(2) version(1) flags(1) at(8) id(16) n(4) body(n),
+// and a CRC-32C.
+func translateEntry(b []byte) ([]byte, error) {
+	end := len(b) - 4
+	if end < 4 || b[0] != 1 || crc32.Checksum(b[:end], crc32.MakeTable(crc32.Castagnoli)) != binary.BigEndian.Uint32(b[end:]) {
+		return nil, errors.New("it is damaged, or not of format 1")
+	}
+	r := reader{b: b[:end], off: 2}
+	var list []ledger.Command
+	for n := r.number(2); n > 0 && r.err == nil; n-- {
+		c := ledger.Command{Kind: uint16(r.number(2)), Version: uint8(r.number(1)), Flags: uint8(r.number(1))}
+		if at := int64(r.number(8)); at != math.MinInt64 { // that is the zero time
+			c.At = time.Unix(0, at)
+		}
+		copy(c.ID[:], r.take(len(c.ID)))
+		c.Body = r.take(int(r.number(4)))
+		list = append(list, c)
+	}
+	if err := r.end(); err != nil {
+		return nil, err
+	}
+	return fsm.EncodeEntry(list)
 }
 
 // oldTable applies the entries of a format 1 log that the node had not applied when it stopped.

@@ -46,7 +46,7 @@ func (m *migration) ledger(cred *enrol.Credentials) (h cluster.History, err erro
 		return h, err
 	}
 	defer func() { _ = old.Close() }() // a second Close; the first one's error counts
-	if h, err = cluster.Replay(m.raft(cred, copies, old)); err != nil {
+	if h, err = cluster.Replay(m.raft(cred, copies, old), translateEntry); err != nil {
 		return h, err
 	}
 	m.done("log")

@@ -1,0 +1,65 @@
+package compat
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestSecondReleaseWorksBesideThisOne(t *testing.T) {
+	second, current := program(t, "COMPAT_SECOND"), program(t, "COMPAT_CURRENT")
+	for name, programs := range map[string][2]string{"old province": {second, current}, "new province": {current, second}} {
+		t.Run(name, func(t *testing.T) {
+			a, b := programs[0], programs[1]
+			province := newTree(t).top(a, "province", "440000")
+			city := province.child(b, "city1", "440100")
+			city2 := city.fellow(a, "city2", "n2")
+			county := city.child(a, "county", "440106")
+			province.run("policy", "issue", "ruleset", "base", province.write("base.rules", rules))
+			county.replay("--wait")
+			city2.replay("--wait")
+			province.holds(2)
+			if out := province.run("topology", "show"); strings.Contains(out, "too old") {
+				t.Error(out)
+			}
+			if got := strings.Count(province.run("query", "marker", "--scope", "subtree", "--deadline", "20s", "--json"), `"msg":`); got != 2*burst {
+				t.Errorf("a query of the tree finds %d alerts", got)
+			}
+
+			// Each program goes on with what the other wrote.
+			upgrade(b, province, city2, county)
+			upgrade(a, city)
+			county.replay("--wait")
+			for _, n := range []*node{province, city, city2} {
+				n.holds(3)
+			}
+		})
+	}
+}
+
+func TestBackupsAndExportsOpenInBothDirections(t *testing.T) {
+	second, current := program(t, "COMPAT_SECOND"), program(t, "COMPAT_CURRENT")
+	for _, programs := range [][2]string{{second, current}, {current, second}} {
+		n := buildSite(t, programs[0])
+		restored := n.node(programs[1], "restored")
+		restored.run("ledger", "verify", "ledger.export")
+		args := restored.initArgs("--from", "backup", "--key", "recovery.txt", "--site", "440100", "--node", "n2")
+		args[1] = "restore"
+		restored.run(args...)
+		restored.start().holds(1)
+		stop(restored)
+	}
+}
+
+// buildSite leaves a stopped site with a burst of alerts and an account, and beside it a backup, its key and an export.
+func buildSite(t *testing.T, program string) *node {
+	n := newTree(t).node(program, "site")
+	key, _, _ := strings.Cut(strings.TrimPrefix(n.run(n.initArgs("--site", "440100", "--node", "n1")...), "recovery key: "), "\n")
+	n.write("recovery.txt", key+"\n")
+	n.start().run("policy", "issue", "ruleset", "base", n.write("base.rules", rules))
+	n.replay("--wait")
+	n.run("user", "add", "duty1", "--role", "duty")
+	n.run("node", "backup", "--to", here+"backup")
+	n.run("ledger", "export", here+"ledger.export", "--why", "a test")
+	stop(n)
+	return n
+}

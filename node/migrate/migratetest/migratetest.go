@@ -1,0 +1,88 @@
+// Package migratetest unpacks what earlier releases wrote, for tests.
+//
+// `make compat-fixtures` made the two archives, by running those releases (deploy/compat). Their keys and passphrase protect nothing. The
+// certificates of their nodes last 90 days and are renewed at a start; those of their sites last until 2036, after which the sites still open and no longer
+// connect. Their policies do not expire.
+//
+// format1.tar.zst, by 7c67176, has stopped nodes of a tree with six bursts of [Burst] alerts:
+//
+//	province          440000: one burst
+//	city1, city3      two of the three nodes of 440100, both killed: four bursts and three; a revoked and a pending child
+//	county1, county2  440106: four bursts in the ledger, three of them delivered, and one in the spool of county1, whose key has a passphrase
+//	waiting           440113, which has keys and waits for approval
+//
+// format2.tar.zst, by e345e9c0, has site (440100, one burst), backup with recovery.txt, and ledger.export.
+//
+// NAME.alerts.json is what `alert list --json` printed at a node before it was stopped.
+package migratetest
+
+import (
+	"archive/tar"
+	"bytes"
+	"embed"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/klauspost/compress/zstd"
+)
+
+// Burst is how many alerts one replay raised; half of them are severe.
+const Burst = 10
+
+//go:embed *.tar.zst
+var archives embed.FS
+
+// Unpack writes the named files and directories of a format's archive into a new directory, and returns that.
+func Unpack(t testing.TB, format int, names ...string) string {
+	t.Helper()
+	dir, err := os.MkdirTemp("", "fs-old") // short: the path of a socket is limited
+	if err == nil {
+		t.Cleanup(func() { _ = os.RemoveAll(dir) }) // a temporary directory
+		err = unpack(dir, format, names)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+func unpack(dir string, format int, names []string) error {
+	packed, err := archives.ReadFile(fmt.Sprintf("format%d.tar.zst", format))
+	if err != nil {
+		return err
+	}
+	z, err := zstd.NewReader(bytes.NewReader(packed), zstd.WithDecoderConcurrency(1))
+	if err != nil {
+		return err
+	}
+	defer z.Close()
+	for r := tar.NewReader(z); ; {
+		h, err := r.Next()
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		if top, _, _ := strings.Cut(h.Name, "/"); !slices.Contains(names, strings.TrimSuffix(top, ".alerts.json")) {
+			continue
+		}
+		b, path := make([]byte, h.Size), filepath.Join(dir, h.Name)
+		if _, err := io.ReadFull(r, b); err != nil {
+			return err
+		}
+		zeros := make([]byte, 4096)
+		for bytes.HasSuffix(b, zeros) { // space that was allocated ahead
+			b = b[:len(b)-len(zeros)]
+		}
+		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, b, 0o600), os.Truncate(path, h.Size)); err != nil {
+			return err
+		}
+	}
+}
