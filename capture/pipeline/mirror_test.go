@@ -139,3 +139,34 @@ func TestTheSameSessionInManyVLANs(t *testing.T) {
 		}
 	}
 }
+
+// offloadedAcks returns a worker with a session whose server leaves checksums to its card, and an acknowledgement of each side.
+func offloadedAcks(cfg Config) (*Pipeline, []source.Frame) {
+	c, w := exchange(packettest.Client, packettest.Server), New(cfg, nil, nil)
+	for i := range c.Frames[:7] {
+		if c.Frames[i].Time = c.Now; fromServer(c.Frames[i]) {
+			c.Frames[i].Data[checksumAt] ^= 0x55
+		}
+		w.Frame(&c.Frames[i])
+	}
+	return w, []source.Frame{c.Frames[4], c.Frames[6]}
+}
+
+func TestRepairsDoNotAllocate(t *testing.T) {
+	w, acks := offloadedAcks(Config{Repairs: AllRepairs()})
+	if n := testing.AllocsPerRun(500, func() { w.Frame(&acks[0]); w.Frame(&acks[1]) }); n > 0 || w.stats.Mirror.Offloaded < 500 {
+		t.Errorf("%v allocations, %+v", n, w.stats.Mirror)
+	}
+}
+
+func BenchmarkRepairs(b *testing.B) {
+	for name, cfg := range map[string]Config{"no checksums": {IgnoreChecksums: true}, "all": {Repairs: AllRepairs()}} {
+		b.Run(name, func(b *testing.B) {
+			w, acks := offloadedAcks(cfg)
+			for b.Loop() {
+				w.Frame(&acks[0])
+				w.Frame(&acks[1])
+			}
+		})
+	}
+}

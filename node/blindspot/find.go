@@ -108,7 +108,7 @@ func noRules(d api.Detection) api.BlindSpot {
 		Detail: say("特征规则、Sigma 规则、行为场景和 Web 攻击检测都没有生效", "no signature, Sigma rule or scenario is in force, and the web attack detector is off"),
 		Advice: map[bool]api.Wording{
 			false: say("启用内置检测（fengsui builtin on），或签发一份规则集", "switch on built-in detection (fengsui builtin on), or issue a rule set"),
-			true:  say("内置检测的各项都已关闭：用 fengsui builtin list 查看，或签发一份规则集", "every part of built-in detection is switched off: see fengsui builtin list, or issue a rule set"),
+			true:  say("内置检测的相应部分已关闭：用 fengsui builtin list 查看，或签发一份规则集", "built-in detection for it is switched off: see fengsui builtin list, or issue a rule set"),
 		}[d.Builtin == api.BuiltinOn],
 	}
 }

@@ -180,7 +180,7 @@ func (r *Rules) try(ctx context.Context, req *request, e *api.Exhibit) error {
 			inspectors = append(inspectors, explainer)
 		}
 	}
-	p := pipeline.New(pipeline.Config{IgnoreChecksums: true, Midstream: true}, inspectors, nil)
+	p := pipeline.New(pipeline.Config{IgnoreChecksums: true, Midstream: true, Repairs: pipeline.AllRepairs()}, inspectors, nil)
 	defer p.Close()
 	if err := p.Run(ctx, source.PcapBytes(req.Packets, e.Capture)); err != nil || explainer == nil {
 		return err

@@ -7,7 +7,7 @@ import (
 	"fengsui/capture/pipeline"
 )
 
-func TestAMendedMirrorIsForgotten(t *testing.T) {
+func TestARepairedMirrorIsForgotten(t *testing.T) {
 	var l healthLog
 	now := time.Unix(0, 0)
 	for step := range uint64(2*healthSamples + 1) {

@@ -22,7 +22,7 @@ import (
 const CostMax = 300
 
 func excerpts(inspector pipeline.Inspector) *pipeline.Pipeline {
-	return pipeline.New(pipeline.Config{IgnoreChecksums: true, Midstream: true, Budget: budget.New(memoryMax)}, []pipeline.Inspector{inspector}, nil)
+	return pipeline.New(pipeline.Config{IgnoreChecksums: true, Midstream: true, Repairs: pipeline.AllRepairs(), Budget: budget.New(memoryMax)}, []pipeline.Inspector{inspector}, nil)
 }
 
 // Cost is the steps that a set takes for each packet of a fixed capture. Unlike a time, it is the same on every machine.

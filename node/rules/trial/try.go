@@ -54,7 +54,7 @@ func (b *Bench) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, err
 	ctx, cancel := context.WithTimeout(ctx, timeMax)
 	defer cancel()
 	src := source.PcapBytes("the capture", capture)
-	cfg := pipeline.Config{IgnoreChecksums: true, Midstream: true, Budget: budget.New(memoryMax)} // excerpts seldom begin with a handshake
+	cfg := pipeline.Config{IgnoreChecksums: true, Midstream: true, Repairs: pipeline.AllRepairs(), Budget: budget.New(memoryMax)} // excerpts seldom begin with a handshake
 	if err := pipeline.New(cfg, inspectors, nil).Run(ctx, src); err != nil {
 		return out, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}

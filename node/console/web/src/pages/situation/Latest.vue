@@ -31,8 +31,8 @@ function road(a: Alert) {
         <td class="level"><Fires :severity="a.level" word /></td>
         <td class="clip">
           <RouterLink class="plain" :class="{ grave: a.level === 1 }" :to="`/alerts/${a.id}`" @click.stop>{{ titleOf(a) }}</RouterLink>
-          <span v-if="replayNote(a)" class="note replayed">{{ replayNote(a) }}</span>
         </td>
+        <td v-if="alerts.some((b) => replayNote(b))" class="replayed clip note" :title="replayNote(a, true)">{{ replayNote(a) }}</td>
         <td v-if="!discreet" class="whom clip second">{{ a.asset || a.victim || a.dest_ip || a.entity }}</td>
         <td class="where clip second">{{ (zoned && a.zone) || placeOf(a.origin) }}</td>
         <td class="times number second">{{ a.count > 1 ? `×${count(a.count)}` : '' }}</td>
@@ -74,7 +74,7 @@ tr:last-child td {
   min-width: 34px;
 }
 .replayed {
-  margin-left: 8px;
+  width: 14em;
 }
 .grave {
   font-weight: 600;

@@ -14,7 +14,7 @@ export default {
     },
   },
   replayed: {
-    note: ['回放，抓包于 {at}', 'replay, captured {at}'],
+    note: ['抓包于 {at}', 'captured {at}'],
     of: ['回放 {name}，抓包于 {at}', 'replay of {name}, captured {at}'],
   },
   upload: {
