@@ -168,6 +168,24 @@ func TestRulesLeavesOutWhatIsOff(t *testing.T) {
 	}
 }
 
+func TestDocsCountEveryCategory(t *testing.T) {
+	counts := map[string]int{}
+	for _, d := range Detections() {
+		counts[d.Category]++
+	}
+	for _, name := range []string{"../../../docs/en/signatures.md", "../../../docs/zh/signatures.md"} {
+		page, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for category, n := range counts {
+			if row := "| `" + category + "` | " + strconv.Itoa(n) + " |"; !strings.Contains(string(page), row) {
+				t.Errorf("%s has no row %s", name, row)
+			}
+		}
+	}
+}
+
 const sample = `defaults high T1059 control class:trojan-activity target:src_ip
 advice 隔离。 | Isolate.
 
