@@ -16,7 +16,7 @@ func (s *scanner) body(body, contentType string) {
 	switch {
 	case isUTF16(body) || strings.HasPrefix(body, gzipMagic):
 		s.value(body)
-	case binary(body, 256):
+	case isBinary(body, 256):
 		if s.object(body); form {
 			s.pairs(body)
 		}
@@ -102,7 +102,7 @@ func (s *scanner) json(text string) bool {
 			}
 			s.value(raw)
 			s.arena = s.arena[:mark]
-		case c == '{' && before == '{':
+		case c == '{' && before == '{' && !strings.HasPrefix(text[i+1:], `"`): // a template; Fastjson takes an object as a key
 			return false
 		case strings.IndexByte("{}[]:,", c) >= 0:
 			before = c
@@ -215,7 +215,7 @@ func (s *scanner) multipart(body string) bool {
 		}
 		if s.name = name; file != "" {
 			s.file(file, content)
-		} else if binary(content, 256) {
+		} else if isBinary(content, 256) {
 			s.object(content)
 		} else {
 			s.value(content)

@@ -68,6 +68,16 @@ func decodePercent(dst []byte, s string, plus byte) []byte {
 	return dst
 }
 
+// dropPercent removes percent signs inside words, as ASP does: un%ion.
+func dropPercent(dst []byte, s string) []byte {
+	for i := range len(s) {
+		if s[i] != '%' || i == 0 || i+1 == len(s) || s[i-1]|0x20-'a' >= 26 || s[i+1]|0x20-'a' >= 26 {
+			dst = append(dst, s[i])
+		}
+	}
+	return dst
+}
+
 // decodeEscapes undoes \uXXXX, \xXX and octal escapes. Other backslashes may be those of a Windows path.
 func decodeEscapes(dst []byte, s string) []byte { return unescape(dst, s, false) }
 
@@ -227,8 +237,8 @@ const gzipMagic = "\x1f\x8b\x08"
 // packed tells whether bytes that are no text are worth decoding to their end.
 func packed(b []byte) bool { return syntax.IsObject(view(b)) || strings.HasPrefix(view(b), gzipMagic) }
 
-// binary tells whether text begins with control bytes among its first n.
-func binary(s string, n int) bool {
+// isBinary tells whether text begins with control bytes among its first n.
+func isBinary(s string, n int) bool {
 	for i := range min(n, len(s)) {
 		if c := s[i]; c < '\t' || c > '\r' && c < ' ' && c != 0x1b {
 			return true

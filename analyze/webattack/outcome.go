@@ -62,6 +62,9 @@ func containsAny(s string, signs []string) bool {
 // blockPages are what web application firewalls say, often with status 200.
 var blockPages = []string{"safedog.cn", "网站防火墙", "带有不合法参数", "可能对网站造成安全威胁", "已被网站管理员设置拦截", "The requested URL was rejected"}
 
+// acknowledging is how long a server may take to acknowledge a request; only then is its time taken.
+const acknowledging = 250 * time.Millisecond
+
 // response is what is known of the answer to an attack.
 type response struct {
 	status int
@@ -88,7 +91,7 @@ func (f *finding) judge(r *response) verdict {
 		}
 	case len(f.Expect) >= 5 && strings.Contains(r.body, f.Expect), f.Expect != "" && r.whole && len(r.body) < 200 && !refused && holdsNumber(r.body, f.Expect):
 		return verdict{alert.OutcomeSucceeded, text{ZH: "响应中有注入内容的运算结果", EN: "the response holds the result of what was injected"}}
-	case f.Delay >= 2*time.Second && r.after >= f.Delay && !refused && !f.Doubtful:
+	case f.Delay >= 2*time.Second && r.after >= f.Delay-acknowledging && !refused && !f.Doubtful:
 		return verdict{alert.OutcomeSucceeded, text{ZH: "响应按注入的时长延迟", EN: "the response was delayed as long as the request asked"}}
 	}
 	switch {

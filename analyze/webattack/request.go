@@ -63,7 +63,7 @@ func (s *scanner) target(uri string) {
 		path = path[max(0, strings.IndexByte(path, '/')):]
 	}
 	s.part, s.name = partPath, ""
-	if marks := syntax.MarksOf(path); marks&^(syntax.Slash|syntax.Dot) != 0 || strings.Contains(path, "/.") || strings.Contains(path, "etc/") || strings.Contains(path, "-INF") {
+	if marks := syntax.MarksOf(path); marks&^(syntax.Slash|syntax.Dot) != 0 || strings.Contains(path, "/.") || strings.Contains(path, "../") || strings.Contains(path, "etc/") || strings.Contains(path, "-INF") {
 		s.path(path)
 	}
 	s.part = partQuery

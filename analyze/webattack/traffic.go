@@ -10,6 +10,7 @@ import (
 	"fengsui/analyze/engine"
 	"fengsui/capture/flow"
 	"fengsui/capture/packet"
+	"fengsui/capture/pipeline"
 	"fengsui/capture/proto"
 	"fengsui/capture/proto/http"
 	"fengsui/capture/proto/http2"
@@ -19,6 +20,7 @@ import (
 const (
 	patience   = 15 * time.Second // for a response
 	waitingMax = 4096
+	aheadMax   = 16  // transactions of a flow that are read ahead
 	overlap    = 128 // bytes of a response that are read again, for a proof that two packets share
 )
 
@@ -33,17 +35,17 @@ type network struct {
 // attack is a request with findings, whose alerts wait for the response.
 type attack struct {
 	exchange
-	findings       []finding
-	verdicts       []verdict
-	request, app   string
-	client, server netip.AddrPort
-	network        network
-	at             time.Time
-	packet         uint64
-	status         int
-	after          time.Duration
-	read           int // bytes of the response's body that were looked at
-	reported       bool
+	findings        []finding
+	verdicts        []verdict
+	request, app    string
+	client, server  netip.AddrPort
+	network         network
+	at              time.Time
+	packet          uint64
+	status          int
+	after           time.Duration
+	read            int // bytes of the response's body that were looked at
+	shown, reported bool
 }
 
 // inspector judges the requests of one worker.
@@ -66,6 +68,25 @@ func (*inspector) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chu
 
 // Transaction implements engine.Inspector.
 func (in *inspector) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
+	in.look(p, f, dir, tx, false)
+}
+
+// lookAhead reads what this packet has acknowledged. The pipeline shows that only with the other side's next packet, and behind a request that hangs, or a
+// response on a connection that is kept open, there is none for a long time.
+func (in *inspector) lookAhead(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
+	list := pipeline.Transactions(f)
+	if dir == flow.ToServer && len(list) > 0 && len(in.waiting[f.ID]) == 0 {
+		return // a response that nobody waits for
+	}
+	for _, tx := range list[max(0, len(list)-aheadMax):] {
+		if tx.Base().Changed(dir.Other()) {
+			in.look(p, f, dir.Other(), tx, true)
+		}
+	}
+}
+
+// look judges a request once it is complete, and follows the response to an attack. ahead says that the pipeline will still show this change.
+func (in *inspector) look(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction, ahead bool) {
 	var t *http.Transaction
 	switch tx := tx.(type) {
 	case *http.Transaction:
@@ -77,16 +98,28 @@ func (in *inspector) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direct
 		return
 	}
 	id := exchange{f.ID, t.TxID + 1}
-	if slot := &in.judged[(id.flow*31+id.tx)%uint64(len(in.judged))]; dir == flow.ToServer && *slot != id && in.find(id) == nil {
+	a, slot := in.find(id), &in.judged[(id.flow*31+id.tx)%uint64(len(in.judged))]
+	if a == nil && dir == flow.ToServer && *slot != id && (!ahead || in.count < waitingMax) {
 		*slot = id
 		if found := in.request(t); len(found) > 0 {
-			in.wait(&attack{
+			a = &attack{
 				exchange: id, findings: found, request: requestLine(view(t.Request.Method), view(t.Request.RawURI)), app: tx.Protocol(),
 				client: f.Client, server: f.Server, network: network{f.VLAN, f.VNI}, at: p.Time, packet: p.Number,
-			})
+			}
+			if !in.wait(a) {
+				a.answered(t, p.Time)
+				in.raise(a)
+				return
+			}
 		}
 	}
-	if a := in.find(id); a != nil && a.answered(t, p.Time) {
+	if a == nil {
+		return
+	}
+	if dir == flow.ToServer && !ahead {
+		a.shown, *slot = true, id
+	}
+	if a.reported || a.answered(t, p.Time) {
 		in.report(a)
 	}
 }
@@ -102,18 +135,19 @@ func (in *inspector) find(id exchange) *attack {
 	return nil
 }
 
-func (in *inspector) wait(a *attack) {
+// wait tells whether there is room for one more attack.
+func (in *inspector) wait(a *attack) bool {
 	a.verdicts = slices.Repeat([]verdict{{outcome: alert.OutcomeAttempt}}, len(a.findings))
 	if in.count >= waitingMax {
 		in.detector.hurried.Add(1)
-		in.raise(a)
-		return
+		return false
 	}
 	if len(in.queue) >= 2*waitingMax {
 		in.queue = slices.DeleteFunc(in.queue, func(a *attack) bool { return a.reported })
 	}
 	in.waiting[a.flow], in.queue = append(in.waiting[a.flow], a), append(in.queue, a)
 	in.count++
+	return true
 }
 
 // answered looks at what has come of the response, and tells whether there is nothing more to wait for.
@@ -146,7 +180,10 @@ func (a *attack) answered(t *http.Transaction, now time.Time) bool {
 }
 
 // Packet implements engine.Inspector. It reports attacks that have waited long enough, since a silent flow ends only minutes later.
-func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
+func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
+	if f != nil && (f.App == flow.AppHTTP || f.App == flow.AppHTTP2) {
+		in.lookAhead(p, f, dir)
+	}
 	for len(in.queue) > 0 {
 		a := in.queue[0]
 		if !a.reported {
@@ -164,7 +201,9 @@ func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
 // FlowEnd implements engine.Inspector.
 func (in *inspector) FlowEnd(f *flow.Flow) {
 	for in.count > 0 && len(in.waiting[f.ID]) > 0 {
-		in.report(in.waiting[f.ID][0])
+		a := in.waiting[f.ID][0]
+		a.shown = true
+		in.report(a)
 	}
 }
 
@@ -177,14 +216,20 @@ func (in *inspector) Retire() {
 	}
 }
 
+// report raises an attack's alerts, once. It is remembered until the pipeline has shown its request, so as not to be found again.
 func (in *inspector) report(a *attack) {
+	if !a.reported {
+		in.raise(a)
+	}
+	if !a.shown {
+		return
+	}
 	if rest := slices.DeleteFunc(in.waiting[a.flow], func(b *attack) bool { return a == b }); len(rest) > 0 {
 		in.waiting[a.flow] = rest
 	} else {
 		delete(in.waiting, a.flow)
 	}
 	in.count--
-	in.raise(a)
 }
 
 func (in *inspector) raise(a *attack) {

@@ -176,8 +176,11 @@ func (s *scanner) value(text string) {
 	if (marks&syntax.Percent != 0 || marks&syntax.Plus != 0 && s.part >= partHeader) && s.peel(layerURL, decode, text, (*scanner).value) {
 		return
 	}
+	if marks&syntax.Percent != 0 && s.part == partQuery && s.peel(layerURL, dropPercent, text, (*scanner).value) {
+		return
+	}
 	escapes := marks&syntax.Backslash != 0
-	entities := marks&syntax.Ampersand != 0 && !strings.Contains(text, "</") // beside tags they are what an editor has escaped
+	entities := marks&syntax.Ampersand != 0 && (s.part != partBody || !strings.Contains(text, "</")) // beside tags they are what an editor has escaped
 	if (escapes || entities) && !syntax.IsText(text) &&
 		(escapes && s.peel(layerEscapes, decodeEscapes, text, (*scanner).value) || entities && s.peel(layerEntities, decodeEntities, text, (*scanner).value)) {
 		return

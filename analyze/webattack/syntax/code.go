@@ -6,6 +6,7 @@ var (
 	formCall       = Form{"a call that runs code or commands, or reads files", "执行代码、命令或读写文件的函数调用"}
 	formServerCode = Form{"a block of server-side script", "服务端脚本代码块"}
 	formPrototype  = Form{"a property path to the prototype of all objects", "指向对象原型的属性路径（原型污染）"}
+	formOptions    = Form{"command-line options for PHP-CGI", "传给 PHP-CGI 的命令行选项"}
 	formInvoke     = Form{"a route to a class of the framework itself", "直接调用框架内部类的路由"}
 )
 
@@ -31,6 +32,9 @@ func (c *Checker) code() Hit {
 	}
 	if startsAny(s, "__proto__[", "__proto__.", "constructor[prototype]", "constructor.prototype.") && !named(c.Name, freeText) {
 		return Hit{Form: formPrototype}
+	}
+	if c.Place == Query && c.Name == "" && hasAny(s, "allow_url_include=", "auto_prepend_file=") {
+		return Hit{Form: formOptions}
 	}
 	if i := strings.Index(s, "{php}"); i >= 0 && strings.Contains(s[i:], "{/php}") {
 		return Hit{Form: formServerCode, At: i}
@@ -101,7 +105,7 @@ func runs(s string, open int) (begin int, sure bool) {
 	case literal, first != "" && oneOf(at(argument, len(first)), "(") && end == open, first == "request" && at(argument, 7) == '.':
 		// These are also words, and functions of query languages.
 		common := name == "include" || name == "execute" || name == "assert" || end != open && name == "system"
-		return begin, !common || hasAny(argument, "$_", "request", "://", "/etc/", "base64", "chr(")
+		return begin, !common || hasAny(argument, "$_", "request", "response.", "://", "/etc/", "base64", "chr(")
 	case name == "system" || name == "exec" || name == "passthru" || name == "shell_exec":
 		if programs[first]&alone != 0 && at(argument, len(first)) == ')' && end == open {
 			return begin, true

@@ -59,7 +59,7 @@ func (c *Checker) expression() Hit {
 				continue
 			}
 			body, _, closed := strings.Cut(window(s, i+len(d.open), 40), d.close)
-			if result, is := arithmetic(body); is && (closed || d.open == "#set") && (len(d.open) > 1 || i == 0 && strings.Contains(body, "*")) {
+			if result, is := arithmetic(body); is && (closed || d.open == "#set") && (len(d.open) > 1 || (i == 0 || s[i-1] == '+') && strings.Contains(body, "*")) {
 				return Hit{Form: formArithmetic, At: i, Expect: result}
 			}
 			if d.open == "{{" && closed && i == 0 && len(s) == len(body)+4 && (strings.TrimSpace(body) == "config" || strings.TrimSpace(body) == "self") {

@@ -47,7 +47,8 @@ func (c *Checker) jndi() Hit {
 		}
 		// Seen before the closing brace, which a log may have cut off.
 		if depth > 0 {
-			if lookup := window(view(out), open[depth-1].out, 16); strings.HasPrefix(lookup, "jndi:") && strings.Contains(lookup[5:], ":") {
+			if lookup := window(view(out), open[depth-1].out, 16); strings.HasPrefix(lookup, "jndi:") && strings.Contains(lookup[5:], ":") ||
+				startsAny(lookup, ":ldap:/", ":ldaps:/", ":rmi:/", ":dns:/") { // the name came from a lookup that only the server can resolve
 				return Hit{Form: formJNDI, At: open[0].at}
 			}
 		}

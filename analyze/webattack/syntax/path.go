@@ -3,7 +3,7 @@ package syntax
 import "strings"
 
 var (
-	formClimb   = Form{"a path that leaves its directory", "跳出所在目录的路径"}
+	formClimb   = Form{"steps up that leave the directory", "跳出所在目录的路径"}
 	formSystem  = Form{"the path of a system or configuration file", "系统文件或配置文件的路径"}
 	formWrapper = Form{"a URL scheme that reads or runs local content", "可读取或执行本地内容的伪协议"}
 	formRemote  = Form{"a remote file to be included", "远程文件包含"}
@@ -12,7 +12,7 @@ var (
 var (
 	// systemFiles are named by absolute paths in attacks only.
 	systemFiles = []string{
-		"etc/passwd", "etc/shadow", "etc/group", "etc/hosts", "etc/issue", "etc/sudoers", "etc/crontab", "etc/my.cnf", "etc/mysql/my.cnf", "etc/ssh/ssh",
+		"etc/passwd", "etc/shadow", "etc/group", "etc/hosts", "etc/hostname", "etc/issue", "etc/sudoers", "etc/crontab", "etc/my.cnf", "etc/mysql/my.cnf", "etc/ssh/ssh",
 		"proc/self/", "proc/1/", "proc/version", "proc/net/", "proc/cmdline", "windows/win.ini", "winnt/win.ini", "windows/system.ini", "boot.ini",
 		"system32/config/", "system32/drivers/etc/", "system32/inetsrv/", "windows/repair/", "web-inf/web.xml", "web-inf/classes/", ".ssh/id_",
 		".ssh/authorized_keys", ".bash_history", ".aws/credentials", ".kube/config", "secrets/kubernetes.io", ".htpasswd", ".git/config", ".git/head", ".git/index", ".svn/entries", ".svn/wc.db",
@@ -21,6 +21,7 @@ var (
 	privateFiles = []string{"web-inf", "meta-inf", "config", "conf/", ".env", ".git", ".properties", ".ini", ".yml", ".log", ".sql", ".bak", ".htaccess", "database", "etc/"}
 	pageTypes    = words("jpg jpeg png gif svg webp ico bmp css js map woff woff2 ttf html htm shtml mp4 mp3 pdf doc docx xls xlsx vue ts md")
 	wrappers     = []string{"php://", "expect://", "phar://", "zip://", "glob://", "compress.zlib://", "compress.bzip2://", "data://text/", "netdoc:/", "jar:file:", "jar:http", "gopher://", "dict://", "ssh2.", "rar://", "zlib://", "ogg://"}
+	pageNames    = words("page include inc template tpl module lang view")
 	includeNames = words("file page include inc path template tpl module lang dir root doc document folder load require conf abspath basepath")
 )
 
@@ -54,8 +55,10 @@ func (c *Checker) traversal() Hit {
 	if system > 0 && clean[system-1] != '/' {
 		system = -1
 	}
-	if first < 0 && c.Place == Path && strings.HasSuffix(s, "/.env") {
-		return Hit{Form: formSystem}
+	if first < 0 {
+		if h := c.misplaced(s); h.found() {
+			return h
+		}
 	}
 	if first < 0 {
 		absolute := slash(s[0]) || at(s, 1) == ':' || strings.HasPrefix(s, "file:") || s[0] == '~' || s[0] == '.' || strings.HasPrefix(s, "web-inf")
@@ -67,13 +70,31 @@ func (c *Checker) traversal() Hit {
 	page := pageTypes[clean[strings.LastIndexByte(clean, '.')+1:]] && c.Marks&Control == 0
 	h := Hit{Form: formClimb, At: lead + first}
 	switch {
-	case system >= 0, odd, above >= 4, above >= 2 && !page, above >= 3 && c.Place != Body:
+	case system >= 0, odd, !page && hasAny(s, "../../../", `..\..\..\`), above >= 4, above >= 2 && !page, above >= 3 && c.Place != Body:
 	case above >= 1 && !page && (c.Place == Path || indexAny(clean, privateFiles) >= 0):
 	case c.Place == Path && (c.Marks&Backslash != 0 || strings.Contains(clean, "web-inf")):
 	default:
 		return Hit{}
 	}
 	return h
+}
+
+// misplaced judges a path without a step up by where in the request it stands.
+func (c *Checker) misplaced(s string) Hit {
+	switch {
+	case c.Place == Path && strings.HasSuffix(s, "/.env"):
+		return Hit{Form: formSystem}
+	case c.Place == Path:
+		if i := strings.Index(s, "../"); i > 1 && letter(s[i-1]) && allOf(s[1:i], wordByte) { // nginx's alias without a closing slash
+			return Hit{Form: formClimb, At: i}
+		}
+	case !named(c.Name, pageNames):
+	case startsAny(s, "/etc/", "/proc/", "/var/log/", "/root/", `c:\windows\`, "c:/windows/"):
+		return Hit{Form: formSystem}
+	case strings.HasPrefix(s, `\\`) && scriptTypes[s[strings.LastIndexByte(s, '.')+1:]]:
+		return Hit{Form: formRemote}
+	}
+	return Hit{}
 }
 
 // walk follows a path. It returns what is left of it, how far above its start it gets, where its first step up stands (-1: none), and whether a step up is

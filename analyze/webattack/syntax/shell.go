@@ -98,6 +98,9 @@ func (c *Checker) command() Hit {
 		case b != '\n' || i > 64 || strings.Contains(s[:i], " "):
 			continue
 		}
+		if s[i] == ';' && spliced(window(s, i+1, 32)) && strings.Contains(window(s, max(0, i-32), min(i, 32)), "=") {
+			return Hit{Form: formChained, At: from}
+		}
 		k := readCall(window(s, i+1, 256))
 		if k.kind == 0 {
 			if k.name != "" && gap(k.rest) > 0 && hasAny(window(k.rest, 0, 32), " /etc/passwd", " /etc/shadow", "}/etc/") && s[i] != '\n' { // any program will do
@@ -112,6 +115,12 @@ func (c *Checker) command() Hit {
 		}
 	}
 	return doubtful
+}
+
+// spliced tells whether a command is put together from variables: a=who;b=ami;$a$b
+func spliced(s string) bool {
+	end := skip(s, 1, letter)
+	return at(s, 0) == '$' && end > 1 && at(s, end) == '$' && letter(at(s, end+1))
 }
 
 func endsEntity(s string, semicolon int) bool {
@@ -155,7 +164,7 @@ func (c *Checker) chained(k call, from int, separator string) Hit {
 			return Hit{}
 		}
 		ends = strings.HasPrefix(rest, closer)
-		if ends && (k.kind&alone != 0 || k.disguised) {
+		if ends && (k.kind&alone != 0 || k.disguised) || separator == "$(" && letter(at(k.name, 0)) && gap(k.rest) > 0 && oneOf(at(rest, 0), `'"`) {
 			return h
 		}
 	}
@@ -269,7 +278,7 @@ func (k *call) arguments(braces bool) bool {
 	if n == 0 || a == "" {
 		return false
 	}
-	if strings.Contains(k.rest[:n], "$") {
+	if strings.Contains(k.rest[:n], "$") || k.disguised && k.name[0] == '/' && letter(a[0]) && programs[a[:skip(a, 0, letter)]] != 0 {
 		k.disguised = true
 		return true
 	}

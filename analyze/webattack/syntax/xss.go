@@ -262,7 +262,7 @@ func (c *Checker) looseScript() Hit {
 	s := c.low
 	quote := strings.IndexAny(s, "'\"`")
 	for _, from := range [...]int{0, quote + 1, skip(s, 0, wordByte)} {
-		i := skip(s, from, func(c byte) bool { return blank(c) || oneOf(c, `'");}]-+*/|&,^%<>=?:(\{`) })
+		i := skip(s, from, func(c byte) bool { return blank(c) || oneOf(c, `'");}]-+*/|&,^%<>=?:(\{$`) })
 		if from > 0 && !strings.ContainsAny(s[from:i], ";-+*/|&,^%?") || i == len(s) {
 			continue
 		}
@@ -270,6 +270,9 @@ func (c *Checker) looseScript() Hit {
 		path := s[i:end]
 		name := path[strings.LastIndexByte(path, '.')+1:]
 		left := from > 0 && from == quote+1
+		if at(s, end) == ')' && at(s, i-1) == '(' { // (alert)(1)
+			end++
+		}
 		switch next := at(s, end); {
 		case next == '[' && left && (path == "top" || path == "window" || path == "self" || path == "this"):
 		case next == '=' && left && (name == "location" || path == "location.href" || name == "onerror"):

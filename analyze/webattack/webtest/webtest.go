@@ -107,7 +107,7 @@ func Response(status int, page string) string {
 // Send adds what one side says to a conversation, in segments.
 func Send(v *packettest.Conversation, dir flow.Direction, data string) {
 	for ; data != ""; data = data[min(len(data), 1400):] {
-		v.Send(dir, []byte(data[:min(len(data), 1400)])).Ack(1 - dir)
+		v.Send(dir, []byte(data[:min(len(data), 1400)]))
 	}
 }
 
