@@ -109,7 +109,7 @@ func (c *Checker) discussed(h Hit) bool {
 	}
 	switch h.Class {
 	case SQL, Command, Traversal, Expression, Code:
-		if rows >= listingRows && c.Place == Body && strings.Contains(lead, "\n") {
+		if rows >= listingRows && c.Place == Body && (strings.Contains(lead, "\n") || strings.HasPrefix(lead, "#!/")) {
 			return true
 		}
 	}

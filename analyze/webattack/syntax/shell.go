@@ -98,7 +98,7 @@ func (c *Checker) command() Hit {
 		case b != '\n' || i > 64 || strings.Contains(s[:i], " "):
 			continue
 		}
-		if s[i] == ';' && spliced(window(s, i+1, 32)) && strings.Contains(window(s, max(0, i-32), min(i, 32)), "=") {
+		if s[i] == ';' && c.Place != Cookie && spliced(window(s, i+1, 32)) && strings.Contains(window(s, max(0, i-32), min(i, 32)), "=") {
 			return Hit{Form: formChained, At: from}
 		}
 		k := readCall(window(s, i+1, 256))

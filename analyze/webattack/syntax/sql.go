@@ -69,7 +69,7 @@ func (c *Checker) sqlBare() Hit {
 	switch word {
 	case "select", "exec", "execute", "waitfor", "copy", "declare":
 		// Reporting tools send whole queries, so only those about the server itself or its passwords count.
-		if p.statement() && p.tail() && (p.signs&(signProbe|signCatalog|signInfo) != 0 || hasAny(c.low, "password", "passwd") && len(c.low) < 120) {
+		if c.low != "select version()" && p.statement() && p.tail() && (p.signs&(signProbe|signCatalog|signInfo) != 0 || hasAny(c.low, "password", "passwd") && len(c.low) < 120) {
 			return Hit{Form: formStatement, Delay: p.delay, Doubtful: named(c.Name, freeText)}
 		}
 		return Hit{}
@@ -93,6 +93,7 @@ func (c *Checker) sqlBare() Hit {
 		h.Form = formSubquery
 	case s&signInfo != 0 && (number && !lone || s&(signCall|signLogic) != 0 && s&signCompare != 0 || s&signCall != 0 && strings.Contains(c.low, "@@")):
 		h.Form = formCondition
+	case strings.HasPrefix(c.low, "1=1 and"): // how map servers' clients begin a filter
 	case number && s&signLogic != 0 && (s&(signCompare|signCall) != 0 || p.comment > 0 && tidy(c.low[p.comment:]) || hasAny(c.low, " true", " false")):
 		h.Form = formCondition
 	case number && s&signOrder != 0:
@@ -129,7 +130,8 @@ func (c *Checker) sqlQuoted(quote int) Hit {
 	case s&signCompare != 0 && p.constant && (cut || p.unclosed && len(rest) <= 4) && !hasAny(lead, " ", "="):
 		h.Form = formCondition
 	case cut && (!hasAny(lead, " ", "=", "(", ":", "{", "[") || s&signClosed != 0 && s&signList != 0):
-		h.Form = formCutOff
+		// People choose such passwords, and an attacker cuts off the statement before the password.
+		h.Form, h.Doubtful = formCutOff, hasAny(c.Name, "pass", "Pass", "pwd", "Pwd")
 	case allOf(lead, digit) && strings.Trim(rest, `'")\`) == "":
 		h.Form, h.Doubtful = formLoneQuote, true
 	}

@@ -173,8 +173,8 @@ func (c *Checker) attribute(name, value string, need interest) Form {
 	if hasAny(value, "&#", "&colon;", "&tab;", "&newline;", "&lpar;", "&lt;") {
 		value = strings.ToLower(html.UnescapeString(strings.NewReplacer("&tab;", "", "&newline;", "").Replace(value)))
 	}
-	if need == anyScript && c.Place == Body && !selfFiring[name] {
-		need = hostileScript // editors write onclick="window.print()" and href="javascript:history.back()"
+	if need == anyScript && c.Place == Body && (!selfFiring[name] || strings.HasPrefix(value, "this.") || strings.Contains(value, "(this")) {
+		need = hostileScript // editors write onclick="window.print()" and onload="resize(this)"
 	}
 	switch {
 	case handler:
