@@ -143,9 +143,9 @@ func freshRules(f *facts) finding {
 	c := about("fresh-rules", "规则每月更新", "Rules renewed monthly").
 		holds(f.now.Sub(last.Created) <= 31*day, "上次 %s，规则集 %s v%d", "last at %s: rule set %s v%d", minute(last.Created), last.Name, last.Version)
 	if last.Name == "" {
-		c = c.lacks("还没有规则集", "there is no rule set yet")
+		c = c.lacks("还没有下发过规则集；内置检测只随程序升级而更新", "no rule set has been issued; built-in detection changes only with the program")
 	}
-	return c.otherwise("用 fengsui policy issue ruleset 下发最新的规则", "issue the newest rules: fengsui policy issue ruleset")
+	return c.otherwise("启用更新源（fengsui updates enable），或导入离线更新包（fengsui updates import）", "turn a source on (fengsui updates enable), or import an offline package (fengsui updates import)")
 }
 
 // onSite is what lies outside the program; the words say what to show.
