@@ -11,6 +11,7 @@ import (
 	"fengsui/capture/flow"
 	"fengsui/capture/packet"
 	"fengsui/capture/proto"
+	"fengsui/capture/proto/http"
 )
 
 // take records a match and does at once what the rule does to flows and hosts, so that rules judged later see it.
@@ -166,4 +167,17 @@ func protoName(p *packet.Packet) string {
 		return ""
 	}
 	return strconv.Itoa(int(p.Proto))
+}
+
+// fillRoles adds what rule and flow say about the ends of an alert and its outcome.
+func (w *Worker) fillRoles(a *alert.Alert, m *match) {
+	a.Target, a.Home, a.Outcome = alert.ParseSide(m.sig.Target), m.sig.Home, alert.ParseOutcome(a.Metadata[alert.LabelOutcome]...)
+	if w.f != nil {
+		if a.Client = alert.SideSource; w.dir == flow.ToClient {
+			a.Client = alert.SideDestination
+		}
+	}
+	if tx, ok := m.tx.(*http.Transaction); ok && tx.Response.Status >= 200 {
+		a.Status = tx.Response.Status
+	}
 }

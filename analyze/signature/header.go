@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"fengsui/analyze/alert"
 	"fengsui/analyze/signature/address"
 	"fengsui/analyze/signature/rule"
 	"fengsui/capture/flow"
@@ -161,4 +162,31 @@ func parseUint(text string, limit uint64) (uint64, error) {
 		return 0, atOffset(0, "%q is not a number up to %d", text, limit)
 	}
 	return n, nil
+}
+
+// homeSide reads from the names of a header's variables which end its author takes for the defender's. That still holds where both ends of a packet are
+// private addresses and EXTERNAL_NET is any.
+func homeSide(src, dst string) alert.Side {
+	switch from, to := homeliness(src), homeliness(dst); {
+	case from > to:
+		return alert.SideSource
+	case from < to:
+		return alert.SideDestination
+	}
+	return alert.SideUnknown
+}
+
+// homeliness is 1 for the home network and its servers, -1 for the outside, and 0 for any other list.
+func homeliness(list string) int {
+	for item := range strings.FieldsFuncSeq(list, func(r rune) bool { return r == '[' || r == ']' || r == ',' || r == ' ' }) {
+		switch {
+		case item == "!": // of a whole list
+			return 0
+		case item == "$EXTERNAL_NET", item == "!$HOME_NET":
+			return -1
+		case item == "$HOME_NET", item[0] == '$' && strings.HasSuffix(item, "_SERVERS") && item != "$AIM_SERVERS":
+			return 1
+		}
+	}
+	return 0
 }
