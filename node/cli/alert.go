@@ -189,7 +189,7 @@ func alertTailCommand() command {
 					return printJSON(e.Stdout, a)
 				}
 				row := alertRow(a)
-				_, err := fmt.Fprintf(e.Stdout, "%s  %s  %d  %s → %s  %s\n", row[0], row[1], a.Severity, row[3], row[4], text.Clean(fmt.Sprint(row[6])))
+				_, err := fmt.Fprintf(e.Stdout, "%s  %s  %d  %s → %s  %s\n", row[0], row[1], a.Severity, row[3], row[4], text.Clean(fmt.Sprint(row[len(row)-1])))
 				return err
 			})
 		},
