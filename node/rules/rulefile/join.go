@@ -126,6 +126,9 @@ func decode(content []byte) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	if !bytes.Contains(f.Text, []byte("\n")) { // lines that end in CR alone would be one, and behind a comment all lost
+		return strings.ReplaceAll(string(f.Text), "\r", "\n"), nil
+	}
 	return string(f.Text), nil
 }
 

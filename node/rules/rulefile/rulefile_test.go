@@ -80,6 +80,7 @@ func TestPlainFiles(t *testing.T) {
 		{policy.KindRuleset, []Input{file("my a.rules", []byte(ruleA)), file("b.txt", []byte(ruleB))}, "# my_a.rules\n" + ruleA + "\n# b.txt.rules\n" + ruleB},
 		{policy.KindRuleset, []Input{file("a", []byte("# "+gbk+"\n(msg:\""+gbk+"\"; sid:1;)\n(content:\""+gbk+"\";)"))}, "# 中\n(msg:\"中\"; sid:1;)\n(content:\"" + gbk + "\";)"},
 		{policy.KindSigma, []Input{file("s.zip", zipped(t, "w/a.yml", "title: a", "version.txt", "1"))}, "#sigma-file w/a.yml\ntitle: a\n"},
+		{policy.KindOverrides, []Input{file("disable.conf", []byte("# old Mac\r1\r2\r"))}, "disable 1\ndisable 2\n"},
 		{policy.KindPacks, []Input{file("a", []byte("pack: a")), file("b", []byte("pack: b"))}, "pack: a\n---\npack: b"},
 		{policy.KindOverrides, []Input{file("enable.conf", []byte("2")), file("disable.conf", []byte("* # "+gbk))}, "disable * # 中\nenable 2\n"},
 	} {
