@@ -51,7 +51,7 @@ func (f *facts) mlps() []api.Clause {
 		f.clause("8.1.4.2 a", "给用户分配账户和权限", "Users have accounts and rights", accounts),
 		f.clause("8.1.4.2 b", "没有默认账户和默认口令", "No default account or password", accounts),
 		f.clause("8.1.4.2 c", "停用多余、过期的账户", "Unused accounts are stopped", unused),
-		f.clause("8.1.4.2 d", "最小权限，管理权限分离", "Least rights; duties are separated", system, security, auditor, separation, rights),
+		f.clause("8.1.4.2 d", "最小权限，管理权限分离", "Least rights; duties are separated", separation, system, security, auditor, rights),
 		f.clause("8.1.4.2 e", "由授权主体配置访问控制", "Who is authorised sets access rules", security),
 		f.clause("8.1.4.2 f", "访问控制细到用户和文件", "Access is controlled by user and file", accounts, files),
 		f.clause("8.1.4.2 g", "重要主体和客体有安全标记", "Subjects and objects carry labels", labels),

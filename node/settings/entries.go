@@ -3,6 +3,7 @@ package settings
 import (
 	"context"
 	"maps"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -69,6 +70,11 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectChange) (api.Collec
 		}
 		if err := readable(was.file, in, !c.Operator); err != nil {
 			return "", api.Problemf(api.CodeRefused, "", "input %s: %v", in.Name, err)
+		}
+		for key, path := range in.Files() { // a stored file stays relative, so that the data directory can be moved
+			if filepath.Dir(path) == filepath.Join(m.dir, filesDir) {
+				values[key] = filepath.Join(filesDir, filepath.Base(path))
+			}
 		}
 		for key, text := range c.Files {
 			if _, ok := in.Files()[key]; !ok {
