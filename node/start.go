@@ -216,6 +216,8 @@ func explain(cfg *config.Config, err error) error {
 	switch {
 	case err == nil:
 		return nil
+	case errors.As(err, &addr) && addr.Op == "listen" && addr.Net == "tcp": // the console or the metrics page, which name their own address
+		return err
 	case errors.Is(err, syscall.EADDRINUSE):
 		return fmt.Errorf("the UDP port of %s is in use: another node or program holds it (%w)", cfg.Listen, err)
 	case errors.Is(err, syscall.EADDRNOTAVAIL):
