@@ -184,6 +184,9 @@ func (s *setup) bringUp(ctx context.Context, client *api.Client) (*started, erro
 		s.result.Started = "before"
 		return nil, s.checkRunning(st)
 	}
+	if err := s.checkOwner(); err != nil {
+		return nil, err
+	}
 	if fresh {
 		_ = os.Remove(filepath.Join(s.data, joiningName)) // of a run that ended before it wrote anything
 		if err := s.interview(ctx); err != nil {
@@ -203,7 +206,7 @@ func (s *setup) bringUp(ctx context.Context, client *api.Client) (*started, erro
 
 // checkRunning refuses flags that the node which runs here does not agree with.
 func (s *setup) checkRunning(st api.Status) error {
-	if site := s.known["site"]; site != "" && (site != st.Site || st.Parent == nil && len(st.Cluster.Nodes) < 2) {
+	if site := s.known["site"]; site != "" && (site != st.Site || cmp.Or(s.values["node"], s.known["node"], st.Node) != st.Node || st.Parent == nil && len(st.Cluster.Nodes) < 2) {
 		return fmt.Errorf("%s holds %s/%s, which was not made by this invitation: choose another directory with --data", s.data, st.Site, st.Node)
 	}
 	if s.foreground {
@@ -390,7 +393,7 @@ func (s *setup) accounts(ctx context.Context, client *api.Client, st api.Status)
 	if err != nil {
 		return err
 	}
-	if len(users) == 0 && len(st.Cluster.Nodes) == 1 { // a further node finds the accounts of its site
+	if len(users) == 0 && st.Cluster.IsLeader && len(st.Cluster.Nodes) == 1 { // a further node may not have heard of its site's accounts yet
 		for _, u := range wanted {
 			made, err := client.AddUser(ctx, u)
 			if err != nil {

@@ -156,6 +156,15 @@ func unitFor(root, data string) string {
 	return unit
 }
 
+// checkOwner keeps root from running the node of another user: that user could not open the files afterwards.
+func (s *setup) checkOwner() error {
+	var st syscall.Stat_t
+	if syscall.Stat(filepath.Join(s.data, config.FileName), &st) != nil || int(st.Uid) == os.Geteuid() || !s.foreground && unitFor("/", s.data) != "" {
+		return nil
+	}
+	return fmt.Errorf("the node in %s belongs to the user with id %d: run this as that user", s.data, st.Uid)
+}
+
 // started is a node that this command has started.
 type started struct {
 	ended chan struct{}
