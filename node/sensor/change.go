@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// running is what sources are started with while Run runs.
-type running struct {
+// runState is what sources are started with while Run runs.
+type runState struct {
 	ctx context.Context
 	all *sync.WaitGroup
 }
@@ -44,7 +44,7 @@ func (s *Sensor) named(name string) *watched {
 }
 
 // setRunning starts all sources, or with nil lets none start any more.
-func (s *Sensor) setRunning(r *running) {
+func (s *Sensor) setRunning(r *runState) {
 	s.sourcesMu.Lock()
 	defer s.sourcesMu.Unlock()
 	s.running = r

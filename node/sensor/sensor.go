@@ -89,7 +89,7 @@ type Sensor struct {
 
 	sourcesMu sync.Mutex
 	sources   []*watched // replaced, never changed
-	running   *running   // nil while no source may start
+	running   *runState  // nil while no source may start
 
 	sample recent.Sample
 	begun  chan struct{} // closed by Run
@@ -143,7 +143,7 @@ func (s *Sensor) Run(ctx context.Context) error {
 			}
 		})
 	}
-	s.setRunning(&running{ctx, &sources})
+	s.setRunning(&runState{ctx, &sources})
 	if s.cfg.Governor != nil {
 		sources.Go(func() {
 			if err := s.cfg.Governor.Run(ctx); err != nil {
