@@ -77,6 +77,7 @@ func TestNothingTurnsTextIntoCode(t *testing.T) {
 		"internal/testenv",
 		"node/agent/agenttest",
 		"node/agent/software",
+		"node/cli", // setup starts this program, or systemctl
 		"node/confine",
 		"node/decoy/cell",
 		"node/linkage/drive",
