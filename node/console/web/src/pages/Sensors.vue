@@ -12,8 +12,10 @@ import Split from '../parts/Split.vue'
 import Topic from '../parts/Topic.vue'
 import Trouble from '../parts/Trouble.vue'
 import { may } from '../session'
+import { tree } from '../tree'
 import { word } from '../words/node'
 import { clock, count } from '../words/say'
+import BlindSpots from './sensors/BlindSpots.vue'
 import CaptureUpload from './sensors/CaptureUpload.vue'
 import CollectSettings from './sensors/CollectSettings.vue'
 import FeedPanel from './sensors/FeedPanel.vue'
@@ -55,6 +57,7 @@ const rows = computed(() =>
 )
 const narrowed = computed(() => view.value === 'zones' && feeds.value.find((f) => cellOf(f) === cell.value))
 const listed = computed(() => feeds.value.filter((f) => !narrowed.value || cellOf(f) === cell.value))
+const faults = computed(() => (tree.status?.blind_spots ?? []).filter((s) => s.source))
 const chosen = computed(() => feeds.value.find((f) => f.id === id.value))
 const walk = (by: number) => (id.value = listed.value[listed.value.indexOf(chosen.value!) + by]?.id ?? id.value)
 useKeys([
@@ -74,6 +77,7 @@ useKeys([
       <Choice v-model="view" :label="t('sensors.title')" :options="views.map((value) => ({ value, label: t(`sensors.view.${value}`) }))" />
     </header>
     <Trouble :text="wrong" />
+    <Topic v-if="faults.length" :title="t('blind.title')"><BlindSpots :spots="faults" /></Topic>
     <Empty v-if="empty && view !== 'test'" :title="t('sensors.none')" :help="t(may('system') ? 'sensors.none_add' : 'sensors.none_help')">
       <RouterLink v-if="may('system')" to="/setup">{{ t('setup.title') }}</RouterLink>
     </Empty>
@@ -139,7 +143,9 @@ useKeys([
         </table>
       </Topic>
     </template>
-    <template v-if="chosen && data && ['zones', 'list'].includes(view)" #side><FeedPanel :feed="chosen" :seconds="data.step_ns / 1e9" @close="id = ''" /></template>
+    <template v-if="chosen && data && ['zones', 'list'].includes(view)" #side>
+      <FeedPanel :feed="chosen" :seconds="data.step_ns / 1e9" @close="id = ''" />
+    </template>
   </Split>
 </template>
 

@@ -2,6 +2,7 @@ import type { Words } from '..'
 
 export default {
   blind: {
+    title: ['采集健康', 'Sensor health'],
     state: { blind: ['盲区', 'blind'], warning: ['注意', 'warning'], note: ['说明', 'note'] },
     opening: ['检测有盲区，{n} 件事需要人处理', 'Attacks would be missed: 1 thing needs a person | Attacks would be missed: {n} things need a person'],
     no_alerts: ['这不等于没有攻击：{why}。', 'That does not mean that there were no attacks. {why}.'],
