@@ -124,13 +124,13 @@ func (l *lines) await(what *regexp.Regexp) bool {
 	}
 }
 
-type running struct {
+type detectProcess struct {
 	t        *testing.T
 	cmd      *exec.Cmd
 	out, log *lines
 }
 
-func runDetect(t *testing.T, args ...string) *running {
+func runDetect(t *testing.T, args ...string) *detectProcess {
 	t.Helper()
 	cmd := exec.Command("/proc/self/exe", "-test.run", "^TestDetectProcess$")
 	cmd.Env = append(os.Environ(), insideEnv+"=", detectEnv+"="+strings.Join(args, "\n"))
@@ -146,12 +146,12 @@ func runDetect(t *testing.T, args ...string) *running {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	r := &running{t, cmd, gather(stdout), gather(stderr)}
+	r := &detectProcess{t, cmd, gather(stdout), gather(stderr)}
 	t.Cleanup(func() { _ = cmd.Process.Kill() })
 	return r
 }
 
-func (r *running) signal(s os.Signal) {
+func (r *detectProcess) signal(s os.Signal) {
 	r.t.Helper()
 	if err := r.cmd.Process.Signal(s); err != nil {
 		r.t.Error(err)
@@ -159,7 +159,7 @@ func (r *running) signal(s os.Signal) {
 }
 
 // end interrupts the command and waits.
-func (r *running) end() {
+func (r *detectProcess) end() {
 	r.t.Helper()
 	r.signal(os.Interrupt)
 	ended := regexp.MustCompile(`(?m)^(PASS|FAIL)`)
@@ -195,7 +195,7 @@ func wireFile(t *testing.T, dir, name string, n int, port uint16, payload string
 }
 
 // ready sends a knock until the command has seen it: then every ring is open.
-func (r *running) ready(knock string) {
+func (r *detectProcess) ready(knock string) {
 	r.t.Helper()
 	seen := regexp.MustCompile(`knock`)
 	tick := time.NewTicker(200 * time.Millisecond)
