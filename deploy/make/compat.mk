@@ -16,7 +16,7 @@ $(COMPAT_DIR)/%/fengsui:
 
 compat: $(COMPAT_PROGRAMS) ## build the earlier releases from git, upgrade their trees and run mixed ones
 	CGO_ENABLED=0 go build -trimpath -buildvcs=false -ldflags='-s -w' -o $(COMPAT_DIR)/fengsui .
-	$(COMPAT_ENV) go test -count=1 -timeout 30m -v -skip TestWriteFixtures ./deploy/compat
+	$(COMPAT_ENV) $(AS_SHIPPED) -count=1 -timeout 30m -v -skip TestWriteFixtures ./deploy/compat
 
 compat-fixtures: $(COMPAT_PROGRAMS) ## have the earlier releases write the test fixtures again
-	$(COMPAT_ENV) COMPAT_FIXTURES=$(CURDIR)/node/migrate/migratetest go test -count=1 -timeout 30m -v -run TestWriteFixtures ./deploy/compat
+	$(COMPAT_ENV) COMPAT_FIXTURES=$(CURDIR)/node/migrate/migratetest $(AS_SHIPPED) -count=1 -timeout 30m -v -run TestWriteFixtures ./deploy/compat
