@@ -1,6 +1,7 @@
 package webattack
 
 import (
+	"math/rand/v2"
 	"strings"
 	"testing"
 
@@ -119,5 +120,18 @@ func TestEveryPieceOfAnAttackIsSurvived(t *testing.T) {
 			everywhere(t, s, c.Value[:i])
 			everywhere(t, s, c.Value[i:]+other[:i%len(other)])
 		}
+	}
+}
+
+func TestShuffledPiecesAreSurvived(t *testing.T) {
+	s, all, dice := newScanner(New(nil)), cases(t), rand.New(rand.NewPCG(20, 1))
+	for range 10_000 {
+		var b strings.Builder
+		for range 1 + dice.IntN(5) {
+			value := all[dice.IntN(len(all))].Value
+			from := dice.IntN(len(value)) * dice.IntN(2)
+			b.WriteString(value[from:min(len(value), from+1+dice.IntN(14))])
+		}
+		everywhere(t, s, strings.ReplaceAll(b.String(), "⏎", "\n"))
 	}
 }

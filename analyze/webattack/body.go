@@ -80,7 +80,7 @@ func (s *scanner) json(text string) bool {
 		case c == '"' || c == '\'':
 			end := stringEnd(text, i)
 			raw, next := text[i+1:end], trimStart(text[min(end+1, len(text)):])
-			if next != "" && strings.IndexByte(":,]}/", next[0]) < 0 {
+			if next != "" && strings.IndexByte(":,]}/{", next[0]) < 0 {
 				return false
 			}
 			mark := len(s.arena)
@@ -237,7 +237,10 @@ func disposition(line, name, file string) (string, string) {
 			end, rest = rest[:1], rest[1:]
 		}
 		var value string
-		value, line, _ = strings.Cut(strings.TrimSuffix(rest, "\r"), end)
+		rest = strings.TrimSuffix(rest, "\r")
+		if value, line, _ = strings.Cut(rest, end); end != ";" && line != "" && line[0] != ';' && line[0] != ' ' { // a quote inside the name
+			value, line = strings.TrimSuffix(rest, end), ""
+		}
 		switch key = strings.TrimSpace(key[strings.LastIndexAny(key, ";:")+1:]); {
 		case strings.EqualFold(key, "name"):
 			name = value
@@ -253,6 +256,9 @@ func (s *scanner) file(name, content string) {
 		return
 	}
 	s.part, s.name = partFile, name
+	if i := max(strings.Index(name, "../"), strings.Index(name, `..\`)); i == 0 || i > 0 && (name[i-1] == '/' || name[i-1] == '\\') {
+		s.note(syntax.Hit{Class: syntax.Traversal, Form: formStoredElsewhere}, name)
+	}
 	s.value(name)
 	s.put(name, content)
 	if strings.Contains(name, "%") {

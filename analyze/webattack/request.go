@@ -11,10 +11,11 @@ import (
 )
 
 var (
-	formEncodedDots = syntax.Form{EN: "a step up that is encoded to get past a filter", ZH: "经编码以绕过过滤的上级目录"}
-	formTwoLengths  = syntax.Form{EN: "two different Content-Length values", ZH: "两个不同的 Content-Length"}
-	formBothLengths = syntax.Form{EN: "both Content-Length and Transfer-Encoding", ZH: "同时带有 Content-Length 和 Transfer-Encoding"}
-	formOddCoding   = syntax.Form{EN: "a disguised Transfer-Encoding", ZH: "变形的 Transfer-Encoding"}
+	formEncodedDots     = syntax.Form{EN: "a step up that is encoded to get past a filter", ZH: "经编码以绕过过滤的上级目录"}
+	formStoredElsewhere = syntax.Form{EN: "a name that leads out of the upload directory", ZH: "指向上传目录之外的文件名"}
+	formTwoLengths      = syntax.Form{EN: "two different Content-Length values", ZH: "两个不同的 Content-Length"}
+	formBothLengths     = syntax.Form{EN: "both Content-Length and Transfer-Encoding", ZH: "同时带有 Content-Length 和 Transfer-Encoding"}
+	formOddCoding       = syntax.Form{EN: "a disguised Transfer-Encoding", ZH: "变形的 Transfer-Encoding"}
 )
 
 // request judges all of a request in traffic.

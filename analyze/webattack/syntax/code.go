@@ -102,7 +102,7 @@ func runs(s string, open int) (begin int, sure bool) {
 			}
 		}
 	case !runners[name] || before == '>' && at(s, begin-2) == '-' || before == ':' && at(s, begin-2) == ':':
-	case literal, first != "" && oneOf(at(argument, len(first)), "(") && end == open, first == "request" && at(argument, 7) == '.':
+	case literal, first != "" && oneOf(at(argument, len(first)), "(") && end == open, startsAny(argument, "request.", "system.text.", "system.convert."):
 		// These are also words, and functions of query languages.
 		common := name == "include" || name == "execute" || name == "assert" || end != open && name == "system"
 		return begin, !common || hasAny(argument, "$_", "request", "response.", "://", "/etc/", "base64", "chr(")
@@ -116,10 +116,15 @@ func runs(s string, open int) (begin int, sure bool) {
 
 // indirect tells where a call of a computed name begins, or -1: ('sys'.'tem')('id'), $_GET['f']($x).
 func indirect(s string, open int) int {
+	near := max(0, open-32)
+	if startsAny(s[open+1:], "$_post[", "$_get[", "$_request[", "$_cookie[") {
+		if i := strings.LastIndexByte(s[near:open], '$'); i >= 0 && allOf(s[near+i+1:open], wordByte) {
+			return near + i
+		}
+	}
 	if !oneOf(s[open-1], `)]"'`) {
 		return -1
 	}
-	near := max(0, open-32)
 	if i := strings.LastIndex(s[near:open], "$_"); i >= 0 && s[open-1] == ']' && startsAny(s[near+i+2:], "get[", "post[", "request[", "cookie[") {
 		return near + i
 	}

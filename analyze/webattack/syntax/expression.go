@@ -23,7 +23,7 @@ var (
 		"getclass(", ".class.", "forname(", "classloader", "getruntime", "processbuilder", "scriptengine", "java.lang.", "java.io.", "java.util.scanner", "t(java",
 		"?new(", "freemarker.template", "?api", "constructor.constructor", "constructor(", "mainmodule", "child_process", "process.env", "_self.env",
 		"filter('system", `filter("system`, "map('system", `map("system`, "system(", "popen(", "exec(", "passthru(", "eval(", "phpinfo(", "md5(", "${sleep(", "${@", "file.open(", "file.read(",
-		"#context", "#application", "#request", "#attr", "#parameters", "applicationscope", "pagecontext.get", "getparameter(", "$smarty.", "system.diagnostics",
+		"#context", "#application", "#request", "#attr", "#parameters", "applicationscope", "pagecontext.get", "getsession(", "setattribute(", "getparameter(", "$smarty.", "system.diagnostics",
 		"script:javascript:", "script:js:", "dns:address|", "url:utf-8:", "file:utf-8:", "%x(", "settings.secret_key", "getenv(", "get_flashed_messages.",
 	}
 	// javaCalls need no delimiters: many flaws evaluate a whole parameter.

@@ -18,7 +18,7 @@ var (
 		".ssh/authorized_keys", ".bash_history", ".aws/credentials", ".kube/config", "secrets/kubernetes.io", ".htpasswd", ".git/config", ".git/head", ".git/index", ".svn/entries", ".svn/wc.db",
 	}
 	// privateFiles count one directory up.
-	privateFiles = []string{"web-inf", "meta-inf", "config", "conf/", ".env", ".git", ".properties", ".ini", ".yml", ".log", ".sql", ".bak", ".htaccess", "database", "etc/"}
+	privateFiles = []string{"web-inf", "meta-inf", "config", "conf/", ".conf", ".env", ".git", ".properties", ".ini", ".yml", ".log", ".sql", ".bak", ".htaccess", "database", "etc/"}
 	pageTypes    = words("jpg jpeg png gif svg webp ico bmp css js map woff woff2 ttf html htm shtml mp4 mp3 pdf doc docx xls xlsx vue ts md")
 	wrappers     = []string{"php://", "expect://", "phar://", "zip://", "glob://", "compress.zlib://", "compress.bzip2://", "data://text/", "netdoc:/", "jar:file:", "jar:http", "gopher://", "dict://", "ssh2.", "rar://", "zlib://", "ogg://"}
 	pageNames    = words("page include inc template tpl module lang view")
@@ -72,7 +72,7 @@ func (c *Checker) traversal() Hit {
 	switch {
 	case system >= 0, odd, !page && hasAny(s, "../../../", `..\..\..\`), above >= 4, above >= 2 && !page, above >= 3 && c.Place != Body:
 	case above >= 1 && !page && (c.Place == Path || indexAny(clean, privateFiles) >= 0):
-	case c.Place == Path && (c.Marks&Backslash != 0 || strings.Contains(clean, "web-inf")):
+	case c.Place == Path && (c.Marks&Backslash != 0 || !page && indexAny(clean, privateFiles) >= 0):
 	default:
 		return Hit{}
 	}

@@ -73,8 +73,9 @@ func (c *Checker) command() Hit {
 	if i := strings.Index(s, "<!--#exec"); i >= 0 && strings.Contains(window(s, i, 24), "=") {
 		return Hit{Form: formWholeCommand, At: i}
 	}
-	if startsAny(s, "$shell -c", "${shell} -c", "$0 -c") {
-		return Hit{Form: formWholeCommand}
+	// The last are options that make git, ssh and tar run a command.
+	if startsAny(s, "$shell -c", "${shell} -c", "$0 -c", "--upload-pack=", "-oproxycommand=", "--checkpoint-action=exec", "--open-files-in-pager=", "ext::sh ") {
+		return Hit{Form: formWholeCommand, Doubtful: named(c.Name, freeText)}
 	}
 	if c.Place != Path {
 		if k := readCall(s); k.kind != 0 {
@@ -103,7 +104,7 @@ func (c *Checker) command() Hit {
 		}
 		k := readCall(window(s, i+1, 256))
 		if k.kind == 0 {
-			if k.name != "" && gap(k.rest) > 0 && hasAny(window(k.rest, 0, 32), " /etc/passwd", " /etc/shadow", "}/etc/") && s[i] != '\n' { // any program will do
+			if k.name != "" && gap(k.rest) > 0 && hasAny(window(k.rest, 0, 32), " /etc/passwd", " /etc/shadow", "}/etc/", " /bin/sh", " /bin/bash") { // any program will do
 				return Hit{Form: formChained, At: from}
 			}
 			continue
@@ -287,13 +288,16 @@ func (k *call) arguments(braces bool) bool {
 	end := skip(a, 0, func(c byte) bool { return !blank(c) && !oneOf(c, ";|&`)'\"}#>") })
 	word, after := a[:end], strings.TrimLeft(a[end:], " ")
 	last := after == "" || !letter(after[0]) && after[0] < 0x80
+	if k.kind&onHosts != 0 {
+		word, _, _ = strings.Cut(word, "/")
+	}
 	dot := strings.LastIndexByte(word, '.')
 	dotted := dot >= 0 && len(word)-dot > 2 && len(word)-dot < 9 && allOf(word[dot+1:], letter)
 	switch {
 	case at(a, 0) == '-':
 		return letter(at(a, 1)) || digit(at(a, 1)) && k.kind&onFiles != 0 || at(a, 1) == '-' && letter(at(a, 2))
 	case at(a, 0) == '/':
-		return len(word) > 1 || after == ""
+		return end > 1 || after == ""
 	case startsAny(a, "./", "../", "~/", "$(", "`", `c:\`, "c:/", `\\`, `..\`, "%temp%", "%windir%", "%systemroot%", "http://", "https://", "ftp://"):
 		return k.kind != onWords || a[0] != 'h'
 	case programs[word]&telling != 0 && last, k.name == "iex" && at(a, 0) == '(':

@@ -73,7 +73,7 @@ func (c *Checker) sqlBare() Hit {
 			return Hit{Form: formStatement, Delay: p.delay, Doubtful: named(c.Name, freeText)}
 		}
 		return Hit{}
-	case "and", "or", "union", "order", "having", ")", ";", ",", "||", "&&", "procedure":
+	case "and", "or", "union", "order", "having", ")", ";", ",", "||", "&&", "procedure", "asc", "desc":
 		p.signs |= signLiteral
 	default:
 		if !p.operand() {

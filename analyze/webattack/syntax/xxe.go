@@ -6,11 +6,19 @@ var (
 	formEntity    = Form{"an external entity", "外部实体"}
 	formDTD       = Form{"a document type that is loaded from elsewhere", "从外部加载的 DTD"}
 	formInclude   = Form{"an XInclude of a file or URL", "引用文件或 URL 的 XInclude"}
+	formUTF7      = Form{"markup that is hidden in UTF-7", "用 UTF-7 隐藏的 XML 标记"}
+	formXSLT      = Form{"a stylesheet that reads files or calls code", "读取文件或调用代码的 XSLT 样式表"}
 	formExpansion = Form{"entities that expand one another many times", "多层嵌套膨胀的实体"}
 )
 
 func (c *Checker) xxe() Hit {
 	s, nested := c.low, 0
+	if strings.HasPrefix(s, "<?xml") && strings.Contains(window(s, 0, 64), "utf-7") && strings.Contains(s, "+a") {
+		return Hit{Form: formUTF7}
+	}
+	if i := strings.Index(s, "<xsl:"); i >= 0 && hasAny(s[i:], "document('/", "document('file:", "unparsed-text('/", "php:function(", "java.lang.runtime") {
+		return Hit{Form: formXSLT, At: i}
+	}
 	for i := 0; i < len(s); i++ {
 		n := strings.IndexByte(s[i:], '<')
 		if n < 0 {
