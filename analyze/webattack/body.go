@@ -80,7 +80,11 @@ func (s *scanner) json(text string) bool {
 		case c == '"' || c == '\'':
 			end := stringEnd(text, i)
 			raw, next := text[i+1:end], trimStart(text[min(end+1, len(text)):])
-			if next != "" && strings.IndexByte(":,]}/{", next[0]) < 0 {
+			if comment, is := strings.CutPrefix(next, "/*"); is {
+				_, after, _ := strings.Cut(comment[:min(len(comment), 256)], "*/")
+				next = trimStart(after)
+			}
+			if next != "" && strings.IndexByte(":,]}/{[", next[0]) < 0 {
 				return false
 			}
 			mark := len(s.arena)

@@ -205,6 +205,9 @@ func (s *scanner) bytes(text string, marks syntax.Marks) bool {
 		return false
 	}
 	s.peel(layerOverlong, decodeOverlong, text, (*scanner).value)
+	if strings.IndexByte(text, 0xa0) >= 0 { // a space to MySQL
+		s.check(text, s.part.place(), marks|syntax.Space, s.detector.on&syntax.SQL.Set())
+	}
 	return s.peel(layerGBK, s.gbk.decode, text, (*scanner).value)
 }
 

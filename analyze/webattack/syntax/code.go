@@ -45,6 +45,9 @@ func (c *Checker) code() Hit {
 			return Hit{Form: formServerCode, At: i, Expect: digestOf(c.Text, s)}
 		}
 	}
+	if i := strings.Index(s, "$_"); i > 0 && c.Marks&Paren != 0 && len(s) < 400 && strings.HasSuffix(s, ";") && indexAny(s[:i], shellSinks) >= 0 && webShell(s) {
+		return Hit{Form: formCall, At: indexAny(s[:i], shellSinks)}
+	}
 	for i := 1; i < len(s); i++ {
 		n := strings.IndexByte(s[i:], '(')
 		if n < 0 {

@@ -22,13 +22,13 @@ var (
 		"__class__", "__globals__", "__mro__", "__subclasses__", "__builtins__", "__import__", "__init__", "__base", `\x5f\x5f`, "|attr(", "config.items(", "lipsum.",
 		"getclass(", ".class.", "forname(", "classloader", "getruntime", "processbuilder", "scriptengine", "java.lang.", "java.io.", "java.util.scanner", "t(java",
 		"?new(", "freemarker.template", "?api", "constructor.constructor", "constructor(", "mainmodule", "child_process", "process.env", "_self.env",
-		"filter('system", `filter("system`, "map('system", `map("system`, "system(", "popen(", "exec(", "passthru(", "eval(", "phpinfo(", "md5(", "${sleep(", "${@", "file.open(", "file.read(",
+		"filter('system", `filter("system`, "map('system", `map("system`, "system(", "popen(", "exec(", "passthru", "shell_exec", "['__", `["__`, "eval(", "phpinfo(", "md5(", "${sleep(", "${@", "file.open(", "file.read(",
 		"#context", "#application", "#request", "#attr", "#parameters", "applicationscope", "pagecontext.get", "getsession(", "setattribute(", "getparameter(", "$smarty.", "system.diagnostics",
 		"script:javascript:", "script:js:", "dns:address|", "url:utf-8:", "file:utf-8:", "%x(", "settings.secret_key", "getenv(", "get_flashed_messages.",
 	}
 	// javaCalls need no delimiters: many flaws evaluate a whole parameter.
 	javaCalls = []string{
-		"_memberaccess", "@java.lang.", "@ognl.", "@org.apache.", "#context[", "#context.get(", "t(java.", "t(org.spring", "getruntime().exec(", "getclass().forname(",
+		"_memberaccess", "@java.lang.", "@ognl.", "@org.apache.", "#context[", "#context.get(", "#application.get(", "#application[", "#request.get(", "#request[", "t(java.", "t(org.spring", "getruntime().exec(", "getclass().forname(",
 		"class.forname(\"java", "class.forname('java", "newjava.lang.processbuilder(", "newprocessbuilder(", "getenginebyname(", "xwork.methodaccessor", "xmlapplicationcontext(", "mvel2.sh.shellsession(", "java.lang.runtime.getruntime(",
 	}
 	loaderPaths = []string{"class.module.classloader", "class.classloader", "class['classloader']", `class["classloader"]`}

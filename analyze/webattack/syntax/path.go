@@ -72,7 +72,7 @@ func (c *Checker) traversal() Hit {
 	switch {
 	case system >= 0, odd, !page && hasAny(s, "../../../", `..\..\..\`), above >= 4, above >= 2 && !page, above >= 3 && c.Place != Body:
 	case above >= 1 && !page && (c.Place == Path || indexAny(clean, privateFiles) >= 0):
-	case c.Place == Path && (c.Marks&Backslash != 0 || !page && indexAny(clean, privateFiles) >= 0):
+	case c.Place == Path && (c.Marks&Backslash != 0 || !page && strings.Contains(s, "/../../") || !page && indexAny(clean, privateFiles) >= 0):
 	default:
 		return Hit{}
 	}
@@ -88,6 +88,8 @@ func (c *Checker) misplaced(s string) Hit {
 		if i := strings.Index(s, "../"); i > 1 && letter(s[i-1]) && allOf(s[1:i], wordByte) { // nginx's alias without a closing slash
 			return Hit{Form: formClimb, At: i}
 		}
+	case c.Place == Query && startsAny(s, "/etc/", "/proc/", "/root/.") && c.Marks&Dot != 0 && !hasAny(c.Name, "ath", "dir", "Dir"): // file managers say path
+		return Hit{Form: formSystem, Doubtful: named(c.Name, freeText)}
 	case !named(c.Name, pageNames):
 	case startsAny(s, "/etc/", "/proc/", "/var/log/", "/root/", `c:\windows\`, "c:/windows/"):
 		return Hit{Form: formSystem}

@@ -247,7 +247,7 @@ scan:
 	base := name[:n]
 	if whole := view(base); n > 0 && name[0] == '/' {
 		cut := strings.LastIndexByte(whole, '/')
-		if cut > 1 && strings.Contains(whole, "??") && allOf(whole, func(c byte) bool { return letter(c) || oneOf(c, "/?*") }) && at(k.rest, gap(k.rest)) == '/' {
+		if cut > 1 && strings.ContainsAny(whole[:cut], "?*") && allOf(whole, func(c byte) bool { return letter(c) || oneOf(c, "/?*") }) && at(k.rest, gap(k.rest)) == '/' {
 			k.kind = known
 		} else if !strings.HasSuffix(whole[:cut], "bin") {
 			return call{}
@@ -300,14 +300,14 @@ func (k *call) arguments(braces bool) bool {
 		return end > 1 || after == ""
 	case startsAny(a, "./", "../", "~/", "$(", "`", `c:\`, "c:/", `\\`, `..\`, "%temp%", "%windir%", "%systemroot%", "http://", "https://", "ftp://"):
 		return k.kind != onWords || a[0] != 'h'
-	case programs[word]&telling != 0 && last, k.name == "iex" && at(a, 0) == '(':
+	case programs[word]&telling != 0 && last, programs[word] != 0 && (k.name == "busybox" || k.name == "sudo" || k.name == "nohup"), k.name == "iex" && at(a, 0) == '(':
 		return true
 	case k.kind&onHosts != 0:
 		return dotted && last || strings.Count(word, ".") == 3 && digit(word[0]) || word == "localhost" || strings.Contains(word, "$(") || dot > 0 && at(a, end) == '`'
 	case k.kind&onNumber != 0 && allOf(word, digit):
 		return last
 	case k.kind&onWords != 0:
-		return hasAny(window(a, 0, 200), ">", "|base64", "| base64", "|sh", "|md5sum", "$((") && (quoted || last) || a != "" && a[0] == '$' && letter(at(a, 1))
+		return hasAny(window(a, 0, 200), ">/", "> /") || hasAny(window(a, 0, 200), ">", "|base64", "| base64", "|sh", "|md5sum", "$((") && (quoted || last) || a != "" && a[0] == '$' && letter(at(a, 1))
 	case strings.HasPrefix(k.name, "net"):
 		return last && (word == "user" || word == "localgroup" || word == "view") || strings.Contains(after, "/add")
 	case k.name == "ps" || k.name == "ip" || k.name == "reg" || k.name == "wmic":

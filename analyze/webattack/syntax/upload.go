@@ -26,6 +26,9 @@ func (c *Checker) File(name, content string) (h Hit, found bool) {
 	config := base == ".htaccess" || base == ".user.ini" || base == "web.config"
 	hidden, double := hiddenType(base)
 	tag := serverTag(content)
+	if tagged && tag < 0 {
+		tag = strings.Index(content, "<!--#exec")
+	}
 	if tag >= 0 || config {
 		c.begin(Value{Text: content, Place: Body})
 	}

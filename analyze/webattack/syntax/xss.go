@@ -61,6 +61,12 @@ func (c *Checker) xss() Hit {
 	if c.Marks&(Paren|Quote) == 0 {
 		return Hit{}
 	}
+	// Markdown and BBCode make links of these.
+	for _, link := range [...]string{"](javascript:", "=javascript:", "]javascript:", `="javascript:`} {
+		if i := strings.Index(c.low, link); i >= 0 && hostileScript.met(window(c.low, i, 200)) {
+			return Hit{Form: formScriptURL, At: i}
+		}
+	}
 	if startsAny(c.low, "window[", "self[", "top[", "this[", "document.location", "document.write(", "new image", "[].", "[][", "(![]") && hostileScript.met(c.low) {
 		return Hit{Form: formBareScript, Doubtful: named(c.Name, freeText)}
 	}

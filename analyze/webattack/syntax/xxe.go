@@ -42,7 +42,7 @@ func (c *Checker) xxe() Hit {
 		from = skip(s, skip(s, from, func(c byte) bool { return !blank(c) && c != '>' && c != '[' && c != '<' }), blank)
 		rest, _, _ := strings.Cut(window(s, from, 600), ">")
 		switch external := startsAny(rest, "system", "public") && strings.ContainsAny(rest, `"'`); {
-		case external && entity:
+		case entity && (external || hasAny(rest, "!entity") && hasAny(rest, "system", "public")):
 			return Hit{Form: formEntity, At: i}
 		case external && foreignDTD(rest):
 			return Hit{Form: formDTD, At: i}
