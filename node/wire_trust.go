@@ -239,7 +239,11 @@ func (t *tree) takeIn(ctx context.Context, peer identity.Peer, addr string) erro
 	if err != nil {
 		return err
 	}
-	if seen == 0 && slices.ContainsFunc(c.Servers(), func(s cluster.Server) bool { return s.Node == node && s.Voter }) {
+	listed, err := register.NodeKnown(t.n.table(tableRegister), t.n.site, node) // the first node of a migrated site is not, and has its log
+	if err != nil {
+		return err
+	}
+	if listed && seen == 0 && slices.ContainsFunc(c.Servers(), func(s cluster.Server) bool { return s.Node == node && s.Voter }) {
 		if err := c.Remove(ctx, node); err != nil {
 			return err
 		}

@@ -1,9 +1,11 @@
 package compat
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"net/url"
+	"os"
 	"reflect"
 	"strings"
 	"syscall"
@@ -124,6 +126,11 @@ func TestTreeOfTheFirstReleaseIsUpgraded(t *testing.T) {
 	for _, n := range []*node{f.province, f.city[0], f.city[1], f.city[2]} {
 		n.holds(inTree)
 		f.keeps(n)
+	}
+	for _, n := range append(f.city[:], f.county, f.county2) {
+		if log, err := os.ReadFile(n.path() + ".log"); err != nil || bytes.Contains(log, []byte("RemoveServer")) {
+			t.Errorf("%s took a vote away from a migrated node: %v", n.name, err)
+		}
 	}
 	f.county.shows("192.0.2.200", "policy", "show", "blocklist", "deny")
 	f.city[2].shows("revoked", "site", "show", "440112")

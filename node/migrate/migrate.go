@@ -47,6 +47,7 @@ const (
 	siteKeyFile = "site.key.sealed"
 	trustFile   = "trust.pem"
 	memberFile  = "member.json"
+	startsFile  = "starts"
 )
 
 // Config names the directory to migrate.
@@ -169,6 +170,9 @@ func (m *migration) member(member enrol.Member, h cluster.History) error {
 	if err != nil {
 		return fmt.Errorf("encode %s: %w", memberFile, err)
 	}
+	if err := durable.WriteFile(filepath.Join(m.work, startsFile), []byte("1"), 0o600); err != nil {
+		return err
+	}
 	return durable.WriteFile(filepath.Join(m.work, memberFile), append(b, '\n'), 0o600)
 }
 
@@ -178,7 +182,7 @@ func (m *migration) install() error {
 	if err := durable.EnsureDir(kept, 0o700); err != nil {
 		return err
 	}
-	for _, name := range []string{siteKeyFile, memberFile, stateDir, raftDir} {
+	for _, name := range []string{siteKeyFile, memberFile, startsFile, stateDir, raftDir} {
 		if !exists(filepath.Join(m.work, name)) { // the new one is in place already
 			continue
 		}
@@ -191,7 +195,7 @@ func (m *migration) install() error {
 			return err
 		}
 	}
-	for _, name := range []string{waitingDir, raftDir, stateDir, memberFile, siteKeyFile} {
+	for _, name := range []string{waitingDir, raftDir, stateDir, startsFile, memberFile, siteKeyFile} {
 		if err := m.move(m.work, m.Dir, name); err != nil {
 			return err
 		}

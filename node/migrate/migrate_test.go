@@ -19,10 +19,12 @@ import (
 	"go.etcd.io/bbolt"
 
 	"fengsui/cascade/journal"
+	"fengsui/cascade/register"
 	"fengsui/cascade/wire"
 	"fengsui/federation/fsm"
 	"fengsui/federation/fsm/fsmtest"
 	"fengsui/federation/ledger"
+	"fengsui/gmcrypto/identity"
 	"fengsui/node/enrol"
 	"fengsui/node/format"
 	"fengsui/node/migrate/migratetest"
@@ -164,6 +166,17 @@ func TestSitesAgreeOnWhatWasDelivered(t *testing.T) {
 		}
 		return lives[0].Grant.Verify(sites["province"].cred.Trust)
 	})
+}
+
+// A voter whose starts are not counted would lose its vote when it asks to be taken in.
+func TestVotersHaveStartedBefore(t *testing.T) {
+	o := openMigrated(t, fixture(t, "city3"))
+	self := identity.Peer{Site: "440100", Node: "n3", Key: o.cred.NodeKey.Public()}
+	seen, err := register.Starts(ledger.New(o.state, nil).Table(state.TableRegister), self)
+	own, fault := o.cred.Starts()
+	if check(t, errors.Join(err, fault)); seen != 1 || own != 1 {
+		t.Errorf("the register counts %d starts, the disk %d", seen, own)
+	}
 }
 
 // The state of a killed node may lack any number of the log's entries. Without a state, all are applied.

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 
 	"go.etcd.io/bbolt"
 
@@ -25,8 +27,8 @@ const recordsPerTx = 4096
 // ownIDs is a bucket inside the journal's with the ids of the own records of format 1. A node's spool is compared with it, however late that node returns.
 var ownIDs = []byte("format1")
 
-// unchanged lists the tables whose rows are the same in both formats.
-var unchanged = []string{state.TableRegister, state.TableIssue}
+// copied lists the tables whose rows are the same in both formats; see row.
+var copied = []string{state.TableRegister, state.TableIssue}
 
 // ledger converts the state and the Raft log.
 func (m *migration) ledger(cred *enrol.Credentials) (h cluster.History, err error) {
@@ -55,7 +57,7 @@ func (m *migration) ledger(cred *enrol.Credentials) (h cluster.History, err erro
 		return h, err
 	}
 	err = old.View(func(tx *bbolt.Tx) error {
-		c := &converter{from: tx, cred: cred, codec: codec}
+		c := &converter{from: tx, cred: cred, codec: codec, servers: h.Servers}
 		if err := c.write(filepath.Join(m.work, stateDir)); err != nil {
 			return err
 		}
@@ -86,6 +88,19 @@ type converter struct {
 	from  *bbolt.Tx
 	cred  *enrol.Credentials
 	codec *journal.Codec
+
+	servers []cluster.Server
+}
+
+// row is a row of a copied table. Format 1 did not count the starts of nodes, and a voter that has never started is taken for an empty machine and
+// loses its vote. So the register, like the file of starts, counts one for each.
+func (c *converter) row(table string, key, value []byte) []byte {
+	const oneStart = "\x80\x01\x01" // field 16 of wire.Member
+	node, isNode := strings.CutPrefix(string(key), "m\x02"+c.cred.Member.Site.String()+"\x00")
+	if table == state.TableRegister && isNode && slices.ContainsFunc(c.servers, func(s cluster.Server) bool { return s.Node == node && s.Voter }) {
+		return slices.Concat(value, []byte(oneStart))
+	}
+	return value
 }
 
 func (c *converter) records() *bbolt.Bucket { return c.from.Bucket([]byte(oldTableName)) }
@@ -122,13 +137,14 @@ func (c *converter) write(dir string) (err error) {
 
 // begin writes everything but the records.
 func (c *converter) begin(tx *bbolt.Tx, lanes []oldLane) error {
-	for _, name := range unchanged {
+	for _, name := range copied {
 		from := c.from.Bucket([]byte(name))
 		to, err := tx.CreateBucket([]byte(name))
 		if err != nil {
 			return err
 		}
-		if err := errors.Join(from.ForEach(to.Put), to.SetSequence(from.Sequence())); err != nil {
+		err = from.ForEach(func(k, v []byte) error { return to.Put(k, c.row(name, k, v)) })
+		if err := errors.Join(err, to.SetSequence(from.Sequence())); err != nil {
 			return fmt.Errorf("copy the table %s: %w", name, err)
 		}
 	}
@@ -197,10 +213,10 @@ func (c *converter) addRecords(tx *bbolt.Tx, merged *merge) error {
 
 // check reads the new state as a node would, and compares it with the old one.
 func (c *converter) check(tx *bbolt.Tx) error {
-	for _, name := range unchanged {
+	for _, name := range copied {
 		to := tx.Bucket([]byte(name))
 		err := c.from.Bucket([]byte(name)).ForEach(func(k, v []byte) error {
-			if !bytes.Equal(to.Get(k), v) {
+			if !bytes.Equal(to.Get(k), c.row(name, k, v)) {
 				return fmt.Errorf("row %q of the table %s differs after the conversion", k, name)
 			}
 			return nil
