@@ -1,0 +1,256 @@
+package stream
+
+import "fengsui/capture/packet"
+
+func (a *Assembler) handshake(s *Session, p *packet.Packet, dir Direction) bool {
+	t := &p.TCP
+	switch {
+	case t.Flags&packet.RST != 0:
+		return a.reset(s, p, dir)
+	case t.Flags&packet.FIN != 0 && t.Flags&packet.SYN != 0:
+		return false
+	case t.Flags&(packet.SYN|packet.ACK) == packet.SYN:
+		return a.synAgain(s, p, dir)
+	case t.Flags&packet.SYN != 0:
+		return a.synAck(s, p, dir)
+	case t.Flags&packet.ACK == 0:
+		return false
+	}
+	if s.State == StateSynSent {
+		return a.asyncStart(s, p, dir)
+	}
+	return a.thirdPacket(s, p, dir)
+}
+
+// synAgain handles a second SYN before the handshake is complete.
+func (a *Assembler) synAgain(s *Session, p *packet.Packet, dir Direction) bool {
+	x := &s.side[dir]
+	if dir == packet.ToClient {
+		if s.State == StateSynSent && !x.known { // simultaneous open
+			Note(p, EventSyn4WHS)
+			x.start(opening(p))
+			return true
+		}
+		Note(p, EventSynToClient)
+		return false
+	}
+	if p.TCP.Seq == x.isn {
+		return true
+	}
+	Note(p, EventSynResendDiffSeq)
+	if len(s.syns) < synsMax {
+		s.syns = append(s.syns, opening(p))
+	}
+	return true
+}
+
+// synsMax is how many SYNs, and SYN/ACKs, with different numbers are remembered.
+const synsMax = 8
+
+// answered finds the SYN that a SYN/ACK acknowledges, and makes it the session's.
+func (a *Assembler) answered(s *Session, t *packet.TCPHeader) bool {
+	x := &s.side[packet.ToServer]
+	if first := x.isn + 1; t.Ack == first || t.Ack == first+uint32(s.synData) {
+		return true
+	}
+	for i, o := range s.syns {
+		if t.Ack != o.seq+1 {
+			continue
+		}
+		a.dropSynPayload(s)
+		s.syns[i] = x.says()
+		x.start(o)
+		return true
+	}
+	return false
+}
+
+// synAck handles SYN/ACKs, the first and repeated ones.
+func (a *Assembler) synAck(s *Session, p *packet.Packet, dir Direction) bool {
+	t := &p.TCP
+	x, y := &s.side[dir], &s.side[dir.Other()]
+	if dir == packet.ToServer {
+		if s.State == StateSynSent && x.known && y.known { // the fourth packet of a simultaneous open
+			return s.fourthPacket(p, x, y)
+		}
+		if s.State == StateSynSent {
+			Note(p, EventSynAckWrongDir)
+		} else {
+			Note(p, EventSynAckToServer)
+		}
+		return false
+	}
+	before := y.isn + 1
+	if !a.answered(s, t) {
+		Note(p, EventSynAckWrongAck)
+		return false
+	}
+	first := y.isn + 1
+	if s.State == StateSynRecv && (x.isn != t.Seq || first != before) {
+		Note(p, EventSynAckResendDiffSeq)
+		if len(s.alt) == 0 {
+			s.alt = append(s.alt, synAck{Opening: x.says(), ack: before})
+		}
+		if len(s.alt) >= synsMax {
+			Note(p, EventSynAckFlood)
+			return false
+		}
+		s.alt = append(s.alt, synAck{Opening: opening(p), ack: first, window: t.Window})
+		return true
+	}
+	if s.State == StateSynRecv {
+		return true // the same again
+	}
+	s.State = StateSynRecv
+	if t.Ack == first && s.synData > 0 {
+		Note(p, EventSynAckTFOIgnored)
+		a.dropSynPayload(s)
+	}
+	s.TFO = s.synData > 0
+	clientScale := y.wscale
+	x.start(opening(p))
+	s.scaled = t.Options.HasWScale && clientScale <= 14
+	if !t.Options.HasWScale {
+		x.wscale, y.wscale = 0, 0
+	}
+	s.stamps = x.hasTS && y.hasTS
+	y.acked = max(y.acked, y.offset(t.Ack))
+	y.setWindow(t.Ack, t.Window, 0) // windows of SYN segments are never scaled
+	return true
+}
+
+// fourthPacket checks the client's SYN/ACK of a simultaneous open.
+func (s *Session) fourthPacket(p *packet.Packet, x, y *side) bool {
+	switch {
+	case p.TCP.Ack != y.isn+1:
+		Note(p, EventSynAck4WHSWrongAck)
+	case p.TCP.Seq != x.isn:
+		Note(p, EventSynAck4WHSWrongSyn)
+	default:
+		return true
+	}
+	return false
+}
+
+// fifthPacket ends a simultaneous open: the server's ACK of the client's SYN/ACK.
+func (a *Assembler) fifthPacket(s *Session, p *packet.Packet, x, y *side, dir Direction) bool {
+	ack := y.offset(p.TCP.Ack)
+	switch {
+	case x.offset(p.TCP.Seq) != 0:
+		Note(p, Event4WHSWrongSeq)
+		return false
+	case ack < 0 || ack > y.next:
+		Note(p, Event4WHSInvalidAck)
+		return false
+	}
+	s.State = StateEstablished
+	return a.data(s, p, dir)
+}
+
+// asyncStart handles data or an ACK while only the client's SYN is known.
+func (a *Assembler) asyncStart(s *Session, p *packet.Packet, dir Direction) bool {
+	t := &p.TCP
+	x, y := &s.side[dir], &s.side[dir.Other()]
+	if dir == packet.ToClient && x.known && y.known {
+		return a.fifthPacket(s, p, x, y, dir)
+	}
+	if dir != packet.ToServer {
+		return false
+	}
+	off := x.offset(t.Seq)
+	first := off == 0 || off == s.synData
+	if !a.cfg.AsyncOneway && (!a.cfg.Repairs.OneSided || !first || y.known) {
+		a.ahead(s, x, p)
+		return false
+	}
+	if !first {
+		Note(p, EventAsyncWrongSeq)
+		return false
+	}
+	s.State, s.Async = StateEstablished, true
+	y.adopt(t.Ack - 1)
+	s.scaled = x.wscale > 0
+	if !a.cfg.AsyncOneway {
+		s.guessed, s.lone = true, dir
+		s.scaled, y.wscale = true, 14 // the server's scale is unknown, should it be seen after all
+	}
+	return a.data(s, p, dir)
+}
+
+// ahead keeps data that was captured before the SYN/ACK. Whether the server has it, its acknowledgement will tell.
+func (a *Assembler) ahead(s *Session, x *side, p *packet.Packet) {
+	if off := x.offset(p.TCP.Seq); len(p.Payload) > 0 && off >= 0 && off+int64(len(p.Payload)) <= int64(p.TCP.Window) {
+		a.store(s, x, off, p, doubtful)
+		p.InStream = false // outside of any session as yet
+	}
+}
+
+// thirdPacket handles what follows the SYN/ACK: the client's ACK, or, when that was lost, the server's first data.
+func (a *Assembler) thirdPacket(s *Session, p *packet.Packet, dir Direction) bool {
+	t := &p.TCP
+	x, y := &s.side[dir], &s.side[dir.Other()]
+	if dir == packet.ToClient {
+		lost := x.offset(t.Seq) == 0 && (len(p.Payload) > 0 || y.offset(t.Ack) > max(y.acked, 0))
+		if s.Midstream || a.cfg.AsyncOneway || lost {
+			s.Async = s.Midstream || !y.hasLimit
+			s.State = StateEstablished
+			return a.data(s, p, dir)
+		}
+		if x.offset(t.Seq) < 0 { // keep-alive or repeated
+			return true
+		}
+		Note(p, EventAckWrongDir)
+		return false
+	}
+	if len(s.alt) > 0 {
+		a.choose(s, t)
+	}
+	if !s.Midstream {
+		seq, ack := x.offset(t.Seq), y.offset(t.Ack)
+		if seq < 0 || seq > max(x.limit, x.next) {
+			Note(p, EventWrongSeqWrongAck)
+			return false
+		}
+		if ack < 0 || ack > y.next {
+			Note(p, EventRightSeqWrongAck)
+			return false
+		}
+	}
+	s.State = StateEstablished
+	return a.data(s, p, dir)
+}
+
+// choose picks the SYN/ACK that the client answered.
+func (a *Assembler) choose(s *Session, t *packet.TCPHeader) {
+	for i := range s.alt {
+		c := &s.alt[i]
+		if c.seq+1 != t.Ack || c.ack != t.Seq {
+			continue
+		}
+		if x := &s.side[packet.ToServer]; x.isn+1 != c.ack {
+			a.answered(s, &packet.TCPHeader{Ack: c.ack})
+		}
+		s.side[packet.ToClient].start(c.Opening)
+		break
+	}
+	s.alt = s.alt[:0]
+}
+
+func (s *Session) noteLateSyn(p *packet.Packet, dir Direction) {
+	x := &s.side[dir]
+	ack := p.TCP.Flags&packet.ACK != 0
+	switch {
+	case !ack && dir == packet.ToClient:
+		Note(p, EventEstSynToClient)
+	case !ack && p.TCP.Seq == x.isn:
+		Note(p, EventEstSynResend)
+	case !ack:
+		Note(p, EventEstSynResendDiffSeq)
+	case dir == packet.ToServer:
+		Note(p, EventEstSynAckToServer)
+	case p.TCP.Seq != x.isn:
+		Note(p, EventEstSynAckResendDiffSeq)
+	default:
+		Note(p, EventEstSynAckResend)
+	}
+}
