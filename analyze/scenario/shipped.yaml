@@ -244,10 +244,10 @@ steps:
   bucket: {holds: 4, leak: 10m, distinct: destination.ip}
 ---
 scenario: exploit-answered
-title: A request with an exploit was answered with success
-title_zh: 漏洞利用请求得到成功应答
-level: high
-stage: execution
+title: A request with an exploit got status 200
+title_zh: 漏洞利用请求得到 200 应答
+level: medium
+stage: access
 techniques: [T1190]
 by: [source.ip, target]
 steps:
