@@ -16,7 +16,7 @@ var foreign = []string{
 	"capture/event", "capture/file", "capture/packet", "capture/pipeline", "capture/source", "capture/stream", "capture/yamltext",
 	"cascade/wire", "deploy/bundle", "federation/archive", "federation/archive/fetch", "federation/topology", "gmcrypto/channel", "gmcrypto/identity", "gmcrypto/tlcp", "node/backup", "node/config", "node/soc/plan", "node/soc/plan/story",
 	"node/decoy/mimic", "node/linkage/drive", "node/export/sheet", "node/soc/cases/dossier", "node/soc/report",
-	"analyze/apiwatch", "analyze/dataclass", "node/data/doctext",
+	"analyze/webattack", "analyze/apiwatch", "analyze/dataclass", "node/data/doctext",
 	"analyze/override", "node/rules/rulefile",
 }
 

@@ -21,7 +21,7 @@ var detections = [syntax.Classes]detection{
 		text{ZH: "SQL 注入攻击", EN: "SQL injection"},
 		text{ZH: "请求中带有 SQL 片段，试图改变应用的数据库查询，以绕过登录、窃取或篡改数据。", EN: "A request carries SQL that would change the application's query, to get past a login or to read or alter data."},
 		text{
-			ZH: "封禁来源地址。若可能已成功，请查数据库日志确认被读取的数据，并要求开发单位把该参数改为参数化查询。",
+			ZH: "封禁来源地址。若疑似成功，请查数据库日志确认被读取的数据，并要求开发单位把该参数改为参数化查询。",
 			EN: "Block the source. If it likely succeeded, look in the database's log for what was read, and have the developer bind this parameter.",
 		},
 	},
@@ -39,7 +39,7 @@ var detections = [syntax.Classes]detection{
 		text{ZH: "目录穿越或文件包含攻击", EN: "Path traversal or file inclusion"},
 		text{ZH: "请求试图读取或包含网站目录之外的文件，如口令文件、配置文件或远程脚本。", EN: "A request tries to read or include a file outside the site's directory, such as a password file, a configuration file or a remote script."},
 		text{
-			ZH: "封禁来源地址。若可能已成功，请更换被读取文件中的口令和密钥，并升级或修复该应用。",
+			ZH: "封禁来源地址。若疑似成功，请更换被读取文件中的口令和密钥，并升级或修复该应用。",
 			EN: "Block the source. If it likely succeeded, change the passwords and keys in the files that were read, and update or fix the application.",
 		},
 	},
@@ -48,7 +48,7 @@ var detections = [syntax.Classes]detection{
 		text{ZH: "命令注入攻击", EN: "Command injection"},
 		text{ZH: "请求中带有操作系统命令，试图让 Web 服务器执行。", EN: "A request carries a command for the web server's operating system."},
 		text{
-			ZH: "封禁来源地址。若可能已成功，请隔离服务器，排查新增的进程、文件、账号和外连，再修复该应用。",
+			ZH: "封禁来源地址。若疑似成功，请隔离服务器，排查新增的进程、文件、账号和外连，再修复该应用。",
 			EN: "Block the source. If it likely succeeded, isolate the server, look for new processes, files, accounts and outbound connections, and fix the application.",
 		},
 	},
@@ -69,7 +69,7 @@ var detections = [syntax.Classes]detection{
 			EN: "A request carries an expression of OGNL, SpEL, EL or a template engine (Jinja, FreeMarker, Velocity and others), which runs code if it is evaluated.",
 		},
 		text{
-			ZH: "封禁来源地址，升级 Struts2、Spring 等框架。若可能已成功，请隔离服务器并排查 WebShell。",
+			ZH: "封禁来源地址，升级 Struts2、Spring 等框架。若疑似成功，请隔离服务器并排查 WebShell。",
 			EN: "Block the source and update frameworks such as Struts 2 and Spring. If it likely succeeded, isolate the server and look for web shells.",
 		},
 	},
@@ -81,7 +81,7 @@ var detections = [syntax.Classes]detection{
 			EN: "A request carries PHP, ASP, Python or Node.js code for the application to run. It may also be a command for a web shell that is there already.",
 		},
 		text{
-			ZH: "封禁来源地址，确认被请求的文件是否属于该应用。若不属于或可能已成功，请隔离服务器并保留该文件取证。",
+			ZH: "封禁来源地址，确认被请求的文件是否属于该应用。若不属于或疑似成功，请隔离服务器并保留该文件取证。",
 			EN: "Block the source, and check that the requested file belongs to the application. If not, or if it likely succeeded, isolate the server and keep the file as evidence.",
 		},
 	},
@@ -102,7 +102,7 @@ var detections = [syntax.Classes]detection{
 		text{ZH: "XML 外部实体（XXE）攻击", EN: "XML external entity (XXE) attack"},
 		text{ZH: "请求中的 XML 试图让解析器读取本地文件、访问其他地址或耗尽内存。", EN: "XML in a request tries to make the parser read local files, call other addresses or use up its memory."},
 		text{
-			ZH: "封禁来源地址，要求开发单位在 XML 解析器中禁用 DTD 和外部实体。若可能已成功，请更换被读取文件中的口令。",
+			ZH: "封禁来源地址，要求开发单位在 XML 解析器中禁用 DTD 和外部实体。若疑似成功，请更换被读取文件中的口令。",
 			EN: "Block the source, and have DTDs and external entities switched off in the XML parser. If it likely succeeded, change the passwords in the files that were read.",
 		},
 	},

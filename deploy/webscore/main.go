@@ -1,4 +1,4 @@
-// Webscore scores the web attack detector beside Coraza with the OWASP Core Rule Set. It is a module of its own, so that Coraza is no dependency of the product.
+// Command webscore scores the web attack detector beside Coraza with the OWASP Core Rule Set. It is a module of its own, so that Coraza is no dependency of the product.
 //
 //	webscore [-v] FILE...                 counts the requests in each file that raise an alert, by label
 //	webscore -record FILE LISTEN SERVER   is a proxy that writes the requests it passes to FILE
