@@ -17,6 +17,7 @@ import (
 	"fengsui/analyze/sigma"
 	"fengsui/analyze/sigma/rule"
 	"fengsui/analyze/signature"
+	"fengsui/analyze/webattack"
 	"fengsui/capture/pipeline"
 	"fengsui/node/api"
 	"fengsui/node/config"
@@ -68,6 +69,16 @@ func (r *ruleBook) inForce() (signatures, sigmaRules int, web bool) {
 
 // webDetector is the web attack detector among the others.
 const webDetector = "web"
+
+// webStats is what the present web attack detector has counted.
+func (r *ruleBook) webStats() webattack.Stats {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if d, ok := r.others[webDetector].(*webattack.Detector); ok {
+		return d.Stats()
+	}
+	return webattack.Stats{}
+}
 
 // setBuiltin puts the built-in signatures, Sigma rules and web attack detector into force.
 func (r *ruleBook) setBuiltin(set catalog.Set) {

@@ -114,6 +114,8 @@ func (n *Node) countParts() {
 	gauge("fengsui_sigma_rules", "Sigma rules in force.", func() uint64 { return uint64(n.detect.status().Sigma) })
 	gauge("fengsui_sigma_crowded", "Events that every Sigma rule looked at, since there were too many log sources.", n.detect.rules.crowded)
 	counter("fengsui_scenario_crowded_total", "Addresses, accounts and names that scenarios forgot for want of room.", n.detect.watch.Crowded)
+	counter("fengsui_web_requests_cut_total", "HTTP requests too large for the web attack detector to read whole.", func() uint64 { return n.detect.rules.webStats().Partly })
+	counter("fengsui_web_attacks_unawaited_total", "Web attacks reported without their response, since too many were waiting.", func() uint64 { return n.detect.rules.webStats().Hurried })
 	gauge("fengsui_rules", "Signatures in force.", func() uint64 { return uint64(n.detect.status().Signatures) })
 	counter("fengsui_rule_searches_cut_total", "Searches of rules cut short because they would have taken too long.", n.detect.rules.shared.Cut)
 	counter("fengsui_rule_memory_lost_total", "Counts and bits of hosts forgotten early because there were too many.", n.detect.rules.shared.Lost)

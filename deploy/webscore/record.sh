@@ -1,6 +1,6 @@
 #!/bin/bash
 # Records ordinary use of Debian's WordPress and MediaWiki: record.sh WEBSCORE POSTS OUT
-# The packages are unpacked into $CMS, not installed, and everything listens on loopback. Chromium does the typing (use.mjs).
+# The packages are unpacked into $CMS, not installed, and everything listens on loopback. Chromium does the typing (use-cms.mjs).
 set -eu
 here=$(dirname "$(realpath "$0")") webscore=$(realpath "$1") posts=$(realpath "$2") out=$(realpath -m "$3")
 cms=${CMS:?a directory for the unpacked packages} root=$CMS/root port=${PORT:-18470}
@@ -55,4 +55,4 @@ END
 "$php" -S "127.0.0.1:$((port + 3))" -t wiki >>wiki.log 2>&1 &
 "$webscore" -record "$out/wordpress.jsonl" "127.0.0.1:$port" "127.0.0.1:$((port + 2))" &
 "$webscore" -record "$out/mediawiki.jsonl" "127.0.0.1:$((port + 1))" "127.0.0.1:$((port + 3))" &
-LD_LIBRARY_PATH= node "$here/use.mjs" "$posts" "$wordpress" "$wiki"
+LD_LIBRARY_PATH= node "$here/../../node/console/web/e2e/use-cms.mjs" "$posts" "$wordpress" "$wiki"

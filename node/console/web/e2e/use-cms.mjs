@@ -1,10 +1,10 @@
-// Uses WordPress and MediaWiki in Chromium as editors and readers do: use.mjs POSTS WORDPRESS MEDIAWIKI
+// Uses WordPress and MediaWiki in Chromium as editors and readers do: use-cms.mjs POSTS WORDPRESS MEDIAWIKI
 //
 // In POSTS a line "== title" begins a post, "? words" is a search and "> text" a comment. Code stands between lines of three back quotes, or in single ones.
 import { readFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
+import { chromium } from 'playwright-core'
 
-const { chromium } = createRequire(new URL('../../node/console/web/', import.meta.url))('playwright-core')
+/* global wp */
 const [file, wordpress, wiki] = process.argv.slice(2)
 const password = 'only-for-this-test'
 const posts = readFileSync(file, 'utf8').split(/^== /m).slice(1).map((text) => {
