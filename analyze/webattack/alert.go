@@ -144,7 +144,7 @@ func (f *finding) alert(at time.Time, request string, status int, v verdict) *al
 	}
 	return &alert.Alert{
 		ID: alert.NewID(at), Time: at, First: at, Last: at, Count: 1, Detector: Name, Rule: d.id, Msg: d.title.EN, Class: "Web Application Attack", Action: "allowed",
-		Grade: level, Severity: max(1, int(level)-1), Target: alert.SideDestination, Outcome: v.outcome,
+		Grade: level, Severity: max(1, int(level)-1), Target: alert.SideDestination, Outcome: v.outcome, Status: status,
 		Metadata: map[string][]string{
 			"title_zh": {d.title.ZH}, "mitre_technique_id": slices.Clone(d.techniques), "attack_stage": {stage}, "why": en, "why_zh": zh,
 		},
