@@ -31,7 +31,7 @@ func (n *testNode) browse(at time.Time) {
 	path := filepath.Join(n.w.t.TempDir(), "a.pcap")
 	sure(0, os.WriteFile(path, c.Pcap(binary.LittleEndian, false), 0o600))
 	n.w.until("the replay", func() error {
-		_, err := n.StartReplay(n.w.t.Context(), api.ReplayRequest{Path: path, Wait: true})
+		_, err := n.StartReplay(n.w.t.Context(), api.ReplayRequest{Path: path, OwnTime: true, Wait: true})
 		return err
 	})
 }

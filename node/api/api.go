@@ -427,6 +427,8 @@ type ReplayRequest struct {
 	Speed  float64 `json:"speed,omitempty"`  // 0 = as fast as possible, 1 = as recorded, 10 = ten times faster
 	Repeat int     `json:"repeat,omitempty"` // times in all; 0 = once
 	Rebase bool    `json:"rebase,omitempty"` // move packet times so that the first packet happens now
+
+	OwnTime bool `json:"own_time,omitempty" doc:"list alerts and events under the capture's own time, not that of the replay"`
 	Wait   bool    `json:"wait,omitempty"`   // answer when it has ended and its alerts are in the ledger
 }
 

@@ -12,9 +12,10 @@ import (
 
 func captureReplayCommand() command {
 	return command{
-		name: "capture replay", args: "FILE [--speed N] [--repeat N] [--wait] [--json]", summary: "run a capture file through a running node's detection",
+		name: "capture replay", args: "FILE [--speed N] [--repeat N] [--own-time] [--wait] [--json]", summary: "run a capture file through a running node's detection",
 		help: `The alerts are real: they are committed and travel up. --speed 1 replays as captured, 0 as fast as possible. Each pass counts
 afresh. The file is read by the node, on the node's machine. --wait returns when all alerts are in the ledger.
+Alerts and events are listed under the time of the replay; --own-time files an old capture under its own.
 
     fengsui capture replay incident.pcap.gz --speed 10 --wait` + nodeFlagsHelp,
 		run: runCaptureReplay,
@@ -25,6 +26,7 @@ func runCaptureReplay(ctx context.Context, e Env, args []string) error {
 	f := newFlags(e).forNode()
 	speed := f.Float64("speed", 0, "1 = as captured, 0 = as fast as possible")
 	repeat := f.Int("repeat", 1, "passes over the file")
+	ownTime := f.Bool("own-time", false, "keep the capture's own time")
 	wait := f.Bool("wait", false, "return when all alerts are in the ledger")
 	if err := f.parse(args, 1, 1, "one capture file"); err != nil {
 		return err
@@ -44,7 +46,7 @@ func runCaptureReplay(ctx context.Context, e Env, args []string) error {
 	if *wait {
 		progress.Show("replaying %s …", f.args[0])
 	}
-	r, err := c.StartReplay(ctx, api.ReplayRequest{Path: path, Speed: *speed, Repeat: *repeat, Wait: *wait})
+	r, err := c.StartReplay(ctx, api.ReplayRequest{Path: path, Speed: *speed, Repeat: *repeat, OwnTime: *ownTime, Wait: *wait})
 	progress.Done()
 	if err != nil {
 		return err

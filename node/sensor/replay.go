@@ -92,7 +92,7 @@ func (s *Sensor) begin(ctx context.Context, r api.ReplayRequest, src source.Sour
 		src: src, job: &intake.Job{}, state: "running",
 	}
 	j.out = newOutlet(ctx, s, j.job)
-	if !r.Rebase {
+	if !r.Rebase && !r.OwnTime {
 		j.out.replayed = filepath.Base(r.Path)
 	}
 	j.work = s.newWorker("replay "+j.id, j.out)
