@@ -234,7 +234,7 @@ func NotNotified(r notify.Reach) api.BlindSpot {
 	s := api.BlindSpot{
 		ID: NoNotification, Severity: api.SeverityBlind, Title: say("告警通知不到人", "Nobody is notified of alerts"),
 		Detail: say("没有用于告警的通知通道，只有盯着控制台才看得到告警", "no notification channel is on for alerts, so they are seen only in the console"),
-		Advice: say("添加短信、邮件或群机器人通道（控制台“管理 → 通道”，或 fengsui channel set）", "add a channel for SMS, mail or a chat robot (Admin → Channels in the console, or fengsui channel set)"),
+		Advice: say("添加短信、邮件或群机器人通道（控制台“管理 → 通知”，或 fengsui channel set）", "add a channel for SMS, mail or a chat robot (Admin → Notification in the console, or fengsui channel set)"),
 	}
 	if r.Channels > 0 {
 		s.Detail = say("只有短信或邮件通道，而现在没有留了手机号或邮箱的值班人员", "the only channels are SMS or mail, and nobody on duty has a number or address for them")
