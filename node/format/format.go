@@ -31,7 +31,7 @@ type NewerError struct {
 
 // Error says what to do.
 func (e *NewerError) Error() string {
-	return fmt.Sprintf("%s has format %d and was written by a newer release; this program reads up to format %d. Nothing was changed: install the newer release",
+	return fmt.Sprintf("%s was written by a newer release: it has format %d, this version reads %d and older. Nothing was changed: install the newer release",
 		e.What, e.Found, e.Most)
 }
 
