@@ -429,7 +429,7 @@ type ReplayRequest struct {
 	Rebase bool    `json:"rebase,omitempty"` // move packet times so that the first packet happens now
 
 	OwnTime bool `json:"own_time,omitempty" doc:"list alerts and events under the capture's own time, not that of the replay"`
-	Wait   bool    `json:"wait,omitempty"`   // answer when it has ended and its alerts are in the ledger
+	Wait    bool `json:"wait,omitempty"` // answer when it has ended and its alerts are in the ledger
 }
 
 // Replay is one replay job.

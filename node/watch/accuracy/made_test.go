@@ -37,7 +37,9 @@ func (o *office) attack(name string, n int) {
 	case "short-sessions":
 		o.every(slow/4, 60, func(int) { o.ssh(foe, 3300) })
 	case "web-login-guessing":
-		o.every(slow/20, 200, func(int) { o.http(foe, "POST", pick("/login.jsp", "/api/signin", "/wp-login.php", "/sys/loginCheck.do"), "", 200) })
+		o.every(slow/20, 200, func(int) {
+			o.http(foe, "POST", pick("/login.jsp", "/api/signin", "/wp-login.php", "/sys/loginCheck.do"), "", 200)
+		})
 	case "password-spraying":
 		o.every(slow*5, 40, func(i int) { o.login(foe, person(i), "failure") })
 	case "password-guessed":
