@@ -221,7 +221,7 @@ func (c *Cluster) startRaft() (r *raft.Raft, trans *raft.NetworkTransport, err e
 				err = fmt.Errorf("panic: %v", p)
 			}
 		}()
-		r, err = raft.NewRaft(c.cfg.raftConfig(c.log), follower{c.cfg.FSM, c.cfg.Dir}, s.cache, s.logs, s.snaps, trans)
+		r, err = raft.NewRaft(c.cfg.raftConfig(c.log), follower{c.cfg.FSM, c.cfg.Dir}, s.cache, s.logs, s.snaps, pipelining{trans})
 	}()
 	<-done
 	if err != nil {

@@ -1,0 +1,59 @@
+package cluster
+
+import (
+	"sync"
+
+	"github.com/hashicorp/raft"
+)
+
+// pipelining is raft's transport with pipelines that end at the first failed answer.
+//
+// Raft 1.8.0 stops reading a pipeline's answers after such a one, and closes the pipeline only once its sender returns.
+// A sender with further requests under way waits for that reader for ever: the follower gets no more entries, and raft cannot stop.
+type pipelining struct{ *raft.NetworkTransport }
+
+// AppendEntriesPipeline implements raft.Transport.
+func (t pipelining) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddress) (raft.AppendPipeline, error) {
+	inner, err := t.NetworkTransport.AppendEntriesPipeline(id, target)
+	if err != nil {
+		return nil, err
+	}
+	p := &pipeline{AppendPipeline: inner, answers: make(chan raft.AppendFuture), closed: make(chan struct{})}
+	p.passing.Go(p.pass)
+	return p, nil
+}
+
+type pipeline struct {
+	raft.AppendPipeline
+	answers chan raft.AppendFuture
+	closed  chan struct{}
+	once    sync.Once
+	passing sync.WaitGroup
+}
+
+func (p *pipeline) pass() {
+	for good := true; good; {
+		select {
+		case answer := <-p.AppendPipeline.Consumer():
+			good = answer.Response().Success
+			select {
+			case p.answers <- answer:
+			case <-p.closed:
+				return
+			}
+		case <-p.closed:
+			return
+		}
+	}
+	_ = p.AppendPipeline.Close() // frees the sender; always nil
+}
+
+// Consumer implements raft.AppendPipeline.
+func (p *pipeline) Consumer() <-chan raft.AppendFuture { return p.answers }
+
+// Close implements raft.AppendPipeline.
+func (p *pipeline) Close() error {
+	p.once.Do(func() { close(p.closed) })
+	p.passing.Wait()
+	return p.AppendPipeline.Close()
+}
