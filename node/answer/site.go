@@ -16,6 +16,7 @@ import (
 	"fengsui/node/eventstore/logsql"
 	"fengsui/node/privacy"
 	"fengsui/node/records"
+	"fengsui/node/records/fieldquery"
 )
 
 // Stores a question can be put to.
@@ -64,8 +65,11 @@ func (s *Site) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) 
 		return 0, nil, wire.Refuse(wire.CodeQuery, "there is no store %q: ask %s, %s or %s", q.GetStore(), Alerts, Events, Logs)
 	}
 	var wrong *logsql.Error
+	var wrongFields *fieldquery.Error
 	var refusal *engine.Refusal
 	switch {
+	case errors.As(err, &wrongFields):
+		return 0, nil, wire.Refuse(wire.CodeQuery, "%s", wire.Clip(wrongFields.Error()))
 	case errors.As(err, &wrong):
 		return 0, nil, wire.Refuse(wire.CodeQuery, "%s", wrong.Error())
 	case errors.As(err, &refusal):
