@@ -210,9 +210,18 @@ func answers(n *node, first string) map[string]any {
 		got[fmt.Sprint("lane ", l["origin"], l["class"])] = l["produced"]
 	}
 	for _, call := range [][3]string{
-		{"GET", "/v1/nothing"}, {"PUT", "/v1/status"}, {"GET", "/v1/alerts?limit=0"}, {"GET", "/v1/alerts?q=sid%3Dx"}, {"GET", "/v1/alerts?colour=red"},
-		{"GET", "/v1/policies/ruleset/none"}, {"DELETE", "/v1/nodes/n9"}, {"DELETE", "/v1/replays/none"}, {"POST", "/v1/sites/440199/approve", "{}"},
-		{"POST", "/v1/invites", `{"purpose":"site","site":"440199"}`}, {"POST", "/v1/invites", `{"colour":"red"}`}, {"POST", "/v1/query", "{}"},
+		{"GET", "/v1/nothing"},
+		{"PUT", "/v1/status"},
+		{"GET", "/v1/alerts?limit=0"},
+		{"GET", "/v1/alerts?q=sid%3Dx"},
+		{"GET", "/v1/alerts?colour=red"},
+		{"GET", "/v1/policies/ruleset/none"},
+		{"DELETE", "/v1/nodes/n9"},
+		{"DELETE", "/v1/replays/none"},
+		{"POST", "/v1/sites/440199/approve", "{}"},
+		{"POST", "/v1/invites", `{"purpose":"site","site":"440199"}`},
+		{"POST", "/v1/invites", `{"colour":"red"}`},
+		{"POST", "/v1/query", "{}"},
 		{"POST", "/v1/policies", `{"kind":"blocklist","name":"none","body":"","targets":null}`},
 		{"POST", "/v1/policies", `{"kind":"ruleset","name":"broken","body":"YWxlcnQK","targets":["440106"]}`},
 	} {

@@ -71,6 +71,7 @@ func loaded(t *testing.T, level int) *governor.Governor {
 
 func single(cfg Config, alerts *[]*alert.Alert) (*worker, *seer, *Sensor) {
 	s := &Sensor{cfg: cfg, workers: map[*worker]bool{}}
+	s.recording.Store(cfg.Evidence != nil)
 	j := &seer{payload: map[uint16]int{}}
 	s.cfg.Inspector = func(emit func(*alert.Alert)) pipeline.Inspector { j.emit = emit; return j }
 	w := s.newWorker("eth0", &outlet{})

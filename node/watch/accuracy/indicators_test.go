@@ -15,7 +15,6 @@ import (
 	"fengsui/analyze/intel/feed"
 	"fengsui/analyze/intel/guard"
 	"fengsui/analyze/intel/threat"
-	"fengsui/node/detect"
 )
 
 // named is a rule of ET Open that is nothing but a malicious name.
@@ -34,7 +33,7 @@ func (d indicators) NewJudge(emit func(*alert.Alert)) engine.EventJudge {
 // publicIndicators are those of ET Open and of the samples, behind MISP's warning lists. None was taken from a recording.
 func publicIndicators() engine.Detector {
 	var values strings.Builder
-	for line := range strings.Lines(string(must(detect.ReadRules(shared + "rules/etopen-suricata5-2025-08.tar.gz")))) {
+	for line := range strings.Lines(etOpen()) {
 		if found := named.FindStringSubmatch(line); found != nil && strings.Count(line, "content:") == 1 && !strings.Contains(line, "pcre:") {
 			values.WriteString(found[1] + "\n")
 		}

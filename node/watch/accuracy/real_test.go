@@ -16,7 +16,8 @@ import (
 	"fengsui/analyze/sigma/rule"
 	"fengsui/analyze/signature"
 	"fengsui/capture/event"
-	"fengsui/node/detect"
+	"fengsui/node/policy"
+	"fengsui/node/rules/rulefile"
 	files "fengsui/node/sigma"
 	"fengsui/node/watch"
 )
@@ -56,13 +57,17 @@ type sink func(*event.Event)
 
 func (s sink) Event(e *event.Event) { s(e) }
 
+func etOpen() string {
+	archive := must(rulefile.ReadPath(policy.KindRuleset, shared+"rules/etopen-suricata5-2025-08.tar.gz"))
+	return string(must(rulefile.Join(policy.KindRuleset, []rulefile.Input{archive})))
+}
+
 // others are the public rules; the short form leaves out the signatures, which take long to compile.
 func others() *engine.Engine {
 	rules, _ := sigma.Compile(must(files.ReadRules([]string{shared + "sigma"})), rule.Options{})
 	all := []engine.Detector{sigma.NewDetector(rules), publicIndicators()}
 	if !testing.Short() {
-		text := must(detect.ReadRules(shared + "rules/etopen-suricata5-2025-08.tar.gz"))
-		set, _ := signature.Compile([]signature.Source{{Name: "ET Open", Text: string(text)}}, signature.Options{})
+		set, _ := signature.Compile([]signature.Source{{Name: "ET Open", Text: etOpen()}}, signature.Options{})
 		all = append(all, signature.NewDetector(set, &signature.Shared{}))
 	}
 	return engine.New(&engine.Ruleset{Detectors: all})
