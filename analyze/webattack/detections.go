@@ -17,7 +17,8 @@ type detection struct {
 
 var detections = [syntax.Classes]detection{
 	syntax.SQL: {
-		"web-sql-injection", "injection", alert.Medium, []string{"T1190"},
+		"web-sql-injection", "injection", alert.Medium,
+		[]string{"T1190"},
 		text{ZH: "SQL 注入攻击", EN: "SQL injection"},
 		text{ZH: "请求中带有 SQL 片段，试图改变应用的数据库查询，以绕过登录、窃取或篡改数据。", EN: "A request carries SQL that would change the application's query, to get past a login or to read or alter data."},
 		text{
@@ -26,7 +27,8 @@ var detections = [syntax.Classes]detection{
 		},
 	},
 	syntax.XSS: {
-		"web-xss", "injection", alert.Medium, []string{"T1189", "T1059.007"},
+		"web-xss", "injection", alert.Medium,
+		[]string{"T1189", "T1059.007"},
 		text{ZH: "跨站脚本（XSS）攻击", EN: "Cross-site scripting (XSS)"},
 		text{ZH: "请求中带有脚本。若网页原样输出，脚本会在访问者的浏览器中运行，可盗用其登录状态。", EN: "A request carries script. If a page shows it unescaped, it runs in visitors' browsers and can take over their sessions."},
 		text{
@@ -35,7 +37,8 @@ var detections = [syntax.Classes]detection{
 		},
 	},
 	syntax.Traversal: {
-		"web-path-traversal", "file-access", alert.Medium, []string{"T1190", "T1083"},
+		"web-path-traversal", "file-access", alert.Medium,
+		[]string{"T1190", "T1083"},
 		text{ZH: "目录穿越或文件包含攻击", EN: "Path traversal or file inclusion"},
 		text{ZH: "请求试图读取或包含网站目录之外的文件，如口令文件、配置文件或远程脚本。", EN: "A request tries to read or include a file outside the site's directory, such as a password file, a configuration file or a remote script."},
 		text{
@@ -44,7 +47,8 @@ var detections = [syntax.Classes]detection{
 		},
 	},
 	syntax.Command: {
-		"web-command-injection", "code-execution", alert.High, []string{"T1190", "T1059"},
+		"web-command-injection", "code-execution", alert.High,
+		[]string{"T1190", "T1059"},
 		text{ZH: "命令注入攻击", EN: "Command injection"},
 		text{ZH: "请求中带有操作系统命令，试图让 Web 服务器执行。", EN: "A request carries a command for the web server's operating system."},
 		text{
@@ -53,7 +57,8 @@ var detections = [syntax.Classes]detection{
 		},
 	},
 	syntax.JNDI: {
-		"web-jndi-injection", "code-execution", alert.High, []string{"T1190"},
+		"web-jndi-injection", "code-execution", alert.High,
+		[]string{"T1190"},
 		text{ZH: "JNDI 注入攻击（Log4Shell）", EN: "JNDI injection (Log4Shell)"},
 		text{ZH: "请求中带有 JNDI 查找表达式。存在漏洞的 Log4j 在记录日志时会连接攻击者的服务器并加载代码。", EN: "A request carries a JNDI lookup. A vulnerable Log4j that logs it connects to the attacker's server and loads code."},
 		text{
@@ -62,7 +67,8 @@ var detections = [syntax.Classes]detection{
 		},
 	},
 	syntax.Expression: {
-		"web-expression-injection", "code-execution", alert.High, []string{"T1190", "T1059"},
+		"web-expression-injection", "code-execution", alert.High,
+		[]string{"T1190", "T1059"},
 		text{ZH: "表达式或模板注入攻击", EN: "Expression or template injection"},
 		text{
 			ZH: "请求中带有 OGNL、SpEL、EL 或模板引擎（Jinja、FreeMarker、Velocity 等）的表达式，一旦被求值即可执行任意代码。",
@@ -74,7 +80,8 @@ var detections = [syntax.Classes]detection{
 		},
 	},
 	syntax.Code: {
-		"web-code-injection", "code-execution", alert.High, []string{"T1190", "T1059"},
+		"web-code-injection", "code-execution", alert.High,
+		[]string{"T1190", "T1059"},
 		text{ZH: "代码注入攻击", EN: "Code injection"},
 		text{
 			ZH: "请求中带有 PHP、ASP、Python 或 Node.js 代码，试图让应用执行；也可能是在操作已植入的 WebShell。",
@@ -86,7 +93,8 @@ var detections = [syntax.Classes]detection{
 		},
 	},
 	syntax.Deserialization: {
-		"web-deserialization", "code-execution", alert.High, []string{"T1190"},
+		"web-deserialization", "code-execution", alert.High,
+		[]string{"T1190"},
 		text{ZH: "反序列化攻击", EN: "Deserialization attack"},
 		text{
 			ZH: "请求中带有精心构造的对象（Java、.NET、PHP、Python，或 Fastjson、Jackson 的类型标记），应用读取时即可能执行代码。",
@@ -98,7 +106,8 @@ var detections = [syntax.Classes]detection{
 		},
 	},
 	syntax.XXE: {
-		"web-xxe", "file-access", alert.Medium, []string{"T1190"},
+		"web-xxe", "file-access", alert.Medium,
+		[]string{"T1190"},
 		text{ZH: "XML 外部实体（XXE）攻击", EN: "XML external entity (XXE) attack"},
 		text{ZH: "请求中的 XML 试图让解析器读取本地文件、访问其他地址或耗尽内存。", EN: "XML in a request tries to make the parser read local files, call other addresses or use up its memory."},
 		text{
@@ -107,7 +116,8 @@ var detections = [syntax.Classes]detection{
 		},
 	},
 	syntax.Upload: {
-		"web-shell-upload", "web-shell", alert.High, []string{"T1505.003", "T1190"},
+		"web-shell-upload", "web-shell", alert.High,
+		[]string{"T1505.003", "T1190"},
 		text{ZH: "WebShell 上传", EN: "Web shell upload"},
 		text{ZH: "请求上传了服务端脚本，或用文件名、图片加以伪装。攻击者可借此长期控制服务器。", EN: "A request uploads server-side script, perhaps disguised by its name or as a picture. With it an attacker keeps control of the server."},
 		text{
@@ -116,7 +126,8 @@ var detections = [syntax.Classes]detection{
 		},
 	},
 	syntax.Smuggling: {
-		"web-request-smuggling", "protocol", alert.Medium, []string{"T1190"},
+		"web-request-smuggling", "protocol", alert.Medium,
+		[]string{"T1190"},
 		text{ZH: "HTTP 请求走私", EN: "HTTP request smuggling"},
 		text{
 			ZH: "请求对自身长度的说明相互矛盾。代理和后端理解不一致时，攻击者可夹带请求绕过访问控制。",

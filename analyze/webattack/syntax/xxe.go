@@ -28,7 +28,7 @@ func (c *Checker) xxe() Hit {
 		if at(s, i+1) != '!' {
 			if name := s[i+1 : skip(s, i+1, wordByte)]; strings.HasPrefix(s[i+1+len(name):], ":include") {
 				tag, _, _ := strings.Cut(window(s, i, 400), ">")
-				if _, target, has := strings.Cut(tag, "href="); has && (hasAny(window(target, 0, 10), ":/", `"/`, "'/", "../")) {
+				if _, target, has := strings.Cut(tag, "href="); has && hasAny(window(target, 0, 10), ":/", `"/`, "'/", "../") {
 					return Hit{Form: formInclude, At: i}
 				}
 			}

@@ -36,6 +36,7 @@ func isGzip(b []byte) bool { return bytes.HasPrefix(b, []byte("\x1f\x8b")) }
 func isZip(b []byte) bool {
 	return bytes.HasPrefix(b, []byte("PK\x03\x04")) || bytes.HasPrefix(b, []byte("PK\x05\x06"))
 }
+
 func isTar(b []byte) bool {
 	return len(b) >= 263 && (string(b[257:263]) == "ustar\x00" || string(b[257:263]) == "ustar ")
 }

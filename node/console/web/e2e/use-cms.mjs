@@ -7,12 +7,19 @@ import { chromium } from 'playwright-core'
 /* global wp */
 const [file, wordpress, wiki] = process.argv.slice(2)
 const password = 'only-for-this-test'
-const posts = readFileSync(file, 'utf8').split(/^== /m).slice(1).map((text) => {
-  const [title, ...lines] = text.trimEnd().split('\n')
-  const marked = (sign) => lines.filter((l) => l.startsWith(sign)).map((l) => l.slice(2))
-  const parts = lines.filter((l) => !/^[?>] /.test(l)).join('\n').split(/^```.*$/m).map((p) => p.trim())
-  return { title, parts, searches: marked('? '), comments: marked('> ') }
-})
+const posts = readFileSync(file, 'utf8')
+  .split(/^== /m)
+  .slice(1)
+  .map((text) => {
+    const [title, ...lines] = text.trimEnd().split('\n')
+    const marked = (sign) => lines.filter((l) => l.startsWith(sign)).map((l) => l.slice(2))
+    const parts = lines
+      .filter((l) => !/^[?>] /.test(l))
+      .join('\n')
+      .split(/^```.*$/m)
+      .map((p) => p.trim())
+    return { title, parts, searches: marked('? '), comments: marked('> ') }
+  })
 
 const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: ['--host-resolver-rules=MAP localhost 127.0.0.1, MAP * ~NOTFOUND'] })
 async function open() {
@@ -38,9 +45,14 @@ async function useWordPress() {
     // The block editor's own serializer and REST client.
     post.link = await page.evaluate(async ({ title, parts }) => {
       const escape = (s) => s.replaceAll('&', '&amp;').replaceAll('<', '&lt;')
-      const blocks = parts.flatMap((part, i) => i % 2
-        ? wp.blocks.createBlock('core/code', { content: escape(part) })
-        : part.split('\n').filter(Boolean).map((p) => wp.blocks.createBlock('core/paragraph', { content: escape(p).replace(/`(.+?)`/g, '<code>$1</code>') })))
+      const blocks = parts.flatMap((part, i) =>
+        i % 2
+          ? wp.blocks.createBlock('core/code', { content: escape(part) })
+          : part
+              .split('\n')
+              .filter(Boolean)
+              .map((p) => wp.blocks.createBlock('core/paragraph', { content: escape(p).replace(/`(.+?)`/g, '<code>$1</code>') })),
+      )
       const save = (post) => wp.data.dispatch('core').saveEntityRecord('postType', 'post', post, { throwOnError: true })
       const { id } = await save({ title, content: wp.blocks.serialize(blocks.slice(0, 2)), status: 'draft' })
       return (await save({ id, content: wp.blocks.serialize(blocks), status: 'publish' })).link
@@ -61,7 +73,8 @@ async function useWordPress() {
     await page.goto(`${wordpress}/wp-admin/${settings}.php`, ready)
     await submit(page, '#submit')
   }
-  for (const path of ['wp-admin/edit.php?orderby=title&order=asc', 'wp-admin/edit-comments.php', '?feed=rss2']) await page.goto(`${wordpress}/${path}`, ready).catch(() => {})
+  for (const path of ['wp-admin/edit.php?orderby=title&order=asc', 'wp-admin/edit-comments.php', '?feed=rss2'])
+    await page.goto(`${wordpress}/${path}`, ready).catch(() => {})
 }
 
 async function useMediaWiki() {
@@ -74,7 +87,11 @@ async function useMediaWiki() {
   for (const [n, { title, parts, searches, comments }] of posts.entries()) {
     const block = (code) => (n % 2 ? `<pre>\n${code}\n</pre>` : `<syntaxhighlight lang="text">\n${code}\n</syntaxhighlight>`)
     await go({ title, action: 'edit' })
-    await type(page, '#wpTextbox1', parts.map((p, i) => (i % 2 ? block(p) : p.replace(/`(.+?)`/g, '<code><nowiki>$1</nowiki></code>'))).join('\n\n') + '\n[[Category:手册]]')
+    await type(
+      page,
+      '#wpTextbox1',
+      parts.map((p, i) => (i % 2 ? block(p) : p.replace(/`(.+?)`/g, '<code><nowiki>$1</nowiki></code>'))).join('\n\n') + '\n[[Category:手册]]',
+    )
     await type(page, '#wpSummary', title)
     if (n % 3 === 0) await submit(page, '#wpPreview')
     await submit(page, '#wpSave')

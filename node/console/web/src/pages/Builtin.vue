@@ -134,7 +134,9 @@ const change = ({ on, select }: { on: boolean; select: string[] }) =>
       <Topic>
         <p class="spread">
           <span :class="{ warn: !chosen.on }">{{ chosen.on ? t('builtin.state.on') : offBy(chosen) }}</span>
-          <button v-if="may('issue')" class="button" @click="ask(!chosen.on, [chosen.id], 1)">{{ t(chosen.on ? 'builtin.verb.off' : 'builtin.verb.on') }}…</button>
+          <button v-if="may('issue')" class="button" @click="ask(!chosen.on, [chosen.id], 1)">
+            {{ t(chosen.on ? 'builtin.verb.off' : 'builtin.verb.on') }}…
+          </button>
         </p>
       </Topic>
     </template>

@@ -87,13 +87,17 @@ const search = computed(() => ({
     <header class="spread">
       <h3>{{ t('alerts.why.title') }}</h3>
       <RouterLink v-if="a.sid && rule.data.value?.text" :to="`/policies/rules/sid/${a.sid}`">{{ t('alerts.why.open') }}</RouterLink>
-      <RouterLink v-else-if="builtin && may('policies')" :to="{ path: '/policies/builtin', query: { text: builtin.id, id: builtin.id } }">{{ t('alerts.why.open') }}</RouterLink>
+      <RouterLink v-else-if="builtin && may('policies')" :to="{ path: '/policies/builtin', query: { text: builtin.id, id: builtin.id } }">
+        {{ t('alerts.why.open') }}
+      </RouterLink>
     </header>
     <Guidance v-if="builtin" :detection="builtin" />
     <p v-for="reason in a.metadata?.[locale === 'zh' ? 'why_zh' : 'why']" :key="reason" class="reason">{{ reason }}</p>
     <Why :rule="text" :signature="!!a.sid" :hits="exhibit?.hits" />
     <Trouble :text="rule.wrong.value" />
-    <p v-if="!text && !rule.busy.value && !a.metadata?.why && !builtin" class="second">{{ a.indicator ? t('alerts.why.indicator', { name: a.indicator }) : a.msg }}</p>
+    <p v-if="!text && !rule.busy.value && !a.metadata?.why && !builtin" class="second">
+      {{ a.indicator ? t('alerts.why.indicator', { name: a.indicator }) : a.msg }}
+    </p>
     <IntelVerdict v-if="a.detector === 'intel' && a.indicator && may('alerts')" :value="a.indicator" />
     <p v-if="a.line" class="line mono">{{ a.line }}</p>
     <RouterLink v-if="a.metadata?.touch && a.origin === tree.root?.site" :to="{ path: '/watch/decoys', query: { touch: a.metadata.touch[0] } }">

@@ -18,7 +18,10 @@ export default {
     verb: { on: ['启用', 'Switch on'], off: ['停用', 'Switch off'] },
     these: { on: ['启用这 {n} 项', 'Switch on these {n}'], off: ['停用这 {n} 项', 'Switch off these {n}'] },
     then: {
-      on: ['立即生效，无需重启。被上级站点停用的检测项仍保持停用。', 'It takes effect at once, without a restart. What a site above has switched off stays off.'],
+      on: [
+        '立即生效，无需重启。被上级站点停用的检测项仍保持停用。',
+        'It takes effect at once, without a restart. What a site above has switched off stays off.',
+      ],
       off: ['停用后，相应的攻击不再产生告警。', 'These attacks will raise no alert.'],
     },
     subtree: ['同时应用于所有下级站点', 'Also at every site below'],
