@@ -195,7 +195,7 @@ lab-short: ## three scenes of one without move and upgrade, and a small province
 	@$(MAKE) --no-print-directory lab SEED=7 SCENES=3 LAB=-short
 	bin/fengsui demo --shape 1,2,4 --once --json
 
-bench-county: build ## what a whole county costs with BENCH_RULES, 20 alerts and 200 lines of logs a second
+bench-county: build ## what a whole county costs with BENCH_RULES, 48 alerts and 200 lines of logs a second
 	E2E_BINARY=$(CURDIR)/bin/fengsui BENCH_RULES=$(BENCH_RULES) $(AS_SHIPPED) ./node/demo -count 1 -run '^TestWholeCounty$$' -v
 
 .PHONY: bench-hosts

@@ -38,7 +38,10 @@ func (n *testNode) local(method, path string, body io.Reader, answer any) int {
 	c := http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
 		return (&net.Dialer{}).DialContext(ctx, "unix", n.cfg.Socket())
 	}}}
-	res := sure(c.Do(sure(http.NewRequestWithContext(n.w.t.Context(), method, "http://node"+path, body))))
+	res, err := c.Do(sure(http.NewRequestWithContext(n.w.t.Context(), method, "http://node"+path, body)))
+	if err != nil {
+		n.w.t.Fatal(err)
+	}
 	defer res.Body.Close()
 	sure(0, json.NewDecoder(res.Body).Decode(answer))
 	return res.StatusCode

@@ -5,3 +5,8 @@ web-score: ## the web attack detector beside the Core Rule Set, on attacks and o
 	cd deploy/webscore && CGO_ENABLED=0 go build -trimpath -o $(CURDIR)/.cache/web/webscore .
 	CMS=$(CURDIR)/.cache/web deploy/webscore/record.sh .cache/web/webscore deploy/webscore/testdata/posts-$(or $(POSTS),2).txt .cache/web/recorded
 	.cache/web/webscore deploy/webscore/testdata/attacks-$(or $(ATTACKS),4).tsv .cache/web/recorded/*.jsonl
+
+.PHONY: bench-builtin
+bench-builtin: build ## the CPU time that built-in detection adds to a node with BENCH_RULES, on the capture of bench-packets
+	[ -f $(BENCH_PCAP) ] || ../shared/tools/make-bench-pcap.sh $(BENCH_PCAP)
+	deploy/bench-builtin bin/fengsui $(BENCH_PCAP) $(BENCH_RULES)
