@@ -103,7 +103,7 @@ func (s *scene) victim() alert.Side {
 	case luring:
 		return cmp.Or(s.own, s.client)
 	case controlling:
-		if s.Detector == alert.Intel && s.inside == dst && s.Dst.Port() == dnsPort { // a stranger asks the site's name server
+		if s.Detector == alert.Intel && s.inside == dst && s.Dst.Port() == dnsPort { // an outside address asks the site's name server
 			return alert.SideUnknown
 		}
 		if s.own == alert.SideUnknown && slices.Contains(adminPorts, s.Dst.Port()) { // an intruder's tool on its way to the next host
