@@ -82,7 +82,7 @@ func (f *Facts) source() []api.BlindSpot {
 	s := api.BlindSpot{
 		ID: NoSource, Severity: api.SeverityBlind, Title: say("没有接入流量或日志", "No traffic or log source"),
 		Detail: say("没有监听网口，也没有日志输入，发现不了任何攻击", "no interface is captured and no logs are received, so no attack can be detected"),
-		Advice: say("在控制台的初始设置里添加镜像网口或日志输入（配置文件：capture.sources、inputs）", "add a mirror interface or a log input under Setup in the console, or as capture.sources or inputs in the configuration"),
+		Advice: say("在控制台的初始设置里添加镜像网口或日志输入（或用 fengsui capture add、input add）", "add a mirror interface or a log input under Setup in the console, or by fengsui capture add or input add"),
 	}
 	switch {
 	case f.Siblings:
