@@ -36,7 +36,7 @@ export default async function ({ step, person, open, call, until, demo, check })
   }
   /** Lets a site see a datagram from the address, and from so many of those after it. */
   async function meet(site, daysAgo, sources = 1) {
-    await give(site, capture('hello', sources, { first: 0x1fa58, at: Date.now() - daysAgo * 86_400_000 }), 'capture', 'replay', '--speed', '0', '--wait')
+    await give(site, capture('hello', sources, { first: 0x1fa58, at: Date.now() - daysAgo * 86_400_000 }), 'capture', 'replay', '--own-time', '--wait')
   }
   const knows = (site, value, state) =>
     until(
