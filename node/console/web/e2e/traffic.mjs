@@ -47,7 +47,7 @@ export async function attackedBefore({ demo }, site, address, minutes) {
   const dir = await mkdtemp(join(tmpdir(), 'traffic-'))
   try {
     await writeFile(join(dir, 'pcap'), Buffer.concat(kept))
-    await demo.cli(site, 'capture', 'replay', join(dir, 'pcap'), '--speed', '0', '--wait')
+    await demo.cli(site, 'capture', 'replay', join(dir, 'pcap'), '--own-time', '--wait')
   } finally {
     await rm(dir, { recursive: true })
   }
