@@ -101,6 +101,15 @@ try {
     await picture('first-alert')
   })
 
+  await step('the alert says what it means, and leads to its detection', async () => {
+    await page.locator('main').getByText('SQL 注入攻击').first().click()
+    await sees('.guidance', '参数化查询')
+    await page.getByRole('link', { name: '打开规则' }).click()
+    await sees('main', /项内置检测/)
+    await sees('.guidance', 'T1190')
+    await picture('builtin')
+  })
+
   await step('the top bar leads back; home networks are read as typed', async () => {
     await page.getByRole('link', { name: '初始设置 3/6' }).click()
     await page.fill('#home_networks textarea', '10.106.0.0/33')

@@ -91,7 +91,7 @@ const change = ({ on, select }: { on: boolean; select: string[] }) =>
     <table v-else class="list">
       <thead>
         <tr>
-          <th v-for="c in ['level', 'title', 'category', 'state']" :key="c" :class="c">{{ t(`builtin.column.${c}`) }}</th>
+          <th v-for="c in ['level', 'title', 'category', 'state']" :key="c" :class="`of-${c}`">{{ t(`builtin.column.${c}`) }}</th>
         </tr>
       </thead>
       <tbody>
@@ -143,17 +143,18 @@ const change = ({ on, select }: { on: boolean; select: string[] }) =>
   </Split>
 </template>
 
+<style scoped src="./office/office.css"></style>
 <style scoped>
 .heading {
   padding: 12px 20px 0;
 }
-.level {
+.of-level {
   width: 110px;
 }
-.category {
+.of-category {
   width: 30%;
 }
-.state {
+.of-state {
   width: 150px;
 }
 </style>

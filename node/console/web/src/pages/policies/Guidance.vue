@@ -29,7 +29,8 @@ const { t } = useI18n()
 dt {
   color: var(--ink2);
 }
-dd {
+dl.guidance > dd {
   margin: 0;
+  text-align: left;
 }
 </style>

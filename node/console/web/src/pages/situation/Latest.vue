@@ -32,9 +32,9 @@ function road(a: Alert) {
         <td class="clip">
           <RouterLink class="plain" :class="{ grave: a.level === 1 }" :to="`/alerts/${a.id}`" @click.stop>{{ titleOf(a) }}</RouterLink>
         </td>
-        <td v-if="alerts.some((b) => replayNote(b))" class="replayed clip note" :title="replayNote(a, true)">{{ replayNote(a) }}</td>
         <td v-if="!discreet" class="whom clip second">{{ a.asset || a.victim || a.dest_ip || a.entity }}</td>
-        <td class="where clip second">{{ (zoned && a.zone) || placeOf(a.origin) }}</td>
+        <td v-if="replayNote(a)" class="where clip note" :title="`${placeOf(a.origin)} · ${replayNote(a, true)}`">{{ replayNote(a) }}</td>
+        <td v-else class="where clip second">{{ (zoned && a.zone) || placeOf(a.origin) }}</td>
         <td class="times number second">{{ a.count > 1 ? `×${count(a.count)}` : '' }}</td>
         <td class="far"><Road v-bind="road(a)" /></td>
       </tr>
@@ -73,8 +73,11 @@ tr:last-child td {
 .far :deep(svg) {
   min-width: 34px;
 }
-.replayed {
-  width: 14em;
+table:has(.where.note) .where {
+  width: 180px;
+}
+table:has(.where.note) .whom {
+  width: 14%;
 }
 .grave {
   font-weight: 600;
