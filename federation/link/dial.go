@@ -29,6 +29,8 @@ type dialCall struct {
 	err    error
 	cancel context.CancelFunc
 	queue  []queuedDatagram
+
+	cancelled bool
 }
 
 type queuedDatagram struct {
@@ -47,17 +49,23 @@ func (d *dialCall) finish(c *conn, err error) {
 	d.ended, d.conn, d.err = true, c, err
 	queue := d.queue
 	d.queue = nil
-	cancel := d.cancel
+	d.cancelLocked()
 	d.mu.Unlock()
 	close(d.done)
-	if cancel != nil {
-		cancel()
-	}
 	for _, q := range queue {
 		if c != nil {
 			_ = c.enqueue(q.kind, q.data)
 		}
 	}
+}
+
+// commit is called before our hello goes out. From then on the peer may open streams on the connection, so the dial is no longer
+// cancelled: a connection that is not needed is retired instead. It reports false when the dial is being cancelled already.
+func (d *dialCall) commit() bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.cancel = nil
+	return !d.cancelled
 }
 
 // connect gives a connection to the target, dialling if none stands or the one that stands has fallen silent.
@@ -89,7 +97,14 @@ func (t *Transport) connect(ctx context.Context, target Target) (*conn, error) {
 func (d *dialCall) abandon() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.wanted--; d.wanted == 0 && d.cancel != nil {
+	if d.wanted--; d.wanted == 0 {
+		d.cancelLocked()
+	}
+}
+
+func (d *dialCall) cancelLocked() {
+	if d.cancel != nil {
+		d.cancelled = true
 		d.cancel()
 	}
 }
@@ -319,6 +334,9 @@ func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call
 	mine := hello{instance: t.instance, advertise: t.advertise, serial: c.serial}
 	if call.replaces != nil {
 		mine.flags |= helloReplaces
+	}
+	if !call.commit() {
+		return nil, hello{}, context.Cause(ctx)
 	}
 	if err := c.sendHello(ctx, mine); err != nil {
 		return nil, hello{}, err
