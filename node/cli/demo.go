@@ -52,7 +52,7 @@ func runDemo(ctx context.Context, e Env, args []string) error {
 		return err
 	}
 	if !console.Built() {
-		fmt.Fprintln(e.Stderr, "fengsui:", console.NotBuilt)
+		o.Warning = console.NotBuilt
 	}
 	o.JSON, o.Rules = *f.json, rules
 	if !signal.Ignored(syscall.SIGHUP) { // a closed terminal ends the demo; nohup keeps it

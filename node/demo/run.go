@@ -15,6 +15,8 @@ import (
 
 // Options of Run.
 type Options struct {
+	Warning string // printed once the files have been read
+
 	Once    bool     // end after the story even on a terminal
 	Small   bool     // one node a site and no story: only the tree at work, until ctx ends
 	Shape   Shape    // a whole province of this size, with a story of its own
@@ -96,6 +98,9 @@ func Run(ctx context.Context, o Options) (err error) {
 	defer cancel(nil)
 	if err := s.prepare(); err != nil {
 		return err
+	}
+	if o.Warning != "" {
+		fmt.Fprintln(o.Stderr, "fengsui:", o.Warning)
 	}
 	s.out.title()
 	for _, step := range s.steps(ctx) {
