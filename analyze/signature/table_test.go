@@ -96,7 +96,7 @@ func keywordTable() string {
 	for _, p := range field.Protocols() {
 		row(p.App.String(), slices.Clone(p.Events))
 	}
-	b.WriteString("\n| protocol | events that cannot come about here: rules on them are loaded and keep silent |\n|---|---|\n")
+	b.WriteString("\n| protocol | events that never occur: rules on them load, but do not match |\n|---|---|\n")
 	protocols := keys(quietEvents)
 	slices.Sort(protocols)
 	for _, name := range protocols {

@@ -53,14 +53,14 @@ func events(part, cut time.Duration) []event {
 	return []event{
 		{"one hop", workload.Heat{Hops: 1, Time: part}, hops},
 		{"two hops", workload.Heat{Hops: 2, Time: part}, hops},
-		{fmt.Sprintf("cut for %v at 20 000/s", cut), workload.Heat{Hops: 1, Cut: true, Time: cut}, []row{
+		{fmt.Sprintf("outage of %v at 20 000/s", cut), workload.Heat{Hops: 1, Cut: true, Time: cut}, []row{
 			{"seconds to the first record", "first", jetStream},
 			{"effective catch-up, records a second", "catch-up", jetStream},
 			{"p99 of urgent records meanwhile, ms", "p99", jetStream},
 			{"peak memory, MB", "memory", jetStream},
 		}},
 		// JetStream waits the longer the longer the link was away: one length alone would tell half of it.
-		{fmt.Sprintf("cut for %v at 20 000/s", cut/3), workload.Heat{Hops: 1, Cut: true, Time: cut / 3}, []row{
+		{fmt.Sprintf("outage of %v at 20 000/s", cut/3), workload.Heat{Hops: 1, Cut: true, Time: cut / 3}, []row{
 			{"seconds to the first record", "first", jetStream},
 			{"effective catch-up, records a second", "catch-up", jetStream},
 		}},

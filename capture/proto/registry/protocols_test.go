@@ -266,7 +266,7 @@ func TestProtocolsDocument(t *testing.T) {
 		fmt.Fprintf(&b, "- capture: `%s`\n- limits: %s\n", s.capture, s.limits)
 		if s.tshark != nil {
 			agreed++
-			fmt.Fprintf(&b, "- tshark counts as many %s: `%s`\n", s.tshark.what, s.tshark.filter)
+			fmt.Fprintf(&b, "- tshark filter for %s: `%s`\n", s.tshark.what, s.tshark.filter)
 		}
 		fmt.Fprintf(&b, "- fields: `%s`\n", strings.Join(names, "`, `"))
 	}
@@ -287,12 +287,12 @@ func TestProtocolsDocument(t *testing.T) {
 
 const docHead = `# Protocols
 
-What the parsers read, each with a capture that shows it. This page is written by a test from what the captures gave
-(` + "`go test ./capture/proto/registry -update`" + `), so it cannot say more than is true. Captures lie below ../shared/data; those
-whose path begins with ` + "`capture/`" + ` are in this repository.
+This page lists what the protocol parsers read, each with a capture that shows it. A test writes it from the parsers' output
+(` + "`go test ./capture/proto/registry -update`" + `). Captures whose path begins with ` + "`capture/`" + ` are in the repository, and the others
+are in the [test data](README.md#test-data). Where a tshark filter is given, it counts the same number in that capture.
 
-A protocol is recognised by its first bytes; ports decide only between readings that the bytes leave open. Every parser is
-bounded as its limits say, goes on behind a gap where its protocol lets it find a message boundary, and has a fuzz target.
-Malformed messages are counted and named in ` + "`fengsui.tx.anomalies`" + `. All events carry addresses, ports, ` + "`network.*`" + `, the
-Community ID, flow and transaction numbers; the fields listed are those of the protocol.
+A protocol is recognised by its first bytes, and ports decide only where these are ambiguous. Every parser keeps to the limits
+given, resumes after a gap if it can find a message boundary, and has a fuzz target. Malformed messages are counted and named
+in ` + "`fengsui.tx.anomalies`" + `. Besides the fields listed, all events carry addresses, ports, ` + "`network.*`" + `, the Community ID, and
+flow and transaction numbers.
 `

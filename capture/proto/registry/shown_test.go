@@ -149,7 +149,7 @@ var protocols = []shown{
 	},
 	{
 		app: "ldap", title: "LDAP and CLDAP", capture: "pcaps/otrf-purplesharp_ad_playbook_I.pcap",
-		limits: "message 256 KiB; nothing that SASL has sealed; passwords never in events",
+		limits: "message 256 KiB; nothing that SASL has encrypted; passwords never in events",
 		tshark: &second{filter: "ldap.protocolOp == 3", field: "ldap.protocolOp", what: "searches", ours: equals(event.LDAPRequestOperation, "search_request")},
 	},
 	{

@@ -152,7 +152,7 @@ func TestMadeDay(t *testing.T) {
 		clear(vain)
 		events, o.midnight = o.play(judge), o.midnight.AddDate(0, 0, 1)
 	}
-	fmt.Printf("\nThe made day: %d events, %d host-days, after %d days of learning.\n", events, hosts, learnDays)
+	fmt.Printf("\nThe synthetic day: %d events, %d host-days, after %d days of learning.\n", events, hosts, learnDays)
 	head("scenario", "found", "missed", "false alarms a day for 1000 hosts", "the plain rule: found, false alarms")
 	judge, raised := counter(all, memory)
 	for _, s := range shipped {

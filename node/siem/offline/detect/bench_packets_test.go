@@ -88,8 +88,10 @@ func TestBenchPackets(t *testing.T) {
 }
 
 // benchPeers says what the figures are to be held against.
-const benchPeers = "The aims: Suricata with Hyperscan takes 1.5 times our CPU time or more; 900 000 packets/s without rules; two workers 1.6 times one; below 400 MB.\n\n" +
-	"Unordered: workers do not wait for each other where hosts share thresholds (`fengsui detect --unordered`), as workers of live rings never do.\n"
+const benchPeers = "The targets are 900 000 packets/s without rules, two workers 1.6 times as fast as one, less than 400 MB, " +
+	"and that Suricata with Hyperscan takes at least 1.5 times Fengsui's CPU time.\n\n" +
+	"In unordered runs (`fengsui detect --unordered`), workers do not wait for each other where hosts share a threshold. Live capture always works that way.\n\n" +
+	"The capture is built from the [test data](README.md#test-data), by repeating its captures with rewritten addresses.\n"
 
 // benchCapture builds the capture when it is not there.
 func benchCapture(t *testing.T, pcap string) {

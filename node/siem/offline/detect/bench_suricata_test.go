@@ -164,7 +164,7 @@ func benchBeside(t *testing.T, pcap, dir string) (string, error) {
 		return "", err
 	}
 	var text strings.Builder
-	fmt.Fprintf(&text, "Beside Suricata %s, one packet thread each, in turn, %d times; CPU seconds for the packets, rule loading left out:\n\n"+
+	fmt.Fprintf(&text, "Suricata %s and Fengsui ran alternately, %d times, with one packet thread each. The figures are CPU seconds, without loading the rules:\n\n"+
 		"| run | Suricata | Fengsui | Suricata ÷ Fengsui |\n|---|---|---|---|\n", s.version, besideRounds)
 	for _, r := range benchRuns(pcap, dir) {
 		if r.Workers > 1 || r.Mode == "norules" {
