@@ -210,8 +210,9 @@ func commandProblem(list string, words []string, inline bool) string {
 	return ""
 }
 
+// olderWordsInProse checks every page but the glossaries, which explain these words. Names from the code go in backquotes.
 func olderWordsInProse(_ fs.FS, p manualPage) (problems []string) {
-	if path.Dir(p.name) != "docs/en" && p.name != "README.md" && p.name != "SECURITY.md" || p.name == "docs/en/glossary.md" {
+	if p.name == "docs/en/glossary.md" || p.name == "docs/zh/glossary.md" {
 		return nil
 	}
 	for _, m := range olderWords.FindAllStringIndex(p.prose().blanked(mdLink).text, -1) {
@@ -269,7 +270,8 @@ func TestManualCheckersFindMistakes(t *testing.T) {
 			"`fengsui node\nwalk`", "`fengsui help nothing`", block("fengsui node"), block("sudo fengsui node run \\\n  --fast"), block("# fengsui stop"),
 			block("b# for n in 2 3; do echo $n | fengsui node run --json --fast; done"), block("$ x=$(runuser -u fengsui -- fengsui stop)"),
 		}},
-		"words": {olderWordsInProse, "docs/en/x.md", "`decoy list` [recommended](weakness.md)\n" + block("lane"), []string{"[Decoys](a.md)", "a second\nperson"}},
+		"words":                    {olderWordsInProse, "docs/en/x.md", "`decoy list` [recommended](weakness.md)\n" + block("lane"), []string{"[Decoys](a.md)", "a second\nperson"}},
+		"words outside the manual": {olderWordsInProse, "cascade/DESIGN.md", "a stream (`Lane`)", []string{"a lane"}},
 	} {
 		t.Run(title, func(t *testing.T) {
 			if c.bad == nil { // the page as a whole is the mistake
