@@ -33,6 +33,9 @@ func (n *Node) openConsole() error {
 		if err == nil {
 			cfg.ClientAuthorities, err = tlcp.ParsePEM(text)
 		}
+		if err == nil {
+			err = tlcp.CheckAuthorities(cfg.ClientAuthorities)
+		}
 		if err != nil {
 			return fmt.Errorf("console.tlcp_client_authorities: %w", err)
 		}

@@ -6,17 +6,18 @@ import "fmt"
 type alert uint8
 
 const (
-	alertCloseNotify       alert = 0
-	alertUnexpectedMessage alert = 10
-	alertBadRecordMAC      alert = 20
-	alertRecordOverflow    alert = 22
-	alertHandshakeFailure  alert = 40
-	alertBadCertificate    alert = 42
-	alertIllegalParameter  alert = 47
-	alertDecodeError       alert = 50
-	alertDecryptError      alert = 51
-	alertProtocolVersion   alert = 70
-	alertInternalError     alert = 80
+	alertCloseNotify            alert = 0
+	alertUnexpectedMessage      alert = 10
+	alertBadRecordMAC           alert = 20
+	alertRecordOverflow         alert = 22
+	alertHandshakeFailure       alert = 40
+	alertBadCertificate         alert = 42
+	alertUnsupportedCertificate alert = 43
+	alertIllegalParameter       alert = 47
+	alertDecodeError            alert = 50
+	alertDecryptError           alert = 51
+	alertProtocolVersion        alert = 70
+	alertInternalError          alert = 80
 )
 
 const (

@@ -3,6 +3,8 @@ package tlcp
 import (
 	"bytes"
 	"context"
+	"errors"
+	"fmt"
 	"net"
 	"slices"
 
@@ -18,7 +20,22 @@ type ServerConfig struct {
 	AskClients bool                      // for a certificate; a client without one is served all the same
 
 	// Authorities are named in that request, so that a client can choose its certificate; none means any. Nothing is verified against them.
+	// CheckAuthorities tells whether all of them fit.
 	Authorities []*Certificate
+}
+
+// ErrRequestRefused says that a client gave up when it was asked for a certificate. GmSSL does so unless it has one of an authority that is named.
+var ErrRequestRefused = errors.New("the client gave up at the request for its certificate")
+
+// CheckAuthorities refuses a list whose names do not all fit in a request for a certificate.
+func CheckAuthorities(list []*Certificate) error {
+	size := 0
+	for i, c := range list {
+		if size += 2 + len(c.x.RawSubject); size > authoritiesMax {
+			return fmt.Errorf("only the first %d of %d authorities fit in the %d bytes of a request: keep those that issue your clients' certificates", i, len(list), authoritiesMax)
+		}
+	}
+	return nil
 }
 
 const (
@@ -144,7 +161,10 @@ func (h *handshake) greetClient(hello *clientHello, own *Identity, cfg ServerCon
 func (h *handshake) receiveSecret(own *Identity, asked bool) (secret []byte, err error) {
 	var chain []*Certificate
 	if asked {
-		if chain, err = h.receiveCertificates(); err != nil {
+		chain, err = h.receiveCertificates()
+		if errors.Is(err, alertInternalError) || errors.Is(err, alertUnsupportedCertificate) {
+			return nil, fmt.Errorf("%w: %w", ErrRequestRefused, err)
+		} else if err != nil {
 			return nil, err
 		}
 	}

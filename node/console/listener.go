@@ -114,7 +114,11 @@ func (l *listener) handshake(ctx context.Context, raw *admitted) (_ net.Conn, er
 	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
 	defer cancel()
 	if cfg.TLCP != nil && tlcp.Begins(prefix) {
-		return tlcp.Server(ctx, raw, tlcp.ServerConfig{Identity: cfg.TLCP, AskClients: !cfg.SkipClientCertificates, Authorities: cfg.ClientAuthorities})
+		c, err := tlcp.Server(ctx, raw, tlcp.ServerConfig{Identity: cfg.TLCP, AskClients: !cfg.SkipClientCertificates, Authorities: cfg.ClientAuthorities})
+		if errors.Is(err, tlcp.ErrRequestRefused) {
+			err = fmt.Errorf("%w; name its authority in console.tlcp_client_authorities, or set console.tlcp_skip_client_certificates", err)
+		}
+		return c, err
 	}
 	c := tls.Server(raw, cfg.TLS)
 	err = c.HandshakeContext(ctx)
