@@ -224,7 +224,12 @@ func olderWordsInProse(_ fs.FS, p manualPage) (problems []string) {
 // checkManual gives every Markdown file of the repository to check.
 func checkManual(t *testing.T, check func(fs.FS, manualPage) []string) {
 	t.Helper()
-	tree, pages := os.DirFS("."), 0
+	checkPages(t, os.DirFS("."), check)
+}
+
+func checkPages(t *testing.T, tree fs.FS, check func(fs.FS, manualPage) []string) {
+	t.Helper()
+	pages := 0
 	err := fs.WalkDir(tree, ".", func(name string, d fs.DirEntry, err error) error {
 		if err == nil && d.IsDir() && slices.Contains([]string{".git", ".cache", "bin", "dist", "node_modules", "testdata"}, d.Name()) {
 			return fs.SkipDir

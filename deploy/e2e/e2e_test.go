@@ -3,6 +3,7 @@ package e2e
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -69,14 +70,21 @@ func TestOtherFormatsUnpackAndRun(t *testing.T) {
 	r.pack("$E2E_BINARY", "1.0.0", "deb rpm image bundle")
 	want := r.host(`"$E2E_BINARY" version`)
 	const hasBill = `; grep -q pkg:golang/go.etcd.io/bbolt@ "$(find . -name sbom.cdx.json)"`
+	// The links of what deploy/package/manual copies are checked by TestPackedManualLinksResolve. The manual and the units also name installed files.
+	manual := t.TempDir()
+	r.host("M=" + manual + `; deploy/package/manual "$M/copy"; (cd "$M/copy"; find . -type f -exec sha256sum {} +) >"$M/sums"
+		grep -rhoE '/usr/share/(doc/)?fengsui[[:alnum:]/._-]*[[:alnum:]]' docs/{en,zh} deploy/systemd | sed s,^/usr/,, | sort -u >"$M/named"`)
+	hasManual := func(prefix string) string {
+		return fmt.Sprintf("; (cd %s; xargs ls -d <%[2]s/named; cd share/doc/fengsui; sha256sum --quiet -c %[2]s/sums)", prefix, manual)
+	}
 	for format, script := range map[string]string{
-		"deb": `dpkg-deb -x "$USB"/*.deb .; usr/bin/fengsui version; test -s usr/share/man/man1/fengsui-node.1.gz` + hasBill,
-		"rpm": `rpm --root "$PWD" -i "$USB"/*.rpm; rpm --root "$PWD" -V fengsui; chroot . /usr/bin/fengsui version` + hasBill + `
+		"deb": `dpkg-deb -x "$USB"/*.deb .; usr/bin/fengsui version; test -s usr/share/man/man1/fengsui-node.1.gz` + hasBill + hasManual("usr"),
+		"rpm": `rpm --root "$PWD" -i "$USB"/*.rpm; rpm --root "$PWD" -V fengsui; chroot . /usr/bin/fengsui version` + hasBill + hasManual("usr") + `
 			rpm --root "$PWD" -e fengsui; test -z "$(find usr -type f)"`,
 		"image": `mkdir image; tar -xf "$USB"/*.oci.tar -C image; umoci unpack --image image:1.0.0 run
 			inside() { chroot --userspec 65532:65532 run/rootfs /usr/bin/fengsui "$@"; }
 			inside version; inside node init --data /var/lib/fengsui --site 440000 --node n1 --listen 127.0.0.1:7400` + hasBill,
-		"bundle": `tar -xf "$USB"/*.tar.zst; cksum --quiet -c CHECKSUMS; ./fengsui version` + hasBill,
+		"bundle": `tar -xf "$USB"/*.tar.zst; cksum --quiet -c CHECKSUMS; ./fengsui version` + hasBill + hasManual("."),
 	} {
 		if got := r.host("cd " + t.TempDir() + "; " + script); !strings.Contains(got, want) {
 			t.Errorf("%s: %s", format, got)
