@@ -1,16 +1,19 @@
 package user
 
 import (
+	"context"
 	"crypto/ed25519"
 	"crypto/tls"
 	"encoding/base64"
 	"encoding/json"
 	"encoding/pem"
 	"fmt"
+	"log/slog"
 	"maps"
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"net/netip"
 	"net/url"
 	"slices"
 	"strings"
@@ -72,6 +75,16 @@ func serveLDAP(c net.Conn) {
 	}
 }
 
+// failures is an audit that keeps the failed logins.
+type failures struct {
+	unaudited
+	lines []string
+}
+
+func (f *failures) Failed(_ context.Context, _ netip.Addr, object, why string) {
+	f.lines = append(f.lines, object+": "+why)
+}
+
 func TestPeopleComeFromLDAP(t *testing.T) {
 	lender := httptest.NewTLSServer(nil) // of a certificate
 	lender.Close()
@@ -106,6 +119,13 @@ func TestPeopleComeFromLDAP(t *testing.T) {
 		if _, err := s.login(try[0], try[1], office); !is[*Denied](err) {
 			t.Errorf("%q: %v", try, err)
 		}
+	}
+	var log strings.Builder
+	var audit failures
+	s.log, s.cfg.Audit = slog.New(slog.NewTextHandler(&log, nil)), &audit
+	if _, err := s.login("guest", good, office); !is[*Denied](err) || !strings.Contains(log.String(), `name=guest groups="[cn=guests,dc=cn]"`) ||
+		!slices.Equal(audit.lines, []string{"user of the directory, named in the node's log: " + string(failGroup)}) {
+		t.Errorf("a right password in no group: %v; audit %q; log %s", err, audit.lines, &log)
 	}
 	s.must(ln.Close())
 	for range 25 {

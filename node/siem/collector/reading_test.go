@@ -46,6 +46,8 @@ func TestLinesInWrappersAndEncodings(t *testing.T) {
 	f(ssh+`|"event.count":5`, head+"message repeated 5 times: [ "+guess+"]")
 	f(ssh+"|2020-09-13T12:26:40", `{"__REALTIME_TIMESTAMP":"1600000000000000","_HOSTNAME":"gw","SYSLOG_IDENTIFIER":"sshd","_PID":"811","MESSAGE":"`+guess+`"}`)
 	f(ssh, `{"PROGRAM":"sshd","PID":"811","HOST":"gw","MESSAGE":"`+guess+`"}`)
+	f(`"user.name":"root"|"host.name":"web01"|"log.file.path":"/var/log/auth.log"`, // Vector
+		`{"host":"web01","file":"/var/log/auth.log","source_type":"file","appname":"sshd","message":"`+guess+`"}`)
 	f(ssh, fmt.Sprintf(`{"message":%q}`, `{"log":"`+head+guess+`\n","stream":"stdout"}`))
 	f(ssh, "2020-11-12T02:00:01.5Z stdout P "+head+guess[:9], "2020-11-12T02:00:01.6Z stdout F "+guess[9:])
 	f(`"@timestamp":"2020-11-12T15:00:00|"event.created":"2020-11-12T15:30:20`,

@@ -131,11 +131,20 @@ func TestTheSameLinesByEveryWayIn(t *testing.T) {
 	records := func(before, after string) string {
 		return `{"resourceLogs":[{"scopeLogs":[{"logRecords":[` + each(`{"observedTimeUnixNano":"1700000000000000000","body":`+before, after+"}", ",") + `]}]}]}`
 	}
+	lokiJSON := func(key string) string { // as Fluent Bit sends by default
+		var values []string
+		for _, line := range quoted {
+			values = append(values, fmt.Sprintf(`["1700000000000000000",%q]`, `{"`+key+`":`+line+"}"))
+		}
+		return `{"streams":[{"stream":{},"values":[` + strings.Join(values, ",") + `]}]}`
+	}
 	for _, r := range [][2]string{
 		{"/_bulk", each("{\"create\":{}}\n"+`{"@timestamp":"2021-01-01T00:00:00Z","message":`, "}\n", "")},
 		{"/", each(`{"log":`, "}", "\n")},
 		{"/services/collector/event", each(`{"event":`, "}", "")},
 		{"/loki/api/v1/push", `{"streams":[{"stream":{},"values":[` + each(`["1700000000000000000",`, "]", ",") + `]}]}`},
+		{"/loki/api/v1/push", lokiJSON("log")},
+		{"/loki/api/v1/push", lokiJSON("message")},
 		{"/v1/logs", records(`{"stringValue":`, "}")},
 		{"/v1/logs", records(`{"kvlistValue":{"values":[{"key":"log","value":{"stringValue":`, "}}]}}")},
 	} {
