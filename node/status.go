@@ -11,6 +11,7 @@ import (
 
 	"fengsui/federation/durable"
 	"fengsui/node/api"
+	"fengsui/node/console"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/site/storagemod"
 	"fengsui/node/site/tree"
@@ -35,6 +36,9 @@ func (n status) Status(ctx context.Context) (api.Status, error) {
 	}
 	if n.console != nil {
 		out.Console = n.console.URL()
+		if !console.Built() {
+			out.ConsoleNote = console.NotBuilt
+		}
 	}
 	out.Load, out.Evidence, out.History, out.Events = n.sensor.LoadStatus(), n.sensor.EvidenceStatus(), n.storage.HistoryStatus(), n.events.EventsStatus()
 	out.Share, out.BlindSpots = n.forward.ShareStatus(), n.doctor.BlindSpots(ctx)

@@ -22,11 +22,12 @@ type Status struct {
 	Advertise string    `json:"advertise"`
 	Console   string    `json:"console,omitempty"` // address for people; "" = there is none at this node
 
-	Halted      []string        `json:"halted,omitempty"`    // lanes of which nothing more is taken until a person has looked
-	Restarts    []Restart       `json:"restarts,omitempty"`  // parts that panicked and were started again
-	ReadOnly    string          `json:"read_only,omitempty"` // why the ledger takes no commands, and since when
-	Keys        string          `json:"keys,omitempty"`      // why the site's keys are not as they should be yet
-	Revoked     string          `json:"revoked,omitempty"`   // which site no longer lets this node in, and since when
+	ConsoleNote string          `json:"console_note,omitempty"` // why the console's address serves the API but no pages
+	Halted      []string        `json:"halted,omitempty"`       // lanes of which nothing more is taken until a person has looked
+	Restarts    []Restart       `json:"restarts,omitempty"`     // parts that panicked and were started again
+	ReadOnly    string          `json:"read_only,omitempty"`    // why the ledger takes no commands, and since when
+	Keys        string          `json:"keys,omitempty"`         // why the site's keys are not as they should be yet
+	Revoked     string          `json:"revoked,omitempty"`      // which site no longer lets this node in, and since when
 	Cluster     ClusterStatus   `json:"cluster"`
 	Parent      *ParentStatus   `json:"parent,omitempty"` // nil at the root of the tree
 	Capture     []CaptureStatus `json:"capture"`

@@ -12,17 +12,24 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"fengsui/node/config"
+	"fengsui/node/console"
 	"fengsui/node/module/command"
 )
 
 func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){
-		"fengsui": func() { os.Exit(Main(os.Args[1:], SystemEnv())) },
+		"fengsui": func() {
+			if name := os.Getenv("CONSOLE_FILE"); name != "" { // the one file of this build's console
+				console.Files = fstest.MapFS{"dist/" + name: {}}
+			}
+			os.Exit(Main(os.Args[1:], SystemEnv()))
+		},
 	})
 }
 

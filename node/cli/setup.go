@@ -428,6 +428,10 @@ func (s *setup) tellConsole(st api.Status) {
 	if s.data != command.DataDefault {
 		flag = " --data " + shellWord(s.data)
 	}
+	if st.ConsoleNote != "" {
+		s.say("\n警告：本程序编译时未包含控制台，下面的地址打不开页面。请用 make build 重新编译。",
+			"\nWarning: this program was built without the console, so the address below opens no page. Build it with make build.")
+	}
 	switch {
 	case r.Console == "" && config.Peek(filepath.Join(s.data, config.FileName), config.Overrides{}).Probe:
 		s.say("\n本节点是探针，没有控制台。添加采集网卡：fengsui capture add 网卡名%s", "\nThis node is a probe and has no console. To capture: fengsui capture add INTERFACE%s", flag)

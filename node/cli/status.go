@@ -58,7 +58,9 @@ func runNodeStatus(ctx context.Context, e command.Env, args []string) error {
 		}
 		lines = append(lines, name, r.Fingerprint+", believed until "+command.When(r.Until))
 	}
-	if s.Console != "" {
+	if s.ConsoleNote != "" {
+		lines = append(lines, "console", "no pages, only the API at "+s.Console+"; "+s.ConsoleNote)
+	} else if s.Console != "" {
 		lines = append(lines, "console", s.Console)
 	}
 	if s.ReadOnly != "" {

@@ -92,6 +92,9 @@ func addWithLink(ctx context.Context, f *command.Flags, c *api.Client, r api.New
 	if *f.JSON {
 		return command.PrintJSON(f.Env.Stdout, l)
 	}
+	if st.ConsoleNote != "" {
+		fmt.Fprintln(f.Env.Stderr, "warning: the link opens no page:", st.ConsoleNote)
+	}
 	fmt.Fprintln(f.Env.Stderr, "good once, for an hour:")
 	_, err = fmt.Fprintln(f.Env.Stdout, st.Console+"/welcome#"+l.Link)
 	return err
