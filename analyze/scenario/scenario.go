@@ -44,6 +44,16 @@ type Scenario struct {
 	steps  []*step
 }
 
+// Learns reports whether a step of the scenario compares events with a learnt baseline.
+func (s *Scenario) Learns() bool {
+	for _, st := range s.steps {
+		if gauges[st.gauge].learns {
+			return true
+		}
+	}
+	return false
+}
+
 // step is which events count, for whom, and when they are enough.
 type step struct {
 	match     *rule.Expr

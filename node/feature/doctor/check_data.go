@@ -106,6 +106,21 @@ func detection(f *facts) finding {
 		otherwise("在 capture.sources 里接入镜像口，并下发规则集", "name a mirror port in capture.sources, and issue a rule set")
 }
 
+func baselines(f *facts) finding {
+	return about("baselines", "行为基线", "Baselines of behaviour").holds(f.Learning > 0, "%d 个生效的行为场景学习基线", "scenarios in force that learn baselines: %d", f.Learning).
+		otherwise("启用内置行为场景（fengsui builtin on scenarios），或下发带 habit 或 volume 的场景", "run fengsui builtin on scenarios, or issue a scenario with habit or volume")
+}
+
+// assets needs no look at the entries: the directory refuses an asset that lacks one of the six attributes.
+func assets(f *facts) finding {
+	c := about("assets", "资产台账", "Register of assets")
+	if f.AssetsError != nil {
+		return c.unseen("无法读取资产台账：%v", "the directory cannot be read: %v", f.AssetsError).otherwise("查看 fengsui node status", "see fengsui node status")
+	}
+	return c.holds(f.Assets > 0, "本站登记了 %d 项资产，可查询、分组、标记、导入和导出", "assets in this site's directory, which searches, groups, tags, imports and exports them: %d", f.Assets).
+		otherwise("在控制台登记资产，或用 fengsui directory import assets 导入", "register assets in the console, or run fengsui directory import assets FILE")
+}
+
 func alerts(f *facts) finding {
 	var n uint64
 	for _, l := range f.Books.Lanes {

@@ -31,7 +31,6 @@ var (
 	security = office(user.RoleSecurity, "安全管理员", "Security administrator")
 	auditor  = office(user.RoleAuditor, "审计员", "Auditor")
 	labels   = absent("安全标记", "security labels")
-	assets   = absent("资产台账，只读取 assets_file 清单", "register of assets, only the list in assets_file")
 )
 
 // mlps is the computing environment (8.1.4) and the management centre (8.1.5) whole, and of networks and borders what a monitoring system answers for.
@@ -42,7 +41,7 @@ func (f *facts) mlps() []api.Clause {
 		f.clause("8.1.2.2 b", "通信过程中数据的保密性", "Data stays secret in transit", channel, consoleEncrypted),
 		f.clause("8.1.3.3 a", "检测、防止外部发起的攻击", "Attacks from outside are detected", detection),
 		f.clause("8.1.3.3 b", "检测、防止内部发起的攻击", "Attacks from inside are detected", detection, onSite("内部镜像点的位置", "where inner traffic is mirrored")),
-		f.clause("8.1.3.3 c", "分析网络行为，发现新型攻击", "Behaviour is analysed for new attacks", absent("流量行为基线", "baselines of traffic")),
+		f.clause("8.1.3.3 c", "分析网络行为，发现新型攻击", "Behaviour is analysed for new attacks", baselines, detection),
 		f.clause("8.1.3.3 d", "记录攻击并报警", "Attacks are recorded and reported", alerts),
 		f.clause("8.1.4.1 a", "身份唯一，口令复杂并定期更换", "Unique names; strong passwords that change", passwords, accounts),
 		f.clause("8.1.4.1 b", "登录失败处理，超时退出", "Failed logins and idle sessions are handled", lockout),
@@ -106,7 +105,7 @@ func (f *facts) crypto() []api.Clause {
 		f.clause("8.3 c", "系统资源访问控制信息的完整性", "The system's access rules keep their integrity", onSite("主机的完整性保护", "the host's protection of its files")),
 		f.clause("8.3 d", "设备上安全标记的完整性", "Labels on machines keep their integrity", onSite("主机的安全标记", "the host's security labels")),
 		f.clause("8.3 e", "日志记录的完整性", "Logs keep their integrity", auditChain, auditAnchored),
-		f.clause("8.3 f", "可执行程序完整，来源真实", "Programs are intact and authentic", absent("对程序自身签名的校验", "check of a signature on the program")),
+		f.clause("8.3 f", "可执行程序完整，来源真实", "Programs are intact and authentic", absent("对已安装程序的签名校验，只校验升级包的签名", "check of the installed program's signature; only upgrade bundles are verified")),
 		f.clause("8.3 g, h", "设备层的密码服务经认证，产品达到二级", "Machines: certified services, modules of level 2", module),
 		f.clause("8.4 a", "登录用户用密码技术鉴别", "Users are authenticated by cryptography", nationalFactors),
 		f.clause("8.4 b", "应用访问控制信息的完整性", "Rights keep their integrity", absent("对所存角色的消息鉴别码", "authentication code on stored roles")),

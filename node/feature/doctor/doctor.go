@@ -35,6 +35,9 @@ type Node struct {
 	Certificates []api.Expiry
 	ParentOffset *time.Duration // of the parent's clock; nil: not measured here
 	Module       string         // that holds the site's key; "": software
+	Learning     int            // scenarios in force that learn baselines
+	Assets       int            // in the site's directory
+	AssetsError  error          // why the directory cannot be read
 }
 
 // facts is all that checks look at.

@@ -31,6 +31,7 @@ func sound() *facts {
 	}
 	f.Status.Parent, f.Status.History.Days, f.Status.Detection.Signatures = &api.ParentStatus{Connected: true}, 400, 1
 	f.Status.Capture, f.Status.Inputs = []api.CaptureStatus{{Kind: "interface", State: "running"}}, []api.InputStatus{{Count: 1}}
+	f.Learning, f.Assets = 1, 1
 	f.Books.Lanes = []api.Balance{{Class: "audit", Produced: 1}, {Class: "alarm", Produced: 1}}
 	f.Receipts, f.Policies = []api.Receipt{{Class: "audit", By: "440000", At: now}}, []api.Policy{{Kind: "ruleset", Name: "base", Created: now}}
 	return f
@@ -96,6 +97,8 @@ func TestEveryFindingFollowsItsFacts(t *testing.T) {
 		"chains":           func(f *facts) { f.Status.History.Damaged = 1 },
 		"retention":        func(f *facts) { f.Status.History.Days = 100 },
 		"detection":        func(f *facts) { f.Status.Capture[0].State = "waiting" },
+		"baselines":        func(f *facts) { f.Learning = 0 },
+		"assets":           func(f *facts) { f.Assets = 0 },
 		"alerts":           func(f *facts) { f.Books.Lanes = nil },
 		"collection":       func(f *facts) { f.Status.Inputs = nil },
 		"policies":         func(f *facts) { f.Policies[0].States = map[string]int{"refused": 1} },
@@ -111,6 +114,28 @@ func TestEveryFindingFollowsItsFacts(t *testing.T) {
 		if change(f); findings(t, f)[id] == api.Met {
 			t.Errorf("%s is still met", id)
 		}
+	}
+}
+
+func TestOnlyWhatTheProductLacksIsCalledAbsent(t *testing.T) {
+	var numbers []string
+	for _, s := range sound().compliance().Standards {
+		for _, c := range s.Clauses {
+			if c.Findings[0].ID == "absent" {
+				numbers = append(numbers, c.Number)
+			}
+		}
+	}
+	if got, want := strings.Join(numbers, "; "), "8.1.4.2 g; 8.3 f; 8.4 b; 8.4 c"; got != want {
+		t.Errorf("absent: %s; want %s", got, want)
+	}
+}
+
+func TestAnUnreadableDirectoryIsNotCalledEmpty(t *testing.T) {
+	f := sound()
+	f.Assets, f.AssetsError = 0, errors.New("damaged")
+	if got := findings(t, f)["assets"]; got != api.Unknown {
+		t.Error(got)
 	}
 }
 

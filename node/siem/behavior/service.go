@@ -44,7 +44,7 @@ type Service struct {
 	issued  []*scenario.Scenario // also those that are off: they replace the built-in ones of their names
 	builtin []*scenario.Scenario
 	model   *dnswatch.Model // nil: the shipped one
-	running int
+	running []*scenario.Scenario
 	loaded  bool // the issued ones have been built: a detector made earlier would forget their baselines
 }
 
@@ -125,7 +125,19 @@ func (b *Service) SetBuiltin(list []*scenario.Scenario) error {
 func (b *Service) Running() int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.running
+	return len(b.running)
+}
+
+// Learning counts the scenarios in force that learn baselines.
+func (b *Service) Learning() (n int) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, s := range b.running {
+		if s.Learns() {
+			n++
+		}
+	}
+	return n
 }
 
 // Models builds the documents of the kind "model".
@@ -164,10 +176,10 @@ func (b *Service) change(set func()) (err error) {
 	}
 	list := scenario.On(slices.Concat(b.issued, slices.DeleteFunc(slices.Clone(b.builtin), replaced)))
 	if len(list) == 0 {
-		if b.running > 0 {
+		if len(b.running) > 0 {
 			b.Use(nil)
 		}
-		b.running = 0
+		b.running = nil
 		return nil
 	}
 	inside, err := Inside(b.HomeNet, b.Vars)
@@ -180,7 +192,7 @@ func (b *Service) change(set func()) (err error) {
 			return err
 		}
 	}
-	b.running = len(list)
+	b.running = list
 	b.Use(scenario.NewDetector(list, scenario.Site{Inside: inside, Places: b.Places}, model, &b.memory))
 	return nil
 }

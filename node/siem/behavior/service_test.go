@@ -59,3 +59,18 @@ func TestACountyCannotDisplaceAScenario(t *testing.T) {
 		t.Error(refused)
 	}
 }
+
+func TestOnlyScenariosWithBaselinesCountAsLearning(t *testing.T) {
+	b := &Service{HomeNet: "any", Use: func(engine.Detector) {}}
+	plain := hours("440000")
+	plain.Name, plain.Body = "plain", []byte("{scenario: plain, title: Plain, by: user.name, steps: {match: {user.name: '*'}}}")
+	for _, c := range []struct {
+		docs              []policy.Document
+		running, learning int
+	}{{[]policy.Document{plain}, 1, 0}, {[]policy.Document{plain, hours("440000")}, 2, 1}, {nil, 0, 0}} {
+		install, _ := Scenarios{b}.Build(c.docs)
+		if must(install(t.Context())); b.Running() != c.running || b.Learning() != c.learning {
+			t.Errorf("%d run and %d learn, want %d and %d", b.Running(), b.Learning(), c.running, c.learning)
+		}
+	}
+}

@@ -126,6 +126,12 @@ func (m *Module) tellDoctor(ctx context.Context) (doctor.Node, error) {
 	if offset, known := m.tree.Up.Offset(); known {
 		out.ParentOffset = &offset
 	}
+	out.Learning = m.detection.Watch.Learning()
+	if directory, err := m.dispatch.Service.Directory.View(); err == nil {
+		out.Assets = len(directory.Assets)
+	} else {
+		out.AssetsError = err // the other checks are needed most when something is broken
+	}
 	var errs [7]error
 	out.Status, errs[0] = m.node.Status(ctx)
 	out.Health, errs[1] = m.node.Health(ctx)
