@@ -34,11 +34,11 @@ const (
 func agentCommand() command.Command {
 	return command.Command{
 		Name: "agent", Args: "--node HOST:PORT --site CODE --root FINGERPRINT --token-file FILE --data DIR [--files GLOB,…] [--journal] [--link MBIT]",
-		Summary: "send this host's logs to a node, without being one",
-		Help: `Follows files and the journal of systemd, and gives each line to the node through its one port. Positions lie in --data and move on when the node
-has the lines on disk. The node needs an input of type agent whose tokens_file names this host; --root is the fingerprint that its node status shows.
+		Summary: "send this host's logs to a node",
+		Help: `Follows files and the systemd journal, and sends each line to the node's listen port. Read positions are kept in --data and advance when the node has
+the lines on disk. The node needs an input of type agent whose tokens_file names this host; --root is the fingerprint that its node status shows.
 
-The agent keeps to 5 % of the host's memory, and with --link, the bandwidth of its line in Mbit/s, to 10 % of that.
+The agent uses at most 5 % of the host's memory, and 10 % of the bandwidth in Mbit/s that --link gives.
 
     fengsui agent --node 10.20.6.11:7400 --site 440106 --root 1f8c… --token-file token --data /var/lib/fengsui-agent --files '/var/log/nginx/*.log' --journal`,
 		Run: runAgent,
@@ -107,9 +107,9 @@ const agentData = "/var/lib/fengsui-agent"
 func agentCommands() []command.Command {
 	return []command.Command{
 		{
-			Name: "agent enrol", Args: "TOKEN-FILE [--name NAME] [--node HOST:PORT,…] [--data DIR]", Summary: "make this host one of a site's",
-			Help: `Makes the host's key and shows the token of fengsui host invite; - is standard input. The name is the host's own unless --name says another.
---node takes the place of the addresses in the token.
+			Name: "agent enrol", Args: "TOKEN-FILE [--name NAME] [--node HOST:PORT,…] [--data DIR]", Summary: "enrol this host at a site",
+			Help: `Creates the host's key and presents the token from fengsui host invite; - is standard input. The name is the host name unless --name is given.
+--node replaces the addresses in the token.
 
     fengsui agent enrol token`,
 			Run: enrolAgent,
@@ -117,25 +117,25 @@ func agentCommands() []command.Command {
 		{
 			Name: "agent run", Summary: "watch this host, and report to its site",
 			Args: "[--allow isolate,patch,library,samples] [--patch-signed] [--patch-pins FILE] [--libraries DIR] [--watch GLOB,…] [--hear auto|audit|ebpf|off] [--every 1m] [--files GLOB,…] [--journal] [--link MBIT] [--system DIR] [--data DIR]",
-			Help: `Reports packages, programs, weak configuration, changed files, processes and connections, and the logs that are named. The site can change nothing on
-this host but what --allow names:
+			Help: `Reports packages, programs, weak configuration, changed files, processes, connections and the named logs. The site can change on this host only what
+--allow names:
 
-    isolate   cut it off its network for a time; fengsui agent release ends that
+    isolate   isolate it from the network for a time; fengsui agent release ends that
     patch     upgrade installed packages, whose scripts run as root
-    library   put files of signatures into --libraries
-    samples   be sent programs that appear among the watched files
+    library   put signature files into --libraries
+    samples   collect programs that appear among the watched files
 
 --patch-signed installs only packages that their vendor has signed: for rpm with an imported key, for dpkg through apt's package lists. --patch-pins
 installs only files whose SHA-256 is in FILE, as sha256sum prints it. With both, a package has to meet one.
 
---watch adds to the files that are watched anyway. --system is where the host's files are, if not under /.
+--watch adds to the files that are watched by default. --system is the root of the host's files, if not /.
 
     fengsui agent run --allow isolate,library --libraries /var/lib/clamav --watch /var/www --journal`,
 			Run: guardHost,
 		},
 		{
 			Name: "agent release", Args: "[--data DIR]", Summary: "end this host's isolation, without any network",
-			Help: "It works whether or not the agent runs. The site raises an alert when it hears of it.\n\n    fengsui agent release",
+			Help: "It works whether or not the agent runs. The site raises an alert when it is told.\n\n    fengsui agent release",
 			Run: func(_ context.Context, e command.Env, args []string) error {
 				f := command.NewFlags(e)
 				data := f.String("data", agentData, "")
@@ -147,7 +147,7 @@ installs only files whose SHA-256 is in FILE, as sha256sum prints it. With both,
 		},
 		{
 			Name: "agent rules", Summary: "print the audit rules that the agent listens for",
-			Help: "A kernel without eBPF tells of processes and connections only by these.\n\n    fengsui agent rules > /etc/audit/rules.d/fengsui.rules && augenrules --load",
+			Help: "On a kernel without eBPF, the agent needs these rules to see processes and connections.\n\n    fengsui agent rules > /etc/audit/rules.d/fengsui.rules && augenrules --load",
 			Run: func(_ context.Context, e command.Env, args []string) error {
 				if err := command.NewFlags(e).ParseArgs(args, 0, 0, ""); err != nil {
 					return err

@@ -29,7 +29,7 @@ func businessLearnCommand() command.Command {
 	return command.Command{
 		Name: "business learn", Args: "NAME FILE…", Summary: "propose the description of a business system from a week of its logs",
 		Help: `FILEs are logs, folders of logs or captures of one system, or what 'fengsui query --format jsonl --all' wrote. Correct the proposal, try it with
-'business check', and put it into force with 'policy issue business'.
+'business check', and apply it with 'policy issue business'.
 
     fengsui business learn benefits access.log postgresql.log > benefits.yaml`,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -90,7 +90,7 @@ func businessCheckCommand() command.Command {
 func businessListCommand() command.Command {
 	return command.Command{
 		Name: "business list", Args: "[--days 7] [--json]", Summary: "list the business systems of this site and those below",
-		Help: `A system without acts is described, and no event fits it.
+		Help: `A system with no activity has a description, but no event matches it.
 
     fengsui business list --days 1` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -114,7 +114,7 @@ func businessListCommand() command.Command {
 func businessShowCommand() command.Command {
 	return command.Command{
 		Name: "business show", Args: "SYSTEM [--site CODE] [--days 7] [--json]", Summary: "show who read what in a business system",
-		Help: `Most rows first. Of a site below only roles are known, not accounts.
+		Help: `Sorted by rows read, most first. For a site below, only roles are known, not accounts.
 
     fengsui business show benefits` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -139,8 +139,8 @@ func businessTraceCommand() command.Command {
 	return command.Command{
 		Name: "business trace", Summary: "follow an alert or a leaked value to session, person and machine",
 		Args: "ALERT | --system NAME [--account A] [--address IP] [--clue TEXT] [--last 168h]  [--out FILE --why REASON [--clear]] [--json]",
-		Help: `--clue is a value of a record that has leaked: who asked for it? With --out the trace and its events become an evidence package that the site
-signs; --clear leaves names and numbers in it unmasked. Traces and packages stand in the audit.
+		Help: `--clue is a value from a leaked record, and finds who requested it. With --out the trace and its events become an evidence package that the site
+signs; --clear leaves names and numbers in it unmasked. Traces and packages are audited.
 
     fengsui business trace --system benefits --account li.na --out case-7.zip --why 'incident 7'` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -197,8 +197,8 @@ func saveEvidence(ctx context.Context, e command.Env, f *command.Flags, c *api.C
 func businessVerifyCommand() command.Command {
 	return command.Command{
 		Name: "business verify", Args: "FILE [--root FINGERPRINT] [--json]", Summary: "check an evidence package, without a node and without a network",
-		Help: `Each file is compared with its digest, the digests with the site's signature, its certificates with the root of trust. Anybody can make a root:
-give with --root the fingerprint that the topmost site printed when it was made, or compare it with the one shown.
+		Help: `Checks each file against its digest, the digests against the site's signature, and its certificates against the root of trust. Anyone can create a
+root, so pass --root the fingerprint that the top site printed when it was created, or compare that with the one shown.
 
     fengsui business verify case-7.zip`,
 		Run: func(_ context.Context, e command.Env, args []string) error {

@@ -20,8 +20,8 @@ import (
 )
 
 func assetListCommand() command.Command {
-	return command.ForNode("asset list", "[WORD…] [--only WHICH] [--zone ZONE] [--site SITE] [--limit N] [--offset N] [--json]", 0, -1, "list assets, registered or found",
-		`Words are looked for in entries, addresses, names, ports and software. --only takes exposed, targeted (weak and attacked), unclaimed, shadow, unseen,
+	return command.ForNode("asset list", "[WORD…] [--only WHICH] [--zone ZONE] [--site SITE] [--limit N] [--offset N] [--json]", 0, -1, "list registered and discovered assets",
+		`Searches entries, addresses, names, ports and software. --only takes exposed, targeted (vulnerable and attacked), unclaimed, shadow, unseen,
 important, cii or overdue.
 
     fengsui asset list 3389/tcp --only shadow`, func(f *command.Flags) command.Action {
@@ -35,7 +35,7 @@ important, cii or overdue.
 }
 
 func assetShowCommand() command.Command {
-	return command.ForNode("asset show", "IP [--site SITE] [--json]", 1, 1, "say what is known of an address, inside or outside", `Times are Beijing's.
+	return command.ForNode("asset show", "IP [--site SITE] [--json]", 1, 1, "show what is known about an internal or external address", `Times are Beijing time.
 
     fengsui asset show 10.106.8.11`, func(f *command.Flags) command.Action {
 		site := f.String("site", "", "a site below")
@@ -63,7 +63,7 @@ func assetShowCommand() command.Command {
 
 func assetClaimCommand() command.Command {
 	return command.ForNode("asset claim", "IP --type TEXT --system TEXT --place TEXT --owner NAME [--name TEXT] [--unit UNIT] [--importance GRADE] [--json]", 1, 1,
-		"enter a machine that was found into the directory", `Without --name it keeps the name it was found by, or its address; without --unit the unit whose network it stands in.
+		"register a discovered machine in the directory", `Without --name it keeps its discovered name, or its address. Without --unit it belongs to the unit whose network it is in.
 
     fengsui asset claim 10.106.8.77 --name 考勤机 --type 服务器 --system 考勤 --place 三楼机房 --owner 何俊杰`, func(f *command.Flags) command.Action {
 			var a directory.Asset
@@ -79,7 +79,7 @@ func assetClaimCommand() command.Command {
 }
 
 func assetForgetCommand() command.Command {
-	return command.ForNode("asset forget", "IP", 1, 1, "forget a machine until it is found again", `Its entry in the directory stays.
+	return command.ForNode("asset forget", "IP", 1, 1, "remove a discovered machine until it is found again", `Its entry in the directory stays.
 
     fengsui asset forget 10.106.8.77`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error { return ForgetMachine(ctx, c, f.Args[0]) }
@@ -89,8 +89,9 @@ func assetForgetCommand() command.Command {
 func assetAuthoriseCommand() command.Command {
 	return command.ForNode("asset authorise", "TARGET… --reference TEXT --by NAME [--until DAY] [--for PURPOSES] [--exclude TARGET]… [--hours 22:00-06:00] [--rate N] [--json]", 1, -1,
 		"file an owner's authorisation to probe networks or hosts",
-		`A target is a network, an address, a host name or *.domain. --reference names the written authorisation, --by who has signed it. It lasts 30 days unless
---until names its last. --for takes inventory, weaknesses and data, with commas between. Hours are Beijing's; the rate is probes a second.
+		`A target is a network, an address, a host name or *.domain. --reference names the written authorisation, and --by its signer. It lasts 30 days unless
+--until gives its last day. --for takes a comma-separated list of "inventory", "weaknesses" (vulnerabilities) and "data". Hours are Beijing time; the
+rate is probes per second.
 
     fengsui asset authorise 10.106.0.0/16 --exclude 10.106.30.0/24 --reference 天政数函12号 --by 何俊杰 --hours 22:00-06:00`, func(f *command.Flags) command.Action {
 			var p scanpermit.Permit
@@ -113,7 +114,7 @@ func assetAuthoriseCommand() command.Command {
 }
 
 func assetAuthorisationsCommand() command.Command {
-	return command.ForNode("asset authorisations", "[--withdraw ID] [--json]", 0, 0, "list the authorisations on file, or withdraw one", `Probes under one that is withdrawn stop at once.
+	return command.ForNode("asset authorisations", "[--withdraw ID] [--json]", 0, 0, "list the authorisations on file, or withdraw one", `When an authorisation is withdrawn, its probes stop at once.
 
     fengsui asset authorisations`, func(f *command.Flags) command.Action {
 		id := f.String("withdraw", "", "an authorisation")
@@ -128,8 +129,8 @@ func assetAuthorisationsCommand() command.Command {
 }
 
 func assetScanCommand() command.Command {
-	return command.ForNode("asset scan", "NETWORK… [--ports LIST] [--every HOURS] [--nmap] [--wait] [--json]", 1, -1, "look for machines and services in authorised networks",
-		`It is refused without an authorisation on file, and keeps to that one's hours, rate and exclusions. --every repeats it. The same networks and ports again are
+	return command.ForNode("asset scan", "NETWORK… [--ports LIST] [--every HOURS] [--nmap] [--wait] [--json]", 1, -1, "scan authorised networks for machines and services",
+		`A scan needs an authorisation on file, and keeps to its hours, rate and exclusions. --every repeats it. Scanning the same networks and ports again is
 another round of the same scan.
 
     fengsui asset scan 10.106.8.0/24 --ports common,8000-8100 --every 168`, func(f *command.Flags) command.Action {
@@ -167,7 +168,7 @@ func followScan(ctx context.Context, c *api.Client, id string, toItsEnd bool) (a
 }
 
 func assetScansCommand() command.Command {
-	return command.ForNode("asset scans", "[--remove ID] [--json]", 0, 0, "say how far scans have come, or end one", `What a scan has found stays when it is removed.
+	return command.ForNode("asset scans", "[--remove ID] [--json]", 0, 0, "show the progress of scans, or end one", `Removing a scan keeps its results.
 
     fengsui asset scans`, func(f *command.Flags) command.Action {
 		id := f.String("remove", "", "a scan")

@@ -13,9 +13,9 @@ import (
 )
 
 func cloudSetCommand() command.Command {
-	return command.ForNode("cloud set", "FILE", 1, 1, "enter or change a tenant of a cloud",
-		`FILE is JSON, or - for standard input, so that the secret stands on no command line. The provider is alibaba, huawei or tencent; without one, the VPCs are all
-that is known. The people of the unit see this tenant.
+	return command.ForNode("cloud set", "FILE", 1, 1, "add or change a cloud tenant",
+		`FILE is JSON, or - for standard input, which keeps the secret off the command line. The provider is alibaba, huawei or tencent; without one, only the
+VPCs are known. The unit's users can see this tenant.
 {"id": "school", "name": "教育局", "platform": "市政务云", "unit": "教育局", "provider": "huawei", "region": "cn-south-1", "project": "0a1b…",
  "key_id": "…", "secret": "…", "vpcs": [{"id": "vpc-portal", "vni": 7007}]}
 
@@ -38,7 +38,7 @@ that is known. The people of the unit see this tenant.
 }
 
 func cloudListCommand() command.Command {
-	return command.ForNode("cloud list", "[--json]", 0, 0, "list tenants, and say how their clouds were last read", `Each is read every five minutes, and when it is changed.
+	return command.ForNode("cloud list", "[--json]", 0, 0, "list cloud tenants and the result of their last synchronisation", `Each is read every five minutes, and when it is changed.
 
     fengsui cloud list`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
@@ -49,7 +49,7 @@ func cloudListCommand() command.Command {
 }
 
 func cloudRemoveCommand() command.Command {
-	return command.ForNode("cloud remove", "ID", 1, 1, "forget a tenant and its key", `Its logs and alerts stay.
+	return command.ForNode("cloud remove", "ID", 1, 1, "remove a cloud tenant and its key", `Its logs and alerts stay.
 
     fengsui cloud remove school`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error { return RemoveTenant(ctx, c, f.Args[0]) }
@@ -57,8 +57,8 @@ func cloudRemoveCommand() command.Command {
 }
 
 func cloudPostureCommand() command.Command {
-	return command.ForNode("cloud posture", "[KEY] [--view boundary|in-vpc|inter-vpc|management] [--site SITE] [--json]", 0, 1, "sum up the last 24 hours by view, platform, tenant and VPC",
-		`KEY is a platform, a tenant or a VPC as the first column has it.
+	return command.ForNode("cloud posture", "[KEY] [--view boundary|in-vpc|inter-vpc|management] [--site SITE] [--json]", 0, 1, "summarise the last 24 hours by view, platform, tenant and VPC",
+		`KEY is a platform, a tenant or a VPC, as shown in the first column.
 
     fengsui cloud posture 440106/school --view boundary`, func(f *command.Flags) command.Action {
 			view, site := f.String("view", "", "one of the four"), f.String("site", "", "a site below")

@@ -22,9 +22,9 @@ import (
 
 func dataSetCommand() command.Command {
 	return command.ForNode("data set", "NAME TYPE ADDRESS [DATABASE] [--user U] [--password FILE] [--tls] [--days N] [--ceiling GRADE] [--exclude PATTERN…]", 3, 4,
-		"name a database, a file share or an API to be watched", `TYPE is postgresql, mysql (also MariaDB), sqlserver, oracle, smb (DATABASE is the share), folder (below /mnt or /media) or api (its traffic is read).
-Databases and shares are searched as soon as an authorisation for "data" covers them, and then every --days. Data of a grade above --ceiling raises an alert.
-The password is read from a file, or with - from the input. A source of the same name is replaced, and keeps its password.
+		"add a database, a file share or an API to monitor", `TYPE is postgresql, mysql (also MariaDB), sqlserver, oracle, smb (DATABASE is the share), folder (below /mnt or /media) or api (its traffic is read).
+Databases and shares are scanned as soon as an authorisation for "data" covers them, and then every --days. Data of a grade above --ceiling raises an alert.
+The password is read from a file, or with - from standard input. A source of the same name is replaced, and keeps its password.
 
     fengsui data set social postgresql 10.6.8.20 insurance --user reader --password -`, func(f *command.Flags) command.Action {
 			var s datasec.Source
@@ -53,7 +53,7 @@ The password is read from a file, or with - from the input. A source of the same
 }
 
 func dataRemoveCommand() command.Command {
-	return command.ForNode("data remove", "NAME", 1, 1, "forget a source of data and what was found in it", `Corrections are kept for a source of the same name.
+	return command.ForNode("data remove", "NAME", 1, 1, "remove a data source and its findings", `Corrections are kept for a source of the same name.
 
     fengsui data remove social`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error { return RemoveDataSource(ctx, c, f.Args[0]) }
@@ -61,7 +61,7 @@ func dataRemoveCommand() command.Command {
 }
 
 func dataSearchCommand() command.Command {
-	return command.ForNode("data search", "NAME [--json]", 1, 1, "search a database or share now", `It waits for the end. Interrupting it does not stop the search.
+	return command.ForNode("data search", "NAME [--json]", 1, 1, "scan a database or share now", `It waits until the scan ends. Interrupting it does not stop the scan.
 
     fengsui data search social`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
@@ -100,7 +100,7 @@ func printDataSources(f *command.Flags, sources []datasec.Summary) error {
 }
 
 func dataStatusCommand() command.Command {
-	return command.ForNode("data status", "[--scope SITE] [--json]", 0, 0, "list the sources of data here and below, and what they hold", `Why a search has failed is shown at its own site only.
+	return command.ForNode("data status", "[--scope SITE] [--json]", 0, 0, "list the data sources here and below, and what they contain", `The cause of a failed scan is shown only at the source's own site.
 
     fengsui data status --scope 440106`, func(f *command.Flags) command.Action {
 		scope := f.String("scope", "", "a site and all below it")
@@ -115,7 +115,7 @@ func dataStatusCommand() command.Command {
 }
 
 func dataAlertsCommand() command.Command {
-	return command.ForNode("data alerts", "[--scope SITE] [--days N] [--json]", 0, 0, "list alerts about data, with type, level and asset", `The newest 200 groups that nobody has closed.
+	return command.ForNode("data alerts", "[--scope SITE] [--days N] [--json]", 0, 0, "list alerts about data, with type, level and asset", `Shows the newest 200 alert groups that are not closed.
 
     fengsui data alerts --days 30`, func(f *command.Flags) command.Action {
 		scope, days := f.String("scope", "", "a site and all below it"), f.Int("days", 7, "how far back")
@@ -202,11 +202,11 @@ func dataShowCommand() command.Command {
 
 func dataCorrectCommand() command.Command {
 	return command.ForNode("data correct", "ASSET [FIELD] [--class CLASS|none] [--grade N] [--everywhere] [--reason TEXT] [--undo]", 1, 2, "correct a class or a grade",
-		`Without FIELD it is the grade of the whole asset. With --everywhere it holds for all columns of that name, also those found later. No search changes it.
+		`Without FIELD it sets the grade of the whole asset. With --everywhere it applies to all columns of that name, also those found later. Scans never change it.
 
     fengsui data correct social/public.insured bz9 --class health --everywhere --reason "the vendor's name for a diagnosis"`, func(f *command.Flags) command.Action {
 			class, grade, reason := f.String("class", "", "or none"), f.Int("grade", 0, "instead of that of the class"), f.String("reason", "", "why")
-			everywhere, undo := f.Bool("everywhere", false, "for all columns of that name"), f.Bool("undo", false, "take the correction back")
+			everywhere, undo := f.Bool("everywhere", false, "for all columns of that name"), f.Bool("undo", false, "undo the correction")
 			return func(ctx context.Context, c *api.Client) error {
 				a, err := dataAsset(ctx, c, f.Args[0])
 				if err != nil {
@@ -238,7 +238,7 @@ func dataCorrectCommand() command.Command {
 }
 
 func dataClassesCommand() command.Command {
-	return command.ForNode("data classes", "[--json]", 0, 0, "list the classes of data that are in force", `A policy of the kind dataclasses adds to them or replaces them; docs/en/sensitive-data.md has its form.
+	return command.ForNode("data classes", "[--json]", 0, 0, "list the classes of data that are in force", `A policy of the kind dataclasses adds to them or replaces them; docs/en/sensitive-data.md describes its format.
 
     fengsui data classes`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
@@ -263,8 +263,8 @@ type examinedFile struct {
 func dataFindCommand() command.Command {
 	return command.Command{
 		Name: "data find", Args: "PATH… [--classes FILE] [--json]", Summary: "search files and folders for personal and marked data, without a node",
-		Help: `It lists the files that hold some or cannot be read, and fails if there is one: a check before something is published. No value is printed.
---classes tries a document of classes before it is issued.
+		Help: `Lists the files that contain such data or cannot be read, and fails if there are any. Use it before publishing. No value is printed.
+--classes tests a dataclasses policy before it is issued.
 
     fengsui data find ./to-publish`,
 		Run: func(ctx context.Context, e command.Env, args []string) error {

@@ -17,12 +17,12 @@ import (
 
 func decoySetCommand() command.Command {
 	return command.ForNode("decoy set", "NAME [--service ssh|web|smb|redis|mysql] [--listen ADDRESS:PORT] [--on NODE] [--host NAME] [--ignore LIST] [--off] [--json]", 1, 1,
-		"set a decoy out, or change it",
-		`What is not given stays. --host is the name it gives itself, --ignore lists your own scanners. --off closes its port, --off=false opens it again.
+		"add or change a honeypot",
+		`Omitted settings are kept. --host is the host name it presents, and --ignore lists your own scanners. --off closes its port, --off=false opens it again.
 
     fengsui decoy set cache --service redis --listen 10.0.0.99:6379`, func(f *command.Flags) command.Action {
 			for _, name := range []string{"service", "listen", "on", "host", "ignore"} {
-				f.String(name, "", "of the decoy")
+				f.String(name, "", "of the honeypot")
 			}
 			f.Bool("off", false, "close its port")
 			return func(ctx context.Context, c *api.Client) error {
@@ -68,7 +68,7 @@ func decoyState(d decoy.Decoy) string {
 }
 
 func decoyListCommand() command.Command {
-	return command.ForNode("decoy list", "[--json]", 0, 0, "list the site's decoys", `There are none until somebody sets one out.
+	return command.ForNode("decoy list", "[--json]", 0, 0, "list the site's honeypots", `A site has no honeypots until you add one.
 
     fengsui decoy list`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
@@ -82,7 +82,7 @@ func decoyListCommand() command.Command {
 }
 
 func decoyRemoveCommand() command.Command {
-	return command.ForNode("decoy remove", "NAME", 1, 1, "take a decoy in", `Its touches stay.
+	return command.ForNode("decoy remove", "NAME", 1, 1, "remove a honeypot", `Its recorded connections are kept.
 
     fengsui decoy remove cache`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error { return RemoveDecoy(ctx, c, f.Args[0]) }
@@ -90,7 +90,7 @@ func decoyRemoveCommand() command.Command {
 }
 
 func decoyTouchesCommand() command.Command {
-	return command.ForNode("decoy touches", "[WORD] [--limit N] [--json]", 0, 1, "list who has touched a decoy", `The word is looked for in source, decoy, service, deed and gist.
+	return command.ForNode("decoy touches", "[WORD] [--limit N] [--json]", 0, 1, "list connections to honeypots", `The word is searched for in source, honeypot, service, action and summary.
 
     fengsui decoy touches exploit`, func(f *command.Flags) command.Action {
 		limit := f.Int("limit", 50, "how many")
@@ -107,7 +107,7 @@ func decoyTouchesCommand() command.Command {
 }
 
 func decoyShowCommand() command.Command {
-	return command.ForNode("decoy show", "TOUCH [--json]", 1, 1, "show the transcript of a touch", `An alert names its touch in its metadata.
+	return command.ForNode("decoy show", "TOUCH [--json]", 1, 1, "show the transcript of a honeypot connection", `An alert's metadata names its connection.
 
     fengsui decoy show 670b5d2c9e41a7ffk3f7`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
@@ -127,8 +127,8 @@ func decoyShowCommand() command.Command {
 }
 
 func decoyReportCommand() command.Command {
-	return command.ForNode("decoy report", "[current|FIRST-DAY] [--out FILE] [--json]", 0, 1, "show or print the reports of seven days",
-		`Without a word it lists those that are written; current is the seven days under way. FILE ends in .pdf or .docx.
+	return command.ForNode("decoy report", "[current|FIRST-DAY] [--out FILE] [--json]", 0, 1, "show or print the seven-day honeypot reports",
+		`Without an argument it lists the finished reports; current is the running seven-day period. FILE ends in .pdf or .docx.
 
     fengsui decoy report current --out decoys.pdf`, func(f *command.Flags) command.Action {
 			out := f.String("out", "", "a file to print into")

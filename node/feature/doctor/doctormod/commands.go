@@ -19,13 +19,13 @@ const reportBytesMax = 16 << 20
 
 func nodeDoctorCommand() command.Command {
 	return command.Command{
-		Name: "node doctor", Args: "[--compliance] [--export FILE] [--verify FILE] [--lang zh|en] [--json]", Summary: "find what is wrong with a node, or missing for an inspection",
-		Help: `Looks at disk, clock, time service, buffers, rights, volume encryption, certificates, links and backups, and whether the node is blind:
-sources, rules, traffic, mirror faults, notification and duty. At a parent it names the sites below that are stuck, blind, cannot block
-or report nothing. It says for each what to do.
-Of a node that does not run it looks at the machine alone. The exit code is 1 when something is missing.
+		Name: "node doctor", Args: "[--compliance] [--export FILE] [--verify FILE] [--lang zh|en] [--json]", Summary: "diagnose a node, or check it for compliance",
+		Help: `Checks disk, clock, time service, buffers, privileges, volume encryption, certificates, links and backups, and blind spots in sources, rules, traffic,
+mirroring, notification and duty. At a parent it names the sites below that are stuck, blind, cannot block or report nothing. Each problem comes with
+a remedy.
+If the node is not running, only the machine is checked. The exit code is 1 when something is missing.
 
---compliance lists the clauses of 等保 level 3, 密评 and T/DSAG 003 §6.7 with their live evidence. --export writes them for the inspector,
+--compliance lists the clauses of 等保 level 3, 密评 and T/DSAG 003 §6.7 with their live evidence. --export writes them for the assessor,
 as FILE.html or FILE.csv with the site's signature; --verify checks such a file, without a node.
 
     fengsui node doctor --compliance --lang zh` + command.NodeFlagsHelp,

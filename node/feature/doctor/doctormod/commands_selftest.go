@@ -13,9 +13,9 @@ import (
 
 func selfTestCommand() command.Command {
 	return command.Command{
-		Name: "selftest", Args: "[--strict] [--timeout 20s] [--lang zh|en] [--json]", Summary: "pass a harmless test event along the way of an alert",
-		Help: `Sends a test event through detection, the ledger, notification and the parent site, and says of each whether it passed, is not set up, or
-failed and what to do. Whoever would be told of an alert gets a message marked as a test. The event is in no list or count of alerts.
+		Name: "selftest", Args: "[--strict] [--timeout 20s] [--lang zh|en] [--json]", Summary: "test the alert pipeline with a harmless event",
+		Help: `Sends a test event through detection, the ledger, notification and the parent site. Each stage is reported as passed, not set up, or failed with a
+remedy. Everyone who would be notified of an alert gets a message marked as a test. The event is in no list or count of alerts.
 
 The exit code is 1 when a stage failed. With --strict it is also 1 while the node is blind: no source, no traffic, nobody to notify.
 

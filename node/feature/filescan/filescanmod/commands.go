@@ -14,14 +14,14 @@ import (
 
 func fileJudgeCommand() command.Command {
 	return command.Command{
-		Name: "file judge", Args: "FILE… [--traits FILE | --submit] [--json]", Summary: "say whether files are malicious, and why",
-		Help: `Each file is taken apart in a child that can open nothing, and is never run. No node is needed; --traits adds a document of your own to the shipped
-knowledge. With --submit the node judges, by the documents in force, and keeps the report. The exit code is 1 unless all are clean.
+		Name: "file judge", Args: "FILE… [--traits FILE | --submit] [--json]", Summary: "analyse files for malware, and explain the verdict",
+		Help: `Each file is parsed in a sandbox that can open nothing, and is never run. No node is needed; --traits adds your own traits to the built-in ones. With
+--submit the node analyses the files with the policies in force, and keeps the report. The exit code is 1 unless all are clean.
 
     fengsui file judge notice.docm` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			traits, submit := f.String("traits", "", "a document of traits and families"), f.Bool("submit", false, "have the node judge")
+			traits, submit := f.String("traits", "", "a file of traits and families"), f.Bool("submit", false, "analyse on the node")
 			if err := f.ParseArgs(args, 1, -1, "files"); err != nil {
 				return err
 			}
@@ -107,8 +107,8 @@ func printSpecimen(w io.Writer, r *specimen.Report) error {
 
 func fileListCommand() command.Command {
 	return command.Command{
-		Name: "file list", Args: "[TEXT] [--verdict malicious|suspicious|unknown|clean] [--limit N] [--json]", Summary: "list the files that this site has judged",
-		Help: `TEXT is a part of a name, a family, a digest or an address.
+		Name: "file list", Args: "[TEXT] [--verdict malicious|suspicious|unknown|clean] [--limit N] [--json]", Summary: "list the files that this site has analysed",
+		Help: `TEXT is part of a name, a family, a digest or an address.
 
     fengsui file list --verdict malicious` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -131,7 +131,7 @@ func fileListCommand() command.Command {
 
 func fileShowCommand() command.Command {
 	return command.Command{
-		Name: "file show", Args: "SHA256 [--json]", Summary: "show a file's reasons, where it was seen, and what resembles it",
+		Name: "file show", Args: "SHA256 [--json]", Summary: "show the reasons for a file's verdict, where it was seen, and similar files",
 		Help: `The beginning of the digest is enough.
 
     fengsui file show 275a021bbfb6` + command.NodeFlagsHelp,

@@ -39,30 +39,30 @@ func withWord(do func(context.Context, *api.Client, string) error) func(*command
 
 func hostCommands() []command.Command {
 	return []command.Command{
-		hostCommand("invite", "[--hosts 1] [--valid 24h] [--group NAME] [--json]", "make a token with which hosts enrol",
+		hostCommand("invite", "[--hosts 1] [--valid 24h] [--group NAME] [--json]", "create an enrolment token for hosts",
 			"It is shown once. On each host: fengsui agent enrol.\n\n    fengsui host invite --hosts 40 --group 财政局 > token", inviteHosts),
-		hostCommand("invites", "[--json]", "list the tokens that hosts can still use", "The tokens themselves are kept nowhere.\n\n    fengsui host invites", listHostInvitations),
-		hostCommand("uninvite", "ID", "take a token for hosts back", "Hosts that have used it stay.\n\n    fengsui host uninvite 5d41402abc4b2a76b9719d911017c592", withWord(UninviteHosts)),
+		hostCommand("invites", "[--json]", "list the valid enrolment tokens", "The tokens themselves are not stored.\n\n    fengsui host invites", listHostInvitations),
+		hostCommand("uninvite", "ID", "revoke an enrolment token", "Hosts that have used it stay enrolled.\n\n    fengsui host uninvite 5d41402abc4b2a76b9719d911017c592", withWord(UninviteHosts)),
 		hostCommand("score", "[--json]", "score the hosts of this site and of those below", "100 is best; --json has the trend.\n\n    fengsui host score", scoreHosts),
 		hostCommand("list", "[--find TEXT] [--state STATE] [--lacks UPDATE] [--fails CHECK] [--json]", "list hosts, the worst first",
 			"States are waiting, online, silent, isolating, isolated, releasing, loose and revoked.\n\n    fengsui host list --fails ssh-root", listHosts),
-		hostCommand("show", "HOST [--json]", "say what is wrong with a host", "HOST is a name or an address. --json has its packages and programs too.\n\n    fengsui host show web01", showHost),
-		hostCommand("accept", "HOST", "accept the changes of a host's files", "They no longer weigh on its score.\n\n    fengsui host accept web01", withWord(AcceptHostChanges)),
-		hostCommand("isolate", "HOST --reason TEXT [--for 4h] [--allow NETWORK,…]", "cut a host off its network for a time",
-			"From its next visit it speaks only with this site's nodes and the allowed networks. Its kernel ends that when the time is over, after 7 days at most.\n\n"+
+		hostCommand("show", "HOST [--json]", "show a host's problems", "HOST is a name or an address. --json has its packages and programs too.\n\n    fengsui host show web01", showHost),
+		hostCommand("accept", "HOST", "accept the file changes on a host", "They stop lowering its score.\n\n    fengsui host accept web01", withWord(AcceptHostChanges)),
+		hostCommand("isolate", "HOST --reason TEXT [--for 4h] [--allow NETWORK,…]", "isolate a host from the network for a time",
+			"From its next check-in it can reach only this site's nodes and the allowed networks. Its kernel ends the isolation on time, after 7 days at most.\n\n"+
 				"    fengsui host isolate web01 --reason 'web shell' --allow 10.20.0.5", isolateHost),
-		hostCommand("release", "HOST", "let an isolated host back", "Without a line, at the host itself: fengsui agent release.\n\n    fengsui host release web01", withWord(ReleaseHost)),
-		hostCommand("revoke", "HOST --reason TEXT", "shut a host out", "Its key is good for nothing any more, and it gets no more orders.\n\n    fengsui host revoke web01 --reason 'taken over'", revokeHost),
-		hostCommand("remove", "HOST", "forget a revoked host", "Its name is free again.\n\n    fengsui host remove web01", withWord(RemoveHost)),
-		hostCommand("baseline", "[--set FILE] [--json]", "list or change the checks of hosts", "FILE is YAML that skips shipped checks and adds the site's own: docs/en/hosts.md.\n\n    fengsui host baseline --set ours.yaml", hostBaseline),
+		hostCommand("release", "HOST", "end a host's isolation", "If the host cannot reach the site, run on the host itself: fengsui agent release.\n\n    fengsui host release web01", withWord(ReleaseHost)),
+		hostCommand("revoke", "HOST --reason TEXT", "revoke a host's enrolment", "Its key becomes invalid, and it gets no more orders.\n\n    fengsui host revoke web01 --reason 'taken over'", revokeHost),
+		hostCommand("remove", "HOST", "remove a revoked host", "Its name can be used again.\n\n    fengsui host remove web01", withWord(RemoveHost)),
+		hostCommand("baseline", "[--set FILE] [--json]", "list or change the baseline checks for hosts", "FILE is YAML that skips shipped checks and adds the site's own: docs/en/hosts.md.\n\n    fengsui host baseline --set ours.yaml", hostBaseline),
 		hostCommand("announce", "patch|library NAME VERSION [--file FILE] [--severity high] [--fixes ID,…] [--system NAME] [--arch ARCH] [--note TEXT] [--json]", "announce a patch or a library",
-			"Hosts with an older version lack it from now on. NAME is a package, or a library's file. It prints the ID; nothing is sent before host push.\n"+
+			"Hosts with an older version are listed as lacking it. NAME is a package, or a library's file. It prints the ID; nothing is sent before host push.\n"+
 				"A file of more than 32 MiB must lie on the node's machine.\n\n    fengsui host announce patch nginx 1.22.1-9+deb12u1 --file nginx.deb --system 'debian 12'", announceUpdate),
-		hostCommand("updates", "[--json]", "list patches and libraries, and how far hosts are", "A host declines when its owner does not allow that kind of update.\n\n    fengsui host updates", listUpdates),
+		hostCommand("updates", "[--json]", "list patches and libraries, and their progress on hosts", "A host declines when its owner does not allow that kind of update.\n\n    fengsui host updates", listUpdates),
 		hostCommand("push", "ID [--first HOST,…] [--soak 30m]", "send an update to two hosts, and then to all",
-			"The others follow when the first have the new version and, --soak later, still report and serve their ports. Else it halts.\n\n    fengsui host push k3vq7mzt2xwa --first test01,test02", pushUpdate),
-		hostCommand("halt", "ID", "send an update to no further host", "host push begins anew.\n\n    fengsui host halt k3vq7mzt2xwa", withWord(HaltHostUpdate)),
-		hostCommand("withdraw", "ID", "take the announcement of an update back", "Hosts keep what they have installed.\n\n    fengsui host withdraw k3vq7mzt2xwa", withWord(WithdrawHostUpdate)),
+			"The others follow when the first have the new version and, --soak later, still report and serve their ports. Otherwise the roll-out halts.\n\n    fengsui host push k3vq7mzt2xwa --first test01,test02", pushUpdate),
+		hostCommand("halt", "ID", "stop sending an update to hosts", "host push starts it again.\n\n    fengsui host halt k3vq7mzt2xwa", withWord(HaltHostUpdate)),
+		hostCommand("withdraw", "ID", "withdraw an announced update", "Hosts keep what they have installed.\n\n    fengsui host withdraw k3vq7mzt2xwa", withWord(WithdrawHostUpdate)),
 	}
 }
 

@@ -16,8 +16,8 @@ import (
 
 func linkageProfilesCommand() command.Command {
 	return command.Command{
-		Name: "linkage profiles", Args: "[NAME] [--json]", Summary: "list the kinds of devices that can be told to act",
-		Help: `With a name it prints that profile, from which to describe a device of your own.
+		Name: "linkage profiles", Args: "[NAME] [--json]", Summary: "list the supported kinds of response devices",
+		Help: `With a name it prints that profile, as a template for a device of your own.
 
     fengsui linkage profiles ios > ours.yaml`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
@@ -47,8 +47,9 @@ func linkageSetCommand() command.Command {
 	return command.ForNode("linkage set",
 		"NAME [SETTING=VALUE…] [--profile NAME | --described FILE] [--at ADDRESS] [--login USER] [--secret FILE] [--fingerprint SHA256:…] [--networks LIST] [--spare LIST] [--dry] [--json]",
 		1, -1, "add or change a firewall, switch or cloud",
-		`What is not given stays. --secret is a file, or -, with the password, private key or token. --networks says whose hosts it isolates, --spare whom it
-never acts against. With --dry its orders only show what they would send; --dry=false ends that. A first dry order tells the fingerprint to compare.
+		`Omitted settings are kept. --secret is a file, or -, with the password, private key or token. --networks lists the networks whose hosts it isolates,
+and --spare what it never acts against. With --dry its orders only show what they would send; --dry=false ends that. The first dry run shows the
+fingerprint to compare.
 
     fengsui linkage set border --profile nftables --at 10.0.0.1:22 --login root --secret id_ed25519`, func(f *command.Flags) command.Action {
 			for _, name := range []string{"profile", "at", "login", "fingerprint", "networks", "spare"} {
@@ -99,8 +100,8 @@ never acts against. With --dry its orders only show what they would send; --dry=
 }
 
 func linkageDevicesCommand() command.Command {
-	return command.ForNode("linkage devices", "[--json]", 0, 0, "list the devices that act for this site",
-		`A device with a lease ends its acts by itself when the line to it is lost.
+	return command.ForNode("linkage devices", "[--json]", 0, 0, "list this site's response devices",
+		`A device with a lease undoes its actions by itself when the connection to it is lost.
 
     fengsui linkage devices`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
@@ -116,7 +117,7 @@ func linkageDevicesCommand() command.Command {
 }
 
 func linkageRemoveCommand() command.Command {
-	return command.ForNode("linkage remove", "NAME", 1, 1, "forget a device", `Lift its open orders first.
+	return command.ForNode("linkage remove", "NAME", 1, 1, "remove a response device", `Lift its open orders first.
 
     fengsui linkage remove border`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error { return RemoveLinkageDevice(ctx, c, f.Args[0]) }
@@ -125,7 +126,7 @@ func linkageRemoveCommand() command.Command {
 
 func linkageActCommand(act, summary string) command.Command {
 	return command.ForNode("linkage "+act, "ADDRESS [--reason TEXT] [--for 1h] [--on DEVICE]… [--dry] [--json]", 1, 1, summary,
-		`It waits for what the devices answer, and fails if one does not follow. --dry logs in, asks, and shows what would be sent; all else takes a reason.
+		`It waits for the devices to answer, and fails if one does not comply. --dry logs in, queries the device, and shows what would be sent; anything else needs a reason.
 
     fengsui linkage `+act+` 203.0.113.9 --for 24h --reason 'notice 2026-118'`, func(f *command.Flags) command.Action {
 			r := response.Request{Act: act}
@@ -184,8 +185,8 @@ func orderText(o response.Order) string {
 }
 
 func linkageListCommand() command.Command {
-	return command.ForNode("linkage list", "[WORD] [--limit N] [--json]", 0, 1, "list what devices were told to do",
-		`Open orders come first. The word is looked for in address, device, rule, case and reason.
+	return command.ForNode("linkage list", "[WORD] [--limit N] [--json]", 0, 1, "list the orders sent to response devices",
+		`Open orders come first. The word is searched for in address, device, rule, case and reason.
 
     fengsui linkage list 203.0.113.9`, func(f *command.Flags) command.Action {
 			limit := f.Int("limit", 50, "how many")
@@ -202,7 +203,7 @@ func linkageListCommand() command.Command {
 }
 
 func linkageShowCommand() command.Command {
-	return command.ForNode("linkage show", "ORDER [--json]", 1, 1, "show an order with what the device answered", `Secrets are left out.
+	return command.ForNode("linkage show", "ORDER [--json]", 1, 1, "show an order and the device's response", `Secrets are left out.
 
     fengsui linkage show k3f7q2m5xw4a`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
@@ -213,7 +214,7 @@ func linkageShowCommand() command.Command {
 }
 
 func linkageApproveCommand() command.Command {
-	return command.ForNode("linkage approve", "ORDER [--json]", 1, 1, "agree to an order that waits", `The plan says who may. Nobody agrees to their own.
+	return command.ForNode("linkage approve", "ORDER [--json]", 1, 1, "approve a pending order", `The emergency plan says who may approve. Nobody can approve their own order.
 
     fengsui linkage approve k3f7q2m5xw4a`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
@@ -224,8 +225,8 @@ func linkageApproveCommand() command.Command {
 }
 
 func linkageLiftCommand() command.Command {
-	return command.ForNode("linkage lift", "ORDER REASON [--forget] [--json]", 2, 2, "end an order before its time",
-		`--forget gives up an undoing that keeps failing, and leaves the device to you.
+	return command.ForNode("linkage lift", "ORDER REASON [--forget] [--json]", 2, 2, "end an order early",
+		`--forget abandons an undo that keeps failing; you must then clean up the device yourself.
 
     fengsui linkage lift k3f7q2m5xw4a 'it is the bank'`, func(f *command.Flags) command.Action {
 			forget := f.Bool("forget", false, "stop trying")

@@ -96,8 +96,8 @@ func decideIntel(f *command.Flags, d *threatintel.Decision, done string, values 
 
 func intelAddCommand() command.Command {
 	return command.ForNode("intel add", "VALUE… [--name TEXT] [--type TYPE] [--tag TAG] [--confidence N] [--days N] [--share] [--json]", 1, -1, "add indicators by hand",
-		`A VALUE is an address, a network, a domain, one of them with a port, a URL, a digest, or a pattern of STIX. It is looked for here and at every site below:
-in traffic and logs from now on, and in what is stored. TYPE is `+strings.Join(claim.Types(), ", ")+`.
+		`A VALUE is an address, a network, a domain, one of them with a port, a URL, a digest, or a STIX pattern. It is matched here and at every site below,
+against new traffic and logs and against stored data. TYPE is `+strings.Join(claim.Types(), ", ")+`.
 Also: --family --actor --stage --platform --description TEXT, --severity 1…4, --tlp LIGHT (red stays at this site), --kind ja3|hassh|sm3.
 --share also reports it to the sites above.
 
@@ -125,7 +125,7 @@ Also: --family --actor --stage --platform --description TEXT, --severity 1…4, 
 
 func intelRemoveCommand() command.Command {
 	return command.ForNode("intel remove", "VALUE… [--json]", 1, -1, "withdraw what was added, tagged or dismissed by hand",
-		`What sources say of the value stays; "intel dismiss" overrules them.
+		`What sources report about the value is kept; "intel dismiss" overrides them.
 
     fengsui intel remove 203.0.113.150:3333`, func(f *command.Flags) command.Action {
 			return decideIntel(f, &threatintel.Decision{Act: threatintel.Withdraw}, "withdrawn", func() []string { return f.Args })
@@ -133,8 +133,8 @@ func intelRemoveCommand() command.Command {
 }
 
 func intelDismissCommand() command.Command {
-	return command.ForNode("intel dismiss", "VALUE… --why TEXT [--json]", 1, -1, "call indicators false, whatever sources say",
-		`That holds here and at every site below, until "intel remove".
+	return command.ForNode("intel dismiss", "VALUE… --why TEXT [--json]", 1, -1, "mark indicators as false positives, overriding their sources",
+		`It applies here and at every site below, until "intel remove".
 
     fengsui intel dismiss cdn.example.com --why 'our supplier of updates'`, func(f *command.Flags) command.Action {
 			d := &threatintel.Decision{Act: threatintel.Dismiss}
@@ -145,7 +145,7 @@ func intelDismissCommand() command.Command {
 
 func intelTagCommand() command.Command {
 	return command.ForNode("intel tag", "VALUE [TAG…] [--json]", 1, -1, "give an indicator tags of your own",
-		`They replace those that this site has given it before.
+		`They replace the tags that this site has given it before.
 
     fengsui intel tag bad.example 护网 已通报`, func(f *command.Flags) command.Action {
 			d := &threatintel.Decision{Act: threatintel.Tag}
@@ -155,7 +155,7 @@ func intelTagCommand() command.Command {
 
 func intelListCommand() command.Command {
 	return command.ForNode("intel list", "[TEXT] [--only today|met|blocked|expiring|disputed] [--type TYPE] [--tag TAG] [--source NAME] [--limit N] [--json]", 0, 1,
-		"list and count the library", `Below the entries stand the nine types with their counts and sources.
+		"list and count the indicators in the library", `The nine types follow the entries, with their counts and sources.
 
     fengsui intel list --only today`, func(f *command.Flags) command.Action {
 			var filter threatintel.Filter
@@ -172,8 +172,8 @@ func intelListCommand() command.Command {
 }
 
 func intelShowCommand() command.Command {
-	return command.ForNode("intel show", "VALUE [--cloud] [--json]", 1, 1, "show an indicator: who says so, and where it was seen",
-		`With --cloud the cloud services among the sources are asked instead, which tells them the value.
+	return command.ForNode("intel show", "VALUE [--cloud] [--json]", 1, 1, "show an indicator, its sources, and where it was seen",
+		`With --cloud the cloud services among the sources are queried instead, which discloses the value to them.
 
     fengsui intel show 198.51.100.88`, func(f *command.Flags) command.Action {
 			cloud := f.Bool("cloud", false, "")
@@ -190,7 +190,7 @@ func intelShowCommand() command.Command {
 
 func intelLookupCommand() command.Command {
 	return command.ForNode("intel lookup", "[VALUE…] [--file FILE] [--json]", 0, -1, "look values up in the library",
-		`A value is also found through the network or domain around it. FILE has one a line; "-" is standard input.
+		`A value also matches a network or domain that contains it. FILE has one value per line; "-" is standard input.
 What sites below have reported is listed as a candidate, with its origin.
 
     fengsui intel lookup www.bad.example 198.51.100.88`, func(f *command.Flags) command.Action {
@@ -221,8 +221,8 @@ What sites below have reported is listed as a candidate, with its origin.
 }
 
 func intelExportCommand() command.Command {
-	return command.ForNode("intel export", "FILE [--to stix|gbt36643|misp|csv] [--source NAME] [--json]", 1, 1, "write the library into a file",
-		`Left out is what is marked TLP:RED or AMBER+STRICT, dismissed, or held by a guard.
+	return command.ForNode("intel export", "FILE [--to stix|gbt36643|misp|csv] [--source NAME] [--json]", 1, 1, "export the library to a file",
+		`Indicators that are marked TLP:RED or AMBER+STRICT, dismissed, or held back by a safeguard are left out.
 
     fengsui intel export ours.json --to gbt36643 --source hand`, func(f *command.Flags) command.Action {
 			to, source := f.String("to", feed.STIX, ""), f.String("source", "", "")
@@ -240,7 +240,7 @@ func intelExportCommand() command.Command {
 }
 
 func intelSourcesCommand() command.Command {
-	return command.ForNode("intel sources", "[--json]", 0, 0, "list the sources of intelligence, and how they fare", `Those of this site, then those from above.
+	return command.ForNode("intel sources", "[--json]", 0, 0, "list the threat intelligence sources and their status", `This site's sources come first, then those from above.
 
     fengsui intel sources`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
@@ -252,9 +252,9 @@ func intelSourcesCommand() command.Command {
 
 func intelSourceCommand() command.Command {
 	return command.ForNode("intel source", "set|pull|undo|remove NAME [KIND [URL | VALUE…]] [--trust N] [--hours N] [--secret FILE] [--private]", 2, -1,
-		"enter a feed, pull it, take back its last update, or remove it", `KIND is taxii (a collection), misp-feed, url (one file that lists all there is), warninglist, file, the cloud services threatbook and virustotal,
-or own: names and networks that are never indicators. --trust says how often it is right, of 100. --private keeps it from the sites below.
-The secret is read from a file, or with - from the input. It is the password of --user U, else the value of --header NAME, else a bearer token.
+		"add a feed, pull it, undo its last update, or remove it", `KIND is taxii (a collection), misp-feed, url (one file with the complete list), warninglist, file, the cloud services threatbook and virustotal,
+or own: names and networks that are never indicators. --trust is its reliability, out of 100. --private keeps it from the sites below.
+The secret is read from a file, or with - from standard input. It is the password of --user U, else the value of --header NAME, else a bearer token.
 Also: --roots FILE, --proxy URL, and --local for a server on the node's own machine.
 
     fengsui intel source set cert taxii https://taxii.example.gov.cn/api/collections/91a7b528/ --user gd --secret -

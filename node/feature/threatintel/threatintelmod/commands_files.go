@@ -24,13 +24,13 @@ import (
 
 const intelHelp = `
 
-The format of a FILE is known by its content: STIX 2.1 or 2.0, MISP, GB/T 36643, CSV, or one value a line; in UTF-8, UTF-16 or GB 18030;
+The format of a FILE is detected from its content: STIX 2.1 or 2.0, MISP, GB/T 36643, CSV, or one value per line; in UTF-8, UTF-16 or GB 18030;
 also as .gz. A folder is read as a MISP feed, "-" is standard input.
 
-Held back from sensors are networks as wide as 0.0.0.0/0, reserved and private addresses, suffixes like gov.cn, TLP:RED, and what these name:
---own NAME,NETWORK      our own domains and addresses
---warninglist PATH      a warning list of MISP, a text with one value a line, or a folder of *.json; may be repeated
---private               lets private addresses pass`
+Sensors do not get networks as wide as 0.0.0.0/0, reserved and private addresses, suffixes like gov.cn, TLP:RED, or what these flags name:
+--own NAME,NETWORK      your own domains and addresses
+--warninglist PATH      a MISP warning list, a text file with one value per line, or a folder of *.json; may be repeated
+--private               allows private addresses`
 
 // intelFlags are those of the commands that read intelligence.
 type intelFlags struct {
@@ -97,11 +97,11 @@ func (f *intelFlags) readWarningLists(ctx context.Context, top string) error {
 func intelImportCommand() command.Command {
 	return command.Command{
 		Name: "intel import", Args: "FILE… [--source NAME] [--replace] [--as warninglist|sample] [--share] [--dry-run] [--json]",
-		Summary: "take threat intelligence into the library, or say what would be read and lost",
-		Help: `Each file adds to a source, which is called as the file unless --source names it. --replace takes back what the source has said and the file does not.
+		Summary: "import threat intelligence, or preview the import",
+		Help: `Each file adds to a source, named after the file unless --source is given. --replace removes the source's entries that are not in the file.
 --share reports the source to the sites above, until "intel unshare --source".
---as sample makes indicators of a malicious file. --dry-run stores nothing: with --source or --as the node says what would change; alone it needs no node,
-says what a list for sensors would hold, and takes the three flags below.` + intelHelp + `
+--as sample derives indicators from a malicious file. --dry-run stores nothing. With --source or --as, the node reports what would change; alone it
+needs no node, reports what a list for sensors would contain, and takes the three flags below.` + intelHelp + `
 
     fengsui intel import apt1.json --source cert
     fengsui intel import --dry-run apt1.json --own gd.gov.cn` + command.NodeFlagsHelp,
@@ -148,7 +148,7 @@ func runIntelImport(ctx context.Context, e command.Env, args []string) error {
 func intelConvertCommand() command.Command {
 	return command.Command{
 		Name: "intel convert", Args: "--to FORMAT FILE… [--out PATH] [--own NAME…] [--warninglist PATH] [--private] [--json]",
-		Summary: "turn threat intelligence into another format, or into a list for sensors",
+		Summary: "convert threat intelligence to another format, or to a list for sensors",
 		Help: `FORMAT is stix, misp, misp-feed (--out is a folder), gbt36643, csv, or list: what "policy issue indicators" takes.
 The result goes to --out and the report of what was lost to standard output; without --out they go to standard output and standard error.` + intelHelp + `
 

@@ -79,7 +79,7 @@ func decideAction(route, act string) func(*command.Flags) command.Action {
 
 func intelShareCommand() command.Command {
 	return command.ForNode("intel share", "[VALUE…] [--source NAME] [--alert GROUP] [--json]", 0, -1, "report indicators to the sites above",
-		`A VALUE was added by hand before. --source shares an imported source, with its later imports. --alert confirms a group of "triage list", and shares its
+		`A VALUE must have been added by hand. --source shares an imported source, with its later imports. --alert confirms a group of "triage list", and shares its
 attacker or its file. TLP:RED, private sources, mail addresses and patterns stay at this site.
 
     fengsui intel share 203.0.113.150:3333`, func(f *command.Flags) command.Action { return shareAction(f, false, "shared") })
@@ -94,14 +94,14 @@ func intelUnshareCommand() command.Command {
 
 func intelSharedCommand() command.Command {
 	return command.ForNode("intel shared", "[TEXT…] [--limit N] [--json]", 0, -1, "list what this site reports to the sites above",
-		`That is what people have marked, attackers that they have blocked, attackers of honeypots, and malicious files.
+		`It covers what users have marked, attackers that they have blocked, attackers of honeypots, and malicious files.
 
     fengsui intel shared`, func(f *command.Flags) command.Action { return listing(f, RouteIntelShared, false, inteltext.Shared) })
 }
 
 func intelCandidatesCommand() command.Command {
 	return command.ForNode("intel candidates", "[TEXT…] [--state new|adopted|rejected|held] [--limit N] [--json]", 0, -1, "list the indicators that sites below have reported",
-		`Each report has a line, with its origin and evidence. INDEPENDENT counts this site and its direct children: a city and all its counties are one.
+		`Each report has a row, with its origin and evidence. INDEPENDENT counts this site and its direct children: a city and all its counties are one.
 
     fengsui intel candidates --state new`, func(f *command.Flags) command.Action {
 			return listing(f, RouteIntelCandidates, true, inteltext.Candidates)
@@ -125,7 +125,7 @@ func intelRejectCommand() command.Command {
 func intelSharingCommand() command.Command {
 	return command.ForNode("intel sharing", "[--sites N] [--trust SITE,…|none] [--withhold alert,honeypot,file|none] [--json]", 0, 0,
 		"show or change what is shared and adopted automatically", `--sites adopts what N independent sites report; 0 turns that off. --trust adopts what one of these sites reports: that raises alerts everywhere, but triggers
-no automatic response. --withhold names the findings that this site does not share by itself. What is not given stays as it is.
+no automatic response. --withhold names the findings that this site does not share automatically. Omitted settings are kept.
 
     fengsui intel sharing --sites 2 --trust 440106`, func(f *command.Flags) command.Action {
 			var trusted, withheld command.List
@@ -158,7 +158,7 @@ no automatic response. --withhold names the findings that this site does not sha
 
 func lessonListCommand() command.Command {
 	return command.ForNode("lesson list", "[TEXT…] [--state own|new|adopted|rejected|received] [--limit N] [--json]", 0, -1, "search the lessons from closed incidents",
-		`Listed are this site's own, the candidates from below (new), and those received from above. Every word of TEXT must occur.
+		`Lists this site's own, the candidates from below (new), and those received from above. Every word of TEXT must occur.
 
     fengsui lesson list 勒索 备份`, func(f *command.Flags) command.Action { return listing(f, RouteLessons, true, inteltext.Lessons) })
 }

@@ -83,10 +83,10 @@ func fileInto(f *command.Flags, to *string) func(string) error {
 
 func updatesEnableCommand() command.Command {
 	return command.ForNode("updates enable", "SOURCE [--url URL] [--kind KIND] [--hours N] [--proxy URL] [--canary SITE…] [--share PERCENT…] [--at-once] [--json]", 1, 1,
-		"fetch a source now and on a schedule, or change how", `Do this at the top site: what it fetches goes down to all others, first to a quarter of them. --canary, --share, --watch, --limit and --on-failure
-plan other waves, as in "policy issue"; --at-once has none. Settings that are not given stay.
+		"fetch a source now and on a schedule, or change its settings", `Do this at the top site: what it fetches is rolled out to all others, first to a quarter of them. --canary, --share, --watch, --limit and --on-failure
+set other waves, as in "policy issue"; --at-once uses none. Omitted settings are kept.
 --url names a mirror, and --default-url the publisher again. A source of your own needs --url and --kind ruleset|sigma|catalog|indicators.
---secret FILE (- is the input) is the password of --user U, else the value of --header NAME, else a bearer token; give it again with a new --url, --proxy or --roots FILE.
+--secret FILE (- is standard input) is the password of --user U, else the value of --header NAME, else a bearer token; give it again with a new --url, --proxy or --roots FILE.
 --local allows a server on the node's own machine.
 
     fengsui updates enable et-open
@@ -137,7 +137,7 @@ func setUpdateSource(ctx context.Context, c *api.Client, f *command.Flags, s upd
 
 func updatesDisableCommand() command.Command {
 	return command.ForNode("updates disable", "SOURCE [--json]", 1, 1, "stop fetching a source",
-		`What it has brought stays in force until "policy withdraw", or for indicators "intel source remove".
+		`Its content stays in force until "policy withdraw", or for indicators "intel source remove".
 
     fengsui updates disable et-open`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
@@ -147,8 +147,8 @@ func updatesDisableCommand() command.Command {
 }
 
 func updatesRemoveCommand() command.Command {
-	return command.ForNode("updates remove", "SOURCE", 1, 1, "forget a source's address, secret and results",
-		`What it has brought stays in force.
+	return command.ForNode("updates remove", "SOURCE", 1, 1, "remove a source's address, secret and results",
+		`Its content stays in force.
 
     fengsui updates remove cert`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error { return RemoveUpdateSource(ctx, c, f.Args[0]) }
@@ -157,8 +157,8 @@ func updatesRemoveCommand() command.Command {
 
 func updatesPullCommand() command.Command {
 	return command.ForNode("updates pull", "SOURCE… [--shrink] [--json]", 1, -1, "update sources now",
-		`They must be turned on. One that cannot be fetched, is empty, cut off or much smaller than before changes nothing, and the command fails.
---shrink takes a smaller one all the same.
+		`They must be enabled. A source that cannot be fetched, or is empty, truncated or much smaller than before, changes nothing, and the command fails.
+--shrink accepts a smaller one.
 
     fengsui updates pull et-open`, func(f *command.Flags) command.Action {
 			shrink := f.Bool("shrink", false, "")
@@ -199,7 +199,7 @@ func printUpdates(f *command.Flags, results []updates.UpdateResult) error {
 
 func updatesPackCommand() command.Command {
 	return command.Command{
-		Name: "updates pack", Args: "SOURCE… --key FILE --out FILE [--proxy URL] [--roots FILE] [--passphrase-file FILE] [--json]", Summary: "make a signed offline package of sources, without a node",
+		Name: "updates pack", Args: "SOURCE… --key FILE --out FILE [--proxy URL] [--roots FILE] [--passphrase-file FILE] [--json]", Summary: "create a signed offline update package, without a node",
 		Help: `Run it on a machine that reaches the Internet, and carry the file to the top site: "updates import". The key is made by "bundle key".
 SOURCE is et-open, sigmahq, cisa-kev, epss, et-compromised, feodo, urlhaus or threatfox; NAME=URL or NAME=FILE takes it from elsewhere, and KIND:NAME=URL or
 KIND:NAME=FILE adds one of your own. If one cannot be read, no package is made.
@@ -241,8 +241,8 @@ KIND:NAME=FILE adds one of your own. If one cannot be read, no package is made.
 }
 
 func updatesTrustCommand() command.Command {
-	return command.ForNode("updates trust", "[FINGERPRINT] [--note TEXT] [--remove] [--json]", 0, 1, "trust a key to sign offline packages, and list those that are",
-		`Whoever holds the key decides what this site and those below it detect. Take the fingerprint from its holder, not from the package.
+	return command.ForNode("updates trust", "[FINGERPRINT] [--note TEXT] [--remove] [--json]", 0, 1, "trust a key to sign offline packages, and list the trusted keys",
+		`The key's holder controls what this site and those below it detect. Get the fingerprint from the holder, not from the package.
 
     fengsui updates trust "$(cat updates.fingerprint)" --note "provincial CERT"`, func(f *command.Flags) command.Action {
 			note, remove := f.String("note", "", ""), f.Bool("remove", false, "")

@@ -25,18 +25,18 @@ import (
 func weaknessImportCommand() command.Command {
 	return command.Command{
 		Name: "weakness import", Args: "FILE… [--retest] [--tool NAME] [--host HOST…] [--dry-run] [--catalog FILE] [--exposed HOST…] [--important HOST…] [--all] [--json]",
-		Summary: "keep what the reports of scanners say, or only read them",
-		Help: `Reads reports of Acunetix, masscan, Nessus, Nexpose, Nikto, nmap, nuclei, OpenVAS, Qualys, SSLyze, testssl, Trivy, WPScan and ZAP, known by their
+		Summary: "import vulnerability scanner reports, or preview them",
+		Help: `Reads reports of Acunetix, masscan, Nessus, Nexpose, Nikto, nmap, nuclei, OpenVAS, Qualys, SSLyze, testssl, Trivy, WPScan and ZAP, recognised by their
 content. A file that cannot be read is named, the others are read, and the exit code is 1.
 
---retest             the scan was as thorough as those before: what the same tool no longer finds on its hosts is mended
---tool, --host       who scanned which hosts, for a report that has found nothing and does not say
+--retest             the scan was as thorough as earlier ones: what the same tool no longer finds on its hosts counts as fixed
+--tool, --host       the scanner and the scanned hosts, for an empty report that does not name them
 
---dry-run needs no node and stores nothing: it merges the reports and says what to mend first, by
+--dry-run needs no node and stores nothing: it merges the reports and ranks what to fix first, using
 --catalog FILE       CISA's KEV, FIRST's EPSS, CNNVD or NVD's CVEs (JSON 2.0), with which the versions that scanners saw are matched; may be repeated
 --exposed HOST,…     addresses, networks or names that can be reached from outside
---important HOST,…   those that matter most
---all                every weakness, not the first 20, and the name of every field that was not read; --json always has all
+--important HOST,…   the most important hosts
+--all                every vulnerability, not the first 20, and the name of every field that was not read; --json always has all
 
     fengsui weakness import --dry-run office.nessus openvas.xml --catalog kev.json --exposed 203.0.113.0/24` + command.NodeFlagsHelp,
 		Run: runWeaknessImport,
@@ -183,9 +183,9 @@ func keepReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, all b
 
 func weaknessListCommand() command.Command {
 	return command.ForNode("weakness list", "[WORD…] [--scope SITE] [--host HOST] [--zone ZONE] [--system NAME] [--state STATE] [--only WHICH] [--by WHAT] [--limit N] [--offset N] [--out FILE] [--json]",
-		0, -1, "list weaknesses, the most urgent first", `--host    an address, a network or a name
---state   open, ticketed, accepted, false, mended or all; without it the first two
---only    critical, high, medium, low, exploited, exposed, important, flaw, configuration or password
+		0, -1, "list vulnerabilities, the most urgent first", `--host    an address, a network or a name
+--state   open, ticketed, accepted, false, "mended" (fixed) or all; default: open and ticketed
+--only    critical, high, medium, low, exploited, exposed, important, "flaw" (in software), configuration or password
 --by      count them by asset, zone or system
 --out     write all of them into FILE.csv or FILE.xlsx
 
@@ -208,8 +208,8 @@ func weaknessListCommand() command.Command {
 }
 
 func weaknessShowCommand() command.Command {
-	return command.ForNode("weakness show", "ID [--json]", 1, 1, "say why a weakness is urgent, who found it, and what to do",
-		`What the tools say is shown only at the site whose weakness it is.
+	return command.ForNode("weakness show", "ID [--json]", 1, 1, "show a vulnerability's urgency, source and remedy",
+		`The scanners' output is shown only at the site that has the vulnerability.
 
     fengsui weakness show kqzmwhtrbdxaplte`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
@@ -220,7 +220,7 @@ func weaknessShowCommand() command.Command {
 }
 
 func weaknessTicketCommand() command.Command {
-	return command.ForNode("weakness ticket", "ID… [--unit UNIT] [--json]", 1, -1, "send weaknesses of one host to its owner",
+	return command.ForNode("weakness ticket", "ID… [--unit UNIT] [--json]", 1, -1, "open a ticket for the owner of a host with vulnerabilities",
 		`The ticket closes by itself when a retest finds none of them.
 
     fengsui weakness ticket kqzmwhtrbdxaplte`, func(f *command.Flags) command.Action {
@@ -238,8 +238,8 @@ func weaknessTicketCommand() command.Command {
 }
 
 func weaknessRetestCommand() command.Command {
-	return command.ForNode("weakness retest", "ID [--json]", 1, 1, "scan the port of a weakness again",
-		`This settles what was concluded from a service's version, and takes an authorisation on file. What a scanner has found: weakness import --retest.
+	return command.ForNode("weakness retest", "ID [--json]", 1, 1, "rescan the port of a vulnerability",
+		`This verifies a finding that was inferred from a service's version, and needs an authorisation on file. For a scanner's findings, use fengsui weakness import --retest.
 
     fengsui weakness retest kqzmwhtrbdxaplte`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
@@ -250,10 +250,10 @@ func weaknessRetestCommand() command.Command {
 }
 
 func weaknessDecideCommand() command.Command {
-	return command.ForNode("weakness decide", "ID accepted|false|mended|open [--reason TEXT] [--days N] [--json]", 2, 2, "accept a weakness, or call it false or mended",
-		`accepted holds for --days (30), false for good, mended until the weakness is seen again; open takes a decision back.
+	return command.ForNode("weakness decide", "ID accepted|false|mended|open [--reason TEXT] [--days N] [--json]", 2, 2, "mark a vulnerability as accepted, false positive or fixed",
+		`"accepted" lasts for --days (30), "false" (a false positive) for good, and "mended" (fixed) until the vulnerability is seen again; "open" undoes a decision.
 
-    fengsui weakness decide kqzmwhtrbdxaplte false --reason "Debian has mended it"`, func(f *command.Flags) command.Action {
+    fengsui weakness decide kqzmwhtrbdxaplte false --reason "Debian has fixed it"`, func(f *command.Flags) command.Action {
 			reason, days := f.String("reason", "", ""), f.Int("days", 30, "")
 			return func(ctx context.Context, c *api.Client) error {
 				v := vulnmgmt.Verdict{State: vulnmgmt.State(f.Args[1]), Reason: *reason}
@@ -267,8 +267,8 @@ func weaknessDecideCommand() command.Command {
 }
 
 func weaknessForgetCommand() command.Command {
-	return command.ForNode("weakness forget", "HOST [--json]", 1, 1, "forget the weaknesses of a host that is out of service",
-		`They go here and at the sites above. Tickets stay as they are.
+	return command.ForNode("weakness forget", "HOST [--json]", 1, 1, "remove the vulnerabilities of a decommissioned host",
+		`They are removed here and at the sites above. Tickets are not changed.
 
     fengsui weakness forget 10.1.0.8`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {

@@ -16,8 +16,8 @@ import (
 )
 
 func riskPostureCommand() command.Command {
-	return command.ForNode("risk posture", "[--scope SITE] [--json]", 0, 0, "score the posture in five parts, and compare the sites",
-		`Each input is a share of assets; "risk assets --only INPUT" lists them. --scope is a site with all below it; with ! behind its code, that site alone.
+	return command.ForNode("risk posture", "[--scope SITE] [--json]", 0, 0, "score the security posture in five areas, and compare the sites",
+		`Each input is a share of assets; "risk assets --only INPUT" lists them. --scope is a site with all below it; with ! after its code, that site alone.
 
     fengsui risk posture --scope 440100`, func(f *command.Flags) command.Action {
 			scope := f.String("scope", "", "")
@@ -30,8 +30,8 @@ func riskPostureCommand() command.Command {
 
 func riskAssetsCommand() command.Command {
 	return command.ForNode("risk assets", "[TEXT] [--scope SITE] [--only NAME] [--limit N] [--offset N] [--out FILE] [--json]", 0, 1, "rank assets by risk, or print the assessment",
-		`The risk, from 3 to 25, comes by the matrix method from the asset's value, its threat and its gravest weakness. --only takes a mark, such as important,
-exposed or unregistered, or an input of the posture. --out FILE.pdf or FILE.docx writes the assessment with its plan of treatment.
+		`The risk, from 3 to 25, is computed by the matrix method from the asset's value, its threat and its worst vulnerability. --only takes a mark, such as
+important, exposed or unregistered, or an input of the posture. --out FILE.pdf or FILE.docx writes the assessment with its treatment plan.
 
     fengsui risk assets --only important`, func(f *command.Flags) command.Action {
 			scope, only, out := f.String("scope", "", ""), f.String("only", "", ""), f.String("out", "", "")
@@ -57,8 +57,8 @@ func fetchAs(name string, fetch func(format string) ([]byte, error)) error {
 }
 
 func riskThreatsCommand() command.Command {
-	return command.ForNode("risk threats", "[--scope SITE] [--json]", 0, 0, "list the threats that assets have suffered, and those not yet",
-		`Suffered: the alerts of 7 days. Not yet: flaws of theirs that are exploited elsewhere, and indicators that name them.
+	return command.ForNode("risk threats", "[--scope SITE] [--json]", 0, 0, "list observed and potential threats to assets",
+		`Observed threats are the alerts of 7 days. Potential threats are the assets' vulnerabilities that are exploited elsewhere, and indicators that name the assets.
 
     fengsui risk threats`, func(f *command.Flags) command.Action {
 			scope := f.String("scope", "", "")
@@ -70,9 +70,9 @@ func riskThreatsCommand() command.Command {
 }
 
 func riskPathsCommand() command.Command {
-	return command.ForNode("risk paths", "[--scope SITE] [--json]", 0, 0, "list possible paths of attack to important assets",
-		`A path begins outside or at a machine that has fallen. It goes on to a weak service of which the machine is a client or a neighbour, or to a database or
-a login to which it has access.
+	return command.ForNode("risk paths", "[--scope SITE] [--json]", 0, 0, "list possible attack paths to important assets",
+		`A path begins outside or at a compromised machine. It continues to a vulnerable service of which the machine is a client or a neighbour, or to a
+database or a login to which it has access.
 
     fengsui risk paths`, func(f *command.Flags) command.Action {
 			scope := f.String("scope", "", "")
@@ -84,8 +84,8 @@ a login to which it has access.
 }
 
 func riskExposureCommand() command.Command {
-	return command.ForNode("risk exposure", "[NUMBER…] [--package NAME] [--warning NUMBER] [--scope SITE] [--json]", 0, -1, "say who has the flaws of a warning",
-		`Flaws are named by their numbers, by a package that was issued (fengsui policy issue catalog NAME FILE), or by a warning whose text has their numbers.
+	return command.ForNode("risk exposure", "[NUMBER…] [--package NAME] [--warning NUMBER] [--scope SITE] [--json]", 0, -1, "show who is affected by the vulnerabilities of a warning",
+		`Name vulnerabilities by their IDs, by an issued package (fengsui policy issue catalog NAME FILE), or by a warning whose text has their IDs.
 
     fengsui risk exposure CVE-2021-44228`, func(f *command.Flags) command.Action {
 			scope, pack, warning := f.String("scope", "", ""), f.String("package", "", ""), f.String("warning", "", "")
@@ -97,8 +97,8 @@ func riskExposureCommand() command.Command {
 }
 
 func riskEntriesCommand() command.Command {
-	return command.ForNode("risk entries", "[--save FILE] [--remove ID] [--json]", 0, 0, "list, enter or remove the risks that no tool sees",
-		`FILE is one entry in JSON, as --json prints them; with id and version it rates that risk anew. docs/en/risk.md has an example.
+	return command.ForNode("risk entries", "[--save FILE] [--remove ID] [--json]", 0, 0, "list, add or remove manually recorded risks",
+		`FILE is one entry in JSON, as --json prints them; with id and version it reassesses that risk. docs/en/risk.md has an example.
 
     fengsui risk entries --save cellar.json`, func(f *command.Flags) command.Action {
 			save, remove := f.String("save", "", ""), f.String("remove", "", "")

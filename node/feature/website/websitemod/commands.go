@@ -22,8 +22,8 @@ import (
 func websiteAddCommand() command.Command {
 	return command.Command{
 		Name: "website add", Args: "ID URL [--name TEXT] [--unit TEXT] [--from SITE,…] [--every 5m] [--expect TEXT] [--addresses NET,…] [--resolvers IP,…] [--trusted DOMAIN,…] [--inside] [--paused]",
-		Summary: "watch a website, from here or from sites below",
-		Help: `ID is the site ID or any short name; an entry of the same ID is replaced. Many at once are a policy of kind websites.
+		Summary: "monitor a website, from here or from sites below",
+		Help: `ID is the website's official ID or any short name; an entry of the same ID is replaced. To add many at once, issue a policy of kind websites.
 
     fengsui website add 4401060001 https://www.example.gov.cn/ --from 440106,440111 --resolvers 114.114.114.114` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -72,16 +72,16 @@ func websiteOrder(verb, summary, help, done string, do func(context.Context, *ap
 }
 
 func websiteRemoveCommand() command.Command {
-	return websiteOrder("remove", "stop watching a website", "Its alerts and evidence stay.", "is watched no longer", RemoveWebsite)
+	return websiteOrder("remove", "stop monitoring a website", "Its alerts and evidence stay.", "is watched no longer", RemoveWebsite)
 }
 
 func websiteCheckCommand() command.Command {
-	return websiteOrder("check", "have every vantage look at a website at once", "Where an authorisation is on file, it is also checked for weaknesses.",
+	return websiteOrder("check", "check a website from every probe site now", "If an authorisation is on file, it is also checked for vulnerabilities.",
 		"is being looked at: see fengsui website show", CheckWebsite)
 }
 
 func websiteAcceptCommand() command.Command {
-	return websiteOrder("accept", "call the present changes of a website harmless", "Look at them first, with `fengsui website show`.", "is expected to be as it is now",
+	return websiteOrder("accept", "accept a website's current changes as harmless", "Look at them first, with `fengsui website show`.", "is expected to be as it is now",
 		func(ctx context.Context, c *api.Client, id string) error {
 			row, err := Website(ctx, c, "", id)
 			if err != nil {
@@ -94,7 +94,7 @@ func websiteAcceptCommand() command.Command {
 func websiteListCommand() command.Command {
 	return command.Command{
 		Name: "website list", Args: "[WORD] [--scope SITE] [--only unreachable|unsafe] [--limit N] [--json]", Summary: "list availability and safety of websites, the worst first",
-		Help: "A website is up, down for all that look, or partly down. Availability is of the last 30 days.\n\n    fengsui website list --only unsafe" + command.NodeFlagsHelp,
+		Help: "A website is up, down for all probe sites, or partly down. Availability covers the last 30 days.\n\n    fengsui website list --only unsafe" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			scope, only, limit := f.String("scope", "", "this site and all below it"), f.String("only", "", "only these"), f.Int("limit", 1000, "how many at most")
@@ -123,8 +123,8 @@ func availability(r website.Row) string {
 
 func websiteShowCommand() command.Command {
 	return command.Command{
-		Name: "website show", Args: "ID [--owner SITE] [--json]", Summary: "show a website as each vantage sees it",
-		Help: "Times by phase, certificate, resolvers, findings, evidence, and the last two checks for weaknesses.\n\n    fengsui website show 4401060001" + command.NodeFlagsHelp,
+		Name: "website show", Args: "ID [--owner SITE] [--json]", Summary: "show a website as each probe site sees it",
+		Help: "Shows timings by phase, certificate, resolvers, findings, evidence, and the last two vulnerability checks.\n\n    fengsui website show 4401060001" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			owner := f.String("owner", "", "the site that has entered it")
@@ -199,7 +199,7 @@ func signLines(signs []webpage.Sign) (lines []any) {
 func websiteEvidenceCommand() command.Command {
 	return command.Command{
 		Name: "website evidence", Args: "SITE ID [--out DIR] [--json]", Summary: "show how a page had changed",
-		Help: "`fengsui website show` names SITE and ID. --out writes the source and the pictures.\n\n    fengsui website evidence 440106 k3qzt7m2xw4a --out case-17" + command.NodeFlagsHelp,
+		Help: "`fengsui website show` names SITE and ID. --out writes the source and the screenshots.\n\n    fengsui website evidence 440106 k3qzt7m2xw4a --out case-17" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			dir := f.String("out", "", "a directory for source.txt, before.jpg and after.jpg")
@@ -234,7 +234,7 @@ func websiteEvidenceCommand() command.Command {
 
 func websiteJudgeCommand() command.Command {
 	return command.Command{
-		Name: "website judge", Args: "URL [--json]", Summary: "open any URL in a confined browser and say whether it is harmful",
+		Name: "website judge", Args: "URL [--json]", Summary: "open any URL in a sandboxed browser and report whether it is harmful",
 		Help: "The verdict comes with its reasons and every request that the page made. Its server sees the node's address.\n\n    fengsui website judge https://example.com/" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
