@@ -24,9 +24,9 @@ import (
 
 func storeTailCommand() command.Command {
 	return command.Command{
-		Name: "store tail", Args: "[FILTER] [--last 10] [--stop] [--json]", Summary: "print events as this node takes them, until Ctrl-C",
-		Help: `Flows, transactions, files and lines of logs, before they are in the store: read from the node's journal, also when the node does not run.
-FILTER is the first part of a search, in LogsQL. --last counts events before FILTER. --stop ends when what is there has been printed.
+		Name: "store tail", Args: "[FILTER] [--last 10] [--stop] [--json]", Summary: "print events as this node receives them, until Ctrl-C",
+		Help: `Reads flows, transactions, files and logs from the node's journal, before they are in the store. The node need not be running.
+FILTER is the first part of a search, in LogsQL. --last counts events before FILTER. --stop exits after the existing events.
 
     fengsui store tail 'event.dataset:=dns 203.0.113.9'` + command.NodeFlagsHelp,
 		Run: runStoreTail,
@@ -99,10 +99,10 @@ func appendEvent(dst []byte, e *event.Event) []byte {
 
 func storeVerifyCommand() command.Command {
 	return command.Command{
-		Name: "store verify", Args: "[--mend] [--json]", Summary: "check every event this node has, and say what is damaged",
-		Help: `Compares the sum of every batch in the journal, and each finished file of journal and store with the SM3 that the node signed (in the store, when the day is
-over). The node may be running. Exit code 1 when something is damaged or was changed. --mend puts damaged parts of the store aside, so that the rest of their
-day can be searched; fengsui store restore brings a whole day back from a backup.
+		Name: "store verify", Args: "[--mend] [--json]", Summary: "check this node's stored events for damage",
+		Help: `Verifies the checksum of every batch in the journal, and each finished file of journal and store against the SM3 that the node signed (in the store,
+when the day is over). The node may be running. Exit code 1 when something is damaged or was changed. --mend sets damaged parts of the store aside, so
+that the rest of their day can be searched; fengsui store restore restores a whole day from a backup.
 It also compares the stored events of each day with those acknowledged. Missing ones give exit code 1, until they are restored or --mend accepts the loss.
 
     fengsui store verify` + command.NodeFlagsHelp,
@@ -112,7 +112,7 @@ It also compares the stored events of each day with those acknowledged. Missing 
 
 func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
-	mend := f.Bool("mend", false, "put aside what is damaged in the store")
+	mend := f.Bool("mend", false, "set damaged parts of the store aside")
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}

@@ -112,9 +112,9 @@ func verifyStore(ctx context.Context, dir string, key *gmcrypto.PublicKey, mend 
 
 func storeBackupCommand() command.Command {
 	return command.Command{
-		Name: "store backup", Args: "--to DIR [--json]", Summary: "copy this node's events to a directory, sealed",
-		Help: `Flows, transactions, files, lines of logs and alerts, day by day, while the node runs or not. A second backup into the same directory copies only what is new.
-It is sealed with the site's data key, which lies in the site's own backup: take that too (fengsui node backup). DIR should lie on another machine's disk.
+		Name: "store backup", Args: "--to DIR [--json]", Summary: "back up this node's events to a directory, encrypted",
+		Help: `Copies flows, transactions, files, logs and alerts, day by day, whether or not the node runs. A second backup into the same directory copies only what is new.
+It is encrypted with the site's data key, which is in the site's own backup: take that too (fengsui node backup). DIR should be on another machine's disk.
 
     fengsui store backup --to /mnt/backup/440106-n1` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -127,9 +127,10 @@ It is sealed with the site's data key, which lies in the site's own backup: take
 
 func storeRestoreCommand() command.Command {
 	return command.Command{
-		Name: "store restore", Args: "--from DIR [--json]", Summary: "bring back the events of a backup",
-		Help: `While the node runs, days that its store lacks come back and are found at once; the others are named. While it is stopped, these too are filled,
-and nothing comes twice. The node must belong to the site that made the backup, or have been begun anew from that site's backup (fengsui node restore).
+		Name: "store restore", Args: "--from DIR [--json]", Summary: "restore events from a backup",
+		Help: `While the node runs, days that its store lacks are restored and searchable at once; the other days are listed. While it is stopped, those are filled
+in too, without duplicates. The node must belong to the site that made the backup, or have been restored from that site's backup
+(fengsui node restore).
 
     fengsui store restore --from /mnt/backup/440106-n1` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -191,10 +192,10 @@ func copyStore(_ context.Context, e command.Env, args []string, way string, f fu
 
 func storeMoveCommand() command.Command {
 	return command.Command{
-		Name: "store move", Args: "[--json]", Summary: "move the events that this node has kept to the cluster that keeps them from now on",
-		Help: `First write the cluster's address into the configuration (store.url) and start the node again: what is new goes there. Then this brings the days before, the
-oldest first. It may be interrupted at any time, also by a power cut, and goes on where it was. What has moved stays here until you remove
-the directory that is named at the end.
+		Name: "store move", Args: "[--json]", Summary: "migrate this node's stored events to an external cluster",
+		Help: `First set the cluster's address in the configuration (store.url) and restart the node, so that new events go there. This command then moves the
+earlier days, the oldest first. It resumes after any interruption, also a power cut. The local copy stays until you remove the directory that is named
+at the end.
 
     fengsui store move` + command.NodeFlagsHelp,
 		Run: runStoreMove,

@@ -37,7 +37,7 @@ func collectCommands() []command.Command {
 workers, snaplen, ring, as under capture.sources in `+"`fengsui help config`"+`.
 
     fengsui capture add eth1 name=mirror 'filter=not port 22'`, 1, -1, sources.add),
-		asking("capture change", "NAME KEY=VALUE… [--json]", "change a capture source", `KEY= gives a key its default. A source of the configuration file is changed there.
+		asking("capture change", "NAME KEY=VALUE… [--json]", "change a capture source", `KEY= resets a key to its default. A source from the configuration file can be changed only there.
 
     fengsui capture change mirror filter=`, 2, -1, sources.change),
 		asking("capture remove", "NAME", "stop capturing an interface", `Its alerts and events stay.
@@ -46,10 +46,10 @@ workers, snaplen, ring, as under capture.sources in `+"`fengsui help config`"+`.
 		asking("capture last", "NAME [--json]", "show the headers of a source's newest packets", `At most 20, the newest first. On a busy interface they are a sample.
 
     fengsui capture last mirror`, 1, 1, lastPackets),
-		asking("capture home", "[NETWORK… | default] [--json]", "show or set the home networks", `They are HOME_NET of rules: what is protected. Addresses, networks and ranges (a-b) are taken. `+kept+`
+		asking("capture home", "[NETWORK… | default] [--json]", "show or set the home networks", `They are the rules' HOME_NET: the protected networks. Addresses, networks and ranges (a-b) are accepted. `+kept+`
 
     fengsui capture home 10.106.0.0/16 192.168.8.0/24`, 0, -1, homeNetworks),
-		asking("capture evidence", "[on | off] [--json]", "show or set whether the packets behind alerts are kept", `They lie encrypted in the data directory, 1 GiB at most. `+kept+`
+		asking("capture evidence", "[on | off] [--json]", "show or set whether the packets behind alerts are kept", `They are stored encrypted in the data directory, 1 GiB at most. `+kept+`
 
     fengsui capture evidence on`, 0, 1, keepEvidence),
 		asking("input list", "[--json]", "list the log inputs of a node", `Shows the inputs of the configuration file, and those added since.
@@ -60,7 +60,7 @@ workers, snaplen, ring, as under capture.sources in `+"`fengsui help config`"+`.
 
     fengsui input add syslog name=devices listen=0.0.0.0:514
     fengsui input add file name=nginx 'paths=/var/log/nginx/*.log'`, 1, -1, inputs.add),
-		asking("input change", "NAME KEY=VALUE… [--json]", "change a log input", `KEY= gives a key its default. An input of the configuration file is changed there.
+		asking("input change", "NAME KEY=VALUE… [--json]", "change a log input", `KEY= resets a key to its default. An input from the configuration file can be changed only there.
 
     fengsui input change devices protocol=tcp`, 2, -1, inputs.change),
 		asking("input remove", "NAME", "remove a log input", `Its logs stay.

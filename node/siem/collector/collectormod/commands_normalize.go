@@ -23,11 +23,10 @@ import (
 
 func normalizeTestCommand() command.Command {
 	return command.Command{
-		Name: "normalize test", Args: "PACK|auto [--packs DIR] [--encoding NAME] [--json]", Summary: "show step by step how a line of a log becomes an event",
-		Help: `Reads lines from the standard input and shows for each: the packs that were tried, where each of their readers stopped and what it expected
-there, the slots that were filled, the fields made of them, and what stands in the line but is used by nothing. PACK is the name
-of one pack; auto chooses as a node does. --packs DIR adds the packs of a directory, or puts them in the place of those that come
-with the program. --encoding is that of an input. --json prints the events.
+		Name: "normalize test", Args: "PACK|auto [--packs DIR] [--encoding NAME] [--json]", Summary: "show step by step how a log line is parsed into an event",
+		Help: `Reads lines from standard input and shows for each: the packs that were tried, where each parser stopped and what it expected, the slots that were
+filled, the resulting fields, and the unused parts of the line. PACK is the name of one pack; auto chooses as a node does. --packs DIR adds the packs
+of a directory, or replaces built-in ones with them. --encoding is as for an input. --json prints the events.
 
     fengsui normalize test auto < firewall.log
     fengsui normalize test sshd --packs /etc/fengsui/packs < auth.log`,
@@ -37,9 +36,9 @@ with the program. --encoding is that of an input. --json prints the events.
 
 func normalizeSamplesCommand() command.Command {
 	return command.Command{
-		Name: "normalize samples", Args: "FILE|DIR… [--packs DIR] [--all] [--json]", Summary: "say which lines are read as expected",
-		Help: `Reads files of samples: one JSON object a line, {"raw": "the line", "expect": {"source.ip": "…"}, "severity": "高危"}, "raw_b64" for bytes that
-are no UTF-8. Prints a row for each file and below it what does not hold; --all names every line. Exit code 1 when fewer than
+		Name: "normalize samples", Args: "FILE|DIR… [--packs DIR] [--all] [--json]", Summary: "test mapping packs against sample lines",
+		Help: `Reads sample files: one JSON object per line, {"raw": "the line", "expect": {"source.ip": "…"}, "severity": "高危"}, "raw_b64" for bytes that
+are not UTF-8. Prints a row for each file, followed by its mismatches; --all names every line. Exit code 1 when fewer than
 nine lines in ten have all their fields and their severity.
 
     fengsui normalize samples samples/`,
@@ -49,8 +48,8 @@ nine lines in ten have all their fields and their severity.
 
 func normalizePacksCommand() command.Command {
 	return command.Command{
-		Name: "normalize packs", Args: "[--packs DIR] [--json]", Summary: "list the mapping packs, and by what each is chosen",
-		Help: `A pack is chosen by the program in a line's header, then by a marker that stands in the line; some guess at what no other pack reads.
+		Name: "normalize packs", Args: "[--packs DIR] [--json]", Summary: "list the mapping packs, and how each is selected",
+		Help: `A pack is selected by the program in a line's header, then by a marker in the line. Some packs guess at lines that no other pack reads.
 --packs DIR adds those of a directory.
 
     fengsui normalize packs`,

@@ -61,7 +61,7 @@ func BuiltinState(state string) string {
 
 func builtinShowCommand() command.Command {
 	return command.Command{
-		Name: "builtin show", Args: "ID [--json]", Summary: "say what a built-in detection means, and what to do about its alerts",
+		Name: "builtin show", Args: "ID [--json]", Summary: "explain a built-in detection, and what to do about its alerts",
 		Help: `ID is the sid or the rule of an alert.
 
     fengsui builtin show password-guessing` + command.NodeFlagsHelp,
@@ -132,8 +132,8 @@ A detection runs when some policy switches it on and none switches it off.
 
 func enforceShowCommand() command.Command {
 	return command.Command{
-		Name: "enforce show", Args: "[--json]", Summary: "show what this node blocks, as the kernel says",
-		Help: `Entries are read back from nftables, not from what was asked for.
+		Name: "enforce show", Args: "[--json]", Summary: "show what this node blocks in the kernel",
+		Help: `Entries are read back from nftables, so they show what is really enforced.
 
     fengsui enforce show` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {

@@ -37,9 +37,9 @@ func standalone(c func() command.Command, run func(ctx context.Context, args []s
 
 func rulesCheckCommand() command.Command {
 	return command.Command{
-		Name: "rules check", Args: "FILE… [--keywords] [--json]", Summary: "say which rules are refused, where and why",
-		Help: `Compiles rule files, folders of *.rules and archives of them, and lists what is refused: file:line:column, sid, keyword, reason; then the
-totals by keyword. With --keywords it also counts the rules that use each keyword. Exit code 1 when something is refused.
+		Name: "rules check", Args: "FILE… [--keywords] [--json]", Summary: "check rule files, and list the rejected rules with reasons",
+		Help: `Compiles rule files, folders of *.rules and archives of them, and lists what is rejected: file:line:column, sid, keyword, reason; then the
+totals by keyword. With --keywords it also counts the rules that use each keyword. Exit code 1 when something is rejected.
 
     fengsui rules check local.rules
     fengsui rules check etopen.tar.gz --vars site.vars --json` + rulesFlagsHelp,
@@ -50,9 +50,9 @@ totals by keyword. With --keywords it also counts the rules that use each keywor
 func rulesExplainCommand() command.Command {
 	return command.Command{
 		Name: "rules explain", Args: "SID --rules FILE… --pcap FILE… [--attempts N] [--json]", Summary: "show step by step where a rule matched a capture, or failed",
-		Help: `Runs all the rules over the capture, for what one rule marks another may ask, and traces the one that is named: each thing it asks in order,
-where in which buffer it was found, and what failed first and why, with the bytes round the place. A verdict stands in the first
-line; below it the attempts that got furthest (3, or --attempts N), and what kept the rule's header from fitting other packets.
+		Help: `Runs all the rules over the capture, because one rule may test a flag that another sets, and traces the named rule: each condition in order, its
+buffer and offset, and the first failure with its reason and the surrounding bytes. The first line is the verdict. The attempts that got furthest
+follow (3, or --attempts N), then why the rule's header did not match other packets.
 SID may be GID:SID.
 
     fengsui rules explain 2028765 --rules etopen.tar.gz --pcap incident.pcap` + trafficFlagsHelp + rulesFlagsHelp,
@@ -63,9 +63,9 @@ SID may be GID:SID.
 func rulesProfileCommand() command.Command {
 	return command.Command{
 		Name: "rules profile", Args: "--rules FILE… --pcap FILE… [--top N] [--sort time|checks|matches|each] [--json]", Summary: "list what each rule costs on a capture",
-		Help: `Runs the rules over the capture and lists the dearest: time spent judging the rule, its share of the time of all rules, how often it was
-judged, how often all of it held, and the time of one judgement. A rule is judged when the prefilter found its pattern, or when
-it has none; one that is judged often and never matches wants a better pattern. The prefilter's own time belongs to no rule.
+		Help: `Runs the rules over the capture and lists the most expensive: evaluation time, share of the time of all rules, number of evaluations, number of
+matches, and time per evaluation. A rule is evaluated when the prefilter finds its pattern, or when it has none. A rule that is often evaluated and
+never matches needs a better pattern. The prefilter's own time is not charged to any rule.
 
     fengsui rules profile --rules etopen.tar.gz --pcap busy.pcap --top 20` + trafficFlagsHelp + rulesFlagsHelp,
 		Run: standalone(rulesProfileCommand, rules.Profile),
@@ -75,8 +75,8 @@ it has none; one that is judged often and never matches wants a better pattern. 
 func detectCommand() command.Command {
 	return command.Command{
 		Name: "detect", Args: "--rules FILE… (--pcap FILE… | --interface NAME) …", Summary: "run rules over captures or an interface, without a node",
-		Help: `One line an alert on standard output (with --json as Suricata's EVE), a summary on standard error. Rules that cannot be honoured
-are listed with file, line and reason, and are never half-applied. "fengsui detect --help" lists all flags.
+		Help: `Prints one line per alert on standard output (with --json as Suricata's EVE), and a summary on standard error. Unsupported rules are listed with file,
+line and reason, and are never partly applied. "fengsui detect --help" lists all flags.
 
     fengsui detect --rules local.rules --pcap incident.pcap --json
     fengsui detect --rules etopen.tar.gz --interface eth1 --eve eve.json`,

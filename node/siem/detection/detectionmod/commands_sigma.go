@@ -42,22 +42,22 @@ func sigmaCommand() command.Command {
 	return command.Command{
 		Name: "sigma", Args: "--rules DIR… [--logs FILE… | --in logs,events] [--coverage] [--profile] [--events] [--json]",
 		Summary: "run Sigma rules over log files, or over what a node has stored",
-		Help: `Reads Sigma rules as SigmaHQ writes them (files, or folders with all their *.yml) and says which are refused: file:line:column, reason. Without
---logs that is all, and the exit code is 1 when something is refused.
+		Help: `Reads Sigma rules in SigmaHQ's format (files, or folders with all their *.yml) and lists the rejected ones: file:line:column, reason. Without
+--logs that is all, and the exit code is 1 when something is rejected.
 
---logs are files or folders: JSON objects one a line, spread over lines or in a list, Windows events in any usual shape, EVTX, lines of text; also compressed.
+--logs are files or folders: JSON objects (one per line, multi-line or in a list), Windows events in any usual format, EVTX, or text lines; also compressed.
 The exit code is 1 when a file cannot be read.
 Each rule that matched is one line: level, events, files, id, title.
 
---in logs,events looks at what a node has stored instead: only events that a rule could match are fetched, and judged as live ones are. --since 24h and
---until bound the time, --scope subtree asks all sites below as well, --deadline is how long one question may take (30s).
+--in logs,events searches a node's stored data instead: only events that a rule could match are fetched, and evaluated like live ones. --since 24h and
+--until bound the time, --scope subtree also queries all sites below, and --deadline is the timeout of one query (30s).
 
---logsource product=linux,service=auditd   what the events are, where they do not say it themselves (those of Windows do)
---encoding NAME                            utf-8, gb18030, gbk, big5, latin1 or utf-16; left out: found from the text
---values FILE                              what placeholders mean (expand), one a line: Administrators = root, admin*
+--logsource product=linux,service=auditd   the events' log source, if they do not state it (Windows events do)
+--encoding NAME                            utf-8, gb18030, gbk, big5, latin1 or utf-16; default: detected from the text
+--values FILE                              values of placeholders (expand), one per line: Administrators = root, admin*
 --events                                   show each event that matched, as it is found
 --coverage                                 ATT&CK techniques: rules for each, those whose log source is there, those that matched
---profile                                  what each rule cost, the dearest first
+--profile                                  what each rule cost, the most expensive first
 
     fengsui sigma --rules sigma/rules --logs Security.evtx sysmon.json.gz --coverage
     fengsui sigma --rules hunt.yml --in logs --since 168h --scope subtree` + command.NodeFlagsHelp,
@@ -118,7 +118,7 @@ Each rule that matched is one line: level, events, files, id, title.
 
 func scenarioShippedCommand() command.Command {
 	return command.Command{
-		Name: "scenario shipped", Summary: "print the scenarios that come with the program, to be edited and issued",
+		Name: "scenario shipped", Summary: "print the built-in scenarios, to edit and issue them",
 		Help: `They run as part of built-in detection. One that is issued replaces the built-in one of its name.
 
     fengsui scenario shipped > scenarios.yaml
@@ -137,7 +137,7 @@ func scenarioTryCommand() command.Command {
 	return command.Command{
 		Name: "scenario try", Args: "[FILE…] [--scenarios FILE|DIR] [--home NETWORKS] [--values FILE] [--json]", Summary: "check scenarios, and run them over captures and logs",
 		Help: `FILEs are captures, logs or folders of logs, read one after the other; without any, the scenarios are only checked. Without --scenarios the shipped ones run.
---home says what is inside, as capture.home_net does; --values what placeholders mean.
+--home sets the internal networks, as capture.home_net does; --values gives the values of placeholders.
 
     fengsui scenario try /var/log/auth.log monday.pcap`,
 		Run: func(ctx context.Context, e command.Env, args []string) (err error) {
@@ -183,9 +183,9 @@ const namesBytesMax = 64 << 20
 
 func dnsNamesCommand() command.Command {
 	return command.Command{
-		Name: "dns names", Args: "FILE [--batches] [--model FILE] [--json]", Summary: "say of each domain name in a file whether it looks generated, and why",
-		Help: `FILE has a name in the first column of each line; - is standard input. Prints name, verdict, score (log odds) and reasons, with tabs between.
---batches judges each 20 names in a row together, as those that one host asked for. Fewer than 1 in 200 ordinary names, or batches, are taken for generated.
+		Name: "dns names", Args: "FILE [--batches] [--model FILE] [--json]", Summary: "check a file of domain names for generated (DGA) names",
+		Help: `FILE has a name in the first column of each line; - is standard input. Prints name, verdict, score (log odds) and reasons, separated by tabs.
+--batches evaluates each 20 consecutive names together, as one host's lookups. Fewer than 1 in 200 ordinary names, or batches, are flagged as generated.
 
     fengsui dns names asked.txt`,
 		Run: func(_ context.Context, e command.Env, args []string) error {

@@ -18,7 +18,7 @@ func alertListCommand() command.Command {
 	return command.Command{
 		Name: "alert list", Args: "[EXPR] [--origin SITE] [--since TIME] [--until TIME] [--limit N] [--oldest] [--json]",
 		Summary: "list alerts of this site's ledger, own and received",
-		Help: `The newest alerts, in ledger order, newest last; --oldest starts from the beginning instead. EXPR chooses, such as
+		Help: `Lists the newest alerts in ledger order, newest last; --oldest starts from the beginning instead. EXPR is a filter, such as
 'event.severity:>=高危 source.ip:ipv4_range(198.51.100.0/24)', 'sid=1000001 and dest_port=80', or a word.
 Times are 2026-03-12T08:00:00+08:00, or an age such as 15m.
 
@@ -73,9 +73,9 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 
 func alertShowCommand() command.Command {
 	return command.Command{
-		Name: "alert show", Args: "ID [--json]", Summary: "show all that is known of one alert",
-		Help: `ID is the record's, as ` + "`alert list --json`" + ` prints it. Alerts of Sigma rules say whom they are about, which stored events they rest on (event.sequence at the
-sensor) and what the last of these said.
+		Name: "alert show", Args: "ID [--json]", Summary: "show the details of an alert",
+		Help: `ID is the record's, as ` + "`alert list --json`" + ` prints it. Alerts of Sigma rules show their subject, the stored events they are based on (event.sequence at the
+sensor) and the content of the last of these.
 
     fengsui alert show 0199c2f07c3b7a5e9d41f2a86b0c7d15` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {

@@ -14,9 +14,9 @@ import (
 
 func auditListCommand() command.Command {
 	return command.Command{
-		Name: "audit list", Args: "[--since TIME] [--until TIME] [--site CODE] [--topic TOPIC] [--actor TEXT] [--text TEXT] [--kind KIND] [--limit N] [--json]", Summary: "show who asked for what, the newest first",
-		Help: `Every command by a person that reaches the ledger has a line, also one that is refused there; so has everything that changes keys, members,
-documents in force and what is kept. The line is written in the transaction of the command itself. Lines of the sites below are there too; the names of their people are not.
+		Name: "audit list", Args: "[--since TIME] [--until TIME] [--site CODE] [--topic TOPIC] [--actor TEXT] [--text TEXT] [--kind KIND] [--limit N] [--json]", Summary: "list the audit log, the newest first",
+		Help: `Every user command that reaches the ledger has an entry, also one that is refused there. So has every change to keys, members, policies in force and
+retention. The entry is written in the command's own transaction. Entries of the sites below are included, without their users' names.
 A kind is a number or words of its name. Topics: login, rights, policy, data, export, refused, notable.
 
     fengsui audit list --kind decide --since 2027-01-01T00:00:00+08:00` + command.NodeFlagsHelp,
@@ -77,9 +77,9 @@ func kindName(number uint16) string {
 
 func auditVerifyCommand() command.Command {
 	return command.Command{
-		Name: "audit verify", Args: "[--json]", Summary: "check that no line of this site's audit was changed or taken out",
-		Help: `Every line is compared with its hash, every hash with the chain, the chain with what the site has signed. To have it checked by others,
-write it into a file: fengsui audit export --format fsx --why TEXT.
+		Name: "audit verify", Args: "[--json]", Summary: "check that no entry of this site's audit log was changed or removed",
+		Help: `Checks every entry against its hash, every hash against the chain, and the chain against the site's signatures. To have it checked by others,
+export it: fengsui audit export --format fsx --why TEXT.
 
     fengsui audit verify` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -122,9 +122,9 @@ func auditRange(f *command.Flags, since, until *time.Time, site *string) {
 
 func auditExportCommand() command.Command {
 	return command.AtNode(command.Command{
-		Name: "audit export", Args: "--why TEXT [--format csv|jsonl|fsx] [--since TIME] [--until TIME] [--site CODE]", Summary: "write the audit to standard output, for an inspector",
-		Help: `csv and jsonl are for reading. fsx proves itself to fengsui ledger verify on any machine, and so goes on to the newest line. The export has
-its own line in the audit.
+		Name: "audit export", Args: "--why TEXT [--format csv|jsonl|fsx] [--since TIME] [--until TIME] [--site CODE]", Summary: "export the audit log to standard output, for an assessor",
+		Help: `csv and jsonl are for reading. fsx can be checked with fengsui ledger verify on any machine, and therefore always runs to the newest entry. The export
+is itself audited.
 
     fengsui audit export --why "annual inspection" > audit.csv`,
 	}, "", func(f *command.Flags) command.Action {

@@ -17,12 +17,12 @@ import (
 
 func ledgerBalanceCommand() command.Command {
 	return command.Command{
-		Name: "ledger balance", Args: "[--json]", Summary: "show that nothing was lost: produced = delivered + shed + pending, for every life of every origin",
-		Help: `One line for each origin, class and life. A life begins when a site starts with an empty ledger, or finds that another
-goes on under its name; it is named by its first second. Signed is how far the origin has signed for its records, produced
-what this site holds, delivered what its parent holds, shed what was given up, pending the rest. More than one strand means that records
-are still missing between others, or that two lives share a lane. Alerts of the two worst levels are of the class alarm; the total
-of both classes is printed on standard error, and is "alerts" with --json.
+		Name: "ledger balance", Args: "[--json]", Summary: "reconcile records: produced = delivered + shed + pending, for every epoch of every origin",
+		Help: `Prints one row for each origin, class and epoch (the column "life"). An epoch begins when a site starts with an empty ledger, or finds that another
+runs under its name; it is named by its first second. Signed is how far the origin has signed its records, produced what this site holds, delivered
+what its parent holds, shed what was dropped, and pending the rest. More than one branch (the column "strands") means that records are still missing
+between others, or that two epochs share a stream. Alerts of the two highest levels are of the class alarm; the total of both classes is printed on
+standard error, and is "alerts" with --json.
 
     fengsui ledger balance` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -68,10 +68,10 @@ func life(epoch uint32) string {
 
 func ledgerResumeCommand() command.Command {
 	return command.Command{
-		Name: "ledger resume", Args: "LANE --why TEXT [--json]", Summary: "let a lane go on that was halted because its records were changed on the way",
-		Help: `Origins sign what they send. When a site above finds that its records of a lane are not the signed ones, somebody between has changed them:
-nothing more of the lane is taken there, and every site on the way says so. Compare exports of the sites (fengsui ledger export, ledger
-verify), look after the one that changed them, and let the lane go on. What was changed stays marked in the books.
+		Name: "ledger resume", Args: "LANE --why TEXT [--json]", Summary: "resume a record stream that was halted because it was altered in transit",
+		Help: `LANE names the stream. Origins sign what they send. When a site above finds that a stream's records differ from the signed ones, they were altered in
+between: it accepts no more of the stream, and every site on the path reports that. Compare the sites' exports (fengsui ledger export, ledger verify),
+investigate the site that altered them, and resume the stream. The altered records stay marked in the reconciliation.
 
     fengsui ledger resume 440106/1797498479/alert --why "the disk of 440100 was broken"` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -96,9 +96,9 @@ verify), look after the one that changed them, and let the lane go on. What was 
 
 func ledgerReceiptsCommand() command.Command {
 	return command.Command{
-		Name: "ledger receipts", Args: "[--json]", Summary: "show what the sites above have signed to have",
-		Help: `A receipt covers everything in the lane up to its record. It is signed by the site above when a lane falls quiet, and every
-ten seconds while it moves; the newest sixteen of each lane are kept.
+		Name: "ledger receipts", Args: "[--json]", Summary: "show the signed receipts from the sites above",
+		Help: `A receipt covers a stream up to its record. The site above signs one when a stream goes idle, and every ten seconds while it is active. The newest
+sixteen of each stream are kept.
 
     fengsui ledger receipts` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -120,10 +120,10 @@ ten seconds while it moves; the newest sixteen of each lane are kept.
 
 func ledgerExportCommand() command.Command {
 	return command.Command{
-		Name: "ledger export", Args: "FILE --why TEXT [--origin SITE] [--class CLASS] [--since TIME] [--withhold who] [--json]", Summary: "write records with what proves them into a file",
-		Help: `The file holds the records, the hashes that chain them, and what origins and sites above have signed. Anybody can check it
-without this site: fengsui ledger verify FILE. With --withhold who, addresses, accounts and excerpts stay here; their hashes go along, so the
-rest is proven all the same. Who exported what, and why, is written into the audit.
+		Name: "ledger export", Args: "FILE --why TEXT [--origin SITE] [--class CLASS] [--since TIME] [--withhold who] [--json]", Summary: "export records with their proofs to a file",
+		Help: `The file holds the records, the hashes that chain them, and the signatures of origins and sites above. Anyone can check it without this site:
+fengsui ledger verify FILE. With --withhold who, addresses, accounts and excerpts are replaced by their hashes, so the rest can still be verified. The
+audit log records who exported what, and why.
 
     fengsui ledger export january.fsx --why "asked for by the inspection" --origin 440106 --since 2027-01-01T00:00:00+08:00` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -169,9 +169,9 @@ rest is proven all the same. Who exported what, and why, is written into the aud
 func ledgerVerifyCommand() command.Command {
 	return command.Command{
 		Name: "ledger verify", Args: "FILE [--root FINGERPRINT] [--json]", Summary: "check an export, without a node and without a network",
-		Help: `Every record is compared with its hash, every hash with the chain of its lane, the chain with what its origin and the sites
-above have signed, and their certificates with the root of trust. The first record that does not fit is named. Compare the root's
-fingerprint with the one the topmost site printed when it was made, or give it with --root.
+		Help: `Checks every record against its hash, every hash against the chain of its stream, the chain against the signatures of its origin and the sites above,
+and their certificates against the root of trust. The first record that fails is named. Compare the root's fingerprint with the one that the top site
+printed when it was created, or give it with --root.
 
     fengsui ledger verify january.fsx`,
 		Run: func(_ context.Context, e command.Env, args []string) error {

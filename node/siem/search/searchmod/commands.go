@@ -20,23 +20,24 @@ func queryCommand() command.Command {
 	return command.Command{
 		Name: "query", Args: "QUERY [--in alerts|events|logs] [--scope site|subtree|SITE] [--count | --top FIELD | --each 1h] [--strict] [--format csv|jsonl|parquet | --json]",
 		Summary: "search alerts, flows and logs of this site and those below it, and see who answered",
-		Help: `QUERY is LogsQL: a word is looked for everywhere, 'source.ip:=10.0.0.7 destination.port:>1024' in fields (docs/fields.md lists them),
+		Help: `QUERY is LogsQL: a word is searched for everywhere, 'source.ip:=10.0.0.7 destination.port:>1024' in fields (docs/fields.md lists them),
 '*' matches all. docs/en/search.md explains it with examples. Alerts can also be chosen as 'severity=1 and src_ip=10.0.0.0/8'
-(docs/en/compatibility.md). --in chooses what is looked through: alerts, events (flows, transactions,
+(docs/en/compatibility.md). --in chooses what is searched: alerts, events (flows, transactions,
 files) or logs.
 
-Rows go to standard output, the newest first; who answered, was late or offline goes to standard error (with --json both are in the one
-object). Instead of rows: --count, the most frequent values of a field with --top, or how many there are in each step of time with --each.
-For one site alone the query may go on behind "|" and compute what it likes. --format writes rows for other programs, with --all page
-after page until there are no more, with personal data masked as the site's rules for exports say.
+Rows go to standard output, the newest first. Which sites answered, were late or were offline goes to standard error (with --json both are in one
+object). Instead of rows, --count gives their number, --top the most frequent values of a field, and --each the number per time interval. A query of a
+single site may continue after "|" with any computation. --format writes rows for other programs (with --all, every page), with personal data masked
+by the site's rules for exports.
 
-Passwords, names, telephone numbers and the like read <sealed_…>, equal ones alike. --clear shows them as they came in, if you may and say
---why. --saved NAME runs a search that was saved (fengsui search save).
+Passwords, names, telephone numbers and the like are encrypted and shown as "<sealed_…>"; equal values look the same. --clear decrypts them, if you
+have the permission and give --why. --saved NAME runs a saved search (fengsui search save). --limit is the number of rows (100) or values (10), and
+--zone the time zone to show (default: this machine's).
 
 For a site that is offline, late or restored, its alerts are taken from the copy that this site holds, and the list of sites says so. A partial
 answer has exit code 0; with --strict it is printed, and the exit code is 1.
 
-With --defer 24h the question stays open that long for sites that are away; their answers fill in (fengsui question show).
+With --defer 24h the query stays open that long for offline sites, and their answers are added (fengsui question show).
 
     fengsui query 'Failed password' --in logs --since 1h --top source.ip --scope subtree` + command.NodeFlagsHelp,
 		Run: runQuery,
@@ -69,7 +70,7 @@ func newQueryFlags(e command.Env) *queryFlags {
 	f.zone = f.String("zone", "", "time zone to show, such as Asia/Shanghai; default: this machine's")
 	f.format = f.String("format", "", "write rows as csv, jsonl or parquet")
 	f.all = f.Bool("all", false, "with --format: all rows, not the newest only")
-	f.clear = f.Bool("clear", false, "sealed values in clear; takes --why")
+	f.clear = f.Bool("clear", false, "decrypt encrypted values; needs --why")
 	f.why = f.String("why", "", "why you ask: stands in the audit")
 	f.saved = f.String("saved", "", "run the saved search of this name")
 	return f
@@ -297,8 +298,8 @@ func showQuestion(f *command.Flags, q DeferredQuery, zone *time.Location) error 
 
 func questionListCommand() command.Command {
 	return command.Command{
-		Name: "question list", Args: "[--json]", Summary: "list the questions that were asked with --defer",
-		Help: `Open ones, and the others for a week after their time.
+		Name: "question list", Args: "[--json]", Summary: "list deferred queries (those run with --defer)",
+		Help: `Lists the open ones, and the others for a week after they expire.
 
     fengsui question list` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -320,8 +321,8 @@ func questionListCommand() command.Command {
 
 func questionShowCommand() command.Command {
 	return command.Command{
-		Name: "question show", Args: "ID [--wait] [--json]", Summary: "print the answer that a deferred question has so far",
-		Help: `With --wait, when all sites have answered or its time is over.
+		Name: "question show", Args: "ID [--wait] [--json]", Summary: "print the results that a deferred query has so far",
+		Help: `--wait waits until all sites have answered or the query expires.
 
     fengsui question show 3fa85f64` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -347,8 +348,8 @@ func questionShowCommand() command.Command {
 
 func questionCancelCommand() command.Command {
 	return command.Command{
-		Name: "question cancel", Args: "ID", Summary: "end a deferred question and forget its answer",
-		Help: `Sites that are still away will not be asked.
+		Name: "question cancel", Args: "ID", Summary: "cancel a deferred query and delete its results",
+		Help: `Sites that are still offline will not be queried.
 
     fengsui question cancel 3fa85f64` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {

@@ -13,8 +13,8 @@ import (
 func searchSaveCommand() command.Command {
 	return command.Command{
 		Name: "search save", Args: "NAME QUERY [--in alerts|events|logs] [--scope site|subtree|SITE] [--last 24h] [--top FIELD | --each 1h] [--shared] [--json]",
-		Summary: "keep a search, for yourself or for everybody at this site",
-		Help: `NAME is what it is called from now on; saving it again changes it. --last is how far back it looks from the moment it is run. With --shared everybody
+		Summary: "save a search, for yourself or for everybody at this site",
+		Help: `Saving under the same NAME again replaces it. --last is how far back it looks from the moment it is run. With --shared everybody
 of the site who may search sees it, also in the console.
 
     fengsui search save 'logins at night' 'event.category:authentication' --in logs --last 12h --shared` + command.NodeFlagsHelp,
@@ -56,7 +56,7 @@ of the site who may search sees it, also in the console.
 func searchListCommand() command.Command {
 	return command.Command{
 		Name: "search list", Args: "[--json]", Summary: "list saved searches",
-		Help: `Those saved at the command line of this site, and those that people have shared.
+		Help: `Lists those saved at this site's command line, and those that users have shared.
 
     fengsui search list` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -86,8 +86,8 @@ func age(d time.Duration) string {
 
 func searchRemoveCommand() command.Command {
 	return command.Command{
-		Name: "search remove", Args: "NAME", Summary: "forget a saved search",
-		Help: `The command line may remove any that it sees.
+		Name: "search remove", Args: "NAME", Summary: "remove a saved search",
+		Help: `The command line can remove any search that it lists.
 
     fengsui search remove 'logins at night'` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {

@@ -16,10 +16,9 @@ import (
 
 func alertPacketsCommand() command.Command {
 	return command.Command{
-		Name: "alert packets", Args: "NAME --why TEXT [--out FILE]", Summary: "write the packets behind an alert into a capture file",
-		Help: `NAME is what the alert's metadata calls its evidence, or the alert's id. The packets lie sealed with the node that raised the alert;
-they are written as pcapng, for tshark and others, into FILE ("-": standard output; without it, NAME here). Who looked, and why, is
-written into the audit.
+		Name: "alert packets", Args: "NAME --why TEXT [--out FILE]", Summary: "export an alert's packets to a capture file",
+		Help: `NAME is the evidence name in the alert's metadata, or the alert's id. The packets are stored encrypted on the node that raised the alert. They are
+written as pcapng to FILE ("-": standard output; default: NAME in the current directory). The audit log records who exported them, and why.
 
     fengsui alert packets 01a2012bf3757537817dd8084d2bcef1 --why "incident 2026-17"` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -30,9 +29,9 @@ written into the audit.
 
 func alertFileCommand() command.Command {
 	return command.Command{
-		Name: "alert file", Args: "SHA256 --why TEXT [--out FILE]", Summary: "write a file that was kept from the traffic",
-		Help: `Files lie sealed with the node that saw them, when files.store is set. What comes out may be malware: it is written as it was carried,
-into FILE ("-": standard output; without it, SHA256.kept here). Who took it, and why, is written into the audit.
+		Name: "alert file", Args: "SHA256 --why TEXT [--out FILE]", Summary: "export a file that was extracted from traffic",
+		Help: `When files.store is set, files are stored encrypted on the node that saw them. The file may be malware: it is written unchanged to FILE ("-": standard
+output; default: SHA256.kept in the current directory). The audit log records who exported it, and why.
 
     fengsui alert file 9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08 --why "sample for the laboratory"` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -75,8 +74,8 @@ func writeEvidence(ctx context.Context, e command.Env, args []string, want, endi
 
 func uplinkLimitCommand() command.Command {
 	return command.Command{
-		Name: "uplink limit", Args: "MBITS|off [--json]", Summary: "change what records may use of the line to the site above, at once",
-		Help: `Holds until the node that leads the site starts again; then the configuration says it (governor.link, governor.upward).
+		Name: "uplink limit", Args: "MBITS|off [--json]", Summary: "limit the bandwidth that records use on the link to the parent, at once",
+		Help: `The limit lasts until the site's leader restarts; then the configuration applies (governor.link, governor.upward).
 
     fengsui uplink limit 2.5` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -115,9 +114,9 @@ func uplinkLimitCommand() command.Command {
 func captureReplayCommand() command.Command {
 	return command.Command{
 		Name: "capture replay", Args: "FILE [--speed N] [--repeat N] [--own-time] [--wait] [--json]", Summary: "run a capture file through a running node's detection",
-		Help: `The alerts are real: they are committed and travel up. --speed 1 replays as captured, 0 as fast as possible. Each pass counts
+		Help: `The alerts are real: they are committed and forwarded to the parent. --speed 1 replays as captured, 0 as fast as possible. Each pass counts
 afresh. The file is read by the node, on the node's machine. --wait returns when all alerts are in the ledger.
-Alerts and events are listed under the time of the replay; --own-time files an old capture under its own.
+Alerts and events get the time of the replay; --own-time keeps the capture's own timestamps.
 
     fengsui capture replay incident.pcap.gz --speed 10 --wait` + command.NodeFlagsHelp,
 		Run: runCaptureReplay,
