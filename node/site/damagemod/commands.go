@@ -38,8 +38,8 @@ func (m *Module) routes(r *api.Router) {
 func commands() []command.Command {
 	return command.At(65, command.Command{
 		Name: "node acknowledge", Args: "FILE… | --all [--json]", Summary: "accept the loss of damaged files, so that the node is healthy again",
-		Help: `A damaged file of the data directory is reported by ` + "`fengsui node status`" + `, /healthz and the doctor until it is refilled. This ends the report
-for files that cannot be brought back. FILE is the name that the status shows. It repairs and deletes nothing.
+		Help: `A damaged file of the data directory is reported by ` + "`fengsui node status`" + `, /healthz and the doctor until it is restored. This ends the report
+for files that cannot be restored. FILE is the name that the status shows. It repairs and deletes nothing.
 
     fengsui node acknowledge shelves.db` + command.NodeFlagsHelp,
 		Run: runAcknowledge,

@@ -12,11 +12,11 @@ import (
 
 func nodeBackupCommand() command.Command {
 	return command.Command{
-		Name: "node backup", Args: "[--to DIR] [--json]", Summary: "copy the running site to a directory, encrypted",
+		Name: "node backup", Args: "[--to DIR] [--json]", Summary: "back up the running site to a directory, encrypted",
 		Help: `Copies the site's state, history, observations, intelligence files and keys, and this node's configuration. A second backup into the same
-directory copies only what is new; the last seven states are kept. Only the site's recovery key opens a backup.
-DIR should lie on another machine's disk, or on one that is carried away.
-Each backup is restored on trial. Without --to it goes where planned backups go: to backup.dir, or from a site of one node to its parent.
+directory copies only what is new; the last seven states are kept. Only the site's recovery key decrypts a backup.
+DIR should be on another machine's disk, or on a removable one.
+Each backup is test-restored. Without --to it goes where scheduled backups go: to backup.dir, or from a one-node site to its parent.
 
     fengsui node backup --to /mnt/backup/440106` + command.NodeFlagsHelp,
 		Run: runNodeBackup,

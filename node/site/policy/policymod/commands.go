@@ -29,16 +29,18 @@ const policyBytesMax = 32 << 20
 
 func policyIssueCommand() command.Command {
 	return command.Command{
-		Name: "policy issue", Args: "KIND NAME FILE… [--target SITE…] [--canary SITE…] [--share PERCENT…] [--empty] [--shrink] [--skip-refused] [--force] [--json]", Summary: "send a rule set, indicator list or block list down the tree",
-		Help: `KIND is ruleset (Suricata rules), sigma (Sigma rules over logs and flows; files, or a folder with all its *.yml), scenario (behaviour over time), business (descriptions of systems), model (of generated names), traits (of files), packs (mapping packs for logs), indicators (one a line, such as "ip 203.0.113.7") or blocklist (addresses and prefixes, one a line; enforced by nodes
-that may). FILE "-" is standard input; files may also come in a folder, a .tar.gz or a .zip; several files become one document. A classification.config among rules
-is read. --skip-refused leaves out the rules that the engine refuses. KIND overrides is local changes to rules: see "override add". Issuing the same NAME again replaces it everywhere by
+		Name: "policy issue", Args: "KIND NAME FILE… [--target SITE…] [--canary SITE…] [--share PERCENT…] [--empty] [--shrink] [--skip-refused] [--force] [--json]", Summary: "issue a policy, such as a rule set, indicator list or block list, to the sites below",
+		Help: `KIND is ruleset (Suricata rules), sigma (Sigma rules over logs and flows; files, or a folder with all its *.yml), scenario (behaviour over time),
+business (descriptions of systems), model (of generated names), traits (of files), packs (mapping packs for logs), indicators (one per line, such as
+"ip 203.0.113.7") or blocklist (addresses and prefixes, one per line; enforced by nodes that are allowed to). FILE "-" is standard input; files may
+also come in a folder, a .tar.gz or a .zip; several files become one policy. A classification.config among rules is read. --skip-refused leaves out
+the rules that the engine refuses. KIND overrides is local changes to rules: see "override add". Issuing the same NAME again replaces it everywhere by
 a newer version. --target 440100 means that site and everything below it; without a target it is for everything below this site.
-KIND catalog is what is known of flaws: KEV, EPSS, NVD or CNNVD, which are condensed before they are signed, or the package of a warning.
-A document without any entry is refused, because it would put out of force what NAME held; where that is meant, say --empty and no FILE.
-Before a document loses half of its entries or more, or any of its sites, you are asked; a script says --shrink. What this node would refuse, or rules over
-the cost limit, are not signed without --force.
-Each site verifies, commits and applies it, and says what came of it: ` + "`fengsui policy status`" + `.
+KIND catalog is vulnerability data: KEV, EPSS, NVD or CNNVD, which are condensed before they are signed, or the package of a warning.
+An empty policy is refused, because it would remove everything that NAME held. If you mean that, give --empty and no FILE.
+You must confirm before a policy loses half of its entries or more, or any of its sites; in a script, give --shrink. Content that this node would
+refuse, or rules over the cost limit, are not signed without --force.
+Each site verifies, commits and applies it, and reports the result: ` + "`fengsui policy status`" + `.
 ` + termsHelp + `
     fengsui policy issue blocklist campaign-42 bad-addresses.txt --target 440100` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -129,10 +131,10 @@ func issueAsking(e command.Env, f *command.Flags, shrink bool, issue func(shrink
 
 func policyRollbackCommand() command.Command {
 	return command.Command{
-		Name: "policy rollback", Args: "KIND NAME [--to VERSION] [--shrink] [--json]", Summary: "replace a document by its previous content",
+		Name: "policy rollback", Args: "KIND NAME [--to VERSION] [--shrink] [--json]", Summary: "roll a policy back to its previous content",
 		Help: `Issues the content and the targets of an earlier version as the next one: versions never go backwards. Without --to it is the last version
 that differs from the newest, so a second rollback undoes the first. Eight versions are kept. Only the issuer can do this.
-A roll-out that is under way goes back, at once, to what the other sites still have.
+A roll-out in progress reverts at once to the version that the other sites still have.
 
     fengsui policy rollback ruleset base` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -151,8 +153,8 @@ A roll-out that is under way goes back, at once, to what the other sites still h
 
 func policyDiffCommand() command.Command {
 	return command.Command{
-		Name: "policy diff", Args: "KIND NAME [--from VERSION] [--to VERSION] [--issuer SITE] [--json]", Summary: "show what changed between two versions of a document",
-		Help: `Lines that went and came, without regard to order and comments; the first 500 changes. Without versions: what the last change was.
+		Name: "policy diff", Args: "KIND NAME [--from VERSION] [--to VERSION] [--issuer SITE] [--json]", Summary: "show what changed between two versions of a policy",
+		Help: `Shows removed and added lines, ignoring order and comments; the first 500 changes. Without versions it shows the last change.
 
     fengsui policy diff ruleset base` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -185,7 +187,7 @@ func policyDiffCommand() command.Command {
 
 func policyListCommand() command.Command {
 	return command.Command{
-		Name: "policy list", Args: "[--json]", Summary: "list the documents this site has, own and received",
+		Name: "policy list", Args: "[--json]", Summary: "list this site's policies, own and received",
 		Help: `The newest version of each, with how many nodes of the subtree are in which state.
 
     fengsui policy list` + command.NodeFlagsHelp,
@@ -226,7 +228,7 @@ func policyArgs(e command.Env, args []string) (*command.Flags, *string, error) {
 
 func policyShowCommand() command.Command {
 	return command.Command{
-		Name: "policy show", Args: "KIND NAME [--issuer SITE] [--json]", Summary: "print a document's text",
+		Name: "policy show", Args: "KIND NAME [--issuer SITE] [--json]", Summary: "print a policy's text",
 		Help: `The newest version, as it was issued.
 
     fengsui policy show blocklist campaign-42` + command.NodeFlagsHelp,

@@ -15,7 +15,7 @@ import (
 
 func overrideAddCommand() command.Command {
 	return command.ForNode("override add", "ACTION SELECTOR [VALUE…] [--note TEXT] [--name NAME] [--json]", 2, -1, "disable or change rules in a way that survives their updates",
-		`The override holds at this site and below, for built-in rules too. Of two that disagree the later wins, and a site's own over one from above.
+		`The override applies at this site and below, to built-in rules too. In a conflict the later one wins, and a site's own wins over one from above.
 
 ACTION    disable | enable | level SELECTOR critical|high|medium|low | threshold SELECTOR "type limit, track by_src, count 1, seconds 60"
           | modify SELECTOR PATTERN REPLACEMENT
@@ -40,7 +40,7 @@ func overridesFlag(f *command.Flags) *string {
 }
 
 func overrideRemoveCommand() command.Command {
-	return command.ForNode("override remove", "SELECTOR [--action ACTION] [--name NAME] [--json]", 1, -1, "take overrides of this site back",
+	return command.ForNode("override remove", "SELECTOR [--action ACTION] [--name NAME] [--json]", 1, -1, "remove overrides of this site",
 		`Removes every override with that selector, or only that of one action. A line of "override list" is understood too.
 
     fengsui override remove 2029994`, func(f *command.Flags) command.Action {
@@ -54,7 +54,7 @@ func overrideRemoveCommand() command.Command {
 
 func overrideImportCommand() command.Command {
 	return command.ForNode("override import", "FILE… [--name NAME] [--json]", 1, -1, "add suricata-update's disable.conf, enable.conf and modify.conf to the overrides",
-		`Files are known by their names, and applied in that order; classification.config is read too. FILE may be a folder or an archive of them. A file of any other
+		`Files are recognised by their names, and applied in that order; classification.config is read too. FILE may be a folder or an archive of them. A file of any other
 name holds overrides as "override list" prints them. If a line cannot be read, nothing is added.
 
     fengsui override import /etc/suricata/disable.conf /etc/suricata/modify.conf`, func(f *command.Flags) command.Action {
@@ -104,7 +104,7 @@ func overrideEffect(o api.RuleOverride) string {
 
 func overrideListCommand() command.Command {
 	return command.ForNode("override list", "[--json]", 0, 0, "list the overrides in force at this site",
-		`Its own and those from above, in the order in which they apply, each with the rules that it selects here.
+		`Lists this site's own and those from above, in the order in which they apply, each with the rules that it selects here.
 
     fengsui override list`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {

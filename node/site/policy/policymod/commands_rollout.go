@@ -20,7 +20,7 @@ const termsHelp = `
 Where: --target SITE, --tier province|city|county, --label LABEL; a site must meet all that are given.
 How binding: --mandatory (no site may hold it), --default (a nearer site's own of the same NAME replaces it).
 When: --from and --until (a time, or from now such as 48h); --needs KIND/NAME (in force on a node first).
-In waves: --canary SITE or LABEL, then --share 25,50 per cent of the sites, then all. Each has to be well for --watch (5m), within
+In waves: --canary SITE or LABEL, then --share 25,50 per cent of the sites, then all. Each wave must stay healthy for --watch (5m), within
 --limit alerts=3,drops=0.1,cpu=10,refused=0,ailing=0; otherwise --on-failure pause (the default) or rollback. See docs/en/rollout.md.
 `
 
@@ -102,8 +102,8 @@ func timeAhead(into *time.Time) func(string) error {
 
 func policyCheckCommand() command.Command {
 	return command.Command{
-		Name: "policy check", Args: "KIND NAME FILE… [--dry-run] [--json]", Summary: "ask every site what it would do with a document, and sign nothing",
-		Help: `Takes what "policy issue" takes. Says how many entries come and go, which site would refuse it and why, and what the rules cost. With --dry-run each
+		Name: "policy check", Args: "KIND NAME FILE… [--dry-run] [--json]", Summary: "check a policy at every site, without issuing it",
+		Help: `Takes the arguments of "policy issue". Reports how many entries are added and removed, which site would refuse it and why, and what the rules cost. With --dry-run each
 site also tries it on a sample of its own recent traffic, beside what it runs now. Fails when a site would refuse it or the cost is over the limit.
 ` + termsHelp + `
     fengsui policy check ruleset base new.rules --dry-run` + command.NodeFlagsHelp,
@@ -135,10 +135,10 @@ site also tries it on a sample of its own recent traffic, beside what it runs no
 
 func policyStatusCommand() command.Command {
 	return command.Command{
-		Name: "policy status", Args: "KIND NAME [--wait] [--nodes] [--issuer SITE] [--json]", Summary: "show what every site did with a document",
-		Help: `One line for each site that it is meant for: issued, received, waiting, applied, refused, held, ended, or unknown since its line was cut; with the
-version that runs there. --nodes has one line a node. --wait returns when a roll-out has ended and every site that can be reached has had its say;
-it fails when the roll-out was stopped, a site has refused, or it is meant for none.
+		Name: "policy status", Args: "KIND NAME [--wait] [--nodes] [--issuer SITE] [--json]", Summary: "show a policy's status at every site",
+		Help: `Prints one row for each target site: issued, received, waiting, applied, refused, held, ended, or unknown since its link went down; with the version
+that runs there. --nodes prints one row per node. --wait returns when a roll-out has ended and every reachable site has reported; it fails when the
+roll-out was stopped, a site has refused, or no site is targeted.
 
     fengsui policy status blocklist campaign-42` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -171,28 +171,28 @@ it fails when the roll-out was stopped, a site has refused, or it is meant for n
 }
 
 func policyPauseCommand() command.Command {
-	return policyAct("pause", "paused", "open no further wave of a roll-out", "Sites that have the new version keep it.")
+	return policyAct("pause", "paused", "pause a roll-out before its next wave", "Sites that have the new version keep it.")
 }
 
 func policyResumeCommand() command.Command {
-	return policyAct("resume", "resumed", "let a roll-out go on", "If the gate had stopped it, the sites that it named no longer count in the measures that failed.")
+	return policyAct("resume", "resumed", "resume a roll-out", "If a failed health check had stopped it, the sites that failed are excluded from the measures that they failed.")
 }
 
 func policyWithdrawCommand() command.Command {
-	return policyAct("withdraw", "withdrawn", "put a document out of force everywhere", `Also where it is held. "policy rollback" brings it back.`)
+	return policyAct("withdraw", "withdrawn", "withdraw a policy from all sites", `It is also withdrawn at sites that hold it. "policy rollback" brings it back.`)
 }
 
 func policyHoldCommand() command.Command {
-	c := policyAct("hold", "held", "keep this site on the version of a document that it runs", "")
+	c := policyAct("hold", "held", "keep this site on its current version of a policy", "")
 	c.Args = "KIND NAME --why TEXT [--version N] [--issuer SITE] [--json]"
-	c.Help = `Or on an earlier one, with --version. Later versions are kept and passed on, but not applied here; the issuer reads the reason. A mandatory version ends the hold.
+	c.Help = `--version pins an earlier one. Later versions are kept and passed on, but not applied here; the issuer sees the reason. A mandatory version ends the hold.
 
     fengsui policy hold ruleset base --why "election week"` + command.NodeFlagsHelp
 	return c
 }
 
 func policyReleaseCommand() command.Command {
-	return policyAct("release", "released", "end this site's hold on a document", "The newest version comes into force.")
+	return policyAct("release", "released", "end this site's hold on a policy", "The newest version comes into force.")
 }
 
 func policyAct(verb, done, summary, help string) command.Command {
@@ -230,15 +230,15 @@ func policyAct(verb, done, summary, help string) command.Command {
 
 func policyDriftCommand() command.Command {
 	return command.Command{
-		Name: "policy drift", Args: "[--repair] [--json]", Summary: "ask every node what it really runs, and list what differs",
-		Help: `untrue: it has reported something else, or its firewall was changed behind its back. behind: it holds, has refused, or has not got the newest version.
-stray: it runs what is not meant for it. unknown: it did not answer. --repair has the sites listed put their documents into force anew; without it the
-command fails when anything is untrue or stray.
+		Name: "policy drift", Args: "[--repair] [--json]", Summary: "compare the policies that nodes really run with those issued",
+		Help: `untrue: the node has reported something else, or its firewall was changed externally. behind: it holds, has refused, or has not received the newest
+version. stray: it runs a policy that is not meant for it. unknown: it did not answer. --repair makes the listed sites apply their policies again;
+without it the command fails when anything is untrue or stray.
 
     fengsui policy drift` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			repair := f.Bool("repair", false, "have the sites listed apply their documents anew")
+			repair := f.Bool("repair", false, "have the listed sites apply their policies again")
 			c, err := f.ParseAndDial(args, 0, 0, "")
 			if err != nil {
 				return err
@@ -273,8 +273,8 @@ command fails when anything is untrue or stray.
 
 func policyLabelCommand() command.Command {
 	return command.Command{
-		Name: "policy label", Args: "[LABEL SITE… | LABEL --remove] [--json]", Summary: "name some sites, for --label and --canary",
-		Help: `Gives the label to these sites and no others, and lists all labels. A document that is signed already keeps its sites.
+		Name: "policy label", Args: "[LABEL SITE… | LABEL --remove] [--json]", Summary: "label sites, for --label and --canary",
+		Help: `Gives the label to these sites and no others, and lists all labels. A policy that is already signed keeps its sites.
 
     fengsui policy label pilot 440106 440305` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {

@@ -23,13 +23,13 @@ import (
 func upgradeCommand() command.Command {
 	return command.Command{
 		Name: "upgrade", Args: "BUNDLE… [--scope site|subtree] [--target SITE] [--settle 30s] [--within 5m] [--older] [--wait] [--timeout 1h]",
-		Summary: "run another version, one node of a site at a time",
-		Help: `Give one bundle for each kind of processor. Each node checks it against upgrade.keys of its own configuration, waits for its turn, and starts the
-new program. That stays when no health check is worse than before for --settle. If it has not come to that --within the time, or the program
-ends, the node goes back by itself and the rest of its site stays as it is.
+		Summary: "upgrade to another version, one node of a site at a time",
+		Help: `Give one bundle for each processor architecture. Each node checks it against upgrade.keys of its own configuration, waits for its turn, and starts the
+new program. The upgrade is kept when no health check is worse than before for --settle. If that is not reached --within the time, or the program
+exits, the node rolls back by itself and the rest of its site is not upgraded.
 
 --scope subtree sends it down the tree; --target only to those sites and all below them. --older allows an earlier version. --wait follows it
-for at most --timeout; the exit code is then 1 unless every node is done. Sites that are away catch up when they are back.
+for at most --timeout; the exit code is then 1 unless every node is done. Offline sites catch up when they reconnect.
 
     fengsui upgrade fengsui-0.3.0-amd64.tar.zst --target 440106 --wait` + command.NodeFlagsHelp,
 		Run: runUpgrade,
@@ -74,7 +74,7 @@ func runUpgrade(ctx context.Context, e command.Env, args []string) error {
 
 func upgradeStatusCommand() command.Command {
 	return command.Command{
-		Name: "upgrade status", Args: "[--wait] [--timeout 1h] [--json]", Summary: "show how far each node is with the newest upgrade",
+		Name: "upgrade status", Args: "[--wait] [--timeout 1h] [--json]", Summary: "show each node's progress with the newest upgrade",
 		Help: `A node is fetching, ready, trying, done, or has failed, which makes the exit code 1; unknown is one that has not answered.
 
     fengsui upgrade status --wait` + command.NodeFlagsHelp,
@@ -84,7 +84,7 @@ func upgradeStatusCommand() command.Command {
 
 func upgradeCancelCommand() command.Command {
 	return command.Command{
-		Name: "upgrade cancel", Args: "[--wait] [--json]", Summary: "call an upgrade off, here and below",
+		Name: "upgrade cancel", Args: "[--wait] [--json]", Summary: "cancel an upgrade, here and below",
 		Help: `Nodes that have not begun stay as they are, whoever ordered it. Those that are done keep the new version.
 
     fengsui upgrade cancel` + command.NodeFlagsHelp,
@@ -170,9 +170,9 @@ func printUpgrade(f *command.Flags, s rollingupgrade.Status) error {
 
 func bundleKeyCommand() command.Command {
 	return command.Command{
-		Name: "bundle key", Args: "FILE [--passphrase-file FILE] [--json]", Summary: "make the key that signs releases, or show its fingerprint",
-		Help: `Makes an SM2 key where FILE is not there, and prints the fingerprint for upgrade.keys. Whoever holds this key decides what nodes run: keep it
-away from them.
+		Name: "bundle key", Args: "FILE [--passphrase-file FILE] [--json]", Summary: "create the release signing key, or show its fingerprint",
+		Help: `Creates an SM2 key if FILE does not exist, and prints the fingerprint for upgrade.keys. The key's holder controls what nodes run: keep it
+off the nodes.
 
     fengsui bundle key release.key`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
@@ -206,7 +206,7 @@ away from them.
 func bundleMakeCommand() command.Command {
 	return command.Command{
 		Name: "bundle make", Args: "--key FILE --out FILE [--program FILE] [--version V] [--with DIR] [--passphrase-file FILE]", Summary: "pack and sign a release",
-		Help: `Packs this program or another, the files of --with, and their checksums. Nodes that run it go by the bundle's --version.
+		Help: `Packs this program or another, the files of --with, and their checksums. Nodes that run it take their version from the bundle's --version.
 
     fengsui bundle make --key release.key --program bin/fengsui --version 0.3.0 --out fengsui-0.3.0-amd64.tar.zst`,
 		Run: runBundleMake,

@@ -11,8 +11,8 @@ import (
 
 func siteInviteCommand() command.Command {
 	return command.Command{
-		Name: "site invite", Args: "CODE [--name NAME] [--approve] [--ttl 24h] [--json]", Summary: "make a one-time token for a site below this one",
-		Help: `Prints the token on standard output. Whoever holds it can ask once to become site CODE below this site, so hand it over like a
+		Name: "site invite", Args: "CODE [--name NAME] [--approve] [--ttl 24h] [--json]", Summary: "create a one-time token for a site below this one",
+		Help: `Prints the token on standard output. Its holder can ask once to become site CODE below this site, so protect it like a
 key. Without --approve the request then waits for ` + "`fengsui site approve`" + `; with it the site is admitted at once.
 At the new site: fengsui node init --invite FILE.
 
@@ -51,7 +51,7 @@ func invite(ctx context.Context, f *command.Flags, r api.InviteRequest) error {
 func siteApproveCommand() command.Command {
 	return command.Command{
 		Name: "site approve", Args: "CODE [--json]", Summary: "admit a site that asked to join",
-		Help: `Signs the site's certificate. Compare the fingerprint first, by another way than this network:
+		Help: `Signs the site's certificate. First compare the fingerprint over a channel other than this network:
 ` + "`fengsui site show CODE`" + ` here and ` + "`fengsui node status`" + ` there must show the same.
 
     fengsui site approve 440106` + command.NodeFlagsHelp,
@@ -63,7 +63,7 @@ func siteApproveCommand() command.Command {
 
 func siteRejectCommand() command.Command {
 	return command.Command{
-		Name: "site reject", Args: "CODE [--reason TEXT] [--json]", Summary: "turn down a site that asked to join",
+		Name: "site reject", Args: "CODE [--reason TEXT] [--json]", Summary: "reject a site that asked to join",
 		Help: `The site is told the reason.
 
     fengsui site reject 440106 --reason "ask again after the move"` + command.NodeFlagsHelp,
@@ -73,7 +73,7 @@ func siteRejectCommand() command.Command {
 
 func siteRevokeCommand() command.Command {
 	return command.Command{
-		Name: "site revoke", Args: "CODE [--reason TEXT] [--json]", Summary: "end the membership of a site",
+		Name: "site revoke", Args: "CODE [--reason TEXT] [--json]", Summary: "revoke a site's membership",
 		Help: `Its sessions are closed and no new ones are accepted. What it delivered before stays.
 
     fengsui site revoke 440106 --reason "keys lost"` + command.NodeFlagsHelp,
@@ -83,10 +83,10 @@ func siteRevokeCommand() command.Command {
 
 func siteRenewRootCommand() command.Command {
 	return command.Command{
-		Name: "site renew-root", Args: "[--json]", Summary: "draw a new root of trust, at the topmost site",
-		Help: `Do this when the root's key may be known to somebody; when a node is removed from the topmost site it happens by itself. The new root is
-signed by the old one and goes down the tree. Both are believed for a year; every site that can be reached changes over without a touch.
-` + "`fengsui node status`" + ` shows which roots a node believes, and until when.
+		Name: "site renew-root", Args: "[--json]", Summary: "renew the root of trust, at the top site",
+		Help: `Do this when the root's key may be compromised; it happens automatically when a node is removed from the top site. The new root is
+signed by the old one and sent down the tree. Both are trusted for a year; every reachable site switches automatically.
+` + "`fengsui node status`" + ` shows which roots a node trusts, and until when.
 
     fengsui site renew-root` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -163,7 +163,7 @@ func noteOn(s api.Site) string {
 func siteShowCommand() command.Command {
 	return command.Command{
 		Name: "site show", Args: "CODE [--json]", Summary: "show one site below this one",
-		Help: `Shows what the register holds about the site, with the fingerprint of its key.
+		Help: `Shows the site's registration, with the fingerprint of its key.
 
     fengsui site show 440106` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {

@@ -13,9 +13,9 @@ import (
 
 func nodeRemoveCommand() command.Command {
 	return command.Command{
-		Name: "node remove", Args: "NAME [--reason TEXT] [--json]", Summary: "end the membership of a node of this site",
-		Help: `For a node that is broken, stolen or no longer needed; ask any of the others. Its connections end within seconds, and what it knew is replaced:
-the site draws a new data key and, below a parent, a new site key. It can come back only with a new key and a fresh invitation.
+		Name: "node remove", Args: "NAME [--reason TEXT] [--json]", Summary: "remove a node from this site",
+		Help: `Use it for a node that is broken, stolen or not needed; run it on any other node. Its connections end within seconds, and the keys it knew are
+replaced: the site creates a new data key and, below a parent, a new site key. It can rejoin only with a new key and a new invitation.
 
     fengsui node remove n2 --reason "machine stolen"` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -94,7 +94,7 @@ const defaultTTL = 24 * time.Hour
 
 func nodeInviteCommand() command.Command {
 	return command.Command{
-		Name: "node invite", Args: "[NAME] [--ttl 24h] [--json]", Summary: "make a one-time token for a further node of this site",
+		Name: "node invite", Args: "[NAME] [--ttl 24h] [--json]", Summary: "create a one-time token for another node of this site",
 		Help: `Prints the token on standard output. At the new machine: fengsui node init --data DIR --site CODE --node NAME --invite FILE.
 
     fengsui node invite n2 > n2.token` + command.NodeFlagsHelp,

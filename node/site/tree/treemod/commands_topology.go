@@ -24,9 +24,9 @@ const treeEvery = 500 * time.Millisecond
 func topologyShowCommand() command.Command {
 	return command.Command{
 		Name: "topology show", Args: "[SITE] [--all] [--health] [--watch] [--json]", Summary: "show this site and everything below it",
-		Help: `Sites as a tree, as last heard. Offset is a site's clock minus its parent's; backlog the records that its parent lacks. Behind a site that
-is offline the others are "unknown" since then. Of more than 40 sites, those at the bottom that are well are only counted, unless --all
-is given. --watch prints the tree again whenever it changes.
+		Help: `Shows the sites as a tree, as last reported. Offset is a site's clock minus its parent's; backlog is the records that its parent lacks. Sites below an
+offline site are "unknown" from then on. With more than 40 sites, healthy ones at the bottom are only counted, unless --all is given. --watch prints
+the tree again whenever it changes.
 
 Health is ok, degraded, blind, stuck, or unknown for a site that is offline or runs an older release. Sources counts the capture sources
 and log inputs that run; blocks says whether block lists are enforced. --health lists every site's figures and problems instead.
@@ -90,11 +90,11 @@ func runTopologyShow(ctx context.Context, e command.Env, args []string) error {
 
 func topologyMoveCommand() command.Command {
 	return command.Command{
-		Name: "topology move", Args: "SITE --to PARENT [--wait 2m] [--force] [--key HEX] [--json]", Summary: "put a site below another parent",
-		Help: `At the topmost site. The site keeps its code and its line until the new parent takes it; no record is lost or doubled. The new parent gets
-its history and its cases, and the old parent's policies give way to the new one's. Moving it to its present parent calls a move off.
+		Name: "topology move", Args: "SITE --to PARENT [--wait 2m] [--force] [--key HEX] [--json]", Summary: "move a site to another parent",
+		Help: `Run it at the top site. The site keeps its code, and its link until the new parent accepts it; no record is lost or duplicated. The new parent gets
+its history and its cases, and its policies replace the old parent's. Moving it to its present parent cancels a move.
 
---force shuts the old parent out at once: for one that is gone, or not trusted. --key then says which key is the site's.
+--force excludes the old parent at once, for one that is gone or not trusted. --key then gives the site's key.
 
     fengsui topology move 440106 --to 440300` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -131,10 +131,10 @@ func unsettled(tree api.TopologySite, site, to identity.Site) string {
 
 func topologyBackupCommand() command.Command {
 	return command.Command{
-		Name: "topology backup", Args: "SITE [--children] (--to PARENT | --direct | --none) [--wait 2m] [--json]", Summary: "say where a site turns while its parent is dark",
-		Help: `At the topmost site. After 8 seconds without its parent the site holds its line at the one given with --to. With --direct, alone or as well,
-it sends cases and the gravest alerts straight to the topmost site when nobody else answers. It returns by itself, and the parent is sent
-what it has missed. --children gives the order for each child of SITE. An order replaces the one before.
+		Name: "topology backup", Args: "SITE [--children] (--to PARENT | --direct | --none) [--wait 2m] [--json]", Summary: "set the backup parent that a site uses while its parent is down",
+		Help: `Run it at the top site. After 8 seconds without its parent, the site links to the one given with --to. With --direct, alone or as well, it sends cases
+and the most severe alerts straight to the top site when no other answers. It switches back automatically, and the parent is sent what it has missed.
+--children applies the setting to each child of SITE. A setting replaces the one before.
 
     fengsui topology backup 440100 --children --to 440300 --direct` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -164,8 +164,8 @@ what it has missed. --children gives the order for each child of SITE. An order 
 
 func topologyDrainCommand() command.Command {
 	return command.Command{
-		Name: "topology drain", Args: "SITE [--to PARENT] [--undo] [--wait 2m] [--force] [--json]", Summary: "move all children away from a site, and wait until it owes nothing",
-		Help: `At the topmost site. SITE takes no children from now on, and is nobody's backup parent. --undo lets it take some again, and moves none back.
+		Name: "topology drain", Args: "SITE [--to PARENT] [--undo] [--wait 2m] [--force] [--json]", Summary: "move all children away from a site, and wait until it has no backlog",
+		Help: `Run it at the top site. SITE accepts no more children, and is no site's backup parent. --undo lets it accept children again, but moves none back.
 
     fengsui topology drain 440100 --to 440300` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -198,9 +198,9 @@ func topologyDrainCommand() command.Command {
 
 func topologyRetireCommand() command.Command {
 	return command.Command{
-		Name: "topology retire", Args: "SITE [--wait 2m] [--force] [--json]", Summary: "take a drained site out of the tree for good",
-		Help: `At the topmost site. Its key opens nothing any more; its records stay above. Stop its sensors first: what it detects from now on stays with
-it. --force retires a site that is not drained or cannot be reached, and gives up its backlog.
+		Name: "topology retire", Args: "SITE [--wait 2m] [--force] [--json]", Summary: "remove a drained site from the tree permanently",
+		Help: `Run it at the top site. The site's key becomes invalid; its records stay at the sites above. Stop its sensors first: later detections are not
+forwarded. --force retires a site that is not drained or cannot be reached, and abandons its backlog.
 
     fengsui topology retire 440100` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -288,8 +288,8 @@ func (o *treeOrder) give(ctx context.Context, done string, open func(api.Topolog
 
 func topologyExportCommand() command.Command {
 	return command.Command{
-		Name: "topology export", Args: "[--json]", Summary: "print the signed chart of the tree",
-		Help: `For a county whose city is gone, and which therefore cannot hear that it was moved. The text holds no secret.
+		Name: "topology export", Args: "[--json]", Summary: "print the signed topology of the tree",
+		Help: `Use it for a county whose city is gone, and which therefore cannot learn that it was moved. The text holds no secret.
 
     fengsui topology export > chart.pem` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -313,8 +313,8 @@ func topologyExportCommand() command.Command {
 
 func topologyImportCommand() command.Command {
 	return command.Command{
-		Name: "topology import", Args: "FILE [--json]", Summary: "take a chart that was carried here",
-		Help: `It is believed when the topmost site has signed it and no newer one is held. FILE "-" is standard input.
+		Name: "topology import", Args: "FILE [--json]", Summary: "import a signed topology from a file",
+		Help: `It is accepted if the top site has signed it and this site has no newer one. FILE "-" is standard input.
 
     fengsui topology import chart.pem` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {

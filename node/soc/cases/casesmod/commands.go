@@ -75,7 +75,7 @@ func (k caseKind) list() command.Command {
 func (k caseKind) lateness() command.Command {
 	return k.command(command.Command{
 		Name: "lateness", Args: "[--scope SITE] [--unit ID] [--since TIME] [--until TIME] [--drill] [--json]", Summary: "count late, missing, false and withheld reports by office",
-		Help: "Only reports for which the plan prints a time count. Delayed ones were sent in time and received after it; false and withheld are findings from above.",
+		Help: "Only reports for which the plan sets a time limit count. Delayed ones were sent in time and received late; false and withheld are findings from above.",
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			filter := k.filterFlags(f)
@@ -107,7 +107,7 @@ func (k caseKind) filterFlags(f *command.Flags) *cases.Filter {
 func (k caseKind) show() command.Command {
 	return k.command(command.Command{
 		Name: "show", Args: "NUMBER [--json]", Summary: fmt.Sprintf("show one %s: clocks, tasks, timeline, and what can be done", k),
-		Help: "The last table lists what the plan lets happen now, as it is typed after `enter`, and why something has to wait.",
+		Help: "The last table lists the events that the plan allows now, as typed after `enter`, and why others must wait.",
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			_, v, err := k.load(ctx, f, args, 1, 1, "the number of a case")
@@ -123,11 +123,11 @@ func (k caseKind) open() command.Command {
 	own := map[caseKind]struct{ args, summary, help, example string }{
 		incidents: {
 			"[--group ID]… [--site SITE] [--unit UNIT] [--address IP] [--source SOURCE] [--informant TEXT] [--occurred TIME]", "open an incident, from alerts or by hand",
-			"Groups of alerts bring title, address and time. SOURCE is hand, unit, public, department or above. TIME may be an age: 25m.",
+			"Alert groups supply title, address and time. SOURCE is hand, unit, public, department or above. TIME may be an age: 25m.",
 			`"门户网站被篡改" --unit 教育局 --source public --occurred 25m`,
 		},
 		tickets: {
-			"[--group ID]… [--site SITE] [--unit UNIT] [--address IP] [--source weakness|check] [--severity 1…4]", "ask a unit to mend something",
+			"[--group ID]… [--site SITE] [--unit UNIT] [--address IP] [--source weakness|check] [--severity 1…4]", "ask a unit to fix something",
 			"It goes to --unit, or to the owner of the address, as soon as its notice has all fields: `ticket form` shows them.",
 			`"后台弱口令" --address 10.106.8.12 --source check --class 网络漏洞事件 --text "admin 用的是默认口令" --task "改口令" --field 影响程度=后台可被登录`,
 		},
@@ -194,9 +194,10 @@ func (k caseKind) enter() command.Command {
 	}[k]
 	return k.command(command.Command{
 		Name: "enter", Args: "NUMBER EVENT [KEY=VALUE…] [--by ROLE] [--to ROLE]… [--at TIME] [--text TEXT] [--stated NAME] [--group ID]… [--json]",
-		Summary: "write down what has happened: " + own.deeds + " …",
-		Help: `Words of the plan may be Chinese or English; "show" lists what can be entered now, and "noted" with --text always can. --at is when it happened, such as 3m
-for three minutes ago. --stated names who of another office said so. An approval entered here owes its signature, which the person gives in the console.`,
+		Summary: "record an event in a case: " + own.deeds + " …",
+		Help: `The plan's terms may be Chinese or English; "show" lists what can be entered now, and "noted" with --text always can. --at is when it happened, such
+as 3m for three minutes ago. --stated names the person of another office who reported it. An approval entered here must still be signed by that person
+in the console.`,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			in := cases.Entry{Said: map[string]string{}}
@@ -224,8 +225,8 @@ for three minutes ago. --stated names who of another office said so. An approval
 
 func (k caseKind) form() command.Command {
 	return k.command(command.Command{
-		Name: "form", Args: "NUMBER [FIELD=VALUE…] [--form NAME] [--json]", Summary: "show or fill the draft of its paper",
-		Help: "The draft is filled from the case as far as that goes, and cannot be sent while a field is MISSING. Without --form it is the plan's first.",
+		Name: "form", Args: "NUMBER [FIELD=VALUE…] [--form NAME] [--json]", Summary: "show or fill in the draft of a case's official document",
+		Help: "The draft is prefilled from the case, and cannot be sent while a field is MISSING. Without --form it is the plan's first form.",
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			name := f.String("form", "", "its name in the plan")
@@ -280,7 +281,7 @@ func fillDraft(ctx context.Context, c *api.Client, number string, form *cases.Fo
 func (k caseKind) attach() command.Command {
 	return k.command(command.Command{
 		Name: "attach", Args: "NUMBER FILE [--text TEXT] [--json]", Summary: "add evidence or proof, with its SM3",
-		Help: "Up to 8 MiB the site keeps the file. Of a larger one it keeps digest and size: say with --text where the original is.",
+		Help: "The site keeps files of up to 8 MiB. For a larger one it keeps digest and size: say with --text where the original is.",
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			note := f.String("text", "", "what it is, and where the original is kept")

@@ -49,7 +49,7 @@ func printRegisters(f *command.Flags, list ...cases.RecordList) error {
 }
 
 func registerListCommand() command.Command {
-	return command.ForNode("register list", "[--site SITE] [--json]", 0, 0, "list the plan's registers (台账), and when each is due", `Training, meetings, staff, equipment …: whatever the plan has a site keep.
+	return command.ForNode("register list", "[--site SITE] [--json]", 0, 0, "list the plan's registers (台账), and when each is due", `Registers cover training, meetings, staff, equipment, and whatever else the plan requires a site to record.
 
     fengsui register list`, func(f *command.Flags) command.Action {
 		site := f.String("site", "", "")
@@ -118,7 +118,7 @@ func registerAddCommand() command.Command {
 }
 
 func registerExportCommand() command.Command {
-	return command.ForNode("register export", "REGISTER FILE [--site SITE]", 2, 2, "write a register as a table", `FILE ends in .xlsx or .csv.
+	return command.ForNode("register export", "REGISTER FILE [--site SITE]", 2, 2, "export a register as a table", `FILE ends in .xlsx or .csv.
 
     fengsui register export training 培训.xlsx`, func(f *command.Flags) command.Action {
 		site := f.String("site", "", "")
@@ -129,7 +129,7 @@ func registerExportCommand() command.Command {
 }
 
 func planExportCommand() command.Command {
-	return command.ForNode("plan export", "CASE FILE", 2, 2, "write a case with its plan, calendar and receipts, to be judged elsewhere", `FILE ends in .json, and is signed by this site.
+	return command.ForNode("plan export", "CASE FILE", 2, 2, "export a case with its plan, calendar and receipts, for evaluation elsewhere", `FILE ends in .json, and is signed by this site.
 
     fengsui plan export 440106-2026-0042 case.json`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
@@ -140,8 +140,8 @@ func planExportCommand() command.Command {
 
 func planJudgeCommand() command.Command {
 	return command.Command{
-		Name: "plan judge", Args: "FILE [--root FINGERPRINT] [--json]", Summary: "say without a node what of an exported case was on time",
-		Help: `Checks the site's signature, then plays the case by the plan and calendar in the file, as at the moment of the export. Times are Beijing's.
+		Name: "plan judge", Args: "FILE [--root FINGERPRINT] [--json]", Summary: "check an exported case against its time limits, without a node",
+		Help: `Checks the site's signature, then replays the case with the plan and calendar in the file, as at the moment of the export. Times are Beijing time.
 --root is the fingerprint of the tree's root; without it, compare the one that is printed.
 
     fengsui plan judge case.json`,

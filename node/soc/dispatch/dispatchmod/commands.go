@@ -45,7 +45,7 @@ func directoryListCommand() command.Command {
 }
 
 func directoryRolesCommand() command.Command {
-	return command.ForNode("directory roles", "[--json]", 0, 0, "say who holds which role of the plan",
+	return command.ForNode("directory roles", "[--json]", 0, 0, "show who holds each role of the emergency plan",
 		`It fails when nobody holds a role that this site has to fill.
 
     fengsui directory roles`, func(f *command.Flags) command.Action {
@@ -71,8 +71,8 @@ func importEntries(ctx context.Context, f *command.Flags, c *api.Client, t Table
 }
 
 func directorySetCommand() command.Command {
-	return kindCommand("directory set", "KIND COLUMN=VALUE… [--json]", 2, -1, "enter or change a unit, a person or an asset",
-		`It imports a table of one row. The entry is found by id, or else a unit by name, a person by name and unit, an asset by ip.
+	return kindCommand("directory set", "KIND COLUMN=VALUE… [--json]", 2, -1, "add or change a unit, a person or an asset",
+		`It works like an import of one row. The entry is found by id, or else a unit by name, a person by name and unit, an asset by ip.
 units: name parent roles networks group; persons: name unit title phone mail language account roles filed deputy logins;
 assets: name type ip system place owner unit importance cii data tags.
 
@@ -96,7 +96,7 @@ assets: name type ip system place owner unit importance cii data tags.
 }
 
 func directoryRemoveCommand() command.Command {
-	return kindCommand("directory remove", "KIND ID", 2, 2, "remove a unit, a person or an asset", `What other entries name stays until they are changed.
+	return kindCommand("directory remove", "KIND ID", 2, 2, "remove a unit, a person or an asset", `References to it in other entries stay until those are changed.
 
     fengsui directory remove assets k3v7q2m4xw5a`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error { return RemoveEntry(ctx, c, f.Args[0], f.Args[1]) }
@@ -104,8 +104,8 @@ func directoryRemoveCommand() command.Command {
 }
 
 func directoryImportCommand() command.Command {
-	return kindCommand("directory import", "KIND FILE [--dry-run] [--json]", 2, 2, "enter a table of units, persons or assets",
-		`FILE is CSV or XLSX with the headings of an export. Good rows are entered, bad ones named; the mended file may be imported again. Nothing is removed.
+	return kindCommand("directory import", "KIND FILE [--dry-run] [--json]", 2, 2, "import a table of units, persons or assets",
+		`FILE is CSV or XLSX with the headings of an export. Valid rows are imported and invalid ones listed; the corrected file may be imported again. Nothing is removed.
 
     fengsui directory import assets 资产.xlsx --dry-run`, func(f *command.Flags) command.Action {
 			trial := f.Bool("dry-run", false, "only say what would become of it")
@@ -120,8 +120,8 @@ func directoryImportCommand() command.Command {
 }
 
 func directoryExportCommand() command.Command {
-	return kindCommand("directory export", "KIND FILE [--site SITE] [--language zh|en]", 2, 2, "write units, persons or assets as a table",
-		`FILE ends in .csv or .xlsx. That of an empty directory is the form to fill in.
+	return kindCommand("directory export", "KIND FILE [--site SITE] [--language zh|en]", 2, 2, "export units, persons or assets as a table",
+		`FILE ends in .csv or .xlsx. The export of an empty directory is a template to fill in.
 
     fengsui directory export assets 资产.xlsx`, func(f *command.Flags) command.Action {
 			site, language := f.String("site", "", "a site below"), f.String("language", "zh", "of the headings")
@@ -150,7 +150,7 @@ func dutyTime(text string) (time.Time, error) {
 }
 
 func dutyShowCommand() command.Command {
-	return command.ForNode("duty show", "[--week DAY] [--json]", 0, 0, "say who is on duty, and what was handed over", `Times are Beijing's.
+	return command.ForNode("duty show", "[--week DAY] [--json]", 0, 0, "show who is on duty, and the handover notes", `Times are Beijing time.
 
     fengsui duty show --week 2027-01-04`, func(f *command.Flags) command.Action {
 		week := f.String("week", "now", "a day of the week to show")
@@ -166,7 +166,7 @@ func dutyShowCommand() command.Command {
 }
 
 func dutyRosterCommand() command.Command {
-	return command.ForNode("duty roster", "FILE", 1, 1, "put a roster in force",
+	return command.ForNode("duty roster", "FILE", 1, 1, "apply a duty roster",
 		`A shift lasts until the next begins. Posts are leader, officer, analyst and backup; their persons take a day each, from today or the day "from" on:
 {"shifts": [{"name": "全天", "start": "08:00", "turns": [{"post": "officer", "persons": ["陈志远", "江晨"]}]}]}
 
@@ -182,7 +182,7 @@ func dutyRosterCommand() command.Command {
 }
 
 func dutySwapCommand() command.Command {
-	return command.ForNode("duty swap", "WHEN POST PERSON", 3, 3, "give one post of one watch to somebody else", `WHEN is now, or any moment of the watch.
+	return command.ForNode("duty swap", "WHEN POST PERSON", 3, 3, "give one post of one shift to somebody else", `WHEN is now, or any moment of the shift.
 
     fengsui duty swap '2027-01-03 20:00' officer 江晨`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
@@ -212,8 +212,8 @@ func dutyNoteCommand() command.Command {
 
 func channelSetCommand() command.Command {
 	return command.ForNode("channel set", "NAME WAY ADDRESS [--secret FILE] [--user U] [--from MAIL] [--body T] [--expect T] [--roots FILE] [--local] [--off]", 3, 3,
-		"set up a way to reach people", `WAY is sms, mail, wecom, dingtalk, webhook or file; docs/en/notification.md has an example of each. A channel of the same name is replaced whole.
-The secret is read from a file, or with - from the input. --local allows a gateway on the node's own machine.
+		"add or replace a notification channel", `WAY is sms, mail, wecom, dingtalk, webhook or file; docs/en/notification.md has an example of each. A channel of the same name is replaced whole.
+The secret is read from a file, or with - from standard input. --local allows a gateway on the node's own machine.
 
     fengsui channel set mail mail smtp://mail.example.gov.cn:587 --from soc@example.gov.cn --user soc --secret -`, func(f *command.Flags) command.Action {
 			var ch notify.Channel
@@ -247,7 +247,7 @@ The secret is read from a file, or with - from the input. --local allows a gatew
 }
 
 func channelListCommand() command.Command {
-	return command.ForNode("channel list", "[--json]", 0, 0, "list the ways to reach people", `With how each has fared in the last 24 hours.
+	return command.ForNode("channel list", "[--json]", 0, 0, "list the notification channels", `Shows each channel's delivery results for the last 24 hours.
 
     fengsui channel list`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
@@ -258,7 +258,7 @@ func channelListCommand() command.Command {
 }
 
 func channelRemoveCommand() command.Command {
-	return command.ForNode("channel remove", "NAME", 1, 1, "remove a way to reach people", `What waits for it fails.
+	return command.ForNode("channel remove", "NAME", 1, 1, "remove a notification channel", `Messages that are queued for it fail.
 
     fengsui channel remove mail`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error { return RemoveChannel(ctx, c, f.Args[0]) }
@@ -266,7 +266,7 @@ func channelRemoveCommand() command.Command {
 }
 
 func notifyRulesCommand() command.Command {
-	return command.ForNode("notify rules", "[FILE]", 0, 1, "show or change what goes which way, and when", `It prints the rules as JSON. A file changes what it names, like {"wait_minutes": 5}.
+	return command.ForNode("notify rules", "[FILE]", 0, 1, "show or change the notification rules", `Prints the rules as JSON. A file changes only the settings it names, such as {"wait_minutes": 5}.
 
     fengsui notify rules`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
@@ -286,8 +286,8 @@ func notifyRulesCommand() command.Command {
 }
 
 func notifyTestCommand() command.Command {
-	return command.ForNode("notify test", "[--person NAME | --unit NAME | --role ROLE] [--channel NAME] [--json]", 0, 0, "try whether people can be reached",
-		`It calls all who are on duty, or whom you name, and prints the receipts when each channel was tried. It fails when one has not taken the message.
+	return command.ForNode("notify test", "[--person NAME | --unit NAME | --role ROLE] [--channel NAME] [--json]", 0, 0, "send a test notification",
+		`Notifies everyone on duty, or those you name, and prints the receipts after trying each channel. It fails when a channel has not accepted the message.
 
     fengsui notify test --person 陈志远 --channel mail`, func(f *command.Flags) command.Action {
 			var to notify.Address
@@ -315,8 +315,8 @@ func notifyTestCommand() command.Command {
 }
 
 func notifyListCommand() command.Command {
-	return command.ForNode("notify list", "[--only calling|troubled|test] [--limit N] [--json]", 0, 0, "say what became of messages to people",
-		`"accepted" is the gateway's word; "confirmed" is a person's.
+	return command.ForNode("notify list", "[--only calling|troubled|test] [--limit N] [--json]", 0, 0, "list notifications and their delivery status",
+		`"accepted" means that the gateway took the message; "confirmed" means that a person acknowledged it.
 
     fengsui notify list --only troubled`, func(f *command.Flags) command.Action {
 			only, limit := f.String("only", "", "which"), f.Int("limit", 20, "how many")
@@ -328,7 +328,7 @@ func notifyListCommand() command.Command {
 }
 
 func notifyConfirmCommand() command.Command {
-	return command.ForNode("notify confirm", "ID HOW", 2, 2, "end a call", `For who was reached another way: HOW stays in the receipt.
+	return command.ForNode("notify confirm", "ID HOW", 2, 2, "acknowledge a notification", `Use it for a person who was reached another way. HOW is recorded in the receipt.
 
     fengsui notify confirm 9f2c41d07be3a6558c10-0 '电话找到了郑凯'`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error { return EndCall(ctx, c, f.Args[0], f.Args[1]) }

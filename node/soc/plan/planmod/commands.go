@@ -27,7 +27,7 @@ PLAN is a file, or one of the plans that come with the program: default, j1, j2,
 func planListCommand() command.Command {
 	return command.Command{
 		Name: "plan list", Args: "[--json]", Summary: "list the emergency plans that come with the program",
-		Help: `Each can be used as it is, or be what a plan of your own is based on.
+		Help: `Each can be used as it is, or as the base of your own plan.
 
     fengsui plan list`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
@@ -57,8 +57,8 @@ func planListCommand() command.Command {
 
 func planShowCommand() command.Command {
 	return command.Command{
-		Name: "plan show", Args: "PLAN", Summary: "print an emergency plan, to begin your own with",
-		Help: `Prints the document as it is written.` + planNameHelp + `
+		Name: "plan show", Args: "PLAN", Summary: "print an emergency plan, as a template for your own",
+		Help: `Prints the plan as it is written.` + planNameHelp + `
 
     fengsui plan show default > 440106.yaml`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
@@ -78,10 +78,10 @@ func planShowCommand() command.Command {
 
 func planCheckCommand() command.Command {
 	return command.Command{
-		Name: "plan check", Args: "PLAN… [--above PLAN]", Summary: "say everything that is wrong with an emergency plan, and where",
-		Help: `Checks that every word is defined, that the tables of levels give an answer to every case, that nothing waits for itself, and that each rule
-names its clause: file:line:column, and what to do. --above also holds it to the plan of the site above: what that one fixed must be
-the same, its times may only be shorter. Exit code 1 when something is wrong.` + planNameHelp + `
+		Name: "plan check", Args: "PLAN… [--above PLAN]", Summary: "check an emergency plan for errors",
+		Help: `Checks that every term is defined, that the level tables cover every case, that there are no circular dependencies, and that each rule names its
+clause. Errors come with file:line:column and a remedy. --above also checks it against the plan of the site above: what that one prescribes must be
+the same, and time limits may only be shorter. Exit code 1 when something is wrong.` + planNameHelp + `
 
     fengsui plan check 440106.yaml --above default`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
@@ -142,8 +142,8 @@ func planError(err error) error {
 
 func planDiffCommand() command.Command {
 	return command.Command{
-		Name: "plan diff", Args: "OLD NEW [--json]", Summary: "say what differs between two emergency plans",
-		Help: `Rules are told apart by their ids, so their order and how they are written do not matter. + was added, - removed, ~ changed.` + planNameHelp + `
+		Name: "plan diff", Args: "OLD NEW [--json]", Summary: "compare two emergency plans",
+		Help: `Rules are matched by their ids, so their order and formatting do not matter. + was added, - removed, ~ changed.` + planNameHelp + `
 
     fengsui plan diff default 440106.yaml`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
@@ -176,7 +176,7 @@ func planDiffCommand() command.Command {
 
 func planTryCommand() command.Command {
 	return command.Command{
-		Name: "plan try", Args: "EXAMPLE [--plan PLAN] [--at TIME]", Summary: "play an example: who owes what by when, what is refused, who signs",
+		Name: "plan try", Args: "EXAMPLE [--plan PLAN] [--at TIME]", Summary: "run an example case: who must do what by when, what is refused, who signs",
 		Help: `An example is a text file: what is known of a case, and what happened when (docs/en/plan.md). Prints what the plan demands after the last event, or
 --at another time. --plan takes another plan than the one that the example names.` + planNameHelp + `
 
@@ -331,9 +331,9 @@ func clockState(k eval.Clock, now time.Time) string {
 
 func planExamplesCommand() command.Command {
 	return command.Command{
-		Name: "plan examples", Args: "FILE|DIR… [--plan PLAN] [--json]", Summary: "play worked examples, and say which hold",
-		Help: `Plays every example against the plan that it names, or against --plan, and prints for each that does not hold what the plan demands instead. Exit
-code 1 when one does not hold. An example that cannot be read is one that does not.` + planNameHelp + `
+		Name: "plan examples", Args: "FILE|DIR… [--plan PLAN] [--json]", Summary: "test an emergency plan against worked examples",
+		Help: `Runs every example against the plan that it names, or against --plan, and prints for each failure what the plan demands instead. Exit code 1 when an
+example fails. An unreadable example counts as a failure.` + planNameHelp + `
 
     fengsui plan examples examples/`,
 		Run: func(_ context.Context, e command.Env, args []string) error {

@@ -109,8 +109,8 @@ func reportShowCommand() command.Command {
 
 func reportWriteCommand() command.Command {
 	return command.ForNode("report write", "REPORT SECTION TEXT [--replace] [--json]", 3, 3, "write the text of a section of a draft",
-		`SECTION is overview, regions, units, incidents, risks, fixes or next. {告警}, {事件} and the like stand for numbers. A suggested text gives way; what
-a person has written stays above the new text, unless you --replace it.
+		`SECTION is overview, regions, units, incidents, risks, fixes or next. {告警}, {事件} and the like are placeholders for numbers. A suggested text is
+replaced; what a person has written stays above the new text, unless you --replace it.
 
     fengsui report write 440106-2026-12 next '一月底前修复其余 {未修复} 个漏洞。'`, func(f *command.Flags) command.Action {
 			replace := f.Bool("replace", false, "")
@@ -131,8 +131,8 @@ a person has written stays above the new text, unless you --replace it.
 }
 
 func reportActCommand() command.Command {
-	return command.ForNode("report act", "REPORT ACTION [--reason TEXT] [--issuer OFFICE] [--units] [--json]", 2, 2, "take a report a step on, or back",
-		`ACTION is recount, discard, submit, return, send, read or correct. To review and to issue people sign with their own keys, in the console.
+	return command.ForNode("report act", "REPORT ACTION [--reason TEXT] [--issuer OFFICE] [--units] [--json]", 2, 2, "move a report forward or back in its workflow",
+		`ACTION is recount, discard, submit, return, send, read or correct. Reviewing and issuing are done in the console, where people sign with their own keys.
 With submit, --issuer names the office under the masthead and --units sends it to the site's units too.
 
     fengsui report act 440106-2026-12 submit --issuer 天河区委网信办`, func(f *command.Flags) command.Action {
@@ -144,7 +144,7 @@ With submit, --issuer names the office under the masthead and --units sends it t
 }
 
 func reportCheckCommand() command.Command {
-	return command.ForNode("report check", "REPORT [--json]", 1, 1, "ask the questions behind a report's numbers again", `Lists the numbers that differ now. Exit code 1 when there is one.
+	return command.ForNode("report check", "REPORT [--json]", 1, 1, "rerun the queries behind a report's numbers", `Lists the numbers that differ now. Exit code 1 when there is one.
 
     fengsui report check 440106-2026-12`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
@@ -170,7 +170,7 @@ func reportCheckCommand() command.Command {
 }
 
 func reportPrintCommand() command.Command {
-	return command.ForNode("report print", "REPORT|CASE FILE [--form FORM]", 2, 2, "print a periodic report, or a paper of a case, as an official document",
+	return command.ForNode("report print", "REPORT|CASE FILE [--form FORM]", 2, 2, "print a periodic report, or a form of a case, as an official document",
 		`FILE ends in .pdf or .docx, or in .xlsx for the tables of a periodic report. With --form it is a case's: the name of a form for its draft, or the ID
 of a report or approval.
 

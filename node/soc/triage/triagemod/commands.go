@@ -21,7 +21,7 @@ const exampleGroup = "440106-20261225-9f2c41d07be3a6558c10"
 func triageListCommand() command.Command {
 	return command.Command{
 		Name: "triage list", Args: "[WORD…] [--scope SITE] [--attack ID] [--state STATE,…] [--level 1,…] [--threat KIND,…] [--outcome OUTCOME,…] [--since TIME] [--until TIME] [--limit N] [--json]",
-		Summary: "list groups of like alerts, and who has them",
+		Summary: "list alert groups and their assignees",
 		Help: `A group is the alerts of one rule between one source and one target, at one site on one day. WORDs must occur in message, rule or addresses.
 States are open, taken, handed, false and done; levels go from 1 (critical) to 4 (low). Without --since, the last 24 hours.
 Threats are malware, attack, data, violation and other. Outcomes are attempt, failed and likely_succeeded.
@@ -66,8 +66,8 @@ Threats are malware, attack, data, violation and other. Outcomes are attempt, fa
 
 func triageAttacksCommand() command.Command {
 	return command.Command{
-		Name: "triage attacks", Args: "[--scope SITE] [--since TIME] [--json]", Summary: "show groups of alerts joined into attacks, each in its order",
-		Help: `Groups are one attack when the same attacker, or a machine that he has reached, goes through several stages. Breaches come first.
+		Name: "triage attacks", Args: "[--scope SITE] [--since TIME] [--json]", Summary: "show alert groups correlated into attacks, in order",
+		Help: `Groups are one attack when the same attacker, or a machine that it has reached, goes through several stages. Breaches come first.
 
     fengsui triage attacks --since 72h` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -195,10 +195,11 @@ func refusal(ctx context.Context, c *api.Client, g *triage.Group, a *triage.Act)
 func triageActCommand() command.Command {
 	return command.Command{
 		Name: "triage act", Args: "VERB GROUP… [--text TEXT] [--to NAME|SITE] [--suppress pair|source|target] [--hours N] [--address IP] [--confirm IP,…] [--over] [--json]",
-		Summary: "take groups, mark them false, block the attacker, isolate the victim, hand them on",
-		Help: `VERB is take, false, block, isolate, hand, note, close or reopen. false and note need --text, hand needs --to. With false, --suppress also silences the rule
-at the group's site, for 720 hours. block has that site drop the attacker for 24, isolate the victim; --hours says otherwise, and --address names another end.
-An address of the site's own is dropped only when --confirm repeats it. What somebody else has is left alone without --over.
+		Summary: "claim groups, mark false positives, block the attacker, isolate the victim, or hand groups over",
+		Help: `VERB is take, false, block, isolate, hand, note, close or reopen. false and note need --text, hand needs --to. With false, --suppress also silences
+the rule at the group's site, for 720 hours. block makes that site drop the attacker's traffic for 24 hours, isolate the victim's; --hours changes the
+duration, and --address names another address. One of the site's own addresses is blocked only when --confirm repeats it. Groups assigned to somebody
+else are skipped without --over.
 
     fengsui triage act false ` + exampleGroup + ` --text "our own scanner" --suppress source` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -241,7 +242,7 @@ An address of the site's own is dropped only when --confirm repeats it. What som
 
 func triageUndoCommand() command.Command {
 	return command.Command{
-		Name: "triage undo", Args: "GROUP ACT [--json]", Summary: "take an act back, with its block or suppression",
+		Name: "triage undo", Args: "GROUP ACT [--json]", Summary: "undo a triage action, with its block or suppression",
 		Help: "ACT is as `triage act` and `triage show` print it. A site undoes what was done there or below.\n\n    fengsui triage undo " + exampleGroup +
 			" 5d1c09e2b7a84f36c0d9e1f2a3b4c5d6" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -279,8 +280,8 @@ func printOutcome(e command.Env, f *command.Flags, out triage.Outcome) error {
 func triageEvidenceCommand() command.Command {
 	return command.Command{
 		Name: "triage evidence", Args: "ID --why TEXT [--out FILE] [--json]", Summary: "fetch an alert's evidence from the site that raised it",
-		Help: `Prints the rule, the bytes it matched and the log lines it rests on; --out writes the packets as pcapng. ID is an alert's, or a group's for its newest.
-Who asked, and why, is written into the audit here and there.
+		Help: `Prints the rule, the bytes it matched and the log lines it is based on; --out writes the packets as pcapng. ID is an alert's, or a group's for its newest.
+The audit logs of both sites record who asked, and why.
 
     fengsui triage evidence ` + exampleGroup + ` --why "incident 2026-17" --out attack.pcapng` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
