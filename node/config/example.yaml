@@ -1,15 +1,15 @@
 # Fengsui (烽燧) node configuration. One file, one node. Every key is shown with its default unless marked "required".
 # Unknown keys are refused. FENGSUI_<KEY> overrides a key (FENGSUI_LOG_LEVEL for log.level), a flag overrides both.
-# Relative file names are relative to this file. Secrets never stand here: only the names of files that hold them.
+# Relative file names are relative to this file. It never holds secrets, only the names of files that hold them.
 
 # Required. GB/T 2260 code of the site this node serves: 440000 a province, 440100 a city, 440106 a county;
 # levels below the county add pairs of digits.
 site: 440106
 
-# What people call the site. Default: the code.
+# Display name of the site. Default: the code.
 name: 天河区
 
-# Required. Name of this node, unique inside the site. Custom: n1 to n7.
+# Required. Name of this node, unique inside the site. By convention n1 to n7.
 node: n1
 
 # Required. Data directory: keys, ledger, local socket. Mode 0700, on a local disk, used by one node only.
@@ -28,27 +28,27 @@ parent:
   # The same for a parent that this site is moved to or falls back to, each as 440300=10.30.0.11:7400.
   others: []
 
-# A probe only watches, for the site above: one node, no console, nothing below it.
+# A probe only monitors, for the site above: one node, no console, no sites below it.
 probe: false
 
 # Whether the province may move other cities' counties here, or name this site as their backup parent.
 adopt: true
 
-# Sites that went back to a release that does not sign: unsigned data is accepted from them and through them.
+# Sites that were downgraded to a release that does not sign: unsigned data is accepted from them and through them.
 accept_unsigned: []
 
 # File whose first line is the passphrase of this node's private key (mode 0600). Leave out for an unencrypted key file.
 passphrase_file: /etc/fengsui/passphrase
 
-# What this node watches. A node without sources serves its site and detects nothing itself. `fengsui node reload` applies changes to sources and home_net.
-# Both can be set in the console or by `fengsui capture` instead; what this file says cannot be changed there.
+# What this node captures. A node without sources serves its site and detects nothing itself. `fengsui node reload` applies changes to sources and home_net.
+# Both can be set in the console or by `fengsui capture` instead; values from this file cannot be changed there.
 capture:
   # Each source is either a network interface (needs CAP_NET_RAW) or a capture file to replay.
   sources:
     - interface: eth1
-      # What the source is called in log and metrics. Default: the interface, or the file's name.
+      # Name of the source in the log and metrics. Default: the interface, or the file's name.
       name: mirror
-      # A tcpdump expression: packets it refuses are not looked at. Default: everything. Also for files.
+      # A tcpdump expression: only matching packets are inspected. Default: everything. Also for files.
       filter: not port 22
       # Rings, and goroutines, that share the traffic of the interface; flows stay together. 0: as limits.workers.
       workers: 0
@@ -56,7 +56,7 @@ capture:
       snaplen: 0
       # Memory shared with the kernel, for each worker; what does not fit is dropped and counted. 0: 32 MiB.
       ring: 0
-      # Also what is not addressed to this machine.
+      # Also capture packets that are not addressed to this machine.
       promiscuous: true
     # A file may be pcap or pcapng, plain or compressed with gzip, zstd or lz4; a directory means the captures in it, in the order of time.
     - pcap: /srv/captures/rehearsal.pcap.gz
@@ -64,7 +64,7 @@ capture:
       speed: 1
       # How many times the file is replayed.
       repeat: 1
-  # What counts as inside and outside for rules.
+  # Internal and external networks, for rules.
   home_net: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16]
   # `node init` writes any, so that attacks between private addresses are detected too.
   external_net: "!$HOME_NET"
@@ -84,39 +84,39 @@ capture:
   async_oneside: true
   # or whose handshake was not captured.
   midstream: true
-  # Repeats of the same alert between the same addresses inside this time become a count.
+  # Repeats of the same alert between the same addresses within this time are aggregated into a count.
   fold_window: 1m
 
-# More zones (below) than fit here, a line each: name, kind, members. Left out: none.
+# File with more zones (see below), one per line: name, kind, members. Left out: none.
 zones_file: /etc/fengsui/zones.txt
 
-# Where public addresses are, for the logs that name them: lines of first address, last address, country, province, city, operator (CSV, also .gz), as
-# made of ip2region's data. Left out: not known.
+# Geolocation of public addresses in logs: lines of first address, last address, country, province, city, operator (CSV, also .gz), as
+# derived from ip2region's data. Left out: not known.
 places_file: /etc/fengsui/places.csv.gz
 
-# Whose the site's own addresses are, a line each: 10.20.6.11 unit=信息中心 name=oa-web-1 owner=李工. Networks too; the longest prefix counts. Left out: not
+# Owners of the site's own addresses, one per line: 10.20.6.11 unit=信息中心 name=oa-web-1 owner=李工. Networks too; the longest prefix counts. Left out: not
 # known.
 assets_file: /etc/fengsui/assets.txt
 
-# What becomes of personal data in answers to sites above, in what is shared with others, and in exports (docs/en/privacy.md). Left out: telephone numbers,
+# How personal data is masked in answers to sites above, in what is shared with others, and in exports (docs/en/privacy.md). Left out: telephone numbers,
 # identity cards, bank cards, mail addresses and names are masked, passwords and excerpts of transfers hidden.
 masking_file: /etc/fengsui/masking.txt
 
 # The emergency plan while none is issued: default, j1, j2, l, or the absolute path of a file.
 plan: default
 
-# More mapping packs than come with the program: a directory of *.yaml. They say what lines of logs mean. Left out: none.
+# A directory of additional mapping packs (*.yaml), which parse log lines into fields. Left out: none.
 packs: /etc/fengsui/packs
 
-# What placeholders of Sigma rules (expand) mean here, one a line: Administrators = root, admin*. Left out: none, and rules with placeholders are refused.
+# Values of the placeholders in Sigma rules (expand), one per line: Administrators = root, admin*. Left out: none, and rules with placeholders are refused.
 sigma_values_file: /etc/fengsui/sigma-values.txt
 
-# Where logs come from: each input is one way in. `fengsui node reload` applies changes; the console and `fengsui input` add more. All of them may say:
-#   name       what the input is called. Default: its type. Names differ.
+# Log inputs. `fengsui node reload` applies changes; the console and `fengsui input` add more. Every input may have:
+#   name       a unique name. Default: its type.
 #   unit       the organization its senders belong to.
-#   pack       the mapping pack its lines are read by. Default: found by each line.
-#   time_zone  of times that name none. Default: +08:00.
-#   encoding   of its lines: utf-8, gb18030 (gbk), big5, latin1, utf-16. Default: UTF-8 or GB 18030, found for each sender.
+#   pack       the mapping pack that parses its lines. Default: detected for each line.
+#   time_zone  of timestamps that have none. Default: +08:00.
+#   encoding   of its lines: utf-8, gb18030 (gbk), big5, latin1, utf-16. Default: UTF-8 or GB 18030, detected for each sender.
 inputs:
   # Syslog, in any dialect. Give UDP and TCP an input each.
   - type: syslog
@@ -126,9 +126,9 @@ inputs:
     time_zone: +08:00
     encoding: gb18030
     listen: 0.0.0.0:6514
-    # udp, tcp (lines or lengths, told apart by themselves) or relp (nothing is lost when this node stops).
+    # udp, tcp (newline or length framing, detected automatically) or relp (nothing is lost when this node stops).
     protocol: tcp
-    # Senders must speak TLS. The site proves itself by the certificate under tls.
+    # Senders must use TLS. The site presents the certificate under tls.
     tls: true
     # PEM file: senders must have a certificate of one of these authorities. Left out: any sender.
     clients: /etc/fengsui/senders.pem
@@ -138,18 +138,18 @@ inputs:
     listen: 0.0.0.0:9200
     tls: true
     clients: /etc/fengsui/senders.pem
-    # Who may send: a token a line, and a name behind it. Left out: everybody who reaches the address.
+    # Who may send: one token per line, followed by a name. Left out: everybody who reaches the address.
     tokens_file: /etc/fengsui/tokens
 
-  # Files that grow. They may be renamed, copied and cut, or packed with gzip meanwhile: each line is read once.
+  # Growing log files. They may be rotated (renamed, or copied and truncated) or compressed with gzip meanwhile: each line is read once.
   - type: file
     paths: [/var/log/*.log, /var/log/nginx/*.log*]
     exclude: ["*.tmp"]
-    # beginning or end: where reading begins in files that are there when the input is new.
+    # beginning or end: where reading starts in files that already exist when the input is added.
     start: beginning
-    # Of logs that have several lines: a regular expression that the first line of each matches. Left out: each line is a log.
+    # For multi-line logs: a regular expression that matches the first line of each. Left out: each line is a log.
     first_line: '^\d{4}-'
-    # How often to look for news.
+    # How often to check for new lines.
     every: 1s
 
   # The journal of systemd, by journalctl.
@@ -179,19 +179,19 @@ inputs:
   - type: netflow
     listen: 0.0.0.0:2055
 
-  # What devices report by SNMP (versions 1, 2c, 3), and what they tell when asked.
+  # SNMP traps and polling of devices (versions 1, 2c, 3).
   - type: snmptrap
     listen: 0.0.0.0:162
     # Lines `community TEXT` and `user NAME SHA256 PASSPHRASE AES PASSPHRASE`. Left out: any community, no version 3.
     secrets_file: /etc/fengsui/snmp
   - type: snmp
     targets: [10.20.0.1:161]
-    # Subtrees to read. Default: who the device is, its interfaces, storage and processors.
+    # Subtrees to read. Default: the device's identity, interfaces, storage and processors.
     objects: [1.3.6.1.2.1.1, 1.3.6.1.2.1.2.2]
     every: 5m
     secrets_file: /etc/fengsui/snmp
 
-  # Topics of Kafka. The nodes of a site share them if they have one group.
+  # Kafka topics. The nodes of a site share them if they use the same group.
   - type: kafka
     brokers: [10.20.0.30:9092]
     topics: [audit]
@@ -238,27 +238,27 @@ inputs:
     clients: /etc/fengsui/windows-ca.pem
     channels: [Security, System, Microsoft-Windows-Sysmon/Operational, Microsoft-Windows-PowerShell/Operational]
 
-  # Hosts on which this program runs as an agent (fengsui help agent). They come through the port under listen.
+  # Hosts on which this program runs as an agent (fengsui help agent). They connect to the port under listen.
   - type: agent
-    # A token a line, and the name of its host behind it. Enrolled hosts (fengsui help host invite) need none.
+    # One token per line, followed by its host's name. Enrolled hosts (fengsui help host invite) need none.
     tokens_file: /etc/fengsui/agents
 
 # Files that are transferred in the traffic.
 files:
   # Computed over each: md5, sha1, sha256, sm3. Indicators of other digests match nothing. [] computes none.
   digests: [md5, sha256, sm3]
-  # First bytes of a file that rules look at. 0: 100 KiB.
+  # How many leading bytes of a file the rules inspect. 0: 100 KiB.
   keep: 0
   # Directory for whole files that rules ask to keep (filestore). Left out: none are kept.
   store: /var/lib/fengsui/files
   # Its size, oldest files go first. 0: 2 GiB, 100000 files.
   store_bytes: 0
   store_files: 0
-  # Keep programs, documents and archives of traffic and mail there too, and judge them: at most one core and 500 MB while a file is read.
+  # Also keep programs, documents and archives from traffic and mail there, and analyse them: at most one core and 500 MB while a file is read.
   judge: false
 
 websites:
-  # Websites on this very machine may be watched and judged. For trials: it lets who may triage read what listens on loopback.
+  # Allow monitoring and analysing websites on this machine. For trials: it lets users who may triage read what listens on loopback.
   loopback: false
 
 # The packets behind each alert: <alert id>.pcapng. The alerts of replays as well.
@@ -276,8 +276,8 @@ evidence:
   # Size of one alert's packets. 0: 1 MiB.
   cut: 0
 
-# What this process may use of the machine, for probes on hosts that do other work. 0 is no limit. LD/T asks for memory: 5 and
-# upward: 10 there. What is beyond cpu or memory sheds inspection in a declared order (docs/en/capture.md), counted.
+# Resource limits of this process, for probes on hosts that do other work. 0 is no limit. LD/T asks for memory: 5 and
+# upward: 10 there. Above the cpu or memory limit, inspection is reduced in a fixed order (docs/en/capture.md), and this is counted.
 governor:
   # Percent of all processors, and of the machine's memory (or of what the cgroup allows).
   cpu: 0
@@ -286,19 +286,19 @@ governor:
   link: 0
   upward: 0
 
-# What this node may block when a block list comes down from above.
+# How this node enforces the block lists that are issued to it.
 enforce:
   # off: block lists are refused, and the issuer is told. nftables: they become drop rules (needs CAP_NET_ADMIN).
   mode: nftables
   # host: the network namespace the node was started in. private: a fresh empty one, for rehearsals.
   namespace: host
 
-# Where people log in, over TLS 1.3 or TLCP. Left out: nobody can at this node. Make the first account with: fengsui user add NAME --role system
+# The web console, over TLS 1.3 or TLCP. Left out: no console at this node. Create the first account with: fengsui user add NAME --role system
 console:
   listen: 127.0.0.1:8443
   # Addresses and networks that may connect. Empty: all.
   clients: [127.0.0.0/8, 10.101.0.0/16]
-  # Host names and addresses that certificates are made for, besides those of this machine. Browsers believe them once the site's root is
+  # Host names and addresses that certificates are made for, besides those of this machine. Browsers trust them once the site's root is
   # installed: fengsui site root, and for TLCP fengsui site root --sm2
   names: [soc.example.gov.cn]
   # The unit's own certificate instead, as PEM files or one .p12 or .pfx file. They are read again when they change.
@@ -314,13 +314,13 @@ console:
   # tlcp_skip_client_certificates: true
   # The passphrase of the PKCS#12 file and of the SM2 keys, if they have one.
   # passphrase_file: /etc/fengsui/soc.pass
-  # Calls a second of one account; an address that has not logged in has a tenth. 0: 500.
+  # Requests per second for one account; an address that has not logged in gets a tenth. 0: 500.
   rate: 0
-  # Where people of the console may have backups and exports written, and captures replayed from. Left out: nowhere.
+  # Directories where console users may write backups and exports, and replay captures from. Left out: none.
   directories: [/var/backups/fengsui]
-  # Where inputs that are made in the console may read log files. The data directory never is.
+  # Directories where inputs created in the console may read log files. The data directory is never allowed.
   log_directories: [/var/log]
-  # Plain HTTP, which is served on loopback alone: behind a proxy on this machine, and for a first look.
+  # Plain HTTP, served on loopback only: for use behind a proxy on this machine, or for a first look.
   plain: false
 
 # Prometheus metrics (/metrics) and health (/healthz) over HTTP. Empty or left out: not served.
@@ -328,13 +328,13 @@ metrics:
   listen: 127.0.0.1:9440
 
 # How long records are kept in the site's history (warnings, incidents and tickets: three years), and the disk they may take. When that
-# is full, the least urgent ones go first and leave a note of what was given up. 0: 70 % of the volume.
+# is full, the least urgent ones are deleted first, and the deletion is recorded. 0: 70 % of the volume.
 history:
   days: 365
   quota: 0
 
-# Backups that the node makes by itself, and restores on trial: so often, and when the site's key has changed. Without a directory a site of one node
-# hands them to its parent, which cannot open them.
+# Scheduled backups, each test-restored: at this interval, and when the site's key has changed. Without a directory a one-node site
+# sends them to its parent, which cannot decrypt them.
 backup:
   every: 24h
   # dir: /var/backups/fengsui
@@ -342,11 +342,11 @@ backup:
   # Disk on this node for the backups of each child.
   quota: 10GiB
 
-# Whose bundles this node runs: fingerprints as `fengsui bundle key` prints them. Without any it is upgraded by its package alone.
+# Keys trusted to sign upgrade bundles: fingerprints as `fengsui bundle key` prints them. Without any, the node is upgraded by package only.
 upgrade:
   keys: []
 
-# Where events are kept, and for how many days: flows, transactions and files; lines of logs; alerts. The law wants 184 at least. Without a url
+# Where events are kept, and for how many days: flows, transactions and files; logs; alerts. The law requires at least 184. Without a url
 # each node keeps its own; with one, a VictoriaLogs cluster does.
 store:
   # A very small machine without inputs may keep none; its ledger still has every alert.
@@ -364,8 +364,8 @@ store:
   copy_off: false
   # Nodes that were removed for good, and whose logs this node takes over from their copies. Set it on one node only.
   adopt: []
-  # What is sealed before it is stored, also inside the raw line: it is found by its whole value, and read by who may and says why. account (names to log in
-  # with) can be added. [] seals nothing.
+  # What is encrypted before it is stored, also inside the raw line. It can be searched by its whole value, and read by authorised users who give a reason.
+  # account (login names) can be added. [] encrypts nothing.
   seal: [credential, person, excerpt, phone, identity, card, email]
 
 # The node's own log, on standard error. Alerts, attackers' addresses, keys and tokens are never in it.
@@ -373,7 +373,7 @@ log:
   level: info
   format: text
 
-# Upper bounds; 0 is the default of each. What is beyond them is counted in the metrics.
+# Upper bounds; 0 selects the default. Whatever exceeds them is counted in the metrics.
 limits:
   # Goroutines that inspect packets. 0: by the number of cores.
   workers: 0
@@ -381,31 +381,31 @@ limits:
   alert_queue: 0
   # Disk for alerts that wait for a quorum.
   spool: 0
-  # Free disk below which the ledger takes nothing new. Half as much is held in reserve.
+  # Free disk below which the ledger accepts nothing new. Half as much is held in reserve.
   free_disk: 0
   # Disk for events on their way to the store: flows, transactions, files, lines of logs. At least 256MiB.
   events: 0
 
-# Who is told of alerts and events, beside the site above. What a target cannot take now waits; only alerts wait without end. Give a target to one
-# node of a site: alerts are those of the whole site and of all below it. Left out: nobody.
+# Other systems that alerts and events are forwarded to, besides the parent. What a target cannot accept now is queued; only alerts wait without limit. Set a target on one
+# node of a site: it gets the alerts of the whole site and of all below it. Left out: none.
 share:
   # RFC 5424 over TCP, each message with its length before it.
   - type: syslog
     name: soc
     to: 10.20.0.9:6514
     tls: true
-    # PEM file with who may have signed the target's certificate. Left out: the system's.
+    # PEM file with the authorities that may sign the target's certificate. Left out: the system's.
     authorities: /etc/fengsui/soc.pem
-    # alerts, third-party (alerts of other makers' devices), logs, events (flows, transactions, files). The last three: those this node takes.
+    # alerts, third-party (alerts of other vendors' devices), logs, events (flows, transactions, files). The last three: those that this node receives.
     what: [alerts, third-party]
-    # Only what a search for this would find.
+    # Only what matches this query.
     filter: event.severity:>=高危
     # json (field names of ECS) or cef.
     format: cef
-    # Fields that do not leave the site, and fields of which only the first letter does; also in the raw line.
+    # Fields that do not leave the site, and fields that are masked to their first character; also in the raw line.
     hide: [http.request.body.content]
     mask: [user.name]
-  # Lines of JSON in a POST; anything but 2xx comes again.
+  # JSON lines in a POST; any response other than 2xx is retried.
   - type: webhook
     to: https://soc.example.gov.cn/events
     token_file: /etc/fengsui/soc.token
@@ -414,7 +414,7 @@ share:
     topic: security-events
     what: [logs]
 
-# The parts of this site's network. Flows get the zones of both ends, and whether they pass the site's edge (north-south) or stay
+# The zones of this site's network. Flows get the zones of both ends, and whether they pass the site's edge (north-south) or stay
 # inside (east-west). Left out: no zones. Kinds: boundary, management, in-vpc, inter-vpc. The longest prefix counts; a zone with
 # networks and tags claims its networks only in packets that carry one of the tags.
 zones:
