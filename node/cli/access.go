@@ -40,7 +40,7 @@ func commas[T ~string](items []T) string {
 
 func userChangeCommand() command.Command {
 	return command.AtNode(command.Command{
-		Name: "user change", Args: "NAME [--role ROLES|none] [--group GROUPS|none] [--resume]", Summary: "give somebody other roles or groups, or let a stopped account go on",
+		Name: "user change", Args: "NAME [--role ROLES|none] [--group GROUPS|none] [--resume]", Summary: "change a user's roles or groups, or re-enable a disabled account",
 		Help: `Sessions and tokens end when the roles change.
 
     fengsui user change chen --role analyst --group night-shift`,
@@ -67,10 +67,10 @@ func userChangeCommand() command.Command {
 
 func userRulesCommand() command.Command {
 	return command.AtNode(command.Command{
-		Name: "user rules", Args: "[--RULE N]… [--second MATTERS|none] [--json]", Summary: "show or change what is asked of passwords and logins",
-		Help: `Of passwords: --length, --classes of letters, --past ones that may not come again, --days until the next. Of logins: --failures that lock,
-minutes --locked, --idle minutes, --hours of a session, days --unused. None can be set below what an inspection lets pass.
---second names what takes a second person: policies, sites, system, users, raw.
+		Name: "user rules", Args: "[--RULE N]… [--second MATTERS|none] [--json]", Summary: "show or change the password and login rules",
+		Help: `Passwords: --length, --classes of characters, --past passwords that cannot be reused, --days until expiry. Logins: --failures before a lockout,
+minutes --locked, --idle minutes, --hours of a session, days --unused. No value can be weaker than compliance allows.
+--second names the actions that need two-person approval: policies, sites, system, users, raw.
 
     fengsui user rules --length 14 --second policies,sites`,
 	}, "", func(f *command.Flags) command.Action {
@@ -113,9 +113,9 @@ minutes --locked, --idle minutes, --hours of a session, days --unused. None can 
 
 func userDirectoriesCommand() command.Command {
 	return command.AtNode(command.Command{
-		Name: "user directories", Args: "[--set FILE]", Summary: "show or set the LDAP server and the OpenID provider that people may come from",
-		Help: `The file is JSON, as this command prints it; {} believes nobody. Secrets are never printed. Who comes from there gets in only as a member of a
-group with --external, and binds a second factor here.
+		Name: "user directories", Args: "[--set FILE]", Summary: "show or set the LDAP server and the OpenID provider for logins",
+		Help: `The file is JSON, as this command prints it; {} trusts no provider. Secrets are never printed. An external user can log in only as a member of a group
+with --external, and sets up a second factor here.
 
     fengsui user directories --set directories.json`,
 	}, "", func(f *command.Flags) command.Action {
@@ -145,8 +145,8 @@ group with --external, and binds a second factor here.
 
 func groupSetCommand() command.Command {
 	return command.AtNode(command.Command{
-		Name: "group set", Args: "NAME --role ROLES [--external NAME] [--network CIDRS]", Summary: "make a group of people, or replace it",
-		Help: `Members have the group's roles: duty, analyst, leader or unit. Those of the role unit see the alerts about its networks, and no others.
+		Name: "group set", Args: "NAME --role ROLES [--external NAME] [--network CIDRS]", Summary: "create or replace a user group",
+		Help: `Members have the group's roles: duty, analyst, leader or unit. Members with the role unit see only the alerts about the group's networks.
 
     fengsui group set health-office --role unit --network 10.101.8.0/24`,
 	}, "the name of one group", func(f *command.Flags) command.Action {
@@ -164,7 +164,7 @@ func groupSetCommand() command.Command {
 }
 
 func groupListCommand() command.Command {
-	return command.AtNode(command.Command{Name: "group list", Args: "[--json]", Summary: "the groups of people", Help: `Who is in them: fengsui user list.
+	return command.AtNode(command.Command{Name: "group list", Args: "[--json]", Summary: "list user groups", Help: `For their members, run fengsui user list.
 
     fengsui group list`}, "", func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
@@ -180,7 +180,7 @@ func groupListCommand() command.Command {
 }
 
 func groupRemoveCommand() command.Command {
-	return command.AtNode(command.Command{Name: "group remove", Args: "NAME", Summary: "remove a group of people", Help: `Its members lose its roles and keep their accounts.
+	return command.AtNode(command.Command{Name: "group remove", Args: "NAME", Summary: "remove a user group", Help: `Its members lose its roles and keep their accounts.
 
     fengsui group remove health-office`}, "the name of one group", func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error { return c.RemoveGroup(ctx, f.Args[0]) }
@@ -189,9 +189,9 @@ func groupRemoveCommand() command.Command {
 
 func visitorAdmitCommand() command.Command {
 	return command.AtNode(command.Command{
-		Name: "visitor admit", Args: "SITE --role ROLES --for TIME [--name NAME]", Summary: "let people of a site above in, for a time",
-		Help: `With --name that person comes in, in these roles. Without it the roles are delegated: whoever holds one of them at that site holds it here.
-They fetch a pass in their own console and show it at this one. Prints the admission's id.
+		Name: "visitor admit", Args: "SITE --role ROLES --for TIME [--name NAME]", Summary: "give users of a site above temporary access",
+		Help: `With --name, that user gets these roles. Without it the roles are delegated: anyone who has one of them at that site has it here. Visitors get a pass
+in their own console and present it at this one. Prints the admission's id.
 
     fengsui visitor admit 440100 --name chen --role analyst --for 8h`,
 	}, "the code of one site above", func(f *command.Flags) command.Action {
@@ -212,7 +212,7 @@ They fetch a pass in their own console and show it at this one. Prints the admis
 }
 
 func visitorListCommand() command.Command {
-	return command.AtNode(command.Command{Name: "visitor list", Args: "[--json]", Summary: "who of the sites above may come in", Help: `Those who have come stand in fengsui user list, as NAME@SITE.
+	return command.AtNode(command.Command{Name: "visitor list", Args: "[--json]", Summary: "list the admissions of visitors from the sites above", Help: `Visitors who have logged in appear in fengsui user list as NAME@SITE.
 
     fengsui visitor list`}, "", func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
@@ -228,7 +228,7 @@ func visitorListCommand() command.Command {
 }
 
 func visitorEndCommand() command.Command {
-	return command.AtNode(command.Command{Name: "visitor end", Args: "ID", Summary: "end an admission before its time", Help: `Whoever came in by it is logged out.
+	return command.AtNode(command.Command{Name: "visitor end", Args: "ID", Summary: "end a visitor's admission early", Help: `Everyone who logged in with it is logged out.
 
     fengsui visitor end k5t2mq7a`}, "the id of one admission", func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error { return c.EndAdmission(ctx, f.Args[0]) }
@@ -242,7 +242,7 @@ func printRequests(f *command.Flags, all ...api.Request) error {
 }
 
 func requestListCommand() command.Command {
-	return command.AtNode(command.Command{Name: "request list", Args: "[--json]", Summary: "calls that wait for a second person, and what became of earlier ones", Help: `Which calls do: fengsui user rules.
+	return command.AtNode(command.Command{Name: "request list", Args: "[--json]", Summary: "list pending and past requests for two-person approval", Help: `To see which actions need approval, run fengsui user rules.
 
     fengsui request list`}, "", func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
@@ -256,7 +256,7 @@ func requestListCommand() command.Command {
 }
 
 func requestShowCommand() command.Command {
-	return command.AtNode(command.Command{Name: "request show", Args: "NUMBER [--json]", Summary: "what exactly somebody wants done", Help: `Of a long body only the beginning is kept.
+	return command.AtNode(command.Command{Name: "request show", Args: "NUMBER [--json]", Summary: "show the details of an approval request", Help: `Only the beginning of a long request body is kept.
 
     fengsui request show 7`}, "the number of one request", func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
@@ -273,7 +273,7 @@ func requestShowCommand() command.Command {
 }
 
 func requestDecideCommand(verb, summary string) command.Command {
-	return command.AtNode(command.Command{Name: "request " + verb, Args: "NUMBER [--why TEXT] [--json]", Summary: summary, Help: `For a site whose security administrator is away: the audit names the node's operator.
+	return command.AtNode(command.Command{Name: "request " + verb, Args: "NUMBER [--why TEXT] [--json]", Summary: summary, Help: `Use it when the site's security administrator is away. The audit log names the node's operator.
 
     fengsui request ` + verb + ` 7`}, "the number of one request", func(f *command.Flags) command.Action {
 		why := f.String("why", "", "for who asked")

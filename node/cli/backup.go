@@ -18,14 +18,13 @@ const keyBytesMax = 4 << 10
 
 func nodeRestoreCommand() command.Command {
 	return command.Command{
-		Name: "node restore", Args: "--data DIR --from BACKUP --key FILE [--node NAME --listen ADDR …]", Summary: "begin a site anew from a backup, when its machines are gone",
-		Help: `Makes the first node of the site out of a backup: a directory of them (the newest is taken) or one file *.backup in it. --key is a file with
-the recovery key, "-" is standard input. The node needs a name that the site never had. The site begins a new life: its old nodes
-are revoked, so that a machine that turns up again cannot speak for it. What was recorded after the backup and has not reached the
-parent site is lost.
+		Name: "node restore", Args: "--data DIR --from BACKUP --key FILE [--node NAME --listen ADDR …]", Summary: "restore a site from a backup after losing its machines",
+		Help: `Creates the site's first node from a backup: a directory of backups (the newest is used) or one *.backup file in it. --key is a file with the recovery
+key; "-" is standard input. The node needs a name that the site has never used. The site begins a new epoch and its old nodes are revoked, so an old
+machine cannot act for it. Data recorded after the backup is lost unless it reached the parent site.
 
-The configuration of the node that made the backup is taken over, with the files it names; flags, and a fengsui.yaml that is there
-already, win. The command ends with a list of what is missing.
+The configuration of the node that made the backup is restored, with the files it names. Flags and an existing fengsui.yaml take precedence. At the
+end the command lists what is missing.
 
     fengsui node restore --data /var/lib/fengsui --from /mnt/backup/440106 --key - --site 440106 --node n4 --listen 10.6.0.14:7400`,
 		Run: runNodeRestore,
@@ -100,10 +99,10 @@ func printNotes(e command.Env, title string, notes []nodefiles.Note) {
 
 func nodeRecoverCommand() command.Command {
 	return command.Command{
-		Name: "node recover", Args: "--data DIR --accept-loss", Summary: "go on with this node alone, when most nodes of the site are gone for ever",
-		Help: `For a stopped node of a site that has lost its majority for good. It goes on with what this node has; records that only the lost
-nodes had are gone. The other nodes are revoked and must not be started again: add new ones with ` + "`fengsui node invite`" + `. Without
---accept-loss it only says what may be missing. Choose the node whose "applied index" was the highest.
+		Name: "node recover", Args: "--data DIR --accept-loss", Summary: "continue with this node alone after the site has lost its quorum for good",
+		Help: `Run it on a stopped node. The site continues with this node's data, and records that only the lost
+nodes had are lost. The other nodes are revoked and must not be started again: add new ones with ` + "`fengsui node invite`" + `. Without
+--accept-loss it only reports what may be missing. Choose the node whose "applied index" was the highest.
 
     fengsui node recover --data /var/lib/fengsui --accept-loss`,
 		Run: runNodeRecover,

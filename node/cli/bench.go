@@ -24,10 +24,10 @@ const rulesBytesMax = 64 << 20
 func benchLedgerCommand() command.Command {
 	return command.Command{
 		Name: "bench ledger", Args: "[--records 1000000] [--dir DIR] [--pcap FILE --rules FILE] [--json]", Summary: "fill a site's ledger with alerts and measure it",
-		Help: `Starts a site of one node in a new directory below DIR (default: the system's temporary one), lets the sensor make alerts from a capture
-(default: the demo's), and commits variations of them, no two alike, over the real way: sealed, through Raft, flushed. Then it measures size,
-snapshot, memory, restart, how commits fare while a run becomes a segment, and how soon a second node votes and holds everything. Needs
-about 300 bytes of disk a record. Figures of other machines: docs/bench-ledger.md.
+		Help: `Starts a one-node site in a new directory below DIR (default: the system's temporary directory), generates alerts from a capture (default: the
+demo's), and commits distinct variations of them as in production: encrypted, through Raft, flushed. It then measures size, snapshot, memory, restart,
+commits while a segment is being written, and how soon a second node votes and has all data. Needs about 300 bytes of disk per record. Results from
+other machines: docs/bench-ledger.md.
 
     fengsui bench ledger --records 100000`,
 		Run: runBenchLedger,
@@ -102,9 +102,9 @@ func unpackSample(dir string) (string, error) {
 func benchStoreCommand() command.Command {
 	return command.Command{
 		Name: "bench store", Args: "[--rows 1000000] [--dir DIR] [--no-community-id] [--json]", Summary: "fill an event store and measure it",
-		Help: `Starts the event store's engine in a new directory below DIR (default: the system's temporary one), fills it with flows, DNS and HTTP as a
-county sees them, and asks what analysts ask. Each figure stands beside that of the bare engine in the same run. Needs about 150 bytes of
-disk a row while parts are merged. Figures of other machines: docs/bench-store.md.
+		Help: `Starts the event store's engine in a new directory below DIR (default: the system's temporary directory), fills it with flows, DNS and HTTP typical of
+a county, and runs typical analyst queries. Each result is shown beside that of the bare engine in the same run. Needs about 150 bytes of disk per row
+during merges. Results from other machines: docs/bench-store.md.
 
     fengsui bench store --rows 1000000`,
 		Run: runBenchStore,

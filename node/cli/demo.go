@@ -16,21 +16,21 @@ import (
 
 func demoCommand() command.Command {
 	return command.Command{
-		Name: "demo", Args: "[--once | --small] [--cities N | --shape 1,21,122] [--pcap FILE] [--rules FILE…] [--keep] [--json]", Summary: "three tiers on this machine: the whole story on real traffic",
-		Help: `Starts eight real processes of this program in a temporary directory: a province of three nodes, a city of three, two counties.
-They enrol through the real registration; the province issues rules; attacks in a county's traffic reach the province; block
-lists are enforced; a line is cut and comes back; a leader is killed in the middle of a burst. Every figure is measured, and a
-claim that is not true ends the demo with exit code 1, the step, the process and the last lines of its log.
+		Name: "demo", Args: "[--once | --small] [--cities N | --shape 1,21,122] [--pcap FILE] [--rules FILE…] [--keep] [--json]", Summary: "run a three-tier demo on this machine, with real traffic",
+		Help: `Starts eight processes of this program in a temporary directory: a province of three nodes, a city of three, and two counties. In the scripted tour
+they enrol, the province issues rules, attacks in a county's traffic reach the province, block lists are enforced, a link fails and is restored, and a
+leader is killed during a burst. Every figure is measured. A failed check ends the demo with exit code 1 and shows the step, the process and the end
+of its log.
 
-On a terminal it then keeps running until Ctrl-C and says what to try; --once ends after the story. The sites have an ordinary
-day then, more cities join (--cities, up to 21), and the demo takes orders: cut SITE, mend SITE, attack SITE. --small leaves
-the story out, gives every site one node, and keeps running without a terminal too.
+On a terminal it then runs until Ctrl-C and suggests what to try; --once exits after the tour. The sites then get everyday traffic, more cities join
+(--cities, up to 21), and you can type "cut SITE" (take its link down), "mend SITE" (restore it) and "attack SITE". --small skips the tour, gives
+every site one node, and keeps running without a terminal too.
 
---shape starts a whole province instead: so many cities and counties, each a process with its own ledger. All get rules and a
-block list, every county is attacked, some are killed, and the books are compared record by record.
+--shape starts a whole province instead, with that many cities and counties, each a process with its own ledger. All get rules and a block list, every
+county is attacked, some are killed, and the ledgers are reconciled record by record.
 
---pcap and --rules use other traffic and rules. --keep leaves the directory. Nothing else on the machine is touched; root
-is not needed, but without it (or user namespaces) the county cannot enforce its block list and says so.
+--pcap and --rules use other traffic and rules. --keep keeps the directory. Nothing else on the machine is changed. Root is not needed, but without it
+(or user namespaces) the county cannot enforce its block list and says so.
 
     fengsui demo --once --json`,
 		Run: runDemo,

@@ -19,9 +19,9 @@ import (
 func helpCommand() command.Command {
 	return command.Command{
 		Name: "help", Args: "[COMMAND | config | remote | exit-codes]", Summary: "list the commands, explain one, or show the configuration file",
-		Help: `Without an argument: the list of commands. With one: what that command does, its flags, and an example that runs.
-"config" prints the whole configuration file with comments and defaults; "remote" says how to ask a node on another machine,
-"exit-codes" says what exit codes mean.
+		Help: `Without an argument it lists the commands. With one it shows what that command does, its flags, and an example.
+"config" prints the whole configuration file with comments and defaults, "remote" explains how to reach a node on another machine,
+and "exit-codes" explains the exit codes.
 
     fengsui help node init
     fengsui help config > fengsui.yaml`,
@@ -43,7 +43,7 @@ func runHelp(_ context.Context, e command.Env, args []string) error {
 		_, err := io.WriteString(e.Stdout, remoteHelp)
 		return err
 	case "exit-codes":
-		_, err := io.WriteString(e.Stdout, "0  done\n1  failed: the error line says what, where, and what to do\n2  wrongly asked: unknown command or flag, or a configuration that cannot be right\n")
+		_, err := io.WriteString(e.Stdout, "0  done\n1  failed: the error message says what failed, where, and what to do\n2  wrong usage: an unknown command or flag, or an invalid configuration\n")
 		return err
 	default:
 		c, rest := find(f.Args)
@@ -95,7 +95,7 @@ func manualOfCommands() (list []manual.Command) {
 
 func completionCommand() command.Command {
 	return command.Command{
-		Name: "completion", Summary: "print the completion for bash",
+		Name: "completion", Summary: "print the bash completion script",
 		Help: `The packages install it.
 
     fengsui completion > /etc/bash_completion.d/fengsui`,

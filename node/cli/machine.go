@@ -115,10 +115,10 @@ func beNode(ctx context.Context, f *command.Flags, s command.ConfigFlags, self s
 
 func nodeReloadCommand() command.Command {
 	return command.Command{
-		Name: "node reload", Args: "[--json]", Summary: "read the configuration again, and say what needs a restart",
-		Help: `Puts capture.sources, capture.home_net, inputs, console.log_directories, log.level, parent.*, governor.link and .upward, backup.* and upgrade.keys
-into force, and names every other key that has changed. Sources and inputs that have not changed go on undisturbed; one that cannot be opened is named
-and tried again. A configuration with a mistake changes nothing. SIGHUP does the same and answers in the log.
+		Name: "node reload", Args: "[--json]", Summary: "reload the configuration, and list changes that need a restart",
+		Help: `Applies capture.sources, capture.home_net, inputs, console.log_directories, log.level, parent.*, governor.link and .upward, backup.* and upgrade.keys,
+and lists every other key that has changed. Unchanged sources and inputs keep running; one that cannot be opened is reported and retried. An invalid
+configuration changes nothing. SIGHUP does the same and reports in the log.
 
     fengsui node reload` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -144,9 +144,9 @@ and tried again. A configuration with a mistake changes nothing. SIGHUP does the
 
 func configCheckCommand() command.Command {
 	return command.Command{
-		Name: "config check", Args: "[FILE | --data DIR] [--show] [--json]", Summary: "find the mistakes in a configuration before a node meets them",
-		Help: `Checks every key, that the files named are there, and reads those of zones, places, assets, masking, Sigma values and packs. It needs no
-running node. --show prints all settings, each marked as given or default, without secrets.
+		Name: "config check", Args: "[FILE | --data DIR] [--show] [--json]", Summary: "check a configuration file for errors",
+		Help: `Checks every key and that the named files exist, and reads the files of zones, places, assets, masking, Sigma values and packs. It needs no running
+node. --show prints all settings, each marked as given or default, without secrets.
 
     fengsui config check /var/lib/fengsui/fengsui.yaml`,
 		Run: func(_ context.Context, e command.Env, args []string) error {

@@ -125,7 +125,7 @@ func ownCommands() []command.Command {
 		command.At(90, siteRootCommand(), certificateRequestCommand(), userAddCommand(), userListCommand(), userResetCommand(), userUnlockCommand(),
 			userStopCommand(), userChangeCommand(), userRulesCommand(), userDirectoriesCommand(), groupSetCommand(), groupListCommand(),
 			groupRemoveCommand(), visitorAdmitCommand(), visitorListCommand(), visitorEndCommand(), requestListCommand(), requestShowCommand(),
-			requestDecideCommand("agree", "be the second person"), requestDecideCommand("decline", "turn a request down")),
+			requestDecideCommand("agree", "approve a request (two-person approval)"), requestDecideCommand("decline", "reject an approval request")),
 		command.At(490, benchLedgerCommand(), benchStoreCommand(), apiCommand(), versionCommand(), completionCommand(), manCommand(), helpCommand()),
 	)
 }

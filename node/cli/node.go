@@ -29,15 +29,15 @@ const tokenBytesMax = 64 << 10
 
 func nodeInitCommand() command.Command {
 	return command.Command{
-		Name: "node init", Args: "--data DIR [--site CODE --node NAME …] [--invite FILE] [--wait 10m] [--json]", Summary: "make a node: configuration, keys, and its place in the tree",
+		Name: "node init", Args: "--data DIR [--site CODE --node NAME …] [--invite FILE] [--wait 10m] [--json]", Summary: "create a node's configuration and keys, and enrol it",
 		Help: `Writes DIR/fengsui.yaml from the flags (and the invite) where there is none, makes the keys, and enrols. Without --invite the node is the first of
 a new root site (a province). With the token of ` + "`fengsui site invite`" + ` it becomes the first node of a site below; with that of
 ` + "`fengsui node invite`" + ` a further node of the same site. FILE "-" is standard input. Waits until the site is approved
-(--wait gives up earlier); may be repeated at any point.
+(--wait sets a timeout). It is safe to run again at any point.
 
-A site that exists already joins the inviting parent and keeps its data: stop each of its nodes, run this with the token, and start it.
+An existing site joins the inviting parent and keeps its data: stop each of its nodes, run this with the token, and start it.
 
-The first node of a site shows the site's recovery key, once: it opens the site's backups (` + "`fengsui help node backup`" + `).
+The first node of a site shows the site's recovery key once. It decrypts the site's backups (` + "`fengsui help node backup`" + `).
 A new site has built-in detection on; --builtin=false leaves it to be switched on later (` + "`fengsui builtin on`" + `).
 
 Flags of a new configuration: --site, --name, --node, --listen, --advertise, --enforce off|nftables, --probe, and --set KEY=VALUE for any
@@ -233,8 +233,8 @@ func writeConfig(e command.Env, dir, path string, values map[string]string) erro
 
 func nodeRunCommand() command.Command {
 	return command.Command{
-		Name: "node run", Args: "--data DIR | --config FILE [--set KEY=VALUE …]", Summary: "run a node until it is told to stop",
-		Help: `Runs in the foreground and logs to standard error; SIGTERM or Ctrl-C stops it in order. --set overrides one key of the file for this
+		Name: "node run", Args: "--data DIR | --config FILE [--set KEY=VALUE …]", Summary: "run a node in the foreground",
+		Help: `Logs to standard error. SIGTERM or Ctrl-C stops it gracefully. --set overrides one key of the file for this
 run, and FENGSUI_* variables do so too (` + "`fengsui help config`" + `). Only one process may use a data directory. SIGHUP reloads.
 After an upgrade from a bundle, the program of that bundle runs as a child of this one.
 

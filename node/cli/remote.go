@@ -14,16 +14,16 @@ import (
 )
 
 // remoteHelp is `fengsui help remote`.
-const remoteHelp = `Commands that ask a node can ask one on another machine, at the port of its console, with the rights of an account.
+const remoteHelp = `Commands that talk to a node can reach one on another machine, at its console port, with the permissions of an account.
 
   --server URL, FENGSUI_SERVER    https://host:port
-  FENGSUI_CLIENT_ROOT             file with the root to believe: what "fengsui site root" prints at the node, for TLS 1.3,
-                                  or "fengsui site root --sm2", for TLCP. Left out: the roots of this machine
-  FENGSUI_CLIENT_TOKEN_FILE       file of mode 0600 with a token, made in the console under one's own name
+  FENGSUI_CLIENT_ROOT             file with the root certificate to trust: the output of "fengsui site root" on the node for TLS 1.3,
+                                  or of "fengsui site root --sm2" for TLCP. Default: this machine's trusted roots
+  FENGSUI_CLIENT_TOKEN_FILE       file of mode 0600 with a token, created in the console under your own name
   FENGSUI_CLIENT_TOKEN            or the token itself
   FENGSUI_CLIENT_CERTIFICATE      or a file with an SM2 certificate: fengsui help certificate request
   FENGSUI_CLIENT_KEY              … the file with its key
-  FENGSUI_CLIENT_PASSPHRASE_FILE  … and that with the key's passphrase, if it has one
+  FENGSUI_CLIENT_PASSPHRASE_FILE  … and the file with the key's passphrase, if it has one
 
     export FENGSUI_CLIENT_ROOT=site.pem FENGSUI_CLIENT_TOKEN_FILE=token
     fengsui node status --server https://soc.example.gov.cn:8443
@@ -31,10 +31,10 @@ const remoteHelp = `Commands that ask a node can ask one on another machine, at 
 
 func certificateRequestCommand() command.Command {
 	return command.Command{
-		Name: "certificate request", Args: "KEY-FILE", Summary: "make an SM2 key, and ask for a certificate that opens a remote node",
-		Help: `Prints a certificate request for the key in KEY-FILE, which is made if it is not there (encrypted, if FENGSUI_CLIENT_PASSPHRASE_FILE is set).
-Paste the request where the console makes a token under your name: it answers with a certificate that has the token's rights and end, and is
-revoked in the same place. Unlike a token, the key never leaves this machine. Then see "fengsui help remote".
+		Name: "certificate request", Args: "KEY-FILE", Summary: "create an SM2 key and a certificate request for remote access",
+		Help: `Prints a certificate request for the key in KEY-FILE, which is created if missing (encrypted, if FENGSUI_CLIENT_PASSPHRASE_FILE is set). Paste the
+request into the console where you create tokens. You get a certificate with the token's permissions and expiry, which is revoked in the same place.
+Unlike a token, the key never leaves this machine. Then see "fengsui help remote".
 
     fengsui certificate request me.key > me.csr`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
@@ -78,8 +78,8 @@ func clientKey(e command.Env, path string) (*gmcrypto.PrivateKey, error) {
 func apiCommand() command.Command {
 	return command.Command{
 		Name: "api", Summary: "print the API's OpenAPI 3.1 document",
-		Help: `What the console and this command line use, for whoever writes a client: every call, what it takes and answers, and the right it needs.
-The same document is served to whoever has logged in, at /api/v1/openapi.json.
+		Help: `Describes the API that the console and this command line use: every call, its request and response, and the permission it needs.
+Logged-in users get the same document at /api/v1/openapi.json.
 
     fengsui api > openapi.json`,
 		Run: func(_ context.Context, e command.Env, args []string) error {

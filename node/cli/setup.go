@@ -36,13 +36,13 @@ const trialSite = "999999"
 func setupCommand() command.Command {
 	return command.Command{
 		Name: "setup", Args: "[--site CODE --name NAME | --invite FILE] [--data DIR] [--console IP:PORT] [--interface NAME] [--foreground] [--yes] [--json]",
-		Summary: "make a site, start it, and print a link to its console",
+		Summary: "create a site, start it, and print a link to its console",
 		Help: `Does what ` + "`node init`, `node run` and `user add --link`" + ` do. At a terminal it asks for what the flags leave open; with --yes, or without a terminal,
-it takes the defaults. Run again, it changes nothing that is there: it starts a stopped node, and prints a new link while the first is unused.
+it uses the defaults. A second run changes nothing that exists: it starts a stopped node, and prints a new link while the first is unused.
 
   --site, --name     the site's GB/T 2260 code and its name. The code cannot be changed later. Default: ` + trialSite + `, for a trial
   --invite FILE      join the site that made this token (` + "`fengsui site invite`" + `); "-" is standard input. --wait gives up after a time.
-                     A site that exists already joins with its data: stop its node first
+                     An existing site joins with its data: stop its node first
   --data DIR         default: /var/lib/fengsui for root, else ~/.local/share/fengsui
   --console IP:PORT  default: all addresses, the first free port from 8443
   --user NAME        of the first account, which is system and security administrator, duty officer and analyst. Default: admin

@@ -14,8 +14,8 @@ import (
 
 func nodeStatusCommand() command.Command {
 	return command.Command{
-		Name: "node status", Args: "[--json]", Summary: "show how a running node and its site are doing",
-		Help: `What the node says about itself: its site's members and leader, the link to the parent, capture, detection, what waits.
+		Name: "node status", Args: "[--json]", Summary: "show the status of a running node and its site",
+		Help: `Shows the site's members and leader, the link to the parent, capture, detection and backlogs, as this node sees them.
 
     fengsui node status` + command.NodeFlagsHelp,
 		Run: runNodeStatus,

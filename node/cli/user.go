@@ -13,9 +13,9 @@ import (
 
 func userAddCommand() command.Command {
 	return command.Command{
-		Name: "user add", Args: "NAME --role ROLE[,ROLE…] | --sole [--group GROUPS] [--full NAME] [--unit UNIT] [--phone NUMBER] [--until 2027-01-31] [--link] [--json]", Summary: "make an account for the console",
-		Help: `Prints the first password, which has to be changed at the first login; a second factor is bound there too. With --link it prints an
-address instead that opens the account once, within the hour, at this node.
+		Name: "user add", Args: "NAME --role ROLE[,ROLE…] | --sole [--group GROUPS] [--full NAME] [--unit UNIT] [--phone NUMBER] [--until 2027-01-31] [--link] [--json]", Summary: "create a console account",
+		Help: `Prints the initial password. At the first login the user must change it and set up a second factor. With --link it prints a one-time login link
+instead, valid for an hour at this node.
 Roles: system, security, auditor (nobody holds two of these three), duty, analyst, leader, unit. --sole is for a site with one
 officer: system, security, duty and analyst in one account, which the compliance check reports as a gap.
 
@@ -102,8 +102,8 @@ func addWithLink(ctx context.Context, f *command.Flags, c *api.Client, r api.New
 
 func userListCommand() command.Command {
 	return command.Command{
-		Name: "user list", Args: "[--json]", Summary: "everybody who has an account at the site",
-		Help: `Shows who they are, what they may do, how they prove themselves, and when they were last there.
+		Name: "user list", Args: "[--json]", Summary: "list the site's accounts",
+		Help: `Shows each user's details, roles, authentication methods and last activity.
 
     fengsui user list` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -176,7 +176,7 @@ func onUser(name, args, summary, help string, do func(ctx context.Context, f *co
 }
 
 func userResetCommand() command.Command {
-	return onUser("user reset", "NAME [--json]", "let somebody in who has lost the password or the second factor", `Prints a new first password and takes the second factors away. The audit says who did it, and an alert tells the sites above.
+	return onUser("user reset", "NAME [--json]", "reset a user's password and second factors", `Prints a new initial password and removes the second factors. The audit log records who did it, and an alert goes to the sites above.
 
     fengsui user reset chen`, func(ctx context.Context, f *command.Flags, c *api.Client, u *api.User) error {
 		p, err := c.ResetUser(ctx, u.Number)
@@ -188,7 +188,7 @@ func userResetCommand() command.Command {
 }
 
 func userUnlockCommand() command.Command {
-	return onUser("user unlock", "NAME", "open an account that too many failures have locked", `After failures it opens by itself in time; one that was not used for too long does not.
+	return onUser("user unlock", "NAME", "unlock an account that failed logins have locked", `A lockout after failed logins also ends by itself. A lockout for inactivity does not.
 
     fengsui user unlock chen`, func(ctx context.Context, _ *command.Flags, c *api.Client, u *api.User) error {
 		return c.UnlockUser(ctx, u.Number)
@@ -196,7 +196,7 @@ func userUnlockCommand() command.Command {
 }
 
 func userStopCommand() command.Command {
-	return onUser("user stop", "NAME", "let somebody in no more", `Their sessions end at once. What they did stays in the audit under their name.
+	return onUser("user stop", "NAME", "disable an account", `The user's sessions end at once. Past actions stay in the audit log under the user's name.
 
     fengsui user stop chen`, func(ctx context.Context, _ *command.Flags, c *api.Client, u *api.User) error {
 		why := "stopped at the command line"
@@ -207,8 +207,8 @@ func userStopCommand() command.Command {
 
 func siteRootCommand() command.Command {
 	return command.Command{
-		Name: "site root", Args: "[--sm2] [--json]", Summary: "print the root by which browsers and senders of logs believe this site",
-		Help: `Install it once in browsers and log senders: they do not take the SM2 certificates by which sites know one another.
+		Name: "site root", Args: "[--sm2] [--json]", Summary: "print the root certificate with which browsers and log senders verify this site",
+		Help: `Install it once in browsers and log senders. They do not accept the SM2 certificates that sites use with each other.
 --sm2 prints the root for browsers and programs that speak TLCP instead of TLS.
 
     fengsui site root > site.pem` + command.NodeFlagsHelp,

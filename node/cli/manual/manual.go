@@ -28,7 +28,7 @@ func Pages(version string, commands []Command, configuration string) map[string]
 		fmt.Fprintf(&index, ".TP\n.B %s\n%s; see\n.BR fengsui\\-%s (1)\n", c.Name, escape(c.Summary), word)
 	}
 	pages["fengsui.1"] = head("fengsui", 1, "security monitoring for government networks") + ".SH SYNOPSIS\n.B fengsui\nCOMMAND [\\-\\-json] …\n" +
-		".SH COMMANDS\n" + index.String() + ".SH EXIT STATUS\n0 done, 1 failed, 2 wrongly asked.\n.SH SEE ALSO\n.BR fengsui.yaml (5)\n"
+		".SH COMMANDS\n" + index.String() + ".SH EXIT STATUS\n0 done, 1 failed, 2 wrong usage.\n.SH SEE ALSO\n.BR fengsui.yaml (5)\n"
 	return pages
 }
 

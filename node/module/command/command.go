@@ -32,8 +32,8 @@ func (c *Command) PrintHelp(w io.Writer) error {
 // NodeFlagsHelp ends the help of every command that asks a node.
 const NodeFlagsHelp = `
 
-Which node: --data DIR, or --config FILE, or FENGSUI_DATA, or FENGSUI_CONFIG, or /var/lib/fengsui. Only the owner of the data
-directory may ask; from elsewhere: --server URL (fengsui help remote). --json prints one JSON object a line.`
+Choose the node with --data DIR, --config FILE, FENGSUI_DATA or FENGSUI_CONFIG (default: /var/lib/fengsui). You must own the data directory; for
+remote access use --server URL (fengsui help remote). --json prints one JSON object per line.`
 
 // Exit codes.
 const (
