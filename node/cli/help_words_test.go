@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -25,21 +26,25 @@ var (
 
 // olderWordFinder returns a function that lists the older words of a text. The commands' names and synopses do not count.
 func olderWordFinder() func(text string) []string {
-	var synopses, names []string
+	var typed []string
 	for _, c := range commands() {
 		first, _, two := strings.Cut(c.Name, " ")
-		names = append(names, "fengsui[ -]"+c.Name, "fengsui-"+first, "begin with "+first)
+		typed = append(typed, "fengsui "+c.Name, "fengsui-"+first, "begin with "+first)
 		if two {
-			names = append(names, "(?m:^(  |\\.SS |\\.B )?)"+c.Name)
+			typed = append(typed, "\n"+c.Name, "\n  "+c.Name, "\n.SS "+c.Name, "\n.B "+c.Name)
 		}
 		if strings.ContainsAny(c.Args, " |") {
-			synopses = append(synopses, regexp.QuoteMeta(c.Args))
+			typed = append(typed, c.Args)
 		}
 	}
-	typed := regexp.MustCompile(strings.Join(synopses, "|") + `|(` + strings.Join(names, "|") + `)\b`)
-	typed.Longest()
+	slices.SortFunc(typed, func(a, b string) int { return len(b) - len(a) }) // the longest match wins
+	var pairs []string
+	for _, s := range typed {
+		pairs = append(pairs, s, " _ ")
+	}
+	blank := strings.NewReplacer(pairs...)
 	return func(text string) []string {
-		return olderWords.FindAllString(literalText.ReplaceAllString(typed.ReplaceAllString(text, "_ "), "_ "), -1)
+		return olderWords.FindAllString(literalText.ReplaceAllString(blank.Replace("\n"+text), " _ "), -1)
 	}
 }
 
