@@ -38,7 +38,7 @@ VPCs are known. The unit's users can see this tenant.
 }
 
 func cloudListCommand() command.Command {
-	return command.ForNode("cloud list", "[--json]", 0, 0, "list cloud tenants and the result of their last synchronisation", `Each is read every five minutes, and when it is changed.
+	return command.ForNode("cloud list", "[--json]", 0, 0, "list cloud tenants and the result of their last synchronisation", `Each tenant's cloud is read every five minutes, and when the tenant is changed.
 
     fengsui cloud list`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {

@@ -51,13 +51,13 @@ func hostCommands() []command.Command {
 		hostCommand("isolate", "HOST --reason TEXT [--for 4h] [--allow NETWORK,…]", "isolate a host from the network for a time",
 			"From its next check-in it can reach only this site's nodes and the allowed networks. Its kernel ends the isolation on time, after 7 days at most.\n\n"+
 				"    fengsui host isolate web01 --reason 'web shell' --allow 10.20.0.5", isolateHost),
-		hostCommand("release", "HOST", "end a host's isolation", "If the host cannot reach the site, run on the host itself: fengsui agent release.\n\n    fengsui host release web01", withWord(ReleaseHost)),
+		hostCommand("release", "HOST", "end a host's isolation", "Without a link to the site, run on the host itself: fengsui agent release.\n\n    fengsui host release web01", withWord(ReleaseHost)),
 		hostCommand("revoke", "HOST --reason TEXT", "revoke a host's enrolment", "Its key becomes invalid, and it gets no more orders.\n\n    fengsui host revoke web01 --reason 'taken over'", revokeHost),
 		hostCommand("remove", "HOST", "remove a revoked host", "Its name can be used again.\n\n    fengsui host remove web01", withWord(RemoveHost)),
 		hostCommand("baseline", "[--set FILE] [--json]", "list or change the baseline checks for hosts", "FILE is YAML that skips shipped checks and adds the site's own: docs/en/hosts.md.\n\n    fengsui host baseline --set ours.yaml", hostBaseline),
 		hostCommand("announce", "patch|library NAME VERSION [--file FILE] [--severity high] [--fixes ID,…] [--system NAME] [--arch ARCH] [--note TEXT] [--json]", "announce a patch or a library",
 			"Hosts with an older version are listed as lacking it. NAME is a package, or a library's file. It prints the ID; nothing is sent before host push.\n"+
-				"A file of more than 32 MiB must lie on the node's machine.\n\n    fengsui host announce patch nginx 1.22.1-9+deb12u1 --file nginx.deb --system 'debian 12'", announceUpdate),
+				"A file of more than 32 MiB must be on the node's machine.\n\n    fengsui host announce patch nginx 1.22.1-9+deb12u1 --file nginx.deb --system 'debian 12'", announceUpdate),
 		hostCommand("updates", "[--json]", "list patches and libraries, and their progress on hosts", "A host declines when its owner does not allow that kind of update.\n\n    fengsui host updates", listUpdates),
 		hostCommand("push", "ID [--first HOST,…] [--soak 30m]", "send an update to two hosts, and then to all",
 			"The others follow when the first have the new version and, --soak later, still report and serve their ports. Otherwise the roll-out halts.\n\n    fengsui host push k3vq7mzt2xwa --first test01,test02", pushUpdate),

@@ -117,7 +117,7 @@ func linkageDevicesCommand() command.Command {
 }
 
 func linkageRemoveCommand() command.Command {
-	return command.ForNode("linkage remove", "NAME", 1, 1, "remove a response device", `Lift its open orders first.
+	return command.ForNode("linkage remove", "NAME", 1, 1, "remove a response device", `End its open orders first, with fengsui linkage lift.
 
     fengsui linkage remove border`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error { return RemoveLinkageDevice(ctx, c, f.Args[0]) }

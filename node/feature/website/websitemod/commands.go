@@ -81,7 +81,7 @@ func websiteCheckCommand() command.Command {
 }
 
 func websiteAcceptCommand() command.Command {
-	return websiteOrder("accept", "accept a website's current changes as harmless", "Look at them first, with `fengsui website show`.", "is expected to be as it is now",
+	return websiteOrder("accept", "accept a website's current changes as harmless", "Review them first with `fengsui website show`.", "is expected to be as it is now",
 		func(ctx context.Context, c *api.Client, id string) error {
 			row, err := Website(ctx, c, "", id)
 			if err != nil {

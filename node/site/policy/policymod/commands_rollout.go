@@ -18,7 +18,7 @@ import (
 
 const termsHelp = `
 Where: --target SITE, --tier province|city|county, --label LABEL; a site must meet all that are given.
-How binding: --mandatory (no site may hold it), --default (a nearer site's own of the same NAME replaces it).
+Precedence: --mandatory (no site may hold it), --default (a nearer site's own of the same NAME replaces it).
 When: --from and --until (a time, or from now such as 48h); --needs KIND/NAME (in force on a node first).
 In waves: --canary SITE or LABEL, then --share 25,50 per cent of the sites, then all. Each wave must stay healthy for --watch (5m), within
 --limit alerts=3,drops=0.1,cpu=10,refused=0,ailing=0; otherwise --on-failure pause (the default) or rollback. See docs/en/rollout.md.

@@ -106,7 +106,7 @@ func (k caseKind) filterFlags(f *command.Flags) *cases.Filter {
 
 func (k caseKind) show() command.Command {
 	return k.command(command.Command{
-		Name: "show", Args: "NUMBER [--json]", Summary: fmt.Sprintf("show one %s: clocks, tasks, timeline, and what can be done", k),
+		Name: "show", Args: "NUMBER [--json]", Summary: fmt.Sprintf("show one %s: deadlines, tasks, timeline, and possible actions", k),
 		Help: "The last table lists the events that the plan allows now, as typed after `enter`, and why others must wait.",
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()

@@ -47,7 +47,7 @@ func reportStatsCommand() command.Command {
 }
 
 func reportListCommand() command.Command {
-	return command.ForNode("report list", "[--below] [--json]", 0, 0, "list weekly, monthly and other periodic reports", `The site's own and those from above; with --below those of the sites below.
+	return command.ForNode("report list", "[--below] [--json]", 0, 0, "list weekly, monthly and other periodic reports", `Lists the site's own reports and those from above; with --below, those of the sites below.
 
     fengsui report list`, func(f *command.Flags) command.Action {
 		below := f.Bool("below", false, "")
@@ -92,7 +92,7 @@ func showingReport(f *command.Flags, call func(context.Context, *api.Client) (pe
 
 func reportNewCommand() command.Command {
 	return command.ForNode("report new", "PERIOD [--json]", 1, 1, "draft the report of a period, with its numbers and suggested texts", periodHelp+`
-Where the period has a report already, that is shown.
+If the period already has a report, that one is shown.
 
     fengsui report new month`, func(f *command.Flags) command.Action {
 		return showingReport(f, func(ctx context.Context, c *api.Client) (periodic.View, error) { return BeginReport(ctx, c, f.Args[0]) })
