@@ -33,7 +33,8 @@ func (s *Site) events(ctx context.Context, c event.Class, q *wire.Query, found f
 	if x.Err != nil {
 		return 0, nil, x.Err
 	}
-	parsed, err := logsql.Parse(x.Text, time.Now(), s.sealed(q, ways))
+	now, sealed := time.Now(), s.sealed(q, ways)
+	parsed, err := logsql.Parse(x.Text, now, sealed)
 	if err == nil {
 		err = s.mayAsk(q, parsed, ways)
 	}
@@ -41,6 +42,9 @@ func (s *Site) events(ctx context.Context, c event.Class, q *wire.Query, found f
 		return 0, nil, err
 	}
 	question := victorialogs.Query{Query: parsed.Text, Start: moment(q.GetSince()), End: moment(q.GetUntil()), Only: only}
+	if fast, ok := logsql.Indexed(x.Text, now, sealed); ok {
+		question.Query, question.Indexed = fast, true
+	}
 	if ways == nil { // from outside the fields are needed, to know what to cover in the others
 		question.Hidden = columns(q.GetHidden())
 	}

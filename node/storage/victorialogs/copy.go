@@ -9,11 +9,13 @@ import (
 	"time"
 
 	"fengsui/capture/event"
+	"fengsui/node/storage/eventstore/logsql"
 )
 
 // Copy gives rows of another store to the engine, as they stand there: what is sealed stays so.
 func (s *Store) Copy(ctx context.Context, c event.Class, list []Row) error {
 	to, b := s.clients[c], []byte(nil)
+	var words logsql.Words
 	for _, r := range list {
 		at, err := time.Parse(time.RFC3339Nano, r.Get("_time"))
 		if err != nil {
@@ -27,6 +29,10 @@ func (s *Store) Copy(ctx context.Context, c event.Class, list []Row) error {
 				continue
 			}
 			fields = text(text(fields, v.Name), v.Text)
+			count++
+		}
+		if listWords(&words, fields) {
+			fields = text(text(fields, logsql.WordsField), string(words.Append(nil)))
 			count++
 		}
 		part := to.streams.part(r.Get(columnDataset), r.Get(event.Sender.String()), fields)

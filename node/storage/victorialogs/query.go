@@ -7,12 +7,15 @@ import (
 	"fmt"
 	"io"
 	"net/url"
+	"slices"
 	"strconv"
 	"time"
 
 	"github.com/valyala/fastjson"
 
 	"fengsui/capture/event"
+	"fengsui/capture/jsontext"
+	"fengsui/node/storage/eventstore/logsql"
 )
 
 // Query is what may be asked. Its time is bounded by its context: closing the request ends the work.
@@ -22,6 +25,7 @@ type Query struct {
 	Only       []string  // filters every row must pass as well, from the caller's rights
 	Hidden     []string  // fields that can neither be read nor asked for; "x.*" hides all that begin so
 	Limit      int       // the newest rows only; 0 = all, in any order
+	Indexed    bool      // Query is from logsql.Indexed; for all others logsql.WordsField is hidden
 }
 
 func (q *Query) form() url.Values {
@@ -36,8 +40,16 @@ func (q *Query) form() url.Values {
 	if q.Limit > 0 {
 		f.Set("limit", strconv.Itoa(q.Limit))
 	}
-	if len(q.Hidden) > 0 {
-		f["hidden_fields_filters"] = q.Hidden
+	hidden := q.Hidden
+	if !q.Indexed {
+		hidden = append(slices.Clip(hidden), logsql.WordsField)
+	}
+	if len(hidden) > 0 { // the engine reads only the first value of this parameter
+		var list []byte
+		for _, name := range hidden {
+			list = jsontext.Text(append(list, ','), name)
+		}
+		f.Set("hidden_fields_filters", "["+string(list[1:])+"]")
 	}
 	return f
 }

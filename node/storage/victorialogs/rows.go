@@ -11,6 +11,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/capture/jsontext"
+	"fengsui/node/storage/eventstore/logsql"
 )
 
 // Rows travel in the engine's own binary form, a third of the cost of JSON:
@@ -46,6 +47,7 @@ type rows struct {
 	account uint32
 	seal    Sealing // nil: in clear
 	streams *streams
+	words   logsql.Words
 	bytes   []byte
 	seen    []uint32 // by name of the dictionary: the row that had it last
 	row     uint32
@@ -109,6 +111,10 @@ func (r *rows) add(e *event.Event) {
 		r.seal.Start(e)
 	}
 	r.addFields(e, begin)
+	if listWords(&r.words, r.bytes[count+2:]) {
+		r.name(logsql.WordsField)
+		r.value(r.words.Append)
+	}
 	r.bytes[count], r.bytes[count+1] = byte(r.fields)|0x80, byte(r.fields>>7)
 	if len(r.own) > 0 {
 		fields := r.bytes[count+2:]
@@ -116,6 +122,18 @@ func (r *rows) add(e *event.Event) {
 		copy(r.bytes[stream+1+partOffset:], part)
 		copy(fields[partOffset:], part)
 	}
+}
+
+// listWords reads the encoded fields of a row, in which personal data is already encrypted, and reports whether the row needs logsql.WordsField.
+func listWords(words *logsql.Words, fields []byte) bool {
+	words.Reset()
+	for len(fields) > 0 {
+		var value []byte
+		_, fields = cutText(fields)
+		value, fields = cutText(fields)
+		words.Add(value)
+	}
+	return !words.Empty()
 }
 
 // addFields appends what the event says, as far as the row that began at begin has room. Of equal names the first wins. A field is measured when it is

@@ -73,7 +73,16 @@ func searchStore(tb testing.TB, dir string, lines int) *victorialogs.Store {
 	return s
 }
 
+// searchQuery is what a site asks its engine.
 func searchQuery(tb testing.TB, typed string) victorialogs.Query {
+	tb.Helper()
+	if fast, ok := logsql.Indexed(logsql.Expand(typed).Text, time.Now(), nil); ok {
+		return victorialogs.Query{Query: fast, Indexed: true}
+	}
+	return scanQuery(tb, typed)
+}
+
+func scanQuery(tb testing.TB, typed string) victorialogs.Query {
 	tb.Helper()
 	q, err := logsql.Parse(logsql.Expand(typed).Text, time.Now(), nil)
 	if err != nil {
@@ -131,7 +140,7 @@ func BenchmarkSearch(b *testing.B) {
 	}
 	s := searchStore(b, cmp.Or(os.Getenv("FENGSUI_SEARCH_DIR"), b.TempDir()), lines)
 	for _, typed := range []string{
-		"勒索病毒", "登录失败", "mimikatz", "contains_any(mimikatz)", "i(mimikatz)", "password", "contains_any(password)", "message:MimiKatz", "172.20.3.4", "source.ip=10.0.0.0", "172.16.0.0/12",
+		"勒索病毒", "登录失败", "mimikatz", "mimi*", "contains_any(mimikatz)", "i(mimikatz)", "password", "contains_any(password)", "message:MimiKatz", "172.20.3.4", "source.ip=10.0.0.0", "172.16.0.0/12",
 	} {
 		q := searchQuery(b, typed)
 		b.Run(typed+"/count", func(b *testing.B) {

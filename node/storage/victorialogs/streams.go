@@ -7,15 +7,16 @@ import (
 	"sync"
 
 	"fengsui/capture/event"
+	"fengsui/node/storage/eventstore/logsql"
 )
 
 // The engine joins the rows of a stream into blocks, also when it merges, and drops rows once the names of a block and the fields of the next row are more
 // than 2 000 together. So a third tag divides the rows of a dataset and node into streams that each have few names.
 const (
 	// columnPart is that tag. The engine wants every tag to be a field too. Searches of every release hide names that begin with _stream.
-	columnPart = "_stream_part"
-	// partKnown is its value for rows that have only names of the dictionary. All values have this length.
-	partKnown = "------------"
+	columnPart = logsql.PartField
+	// partKnown is its value for rows that have only names of the dictionary. All values have its length, logsql.PartBytes.
+	partKnown = "-------------"
 
 	streamNamesMax   = 1000 // no row has more fields either
 	streamNamesUsual = 256  // a block costs rows times names, so only wide rows get more

@@ -12,6 +12,7 @@
 // This works on tokens before the first "|"; what comes after is the engine's alone. An Error says at which character the engine stopped.
 //
 // Expand comes before both for what people type: it writes Chinese words, words in any case, networks, field=value and full-width signs as plain LogsQL.
+// Indexed writes such a query once more for this node's engine, so that words in any case use its bloom filters.
 //
 // Concurrency: Query and Filter are immutable. A Row belongs to one goroutine.
 package logsql

@@ -20,6 +20,8 @@ type Expansion struct {
 	Unknown []string // fields it names that are not standard
 	Narrow  []string // Chinese words and networks after a negation, which exclude whole words only
 	Err     error    // an *Error, with its column in what was typed
+
+	valid bool // what was typed is LogsQL as it stands
 }
 
 // Expand makes a query find what people expect. It finds at least what Parse makes of the same text: every term stays as one alternative, and negated
@@ -43,7 +45,7 @@ func Expand(text string) Expansion {
 		return x
 	}
 	e := expand(x.Signs, valid, true)
-	x.Unknown, x.Narrow = e.unknown, e.narrow
+	x.Unknown, x.Narrow, x.valid = e.unknown, e.narrow, valid
 	if plain := e.out.String(); plain != text {
 		x.Text = typedMark + strconv.Quote(text) + "\n" + plain
 		if _, err := Parse(x.Text, time.Now(), nil); err != nil { // it has grown too long or too deep
@@ -88,17 +90,25 @@ type expander struct {
 	widen   bool // false: only put right what is not LogsQL
 	unknown []string
 	narrow  []string
+
+	index    bool // put candidates before each word that is searched in any case
+	indexed  bool // that was done at least once
+	anyValue bool // a filter on several fields is more than a text, so it might match WordsField
 }
 
 func expand(src string, valid, widen bool) *expander {
 	e := &expander{rewriter: rewriter{src: src, tok: tokens(src)}, valid: valid, widen: widen}
+	e.filters()
+	return e
+}
+
+func (e *expander) filters() {
 	if e.next().is("options") && e.look(1).is("(") {
 		e.at++
 		e.balanced()
 	}
 	e.terms("", false, "|", ";")
-	e.replace(len(src), len(src), "")
-	return e
+	e.replace(len(e.src), len(e.src), "")
 }
 
 // terms passes over filters up to one of the signs. name is their field, "" any.
@@ -189,6 +199,7 @@ func (e *expander) named(negated bool) bool {
 	case sign.is(":"):
 		e.at++
 		e.noteField(name)
+		e.anyValue = e.anyValue || strings.HasSuffix(name, "*")
 		if name == "_time" {
 			e.time()
 		} else {
@@ -248,6 +259,7 @@ func (e *expander) comparison(name string, start int) {
 		filter = "!(" + filter + ")"
 	}
 	if e.valid { // "a = b" also is the word a and the value b
+		e.anyValue = true
 		filter = either(e.src[start:end], filter)
 	}
 	e.replace(start, end, filter)
@@ -256,6 +268,7 @@ func (e *expander) comparison(name string, start int) {
 // word passes over what is asked of a field, and widens it if it is a word, a phrase, a prefix or a network.
 func (e *expander) word(name string, negated bool) {
 	if e.look(1).is("(", "[") && e.next().is(functions()...) { // also with a space between them
+		e.anyValue = e.anyValue || name == ""
 		e.at++
 		e.balanced()
 		return
@@ -271,6 +284,7 @@ func (e *expander) word(name string, negated bool) {
 	text := e.compound(false)
 	prefix := e.at == end-1 && e.next().is("*")
 	whole := e.at == end || prefix
+	e.anyValue = e.anyValue || name == "" && (!whole || strings.TrimSpace(text) == "") && (end != begin+1 || !e.tok[begin].is("*"))
 	if e.at = end; !whole || text == "" || !e.widen {
 		return
 	}
@@ -285,6 +299,11 @@ func (e *expander) word(name string, negated bool) {
 	case negated:
 		e.noteNarrow(text)
 	default:
+		if _, network := networkOf(text); e.index && name == "" && !network {
+			if first := candidates(text, prefix); first != "" {
+				more, e.indexed = first+" "+more, true
+			}
+		}
 		e.replace(start, e.look(-1).end, either(e.src[start:e.look(-1).end], more))
 	}
 }

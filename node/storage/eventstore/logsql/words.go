@@ -1,0 +1,100 @@
+package logsql
+
+import (
+	"slices"
+	"strings"
+	"unicode/utf8"
+)
+
+// The engine's bloom filters know whole words in one spelling. A search in any case can ask them for the lower-case, upper-case and capitalised one. A stored
+// row lists its other words, those in mixed case or next to non-ASCII text, in WordsField. What follows is a format on disk.
+const (
+	// WordsField holds a hash of each such word.
+	WordsField = "_stream_words"
+	// PartField is a tag of every stream. It is PartBytes long in the streams whose rows have their words listed; earlier releases wrote a shorter one, or none.
+	PartField = "_stream_part"
+	PartBytes = 13
+
+	wordsMax = 128 // of a row; one with more is always scanned
+
+	// A hash is two of 4 096 Tangut letters: the engine takes them for a word, and a search for ordinary text in every field cannot match them.
+	hashFirst = 0x17000
+	hashBits  = 12
+	unlisted  = string(rune(hashFirst)) // in place of the list of a row that must be scanned
+
+	// Regular expressions take these two for k and s when they ignore case.
+	kelvin, longS = "\u212a", "\u017f"
+)
+
+// Words collects the value of WordsField for one row after another.
+type Words struct {
+	hashes []uint32
+	scan   bool
+}
+
+// Reset begins a row.
+func (w *Words) Reset() { w.hashes, w.scan = w.hashes[:0], false }
+
+// Add reads a value of the row as it is stored.
+func (w *Words) Add(value []byte) {
+	for i := 0; i < len(value) && !w.scan; {
+		if !asciiWord(value[i]) {
+			w.scan = value[i] >= utf8.RuneSelf && (startsWith(value[i:], kelvin) || startsWith(value[i:], longS))
+			i++
+			continue
+		}
+		begin, lower, upper, laterUpper := i, false, false, false
+		for ; i < len(value); i++ {
+			if c := value[i]; c >= 'a' && c <= 'z' {
+				lower = true
+			} else if c >= 'A' && c <= 'Z' {
+				upper, laterUpper = true, i > begin
+			} else if (c < '0' || c > '9') && c != '_' {
+				break
+			}
+		}
+		joined := begin > 0 && value[begin-1] >= utf8.RuneSelf || i < len(value) && value[i] >= utf8.RuneSelf
+		if lower && laterUpper || joined && (lower || upper) {
+			if sum := wordHash(value[begin:i]); !slices.Contains(w.hashes, sum) {
+				w.hashes = append(w.hashes, sum)
+				w.scan = len(w.hashes) > wordsMax
+			}
+		}
+	}
+}
+
+func startsWith(b []byte, s string) bool { return len(b) >= len(s) && string(b[:len(s)]) == s }
+
+// Empty reports that the row needs no WordsField.
+func (w *Words) Empty() bool { return len(w.hashes) == 0 && !w.scan }
+
+// Append appends the value of WordsField.
+func (w *Words) Append(b []byte) []byte {
+	if w.scan {
+		return append(b, unlisted...)
+	}
+	for i, sum := range w.hashes {
+		if i > 0 {
+			b = append(b, ' ')
+		}
+		b = appendHash(b, sum)
+	}
+	return b
+}
+
+// wordHash is FNV-1a of an ASCII word without its case, folded to the bits of two letters.
+func wordHash(word []byte) uint32 {
+	sum := uint32(2166136261)
+	for _, c := range word {
+		sum = (sum ^ uint32(c|0x20)) * 16777619
+	}
+	return (sum ^ sum>>(2*hashBits)) & (1<<(2*hashBits) - 1)
+}
+
+func appendHash(b []byte, sum uint32) []byte {
+	return utf8.AppendRune(utf8.AppendRune(b, hashFirst+rune(sum>>hashBits)), hashFirst+rune(sum&(1<<hashBits-1)))
+}
+
+func hasHashLetter(text string) bool {
+	return strings.ContainsFunc(text, func(r rune) bool { return r >= hashFirst && r < hashFirst+1<<hashBits })
+}
