@@ -124,7 +124,7 @@ func TestEngineAndMemoryAgreeOnTypedQueries(t *testing.T) {
 	r := rand.New(rand.NewPCG(7, 8))
 	terms := []string{
 		"失败", "message：地址", "ADMIN*", "病毒mimi", `"accepted PASSWORD"`, "10.128.0.0/9", "message:10.0.0.0/10", "source.ip!=10.0.0.0/9", "host.name=host7", "HOST7", "source.port>30000",
-		"“登录成功”", "fe80::/10", "message:MimiKatz", "Mozilla/5.0", "ssh2",
+		"“登录成功”", "fe80::/10", "【告警】", "message:MimiKatz", "Mozilla/5.0", "ssh2",
 	}
 	term := func() string { return []string{"", "", "!"}[r.IntN(3)] + terms[r.IntN(len(terms))] }
 	for range 60 {

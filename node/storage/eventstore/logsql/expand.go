@@ -91,6 +91,8 @@ type expander struct {
 	unknown []string
 	narrow  []string
 
+	ipv6Texts int // IPv6 networks so far that apply to text
+
 	index    bool // put candidates before each word that is searched in any case
 	indexed  bool // that was done at least once
 	anyValue bool // a filter on several fields is more than a text, so it might match WordsField
@@ -167,7 +169,7 @@ func (e *expander) address(name string, negated bool) bool {
 		own = text + " or " + own
 	}
 	if e.widen || network {
-		own = either(own, wider(name, text, false))
+		own = either(own, e.wider(name, text, false))
 	}
 	e.replace(start, e.look(-1).end, own)
 	return true
@@ -247,7 +249,7 @@ func (e *expander) comparison(name string, start int) {
 	case sign != "=" && sign != "!=":
 		filter = sign + e.src[e.tok[begin].start:end]
 	case quoted || !strings.HasSuffix(text, "*"):
-		filter = either("="+strconv.Quote(text), inNetwork(name, text, true))
+		filter = either("="+strconv.Quote(text), e.inNetwork(name, text, true))
 	case inner == "":
 		filter = "*"
 	case strings.HasPrefix(text, "*"):
@@ -288,10 +290,10 @@ func (e *expander) word(name string, negated bool) {
 	if e.at = end; !whole || text == "" || !e.widen {
 		return
 	}
-	more := wider(name, text, prefix)
+	more := e.wider(name, text, prefix)
 	if exact {
 		if more = ""; !prefix {
-			more = inNetwork(name, text, true)
+			more = e.inNetwork(name, text, true)
 		}
 	}
 	switch {

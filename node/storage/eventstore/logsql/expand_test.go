@@ -49,6 +49,65 @@ func TestTypedQueriesFindWhatIsThere(t *testing.T) {
 		"source.ip!=192.168.0.0/16", "tags!=night", "source.port<4711", `!*"失败"*`, "!union", "message=用户")
 }
 
+func TestTermsWithChinesePunctuation(t *testing.T) {
+	for _, text := range []string{"【告警】登录失败", "【ERROR】", "【WARN】：disk", "sshd【22】", "《通知》", "〔2026〕12号", "（一）登录", "……失败", "，来自", "、失败", "『x』", "—失败", "张·三", "￥100", "失败】"} {
+		for q, want := range map[string]bool{text: true, "message:" + text: true, "message：" + text + " source.port=4711": true, "(x or " + text + ")": true, "!" + text: false} {
+			x := Expand(q)
+			f, err := ParseFilter(x.Text, now())
+			if x.Err != nil || err != nil || f.Match(lineRow("a "+text+" b")) != want || f.Match(lineRow("告警 登录 ERROR")) == want {
+				t.Errorf("%s: %v, %v as %s", q, x.Err, err, x.Text)
+			}
+		}
+	}
+	for _, q := range []string{"source.port：range【1，4711】", "source.port:range【1， 4712）", "source.port:range（1，4711】 【a】", "_time：【2020-01-01，2040-01-01】", "（a）", "source.ip：192。168。10。7"} {
+		x := Expand(q)
+		if f, err := ParseFilter(x.Text, now()); x.Err != nil || err != nil || !f.Match(lineRow("【a】")) {
+			t.Errorf("%s: %v, %v as %s", q, x.Err, err, x.Text)
+		}
+	}
+}
+
+func TestIPv6NetworksMatchInsideText(t *testing.T) {
+	r := rand.New(rand.NewPCG(3, 4))
+	pick := func(from ...string) string { return from[r.IntN(len(from))] }
+	change := func(b [16]byte, times int) [16]byte {
+		for range times {
+			b[r.IntN(16)] = byte(r.IntN(256) >> r.IntN(8))
+		}
+		return b
+	}
+	inside := 0
+	for range 60 {
+		base := change([16]byte{}, r.IntN(12))
+		network := netip.PrefixFrom(netip.AddrFrom16(base), r.IntN(129)).Masked()
+		f, err := ParseFilter(Expand("message:"+network.String()).Text, now())
+		if err != nil {
+			t.Fatal(network, err)
+		}
+		for range 40 {
+			a := netip.AddrFrom16(change(base, r.IntN(4)))
+			line := pick("来自", "from [", "src:", "a=", "x ") + pick(a.String(), strings.ToUpper(a.String()), a.StringExpanded()) + pick("", "的", "]:443", ": refused", ".443 >", ".", "%eth0")
+			if f.Match(lineRow(line)) != network.Contains(a) {
+				t.Fatalf("%s in %q: want %t", network, line, network.Contains(a))
+			} else if network.Contains(a) {
+				inside++
+			}
+		}
+	}
+	if inside < 500 || inside > 2000 {
+		t.Errorf("%d of 2400 addresses were in their network", inside)
+	}
+	many := strings.Repeat("2001:db9::/32 or ", 200) + "2001:db8::/32"
+	if f, err := ParseFilter(Expand(many).Text, now()); err != nil || !f.Match(lineRow("x")) {
+		t.Errorf("the last of many networks does not match a field: %v", err)
+	}
+	for line, want := range map[string]bool{"to 64:ff9b::10.0.0.1 ok": true, "/64:ff9b:0:0:0:0:0:1:8080": true, "1:64:ff9b::1": false, "64:ff9b::1:2:3": false, "64:ff9b:00": false} {
+		if f, err := ParseFilter(Expand("64:ff9b::/96").Text, now()); err != nil || f.Match(lineRow(line)) != want {
+			t.Errorf("%s: want %t (%v)", line, want, err)
+		}
+	}
+}
+
 func TestExpansionNamesWhatMayMislead(t *testing.T) {
 	x := Expand("sorce.ip:1 own=2 source.ip:3 x*:4 _time:5m !失败 !word -source.ip:10.0.0.0/8")
 	if !slices.Equal(x.Unknown, []string{"sorce.ip", "own"}) || !slices.Equal(x.Narrow, []string{"失败", "10.0.0.0/8"}) {
@@ -115,12 +174,13 @@ func TestExpansionKeepsSealedForms(t *testing.T) {
 }
 
 func FuzzExpand(f *testing.F) {
-	for _, s := range []string{"登录 a=b", "a：“b” （c）", "fe80::/10 !x*", "a != 1.0.0.0/9", "a:(b", "错误：密码，"} {
+	for _, s := range []string{"登录 a=b", "a：“b” （c）", "fe80::/10 !x*", "a != 1.0.0.0/9", "a:(b", "错误：密码，", "【a】 （一）二 range【1，2）"} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {
 		_, before := Parse(s, now(), nil)
 		x := Expand(s)
+		Indexed(x.Text, now(), nil)
 		if _, after := Parse(x.Text, now(), nil); before == nil && (x.Err != nil || after != nil) {
 			t.Fatalf("%q is a query, but not when expanded: %v, %v", s, x.Err, after)
 		}

@@ -34,9 +34,9 @@ func holdsText(name string) bool {
 
 // wider returns a filter for what a word should find besides itself, "" if nothing. The engine's words end at spaces and signs only, so it sees one
 // word in 用户admin登录失败. Its substring filter is many times faster than its regular expressions, and therefore comes first.
-func wider(name, text string, prefix bool) string {
+func (e *expander) wider(name, text string, prefix bool) string {
 	if _, network := networkOf(text); network && !prefix {
-		return inNetwork(name, text, false)
+		return e.inNetwork(name, text, false)
 	}
 	if !holdsText(name) || !strings.ContainsFunc(text, isWordRune) {
 		return ""
@@ -109,19 +109,25 @@ func isIPv6(text string) bool {
 	return err == nil && a.Is6()
 }
 
-// inNetwork returns a filter for the addresses of a network, "" if the text is none. Unless whole, IPv4 addresses inside text count too.
-func inNetwork(name, text string, whole bool) string {
+// inNetwork returns a filter for the addresses of a network, "" if the text is none. Unless whole, addresses inside text count too.
+func (e *expander) inNetwork(name, text string, whole bool) string {
 	p, ok := networkOf(text)
-	switch {
-	case !ok || name == "event.id":
+	if !ok || name == "event.id" {
 		return ""
-	case p.Addr().Is6():
-		return "ipv6_range(" + strconv.Quote(p.String()) + ")"
 	}
 	filter := "ipv4_range(" + strconv.Quote(p.String()) + ")"
+	if p.Addr().Is6() {
+		filter = "ipv6_range(" + strconv.Quote(p.String()) + ")"
+	}
 	n, _ := event.Lookup(name)
 	if _, list := n.Type(); !list && (whole || !holdsText(name)) {
 		return filter
+	}
+	if p.Addr().Is6() {
+		if e.ipv6Texts++; e.ipv6Texts > ipv6TextsMax {
+			return filter
+		}
+		return filter + " or " + ipv6InText(p)
 	}
 	var octets []string
 	fixed := ""

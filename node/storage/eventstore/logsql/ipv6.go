@@ -1,0 +1,86 @@
+package logsql
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+const (
+	// ipv6TextsMax is how many IPv6 networks of a query are also matched inside text: the pattern of each is about a kilobyte, and slow to compile.
+	ipv6TextsMax = 8
+
+	hexDigits = "0123456789abcdef"
+	anyGroup  = `[0-9a-fA-F]{1,4}`
+
+	// A colon before an address belongs to a label such as "src:"; after it may come a colon, or a full stop with a port.
+	// No (?i) here: with negated classes it makes the engine's parser many times slower.
+	beforeIPv6 = `(?:^|[^\w:]:?|[g-zG-Z_]\w*:)`
+	afterIPv6  = `(?:$|[^\w:.]|:(?:$|[^\w:])|\.\d*(?:$|[^\d.]))`
+)
+
+// ipv6InText returns a filter for text with an address of the network, in any of its spellings.
+func ipv6InText(p netip.Prefix) string {
+	var groups [8]string
+	var zero [8]bool // the group can be 0, so "::" can stand for it
+	bytes := p.Addr().As16()
+	for i := range groups {
+		value := int(bytes[2*i])<<8 | int(bytes[2*i+1])
+		groups[i], zero[i] = groupPattern(value, min(max(p.Bits()-16*i, 0), 16)), value == 0
+	}
+	tail := func(from int) string { // the groups from here on
+		if from > 6 || p.Bits() > 96 {
+			return joinGroups(groups[from:])
+		}
+		return joinGroups(append(slices.Clone(groups[from:6]), `(?:`+anyGroup+`:`+anyGroup+`|\d{1,3}(?:\.\d{1,3}){3})`))
+	}
+	forms := []string{tail(0) + `(?::\d{1,5})?`} // with all eight groups, a port is no part of it
+	for head := range groups {
+		var tails []string
+		for last := head; last < len(groups) && zero[last]; last++ {
+			tails = append(tails, tail(last+1))
+		}
+		if len(tails) > 0 {
+			forms = append(forms, joinGroups(groups[:head])+"::(?:"+strings.Join(tails, "|")+")")
+		}
+	}
+	gate := substring(":")
+	if p.Bits() >= 16 && !zero[0] {
+		first, _, _ := strings.Cut(p.Addr().String(), ":")
+		gate = gateOf(first + ":")
+	}
+	return "(" + gate + " ~" + strconv.Quote(beforeIPv6+"(?:"+strings.Join(forms, "|")+")"+afterIPv6) + ")"
+}
+
+// groupPattern matches the groups whose first bits are those of value, with or without leading zeros.
+func groupPattern(value, bits int) string {
+	if bits == 0 {
+		return anyGroup
+	}
+	pattern := ""
+	for i := range 4 {
+		digit, free := value>>(12-4*i)&15, min(max(4*(i+1)-bits, 0), 4)
+		digits := hexDigits[digit : digit+1<<free]
+		pattern += "[" + digits + strings.ToUpper(strings.TrimLeft(digits, "0123456789")) + "]"
+		if i < 3 && value>>(12-4*i) == 0 {
+			pattern = "(?:" + pattern + ")?"
+		}
+	}
+	return pattern
+}
+
+// joinGroups puts colons between patterns, and counts those that repeat.
+func joinGroups(groups []string) string {
+	var b strings.Builder
+	for len(groups) > 1 {
+		n := 1
+		for n < len(groups)-1 && groups[n] == groups[0] {
+			n++
+		}
+		fmt.Fprintf(&b, "(?:%s:){%d}", groups[0], n)
+		groups = groups[n:]
+	}
+	return b.String() + strings.Join(groups, "")
+}
