@@ -425,11 +425,17 @@ func (c *Client) unreachable(ctx context.Context, err error) error {
 
 // Download writes to w what a call answers that says behind its answer whether that is whole.
 func (c *Client) Download(ctx context.Context, route string, r any, w io.Writer) error {
+	return c.DownloadWithHeader(ctx, route, r, w, func(http.Header) {})
+}
+
+// DownloadWithHeader is Download that first shows the header of the answer.
+func (c *Client) DownloadWithHeader(ctx context.Context, route string, r any, w io.Writer, header func(http.Header)) error {
 	res, err := c.Send(ctx, http.MethodPost, route, nil, r)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = res.Body.Close() }()
+	header(res.Header)
 	if _, err := io.Copy(w, res.Body); err != nil {
 		return fmt.Errorf("read the answer of %s: %w", route, err)
 	}

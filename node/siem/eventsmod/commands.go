@@ -53,6 +53,9 @@ func runStoreTail(ctx context.Context, e command.Env, args []string) error {
 	if err = cmp.Or(x.Err, err); err != nil {
 		return command.Usagef("%v", err)
 	}
+	for _, w := range x.Warnings(nil) {
+		fmt.Fprintln(e.Stderr, "warning:", w.Text)
+	}
 	node := cfg.Site + "/" + cfg.Node
 	var row logsql.Row
 	var ev event.Event

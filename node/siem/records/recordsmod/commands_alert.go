@@ -7,11 +7,14 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"fengsui/node/api"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/alertcodec"
+	"fengsui/node/siem/records"
+	"fengsui/node/storage/eventstore/logsql"
 )
 
 func alertListCommand() command.Command {
@@ -62,6 +65,9 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 	if err := command.PrintAll(f, page.Alerts, command.AlertHeader, command.AlertRow); err != nil {
 		return err
 	}
+	for _, w := range alertWarnings(ctx, c, filter.Expr) {
+		fmt.Fprintln(e.Stderr, "warning:", w.Text)
+	}
 	if page.Unread > 0 {
 		fmt.Fprintf(e.Stderr, "%d records are missing here: their files are damaged (see: fengsui node status)\n", page.Unread)
 	}
@@ -69,6 +75,16 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 		fmt.Fprintln(e.Stderr, "no alerts")
 	}
 	return nil
+}
+
+// alertWarnings says why a list may not be what was meant. A field counts as unknown if a search of at most a second shows that no alert has it.
+func alertWarnings(ctx context.Context, c *api.Client, expr string) []logsql.Warning {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	return records.Expand(expr).Warnings(func(name string) bool {
+		page, err := c.Alerts(ctx, api.AlertFilter{Expr: logsql.HasField(name), Limit: 1, Newest: true})
+		return err == nil && len(page.Alerts) == 0 && page.Unread == 0
+	})
 }
 
 func alertShowCommand() command.Command {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"net/http"
+	"net/url"
 
 	"fengsui/node/api"
 )
@@ -15,7 +16,13 @@ func Unmask(ctx context.Context, c *api.Client, r UnmaskRequest) (Unmasked, erro
 
 // ExportEvents writes events to w as a file. What an interrupted write left comes with an error that says so.
 func ExportEvents(ctx context.Context, c *api.Client, r ExportEventsRequest, w io.Writer) error {
-	return c.Download(ctx, api.RouteEventExport, r, w)
+	return c.DownloadWithHeader(ctx, api.RouteEventExport, r, w, func(h http.Header) {
+		for _, value := range h.Values(headerWarning) {
+			if text, err := url.PathUnescape(value); err == nil && r.Warn != nil {
+				r.Warn(text)
+			}
+		}
+	})
 }
 
 // Defer asks a question that stays open for the sites that are away.

@@ -250,7 +250,8 @@ func (f *queryFlags) export(ctx context.Context, c *api.Client, request api.Quer
 	if !slices.Contains(eventexport.Formats(), *f.format) {
 		return command.Usagef("--format %s: want %s", *f.format, strings.Join(eventexport.Formats(), ", "))
 	}
-	return ExportEvents(ctx, c, ExportEventsRequest{QueryRequest: request, Format: *f.format, All: *f.all, Clear: *f.clear}, f.Env.Stdout)
+	warn := func(text string) { fmt.Fprintln(f.Env.Stderr, "warning:", text) }
+	return ExportEvents(ctx, c, ExportEventsRequest{QueryRequest: request, Format: *f.format, All: *f.all, Clear: *f.clear, Warn: warn}, f.Env.Stdout)
 }
 
 // unmaskMost is how many events are asked for at once.

@@ -103,6 +103,11 @@ func (m *Module) ExportEvents(ctx context.Context, r ExportEventsRequest) (func(
 	if err != nil {
 		return nil, err
 	}
+	if r.Warn != nil {
+		for _, w := range m.warnings(ctx, &r.QueryRequest, &first) {
+			r.Warn(w.Text)
+		}
+	}
 	return func(w io.Writer) error { return m.write(ctx, w, r, first) }, nil
 }
 

@@ -3,6 +3,7 @@ package searchmod
 import (
 	"context"
 	"io"
+	"net/url"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -30,7 +31,12 @@ type ExportEventsRequest struct {
 	Format string `json:"format" enum:"csv,jsonl,parquet"`
 	All    bool   `json:"all,omitempty" doc:"everything that matches; else the newest rows up to limit"`
 	Clear  bool   `json:"clear,omitempty" doc:"without masks: takes the right raw, and a reason"`
+
+	Warn func(text string) `json:"-"` // gets each warning about the query before the file begins; optional
 }
+
+// headerWarning carries a warning of an export, percent-encoded.
+const headerWarning = "Fengsui-Warning"
 
 // unmaskText describes the call to those who build pages.
 const unmaskText = `Searches show passwords, names of people, telephone numbers, identity and bank cards, mail addresses and excerpts of transfers sealed: as ` + "`<sealed_…>`" + `,
@@ -41,7 +47,8 @@ anything is shown; without a ledger that takes the line nothing is. Events of si
 
 // exportText describes the other one.
 const exportText = `The answer is the file. Personal data in it is masked as the site's rules for exports say (policy document of kind masking). The audit names who took
-what, and why. A site that does not answer in full ends the file early; the trailer Fengsui-End then says why, and is empty behind a whole file.`
+what, and why. A site that does not answer in full ends the file early; the trailer Fengsui-End then says why, and is empty behind a whole file.
+Each warning about the query is a percent-encoded header Fengsui-Warning.`
 
 // QueryService asks the tree.
 type QueryService interface {
@@ -68,6 +75,7 @@ func QueryRoutes(s *api.Router, deferred *Module, queries QueryService, saved Sa
 	huma.Register(s.Huma, o.Describe(tag), func(_ context.Context, in *api.Body[ExportEventsRequest]) (*huma.StreamResponse, error) {
 		return &huma.StreamResponse{Body: func(ctx huma.Context) {
 			_, w := humago.Unwrap(ctx)
+			in.Body.Warn = func(text string) { w.Header().Add(headerWarning, url.PathEscape(text)) }
 			err := in.Body.Complete()
 			var write func(io.Writer) error
 			if err == nil {

@@ -1,0 +1,47 @@
+package logsql
+
+import (
+	"fmt"
+	"strconv"
+)
+
+const warningsMax = 5 // of each kind
+
+// Warning says why a result may not be what was meant.
+type Warning struct {
+	Code       string // unknown_field or narrow_negation
+	Term       string
+	Suggestion string // what to write in its place
+	Text       string
+}
+
+// HasField is a filter for the records that have a field.
+func HasField(name string) string { return "!" + strconv.Quote(name) + `:""` }
+
+// Warnings lists the unknown fields and narrow negations of a query. lacks reports that no stored record has a field; it is nil for records yet to come.
+func (x Expansion) Warnings(lacks func(name string) bool) []Warning {
+	var list []Warning
+	for _, name := range x.Unknown[:min(len(x.Unknown), warningsMax)] {
+		w := Warning{Code: "unknown_field", Term: name, Text: fmt.Sprintf("no stored record has the field %q", name)}
+		if lacks == nil {
+			w.Text = fmt.Sprintf("%q is not a standard field", name)
+		} else if !lacks(name) {
+			continue
+		}
+		if w.Suggestion = Nearest(name); w.Suggestion != "" {
+			w.Text += "; did you mean " + w.Suggestion + "?"
+		}
+		list = append(list, w)
+	}
+	for _, term := range x.Narrow[:min(len(x.Narrow), warningsMax)] {
+		wide := substring(term)
+		if p, ok := networkOf(term); ok && p.Addr().Is4() {
+			wide = "ipv4_range(" + strconv.Quote(term) + ")"
+		} else if ok {
+			wide = "ipv6_range(" + strconv.Quote(term) + ")"
+		}
+		text := fmt.Sprintf("negated, %q excludes only that whole word; to exclude every match, write %s in its place", term, wide)
+		list = append(list, Warning{Code: "narrow_negation", Term: term, Suggestion: wide, Text: text})
+	}
+	return list
+}
