@@ -1,7 +1,7 @@
 package logs
 
 // form reads what begins with digits and is neither a year nor seconds since 1970: 07/Dec/2026:16:59:13 and 07-Dec-2026 16:59:13 of servers,
-// 20261207165913 and 20261207 16:59:13 without signs.
+// 20261207165913, 20261207:165913 and 20261207 16:59:13 without signs.
 func (s *scan) form(d *date) bool {
 	run := 0
 	for s.at+run < len(s.b) && s.b[s.at+run] >= '0' && s.b[s.at+run] <= '9' {
@@ -28,7 +28,7 @@ func (s *scan) form(d *date) bool {
 			return false
 		}
 		if run == 8 {
-			return s.between(" T-") && s.clock(d)
+			return s.between(" T-:") && (s.compactClock(d) || s.clock(d))
 		}
 		d.hour, d.minute, d.second = s.number(2), s.number(2), s.number(2)
 		if run == 17 {
@@ -37,6 +37,20 @@ func (s *scan) form(d *date) bool {
 		return true
 	}
 	return false
+}
+
+// compactClock reads "165913", and a fraction behind it.
+func (s *scan) compactClock(d *date) bool {
+	from := s.at
+	n := s.number(7)
+	if s.at-from != 6 || s.b[from-1] == ' ' || s.b[from-1] == '-' { // behind those it is more often a serial number
+		s.at = from
+		return false
+	}
+	if d.hour, d.minute, d.second = n/10000, n/100%100, n%100; s.skip('.') {
+		d.nano = s.fraction()
+	}
+	return true
 }
 
 // between passes one of several signs.

@@ -20,7 +20,7 @@ type Header struct {
 	Body     []byte // that without date and host
 	Message  []byte // the body without the program
 	Level    []byte // the word for its level, in an application's line that has a time and no host
-	Inline   bool   // the time stands in brackets or before a separator, and is still part of Body
+	Inline   bool   // the time stands in brackets, behind a level or before a separator, and is still part of Body
 	Doubtful bool   // the first word of Body could be a host, but nothing shows that the line is syslog: see TakeHost
 }
 
@@ -58,7 +58,9 @@ func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 		}
 	}
 	if dated < 0 {
-		h.inline(rest, now, zone)
+		if h.inline(rest, now, zone); !h.Inline && h.Priority < 0 {
+			h.prefixed(rest, now, zone)
+		}
 		h.Body = rest
 		h.Message = h.program(rest)
 		return

@@ -11,7 +11,7 @@ by:
 tables:
   class: {"*login*|*logon*|*auth*|*logout*|*logoff*": authentication}
 fields: {event.kind: =event, event.category: [action class, event_type class, event class, eventtype class, type class, msg class], event.outcome: [outcome, result, status, audit_result, "@said"], event.type: [action, act, verdict, disposition, "@said"], event.action: action|act|operation|op,
-  event.code: event_id|eventid|logid|msgid|messageid|id, severity: [severity, risk, threat_level, sev, level level, priority level], "@timestamp": timestamp|time|eventtime|event_time|datetime,
+  event.code: event_id|eventid|logid|msgid|messageid|id, severity: [severity, risk, threat_level, sev, level level, priority level], "@timestamp": timestamp|time|eventtime|event_time|datetime|t.$date|@t|asctime|logtime|log_time|timemillis,
   source.ip: src|src_ip|srcip|source_ip|sourceip|source_address|sourceaddress|src_addr|srcaddr|saddr|sip|client_ip|clientip|client|c_ip|client_address|clientaddress|attacker|attacker_ip|attackerip|attack_ip|remote_ip|remoteip|remote_addr|remote_address|rhost|from|login_ip|loginip|user_ip|userip|actor_ip|ip|ip_address|ipaddress|source|@from,
   source.port: src_port|srcport|source_port|sourceport|sport|spt|client_port|clientport|src|source|@port|@from,
   destination.ip: dst|dst_ip|dstip|dest_ip|destip|destination_ip|destinationip|destination_address|destinationaddress|dst_addr|dstaddr|daddr|dip|server_ip|serverip|s_ip|victim|victim_ip|target_ip|targetip|dest|destination|@to,

@@ -1,0 +1,62 @@
+package logs
+
+import (
+	"bytes"
+	"time"
+)
+
+// prefixWords is how many levels and numbers may stand before the time of a line.
+const prefixWords = 2
+
+// prefixed reads the time of an application's line that has a level, a process id or signs before it: "[WARN] ", "812:M " of Redis, "####<" of
+// WebLogic. All of it stays part of the message.
+func (h *Header) prefixed(b []byte, now time.Time, zone *time.Location) {
+	if len(b) < 16 || h.glog(b, now, zone) {
+		return
+	}
+	var level []byte
+	s := scan{b: b}
+	for words := 0; ; words++ {
+		for s.between(" \t[]()<>#|:,-") || s.peek() == "【"[0] && s.word("【", "】") >= 0 {
+		}
+		if s.at > 0 {
+			t, zoned, n := ReadTime(b[s.at:], now, zone)
+			if n > 0 && len(bytes.Trim(b[s.at:s.at+n], "0123456789.")) > 0 { // a bare number is more often an id or a size
+				if level == nil {
+					level = levelIn(b[s.at+n:])
+				}
+				h.Time, h.Zoned, h.Inline, h.Level = t, zoned, true, level
+				return
+			}
+		}
+		from := s.at
+		for s.at-from <= len("informational") && (nameByte(s.peek()) || s.peek() > "【"[0] && s.at+3 <= len(b)) {
+			if s.at++; b[s.at-1] > "【"[0] { // a Chinese character
+				s.at += 2
+			}
+		}
+		switch word := b[from:s.at]; {
+		case words == prefixWords:
+			return
+		case isLevel(word):
+			level = word
+		case !digits(word) && (len(word) != 1 || word[0]-'A' >= 26): // one capital is a role or a level
+			return
+		}
+	}
+}
+
+// glog reads "E1220 10:00:05.123456 " of Kubernetes and other users of glog, which may have a year before the month.
+func (h *Header) glog(b []byte, now time.Time, zone *time.Location) bool {
+	s := scan{b: b}
+	if !s.between("IWEF") {
+		return false
+	}
+	n := s.number(8)
+	d := date{year: n / 10000, month: n / 100 % 100, day: n % 100}
+	if s.at != 5 && (s.at != 9 || d.year < 1970 || d.year > 2262) || !s.skip(' ') || !s.clock(&d) || !d.possible() {
+		return false
+	}
+	h.Time, h.Inline = d.in(zone, now), true
+	return true
+}
