@@ -95,7 +95,9 @@ func (r *Reader) Fields(from *logs.Sender, now time.Time, e *event.Event) Result
 	if doc, at := posted(e); doc != nil {
 		line, rest, r.posted = doc, at, true
 	}
-	overlay(&r.outer, e, rest, event.EventOriginal)
+	if overlay(&r.outer, e, rest, event.EventOriginal); from.Kind == kindHTTP && len(r.outer.Fields()) > 0 {
+		origin(&r.outer)
+	}
 	r.first = append(r.first[:0], line...) // e is about to be emptied
 	return r.unwrap(r.decode(r.again(r.first)), e)
 }

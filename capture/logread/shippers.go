@@ -12,13 +12,16 @@ import (
 	"fengsui/capture/logs"
 )
 
+// kindHTTP is the transport whose senders choose the names of what stands beside a line: OTLP's attributes, Loki's labels, Splunk's fields.
+const kindHTTP = "http"
+
 // What rsyslog, syslog-ng, Filebeat, Logstash, Fluent Bit, Vector and NXLog call the things they say of a line, the best first. Never written.
 var (
 	programNames = []string{
 		"SYSLOG_IDENTIFIER", "syslog_identifier", "syslog.identifier", "PROGRAM", "program", "programname", "process.program", "app-name", "appname", "app_name",
 		"ident", "SourceName", "syslogtag", "syslog-tag", "syslog_tag",
 	}
-	pidNames  = []string{"PID", "pid", "procid", "ProcessID", "_PID", "log.syslog.procid", "syslog.pid"}
+	pidNames  = []string{"PID", "pid", "procid", "proc_id", "ProcessID", "_PID", "log.syslog.procid", "syslog.pid"}
 	hostNames = []string{"log.syslog.hostname", "hostname", "Hostname", "HOSTNAME", "HOST", "_HOSTNAME", "host", "fromhost", "HOST_FROM"}
 	fileNames = []string{"file", "FILE_NAME", "filename", "filepath", "path", "source", "SourceFile"}
 	timeNames = []string{"@timestamp", "timereported", "ISODATE", "EventTime", "timestamp", "time", "date", "DATE", "ts", "timegenerated", "EventReceivedTime"}
@@ -72,6 +75,14 @@ func member(e *event.Event, names []string) []byte {
 
 // describe gives program, process id, host and file of a wrapper the names that all events use. The shipper's own names stay.
 func describe(e *event.Event) {
+	origin(e)
+	if file := member(e, fileNames); bytes.ContainsAny(file, `/\`) && e.Find(event.LogFilePath) == nil {
+		e.Bytes(event.LogFilePath, file)
+	}
+}
+
+// origin does so for program, process id and host.
+func origin(e *event.Event) {
 	program, pid, _ := bytes.Cut(bytes.TrimRight(member(e, programNames), "]: "), []byte("[")) // a tag is "sshd[811]:"
 	if e.Find(event.LogSyslogAppname) == nil {
 		e.Bytes(event.LogSyslogAppname, program)
@@ -95,8 +106,5 @@ func describe(e *event.Event) {
 		e.Bytes(event.HostName, host)
 	} else if e.Find(event.HostIP) == nil {
 		e.Addr(event.HostIP, addr)
-	}
-	if file := member(e, fileNames); bytes.ContainsAny(file, `/\`) && e.Find(event.LogFilePath) == nil {
-		e.Bytes(event.LogFilePath, file)
 	}
 }
