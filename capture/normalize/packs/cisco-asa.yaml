@@ -38,6 +38,8 @@ inside:
     - "AAA user authentication Rejected : reason = {reason} : server = {_} : user = {user:word} : user IP = {src:ip}"
     - "AAA user authentication Rejected : reason = {reason} : local database : user = {user:word} : user IP = {src:ip}"
     - "AAA user authentication Rejected : reason = {reason} : server = {_} : user = {user:word}"
+    - "AAA user auth{_} Rejected{_}reason = {reason}: {_}ser = {user}: user IP = {src:ip}"
+    - "AAA user auth{_} Rejected{_}reason = {reason}: {_}ser = {user:word}"
     - "Authentication failed for user '{user}' from {src:ip}"
     - "Authentication failed for network-device user {user:word} from {src:ip}"
     - "Login denied from {src} to {_}:{dst} for user \"{user}\""
@@ -71,7 +73,9 @@ by:
     session: {event.category: =session}
     command: {event.category: =configuration, event.type: =change}
     threat: {event.category: =intrusion_detection, event.kind: =alert}
-  code: {"1060*|1061*|302*|303*|304*|305*|313*|710*|419*|500*": {event.category: =network}, "113*|605*|611*|716*|722*|109*": {event.category: =authentication}, "111*|112*": {event.category: =configuration}, "4000*|4001*|733*": {event.category: =intrusion_detection}}
+  code: {109006|113005|113015|113016|113017|605004|611102|716039: {event.category: =authentication, event.outcome: =failure}, # whatever the wording of a release
+    109005|113004|113012|605005|611101|716038: {event.category: =authentication, event.outcome: =success},
+    "1060*|1061*|302*|303*|304*|305*|313*|710*|419*|500*": {event.category: =network}, "113*|605*|611*|716*|722*|109*": {event.category: =authentication}, "111*|112*": {event.category: =configuration}, "4000*|4001*|733*": {event.category: =intrusion_detection}}
 tables:
   direction: {"Built inbound*": inbound}
 fields: {observer.vendor: =Cisco, observer.product: product, event.kind: =event, event.category: =host, event.code: code, severity: level level, source.ip: src|one|@from, source.port: src|one|@port|@from, source.nat.ip: nat, source.nat.port: nat, destination.nat.ip: dnat, destination.nat.port: dnat, destination.ip: dst|other|@to, destination.port: dst|other|@to,

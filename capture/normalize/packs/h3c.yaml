@@ -19,7 +19,7 @@ inside:
   - failure: ["SSH user {user} from {ip:ip} port {port:int} failed", "Authentication failed for user {user} from {ip:ip} port {port:int} because of {reason}",
       "Authentication failed for {user} from {ip:ip} port {port:int}", "Failed {_} for invalid user {user} from {ip:ip} port {port:int}", "Failed {_} for {user} from {ip:ip} port {port:int}",
       "{user:word} (in {_}) failed to log in from {ip:ip}", "{user:word} failed to log in from {ip:ip}", "Invalid username or password from {ip:ip}", "User {user}@{ip} failed", "User {user:word} from {ip:ip} failed"]
-  - end: ["{user:word} logged out from {ip:ip}", "{user:word} (in {_}) logged out from {ip:ip}", "SSH user {user} (IP: {ip}) disconnected", "SSH user {user} from {ip:ip} port {port:int} disconnected",
+  - end: ["User {user:word} logged out from {ip:ip} port {port:int}", "User {user:word} logged out from {ip:ip}", "{user:word} logged out from {ip:ip}", "{user:word} (in {_}) logged out from {ip:ip}", "SSH user {user} (IP: {ip}) disconnected", "SSH user {user} from {ip:ip} port {port:int} disconnected",
       "{user:word} 从 {ip:ip} 退出"]
   - command: ["Command is {command}", "Command {command} is permission denied", "Command {command} in view "]
   - account: ["Admin {user:word} added user {target:word} to group", "Admin {user:word} deleted user {target:word} from group", "{target:word} was added to the blacklist", "{target:word} changed the password"]

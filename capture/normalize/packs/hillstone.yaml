@@ -1,6 +1,8 @@
 # Hillstone StoneOS: serial(vsys) id TYPE@MODULE: a sentence, then "key: value" between ", "; in Chinese with full-width signs.
+# Some releases write the level in the place of TYPE.
 pack: hillstone
-marker: ["Threat@", "Traffic@", "Event@", "Configuration@", "Network@", "Alarm@", "Security@", "Session@", "NAT@", "URL@", "Content@", "CloudSandBox@", "Operation@", "File@", "AntiVirus@"]
+marker: ["Threat@", "Traffic@", "Event@", "Configuration@", "Network@", "Alarm@", "Security@", "Session@", "NAT@", "URL@", "Content@", "CloudSandBox@", "Operation@", "File@", "AntiVirus@",
+  "EMERG@MGMT", "ALERT@MGMT", "CRIT@MGMT", "ERR@MGMT", "WARNING@MGMT", "NOTICE@MGMT", "INFO@MGMT"]
 read: ["{type:word}@{module:word}: {text}", "{type:word}@{module:word}:{text}"]
 inside:
   "@host": "{serial}({vsys})"
@@ -10,7 +12,7 @@ inside:
   - end: "SESSION: {src}->{dst}, {_}policy {policy}, {_}send packets {_},send bytes {sent},receive packets {_},receive bytes {received},{_}session end"
   - end: "SESSION: {src}->{dst}, {_}send packets {_},send bytes {sent},receive packets {_},receive bytes {received},{_}session end"
   - start: ["SESSION: {src}->{dst}, {_}rotocol {protocol}, {_}policy {policy}, {_}session start", "SESSION: {src}->{dst}, {_}session start"]
-  - denied: "SESSION: {src}->{dst}, {_}session deny"
+  - denied: ["SESSION: {src}->{dst}, {_}policy {policy:int}, {_}policy deny", "SESSION: {src}->{dst}, {_}session deny", "SESSION: {src}->{dst}, {_}policy deny", "SESSION: {src}->{dst}, {_}policy default deny"]
   - flow: ["NAT: {src}->{dst}, snat to {snat}, {_}", "NAT: {src}->{dst}, dnat to {dnat}, {_}", "SESSION: {src}->{dst}, {_}"]
   - url: ["WEB: IP {src:ip}->{dst:ip}, {_}URL {URL:word}, {_}action {action}, reason {reason}", "WEB: IP {src:ip}->{dst:ip}, {_}URL {URL:word}, {_}action {action:word}"]
   - web: "客户IP:{web}"

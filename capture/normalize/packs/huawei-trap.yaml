@@ -5,4 +5,4 @@ marker: [":OID 1.3.6.1.4.1.2011.", ": OID 1.3.6.1.4.1.2011."]
 begin: message
 zone: "+00:00"
 read: "{module:word}/{level:int}/{code:word}:{text}"
-pairs: [{from: text, between: ",", end: ").;"}]
+pairs: [{from: text, between: [",", "，"], is: ["=", "＝"], end: ").;）。"}]

@@ -42,12 +42,12 @@ by:
     URL|URLF|FILE|DLP|MAIL|CFILTER|APPCTL|AUDIT: {event.category: =web, rule.name: Policy|Profile, event.dataset: =huawei-usg, fengsui.logsource.category: =firewall}
     CM|WEBAUTH|RADIUS|HWTACACS|PORTAL|DOT1X|UCM|TACACS|SSH|TELNET|FTPS|FTP|WEB|HTTPD|LOGIN|LINE|SFTP|SHELL|TTY: {event.category: =authentication, event.outcome: RESULT|Result}
     AAA|LOCAL|USER: {event.category: =iam}
-    CFM|CMD|SNMP|CONFIGURATION|VFS|CFG: {event.category: =configuration, event.type: =change}
+    CFM|CMD|SNMP|CONFIG|CONFIGURATION|CFGMAN|VFS|CFG: {event.category: =configuration, event.type: =change}
     IFNET|IFPDT|OSPF|OSPFV3|BGP|ISIS|RM|LLDP|STP|MSTP|VRRP|ARP|BFD|PHY|ETRUNK|LACP|TRUNK|L2IFPPI|LDP|MPLS|PIM|FIB|DHCP|DHCPSNP|MAC|L2V|LSPM|SECE|IP|ND|SMLK|IFM|FEI|ERPS|LOOPDETECT|LDT|QOS|TUNNEL|IPSEC|IKE:
       {event.category: =network}
 fields: {event.dataset: =huawei-vrp, observer.vendor: =Huawei, event.kind: =event, event.category: =host, event.code: code, severity: [Severity, level level], "@timestamp": time|DetectTime,
-  user.name: UserName|User|USER|username|user-name|user|用户|用户名|account, event.type: Action|action, event.reason: FailedReason|Reason|CloseReason,
-  source.ip: UserAddress|SourceIP|SrcIp|SrcIP|source-ip|src|Ip|IP|ip|IPADDRESS|IpAddress|IPAddress|UserIp|UserIP|SourceAttackIP|AttackIP|RemoteIp|地址|IP地址, source.port: SourcePort|SrcPort|source-port|src,
+  user.name: UserName|User|USER|username|user-name|user|用户|用户名|登录用户|account, event.type: Action|action, event.reason: FailedReason|Reason|CloseReason,
+  source.ip: UserAddress|SourceIP|SrcIp|SrcIP|source-ip|src|Ip|IP|ip|IPADDRESS|IpAddress|IPAddress|UserIp|UserIP|SourceAttackIP|AttackIP|RemoteIp|地址|IP地址|登录地址, source.port: SourcePort|SrcPort|source-port|src,
   source.nat.ip: SourceNatIP|source-nat-ip, source.nat.port: SourceNatPort|source-nat-port, source.bytes: SendBytes, source.packets: SendPkts,
   destination.ip: DestinationIP|DstIp|DstIP|destination-ip|dst|DstHost|ServerIp, destination.port: DestinationPort|DstPort|destination-port|dst,
   destination.nat.ip: DestinationNatIP, destination.nat.port: DestinationNatPort, destination.bytes: RcvBytes, destination.packets: RcvPkts,
