@@ -5,11 +5,11 @@ import (
 	"time"
 )
 
-// prefixWords is how many levels and numbers may stand before the time of a line.
+// prefixWords is how many levels, numbers and names in brackets may stand before the time of a line.
 const prefixWords = 2
 
-// prefixed reads the time of an application's line that has a level, a process id or signs before it: "[WARN] ", "812:M " of Redis, "####<" of
-// WebLogic. All of it stays part of the message.
+// prefixed reads the time of an application's line that has a level, a process id, a name in brackets or signs before it: "WARN [main] ", "812:M " of Redis,
+// "####<" of WebLogic. All of it stays part of the message.
 func (h *Header) prefixed(b []byte, now time.Time, zone *time.Location) {
 	if len(b) < 16 || h.glog(b, now, zone) {
 		return
@@ -30,7 +30,7 @@ func (h *Header) prefixed(b []byte, now time.Time, zone *time.Location) {
 			}
 		}
 		from := s.at
-		for s.at-from <= len("informational") && (nameByte(s.peek()) || s.peek() > "【"[0] && s.at+3 <= len(b)) {
+		for s.at-from <= programMax && (nameByte(s.peek()) || s.peek() > "【"[0] && s.at+3 <= len(b)) {
 			if s.at++; b[s.at-1] > "【"[0] { // a Chinese character
 				s.at += 2
 			}
@@ -40,6 +40,7 @@ func (h *Header) prefixed(b []byte, now time.Time, zone *time.Location) {
 			return
 		case isLevel(word):
 			level = word
+		case from > 0 && b[from-1] == '[' && s.peek() == ']': // a thread or a component
 		case !digits(word) && (len(word) != 1 || word[0]-'A' >= 26): // one capital is a role or a level
 			return
 		}

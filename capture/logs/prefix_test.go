@@ -19,6 +19,8 @@ func TestTimesBehindAPrefix(t *testing.T) {
 		{"E, [2026-12-20T10:00:05.123456 #811] ERROR -- : lost", ""},
 		{"[4711] 2026/12/20 10:00:05.5 [WRN] slow consumer", "WRN"},
 		{"####<2026-12-20 上午10时00分05秒 CST> <Error> <Security> <app1>", "Error"},
+		{"WARN  [CompactionExecutor-12] 2026-12-20 10:00:05,001 Checks.java:143 - slow", "WARN"},
+		{"[GIN] 2026/12/20 - 10:00:05 | 404 | 1.2ms", ""},
 		{"E1220 10:00:05.123456    811 kubelet.go:12] no node", ""},
 		{"I20261220 10:00:05.123456 811 main.cc:3] ready", ""},
 	} {

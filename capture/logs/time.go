@@ -177,6 +177,7 @@ func (s *scan) separator() bool {
 	case 'T', 't', ' ', ':', '-':
 		s.at++
 		s.spaces()
+		s.word("- ")
 		return true
 	}
 	return false
