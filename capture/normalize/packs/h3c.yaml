@@ -44,7 +44,7 @@ by:
     UFLT|URLF|AUDIT|DFILTER|FFILTER: {event.category: =web, rule.name: PolicyName}
     SSHS|SSLVPN|LOGIN|TELNETD|FTPD|WEB|AAA|DOT1X|MACA|PORTAL|RADIUS|HWTACACS|PORTSEC|WEBAUTH|SSHC: {event.category: =authentication, event.outcome: "@case"}
     SHELL|CFGMAN|CFGLOG|SNMP|NETCONF: {event.category: =configuration}
-    LS|USER|LOCALUSER|PWDCTL: {event.category: =iam, event.type: code account, user.target.name: target}
+    LS|USER|LOCALUSER|PWDCTL: {event.category: =iam, event.type: code account, event.outcome: code outcome, user.target.name: target}
     IFNET|LLDP|STP|OSPF|BGP|ARP|ND|LAGG|VRRP|ISIS|MSTP|PIM|IP6ADDR|IPADDR|MAC|L2VPN|LDP|MPLS|BFD|DHCPS|DHCPR|DHCPSP4|ETHOAM|IRF|LPDT|STM|PHYD|NQA|TRILL|RRPP|ERPS|IGMP|MLD|TUNNEL|IPSEC|IKE|VLAN|OPTMOD|EVB|DLDP|MONITORLINK|SMLK|RIR|RM:
       {event.category: =network}
 tables:

@@ -41,7 +41,7 @@ by:
     AV|AVTRAP|SANDBOX: {event.category: =malware, event.kind: =alert, rule.id: SignId|VirusId|SignatureId, rule.name: VirusName|ViruName|SignName|ThreatName|Event, event.dataset: =huawei-usg, fengsui.logsource.category: =firewall}
     URL|URLF|FILE|DLP|MAIL|CFILTER|APPCTL|AUDIT: {event.category: =web, rule.name: Policy|Profile, event.dataset: =huawei-usg, fengsui.logsource.category: =firewall}
     CM|WEBAUTH|RADIUS|HWTACACS|PORTAL|DOT1X|UCM|TACACS|SSH|TELNET|FTPS|FTP|WEB|HTTPD|LOGIN|LINE|SFTP|SHELL|TTY: {event.category: =authentication, event.outcome: RESULT|Result}
-    AAA|LOCAL|USER: {event.category: =iam}
+    AAA|LOCAL|USER: {event.category: =iam, event.outcome: code outcome}
     CFM|CMD|SNMP|CONFIG|CONFIGURATION|CFGMAN|VFS|CFG: {event.category: =configuration, event.type: =change}
     IFNET|IFPDT|OSPF|OSPFV3|BGP|ISIS|RM|LLDP|STP|MSTP|VRRP|ARP|BFD|PHY|ETRUNK|LACP|TRUNK|L2IFPPI|LDP|MPLS|PIM|FIB|DHCP|DHCPSNP|MAC|L2V|LSPM|SECE|IP|ND|SMLK|IFM|FEI|ERPS|LOOPDETECT|LDT|QOS|TUNNEL|IPSEC|IKE:
       {event.category: =network}
