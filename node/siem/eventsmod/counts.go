@@ -1,6 +1,7 @@
 package eventsmod
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,6 +23,7 @@ import (
 const (
 	countEvery   = time.Hour
 	recountEvery = 24 * time.Hour
+	retryCount   = 5 * time.Minute
 	droppedEvery = time.Minute // how often the engines' warnings are looked at
 )
 
@@ -29,8 +31,9 @@ const (
 type counted struct {
 	class     event.Class
 	name, dir string
+	engine    counts.Counter
 	dropped   uint64    // by the engine's warnings, as far as reported
-	due       time.Time // of the next count
+	tried     time.Time // the last count
 
 	mu        sync.Mutex // for health, which reads what follows
 	record    counts.Record
@@ -44,8 +47,9 @@ func (m *Module) openCounts() {
 		return
 	}
 	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
-		c := &counted{class: class, name: storeClasses()[class], due: time.Now().Add(countEvery)}
+		c := &counted{class: class, name: storeClasses()[class]}
 		c.dir = filepath.Join(m.Config.Data, format.StoreDir, c.name)
+		c.engine = embedded(c.dir)
 		var err error
 		if c.record, err = counts.Load(c.dir); err != nil {
 			m.Log.Error("the counts of stored events are damaged and begin anew", "error", err)
@@ -56,6 +60,19 @@ func (m *Module) openCounts() {
 		c.record.Retention = m.Store.Kept(class)
 		m.counted = append(m.counted, c)
 	}
+}
+
+// embedded counts in the storage that lies in a directory.
+type embedded string
+
+// Count implements counts.Counter.
+func (dir embedded) Count(ctx context.Context, node string, first, next uint64) (map[string]uint64, error) {
+	days, err := victorialogs.OpenDays(string(dir))
+	if days == nil {
+		return nil, cmp.Or(err, errors.New("the store's engine does not run"))
+	}
+	found, fault := days.Count(ctx, node, first, next)
+	return found, errors.Join(err, fault, days.Close())
 }
 
 func (m *Module) mark(class event.Class) counts.Mark {
@@ -69,14 +86,14 @@ func (m *Module) watchStore(ctx context.Context) error {
 	all := task.Group{Stop: cancel}
 	defer all.Wait()
 	defer cancel()
-	all.Go(func() { m.watchCounts(ctx) })
+	all.Go(func() { m.watchCounts(ctx, m.Store.States, m.mark) })
 	return m.attestStore(ctx)
 }
 
 // watchCounts raises an alert when the store has lost events.
-func (m *Module) watchCounts(ctx context.Context) {
+func (m *Module) watchCounts(ctx context.Context, storages func() []victorialogs.State, mark func(event.Class) counts.Mark) {
 	for len(m.counted) > 0 && task.Sleep(ctx, droppedEvery) {
-		states := m.Store.States()
+		states := storages()
 		for _, c := range m.counted {
 			if n := states[c.class].Dropped; n > c.dropped {
 				m.raiseLoss(c, "store-dropped-events", n-c.dropped)
@@ -85,39 +102,47 @@ func (m *Module) watchCounts(ctx context.Context) {
 				c.mu.Unlock()
 			}
 			// Alerts come from the ledger, which keeps them, and not through the journal.
-			if c.class == event.ClassAlert || time.Now().Before(c.due) || !states[c.class].Up {
+			if c.class == event.ClassAlert || !c.due(time.Now()) || !states[c.class].Up {
 				continue
 			}
-			c.due = time.Now().Add(countEvery)
-			missing, err := c.count(ctx, m.mark(c.class))
+			missing, err := c.count(ctx, mark(c.class))
+			if missing > 0 {
+				m.raiseLoss(c, "store-lost-events", missing)
+			}
 			if ctx.Err() != nil {
 				return
 			}
 			c.mu.Lock()
-			c.fault = err
+			c.fault, c.tried = err, time.Now()
 			c.mu.Unlock()
-			if missing > 0 {
-				m.raiseLoss(c, "store-lost-events", missing)
-			}
 		}
 	}
 }
 
+// due goes by the record, so that a node which restarts often is counted too.
+func (c *counted) due(now time.Time) bool {
+	if c.fault != nil {
+		return elapsed(c.tried, now, retryCount)
+	}
+	return c.record.Days == nil || elapsed(c.record.Mark.At, now, countEvery)
+}
+
+// elapsed is also true when the clock was set back: waiting for it would suspend the check.
+func elapsed(since, now time.Time, d time.Duration) bool { return now.Sub(since).Abs() >= d }
+
 // count brings the record up to a mark, and returns how many more events are missing than before.
 func (c *counted) count(ctx context.Context, to counts.Mark) (missing uint64, err error) {
-	days, err := victorialogs.OpenDays(c.dir)
-	if days == nil {
-		return 0, err
-	}
-	defer func() { err = errors.Join(err, days.Close()) }()
 	before, r := c.record, c.record
-	if err := r.Advance(ctx, days, to); err != nil { // it gives r a map of its own
+	if err := r.Advance(ctx, c.engine, to); err != nil { // it gives r a map of its own
 		return 0, err
 	}
 	gaps, _ := r.Gaps(c.dir, to.At) // health reports the error
-	if len(gaps) > 0 || to.At.Sub(r.Recounted) >= recountEvery || c.droppedAt.After(r.Recounted) {
-		err = r.Recount(ctx, days, to.At)
+	if len(gaps) > 0 || elapsed(r.Recounted, to.At, recountEvery) || c.droppedAt.After(r.Recounted) {
+		err = r.Recount(ctx, c.engine, to.At)
 		gaps, _ = r.Gaps(c.dir, to.At)
+	}
+	if err := ctx.Err(); err != nil { // a node that stops raises no alert, and a loss in the record would not be raised later
+		return 0, err
 	}
 	for _, g := range gaps {
 		was, is := before.Days[g.Day], r.Days[g.Day]

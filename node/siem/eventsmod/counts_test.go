@@ -47,6 +47,7 @@ func TestMissingLogsDegradeHealthAndFailVerify(t *testing.T) {
 	m.Pump, err = eventstore.New(eventstore.Config{Journal: m.Journal, Engine: m.Store, Hold: time.Nanosecond})
 	must(err)
 	c := &counted{class: event.ClassLog, name: "logs", dir: filepath.Join(data, format.StoreDir, "logs")}
+	c.engine = embedded(c.dir)
 	c.record, m.counted = counts.Record{Node: node, Retention: victorialogs.RetentionMin, Mark: m.mark(c.class)}, []*counted{c}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	all := task.Group{Stop: cancel}
