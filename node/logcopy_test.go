@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"net/netip"
 	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -13,6 +15,7 @@ import (
 	"fengsui/capture/logs/tail"
 	"fengsui/node/api"
 	"fengsui/node/config"
+	"fengsui/node/storage/format"
 )
 
 // logcopyInput sends as many lines as it is told to, and reports their acknowledgement.
@@ -39,15 +42,16 @@ func (in logcopyInput) Run(ctx context.Context, intake logs.Intake) error {
 	return nil
 }
 
-// TestAReplacedNodeGetsItsLogsBack destroys a node's data directory right after it has acknowledged logs.
-func TestAReplacedNodeGetsItsLogsBack(t *testing.T) {
-	t.Parallel()
-	const lines = 300
-	w := newWorld(t)
+const logcopyLines = 300
+
+// logcopySite starts three nodes, and returns when the third has acknowledged its logs.
+func logcopySite(t *testing.T) (w *world, n1, n2, n3 *testNode) {
+	t.Helper()
+	w = newWorld(t)
 	w.engine = []string{sure(os.Executable()), engineWord}
-	n1 := w.add("440000", "n1", "").start()
-	n2 := w.add("440000", "n2", n1.invite(api.InviteRequest{Purpose: "node", Name: "n2"})).start()
-	n3 := w.add("440000", "n3", n1.invite(api.InviteRequest{Purpose: "node", Name: "n3"}))
+	n1 = w.add("440000", "n1", "").start()
+	n2 = w.add("440000", "n2", n1.invite(api.InviteRequest{Purpose: "node", Name: "n2"})).start()
+	n3 = w.add("440000", "n3", n1.invite(api.InviteRequest{Purpose: "node", Name: "n3"}))
 	file := tail.New()
 	file.Paths = []string{w.pcap}
 	in := logcopyInput{file, make(chan int, 1), make(chan error, 1)}
@@ -60,10 +64,41 @@ func TestAReplacedNodeGetsItsLogsBack(t *testing.T) {
 		}
 		return nil
 	})
-	in.lines <- lines
+	in.lines <- logcopyLines
 	if err := <-in.acked; err != nil {
 		t.Fatal(err)
 	}
+	return w, n1, n2, n3
+}
+
+func TestANodeFillsItsLostStoreFromTheCopies(t *testing.T) {
+	t.Parallel()
+	w, _, n2, n3 := logcopySite(t)
+	w.until("the journal lets go of the logs", func() error {
+		s, err := n3.Status(t.Context())
+		if err != nil || !slices.ContainsFunc(s.Events.Classes, func(a api.EventAccount) bool { return a.Class == "logs" && a.Stored == logcopyLines }) {
+			return fmt.Errorf("%+v, %w", s.Events, err)
+		}
+		return nil
+	})
+	n3.stop()
+	if err := os.RemoveAll(filepath.Join(n3.cfg.Data, format.StoreDir)); err != nil {
+		t.Fatal(err)
+	}
+	n3.start()
+	w.until("every log once", func() error {
+		if a, err := n2.Query(t.Context(), api.QueryRequest{Expr: "paid", Store: "logs", Limit: 2 * logcopyLines}); err != nil || !a.Complete || a.Matched != logcopyLines {
+			return fmt.Errorf("%d matched, %+v, %w", a.Matched, a.Sites, err)
+		}
+		return nil
+	})
+}
+
+// TestAReplacedNodeGetsItsLogsBack destroys a node's data directory right after it has acknowledged logs.
+func TestAReplacedNodeGetsItsLogsBack(t *testing.T) {
+	t.Parallel()
+	const lines = logcopyLines
+	w, n1, n2, n3 := logcopySite(t)
 	n3.stop()
 	if err := os.RemoveAll(n3.cfg.Data); err != nil {
 		t.Fatal(err)

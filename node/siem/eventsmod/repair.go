@@ -2,14 +2,18 @@ package eventsmod
 
 import (
 	"context"
+	"errors"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"time"
 
+	"fengsui/capture/event"
 	"fengsui/node/storage/datadir"
 	"fengsui/node/storage/eventstore/maintenance"
 )
 
-// repairStore puts the damaged parts of one storage aside before its engine starts, and reports them.
+// repairStore puts the damaged parts of one storage aside before its engine starts, and reports them. A storage that is gone is filled from the copies of logs.
 func (m *Module) repairStore(ctx context.Context, dir, lastWords string) {
 	done, err := maintenance.Repair(ctx, dir, lastWords, func(text, signature []byte) error {
 		return m.Cred.NodeKey.Public().Verify(maintenance.Label, text, signature)
@@ -26,4 +30,23 @@ func (m *Module) repairStore(ctx context.Context, dir, lastWords string) {
 		}
 		m.Inventory.Report(loss)
 	}
+	if m.copies != nil && m.logsLost(dir) {
+		m.copies.StoreLost()
+	}
+}
+
+// logsLost tells that a storage of which there may be copies is new, or has none of the days that it was given.
+func (m *Module) logsLost(dir string) bool {
+	for _, class := range []event.Class{event.ClassLog, event.ClassAlert} {
+		if filepath.Base(dir) != storeClasses()[class] {
+			continue
+		}
+		if _, err := os.Stat(filepath.Join(dir, "data")); errors.Is(err, fs.ErrNotExist) {
+			return true
+		}
+		days, err := maintenance.Days(dir)
+		_, stored := m.Pump.Settled(class)
+		return err == nil && len(days) == 0 && stored > 0
+	}
+	return false
 }

@@ -4,7 +4,7 @@
 // always a prefix, and names and sizes are all that two nodes compare:
 //
 //	copies/OWNER/BEGUN-ORIGIN.logs     BEGUN in nanoseconds; ORIGIN took the logs, and is the OWNER unless it was adopted
-//	copies/OWNER/BEGUN-ORIGIN.restore  the file came from another node, and its logs may be missing from the store
+//	copies/OWNER/BEGUN-ORIGIN.restore  its logs may be missing from the store: it came from another node, or the store was lost
 //
 // An owner whose file has no whole copy sends it again. An owner that lacks a file fetches it, and gives the store those logs that the store does not have,
 // under their old numbers. Copies are never in the store of the node that holds them, so no search or count sees a log twice.

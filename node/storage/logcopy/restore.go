@@ -24,7 +24,7 @@ const (
 // restore fetches the files that this node lacks, and gives their logs to the store.
 func (s *Service) restore(ctx context.Context) {
 	for wait := time.Duration(0); pause(ctx, s.wakeRestore, wait); {
-		err := errors.Join(s.fetchLost(ctx), s.adopt(ctx))
+		err := errors.Join(s.markAll(), s.fetchLost(ctx), s.adopt(ctx))
 		err = errors.Join(err, s.storeMarked(ctx))
 		if ctx.Err() != nil {
 			return
@@ -39,6 +39,46 @@ func (s *Service) restore(ctx context.Context) {
 			wait = retryEvery
 		}
 	}
+}
+
+// StoreLost has all files of this node given to the store again. Call it before the store's engine starts: the marks are on disk when it returns, so the
+// restore survives a crash after which the store no longer looks empty.
+func (s *Service) StoreLost() {
+	s.mu.Lock()
+	s.unmarked = true
+	s.mu.Unlock()
+	if err := s.markAll(); err != nil {
+		s.cfg.Logger.Error("the event store is empty, and its logs cannot be restored yet", "error", err)
+	}
+	kick(s.wakeRestore)
+}
+
+// markAll marks every file, if StoreLost has asked for it.
+func (s *Service) markAll() error {
+	s.marking.Lock()
+	defer s.marking.Unlock()
+	s.mu.Lock()
+	wanted := s.unmarked
+	s.mu.Unlock()
+	if !wanted {
+		return nil
+	}
+	files, err := s.own.list()
+	if err != nil {
+		return err
+	}
+	for name := range files {
+		if _, err := s.beginRestore(name); err != nil {
+			return err
+		}
+	}
+	if len(files) > 0 {
+		s.cfg.Logger.Warn("the event store is empty: its logs are restored from their copies", "files", len(files))
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.unmarked = false
+	return nil
 }
 
 // noteLost returns the files of which a peer has more than this node, and counts them as being restored.
@@ -161,15 +201,20 @@ func (s *Service) adoptFrom(ctx context.Context, p *peer, owner string) error {
 
 // storeMarked gives the marked files to the store. A mark goes when the store's engine has lived long enough to have written the logs.
 func (s *Service) storeMarked(ctx context.Context) (err error) {
+	s.marking.Lock()
 	marked, err := s.own.marked()
+	if err == nil {
+		s.forget(marked)
+	}
+	s.marking.Unlock()
+	if err != nil || len(marked) == 0 {
+		return err
+	}
+	// The pump may still be bringing the same logs. What a file gains from here on is left to it.
+	files, err := s.own.list()
 	if err != nil {
 		return err
 	}
-	s.forget(marked)
-	if len(marked) == 0 {
-		return nil
-	}
-	// Where only the files were lost, the pump may still be bringing the same logs.
 	for taken := s.taken(); s.cfg.Stored() < taken; {
 		if !task.Sleep(ctx, time.Second) {
 			return ctx.Err()
@@ -181,7 +226,7 @@ func (s *Service) storeMarked(ctx context.Context) (err error) {
 		before := lives()
 		var done []string
 		for _, name := range group {
-			if fault := s.storeFile(ctx, name); fault != nil {
+			if fault := s.storeFile(ctx, name, files[name]); fault != nil {
 				err = fmt.Errorf("restore %s: %w", name, fault)
 				continue
 			}
@@ -225,13 +270,13 @@ func (s *Service) setRestoring(yes bool, names ...string) {
 	}
 }
 
-// storeFile inserts those logs of a file that the store lacks.
-func (s *Service) storeFile(ctx context.Context, name string) error {
+// storeFile inserts those logs in the first size bytes of a file that the store lacks.
+func (s *Service) storeFile(ctx context.Context, name string, size int64) error {
 	file, err := os.ReadFile(s.own.path(name))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) { // a mark is written before its file
 		return err
 	}
-	bodies, _, damaged := split(file)
+	bodies, _, damaged := split(file[:min(size, int64(len(file)))])
 	if damaged > 0 {
 		s.cfg.Logger.Error("a copy of logs is damaged: what can be read is restored", "file", name, "bytes", damaged)
 	}

@@ -65,6 +65,8 @@ type Service struct {
 
 	wakeShip, wakeRepair, wakeRestore chan struct{}
 
+	marking sync.Mutex // held while all files are marked; taken before mu
+
 	mu      sync.Mutex
 	folders map[string]*folder
 	owners  map[string]bool // other nodes whose files lie here
@@ -78,6 +80,7 @@ type Service struct {
 
 	backlog, bytes           int64
 	restoring                map[string]bool // files whose logs are not all in the store
+	unmarked                 bool            // the store was lost, and not every file has its mark yet
 	single                   uint64          // commits that did not wait for the copy
 	writeFault, restoreFault error
 }

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -261,6 +262,43 @@ func FuzzFilesAndFrames(f *testing.F) {
 		}
 		if _, body, err := readFrame(bytes.NewReader(data), 64); err == nil && len(body) > 64 {
 			t.Errorf("a body of %d bytes", len(body))
+		}
+	})
+}
+
+func TestALostStoreIsFilledAgain(t *testing.T) {
+	inSite(t, func(s *site, n1, _, _ *node) {
+		n1.take(8)
+		n1.off()
+		n1.store = &memoryStore{}
+		n1.on(func(c *Config) { c.Stored = func() uint64 { return 0 } }).StoreLost()
+		if s.pass(time.Minute); !strings.Contains(n1.Status().Problem, "being restored") || n1.Missing() == "" {
+			s.t.Errorf("before the restore: %+v, %q", n1.Status(), n1.Missing())
+		}
+		n1.off() // nobody says it a second time
+		n1.on().take(1)
+		s.pass(time.Minute)
+		s.whole()
+	})
+}
+
+func TestARestoreLeavesNewLogsToThePump(t *testing.T) {
+	inSite(t, func(s *site, n1, _, _ *node) {
+		var pumped atomic.Uint64
+		n1.off()
+		n1.on(func(c *Config) { c.Stored, c.FileBytes = pumped.Load, 1<<20 }).take(1)
+		n1.store.mu.Lock()
+		n1.store.rows = nil
+		n1.store.mu.Unlock()
+		n1.StoreLost()
+		s.pass(time.Second)
+		store, onTheirWay := n1.store, &memoryStore{}
+		n1.store = onTheirWay
+		n1.take(1) // into the file that is being restored
+		pumped.Store(10)
+		s.pass(time.Minute)
+		if got := store.messages(); len(got) != 10 {
+			s.t.Errorf("%d logs were restored, of 10 that were lost", len(got))
 		}
 	})
 }

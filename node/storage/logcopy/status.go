@@ -31,7 +31,7 @@ func (s *Service) Status() Status {
 		st.Waiting, st.Uncopied = taken-min(taken, s.copied), account.Missed
 	}
 	switch {
-	case len(s.restoring) > 0 && s.restoreFault != nil:
+	case (len(s.restoring) > 0 || s.unmarked) && s.restoreFault != nil:
 		st.Problem = fmt.Sprintf("%s: %v", missing, s.restoreFault)
 	case len(s.restoring) > 0 || len(s.orphansLocked(s.peerNamesLocked())) > 0:
 		st.Problem = missing
@@ -74,6 +74,9 @@ func (s *Service) Missing() string {
 	defer s.mu.Unlock()
 	if len(s.restoring) > 0 {
 		return fmt.Sprintf("%d files of logs are being restored from their copies", len(s.restoring))
+	}
+	if s.unmarked {
+		return "the event store was lost, and its logs are not yet restored from their copies"
 	}
 	if orphans := s.orphansLocked(peers); len(orphans) > 0 {
 		return fmt.Sprintf("the logs of %s, removed from the site, are in copies only: add a node of that name, or name it in store.adopt on one node", strings.Join(orphans, ", "))
