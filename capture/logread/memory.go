@@ -45,7 +45,8 @@ type Memory struct {
 
 	mu      sync.RWMutex
 	gbk     map[stream]bool
-	layouts map[stream]*layout
+	layouts map[stream]*declared
+	changes atomic.Uint64 // of layouts
 
 	joining sync.Mutex
 	pending map[stream]*list.Element // of *pending
@@ -85,19 +86,6 @@ func (m *Memory) setGBK(s stream, is bool) {
 		delete(m.gbk, s)
 	}
 	m.anyGBK.Store(len(m.gbk) > 0)
-}
-
-func (m *Memory) layout(s stream) *layout {
-	m.mu.RLock()
-	defer m.mu.RUnlock()
-	return m.layouts[s]
-}
-
-func (m *Memory) setLayout(s stream, l *layout) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	put(&m.layouts, layoutsMax, s, l)
-	m.anyLayout.Store(true)
 }
 
 // pending is the beginning of a line, or what the audit records so far have said of a process.

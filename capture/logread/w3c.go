@@ -50,13 +50,15 @@ var columns = map[string]event.Name{
 // w3c reads the present line if it is a directive, or fits the columns that its stream has declared.
 func (r *Reader) w3c(e *event.Event) (result Result, done bool) {
 	h := &r.header
-	if len(h.Message) > 0 && h.Message[0] == '#' && r.directive(h.Message) {
-		return Dropped, len(h.Message) == len(h.Line) && h.Priority < 0 // inside a syslog message it is somebody's log all the same
+	for _, text := range [...][]byte{h.Line, h.Message} { // the line first: "#Date: 2020-11-12 02:00:00" also passes for a host and a date
+		if len(text) > 0 && text[0] == '#' && r.directive(text) {
+			return Dropped, len(text) == len(h.Line) && h.Priority < 0 // inside a syslog message it is somebody's log all the same
+		}
 	}
 	if !r.memory.anyLayout.Load() || h.Priority >= 0 && !digitFirst(h.Message) && !digitFirst(h.Line) || r.from.Pack != "" && r.from.Pack != kindIIS {
 		return 0, false
 	}
-	l := r.memory.layout(r.stream())
+	l := r.memory.layout(r.stream(), r.now)
 	if l == nil || l.names == nil {
 		return 0, false
 	}
@@ -81,7 +83,7 @@ func (r *Reader) directive(line []byte) bool {
 		return false
 	}
 	var l layout
-	if before := r.memory.layout(r.stream()); before != nil {
+	if before := r.memory.layout(r.stream(), r.now); before != nil {
 		l = *before
 	}
 	value = strings.TrimSpace(value)
@@ -97,7 +99,7 @@ func (r *Reader) directive(line []byte) bool {
 	default:
 		return true
 	}
-	r.memory.setLayout(r.stream(), &l)
+	r.memory.setLayout(r.stream(), &l, r.now)
 	return true
 }
 

@@ -73,6 +73,7 @@ type Collector struct {
 	cfg            Config
 	patient, hasty []*desk
 	memory         logread.Memory
+	layouts        layoutSaver
 	waiting        atomic.Int32    // desks that wait for the journal
 	broken         atomic.Bool     // the journal has refused what could wait
 	told           atomic.Int64    // when a panic of detection was last written to the log
@@ -92,6 +93,7 @@ func New(cfg Config) *Collector {
 	ended, end := context.WithCancel(context.Background())
 	end()
 	c := &Collector{cfg: cfg, ctx: context.Background(), ended: ended}
+	c.loadLayouts()
 	for range desksPerCore * runtime.GOMAXPROCS(0) {
 		c.patient = append(c.patient, newDesk(c, true))
 		c.hasty = append(c.hasty, newDesk(c, false))
@@ -124,6 +126,7 @@ func (c *Collector) Run(ctx context.Context) error {
 	timer := time.AfterFunc(stopPatience, stop)
 	defer timer.Stop()
 	all.Wait()
+	c.saveLayouts()
 	faults := []error{c.flush(time.Now()), c.handOver(0)}
 	return errors.Join(append(faults, c.cfg.Journal.Commit(last))...)
 }
@@ -147,6 +150,7 @@ func (c *Collector) tidy(ctx context.Context) {
 			}
 		case now := <-silence.C:
 			c.listen(now)
+			c.saveLayouts() // of senders that are not acknowledged
 		case <-forget.C:
 			c.each(func(s *logs.Sender) { s.Forget() })
 		}

@@ -134,6 +134,7 @@ func (o *out) Commit(ctx context.Context) error {
 	if !any {
 		return nil
 	}
+	o.c.saveNewLayouts()
 	return o.c.cfg.Journal.Commit(ctx)
 }
 

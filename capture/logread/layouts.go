@@ -1,0 +1,122 @@
+package logread
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+)
+
+// savedMax bounds what Layouts returns.
+const savedMax = 4 << 20
+
+// declared is the layout of a stream.
+type declared struct {
+	*layout
+	used atomic.Int64 // seconds since 1970
+}
+
+func (m *Memory) layout(s stream, now time.Time) *layout {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	d := m.layouts[s]
+	if d == nil {
+		return nil
+	}
+	d.used.Store(now.Unix())
+	return d.layout
+}
+
+// setLayout makes room by forgetting the stream that was silent for longest: IIS begins a new file every day.
+func (m *Memory) setLayout(s stream, l *layout, now time.Time) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	before := m.layouts[s]
+	if before != nil && reflect.DeepEqual(before.layout, l) {
+		return
+	}
+	if before == nil && len(m.layouts) >= layoutsMax {
+		var oldest stream
+		var least *declared
+		for other, d := range m.layouts {
+			if least == nil || d.used.Load() < least.used.Load() {
+				oldest, least = other, d
+			}
+		}
+		delete(m.layouts, oldest)
+	}
+	d := &declared{layout: l}
+	d.used.Store(now.Unix())
+	put(&m.layouts, layoutsMax, s, d)
+	m.anyLayout.Store(true)
+	m.changes.Add(1)
+}
+
+// savedLayout is a layout on disk. Names of streams are bytes, because they need not be UTF-8.
+type savedLayout struct {
+	Input    string `json:"input"`
+	Sender   []byte `json:"sender"`
+	Part     []byte `json:"part,omitempty"`
+	Used     int64  `json:"used"`
+	Software string `json:"software,omitempty"`
+	Day      string `json:"day,omitempty"`
+	Local    bool   `json:"local,omitempty"`
+	Commas   bool   `json:"commas,omitempty"`
+	Fields   string `json:"fields,omitempty"`
+	Kind     string `json:"kind,omitempty"`
+}
+
+// LayoutChanges counts how often a directive of a W3C log has said something new.
+func (m *Memory) LayoutChanges() uint64 { return m.changes.Load() }
+
+// Layouts returns what the directives of W3C logs have said, for LoadLayouts: of the streams that were last heard, as many as fit 4 MiB.
+func (m *Memory) Layouts() ([]byte, error) {
+	m.mu.RLock()
+	all := make([]savedLayout, 0, len(m.layouts))
+	for s, d := range m.layouts {
+		all = append(all, savedLayout{
+			Input: s.input, Sender: []byte(s.sender), Part: []byte(s.part), Used: d.used.Load(),
+			Software: d.software, Day: d.day, Local: d.local, Commas: d.commas, Fields: strings.Join(d.names, " "), Kind: d.kind,
+		})
+	}
+	m.mu.RUnlock()
+	slices.SortFunc(all, func(a, b savedLayout) int { return cmp.Compare(b.Used, a.Used) })
+	const end = "]}"
+	text := []byte(`{"layouts":[`)
+	for i, l := range all {
+		one, err := json.Marshal(l)
+		if err != nil {
+			return nil, err
+		}
+		if len(text)+1+len(one)+len(end) > savedMax {
+			break
+		}
+		if i > 0 {
+			text = append(text, ',')
+		}
+		text = append(text, one...)
+	}
+	return append(text, end...), nil
+}
+
+// LoadLayouts takes what Layouts has returned.
+func (m *Memory) LoadLayouts(text []byte) error {
+	var saved struct {
+		Layouts []savedLayout `json:"layouts"`
+	}
+	if err := json.Unmarshal(text, &saved); err != nil {
+		return fmt.Errorf("read the columns of W3C logs: %w", err)
+	}
+	for _, s := range saved.Layouts[:min(len(saved.Layouts), layoutsMax)] {
+		l := &layout{software: s.Software, day: s.Day, local: s.Local, commas: s.Commas, kind: s.Kind}
+		if s.Fields != "" {
+			l.names = strings.Split(s.Fields, " ")
+		}
+		m.setLayout(stream{s.Input, string(s.Sender), string(s.Part)}, l, time.Unix(s.Used, 0))
+	}
+	return nil
+}

@@ -1,0 +1,67 @@
+package collector
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+
+	"fengsui/federation/durable"
+)
+
+// layoutsFile lies among the positions. It holds the #Fields lines of W3C logs, which agents and shippers do not send a second time.
+const layoutsFile = "w3c-layouts.json"
+
+// layoutSaver knows how many changes of the layouts are on disk.
+type layoutSaver struct {
+	tried atomic.Uint64 // a write of so many has ended, well or not
+	mu    sync.Mutex
+	saved uint64
+}
+
+func (c *Collector) loadLayouts() {
+	if c.cfg.Dir == "" {
+		return
+	}
+	text, err := os.ReadFile(filepath.Join(c.cfg.Dir, layoutsFile))
+	if err == nil {
+		err = c.memory.LoadLayouts(text)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		c.cfg.Logger.Error("the columns of W3C logs are lost until their senders repeat #Fields", "file", layoutsFile, "error", err)
+	}
+	c.layouts.saved = c.memory.LayoutChanges()
+	c.layouts.tried.Store(c.layouts.saved)
+}
+
+// saveNewLayouts comes before an acknowledgement. It leaves a write that has failed to the housekeeping: logs are taken all the same.
+func (c *Collector) saveNewLayouts() {
+	if c.memory.LayoutChanges() != c.layouts.tried.Load() {
+		c.saveLayouts()
+	}
+}
+
+func (c *Collector) saveLayouts() {
+	s := &c.layouts
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	changes := c.memory.LayoutChanges()
+	defer s.tried.Store(changes)
+	if changes == s.saved || c.cfg.Dir == "" {
+		return
+	}
+	text, err := c.memory.Layouts()
+	if err == nil {
+		err = durable.EnsureDir(c.cfg.Dir, 0o700)
+	}
+	if err == nil {
+		err = durable.WriteFile(filepath.Join(c.cfg.Dir, layoutsFile), text, 0o600)
+	}
+	if err != nil {
+		c.cfg.Logger.Error("the columns of W3C logs cannot be saved", "error", err)
+		return
+	}
+	s.saved = changes
+}
