@@ -825,3 +825,4 @@ fengsui.alert.outcome: {type: text, means: "of an attack: attempt, failed, likel
 # New names go at the end: their numbers are part of the Go API.
 fengsui.flow.sampling_rate: {type: uint, means: "the exporter saw one packet in so many; bytes and packets are multiplied by it"}
 network.forwarded_ip: {type: ip, list: true, means: "addresses from X-Forwarded-For, the client first; a client can forge them"}
+event.created: {type: time, means: "when a shipper read the line, where the line has a time of its own"}

@@ -745,6 +745,7 @@ const (
 	AlertOutcome
 	FlowSamplingRate
 	NetworkForwardedIP
+	EventCreated
 )
 
 // names are the texts by number. Never written.
@@ -1489,6 +1490,7 @@ var names = [...]string{
 	AlertOutcome:                          "fengsui.alert.outcome",
 	FlowSamplingRate:                      "fengsui.flow.sampling_rate",
 	NetworkForwardedIP:                    "network.forwarded_ip",
+	EventCreated:                          "event.created",
 }
 
 // kinds are the types of values by number, where they are not one text. Never written.
@@ -1804,6 +1806,7 @@ var kinds = [len(names)]kind{
 	AlertVictim:                           {TypeIP, false},
 	FlowSamplingRate:                      {TypeUint, false},
 	NetworkForwardedIP:                    {TypeIP, true},
+	EventCreated:                          {TypeTime, false},
 }
 
 // secrets are what fields tell of people, by number. Never written.

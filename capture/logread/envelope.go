@@ -70,16 +70,13 @@ func (r *Reader) addEnvelope(e *event.Event) {
 	switch {
 	case o.Time == 0 || o.Time == e.Time:
 	case e.Time != 0 && (r.assumed == nil || r.from.Zone != nil || ofReading):
-		if e.TextOf(created) == "" {
-			e.At(e.Name(created), time.Unix(0, o.Time))
+		if e.Find(event.EventCreated) == nil {
+			e.At(event.EventCreated, time.Unix(0, o.Time))
 		}
 	default:
 		e.Time, r.assumed = o.Time, r.outerZone
 	}
 }
-
-// created is the time of a shipper, where the line's own was preferred.
-const created = "event.created"
 
 func raw(e *event.Event, name event.Name) []byte {
 	if f := e.Find(name); f != nil {

@@ -48,6 +48,8 @@ type Memory struct {
 	layouts map[stream]*declared
 	changes atomic.Uint64 // of layouts
 
+	previous previousLines
+
 	joining sync.Mutex
 	pending map[stream]*list.Element // of *pending
 	order   list.List                // the oldest first

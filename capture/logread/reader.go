@@ -42,6 +42,7 @@ type Reader struct {
 	trace   Trace
 
 	whole, single []byte   // the line with its envelope's header; without "message repeated"
+	previous      []byte   // the line that "last message repeated" stands for
 	values        [][]byte // of a W3C line
 }
 
@@ -138,7 +139,10 @@ func (r *Reader) zone() *time.Location { return cmp.Or(r.from.Zone, logs.China()
 func (r *Reader) text(line []byte, e *event.Event) Result {
 	r.empty(e, line)
 	h := &r.header
-	if h.Read(line, r.now, r.zone()); r.wrapped {
+	h.Read(line, r.now, r.zone())
+	at, zoned := h.Time, h.Zoned
+	line, again := r.lastRepeated(line)
+	if r.wrapped {
 		line = r.headed(line)
 	}
 	line, count := r.repeated(line)
@@ -148,11 +152,19 @@ func (r *Reader) text(line []byte, e *event.Event) Result {
 	} else if r.Explain {
 		r.trace = Trace{Line: line}
 	}
+	if again > 0 { // the repetitions happened by the time of the notice
+		count, e.Time, r.assumed = again, 0, nil
+		if !at.IsZero() {
+			if e.Time = at.UnixNano(); !zoned {
+				r.assumed = r.zone()
+			}
+		}
+	}
 	if count > 0 {
 		e.Remove(event.EventCount)
 		e.Uint(event.EventCount, count)
 	}
-	if r.addEnvelope(e); e.Kind == kindAudit {
+	if r.addEnvelope(e); e.Kind == kindAudit && again == 0 {
 		r.audit(line, e)
 	}
 	return result

@@ -37,6 +37,7 @@ func TestOrdinaryLinesAndNamedEncodings(t *testing.T) {
 func FuzzLines(f *testing.F) {
 	f.Add([]byte("#Fields: date time c-ip\n2020-11-12 02:00:06 ::1\n2020-11-12T02:00:01Z stdout P a\n{\"log\":\"message repeated 2 times: [ x]\",\"ident\":\"a\"}"))
 	f.Add([]byte("type=EXECVE msg=audit(1600000000.0:7): a0[0]=61 a0[1]=62\n\xd0\xbb\xce\xb0"))
+	f.Add([]byte("<38>Nov 12 10:00:01 gw sshd[8]: message repeated 2 times: [ x]\n<38>Nov 12 10:00:02 gw last message repeated 3 times"))
 	packs := builtin(f)
 	f.Fuzz(func(t *testing.T, text []byte) {
 		m, from, now := &Memory{}, &logs.Sender{}, time.Now()

@@ -42,6 +42,9 @@ func (h *Header) TakeHost() {
 
 // hostOrText takes the host from the text behind a date, unless the line is an application's: there a level, a thread or a sentence follows.
 func (h *Header) hostOrText(date, b []byte) []byte {
+	if bytes.HasPrefix(bytes.TrimPrefix(b, []byte("--- ")), []byte("last message repeated ")) { // older syslogds forward without a host
+		return b
+	}
 	rest := h.host(b)
 	word := h.Host
 	if word == nil || len(rest) > 0 && rest[0] == '%' {
@@ -94,7 +97,7 @@ func untagged(b []byte) bool {
 // systemProgram tells the programs that usually log without a process id, and the MODULE/LEVEL/NAME of network devices.
 func systemProgram(name []byte) bool {
 	switch string(name) {
-	case "kernel", "sudo", "su", "systemd", "sshd", "login", "passwd", "crond", "audispd", "auditd", "rsyslogd", "dhcpd", "dovecot", "nginx", "httpd", "root":
+	case "kernel", "sudo", "su", "systemd", "sshd", "login", "passwd", "crond", "audispd", "auditd", "rsyslogd", "syslogd", "dhcpd", "dovecot", "nginx", "httpd", "root":
 		return true
 	}
 	return bytes.IndexByte(name, '/') > 0

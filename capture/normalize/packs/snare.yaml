@@ -8,7 +8,7 @@ read:
 - "MSWinEventLog#011{_}#011{winlog.channel}#011{_}#011{time}#011{winlog.event_id:int}#011{winlog.provider_name}#011{_}#011{_}#011{result}#011{winlog.computer_name}#011{_}#011{_}#011{text}"
 windows_text: {from: text}
 by:
-  winlog.event_id: {4625|4768|4769|4771|4776: {event.outcome: result}}
+  winlog.event_id: {4768|4769|4776: {event.outcome: result}}
 tables:
   channel: {安全|安全性: Security, 系统: System, 应用程序: Application}
 fields: {winlog.channel: [winlog.channel channel, winlog.channel], winlog.event_id: winlog.event_id, winlog.provider_name: winlog.provider_name, winlog.computer_name: winlog.computer_name, message: text, "@timestamp": time}

@@ -7,7 +7,8 @@ windows: {}
 by:
   winlog.event_id:
     4624|4648: {event.category: =authentication, event.outcome: =success}
-    4625|4768|4769|4771|4776: {event.category: =authentication, event.outcome: winlog.event_data.Status status}
+    4625|4771: {event.category: =authentication, event.outcome: =failure} # Windows writes them for failures only
+    4768|4769|4776: {event.category: =authentication, event.outcome: winlog.event_data.Status status}
     4634|4647: {event.category: =authentication}
     4720|4722|4723|4724|4725|4726|4738|4741|4742|4743|4767|4781: {event.category: =iam, user.name: winlog.event_data.SubjectUserName, user.domain: winlog.event_data.SubjectDomainName,
       user.target.name: winlog.event_data.TargetUserName|winlog.event_data.OldTargetUserName, user.target.domain: winlog.event_data.TargetDomainName}

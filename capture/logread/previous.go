@@ -1,0 +1,106 @@
+package logread
+
+import (
+	"bytes"
+	"hash/maphash"
+	"strconv"
+	"sync"
+
+	"fengsui/capture/event"
+)
+
+// Bounds of the lines that are kept for "last message repeated". BSD's syslogd cuts its lines at 1 or 2 KiB.
+const (
+	previousShards   = 16
+	previousPerShard = 512
+	previousBytes    = 2048
+)
+
+var previousSeed = maphash.MakeSeed()
+
+// previousLines holds the last syslog line of each host of a stream. Every such line is written here, hence the shards.
+type previousLines [previousShards]struct {
+	mu    sync.Mutex
+	lines map[uint64][]byte
+}
+
+func (p *previousLines) set(key uint64, line []byte) {
+	s := &p[key%previousShards]
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(line) > previousBytes {
+		delete(s.lines, key) // or an earlier line would pass for the repeated one
+		return
+	}
+	if s.lines == nil {
+		s.lines = map[uint64][]byte{}
+	}
+	room, known := s.lines[key]
+	if !known && len(s.lines) >= previousPerShard {
+		for other := range s.lines {
+			room = s.lines[other]
+			delete(s.lines, other)
+			break
+		}
+	}
+	s.lines[key] = append(room[:0], line...)
+}
+
+func (p *previousLines) appendTo(dst []byte, key uint64) []byte {
+	s := &p[key%previousShards]
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return append(dst, s.lines[key]...)
+}
+
+// hostKey names the host of the present line within its stream: a relay mixes the lines of many.
+func (r *Reader) hostKey() uint64 {
+	key := maphash.Comparable(previousSeed, [2]string{r.from.Input, r.from.Name})
+	parts := [4][]byte{r.header.Host}
+	if r.wrapped {
+		parts[1], parts[2], parts[3] = raw(&r.outer, event.HostName), raw(&r.outer, event.Sender), raw(&r.outer, event.LogFilePath)
+	}
+	for _, part := range parts {
+		if key *= 31; len(part) > 0 {
+			key += maphash.Bytes(previousSeed, part)
+		}
+	}
+	return key
+}
+
+// lastRepeated undoes BSD's "last message repeated 5 times". It returns the host's previous line, with its header read, and the count. Any other line
+// is returned as it is, with 0; so is a notice whose line is not known.
+func (r *Reader) lastRepeated(line []byte) ([]byte, uint64) {
+	h := &r.header
+	if h.Priority < 0 && h.Host == nil { // no syslog
+		return line, 0
+	}
+	count := r.repeatNotice()
+	if count == 0 {
+		r.memory.previous.set(r.hostKey(), line)
+		return line, 0
+	}
+	if r.previous = r.memory.previous.appendTo(r.previous[:0], r.hostKey()); len(r.previous) == 0 {
+		return line, 0
+	}
+	h.Read(r.previous, r.now, r.zone())
+	return r.previous, count
+}
+
+// repeatNotice returns the count of a notice, 0 for another line. Under any tag but syslogd's the words are a program's own.
+func (r *Reader) repeatNotice() uint64 {
+	h := &r.header
+	if h.Program != nil && string(h.Program) != "syslogd" {
+		return 0
+	}
+	rest, ok := bytes.CutPrefix(bytes.Trim(h.Message, "- \r\n"), []byte("last message repeated "))
+	if !ok {
+		return 0
+	}
+	number, unit, _ := bytes.Cut(rest, []byte(" "))
+	count, err := strconv.ParseUint(string(number), 10, 32)
+	if err != nil || string(unit) != "times" && string(unit) != "time" {
+		return 0
+	}
+	return count
+}
