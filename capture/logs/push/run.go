@@ -22,7 +22,6 @@ const (
 	readTimeout   = 5 * time.Minute
 	answerTimeout = 30 * time.Second
 	idleTimeout   = 2 * time.Minute
-	stopTimeout   = 2 * time.Second
 	retryAfter    = "5" // seconds
 )
 
@@ -30,12 +29,13 @@ const (
 var errMalformed = errors.New("the request cannot be read")
 
 type server struct {
-	in      logs.Intake
-	tokens  tokens
-	http    *http.Server
-	room    room
-	unheard unheard
-	readers sync.Pool // *event.Reader
+	in       logs.Intake
+	tokens   tokens
+	http     *http.Server
+	room     room
+	unheard  unheard
+	requests logs.Requests
+	readers  sync.Pool // *event.Reader
 }
 
 func newServer(in logs.Intake, t tokens) *server {
@@ -61,11 +61,7 @@ func (s *server) run(ctx context.Context, l net.Listener) error {
 		return fmt.Errorf("serve logs over HTTP: %w", err)
 	case <-ctx.Done():
 	}
-	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopTimeout)
-	defer cancel()
-	if s.http.Shutdown(last) != nil { // those who still send will send again
-		_ = s.http.Close()
-	}
+	s.requests.Stop(ctx, s.http)
 	if err := <-ended; !errors.Is(err, http.ErrServerClosed) {
 		return fmt.Errorf("end logs over HTTP: %w", err)
 	}
@@ -154,7 +150,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		err = fmt.Errorf("the request did not arrive whole: %w", sent.cut)
 	}
 	if err == nil {
-		err = q.store()
+		err = s.requests.Store(q.store)
 	}
 	_ = conn.SetWriteDeadline(time.Now().Add(answerTimeout)) // or who never reads would keep the seat
 	if err != nil {

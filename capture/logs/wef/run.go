@@ -1,6 +1,7 @@
 package wef
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"fmt"
@@ -36,17 +37,14 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 		return fmt.Errorf("listen for Windows hosts: %w", err)
 	}
 	in.Listening(l.Addr())
+	handler := &collector{in: in, channels: c.Channels, readers: make(chan struct{}, readersMax)}
 	server := &http.Server{
-		Handler: &collector{in: in, channels: c.Channels, readers: make(chan struct{}, readersMax)}, BaseContext: func(net.Listener) context.Context { return ctx },
+		Handler: handler, BaseContext: func(net.Listener) context.Context { return ctx },
 		ReadTimeout: patience, WriteTimeout: 2 * patience, MaxHeaderBytes: 16 << 10, ErrorLog: slog.NewLogLogger(in.Log().Handler(), slog.LevelDebug),
 	}
 	defer context.AfterFunc(ctx, func() { _ = l.Close() })()
 	err = server.Serve(tls.NewListener(logs.Guard(in, l), secure))
-	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*time.Second)
-	defer cancel()
-	if server.Shutdown(last) != nil { // who has no answer sends again
-		_ = server.Close()
-	}
+	handler.requests.Stop(ctx, server)
 	if ctx.Err() != nil {
 		return nil
 	}
@@ -57,6 +55,7 @@ type collector struct {
 	in       logs.Intake
 	channels []string
 	readers  chan struct{}
+	requests logs.Requests
 	reading  sync.Map // hosts that hold a place among those, or wait for one
 }
 
@@ -113,7 +112,7 @@ func (c *collector) answer(r *http.Request, host string, from *logs.Sender, e en
 		bookmark, err := c.in.Position(host)
 		return reply(e, enumerate+"Response", subscriptions(r.Host, chain[min(1, len(chain)-1)], c.channels, string(bookmark))), err
 	case events:
-		return reply(e, ack, ""), c.store(r.Context(), host, from, e)
+		return reply(e, ack, ""), c.requests.Store(func() error { return c.store(r.Context(), host, from, e) })
 	case heartbeat:
 		from.Heard(time.Now())
 	case dropped:
@@ -124,8 +123,14 @@ func (c *collector) answer(r *http.Request, host string, from *logs.Sender, e en
 	return reply(e, ack, ""), nil
 }
 
+// store refuses only before the first event: the host would send all of them again.
 func (c *collector) store(ctx context.Context, host string, from *logs.Sender, e envelope) error {
-	out := c.in.Open(logs.Refuse)
+	if err := cmp.Or(ctx.Err(), c.in.Open(logs.Refuse).Commit(ctx)); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*patience)
+	defer cancel()
+	out := c.in.Open(logs.Wait)
 	for _, text := range e.Events {
 		if !isOf(text, host) {
 			from.Malformed("computer", []byte(text), time.Now())

@@ -131,8 +131,9 @@ func (c *Collector) Run(ctx context.Context) error {
 	return errors.Join(append(faults, c.cfg.Journal.Commit(last))...)
 }
 
-// stopPatience is how long lines in hand may wait for the journal when the node stops.
-const stopPatience = 2 * time.Second
+// stopPatience is how long lines in hand may wait for the journal when the node stops. The store still runs and makes room, and a request that is given up
+// halfway is sent again whole.
+const stopPatience = 10 * time.Second
 
 // tidy gives batches to the journal that nobody fills, and looks for senders that have gone silent.
 func (c *Collector) tidy(ctx context.Context) {

@@ -62,7 +62,9 @@ func (m *Module) open(h *module.Host) (err error) {
 	if err := m.openLogs(); err != nil {
 		return err
 	}
-	m.Lifecycle.Add(lifecycle.Service{Name: "logs", Order: 370, Budget: 4 * time.Second, Run: m.svc.Run, Restart: true, Why: "no more logs are taken; those in hand go into the journal"})
+	m.Lifecycle.Add(lifecycle.Service{
+		Name: "logs", Order: 370, Budget: 18 * time.Second, Run: m.svc.Run, Restart: true, Why: "no more logs are taken; those in hand go into the journal, and their senders get an answer",
+	})
 	m.countInputs()
 	m.Health.Add("inputs", m.checkInputs)
 	return nil

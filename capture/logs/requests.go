@@ -1,0 +1,52 @@
+package logs
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"sync"
+	"time"
+)
+
+// lastAnswers is how long a server that stops waits for answers to be written, and for bodies that it will refuse.
+const lastAnswers = 2 * time.Second
+
+// ErrStopping refuses a request of which nothing was stored.
+var ErrStopping = errors.New("the input is stopping: send the request again")
+
+// Requests lets an HTTP input stop without doubling logs: a request that is cut off while it is stored would be sent again. The zero value is ready.
+type Requests struct {
+	mu       sync.Mutex
+	stopping bool
+	storing  sync.WaitGroup
+}
+
+// Store calls store, or returns ErrStopping.
+func (r *Requests) Store(store func() error) error {
+	r.mu.Lock()
+	if r.stopping {
+		r.mu.Unlock()
+		return ErrStopping
+	}
+	r.storing.Add(1)
+	r.mu.Unlock()
+	defer r.storing.Done()
+	return store()
+}
+
+// Stop closes the server's port at once, and its connections when the requests that are being stored have their answers.
+func (r *Requests) Stop(ctx context.Context, server *http.Server) {
+	r.mu.Lock()
+	r.stopping = true
+	r.mu.Unlock()
+	shutdown := func(wait time.Duration) error {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), wait)
+		defer cancel()
+		return server.Shutdown(ctx)
+	}
+	_ = shutdown(0) // what is left is waited for below
+	r.storing.Wait()
+	if shutdown(lastAnswers) != nil { // nothing of theirs is stored
+		_ = server.Close()
+	}
+}
