@@ -46,6 +46,15 @@ type InputStatus struct {
 	Silent []SenderStatus `json:"silent,omitempty"` // those who have paused far longer than is their habit
 
 	ClockOffsets []SenderClockOffset `json:"clock_offsets,omitempty"` // senders whose times are off by whole hours, at most 100
+
+	UnreadableCount int              `json:"unreadable_files_count,omitempty"`
+	UnreadableFiles []UnreadableFile `json:"unreadable_files,omitempty"` // at present, at most 100
+}
+
+// UnreadableFile is a log file that an input cannot read.
+type UnreadableFile struct {
+	Path   string `json:"path"`
+	Reason string `json:"reason"`
 }
 
 // SenderClockOffset tells that the times in a sender's logs are off by whole hours.

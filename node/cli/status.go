@@ -111,6 +111,7 @@ func runNodeStatus(ctx context.Context, e command.Env, args []string) error {
 	}
 	err = t.Print(e.Stdout)
 	printRefused(e.Stdout, s.Inputs)
+	printUnreadable(e.Stdout, s.Inputs)
 	command.PrintBlindSpots(e.Stdout, s.BlindSpots, "en")
 	return err
 }

@@ -9,7 +9,7 @@ import (
 	"fengsui/node/api"
 )
 
-// refusedShown is how many lines of refused requests an input gets in the status.
+// refusedShown is how many lines of refused requests or unreadable files an input gets in the status.
 const refusedShown = 10
 
 // printRefused lists the requests that HTTP inputs did not take: a line for each sender and kind, with one example.
@@ -29,6 +29,19 @@ func printRefused(w io.Writer, inputs []api.InputStatus) {
 		}
 		if lines > refusedShown {
 			fmt.Fprintf(w, "input %s: --json shows %d more kinds of refused requests\n", in.Name, lines-refusedShown)
+		}
+	}
+}
+
+// printUnreadable lists the files that inputs cannot read.
+func printUnreadable(w io.Writer, inputs []api.InputStatus) {
+	for _, in := range inputs {
+		shown := in.UnreadableFiles[:min(len(in.UnreadableFiles), refusedShown)]
+		for _, f := range shown {
+			fmt.Fprintf(w, "input %s cannot read %q: %q\n", in.Name, f.Path, f.Reason)
+		}
+		if more := in.UnreadableCount - len(shown); more > 0 {
+			fmt.Fprintf(w, "input %s cannot read %d more files: --json names the first 100\n", in.Name, more)
 		}
 	}
 }

@@ -2,10 +2,12 @@ package tail
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"syscall"
 	"time"
 
@@ -115,6 +117,10 @@ func (l local) List() (out []Entry, err error) {
 		}
 		if _, err := os.Lstat(pattern); len(names) == 0 && err == nil { // its directory may not be listed
 			names = []string{filepath.Clean(pattern)}
+		} else if len(names) == 0 {
+			if err := unlisted(pattern); err != nil {
+				out = append(out, Entry{Path: pattern, Err: err})
+			}
 		}
 		for _, name := range names {
 			matches, rotated := Match(pattern, name)
@@ -122,6 +128,9 @@ func (l local) List() (out []Entry, err error) {
 				continue
 			}
 			info, err := os.Stat(name)
+			if denied(err) {
+				out = append(out, Entry{Path: name, Rotated: rotated, Err: err})
+			}
 			if err != nil || !info.Mode().IsRegular() {
 				continue // gone meanwhile, or a directory
 			}
@@ -129,6 +138,25 @@ func (l local) List() (out []Entry, err error) {
 		}
 	}
 	return out, nil
+}
+
+// denied tells an error from the absence of a file.
+func denied(err error) bool {
+	return err != nil && !errors.Is(err, os.ErrNotExist) && !errors.Is(err, syscall.ENOTDIR)
+}
+
+// unlisted says why a pattern can find nothing: Glob takes a directory that may not be read for an empty one.
+func unlisted(pattern string) error {
+	var err error
+	if wild := strings.IndexAny(pattern, "*?["); wild < 0 {
+		_, err = os.Lstat(pattern)
+	} else {
+		_, err = os.ReadDir(filepath.Dir(pattern[:wild+1]))
+	}
+	if denied(err) {
+		return err
+	}
+	return nil
 }
 
 func identity(path string, info os.FileInfo) string {

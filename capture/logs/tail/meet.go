@@ -45,7 +45,7 @@ func (f *follower) meet(e Entry) (err error) {
 				f.waiting[e.ID] = waiting{Entry: e}
 				return errReplaced // it may still be written
 			}
-			f.report(e.Path, err)
+			f.reportContent(e.Path, e.Path, err)
 		}
 	}
 	gone := slices.Clone(f.gone)
@@ -88,7 +88,7 @@ func (f *follower) locateParts(s *source) error {
 		k.Path, k.ID, k.Modified = s.Path, s.ID, s.Modified.UnixNano()
 		head, err := k.begin(s.content(k))
 		if errors.Is(err, logfile.ErrUnreadable) && s.packed {
-			f.report(k.name(), err)
+			f.reportContent(s.Path, k.name(), err)
 			k.unpacked = nil
 			continue
 		}

@@ -7,7 +7,6 @@ import (
 	"io"
 	"io/fs"
 	"maps"
-	"net/netip"
 	"path"
 	"regexp"
 	"slices"
@@ -28,7 +27,8 @@ type Entry struct {
 	Path, ID string
 	Size     int64
 	Modified time.Time
-	Rotated  bool // only its former name matches a pattern: it is read if it was written since that name is followed
+	Rotated  bool  // only its former name matches a pattern: it is read if it was written since that name is followed
+	Err      error // why the path, which may be a pattern, cannot be looked at; it is not read then
 }
 
 func (e Entry) same(o Entry) bool { return e.Size == o.Size && e.Modified.Equal(o.Modified) }
@@ -101,6 +101,7 @@ type follower struct {
 	in       logs.Intake
 	out      logs.Out
 	receipts logs.Receipts
+	tell     func([]logs.UnreadableFile)
 	place    Place
 	rules    Rules
 	first    *regexp.Regexp
@@ -108,7 +109,7 @@ type follower struct {
 
 	known    map[string]*source // by ID
 	waiting  map[string]waiting // by ID
-	reported map[string]string  // the last error of a path
+	problems map[string]problem // by name
 	gone     []Mark
 	since    map[string]int64 // by family: the time that its file had when it was first seen
 	given    map[uint64]int   // tags of lines that were stored before a crash
@@ -123,8 +124,8 @@ type follower struct {
 
 func newFollower(ctx context.Context, in logs.Intake, place Place, rules Rules) *follower {
 	f := &follower{
-		in: in, out: in.Open(logs.Wait), receipts: logs.ReceiptsOf(ctx), place: place, rules: rules, buf: make([]byte, readBytes),
-		known: map[string]*source{}, waiting: map[string]waiting{}, reported: map[string]string{}, since: map[string]int64{}, given: map[uint64]int{},
+		in: in, out: in.Open(logs.Wait), receipts: logs.ReceiptsOf(ctx), tell: logs.UnreadableOf(ctx), place: place, rules: rules, buf: make([]byte, readBytes),
+		known: map[string]*source{}, waiting: map[string]waiting{}, problems: map[string]problem{}, since: map[string]int64{}, given: map[uint64]int{},
 	}
 	if rules.First != "" {
 		f.first = regexp.MustCompile(rules.First)
@@ -179,13 +180,19 @@ func (f *follower) look() (more bool, err error) {
 		return false, err
 	}
 	here, paths := map[string]Entry{}, map[string]bool{}
+	defer f.tellProblems(paths)
 	for _, e := range list {
+		if e.Err != nil {
+			if !e.Rotated && !f.excluded(e.Path) {
+				f.report(e.Path, e.Err)
+			}
+			continue
+		}
 		if had, ok := here[e.ID]; (!ok || had.Rotated && !e.Rotated) && (f.known[e.ID] != nil || !f.excluded(e.Path)) {
 			here[e.ID], paths[e.Path] = e, true
 		}
 	}
 	maps.DeleteFunc(f.waiting, func(id string, _ waiting) bool { return here[id].ID == "" })
-	maps.DeleteFunc(f.reported, func(name, _ string) bool { return name != "" && !paths[name] })
 	f.gave = false
 	for _, s := range f.sources() { // before new ones are met: they may be these
 		if err := f.settle(s, f.update(s, here)); err != nil {
@@ -326,18 +333,22 @@ func (f *follower) meetAll(here map[string]Entry) {
 				continue
 			}
 			if open >= filesMax || len(f.known) >= filesMax+goneMax {
-				f.report("", errTooMany)
+				f.report(others, errTooMany)
 				return
 			}
+			f.retry(e.Path)
 			switch err := f.meet(e); {
 			case err == nil && !f.known[e.ID].packed:
 				open++
 			case err == nil, errors.Is(err, errReplaced), errors.Is(err, fs.ErrNotExist):
 			case errors.Is(err, errLater):
 				f.waiting[e.ID] = waiting{e, true}
+			case errors.Is(err, logfile.ErrUnreadable):
+				f.reportContent(e.Path, e.Path, err)
+				f.waiting[e.ID] = waiting{e, true}
 			default:
 				f.report(e.Path, err)
-				f.waiting[e.ID] = waiting{e, errors.Is(err, logfile.ErrUnreadable)}
+				f.waiting[e.ID] = waiting{Entry: e}
 			}
 		}
 	}
@@ -388,18 +399,6 @@ func (f *follower) excluded(name string) bool {
 		ok, _ := path.Match(p, path.Base(name)) // checked when it was configured
 		return ok
 	})
-}
-
-// report names a file that cannot be read in the input's status, once.
-func (f *follower) report(name string, err error) {
-	if f.reported[name] == err.Error() {
-		return
-	}
-	f.reported[name] = err.Error()
-	f.in.Log().Warn("a file cannot be read", "path", name, "error", err)
-	from := f.in.Sender(cmp.Or(name, "(others)"), netip.Addr{})
-	from.Ends()
-	from.Malformed("unreadable file", []byte(err.Error()), time.Now())
 }
 
 // forget stops following a file and remembers its marks.

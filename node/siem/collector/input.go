@@ -43,6 +43,8 @@ type input struct {
 	at      []string            // where it listens
 	state   string
 	fault   error
+
+	unreadable []logs.UnreadableFile // replaced, never changed
 }
 
 // States of an input.
@@ -68,6 +70,7 @@ const Gone = "(gone)"
 // run keeps the input running until ctx ends.
 func (in *input) run(ctx context.Context) {
 	retry := task.Backoff{First: retryFirst, Max: retryMost}
+	ctx = logs.WithUnreadable(ctx, in.setUnreadable)
 	in.is(StateRunning, nil)
 	for { // after a failure the state stays until the input listens or has reached its source
 		started := time.Now()
@@ -96,7 +99,13 @@ func (in *input) run(ctx context.Context) {
 func (in *input) is(state string, fault error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.state, in.fault, in.at = state, fault, nil
+	in.state, in.fault, in.at, in.unreadable = state, fault, nil, nil
+}
+
+func (in *input) setUnreadable(files []logs.UnreadableFile) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.unreadable = files
 }
 
 // Open implements logs.Intake.
@@ -235,8 +244,9 @@ type Status struct {
 	Name, Kind, State string
 	At                []string // addresses it listens at
 	Fault             error
-	Senders           []logs.SenderStatus // who sent most first
-	Silent            []logs.SenderStatus // who is missed; what they had sent is counted among Senders under Gone
+	Unreadable        []logs.UnreadableFile // at present, by path
+	Senders           []logs.SenderStatus   // who sent most first
+	Silent            []logs.SenderStatus   // who is missed; what they had sent is counted among Senders under Gone
 }
 
 // Status lists the inputs in the order of the configuration.
@@ -244,7 +254,7 @@ func (c *Collector) Status() []Status {
 	var out []Status
 	for _, in := range c.list() {
 		in.mu.Lock()
-		s := Status{Name: in.Name, Kind: in.Kind, State: cmp.Or(in.state, StateWaiting), At: slices.Clone(in.at), Fault: in.fault}
+		s := Status{Name: in.Name, Kind: in.Kind, State: cmp.Or(in.state, StateWaiting), At: slices.Clone(in.at), Fault: in.fault, Unreadable: in.unreadable}
 		if in.gone.Lines > 0 || len(in.gone.Faults) > 0 {
 			was := in.gone
 			was.Input, was.Kind, was.Name, was.Faults = in.Name, in.Kind, Gone, slices.Clone(was.Faults)

@@ -102,6 +102,10 @@ func (m *Module) InputsStatus() []api.InputStatus {
 		if in.Fault != nil {
 			s.Error = in.Fault.Error()
 		}
+		s.UnreadableCount = len(in.Unreadable)
+		for _, f := range in.Unreadable[:min(len(in.Unreadable), sendersShown)] {
+			s.UnreadableFiles = append(s.UnreadableFiles, api.UnreadableFile(f))
+		}
 		for _, from := range in.Silent {
 			s.Silent = append(s.Silent, api.SenderStatus{Name: from.Name, Lines: from.Lines, Shed: from.Shed, Unread: from.Unread, Last: from.Last})
 		}

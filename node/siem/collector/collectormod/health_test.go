@@ -1,0 +1,55 @@
+package collectormod
+
+import (
+	"context"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"fengsui/capture/logs/tail"
+	"fengsui/capture/normalize"
+	"fengsui/node/infra/telemetry"
+	"fengsui/node/siem/collector"
+)
+
+// idleJournal is that of a node which takes no line.
+type idleJournal struct{ collector.Journal }
+
+func (idleJournal) Commit(context.Context) error { return nil }
+
+func TestAnUnreadableFileDegradesHealthUntilItIsGone(t *testing.T) {
+	set, err := normalize.CompileOverBuiltin(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	synctest.Test(t, func(t *testing.T) {
+		path, files := filepath.Join(t.TempDir(), "a.log"), tail.New()
+		if err := os.WriteFile(path, []byte("7z\xbc\xaf\x27\x1c\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		files.Paths = []string{path}
+		m := &Module{svc: collector.New(collector.Config{
+			Inputs: []collector.Input{{Name: "app", Run: files}}, Journal: idleJournal{}, Packs: normalize.NewPacks(set), Dir: t.TempDir(), Logger: slog.New(slog.DiscardHandler),
+		})}
+		ctx, stop := context.WithCancel(t.Context())
+		ended := make(chan error)
+		go func() { ended <- m.svc.Run(ctx) }()
+		defer func() { stop(); <-ended }()
+		<-time.After(20 * time.Minute) // simulated; its sender is forgotten by then
+		state, why := m.checkInputs(ctx)
+		if s := m.InputsStatus()[0]; state != telemetry.Degraded || !strings.Contains(why, path) || s.UnreadableCount != 1 || !strings.Contains(s.UnreadableFiles[0].Reason, "7z") {
+			t.Errorf("%v %q, %+v", state, why, s)
+		}
+		if err := os.Remove(path); err != nil {
+			t.Fatal(err)
+		}
+		<-time.After(time.Minute)
+		if state, why := m.checkInputs(ctx); state != telemetry.OK {
+			t.Error(why)
+		}
+	})
+}
