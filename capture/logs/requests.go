@@ -3,7 +3,6 @@ package logs
 import (
 	"context"
 	"errors"
-	"net/http"
 	"sync"
 	"time"
 )
@@ -34,8 +33,14 @@ func (r *Requests) Store(store func() error) error {
 	return store()
 }
 
+// HTTPServer is what Stop needs of an http.Server.
+type HTTPServer interface {
+	Shutdown(ctx context.Context) error
+	Close() error
+}
+
 // Stop closes the server's port at once, and its connections when the requests that are being stored have their answers.
-func (r *Requests) Stop(ctx context.Context, server *http.Server) {
+func (r *Requests) Stop(ctx context.Context, server HTTPServer) {
 	r.mu.Lock()
 	r.stopping = true
 	r.mu.Unlock()
