@@ -68,6 +68,7 @@ var fences = []struct {
 	{"github.com/prometheus/client_golang", []string{"node/infra/telemetry"}, "parts expose plain counters; one place publishes them"},
 	{"google.golang.org/protobuf", []string{"cascade", "node/siem/alertcodec", "capture/logs/push"}, "protobuf is the wire between sites, and of some who push logs"},
 	{"net/http", []string{modules, "node/infra/egress", "node/infra/cloudsign", "node/api", "node/console", "node/infra/telemetry", "capture/logs/push", "capture/logs/wef", "node/storage/victorialogs", "node/siem/forward", "node/feature/website", "node/feature/threatintel/client", "node/feature/threatintel/taxii", "node/soc/notify/gateway", "node/auth/user/idp", "node/feature/cloud", "node/feature/response/driver", "node/feature/decoy/emulator", "node/cli/demo"}, "one API behind two doors, one metrics page, one input for logs, the event store's socket, webhooks, watched websites, feeds of intelligence and TAXII, gateways to people, an identity provider, clouds, devices that act, a decoy, the demo's web server; nothing else listens or calls out"},
+	{"github.com/xuri/excelize", []string{"analyze/document/table"}, "one place reads the workbooks of others, within limits"},
 	{"github.com/parquet-go/parquet-go", []string{"node/infra/eventexport"}, "one place writes files for other programs"},
 	{"www.velocidex.com/golang/oleparse", []string{"analyze/specimen/dissect"}, "it can be made to loop: it runs in a confined child"},
 	{"github.com/chromedp", []string{"node/feature/website/browser"}, "one place drives a browser, and confines it"},

@@ -61,7 +61,7 @@ func TestTextInEveryDress(t *testing.T) {
 		{"<name>a&#x1b;b&#xa;c</name>", "a b\nc", 1},
 		{packed("# x;name\n1;a"), "a", 0},
 		{"A report\nx\tname\n\ta", "a", 1},
-		{"x,name\n1,\"a\n2,b", "a\n2,b", 1},
+		{"x,name\n1,\"a\n2,b", "a\nb", 1}, // a stray quote does not swallow the next row
 		{"[{\"name\":\"a\"},\n]", "a", 0},
 	} {
 		f := mustRead(t, c.text)

@@ -1,25 +1,9 @@
 package document
 
-import "strings"
+import "fengsui/analyze/document/internal/text"
 
 // EscapeFormula puts an apostrophe before a CSV cell that a spreadsheet might run as a formula.
-func EscapeFormula(cell string) string {
-	if isFormula(cell) {
-		return "'" + cell
-	}
-	return cell
-}
+func EscapeFormula(cell string) string { return text.EscapeFormula(cell) }
 
 // UnescapeFormula undoes EscapeFormula.
-func UnescapeFormula(cell string) string {
-	if isFormula(cell) {
-		return strings.TrimPrefix(cell, "'")
-	}
-	return cell
-}
-
-// isFormula looks past apostrophes, so that UnescapeFormula takes off exactly the one that EscapeFormula put on.
-func isFormula(cell string) bool {
-	cell = strings.TrimLeft(cell, "'")
-	return strings.IndexAny(cell, "\t\r") == 0 || strings.IndexAny(strings.TrimLeft(cell, "' \t\r\n"), "=+-@＝＋－＠") == 0
-}
+func UnescapeFormula(cell string) string { return text.UnescapeFormula(cell) }

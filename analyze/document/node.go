@@ -29,6 +29,7 @@ type Node struct {
 	children []*Node
 	shape    shape
 	taken    bool
+	row      int32 // of a table; then Name is its sheet
 }
 
 // All finds the nodes at a path.

@@ -2,7 +2,6 @@ package document
 
 import (
 	"bytes"
-	"encoding/csv"
 	"encoding/json"
 	"encoding/xml"
 	"errors"
@@ -11,7 +10,6 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 )
 
 const (
@@ -177,96 +175,6 @@ func (f *File) xmlContent(dec *xml.Decoder, n *Node, depth int) error {
 		case xml.EndElement:
 			flush()
 			return f.full()
-		}
-	}
-}
-
-// Header is the names of a table's columns.
-type Header []string
-
-// Has tells whether one of names, joined by "|", is a column.
-func (h Header) Has(names string) bool {
-	return slices.ContainsFunc(h, func(column string) bool { return Named(column, names) })
-}
-
-// preambleMax is how many lines may stand before a header.
-const preambleMax = 100
-
-// Table reads the text as CSV, with commas, semicolons or tabs, from the first line that isHeader accepts, and makes the list of its rows the Root.
-// It tells whether there is such a line. The header may stand in a comment.
-func (f *File) Table(isHeader func(Header) bool) (bool, error) {
-	at, number, before := 0, 0, 0
-	for line := range bytes.Lines(f.Text) {
-		if number++; number > preambleMax {
-			break
-		}
-		at += len(line)
-		for _, comma := range ",;\t" {
-			header, err := newCSV(bytes.TrimLeft(line[:min(len(line), widthMax)], "# "), comma).Read()
-			if err != nil || len(header) == 1 && (line[0] == '#' || bytes.ContainsAny(line, ",;\t")) || !isHeader(header) {
-				continue
-			}
-			if row, _ := newCSV(f.Text[at:min(len(f.Text), at+widthMax)], comma).Read(); line[0] == '#' && len(row) < 2 {
-				continue // only a comment
-			}
-			if before > 0 {
-				f.Losses.add(Loss{What: "lines before the header", Why: NotRead, Count: before})
-			}
-			return true, f.body(header, f.Text[at:], comma)
-		}
-		if len(bytes.TrimSpace(line)) > 0 && line[0] != '#' {
-			before++
-		}
-	}
-	return false, nil
-}
-
-func newCSV(text []byte, comma rune) *csv.Reader {
-	r := csv.NewReader(bytes.NewReader(text))
-	r.Comma, r.Comment, r.FieldsPerRecord, r.TrimLeadingSpace = comma, '#', -1, comma != '\t'
-	return r
-}
-
-// body reads strictly first: a quote without an end swallows the rows behind it, which must not go unsaid.
-func (f *File) body(header Header, text []byte, comma rune) error {
-	if err := f.tooWide("\n", string(comma)); err != nil {
-		return err
-	}
-	err := f.rows(header, newCSV(text, comma))
-	if bad, ok := errors.AsType[*csv.ParseError](err); ok {
-		f.Losses.Add("rows", "a quote is out of place, so cells or rows may have run together", fmt.Sprintf("line %d after the header", bad.StartLine))
-		lenient := newCSV(text, comma)
-		lenient.LazyQuotes = true
-		return f.rows(header, lenient)
-	}
-	return err
-}
-
-func (f *File) rows(header Header, r *csv.Reader) error {
-	f.Root, f.values = &Node{shape: shapeList}, 0
-	for {
-		cells, err := r.Read()
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-		if slices.Max(cells) == "" { // spreadsheets pad with empty rows
-			continue
-		}
-		row := f.attach(f.Root, "", "", shapeObject)
-		for i, cell := range cells {
-			name := "cells without a column"
-			if i < len(header) {
-				name = strings.TrimSpace(header[i])
-			}
-			if cell != "" {
-				f.attach(row, name, cell, shapeText)
-			}
-		}
-		if err := f.full(); err != nil {
-			return err
 		}
 	}
 }

@@ -2,24 +2,28 @@ package document
 
 import (
 	"bytes"
-	"unicode/utf8"
+
+	"fengsui/analyze/document/internal/text"
 )
 
-// PlainText returns a file as an editor may have saved it (with a byte order mark, as UTF-16 or GB 18030, with CRLF or CR) as UTF-8 with LF. Lines keep
-// their numbers. What is in none of these encodings keeps its bytes, so that its reader can name the place.
+// Decode returns a file as an editor may have saved it (with a byte order mark, as UTF-16 or GB 18030, with CRLF or CR) as UTF-8 with LF, and the name of
+// its encoding. Lines keep their numbers. The error names the cause: another format, or the line of a byte that cannot be read.
+func Decode(raw []byte) (decoded []byte, encoding string, err error) { return text.Decode(raw) }
+
+// PlainText is Decode for readers that name a bad byte's place themselves: what is in none of the encodings keeps its bytes.
 func PlainText(raw []byte) []byte {
-	text := bytes.TrimPrefix(raw, []byte("\ufeff"))
-	if !utf8.Valid(text) {
-		var f File
-		if err := f.decode(text); err == nil && !bytes.Contains(f.Text, []byte(replacement)) {
-			text = f.Text
-		}
+	decoded, _, bad := text.Convert(raw)
+	if bad > 0 {
+		decoded = bytes.TrimPrefix(raw, []byte("\ufeff"))
 	}
-	switch {
-	case bytes.IndexByte(text, '\r') < 0:
-		return text
-	case bytes.IndexByte(text, '\n') < 0:
-		return bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))
-	}
-	return bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
+	return text.LineEnds(decoded)
 }
+
+// Fold returns a value as it is matched: full-width forms and dashes in ASCII, without invisible marks and outer spaces. It leaves "。" and "、" alone.
+func Fold(s string) string { return text.Fold(s) }
+
+// FoldName returns a name as it is shown: on one line, with ASCII letters and digits, without invisible marks and without spaces between Chinese characters.
+func FoldName(s string) string { return text.FoldName(s) }
+
+// Heading returns the form in which the headings of columns are compared: folded, in lower case, without spaces, "_-.", "*" and "（必填）".
+func Heading(s string) string { return text.Heading(s) }

@@ -8,12 +8,9 @@ import (
 	"fmt"
 	"io"
 	"regexp"
-	"unicode/utf8"
 
-	"golang.org/x/text/encoding"
-	"golang.org/x/text/encoding/charmap"
-	"golang.org/x/text/encoding/simplifiedchinese"
-	"golang.org/x/text/encoding/unicode"
+	"fengsui/analyze/document/internal/text"
+	"fengsui/analyze/document/table"
 )
 
 // Limits bound one file.
@@ -26,18 +23,26 @@ type Limits struct {
 func Foreign() Limits { return Limits{Bytes: 256 << 20, Values: 5_000_000} }
 
 // ErrTooLarge is the error for input beyond a bound.
-var ErrTooLarge = errors.New("too large")
+var ErrTooLarge = table.ErrTooLarge
 
 // File is a text in UTF-8 and, for JSON and XML, its tree.
 type File struct {
 	Syntax   Syntax
-	Encoding string // as it came
+	Encoding string // as it came; "XLSX" for a workbook, whose Text is its cells as CSV
 	Text     []byte
 	Root     *Node // JSON: the list of the values at the top; XML: what holds the root element; else nil, see Table
 	Losses   Losses
 
-	limits Limits
-	values int
+	// For Table. Mapping renames headings, Fields only describe the columns in Summary, and RowsMax 0 is no limit.
+	Fields  []table.Field
+	Mapping table.Mapping
+	RowsMax int
+	Summary *table.Summary // set by Table; if that found no header, it has the columns of the likeliest row
+
+	limits     Limits
+	values     int
+	workbook   *table.Source
+	incomplete bool
 }
 
 // Syntax is how a file is written.
@@ -78,12 +83,13 @@ func ReadText(r io.Reader, limits Limits) (*File, error) {
 // Parse is the second half of Read.
 func (f *File) Parse() (err error) {
 	switch start := bytes.TrimSpace(f.Text); {
+	case f.workbook != nil:
 	case opensJSON.Match(start):
 		f.Syntax, err = JSON, f.parseJSON()
 	case bytes.HasPrefix(start, []byte("<")):
 		f.Syntax, err = XML, f.parseXML()
 	case bytes.IndexByte(start[:min(len(start), 512)], 0) >= 0:
-		err = errors.New("this is not text: unpack an archive, or save a workbook as CSV")
+		err = errors.New("this is not text: save it as text, CSV or XLSX")
 	}
 	return err
 }
@@ -107,51 +113,25 @@ func unpack(r io.Reader, bytesMax int64) ([]byte, error) {
 	return raw, err
 }
 
-var declaresLatin = regexp.MustCompile(`(?i)^\s*<\?xml[^>]{0,60}(iso-8859-1|windows-1252)`)
-
-const replacement = "\ufffd"
-
-// decode believes the bytes before a declaration: files are often saved anew with the old one in them.
+// decode unpacks a workbook, or converts a text.
 func (f *File) decode(raw []byte) (err error) {
-	var from encoding.Encoding
-	switch {
-	case utf8.Valid(raw):
-		f.Encoding, f.Text = "UTF-8", bytes.TrimPrefix(raw, []byte("\ufeff"))
+	if table.IsWorkbook(raw) {
+		if f.workbook, err = table.Open(raw, f.limits.Values); err != nil {
+			return err
+		}
+		f.Encoding, f.Text = "XLSX", f.workbook.Text()
 		return nil
-	case bytes.HasPrefix(raw, []byte("\xff\xfe")), bytes.HasPrefix(raw, []byte("\xfe\xff")):
-		f.Encoding, from = "UTF-16", unicode.UTF16(unicode.LittleEndian, unicode.UseBOM)
-	case declaresLatin.Match(raw):
-		f.Encoding, from = "Windows-1252", charmap.Windows1252
-	case damagedUTF8(raw):
-		f.Encoding, from = "UTF-8", unicode.UTF8
-	default:
-		f.Encoding, from = "GB 18030", simplifiedchinese.GB18030
 	}
-	if f.Text, err = from.NewDecoder().Bytes(raw); err != nil {
-		return fmt.Errorf("reading %s: %w", f.Encoding, err)
+	if err := text.OtherFormat(raw); err != nil {
+		return err
 	}
-	f.Text = bytes.TrimPrefix(f.Text, []byte("\ufeff"))
-	if n := bytes.Count(f.Text, []byte(replacement)); n > 0 {
-		f.Losses.add(Loss{What: "characters", Why: "not valid " + f.Encoding, Count: n})
+	var bad int
+	if f.Text, f.Encoding, bad = text.Convert(raw); bad > 0 {
+		f.incomplete = true
+		f.Losses.add(Loss{What: "characters", Why: "not valid " + f.Encoding, Count: bad})
+	}
+	if start := bytes.TrimSpace(f.Text); !opensJSON.Match(start) && !bytes.HasPrefix(start, []byte("<")) {
+		f.Text = text.LineEnds(f.Text)
 	}
 	return nil
-}
-
-// damagedUTF8 tells UTF-8 with a few stray bytes from Chinese in GB 18030, where the bytes that are not UTF-8 are many and stand side by side.
-func damagedUTF8(raw []byte) bool {
-	score := 0
-	for i := 0; i < len(raw); {
-		r, size := utf8.DecodeRune(raw[i:])
-		switch {
-		case size >= 3:
-			score++
-		case r != utf8.RuneError:
-		case i > 0 && raw[i-1] >= 0x80, i+1 < len(raw) && raw[i+1] >= 0x80:
-			score -= 2
-		default:
-			score++
-		}
-		i += size
-	}
-	return score > 0
 }

@@ -1,0 +1,142 @@
+package document
+
+import (
+	"fmt"
+	"math"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Date is a day, or a time of a day.
+type Date struct {
+	time.Time
+	HasClock bool // otherwise Time is the midnight that begins the day
+}
+
+const (
+	dateBytesMax = 100
+	// Spreadsheets count days from 1900. Only those of 1954 to 2118 are taken, so that a year or a count is no date.
+	serialMin, serialMax = 20_000, 80_000
+)
+
+var (
+	weekday    = regexp.MustCompile(`(?i)\(?(?:(?:星期|礼拜|周)[一二三四五六日天]|\b(?:mon|tues?|wed(?:nes)?|thu(?:rs)?|fri|sat(?:ur)?|sun)(?:day)?\b),?\)?`)
+	numerals   = regexp.MustCompile(`[〇○零一二三四五六七八九十]+`)
+	yearFirst  = regexp.MustCompile(`^(\d{4}) ?[-/.年] ?(\d{1,2}) ?[-/.月] ?(\d{1,2}) ?[日号.]?(\D.*|\d{1,2}[:时点].*)?$`)
+	compact    = regexp.MustCompile(`^(\d{4})(\d\d)(\d\d)([ T].*|\d{6})?$`)
+	yearLast   = regexp.MustCompile(`^(\d{1,2})[-/.](\d{1,2})[-/.](\d{4})(\D.*)?$`)
+	dayMonth   = regexp.MustCompile(`^(\d{1,2})[- ]([A-Za-z]{3,9})\.?[- ,]+(\d{4}|\d\d)( .*)?$`)
+	monthDay   = regexp.MustCompile(`^([A-Za-z]{3,9})\.? (\d{1,2})(?:st|nd|rd|th)?,? (\d{4})([ ,].*)?$`)
+	serial     = regexp.MustCompile(`^\d{5}(\.\d+)?$`)
+	sixDigits  = regexp.MustCompile(`^(\d\d)(\d\d)(\d\d)\b`)
+	clockShape = regexp.MustCompile(`(?i)^(上午|凌晨|中午|下午|晚上)? ?(\d{1,2})(?::(\d\d)(?::(\d\d)(\.\d+)?)?|[时点](?:(\d{1,2})分?(?:(\d{1,2})秒)?)?) ?([ap]m)? ?` +
+		`(z|utc|gmt)?(?:([+-])(\d{1,2}):?(\d\d)?)?$`)
+)
+
+// ParseDate reads a date as people and spreadsheets write it, such as 2026/1/5, 2026.1.5, 2026年1月5日, 20260105, 5-Jan-26 or the serial number 46027, with
+// or without a time. zone applies unless the text has an offset. 01/02/2026 is refused, because its month could be either number.
+func ParseDate(s string, zone *time.Location) (Date, error) {
+	bad := fmt.Errorf("%.40q is not a date like 2026-01-05", s)
+	if len(s) > dateBytesMax {
+		return Date{}, bad
+	}
+	folded := numerals.ReplaceAllStringFunc(FoldName(weekday.ReplaceAllString(Fold(s), " ")), arabic)
+	if serial.MatchString(folded) {
+		n, _ := strconv.ParseFloat(folded, 64) // the pattern has checked it
+		if n < serialMin || n >= serialMax {
+			return Date{}, bad
+		}
+		days, part := math.Modf(n)
+		return Date{time.Date(1899, 12, 30+int(days), 0, 0, int(math.Round(part*86400)), 0, zone), part != 0}, nil
+	}
+	year, month, day, rest, ambiguous := splitDate(folded)
+	if ambiguous {
+		return Date{}, fmt.Errorf("in %.40q the day and the month cannot be told apart: write the year first, like 2026-01-05", s)
+	}
+	midnight := time.Date(year, time.Month(month), day, 0, 0, 0, 0, time.UTC)
+	if year < 1900 || int(midnight.Month()) != month || midnight.Day() != day {
+		return Date{}, bad
+	}
+	if rest = strings.TrimLeft(rest, " ,T"); rest == "" {
+		return Date{Time: time.Date(year, midnight.Month(), day, 0, 0, 0, 0, zone)}, nil
+	}
+	since, zone, ok := parseClock(sixDigits.ReplaceAllString(rest, "$1:$2:$3"), zone)
+	if !ok {
+		return Date{}, bad
+	}
+	return Date{time.Date(year, midnight.Month(), day, 0, 0, int(since/time.Second), int(since%time.Second), zone), true}, nil
+}
+
+// splitDate returns zeros for what is no date.
+func splitDate(s string) (year, month, day int, rest string, ambiguous bool) {
+	for _, form := range []*regexp.Regexp{yearFirst, compact} {
+		if m := form.FindStringSubmatch(s); m != nil {
+			return number(m[1]), number(m[2]), number(m[3]), m[4], false
+		}
+	}
+	if m := yearLast.FindStringSubmatch(s); m != nil {
+		a, b := number(m[1]), number(m[2])
+		return number(m[3]), min(a, b), max(a, b), m[4], a != b && max(a, b) <= 12
+	}
+	if m := monthDay.FindStringSubmatch(s); m != nil {
+		return number(m[3]), monthNamed(m[1]), number(m[2]), m[4], false
+	}
+	if m := dayMonth.FindStringSubmatch(s); m != nil {
+		if year = number(m[3]); year < 100 {
+			year += 2000
+		}
+		return year, monthNamed(m[2]), number(m[1]), m[4], false
+	}
+	return 0, 0, 0, "", false
+}
+
+// parseClock returns the time since midnight, and the zone that the text names or else the given one. 24:00 is the end of the day.
+func parseClock(s string, zone *time.Location) (time.Duration, *time.Location, bool) {
+	m := clockShape.FindStringSubmatch(s)
+	if m == nil {
+		return 0, nil, false
+	}
+	hour, minute, second := number(m[2]), number(m[3]+m[6]), number(m[4]+m[7])
+	switch half := m[1] + strings.ToLower(m[8]); {
+	case hour == 12 && (half == "am" || half == "上午" || half == "凌晨"):
+		hour = 0
+	case hour == 12 && half == "晚上":
+		hour = 24
+	case hour < 12 && (half == "pm" || half == "下午" || half == "晚上"), hour < 3 && half == "中午":
+		hour += 12
+	}
+	fraction, _ := strconv.ParseFloat("0"+m[5], 64) // the pattern has checked it
+	since := time.Duration(hour*3600+minute*60+second)*time.Second + time.Duration(math.Round(fraction*1e9))
+	if m[9]+m[10] != "" {
+		zone = time.FixedZone("", number(m[10]+"1")*(number(m[11])*3600+number(m[12])*60))
+	}
+	return since, zone, minute < 60 && second < 60 && since <= 24*time.Hour && number(m[11]) <= 14
+}
+
+// number is 0 for an empty text.
+func number(digits string) int {
+	n, _ := strconv.Atoi(digits)
+	return n
+}
+
+func monthNamed(name string) int {
+	for m := time.January; m <= time.December; m++ {
+		if strings.HasPrefix(strings.ToLower(m.String()), strings.ToLower(name)) {
+			return int(m)
+		}
+	}
+	return 0
+}
+
+var chineseDigits = strings.NewReplacer("〇", "0", "○", "0", "零", "0", "一", "1", "二", "2", "三", "3", "四", "4", "五", "5", "六", "6", "七", "7", "八", "8", "九", "9")
+
+// arabic writes 二〇二六 as 2026, and 二十一 as 21.
+func arabic(s string) string {
+	tens, ones, counted := strings.Cut(chineseDigits.Replace(s), "十")
+	if !counted {
+		return tens
+	}
+	return strconv.Itoa(10*max(number(tens), 1) + number(ones))
+}

@@ -1,0 +1,164 @@
+// Package text decodes and folds the text of files that people save. Packages document and table share it; document exports it.
+package text
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"regexp"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/charmap"
+	"golang.org/x/text/encoding/simplifiedchinese"
+	"golang.org/x/text/encoding/unicode"
+)
+
+const (
+	mark        = "\ufeff"
+	replacement = "\ufffd"
+	sampleBytes = 4 << 10
+)
+
+// Decode returns a text file as UTF-8 with LF, and the name of the encoding that it had. Lines keep their numbers.
+func Decode(raw []byte) (text []byte, name string, err error) {
+	if err := OtherFormat(raw); err != nil {
+		return nil, "", err
+	}
+	text, name, bad := Convert(raw)
+	text = LineEnds(text)
+	if bad > 0 {
+		line := lineOf(text, bytes.Index(text, []byte(replacement)))
+		return nil, "", fmt.Errorf("line %d has bytes that are not valid %s: save the file as UTF-8", line, name)
+	}
+	if at := bytes.IndexByte(text, 0); at >= 0 {
+		return nil, "", fmt.Errorf("this is not text (line %d has a zero byte): save it as text, CSV or XLSX", lineOf(text, at))
+	}
+	return text, name, nil
+}
+
+func lineOf(text []byte, at int) int { return 1 + bytes.Count(text[:at], []byte("\n")) }
+
+// OtherFormat names the formats that people bring in place of text.
+func OtherFormat(raw []byte) error {
+	has := func(prefix string) bool { return bytes.HasPrefix(raw, []byte(prefix)) }
+	switch {
+	case has("\xd0\xcf\x11\xe0"):
+		return errors.New("this is an older Office or WPS file (.xls, .et, .doc), or it has a password: save it as XLSX, CSV or text, without a password")
+	case has("PK\x03\x04") && bytes.Contains(raw, []byte("xl/workbook.xml")):
+		return errors.New("this is a workbook, not text: save it as text")
+	case has("PK\x03\x04") && bytes.Contains(raw, []byte("word/document.xml")):
+		return errors.New("this is a Word document: copy its text or table into a text file or a workbook")
+	case has("PK\x03\x04"), has("Rar!\x1a"), has("7z\xbc\xaf"):
+		return errors.New("this is not text but an archive, or a workbook that is not XLSX: unpack it, or save it as XLSX or CSV")
+	case has("%PDF-"):
+		return errors.New("this is a PDF: copy its text or table into a text file or a workbook")
+	case has(`{\rtf`):
+		return errors.New("this is rich text (RTF): save it as plain text")
+	}
+	return nil
+}
+
+var declaresLatin = regexp.MustCompile(`(?i)^\s*<\?xml[^>]{0,60}(iso-8859-1|windows-1252)`)
+
+// Convert returns UTF-8 without a byte order mark, and counts the characters that it had to replace. It trusts the bytes before a declaration, because
+// files are often saved again with the old one in them.
+func Convert(raw []byte) (text []byte, name string, bad int) {
+	var from encoding.Encoding
+	order, wide := utf16Order(raw)
+	switch valid := utf8.Valid(raw); {
+	case wide:
+		name, from = "UTF-16", unicode.UTF16(order, unicode.UseBOM)
+	case valid && !gbkByChance(raw):
+		return bytes.TrimLeft(raw, mark), "UTF-8", 0
+	case declaresLatin.Match(raw[:min(len(raw), sampleBytes)]):
+		name, from = "Windows-1252", charmap.Windows1252
+	case !valid && damagedUTF8(bytes.TrimPrefix(raw, []byte(mark))):
+		name, from = "UTF-8", unicode.UTF8
+	default:
+		name, from, raw = "GB 18030", simplifiedchinese.GB18030, bytes.TrimPrefix(raw, []byte(mark))
+	}
+	text, _ = from.NewDecoder().Bytes(raw) // these decoders replace what they cannot read, and never fail
+	text = bytes.TrimLeft(text, mark)
+	return text, name, bytes.Count(text, []byte(replacement))
+}
+
+// utf16Order recognises UTF-16 by its mark, or by ASCII characters whose other byte is zero.
+func utf16Order(raw []byte) (order unicode.Endianness, ok bool) {
+	if bytes.HasPrefix(raw, []byte("\xff\xfe")) || bytes.HasPrefix(raw, []byte("\xfe\xff")) {
+		return unicode.LittleEndian, true // the mark decides
+	}
+	sample := raw[:min(len(raw), sampleBytes)]
+	if len(raw)%2 != 0 || bytes.IndexByte(sample, 0) < 0 {
+		return order, false
+	}
+	ascii := func(b byte) bool { return b == '\t' || b == '\n' || b == '\r' || b >= ' ' && b < 0x7f }
+	little, big := 0, 0
+	for i := 0; i < len(sample); i += 2 {
+		switch a, b := sample[i], sample[i+1]; {
+		case a == 0 && b == 0:
+			return order, false
+		case b == 0 && ascii(a):
+			little++
+		case a == 0 && ascii(b):
+			big++
+		}
+	}
+	if big > little {
+		order = unicode.BigEndian
+	} else {
+		order = unicode.LittleEndian
+	}
+	return order, 20*max(little, big) >= len(sample)/2 && max(little, big) > 2*min(little, big)+1
+}
+
+// gbkByChance recognises the few Chinese characters whose bytes in GBK are valid UTF-8 too, such as 郑伟: they read as letters of rare alphabets.
+func gbkByChance(raw []byte) bool {
+	rare := false
+	for i := 0; i < len(raw); i++ {
+		if raw[i] < utf8.RuneSelf {
+			continue
+		}
+		r, size := utf8.DecodeRune(raw[i:])
+		if i++; size != 2 || raw[i] < 0xa1 {
+			return false
+		}
+		rare = rare || r >= 0x220 && r < 0x2c0 || r >= 0x460 && r < 0x600
+	}
+	return rare
+}
+
+// damagedUTF8 tells UTF-8 with a few stray bytes from Chinese in GB 18030, where the bytes that are not UTF-8 are many and stand side by side.
+func damagedUTF8(raw []byte) bool {
+	score := 0
+	for i := 0; i < len(raw); {
+		r, size := utf8.DecodeRune(raw[i:])
+		switch {
+		case size >= 3:
+			score++
+		case r != utf8.RuneError:
+		case i > 0 && raw[i-1] >= 0x80, i+1 < len(raw) && raw[i+1] >= 0x80:
+			score -= 2
+		default:
+			score++
+		}
+		i += size
+	}
+	return score > 0
+}
+
+// LineEnds turns CRLF into LF, and CR too where it is the usual line end. It drops the Ctrl-Z with which `copy` ends a file on Windows.
+func LineEnds(text []byte) []byte {
+	text = bytes.TrimSuffix(text, []byte("\x1a"))
+	if bytes.IndexByte(text, '\r') < 0 {
+		return text
+	}
+	if bytes.Contains(text, []byte("\r\r\n")) { // CRLF written through a stream that converts again
+		text = bytes.ReplaceAll(text, []byte("\r\r\n"), []byte("\n"))
+	}
+	text = bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
+	if bytes.Count(text, []byte("\r")) > bytes.Count(text, []byte("\n")) {
+		return bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))
+	}
+	return text
+}

@@ -1,0 +1,84 @@
+package text
+
+import (
+	"regexp"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+func isASCII(s string) bool {
+	return !strings.ContainsFunc(s, func(r rune) bool { return r >= utf8.RuneSelf })
+}
+
+// visible drops the marks that come with copying, and makes every kind of space an ordinary one.
+func visible(r rune) rune {
+	switch {
+	case r < utf8.RuneSelf:
+		return r
+	case unicode.In(r, unicode.Cf, unicode.Variation_Selector):
+		return -1
+	case unicode.IsSpace(r):
+		return ' '
+	}
+	return r
+}
+
+const fullWidthOffset = '！' - '!'
+
+// Fold returns a value as it is matched: full-width forms and dashes in ASCII, without invisible marks and outer spaces.
+func Fold(s string) string {
+	if isASCII(s) {
+		return strings.TrimSpace(s)
+	}
+	return strings.TrimSpace(strings.Map(func(r rune) rune {
+		switch {
+		case r >= '！' && r <= '～':
+			return r - fullWidthOffset
+		case r >= '‐' && r <= '―', r == '−':
+			return '-'
+		}
+		return visible(r)
+	}, s))
+}
+
+// FoldName returns a name as it is shown. It keeps Chinese punctuation, and removes the spaces that pad Chinese characters.
+func FoldName(s string) string {
+	words := strings.Fields(strings.Map(func(r rune) rune {
+		if r >= '０' && r <= 'ｚ' && (unicode.IsLetter(r) || unicode.IsDigit(r)) {
+			return r - fullWidthOffset
+		}
+		return visible(r)
+	}, s))
+	var b strings.Builder
+	for i, word := range words {
+		if i > 0 {
+			before, _ := utf8.DecodeLastRuneInString(words[i-1])
+			if after, _ := utf8.DecodeRuneInString(word); !unicode.Is(unicode.Han, before) || !unicode.Is(unicode.Han, after) {
+				b.WriteByte(' ')
+			}
+		}
+		b.WriteString(word)
+	}
+	return b.String()
+}
+
+var requiredMark = regexp.MustCompile(`(?i)[*★☆]|[(\[【](?:必填|选填|可选|非必填|必选|required|optional)项?[)\]】]|:$`)
+
+// Label returns a heading without the marks that say whether its column must be filled.
+func Label(s string) string {
+	if s = Fold(s); strings.ContainsAny(s, "*★☆([【:") {
+		s = requiredMark.ReplaceAllString(s, "")
+	}
+	return FoldName(s)
+}
+
+// Heading returns the form in which headings are compared.
+func Heading(s string) string {
+	return strings.Map(func(r rune) rune {
+		if strings.ContainsRune(" _-.", r) {
+			return -1
+		}
+		return unicode.ToLower(r)
+	}, Label(s))
+}

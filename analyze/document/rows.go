@@ -1,0 +1,98 @@
+package document
+
+import (
+	"errors"
+	"slices"
+
+	"fengsui/analyze/document/table"
+)
+
+// Header is the names of a table's columns.
+type Header []string
+
+// Has tells whether one of names, joined by "|", is a column.
+func (h Header) Has(names string) bool {
+	return slices.ContainsFunc(h, func(column string) bool { return Named(column, names) })
+}
+
+// Table reads the file with package table, on each sheet from the first line that isHeader accepts, and makes the list of its rows the Root. It tells whether
+// there is such a line, and isHeader is last called with the first of them. The header may stand in a comment. A row that may be misread is kept without its
+// error values, and counted among the Losses.
+func (f *File) Table(isHeader func(Header) bool) (bool, error) {
+	source := f.workbook
+	if source == nil {
+		source = table.OpenText(f.Text, f.Encoding)
+	}
+	root, before := &Node{shape: shapeList}, f.values
+	var first Header
+	f.values = 0
+	summary, err := source.Scan(table.Scanner{
+		Options: table.Options{Fields: f.Fields, Mapping: f.Mapping, RowsMax: f.RowsMax},
+		IsHeader: func(headings []string) bool {
+			ok := isHeader(headings)
+			if ok && len(headings) > len(first) && f.workbook == nil || ok && first == nil {
+				first = headings
+			}
+			return ok
+		},
+	}, func(r table.Row) error {
+		if len(root.children) == 0 {
+			first = r.Headings
+		}
+		return f.addRow(root, r)
+	})
+	f.Summary = &summary
+	if errors.Is(err, table.ErrNoHeader) {
+		f.values = before
+		return false, nil
+	} else if err != nil {
+		return first != nil, err
+	}
+	isHeader(first)
+	f.Root = root
+	for _, skip := range summary.Skipped {
+		switch skip.Code {
+		case table.SkipTitle:
+			f.Losses.Add("lines before the header", NotRead, "")
+		case table.SkipSheet:
+			f.lose("sheet", "it has no row of known headings", skip.Sheet)
+		case table.SkipHidden:
+			f.lose("sheet", "it is hidden", skip.Sheet)
+		}
+	}
+	return true, nil
+}
+
+func (f *File) addRow(root *Node, r table.Row) error {
+	if r.Fault != "" {
+		f.lose("rows", r.Fault, r.Place())
+	}
+	row := f.attach(root, r.Sheet, "", shapeObject)
+	row.row = int32(min(r.Number, 1<<31-1))
+	for i, cell := range r.Cells {
+		name := "cells without a column"
+		if i < len(r.Headings) {
+			name = r.Headings[i]
+		}
+		if cell != "" && name != table.LeftOut && (r.Fault == "" || !table.IsErrorValue(cell)) {
+			f.attach(row, name, cell, shapeText)
+		}
+	}
+	return f.full()
+}
+
+func (f *File) lose(what, why, example string) {
+	f.incomplete = true
+	f.Losses.Add(what, why, example)
+}
+
+// Complete reports that no row, sheet or character of the file was lost or may be misread. What a caller could not understand is for the caller to add.
+func (f *File) Complete() bool { return !f.incomplete }
+
+// Place names a row of a table for a message, as "row 7" or "sheet 卫健局, row 7". It is empty for other nodes.
+func (n *Node) Place() string {
+	if n == nil || n.row == 0 {
+		return ""
+	}
+	return table.Place(n.Name, int(n.row))
+}

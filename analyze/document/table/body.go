@@ -1,0 +1,163 @@
+package table
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"fengsui/analyze/document/internal/text"
+)
+
+var (
+	footer = regexp.MustCompile(`(?i)^(?:(?:合计|总计|小计|共计|总数|(?:grand ?|sub)?total)(?:$|[: ]*\d|:)|共 ?\d+ ?[条个项台人]|以下空白|\(以下空白\)|` +
+		`(?:注|备注|说明|注意|注意事项|(?:填表|填报|填写|制表|审核|审批|导出|统计)(?:说明|人|日期|时间|单位)?|单位负责人|负责人|联系人|notes?)(?:\([^)]*\))? ?:)`)
+	numberedNote  = regexp.MustCompile(`^\(?\d{1,2}[.、)] ?\D`)
+	runningNumber = regexp.MustCompile(`(?i)^(?:序号|序|行号|no|#|index)$`)
+)
+
+// layout is a row of headings, and what follows from it.
+type layout struct {
+	raw, renamed []string
+	keys         map[string]bool // of the headings, to know them again
+	places       map[string]int
+	tie          error
+	fields       []string // by column
+	columns      []int    // by column, its place in the Summary; -1 for none
+	ragged       bool     // a row so far had fewer cells
+	rows         int
+}
+
+func (c *scan) newLayout(headings []string) *layout {
+	named := slices.Clone(headings)
+	for i, heading := range named {
+		named[i] = cmp.Or(heading, "("+columnName(i)+")")
+	}
+	l := &layout{raw: named, renamed: c.rename(named), keys: map[string]bool{}, fields: make([]string, len(named)), columns: make([]int, len(named))}
+	if l.places, l.tie = c.words.places(named); c.IsHeader != nil {
+		l.tie = nil // the caller chooses its columns
+	}
+	for field, place := range l.places {
+		l.fields[place] = field
+	}
+	for i, heading := range headings {
+		if l.columns[i] = -1; heading != "" {
+			l.keys[text.Heading(heading)] = true
+			l.columns[i] = c.summary.column(short(heading), l.fields[i])
+		}
+	}
+	return l
+}
+
+// body reads the rows below a sheet's headings.
+func (c *scan) body(sheet string, s start) error {
+	for _, title := range s.titles {
+		if !title.comment {
+			c.summary.skip(sheet, title, SkipTitle)
+		}
+	}
+	l, notes := c.newLayout(s.headings), false
+	for r, ok := s.next(); ok; r, ok = s.next() {
+		first := slices.IndexFunc(r.cells, filled)
+		switch {
+		case first < 0, r.comment:
+		case c.areHeadings(l, r, first):
+			c.summary.skip(sheet, r, SkipHeading)
+			if l = c.newLayout(r.cells); s.csv != nil {
+				s.csv.width = len(r.cells)
+			}
+		case first == 0 && r.filled() == 1 && len(l.raw) > 1 && strings.Trim(r.cells[0], "0123456789") == "" && runningNumber.MatchString(text.Heading(l.raw[0])):
+			// a row of a form that was numbered beforehand and never filled
+		case isFooter(r, first, notes):
+			notes = true
+			c.summary.skip(sheet, r, SkipFooter)
+		default:
+			if err := c.add(sheet, l, r, s.csv != nil); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// areHeadings recognises the headings of a further page, report or table: most cells are headings that are known or were seen.
+func (c *scan) areHeadings(l *layout, r record, first int) bool {
+	filled, hits := r.filled(), 0
+	if filled < min(2, len(l.keys)) {
+		return false
+	}
+	for i, cell := range r.cells[first:] {
+		if cell == "" || len(cell) > headingBytesMax {
+			continue
+		}
+		if key := text.Heading(cell); l.keys[key] || c.IsHeader == nil && c.words.known[key].field != "" {
+			hits++
+		} else if i >= 2 && hits == 0 { // spares most rows the rest
+			return false
+		}
+	}
+	return 2*hits > filled
+}
+
+func isFooter(r record, first int, afterNote bool) bool {
+	cell := r.cells[first]
+	if cell[0] < 0x80 && !afterNote && !strings.ContainsAny(cell[:1], "gGsStTnN(") {
+		return false
+	}
+	cell = text.FoldName(text.Fold(short(cell)))
+	return footer.MatchString(cell) || afterNote && r.filled() == 1 && numberedNote.MatchString(cell)
+}
+
+func (c *scan) add(sheet string, l *layout, r record, isCSV bool) error {
+	if l.tie != nil {
+		return l.tie
+	}
+	if c.summary.Rows++; c.RowsMax > 0 && c.summary.Rows > c.RowsMax {
+		return tooManyRows(c.RowsMax)
+	}
+	row := Row{Sheet: sheet, Number: r.number, Fault: r.fault, Headings: l.renamed, Cells: r.cells, places: l.places}
+	for i, cell := range r.cells {
+		switch {
+		case cell == "":
+		case i >= len(l.raw) && isCSV:
+			row.Fault = cmp.Or(row.Fault, fmt.Sprintf("it has more cells than the %d headings: a cell with a separator in it needs quotes", len(l.raw)))
+		case i >= len(l.raw):
+			c.example(c.summary.column("("+columnName(i)+")", ""), cell)
+		default:
+			if l.columns[i] < 0 {
+				l.columns[i] = c.summary.column(short(l.raw[i]), l.fields[i])
+			}
+			c.example(l.columns[i], cell)
+			if IsErrorValue(cell) && (l.fields[i] != "" || c.IsHeader != nil && l.renamed[i] != LeftOut) {
+				row.Fault = cmp.Or(row.Fault, errorFault(l.raw[i], cell))
+			}
+		}
+	}
+	fewer := isCSV && len(r.cells) < len(l.raw)
+	if fewer && r.unended && !l.ragged && l.rows > 0 {
+		row.Fault = cmp.Or(row.Fault, "the file ends in the middle of this row")
+	}
+	l.ragged, l.rows = l.ragged || fewer, l.rows+1
+	return c.row(row)
+}
+
+func tooManyRows(limit int) error {
+	return fmt.Errorf("%w: it has more than %d rows; split it", ErrTooLarge, limit)
+}
+
+func errorFault(heading, value string) string {
+	if value == notCalculated {
+		return fmt.Sprintf("column %.60q has a formula that was never calculated: open the file in a spreadsheet and save it", heading)
+	}
+	return fmt.Sprintf("column %.60q has the spreadsheet's error value %s", heading, value)
+}
+
+func (c *scan) example(column int, cell string) {
+	if column < 0 {
+		return
+	}
+	if col := &c.summary.Columns[column]; len(col.Examples) < examplesMax {
+		col.Examples = append(col.Examples, short(cell))
+	}
+}

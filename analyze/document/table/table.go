@@ -1,0 +1,171 @@
+// Package table reads the tables that offices save: CSV with any usual separator and encoding, and XLSX.
+//
+// It finds the headings below titles on every sheet, fills merged cells, and passes over repeated headings, totals and notes. Whatever it leaves out is named
+// in the Summary, and a row that may be misread carries a Fault. What the cells mean is left to the caller. No file's name is trusted.
+//
+// Concurrency: there is no shared state.
+package table
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"fengsui/analyze/document/internal/text"
+)
+
+// Limits of Read, and of every workbook.
+const (
+	BytesMax     = 32 << 20 // of a file
+	ColumnsMax   = 256
+	CellBytesMax = 32 << 10
+	rowsDefault  = 100_000
+)
+
+// Errors that callers tell apart.
+var (
+	ErrNoHeader = errors.New("no row of headings was found")
+	ErrTooLarge = errors.New("too large")
+)
+
+// Field is a column that an importer knows.
+type Field struct {
+	Name     string   `json:"name"`
+	ZH       string   `json:"zh" doc:"its usual Chinese heading"`
+	Aliases  []string `json:"-"` // other headings, the most certain first: of two columns for one field the more certain is taken
+	Required bool     `json:"required,omitempty"`
+	Example  string   `json:"example,omitempty"`
+}
+
+// Mapping says which field a heading of the file stands for. An empty field leaves the column out.
+type Mapping map[string]string
+
+// String implements flag.Value.
+func (m *Mapping) String() string { return "" }
+
+// Set implements flag.Value for a repeatable HEADING=FIELD.
+func (m *Mapping) Set(s string) error {
+	at := strings.LastIndexByte(s, '=')
+	if at < 1 {
+		return errors.New("want HEADING=FIELD, or HEADING= to leave the column out")
+	}
+	if *m == nil {
+		*m = Mapping{}
+	}
+	(*m)[s[:at]] = s[at+1:]
+	return nil
+}
+
+// Options say what Read looks for.
+type Options struct {
+	Fields  []Field
+	Mapping Mapping
+	RowsMax int // 0 is 100 000
+}
+
+// Table is what a file holds below its headings.
+type Table struct {
+	Rows    []Row
+	Summary Summary
+}
+
+// Row is one row that is not blank.
+type Row struct {
+	Sheet  string // "" unless the workbook has several sheets with rows
+	Number int    // as a spreadsheet counts
+	Fault  string // why its cells cannot be trusted; "" if they can
+
+	Headings []string // without "*" and the like; shared by the rows below them
+	Cells    []string // without outer spaces; there may be fewer or more than headings
+	places   map[string]int
+}
+
+// Cell returns the text of a field, and whether the row's sheet has a column for it.
+func (r Row) Cell(field string) (cell string, hasColumn bool) {
+	place, ok := r.places[field]
+	if !ok || place >= len(r.Cells) {
+		return "", ok
+	}
+	return r.Cells[place], true
+}
+
+// Heading returns the heading that the file has for a field, "" if it has none.
+func (r Row) Heading(field string) string {
+	if place, ok := r.places[field]; ok {
+		return r.Headings[place]
+	}
+	return ""
+}
+
+// Place names the row for a message.
+func (r Row) Place() string { return Place(r.Sheet, r.Number) }
+
+// Place names a row for a message.
+func Place(sheet string, row int) string {
+	if sheet == "" {
+		return fmt.Sprintf("row %d", row)
+	}
+	return fmt.Sprintf("sheet %s, row %d", sheet, row)
+}
+
+// Read reads a table by its fields. A missing Required column is left to the caller, so that a preview can show the columns for mapping.
+// With ErrNoHeader it also returns a Table without rows, whose Summary has the columns of the likeliest row.
+func Read(data []byte, o Options) (*Table, error) {
+	if len(data) > BytesMax {
+		return nil, fmt.Errorf("%w: the file has more than %d MiB; split it", ErrTooLarge, BytesMax>>20)
+	}
+	if o.RowsMax == 0 {
+		o.RowsMax = rowsDefault
+	}
+	source, err := Open(data, o.RowsMax)
+	if err != nil {
+		return nil, err
+	}
+	t := &Table{}
+	t.Summary, err = source.Scan(Scanner{Options: o}, func(r Row) error {
+		for i, cell := range r.Cells {
+			if len(cell) > CellBytesMax {
+				return fmt.Errorf("%w: %s, column %s has more than %d KiB", ErrTooLarge, r.Place(), columnName(i), CellBytesMax>>10)
+			}
+			if source.sheets == nil {
+				r.Cells[i] = text.UnescapeFormula(cell)
+			}
+		}
+		t.Rows = append(t.Rows, r)
+		return nil
+	})
+	if err != nil && !errors.Is(err, ErrNoHeader) {
+		return nil, err
+	}
+	return t, err
+}
+
+// Template returns the headings of fields, and a row of examples if any has one.
+func Template(fields []Field, zh bool) [][]string {
+	var headings, examples []string
+	for _, f := range fields {
+		heading := f.Name
+		if zh && f.ZH != "" {
+			heading = f.ZH
+		}
+		if f.Required {
+			heading += "*"
+		}
+		headings, examples = append(headings, heading), append(examples, f.Example)
+	}
+	if !slices.ContainsFunc(examples, filled) {
+		return [][]string{headings}
+	}
+	return [][]string{headings, examples}
+}
+
+func filled(cell string) bool { return cell != "" }
+
+// columnName is A for 0, and AA for 26.
+func columnName(i int) string {
+	if i < 0 {
+		return ""
+	}
+	return columnName(i/26-1) + string(rune('A'+i%26))
+}

@@ -1,0 +1,264 @@
+// Package tabletest writes a clean sample as offices save it, for the seeded tests of importers.
+package tabletest
+
+import (
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/xuri/excelize/v2"
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/simplifiedchinese"
+	"golang.org/x/text/encoding/unicode"
+
+	"fengsui/analyze/document/table"
+)
+
+// Options say which changes keep a table's meaning. The others always do.
+type Options struct {
+	Fields []table.Field // headings may be replaced by another of their field, the Name or ZH
+	Folded []int         // columns that may be written in full-width characters, or with invisible marks
+	Dates  []int         // columns of dates like 2026-01-05, which may be written in other ways
+	NoXLSX bool
+}
+
+type writer struct {
+	*rand.Rand
+	forms []string
+}
+
+func newWriter(seed uint64) *writer {
+	return &writer{Rand: rand.New(rand.NewPCG(seed, 25))} //nolint:gosec // a test must repeat
+}
+
+// chance notes and chooses a form one time in n.
+func (w *writer) chance(n int, form string) bool {
+	if w.IntN(n) != 0 {
+		return false
+	}
+	w.forms = append(w.forms, form)
+	return true
+}
+
+func (w *writer) form() string { return strings.Join(w.forms, ", ") }
+
+// Text returns a text with another encoding, other line ends or another last line, and names these.
+func Text(seed uint64, text string) (file []byte, form string) {
+	w := newWriter(seed)
+	file = w.encode(text)
+	return file, w.form()
+}
+
+func (w *writer) encode(text string) []byte {
+	if w.chance(4, "no last line end") {
+		text = strings.TrimSuffix(text, "\n")
+	} else if w.chance(4, "blank last lines") {
+		text += "\n\n"
+	}
+	if w.chance(2, "CRLF") {
+		text = strings.ReplaceAll(text, "\n", "\r\n")
+	} else if w.chance(4, "CR") {
+		text = strings.ReplaceAll(text, "\n", "\r")
+	}
+	var to encoding.Encoding = unicode.UTF8
+	switch {
+	case w.chance(4, "UTF-8 with a mark"):
+		to = unicode.UTF8BOM
+	case w.chance(3, "GB 18030"):
+		to = simplifiedchinese.GB18030
+	case w.chance(4, "UTF-16"):
+		to = unicode.UTF16(unicode.LittleEndian, unicode.UseBOM)
+	case w.chance(6, "UTF-16 big-endian"):
+		to = unicode.UTF16(unicode.BigEndian, unicode.UseBOM)
+	case w.chance(8, "UTF-16 without a mark"):
+		to = unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM)
+	}
+	return must(to.NewEncoder().Bytes([]byte(text)))
+}
+
+// Table returns a table, given with its headings first, as CSV or XLSX in a combination of forms, and names these.
+func Table(seed uint64, rows [][]string, o Options) (file []byte, form string) {
+	w := newWriter(seed)
+	rows = slices.Clone(rows)
+	for i := range rows {
+		rows[i] = slices.Clone(rows[i])
+	}
+	w.respell(rows, o)
+	if w.chance(4, "running numbers") {
+		for i := range rows {
+			rows[i] = slices.Insert(rows[i], 0, strconv.Itoa(i))
+		}
+		rows[0][0] = "序号"
+	}
+	if !o.NoXLSX && w.chance(3, "XLSX") {
+		file = w.workbook(rows)
+	} else {
+		file = w.encode(w.csv(w.frame(rows)))
+	}
+	return file, w.form()
+}
+
+func (w *writer) respell(rows [][]string, o Options) {
+	translate, mark := len(o.Fields) > 0 && w.chance(3, "other language"), w.chance(4, "marked headings")
+	for i, heading := range rows[0] {
+		for _, f := range o.Fields {
+			if translate && heading == f.Name && f.ZH != "" {
+				rows[0][i] = f.ZH
+			} else if translate && heading == f.ZH {
+				rows[0][i] = f.Name
+			}
+		}
+		if mark {
+			rows[0][i] += []string{"*", "（必填）", " ", "\u3000"}[w.IntN(4)]
+		}
+	}
+	wide, unseen := len(o.Folded) > 0 && w.chance(4, "full-width"), len(o.Folded) > 0 && w.chance(4, "invisible marks")
+	dates, padded := len(o.Dates) > 0 && w.chance(2, "other dates"), w.chance(4, "padded cells")
+	for _, row := range rows[1:] {
+		for i, cell := range row {
+			if day, err := time.Parse(time.DateOnly, cell); err == nil && dates && slices.Contains(o.Dates, i) {
+				cell = day.Format([]string{"2006/1/2", "2006.1.2", "2006年1月2日", "20060102", "2006-1-2", "2-Jan-06"}[w.IntN(6)])
+			}
+			if wide && slices.Contains(o.Folded, i) {
+				cell = strings.Map(fullWidth, cell)
+			}
+			if unseen && cell != "" && slices.Contains(o.Folded, i) {
+				cell = "\u202d" + cell + "\u200b\u00a0"
+			}
+			if row[i] = cell; padded {
+				row[i] = " " + cell + " "
+			}
+		}
+	}
+}
+
+func fullWidth(r rune) rune {
+	if r > ' ' && r <= '~' {
+		return r + '！' - '!'
+	}
+	return r
+}
+
+// frame adds what stands above, between and below the rows.
+func (w *writer) frame(rows [][]string) [][]string {
+	rows = slices.Clone(rows)
+	if len(rows) > 2 && w.chance(5, "headings repeated") {
+		rows = slices.Insert(rows, 2, rows[0])
+	} else if w.chance(5, "a blank row") {
+		rows = slices.Insert(rows, 1+w.IntN(len(rows)), nil)
+	}
+	if w.chance(3, "titles") {
+		rows = slices.Insert(rows, 0, []string{"附件2"}, []string{"2026年度情况登记表"}, nil, []string{"填报日期：2026年1月5日"})
+	}
+	if w.chance(4, "notes below") {
+		rows = append(rows, nil, []string{"注：1.请如实填写。"}, []string{"2.盖章后报送。"}, []string{"填表人：王五"})
+	}
+	return rows
+}
+
+func (w *writer) csv(rows [][]string) string {
+	separator := ","
+	if w.chance(4, "tabs") {
+		separator = "\t"
+	} else if w.chance(4, "semicolons") {
+		separator = ";"
+	}
+	quoteAll, width := w.chance(4, "all quoted"), 0
+	if w.chance(2, "rows of one width") {
+		width = len(slices.MaxFunc(rows, func(a, b []string) int { return len(a) - len(b) })) + w.IntN(2)
+	}
+	var b strings.Builder
+	for _, row := range rows {
+		cells := make([]string, max(len(row), width))
+		for i, cell := range row {
+			if cells[i] = cell; quoteAll || strings.ContainsAny(cell, separator+"\"\n") {
+				cells[i] = `"` + strings.ReplaceAll(cell, `"`, `""`) + `"`
+			}
+		}
+		b.WriteString(strings.Join(cells, separator) + "\n")
+	}
+	return b.String()
+}
+
+var plainNumber = regexp.MustCompile(`^[1-9]\d{0,10}$`)
+
+func (w *writer) workbook(rows [][]string) []byte {
+	f := excelize.NewFile()
+	parts := [][][]string{rows}
+	if len(rows) > 2 && w.chance(3, "two sheets") {
+		parts = [][][]string{rows[:2], slices.Concat(rows[:1], rows[2:])}
+	}
+	merge, typed := w.chance(2, "merged cells"), w.chance(2, "numbers and dates")
+	dateStyle := must(f.NewStyle(&excelize.Style{NumFmt: 14}))
+	for n, part := range parts {
+		sheet := "Sheet" + strconv.Itoa(n+1)
+		must(f.NewSheet(sheet))
+		part = w.frame(part)
+		for i, row := range part {
+			for j, cell := range row {
+				name := must(excelize.CoordinatesToCellName(j+1, i+1))
+				var value any = cell
+				if day, err := time.Parse(time.DateOnly, cell); typed && err == nil {
+					value = int(day.Unix()/86400) + 25569
+					check(f.SetCellStyle(sheet, name, name, dateStyle))
+				} else if typed && plainNumber.MatchString(cell) {
+					value = must(strconv.Atoi(cell))
+				}
+				check(f.SetCellValue(sheet, name, value))
+			}
+		}
+		for i := 1; merge && i < len(part); i += 2 {
+			for j, cell := range part[i] {
+				if strings.TrimSpace(cell) != "" && j < len(part[i-1]) && part[i-1][j] == cell && !slices.Equal(part[i], part[i-1]) {
+					check(f.MergeCell(sheet, must(excelize.CoordinatesToCellName(j+1, i)), must(excelize.CoordinatesToCellName(j+1, i+1))))
+				}
+			}
+		}
+	}
+	if w.chance(3, "an empty sheet") {
+		must(f.NewSheet("空表"))
+	}
+	return must(f.WriteToBuffer()).Bytes()
+}
+
+// Sheet is one sheet of a workbook that a test writes.
+type Sheet struct {
+	Name   string
+	Rows   [][]any  // an excelize value each: text, a number, a time
+	Merged []string // ranges like "B2:B3"
+	Hidden bool
+}
+
+// Workbook writes sheets as XLSX.
+func Workbook(sheets ...Sheet) []byte {
+	f := excelize.NewFile()
+	check(f.SetSheetName("Sheet1", sheets[0].Name))
+	for _, s := range sheets {
+		must(f.NewSheet(s.Name))
+		for i, row := range s.Rows {
+			check(f.SetSheetRow(s.Name, "A"+strconv.Itoa(i+1), &row))
+		}
+		for _, cells := range s.Merged {
+			from, to, _ := strings.Cut(cells, ":")
+			check(f.MergeCell(s.Name, from, to))
+		}
+		if s.Hidden {
+			check(f.SetSheetVisible(s.Name, false))
+		}
+	}
+	return must(f.WriteToBuffer()).Bytes()
+}
+
+func check(err error) {
+	if err != nil {
+		panic("tabletest: " + err.Error())
+	}
+}
+
+func must[T any](v T, err error) T {
+	check(err)
+	return v
+}

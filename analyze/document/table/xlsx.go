@@ -1,0 +1,216 @@
+package table
+
+import (
+	"archive/zip"
+	"bytes"
+	"encoding/xml"
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/xuri/excelize/v2"
+)
+
+// Limits of a workbook.
+const (
+	UnpackedMax  = 64 << 20 // all parts together, and the text of all cells
+	SheetsMax    = 200
+	partBytesMax = 4 << 20 // of the parts that excelize turns into structures whole, such as styles
+	tagsMax      = 4_000_000
+)
+
+var errDamaged = errors.New("the workbook is damaged: open it in a spreadsheet and save it again")
+
+func readWorkbook(data []byte, rowsMax int) (sheets []sheet, err error) {
+	defer func() {
+		if recover() != nil { // excelize indexes by what the file says
+			sheets, err = nil, errDamaged
+		}
+	}()
+	if err := checkParts(data); err != nil {
+		return nil, err
+	}
+	// With equal limits nothing is written to temporary files.
+	f, err := excelize.OpenReader(bytes.NewReader(data), excelize.Options{RawCellValue: true, UnzipSizeLimit: UnpackedMax, UnzipXMLSizeLimit: UnpackedMax})
+	if err != nil {
+		return nil, errDamaged
+	}
+	defer func() { _ = f.Close() }() // it has no files
+	b := &workbook{file: f, formats: map[int]numberFormat{}, rows: rowsMax, room: UnpackedMax}
+	parts, err := b.sheetParts()
+	if err == nil {
+		err = b.checkSize(parts)
+	}
+	if err != nil {
+		return nil, err
+	}
+	sheets = []sheet{}
+	for i, listed := range f.WorkBook.Sheets.Sheet {
+		if parts[i] == nil { // a chart
+			continue
+		}
+		records, err := b.readSheet(listed.Name, parts[i])
+		if err != nil {
+			return nil, fmt.Errorf("sheet %.40q: %w", listed.Name, err)
+		}
+		if records != nil {
+			sheets = append(sheets, sheet{name: listed.Name, hidden: strings.HasSuffix(strings.ToLower(listed.State), "hidden"), records: records})
+		}
+	}
+	return sheets, nil
+}
+
+// checkParts refuses by the sizes in the archive's directory, to which package zip holds the parts.
+func checkParts(data []byte) error {
+	files, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
+	if err != nil {
+		return errDamaged
+	}
+	var total uint64
+	for _, f := range files.File {
+		name := strings.ToLower(strings.ReplaceAll(f.Name, `\`, "/"))
+		if total += min(f.UncompressedSize64, UnpackedMax+1); total > UnpackedMax {
+			return fmt.Errorf("%w: unpacked, the workbook has more than %d MiB; split it, remove its pictures, or save it as CSV", ErrTooLarge, UnpackedMax>>20)
+		}
+		cells := path.Dir(name) == "xl/worksheets" || name == sharedStrings
+		if markup := strings.HasSuffix(name, ".xml") || strings.HasSuffix(name, ".rels"); markup && !cells && f.UncompressedSize64 > partBytesMax {
+			return fmt.Errorf("%w: part %.60q of the workbook has more than %d MiB; save it as CSV", ErrTooLarge, f.Name, partBytesMax>>20)
+		}
+	}
+	return nil
+}
+
+const sharedStrings = "xl/sharedstrings.xml"
+
+type workbook struct {
+	file    *excelize.File
+	formats map[int]numberFormat // by style
+	texts   int                  // shared ones
+	rows    int                  // the limit
+	room    int                  // bytes that cells may still take
+}
+
+func (b *workbook) part(name string) []byte {
+	content, _ := b.file.Pkg.Load(name)
+	data, _ := content.([]byte) // nil if there is none
+	return data
+}
+
+// sheetParts returns the XML of each sheet that the workbook lists.
+func (b *workbook) sheetParts() ([][]byte, error) {
+	var relations struct {
+		All []struct {
+			ID     string `xml:"Id,attr"`
+			Type   string `xml:",attr"`
+			Target string `xml:",attr"`
+		} `xml:"Relationship"`
+	}
+	listed := b.file.WorkBook.Sheets.Sheet
+	if xml.Unmarshal(b.part("xl/_rels/workbook.xml.rels"), &relations) != nil || len(listed) == 0 {
+		return nil, errDamaged
+	}
+	if len(listed) > SheetsMax {
+		return nil, fmt.Errorf("%w: the workbook has more than %d sheets; split it", ErrTooLarge, SheetsMax)
+	}
+	parts, used := make([][]byte, len(listed)), map[string]bool{}
+	for i, s := range listed {
+		kind, name := "", ""
+		for _, r := range relations.All {
+			if r.ID == s.ID {
+				kind, name = path.Base(r.Type), path.Join("xl", strings.TrimPrefix(strings.ReplaceAll(r.Target, `\`, "/"), "/xl/"))
+			}
+		}
+		if kind != "" && kind != "worksheet" {
+			continue
+		}
+		if parts[i] = b.part(name); parts[i] == nil || used[name] {
+			return nil, errDamaged
+		}
+		used[name] = true
+	}
+	return parts, nil
+}
+
+// checkSize refuses by counting bytes, which is many times quicker than parsing.
+func (b *workbook) checkSize(parts [][]byte) (err error) {
+	rows := 0
+	for _, part := range parts {
+		for row := range bytes.SplitSeq(part, []byte("</row>")) {
+			if bytes.Contains(row, []byte("</v>")) || bytes.Contains(row, []byte("</is>")) {
+				rows++
+			}
+		}
+	}
+	if rows > b.rows+len(parts)*titlesMax {
+		return tooManyRows(b.rows)
+	}
+	shared := b.part("xl/sharedStrings.xml")
+	if bytes.Count(shared, []byte("<")) > tagsMax {
+		return fmt.Errorf("%w: the workbook has more than a million different texts; split it", ErrTooLarge)
+	}
+	b.texts, err = countTexts(shared)
+	return err
+}
+
+func (b *workbook) readSheet(name string, part []byte) ([]record, error) {
+	found, err := b.survey(part)
+	if err != nil {
+		return nil, err
+	}
+	rows, err := b.file.Rows(name)
+	if err != nil {
+		return nil, errDamaged
+	}
+	var records []record
+	var merging []merged
+	for number := 1; rows.Next(); number++ {
+		cells, err := rows.Columns(excelize.Options{RawCellValue: true})
+		if err != nil {
+			return nil, errDamaged
+		}
+		for i, cell := range cells {
+			if shown, ok := found.shown[position{number, i}]; ok {
+				cell = shown
+			}
+			cells[i] = tidy(strings.ReplaceAll(cell, "\r\n", "\n"))
+		}
+		own := slices.ContainsFunc(cells, filled) // a row of nothing but merged cells repeats the one above
+		if cells, merging = fillMerged(cells, number, append(merging, found.merged[number]...)); !own {
+			continue
+		}
+		for _, cell := range cells {
+			b.room -= len(cell) + 1
+		}
+		if b.room < 0 {
+			return nil, fmt.Errorf("%w: the cells have more than %d MiB; split the workbook", ErrTooLarge, UnpackedMax>>20)
+		}
+		records = append(records, record{number: number, cells: cells})
+	}
+	if rows.Close() != nil {
+		return nil, errDamaged
+	}
+	return records, nil
+}
+
+// merged is a cell that spans rows. Across columns nothing is filled: there a merged cell is a title or a note.
+type merged struct {
+	column, first, last int
+	text                string
+}
+
+// fillMerged copies merged cells into a row, and returns those that go on below it.
+func fillMerged(cells []string, number int, merging []merged) ([]string, []merged) {
+	for i, m := range merging {
+		switch {
+		case m.first == number && m.column < len(cells):
+			merging[i].text = cells[m.column]
+		case m.text != "":
+			cells = append(cells, make([]string, max(0, m.column+1-len(cells)))...)
+			cells[m.column] = m.text
+		}
+	}
+	merging = slices.DeleteFunc(merging, func(m merged) bool { return m.last <= number })
+	return cells, merging[:min(len(merging), ColumnsMax)] // more would overlap
+}

@@ -1,0 +1,227 @@
+package table
+
+import (
+	"bytes"
+	"encoding/xml"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/xuri/excelize/v2"
+)
+
+// excelize's stream of rows ends silently at damaged XML, gives an empty cell for a missing text, and tells neither styles nor merged cells; its other reader
+// holds a whole sheet as structures. So each sheet is first surveyed here, in one pass that keeps little.
+
+// notCalculated stands for the value of a formula that no spreadsheet has calculated, as in files that scripts write.
+const notCalculated = "#FORMULA!"
+
+// textBytesMax is what Excel's limit of 32 767 characters in a cell can take.
+const textBytesMax = 128 << 10
+
+type position struct{ row, column int } // from 1 and from 0
+
+type survey struct {
+	shown  map[position]string // cells whose raw value is not what a person sees
+	merged map[int][]merged    // by their first row
+}
+
+// cell is the one being surveyed.
+type cell struct {
+	at              position
+	kind            string
+	style           int
+	value           []byte
+	formula, valued bool
+}
+
+func attribute(e xml.StartElement, name string) string {
+	for _, a := range e.Attr {
+		if a.Name.Local == name {
+			return a.Value
+		}
+	}
+	return ""
+}
+
+// walk hands over the tokens of a part, which must be well-formed.
+func walk(part []byte, each func(xml.Token) error) error {
+	const depthMax = 32
+	in, depth := xml.NewDecoder(bytes.NewReader(part)), 0
+	for {
+		token, err := in.Token()
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		switch token.(type) {
+		case xml.StartElement:
+			depth++
+		case xml.EndElement:
+			depth--
+		}
+		if err != nil || depth > depthMax {
+			return errDamaged
+		}
+		if err := each(token); err != nil {
+			return err
+		}
+	}
+}
+
+var errLongCell = fmt.Errorf("%w: a cell has more than %d KiB", ErrTooLarge, textBytesMax>>10)
+
+func countTexts(part []byte) (count int, err error) {
+	size := 0
+	err = walk(part, func(token xml.Token) error {
+		if e, ok := token.(xml.StartElement); ok && e.Name.Local == "si" {
+			count, size = count+1, 0
+		} else if chars, ok := token.(xml.CharData); ok {
+			if size += len(chars); size > textBytesMax {
+				return errLongCell
+			}
+		}
+		return nil
+	})
+	return count, err
+}
+
+func (b *workbook) survey(part []byte) (survey, error) {
+	s := survey{shown: map[position]string{}, merged: map[int][]merged{}}
+	var c cell
+	inValue := false
+	err := walk(part, func(token xml.Token) error {
+		switch t := token.(type) {
+		case xml.StartElement:
+			inValue = t.Name.Local == "v" || t.Name.Local == "t"
+			return s.begin(t, &c)
+		case xml.CharData:
+			if inValue {
+				c.value = append(c.value, t...)
+			}
+		case xml.EndElement:
+			if inValue = false; t.Name.Local == "c" {
+				return b.end(&s, &c)
+			}
+		}
+		return nil
+	})
+	return s, err
+}
+
+// begin notes an element. Rows and cells that do not say where they are follow the one before.
+func (s *survey) begin(e xml.StartElement, c *cell) error {
+	switch e.Name.Local {
+	case "row":
+		number := c.at.row + 1
+		if said := attribute(e, "r"); said != "" {
+			number, _ = strconv.Atoi(said) // 0 is refused below
+		}
+		if number <= c.at.row {
+			return errDamaged
+		}
+		c.at = position{number, -1}
+	case "c":
+		at := position{c.at.row, c.at.column + 1}
+		if said := attribute(e, "r"); said != "" {
+			column, _, err := excelize.CellNameToCoordinates(said)
+			if err != nil || column-1 < at.column {
+				return errDamaged
+			}
+			at.column = column - 1
+		}
+		style, _ := strconv.Atoi(attribute(e, "s")) // without one it is 0
+		*c = cell{at: at, kind: attribute(e, "t"), style: style, value: c.value[:0]}
+	case "f":
+		c.formula = true
+	case "v", "is":
+		c.valued = true
+	case "mergeCell":
+		from, to, _ := strings.Cut(attribute(e, "ref"), ":")
+		column, first, err := excelize.CellNameToCoordinates(from)
+		_, last, errTo := excelize.CellNameToCoordinates(to)
+		if err == nil && errTo == nil && last > first && column <= ColumnsMax && len(s.merged[first]) < ColumnsMax {
+			s.merged[first] = append(s.merged[first], merged{column: column - 1, first: first, last: last})
+		}
+	}
+	return nil
+}
+
+func (b *workbook) end(s *survey, c *cell) error {
+	switch {
+	case len(c.value) == 0 && !c.formula:
+	case c.at.column >= ColumnsMax:
+		return fmt.Errorf("%w: row %d has more than %d columns", ErrTooLarge, c.at.row, ColumnsMax)
+	case len(c.value) > textBytesMax:
+		return errLongCell
+	case c.formula && (!c.valued || len(c.value) == 0 && c.kind != "str"):
+		s.shown[c.at] = notCalculated
+	case c.kind == "s":
+		if i, err := strconv.Atoi(strings.TrimSpace(string(c.value))); err != nil || i < 0 || i >= b.texts {
+			return errDamaged
+		}
+	case c.kind == "b":
+		s.shown[c.at] = strconv.FormatBool(string(c.value) == "1")
+	case c.kind == "" || c.kind == "n":
+		if n, err := strconv.ParseFloat(string(c.value), 64); err == nil && math.Abs(n) < 1e30 {
+			if shown := b.number(n, c.style); shown != string(c.value) {
+				s.shown[c.at] = shown
+			}
+		}
+	}
+	return nil
+}
+
+// numberFormat is what matters of a cell's format. excelize's own formatting would drop a date's year where the format hides it.
+type numberFormat struct {
+	date   bool
+	digits int // of a format like 000000, which shows leading zeros
+}
+
+// literal matches what stands for itself in the format of a number.
+var literal = regexp.MustCompile(`"[^"]*"|\[[^\]]*\]|\\.|(?i:general)|G/通用格式`)
+
+func (b *workbook) format(style int) numberFormat {
+	f, known := b.formats[style]
+	styles := b.file.Styles
+	if known || styles == nil || styles.CellXfs == nil || style < 0 || style >= len(styles.CellXfs.Xf) || styles.CellXfs.Xf[style].NumFmtID == nil {
+		return f
+	}
+	id := *styles.CellXfs.Xf[style].NumFmtID
+	f.date = 14 <= id && id <= 22 || 27 <= id && id <= 36 || 50 <= id && id <= 58 // ECMA-376 part 1, 18.8.30
+	for i := 0; styles.NumFmts != nil && i < len(styles.NumFmts.NumFmt); i++ {
+		if own := styles.NumFmts.NumFmt[i]; own.NumFmtID == id {
+			code := literal.ReplaceAllString(own.FormatCode, "")
+			if f.date = strings.ContainsAny(code, "ydhYDH"); strings.Trim(code, "0") == "" {
+				f.digits = min(len(code), 32)
+			}
+		}
+	}
+	b.formats[style] = f
+	return f
+}
+
+// number writes a value as a person would type it.
+func (b *workbook) number(n float64, style int) string {
+	f := b.format(style)
+	if !f.date || n < 0 || n >= 3_000_000 {
+		if n != math.Trunc(n) {
+			n, _ = strconv.ParseFloat(strconv.FormatFloat(n, 'g', 15, 64), 64) // a spreadsheet shows 15 digits
+		}
+		digits := strconv.FormatFloat(n, 'f', -1, 64)
+		return strings.Repeat("0", max(0, f.digits-len(digits))) + digits
+	}
+	days, part := math.Modf(n)
+	if settings := b.file.WorkBook.WorkbookPr; settings != nil && settings.Date1904 {
+		days += 1462
+	}
+	at := time.Date(1899, 12, 30+int(days), 0, 0, int(math.Round(part*86400)), 0, time.UTC)
+	if n < 1 {
+		return strings.TrimSuffix(at.Format(time.TimeOnly), ":00")
+	}
+	return strings.TrimSuffix(strings.TrimSuffix(at.Format(time.DateTime), ":00"), " 00:00")
+}
