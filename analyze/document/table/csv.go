@@ -20,7 +20,7 @@ const QuoteFault = "a quote is out of place, so cells or rows may have run toget
 type csvReader struct {
 	rest      string
 	separator string
-	comments  bool // a line that begins with # is one cell, whatever quotes it has
+	comments  bool // a line that begins with # is a comment, whatever quotes it has
 	width     int  // of the headings, once they are known
 	number    int
 	retries   int
@@ -42,6 +42,7 @@ func (c *csvReader) next() (record, bool) {
 	case c.comments && strings.HasPrefix(line, "#") && !IsErrorValue(strings.SplitN(line, c.separator, 2)[0]):
 		r.comment = true
 		r.cells, _, _ = c.split(strings.TrimLeft(line, "# "), true)
+		r.aboveRows = c.number <= titlesMax && c.beginsWithRow(after)
 	case !strings.Contains(line, `"`):
 		r.cells = strings.Split(line, c.separator)
 	default:
@@ -53,6 +54,16 @@ func (c *csvReader) next() (record, bool) {
 		r.cells[i] = tidy(cell)
 	}
 	return r, true
+}
+
+// beginsWithRow reports that the first line which is no comment has several cells.
+func (c *csvReader) beginsWithRow(s string) bool {
+	for line := range strings.Lines(s[:min(len(s), cellsMax)]) {
+		if strings.TrimSpace(line) != "" && line[0] != '#' {
+			return strings.Contains(line, c.separator)
+		}
+	}
+	return false
 }
 
 // quoted reads a record that has quotes. line is its first line, and after what follows that.

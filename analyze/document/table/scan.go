@@ -17,11 +17,12 @@ const titlesMax = 100
 
 // record is a row of the file, whatever it holds.
 type record struct {
-	number  int
-	cells   []string
-	fault   string
-	comment bool
-	unended bool // it is the last, and has no line end
+	number    int
+	cells     []string
+	fault     string
+	comment   bool
+	aboveRows bool // a comment that rows follow, so it may have their headings
+	unended   bool // it is the last, and has no line end
 }
 
 func (r record) filled() (n int) {
@@ -261,7 +262,7 @@ func (c *scan) rate(head []record) (score int, headings []string, rows int) {
 	r := head[len(head)-1]
 	if c.IsHeader != nil {
 		alone := len(r.cells) == 1 && (r.comment || strings.ContainsAny(r.cells[0], ",;\t|，"))
-		if r.fault != "" || alone || !c.IsHeader(c.rename(r.cells)) {
+		if r.fault != "" || alone || r.comment && !r.aboveRows || !c.IsHeader(c.rename(r.cells)) {
 			return 0, nil, 0
 		}
 		return 1, r.cells, 1
