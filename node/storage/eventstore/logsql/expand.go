@@ -323,7 +323,8 @@ func (e *expander) noteNarrow(text string) {
 }
 
 func (e *expander) noteField(name string) {
-	if !standard(name) && !strings.HasSuffix(name, "*") && !slices.Contains(e.unknown, name) {
+	// Most logs have no message, only their line.
+	if (!standard(name) || name == "message") && !strings.HasSuffix(name, "*") && !slices.Contains(e.unknown, name) {
 		e.unknown = append(e.unknown, name)
 	}
 }

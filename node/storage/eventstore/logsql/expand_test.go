@@ -186,3 +186,13 @@ func FuzzExpand(f *testing.F) {
 		}
 	})
 }
+
+func TestASearchOfMessageInBareLinesNamesTheirField(t *testing.T) {
+	x := Expand("message:Failed")
+	if w := x.Warnings(func(string) bool { return true }); len(w) != 1 || w[0].Suggestion != "event.original" {
+		t.Errorf("no record has a message: %+v", w)
+	}
+	if w := append(x.Warnings(func(string) bool { return false }), x.Warnings(nil)...); w != nil {
+		t.Errorf("records have one, or may: %+v", w)
+	}
+}

@@ -23,7 +23,9 @@ func (x Expansion) Warnings(lacks func(name string) bool) []Warning {
 	var list []Warning
 	for _, name := range x.Unknown[:min(len(x.Unknown), warningsMax)] {
 		w := Warning{Code: "unknown_field", Term: name, Text: fmt.Sprintf("no stored record has the field %q", name)}
-		if lacks == nil {
+		if lacks == nil && standard(name) {
+			continue
+		} else if lacks == nil {
 			w.Text = fmt.Sprintf("%q is not a standard field", name)
 		} else if !lacks(name) {
 			continue

@@ -154,6 +154,9 @@ func (e *expander) inNetwork(name, text string, whole bool) string {
 
 // Nearest returns the standard field that a name was probably meant to be, "" if none is close.
 func Nearest(name string) string {
+	if name == "message" {
+		return event.EventOriginal.String()
+	}
 	if n, ok := event.LookupAlias(name); ok {
 		return n.String()
 	}
