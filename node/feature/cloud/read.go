@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"hash/fnv"
 	"net/netip"
 	"reflect"
 	"slices"
@@ -95,11 +94,9 @@ func (b *Service) read(ctx context.Context, t *Tenant, now time.Time) (err error
 		if r.cloud, err = provider.Open(t.Access); err != nil {
 			return err
 		}
-		limited, cancel := context.WithTimeout(ctx, readEvery)
-		defer cancel()
-		for part, err := range map[string]error{"assets": r.assets(limited), "logs": r.logs(limited), "findings": r.findings(limited)} {
+		for part, err := range map[string]error{"assets": r.assets(ctx), "logs": r.logs(ctx), "findings": r.findings(ctx)} {
 			if err != nil {
-				failed[part] = err.Error()
+				failed[part] = strings.ReplaceAll(err.Error(), "\n", "; ")
 			}
 		}
 	}
@@ -117,6 +114,8 @@ func (b *Service) read(ctx context.Context, t *Tenant, now time.Time) (err error
 }
 
 func (r *reader) assets(ctx context.Context) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, listTimeout)
+	defer cancel()
 	var h holding
 	if h.Networks, err = r.cloud.Networks(ctx); err != nil {
 		return err
@@ -143,42 +142,6 @@ func (r *reader) assets(ctx context.Context) (err error) {
 		}
 	}
 	return errors.Join(err, r.cfg.Found(sightings...))
-}
-
-// trail is how far a list of a cloud has been taken.
-type trail struct {
-	Until time.Time       `json:"until"`
-	Seen  map[uint64]bool `json:"seen"` // in the last window, with which the next overlaps
-}
-
-// follow gives take what is new in a list, and moves on only when that has succeeded.
-func follow[T any](ctx context.Context, r *reader, name string, lag time.Duration, list func(context.Context, time.Time, time.Time) ([]T, error), id func(T) string, take func([]T) error) error {
-	key := r.tenant.ID + "/" + name
-	last, _, err := r.trails.Get(r.cfg.Site, key)
-	if err != nil {
-		return err
-	}
-	from := cmp.Or(last.Until, r.now)
-	next := trail{Until: from.Add(min(r.now.Sub(from), catchUp)), Seen: map[uint64]bool{}}
-	items, cut := list(ctx, from.Add(-lag), next.Until)
-	if cut != nil && !errors.Is(cut, provider.ErrTooMany) { // too many now are too many the next time
-		return cut
-	}
-	var fresh []T
-	for _, item := range items {
-		h := fnv.New64a()
-		_, _ = h.Write([]byte(id(item))) // a hash takes everything
-		if !last.Seen[h.Sum64()] && !next.Seen[h.Sum64()] {
-			fresh = append(fresh, item)
-		}
-		next.Seen[h.Sum64()] = true
-	}
-	if len(fresh) > 0 {
-		if err := take(fresh); err != nil {
-			return err
-		}
-	}
-	return errors.Join(cut, r.trails.Put(key, next))
 }
 
 // believed is when something happened, or now where the cloud's word for it cannot be right.
@@ -214,7 +177,11 @@ func record[T any](ctx context.Context, r *reader, items []T, fill func(*event.E
 }
 
 func (r *reader) logs(ctx context.Context) error {
-	return follow(ctx, r, "acts", actsLag, r.cloud.Acts, func(a provider.Act) string { return fmt.Sprint(a.ID, a.At, a.Name) }, func(acts []provider.Act) error {
+	regional := feed[provider.Act]{
+		name: "acts", lag: actsLag, list: r.cloud.Acts,
+		id: func(a provider.Act) string { return fmt.Sprint(a.ID, a.At, a.Name) }, at: func(a provider.Act) time.Time { return a.At },
+	}
+	regional.take = func(acts []provider.Act) error {
 		if err := record(ctx, r, acts, actEvent); err != nil {
 			return err
 		}
@@ -228,12 +195,19 @@ func (r *reader) logs(ctx context.Context) error {
 			}
 		}
 		return nil
-	})
+	}
+	global := regional
+	global.name, global.list = "global acts", r.cloud.GlobalActs
+	return errors.Join(regional.follow(ctx, r), global.follow(ctx, r))
 }
+
+// logins are the names of acts that are attempts to log in.
+var logins = strings.Fields(`consolesignin consolelogin login loginfailed scanqrcodelogin scanqrcodeloginfailed oidcloginsuccess oidcloginfailed
+	iamuserssologinsuccess iamuserssologinfailed`)
 
 func actEvent(e *event.Event, a provider.Act) time.Time {
 	category, outcome := "configuration", "success"
-	if slices.Contains([]string{"consolesignin", "consolelogin", "login"}, strings.ToLower(a.Name)) {
+	if slices.Contains(logins, strings.ToLower(a.Name)) {
 		category = "authentication"
 	}
 	if a.Failed {
@@ -252,7 +226,8 @@ func actEvent(e *event.Event, a provider.Act) time.Time {
 }
 
 func (r *reader) findings(ctx context.Context) error {
-	return follow(ctx, r, "findings", findingsLag, r.cloud.Findings, func(f provider.Finding) string { return fmt.Sprint(f.ID, f.Kind, f.Host) }, func(all []provider.Finding) error {
+	findings := feed[provider.Finding]{name: "findings", lag: findingsLag, list: r.cloud.Findings, id: func(f provider.Finding) string { return fmt.Sprint(f.ID, f.Kind, f.Host) }}
+	findings.take = func(all []provider.Finding) error {
 		if err := record(ctx, r, all, findingEvent); err != nil {
 			return err
 		}
@@ -271,7 +246,8 @@ func (r *reader) findings(ctx context.Context) error {
 			r.raise(&alert.Alert{Rule: "too-many", Msg: fmt.Sprint(more, " further findings are logs only"), Grade: alert.Medium}, fmt.Sprint("另有 ", more, " 条云安全告警只记为日志"), "", zone.None)
 		}
 		return nil
-	})
+	}
+	return findings.follow(ctx, r)
 }
 
 func findingEvent(e *event.Event, f provider.Finding) time.Time {

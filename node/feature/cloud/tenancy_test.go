@@ -40,7 +40,8 @@ type site struct {
 	found  *asset.Index
 	alerts []*alert.Alert
 	logs   int
-	full   error // of the journal
+	kinds  []string // category and outcome of each log
+	full   error    // of the journal
 }
 
 func newSite(t *testing.T) *site {
@@ -59,6 +60,9 @@ func newSite(t *testing.T) *site {
 		Record: func(_ context.Context, b *event.Batch) error {
 			if s.full == nil {
 				s.logs += b.Len()
+				for i := range b.Len() {
+					s.kinds = append(s.kinds, kindOf(b, i))
+				}
 			}
 			return s.full
 		},

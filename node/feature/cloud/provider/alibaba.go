@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -15,13 +16,30 @@ import (
 // alibaba reads VPC, ECS, ActionTrail and Security Center.
 type alibaba struct{ *client }
 
+// ActionTrail has no host of its own in these regions, by the SDK's table of endpoints.
+var (
+	trailAtCentre = strings.Fields(`cn-beijing-finance-1 cn-beijing-finance-pop cn-beijing-gov-1 cn-beijing-nu16-b01 cn-edge-1 cn-fujian cn-haidian-cm12-c01
+		cn-hangzhou-bj-b01 cn-hangzhou-finance cn-hongkong-finance-pop cn-qingdao-nebula cn-shanghai-et15-b01 cn-shanghai-et2-b01 cn-shanghai-inner
+		cn-shenzhen-finance-1 cn-shenzhen-inner cn-shenzhen-st4-d01 cn-shenzhen-su18-b01 cn-wuhan cn-yushanfang cn-zhangbei-na61-b01
+		cn-zhangjiakou-na62-a01 cn-zhengzhou-nebula-1`)
+	trailInTokyo = []string{"ap-northeast-2-pop", "eu-west-1-oxs", "rus-west-1-pop"}
+)
+
+// public is a service's address on the public cloud.
+func (c alibaba) public(service string) string {
+	switch {
+	case service == "tds", // Security Center has one host for all of the mainland
+		(service == "vpc" || service == "ecs") && strings.Contains(c.Region, "-gov-"),
+		service == "actiontrail" && slices.Contains(trailAtCentre, c.Region):
+		return "https://{service}.aliyuncs.com"
+	case service == "actiontrail" && slices.Contains(trailInTokyo, c.Region):
+		return "https://{service}.ap-northeast-1.aliyuncs.com"
+	}
+	return "https://{service}.{region}.aliyuncs.com"
+}
+
 // pages lists what an action has at a path. counter names the parameter that numbers its pages; without one they go by token.
 func (c alibaba) pages(ctx context.Context, service, version, action, path, counter string, query url.Values) pager {
-	public := "https://{service}.{region}.aliyuncs.com"
-	// Security Center has one host for all of the mainland; the SDKs send the government regions' VPC and ECS to the central ones too.
-	if service == "tds" || strings.Contains(c.Region, "-gov-") && (service == "vpc" || service == "ecs") {
-		public = "https://{service}.aliyuncs.com"
-	}
 	return func(number int, token string) ([]value, string, error) {
 		if counter != "" {
 			query.Set(counter, strconv.Itoa(number+1))
@@ -29,16 +47,18 @@ func (c alibaba) pages(ctx context.Context, service, version, action, path, coun
 		} else if query.Set("MaxResults", strconv.Itoa(pageSize)); token != "" {
 			query.Set("NextToken", token)
 		}
-		r, err := http.NewRequestWithContext(ctx, http.MethodPost, c.origin(service, public)+"/?"+strings.ReplaceAll(query.Encode(), "+", "%20"), nil)
-		if err != nil {
-			return nil, "", err
-		}
-		r.Header.Set("Accept", "application/json")
-		r.Header.Set("X-Acs-Action", action)
-		r.Header.Set("X-Acs-Version", version)
-		cloudsign.Alibaba(r, nil, c.key(), time.Now())
 		member, _, _ := strings.Cut(path, ".")
-		answer, err := c.do(r, action, member)
+		answer, err := c.do(ctx, action, member, func() (*http.Request, error) {
+			r, err := http.NewRequestWithContext(ctx, http.MethodPost, c.origin(service, c.public(service))+"/?"+strings.ReplaceAll(query.Encode(), "+", "%20"), nil)
+			if err != nil {
+				return nil, err
+			}
+			r.Header.Set("Accept", "application/json")
+			r.Header.Set("X-Acs-Action", action)
+			r.Header.Set("X-Acs-Version", version)
+			cloudsign.Alibaba(r, nil, c.key(), time.Now())
+			return r, nil
+		})
 		items := answer.list(path)
 		if counter != "" {
 			return items, whileFull(items), err
@@ -80,14 +100,16 @@ func (c alibaba) Acts(ctx context.Context, from, to time.Time) ([]Act, error) {
 	})
 }
 
+func (alibaba) GlobalActs(context.Context, time.Time, time.Time) ([]Act, error) { return nil, nil }
+
 func (c alibaba) Findings(ctx context.Context, from, to time.Time) ([]Finding, error) {
-	const pending, confirmed, handling = "1", "4", "16"
+	const pending, confirmed, handling, blocking = "1", "4", "16", "512"
 	levels := map[string]alert.Level{"serious": alert.High, "suspicious": alert.Medium, "remind": alert.Low}
 	query := url.Values{"From": {"sas"}, "TimeStart": {local(from)}, "TimeEnd": {local(to)}}
 	return collect(c.pages(ctx, "tds", "2018-12-03", "DescribeSuspEvents", "SuspEvents", "CurrentPage", query), func(v value) Finding {
 		return Finding{
 			ID: v.text("Id", "UniqueInfo"), At: v.time("LastTimeStamp", "LastTime"), Kind: v.text("AlarmEventName", "AlarmEventType"), Title: v.text("AlarmEventNameDisplay", "Name"),
-			Level: levels[v.text("Level")], Instance: v.text("InstanceId"), Host: v.addr("IntranetIp"), Settled: !v.is("EventStatus", "", pending, confirmed, handling),
+			Level: levels[v.text("Level")], Instance: v.text("InstanceId"), Host: v.addr("IntranetIp"), Settled: !v.is("EventStatus", "", pending, confirmed, handling, blocking),
 		}
 	})
 }

@@ -5,9 +5,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/netip"
 	"slices"
@@ -34,6 +32,7 @@ var ErrTooMany = fmt.Errorf("there are more than %d, and the rest is left out", 
 type client struct {
 	Access
 	http *http.Client
+	pace *pacer
 }
 
 // tencentAPI is where Tencent's API hosts lie for a machine inside that cloud.
@@ -53,30 +52,15 @@ func newHTTP(provider string, roots *x509.CertPool) *http.Client {
 
 func (c *client) key() cloudsign.Key { return cloudsign.Key{ID: c.KeyID, Secret: c.Secret} }
 
-func (c *client) origin(service, public string) string {
-	return strings.NewReplacer("{service}", service, "{region}", c.Region).Replace(strings.TrimSuffix(cmp.Or(c.Endpoint, public), "/"))
+// in returns the client for another region of the same account.
+func (c *client) in(region string) *client {
+	other := *c
+	other.Region = region
+	return &other
 }
 
-// do makes a signed request. An answer without a member of that name is an error: to take it for an empty list would make a tenant's machines vanish.
-func (c *client) do(r *http.Request, what, member string) (answer value, err error) {
-	response, err := c.http.Do(r)
-	if err != nil {
-		return answer, fmt.Errorf("ask %s for %s: %w", r.URL.Host, what, cmp.Or(errors.Unwrap(err), err))
-	}
-	defer func() { _ = response.Body.Close() }()
-	in := json.NewDecoder(io.LimitReader(response.Body, answerMax))
-	in.UseNumber()
-	if err := in.Decode(&answer.v); err != nil {
-		return answer, fmt.Errorf("ask for %s: status %d, and no JSON of at most %d MiB: %w", what, response.StatusCode, answerMax>>20, err)
-	}
-	if inner := answer.at("Response"); inner.v != nil {
-		answer = inner
-	}
-	if _, has := answer.members()[member]; response.StatusCode != http.StatusOK || !has {
-		why := answer.text("Code", "Error.Code", "error_code", "error.code") + " " + answer.text("Message", "Error.Message", "error_msg", "error.message")
-		return answer, fmt.Errorf("ask for %s: status %d: %s", what, response.StatusCode, cmp.Or(strings.TrimSpace(why), "the answer has no "+member))
-	}
-	return answer, nil
+func (c *client) origin(service, public string) string {
+	return strings.NewReplacer("{service}", service, "{region}", c.Region).Replace(strings.TrimSuffix(cmp.Or(c.Endpoint, public), "/"))
 }
 
 // pager fetches a page by its number, from 0, or by the token of the one before. No next ends the list.

@@ -1,6 +1,7 @@
 package provider
 
 import (
+	"context"
 	"errors"
 	"io"
 	"net/http"
@@ -16,7 +17,12 @@ func (a always) RoundTrip(*http.Request) (*http.Response, error) {
 	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(string(a)))}, nil
 }
 
-func (a always) client() *client { return &client{Access{Region: "r"}, &http.Client{Transport: a}} }
+func (a always) client() *client { return clientOver(a, Access{Region: "r"}) }
+
+// clientOver makes no pauses.
+func clientOver(t http.RoundTripper, a Access) *client {
+	return &client{a, &http.Client{Transport: t}, &pacer{sleep: func(context.Context, time.Duration) bool { return true }}}
+}
 
 func TestWhatIsNoListIsNotAnEmptyOne(t *testing.T) {
 	for _, answer := range []always{"", "<html>maintenance</html>", "{}", "[]", `{"Instances":`} {
@@ -37,6 +43,7 @@ func FuzzAnswers(f *testing.F) {
 		for _, cloud := range []Cloud{alibaba{c}, huawei{c}, tencent{c}} {
 			_, _ = cloud.Networks(t.Context())
 			_, _ = cloud.Acts(t.Context(), at, at)
+			_, _ = cloud.GlobalActs(t.Context(), at, at)
 			_, _ = cloud.Findings(t.Context(), at, at)
 			instances, _ := cloud.Instances(t.Context())
 			for _, in := range instances {

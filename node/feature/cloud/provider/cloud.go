@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"fengsui/analyze/alert"
+	"fengsui/federation/task"
 )
 
 // Cloud is one account in one region. With an error comes what was read before it.
@@ -19,6 +20,8 @@ type Cloud interface {
 	Networks(ctx context.Context) ([]Network, error)
 	Instances(ctx context.Context) ([]Instance, error)
 	Acts(ctx context.Context, from, to time.Time) ([]Act, error)
+	// GlobalActs are the logins and changes of rights that the cloud records in its central region only.
+	GlobalActs(ctx context.Context, from, to time.Time) ([]Act, error)
 	Findings(ctx context.Context, from, to time.Time) ([]Finding, error)
 }
 
@@ -69,13 +72,16 @@ type Access struct {
 	Roots    string `json:"roots,omitempty" maxLength:"16384" doc:"PEM by which the endpoint is believed, instead of the system's"`
 	KeyID    string `json:"key_id,omitempty" maxLength:"128"`
 	Secret   string `json:"secret,omitempty" maxLength:"256" doc:"is never given out; a change without it keeps it"`
+
+	CentralRegion  string `json:"central_region,omitempty" maxLength:"64" doc:"where Huawei records IAM's traces; default: cn-north-4, on a dedicated cloud none; 'none' reads none"`
+	CentralProject string `json:"central_project,omitempty" maxLength:"64" doc:"the project ID in that region; default: IAM is asked for it"`
 }
 
 var label = regexp.MustCompile(`^[A-Za-z0-9-]+$`)
 
 // Open says what is wrong with an Access, or returns its Cloud. It calls nobody.
 func Open(a Access) (Cloud, error) {
-	c := &client{Access: a}
+	c := &client{Access: a, pace: &pacer{sleep: task.Sleep}}
 	u, err := url.Parse(c.origin("ecs", "https://public"))
 	switch {
 	case !label.MatchString(a.Region):
@@ -86,6 +92,8 @@ func Open(a Access) (Cloud, error) {
 		return nil, errors.New("the endpoint is a URL that begins with https://, without user and query")
 	case a.Provider == "huawei" && !label.MatchString(a.Project):
 		return nil, errors.New("give the project's ID: it stands under My Credentials (我的凭证)")
+	case a.CentralRegion+a.CentralProject != "" && !label.MatchString(a.CentralRegion+a.CentralProject):
+		return nil, errors.New("central_region is a region such as cn-north-4, or none, and central_project is a project's ID")
 	}
 	var roots *x509.CertPool
 	if a.Roots != "" {

@@ -30,7 +30,7 @@ func TestFurtherNetworksAndInterfacesAreRead(t *testing.T) {
 }
 
 func TestConfirmedIsNotSettled(t *testing.T) {
-	for status, want := range map[int]bool{1: false, 2: true, 4: false, 8: true, 16: false, 32: true} {
+	for status, want := range map[int]bool{1: false, 2: true, 4: false, 8: true, 16: false, 32: true, 512: false, 513: true} {
 		c := always(fmt.Sprintf(`{"SuspEvents": [{"EventStatus": %d}]}`, status)).client()
 		if got, err := (alibaba{c}).Findings(t.Context(), time.Time{}, time.Time{}); len(got) != 1 || got[0].Settled != want {
 			t.Errorf("status %d: %v, %v", status, got, err)
@@ -70,12 +70,46 @@ func (o *overheard) RoundTrip(r *http.Request) (*http.Response, error) {
 
 func TestWhatIsAskedAndWhere(t *testing.T) {
 	var heard overheard
-	c := &client{Access{Region: "cn-north-2-gov-1"}, &http.Client{Transport: &heard}}
+	c := clientOver(&heard, Access{Region: "cn-north-2-gov-1"})
 	_, _ = alibaba{c}.Networks(t.Context())
 	_, _ = tencent{c}.Findings(t.Context(), time.Time{}, time.Time{})
 	for _, want := range []string{"\nvpc.aliyuncs.com ", `MalWareList{"Filters":[{"Name":"CreateBeginTime"`, `BruteAttackList{"Filters":[{"Name":"ModifyBeginTime"`} {
 		if !strings.Contains(heard.String(), want) {
 			t.Errorf("no %q in%s", want, &heard)
+		}
+	}
+}
+
+func TestAuditTrailsAreAskedAtTheHostsOfTheSDKs(t *testing.T) {
+	for region, want := range map[string]string{
+		"cn-beijing-gov-1": "actiontrail.aliyuncs.com", "cn-hangzhou-finance": "actiontrail.aliyuncs.com", "cn-shenzhen-finance-1": "actiontrail.aliyuncs.com",
+		"cn-north-2-gov-1": "actiontrail.cn-north-2-gov-1.aliyuncs.com", "cn-shanghai-finance-1": "actiontrail.cn-shanghai-finance-1.aliyuncs.com",
+		"cn-shenzhen": "actiontrail.cn-shenzhen.aliyuncs.com", "eu-west-1-oxs": "actiontrail.ap-northeast-1.aliyuncs.com",
+		"ap-beijing": "cloudaudit.tencentcloudapi.com", "ap-shenzhen-fsi": "cloudaudit.ap-shenzhen-fsi.tencentcloudapi.com",
+	} {
+		var heard overheard
+		c := clientOver(&heard, Access{Region: region})
+		_, _ = alibaba{c}.Acts(t.Context(), time.Time{}, time.Time{})
+		_, _ = tencent{c}.Acts(t.Context(), time.Time{}, time.Time{})
+		if !strings.Contains(heard.String(), "\n"+want+" ") {
+			t.Errorf("%s: no %s in%s", region, want, &heard)
+		}
+	}
+}
+
+func TestHuaweisCentralRegionIsAskedOnlyWhereItIsAnother(t *testing.T) {
+	for access, want := range map[Access]string{
+		{Region: "cn-south-1"}:                                              "iam.myhuaweicloud.com",
+		{Region: "cn-south-1", CentralProject: "c"}:                         "cts.cn-north-4.myhuaweicloud.com",
+		{Region: "cn-south-1", CentralRegion: "none"}:                       "",
+		{Region: "cn-north-4"}:                                              "",
+		{Region: "r", Endpoint: "https://cloud.test"}:                       "",
+		{Region: "r", CentralRegion: "ap-southeast-1", CentralProject: "c"}: "cts.ap-southeast-1.myhuaweicloud.com",
+	} {
+		var heard overheard
+		_, err := huawei{clientOver(&heard, access)}.GlobalActs(t.Context(), time.Time{}, time.Time{})
+		if got := strings.TrimSpace(heard.String()); got != want || (err == nil) != (want == "") {
+			t.Errorf("%+v: asked %q, want %q: %v", access, got, want, err)
 		}
 	}
 }

@@ -1,12 +1,16 @@
 package provider
 
 import (
+	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"maps"
 	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"fengsui/analyze/alert"
@@ -24,16 +28,23 @@ func (c huawei) get(ctx context.Context, service, version, path, member string, 
 			values.Set(name, v)
 		}
 	}
-	address := c.origin(service, "https://{service}.{region}.myhuaweicloud.com") + "/" + version + "/" + c.Project + "/" + path + "?" + values.Encode()
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
-	if err != nil {
-		return value{}, err
-	}
-	r.Header.Set("Content-Type", "application/json")
-	r.Header.Set("X-Project-Id", c.Project)
-	r.Header.Set("Region", c.Region)
-	cloudsign.Huawei(r, nil, c.key(), time.Now())
-	return c.do(r, path, member)
+	return c.call(ctx, c.origin(service, "https://{service}.{region}.myhuaweicloud.com")+"/"+version+"/"+c.Project+"/"+path+"?"+values.Encode(), path, member)
+}
+
+func (c huawei) call(ctx context.Context, address, what, member string) (value, error) {
+	return c.do(ctx, what, member, func() (*http.Request, error) {
+		r, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
+		if err != nil {
+			return nil, err
+		}
+		r.Header.Set("Content-Type", "application/json")
+		if c.Project != "" {
+			r.Header.Set("X-Project-Id", c.Project)
+		}
+		r.Header.Set("Region", c.Region)
+		cloudsign.Huawei(r, nil, c.key(), time.Now())
+		return r, nil
+	})
 }
 
 func millis(t time.Time) string { return strconv.FormatInt(t.UnixMilli(), 10) }
@@ -71,14 +82,48 @@ func (c huawei) Instances(ctx context.Context) ([]Instance, error) {
 }
 
 func (c huawei) Acts(ctx context.Context, from, to time.Time) ([]Act, error) {
+	return c.traces(ctx, "", from, to)
+}
+
+func (c huawei) GlobalActs(ctx context.Context, from, to time.Time) (acts []Act, err error) {
+	region := cmp.Or(c.CentralRegion, "cn-north-4")
+	if region == "none" || region == c.Region || c.Endpoint != "" && c.CentralRegion+c.CentralProject == "" {
+		return nil, nil
+	}
+	central := huawei{c.in(region)}
+	if central.Project = c.CentralProject; central.Project == "" {
+		if central.Project, err = central.findProject(ctx); err != nil {
+			return nil, fmt.Errorf("logins and changes of rights are not read: give central_project, the project's ID in %s: %w", region, err)
+		}
+	}
+	if acts, err = central.traces(ctx, "IAM", from, to); err != nil {
+		err = fmt.Errorf("logins and changes of rights in %s: %w", region, err)
+	}
+	return acts, err
+}
+
+// findProject asks IAM for the region's default project, which has the region's name.
+func (c huawei) findProject(ctx context.Context) (string, error) {
+	answer, err := c.call(ctx, c.origin("iam", "https://iam.myhuaweicloud.com")+"/v3/projects?name="+c.Region, "projects", "projects")
+	for _, project := range answer.list("projects") {
+		if project.raw("name") == c.Region && label.MatchString(project.raw("id")) {
+			return project.raw("id"), nil
+		}
+	}
+	return "", cmp.Or(err, errors.New("IAM lists no such project"))
+}
+
+// traces lists those of one service, or of all.
+func (c huawei) traces(ctx context.Context, service string, from, to time.Time) ([]Act, error) {
 	return collect(func(_ int, token string) ([]value, string, error) {
-		answer, err := c.get(ctx, "cts", "v3", "traces", "traces", map[string]string{"trace_type": "system", "from": millis(from), "to": millis(to), "next": token})
+		answer, err := c.get(ctx, "cts", "v3", "traces", "traces", map[string]string{"trace_type": "system", "service_type": service, "from": millis(from), "to": millis(to), "next": token})
 		return answer.list("traces"), answer.raw("meta_data.marker"), err
 	}, func(v value) Act {
 		status, _ := strconv.Atoi(v.raw("code")) // the rating "incident" does not say whether the call went through
 		return Act{
 			ID: v.text("trace_id"), At: v.time("time"), Name: v.text("trace_name"), Service: v.text("service_type"), Resource: v.text("resource_name", "resource_id"),
-			User: v.text("user.name"), From: v.addr("source_ip"), Failed: v.text("trace_rating") == "warning" || status >= http.StatusBadRequest,
+			User: v.text("user.name"), From: v.addr("source_ip"), Failed: v.text("trace_rating") == "warning" || status >= http.StatusBadRequest ||
+				strings.HasSuffix(strings.ToLower(v.raw("trace_name")), "loginfailed"),
 			StopsTrail: v.is("trace_name", "deleteTracker") || v.is("trace_name", "updateTracker") && v.quoted("request").is("status", "disabled"),
 		}
 	})

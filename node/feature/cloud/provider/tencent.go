@@ -5,8 +5,10 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"net/http"
 	"strconv"
+	"strings"
 	"time"
 
 	"fengsui/analyze/alert"
@@ -23,16 +25,22 @@ func (c tencent) call(ctx context.Context, service, version, action, member stri
 	if err != nil {
 		return value{}, err
 	}
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, c.origin(service, "https://{service}.tencentcloudapi.com")+"/", bytes.NewReader(body))
-	if err != nil {
-		return value{}, err
+	public := "https://{service}.tencentcloudapi.com"
+	if strings.HasSuffix(c.Region, "-fsi") && service != "cwp" { // the finance regions are reached only by their own hosts
+		public = "https://{service}.{region}.tencentcloudapi.com"
 	}
-	r.Header.Set("Content-Type", "application/json; charset=utf-8")
-	r.Header.Set("X-TC-Action", action)
-	r.Header.Set("X-TC-Version", version)
-	r.Header.Set("X-TC-Region", c.Region)
-	cloudsign.Tencent(r, body, c.key(), service, time.Now())
-	return c.do(r, action, member)
+	return c.do(ctx, action, member, func() (*http.Request, error) {
+		r, err := http.NewRequestWithContext(ctx, http.MethodPost, c.origin(service, public)+"/", bytes.NewReader(body))
+		if err != nil {
+			return nil, err
+		}
+		r.Header.Set("Content-Type", "application/json; charset=utf-8")
+		r.Header.Set("X-TC-Action", action)
+		r.Header.Set("X-TC-Version", version)
+		r.Header.Set("X-TC-Region", c.Region)
+		cloudsign.Tencent(r, body, c.key(), service, time.Now())
+		return r, nil
+	})
 }
 
 func (c tencent) pages(ctx context.Context, service, version, action, member string, parameters object) pager {
@@ -62,7 +70,19 @@ func (c tencent) Instances(ctx context.Context) ([]Instance, error) {
 	})
 }
 
+// Acts turns to Guangzhou where CloudAudit does not serve the tenant's region.
 func (c tencent) Acts(ctx context.Context, from, to time.Time) ([]Act, error) {
+	const fallback = "ap-guangzhou"
+	acts, err := c.events(ctx, from, to)
+	if failed, ok := errors.AsType[*cloudError](err); ok && failed.code == "UnsupportedRegion" && c.Region != fallback {
+		return tencent{c.in(fallback)}.events(ctx, from, to)
+	}
+	return acts, err
+}
+
+func (tencent) GlobalActs(context.Context, time.Time, time.Time) ([]Act, error) { return nil, nil }
+
+func (c tencent) events(ctx context.Context, from, to time.Time) ([]Act, error) {
 	parameters := object{"StartTime": from.Unix(), "EndTime": to.Unix(), "MaxResults": pageSize, "LookupAttributes": []object{{"AttributeKey": "ActionType", "AttributeValue": "Write"}}}
 	return collect(func(_ int, token string) ([]value, string, error) {
 		if token != "" {

@@ -3,7 +3,6 @@
 package providertest
 
 import (
-	"bytes"
 	"cmp"
 	"embed"
 	"encoding/json"
@@ -12,8 +11,10 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"path"
+	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -24,48 +25,97 @@ import (
 //go:embed testdata
 var files embed.FS
 
-// Serve plays a cloud until the test ends. It answers only requests whose signature fits what has arrived.
+var key = cloudsign.Key{ID: "reader", Secret: "a secret for a test"}
+
+// Server is a cloud. It answers only requests whose signature fits what has arrived, and that keep the documented limits.
+type Server struct {
+	provider.Access
+	answers map[string]json.RawMessage // by service and action, and for further pages the token
+
+	mu      sync.Mutex
+	acts    []provider.Act
+	busy    func(action string) bool
+	calls   map[string]int // by action and second, and by nonce
+	tooFast int
+}
+
+// Serve plays a cloud until the test ends.
 func Serve(t testing.TB, name string) provider.Access {
 	t.Helper()
-	var answers map[string]json.RawMessage // by service and action, and for further pages the token
+	return Start(t, name).Access
+}
+
+// Start is Serve for a test that changes the cloud. Call it outside a synctest bubble; the client may be inside one.
+func Start(t testing.TB, name string) *Server {
+	t.Helper()
+	s := &Server{calls: map[string]int{}}
 	text, err := files.ReadFile("testdata/" + name + ".json")
-	if err = cmp.Or(err, json.Unmarshal(text, &answers)); err != nil {
+	if err = cmp.Or(err, json.Unmarshal(text, &s.answers)); err != nil {
 		t.Fatal(err)
 	}
-	key := cloudsign.Key{ID: "reader", Secret: "a secret for a test"}
-	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		body, _ := io.ReadAll(r.Body) // a part of it does not fit the signature
-		var page struct{ NextToken json.Number }
-		_ = json.NewDecoder(bytes.NewReader(body)).Decode(&page) // only Tencent has one
-		service := strings.Split(r.URL.Path, "/")[1]
-		action := cmp.Or(r.Header.Get("X-Acs-Action"), r.Header.Get("X-TC-Action"), path.Base(r.URL.Path))
-		answer := answers[strings.TrimSpace(service+" "+action+" "+cmp.Or(r.URL.Query().Get("NextToken"), r.URL.Query().Get("next"), page.NextToken.String()))]
-		if r.Header.Get("Authorization") != signature(name, service, r.Clone(r.Context()), body, key) {
-			if answer = answers["refusal"]; name != "tencent" {
-				w.WriteHeader(http.StatusUnauthorized)
-			}
-		}
-		_, _ = w.Write(answer)
-	}))
+	server := httptest.NewTLSServer(http.HandlerFunc(s.serve))
 	t.Cleanup(server.Close)
-	return provider.Access{
+	s.Access = provider.Access{
 		Provider: name, Region: "cn-south-1", Project: "0a1b", Endpoint: server.URL + "/{service}", KeyID: key.ID, Secret: key.Secret,
 		Roots: string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})),
+	}
+	return s
+}
+
+type call struct {
+	*http.Request
+	action string
+	signed time.Time
+	body   map[string]json.RawMessage // only Tencent has one
+}
+
+// get returns the first of some parameters that is given.
+func (c call) get(names ...string) (text string) {
+	for _, name := range names {
+		text = cmp.Or(text, c.URL.Query().Get(name), strings.Trim(string(c.body[name]), `"`))
+	}
+	return text
+}
+
+func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	body, _ := io.ReadAll(r.Body) // a part of it does not fit the signature
+	c := call{Request: r, action: cmp.Or(r.Header.Get("X-Acs-Action"), r.Header.Get("X-TC-Action"), path.Base(r.URL.Path))}
+	_ = json.Unmarshal(body, &c.body)
+	service, want := strings.Split(r.URL.Path, "/")[1], ""
+	if want, c.signed = signature(s.Provider, service, r.Clone(r.Context()), body); r.Header.Get("Authorization") != want {
+		if s.Provider != "tencent" {
+			w.WriteHeader(http.StatusUnauthorized)
+		}
+		_, _ = w.Write(s.answers["refusal"])
+		return
+	}
+	switch status, code := s.refuse(c); {
+	case code != "":
+		s.fail(w, status, code)
+	case c.action == "projects":
+		_ = json.NewEncoder(w).Encode(object{"projects": []object{{"id": CentralProject, "name": CentralRegion}}})
+	case s.acts != nil && slices.Contains([]string{"actiontrail", "cts", "cloudaudit"}, service):
+		_ = json.NewEncoder(w).Encode(s.trail(c))
+	default:
+		_, _ = w.Write(s.answers[strings.TrimSpace(service+" "+c.action+" "+c.get("NextToken", "next"))])
 	}
 }
 
 // signature signs a request again, for the time it claims. One that claims none gets another signature.
-func signature(name, service string, r *http.Request, body []byte, key cloudsign.Key) string {
+func signature(name, service string, r *http.Request, body []byte) (authorization string, at time.Time) {
 	switch name {
 	case "alibaba":
-		at, _ := time.Parse(time.RFC3339, r.Header.Get("X-Acs-Date"))
+		at, _ = time.Parse(time.RFC3339, r.Header.Get("X-Acs-Date"))
 		cloudsign.Alibaba(r, body, key, at)
 	case "huawei":
-		at, _ := time.Parse("20060102T150405Z", r.Header.Get("X-Sdk-Date"))
+		at, _ = time.Parse("20060102T150405Z", r.Header.Get("X-Sdk-Date"))
 		cloudsign.Huawei(r, body, key, at)
 	default:
-		at, _ := strconv.ParseInt(r.Header.Get("X-TC-Timestamp"), 10, 64)
-		cloudsign.Tencent(r, body, key, service, time.Unix(at, 0))
+		seconds, _ := strconv.ParseInt(r.Header.Get("X-TC-Timestamp"), 10, 64)
+		at = time.Unix(seconds, 0)
+		cloudsign.Tencent(r, body, key, service, at)
 	}
-	return r.Header.Get("Authorization")
+	return r.Header.Get("Authorization"), at
 }

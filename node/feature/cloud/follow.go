@@ -1,0 +1,113 @@
+package cloud
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"hash/fnv"
+	"slices"
+	"time"
+
+	"fengsui/node/feature/cloud/provider"
+)
+
+const (
+	listTimeout = 3 * time.Minute // the longest list takes 100 s of pauses
+	seenMax     = 25_000
+)
+
+// trail is how far a list of a cloud has been taken.
+type trail struct {
+	Until time.Time       `json:"until"`
+	Seen  map[uint64]bool `json:"seen"` // in the last window, with which the next overlaps
+	// After an interrupted reading: the window ends at End, and its part after Rest has been taken.
+	Rest time.Time `json:"rest,omitzero"`
+	End  time.Time `json:"end,omitzero"`
+}
+
+// feed is a list of a cloud that is read in overlapping windows of time.
+type feed[T any] struct {
+	name string
+	lag  time.Duration
+	list func(ctx context.Context, from, to time.Time) ([]T, error)
+	id   func(T) string
+	at   func(T) time.Time // the time that the window selects by; nil if that is not known
+	take func([]T) error
+}
+
+// follow gives take what is new in a list, also if only some pages could be read. It moves past a window only when all of it has been taken.
+func (f feed[T]) follow(ctx context.Context, r *reader) error {
+	key := r.tenant.ID + "/" + f.name
+	last, _, err := r.trails.Get(r.cfg.Site, key)
+	if err != nil {
+		return err
+	}
+	from := cmp.Or(last.Until, r.now)
+	end := cmp.Or(last.End, from.Add(min(r.now.Sub(from), catchUp)))
+	to := cmp.Or(last.Rest, end)
+	limited, cancel := context.WithTimeout(ctx, listTimeout)
+	defer cancel()
+	items, cut := f.list(limited, from.Add(-f.lag), to)
+	tooMany := errors.Is(cut, provider.ErrTooMany)
+	if cut != nil && !tooMany && len(items) == 0 {
+		return cut
+	}
+	seen := map[uint64]bool{}
+	var fresh []T
+	for _, item := range items {
+		h := f.hash(item)
+		if !last.Seen[h] && !seen[h] {
+			fresh = append(fresh, item)
+		}
+		seen[h] = true
+	}
+	if len(fresh) > 0 {
+		if err := f.take(fresh); err != nil {
+			return err
+		}
+	}
+
+	next := trail{Until: end, Seen: seen}
+	switch rest := f.rest(items, from.Add(-f.lag), to); {
+	case cut == nil, tooMany && !rest.After(from): // reading again would bring the same, or only the overlap
+	case rest.IsZero():
+		next = trail{Until: from, Seen: seen, Rest: last.Rest, End: last.End}
+	default:
+		next = trail{Until: from, Seen: seen, Rest: rest, End: end}
+		for _, item := range items {
+			if at := f.at(item); at.After(rest.Add(time.Second)) && at.Before(end.Add(-f.lag-time.Second)) { // in no later window
+				delete(seen, f.hash(item))
+			}
+		}
+		if tooMany {
+			cut = nil // nothing is left out
+		}
+	}
+	if unfinished := cut != nil && !tooMany || !next.Rest.IsZero(); unfinished || !last.Rest.IsZero() {
+		for h := range last.Seen {
+			if len(seen) < seenMax { // beyond it a log may be stored twice
+				seen[h] = true
+			}
+		}
+	}
+	return errors.Join(cut, r.trails.Put(key, next))
+}
+
+func (f feed[T]) hash(item T) uint64 {
+	h := fnv.New64a()
+	_, _ = h.Write([]byte(f.id(item))) // a hash takes everything
+	return h.Sum64()
+}
+
+// rest returns where the unread part of a window ends, if the items show that the list runs from the newest to the oldest.
+func (f feed[T]) rest(items []T, from, to time.Time) time.Time {
+	if f.at == nil || len(items) == 0 || !slices.IsSortedFunc(items, func(a, b T) int { return f.at(b).Compare(f.at(a)) }) {
+		return time.Time{}
+	}
+	newest, oldest := f.at(items[0]), f.at(items[len(items)-1])
+	rest := oldest.Add(time.Second) // the next page may have more of the same second
+	if !newest.After(oldest) || !rest.After(from) || !rest.Before(to) {
+		return time.Time{}
+	}
+	return rest
+}

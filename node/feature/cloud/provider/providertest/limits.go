@@ -1,0 +1,75 @@
+package providertest
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+)
+
+// callsPerSecond and pageMax are the documented limits, by action.
+var (
+	callsPerSecond = map[string]int{"LookupEvents": 2, "DescribeEvents": 20}
+	pageMax        = map[string]int{
+		"LookupEvents": 50, "DescribeEvents": 50, "DescribeVpcs": 50, "DescribeInstances": 100, "DescribeSuspEvents": 100, "traces": 200, "events": 200,
+	}
+	auditRegions = []string{"ap-guangzhou", "ap-hongkong", "ap-seoul", "ap-singapore", "ap-tokyo", "eu-frankfurt"}
+)
+
+// Throttle has the calls throttled for which busy returns true, whatever their rate. nil ends that.
+func (s *Server) Throttle(busy func(action string) bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.busy = busy
+}
+
+// TooFast returns how many calls have exceeded a rate limit.
+func (s *Server) TooFast() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.tooFast
+}
+
+// refuse returns the status and the code of a call that breaks a limit. Rates go by the signed time, so that they hold under a test's own clock too.
+func (s *Server) refuse(c call) (status int, code string) {
+	second := fmt.Sprint(c.action, c.signed.Unix())
+	s.calls[second]++
+	tooFast := s.calls[second] > cmp.Or(callsPerSecond[c.action], 20)
+	if tooFast {
+		s.tooFast++
+	}
+	nonce := c.Header.Get("X-Acs-Signature-Nonce")
+	s.calls[nonce]++
+	switch {
+	case nonce != "" && s.calls[nonce] > 1:
+		return http.StatusBadRequest, "SignatureNonceUsed"
+	case tooFast || s.busy != nil && s.busy(c.action):
+		if s.Provider == "huawei" {
+			return http.StatusTooManyRequests, "APIGW.0308"
+		}
+		return http.StatusBadRequest, map[string]string{"alibaba": "Throttling.User", "tencent": "RequestLimitExceeded"}[s.Provider]
+	case c.size() > cmp.Or(pageMax[c.action], 100):
+		return http.StatusBadRequest, "InvalidParameter"
+	case c.action == "DescribeEvents" && !slices.Contains(auditRegions, c.Header.Get("X-TC-Region")):
+		return http.StatusBadRequest, "UnsupportedRegion"
+	case c.action == "traces" && (c.Header.Get("Region") == CentralRegion) != (c.Header.Get("X-Project-Id") == CentralProject):
+		return http.StatusUnauthorized, "APIGW.0301"
+	}
+	return 0, ""
+}
+
+func (c call) size() int {
+	n, _ := strconv.Atoi(c.get("MaxResults", "PageSize", "Limit", "limit")) // none is the default
+	return n
+}
+
+// fail writes an error in the provider's form.
+func (s *Server) fail(w http.ResponseWriter, status int, code string) {
+	form := `{"Response": {"Error": {"Code": %q, "Message": "refused"}}}`
+	if s.Provider != "tencent" { // which always answers 200
+		form = map[string]string{"alibaba": `{"Code": %q, "Message": "refused"}`, "huawei": `{"error_code": %q, "error_msg": "refused"}`}[s.Provider]
+		w.WriteHeader(status)
+	}
+	_, _ = fmt.Fprintf(w, form, code)
+}

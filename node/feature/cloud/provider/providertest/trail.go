@@ -1,0 +1,58 @@
+package providertest
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"time"
+
+	"fengsui/node/feature/cloud/provider"
+)
+
+// Huawei keeps the acts of the service IAM in this region and project.
+const (
+	CentralRegion  = "cn-north-4"
+	CentralProject = "c3d4"
+)
+
+type object = map[string]any
+
+// Record adds to the audit trail. From then on the trail is served by time and page, newest first, instead of the fixed one.
+func (s *Server) Record(acts ...provider.Act) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.acts = append(s.acts, acts...)
+	slices.SortStableFunc(s.acts, func(a, b provider.Act) int { return b.At.Compare(a.At) })
+}
+
+func (s *Server) moment(text string) time.Time {
+	n, _ := strconv.ParseInt(text, 10, 64) // a wrong time selects nothing
+	at, _ := time.Parse(time.RFC3339, text)
+	return map[string]time.Time{"alibaba": at, "huawei": time.UnixMilli(n), "tencent": time.Unix(n, 0)}[s.Provider]
+}
+
+func (s *Server) trail(c call) object {
+	from, to := s.moment(c.get("StartTime", "from")), s.moment(c.get("EndTime", "to"))
+	acts := slices.DeleteFunc(slices.Clone(s.acts), func(a provider.Act) bool {
+		elsewhere := s.Provider == "huawei" && (a.Service == "IAM") != (c.Header.Get("Region") == CentralRegion)
+		return elsewhere || a.At.Before(from) || a.At.After(to)
+	})
+	first, _ := strconv.Atoi(c.get("NextToken", "next")) // none is the first page
+	end, next := min(first+cmp.Or(c.size(), 10), len(acts)), ""
+	if end < len(acts) {
+		next = strconv.Itoa(end)
+	}
+	page := []object{}
+	for _, a := range acts[min(first, end):end] {
+		page = append(page, map[string]object{
+			"alibaba": {"eventId": a.ID, "eventName": a.Name, "serviceName": a.Service, "eventTime": a.At.UTC().Format(time.RFC3339)},
+			"huawei":  {"trace_id": a.ID, "trace_name": a.Name, "service_type": a.Service, "time": a.At.UnixMilli()},
+			"tencent": {"EventId": a.ID, "EventName": a.Name, "EventTime": strconv.FormatInt(a.At.Unix(), 10)},
+		}[s.Provider])
+	}
+	return map[string]object{
+		"alibaba": {"Events": page, "NextToken": next},
+		"huawei":  {"traces": page, "meta_data": object{"marker": next}},
+		"tencent": {"Response": object{"Events": page, "NextToken": end, "ListOver": next == ""}},
+	}[s.Provider]
+}
