@@ -1,108 +1,214 @@
 package response
 
 import (
-	"encoding/json"
-	"fmt"
-	"io"
-	"net/http"
-	"net/http/httptest"
-	"net/url"
+	"errors"
 	"regexp"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"fengsui/node/feature/response/driver"
 	"fengsui/node/soc/plan"
+	"fengsui/node/storage/docstore"
 )
 
-// cloud has one instance, and answers in the shape that its maker documents.
-type cloud struct {
-	settings       map[string]string
-	scheme, change string // the pattern of the call that sets groups
-	list, instance string
-
-	mu     sync.Mutex
-	groups []string
-}
-
-func clouds() map[string]*cloud {
-	inVPC := map[string]string{"region": "r-1", "vpc": "vpc-1", "quarantine": "sg-q"}
-	return map[string]*cloud{
-		"alibaba": {
-			settings: inVPC, scheme: "ACS3-HMAC-SHA256 Credential=key,", change: `^POST ModifyInstanceAttribute /\?InstanceId=vm-1(&SecurityGroupIds\.\d=sg-\w)+ $`,
-			list:     `{"RequestId": "1", "PageNumber": 1, "Instances": {"Instance": [%s]}}`,
-			instance: `{"InstanceId": "vm-1", "Status": "Running", "SecurityGroupIds": {"SecurityGroupId": %s}}`,
-		},
-		"huawei": {
-			settings: map[string]string{"project": "p", "quarantine": "sg-q"}, scheme: "SDK-HMAC-SHA256 Access=key,",
-			change: `^PUT  /v1/p/ports/vm-1 \{"port": \{"security_groups": \[.*\]\}\}$`,
-			list:   `{"ports": [%s]}`, instance: `{"id": "vm-1", "status": "ACTIVE", "admin_state_up": true, "security_groups": %s}`,
-		},
-		"tencent": {
-			settings: inVPC, scheme: "TC3-HMAC-SHA256 Credential=key/", change: `^POST ModifyInstancesAttribute / \{"InstanceIds": \["vm-1"\], "SecurityGroups": \[.*\]\}$`,
-			list:     `{"Response": {"InstanceSet": [%s], "RequestId": "1"}}`,
-			instance: `{"InstanceId": "vm-1", "InstanceState": "RUNNING", "IPv6Addresses": null, "SecurityGroupIds": %s}`,
-		},
-	}
-}
-
-const shared = "10.0.0.2" // the address of two instances
-
-func (c *cloud) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	body, _ := io.ReadAll(r.Body)
-	call := fmt.Sprintf("%s %s %s %s", r.Method, r.Header.Get("X-Acs-Action")+r.Header.Get("X-Tc-Action"), must(url.QueryUnescape(r.RequestURI)), body)
-	instance, found := fmt.Sprintf(c.instance, must(json.Marshal(c.groups))), ""
-	switch {
-	case !strings.HasPrefix(r.Header.Get("Authorization"), c.scheme) || len(body) > 0 && !json.Valid(body):
-		w.WriteHeader(http.StatusBadRequest)
-	case regexp.MustCompile(c.change).MatchString(call):
-		c.groups = regexp.MustCompile(`sg-\w`).FindAllString(call, -1)
-	case strings.Contains(call, server) || strings.Contains(call, "vm-1"):
-		found = instance
-	case strings.Contains(call, shared):
-		found = instance + "," + instance
-	}
-	_, _ = fmt.Fprintf(w, c.list, found)
-}
-
-func (c *cloud) expect(t *testing.T, groups string) {
-	t.Helper()
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if got := strings.Join(c.groups, " "); got != groups {
-		t.Fatalf("the instance is in %s, want %s", got, groups)
-	}
-}
-
 func TestACloudIsolatesAHostUnattended(t *testing.T) {
-	for name, c := range clouds() {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			c.groups = []string{"sg-a", "sg-b"}
-			api := httptest.NewServer(c)
-			t.Cleanup(api.Close)
-			s := newSite(t)
-			s.add(name, Device{Profile: name, Networks: []string{"10.0.0.0/24"}, Access: driver.Access{Address: api.URL, User: "key", Secret: "hush", Settings: c.settings}})
-			s.alert("intel", 1, "10.0.1.8", attacker) // not in this cloud
-			s.alert("intel", 2, "10.0.0.7", attacker) // too light
-			s.alert("intel", 1, server, attacker)
-			id := s.reaches("", Active).ID
-			c.expect(t, "sg-q")
+	atEachCloud(t, func(t *testing.T, s *site, c *cloud) {
+		s.add(c.name, c.device())
+		s.alert("intel", 1, "10.0.1.8", attacker) // not in this cloud
+		s.alert("intel", 2, "10.0.0.7", attacker) // too light
+		s.alert("intel", 1, server, attacker)
+		id := s.reaches("", Active).ID
+		c.expect(t, "sg-q")
+		s.wasTold(0, "alarm")
 
-			s.stop()
-			s.start(s.cfg)
-			s.lift(id)
-			s.reaches(id, Ended)
-			if orders := must(s.Board(Filter{})).Orders; len(orders) != 1 {
-				t.Errorf("the orders: %v", orders)
+		s.stop()
+		s.start(s.cfg)
+		s.lift(id)
+		s.reaches(id, Ended)
+		if orders := must(s.Board(Filter{})).Orders; len(orders) != 1 {
+			t.Errorf("the orders: %v", orders)
+		}
+		for _, address := range []string{"10.0.0.3", shared, elsewhere} {
+			if o := s.reaches(s.ask(plan.Isolate, address, time.Hour), Failed); o.Kept != nil {
+				t.Errorf("%s was found: %v", address, o.Kept)
 			}
-			s.reaches(s.ask(plan.Isolate, "10.0.0.3", time.Hour), Failed)
-			s.reaches(s.ask(plan.Isolate, shared, time.Hour), Failed)
-			c.expect(t, "sg-a sg-b")
+		}
+		c.expect(t, "sg-a sg-b")
+	})
+}
+
+// Rules in the forms of the three clouds.
+const (
+	aliDrop4   = `{"Direction": "egress", "Policy": "Drop", "Priority": 5, "IpProtocol": "ALL", "PortRange": "-1/-1", "DestCidrIp": "0.0.0.0/0", "SourceCidrIp": ""}`
+	aliDrop6   = `{"Direction": "egress", "Policy": "Drop", "Priority": "5", "IpProtocol": "ALL", "PortRange": "-1/-1", "Ipv6DestCidrIp": "::/0"}`
+	aliDNS     = `{"Direction": "egress", "Policy": "Accept", "Priority": 1, "IpProtocol": "UDP", "PortRange": "53/53", "DestCidrIp": "0.0.0.0/0"}`
+	huaweiOut  = `{"direction": "egress", "action": "allow", "priority": 100, "ethertype": "IPv4", "protocol": null, "remote_ip_prefix": "0.0.0.0/0"}`
+	huaweiDeny = `{"direction": "egress", "action": "deny", "priority": 1, "ethertype": "IPv4", "protocol": null, "multiport": null, "remote_ip_prefix": null}`
+	tencentOut = `out {"Action": "ACCEPT", "Protocol": "ALL", "Port": "ALL", "CidrBlock": "0.0.0.0/0", "ServiceTemplate": {"ServiceId": "", "ServiceGroupId": ""}}`
+)
+
+func TestAQuarantineGroupThatLeaksIsRefused(t *testing.T) {
+	with := func(rule, from, to string) string { return strings.Replace(rule, from, to, 1) }
+	tencentDrop := with(tencentOut, "ACCEPT", "DROP")
+	for name, g := range map[string]struct {
+		kind          string
+		rules         []string
+		leak, warning string
+	}{
+		"alibaba empty basic":            {kind: "normal Accept", leak: "members reach each other"},
+		"alibaba basic, members apart":   {kind: "normal Drop", leak: "basic group, which allows outbound"},
+		"alibaba basic, members linked":  {kind: "normal Accept", rules: []string{aliDrop4, aliDrop6}, leak: "members reach each other"},
+		"alibaba basic, closed":          {kind: "normal Drop", rules: []string{aliDrop4, aliDrop6}},
+		"alibaba basic, closed for IPv4": {kind: "normal Drop", rules: []string{aliDrop4}, warning: "outbound IPv6"},
+		"alibaba basic, closed for TCP":  {kind: "normal Drop", rules: []string{with(aliDrop4, "ALL", "TCP")}, leak: "allows outbound"},
+		"alibaba basic, one source":      {kind: "normal Drop", rules: []string{with(aliDrop4, `""`, `"10.9.0.0/24"`)}, leak: "allows outbound"},
+		"alibaba basic, closed inbound":  {kind: "normal Drop", rules: []string{with(aliDrop4, "egress", "ingress")}, leak: "allows outbound"},
+		"alibaba DNS on the last page":   {kind: "enterprise Drop", rules: []string{aliDrop4, aliDrop6, aliDNS}, leak: `to "0.0.0.0/0 UDP 53/53"`},
+		"alibaba DNS behind a denial":    {kind: "enterprise Drop", rules: []string{with(aliDNS, ": 1,", ": 5,"), aliDrop4}},
+		"alibaba no such group":          {kind: "missing", leak: "there is no group sg-q"},
+		"huawei default rules":           {rules: []string{huaweiOut}, leak: "allows outbound"},
+		"huawei members":                 {rules: []string{`{"direction": "ingress", "action": "allow", "remote_group_id": "sg-q"}`}, leak: `inbound traffic from "sg-q"`},
+		"huawei denied first":            {rules: []string{huaweiOut, huaweiDeny}},
+		"huawei denial switched off":     {rules: []string{huaweiOut, with(huaweiDeny, "{", `{"enabled": false, `)}, leak: "allows outbound"},
+		"huawei IPv6 left":               {rules: []string{with(huaweiOut, "0.0.0.0/0", "::/0"), huaweiDeny}, leak: `to "::/0"`},
+		"tencent allowed first":          {rules: []string{tencentOut, tencentDrop}, leak: "allows outbound"},
+		"tencent denied first":           {rules: []string{tencentDrop, tencentOut}},
+		"tencent denied the other way":   {rules: []string{tencentDrop, with(tencentOut, "out", "in")}, leak: "allows inbound"},
+		"tencent one service denied":     {rules: []string{with(tencentDrop, `""`, `"ppm-1"`), tencentOut}, leak: "allows outbound"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withCloud(t, strings.Fields(name)[0], func(t *testing.T, s *site, c *cloud) {
+				s.add(c.name, c.device())
+				c.set(func() { c.kind, c.rules = g.kind, g.rules })
+				wait(time.Second)
+				id := s.ask(plan.Isolate, server, time.Hour)
+				if g.leak == "" {
+					if o := s.reaches(id, Active); !strings.Contains(o.Warning, g.warning) || g.warning == "" && o.Warning != "" {
+						t.Errorf("the warning is %q, want %q", o.Warning, g.warning)
+					}
+					c.expect(t, "sg-q")
+					return
+				}
+				refused(t, errors.New(s.reaches(id, Failed).Trouble), g.leak)
+				c.expect(t, "sg-a sg-b")
+				another := c.device()
+				another.ID = "another"
+				refused(t, second(s.SetDevice(t.Context(), another, true)), g.leak)
+			})
 		})
 	}
+}
+
+func TestAGroupThatIsOpenedLaterAlarmsAndTheOrderCanBeLifted(t *testing.T) {
+	atEachCloud(t, func(t *testing.T, s *site, c *cloud) {
+		v := s.add(c.name, c.device())
+		id := s.reaches(s.ask(plan.Isolate, server, time.Hour), Active).ID
+		c.set(func() {
+			c.rules = []string{map[string]string{"alibaba": aliDNS, "huawei": huaweiOut, "tencent": tencentOut}[c.name]}
+		})
+		wait(checkEvery + time.Minute)
+		refused(t, errors.New(s.reaches(id, Active).Trouble), "does not isolate")
+		s.wasTold(1, "alarm not-done")
+		c.expect(t, "sg-q")
+
+		v.Secret = "a new one"
+		s.add(c.name, v)
+		s.lift(id)
+		s.reaches(id, Ended)
+		c.expect(t, "sg-a sg-b")
+	})
+}
+
+func TestAKeyThatMayNotReadGroupsIsolatesWithAWarning(t *testing.T) {
+	atEachCloud(t, func(t *testing.T, s *site, c *cloud) {
+		c.set(func() { c.forbidden = true })
+		s.add(c.name, c.device())
+		id := s.ask(plan.Isolate, server, time.Hour)
+		refused(t, errors.New(s.reaches(id, Active).Warning), "the rules of sg-q cannot be read")
+		c.expect(t, "sg-q")
+		wait(checkEvery + time.Minute)
+		c.set(func() { c.forbidden = false })
+		wait(checkEvery)
+		if s.wasTold(1, "alarm not-verified"); s.reaches(id, Active).Warning != "" {
+			t.Error("the warning stays")
+		}
+	})
+}
+
+func TestThrottlingDelaysAnOrderAndDoesNotEndIt(t *testing.T) {
+	for phase, pattern := range map[string]string{"all": ".", "change": "^PUT|Modify", "check after the change": "vm-1"} {
+		t.Run(phase, func(t *testing.T) {
+			atEachCloud(t, func(t *testing.T, s *site, c *cloud) {
+				throttleUntil := func(state State, order func() string) string {
+					was := ""
+					c.set(func() {
+						was = c.groups[0]
+						c.busy = func(call string) bool {
+							return regexp.MustCompile(pattern).MatchString(call) && (pattern != "vm-1" || c.groups[0] != was)
+						}
+					})
+					id := order()
+					wait(40 * time.Second)
+					if o := must(s.Order(id)); !o.open() || !strings.Contains(o.Trouble, "throttling") {
+						t.Fatal(account(o, o.Said))
+					}
+					c.set(func() { c.busy = nil })
+					return s.reaches(id, state).ID
+				}
+				s.add(c.name, c.device())
+				id := throttleUntil(Active, func() string { return s.ask(plan.Isolate, server, time.Hour) })
+				c.expect(t, "sg-q")
+				throttleUntil(Ended, func() string { s.lift(id); return id })
+				c.expect(t, "sg-a sg-b")
+			})
+		})
+	}
+}
+
+func TestBriefThrottlingAlarmsNobody(t *testing.T) {
+	atEachCloud(t, func(t *testing.T, s *site, c *cloud) {
+		s.add(c.name, c.device())
+		calls := 0
+		c.set(func() { c.busy = func(string) bool { calls++; return calls%3 != 0 } })
+		s.reaches(s.ask(plan.Isolate, server, time.Hour), Active)
+		c.expect(t, "sg-q")
+		s.wasTold(0, "alarm")
+	})
+}
+
+func TestAHuaweiPortWithoutPortSecurityIsNotShownAsIsolated(t *testing.T) {
+	withCloud(t, "huawei", func(t *testing.T, s *site, c *cloud) {
+		c.set(func() { c.unguarded = true })
+		s.add(c.name, c.device())
+		refused(t, errors.New(s.reaches(s.ask(plan.Isolate, server, time.Hour), Failed).Trouble), "port security is off")
+	})
+}
+
+func TestAStoredHuaweiDeviceWithoutAVPCWorksAndCanBeGivenOne(t *testing.T) {
+	withCloud(t, "huawei", func(t *testing.T, s *site, c *cloud) {
+		v := c.device()
+		delete(v.Settings, "vpc")
+		v.Text = regexp.MustCompile(`(?m)^settings:.*$`).ReplaceAllString(driver.Shipped()["huawei"], `settings: {project: "", quarantine: ""}`)
+		v.Acts = []string{plan.Isolate}
+		must(0, s.cfg.Docs.Commit(t.Context(), "device huawei", "set", s.devices.Put(&v)))
+
+		dry := must(s.Ask(t.Context(), officer, Request{Act: plan.Isolate, Target: elsewhere, For: time.Hour, Reason: "a test", Dry: true}))[0].ID
+		refused(t, errors.New(s.reaches(dry, Tried).Warning), "names no VPC")
+		c.set(func() { c.oneVPC = true })
+		id := s.reaches(s.ask(plan.Isolate, server, time.Hour), Active).ID
+		s.wasTold(0, "alarm")
+
+		named := *must(s.devices.Get("huawei"))
+		named.Settings = c.device().Settings
+		if _, err := s.SetDevice(t.Context(), named, true); !errors.Is(err, docstore.ErrInvalid) {
+			t.Errorf("with an open order: %v", err)
+		}
+		s.lift(id)
+		s.reaches(id, Ended)
+		c.set(func() { c.oneVPC = false })
+		s.add("huawei", named)
+		s.reaches(s.ask(plan.Isolate, server, time.Hour), Active)
+		c.expect(t, "sg-q")
+	})
 }

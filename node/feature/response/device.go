@@ -94,6 +94,9 @@ func (d *Service) SetDevice(ctx context.Context, v Device, owner bool) (Device, 
 	if driver.SpeaksToAgents() && v.Profile == "" && !owner { // a dry run, which needs no approval, would send whatever it calls a check
 		return Device{}, fmt.Errorf("%w: take the profile agent; another description of agents is set up at the node's command line", ErrNotAllowed)
 	}
+	if err := d.verifyNew(ctx, &v, driver); err != nil {
+		return Device{}, err
+	}
 	v.Acts = slices.Sorted(maps.Keys(driver.Profile.Acts))
 	v.Leased = !slices.ContainsFunc(v.Acts, func(act string) bool { return driver.Profile.Acts[act].Lease == 0 })
 	if err := d.cfg.Docs.Commit(ctx, "device "+v.ID, strings.TrimSpace("set "+v.Profile+" "+v.Address), d.devices.Put(&v)); err != nil {
@@ -113,7 +116,7 @@ func (d *Service) inherit(v *Device) error {
 		return err
 	}
 	old := all[v.ID]
-	if v.Profile != "" && (old == nil || old.Profile != v.Profile || old.Text != v.Text) {
+	if v.Profile != "" && (old == nil || old.Profile != v.Profile || old.Text != v.Text || outgrown(v)) {
 		v.Text = driver.Shipped()[v.Profile]
 	}
 	if v.Text == "" {
@@ -136,6 +139,15 @@ func (d *Service) inherit(v *Device) error {
 		return d.idle(v.ID)
 	}
 	return nil
+}
+
+// outgrown reports whether a device is given a setting that its copy of the profile lacks.
+func outgrown(v *Device) bool {
+	p, err := driver.Read([]byte(v.Text))
+	return err == nil && slices.ContainsFunc(slices.Collect(maps.Keys(v.Settings)), func(name string) bool {
+		_, has := p.Settings[name]
+		return !has
+	})
 }
 
 // idle refuses to lose the way back from what a device still does.

@@ -60,6 +60,7 @@ type Order struct {
 	Ended   time.Time `json:"ended,omitzero"`
 
 	Trouble string            `json:"trouble,omitempty"`
+	Warning string            `json:"warning,omitempty" doc:"why the act may not do all that it should"`
 	Theirs  bool              `json:"theirs,omitempty" doc:"the device did it already, for somebody else: it is left as it is"`
 	Kept    driver.Values     `json:"kept,omitempty" doc:"what undoing needs to know"`
 	Said    []driver.Exchange `json:"said,omitempty"`

@@ -118,7 +118,7 @@ func (w *worker) serve(ctx context.Context, o *Order) error {
 // begin looks at the device, and writes the way back down before it changes anything.
 func (w *worker) begin(ctx context.Context, o *Order) error {
 	job, other := w.job(o)
-	theirs := false
+	theirs, warning := false, ""
 	err := w.connectFor(ctx, job.Target)
 	switch {
 	case err != nil:
@@ -129,6 +129,9 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 			theirs, err = w.session.Holds(ctx, job)
 		}
 	}
+	if err == nil {
+		warning, err = w.session.Verify(ctx, job)
+	}
 	switch {
 	case err != nil && (o.Dry || errors.Is(err, driver.ErrRefused)):
 		return w.fail(ctx, o, err)
@@ -136,9 +139,9 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 		return err
 	case o.Dry:
 		w.session.Pretend(job)
-		return w.save(ctx, o, func(o *Order) { o.end(Tried) })
+		return w.save(ctx, o, func(o *Order) { o.Warning = warning; o.end(Tried) })
 	}
-	if err := w.save(ctx, o, func(o *Order) { o.State, o.Kept, o.Theirs, o.Trouble = Doing, job.Kept, theirs, "" }); err != nil {
+	if err := w.save(ctx, o, func(o *Order) { o.State, o.Kept, o.Theirs, o.Trouble, o.Warning = Doing, job.Kept, theirs, "", warning }); err != nil {
 		return err
 	}
 	if !theirs && (other == nil || other.State != Active || w.act(o).Timed()) {
@@ -175,6 +178,9 @@ func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, err erro
 		w.Done.Add(1)
 		return w.save(ctx, o, func(o *Order) { o.State, o.Began, o.Trouble = Active, time.Now(), "" })
 	}
+	if errors.Is(err, driver.ErrBusy) { // resume goes on with it
+		return err
+	}
 	if err := w.save(ctx, o, func(o *Order) { o.State, o.Trouble = Undoing, err.Error() }); err != nil {
 		return err
 	}
@@ -184,7 +190,7 @@ func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, err erro
 	return w.undo(ctx, o)
 }
 
-// keepUp renews a lease, and does again what a device has forgotten.
+// keepUp renews a lease, does again what a device has forgotten, and notices a quarantine group that has been opened.
 func (w *worker) keepUp(ctx context.Context, o *Order) error {
 	job, _ := w.job(o)
 	holds, err := w.holds(ctx, job)
@@ -202,10 +208,14 @@ func (w *worker) keepUp(ctx context.Context, o *Order) error {
 	if err == nil && !holds {
 		err = w.session.Await(ctx, job, true)
 	}
-	if err != nil || holds && o.Trouble == "" {
+	if err != nil {
 		return err
 	}
-	return w.save(ctx, o, func(o *Order) { o.Trouble = "" })
+	warning, err := w.session.Verify(ctx, job)
+	if err != nil || holds && o.Trouble == "" && (warning == "") == (o.Warning == "") { // a warning's text has request IDs
+		return err
+	}
+	return w.save(ctx, o, func(o *Order) { o.Trouble, o.Warning = "", warning })
 }
 
 func (w *worker) undo(ctx context.Context, o *Order) error {
@@ -333,6 +343,9 @@ func (w *worker) save(ctx context.Context, o *Order, change func(*Order)) error 
 		}
 		w.alarm(rule, "device:"+o.Device, title, o.Trouble)
 	}
+	if o.State == Active && o.Warning != "" && (was.State != Active || was.Warning == "") {
+		w.alarm("not-verified", "device:"+o.Device, notify.Text{ZH: "联动效果未能核实：" + o.chinese(), EN: "Not verified: " + o.String()}, o.Warning)
+	}
 	news := map[State]string{Active: "已生效", Ended: "已解除", Failed: "失败", Tried: "已试运行"}[o.State]
 	if o.Case != "" && news != "" && o.State != was.State {
 		_, _ = w.cfg.Incidents.Enter(ctx, program(), o.Case, cases.Entry{What: cases.Noted, Text: "联动" + news + "：" + o.chinese()}) // a closed case takes no more
@@ -345,6 +358,9 @@ func account(o *Order, said []driver.Exchange) string {
 	parts := []string{fmt.Sprintf("%s: %s (order %s, %s)", o, o.State, o.ID, cmp.Or(o.Rule, "by hand"))}
 	if o.Trouble != "" {
 		parts = append(parts, o.Trouble)
+	}
+	if o.Warning != "" {
+		parts = append(parts, o.Warning)
 	}
 	for _, e := range said {
 		if !e.Dry {

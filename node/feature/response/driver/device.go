@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"path/filepath"
 	"strings"
+	"time"
 )
 
 // Access is how one device is reached.
@@ -25,6 +26,8 @@ type Device struct {
 	Access
 	Profile *Profile
 	Agents  Agents
+
+	called time.Time // a cloud, last
 }
 
 // Check says what is wrong with a device, without calling it.

@@ -5,5 +5,5 @@
 //
 // When to act, and what follows from a failure, is package linkage.
 //
-// Concurrency: a Profile is read-only; a Session belongs to one goroutine.
+// Concurrency: a Profile is read-only; a Device and its Sessions belong to one goroutine.
 package driver

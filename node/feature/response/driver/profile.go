@@ -34,13 +34,14 @@ type Profile struct {
 	Settings map[string]string `yaml:"settings"` // with their defaults; one without must be given
 	Prompt   string            `yaml:"prompt"`   // what the last line is when a shell waits
 	Error    string            `yaml:"error"`    // an answer with this in it is a refusal
+	Busy     string            `yaml:"busy"`     // an answer with this in it asks for the step again later
 	Sign     string            `yaml:"sign"`     // basic, alibaba, huawei, or tencent/SERVICE
 	Headers  map[string]string `yaml:"headers"`
 	Open     []Step            `yaml:"open"`  // logging in, switching the pager off
 	Close    []Step            `yaml:"close"` // logging out
 	Acts     map[string]Act    `yaml:"acts"`
 
-	prompt, refusal *regexp.Regexp
+	prompt, refusal, busy *regexp.Regexp
 }
 
 // Act is one thing that a device can do about an address.
@@ -64,6 +65,8 @@ type Step struct {
 	Headers map[string]string `yaml:"headers"`
 	Body    string            `yaml:"body"`
 	Keep    map[string]string `yaml:"keep"` // by name: a path into JSON such as $.ports.id, or a pattern with one group
+
+	service string // of Tencent Cloud, if it is not the profile's
 }
 
 // Check asks a device whether an act is in force.
@@ -129,6 +132,9 @@ func (p *Profile) check() (err error) {
 	}
 	if p.refusal, err = regexp.Compile("(?m)" + p.Error); err != nil {
 		return fmt.Errorf("error: %w", err)
+	}
+	if p.busy, err = regexp.Compile("(?m)" + p.Busy); err != nil {
+		return fmt.Errorf("busy: %w", err)
 	}
 	known := (&Device{Profile: p}).values()
 	if err := rehearse(known, slices.Concat(p.Open, []Step{{Send: "headers", Headers: p.Headers}}, p.Close), len(p.Open)); err != nil {

@@ -1,6 +1,7 @@
 package driver
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"crypto/tls"
@@ -15,6 +16,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/federation/task"
 	"fengsui/node/infra/cloudsign"
 	"fengsui/node/infra/egress"
 )
@@ -43,8 +45,14 @@ func fingerprint(c *x509.Certificate) string {
 func (r rest) close() { r.client.CloseIdleConnections() }
 
 func (r rest) send(ctx context.Context, s Step) (string, error) {
+	if r.device.Profile.cloud() != "" {
+		if !task.Sleep(ctx, time.Until(r.device.called.Add(cloudPause))) {
+			return "", ctx.Err()
+		}
+		r.device.called = time.Now()
+	}
 	method, path, _ := strings.Cut(s.Send, " ")
-	request, err := http.NewRequestWithContext(ctx, method, strings.TrimSuffix(r.device.Address, "/")+"/"+strings.TrimPrefix(path, "/"), strings.NewReader(s.Body))
+	request, err := http.NewRequestWithContext(ctx, method, r.origin(s)+"/"+strings.TrimPrefix(path, "/"), strings.NewReader(s.Body))
 	if err != nil {
 		return "", fmt.Errorf("%w: the step is no method with a path", ErrRefused)
 	}
@@ -54,20 +62,23 @@ func (r rest) send(ctx context.Context, s Step) (string, error) {
 	for name, value := range s.Headers {
 		request.Header.Set(name, value)
 	}
-	r.sign(request, []byte(s.Body))
+	r.sign(request, []byte(s.Body), s.service)
 	response, err := r.client.Do(request)
 	if err != nil {
 		return "", r.explain(err)
 	}
 	defer func() { _ = response.Body.Close() }()
 	body, err := io.ReadAll(io.LimitReader(response.Body, answerBytesMax+1))
-	switch code := response.StatusCode; {
-	case code >= http.StatusInternalServerError || code == http.StatusTooManyRequests:
-		err = fmt.Errorf("status %d", code)
-	case code >= http.StatusMultipleChoices:
-		err = fmt.Errorf("%w with status %d", ErrRefused, code)
+	return string(body), cmp.Or(r.device.Profile.statusError(response.StatusCode, body), err)
+}
+
+// origin is the device's address. Another service of Tencent Cloud has its own name in the place of the profile's.
+func (r rest) origin(s Step) string {
+	address := strings.TrimSuffix(r.device.Address, "/")
+	if _, own, _ := strings.Cut(r.device.Profile.Sign, "/"); s.service != "" {
+		return strings.Replace(address, "://"+own+".", "://"+s.service+".", 1)
 	}
-	return string(body), err
+	return address
 }
 
 func (r rest) explain(err error) error {
@@ -80,7 +91,7 @@ func (r rest) explain(err error) error {
 	return err
 }
 
-func (r rest) sign(request *http.Request, body []byte) {
+func (r rest) sign(request *http.Request, body []byte, otherService string) {
 	key := cloudsign.Key{ID: r.device.User, Secret: r.device.Secret}
 	switch scheme, service, _ := strings.Cut(r.device.Profile.Sign, "/"); scheme {
 	case "basic":
@@ -90,6 +101,6 @@ func (r rest) sign(request *http.Request, body []byte) {
 	case "huawei":
 		cloudsign.Huawei(request, body, key, time.Now())
 	case "tencent":
-		cloudsign.Tencent(request, body, key, service, time.Now())
+		cloudsign.Tencent(request, body, key, cmp.Or(otherService, service), time.Now())
 	}
 }

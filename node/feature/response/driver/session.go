@@ -87,7 +87,11 @@ func (s *Session) about(j Job) (Act, Values) {
 // Find asks for what doing and undoing need to know. It changes nothing.
 func (s *Session) Find(ctx context.Context, j Job) (Values, error) {
 	act, v := s.about(j)
-	kept, err := s.play(ctx, "find", act.Find, v)
+	steps, err := s.findSteps(ctx, j, v)
+	if err != nil {
+		return nil, err
+	}
+	kept, err := s.play(ctx, "find", steps, v)
 	if err != nil {
 		return nil, err
 	}
@@ -210,7 +214,7 @@ func (s *Session) send(ctx context.Context, phase string, step Step, v Values) (
 	return answer, err
 }
 
-func (s *Session) exchange(ctx context.Context, e *Exchange, step Step, v Values) (string, error) {
+func (s *Session) exchangeOnce(ctx context.Context, e *Exchange, step Step, v Values) (string, error) {
 	step, err := v.step(step)
 	if e.At, e.Sent = time.Now(), s.quote(step.String()); err != nil {
 		e.Error = err.Error()
@@ -228,6 +232,8 @@ func (s *Session) exchange(ctx context.Context, e *Exchange, step Step, v Values
 		err = fmt.Errorf("the answer is longer than %d bytes", answerBytesMax)
 	case err != nil && ctx.Err() != nil:
 		err = fmt.Errorf("no answer: %w", ctx.Err())
+	case s.profile.Busy != "" && s.profile.busy.MatchString(answer):
+		err = ErrBusy
 	case err == nil && s.profile.Error != "" && s.profile.refusal.MatchString(answer):
 		err = ErrRefused
 	}

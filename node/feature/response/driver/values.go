@@ -39,6 +39,9 @@ func (v Values) with(j Job, lease time.Duration) Values {
 	return all
 }
 
+// one returns a setting, or a kept value that is no list.
+func (v Values) one(name string) string { return strings.Join(v[name], "") }
+
 func (v Values) fill(text string, escape func(string) string) (_ string, err error) {
 	text = placeholder.ReplaceAllStringFunc(text, func(found string) string {
 		m := placeholder.FindStringSubmatch(found)
@@ -83,7 +86,7 @@ func (v Values) step(s Step) (_ Step, err error) {
 		err = errors.Join(err, wrong)
 		return strings.TrimSpace(text)
 	}
-	filled := Step{Send: fill(s.Send), Body: fill(s.Body), Headers: map[string]string{}}
+	filled := Step{Send: fill(s.Send), Body: fill(s.Body), Headers: map[string]string{}, service: s.service}
 	for name, value := range s.Headers {
 		filled.Headers[name] = fill(value)
 	}
@@ -106,7 +109,7 @@ func (v Values) pattern(text string) (*regexp.Regexp, error) {
 
 // withoutLonger takes IPv6 addresses out of an answer that have the job's inside them: to a pattern, a word ends at each colon.
 func (v Values) withoutLonger(answer string) string {
-	address := strings.Join(v["address"], "")
+	address := v.one("address")
 	if !strings.Contains(address, ":") {
 		return answer
 	}

@@ -172,6 +172,7 @@ func orderText(o response.Order) string {
 		s += ", until " + command.When(o.Until)
 	}
 	s += "\n" + command.Labelled("reason", o.Reason) + command.Labelled("rule", o.Rule) + command.Labelled("trouble", o.Trouble)
+	s += command.Labelled("warning", o.Warning)
 	for _, a := range o.Approvals {
 		s += command.Labelled("approval", a.Role.EN+": "+cmp.Or(a.Who.Name, "awaited"))
 	}

@@ -2,7 +2,7 @@
 title: 华为云 VPC | Huawei Cloud VPC
 via: http
 sign: huawei
-settings: {project: "", quarantine: ""}
+settings: {project: "", vpc: any, quarantine: ""}   # with a vpc, find looks only in its subnet that has the address
 acts:
   isolate:
     settle: 20s

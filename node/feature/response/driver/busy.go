@@ -1,0 +1,57 @@
+package driver
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	"fengsui/federation/task"
+	"fengsui/node/feature/cloud/throttle"
+)
+
+// ErrBusy says that the device wants the step repeated later. It is no refusal.
+var ErrBusy = errors.New("the device is throttling or busy")
+
+const (
+	busyTries  = 4 // of one step; after them other orders get their turn
+	busyFirst  = 500 * time.Millisecond
+	busyMax    = 2 * time.Second
+	cloudPause = 100 * time.Millisecond // between two calls to a cloud
+)
+
+// exchange sends a step, and repeats it while the device is busy.
+func (s *Session) exchange(ctx context.Context, e *Exchange, step Step, v Values) (answer string, err error) {
+	retry := task.Backoff{First: busyFirst, Max: busyMax}
+	for try := 1; ; try++ {
+		e.Error = ""
+		if answer, err = s.exchangeOnce(ctx, e, step, v); !errors.Is(err, ErrBusy) || try == busyTries || !retry.Wait(ctx) {
+			return answer, err
+		}
+	}
+}
+
+// statusError says what an HTTP answer means. A cloud's throttling is known by the way of signing, so that it holds for stored profiles too.
+func (p *Profile) statusError(status int, body []byte) error {
+	switch {
+	case status == http.StatusTooManyRequests, p.cloud() != "" && throttle.Temporary(status, cloudCode(body)):
+		return fmt.Errorf("%w (status %d)", ErrBusy, status)
+	case status >= http.StatusInternalServerError:
+		return fmt.Errorf("status %d", status)
+	case status >= http.StatusMultipleChoices:
+		return fmt.Errorf("%w with status %d", ErrRefused, status)
+	}
+	return nil
+}
+
+func cloudCode(body []byte) string {
+	var answer struct {
+		Code      string
+		ErrorCode string `json:"error_code"`
+		Response  struct{ Error struct{ Code string } }
+	}
+	_ = json.Unmarshal(body, &answer) // then there is no code
+	return answer.Code + answer.ErrorCode + answer.Response.Error.Code
+}

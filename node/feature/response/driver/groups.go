@@ -1,0 +1,142 @@
+package driver
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+)
+
+var errNoRules = errors.New("the answer has no list of rules")
+
+// alibabaGroup makes two calls: the type stands in the list of groups, and the rules in a group's attributes.
+func (s *Session) alibabaGroup(ctx context.Context, v Values) (g securityGroup, err error) {
+	var list struct {
+		SecurityGroups *struct {
+			SecurityGroup []struct {
+				Type string `json:"SecurityGroupType"`
+				VPC  string `json:"VpcId"`
+			}
+		}
+	}
+	step := Step{Send: "POST /?RegionId=${region}&SecurityGroupIds=%5B%22${quarantine}%22%5D", Headers: map[string]string{"x-acs-action": "DescribeSecurityGroups"}}
+	if err := s.ask(ctx, step, v, &list); err != nil || list.SecurityGroups == nil {
+		return g, cmp.Or(err, errNoRules)
+	}
+	found := list.SecurityGroups.SecurityGroup
+	if len(found) != 1 || found[0].VPC != cmp.Or(v.one("vpc"), found[0].VPC) {
+		return g, fmt.Errorf("%w: there is no group %s in %s", ErrLeaks, v.one("quarantine"), v.one("vpc"))
+	}
+	g.openOutbound = found[0].Type != "enterprise"
+
+	step = Step{Send: "POST /?RegionId=${region}&SecurityGroupId=${quarantine}&MaxResults=500", Headers: map[string]string{"x-acs-action": "DescribeSecurityGroupAttribute"}}
+	for first, n := step.Send, 0; n < pagesMax; n++ {
+		var page struct {
+			InnerAccessPolicy, NextToken string
+			Permissions                  *struct{ Permission []alibabaRule }
+		}
+		if err := s.ask(ctx, step, v, &page); err != nil || page.Permissions == nil {
+			return g, cmp.Or(err, errNoRules)
+		}
+		if g.openOutbound && !strings.EqualFold(page.InnerAccessPolicy, "drop") { // which goes before all rules
+			return g, fmt.Errorf("%w: %s is a basic group whose members reach each other: use an enterprise group, or set its inner access policy to Drop "+
+				"and drop all outbound traffic", ErrLeaks, v.one("quarantine"))
+		}
+		for _, r := range page.Permissions.Permission {
+			g.rules = append(g.rules, r.rule())
+		}
+		if page.NextToken == "" {
+			return g, nil
+		}
+		step.Send, v["next"] = first+"&NextToken=${next|query}", []string{page.NextToken}
+	}
+	return g, errors.New("the list of rules does not end")
+}
+
+type alibabaRule struct {
+	Direction, Policy, PortRange, SourcePortRange string
+	Priority                                      json.Number
+	Protocol                                      string `json:"IpProtocol"`
+	PortList                                      string `json:"PortRangeListId"`
+	Source                                        string `json:"SourceCidrIp"`
+	Source6                                       string `json:"Ipv6SourceCidrIp"`
+	SourceGroup                                   string `json:"SourceGroupId"`
+	SourceList                                    string `json:"SourcePrefixListId"`
+	Dest                                          string `json:"DestCidrIp"`
+	Dest6                                         string `json:"Ipv6DestCidrIp"`
+	DestGroup                                     string `json:"DestGroupId"`
+	DestList                                      string `json:"DestPrefixListId"`
+}
+
+func (a alibabaRule) rule() rule {
+	r := rule{outbound: a.Direction == "egress", allow: !strings.EqualFold(a.Policy, "drop"), protocol: unless(a.Protocol, "all")}
+	r.priority, _ = strconv.Atoi(a.Priority.String()) // none is the highest
+	peer, own := cmp.Or(a.Source, a.Source6, a.SourceGroup, a.SourceList), cmp.Or(a.Dest, a.Dest6, a.DestGroup, a.DestList)
+	if r.outbound {
+		peer, own = own, peer
+	}
+	// A rule that names the machine's own side does not hold for all traffic.
+	r.peer, r.ports = peer, cmp.Or(unless(a.PortRange, "-1/-1"), a.PortList, unless(a.SourcePortRange, "-1/-1"), unless(own, ipv4, ipv6))
+	return r
+}
+
+func (s *Session) tencentGroup(ctx context.Context, v Values) (g securityGroup, err error) {
+	type policy struct {
+		PolicyIndex                                      int
+		Action, Protocol, Port, CidrBlock, Ipv6CidrBlock string
+		Group                                            string `json:"SecurityGroupId"`
+		AddressTemplate, ServiceTemplate                 map[string]string
+	}
+	var answer struct {
+		Response struct {
+			SecurityGroupPolicySet *struct{ Ingress, Egress []policy }
+		}
+	}
+	step := Step{Send: "POST /", Headers: map[string]string{"x-tc-action": "DescribeSecurityGroupPolicies"}, Body: `{"SecurityGroupId": ${quarantine|json}}`, service: "vpc"}
+	if err := s.ask(ctx, step, v, &answer); err != nil || answer.Response.SecurityGroupPolicySet == nil {
+		return g, cmp.Or(err, errNoRules)
+	}
+	set := answer.Response.SecurityGroupPolicySet
+	for i, p := range append(set.Ingress, set.Egress...) {
+		g.rules = append(g.rules, rule{
+			outbound: i >= len(set.Ingress), allow: !strings.EqualFold(p.Action, "drop"), priority: p.PolicyIndex, protocol: unless(p.Protocol, "all"),
+			ports: cmp.Or(unless(p.Port, "all"), p.ServiceTemplate["ServiceId"], p.ServiceTemplate["ServiceGroupId"]),
+			peer:  cmp.Or(p.CidrBlock, p.Ipv6CidrBlock, p.Group, p.AddressTemplate["AddressId"], p.AddressTemplate["AddressGroupId"]),
+		})
+	}
+	return g, nil
+}
+
+// huaweiGroup asks version 3 of the API, whose rules have an action and a priority.
+func (s *Session) huaweiGroup(ctx context.Context, v Values) (g securityGroup, err error) {
+	if g.warning, err = s.huaweiPort(ctx, v); err != nil {
+		return g, err
+	}
+	var answer struct {
+		Group *struct {
+			Rules []struct {
+				Direction, Action, Protocol, Multiport, Ethertype string
+				Priority                                          int
+				Enabled                                           *bool
+				Prefix                                            string `json:"remote_ip_prefix"`
+				Group                                             string `json:"remote_group_id"`
+				Addresses                                         string `json:"remote_address_group_id"`
+			} `json:"security_group_rules"`
+		} `json:"security_group"`
+	}
+	if err := s.ask(ctx, Step{Send: "GET /v3/${project}/vpc/security-groups/${quarantine}"}, v, &answer); err != nil || answer.Group == nil {
+		return g, cmp.Or(err, errNoRules)
+	}
+	for _, r := range answer.Group.Rules {
+		if r.Enabled == nil || *r.Enabled {
+			g.rules = append(g.rules, rule{
+				outbound: r.Direction == "egress", allow: r.Action != "deny", priority: r.Priority, protocol: r.Protocol, ports: r.Multiport,
+				peer: cmp.Or(r.Prefix, r.Group, r.Addresses, map[bool]string{true: ipv6, false: ipv4}[r.Ethertype == "IPv6"]),
+			})
+		}
+	}
+	return g, nil
+}

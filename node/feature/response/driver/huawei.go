@@ -1,0 +1,94 @@
+package driver
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+)
+
+// Huawei lists ports by subnet, not by VPC. A profile cannot say how to go from one to the other.
+
+const (
+	anyVPC          = "any"
+	subnetsPageSize = 200
+)
+
+type subnet struct {
+	ID      string
+	Network string `json:"neutron_network_id"`
+	CIDR    string
+	CIDR6   string `json:"cidr_v6"`
+	VPC     string `json:"vpc_id"`
+}
+
+// subnets lists those of the device's VPC, or of the project if it names none.
+func (s *Session) subnets(ctx context.Context, v Values) (all []subnet, err error) {
+	first := fmt.Sprint("GET /v1/${project}/subnets?limit=", subnetsPageSize)
+	if unless(v.one("vpc"), anyVPC) != "" {
+		first += "&vpc_id=${vpc}"
+	}
+	for step, n := (Step{Send: first}), 0; n < pagesMax; n++ {
+		var page struct{ Subnets []subnet }
+		if err := s.ask(ctx, step, v, &page); err != nil {
+			return nil, err
+		}
+		if all = append(all, page.Subnets...); len(page.Subnets) < subnetsPageSize {
+			return all, nil
+		}
+		step.Send, v["marker"] = first+"&marker=${marker|query}", []string{all[len(all)-1].ID}
+	}
+	return nil, fmt.Errorf("%w: the list of subnets does not end", ErrRefused)
+}
+
+// findSteps returns an act's steps of find. At Huawei, the search for a port is narrowed to the subnet of the device's VPC that has the address.
+func (s *Session) findSteps(ctx context.Context, j Job, v Values) ([]Step, error) {
+	steps := slices.Clone(s.profile.Acts[j.Act].Find)
+	search := slices.IndexFunc(steps, func(step Step) bool { return strings.Contains(step.Send, "/ports?fixed_ips=") })
+	if s.profile.cloud() != "huawei" || !s.profile.Quarantines(j.Act) || search < 0 || unless(v.one("vpc"), anyVPC) == "" {
+		return steps, nil
+	}
+	subnets, err := s.subnets(ctx, v)
+	if err != nil {
+		return nil, err
+	}
+	has := func(network string) bool {
+		p, err := netip.ParsePrefix(network)
+		return err == nil && p.Contains(j.Target)
+	}
+	i := slices.IndexFunc(subnets, func(n subnet) bool { return n.VPC == v.one("vpc") && (has(n.CIDR) || has(n.CIDR6)) })
+	if i < 0 {
+		return nil, fmt.Errorf("%w: no subnet of %s has the address %s", ErrRefused, v.one("vpc"), j.Target)
+	}
+	v["network_id"] = []string{cmp.Or(subnets[i].Network, subnets[i].ID)}
+	steps[search].Send += "&network_id=${network_id|query}"
+	return steps, nil
+}
+
+// huaweiPort checks that security groups apply to the port that was found, and warns if it may be another VPC's.
+func (s *Session) huaweiPort(ctx context.Context, v Values) (warning string, err error) {
+	if v.one("port") == "" {
+		return "", nil
+	}
+	var answer struct {
+		Ports []struct {
+			Filtered *bool `json:"port_security_enabled"`
+		}
+	}
+	if err := s.ask(ctx, Step{Send: "GET /v1/${project}/ports?id=${port}"}, v, &answer); err != nil {
+		return "", err
+	}
+	if len(answer.Ports) == 1 && answer.Ports[0].Filtered != nil && !*answer.Ports[0].Filtered {
+		return "", fmt.Errorf("%w: port security is off for the port %s, so no group applies to it", ErrLeaks, v.one("port"))
+	}
+	if unless(v.one("vpc"), anyVPC) != "" {
+		return "", nil
+	}
+	subnets, err := s.subnets(ctx, v)
+	if err != nil || slices.ContainsFunc(subnets, func(n subnet) bool { return n.VPC != subnets[0].VPC }) {
+		warning = "the device names no VPC, so the address was looked for in all of the project's: check the machine, and set vpc"
+	}
+	return warning, nil
+}

@@ -1,0 +1,34 @@
+package response
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"time"
+
+	"fengsui/node/feature/response/driver"
+	"fengsui/node/soc/plan"
+	"fengsui/node/storage/docstore"
+)
+
+const verifyTimeout = 5 * time.Second
+
+// verifyNew refuses to set up a cloud whose quarantine group leaks. One that does not answer is accepted: every order checks again. Other changes are not
+// checked, so that a key can always be replaced.
+func (d *Service) verifyNew(ctx context.Context, v *Device, device *driver.Device) error {
+	old, _ := d.devices.Get(v.ID) // none if it is new
+	if !device.Profile.Quarantines(plan.Isolate) || old != nil && old.Text == v.Text && maps.Equal(old.Settings, v.Settings) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, verifyTimeout)
+	defer cancel()
+	session, err := device.Open(ctx, func(driver.Exchange) {})
+	if err == nil {
+		defer session.Close(ctx)
+		_, err = session.Verify(ctx, driver.Job{Act: plan.Isolate})
+	}
+	if errors.Is(err, driver.ErrLeaks) {
+		return docstore.Invalidf("%v", err)
+	}
+	return nil
+}
