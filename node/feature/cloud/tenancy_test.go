@@ -108,10 +108,10 @@ func wantHigh(t *testing.T, rows []*Figures, want string) {
 }
 
 func TestACloudsOpenFindingsAlarmOnceAndItsSettledOnesNever(t *testing.T) {
-	for _, name := range []string{"alibaba", "huawei", "tencent"} {
-		s := newSite(t)
+	atEachCloud(t, func(t *testing.T, s *site, cloud *providertest.Server) {
+		name := cloud.Provider
 		s.full = errors.New("no room")
-		s.enter("portal", Tenant{Access: providertest.Serve(t, name)})
+		s.enter("portal", Tenant{Access: cloud.Access})
 		s.full = nil
 		s.again("portal")
 		s.again("portal")
@@ -124,7 +124,7 @@ func TestACloudsOpenFindingsAlarmOnceAndItsSettledOnesNever(t *testing.T) {
 		p := must(s.Posture(t.Context(), Filter{}))
 		wantHigh(t, p.Views, "boundary 0, in-vpc 1, inter-vpc 0, management 1")
 		wantHigh(t, append(p.Tenants, p.VPCs...), "portal 2, portal/vpc-portal 1")
-	}
+	})
 }
 
 func TestACloudThatCannotBeReadAlarmsOnceAndKeepsItsMachines(t *testing.T) {
