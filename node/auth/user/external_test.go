@@ -198,6 +198,16 @@ func TestPeopleComeFromAnOpenIDProvider(t *testing.T) {
 	}
 	_, err = login(key, "", nil)
 	s.must(err)
+	for _, groups := range []any{"soc", []string{"other", "soc"}} {
+		if _, err := login(key, "", claims{"groups": groups}); err != nil {
+			t.Errorf("groups %q: %v", groups, err)
+		}
+	}
+	for _, groups := range []any{"", "other", "other,soc", []string{}, 7, claims{"soc": true}} {
+		if _, err := login(key, "", claims{"groups": groups}); !is[*Denied](err) {
+			t.Errorf("groups %v: %v", groups, err)
+		}
+	}
 	for _, other := range []claims{{"aud": "x"}, {"iss": "x"}, {"exp": 1}, {"nonce": "x"}, {"groups": nil}, {"sub": "8"}, {"preferred_username": "admin"}} {
 		if _, err := login(key, "", other); !is[*Denied](err) {
 			t.Errorf("%v: %v", other, err)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -96,14 +97,29 @@ func (f *Flow) Finish(ctx context.Context, state, code string) (Person, error) {
 		return Person{}, errors.New("the provider's token belongs to another login, or to nobody")
 	}
 	var claims struct {
-		Name   string   `json:"preferred_username"`
-		Full   string   `json:"name"`
-		Groups []string `json:"groups"`
+		Name   string `json:"preferred_username"`
+		Full   string `json:"name"`
+		Groups groups `json:"groups"`
 	}
 	if err := token.Claims(&claims); err != nil {
 		return Person{}, fmt.Errorf("read the provider's token: %w", err)
 	}
 	return Person{Subject: token.Issuer + " " + token.Subject, Name: cmp.Or(claims.Name, token.Subject), Full: claims.Full, Groups: claims.Groups}, nil
+}
+
+// groups is a claim that is a list of names, or one name: AD FS and others leave out the list around a single value.
+type groups []string
+
+// UnmarshalJSON implements json.Unmarshaler. A name is never split, for a DN has commas.
+func (g *groups) UnmarshalJSON(claim []byte) error {
+	if json.Unmarshal(claim, (*[]string)(g)) == nil {
+		return nil
+	}
+	*g = groups{""}
+	if json.Unmarshal(claim, &(*g)[0]) != nil {
+		return fmt.Errorf("the claim groups is %.80s, want a name or a list of names", claim)
+	}
+	return nil
 }
 
 // guarded holds every address that a provider names to the rules for its own.
