@@ -16,11 +16,12 @@ type adapter struct {
 	home              string
 	header, parameter string            // one of them carries the key
 	status, complaint string            // paths, where an answer of 200 can be a refusal: a negative status says so
+	noData            []string          // statuses for a value that the service does not know; any other above 0 is an incomplete answer
 	calls             map[string][]call // for "ip", "domain" and "file"; the first must succeed
 }
 
 var adapters = map[string]adapter{
-	"threatbook": {home: "https://api.threatbook.cn", parameter: "apikey", status: "response_code", complaint: "verbose_msg", calls: map[string][]call{
+	"threatbook": {home: "https://api.threatbook.cn", parameter: "apikey", status: "response_code", complaint: "verbose_msg", noData: []string{"2", "4", "5"}, calls: map[string][]call{
 		"domain": {
 			{"/v3/domain/query?resource={}", "data.*", map[string]string{
 				"type": "judgments.* tags_classes.*.tags.*", "popularity": "rank.*.global_rank", "created": "cur_whois.cdate", "updated": "cur_whois.udate",

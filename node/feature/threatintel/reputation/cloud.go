@@ -1,6 +1,7 @@
 package reputation
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -21,6 +22,9 @@ const (
 	askBytes  = 8 << 20
 	valuesMax = 20 // of a topic
 )
+
+// errIncomplete is an answer whose facts count, though the service has left some out or is still analysing.
+var errIncomplete = errors.New("incomplete")
 
 // Answer is that of one service.
 type Answer struct {
@@ -64,8 +68,8 @@ func Ask(ctx context.Context, source, service string, at client.Endpoint, x thre
 		}
 		switch {
 		case err == nil:
-		case i > 0: // many licences cover only the first call
-			answer.State, answer.Why = "partial", err.Error()
+		case i > 0 || errors.Is(err, errIncomplete): // many licences cover only the first call
+			answer.State, answer.Why = "partial", cmp.Or(answer.Why, err.Error())
 		case errors.Is(err, client.ErrOffline):
 			return Answer{Source: source, State: "offline", Why: err.Error()}
 		case errors.Is(err, client.ErrNotFound):
@@ -90,8 +94,12 @@ func (a adapter) read(c call, body []byte, said map[string][]string) error {
 	if err := json.Unmarshal(body, &tree); err != nil {
 		return errors.New("the answer is not JSON")
 	}
-	if status := strings.Join(leaves(tree, a.status), ""); strings.HasPrefix(status, "-") {
-		return fmt.Errorf("the service says %s: %s", status, strings.Join(leaves(tree, a.complaint), ""))
+	status := strings.Join(leaves(tree, a.status), "")
+	words := fmt.Sprintf("the service says %s: %s", status, strings.Join(leaves(tree, a.complaint), ""))
+	if object, _ := tree.(map[string]any); object == nil || status == "" && object["data"] == nil {
+		return errors.New("the answer is not that of this service")
+	} else if strings.HasPrefix(status, "-") {
+		return errors.New(words)
 	}
 	for topic, paths := range c.places {
 		for path := range strings.FieldsSeq(paths) {
@@ -104,6 +112,9 @@ func (a adapter) read(c call, body []byte, said map[string][]string) error {
 				}
 			}
 		}
+	}
+	if status != "" && status != "0" && !slices.Contains(a.noData, status) {
+		return fmt.Errorf("%w: %s", errIncomplete, words)
 	}
 	return nil
 }
