@@ -4,13 +4,9 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
-	"net/url"
 	"slices"
-	"strings"
 	"time"
 
 	"fengsui/analyze/alert"
@@ -18,7 +14,6 @@ import (
 	"fengsui/analyze/intel/claim"
 	"fengsui/analyze/intel/feed"
 	"fengsui/analyze/intel/threat"
-	"fengsui/node/feature/threatintel/client"
 	"fengsui/node/feature/threatintel/taxii"
 	"fengsui/node/storage/docstore"
 )
@@ -134,7 +129,7 @@ func (d *delivery) pull(ctx context.Context, c *sourceCard) (err error) {
 		case KindTAXII:
 			c.Cursor, err = taxii.Poll(ctx, client, c.URL, c.Cursor, take)
 		case KindMISP:
-			c.Cursor, err = d.pollMISP(ctx, client, strings.TrimSuffix(c.URL, "manifest.json"), c.Cursor, take)
+			err = d.pollMISP(ctx, client, c, take)
 		default:
 			if body, _, err = client.Get(ctx, c.URL, ""); err == nil {
 				_, err = take(body)
@@ -143,40 +138,4 @@ func (d *delivery) pull(ctx context.Context, c *sourceCard) (err error) {
 		whole.Format = cmp.Or(whole.Format, c.Kind)
 		return whole, err
 	})
-}
-
-// pollMISP takes the events that have changed since the cursor, the oldest first. One that is missing or broken does not stop the others.
-func (d *delivery) pollMISP(ctx context.Context, c *client.Client, folder, cursor string, take func([]byte) (bool, error)) (string, error) {
-	folder = strings.TrimSuffix(folder, "/") + "/"
-	body, _, err := c.Get(ctx, folder+"manifest.json", "")
-	var manifest map[string]struct{ Timestamp json.Number }
-	if err = cmp.Or(err, json.Unmarshal(body, &manifest)); err != nil {
-		return "", fmt.Errorf("read the manifest: %w", err)
-	}
-	events := map[string]string{} // by a text that sorts by time
-	for id, e := range manifest {
-		if place := fmt.Sprintf("%012.12s %.64s", e.Timestamp, id); place > cursor {
-			events[place] = id
-		}
-	}
-	now := fmt.Sprintf("%012d~", time.Now().Unix())
-	for _, place := range slices.Sorted(maps.Keys(events)) {
-		body, _, err := c.Get(ctx, folder+url.PathEscape(events[place])+".json", "")
-		enough := false
-		if err == nil {
-			enough, err = take(body)
-		} else if !errors.Is(err, client.ErrNotFound) {
-			return "", err
-		}
-		if err != nil {
-			d.losses.Add("event", "is in the manifest and cannot be read", events[place]+": "+err.Error())
-		}
-		if place < now { // one event from the future must not hide all that come before it
-			cursor = place
-		}
-		if enough {
-			break
-		}
-	}
-	return cursor, nil
 }

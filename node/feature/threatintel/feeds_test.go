@@ -87,7 +87,7 @@ func TestFeedsThatMisbehave(t *testing.T) {
 	}
 	f(KindTAXII, "/collections/1/", "the same page again")
 	f(KindMISP, "/", "cannot be read 1 gone")
-	f(KindMISP, "/", "0 0 0 0 0 []")
+	f(KindMISP, "/", "0 0 0 0 0 [{event is in the manifest and cannot be read 1 gone")
 	f(KindURL, "/moved", "list 1")
 	f(KindURL, "/s3cret?key=s3cret", "404")
 	s.is("misp.example", claim.Active)
@@ -158,7 +158,7 @@ func TestCloudServicesAnswerInOneFormOrSayWhyNot(t *testing.T) {
 		"{pivots [192.0.2.1]} {addresses [192.0.2.2]} {registration [R]} {domains [a.bad.example]} {certificate [CN]}]", "virustotal partial", "{detections [9]} {created [1970-01-02]}")
 	f("203.0.113.7", "threatbook refused the service says -4", "virustotal unknown")
 	f("10.0.0.1", "nobody outside is asked")
-	s.feed("threatbook", "http://127.0.0.1:1")
+	server.Close()
 	f("bad.example", "threatbook offline")
 }
 

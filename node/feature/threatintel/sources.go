@@ -50,17 +50,18 @@ func (s *Source) pulled() bool { return s.URL != "" && !s.isCloud() }
 type sourceCard struct {
 	docstore.Head
 	Source
-	Since   time.Time `json:"since"` // it is there
-	Heard   time.Time `json:"heard,omitzero"`
-	Tried   time.Time `json:"tried,omitzero"`
-	Alarmed time.Time `json:"alarmed,omitzero"`
-	Error   string    `json:"error,omitempty"`
-	Cursor  string    `json:"cursor,omitempty"` // how far the feed was read
-	More    bool      `json:"more,omitempty"`   // … and that this was not its end
-	Parts   []part    `json:"parts,omitempty"`
-	Before  []part    `json:"before,omitempty"` // the last update that changed anything
-	Last    *Update   `json:"last,omitempty"`
-	Shared  bool      `json:"shared,omitempty"` // with the sites above
+	Since   time.Time  `json:"since"` // it is there
+	Heard   time.Time  `json:"heard,omitzero"`
+	Tried   time.Time  `json:"tried,omitzero"`
+	Alarmed time.Time  `json:"alarmed,omitzero"`
+	Error   string     `json:"error,omitempty"`
+	Cursor  string     `json:"cursor,omitempty"` // how far the feed was read
+	More    bool       `json:"more,omitempty"`   // … and that this was not its end
+	Events  mispEvents `json:"events,omitzero"`  // which of a MISP feed were read; void without a cursor
+	Parts   []part     `json:"parts,omitempty"`
+	Before  []part     `json:"before,omitempty"` // the last update that changed anything
+	Last    *Update    `json:"last,omitempty"`
+	Shared  bool       `json:"shared,omitempty"` // with the sites above
 }
 
 var sourceName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\pN][\pL\pN._-]{0,47}$`) }) // a megabyte, which an agent must not pay

@@ -54,6 +54,7 @@ type delivery struct {
 	claims []claim.Claim
 	list   []byte // instead, of a warning list
 	whole  bool   // the source says no more than this
+	late   bool   // it brings events that are older than some which were read before
 	trial  bool
 	losses document.Losses
 }
@@ -251,6 +252,9 @@ func (w *writer) differs(c *claim.Claim) bool {
 	switch {
 	case before.Revoked && w.sureness(*c) == 0:
 		w.losses.Add("indicator", "expired or revoked", c.Value)
+		return false
+	case w.late && !c.Seen.IsZero() && c.Seen.Before(before.Seen):
+		w.update.Unchanged++
 		return false
 	case before.Revoked:
 		w.update.New++
