@@ -141,6 +141,8 @@ const (
 
 // Test sends a message that says it is one, and returns its notices.
 func (o *Service) Test(ctx context.Context, by string, t Test) ([]*notify.Notice, error) {
+	o.testing.Lock()
+	defer o.testing.Unlock()
 	channels, errChannels := o.Notifier.Channels()
 	recent, err := o.Notifier.Notices(func(n *notify.Notice) bool {
 		return strings.HasPrefix(n.Key, testKey) && !n.Copy && time.Since(n.At) < window

@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"net/netip"
+	"sync"
 	"time"
 
 	"fengsui/capture/asset"
@@ -46,7 +47,8 @@ type Service struct {
 	Duty      *duty.Service
 	Notifier  *notify.Notifier
 
-	cfg Config
+	cfg     Config
+	testing sync.Mutex // from counting the recent tests to sending one
 }
 
 // New returns an Service. It reads nothing before it is asked.

@@ -1,0 +1,36 @@
+package dispatch
+
+import (
+	"errors"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"fengsui/node/soc/directory/directorytest"
+	"fengsui/node/soc/duty"
+	"fengsui/node/soc/notify"
+	"fengsui/node/storage/docstore"
+	"fengsui/node/storage/docstore/docstoretest"
+)
+
+func TestTestsThatStartTogetherKeepToTheLimit(t *testing.T) {
+	docs := docstoretest.New(t)
+	people := directorytest.County(t, docs).View
+	o := &Service{Duty: duty.New(docs, people)}
+	o.Notifier = notify.New(notify.Config{Docs: docs, People: people, Duty: o.Duty, Members: func() map[string][]string { return nil }, Logger: slog.New(slog.DiscardHandler)})
+	var sent atomic.Int32
+	var callers sync.WaitGroup
+	for range 2 * testsMax {
+		callers.Go(func() {
+			if _, err := o.Test(t.Context(), "admin", Test{To: []notify.Address{{Person: "chen"}}}); err == nil {
+				sent.Add(1)
+			} else if !errors.Is(err, docstore.ErrFull) {
+				t.Error(err)
+			}
+		})
+	}
+	if callers.Wait(); sent.Load() != testsMax {
+		t.Errorf("%d tests were sent, want %d", sent.Load(), testsMax)
+	}
+}
