@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,7 +26,20 @@ const (
 type errand struct {
 	notice *Notice
 	place
-	err error
+
+	// What came of it.
+	ended   time.Time
+	err     error
+	summary bool      // it went out in one
+	held    bool      // it was not tried, because the robot is cooling down
+	resume  time.Time // the end of that
+}
+
+// batch is what a channel is handed next.
+type batch struct {
+	errands []errand
+	after   time.Time // without errands: when a robot has room again
+	robot   *pacer    // for a robot, which gets the errands in one message
 }
 
 // agenda is what has to be done now, and when there will be more.
@@ -62,7 +76,7 @@ func (n *Notifier) Run(ctx context.Context) error {
 	couriers := task.Group{Stop: cancel}
 	defer couriers.Wait()
 	defer cancel()
-	busy, back := map[string]bool{}, make(chan string)
+	busy, back, robots := map[string]bool{}, make(chan string), pacers{}
 	for {
 		changed := n.notices.Watch()
 		s, errScene := n.scene()
@@ -72,14 +86,22 @@ func (n *Notifier) Run(ctx context.Context) error {
 		}
 		a := agendaOf(notices, s.now)
 		for channel, errands := range a.errands {
-			if busy[channel] {
+			c := s.channel(channel)
+			queue := queueOf(channel, c)
+			if busy[queue] {
 				continue
 			}
-			busy[channel] = true
+			b := nextBatch(c, errands, func() *pacer { return robots.of(c, s, notices) })
+			if b.errands == nil {
+				a.next = slices.MinFunc([]time.Time{a.next, b.after}, time.Time.Compare)
+				continue
+			}
+			busy[queue] = true
 			couriers.Go(func() {
-				n.deliver(ctx, s, channel, errands)
+				n.post(ctx, s, c, b)
+				n.record(ctx, channel, b.errands)
 				select {
-				case back <- channel:
+				case back <- queue:
 				case <-ctx.Done():
 				}
 			})
@@ -90,8 +112,8 @@ func (n *Notifier) Run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case channel := <-back:
-			delete(busy, channel)
+		case queue := <-back:
+			delete(busy, queue)
 		case <-changed:
 		case <-time.After(time.Until(a.next)):
 		}
@@ -110,33 +132,68 @@ func (n *Notifier) callOn(ctx context.Context, s *scene, ids []string) error {
 	})
 }
 
-// pressing puts alerts before what else is urgent, and that before the rest: a warning to a thousand units does not hold up the duty officer's call.
+// rank puts alerts before what else is urgent, and that before the rest: a warning to a thousand units does not hold up the duty officer's call.
+func rank(n *Notice) int { return slices.Index([]bool{n.Kind == KindAlert, n.Urgent, true}, true) }
+
 func pressing(a, b errand) int {
-	rank := func(n *Notice) int { return slices.Index([]bool{n.Kind == KindAlert, n.Urgent, true}, true) }
 	if d := rank(a.notice) - rank(b.notice); d != 0 {
 		return d
 	}
-	return a.of(a.notice).At.Compare(b.of(b.notice).At)
+	return cmp.Or(a.of(a.notice).At.Compare(b.of(b.notice).At), a.notice.At.Compare(b.notice.At))
 }
 
 func (p place) of(n *Notice) *Delivery { return &n.Rounds[p.round].Deliveries[p.delivery] }
 
-// deliver tries the most pressing errands of a channel, and returns when the ledger knows what came of them.
-func (n *Notifier) deliver(ctx context.Context, s *scene, channel string, errands []errand) {
+// channel is nil for one that is gone.
+func (s *scene) channel(name string) *Channel {
+	if i := slices.IndexFunc(s.channels, func(c *Channel) bool { return c.ID == name }); i >= 0 {
+		return s.channels[i]
+	}
+	return nil
+}
+
+// closedTo tells that the channel is gone or off. A test goes through one that is off.
+func (c *Channel) closedTo(e errand) bool { return c == nil || c.Off && e.notice.Only == "" }
+
+// nextBatch chooses among the errands of a channel that are due.
+func nextBatch(c *Channel, errands []errand, robot func() *pacer) batch {
 	slices.SortFunc(errands, pressing)
-	errands = errands[:min(len(errands), abreast)]
-	c, _ := n.channels.Get(channel) // nil when it is gone
-	var ids []string
+	switch {
+	case slices.ContainsFunc(errands, c.closedTo):
+		errands = slices.DeleteFunc(errands, func(e errand) bool { return !c.closedTo(e) })
+	case c.IsRobot():
+		return robot().next(errands)
+	}
+	return batch{errands: errands[:min(len(errands), abreast)]}
+}
+
+// post tries a batch, and notes in each errand what came of it.
+func (n *Notifier) post(ctx context.Context, s *scene, c *Channel, b batch) {
+	if b.robot != nil {
+		b.robot.post(c, b.errands, func() error { return n.cfg.Post(&c.Gateway, ctx, s.robotLetter(n.cfg.Site, b.errands)) })
+		return
+	}
 	var posting task.Group
-	for i, e := range errands {
-		ids = append(ids, e.notice.ID)
-		if c == nil || c.Off && e.notice.Only == "" {
-			errands[i].err = fmt.Errorf("%w: the channel was switched off or removed", gateway.ErrRefused)
-			continue
-		}
-		posting.Go(func() { errands[i].err = n.cfg.Post(&c.Gateway, ctx, s.letter(n.cfg.Site, e)) })
+	for i, e := range b.errands {
+		posting.Go(func() {
+			if c.closedTo(e) {
+				e.err = fmt.Errorf("%w: the channel was switched off or removed", gateway.ErrRefused)
+			} else {
+				e.err = n.cfg.Post(&c.Gateway, ctx, s.letter(n.cfg.Site, e))
+			}
+			e.ended = time.Now()
+			b.errands[i] = e
+		})
 	}
 	posting.Wait()
+}
+
+// record returns when the ledger knows what came of the errands.
+func (n *Notifier) record(ctx context.Context, channel string, errands []errand) {
+	var ids []string
+	for _, e := range errands {
+		ids = append(ids, e.notice.ID)
+	}
 	record := func(notice *Notice) bool {
 		for _, e := range errands {
 			if e.notice.ID == notice.ID && e.notice.At.Equal(notice.At) {
@@ -165,13 +222,25 @@ func (n *Notifier) deliver(ctx context.Context, s *scene, channel string, errand
 // outcome is the delivery after its try. It may have been dropped meanwhile.
 func (e errand) outcome(state string) Delivery {
 	d := *e.of(e.notice)
-	d.Tries++
-	d.State, d.At, d.Error = Accepted, time.Now().UTC(), ""
-	if e.err == nil {
+	if !e.held {
+		d.Tries++
+	}
+	d.State, d.At, d.Error, d.Summary = Accepted, e.ended.UTC(), "", e.summary
+	switch {
+	case e.err == nil:
+		return d
+	case errors.Is(e.err, gateway.ErrUnchecked):
+		d.State = Unchecked
 		return d
 	}
 	d.State, d.Error = Failed, fmt.Sprintf("%.160s", e.err)
-	if state == Waiting && d.Tries < triesMax && !errors.Is(e.err, gateway.ErrRefused) {
+	switch {
+	case e.held && state != Waiting:
+		d.State, d.Error = state, ""
+	case state != Waiting || d.Tries >= triesMax || errors.Is(e.err, gateway.ErrRefused):
+	case !e.resume.IsZero():
+		d.State, d.At = Waiting, e.resume.UTC()
+	default:
 		pause := firstPause
 		for range d.Tries - 1 {
 			pause *= 3

@@ -104,10 +104,11 @@ type Recipient struct {
 
 // States of a delivery.
 const (
-	Waiting  = "waiting"  // for its turn, the end of the quiet hours, or another try
-	Accepted = "accepted" // by the gateway
-	Failed   = "failed"
-	Dropped  = "dropped" // somebody confirmed first
+	Waiting   = "waiting"   // for its turn, the end of the quiet hours, or another try
+	Accepted  = "accepted"  // by the gateway
+	Unchecked = "unchecked" // an SMS gateway has answered, and its channel does not say what a success looks like
+	Failed    = "failed"
+	Dropped   = "dropped" // somebody confirmed first
 )
 
 // Delivery is a notice on one channel.
@@ -115,10 +116,11 @@ type Delivery struct {
 	Channel string    `json:"channel"`
 	Kind    string    `json:"kind"`
 	Person  string    `json:"person,omitempty" doc:"none: one post for the whole round"`
-	State   string    `json:"state" enum:"waiting,accepted,failed,dropped"`
+	State   string    `json:"state" enum:"waiting,accepted,failed,dropped,unchecked"`
 	At      time.Time `json:"at" doc:"waiting: the next try; else when it ended"`
 	Tries   int       `json:"tries,omitempty"`
 	Error   string    `json:"error,omitempty" doc:"of the last try"`
+	Summary bool      `json:"summary,omitempty" doc:"a robot was sent one summary of this and other notices"`
 }
 
 func (n *Notice) clone() *Notice {
@@ -168,10 +170,20 @@ func (n *Notice) Troubled() bool {
 	return n.State == Unanswered || n.State == Nobody
 }
 
-// Untried tells that some channel has not had its first try yet.
+// Unchecked tells that it is not known whether some gateway has accepted the notice.
+func (n *Notice) Unchecked() bool {
+	for _, d := range n.deliveries {
+		if d.State == Unchecked {
+			return true
+		}
+	}
+	return false
+}
+
+// Untried tells that some channel has neither had its first try nor said why it waits.
 func (n *Notice) Untried() bool {
 	for _, d := range n.deliveries {
-		if d.State == Waiting && d.Tries == 0 {
+		if d.State == Waiting && d.Tries == 0 && d.Error == "" {
 			return true
 		}
 	}

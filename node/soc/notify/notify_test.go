@@ -61,7 +61,7 @@ func (r *room) lead() {
 }
 
 var (
-	sms  = gateway.Gateway{Kind: gateway.SMS, Address: "https://sms.example/?key=k&to={phone}&text={text}", Secret: "open sesame"}
+	sms  = gateway.Gateway{Kind: gateway.SMS, Address: "https://sms.example/?key=k&to={phone}&text={text}", Secret: "open sesame", Expect: "OK"}
 	hook = gateway.Gateway{Kind: gateway.Webhook, Address: "https://hook.example/"}
 )
 
@@ -212,5 +212,32 @@ func TestSettingsThatAreRefused(t *testing.T) {
 	sure(0, r.SetChannel(ctx, shown, false))
 	if kept := sure(r.channels.Get(gateway.SMS)); kept.Gateway != sms || !kept.Off {
 		t.Errorf("%+v", kept)
+	}
+}
+
+func TestAStoredSMSChannelWithoutExpectSendsButIsNeverAccepted(t *testing.T) {
+	web, r, ctx := gatewaytest.HTTP(t, gateway.SMS, "余额不足"), newRoom(t), t.Context()
+	web.Expect = ""
+	stored := Channel{Head: docstore.Head{ID: "sms"}, Gateway: web.Gateway, Off: true}
+	if err := r.SetChannel(ctx, stored, true); !errors.Is(err, docstore.ErrInvalid) {
+		t.Errorf("a new one: %v", err)
+	}
+	sure(0, r.cfg.Docs.Commit(ctx, "channel sms", "saved by an earlier release", r.channels.Put(&stored)))
+	shown := sure(r.Channels())[0].Channel
+	shown.Off = false
+	sure(0, r.SetChannel(ctx, shown, false))
+	r.lead()
+	r.send(Message{Key: "a", Urgent: true}, Address{Post: duty.Officer})
+	for changed := r.notices.Watch(); r.notice("a").Untried(); changed = r.notices.Watch() {
+		<-changed
+	}
+	if n, s := r.notice("a"), sure(r.Channels())[0]; receipt(n) != "told; sms unchecked" || !n.Unchecked() || s.Accepted != 0 || s.Unchecked != 1 || len(web.Taken) != 1 {
+		t.Errorf("%s; %+v", receipt(n), s)
+	}
+}
+
+func TestAMASChannelIsStoredWithTheAnswerToExpect(t *testing.T) {
+	if c := sure(newRoom(t, gatewaytest.MAS(t).Gateway).channels.Get(gateway.SMS)); c.Expect != gateway.ExpectMAS {
+		t.Errorf("%+v", c)
 	}
 }

@@ -129,7 +129,8 @@ var channelName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompi
 // channel could have its secret sent to themselves. Likewise, only the operator points a channel at the node's own machine.
 func (n *Notifier) SetChannel(ctx context.Context, c Channel, operator bool) error {
 	all, err := n.channels.All()
-	switch old := all[c.ID]; {
+	old := all[c.ID]
+	switch {
 	case err != nil:
 		return err
 	case !channelName().MatchString(c.ID):
@@ -141,7 +142,10 @@ func (n *Notifier) SetChannel(ctx context.Context, c Channel, operator bool) err
 	case c.Local && !operator:
 		return docstore.Invalidf("a channel on the node's own machine is set up at the node's command line")
 	}
-	if err := c.Check(); err != nil {
+	if c.Kind == gateway.SMS && c.Protocol == gateway.MAS {
+		c.Expect = gateway.ExpectMAS
+	}
+	if err := c.Check(); err != nil && (old == nil || old.Gateway != c.Gateway) { // what an earlier release stored can still be switched on and off
 		return docstore.Invalidf("%v", err)
 	}
 	what := "saved: " + c.Kind
@@ -170,6 +174,8 @@ type Standing struct {
 	Failed   int     `json:"failed"`
 	Waiting  int     `json:"waiting"`
 	Error    string  `json:"error,omitempty" doc:"of the newest notice that it was tried with"`
+
+	Unchecked int `json:"unchecked,omitempty" doc:"sent through an SMS channel without expect"`
 }
 
 // Channels lists them by name.
@@ -192,7 +198,7 @@ func (n *Notifier) Channels() ([]Standing, error) {
 				}
 			}
 		}
-		list = append(list, Standing{c.shown(), counts[Accepted], counts[Failed], counts[Waiting], last})
+		list = append(list, Standing{c.shown(), counts[Accepted], counts[Failed], counts[Waiting], last, counts[Unchecked]})
 	}
 	return list, err
 }

@@ -21,6 +21,7 @@ import (
 	"fengsui/node/feature/doctor/blindspot"
 	"fengsui/node/siem/alertcodec"
 	"fengsui/node/soc/notify"
+	"fengsui/node/soc/notify/gateway"
 	"fengsui/node/storage/ingest"
 )
 
@@ -146,6 +147,8 @@ func delivered(notices []*notify.Notice) outcome {
 			switch {
 			case d.State == notify.Accepted:
 				took = append(took, d.Channel)
+			case d.State == notify.Unchecked:
+				failed = append(failed, d.Channel+": "+gateway.ErrUnchecked.Error())
 			case d.Error != "":
 				failed = append(failed, d.Channel+": "+d.Error)
 			default:

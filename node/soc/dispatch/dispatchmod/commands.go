@@ -211,7 +211,7 @@ func dutyNoteCommand() command.Command {
 }
 
 func channelSetCommand() command.Command {
-	return command.ForNode("channel set", "NAME WAY ADDRESS [--secret FILE] [--user U] [--from MAIL] [--body T] [--expect T] [--roots FILE] [--local] [--off]", 3, 3,
+	return command.ForNode("channel set", "NAME WAY ADDRESS [--secret FILE] [--user U] [--from MAIL] [--body T] [--expect T] [--protocol mas --company C --sign S] [--roots FILE] [--local] [--off]", 3, 3,
 		"add or replace a notification channel", `WAY is sms, mail, wecom, dingtalk, webhook or file; docs/en/notification.md has an example of each. A channel of the same name is replaced whole.
 The secret is read from a file, or with - from standard input. --local allows a gateway on the node's own machine.
 
@@ -229,7 +229,10 @@ The secret is read from a file, or with - from standard input. --local allows a 
 			f.StringVar(&ch.User, "user", "", "to log in with")
 			f.StringVar(&ch.From, "from", "", "the sender of mail")
 			f.StringVar(&ch.Body, "body", "", "what an SMS gateway is sent")
-			f.StringVar(&ch.Expect, "expect", "", "what its answer holds on success")
+			f.StringVar(&ch.Expect, "expect", "", "text that only its successful answer contains, or 'HTTP 2xx' if the status alone tells")
+			f.StringVar(&ch.Protocol, "protocol", "", "mas for China Mobile's cloud MAS, instead of --body and --expect")
+			f.StringVar(&ch.Company, "company", "", "the company name at MAS (ecName)")
+			f.StringVar(&ch.Sign, "sign", "", "the code of the SMS signature at MAS")
 			f.BoolVar(&ch.Local, "local", false, "the gateway may be on the node's machine")
 			f.BoolVar(&ch.Off, "off", false, "keep it, but send nothing")
 			return func(ctx context.Context, c *api.Client) error {
@@ -306,7 +309,8 @@ func notifyTestCommand() command.Command {
 					r, err = Notices(ctx, c, dispatch.Filter{Key: r.Notices[0].Key, Limit: 1000})
 				}
 				r.Total = cmp.Or(r.Total, len(r.Notices))
-				if err = command.Present(f, r, err, dispatchtext.Receipts); err == nil && slices.ContainsFunc(r.Notices, (*notify.Notice).Troubled) {
+				failed := slices.ContainsFunc(r.Notices, (*notify.Notice).Troubled) || slices.ContainsFunc(r.Notices, (*notify.Notice).Unchecked)
+				if err = command.Present(f, r, err, dispatchtext.Receipts); err == nil && failed {
 					return command.Exit(command.ExitFailed)
 				}
 				return err

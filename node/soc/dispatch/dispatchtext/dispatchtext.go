@@ -13,6 +13,7 @@ import (
 	"fengsui/node/soc/dispatch"
 	"fengsui/node/soc/duty"
 	"fengsui/node/soc/notify"
+	"fengsui/node/soc/notify/gateway"
 )
 
 func written(t *terminal.Table) string {
@@ -138,6 +139,9 @@ func Board(b dispatch.Overview) string {
 func Channels(list []notify.Standing) string {
 	t := terminal.NewTable("name", "way", "address", "on", "accepted", "waiting", "failed", "last error")
 	for _, s := range list {
+		if s.Error == "" && s.Unchecked > 0 {
+			s.Error = fmt.Sprintf("%d %v", s.Unchecked, gateway.ErrUnchecked)
+		}
 		t.Row(s.Channel.ID, s.Channel.Kind, s.Channel.Address, !s.Channel.Off, s.Accepted, s.Waiting, s.Failed, s.Error)
 	}
 	return written(t)
@@ -165,6 +169,11 @@ func Receipts(r dispatch.Receipts) string {
 			}
 			names[""] = "all"
 			for _, d := range round.Deliveries {
+				if d.State == notify.Unchecked {
+					d.Error = gateway.ErrUnchecked.Error()
+				} else if d.Summary {
+					d.Error = "in a summary"
+				}
 				way(d.At, names[d.Person], d.Channel, d.State, d.Error)
 			}
 		}

@@ -44,9 +44,13 @@ type Gateway struct {
 	User    string `json:"user,omitempty" maxLength:"128" doc:"mail, sms: logs in with the secret"`
 	Secret  string `json:"secret,omitempty" maxLength:"512" doc:"password, token or signing key; never shown again"`
 	Body    string `json:"body,omitempty" maxLength:"2048" doc:"sms: JSON, XML or a form, with {phone}, {text}, {id} and {secret}; none: a GET, with these in the query"`
-	Expect  string `json:"expect,omitempty" maxLength:"128" doc:"sms: what the answer holds when the message was taken"`
+	Expect  string `json:"expect,omitempty" maxLength:"128" doc:"sms: text that only a successful answer contains, or HTTP 2xx if the status alone tells"`
 	Roots   string `json:"roots,omitempty" maxLength:"16384" doc:"PEM: who signs the gateway's certificate, instead of the system's roots"`
 	Local   bool   `json:"local,omitempty" doc:"may be on the node's own machine; only the node's operator says so"`
+
+	Protocol string `json:"protocol,omitempty" enum:",mas" doc:"sms: mas is China Mobile's cloud MAS, with user as apId and secret as secretKey; none: the template in body"`
+	Company  string `json:"company,omitempty" maxLength:"128" doc:"mas: ecName"`
+	Sign     string `json:"sign,omitempty" maxLength:"64" doc:"mas: the code of the SMS signature"`
 }
 
 // Message is one message on its way. Webhooks and files get it as JSON.
@@ -97,8 +101,8 @@ func (g *Gateway) Check() error {
 		return errors.New("mail needs a port in the address, and a sender like soc@example.gov.cn")
 	case u.Scheme == schemePlain && g.User != "":
 		return errors.New("a password is not sent without TLS: use smtp:// or smtps://")
-	case g.Kind == SMS && (!strings.Contains(u.RawQuery+g.Body, "{phone}") || !strings.Contains(u.RawQuery+g.Body, "{text}")):
-		return errors.New("the body or the query of an SMS gateway names {phone} and {text}")
+	case g.Kind == SMS:
+		return g.checkSMS(u.RawQuery)
 	}
 	return nil
 }

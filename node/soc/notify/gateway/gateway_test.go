@@ -57,7 +57,7 @@ func TestTextsAreEscapedForTheirPlace(t *testing.T) {
 		{gateway.WeCom, "", `{"msgtype":"text","text":{"content":"\",\"to\":\"1\u0026a=＜＠all\u003e{secret}","mentioned_mobile_list":["100"]}}`},
 	} {
 		s := gatewaytest.HTTP(t, c[0], `{"errcode":0}`)
-		s.Body = c[1]
+		s.Body, s.Expect = c[1], `"errcode":0`
 		sure(0, errors.Join(s.Check(), s.Send(t.Context(), hostile())))
 		if got := <-s.Taken; got.Body != c[2] {
 			t.Errorf("got  %s\nwant %s", got.Body, c[2])

@@ -8,15 +8,20 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"mime"
 	"net"
 	"net/mail"
+	"net/netip"
 	"net/smtp"
 	"net/textproto"
 	"net/url"
+	"os"
+	"path"
+	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
+	"unicode/utf8"
 
 	"fengsui/node/infra/egress"
 )
@@ -73,6 +78,10 @@ func (g *Gateway) submit(ctx context.Context, to string, message []byte) (step s
 	if err != nil {
 		return "the call", err
 	}
+	host, _ := os.Hostname() // without one, another name is taken
+	if err := c.Hello(greeting(host, g.From, raw.LocalAddr())); err != nil {
+		return "the greeting", err
+	}
 	if u.Scheme == "smtp" {
 		if err := c.StartTLS(g.tls(u.Hostname())); err != nil {
 			return "STARTTLS", err
@@ -98,6 +107,23 @@ func (g *Gateway) submit(ctx context.Context, to string, message []byte) (step s
 	return "the message", err
 }
 
+var qualifiedName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^([a-z0-9][a-z0-9-]*\.)+[a-z][a-z0-9-]*$`) })
+
+// greeting is the name for EHLO. RFC 5321 §4.1.1.1 wants a fully qualified one or an address, and many servers refuse anything else.
+func greeting(host, from string, local net.Addr) string {
+	for _, name := range []string{host, from[strings.LastIndex(from, "@")+1:]} {
+		name = strings.ToLower(name)
+		if qualifiedName().MatchString(name) && !strings.HasPrefix(name, "localhost.") && !slices.Contains([]string{".localdomain", ".local", ".novalocal"}, path.Ext(name)) {
+			return name
+		}
+	}
+	at, _ := netip.ParseAddrPort(local.String()) // that of a TCP connection
+	if ip := at.Addr().Unmap().WithZone(""); ip.Is6() {
+		return "[IPv6:" + ip.String() + "]"
+	}
+	return "[" + at.Addr().Unmap().String() + "]"
+}
+
 // login is AUTH PLAIN, or LOGIN for the many servers that know only that.
 type login struct{ answers []string }
 
@@ -119,15 +145,33 @@ func (a *login) Next(_ []byte, more bool) (answer []byte, err error) {
 	return answer, err
 }
 
+// subject writes a title as a header's value. mime.WordEncoder would pass the 76 characters that RFC 2047 §2 allows a line, and leave an ASCII title that
+// looks like an encoded word for the reader's program to decode.
+func subject(title string) string {
+	const plainBytes, wordBytes = 69, 39 // what fits behind "Subject: "
+	title = fmt.Sprintf("%.200s", strings.Join(strings.Fields(strings.ToValidUTF8(title, "\uFFFD")), " "))
+	if len(title) <= plainBytes && !strings.Contains(title, "=?") && !strings.ContainsFunc(title, func(r rune) bool { return r < ' ' || r > '~' }) {
+		return title
+	}
+	var words []string
+	for title != "" {
+		end := min(wordBytes, len(title))
+		for end < len(title) && !utf8.RuneStart(title[end]) {
+			end--
+		}
+		words, title = append(words, "=?utf-8?b?"+base64.StdEncoding.EncodeToString([]byte(title[:end]))+"?="), title[end:]
+	}
+	return strings.Join(words, "\r\n ")
+}
+
 func (g *Gateway) compose(l Message) []byte {
 	const lineBytes = 57 // 76 in base64
-	subject := mime.BEncoding.Encode("utf-8", fmt.Sprintf("%.200s", strings.Join(strings.Fields(l.Title), " ")))
 	_, domain, _ := strings.Cut(g.From, "@")
 	var b bytes.Buffer
 	for _, header := range [][2]string{
 		{"From", g.From},
 		{"To", l.To[0].Mail},
-		{"Subject", strings.ReplaceAll(subject, "?= =?", "?=\r\n =?")},
+		{"Subject", subject(l.Title)},
 		{"Date", l.At.Format(time.RFC1123Z)},
 		{"Message-ID", "<" + l.ID + "@" + domain + ">"},
 		{"Auto-Submitted", "auto-generated"},
@@ -138,7 +182,7 @@ func (g *Gateway) compose(l Message) []byte {
 		b.WriteString(header[0] + ": " + header[1] + "\r\n")
 	}
 	b.WriteString("\r\n")
-	for line := range slices.Chunk([]byte(strings.ReplaceAll(l.Text, "\n", "\r\n")), lineBytes) {
+	for line := range slices.Chunk([]byte(strings.NewReplacer("\r\n", "\r\n", "\r", "\r\n", "\n", "\r\n").Replace(l.Text)), lineBytes) {
 		b.WriteString(base64.StdEncoding.EncodeToString(line) + "\r\n")
 	}
 	return b.Bytes()

@@ -85,7 +85,7 @@ export default async function ({ step, person, demo, open, check, examine, until
     const gateway = createServer(async (request, answer) => answer.end(String(received.push(await text(request))))).unref()
     await once(gateway.listen(0, '127.0.0.1'), 'listening')
     const address = `http://127.0.0.1:${gateway.address().port}`
-    await demo.cli('sibling', 'channel', 'set', '政务短信', 'sms', address, '--body', '{"to":"{phone}","text":"{text}"}', '--local')
+    await demo.cli('sibling', 'channel', 'set', '政务短信', 'sms', address, '--body', '{"to":"{phone}","text":"{text}"}', '--expect', 'HTTP 2xx', '--local')
     await demo.cli('sibling', 'duty', 'swap', 'now', 'officer', '陈志远')
     const [page, admin] = [await person('duty', 'sibling'), await person('system', 'sibling')]
 

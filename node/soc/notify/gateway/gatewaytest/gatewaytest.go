@@ -1,4 +1,4 @@
-// Package gatewaytest runs real servers on loopback for tests of notification: one for mail, one for HTTP.
+// Package gatewaytest runs real servers on loopback for tests of notification. Those for mail, robots and MAS enforce their services' documented rules.
 package gatewaytest
 
 import (
@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -36,7 +37,7 @@ func newServer(g gateway.Gateway) *Server {
 
 // HTTP starts a gateway of a kind that gives one answer to all it takes.
 func HTTP(t testing.TB, kind, answer string) *Server {
-	s := newServer(gateway.Gateway{Kind: kind, Body: `{"to":"{phone}","text":"{text}"}`})
+	s := newServer(gateway.Gateway{Kind: kind, Body: `{"to":"{phone}","text":"{text}"}`, Expect: "OK"})
 	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if code := s.Refuse.Load(); code != 0 {
 			http.Redirect(w, r, "/elsewhere", int(code))
@@ -51,7 +52,7 @@ func HTTP(t testing.TB, kind, answer string) *Server {
 	return s
 }
 
-// SMTP starts a mail server that asks for STARTTLS and a login.
+// SMTP starts a mail server that asks for STARTTLS, a login and, like Postfix with reject_non_fqdn_helo_hostname, a full name in the greeting.
 func SMTP(t testing.TB) *Server {
 	lender := httptest.NewTLSServer(nil) // of its certificate
 	lender.Close()
@@ -61,7 +62,7 @@ func SMTP(t testing.TB) *Server {
 	}
 	roots := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: lender.Certificate().Raw})
 	s := newServer(gateway.Gateway{Kind: gateway.Mail, Address: "smtp://" + l.Addr().String(), From: "soc@example.cn", User: "soc", Roots: string(roots)})
-	server := smtp.NewServer(smtp.BackendFunc(func(*smtp.Conn) (smtp.Session, error) { return &session{Server: s}, nil }))
+	server := smtp.NewServer(smtp.BackendFunc(func(c *smtp.Conn) (smtp.Session, error) { return &session{Server: s, conn: c}, nil }))
 	server.TLSConfig = lender.TLS
 	ended := make(chan error)
 	go func() { ended <- server.Serve(l) }()
@@ -74,6 +75,7 @@ func SMTP(t testing.TB) *Server {
 
 type session struct {
 	*Server
+	conn  *smtp.Conn
 	known bool
 	to    string
 }
@@ -99,6 +101,9 @@ func (s *session) Mail(string, *smtp.MailOptions) error {
 }
 
 func (s *session) Rcpt(to string, _ *smtp.RcptOptions) error {
+	if !strings.ContainsAny(s.conn.Hostname(), ".[") {
+		return &smtp.SMTPError{Code: 504, Message: "need a fully qualified host name"}
+	}
 	if s.to += to; s.Refuse.Load() != 0 {
 		return &smtp.SMTPError{Code: int(s.Refuse.Load())}
 	}

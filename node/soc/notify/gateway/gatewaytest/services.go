@@ -1,0 +1,122 @@
+package gatewaytest
+
+import (
+	"crypto/hmac"
+	"crypto/md5" //nolint:gosec // MAS prescribes it
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"fengsui/node/soc/notify/gateway"
+)
+
+// Limit is the rate limit of a robot: 20 messages a minute. Past it, DingTalk refuses all for ten minutes.
+type Limit struct {
+	Kind string
+
+	mu     sync.Mutex
+	taken  []time.Time
+	banned time.Time // until
+}
+
+// Admit counts a message, and returns the robot's errcode.
+func (l *Limit) Admit() int {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	now := time.Now()
+	l.taken = slices.DeleteFunc(l.taken, func(at time.Time) bool { return now.Sub(at) > time.Minute })
+	switch {
+	case now.Before(l.banned):
+		return 410100
+	case len(l.taken) < 20:
+		l.taken = append(l.taken, now)
+		return 0
+	case l.Kind == gateway.WeCom:
+		return 45009
+	}
+	l.banned = now.Add(10 * time.Minute)
+	return 130101
+}
+
+var mobile = regexp.MustCompile(`^1\d{10}$`)
+
+func (s *Server) serve(t testing.TB, path string, answer func(*http.Request, []byte) string) *Server {
+	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body) // the test sees what is missing
+		_, _ = io.WriteString(w, answer(r, body))
+	}))
+	t.Cleanup(web.Close)
+	s.Address = web.URL + path
+	return s
+}
+
+// Robot starts one of WeCom or DingTalk. A Request has the text as Body, and the numbers that were really mentioned as Target.
+func Robot(t testing.TB, kind string) *Server {
+	s, limit := newServer(gateway.Gateway{Kind: kind}), &Limit{Kind: kind}
+	secret := s.Secret
+	return s.serve(t, "/send?key=robotkey", func(r *http.Request, body []byte) string {
+		var m struct {
+			At   struct{ AtMobiles []string }
+			Text struct {
+				Content string
+				Mobiles []string `json:"mentioned_mobile_list"`
+			}
+		}
+		q, mac, code := r.URL.Query(), hmac.New(sha256.New, []byte(secret)), 0
+		mac.Write([]byte(q.Get("timestamp") + "\n" + secret))
+		at, _ := strconv.ParseInt(q.Get("timestamp"), 10, 64) // 0 is too old
+		switch {
+		case json.Unmarshal(body, &m) != nil || m.Text.Content == "":
+			code = 40035
+		case kind == gateway.WeCom && len(m.Text.Content) > 2048:
+			code = 40058
+		case kind == gateway.DingTalk && (time.Since(time.UnixMilli(at)).Abs() > time.Hour || q.Get("sign") != base64.StdEncoding.EncodeToString(mac.Sum(nil))):
+			code = 310000
+		default:
+			code = limit.Admit()
+		}
+		if kind == gateway.DingTalk {
+			m.Text.Mobiles = slices.DeleteFunc(m.At.AtMobiles, func(number string) bool { return !strings.Contains(m.Text.Content, "@"+number) })
+		}
+		if code == 0 {
+			known := slices.DeleteFunc(m.Text.Mobiles, func(number string) bool { return !mobile.MatchString(number) })
+			s.Taken <- Request{Target: strings.Join(known, ","), Body: m.Text.Content}
+		}
+		return fmt.Sprintf(`{"errcode":%d}`, code)
+	})
+}
+
+// MAS starts a gateway of China Mobile. A Request has the number as Target and the text as Body.
+func MAS(t testing.TB) *Server {
+	s := newServer(gateway.Gateway{Kind: gateway.SMS, Protocol: gateway.MAS, Company: "天河区政务服务数据管理局", User: "soc", Sign: "Ab3dE9fGh"})
+	account := s.Gateway
+	return s.serve(t, "/sms/norsubmit", func(_ *http.Request, body []byte) string {
+		var m map[string]string
+		plain, err := base64.StdEncoding.DecodeString(string(body))
+		code := "success"
+		switch {
+		case err != nil || json.Unmarshal(plain, &m) != nil || !mobile.MatchString(m["mobiles"]):
+			code = "InvalidMessage"
+		case m["ecName"] != account.Company || m["apId"] != account.User:
+			code = "InvalidUsrOrPwd"
+		case m["mac"] != fmt.Sprintf("%x", md5.Sum([]byte(m["ecName"]+m["apId"]+account.Secret+m["mobiles"]+m["content"]+m["sign"]+m["addSerial"]))): //nolint:gosec // as above
+			code = "IllegalMac"
+		case m["sign"] != account.Sign:
+			code = "IllegalSignId"
+		default:
+			s.Taken <- Request{Target: m["mobiles"], Body: m["content"]}
+		}
+		return fmt.Sprintf(`{"msgGroup":"","rspcod":%q,"success":%t}`, code, code == "success")
+	})
+}

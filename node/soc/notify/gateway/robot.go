@@ -1,0 +1,85 @@
+package gateway
+
+import (
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// RobotLetters is how much of a text a robot is sent. WeCom takes 2048 bytes.
+const RobotLetters = 500
+
+// ErrRateLimited says that a robot takes nothing until its Cooldown has passed.
+var ErrRateLimited = errors.New("rate limit")
+
+// rateLimitCodes are the values of errcode for too many messages.
+var rateLimitCodes = map[string][]int{DingTalk: {130101, 410100}, WeCom: {45009, 45033}}
+
+// IsRobot tells a group robot. Both kinds take 20 messages a minute.
+func (g *Gateway) IsRobot() bool { return g.Kind == WeCom || g.Kind == DingTalk }
+
+// Cooldown is how long a robot refuses messages once its limit was passed.
+func (g *Gateway) Cooldown() time.Duration {
+	if g.Kind == DingTalk {
+		return 10 * time.Minute
+	}
+	return time.Minute
+}
+
+// robot posts plain text to a group, and mentions those it is for.
+func (g *Gateway) robot(ctx context.Context, l Message) error {
+	phones := []string{}
+	for _, c := range l.To {
+		if number := domesticNumber(c.Phone); number != "" && !slices.Contains(phones, number) {
+			phones = append(phones, number)
+		}
+	}
+	// Even in plain text these make links and mentions.
+	content := strings.NewReplacer("<", "＜", "@", "＠").Replace(fmt.Sprintf("%.*s", RobotLetters, l.Text))
+	text := map[string]any{"content": content}
+	message, address := map[string]any{"msgtype": "text", "text": text}, g.Address
+	if g.Kind == WeCom {
+		text["mentioned_mobile_list"] = phones
+	} else {
+		if message["at"] = map[string]any{"atMobiles": phones}; len(phones) > 0 { // DingTalk wants each number in the text too
+			text["content"] = content + "\n@" + strings.Join(phones, " @")
+		}
+		address = g.signedAddress()
+	}
+	body, err := json.Marshal(message)
+	if err == nil {
+		body, err = g.call(ctx, address, http.Header{"Content-Type": {jsonType + "; charset=utf-8"}}, body)
+	}
+	var answer struct{ Errcode *int } // robots say no with 200
+	switch {
+	case err != nil:
+		return err
+	case json.Unmarshal(body, &answer) != nil || answer.Errcode == nil:
+		return errors.New("the answer is not that of a robot")
+	case slices.Contains(rateLimitCodes[g.Kind], *answer.Errcode):
+		return fmt.Errorf("%w: the robot answers errcode %d", ErrRateLimited, *answer.Errcode)
+	case *answer.Errcode != 0:
+		return fmt.Errorf("the robot answers errcode %d", *answer.Errcode)
+	}
+	return nil
+}
+
+// signedAddress adds DingTalk's signature, if the robot has a key.
+func (g *Gateway) signedAddress() string {
+	if g.Secret == "" {
+		return g.Address
+	}
+	now, joint := strconv.FormatInt(time.Now().UnixMilli(), 10), "?"
+	if strings.Contains(g.Address, "?") {
+		joint = "&"
+	}
+	return g.Address + joint + url.Values{"timestamp": {now}, "sign": {base64.StdEncoding.EncodeToString(g.sign(now + "\n" + g.Secret))}}.Encode()
+}

@@ -1,0 +1,172 @@
+package gateway
+
+import (
+	"bytes"
+	"context"
+	"crypto/md5" //nolint:gosec // MAS prescribes it
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"html"
+	"net/http"
+	"net/url"
+	"strings"
+	"unicode"
+)
+
+const (
+	// MAS is the protocol of China Mobile's cloud MAS.
+	MAS = "mas"
+	// ExpectMAS is stored with a MAS gateway, so that a release without that protocol does not take a refusal for a success.
+	ExpectMAS = `"rspcod":"success"`
+	// ExpectStatus is the Expect of a gateway that reports every refusal by its HTTP status.
+	ExpectStatus = "HTTP 2xx"
+
+	smsLetters = 300
+)
+
+// ErrUnchecked says that an SMS gateway has answered, and that its settings do not say what a success looks like. Check refuses such settings; stored ones are
+// still used.
+var ErrUnchecked = errors.New("sent, but the gateway's answer is not checked: set expect for this channel")
+
+func (g *Gateway) checkSMS(query string) error {
+	switch {
+	case g.Protocol == MAS && (g.Company == "" || g.User == "" || g.Secret == "" || g.Sign == ""):
+		return errors.New("a MAS gateway needs company (ecName), user (apId), secret (secretKey) and sign")
+	case g.Protocol == MAS:
+	case g.Protocol != "":
+		return fmt.Errorf("the protocol is %.20q: want %s, or none for a template", g.Protocol, MAS)
+	case !strings.Contains(query+g.Body, "{phone}") || !strings.Contains(query+g.Body, "{text}"):
+		return errors.New("the body or the query of an SMS gateway names {phone} and {text}")
+	case strings.TrimSpace(g.Expect) == "":
+		return fmt.Errorf(`an SMS gateway needs expect: text that only a successful answer contains, like "code":0, or %s if it refuses by HTTP status`, ExpectStatus)
+	}
+	return nil
+}
+
+// plainNumber is a telephone number without the marks that group its digits.
+func plainNumber(phone string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsSpace(r) || unicode.Is(unicode.Dash, r) {
+			return -1
+		}
+		return r
+	}, phone)
+}
+
+// domesticNumber also drops the country code of a mainland mobile number, which MAS and the robots know by its 11 digits.
+func domesticNumber(phone string) string {
+	number := plainNumber(phone)
+	for _, code := range []string{"+86", "0086", "86"} {
+		if rest, ok := strings.CutPrefix(number, code); ok && len(rest) == 11 && rest[0] == '1' {
+			return rest
+		}
+	}
+	return number
+}
+
+func escapeJSON(text string) string {
+	quoted, _ := json.Marshal(text) // a string always can
+	return string(quoted[1 : len(quoted)-1])
+}
+
+func (g *Gateway) sms(ctx context.Context, l Message) error {
+	if len(l.To) != 1 || l.To[0].Phone == "" {
+		return fmt.Errorf("%w: the directory has no telephone number", ErrRefused)
+	}
+	number, text := plainNumber(l.To[0].Phone), fmt.Sprintf("%.*s", smsLetters, l.Text)
+	if g.Protocol == MAS {
+		return g.mas(ctx, domesticNumber(number), text)
+	}
+	fill := func(template string, escape func(string) string) string { // in one pass: a text that says {secret} gets nothing
+		return strings.NewReplacer("{phone}", escape(number), "{text}", escape(text), "{id}", escape(l.ID), "{secret}", escape(g.Secret)).Replace(template)
+	}
+	body, mediaType, escape := strings.TrimSpace(g.Body), "application/x-www-form-urlencoded", url.QueryEscape
+	if strings.HasPrefix(body, "<") {
+		mediaType, escape = "text/xml", html.EscapeString
+	} else if strings.IndexAny(body, "{[") == 0 {
+		mediaType, escape = jsonType, escapeJSON
+	}
+	header := http.Header{"Content-Type": {mediaType + "; charset=utf-8"}}
+	if g.User != "" {
+		header.Set("Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte(g.User+":"+g.Secret)))
+	} else if g.Secret != "" && !strings.Contains(g.Address+body, "{secret}") {
+		header.Set("Authorization", "Bearer "+g.Secret)
+	}
+	address := g.Address
+	if place, query, ok := strings.Cut(address, "?"); ok {
+		address = place + "?" + fill(query, url.QueryEscape)
+	}
+	switch answer, err := g.call(ctx, address, header, []byte(fill(body, escape))); {
+	case err != nil:
+		return err
+	case strings.TrimSpace(g.Expect) == "":
+		return ErrUnchecked
+	case g.Expect != ExpectStatus && !says(answer, g.Expect):
+		return fmt.Errorf("the gateway's answer does not say %q", g.Expect)
+	}
+	return nil
+}
+
+// says tells whether an answer contains the expected text, however its JSON is spaced.
+func says(answer []byte, expect string) bool {
+	var compact bytes.Buffer
+	return containsWhole(string(answer), expect) ||
+		json.Compact(&compact, answer) == nil && containsWhole(compact.String(), strings.NewReplacer(`" : `, `":`, `": `, `":`, `, "`, `,"`).Replace(expect))
+}
+
+// containsWhole does not match part of a number: the result code 1 is neither 103 nor -1.
+func containsWhole(text, part string) bool {
+	digit := func(s string, i int) bool { return i >= 0 && i < len(s) && '0' <= s[i] && s[i] <= '9' }
+	for at := 0; at < len(text); at++ {
+		skip := strings.Index(text[at:], part)
+		if skip < 0 {
+			break
+		}
+		at += skip
+		before := digit(part, 0) && (digit(text, at-1) || strings.HasSuffix(text[:at], "-"))
+		if after := digit(part, len(part)-1) && digit(text, at+len(part)); !before && !after {
+			return true
+		}
+	}
+	return false
+}
+
+// masRefusals explains the documented values of rspcod. Another try would repeat each.
+var masRefusals = map[string]string{
+	"IllegalMac":      "check the secret",
+	"InvalidUsrOrPwd": "check company, user and secret",
+	"IllegalSignId":   "check sign",
+	"NoSignId":        "check sign",
+	"InvalidMessage":  "it cannot read the request; check that the address is that for plain messages",
+	"TooManyMobiles":  "too many telephone numbers",
+}
+
+// mas submits a plain message: JSON in base64, with an MD5 over its fields and the secret, which is not sent.
+func (g *Gateway) mas(ctx context.Context, number, text string) error {
+	text = strings.ToValidUTF8(text, "\uFFFD")                                     // as JSON will carry it
+	mac := md5.Sum([]byte(g.Company + g.User + g.Secret + number + text + g.Sign)) //nolint:gosec // MAS prescribes it
+	request, err := json.Marshal(map[string]string{
+		"ecName": g.Company, "apId": g.User, "mobiles": number, "content": text, "sign": g.Sign, "addSerial": "", "mac": fmt.Sprintf("%x", mac),
+	})
+	if err != nil {
+		return fmt.Errorf("write the request: %w", err)
+	}
+	body, err := g.call(ctx, g.Address, http.Header{"Content-Type": {jsonType + "; charset=utf-8"}}, base64.StdEncoding.AppendEncode(nil, request))
+	var answer struct {
+		Rspcod  string
+		Success bool
+	}
+	switch {
+	case err != nil:
+		return err
+	case json.Unmarshal(body, &answer) != nil || answer.Rspcod == "":
+		return errors.New("the answer is not that of a MAS gateway")
+	case masRefusals[answer.Rspcod] != "":
+		return fmt.Errorf("%w: MAS answers %s: %s", ErrRefused, answer.Rspcod, masRefusals[answer.Rspcod])
+	case answer.Rspcod != "success" || !answer.Success:
+		return errors.New("MAS has not accepted the message, with an undocumented rspcod")
+	}
+	return nil
+}
