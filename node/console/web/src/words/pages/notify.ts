@@ -79,6 +79,7 @@ export default {
     delivery: {
       waiting: ['{channel}：等到 {at} 发', '{channel}: waits until {at}'],
       accepted: ['{channel}：{at} 网关已收', '{channel}: accepted {at}'],
+      unchecked: ['{channel}：{at} 已发出，未核对应答，请为通道填写成功时的应答', '{channel}: sent {at}, unchecked: set the answer that the channel expects'],
       failed: ['{channel}：试了 {n} 次，没发出去', '{channel}: given up at try {n}'],
       dropped: ['{channel}：已有人确认，不再发', '{channel}: no longer needed'],
     },
@@ -130,6 +131,9 @@ export default {
       webhook: ['Webhook', 'Webhook'],
       file: ['文件', 'File drop'],
     },
+    protocol: {
+      mas: ['中国移动云 MAS', 'China Mobile cloud MAS'],
+    },
     field: {
       id: ['名称', 'Name'],
       kind: ['方式', 'Way'],
@@ -138,7 +142,10 @@ export default {
       user: ['用户名', 'User'],
       secret: ['密码或密钥', 'Password or key'],
       body: ['请求内容（JSON、XML 或表单）', 'Body (JSON, XML or a form)'],
-      expect: ['成功时应答里含有', 'On success the answer holds'],
+      expect: ['仅成功时应答里含有（只看状态码则填 HTTP 2xx）', 'Only on success the answer contains (or HTTP 2xx)'],
+      protocol: ['协议（不选则按请求内容发送）', 'Protocol (none: the body below)'],
+      company: ['企业名称（ecName）', 'Company name (ecName)'],
+      sign: ['签名编码（sign）', 'Signature code (sign)'],
       roots: ['网关的根证书（PEM，可不填）', 'The gateway’s root certificate (PEM, optional)'],
       off: ['停用', 'Off'],
       person: ['发给谁（不选就发给值班员）', 'To whom (otherwise the officer on duty)'],
