@@ -127,7 +127,7 @@ func TestBadFilesAreRefused(t *testing.T) {
 }
 
 func FuzzRead(f *testing.F) {
-	for _, file := range append([]string{national, warning}, files...) {
+	for _, file := range append([]string{national, warning, feedHead + record(1, "") + "]}"}, files...) {
 		f.Add(file, "cpe:/a:v:ssh:7.4p1")
 	}
 	f.Fuzz(func(_ *testing.T, file, name string) {

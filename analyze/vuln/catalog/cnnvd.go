@@ -1,0 +1,74 @@
+package catalog
+
+import (
+	"errors"
+	"html"
+	"strings"
+
+	"fengsui/analyze/document"
+	"fengsui/analyze/vuln"
+)
+
+var nationalSeverities = map[string]vuln.Severity{"超危": vuln.Critical, "高危": vuln.High, "中危": vuln.Medium, "低危": vuln.Low}
+
+// readCNNVD goes by tags alone, those of the form with <entry> and those of the later one with <cnnvd_items>.
+// The files quote attacks without escaping them, so that no parser of XML takes them.
+func (c *Catalog) readCNNVD(text string, losses *document.Losses) error {
+	err := errNone
+	opening := "<entry>"
+	if strings.Contains(text, "<cnnvd_items>") {
+		opening = "<cnnvd_items>"
+	}
+	for entry := range strings.SplitSeq(text, opening) {
+		if before, rest, ok := strings.Cut(entry, "<PAV>"); ok { // its inner tags could be taken for the entry's
+			_, after, _ := strings.Cut(rest[max(0, strings.LastIndex(rest, "</PAV>")):], "</PAV>")
+			entry = before + after
+			losses.Add("PAV", document.NotRead, "")
+		}
+		e := Entry{
+			ID: element(entry, "vuln-id", "cnnvd_id"), TitleZH: element(entry, "name"),
+			Severity:      nationalSeverities[element(entry, "overallseverity", "technicalseverity", "severity")],
+			DescriptionZH: element(entry, "vuln-descript", "vuln_descript"), Solution: element(entry, "vuln-solution", "vuln_solution"),
+		}
+		if !flawNumber.MatchString(e.ID) {
+			if e.TitleZH != "" {
+				losses.Add("entry", "has no number", e.TitleZH)
+			}
+			continue
+		}
+		if cve := element(entry, "cve-id", "cve_id"); isCVE(cve) {
+			e.ID, e.Alias = cve, e.ID
+		}
+		for part := range strings.SplitAfterSeq(entry, "</product>") {
+			name := element(part, "product")
+			if product, _ := parseCPE(name); product.name != "" && product.version != "" {
+				e.Affects = append(e.Affects, Range{Product: name})
+			} else if name != "" {
+				losses.Add("product", "not a CPE with a version", e.ID)
+			}
+		}
+		c.put(e)
+		err = nil
+	}
+	if err == nil && !strings.HasSuffix(strings.TrimSpace(text), "</cnnvd>") {
+		return errors.New("the file of CNNVD breaks off before </cnnvd>: fetch it again")
+	}
+	return err
+}
+
+// element is the text of the first of these tags that has one. It returns a copy, so that the file is not kept for its sake.
+func element(entry string, names ...string) string {
+	for _, name := range names {
+		_, text, _ := strings.Cut(entry, "<"+name+">")
+		text, _, _ = strings.Cut(text, "</"+name+">")
+		if literal, ok := strings.CutPrefix(strings.TrimSpace(text), "<![CDATA["); ok {
+			text = strings.TrimSuffix(literal, "]]>")
+		} else {
+			text = html.UnescapeString(text)
+		}
+		if text = strings.TrimSpace(text); text != "" {
+			return strings.Clone(text)
+		}
+	}
+	return ""
+}

@@ -1,0 +1,238 @@
+package catalog
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+
+	"fengsui/analyze/document"
+)
+
+// A year of NVD is too large to hold, so it is read a record at a time. These bound the file, one record, and what is kept of all.
+const (
+	nvdBytesMax  = 4 << 30
+	nvdRecordMax = 32 << 20
+	nvdKeptMax   = 256 << 20
+)
+
+var (
+	// opensNVD knows NVD's feeds and API, and the mirrors that list bare records under cve_items.
+	opensNVD    = regexp.MustCompile(`(?s)^\s*\{.*("format"\s*:\s*"NVD_CVE"|"cve_items"\s*:|"vulnerabilities"\s*:\s*\[\s*\{\s*"cve"\s*:\s*\{)`)
+	opensOldNVD = regexp.MustCompile(`^\s*\{\s*"CVE_data_type"`)
+	errOldNVD   = errors.New("this is NVD's retired JSON 1.1: fetch the feed in JSON 2.0 (nvdcve-2.0-YEAR.json.gz)")
+)
+
+// nvdRecord is what is used of a CVE in JSON 2.0.
+type nvdRecord struct {
+	ID, LastModified, CISAExploitAdd string
+
+	Descriptions   []struct{ Lang, Value string }
+	Metrics        struct{ CVSSMetricV31, CVSSMetricV30, CVSSMetricV40, CVSSMetricV2 []nvdMetric }
+	Configurations []struct {
+		Operator string
+		Negate   bool
+		Nodes    []nvdNode
+	}
+}
+
+type nvdMetric struct {
+	Source, Type string
+	CVSSData     struct {
+		BaseScore    float64
+		VectorString string
+	}
+}
+
+type nvdNode struct {
+	Operator string
+	Negate   bool
+	CPEMatch []struct {
+		Vulnerable                                   bool
+		Criteria                                     string
+		VersionStartIncluding, VersionStartExcluding string
+		VersionEndIncluding, VersionEndExcluding     string
+	}
+}
+
+// metric chooses the primary score, else NVD's own, else any; among equals in the order CVSS 3.1, 3.0, 4.0, 2. The order in the file means nothing.
+func (r *nvdRecord) metric() (best nvdMetric) {
+	rank := 0
+	for _, m := range slices.Concat(r.Metrics.CVSSMetricV31, r.Metrics.CVSSMetricV30, r.Metrics.CVSSMetricV40, r.Metrics.CVSSMetricV2) {
+		its := 1
+		switch {
+		case m.CVSSData.BaseScore < 0 || m.CVSSData.BaseScore > 10:
+			continue
+		case m.Type == "Primary":
+			its = 3
+		case m.Source == "nvd@nist.gov":
+			its = 2
+		}
+		if its > rank {
+			best, rank = m, its
+		}
+	}
+	return best
+}
+
+func (r *nvdRecord) entry(losses *document.Losses) Entry {
+	m := r.metric().CVSSData
+	e := Entry{ID: strings.ToUpper(r.ID), Exploited: r.CISAExploitAdd != "", Score: m.BaseScore, Vector: m.VectorString}
+	e.Modified, _ = document.ParseTime(r.LastModified)
+	for _, d := range slices.Backward(r.Descriptions) {
+		if e.Description == "" || cmp.Or(d.Lang, "en") == "en" {
+			e.Description = strings.TrimSpace(d.Value)
+		}
+	}
+	for _, c := range r.Configurations {
+		if c.Negate || slices.ContainsFunc(c.Nodes, func(n nvdNode) bool { return n.Negate }) {
+			losses.Add("configuration", "says what is not affected", e.ID)
+			continue
+		}
+		conditional := c.Operator == "AND" || slices.ContainsFunc(c.Nodes, func(n nvdNode) bool { return n.Operator == "AND" })
+		for _, n := range c.Nodes {
+			for _, m := range n.CPEMatch {
+				name := strings.TrimRight(m.Criteria, ":*")
+				if _, ok := parseCPE(name); !ok {
+					losses.Add("product", "not a CPE", e.ID)
+				} else if m.Vulnerable {
+					e.Affects = append(e.Affects, Range{
+						Product: name, Conditional: conditional,
+						From: m.VersionStartIncluding, After: m.VersionStartExcluding, UpTo: m.VersionEndIncluding, Before: m.VersionEndExcluding,
+					})
+				}
+			}
+		}
+	}
+	return e
+}
+
+// nvdEntry reads a record that is part of a tree: one that was saved alone, or in another encoding than UTF-8.
+func nvdEntry(n *document.Node, losses *document.Losses) (Entry, error) {
+	var record nvdRecord
+	text, err := json.Marshal(n.Value())
+	if err == nil {
+		err = json.Unmarshal(text, &record)
+	}
+	return record.entry(losses), err
+}
+
+// nvdStream reads one feed, or pages of the API one after the other.
+type nvdStream struct {
+	catalog *Catalog
+	losses  document.Losses
+	from    io.Reader
+	in      *json.Decoder
+
+	read, sinceRecord int64
+	records, kept     int
+	found             bool
+}
+
+// Read keeps the decoder, which buffers a whole value, within the limits.
+func (s *nvdStream) Read(p []byte) (int, error) {
+	switch {
+	case s.read > nvdBytesMax:
+		return 0, fmt.Errorf("%w: more than %d GiB; take a year at a time", document.ErrTooLarge, nvdBytesMax>>30)
+	case s.sinceRecord >= nvdRecordMax:
+		return 0, fmt.Errorf("%w: a record of more than %d MiB", document.ErrTooLarge, nvdRecordMax>>20)
+	}
+	p = p[:min(int64(len(p)), nvdRecordMax-s.sinceRecord)]
+	var n int
+	var err error
+	for n < len(p) && err == nil { // after each short read the decoder would scan pending white space anew
+		var more int
+		more, err = s.from.Read(p[n:])
+		n += more
+	}
+	s.read, s.sinceRecord = s.read+int64(n), s.sinceRecord+int64(n)
+	return n, err
+}
+
+func (c *Catalog) readNVD(from io.Reader) ([]document.Loss, error) {
+	s := &nvdStream{catalog: c, from: from}
+	s.in = json.NewDecoder(s)
+	for {
+		token, err := s.in.Token()
+		switch {
+		case errors.Is(err, io.EOF) && !s.found:
+			return s.losses.List(), errNone
+		case errors.Is(err, io.EOF):
+			return s.losses.List(), nil
+		case err == nil && token != json.Delim('{'):
+			err = errors.New("something follows the feed")
+		case err == nil:
+			err = s.page()
+		}
+		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+			err = errors.New("the file breaks off: fetch it again")
+		}
+		if err != nil {
+			return s.losses.List(), fmt.Errorf("reading NVD, after %d records: %w", s.records, err)
+		}
+	}
+}
+
+// page reads the members of an object and its end.
+func (s *nvdStream) page() error {
+	for s.in.More() {
+		key, err := s.in.Token()
+		switch {
+		case err != nil:
+		case key == "vulnerabilities" || key == "cve_items":
+			err = s.list()
+		default:
+			err = s.in.Decode(&json.RawMessage{})
+		}
+		if err != nil {
+			return err
+		}
+	}
+	_, err := s.in.Token()
+	return err
+}
+
+func (s *nvdStream) list() error {
+	if token, err := s.in.Token(); err != nil || token != json.Delim('[') {
+		return cmp.Or(err, errors.New("its vulnerabilities are no list"))
+	}
+	for s.in.More() {
+		var item struct {
+			nvdRecord
+			CVE *nvdRecord
+		}
+		err := s.in.Decode(&item)
+		bad, misshapen := errors.AsType[*json.UnmarshalTypeError](err)
+		if err != nil && !misshapen {
+			return err
+		}
+		s.records, s.sinceRecord = s.records+1, 0
+		switch e := cmp.Or(item.CVE, &item.nvdRecord).entry(&s.losses); {
+		case misshapen:
+			s.losses.Add("record", "is not in the form of JSON 2.0", fmt.Sprintf("record %d %s: %s", s.records, e.ID, bad.Field))
+		case !isCVE(e.ID):
+			s.losses.Add("record", "has no CVE number", fmt.Sprint("record ", s.records))
+		default:
+			if s.kept += e.size(); s.kept > nvdKeptMax {
+				return fmt.Errorf("%w: more than %d MiB after condensing; take a year at a time", document.ErrTooLarge, nvdKeptMax>>20)
+			}
+			s.catalog.put(e)
+			s.found = true
+		}
+	}
+	_, err := s.in.Token()
+	return err
+}
+
+// size is about the memory that an entry of NVD takes.
+func (e *Entry) size() int {
+	n := 256 + len(e.Description) + len(e.Vector)
+	for _, r := range e.Affects {
+		n += 96 + len(r.Product) + len(r.From) + len(r.After) + len(r.UpTo) + len(r.Before)
+	}
+	return n
+}
