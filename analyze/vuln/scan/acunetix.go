@@ -48,10 +48,16 @@ var acunetix360Item = layout{
 
 // acunetix360 reads JSON, and XML, in which each list has an element around it.
 func acunetix360(r *reader, top *node) {
-	items := top.All("Vulnerabilities")
-	if root := top.First("acunetix-360"); root != nil {
-		top, items = root, root.All("vulnerabilities/vulnerability")
+	roots := top.All("acunetix-360")
+	for _, root := range roots {
+		acunetix360Scan(r, root, root.All("vulnerabilities/vulnerability"))
 	}
+	if roots == nil {
+		acunetix360Scan(r, top, top.All("Vulnerabilities"))
+	}
+}
+
+func acunetix360Scan(r *reader, top *node, items []*node) {
 	site := r.fill(vuln.Finding{}, top, layout{host: "Target/Url"})
 	r.addHost(site.Host)
 	for _, item := range items {

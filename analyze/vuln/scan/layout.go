@@ -2,8 +2,6 @@ package scan
 
 import (
 	"cmp"
-	"net/netip"
-	"net/url"
 	"regexp"
 	"slices"
 	"strconv"
@@ -59,7 +57,7 @@ func (l *layout) fillPlace(f *vuln.Finding, n *node) {
 		document.Take(host, ".", func(s string) (string, bool) { return s, locate(f, s) })
 	}
 	if urls := n.Texts(l.url); len(urls) > 0 {
-		locate(f, urls[0])
+		locateURL(f, urls[0])
 		f.URLs = urls
 	}
 	take(&f.Port, n, l.port, func(s string) (uint16, bool) {
@@ -124,32 +122,6 @@ func nameByKey(nodes []*node, key string) {
 	}
 }
 
-var schemePorts = map[string]uint16{"http": 80, "https": 443}
-
-// locate fills in what is still unknown of host and port from an address, a name, host:port or a URL. It tells whether the host is now that one.
-func locate(f *vuln.Finding, target string) bool {
-	host := target
-	if _, err := netip.ParseAddr(target); err != nil {
-		scheme, rest, ok := strings.Cut(target, "://")
-		if !ok {
-			scheme, rest = "", target
-		}
-		if end := strings.IndexAny(rest, "/?#"); end >= 0 { // what follows is often an attack, and no valid URL
-			rest = rest[:end]
-		}
-		u := url.URL{Host: rest[strings.LastIndexByte(rest, '@')+1:]}
-		port, _ := parsePort(u.Port())
-		host, f.Port = u.Hostname(), cmp.Or(f.Port, port, schemePorts[scheme])
-	}
-	host = strings.ToLower(strings.TrimSuffix(host, "."))
-	field := &f.Host.Name
-	if a, err := netip.ParseAddr(host); err == nil {
-		field, host = &f.Host.Address, a.Unmap().WithZone("").String()
-	}
-	*field = cmp.Or(*field, host)
-	return host != "" && *field == host
-}
-
 var (
 	portPattern   = regexp.MustCompile(`(?:^|\()(\d+)(?:/(\w+))?\)?(?:$| )`)
 	idPattern     = regexp.MustCompile(`(?i)\b(CVE-\d{4}|CNVD(-C)?-\d{4}|CNNVD-\d{6})-\d{3,}`)
@@ -212,11 +184,11 @@ func parseVector(s string) (string, bool) {
 
 var severityWords = [...]string{
 	vuln.Unrated:  "unknown",
-	vuln.Info:     "info|information|informational|none|log|debug|ok|best practice|信息",
-	vuln.Low:      "low|低|低危",
-	vuln.Medium:   "medium|moderate|中|中危",
-	vuln.High:     "high|important|高|高危",
-	vuln.Critical: "critical|严重|危急|超危",
+	vuln.Info:     "info|information|informational|none|log|debug|ok|best practice|信息|提示",
+	vuln.Low:      "low|低|低危|低风险|低级",
+	vuln.Medium:   "medium|moderate|中|中危|中风险|中级|中等",
+	vuln.High:     "high|important|高|高危|高风险|高级",
+	vuln.Critical: "critical|严重|危急|超危|紧急|极高|极危",
 }
 
 var fromZero = []vuln.Severity{vuln.Info, vuln.Low, vuln.Medium, vuln.High, vuln.Critical}

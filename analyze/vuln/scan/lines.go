@@ -20,28 +20,58 @@ var lineFormats = []struct {
 	{"masscan", regexp.MustCompile(`^Timestamp: (\d+)\s+` + grepable), grepableLine},
 	{"masscan", regexp.MustCompile(`^Discovered open port (\d+)/(\w+) on (\S+)`), discoveredLine},
 	{"nmap", regexp.MustCompile(`^()` + grepable), grepableLine},
-	{"nuclei", regexp.MustCompile(`^(?:\[([\d :-]+)\] )?\[(\S+)\] \[(\w+)\] \[(\w+)\] (\S+) ?(.*)`), nucleiLine},
+	{"nuclei", regexp.MustCompile(`^(?:\[([\d :-]+)\] )?\[(\S.*?)\] \[([\w-]+)\] \[(\w+)\] (\S+) ?(.*)`), nucleiLine},
 	{"nikto", regexp.MustCompile(`^"([^"]*)","([^"]*)","(\d+)","([^"]*)","([A-Z]*)","(.*?)","(.*)"$`), niktoLine},
 }
 
-const grepable = `Host: (\S+) \((\S*)\)\s+(?:Status: \w+|Ports: ([^\t]*))(.*)`
+const grepable = `Host: (\S+) \((\S*)\)\s+(?:Status: (\w+)|Ports: ([^\t]*))(.*)`
+
+var (
+	colourCode = regexp.MustCompile(`\x1b\[[\d;?]*[A-Za-z]`)
+	// chatter is what tools print around their findings: nuclei's logo and log, masscan's progress, Nikto's version.
+	chatter = regexp.MustCompile(`^([ _/\\,()]+(v[\d.]+\S*)?$|projectdiscovery\.io$|\[(INF|WRN|VER|DBG)\] |"Nikto - v[^"]*",*$|` +
+		`Starting masscan|Initiating SYN|Scanning \d+ hosts|rate: .*found=\d+$)`)
+	nucleiFailure = regexp.MustCompile(`^\[(ERR|FTL)\] |^\[(INF|WRN)\] .*(CTRL\+C|resume file|unresponsive)`)
+	// These tools put a comment before and behind their lines.
+	openingComment = regexp.MustCompile(`^# ?(masscan$|Masscan .*initiated|Nmap .*initiated)`)
+	closingComment = regexp.MustCompile(`^# (end$|Masscan done|Nmap done)`)
+)
 
 // lines reads a report in the format of the first line that has one, which must be near the top.
 func (r *reader) lines(text string) {
 	if strings.HasPrefix(text, "#masscan") { // all there is when it found nothing
 		r.Tool = "masscan"
 	}
-	number := 0
+	number, running := 0, false
 	for line := range strings.Lines(text) {
 		if number++; r.err != nil || r.Tool == "" && number > 50 {
 			break
 		}
-		if line = strings.TrimSpace(line); line != "" && line[0] != '#' && !r.line(line) {
-			r.losses.Add("line", "not understood", fmt.Sprint("line ", number))
+		r.place = fmt.Sprint("line ", number)
+		switch line = strings.TrimSpace(line); {
+		case openingComment.MatchString(line):
+			if running {
+				r.breaksOff()
+			}
+			running = true
+		case closingComment.MatchString(line):
+			running = false
+		case nucleiFailure.MatchString(line):
+			r.failed(line)
+		case strings.HasPrefix(line, "[INF] Current nuclei version"):
+			r.Tool = cmp.Or(r.Tool, "nuclei")
+		case line == "" || line[0] == '#' || r.line(line) || chatter.MatchString(line):
+		default:
+			r.lose("line", "not understood", "")
 		}
 	}
-	if r.Tool == "" {
+	switch {
+	case r.Tool == "":
 		r.err = ErrUnknown
+	case running:
+		r.breaksOff()
+	case !strings.HasSuffix(text, "\n") && !closingComment.MatchString(text[strings.LastIndexByte(text, '\n')+1:]):
+		r.unended()
 	}
 }
 
@@ -82,27 +112,35 @@ func discoveredLine(r *reader, parts []string) {
 
 var grepablePort = regexp.MustCompile(`(\d+)/([^/]*)/([^/]*)/[^/]*/([^/]*)/[^/]*/([^/]*)`)
 
-// grepableLine reads time, address, name, ports and the rest.
+// grepableLine reads time, address, name, status, ports and the rest.
 func grepableLine(r *reader, parts []string) {
 	f := seenAt(parts[0], "", parts[1], parts[2])
+	switch {
+	case parts[3] == "Timeout" || strings.Contains(parts[5], "Status: Timeout"):
+		r.failed("host timeout: " + parts[1])
+	case parts[3] != "" && parts[3] != "Up":
+		r.losses.Add("host", "did not answer", parts[1])
+		return
+	}
 	r.addHost(f.Host)
-	for entry := range strings.SplitSeq(parts[3], "/, ") {
+	for entry := range strings.SplitSeq(parts[4], "/, ") {
 		if m := grepablePort.FindStringSubmatch(entry); m != nil {
 			f.Port, _ = parsePort(m[1])
 			f.Protocol, f.Service, f.Component = m[3], m[4], m[5]
 			r.addPort(f, m[2])
 		} else if entry != "" {
-			r.losses.Add("port", "not understood", entry)
+			r.lose("port", "not understood", entry)
 		}
 	}
-	if parts[4] != "" {
+	if parts[5] != "" {
 		r.losses.Add("fields behind the ports", document.NotRead, "")
 	}
 }
 
 // nucleiLine reads time, template, kind, severity, target and what was extracted.
 func nucleiLine(r *reader, parts []string) {
-	f := seenAt(parts[0], "", parts[4])
+	f := seenAt(parts[0], "")
+	locateURL(&f, parts[4])
 	f.Check, f.Service, f.URLs, f.Evidence = parts[1], parts[2], parts[4:5], parts[5]
 	if severity, ok := nucleiResult.parseSeverity(parts[3]); ok {
 		f.Severity = severity

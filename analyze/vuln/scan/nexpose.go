@@ -3,6 +3,7 @@ package scan
 import (
 	"strings"
 
+	"fengsui/analyze/document"
 	"fengsui/analyze/vuln"
 )
 
@@ -27,7 +28,11 @@ func nexposeXML(r *reader, top *node) {
 		for _, test := range all {
 			id := strings.ToLower(test.Peek("id"))
 			if _, ok := parseStatus(test.Peek("status")); !ok {
-				r.losses.Add("test", "has no result: "+test.Peek("status"), id)
+				if status := test.Peek("status"); strings.HasPrefix(status, "skipped") || document.Named(status, "superseded|overridden-vulnerable-version") {
+					r.losses.Add("test", "has no result: "+status, id)
+				} else {
+					r.lose("test", "failed, or has an unknown result", id+" "+status)
+				}
 				continue
 			}
 			f := r.fill(placed(defined[id], at), test, nexposeTest)
@@ -93,7 +98,10 @@ func nexposeCoded(r *reader, f vuln.Finding, code string) {
 		f.Status = vuln.Passed
 	case "ee", "ev", "ep":
 		f.Status = vuln.Dismissed
-	case "ds", "er", "nt", "ov", "sd", "sv", "uk":
+	case "er", "uk":
+		r.lose("test", "failed, or has an unknown result", f.Check+" "+code)
+		return
+	case "ds", "nt", "ov", "sd", "sv":
 		r.losses.Add("test", "has no result: "+code, f.Check)
 		return
 	default:

@@ -24,6 +24,9 @@ func nmapXML(r *reader, top *node) {
 			r.losses.Add("host", "did not answer", h.Text("address/addr"))
 			continue
 		}
+		if h.Bool("timedout") {
+			r.failed("host timeout: " + h.Peek("address/addr"))
+		}
 		nameByKey(h.All("address"), "addrtype")
 		host := r.fill(run, h, layout{host: "ipv4/addr|ipv6/addr|address/addr|hostnames/hostname/name", mac: "mac/addr", os: "os/osmatch/name", seen: "endtime"})
 		r.addHost(host.Host)

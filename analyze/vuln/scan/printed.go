@@ -1,6 +1,7 @@
 package scan
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 
@@ -12,8 +13,14 @@ import (
 var (
 	nmapHostLine   = regexp.MustCompile(`^Nmap scan report for (\S+)(?: \((\S+)\))?( \[host down)?`)
 	nmapPortLine   = regexp.MustCompile(`^(\d+)/(tcp|udp|sctp) +(\S+) +(\S+) *(?:(?:syn-ack|\w+-response)(?: ttl \d+)? *)?(.*)`)
-	nmapScriptLine = regexp.MustCompile(`^\|[ _]([a-z][a-z0-9-]+):(.*)`)
-	niktoItemLine  = regexp.MustCompile(`^\+ (?:(\S+): )?([A-Z]+) (?:(/\S*): )?(.+)`)
+	nmapScriptLine = regexp.MustCompile(`^\|[ _]([a-z][\w.-]+):(.*)`)
+	// nmapProse is the rest of what nmap prints. None of it is a finding, which an unknown line may have been.
+	nmapProse = regexp.MustCompile(`^(Starting Nmap|Host is up|Not shown|PORT |All \d+ scanned|Some closed|MAC Address|Service (Info|detection)|OS|Device type|Running|` +
+		`Aggressive OS|No (exact )?OS|Too many fingerprints|Network Distance|TRACEROUTE|HOP |\d+ +(\.\.\.|[\d.]+ ms|-- )|- +Hops? |Uptime guess|TCP|IP ID|rDNS|` +
+		`Read data files|Other addresses|Warning|WARNING|Note|Scanned at|SF|\d+ services? unrecognized|=====|Nmap done|NSE|Initiating|Completed|Scanning|` +
+		`Discovered open|Stats:|.* Timing: About|Increasing send|Raw packets|Retrying OS|Failed to resolve|mass_dns|[A-Z][A-Z\d]+\()`)
+	nmapStart     = regexp.MustCompile(`(?m)^(# Nmap .*initiated|Starting Nmap)`)
+	niktoItemLine = regexp.MustCompile(`^\+ (?:(\S+): )?([A-Z]+) (?:(/\S*): )?(.+)`)
 )
 
 // nmapText reads what -oN writes.
@@ -21,13 +28,14 @@ func nmapText(r *reader, text string) {
 	r.Tool = "nmap"
 	var at vuln.Finding
 	var output strings.Builder
+	number, aboutRun := 0, false
 	for line := range strings.SplitSeq(text+"\n", "\n") {
-		if r.err != nil {
+		if number++; r.err != nil {
 			return
 		}
-		line = strings.TrimSpace(line)
+		line, r.place = strings.TrimSpace(line), fmt.Sprint("line ", number)
 		if at.Check != "" && !strings.HasPrefix(line, "|") {
-			r.losses.Add("script", "its output breaks off", at.Check)
+			r.lose("script", "its output breaks off", at.Check)
 			at.Check = ""
 		}
 		if m := nmapHostLine.FindStringSubmatch(line); m != nil {
@@ -48,16 +56,27 @@ func nmapText(r *reader, text string) {
 			output.WriteString(m[2])
 		} else if line == "Host script results:" {
 			at = vuln.Finding{Host: at.Host}
-		} else if line != "" && line[0] != '#' {
+		} else if line == "Pre-scan script results:" || line == "Post-scan script results:" {
+			at, aboutRun = vuln.Finding{}, true
+		} else if strings.HasPrefix(line, "Skipping host ") {
+			r.failed(line)
+		} else if nmapProse.MatchString(line) {
 			r.losses.Add("line", document.NotRead, "")
+		} else if line != "" && line[0] != '#' {
+			r.lose("line", "not understood", "")
 		}
 		if at.Check != "" && strings.HasPrefix(line, "|_") {
-			nmapOutput(r, at, strings.TrimSpace(output.String()))
+			if aboutRun && at.Host.String() == "" {
+				r.losses.Add("script of the whole scan", document.NotRead, "")
+			} else {
+				nmapOutput(r, at, strings.TrimSpace(output.String()))
+			}
 			at.Check = ""
 		}
 	}
-	if !strings.Contains(text, "Nmap done") {
-		r.failed("the report breaks off")
+	if strings.LastIndex(text, "Nmap done") < strings.LastIndex(text, "Nmap scan report for ") ||
+		strings.Count(text, "Nmap done") < len(nmapStart.FindAllStringIndex(text, -1)) {
+		r.breaksOff()
 	}
 }
 
@@ -65,11 +84,12 @@ func nmapText(r *reader, text string) {
 func niktoText(r *reader, text string) {
 	r.Tool = "nikto"
 	var at vuln.Finding
+	number := 0
 	for line := range strings.Lines(text) {
-		if r.err != nil {
+		if number++; r.err != nil {
 			return
 		}
-		line = strings.TrimSpace(line)
+		line, r.place = strings.TrimSpace(line), fmt.Sprint("line ", number)
 		if host, ok := strings.CutPrefix(line, "+ Target Host: "); ok {
 			at = seenAt("", "", host)
 			r.addHost(at.Host)
@@ -81,7 +101,10 @@ func niktoText(r *reader, text string) {
 			f.References, f.IDs, f.Evidence, f.Path, f.Title = references(m[1]+"\n"+strings.TrimSuffix(see, ":")), publicIDs(line), m[2], m[3], title
 			r.add(f)
 		} else if line != "" && !strings.HasPrefix(line, "- Nikto") {
-			r.losses.Add("line", document.NotRead, "")
+			r.lose("line", "not understood", "")
 		}
+	}
+	if !strings.HasSuffix(text, "\n") {
+		r.unended()
 	}
 }

@@ -1,28 +1,35 @@
 package scan
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
 	"fengsui/analyze/document"
+	"fengsui/analyze/document/table"
 	"fengsui/analyze/vuln"
 )
 
 // Report is what one file said.
 type Report struct {
 	Tool     string          `json:"tool"`   // "" for an empty report, which several tools write alike
-	Syntax   string          `json:"syntax"` // xml, json, csv or text
+	Syntax   string          `json:"syntax"` // xml, json, csv, xlsx or text
 	Encoding string          `json:"encoding"`
 	Hosts    []vuln.Host     `json:"hosts"` // also those without findings
 	Findings []vuln.Finding  `json:"-"`
 	Losses   []document.Loss `json:"losses"`
 	Failed   bool            `json:"failed,omitempty"` // the scanner did not finish
+	Gaps     []document.Loss `json:"gaps,omitempty"`   // why a finding that is missing may still stand; see Complete
+	Table    *table.Summary  `json:"table,omitempty"`
+
+	unread  bool  // an entry could not be read
+	refusal error // see ReadWith
 }
+
+// ToolTrivy is the one tool whose hosts are images and repositories, with names of any form.
+const ToolTrivy = "trivy"
 
 // ErrUnknown is the error for a file that no reader knows.
 var ErrUnknown = errors.New("not a report of Acunetix, masscan, Nessus, Nexpose, Nikto, nmap, nuclei, OpenVAS, Qualys, SSLyze, testssl, Trivy, WPScan or ZAP; " +
@@ -77,59 +84,17 @@ var formats = map[document.Syntax][]format{
 	},
 }
 
+func (f format) fits(has func(names string) bool) bool {
+	return !slices.ContainsFunc(strings.Fields(f.marks), func(names string) bool { return !has(names) })
+}
+
 func recognize(syntax document.Syntax, has func(names string) bool) (format, bool) {
 	for _, f := range formats[syntax] {
-		if !slices.ContainsFunc(strings.Fields(f.marks), func(names string) bool { return !has(names) }) {
+		if f.fits(has) {
 			return f, true
 		}
 	}
 	return format{}, false
-}
-
-// Read reads one report.
-func Read(from io.Reader) (*Report, error) {
-	file, err := document.Read(from, document.Foreign())
-	if err != nil {
-		return nil, err
-	}
-	r := &reader{losses: &file.Losses, hosts: map[vuln.Host]bool{}, room: bytesMax}
-	r.Report = Report{Syntax: string(file.Syntax), Encoding: file.Encoding, Hosts: []vuln.Host{}}
-	f, known := recognize(file.Syntax, file.Root.Has)
-	if file.Syntax == document.Lines {
-		if _, err := file.Table(func(h document.Header) bool {
-			f, known = recognize(document.Lines, h.Has)
-			return known
-		}); err != nil {
-			return nil, err
-		}
-	}
-	switch text := bytes.TrimSpace(file.Text); {
-	case known:
-		if file.Syntax == document.Lines {
-			r.Syntax = "csv"
-		}
-		r.Tool = f.tool
-		for _, top := range file.Root.All(".") {
-			f.read(r, top)
-		}
-		file.Losses.Unread(file.Root)
-	case len(text) == 0, string(text) == "null", file.Syntax == document.JSON && file.Root.First("*") == nil && file.Root.Peek(".") == "":
-	case file.Syntax == document.Lines && hasLine(text, "Nmap scan report for "):
-		nmapText(r, string(text))
-	case file.Syntax == document.Lines && hasLine(text, "+ Target Host: "):
-		niktoText(r, string(text))
-	default:
-		r.lines(string(text))
-	}
-	if r.err != nil {
-		return nil, r.err
-	}
-	r.Losses = file.Losses.List()
-	return &r.Report, nil
-}
-
-func hasLine(text []byte, beginning string) bool {
-	return bytes.HasPrefix(text, []byte(beginning)) || bytes.Contains(text, []byte("\n"+beginning))
 }
 
 // bytesMax bounds the findings of one report as they would be written out. Reports define a text once and refer to it, so a small one can mean much.
@@ -142,6 +107,20 @@ type reader struct {
 	hosts  map[vuln.Host]bool
 	room   int
 	err    error
+
+	place  string          // the row, line or entry that is being read
+	doubts []document.Loss // gaps at which nothing is known to be lost
+	copies int             // findings and hosts that lists have added
+}
+
+// copiesMax bounds what the lists of hosts and ports in one report add to it.
+const copiesMax = 100_000
+
+// multiply counts a list of n hosts or ports.
+func (r *reader) multiply(n int) {
+	if r.copies += max(n-1, 0); r.copies > copiesMax && r.err == nil {
+		r.err = fmt.Errorf("%w: its lists of hosts and ports come to more than %d entries; split it", document.ErrTooLarge, copiesMax)
+	}
 }
 
 // spend tells whether there is room for more.
@@ -166,7 +145,21 @@ func size(f vuln.Finding) int {
 	return n + 256*len(f.IDs) // each becomes a weakness
 }
 
+// addHost keeps that a host was scanned.
 func (r *reader) addHost(h vuln.Host) {
+	if r.err != nil || h.String() == "" {
+		return
+	}
+	targets := r.targets(h)
+	if r.multiply(len(targets)); targets == nil {
+		r.loseHost(h, "")
+	}
+	for _, t := range targets {
+		r.keepHost(t.Host)
+	}
+}
+
+func (r *reader) keepHost(h vuln.Host) {
 	if key := (vuln.Host{Address: h.Address, Name: h.Name}); h.String() != "" && !r.hosts[key] {
 		r.hosts[key] = true
 		r.Hosts = append(r.Hosts, h)
@@ -178,25 +171,37 @@ func (r *reader) add(f vuln.Finding) {
 	if r.err != nil || !r.spend(size(f)) {
 		return
 	}
-	r.addHost(f.Host)
+	targets := r.targets(f.Host)
+	r.multiply(len(targets))
+	for _, t := range targets {
+		r.keepHost(t.Host)
+	}
 	if f.Title = strings.Join(strings.Fields(cmp.Or(f.Title, f.Check)), " "); f.Title == "" {
-		r.losses.Add("entry", "names neither a test nor a finding", f.Host.String())
+		r.lose("entry", "names neither a test nor a finding", f.Host.String())
 		return
 	}
-	if f.Host.String() == "" {
-		r.losses.Add("finding", "kept, but it names no host", f.Title)
+	if targets == nil { // it is kept for those who only list findings
+		r.loseHost(f.Host, f.Title)
+		targets = []target{{}}
 	}
 	f.Tool, f.Status, f.Severity = r.Tool, cmp.Or(f.Status, vuln.Open), cmp.Or(f.Severity, vuln.SeverityOf(f.Score))
-	if f.Protocol = cmp.Or(strings.ToLower(f.Protocol), "tcp"); f.Port == 0 {
-		f.Protocol = ""
-	}
 	if len(f.IDs) == 0 {
 		f.IDs = publicIDs(f.Check + " " + f.Title)
 	}
 	for _, list := range []*[]string{&f.URLs, &f.CPEs, &f.IDs, &f.CWEs, &f.References, &f.Tags} {
 		*list = slices.Compact(slices.Sorted(slices.Values(*list)))
 	}
-	r.Findings = append(r.Findings, f)
+	for i, t := range targets {
+		if i > 0 && !r.spend(size(f)) {
+			return
+		}
+		at := f
+		at.Host, at.Port, at.Protocol = t.Host, cmp.Or(f.Port, t.port), cmp.Or(strings.ToLower(f.Protocol), "tcp")
+		if at.Port == 0 {
+			at.Protocol = ""
+		}
+		r.Findings = append(r.Findings, at)
+	}
 }
 
 // addPort keeps that a port is open, and counts one in another state.
@@ -216,7 +221,7 @@ func (r *reader) addPort(f vuln.Finding, state string) {
 func (r *reader) failed(message string) {
 	if message != "" {
 		r.Failed = true
-		r.losses.Add("scan", "the scanner reports that a part of it failed", message)
+		r.gap("scan", "the scanner reports that a part of it failed", message)
 	}
 }
 

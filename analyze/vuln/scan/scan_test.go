@@ -96,6 +96,9 @@ func printLosses(b *strings.Builder, r *Report) {
 	for _, l := range r.Losses {
 		fmt.Fprintf(b, "  %d %s: %s\n", l.Count, l.What, l.Why)
 	}
+	if r.Complete() != nil {
+		fmt.Fprintln(b, "  no retest")
+	}
 }
 
 func TestOtherFormsOfTheTools(t *testing.T) {
@@ -141,6 +144,7 @@ func FuzzRead(f *testing.F) {
 	for _, v := range variants(f) {
 		f.Add(v.Data)
 	}
+	f.Add([]byte("IP地址,端口,漏洞名称,风险等级\n10.1.0.1-3,80、443,弱口令,高\n"))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		if r, err := Read(bytes.NewReader(data)); err == nil {
 			if _, err := json.Marshal([]any{r, r.Findings, vuln.Merge(r.Findings)}); err != nil {

@@ -17,7 +17,7 @@ var nucleiResult = layout{
 func nuclei(r *reader, result *node) {
 	f := r.fill(vuln.Finding{}, result, nucleiResult)
 	var matched vuln.Finding // a template may go to another port than the one it was given
-	locate(&matched, result.Peek(nucleiResult.url))
+	locateURL(&matched, result.Peek(nucleiResult.url))
 	set(&f.Port, matched.Port)
 	if matcher := result.Text("matcher-name|extractor-name"); matcher != "" {
 		f.Title += ": " + matcher
@@ -52,7 +52,12 @@ var zapAlert = layout{
 
 // zap reads XML and JSON. An alert is one finding with all its pages.
 func zap(r *reader, top *node) {
-	top = top.First("OWASPZAPReport|.")
+	if roots := top.All("OWASPZAPReport"); roots != nil {
+		for _, root := range roots {
+			zap(r, root)
+		}
+		return
+	}
 	run := r.fill(vuln.Finding{}, top, layout{seen: "created|generated"})
 	for _, site := range top.All("site") {
 		host := r.fill(run, site, layout{host: "host|name", port: "port"})

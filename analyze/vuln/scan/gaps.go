@@ -1,0 +1,90 @@
+package scan
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"fengsui/analyze/document"
+	"fengsui/analyze/vuln"
+)
+
+// gapsListed bounds the places that one kind of gap names.
+const gapsListed = 5
+
+// lose counts something that may have been a finding, and could not be read.
+func (r *reader) lose(what, why, example string) {
+	r.unread = true
+	r.gap(what, why, strings.Trim(r.place+": "+example, ": "))
+}
+
+// gap counts a loss after which the report may not hold all that the scanner found.
+func (r *reader) gap(what, why, example string) { r.Gaps = tally(r.Gaps, what, why, example) }
+
+// doubt counts a sign that the file was cut. Nothing is known to be lost, so only a retest minds.
+func (r *reader) doubt(what, why, example string) { r.doubts = tally(r.doubts, what, why, example) }
+
+func tally(list []document.Loss, what, why, example string) []document.Loss {
+	i := slices.IndexFunc(list, func(l document.Loss) bool { return l.What == what && l.Why == why })
+	if i < 0 {
+		i, list = len(list), append(list, document.Loss{What: what, Why: why})
+	}
+	l := &list[i]
+	if l.Count++; l.Count <= gapsListed && example != "" {
+		l.Example = strings.TrimPrefix(fmt.Sprintf("%s; %.120s", l.Example, example), "; ")
+	}
+	return list
+}
+
+// breaksOff is for a report without the last line that its tool always writes.
+func (r *reader) breaksOff() { r.failed("the report breaks off") }
+
+// unended is for a last line without a line end. Scanners and spreadsheets end every line, and a line that was cut often still reads well.
+func (r *reader) unended() {
+	r.doubt("last line", "has no line end, so the file may be cut off; if it is whole, add one", "")
+}
+
+func (r *reader) loseHost(h vuln.Host, title string) {
+	if h.Name == "" {
+		r.lose("finding", "names no host", title)
+	} else {
+		r.lose("host", "is not an address, a name or a list of these", h.Name)
+	}
+}
+
+// Usable returns an error for a report that has entries of which none could be read.
+func (r *Report) Usable() error {
+	if r.refusal == nil && r.unread && len(r.Hosts) == 0 {
+		return fmt.Errorf("nothing in it could be read: %s", r.gapList())
+	}
+	return r.refusal
+}
+
+// ErrIncomplete is the error of Complete.
+var ErrIncomplete = errors.New("not accepted as a retest")
+
+// Complete returns an error unless what the report lacks was really not found: the scan finished, and every entry was read and has a host.
+func (r *Report) Complete() error {
+	if !r.Failed && len(r.Gaps) == 0 {
+		return nil
+	}
+	return fmt.Errorf("%w, and nothing is marked as fixed: %s. Correct the file or scan again, or import it as an ordinary report",
+		ErrIncomplete, cmp.Or(r.gapList(), "a part of the scan failed"))
+}
+
+func (r *Report) gapList() string {
+	var parts []string
+	for _, g := range r.Gaps[:min(len(r.Gaps), gapsListed)] {
+		part := g.What + ": " + g.Why
+		if g.Count > 1 {
+			part = fmt.Sprintf("%s, %d times", part, g.Count)
+		}
+		if g.Example != "" {
+			part += " (" + g.Example + ")"
+		}
+		parts = append(parts, part)
+	}
+	return strings.Join(parts, "; ")
+}

@@ -1,0 +1,229 @@
+package scan
+
+import (
+	"cmp"
+	"net/netip"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"fengsui/analyze/document"
+	"fengsui/analyze/vuln"
+)
+
+// hostsPerCellMax bounds the hosts that one list or range may name.
+const hostsPerCellMax = 1024
+
+// target is a host, with its port if the text gave one.
+type target struct {
+	vuln.Host
+	port uint16
+}
+
+var (
+	schemePorts = map[string]uint16{"http": 80, "https": 443}
+	noValue     = []string{"", "-", "--", "—", "——", "/", "n/a", "null", "none", "unknown", "无", "暂无", "未知"}
+
+	brokenAddress = regexp.MustCompile(`^(\d+\.){3}[^.]*$|^[\d.]+[-~][\d.]+$`)
+	addressInText = regexp.MustCompile(`\d+\.\d+\.\d+`)
+	addressRange  = regexp.MustCompile(`^((?:\d+\.){3})(\d+)[-~]((?:\d+\.){3})?(\d+)$`)
+	rangeSign     = regexp.MustCompile(`(\d) *(?:[-~–—至到]|——) *(\d)`)
+	remark        = regexp.MustCompile(`[(【][^()【】]*[)】]|\[[^\[\]:]*\]`)
+	listSign      = regexp.MustCompile(`[,;、|\n]|和|以?及`)
+	slashedList   = regexp.MustCompile(`^((\d+\.){3}\d+ ?/ ?)+(\d+\.){3}\d+$`)
+	secondURL     = regexp.MustCompile(`[\s,;、，；]https?://`)
+	network       = regexp.MustCompile(`^((\d+\.){3}\d+|[\da-fA-F]*:[\da-fA-F]*:[\da-fA-F:]*)/[\d.]+$`)
+)
+
+func isEmpty(s string) bool { return len(s) < 8 && slices.Contains(noValue, strings.ToLower(s)) }
+
+// isHostName tells whether an asset or a website could be called so. Chinese is taken in a domain only: alone it is a description.
+func isHostName(s string) bool {
+	last := s[strings.LastIndexByte(s, '.')+1:]
+	if len(s) > 253 || !strings.ContainsFunc(last, unicode.IsLetter) || s[0] == '.' || strings.Contains(s, "..") || brokenAddress.MatchString(s) {
+		return false
+	}
+	for _, c := range s {
+		switch {
+		case c >= 'a' && c <= 'z', c >= '0' && c <= '9', c == '-', c == '_', c == '.':
+		case !unicode.Is(unicode.Han, c) || last == s || addressInText.MatchString(s):
+			return false
+		}
+	}
+	return !strings.ContainsFunc(last, isASCII) || !strings.ContainsFunc(last, isHan) // a.gov.cn门户
+}
+
+func isASCII(c rune) bool { return c <= unicode.MaxASCII }
+func isHan(c rune) bool   { return unicode.Is(unicode.Han, c) }
+
+// parseTarget reads one address, name, host:port or URL.
+func parseTarget(text string) (t target, ok bool) {
+	host := text
+	if _, err := netip.ParseAddr(text); err != nil {
+		if p, err := netip.ParsePrefix(text); network.MatchString(text) && (err != nil || !p.IsSingleIP()) {
+			return t, false
+		}
+		scheme, rest, ok := strings.Cut(text, "://")
+		if !ok {
+			scheme, rest = "", text
+		}
+		if end := strings.IndexAny(rest, "/?#"); end >= 0 { // what follows is often an attack, and no valid URL
+			rest = rest[:end]
+		}
+		host = rest[strings.LastIndexByte(rest, '@')+1:]
+		if _, err := netip.ParseAddr(host); err != nil {
+			u := url.URL{Host: host}
+			t.port, _ = parsePort(u.Port())
+			host = u.Hostname()
+		}
+		t.port = cmp.Or(t.port, schemePorts[strings.ToLower(scheme)])
+	}
+	host = strings.ToLower(strings.TrimSuffix(host, "."))
+	if a, err := netip.ParseAddr(host); err == nil {
+		t.Address = a.Unmap().WithZone("").String()
+		return t, true
+	}
+	t.Name = host
+	return t, isHostName(host)
+}
+
+// locateURL fills in what is still unknown of host and port from a single target. It tells whether the host is now that one.
+func locateURL(f *vuln.Finding, text string) bool {
+	t, ok := parseTarget(text)
+	if !ok {
+		return false
+	}
+	f.Port, f.Host.Address, f.Host.Name = cmp.Or(f.Port, t.port), cmp.Or(f.Host.Address, t.Address), cmp.Or(f.Host.Name, t.Name)
+	return t.Address != "" && t.Address == f.Host.Address || t.Name != "" && t.Name == f.Host.Name
+}
+
+// locate is locateURL for a field that people may have written. What is not one plain target waits in Host.Name for reader.targets.
+func locate(f *vuln.Finding, text string) bool {
+	if isEmpty(text) {
+		return false
+	}
+	several := secondURL.MatchString(text) || !strings.Contains(text, "://") && (strings.ContainsAny(text, " \n,;、，；") || slashedList.MatchString(text))
+	if _, ok := parseTarget(text); ok && !several {
+		if name := f.Host.Name; name != "" && !strings.ContainsFunc(name, isASCII) && !isHostName(name) && parseTargets(name) == nil {
+			f.Host.Name = "" // a description, such as 门户网站, gives way to a name
+		}
+		return locateURL(f, text)
+	}
+	if f.Host.Name != "" || text[0] == '/' {
+		return false
+	}
+	f.Host.Name = strings.ToLower(text)
+	return true
+}
+
+// parseTargets reads a list of hosts with remarks, ranges and full-width characters. It gives nothing unless all of the text has one meaning.
+func parseTargets(text string) (all []target) {
+	text = document.Fold(strings.NewReplacer("\n", ",", "。", ".").Replace(text))
+	if slashedList.MatchString(text) && !strings.Contains(text, "255.255.") && !strings.HasSuffix(text, "255.0.0.0") { // these are masks
+		text = strings.ReplaceAll(text, "/", ",")
+	}
+	text = remark.ReplaceAllStringFunc(text, func(s string) string { return listSign.ReplaceAllString(s, " ") })
+	short := 0
+	for _, item := range listSign.Split(text, -1) {
+		if item = strings.TrimSpace(item); item == "" {
+			continue
+		}
+		targets := parseItem(item)
+		if all = append(all, targets...); targets == nil || len(all) > hostsPerCellMax {
+			return nil
+		}
+		if targets[0].Address == "" && !strings.Contains(targets[0].Name, ".") {
+			short++
+		}
+	}
+	if short > 0 && short < len(all) { // a word among addresses may be a host or a remark
+		return nil
+	}
+	return all
+}
+
+// parseItem reads one member of a list. Its brackets hold a remark, or the host of which the rest is a name or a description.
+func parseItem(item string) []target {
+	var inner []target
+	for _, s := range remark.FindAllString(item, -1) {
+		s = strings.Trim(s, "()[]【】 ")
+		if t, ok := parseTarget(s); ok && (t.Address != "" || strings.Contains(t.Name, ".")) {
+			inner = append(inner, t)
+		} else if addressInText.MatchString(s) {
+			return nil
+		}
+	}
+	outer, ok := parseWords(strings.Fields(remark.ReplaceAllString(item, " ")))
+	switch {
+	case !ok || len(inner) > 1:
+		return nil
+	case inner == nil:
+		return outer
+	case outer == nil:
+		return inner
+	case len(outer) > 1 || (outer[0].Address == "") == (inner[0].Address == ""):
+		return nil
+	}
+	a, b := outer[0], inner[0]
+	return []target{{vuln.Host{Address: a.Address + b.Address, Name: a.Name + b.Name}, cmp.Or(a.port, b.port)}}
+}
+
+// parseWords reads hosts that spaces separate. Chinese words between them are remarks, unless they say that there are more hosts (等).
+func parseWords(words []string) (all []target, ok bool) {
+	if joined := rangeSign.ReplaceAllString(strings.Join(words, " "), "$1-$2"); addressRange.MatchString(joined) {
+		words = []string{joined}
+	}
+	for _, word := range words {
+		if m := addressRange.FindStringSubmatch(word); m != nil {
+			from, errFrom := netip.ParseAddr(m[1] + m[2])
+			to, errTo := netip.ParseAddr(cmp.Or(m[3], m[1]) + m[4])
+			if errFrom != nil || errTo != nil || !from.Less(to) {
+				return nil, false
+			}
+			for a := from; a.IsValid() && !to.Less(a) && len(all) <= hostsPerCellMax; a = a.Next() {
+				all = append(all, target{Host: vuln.Host{Address: a.String()}})
+			}
+		} else if t, ok := parseTarget(word); ok && (len(words) == 1 || t.Address != "" || strings.Contains(t.Name, ".")) {
+			all = append(all, t)
+		} else if strings.ContainsFunc(word, isASCII) || strings.ContainsAny(word, "等至到…—–") {
+			return nil, false
+		}
+	}
+	return all, true
+}
+
+// ParseHosts reads hosts as people write them: lists, ranges of addresses, remarks in brackets, full-width characters. It gives nothing for a text that is
+// not wholly understood.
+func ParseHosts(text string) (hosts []vuln.Host) {
+	for _, t := range parseTargets(text) {
+		hosts = append(hosts, t.Host)
+	}
+	return hosts
+}
+
+// targets gives the hosts that h stands for: none if it can match no asset.
+func (r *reader) targets(h vuln.Host) []target {
+	if h.Name == "" || r.Tool == ToolTrivy && r.Table == nil || isHostName(h.Name) {
+		if h.String() == "" {
+			return nil
+		}
+		return []target{{Host: h}}
+	}
+	all := parseTargets(h.Name)
+	switch {
+	case h.Address == "" && len(all) == 1:
+		all[0].MAC, all[0].OS = h.MAC, h.OS
+	case h.Address == "":
+	case all == nil && addressInText.MatchString(h.Name):
+	case !slices.ContainsFunc(all, func(t target) bool { return t.Address != "" }): // the address decides, and the name is only shown
+		if all != nil {
+			h.Name = all[0].Name
+		}
+		return []target{{Host: h}}
+	case !slices.ContainsFunc(all, func(t target) bool { return t.Address == h.Address }):
+		all = append(all, target{Host: vuln.Host{Address: h.Address}})
+	}
+	return all
+}

@@ -1,0 +1,259 @@
+package scan
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"fengsui/analyze/document"
+	"fengsui/analyze/document/table"
+	"fengsui/analyze/vuln"
+)
+
+// ToolTable is the tool of a plain table whose source is not named.
+const ToolTable = "table"
+
+const portsPerCellMax = 100
+
+// vagueTitles head the names of assets and of much else too.
+const vagueTitles = "名称|标题|问题|name|title|issue"
+
+// china is the zone of a table's times.
+var china = time.FixedZone("+08:00", 8*60*60)
+
+// TableFields are the columns of a plain table of vulnerabilities. hostname or url may stand in for host, and a number for title.
+func TableFields() []table.Field {
+	field := func(name, zh, example, aliases string) table.Field {
+		return table.Field{Name: name, ZH: zh, Example: example, Aliases: strings.Split(aliases, "|"), Required: name == "host" || name == "title"}
+	}
+	return []table.Field{
+		field("host", "IP地址", "192.0.2.10", "IP|IP address|主机IP|资产IP|目标IP|服务器IP|内网IP|主机地址|资产地址|IP/域名|IP或域名|IP/URL|IP:端口|host IP|asset IP|主机|"+
+			"受影响主机|影响主机|受影响IP|影响IP|受影响资产|影响资产|涉及IP|涉及资产|扫描目标|目标地址|目标|affected host|affected hosts|hosts|target|地址|address"),
+		field("title", "漏洞名称", "Apache Log4j 远程代码执行漏洞", "漏洞标题|漏洞名|漏洞|弱点名称|脆弱性名称|风险名称|隐患名称|问题名称|vulnerability name|vulnerability title|"+
+			"vulnerability|vuln name|finding|安全问题|漏洞类型|"+vagueTitles),
+		field("severity", "风险等级", "高危", "漏洞等级|危险等级|危害等级|威胁等级|风险级别|漏洞级别|危险级别|危害级别|严重程度|危险程度|严重等级|严重性|risk level|risk|risk factor|"+
+			"severity level|等级|级别|level"),
+		field("cve", "CVE编号", "CVE-2021-44228", "CVE ID|CVEs|CVE号|CVE漏洞编号"),
+		field("port", "端口", "443", "端口号|服务端口|漏洞端口|端口/协议|协议/端口|ports"),
+		field("protocol", "协议", "tcp", "传输协议"),
+		field("service", "服务", "", "服务名称|service name"),
+		field("hostname", "域名", "", "主机名|网站域名|domain|DNS name|FQDN"),
+		field("url", "漏洞URL", "", "漏洞地址|漏洞链接|URL地址|网址|网站地址"),
+		field("cnvd", "CNVD编号", "", "CNVD ID"),
+		field("cnnvd", "CNNVD编号", "", "CNNVD ID"),
+		field("id", "漏洞编号", "", "vulnerability ID|编号"),
+		field("cvss", "CVSS评分", "", "CVSS分值|CVSS分数|CVSS score|CVSS base score|漏洞评分|漏洞风险值|score"),
+		field("component", "组件", "", "影响组件|受影响组件|软件名称|product"),
+		field("version", "版本", "", "当前版本|组件版本"),
+		field("status", "状态", "未修复", "漏洞状态|修复状态|整改状态|整改情况|修复情况|处置状态|复测结果|state"),
+		field("description", "漏洞描述", "", "详细描述|问题描述|漏洞详情|漏洞简介|描述|synopsis|summary"),
+		field("solution", "修复建议", "升级到 2.17.1 或更高版本", "整改建议|加固建议|解决方案|解决办法|修复方案|处置建议|remediation|recommendation"),
+		field("evidence", "验证信息", "", "返回信息|漏洞证明|证据|proof"),
+		field("first_seen", "发现时间", "", "发现日期|首次发现|首次发现时间|first found|discovered"),
+		field("seen", "扫描时间", "", "扫描日期|检测时间|检测日期|复测时间|最近发现|最近发现时间|最后发现时间|last seen|scan date|scan time"),
+	}
+}
+
+// plainTable reads a table that no scanner's format fits. After an error it has kept nothing but the Summary.
+func (r *reader) plainTable(data []byte, o Options) error {
+	t, err := table.Read(data, table.Options{Fields: TableFields(), Mapping: o.Columns})
+	if t != nil {
+		r.Table, t.Summary.Encoding = &t.Summary, r.Encoding
+	}
+	if errors.Is(err, table.ErrNoHeader) {
+		return fmt.Errorf("%w. As a table of vulnerabilities: %w", ErrUnknown, err)
+	} else if err != nil {
+		return err
+	}
+	if missing := missingColumn(t, o.Columns); missing != "" {
+		return fmt.Errorf("%w. As a table of vulnerabilities it lacks a column for %s; name it with --column HEADING=FIELD", ErrUnknown, missing)
+	}
+	r.Tool, r.Syntax = cmp.Or(strings.ToLower(o.Tool), ToolTable), t.Summary.Format
+	for _, row := range t.Rows {
+		if r.place = row.Place(); r.err != nil {
+			break
+		}
+		if r.checkWidth(row); row.Fault != "" {
+			r.lose("row", "cannot be read", row.Fault)
+		} else {
+			r.plainRow(row)
+		}
+	}
+	for _, c := range t.Summary.Columns {
+		if c.Field == "" && c.Examples != nil {
+			r.losses.Add(c.Heading, document.NotRead, "")
+		}
+	}
+	for _, skip := range t.Summary.Skipped {
+		if skip.Code == table.SkipSheet || skip.Code == table.SkipHidden {
+			r.gap("sheet", "was left out", skip.Sheet)
+		}
+	}
+	return nil
+}
+
+// missingColumn names what keeps a table from being one of vulnerabilities.
+func missingColumn(t *table.Table, mapped table.Mapping) string {
+	var host, title bool
+	for _, c := range t.Summary.Columns {
+		switch c.Field {
+		case "host", "hostname", "url":
+			host = true
+		case "cve", "cnvd", "cnnvd":
+			title = true
+		case "title":
+			title = title || !document.Named(c.Heading, vagueTitles) || len(mapped) > 0 || len(t.Rows) == 0 || slices.ContainsFunc(t.Rows, isRated)
+		case "id":
+			title = title || slices.ContainsFunc(t.Rows, func(row table.Row) bool { return rowIDs(row) != nil })
+		}
+	}
+	switch {
+	case !host:
+		return "host (IP地址)"
+	case !title:
+		return "title (漏洞名称)"
+	}
+	return ""
+}
+
+// cell is a field's text, without the marks that people put into an empty cell.
+func cell(row table.Row, field string) string {
+	if text, _ := row.Cell(field); !isEmpty(document.Fold(text)) {
+		return text
+	}
+	return ""
+}
+
+func rowIDs(row table.Row) (ids []string) {
+	for _, field := range []string{"cve", "cnvd", "cnnvd", "id"} {
+		if text := document.Fold(cell(row, field)); field == "cve" || !bareCVE.MatchString(text) { // 2026-0001 is also a running number
+			ids = append(ids, publicIDs(text)...)
+		}
+	}
+	return ids
+}
+
+func isRated(row table.Row) bool {
+	_, ok := plainSeverity(cell(row, "severity"))
+	return ok
+}
+
+func plainSeverity(s string) (vuln.Severity, bool) {
+	s, _, _ = strings.Cut(strings.Trim(document.FoldName(document.Fold(s)), "[]【】"), "(")
+	if s = strings.TrimSuffix(s, "漏洞"); s == "未定级" {
+		return vuln.Unrated, true
+	}
+	return (&layout{}).parseSeverity(s)
+}
+
+var statusWordsZH = map[vuln.Status]string{
+	vuln.Open:      "未修复|待修复|未整改|待整改|整改中|修复中|未处理|待处理|处理中|未处置|待处置|已派单|新增|新发现|存在|仍存在|已确认",
+	vuln.Potential: "疑似|待确认|待验证",
+	vuln.Fixed:     "已修复|已整改|已解决|整改完成|已完成整改|复测通过",
+	vuln.Dismissed: "误报|已忽略|已接受|接受风险",
+}
+
+func plainStatus(s string) (vuln.Status, bool) {
+	for status, words := range statusWordsZH {
+		if document.Named(document.FoldName(s), words) {
+			return status, true
+		}
+	}
+	return parseStatus(s)
+}
+
+func plainTime(s string) (time.Time, bool) {
+	d, err := document.ParseDate(s, china)
+	return d.UTC(), err == nil
+}
+
+// plainValue reads a cell that a finding can do without, and reports one that is not understood.
+func plainValue[T any](r *reader, row table.Row, field string, parse func(string) (T, bool)) (value T) {
+	if text := document.Fold(cell(row, field)); text != "" {
+		if parsed, ok := parse(text); ok {
+			return parsed
+		}
+		r.losses.Add(row.Heading(field), "not understood", r.place+": "+text)
+	}
+	return value
+}
+
+var (
+	cleanHost = regexp.MustCompile(`(?i)^(无|none|(无|暂无|未发现)(安全)?(漏洞|风险|问题)?|no (vulnerabilities|findings)( found)?)$`)
+	plainPort = regexp.MustCompile(`(?i)^(?:(tcp|udp)[/:]?)?(\d+)(?:/?(tcp|udp))?$`)
+	portSign  = regexp.MustCompile(`[,;、|\s]+|端口`)
+	portSlash = regexp.MustCompile(`(\d)/(\d)`)
+)
+
+func (r *reader) plainRow(row table.Row) {
+	f := vuln.Finding{
+		Title: cell(row, "title"), IDs: rowIDs(row), Service: cell(row, "service"), Component: cell(row, "component"), Version: cell(row, "version"),
+		Description: cell(row, "description"), Solution: cell(row, "solution"), Evidence: cell(row, "evidence"),
+		Severity: plainValue(r, row, "severity", plainSeverity), Status: plainValue(r, row, "status", plainStatus), Score: plainValue(r, row, "cvss", parseScore),
+		FirstSeen: plainValue(r, row, "first_seen", plainTime), Seen: plainValue(r, row, "seen", plainTime),
+	}
+	if protocol := strings.ToLower(document.Fold(cell(row, "protocol"))); protocol == "tcp" || protocol == "udp" || protocol == "sctp" {
+		f.Protocol = protocol
+	} else {
+		f.Service = cmp.Or(f.Service, protocol) // people write http or ssh here
+	}
+	locate(&f, cell(row, "host"))
+	locate(&f, cell(row, "hostname"))
+	if link := document.Fold(cell(row, "url")); strings.HasPrefix(link, "/") {
+		f.Path = link
+	} else if f.URLs = strings.Fields(link); f.Host.String() == "" {
+		locate(&f, link)
+	} else if t, ok := parseTarget(link); ok && cell(row, "port") == "" {
+		f.Port = cmp.Or(f.Port, t.port)
+	}
+	if title, _ := row.Cell("title"); f.IDs == nil && cleanHost.MatchString(document.Fold(title)) {
+		r.addHost(f.Host)
+		return
+	}
+	if f.Title == "" && f.IDs != nil {
+		f.Title = f.IDs[0]
+	}
+	ports, ok := plainPorts(cell(row, "port"))
+	if !ok {
+		r.lose("port", "not understood", cell(row, "port"))
+	}
+	if ports == nil {
+		r.add(f)
+	}
+	r.multiply(len(ports))
+	for _, p := range ports {
+		at := f
+		at.Port, at.Protocol = cmp.Or(p.number, f.Port), cmp.Or(p.protocol, f.Protocol)
+		r.add(at)
+	}
+}
+
+type port struct {
+	number   uint16
+	protocol string
+}
+
+// plainPorts reads such as 443, 53/udp, TCP/80 and 80、443（https）.
+func plainPorts(text string) (ports []port, ok bool) {
+	text = remark.ReplaceAllString(document.Fold(strings.ReplaceAll(text, "\n", ",")), "")
+	for _, item := range portSign.Split(portSlash.ReplaceAllString(text, "$1,$2"), -1) {
+		if item == "" {
+			continue
+		}
+		m := plainPort.FindStringSubmatch(item)
+		if m == nil || len(ports) == portsPerCellMax {
+			return nil, false
+		}
+		number, err := strconv.ParseUint(m[2], 10, 16)
+		if err != nil {
+			return nil, false
+		}
+		ports = append(ports, port{uint16(number), cmp.Or(m[1], m[3])})
+	}
+	return ports, true
+}

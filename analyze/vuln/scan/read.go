@@ -1,0 +1,247 @@
+package scan
+
+import (
+	"bufio"
+	"bytes"
+	"compress/gzip"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+
+	"fengsui/analyze/document"
+	"fengsui/analyze/document/table"
+	"fengsui/analyze/vuln"
+)
+
+// Options say how a plain table is read.
+type Options struct {
+	Columns table.Mapping // headings to TableFields; with any, a scanner's CSV is read as a plain table too
+	Tool    string        // its source; "" is ToolTable
+}
+
+// Read reads one report.
+func Read(from io.Reader) (*Report, error) {
+	report, err := ReadWith(from, Options{})
+	if err == nil && report.refusal != nil {
+		return nil, report.refusal
+	}
+	return report, err
+}
+
+// ReadWith reads one report. For a table whose columns are not understood it returns a Report with only its Table, so that they can be mapped;
+// Usable then gives the error.
+func ReadWith(from io.Reader, o Options) (*Report, error) {
+	file, workbook, err := open(from)
+	if err != nil {
+		return nil, err
+	}
+	r := &reader{losses: &file.Losses, hosts: map[vuln.Host]bool{}, room: bytesMax}
+	r.Report = Report{Syntax: string(file.Syntax), Encoding: file.Encoding, Hosts: []vuln.Host{}}
+	switch text := bytes.TrimSpace(file.Text); {
+	case len(text) == 0, string(text) == "null":
+	case file.Syntax == document.Lines:
+		r.text(file, workbook, o)
+	case len(o.Columns) > 0:
+		r.err = fmt.Errorf("columns can be named only in a table, and this is %s", strings.ToUpper(r.Syntax))
+	default:
+		r.tree(file)
+	}
+	if r.err != nil {
+		return nil, r.err
+	}
+	var known []document.Loss // these are in the file's losses already
+	for _, l := range file.Losses.List() {
+		if !file.Complete() && (l.What == "rows" || l.What == "sheet" || strings.HasPrefix(l.Why, "not valid ")) {
+			known = append(known, l)
+		}
+	}
+	if !file.Complete() && known == nil {
+		r.gap("file", "a part of it could not be read", "")
+	}
+	file.Losses.Merge(r.Gaps)
+	r.Losses, r.Gaps = file.Losses.List(), slices.Concat(known, r.Gaps, r.doubts)
+	return &r.Report, nil
+}
+
+// open also returns the bytes of a workbook, which the File does not give back.
+func open(from io.Reader) (file *document.File, workbook []byte, err error) {
+	in := bufio.NewReader(from)
+	if magic, _ := in.Peek(2); string(magic) == "\x1f\x8b" { // an error comes again with the next read
+		if from, err = gzip.NewReader(in); err != nil {
+			return nil, nil, fmt.Errorf("unpacking: %w", err)
+		}
+		in = bufio.NewReader(from)
+	}
+	from = in
+	if magic, _ := in.Peek(4); string(magic) == "PK\x03\x04" {
+		if workbook, err = io.ReadAll(io.LimitReader(in, table.BytesMax+1)); err != nil {
+			return nil, nil, err
+		} else if len(workbook) > table.BytesMax {
+			return nil, nil, fmt.Errorf("%w: a workbook of more than %d MiB; split it", document.ErrTooLarge, table.BytesMax>>20)
+		}
+		from = bytes.NewReader(workbook)
+	}
+	file, err = document.Read(from, document.Foreign())
+	return file, workbook, err
+}
+
+// tree reads JSON or XML. Files may have been joined, so each value at the top must be the same tool's.
+func (r *reader) tree(file *document.File) {
+	f, known := recognize(file.Syntax, file.Root.Has)
+	if !known {
+		if file.Syntax != document.JSON || file.Root.First("*") != nil || file.Root.Peek(".") != "" { // several tools write [] or {} when they found nothing
+			r.err = ErrUnknown
+		}
+		return
+	}
+	r.Tool = f.tool
+	tops := file.Root.All(".")
+	for i, top := range tops {
+		if len(tops) > 1 {
+			r.place = fmt.Sprint("entry ", i+1)
+		}
+		switch {
+		case file.Syntax == document.XML:
+			for _, root := range top.Children() {
+				if !document.Named(root.Name, f.marks) {
+					r.lose("part", "is of another report", root.Name)
+				}
+			}
+			f.read(r, top)
+		case f.fits(top.Has):
+			f.read(r, top)
+		case top.Peek("finished") == "" && (top.First("*") != nil || top.Peek(".") != ""): // masscan ends with {"finished": 1}
+			r.lose("entry", "is not in the form of the others", "")
+		}
+	}
+	file.Losses.Unread(file.Root)
+}
+
+// text reads what has no tree: a scanner's table, its printed output, or a plain table.
+func (r *reader) text(file *document.File, workbook []byte, o Options) {
+	if bytes.IndexByte(file.Text, '\x1b') >= 0 {
+		file.Text = colourCode.ReplaceAll(file.Text, nil)
+	}
+	data := file.Text
+	if workbook != nil {
+		data = workbook
+	}
+	switch {
+	case len(o.Columns) == 0 && r.scannerTable(file):
+	case workbook == nil && hasLine(file.Text, "Nmap scan report for "):
+		nmapText(r, string(file.Text))
+		return
+	case workbook == nil && hasLine(file.Text, "+ Target Host: "):
+		niktoText(r, string(file.Text))
+		return
+	default:
+		if err := r.plainTable(data, o); err != nil {
+			r.noTable(file, err)
+			return
+		}
+	}
+	if r.err != nil {
+		return
+	}
+	if workbook == nil && !bytes.HasSuffix(bytes.TrimRight(file.Text, " "), []byte("\n")) && !endsQuoted.Match(file.Text[max(0, len(file.Text)-3):]) {
+		r.unended()
+	}
+	for _, skip := range r.Table.Skipped {
+		if skip.Code == table.SkipTitle && r.Tool != "qualys" && findingInText.MatchString(skip.Text) { // Qualys lists its targets there
+			r.gap("row", "stands above the headings, and may be a finding", table.Place(skip.Sheet, skip.Row))
+		}
+	}
+}
+
+var (
+	// endsQuoted is a last cell that is closed, and so was not cut.
+	endsQuoted    = regexp.MustCompile(`([^,;\t"]"|[,;\t]"")$`)
+	findingInText = regexp.MustCompile(`(?i)CVE-\d{4}-\d|(\d+\.){3}\d+( |$)`)
+)
+
+// noTable tries the formats that have a finding in each line. why is what is wrong with the file as a table.
+func (r *reader) noTable(file *document.File, why error) {
+	asTable := r.Report
+	r.Table = nil
+	if r.lines(string(file.Text)); !errors.Is(r.err, ErrUnknown) {
+		return
+	}
+	switch {
+	case asTable.Table != nil && len(asTable.Table.Columns) > 1:
+		r.Report, r.err, r.doubts = asTable, nil, nil
+		r.refusal = why
+	case !errors.Is(why, ErrUnknown):
+		r.err = why
+	}
+}
+
+func hasLine(text []byte, beginning string) bool {
+	return bytes.HasPrefix(text, []byte(beginning)) || bytes.Contains(text, []byte("\n"+beginning))
+}
+
+// scannerTable reads a scanner's CSV, or a workbook made of it. It tells whether the file is one.
+func (r *reader) scannerTable(file *document.File) bool {
+	var first format
+	isHeader := func(h document.Header) bool {
+		f, known := recognize(document.Lines, h.Has)
+		if known && first.tool != "" && f.tool != first.tool {
+			r.err = fmt.Errorf("it holds reports of %s and of %s: import them one by one", first.tool, f.tool)
+		} else if known {
+			first = f
+		}
+		return known
+	}
+	found, err := file.Table(isHeader)
+	if r.Table = file.Summary; err != nil || r.err != nil {
+		r.err = errors.Join(r.err, err)
+		return true
+	} else if !found {
+		return false
+	}
+	r.Tool, r.Syntax = first.tool, file.Summary.Format
+	for _, row := range file.Root.All(".") {
+		if r.place = row.Place(); r.err != nil {
+			return true
+		}
+		if startsAnotherReport(row) {
+			r.err = fmt.Errorf("%s has the headings of another report: import the reports one by one", r.place)
+			return true
+		}
+		first.read(r, row)
+	}
+	file.Losses.Unread(file.Root)
+	if file.Summary.Format == "csv" { // the tree does not tell a missing cell from an empty one
+		_, r.err = table.OpenText(file.Text, file.Encoding).Scan(table.Scanner{IsHeader: func(h []string) bool { return isHeader(h) }}, func(row table.Row) error {
+			r.checkWidth(row)
+			return r.err
+		})
+	}
+	return true
+}
+
+func startsAnotherReport(row *node) bool {
+	var cells document.Header
+	for _, c := range row.Children() {
+		text := c.Peek(".")
+		if len(text) > 100 || text != "" && text[0] >= '0' && text[0] <= '9' { // no heading is a number or an address
+			return false
+		}
+		cells = append(cells, text)
+	}
+	_, known := recognize(document.Lines, cells.Has)
+	return known
+}
+
+// checkWidth notes a row of CSV that ends early. Scanners and spreadsheets write every cell.
+func (r *reader) checkWidth(row table.Row) {
+	if r.Syntax != "csv" || !slices.ContainsFunc(row.Headings[min(len(row.Cells), len(row.Headings)):], func(h string) bool { return !strings.HasPrefix(h, "(") }) {
+		return
+	}
+	if r.Tool == "qualys" && slices.Index(row.Headings, "IP Status") == len(row.Cells)-1 { // its last rows list the hosts without findings
+		return
+	}
+	r.doubt("row", "has fewer cells than the headings, so it may be cut off", row.Place())
+}
