@@ -12,6 +12,7 @@ import (
 	"fengsui/analyze/vuln/catalog"
 	"fengsui/analyze/vuln/traffic"
 	"fengsui/node/infra/spreadsheet"
+	"fengsui/node/soc/duty"
 	"fengsui/node/storage/docstore"
 )
 
@@ -98,7 +99,7 @@ func (r *Service) Table(f Filter) (spreadsheet.Table, error) {
 		t.Rows = append(t.Rows, []string{
 			strconv.Itoa(w.Priority), w.Site.String(), w.Host, strconv.Itoa(int(w.Port)), w.Asset.Name, w.Asset.System, w.Asset.Unit, w.Number,
 			cmp.Or(w.TitleZH, w.Title), severitiesZH[w.Severity], w.Component, w.Advice(k.Entry(w.Number).Solution), w.Tools, statesZH[w.State], w.Ticket,
-			w.First.Format(time.DateOnly),
+			w.First.In(duty.Zone).Format(time.DateOnly),
 		})
 	}
 	return t, err

@@ -1,7 +1,6 @@
 package vulnmgmt
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -13,9 +12,7 @@ import (
 	"time"
 	"unicode"
 
-	"fengsui/analyze/document"
 	"fengsui/analyze/vuln"
-	"fengsui/analyze/vuln/scan"
 	"fengsui/node/storage/docstore"
 	"fengsui/node/storage/lwwstore"
 )
@@ -256,46 +253,6 @@ func shrink[T any](list *[]T, bytes int) (dropped int) {
 		*list = (*list)[:len(*list)*3/4]
 	}
 	return before - len(*list)
-}
-
-// Upload is a scanner's report.
-type Upload struct {
-	Content []byte   `json:"content" doc:"plain or compressed with gzip"`
-	Retest  bool     `json:"retest,omitempty" doc:"the scan was as thorough as those before: what the same tool no longer finds on its hosts is mended"`
-	Tool    string   `json:"tool,omitempty" maxLength:"32" doc:"who wrote a report that is empty"`
-	Hosts   []string `json:"hosts,omitempty" maxItems:"1000" doc:"that were scanned, though the report does not name them"`
-}
-
-// Imported is what became of it.
-type Imported struct {
-	Tool string `json:"tool"`
-	Outcome
-	Losses []document.Loss `json:"losses,omitempty"`
-}
-
-// Import reads a report and keeps it.
-func (r *Service) Import(ctx context.Context, u Upload) (Imported, error) {
-	report, err := scan.Read(bytes.NewReader(u.Content))
-	if err != nil {
-		return Imported{}, docstore.Invalidf("%v", err)
-	}
-	s := vuln.Survey{Source: cmp.Or(report.Tool, strings.ToLower(u.Tool)), Scope: "report", Findings: report.Findings}
-	for _, host := range u.Hosts {
-		report.Hosts = append(report.Hosts, vuln.Host{Name: host})
-	}
-	switch {
-	case s.Source == "":
-		return Imported{}, docstore.Invalidf("the report is empty: name its tool and the hosts that were scanned")
-	case u.Retest && report.Failed:
-		return Imported{}, docstore.Invalidf("%s says that a part of the scan failed, so it is no retest: scan again, or import it as an ordinary report", s.Source)
-	case u.Retest:
-		s.Covered = report.Hosts
-	}
-	for i := range s.Findings {
-		s.At = later(s.At, s.Findings[i].Seen)
-	}
-	out, err := r.take(ctx, s, report.Hosts)
-	return Imported{s.Source, out, report.Losses}, err
 }
 
 func later(a, b time.Time) time.Time {

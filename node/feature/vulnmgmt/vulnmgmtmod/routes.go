@@ -8,6 +8,8 @@ import (
 	"net/url"
 	"strconv"
 
+	"fengsui/analyze/document/table"
+	"fengsui/analyze/vuln/scan"
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/feature/vulnmgmt"
@@ -63,6 +65,18 @@ func weaknessRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 	}, func(ctx context.Context, in *api.Body[vulnmgmt.Upload]) (vulnmgmt.Imported, error) {
 		return r.Import(ctx, in.Body)
 	})
+	type template struct {
+		Format   string `query:"format" enum:"csv,xlsx" default:"xlsx"`
+		Language string `query:"language" enum:"zh,en" default:"zh"`
+	}
+	casesmod.HandleFile(s, engine, api.Operation{Path: RouteWeaknesses + "/template", ID: "weakness-template", Need: user.RightAlerts, Summary: "An example table of vulnerabilities to fill in and import"},
+		func(_ context.Context, _ cases.Caller, in *template) (string, []byte, error) {
+			rows := table.Template(scan.TableFields(), in.Language == "zh")
+			t := spreadsheet.Table{Name: map[string]string{"zh": "漏洞导入模板", "en": "vulnerabilities"}[in.Language], Columns: rows[0], Rows: rows[1:]}
+			var file bytes.Buffer
+			err := spreadsheet.Write(&file, in.Format, t)
+			return t.Name + "." + in.Format, file.Bytes(), err
+		})
 	riskCall(s, api.Operation{Method: "POST", Path: RouteWeaknesses + "/forget", ID: "forget-weaknesses", Audited: true, Summary: "Forget all weaknesses of a host"},
 		func(_ context.Context, in *api.Body[ForgottenHost]) (struct{}, error) {
 			return struct{}{}, r.Forget(in.Body.Host)
@@ -89,12 +103,12 @@ func weaknessRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 		})
 	riskCall(s, api.Operation{Method: "POST", Path: RouteWeakness + "/retest", ID: "retest-weakness", Audited: true, Summary: "Scan the port of a weakness again, under an authorisation on file"},
 		func(ctx context.Context, in *api.PathID) (vulnmgmt.Row, error) { return r.Retest(ctx, in.ID) })
-	type table struct {
+	type export struct {
 		vulnmgmt.Filter
 		Format string `query:"format" enum:"csv,xlsx" default:"xlsx"`
 	}
 	casesmod.HandleFile(s, engine, api.Operation{Path: RouteWeaknesses + "/table", ID: "export-weaknesses", Need: user.RightAlerts, Summary: "All weaknesses that a filter chooses, as a table"},
-		func(_ context.Context, _ cases.Caller, in *table) (string, []byte, error) {
+		func(_ context.Context, _ cases.Caller, in *export) (string, []byte, error) {
 			var file bytes.Buffer
 			t, err := r.Table(in.Filter)
 			if err == nil {

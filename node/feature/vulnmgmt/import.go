@@ -1,0 +1,95 @@
+package vulnmgmt
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"fengsui/analyze/document"
+	"fengsui/analyze/document/table"
+	"fengsui/analyze/vuln"
+	"fengsui/analyze/vuln/scan"
+	"fengsui/node/storage/docstore"
+)
+
+// Upload is a scanner's report, or a table of vulnerabilities.
+type Upload struct {
+	Content []byte        `json:"content" doc:"plain or compressed with gzip"`
+	Retest  bool          `json:"retest,omitempty" doc:"the scan was as thorough as those before: what the same tool no longer finds on its hosts is mended"`
+	Tool    string        `json:"tool,omitempty" maxLength:"32" doc:"who wrote a report that is empty, or a plain table"`
+	Hosts   []string      `json:"hosts,omitempty" maxItems:"1000" doc:"that were scanned, though the report does not name them"`
+	Columns table.Mapping `json:"columns,omitempty" maxProperties:"200" doc:"heading to field, or to an empty text to leave the column out; the file is then read as a plain table"`
+	Trial   bool          `json:"trial,omitempty" doc:"read the file and store nothing; new, mended and stale are not counted"`
+}
+
+// Imported is what became of it.
+type Imported struct {
+	Tool string `json:"tool"`
+	Outcome
+	Losses  []document.Loss `json:"losses,omitempty"`
+	Gaps    []document.Loss `json:"gaps,omitempty" doc:"why the file cannot be a retest"`
+	Table   *table.Summary  `json:"table,omitempty"`
+	Refusal string          `json:"refusal,omitempty" doc:"of a trial: why the import would be refused"`
+}
+
+// Import reads a report and keeps it. A retest is refused as a whole unless all of the report was read.
+func (r *Service) Import(ctx context.Context, u Upload) (Imported, error) {
+	report, err := scan.ReadWith(bytes.NewReader(u.Content), scan.Options{Columns: u.Columns, Tool: u.Tool})
+	if err != nil {
+		return Imported{}, docstore.Invalidf("%v", err)
+	}
+	s, hosts, err := u.survey(report)
+	done := Imported{Tool: s.Source, Losses: report.Losses, Gaps: report.Gaps, Table: report.Table}
+	switch {
+	case u.Trial:
+		if err != nil {
+			done.Refusal = err.Error()
+		}
+		if err := r.load(); err != nil {
+			return Imported{}, err
+		}
+		hosts := len(r.sortOut(s, hosts, &done.Outcome))
+		done.Hosts, done.Findings = hosts, len(s.Findings)
+		return done, nil
+	case err != nil:
+		return Imported{}, docstore.Invalidf("%v", err)
+	}
+	done.Outcome, err = r.take(ctx, s, hosts)
+	return done, err
+}
+
+// survey is what a report says, and the hosts that were scanned. The error tells why it must not be kept.
+func (u *Upload) survey(report *scan.Report) (s vuln.Survey, hosts []vuln.Host, err error) {
+	s, hosts = vuln.Survey{Source: cmp.Or(report.Tool, strings.ToLower(u.Tool)), Scope: "report", Findings: report.Findings}, report.Hosts
+	for i := range s.Findings {
+		s.At = later(s.At, s.Findings[i].Seen)
+	}
+	if err := report.Usable(); err != nil {
+		return s, hosts, err
+	}
+	if s.Source == "" {
+		return s, hosts, errors.New("the report is empty: name its tool and the hosts that were scanned")
+	}
+	for _, text := range u.Hosts {
+		named := scan.ParseHosts(text)
+		if s.Source == scan.ToolTrivy {
+			named = []vuln.Host{{Name: text}}
+		}
+		if hosts = append(hosts, named...); named == nil {
+			return s, hosts, fmt.Errorf("the scanned host %.80q is not an address, a name or a list of these", text)
+		}
+		if len(hosts) > len(report.Hosts)+namedHostsMax {
+			return s, report.Hosts, fmt.Errorf("more than %d scanned hosts are named beside the report", namedHostsMax)
+		}
+	}
+	if u.Retest {
+		s.Covered, err = hosts, report.Complete()
+	}
+	return s, hosts, err
+}
+
+// namedHostsMax bounds the hosts of an Upload, with their ranges written out.
+const namedHostsMax = 65_536
