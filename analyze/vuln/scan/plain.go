@@ -185,7 +185,7 @@ func plainValue[T any](r *reader, row table.Row, field string, parse func(string
 
 var (
 	cleanHost = regexp.MustCompile(`(?i)^(无|none|(无|暂无|未发现)(安全)?(漏洞|风险|问题)?|no (vulnerabilities|findings)( found)?)$`)
-	plainPort = regexp.MustCompile(`(?i)^(?:(tcp|udp)[/:]?)?(\d+)(?:/?(tcp|udp))?$`)
+	plainPort = regexp.MustCompile(`(?i)^(?:(tcp|udp)[/:]?)?(\d+)(?:\.0+)?(?:/?(tcp|udp))?$`)
 	portSign  = regexp.MustCompile(`[,;、|\s]+|端口`)
 	portSlash = regexp.MustCompile(`(\d)/(\d)`)
 )
