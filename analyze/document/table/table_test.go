@@ -74,6 +74,7 @@ func TestTextTables(t *testing.T) {
 	f("name,address\na,b,1\n", "row 2: a|b ! it has more cells than the 2 headings: a cell with a separator in it needs quotes")
 	f("name,address,unit\n甲,1,a\n乙,10.0", "row 2: 甲|1|a", "row 3: 乙|10.0| ! the file ends in the middle of this row")
 	f("name,address\n注册系统,1\ntotalcmd,2\n", "row 2: 注册系统|1", "row 3: totalcmd|2")
+	f("name,address\na\x81\x30\x84\x32b,1\n", "row 2: a\u00a0b|1")
 	f("name,address\n\xd6\xa3\xce\xb0,1\n", "row 2: 郑伟|1")
 }
 

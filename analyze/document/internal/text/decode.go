@@ -137,6 +137,8 @@ func damagedUTF8(raw []byte) bool {
 		case size >= 3:
 			score++
 		case r != utf8.RuneError:
+		case i+3 < len(raw) && isDigit(raw[i+1]) && raw[i+2] > 0x80 && isDigit(raw[i+3]): // a character of four bytes in GB 18030
+			score, size = score-2, 4
 		case i > 0 && raw[i-1] >= 0x80, i+1 < len(raw) && raw[i+1] >= 0x80:
 			score -= 2
 		default:
@@ -146,6 +148,8 @@ func damagedUTF8(raw []byte) bool {
 	}
 	return score > 0
 }
+
+func isDigit(b byte) bool { return b >= '0' && b <= '9' }
 
 // LineEnds turns CRLF into LF, and CR too where it is the usual line end. It drops the Ctrl-Z with which `copy` ends a file on Windows.
 func LineEnds(text []byte) []byte {
