@@ -12,6 +12,7 @@ import (
 	"github.com/goccy/go-yaml/parser"
 	"github.com/goccy/go-yaml/token"
 
+	"fengsui/analyze/document"
 	"fengsui/capture/yamltext"
 )
 
@@ -110,14 +111,14 @@ func parse(name, dir string, text []byte) (*Config, []Problem) {
 		r.add(nil, "", fmt.Sprintf("is larger than %d KiB", fileBytesMax>>10), "a configuration is a short text; is this the right file?")
 		return r.config, r.problems
 	}
-	if i := slices.IndexFunc(text, func(b byte) bool { return b == 0 }); i >= 0 {
+	if text = document.PlainText(text); slices.Contains(text, 0) {
 		r.add(nil, "", "is not text", "is this the right file?")
 		return r.config, r.problems
 	}
 	file, err := yamltext.Parse(text, parser.AllowDuplicateMapKey())
 	if err != nil {
 		r.syntax(err)
-		return r.config, r.problems
+		return r.config, explain(name, text, r.problems)
 	}
 	docs := 0
 	for _, d := range file.Docs {
@@ -136,7 +137,7 @@ func parse(name, dir string, text []byte) (*Config, []Problem) {
 		}
 		return a.Column - b.Column
 	})
-	return r.config, r.problems
+	return r.config, explain(name, text, r.problems)
 }
 
 func (r *reader) add(n ast.Node, key, text, hint string) {

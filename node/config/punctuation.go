@@ -1,0 +1,68 @@
+package config
+
+import (
+	"bytes"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"fengsui/analyze/document"
+)
+
+// wideMarks are what a Chinese input method or a word processor puts in the place of YAML's punctuation.
+const wideMarks = "：，；“”‘’【】［］｛｝－＃\u3000\u00a0"
+
+// wideSyntax finds such a mark where only syntax can stand: in the indentation, as a dash, or behind a key.
+var wideSyntax = regexp.MustCompile(`^[ -]*(?:([\x{3000}\x{a0}－＃])|[\w.]+ *(：)|[\w.]+:([\x{3000}\x{a0}]))`)
+
+// WidePunctuation finds the first full-width mark that stands where YAML needs its ASCII form. It is nil if there is none.
+func WidePunctuation(text []byte) *Problem {
+	number := 0
+	for line := range bytes.Lines(text) {
+		number++
+		if m := wideSyntax.FindSubmatchIndex(line); m != nil {
+			at := max(m[2], m[4], m[6])
+			return &Problem{Line: number, Column: 1 + utf8.RuneCount(line[:at]), Text: wideText(line[at:])}
+		}
+	}
+	return nil
+}
+
+func wideText(from []byte) string {
+	mark, _ := utf8.DecodeRune(from)
+	if mark == '\u3000' || mark == '\u00a0' {
+		return fmt.Sprintf("this line has a full-width or no-break space (%U): type an ordinary space", mark)
+	}
+	ascii := strings.NewReplacer("“", `"`, "”", `"`, "‘", "'", "’", "'", "【", "[", "】", "]").Replace(document.Fold(string(mark)))
+	return fmt.Sprintf("this line has the full-width %c: type %s instead", mark, ascii)
+}
+
+// explain names the encoding or the punctuation behind the problems of a text. The parser often stumbles lines away from them.
+func explain(name string, text []byte, problems []Problem) []Problem {
+	if len(problems) == 0 {
+		return nil
+	}
+	if _, _, err := document.Decode(text); err != nil {
+		return slices.Insert(problems, 0, Problem{File: name, Text: err.Error()})
+	}
+	lines, wide := bytes.Split(text, []byte("\n")), WidePunctuation(text)
+	for i, p := range problems {
+		if p.Line < 1 || p.Line > len(lines) {
+			continue
+		}
+		line, _, _ := bytes.Cut(lines[p.Line-1], []byte(" #"))
+		if at := bytes.IndexAny(line, wideMarks); at >= 0 {
+			problems[i].Hint = strings.TrimSuffix(wideText(line[at:])+"; "+p.Hint, "; ")
+			if wide != nil && wide.Line == p.Line {
+				wide = nil
+			}
+		}
+	}
+	if wide == nil {
+		return problems
+	}
+	wide.File = name
+	return slices.Insert(problems, 0, *wide)
+}
