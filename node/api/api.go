@@ -3,6 +3,7 @@ package api
 import (
 	"time"
 
+	"fengsui/analyze/document/table"
 	"fengsui/node/api/parties"
 )
 
@@ -294,6 +295,8 @@ type PolicyRequest struct {
 
 	Files       []PolicyFile `json:"files,omitempty" maxItems:"2000" doc:"instead of a body: files and archives, which become one"`
 	SkipRefused bool         `json:"skip_refused,omitempty" doc:"leave out the signatures and Sigma rules that the engine refuses"`
+
+	Columns table.Mapping `json:"columns,omitempty" doc:"of a block list, calendar or list of websites that is a table: heading to field; an empty field leaves the column out"`
 }
 
 // Policy is one document as the ledger of the answering site has it.
@@ -315,7 +318,9 @@ type Policy struct {
 	Rollout   *Rollout    `json:"rollout,omitempty"` // of this version, or the one that it has cut short
 	Hold      *PolicyAct  `json:"hold,omitempty"`    // at the answering site
 
-	Skipped *SkippedRules `json:"skipped,omitempty" doc:"only in the answer to issuing"`
+	Skipped *SkippedRules  `json:"skipped,omitempty" doc:"only in the answer to issuing"`
+	Account *PolicyAccount `json:"account,omitempty" doc:"only in the answer to issuing, if the files were converted"`
+	Table   *table.Summary `json:"table,omitempty" doc:"only in the answer to issuing a table"`
 }
 
 // PolicyState is what one node did with the newest version it has seen.

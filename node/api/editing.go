@@ -1,6 +1,10 @@
 package api
 
-import "time"
+import (
+	"time"
+
+	"fengsui/analyze/document/table"
+)
 
 // CodeShrinks refuses a document that would lose half of its entries or more, or any of its sites, until the request says that this is meant.
 const CodeShrinks Code = "shrinks"
@@ -34,8 +38,10 @@ type PolicyChanges struct {
 	Changes  []PolicyChange `json:"changes" doc:"the first 500"`
 	Mistakes []RuleMistake  `json:"mistakes,omitempty" doc:"of a draft: in the rules among the listed changes"`
 
-	Skipped *SkippedRules `json:"skipped,omitempty" doc:"of a draft"`
-	Refusal string        `json:"refusal,omitempty" doc:"of a preview: why it would not be signed"`
+	Skipped *SkippedRules  `json:"skipped,omitempty" doc:"of a draft"`
+	Refusal string         `json:"refusal,omitempty" doc:"of a preview: why it would not be signed"`
+	Account *PolicyAccount `json:"account,omitempty" doc:"of a draft whose files were converted"`
+	Table   *table.Summary `json:"table,omitempty" doc:"of a draft that is a table"`
 }
 
 // PolicyChange is one line that was added (New), removed (Old) or changed (both).

@@ -6,6 +6,15 @@ type PolicyFile struct {
 	Content []byte `json:"content"`
 }
 
+// PolicyAccount tells what was made of a table or a loosely typed list.
+type PolicyAccount struct {
+	Rows      int      `json:"rows" doc:"rows and lines read, without comments"`
+	Entries   int      `json:"entries" doc:"made of them; a range gives several"`
+	Skipped   int      `json:"skipped"`
+	Notes     []string `json:"notes,omitempty" doc:"what was skipped or completed, and why: the first 20"`
+	MoreNotes int      `json:"more_notes,omitempty"`
+}
+
 // SkippedRules are those that were left out of a rule set because the engine refuses them.
 type SkippedRules struct {
 	Count   int      `json:"count"`

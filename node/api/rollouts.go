@@ -1,6 +1,10 @@
 package api
 
-import "time"
+import (
+	"time"
+
+	"fengsui/analyze/document/table"
+)
 
 // PolicyTerms say where, when and after what a document is in force. A site must meet every selector that is given, the targets among them.
 type PolicyTerms struct {
@@ -55,9 +59,10 @@ type PolicyCheckRequest struct {
 
 // PolicyCheck is what would come of a document.
 type PolicyCheck struct {
-	Changes PolicyChanges `json:"changes"`
-	CostMax uint64        `json:"cost_max"`
-	Sites   []SiteCheck   `json:"sites"`
+	Changes PolicyChanges  `json:"changes"`
+	CostMax uint64         `json:"cost_max"`
+	Sites   []SiteCheck    `json:"sites"`
+	Table   *table.Summary `json:"table,omitempty" doc:"of a draft that is a table"`
 }
 
 // SiteCheck is what one site would do with a document.

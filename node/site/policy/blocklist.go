@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+	"unicode"
 
 	"fengsui/gmcrypto/identity"
 )
@@ -18,7 +19,7 @@ import (
 const (
 	bitsMin4    = 8
 	bitsMin6    = 16
-	prefixesMax = 1 << 20
+	PrefixesMax = 1 << 20
 )
 
 // Enforcer drops traffic of prefixes. Apply replaces everything it enforced before.
@@ -101,11 +102,31 @@ func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []ne
 			problems = append(problems, fmt.Sprintf("line %d: %s", number, problem))
 			continue
 		}
-		if list = append(list, p); len(list) > prefixesMax {
-			return nil, nil, []string{fmt.Sprintf("line %d: more than %d entries", number, prefixesMax)}
+		if list = append(list, p); len(list) > PrefixesMax {
+			return nil, nil, []string{fmt.Sprintf("line %d: more than %d entries", number, PrefixesMax)}
 		}
 	}
 	return list, spared, problems
+}
+
+// BlocklistLine tells whether a line has an entry, and whether it is canonical: a site could refuse it only for an address that it needs itself.
+func BlocklistLine(line string) (entry, canonical bool) {
+	text, _, _ := strings.Cut(line, "#")
+	if text = strings.TrimSpace(text); text == "" {
+		return false, true
+	}
+	if strings.ContainsFunc(text, unicode.IsSpace) {
+		words := strings.Fields(text)
+		if len(words) != 3 || words[1] != "at" {
+			return true, false
+		}
+		if _, err := identity.ParseSite(words[2]); err != nil {
+			return true, false
+		}
+		text = words[0]
+	}
+	_, problem := parsePrefix(text, nil)
+	return true, problem == ""
 }
 
 // Blockable says why a block list would be refused for naming an address.

@@ -77,6 +77,7 @@ func (m *Module) open(h *module.Host) (err error) {
 	m.Counter("fengsui_website_faults_total", "Looks at websites that were not finished or not kept.", m.Service.Faults.Load)
 	m.Counter("fengsui_website_parse_waits_total", "Pages that had to wait for one of the parsers.", m.Service.Parsers.Waits)
 	m.policy.Handle(policy.KindWebsites, m.Service)
+	m.policy.Convert(policy.KindWebsites, website.Format())
 	m.Lifecycle.Add(lifecycle.Service{Name: "websites", Order: 430, Budget: 4 * time.Second, Run: m.Service.Run, Restart: true, Why: "its alerts leave through the sensor"})
 	return nil
 }

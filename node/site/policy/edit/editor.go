@@ -15,6 +15,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/site/policy"
 	"fengsui/node/site/policy/dryrun"
+	"fengsui/node/site/policy/listfile"
 	"fengsui/node/site/policy/rollout"
 )
 
@@ -25,7 +26,8 @@ type Editor struct {
 	Issue    func(context.Context, api.PolicyRequest) (api.Policy, error)
 	// Builtin returns the built-in rules that are in force.
 	Builtin func() ([]signature.Source, []sigma.File)
-	Values  map[string][]string // of placeholders in Sigma rules
+	Values  map[string][]string        // of placeholders in Sigma rules
+	Formats map[string]listfile.Format // of the kinds that may come as tables
 
 	mu    sync.Mutex
 	layer *layer // the last that was worked out

@@ -27,26 +27,6 @@ func inputsOf(files []api.PolicyFile) (inputs []rulefile.Input) {
 	return inputs
 }
 
-// Unpack makes the body of a request of its files, or of an archive that was sent as the body, and leaves refused rules out if the request says so.
-func (e *Editor) Unpack(ctx context.Context, r *api.PolicyRequest) (skipped *api.SkippedRules, err error) {
-	switch {
-	case len(r.Files) > 0 && len(r.Body) > 0:
-		return nil, api.Problemf(api.CodeBadRequest, "", "a policy has a body or files, not both")
-	case rulefile.IsArchive(r.Body):
-		r.Files = []api.PolicyFile{{Name: "archive", Content: r.Body}}
-	}
-	if len(r.Files) > 0 {
-		if r.Body, err = rulefile.Join(r.Kind, inputsOf(r.Files)); err != nil {
-			return nil, api.Problemf(api.CodeBadRequest, "", "%v", err)
-		}
-	}
-	if r.SkipRefused {
-		r.Body, skipped, err = e.SkipRefused(ctx, r.Kind, r.Name, r.Body)
-	}
-	r.Files, r.SkipRefused = nil, false
-	return skipped, err
-}
-
 // Refusal says why a request would not be signed; "" if it would, or if its sender only has to confirm that it shrinks.
 func (e *Editor) Refusal(ctx context.Context, r api.PolicyRequest) (string, error) {
 	err := e.Rollouts.Editable(r.Kind, r.Name)
@@ -71,11 +51,11 @@ func (e *Editor) SkipRefused(ctx context.Context, kind, name string, body []byte
 		return nil, nil, api.Problemf(api.CodeBadRequest, "", "rules are skipped in the kinds ruleset and sigma, not in %s", kind)
 	}
 	if !utf8.Valid(body) { // gzip, or lines that are left out below
-		files, _, err := rulefile.Unpack(rulefile.File{Name: "the body", Content: body})
-		if err != nil || len(files) != 1 {
-			return nil, nil, api.Problemf(api.CodeBadRequest, "", "%v", cmp.Or(err, errors.New("the body is an archive")))
+		file, err := bodyFile(body)
+		if err != nil {
+			return nil, nil, api.Problemf(api.CodeBadRequest, "", "%v", err)
 		}
-		body = files[0].Content
+		body = file.Content
 	}
 	key := policy.Key{Issuer: e.Rollouts.Site.String(), Kind: kind, Name: name}
 	skipped = &api.SkippedRules{}

@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 
+	"fengsui/analyze/document/table"
 	"fengsui/analyze/override"
 	"fengsui/analyze/vuln/catalog"
 	"fengsui/node/api"
@@ -29,7 +30,7 @@ const policyBytesMax = 32 << 20
 
 func policyIssueCommand() command.Command {
 	return command.Command{
-		Name: "policy issue", Args: "KIND NAME FILE… [--target SITE…] [--canary SITE…] [--share PERCENT…] [--empty] [--shrink] [--skip-refused] [--force] [--json]", Summary: "issue a policy, such as a rule set, indicator list or block list, to the sites below",
+		Name: "policy issue", Args: "KIND NAME FILE… [--target SITE…] [--canary SITE…] [--share PERCENT…] [--column HEADING=FIELD…] [--empty] [--shrink] [--skip-refused] [--force] [--json]", Summary: "issue a policy, such as a rule set, indicator list or block list, to the sites below",
 		Help: `KIND is ruleset (Suricata rules), sigma (Sigma rules over logs and flows; files, or a folder with all its *.yml), scenario (behaviour over time),
 business (descriptions of systems), model (of generated names), traits (of files), packs (mapping packs for logs), indicators (one per line, such as
 "ip 203.0.113.7") or blocklist (addresses and prefixes, one per line; enforced by nodes that are allowed to). FILE "-" is standard input; files may
@@ -37,6 +38,8 @@ also come in a folder, a .tar.gz or a .zip; several files become one policy. A c
 the rules that the engine refuses. KIND overrides is local changes to rules: see "override add". Issuing the same NAME again replaces it everywhere by
 a newer version. --target 440100 means that site and everything below it; without a target it is for everything below this site.
 KIND catalog is vulnerability data: KEV, EPSS, NVD or CNNVD, which are condensed before they are signed, or the package of a warning.
+A blocklist, a calendar or websites may also be a table (CSV, XLSX) or a loosely typed list, which is converted before it is signed. --column says
+what a heading means, such as --column 攻击方=address; an empty FIELD leaves the column out.
 An empty policy is refused, because it would remove everything that NAME held. If you mean that, give --empty and no FILE.
 You must confirm before a policy loses half of its entries or more, or any of its sites; in a script, give --shrink. Content that this node would
 refuse, or rules over the cost limit, are not signed without --force.
@@ -61,17 +64,34 @@ Each site verifies, commits and applies it, and reports the result: ` + "`fengsu
 	}
 }
 
-// readBody joins the files behind KIND and NAME into one document.
-func readBody(e command.Env, f *command.Flags) ([]byte, error) {
-	kinds := policy.Kinds()
-	if !slices.Contains(kinds, f.Args[0]) {
-		return nil, command.Usagef("unknown kind %q; kinds are %s", f.Args[0], strings.Join(kinds, ", "))
+// readFiles puts the files behind KIND and NAME into a request.
+func readFiles(e command.Env, r *api.PolicyRequest, names []string) error {
+	if kinds := policy.Kinds(); !slices.Contains(kinds, r.Kind) {
+		return command.Usagef("unknown kind %q; kinds are %s", r.Kind, strings.Join(kinds, ", "))
 	}
-	kind, names := f.Args[0], f.Args[2:]
-	inputs, err := readInputs(e, kind, names)
+	inputs, err := readInputs(e, r.Kind, names)
 	if err != nil || len(names) == 0 {
-		return nil, err
+		return err
 	}
+	if !slices.Contains([]string{policy.KindBlocklist, policy.KindCalendar, policy.KindWebsites}, r.Kind) {
+		r.Body, err = joinBody(e, r.Kind, names, inputs)
+		return err
+	}
+	files, err := rulefile.Files(r.Kind, inputs) // the node converts them, as it does for the console
+	for _, file := range files {
+		if len(file.Content) > policyBytesMax/len(files) && !rulefile.IsOffice(file.Content) {
+			file.Content = Squeezed(file.Content)
+		}
+		r.Files = append(r.Files, api.PolicyFile{Name: fmt.Sprintf("%.255s", file.Name), Content: file.Content})
+	}
+	if len(r.Files) == 1 { // older nodes take only a body
+		r.Body, r.Files = r.Files[0].Content, nil
+	}
+	return err
+}
+
+// joinBody joins files into one document.
+func joinBody(e command.Env, kind string, names []string, inputs []rulefile.Input) ([]byte, error) {
 	if kind == policy.KindCatalog && !slices.ContainsFunc(inputs, func(in rulefile.Input) bool { return in.Content == nil || rulefile.IsArchive(in.Content) }) && !slices.Contains(names, "-") {
 		return condensedCatalog(e, names) // it says what was not read
 	}
@@ -126,7 +146,26 @@ func issueAsking(e command.Env, f *command.Flags, shrink bool, issue func(shrink
 		return command.PrintJSON(e.Stdout, p)
 	}
 	_, err = fmt.Fprintf(e.Stdout, "%s %s version %d issued by %s\n", p.Kind, p.Name, p.Version, p.Issuer)
+	printAccount(e, p.Account, p.Table)
 	return err
+}
+
+// printAccount tells what was made of a table or a loose list.
+func printAccount(e command.Env, a *api.PolicyAccount, t *table.Summary) {
+	if a == nil {
+		return
+	}
+	fmt.Fprintf(e.Stderr, "rows read: %d; entries: %d; skipped: %d\n", a.Rows, a.Entries, a.Skipped)
+	notes := a.Notes
+	if t != nil {
+		notes = slices.Concat(t.Notes(), notes)
+	}
+	for _, note := range notes {
+		fmt.Fprintln(e.Stderr, " ", terminal.Clean(note))
+	}
+	if a.MoreNotes > 0 {
+		fmt.Fprintf(e.Stderr, "  and %d more\n", a.MoreNotes)
+	}
 }
 
 func policyRollbackCommand() command.Command {

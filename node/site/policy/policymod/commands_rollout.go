@@ -36,6 +36,7 @@ func readDraft(f *command.Flags, args []string) (r api.PolicyRequest, err error)
 	f.BoolVar(&r.Shrink, "shrink", false, "losing half of the entries or more, or sites, is meant")
 	f.BoolVar(&r.Force, "force", false, "sign what this node would refuse")
 	f.BoolVar(&r.SkipRefused, "skip-refused", false, "leave out the rules that the engine refuses")
+	f.Var(&r.Columns, "column", "HEADING=FIELD: what a column of a table holds")
 	mandatory, fallback := f.Bool("mandatory", false, "no site may hold it"), f.Bool("default", false, "a nearer site's own replaces it")
 	plan := WaveFlags(f)
 	const want = "a kind, a name and at least one file"
@@ -57,7 +58,7 @@ func readDraft(f *command.Flags, args []string) (r api.PolicyRequest, err error)
 		}
 	})
 	r.Kind, r.Name = f.Args[0], f.Args[1]
-	r.Body, err = readBody(f.Env, f)
+	err = readFiles(f.Env, &r, f.Args[2:])
 	return r, err
 }
 
@@ -102,7 +103,7 @@ func timeAhead(into *time.Time) func(string) error {
 
 func policyCheckCommand() command.Command {
 	return command.Command{
-		Name: "policy check", Args: "KIND NAME FILE… [--dry-run] [--json]", Summary: "check a policy at every site, without issuing it",
+		Name: "policy check", Args: "KIND NAME FILE… [--column HEADING=FIELD…] [--dry-run] [--json]", Summary: "check a policy at every site, without issuing it",
 		Help: `Takes the arguments of "policy issue". Reports how many entries are added and removed, which site would refuse it and why, and what the rules cost. With --dry-run each
 site also tries it on a sample of its own recent traffic, beside what it runs now. Fails when a site would refuse it or the cost is over the limit.
 ` + termsHelp + `
@@ -128,7 +129,9 @@ site also tries it on a sample of its own recent traffic, beside what it runs no
 			if *f.JSON {
 				return errors.Join(command.PrintJSON(e.Stdout, out), rollouttext.Objection(out))
 			}
-			return errors.Join(rollouttext.Check(e.Stdout, out, *dryRun), rollouttext.Objection(out))
+			err = rollouttext.Check(e.Stdout, out, *dryRun)
+			printAccount(e, out.Changes.Account, out.Table)
+			return errors.Join(err, rollouttext.Objection(out))
 		},
 	}
 }

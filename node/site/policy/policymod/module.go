@@ -15,8 +15,10 @@ import (
 	"fengsui/node/module"
 	"fengsui/node/module/command"
 	"fengsui/node/site/policy"
+	"fengsui/node/site/policy/blockfile"
 	"fengsui/node/site/policy/dryrun"
 	"fengsui/node/site/policy/edit"
+	"fengsui/node/site/policy/listfile"
 	"fengsui/node/site/policy/reconciler"
 	"fengsui/node/site/policy/rollout"
 	"fengsui/node/site/reparent"
@@ -49,6 +51,7 @@ type Module struct {
 
 	rollouts *rollout.Service
 	builders map[string]policy.Builder
+	formats  map[string]listfile.Format
 	checks   map[string]func(name string, body []byte) error
 }
 
@@ -56,6 +59,7 @@ type Module struct {
 func New(tree *tree.Tree) *Module {
 	m := &Module{tree: tree}
 	m.builders, m.checks = map[string]policy.Builder{}, map[string]func(string, []byte) error{}
+	m.formats = map[string]listfile.Format{policy.KindBlocklist: blockfile.Format(time.Now)}
 	return m
 }
 
@@ -81,7 +85,7 @@ func (m *Module) ready() error {
 		Failing: func(ctx context.Context) bool { return m.Health.Report(ctx).State == telemetry.Failing },
 	})
 	m.tree.Searcher = reconciler.Searcher{Keeper: m.Reconciler, Next: m.tree.Searcher}
-	m.Editor = &edit.Editor{Rollouts: m.Rollouts(), Runner: m.Trials, Issue: m.Issue, Builtin: m.BuiltinRules, Values: m.SigmaValues}
+	m.Editor = &edit.Editor{Rollouts: m.Rollouts(), Runner: m.Trials, Issue: m.Issue, Builtin: m.BuiltinRules, Values: m.SigmaValues, Formats: m.formats}
 	m.rollouts = m.Rollouts()
 	m.Lifecycle.Add(
 		lifecycle.Service{
@@ -105,6 +109,7 @@ func (m *Module) expiryClock() time.Time {
 func (m *Module) routes(r *api.Router) {
 	PolicyRoutes(r, m.Editor, m, m.rollouts)
 	editingRoutes(r, m.Editor, m.Trials)
+	templateRoutes(r, m.formats)
 }
 
 func commands() []command.Command {
@@ -117,6 +122,9 @@ func commands() []command.Command {
 // Handle registers the builder of a kind of policy. Call it from Open.
 func (m *Module) Handle(kind string, b policy.Builder) { m.builders[kind] = b }
 
+// Convert registers how tables and loose lists become a policy of a kind. Call it from Open.
+func (m *Module) Convert(kind string, f listfile.Format) { m.formats[kind] = f }
+
 // Check registers what refuses a policy of a kind before it is signed.
 func (m *Module) Check(kind string, check func(name string, body []byte) error) {
 	m.checks[kind] = check
@@ -127,9 +135,12 @@ func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, er
 	if err := m.editable(r.Kind, r.Name); err != nil {
 		return api.Policy{}, err
 	}
-	skipped, err := m.Editor.Unpack(ctx, &r)
+	read, err := m.Editor.Unpack(ctx, &r)
 	if err != nil {
 		return api.Policy{}, err
+	}
+	if read.Refusal != "" {
+		return api.Policy{}, api.Problemf(api.CodeBadRequest, "nothing was signed", "%s %s would be refused: %s", r.Kind, r.Name, read.Refusal)
 	}
 	if !r.Empty && policy.Empty(r.Body) {
 		return api.Policy{}, api.Problemf(api.CodeBadRequest, "look at the file; to put out of force what this name held, add --empty (in the API \"empty\": true)",
@@ -144,7 +155,7 @@ func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, er
 		return api.Policy{}, err
 	}
 	issued, err := m.Rollouts().Issue(ctx, r)
-	issued.Skipped = skipped
+	issued.Skipped, issued.Account, issued.Table = read.Skipped, read.Account, read.Table
 	return issued, err
 }
 

@@ -44,14 +44,15 @@ type PolicyService interface {
 // RouteOverrides lists and changes the local changes to rules.
 const RouteOverrides = api.Prefix + "/rule-overrides"
 
-// preview makes the body of a request, and compares it with what it would replace.
+// preview makes the body of a request, and compares it with what it would replace. Files that cannot be converted are no error here: the answer
+// describes their columns.
 func preview(ctx context.Context, s *api.Router, editor *edit.Editor, r *api.PolicyRequest) (api.PolicyChanges, error) {
-	skipped, err := editor.Unpack(ctx, r)
-	if err != nil {
-		return api.PolicyChanges{}, err
+	read, err := editor.Unpack(ctx, r)
+	out := api.PolicyChanges{Changes: []api.PolicyChange{}, Refusal: read.Refusal}
+	if err == nil && read.Refusal == "" {
+		out, err = editor.Preview(ctx, *r)
 	}
-	out, err := editor.Preview(ctx, *r)
-	out.Skipped = skipped
+	out.Skipped, out.Account, out.Table = read.Skipped, read.Account, read.Table
 	return out, err
 }
 

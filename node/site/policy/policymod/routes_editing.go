@@ -35,7 +35,7 @@ func editingRoutes(s *api.Router, editor *edit.Editor, trials *dryrun.Runner) {
 	api.Handle(s, tag, api.Operation{Method: "POST", Path: RoutePolicyPreview, ID: "preview-policy", Reads: true, Need: user.RightIssue, BodyMax: api.BodyBytesMax, Summary: "What issuing would change"},
 		func(ctx context.Context, in *api.Body[api.PolicyRequest]) (api.PolicyChanges, error) {
 			out, err := preview(ctx, s, editor, &in.Body)
-			if err == nil {
+			if err == nil && out.Refusal == "" {
 				out.Refusal, err = editor.Refusal(ctx, in.Body)
 			}
 			return out, err

@@ -51,8 +51,13 @@ func rolloutRoutes(s *api.Router, editor *edit.Editor, rollouts *rollout.Service
 			if err != nil {
 				return api.PolicyCheck{}, err
 			}
-			out, err := rollouts.Check(ctx, in.Body)
-			out.Changes = changes
+			var out api.PolicyCheck
+			if changes.Refusal != "" {
+				out, err = rollouts.RefusedByAll(ctx, in.Body.PolicyRequest, changes.Refusal)
+			} else {
+				out, err = rollouts.Check(ctx, in.Body)
+			}
+			out.Changes, out.Table = changes, changes.Table
 			return out, err
 		})
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: RoutePolicyDrift, ID: "policy-drift", Need: user.RightPolicies, Summary: "Ask every node what it runs, and compare"},

@@ -65,6 +65,16 @@ func (k *Manager) Rehearse(ctx context.Context, key issue.Key, body []byte, dryR
 	return out, err
 }
 
+// AcceptsAlone tells whether a draft could be built if no other document were in force.
+func (k *Manager) AcceptsAlone(key issue.Key, text []byte) bool {
+	builder := k.cfg.Bench(key.Kind).Builder
+	if builder == nil {
+		return true // another node may have one
+	}
+	_, refused := builder.Build([]policy.Document{{Key: keyOf(key), Body: text}})
+	return len(refused) == 0
+}
+
 // around lists the documents of a kind that are in force, and those that would be with a draft.
 func (k *Manager) around(key issue.Key, draft []byte) (before, after []policy.Document, err error) {
 	for _, v := range k.cfg.Applier.Summary().Verdicts {

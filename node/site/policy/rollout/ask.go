@@ -112,6 +112,16 @@ func (d *Service) Check(ctx context.Context, r api.PolicyCheckRequest) (out api.
 	return out, err
 }
 
+// RefusedByAll is the check of a draft that no site could read.
+func (d *Service) RefusedByAll(ctx context.Context, r api.PolicyRequest, reason string) (api.PolicyCheck, error) {
+	_, sites, err := d.draft(ctx, r)
+	out := api.PolicyCheck{CostMax: dryrun.CostMax, Sites: []api.SiteCheck{}}
+	for _, s := range sites {
+		out.Sites = append(out.Sites, api.SiteCheck{Site: s.Site, State: "refuses", Reason: wire.Clip(reason)})
+	}
+	return out, err
+}
+
 // addRuns adds b to a; either may be nil.
 func addRuns(a, b *api.DryRun) *api.DryRun {
 	if a == nil || b == nil {

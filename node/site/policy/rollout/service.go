@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"maps"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"time"
 	"unicode"
 
+	"fengsui/analyze/sigma"
 	"fengsui/cascade/blob"
 	"fengsui/cascade/issue"
 	"fengsui/cascade/query"
@@ -19,6 +21,8 @@ import (
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
+	"fengsui/node/config"
+	"fengsui/node/site/policy"
 	"fengsui/node/site/policy/dryrun"
 	"fengsui/node/site/policy/reconciler"
 )
@@ -72,17 +76,46 @@ func (d *Service) Issue(ctx context.Context, r api.PolicyRequest) (none api.Poli
 
 // Vet refuses a document that this node would refuse, or that costs too much.
 func (d *Service) Vet(ctx context.Context, r api.PolicyRequest) error {
-	const hint = `nothing was signed; where other sites differ from this one, add --force (in the API "force": true)`
 	switch here, err := d.Reconciler.Rehearse(ctx, d.key(r.Kind, r.Name), r.Body, false); {
 	case err != nil:
 		return err
 	case here.Reason != "":
-		return api.Problemf(api.CodeBadRequest, hint, "%s %s would be refused: %s", r.Kind, r.Name, wire.Clip(here.Reason))
+		hint := "nothing was signed"
+		if d.mayApplyElsewhere(ctx, r) {
+			hint += `; where other sites differ from this one, add --force (in the API "force": true)`
+		}
+		return api.Problemf(api.CodeBadRequest, hint, "%s %s would be refused: %s%s", r.Kind, r.Name, wire.Clip(here.Reason), punctuation(r))
 	case here.Cost > dryrun.CostMax:
 		return api.Problemf(api.CodeBadRequest, "`fengsui rules profile` names the costly rules; --force signs it all the same",
 			"with %s %s the rules would cost %d steps a packet, over the limit of %d", r.Kind, r.Name, here.Cost, dryrun.CostMax)
 	}
 	return nil
+}
+
+// mayApplyElsewhere tells whether another site could take a document that this node refuses, so that forcing it is of use.
+func (d *Service) mayApplyElsewhere(ctx context.Context, r api.PolicyRequest) bool {
+	text, unreadable := policy.Text(r.Body)
+	_, sites, err := d.draft(ctx, r)
+	if unreadable != nil || err != nil || !slices.ContainsFunc(sites, func(s api.TopologySite) bool { return s.Site != d.Site.String() }) {
+		return false
+	}
+	switch r.Kind {
+	case policy.KindBlocklist, policy.KindRuleset, policy.KindSigma: // protected addresses, variables and placeholders are each site's own
+		return punctuation(r) == ""
+	}
+	return d.Reconciler.AcceptsAlone(d.key(r.Kind, r.Name), []byte(text))
+}
+
+// punctuation names a full-width mark in a YAML document, of which the parser only sees the effects.
+func punctuation(r api.PolicyRequest) string {
+	if slices.Contains([]string{policy.KindPlan, policy.KindWebsites, policy.KindPacks, policy.KindSigma, policy.KindScenario, policy.KindBusiness}, r.Kind) {
+		for _, file := range sigma.Unbundle(r.Name, r.Body) {
+			if p := config.WidePunctuation(file.Text); p != nil {
+				return fmt.Sprintf("; %s:%d:%d: %s", file.Name, p.Line, p.Column, p.Text)
+			}
+		}
+	}
+	return ""
 }
 
 func (d *Service) publish(ctx context.Context, draft issue.Draft) (api.Policy, error) {

@@ -130,7 +130,9 @@ func Failure(s api.PolicyStatus) error {
 // Check prints what would come of a draft.
 func Check(w io.Writer, c api.PolicyCheck, dryRun bool) error {
 	d := c.Changes
-	fmt.Fprintf(w, "%d entries, %d before: %d added, %d changed, %d removed\n", d.After, d.Before, d.Added, d.Changed, d.Removed)
+	if d.Refusal == "" {
+		fmt.Fprintf(w, "%d entries, %d before: %d added, %d changed, %d removed\n", d.After, d.Before, d.Added, d.Changed, d.Removed)
+	}
 	if d.Shrinks {
 		fmt.Fprintln(w, "it shrinks by half or more")
 	}
@@ -167,6 +169,9 @@ func Check(w io.Writer, c api.PolicyCheck, dryRun bool) error {
 
 // Objection says why a draft should not be issued as it is; nil when nothing speaks against it.
 func Objection(c api.PolicyCheck) error {
+	if c.Changes.Refusal != "" {
+		return fmt.Errorf("every site would refuse it: %s", terminal.Clean(c.Changes.Refusal))
+	}
 	refusing, cost := 0, uint64(0)
 	for _, s := range c.Sites {
 		if cost = max(cost, s.Cost); s.State == "refuses" {

@@ -41,6 +41,17 @@ func isTar(b []byte) bool {
 	return len(b) >= 263 && (string(b[257:263]) == "ustar\x00" || string(b[257:263]) == "ustar ")
 }
 
+// IsOffice tells whether content is a workbook or another office document: a zip that is one file.
+func IsOffice(content []byte) bool {
+	if !isZip(content) {
+		return false
+	}
+	archive, err := zip.NewReader(bytes.NewReader(content), int64(len(content)))
+	return err == nil && slices.ContainsFunc(archive.File, func(f *zip.File) bool {
+		return f.Name == "[Content_Types].xml" || f.Name == "xl/workbook.xml" || f.Name == "mimetype"
+	})
+}
+
 // IsArchive tells whether content holds several files.
 func IsArchive(content []byte) bool {
 	if isGzip(content) {
@@ -52,7 +63,7 @@ func IsArchive(content []byte) bool {
 		n, _ := io.ReadFull(z, head) // what is shorter is no archive
 		return isTar(head[:n])
 	}
-	return isZip(content) || isTar(content)
+	return isZip(content) && !IsOffice(content) || isTar(content)
 }
 
 // budget is what has been unpacked so far.
@@ -94,7 +105,7 @@ func (b *budget) unpack(f File) (files []File, packed bool, err error) {
 		}
 	}
 	switch packed = IsArchive(f.Content); {
-	case isZip(f.Content):
+	case packed && isZip(f.Content):
 		files, err = b.unzip(f.Content)
 	case packed:
 		files, err = b.untar(r)

@@ -48,7 +48,7 @@ func Wanted(kind, name string) bool {
 	case policy.KindSigma, policy.KindScenario, policy.KindBusiness, policy.KindPacks:
 		return ending == ".yml" || ending == ".yaml"
 	}
-	return !strings.HasPrefix(path.Base(name), ".")
+	return !strings.HasPrefix(path.Base(name), ".") && !strings.HasPrefix(path.Base(name), "~$") // the lock of a workbook that is open
 }
 
 func parts(kind string, inputs []Input) (all []part, err error) {
@@ -95,6 +95,14 @@ func Join(kind string, inputs []Input) ([]byte, error) {
 	var body []byte
 	var files []sigma.File
 	for _, p := range all {
+		if kind == policy.KindIndicators {
+			text, err := Indicators(File{p.fullName(), p.Content})
+			if err != nil {
+				return nil, err
+			}
+			body = append(endLine(body), text...)
+			continue
+		}
 		text, err := decode(p.Content)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", p.fullName(), err)
@@ -121,16 +129,44 @@ func endLine(body []byte) []byte {
 	return body
 }
 
-// decode reads UTF-8, UTF-16 and GB 18030.
 func decode(content []byte) (string, error) {
-	f, err := document.ReadText(bytes.NewReader(content), document.Foreign())
-	if err != nil {
-		return "", err
+	text, _, err := document.Decode(content)
+	return string(text), err
+}
+
+// Files lists the files of the inputs that belong into a policy of that kind, with archives and gzip opened.
+func Files(kind string, inputs []Input) (files []File, err error) {
+	all, err := parts(kind, inputs)
+	for _, p := range all {
+		files = append(files, File{p.fullName(), p.Content})
 	}
-	if !bytes.Contains(f.Text, []byte("\n")) { // lines that end in CR alone would be one, and behind a comment all lost
-		return strings.ReplaceAll(string(f.Text), "\r", "\n"), nil
+	return files, err
+}
+
+var indicatorLine = regexp.MustCompile(`^(?:[\w-]+ +[^\s,]|(?:ip|cidr|domain|url|ja3|ja4)\t\S*[.:\d])`)
+
+// Indicators decodes a list of indicators. A table is refused: it may carry sharing marks and dates, which only an import of intelligence honours.
+func Indicators(f File) ([]byte, error) {
+	isTable := fmt.Errorf("%s is a table or a workbook, not a list of lines such as \"ip 203.0.113.7\": load it with `fengsui intel import`", f.Name)
+	text, _, err := document.Decode(f.Content)
+	if err != nil && IsOffice(f.Content) {
+		return nil, isTable
+	} else if err != nil {
+		return nil, fmt.Errorf("%s: %w", f.Name, err)
 	}
-	return string(f.Text), nil
+	rows := 0
+	for line := range bytes.Lines(text[:min(len(text), 4096)]) {
+		switch line = bytes.TrimSpace(line); {
+		case indicatorLine.Match(line):
+			return text, nil
+		case bytes.ContainsAny(line, ",;\t") && line[0] != '#':
+			rows++
+		}
+	}
+	if rows > 1 {
+		return nil, isTable
+	}
+	return text, nil
 }
 
 // ClassLines makes lines of a rule set of a classification.config.
@@ -166,7 +202,11 @@ func joinRules(all []part) (body []byte, err error) {
 		case len(all) > 1 || p.within != "":
 			body = append(endLine(body), override.FileLine(p.fullName())...)
 		}
-		body = append(body, RuleText(p.Content)...)
+		text, err := Rules(File{p.fullName(), p.Content})
+		if err != nil {
+			return nil, err
+		}
+		body = append(body, text...)
 	}
 	if lines := classes[0] + classes[1]; lines != "" {
 		body = append(endLine(body), lines...)
@@ -174,9 +214,20 @@ func joinRules(all []part) (body []byte, err error) {
 	return body, nil
 }
 
+// Rules is RuleText, with an error for a file that is no text at all.
+func Rules(f File) ([]byte, error) {
+	text := RuleText(f.Content)
+	if bytes.IndexByte(text[:min(len(text), 512)], 0) >= 0 {
+		if _, err := decode(f.Content); err != nil {
+			return nil, fmt.Errorf("%s: %w", f.Name, err)
+		}
+	}
+	return text, nil
+}
+
 // RuleText makes UTF-8 of a file of rules, but for a rule with other bytes in a pattern: converted, it would match something else.
 func RuleText(content []byte) []byte {
-	if bytes.HasPrefix(content, []byte("\xff\xfe")) || bytes.HasPrefix(content, []byte("\xfe\xff")) {
+	if bytes.HasPrefix(content, []byte("\xff\xfe")) || bytes.HasPrefix(content, []byte("\xfe\xff")) || bytes.IndexByte(content[:min(len(content), 512)], 0) >= 0 {
 		if text, err := decode(content); err == nil {
 			return []byte(text)
 		}

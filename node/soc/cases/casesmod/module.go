@@ -19,6 +19,7 @@ import (
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/dispatch/dispatchmod"
 	"fengsui/node/soc/plan"
+	"fengsui/node/soc/plan/calendarfile"
 	"fengsui/node/soc/triage/triagemod"
 	"fengsui/node/storage/schema"
 )
@@ -62,6 +63,7 @@ func (m *Module) open(h *module.Host) error {
 	}
 	m.policy.Handle(policy.KindPlan, m.Engine.Plans.Plans())
 	m.policy.Handle(policy.KindCalendar, m.Engine.Plans.Calendars())
+	m.policy.Convert(policy.KindCalendar, calendarfile.Format())
 	m.tree.Replicate(link.KindCases, m.Engine.Log.Serve, m.Engine.Log.Uplink)
 	m.Lifecycle.Add(lifecycle.Service{
 		Name: "cases", Order: 180, Budget: 3 * time.Second, Run: m.Engine.Run, Restart: true, Close: m.Engine.Vault.Close,

@@ -1,0 +1,241 @@
+package website
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"net/netip"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	office "fengsui/analyze/document"
+	"fengsui/analyze/document/table"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/feature/website/fetch"
+	"fengsui/node/site/policy"
+	"fengsui/node/site/policy/listfile"
+)
+
+var (
+	yamlKey  = regexp.MustCompile(`(?m)^[\s"{]*(?:websites|lexicon|exposures)"? *[:：]|^ *- +\{? *"?(?:id|url)"? *:`)
+	hostForm = regexp.MustCompile(`^(?:[\pL\d-]+\.)+\pL[\pL\d-]+$`)
+	notInID  = regexp.MustCompile(`[^\w.-]+`)
+)
+
+// Format reads websites from tables, and from lists of URLs.
+func Format() listfile.Format {
+	return listfile.Format{
+		RowsMax: entriesMax, Template: []string{"id", "url", "name", "unit", "from", "every", "expect"},
+		Fields: []table.Field{
+			{Name: "id", ZH: "网站标识码", Example: "4401060001", Aliases: []string{"标识码", "政府网站标识码", "网站标识", "site id"}},
+			{Name: "url", ZH: "网址", Required: true, Example: "https://www.example.gov.cn/", Aliases: []string{"网站地址", "网站网址", "首页网址", "首页地址", "网站首页", "网站URL", "URL地址", "访问地址", "监测地址", "系统地址", "链接", "网站链接", "website", "homepage"}},
+			{Name: "domain", ZH: "域名", Aliases: []string{"网站域名", "主域名", "host"}},
+			{Name: "name", ZH: "网站名称", Example: "区政府门户", Aliases: []string{"名称", "网站名", "站点名称", "系统名称"}},
+			{Name: "unit", ZH: "主办单位", Aliases: []string{"单位", "单位名称", "责任单位", "所属单位", "网站主办单位"}},
+			{Name: "from", ZH: "探测站点", Aliases: []string{"probe sites"}},
+			{Name: "every", ZH: "监测间隔", Example: "5m", Aliases: []string{"间隔", "监测频率", "interval"}},
+			{Name: "expect", ZH: "应有文字", Aliases: []string{"页面应含文字"}},
+			{Name: "addresses", ZH: "解析地址", Aliases: []string{"解析IP"}},
+			{Name: "resolvers", ZH: "DNS服务器"},
+			{Name: "trusted", ZH: "可信域名"},
+			{Name: "inside", ZH: "内网", Aliases: []string{"是否内网"}},
+			{Name: "paused", ZH: "暂停", Aliases: []string{"是否暂停", "暂停监测"}},
+		},
+		Canonical: func(body []byte) bool { return yamlKey.Match(body) || policy.Empty(body) }, // the builder says what is wrong with YAML
+		Convert:   convert,
+	}
+}
+
+// importer gathers the websites of several files.
+type importer struct {
+	*listfile.Reading
+	document
+	places map[string]string // by ID
+}
+
+func convert(r *listfile.Reading) []byte {
+	im := &importer{Reading: r, places: map[string]string{}}
+	for s := range r.Files {
+		if yamlKey.Match(s.Text) {
+			im.yaml(s.Text)
+		} else if t, lines := r.Table(s); t != nil {
+			im.table(t)
+		} else {
+			im.lines(lines)
+		}
+	}
+	if bytes.Equal(im.text(), document{}.text()) { // only headings: an empty policy, which has to be asked for
+		return nil
+	}
+	return im.text()
+}
+
+func (im *importer) yaml(body []byte) {
+	d, err := readDocument(body)
+	if err != nil {
+		im.Fault("", "%v", err)
+		return
+	}
+	im.Lexicon, im.Exposures = im.Lexicon.With(d.Lexicon), append(im.Exposures, d.Exposures...)
+	for _, e := range d.Websites {
+		im.Row()
+		im.add("website "+e.ID, e)
+	}
+}
+
+func (im *importer) table(t *table.Table) {
+	for row := range im.Use(t) {
+		e, err := entryOf(row)
+		switch {
+		case err != nil:
+			im.Fault(row.Place(), "%v", err)
+		case e.URL == "":
+			im.Fault(row.Place(), "it has no URL; if the URLs are in a column that was not recognised, name it with --column HEADING=url")
+		default:
+			im.addTyped(row.Place(), e)
+		}
+	}
+}
+
+// lines reads a URL a line, with any words beside it as the name.
+func (im *importer) lines(body []byte) {
+	for number, line := range listfile.Lines(body) {
+		if line = office.Fold(line); strings.HasPrefix(line, "#") {
+			continue
+		}
+		if im.Row(); im.Stopped() {
+			return
+		}
+		var urls, words []string
+		for _, word := range items(line) {
+			if before, after, is := strings.Cut(word, ":http"); is {
+				words, word = append(words, before), "http"+after
+			}
+			if _, err := pageURL(word); err == nil || strings.Contains(word, "://") {
+				urls = append(urls, word)
+			} else if strings.Trim(word, "0123456789.)#") != "" {
+				words = append(words, word)
+			}
+		}
+		switch place := listfile.Line(number); {
+		case len(urls) == 1:
+			im.addTyped(place, Entry{URL: urls[0], Name: strings.Join(words, " ")})
+		case len(urls) == 0 && len(im.Websites) == 0 && !strings.ContainsAny(line, "./"):
+			im.Skip(place, "%.40q has no URL", line)
+		default:
+			im.Fault(place, "%.60q does not have one URL: write one a line, or a table with the heading url", line)
+		}
+	}
+}
+
+func items(cell string) []string {
+	return strings.FieldsFunc(cell, func(r rune) bool { return strings.ContainsRune(" \t\n,;、\"", r) })
+}
+
+func entryOf(row table.Row) (e Entry, err error) {
+	cell := func(field string) string {
+		if s := listfile.Cell(row, field); !listfile.Blank(s) {
+			return s
+		}
+		return ""
+	}
+	name := func(field string) string {
+		s, _ := row.Cell(field)
+		if cell(field) == "" {
+			return ""
+		}
+		return office.FoldName(strings.Join(strings.Fields(s), " "))
+	}
+	e = Entry{ID: cell("id"), URL: cmp.Or(cell("url"), cell("domain")), Name: name("name"), Unit: name("unit")}
+	e.Expect, _ = row.Cell("expect") // matched against the page as it is
+	if e.Expect = strings.TrimSpace(e.Expect); cell("expect") == "" {
+		e.Expect = ""
+	}
+	e.Addresses, e.Resolvers, e.Trusted = items(cell("addresses")), items(cell("resolvers")), items(cell("trusted"))
+	for _, site := range items(cell("from")) {
+		e.From = append(e.From, identity.Site(site))
+	}
+	var errEvery, errInside, errPaused error
+	e.Every, errEvery = seconds(cell("every"))
+	e.Inside, errInside = yes(cell("inside"))
+	e.Paused, errPaused = yes(cell("paused"))
+	return e, cmp.Or(errEvery, errInside, errPaused)
+}
+
+// seconds reads 300, 5m or 5分钟.
+func seconds(cell string) (int, error) {
+	if n, err := strconv.Atoi(cmp.Or(cell, "0")); err == nil {
+		return n, nil
+	}
+	d, err := time.ParseDuration(strings.NewReplacer("每", "", " ", "", "分钟", "m", "分", "m", "min", "m", "小时", "h", "秒", "s").Replace(cell))
+	if err != nil || d < time.Second {
+		return 0, fmt.Errorf("%.20q is no interval: write seconds, or 5m", cell)
+	}
+	return int(d.Seconds()), nil
+}
+
+func yes(cell string) (bool, error) {
+	switch strings.ToLower(cell) {
+	case "是", "yes", "y", "true", "1", "√":
+		return true, nil
+	case "", "否", "no", "n", "false", "0", "×":
+		return false, nil
+	}
+	return false, fmt.Errorf("%.20q is neither yes (是) nor no (否)", cell)
+}
+
+// pageURL completes a URL as a browser does, and refuses one with a remark or a second URL in it.
+func pageURL(s string) (string, error) {
+	if s = strings.TrimRight(s, "。;, "); !strings.Contains(s, "://") {
+		s = "http://" + s
+	}
+	u, err := fetch.ParseURL(s)
+	if err != nil {
+		return "", err
+	}
+	_, notAddress := netip.ParseAddr(u.Hostname())
+	if strings.ContainsAny(s, " \n、(") || strings.Count(strings.Split(s, "?")[0], "://") > 1 || notAddress != nil && !hostForm.MatchString(u.Hostname()) {
+		return "", fmt.Errorf("%.80q is not one URL: write it as https://www.example.gov.cn/, without a remark", s)
+	}
+	return s, nil
+}
+
+// addTyped completes what a person has left out.
+func (im *importer) addTyped(place string, e Entry) {
+	full, err := pageURL(e.URL)
+	if err != nil {
+		im.Fault(place, "%v", err)
+		return
+	}
+	if !strings.Contains(e.URL, "://") {
+		im.Note(place, "%.60q is taken as %.70s", e.URL, full)
+	}
+	if e.URL = full; e.ID == "" { // not the row's number: it must stay the same when rows are added
+		u, _ := fetch.ParseURL(full) // checked above
+		e.ID = fmt.Sprintf("%.64s", strings.Trim(notInID.ReplaceAllString(strings.ToLower(u.Host)+u.Path, "-"), "-"))
+	}
+	im.add(place, e)
+}
+
+func (im *importer) add(place string, e Entry) {
+	err := e.check()
+	if other, twice := im.places[e.ID]; twice && err == nil {
+		if slices.ContainsFunc(im.Websites, func(known Entry) bool { return known.ID == e.ID && known.URL == e.URL }) {
+			im.Skip(place, "%s stands in %s already", e.ID, other)
+			return
+		}
+		err = errors.New("the ID " + e.ID + " is that of another URL, in " + other)
+	}
+	if err == nil && im.Entry() > entriesMax {
+		err = fmt.Errorf("a policy has at most %d websites", entriesMax)
+	}
+	if err != nil {
+		im.Fault(place, "%v", err)
+		return
+	}
+	im.Websites, im.places[e.ID] = append(im.Websites, e), place
+}

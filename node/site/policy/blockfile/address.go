@@ -1,0 +1,152 @@
+package blockfile
+
+import (
+	"fmt"
+	"math/bits"
+	"net/netip"
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+// The widest ranges that are not exactly one prefix. Two addresses further apart are more likely two machines, such as an attacker and its victim.
+const (
+	rangeBits4 = 16
+	rangeBits6 = 64
+)
+
+var (
+	dashAhead = regexp.MustCompile(`^ *(?:-{1,2}|~|〜|—+|–|－|至|到|to ) *`)
+	maskAhead = regexp.MustCompile(`^(?i)(?: */ *| +| *(?:netmask|mask|子网掩码|掩码) *:? *)((?:255|0)\.\d+\.\d+\.\d+)`)
+	bitsAhead = regexp.MustCompile(`^ */ *(\d{1,3})`)
+	portAhead = regexp.MustCompile(`^:\d{1,5}`)
+)
+
+// addressAt reads the address at the start of s; n is 0 if there is none.
+func addressAt(s string) (a netip.Addr, n int) {
+	n = span(s, "0123456789.")
+	if a, err := netip.ParseAddr(strings.TrimRight(s[:n], ".")); err == nil {
+		return a, len(strings.TrimRight(s[:n], "."))
+	}
+	n = len(strings.TrimRight(s[:span(s, "0123456789abcdefABCDEF:.")], "."))
+	if a, err := netip.ParseAddr(s[:n]); err == nil && !a.IsUnspecified() {
+		return a.Unmap(), n
+	}
+	return a, 0
+}
+
+// span counts the leading bytes of s that are in set, as far as an address can reach.
+func span(s, set string) (n int) {
+	for n < min(len(s), 64) && strings.IndexByte(set, s[n]) >= 0 {
+		n++
+	}
+	return n
+}
+
+// network reads what follows an address and belongs to it: a length, a mask, the end of a range or a port.
+func network(a netip.Addr, s string) (list []netip.Prefix, rest string, port bool, err error) {
+	alone := []netip.Prefix{netip.PrefixFrom(a, a.BitLen())}
+	if s == "" || s[0] == ',' {
+		return alone, s, false, nil
+	}
+	if m := maskAhead.FindStringSubmatch(s); m != nil && a.Is4() {
+		p, err := masked(a, m[1])
+		return []netip.Prefix{p}, s[len(m[0]):], false, err
+	}
+	if m := bitsAhead.FindStringSubmatch(s); m != nil && !strings.HasPrefix(s[len(m[0]):], ".") {
+		p, err := masked(a, m[1])
+		return []netip.Prefix{p}, s[len(m[0]):], false, err
+	}
+	if m := portAhead.FindString(s); m != "" {
+		return alone, s[len(m):], true, nil
+	}
+	dash := dashAhead.FindString(s)
+	if dash == "" {
+		return alone, s, false, nil
+	}
+	rest = s[len(dash):]
+	last, n := addressAt(rest)
+	if n == 0 {
+		if n = span(rest, "0123456789"); n == 0 {
+			return alone, " " + rest, false, nil // a dash before a remark
+		}
+		octet, err := strconv.ParseUint(rest[:n], 10, 8)
+		if after := strings.TrimLeft(rest[n:], " "); err != nil || !a.Is4() || after != "" && !endsEntry(after) && (after == rest[n:] || dash[0] == ' ') {
+			return nil, "", false, fmt.Errorf("%.40q is no range: write its first and last address", a.String()+s)
+		}
+		b := a.As4()
+		b[3] = byte(octet)
+		last = netip.AddrFrom4(b)
+	}
+	list, err = between(a, last)
+	return list, rest[n:], false, err
+}
+
+// masked applies a length, a mask (255.255.255.0) or a wildcard mask (0.0.0.255).
+func masked(a netip.Addr, mask string) (netip.Prefix, error) {
+	length, err := strconv.Atoi(strings.TrimPrefix(mask, "/"))
+	if m, wrong := netip.ParseAddr(mask); wrong == nil && m.Is4() && a.Is4() && !m.IsUnspecified() {
+		b := m.As4()
+		value := uint32(b[0])<<24 | uint32(b[1])<<16 | uint32(b[2])<<8 | uint32(b[3])
+		if b[0] == 0 {
+			value = ^value
+		}
+		if length = bits.OnesCount32(value); bits.LeadingZeros32(^value) == length {
+			err = nil
+		}
+	}
+	p := netip.PrefixFrom(a, length)
+	switch {
+	case err != nil || !p.IsValid():
+		return p, fmt.Errorf("%.40q is no mask or prefix length of %s", mask, a)
+	case p.Masked() != p:
+		return p, fmt.Errorf("%s has host bits set: write %s for the network, or %s for the one address", p, p.Masked(), a)
+	}
+	return p, nil
+}
+
+// between returns the fewest prefixes that hold the addresses from first to last, and no other.
+func between(first, last netip.Addr) (list []netip.Prefix, err error) {
+	if first.Is4() != last.Is4() || last.Less(first) {
+		return nil, fmt.Errorf("%s-%s is no range: it ends before it begins", first, last)
+	}
+	for at := first; at.IsValid() && !last.Less(at); at = lastOf(list[len(list)-1]).Next() {
+		p := netip.PrefixFrom(at, at.BitLen())
+		for p.Bits() > 0 {
+			wider := netip.PrefixFrom(at, p.Bits()-1)
+			if wider.Masked() != wider || last.Less(lastOf(wider)) {
+				break
+			}
+			p = wider
+		}
+		list = append(list, p)
+	}
+	least := rangeBits4
+	if first.Is6() {
+		least = rangeBits6
+	}
+	whole := first.Is4() && first.As4()[2] == 0 && first.As4()[3] <= 1 && last.As4()[2] == 255 && last.As4()[3] >= 254
+	if len(list) > 1 && !whole && !netip.PrefixFrom(first, least).Contains(last) {
+		return nil, fmt.Errorf("%s and %s are too far apart for a range: write prefixes, or separate two addresses with a comma", first, last)
+	}
+	return list, nil
+}
+
+func lastOf(p netip.Prefix) netip.Addr {
+	b := p.Addr().As16()
+	for i, free := 15, p.Addr().BitLen()-p.Bits(); free > 0; i, free = i-1, free-8 {
+		b[i] |= 0xff >> max(8-free, 0)
+	}
+	if p.Addr().Is4() {
+		return netip.AddrFrom16(b).Unmap()
+	}
+	return netip.AddrFrom16(b)
+}
+
+// entryText writes a prefix as a block list has it.
+func entryText(p netip.Prefix) string {
+	if p.IsSingleIP() {
+		return p.Addr().String()
+	}
+	return p.String()
+}

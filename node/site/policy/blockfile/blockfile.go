@@ -1,0 +1,240 @@
+// Package blockfile reads block lists as notices and spreadsheets have them, and writes one address or prefix a line.
+//
+// Blocking the wrong address cuts a service off. So nothing is widened by a guess, and a line that may name a victim is refused.
+//
+// Concurrency: there is no shared state.
+package blockfile
+
+import (
+	"bytes"
+	"cmp"
+	"net/netip"
+	"strconv"
+	"strings"
+	"time"
+
+	"fengsui/node/site/policy"
+	"fengsui/node/site/policy/listfile"
+)
+
+// rowsMax bounds the rows of a table, and the lines that need converting.
+const rowsMax = 200_000
+
+// Format reads block lists. Rows of a table that have expired at now are left out.
+func Format(now func() time.Time) listfile.Format {
+	return listfile.Format{
+		Fields: fields(), RowsMax: rowsMax, Template: []string{"address", "remark"}, Canonical: canonical,
+		Convert: func(r *listfile.Reading) []byte {
+			l := &list{Reading: r, now: now(), seen: map[netip.Prefix]bool{}}
+			for s := range r.Files {
+				l.file(s)
+			}
+			return l.body.Bytes()
+		},
+	}
+}
+
+func canonical(text []byte) bool {
+	entries := 0
+	for line := range bytes.Lines(text) {
+		entry, ok := policy.BlocklistLine(string(line))
+		if entry {
+			entries++
+		}
+		if !ok || entries > policy.PrefixesMax {
+			return false
+		}
+	}
+	return true
+}
+
+// list is the block list that is being written.
+type list struct {
+	*listfile.Reading
+	now  time.Time
+	body bytes.Buffer
+	seen map[netip.Prefix]bool
+	full bool
+}
+
+func (l *list) file(s listfile.Source) {
+	if !l.withinLimits(s.Text) {
+		return
+	}
+	if s.Text != nil && len(l.Columns) == 0 && beginsWithAddress(s.Text) {
+		l.lines(s.Text, false)
+		return
+	}
+	switch t, text := l.Table(s); {
+	case t == nil:
+		l.lines(text, s.Text == nil)
+	case s.Text != nil && len(t.Summary.Columns) == 1 && len(l.Columns) == 0:
+		l.lines(s.Text, false) // a list below a title: its commas separate no columns
+	default:
+		l.table(t)
+	}
+}
+
+// beginsWithAddress tells that a text has no heading above its first entry.
+func beginsWithAddress(text []byte) bool {
+	for _, line := range listfile.Lines(text) {
+		if line = normal(line); !isComment(line) {
+			e, _ := parse(line)
+			return e.count > 0
+		}
+	}
+	return true
+}
+
+// withinLimits counts lines, before any is converted.
+func (l *list) withinLimits(text []byte) bool {
+	if bytes.Count(text, []byte("\n")) <= rowsMax {
+		return true
+	}
+	entries, others := 0, 0
+	for _, line := range listfile.Lines(text) {
+		if entry, ok := policy.BlocklistLine(line); !ok {
+			others++
+		} else if entry {
+			entries++
+		}
+		if others > rowsMax {
+			l.Fault("", "more than %d lines are not a plain address or prefix: split the file", rowsMax)
+			return false
+		}
+		if entries+others > policy.PrefixesMax {
+			l.Fault("", "more than %d entries", policy.PrefixesMax)
+			return false
+		}
+	}
+	return true
+}
+
+// lines reads a list without columns. With cells it is a sheet.
+func (l *list) lines(text []byte, cells bool) {
+	pairs, glued := pairs{columns: cells}, gluedNumbers(text)
+	for number, line := range listfile.Lines(text) {
+		if l.Stopped() || l.full {
+			return
+		}
+		if isComment(line) && pairs.lines == 0 { // feeds comment their headings out
+			pairs.columns = pairs.columns || victim.MatchString(line) || target.MatchString(line)
+		}
+		if entry, ok := policy.BlocklistLine(line); ok {
+			if entry {
+				l.Row()
+				l.count()
+				pairs.others++
+			}
+			l.body.WriteString(line + "\n")
+			continue
+		}
+		place, s := listfile.Line(number), normal(line)
+		if isComment(s) {
+			l.body.WriteString("# " + listfile.Remark(strings.TrimLeft(s, "#/; ")) + "\n")
+			continue
+		}
+		if glued[number] {
+			_, s, _ = strings.Cut(s, ".")
+		}
+		l.Row()
+		e, err := parse(s)
+		switch {
+		case err != nil:
+			l.Fault(place, "%v", err)
+		case e.count == 0:
+			pairs.columns = pairs.columns || pairs.lines == 0 && len(strings.Fields(strings.ReplaceAll(s, ",", " "))) > 1 && len(s) < 80
+			l.noAddress(place, s)
+		default:
+			pairs.add(number, line, e)
+			l.add(place, e, "")
+		}
+	}
+	if pairs.ambiguous() {
+		l.Fault(listfile.Line(pairs.first), "there are two columns of addresses, of which one may be the victims': give them headings, and name one with --column HEADING=address")
+	}
+}
+
+// gluedNumbers finds lines such as 1.192.0.2.7 and 2.192.0.2.9. One alone may be a mistyped address; numbers that count up are not.
+func gluedNumbers(text []byte) map[int]bool {
+	lines := map[int]bool{}
+	for number, line := range listfile.Lines(text) {
+		if strings.Count(line, ".")+strings.Count(line, "．") < 4 {
+			continue
+		}
+		if rest, ok := strings.CutPrefix(normal(line), strconv.Itoa(len(lines)+1)+"."); ok {
+			if _, n := addressAt(rest); n > 0 {
+				lines[number] = true
+			}
+		}
+	}
+	if len(lines) < 2 {
+		return nil
+	}
+	return lines
+}
+
+// noAddress skips a title, unless it says that what follows is not to be blocked.
+func (l *list) noAddress(place, s string) {
+	switch word := cmp.Or(spared.FindString(s), victim.FindString(s), target.FindString(s)); {
+	case word != "":
+		l.Fault(place, "%q announces addresses that may not be meant for blocking: remove them, or name the column to block with --column HEADING=address", word)
+	case valueLike.MatchString(s) && strings.Count(s, ".") > 2, len(l.seen) > 0 && len(s) == len([]rune(s)) && strings.ContainsAny(s, "0123456789"):
+		l.Fault(place, "%v", neither(s))
+	default:
+		l.Skip(place, "%.40q has no address", s)
+	}
+}
+
+func (l *list) add(place string, e entries, remark string) {
+	if e.port {
+		l.Note(place, "the port is left out: the address is blocked on all ports")
+	}
+	own := e.remark()
+	if strings.Count(own, ".") > 2 && valueLike.MatchString(own) {
+		l.Note(place, "an address in the remark %.40q is not blocked", own)
+	}
+	if remark = listfile.Remark(own + " " + remark); remark != "" {
+		remark = " # " + remark
+	}
+	for _, p := range e.prefixes {
+		text := entryText(p)
+		switch err := policy.Blockable(text, nil); {
+		case err != nil:
+			l.Fault(place, "%v", err)
+		case l.seen[p]:
+			l.Skip(place, "%s is listed already", text)
+		case l.count():
+			l.seen[p] = true
+			l.body.WriteString(text + remark + "\n")
+		}
+	}
+}
+
+// count tells whether there is room for one more entry.
+func (l *list) count() bool {
+	if !l.full && l.Entry() > policy.PrefixesMax {
+		l.full = true
+		l.Fault("", "more than %d entries", policy.PrefixesMax)
+	}
+	return !l.full
+}
+
+// pairs watches for a table of attackers and victims that has no known heading.
+type pairs struct {
+	first, lines, others int
+	columns              bool // tabs, cells or a heading divide the lines, or the second addresses repeat or are the inner ones
+	last                 netip.Prefix
+}
+
+func (p *pairs) add(number int, line string, e entries) {
+	if e.count != 2 {
+		p.others++
+		return
+	}
+	a, b := e.prefixes[0], e.prefixes[len(e.prefixes)-1]
+	p.columns = p.columns || strings.Contains(line, "\t") || b == p.last || a.Addr().IsPrivate() != b.Addr().IsPrivate()
+	p.first, p.lines, p.last = cmp.Or(p.first, number), p.lines+1, b
+}
+
+func (p *pairs) ambiguous() bool { return p.columns && p.lines > p.others }

@@ -1,0 +1,286 @@
+package blockfile
+
+import (
+	"bytes"
+	"fmt"
+	"math/rand/v2"
+	"net/netip"
+	"strings"
+	"testing"
+	"time"
+
+	"fengsui/analyze/document/table"
+	"fengsui/analyze/document/table/tabletest"
+	"fengsui/node/infra/spreadsheet"
+	"fengsui/node/site/policy"
+	"fengsui/node/site/policy/listfile"
+	"fengsui/node/site/policy/rulefile"
+)
+
+func read(content string, columns table.Mapping) (listfile.Result, error) {
+	now := func() time.Time { return time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC) }
+	return Format(now).Read([]rulefile.File{{Name: "f", Content: []byte(content)}}, columns)
+}
+
+// blocked lists the entries of a body, which must be canonical.
+func blocked(t testing.TB, body []byte) string {
+	t.Helper()
+	if !canonical(body) {
+		t.Fatalf("not canonical: %q", body)
+	}
+	var list []string
+	for line := range strings.Lines(string(body)) {
+		if entry, _, _ := strings.Cut(line, "#"); strings.TrimSpace(entry) != "" {
+			list = append(list, strings.TrimSpace(entry))
+		}
+	}
+	return strings.Join(list, " ")
+}
+
+func TestCanonicalTextKeepsItsBytes(t *testing.T) {
+	const text = "# 标题\n\n  45.33.10.7   # 受害 59.41.1.7\n45.33.10.7\n2001:DB8::/32\n45.33.10.9 at 440106"
+	if got, err := read(text, nil); err != nil || string(got.Body) != text || got.Account != nil {
+		t.Errorf("%q, %v", got.Body, err)
+	}
+}
+
+func TestOrdinaryFiles(t *testing.T) {
+	const a, two = "45.33.10.7", "45.33.10.7 45.33.10.8"
+	for text, want := range map[string]string{
+		"\ufeff45.33.10.7\r\n45.33.10.8\r\n":                                two,
+		"# \xb7\xe2\xbd\xfb\xc7\xe5\xb5\xa5\r\n45.33.10.7\r\n":              a,
+		"# list\r45.33.10.7\r45.33.10.8\r":                                  two,
+		"; networks to drop\n45.33.16.0/20 ; REF1\n":                        "45.33.16.0/20",
+		"; Last-Modified: Fri, 25 Dec 2026\n; a, b\n45.33.16.0/20 ; REF1\n": "45.33.16.0/20",
+		"// list\n45.33.10.7 // scanner\n45.33.10.8;扫描":                     two,
+		"45.33.10.7（美国）、45.33.10.8【荷兰】":                                     two,
+		"45.33.10.7（攻击 59.41.1.7）":                                          a,
+		"45.33.10.7 美国 扫描\n45.33.10.8\t15\n":                                two,
+		"45.33.10.7扫描\n45.33.10.8 - SSH brute force\n":                      two,
+		"45.33.10.7；45.33.10.8；":                                            two,
+		"45.33.10.7，45.33.10.8。":                                            two,
+		"45.33.10.7和45.33.10.8":                                             two,
+		"45.33.10.7/45.33.10.8":                                             two,
+		"45.33.10.7, 45.33.10.8\n45.33.10.9, 45.33.10.10":                   two + " 45.33.10.9 45.33.10.10",
+		"\"45.33.10.7\",\n\"45.33.10.8\",\n,\n":                             two,
+		"45[.]33[.]10[.]7\n45(.)33.10.8":                                    two,
+		"４５．３３．１０．７\n45。33。10。8\u200b":                                      two,
+		"1. 45.33.10.7\n2、45.33.10.8":                                       two,
+		"（1）45.33.10.7\n2) 45.33.10.8":                                      two,
+		"①45.33.10.7\n②45.33.10.8":                                          two,
+		"1.45.33.10.7\n2.45.33.10.8":                                        two,
+		"1,45.33.10.7,扫描\n2,45.33.10.8,爆破":                                  two,
+		"2026-12-01 08:00 45.33.10.7 扫描":                                    a,
+		"关于封禁恶意地址的通知\n一、请封禁以下IP：\n攻击IP：45.33.10.7\n- 45.33.10.8\n特此通知。": two,
+		"IP\n45.33.10.7,45.33.10.8\n":        two,
+		"45.33.10.7:8080\n[2001:db8::7]:443": a + " 2001:db8::7",
+		"45.33.10.7;\n45.33.10.7;":           a,
+		"45.33.10.0/255.255.255.0\n45.33.11.0 255.255.255.128\n45.33.12.0 0.0.0.255": "45.33.10.0/24 45.33.11.0/25 45.33.12.0/24",
+		"45.33.10.4-20": "45.33.10.4/30 45.33.10.8/29 45.33.10.16/30 45.33.10.20",
+		"45.33.10.0 - 45.33.11.255\n45.33.12.1～45.33.12.2": "45.33.10.0/23 45.33.12.1 45.33.12.2",
+		"45.33.10.8至45.33.10.11（扫描）":                       "45.33.10.8/30",
+		"2001:db8::10-2001:db8::1f":                        "2001:db8::10/124",
+		"45.33.10.7 at 440106\n45.33.10.8 ; x":             "45.33.10.7 at 440106 45.33.10.8",
+
+		"序号,封禁IP,受害IP,备注\n1,45.33.10.7,59.41.1.7,扫描\n2,45.33.10.8,59.41.1.7,\n": two,
+		"IP,攻击源\n59.41.1.7,45.33.10.7\n":                                        a,
+		"被攻击IP\t攻击IP\n59.41.1.7\t45.33.10.7\n":                                  a,
+		"src_ip,dst_ip\n45.33.10.7,10.1.1.7\n":                                  a,
+		"十二月封禁清单\n\n封禁IP,原因\n\"45.33.10.7\n45.33.10.8\",扫描\n":                   two,
+		"起始IP,结束IP\n45.33.10.0,45.33.10.127\n":                                  "45.33.10.0/25",
+		"IP地址,子网掩码\n45.33.10.0,255.255.255.0\n45.33.11.0,25\n":                  "45.33.10.0/24 45.33.11.0/25",
+		"IP地址,状态\n45.33.10.7,已封禁\n45.33.10.8,已解封\n":                             a,
+		"IP地址,是否封禁\n45.33.10.7,是\n45.33.10.8,否\n":                               a,
+		"封禁IP,解封时间\n45.33.10.7,永久\n45.33.10.8,2027/1/1\n45.33.10.9,2026/1/1\n":  two,
+	} {
+		got, err := read(text, nil)
+		if err != nil || blocked(t, got.Body) != want {
+			t.Errorf("%q: %q, %v; want %s", text, got.Body, err, want)
+		}
+	}
+}
+
+func TestNothingIsGuessed(t *testing.T) {
+	for text, want := range map[string]string{
+		"45.33.10.7\n45.33.10.256":                   `line 2: "45.33.10.256" is neither`,
+		"45.33.10.7, 45.33.10":                       "is neither",
+		"45.33.10.7;45.33.10.256":                    "is neither",
+		"045.033.010.007":                            "is neither",
+		"1.45.33.10.7":                               "is neither",
+		"45.33.10.7\nbad.example":                    "line 2",
+		"http://45.33.10.7/a.exe":                    "is neither",
+		"45.33.10.7/24":                              "host bits",
+		"45.33.10.7 255.255.255.0":                   "host bits",
+		"45.33.10.0/255.0.255.0":                     "no mask",
+		"45.33.10.0/33":                              "no mask",
+		"45.33.10.*":                                 "wildcard",
+		"45.33.10.0 24":                              "not understood",
+		"45.33.10.7、8、9":                             "not understood",
+		"45.33.10.7 所在C段":                            "write a network as a prefix",
+		"45.33.10.20-4":                              "ends before",
+		"45.33.10.7-2026":                            "no range",
+		"45.33.10.7 - 20 attempts":                   "no range",
+		"45.33.10.7-20次":                             "no range",
+		"45.33.10.7 - 59.41.1.7":                     "too far apart",
+		"45.33.10.7 -> 59.41.1.7":                    "--column",
+		"45.33.10.7 攻击 59.41.1.7":                    "--column",
+		"45.33.10.7 ; 59.41.1.7":                     "may be a remark",
+		"45.33.10.7,59.41.1.7,SQL注入":                 "--column",
+		"45.33.10.7\t59.41.1.7":                      "--column",
+		"45.33.10.7,59.41.1.7\n45.33.10.8,59.41.1.7": "--column",
+		"甲方,乙方\n45.33.10.7,59.41.1.7\n":              "--column",
+		"IP,对端\n45.33.10.7,59.41.1.7\n":              "--column",
+		"受害IP,对端\n59.41.1.7,45.33.10.7\n":            "--column",
+		"攻击IP,恶意IP\n45.33.10.7,45.33.10.8\n":         "--column",
+		"源IP,目的IP\n10.1.1.7,45.33.10.7\n":            "--column",
+		"受害主机清单\nIP地址,单位\n59.41.1.7,教育局\n":                     "--column",
+		"攻击IP：\n45.33.10.7\n受害IP：\n59.41.1.7":                  "--column",
+		"45.33.10.7\n以下地址解封\n45.33.10.8":                       "解封",
+		"攻击IP：45.33.10.7\n受害IP：59.41.1.7":                      "--column",
+		"# attacker,victim\n45.33.10.7,59.41.1.7":              "--column",
+		"序号,IP地址\n1,45.33.10.7\n受害主机,\n序号,IP地址\n1,59.41.1.7\n": "--column",
+		"45.33.10.7（白名单）":                                      "白名单",
+		"攻击源,受害IP\n59.41.1.0/24,59.41.1.7\n":                   "would block the victim 59.41.1.7",
+		"45.33.10.7 at 440106 ; x":                             "not understood",
+		"ip 45.33.10.7":                                        "indicator list",
+		"0.0.0.0/0":                                            "wider than",
+		"127.0.0.1":                                            "not an address a peer",
+		"封禁清单\n暂无":                                             "no entry",
+		"封禁IP,备注\n#N/A,x\n":                                    "row 2",
+	} {
+		if got, err := read(text, nil); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: %q, %v; want %s", text, got.Body, err, want)
+		}
+	}
+}
+
+func TestColumnsAreNamed(t *testing.T) {
+	for text, heading := range map[string]string{
+		"甲方,乙方\n59.41.1.7,45.33.10.7\n": "乙方", "IP,对端\n59.41.1.7,45.33.10.7\n": "对端", "源IP,目的IP\n10.1.1.7,45.33.10.7\n": "目的IP",
+		"攻击IP,恶意IP\n45.33.10.8,45.33.10.7\n": "恶意IP", "封禁IP,实际\n45.33.10.8,45.33.10.7\n": "实际",
+	} {
+		if got, err := read(text, table.Mapping{heading: "address"}); err != nil || blocked(t, got.Body) != "45.33.10.7" {
+			t.Errorf("%q: %q, %v", text, got.Body, err)
+		}
+	}
+	if got, _ := read("IP,对端\n45.33.10.7,59.41.1.7\n", nil); got.Table == nil || len(got.Table.Columns) != 2 {
+		t.Errorf("a refusal does not describe the columns: %+v", got.Table)
+	}
+}
+
+func TestWorkbooks(t *testing.T) {
+	sheet := func(name string, rows ...[]string) spreadsheet.Table {
+		return spreadsheet.Table{Name: name, Columns: rows[0], Rows: rows[1:]}
+	}
+	first := sheet("一月", []string{"IP地址"}, []string{"45.33.10.7"})
+	for i, c := range []struct {
+		sheets        []spreadsheet.Table
+		want, refusal string
+	}{
+		{sheets: []spreadsheet.Table{sheet("a", []string{"45.33.10.7"}, []string{"45.33.10.8"})}, want: "45.33.10.7 45.33.10.8"},
+		{sheets: []spreadsheet.Table{first, sheet("二月", []string{"受害IP", "攻击源"}, []string{"59.41.1.7", "45.33.10.8"})}, want: "45.33.10.7 45.33.10.8"},
+		{sheets: []spreadsheet.Table{first, sheet("白名单", []string{"IP地址"}, []string{"59.41.1.7"})}, want: "45.33.10.7"},
+		{sheets: []spreadsheet.Table{sheet("a", []string{"45.33.10.7", "59.41.1.7"})}, refusal: "--column"},
+		{sheets: []spreadsheet.Table{sheet("封禁", []string{"45.33.10.7"}), sheet("白名单", []string{"59.41.1.7"})}, refusal: "heading"},
+	} {
+		var file bytes.Buffer
+		if err := spreadsheet.Write(&file, spreadsheet.XLSX, c.sheets...); err != nil {
+			t.Fatal(err)
+		}
+		got, err := read(file.String(), nil)
+		if blocked(t, got.Body) != c.want || (err != nil) != (c.refusal != "") || err != nil && !strings.Contains(err.Error(), c.refusal) {
+			t.Errorf("%d: %q, %v", i, got.Body, err)
+		}
+	}
+}
+
+func TestAccount(t *testing.T) {
+	got, err := read("封禁清单\n45.33.10.4-7（扫描\u2028器）\n45.33.10.4/30;\n", nil)
+	if err != nil || string(got.Body) != "45.33.10.4/30 # 扫描 器\n" {
+		t.Fatalf("%q, %v", got.Body, err)
+	}
+	if a := got.Account; a.Rows != 3 || a.Entries != 1 || a.Skipped != 2 || a.Notes[1] != "line 3: skipped: 45.33.10.4/30 is listed already" {
+		t.Errorf("%+v", a)
+	}
+}
+
+func TestLimits(t *testing.T) {
+	for text, want := range map[string]string{
+		strings.Repeat("45.33.10.7;\n", rowsMax+1):           "more than 200000 lines",
+		strings.Repeat("45.33.10.7\n", policy.PrefixesMax+1): "more than 1048576 entries",
+	} {
+		if _, err := read(text, nil); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%v; want %s", err, want)
+		}
+	}
+}
+
+func TestRangesAreCoveredExactly(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	at := func(n int) netip.Addr { return netip.AddrFrom4([4]byte{45, 33, byte(n >> 8), byte(n)}) }
+	for range 2000 {
+		x, y := random.IntN(1<<16), random.IntN(1<<16)
+		next, last := at(min(x, y)), at(max(x, y))
+		list, err := between(next, last)
+		for i, p := range list {
+			mergeable := i > 0 && list[i-1].Bits() == p.Bits() && netip.PrefixFrom(p.Addr(), p.Bits()-1).Contains(list[i-1].Addr())
+			if p.Addr() != next || p.Masked() != p || mergeable {
+				t.Fatalf("%d to %d: %v", x, y, list)
+			}
+			next = lastOf(p).Next()
+		}
+		if err != nil || next != last.Next() {
+			t.Fatalf("%d to %d: %v, %v", x, y, list, err)
+		}
+	}
+}
+
+func TestOfficeForms(t *testing.T) {
+	rows := [][]string{{"攻击源", "受害IP", "备注"}, {"45.33.10.7", "59.41.1.7", "扫描"}, {"45.33.16.0/20", "59.41.1.7", "爆破"}, {"45.33.10.8-11", "59.41.1.8", "注入"}}
+	const seeds, want = 200, "45.33.10.7 45.33.16.0/20 45.33.10.8/30"
+	refused := 0
+	for seed := range uint64(seeds) {
+		file, form := tabletest.Table(seed, rows, tabletest.Options{Fields: fields(), Folded: []int{0, 1}})
+		if seed%4 == 0 {
+			file, form = tabletest.Text(seed, "; 封禁清单\n45.33.10.7（扫描）\n45.33.16.0/20 ; REF1\n45.33.10.8-11\n")
+		}
+		if got, err := read(string(file), nil); err != nil {
+			refused++
+			t.Logf("%s: %v", form, err)
+		} else if blocked(t, got.Body) != want {
+			t.Errorf("%s: %q", form, got.Body)
+		}
+	}
+	if t.Logf("%d of %d refused", refused, seeds); refused > seeds/20 {
+		t.Fail()
+	}
+}
+
+func FuzzRead(f *testing.F) {
+	for _, seed := range []string{"1. 45.33.10.4-20（x）;[2001:db8::1]:80", "攻击源,受害IP,掩码\n45.33.10.0,59.41.1.7,24\n", "45.33.10.0 0.0.0.255 // x"} {
+		f.Add(seed)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		if got, err := read(text, nil); err == nil {
+			blocked(t, got.Body)
+		}
+	})
+}
+
+func BenchmarkImportBlocklist(b *testing.B) {
+	for _, form := range []struct{ name, head, row string }{{"list", "", "%s ; 扫描\n"}, {"table", "攻击源,受害IP,备注\n", "%s,59.41.1.7,扫描\n"}} {
+		for _, rows := range []int{10_000, 100_000, rowsMax + 1} {
+			text := []byte(form.head)
+			for i := range rows {
+				text = fmt.Appendf(text, form.row, netip.AddrFrom4([4]byte{45, byte(i >> 16), byte(i >> 8), byte(i)}))
+			}
+			b.Run(fmt.Sprint(form.name, rows), func(b *testing.B) {
+				for b.Loop() {
+					if _, err := read(string(text), nil); (err != nil) != (rows > rowsMax) {
+						b.Fatal(err)
+					}
+				}
+			})
+		}
+	}
+}

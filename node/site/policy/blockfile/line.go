@@ -1,0 +1,228 @@
+package blockfile
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/netip"
+	"regexp"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"fengsui/analyze/document"
+)
+
+// separators stand between the addresses of a line or cell.
+const separators = " \t,、|\"'“”‘’。"
+
+var (
+	refang = strings.NewReplacer("[.]", ".", "(.)", ".", "{.}", ".", "[dot]", ".", "(dot)", ".", "[。]", ".", "【.】", ".", "[:]", ":", "[/]", "/")
+	// A Chinese input method types 。 for the dot.
+	chineseDots = regexp.MustCompile(`\d{1,3}[.。]\d{1,3}[.。]\d{1,3}[.。]\d{1,3}`)
+	bracketed6  = regexp.MustCompile(`\[([0-9A-Fa-f]*:[0-9A-Fa-f:.]*:[0-9A-Fa-f.]*)\]`)
+	numbering   = regexp.MustCompile(`^(?:\(\d{1,6}\)|\[\d{1,6}\]|\d{1,6}(?:\. |[)、]|: )|[-*•·●] ?) *`)
+	dateOrTime  = regexp.MustCompile(`^(?:20\d\d[-/.年]\d\d?[-/.月]\d\d?日?T?)?(?:\d\d?:\d\d(?::\d\d)?(?:Z|\+\d\d:?\d\d)?)?$`)
+	// label is what may stand before an address. Other words there may say anything about it.
+	label = regexp.MustCompile(`^(?i)(?:[\d.)]*(?:请|需|建议|立即|新增|永久|临时)*(?:封禁|封堵|阻断|拦截|屏蔽|黑名单|恶意|可疑|攻击者?|来?源|扫描|以下|如下|的|` +
+		`ip(?:v[46])?|地址|网?段|c2|cidr|deny|drop|block|from|attacker|source|src|address|[-_:=为])*)$`)
+	// valueLike finds what was meant as an address or a name.
+	valueLike = regexp.MustCompile(`(?i)\d+\.\d+\.[\dx*]|[0-9a-f]:[0-9a-f]*:[0-9a-f]*:|[0-9a-f]::`)
+	nameLike  = regexp.MustCompile(`(?i)[a-z0-9]\.[a-z]{2,}|\d\.\d+E\+|^\d{7,}$`)
+	// spared finds words which say that an address is not to be blocked.
+	spared = regexp.MustCompile(`(?i)解封|解禁|解除|白名单|放行|误报|[勿不][要予需用]?[封阻拦]|无需|除外|排除|\b(?:unblock|allow|permit|whitelist|except|false positive)`)
+	victim = regexp.MustCompile(`(?i)受害|受攻击|被攻击|遭攻击|受影响|我方|本单位|victim`)
+	target = regexp.MustCompile(`(?i)目的|目标|资产|\b(?:dest|dst|target)`)
+	// wider finds words that ask for more than the address beside them.
+	wider = regexp.MustCompile(`(?i)[abc] ?段|所在网?段|整个|整段|掩码|mask`)
+)
+
+// entries is what a line or cell holds.
+type entries struct {
+	prefixes []netip.Prefix
+	count    int      // addresses, networks and ranges as written
+	words    []string // outside remarks
+	remarks  []string
+	port     bool
+	record   bool // a date or words stand beside the addresses
+}
+
+// normal folds a line and undoes defanging.
+func normal(line string) string {
+	line = strings.Map(func(r rune) rune {
+		if unicode.Is(unicode.No, r) || unicode.Is(unicode.Nl, r) { // ① must not become a digit of the address
+			return ' '
+		}
+		return r
+	}, line)
+	line = refang.Replace(document.Fold(line))
+	if strings.Contains(line, "。") {
+		line = chineseDots.ReplaceAllStringFunc(line, func(s string) string { return strings.ReplaceAll(s, "。", ".") })
+	}
+	if strings.Contains(line, "[") {
+		line = bracketed6.ReplaceAllStringFunc(line, func(s string) string {
+			if _, n := addressAt(s[1:]); n == len(s)-2 {
+				return s[1:len(s)-1] + " "
+			}
+			return s
+		})
+	}
+	return line
+}
+
+func isComment(s string) bool {
+	return strings.HasPrefix(s, "#") || strings.HasPrefix(s, "//") || strings.HasPrefix(s, ";")
+}
+
+func closer(r rune) string {
+	return map[rune]string{'(': ")", '[': "]", '【': "】", '〔': "〕", '<': ">"}[r]
+}
+
+func endsWord(r rune) bool { return strings.ContainsRune(separators+";#([【〔<", r) }
+
+// endsEntry tells whether s may directly follow an address.
+func endsEntry(s string) bool {
+	r, _ := utf8.DecodeRuneInString(s)
+	return s == "" || endsWord(r) || strings.HasPrefix(s, "//") || s == "." || strings.HasPrefix(s, ". ")
+}
+
+// parse reads a normal line. It finds no prefix in a line of words alone.
+func parse(s string) (e entries, err error) {
+	if isComment(s) {
+		return e, nil
+	}
+	if strings.HasPrefix(s, "ip ") || strings.HasPrefix(s, "cidr ") { // watching an address is not blocking it
+		return e, fmt.Errorf("%.60q is a line of an indicator list: to block it, write only the address", s)
+	}
+	s = s[len(numbering.FindString(s)):]
+	for s != "" {
+		before := s
+		if s = strings.TrimLeft(s, separators); s == "" {
+			break
+		}
+		gap := before[:len(before)-len(s)]
+		first, size := utf8.DecodeRuneInString(s)
+		switch a, n := addressAt(s); {
+		case n > 0:
+			s, err = e.address(a, s[n:])
+		case first == ';':
+			s, err = e.semicolon(gap, s[1:])
+		case isComment(s):
+			e.remarks, s = append(e.remarks, strings.TrimLeft(s, "#/ ")), ""
+		case endsWord(first):
+			var remark string
+			remark, s, _ = strings.Cut(s[size:], closer(first))
+			e.remarks = append(e.remarks, remark)
+		default:
+			s, err = e.word(gap, s)
+		}
+		if err != nil {
+			return e, err
+		}
+	}
+	return e, e.check()
+}
+
+func (e *entries) address(a netip.Addr, s string) (rest string, err error) {
+	if len(e.words) > 0 {
+		return "", fmt.Errorf("%.40q stands before %s, so it is not clear that this is to be blocked: list only the addresses to block, or give the table headings and name one with --column HEADING=address",
+			strings.Join(e.words, " "), a)
+	}
+	list, rest, port, err := network(a, s)
+	if err != nil {
+		return "", err
+	}
+	if r, _ := utf8.DecodeRuneInString(rest); r < utf8.RuneSelf && !endsEntry(rest) {
+		if _, n := addressAt(strings.TrimPrefix(rest, "/")); n == 0 || r != '/' {
+			return "", neither(a.String() + s)
+		}
+		rest = rest[1:]
+	}
+	e.prefixes, e.count, e.port = append(e.prefixes, list...), e.count+1, e.port || port
+	return strings.TrimPrefix(rest, "."), nil
+}
+
+func neither(text string) error {
+	if strings.ContainsAny(text, "*") {
+		return fmt.Errorf("%.60q has a wildcard, which may also hide part of one address: write a network as 192.0.2.0/24", text)
+	}
+	return fmt.Errorf("%.60q is neither an address nor a prefix", text)
+}
+
+// semicolon reads on behind one. It separates addresses, or begins a remark.
+func (e *entries) semicolon(gap, s string) (rest string, err error) {
+	next := strings.TrimLeft(s, separators)
+	switch a, n := addressAt(next); {
+	case n > 0 && strings.HasSuffix(gap, " "):
+		return "", fmt.Errorf("%s behind \" ;\" may be a remark or a second entry: put # or a comma before it", a)
+	case n > 0, e.count == 0, valueLike.MatchString(next[:span(next, "0123456789.*")]) && !dateOrTime.MatchString(next[:span(next, "0123456789.")]):
+		return s, nil
+	case next != "":
+		e.remarks = append(e.remarks, next)
+	}
+	return "", nil
+}
+
+// word reads a word that is no address, up to an address that is written directly behind it.
+func (e *entries) word(gap, s string) (rest string, err error) {
+	end, previous := len(s), ' '
+	for i, r := range s {
+		if endsWord(r) {
+			end = i
+			break
+		}
+		if previous >= utf8.RuneSelf || previous == '=' || previous == ':' && !strings.Contains(s[:i-1], ":") {
+			if _, n := addressAt(s[i:]); n > 0 {
+				end = i
+				break
+			}
+		}
+		previous = r
+	}
+	word := s[:end]
+	switch number := strings.Trim(word, "0123456789") == ""; {
+	case dateOrTime.MatchString(word):
+		e.record = true
+	case valueLike.MatchString(word) && (e.count == 0 || span(word, "0123456789") > 0), e.count == 0 && nameLike.MatchString(word):
+		return "", neither(word)
+	case e.count == 0 && len(e.words) == 0 && label.MatchString(word):
+	case e.count > 0 && len(e.words) == 0 && strings.Contains(" 和 及 与 以及 and & ", " "+word+" "):
+	case e.count > 0 && number && len(e.words) == 0 && (strings.Contains(gap, "、") || e.endsInZero()), e.count > 0 && word == "at":
+		return "", fmt.Errorf("%.20q behind %s is not understood: write each address or prefix in full, and a remark behind #", word, entryText(e.prefixes[len(e.prefixes)-1]))
+	default:
+		e.words, e.record = append(e.words, word), true
+	}
+	return s[end:], nil
+}
+
+// endsInZero tells that the last entry is one address, and looks like a network.
+func (e *entries) endsInZero() bool {
+	p := e.prefixes[len(e.prefixes)-1]
+	return p.IsSingleIP() && p.Addr().As16()[15] == 0
+}
+
+func (e *entries) remark() string {
+	return strings.Join(append(e.words[:len(e.words):len(e.words)], e.remarks...), " ")
+}
+
+// check refuses a line whose words may mean something else than "block these".
+func (e *entries) check() error {
+	remark := e.remark()
+	if e.count == 0 || remark == "" && !e.record {
+		return nil
+	}
+	if e.count > 1 && e.record {
+		return errors.New("this looks like a row of a table with several addresses, of which one may be a victim: give the table headings, and name one with --column HEADING=address")
+	}
+	word := spared.FindString(remark)
+	if !valueLike.MatchString(remark) { // otherwise it speaks of that address
+		word = cmp.Or(word, victim.FindString(remark))
+	}
+	if word != "" {
+		return fmt.Errorf("%s is marked %q: remove the line, or the word if it is to be blocked", entryText(e.prefixes[0]), word)
+	}
+	if word := wider.FindString(remark); word != "" && len(e.prefixes) == 1 && e.prefixes[0].IsSingleIP() {
+		return fmt.Errorf("%s is one address, but is marked %q: write a network as a prefix", entryText(e.prefixes[0]), word)
+	}
+	return nil
+}

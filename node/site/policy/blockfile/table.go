@@ -1,0 +1,229 @@
+package blockfile
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"net/netip"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/analyze/document"
+	"fengsui/analyze/document/table"
+	"fengsui/node/site/policy/listfile"
+)
+
+const chooseColumn = "name the column to block with --column HEADING=address"
+
+var lifted = regexp.MustCompile(`(?i)已?解[封禁除]|白名单|放行|误报|[勿不][要予需用]?[封阻拦]|无需|已?(?:失效|过期|撤销|取消)|unblock|allow|permit|whitelist|expired|lifted`)
+
+// named lists every heading that is made of a word and a name for an address.
+func named(words ...string) (list []string) {
+	for _, word := range words {
+		for _, address := range []string{"IP", "IP地址", "地址", "网段", "IP段", "IP/网段", "_ip", "address"} {
+			list = append(list, word+address)
+		}
+	}
+	return list
+}
+
+func fields() []table.Field {
+	return []table.Field{
+		{Name: "address", ZH: "封禁IP", Example: "198.51.100.0/24", Aliases: append(named("封禁", "封堵", "阻断", "拦截", "屏蔽", "黑名单", "待封禁", "需封禁", "建议封禁", "block", "blocked"),
+			"封禁对象", "封堵对象", "黑名单", "blocklist", "blacklist")},
+		{Name: "attacker", ZH: "攻击源", Aliases: append(named("攻击", "攻击源", "攻击者", "攻击方", "攻击来源", "恶意", "威胁", "可疑", "扫描源", "C2", "attacker", "malicious"), "攻击者", "攻击来源")},
+		{Name: "source", ZH: "源IP", Aliases: append(named("源", "来源", "source", "src"), "src", "sip")},
+		{Name: "ip", ZH: "IP地址", Aliases: []string{"地址", "网段", "IP段", "IP/网段", "IP地址段", "IP地址/段", "地址段", "IP范围", "IPv4", "IPv6", "IPv4地址", "IPv6地址", "ip address", "ip_address", "cidr", "prefix", "network"}},
+		{Name: "first", ZH: "起始IP", Aliases: named("起始", "开始", "start", "first")},
+		{Name: "last", ZH: "结束IP", Aliases: named("结束", "终止", "截止", "end", "last")},
+		{Name: "mask", ZH: "掩码", Aliases: []string{"子网掩码", "掩码长度", "掩码位数", "前缀长度", "netmask", "prefix length"}},
+		{Name: "victim", ZH: "受害IP", Aliases: append(named("受害", "受害者", "受害主机", "受害资产", "被攻击", "受攻击", "受影响", "资产", "攻击目标", "victim"), "受害者", "受害主机", "受害资产", "攻击目标")},
+		{Name: "destination", ZH: "目的IP", Aliases: append(named("目的", "目标", "destination", "dest", "dst", "target"), "dst", "dip", "target")},
+		{Name: "status", ZH: "状态", Aliases: []string{"封禁状态", "处置状态", "处置", "处置方式", "处置措施", "处置建议", "处置结果", "动作", "操作", "action"}},
+		{Name: "blocked", ZH: "是否封禁", Aliases: []string{"是否封堵", "是否阻断", "是否需要封禁"}},
+		{Name: "until", ZH: "解封时间", Aliases: []string{"解封日期", "到期时间", "到期日期", "失效时间", "过期时间", "有效期至", "expires"}},
+		{Name: "remark", ZH: "备注", Example: "scanner", Aliases: []string{"说明", "note", "comment"}},
+		{Name: "reason", ZH: "封禁原因", Aliases: []string{"原因", "攻击类型", "攻击行为", "威胁类型"}},
+	}
+}
+
+// blockedField is the field of a row that is blocked: the one whose heading says so most clearly.
+func blockedField(row table.Row) string {
+	for _, field := range []string{"address", "attacker", "source", "first", "ip"} {
+		if _, has := row.Cell(field); has {
+			return field
+		}
+	}
+	return ""
+}
+
+func hasAddress(text string) bool {
+	e, _ := parse(normal(text))
+	return e.count > 0
+}
+
+func (l *list) table(t *table.Table) {
+	rows, victims := l.Use(t), victimsOf(t)
+	if err := l.ambiguity(t); err != nil {
+		l.Fault("", "%v", err)
+		return
+	}
+	timed := false
+	for row := range rows {
+		place, field := row.Place(), blockedField(row)
+		if title := strings.Join(row.Cells, ""); listfile.Cell(row, field) == "" && !valueLike.MatchString(title) && title != "" {
+			l.noAddress(place, normal(title)) // it may be the title of a second table
+			continue
+		}
+		if why := l.leftOut(row, field); why != "" {
+			l.Skip(place, "%s", why)
+			continue
+		}
+		e, err := entriesOf(row, field)
+		if err == nil {
+			err = harmless(row, field, e, victims)
+		}
+		switch {
+		case err != nil:
+			l.Fault(place, "%v", err)
+		case e.count == 0:
+			l.noAddress(place, listfile.Cell(row, field))
+		default:
+			l.add(place, e, listfile.Cell(row, "reason")+" "+listfile.Cell(row, "remark"))
+			timed = timed || !listfile.Blank(listfile.Cell(row, "until"))
+		}
+	}
+	if timed {
+		l.Note("", "entries do not expire by themselves: issue the list again, or with --until")
+	}
+}
+
+// ambiguity refuses a table in which it is not clear what is to be blocked.
+func (l *list) ambiguity(t *table.Table) error {
+	used := map[string]bool{}
+	for _, row := range t.Rows {
+		used[blockedField(row)] = true
+	}
+	var chosen, others []string
+	for _, c := range t.Summary.Columns {
+		_, decided := l.Columns[c.Heading]
+		switch {
+		case c.Field != "" && used[c.Field]:
+			chosen = append(chosen, c.Heading)
+		case decided || !slices.ContainsFunc(c.Examples, hasAddress):
+		case c.Field == "" && (used["ip"] || used[""] || used["source"] || label.MatchString(normal(c.Heading))) && !victim.MatchString(c.Heading) && !target.MatchString(c.Heading):
+			others = append(others, c.Heading)
+		}
+	}
+	explicit := slices.Contains(slices.Collect(maps.Values(l.Columns)), "address")
+	switch {
+	case used[""]:
+		return fmt.Errorf("no heading says which addresses are to be blocked: %s", chooseColumn)
+	case len(others) > 0 && !explicit:
+		return fmt.Errorf("the columns %.200q all hold addresses: %s", append(chosen, others...), chooseColumn)
+	}
+	for _, skip := range t.Summary.Skipped {
+		text := normal(skip.Text)
+		if e, err := parse(text); err == nil && e.count > 0 && len(e.words) == 0 {
+			return fmt.Errorf("%s has an address, but no known heading above it", strings.TrimSuffix(table.Place(skip.Sheet, skip.Row), ", row 0"))
+		}
+		if word := cmp.Or(spared.FindString(text), victim.FindString(text)); word != "" && used["ip"] && skip.Row > 0 {
+			return fmt.Errorf("row %d speaks of %q, and the heading does not say whose addresses these are: %s", skip.Row, word, chooseColumn)
+		}
+	}
+	return nil
+}
+
+// leftOut says why a row is not blocked; "" if it is.
+func (l *list) leftOut(row table.Row, field string) string {
+	status, blocked := listfile.Cell(row, "status"), strings.ToLower(listfile.Cell(row, "blocked"))
+	switch {
+	case listfile.Blank(listfile.Cell(row, field)):
+		return "it has no address to block"
+	case field != "address" && (spared.MatchString(row.Sheet) || field == "ip" && victim.MatchString(row.Sheet)):
+		return "the name of its sheet says that it is not to be blocked"
+	case lifted.MatchString(status) && !strings.Contains(status, "未"):
+		return fmt.Sprintf("its status is %.20q", status)
+	case slices.Contains([]string{"否", "no", "n", "false", "0", "×"}, blocked):
+		return fmt.Sprintf("it is marked %q for blocking", blocked)
+	}
+	if until, err := document.ParseDate(listfile.Cell(row, "until"), time.FixedZone("", 8*3600)); err == nil && until.Year() >= 2000 {
+		end := until.Time
+		if !until.HasClock {
+			end = end.AddDate(0, 0, 1)
+		}
+		if !end.After(l.now) {
+			return "it expired on " + until.Format(time.DateOnly)
+		}
+	}
+	return ""
+}
+
+// entriesOf reads the cell of a field, with the mask or last address beside it.
+func entriesOf(row table.Row, field string) (all entries, err error) {
+	cell, _ := row.Cell(field)
+	for line := range strings.Lines(cell) {
+		e, err := parse(normal(line))
+		if err != nil {
+			return all, err
+		}
+		all.prefixes, all.count, all.port = append(all.prefixes, e.prefixes...), all.count+e.count, all.port || e.port
+		if remark := e.remark(); remark != "" {
+			all.remarks = append(all.remarks, remark)
+		}
+	}
+	mask, last := listfile.Cell(row, "mask"), normal(listfile.Cell(row, "last"))
+	switch single := len(all.prefixes) == 1 && all.prefixes[0].IsSingleIP(); {
+	case all.count == 0 || listfile.Blank(mask) && listfile.Blank(last):
+	case !listfile.Blank(last):
+		end, n := addressAt(last)
+		if n != len(last) || !single {
+			return all, fmt.Errorf("%.40q to %.40q is no range", cell, last)
+		}
+		all.prefixes, err = between(all.prefixes[0].Addr(), end)
+	case single:
+		all.prefixes[0], err = masked(all.prefixes[0].Addr(), mask)
+	}
+	return all, err
+}
+
+// victimsOf lists the victims' addresses of all rows, sorted.
+func victimsOf(t *table.Table) (list []netip.Addr) {
+	for _, row := range t.Rows {
+		list = append(list, addressesIn(listfile.Cell(row, "victim"))...)
+	}
+	slices.SortFunc(list, netip.Addr.Compare)
+	return list
+}
+
+// addressesIn finds the addresses in any text.
+func addressesIn(text string) (list []netip.Addr) {
+	for word := range strings.FieldsFuncSeq(normal(text), func(r rune) bool { return !strings.ContainsRune("0123456789abcdefABCDEF:.", r) }) {
+		if a, n := addressAt(strings.TrimPrefix(word, ":")); n > 0 {
+			list = append(list, a)
+		}
+	}
+	return list
+}
+
+// harmless refuses a row that would block a victim.
+func harmless(row table.Row, field string, e entries, victims []netip.Addr) error {
+	if word := spared.FindString(listfile.Cell(row, "remark")); word != "" && e.count > 0 {
+		return fmt.Errorf("%s is marked %q: remove the row, or leave that column out with --column HEADING=", entryText(e.prefixes[0]), word)
+	}
+	for _, p := range e.prefixes {
+		if i, _ := slices.BinarySearchFunc(victims, p.Addr(), netip.Addr.Compare); i < len(victims) && p.Contains(victims[i]) {
+			return fmt.Errorf("%s would block the victim %s: remove the row, or leave the victims' column out with --column HEADING=", entryText(p), victims[i])
+		}
+		if (field == "source" || field == "ip") && p.Addr().IsPrivate() {
+			for _, to := range addressesIn(listfile.Cell(row, "destination")) {
+				if !to.IsPrivate() {
+					return fmt.Errorf("%s is an inner address that called %s, so it may be the victim: %s", entryText(p), to, chooseColumn)
+				}
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,113 @@
+package edit
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"fengsui/analyze/document"
+	"fengsui/analyze/document/table"
+	"fengsui/node/api"
+	"fengsui/node/site/policy"
+	"fengsui/node/site/policy/listfile"
+	"fengsui/node/site/policy/rulefile"
+)
+
+// Unpacked tells how the body of a request was made.
+type Unpacked struct {
+	Skipped *api.SkippedRules
+	Account *api.PolicyAccount
+	Table   *table.Summary
+	// Refusal says why a table or list could not be converted. The request then has no body.
+	Refusal string
+}
+
+// Unpack makes the canonical body of a request: it opens archives, decodes text, converts tables and loose lists, and leaves refused rules out if the
+// request says so. Every policy that is previewed, checked or issued passes here.
+func (e *Editor) Unpack(ctx context.Context, r *api.PolicyRequest) (out Unpacked, err error) {
+	format, isList := e.Formats[r.Kind]
+	switch {
+	case len(r.Files) > 0 && len(r.Body) > 0:
+		return out, api.Problemf(api.CodeBadRequest, "", "a policy has a body or files, not both")
+	case len(r.Columns) > 0 && !isList:
+		return out, api.Problemf(api.CodeBadRequest, "", "a policy of kind %s is not read from a table, so it has no columns", r.Kind)
+	case rulefile.IsArchive(r.Body):
+		r.Files, r.Body = []api.PolicyFile{{Name: "archive", Content: r.Body}}, nil
+	}
+	switch {
+	case isList:
+		out, err = convert(format, r)
+	case len(r.Files) > 0:
+		r.Body, err = rulefile.Join(r.Kind, inputsOf(r.Files))
+	default:
+		r.Body, err = decoded(r.Kind, r.Body)
+	}
+	if err != nil {
+		return out, api.Problemf(api.CodeBadRequest, "", "%v", err)
+	}
+	if r.SkipRefused {
+		r.Body, out.Skipped, err = e.SkipRefused(ctx, r.Kind, r.Name, r.Body)
+	}
+	r.Files, r.Columns, r.SkipRefused = nil, nil, false
+	return out, err
+}
+
+// bodyFile is a body without its gzip.
+func bodyFile(body []byte) (rulefile.File, error) {
+	files, _, err := rulefile.Unpack(rulefile.File{Name: "the file", Content: body})
+	if err != nil || len(files) != 1 {
+		return rulefile.File{}, cmp.Or(err, errors.New("the body is an archive"))
+	}
+	return files[0], nil
+}
+
+// decoded returns a body as UTF-8 text. One that needs no change keeps its bytes, and its gzip.
+func decoded(kind string, body []byte) ([]byte, error) {
+	file, err := bodyFile(body)
+	if err != nil {
+		return nil, err
+	}
+	var text []byte
+	switch {
+	case kind == policy.KindRuleset:
+		text, err = rulefile.Rules(file)
+	case kind == policy.KindIndicators:
+		text, err = rulefile.Indicators(file)
+	default:
+		text, _, err = document.Decode(file.Content)
+	}
+	if err != nil || bytes.Equal(text, file.Content) {
+		return body, err
+	}
+	return text, nil
+}
+
+func convert(format listfile.Format, r *api.PolicyRequest) (out Unpacked, err error) {
+	files := make([]rulefile.File, 1)
+	if len(r.Files) > 0 {
+		files, err = rulefile.Files(r.Kind, inputsOf(r.Files))
+	} else {
+		files[0], err = bodyFile(r.Body)
+	}
+	if err != nil {
+		return out, err
+	}
+	read, err := format.Read(files, r.Columns)
+	out.Account, out.Table = read.Account, read.Table
+	switch isOffice := func(f rulefile.File) bool { return rulefile.IsOffice(f.Content) }; {
+	case err != nil && r.Force && !slices.ContainsFunc(files, isOffice): // signed as it is, for the sites to judge
+		inputs := make([]rulefile.Input, len(files))
+		for i, f := range files {
+			inputs[i].File = f
+		}
+		r.Body, err = rulefile.Join(r.Kind, inputs)
+		return Unpacked{}, err
+	case err != nil:
+		r.Body, out.Refusal = nil, err.Error()
+	case len(r.Files) > 0 || !bytes.Equal(read.Body, files[0].Content):
+		r.Body = read.Body
+	}
+	return out, nil
+}

@@ -1,0 +1,247 @@
+// Package listfile turns tables and loosely typed lists into the canonical text of a policy, which sites of every release apply. It holds what the
+// kinds share: the choice between canonical text and conversion, the account, and the limits. Each kind brings a Format.
+//
+// A policy replaces its last version whole, so one row that is not understood refuses the files.
+//
+// Concurrency: there is no shared state.
+package listfile
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"unicode"
+
+	"fengsui/analyze/document"
+	"fengsui/analyze/document/table"
+	"fengsui/node/api"
+	"fengsui/node/site/policy"
+	"fengsui/node/site/policy/rulefile"
+)
+
+const (
+	notesMax   = 20
+	faultsMax  = 100 // reading stops here
+	remarkMax  = 120 // characters
+	reasonsMax = 3
+)
+
+// Format reads the files of one kind of policy.
+type Format struct {
+	Fields  []table.Field // the columns of its tables
+	RowsMax int
+	// Template names the fields of the template, in its order.
+	Template []string
+	// Canonical tells whether a text needs no conversion.
+	Canonical func(text []byte) bool
+	// Convert makes one body of r.Files. It reports what it does not understand to r.
+	Convert func(r *Reading) []byte
+}
+
+// Source is one file.
+type Source struct {
+	Name    string
+	Content []byte
+	Text    []byte // decoded; nil for a workbook
+}
+
+// Result is a body, and how it was made.
+type Result struct {
+	Body    []byte
+	Account *api.PolicyAccount // nil for canonical text
+	Table   *table.Summary     // of the first file that is a table
+}
+
+// Reading is a conversion in progress.
+type Reading struct {
+	Format  Format
+	Columns table.Mapping
+
+	files   []Source
+	current string // what precedes a place, where there are several files
+	account api.PolicyAccount
+	summary *table.Summary
+	guessed *table.Summary // the likeliest headings of a file without known ones
+	faults  []string
+}
+
+// Read makes the body of a policy. With an error the result still describes the table, so that its columns can be corrected.
+func (f Format) Read(files []rulefile.File, columns table.Mapping) (Result, error) {
+	r := &Reading{Format: f, Columns: columns}
+	for _, file := range files {
+		s := Source{Name: file.Name, Content: file.Content}
+		if !rulefile.IsOffice(file.Content) {
+			text, _, err := document.Decode(file.Content)
+			if err != nil {
+				return Result{}, fmt.Errorf("%s: %w", file.Name, err)
+			}
+			if len(files) == 1 && f.Canonical(text) {
+				return Result{Body: text}, nil
+			}
+			s.Text = append([]byte{}, text...)
+		}
+		r.files = append(r.files, s)
+	}
+	body := f.Convert(r)
+	result := Result{Account: &r.account, Table: r.summary}
+	if r.summary == nil && len(r.faults) > 0 {
+		result.Table = r.guessed
+	}
+	switch {
+	case r.Stopped():
+		return result, errors.New(policy.Reasons(r.faults[:reasonsMax]) + "; and many more")
+	case len(r.faults) > 0:
+		return result, errors.New(policy.Reasons(r.faults))
+	case r.account.Entries == 0 && r.account.Skipped > 0:
+		return result, errors.New("no entry was read: " + policy.Reasons(r.account.Notes))
+	}
+	result.Body = body
+	return result, nil
+}
+
+// Files yields the files. Places that are reported meanwhile are in the current one.
+func (r *Reading) Files(yield func(Source) bool) {
+	for _, s := range r.files {
+		if len(r.files) > 1 {
+			r.current = s.Name
+		}
+		if r.Stopped() || !yield(s) {
+			return
+		}
+	}
+}
+
+// Table reads a file as a table. It is nil if the file has no known heading, and then lines is its text, for a workbook the cells as CSV. Both are nil
+// after a fault. Call Use when the table is taken.
+func (r *Reading) Table(s Source) (t *table.Table, lines []byte) {
+	t, err := table.Read(s.Content, table.Options{Fields: r.Format.Fields, Mapping: r.Columns, RowsMax: r.Format.RowsMax})
+	if err == nil {
+		return t, nil
+	}
+	if t != nil && r.guessed == nil {
+		r.guessed = &t.Summary
+	}
+	if errors.Is(err, table.ErrNoHeader) && len(r.Columns) == 0 {
+		if lines, err = s.Text, nil; lines == nil {
+			lines, err = r.onlySheet(s.Content)
+		}
+	}
+	if err != nil {
+		r.Fault("", "%v", err)
+	}
+	return nil, lines
+}
+
+// onlySheet returns a workbook without headings as CSV. Of several sheets nothing tells which are meant.
+func (r *Reading) onlySheet(content []byte) ([]byte, error) {
+	book, err := table.Open(content, r.Format.RowsMax)
+	if err != nil {
+		return nil, err
+	}
+	sheets := 0
+	summary, _ := book.Scan(table.Scanner{IsHeader: func([]string) bool { sheets++; return true }}, func(table.Row) error { return nil }) // only counts
+	if sheets > 1 {
+		return nil, errors.New("the workbook has several sheets, and none has a known heading: begin with the template, or name the columns with --column HEADING=FIELD")
+	}
+	if !summary.Whole() {
+		r.Skip("", "a hidden sheet")
+	}
+	return book.Text(), nil
+}
+
+// Use yields the sound rows of a table, and counts them.
+func (r *Reading) Use(t *table.Table) func(yield func(table.Row) bool) {
+	if r.summary == nil {
+		r.summary = &t.Summary
+	} else {
+		for _, note := range t.Summary.Notes() {
+			r.Note("", "%s", note)
+		}
+	}
+	return func(yield func(table.Row) bool) {
+		for _, row := range t.Rows {
+			if r.account.Rows++; row.Fault != "" {
+				r.Fault(row.Place(), "%s", row.Fault)
+			} else if r.Stopped() || !yield(row) {
+				return
+			}
+		}
+	}
+}
+
+// Lines yields the lines of a text that are not blank, with their numbers.
+func Lines(text []byte) func(yield func(number int, line string) bool) {
+	return func(yield func(int, string) bool) {
+		number := 0
+		for line := range strings.Lines(string(text)) {
+			number++
+			if line = strings.TrimSpace(line); strings.Trim(line, ",\t \"") != "" && !yield(number, line) {
+				return
+			}
+		}
+	}
+}
+
+// Line is the place of a line.
+func Line(number int) string { return fmt.Sprintf("line %d", number) }
+
+// Cell is the folded text of a field, "" without such a column.
+func Cell(row table.Row, field string) string {
+	text, _ := row.Cell(field)
+	return document.Fold(text)
+}
+
+// Blank tells whether a folded cell says that there is nothing.
+func Blank(cell string) bool {
+	return strings.Trim(cell, "-—–/\\ ") == "" || cell == "无" || cell == "暂无" || strings.EqualFold(cell, "n/a")
+}
+
+// Remark makes one short line of a text, to stand in a comment.
+func Remark(text string) string {
+	words := strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) })
+	return fmt.Sprintf("%.*s", remarkMax, strings.Join(words, " "))
+}
+
+// Row counts a line that was read.
+func (r *Reading) Row() { r.account.Rows++ }
+
+// Entry counts an entry of the body, and returns how many there are.
+func (r *Reading) Entry() int {
+	r.account.Entries++
+	return r.account.Entries
+}
+
+// Skip counts something that is left out, and says why.
+func (r *Reading) Skip(place, format string, args ...any) {
+	r.account.Skipped++
+	r.Note(place, "skipped: "+format, args...)
+}
+
+// Note tells how something was understood.
+func (r *Reading) Note(place, format string, args ...any) {
+	if len(r.account.Notes) < notesMax {
+		r.account.Notes = append(r.account.Notes, r.at(place, format, args))
+	} else {
+		r.account.MoreNotes++
+	}
+}
+
+// Fault refuses the files.
+func (r *Reading) Fault(place, format string, args ...any) {
+	if !r.Stopped() {
+		r.faults = append(r.faults, r.at(place, format, args))
+	}
+}
+
+// Stopped tells that there are so many faults that reading on is of no use.
+func (r *Reading) Stopped() bool { return len(r.faults) >= faultsMax }
+
+func (r *Reading) at(place, format string, args []any) string {
+	text := fmt.Sprintf(format, args...)
+	for _, before := range []string{place, r.current} {
+		if before != "" {
+			text = before + ": " + text
+		}
+	}
+	return text
+}

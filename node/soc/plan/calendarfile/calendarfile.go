@@ -1,0 +1,244 @@
+// Package calendarfile reads holiday calendars as spreadsheets save them, and writes the lines that plan.ReadCalendar reads.
+//
+// Concurrency: there is no shared state.
+package calendarfile
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/analyze/document"
+	"fengsui/analyze/document/table"
+	"fengsui/node/site/policy/listfile"
+	"fengsui/node/soc/plan"
+)
+
+// rowsMax bounds rows, and days: every day of 50 years fits.
+const rowsMax = 20_000
+
+const (
+	off  = "off"
+	work = "work"
+)
+
+// Format reads calendars.
+func Format() listfile.Format {
+	return listfile.Format{
+		RowsMax: rowsMax, Template: []string{"date", "weekday", "day", "occasion"},
+		Fields: []table.Field{
+			{Name: "date", ZH: "日期", Example: "2027-01-01", Aliases: []string{"时间", "起止日期", "起止时间", "开始日期", "起始日期", "开始时间", "公历日期", "start", "from", "dates"}},
+			{Name: "end", ZH: "结束日期", Aliases: []string{"截止日期", "终止日期", "结束时间", "to", "until"}},
+			{Name: "year", ZH: "年份", Aliases: []string{"年度", "年"}},
+			{Name: "weekday", ZH: "星期", Example: "Fri", Aliases: []string{"星期几", "周几", "周", "week"}},
+			{Name: "day", ZH: "安排", Example: off, Aliases: []string{"类型", "日期类型", "类别", "状态", "性质", "休/班", "班/休", "放假/上班", "上班/放假", "上班/休息", "休息/上班", "工作安排", "type", "status"}},
+			{Name: "occasion", ZH: "节日", Example: "元旦", Aliases: []string{"节假日", "节日名称", "节假日名称", "假期", "假期名称", "名称", "事由", "holiday", "name"}},
+			{Name: "remark", ZH: "备注", Aliases: []string{"说明", "note"}},
+			{Name: "days_off", ZH: "放假日期", Aliases: []string{"放假时间", "放假安排", "休息日期", "放假调休日期", "放假起止日期", "放假开始日期"}},
+			{Name: "days_worked", ZH: "上班日期", Aliases: []string{"调休上班", "调休上班日期", "调休上班时间", "调休上班日", "补班", "补班日期", "补班时间", "上班时间"}},
+			{Name: "is_off", ZH: "是否放假", Aliases: []string{"是否休息", "是否节假日", "是否休息日", "isOffDay", "is_holiday"}},
+			{Name: "is_worked", ZH: "是否上班", Aliases: []string{"是否工作日", "is_workday"}},
+		},
+		Canonical: func(text []byte) bool {
+			if bytes.Count(text, []byte("\n")) > rowsMax+1 {
+				return false
+			}
+			_, err := plan.ReadCalendar("", bytes.NewReader(text))
+			return err == nil
+		},
+		Convert: convert,
+	}
+}
+
+type day struct{ kind, occasion, place string }
+
+type calendar struct {
+	*listfile.Reading
+	days map[time.Time]day
+	year int // that a title names; 0: none
+}
+
+func convert(r *listfile.Reading) []byte {
+	c := &calendar{Reading: r, days: map[time.Time]day{}}
+	for s := range r.Files {
+		if bytes.Count(s.Text, []byte("\n")) > 2*rowsMax { // blank lines may be between the rows
+			r.Fault("", "a calendar has at most %d rows", rowsMax)
+			break
+		}
+		c.year = 0
+		if beginsWithDate.MatchString(document.Fold(string(s.Text[:min(len(s.Text), 64)]))) { // 节假日 in its first row is no heading
+			c.lines(s.Text)
+		} else if t, text := r.Table(s); t != nil {
+			c.table(t)
+		} else {
+			c.lines(text)
+		}
+	}
+	var body []byte
+	for _, date := range slices.SortedFunc(maps.Keys(c.days), time.Time.Compare) {
+		body = fmt.Appendf(body, "%s,%s,%s\n", date.Format("2006-01-02,Mon"), c.days[date].kind, c.days[date].occasion)
+	}
+	return body
+}
+
+func (c *calendar) table(t *table.Table) {
+	for _, skip := range t.Summary.Skipped {
+		if words := strings.Fields(document.Fold(skip.Text)); len(words) > 1 && beginsWithDate.MatchString(words[0]) && slices.ContainsFunc(words, func(w string) bool { return kindOf(w) != "" }) {
+			c.Fault(table.Place(skip.Sheet, skip.Row), "%.40q is a day, but was not read as a row: begin with the template", skip.Text)
+		}
+	}
+	years := map[string]int{} // by sheet
+	for row := range c.Use(t) {
+		if _, known := years[row.Sheet]; !known {
+			years[row.Sheet] = cmp.Or(yearIn(row.Sheet), titleYear(t, row.Sheet))
+		}
+		cell := func(field string) string { return listfile.Cell(row, field) }
+		place, occasion := row.Place(), cmp.Or(cell("occasion"), cell("remark"))
+		year := cmp.Or(yearIn(cell("year")), years[row.Sheet])
+		date, daysOff, daysWorked := cell("date"), cell("days_off"), cell("days_worked")
+		if end := cell("end"); !listfile.Blank(end) && listfile.Blank(date) {
+			daysOff += "~" + end
+		} else if !listfile.Blank(end) {
+			date += "~" + end
+		}
+		switch {
+		case strings.HasPrefix(date, "#"):
+			continue
+		case listfile.Blank(date) && listfile.Blank(daysOff) && listfile.Blank(daysWorked):
+			c.Fault(place, "it has no date; if the dates are in a column that was not recognised, name it with --column HEADING=date")
+		case !listfile.Blank(date):
+			kind, err := kindOfRow(row)
+			if err != nil {
+				c.Fault(place, "%v", err)
+				continue
+			}
+			c.add(day{kind, occasion, place}, date, cell("weekday"), year)
+		}
+		if !listfile.Blank(daysOff) {
+			c.add(day{off, occasion, place}, daysOff, "", year)
+		}
+		if !listfile.Blank(daysWorked) {
+			c.add(day{work, occasion, place}, daysWorked, "", year)
+		}
+	}
+}
+
+// titleYear is the one year that the titles of a sheet name. A date among them is when the table was made.
+func titleYear(t *table.Table, sheet string) (year int) {
+	for _, skip := range t.Summary.Skipped {
+		if y := yearIn(document.Fold(skip.Text)); y != 0 && skip.Sheet == sheet {
+			if year != 0 && y != year {
+				return 0
+			}
+			year = y
+		}
+	}
+	return year
+}
+
+func kindOf(word string) string {
+	switch word = strings.ToLower(strings.ReplaceAll(word, " ", "")); word {
+	case off, "holiday", "dayoff", "rest", "休", "假", "休息", "休息日", "放假", "休假", "假日", "假期", "节假日", "法定节假日", "法定假日", "放假调休", "调休放假", "补休", "补假", "周末", "公休", "公休日":
+		return off
+	case work, "workday", "workingday", "班", "上班", "工作", "工作日", "补班", "调班", "调休上班", "调休补班", "调休工作日", "上班(调休)", "调休(上班)", "正常上班":
+		return work
+	}
+	return ""
+}
+
+func kindOfRow(row table.Row) (string, error) {
+	word := listfile.Cell(row, "day")
+	if kind := kindOf(word); kind != "" {
+		return kind, nil
+	}
+	for _, question := range []struct{ field, yes, no string }{{"is_off", off, work}, {"is_worked", work, off}} {
+		switch strings.ToLower(listfile.Cell(row, question.field)) {
+		case "是", "yes", "y", "true", "1", "√":
+			return question.yes, nil
+		case "否", "no", "n", "false", "0", "×":
+			return question.no, nil
+		}
+	}
+	if _, has := row.Cell("day"); has {
+		return "", fmt.Errorf("a day is off (休, 放假) or work (班, 上班), not %.20q", word)
+	}
+	if kind := cmp.Or(kindOf(listfile.Cell(row, "remark")), kindOf(listfile.Cell(row, "occasion"))); kind != "" {
+		return kind, nil
+	}
+	return "", errors.New("no column says whether the day is off or worked: name it with --column HEADING=day, or the dates with --column HEADING=days_off")
+}
+
+var (
+	hasDate        = regexp.MustCompile(`\d[-/.月]\d|^\d{5,8}\b`)
+	beginsWithDate = regexp.MustCompile(`^"?20\d\d[-/.年]\d\d?[-/.月]\d`)
+)
+
+// lines reads rows without headings: the dates, then in any order a weekday, off or work, and the occasion.
+func (c *calendar) lines(text []byte) {
+	for number, line := range listfile.Lines(text) {
+		place := listfile.Line(number)
+		if line = document.Fold(strings.ReplaceAll(line, "\t", ",")); strings.HasPrefix(line, "#") || c.Stopped() {
+			continue
+		}
+		c.Row()
+		if !hasDate.MatchString(line) && len(c.days) == 0 {
+			c.year = cmp.Or(yearIn(line), c.year)
+			c.Skip(place, "%.40q has no date", line)
+			continue
+		}
+		var dates, words []string
+		d, weekday := day{place: place}, ""
+		for word := range strings.FieldsFuncSeq(line, func(r rune) bool { return strings.ContainsRune(`,;" `, r) }) {
+			_, isWeekday := weekdayOf(word)
+			switch kind := kindOf(word); {
+			case kind != "" && d.kind != "" && kind != d.kind:
+				c.Fault(place, "it says both off and work: write one of them a line")
+			case kind != "":
+				d.kind = kind
+			case word[0] >= '0' && word[0] <= '9' && d.kind == "" || rangeMark.FindString(word) == word:
+				dates = append(dates, word)
+			case isWeekday:
+				weekday = word
+			case hasDate.MatchString(word):
+				c.Fault(place, "%.20q stands behind off or work: write the dates first", word)
+			default:
+				words = append(words, word)
+			}
+		}
+		if d.occasion = strings.Join(words, " "); d.kind == "" || dates == nil {
+			c.Fault(place, "%.60q is no day of the calendar; write date,weekday,off or work,occasion", line)
+			continue
+		}
+		c.add(d, strings.Join(dates, " "), weekday, c.year)
+	}
+}
+
+func (c *calendar) add(d day, text, weekday string, year int) {
+	dates, err := datesOf(text, year)
+	if err == nil && len(dates) == 1 && !listfile.Blank(weekday) {
+		err = checkWeekday(dates[0], weekday)
+	}
+	if err != nil {
+		c.Fault(d.place, "%v", err)
+		return
+	}
+	d.occasion = strings.ReplaceAll(listfile.Remark(d.occasion), ",", " ")
+	for _, date := range dates {
+		switch other, known := c.days[date]; {
+		case known && other.kind != d.kind:
+			c.Fault(d.place, "%s is %s here, and %s in %s", date.Format(time.DateOnly), d.kind, other.kind, other.place)
+		case known:
+			c.Skip(d.place, "%s stands in %s already", date.Format(time.DateOnly), other.place)
+		case c.Entry() > rowsMax:
+			c.Fault(d.place, "a calendar has at most %d days", rowsMax)
+		default:
+			c.days[date] = d
+		}
+	}
+}

@@ -1,0 +1,146 @@
+package calendarfile
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"fengsui/analyze/document"
+)
+
+const (
+	rangeDaysMax = 31  // no holiday is longer: a longer range has a mistyped month or year
+	cellBytesMax = 500 // of the dates in one cell
+)
+
+var (
+	titledYear = regexp.MustCompile(`(?:^|\D)(20\d\d)(?:$|年(?:$|[^\d ])|[^\d年/.-])`)
+	rangeMark  = regexp.MustCompile(` *(?:~|〜|至|到|—+|–|--|\bto\b) *| +- +|^-$`)
+	// aside is what notices write beside dates.
+	aside    = regexp.MustCompile(`\([^()]*\)|共? ?\d+ ?天|放假|调休|上班|补班|。| 0?0:00(?::00)?`)
+	monthDay = regexp.MustCompile(`^(\d\d?)[月/.-](\d\d?)[日号]?$`)
+	dayAlone = regexp.MustCompile(`^(\d\d?)[日号]?$`)
+	// inBrackets finds a date with its weekday, as in 1月4日(周日).
+	inBrackets = regexp.MustCompile(`\(([^()]*)\)`)
+)
+
+// yearIn finds the year in a title such as 2027年放假安排; 0 if it has none.
+func yearIn(text string) (year int) {
+	if m := titledYear.FindStringSubmatch(text); m != nil {
+		year, _ = strconv.Atoi(m[1]) // four digits
+	}
+	return year
+}
+
+// datesOf reads dates and ranges of dates. year is for those that have none; 0 if it is not known.
+func datesOf(text string, year int) (list []time.Time, err error) {
+	if len(text) > cellBytesMax {
+		return nil, fmt.Errorf("%.40q is too long for dates", text)
+	}
+	if strings.Contains(text, "放假") && (strings.Contains(text, "上班") || strings.Contains(text, "补班")) {
+		return nil, fmt.Errorf("%.40q names days off and working days together: give each their own row or column", text)
+	}
+	var previous time.Time
+	plain := rangeMark.ReplaceAllString(aside.ReplaceAllString(text, ""), "~")
+	for item := range strings.FieldsFuncSeq(plain, func(r rune) bool { return strings.ContainsRune("、,; \n和及", r) }) {
+		first, last, err := rangeOf(item, previous, year)
+		if err != nil {
+			return nil, err
+		}
+		if last.Before(first) || last.After(first.AddDate(0, 0, rangeDaysMax-1)) {
+			return nil, fmt.Errorf("%.40q is no range of 1 to %d days", item, rangeDaysMax)
+		}
+		for date := first; !date.After(last); date = date.AddDate(0, 0, 1) {
+			list = append(list, date)
+		}
+		previous = last
+	}
+	if len(list) == 0 {
+		return nil, fmt.Errorf("%.40q is no date; write 2027-05-08", text)
+	}
+	if m := inBrackets.FindStringSubmatch(text); m != nil && len(list) == 1 {
+		if _, is := weekdayOf(m[1]); is {
+			err = checkWeekday(list[0], m[1])
+		}
+	}
+	return list, err
+}
+
+func rangeOf(item string, previous time.Time, year int) (first, last time.Time, err error) {
+	from, to, isRange := strings.Cut(item, "~")
+	if first, err = dateOf(from, previous, year); !isRange && err == nil {
+		return first, first, nil
+	}
+	for i := range len(item) { // a hyphen joins a range, and also the parts of a date
+		if !isRange && item[i] == '-' {
+			if date, wrong := dateOf(item[:i], previous, year); wrong == nil && !dayAlone.MatchString(item[:i]) {
+				first, to, isRange, err = date, item[i+1:], true, nil
+			}
+		}
+	}
+	if err == nil {
+		last, err = dateOf(to, first, year)
+	}
+	return first, last, err
+}
+
+// dateOf reads one date. What it leaves out is taken from the date before it, or from year.
+func dateOf(text string, previous time.Time, year int) (time.Time, error) {
+	short := true
+	if m := dayAlone.FindStringSubmatch(text); m != nil {
+		if previous.IsZero() {
+			return previous, fmt.Errorf("%q is no date; write 2027-05-08", text)
+		}
+		text = fmt.Sprintf("%d-%d-%s", previous.Year(), previous.Month(), m[1])
+	} else if m := monthDay.FindStringSubmatch(text); m != nil {
+		month, _ := strconv.Atoi(m[1]) // two digits
+		switch {
+		case !previous.IsZero() && previous.Month() == time.December && month == 1:
+			year = previous.Year() + 1
+		case !previous.IsZero():
+			year = previous.Year()
+		case year == 0 || month == 12: // New Year's holiday may begin in the year before the title's
+			return previous, fmt.Errorf("%q has no year; write 2027-05-08, or save the workbook as XLSX", text)
+		}
+		text = fmt.Sprintf("%d-%d-%s", year, month, m[2])
+	} else {
+		short = false
+	}
+	d, err := document.ParseDate(text, time.UTC)
+	switch {
+	case err != nil && short:
+		return previous, fmt.Errorf("%q is no date", text)
+	case err != nil:
+		return previous, err
+	case d.Year() < 2000 || d.Year() > 2100:
+		return previous, fmt.Errorf("%.40q is no date between 2000 and 2100", text)
+	}
+	return time.Date(d.Year(), d.Month(), d.Day(), 0, 0, 0, 0, time.UTC), nil
+}
+
+func weekdayOf(word string) (time.Weekday, bool) {
+	word = strings.ToLower(strings.TrimSuffix(word, "."))
+	for _, prefix := range []string{"星期", "礼拜", "周"} {
+		word = strings.TrimPrefix(word, prefix)
+	}
+	for w, names := range [][]string{{"日", "天", "7", "0"}, {"一", "1"}, {"二", "2"}, {"三", "3"}, {"四", "4"}, {"五", "5"}, {"六", "6"}} {
+		if slices.Contains(names, word) || len(word) >= 3 && strings.HasPrefix(strings.ToLower(time.Weekday(w).String()), word) {
+			return time.Weekday(w), true
+		}
+	}
+	return 0, false
+}
+
+// checkWeekday catches a wrong year or day.
+func checkWeekday(date time.Time, word string) error {
+	if w, ok := weekdayOf(word); ok && w == date.Weekday() {
+		return nil
+	}
+	if same, err := dateOf(word, time.Time{}, 0); err == nil && same.Equal(date) { // a workbook shows the date itself as a weekday
+		return nil
+	}
+	return fmt.Errorf("%s is a %s, not %.20q", date.Format(time.DateOnly), date.Format("Mon"), word)
+}
