@@ -15,9 +15,16 @@ import (
 	"fengsui/node/site/policy/listfile"
 )
 
-const chooseColumn = "name the column to block with --column HEADING=address"
+const (
+	chooseColumn = "name the column to block with --column HEADING=address"
+	roleBytesMax = 24 // a longer cell is a description, which may well speak of the victim
+)
 
-var lifted = regexp.MustCompile(`(?i)已?解[封禁除]|白名单|放行|误报|[勿不][要予需用]?[封阻拦]|无需|已?(?:失效|过期|撤销|取消)|unblock|allow|permit|whitelist|expired|lifted`)
+// Words in a column of statuses.
+var (
+	lifted   = regexp.MustCompile(`(?i)解[封禁除]|白名单|加白|放行|误报|[勿不][要予需用]?[封阻拦]|无需|暂不|忽略|^(?:持续|继续)?(?:观察|监控|关注)$|失效|过期|撤销|取消|unblock|allow|permit|whitelist|expired|lifted`)
+	enforced = regexp.MustCompile(`(?i)封|阻断|拦截|屏蔽|拉黑|黑名单|生效|有效|启用|block|deny|drop|active`)
+)
 
 // named lists every heading that is made of a word and a name for an address.
 func named(words ...string) (list []string) {
@@ -83,7 +90,7 @@ func (l *list) table(t *table.Table) {
 		}
 		e, err := entriesOf(row, field)
 		if err == nil {
-			err = harmless(row, field, e, victims)
+			err = cmp.Or(harmless(row, field, e, victims), role(row, field))
 		}
 		switch {
 		case err != nil:
@@ -110,6 +117,8 @@ func (l *list) ambiguity(t *table.Table) error {
 	for _, c := range t.Summary.Columns {
 		_, decided := l.Columns[c.Heading]
 		switch {
+		case c.Field != "" && used[c.Field] && !decided && (victim.MatchString(c.Heading) || spared.MatchString(c.Heading)):
+			return fmt.Errorf("the column %q does not seem meant for blocking: %s", c.Heading, chooseColumn)
 		case c.Field != "" && used[c.Field]:
 			chosen = append(chosen, c.Heading)
 		case decided || !slices.ContainsFunc(c.Examples, hasAddress):
@@ -131,6 +140,22 @@ func (l *list) ambiguity(t *table.Table) error {
 		}
 		if word := cmp.Or(spared.FindString(text), victim.FindString(text)); word != "" && used["ip"] && skip.Row > 0 {
 			return fmt.Errorf("row %d speaks of %q, and the heading does not say whose addresses these are: %s", skip.Row, word, chooseColumn)
+		}
+	}
+	return nil
+}
+
+// role refuses a row whose heading says only "IP", while another cell says that it is no attacker's, or asks for something else than a block.
+func role(row table.Row, field string) error {
+	if field != "ip" {
+		return nil
+	}
+	if status := listfile.Cell(row, "status"); !listfile.Blank(status) && !enforced.MatchString(status) {
+		return fmt.Errorf("the status %.20q does not say whether to block it: write 封禁 or 解封, or %s", status, chooseColumn)
+	}
+	for _, cell := range row.Cells {
+		if len(cell) <= roleBytesMax && (victim.MatchString(cell) || target.MatchString(cell) || spared.MatchString(cell)) {
+			return fmt.Errorf("%.40q is marked %q: remove the row, or %s", listfile.Cell(row, field), cell, chooseColumn)
 		}
 	}
 	return nil
