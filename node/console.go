@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/document"
 	"fengsui/gmcrypto/tlcp"
 	"fengsui/node/console"
 	"fengsui/node/infra/lifecycle"
@@ -31,7 +32,7 @@ func (n *Node) openConsole() error {
 	if c.ClientAuthorities != "" {
 		text, err := os.ReadFile(c.ClientAuthorities)
 		if err == nil {
-			cfg.ClientAuthorities, err = tlcp.ParsePEM(text)
+			cfg.ClientAuthorities, err = tlcp.ParsePEM(document.PlainText(text))
 		}
 		if err == nil {
 			err = tlcp.CheckAuthorities(cfg.ClientAuthorities)

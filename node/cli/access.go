@@ -1,10 +1,8 @@
 package cli
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"flag"
 	"fmt"
 	"strings"
@@ -133,9 +131,7 @@ with --external, and sets up a second factor here.
 				return err
 			}
 			var d idp.Directories
-			in := json.NewDecoder(bytes.NewReader(raw))
-			in.DisallowUnknownFields()
-			if err := in.Decode(&d); err != nil {
+			if err := command.DecodeJSON(raw, &d); err != nil {
 				return fmt.Errorf("read %s: %w", *file, err)
 			}
 			return c.SetDirectories(ctx, d)

@@ -44,7 +44,7 @@ func runNodeRestore(ctx context.Context, e command.Env, args []string) error {
 	if *data == "" || *from == "" || *keyFile == "" {
 		return command.Usagef("want --data DIR --from BACKUP --key FILE")
 	}
-	key, err := command.ReadInput(e, *keyFile, keyBytesMax)
+	key, err := command.ReadText(e, *keyFile, keyBytesMax)
 	if err != nil {
 		return err
 	}

@@ -111,7 +111,7 @@ func readToken(e command.Env, path string) (token string, known map[string]strin
 	if path == "" {
 		return "", nil, nil
 	}
-	b, err := command.ReadInput(e, path, tokenBytesMax)
+	b, err := command.ReadText(e, path, tokenBytesMax)
 	if err != nil {
 		return "", nil, err
 	}

@@ -1,9 +1,7 @@
 package command
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"os"
@@ -53,18 +51,4 @@ func WithInput(ctx context.Context, e Env, name string, read func(io.Reader) err
 		return fmt.Errorf("%s: %w", name, err)
 	}
 	return ctx.Err()
-}
-
-// ReadDocument reads the JSON file of the first argument over what v holds.
-func ReadDocument(f *Flags, v any) error {
-	text, err := ReadInput(f.Env, f.Args[0], 1<<20)
-	if err != nil {
-		return err
-	}
-	in := json.NewDecoder(bytes.NewReader(text))
-	in.DisallowUnknownFields()
-	if err := in.Decode(v); err != nil {
-		return Usagef("read %s: %v", f.Args[0], err)
-	}
-	return nil
 }

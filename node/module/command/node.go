@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"fengsui/analyze/document"
 	"fengsui/gmcrypto/tlcp"
 	"fengsui/node/api"
 	"fengsui/node/config"
@@ -128,12 +129,13 @@ func remoteClient(e Env, url string) (_ *api.Client, err error) {
 		if r.Roots, err = os.ReadFile(file); err != nil {
 			return nil, fmt.Errorf("read FENGSUI_CLIENT_ROOT: %w", err)
 		}
+		r.Roots = document.PlainText(r.Roots)
 	}
 	token, err := SecretIn(e, "FENGSUI_CLIENT_TOKEN_FILE")
 	if err != nil {
 		return nil, err
 	}
-	r.Token = cmp.Or(string(token), e.Getenv("FENGSUI_CLIENT_TOKEN"))
+	r.Token = cmp.Or(strings.TrimSpace(string(document.PlainText(token))), e.Getenv("FENGSUI_CLIENT_TOKEN"))
 	switch certificate, key := e.Getenv("FENGSUI_CLIENT_CERTIFICATE"), e.Getenv("FENGSUI_CLIENT_KEY"); {
 	case certificate != "" && key != "":
 		passphrase, err := SecretIn(e, "FENGSUI_CLIENT_PASSPHRASE_FILE")

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 
 	"fengsui/analyze/alert"
+	"fengsui/analyze/document"
 	"fengsui/analyze/scenario"
 	"fengsui/capture/event"
 	"fengsui/gmcrypto"
@@ -65,7 +66,7 @@ func ReadMasking(file string) (privacy.Rules, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read masking_file: %w", err)
 	}
-	return privacy.Parse(file, string(text))
+	return privacy.Parse(file, string(document.PlainText(text)))
 }
 
 // Build implements policy.Builder. Documents of sites above come first: the nearer site has the last word on its own people's data.

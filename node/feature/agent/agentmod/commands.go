@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/document"
 	"fengsui/capture/logs/journald"
 	"fengsui/capture/logs/tail"
 	"fengsui/gmcrypto"
@@ -69,7 +70,7 @@ func runAgent(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return fmt.Errorf("read the agent's token: %w", err)
 	}
-	cfg.Site, cfg.Token, cfg.Rate = identity.Site(*site), strings.TrimSpace(string(text)), *line*1_000_000/8*agentLink/100
+	cfg.Site, cfg.Token, cfg.Rate = identity.Site(*site), strings.TrimSpace(string(document.PlainText(text))), *line*1_000_000/8*agentLink/100
 	if cfg.Inputs, err = agentInputs(*files, *journal); err != nil {
 		return err
 	}
@@ -168,7 +169,7 @@ func enrolAgent(ctx context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 1, 1, "the file of a token"); err != nil {
 		return err
 	}
-	text, err := command.ReadInput(e, f.Args[0], 16<<10)
+	text, err := command.ReadText(e, f.Args[0], 16<<10)
 	if err != nil {
 		return err
 	}

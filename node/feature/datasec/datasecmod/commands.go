@@ -30,7 +30,7 @@ The password is read from a file, or with - from standard input. A source of the
 			var s datasec.Source
 			f.StringVar(&s.User, "user", "", "to log in with; it needs to read and nothing else")
 			f.Func("password", "file with the password", func(name string) error {
-				text, err := command.ReadInput(f.Env, name, 1<<10)
+				text, err := command.ReadText(f.Env, name, 1<<10)
 				s.Password = strings.TrimRight(string(text), "\r\n")
 				return err
 			})
@@ -270,7 +270,7 @@ func dataFindCommand() command.Command {
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f, scheme := command.NewFlags(e), dataclass.Builtin()
 			f.Func("classes", "file with more classes", func(name string) error {
-				text, err := command.ReadInput(e, name, 1<<20)
+				text, err := command.ReadText(e, name, 1<<20)
 				if err == nil {
 					scheme, err = scheme.With(text)
 				}

@@ -70,7 +70,7 @@ func fileJudge(ctx context.Context, e command.Env, f *command.Flags, traits stri
 			return file.Report, err
 		}, err
 	case traits != "":
-		if text, err = command.ReadInput(e, traits, filescan.BytesMax); err != nil {
+		if text, err = command.ReadText(e, traits, filescan.BytesMax); err != nil {
 			return nil, err
 		}
 		if _, err := specimen.Learn(string(text)); err != nil {

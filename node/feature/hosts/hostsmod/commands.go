@@ -204,7 +204,7 @@ func hostBaseline(f *command.Flags) hostWork {
 				return []any{c.ID, c.Clause, c.Severity, b.Failing[c.ID], c.Title.EN}
 			})
 		}
-		text, err := command.ReadInput(f.Env, *file, 1<<20)
+		text, err := command.ReadText(f.Env, *file, 1<<20)
 		if err != nil {
 			return err
 		}

@@ -85,7 +85,7 @@ fingerprint to compare.
 					if file == "" {
 						continue
 					}
-					content, err := command.ReadInput(f.Env, file, 32<<10)
+					content, err := command.ReadText(f.Env, file, 32<<10)
 					if err != nil {
 						return err
 					}

@@ -265,7 +265,7 @@ Also: --roots FILE, --proxy URL, and --local for a server on the node's own mach
 			}
 			for name, to := range map[string]*string{"secret": &s.Secret, "roots": &s.Roots} {
 				f.Func(name, "", func(file string) error {
-					content, err := command.ReadInput(f.Env, file, 1<<16)
+					content, err := command.ReadText(f.Env, file, 1<<16)
 					*to = strings.TrimSpace(string(content))
 					return err
 				})

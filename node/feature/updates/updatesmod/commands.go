@@ -75,7 +75,7 @@ func endpointFlags(f *command.Flags, e *client.Endpoint) {
 
 func fileInto(f *command.Flags, to *string) func(string) error {
 	return func(file string) error {
-		content, err := command.ReadInput(f.Env, file, 1<<16)
+		content, err := command.ReadText(f.Env, file, 1<<16)
 		*to = strings.TrimSpace(string(content))
 		return err
 	}

@@ -1,9 +1,7 @@
 package vulnmgmtmod
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -124,9 +122,7 @@ func saveRisk(ctx context.Context, e command.Env, c *api.Client, name string) er
 		return err
 	}
 	var entry posture.Entry
-	in := json.NewDecoder(bytes.NewReader(content))
-	in.DisallowUnknownFields()
-	if err := in.Decode(&entry); err != nil {
+	if err := command.DecodeJSON(content, &entry); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
 	_, err = SaveRisk(ctx, c, entry)

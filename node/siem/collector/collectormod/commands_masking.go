@@ -7,6 +7,7 @@ import (
 	"os"
 	"time"
 
+	"fengsui/analyze/document"
 	"fengsui/capture/event"
 	"fengsui/capture/logs"
 	"fengsui/capture/normalize"
@@ -47,7 +48,7 @@ func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 		if err != nil {
 			return fmt.Errorf("read rules: %w", err)
 		}
-		more, err := privacy.Parse(f.Args[0], string(said))
+		more, err := privacy.Parse(f.Args[0], string(document.PlainText(said)))
 		if err != nil {
 			return command.Usagef("%v", err)
 		}

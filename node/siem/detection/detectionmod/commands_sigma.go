@@ -198,7 +198,7 @@ func dnsNamesCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			names, err := command.ReadInput(e, f.Args[0], namesBytesMax)
+			names, err := command.ReadText(e, f.Args[0], namesBytesMax)
 			if err != nil {
 				return err
 			}

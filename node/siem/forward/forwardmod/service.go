@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/document"
 	"fengsui/capture/event"
 	"fengsui/federation/task"
 	"fengsui/node/api"
@@ -86,7 +87,7 @@ func shareWire(c *config.Share) (func() forward.Wire, error) {
 		if err != nil {
 			return nil, err
 		}
-		if secure.RootCAs = x509.NewCertPool(); !secure.RootCAs.AppendCertsFromPEM(text) {
+		if secure.RootCAs = x509.NewCertPool(); !secure.RootCAs.AppendCertsFromPEM(document.PlainText(text)) {
 			return nil, fmt.Errorf("%s holds no certificate", c.Authorities)
 		}
 	}
@@ -97,7 +98,7 @@ func shareWire(c *config.Share) (func() forward.Wire, error) {
 			if err != nil {
 				return nil, err
 			}
-			token = strings.TrimSpace(string(text))
+			token = strings.TrimSpace(string(document.PlainText(text)))
 		}
 		return func() forward.Wire { return forward.Webhook(c.To, token, secure) }, nil
 	}

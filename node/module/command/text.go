@@ -1,0 +1,201 @@
+package command
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"reflect"
+	"regexp"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"fengsui/analyze/document"
+)
+
+// ReadText is ReadInput for a file that a person edits. It returns UTF-8 with LF, however the editor saved it.
+func ReadText(e Env, name string, bytesMax int64) ([]byte, error) {
+	raw, err := ReadInput(e, name, bytesMax)
+	if err != nil {
+		return nil, err
+	}
+	text, _, err := document.Decode(raw)
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", name, err)
+	}
+	return text, nil
+}
+
+// ReadDocument reads the JSON file of the first argument over what v holds.
+func ReadDocument(f *Flags, v any) error {
+	raw, err := ReadInput(f.Env, f.Args[0], documentBytesMax)
+	if err != nil {
+		return err
+	}
+	if err := DecodeJSON(raw, v); err != nil {
+		return Usagef("read %s: %v", f.Args[0], err)
+	}
+	return nil
+}
+
+const documentBytesMax = 1 << 20
+
+// DecodeJSON decodes a file that a person has edited over what v holds. An error names the line, the column and the cause.
+func DecodeJSON(raw []byte, v any) error {
+	text, _, err := document.Decode(raw)
+	if err != nil {
+		return err
+	}
+	in := json.NewDecoder(bytes.NewReader(text))
+	in.DisallowUnknownFields()
+	err = in.Decode(v)
+	var syntax *json.SyntaxError
+	var mistyped *json.UnmarshalTypeError
+	switch {
+	case err == nil:
+		if rest := bytes.TrimLeft(text[in.InputOffset():], jsonSpace+"\u3000\u00a0"); len(rest) > 0 {
+			return faultAt(text, len(text)-len(rest), "text follows the end of the JSON document; remove it")
+		}
+		return repeatedField(text)
+	case errors.Is(err, io.EOF):
+		return errors.New("the file is empty")
+	case errors.Is(err, io.ErrUnexpectedEOF):
+		return syntaxFault(text, len(text), "the file ends early: a closing quote, ] or } is missing")
+	case errors.As(err, &syntax):
+		return syntaxFault(text, max(int(syntax.Offset)-1, 0), syntax.Error())
+	case errors.As(err, &mistyped):
+		what := strings.TrimSpace(mistyped.Field + " must be " + jsonKind(mistyped.Type))
+		return faultAt(text, max(int(mistyped.Offset)-1, 0), what+"; found: "+mistyped.Value)
+	}
+	if name, ok := strings.CutPrefix(err.Error(), "json: unknown field "); ok {
+		if at := regexp.MustCompile(regexp.QuoteMeta(name) + `\s*:`).FindIndex(text); at != nil {
+			return faultAt(text, at[0], "unknown field "+name)
+		}
+	}
+	return err
+}
+
+const jsonSpace = " \t\r\n"
+
+func faultAt(text []byte, offset int, cause string) error {
+	before := text[:min(offset, len(text))]
+	column := utf8.RuneCount(before[bytes.LastIndexByte(before, '\n')+1:]) + 1
+	return fmt.Errorf("line %d, column %d: %s", bytes.Count(before, []byte("\n"))+1, column, cause)
+}
+
+// lookalikes are what a Chinese input method or a word processor types in the place of JSON's punctuation.
+var lookalikes = map[rune]string{
+	'，': "a full-width comma (，); type ,", '、': "a Chinese comma (、); type ,", '；': "a full-width semicolon (；); type ,", '：': "a full-width colon (：); type :",
+	'“': `a full-width quote (“); type "`, '”': `a full-width quote (”); type "`, '＂': `a full-width quote (＂); type "`,
+	'‘': `a full-width quote (‘); type "`, '’': `a full-width quote (’); type "`, '\'': `a single quote; type "`,
+	'【': "a full-width bracket (【); type [", '】': "a full-width bracket (】); type ]", '。': "a Chinese full stop (。)",
+	'\u3000': "a full-width space; remove it", '\u00a0': "a no-break space; remove it", '#': "a comment, which JSON does not allow",
+}
+
+// closedByLookalike matches the rest of a text whose closing quote is full-width.
+var closedByLookalike = regexp.MustCompile(`[“”＂]\s*([,:\]}，：]|$)`)
+
+// syntaxFault explains why the decoder stopped at an offset.
+func syntaxFault(text []byte, offset int, otherwise string) error {
+	start, end := lastString(text[:offset])
+	inString := start > end
+	if inString {
+		end = offset
+	}
+	// Such a text runs on to the next quote, so the decoder stops far behind the mistake.
+	if start >= 0 && (inString || end == offset-1) {
+		if at := closedByLookalike.FindIndex(text[start:end]); at != nil {
+			r, _ := utf8.DecodeRune(text[start+at[0]:])
+			return faultAt(text, start+at[0], lookalikes[r])
+		}
+	}
+	r, _ := utf8.DecodeRune(text[offset:])
+	before := bytes.TrimRight(text[:offset], jsonSpace)
+	folded := document.Fold(string(r))
+	switch {
+	case offset == len(text):
+		offset = len(before)
+	case inString && r == '\n':
+		otherwise = "a closing quote is missing"
+	case inString && r >= ' ':
+		offset, otherwise = bytes.LastIndexByte(text[:offset], '\\'), `a backslash that escapes nothing; type \\`
+	case inString:
+		otherwise = "a tab or control character inside quotes"
+	case lookalikes[r] != "":
+		otherwise = lookalikes[r]
+	case (r == '}' || r == ']') && bytes.HasSuffix(before, []byte(",")):
+		offset, otherwise = len(before)-1, fmt.Sprintf("a trailing comma before %c; remove it", r)
+	case r == '/':
+		otherwise = lookalikes['#']
+	case r >= utf8.RuneSelf && folded == "":
+		otherwise = fmt.Sprintf("an invisible character (%U); remove it", r)
+	case r >= utf8.RuneSelf && len(folded) == 1:
+		otherwise = fmt.Sprintf("a full-width character (%c); type %s", r, folded)
+	case r >= utf8.RuneSelf:
+		otherwise = strconv.QuoteRune(r) + ` is outside quotes; put text between " and "`
+	case strings.ContainsRune(`"{[`, r) && (strings.HasSuffix(otherwise, "pair") || strings.HasSuffix(otherwise, "element")):
+		otherwise = "a comma is missing before this"
+	}
+	return faultAt(text, offset, otherwise)
+}
+
+// lastString returns the offsets of the last opening and the last closing quote; -1 for none.
+func lastString(text []byte) (start, end int) {
+	start, end = -1, -1
+	for i := 0; i < len(text); i++ {
+		switch {
+		case text[i] == '\\' && start > end:
+			i++
+		case text[i] == '"' && start > end:
+			end = i
+		case text[i] == '"':
+			start = i
+		}
+	}
+	return start, end
+}
+
+// repeatedField finds a field that an object of valid JSON has twice: the decoder would drop the first.
+func repeatedField(text []byte) error {
+	var objects []map[string]bool
+	for i := 0; i < len(text); i++ {
+		switch text[i] {
+		case '{':
+			objects = append(objects, map[string]bool{})
+		case '}':
+			objects = objects[:len(objects)-1]
+		case '"':
+			start := i
+			for i++; text[i] != '"'; i++ {
+				if text[i] == '\\' {
+					i++
+				}
+			}
+			if !bytes.HasPrefix(bytes.TrimLeft(text[i+1:], jsonSpace), []byte(":")) {
+				continue
+			}
+			name, seen := string(text[start:i+1]), objects[len(objects)-1]
+			if seen[name] {
+				return faultAt(text, start, "the field "+name+" is given twice")
+			}
+			seen[name] = true
+		}
+	}
+	return nil
+}
+
+func jsonKind(t reflect.Type) string {
+	switch t.Kind() {
+	case reflect.String:
+		return "a text in quotes"
+	case reflect.Bool:
+		return "true or false"
+	case reflect.Slice, reflect.Array:
+		return "a list in [ ]"
+	case reflect.Map, reflect.Struct:
+		return "an object in { }"
+	}
+	return "a number (" + t.Kind().String() + ")"
+}
