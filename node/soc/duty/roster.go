@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/document"
 	"fengsui/node/soc/directory"
 	"fengsui/node/storage/docstore"
 )
@@ -143,11 +144,8 @@ func (b *Service) SetRoster(ctx context.Context, r Roster) error {
 	if err = errors.Join(err, errPeople); err != nil {
 		return err
 	}
-	if err := r.check(v); err != nil {
+	if err := r.check(v, len(all) == 0); err != nil {
 		return err
-	}
-	if len(all) > 0 && r.From < date(time.Now()) {
-		return docstore.Invalidf("who was on duty before today is not changed: let the roster begin today or later")
 	}
 	if r.ID != r.From { // not made from the roster of that day
 		r.Head = docstore.Head{ID: r.From, Version: cmp.Or(all[r.From], &Roster{}).Version}
@@ -162,9 +160,12 @@ func (b *Service) SetRoster(ctx context.Context, r Roster) error {
 	return b.cabinet.Commit(ctx, "roster "+r.From, "saved", append(changes, b.rosters.Put(&r))...)
 }
 
-func (r *Roster) check(v *directory.View) error {
+func (r *Roster) check(v *directory.View, firstOfSite bool) error {
 	if first := moment(r.From, "00:00"); time.Since(first).Abs() > kept || len(r.Shifts) == 0 {
 		return docstore.Invalidf("a roster has shifts, and begins on a day like 2026-12-01 within a year from now")
+	}
+	if !firstOfSite && r.From < date(time.Now()) {
+		return docstore.Invalidf("who was on duty before today is not changed: let the roster begin today or later")
 	}
 	slices.SortFunc(r.Shifts, func(a, b Shift) int { return strings.Compare(a.Start, b.Start) })
 	for i, s := range r.Shifts {
@@ -188,7 +189,7 @@ func (r *Roster) check(v *directory.View) error {
 
 // identify turns a name into an ID.
 func identify(v *directory.View, person *string) error {
-	if p := v.Person(*person); p != nil {
+	if p := cmp.Or(v.Person(*person), v.Person(document.FoldName(*person))); p != nil {
 		*person = p.ID
 	} else if *person != "" {
 		return docstore.Invalidf("%.64q is not one person of the directory", *person)
@@ -229,6 +230,10 @@ func (b *Service) Watches(from, to time.Time) ([]Watch, error) {
 	if err = errors.Join(err, errPeople, errSwaps); err != nil {
 		return nil, err
 	}
+	return watchesOf(v, rosters, swaps, from, to), nil
+}
+
+func watchesOf(v *directory.View, rosters map[string]*Roster, swaps map[string]*swapped, from, to time.Time) []Watch {
 	list, now := []Watch{}, time.Now()
 	for at := from.Add(-day); at.Before(to.Add(2 * day)); at = at.Add(day) {
 		r := inForce(rosters, date(at))
@@ -252,7 +257,7 @@ func (b *Service) Watches(from, to time.Time) ([]Watch, error) {
 			list = append(list, w)
 		}
 	}
-	return list, nil
+	return list
 }
 
 func (w *Watch) seat(v *directory.View, t Assignment, days int, swap *swapped, now time.Time) Seat {

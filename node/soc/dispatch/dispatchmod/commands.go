@@ -165,22 +165,6 @@ func dutyShowCommand() command.Command {
 	})
 }
 
-func dutyRosterCommand() command.Command {
-	return command.ForNode("duty roster", "FILE", 1, 1, "apply a duty roster",
-		`A shift lasts until the next begins. Posts are leader, officer, analyst and backup; their persons take a day each, from today or the day "from" on:
-{"shifts": [{"name": "全天", "start": "08:00", "turns": [{"post": "officer", "persons": ["陈志远", "江晨"]}]}]}
-
-    fengsui duty roster roster.json`, func(f *command.Flags) command.Action {
-			return func(ctx context.Context, c *api.Client) error {
-				r := duty.Roster{From: time.Now().In(duty.Zone).Format(time.DateOnly)}
-				if err := command.ReadDocument(f, &r); err != nil {
-					return err
-				}
-				return SetRoster(ctx, c, r)
-			}
-		})
-}
-
 func dutySwapCommand() command.Command {
 	return command.ForNode("duty swap", "WHEN POST PERSON", 3, 3, "give one post of one shift to somebody else", `WHEN is now, or any moment of the shift.
 
@@ -219,7 +203,7 @@ The secret is read from a file, or with - from standard input. --local allows a 
 			var ch notify.Channel
 			fromFile := func(to *string) func(string) error {
 				return func(name string) error {
-					text, err := command.ReadInput(f.Env, name, 1<<16)
+					text, err := command.ReadText(f.Env, name, 1<<16)
 					*to = strings.TrimSpace(string(text))
 					return err
 				}

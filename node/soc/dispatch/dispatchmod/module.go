@@ -78,6 +78,7 @@ func (m *Module) open(h *module.Host) error {
 func (m *Module) routes(r *api.Router) {
 	directoryRoutes(r, m.Service)
 	dutyRoutes(r, m.Service)
+	rosterRoutes(r, m.Service)
 	notifyRoutes(r, m.Service)
 }
 

@@ -104,16 +104,11 @@ func Imported(done directory.Imported) string {
 	return fmt.Sprintf("%s%d new, %d changed, %d as they were, %d bad\n", &b, done.Added, done.Changed, done.Unchanged, done.Bad)
 }
 
-// Board writes the week's watches and the log.
-func Board(b dispatch.Overview) string {
+func watchTable(watches []duty.Watch, now *duty.Watch) string {
 	week := terminal.NewTable(append([]string{"", "from", "shift"}, duty.Posts()...)...)
-	watches := b.Watches
-	if b.Now != nil && b.Now.Start.Before(b.Monday) {
-		watches = append([]duty.Watch{*b.Now}, watches...)
-	}
 	for _, w := range watches {
 		row := []any{" ", w.Start.In(duty.Zone).Format("Mon ") + minute(w.Start), w.Shift, "", "", "", ""}
-		if b.Now != nil && w.Start.Equal(b.Now.Start) {
+		if now != nil && w.Start.Equal(now.Start) {
 			row[0] = "now"
 		}
 		for _, s := range w.Seats {
@@ -121,7 +116,16 @@ func Board(b dispatch.Overview) string {
 		}
 		week.Row(row...)
 	}
-	out := written(week)
+	return written(week)
+}
+
+// Board writes the week's watches and the log.
+func Board(b dispatch.Overview) string {
+	watches := b.Watches
+	if b.Now != nil && b.Now.Start.Before(b.Monday) {
+		watches = append([]duty.Watch{*b.Now}, watches...)
+	}
+	out := watchTable(watches, b.Now)
 	if b.Roster == nil {
 		out = "nobody is on duty: there is no roster (see: fengsui help duty roster)\n"
 	}

@@ -1,0 +1,121 @@
+package dispatchmod
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"fengsui/analyze/document"
+	"fengsui/analyze/document/table"
+	"fengsui/node/api"
+	"fengsui/node/auth/user"
+	"fengsui/node/infra/spreadsheet"
+	"fengsui/node/module/command"
+	"fengsui/node/soc/dispatch"
+	"fengsui/node/soc/dispatch/dispatchtext"
+	"fengsui/node/soc/duty"
+)
+
+// Routes of roster tables.
+const (
+	RouteRosterImport   = RouteRoster + "/import"
+	RouteRosterTemplate = RouteRoster + "/template"
+)
+
+// RosterImport is a file with a roster.
+type RosterImport struct {
+	Content []byte        `json:"content" doc:"CSV or XLSX; or JSON, as for PUT /api/v1/duty/roster"`
+	Columns table.Mapping `json:"columns,omitempty" maxProperties:"128" doc:"the field for a heading; an empty one leaves the column out"`
+	Trial   bool          `json:"trial,omitempty" doc:"only say what would become of it"`
+}
+
+// rosterJSON decodes a file that is JSON and no table; it returns nil for any other.
+func rosterJSON(content []byte) (*duty.Roster, error) {
+	if start := document.Fold(fmt.Sprintf("%.64s", document.PlainText(content))); !strings.HasPrefix(start, "{") && !strings.HasPrefix(start, "[") {
+		return nil, nil
+	}
+	r := &duty.Roster{From: time.Now().In(duty.Zone).Format(time.DateOnly)}
+	return r, command.DecodeJSON(content, r)
+}
+
+func rosterRoutes(s *api.Router, disp *dispatch.Service) {
+	const tag = "duty"
+	HandleWithService(s, disp, tag, api.Operation{
+		Method: "POST", Path: RouteRosterImport, ID: "import-roster", Need: user.RightTriage, BodyMax: duty.TableBytesMax*4/3 + 64<<10,
+		Summary: "Put a roster table in force, unless a row is bad",
+	}, func(ctx context.Context, o *dispatch.Service, in *api.Body[RosterImport]) (duty.Imported, error) {
+		r, err := rosterJSON(in.Body.Content)
+		switch {
+		case err != nil:
+			return duty.Imported{}, api.Problemf(api.CodeBadRequest, "", "%v", err)
+		case r != nil:
+			return o.Duty.ImportRoster(ctx, *r, in.Body.Trial)
+		}
+		return o.Duty.Import(ctx, in.Body.Content, in.Body.Columns, in.Body.Trial)
+	})
+
+	type (
+		wanted struct {
+			Format   string `query:"format" enum:"xlsx,csv" default:"xlsx"`
+			Language string `query:"language" enum:"zh,en" default:"zh"`
+		}
+		file struct {
+			Type        string `header:"Content-Type"`
+			Disposition string `header:"Content-Disposition"`
+			Body        []byte
+		}
+	)
+	template := api.Operation{Method: "GET", Path: RouteRosterTemplate, ID: "roster-template", Need: user.RightLook, Summary: "A roster table to fill in"}
+	described := template.Describe(tag)
+	described.Responses = map[string]*huma.Response{"200": {Content: map[string]*huma.MediaType{"application/octet-stream": {}}}}
+	huma.Register(s.Huma, described, func(ctx context.Context, in *wanted) (*file, error) {
+		var out bytes.Buffer
+		rows := duty.Template(in.Language != "en")
+		if err := spreadsheet.Write(&out, in.Format, spreadsheet.Table{Name: "roster", Columns: rows[0], Rows: rows[1:]}); err != nil {
+			return nil, s.Problem(ctx, template.ID, err)
+		}
+		return &file{spreadsheet.MediaType(in.Format), `attachment; filename="roster.` + in.Format + `"`, out.Bytes()}, nil
+	})
+}
+
+// ImportRoster puts a roster file in force.
+func ImportRoster(ctx context.Context, c *api.Client, r RosterImport) (duty.Imported, error) {
+	return api.Post[duty.Imported](ctx, c, RouteRosterImport, r)
+}
+
+func dutyRosterCommand() command.Command {
+	return command.ForNode("duty roster", "FILE [--dry-run] [--column HEADING=FIELD]… [--json]", 1, 1, "apply a duty roster",
+		`FILE is a table (CSV or XLSX) with headings such as 日期, 星期, 班次, 时间, 带班领导 and 值班员. One with dates sets those days; one with only
+weekdays repeats every week. If a row is bad, nothing is applied. --column says what a heading means: date, until, weekday, shift, hours, start, end,
+post, leader, officer, analyst, backup, day_shift or night_shift.
+
+FILE may also be JSON. A shift lasts until the next begins; the persons of a post take a day each, from today or the day "from" on:
+{"shifts": [{"name": "全天", "start": "08:00", "turns": [{"post": "officer", "persons": ["陈志远", "江晨"]}]}]}
+
+    fengsui duty roster 值班表.xlsx --dry-run`, func(f *command.Flags) command.Action {
+			var request RosterImport
+			f.BoolVar(&request.Trial, "dry-run", false, "only say what would become of it")
+			f.Var(&request.Columns, "column", "HEADING=FIELD; without a field the column is left out")
+			return func(ctx context.Context, c *api.Client) (err error) {
+				if request.Content, err = command.ReadInput(f.Env, f.Args[0], duty.TableBytesMax); err != nil {
+					return err
+				}
+				r, err := rosterJSON(request.Content)
+				switch {
+				case err != nil:
+					return command.Usagef("read %s: %v", f.Args[0], err)
+				case r != nil && !request.Trial: // nodes of earlier releases take this too
+					return SetRoster(ctx, c, *r)
+				}
+				done, err := ImportRoster(ctx, c, request)
+				if err = command.Present(f, done, err, dispatchtext.RosterImported); err == nil && len(done.Faults) > 0 {
+					return command.Exit(command.ExitFailed)
+				}
+				return err
+			}
+		})
+}

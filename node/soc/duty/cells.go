@@ -1,0 +1,287 @@
+package duty
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+	"unicode"
+
+	"fengsui/analyze/document"
+	"fengsui/node/soc/directory"
+)
+
+// dashes unifies what offices write between the two ends of a range.
+var dashes = strings.NewReplacer("——", "~", "--", "~", "—", "~", "–", "~", "－", "-", "～", "~", "〜", "~", "至", "~", "到", "~", " - ", "~", " to ", "~")
+
+func foldRange(cell string) string {
+	return dashes.Replace(strings.ToLower(document.Fold(strings.ReplaceAll(cell, "\n", " "))))
+}
+
+func isListMark(r rune) bool { return strings.ContainsRune("、,;\n", r) }
+
+// weekdays has a bit for each day, Monday's the lowest.
+type weekdays uint8
+
+func (w weekdays) has(t time.Time) bool { return w>>((t.Weekday()+6)%7)&1 == 1 }
+
+var (
+	weekdayWord = regexp.MustCompile(`(?:每?周|星期|礼拜)\s*[一二三四五六日天]|\b(?:mon|tues?|wed(?:nes)?|thu(?:rs?)?|fri|sat(?:ur)?|sun)(?:day)?\b`)
+	weekdayMark = strings.NewReplacer("周末", "67,", "双休日", "67,", "weekends", "67,", "weekend", "67,", "工作日", "1~5,", "weekdays", "1~5,", "每天", "1~7,", "每日", "1~7,", "daily", "1~7,",
+		"一", "1", "二", "2", "三", "3", "四", "4", "五", "5", "六", "6", "日", "7", "天", "7", "每周", "", "周", "", "星期", "", "礼拜", "", "-", "~", " ", "", "和", ",", "、", ",", "/", ",",
+		"mon", "1", "tue", "2", "wed", "3", "thu", "4", "fri", "5", "sat", "6", "sun", "7")
+	weekdayList = regexp.MustCompile(`^(?:[1-7](?:~[1-7])?,*)+$`)
+)
+
+// parseWeekdays reads 周一, 星期一至五, 周六、日, 周末, Mon-Fri or 1. It returns none for anything else.
+func parseWeekdays(cell string) (set weekdays) {
+	text := weekdayMark.Replace(weekdayWord.ReplaceAllStringFunc(foldRange(cell), func(word string) string {
+		if word[0] <= 'z' {
+			return word[:3]
+		}
+		return word
+	}))
+	if !weekdayList.MatchString(text) {
+		return 0
+	}
+	for i := range len(text) {
+		switch text[i] {
+		case ',':
+		case '~':
+			for d := text[i-1] - '1'; d != text[i+1]-'1'; d = (d + 1) % 7 {
+				set |= 1 << d
+			}
+		default:
+			set |= 1 << (text[i] - '1')
+		}
+	}
+	return set
+}
+
+// namedWeekdays is parseWeekdays where a date may stand as well, so that digits alone are no weekdays.
+func namedWeekdays(cell string) weekdays {
+	if !strings.ContainsFunc(cell, unicode.IsLetter) || strings.ContainsAny(cell, "日号") && strings.ContainsFunc(cell, unicode.IsDigit) {
+		return 0
+	}
+	return parseWeekdays(cell)
+}
+
+var (
+	noYear     = regexp.MustCompile(`^(?:(\d{1,2})月)?(\d{1,2})[日号]?$`)
+	shortEnd   = regexp.MustCompile(`^(\d{1,2})[-/.](\d{1,2})$`)
+	emptyPair  = regexp.MustCompile(`\(\s*\)`)
+	hyphenated = regexp.MustCompile(`^(\d{4}-\d\d?-\d\d?|\d{8}|[^-]*[月日号/.][^-]*)-(.+)$`)
+)
+
+// parseDays reads dates and ranges of dates. One without a year takes the year that puts it nearest to near.
+func parseDays(cell string, near time.Time) (days []time.Time, err error) {
+	for _, part := range strings.FieldsFunc(foldRange(cell), isListMark) {
+		named := weekdayWord.FindAllString(part, -1)
+		part = strings.TrimSpace(emptyPair.ReplaceAllString(weekdayWord.ReplaceAllString(part, ""), ""))
+		if !strings.Contains(part, "~") {
+			part = hyphenated.ReplaceAllString(part, "$1~$2")
+		}
+		from, to, isRange := strings.Cut(part, "~")
+		first, err := parseDay(from, near, days != nil)
+		last := first
+		if err == nil && isRange {
+			last, err = parseDay(to, first, true)
+		}
+		switch {
+		case err != nil:
+			return nil, err
+		case last.Before(first):
+			return nil, errors.New("the range ends before it begins")
+		case time.Since(first).Abs() > kept || time.Until(last) > kept:
+			return nil, fmt.Errorf("%s is more than 400 days from today", date(last))
+		case len(days)+int(last.Sub(first)/day) >= daysMax:
+			return nil, fmt.Errorf("more than %d days", daysMax)
+		case named != nil && !parseWeekdays(named[0]).has(first):
+			return nil, wrongWeekday(first)
+		}
+		for near = first; !near.After(last); near = near.Add(day) {
+			days = append(days, near)
+		}
+		near = last
+	}
+	return days, nil
+}
+
+func wrongWeekday(t time.Time) error {
+	return fmt.Errorf("%s is a %s: the date or the weekday is wrong", date(t), t.Weekday())
+}
+
+// parseDay reads one date. After another date in the same cell, its month may be left out too.
+func parseDay(text string, near time.Time, follows bool) (time.Time, error) {
+	compact := strings.ReplaceAll(text, " ", "")
+	m := noYear.FindStringSubmatch(compact)
+	if m == nil && follows {
+		m = shortEnd.FindStringSubmatch(compact)
+	}
+	switch {
+	case m == nil && shortEnd.MatchString(compact), m != nil && m[1] == "" && !follows:
+		return time.Time{}, errors.New("write the date like 2027-01-04 or 1月4日")
+	case m == nil:
+		d, err := document.ParseDate(strings.TrimSpace(text), Zone)
+		if err == nil && d.In(Zone).Format("15:04") != "00:00" {
+			err = errors.New("put the time of day in the column of hours (时间)")
+		}
+		return moment(date(d.Time), "00:00"), err
+	}
+	month, dayOfMonth := int(near.Month()), number(m[2])
+	if m[1] != "" {
+		month = number(m[1])
+	}
+	var best time.Time
+	for year := near.Year() - 1; year <= near.Year()+1; year++ {
+		if t := time.Date(year, time.Month(month), dayOfMonth, 0, 0, 0, 0, Zone); best.IsZero() || t.Sub(near).Abs() < best.Sub(near).Abs() {
+			best = t
+		}
+	}
+	if int(best.Month()) != month || best.Day() != dayOfMonth {
+		return best, errors.New("there is no such day")
+	}
+	return best, nil
+}
+
+func number(digits string) int {
+	n, _ := strconv.Atoi(digits) // a pattern has matched them; none is 0
+	return n
+}
+
+const (
+	minutesADay = 24 * 60
+	unstated    = -1
+)
+
+// hours is a shift as a table gives it. start and end are minutes of the day.
+type hours struct {
+	name       string
+	start, end int
+}
+
+var noHours = hours{start: unstated, end: unstated}
+
+func clock(minutes int) string { return fmt.Sprintf("%02d:%02d", minutes/60, minutes%60) }
+
+const clockPattern = `(?:当[日天]|[次翌]日|第二天|next day)?\s*(凌晨|早[上晨]?|上午|中午|下午|晚上?)?\s*(\d{1,2})(?::(\d\d)(?::00)?|[点时](半|\d\d?)?分?|())\s*([ap]m)?`
+
+var (
+	clockRange = regexp.MustCompile(clockPattern + `\s*[-~]\s*` + clockPattern)
+	clockAlone = regexp.MustCompile(clockPattern + `起?\)?$`)
+	wholeDay   = regexp.MustCompile(`24\s*(小时|h)`)
+)
+
+// minutes reads the six groups of clockPattern.
+func minutes(m []string) (int, error) {
+	hour, minute := number(m[1]), number(m[2]+strings.ReplaceAll(m[3], "半", "30"))
+	evening := strings.HasPrefix(m[0], "晚")
+	switch {
+	case hour == 12 && (evening || m[0] == "凌晨" || m[5] == "am"):
+		hour = 0
+	case hour < 12 && (evening || m[0] == "下午" || m[5] == "pm" || m[0] == "中午" && hour < 3):
+		hour += 12
+	}
+	if minute > 59 || hour*60+minute > minutesADay {
+		return 0, errors.New("there is no such time of day")
+	}
+	return (hour*60 + minute) % minutesADay, nil
+}
+
+// parseHours reads 白班, 08:00-20:00, 夜班（20:00—次日8:00） or 8点.
+func parseHours(cell string) (h hours, err error) {
+	h = noHours
+	text := wholeDay.ReplaceAllString(foldRange(cell), "全天")
+	if m := clockRange.FindStringSubmatch(text); m != nil {
+		var errEnd error
+		h.start, err = minutes(m[1:7])
+		h.end, errEnd = minutes(m[7:])
+		text, err = strings.Replace(text, m[0], "", 1), errors.Join(err, errEnd)
+	} else if m := clockAlone.FindStringSubmatch(text); m != nil && strings.ContainsAny(m[0], ":点时") {
+		h.start, err = minutes(m[1:])
+		text = strings.TrimSuffix(text, m[0])
+	}
+	if strings.ContainsAny(strings.Trim(text, ": "), ":~") {
+		err = errors.New("write one shift's hours like 08:00-20:00")
+	}
+	h.name = document.FoldName(strings.Trim(emptyPair.ReplaceAllString(text, ""), "(): "))
+	return h, err
+}
+
+// people finds the persons that a cell names.
+type people struct {
+	view   *directory.View
+	byName map[string][]*directory.Person
+}
+
+func nameKey(name string) string {
+	return strings.ToLower(strings.Join(strings.Fields(document.Fold(name)), ""))
+}
+
+func peopleOf(v *directory.View) people {
+	p := people{v, map[string][]*directory.Person{}}
+	for _, person := range v.Persons {
+		p.byName[nameKey(person.Name)] = append(p.byName[nameKey(person.Name)], person)
+	}
+	return p
+}
+
+var (
+	telephone = regexp.MustCompile(`(?:(?:电话|手机):?\s*)?\+?\d[\d -]{5,}\d`)
+	nobody    = []string{"", "-", "--", "—", "——", "/", "无", "休", "休息", "空", "空缺", "待定"}
+)
+
+// wordsMax is how many words of a cell one name may have: a padded name has one for each character.
+const wordsMax = 4
+
+// find returns the IDs of those in a cell. Names may be padded, and followed by a telephone number, or by the person's unit or title.
+func (p people) find(cell string) (ids []string, err error) {
+	cell = document.Fold(strings.ReplaceAll(cell, "\n", "、"))
+	if slices.Contains(nobody, cell) {
+		return nil, nil
+	}
+	if person := p.view.Person(cell); person != nil {
+		return []string{person.ID}, nil
+	}
+	for _, part := range strings.FieldsFunc(telephone.ReplaceAllString(cell, " "), func(r rune) bool { return isListMark(r) || r == '/' }) {
+		words := strings.FieldsFunc(part, func(r rune) bool { return strings.ContainsRune(" ():", r) })
+		for len(words) > 0 {
+			var id string
+			if id, words, err = p.next(words); err != nil {
+				return nil, err
+			}
+			ids = append(ids, id)
+		}
+	}
+	if ids == nil {
+		return nil, errors.New("it names nobody")
+	}
+	return ids, nil
+}
+
+// next takes the longest name off the front of words.
+func (p people) next(words []string) (id string, rest []string, err error) {
+	for n := min(len(words), wordsMax); n > 0; n-- {
+		name := strings.Join(words[:n], "")
+		found, rest := p.byName[nameKey(name)], words[n:]
+		if person := p.view.Person(name); person != nil && person.ID == name {
+			found = []*directory.Person{person}
+		}
+		if len(rest) > 0 {
+			described := slices.DeleteFunc(slices.Clone(found), func(e *directory.Person) bool { return e.Title != rest[0] && p.view.UnitName(e.Unit) != rest[0] })
+			if len(described) > 0 {
+				found, rest = described, rest[1:]
+			}
+		}
+		if len(found) > 1 {
+			return "", nil, fmt.Errorf("%d persons of the directory are called %s: add the unit in brackets, or write the id", len(found), name)
+		}
+		if len(found) == 1 {
+			return found[0].ID, rest, nil
+		}
+	}
+	return "", nil, fmt.Errorf("%.64q is not a person of the directory", document.FoldName(strings.Join(words, " ")))
+}

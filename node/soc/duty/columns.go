@@ -1,0 +1,216 @@
+package duty
+
+import (
+	"cmp"
+	"errors"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/analyze/document"
+	"fengsui/analyze/document/table"
+)
+
+// Limits of a roster table.
+const (
+	TableBytesMax = 2 << 20
+	RowsMax       = 10_000
+	daysMax       = 2*400 + 1
+	cellDaysMax   = 200_000 // cells of names, each counted once for every day that it is for
+	turnMax       = 62      // persons of an Assignment
+	shiftsMax     = 6
+)
+
+const dayShift, nightShift = "day_shift", "night_shift"
+
+// Fields are the columns of a roster table. Those with an example make the template.
+func Fields() []table.Field {
+	words := strings.Fields
+	return []table.Field{
+		{Name: "date", ZH: "日期", Aliases: words("值班日期 值守日期 起止日期 开始日期 起始日期 dates day from"), Example: date(time.Now().Add(day))},
+		{Name: "until", ZH: "结束日期", Aliases: words("截止日期 终止日期 to")},
+		{Name: "weekday", ZH: "星期", Aliases: words("星期几 周几 weekdays")},
+		{Name: "shift", ZH: "班次", Aliases: words("班别 值班班次 班次名称"), Example: "全天"},
+		{Name: "hours", ZH: "时间", Aliases: words("值班时间 值守时间 时段 时间段 值班时段 起止时间 time"), Example: "08:00-08:00"},
+		{Name: "start", ZH: "开始时间", Aliases: words("起始时间 上班时间 接班时间")},
+		{Name: "end", ZH: "结束时间", Aliases: words("截止时间 下班时间 交班时间")},
+		{Name: "post", ZH: "岗位", Aliases: words("值班岗位 角色 role")},
+		{Name: Leader, ZH: "带班领导", Aliases: words("值班领导 带班人员 带班人 带班 领导 值班长 带班负责人 值班组长"), Example: "罗文斌"},
+		{Name: Officer, ZH: "值班员", Aliases: words("值班人员 值班人 值班干部 值守人员 主班 正班 人员 name person persons"), Example: "陈志远"},
+		{Name: Analyst, ZH: "分析员", Aliases: words("分析人员 研判人员 研判员 技术人员 技术值班 技术支撑"), Example: "林楚珊"},
+		{Name: Backup, ZH: "备班", Aliases: words("备班人员 备勤 备勤人员 副班 替班 替班人员"), Example: "郑凯"},
+		{Name: dayShift, ZH: "白班"},
+		{Name: nightShift, ZH: "夜班"},
+	}
+}
+
+// Template returns the headings and an example row.
+func Template(zh bool) [][]string {
+	return table.Template(slices.DeleteFunc(Fields(), func(f table.Field) bool { return f.Example == "" }), zh)
+}
+
+// personColumn is a column of names, with what its heading says about them.
+type personColumn struct {
+	post     string // "": the row's, or else officer
+	hours    hours
+	weekdays weekdays
+	dates    string
+}
+
+// nameHeading is no alias of a field: it also stands in a second row of headings, below a post.
+const nameHeading = "姓名"
+
+// postWords gives the post for each word for one; "" for those that only say "persons".
+var postWords = func() map[string]string {
+	all := map[string]string{nameHeading: Officer}
+	for _, f := range Fields() {
+		if slices.Contains(Posts(), f.Name) {
+			for _, word := range append(f.Aliases, f.Name, f.ZH) {
+				all[word] = f.Name
+			}
+		}
+	}
+	return all
+}()
+
+var (
+	postWord  = regexp.MustCompile(`(?i)(` + strings.Join(slices.SortedFunc(maps.Keys(postWords), func(a, b string) int { return cmp.Or(len(b)-len(a), cmp.Compare(a, b)) }), "|") + `)(?:姓名)?(?: ?\(?[1-9一二三四ab]\)?$)?`)
+	shiftWord = regexp.MustCompile(`^((白|日|早|中|晚|[大小]?夜|全天)班?|上午|下午|晚上|白天|夜间|(day|night)( shift)?)(值班)?$`)
+)
+
+// cutPost takes the word for a post out of a text.
+func cutPost(text string) (post, rest string) {
+	text = document.FoldName(document.Fold(strings.ReplaceAll(text, "\n", " ")))
+	m := postWord.FindStringSubmatch(text)
+	if m == nil {
+		return "", text
+	}
+	return postWords[strings.ToLower(m[1])], strings.TrimSpace(emptyPair.ReplaceAllString(strings.Replace(text, m[0], "", 1), ""))
+}
+
+// headed is the beginning of the name of a field that is made from a heading.
+const headed = "persons:"
+
+// columnOf understands headings such as 值班员2, 夜班带班领导, 白班（8:30-17:30）, 周一 and 1月4日.
+func columnOf(heading string) (c personColumn, ok bool) {
+	post, rest := cutPost(heading)
+	c = personColumn{post: post, hours: noHours}
+	if rest == "" {
+		return c, post != ""
+	}
+	if c.weekdays = namedWeekdays(rest); c.weekdays != 0 {
+		return c, true
+	}
+	if _, err := parseDays(rest, time.Now()); err == nil {
+		c.dates = rest
+		return c, true
+	}
+	var err error
+	c.hours, err = parseHours(rest)
+	return c, err == nil && (shiftWord.MatchString(c.hours.name) || c.hours.start != unstated && !strings.ContainsAny(c.hours.name, "电话"))
+}
+
+// withGroups adds headings of two rows, such as 白班 above 值班员. The reader joins only those that it knows.
+func withGroups(fields []table.Field) []table.Field {
+	for _, f := range fields {
+		if !slices.Contains(Posts(), f.Name) {
+			continue
+		}
+		words := append([]string{f.ZH}, f.Aliases...)
+		for _, shift := range []string{"白班", "夜班", "早班", "中班", "晚班"} {
+			group := table.Field{Name: headed + shift + f.ZH}
+			for _, word := range words {
+				group.Aliases = append(group.Aliases, shift+word)
+			}
+			fields = append(fields, group)
+		}
+	}
+	return fields
+}
+
+// survey returns the columns of a file. Errors are left to the reading proper: two headings for one field are none once each has its own.
+func survey(source *table.Source, o table.Options) []table.Column {
+	summary, _ := source.Scan(table.Scanner{Options: o}, func(table.Row) error { return nil })
+	return summary.Columns
+}
+
+// readTable reads a file, and finds its columns of names, by the comparable form of their headings.
+func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]personColumn, error) {
+	source, err := table.Open(content, RowsMax)
+	if err != nil {
+		return nil, nil, err
+	}
+	o := table.Options{Fields: withGroups(Fields()), Mapping: table.Mapping{}, RowsMax: RowsMax}
+	chosen := map[string]string{}
+	for heading, field := range mapping {
+		if !strings.HasPrefix(field, headed) { // a preview sends these back
+			o.Mapping[heading], chosen[document.Heading(heading)] = field, field
+		}
+	}
+	found := survey(source, o)
+	if slices.ContainsFunc(found, func(c table.Column) bool { return c.Field == "shift" }) {
+		// 白班 is a cell here, and must not make its row look like headings.
+		o.Fields = slices.DeleteFunc(o.Fields, func(f table.Field) bool { return f.Name == dayShift || f.Name == nightShift })
+		found = survey(source, o)
+	}
+	columns, shown := map[string]personColumn{}, map[string]string{}
+	for _, in := range found {
+		key := document.Heading(in.Heading)
+		field, isChosen := chosen[key]
+		c, ok := meaningOf(in.Heading, cmp.Or(in.Field, field), isChosen)
+		if !ok {
+			continue
+		}
+		maps.DeleteFunc(o.Mapping, func(heading, _ string) bool { return document.Heading(heading) == key })
+		if _, twice := columns[key]; twice && slices.ContainsFunc(found, func(other table.Column) bool { return other.Heading == in.Heading && other.Field != in.Field }) {
+			o.Mapping[in.Heading] = "" // the reader takes one column for a field; rows are read by position
+			continue
+		}
+		columns[key], shown[key], o.Mapping[in.Heading] = c, cmp.Or(field, headed+in.Heading), headed+in.Heading
+		if c.hours == noHours && c.weekdays == 0 && c.dates == "" && !isChosen {
+			shown[key] = c.post
+		}
+		o.Fields = append(o.Fields, table.Field{Name: headed + in.Heading})
+	}
+	t, err := table.Read(content, o)
+	if err != nil && !errors.Is(err, table.ErrNoHeader) {
+		message, _, _ := strings.Cut(err.Error(), ", "+headed)
+		return nil, nil, errors.New(message)
+	}
+	if _, named := columns[nameHeading]; named && len(t.Rows) > 0 && slices.ContainsFunc(t.Summary.Skipped, func(k table.Skip) bool {
+		return k.Code == table.SkipHeading && k.Sheet == t.Rows[0].Sheet && k.Row < t.Rows[0].Number
+	}) {
+		return nil, nil, errors.New("the headings take two rows, so the post of the column 姓名 is not clear: write them in one row")
+	}
+	t.Summary.Fields = Fields()
+	for i, c := range t.Summary.Columns {
+		field := cmp.Or(shown[document.Heading(c.Heading)], c.Field)
+		if t.Summary.Columns[i].Field = field; strings.HasPrefix(field, headed) {
+			t.Summary.Fields = append(t.Summary.Fields, table.Field{Name: field, ZH: c.Heading})
+		}
+	}
+	return t, columns, err
+}
+
+// meaningOf says what a column of names is for. A heading that says more than its field counts, unless the user has chosen the field.
+func meaningOf(heading, field string, chosen bool) (personColumn, bool) {
+	c, understood := columnOf(heading)
+	if !understood {
+		c = personColumn{hours: noHours}
+	}
+	switch {
+	case slices.Contains(Posts(), field):
+		if chosen || !understood {
+			c.post = field
+		}
+	case field == dayShift || field == nightShift:
+		if chosen || !understood {
+			c.hours.name = map[string]string{dayShift: "白班", nightShift: "夜班"}[field]
+		}
+	default:
+		return c, understood && !chosen && (field == "" || strings.HasPrefix(field, headed))
+	}
+	return c, true
+}

@@ -1,0 +1,244 @@
+package duty
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"fengsui/analyze/document/table"
+	"fengsui/node/soc/directory"
+	"fengsui/node/storage/docstore"
+)
+
+// Imported is the account of a roster table.
+type Imported struct {
+	Roster  *Roster        `json:"roster,omitempty" doc:"the first that the table gives; one with dates may give several, so show watches; none with faults"`
+	Watches []Watch        `json:"watches" doc:"every shift that the table sets, with names; a week of a table of weekdays"`
+	Weekly  bool           `json:"weekly,omitempty" doc:"the table has weekdays and no dates, and repeats"`
+	Applied bool           `json:"applied" doc:"false after a trial, and with faults"`
+	Faults  []Fault        `json:"faults" doc:"the first 200"`
+	Notes   []string       `json:"notes" doc:"what was assumed or left out"`
+	Table   *table.Summary `json:"table,omitempty"`
+}
+
+// Import puts a table in force, or nothing of it when a row is bad. A table of weekdays repeats from today on, like a roster of SetRoster.
+// A table of dates sets those days, and leaves all others as they were planned.
+func (b *Service) Import(ctx context.Context, content []byte, mapping table.Mapping, trial bool) (Imported, error) {
+	out := Imported{Watches: []Watch{}, Faults: []Fault{}, Notes: []string{}}
+	if len(content) > TableBytesMax {
+		return out, docstore.Invalidf("a roster table has at most %d MiB", TableBytesMax>>20)
+	}
+	v, errPeople := b.people()
+	swaps, errSwaps := b.swaps.All()
+	all, err := b.rosters.All()
+	if err = errors.Join(err, errPeople, errSwaps); err != nil {
+		return out, err
+	}
+	t, columns, err := readTable(content, mapping)
+	if t == nil {
+		return out, docstore.Invalidf("%v", err)
+	}
+	if out.Table = &t.Summary; err != nil { // no headings were found: the columns are shown, to be mapped
+		out.Faults = append(out.Faults, Fault{Text: err.Error()})
+		return out, nil
+	}
+	if ignored := t.Summary.Ignored(); ignored != nil {
+		out.Notes = append(out.Notes, "columns that are not used: "+strings.Join(ignored, ", "))
+	}
+	s, rosters, faults := plan(t, columns, v, all)
+	if out.Faults = append(out.Faults, faults...); len(faults) > 0 {
+		return out, nil
+	}
+	next := s.merge(all, rosters)
+	out.Roster, out.Weekly = rosters[0], s.weekly
+	out.Watches = s.watches(v, next, swaps)
+	if out.Notes = append(out.Notes, s.notes...); trial {
+		return out, nil
+	}
+	err = b.replace(ctx, all, next, fmt.Sprintf("roster %s to %s", date(s.days[0]), date(s.days[len(s.days)-1])))
+	out.Applied = err == nil
+	return out, err
+}
+
+// ImportRoster is SetRoster with the account of an import, which shows the first week.
+func (b *Service) ImportRoster(ctx context.Context, r Roster, trial bool) (Imported, error) {
+	if len(r.Shifts) > shiftsMax || slices.ContainsFunc(r.Shifts, Shift.outOfBounds) { // inside a file, the API's schema has not seen it
+		return Imported{}, docstore.Invalidf("a roster has at most %d shifts, each with a name of 1 to 32 characters and at most %d persons for a post", shiftsMax, turnMax)
+	}
+	v, errPeople := b.people()
+	swaps, errSwaps := b.swaps.All()
+	all, err := b.rosters.All()
+	if err = errors.Join(err, errPeople, errSwaps); err != nil {
+		return Imported{}, err
+	}
+	if err = r.check(v, len(all) == 0); err == nil && !trial {
+		err = b.SetRoster(ctx, r)
+	}
+	if err != nil {
+		return Imported{}, err
+	}
+	from := moment(r.From, r.Shifts[0].Start)
+	week := watchesOf(v, map[string]*Roster{r.From: &r}, swaps, from, from.Add(7*day))
+	return Imported{Roster: &r, Watches: week, Applied: !trial, Faults: []Fault{}, Notes: []string{}}, nil
+}
+
+func (s Shift) outOfBounds() bool {
+	return s.Name == "" || utf8.RuneCountInString(s.Name) > 32 || slices.ContainsFunc(s.Turns, func(t Assignment) bool { return len(t.Persons) > turnMax })
+}
+
+// plan returns at least one roster, or at least one fault.
+func plan(t *table.Table, columns map[string]personColumn, v *directory.View, all map[string]*Roster) (*schedule, []*Roster, []Fault) {
+	r := rowReader{people: peopleOf(v), columns: columns, near: time.Now()}
+	for _, row := range t.Rows {
+		if r.read(row); len(r.faults) == faultsMax {
+			return nil, nil, r.faults
+		}
+		if r.cellDays > cellDaysMax {
+			return nil, nil, []Fault{{Sheet: row.Sheet, Row: row.Number, Text: "the rows up to here name the same days far more often than they have shifts and posts"}}
+		}
+	}
+	posts := slices.DeleteFunc(Posts(), func(post string) bool { // an empty column is not a post that must be filled
+		return !slices.ContainsFunc(r.entries, func(e entry) bool { return e.post == post && e.persons != nil })
+	})
+	if len(posts) == 0 && len(r.faults) == 0 {
+		return nil, nil, []Fault{{Text: "the table names nobody: it needs a column such as 值班员 or 带班领导, with persons in it"}}
+	}
+	today := date(time.Now())
+	s, present := &schedule{fail: r.fail}, cmp.Or(inForce(all, today), &Roster{})
+	s.fillHours(r.entries, present)
+	if s.fill(r.entries, present); len(r.faults) > 0 {
+		return nil, nil, r.faults
+	}
+	if past := slices.IndexFunc(s.days, func(d time.Time) bool { return date(d) >= today }); past < 0 {
+		return nil, nil, []Fault{{Text: "the table ended on " + date(s.days[len(s.days)-1]) + ": who was on duty before today is not changed"}}
+	} else if past > 0 && len(all) > 0 {
+		s.days = s.days[past:]
+		s.note("days before today are left as they were: %d", past)
+	}
+	rosters := s.rosters(posts)
+	return s, rosters, r.faults
+}
+
+// merge returns the site's rosters with those of a table among them.
+func (s *schedule) merge(all map[string]*Roster, rosters []*Roster) map[string]*Roster {
+	next, set := maps.Clone(all), map[string]bool{}
+	if next == nil {
+		next = map[string]*Roster{}
+	}
+	for _, d := range s.days {
+		set[date(d)] = true
+	}
+	oldest := cmp.Or(inForce(all, date(time.Now().Add(-kept))), &Roster{}).From
+	maps.DeleteFunc(next, func(from string, _ *Roster) bool {
+		return set[from] || from < oldest || s.weekly && from > rosters[0].From
+	})
+	for _, r := range rosters {
+		next[r.From] = r
+		after := date(moment(r.From, "00:00").AddDate(0, 0, r.length()))
+		if s.weekly || set[after] || all[after] != nil {
+			continue
+		}
+		if old := inForce(all, after); old != nil {
+			next[after] = old.resumed(after)
+		} else {
+			next[after] = r.vacated(after)
+		}
+	}
+	if s.weekly {
+		return next
+	}
+	first, last := s.days[0], s.days[len(s.days)-1]
+	if between := int(last.Sub(first)/day) + 1 - len(s.days); between > 0 {
+		s.note("days between %s and %s that the table does not name stay as they were planned: %d", date(first), date(last), between)
+	}
+	if after := date(last.Add(day)); next[after].staffed() {
+		s.note("from %s on, the earlier roster holds again", after)
+	} else {
+		s.note("from %s on, nobody is on duty: import the next table before then", after)
+	}
+	return next
+}
+
+// resumed returns a roster that goes on from a later day as r would have.
+func (r *Roster) resumed(from string) *Roster {
+	passed := int(moment(from, "00:00").Sub(moment(r.From, "00:00")) / day)
+	return r.with(from, func(persons []string) []string {
+		i := passed % max(len(persons), 1)
+		return append(append([]string{}, persons[i:]...), persons[:i]...)
+	})
+}
+
+// vacated returns a roster with the posts of r, all open: they are reported as gaps, where a repeated table would call the wrong persons.
+func (r *Roster) vacated(from string) *Roster {
+	return r.with(from, func([]string) []string { return []string{""} })
+}
+
+func (r *Roster) with(from string, persons func([]string) []string) *Roster {
+	other := &Roster{From: from, Shifts: slices.Clone(r.Shifts)}
+	for i, s := range r.Shifts {
+		other.Shifts[i].Turns = slices.Clone(s.Turns)
+		for j, t := range s.Turns {
+			other.Shifts[i].Turns[j].Persons = persons(t.Persons)
+		}
+	}
+	return other
+}
+
+func (r *Roster) staffed() bool {
+	for _, s := range r.Shifts {
+		for _, t := range s.Turns {
+			if slices.ContainsFunc(t.Persons, func(id string) bool { return id != "" }) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// watches returns those of the table's days, as they will be.
+func (s *schedule) watches(v *directory.View, rosters map[string]*Roster, swaps map[string]*swapped) []Watch {
+	list := slices.DeleteFunc(watchesOf(v, rosters, swaps, s.days[0], s.days[len(s.days)-1].Add(day)), func(w Watch) bool {
+		_, named := slices.BinarySearchFunc(s.days, moment(date(w.Start), "00:00"), time.Time.Compare)
+		return !named
+	})
+	open, instead := 0, 0
+	for _, w := range list {
+		for _, seat := range w.Seats {
+			if seat.Person == "" {
+				open++
+			} else if seat.Instead {
+				instead++
+			}
+		}
+	}
+	if open > 0 {
+		s.note("posts that nobody holds: %d", open)
+	}
+	if instead > 0 {
+		s.note("posts that go to somebody else, by an earlier swap or as a deputy: %d", instead)
+	}
+	return list
+}
+
+// replace stores the difference between two sets of rosters in one command.
+func (b *Service) replace(ctx context.Context, all, next map[string]*Roster, object string) error {
+	var changes []docstore.Change
+	for from, old := range all {
+		if next[from] == nil {
+			changes = append(changes, b.rosters.Remove(old))
+		}
+	}
+	for from, r := range next {
+		if r != all[from] {
+			r.Head = docstore.Head{ID: from, Version: cmp.Or(all[from], &Roster{}).Version}
+			changes = append(changes, b.rosters.Put(r))
+		}
+	}
+	return b.cabinet.Commit(ctx, object, "imported", changes...)
+}

@@ -1,0 +1,231 @@
+package duty
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/analyze/document"
+	"fengsui/analyze/document/table"
+)
+
+// Fault is what is wrong with a row of a roster table.
+type Fault struct {
+	Sheet  string `json:"sheet,omitempty"`
+	Row    int    `json:"row"`
+	Column string `json:"column,omitempty" doc:"its heading"`
+	Value  string `json:"value,omitempty"`
+	Text   string `json:"text"`
+}
+
+const faultsMax = 200
+
+// entry is one cell of names: who takes a post of a shift on some days.
+type entry struct {
+	place    Fault
+	days     []time.Time // none: every week, on weekdays
+	weekdays weekdays
+	hours    hours
+	post     string
+	persons  []string
+}
+
+// namesAt is a column of names in a row. Its cell is kept under field.
+type namesAt struct {
+	personColumn
+	field string
+}
+
+// rowReader turns the rows of a table into entries.
+type rowReader struct {
+	people  people
+	columns map[string]personColumn // by document.Heading
+
+	entries  []entry
+	faults   []Fault
+	cellDays int // the days of all entries
+
+	others   map[string]bool   // columns of this sheet that a second row of headings shows to hold no names
+	near     time.Time         // the last date read, for those without a year
+	sheet    string            // of the row above
+	above    map[string]string // its cells, by field
+	cells    map[string]string // those of this row
+	headings map[string]string // by field
+	names    []namesAt         // its columns of names
+	row      table.Row
+}
+
+func (r *rowReader) fail(place Fault, err error) {
+	place.Text = err.Error()
+	if len(r.faults) < faultsMax && !slices.Contains(r.faults, place) {
+		r.faults = append(r.faults, place)
+	}
+}
+
+func (r *rowReader) place(field string) Fault {
+	return Fault{Sheet: r.row.Sheet, Row: r.row.Number, Column: r.headings[field], Value: fmt.Sprintf("%.100s", r.cells[field])}
+}
+
+// load takes a row's cells. 同上 repeats the cell above, and so does an empty date: offices write it once for all rows of a day.
+func (r *rowReader) load(row table.Row) {
+	if r.above = r.cells; row.Sheet != r.sheet {
+		r.above, r.others = nil, nil
+	}
+	r.row, r.sheet, r.cells = row, row.Sheet, map[string]string{}
+	r.headings, r.names = map[string]string{}, r.names[:0]
+	take := func(field, heading, cell string) {
+		if r.headings[field], r.cells[field] = heading, cell; document.FoldName(cell) == "同上" && r.above[field] != "" {
+			r.cells[field] = r.above[field]
+		}
+	}
+	for _, field := range []string{"date", "until", "weekday", "post", "shift", "hours", "start", "end"} {
+		cell, _ := row.Cell(field)
+		take(field, row.Heading(field), cell)
+	}
+	for i, heading := range row.Headings {
+		if c, ok := r.columns[document.Heading(heading)]; ok {
+			field, cell := fmt.Sprint(i), ""
+			if i < len(row.Cells) {
+				cell = row.Cells[i]
+			}
+			take(field, heading, cell)
+			r.names = append(r.names, namesAt{c, field})
+		}
+	}
+	// 时间 heads the days as often as the hours.
+	if _, dated := row.Cell("date"); !dated {
+		_, err := parseDays(r.cells["hours"], r.near)
+		if err == nil && r.cells["hours"] != "" || strings.ContainsAny(r.cells["hours"], "年月周星") {
+			r.cells["date"], r.cells["hours"], r.headings["date"] = r.cells["hours"], "", r.headings["hours"]
+		}
+	}
+	if r.cells["date"]+r.cells["weekday"]+r.cells["until"] == "" && r.headings["date"]+r.headings["weekday"] != "" {
+		r.cells["date"], r.cells["weekday"], r.cells["until"] = r.above["date"], r.above["weekday"], r.above["until"]
+	}
+}
+
+func (r *rowReader) read(row table.Row) {
+	r.load(row)
+	if row.Fault != "" {
+		r.fail(r.place(""), errors.New(row.Fault))
+		return
+	}
+	if slices.ContainsFunc(r.names, func(c namesAt) bool { return document.Heading(r.cells[c.field]) == nameHeading }) { // 带班领导 above 姓名, 职务 and 电话
+		r.others = map[string]bool{}
+		for _, c := range r.names {
+			below := document.Heading(r.cells[c.field])
+			r.others[c.field] = below != nameHeading && below != "" && below != document.Heading(r.headings[c.field])
+		}
+		r.cells = nil
+		return
+	}
+	var common entry
+	field, err := r.when(&common)
+	if err == nil {
+		field, err = r.shift(&common)
+	}
+	if err != nil {
+		r.fail(r.place(field), err)
+		return
+	}
+	for _, c := range r.names {
+		if r.others[c.field] {
+			continue
+		}
+		e := common
+		if err := r.cell(&e, c); err != nil {
+			r.fail(e.place, err)
+		} else {
+			r.entries, r.cellDays = append(r.entries, e), r.cellDays+max(len(e.days), 1)
+		}
+	}
+}
+
+// when reads the days of a row. An error comes with the field that it is about.
+func (r *rowReader) when(e *entry) (field string, err error) {
+	dates, named := r.cells["date"], r.cells["weekday"]
+	if e.weekdays = parseWeekdays(named); e.weekdays == 0 && named != "" {
+		return "weekday", errors.New("write weekdays like 周一, 周一至周五 or 周六、周日")
+	}
+	if set := namedWeekdays(dates); set != 0 && named == "" {
+		e.weekdays, dates = set, ""
+	}
+	if dates == "" {
+		return "", nil
+	}
+	if until := r.cells["until"]; until != "" {
+		dates += "~" + until
+	}
+	if e.days, err = parseDays(dates, r.near); err != nil || e.days == nil {
+		return "date", cmp.Or(err, errors.New("it holds no date"))
+	}
+	first := e.days[0]
+	if r.near = e.days[len(e.days)-1]; e.weekdays != 0 {
+		if e.days = slices.DeleteFunc(e.days, func(d time.Time) bool { return !e.weekdays.has(d) }); len(e.days) == 0 {
+			return "weekday", wrongWeekday(first)
+		}
+	}
+	return "", nil
+}
+
+// shift reads the shift and the post of a row.
+func (r *rowReader) shift(e *entry) (field string, err error) {
+	e.hours = noHours
+	for _, field := range []string{"post", "shift", "hours", "start", "end"} {
+		post, rest := cutPost(r.cells[field])
+		h, err := parseHours(rest)
+		switch {
+		case err != nil:
+			return field, err
+		case field == "post" && h.name != "" && !shiftWord.MatchString(h.name):
+			return field, errors.New("the posts are 带班领导 (leader), 值班员 (officer), 分析员 (analyst) and 备班 (backup)")
+		case field != "post" && field != "shift" && h.name != "" && !shiftWord.MatchString(h.name):
+			return field, errors.New("write hours like 08:00-20:00")
+		case field == "end":
+			h.start, h.end = unstated, h.start
+		}
+		e.post, e.hours = cmp.Or(e.post, post), e.hours.or(h)
+	}
+	return "", nil
+}
+
+// or fills what h leaves unstated.
+func (h hours) or(other hours) hours {
+	if h.name = cmp.Or(h.name, other.name); h.start == unstated {
+		h.start = other.start
+	}
+	if h.end == unstated {
+		h.end = other.end
+	}
+	return h
+}
+
+// cell completes the entry of a row with one of its columns.
+func (r *rowReader) cell(e *entry, c namesAt) (err error) {
+	e.place = r.place(c.field)
+	if c.hours != noHours {
+		e.hours = c.hours
+	}
+	if c.post != "" && c.post != Officer { // 姓名 and 值班人员 are whatever the row's post is
+		e.post = c.post
+	}
+	e.post, e.weekdays = cmp.Or(e.post, Officer), cmp.Or(c.weekdays, e.weekdays)
+	switch {
+	case c.dates != "":
+		e.days, err = parseDays(c.dates, time.Now())
+	case c.weekdays != 0 && e.days != nil:
+		if e.days = slices.DeleteFunc(slices.Clone(e.days), func(d time.Time) bool { return !c.weekdays.has(d) }); len(e.days) == 0 {
+			e.weekdays = 0
+		}
+	}
+	if err != nil {
+		return err
+	}
+	if e.persons, err = r.people.find(r.cells[c.field]); err == nil && e.persons != nil && e.days == nil && e.weekdays == 0 {
+		return errors.New("it has no date and no weekday")
+	}
+	return err
+}

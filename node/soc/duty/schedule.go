@@ -1,0 +1,274 @@
+package duty
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+)
+
+// slot is one shift of one day of a table.
+type slot struct {
+	hours
+	posts map[string][]string // who is named; a post with a column and nobody in it is open
+	place Fault
+}
+
+func (s *slot) add(post string, persons []string) {
+	list := s.posts[post]
+	for _, id := range persons {
+		if !slices.Contains(list, id) && len(list) <= len(Posts()) { // one too many is a fault already
+			list = append(list, id)
+		}
+	}
+	s.posts[post] = list
+}
+
+// schedule is what a table says of each day.
+type schedule struct {
+	weekly bool
+	days   []time.Time             // in order; for a weekly table, seven from today
+	slots  map[int64]map[int]*slot // by the day's Unix time and the start; unstated for what names no shift
+	names  map[int]string          // of the shifts, by start
+	starts []int                   // in order
+	notes  []string
+	fail   func(Fault, error)
+}
+
+func (s *schedule) note(format string, args ...any) {
+	if text := fmt.Sprintf(format, args...); !slices.Contains(s.notes, text) {
+		s.notes = append(s.notes, text)
+	}
+}
+
+const (
+	allDay     = "全天"
+	usualStart = 8 * 60
+)
+
+var usualStarts = map[string]int{
+	allDay: usualStart, "全天班": usualStart, "白班": usualStart, "日班": usualStart, "白天": usualStart, "day": usualStart, "day shift": usualStart,
+	"夜班": 20 * 60, "晚班": 20 * 60, "夜间": 20 * 60, "晚上": 20 * 60, "night": 20 * 60, "night shift": 20 * 60,
+}
+
+// fillHours gives a start to shifts that have only a name: that of another row, of the present roster, or the usual one.
+func (s *schedule) fillHours(entries []entry, present *Roster) {
+	known := map[string]hours{}
+	for _, e := range entries {
+		if _, seen := known[e.hours.name]; !seen && e.hours.start != unstated {
+			known[e.hours.name] = e.hours
+		}
+	}
+	for i := range entries {
+		h := &entries[i].hours
+		if h.name == "" || h.start != unstated {
+			continue
+		}
+		if other, ok := known[h.name]; ok {
+			*h = h.or(other)
+			continue
+		}
+		start, ok := usualStarts[h.name]
+		if j := slices.IndexFunc(present.Shifts, func(old Shift) bool { return old.Name == h.name }); j >= 0 {
+			start, ok = minuteOf(present.Shifts[j].Start), true
+		}
+		if h.start = start; ok {
+			s.note("the table gives no hours for %s: it begins at %s", h.name, clock(start))
+		} else {
+			s.fail(entries[i].place, fmt.Errorf("give the hours of the shift %.32q, like 08:00-20:00", h.name))
+		}
+	}
+}
+
+func minuteOf(start string) int { return number(start[:2])*60 + number(start[3:]) }
+
+// fill sorts entries into days and shifts.
+func (s *schedule) fill(entries []entry, present *Roster) {
+	s.slots, s.names = map[int64]map[int]*slot{}, map[int]string{}
+	s.weekly = !slices.ContainsFunc(entries, func(e entry) bool { return e.days != nil })
+	var week []time.Time
+	for i := range 7 {
+		week = append(week, moment(date(time.Now()), "00:00").AddDate(0, 0, i))
+	}
+	for _, e := range entries {
+		switch {
+		case s.weekly:
+			e.days = slices.DeleteFunc(slices.Clone(week), func(d time.Time) bool { return !e.weekdays.has(d) })
+		case e.days == nil && e.persons != nil:
+			s.fail(e.place, errors.New("it has no date, although other rows have"))
+		}
+		if e.hours.start != unstated && (s.names[e.hours.start] == "" || s.names[e.hours.start] == allDay) {
+			if s.names[e.hours.start] = e.hours.name; len(s.names) > shiftsMax {
+				s.fail(e.place, fmt.Errorf("the shifts begin at more than %d different times", shiftsMax))
+				return
+			}
+		}
+		for _, d := range e.days {
+			s.put(d, e)
+		}
+	}
+	if len(s.names) == 0 {
+		start := usualStart
+		if len(present.Shifts) > 0 {
+			start = minuteOf(present.Shifts[0].Start)
+		}
+		s.names[start] = allDay
+		s.note("the table gives no hours: a day of duty begins at %s", clock(start))
+	}
+	if s.starts = slices.Sorted(maps.Keys(s.names)); s.weekly {
+		s.days = week
+	}
+	slices.SortFunc(s.days, time.Time.Compare)
+}
+
+func (s *schedule) put(d time.Time, e entry) {
+	if s.slots[d.Unix()] == nil {
+		s.slots[d.Unix()], s.days = map[int]*slot{}, append(s.days, d)
+	}
+	at := s.slots[d.Unix()][e.hours.start]
+	if at == nil {
+		at = &slot{hours: e.hours, posts: map[string][]string{}, place: e.place}
+		s.slots[d.Unix()][e.hours.start] = at
+	}
+	if at.name != e.hours.name && at.name != "" && e.hours.name != "" && at.name != allDay && e.hours.name != allDay {
+		s.fail(e.place, fmt.Errorf("%.32s and %.32s both begin at %s: give their hours", at.name, e.hours.name, clock(at.start)))
+	}
+	if at.add(e.post, e.persons); len(at.posts[e.post]) > 1 && e.persons != nil {
+		at.place = e.place
+	}
+}
+
+// covers tells whether a shift is still going some minutes after the start of its day.
+func (s *slot) covers(minute int) bool {
+	switch {
+	case s == nil:
+		return false
+	case s.end != unstated:
+		return minute-s.start <= (s.end-s.start+minutesADay-1)%minutesADay
+	}
+	return strings.HasPrefix(s.name, allDay) && minute-s.start < minutesADay
+}
+
+// shifts returns those of a day, each post with one person or an empty one.
+func (s *schedule) shifts(d time.Time, posts []string) (list []Shift) {
+	slots := maps.Clone(s.slots[d.Unix()])
+	whole := slots[unstated]
+	if delete(slots, unstated); whole != nil && len(slots) == 0 {
+		slots[s.starts[0]] = &slot{hours{allDay, s.starts[0], unstated}, nil, whole.place}
+	}
+	yesterday := d.Add(-day)
+	if s.weekly && d.Equal(s.days[0]) {
+		yesterday = s.days[6]
+	}
+	var last *slot
+	passed := minutesADay
+	for _, start := range s.starts {
+		last = cmp.Or(s.slots[yesterday.Unix()][start], last)
+	}
+	for i, start := range s.starts {
+		at, name := slots[start], s.names[start]
+		switch {
+		case at != nil:
+			last, passed = at, 0
+			if !s.weekly {
+				name = cmp.Or(at.name, name)
+			}
+			s.noteEarlyEnd(at, s.starts[(i+1)%len(s.starts)])
+		case !last.covers(start + passed):
+			at = &slot{}
+		case s.weekly: // every day of it has the same shifts
+			at = last
+		default:
+			continue
+		}
+		list = append(list, Shift{Name: fmt.Sprintf("%.32s", cmp.Or(name, clock(start))), Start: clock(start), Turns: s.turns(at, whole, posts)})
+	}
+	return list
+}
+
+func (s *schedule) noteEarlyEnd(at *slot, next int) {
+	if at.end != unstated && !at.covers(at.start+(next-at.start+minutesADay-1)%minutesADay) {
+		s.note("the shift from %s ends at %s in the table, but lasts until the next one begins at %s", clock(at.start), clock(at.end), clock(next))
+	}
+}
+
+// turns seats the persons of a shift. A post has one holder, so further persons of a cell take the free posts of backup and analyst.
+func (s *schedule) turns(at, whole *slot, posts []string) (turns []Assignment) {
+	holder := map[string]string{}
+	var further []string
+	place := at.place
+	for _, post := range posts {
+		from := at
+		if len(at.posts[post]) == 0 && whole != nil {
+			from = whole
+		}
+		if holder[post] = ""; len(from.posts[post]) > 0 {
+			holder[post] = from.posts[post][0]
+		}
+		if len(from.posts[post]) > 1 {
+			further, place = append(further, from.posts[post][1:]...), from.place
+		}
+	}
+	for _, post := range []string{Backup, Analyst} {
+		if len(further) > 0 && holder[post] == "" {
+			holder[post], further = further[0], further[1:]
+			s.note("where a shift has several persons for one post, the first holds it and the next is its %s", post)
+		}
+	}
+	if len(further) > 0 {
+		s.fail(place, errors.New("too many persons for one shift: it has one leader, one officer, one analyst and one backup"))
+	}
+	for _, post := range Posts() {
+		if id, ok := holder[post]; ok {
+			turns = append(turns, Assignment{post, []string{id}})
+		}
+	}
+	return turns
+}
+
+func sameShape(a, b []Shift) bool {
+	return slices.EqualFunc(a, b, func(a, b Shift) bool {
+		return a.Name == b.Name && a.Start == b.Start && slices.EqualFunc(a.Turns, b.Turns, func(a, b Assignment) bool { return a.Post == b.Post })
+	})
+}
+
+// rosters returns one for each run of days that have the same shifts and posts. Each has a person for every day of its run.
+func (s *schedule) rosters(posts []string) (list []*Roster) {
+	if s.weekly {
+		posts = s.postsOfWeek(posts)
+	}
+	for i, d := range s.days {
+		shifts := s.shifts(d, posts)
+		if i == 0 || d.Sub(s.days[i-1]) != day || list[len(list)-1].length() == turnMax || !sameShape(list[len(list)-1].Shifts, shifts) {
+			list = append(list, &Roster{From: date(d), Shifts: shifts})
+			continue
+		}
+		for j, shift := range list[len(list)-1].Shifts {
+			for k := range shift.Turns {
+				shift.Turns[k].Persons = append(shift.Turns[k].Persons, shifts[j].Turns[k].Persons...)
+			}
+		}
+	}
+	return list
+}
+
+// postsOfWeek adds the posts that further persons take on any day.
+func (s *schedule) postsOfWeek(posts []string) []string {
+	all := slices.Clone(posts)
+	for _, d := range s.days {
+		for _, shift := range s.shifts(d, posts) {
+			for _, t := range shift.Turns {
+				if !slices.Contains(all, t.Post) {
+					all = append(all, t.Post)
+				}
+			}
+		}
+	}
+	return all
+}
+
+// length is the number of days of a roster that was made from a table.
+func (r *Roster) length() int { return len(r.Shifts[0].Turns[0].Persons) }
