@@ -53,7 +53,7 @@ func TestScripts(t *testing.T) {
 			env.Setenv("CAPTURES", captures)
 			return c.Close()
 		},
-		Cmds: map[string]func(ts *testscript.TestScript, neg bool, args []string){"waitfor": waitFor, "exitcode": exitCode, "prints": printsInTheEnd, "tamper": tamper, "remember": remember},
+		Cmds: map[string]func(ts *testscript.TestScript, neg bool, args []string){"waitfor": waitFor, "exitcode": exitCode, "prints": printsInTheEnd, "tamper": tamper, "remember": remember, "spreadsheet": checkSpreadsheet},
 		Condition: func(cond string) (bool, error) {
 			switch cond {
 			case "root":

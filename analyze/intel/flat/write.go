@@ -32,7 +32,7 @@ func WriteCSV(to io.Writer, c *threat.Collection) error {
 		values, _ := o.Observables()
 		rest := []string{
 			o.Text("name"), o.Text("description"), o.Text(threat.Severity), o.Text("confidence"), c.SourceOf(o), strings.Join(o.Texts("labels"), ";"), c.TLP(o),
-			o.Text("valid_from"), o.Text("valid_until"), strconv.FormatBool(o.Bool("revoked")), o.Text("created"), o.Text("modified"), o.ID(),
+			localTime(o, "valid_from"), localTime(o, "valid_until"), strconv.FormatBool(o.Bool("revoked")), localTime(o, "created"), localTime(o, "modified"), o.ID(),
 		}
 		for _, x := range values {
 			row := append([]string{x.Kind, x.Value}, rest...)
@@ -46,6 +46,17 @@ func WriteCSV(to io.Writer, c *threat.Collection) error {
 	}
 	w.Flush()
 	return w.Error()
+}
+
+var exportZone = time.FixedZone("+08:00", 8*60*60)
+
+// localTime writes a time of an object as RFC 3339 in Beijing time, so that people read the right day.
+func localTime(o threat.Object, key string) string {
+	t, err := time.Parse(time.RFC3339, o.Text(key))
+	if t = t.In(exportZone); err != nil || t.Year() > 9999 { // "never" is often the last second of 9999
+		return o.Text(key)
+	}
+	return t.Format(time.RFC3339Nano)
 }
 
 // WriteList writes the list that sensors take: each value once that is in force now, may be passed on, and that the guard lets pass.

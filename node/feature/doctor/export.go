@@ -5,7 +5,6 @@ import (
 	"context"
 	_ "embed"
 	"encoding/base64"
-	"encoding/csv"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,11 +12,11 @@ import (
 	"strings"
 	"time"
 
-	"fengsui/analyze/document"
 	"fengsui/cascade/journal"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
+	"fengsui/node/infra/spreadsheet"
 )
 
 //go:embed report.html
@@ -72,7 +71,7 @@ func reportOf(c api.Compliance, standard, language string) report {
 		part := section{Title: s.Title.In(language) + " " + s.Number, Sum: Sum(s).In(language)}
 		for _, c := range s.Clauses {
 			var evidence, advice string
-			for _, f := range c.Findings { // each begins with our own words, so no cell can begin a formula
+			for _, f := range c.Findings {
 				evidence += f.Title.In(language) + ": " + f.Evidence.In(language) + "\n"
 				advice += f.Advice.In(language) + "\n"
 			}
@@ -93,18 +92,11 @@ func (r report) write(to *bytes.Buffer, format string) error {
 		}
 		return t.Execute(to, r)
 	}
-	to.WriteString("\uFEFF") // without it spreadsheets take the file for GBK
-	rows := [][]string{{r.Title, r.Note}, r.Header}
+	rows := [][]string{r.Header}
 	for _, s := range r.Sections {
 		rows = append(append(rows, []string{s.Title, s.Sum}), s.Rows...)
 	}
-	for i, row := range rows {
-		rows[i] = make([]string, len(row))
-		for j, cell := range row {
-			rows[i][j] = document.EscapeFormula(cell)
-		}
-	}
-	return csv.NewWriter(to).WriteAll(rows)
+	return spreadsheet.Write(to, spreadsheet.CSV, spreadsheet.Table{Columns: []string{r.Title, r.Note}, Rows: rows})
 }
 
 // Export writes the clauses as a file, and signs it with the site's key.

@@ -15,12 +15,15 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/parquet-go/parquet-go"
 	"github.com/parquet-go/parquet-go/compress/zstd"
 
 	"fengsui/analyze/document"
+	"fengsui/capture/event"
 	"fengsui/capture/jsontext"
+	"fengsui/node/infra/spreadsheet"
 )
 
 // Writer takes events page by page. Close ends the file, not what lies below it.
@@ -44,6 +47,9 @@ func New(format string, w io.Writer) (Writer, error) {
 	}
 	return nil, fmt.Errorf("there is no format %q: want %s", format, strings.Join(Formats(), ", "))
 }
+
+// NewForExcel returns a writer of CSV for a spreadsheet to open: with a byte order mark, and the events' times in Beijing time.
+func NewForExcel(w io.Writer) Writer { return &table{out: &excelRows{w: w}} }
 
 // lines is JSON, one a line, with the fields in order.
 type lines struct {
@@ -154,6 +160,44 @@ func (c *csvRows) end() error {
 	c.w.Flush()
 	return c.w.Error()
 }
+
+type excelRows struct {
+	w     io.Writer
+	out   *spreadsheet.CSVWriter
+	times []int // places of the columns that hold times
+}
+
+func isTime(field string) bool {
+	if name, known := event.Lookup(field); known {
+		if kind, _ := name.Type(); kind == event.TypeTime {
+			return true
+		}
+	}
+	return field == timestamp || field == "_time"
+}
+
+func (x *excelRows) begin(columns []string) (err error) {
+	for i, name := range columns {
+		if isTime(name) {
+			x.times = append(x.times, i)
+		}
+	}
+	if x.out, err = spreadsheet.NewCSVWriter(x.w); err != nil {
+		return err
+	}
+	return x.out.Write(columns)
+}
+
+func (x *excelRows) row(cells []string) error {
+	for _, i := range x.times {
+		if t, err := time.Parse(time.RFC3339, cells[i]); err == nil {
+			cells[i] = spreadsheet.Timestamp(t)
+		}
+	}
+	return x.out.Write(cells)
+}
+
+func (x *excelRows) end() error { return x.out.Flush() }
 
 // parquetRows has optional texts as columns: what an event has not is null.
 type parquetRows struct {

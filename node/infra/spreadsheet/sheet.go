@@ -7,13 +7,12 @@
 package spreadsheet
 
 import (
-	"encoding/csv"
 	"fmt"
 	"io"
 	"regexp"
 	"strings"
+	"unicode/utf16"
 
-	"fengsui/analyze/document"
 	"fengsui/node/infra/ooxml"
 )
 
@@ -50,23 +49,6 @@ func Write(w io.Writer, format string, tables ...Table) error {
 }
 
 func (t *Table) lines() [][]string { return append([][]string{t.Columns}, t.Rows...) }
-
-// byteOrderMark keeps a Chinese Excel from reading UTF-8 as GBK.
-const byteOrderMark = "\uFEFF"
-
-func writeCSV(w io.Writer, t *Table) error {
-	if _, err := io.WriteString(w, byteOrderMark); err != nil {
-		return fmt.Errorf("write a table: %w", err)
-	}
-	lines := t.lines()
-	for i, row := range lines {
-		lines[i] = make([]string, len(row))
-		for j, cell := range row {
-			lines[i][j] = document.EscapeFormula(cell)
-		}
-	}
-	return csv.NewWriter(w).WriteAll(lines)
-}
 
 const namespace = `xmlns="` + ooxml.Schemas + `spreadsheetml/2006/main"`
 
@@ -110,7 +92,7 @@ func (t *Table) worksheet() string {
 			if i > 0 && number.MatchString(cell) {
 				fmt.Fprintf(&rows, `<c r="%s%d"><v>%s</v></c>`, columnName(j), i+1, cell)
 			} else if cell != "" {
-				fmt.Fprintf(&rows, `<c r="%s%d" s="%d" t="inlineStr"><is><t xml:space="preserve">%s</t></is></c>`, columnName(j), i+1, min(i+1, 2), ooxml.Text(cell))
+				fmt.Fprintf(&rows, `<c r="%s%d" s="%d" t="inlineStr"><is><t xml:space="preserve">%s</t></is></c>`, columnName(j), i+1, min(i+1, 2), cellText(cell))
 			}
 		}
 		rows.WriteString("</row>")
@@ -120,6 +102,21 @@ func (t *Table) worksheet() string {
 	}
 	return `<worksheet ` + namespace + `><sheetViews><sheetView workbookViewId="0"><pane ySplit="1" topLeftCell="A2" activePane="bottomLeft" state="frozen"/>` +
 		`</sheetView></sheetViews><cols>` + columns.String() + `</cols><sheetData>` + rows.String() + `</sheetData></worksheet>`
+}
+
+// cellUnitsMax is how many UTF-16 units a cell holds. Excel calls a file with more damaged.
+const cellUnitsMax = 32767
+
+// escapeLike matches what a spreadsheet would decode as a character's number, such as _x000D_.
+var escapeLike = regexp.MustCompile(`_(x[0-9A-Fa-f]{4})`)
+
+func cellText(cell string) string {
+	if len(cell) > cellUnitsMax {
+		if units := utf16.Encode([]rune(cell)); len(units) > cellUnitsMax {
+			cell = string(utf16.Decode(units[:cellUnitsMax-1])) + "…"
+		}
+	}
+	return ooxml.Text(escapeLike.ReplaceAllString(cell, "_x005F_$1"))
 }
 
 // columnName is A for 0, AA for 26.

@@ -1,7 +1,6 @@
 package records
 
 import (
-	"encoding/csv"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -11,7 +10,7 @@ import (
 
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
-	"fengsui/node/infra/eventexport"
+	"fengsui/node/infra/spreadsheet"
 )
 
 // AuditLines hands lines to take until there are no more, or take fails.
@@ -55,18 +54,20 @@ func (lines AuditLines) WriteJSON(w io.Writer) error {
 	return lines(func(l *api.AuditLine) error { return out.Encode(l) })
 }
 
-// WriteCSV writes them as a table. Spreadsheets need the byte order mark to read Chinese.
+// WriteCSV writes them as a table, with Beijing time.
 func (lines AuditLines) WriteCSV(w io.Writer) error {
-	if _, err := io.WriteString(w, "\ufeffat,site,seq,actor,name,roles,from,kind,object,whom,what,refused,chain\n"); err != nil {
+	out, err := spreadsheet.NewCSVWriter(w)
+	if err != nil {
 		return err
 	}
-	out := csv.NewWriter(w)
-	err := lines(func(l *api.AuditLine) error {
-		return out.Write(eventexport.Defuse([]string{
-			l.At.Format(time.DateOnly + "T15:04:05-07:00"), l.Site, fmt.Sprint(l.Seq), l.Actor, l.Name, strings.Trim(fmt.Sprint(l.Roles), "[]"), l.From,
+	if err := out.Write(strings.Fields("at site seq actor name roles from kind object whom what refused chain")); err != nil {
+		return err
+	}
+	err = lines(func(l *api.AuditLine) error {
+		return out.Write([]string{
+			spreadsheet.Timestamp(l.At.Truncate(time.Second)), l.Site, fmt.Sprint(l.Seq), l.Actor, l.Name, strings.Trim(fmt.Sprint(l.Roles), "[]"), l.From,
 			fmt.Sprint(l.Kind), l.Object, l.Whom, l.What, l.Refused, l.After,
-		}))
+		})
 	})
-	out.Flush()
-	return errors.Join(err, out.Error())
+	return errors.Join(err, out.Flush())
 }

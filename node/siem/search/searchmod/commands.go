@@ -28,7 +28,7 @@ files) or logs.
 Rows go to standard output, the newest first. Which sites answered, were late or were offline goes to standard error (with --json both are in one
 object). Instead of rows, --count gives their number, --top the most frequent values of a field, and --each the number per time interval. A query of a
 single site may continue after "|" with any computation. --format writes rows for other programs (with --all, every page), with personal data masked
-by the site's rules for exports.
+by the site's rules for exports. Add --excel to a CSV that a spreadsheet will open: it gets a byte order mark and Beijing time.
 
 Passwords, names, telephone numbers and the like are encrypted and shown as "<sealed_…>"; equal values look the same. --clear decrypts them, if you
 have the permission and give --why. --saved NAME runs a saved search (fengsui search save). --limit is the number of rows (100) or values (10), and
@@ -51,7 +51,7 @@ type queryFlags struct {
 	why, saved                                 *string
 	deadline, each, later                      *time.Duration
 	limit                                      *int
-	count, all, clear, strict                  *bool
+	count, all, clear, strict, excel           *bool
 }
 
 func newQueryFlags(e command.Env) *queryFlags {
@@ -70,6 +70,7 @@ func newQueryFlags(e command.Env) *queryFlags {
 	f.zone = f.String("zone", "", "time zone to show, such as Asia/Shanghai; default: this machine's")
 	f.format = f.String("format", "", "write rows as csv, jsonl or parquet")
 	f.all = f.Bool("all", false, "with --format: all rows, not the newest only")
+	f.excel = f.Bool("excel", false, "with --format csv: a byte order mark and Beijing time, for a spreadsheet")
 	f.clear = f.Bool("clear", false, "decrypt encrypted values; needs --why")
 	f.why = f.String("why", "", "why you ask: stands in the audit")
 	f.saved = f.String("saved", "", "run the saved search of this name")
@@ -102,6 +103,8 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 	switch {
 	case !slices.Contains([]string{"alerts", "events", "logs"}, r.Store):
 		return r, nil, command.Usagef("--in %s: want alerts, events or logs", r.Store)
+	case *f.excel && *f.format != "csv":
+		return r, nil, command.Usagef("--excel goes with --format csv")
 	case r.Deadline <= 0 || r.Deadline > time.Minute:
 		return r, nil, command.Usagef("--deadline %s: want more than 0 and at most 1m", r.Deadline)
 	case r.Step < 0 || r.Step > 0 && r.Step < time.Millisecond:
@@ -251,7 +254,7 @@ func (f *queryFlags) export(ctx context.Context, c *api.Client, request api.Quer
 		return command.Usagef("--format %s: want %s", *f.format, strings.Join(eventexport.Formats(), ", "))
 	}
 	warn := func(text string) { fmt.Fprintln(f.Env.Stderr, "warning:", text) }
-	return ExportEvents(ctx, c, ExportEventsRequest{QueryRequest: request, Format: *f.format, All: *f.all, Clear: *f.clear, Warn: warn}, f.Env.Stdout)
+	return ExportEvents(ctx, c, ExportEventsRequest{QueryRequest: request, Format: *f.format, All: *f.all, Clear: *f.clear, Excel: *f.excel, Warn: warn}, f.Env.Stdout)
 }
 
 // unmaskMost is how many events are asked for at once.

@@ -116,6 +116,9 @@ func (m *Module) write(ctx context.Context, w io.Writer, r ExportEventsRequest, 
 	if err != nil {
 		return err
 	}
+	if r.Excel && r.Format == "csv" {
+		out = eventexport.NewForExcel(w)
+	}
 	seals := m.masking.Seals
 	if !api.CallerOf(ctx).May(user.RightRaw) {
 		seals = seals.WithoutRaw()

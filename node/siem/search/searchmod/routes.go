@@ -31,6 +31,7 @@ type ExportEventsRequest struct {
 	Format string `json:"format" enum:"csv,jsonl,parquet"`
 	All    bool   `json:"all,omitempty" doc:"everything that matches; else the newest rows up to limit"`
 	Clear  bool   `json:"clear,omitempty" doc:"without masks: takes the right raw, and a reason"`
+	Excel  bool   `json:"excel,omitempty" doc:"csv only: with a byte order mark and Beijing time, for a spreadsheet"`
 
 	Warn func(text string) `json:"-"` // gets each warning about the query before the file begins; optional
 }

@@ -1,0 +1,60 @@
+package spreadsheet
+
+import (
+	"encoding/csv"
+	"fmt"
+	"io"
+	"time"
+
+	"fengsui/analyze/document"
+)
+
+// byteOrderMark keeps a Chinese Excel from reading UTF-8 as GBK.
+const byteOrderMark = "\uFEFF"
+
+// CSVWriter writes rows for a spreadsheet to open: behind a byte order mark, and with no cell that runs as a formula.
+type CSVWriter struct {
+	out   *csv.Writer
+	cells []string
+}
+
+// NewCSVWriter begins a file.
+func NewCSVWriter(w io.Writer) (*CSVWriter, error) {
+	if _, err := io.WriteString(w, byteOrderMark); err != nil {
+		return nil, fmt.Errorf("write a table: %w", err)
+	}
+	return &CSVWriter{out: csv.NewWriter(w)}, nil
+}
+
+// Write adds a row.
+func (w *CSVWriter) Write(row []string) error {
+	w.cells = w.cells[:0]
+	for _, cell := range row {
+		w.cells = append(w.cells, document.EscapeFormula(cell))
+	}
+	return w.out.Write(w.cells)
+}
+
+// Flush writes what is buffered.
+func (w *CSVWriter) Flush() error {
+	w.out.Flush()
+	return w.out.Error()
+}
+
+var beijing = time.FixedZone("+08:00", 8*60*60)
+
+// Timestamp writes a time for a table that both people and programs read: RFC 3339 in Beijing time, whatever the machine's zone.
+func Timestamp(t time.Time) string { return t.In(beijing).Format(time.RFC3339Nano) }
+
+func writeCSV(w io.Writer, t *Table) error {
+	out, err := NewCSVWriter(w)
+	if err != nil {
+		return err
+	}
+	for _, row := range t.lines() {
+		if err := out.Write(row); err != nil {
+			return err
+		}
+	}
+	return out.Flush()
+}
