@@ -50,7 +50,7 @@ const (
 )
 
 var usualStarts = map[string]int{
-	allDay: usualStart, "全天班": usualStart, "白班": usualStart, "日班": usualStart, "白天": usualStart, "day": usualStart, "day shift": usualStart,
+	"白班": usualStart, "日班": usualStart, "白天": usualStart, "day": usualStart, "day shift": usualStart,
 	"夜班": 20 * 60, "晚班": 20 * 60, "夜间": 20 * 60, "晚上": 20 * 60, "night": 20 * 60, "night shift": 20 * 60,
 }
 
@@ -69,6 +69,10 @@ func (s *schedule) fillHours(entries []entry, present *Roster) {
 		}
 		if other, ok := known[h.name]; ok {
 			*h = h.or(other)
+			continue
+		}
+		if strings.HasPrefix(h.name, allDay) { // it begins with the table's first shift
+			*h = noHours
 			continue
 		}
 		start, ok := usualStarts[h.name]

@@ -104,21 +104,6 @@ func Imported(done directory.Imported) string {
 	return fmt.Sprintf("%s%d new, %d changed, %d as they were, %d bad\n", &b, done.Added, done.Changed, done.Unchanged, done.Bad)
 }
 
-func watchTable(watches []duty.Watch, now *duty.Watch) string {
-	week := terminal.NewTable(append([]string{"", "from", "shift"}, duty.Posts()...)...)
-	for _, w := range watches {
-		row := []any{" ", w.Start.In(duty.Zone).Format("Mon ") + minute(w.Start), w.Shift, "", "", "", ""}
-		if now != nil && w.Start.Equal(now.Start) {
-			row[0] = "now"
-		}
-		for _, s := range w.Seats {
-			row[3+slices.Index(duty.Posts(), s.Post)] = cmp.Or(s.Name, "NOBODY")
-		}
-		week.Row(row...)
-	}
-	return written(week)
-}
-
 // Board writes the week's watches and the log.
 func Board(b dispatch.Overview) string {
 	watches := b.Watches
@@ -137,6 +122,21 @@ func Board(b dispatch.Overview) string {
 		out += "\n" + written(log)
 	}
 	return out
+}
+
+func watchTable(watches []duty.Watch, now *duty.Watch) string {
+	week := terminal.NewTable(append([]string{"", "from", "shift"}, duty.Posts()...)...)
+	for _, w := range watches {
+		row := []any{" ", w.Start.In(duty.Zone).Format("Mon ") + minute(w.Start), w.Shift, "", "", "", ""}
+		if now != nil && w.Start.Equal(now.Start) {
+			row[0] = "now"
+		}
+		for _, s := range w.Seats {
+			row[3+slices.Index(duty.Posts(), s.Post)] = cmp.Or(s.Name, "NOBODY")
+		}
+		week.Row(row...)
+	}
+	return written(week)
 }
 
 // Channels lists them.
