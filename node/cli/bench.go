@@ -53,7 +53,7 @@ func runBenchLedger(ctx context.Context, e command.Env, args []string) (err erro
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	b := node.LedgerBenchmark{Records: *records, Dir: dir, Rules: sampledata.Rules(), Progress: func(step string) { fmt.Fprintln(e.Stderr, terminal.Clean(step)) }}
 	if *capture != "" {
-		if b.Rules, err = command.ReadText(e, *ruleFile, rulesBytesMax); err != nil {
+		if b.Rules, err = command.ReadInput(e, *ruleFile, rulesBytesMax); err != nil {
 			return err
 		}
 		if b.Capture, err = filepath.Abs(*capture); err != nil {
