@@ -6,6 +6,8 @@ import (
 	"net/netip"
 	"net/url"
 	"strings"
+
+	"fengsui/analyze/intel/threat"
 )
 
 // lineBytesMax bounds a line.
@@ -27,21 +29,30 @@ func (p *Problem) Error() string {
 // Parse reads a list. The set holds what could be read; problems are in the order of lines.
 func Parse(file, text string) (*Set, []Problem) {
 	s := newSet()
-	var problems []Problem
+	problems := eachLine(file, text, func(x *Indicator, _ string, _, _ int) {
+		s.add(x) // a value that is listed twice says nothing new
+	})
+	s.seal()
+	return s, problems
+}
+
+// eachLine shows each indicator with its value as written, and where that stands.
+func eachLine(file, text string, visit func(x *Indicator, written string, line, column int)) (problems []Problem) {
 	for number := 1; text != ""; number++ {
 		var line string
 		line, text, _ = strings.Cut(text, "\n")
-		x, column, err := parseLine(strings.TrimRight(line, "\r"))
+		line = strings.TrimRight(line, "\r")
+		x, column, err := parseLine(line)
+		if x != nil {
+			written, _, _ := strings.Cut(line[column-1:], " ")
+			written, _, _ = strings.Cut(written, "\t")
+			visit(x, written, number, column)
+		}
 		if err != nil {
 			problems = append(problems, Problem{File: file, Line: number, Column: column, Reason: err.Error()})
-			continue
-		}
-		if x != nil {
-			s.add(x) // a value that is listed twice says nothing new
 		}
 	}
-	s.seal()
-	return s, problems
+	return problems
 }
 
 // words cuts a line into words; a word may hold a quoted part. # outside quotes starts a comment.
@@ -69,7 +80,7 @@ func words(line string) (list []string, columns []int) {
 	return list, columns
 }
 
-// parseLine reads one line; the indicator is nil when the line is blank.
+// parseLine reads one line; the indicator is nil when the line is blank. The column is that of the error, or of the value.
 func parseLine(line string) (x *Indicator, column int, err error) {
 	if len(line) > lineBytesMax {
 		return nil, 1, fmt.Errorf("line is longer than %d bytes", lineBytesMax)
@@ -102,7 +113,7 @@ func parseLine(line string) (x *Indicator, column int, err error) {
 			return nil, columns[i], err
 		}
 	}
-	return x, 0, nil
+	return x, columns[1], nil
 }
 
 func (x *Indicator) field(word string) error {
@@ -152,6 +163,9 @@ func normalize(kind Kind, text string) (string, error) {
 		}
 		return p.String(), nil
 	case Domain:
+		if name, err := normalizeDomain(threat.Refang(text)); err == nil {
+			return name, nil
+		}
 		return normalizeDomain(text)
 	case URL:
 		return normalizeURL(text)

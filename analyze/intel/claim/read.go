@@ -44,7 +44,7 @@ func (c *Claim) Object(source string, version time.Time) threat.Object {
 		o.Set(key, *field)
 	}
 	o.Append("labels", c.Tags...)
-	o.Label(c.TLP)
+	o.Label(c.Light())
 	if c.Severity != 0 {
 		o.SetInt(threat.Severity, c.Severity)
 	}
@@ -72,7 +72,7 @@ func Read(c *threat.Collection, losses *document.Losses) (all []Claim) {
 		case c.TLP(o) == Red:
 			losses.Add("indicator", "held back: TLP:RED must not be passed on", o.ID())
 		case len(all) >= threat.ObjectsMax: // one pattern can list a hundred thousand
-			losses.Add("indicator", fmt.Sprintf("comes after %d values: take the file in parts", threat.ObjectsMax), o.ID())
+			c.Skip(losses, "indicator", fmt.Sprintf("comes after %d values: take the file in parts", threat.ObjectsMax), o.ID())
 		default:
 			one := Claim{Profile: r.profile(o), Seen: cmp.Or(o.Time(lastSeen), o.Time("modified")), Until: o.Time("valid_until")}
 			if one.Seen.Equal(c.Now) || one.Seen.After(c.Now.Add(Day)) {
@@ -83,6 +83,20 @@ func Read(c *threat.Collection, losses *document.Losses) (all []Claim) {
 				one.Kind, one.Value = x.Kind, x.Value
 				all = append(all, one)
 			}
+		}
+	}
+	return all
+}
+
+// Withheld gives a revoked claim for each value that Read holds back as TLP:RED: what the source has said of it without the mark must go.
+func Withheld(c *threat.Collection) (all []Claim) {
+	for _, o := range c.Objects {
+		if o.Type() != "indicator" || c.TLP(o) != Red {
+			continue
+		}
+		values, _ := o.Observables()
+		for _, x := range values {
+			all = append(all, of(x, Profile{Revoked: true}))
 		}
 	}
 	return all

@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"fengsui/analyze/intel/threat"
 )
 
 // Hand is the source of what people have entered themselves.
@@ -97,9 +99,7 @@ func Join(voices []Voice) (p Profile) {
 		p.Kind, p.Name, p.Stage, p.Family = v.Kind, cmp.Or(p.Name, v.Name), cmp.Or(p.Stage, v.Stage), cmp.Or(p.Family, v.Family)
 		p.Actor, p.Platform, p.Description = cmp.Or(p.Actor, v.Actor), cmp.Or(p.Platform, v.Platform), cmp.Or(p.Description, v.Description)
 		p.Severity, p.Tags = cmp.Or(p.Severity, v.Severity), append(p.Tags, v.Tags...)
-		if slices.Index(lights, v.TLP) > slices.Index(lights, p.TLP) {
-			p.TLP = v.TLP
-		}
+		p.TLP = threat.Stricter(p.TLP, v.Light())
 	}
 	slices.Sort(p.Tags)
 	p.Type, p.Severity, p.Tags = TypeOf(voices), cmp.Or(p.Severity, 2), slices.Compact(p.Tags)
@@ -122,4 +122,11 @@ const (
 	Red    = "tlp:red"          // stays at the site
 )
 
-var lights = []string{"", "tlp:clear", "tlp:white", "tlp:green", "tlp:amber", Strict, Red}
+// Light is the stricter of TLP and the sharing marks among the tags, where people put them and where stored claims may have them.
+func (p *Profile) Light() string {
+	light := p.TLP
+	for _, tag := range p.Tags {
+		light = threat.Stricter(light, threat.MarkOfTag(tag))
+	}
+	return light
+}

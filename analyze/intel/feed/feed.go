@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"slices"
 
@@ -28,70 +27,6 @@ const (
 	List     = "list"
 )
 
-// ErrUnknown is the error for a file in none of the formats.
-var ErrUnknown = errors.New("not STIX 2, MISP or GB/T 36643 in JSON, nor CSV with a header, nor a list of values")
-
-// Reading is what became of one file.
-type Reading struct {
-	File     string          `json:"file"`
-	Format   string          `json:"format"`
-	Encoding string          `json:"encoding"`
-	Objects  int             `json:"objects"` // that were not there before
-	Losses   []document.Loss `json:"losses"`
-
-	events []string // that a manifest lists
-}
-
-// Read adds a file to c.
-func Read(r io.Reader, c *threat.Collection) (Reading, error) {
-	reading, err := read(r, c)
-	if reading.Format == MISPFeed {
-		return Reading{}, errors.New("this is the manifest of a MISP feed: name its folder")
-	}
-	return reading, err
-}
-
-func read(r io.Reader, c *threat.Collection) (Reading, error) {
-	file, err := document.Read(r, document.Foreign())
-	if err != nil {
-		return Reading{}, err
-	}
-	isTable := false
-	if file.Syntax == document.Lines {
-		if isTable, err = file.Table(flat.IsHeader); err != nil {
-			return Reading{}, err
-		}
-	}
-	reading, before := Reading{Encoding: file.Encoding}, len(c.Objects)
-	var readTree func(*document.Node, *threat.Collection, *document.Losses)
-	switch {
-	case isTable:
-		reading.Format, readTree = CSV, flat.ReadCSV
-	case file.Syntax == document.Lines && flat.ReadRows(file.Text, c, &file.Losses):
-		reading.Format = CSV
-	case file.Syntax == document.Lines && flat.ReadList(string(file.Text), c, &file.Losses):
-		reading.Format = List
-	case file.Syntax != document.JSON:
-		return Reading{}, ErrUnknown
-	case stix.Is(file.Root):
-		reading.Format, readTree = STIX, stix.Read
-	case misp.Is(file.Root):
-		reading.Format, readTree = MISP, misp.Read
-	case gbt.Is(file.Root):
-		reading.Format, readTree = GBT, gbt.Read
-	case misp.Manifest(file.Root) != nil:
-		reading.Format, reading.events = MISPFeed, misp.Manifest(file.Root)
-	default:
-		return Reading{}, ErrUnknown
-	}
-	if readTree != nil {
-		readTree(file.Root, c, &file.Losses)
-		file.Losses.Unread(file.Root)
-	}
-	reading.Objects, reading.Losses = len(c.Objects)-before, file.Losses.List()
-	return reading, c.Err()
-}
-
 // ReadFolder adds the events that the manifest of a MISP feed lists. An event that is missing or broken is a loss and does not stop the others.
 func ReadFolder(folder fs.FS, c *threat.Collection) (Reading, error) {
 	readFile := func(name string) (Reading, error) {
@@ -99,9 +34,10 @@ func ReadFolder(folder fs.FS, c *threat.Collection) (Reading, error) {
 		if err != nil {
 			return Reading{}, err
 		}
-		reading, err := read(f, c)
+		reading, err := read(f, c, nil)
 		return reading, errors.Join(err, f.Close())
 	}
+	unread := c.Unread()
 	whole, err := readFile("manifest.json")
 	if err != nil {
 		return Reading{}, fmt.Errorf("reading the folder as a MISP feed: %w", err)
@@ -114,12 +50,12 @@ func ReadFolder(folder fs.FS, c *threat.Collection) (Reading, error) {
 			return Reading{}, c.Err()
 		}
 		if err != nil {
-			losses.Add("event", "is in the manifest and cannot be read", id+": "+err.Error())
+			c.Skip(&losses, "event", "is in the manifest and cannot be read", id+": "+err.Error())
 		}
 		whole.Objects += event.Objects
 		losses.Merge(event.Losses)
 	}
-	whole.Losses = losses.List()
+	whole.Losses, whole.Incomplete = losses.List(), c.Unread() > unread
 	return whole, nil
 }
 
@@ -144,7 +80,7 @@ func Write(format string, c *threat.Collection, g *guard.Guard) ([]byte, []docum
 	}
 	if err == nil && format != STIX && format != List {
 		back := threat.NewCollection(c.Now)
-		_, err = read(bytes.NewReader(out), back)
+		_, err = read(bytes.NewReader(out), back, nil)
 		c.Compare(back, &losses)
 	}
 	if err != nil {

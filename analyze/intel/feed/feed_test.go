@@ -273,6 +273,7 @@ func FuzzConvert(f *testing.F) {
 	for _, v := range variants(f) {
 		f.Add(v.Data)
 	}
+	f.Add([]byte(notice))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		c := threat.NewCollection(now)
 		if _, err := Read(bytes.NewReader(data), c); err != nil {

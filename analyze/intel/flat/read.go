@@ -1,93 +1,167 @@
 package flat
 
 import (
+	"bytes"
+	"cmp"
 	"fmt"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/google/uuid"
 
 	"fengsui/analyze/document"
+	"fengsui/analyze/document/table"
 	"fengsui/analyze/intel"
 	"fengsui/analyze/intel/threat"
 )
-
-const (
-	valueColumns = "value|indicator|ioc|ioc_value|observable|值|指标|情报值|情报内容"
-	typeColumns  = "type|indicator_type|ioc_type|类型|情报类型"
-)
-
-// IsHeader tells whether a line of CSV names a column of values, and holds no value itself.
-func IsHeader(h document.Header) bool {
-	named := func(column string) bool { return threat.IsKind(column) || hostileKind(column) != "" }
-	return (h.Has(valueColumns) || slices.ContainsFunc(h, named)) && !slices.ContainsFunc(h, func(cell string) bool {
-		_, ok := threat.ParseObservable("", cell)
-		return ok
-	})
-}
-
-var (
-	hostileColumn = regexp.MustCompile(`(?i)^(?:恶意|攻击[源者]?|钓鱼|木马|矿池|回连|远控|封禁|样本|c2|c&c|malicious|attacker|phishing)+(.+?)值?$`)
-	digestColumn  = regexp.MustCompile(`(?i)^(?:文件|file.?)?(md5|sha-?(?:1|256|512)|sm3)(?:值|.?hash)?$`)
-)
-
-// hostileKind is the kind of a column that cannot be the victim's or the hoster's, such as 恶意域名 or a file's digest; else "".
-func hostileKind(column string) string {
-	const longest = 64 // this is asked for every cell
-	if len(column) > longest {
-		return ""
-	}
-	m := hostileColumn.FindStringSubmatch(column)
-	if m != nil {
-		column = m[1]
-	}
-	if digest := digestColumn.FindStringSubmatch(column); digest != nil {
-		return digest[1]
-	}
-	if m != nil && threat.IsKind(column) {
-		return column
-	}
-	return ""
-}
 
 // certificatesMax keeps one list from crowding out the patterns of all other sources: each certificate needs one, and a node evaluates only so many.
 const certificatesMax = intel.PatternsMax / 5
 
 // ReadCSV adds an indicator for each row. Rows that follow each other with the same id are one.
 func ReadCSV(root *document.Node, c *threat.Collection, losses *document.Losses) {
+	var header document.Header
+	for _, row := range root.All(".") {
+		at := 0
+		for _, n := range row.Children() { // a row has only its filled cells
+			if i := slices.Index(header, n.Name); i >= 0 {
+				at = i + 1
+			} else {
+				header, at = slices.Insert(header, at, n.Name), at+1
+			}
+		}
+	}
+	r := NewReader(c, losses)
+	r.expect(header)
+	r.table(root)
+}
+
+// File reads a file as a table, and tells whether it has a header. A text of one column is left to List, for further headings may follow.
+func (r *Reader) File(f *document.File) (bool, error) {
+	f.Fields = Fields()
+	found, err := f.Table(func(h document.Header) bool {
+		if len(h) == 1 && f.Encoding != "XLSX" && len(f.Mapping) == 0 || !IsHeader(h) {
+			return false
+		}
+		r.expect(h)
+		return true
+	})
+	if err != nil || !found {
+		return false, err
+	}
+	for i, column := range f.Summary.Columns {
+		f.Summary.Columns[i].Field = r.fieldOf(column, f.Mapping)
+	}
+	r.outside(f)
+	r.table(f.Root)
+	return true, r.Err()
+}
+
+func (r *Reader) expect(h document.Header) {
+	if !slices.ContainsFunc(r.plans, func(p *plan) bool { return slices.Equal(p.header, h) }) {
+		r.plans = append(r.plans, planOf(slices.Clone(h)))
+	}
+	for _, heading := range h {
+		r.markColumns[heading] = isMarkColumn(heading)
+	}
+}
+
+// outside looks for sharing marks and for values in the titles and notes around a table.
+func (r *Reader) outside(f *document.File) {
+	var starts []string
+	for _, skip := range f.Summary.Skipped {
+		if skip.Code != table.SkipTitle && skip.Code != table.SkipFooter {
+			continue
+		}
+		r.Title(skip.Text)
+		start, _, _ := strings.Cut(skip.Text, " ")
+		if starts = append(starts, start); r.labels.readPhrase(skip.Text, label{}).values != nil {
+			r.into.Skip(r.losses, "value", "stands outside the table", table.Place(skip.Sheet, skip.Row)+": "+skip.Text)
+		}
+	}
+	for raw := range bytes.Lines(f.Text) {
+		line := strings.Trim(string(raw[:min(len(raw), lineBytesMax)]), " \t\n,;")
+		if line == "" || !mayMark(line) {
+			continue
+		}
+		alone := !strings.ContainsAny(line, ",;\t|\"") && !r.labels.holdsValue(line)
+		if alone || line[0] == '#' || slices.ContainsFunc(starts, func(start string) bool {
+			return len(start) > 4 && strings.HasPrefix(strings.TrimPrefix(line, `"`), start)
+		}) {
+			r.Title(line)
+		}
+	}
+}
+
+// planFor finds the header of a row among those of a workbook's sheets: the one that has most of its cells, and of equal ones that of the row before.
+func (r *Reader) planFor(row *document.Node) *plan {
+	best, most := r.plans[0], -1
+	if len(r.plans) == 1 {
+		return best
+	}
+	for _, p := range r.plans {
+		n := 0
+		for _, c := range row.Children() {
+			if slices.Contains(p.header, c.Name) {
+				n++
+			}
+		}
+		if n > most || n == most && p == r.sheets[row.Name] {
+			best, most = p, n
+		}
+	}
+	r.sheets[row.Name] = best
+	return best
+}
+
+func (r *Reader) table(root *document.Node) {
 	var last threat.Object
 	var values []threat.Observable
 	certificates := 0
 	flush := func() {
 		if last != nil {
-			last["pattern"] = threat.AnyOf(values...)
-			c.Add(last, losses)
+			r.add(last, values...)
 		}
 	}
 	for _, row := range root.All(".") {
-		found := rowValues(row, losses)
+		if r.Err() != nil {
+			return
+		}
+		r.begin(row.Place)
+		found, marks := r.rowValues(row, r.planFor(row))
 		if found == nil {
+			row.Skip(".")
 			continue
 		}
-		if row.Has("Listingdate") && len(found) == 1 && found[0].Kind == "sha1" { // only by this column does SSLBL tell certificates from files
+		seed := threat.AnyOf(found...)
+		certificate := row.Has("Listingdate") && len(found) == 1 && found[0].Kind == "sha1" // only by this column does SSLBL tell certificates from files
+		if certificate {
 			if certificates++; certificates > certificatesMax {
-				losses.Add("certificate", fmt.Sprintf("only the first %d are kept", certificatesMax), found[0].Value)
+				r.losses.Add("certificate", fmt.Sprintf("only the first %d are kept", certificatesMax), found[0].Value)
 				row.Skip(".")
 				continue
 			}
-			certificate := "[x509-certificate:hashes.'SHA-1' = '" + found[0].Value + "']"
-			o := readRow(row, certificate)
-			o["pattern"] = certificate
-			c.Add(o, losses)
+			seed = "[x509-certificate:hashes.'SHA-1' = '" + found[0].Value + "']"
+		}
+		o := r.readRow(row, seed)
+		if o == nil {
 			continue
 		}
-		if o := readRow(row, threat.AnyOf(found...)); !reflect.DeepEqual(o, last) {
+		r.mark(o, marks)
+		if certificate {
+			o["pattern"] = seed
+			r.add(o)
+			continue
+		}
+		if !reflect.DeepEqual(o, last) {
 			flush()
 			last, values = o, nil
 		}
-		values = append(values, found...)
+		if len(values) == 0 || !slices.Equal(found, values[max(0, len(values)-len(found)):]) {
+			values = append(values, found...)
+		}
 	}
 	flush()
 }
@@ -97,136 +171,168 @@ func cell(row *document.Node, names string) string {
 	return document.UnescapeFormula(row.Text(names))
 }
 
-func rowValues(row *document.Node, losses *document.Losses) (found []threat.Observable) {
-	add := func(kind, value string) {
-		if x, ok := threat.ParseObservable(kind, value); ok {
-			found = append(found, x)
-		} else {
-			losses.Add("value", notValid, strings.TrimSpace(kind+" "+value))
-		}
+// rowValues also gives the sharing marks that stand beside the values in their cells.
+func (r *Reader) rowValues(row *document.Node, p *plan) (found []threat.Observable, marks []mark) {
+	if row.Has("to_ids") && !row.Bool("to_ids") {
+		r.losses.Add("row", "not meant for detection", row.Peek(valueColumns))
+		return nil, nil
 	}
-	switch {
-	case row.Has("to_ids") && !row.Bool("to_ids"):
-		losses.Add("row", "not meant for detection", row.Peek(valueColumns))
-	case row.Has(valueColumns):
-		kind, value := row.Text(typeColumns), cell(row, valueColumns)
-		if digest, ok := strings.CutPrefix(kind, "filename|"); ok {
-			losses.Add("file name beside a digest", document.NotRead, value)
-			kind, value = digest, value[1+strings.LastIndexByte(value, '|'):]
-		}
-		add(kind, value)
-	default: // a column that is merely named after a kind counts only as the first: an address beside a URL is where it is hosted, and no indicator
-		first := true
+	word, filled := "", false
+	if p.typed {
+		word = row.Text(typeColumns)
+	}
+	for _, source := range p.values {
 		for _, n := range row.Children() {
-			kind := hostileKind(n.Name)
-			if first && threat.IsKind(n.Name) {
-				kind = n.Name
+			if n.Name != source.heading || source.spare && filled || isBlank(n.Peek(".")) {
+				continue
 			}
-			if kind != "" {
-				add(kind, n.Text("."))
-				first = false
+			text, l := cell(n, "."), source.label
+			if p.typed && word == "" && len(p.values) > 1 && r.isTypeWord(text) {
+				word = text // vendors head the column of types "Indicator"
+				continue
 			}
+			if filled = true; p.typed {
+				var ok bool
+				if l, text, ok = r.typed(word, text); !ok {
+					continue
+				}
+			}
+			ph := r.cellPhrase(row, n.Name, text, l)
+			found, marks = append(found, ph.values...), append(marks, marksBeside(text, ph)...)
 		}
 	}
-	return found
+	if !filled {
+		r.emptyRow(row)
+	}
+	return found, marks
 }
 
-const notValid = "not a valid value of a known type"
+func (r *Reader) isTypeWord(text string) bool {
+	return threat.IsKind(text) && len(text) < 24 || !strings.ContainsAny(text, ".:") && !isHex(text) && r.labels.of(text).role != unnamed
+}
 
-func readRow(row *document.Node, seed string) threat.Object {
+func isBlank(text string) bool {
+	return strings.Trim(text, " -/—－") == "" || document.Named(text, "无|暂无|n/a|none|null")
+}
+
+// emptyRow reports a row without a value. If it has one in another column, its cells may have slipped.
+func (r *Reader) emptyRow(row *document.Node) {
+	var cells []string
+	for _, n := range row.Children() {
+		cells = append(cells, n.Peek("."))
+	}
+	if len(cells) == 1 && !r.labels.holdsValue(cells[0]) && !attempt.MatchString(cells[0]) { // a signature, or a number in advance
+		r.leave("row", "has no value", cells[0])
+		return
+	}
+	r.skip("row", "has no value", strings.Join(cells, ", "))
+}
+
+// typed reads the word in the column of types. One in Chinese that names no kind, such as 木马, leaves the kind to the value's looks.
+func (r *Reader) typed(word, text string) (l label, value string, ok bool) {
+	if digest, ok := strings.CutPrefix(word, "filename|"); ok {
+		r.losses.Add("file name beside a digest", document.NotRead, text)
+		word, text = digest, text[1+strings.LastIndexByte(text, '|'):]
+	}
+	switch l = r.labels.of(word); {
+	case word == "", l.role == neutral, l.role == hostile, l.role == bystander:
+	case isASCII(word), strings.ContainsAny(word, "名径表号") && l.kind == "": // 文件名, 路径, 注册表, 漏洞编号
+		r.skip("value", notValid, word+" "+text)
+		return l, "", false
+	}
+	return l, text, true
+}
+
+func (r *Reader) cellPhrase(row *document.Node, heading, text string, l label) phrase {
+	if named(heading, startColumns) {
+		if end := row.Text(endColumns); end != "" {
+			text += "-" + end
+			row.Skip(maskColumns)
+		} else if mask := row.Text(maskColumns); mask != "" {
+			text += "/" + strings.TrimPrefix(mask, "/")
+		}
+	} else if mask := row.Peek(maskColumns); mask != "" && parseValue(threat.Network, text+"/"+strings.TrimPrefix(mask, "/")) != nil {
+		text += "/" + strings.TrimPrefix(row.Text(maskColumns), "/")
+	}
+	p := r.labels.readPhrase(text, l)
+	if len(p.values)+len(p.broken)+len(p.unsure)+len(p.others) == 0 {
+		p.broken = []string{strings.TrimSpace(l.kind + " " + text)}
+	}
+	r.report("value", p)
+	return p
+}
+
+// readRow is nil for a row whose expiry cannot be read: it would be live again.
+func (r *Reader) readRow(row *document.Node, seed string) threat.Object {
 	o := threat.New("indicator", seed)
 	if id, ok := document.Take(row, "id|uuid", func(s string) (string, bool) {
 		return threat.UUID(s), len(s) >= 36 && uuid.Validate(threat.UUID(s)) == nil
 	}); ok {
 		o["id"] = "indicator--" + id
 	}
-	o.Set("name", cell(row, "name|title|malware_printable|malware|threat|signature|名称|病毒家族|家族|威胁类型|攻击类型|listing_reason"))
-	o.Set("description", cell(row, "description|comment|描述|备注"))
-	o.Set(threat.Source, cell(row, "source|reporter|来源"))
-	o.SetTime("created", row.Time("created"))
-	o.SetTime("modified", row.Time("modified|更新时间"))
-	o.SetTime("valid_from", row.Time("valid_from|first_seen|first_seen_utc|dateadded|listing_date|date|发现时间|生效时间"))
-	o.SetTime("valid_until", row.Time("valid_until|expires|expiration|失效时间|过期时间"))
-	if n, ok := document.Take(row, "confidence|confidence_level|置信度|可信度", threat.ParseConfidence); ok {
+	until := timeIn(row, untilColumns, threat.China)
+	if text := row.Text(untilColumns); until.IsZero() && !isBlank(text) && !document.Named(text, "永久|永久有效|长期|长期有效|never|permanent|0") {
+		r.skip("expiry", "not a date such as 2026-01-05", text)
+		row.Skip(".")
+		return nil
+	}
+	o.SetTime("valid_until", until)
+	o.Set("name", cell(row, nameColumns))
+	o.Set("description", cell(row, descriptionColumns))
+	o.Set(threat.Source, cell(row, sourceColumns))
+	o.SetTime("created", timeIn(row, "created", threat.China))
+	o.SetTime("modified", timeIn(row, "modified|更新时间", threat.China))
+	o.SetTime("valid_from", cmp.Or(timeIn(row, fromColumns, threat.China), timeIn(row, utcColumns, time.UTC)))
+	if n, ok := document.Take(row, confidenceColumns, folded(threat.ParseConfidence)); ok {
 		o.SetInt("confidence", n)
 	}
-	if n, ok := document.Take(row, "severity|级别|等级|威胁等级", threat.ParseSeverity); ok {
+	if n, ok := document.Take(row, severityColumns, folded(threat.ParseSeverity)); ok {
 		o.SetInt(threat.Severity, n)
 	}
-	for label := range strings.FieldsFuncSeq(cell(row, "tags|labels|attribute_tag|标签"), func(r rune) bool { return strings.ContainsRune(",;，；、", r) }) {
-		o.Label(strings.TrimSpace(label))
+	for _, tags := range row.Texts(tagColumns) {
+		for tag := range strings.FieldsFuncSeq(document.UnescapeFormula(tags), func(r rune) bool { return strings.ContainsRune(",;，；、\n", r) }) {
+			o.Label(strings.TrimSpace(tag))
+		}
 	}
-	if light := strings.ToLower(row.Text("tlp")); light != "" {
-		o.Label("tlp:" + strings.TrimPrefix(light, "tlp:"))
-	}
+	r.readMarks(row, o)
 	if row.Bool("revoked") {
 		o["revoked"] = true
 	}
 	return o
 }
 
-var word = regexp.MustCompile(`(?:"[^"]*"|\S)+`)
-
-const lineBytesMax = 8 << 10
-
-// ReadList adds an indicator for each line of a sensor's list, a hosts file or a list of bare values. It tells whether the text is such a list.
-func ReadList(text string, c *threat.Collection, losses *document.Losses) bool {
-	good, bad := 0, 0
-	for line := range strings.Lines(text) {
-		if c.Err() != nil || good == 0 && bad > 1000 {
-			break
-		}
-		words := word.FindAllString(line[:min(len(line), lineBytesMax)], -1)
-		if i := slices.IndexFunc(words, func(w string) bool { return w[0] == '#' || w[0] == ';' || w[0] == '!' }); i >= 0 {
-			words = words[:i]
-		}
-		if len(words) == 0 {
-			continue
-		}
-		if o := readLine(words, losses); o != nil && len(line) <= lineBytesMax {
-			c.Add(o, losses)
-			good++
-		} else {
-			losses.Add("line", notValid, strings.TrimSpace(line))
-			bad++
-		}
-	}
-	return good > 0 || bad == 0
+func folded(parse func(string) (int, bool)) func(string) (int, bool) {
+	return func(s string) (int, bool) { return parse(document.Fold(s)) }
 }
 
-func readLine(words []string, losses *document.Losses) threat.Object {
-	kind := ""
-	switch {
-	case strings.HasPrefix(words[0], "||") && strings.HasSuffix(words[0], "^"): // Adblock
-		words[0] = strings.Trim(words[0], "|^")
-	case len(words) == 1:
-	case threat.IsKind(words[0]):
-		kind, words = words[0], words[1:]
-	case words[0] == "0.0.0.0", words[0] == "127.0.0.1":
-		kind, words = threat.Domain, words[1:]
-	}
-	x, ok := threat.ParseObservable(kind, words[0])
-	if !ok {
-		return nil
-	}
-	o := threat.New("indicator", threat.AnyOf(x))
-	o["pattern"] = threat.AnyOf(x)
-	for _, field := range words[1:] {
-		key, value, _ := strings.Cut(field, "=")
-		value = strings.Trim(value, `"`)
-		severity, isSeverity := threat.ParseSeverity(value)
-		switch confidence, isConfidence := threat.ParseConfidence(value); {
-		case key == "name":
-			o.Set("name", value)
-		case key == "source":
-			o.Set(threat.Source, value)
-		case key == "severity" && isSeverity:
-			o.SetInt(threat.Severity, severity)
-		case key == "confidence" && isConfidence:
-			o.SetInt("confidence", confidence)
+func timeIn(row *document.Node, names string, zone *time.Location) time.Time {
+	t, _ := document.Take(row, names, func(s string) (time.Time, bool) { return threat.ParseTime(s, zone) })
+	return t
+}
+
+// readMarks looks in every cell, for people write a mark into the remarks as well.
+func (r *Reader) readMarks(row *document.Node, o threat.Object) {
+	for _, n := range row.Children() {
+		text := n.Peek(".")
+		switch {
+		case r.markColumns[n.Name]:
+			n.Skip(".")
+			yes, no := document.Named(text, "是|可|可以"), document.Named(text, "否")
+			if secret := strings.Contains(n.Name, "涉密"); strings.Contains(n.Name, "否") && (yes && !secret || no && secret) {
+				continue
+			}
+			light, _ := threat.ParseMark(text)
+			o.Mark(light, text, r.losses)
+		case document.Named(n.Name, tagColumns):
+			for tag := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(" 　|/", r) }) {
+				if !isASCII(tag) && !strings.Contains(strings.ToLower(document.Fold(tag)), "tlp") && !slices.Contains(o.Texts("labels"), tag) {
+					o.Mark(threat.MarkOfTag(tag), tag, r.losses)
+				}
+			}
+		case document.Named(n.Name, descriptionColumns) && !isASCII(text):
+			o.Mark(threat.MarkOfTag(text), text, r.losses)
 		default:
-			losses.Add("words behind a value", document.NotRead, field)
+			o.Mark(threat.MarkInText(text), text, r.losses)
 		}
 	}
-	return o
 }

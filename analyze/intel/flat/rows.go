@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"encoding/csv"
 	"iter"
+	"slices"
+	"strconv"
 	"strings"
 
 	"fengsui/analyze/document"
@@ -13,39 +15,51 @@ import (
 // ReadRows adds an indicator for each row of CSV without a header. It tells whether the text is such a table.
 // Only one column is read: nothing says whether another holds the victim, or a link to the report.
 func ReadRows(text []byte, c *threat.Collection, losses *document.Losses) bool {
-	column := valueColumn(text)
+	return NewReader(c, losses).Headless(text)
+}
+
+// Headless is ReadRows with an account.
+func (r *Reader) Headless(text []byte) bool {
+	column := r.valueColumn(text)
 	if column < 0 {
 		return false
 	}
-	for line, cells := range rows(text) {
-		if c.Err() != nil {
+	r.Titles(string(text))
+	for line := range rows(text) {
+		if r.Err() != nil {
 			break
 		}
-		x, ok := valueAt(cells, column)
-		if !ok {
-			losses.Add("row", notValid, string(line))
+		r.begin(func() string { return "line " + strconv.Itoa(line.number) })
+		values := r.valueAt(line.cells, column)
+		if values == nil {
+			r.skip("row", notValid, line.text)
 			continue
 		}
-		o := threat.New("indicator", threat.AnyOf(x))
-		o["pattern"] = threat.AnyOf(x)
-		c.Add(o, losses)
-		if column > 1 || len(cells) > column+1 {
-			losses.Add("cells beside a value", "no header says what they are", string(line))
+		o := threat.New("indicator", threat.AnyOf(values...))
+		for i, text := range line.cells {
+			if i != column {
+				o.Mark(threat.MarkOfTag(text), text, r.losses)
+			}
+		}
+		r.add(o, values...)
+		if column > 1 || len(line.cells) > column+1 {
+			r.losses.Add("cells beside a value", "no header says what they are", line.text)
 		}
 	}
 	return true
 }
 
 // valueColumn is where the first row has its value, else -1. A first row without one may be a header that we do not know, so nothing is guessed below it.
-func valueColumn(text []byte) int {
+func (r *Reader) valueColumn(text []byte) int {
 	const sample = 20
 	var first []string
-	count, ragged := 0, false
-	for _, cells := range rows(text) {
+	count, ragged, uneven := 0, false, false
+	for line := range rows(text) {
 		if count++; count == 1 {
-			first = cells
+			first = line.cells
 		}
-		if ragged = len(cells) < 2; ragged || count == sample {
+		uneven = uneven || len(line.cells) != len(first)
+		if ragged = len(line.cells) < 2; ragged || count == sample {
 			break
 		}
 	}
@@ -53,33 +67,49 @@ func valueColumn(text []byte) int {
 		return -1
 	}
 	for column := 1; column < len(first); column++ {
-		if _, ok := valueAt(first, column); ok {
+		if r.valueAt(first, column) != nil {
 			return column
 		}
 	}
-	if x, ok := valueAt(first, 0); !ok || x.Kind == threat.URL && (ragged || count == 1) { // a URL may have commas of its own
+	values := r.valueAt(first, 0)
+	listed := !slices.ContainsFunc(first, func(cell string) bool { return cell != "" && parseValue("", strings.TrimSpace(cell)) == nil })
+	switch {
+	case values == nil, values[0].Kind == threat.URL && (ragged || count == 1): // a URL may have commas of its own
 		return -1
+	case listed && (uneven || count == 1 || len(first) > 2), strings.HasSuffix(values[0].Kind, ":port") && isNumber(first[1]) && (uneven || count == 1):
+		return -1 // the commas join values or ports, not columns
 	}
 	return 0
 }
 
 // valueAt reads the first cell by its looks, and any other by the type in the cell before it.
-func valueAt(cells []string, column int) (threat.Observable, bool) {
-	switch {
-	case column >= len(cells), strings.ContainsAny(strings.TrimSpace(cells[column]), " \t"):
-	case column == 0:
-		return threat.ParseObservable("", cells[0])
-	case cells[column-1] != "":
-		return threat.ParseObservable(cells[column-1], cells[column])
+func (r *Reader) valueAt(cells []string, column int) []threat.Observable {
+	if column >= len(cells) || strings.ContainsAny(strings.TrimSpace(cells[column]), " \t") {
+		return nil
 	}
-	return threat.Observable{}, false
+	text := strings.TrimSpace(cells[column])
+	if column == 0 {
+		return parseValue("", text)
+	}
+	if l := r.labels.of(cells[column-1]); l.role == neutral || l.role == hostile {
+		return parseValue(l.kind, text)
+	}
+	return nil
 }
 
-// rows gives each line that is no comment, with its cells; a broken one has none.
-func rows(text []byte) iter.Seq2[[]byte, []string] {
-	return func(yield func([]byte, []string) bool) {
+type row struct {
+	number int
+	text   string
+	cells  []string // none for a broken line
+}
+
+// rows gives each line that is no comment.
+func rows(text []byte) iter.Seq[row] {
+	return func(yield func(row) bool) {
+		number := 0
 		for line := range bytes.Lines(text) {
-			if line = bytes.TrimSpace(line); len(line) > 0 && strings.IndexByte("#;!", line[0]) < 0 && !yield(line, cellsOf(line)) {
+			number++
+			if line = bytes.TrimSpace(line); len(bytes.Trim(line, ",")) > 0 && !isComment(line[0]) && !yield(row{number, string(line), cellsOf(line)}) {
 				return
 			}
 		}

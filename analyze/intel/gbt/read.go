@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/intel/threat"
@@ -13,7 +14,10 @@ import (
 
 type node = document.Node
 
-const idPaths = "id|标识号|标识"
+const (
+	idPaths   = "id|标识号|标识"
+	markPaths = "handling|handling/*|tlp|密级|共享范围"
+)
 
 // Is tells whether a JSON document says that it is of this standard, or holds a component with an id.
 func Is(root *node) bool {
@@ -67,7 +71,7 @@ func Read(root *node, c *threat.Collection, losses *document.Losses) {
 	var entries []*entry
 	byID, byNode := map[string]*entry{}, map[*node]*entry{}
 	walk(root, nil, func(n *node, kind *component, parent *node) {
-		e := readComponent(n, kind, losses)
+		e := readComponent(n, kind, c, losses)
 		id := cmp.Or(n.Text(idPaths), e.object.ID())
 		entries, byID[id], byNode[n] = append(entries, e), e, e
 		if parent != nil {
@@ -101,10 +105,10 @@ func whole(n *node) threat.Object {
 	return o
 }
 
-func readComponent(n *node, kind *component, losses *document.Losses) *entry {
+func readComponent(n *node, kind *component, c *threat.Collection, losses *document.Losses) *entry {
 	e := &entry{node: n}
 	extension, id := whole(n.First("extension")), n.Text(idPaths)
-	e.readObservables(kind, losses)
+	e.readObservables(kind, c, losses)
 	e.object = threat.New(kind.types[0], cmp.Or(id, n.Peek("title|名称")+n.Peek("description|描述")+threat.AnyOf(e.observables...)))
 	o := e.object
 	if extension == nil {
@@ -118,7 +122,8 @@ func readComponent(n *node, kind *component, losses *document.Losses) *entry {
 		case texts:
 			o.Append(property, n.Texts(f.names)...)
 		case moment:
-			o.SetTime(property, n.Time(f.names))
+			t, _ := document.Take(n, f.names, func(s string) (time.Time, bool) { return threat.ParseTime(s, threat.China) })
+			o.SetTime(property, t)
 		case percent:
 			if value, ok := document.Take(n, f.names, threat.ParseConfidence); ok {
 				o.SetInt(property, value)
@@ -129,7 +134,10 @@ func readComponent(n *node, kind *component, losses *document.Losses) *entry {
 		o["revoked"] = true
 	}
 	if extension == nil {
-		o.Label(n.Text("handling"))
+		for _, mark := range n.Texts(markPaths) {
+			light, _ := threat.ParseMark(mark)
+			o.Mark(light, mark, losses)
+		}
 		if kind.name != "indicator" && kind.name != "observation" {
 			o["name"] = cmp.Or(o.Text("name"), id) // the model demands one
 		}
@@ -161,14 +169,14 @@ func (e *entry) keepTheRest() {
 	}
 }
 
-func (e *entry) readObservables(kind *component, losses *document.Losses) {
+func (e *entry) readObservables(kind *component, c *threat.Collection, losses *document.Losses) {
 	if kind.name == "indicator" && !document.Named(e.node.Peek("operator|"+expression+"/operator"), "and") {
 		for _, n := range e.node.All(expression + "|.") {
 			name, value := n.Text("type|类型"), n.Text("value|值")
 			if x, ok := threat.ParseObservable(name, value); ok {
 				e.observables = append(e.observables, x)
 			} else if value != "" {
-				losses.Add("value of an indicator", "not a valid value of a known type", name+" "+value)
+				c.Skip(losses, "value of an indicator", "not a valid value of a known type", name+" "+value)
 			}
 		}
 	}

@@ -112,7 +112,7 @@ func (r *reader) begin(kind string, n *node, seed string, fields []string) threa
 	for _, name := range n.Texts("Tag/name") {
 		tag(o, name)
 	}
-	if o["object_marking_refs"] == nil {
+	if o["object_marking_refs"] == nil || r.light == threat.Red && r.into.TLP(o) != threat.Red {
 		o.Label(r.light)
 	}
 	return o
@@ -160,7 +160,7 @@ var severities = map[string]int{"1": 2, "2": 3, "3": 4}
 func (r *reader) attribute(n *node, parent threat.Object) {
 	kind, value, detect := n.Text("type"), n.Text("value"), n.Bool("to_ids")
 	if kind == "" || value == "" {
-		r.losses.Add("attribute", "has no type or no value", n.Peek("uuid"))
+		r.into.Skip(r.losses, "attribute", "has no type or no value", n.Peek("uuid"))
 		return
 	}
 	seed := parent.ID() + kind + value
@@ -179,7 +179,9 @@ func (r *reader) attribute(n *node, parent threat.Object) {
 		o["name"] = value
 	default:
 		o = r.begin("x-misp-attribute", n, seed, attributeFields)
-		if detect {
+		if detect && threat.IsKind(kind) {
+			r.into.Skip(r.losses, "attribute "+kind, "kept, but not as an indicator: no pattern says it", value)
+		} else if detect {
 			r.losses.Add("attribute "+kind, "kept, but not as an indicator: no pattern says it", value)
 		}
 	}

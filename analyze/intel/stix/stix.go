@@ -20,7 +20,7 @@ func Read(root *document.Node, c *threat.Collection, losses *document.Losses) {
 		if kind := top.Peek("type"); kind == "bundle" || kind == "" && top.Has("objects") {
 			top.Skip("type|id|spec_version")
 			if top.Bool("more") {
-				losses.Add("objects", "the server has more than this page", "")
+				c.Skip(losses, "objects", "the server has more than this page", "")
 			}
 			objects = top.All("objects")
 		}

@@ -17,6 +17,9 @@ import (
 // ObjectsMax bounds a collection.
 const ObjectsMax = 1_000_000
 
+// ErrTooMany is the error for more than ObjectsMax. It wraps document.ErrTooLarge.
+var ErrTooMany = fmt.Errorf("%w: more than %d objects; take them in parts", document.ErrTooLarge, ObjectsMax)
+
 // Collection is objects in the order in which they came, each id once.
 type Collection struct {
 	Objects []Object
@@ -24,6 +27,7 @@ type Collection struct {
 
 	places map[string]int
 	err    error
+	unread int
 }
 
 // NewCollection returns an empty collection.
@@ -42,6 +46,18 @@ func (c *Collection) Get(id string) Object {
 // Err says whether objects found no room.
 func (c *Collection) Err() error { return c.err }
 
+// Skip reports a part of a file that may hold an indicator and could not be read.
+func (c *Collection) Skip(losses *document.Losses, what, why, example string) {
+	c.Miss()
+	losses.Add(what, why, example)
+}
+
+// Miss is Skip for a part that is reported already.
+func (c *Collection) Miss() { c.unread++ }
+
+// Unread counts those parts. While there is one, a value that is missing here may still stand in its source.
+func (c *Collection) Unread() int { return c.unread }
+
 // SourceOf is the name of who said it, short enough to be repeated on every line of a list.
 func (c *Collection) SourceOf(o Object) string {
 	return Brief(cmp.Or(o.Text(Source), c.Get(o.Text("created_by_ref")).Text("name")))
@@ -58,7 +74,7 @@ func isID(s string) bool {
 // Add checks an object and completes what STIX 2.1 demands of it. Of two versions the later stays. It tells whether the id is now there.
 func (c *Collection) Add(o Object, losses *document.Losses) bool {
 	if !isID(o.ID()) || o.ID() != o.Type()+"--"+UUID(o.ID()) {
-		losses.Add("object", "has no id of the form type--UUID", o.ID())
+		c.Skip(losses, "object", "has no id of the form type--UUID", o.ID())
 		return false
 	}
 	if o.Type() == "relationship" && (!isID(o.Text("source_ref")) || !isID(o.Text("target_ref"))) {
@@ -67,12 +83,12 @@ func (c *Collection) Add(o Object, losses *document.Losses) bool {
 	}
 	c.complete(o)
 	if err := o.checkPattern(); err != nil {
-		losses.Add("indicator", "its pattern cannot be read", o.ID()+": "+err.Error())
+		c.Skip(losses, "indicator", "its pattern cannot be read", o.ID()+": "+err.Error())
 		return false
 	}
 	switch old := c.Get(o.ID()); {
 	case old == nil && len(c.Objects) == ObjectsMax:
-		c.err = fmt.Errorf("%w: more than %d objects; take them in parts", document.ErrTooLarge, ObjectsMax)
+		c.err = ErrTooMany
 		return false
 	case old == nil:
 		c.places[o.ID()] = len(c.Objects)

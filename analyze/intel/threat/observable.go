@@ -41,7 +41,7 @@ type kind struct {
 // kinds are in the order in which a value without a type is tried.
 var kinds = []kind{
 	{IP, addressAliases, "ipv4-addr:value", normalIP},
-	{Network, addressAliases + "|ip|network|subnet|网段", "ipv4-addr:value", normalNetwork},
+	{Network, addressAliases + "|ip|network|subnet|网段|IP段|地址段|IP地址段", "ipv4-addr:value", normalNetwork},
 	{IPPort, "ip-dst port|ip-src port|IP端口", "", normalSocket(normalIP)},
 	{DomainPort, "hostname port|域名端口|域名port", "", normalSocket(NormalDomain)},
 	{"md5", hashAliases + "|FileHash-MD5|md5_hash", "file:hashes.MD5", normalHex(32)},
@@ -49,8 +49,8 @@ var kinds = []kind{
 	{"sha256", hashAliases + "|FileHash-SHA256|sha256_hash", "file:hashes.'SHA-256'", normalHex(64)},
 	{"sha512", hashAliases, "file:hashes.'SHA-512'", normalHex(128)},
 	{Domain, "domain-name|hostname|fqdn|域名", "domain-name:value", NormalDomain},
-	{"email", "email-addr|email-src|email-dst|邮箱", "email-addr:value", normalBy(`^[^\s@/:]+@[^\s@/:]+$`)},
-	{URL, "uri|ip:uri|ip:port/uri|domain:port/uri|域名:port/uri|网址", "url:value", normalURL},
+	{"email", "email-addr|email-src|email-dst|邮箱|邮箱地址|邮件地址|电子邮箱", "email-addr:value", normalBy(`^[^\s@/:]+@[^\s@/:,;()，；、（）【】]+$`)},
+	{URL, "uri|ip:uri|ip:port/uri|domain:port/uri|域名:port/uri|网址|URL地址", "url:value", normalURL},
 	{"ja4", "ja4-fingerprint", "network-traffic:x_ja4", normalBy(`^[a-z0-9]{10}_[0-9a-f]{12}_[0-9a-f]{12}$`)},
 	{"ja3", "ja3-fingerprint-md5|ja3_md5", "network-traffic:x_ja3", normalHex(32)},
 	{"hassh", "hassh-md5|hasshserver-md5", "network-traffic:x_hassh", normalHex(32)},
@@ -58,8 +58,8 @@ var kinds = []kind{
 }
 
 const (
-	addressAliases = "ipv4|ipv6|ipv4-addr|ipv6-addr|ip-dst|ip-src|dst_ip|src_ip|ip address|IP地址"
-	hashAliases    = "hash|file hash|哈希|文件哈希"
+	addressAliases = "ipv4|ipv6|ipv4-addr|ipv6-addr|ip-dst|ip-src|dst_ip|src_ip|ip address|IP地址|IPv4地址|IPv6地址"
+	hashAliases    = "hash|file hash|哈希|文件哈希|哈希值|hash值"
 	valueBytesMax  = 4096
 )
 
@@ -72,12 +72,12 @@ func IsKind(name string) bool {
 	return slices.ContainsFunc(kinds, func(k kind) bool { return k.called(name) })
 }
 
-// refang undoes what keeps people from clicking.
-var refang = strings.NewReplacer("[.]", ".", "(.)", ".", "[dot]", ".", "[:]", ":", "[://]", "://", "[@]", "@")
-
 // ParseObservable reads a value of a kind under any of its names. Without a name, the value's looks decide.
 func ParseObservable(name, value string) (Observable, bool) {
-	if value = refang.Replace(strings.TrimSpace(value)); len(value) > valueBytesMax {
+	if len(value) > 2*valueBytesMax {
+		return Observable{}, false
+	}
+	if value = Repair(value); len(value) > valueBytesMax {
 		return Observable{}, false
 	}
 	for _, k := range kinds {
@@ -128,6 +128,9 @@ var domainName = regexp.MustCompile(`^([a-z0-9_-]+\.)+[a-z][a-z0-9-]+$`)
 func NormalDomain(s string) (string, bool) {
 	s = strings.ToLower(strings.Trim(strings.TrimPrefix(s, "*."), "."))
 	if len(s) <= valueBytesMax && strings.ContainsFunc(s, func(r rune) bool { return r > unicode.MaxASCII }) {
+		if strings.ContainsFunc(s, isPunctuation) { // IDNA would encode it, and no resolver is ever asked for the result
+			return s, false
+		}
 		if ascii, err := idna.Lookup.ToASCII(s); err == nil {
 			s = ascii
 		}
@@ -152,16 +155,19 @@ func normalSocket(normalHost func(string) (string, bool)) func(string) (string, 
 
 var (
 	scheme      = regexp.MustCompile(`^[A-Za-z][\w+.-]*://`)
-	likeNetwork = regexp.MustCompile(`^[\d.]+/\d{1,3}$`)
+	likeNetwork = regexp.MustCompile(`^[\d.]+/(\d{1,3}|(\d{1,3}\.){3}\d{1,3})$`)
 )
 
 // normalURL also takes the forms without a scheme: IP:URI, IP:Port/URI and domain:Port/URI.
 func normalURL(s string) (string, bool) {
 	if !scheme.MatchString(s) && !likeNetwork.MatchString(s) {
+		if at := strings.Index(s, "://"); at >= 0 && !strings.Contains(s[:at], "/") { // something sticks to the scheme
+			return "", false
+		}
 		s = "http://" + s
 	}
 	u, err := url.Parse(s)
-	if err != nil {
+	if err != nil || strings.ContainsAny(s, "，；、") { // a second value or a remark follows
 		return "", false
 	}
 	host, ok := normalIP(u.Hostname())

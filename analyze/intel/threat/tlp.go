@@ -1,13 +1,17 @@
 package threat
 
 import (
-	"fmt"
+	"cmp"
 	"slices"
 	"strings"
+
+	"fengsui/analyze/document"
 )
 
+type marking struct{ label, id string }
+
 // lights are the markings of the Traffic Light Protocol, 1 and 2, under the ids that OASIS gave them; the strictest is last.
-var lights = []struct{ label, id string }{
+var lights = []marking{
 	{"tlp:clear", "marking-definition--94868c89-83c2-464b-929b-a1a8aa3c8487"},
 	{"tlp:white", "marking-definition--613f2e26-407d-48c7-9eca-b8e91df99dc9"},
 	{"tlp:green", "marking-definition--34098fce-860f-48ae-8e50-ebd3cc5e41da"},
@@ -32,21 +36,88 @@ func (o Object) Label(label string) {
 	}
 }
 
-// TLP is the strictest light on an object or on any part of it, as a label; "" where there is none.
+// TLP is the strictest light on an object or on any part of it, as a label; "" where there is none. Tags count, and a mark that is not understood is Red.
 func (c *Collection) TLP(o Object) string {
-	marks := slices.Concat(o.Texts("object_marking_refs"), o.Texts("labels"))
+	light, _ := c.mark(o)
+	return light
+}
+
+// mark also gives the text or id that decided.
+func (c *Collection) mark(o Object) (light, by string) {
+	weigh := func(other, text string) {
+		if Stricter(light, other) != light {
+			light, by = other, text
+		}
+	}
+	refs := append(o.Texts("object_marking_refs"), o.Text("object_marking_refs"))
 	for _, part := range members[map[string]any](o["granular_markings"]) {
-		marks = append(marks, Object(part).Text("marking_ref"))
+		refs = append(refs, Object(part).Text("marking_ref"))
 	}
-	for _, id := range slices.Clone(marks) { // some feeds define the lights anew
-		if definition, ok := c.Get(id)["definition"].(map[string]any); ok {
-			marks = append(marks, fmt.Sprintf("tlp:%.16s", Object(definition).Text("tlp")))
+	undefined := ""
+	for _, id := range refs {
+		if i := slices.IndexFunc(lights, func(l marking) bool { return strings.EqualFold(l.id, id) }); i >= 0 {
+			weigh(lights[i].label, id)
+		} else if definition := c.Get(id); definition != nil {
+			weigh(defined(definition), id)
+		} else if other := MarkOfTag(id); other != "" { // a name where an id belongs
+			weigh(other, id)
+		} else {
+			undefined = cmp.Or(undefined, id)
 		}
 	}
-	for _, l := range slices.Backward(lights) {
-		if slices.ContainsFunc(marks, func(m string) bool { return m == l.id || strings.EqualFold(m, l.label) }) {
-			return l.label
+	for _, tag := range append(o.Texts("labels"), o.Text("labels")) {
+		if tag != "" {
+			weigh(MarkOfTag(tag), tag)
 		}
 	}
-	return ""
+	for _, key := range []string{"tlp", "x_tlp"} {
+		if text := o.Text(key); text != "" {
+			other, _ := ParseMark(text)
+			weigh(other, text)
+		}
+	}
+	if light == "" && undefined != "" { // beside a light it is a copyright notice, which TAXII servers send once
+		return Red, undefined
+	}
+	return light, by
+}
+
+// defined is the light of a marking definition. Some feeds define the lights anew; a statement restricts sharing only where it says so.
+func defined(marking Object) string {
+	definition, _ := marking["definition"].(map[string]any)
+	name, statement := marking.Text("name"), Object(definition).Text("statement")
+	switch tlp := Object(definition).Text("tlp"); {
+	case tlp != "":
+		light, _ := ParseMark(tlp)
+		return light
+	case statement != "":
+		return Stricter(MarkOfTag(statement), MarkOfTag(name))
+	case strings.HasPrefix(strings.ToLower(name), "pap:"): // limits what is done about a value, not who learns it
+		return ""
+	}
+	return cmp.Or(MarkOfTag(name), Red)
+}
+
+// Mark gives an object the standard marking of a light that text stands for, so that other programs honour it too. What is held back by other
+// words than TLP:RED is reported.
+func (o Object) Mark(light, text string, losses *document.Losses) {
+	if light == "" || slices.ContainsFunc(lights, func(l marking) bool { return l.label == light && slices.Contains(o.Texts("object_marking_refs"), l.id) }) {
+		return
+	}
+	o.Label(light)
+	if light == Red && colours[strings.TrimPrefix(squeeze(text), "tlp")] != Red {
+		losses.Add("sharing mark", "forbids sharing or is not understood: taken as TLP:RED", text)
+	}
+}
+
+// SettleMarks calls Mark for each indicator that a tag, a marking of the source's own or an undefined marking keeps from being shared.
+func (c *Collection) SettleMarks(objects []Object, losses *document.Losses) {
+	for _, o := range objects {
+		if o.Type() != "indicator" {
+			continue
+		}
+		if light, by := c.mark(o); rank(light) > rank("tlp:amber") && !slices.Contains(lights, marking{light, by}) {
+			o.Mark(light, by, losses)
+		}
+	}
 }

@@ -1,0 +1,179 @@
+package feed
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"fengsui/analyze/document"
+	"fengsui/analyze/document/table"
+	"fengsui/analyze/intel/flat"
+	"fengsui/analyze/intel/gbt"
+	"fengsui/analyze/intel/misp"
+	"fengsui/analyze/intel/stix"
+	"fengsui/analyze/intel/threat"
+)
+
+// ErrUnknown is the error for a file in none of the formats.
+var ErrUnknown = errors.New("not STIX 2, MISP or GB/T 36643 in JSON, nor a table with a known header, nor a list of values")
+
+// ErrNothingRead is the error of ReadFile for a file of which no row or object could be read.
+var ErrNothingRead = errors.New("no indicator could be read")
+
+// Reading is what became of one file.
+type Reading struct {
+	File     string          `json:"file"`
+	Format   string          `json:"format"`
+	Encoding string          `json:"encoding"`
+	Objects  int             `json:"objects"` // that were not there before
+	Losses   []document.Loss `json:"losses"`
+	flat.Account
+	Incomplete bool           `json:"incomplete,omitempty"` // a part that may hold indicators was not read
+	Table      *table.Summary `json:"table,omitempty"`
+
+	taken  int      // values of a table or a list
+	events []string // that a manifest lists
+}
+
+// Read adds a file to c.
+func Read(r io.Reader, c *threat.Collection) (Reading, error) { return readOne(r, c, nil) }
+
+// ReadFile is Read for a file that a person brings: columns maps the headings of a table to flat.Fields, and reading nothing of it is an error.
+// With an error the Reading may still have a Table, whose columns can be mapped.
+func ReadFile(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, error) {
+	reading, err := readOne(r, c, columns)
+	if err == nil && reading.Objects+reading.taken == 0 && (reading.Incomplete || reading.Skipped > 0) {
+		err = fmt.Errorf("%w: %s", ErrNothingRead, reading.FirstFault())
+	}
+	return reading, err
+}
+
+// FirstFault names something that was not read, for a message.
+func (r *Reading) FirstFault() string {
+	if len(r.Faults) > 0 {
+		f := r.Faults[0]
+		return fmt.Sprintf("%s: %.80q: %s (rows skipped: %d of %d)", f.Place, f.Value, f.Text, r.Skipped, r.Rows)
+	}
+	if len(r.Losses) == 0 {
+		return ""
+	}
+	l := r.Losses[max(0, slices.IndexFunc(r.Losses, func(l document.Loss) bool { return l.Example != "" && l.Why != document.NotRead }))]
+	return fmt.Sprintf("%s: %s (%.80q)", l.What, l.Why, l.Example)
+}
+
+func readOne(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, error) {
+	reading, err := read(r, c, columns)
+	if reading.Format == MISPFeed {
+		return Reading{}, errors.New("this is the manifest of a MISP feed: name its folder")
+	}
+	return reading, err
+}
+
+func read(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, error) {
+	file, err := document.ReadText(r, document.Foreign())
+	if err == nil {
+		err = checkSize(file.Text)
+	}
+	if err == nil {
+		err = file.Parse()
+	}
+	if err != nil {
+		return Reading{}, err
+	}
+	reading, before, unread := Reading{Encoding: file.Encoding}, len(c.Objects), c.Unread()
+	switch file.Mapping = columns; {
+	case file.Syntax == document.Lines:
+		err = reading.readLines(file, c)
+	case len(columns) > 0:
+		err = errors.New("it is no table, so it has no columns to map")
+	case file.Syntax == document.JSON:
+		err = reading.readJSON(file, c)
+	default:
+		err = ErrUnknown
+	}
+	if err != nil {
+		return Reading{Table: reading.Table}, err
+	}
+	if !file.Complete() {
+		c.Miss() // the file's losses name the cause
+	}
+	c.SettleMarks(c.Objects[before:], &file.Losses)
+	reading.Objects, reading.Losses, reading.Incomplete = len(c.Objects)-before, file.Losses.List(), c.Unread() > unread
+	return reading, c.Err()
+}
+
+// checkSize counts before anything is built: a tree or a collection takes many times the memory of its text.
+func checkSize(text []byte) error {
+	start := bytes.TrimSpace(text)
+	if isJSON := bytes.HasPrefix(start, []byte("{")) || bytes.HasPrefix(start, []byte("[")) && bytes.Contains(start[:min(len(start), 256)], []byte("{")); !isJSON {
+		if flat.TooLong(text) {
+			return fmt.Errorf("%w: more than %d rows; take them in parts", document.ErrTooLarge, threat.ObjectsMax)
+		}
+		return nil
+	}
+	commas, quoted := 0, false
+	for i := 0; i < len(text); i++ {
+		switch c := text[i]; {
+		case c == '\\':
+			i++
+		case c == '"':
+			quoted = !quoted
+		case !quoted && (c == ',' || c == '{'): // each stands for a value
+			commas++
+		}
+	}
+	if most := document.Foreign().Values; commas > most {
+		return fmt.Errorf("%w: more than %d values; export it in parts", document.ErrTooLarge, most)
+	}
+	if len(text) > 30*threat.ObjectsMax && max(bytes.Count(text, []byte(`"pattern"`)), bytes.Count(text, []byte(`"to_ids"`))) > threat.ObjectsMax {
+		return threat.ErrTooMany
+	}
+	return nil
+}
+
+func (r *Reading) readLines(file *document.File, c *threat.Collection) error {
+	rows := flat.NewReader(c, &file.Losses)
+	isTable, err := rows.File(file)
+	switch {
+	case err != nil:
+		return err
+	case isTable:
+		r.Format, r.Table = CSV, file.Summary
+		file.Losses.Unread(file.Root)
+	case len(file.Mapping) == 0 && rows.Headless(file.Text):
+		r.Format = CSV
+	case len(file.Mapping) == 0 && rows.List(string(file.Text)):
+		r.Format = List
+	case file.Summary != nil && (len(file.Summary.Columns) > 1 || len(file.Mapping) > 0):
+		r.Table = file.Summary
+		return fmt.Errorf("%w; if it is a table, name the column of indicators with --column HEADING=value", ErrUnknown)
+	case len(rows.Faults) > 0:
+		return fmt.Errorf("%w: %s: %.80q: %s", ErrUnknown, rows.Faults[0].Place, rows.Faults[0].Value, rows.Faults[0].Text)
+	default:
+		return ErrUnknown
+	}
+	r.Account, r.taken = rows.Account, rows.Taken
+	return rows.Err()
+}
+
+func (r *Reading) readJSON(file *document.File, c *threat.Collection) error {
+	var readTree func(*document.Node, *threat.Collection, *document.Losses)
+	switch {
+	case stix.Is(file.Root):
+		r.Format, readTree = STIX, stix.Read
+	case misp.Is(file.Root):
+		r.Format, readTree = MISP, misp.Read
+	case gbt.Is(file.Root):
+		r.Format, readTree = GBT, gbt.Read
+	case misp.Manifest(file.Root) != nil:
+		r.Format, r.events = MISPFeed, misp.Manifest(file.Root)
+		return nil
+	default:
+		return ErrUnknown
+	}
+	readTree(file.Root, c, &file.Losses)
+	file.Losses.Unread(file.Root)
+	return nil
+}

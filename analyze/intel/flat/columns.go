@@ -1,0 +1,190 @@
+package flat
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"fengsui/analyze/document"
+	"fengsui/analyze/document/table"
+	"fengsui/analyze/intel/threat"
+)
+
+// The headings of the columns, with the name of the field first.
+const (
+	valueColumns       = "value|ioc|iocs|ioc_value|indicator_value|observable|indicator|data|值|指标|指标值|情报值|情报|情报内容|ioc值|ioc内容|威胁指标|失陷指标"
+	typeColumns        = "type|indicator_type|ioc_type|类型|情报类型|指标类型|ioc类型|类别"
+	nameColumns        = "name|title|malware_printable|malware|threat|signature|名称|病毒家族|家族|威胁类型|攻击类型|listing_reason"
+	descriptionColumns = "description|comment|note|notes|remark|描述|备注|说明"
+	severityColumns    = "severity|级别|等级|威胁等级|危害等级|风险等级"
+	confidenceColumns  = "confidence|confidence_level|置信度|可信度"
+	sourceColumns      = "source|reporter|来源|情报来源"
+	tagColumns         = "tags|tag|labels|attribute_tag|event_tag|标签"
+	markColumns        = "tlp|marking|handling|sharing|classification|密级|保密级别|保密等级|共享范围|共享级别|共享等级|共享标记|共享属性|共享要求|知悉范围|是否共享|是否可共享|可否共享|是否公开|是否涉密"
+	fromColumns        = "valid_from|first_seen|date|发现时间|发现日期|首次发现|首次发现时间|生效时间|生效日期"
+	untilColumns       = "valid_until|valid_to|expires|expiration|expiry|expiration_date|失效时间|失效日期|过期时间|过期日期|到期时间|到期日期|有效期|有效期至|截止时间|截止日期"
+	startColumns       = "start|start_ip|ip_start|起始ip|开始ip|起始地址|起始ip地址"
+	endColumns         = "end|end_ip|ip_end|结束ip|终止ip|结束地址|结束ip地址"
+	maskColumns        = "netmask|mask|掩码|子网掩码"
+	// utcColumns are those of abuse.ch, whose times are UTC.
+	utcColumns = "first_seen_utc|dateadded|listing_date"
+)
+
+// Fields are what a column can be mapped to. Those with an example are the columns of the template.
+func Fields() []table.Field {
+	field := func(names, zh, example string) table.Field {
+		all := strings.Split(names, "|")
+		return table.Field{Name: all[0], ZH: zh, Aliases: all[1:], Required: names == valueColumns, Example: example}
+	}
+	return []table.Field{
+		field(valueColumns, "情报值", "bad.example"), field(typeColumns, "类型", "domain"), field(nameColumns, "名称", "C2"), field(descriptionColumns, "备注", ""),
+		field(severityColumns, "威胁等级", "high"), field(confidenceColumns, "置信度", "80"), field(sourceColumns, "来源", ""), field(tagColumns, "标签", ""),
+		field(markColumns, "共享范围", "TLP:GREEN"), field(fromColumns, "发现时间", ""), field(untilColumns, "失效时间", ""),
+	}
+}
+
+func named(heading, names string) bool {
+	return document.Named(heading, names) || !isASCII(heading) && document.Named(document.Heading(heading), names)
+}
+
+func has(h document.Header, names string) bool {
+	return slices.ContainsFunc(h, func(heading string) bool { return named(heading, names) })
+}
+
+var (
+	mistyped  = regexp.MustCompile(`\d\.\d{1,3}\.\d|[0-9A-Fa-f]{12}|://|\[\.\]`)
+	titleEnd  = regexp.MustCompile(`(?:清单|列表|名单|如下)[:：]?$`)
+	placeName = regexp.MustCompile(`(?:地址|链接|网站|address|^攻击源|^c2|^attacker)$`)
+)
+
+// headingLabel is labelOf for a heading, which is short and names a value.
+func headingLabel(heading string) label {
+	const longest = 40
+	if threat.IsKind(heading) {
+		return label{neutral, heading}
+	}
+	if heading = document.Heading(heading); len(heading) > longest || titleEnd.MatchString(heading) {
+		return label{}
+	}
+	if l := labelOf(heading); l.kind != "" || placeName.MatchString(heading) {
+		return l
+	}
+	return label{}
+}
+
+// IsHeader tells whether a line of CSV names a column of values, and holds no value itself, not even a mistyped one.
+func IsHeader(h document.Header) bool {
+	return len(h) <= table.ColumnsMax && !slices.ContainsFunc(h, func(cell string) bool {
+		_, ok := threat.ParseObservable("", cell)
+		return ok && isASCII(cell) || mistyped.MatchString(cell) || strings.HasSuffix(cell, "如下") || strings.HasSuffix(cell, "。")
+	}) && len(planOf(h).values) > 0
+}
+
+// plan says which columns of a table hold indicators. It is made of the header and not of a row: an empty cell must not let the victim's column in.
+type plan struct {
+	header document.Header
+	values []valueSource
+	typed  bool // the column of types speaks of the values
+}
+
+type valueSource struct {
+	heading string
+	label
+	spare bool // counts only where the columns before it are empty
+}
+
+func planOf(h document.Header) *plan {
+	p := &plan{header: h}
+	for _, names := range []string{"value", strings.Replace(valueColumns, "|data", "", 1)} {
+		for _, heading := range h {
+			if named(heading, names) && !p.reads(heading) {
+				p.values, p.typed = append(p.values, valueSource{heading: heading, spare: names != "value"}), true
+			}
+		}
+	}
+	for _, heading := range h {
+		if named(heading, "data|content|内容") && (p.typed || has(h, typeColumns)) && !slices.ContainsFunc(h, isHostileHost) {
+			p.values, p.typed = append(p.values, valueSource{heading: heading, spare: true}), true
+		}
+	}
+	if !p.typed {
+		p.byKind()
+	}
+	return p
+}
+
+func (p *plan) reads(heading string) bool {
+	return slices.ContainsFunc(p.values, func(v valueSource) bool { return v.heading == heading })
+}
+
+func isHostileHost(heading string) bool {
+	l := headingLabel(heading)
+	return l.role == hostile && !isDigest(l.kind)
+}
+
+// byKind takes the columns that name the attacker or a file. One that is merely named after a kind counts only where none names the attacker,
+// and only as the first: an address beside a URL is where it is hosted. A mail address beside other values is a contact's.
+func (p *plan) byKind() {
+	h := p.header
+	ranged := has(h, startColumns) && has(h, endColumns+"|"+maskColumns)
+	attacker := ranged || slices.ContainsFunc(h, isHostileHost)
+	bothEnds := has(h, "src_ip|ip-src") && has(h, "dst_ip|ip-dst") // either may be the victim
+	var mail []valueSource
+	for _, heading := range h {
+		switch l := headingLabel(heading); {
+		case p.reads(heading):
+		case ranged && named(heading, startColumns):
+			p.values = append(p.values, valueSource{heading: heading})
+		case l.role == hostile, l.role == neutral && isDigest(l.kind) && !fingerprint.MatchString(l.kind):
+			p.values = append(p.values, valueSource{heading: heading, label: l})
+		case l.role != neutral, attacker, bothEnds:
+		case isMail(l.kind):
+			mail = append(mail, valueSource{heading, l, true})
+		default:
+			p.values = append(p.values, valueSource{heading, l, true})
+		}
+	}
+	if p.values == nil && mail != nil && !slices.ContainsFunc(h[:slices.Index(h, mail[0].heading)], func(heading string) bool {
+		return heading != "" && !named(heading, "序号|编号|no|id|"+fromColumns)
+	}) {
+		p.values = mail[:1]
+	}
+}
+
+var fingerprint = regexp.MustCompile(`(?i)ja3|hassh`)
+
+func isMail(kind string) bool {
+	x, _ := threat.ParseObservable(kind, "a@b.example")
+	return x.Kind == "email"
+}
+
+func isMarkColumn(heading string) bool {
+	return named(heading, markColumns) || strings.Contains(document.Heading(heading), "tlp")
+}
+
+// fieldOf names the field that a column was taken for; "" for none.
+func (r *Reader) fieldOf(column table.Column, mapping table.Mapping) string {
+	heading := document.Heading(column.Heading)
+	for mapped := range mapping {
+		if document.Heading(mapped) == heading {
+			return column.Field
+		}
+	}
+	for _, p := range r.plans {
+		at := slices.IndexFunc(p.values, func(v valueSource) bool { return document.Heading(v.heading) == heading })
+		if at >= 0 && p.typed && len(column.Examples) > 0 && r.isTypeWord(column.Examples[0]) {
+			return "type"
+		} else if at >= 0 {
+			return "value"
+		}
+	}
+	if isMarkColumn(heading) {
+		return "tlp"
+	}
+	for _, f := range Fields()[1:] {
+		if named(heading, strings.Join(append(f.Aliases, f.Name), "|")) {
+			return f.Name
+		}
+	}
+	return ""
+}

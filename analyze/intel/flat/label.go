@@ -1,0 +1,119 @@
+package flat
+
+import (
+	"regexp"
+	"strings"
+	"unicode/utf8"
+
+	"fengsui/analyze/document"
+	"fengsui/analyze/intel/threat"
+)
+
+// role is whose value a heading, a label or a type word announces.
+type role int
+
+const (
+	unnamed   role = iota // it names no kind of value
+	neutral               // "IP地址"
+	hostile               // "攻击源IP"
+	bystander             // "受害IP", "联系邮箱"
+)
+
+// label is what the words before a value say of it. The kind is "" where the value's looks decide.
+type label struct {
+	role role
+	kind string
+}
+
+const (
+	hostileNouns = `攻击来?[源者方]|封禁|封堵|拉黑|阻断|黑名单|矿池|回连|外联|c2|c&c|cc|iocs?|失陷指标|威胁指标|attackers?|block(?:ed|list)?|blacklist`
+	hostileWords = hostileNouns + `|恶意|攻击|钓鱼|木马|远控|样本|可疑|高危|威胁|仿冒|挖矿|放马|扫描源?|控制端|僵尸网络|关联|malicious|malware|phishing|suspicious`
+	digestWords  = `(?:文件|file.?)?(md5|sha-?(?:1|256|512)|sm3)(?:值|.?hash|哈希值?)?`
+)
+
+var (
+	bystanderWords = regexp.MustCompile(`受害|[被遭受]攻击|[被受]控|被?感染主机|受影响|失陷[主资终i]|目标|目的|资产|本单位|联系|反馈|参考|详[情见]|官网|补丁|白名单|误报|` +
+		`victim|target|destination|contact|reference|whitelist|allowlist`)
+	hostileEnd  = regexp.MustCompile(`(?:` + hostileWords + `)(?:的|以下|下列|如下|主机|服务器|网站|程序|软件|文件|下载|源)*$`)
+	hostileNoun = regexp.MustCompile(`(?:` + hostileNouns + `)(?:主机|服务器|以下|下列)?$`)
+	digestName  = regexp.MustCompile(`^` + digestWords + `$`)
+	labelTail   = regexp.MustCompile(`(?:如下|列表|清单|名单|信息|分别|包括|为|是|有|:)+$`)
+	aside       = regexp.MustCompile(`\([^)]*\)`)
+)
+
+// labelOf reads a heading, a type word, or the words before a value.
+func labelOf(text string) label {
+	const longest = 96 // of a sentence, only the end says what follows
+	if threat.IsKind(text) {
+		return label{neutral, text}
+	}
+	text = strings.ToLower(strings.ReplaceAll(document.Fold(text[max(0, len(text)-longest):]), " ", ""))
+	if hostileNoun.MatchString(text) && !bystanderWords.MatchString(text) {
+		return label{role: hostile}
+	}
+	whole := text
+	text = labelTail.ReplaceAllString(aside.ReplaceAllString(text, ""), "")
+	before, kind, named := cutKind(text)
+	against := hostileNoun.FindStringIndex(before)
+	if named {
+		against = hostileEnd.FindStringIndex(strings.TrimRight(before, "_-"))
+	}
+	others := bystanderWords.FindAllStringIndex(whole, -1)
+	switch {
+	case others != nil && (against == nil || others[len(others)-1][1] > against[0]):
+		return label{bystander, kind}
+	case against != nil:
+		return label{hostile, kind}
+	case kind != "" && before == "":
+		return label{neutral, kind}
+	}
+	return label{unnamed, kind}
+}
+
+// cutKind takes the longest name of a kind from the end of a text. 地址 and 链接 name a value, but not its kind.
+func cutKind(text string) (before, kind string, named bool) {
+	for at := max(0, len(text)-24); at < len(text); at++ {
+		if !utf8.RuneStart(text[at]) || text[at] < '0' || text[at] == '_' {
+			continue
+		}
+		end := text[at:]
+		if m := digestName.FindStringSubmatch(end); m != nil {
+			return text[:at], m[1], true
+		}
+		for _, name := range []string{end, strings.TrimSuffix(end, "值"), strings.TrimSuffix(end, "s"), strings.TrimSuffix(end, "地址")} {
+			if name != "" && threat.IsKind(name) {
+				return text[:at], name, true
+			}
+		}
+	}
+	for _, name := range []string{"地址", "链接", "网站", "address", "addresses"} {
+		if rest, ok := strings.CutSuffix(text, name); ok {
+			return rest, "", true
+		}
+	}
+	return text, "", false
+}
+
+// labels remembers labelOf, for a table repeats its type words in every row.
+type labels map[string]label
+
+func (known labels) of(text string) label {
+	const most = 4096
+	l, ok := known[text]
+	if !ok {
+		if l = labelOf(text); len(known) < most {
+			known[text] = l
+		}
+	}
+	return l
+}
+
+// isDigest tells the kinds that name a file or a program, which is never the victim.
+func isDigest(kind string) bool {
+	for _, digits := range []int{32, 40, 64, 128} {
+		if _, ok := threat.ParseObservable(kind, strings.Repeat("0", digits)); ok && kind != "" {
+			return true
+		}
+	}
+	return false
+}

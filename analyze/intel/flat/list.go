@@ -1,0 +1,270 @@
+package flat
+
+import (
+	"bytes"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"fengsui/analyze/document"
+	"fengsui/analyze/intel/threat"
+)
+
+const (
+	lineBytesMax = 8 << 10
+	preambleMax  = 100 // lines above the first value
+)
+
+// ReadList adds an indicator for each value of a sensor's list, a hosts file, a list of bare values or a notice. It tells whether the text is such a list.
+func ReadList(text string, c *threat.Collection, losses *document.Losses) bool {
+	return NewReader(c, losses).List(text)
+}
+
+// TooLong tells, before anything is built, whether a text has more rows than a collection has room for. Lines above the first value do not count.
+func TooLong(text []byte) bool {
+	if bytes.Count(text, []byte("\n")) < threat.ObjectsMax {
+		return false
+	}
+	known, rows, above := labels{}, 0, 0
+	for line := range bytes.Lines(text) {
+		switch line = bytes.Trim(line, " \t\r\n,"); {
+		case len(line) == 0 || isComment(line[0]):
+		case rows == 0 && above < preambleMax && !known.holdsValue(string(line[:min(len(line), lineBytesMax)])):
+			above++
+		default:
+			rows++
+		}
+	}
+	return rows > threat.ObjectsMax
+}
+
+func isComment(first byte) bool { return first == '#' || first == ';' || first == '!' }
+
+func (known labels) holdsValue(text string) bool {
+	p := known.readPhrase(text, label{})
+	return len(p.values)+len(p.unsure)+len(p.others)+len(p.broken) > 0
+}
+
+// List is ReadList with an account.
+func (r *Reader) List(text string) bool {
+	if r.labels.unknownTable(text) {
+		return false
+	}
+	r.Titles(text)
+	l := listReader{Reader: r}
+	number := 0
+	place := func() string { return "line " + strconv.Itoa(number) }
+	for rest := text; rest != "" && r.Err() == nil && (r.Taken > 0 || r.Rows <= 1000); {
+		var line string
+		line, rest, _ = strings.Cut(rest, "\n")
+		if number, line = number+1, strings.TrimSpace(line); line != "" && !isComment(line[0]) {
+			r.begin(place)
+			l.line(line, rest)
+		}
+	}
+	return r.Taken > 0 || r.Rows == 0 && l.prose == 0
+}
+
+// unknownTable tells whether the first value stands in a row below a row of headings. Which column holds the attacker is then for a person to say.
+func (known labels) unknownTable(text string) bool {
+	above, lines := "", 0
+	for line := range strings.Lines(text) {
+		if line = strings.TrimSpace(line[:min(len(line), lineBytesMax)]); line == "" || isComment(line[0]) {
+			continue
+		}
+		if lines++; lines <= preambleMax && !known.holdsValue(line) {
+			above = line
+			continue
+		}
+		return slices.ContainsFunc([]string{",", "\t", ";"}, func(separator string) bool {
+			return strings.Contains(strings.Trim(above, separator), separator) && strings.Contains(line, separator) && !strings.HasSuffix(above, ":")
+		})
+	}
+	return false
+}
+
+// Titles calls Title for the comments of a text and its lines without a value.
+func (r *Reader) Titles(text string) {
+	for line := range strings.Lines(text) {
+		if line = strings.TrimSpace(line); line != "" && len(line) <= lineBytesMax && mayMark(line) && (isComment(line[0]) || !r.labels.holdsValue(line)) {
+			r.Title(line)
+		}
+	}
+}
+
+func mayMark(line string) bool {
+	return !isASCII(line) || strings.Contains(strings.ToLower(line), "tlp")
+}
+
+type listReader struct {
+	*Reader
+	section label
+	number  int  // that the line before had in front
+	listing bool // the line before had a value
+	prose   int
+}
+
+var (
+	word = regexp.MustCompile(`(?:"[^"]*"|\S)+`)
+	// tableRow is a row of a table whose header is not known: a rank and a name, or an address and its owner.
+	tableRow = regexp.MustCompile(`^\d+,|^[^,\s/]+,[^,.:\d]+(?:,|$)`)
+	// framing lines of hosts files and Adblock lists name no indicator.
+	framing   = regexp.MustCompile(`^(?:\[Adblock|[\d.:a-f]+(?:%\w+)?\s+(?:localhost|local|broadcasthost|ip6-|0\.0\.0\.0$))`)
+	numbered  = regexp.MustCompile(`^(\d{1,4})[.．]([^.．]+[.．].+)$`)
+	anyNumber = regexp.MustCompile(`^\d{1,4}[.．]`)
+)
+
+func (l *listReader) line(line, rest string) {
+	if len(line) > lineBytesMax {
+		l.skip("line", "longer than 8 KiB", line)
+		return
+	}
+	text, fields, comment := splitLine(l.unnumber(line, rest))
+	section := l.section
+	if !isDigest(section.kind) { // only digests of one length need a name to tell them apart
+		section.kind = ""
+	}
+	switch host, names, _ := strings.Cut(strings.Replace(text, "\t", " ", 1), " "); {
+	case names != "" && framing.MatchString(text):
+		l.Rows--
+		return
+	case strings.HasPrefix(text, "||") && strings.HasSuffix(text, "^"):
+		text = strings.Trim(text, "|^")
+	case strings.HasPrefix(text, "@@"), strings.HasPrefix(text, "||"):
+		l.leave("line", notValid, line)
+		return
+	case names != "" && (host == "0.0.0.0" || host == "127.0.0.1"):
+		text, section.kind = strings.TrimSpace(names), threat.Domain
+	case strings.Contains(text, ",") && tableRow.MatchString(text) && l.labels.holdsValue(text):
+		l.skip("line", notValid, line)
+		return
+	}
+	p := l.labels.readPhrase(text, section)
+	if p.values == nil && section.kind != "" && section.kind != threat.Domain {
+		p = l.labels.readPhrase(text, label{role: section.role})
+	}
+	l.listing = p.values != nil
+	if len(p.values)+len(p.broken)+len(p.unsure)+len(p.others) == 0 {
+		l.heading(line, p)
+		return
+	}
+	l.report("line", p)
+	if p.opens.role == hostile && l.section.role == bystander {
+		l.section = label{}
+	}
+	marks := marksBeside(text, p)
+	if comment != "" {
+		marks = append(marks, mark{threat.MarkOfTag(comment[1:]), comment})
+	}
+	for _, x := range p.values {
+		o := threat.New("indicator", threat.AnyOf(x))
+		l.mark(o, marks)
+		l.readFields(o, fields)
+		l.add(o, x)
+	}
+}
+
+// heading takes a line without a value. Sentences and headings are a notice's own text; anything else may be a damaged value.
+func (l *listReader) heading(line string, p phrase) {
+	name, detail, _ := strings.Cut(narrow(line), ":")
+	const longest = 60
+	own, words := l.labels.of(name), strings.Fields(line)
+	switch announces := own.role == neutral || own.role == hostile; {
+	case announces && strings.ContainsAny(detail, "0123456789.") && !strings.Contains(detail, "个"), !announces && len(words) > 1 && threat.IsKind(words[0]) && isASCII(words[1]):
+		l.skip("line", notValid, line)
+		return
+	case own.role == bystander && len(name) <= longest:
+		l.section = own
+	case p.opens.role == hostile, p.opens.role == neutral && l.section.role != bystander:
+		l.section = p.opens
+	case p.opens.role != unnamed, named(line, valueColumns), threat.MarkInText(line) != "":
+	case isASCII(line) && !strings.Contains(line, " ") && strings.Trim(line, "-=*_,") != "" && !strings.HasSuffix(line, ":"), damaged.MatchString(line):
+		l.skip("line", notValid, line)
+		return
+	}
+	l.Rows, l.prose = l.Rows-1, l.prose+1
+	l.losses.Add("lines without a value", document.NotRead, line)
+}
+
+// damaged is a line that begins like a name or an address.
+var damaged = regexp.MustCompile(`^(?:[A-Za-z][\w-]*[.,，。][A-Za-z]|\d{1,3}[.,，。]\d{1,3}[.,，。]\d)`)
+
+// unnumber takes "2." from "2.bad.example". That is a name too, so the lines around it must count along.
+func (l *listReader) unnumber(line, rest string) string {
+	before := l.number
+	l.number = 0
+	if line[0] < '0' || line[0] > '9' {
+		return line
+	}
+	if _, ok := threat.ParseObservable(threat.IP, line); ok || !anyNumber.MatchString(line) {
+		return line
+	}
+	n, _ := strconv.Atoi(line[:runLength(line, func(r rune) bool { return r >= '0' && r <= '9' })])
+	m := numbered.FindStringSubmatch(line)
+	if m == nil || strings.HasPrefix(m[2], " ") {
+		l.number = n
+		return line
+	}
+	if address := leadingAddress.FindString(narrow(line)); address != "" { // four numbers are an address, and five a numbered one
+		if strings.Count(address, ".") != 4 || n != before+1 {
+			return line
+		}
+		l.number = n
+		return m[2]
+	}
+	next, _, _ := strings.Cut(strings.TrimSpace(rest[:min(len(rest), lineBytesMax)]), "\n")
+	following := numbered.FindStringSubmatch(strings.TrimSpace(next))
+	starts := n == 1 && !l.listing && following != nil && following[1] == "2" && following[2] != m[2]
+	if !starts && (before == 0 || n != before+1) {
+		return line
+	}
+	l.number = n
+	l.losses.Add("number before a value", "taken as the number of the line", line)
+	return m[2]
+}
+
+var leadingAddress = regexp.MustCompile(`^\d+(?:\.\d+){3,}`)
+
+// splitLine cuts off a comment, and takes out the fields of a sensor's list.
+func splitLine(line string) (text string, fields []string, comment string) {
+	if !strings.ContainsAny(line, " \t") {
+		return line, nil, ""
+	}
+	at := 0
+	for _, w := range word.FindAllStringIndex(line, -1) {
+		if isComment(line[w[0]]) {
+			return text, fields, line[w[0]:]
+		}
+		if key, _, ok := strings.Cut(line[w[0]:w[1]], "="); ok && slices.Contains([]string{"name", "source", "severity", "confidence", "tlp"}, key) {
+			fields = append(fields, line[w[0]:w[1]])
+		} else {
+			text += line[at:w[1]]
+		}
+		at = w[1]
+	}
+	return text, fields, ""
+}
+
+func (r *Reader) readFields(o threat.Object, fields []string) {
+	for _, field := range fields {
+		key, value, _ := strings.Cut(field, "=")
+		value = strings.Trim(value, `"`)
+		severity, isSeverity := threat.ParseSeverity(value)
+		switch confidence, isConfidence := threat.ParseConfidence(value); {
+		case key == "name":
+			o.Set("name", value)
+		case key == "source":
+			o.Set(threat.Source, value)
+		case key == "tlp":
+			light, _ := threat.ParseMark(value)
+			o.Mark(light, value, r.losses)
+		case key == "severity" && isSeverity:
+			o.SetInt(threat.Severity, severity)
+		case key == "confidence" && isConfidence:
+			o.SetInt("confidence", confidence)
+		default:
+			r.losses.Add("words behind a value", document.NotRead, field)
+		}
+	}
+}

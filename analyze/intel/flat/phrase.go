@@ -1,0 +1,142 @@
+package flat
+
+import (
+	"cmp"
+	"net"
+	"regexp"
+	"strings"
+
+	"fengsui/analyze/intel/threat"
+)
+
+// phrase is what a line of a list or a cell of a table holds.
+type phrase struct {
+	values  []threat.Observable
+	others  []string // values of victims and contacts
+	unsure  []string // values of which nothing says that they are hostile
+	broken  []string // meant as values, and none
+	remarks []string // the words behind the first value
+	opens   label    // of a line without values: what it says of the lines below
+}
+
+// phraseReader takes a value only where it stands first, follows a label such as 恶意域名, or continues a list: any other may be the victim's.
+type phraseReader struct {
+	phrase
+	labels  labels
+	section label  // what holds where the text has no label
+	words   string // since the last value or separator
+	run     *[]string
+	taking  bool // the last value was taken, and no word has followed
+	kind    string
+	last    threat.Observable
+	joined  bool // a separator has followed the last value
+	depth   int
+	seen    bool
+}
+
+// cellBytesMax is more than a spreadsheet puts into a cell.
+const cellBytesMax = 64 << 10
+
+var numbering = regexp.MustCompile(`^(?:[\d.:/*+-]*|[一二三四五六七八九十]+)$`)
+
+func (known labels) readPhrase(text string, section label) phrase {
+	if isBare(text) && section.role != bystander {
+		if values := parseValue(section.kind, text); values != nil {
+			return phrase{values: values}
+		}
+	}
+	if len(text) > cellBytesMax {
+		return phrase{broken: []string{threat.Brief(text)}}
+	}
+	r := phraseReader{labels: known, section: section}
+	for _, t := range tokens(text) {
+		switch t.kind {
+		case plain:
+			r.word(t.text)
+		case separator:
+			r.words, r.joined = "", true
+		case column:
+			r.taking, r.run = false, nil
+		case opening:
+			r.depth++
+		case closing:
+			r.depth = max(0, r.depth-1)
+		}
+	}
+	return r.phrase
+}
+
+var disowns = regexp.MustCompile(`^(?:受害|[被遭受]攻击|白名单|误报|victim)`)
+
+func (r *phraseReader) word(text string) {
+	if r.taking && r.joined && r.depth == 0 && isNumber(text) && strings.HasSuffix(r.last.Kind, ":port") {
+		text = net.JoinHostPort(r.last.Host(), text)
+	}
+	own := r.labels.of(r.words)
+	kind := own.kind
+	if r.words == "" {
+		kind = cmp.Or(r.kind, r.section.kind)
+	}
+	values := parseValue(kind, text)
+	if values == nil && strings.HasSuffix(text, ".") { // the end of a sentence
+		values = parseValue(kind, strings.TrimRight(text, "."))
+	}
+	switch {
+	case values != nil && (delegated(values[0]) || own.role == neutral):
+		r.value(text, values, own)
+		return
+	case attempt.MatchString(text) && r.depth == 0, r.taking && r.joined && r.depth == 0 && strings.Contains(strings.Trim(text, "."), ".") && !numbering.MatchString(text):
+		r.broken = append(r.broken, text)
+		return
+	case r.taking && disowns.MatchString(strings.ToLower(text)) && r.depth > 0:
+		r.values, r.others = r.values[:max(0, len(r.values)-1)], append(r.others, r.last.Value)
+	}
+	if r.seen {
+		r.remarks = append(r.remarks, text)
+	}
+	if r.depth == 0 && !numbering.MatchString(text) {
+		r.words, r.taking, r.run = r.words+text, false, nil
+		if l := r.labels.of(r.words); !r.seen && (l.role != unnamed || l.kind != "") {
+			r.opens = l
+		}
+	}
+}
+
+func (r *phraseReader) value(text string, values []threat.Observable, own label) {
+	first, continues := !r.seen, r.words == "" && r.depth == 0 && (r.joined || sameFamily(r.last, values[0]))
+	switch {
+	case own.role == bystander, first && own.role != hostile && (r.section.role == bystander || r.opens.role == bystander):
+		r.taking, r.run = false, &r.others
+	case own.role == hostile, own.role == neutral && r.run != &r.others, first && (r.words == "" && r.opens.role != bystander || own.kind != ""), r.taking && continues:
+		r.taking, r.run = true, nil
+	case r.run != nil && continues:
+	case r.depth > 0: // a remark does not end a list
+		r.unsure = append(r.unsure, text)
+		return
+	default:
+		r.taking, r.run = false, &r.unsure
+	}
+	if r.taking {
+		r.values = append(r.values, values...)
+	} else {
+		*r.run = append(*r.run, text)
+	}
+	if r.words != "" {
+		r.kind, r.remarks = own.kind, dropLabel(r.remarks, r.words)
+	}
+	r.words, r.last, r.joined, r.seen = "", values[0], false, true
+}
+
+// dropLabel takes the words of a label from the end of the remarks.
+func dropLabel(remarks []string, words string) []string {
+	for len(remarks) > 0 && strings.HasSuffix(words, remarks[len(remarks)-1]) {
+		remarks, words = remarks[:len(remarks)-1], strings.TrimSuffix(words, remarks[len(remarks)-1])
+	}
+	return remarks
+}
+
+// sameFamily tells whether two values with only a space between them are a list. A name behind an address or a digest describes it.
+func sameFamily(a, b threat.Observable) bool {
+	family := strings.NewReplacer(":port", "", threat.Network, threat.IP)
+	return family.Replace(a.Kind) == family.Replace(b.Kind)
+}

@@ -1,0 +1,152 @@
+package flat
+
+import (
+	"regexp"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"fengsui/analyze/intel/threat"
+)
+
+type tokenKind int
+
+const (
+	plain     tokenKind = iota // a word or a value
+	separator                  // stands between the members of a list
+	column                     // a tab, or an arrow: what follows is something else
+	opening
+	closing
+)
+
+type token struct {
+	kind tokenKind
+	text string
+}
+
+const ipv4 = `\d{1,3}(?:\.\d{1,3}){3}`
+
+var (
+	spacedRange = regexp.MustCompile(`(` + ipv4 + `)(?: *[-~—–至]+ *(` + ipv4 + `)|[~—–至]+(\d{1,3})\b)`)
+	spacedMask  = regexp.MustCompile(`(` + ipv4 + `) +(?:/ *)?(255\.\d{1,3}\.\d{1,3}\.\d{1,3})`)
+	urlStart    = regexp.MustCompile(`^(?:[A-Za-z]+://|(?:[\w-]+\.)+[A-Za-z][\w-]*(?::\d*)?/|` + ipv4 + `(?::\d*)?/[^\d\s])`)
+	nextURL     = regexp.MustCompile(`^[^?]*?([,;|])[A-Za-z]+://`)
+	urlRemark   = regexp.MustCompile(`(?:（|\([^)]*\p{Han})`)
+	fileEnding  = regexp.MustCompile(`[）)][\w-]*\.\w{1,5}$`)
+	proseBehind = regexp.MustCompile(`\.[A-Za-z0-9]{1,5}(\p{Han}[^/.]*)$`)
+	asciiLabel  = regexp.MustCompile(`^(\d{1,4}\.)?([A-Za-z][\w&-]*)?:?`)
+)
+
+// narrow folds full-width and invisible characters, but keeps the Chinese brackets and commas, which end a URL where ASCII ones do not.
+func narrow(text string) string {
+	dotless := !strings.ContainsAny(text, ".．")
+	text = threat.Refang(strings.Map(func(r rune) rune {
+		switch {
+		case r < utf8.RuneSelf, strings.ContainsRune("（），；", r):
+			return r
+		case r >= '！' && r <= '～':
+			return r - '！' + '!'
+		case r == '。' && dotless:
+			return '.'
+		case unicode.Is(unicode.Cf, r):
+			return -1
+		case unicode.IsSpace(r), unicode.Is(unicode.No, r): // No: the numbers in circles
+			return ' '
+		}
+		return r
+	}, text))
+	return spacedMask.ReplaceAllString(spacedRange.ReplaceAllString(text, "$1-$2$3"), "$1/$2")
+}
+
+func inValue(r rune) bool {
+	return r < utf8.RuneSelf && strings.IndexByte("._:/@*|~%+=&^$-", byte(r)) >= 0 || unicode.IsDigit(r) || unicode.IsLetter(r) && !unicode.Is(unicode.Han, r)
+}
+
+// tokens cuts a line of a notice, or a cell, into words, values and punctuation.
+func tokens(text string) (all []token) {
+	for text = narrow(text); text != ""; {
+		r, size := utf8.DecodeRuneInString(text)
+		switch {
+		case strings.HasPrefix(text, "->"), strings.HasPrefix(text, "=>"), r == '\t', r == '→', r == '>':
+			all = append(all, token{column, ""})
+		case strings.ContainsRune(",;，；、。\n|和及或与", r):
+			all = append(all, token{separator, string(r)})
+		case strings.HasPrefix(text, "[") && socket6.MatchString(text):
+			size = len(socket6.FindString(text))
+			all = append(all, token{plain, text[:size]})
+		case strings.ContainsRune("(（[【〔{", r):
+			all = append(all, token{opening, ""})
+		case strings.ContainsRune(")）]】〕}", r):
+			all = append(all, token{closing, ""})
+		case r == ':' && !strings.HasPrefix(text, "::"):
+		case unicode.Is(unicode.Han, r):
+			size = runLength(text, func(r rune) bool { return unicode.Is(unicode.Han, r) })
+			if strings.HasPrefix(text[size:], ".") && len(text) > size+1 && unicode.IsLetter(rune(text[size+1])) && text[size+1] < utf8.RuneSelf {
+				size += runLength(text[size:], inValue) // a name in Chinese
+			}
+			all = append(all, token{plain, text[:size]})
+		case inValue(r):
+			size = valueLength(text)
+			all = append(all, token{plain, strings.TrimRight(text[:size], ",;")})
+		}
+		text = text[size:]
+	}
+	return all
+}
+
+var socket6 = regexp.MustCompile(`^\[[0-9A-Fa-f]*:[0-9A-Fa-f:]+\]:\d+`)
+
+func runLength(text string, within func(rune) bool) int {
+	if n := strings.IndexFunc(text, func(r rune) bool { return !within(r) }); n >= 0 {
+		return n
+	}
+	return len(text)
+}
+
+// valueLength is the length of the word or value with which text begins. A number or a label that sticks to a value is a word of its own.
+func valueLength(text string) int {
+	m := asciiLabel.FindStringSubmatch(text)
+	switch rest := text[len(m[0]):]; {
+	case m[1] != "" && (strings.HasPrefix(rest, "//") || threat.IsKind(m[2]) && !strings.HasPrefix(rest, ".")):
+		return len(m[1])
+	case m[1] == "" && m[2] != "" && strings.HasSuffix(m[0], ":") && !strings.HasPrefix(rest, "//") && !isHex(m[2]):
+		return len(m[0])
+	case strings.EqualFold(m[0], "c2:") && strings.Contains(rest[:runLength(rest, inValue)], "."):
+		return len(m[0])
+	case urlStart.MatchString(text):
+		return urlLength(text)
+	}
+	n := runLength(text, inValue)
+	if bar := strings.IndexByte(text[:n], '|'); bar > 0 && !isNumber(text[bar+1:n]) { // MISP writes a port behind a bar
+		return bar
+	}
+	if strings.HasPrefix(text[n-1:], "->") && n > 1 {
+		return n - 1
+	}
+	return n
+}
+
+func urlLength(text string) int {
+	url := text[:runLength(text, func(r rune) bool {
+		return !unicode.IsSpace(r) && !strings.ContainsRune("，；、。\"<>【】“”‘’《》「」", r)
+	})]
+	if m := nextURL.FindStringSubmatchIndex(url); m != nil {
+		url = url[:m[2]]
+	}
+	if at := urlRemark.FindStringIndex(url); at != nil && !fileEnding.MatchString(url) {
+		url = url[:at[0]]
+	}
+	for _, pair := range [][2]string{{"（", "）"}, {"(", ")"}, {"[", "]"}} { // the URL stands in brackets
+		if at := strings.Index(url, pair[1]); at >= 0 && !strings.Contains(url[:at], pair[0]) {
+			url = url[:at]
+		}
+	}
+	if m := proseBehind.FindStringSubmatchIndex(url); m != nil {
+		url = url[:m[2]]
+	}
+	return max(1, len(strings.TrimRight(url, ",;")))
+}
+
+func isNumber(s string) bool { return s != "" && strings.Trim(s, "0123456789") == "" }
+
+func isHex(s string) bool { return s != "" && strings.Trim(s, "0123456789abcdefABCDEF") == "" }

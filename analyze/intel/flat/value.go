@@ -1,0 +1,125 @@
+package flat
+
+import (
+	"net/netip"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"golang.org/x/net/publicsuffix"
+
+	"fengsui/analyze/intel/threat"
+)
+
+var (
+	wildcard = regexp.MustCompile(`^(\d{1,3}\.\d{1,3})(?:\.\*\.\*|(\.\d{1,3})\.\*)$`)
+	protocol = regexp.MustCompile(`(?i)(:\d+)/(?:tcp|udp)$`)
+	// portsOrPath may be two ports, or a URL.
+	portsOrPath = regexp.MustCompile(`^[^/]+:\d+(?:/(?:22|80|443|3389|8080|8443))+$`)
+	// attempt is what was meant as a value, if it is none: a mistyped address or digest, a URL, a name with a stray character.
+	attempt = regexp.MustCompile(`^\d{1,3}\.\d{1,3}\.[\d*xX]|^[0-9A-Za-z]{24,}$|://|^[0-9a-fA-F]{1,4}:[0-9a-fA-F]*:[0-9a-fA-F]*:`)
+	// fileEndings are no top-level domains, so a name with one is a file's.
+	fileEndings = strings.Fields("exe dll sys bat vbs ps1 lnk scr msi jar apk elf bin dat tmp doc docx docm xls xlsx xlsm ppt pptx pdf rtf txt csv rar gz js jsp php asp aspx htm html")
+	// privateEndings are top-level names that are used without being delegated.
+	privateEndings = strings.Fields("example test invalid local lan internal onion bit")
+)
+
+// parseValue reads one word. A type that names the wrong kind of host is overlooked, for a column of domains holds addresses too; a digest must fit its type.
+func parseValue(kind, word string) []threat.Observable {
+	if strings.ContainsAny(word, "-~*") {
+		if all := parseRange(word); all != nil && !isDigest(kind) {
+			return all
+		}
+	}
+	if strings.Contains(word, "/") {
+		if word = protocol.ReplaceAllString(word, "$1"); portsOrPath.MatchString(word) {
+			return nil
+		}
+	}
+	x, ok := threat.ParseObservable(kind, word)
+	if !ok && kind != "" {
+		x, ok = threat.ParseObservable("", word)
+		ok = ok && x.Host() != "" && threat.IsKind(kind) && !isDigest(kind)
+	}
+	if !ok || x.Kind == threat.Domain && slices.Contains(fileEndings, ending(x.Value)) || !isASCII(word) && x.Kind != threat.URL && !delegated(x) {
+		return nil
+	}
+	return []threat.Observable{x}
+}
+
+func ending(name string) string { return name[strings.LastIndexByte(name, '.')+1:] }
+
+// delegated tells a domain from the words of a text, such as Trojan.Agent. Other kinds pass.
+func delegated(x threat.Observable) bool {
+	if x.Kind != threat.Domain {
+		return true
+	}
+	_, icann := publicsuffix.PublicSuffix("a." + ending(x.Value))
+	return icann || slices.Contains(privateEndings, ending(x.Value))
+}
+
+func isASCII(s string) bool {
+	return !strings.ContainsFunc(s, func(r rune) bool { return r >= utf8.RuneSelf })
+}
+
+// isBare tells a text that needs no cutting into words. Nearly every line of a feed is one.
+func isBare(text string) bool {
+	if strings.Contains(text, "://") && isASCII(text) && !strings.ContainsAny(text, " \t\n\"") { // a URL may have commas and brackets of its own
+		return !nextURL.MatchString(text) && !strings.HasSuffix(text, ",") && !strings.HasSuffix(text, ";") && urlStart.MatchString(text)
+	}
+	return !strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf || unicode.IsSpace(r) || strings.ContainsRune(`,;"|(`, r) })
+}
+
+// parseRange gives the networks that cover a range of addresses, written 1.2.3.4-1.2.3.9, 1.2.3.4-9 or 1.2.3.*; nil for anything else.
+func parseRange(word string) []threat.Observable {
+	if m := wildcard.FindStringSubmatch(word); m != nil && m[2] == "" {
+		word = m[1] + ".0.0-" + m[1] + ".255.255"
+	} else if m != nil {
+		word = m[1] + m[2] + ".0-255"
+	}
+	from, to, _ := strings.Cut(strings.Replace(word, "~", "-", 1), "-")
+	first, err := netip.ParseAddr(threat.Repair(from))
+	if err != nil {
+		return nil
+	}
+	if isNumber(to) && first.Is4() {
+		to = from[:strings.LastIndexByte(from, '.')+1] + to
+	}
+	last, err := netip.ParseAddr(threat.Repair(to))
+	if err != nil || first.Is4() != last.Is4() || last.Less(first) {
+		return nil
+	}
+	return cover(first, last)
+}
+
+// cover is nil for a ragged range wider than a /16 (IPv6: a /112): two unrelated addresses with a dash between them are no range.
+func cover(first, last netip.Addr) (all []threat.Observable) {
+	narrow := netip.PrefixFrom(first, first.BitLen()-16).Contains(last)
+	for first.IsValid() && !last.Less(first) {
+		p := netip.PrefixFrom(first, first.BitLen())
+		for p.Bits() > 0 {
+			wider := netip.PrefixFrom(first, p.Bits()-1)
+			if wider.Masked().Addr() != first || last.Less(lastOf(wider)) {
+				break
+			}
+			p = wider
+		}
+		x, _ := threat.ParseObservable("", p.String()) // a prefix is always one
+		if all = append(all, x); len(all) > 1 && !narrow {
+			return nil
+		}
+		first = lastOf(p).Next()
+	}
+	return all
+}
+
+func lastOf(p netip.Prefix) netip.Addr {
+	raw := p.Addr().AsSlice()
+	for bit := p.Bits(); bit < 8*len(raw); bit++ {
+		raw[bit/8] |= 0x80 >> (bit % 8)
+	}
+	last, _ := netip.AddrFromSlice(raw)
+	return last
+}

@@ -1,0 +1,110 @@
+package threat
+
+import (
+	"fmt"
+	"net"
+	"regexp"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"fengsui/analyze/document"
+)
+
+var defanged = regexp.MustCompile(`(?i)[\[(【{〔（［] ?(\.|。|．|dot|点|:|：|://|@|at) ?[\])】}〕）］]`)
+
+// Refang undoes the brackets that keep people from clicking, as in bad[.]example and bad【.】example.
+func Refang(text string) string {
+	if !strings.ContainsAny(text, "[({【〔（［") {
+		return text
+	}
+	return defanged.ReplaceAllStringFunc(strings.ReplaceAll(text, " [.] ", "."), func(m string) string {
+		switch sign := strings.ToLower(defanged.FindStringSubmatch(m)[1]); {
+		case sign == "at" && strings.Contains(text, "/"): // part of a URL
+			return m
+		case sign == "at":
+			return "@"
+		case sign == "：":
+			return ":"
+		case strings.ContainsAny(sign, ":@"):
+			return sign
+		}
+		return "."
+	})
+}
+
+var (
+	dottedMask = regexp.MustCompile(`^([\d.]+)/((?:\d{1,3}\.){3}\d{1,3})$`)
+	padded     = regexp.MustCompile(`^\d{3}\.\d{3}\.\d{3}\.\d{3}$`)
+)
+
+// Repair undoes what copying and typing do to one value, where only one thing can be meant: defanging, full-width and invisible characters,
+// Chinese punctuation at its end, a dotted mask, an address padded with zeros. It leaves a value in its normal form as it is.
+func Repair(value string) string {
+	value = Refang(strings.TrimSpace(value))
+	if strings.ContainsFunc(value, func(r rune) bool { return r >= utf8.RuneSelf }) {
+		value = foldValue(value)
+	}
+	if value == "" || value[0] < '0' || value[0] > '9' {
+		return value
+	}
+	if len(value) == len("000.000.000.000") && padded.MatchString(value) {
+		parts := strings.Split(value, ".")
+		for i, part := range parts {
+			parts[i] = strings.TrimLeft(part[:2], "0") + part[2:]
+		}
+		return strings.Join(parts, ".")
+	}
+	if !strings.Contains(value, "/") {
+		return value
+	}
+	if m := dottedMask.FindStringSubmatch(value); m != nil {
+		if ones, bits := net.IPMask(net.ParseIP(m[2]).To4()).Size(); bits == 32 {
+			return fmt.Sprintf("%s/%d", m[1], ones)
+		}
+	}
+	return value
+}
+
+// foldValue spares the path of a URL, where a full-width character may be part of a file's name.
+func foldValue(value string) string {
+	value = strings.TrimRightFunc(value, func(r rune) bool {
+		return unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) || strings.ContainsRune("，。；、：！？", r)
+	})
+	host := 0
+	if at := strings.Index(value, "://"); at >= 0 {
+		host = at + len("://")
+	}
+	path := ""
+	isName := func(r rune) bool { return r < utf8.RuneSelf && unicode.IsLetter(r) || unicode.Is(unicode.Han, r) }
+	if at := strings.IndexByte(value[host:], '/'); at >= 0 && strings.ContainsFunc(value[host+at:], isName) {
+		value, path = value[:host+at], value[host+at:]
+	}
+	return strings.ReplaceAll(document.Fold(value), "。", ".") + path
+}
+
+// isPunctuation tells the characters beyond ASCII that no name has.
+func isPunctuation(r rune) bool {
+	return r >= utf8.RuneSelf && (unicode.IsPunct(r) || unicode.IsSpace(r) || unicode.Is(unicode.Sm, r))
+}
+
+// China is the zone of times that are written without one in tables and notices.
+var China = time.FixedZone("UTC+8", 8*60*60)
+
+var statesZone = regexp.MustCompile(`^\d{9,13}$|:\d\d(\.\d+)? ?(Z|[+-]\d\d:?\d\d|UTC|GMT)$`)
+
+// ParseTime reads a time as people, spreadsheets and feeds write it. One that names no zone is in the given one.
+func ParseTime(s string, zone *time.Location) (time.Time, bool) {
+	t, ok := document.ParseTime(s)
+	if ok && statesZone.MatchString(s) {
+		return t, true
+	}
+	if date, err := document.ParseDate(s, zone); err == nil {
+		return date.UTC(), true
+	}
+	if !ok {
+		return time.Time{}, false
+	}
+	return time.Date(t.Year(), t.Month(), t.Day(), t.Hour(), t.Minute(), t.Second(), t.Nanosecond(), zone).UTC(), true
+}
