@@ -250,6 +250,18 @@ func CheckSigma(name string, body []byte) error {
 	return api.Problemf(api.CodeBadRequest, "mend or leave out these rules; `fengsui sigma --rules DIR` checks them", "refused: %s", policy.Reasons(reasons))
 }
 
+// CheckIndicators refuses to sign a list with a value that can never match. Lines that cannot be parsed are left to the builder, which --force overrules.
+func CheckIndicators(name string, body []byte) error {
+	var reasons []string
+	for _, p := range intel.Unmatchable(name, string(body)) {
+		reasons = append(reasons, fmt.Sprintf("line %d, column %d: %s", p.Line, p.Column, p.Reason))
+	}
+	if len(reasons) == 0 {
+		return nil
+	}
+	return api.Problemf(api.CodeBadRequest, "correct these lines, or make the list with `fengsui intel convert --to list FILE`", "refused: %s", policy.Reasons(reasons))
+}
+
 // Indicators builds indicator lists.
 func (r *Rules) Indicators() policy.Builder { return intelBuilder{r} }
 

@@ -75,6 +75,7 @@ func (m *Module) open(h *module.Host) error {
 	} {
 		m.policy.Handle(kind, builder)
 	}
+	m.policy.Check(policy.KindIndicators, detection.CheckIndicators)
 	m.policy.Check(policy.KindSigma, detection.CheckSigma)
 	m.policy.Check(policy.KindBuiltin, func(_ string, body []byte) error { return builtin.Check(body) })
 	m.policy.Trials, m.policy.BuiltinRules, m.policy.SigmaValues = m.bench, m.Rules.BuiltinRules, m.Rules.Values
