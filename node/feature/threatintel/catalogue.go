@@ -123,7 +123,7 @@ func (l *Service) sign(ctx context.Context, always bool) error {
 		if s.Name == SourceUnconfirmed {
 			s.Notes, s.AlertOnly = nil, s.Notes
 		}
-		if s.Notes = slices.DeleteFunc(s.Notes, func(d dated) bool { return d.TLP == claim.Red }); !s.private {
+		if s.Notes = slices.DeleteFunc(s.Notes, func(d dated) bool { return d.Light() == claim.Red }); !s.private {
 			shared = append(shared, s)
 		}
 	}

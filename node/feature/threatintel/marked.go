@@ -29,7 +29,7 @@ type Marked struct {
 // Shareable says why an indicator never goes up.
 func Shareable(c *claim.Claim) error {
 	switch {
-	case c.TLP == claim.Red:
+	case c.Light() == claim.Red:
 		return errors.New("TLP:RED stays at its site")
 	case c.Kind == "email":
 		return errors.New("a mail address is personal data, and is not shared")

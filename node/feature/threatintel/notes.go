@@ -10,6 +10,7 @@ import (
 
 	"fengsui/analyze/intel/claim"
 	"fengsui/analyze/intel/index"
+	"fengsui/analyze/intel/threat"
 	"fengsui/gmcrypto"
 	"fengsui/node/storage/docstore"
 )
@@ -87,7 +88,7 @@ func (l *Service) Decide(ctx context.Context, d Decision) (string, error) {
 			changes = append(changes, l.notes.Remove(spent))
 		}
 		object := fmt.Sprintf("indicator %.200s", d.Key())
-		if n.Said.TLP == claim.Red || d.Kind == "email" { // the audit is in clear, and climbs
+		if n.Said.Light() == claim.Red || d.Kind == "email" { // the audit is in clear, and climbs
 			object = "indicator #" + n.ID[:8]
 		}
 		what := map[string]string{Add: "added", Tag: "tagged", Dismiss: "dismissed as harmless", Withdraw: "withdrawn"}[d.Act]
@@ -106,7 +107,7 @@ func (l *Service) decided(d Decision, before claim.Claim) (none claim.Claim, err
 	d.TLP = cmp.Or(d.TLP, before.TLP)
 	switch why := v.handGuard.Check(d.Observable()); {
 	case d.Act == Withdraw && said:
-		return claim.Claim{Value: d.Value, Profile: claim.Profile{Kind: d.Kind, TLP: d.TLP, Revoked: true}, Seen: before.Seen}, nil
+		return claim.Claim{Value: d.Value, Profile: claim.Profile{Kind: d.Kind, TLP: threat.Stricter(d.TLP, before.Light()), Revoked: true}, Seen: before.Seen}, nil
 	case d.Act == Withdraw:
 		return none, fmt.Errorf("%w: nobody at this site has entered %.200s; what a source says can be dismissed", docstore.ErrUnknown, d.Key())
 	case !fits:

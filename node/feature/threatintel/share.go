@@ -35,7 +35,11 @@ func (l *Service) Objects(ctx context.Context, collection string, after time.Tim
 	i := slices.IndexFunc(v.sources, func(s *source) bool { return s.collection() == collection })
 	return cmp.Or(l.reader(v).since(i, after, func(d dated) bool {
 		e := v.byKey(d.Key(), now)
-		if v.sources[i].Name == SourceUnconfirmed || d.TLP == claim.Red || d.TLP == claim.Strict || e != nil && !d.Benign && !d.Revoked && (e.State == claim.Held || e.State == claim.Dismissed) {
+		light := d.Light()
+		if e != nil && !d.Revoked { // a mark that a person or another source has given the value holds too
+			light = threat.Stricter(light, e.TLP)
+		}
+		if v.sources[i].Name == SourceUnconfirmed || light == claim.Red || light == claim.Strict || e != nil && !d.Benign && !d.Revoked && (e.State == claim.Held || e.State == claim.Dismissed) {
 			return ctx.Err() == nil
 		}
 		d.Seen = cmp.Or(d.Seen, v.sources[i].Heard)

@@ -9,8 +9,10 @@ import (
 	"time"
 
 	"fengsui/analyze/document"
+	"fengsui/analyze/document/table"
 	"fengsui/analyze/intel/claim"
 	"fengsui/analyze/intel/feed"
+	"fengsui/analyze/intel/flat"
 	"fengsui/analyze/intel/guard"
 	"fengsui/analyze/intel/index"
 	"fengsui/analyze/intel/pattern"
@@ -35,6 +37,10 @@ type Import struct {
 	Replace bool   `json:"replace,omitempty" doc:"what the source has said and the file does not is taken back"`
 	Trial   bool   `json:"trial,omitempty" doc:"only say what would become of it"`
 	Share   bool   `json:"share,omitempty" doc:"from now on, report the source's indicators to the sites above"`
+
+	Columns table.Mapping `json:"columns,omitempty" doc:"of a table: the field for a heading; an empty field leaves the column out"`
+	// Feed is for a file that nobody here can correct: where it is not read completely, Replace removes nothing instead of refusing it.
+	Feed bool `json:"-"`
 }
 
 // Update is what became of an import or a pull.
@@ -46,6 +52,10 @@ type Update struct {
 	Removed   int             `json:"removed"`
 	Bytes     int64           `json:"bytes" doc:"that go down the tree for it"`
 	Losses    []document.Loss `json:"losses,omitempty"`
+	flat.Account
+	Incomplete bool           `json:"incomplete,omitempty" doc:"a part that may hold indicators was not read, so nothing is removed"`
+	Table      *table.Summary `json:"table,omitempty"`
+	Refusal    string         `json:"refusal,omitempty" doc:"of a trial with a table: why the import would be refused"`
 }
 
 // delivery is what a source has brought.
@@ -57,6 +67,10 @@ type delivery struct {
 	late   bool   // it brings events that are older than some which were read before
 	trial  bool
 	losses document.Losses
+
+	reading    feed.Reading
+	incomplete bool          // so what it lacks may still stand in the source
+	withheld   []claim.Claim // values that are marked TLP:RED, as revoked claims
 }
 
 // Import takes a file. Who imports it stands for it today, so its claims age from now on, whatever their dates.
@@ -72,9 +86,19 @@ func (l *Service) Import(ctx context.Context, in Import) (Update, error) {
 	case KindWarnings:
 		d.list, kind = in.Content, KindWarnings
 	case "":
-		err = d.read(func(all *threat.Collection) (feed.Reading, error) { return feed.Read(bytes.NewReader(in.Content), all) })
+		err = d.read(func(all *threat.Collection) (feed.Reading, error) {
+			return feed.ReadFile(bytes.NewReader(in.Content), all, in.Columns)
+		})
+		if err == nil && in.Replace && d.incomplete && !in.Feed {
+			err = fmt.Errorf("it was not read completely, so it replaces nothing: %s; correct it, or import it without --replace", d.reading.FirstFault())
+		}
 	default:
 		d.claims = claim.Extract(in.File, in.Content, &d.losses)
+	}
+	if err != nil && in.Trial && d.reading.Table != nil { // a preview shows the columns, so that they can be mapped
+		u := d.account()
+		u.Losses, u.Refusal = d.losses.List(), err.Error()
+		return u, nil
 	}
 	if err != nil {
 		return Update{}, docstore.Invalidf("%s: %v", cmp.Or(in.File, "the file"), err)
@@ -96,11 +120,16 @@ func (l *Service) Import(ctx context.Context, in Import) (Update, error) {
 func (d *delivery) read(into func(*threat.Collection) (feed.Reading, error)) error {
 	all := threat.NewCollection(time.Now())
 	reading, err := into(all)
-	if err == nil {
-		d.losses.Merge(reading.Losses)
-		d.format, d.claims = reading.Format, append(d.claims, claim.Read(all, &d.losses)...)
+	d.losses.Merge(reading.Losses)
+	if d.reading = reading; err == nil {
+		d.format, d.claims, d.withheld = reading.Format, append(d.claims, claim.Read(all, &d.losses)...), claim.Withheld(all)
+		d.incomplete = all.Unread() > 0 || slices.ContainsFunc(d.losses.List(), func(l document.Loss) bool { return l.What == "event" }) // of a MISP feed
 	}
 	return err
+}
+
+func (d *delivery) account() Update {
+	return Update{Format: d.format, Account: d.reading.Account, Incomplete: d.incomplete, Table: d.reading.Table}
 }
 
 // update writes what a delivery changes as new parts, and commits the document that names them.
@@ -108,7 +137,8 @@ func (l *Service) update(ctx context.Context, c sourceCard, d *delivery) (Update
 	if err := l.refresh(); err != nil {
 		return Update{}, err
 	}
-	w := &writer{l: l, reader: l.reader(l.view.Load()), delivery: d, update: Update{Format: d.format}, now: time.Now().UTC().Truncate(time.Microsecond)}
+	d.incomplete = d.incomplete || c.More // the rest comes with the next pull
+	w := &writer{l: l, reader: l.reader(l.view.Load()), delivery: d, update: d.account(), now: time.Now().UTC().Truncate(time.Microsecond)}
 	w.at, w.old = w.source(l.cfg.Site, c.Name)
 	w.room, w.next = bytesMax-w.bytes, slices.MaxFunc([]time.Time{w.now, w.old.newest().Add(time.Microsecond)}, time.Time.Compare)
 	var err error
@@ -132,6 +162,7 @@ func (l *Service) update(ctx context.Context, c sourceCard, d *delivery) (Update
 		c.Parts, c.Before = w.written, c.Parts
 	}
 	brief := u
+	brief.Faults, brief.Table = nil, nil
 	brief.Losses = u.Losses[:min(len(u.Losses), lossesKept)]
 	c.Heard, c.Tried, c.Error, c.Last = w.now, w.now, "", &brief
 	return u, l.commit(ctx, "intelligence source "+c.Name, fmt.Sprintf("%d new, %d changed, %d removed", u.New, u.Changed, u.Removed), l.sources.Put(&c))
@@ -174,7 +205,7 @@ func (w *writer) writeClaims() error {
 	if w.whole && len(latest) == 0 {
 		return docstore.Invalidf("it has no indicator that could be used, and would empty the source")
 	}
-	var difference []claim.Claim
+	difference := w.withdrawMarked(latest)
 	for i := range w.claims {
 		if c := &w.claims[i]; latest[c.Key()] == c && w.differs(c) {
 			difference = append(difference, *c)
@@ -182,9 +213,17 @@ func (w *writer) writeClaims() error {
 	}
 	if w.whole {
 		if err := w.since(w.at, time.Time{}, func(d dated) bool {
-			if !d.Revoked && latest[d.Key()] == nil {
+			switch {
+			case d.Revoked || latest[d.Key()] != nil:
+			case w.incomplete:
+				w.losses.Add("indicator", "is missing, and kept because the reading was incomplete", d.Value)
+				if d.Seen.IsZero() { // or it would stay fresh for as long as the feed has one bad line
+					d.Seen = cmp.Or(w.old.Heard, w.now)
+					difference = append(difference, d.Claim)
+				}
+			default:
 				w.update.Removed++
-				difference = append(difference, claim.Claim{Value: d.Value, Profile: claim.Profile{Kind: d.Kind, TLP: d.TLP, Revoked: true}})
+				difference = append(difference, claim.Claim{Value: d.Value, Profile: claim.Profile{Kind: d.Kind, TLP: d.Light(), Revoked: true}})
 			}
 			return true
 		}); err != nil {
@@ -198,6 +237,32 @@ func (w *writer) writeClaims() error {
 		return err
 	}
 	return w.pack(difference)
+}
+
+// withdrawMarked keeps out the values that the delivery marks TLP:RED anywhere, and takes back those that the source has given without the mark.
+func (w *writer) withdrawMarked(latest map[string]*claim.Claim) (revoked []claim.Claim) {
+	for i := range w.withheld {
+		c := &w.withheld[i]
+		if other := latest[c.Key()]; other != nil && other.Revoked {
+			continue
+		}
+		if latest[c.Key()] = c; !w.said(c).Revoked {
+			w.update.Removed++
+			revoked = append(revoked, *c)
+		}
+	}
+	return revoked
+}
+
+// said is the source's last word on the value of a claim; revoked if there is none.
+func (w *writer) said(c *claim.Claim) claim.Claim {
+	before := claim.Claim{Profile: claim.Profile{Revoked: true}}
+	for _, at := range w.places(c) {
+		if at.Source == w.at {
+			before = w.old.tables[at.Part].Claim(at.Row)
+		}
+	}
+	return before
 }
 
 // screen gives, by key, the claims that the guards let pass. Of two on one value, the surer stays.
@@ -238,12 +303,7 @@ func (w *writer) sureness(c claim.Claim) float64 {
 
 // differs counts a claim, and tells whether it has to be written. It gives a time to one that needs it.
 func (w *writer) differs(c *claim.Claim) bool {
-	before := claim.Claim{Profile: claim.Profile{Revoked: true}}
-	for _, at := range w.places(c) {
-		if at.Source == w.at {
-			before = w.old.tables[at.Part].Claim(at.Row)
-		}
-	}
+	before := w.said(c)
 	if c.Seen.IsZero() && !w.whole {
 		if c.Seen = before.Seen; w.now.Sub(c.Seen) > claim.Day {
 			c.Seen = w.now

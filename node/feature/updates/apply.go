@@ -128,7 +128,7 @@ func (s *Service) importIndicators(ctx context.Context, u *update, body []byte) 
 	if err := u.guardSize(); err != nil {
 		return err
 	}
-	done, err := s.cfg.Import(ctx, threatintel.Import{Source: u.ID, File: u.ID, Content: body, Replace: true})
+	done, err := s.cfg.Import(ctx, threatintel.Import{Source: u.ID, File: u.ID, Content: body, Replace: true, Feed: true})
 	if u.result.State = stateUpdated; done.New+done.Changed+done.Removed == 0 {
 		u.result.State = stateUnchanged
 	}

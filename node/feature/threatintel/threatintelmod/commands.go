@@ -41,30 +41,34 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 		one.File = filepath.Base(name)
 		stem, _, _ := strings.Cut(strings.ReplaceAll(one.File, " ", "-"), ".")
 		one.Source = cmp.Or(in.Source, fmt.Sprintf("%.48s", stem))
-		var lost []document.Loss
-		if one.Content, lost, err = intelContent(f.Env, name, in.As != "sample"); err != nil {
+		var folder feed.Reading
+		if one.Content, folder, err = intelContent(f.Env, name, in.As != "sample"); err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
+		if in.Replace && folder.Incomplete {
+			return fmt.Errorf("%s was not read completely, so it replaces nothing: %s", name, folder.FirstFault())
+		}
 		u, err := ImportIntel(ctx, c, one)
-		u.Losses = append(lost, u.Losses...)
+		u.Losses = append(folder.Losses, u.Losses...)
 		if err := command.Present(f.Flags, u, err, func(u threatintel.Update) string {
-			return inteltext.Update(one.Source, u, in.Trial) + command.LossLines(u.Losses)
+			return inteltext.Update(one.Source, u, in.Trial) + accountLines(u.Account, u.Table) + command.LossLines(u.Losses)
 		}); err != nil {
 			return err
+		}
+		if u.Refusal != "" {
+			return fmt.Errorf("%s: %s", name, u.Refusal)
 		}
 	}
 	return nil
 }
 
 // intelContent makes one file of a folder, and packs one that is too large to be sent.
-func intelContent(e command.Env, name string, pack bool) (content []byte, lost []document.Loss, err error) {
+func intelContent(e command.Env, name string, pack bool) (content []byte, reading feed.Reading, err error) {
 	if command.IsFolder(name) {
 		all := threat.NewCollection(time.Now())
-		var reading feed.Reading
 		if reading, err = feed.ReadFolder(os.DirFS(name), all); err == nil {
 			content, _, err = feed.Write(feed.STIX, all, nil)
 		}
-		lost = reading.Losses
 	} else {
 		content, err = command.ReadInput(e, name, document.Foreign().Bytes)
 	}
@@ -78,7 +82,7 @@ func intelContent(e command.Env, name string, pack bool) (content []byte, lost [
 	if len(content) > IntelFileBytesMax {
 		err = fmt.Errorf("it has more than %d MiB: import it in parts", IntelFileBytesMax>>20)
 	}
-	return content, lost, err
+	return content, reading, err
 }
 
 // decideIntel is the errand that decides the same about each of some values.
@@ -111,7 +115,13 @@ Also: --family --actor --stage --platform --description TEXT, --severity 1…4, 
 			f.Var((*command.List)(&d.Tags), "tag", "")
 			f.IntVar(&d.Confidence, "confidence", 0, "")
 			f.IntVar(&d.Severity, "severity", 0, "")
-			f.Func("tlp", "", func(light string) error { d.TLP = "tlp:" + strings.ToLower(light); return nil })
+			f.Func("tlp", "", func(light string) error {
+				var understood bool
+				if d.TLP, understood = threat.ParseMark(light); !understood {
+					return errors.New("want clear, white, green, amber, amber+strict or red")
+				}
+				return nil
+			})
 			f.BoolVar(&d.Share, "share", false, "")
 			days := f.Int("days", 0, "")
 			return decideIntel(f, d, "added", func() []string {
@@ -201,7 +211,7 @@ What sites below have reported is listed as a candidate, with its origin.
 					if err != nil {
 						return err
 					}
-					f.Args = append(f.Args, strings.Fields(string(content))...)
+					f.Args = append(f.Args, strings.Fields(string(document.PlainText(content)))...)
 				}
 				if len(f.Args) == 0 {
 					return command.Usagef("want a VALUE, or --file")

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"fengsui/analyze/document"
+	"fengsui/analyze/document/table"
 	"fengsui/analyze/intel/feed"
 	"fengsui/analyze/intel/flat"
 	"fengsui/analyze/intel/guard"
@@ -24,8 +25,11 @@ import (
 
 const intelHelp = `
 
-The format of a FILE is detected from its content: STIX 2.1 or 2.0, MISP, GB/T 36643, CSV, or one value per line; in UTF-8, UTF-16 or GB 18030;
-also as .gz. A folder is read as a MISP feed, "-" is standard input.
+The format of a FILE is detected from its content: STIX 2.1 or 2.0, MISP, GB/T 36643, CSV, XLSX, or a list of values, also as it stands in a notice;
+in UTF-8, UTF-16 or GB 18030; also as .gz. A folder is read as a MISP feed, "-" is standard input.
+
+--column HEADING=FIELD  reads a table's column as value, type, name, description, severity, confidence, source, tags, tlp, valid_from or valid_until;
+                        without FIELD it is left out; may be repeated
 
 Sensors do not get networks as wide as 0.0.0.0/0, reserved and private addresses, suffixes like gov.cn, TLP:RED, or what these flags name:
 --own NAME,NETWORK      your own domains and addresses
@@ -37,11 +41,13 @@ type intelFlags struct {
 	*command.Flags
 	own, lists command.List
 	guard      guard.Guard
+	columns    table.Mapping
 }
 
 func newIntelFlags(e command.Env) *intelFlags {
 	f := &intelFlags{Flags: command.NewFlags(e)}
 	f.Var(&f.own, "own", "")
+	f.Var(&f.columns, "column", "")
 	f.Var(&f.lists, "warninglist", "")
 	f.BoolVar(&f.guard.Private, "private", false, "")
 	return f
@@ -66,7 +72,7 @@ func (f *intelFlags) read(ctx context.Context) (*threat.Collection, []feed.Readi
 			if command.IsFolder(name) {
 				readings[i], err = feed.ReadFolder(os.DirFS(name), c)
 			} else {
-				readings[i], err = feed.Read(r, c)
+				readings[i], err = feed.ReadFile(r, c, f.columns)
 			}
 			return err
 		}); err != nil {
@@ -96,10 +102,10 @@ func (f *intelFlags) readWarningLists(ctx context.Context, top string) error {
 
 func intelImportCommand() command.Command {
 	return command.Command{
-		Name: "intel import", Args: "FILE… [--source NAME] [--replace] [--as warninglist|sample] [--share] [--dry-run] [--json]",
+		Name: "intel import", Args: "FILE… [--source NAME] [--replace] [--column HEADING=FIELD] [--as warninglist|sample] [--share] [--dry-run] [--json]",
 		Summary: "import threat intelligence, or preview the import",
-		Help: `Each file adds to a source, named after the file unless --source is given. --replace removes the source's entries that are not in the file.
---share reports the source to the sites above, until "intel unshare --source".
+		Help: `Each file adds to a source, named after the file unless --source is given. --replace removes the source's entries that are not in the file,
+and is refused unless all of the file can be read. --share reports the source to the sites above, until "intel unshare --source".
 --as sample derives indicators from a malicious file. --dry-run stores nothing. With --source or --as, the node reports what would change; alone it
 needs no node, reports what a list for sensors would contain, and takes the three flags below.` + intelHelp + `
 
@@ -121,7 +127,7 @@ func runIntelImport(ctx context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 1, -1, "FILE…"); err != nil {
 		return err
 	}
-	if !in.Trial || in.Source != "" || in.As != "" {
+	if in.Columns = f.columns; !in.Trial || in.Source != "" || in.As != "" {
 		return f.importIntoNode(ctx, in)
 	}
 	c, readings, err := f.read(ctx)
@@ -147,7 +153,7 @@ func runIntelImport(ctx context.Context, e command.Env, args []string) error {
 
 func intelConvertCommand() command.Command {
 	return command.Command{
-		Name: "intel convert", Args: "--to FORMAT FILE… [--out PATH] [--own NAME…] [--warninglist PATH] [--private] [--json]",
+		Name: "intel convert", Args: "--to FORMAT FILE… [--out PATH] [--column HEADING=FIELD] [--own NAME…] [--warninglist PATH] [--private] [--json]",
 		Summary: "convert threat intelligence to another format, or to a list for sensors",
 		Help: `FORMAT is stix, misp, misp-feed (--out is a folder), gbt36643, csv, or list: what "policy issue indicators" takes.
 The result goes to --out and the report of what was lost to standard output; without --out they go to standard output and standard error.` + intelHelp + `
@@ -218,7 +224,32 @@ func (f *intelFlags) write(c *threat.Collection, format, out string) ([]document
 func readingLines(readings []feed.Reading) string {
 	var b strings.Builder
 	for _, r := range readings {
-		fmt.Fprintf(&b, "%s: %s, %s, objects: %d\n%s", terminal.Clean(r.File), r.Format, r.Encoding, r.Objects, command.LossLines(r.Losses))
+		fmt.Fprintf(&b, "%s: %s, %s, objects: %d\n%s%s", terminal.Clean(r.File), r.Format, r.Encoding, r.Objects, accountLines(r.Account, r.Table), command.LossLines(r.Losses))
+	}
+	return b.String()
+}
+
+// accountLines says how many rows were read, from which columns, and which were skipped.
+func accountLines(a flat.Account, summary *table.Summary) string {
+	if a.Rows == 0 {
+		return ""
+	}
+	lines := []string{fmt.Sprintf("rows: %d, read: %d, skipped in whole or in part: %d", a.Rows, a.Rows-a.Skipped, a.Skipped)}
+	if summary != nil {
+		var headings []string
+		for _, c := range summary.Columns {
+			if c.Field == "value" {
+				headings = append(headings, c.Heading)
+			}
+		}
+		lines = append(append(lines, "indicators are taken from: "+strings.Join(headings, ", ")), summary.Notes()...)
+	}
+	for _, f := range a.Faults {
+		lines = append(lines, fmt.Sprintf("%s: %s: %s", f.Place, terminal.Cut(f.Value, 100), f.Text))
+	}
+	var b strings.Builder
+	for _, line := range lines {
+		b.WriteString("  " + terminal.Clean(line) + "\n")
 	}
 	return b.String()
 }

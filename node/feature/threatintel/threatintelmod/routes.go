@@ -84,6 +84,7 @@ func intelRoutes(s *api.Router, library *threatintel.Service, shared *sharing.Se
 		func(ctx context.Context, l *threatintel.Service, in *api.Body[threatintel.Export]) (threatintel.Exported, error) {
 			return l.Export(ctx, in.Body)
 		})
+	templateRoute(s)
 	intelSourceRoutes(s, library)
 }
 

@@ -1,0 +1,40 @@
+package threatintelmod
+
+import (
+	"bytes"
+	"context"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"fengsui/analyze/document/table"
+	"fengsui/analyze/intel/flat"
+	"fengsui/node/api"
+	"fengsui/node/auth/user"
+	"fengsui/node/infra/spreadsheet"
+)
+
+// RouteIntelTemplate serves an empty table for an import.
+const RouteIntelTemplate = RouteIntel + "/template"
+
+func templateRoute(s *api.Router) {
+	type (
+		request struct {
+			Format   string `query:"format" enum:"xlsx,csv" default:"xlsx"`
+			Language string `query:"language" enum:"zh,en" default:"zh"`
+		}
+		file struct {
+			Type        string `header:"Content-Type"`
+			Disposition string `header:"Content-Disposition"`
+			Body        []byte
+		}
+	)
+	o := api.Operation{Method: "GET", Path: RouteIntelTemplate, ID: "intel-template", Need: user.RightAlerts, Summary: "A table to fill in with indicators"}
+	huma.Register(s.Huma, o.Describe("intel"), func(ctx context.Context, in *request) (*file, error) {
+		rows := table.Template(flat.Fields(), in.Language != "en")
+		var content bytes.Buffer
+		if err := spreadsheet.Write(&content, in.Format, spreadsheet.Table{Name: "indicators", Columns: rows[0], Rows: rows[1:]}); err != nil {
+			return nil, s.Problem(ctx, o.ID, err)
+		}
+		return &file{spreadsheet.MediaType(in.Format), `attachment; filename="indicators.` + in.Format + `"`, content.Bytes()}, nil
+	})
+}
