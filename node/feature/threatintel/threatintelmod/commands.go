@@ -51,6 +51,9 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 		u, err := ImportIntel(ctx, c, one)
 		u.Losses = append(folder.Losses, u.Losses...)
 		if err := command.Present(f.Flags, u, err, func(u threatintel.Update) string {
+			if u.Refusal != "" {
+				return accountLines(u.Account, u.Table)
+			}
 			return inteltext.Update(one.Source, u, in.Trial) + accountLines(u.Account, u.Table) + command.LossLines(u.Losses)
 		}); err != nil {
 			return err
