@@ -12,6 +12,7 @@ import (
 	"net/netip"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/klauspost/compress/gzip"
 
@@ -74,10 +75,14 @@ func Read(r io.Reader) (*Table, error) {
 		if len(record) < 3 {
 			return nil, fmt.Errorf("line %d: want first address, last address, country", line)
 		}
+		record[0] = strings.TrimPrefix(record[0], "\ufeff")
+		for i, field := range record {
+			record[i] = strings.TrimSpace(field)
+		}
 		first, err1 := netip.ParseAddr(record[0])
 		last, err2 := netip.ParseAddr(record[1])
 		if err := errors.Join(err1, err2); err != nil || !first.Is4() || !last.Is4() || last.Less(first) {
-			if line == 1 {
+			if line == 1 && !strings.ContainsAny(record[0], ".．。") { // a mistyped range is no line of names
 				continue
 			}
 			return nil, fmt.Errorf("line %d: %q to %q is no range of IPv4 addresses", line, record[0], record[1])

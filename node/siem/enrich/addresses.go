@@ -25,11 +25,11 @@ import (
 func ReadZones(c *config.Config) ([]zone.Zone, error) {
 	zones := c.Zones
 	if c.ZonesFile != "" {
-		text, err := os.ReadFile(c.ZonesFile)
+		text, err := readLines(c.ZonesFile, tidyZone)
 		if err != nil {
 			return nil, fmt.Errorf("read zones_file: %w", err)
 		}
-		more, err := zone.Parse(c.ZonesFile, string(text))
+		more, err := zone.Parse(c.ZonesFile, text)
 		if err != nil {
 			return nil, err
 		}
@@ -72,16 +72,16 @@ func Open(cfg *config.Config, log *slog.Logger) (*Addresses, error) {
 	k := &Addresses{Assets: &asset.Live{}, file: filepath.Join(cfg.Data, seenFile)}
 	if cfg.Places != "" {
 		var err error
-		if k.Places, err = place.Open(cfg.Places); err != nil {
+		if k.Places, err = openPlaces(cfg.Places); err != nil {
 			return nil, fmt.Errorf("places_file: %w", err)
 		}
 	}
 	if cfg.Assets != "" {
-		text, err := os.ReadFile(cfg.Assets)
+		text, err := readLines(cfg.Assets, tidyAsset)
 		if err != nil {
 			return nil, fmt.Errorf("read assets_file: %w", err)
 		}
-		table, err := asset.Parse(cfg.Assets, string(text))
+		table, err := asset.Parse(cfg.Assets, text)
 		if err != nil {
 			return nil, err
 		}

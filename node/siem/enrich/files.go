@@ -1,0 +1,119 @@
+package enrich
+
+import (
+	"bufio"
+	"bytes"
+	"fmt"
+	"io"
+	"os"
+	"regexp"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/klauspost/compress/gzip"
+
+	"fengsui/analyze/document"
+	"fengsui/capture/place"
+)
+
+const (
+	decodedBytesMax = 256 << 20 // of a file that has to be in memory to be decoded
+	sniffBytes      = 1 << 20
+)
+
+func decode(r io.Reader) ([]byte, error) {
+	raw, err := io.ReadAll(io.LimitReader(r, decodedBytesMax+1))
+	if err != nil {
+		return nil, err
+	}
+	if len(raw) > decodedBytesMax {
+		return nil, fmt.Errorf("larger than %d MiB", decodedBytesMax>>20)
+	}
+	text, _, err := document.Decode(raw)
+	return text, err
+}
+
+// readLines reads a text file as any editor saves it, and passes each line through tidy. Lines keep their numbers.
+func readLines(path string, tidy func(string) string) (string, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return "", err
+	}
+	defer func() { _ = file.Close() }() // only read
+	text, err := decode(file)
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", path, err)
+	}
+	var b strings.Builder
+	for line := range strings.Lines(string(text)) {
+		if strings.ContainsFunc(line, func(r rune) bool { return r > unicode.MaxASCII }) {
+			line = tidy(strings.TrimSuffix(line, "\n")) + "\n"
+		}
+		b.WriteString(line)
+	}
+	return b.String(), nil
+}
+
+func foldAddress(s string) string { return strings.ReplaceAll(document.Fold(s), "。", ".") }
+
+// firstWord splits a line behind its first word, at a space of any width.
+func firstWord(line string) (word, rest string) {
+	line = strings.TrimLeftFunc(line, func(r rune) bool { return unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) })
+	if at := strings.IndexFunc(line, unicode.IsSpace); at >= 0 {
+		return line[:at], strings.TrimSpace(line[at:])
+	}
+	return line, ""
+}
+
+// tidyZone folds all but the zone's name.
+func tidyZone(line string) string {
+	name, rest := firstWord(line)
+	if strings.HasPrefix(name, "＃") {
+		return ""
+	}
+	return name + " " + foldAddress(rest)
+}
+
+var (
+	assetKey    = regexp.MustCompile(`(?:^|\p{Zs}+)(name|unit|owner)[=＝]`)
+	assetQuoted = regexp.MustCompile(`=“([^“”"]*)”(\s|$)`)
+)
+
+// tidyAsset folds the address and what a Chinese keyboard puts around the values, which stay as they are.
+func tidyAsset(line string) string {
+	address, rest := firstWord(line)
+	return foldAddress(address) + " " + assetQuoted.ReplaceAllString(strings.TrimSpace(assetKey.ReplaceAllString(rest, " $1=")), `="$1"$2`)
+}
+
+// openPlaces reads places_file. It may be very large, so it is decoded in memory only if its beginning is not plain UTF-8.
+func openPlaces(path string) (*place.Table, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, fmt.Errorf("read places: %w", err)
+	}
+	defer func() { _ = file.Close() }() // only read
+	in := bufio.NewReaderSize(file, sniffBytes)
+	if magic, _ := in.Peek(2); bytes.Equal(magic, []byte{0x1f, 0x8b}) {
+		unpacked, err := gzip.NewReader(in)
+		if err != nil {
+			return nil, fmt.Errorf("unpack %s: %w", path, err)
+		}
+		in = bufio.NewReaderSize(unpacked, sniffBytes)
+	}
+	head, _ := in.Peek(sniffBytes) // whoever reads on meets the error again
+	if len(head) == sniffBytes {
+		if head = head[:bytes.LastIndexByte(head, '\n')+1]; len(head) > 0 && utf8.Valid(head) && bytes.IndexByte(head, 0) < 0 {
+			return place.Open(path)
+		}
+	}
+	text, err := decode(in)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	table, err := place.Read(bytes.NewReader(text))
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return table, nil
+}
