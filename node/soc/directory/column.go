@@ -1,6 +1,7 @@
 package directory
 
 import (
+	"cmp"
 	"fmt"
 	"net/mail"
 	"net/netip"
@@ -10,6 +11,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"fengsui/analyze/document"
 	"fengsui/node/soc/plan"
 	"fengsui/node/storage/docstore"
 )
@@ -22,10 +24,11 @@ const (
 
 // Fault is what is wrong with an entry.
 type Fault struct {
+	Sheet  string `json:"sheet,omitempty" doc:"of a workbook with rows on several"`
 	Row    int    `json:"row,omitempty" doc:"as a spreadsheet counts"`
-	Column string `json:"column"`
+	Column string `json:"column" doc:"empty: the row as a whole"`
 	Value  string `json:"value,omitempty"`
-	Code   string `json:"code" enum:"missing,long,malformed,unknown,twice,circle"`
+	Code   string `json:"code" enum:"missing,long,malformed,unknown,twice,circle,conflict,unreadable" doc:"conflict: the row would turn an entry into a different thing; unreadable: an error value or a stray quote"`
 	Text   string `json:"text"`
 }
 
@@ -34,7 +37,12 @@ func faultf(column, value, code, format string, args ...any) *Fault {
 }
 
 // Error implements error.
-func (f *Fault) Error() string { return f.Column + ": " + f.Text }
+func (f *Fault) Error() string {
+	if f.Column == "" {
+		return f.Text
+	}
+	return f.Column + ": " + f.Text
+}
 
 // Unwrap makes it one of the document store's errors.
 func (f *Fault) Unwrap() error { return docstore.ErrInvalid }
@@ -51,6 +59,7 @@ type format struct {
 	required bool
 	refers   bool                                         // to something that must exist
 	want     string                                       // for errors
+	tidy     func(cell string) string                     // repairs the cell of a table before it is parsed; nil: tidyText
 	parse    func(k *known, text string) string           // what is stored; "" when the text will not do
 	show     func(k *known, value string, zh bool) string // the reverse; nil: as stored
 }
@@ -58,8 +67,9 @@ type format struct {
 // known is what entries may refer to.
 type known struct {
 	*View
-	plan     *plan.Plan
-	accounts []string
+	plan      *plan.Plan
+	accounts  []string
+	unitNames map[string]string // IDs by matchName; "" for a name that two have
 }
 
 func (c column) values() []string {
@@ -118,10 +128,40 @@ func (c column) set(k *known, texts []string) *Fault {
 
 // read is set for the cell of a table.
 func (c column) read(k *known, cell string) *Fault {
+	tidy, parse, stored := c.tidy, c.parse, c.values()
+	if tidy == nil {
+		tidy = tidyText
+	}
+	c.parse = func(k *known, text string) string {
+		if parse == nil && slices.Contains(stored, text) { // an export imports as no change
+			return text
+		}
+		if text = tidy(text); parse == nil || text == "" {
+			return text
+		}
+		return parse(k, text)
+	}
 	if _, list := c.field.(*[]string); list {
 		return c.set(k, strings.FieldsFunc(cell, func(r rune) bool { return strings.ContainsRune(";；,，、\n", r) }))
 	}
 	return c.set(k, []string{cell})
+}
+
+// learn lets later rows name an entry.
+func (k *known) learn(e Entry) {
+	k.View.learn(e)
+	if u, ok := e.(*Unit); ok {
+		k.learnName(u)
+	}
+}
+
+func (k *known) learnName(u *Unit) {
+	name := matchName(u.Name)
+	if other, taken := k.unitNames[name]; taken && other != u.ID {
+		k.unitNames[name] = ""
+	} else if name != "" {
+		k.unitNames[name] = u.ID
+	}
 }
 
 // cell is the reverse of read.
@@ -138,7 +178,7 @@ func (c column) cell(k *known, zh bool) string {
 // oneOf takes pairs of a stored word and its Chinese.
 func oneOf(pairs ...string) format {
 	return format{
-		want: "one of " + strings.Join(pairs, ", "),
+		want: "one of " + strings.Join(pairs, ", "), tidy: tidyChoice,
 		parse: func(_ *known, text string) string {
 			if i := slices.Index(pairs, strings.ToLower(text)); i >= 0 {
 				return pairs[i-i%2]
@@ -160,38 +200,45 @@ var (
 
 	free     = format{}
 	required = format{required: true}
+	// Names of two characters are padded to the width of three.
+	fullName = format{required: true, tidy: document.FoldName}
 
-	phone = format{want: "a telephone number", parse: func(_ *known, text string) string { return phoneForm.FindString(strings.ReplaceAll(text, " ", "")) }}
+	phone = format{want: "one number that can be called, like 13800138000 or 020-83123456-801", tidy: onePhone, parse: func(_ *known, text string) string {
+		if phoneForm.MatchString(text) { // as earlier releases have stored and filed it
+			return text
+		}
+		return onePhone(text)
+	}}
 
-	login = format{want: "a business system and an account, such as benefits:li.na", parse: func(_ *known, text string) string {
+	login = format{want: "a business system and an account, such as benefits:li.na", tidy: document.Fold, parse: func(_ *known, text string) string {
 		if system, account, _ := strings.Cut(text, ":"); system == "" || account == "" {
 			return ""
 		}
 		return strings.ToLower(text)
 	}}
 
-	mailbox = format{want: "a mail address", parse: func(_ *known, text string) string {
+	mailbox = format{want: "one mail address", tidy: tidyMail, parse: func(_ *known, text string) string {
 		if a, err := mail.ParseAddress(text); err != nil || a.Address != text {
 			return ""
 		}
 		return text
 	}}
 
-	address = format{required: true, want: "an address like 10.20.6.11", parse: func(_ *known, text string) string {
+	address = format{required: true, want: "an address like 10.20.6.11", tidy: tidyAddress, parse: func(_ *known, text string) string {
 		if a, err := netip.ParseAddr(text); err == nil && a.Zone() == "" {
 			return a.Unmap().String()
 		}
 		return ""
 	}}
 
-	network = format{want: "a network like 10.20.0.0/16", parse: func(_ *known, text string) string {
+	network = format{want: "a network like 10.20.0.0/16", tidy: tidyNetwork, parse: func(_ *known, text string) string {
 		if p, err := netip.ParsePrefix(text); err == nil {
 			return p.Masked().String()
 		}
 		return ""
 	}}
 
-	accountName = format{refers: true, want: "an account of this site", parse: func(k *known, text string) string {
+	accountName = format{refers: true, want: "an account of this site", tidy: document.Fold, parse: func(k *known, text string) string {
 		if slices.Contains(k.accounts, text) {
 			return text
 		}
@@ -218,7 +265,7 @@ var (
 			if u := k.Unit(text); u != nil {
 				return u.ID
 			}
-			return ""
+			return k.unitNames[matchName(text)]
 		},
 		show: func(k *known, id string, _ bool) string { return k.UnitName(id) },
 	}
@@ -226,7 +273,7 @@ var (
 	personName = format{
 		refers: true, want: "one person of the directory (of namesakes, give the id)",
 		parse: func(k *known, text string) string {
-			if p := k.Person(text); p != nil {
+			if p := cmp.Or(k.Person(text), k.Person(document.FoldName(text))); p != nil {
 				return p.ID
 			}
 			return ""

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"strings"
 	"testing"
 	"time"
 
@@ -40,18 +41,25 @@ func outcome(done directory.Imported, err error) string {
 	return text
 }
 
+func split(lines ...string) (rows [][]string) {
+	for _, line := range lines {
+		rows = append(rows, strings.Split(line, ","))
+	}
+	return rows
+}
+
 func assets(n int) [][]string {
 	lines := []string{"名称,类型,IP 地址,业务系统,部署位置,责任人,单位,重要性,标签"}
 	for i := range n {
 		lines = append(lines, fmt.Sprintf("=主机%d,类型%d,10.2.%d.%d,系统%d,机房,林楚珊,教育局,重要,批次%d", i, i%3, i/256, i%256, i%300, i%2))
 	}
-	return directorytest.Rows(lines...)
+	return split(lines...)
 }
 
 func TestTenThousandRowsWithBadOnesAmongThem(t *testing.T) {
 	b, rows := directorytest.County(t, docstoretest.New(t)), assets(10_000)
 	rows[10][2], rows[20][5], rows[30][6], rows[40][2], rows[50][7], rows[60][0], rows[70] = "10.2.0.300", " ", "没有的局", rows[1][2], "很重要", "a\r\nb", nil
-	same(t, outcome(b.Assets.Import(t.Context(), rows, false)),
+	same(t, outcome(b.Assets.Import(t.Context(), through("csv", rows), false)),
 		"9993 0 0, 11 ip malformed, 21 owner missing, 31 unit unknown, 41 ip twice, 51 importance malformed, 61 name malformed")
 	found := sure(b.Search(directory.Filter{Limit: 1}, time.Now()))
 	for by, groups := range found.Groups {
@@ -66,17 +74,16 @@ func TestTenThousandRowsWithBadOnesAmongThem(t *testing.T) {
 	same(t, sure(b.Search(directory.Filter{Only: "overdue"}, time.Now().AddDate(0, 2, 0))).Total, "9993")
 }
 
-func through(format string, rows [][]string) [][]string {
+func through(format string, rows [][]string) directory.Upload {
 	var file bytes.Buffer
 	sure(0, spreadsheet.Write(&file, format, spreadsheet.Table{Name: "x", Columns: rows[0], Rows: rows[1:]}))
-	table := sure(spreadsheet.Read(file.Bytes(), directory.RowsMax))
-	return append([][]string{table.Columns}, table.Rows...)
+	return directory.Upload{Content: file.Bytes()}
 }
 
 func TestAnExportImportsAsNoChange(t *testing.T) {
 	b, ctx := directorytest.County(t, docstoretest.New(t)), t.Context()
-	same(t, outcome(b.Assets.Import(ctx, assets(3), true)), "3 0 0")
-	same(t, outcome(b.Assets.Import(ctx, assets(3), false)), "3 0 0")
+	same(t, outcome(b.Assets.Import(ctx, through("csv", assets(3)), true)), "3 0 0")
+	same(t, outcome(b.Assets.Import(ctx, through("csv", assets(3)), false)), "3 0 0")
 	same(t, outcome(b.Assets.Import(ctx, directorytest.Rows("ip,cii,data", "10.2.0.1,是,国家秘密、关键数据", "10.9.9.9,是"), false)), "0 1 0, 3 name missing")
 	for format, zh := range map[string]bool{"xlsx": true, "csv": false} {
 		same(t, outcome(b.Units.Import(ctx, through(format, sure(b.Units.Export("", zh))), false)), "0 0 2")
@@ -93,7 +100,7 @@ func TestEntriesMustFitEachOther(t *testing.T) {
 	b, ctx := directorytest.County(t, docstoretest.New(t)), t.Context()
 	same(t, outcome(b.Units.Import(ctx, directorytest.Rows("name,parent,roles", "网信办,教育局", "教育局,网信办", "甲,,皇帝", "乙,甲"), false)), "1 1 0, 3 parent circle, 4 roles unknown")
 	same(t, sure(b.View()).Unit("乙").Parent, "")
-	persons := directorytest.Rows("name,account,deputy,mail", "甲,chen", "乙,nobody", "丙,,丙", "丁,,,a@b.cn\r\nBcc: c@d.cn")
+	persons := directorytest.Rows("name,account,deputy,mail", "甲,chen", "乙,nobody", "丙,,丙", "丁,,,\"a@b.cn\r\nBcc: c@d.cn\"")
 	same(t, outcome(b.Persons.Import(ctx, persons, false)), "0 0 0, 2 account twice, 3 account unknown, 4 deputy circle, 5 mail malformed")
 	for _, err := range []error{b.Units.Remove(ctx, "school"), b.Persons.Remove(ctx, "zheng")} {
 		if !errors.Is(err, docstore.ErrInvalid) {
@@ -144,7 +151,9 @@ func TestChangesAreFiledAsNewVersions(t *testing.T) {
 		return text
 	}
 	same(t, filed("440100"), "zhou1 lin1 luo1 chen1 ")
-	sure(county.Persons.Import(ctx, directorytest.Rows("id,phone,filed", "chen,10000000009,responder", "luo,,"), false))
+	changes := directorytest.Rows("id,phone,filed", "chen,10000000009,responder", "luo,,")
+	changes.ClearEmpty = true
+	sure(county.Persons.Import(ctx, changes, false))
 	sure(0, county.Persons.Remove(ctx, "lin"))
 	l.records = append(l.records, []byte(`{"person":{"id":"ghost","name":"x"}}`), []byte(`{"asset":{"id":"a"}}`), []byte(`{"unit":{"id":"../440111"}}`))
 	before := len(l.records)
@@ -156,11 +165,13 @@ func TestChangesAreFiledAsNewVersions(t *testing.T) {
 func FuzzImportAndFiling(f *testing.F) {
 	f.Add("id,name,deputy", "a,甲,郑凯", []byte(`{"round":"r","unit":{"id":"u","name":"局","networks":["10.0.0.0/8"]}}`))
 	f.Add("编号,上级单位", "office,office", []byte(`{"round":"s","end":true}`))
+	f.Add("名称,网段,电话,IP", "甲,10.0.0.0-10.0.0.255,(020)83123456转8,１０。0.0.1/24", []byte(`{}`))
 	county, city, l := directorytest.County(f, docstoretest.New(f)), directorytest.Empty(docstoretest.New(f), "440100"), &line{}
 	f.Fuzz(func(t *testing.T, headings, row string, record []byte) {
 		rows := directorytest.Rows(headings, row, row)
 		_, _ = county.Units.Import(t.Context(), rows, true)
 		_, _ = county.Persons.Import(t.Context(), rows, true)
+		_, _ = county.Assets.Import(t.Context(), rows, true)
 		l.records = append(l.records, record)
 		sure(0, city.Collect(t.Context(), l.read)) // no record of one county may stop the reading of all
 		sure(city.Assets.Export("440106", true))

@@ -91,7 +91,7 @@ func (p *Person) keys() []key {
 
 func (u *Unit) columns() []column {
 	return []column{
-		{"name", "名称", &u.Name, required},
+		{"name", "名称", &u.Name, fullName},
 		{"parent", "上级单位", &u.Parent, unitName},
 		{"roles", "预案角色", &u.Roles, roleName},
 		{"networks", "网段", &u.Networks, network},
@@ -101,7 +101,7 @@ func (u *Unit) columns() []column {
 
 func (p *Person) columns() []column {
 	return []column{
-		{"name", "姓名", &p.Name, required},
+		{"name", "姓名", &p.Name, fullName},
 		{"unit", "单位", &p.Unit, unitName},
 		{"title", "职务", &p.Title, free},
 		{"phone", "电话", &p.Phone, phone},
@@ -122,11 +122,35 @@ func (a *Asset) columns() []column {
 		{"ip", "IP地址", &a.IP, address},
 		{"system", "业务系统", &a.System, required},
 		{"place", "部署位置", &a.Place, required},
-		{"owner", "责任人", &a.Owner, required},
+		{"owner", "责任人", &a.Owner, fullName},
 		{"unit", "单位", &a.Unit, unitName},
 		{"importance", "重要性", &a.Importance, oneOf(General, "一般", Important, "重要", EspeciallyImportant, "特别重要")},
 		{"cii", "关键信息基础设施", &a.CII, oneOf(yes, "是", no, "否")},
 		{"data", "数据标记", &a.Data, oneOf("state_secret", "国家秘密", "sensitive", "重要敏感信息", "key_data", "关键数据")},
 		{"tags", "标签", &a.Tags, free},
 	}
+}
+
+func nameOf(e Entry) string { return e.columns()[0].values()[0] }
+
+// peerOf returns where an entry names another of its own kind; nil for an asset.
+func peerOf(e Entry) *string {
+	switch e := e.(type) {
+	case *Unit:
+		return &e.Parent
+	case *Person:
+		return &e.Deputy
+	}
+	return nil
+}
+
+// unitOf returns where an entry names the unit that it belongs to; nil for a unit.
+func unitOf(e Entry) *string {
+	switch e := e.(type) {
+	case *Person:
+		return &e.Unit
+	case *Asset:
+		return &e.Unit
+	}
+	return nil
 }

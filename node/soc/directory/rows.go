@@ -1,208 +1,203 @@
 package directory
 
 import (
-	"cmp"
-	"context"
+	"bytes"
+	"encoding/csv"
+	"errors"
 	"fmt"
-	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 
-	"fengsui/gmcrypto/identity"
-	"fengsui/node/storage/docstore"
+	"fengsui/analyze/document"
+	"fengsui/analyze/document/table"
 )
 
-const (
-	// RowsMax is how many rows one import takes.
-	RowsMax   = assetsMax
-	faultsMax = 1000 // that are told one by one
-	batchMax  = 500  // entries in one commit, so that alerts do not wait behind an import
-)
+const typedBytesMax = 32 << 10
 
-// Imported says what became of the rows of a table.
-type Imported struct {
-	Added     int      `json:"added"`
-	Changed   int      `json:"changed"`
-	Unchanged int      `json:"unchanged"`
-	Bad       int      `json:"bad"`
-	Faults    []*Fault `json:"faults" doc:"of the first 1000 bad rows"`
-	Ignored   []string `json:"ignored,omitempty" doc:"headings that mean nothing here"`
-}
-
-func tableColumns(e Entry) []column {
-	return append(e.columns(), column{"id", "编号", &e.Heading().ID, free})
-}
-
-// Export returns the entries of this site or of one below as a table that Import reads, headings first.
-func (l *List[E, P]) Export(site identity.Site, zh bool) ([][]string, error) {
-	k, err := l.book.known()
-	if err == nil {
-		k.View, err = l.book.Below(site)
+// readRows returns the rows of a file, and says how it was read. With table.ErrNoHeader it says so too.
+func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary *table.Summary, err error) {
+	if u.Typed {
+		return readTyped[P](u.Content, fields)
 	}
-	if err != nil {
-		return nil, err
+	t, err := readTable(u, fields)
+	if t == nil {
+		return nil, nil, err
 	}
-	rows := [][]string{nil}
-	for _, c := range tableColumns(P(new(E))) {
-		if rows[0] = append(rows[0], c.name); zh {
-			rows[0][len(rows[0])-1] = c.zh
+	if err == nil && len(t.Rows) == 0 && len(t.Summary.Skipped) > 0 {
+		err = fmt.Errorf("no row was read: %s", strings.Join(t.Summary.Notes(), "; "))
+	}
+	for _, in := range t.Rows {
+		row := &row[P]{Sheet: in.Sheet, Number: in.Number, cells: map[string]string{}}
+		for _, f := range fields {
+			if cell, has := in.Cell(f.Name); has {
+				row.cells[f.Name] = cell
+			}
 		}
-	}
-	for _, e := range l.of(k.View) {
-		var row []string
-		for _, c := range tableColumns(e) {
-			row = append(row, c.cell(k, zh))
+		if level := document.Fold(row.cells["importance"]); len(level) == 1 && level >= "1" && level <= "5" && strings.Contains(in.Heading("importance"), "保") {
+			row.cells["importance"] = level + "级"
+		}
+		if in.Fault != "" {
+			row.fault = faultf("", "", "unreadable", "%s", in.Fault)
 		}
 		rows = append(rows, row)
 	}
-	return rows, nil
+	return rows, new(t.Summary), err
 }
 
-// Import enters the good rows of a table and tells the bad ones; a trial only tells. A row changes the entry with its ID, or else with its address or name, and
-// leaves what the table has no column for. So a table may be mended and imported again.
-func (l *List[E, P]) Import(ctx context.Context, rows [][]string, trial bool) (Imported, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	out := Imported{Faults: []*Fault{}}
-	if len(rows) == 0 || len(rows) > RowsMax+1 {
-		return out, docstore.Invalidf("a table has a row of headings and at most %d more", RowsMax)
+// readTable reads a second time if a column that was left out has one of alsoValues as its heading.
+func readTable(u Upload, fields []table.Field) (*table.Table, error) {
+	o := table.Options{Fields: slices.Clone(fields), Mapping: u.Columns, RowsMax: RowsMax}
+	for i, f := range fields {
+		o.Fields[i].Aliases = those(f.Aliases, func(alias string) bool { return !slices.Contains(alsoValues, alias) })
 	}
-	r := &reading[E, P]{rows: rows}
-	var err error
-	if out.Ignored, err = r.headings(); err != nil {
-		return out, err
+	t, err := table.Read(u.Content, o)
+	if t == nil {
+		return nil, err
 	}
-	if r.present, err = l.drawer.All(); err != nil {
-		return out, err
-	}
-	entries, faults, err := r.judge(l.book)
-	if err != nil {
-		return out, err
-	}
-	out.Bad, out.Faults = len(faults), faults[:min(len(faults), faultsMax)]
-	var changes []P
-	for _, e := range entries {
-		switch old := r.present[e.Heading().ID]; {
-		case old == nil:
-			out.Added++
-		case reflect.DeepEqual(old, e):
-			out.Unchanged++
-			continue
-		default:
-			out.Changed++
-		}
-		changes = append(changes, e)
-	}
-	for done := 0; done < len(changes) && !trial; done += batchMax {
-		if err := l.put(ctx, changes[done:min(done+batchMax, len(changes))]...); err != nil {
-			return out, fmt.Errorf("after %d of %d rows were entered: %w", done, len(changes), err)
-		}
-	}
-	return out, nil
-}
-
-// reading is one table on its way in.
-type reading[E any, P Pointer[E]] struct {
-	rows    [][]string
-	places  map[string]int // of the columns in a row
-	present map[string]P
-}
-
-func (r *reading[E, P]) headings() (ignored []string, err error) {
-	columns := tableColumns(P(new(E)))
-	r.places = map[string]int{}
-	for place, heading := range r.rows[0] {
-		word := strings.Join(strings.Fields(heading), "")
-		i := slices.IndexFunc(columns, func(c column) bool { return strings.EqualFold(word, c.name) || strings.EqualFold(word, c.zh) })
-		if i < 0 {
-			if word != "" && len(ignored) < valuesMax {
-				ignored = append(ignored, fmt.Sprintf("%.64s", heading))
-			}
-			continue
-		}
-		if _, twice := r.places[columns[i].name]; twice {
-			return nil, docstore.Invalidf("two columns are called %q", word)
-		}
-		r.places[columns[i].name] = place
-	}
-	if len(r.places) == 0 {
-		return nil, docstore.Invalidf("the first row names no column like %s or %s: begin with an export", columns[0].zh, columns[0].name)
-	}
-	return ignored, nil
-}
-
-// fill sets what a row says, and returns its first fault.
-func (r *reading[E, P]) fill(k *known, e P, row []string) (first *Fault) {
-	for _, c := range tableColumns(e) {
-		if place, ok := r.places[c.name]; ok {
-			cell := ""
-			if place < len(row) {
-				cell = row[place]
-			}
-			first = cmp.Or(first, c.read(k, cell))
-		}
-	}
-	return first
-}
-
-// judge makes entries of rows. Rows may name each other in any order, as two who are each other's deputy must: so all are given their IDs first.
-func (r *reading[E, P]) judge(b *Service) (good []P, faults []*Fault, err error) {
-	k, err := b.known()
-	if err != nil {
-		return nil, nil, err
-	}
-	taken, entries := ownersOf(listed(r.present)), make([]P, len(r.rows))
-	for i, row := range r.rows {
-		if i == 0 || strings.TrimSpace(strings.Join(row, "")) == "" {
-			continue
-		}
-		e := P(new(E))
-		_ = r.fill(k, e, row) // faults are told below
-		e.Heading().ID = cmp.Or(e.Heading().ID, taken[e.keys()[0]], docstore.NewID())
-		if old := r.present[e.Heading().ID]; old != nil {
-			*e = *old
-		}
-		entries[i] = e
-		k.learn(P(new(*e)))
-	}
-	faults, rowOf := []*Fault{}, map[string]int{}
-	for i, e := range entries {
-		if e == nil {
-			continue
-		}
-		id := e.Heading().ID
-		f := r.fill(k, e, r.rows[i])
-		if e.Heading().ID = id; f == nil {
-			f = k.check(e, taken)
-		}
-		if key := e.keys()[0]; f == nil || f.Code == "twice" {
-			if before := cmp.Or(rowOf[id], rowOf[taken[key]]); before != 0 {
-				f = faultf(key.column, key.value, "twice", "%q stands in row %d already", key.value, before)
+	again := false
+	for _, heading := range t.Summary.Ignored() {
+		for i, f := range fields {
+			if alias := document.Heading(heading); slices.Contains(f.Aliases, alias) && !slices.Contains(o.Fields[i].Aliases, alias) {
+				o.Fields[i].Aliases, again = append(o.Fields[i].Aliases, alias), true
 			}
 		}
-		if f != nil {
-			f.Row, faults = i+1, append(faults, f)
-			continue
-		}
-		rowOf[id], good = i+1, append(good, e)
-		taken.add(e)
-		k.learn(e)
 	}
-	for _, e := range good { // what names a bad row is entered without it, and is made whole by the mended table
-		if other := peerOf(e); other != nil && rowOf[*other] == 0 && r.present[*other] == nil {
-			*other = ""
-		}
+	if again {
+		return table.Read(u.Content, o)
 	}
-	return good, faults, nil
+	return t, err
 }
 
-// peerOf returns where an entry names another of its own kind.
-func peerOf(e Entry) *string {
-	switch e := e.(type) {
-	case *Unit:
-		return &e.Parent
-	case *Person:
-		return &e.Deputy
+// readTyped reads headings and one row as they are, for a typed name may well look like a heading or a total.
+func readTyped[P Entry](content []byte, fields []table.Field) ([]*row[P], *table.Summary, error) {
+	if len(content) > typedBytesMax {
+		return nil, nil, fmt.Errorf("a typed entry has at most %d KiB", typedBytesMax>>10)
 	}
-	return nil
+	lines, err := csv.NewReader(bytes.NewReader(bytes.TrimPrefix(content, []byte("\ufeff")))).ReadAll()
+	if err != nil || len(lines) != 2 {
+		return nil, nil, errors.New("a typed entry is CSV in UTF-8, with one row of headings and one of values")
+	}
+	typed, summary := &row[P]{Number: 2, cells: map[string]string{}}, &table.Summary{}
+	for i, heading := range lines[0] {
+		column, key := table.Column{Heading: fmt.Sprintf("%.64s", heading)}, document.Heading(heading)
+		for _, f := range fields {
+			if slices.ContainsFunc(append([]string{f.Name, f.ZH}, f.Aliases...), func(name string) bool { return document.Heading(name) == key }) {
+				if _, twice := typed.cells[f.Name]; twice {
+					return nil, nil, fmt.Errorf("%s is given twice", f.Name)
+				}
+				column.Field, typed.cells[f.Name] = f.Name, document.UnescapeFormula(lines[1][i])
+			}
+		}
+		summary.Columns = append(summary.Columns, column)
+	}
+	if len(typed.cells) == 0 {
+		return nil, nil, fmt.Errorf("no column is like %s or %s", fields[0].ZH, fields[0].Name)
+	}
+	return []*row[P]{typed}, summary, nil
+}
+
+// take resolves what offices write for short, and leaves the template's example out.
+func (r *reading[E, P]) take(rows []*row[P], fields []table.Field) {
+	if r.Typed {
+		r.rows = rows
+		return
+	}
+	var above *row[P]
+	for _, row := range rows {
+		example := row.fault == nil
+		for _, f := range fields {
+			cell, has := row.cells[f.Name]
+			if !has {
+				example = example && !f.Required
+				continue
+			}
+			switch folded := document.Fold(cell); {
+			case folded == "":
+				cell = ""
+			case (folded == "同上" || folded == "〃") && above != nil && above.Sheet == row.Sheet:
+				cell = above.cells[f.Name]
+			}
+			row.cells[f.Name], example = cell, example && cell == f.Example
+		}
+		if example {
+			r.notes[noteExample]++
+		} else {
+			r.rows, above = append(r.rows, row), row
+		}
+	}
+	r.takeSheetUnits()
+	if r.numbered(len(fields)) {
+		r.dropNumbers()
+	}
+}
+
+// sheetSuffix is what follows a unit's name on the tab of a sheet.
+var sheetSuffix = regexp.MustCompile(`(信息|网络|资产|设备|人员|联络员|联系人|通讯录|台账|台帐|清单|名单|登记|汇总|统计|明细|表|年|[-_ ()0-9])+$`)
+
+// takeSheetUnits gives the rows that name no unit the one after which their sheet is named.
+func (r *reading[E, P]) takeSheetUnits() {
+	if unitOf(P(new(E))) == nil {
+		return
+	}
+	units := map[string]string{"": ""}
+	for _, row := range r.rows {
+		id, known := units[row.Sheet]
+		if !known {
+			// Not by ID: a sheet called 1 says nothing of a unit.
+			name := matchName(row.Sheet)
+			if id = r.k.unitNames[name]; id == "" {
+				id = r.k.unitNames[sheetSuffix.ReplaceAllString(strings.TrimLeft(name, "0123456789.、-_ "), "")]
+			}
+			units[row.Sheet] = id
+		}
+		if row.cells["unit"] == "" {
+			row.sheetUnit = id
+		}
+	}
+}
+
+var runningNumber = regexp.MustCompile(`^[0-9]{1,11}$`)
+
+// numbered tells that the column taken for IDs holds the table's own numbering, which every office begins with 1.
+func (r *reading[E, P]) numbered(fields int) bool {
+	for _, field := range r.Columns {
+		if field == "id" {
+			return false
+		}
+	}
+	if slices.ContainsFunc(r.summary.Columns, func(c table.Column) bool { return c.Field == "id" && strings.TrimSpace(c.Heading) == "id" }) {
+		return false
+	}
+	key, values, numbers := P(new(E)).keys()[0].column, 0, map[string]bool{}
+	for _, row := range r.rows {
+		id := document.Fold(row.cells["id"])
+		if id == "" {
+			continue
+		}
+		if _, keyed := row.cells[key]; !keyed || len(row.cells) == fields && r.present[id] != nil { // nothing else finds its entry, or it is an export
+			return false
+		}
+		if runningNumber.MatchString(id) || !idForm.MatchString(id) {
+			numbers[id] = true
+		} else {
+			values++
+		}
+	}
+	refers := func(row *row[P]) bool { return numbers[row.cells["parent"]] || numbers[row.cells["deputy"]] }
+	return len(numbers) > values && !slices.ContainsFunc(r.rows, refers)
+}
+
+func (r *reading[E, P]) dropNumbers() {
+	for _, row := range r.rows {
+		if row.cells["id"] != "" {
+			r.notes[noteNumbering]++
+		}
+		delete(row.cells, "id")
+	}
+	for i, c := range r.summary.Columns {
+		if c.Field == "id" {
+			r.summary.Columns[i].Field = ""
+		}
+	}
 }

@@ -11,7 +11,9 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"unicode"
 
+	"fengsui/analyze/document"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/soc/plan"
@@ -87,7 +89,10 @@ func (b *Service) known() (*known, error) {
 	if err != nil {
 		return nil, err
 	}
-	k := &known{View: new(*v)}
+	k := &known{View: new(*v), unitNames: make(map[string]string, len(v.Units))}
+	for _, u := range v.Units {
+		k.learnName(u)
+	}
 	k.units, k.persons = maps.Clone(v.units), maps.Clone(v.persons)
 	if k.plan, err = b.cfg.Plan(); err == nil {
 		k.accounts, err = b.cfg.Accounts()
@@ -105,7 +110,9 @@ type Pointer[E any] interface {
 type List[E any, P Pointer[E]] struct {
 	book   *Service
 	word   string
+	most   int
 	drawer *docstore.Collection[P]
+	undo   *docstore.Collection[*undoPart]
 	of     func(*View) []P
 	mu     sync.Mutex // held from judging an entry until it is committed
 }
@@ -118,7 +125,10 @@ type (
 )
 
 func newList[E any, P Pointer[E]](b *Service, word string, most int, of func(*View) []P) *List[E, P] {
-	return &List[E, P]{book: b, word: word, drawer: docstore.Open[P](b.cfg.Docs, word+"s", most), of: of}
+	return &List[E, P]{
+		book: b, word: word, most: most, of: of,
+		drawer: docstore.Open[P](b.cfg.Docs, word+"s", most), undo: docstore.Open[*undoPart](b.cfg.Docs, word+" imports", undoPartsMax),
+	}
 }
 
 // owners says which entry has which key.
@@ -184,6 +194,9 @@ func (l *List[E, P]) Save(ctx context.Context, entry E) (P, error) {
 	e := P(&entry)
 	head := e.Heading()
 	head.ID = cmp.Or(head.ID, docstore.NewID())
+	if p, ok := Entry(e).(*Person); ok && !strings.ContainsFunc(p.Name, unicode.IsControl) {
+		p.Name = document.FoldName(p.Name)
+	}
 	if f := k.check(e, ownersOf(l.of(k.View))); f != nil {
 		return nil, f
 	}
@@ -194,14 +207,19 @@ func (l *List[E, P]) Save(ctx context.Context, entry E) (P, error) {
 }
 
 func (l *List[E, P]) put(ctx context.Context, entries ...P) error {
-	var changes []docstore.Change
+	object, what, changes := l.puts(entries)
+	return l.book.cfg.Docs.Commit(ctx, object, what, changes...)
+}
+
+// puts returns the changes that store entries, and what the audit says of them.
+func (l *List[E, P]) puts(entries []P) (object, what string, changes []docstore.Change) {
 	for _, e := range entries {
 		changes = append(changes, l.drawer.Put(e))
 	}
 	if len(entries) == 1 {
-		return l.book.cfg.Docs.Commit(ctx, l.word+" "+entries[0].Heading().ID, "saved"+powers(entries[0]), changes...)
+		return l.word + " " + entries[0].Heading().ID, "saved" + powers(entries[0]), changes
 	}
-	return l.book.cfg.Docs.Commit(ctx, l.word+"s", fmt.Sprintf("imported: %d", len(entries)), changes...)
+	return l.word + "s", fmt.Sprintf("imported: %d", len(entries)), changes
 }
 
 // powers tells the audit what in an entry lets somebody act.

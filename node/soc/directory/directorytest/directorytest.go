@@ -21,12 +21,9 @@ func Empty(s *docstore.Store, site identity.Site) *directory.Service {
 	return directory.New(directory.Config{Site: site, Docs: s, Plan: defaultPlan, Accounts: accounts, Logger: slog.New(slog.DiscardHandler)})
 }
 
-// Rows splits lines at their commas.
-func Rows(lines ...string) (rows [][]string) {
-	for _, line := range lines {
-		rows = append(rows, strings.Split(line, ","))
-	}
-	return rows
+// Rows makes a CSV file of lines.
+func Rows(lines ...string) directory.Upload {
+	return directory.Upload{Content: []byte(strings.Join(lines, "\n") + "\n")}
 }
 
 // County returns a directory with two units and five persons.

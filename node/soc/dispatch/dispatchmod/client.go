@@ -30,7 +30,17 @@ func ImportEntries(ctx context.Context, c *api.Client, kind string, t TableImpor
 	return api.Post[directory.Imported](ctx, c, api.Fill(RouteDirectory+"/{kind}/import", kind), t)
 }
 
-// ExportEntries writes such a table.
+// UndoImport undoes such an import; without an ID, the latest.
+func UndoImport(ctx context.Context, c *api.Client, kind, id string) (directory.Undone, error) {
+	return api.Post[directory.Undone](ctx, c, api.Fill(RouteDirectory+"/{kind}/import/undo", kind), ImportUndo{ID: id})
+}
+
+// EntriesTemplate returns a table to fill in.
+func EntriesTemplate(ctx context.Context, c *api.Client, kind, format, language string) ([]byte, error) {
+	return c.File(ctx, api.Fill(RouteDirectory+"/{kind}/template", kind), api.Values("format", format, "language", language))
+}
+
+// ExportEntries writes the entries as a table.
 func ExportEntries(ctx context.Context, c *api.Client, kind string, t TableExport, w io.Writer) error {
 	return c.Download(ctx, api.Fill(RouteDirectory+"/{kind}/export", kind), t, w)
 }

@@ -64,7 +64,8 @@ func directoryRolesCommand() command.Command {
 
 func importEntries(ctx context.Context, f *command.Flags, c *api.Client, t TableImport) error {
 	done, err := ImportEntries(ctx, c, f.Args[0], t)
-	if err = command.Present(f, done, err, dispatchtext.Imported); err == nil && done.Bad > 0 {
+	account := func(done directory.Imported) string { return dispatchtext.Imported(f.Args[0], done, t.Typed) }
+	if err = command.Present(f, done, err, account); err == nil && done.Bad > 0 {
 		return command.Exit(command.ExitFailed)
 	}
 	return err
@@ -72,7 +73,7 @@ func importEntries(ctx context.Context, f *command.Flags, c *api.Client, t Table
 
 func directorySetCommand() command.Command {
 	return kindCommand("directory set", "KIND COLUMN=VALUE… [--json]", 2, -1, "add or change a unit, a person or an asset",
-		`It works like an import of one row. The entry is found by id, or else a unit by name, a person by name and unit, an asset by ip.
+		`It works like an import of one row. The entry is found by id, or else a unit by name, a person by name and unit, an asset by ip. An empty value clears a column.
 units: name parent roles networks group; persons: name unit title phone mail language account roles filed deputy logins;
 assets: name type ip system place owner unit importance cii data tags.
 
@@ -90,7 +91,7 @@ assets: name type ip system place owner unit importance cii data tags.
 				if err := spreadsheet.Write(&file, "csv", table); err != nil {
 					return err
 				}
-				return importEntries(ctx, f, c, TableImport{Content: file.Bytes()})
+				return importEntries(ctx, f, c, TableImport{Content: file.Bytes(), Typed: true})
 			}
 		})
 }
@@ -104,24 +105,76 @@ func directoryRemoveCommand() command.Command {
 }
 
 func directoryImportCommand() command.Command {
-	return kindCommand("directory import", "KIND FILE [--dry-run] [--json]", 2, 2, "import a table of units, persons or assets",
-		`FILE is CSV or XLSX with the headings of an export. Valid rows are imported and invalid ones listed; the corrected file may be imported again. Nothing is removed.
+	return kindCommand("directory import", "KIND FILE [--column HEADING=FIELD]… [--overwrite] [--clear-empty] [--dry-run] [--json]", 2, 2, "import a table of units, persons or assets",
+		`FILE is CSV, TSV or XLSX. Valid rows are imported and invalid ones listed; the corrected file may be imported again. Nothing is removed.
+A row that would turn an entry into a different thing is refused, and an empty cell keeps the stored value. "directory set" lists the fields.
 
-    fengsui directory import assets 资产.xlsx --dry-run`, func(f *command.Flags) command.Action {
-			trial := f.Bool("dry-run", false, "only say what would become of it")
+    fengsui directory import assets 资产.xlsx --column 保管员=owner --dry-run`, func(f *command.Flags) command.Action {
+			var t TableImport
+			f.BoolVar(&t.Trial, "dry-run", false, "only say what would become of it")
+			f.BoolVar(&t.Overwrite, "overwrite", false, "let rows turn an entry into a different thing")
+			f.BoolVar(&t.ClearEmpty, "clear-empty", false, "let empty cells clear stored values")
+			f.Var(&t.Columns, "column", "HEADING=FIELD: what a column holds; HEADING= leaves it out")
+			return func(ctx context.Context, c *api.Client) (err error) {
+				if t.Content, err = command.ReadInput(f.Env, f.Args[1], TableBytesMax); err != nil {
+					return err
+				}
+				return importEntries(ctx, f, c, t)
+			}
+		})
+}
+
+func directoryUndoCommand() command.Command {
+	return kindCommand("directory undo", "KIND [ID] [--json]", 1, 2, "undo an import of units, persons or assets",
+		`Removes what the import added and restores what it changed. ID is printed by the import; without it, the latest is undone. The last 10 of each kind are kept.
+Entries that have changed since, or that others name, stay and are listed, and the command fails.
+
+    fengsui directory undo assets`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				content, err := command.ReadInput(f.Env, f.Args[1], TableBytesMax)
+				done, err := UndoImport(ctx, c, f.Args[0], strings.Join(f.Args[1:], ""))
+				if err = command.Present(f, done, err, dispatchtext.Undone); err == nil && done.Refused > 0 {
+					return command.Exit(command.ExitFailed)
+				}
+				return err
+			}
+		})
+}
+
+func directoryTemplateCommand() command.Command {
+	return kindCommand("directory template", "KIND [FILE] [--language zh|en]", 1, 2, "write a table of units, persons or assets to fill in",
+		`FILE ends in .csv or .xlsx, and must not exist; without it, CSV is printed. An import leaves the example row out.
+
+    fengsui directory template assets 资产.xlsx`, func(f *command.Flags) command.Action {
+			language := f.String("language", "zh", "of the headings")
+			return func(ctx context.Context, c *api.Client) error {
+				name, format := strings.Join(f.Args[1:], ""), spreadsheet.CSV
+				if name != "" {
+					format = strings.ToLower(strings.TrimPrefix(filepath.Ext(name), "."))
+				}
+				if format != spreadsheet.CSV && format != spreadsheet.XLSX {
+					return command.Usagef("%q does not end in .csv or .xlsx", name)
+				}
+				content, err := EntriesTemplate(ctx, c, f.Args[0], format, *language)
 				if err != nil {
 					return err
 				}
-				return importEntries(ctx, f, c, TableImport{Content: content, Trial: *trial})
+				if name == "" {
+					_, err = f.Env.Stdout.Write(content)
+					return err
+				}
+				file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600) // it may be the table that somebody has filled in
+				if err != nil {
+					return err
+				}
+				_, err = file.Write(content)
+				return cmp.Or(err, file.Close())
 			}
 		})
 }
 
 func directoryExportCommand() command.Command {
 	return kindCommand("directory export", "KIND FILE [--site SITE] [--language zh|en]", 2, 2, "export units, persons or assets as a table",
-		`FILE ends in .csv or .xlsx. The export of an empty directory is a template to fill in.
+		`FILE ends in .csv or .xlsx. An import reads it back.
 
     fengsui directory export assets 资产.xlsx`, func(f *command.Flags) command.Action {
 			site, language := f.String("site", "", "a site below"), f.String("language", "zh", "of the headings")

@@ -85,7 +85,7 @@ func (m *Module) routes(r *api.Router) {
 func commands() []command.Command {
 	return slices.Concat(
 		command.At(290, directoryListCommand(), directorySetCommand(), directoryRemoveCommand(), directoryImportCommand(), directoryExportCommand(),
-			directoryRolesCommand()),
+			directoryUndoCommand(), directoryTemplateCommand(), directoryRolesCommand()),
 		command.At(320, dutyShowCommand(), dutyRosterCommand(), dutySwapCommand(), dutyNoteCommand(), channelSetCommand(), channelListCommand(),
 			channelRemoveCommand(), notifyRulesCommand(), notifyTestCommand(), notifyListCommand(), notifyConfirmCommand()),
 	)

@@ -7,6 +7,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
+	"fengsui/analyze/document/table"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
@@ -15,7 +16,7 @@ import (
 	"fengsui/node/soc/dispatch"
 )
 
-// Routes of the directory. Below RouteDirectory lie /units, /persons and /assets, each with /{id}, /import and /export.
+// Routes of the directory. Below RouteDirectory lie /units, /persons and /assets, each with /{id}, /import, /import/undo, /export and /template.
 const (
 	RouteDirectory = api.Prefix + "/directory"
 	RouteAssets    = api.Prefix + "/assets"
@@ -26,11 +27,20 @@ const TableBytesMax = 12 << 20
 
 // TableImport is a file with entries of the directory.
 type TableImport struct {
-	Content []byte `json:"content" doc:"CSV or XLSX, headings in either language"`
-	Trial   bool   `json:"trial,omitempty" doc:"only say what would become of it"`
+	Content    []byte        `json:"content" doc:"CSV, TSV or XLSX, headings in either language"`
+	Columns    table.Mapping `json:"columns,omitempty" maxProperties:"256" doc:"the field for a heading of the file; empty leaves the column out"`
+	Overwrite  bool          `json:"overwrite,omitempty" doc:"rows may turn an entry into a different thing"`
+	ClearEmpty bool          `json:"clear_empty,omitempty" doc:"an empty cell clears the stored value"`
+	Typed      bool          `json:"typed,omitempty" doc:"one entry that somebody has typed: it overwrites and clears, and cannot be undone"`
+	Trial      bool          `json:"trial,omitempty" doc:"only say what would become of it"`
 }
 
-// TableExport asks for one.
+// ImportUndo names an import.
+type ImportUndo struct {
+	ID string `json:"id,omitempty" maxLength:"64" doc:"the undo of its answer; none: the latest of this kind"`
+}
+
+// TableExport asks for a file with the entries.
 type TableExport struct {
 	Format   string `json:"format" enum:"csv,xlsx"`
 	Language string `json:"language,omitempty" enum:"zh,en"`
@@ -86,26 +96,40 @@ func entryRoutes[E any, P directory.Pointer[E]](s *api.Router, disp *dispatch.Se
 		func(ctx context.Context, o *dispatch.Service, in *api.PathID) error {
 			return list(o).Remove(ctx, in.ID)
 		})
-	HandleWithService(s, disp, tag, api.Operation{Method: "POST", Path: path + "/import", ID: "import-" + words, Need: need, BodyMax: TableBytesMax*4/3 + 1<<10, Summary: "Enter a table of " + words},
+	HandleWithService(s, disp, tag, api.Operation{Method: "POST", Path: path + "/import", ID: "import-" + words, Need: need, BodyMax: TableBytesMax*4/3 + 1<<16, Summary: "Enter a table of " + words},
 		func(ctx context.Context, o *dispatch.Service, in *api.Body[TableImport]) (directory.Imported, error) {
-			table, err := spreadsheet.Read(in.Body.Content, directory.RowsMax)
-			if err != nil {
-				return directory.Imported{}, api.Problemf(api.CodeBadRequest, "", "%v", err)
-			}
-			return list(o).Import(ctx, append([][]string{table.Columns}, table.Rows...), in.Body.Trial)
+			t := in.Body
+			return list(o).Import(ctx, directory.Upload{Content: t.Content, Columns: t.Columns, Overwrite: t.Overwrite, ClearEmpty: t.ClearEmpty, Typed: t.Typed}, t.Trial)
 		})
+	HandleWithService(s, disp, tag, api.Operation{Method: "POST", Path: path + "/import/undo", ID: "undo-import-" + words, Need: need, Summary: "Undo an import of " + words},
+		func(ctx context.Context, o *dispatch.Service, in *api.Body[ImportUndo]) (directory.Undone, error) {
+			return list(o).Undo(ctx, in.Body.ID)
+		})
+	type form struct {
+		Format   string `query:"format" enum:"csv,xlsx" default:"xlsx"`
+		Language string `query:"language" enum:"zh,en" default:"zh"`
+	}
+	template := api.Operation{Method: "GET", Path: path + "/template", ID: "template-" + words, Need: user.RightLook, Summary: "A table of " + words + " to fill in"}
+	huma.Register(s.Huma, template.Describe(tag), func(_ context.Context, in *form) (*huma.StreamResponse, error) {
+		return tableResponse(words, in.Format, list(disp).Template(in.Language != "en")), nil
+	})
 	export := api.Operation{Method: "POST", Path: path + "/export", ID: "export-" + words, Need: need, Audited: true, Reads: true, Summary: "All " + words + " as a table"}
 	huma.Register(s.Huma, export.Describe(tag), func(ctx context.Context, in *api.Body[TableExport]) (*huma.StreamResponse, error) {
 		rows, err := list(disp).Export(identity.Site(in.Body.Site), in.Body.Language != "en")
 		if err != nil {
 			return nil, s.Problem(ctx, export.ID, err)
 		}
-		return &huma.StreamResponse{Body: func(ctx huma.Context) {
-			_, w := humago.Unwrap(ctx)
-			w.Header().Set("Content-Disposition", `attachment; filename="`+words+"."+in.Body.Format+`"`)
-			api.Stream(w, spreadsheet.MediaType(in.Body.Format), func() error {
-				return spreadsheet.Write(w, in.Body.Format, spreadsheet.Table{Name: words, Columns: rows[0], Rows: rows[1:]})
-			})
-		}}, nil
+		return tableResponse(words, in.Body.Format, rows), nil
 	})
+}
+
+// tableResponse sends rows, headings first, as a file.
+func tableResponse(name, format string, rows [][]string) *huma.StreamResponse {
+	return &huma.StreamResponse{Body: func(ctx huma.Context) {
+		_, w := humago.Unwrap(ctx)
+		w.Header().Set("Content-Disposition", `attachment; filename="`+name+"."+format+`"`)
+		api.Stream(w, spreadsheet.MediaType(format), func() error {
+			return spreadsheet.Write(w, format, spreadsheet.Table{Name: name, Columns: rows[0], Rows: rows[1:]})
+		})
+	}}
 }

@@ -92,18 +92,6 @@ func Assets(found directory.Inventory) string {
 	return fmt.Sprintf("%s%d of %d\n", written(t), len(found.Assets), found.Total)
 }
 
-// Imported tells the bad rows, and counts all.
-func Imported(done directory.Imported) string {
-	var b strings.Builder
-	for _, f := range done.Faults {
-		fmt.Fprintf(&b, "row %d: %v\n", f.Row, f)
-	}
-	if done.Ignored != nil {
-		fmt.Fprintf(&b, "columns that mean nothing here: %q\n", done.Ignored)
-	}
-	return fmt.Sprintf("%s%d new, %d changed, %d as they were, %d bad\n", &b, done.Added, done.Changed, done.Unchanged, done.Bad)
-}
-
 // Board writes the week's watches and the log.
 func Board(b dispatch.Overview) string {
 	watches := b.Watches

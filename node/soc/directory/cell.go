@@ -1,0 +1,170 @@
+package directory
+
+import (
+	"encoding/binary"
+	"fmt"
+	"net"
+	"net/netip"
+	"regexp"
+	"slices"
+	"strings"
+
+	"fengsui/analyze/document"
+)
+
+// The functions of this file repair a cell as offices write it, where that is unambiguous. What they cannot repair they leave to the column's parser to refuse.
+
+// placeholders stand in a cell that has no value.
+var placeholders = []string{"-", "--", "—", "——", "–", "/", "\\", "无", "暂无", "没有", "未知", "不详", "待定", "不涉及", "空", "n/a", "none", "null"}
+
+// saysNothing tells that a cell is only a placeholder. Where an entry must have a text and has none, the placeholder is the best there is.
+func (c column) saysNothing(cell string) bool {
+	if c.required && c.name != "name" && !c.filled() || c.name == "cii" && synonyms[document.Fold(cell)] == no || slices.Contains(c.values(), cell) {
+		return false
+	}
+	return slices.Contains(placeholders, strings.ToLower(document.Fold(cell)))
+}
+
+// filled tells that the column holds more than its default.
+func (c column) filled() bool {
+	switch f := c.field.(type) {
+	case *[]string:
+		return len(*f) > 0
+	case *string:
+		return *f != "" && (c.name != "importance" || *f != General)
+	}
+	return slices.Contains(c.values(), yes)
+}
+
+// tidyText removes invisible marks and odd spaces, and keeps the spaces between words.
+func tidyText(text string) string {
+	if !strings.ContainsFunc(text, func(r rune) bool { return r == ' ' || r == '\u00a0' || r == '\u3000' }) {
+		return document.FoldName(text)
+	}
+	var words []string
+	for word := range strings.FieldsSeq(text) {
+		if word = document.FoldName(word); word != "" {
+			words = append(words, word)
+		}
+	}
+	return strings.Join(words, " ")
+}
+
+var dots = strings.NewReplacer("。", ".", "｡", ".", "．", ".", "—", "-", "–", "-", "‑", "-", "−", "-")
+
+func tidyCode(text string) string { return dots.Replace(document.Fold(text)) }
+
+func tidyMail(text string) string { return strings.TrimPrefix(tidyCode(text), "mailto:") }
+
+var (
+	spacedMark = regexp.MustCompile(` *([./~-]) *`)
+	remark     = regexp.MustCompile(` *\([^0-9():]*\)$`) // such as (内网)
+)
+
+func tidyNumbers(text string) string {
+	if text = tidyCode(text); strings.ContainsAny(text, " (") {
+		return spacedMark.ReplaceAllString(remark.ReplaceAllString(text, ""), "$1")
+	}
+	return text
+}
+
+// tidyAddress also takes an address with the length of its network, unless it is the network itself.
+func tidyAddress(text string) string {
+	text = tidyNumbers(text)
+	if strings.Contains(text, "/") {
+		if p, err := netip.ParsePrefix(tidyNetwork(text)); err == nil && (p.IsSingleIP() || p != p.Masked()) {
+			return p.Addr().String()
+		}
+	}
+	return text
+}
+
+// tidyNetwork also takes a dotted mask, 10.1.2.*, and a range that is exactly one network.
+func tidyNetwork(text string) string {
+	text = tidyNumbers(text)
+	if stars := strings.Count(text, "*"); stars > 0 && stars < 4 && strings.HasSuffix(text, strings.Repeat(".*", stars)) {
+		return fmt.Sprintf("%s/%d", strings.ReplaceAll(text, "*", "0"), 32-8*stars)
+	}
+	at := strings.IndexAny(text, "/ -~")
+	if at < 0 {
+		return text
+	}
+	first, err1 := netip.ParseAddr(text[:at])
+	second, err2 := netip.ParseAddr(text[at+1:])
+	if err1 != nil || err2 != nil || !first.Is4() || !second.Is4() {
+		return text
+	}
+	mask := net.IPMask(second.AsSlice())
+	if text[at] == '-' || text[at] == '~' {
+		from, to := binary.BigEndian.Uint32(first.AsSlice()), binary.BigEndian.Uint32(mask)
+		if from&(from^to) != 0 {
+			return text
+		}
+		binary.BigEndian.PutUint32(mask, ^(from ^ to))
+	}
+	if bits, _ := mask.Size(); bits > 0 {
+		return netip.PrefixFrom(first, bits).String()
+	}
+	return text
+}
+
+var (
+	areaCode  = regexp.MustCompile(`^(\+86 ?)?\((0?[0-9]{2,3})\)[ -]?`)
+	extension = regexp.MustCompile(`(?i) *\(?(?:转|转分机|分机|分机号|ext\.?|x):? *([0-9]{1,6})\)?$`)
+
+	// callable matches the digits of one number: mobile, with an area code, local or short, a service number, and abroad.
+	callable = regexp.MustCompile(`^(?:(?:\+86|0086|86)?(?:1[0-9]{10})|(?:(?:\+86|0086|86)0?|0)(?:(?:10|2[0-9])[0-9]{8}|[3-9][0-9]{9,10})|` +
+		`[2-9][0-9]{2,7}|1[0-9]{2,5}|[48]00[0-9]{7}|(?:\+|00)(?:[1-79][0-9]|8[0-57-9])[0-9]{5,13})$`)
+)
+
+// onePhone returns a telephone number without its spaces; "" for two numbers, for too few digits, and for an extension that could be taken for part of the number.
+func onePhone(text string) string {
+	text = remark.ReplaceAllString(strings.Replace(tidyCode(text), "(+86)", "+86", 1), "")
+	text = extension.ReplaceAllString(areaCode.ReplaceAllString(text, "$1$2-"), "-$1")
+	text = phoneForm.FindString(strings.ReplaceAll(text, " ", ""))
+	at := strings.LastIndexByte(text, '-')
+	if callable.MatchString(strings.ReplaceAll(text, "-", "")) || at >= 7 && len(text)-at-1 <= 6 && callable.MatchString(strings.ReplaceAll(text[:at], "-", "")) {
+		return text
+	}
+	return ""
+}
+
+// synonyms are the usual words for the fixed values. The levels are those of classified protection (等级保护).
+var synonyms = func() map[string]string {
+	all := map[string]string{}
+	for value, words := range map[string]string{
+		yes:                 "y true 1 √ ✓ ✔ ☑ 是的 属于 有",
+		no:                  "n false 0 × ✗ ✘ x ☐ □ 不是 不属于 非 无 不涉及",
+		General:             "普通 一般资产 一般系统 不重要 低 中 中等 未定级 normal low medium",
+		Important:           "重要资产 重要系统 高 high",
+		EspeciallyImportant: "非常重要 极其重要 极重要 核心 核心资产 核心系统 关键 极高 很高 critical especiallyimportant",
+		"zh":                "汉语 简体中文 chinese zh-cn",
+		"en":                "英语 english en-us",
+		FiledLeader:         "第一责任人 直接责任人 责任人 分管领导 安全负责人 网络安全负责人",
+		FiledResponder:      "联络人 联系人 应急联络员 应急联系人 contact",
+		"state_secret":      "涉密 statesecret",
+		"sensitive":         "敏感信息 敏感数据 敏感",
+		"key_data":          "keydata",
+	} {
+		for word := range strings.FieldsSeq(words) {
+			all[word] = value
+		}
+	}
+	for i, value := range []string{General, General, Important, EspeciallyImportant, EspeciallyImportant} {
+		for _, n := range []string{fmt.Sprint(i + 1), string([]rune("一二三四五")[i])} {
+			for _, form := range []string{"%s级", "第%s级", "等保%s级", "等保第%s级", "level%s"} {
+				all[fmt.Sprintf(form, n)] = value
+			}
+		}
+	}
+	return all
+}()
+
+// tidyChoice returns the stored word for a usual one. The column refuses those of other columns.
+func tidyChoice(text string) string {
+	word := strings.ReplaceAll(strings.TrimSuffix(matchName(text), "\ufe0f"), " ", "")
+	if value, ok := synonyms[word]; ok {
+		return value
+	}
+	return word
+}

@@ -1,0 +1,32 @@
+package directory
+
+import "fengsui/gmcrypto/identity"
+
+func tableColumns(e Entry) []column {
+	return append(e.columns(), column{"id", "编号", &e.Heading().ID, free})
+}
+
+// Export returns the entries of this site or of one below as a table that Import reads, headings first.
+func (l *List[E, P]) Export(site identity.Site, zh bool) ([][]string, error) {
+	k, err := l.book.known()
+	if err == nil {
+		k.View, err = l.book.Below(site)
+	}
+	if err != nil {
+		return nil, err
+	}
+	rows := [][]string{nil}
+	for _, c := range tableColumns(P(new(E))) {
+		if rows[0] = append(rows[0], c.name); zh {
+			rows[0][len(rows[0])-1] = c.zh
+		}
+	}
+	for _, e := range l.of(k.View) {
+		var row []string
+		for _, c := range tableColumns(e) {
+			row = append(row, c.cell(k, zh))
+		}
+		rows = append(rows, row)
+	}
+	return rows, nil
+}

@@ -1,0 +1,297 @@
+package directory
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+
+	"fengsui/analyze/document/table"
+	"fengsui/node/storage/docstore"
+)
+
+const (
+	// RowsMax is how many rows one import takes.
+	RowsMax   = assetsMax
+	faultsMax = 1000 // that are told one by one; changes too
+	batchMax  = 500  // entries in one commit, so that alerts do not wait behind an import
+)
+
+// Upload is a table, and how to read it.
+type Upload struct {
+	Content    []byte
+	Columns    table.Mapping
+	Overwrite  bool // rows may turn an entry into a different thing
+	ClearEmpty bool // an empty cell clears what is stored
+	// Typed marks one entry that somebody has typed. It overwrites and clears, is taken literally, and does not push an import out of those that can be undone.
+	Typed bool
+}
+
+// Imported says what became of the rows of a table.
+type Imported struct {
+	Added     int            `json:"added"`
+	Changed   int            `json:"changed"`
+	Unchanged int            `json:"unchanged"`
+	Bad       int            `json:"bad"`
+	Faults    []*Fault       `json:"faults" doc:"of the first 1000 bad rows"`
+	Ignored   []string       `json:"ignored,omitempty" doc:"headings that mean nothing here"`
+	Changes   []Change       `json:"changes,omitempty" doc:"the first 1000 stored values that are replaced"`
+	Notes     []Note         `json:"notes,omitempty"`
+	Table     *table.Summary `json:"table,omitempty"`
+	Undo      string         `json:"undo,omitempty" doc:"the id with which this import is undone; absent when nothing was stored"`
+}
+
+// Change is a stored value that a row replaces.
+type Change struct {
+	Sheet  string `json:"sheet,omitempty"`
+	Row    int    `json:"row"`
+	Name   string `json:"name" doc:"of the entry, as it was"`
+	Column string `json:"column"`
+	From   string `json:"from"`
+	To     string `json:"to"`
+}
+
+// Note is something that an import did on its own, and that its user should know.
+type Note struct {
+	Code  string `json:"code" enum:"example,numbering,sheet_unit,no_unit,kept,reference"`
+	Count int    `json:"count" doc:"of rows; for kept, of cells"`
+	Text  string `json:"text"`
+}
+
+const (
+	noteExample   = "example"
+	noteNumbering = "numbering"
+	noteSheetUnit = "sheet_unit"
+	noteNoUnit    = "no_unit"
+	noteKept      = "kept"
+	noteReference = "reference"
+)
+
+func notesOf(counts map[string]int) (notes []Note) {
+	for _, n := range []Note{
+		{Code: noteExample, Text: "rows left out as the template's example"},
+		{Code: noteNumbering, Text: "rows whose 编号 is taken as the table's own numbering, not as an id (map the column to id if it is one)"},
+		{Code: noteSheetUnit, Text: "rows that take their unit from the name of their sheet"},
+		{Code: noteNoUnit, Text: "new entries without a unit"},
+		{Code: noteKept, Text: "empty cells that leave a stored value as it is (--clear-empty clears them)"},
+		{Code: noteReference, Text: "rows entered without their parent or deputy, whose own row is bad"},
+	} {
+		if n.Count = counts[n.Code]; n.Count > 0 {
+			notes = append(notes, n)
+		}
+	}
+	return notes
+}
+
+// Import enters the good rows of a table and tells the bad ones; a trial only tells. A row changes the entry with its ID, or else with its address or name, and
+// leaves what it has no value for. So a table may be corrected and imported again.
+func (l *List[E, P]) Import(ctx context.Context, u Upload, trial bool) (Imported, error) {
+	out := Imported{Faults: []*Fault{}}
+	rows, summary, err := readRows[P](u, l.fields())
+	if trial && errors.Is(err, table.ErrNoHeader) && len(summary.Columns) > 0 { // the preview shows the columns, so that they can be mapped
+		return Imported{Bad: 1, Faults: []*Fault{faultf("", "", "unreadable", "%v", err)}, Table: summary}, nil
+	} else if err != nil {
+		return out, docstore.Invalidf("%v", err)
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	r, err := l.newReading(u, rows, summary)
+	if err != nil {
+		return out, err
+	}
+	if len(r.rows) == 0 && len(rows) > 0 {
+		return out, docstore.Invalidf("the table holds only the template's example: replace it with your own rows")
+	}
+	r.judge()
+	changes := r.account(&out)
+	if len(r.present)+out.Added > l.most {
+		return out, fmt.Errorf("%w: a site keeps at most %d %ss; it has %d, and the table adds %d", docstore.ErrFull, l.most, l.word, len(r.present), out.Added)
+	}
+	if u.Typed && len(changes) <= 1 {
+		if trial {
+			return out, nil
+		}
+		return out, l.put(ctx, changes...)
+	}
+	batches, err := batchesOf(changes, r.present)
+	if err != nil || trial || len(batches) == 0 {
+		return out, err
+	}
+	out.Undo = docstore.NewID()
+	return out, l.enter(ctx, out.Undo, batches)
+}
+
+// account counts the rows, and returns the entries that have to be stored.
+func (r *reading[E, P]) account(out *Imported) (changes []P) {
+	for _, row := range r.rows {
+		if row.fault != nil {
+			if out.Bad++; out.Bad <= faultsMax {
+				row.fault.Sheet, row.fault.Row = row.Sheet, row.Number
+				out.Faults = append(out.Faults, row.fault)
+			}
+			continue
+		}
+		r.notes[noteKept] += row.kept
+		if row.sheetUnit != "" {
+			r.notes[noteSheetUnit]++
+		}
+		switch old := r.present[row.id]; {
+		case old == nil:
+			out.Added++
+			if unit := unitOf(row.entry); unit != nil && *unit == "" && len(r.k.Units) > 0 && !r.Typed {
+				r.notes[noteNoUnit]++
+			}
+		case reflect.DeepEqual(old, row.entry):
+			out.Unchanged++
+			continue
+		default:
+			if out.Changed++; len(out.Changes) < faultsMax {
+				out.Changes = append(out.Changes, r.changes(row, old)...)
+			}
+		}
+		changes = append(changes, row.entry)
+	}
+	out.Changes, out.Notes, out.Table = out.Changes[:min(len(out.Changes), faultsMax)], notesOf(r.notes), r.summary
+	out.Ignored = r.summary.Ignored()
+	if r.Typed {
+		out.Table = nil
+	}
+	return changes
+}
+
+func (r *reading[E, P]) changes(row *row[P], old P) (list []Change) {
+	before := old.columns()
+	for i, c := range row.entry.columns() {
+		if !slices.Equal(before[i].values(), c.values()) {
+			list = append(list, Change{
+				Sheet: row.Sheet, Row: row.Number, Name: nameOf(old), Column: c.name, From: before[i].cell(r.k, false), To: c.cell(r.k, false),
+			})
+		}
+	}
+	return list
+}
+
+// reading is one table on its way in.
+type reading[E any, P Pointer[E]] struct {
+	Upload
+	k       *known
+	present map[string]P
+	summary *table.Summary
+	rows    []*row[P]
+	notes   map[string]int
+}
+
+// row is one row of it.
+type row[P Entry] struct {
+	Sheet     string
+	Number    int
+	cells     map[string]string // by column; "" for an empty one
+	sheetUnit string            // the ID of the unit that its sheet is named after, if it names none itself
+	id        string            // of the entry that it is about
+	byID      bool              // the row says so itself
+	entry     P
+	kept      int
+	fault     *Fault
+}
+
+func (l *List[E, P]) newReading(u Upload, rows []*row[P], summary *table.Summary) (r *reading[E, P], err error) {
+	u.Overwrite, u.ClearEmpty = u.Overwrite || u.Typed, u.ClearEmpty || u.Typed
+	r = &reading[E, P]{Upload: u, summary: summary, notes: map[string]int{}}
+	if r.k, err = l.book.known(); err != nil {
+		return nil, err
+	}
+	if r.present, err = l.drawer.All(); err != nil {
+		return nil, err
+	}
+	r.take(rows, l.fields())
+	return r, nil
+}
+
+// fill sets what a row says, and returns its first fault.
+func (r *reading[E, P]) fill(e P, row *row[P]) (first *Fault) {
+	row.kept = 0
+	for _, c := range e.columns() {
+		cell, has := row.cells[c.name]
+		switch empty := cell == "" || !r.Typed && c.saysNothing(cell); {
+		case c.name == "unit" && row.sheetUnit != "":
+			*unitOf(e) = row.sheetUnit
+		case !has:
+		case !empty:
+			first = cmp.Or(first, c.read(r.k, cell))
+		case r.ClearEmpty:
+			first = cmp.Or(first, c.read(r.k, ""))
+		case c.filled():
+			row.kept++
+		}
+	}
+	return first
+}
+
+// judge makes entries of rows. Rows may name each other in any order, as two who are each other's deputy must: so all are given their IDs first.
+func (r *reading[E, P]) judge() {
+	r.match()
+	taken, rowOf := ownersOf(listed(r.present)), map[string]*row[P]{}
+	for _, row := range r.rows {
+		if row.fault != nil {
+			continue
+		}
+		e := row.entry
+		f := r.fill(e, row)
+		if old := r.present[row.id]; f == nil && old != nil && rowOf[row.id] == nil && !r.Overwrite {
+			f = r.conflict(row, old)
+		}
+		if f == nil {
+			f = r.k.check(e, taken)
+		}
+		if key := e.keys()[0]; f == nil || f.Code == "twice" {
+			if before := rowOf[taken[key]]; before != nil {
+				f = r.twice(key.column, r.shown(e, key.column), before)
+			} else if before := rowOf[row.id]; before != nil && row.byID {
+				f = r.twice("id", row.id, before)
+			} else if before != nil {
+				f = r.twice(key.column, r.shown(e, key.column), before)
+			}
+		}
+		if row.fault = f; f != nil {
+			if _, has := row.cells[f.Column]; f.Code == "missing" && !has && !r.Typed {
+				f.Text = "a new entry needs it, and the table has no such column; name one with --column HEADING=" + f.Column
+			}
+			continue
+		}
+		rowOf[row.id] = row
+		taken.add(e)
+		r.k.learn(e)
+	}
+	for _, row := range r.rows { // what names a bad row keeps what it had, and is made whole by the corrected table
+		if other := peerOf(row.entry); row.fault == nil && other != nil && *other != "" && rowOf[*other] == nil && r.present[*other] == nil {
+			r.notes[noteReference]++
+			if *other = ""; r.present[row.id] != nil {
+				if *other = *peerOf(r.present[row.id]); r.k.check(row.entry, taken) != nil {
+					*other = ""
+				}
+			}
+		}
+	}
+}
+
+func (r *reading[E, P]) twice(column, value string, before *row[P]) *Fault {
+	return faultf(column, value, "twice", "%q stands in %s already", value, table.Place(before.Sheet, before.Number))
+}
+
+// shown is a value of an entry as people know it.
+func (r *reading[E, P]) shown(e P, name string) string {
+	for _, c := range e.columns() {
+		if c.name == name {
+			return c.cell(r.k, false)
+		}
+	}
+	return ""
+}
+
+// Place says where the row stands in its file.
+func (f *Fault) Place() string { return table.Place(f.Sheet, f.Row) }
+
+// Place says where the row stands in its file.
+func (c Change) Place() string { return table.Place(c.Sheet, c.Row) }

@@ -1,0 +1,169 @@
+package directory
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"fengsui/analyze/document"
+	"fengsui/node/storage/docstore"
+)
+
+// matchName is the form in which two spellings of a name are equal.
+func matchName(name string) string { return strings.ToLower(document.Fold(document.FoldName(name))) }
+
+// match finds the entry that each row is about, or draws an ID for it.
+func (r *reading[E, P]) match() {
+	exact, similar, namesakes := ownersOf(listed(r.present)), map[string]string{}, map[string][]*Person{}
+	for _, id := range slices.Sorted(maps.Keys(r.present)) {
+		similar[similarKey(r.present[id])] = id
+		if p, ok := Entry(r.present[id]).(*Person); ok {
+			namesakes[matchName(p.Name)] = append(namesakes[matchName(p.Name)], p)
+		}
+	}
+	claimed := map[string]bool{}
+	for _, row := range r.rows {
+		row.entry = P(new(E))
+		_ = r.fill(row.entry, row) // judge tells the faults
+		row.id = document.Fold(row.cells["id"])
+		row.byID = row.id != ""
+		row.id = cmp.Or(row.id, exact[row.entry.keys()[0]], similar[similarKey(row.entry)])
+		claimed[row.id] = true
+	}
+	for _, row := range r.rows {
+		e := row.entry
+		if p, ok := Entry(e).(*Person); ok && row.id == "" && row.fault == nil && !r.Typed {
+			row.id, row.fault = namesake(p, namesakes[matchName(p.Name)], claimed)
+		}
+		row.id = cmp.Or(row.id, similar[similarKey(e)], docstore.NewID())
+		if key := similarKey(e); similar[key] == "" && !row.byID && r.present[row.id] == nil { // a second row with it is the same entry
+			similar[key] = row.id
+		}
+		if e.Heading().ID = row.id; r.present[row.id] != nil {
+			*e = *r.present[row.id]
+		}
+		r.k.learn(P(new(*e)))
+	}
+}
+
+func similarKey(e Entry) string {
+	switch e := e.(type) {
+	case *Asset:
+		return e.IP
+	case *Person:
+		return matchName(e.Name) + "\n" + e.Unit
+	}
+	return matchName(nameOf(e))
+}
+
+// namesake finds the person of a row where either the row or the stored entry has no unit.
+func namesake(p *Person, stored []*Person, claimed map[string]bool) (id string, f *Fault) {
+	if p.Unit == "" && len(stored) > 1 {
+		stored = those(stored, func(other *Person) bool { return p.Phone != "" && other.Phone == p.Phone })
+		if len(stored) != 1 {
+			return "", faultf("unit", "", "missing", "several persons are called %q: give the unit", p.Name)
+		}
+	}
+	for _, other := range stored {
+		if !claimed[other.ID] && (p.Unit == "" || other.Unit == "" && !replaced(other.Phone, p.Phone)) {
+			claimed[other.ID] = true
+			return other.ID, nil
+		}
+	}
+	return "", nil
+}
+
+// replaced tells that a value gives way to another. To fill an empty one, or to spell it differently, replaces nothing.
+func replaced(old, next string) bool {
+	return old != "" && next != "" && old != next && matchName(old) != matchName(next)
+}
+
+// drawnID matches what docstore.NewID draws. Only an export of this directory has such an ID, whereas two offices may both number their assets ZC-001.
+var drawnID = regexp.MustCompile(`^[a-z2-7]{12}$`)
+
+// conflict refuses a row that would turn a stored entry into a different thing.
+func (r *reading[E, P]) conflict(row *row[P], old P) *Fault {
+	column := ""
+	switch e := Entry(row.entry).(type) {
+	case *Unit:
+		column = otherUnit(Entry(old).(*Unit), e, row.byID)
+	case *Person:
+		column = otherPerson(Entry(old).(*Person), e, row.byID || row.cells["unit"] != "" || row.sheetUnit != "")
+	case *Asset:
+		column = otherAsset(Entry(old).(*Asset), e, row.byID)
+	}
+	if column == "" {
+		return nil
+	}
+	advice := "if both exist, give them different names"
+	switch _, asset := Entry(old).(*Asset); {
+	case row.byID:
+		advice = fmt.Sprintf("its 编号 (id) %s names that entry, so leave the column out if it is the table's own numbering", row.id)
+	case asset:
+		advice = "an address belongs to one asset of a site"
+	case column == "phone":
+		advice = "give the unit, to tell namesakes apart"
+	}
+	value := r.shown(row.entry, column)
+	return faultf(column, value, "conflict", "the row would turn %s into %s; %s; --overwrite replaces the entry", r.describe(old), r.describe(row.entry), advice)
+}
+
+func otherUnit(old, e *Unit, byID bool) (column string) {
+	switch {
+	case replaced(old.Name, e.Name):
+		return "name"
+	case !byID && replaced(old.Parent, e.Parent): // every bureau has a 办公室
+		return "parent"
+	}
+	return ""
+}
+
+// otherPerson is told whether the row has more than a name to say who is meant.
+func otherPerson(old, e *Person, identified bool) (column string) {
+	switch phone := replaced(old.Phone, e.Phone); {
+	case replaced(old.Name, e.Name):
+		return "name"
+	case replaced(old.Unit, e.Unit) && (phone || !drawnID.MatchString(e.ID)):
+		return "unit"
+	case phone && !identified:
+		return "phone"
+	}
+	return ""
+}
+
+func otherAsset(old, e *Asset, byID bool) (column string) {
+	name, ip, unit := replaced(old.Name, e.Name), old.IP != e.IP, replaced(old.Unit, e.Unit)
+	system, place, owner := replaced(old.System, e.System), replaced(old.Place, e.Place), replaced(old.Owner, e.Owner)
+	switch more := unit || system || place || owner || replaced(old.Type, e.Type); {
+	case name && ip:
+		return "name"
+	case byID && drawnID.MatchString(e.ID):
+		return ""
+	case unit && (!byID || name || ip):
+		return "unit"
+	case name && more:
+		return "name"
+	case ip && more:
+		return "ip"
+	case system && place && owner: // every office has a 服务器 at 192.168.1.10
+		return "system"
+	}
+	return ""
+}
+
+// describe names an entry with what tells it from others.
+func (r *reading[E, P]) describe(e P) string {
+	var traits []string
+	for _, c := range e.columns() {
+		if slices.Contains([]string{"ip", "unit", "parent", "phone", "system", "place", "owner"}, c.name) && c.filled() {
+			traits = append(traits, c.cell(r.k, false))
+		}
+	}
+	if traits == nil {
+		return fmt.Sprintf("%q", nameOf(e))
+	}
+	return fmt.Sprintf("%q (%s)", nameOf(e), strings.Join(traits, ", "))
+}

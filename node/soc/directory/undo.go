@@ -1,0 +1,296 @@
+package directory
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"hash/fnv"
+	"maps"
+	"slices"
+
+	"fengsui/node/storage/docstore"
+)
+
+// Bounds of what is kept to undo the imports of one kind.
+const (
+	undoImportsMax = 10
+	undoBytesMax   = 32 << 20
+	undoPartsMax   = 2000
+	partBytesMax   = 512 << 10 // half of what a document may have
+	undoEntryBytes = 80        // around an entry's earlier form
+)
+
+// undoPart is what one commit of an import replaced. It is written in that commit, as an ordinary document, which nodes of any release apply.
+type undoPart struct {
+	docstore.Head
+	Import  string      `json:"import"`
+	Order   uint64      `json:"order"` // of the import among those kept
+	Entries []undoEntry `json:"entries"`
+}
+
+type undoEntry struct {
+	ID     string          `json:"id"`
+	Before json.RawMessage `json:"before,omitempty"` // absent: the import added it
+	After  uint64          `json:"after"`            // the fingerprint of what the import stored
+}
+
+func (p *undoPart) bytes() (n int) {
+	for _, e := range p.Entries {
+		n += undoEntryBytes + len(e.Before)
+	}
+	return n
+}
+
+// content encodes an entry without its ID and version, so that it is the same after a later import has been undone.
+func content[E any, P Pointer[E]](e P) ([]byte, error) {
+	bare := P(new(*e))
+	*bare.Heading() = docstore.Head{}
+	return json.Marshal(bare)
+}
+
+func fingerprint(content []byte) uint64 {
+	h := fnv.New64a()
+	_, _ = h.Write(content) // it cannot fail
+	return h.Sum64()
+}
+
+// batch is one commit of an import.
+type batch[P Entry] struct {
+	entries []P
+	part    undoPart
+	bytes   int
+}
+
+func batchesOf[E any, P Pointer[E]](changes []P, present map[string]P) (batches []*batch[P], err error) {
+	total := 0
+	for _, e := range changes {
+		after, err := content(e)
+		u := undoEntry{ID: e.Heading().ID, After: fingerprint(after)}
+		if old := present[u.ID]; old != nil && err == nil {
+			u.Before, err = content(old)
+		}
+		if err != nil {
+			return nil, docstore.Invalidf("%v", err)
+		}
+		size := undoEntryBytes + len(u.Before)
+		if total += size; total > undoBytesMax {
+			return nil, docstore.Invalidf("the table replaces more than %d MiB, too much to be undone: split it", undoBytesMax>>20)
+		}
+		if n := len(batches); n == 0 || len(batches[n-1].entries) == batchMax || batches[n-1].bytes+size > partBytesMax {
+			batches = append(batches, &batch[P]{})
+		}
+		b := batches[len(batches)-1]
+		b.entries, b.part.Entries, b.bytes = append(b.entries, e), append(b.part.Entries, u), b.bytes+size
+	}
+	return batches, nil
+}
+
+// imports returns the parts of each import that can be undone, the newest import first.
+func (l *List[E, P]) imports() ([][]*undoPart, error) {
+	all, err := l.undo.All()
+	byImport := map[string][]*undoPart{}
+	for _, id := range slices.Sorted(maps.Keys(all)) {
+		byImport[all[id].Import] = append(byImport[all[id].Import], all[id])
+	}
+	return slices.SortedFunc(maps.Values(byImport), func(a, b []*undoPart) int {
+		return cmp.Or(cmp.Compare(b[0].Order, a[0].Order), cmp.Compare(a[0].Import, b[0].Import))
+	}), err
+}
+
+// enter stores the batches of an import, and forgets the oldest imports beyond the bounds.
+func (l *List[E, P]) enter(ctx context.Context, id string, batches []*batch[P]) error {
+	earlier, err := l.imports()
+	if err != nil {
+		return err
+	}
+	var forget []docstore.Change
+	order, bytes, total, done := uint64(1), 0, 0, 0
+	for _, b := range batches {
+		bytes, total = bytes+b.bytes, total+len(b.entries)
+	}
+	for i, parts := range earlier {
+		order = max(order, parts[0].Order+1)
+		for _, p := range parts {
+			bytes += p.bytes()
+		}
+		if i+1 >= undoImportsMax || bytes > undoBytesMax {
+			forget = append(forget, l.forget(parts)...)
+		}
+	}
+	for i, b := range batches {
+		b.part.ID, b.part.Import, b.part.Order = fmt.Sprintf("%s/%04d", id, i), id, order
+		object, what, changes := l.puts(b.entries)
+		if err := l.book.cfg.Docs.Commit(ctx, object, what+"; import "+id, slices.Concat(changes, forget, []docstore.Change{l.undo.Put(&b.part)})...); err != nil {
+			if done == 0 {
+				return err
+			}
+			return fmt.Errorf("after %d of %d rows were entered (import the table again, or undo %s): %w", done, total, id, err)
+		}
+		done, forget = done+len(b.entries), nil
+	}
+	return nil
+}
+
+func (l *List[E, P]) forget(parts []*undoPart) (changes []docstore.Change) {
+	for _, p := range parts {
+		changes = append(changes, l.undo.Remove(p))
+	}
+	return changes
+}
+
+// Undone says what became of the entries of an import.
+type Undone struct {
+	ID       string    `json:"id" doc:"of the import"`
+	Removed  int       `json:"removed" doc:"entries that it had added"`
+	Restored int       `json:"restored" doc:"entries that it had changed"`
+	Refused  int       `json:"refused" doc:"entries that stay as they are; while there are any, the undo can be repeated"`
+	Refusals []Refusal `json:"refusals" doc:"the first 1000"`
+}
+
+// Refusal is why an entry stays as it is.
+type Refusal struct {
+	ID   string `json:"id"`
+	Name string `json:"name"`
+	Code string `json:"code" enum:"changed,removed,named,unfit" doc:"changed or removed since the import; named by another entry; its earlier form no longer fits among the others"`
+	Text string `json:"text"`
+}
+
+// Undo removes what an import added and restores what it changed; without an ID, the latest. Entries that have changed since stay, and so do those that others name.
+func (l *List[E, P]) Undo(ctx context.Context, id string) (Undone, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	u := &undoing[E, P]{restore: map[string]P{}, remove: map[string]bool{}, out: Undone{Refusals: []Refusal{}}}
+	kept, err := l.imports()
+	if err != nil {
+		return u.out, err
+	}
+	at := slices.IndexFunc(kept, func(parts []*undoPart) bool { return id == "" || parts[0].Import == id })
+	if at < 0 {
+		return u.out, fmt.Errorf("%w: no such import of %ss: it is undone already, or is not among the last %d", docstore.ErrUnknown, l.word, undoImportsMax)
+	}
+	u.out.ID = kept[at][0].Import
+	if u.present, err = l.drawer.All(); err != nil {
+		return u.out, err
+	}
+	if err := u.plan(kept[at]); err != nil {
+		return u.out, err
+	}
+	for refused := -1; refused != u.out.Refused; { // an entry that stays may be in the way of another
+		refused = u.out.Refused
+		k, err := l.book.known()
+		if err != nil {
+			return u.out, err
+		}
+		u.keepUnfit(k)
+		u.keepNamed(k.View)
+	}
+	var changes []docstore.Change
+	for _, id := range slices.Sorted(maps.Keys(u.restore)) {
+		changes = append(changes, l.drawer.Put(u.restore[id]))
+	}
+	for _, id := range slices.Sorted(maps.Keys(u.remove)) {
+		changes = append(changes, l.drawer.Remove(u.present[id]))
+	}
+	if u.out.Restored, u.out.Removed = len(u.restore), len(u.remove); u.out.Refused == 0 {
+		changes = append(changes, l.forget(kept[at])...)
+	}
+	what := fmt.Sprintf("undoing import %s: %d restored, %d removed", u.out.ID, u.out.Restored, u.out.Removed)
+	for chunk := range slices.Chunk(changes, batchMax) {
+		if err := l.book.cfg.Docs.Commit(ctx, l.word+"s", what, chunk...); err != nil {
+			return u.out, fmt.Errorf("undo import %s (repeat it to finish): %w", u.out.ID, err)
+		}
+	}
+	return u.out, nil
+}
+
+// undoing is one undo on its way.
+type undoing[E any, P Pointer[E]] struct {
+	present, restore map[string]P
+	remove           map[string]bool
+	out              Undone
+}
+
+func (u *undoing[E, P]) refuse(e P, code, text string) {
+	id := e.Heading().ID
+	delete(u.restore, id)
+	delete(u.remove, id)
+	if u.out.Refused++; u.out.Refused <= faultsMax {
+		u.out.Refusals = append(u.out.Refusals, Refusal{ID: id, Name: nameOf(e), Code: code, Text: text})
+	}
+}
+
+func (u *undoing[E, P]) plan(parts []*undoPart) error {
+	for _, part := range parts {
+		for _, entry := range part.Entries {
+			now, before := u.present[entry.ID], P(new(E))
+			if entry.Before != nil {
+				if err := json.Unmarshal(entry.Before, before); err != nil {
+					return fmt.Errorf("read what import %s replaced: %w", part.Import, err)
+				}
+			}
+			if before.Heading().ID = entry.ID; now == nil {
+				if entry.Before != nil {
+					u.refuse(before, "removed", "it has been removed since")
+				}
+				continue
+			}
+			stored, err := content(now)
+			switch {
+			case err != nil:
+				return fmt.Errorf("undo import %s: %w", part.Import, err)
+			case string(stored) == string(entry.Before): // by an earlier attempt
+			case fingerprint(stored) != entry.After:
+				u.refuse(now, "changed", "it has been changed since")
+			case entry.Before == nil:
+				u.remove[entry.ID] = true
+			default:
+				*before.Heading() = *now.Heading()
+				u.restore[entry.ID] = before
+			}
+		}
+	}
+	return nil
+}
+
+// keepUnfit keeps the entries whose earlier form takes another's address or name, or names what is gone.
+func (u *undoing[E, P]) keepUnfit(k *known) {
+	taken := owners{}
+	for id, e := range u.present {
+		if before := u.restore[id]; before != nil {
+			k.learn(before)
+		} else if !u.remove[id] {
+			taken.add(e)
+		}
+	}
+	for _, id := range slices.Sorted(maps.Keys(u.restore)) {
+		if f := k.check(P(new(*u.restore[id])), taken); f != nil {
+			u.refuse(u.present[id], "unfit", "it cannot be as it was: "+f.Error())
+			taken.add(u.present[id])
+		}
+	}
+}
+
+// keepNamed keeps the added entries that a remaining one names.
+func (u *undoing[E, P]) keepNamed(v *View) {
+	keep := func(id, by string) {
+		for u.remove[id] {
+			e := u.present[id]
+			u.refuse(e, "named", fmt.Sprintf("%q names it", by))
+			id, by = *peerOf(e), nameOf(e)
+		}
+	}
+	for _, id := range slices.Sorted(maps.Keys(u.present)) {
+		if e := cmp.Or(u.restore[id], u.present[id]); !u.remove[id] && peerOf(e) != nil {
+			keep(*peerOf(e), nameOf(e))
+		}
+	}
+	if _, units := Entry(P(new(E))).(*Unit); units {
+		for _, p := range v.Persons {
+			keep(p.Unit, p.Name)
+		}
+		for _, a := range v.Assets {
+			keep(a.Unit, a.Name)
+		}
+	}
+}
