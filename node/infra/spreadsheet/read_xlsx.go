@@ -2,70 +2,33 @@ package spreadsheet
 
 import (
 	"archive/zip"
-	"bytes"
 	"cmp"
 	"encoding/xml"
 	"errors"
 	"fmt"
 	"io"
 	"maps"
-	"math"
 	"path"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 )
 
 // Bounds of a workbook's parts.
 const (
+	bytesMax      = 32 << 20 // unpacked
+	columnsMax    = 128
 	depthMax      = 32
 	tokenBytesMax = 256 << 10
-	listMax       = 1 << 20 // shared texts, styles
+	listMax       = 1 << 20 // shared texts
 )
+
+var errFormat = errors.New("this is no XLSX workbook, or it has a password")
 
 // workbook is what the cells of a sheet refer to.
 type workbook struct {
 	files *zip.Reader
 	texts []string
-	dates []bool // by style: its numbers are days
-	epoch time.Time
-}
-
-func (r *reader) xlsx(data []byte) error {
-	files, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
-	if err != nil {
-		return errFormat
-	}
-	b := workbook{files: files, epoch: time.Date(1899, 12, 30, 0, 0, 0, 0, time.UTC)}
-	var id, sheet, texts, styles string
-	err = b.walk("workbook.xml", func(e, _ *element) error {
-		if e.is("sheet") && id == "" && !strings.HasSuffix(strings.ToLower(e.attr("state")), "hidden") {
-			r.Name, id = e.attr("name"), e.attr("id")
-		} else if mac, _ := strconv.ParseBool(e.attr("date1904")); mac {
-			b.epoch = time.Date(1904, 1, 1, 0, 0, 0, 0, time.UTC)
-		}
-		return nil
-	})
-	if err != nil {
-		return err
-	}
-	err = b.walk("_rels/workbook.xml.rels", func(e, _ *element) error {
-		switch kind, target := path.Base(e.attr("Type")), strings.TrimPrefix(e.attr("Target"), "/xl/"); {
-		case kind == "worksheet" && e.attr("Id") == id:
-			sheet = target
-		case kind == "sharedStrings":
-			texts = target
-		case kind == "styles":
-			styles = target
-		}
-		return nil
-	})
-	if err := errors.Join(err, b.readTexts(texts), b.readStyles(styles)); err != nil {
-		return err
-	}
-	return b.readRows(sheet, r.add)
 }
 
 // EachRow shows the rows of all sheets of a workbook, hidden ones too, whether or not they form a table. Dates stay numbers. The caller bounds the number of sheets.
@@ -82,7 +45,7 @@ func EachRow(files *zip.Reader, row func(cells []string) error) error {
 	})
 	err = cmp.Or(err, b.readTexts(texts))
 	for _, sheet := range slices.Sorted(maps.Keys(sheets)) {
-		err = cmp.Or(err, b.readRows(sheet, func(_ int, cells []string) error { return row(cells) }))
+		err = cmp.Or(err, b.readRows(sheet, row))
 	}
 	return err
 }
@@ -128,7 +91,7 @@ func (b *workbook) walk(name string, ended func(e, parent *element) error) error
 		token, err := in.Token()
 		e := &open[len(open)-1]
 		switch {
-		case ration.N == 0 || len(open) > depthMax || len(e.value) > tokenBytesMax || len(b.texts)+len(b.dates) > listMax:
+		case ration.N == 0 || len(open) > depthMax || len(e.value) > tokenBytesMax || len(b.texts) > listMax:
 			return fmt.Errorf("%.60q holds more than any table needs", name)
 		case errors.Is(err, io.EOF):
 			return nil
@@ -162,25 +125,9 @@ func (b *workbook) readTexts(part string) error {
 	})
 }
 
-// literal matches what stands for itself in the format of a number.
-var literal = regexp.MustCompile(`"[^"]*"|\[[^\]]*\]|\\.`)
-
-func (b *workbook) readStyles(part string) error {
-	own := map[int]bool{}
-	return b.walk(part, func(e, parent *element) error {
-		n, _ := strconv.Atoi(e.attr("numFmtId")) // without one it is 0, "General"
-		if e.is("numFmt") && parent.is("numFmts") {
-			own[n] = strings.ContainsAny(literal.ReplaceAllString(e.attr("formatCode"), ""), "ydhYDH")
-		} else if parent.is("cellXfs") { // the built-in ones: ECMA-376 part 1 §18.8.30
-			b.dates = append(b.dates, own[n] || 14 <= n && n <= 22 || 27 <= n && n <= 36 || 50 <= n && n <= 58)
-		}
-		return nil
-	})
-}
-
-func (b *workbook) readRows(part string, add func(number int, cells []string) error) error {
+func (b *workbook) readRows(part string, add func(cells []string) error) error {
 	var cells [columnsMax]string
-	number, column, filled := 0, 0, 0 // rows and cells that do not say where they are follow the one before
+	column, filled := 0, 0 // cells that do not say where they are follow the one before
 	return b.walk(part, func(e, _ *element) (err error) {
 		switch {
 		case e.is("c"):
@@ -193,11 +140,7 @@ func (b *workbook) readRows(part string, add func(number int, cells []string) er
 			filled = max(filled, column)
 			cells[column-1], err = b.shown(e)
 		case e.is("row"):
-			number++
-			if said, err := strconv.Atoi(e.attr("r")); err == nil {
-				number = said
-			}
-			err = add(number, cells[:filled])
+			err = add(cells[:filled])
 			clear(cells[:filled])
 			column, filled = 0, 0
 		}
@@ -230,20 +173,8 @@ func (b *workbook) shown(cell *element) (string, error) {
 		return strconv.FormatBool(value == "1"), nil
 	case "", "n":
 		if n, err := strconv.ParseFloat(value, 64); err == nil {
-			style, _ := strconv.Atoi(cell.attr("s")) // without one it is 0
-			return b.number(n, style), nil
+			return strconv.FormatFloat(n, 'f', -1, 64), nil
 		}
 	}
 	return value, nil
-}
-
-func (b *workbook) number(n float64, style int) string {
-	if isDate := 0 <= style && style < len(b.dates) && b.dates[style] && 0 <= n && n < 100_000; !isDate {
-		return strconv.FormatFloat(n, 'f', -1, 64)
-	}
-	at := b.epoch.Add(time.Duration(math.Round(n*24*60)) * time.Minute)
-	if n < 1 {
-		return at.Format("15:04")
-	}
-	return strings.TrimSuffix(at.Format("2006-01-02 15:04"), " 00:00")
 }

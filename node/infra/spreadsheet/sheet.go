@@ -1,7 +1,6 @@
-// Package spreadsheet writes and reads the tables that people open in a spreadsheet: CSV and XLSX.
+// Package spreadsheet writes the tables that people open in a spreadsheet: CSV and XLSX.
 //
-// Nothing that it writes is run as a formula. Of what it reads it takes the values of the first sheet, within bounds, and believes no file's name.
-// What the cells mean is the caller's.
+// Nothing that it writes is run as a formula. EachRow shows the cells of a workbook, within bounds, to who looks for text in it; imports use package table.
 //
 // Concurrency: there is no state.
 package spreadsheet
@@ -20,7 +19,7 @@ import (
 type Table struct {
 	Name    string
 	Columns []string
-	Rows    [][]string // Rows[i] is row i+2 of a file. Read makes each as long as Columns, and a blank one nil.
+	Rows    [][]string // Rows[i] is row i+2 of a file.
 }
 
 // Formats.

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"archive/zip"
 	"bytes"
 	"context"
 	"encoding/json"
@@ -45,8 +46,12 @@ func TestNumbersEqualWhatIsBehindThem(t *testing.T) {
 				}
 			}
 		}
-		table := must(spreadsheet.Read(must(s.Print(staff("chen"), v.ID, spreadsheet.XLSX)), 10))
-		if got := fmt.Sprint(table.Rows); !strings.HasPrefix(got, "[[天河区 1200 1200 0 0 0 0 0 2] [广州市本级 34 34 1 1 1 0 1 0]") {
+		file, rows := must(s.Print(staff("chen"), v.ID, spreadsheet.XLSX)), [][]string{}
+		must(0, spreadsheet.EachRow(must(zip.NewReader(bytes.NewReader(file), int64(len(file)))), func(cells []string) error {
+			rows = append(rows, slices.Clone(cells))
+			return nil
+		}))
+		if got := fmt.Sprint(rows[1:]); !strings.HasPrefix(got, "[[天河区 1200 1200 0 0 0 0 0 2] [广州市本级 34 34 1 1 1 0 1 0]") {
 			t.Errorf("regions: %s", got)
 		}
 		s.rows = append(s.rows, cases.Row{Kind: cases.KindIncident, Site: silent}) // its line is back
