@@ -191,6 +191,7 @@ type row[P Entry] struct {
 	sheetUnit string            // the ID of the unit that its sheet is named after, if it names none itself
 	id        string            // of the entry that it is about
 	byID      bool              // the row says so itself
+	hasUnit   bool              // in a cell, or by its sheet
 	entry     P
 	kept      int
 	fault     *Fault

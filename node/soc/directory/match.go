@@ -28,6 +28,9 @@ func (r *reading[E, P]) match() {
 	for _, row := range r.rows {
 		row.entry = P(new(E))
 		_ = r.fill(row.entry, row) // judge tells the faults
+		if unit := unitOf(row.entry); unit != nil {
+			row.hasUnit = *unit != ""
+		}
 		row.id = document.Fold(row.cells["id"])
 		row.byID = row.id != ""
 		row.id = cmp.Or(row.id, exact[row.entry.keys()[0]], similar[similarKey(row.entry)])
@@ -39,7 +42,7 @@ func (r *reading[E, P]) match() {
 			row.id, row.fault = namesake(p, namesakes[matchName(p.Name)], claimed)
 		}
 		row.id = cmp.Or(row.id, similar[similarKey(e)], docstore.NewID())
-		if key := similarKey(e); similar[key] == "" && !row.byID && r.present[row.id] == nil { // a second row with it is the same entry
+		if key := similarKey(e); similar[key] == "" && !row.byID { // a second row with it is the same entry
 			similar[key] = row.id
 		}
 		if e.Heading().ID = row.id; r.present[row.id] != nil {
@@ -91,7 +94,7 @@ func (r *reading[E, P]) conflict(row *row[P], old P) *Fault {
 	case *Unit:
 		column = otherUnit(Entry(old).(*Unit), e, row.byID)
 	case *Person:
-		column = otherPerson(Entry(old).(*Person), e, row.byID || row.cells["unit"] != "" || row.sheetUnit != "")
+		column = otherPerson(Entry(old).(*Person), e, row.byID || row.hasUnit)
 	case *Asset:
 		column = otherAsset(Entry(old).(*Asset), e, row.byID)
 	}
