@@ -371,7 +371,14 @@ func BenchmarkImportAssets(b *testing.B) {
 	for _, format := range []string{"csv", "xlsx"} {
 		for _, n := range []int{2000, 20_000} {
 			b.Run(fmt.Sprint(format, "/", n), func(b *testing.B) {
-				file := through(format, assets(n))
+				var lines []string
+				for _, row := range assets(n) {
+					lines = append(lines, strings.Join(row, ","))
+				}
+				file := csv(lines...)
+				if format == "xlsx" {
+					file = workbook(sheet{name: "资产", rows: lines})
+				}
 				for b.Loop() {
 					b.StopTimer()
 					d := offices(b)
