@@ -1,6 +1,10 @@
 package document
 
-import "testing"
+import (
+	"errors"
+	"strings"
+	"testing"
+)
 
 func TestPlainText(t *testing.T) {
 	for raw, want := range map[string]string{
@@ -16,5 +20,12 @@ func TestPlainText(t *testing.T) {
 		if got := string(PlainText([]byte(raw))); got != want {
 			t.Errorf("%q: %q, want %q", raw, got, want)
 		}
+	}
+}
+
+func TestAFileOfKnownSizeIsRefusedBeforeItIsRead(t *testing.T) {
+	file := strings.NewReader(strings.Repeat("45.33.10.7\n", 10_000))
+	if _, err := ReadText(file, Limits{Bytes: 100_000}); !errors.Is(err, ErrTooLarge) || file.Len() < 100_000 {
+		t.Errorf("%v, with %d bytes unread", err, file.Len())
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"regexp"
 
 	"fengsui/analyze/document/internal/text"
@@ -95,7 +96,7 @@ func (f *File) Parse() (err error) {
 }
 
 func unpack(r io.Reader, bytesMax int64) ([]byte, error) {
-	buffered := bufio.NewReader(r)
+	size, buffered := sizeOf(r), bufio.NewReader(r)
 	r = buffered
 	magic, err := buffered.Peek(2)
 	if err != nil && !errors.Is(err, io.EOF) {
@@ -105,12 +106,37 @@ func unpack(r io.Reader, bytesMax int64) ([]byte, error) {
 		if r, err = gzip.NewReader(r); err != nil {
 			return nil, fmt.Errorf("unpacking: %w", err)
 		}
+		size = 0
 	}
-	raw, err := io.ReadAll(io.LimitReader(r, bytesMax+1))
+	tooLarge := fmt.Errorf("%w: more than %d MiB; export it in parts", ErrTooLarge, bytesMax>>20)
+	if size > bytesMax {
+		return nil, tooLarge
+	}
+	var raw []byte
+	if r = io.LimitReader(r, bytesMax+1); size == 0 {
+		raw, err = io.ReadAll(r)
+	} else { // in one allocation, where ReadAll would need the memory twice
+		whole := bytes.NewBuffer(make([]byte, 0, size+bytes.MinRead))
+		_, err = whole.ReadFrom(r)
+		raw = whole.Bytes()
+	}
 	if int64(len(raw)) > bytesMax {
-		return nil, fmt.Errorf("%w: more than %d MiB; export it in parts", ErrTooLarge, bytesMax>>20)
+		return nil, tooLarge
 	}
 	return raw, err
+}
+
+// sizeOf is the size of a file or a buffer; 0 if it is not known.
+func sizeOf(r io.Reader) int64 {
+	switch r := r.(type) {
+	case interface{ Len() int }:
+		return int64(r.Len())
+	case fs.File:
+		if info, err := r.Stat(); err == nil && info.Mode().IsRegular() {
+			return info.Size()
+		}
+	}
+	return 0
 }
 
 // decode unpacks a workbook, or converts a text.
