@@ -91,7 +91,7 @@ func (l *List[E, P]) Import(ctx context.Context, u Upload, trial bool) (Imported
 	out := Imported{Faults: []*Fault{}}
 	rows, summary, err := readRows[P](u, l.fields())
 	if trial && errors.Is(err, table.ErrNoHeader) && len(summary.Columns) > 0 { // the preview shows the columns, so that they can be mapped
-		return Imported{Bad: 1, Faults: []*Fault{faultf("", "", "unreadable", "%v", err)}, Table: summary}, nil
+		return nothingRead(summary, err.Error()), nil
 	} else if err != nil {
 		return out, docstore.Invalidf("%v", err)
 	}
@@ -102,7 +102,9 @@ func (l *List[E, P]) Import(ctx context.Context, u Upload, trial bool) (Imported
 		return out, err
 	}
 	if len(r.rows) == 0 && len(rows) > 0 {
-		return out, docstore.Invalidf("the table holds only the template's example: replace it with your own rows")
+		return nothingRead(summary, "the table holds only the template's example: replace it with your own rows"), nil
+	} else if len(rows) == 0 && len(summary.Skipped) > 0 {
+		return nothingRead(summary, "no row was read: all were skipped"), nil
 	}
 	r.judge()
 	changes := r.account(&out)
@@ -121,6 +123,11 @@ func (l *List[E, P]) Import(ctx context.Context, u Upload, trial bool) (Imported
 	}
 	out.Undo = docstore.NewID()
 	return out, l.enter(ctx, out.Undo, batches)
+}
+
+// nothingRead is the account of a table that gave no entry. It counts as one bad row.
+func nothingRead(summary *table.Summary, why string) Imported {
+	return Imported{Bad: 1, Faults: []*Fault{faultf("", "", "unreadable", "%s", why)}, Table: summary}
 }
 
 // account counts the rows, and returns the entries that have to be stored.

@@ -220,9 +220,7 @@ func TestUsualHeadings(t *testing.T) {
 	}
 	preview := sure(b.Assets.Import(ctx, csv("甲,乙", "1,2"), true))
 	same(t, fmt.Sprint(preview.Bad, preview.Table.Ignored()), "1 [甲 乙]")
-	if _, err := b.Assets.Import(ctx, csv(assetHead, "合计,3"), false); !errors.Is(err, docstore.ErrInvalid) {
-		t.Errorf("a table of which no row is read: %v", err)
-	}
+	same(t, outcome(b.Assets.Import(ctx, csv(assetHead, "合计,3"), false)), "0 0 0, 0  unreadable")
 }
 
 func TestValuesThatLookLikeHeadingsAreValues(t *testing.T) {
@@ -304,9 +302,7 @@ func TestTemplatesAreReadWithoutTheirExample(t *testing.T) {
 		same(t, outcome(b.Units.Import(ctx, filled(b.Units.Template(zh)), true)), "1 0 0")
 		same(t, outcome(b.Persons.Import(ctx, filled(b.Persons.Template(zh)), true)), "1 0 0")
 		same(t, outcome(b.Assets.Import(ctx, filled(b.Assets.Template(zh)), true)), "1 0 0")
-		if _, err := b.Assets.Import(ctx, through("csv", b.Assets.Template(zh)), false); !errors.Is(err, docstore.ErrInvalid) {
-			t.Errorf("a template that is not filled in: %v", err)
-		}
+		same(t, outcome(b.Assets.Import(ctx, through("csv", b.Assets.Template(zh)), false)), "0 0 0, 0  unreadable")
 	}
 }
 

@@ -24,9 +24,6 @@ func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary 
 	if t == nil {
 		return nil, nil, err
 	}
-	if err == nil && len(t.Rows) == 0 && len(t.Summary.Skipped) > 0 {
-		err = fmt.Errorf("no row was read: %s", strings.Join(t.Summary.Notes(), "; "))
-	}
 	for _, in := range t.Rows {
 		row := &row[P]{Sheet: in.Sheet, Number: in.Number, cells: map[string]string{}}
 		for _, f := range fields {
