@@ -141,10 +141,12 @@ func tidy(cell string) string {
 	if cell != "" && cell[0] >= 0x80 {
 		cell = strings.TrimLeft(cell, "\ufeff\u200b") // the mark of a second file that was joined to this one
 	}
-	if len(cell) > 2 && (cell[0] == '\'' || strings.HasPrefix(cell, `="`) && strings.HasSuffix(cell, `"`)) {
-		if inner := strings.Trim(cell, `='"`); inner != "" && inner[0] >= '0' && inner[0] <= '9' && strings.Trim(inner, "0123456789Xx-./: ") == "" {
-			return inner
-		}
+	inner, wrapped := strings.CutPrefix(cell, "'")
+	if len(cell) > 3 && strings.HasPrefix(cell, `="`) {
+		inner, wrapped = strings.CutSuffix(cell[2:], `"`)
+	}
+	if wrapped && inner != "" && inner[0] >= '0' && inner[0] <= '9' && strings.Trim(inner, "0123456789Xx-./: ") == "" {
+		return inner
 	}
 	return cell
 }

@@ -67,7 +67,7 @@ func TestTextTables(t *testing.T) {
 	f("name,address\n甲,1\n\ufeffaddress,name\n2,乙\n", "row 2: 甲|1", "row 4: 乙|2", "heading 3")
 	f("系统,名称,地址（内网）\nLinux,甲,1\n", "row 2: 甲|1")
 	f("name,address\n\"a\nb\",1\n\nc,2\n", "row 2: a\nb|1", "row 4: c|2")
-	f("name,address,phone\n27\" 屏,1,=\"020\"\n\"a \"b\" c\",2,'0139\n'=1+1,3,\n", `row 2: 27" 屏|1|020`, `row 3: a "b" c|2|0139`, "row 4: =1+1|3|")
+	f("name,address,phone\n27\" 屏,1,=\"020\"\n\"a \"b\" c\",2,'0139\n'=1,3,\n", `row 2: 27" 屏|1|020`, `row 3: a "b" c|2|0139`, "row 4: =1|3|")
 	f("name,address,x\n甲,#N/A,\n乙,2,#REF!\n", `row 2: 甲|#N/A ! column "address" has the spreadsheet's error value #N/A`, "row 3: 乙|2")
 	f("name,address,unit\n\"甲,1,a\n乙,2,b\n", "row 2: 甲|1|a ! "+table.QuoteFault, "row 3: 乙|2|b")
 	f("name,address,unit\n甲,1,\"a\n乙,2,b\n丙,3,c\"\n", "row 2: 甲|1|a ! "+table.QuoteFault, "row 3: 乙|2|b", `row 4: 丙|3|c"`)

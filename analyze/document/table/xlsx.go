@@ -74,7 +74,7 @@ func checkParts(data []byte) error {
 		if total += min(f.UncompressedSize64, UnpackedMax+1); total > UnpackedMax {
 			return fmt.Errorf("%w: unpacked, the workbook has more than %d MiB; split it, remove its pictures, or save it as CSV", ErrTooLarge, UnpackedMax>>20)
 		}
-		cells := path.Dir(name) == "xl/worksheets" || name == sharedStrings
+		cells := path.Dir(name) == "xl/worksheets" || strings.HasPrefix(name, "xl/sheet") || name == sharedStrings
 		if markup := strings.HasSuffix(name, ".xml") || strings.HasSuffix(name, ".rels"); markup && !cells && f.UncompressedSize64 > partBytesMax {
 			return fmt.Errorf("%w: part %.60q of the workbook has more than %d MiB; save it as CSV", ErrTooLarge, f.Name, partBytesMax>>20)
 		}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"fengsui/analyze/document"
+	"fengsui/analyze/document/table"
 )
 
 func hostile() Table {
@@ -16,10 +17,10 @@ func hostile() Table {
 	}}
 }
 
-func written(t testing.TB, format string, table Table) []byte {
+func written(t testing.TB, format string, sheet Table) []byte {
 	t.Helper()
 	var b bytes.Buffer
-	if err := Write(&b, format, table); err != nil {
+	if err := Write(&b, format, sheet); err != nil {
 		t.Fatal(err)
 	}
 	return b.Bytes()
@@ -50,5 +51,13 @@ func TestNoCellIsAFormula(t *testing.T) {
 	}
 	if got := table.worksheet(); strings.Contains(got, "<f>") || strings.Count(got, "<v>") != 1 {
 		t.Errorf("want texts and one number: %s", got)
+	}
+}
+
+func TestALargeExportCanBeImported(t *testing.T) {
+	rows := slices.Repeat([][]string{{strings.Repeat("x", 1000)}}, 5000)
+	read, err := table.Read(written(t, XLSX, Table{Columns: []string{"name"}, Rows: rows}), table.Options{Fields: []table.Field{{Name: "name"}}})
+	if err != nil || len(read.Rows) != len(rows) {
+		t.Fatalf("%d rows: %v", len(rows), err)
 	}
 }
