@@ -110,6 +110,7 @@ export default async function ({ step, person, demo, open, call, until, examine,
     await open(page, '/risk/weaknesses?q=nuclei')
     const buffer = Buffer.from('[git-config] [http] [medium] http://10.106.8.12/.git/config\n')
     await page.setInputFiles('input[type=file]', { name: 'nuclei.txt', mimeType: 'text/plain', buffer })
+    await sees(page, 'dialog', '1 条结果')
     await page.click('dialog .main')
     await sees(page, 'dialog', '新增 1 个弱点')
     await answer(page)

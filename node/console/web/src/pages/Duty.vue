@@ -1,13 +1,15 @@
 <script setup lang="ts">
 import { ArrowLeftRight, CalendarCog, Phone } from '@lucide/vue'
-import { computed, ref } from 'vue'
+import { computed, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useParam } from '../address'
 import { client, take, type Schemas } from '../api/client'
 import { now } from '../clock'
 import { useLoad } from '../load'
 import Empty from '../parts/Empty.vue'
+import PickFile from '../parts/PickFile.vue'
 import Split from '../parts/Split.vue'
+import TemplateMenu from '../parts/TemplateMenu.vue'
 import Trouble from '../parts/Trouble.vue'
 import { may, session } from '../session'
 import { dated, span } from '../words/time'
@@ -17,6 +19,7 @@ import Edit, { type Field } from './office/Edit.vue'
 import Modes from './office/Modes.vue'
 import { hourOf, optionsOf, useContacts, type Watch } from './office/office'
 import RosterForm from './office/RosterForm.vue'
+import RosterImport from './office/RosterImport.vue'
 import Week from './office/Week.vue'
 
 /** Who is on now and this week, what one shift tells the next, and who is being called. */
@@ -29,6 +32,7 @@ const seats = computed(() => board.value?.now?.seats.map((s) => ({ ...s, who: pe
 const left = (w: Watch) => span(Math.max(0, Math.ceil((Date.parse(w.end) - now.value) / 60_000)) * 60_000)
 
 const planning = ref(false)
+const table = shallowRef<File>()
 const swapping = ref<{ watch: Watch; seat?: Schemas['DutySeat'] }>()
 const swapFields = (): Field[] => [
   {
@@ -60,6 +64,8 @@ const swap = (body: Schemas['DutySwap']) => take(client.POST('/api/v1/duty/swaps
           <CalendarCog class="icon" aria-hidden="true" />
           {{ t('duty.plan') }}
         </button>
+        <PickFile @picked="table = $event">{{ t('office.import') }}</PickFile>
+        <TemplateMenu path="/api/v1/duty/roster/template" />
       </template>
     </header>
     <Trouble :text="wrong" />
@@ -85,6 +91,7 @@ const swap = (body: Schemas['DutySwap']) => take(client.POST('/api/v1/duty/swaps
       <Week v-if="board.roster" v-model="week" :board="board" @swap="(watch, seat) => (swapping = { watch, seat })" />
       <DutyLog v-if="may('alerts')" :board="board" :present="!week" @done="reload" />
       <RosterForm v-if="planning" :roster="board.roster" :people="personOptions" @done="reload" @close="planning = false" />
+      <RosterImport v-if="table" :file="table" @done="reload" @close="table = undefined" />
     </template>
     <Edit
       v-if="swapping"
@@ -107,7 +114,7 @@ const swap = (body: Schemas['DutySwap']) => take(client.POST('/api/v1/duty/swaps
 header {
   padding: 15px 20px;
 }
-header p {
+header > p {
   flex: 1;
 }
 .seats {

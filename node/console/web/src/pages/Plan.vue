@@ -9,6 +9,7 @@ import { addressOf, base64 } from './policies/policy'
 import { useOneOf, useParam } from '../address'
 import { client, take, type Schemas } from '../api/client'
 import { serverTime } from '../clock'
+import { decodeText } from '../decode'
 import { download, useAction, useLoad } from '../load'
 import Ask from '../parts/Ask.vue'
 import Choice from '../parts/Choice.vue'
@@ -58,11 +59,17 @@ const sound = computed(() => !!read.value && read.value === draft.value?.text &&
 function begin() {
   const { outline, issuer, name, versions } = plan.value!
   const text = outline.text.replace(/^version: *\d+/m, `version: ${outline.version + 1}`)
+  unreadable.value = ''
   draft.value = { text, name: name ?? 'emergency', replaces: issuer === tree.root?.site ? versions?.[0]?.version : undefined }
   view.value = 'text'
   version.value = ''
 }
-const open = async (file: File) => (draft.value!.text = await file.text())
+const unreadable = ref('')
+async function open(file: File) {
+  const text = decodeText(new Uint8Array(await file.arrayBuffer()))
+  unreadable.value = text === undefined ? t('imports.not_text', { name: file.name }) : ''
+  if (text !== undefined) draft.value!.text = text
+}
 const save = () => download('plan.yaml', new Blob([draft.value!.text]))
 function abandon() {
   const was = draft.value
@@ -119,6 +126,7 @@ async function issue() {
             <PickFile @picked="open">{{ t('plan.open') }}</PickFile>
             <button class="button small" @click="save">{{ t('plan.save') }}</button>
           </p>
+          <Trouble :text="unreadable" />
           <textarea v-model="draft.text" class="mono" rows="22" wrap="off" spellcheck="false" :aria-label="t('plan.view.text')" />
           <Mistake v-for="(m, i) in plan.mistakes" :key="i" :source="read ?? ''" :line="m.line" :column="m.column" :text="m.text" />
         </div>

@@ -1,4 +1,5 @@
 import { i18n } from '.'
+import { inChinese } from './import-messages'
 
 /*
  * The node writes its audit, its health and the reasons of alerts in fixed English words, for files, commands and other programs alike.
@@ -136,6 +137,9 @@ export const told = (text: string | undefined): string =>
   !text || !chinese()
     ? (text ?? '')
     : sentences.reduce((s, [from, to]) => (typeof to === 'string' ? s.replace(from, to) : s.replace(from, to)), text).replace(/；$/, '')
+
+/** What the node says about an imported file, for the reader. */
+export const toldOfFile = (text: string): string => (chinese() ? told(inChinese(text)) : text)
 
 /** Why a rule raises its alerts: its class. */
 export const reason = (category: string | undefined): string => reasons[category ?? '']?.[chinese() ? 0 : 1] ?? category ?? ''

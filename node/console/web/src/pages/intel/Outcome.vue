@@ -1,6 +1,9 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
+import RowList from '../../parts/RowList.vue'
+import Trouble from '../../parts/Trouble.vue'
+import { toldOfFile } from '../../words/node'
 import { count } from '../../words/say'
 
 /** What an import or a pull changes, and what it could not carry. */
@@ -12,12 +15,21 @@ function reason(why: string): string {
     .replace(/^held back: |[:;"].*/g, '')
     .trim()
     .replace(/\W+/g, '_')}`
-  return te(word) ? t(word, { why }) : why
+  return te(word) ? t(word, { why }) : toldOfFile(why)
 }
 </script>
 
 <template>
-  <p class="outcome">{{ update.format === 'warninglist' ? t('intel.list_read') : t('intel.outcome', update) }}</p>
+  <Trouble v-if="update.refusal" :text="t('imports.refusal', { why: toldOfFile(update.refusal) })" />
+  <p v-else class="outcome">{{ update.format === 'warninglist' ? t('intel.list_read') : t('intel.outcome', update) }}</p>
+  <p v-if="update.incomplete" class="warn">{{ t('intel.incomplete') }}</p>
+  <details v-if="update.faults?.length">
+    <summary>{{ t('intel.rows', { rows: 0, skipped: 0, ...update }) }}</summary>
+    <RowList v-slot="{ row: f }" :rows="update.faults" :total="update.skipped" :label="t('intel.losses')">
+      <span class="second">{{ toldOfFile(f.place) }}</span>
+      {{ f.value }}: {{ reason(f.text) }}
+    </RowList>
+  </details>
   <ul v-if="update.losses" tabindex="0" :aria-label="t('intel.losses')">
     <li v-for="(l, i) in update.losses" :key="i">
       <span class="number">{{ count(l.count) }}</span>

@@ -1,36 +1,48 @@
 <script setup lang="ts">
-import { Download } from '@lucide/vue'
-import { shallowRef } from 'vue'
+import { Download, Undo2 } from '@lucide/vue'
+import { ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { listOf, type Entries } from './office'
-import { client, take, type Schemas } from '../../api/client'
-import { base64, download, useAction } from '../../load'
+import DirectoryImport from './DirectoryImport.vue'
+import type { Entries } from './office'
+import { client, Problem, take, type Schemas } from '../../api/client'
+import { download, useAction } from '../../load'
 import Ask from '../../parts/Ask.vue'
 import Menu from '../../parts/Menu.vue'
 import PickFile from '../../parts/PickFile.vue'
+import RowList from '../../parts/RowList.vue'
+import TemplateMenu from '../../parts/TemplateMenu.vue'
 import Trouble from '../../parts/Trouble.vue'
 import { toast } from '../../toast'
 import type { Language } from '../../words'
 
-/** Tables in and out. An import is tried first, and says what it would do. What a site `below` has filed can only go out. */
+/** Tables in and out, and the undoing of an import. What a site `below` has filed can only go out. */
 const { kind, below } = defineProps<{ kind: Entries; below?: string }>()
 const emit = defineEmits<{ done: [] }>()
 const { t, locale } = useI18n()
-const { run, busy, wrong } = useAction()
-const trial = shallowRef<Schemas['DirectoryImported'] & { name: string; content: string }>()
+const { run, wrong } = useAction()
+const { run: runUndo, busy: undoing, wrong: notUndone } = useAction()
+const file = shallowRef<File>()
+const asking = ref(false)
+const partly = shallowRef<Schemas['DirectoryUndone']>()
 
-const send = (content: string, trial: boolean) => take(client.POST(`/api/v1/directory/${kind}/import`, { body: { content, trial } }))
-
-async function attempt(file: File) {
-  const content = await base64(file)
-  trial.value = { ...(await send(content, true)), name: file.name, content }
-}
-async function enter() {
-  const { added, changed } = await send(trial.value!.content, false)
-  trial.value = undefined
-  toast(t('office.imported', { n: added + changed }))
+function imported({ added, changed, bad, undo: id }: Schemas['DirectoryImported']) {
+  const of = kind // the page may show another kind by the time of the undo
+  file.value = undefined
+  toast(t(bad ? 'office.imported_partly' : 'office.imported', { n: added + changed, bad }), id ? () => undo(of, id) : undefined)
   emit('done')
 }
+async function undo(of: Entries, id?: string) {
+  const undone = await take(client.POST(`/api/v1/directory/${of}/import/undo`, { body: { id } }))
+  asking.value = false
+  partly.value = undone.refused ? undone : undefined
+  toast(t(undone.refused ? 'office.undo.partly' : 'office.undo.done', undone))
+  emit('done')
+}
+const undoLatest = () =>
+  undo(kind).catch((e: unknown) => {
+    if (!(e instanceof Problem && e.status === 404)) throw e
+    notUndone.value = t('office.undo.none')
+  })
 async function give(format: 'xlsx' | 'csv') {
   const body = { format, site: below, language: locale.value as Language }
   const file: unknown = await take(client.POST(`/api/v1/directory/${kind}/export`, { body, parseAs: 'blob' }))
@@ -39,8 +51,14 @@ async function give(format: 'xlsx' | 'csv') {
 </script>
 
 <template>
-  <Trouble v-if="!trial" :text="wrong" />
-  <PickFile v-if="!below" @picked="(file) => run(() => attempt(file))">{{ t(busy ? 'word.loading' : 'office.import') }}</PickFile>
+  <Trouble :text="wrong" />
+  <template v-if="!below">
+    <PickFile @picked="file = $event">{{ t('office.import') }}</PickFile>
+    <button type="button" class="tool" :aria-label="t('office.undo.latest')" :title="t('office.undo.latest')" @click="((asking = true), (notUndone = ''))">
+      <Undo2 class="icon" aria-hidden="true" />
+    </button>
+    <TemplateMenu :path="`/api/v1/directory/${kind}/template`" />
+  </template>
   <Menu class="button small">
     <template #button>
       <Download class="icon" aria-hidden="true" />
@@ -50,33 +68,27 @@ async function give(format: 'xlsx' | 'csv') {
     <button @click="run(() => give('xlsx'))">Excel (XLSX)</button>
     <button @click="run(() => give('csv'))">CSV</button>
   </Menu>
+  <DirectoryImport v-if="file" :key="kind" :kind :file @done="imported" @close="file = undefined" />
   <Ask
-    v-if="trial"
-    :title="trial.name"
-    :verb="t('office.import_rows', { n: trial.added + trial.changed })"
-    :wrong="wrong"
-    :ready="!busy && trial.added + trial.changed > 0"
-    @yes="run(enter)"
-    @no="trial = undefined"
-  >
-    <p>{{ t('office.trial', { added: trial.added, changed: trial.changed, unchanged: trial.unchanged }) }}</p>
-    <p v-if="trial.ignored" class="warn">{{ t('office.ignored', { names: listOf(trial.ignored) }) }}</p>
-    <template v-if="trial.bad">
-      <b class="bad">{{ t('office.bad', { n: trial.bad }) }}</b>
-      <ol class="faults" tabindex="0">
-        <li v-for="f in trial.faults" :key="f.row" :title="f.text">
-          <span class="second">{{ t('office.row', { n: f.row }) }}</span>
-          {{ t(`office.fault.${f.code}`, { column: t(`entry.${f.column}`), value: f.value }) }}
-        </li>
-      </ol>
-    </template>
+    v-if="asking"
+    :title="t('office.undo.latest')"
+    :then="[t('office.undo.which', { kind: t(`office.entries.${kind}`) }), t('office.undo.effect')]"
+    :verb="t('word.undo')"
+    :wrong="notUndone"
+    :ready="!undoing"
+    danger
+    @yes="runUndo(undoLatest)"
+    @no="asking = false"
+  />
+  <Ask v-if="partly" :title="t('office.undo.partly', partly)" :verb="t('word.close')" @yes="partly = undefined" @no="partly = undefined">
+    <RowList v-slot="{ row: r }" :rows="partly.refusals" :total="partly.refused" :label="t('office.undo.partly', partly)">
+      <span :title="r.text">{{ t(`office.undo.refusal.${r.code}`, r) }}</span>
+    </RowList>
   </Ask>
 </template>
 
 <style scoped>
-.faults {
-  max-height: 240px;
-  overflow: auto;
-  overflow-wrap: anywhere;
+dialog {
+  white-space: normal;
 }
 </style>

@@ -1,17 +1,22 @@
 <script setup lang="ts">
 import { X } from '@lucide/vue'
-import { computed, reactive, ref, shallowRef } from 'vue'
+import { computed, reactive, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { client, take, type Schemas } from '../../api/client'
+import { decodeText } from '../../decode'
 import { useAction } from '../../load'
 import Ask from '../../parts/Ask.vue'
 import PickFile from '../../parts/PickFile.vue'
+import RowList from '../../parts/RowList.vue'
+import TablePreview from '../../parts/TablePreview.vue'
+import TemplateMenu from '../../parts/TemplateMenu.vue'
 import Trouble from '../../parts/Trouble.vue'
+import { usePreview } from '../../preview'
 import { toast } from '../../toast'
 import { everySite, nameOf, placeOf } from '../../tree'
-import { told } from '../../words/node'
-import { bytes, count, some } from '../../words/say'
+import { toldOfFile } from '../../words/node'
+import { bytes, count, some, why } from '../../words/say'
 import Changes from './Changes.vue'
 import Foresight from './Foresight.vue'
 import Planner from './Planner.vue'
@@ -43,6 +48,7 @@ const kinds = [
   'calendar',
   'catalog',
 ]
+const tableKinds = ['blocklist', 'calendar', 'websites']
 const editableBytes = 256 << 10
 const uploadBytesMax = 32 << 20
 
@@ -53,45 +59,49 @@ const plan = ref(base?.rollout && usualPlan()) // what went in waves must not go
 const files = shallowRef<File[]>([])
 const tooLarge = computed(() => files.value.reduce((n, f) => n + f.size, 0) > uploadBytesMax)
 const choose = (file: File) => (files.value = [...files.value.filter((f) => f.name !== file.name), file])
-const draft = shallowRef<{ request: Schemas['PolicyRequest']; changes: Schemas['PolicyChanges'] }>()
+const submitted = shallowRef<Schemas['PolicyRequest']>()
+const preview = usePreview(
+  () => submitted.value,
+  async (request) => ({ request, changes: await take(client.POST('/api/v1/policy-preview', { body: request })) }),
+)
+const draft = computed(() => preview.answer)
 const meant = ref(false)
+watch(draft, () => (meant.value = false))
 const { run, busy, wrong } = useAction()
+// An edit while the preview is on its way would be shown but not signed.
+watch([form, files, terms, plan], () => (submitted.value = undefined), { deep: true })
 
 if (base && base.bytes <= editableBytes)
   void run(async () => {
-    const text = new TextDecoder().decode(await contentOf(base))
-    if (!text.includes('\0')) form.text = text // else it is packed
+    form.text = decodeText(await contentOf(base)) ?? '' // else it is packed
   })
 
 const reach = (targets: string[]) => (targets.length ? t('policies.below', { names: some(targets.map(nameOf)) }) : t('policies.everywhere'))
 const consequences = computed(() => {
   const c = draft.value?.changes
   const where = [reach(form.targets), ...termsOf(terms.value)].join(' · ')
-  return c && [t('policies.sum', { ...c, n: count(c.entries_after) }), t(plan.value ? 'rollout.goes' : 'policies.goes', { where })]
+  return c && !refusal.value ? [t('policies.sum', { ...c, n: count(c.entries_after) }), t(plan.value ? 'rollout.goes' : 'policies.goes', { where })] : undefined
 })
 const loses = computed(() => !!draft.value?.changes.shrinks || !!draft.value?.changes.leaves)
 const refusal = computed(() => draft.value?.changes.refusal ?? '')
 const maySkip = computed(() => refusal.value && ['ruleset', 'sigma'].includes(form.kind) && !draft.value?.request.skip_refused)
-const ready = computed(() => !busy.value && (draft.value ? !refusal.value && (!loses.value || meant.value) : !tooLarge.value))
-const step = ref<'checking' | 'signing'>()
+const signable = computed(() => !!preview.checked && !refusal.value && (!loses.value || meant.value))
+const ready = computed(() => !busy.value && !preview.busy && (draft.value ? signable.value : !tooLarge.value))
+const isTable = computed(() => tableKinds.includes(form.kind))
 
-async function preview(skip_refused = false) {
-  step.value = 'checking'
-  const request = {
+async function submit() {
+  submitted.value = {
     kind: form.kind,
     name: form.name,
     targets: form.targets,
     terms: terms.value,
     rollout: plan.value,
-    skip_refused,
     ...(files.value.length ? { files: await filesOf(files.value) } : { body: await base64(new Blob([form.text])) }),
   }
-  meant.value = false
-  draft.value = { request, changes: await take(client.POST('/api/v1/policy-preview', { body: request })) }
 }
 
 async function issue() {
-  step.value = 'signing'
+  if (!signable.value) return
   const { request, changes } = draft.value!
   const p = await take(
     client.POST('/api/v1/policies', { body: { ...request, replaces: base?.version ?? changes.from, shrink: meant.value, empty: meant.value } }),
@@ -109,24 +119,38 @@ async function issue() {
     :then="consequences"
     :verb="t(draft ? 'policies.sign' : 'policies.preview')"
     :ready="ready"
-    :wrong="wrong"
+    :wrong="preview.error ? why(preview.error) : wrong"
     :danger="loses"
-    @yes="run(draft ? issue : preview)"
+    @yes="run(draft ? issue : submit)"
     @no="emit('done')"
   >
     <template v-if="draft">
-      <Changes :changes="draft.changes" :most="6" />
+      <TablePreview v-if="draft.changes.table" v-model="preview.columns" :table="draft.changes.table" :inert="busy" />
+      <template v-if="draft.changes.account && !refusal">
+        <p>{{ t('imports.account', draft.changes.account) }}</p>
+        <RowList
+          v-slot="{ row }"
+          :rows="draft.changes.account.notes?.map((text) => ({ text })) ?? []"
+          :total="(draft.changes.account.notes?.length ?? 0) + (draft.changes.account.more_notes ?? 0)"
+          :label="t('imports.account', draft.changes.account)"
+        >
+          {{ toldOfFile(row.text) }}
+        </RowList>
+      </template>
+      <Changes v-if="!refusal || draft.changes.changes.length" :changes="draft.changes" :most="6" />
       <Trouble
         v-for="m in draft.changes.mistakes?.slice(0, 3)"
         :key="m.line"
         :text="t('word.place', m) + t('policies.mistake', { what: `${m.keyword ?? ''} ${m.reason}` })"
       />
-      <Trouble v-if="refusal" :text="draft.changes.mistakes?.length ? t('updates.not_signed') : t('updates.refusal', { why: told(refusal) })" />
+      <Trouble v-if="refusal" :text="draft.changes.mistakes?.length ? t('updates.not_signed') : t('updates.refusal', { why: toldOfFile(refusal) })" />
       <p v-if="maySkip">
-        <button type="button" class="button small" :disabled="busy" @click="run(() => preview(true))">{{ t('updates.skip') }}</button>
+        <button type="button" class="button small" :disabled="preview.busy" @click="submitted = { ...submitted!, skip_refused: true }">
+          {{ t('updates.skip') }}
+        </button>
       </p>
       <Skipped :skipped="draft.changes.skipped" />
-      <Foresight v-if="!refusal" :request="draft.request" />
+      <Foresight v-if="preview.checked && !refusal" :request="draft.request" />
       <label v-if="draft.changes.shrinks" class="inline bad">
         <input v-model="meant" type="checkbox" />
         {{ t('policies.shrinks', draft.changes) }}
@@ -136,7 +160,7 @@ async function issue() {
         {{ t('policies.leaves', { names: some(draft.changes.leaves.map(nameOf)) }) }}
       </label>
       <p>
-        <button type="button" class="link" @click="draft = undefined">{{ t('policies.edit') }}</button>
+        <button type="button" class="link" :disabled="busy" @click="submitted = undefined">{{ t('policies.edit') }}</button>
       </p>
     </template>
     <template v-else>
@@ -162,12 +186,13 @@ async function issue() {
       </label>
       <label v-if="!files.length" class="labelled">
         {{ t('policies.content') }}
-        <textarea v-model="form.text" class="mono" rows="8" wrap="off" spellcheck="false" :disabled="busy" />
+        <textarea v-model="form.text" class="mono" rows="8" wrap="off" spellcheck="false" :disabled="busy || preview.busy" />
       </label>
-      <p class="inline">
+      <div class="inline">
         <PickFile multiple @picked="choose">{{ t('policies.choose') }}</PickFile>
-        <span class="note">{{ t('updates.formats') }}</span>
-      </p>
+        <TemplateMenu v-if="isTable" :path="`/api/v1/policy-templates/${form.kind}`" left />
+        <span class="note">{{ t(isTable ? 'imports.formats' : 'updates.formats') }}</span>
+      </div>
       <p v-if="files.length" class="inline files">
         <button v-for="f in files" :key="f.name" type="button" class="button small" @click="files = files.filter((other) => other !== f)">
           {{ f.name }} · {{ bytes(f.size) }}
@@ -177,7 +202,7 @@ async function issue() {
       <Trouble :text="tooLarge ? t('updates.too_large', { size: bytes(uploadBytesMax) }) : ''" />
       <Planner v-model:terms="terms" v-model:plan="plan" />
     </template>
-    <Working v-if="busy && step" :title="t(`updates.${step}`)" />
+    <Working v-if="preview.busy || (busy && draft)" :title="t(preview.busy ? 'updates.checking' : 'updates.signing')" />
   </Ask>
 </template>
 

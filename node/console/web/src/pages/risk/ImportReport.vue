@@ -1,44 +1,53 @@
 <script setup lang="ts">
 import { reactive, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
+import ReportLosses from './ReportLosses.vue'
 import { client, take, type Schemas } from '../../api/client'
-import { base64, useAction } from '../../load'
+import { base64 } from '../../load'
 import Ask from '../../parts/Ask.vue'
-import Progress from '../../parts/Progress.vue'
+import ImportDialog from '../../parts/ImportDialog.vue'
+import Trouble from '../../parts/Trouble.vue'
+import { usePreview } from '../../preview'
+import { toldOfFile } from '../../words/node'
 
-/** Has a scanner's report kept, and says what came of it and what was not read. */
+/** A scanner's report: what it holds and what cannot be read, and then what came of it. */
 const { file } = defineProps<{ file: File }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
-const { run, busy, wrong } = useAction()
+const content = base64(file)
 const form = reactive({ retest: false, tool: '', hosts: '' })
 const outcome = shallowRef<Schemas['WeaknessImported']>()
 
-async function send() {
-  const body = { ...form, hosts: form.hosts.split(/[\s,，]+/).filter(Boolean), content: await base64(file) }
-  outcome.value = await take(client.POST('/api/v1/weaknesses/import', { body }))
+type Request = Omit<Schemas['WeaknessUpload'], 'content'>
+const send = async (request: Request) => take(client.POST('/api/v1/weaknesses/import', { body: { ...request, content: await content } }))
+const preview = usePreview(
+  (): Request => (form.retest ? { ...form, hosts: form.hosts.split(/[\s,，、;；]+/).filter(Boolean) } : {}),
+  (request) => send({ ...request, trial: true }),
+)
+async function store(request: Request) {
+  outcome.value = await send(request)
   emit('done')
 }
 </script>
 
 <template>
-  <Ask
+  <Ask v-if="outcome" :title="file.name" :verb="t('word.close')" @yes="emit('close')" @no="emit('close')">
+    <p role="status">{{ t('weakness.imported', outcome) }}</p>
+    <p class="second">{{ t('weakness.left_out', outcome) }}</p>
+    <ReportLosses :report="outcome" />
+  </Ask>
+  <ImportDialog
+    v-else
+    v-model:columns="preview.columns"
     :title="file.name"
-    :verb="t(outcome ? 'word.close' : 'weakness.import')"
-    :wrong
-    :ready="!busy"
-    @yes="outcome ? emit('close') : run(send)"
-    @no="emit('close')"
+    :verb="t('weakness.import')"
+    :preview
+    :storable="!preview.answer?.refusal"
+    :danger="form.retest"
+    :store
+    @close="emit('close')"
   >
-    <template v-if="outcome">
-      <p role="status">{{ t('weakness.imported', outcome) }}</p>
-      <p class="second">{{ t('weakness.left_out', outcome) }}</p>
-      <details v-if="outcome.losses">
-        <summary>{{ t('weakness.losses', { n: outcome.losses.length }) }}</summary>
-        <p v-for="l in outcome.losses" :key="l.what + l.why" class="note">{{ l.count }} × {{ l.what }}: {{ l.why }}</p>
-      </details>
-    </template>
-    <template v-else>
+    <template #options>
       <label class="inline">
         <input v-model="form.retest" type="checkbox" />
         {{ t('weakness.form.retest') }}
@@ -46,9 +55,13 @@ async function send() {
       <p class="note">{{ t('weakness.retest_help') }}</p>
       <label v-for="name in form.retest ? (['tool', 'hosts'] as const) : []" :key="name" class="labelled">
         {{ t(`weakness.form.${name}`) }}
-        <input v-model.trim="form[name]" :name />
+        <input v-model.trim.lazy="form[name]" :name />
       </label>
-      <Progress v-if="busy" :title="t('weakness.working')" />
     </template>
-  </Ask>
+    <template #default="{ answer }">
+      <p>{{ t('weakness.previewed', answer) }}</p>
+      <ReportLosses :report="answer" />
+      <Trouble :text="answer.refusal ? t('imports.refusal', { why: toldOfFile(answer.refusal) }) : ''" />
+    </template>
+  </ImportDialog>
 </template>

@@ -20,6 +20,7 @@ import Fires from '../../parts/Fires.vue'
 import PickFile from '../../parts/PickFile.vue'
 import Split from '../../parts/Split.vue'
 import Tabs from '../../parts/Tabs.vue'
+import TemplateMenu from '../../parts/TemplateMenu.vue'
 import Trouble from '../../parts/Trouble.vue'
 import { may } from '../../session'
 import { count } from '../../words/say'
@@ -90,6 +91,7 @@ const columns = computed(() => [
       </template>
       <span v-if="!chosen" class="inline push">
         <PickFile v-if="may('triage')" @picked="report = $event">{{ t('weakness.import') }}</PickFile>
+        <TemplateMenu v-if="may('triage')" path="/api/v1/weaknesses/template" />
         <a class="button small" :href="fileOf('/weaknesses/table', filter())" download>
           <Download class="icon" aria-hidden="true" />
           {{ t('weakness.export') }}

@@ -170,8 +170,9 @@ export default {
       certificate: ['证书', 'Certificate'],
     },
     import: ['导入', 'Import'],
-    try: ['先试读', 'Try it first'],
     reading: ['正在读', 'Reading'],
+    rows: ['读取 {rows} 行，其中 {skipped} 行被跳过或只读出一部分。', 'Rows read: {rows}; skipped or read in part: {skipped}.'],
+    incomplete: ['文件没有完整读出，因此不会撤下任何已有指标。', 'The file was not read completely, so no indicator is removed.'],
     imported: ['已导入 {name}', 'Imported {name}'],
     as: {
       label: ['这个文件是', 'The file is'],

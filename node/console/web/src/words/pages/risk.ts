@@ -149,6 +149,11 @@ export default {
       '{findings} 条结果中，{information} 条只是信息，{stale} 条早于上次复测，{dropped} 条没有主机或放不下。',
       'Of {findings} findings, {information} are information, {stale} older than the last retest, {dropped} without host or room.',
     ],
+    previewed: [
+      '{tool}：{hosts} 台主机，{findings} 条结果，其中 {information} 条只是信息，{dropped} 条没有主机或放不下。',
+      '{tool}: hosts {hosts}, findings {findings}, of which {information} are information and {dropped} without host or room.',
+    ],
+    gaps: ['报告没有完整读出，不能作为复测：{n} 类问题', 'The report was not read completely, so it cannot be a retest. Causes: {n}'],
     losses: ['{n} 类内容没有读', 'Kinds of content not read: {n}'],
     by: { list: ['清单', 'List'], asset: ['按资产', 'By asset'], zone: ['按安全域', 'By zone'], system: ['按系统', 'By system'] },
     state: {

@@ -1,0 +1,81 @@
+<script setup lang="ts">
+import { reactive } from 'vue'
+import { useI18n } from 'vue-i18n'
+import Outcome from './Outcome.vue'
+import { client, take, type Schemas } from '../../api/client'
+import { base64 } from '../../load'
+import ImportDialog from '../../parts/ImportDialog.vue'
+import { usePreview } from '../../preview'
+import { toast } from '../../toast'
+
+/** A file of intelligence: what it would change, and what of it cannot be read. */
+const { file } = defineProps<{ file: File }>()
+const emit = defineEmits<{ done: []; close: [] }>()
+const { t } = useI18n()
+const content = base64(file)
+const source = file.name
+  .split('.')[0]!
+  .replace(/[^\p{L}\p{N}_-]+/gu, '-')
+  .slice(0, 32)
+const how = reactive({ source, as: '' as Schemas['IntelImport']['as'], replace: false, share: false })
+
+type Request = Omit<Schemas['IntelImport'], 'body'>
+const send = async (request: Request) => take(client.POST('/api/v1/intel/import', { body: { ...request, file: file.name, body: await content } }))
+const preview = usePreview(
+  () => how,
+  (request) => send({ ...request, trial: true }),
+)
+async function store(request: Request) {
+  await send(request)
+  toast(t('intel.imported', { name: request.source }))
+  emit('done')
+  emit('close')
+}
+</script>
+
+<template>
+  <ImportDialog
+    v-model:columns="preview.columns"
+    :title="file.name"
+    :verb="t('intel.import')"
+    :preview
+    :storable="!preview.answer?.refusal"
+    :danger="!!preview.answer?.removed"
+    :store
+    @close="emit('close')"
+  >
+    <template #options>
+      <div class="pair">
+        <label class="labelled">
+          {{ t('intel.source') }}
+          <input v-model.trim.lazy="how.source" name="source" required />
+        </label>
+        <label class="labelled">
+          {{ t('intel.as.label') }}
+          <select v-model="how.as" @change="preview.columns = {}">
+            <option v-for="as in ['', 'warninglist', 'sample']" :key="as" :value="as">{{ t(`intel.as.${as || 'feed'}`) }}</option>
+          </select>
+        </label>
+      </div>
+      <label class="inline">
+        <input v-model="how.replace" type="checkbox" />
+        {{ t('intel.replace') }}
+      </label>
+      <label class="inline">
+        <input v-model="how.share" type="checkbox" />
+        {{ t('sharing.share_source') }}
+      </label>
+    </template>
+    <template #default="{ answer }">
+      <Outcome :update="answer" />
+    </template>
+  </ImportDialog>
+</template>
+
+<style scoped>
+.pair {
+  display: grid;
+  grid-template-columns: 1fr 1fr;
+  gap: 12px;
+}
+</style>

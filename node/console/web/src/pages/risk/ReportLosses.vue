@@ -1,0 +1,21 @@
+<script setup lang="ts">
+import { useI18n } from 'vue-i18n'
+import type { Schemas } from '../../api/client'
+import RowList from '../../parts/RowList.vue'
+
+/** What was not read of a report. Gaps may hide findings, so they stand open. */
+defineProps<{ report: Schemas['WeaknessImported'] }>()
+const { t } = useI18n()
+</script>
+
+<template>
+  <template v-for="kind in ['gaps', 'losses'] as const" :key="kind">
+    <details v-if="report[kind]?.length" :open="kind === 'gaps'">
+      <summary :class="{ warn: kind === 'gaps' }">{{ t(`weakness.${kind}`, { n: report[kind].length }) }}</summary>
+      <RowList v-slot="{ row: l }" :rows="report[kind]" :label="t(`weakness.${kind}`, { n: report[kind].length })">
+        {{ l.count }} × {{ l.what }}: {{ l.why }}
+        <span class="second">{{ l.example }}</span>
+      </RowList>
+    </details>
+  </template>
+</template>

@@ -1,0 +1,73 @@
+<script setup lang="ts" generic="Request, Answer extends { table?: Schemas['TableSummary'] }">
+import { computed, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import Ask from './Ask.vue'
+import TablePreview from './TablePreview.vue'
+import { Problem, type Schemas } from '../api/client'
+import { useAction } from '../load'
+import type { Mapping, Preview } from '../preview'
+import { toldOfFile } from '../words/node'
+import { why } from '../words/say'
+
+/** An import: its options, the column mapping, and what would become of the file. `store` gets only a request that was previewed. */
+const { preview, store, storable } = defineProps<{
+  title: string
+  verb: string
+  preview: Preview<Request, Answer>
+  /** Whether the answer leaves anything to store. */
+  storable: boolean
+  danger?: boolean
+  store: (request: Request) => Promise<unknown>
+}>()
+const columns = defineModel<Mapping>('columns', { required: true })
+const emit = defineEmits<{ close: [] }>()
+defineSlots<{ options(): unknown; default(props: { answer: Answer }): unknown }>()
+const { t } = useI18n()
+const { run, busy, wrong } = useAction()
+const state = computed(() => (busy.value ? 'storing' : preview.busy ? 'reading' : preview.error ? 'failed' : 'previewed'))
+const failure = computed(() => {
+  const e = preview.error
+  const translated = e instanceof Problem && toldOfFile(e.message)
+  return translated && translated !== e.message ? translated : e ? why(e) : ''
+})
+watch(
+  () => preview.checked,
+  () => (wrong.value = ''),
+)
+
+function confirm() {
+  const request = preview.checked
+  if (request && storable) void run(() => store(request))
+}
+</script>
+
+<template>
+  <Ask class="import" :title :verb :danger :wrong="failure || wrong" :ready="!busy && !!preview.checked && storable" @yes="confirm" @no="emit('close')">
+    <p class="inline second">
+      <span role="status">{{ t(`imports.${state}`) }}</span>
+      <button v-if="preview.error" type="button" class="link" @click="preview.retry()">{{ t('imports.retry') }}</button>
+    </p>
+    <fieldset :disabled="busy">
+      <TablePreview v-if="preview.answer?.table" v-model="columns" :table="preview.answer.table" />
+      <slot name="options" />
+      <slot v-if="preview.answer && !preview.error" :answer="preview.answer" />
+    </fieldset>
+  </Ask>
+</template>
+
+<style scoped>
+dialog.import {
+  width: 760px;
+  white-space: normal;
+  overflow-wrap: anywhere;
+}
+fieldset {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr);
+  gap: 10px;
+  min-width: 0;
+  margin: 0;
+  padding: 0;
+  border: 0;
+}
+</style>

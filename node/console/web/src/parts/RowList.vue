@@ -1,0 +1,33 @@
+<script setup lang="ts" generic="Row extends object">
+import { useI18n } from 'vue-i18n'
+
+/** Remarks on rows of an imported file, each behind its place if it has one. `total` counts those too that the node did not list. */
+defineProps<{ rows: Row[]; label: string; total?: number }>()
+defineSlots<{ default(props: { row: Row }): unknown }>()
+const { t } = useI18n()
+const placeOf = ({ sheet, row }: { sheet?: string; row?: number }) => (row ? t(sheet ? 'imports.sheet_row' : 'imports.row', { sheet, row }) : '')
+</script>
+
+<template>
+  <ol v-if="rows.length" tabindex="0" :aria-label="label">
+    <li v-for="(row, i) in rows" :key="i">
+      <span v-if="placeOf(row)" class="second place">{{ placeOf(row) }}</span>
+      <slot :row />
+    </li>
+    <li v-if="total && total > rows.length" class="second">{{ t('imports.more', { n: total - rows.length }) }}</li>
+  </ol>
+</template>
+
+<style scoped>
+ol {
+  max-height: 160px;
+  padding: 8px 12px;
+  overflow: auto;
+  overflow-wrap: anywhere;
+  border-radius: 6px;
+  background: var(--sunken);
+}
+.place {
+  margin-right: 8px;
+}
+</style>

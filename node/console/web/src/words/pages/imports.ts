@@ -1,0 +1,43 @@
+import type { Words } from '..'
+
+export default {
+  imports: {
+    template: ['模板', 'Template'],
+    template_help: ['下载导入模板，带 * 的列必填', 'A table to fill in; * marks required columns'],
+    reading: ['正在预览，尚未导入…', 'Previewing; nothing is stored yet…'],
+    previewed: ['以下是预览，确认后才会导入。', 'This is a preview. Nothing is stored until you confirm.'],
+    failed: ['预览失败，没有导入任何内容。', 'The preview failed. Nothing is stored.'],
+    storing: ['正在导入…', 'Importing…'],
+    refusal: ['无法导入：{why}', 'It cannot be imported: {why}'],
+    formats: ['Excel、CSV 或文本，可多选', 'XLSX, CSV or text; several at once'],
+    account: ['读取 {rows} 行，得到 {entries} 条，跳过 {skipped} 行。', 'Rows read: {rows}; entries made: {entries}; rows skipped: {skipped}.'],
+    retry: ['重试', 'Try again'],
+    mapping: ['字段映射', 'Column mapping'],
+    read: ['{format}，{n} 行数据', '{format}, rows: {n}'],
+    reset: ['恢复自动识别', 'Detect columns again'],
+    heading: ['文件中的列', 'Column in the file'],
+    examples: ['示例数据', 'Examples'],
+    field: ['导入为', 'Import as'],
+    field_of: ['“{heading}”导入为', 'Import “{heading}” as'],
+    ignore: ['不导入', 'Leave out'],
+    required: ['{name}（必填）', '{name} (required)'],
+    missing: ['必填字段没有对应的列：{names}', 'Required fields without a column: {names}'],
+    ignored: ['{n} 列不导入', 'Columns left out: {n}'],
+    skipped: ['已跳过 {n} 处标题、表头或表尾', 'Titles, headings and footers skipped: {n}'],
+    row: ['第 {row} 行', 'Row {row}'],
+    sheet_row: ['工作表“{sheet}”第 {row} 行', 'Sheet “{sheet}”, row {row}'],
+    skip: {
+      title: ['表头上方的标题', 'a title above the headings'],
+      heading: ['重复的表头', 'repeated headings'],
+      footer: ['合计、备注或落款', 'a total, a note or a signature'],
+      sheet: ['工作表“{sheet}”未读取：没有可识别的表头', 'Sheet “{sheet}” is left out: it has no known headings'],
+      hidden: ['工作表“{sheet}”未读取：它是隐藏的', 'Sheet “{sheet}” is left out: it is hidden'],
+      more: ['其余的没有列出', 'Further ones are not listed'],
+    },
+    more: ['另有 {n} 条没有列出', '{n} more are not listed'],
+    not_text: [
+      '无法读取“{name}”：它不是文本文件，或者编码已损坏。请另存为 UTF-8 文本。',
+      '“{name}” is not text, or its encoding is damaged. Save it as UTF-8 text.',
+    ],
+  },
+} satisfies Words
