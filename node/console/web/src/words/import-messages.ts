@@ -32,6 +32,7 @@ const messages: [RegExp, string | ((...found: string[]) => string)][] = [
   [/^the table gives no hours: a day of duty begins at (\S+)$/, '表中没有时间，按每天 $1 交接班'],
   [/^the shift from (\S+) ends at (\S+) in the table, .* at (\S+)$/, '$1 开始的班次在表中到 $2 结束，实际持续到 $3 下一班开始'],
   // lists
+  [/the columns \[(.*)\] all hold addresses: .*/s, '$1 这几列都有地址，请确认要阻断的是哪一列'],
   [/^(".*") has no (address|date|URL)$/, (_, text, what) => `${text} 中没有${{ address: '地址', date: '日期', URL: '网址' }[what!]}`],
   [/^(\S+) is listed already$/, '$1 重复'],
   [/^the port is left out: the address is blocked on all ports$/, '忽略端口：该地址的所有端口都会被阻断'],

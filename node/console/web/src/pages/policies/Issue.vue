@@ -89,6 +89,11 @@ const signable = computed(() => !!preview.checked && !refusal.value && (!loses.v
 const ready = computed(() => !busy.value && !preview.busy && (draft.value ? signable.value : !tooLarge.value))
 const isTable = computed(() => tableKinds.includes(form.kind))
 
+// The node may ask for a column to be named that it has detected already, and a select cannot choose its present value again.
+const detected = computed(() => draft.value?.changes.table?.columns.filter((c) => c.field && !Object.hasOwn(preview.columns, c.heading)) ?? [])
+const mayConfirm = computed(() => refusal.value.includes('--column') && detected.value.length > 0)
+const confirmColumns = () => (preview.columns = { ...preview.columns, ...Object.fromEntries(detected.value.map((c) => [c.heading, c.field!])) })
+
 async function submit() {
   submitted.value = {
     kind: form.kind,
@@ -144,6 +149,9 @@ async function issue() {
         :text="t('word.place', m) + t('policies.mistake', { what: `${m.keyword ?? ''} ${m.reason}` })"
       />
       <Trouble v-if="refusal" :text="draft.changes.mistakes?.length ? t('updates.not_signed') : t('updates.refusal', { why: toldOfFile(refusal) })" />
+      <p v-if="mayConfirm">
+        <button type="button" class="button small" :disabled="preview.busy" @click="confirmColumns">{{ t('imports.confirm') }}</button>
+      </p>
       <p v-if="maySkip">
         <button type="button" class="button small" :disabled="preview.busy" @click="submitted = { ...submitted!, skip_refused: true }">
           {{ t('updates.skip') }}

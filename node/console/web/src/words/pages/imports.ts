@@ -14,6 +14,7 @@ export default {
     retry: ['重试', 'Try again'],
     mapping: ['字段映射', 'Column mapping'],
     read: ['{format}，{n} 行数据', '{format}, rows: {n}'],
+    confirm: ['确认按上面的映射导入', 'Use the mapping above'],
     reset: ['恢复自动识别', 'Detect columns again'],
     heading: ['文件中的列', 'Column in the file'],
     examples: ['示例数据', 'Examples'],
