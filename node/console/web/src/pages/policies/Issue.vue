@@ -89,10 +89,10 @@ const signable = computed(() => !!preview.checked && !refusal.value && (!loses.v
 const ready = computed(() => !busy.value && !preview.busy && (draft.value ? signable.value : !tooLarge.value))
 const isTable = computed(() => tableKinds.includes(form.kind))
 
-// The node may ask for a column to be named that it has detected already, and a select cannot choose its present value again.
-const detected = computed(() => draft.value?.changes.table?.columns.filter((c) => c.field && !Object.hasOwn(preview.columns, c.heading)) ?? [])
+// The node may ask for a decision on columns that it has detected rightly, and a select cannot choose its present value again.
+const detected = computed(() => draft.value?.changes.table?.columns.filter((c) => !Object.hasOwn(preview.columns, c.heading)) ?? [])
 const mayConfirm = computed(() => refusal.value.includes('--column') && detected.value.length > 0)
-const confirmColumns = () => (preview.columns = { ...preview.columns, ...Object.fromEntries(detected.value.map((c) => [c.heading, c.field!])) })
+const confirmColumns = () => (preview.columns = { ...preview.columns, ...Object.fromEntries(detected.value.map((c) => [c.heading, c.field ?? ''])) })
 
 async function submit() {
   submitted.value = {
