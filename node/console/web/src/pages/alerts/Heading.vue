@@ -7,6 +7,7 @@ import { outcome, standing, title } from './group'
 import Period from './Period.vue'
 import { useScope } from '../../address'
 import { client, take, type Schemas } from '../../api/client'
+import { csv } from '../../csv'
 import { download, useAction } from '../../load'
 import Bars from '../../parts/Bars.vue'
 import Menu from '../../parts/Menu.vue'
@@ -35,11 +36,6 @@ const bars = computed(() => {
 })
 const zoom = (first: number, last: number) => Object.assign(filter, { from: listing!.bars[first]!.at, to: listing!.bars[last + 1]?.at ?? filter.to })
 
-/** Attackers choose some of these texts: none may begin a formula in a spreadsheet. */
-const cell = (value: unknown = '') =>
-  `"${String(value)
-    .replace(/^[=+\-@\t\r]/, "'$&")
-    .replaceAll('"', '""')}"`
 const { run, wrong } = useAction()
 async function save() {
   const { groups, total } = await take(client.GET('/api/v1/triage/export', { params: { query: { ...query(), limit: 10_000 } } }))
@@ -60,7 +56,7 @@ async function save() {
     g.victim,
     outcome(g),
   ])
-  download('alerts.csv', new Blob(['\ufeff', ...[head, ...lines].map((line) => line.map(cell).join() + '\r\n')], { type: 'text/csv' }))
+  download('alerts.csv', new Blob([csv([head, ...lines])], { type: 'text/csv' }))
   toast(t('alerts.exported', { n: count(groups.length), all: count(total) }))
 }
 </script>

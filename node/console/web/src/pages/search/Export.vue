@@ -29,10 +29,8 @@ onBeforeUnmount(() => writing.abort())
 
 async function write() {
   const name = `${q.store}.${wish.format}`
-  download(
-    name,
-    (await take(client.POST('/api/v1/events/export', { body: { ...q.asked!, ...wish, all: true }, parseAs: 'blob', signal: writing.signal }))) as Blob,
-  )
+  const body = { ...q.asked!, ...wish, all: true, excel: wish.format === 'csv' }
+  download(name, (await take(client.POST('/api/v1/events/export', { body, parseAs: 'blob', signal: writing.signal }))) as Blob)
   toast(t('search.export.done', { name }))
   emit('close')
 }

@@ -1,0 +1,10 @@
+/** What a spreadsheet might run as a formula. It is the rule of the node's exports (analyze/document), so that an import takes the apostrophe off again. */
+const formula = /^'*(?:[\t\r]|[' \t\r\n]*[=+\-@＝＋－＠])/
+
+function cell(value: unknown = '') {
+  const text = String(value)
+  return `"${formula.test(text) ? "'" : ''}${text.replaceAll('"', '""')}"`
+}
+
+/** Rows as CSV for a spreadsheet. Without the byte order mark a Chinese Excel reads it as GBK. */
+export const csv = (rows: unknown[][]): string => '\ufeff' + rows.map((row) => row.map((value) => cell(value)).join() + '\r\n').join('')
