@@ -24,7 +24,7 @@ func TestPlainTables(t *testing.T) {
 	for text, want := range map[string]string{
 		"某局漏洞清单\n序号,IP地址,端口,漏洞名称,风险等级,CVE编号\n1,10.1.0.1,443,甲,高危,CVE-2020-0001\n合计：1\n": "10.1.0.1:443/tcp 甲 high open [CVE-2020-0001]",
 		"Host;Vulnerability;Risk Level;CVE ID\na.example;A;Critical;cve-2020-0001\n":    "a.example:0/ A critical open [CVE-2020-0001]",
-		"主机IP,端口号,协议,漏洞,危险程度\n10.1.0.1,80.0、53/udp,http,甲,[中]\n":                          "10.1.0.1:80/tcp 甲 medium open []; 10.1.0.1:53/udp 甲 medium open []",
+		"主机IP,端口号,协议,漏洞,危险程度\n10.1.0.1,80.0、53/udp,http,甲,[中]\n":                        "10.1.0.1:80/tcp 甲 medium open []; 10.1.0.1:53/udp 甲 medium open []",
 		"漏洞URL,漏洞类型,漏洞等级\nhttps://a.example/x?id=1,SQL注入,高风险\n":                         "a.example:443/tcp SQL注入 high open []",
 		"IP,CVE,CVSS\n10.1.0.1:22,ＣＶＥ－２０２０－０００１、CVE-2020-0002,9.8\n":                    "10.1.0.1:22/tcp CVE-2020-0001 critical open [CVE-2020-0001 CVE-2020-0002]",
 		"编号,IP,名称,等级,整改情况\n2026-0001,10.1.0.1,甲,低,已整改\n2026-0002,10.1.0.1,乙,低,未整改\n":    "10.1.0.1:0/ 甲 low fixed []; 10.1.0.1:0/ 乙 low open []",
