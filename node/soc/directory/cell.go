@@ -79,7 +79,7 @@ func tidyAddress(text string) string {
 	return text
 }
 
-// tidyNetwork also takes a dotted mask, 10.1.2.*, and a range that is exactly one network.
+// tidyNetwork also takes a dotted mask, 10.1.2.*, and a range that is exactly one network or all the hosts of a /24 or wider one.
 func tidyNetwork(text string) string {
 	text = tidyNumbers(text)
 	if stars := strings.Count(text, "*"); stars > 0 && stars < 4 && strings.HasSuffix(text, strings.Repeat(".*", stars)) {
@@ -90,13 +90,20 @@ func tidyNetwork(text string) string {
 		return text
 	}
 	first, err1 := netip.ParseAddr(text[:at])
-	second, err2 := netip.ParseAddr(text[at+1:])
+	last := text[at+1:]
+	if ranged := text[at] == '-' || text[at] == '~'; ranged && !strings.Contains(last, ".") { // 10.1.2.0-255
+		last = text[:strings.LastIndexByte(text[:at], '.')+1] + last
+	}
+	second, err2 := netip.ParseAddr(last)
 	if err1 != nil || err2 != nil || !first.Is4() || !second.Is4() {
 		return text
 	}
 	mask := net.IPMask(second.AsSlice())
 	if text[at] == '-' || text[at] == '~' {
 		from, to := binary.BigEndian.Uint32(first.AsSlice()), binary.BigEndian.Uint32(mask)
+		if from&0xff <= 1 && to&0xff >= 254 {
+			from, to = from&^0xff, to|0xff
+		}
 		if from&(from^to) != 0 {
 			return text
 		}

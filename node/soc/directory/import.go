@@ -73,7 +73,7 @@ func notesOf(counts map[string]int) (notes []Note) {
 	for _, n := range []Note{
 		{Code: noteExample, Text: "rows left out as the template's example"},
 		{Code: noteNumbering, Text: "rows whose 编号 is taken as the table's own numbering, not as an id (map the column to id if it is one)"},
-		{Code: noteSheetUnit, Text: "rows that take their unit from the name of their sheet"},
+		{Code: noteSheetUnit, Text: "rows that take their unit from the name of their sheet or a heading above them"},
 		{Code: noteNoUnit, Text: "new entries without a unit"},
 		{Code: noteKept, Text: "empty cells that leave a stored value as it is (--clear-empty clears them)"},
 		{Code: noteReference, Text: "rows entered without their parent or deputy, whose own row is bad"},
@@ -195,7 +195,9 @@ type row[P Entry] struct {
 	Sheet     string
 	Number    int
 	cells     map[string]string // by column; "" for an empty one
-	sheetUnit string            // the ID of the unit that its sheet is named after, if it names none itself
+	sheetUnit string            // the ID of the unit of its section, sheet or title, if it names none itself
+	lone      string            // its only text, which may head a section
+	example   bool              // it says that it is one
 	id        string            // of the entry that it is about
 	byID      bool              // the row says so itself
 	hasUnit   bool              // in a cell, or by its sheet

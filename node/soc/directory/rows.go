@@ -24,13 +24,15 @@ func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary 
 	if t == nil {
 		return nil, nil, err
 	}
+	spare := spareColumns(&t.Summary, u.Columns, fields)
 	for _, in := range t.Rows {
-		row := &row[P]{Sheet: in.Sheet, Number: in.Number, cells: map[string]string{}}
+		row := &row[P]{Sheet: in.Sheet, Number: in.Number, cells: map[string]string{}, lone: loneCell(in), example: isExample(in)}
 		for _, f := range fields {
 			if cell, has := in.Cell(f.Name); has {
 				row.cells[f.Name] = cell
 			}
 		}
+		takeSpare(row.cells, in, spare)
 		if level := document.Fold(row.cells["importance"]); len(level) == 1 && level >= "1" && level <= "5" && strings.Contains(in.Heading("importance"), "保") {
 			row.cells["importance"] = level + "级"
 		}
@@ -40,6 +42,50 @@ func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary 
 		rows = append(rows, row)
 	}
 	return rows, new(t.Summary), err
+}
+
+var exampleMark = regexp.MustCompile(`^[(【]?(?:(?:填写|填报|填表)?[示样范]?例|例如|举例)\d?[)】:]?$`)
+
+// isExample finds the row with which an office's own form shows how to fill it: it says so in place of a running number.
+func isExample(in table.Row) bool {
+	name, _ := in.Cell("name")
+	return in.Cells[0] != name && exampleMark.MatchString(matchName(in.Cells[0]))
+}
+
+// spareColumns finds the columns that no field has taken, but that complete one: a second telephone, and the mask of a network.
+func spareColumns(s *table.Summary, chosen table.Mapping, fields []table.Field) map[string]string {
+	spare := map[string]string{} // fields by heading
+	for _, heading := range s.Ignored() {
+		key := document.Heading(heading)
+		for _, f := range fields {
+			if f.Name == "phone" && slices.Contains(f.Aliases, key) || f.Name == "networks" && slices.Contains(maskHeadings, key) {
+				spare[key] = f.Name
+			}
+		}
+	}
+	for heading := range chosen {
+		delete(spare, document.Heading(heading))
+	}
+	return spare
+}
+
+var maskHeadings = strings.Fields("掩码 子网掩码 掩码长度 掩码位数 前缀长度 mask netmask")
+
+func takeSpare(cells map[string]string, in table.Row, spare map[string]string) {
+	if len(spare) == 0 {
+		return
+	}
+	for i, heading := range in.Headings[:min(len(in.Headings), len(in.Cells))] {
+		field, more := spare[document.Heading(heading)], document.Fold(in.Cells[i])
+		cell, has := cells[field]
+		switch {
+		case !has || more == "" || slices.Contains(placeholders, more):
+		case field == "phone" && (cell == "" || slices.Contains(placeholders, document.Fold(cell))) && onePhone(more) != "":
+			cells[field] = more
+		case field == "networks" && cell != "" && !strings.ContainsAny(document.Fold(cell), "/-~*"):
+			cells[field] = cell + "/" + strings.TrimPrefix(more, "/")
+		}
+	}
 }
 
 // readTable reads a second time if a column that was left out has one of alsoValues as its heading.
@@ -117,40 +163,15 @@ func (r *reading[E, P]) take(rows []*row[P], fields []table.Field) {
 			}
 			row.cells[f.Name], example = cell, example && cell == f.Example
 		}
-		if example {
+		if example || row.example {
 			r.notes[noteExample]++
 		} else {
 			r.rows, above = append(r.rows, row), row
 		}
 	}
-	r.takeSheetUnits()
+	r.takeSections()
 	if r.numbered(len(fields)) {
 		r.dropNumbers()
-	}
-}
-
-// sheetSuffix is what follows a unit's name on the tab of a sheet.
-var sheetSuffix = regexp.MustCompile(`(信息|网络|资产|设备|人员|联络员|联系人|通讯录|台账|台帐|清单|名单|登记|汇总|统计|明细|表|年|[-_ ()0-9])+$`)
-
-// takeSheetUnits gives the rows that name no unit the one after which their sheet is named.
-func (r *reading[E, P]) takeSheetUnits() {
-	if unitOf(P(new(E))) == nil {
-		return
-	}
-	units := map[string]string{"": ""}
-	for _, row := range r.rows {
-		id, known := units[row.Sheet]
-		if !known {
-			// Not by ID: a sheet called 1 says nothing of a unit.
-			name := matchName(row.Sheet)
-			if id = r.k.unitNames[name]; id == "" {
-				id = r.k.unitNames[sheetSuffix.ReplaceAllString(strings.TrimLeft(name, "0123456789.、-_ "), "")]
-			}
-			units[row.Sheet] = id
-		}
-		if row.cells["unit"] == "" {
-			row.sheetUnit = id
-		}
 	}
 }
 

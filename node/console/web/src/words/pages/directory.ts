@@ -46,7 +46,7 @@ export default {
         '{n} 行的“编号”按表内序号处理；如果它是记录的编号，请把该列导入为“编号”。',
         'Rows whose ID is taken as the numbering of the table: {n}. If it is an ID, import the column as “id”.',
       ],
-      sheet_unit: ['{n} 行按工作表名称归入单位。', 'Rows that take their unit from the name of their sheet: {n}.'],
+      sheet_unit: ['{n} 行按工作表名称或上方标题归入单位。', 'Rows that take their unit from their sheet or a heading above: {n}.'],
       no_unit: ['{n} 条新记录没有所属单位。', 'New entries without a unit: {n}.'],
       kept: ['{n} 个空单元格保留原有的值。', 'Empty cells that keep a stored value: {n}.'],
       reference: ['{n} 行的上级单位或代理人所在的行有错，这一项暂不导入。', 'Rows entered without their parent or deputy, whose own row is bad: {n}.'],

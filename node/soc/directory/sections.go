@@ -1,0 +1,92 @@
+package directory
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"fengsui/analyze/document"
+	"fengsui/analyze/document/table"
+)
+
+// Offices often name a unit once for many rows: on the tab of a sheet, in its title, or in a row that heads a section.
+
+const skipsMax = 200 // that a summary lists
+
+var (
+	// sheetSuffix is what follows a unit's name on the tab of a sheet.
+	sheetSuffix = regexp.MustCompile(`(信息|网络|资产|设备|人员|联络员|联系人|通讯录|台账|台帐|清单|名单|登记|汇总|统计|明细|表|年|[-_ ()0-9])+$`)
+	titleUnit   = regexp.MustCompile(`(?:^| )(?:填报|填表|报送|所属)?单位(?:名称)?(?:\([^)]*\))? ?: ?([^ ]+?)(?:\([盖公签]章\))?(?: |$)`)
+	// sectionMark is the number before a section's heading, or the count behind it.
+	sectionMark = regexp.MustCompile(`^(?:[一二三四五六七八九十]{1,3}[、.]|\([一二三四五六七八九十]{1,3}\)) ?| ?\(共? ?\d+ ?[人名台个项家]\):?$`)
+	unitLike    = regexp.MustCompile(`^.{2,}(?:[局委办厅室处部院校所站队股]|中心|单位|街道|政府|公司|领导|班子)$`)
+)
+
+// loneCell returns the only text of a row that has room for more.
+func loneCell(in table.Row) string {
+	cells := those(in.Cells, func(cell string) bool { return cell != "" })
+	if unit, _ := in.Cell("unit"); len(cells) != 1 || len(in.Headings) < 2 || unit != "" {
+		return ""
+	}
+	return cells[0]
+}
+
+// takeSections leaves the headings of sections out, and gives the rows that name no unit that of their section, sheet or title.
+func (r *reading[E, P]) takeSections() {
+	hasUnits := unitOf(P(new(E))) != nil
+	var rows []*row[P]
+	sheet, ofSheet, unit, sectioned := "", "", "", false
+	for i, row := range r.rows {
+		if i == 0 || row.Sheet != sheet {
+			sheet, ofSheet, sectioned = row.Sheet, r.unitOfSheet(row.Sheet), false
+			unit = ofSheet
+		}
+		text := matchName(row.lone)
+		bare, named := sectionMark.ReplaceAllString(text, ""), ""
+		if hasUnits {
+			named = cmp.Or(r.k.unitNames[text], r.k.unitNames[strings.Trim(bare, "0123456789.、: ")])
+		}
+		_, person := Entry(P(new(E))).(*Person)
+		switch {
+		case text == "" || row.fault != nil:
+		case named != "" || bare != text:
+			unit, sectioned = cmp.Or(named, ofSheet), true
+			r.skipHeading(row)
+			continue
+		case hasUnits && sectioned || person && unitLike.MatchString(text):
+			unit = ofSheet
+			row.fault = faultf("", row.lone, "unknown", "%.64q stands alone like the heading of a section, but is not a unit of the directory: add the unit, or fill a second cell", row.lone)
+		}
+		if hasUnits && row.cells["unit"] == "" {
+			row.sheetUnit = unit
+		}
+		rows = append(rows, row)
+	}
+	r.rows = rows
+}
+
+func (r *reading[E, P]) skipHeading(row *row[P]) {
+	s := r.summary
+	if s.Rows--; len(s.Skipped) < skipsMax {
+		s.Skipped = append(s.Skipped, table.Skip{Sheet: row.Sheet, Row: row.Number, Code: table.SkipHeading, Text: fmt.Sprintf("%.60s", row.lone)})
+	} else if s.Skipped[len(s.Skipped)-1].Code != table.SkipMore {
+		s.Skipped = append(s.Skipped, table.Skip{Code: table.SkipMore})
+	}
+}
+
+// unitOfSheet returns the ID of the unit that a sheet is named after, or else that its title names.
+func (r *reading[E, P]) unitOfSheet(sheet string) string {
+	name := matchName(sheet) // not by ID: a sheet called 1 says nothing of a unit
+	if id := cmp.Or(r.k.unitNames[name], r.k.unitNames[sheetSuffix.ReplaceAllString(strings.TrimLeft(name, "0123456789.、-_ "), "")]); id != "" {
+		return id
+	}
+	for _, skip := range r.summary.Skipped {
+		if skip.Sheet == sheet && skip.Code == table.SkipTitle {
+			if m := titleUnit.FindStringSubmatch(document.Fold(skip.Text)); m != nil {
+				return r.k.unitNames[matchName(m[1])]
+			}
+		}
+	}
+	return ""
+}
