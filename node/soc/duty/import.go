@@ -94,7 +94,7 @@ func (s Shift) outOfBounds() bool {
 
 // plan returns at least one roster, or at least one fault.
 func plan(t *table.Table, columns map[string]personColumn, v *directory.View, all map[string]*Roster) (*schedule, []*Roster, []Fault) {
-	r := rowReader{people: peopleOf(v), columns: columns, near: time.Now()}
+	r := rowReader{people: peopleOf(v), columns: columns, skipped: t.Summary.Skipped, near: time.Now()}
 	for _, row := range t.Rows {
 		if r.read(row); len(r.faults) == faultsMax {
 			return nil, nil, r.faults

@@ -55,6 +55,8 @@ func TestTablesAsOfficesWriteThem(t *testing.T) {
 			"日期,值班员\n1月3日-4日,陈志远\n2000-01-05至2000-01-06,郑凯\n2000/1/7-2000/1/8,林楚珊\n2000-01-09～01-10,罗文斌\n",
 			"3.08 chen|4.08 chen|5.08 zheng|6.08 zheng|7.08 lin|8.08 lin|9.08 luo|10.08 luo",
 		},
+		"month in the title":  {"2000年2月值班表\n制表：1999年12月20日\n日期,星期,值班员\n1日,二,陈志远\n2,三,郑凯\n3-4日,,林楚珊\n", "1.08 chen|2.08 zheng|3.08 lin|4.08 lin"},
+		"dates as weekdays":   {"日期,星期,值班员\n2000-01-03,36528,陈志远\n2000-01-04,2000-01-04,郑凯\n", "3.08 chen|4.08 zheng"},
 		"list of days":        {"时间,值班员\n1月3日、5日,陈志远\n1月4日,郑凯\n", "3.08 chen|4.08 zheng|5.08 chen"},
 		"first and last day":  {"开始日期,结束日期,星期,值班员\n2000-01-07,2000-01-10,周一至周五,陈志远\n2000-01-07,2000-01-10,周末,郑凯\n", "7.08 chen|8.08 zheng|9.08 zheng|10.08 chen"},
 		"shifts in rows":      {"日期,班次,时间,值班员\n2000-01-03,白班,8：30—17：30,陈志远\n,夜班,17:30-次日8:30,郑凯\n2000-01-04,白班,,同上\n,夜班,,无\n", "3.08:30 chen|3.17:30 zheng|4.08:30 zheng|4.17:30 -"},
@@ -91,6 +93,21 @@ func TestTablesAsOfficesWriteThem(t *testing.T) {
 	}
 }
 
+func TestATitleGivesNoWrongDays(t *testing.T) {
+	atCounty(t, func(t *testing.T, b *Service) {
+		for file, want := range map[string]string{
+			"1999年1月值班表\n日期,值班员\n1月4日,郑凯\n":        "ended on 1999-01-04",
+			"2000年1月值班表\n日期,值班员\n31日,郑凯\n1日,陈志远\n": "begin anew",
+			"1月至2月值班表\n日期,值班员\n4日,郑凯\n":            "write the date like",
+			"2000年1月值班表\n日期,值班员\n1.4,郑凯\n":         "write the date like",
+		} {
+			if done := sure(b.Import(t.Context(), []byte(file), nil, true)); len(done.Faults) != 1 || !strings.Contains(done.Faults[0].Text, want) {
+				t.Errorf("%q: %+v; want %q", file, done.Faults, want)
+			}
+		}
+	})
+}
+
 func TestABadRowPutsNothingInForce(t *testing.T) {
 	atCounty(t, func(t *testing.T, b *Service) {
 		for row, want := range map[string]string{
@@ -101,6 +118,7 @@ func TestABadRowPutsNothingInForce(t *testing.T) {
 			"2000-01-04,,,陈志远、郑凯、林楚珊、罗文斌":           "too many persons",
 			"2000-01-04,周三,,郑凯":                     "is a Tuesday",
 			"1月4日（周三）,,,郑凯":                         "is a Tuesday",
+			"2000-01-04,36528,,郑凯":                  "is a Tuesday",
 			"2000-01-04,节日,,郑凯":                     "write weekdays",
 			"2月30日,,,郑凯":                            "no such day",
 			"1/4,,,郑凯":                              "write the date like",
@@ -182,8 +200,13 @@ func TestAYearIsStoredAsEarlierReleasesReadIt(t *testing.T) {
 
 func TestSavedFormsGiveTheSameRoster(t *testing.T) {
 	atCounty(t, func(t *testing.T, b *Service) {
-		rows := directorytest.Rows("日期,班次,时间,带班领导,值班员", "2000-01-03,白班,08:00-20:00,罗文斌,陈志远", "2000-01-03,夜班,20:00-08:00,罗文斌,郑凯",
-			"2000-01-04,白班,08:00-20:00,周建民,林楚珊、郑凯", "2000-01-04,夜班,20:00-08:00,周建民,陈志远")
+		rows := [][]string{
+			{"日期", "班次", "时间", "带班领导", "值班员"},
+			{"2000-01-03", "白班", "08:00-20:00", "罗文斌", "陈志远"},
+			{"2000-01-03", "夜班", "20:00-08:00", "罗文斌", "郑凯"},
+			{"2000-01-04", "白班", "08:00-20:00", "周建民", "林楚珊、郑凯"},
+			{"2000-01-04", "夜班", "20:00-08:00", "周建民", "陈志远"},
+		}
 		const forms, want = 300, "3.08 luo chen|3.20 luo zheng|4.08 zhou lin zheng|4.20 zhou chen"
 		refused := 0
 		for seed := range uint64(forms) {

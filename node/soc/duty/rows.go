@@ -43,6 +43,7 @@ type namesAt struct {
 type rowReader struct {
 	people  people
 	columns map[string]personColumn // by document.Heading
+	skipped []table.Skip
 
 	entries  []entry
 	faults   []Fault
@@ -50,6 +51,7 @@ type rowReader struct {
 
 	others   map[string]bool   // columns of this sheet that a second row of headings shows to hold no names
 	near     time.Time         // the last date read, for those without a year
+	month    titleMonth        // of this sheet
 	sheet    string            // of the row above
 	above    map[string]string // its cells, by field
 	cells    map[string]string // those of this row
@@ -71,8 +73,9 @@ func (r *rowReader) place(field string) Fault {
 
 // load takes a row's cells. 同上 repeats the cell above, and so does an empty date: offices write it once for all rows of a day.
 func (r *rowReader) load(row table.Row) {
-	if r.above = r.cells; row.Sheet != r.sheet {
-		r.above, r.others = nil, nil
+	if r.above = r.cells; row.Sheet != r.sheet || r.row.Number == 0 {
+		r.above, r.others, r.month = nil, nil, monthOf(row.Sheet, r.skipped)
+		r.near = r.month.near(r.near)
 	}
 	r.row, r.sheet, r.cells = row, row.Sheet, map[string]string{}
 	r.headings, r.names = map[string]string{}, r.names[:0]
@@ -148,13 +151,20 @@ func (r *rowReader) read(row table.Row) {
 func (r *rowReader) when(e *entry) (field string, err error) {
 	dates, named := r.cells["date"], r.cells["weekday"]
 	if e.weekdays = parseWeekdays(named); e.weekdays == 0 && named != "" {
-		return "weekday", errors.New("write weekdays like 周一, 周一至周五 or 周六、周日")
+		d, err := document.ParseDate(named, Zone) // a spreadsheet repeats the date there, and formats it as a weekday
+		if err != nil || dates == "" || r.cells["until"] != "" || strings.ContainsAny(foldRange(dates), "~、,") {
+			return "weekday", errors.New("write weekdays like 周一, 周一至周五 or 周六、周日")
+		}
+		e.weekdays = 1 << ((d.In(Zone).Weekday() + 6) % 7)
 	}
 	if set := namedWeekdays(dates); set != 0 && named == "" {
 		e.weekdays, dates = set, ""
 	}
 	if dates == "" {
 		return "", nil
+	}
+	if dates, err = r.month.complete(dates); err != nil {
+		return "date", err
 	}
 	if until := r.cells["until"]; until != "" {
 		dates += "~" + until

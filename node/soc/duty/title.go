@@ -1,0 +1,66 @@
+package duty
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"time"
+
+	"fengsui/analyze/document"
+	"fengsui/analyze/document/table"
+)
+
+var (
+	// monthInTitle also takes what makes it a day, so that the two can be told apart.
+	monthInTitle = regexp.MustCompile(`(?:(\d{4}) ?年 ?)?(\d{1,2}) ?月( ?\d)?`)
+	dayAlone     = regexp.MustCompile(`^(\d{1,2})(?:$|[日号])|^(\d{1,2})[-~]\d{1,2}[日号]`)
+)
+
+// titleMonth is the month that a sheet is for. The zero value says that it names none, or several.
+type titleMonth struct {
+	year, month int // year may be 0
+	lastDay     int // of the rows so far
+}
+
+// monthOf looks at the name and the titles of a sheet. A full date among them is when the table was made.
+func monthOf(sheet string, skipped []table.Skip) (found titleMonth) {
+	text := sheet
+	for _, skip := range skipped {
+		if skip.Sheet == sheet && skip.Code == table.SkipTitle {
+			text += "," + skip.Text
+		}
+	}
+	for _, m := range monthInTitle.FindAllStringSubmatch(document.Fold(text), -1) {
+		year, month := number(m[1]), number(m[2])
+		switch {
+		case m[3] != "":
+		case month < 1 || month > 12, found.month != 0 && month != found.month:
+			return titleMonth{}
+		default:
+			found.year, found.month = max(found.year, year), month
+		}
+	}
+	return found
+}
+
+// near returns the time by which dates without a year are read.
+func (t *titleMonth) near(otherwise time.Time) time.Time {
+	if t.year == 0 {
+		return otherwise
+	}
+	return time.Date(t.year, time.Month(t.month), 1, 0, 0, 0, 0, Zone)
+}
+
+// complete puts the month before a cell that has only the day.
+func (t *titleMonth) complete(cell string) (string, error) {
+	m := dayAlone.FindStringSubmatch(foldRange(cell))
+	if m == nil || t.month == 0 {
+		return cell, nil
+	}
+	dayOfMonth := number(m[1] + m[2])
+	if dayOfMonth < t.lastDay {
+		return "", errors.New("the days begin anew, so their month is not clear: write the date like 1月4日")
+	}
+	t.lastDay = dayOfMonth
+	return fmt.Sprintf("%d月%s", t.month, cell), nil
+}
