@@ -22,8 +22,10 @@ const (
 
 // Words in a column of statuses.
 var (
-	lifted   = regexp.MustCompile(`(?i)解[封禁除]|白名单|加白|放行|误报|[勿不][要予需用]?[封阻拦]|无需|暂不|忽略|^(?:持续|继续)?(?:观察|监控|关注)$|失效|过期|撤销|取消|unblock|allow|permit|whitelist|expired|lifted`)
-	enforced = regexp.MustCompile(`(?i)封|阻断|拦截|屏蔽|拉黑|黑名单|生效|有效|启用|block|deny|drop|active`)
+	lifted = regexp.MustCompile(`(?i)解[封禁除]|白名单|加白|放行|误报|[勿不][要予需用]?[封阻拦]|无需|暂不|忽略|^(?:持续|继续)?(?:观察|监控|关注)$|失效|过期|撤销|取消|unblock|allow|permit|whitelist|expired|lifted`)
+	// retraction holds in any column, so it has no word for what a device did with the attack, such as 放行.
+	retraction = regexp.MustCompile(`(?i)(?:^|[^未非不])(?:解[封禁除]|白名单|加白|误报)|(?:勿|不[要予需用]?|无需)(?:封|阻断|拦截)|unblock|whitelist|false positive`)
+	enforced   = regexp.MustCompile(`(?i)封|阻断|拦截|屏蔽|拉黑|黑名单|生效|有效|启用|block|deny|drop|active`)
 )
 
 // named lists every heading that is made of a word and a name for an address.
@@ -48,7 +50,7 @@ func fields() []table.Field {
 		{Name: "mask", ZH: "掩码", Aliases: []string{"子网掩码", "掩码长度", "掩码位数", "前缀长度", "netmask", "prefix length"}},
 		{Name: "victim", ZH: "受害IP", Aliases: append(named("受害", "受害者", "受害主机", "受害资产", "被攻击", "受攻击", "受影响", "资产", "攻击目标", "victim"), "受害者", "受害主机", "受害资产", "攻击目标")},
 		{Name: "destination", ZH: "目的IP", Aliases: append(named("目的", "目标", "destination", "dest", "dst", "target"), "dst", "dip", "target")},
-		{Name: "status", ZH: "状态", Aliases: []string{"封禁状态", "处置状态", "处置", "处置方式", "处置措施", "处置建议", "处置结果", "动作", "操作", "action"}},
+		{Name: "status", ZH: "状态", Aliases: []string{"封禁状态", "处置状态", "处置", "处置方式", "处置措施", "处置建议", "处置结果", "处置情况", "处理情况", "处理结果", "处理状态", "封禁情况", "当前状态", "动作", "操作", "action"}},
 		{Name: "blocked", ZH: "是否封禁", Aliases: []string{"是否封堵", "是否阻断", "是否需要封禁"}},
 		{Name: "until", ZH: "解封时间", Aliases: []string{"解封日期", "到期时间", "到期日期", "失效时间", "过期时间", "有效期至", "expires"}},
 		{Name: "remark", ZH: "备注", Example: "scanner", Aliases: []string{"说明", "note", "comment"}},
@@ -77,7 +79,7 @@ func (l *list) table(t *table.Table) {
 		l.Fault("", "%v", err)
 		return
 	}
-	timed := false
+	timed, unknown := false, l.unknownColumns(t)
 	for row := range rows {
 		place, field := row.Place(), blockedField(row)
 		if title := strings.Join(row.Cells, ""); listfile.Cell(row, field) == "" && !valueLike.MatchString(title) && title != "" {
@@ -90,7 +92,7 @@ func (l *list) table(t *table.Table) {
 		}
 		e, err := entriesOf(row, field)
 		if err == nil {
-			err = cmp.Or(harmless(row, field, e, victims), role(row, field))
+			err = cmp.Or(harmless(row, field, e, victims), role(row, field), retracted(row, field, unknown))
 		}
 		switch {
 		case err != nil:
@@ -156,6 +158,36 @@ func role(row table.Row, field string) error {
 	for _, cell := range row.Cells {
 		if len(cell) <= roleBytesMax && (victim.MatchString(cell) || target.MatchString(cell) || spared.MatchString(cell)) {
 			return fmt.Errorf("%.40q is marked %q: remove the row, or %s", listfile.Cell(row, field), cell, chooseColumn)
+		}
+	}
+	return nil
+}
+
+// unknownColumns returns the comparable headings of the columns that stand for no field, unless the user has left them out.
+func (l *list) unknownColumns(t *table.Table) map[string]bool {
+	unknown := map[string]bool{}
+	for _, heading := range t.Summary.Ignored() {
+		unknown[document.Heading(heading)] = true
+	}
+	for heading := range l.Columns {
+		delete(unknown, document.Heading(heading))
+	}
+	return unknown
+}
+
+// retracted refuses a row whose block is taken back in a column that was not understood: by a word there, or by a yes below 是否解封.
+func retracted(row table.Row, field string, unknown map[string]bool) error {
+	if len(unknown) == 0 {
+		return nil
+	}
+	for i, cell := range row.Cells[:min(len(row.Cells), len(row.Headings))] {
+		heading := row.Headings[i]
+		says := cell
+		if slices.Contains([]string{"是", "√", "y", "yes", "true", "1"}, strings.ToLower(cell)) {
+			says = heading
+		}
+		if len(says) <= 2*roleBytesMax && retraction.MatchString(says) && unknown[document.Heading(heading)] {
+			return fmt.Errorf("%.40q has %q in the column %.40q: remove the row, or leave that column out with --column HEADING=", listfile.Cell(row, field), cell, heading)
 		}
 	}
 	return nil
