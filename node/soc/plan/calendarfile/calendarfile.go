@@ -171,6 +171,9 @@ func kindOfRow(row table.Row) (string, error) {
 	if kind := cmp.Or(kindOf(listfile.Cell(row, "remark")), kindOf(listfile.Cell(row, "occasion"))); kind != "" {
 		return kind, nil
 	}
+	if _, has := row.Cell("days_worked"); has && row.Heading("days_off") == "" { // the days to work have their own column
+		return off, nil
+	}
 	return "", errors.New("no column says whether the day is off or worked: name it with --column HEADING=day, or the dates with --column HEADING=days_off")
 }
 
