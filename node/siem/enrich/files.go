@@ -47,7 +47,7 @@ func readLines(path string, tidy func(string) string) (string, error) {
 	}
 	var b strings.Builder
 	for line := range strings.Lines(string(text)) {
-		if strings.ContainsFunc(line, func(r rune) bool { return r > unicode.MaxASCII }) {
+		if strings.ContainsFunc(line, func(r rune) bool { return r > unicode.MaxASCII || r == ',' || r == ';' }) {
 			line = tidy(strings.TrimSuffix(line, "\n")) + "\n"
 		}
 		b.WriteString(line)
@@ -76,7 +76,7 @@ func tidyZone(line string) string {
 }
 
 var (
-	assetKey    = regexp.MustCompile(`(?:^|\p{Zs}+)(name|unit|owner)[=＝]`)
+	assetKey    = regexp.MustCompile(`(?:^|[\p{Zs}\t，；、,;]+)(name|unit|owner)[=＝]`)
 	assetQuoted = regexp.MustCompile(`=“([^“”"]*)”(\s|$)`)
 )
 

@@ -75,6 +75,15 @@ func TestFilesTypedOnAChineseKeyboard(t *testing.T) {
 	}
 }
 
+func TestCommasBetweenTheValuesOfAnAsset(t *testing.T) {
+	for _, mark := range []string{"，", "； ", "、", ",", ", ", ";"} {
+		got, err := known(t, []byte("10.20.6.11 unit=it"+mark+"name=a,b"+mark+"owner=li\n"), nil, []byte(cleanPlaces))
+		if !strings.HasPrefix(got, "{a,b it li}") {
+			t.Errorf("%q: %s, %v", mark, got, err)
+		}
+	}
+}
+
 func TestALargePlacesFileKeepsItsFirstLine(t *testing.T) {
 	places := "\ufeff" + cleanPlaces + strings.Repeat("2.0.0.0,2.0.0.255,法国\n", sniffBytes/20)
 	if got, err := known(t, []byte(cleanAssets), []byte(cleanZones), []byte(places)); got != cleanKnown {
