@@ -24,9 +24,10 @@ func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary 
 	if t == nil {
 		return nil, nil, err
 	}
+	hasUnits := slices.ContainsFunc(fields, func(f table.Field) bool { return f.Name == "unit" })
 	spare := spareColumns(&t.Summary, u.Columns, fields)
 	for _, in := range t.Rows {
-		row := &row[P]{Sheet: in.Sheet, Number: in.Number, cells: map[string]string{}, lone: loneCell(in), example: isExample(in)}
+		row := &row[P]{Sheet: in.Sheet, Number: in.Number, cells: map[string]string{}, lone: loneCell(in, hasUnits), example: isExample(in)}
 		for _, f := range fields {
 			if cell, has := in.Cell(f.Name); has {
 				row.cells[f.Name] = cell
@@ -44,12 +45,19 @@ func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary 
 	return rows, new(t.Summary), err
 }
 
-var exampleMark = regexp.MustCompile(`^[(【]?(?:(?:填写|填报|填表)?[示样范]?例|例如|举例)\d?[)】:]?$`)
+var (
+	exampleMark   = regexp.MustCompile(`^[(【]?(?:(?:填写|填报|填表)?[示样范]?例|例如|举例)\d?[)】:]?$`)
+	exampleName   = regexp.MustCompile(`^[示样]?例[:：]|[(（][示样]例[)）]`)
+	exampleRemark = regexp.MustCompile(`^(?:[此本]行[为是]?)?(?:填写)?[示样]例(?:行|数据)?(?:$|[,，;；。(（])`)
+)
 
-// isExample finds the row with which an office's own form shows how to fill it: it says so in place of a running number.
+// isExample finds the row with which an office's own form shows how to fill it: it says so in place of a running number, beside the name, or in a remark.
 func isExample(in table.Row) bool {
 	name, _ := in.Cell("name")
-	return in.Cells[0] != name && exampleMark.MatchString(matchName(in.Cells[0]))
+	if at := slices.Index(in.Headings, "备注"); at >= 0 && at < len(in.Cells) && exampleRemark.MatchString(in.Cells[at]) {
+		return true
+	}
+	return exampleName.MatchString(name) || in.Cells[0] != name && exampleMark.MatchString(matchName(in.Cells[0]))
 }
 
 // spareColumns finds the columns that no field has taken, but that complete one: a second telephone, and the mask of a network.

@@ -19,13 +19,17 @@ var (
 	sheetSuffix = regexp.MustCompile(`(信息|网络|资产|设备|人员|联络员|联系人|通讯录|台账|台帐|清单|名单|登记|汇总|统计|明细|表|年|[-_ ()0-9])+$`)
 	titleUnit   = regexp.MustCompile(`(?:^| )(?:填报|填表|报送|所属)?单位(?:名称)?(?:\([^)]*\))? ?: ?([^ ]+?)(?:\([盖公签]章\))?(?: |$)`)
 	// sectionMark is the number before a section's heading, or the count behind it.
-	sectionMark = regexp.MustCompile(`^(?:[一二三四五六七八九十]{1,3}[、.]|\([一二三四五六七八九十]{1,3}\)) ?| ?\(共? ?\d+ ?[人名台个项家]\):?$`)
-	unitLike    = regexp.MustCompile(`^.{2,}(?:[局委办厅室处部院校所站队股]|中心|单位|街道|政府|公司|领导|班子)$`)
+	sectionMark   = regexp.MustCompile(`^(?:[一二三四五六七八九十]{1,3}[、.]|\([一二三四五六七八九十]{1,3}\)) ?| ?\(共? ?\d+ ?[人名台个项家]\):?$`)
+	sectionNumber = regexp.MustCompile(`^\(?[一二三四五六七八九十]{1,3}[)、.]?$`)
+	unitLike      = regexp.MustCompile(`^.{2,}(?:[局委办厅室处部院校所站队股]|中心|单位|街道|政府|公司|领导|班子)$`)
 )
 
-// loneCell returns the only text of a row that has room for more.
-func loneCell(in table.Row) string {
+// loneCell returns the only text of a row that has room for more. Where rows belong to units, a section's number may have a cell of its own.
+func loneCell(in table.Row, hasUnits bool) string {
 	cells := those(in.Cells, func(cell string) bool { return cell != "" })
+	if hasUnits && len(cells) == 2 && sectionNumber.MatchString(document.Fold(cells[0])) {
+		cells = []string{strings.Trim(document.Fold(cells[0]), "()、.") + "、" + cells[1]}
+	}
 	if unit, _ := in.Cell("unit"); len(cells) != 1 || len(in.Headings) < 2 || unit != "" {
 		return ""
 	}

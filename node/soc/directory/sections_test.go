@@ -18,6 +18,8 @@ func TestHeadingsOfSectionsAreNoPersons(t *testing.T) {
 		same(t, rows+outcome(b.Persons.Import(t.Context(), csv("姓名,职务,手机", rows), false))+": "+stored(b.Persons, "name", "unit"), rows+want)
 	}
 	b := offices(t)
+	sure(b.Persons.Import(t.Context(), csv("序号,姓名", "一,教育局", "1,周一鸣", "（二）,卫健局", "1,周二宝"), false))
+	same(t, stored(b.Persons, "name", "unit"), "周一鸣,教育局 | 周二宝,卫健局")
 	done := sure(b.Units.Import(t.Context(), csv("名称,上级单位", "一、区直单位,", "财政局,", "教育局,"), false))
 	same(t, outcome(done, nil)+strings.Join(done.Table.Notes(), ""), `1 0 1row 2 was skipped: it has headings ("一、区直单位")`)
 }
@@ -32,8 +34,8 @@ func TestATitleNamesTheUnit(t *testing.T) {
 
 func TestAnOfficesOwnExampleIsLeftOut(t *testing.T) {
 	b := offices(t)
-	done := sure(b.Persons.Import(t.Context(), csv("序号,姓名,单位", "示例,张三,教育局", "例：,李四,某某局", "1,褚一,教育局"), false))
-	same(t, outcome(done, nil)+notes(done)+stored(b.Persons, "name"), "1 0 0example=2;褚一")
+	done := sure(b.Persons.Import(t.Context(), csv("序号,姓名,单位,备注", "示例,张三,教育局", ",王五（示例）,教育局", ",赵六,教育局,示例，请删除", "例：,李四,某某局", "1,褚一,教育局,示例系统的管理员"), false))
+	same(t, outcome(done, nil)+notes(done)+stored(b.Persons, "name"), "1 0 0example=4;褚一")
 }
 
 func TestASecondColumnCompletesTheFirst(t *testing.T) {
