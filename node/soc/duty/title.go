@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"strings"
 	"time"
 
 	"fengsui/analyze/document"
@@ -12,8 +13,10 @@ import (
 
 var (
 	// monthInTitle also takes what makes it a day, so that the two can be told apart.
-	monthInTitle = regexp.MustCompile(`(?:(\d{4}) ?年 ?)?(\d{1,2}) ?月( ?\d)?`)
-	dayAlone     = regexp.MustCompile(`^(\d{1,2})(?:$|[日号])|^(\d{1,2})[-~]\d{1,2}[日号]`)
+	monthInTitle = regexp.MustCompile(`(?:(\d{4}) ?年 ?)?(\d{1,2}) ?月( ?\d|[一二三四五六七八九十]+[日号])?`)
+	monthWords   = strings.NewReplacer("十一月", "11月", "十二月", "12月", "一月", "1月", "元月", "1月", "二月", "2月", "三月", "3月", "四月", "4月", "五月", "5月", "六月", "6月",
+		"七月", "7月", "八月", "8月", "九月", "9月", "十月", "10月")
+	dayAlone = regexp.MustCompile(`^(\d{1,2})(?:$|[日号])|^(\d{1,2})[-~]\d{1,2}[日号]`)
 )
 
 // titleMonth is the month that a sheet is for. The zero value says that it names none, or several.
@@ -30,7 +33,7 @@ func monthOf(sheet string, skipped []table.Skip) (found titleMonth) {
 			text += "," + skip.Text
 		}
 	}
-	for _, m := range monthInTitle.FindAllStringSubmatch(document.Fold(text), -1) {
+	for _, m := range monthInTitle.FindAllStringSubmatch(monthWords.Replace(document.Fold(text)), -1) {
 		year, month := number(m[1]), number(m[2])
 		switch {
 		case m[3] != "":
