@@ -107,6 +107,7 @@ func TestNothingIsGuessed(t *testing.T) {
 	for text, want := range map[string]string{
 		"45.33.10.7\n45.33.10.256":                   `line 2: "45.33.10.256" is neither`,
 		"攻击IP,研判结论\n45.33.10.7,确认误报\n":               `row 2: "45.33.10.7" has "确认误报"`,
+		"封禁IP,封禁原因\n45.33.10.7,误报\n":                 `is marked "误报"`,
 		"封禁IP,是否解封\n45.33.10.7,是\n":                  `in the column "是否解封"`,
 		"45.33.10.7, 45.33.10":                       "is neither",
 		"45.33.10.7;45.33.10.256":                    "is neither",

@@ -267,7 +267,7 @@ func addressesIn(text string) (list []netip.Addr) {
 
 // harmless refuses a row that would block a victim.
 func harmless(row table.Row, field string, e entries, victims []netip.Addr) error {
-	if word := spared.FindString(listfile.Cell(row, "remark")); word != "" && e.count > 0 {
+	if word := cmp.Or(spared.FindString(listfile.Cell(row, "remark")), retraction.FindString(listfile.Cell(row, "reason"))); word != "" && e.count > 0 {
 		return fmt.Errorf("%s is marked %q: remove the row, or leave that column out with --column HEADING=", entryText(e.prefixes[0]), word)
 	}
 	for _, p := range e.prefixes {
