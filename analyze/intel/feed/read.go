@@ -109,19 +109,32 @@ func checkSize(text []byte) error {
 	start := bytes.TrimSpace(text)
 	if isJSON := bytes.HasPrefix(start, []byte("{")) || bytes.HasPrefix(start, []byte("[")) && bytes.Contains(start[:min(len(start), 256)], []byte("{")); !isJSON {
 		if flat.TooLong(text) {
-			return fmt.Errorf("%w: more than %d rows; take them in parts", document.ErrTooLarge, threat.ObjectsMax)
+			return fmt.Errorf("%w: more than %d rows or values; take them in parts", document.ErrTooLarge, threat.ObjectsMax)
 		}
 		return nil
 	}
 	commas, quoted := 0, false
+	depth, members := 0, 0 // the objects of a bundle
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; {
 		case c == '\\':
 			i++
 		case c == '"':
 			quoted = !quoted
-		case !quoted && (c == ',' || c == '{'): // each stands for a value
+		case quoted:
+		case c == ',': // each stands for a value, as a brace does
 			commas++
+		case c == '{':
+			if commas, depth = commas+1, depth+1; depth == 1 {
+				members = 0
+			} else if depth == 2 {
+				members++
+			}
+			if members > threat.ObjectsMax {
+				return threat.ErrTooMany
+			}
+		case c == '}':
+			depth--
 		}
 	}
 	if most := document.Foreign().Values; commas > most {

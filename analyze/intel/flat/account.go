@@ -31,21 +31,26 @@ type Reader struct {
 	Account
 	Taken int // values
 
-	into        *threat.Collection
-	losses      *document.Losses
-	labels      labels
-	plans       []*plan
-	sheets      map[string]*plan // of the last row
-	markColumns map[string]bool
-	place       func() string
-	faulty      bool // the row is counted in Skipped
-	light       string
-	by          string // the text that states light
+	into           *threat.Collection
+	losses         *document.Losses
+	labels         labels
+	plans          []*plan
+	sheets         map[string]*plan // of the last row
+	markColumns    map[string]bool
+	verdictColumns map[string]bool
+	subjects       map[string]subject // by sheet
+	place          func() string
+	faulty         bool // the row is counted in Skipped
+	light          string
+	by             string // the text that states light
 }
 
 // NewReader returns a reader for one file.
 func NewReader(c *threat.Collection, losses *document.Losses) *Reader {
-	return &Reader{into: c, losses: losses, labels: labels{}, sheets: map[string]*plan{}, markColumns: map[string]bool{}}
+	return &Reader{
+		into: c, losses: losses, labels: labels{}, sheets: map[string]*plan{},
+		markColumns: map[string]bool{}, verdictColumns: map[string]bool{}, subjects: map[string]subject{},
+	}
 }
 
 // Title looks for a sharing mark in a line outside the rows, such as a title. It holds for the whole file, so call it before reading the rows.

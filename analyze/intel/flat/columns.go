@@ -22,10 +22,11 @@ const (
 	tagColumns         = "tags|tag|labels|attribute_tag|event_tag|标签"
 	markColumns        = "tlp|marking|handling|sharing|classification|密级|保密级别|保密等级|共享范围|共享级别|共享等级|共享标记|共享属性|共享要求|知悉范围|是否共享|是否可共享|可否共享|是否公开|是否涉密"
 	fromColumns        = "valid_from|first_seen|date|发现时间|发现日期|首次发现|首次发现时间|生效时间|生效日期"
-	untilColumns       = "valid_until|valid_to|expires|expiration|expiry|expiration_date|失效时间|失效日期|过期时间|过期日期|到期时间|到期日期|有效期|有效期至|截止时间|截止日期"
-	startColumns       = "start|start_ip|ip_start|起始ip|开始ip|起始地址|起始ip地址"
-	endColumns         = "end|end_ip|ip_end|结束ip|终止ip|结束地址|结束ip地址"
-	maskColumns        = "netmask|mask|掩码|子网掩码"
+	untilColumns       = "valid_until|valid_to|expires|expiration|expiry|expiration_date|失效时间|失效日期|过期时间|过期日期|到期时间|到期日期|有效期|有效期至|截止时间|截止日期|解封时间|解封日期|有效期限|有效截止日期|" +
+		"封禁截止时间|封禁截止日期|封禁到期时间|封禁到期日期|封禁结束时间|封禁结束日期|封堵截止时间|封堵截止日期|封堵到期时间|封堵到期日期|封堵结束时间|封堵结束日期"
+	startColumns = "start|start_ip|ip_start|起始ip|开始ip|起始地址|起始ip地址"
+	endColumns   = "end|end_ip|ip_end|结束ip|终止ip|结束地址|结束ip地址"
+	maskColumns  = "netmask|mask|掩码|子网掩码"
 	// utcColumns are those of abuse.ch, whose times are UTC.
 	utcColumns = "first_seen_utc|dateadded|listing_date"
 )
@@ -158,8 +159,16 @@ func isMail(kind string) bool {
 	return x.Kind == "email"
 }
 
+var (
+	markHeading = regexp.MustCompile(`tlp|traffic.?light|交通灯|密级|涉密$|(?:共享|分享|分发|发布|公开|知悉|保密|敏感)(?:范围|级别|等级|属性|程度|要求|标[记识]|限制|类型)$|` +
+		`(?:否|允许|禁止).*(?:共享|分享|外传|外发|公开|保密)$`)
+	// asksSecret is a heading below which 是 forbids sharing, and asksOpen one below which it allows it.
+	asksSecret = regexp.MustCompile(`涉密|否.*保密|禁止|不[得可予宜]`)
+	asksOpen   = regexp.MustCompile(`否|允许`)
+)
+
 func isMarkColumn(heading string) bool {
-	return named(heading, markColumns) || strings.Contains(document.Heading(heading), "tlp")
+	return named(heading, markColumns) || markHeading.MatchString(document.Heading(heading))
 }
 
 // fieldOf names the field that a column was taken for; "" for none.

@@ -26,13 +26,14 @@ type label struct {
 }
 
 const (
-	hostileNouns = `攻击来?[源者方]|封禁|封堵|拉黑|阻断|黑名单|矿池|回连|外联|c2|c&c|cc|iocs?|失陷指标|威胁指标|attackers?|block(?:ed|list)?|blacklist`
-	hostileWords = hostileNouns + `|恶意|攻击|钓鱼|木马|远控|样本|可疑|高危|威胁|仿冒|挖矿|放马|扫描源?|控制端|僵尸网络|关联|malicious|malware|phishing|suspicious`
+	hostileNouns = `攻击来?[源者方]|封禁|封堵|拉黑|阻断|黑名单|矿池|[暗黑]链|回连|外联|c2|c&c|cc|iocs?|失陷指标|威胁指标|attackers?|block(?:ed|list)?|blacklist`
+	hostileWords = hostileNouns + `|恶意|攻击|钓鱼|诈骗|涉诈|博彩|木马|远控|样本|可疑|高危|威胁|仿冒|挖矿|放马|扫描源?|控制端|僵尸网络|关联|malicious|malware|phishing|suspicious`
 	digestWords  = `(?:文件|file.?)?(md5|sha-?(?:1|256|512)|sm3)(?:值|.?hash|哈希值?)?`
 )
 
 var (
 	bystanderWords = regexp.MustCompile(`受害|[被遭受]攻击|[被受]控|被?感染主机|受影响|失陷[主资终i]|目标|目的|资产|本单位|联系|反馈|参考|详[情见]|官网|补丁|白名单|误报|` +
+		`(?:被植入|被挂|存在|含有?)[暗黑]链|[暗黑]链(?:网站|页面|所在)|被篡改|被仿冒|` +
 		`victim|target|destination|contact|reference|whitelist|allowlist`)
 	hostileEnd  = regexp.MustCompile(`(?:` + hostileWords + `)(?:的|以下|下列|如下|主机|服务器|网站|程序|软件|文件|下载|源)*$`)
 	hostileNoun = regexp.MustCompile(`(?:` + hostileNouns + `)(?:主机|服务器|以下|下列)?$`)

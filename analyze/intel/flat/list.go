@@ -21,9 +21,9 @@ func ReadList(text string, c *threat.Collection, losses *document.Losses) bool {
 	return NewReader(c, losses).List(text)
 }
 
-// TooLong tells, before anything is built, whether a text has more rows than a collection has room for. Lines above the first value do not count.
+// TooLong tells, before anything is built, whether a text has more rows or listed values than a collection has room for. Lines above the first value do not count.
 func TooLong(text []byte) bool {
-	if bytes.Count(text, []byte("\n")) < threat.ObjectsMax {
+	if bytes.Count(text, []byte("\n"))+joints(text) < threat.ObjectsMax {
 		return false
 	}
 	known, rows, above := labels{}, 0, 0
@@ -32,12 +32,26 @@ func TooLong(text []byte) bool {
 		case len(line) == 0 || isComment(line[0]):
 		case rows == 0 && above < preambleMax && !known.holdsValue(string(line[:min(len(line), lineBytesMax)])):
 			above++
+		case joints(line) > 0 && bytes.IndexFunc(line, outsideList) < 0:
+			rows += 1 + joints(bytes.TrimRight(line, listSigns))
 		default:
 			rows++
 		}
 	}
 	return rows > threat.ObjectsMax
 }
+
+// listSigns join the values of one line.
+const listSigns = "、，；"
+
+func joints(text []byte) (n int) {
+	for _, sign := range listSigns {
+		n += bytes.Count(text, []byte(string(sign)))
+	}
+	return n
+}
+
+func outsideList(r rune) bool { return !inValue(r) && !strings.ContainsRune(listSigns, r) }
 
 func isComment(first byte) bool { return first == '#' || first == ';' || first == '!' }
 
@@ -103,6 +117,7 @@ type listReader struct {
 	number  int  // that the line before had in front
 	listing bool // the line before had a value
 	prose   int
+	files   bool // the last heading announced the names of files
 }
 
 var (
@@ -110,8 +125,11 @@ var (
 	// tableRow is a row of a table whose header is not known: a rank and a name, or an address and its owner.
 	tableRow = regexp.MustCompile(`^\d+,|^[^,\s/]+,[^,.:\d]+(?:,|$)`)
 	// framing lines of hosts files and Adblock lists name no indicator.
-	framing   = regexp.MustCompile(`^(?:\[Adblock|[\d.:a-f]+(?:%\w+)?\s+(?:localhost|local|broadcasthost|ip6-|0\.0\.0\.0$))`)
-	numbered  = regexp.MustCompile(`^(\d{1,4})[.．]([^.．]+[.．].+)$`)
+	framing     = regexp.MustCompile(`^(?:\[Adblock|[\d.:a-f]+(?:%\w+)?\s+(?:localhost|local|broadcasthost|ip6-|0\.0\.0\.0$))`)
+	numbered    = regexp.MustCompile(`^(\d{1,4})[.．]([^.．]+[.．].+)$`)
+	fileHeading = regexp.MustCompile(`(?i)(?:(?:文件|样本|附件|进程)名称?|(?:样本|恶意|木马|释放)文件|file ?names?)(?:如下)?[:：]?$`)
+	// fileName has the endings of files, some of which are top-level domains too.
+	fileName  = regexp.MustCompile(`(?i)^[^/:]*\.(?:zip|mov|sh|py|pl|so|7z|` + strings.Join(fileEndings, "|") + `)$`)
 	anyNumber = regexp.MustCompile(`^\d{1,4}[.．]`)
 )
 
@@ -128,6 +146,9 @@ func (l *listReader) line(line, rest string) {
 	switch host, names, _ := strings.Cut(strings.Replace(text, "\t", " ", 1), " "); {
 	case names != "" && framing.MatchString(text):
 		l.Rows--
+		return
+	case l.files && fileName.MatchString(text) && !strings.Contains(text, " "):
+		l.leave("line", "left out: the name of a file", line)
 		return
 	case strings.HasPrefix(text, "||") && strings.HasSuffix(text, "^"):
 		text = strings.Trim(text, "|^")
@@ -170,6 +191,7 @@ func (l *listReader) heading(line string, p phrase) {
 	name, detail, _ := strings.Cut(narrow(line), ":")
 	const longest = 60
 	own, words := l.labels.of(name), strings.Fields(line)
+	l.files = fileHeading.MatchString(line)
 	switch announces := own.role == neutral || own.role == hostile; {
 	case announces && strings.ContainsAny(detail, "0123456789.") && !strings.Contains(detail, "个"), !announces && len(words) > 1 && threat.IsKind(words[0]) && isASCII(words[1]):
 		l.skip("line", notValid, line)

@@ -65,6 +65,7 @@ func (r *Reader) expect(h document.Header) {
 	}
 	for _, heading := range h {
 		r.markColumns[heading] = isMarkColumn(heading)
+		r.verdictColumns[heading] = verdictHeading.MatchString(document.Heading(heading))
 	}
 }
 
@@ -76,6 +77,9 @@ func (r *Reader) outside(f *document.File) {
 			continue
 		}
 		r.Title(skip.Text)
+		if skip.Code == table.SkipTitle && listTitle.MatchString(skip.Text) {
+			r.subjects[skip.Sheet] = max(r.subjectOf(skip.Sheet), subjectIn(skip.Text))
+		}
 		start, _, _ := strings.Cut(skip.Text, " ")
 		if starts = append(starts, start); r.labels.readPhrase(skip.Text, label{}).values != nil {
 			r.into.Skip(r.losses, "value", "stands outside the table", table.Place(skip.Sheet, skip.Row)+": "+skip.Text)
@@ -177,6 +181,11 @@ func (r *Reader) rowValues(row *document.Node, p *plan) (found []threat.Observab
 		r.losses.Add("row", "not meant for detection", row.Peek(valueColumns))
 		return nil, nil
 	}
+	subject := r.subjectOf(row.Name)
+	if subject == harmless || r.isCleared(row) {
+		r.leave("row", "left out: it is listed as harmless or withdrawn", rowText(row))
+		return nil, nil
+	}
 	word, filled := "", false
 	if p.typed {
 		word = row.Text(typeColumns)
@@ -196,6 +205,9 @@ func (r *Reader) rowValues(row *document.Node, p *plan) (found []threat.Observab
 				if l, text, ok = r.typed(word, text); !ok {
 					continue
 				}
+			}
+			if subject == victims && !p.typed && l.role != hostile && !isDigest(l.kind) {
+				l.role = bystander
 			}
 			ph := r.cellPhrase(row, n.Name, text, l)
 			found, marks = append(found, ph.values...), append(marks, marksBeside(text, ph)...)
@@ -217,15 +229,21 @@ func isBlank(text string) bool {
 
 // emptyRow reports a row without a value. If it has one in another column, its cells may have slipped.
 func (r *Reader) emptyRow(row *document.Node) {
+	text := rowText(row)
+	alone := len(row.Children()) == 1 && !r.labels.holdsValue(text) && !attempt.MatchString(text) // a signature, or a number in advance
+	if alone || strings.Trim(text, "-:=/—, ") == "" {                                             // or a rule, as below the headings of Markdown
+		r.leave("row", "has no value", text)
+		return
+	}
+	r.skip("row", "has no value", text)
+}
+
+func rowText(row *document.Node) string {
 	var cells []string
 	for _, n := range row.Children() {
 		cells = append(cells, n.Peek("."))
 	}
-	if len(cells) == 1 && !r.labels.holdsValue(cells[0]) && !attempt.MatchString(cells[0]) { // a signature, or a number in advance
-		r.leave("row", "has no value", cells[0])
-		return
-	}
-	r.skip("row", "has no value", strings.Join(cells, ", "))
+	return strings.Join(cells, ", ")
 }
 
 // typed reads the word in the column of types. One in Chinese that names no kind, such as 木马, leaves the kind to the value's looks.
@@ -318,7 +336,7 @@ func (r *Reader) readMarks(row *document.Node, o threat.Object) {
 		case r.markColumns[n.Name]:
 			n.Skip(".")
 			yes, no := document.Named(text, "是|可|可以"), document.Named(text, "否")
-			if secret := strings.Contains(n.Name, "涉密"); strings.Contains(n.Name, "否") && (yes && !secret || no && secret) {
+			if secret := asksSecret.MatchString(n.Name); yes && !secret && asksOpen.MatchString(n.Name) || no && secret {
 				continue
 			}
 			light, _ := threat.ParseMark(text)

@@ -1,0 +1,68 @@
+package flat
+
+import (
+	"regexp"
+	"strings"
+
+	"fengsui/analyze/document"
+)
+
+// subject is what the name or the title of a sheet says that its rows list.
+type subject int
+
+const (
+	threats  subject = iota // also where it says nothing
+	victims                 // only a column that names the attacker holds indicators
+	harmless                // no column does
+)
+
+var (
+	victimWords   = regexp.MustCompile(`受害|[被遭受]攻击|[被受]控|被感染|受影响|被篡改|失陷(?:主机|资产|终端|单位|ip)|victim`)
+	harmlessWords = regexp.MustCompile(`白名单|加白|误报|已解封|white.?list|allow.?list|false.?positive`)
+	threatWords   = regexp.MustCompile(hostileNouns + `|恶意|黑白|情报|[除含无]误报|malicious`)
+	listTitle     = regexp.MustCompile(`(?i)(?:清单|名单|表|台账|list)(?:[(（][^()（）]*[)）])?$`)
+
+	verdictHeading = regexp.MustCompile(`(?:研判|判定|核实|核查|处置|封禁)(?:结果|情况|意见|建议)$|^研判$|结论$|状态$|^名单类[型别]$|^是否(?:误报|恶意)$|^(?:备注|verdict|status|disposition)$`)
+)
+
+func subjectIn(title string) subject {
+	switch title = strings.ToLower(document.Fold(title)); {
+	case threatWords.MatchString(title):
+	case harmlessWords.MatchString(title):
+		return harmless
+	case victimWords.MatchString(title):
+		return victims
+	}
+	return threats
+}
+
+func (r *Reader) subjectOf(sheet string) subject {
+	s, known := r.subjects[sheet]
+	if !known {
+		s = subjectIn(sheet)
+		r.subjects[sheet] = s
+	}
+	return s
+}
+
+// isCleared tells a row whose verdict is that its value is no threat, or has ceased to be one.
+func (r *Reader) isCleared(row *document.Node) bool {
+	for _, n := range row.Children() {
+		if !r.verdictColumns[n.Name] {
+			continue
+		}
+		words := "误报|确认误报|白名单|已加白|非恶意|无害|良性|正常业务|业务正常|已解封|已失效|已过期|已撤销|benign|false positive|whitelisted"
+		switch heading := document.Heading(n.Name); {
+		case heading == "是否误报":
+			words = "是|误报"
+		case heading == "是否恶意":
+			words = "否|非恶意"
+		case strings.Contains(heading, "判"), strings.HasSuffix(heading, "结论"): // as a state, 正常 may say that the entry is in force
+			words += "|正常|安全"
+		}
+		if document.Named(document.Fold(n.Peek(".")), words) {
+			return true
+		}
+	}
+	return false
+}
