@@ -23,6 +23,12 @@ const portsPerCellMax = 100
 // vagueTitles head the names of assets and of much else too.
 const vagueTitles = "名称|标题|问题|name|title|issue"
 
+// fixedQuestions head a status that is 是 or 否.
+const fixedQuestions = "是否修复|是否已修复|是否整改|是否已整改|是否完成整改|是否整改完成"
+
+// noteSheets are the sheets of a form that hold no findings.
+const noteSheets = "填表说明|填写说明|填报说明|封面|目录|instructions"
+
 // china is the zone of a table's times.
 var china = time.FixedZone("+08:00", 8*60*60)
 
@@ -37,7 +43,7 @@ func TableFields() []table.Field {
 		field("title", "漏洞名称", "Apache Log4j 远程代码执行漏洞", "漏洞标题|漏洞名|漏洞|弱点名称|脆弱性名称|风险名称|隐患名称|问题名称|vulnerability name|vulnerability title|"+
 			"vulnerability|vuln name|finding|安全问题|漏洞类型|"+vagueTitles),
 		field("severity", "风险等级", "高危", "漏洞等级|危险等级|危害等级|威胁等级|风险级别|漏洞级别|危险级别|危害级别|严重程度|危险程度|严重等级|严重性|risk level|risk|risk factor|"+
-			"severity level|等级|级别|level"),
+			"隐患级别|隐患等级|问题等级|问题级别|危害程度|风险程度|威胁级别|漏洞危害等级|漏洞风险等级|漏洞危险等级|漏洞风险级别|severity level|等级|级别|level"),
 		field("cve", "CVE编号", "CVE-2021-44228", "CVE ID|CVEs|CVE号|CVE漏洞编号"),
 		field("port", "端口", "443", "端口号|服务端口|漏洞端口|端口/协议|协议/端口|ports"),
 		field("protocol", "协议", "tcp", "传输协议"),
@@ -50,7 +56,7 @@ func TableFields() []table.Field {
 		field("cvss", "CVSS评分", "", "CVSS分值|CVSS分数|CVSS score|CVSS base score|漏洞评分|漏洞风险值|score"),
 		field("component", "组件", "", "影响组件|受影响组件|软件名称|product"),
 		field("version", "版本", "", "当前版本|组件版本"),
-		field("status", "状态", "未修复", "漏洞状态|修复状态|整改状态|整改情况|修复情况|处置状态|复测结果|state"),
+		field("status", "状态", "未修复", "漏洞状态|修复状态|整改状态|整改情况|修复情况|处置状态|复测结果|复测情况|复测结论|state|"+fixedQuestions),
 		field("description", "漏洞描述", "", "详细描述|问题描述|漏洞详情|漏洞简介|描述|synopsis|summary"),
 		field("solution", "修复建议", "升级到 2.17.1 或更高版本", "整改建议|加固建议|解决方案|解决办法|修复方案|处置建议|remediation|recommendation"),
 		field("evidence", "验证信息", "", "返回信息|漏洞证明|证据|proof"),
@@ -90,7 +96,11 @@ func (r *reader) plainTable(data []byte, o Options) error {
 		}
 	}
 	for _, skip := range t.Summary.Skipped {
-		if skip.Code == table.SkipSheet || skip.Code == table.SkipHidden {
+		switch {
+		case skip.Code != table.SkipSheet && skip.Code != table.SkipHidden:
+		case document.Named(skip.Sheet, noteSheets) && !findingInText.MatchString(skip.Text):
+			r.losses.Add("sheet of notes", document.NotRead, skip.Sheet)
+		default:
 			r.gap("sheet", "was left out", skip.Sheet)
 		}
 	}
@@ -154,7 +164,7 @@ func plainSeverity(s string) (vuln.Severity, bool) {
 var statusWordsZH = map[vuln.Status]string{
 	vuln.Open:      "未修复|待修复|未整改|待整改|整改中|修复中|未处理|待处理|处理中|未处置|待处置|已派单|新增|新发现|存在|仍存在|已确认",
 	vuln.Potential: "疑似|待确认|待验证",
-	vuln.Fixed:     "已修复|已整改|已解决|整改完成|已完成整改|复测通过",
+	vuln.Fixed:     "已修复|已整改|已解决|整改完成|修复完成|已完成修复|已完成整改|复测通过",
 	vuln.Dismissed: "误报|已忽略|已接受|接受风险",
 }
 
@@ -165,6 +175,26 @@ func plainStatus(s string) (vuln.Status, bool) {
 		}
 	}
 	return parseStatus(s)
+}
+
+// rowStatus also reads the answer to a heading such as 是否修复.
+func (r *reader) rowStatus(row table.Row) vuln.Status {
+	if document.Named(document.Heading(row.Heading("status")), fixedQuestions) {
+		switch document.Fold(cell(row, "status")) {
+		case "是":
+			return vuln.Fixed
+		case "否":
+			return vuln.Open
+		}
+	}
+	return plainValue(r, row, "status", plainStatus)
+}
+
+var spaceAtHan = regexp.MustCompile(`(\p{Han}) +| +(\p{Han})`)
+
+// plainTitle evens out how a title was typed. Without a number the title is all that tells a retest that "SQL 注入" is still "SQL注入".
+func plainTitle(s string) string {
+	return spaceAtHan.ReplaceAllString(document.Fold(s), "$1$2")
 }
 
 func plainTime(s string) (time.Time, bool) {
@@ -194,7 +224,7 @@ func (r *reader) plainRow(row table.Row) {
 	f := vuln.Finding{
 		Title: cell(row, "title"), IDs: rowIDs(row), Service: cell(row, "service"), Component: cell(row, "component"), Version: cell(row, "version"),
 		Description: cell(row, "description"), Solution: cell(row, "solution"), Evidence: cell(row, "evidence"),
-		Severity: plainValue(r, row, "severity", plainSeverity), Status: plainValue(r, row, "status", plainStatus), Score: plainValue(r, row, "cvss", parseScore),
+		Severity: plainValue(r, row, "severity", plainSeverity), Status: r.rowStatus(row), Score: plainValue(r, row, "cvss", parseScore),
 		FirstSeen: plainValue(r, row, "first_seen", plainTime), Seen: plainValue(r, row, "seen", plainTime),
 	}
 	if protocol := strings.ToLower(document.Fold(cell(row, "protocol"))); protocol == "tcp" || protocol == "udp" || protocol == "sctp" {
@@ -215,7 +245,9 @@ func (r *reader) plainRow(row table.Row) {
 		r.addHost(f.Host)
 		return
 	}
-	if f.Title == "" && f.IDs != nil {
+	if f.IDs == nil {
+		f.Title = plainTitle(f.Title)
+	} else if f.Title == "" {
 		f.Title = f.IDs[0]
 	}
 	ports, ok := plainPorts(cell(row, "port"))

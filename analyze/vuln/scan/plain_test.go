@@ -179,3 +179,20 @@ func BenchmarkImportTable(b *testing.B) {
 		}
 	}
 }
+
+func TestAFormIsARetestHoweverItIsTyped(t *testing.T) {
+	form := func(second tabletest.Sheet) string {
+		return string(tabletest.Workbook(tabletest.Sheet{Name: "复测", Rows: [][]any{
+			{"IP", "隐患名称", "隐患级别", "是否修复"}, {"10.1.0.1", "ＳＱＬ 注入", "高危", "否"}, {"10.1.0.1", "Weak password", "低危", "是"},
+		}}, second))
+	}
+	r, err := asRetest(form(tabletest.Sheet{Name: "填表说明", Rows: [][]any{{"请如实填写"}}}))
+	if err != nil || brief(r) != "10.1.0.1:0/ SQL注入 high open []; 10.1.0.1:0/ Weak password low fixed []" {
+		t.Error(r, err)
+	}
+	for _, other := range []tabletest.Sheet{{Name: "中危", Rows: [][]any{{"门户", "XSS"}}}, {Name: "填表说明", Rows: [][]any{{"10.1.0.1", "XSS"}}}} {
+		if _, err := asRetest(form(other)); !errors.Is(err, ErrIncomplete) {
+			t.Errorf("%v: %v", other, err)
+		}
+	}
+}

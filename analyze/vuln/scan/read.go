@@ -75,6 +75,7 @@ func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 		}
 		in = bufio.NewReader(from)
 	}
+	source := from
 	from = in
 	if magic, _ := in.Peek(4); string(magic) == "PK\x03\x04" {
 		if workbook, err = io.ReadAll(io.LimitReader(in, table.BytesMax+1)); err != nil {
@@ -83,9 +84,18 @@ func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 			return nil, nil, fmt.Errorf("%w: a workbook of more than %d MiB; split it", document.ErrTooLarge, table.BytesMax>>20)
 		}
 		from = bytes.NewReader(workbook)
+	} else if s, ok := source.(io.Seeker); ok { // a file tells its size, which a buffer hides
+		if _, err := s.Seek(-int64(in.Buffered()), io.SeekCurrent); err == nil {
+			from = source
+		}
 	}
-	file, err = document.Read(from, document.Foreign())
-	return file, workbook, err
+	if file, err = document.ReadText(from, document.Foreign()); err != nil {
+		return nil, nil, err
+	}
+	if err := checkSize(file.Text, document.Foreign().Values); err != nil {
+		return nil, nil, err
+	}
+	return file, workbook, file.Parse()
 }
 
 // tree reads JSON or XML. Files may have been joined, so each value at the top must be the same tool's.

@@ -1,0 +1,97 @@
+package scan
+
+import (
+	"bytes"
+	"fmt"
+
+	"fengsui/analyze/document"
+)
+
+// checkSize counts values before a tree is built, which takes many times the memory of its text. The parsers count again, exactly.
+func checkSize(text []byte, most int) error {
+	if len(text) <= most {
+		return nil
+	}
+	count := countCells
+	switch start := bytes.TrimSpace(text); {
+	case bytes.HasPrefix(start, []byte("<")):
+		count = countXML
+	case bytes.HasPrefix(start, []byte("{")), bytes.HasPrefix(start, []byte("[")) && bytes.HasPrefix(bytes.TrimSpace(start[1:]), []byte("{")):
+		count = countJSON
+	}
+	if count(text) > most {
+		return fmt.Errorf("%w: more than %d values; export it in parts", document.ErrTooLarge, most)
+	}
+	return nil
+}
+
+// countJSON counts the values at the top, and the members of objects and lists.
+func countJSON(text []byte) (n int) {
+	depth, quoted, opened := 0, false, false
+	for i := 0; i < len(text); i++ {
+		c := text[i]
+		if opened && c > ' ' {
+			if opened = false; c != '}' && c != ']' {
+				n++
+			}
+		}
+		switch {
+		case c == '\\':
+			i++
+		case c == '"':
+			quoted = !quoted
+		case quoted:
+		case c == ',' && depth > 0:
+			n++
+		case c == '{', c == '[':
+			if depth == 0 {
+				n++
+			}
+			depth, opened = depth+1, true
+		case c == '}', c == ']':
+			depth--
+		}
+	}
+	return n
+}
+
+// countXML counts elements and attributes.
+func countXML(text []byte) (n int) {
+	for found := true; found; {
+		_, text, _ = bytes.Cut(text, []byte("<"))
+		switch {
+		case bytes.HasPrefix(text, []byte("![CDATA[")):
+			_, text, found = bytes.Cut(text, []byte("]]>"))
+		case bytes.HasPrefix(text, []byte("!--")):
+			_, text, found = bytes.Cut(text, []byte("-->"))
+		default:
+			var tag []byte
+			if tag, text, found = bytes.Cut(text, []byte(">")); len(tag) > 0 && tag[0] >= 'A' {
+				n += 1 + bytes.Count(tag, []byte(`"`))/2
+			}
+		}
+	}
+	return n
+}
+
+// countCells counts the rows and filled cells of CSV. A line without a comma, as printed output has them, counts nothing.
+func countCells(text []byte) (n int) {
+	quoted, filled, row := false, false, false
+	for _, c := range text {
+		switch {
+		case c == '"':
+			quoted = !quoted
+		case !quoted && (c == ',' || c == '\n'):
+			if filled && (c == ',' || row) {
+				n++
+			}
+			if c == '\n' && row {
+				n++ // the row is a value too
+			}
+			filled, row = false, c == ',' && (row || filled)
+		case c > ' ':
+			filled = true
+		}
+	}
+	return n
+}
