@@ -84,3 +84,14 @@ func TestWorkbookIsNoArchive(t *testing.T) {
 		}
 	}
 }
+
+func TestADraftIsCheckedByItsKind(t *testing.T) {
+	e := &Editor{Checks: map[string]func(string, []byte) error{
+		policy.KindIndicators: func(name string, body []byte) error { return errors.New(name + ": " + string(body)) },
+	}}
+	for kind, want := range map[string]string{policy.KindIndicators: "x: bad[.]top", policy.KindBlocklist: ""} {
+		if got := e.CheckBody(api.PolicyRequest{Kind: kind, Name: "x", Body: []byte("bad[.]top"), Force: true}); got != want {
+			t.Errorf("%s: %q", kind, got)
+		}
+	}
+}

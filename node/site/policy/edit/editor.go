@@ -26,8 +26,9 @@ type Editor struct {
 	Issue    func(context.Context, api.PolicyRequest) (api.Policy, error)
 	// Builtin returns the built-in rules that are in force.
 	Builtin func() ([]signature.Source, []sigma.File)
-	Values  map[string][]string        // of placeholders in Sigma rules
-	Formats map[string]listfile.Format // of the kinds that may come as tables
+	Values  map[string][]string                             // of placeholders in Sigma rules
+	Formats map[string]listfile.Format                      // of the kinds that may come as tables
+	Checks  map[string]func(name string, body []byte) error // what refuses a kind before it is signed, even with force
 
 	mu    sync.Mutex
 	layer *layer // the last that was worked out

@@ -35,8 +35,20 @@ func (e *Editor) Refusal(ctx context.Context, r api.PolicyRequest) (string, erro
 	}
 	if p := new(api.Problem); errors.As(err, &p) {
 		return p.Message, nil
+	} else if err != nil {
+		return "", err
 	}
-	return "", err
+	return e.CheckBody(r), nil
+}
+
+// CheckBody says what the check of its kind has against a body; "" if nothing.
+func (e *Editor) CheckBody(r api.PolicyRequest) string {
+	if check := e.Checks[r.Kind]; check != nil {
+		if err := check(r.Name, r.Body); err != nil {
+			return err.Error()
+		}
+	}
+	return ""
 }
 
 // Entries counts the rules or other entries of a body.

@@ -85,7 +85,7 @@ func (m *Module) ready() error {
 		Failing: func(ctx context.Context) bool { return m.Health.Report(ctx).State == telemetry.Failing },
 	})
 	m.tree.Searcher = reconciler.Searcher{Keeper: m.Reconciler, Next: m.tree.Searcher}
-	m.Editor = &edit.Editor{Rollouts: m.Rollouts(), Runner: m.Trials, Issue: m.Issue, Builtin: m.BuiltinRules, Values: m.SigmaValues, Formats: m.formats}
+	m.Editor = &edit.Editor{Rollouts: m.Rollouts(), Runner: m.Trials, Issue: m.Issue, Builtin: m.BuiltinRules, Values: m.SigmaValues, Formats: m.formats, Checks: m.checks}
 	m.rollouts = m.Rollouts()
 	m.Lifecycle.Add(
 		lifecycle.Service{

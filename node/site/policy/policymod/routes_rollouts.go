@@ -51,6 +51,9 @@ func rolloutRoutes(s *api.Router, editor *edit.Editor, rollouts *rollout.Service
 			if err != nil {
 				return api.PolicyCheck{}, err
 			}
+			if changes.Refusal == "" {
+				changes.Refusal = editor.CheckBody(in.Body.PolicyRequest)
+			}
 			var out api.PolicyCheck
 			if changes.Refusal != "" {
 				out, err = rollouts.RefusedByAll(ctx, in.Body.PolicyRequest, changes.Refusal)
