@@ -3,6 +3,7 @@ package document
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"errors"
 	"fmt"
@@ -18,6 +19,7 @@ import (
 type Limits struct {
 	Bytes  int64 // after unpacking
 	Values int
+	Rows   int // of a workbook; 0 is Values
 }
 
 // Foreign are the limits for a file that others wrote.
@@ -142,7 +144,7 @@ func sizeOf(r io.Reader) int64 {
 // decode unpacks a workbook, or converts a text.
 func (f *File) decode(raw []byte) (err error) {
 	if table.IsWorkbook(raw) {
-		if f.workbook, err = table.Open(raw, f.limits.Values); err != nil {
+		if f.workbook, err = table.Open(raw, cmp.Or(f.limits.Rows, f.limits.Values)); err != nil {
 			return err
 		}
 		f.Encoding, f.Text = "XLSX", f.workbook.Text()

@@ -117,6 +117,10 @@ func (v *vocabulary) places(headings []string) (places map[string]int, err error
 	}
 	for _, field := range slices.Sorted(maps.Keys(ties)) {
 		a, b := places[field], ties[field]
+		if headings[a] == headings[b] {
+			err = fmt.Errorf("columns %s and %s are both headed %q: rename one, or put tables that stand side by side below each other", columnName(a), columnName(b), headings[a])
+			continue
+		}
 		err = fmt.Errorf("columns %s (%q) and %s (%q) both stand for %s: rename one, or leave one out with --column HEADING=",
 			columnName(a), headings[a], columnName(b), headings[b], field)
 	}

@@ -302,6 +302,9 @@ func (c *scan) noHeader(guess start) error {
 	if guess.headings == nil {
 		return fmt.Errorf("%w: the file is empty", ErrNoHeader)
 	}
+	if strings.HasPrefix(guess.headings[0], "<") {
+		return fmt.Errorf("%w: this is HTML or XML, as some systems export under the name .xls; open it in a spreadsheet and save it as XLSX", ErrNoHeader)
+	}
 	var found, wanted []string
 	for _, heading := range guess.headings {
 		if heading != "" && c.summary.column(short(heading), "") >= 0 && len(found) < 8 {

@@ -20,7 +20,7 @@ const (
 	BytesMax     = 32 << 20 // of a file
 	ColumnsMax   = 256
 	CellBytesMax = 32 << 10
-	rowsDefault  = 100_000
+	RowsDefault  = 100_000
 )
 
 // Errors that callers tell apart.
@@ -116,7 +116,7 @@ func Read(data []byte, o Options) (*Table, error) {
 		return nil, fmt.Errorf("%w: the file has more than %d MiB; split it", ErrTooLarge, BytesMax>>20)
 	}
 	if o.RowsMax == 0 {
-		o.RowsMax = rowsDefault
+		o.RowsMax = RowsDefault
 	}
 	source, err := Open(data, o.RowsMax)
 	if err != nil {

@@ -134,7 +134,8 @@ func TestRefusalsNameTheCause(t *testing.T) {
 		}
 	}
 	for file, want := range map[string]string{
-		"": "empty", "设备,位置\n甲,1\n": `the file has "设备", "位置"`, "\xd0\xcf\x11\xe0\xa1": ".xls", "%PDF-1.7": "PDF", "PK\x03\x04word/document.xml": "Word",
+		"": "empty", "<html><table><tr><td>name": "HTML", "name,address,name,address\na,1,b,2\n": "side by side",
+		"设备,位置\n甲,1\n": `the file has "设备", "位置"`, "\xd0\xcf\x11\xe0\xa1": ".xls", "%PDF-1.7": "PDF", "PK\x03\x04word/document.xml": "Word",
 		"name,address\n甲甲甲,1\n\xff,2\n": "line 3", "名称,name,address\na,b,c\n": "both stand for name", "PK\x03\x04xl/workbook.xml": "damaged",
 		"name\n" + strings.Repeat("x", table.CellBytesMax+1): "row 2, column A", "name" + strings.Repeat(",", 200_000): "fields",
 	} {

@@ -137,13 +137,15 @@ func (b *workbook) sheetParts() ([][]byte, error) {
 func (b *workbook) checkSize(parts [][]byte) (err error) {
 	rows := 0
 	for _, part := range parts {
+		own := 0
 		for row := range bytes.SplitSeq(part, []byte("</row>")) {
 			if bytes.Contains(row, []byte("</v>")) || bytes.Contains(row, []byte("</is>")) {
-				rows++
+				own++
 			}
 		}
+		rows += max(own-1, 0) // without the headings; titles count
 	}
-	if rows > b.rows+len(parts)*titlesMax {
+	if rows > b.rows {
 		return tooManyRows(b.rows)
 	}
 	shared := b.part("xl/sharedStrings.xml")

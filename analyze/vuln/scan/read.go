@@ -89,10 +89,12 @@ func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 			from = source
 		}
 	}
-	if file, err = document.ReadText(from, document.Foreign()); err != nil {
+	limits := document.Foreign()
+	limits.Rows = table.RowsDefault
+	if file, err = document.ReadText(from, limits); err != nil {
 		return nil, nil, err
 	}
-	if err := checkSize(file.Text, document.Foreign().Values); err != nil {
+	if err := checkSize(file.Text, limits.Values); err != nil {
 		return nil, nil, err
 	}
 	return file, workbook, file.Parse()
