@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/xuri/excelize/v2"
-	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/simplifiedchinese"
 	"golang.org/x/text/encoding/unicode"
 
@@ -63,7 +62,7 @@ func (w *writer) encode(text string) []byte {
 	} else if w.chance(4, "CR") {
 		text = strings.ReplaceAll(text, "\n", "\r")
 	}
-	var to encoding.Encoding = unicode.UTF8
+	to := unicode.UTF8
 	switch {
 	case w.chance(4, "UTF-8 with a mark"):
 		to = unicode.UTF8BOM
