@@ -107,7 +107,7 @@ func directoryRemoveCommand() command.Command {
 func directoryImportCommand() command.Command {
 	return kindCommand("directory import", "KIND FILE [--column HEADING=FIELD]… [--overwrite] [--clear-empty] [--dry-run] [--json]", 2, 2, "import a table of units, persons or assets",
 		`FILE is CSV, TSV or XLSX. Valid rows are imported and invalid ones listed; the corrected file may be imported again. Nothing is removed.
-A row that would turn an entry into a different thing is refused, and an empty cell keeps the stored value. "directory set" lists the fields.
+A row that would turn an entry into a different thing is refused, and a field left empty keeps the stored value. "directory set" lists the fields.
 
     fengsui directory import assets 资产.xlsx --column 保管员=owner --dry-run`, func(f *command.Flags) command.Action {
 			var t TableImport
