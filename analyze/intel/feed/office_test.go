@@ -162,6 +162,7 @@ func TestTheRightColumnIsTaken(t *testing.T) {
 	reads(t, "类型,情报值\n受害IP,59.41.1.7\n文件名,a.zip\nIP,45.33.30.2\n", "45.33.30.2", "row 2", "row 3")
 	reads(t, "Indicator,Data,Note\nsha256,"+digest+"x,loader\ndomain,bad.top,server\nip,45.33.31.1,server\n", "bad.top 45.33.31.1", "row 2")
 	reads(t, "type,data,note\ndomain,bad.top,server\n", "bad.top")
+	reads(t, "Type,Artifact,Comment\ndomain,bad.top,server\n", "bad.top")
 	reads(t, "恶意IP,备注\n\"45.33.10.7\n45.33.10.8\",a\n45.33.10.9、bad.top（已失效）,b\n", "45.33.10.7 45.33.10.8 45.33.10.9 bad.top")
 	reads(t, "type,value\rip,45.33.10.7\r", "45.33.10.7")
 

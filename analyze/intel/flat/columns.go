@@ -12,7 +12,7 @@ import (
 
 // The headings of the columns, with the name of the field first.
 const (
-	valueColumns       = "value|ioc|iocs|ioc_value|indicator_value|observable|indicator|data|值|指标|指标值|情报值|情报|情报内容|ioc值|ioc内容|威胁指标|失陷指标"
+	valueColumns       = "value|ioc|iocs|ioc_value|indicator_value|observable|indicator|artifact|data|值|指标|指标值|情报值|情报|情报内容|ioc值|ioc内容|威胁指标|失陷指标"
 	typeColumns        = "type|indicator_type|ioc_type|类型|情报类型|指标类型|ioc类型|类别"
 	nameColumns        = "name|title|malware_printable|malware|threat|signature|名称|病毒家族|家族|威胁类型|攻击类型|listing_reason"
 	descriptionColumns = "description|comment|note|notes|remark|描述|备注|说明"

@@ -144,7 +144,7 @@ func (c column) read(k *known, cell string) *Fault {
 	if _, list := c.field.(*[]string); list {
 		return c.set(k, strings.FieldsFunc(cell, func(r rune) bool { return strings.ContainsRune(";；,，、\n", r) }))
 	}
-	if parse == nil && c.name != "name" { // wrapped text; two lines of a name may be two entries
+	if parse == nil && c.name != "name" || c.name == "phone" { // wrapped text; two lines of a name may be two entries
 		cell = strings.ReplaceAll(cell, "\n", " ")
 	}
 	return c.set(k, []string{cell})

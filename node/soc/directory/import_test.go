@@ -126,6 +126,7 @@ func TestARowTurnsNoEntryIntoADifferentThing(t *testing.T) {
 		{"person", "姓名,单位,电话", "张伟,卫健局,13900139000", "1 0 0"},
 		{"person", "姓名,单位,电话", "张伟,教育局,13900139000", "0 1 0"},
 		{"person", "姓名,单位,电话", "张伟,/,13900139000", "0 0 0, 2 phone conflict"},
+		{"person", "姓名,单位,电话", "张伟,教育局,\"83331234\n83335678\"", "0 0 0, 2 phone malformed"},
 		{"person", "姓名,职务", "张伟,科长\n张伟,局长", "0 1 0, 3 name twice"},
 		{"person", "姓名,职务", "张伟,科长", "0 1 0"},
 	} {
