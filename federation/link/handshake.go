@@ -96,10 +96,16 @@ func (t *Transport) serveIncoming(q *quic.Conn) {
 		if !ok {
 			he = classify(err, nil)
 		}
-		if ae, ok := errors.AsType[*quic.ApplicationError](context.Cause(q.Context())); ok && ae.Remote && ae.ErrorCode == codeAbandoned {
+		ae, closed := errors.AsType[*quic.ApplicationError](context.Cause(q.Context()))
+		switch closed = closed && ae.Remote; {
+		case closed && ae.ErrorCode == codeAbandoned:
 			he = &handshakeError{reasonAbandoned, codeAbandoned, err}
-		} else if ctx.Err() != nil {
+		case ctx.Err() != nil:
 			he = &handshakeError{reasonTimeout, codeTimeout, err}
+		case closed && ae.ErrorCode == codeSelf: // the peer's close can overtake its refusal on the stream
+			he = &handshakeError{reasonSelf, codeSelf, err}
+		case closed && ae.ErrorCode == codeUntrusted && he.reason == reasonMalformed:
+			he = &handshakeError{reasonRefused, codeHandshake, err}
 		}
 		t.stats.failed(he.reason)
 		t.log.Debug("incoming link refused", "reason", failReasonNames[he.reason], "err", err)

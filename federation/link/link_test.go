@@ -88,8 +88,11 @@ func TestRefusals(t *testing.T) {
 	f("ourselves", server.id, ca, server.anyone(), link.ErrSelf)
 	f("no such host", city.Node(t, "n1"), ca, link.Target{Addr: "not an address"}, link.ErrUnreachable)
 	f("nobody connected", city.Node(t, "n1"), ca, link.Target{Site: "440000", Node: "n1"}, link.ErrNotConnected)
-	got := server.Stats()
-	if got.HandshakesFailed["untrusted"] == 0 || got.HandshakesFailed["self"] == 0 || got.Connections != 0 {
+	linktest.Eventually(t, 5*time.Second, "the server's counts", func() bool { // a client returns before the server has read its refusal
+		failed := server.Stats().HandshakesFailed
+		return failed["untrusted"] > 0 && failed["self"] > 0
+	})
+	if got := server.Stats(); got.Connections != 0 {
 		t.Errorf("server counted %v, %d connections", got.HandshakesFailed, got.Connections)
 	}
 }
