@@ -147,30 +147,32 @@ func compare(a, b string) int {
 // TestStoreAndMemoryAgree asks the engine and judges the same events in memory.
 func TestStoreAndMemoryAgree(t *testing.T) {
 	s, b := site(t)
-	for _, text := range []string{
-		"", "root", "line 17", "guest or 5", "!root", "message:guest", "event.severity:>=高危", "event.severity:in(low, critical)", "user.name:=root tags:=t3", "tags:in(t1, t2)",
-		"event.id:=440106/n1/5017", "event.sequence:range[5100, 5200)", "user.name:r*", "user.name:~\"^g.*t$\"", "absent:x", "user.name:*", "absent:\"\"", "{event.dataset=\"sshd\"} 31m",
-		"_time:59m", "event.dataset:=sshd 440106", "i(ROOT)", "*oo*", "len_range(4, 4)", "user.name:i(GUEST) -tags:t1",
-	} {
-		now := time.Now()
-		f, err := logsql.ParseFilter(text, now)
+	inMemory := func(text string) (n uint64) {
+		f, err := logsql.ParseFilter(text, time.Now())
 		if err != nil {
-			t.Errorf("%s: %v", text, err)
-			continue
+			t.Fatalf("%s: %v", text, err)
 		}
-		var want uint64
 		var e event.Event
 		var row logsql.Row
 		for i := range b.Len() {
 			b.Event(i, &e)
 			row.Set(&e, node)
 			if f.Match(&row) {
-				want++
+				n++
 			}
 		}
+		return n
+	}
+	for _, text := range []string{
+		"", "root", "line 17", "guest or 5", "!root", "message:guest", "event.severity:>=高危", "event.severity:in(low, critical)", "user.name:=root tags:=t3", "tags:in(t1, t2)",
+		"event.id:=440106/n1/5017", "event.sequence:range[5100, 5200)", "user.name:r*", "user.name:~\"^g.*t$\"", "absent:x", "user.name:*", "absent:\"\"", "{event.dataset=\"sshd\"} 31m",
+		"_time:59m", "event.dataset:=sshd 440106", "i(ROOT)", "*oo*", "len_range(4, 4)", "user.name:i(GUEST) -tags:t1",
+	} {
+		// A relative time moves while the store is asked, so its count lies between those before and after. For other filters these are equal.
+		before := inMemory(text)
 		n, _, err := s.Search(t.Context(), logsOf(text, 1), func(*wire.Row) bool { return true })
-		if err != nil || n != want {
-			t.Errorf("%s: the store finds %d, memory %d (%v)", text, n, want, err)
+		if after := inMemory(text); err != nil || n < min(before, after) || n > max(before, after) {
+			t.Errorf("%s: the store finds %d, memory %d before and %d after (%v)", text, n, before, after, err)
 		}
 	}
 }
