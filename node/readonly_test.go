@@ -35,6 +35,7 @@ func TestALogDiskThatFailsCostsTheLedgerAlone(t *testing.T) {
 		if _, err := rand.Read(body); err != nil {
 			return err
 		}
+		copy(body, strings.Repeat("#", 512))                                                                         // a file that begins with binary data is refused before it is signed
 		_, refused := n.IssuePolicy(ctx, api.PolicyRequest{Kind: "ruleset", Name: "large", Body: body, Force: true}) // refused at the latest when the log has failed
 		st, err := n.Status(ctx)
 		if err != nil || st.State != "read-only" || !strings.Contains(st.ReadOnly, "log") {
