@@ -10,6 +10,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/capture/logs"
+	"fengsui/capture/windows"
 )
 
 // wrappersMax is how many wrappers are taken off one line: Loki around Fluent Bit around Docker around the journal makes three.
@@ -108,7 +109,7 @@ func (r *Reader) cri(line []byte) (text []byte, more, ok bool) {
 func (r *Reader) document(doc []byte, v *fastjson.Value, e *event.Event) (line []byte, more, ok bool) {
 	l := &r.layer
 	l.Reset("", time.Time{})
-	if r.windows = isWindows(v); r.windows {
+	if r.windows = isWindows(v) || windows.Object(e, v); r.windows {
 		if v.Exists("winlog") {
 			r.members(doc)
 		} else if at, err := time.Parse(time.RFC3339Nano, string(v.GetStringBytes("@timestamp"))); err == nil {
@@ -275,6 +276,7 @@ func (r *Reader) record(doc []byte, e *event.Event) Result {
 	return result
 }
 
+// isWindows knows the common forms without reading the event.
 func isWindows(v *fastjson.Value) bool {
 	return v.Exists("winlog", "event_id") || v.Exists("Event", "System", "EventID") || v.Exists("System", "EventID") ||
 		v.Exists("EventID") && (v.Exists("Channel") || v.Exists("SourceName") || v.Exists("Provider_Name"))

@@ -26,6 +26,8 @@ func Object(e *event.Event, v *fastjson.Value) bool {
 		flat(e, v)
 	case v.Get("winlog", "event_id") != nil:
 		shipped(e, v)
+	case fromPowerShell(v):
+		powerShell(e, v)
 	default:
 		return false
 	}

@@ -1,7 +1,7 @@
-# Windows events as they are sent: JSON of winlogbeat, of NXLog, or of exporters with {"Event":…}, and XML. Every part of them keeps the name that rules
+# Windows events as they are sent: JSON of winlogbeat, of NXLog, of PowerShell, or of exporters with {"Event":…}, and XML. Every part of them keeps the name that rules
 # know; what people search by comes on top.
 pack: windows
-marker: ['"winlog"', '"EventData"', '"EventID"', '"UserData"', "schemas.microsoft.com/win/2004/08/events/event", "<EventID"]
+marker: ['"winlog"', '"EventData"', '"EventID"', '"UserData"', '"ProviderName"', '"LogName"', '"ReplacementStrings"', "schemas.microsoft.com/win/2004/08/events/event", "<EventID"]
 begin: message
 windows: {}
 by:

@@ -1,0 +1,164 @@
+package windows
+
+import (
+	"cmp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/valyala/fastjson"
+
+	"fengsui/capture/event"
+)
+
+// fromPowerShell tells that v is what ConvertTo-Json makes of a record of Get-WinEvent or Get-EventLog. Select-Object may have left out members.
+func fromPowerShell(v *fastjson.Value) bool {
+	count := func(names ...string) (n int) {
+		for _, name := range names {
+			if v.Exists(name) {
+				n++
+			}
+		}
+		return n
+	}
+	if _, ok := recordID(v); !ok {
+		return false
+	}
+	if v.Exists("Id") {
+		return count("ProviderName", "LogName", "TimeCreated", "LevelDisplayName", "TaskDisplayName", "ContainerLog") >= 2
+	}
+	return count("TimeGenerated", "TimeWritten", "ReplacementStrings") > 0 && count("EntryType", "MachineName", "Message", "ReplacementStrings") > 0
+}
+
+// recordID returns the event's id. InstanceId has qualifiers in its upper bits.
+func recordID(v *fastjson.Value) (uint64, bool) {
+	id, err := strconv.ParseUint(first(v.Get("Id"), v.Get("EventID"), v.Get("InstanceId")), 10, 32)
+	return id & 0xffff, err == nil
+}
+
+// powerShell reads such a record. Its values have no names: they are named by their position, or else read from the text.
+func powerShell(e *event.Event, v *fastjson.Value) {
+	id, _ := recordID(v)
+	provider, message := first(v.Get("ProviderName"), v.Get("Source")), first(v.Get("Message"))
+	channel := cmp.Or(first(v.Get("LogName")), channelOf(provider, id))
+	for _, part := range [][2]string{
+		{"EventID", strconv.FormatUint(id, 10)},
+		{"Provider_Name", provider},
+		{"Channel", channel},
+		{"Computer", first(v.Get("MachineName"))},
+		{"EventRecordID", first(v.Get("RecordId"), v.Get("Index"))},
+		{"Version", first(v.Get("Version"))},
+		{"Level", first(v.Get("Level"))},
+		{"Task", first(v.Get("Task"), v.Get("CategoryNumber"))},
+		{"Opcode", first(v.Get("Opcode"))},
+		{"Keywords", hexadecimal(first(v.Get("Keywords")), 64)},
+		{"Execution_ProcessID", first(v.Get("ProcessId"))},
+		{"Execution_ThreadID", first(v.Get("ThreadId"))},
+		{"Security_UserID", unwrapped(v.Get("UserId"))},
+	} {
+		if part[1] != "" {
+			System(e, part[0], part[1])
+		}
+	}
+	recordTime(e, unwrapped(cmp.Or(v.Get("TimeCreated"), v.Get("TimeGenerated"), v.Get("TimeWritten"))))
+	e.Str(event.Message, message)
+
+	values := recordValues(v)
+	if names := positions[position{strings.ToLower(channel), id}]; len(names) > 0 && len(values) > 0 {
+		for i, value := range values[:min(len(values), len(names))] {
+			name, form, _ := strings.Cut(names[i], ":")
+			if bits, err := strconv.Atoi(form); err == nil {
+				value = hexadecimal(value, bits)
+			}
+			Data(e, name, value)
+		}
+		return
+	}
+	if id == 4104 {
+		Data(e, "ScriptBlockText", scriptBlock(message))
+	} else {
+		Text(e, id, provider, message)
+	}
+	for _, value := range values {
+		Data(e, "Data", value)
+	}
+}
+
+// channelOf names the log of well-known sources: Get-EventLog does not say it, and rules are chosen by it.
+func channelOf(provider string, id uint64) string {
+	switch provider {
+	case "Microsoft-Windows-Security-Auditing":
+		return "Security"
+	case "Microsoft-Windows-Eventlog":
+		if id >= 1100 && id <= 1108 {
+			return "Security"
+		}
+		return "System"
+	case "Service Control Manager", "EventLog", "User32":
+		return "System"
+	case "PowerShell":
+		return "Windows PowerShell"
+	case "Application Error", "MsiInstaller", "ESENT", "MSSQLSERVER":
+		return "Application"
+	}
+	return ""
+}
+
+// recordTime reads "/Date(milliseconds)/" of Windows PowerShell and the ISO time of later versions. Any other is local time, and left to the pack.
+func recordTime(e *event.Event, text string) {
+	if rest, ok := strings.CutPrefix(text, "/Date("); ok {
+		const latest = 1 << 43 // nanoseconds of later times do not fit
+		if ms, err := strconv.ParseInt(rest[:max(0, strings.IndexAny(rest, "+-)"))], 10, 64); err == nil && ms < latest {
+			e.Time = time.UnixMilli(ms).UnixNano()
+			return
+		}
+	}
+	if at, err := time.Parse(time.RFC3339Nano, text); err == nil {
+		e.Time = at.UnixNano()
+		return
+	}
+	Data(e, "EventTime", text)
+}
+
+// recordValues returns the event's values in their order. There are none when ConvertTo-Json, for lack of -Depth, wrote only their type.
+func recordValues(v *fastjson.Value) []string {
+	var values []string
+	for _, item := range cmp.Or(v.Get("Properties"), v.Get("ReplacementStrings")).GetArray() {
+		text := unwrapped(item)
+		if text == "System.Diagnostics.Eventing.Reader.EventProperty" {
+			return nil
+		}
+		values = append(values, text)
+	}
+	return values
+}
+
+// unwrapped returns the text of a value that may stand in {"Value":…}, as properties, SIDs and dates do.
+func unwrapped(v *fastjson.Value) string {
+	for v != nil && v.Type() == fastjson.TypeObject {
+		v = cmp.Or(v.Get("Value"), v.Get("value"))
+	}
+	return first(v)
+}
+
+// hexadecimal writes a decimal number, which may be negative, as the XML has it.
+func hexadecimal(text string, bits int) string {
+	n, err := strconv.ParseUint(text, 10, 64)
+	if err != nil {
+		signed, err := strconv.ParseInt(text, 10, 64)
+		if err != nil {
+			return text
+		}
+		n = uint64(signed) << (64 - bits) >> (64 - bits)
+	}
+	return "0x" + strconv.FormatUint(n, 16)
+}
+
+// scriptBlock cuts the script out of the text of event 4104: it stands between the first line and the block's id.
+func scriptBlock(message string) string {
+	_, script, _ := strings.Cut(message, "\n")
+	if end := strings.LastIndex(script, "\nScriptBlock ID"); end >= 0 {
+		script = script[:end]
+	}
+	return strings.TrimRight(script, "\r\n")
+}
