@@ -22,6 +22,9 @@ func (w *work) derive(p *pack) {
 // level writes the level that an application's line names behind its time, unless a pack did.
 func (w *work) level() {
 	word := w.header.Level
+	if len(word) == 0 && w.header.Host == nil && !w.header.Time.IsZero() {
+		word = levelLetter(w.header.Line, trim(w.header.Body))
+	}
 	if len(word) == 0 || w.event.Find(event.LogLevel) != nil {
 		return
 	}
@@ -30,6 +33,21 @@ func (w *work) level() {
 		grade, _ := tables["level"].of(word)
 		w.event.Severity = grades[grade]
 	}
+}
+
+// levelLetter finds a level of one letter: "[E]" behind the time, or glog's "E1203 " as a part of it. A letter that stands alone may be a word.
+func levelLetter(line, body []byte) []byte {
+	var letter []byte
+	switch {
+	case len(body) > 2 && body[0] == '[' && body[2] == ']':
+		letter = body[1:2]
+	case len(line) > 5 && line[5] == ' ' && digits.fits(line[1:5]):
+		letter = line[:1]
+	}
+	if !bytes.ContainsAny(letter, "FEWID") {
+		return nil
+	}
+	return letter
 }
 
 // requestLine takes "GET /a HTTP/1.1" apart where a log has that in the place of a URL, and returns the URL.

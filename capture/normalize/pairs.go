@@ -72,6 +72,10 @@ func (p *pairs) run(w *work, from span) bool {
 	text := w.text(from)
 	s := pairScan{pairs: p, text: text, between: p.separator(text)}
 	k, ok := s.first()
+	if ok && strings.IndexByte(p.end, ')') >= 0 {
+		before := bytes.TrimRight(text[:cap(text)-cap(k.name)], " ")
+		s.inner = len(before) > 0 && before[len(before)-1] == '('
+	}
 	n := 0
 	for ; ok; n++ {
 		value, next, more := s.value(k)
@@ -108,7 +112,8 @@ type pairScan struct {
 	*pairs
 	text    []byte
 	between string
-	strays  int // quotes that closed nothing
+	strays  int  // quotes that closed nothing
+	inner   bool // a bracket opened the pairs, so a sentence may go on behind them
 }
 
 // straysMax is how many quotes may turn out to be text: each costs a look at all that follows. Further ones are text at once.
@@ -203,7 +208,7 @@ func (s *pairScan) named(from, to, value int, known bool) (key, bool) {
 	for to > from && s.text[to-1] == ' ' {
 		to--
 	}
-	for from < to && s.text[from] == ' ' {
+	for from < to && (s.text[from] == ' ' || s.text[from] == '(' && s.text[to-1] != ')') {
 		from++
 	}
 	if to > from && s.text[to-1] == ')' { // Name(1003)
@@ -322,7 +327,7 @@ func (s *pairScan) quoted(i int) (v span, next key, more, ok bool) {
 		if s.closes(j + 1) {
 			return span{int32(i), int32(j)}, key{}, false, true
 		}
-		if closed < 0 && s.apart(j+1) {
+		if closed < 0 && (s.apart(j+1) || s.inner && bytes.HasPrefix(s.text[j+1:], []byte(") "))) {
 			closed = j
 		}
 	}
@@ -349,9 +354,27 @@ func (s *pairScan) closes(j int) bool {
 	return true
 }
 
+// bracketed returns where the last value ends if the pairs stand in brackets within a sentence: at the last bracket that it did not open.
+func (s *pairScan) bracketed(i int) int {
+	to, depth := len(s.text), 0
+	for j := i; s.inner && j < len(s.text); j++ {
+		switch c := s.text[j]; {
+		case c == '(':
+			depth++
+		case c == ')' && depth > 0:
+			depth--
+		case c == ')':
+			if to = len(s.text); j+1 < to && s.text[j+1] == ' ' {
+				to = j
+			}
+		}
+	}
+	return to
+}
+
 // last takes the signs that close the whole from the last value, brackets only if they were not opened in it.
 func (s *pairScan) last(i int) span {
-	to := len(s.text)
+	to := s.bracketed(i)
 	for to > i {
 		c := s.text[to-1]
 		open := strings.IndexByte(")(][}{", c)

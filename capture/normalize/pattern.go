@@ -230,7 +230,8 @@ func (f *fitting) stopped(at int, want string) bool {
 // levelWords are the words of a severity that programs write into their logs. Never written.
 var levelWords = func() *index {
 	x := newIndex(&folded)
-	for i, w := range strings.Fields("emergency emerg panic fatal alert critical crit severe error err warning warn notice info information informational debug trace verbose") {
+	for i, w := range strings.Fields("emergency emerg panic fatal alert critical crit severe error err warning warn notice info information informational debug trace verbose " +
+		"ftl wrn inf dbg 致命 严重 错误 警告") {
 		x.set(w, i+1)
 	}
 	return x

@@ -26,7 +26,7 @@ inside:
   - request: "receive authentication request from {_} module for {_} {user}."
   - change: ['"{user}"@{way}, {rest}', "{user:word}@{way}, {rest}"]
   rest: ['{_} IP "{client}"', "{_}, from {client:ip}", "{_}from {client:ip}", "{_}IP is {client:ip}", "{_} IP {client:ip}"]
-  dst: "{_}({transport}"
+  dst: ["{_}({_})({transport})", "{_}({transport}"]
 pairs:
 - {from: kv, between: [", ", "，"], is: [": ", "："], end: "", quote: ""}
 - {from: web, is: ":", end: "", quote: "", long: [用户代理, 查询字符串, 资源路径], keys: [HTTP版本, 服务器响应时间, 真实服务器IP, 真实服务器端口, 持续时间]}

@@ -4,7 +4,9 @@ marker: ["LEEF:1", "LEEF:2", "LEEF:0", "LEEF: 1", "LEEF: 2"]
 leef: {}
 tables:
   grade: {"0": none, "1|2|3|low": 低危, "4|5|6|medium": 中危, "7|8|high": 高危, "9|10|critical": 危急}
-  class: {"*login*|*logon*|*auth*": authentication, "*malware*|*virus*": malware, "*threat*|*attack*|*anomaly*|*intrusion*|*exploit*|*ips*": intrusion_detection, "*traffic*|*flow*": network, "*url*|*web*": web}
-fields: {observer.vendor: vendor text, observer.product: product, observer.version: version, event.kind: =event, event.category: [cat class, id class, =host], event.code: id, severity: sev grade, "@timestamp": devTime, event.type: action|act|id, event.action: action, source.ip: src|identSrc, source.port: srcPort, source.mac: srcMAC|identMAC,
+  web: {"*": web}
+  network: {"*": network}
+fields: {observer.vendor: vendor text, observer.product: product, observer.version: version, event.kind: [cat|id finding, =event], event.category: [cat|id category, url web, dstPort network],
+  event.code: id, severity: sev grade, "@timestamp": devTime, event.type: action|act|id, event.action: action, source.ip: src|identSrc, source.port: srcPort, source.mac: srcMAC|identMAC,
   source.bytes: srcBytes, source.packets: srcPackets, source.nat.ip: srcPostNAT, source.nat.port: srcPostNATPort, destination.ip: dst, destination.port: dstPort, destination.mac: dstMAC, destination.bytes: dstBytes, destination.packets: dstPackets, destination.nat.ip: dstPostNAT, destination.nat.port: dstPostNATPort,
   network.transport: proto, user.name: usrName|accountName, user.domain: domain, url.original: url, rule.name: policy|RuleName, event.reason: reason, host.name: identHostName}

@@ -30,4 +30,5 @@ guess: true
 like: sentence
 speech: {}
 inside:
-  message: ["{_}user '{user}'", "{_}User '{user}'", "{_}user \"{user}\"", "{_}User \"{user}\"", "{_}ser `{user}'", "{_}sername: {user:word}", "{_}ccount '{user}'", "{_}ailed for {user:word} ", "{_}ogin for {user:word} ", "{_}user {user:word} ", "{_}User {user:word} "]
+  message: ["{_}user '{user}'", "{_}User '{user}'", "{_}user \"{user}\"", "{_}User \"{user}\"", "{_}ser `{user}'", "{_}sername: {user:word}", "{_}ccount '{user}'", "{_}ailed for {user:word} ", "{_}ogin for {user:word} ", "{_}user {user:word} ", "{_}User {user:word} ",
+    "{_}用户 {user:word} 登录", "{_}用户[{user:word}]", "{_}用户【{user:word}】"]

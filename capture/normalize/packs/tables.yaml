@@ -15,9 +15,9 @@ risk:
 
 # Levels of syslog, in words or numbers.
 level:
-  0|1|emergency|emerg|emergent|panic|fatal|ftl|alert|alarm|致命|紧急: 危急
-  2|critical|crit|severe|严重: 高危
-  3|4|error|err|warning|warn|wrn|错误|警告|告警: 中危
+  0|1|emergency|emerg|emergent|panic|fatal|ftl|fatl|f|alert|alarm|致命|紧急: 危急
+  2|critical|crit|crt|severe|严重: 高危
+  3|4|error|err|erro|eror|e|warning|warn|wrn|w|错误|警告|告警: 中危
   5|notice|notification|注意|通知: 低危
   6|7|info|information|informational|debug|debugging|trace|verbose: none
 
@@ -76,3 +76,21 @@ application:
   postgresql|postgres: postgresql
   redis: redis
   mongodb: mongodb
+
+# The category that the name of a record tells. Attacks come first: "SQL injection in login form" is no login. An empty value tells none.
+category:
+  "*signature update*|*pattern update*|*database update*|*definition*|*virus update*|*malware update*|*scan start*|*scan complet*|*scan finish*|*病毒库*": ""
+  "*inject*|*sql-inj*|*sql_inj*|*sqli *|*sqli|*xss*|*cross-site*|*cross site*|*traversal*|*command exec*|*code exec*|*file inclusion*|*buffer overflow*|*注入*|*跨站*": intrusion_detection
+  "*malware*|*virus*|*trojan*|*ransom*|*backdoor*|*webshell*|*web shell*|*rootkit*|*spyware*|*coinminer*|worm*|* worm*|*eicar*|*病毒*|*木马*|*后门*|*勒索*|*蠕虫*|*恶意软件*": malware
+  "*intrusion*|*attack*|*exploit*|*brute*|*threat*|*violation*|*infection*|*botnet*|*callback*|*port scan*|*portscan*|*攻击*|*入侵*|*暴力破解*": intrusion_detection
+  "*login*|*logon*|*logout*|*logoff*|*authenticat*|auth|auth *|auth_*|* auth|*_auth|*登录*|*认证*": authentication
+  "ips|ips *|ips-*|ips_*|* ips|* ips *|ids|waf|waf *|appfw*|*anomaly*": intrusion_detection
+  "url*|* url*|*_url*|web|web *|* web *|http*|* http*": web
+  "*traffic*|flow*|*netflow*|* flow*|*connection*|*network*": network
+
+# Names of records that report an attack or malware, for event.kind.
+finding:
+  "*signature update*|*pattern update*|*database update*|*definition*|*virus update*|*malware update*|*scan start*|*scan complet*|*scan finish*|*病毒库*": ""
+  "*inject*|*sql-inj*|*sql_inj*|*sqli *|*sqli|*xss*|*cross-site*|*cross site*|*traversal*|*command exec*|*code exec*|*file inclusion*|*buffer overflow*|*注入*|*跨站*": alert
+  "*malware*|*virus*|*trojan*|*ransom*|*backdoor*|*webshell*|*web shell*|*rootkit*|*spyware*|*coinminer*|worm*|* worm*|*eicar*|*病毒*|*木马*|*后门*|*勒索*|*蠕虫*|*恶意软件*": alert
+  "*intrusion*|*attack*|*exploit*|*brute*|*threat*|*violation*|*infection*|*botnet*|*callback*|*port scan*|*portscan*|*攻击*|*入侵*|*暴力破解*": alert

@@ -7,7 +7,7 @@ read:
 - "An alarm {code:int} {_}level {level:int} {state} at {time} sent by {position}%{module}%{text}"
 - "An alarm {code:int} {_}level {level:int} {state} at {time} sent by {text}"
 - "A notification {code:int} {_}level {level:int} {state} at {time} sent by {text}"
-pairs: {from: text, between: [",", ";"], end: ").", left: true}
+pairs: {from: text, between: [",", ";"], quote: "\"'", end: ").", left: true}
 speech: {from: text}
 inside:
   text: ["{_}ser '{user}'", "{_}ser \"{user}\"", "{_}user {user:word} ", "{_}User {user:word} "]
