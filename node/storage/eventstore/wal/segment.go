@@ -63,11 +63,13 @@ func (j *Journal) load() error {
 	if err != nil {
 		return err
 	}
-	for _, s := range list {
-		if err := j.adopt(s, s == list[len(list)-1]); err != nil {
+	// Newest first: a crash may have left files without events, and the journal ends in the one before them.
+	for _, s := range slices.Backward(list) {
+		if err := j.adopt(s, len(j.segments) == 0); err != nil {
 			return fmt.Errorf("read %s: %w", s.path, err)
 		}
 	}
+	slices.Reverse(j.segments)
 	marks, err := positionsIn(j.cfg.Dir)
 	for _, m := range marks { // a reader may have gone on with what a power cut has taken from the disk
 		j.next = max(j.next, m.Next)
