@@ -281,10 +281,17 @@ func monthOf(b []byte) int {
 	return 0
 }
 
-// zone reads "Z", "+08:00", "+0800", "+08", " +0800", " UTC", " CST" and returns seconds east of Greenwich. CST is China's.
+// zone reads "Z", "+08:00", "+0800", "+08", " +0800", " UTC", " GMT+8", " CST" and returns seconds east of Greenwich. CST is China's.
 func (s *scan) zone() (offset int, ok bool) {
 	before := s.at
 	spaced := s.skip(' ')
+	hourDigits := 2
+	if spaced && s.at+4 < len(s.b) {
+		switch string(s.b[s.at : s.at+4]) {
+		case "GMT+", "GMT-", "UTC+", "UTC-":
+			s.at, hourDigits = s.at+3, 1
+		}
+	}
 	switch c := s.peek(); {
 	case (c == 'Z' || c == 'z') && !spaced:
 		s.at++
@@ -293,7 +300,7 @@ func (s *scan) zone() (offset int, ok bool) {
 		s.at++
 		from := s.at
 		h := s.number(2)
-		if s.at-from == 2 && h <= 14 {
+		if s.at-from >= hourDigits && h <= 14 {
 			s.skip(':')
 			m := max(s.number(2), 0)
 			s.skip('Z') // "+08:00Z" is seen

@@ -101,7 +101,7 @@ func (m *emit) put(w *work, name event.Name, v []byte) bool {
 	case asBool:
 		e.Bool(name, len(v) > 0 && (v[0] == '1' || v[0]|0x20 == 't' || v[0]|0x20 == 'y'))
 	case asTime, asUTC:
-		at, ok := m.moment(w, v)
+		at, _, ok := m.moment(w, v)
 		e.At(name, at)
 		return ok
 	case asIP:
@@ -166,8 +166,8 @@ func port(v []byte) (uint64, bool) {
 	return uint64(n), ok && n > 0 && n <= 65535 && (len(rest) == 0 || rest[0] != '.' && rest[0] != ':')
 }
 
-// moment reads a point in time by the layout, or as any device writes it.
-func (m *emit) moment(w *work, v []byte) (time.Time, bool) {
+// moment reads a point in time by the layout, or as any device writes it. zoned tells that the text names its zone.
+func (m *emit) moment(w *work, v []byte) (at time.Time, zoned, ok bool) {
 	zone := w.hints.zone()
 	if m.as == asUTC {
 		zone = time.UTC
@@ -177,10 +177,10 @@ func (m *emit) moment(w *work, v []byte) (time.Time, bool) {
 			v = v[:len(m.layout)]
 		}
 		at, err := time.ParseInLocation(m.layout, string(v), zone)
-		return at, err == nil
+		return at, strings.Contains(m.layout, "-07") || strings.Contains(m.layout, "Z07"), err == nil
 	}
-	at, _, n := logs.ReadTime(v, w.hints.now(), zone)
-	return at, n > 0
+	at, zoned, n := logs.ReadTime(v, w.hints.now(), zone)
+	return at, zoned, n > 0
 }
 
 // trim takes spaces from both ends.

@@ -277,9 +277,9 @@ func (m *emit) value(w *work, v []byte) bool {
 	}
 	switch m.to {
 	case toTime:
-		at, ok := m.moment(w, v)
+		at, zoned, ok := m.moment(w, v)
 		if ok {
-			w.stamp(at)
+			w.stamp(at, zoned)
 		}
 		return ok
 	case toDataset:

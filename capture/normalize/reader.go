@@ -113,8 +113,8 @@ func (r *Reader) Structured() bool {
 func (r *Reader) Listen(x *Explanation) { r.work.listener = x }
 
 // stamp sets the event's time to one that a pack has read.
-func (w *work) stamp(at time.Time) {
-	if w.event.Time, w.assumed = at.UnixNano(), nil; at.Location() == w.hints.zone() {
+func (w *work) stamp(at time.Time, zoned bool) {
+	if w.event.Time, w.assumed = at.UnixNano(), nil; !zoned && at.Location() == w.hints.zone() {
 		w.assumed = at.Location()
 	}
 }

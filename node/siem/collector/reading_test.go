@@ -52,6 +52,13 @@ func TestLinesInWrappersAndEncodings(t *testing.T) {
 	f(ssh, "2020-11-12T02:00:01.5Z stdout P "+head+guess[:9], "2020-11-12T02:00:01.6Z stdout F "+guess[9:])
 	f(`"@timestamp":"2020-11-12T15:00:00|"event.created":"2020-11-12T15:30:20`,
 		`{"@timestamp":"2020-11-12T15:30:20Z","message":"203.0.113.8 - - [12/Nov/2020:15:00:00 +0000] \"GET / HTTP/1.1\" 200 5 \"-\" \"curl\""}`)
+	for _, line := range []string{ // a zone that is named counts also where it is the default
+		`203.0.113.8 - - [12/Nov/2020:23:00:00 +0800] "GET / HTTP/1.1" 200 5 "-" "curl"`,
+		`{"remote_addr":"203.0.113.8","time_iso8601":"2020-11-12T23:00:00+08:00","request":"GET / HTTP/1.1","status":200}`,
+		`CEF:0|A|B|1|7|accept|1|rt=Nov 12 2020 23:00:00 GMT+08:00 dst=10.0.0.1`,
+	} {
+		f(`"@timestamp":"2020-11-12T15:00:00|"event.created":"2020-11-12T15:30:20`, fmt.Sprintf(`{"@timestamp":"2020-11-12T15:30:20Z","message":%q}`, line))
+	}
 	f(`"user.name":"li"|2020-11-02T00:30:00`, `{"EventTime":"2020-11-02 08:30:00","EventID":4625,"Channel":"Security","TargetUserName":"li","Message":"x"}`)
 	f(`"source.ip":"203.0.113.8"|T02:00:06|"http.response.bytes":85|"network.forwarded_ip":["192.0.2.1"]`, "#Fields: date time s-ip",
 		"#Fields: date time c-ip cs-uri-stem sc-bytes X-Forwarded-For", "2020-11-12 02:00:06 203.0.113.8 /a 85 192.0.2.1")
