@@ -63,6 +63,14 @@ func TestAProvinceFindsACountysLogsByEveryFormOfSearch(t *testing.T) {
 	if r, err := province.Query(t.Context(), each); err != nil || r.Matched != 2 || len(r.Steps) == 0 {
 		t.Errorf("a histogram: %+v, %v", r, err)
 	}
+	top.Top = "host.nme"
+	w.until("the warning of a top list", func() error {
+		r, err := province.Query(t.Context(), top)
+		if err != nil || len(r.Warnings) != 1 || r.Warnings[0].Suggestion != "host.name" {
+			return fmt.Errorf("%+v, %w", r, err)
+		}
+		return nil
+	})
 	w.until("both warnings of an export", func() error { // an unknown field is named only if the sites answer within a second
 		var warnings []string
 		export := searchmod.ExportEventsRequest{QueryRequest: request("host.nme=oa or !失败"), Format: "csv", Warn: func(text string) { warnings = append(warnings, text) }}

@@ -29,7 +29,11 @@ func (m *Module) warnings(ctx context.Context, r *api.QueryRequest, result *api.
 		return !slices.ContainsFunc(result.Events, func(e api.Event) bool { return e[name] != "" }) && m.lacks(ctx, r, name, time.Until(until))
 	}
 	var list []api.QueryWarning
-	for _, w := range search.Expand(r.Store, r.Expr).Warnings(lacks) {
+	x := search.Expand(r.Store, r.Expr)
+	if r.Top != "" && len(result.Top) == 0 && !slices.Contains(x.Unknown, r.Top) {
+		x.Unknown = append(x.Unknown, search.Expand(r.Store, logsql.HasField(r.Top)).Unknown...)
+	}
+	for _, w := range x.Warnings(lacks) {
 		list = append(list, api.QueryWarning(w))
 	}
 	return list

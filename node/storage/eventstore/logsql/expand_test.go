@@ -45,6 +45,9 @@ func TestTypedQueriesFindWhatIsThere(t *testing.T) {
 		"destination.ip=2001:db8::5", "2001:db8::5", "source.ip=192.168.10.7", "source.ip = 192.168.10.7", "source.ip!=10.0.0.0/8", "source.port>=4711", "own=a=b/c", "tags=night",
 		"event.severity=高危", "event.severity>=medium", "message=用户*", "source.ip：192.168.10.7", "“union select”　（没有 or 失败）", "失败，来自", "错误：密码（3次）",
 		"source.port：in（1，4711）", "source.port！＝1", "message：“登录”", "!(!失败)", "!失败", "!UNION", "！没有")
+	f(true, "destination.ip=2001:DB8::5", "destination.ip=2001:db8:0:0:0:0:0:5", `destination.ip:="2001:0db8::0005"`, "destination.ip:2001:DB8:0::5",
+		"2001:db8:0:0:0:0:0:5", `"2001:db8:0::5"`, "source.ip=::ffff:192.168.10.7")
+	f(false, "destination.ip=2001:DB8::50", "destination.ip!=2001:DB8:0::5", "2001:db8:0:0:0:0:0:6")
 	f(false, "登录成功", "admi", "dmin", "message:ADMIN", "72.20.3.4", "172.20.3.0/30", "192.168.11.0/24", "fe80::/10", "source.ip=192.168.10.70", "source.ip!=192.168.10.7",
 		"source.ip!=192.168.0.0/16", "tags!=night", "source.port<4711", `!*"失败"*`, "!union", "message=用户")
 }

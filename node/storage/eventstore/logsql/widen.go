@@ -32,12 +32,24 @@ func holdsText(name string) bool {
 	return !known || typ == event.TypeText
 }
 
-// wider returns a filter for what a word should find besides itself, "" if nothing. The engine's words end at spaces and signs only, so it sees one
-// word in 用户admin登录失败. Its substring filter is many times faster than its regular expressions, and therefore comes first.
+// wider returns a filter for what a word should find besides itself, "" if nothing.
 func (e *expander) wider(name, text string, prefix bool) string {
 	if _, network := networkOf(text); network && !prefix {
 		return e.inNetwork(name, text, false)
 	}
+	more := inText(name, text, prefix)
+	if stored := storedIPv6(text); stored != "" && !prefix {
+		if more != "" {
+			more += " or "
+		}
+		more += either(strconv.Quote(stored), inText(name, stored, false))
+	}
+	return more
+}
+
+// inText returns a filter for a word inside running text, "" if the field holds none. The engine's words end at spaces and signs only, so it sees one
+// word in 用户admin登录失败. Its substring filter is many times faster than its regular expressions, and therefore comes first.
+func inText(name, text string, prefix bool) string {
 	if !holdsText(name) || !strings.ContainsFunc(text, isWordRune) {
 		return ""
 	}
@@ -109,8 +121,20 @@ func isIPv6(text string) bool {
 	return err == nil && a.Is6()
 }
 
-// inNetwork returns a filter for the addresses of a network, "" if the text is none. Unless whole, addresses inside text count too.
+// storedIPv6 returns an IPv6 address as fields hold it, "" if the text is that already or no such address.
+func storedIPv6(text string) string {
+	if a, err := netip.ParseAddr(text); err == nil && a.Unmap().String() != text {
+		return a.Unmap().String()
+	}
+	return ""
+}
+
+// inNetwork returns a filter for the addresses of a network, or for an address in another spelling; "" if the text is neither. Unless whole,
+// addresses inside text count too.
 func (e *expander) inNetwork(name, text string, whole bool) string {
+	if stored := storedIPv6(text); stored != "" {
+		return "=" + strconv.Quote(stored)
+	}
 	p, ok := networkOf(text)
 	if !ok || name == "event.id" {
 		return ""
