@@ -1,5 +1,7 @@
 package logs
 
+import "time"
+
 // form reads what begins with digits and is neither a year nor seconds since 1970: 07/Dec/2026:16:59:13 and 07-Dec-2026 16:59:13 of servers,
 // 20261207165913, 20261207:165913 and 20261207 16:59:13 without signs.
 func (s *scan) form(d *date) bool {
@@ -37,6 +39,42 @@ func (s *scan) form(d *date) bool {
 		return true
 	}
 	return false
+}
+
+// shortYear reads a time whose year has two digits: "26-12-07 9:59:13" and "12/7/26 9:59:13" of WebSphere, "26/12/07 09:59:13" of log4j,
+// "261207  9:59:13" of MySQL. Where slashes allow two dates, it is the later one that is not in the future.
+func (s *scan) shortYear(d *date, now time.Time) bool {
+	s.at = 0
+	a := s.number(2)
+	sign, wide := s.peek(), s.at == 2
+	signed := s.between("-/")
+	b := s.number(2)
+	if signed && !s.skip(sign) {
+		return false
+	}
+	from := s.at
+	c := s.number(2)
+	yearLast := sign == '/' && s.at-from == 2
+	if !signed && s.at != 6 || !s.skip(' ') {
+		return false
+	}
+	if s.spaces(); !s.clock(d) {
+		return false
+	}
+	var best time.Time
+	try := func(year, month, day int) {
+		t := time.Date(2000+year, time.Month(month), day, 0, 0, 0, 0, time.UTC)
+		if int(t.Month()) == month && t.Day() == day && t.After(best) && t.Before(now.Add(24*time.Hour)) {
+			best, d.year, d.month, d.day = t, t.Year(), month, day
+		}
+	}
+	if wide {
+		try(a, b, c)
+	}
+	if yearLast {
+		try(c, a, b)
+	}
+	return !best.IsZero()
 }
 
 // compactClock reads "165913", and a fraction behind it.

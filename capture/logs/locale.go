@@ -149,6 +149,10 @@ func (s *scan) chineseClock(d *date) bool {
 		return false
 	}
 	d.second = s.number(2)
+	if s.peek() == ',' && s.at+4 < len(s.b) && bytes.HasPrefix(s.b[s.at+4:], []byte("秒")) { // WebLogic 12
+		s.at++
+		d.nano = s.fraction()
+	}
 	s.word("秒")
 	return d.second >= 0
 }

@@ -29,7 +29,7 @@ func readEnglish(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 		d.year = s.number(4)
 		if s.at < 4 || s.peek() >= '0' && s.peek() <= '9' {
 			s.at = 0
-			if d = (date{}); !s.form(&d) {
+			if d = (date{}); !s.form(&d) && !s.shortYear(&d, now) {
 				return time.Time{}, false, 0
 			}
 		} else if d.year < 1970 || d.year > 2262 || !s.numeric(&d) && (!s.skip(' ') || !s.named(&d)) || !s.separator() || !s.clock(&d) {
