@@ -23,6 +23,7 @@ var (
 	}
 	pidNames  = []string{"PID", "pid", "procid", "proc_id", "ProcessID", "_PID", "log.syslog.procid", "syslog.pid"}
 	hostNames = []string{"log.syslog.hostname", "hostname", "Hostname", "HOSTNAME", "HOST", "_HOSTNAME", "host", "fromhost", "HOST_FROM"}
+	nodeNames = []string{"kubernetes.host", "kubernetes.pod_node_name", "kubernetes.node.name", "kubernetes.node_name", "k8s.node.name"}
 	fileNames = []string{"file", "FILE_NAME", "filename", "filepath", "path", "source", "SourceFile"}
 	timeNames = []string{"@timestamp", "timereported", "ISODATE", "EventTime", "timestamp", "time", "date", "DATE", "ts", "timegenerated", "EventReceivedTime"}
 
@@ -97,6 +98,9 @@ func origin(e *event.Event) {
 		e.Uint(event.ProcessPid, n)
 	}
 	host := member(e, hostNames[:1]) // of the sender, where host.name is that of the Filebeat that listened
+	if host == nil {
+		host = member(e, nodeNames) // in Kubernetes the shipper's own host is its pod
+	}
 	if host != nil {
 		e.Remove(event.HostName)
 	} else if e.Find(event.HostName) == nil {

@@ -39,3 +39,17 @@ func TestProgramAndHostBesideALine(t *testing.T) {
 		t.Errorf("a column became the host: %s", got)
 	}
 }
+
+func TestKubernetesNodeIsTheHost(t *testing.T) {
+	r := New(builtin(t), &Memory{})
+	for _, doc := range []string{
+		`{"log":"ready","kubernetes":{"pod_name":"a","host":"node3"}}`,
+		`{"message":"ready","source_type":"kubernetes_logs","kubernetes":{"pod_node_name":"node3"}}`,
+		`{"message":"ready","host":{"name":"filebeat-x7"},"agent":{"type":"filebeat"},"kubernetes":{"node":{"name":"node3"}}}`,
+	} {
+		var e event.Event
+		if r.Line(&logs.Sender{}, []byte(doc), time.Now(), &e); e.Text(event.HostName) != "node3" {
+			t.Errorf("%s: %s", doc, e.AppendJSON(nil))
+		}
+	}
+}

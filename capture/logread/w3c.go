@@ -189,6 +189,7 @@ func address(text []byte) netip.Addr {
 func (r *Reader) row(l *layout, e *event.Event) {
 	e.Kind = l.kind
 	day, clock := l.day, ""
+	ftp := slices.Contains(l.names, "x-session")
 	for i, name := range l.names {
 		switch v := r.values[i]; {
 		case len(v) == 0 || string(v) == "-":
@@ -198,6 +199,7 @@ func (r *Reader) row(l *layout, e *event.Event) {
 			clock = string(v)
 		case name == "date-time":
 			day, clock, _ = strings.Cut(string(v), "T")
+		case ftp && strings.HasPrefix(name, "cs-uri"), ftp && (name == "cs-method" || name == "sc-status"): // see command
 		default:
 			l.column(e, name, v)
 		}
@@ -217,7 +219,9 @@ func (r *Reader) row(l *layout, e *event.Event) {
 		e.Str(event.EventCategory, "network")
 		e.Str(event.LogsourceProduct, "windows")
 		e.Str(event.LogsourceCategory, "firewall")
-	case !slices.Contains(l.names, "x-session") && (l.kind == kindIIS || e.Find(event.URLPath) != nil || e.Find(event.URLOriginal) != nil):
+	case ftp:
+		r.command(l, e)
+	case l.kind == kindIIS || e.Find(event.URLPath) != nil || e.Find(event.URLOriginal) != nil:
 		l.request(e)
 	}
 }
