@@ -105,6 +105,16 @@ func (p *pairs) separator(text []byte) string {
 			}
 		}
 	}
+	if best == " " && len(p.between) > 1 { // the space of a sentence before the pairs says nothing: "login failed, user=li, ip=…"
+		_, value, _ := bytes.Cut(text[at:], bytesOf(p.is[0]))
+		if n := bytes.IndexByte(value, ' '); n > 0 && bytes.IndexByte(text[:at], p.is[0][0]) < 0 && !bytes.ContainsAny(value[:n], `"'`) {
+			for _, s := range p.between {
+				if s == viewOf(value[n-1:n+1]) {
+					return s
+				}
+			}
+		}
+	}
 	return best
 }
 

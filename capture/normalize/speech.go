@@ -8,11 +8,11 @@ import (
 
 // speech reads what sentences say in any program's words: who came from where, and whether it was let in. It is for lines that no pattern knows,
 // and fills slots of its own: @from and @to are the first address of each side, with the port if one stands behind it, and @said is failure,
-// success or denied.
-type speech struct{ slot, from, to, port, said int }
+// success or denied. With that, @user is the account that the sentence names.
+type speech struct{ slot, from, to, port, said, user int }
 
 func (c *compiler) compileSpeech(n node) step {
-	s := &speech{slot: slotMessage, from: c.slot(n, "@from"), to: c.slot(n, "@to"), port: c.slot(n, "@port"), said: c.slot(n, "@said")}
+	s := &speech{slot: slotMessage, from: c.slot(n, "@from"), to: c.slot(n, "@to"), port: c.slot(n, "@port"), said: c.slot(n, "@said"), user: c.slot(n, "@user")}
 	c.members(n, map[string]func(node){"from": func(v node) { s.slot = c.slot(v, c.text(v)) }})
 	return s
 }
@@ -24,18 +24,18 @@ func (s *speech) run(w *work, from span) bool {
 	var of [3]span // by side
 	said := span{}
 	for i := range text {
-		if i > 0 && wordByte(text[i-1]) && text[i-1] != '-' || !wordByte(text[i]) && text[i] < 0x80 && text[i] != ':' {
+		if i > 0 && wordByte(text[i-1]) && text[i-1] != '-' && text[i] < 0x80 || !wordByte(text[i]) && text[i] < 0x80 && text[i] != ':' {
 			continue
 		}
 		if said.empty() && i+4 <= len(text) {
-			if word := verdicts.at(text[i:]); word != "" {
+			if word := verdictAt(text, i); word != "" {
 				start := len(w.spare)
 				w.spare = append(w.spare, word...)
 				said = w.made(start)
 			}
 		}
 		if unhex(text[i]) < 16 || text[i] == ':' {
-			if n := addressAt(text[i:]); n > 0 {
+			if n := addressAt(text[i:]); n > 0 && !inDate(text, i) {
 				if at := sideOf(text, i); of[at].empty() {
 					of[at] = span{from.from + int32(i), from.from + int32(i+n)}
 				}
@@ -53,12 +53,62 @@ func (s *speech) run(w *work, from span) bool {
 			}
 			begin := from.to - int32(len(port))
 			w.put(s.port, span{begin, begin + int32(n)})
+		} else if high, low := groupedPort(text[at.from-from.from:], int(at.to-at.from)); low != nil {
+			start := len(w.spare)
+			w.spare = append(append(w.spare, high...), low...)
+			w.put(s.port, w.made(start))
+		}
+	}
+	if !said.empty() {
+		if begin, end := accountIn(text); end > begin {
+			w.put(s.user, span{from.from + int32(begin), from.from + int32(end)})
 		}
 	}
 	w.put(s.from, of[sideFrom])
 	w.put(s.to, of[sideTo])
 	w.put(s.said, said)
 	return !of[sideFrom].empty() || !of[sideTo].empty() || !said.empty()
+}
+
+// inDate tells the end of Erlang's "15-Dec-2026::09:30:05" from an IPv6 address.
+func inDate(text []byte, at int) bool {
+	return at > 0 && text[at-1] == '-' && at+6 < len(text) && digits.fits(text[at:at+4]) && string(text[at+4:at+6]) == "::"
+}
+
+// groupedPort returns the digits of a port that Java has written as a number, "192.0.2.1:51,234 ". The address ends at the comma.
+func groupedPort(text []byte, end int) (high, low []byte) {
+	_, high, _ = bytes.Cut(text[:end], []byte(":"))
+	rest := text[end:]
+	if len(high) > 2 || !digits.fits(high) || len(rest) < 4 || rest[0] != ',' || !digits.fits(rest[1:4]) || len(rest) > 4 && rest[4] != ' ' && rest[4] != '>' {
+		return nil, nil
+	}
+	return high, rest[1:4]
+}
+
+// verdictAt returns what the phrase at a place means. Words around a success may deny it.
+func verdictAt(text []byte, at int) string {
+	p := verdicts.at(text[at:])
+	if p.means != "success" {
+		return p.means
+	}
+	before := strings.TrimRight(viewOf(text[:at]), " ")
+	after := strings.TrimLeft(viewOf(text[at+len(p.text):]), "fuly") // the rest of "successfully"
+	for _, no := range [...]string{" not", "n't", " never", " not been", " not be", "未", "未能", "没有", "无法", "不能"} {
+		if strings.HasSuffix(before, no) {
+			return "failure"
+		}
+	}
+	if answer := strings.TrimLeft(after, `:：=?？" `); strings.ContainsAny(after[:len(after)-len(answer)], ":：=?？") {
+		for _, no := range [...]string{"false", "False", "FALSE", "否", "失败"} {
+			if strings.HasPrefix(answer, no) {
+				return "failure"
+			}
+		}
+	}
+	if strings.HasSuffix(before, "验证码") { // a captcha lets nobody in
+		return ""
+	}
+	return p.means
 }
 
 // Sides of an address in a sentence.
@@ -132,8 +182,8 @@ var sides = func() *index {
 	x := newIndex(&folded)
 	for i, words := range []string{
 		"from by client source src attacker offender remote rhost peer caller user clientip srcip sourceip remoteip",
-		"to destination dst target server victim dstip serverip into against",
-		"ip address addr host ipaddress hostname the an ipv node network interface tcp udp http https with port machine computer station",
+		"to destination dst target server victim dstip serverip into against listening listen",
+		"ip address addr host ipaddress hostname the an ipv node network interface tcp udp http https with port machine computer station on master",
 	} {
 		for w := range strings.FieldsSeq(words) {
 			x.set(w, i+1)
@@ -146,7 +196,7 @@ var sides = func() *index {
 var sidesInChinese = [...]struct {
 	word string
 	side int
-}{{"从", sideFrom}, {"来自", sideFrom}, {"源", sideFrom}, {"客户端", sideFrom}, {"攻击者", sideFrom}, {"到", sideTo}, {"访问", sideTo}, {"向", sideTo}, {"目的", sideTo}, {"目标", sideTo}, {"服务器", sideTo}}
+}{{"从", sideFrom}, {"来自", sideFrom}, {"源", sideFrom}, {"客户端", sideFrom}, {"攻击者", sideFrom}, {"到", sideTo}, {"访问", sideTo}, {"向", sideTo}, {"目的", sideTo}, {"目标", sideTo}, {"服务器", sideTo}, {"监听", sideTo}}
 
 // phrases finds which of many phrases a text begins with, whatever the case.
 type phrases struct {
@@ -160,17 +210,17 @@ func headOfFolded(b []byte) uint32 {
 	return binary.LittleEndian.Uint32([]byte{folded[b[0]], folded[b[1]], folded[b[2]], folded[b[3]]}) * 2654435761 >> 22
 }
 
-func (p *phrases) at(text []byte) string {
+func (p *phrases) at(text []byte) phrase {
 	h := p.heads[headOfFolded(text)]
 	if h == 0 {
-		return ""
+		return phrase{}
 	}
 	for _, s := range p.lists[h-1] {
 		if len(text) >= len(s.text) && sameWords(text[:len(s.text)], s.text) {
-			return s.means
+			return s
 		}
 	}
-	return ""
+	return phrase{}
 }
 
 func sameWords(a []byte, b string) bool {
@@ -190,9 +240,11 @@ var verdicts = func() *phrases {
 			"authentication error|authentication unsuccessful|auth failed|auth failure|auth error|auth fail|failed authentication|failed to authenticate|failed password|failed web|failed ssh|failed smtp|failed imap|failed pop3|failed http|could not authenticate|" +
 			"not authenticated|invalid user|invalid username|invalid account|invalid password|invalid login|invalid credential|wrong password|wrong username|incorrect password|incorrect username|bad password|" +
 			"bad username|bad rcon|unknown user|unknown account|no such user|password mismatch|password doesn't match|password does not match|password incorrect|password check failed|incorrect authentication|" +
-			"unauthorized login|unauthorised login|login denied|login rejected|login refused|tried to log in with|tried to login|authentication: failed|login not allowed|might not have worked|supplied wrong password|repeated login failures|not allowed to log in|登录失败|登陆失败|认证失败|验证失败|鉴权失败|密码错误|密码不正确|用户名或密码", "failure"},
+			"unauthorized login|unauthorised login|login denied|login rejected|login refused|tried to log in with|tried to login|authentication: failed|login not allowed|might not have worked|supplied wrong password|repeated login failures|not allowed to log in|" +
+			"unsuccessful login|login unsuccessful|authfail|account is locked|account locked|account has been locked|authenticate the locked user|" +
+			"登录系统失败|登录不成功|登录未成功|认证未通过|认证不通过|口令错误|用户不存在|账号不存在|鉴定故障|账号已锁定|账户已锁定|帐户已锁定|账号被锁定|账户被锁定|账号已被锁定|账户已被锁定|对锁定的用户|登录失败|登陆失败|认证失败|验证失败|鉴权失败|密码错误|密码不正确|用户名或密码", "failure"},
 		{"login successful|login succeeded|login success|successful login|successfully logged in|logged in successfully|logon success|authentication succeeded|authentication successful|authentication success|" +
-			"authenticated successfully|successfully authenticated|accepted password|has logged in|logged in from|登录成功|登陆成功|认证成功|验证成功", "success"},
+			"authenticated successfully|successfully authenticated|accepted password|has logged in|logged in from|authenticated and granted|成功登录|登录系统成功|登录成功|登陆成功|认证成功|验证成功", "success"},
 		{"access denied|permission denied|access not allowed|not allowed to|connection rejected|connection refused by|relay attempt|relay access denied|has been blocked|was blocked|connection blocked|found in dns blacklist|spam attack detected|request blocked|unauthorized access|拒绝访问|禁止访问|已阻断", "denied"},
 	} {
 		for text := range strings.SplitSeq(kind.text, "|") {

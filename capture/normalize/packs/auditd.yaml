@@ -5,6 +5,7 @@ marker: ["msg=audit(", "audit("]
 begin: message
 programs: [audit]
 read:
+- "node={@node:word} type={type:word} msg=audit({time}:{serial}): {all}" # a pair "node" in the record is something else
 - "{_}type={type:word} msg=audit({time}:{serial}): {all}"
 - "type={type:word} msg=audit({time}:{serial}): {all}"
 - "{_}type={type:word} audit({time}:{serial}): {all}"
@@ -38,6 +39,6 @@ tables:
     "1305": CONFIG_CHANGE, "1306": SOCKADDR, "1307": CWD, "1309": EXECVE, "1325": NETFILTER_CFG, "1326": SECCOMP, "1327": PROCTITLE, "1400": AVC, "1701": ANOM_ABEND}
   watched: {"*": file}
   result: {"yes|success|1": success, "no|failed|0": failure}
-fields: {event.kind: =event, event.category: =host, event.code: [type names, type], event.action: op, "@timestamp": time, event.outcome: success|res result, process.name: comm hex, process.executable: exe hex, process.pid: pid, process.parent.pid: ppid, process.title: proctitle hex,
+fields: {event.kind: =event, event.category: =host, event.code: [type names, type], event.action: op, "@timestamp": time, host.name: "@node name", host.ip: "@node", event.outcome: success|res result, process.name: comm hex, process.executable: exe hex, process.pid: pid, process.parent.pid: ppid, process.title: proctitle hex,
   process.command_line: cmd|proctitle hex, process.working_directory: cwd hex, process.exit_code: exit, file.path: name hex, user.name: [acct hex, UID, AUID], user.id: uid, source.ip: addr|hostname, rule.name: key hex}
 logsource: {product: linux, service: auditd}

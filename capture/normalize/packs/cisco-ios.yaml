@@ -52,6 +52,6 @@ by:
 tables:
   outcome: {success: success, failure: failure}
   maker: {"NFPP*|CLI|RGOS*|*_GUARD": Ruijie}
-fields: {observer.vendor: [facility maker, =Cisco], event.kind: =event, event.category: =host, event.code: code, severity: level level, user.name: user, source.ip: ip|src|@from, source.port: sport|@port|@from, destination.ip: dst|@to, destination.port: dport|@to, network.transport: protocol,
+fields: {observer.vendor: [facility maker, =Cisco], event.kind: =event, event.category: =host, event.code: code, severity: level level, user.name: user|@user, source.ip: ip|src|@from, source.port: sport|@port|@from, destination.ip: dst|@to, destination.port: dport|@to, network.transport: protocol,
   rule.name: rule, process.command_line: command, event.reason: reason, observer.ingress.interface.name: interface, event.provider: facility, event.count: count}
 logsource: {product: cisco}

@@ -1,6 +1,6 @@
 # PAM, in the log of any program that uses it.
 pack: pam
-marker: ["pam_unix(", "(pam_unix)", "pam_unix: ", "pam_sss(", "pam_tally", "pam_faillock(", "pam_ldap(", "pam_winbind(", "pam_krb5("]
+marker: ["pam_unix(", "(pam_unix)", "pam_unix: ", "pam_sss(", "pam_tally", "pam_faillock(", "pam_ldap(", "pam_winbind(", "pam_krb5(", "pam_access(", "pam_succeed_if("]
 read:
 - start: "{_}({service}:session): session opened for user {user:word}"
 - end: "{_}({service}:session): session closed for user {user:word}"
@@ -15,8 +15,16 @@ read:
   - "{_}({service}:{_}): bad username [{user}]"
   - "{_}({service}:{_}): user {user:word} {_}deny"
   - "{_}({service}:{_}): received for user {user:word}: {reason}"
-- success: "{_}({service}:chauthtok): password changed for {user:word}"
-- other: "{_}({service}:{_}): {text}"
+  - "{_}({service}:{_}): Consecutive login failures for user {user:word} {reason}"
+  - "{_}({service}:{_}): user {user:word} ({_}) has time limit {reason}"
+  - "{_}({service}:{_}): User unknown: {user:word}"
+  - "{_}({service}:{_}): auth could not identify password for [{user}]"
+  - "{_}({service}:{_}): account {user:word} has expired"
+  - "{_}({service}:{_}): Access denied for user {user}: {reason}"
+  - "{_}({service}:{_}): access denied for user `{user*}' from `{peer}'"
+- success: ["{_}({service}:chauthtok): password changed for {user:word}", "{_}({service}:auth): authentication success; {kv}"]
+- named: ["{_}({service}:{_}): expired password for user {user:word}", "{_}({service}:{_}): password for user {user:word} will expire", "{_}({service}:{_}): requirement {_} by user \"{user}\""]
+- other: "{_}({service}:{_}): {reason}"
 pairs: [{from: kv, quote: ""}]
 inside:
   user: "{name}("

@@ -1,20 +1,22 @@
 # PostgreSQL: what stands before the level is log_line_prefix, as the site has it; the addresses and names of the usual ones are found.
 pack: postgresql
 programs: [postgres, postgresql]
-marker: ["FATAL:  ", "LOG:  ", "ERROR:  ", "WARNING:  ", "STATEMENT:  ", "DETAIL:  ", "PANIC:  "]
+marker: ["FATAL:  ", "LOG:  ", "ERROR:  ", "WARNING:  ", "STATEMENT:  ", "DETAIL:  ", "PANIC:  ", "致命错误:  "]
 begin: message
 read:
-- failure: ["{prefix}FATAL:  password authentication failed for user \"{user*}\"", "{prefix}FATAL:  {_} authentication failed for user \"{user*}\"", "{prefix}FATAL:  no pg_hba.conf entry for host \"{host}\", user \"{user}\", database \"{database}\"", "{prefix}FATAL:  role \"{user}\" does not exist", "{prefix}FATAL:  database \"{database}\" does not exist"]
+- failure: ["{prefix}FATAL:  password authentication failed for user \"{user*}\"", "{prefix}FATAL:  {_} authentication failed for user \"{user*}\"", "{prefix}FATAL:  no {_}_hba.conf entry for host \"{host}\", user \"{user}\", database \"{database}\"", "{prefix}FATAL:  role \"{user}\" does not exist", "{prefix}FATAL:  database \"{database}\" does not exist",
+    "{prefix}FATAL:  Invalid username/password,login denied", "{prefix}FATAL:  The account has been locked", # openGauss
+    "{prefix}致命错误:  用户 \"{user*}\" {_}认证失败", "{prefix}致命错误:  没有用于主机 \"{host}\", 用户 \"{user}\", 数据库 \"{database}\"", "{prefix}致命错误:  角色 \"{user}\" 不存在"]
 - success: ["{prefix}LOG:  connection authorized: user={user:word} database={database:word}"]
 - connection: ["{prefix}LOG:  connection received: host={host:word} port={port:int}", "{prefix}LOG:  disconnection: session time: {_} user={user:word} database={database:word} host={host:word}"]
 - statement: ["{prefix}LOG:  duration: {duration} ms  {_}: {sql}", "{prefix}LOG:  statement: {sql}", "{prefix}LOG:  execute {_}: {sql}", "{prefix}LOG:  AUDIT: {audit}", "{prefix}STATEMENT:  {sql}"]
-- fatal: "{prefix}FATAL:  {reason}"
+- fatal: ["{prefix}FATAL:  {reason}", "{prefix}致命错误:  {reason}"]
 - error: "{prefix}ERROR:  {reason}"
 - warning: "{prefix}WARNING:  {reason}"
 - log: ["{prefix}LOG:  {reason}", "{prefix}DETAIL:  {reason}"]
 pairs: [{from: prefix, between: ",", quote: "", end: " ", keys: [app, xid]}]
 inside:
-  prefix: ["{date:word} {clock:word} {_:word} [{pid}] {client:ip} {login}@{db:word} ", "{client:ip} {date:word} {clock:word} {_:word} [{pid}] {login}@{db:word} ", "{_}[{pid:int}] {client:ip} {login}@{db:word} ", "{date:word} {clock:word} {_:word} [{pid}]: {_} {client:ip}", "{date:word} {clock:word} {_}:{client}({sport}):{login}@{db}:[{pid}]:", "{date:word} {clock:word} {_:word} [{pid}] {login}@{db:word} ", "{date:word} {clock:word} {_:word} [{pid}] ", "{_}[{pid:int}] {login}@{db:word} "]
+  prefix: ["{login:word} {db:word} {client:ip} {_:int} {_}[BACKEND]", "{date:word} {clock:word} {_:word} [{pid}] {client:ip} {login}@{db:word} ", "{client:ip} {date:word} {clock:word} {_:word} [{pid}] {login}@{db:word} ", "{_}[{pid:int}] {client:ip} {login}@{db:word} ", "{date:word} {clock:word} {_:word} [{pid}]: {_} {client:ip}", "{date:word} {clock:word} {_}:{client}({sport}):{login}@{db}:[{pid}]:", "{date:word} {clock:word} {_:word} [{pid}] {login}@{db:word} ", "{date:word} {clock:word} {_:word} [{pid}] ", "{_}[{pid:int}] {login}@{db:word} "]
 tables:
   grade: {fatal: 高危, failure: 中危, error: 中危, warning: 中危}
 by:

@@ -19,9 +19,11 @@ read:
   - "{_}] {level:level} : {text}"
   - "{_}%% {level:level} {text}"
 speech: {}
+inside:
+  message: ["{_} password for invalid user {named:word} ", "{_} password for user {named:word} ", "{_} password for {named:word} ", "{_} user {named:word} "]
 by:
-  "@said": {failure|success: {event.category: =authentication}}
-fields: {event.kind: =event, event.category: =host, event.outcome: "@said", event.type: "@said", severity: level level, log.level: level lower, user.name: user username, event.reason: reason|text, source.ip: ip|@from, source.port: ip|@port|@from,
+  "@said": {failure|success: {event.category: =authentication, user.name: ["@user", user username, named username]}}
+fields: {event.kind: =event, event.category: =host, event.outcome: "@said", event.type: "@said", severity: level level, log.level: level lower, user.name: ["@user", user username], event.reason: reason|text, source.ip: ip|@from, source.port: ip|@port|@from,
   destination.ip: remote|@to, destination.port: remote|@to}
 ---
 # Any line that says who came from where, or that somebody was let in or not, in whatever words.
@@ -30,5 +32,5 @@ guess: true
 like: sentence
 speech: {}
 inside:
-  message: ["{_}user '{user}'", "{_}User '{user}'", "{_}user \"{user}\"", "{_}User \"{user}\"", "{_}ser `{user}'", "{_}sername: {user:word}", "{_}ccount '{user}'", "{_}ailed for {user:word} ", "{_}ogin for {user:word} ", "{_}user {user:word} ", "{_}User {user:word} ",
+  message: ["{_}user '{user}'", "{_}User '{user}'", "{_}user \"{user}\"", "{_}User \"{user}\"", "{_}ser `{user}'", "{_}sername: {user:word}", "{_}ccount '{user}'", "{_}ailed for user {user:word} ", "{_}ailed for {user:word} ", "{_}ogin for {user:word} ", "{_}user {user:word} ", "{_}User {user:word} ",
     "{_}用户 {user:word} 登录", "{_}用户[{user:word}]", "{_}用户【{user:word}】"]

@@ -10,6 +10,7 @@ read:
   - "FAILED LOGIN ({_}) on '{tty}' FOR '{user}', {reason}"
   - "FAILED LOGIN {_} FROM {from:word} FOR {user}, {reason}"
   - "TOO MANY LOGIN TRIES ({_}) on '{tty}' FOR '{user}', {reason}"
+- root: ["ROOT LOGIN ON {tty:word} FROM {from:word}", "ROOT LOGIN ON {tty:word}", "ROOT LOGIN {_}on '{tty}' from '{from}'", "ROOT LOGIN {_}on '{tty}'"]
 - success:
   - "(to {target}) {user:word} on {tty}"
   - "Successful su for {target:word} by {user:word}"
@@ -17,15 +18,20 @@ read:
   - "{user:word} LOGIN ON {tty:word}"
   - "LOGIN ON {tty:word} BY {user:word} FROM {from:word}"
   - "LOGIN ON {tty:word} BY {user:word}"
+- refused: "{user:word}: Error executing command as another user: {reason} [USER={target}] [TTY={tty}] [CWD={directory}] [COMMAND={command*}]"
+- uncreated: "failed adding user '{user}', {reason}"
 - command: "{user:word}: {reason} [USER={target}] [TTY={tty}] [CWD={directory}] [COMMAND={command*}]"
 - creation: ["new user: name={user}, {_}", "new group: name={group}, {_}", "group added to {_}: name={group}, {_}", "group added to {_}: name={group}", "new account added - account={user}, {_}"]
 - deletion: ["delete user '{user}'", "removed group '{group}'", "removed shadow group '{group}'", "group '{group}' removed"]
 - change: ["change user '{user}' {reason}", "add '{user}' to group '{group}'", "add '{user}' to shadow group '{group}'", "delete '{user}' from group '{group}'", "password for '{user}' changed by '{actor}'", "password for '{user}' changed", "user {user:word} added by {actor:word} to group {group:word}",
     "user {user:word} removed by {actor:word} from group {group:word}", "delete '{user}' from shadow group '{group}'", "lock user '{user}' password", "unlock user '{user}' password", "changed password expiry for {user:word}",
-    "changed user '{user}' {reason}", "group changed in {_} (group {group}/{reason}"]
+    "password locked for '{user}'", "password unlocked for '{user}'", "changed user '{user}' {reason}", "group changed in {_} (group {group}/{reason}"]
 by:
   "@case":
     failure|success: {event.category: =authentication, event.outcome: "@case"}
+    root: {event.category: =authentication, event.outcome: =success, user.name: =root}
+    refused: {event.category: =process, event.outcome: =failure}
+    uncreated: {event.category: =iam, event.type: =creation, event.outcome: =failure, user.target.name: user}
     command: {event.category: =process}
     creation|deletion|change: {event.category: =iam, event.type: "@case text", user.target.name: user, user.name: actor}
 fields: {event.kind: =event, user.name: user, user.target.name: target, group.name: group, source.ip: from, source.domain: from name, process.command_line: command, process.working_directory: directory, fengsui.tty: tty, event.reason: reason}

@@ -36,6 +36,8 @@ inside:
     - "PAM: {reason} for {user*} from {ip} via "
     - "PAM: {reason} for {user*} from {ip:word}"
     - "User {user*} from {ip} not allowed because {reason}"
+    - "User {user*} not allowed because {reason}"
+    - "Access denied for user {user*} by {reason} [preauth]"
     - "ROOT LOGIN REFUSED FROM {ip:ip}"
     - "refused connect from {_*} ({ip:ip})"
     - "Connection {reason:word} by authenticating user {user*} {ip:ip} port {port:int}"

@@ -1,11 +1,14 @@
-# sudo: who ran what as whom.
+# sudo: who ran what as whom. It writes a reason, in the language of the host, before the pairs only when something was wrong.
 pack: sudo
 programs: [sudo]
-read:
-- failure: ["{user} : user NOT in sudoers ; {kv}", "{user} : {tries:int} incorrect password attempt{_} ; {kv}", "{user} : command not allowed ; {kv}", "{user} : a password is required ; {kv}"]
-- success: "{user} : {kv}"
+read: "{user} : {kv}"
+inside:
+  kv:
+  - success: ["TTY={_}", "HOST={_}", "PWD={_}", "CHROOT={_}", "USER={_}", "COMMAND={_}"]
+  - warning: ["problem with defaults entries{_}", "unable to resolve host {_}"] # the command may run all the same
+  - failure: "{reason} ; "
 pairs: [{from: kv, between: " ; ", long: [COMMAND]}]
 need: [COMMAND]
 fields: {event.category: =process, event.kind: =event, event.outcome: "@case", user.name: user, user.target.name: USER, process.command_line: COMMAND,
-  process.working_directory: PWD, fengsui.tty: TTY}
+  process.working_directory: PWD, fengsui.tty: TTY, event.reason: reason}
 logsource: {product: linux, service: sudo}

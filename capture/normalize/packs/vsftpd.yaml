@@ -15,3 +15,12 @@ by:
     file: {event.category: =file, event.outcome: result}
 fields: {event.category: =network, event.kind: =event, user.name: user|ruser, source.ip: ip|rhost, source.domain: rhost name, file.path: path, file.size: size, event.action: action lower, event.reason: reason}
 logsource: {product: linux, service: vsftpd}
+---
+# The xferlog of vsftpd, ProFTPD and wu-ftpd: seconds, client, bytes, file, type, flag, direction, access, user, service, and at last c for complete.
+pack: xferlog
+marker: [" ftp 0 * ", " ftp 1 * "]
+begin: message
+read: "{_:int} {client:word} {size:int} {path*} {_:word} _ {direction:word} {_:word} {user:word} ftp {_:int} * {status:word}"
+tables: {way: {i: upload, o: download, d: delete}, done: {c: success, i: failure}}
+fields: {event.kind: =event, event.category: =file, event.action: direction way, event.outcome: status done, user.name: user, source.ip: client, source.domain: client name, file.path: path, file.size: size}
+logsource: {product: linux, service: ftp}

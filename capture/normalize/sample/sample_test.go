@@ -113,7 +113,7 @@ func TestRelays(t *testing.T) {
 
 // Times, hosts, CEF, LEEF, Windows text and access logs, and further messages of devices. An empty list expects that a field is absent.
 func TestFormats(t *testing.T) {
-	for _, file := range []string{"testdata/formats.jsonl", "testdata/devices.jsonl"} {
+	for _, file := range []string{"testdata/formats.jsonl", "testdata/devices.jsonl", "testdata/services.jsonl"} {
 		if lines, whole, graded := check(t, file); whole < lines || graded < lines {
 			t.Errorf("%s: of %d lines %d have all fields and %d their severity", file, lines, whole, graded)
 		}
@@ -126,10 +126,14 @@ func TestCutLines(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	services, err := Read("testdata/services.jsonl")
+	if err != nil {
+		t.Fatal(err)
+	}
 	r := reader(t)
 	var h logs.Header
 	var e event.Event
-	for _, l := range list {
+	for _, l := range append(list, services...) {
 		for n := range l.Bytes {
 			line := l.Bytes[:n:n]
 			h.Read(line, received, logs.China())
