@@ -105,7 +105,7 @@ func verdictAt(text []byte, at int) string {
 			}
 		}
 	}
-	if strings.HasSuffix(before, "验证码") { // a captcha lets nobody in
+	if strings.HasSuffix(before, "验证码") || strings.HasSuffix(before, "退出") || strings.HasSuffix(before, "注销") { // a captcha or a logout lets nobody in
 		return ""
 	}
 	return p.means

@@ -16,11 +16,13 @@ pairs:
 - {from: info, between: ";", is: ":", end: ";"}
 - {from: flood}
 inside:
-  text: ["The user chose ", "Local account {account} has been", "{_}ocal user {account} ", "{_}he user {account} ", "User {account}("]
+  text: ["The user chose ", failure: "User {account}(IP:{@client:ip} ID:{_}) login failed", success: "User {account}(IP:{@client:ip} ID:{_}) login succeeded", "User {account}(IP:{@client:ip} ID:",
+    "Local account {account} has been", "{_}(User Name={account})", "{_}ocal user {account} ", "{_}he user {account} ", "User {account}("]
 tables:
   session: {"*teardown*|*end*|*close*|*aging*": end, "*setup*|*create*|*start*": start}
   account: {"*delete*|*del|*remove*": deletion, "*create*|*add*": creation, "*modify*|*change*|*update*": change}
 by:
+  "@case": {success|failure: {event.category: =authentication, event.outcome: "@case"}}
   log_type: # of AntiDDoS
     "*_attack*": {event.category: =intrusion_detection, event.kind: =alert, event.action: attack_status, rule.id: attack_type, source.ip: attacker, destination.ip: zone_ip, destination.port: port}
     "ip_*|zone_*": {event.category: =network, destination.ip: zone_ip}
@@ -46,8 +48,8 @@ by:
     IFNET|IFPDT|OSPF|OSPFV3|BGP|ISIS|RM|LLDP|STP|MSTP|VRRP|ARP|BFD|PHY|ETRUNK|LACP|TRUNK|L2IFPPI|LDP|MPLS|PIM|FIB|DHCP|DHCPSNP|MAC|L2V|LSPM|SECE|IP|ND|SMLK|IFM|FEI|ERPS|LOOPDETECT|LDT|QOS|TUNNEL|IPSEC|IKE:
       {event.category: =network}
 fields: {event.dataset: =huawei-vrp, observer.vendor: =Huawei, event.kind: =event, event.category: =host, event.code: code, severity: [Severity, level level], "@timestamp": time|DetectTime,
-  user.name: UserName|User|USER|username|user-name|user|用户|用户名|登录用户|account, event.type: Action|action, event.reason: FailedReason|Reason|CloseReason,
-  source.ip: UserAddress|SourceIP|SrcIp|SrcIP|source-ip|src|Ip|IP|ip|IPADDRESS|IpAddress|IPAddress|UserIp|UserIP|SourceAttackIP|AttackIP|RemoteIp|地址|IP地址|登录地址, source.port: SourcePort|SrcPort|source-port|src,
+  user.name: [UserName|User|USER|username|user-name|user|用户|用户名|登录用户, account username], event.type: Action|action, event.reason: FailedReason|Reason|CloseReason,
+  source.ip: UserAddress|SourceIP|SrcIp|SrcIP|source-ip|src|Ip|IP|ip|IPADDRESS|IpAddress|IPAddress|UserIp|UserIP|SourceAttackIP|AttackIP|RemoteIp|地址|IP地址|登录地址|@client, source.port: SourcePort|SrcPort|source-port|src,
   source.nat.ip: SourceNatIP|source-nat-ip, source.nat.port: SourceNatPort|source-nat-port, source.bytes: SendBytes, source.packets: SendPkts,
   destination.ip: DestinationIP|DstIp|DstIP|destination-ip|dst|DstHost|ServerIp, destination.port: DestinationPort|DstPort|destination-port|dst,
   destination.nat.ip: DestinationNatIP, destination.nat.port: DestinationNatPort, destination.bytes: RcvBytes, destination.packets: RcvPkts,

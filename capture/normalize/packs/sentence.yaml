@@ -20,7 +20,8 @@ read:
   - "{_}%% {level:level} {text}"
 speech: {}
 inside:
-  message: ["{_} password for invalid user {named:word} ", "{_} password for user {named:word} ", "{_} password for {named:word} ", "{_} user {named:word} "]
+  message: ["{_} password for invalid user {named:word} ", "{_} password for user {named:word} ", "{_} password for {named:word} ", "{_} user {named:word} ",
+    "{_*}[{named:word}][Success][", "{_*}[{named:word}][Error]["] # RuoYi
 by:
   "@said": {failure|success: {event.category: =authentication, user.name: ["@user", user username, named username]}}
 fields: {event.kind: =event, event.category: =host, event.outcome: "@said", event.type: "@said", severity: level level, log.level: level lower, user.name: ["@user", user username], event.reason: reason|text, source.ip: ip|@from, source.port: ip|@port|@from,
