@@ -2,8 +2,8 @@
 //
 // Compile turns rule text into a Set, which is immutable and shared; a Worker judges the packets, stream chunks and transactions of one goroutine by
 // it and emits alerts. Reading rule text, addresses, regular expressions, byte matching, prefiltering, transforms and counting live in packages of
-// their own below this one; here they are joined with capture's packets, flows and transactions. DESIGN.md tells how matching works, what differs from
-// Suricata, and which keywords are honoured.
+// their own below this one; here they are joined with capture's packets, flows and transactions. DESIGN.md tells how matching works, and
+// docs/conformance.md what differs from Suricata and which keywords are supported.
 //
 // What it does not do: it reads no file (Options.ReadFile does), drops no packet (a drop rule alerts), and keeps nothing on disk.
 //
