@@ -24,6 +24,9 @@ func (w *work) level() {
 	word := w.header.Level
 	if len(word) == 0 && w.header.Host == nil && !w.header.Time.IsZero() {
 		word = levelLetter(w.header.Line, trim(w.header.Body))
+		if len(word) == 0 {
+			word = levelOfWorker(w.header.Body)
+		}
 	}
 	if len(word) == 0 || w.event.Find(event.LogLevel) != nil {
 		return
@@ -33,6 +36,16 @@ func (w *work) level() {
 		grade, _ := tables["level"].of(word)
 		w.event.Severity = grades[grade]
 	}
+}
+
+// levelOfWorker finds the level in Celery's "[time: ERROR/ForkPoolWorker-2]".
+func levelOfWorker(body []byte) []byte {
+	head, _, closed := bytes.Cut(body[:min(len(body), 80)], []byte("]"))
+	word, _, named := bytes.Cut(head[bytes.LastIndexByte(head, ' ')+1:], []byte("/"))
+	if !closed || !named || levelWords.get(word) == 0 {
+		return nil
+	}
+	return word
 }
 
 // levelLetter finds a level of one letter: "[E]" behind the time, or glog's "E1203 " as a part of it. A letter that stands alone may be a word.

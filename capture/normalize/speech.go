@@ -3,6 +3,7 @@ package normalize
 import (
 	"bytes"
 	"encoding/binary"
+	"slices"
 	"strings"
 )
 
@@ -88,6 +89,15 @@ func groupedPort(text []byte, end int) (high, low []byte) {
 // verdictAt returns what the phrase at a place means. Words around a success may deny it.
 func verdictAt(text []byte, at int) string {
 	p := verdicts.at(text[at:])
+	if p.means == "locked" {
+		if !accountBefore(text[:at]) {
+			return ""
+		}
+		p.means = "failure"
+	}
+	if p.means == "failure" && pastLock(viewOf(text), at, p.text) {
+		return ""
+	}
 	if p.means != "success" {
 		return p.means
 	}
@@ -109,6 +119,41 @@ func verdictAt(text []byte, at int) string {
 		return ""
 	}
 	return p.means
+}
+
+// lockWithin is how many bytes around a phrase can say whose lock it is, or that it was lifted.
+const lockWithin = 160
+
+// accountBefore tells that a text ends with an account, "账号 li ": files and tables are locked too.
+func accountBefore(text []byte) bool {
+	text = text[max(0, len(text)-lockWithin):]
+	for {
+		begin, end := accountIn(text)
+		if end == begin {
+			return false
+		}
+		if text = text[end:]; len(bytes.Trim(text, ` '"])】”）」`)) == 0 {
+			return true
+		}
+	}
+}
+
+// pastLock tells that a phrase is why an account was locked, in a message that unlocks it. "请联系管理员解锁" unlocks nothing.
+func pastLock(text string, at int, phrase string) bool {
+	before, rest := text[max(0, at-lockWithin):at], text[at:min(len(text), at+lockWithin)]
+	if !strings.Contains(phrase, "锁定") && (!strings.HasSuffix(phrase, "错误") || !strings.Contains(rest, "锁定")) {
+		return false
+	}
+	for _, unlock := range [...]string{"解锁", "解除锁定"} {
+		if head, tail, ok := strings.Cut(before, unlock); ok {
+			denied := func(no string) bool { return strings.HasSuffix(head, no) || strings.HasPrefix(tail, no) }
+			return !slices.ContainsFunc([]string{"失败", "未", "无法", "不能", "后"}, denied)
+		}
+		if strings.Contains(rest, "已"+unlock) || strings.Contains(rest, unlock+"成功") {
+			return true
+		}
+	}
+	return false
 }
 
 // Sides of an address in a sentence.
@@ -243,6 +288,7 @@ var verdicts = func() *phrases {
 			"unauthorized login|unauthorised login|login denied|login rejected|login refused|tried to log in with|tried to login|authentication: failed|login not allowed|might not have worked|supplied wrong password|repeated login failures|not allowed to log in|" +
 			"unsuccessful login|login unsuccessful|authfail|account is locked|account locked|account has been locked|authenticate the locked user|" +
 			"登录系统失败|登录不成功|登录未成功|认证未通过|认证不通过|口令错误|用户不存在|账号不存在|鉴定故障|账号已锁定|账户已锁定|帐户已锁定|账号被锁定|账户被锁定|账号已被锁定|账户已被锁定|对锁定的用户|登录失败|登陆失败|认证失败|验证失败|鉴权失败|密码错误|密码不正确|用户名或密码", "failure"},
+		{"已被锁定|被锁定|已锁定", "locked"}, // a failure behind the name of an account
 		{"login successful|login succeeded|login success|successful login|successfully logged in|logged in successfully|logon success|authentication succeeded|authentication successful|authentication success|" +
 			"authenticated successfully|successfully authenticated|accepted password|has logged in|logged in from|authenticated and granted|成功登录|登录系统成功|登录成功|登陆成功|认证成功|验证成功", "success"},
 		{"access denied|permission denied|access not allowed|not allowed to|connection rejected|connection refused by|relay attempt|relay access denied|has been blocked|was blocked|connection blocked|found in dns blacklist|spam attack detected|request blocked|unauthorized access|拒绝访问|禁止访问|已阻断", "denied"},

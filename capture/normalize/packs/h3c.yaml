@@ -15,12 +15,15 @@ read:
 inside:
   text:
   - success: ["SSH user {user} from {ip:ip} port {port:int} passed", "SSH user {user} (IP: {ip}) connected", "Accepted {_} for {user} from {ip:ip} port {port:int}",
-      "{user:word} logged in from {ip:ip}", "User {user}@{ip} logged in", "User {user} logged in from {ip:ip}", "{user:word} 从 {ip:ip} 登录", "{user:word} successfully"]
+      "{user:word} logged in from {ip:ip}", "User {user}@{ip} logged in", "User {user} logged in from {ip:ip}", "{user:word} 从 {ip:ip} 登录", "{user:word} successfully",
+      "{_:word} user {user:word} logged in from {ip:ip}", "{_:word} user {user:word} logged in ", "{user:word} logged in from "]
   - failure: ["SSH user {user} from {ip:ip} port {port:int} failed", "Authentication failed for user {user} from {ip:ip} port {port:int} because of {reason}",
       "Authentication failed for {user} from {ip:ip} port {port:int}", "Failed {_} for invalid user {user} from {ip:ip} port {port:int}", "Failed {_} for {user} from {ip:ip} port {port:int}",
-      "{user:word} (in {_}) failed to log in from {ip:ip}", "{user:word} failed to log in from {ip:ip}", "Invalid username or password from {ip:ip}", "User {user}@{ip} failed", "User {user:word} from {ip:ip} failed"]
+      "{user:word} (in {_}) failed to log in from {ip:ip}", "{user:word} failed to log in from {ip:ip}", "Invalid username or password from {ip:ip}", "User {user}@{ip} failed", "User {user:word} from {ip:ip} failed",
+      "{_:word} user {user:word} failed to log in from {ip:ip}", "{_:word} user {user:word} failed to login from {ip:ip}", "{_:word} user failed to log in from {ip:ip}",
+      "{_:word} user {user:word} failed to log", "User {user:word} failed to log in from {ip:ip}", "{user:word} failed to log in "]
   - end: ["User {user:word} logged out from {ip:ip} port {port:int}", "User {user:word} logged out from {ip:ip}", "{user:word} logged out from {ip:ip}", "{user:word} (in {_}) logged out from {ip:ip}", "SSH user {user} (IP: {ip}) disconnected", "SSH user {user} from {ip:ip} port {port:int} disconnected",
-      "{user:word} 从 {ip:ip} 退出"]
+      "{user:word} 从 {ip:ip} 退出", "{_:word} user {user:word} logged out from {ip:ip}"]
   - command: ["Command is {command}", "Command {command} is permission denied", "Command {command} in view "]
   - account: ["Admin {user:word} added user {target:word} to group", "Admin {user:word} deleted user {target:word} from group", "{target:word} was added to the blacklist", "{target:word} changed the password"]
 pairs:

@@ -22,10 +22,11 @@ read:
 - uncreated: "failed adding user '{user}', {reason}"
 - command: "{user:word}: {reason} [USER={target}] [TTY={tty}] [CWD={directory}] [COMMAND={command*}]"
 - creation: ["new user: name={user}, {_}", "new group: name={group}, {_}", "group added to {_}: name={group}, {_}", "group added to {_}: name={group}", "new account added - account={user}, {_}"]
-- deletion: ["delete user '{user}'", "removed group '{group}'", "removed shadow group '{group}'", "group '{group}' removed"]
-- change: ["change user '{user}' {reason}", "add '{user}' to group '{group}'", "add '{user}' to shadow group '{group}'", "delete '{user}' from group '{group}'", "password for '{user}' changed by '{actor}'", "password for '{user}' changed", "user {user:word} added by {actor:word} to group {group:word}",
-    "user {user:word} removed by {actor:word} from group {group:word}", "delete '{user}' from shadow group '{group}'", "lock user '{user}' password", "unlock user '{user}' password", "changed password expiry for {user:word}",
-    "password locked for '{user}'", "password unlocked for '{user}'", "changed user '{user}' {reason}", "group changed in {_} (group {group}/{reason}"]
+- deletion: ["delete user '{target}'", "removed group '{group}'", "removed shadow group '{group}'", "group '{group}' removed"]
+- change: ["change user '{target}' {reason}", "add '{target}' to group '{group}'", "add '{target}' to shadow group '{group}'", "delete '{target}' from group '{group}'", "password for '{target}' changed by '{user}'", "password for '{target}' changed", "user {target:word} added by {user:word} to group {group:word}",
+    "user {target:word} removed by {user:word} from group {group:word}", "delete '{target}' from shadow group '{group}'", "lock user '{target}' password", "unlock user '{target}' password", "changed password expiry for {target:word}",
+    "changed user '{target}' {reason}", "group changed in {_} (group {group}/{reason}"]
+- lock: ["password locked for '{user}'", "password unlocked for '{user}'"]
 by:
   "@case":
     failure|success: {event.category: =authentication, event.outcome: "@case"}
@@ -33,6 +34,8 @@ by:
     refused: {event.category: =process, event.outcome: =failure}
     uncreated: {event.category: =iam, event.type: =creation, event.outcome: =failure, user.target.name: user}
     command: {event.category: =process}
-    creation|deletion|change: {event.category: =iam, event.type: "@case text", user.target.name: user, user.name: actor}
+    creation: {event.category: =iam, event.type: =creation, user.target.name: user}
+    lock: {event.category: =iam, event.type: =change, user.target.name: user}
+    deletion|change: {event.category: =iam, event.type: "@case text"}
 fields: {event.kind: =event, user.name: user, user.target.name: target, group.name: group, source.ip: from, source.domain: from name, process.command_line: command, process.working_directory: directory, fengsui.tty: tty, event.reason: reason}
 logsource: {product: linux, service: auth}

@@ -1,9 +1,16 @@
 # Topsec TOS: NGFW4000, IDP, gateways.
 pack: topsec-tos
 marker: ["id=tos "]
-read: ["id=tos {kv}"]
+read: # the SSL VPN writes a sentence behind the pairs
+- success: ["id=tos {kv} pid:{_:int} Login succe", "id=tos {kv} pid:{_:int} login succe"]
+- failure: ["id=tos {kv} pid:{_:int} Login fail", "id=tos {kv} pid:{_:int} login fail"]
+- end: ["id=tos {kv} pid:{_:int} Logout", "id=tos {kv} pid:{_:int} logout"]
+- "id=tos {kv}"
 pairs: [{from: kv, long: [msg], left: true}]
 by:
+  "@case":
+    success|failure: {event.category: =authentication, event.outcome: "@case"}
+    end: {event.category: =authentication, event.type: =end}
   recorder:
     IPSAV: {event.category: =malware, event.kind: =alert, rule.id: rule, rule.name: msg, event.type: op}
     IPSURL: {event.category: =web, rule.name: msg, url.original: appendix, event.type: op}
