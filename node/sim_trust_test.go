@@ -341,6 +341,10 @@ func TestANodeThatWasAwayLetsNoChildIn(t *testing.T) {
 		if _, err := n1.node.tree.Decide(t.Context(), "440106", "revoked", "keys lost"); err != nil {
 			t.Fatal(err)
 		}
+		if err := n2.node.Cluster.Catchup(t.Context()); err != nil { // a follower applies it a moment later, and admits the county until then
+			t.Fatal(err)
+		}
+		s.pass(time.Second)
 		s.until("the county to be cut off", func() error { return county.online(false) })
 		for _, n := range []*simNode{n1, n2} {
 			s.net.SetCut(n.cfg.Listen, n3.cfg.Listen, true)
@@ -348,7 +352,7 @@ func TestANodeThatWasAwayLetsNoChildIn(t *testing.T) {
 		n3.on()
 		for range 600 {
 			if s.pass(100 * time.Millisecond); county.online(true) == nil {
-				t.Fatal("the node that was away has let the revoked county in")
+				t.Fatalf("the revoked county was let in: %+v", county.node.tree.Up.State())
 			}
 		}
 		s.lines()
