@@ -35,7 +35,10 @@ func (b *bodies) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction,
 func zipped(t *testing.T, head string, size int) []byte {
 	t.Helper()
 	var out bytes.Buffer
-	z := gzip.NewWriter(&out)
+	z, err := gzip.NewWriterLevel(&out, gzip.BestSpeed)
+	if err != nil {
+		t.Fatal(err)
+	}
 	if _, err := z.Write(append([]byte(head), make([]byte, size)...)); err != nil {
 		t.Fatal(err)
 	}

@@ -85,7 +85,7 @@ func (r runner) runAll(res *results, patterns []string) error {
 	if err != nil {
 		return fmt.Errorf("go list: %w", err)
 	}
-	if err := r.run(res, strings.Fields(string(packages))); err != nil {
+	if err := r.runByNeed(res, strings.Fields(string(packages))); err != nil {
 		return err
 	}
 	var noted strings.Builder
@@ -96,6 +96,29 @@ func (r runner) runAll(res *results, patterns []string) error {
 		return err
 	}
 	return os.WriteFile(skippedFile, []byte(noted.String()), 0o644)
+}
+
+// runByNeed leaves the race detector out for packages with one goroutine: it finds nothing there, and makes them several times slower.
+func (r runner) runByNeed(res *results, packages []string) error {
+	if !r.race {
+		return r.run(res, packages)
+	}
+	all, err := readSources()
+	if err != nil {
+		return err
+	}
+	byRace := map[bool][]string{}
+	for _, p := range packages {
+		race := all.needsDetector(p)
+		byRace[race] = append(byRace[race], p)
+	}
+	fmt.Fprintf(r.out, "%d packages run with the race detector, and %d that start no goroutine without it\n", len(byRace[true]), len(byRace[false]))
+	for _, r.race = range []bool{false, true} {
+		if err := r.run(res, byRace[r.race]); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (r runner) runSkipped(res *results, excused excuses) error {

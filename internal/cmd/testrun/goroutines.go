@@ -1,0 +1,86 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// startsGoroutine matches code that runs something beside its caller. A false match only costs time.
+var startsGoroutine = regexp.MustCompile(`(?m)(^|[{;])\s*go\s|\.Go\b|AfterFunc|Parallel\(|httptest\.|synctest\.|SetFinalizer|AddCleanup`)
+
+// source is what decides whether the race detector can find anything in a package.
+type source struct {
+	concurrent           bool // the package starts goroutines
+	ownReason            bool // its tests do, or it uses unsafe, whose pointers the detector checks too
+	imports, testImports []string
+}
+
+type sources map[string]source
+
+// needsDetector reports whether a package's tests, or any code of this module that they import, may run more than one goroutine.
+func (s sources) needsDetector(pkg string) bool {
+	own, known := s[pkg]
+	if !known || own.ownReason {
+		return true
+	}
+	seen := map[string]bool{}
+	var reaches func(string) bool
+	reaches = func(p string) bool {
+		if seen[p] {
+			return false
+		}
+		seen[p] = true
+		return s[p].concurrent || slices.ContainsFunc(s[p].imports, reaches)
+	}
+	return reaches(pkg) || slices.ContainsFunc(own.testImports, reaches)
+}
+
+// readSources reads every package of the module.
+func readSources() (sources, error) {
+	const format = `{{.ImportPath}}|{{.Dir}}|{{join .Imports " "}}|{{join .TestImports " "}} {{join .XTestImports " "}}`
+	list := exec.Command("go", "list", "-race", "-f", format, "./...")
+	list.Env, list.Stderr = append(os.Environ(), "CGO_ENABLED=1"), os.Stderr
+	out, err := list.Output()
+	if err != nil {
+		return nil, fmt.Errorf("go list: %w", err)
+	}
+	all := sources{}
+	for line := range strings.Lines(string(out)) {
+		part := strings.Split(line, "|")
+		s := source{imports: strings.Fields(part[2]), testImports: strings.Fields(part[3])}
+		if err := s.read(part[1]); err != nil {
+			return nil, err
+		}
+		all[part[0]] = s
+	}
+	return all, nil
+}
+
+func (s *source) read(dir string) error {
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return err
+	}
+	s.ownReason = slices.Contains(s.imports, "unsafe")
+	for _, e := range entries {
+		if filepath.Ext(e.Name()) != ".go" {
+			continue
+		}
+		text, err := os.ReadFile(filepath.Join(dir, e.Name()))
+		switch {
+		case err != nil:
+			return err
+		case !startsGoroutine.Match(text):
+		case strings.HasSuffix(e.Name(), "_test.go"):
+			s.ownReason = true
+		default:
+			s.concurrent = true
+		}
+	}
+	return nil
+}
