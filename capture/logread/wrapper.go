@@ -109,7 +109,7 @@ func (r *Reader) cri(line []byte) (text []byte, more, ok bool) {
 func (r *Reader) document(doc []byte, v *fastjson.Value, e *event.Event) (line []byte, more, ok bool) {
 	l := &r.layer
 	l.Reset("", time.Time{})
-	if r.windows = isWindows(v) || windows.Object(e, v); r.windows {
+	if r.windows = windows.IsObject(v); r.windows {
 		if v.Exists("winlog") {
 			r.members(doc)
 		} else if at, err := time.Parse(time.RFC3339Nano, string(v.GetStringBytes("@timestamp"))); err == nil {
@@ -274,10 +274,4 @@ func (r *Reader) record(doc []byte, e *event.Event) Result {
 	}
 	r.addEnvelope(e)
 	return result
-}
-
-// isWindows knows the common forms without reading the event.
-func isWindows(v *fastjson.Value) bool {
-	return v.Exists("winlog", "event_id") || v.Exists("Event", "System", "EventID") || v.Exists("System", "EventID") ||
-		v.Exists("EventID") && (v.Exists("Channel") || v.Exists("SourceName") || v.Exists("Provider_Name"))
 }

@@ -9,30 +9,49 @@ import (
 	"fengsui/capture/event"
 )
 
+// IsObject tells whether v is a Windows event in one of the JSON forms that Object reads.
+func IsObject(v *fastjson.Value) bool {
+	read, _ := readerOf(v)
+	return read != nil
+}
+
 // Object adds a Windows event that came as JSON. It tells whether v is one; e is untouched when it is not.
 func Object(e *event.Event, v *fastjson.Value) bool {
+	read, v := readerOf(v)
+	if read == nil {
+		return false
+	}
+	read(e, v)
+	Complete(e)
+	return true
+}
+
+// readerOf returns the reader of v's form, nil for any other object, and the part of v to give it.
+func readerOf(v *fastjson.Value) (func(*event.Event, *fastjson.Value), *fastjson.Value) {
 	if inner := v.Get("Event"); inner != nil {
 		v = inner
 	}
 	switch {
-	case v.Get("System", "EventID") != nil:
-		system(e, v.GetObject("System"))
-		for _, part := range []string{"EventData", "UserData"} {
-			if data := v.Get(part); data != nil {
-				members(e, data, 0)
-			}
-		}
-	case v.Get("EventID") != nil && (v.Get("Channel") != nil || v.Get("SourceName") != nil || v.Get("Provider_Name") != nil):
-		flat(e, v)
-	case v.Get("winlog", "event_id") != nil:
-		shipped(e, v)
+	case v.Exists("System", "EventID"):
+		return nested, v
+	case v.Exists("EventID") && (v.Exists("Channel") || v.Exists("SourceName") || v.Exists("Provider_Name")):
+		return flat, v
+	case v.Exists("winlog", "event_id"):
+		return shipped, v
 	case fromPowerShell(v):
-		powerShell(e, v)
-	default:
-		return false
+		return powerShell, v
 	}
-	Complete(e)
-	return true
+	return nil, v
+}
+
+// nested reads the form that mirrors the event's XML.
+func nested(e *event.Event, v *fastjson.Value) {
+	system(e, v.GetObject("System"))
+	for _, part := range []string{"EventData", "UserData"} {
+		if data := v.Get(part); data != nil {
+			members(e, data, 0)
+		}
+	}
 }
 
 // system reads <System>: its parts have a text, attributes, or both.
