@@ -1,0 +1,78 @@
+package i18n
+
+import (
+	"fmt"
+	"io/fs"
+	"strconv"
+	"strings"
+
+	"fengsui/node/infra/i18n/catalog"
+)
+
+// Entry is one translation.
+type Entry struct {
+	Context  string // msgctxt
+	ID       string // msgid: the English text or format
+	Text     string // msgstr
+	Position string // file:line
+}
+
+// Entries returns the Chinese translations, in the order of their files.
+func Entries() ([]Entry, error) {
+	names, err := fs.Glob(catalog.Files, "zh/*.po")
+	if err != nil {
+		return nil, err
+	}
+	var all []Entry
+	for _, name := range names {
+		text, err := catalog.Files.ReadFile(name)
+		if err != nil {
+			return nil, err
+		}
+		entries, err := parsePO(name, string(text))
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, entries...)
+	}
+	return all, nil
+}
+
+// parsePO reads msgctxt, msgid and msgstr. Chinese has no plural forms.
+func parsePO(name, text string) ([]Entry, error) {
+	var entries []Entry
+	var open *string // what a line that is only a string continues
+	previous := "msgstr"
+	for i, line := range strings.Split(text, "\n") {
+		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
+			continue
+		}
+		position := fmt.Sprintf("%s:%d", name, i+1)
+		if line[0] != '"' {
+			keyword, rest, _ := strings.Cut(line, " ")
+			if previous == "msgstr" {
+				entries = append(entries, Entry{Position: position})
+			}
+			switch e := &entries[len(entries)-1]; previous + " " + keyword {
+			case "msgstr msgctxt":
+				open = &e.Context
+			case "msgstr msgid", "msgctxt msgid":
+				open = &e.ID
+			case "msgid msgstr":
+				open = &e.Text
+			default:
+				return nil, fmt.Errorf("%s: %s cannot follow %s", position, keyword, previous)
+			}
+			previous, line = keyword, rest
+		}
+		part, err := strconv.Unquote(line)
+		if err != nil || open == nil {
+			return nil, fmt.Errorf("%s: want a keyword and a string in double quotes", position)
+		}
+		*open += part
+	}
+	if previous != "msgstr" {
+		return nil, fmt.Errorf("%s: the last entry has no msgstr", name)
+	}
+	return entries, nil
+}

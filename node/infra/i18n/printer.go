@@ -1,0 +1,73 @@
+package i18n
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Language is "en" or "zh".
+type Language string
+
+// The languages of the program.
+const (
+	English Language = "en"
+	Chinese Language = "zh"
+)
+
+// Parse reads a language tag or the name of a locale, such as zh, zh-CN or en_US.UTF-8.
+func Parse(name string) (Language, bool) {
+	if i := strings.IndexAny(name, "-_.@"); i >= 0 {
+		name = name[:i]
+	}
+	switch l := Language(strings.ToLower(name)); l {
+	case English, Chinese:
+		return l, true
+	}
+	return English, false
+}
+
+// Printer translates for one reader. Its zero value leaves everything in English.
+type Printer struct {
+	Language Language
+	Context  string // an entry with this msgctxt goes before one without
+}
+
+// T translates a fixed text or a format.
+func (p Printer) T(text string) string {
+	if p.Language != Chinese {
+		return text
+	}
+	c := chinese()
+	for _, k := range []key{{p.Context, text}, {"", text}} {
+		if translated, ok := c.exact[k]; ok {
+			return translated
+		}
+	}
+	return text
+}
+
+// Sprintf translates the format, and the arguments that are errors.
+func (p Printer) Sprintf(format string, args ...any) string {
+	if p.Language != Chinese {
+		return fmt.Sprintf(format, args...)
+	}
+	translated := slices.Clone(args)
+	for i, a := range args {
+		if err, ok := a.(error); ok {
+			translated[i] = p.Message(err.Error())
+		}
+	}
+	return fmt.Sprintf(p.T(format), translated...)
+}
+
+// Message translates a finished English message, such as an error, with the messages that it wraps. Do not give it a user's text.
+func (p Printer) Message(text string) string {
+	if p.Language != Chinese {
+		return text
+	}
+	if translated, ok := chinese().exact[key{p.Context, text}]; ok {
+		return translated
+	}
+	return chinese().translate(text, 0)
+}
