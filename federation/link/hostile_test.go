@@ -30,7 +30,7 @@ func newStranger(tb testing.TB, ip string) *stranger {
 	if err != nil {
 		tb.Fatal(err)
 	}
-	s := &stranger{&quic.Transport{Conn: socket}}
+	s := &stranger{&quic.Transport{Conn: withoutResets{socket}, ConnectionIDGenerator: markedIDs{}}}
 	tb.Cleanup(func() {
 		_ = s.Close()
 		_ = socket.Close()
@@ -396,7 +396,10 @@ func TestHostileMember(t *testing.T) {
 	f("control stream cut off", goodHello(), func(_ *quic.Conn, _ *channel.Session, c *channel.Conn) { _, _ = c.Write([]byte{2, 0}); _ = c.Close() }, wireProtocol)
 
 	q, sess := s.session(t, evil, ca, nodes[1].Addr())
-	_ = s.control(t, q, sess, goodHello())
+	// The count of connections may still include the one before. A stream ahead of the answering hello would end this one.
+	if _, err := io.ReadFull(s.control(t, q, sess, goodHello()), make([]byte, 3)); err != nil {
+		t.Fatal("no hello came back:", err)
+	}
 	linktest.Eventually(t, 5*time.Second, "admitted", func() bool { return nodes[1].Stats().Connections == 2 })
 	before := nodes[1].Stats()
 	for i := range 20 {
