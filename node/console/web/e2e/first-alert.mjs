@@ -168,7 +168,7 @@ try {
       await press('dialog', '删除')
       await until(`the ${kind} are gone`, async () => !(await page.locator(`.collected.${kind} .one`).count()))
     }
-    await sees('main', '本节点还没有采集流量和日志')
+    await sees('main', '本节点尚未采集流量和日志')
     await picture('sensors-empty')
   })
 

@@ -133,7 +133,7 @@ export default async function (stage) {
       async () => (await groups(below, 'mine=true&state=handed&from=' + new Date(Date.now() - 864e6).toJSON())).length === 3,
     )
     const [file] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: '导出' }).click()])
-    assert.match(await readFile(await file.path(), 'utf8'), /"天河区","没人确认"/)
+    assert.match(await readFile(await file.path(), 'utf8'), /"天河区","待处置"/)
     await press(page, 't')
     await page.waitForSelector('.bars table')
   })

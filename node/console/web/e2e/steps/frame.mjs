@@ -49,7 +49,7 @@ export default async function ({ step, person, demo, open, check, call, until })
       await page.waitForSelector('h2:has-text("天河区")')
       await until('Tab reaches the way to its situation', async () => {
         await keyboard.press('Tab')
-        return page.evaluate(() => document.activeElement.textContent.trim() === '看态势')
+        return page.evaluate(() => document.activeElement.textContent.trim() === '查看态势')
       })
       await keyboard.press('Enter')
       await page.waitForSelector('.desk .ladder :text("天河区")')

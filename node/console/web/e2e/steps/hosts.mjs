@@ -45,7 +45,7 @@ export default async function ({ step, person, open, demo, until, examine, shot,
     await check(page, 'announcing')
     await submit()
     await press(page, '.choice', '主机')
-    await page.locator('.row', { hasText: '弱点在用' }).click()
+    await page.locator('.row', { hasText: '运行中漏洞' }).click()
     await sees(page, '.missing', '正在使用：/usr/sbin/portal 8443/tcp')
     await until('its neighbour reaches it', hosts[0].reachable)
   })

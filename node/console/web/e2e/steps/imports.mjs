@@ -48,7 +48,7 @@ export default async function ({ step, person, open, check, shot, call }) {
   await step('a block list is a table, and what is signed follows the corrected mapping', async () => {
     const page = await person('security')
     await open(page, '/policies')
-    await press(page, 'main', '新策略')
+    await press(page, 'main', '新建策略')
     await page.selectOption('dialog [name=kind]', 'blocklist')
     await page.fill('dialog [name=name]', 'notice')
     assert.match(await template(page, 'dialog'), /IP|地址/)
@@ -80,7 +80,7 @@ export default async function ({ step, person, open, check, shot, call }) {
     await sees(page, 'dialog', '1 条结果')
     await check(page, 'the mapping of vulnerabilities')
     await page.click('dialog .main')
-    await sees(page, 'dialog', '新增 1 个弱点')
+    await sees(page, 'dialog', '新增 1 个漏洞')
     await answer(page)
   })
 

@@ -69,20 +69,20 @@ export default async function (stage) {
   })
 
   await step('the written report names its gaps, keeps the words of two writers, is signed, and goes in time', async () => {
-    await press(county, clock('report.paper-gov'), '写报告')
+    await press(county, clock('report.paper-gov'), '编写报告')
     await fill(county, 'main', { 危害程度: '服务器被控制，攻击者执行过命令', 社会稳定情况: '平稳，没有发现相关舆情', 事态发展趋势: '已断开外网，没有发现扩散' })
-    await press(county, head, '去填缺的')
+    await press(county, head, '补全必填项')
     await county.waitForSelector('[name=可能造成的损失]:focus')
-    await sees(county, '.saved', '已存')
+    await sees(county, '.saved', '已保存')
     await examine(county, { name: 'incident-report', also: ['en'] })
 
     await fill(county, 'main', { 可能造成的损失: '网上办事暂停，已引导到窗口办理', 其他与事件相关内容: '已向公安机关报案' })
     const colleague = await person('analyst', 'county')
     await call(colleague, 'PATCH', `${path.replace('incidents', 'cases')}/forms/incident report`, { fields: { 其他与事件相关内容: '厂商已到场' } })
     await county.keyboard.press('Tab')
-    await sees(county, '.form-fields', '两份都留着')
+    await sees(county, '.form-fields', '内容均已保留')
 
-    for (const verb of ['审核', '签发', '送出', '送出']) await does(county, head, verb)
+    for (const verb of ['审核', '签发', '报送', '报送']) await does(county, head, verb)
     for (const id of ['report.paper-gov', 'report.paper-party']) await sees(county, clock(id), /按时.*有回执/)
   })
 

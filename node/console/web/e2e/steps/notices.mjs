@@ -28,7 +28,7 @@ export default async function ({ step, person, open, examine, check, call, clear
 
     const unit = await person('unit', 'county')
     await open(unit, '/', '.ticket')
-    await sees(unit, 'h1', '1 张工单等你整改')
+    await sees(unit, 'h1', '1 张工单待整改')
     const [other] = (await call(analyst, 'GET', '/cases?kind=ticket&unit=education')).rows
     assert.ok(!(await unit.textContent('.tickets')).includes(other.title))
     await assert.rejects(call(unit, 'GET', `/cases/${other.number}`), /404/)
@@ -40,8 +40,8 @@ export default async function ({ step, person, open, examine, check, call, clear
     await say(analyst, '第一次复测没过：网关挡住了 80 端口，8080 还开着。')
     await say(unit, '8080 不经过网关。接口已经关了，正在传凭证。')
     await upload(unit, '配置.txt', 'management.endpoints.enabled-by-default=false\n')
-    await sees(unit, 'h1', '1 张工单等你整改')
-    await sees(unit, 'h1', '1 张工单等你整改')
+    await sees(unit, 'h1', '1 张工单待整改')
+    await sees(unit, 'h1', '1 张工单待整改')
     await examine(unit, { name: 'ticket-unit', also: ['en'] })
     await does(unit, '.ticket', '申请复测')
     await does(analyst, '.ticket', '记录复测', { result: 'passed' })

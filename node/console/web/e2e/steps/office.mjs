@@ -31,12 +31,12 @@ export default async function ({ step, person, demo, open, check, examine, until
     const table =
       '名称,类型,IP地址,业务系统,部署位置,责任人\n视频专网摄像机,摄像机,10.111.30.8,视频监控,路口,霍志明\n坏行,摄像机,10.111.30,视频监控,路口,霍志明\n'
     await page.setInputFiles('input[type=file]', { name: '资产.csv', mimeType: 'text/csv', buffer: Buffer.from(table) })
-    assert.match(await page.innerText('.faults'), /第 3 行\s*IP 地址“10\.111\.30”写法不对/)
+    assert.match(await page.innerText('.faults'), /第 3 行\s*IP 地址“10\.111\.30”格式错误/)
     await check(page, 'import')
     await submit(page)
     await open(page, '/assets?q=10.111.30.8', 'tr.row')
     await press(page, '视频专网摄像机')
-    await press(page, '改登记信息')
+    await press(page, '修改登记信息')
     await page.getByLabel('数据标记').selectOption('key_data')
     await check(page, 'asset form')
     await submit(page, { tags: '待整改，=外包' })
@@ -55,7 +55,7 @@ export default async function ({ step, person, demo, open, check, examine, until
     await submit(page)
     await open(page, '/duty', '.week')
     assert.equal(await page.innerText('.week'), before)
-    await press(page, '添一条')
+    await press(page, '新增')
     await submit(page, { text: '主线 11 点起可能割接，看着积压' })
     await page.locator('.halves .line', { hasText: '割接' }).getByRole('button').click()
     await submit(page, { text: '11:20 恢复，积压已送完' })
@@ -93,12 +93,12 @@ export default async function ({ step, person, demo, open, check, examine, until
     await press(admin, '陈志远')
     await submit(admin, { account: 'duty' })
     await open(admin, '/admin/notify', '.ways')
-    await press(admin, '添通道')
+    await press(admin, '新增通道')
     await admin.selectOption('[name=kind]', 'wecom')
     await check(admin, 'channel form')
     await submit(admin, { id: '值班群', address: `${address}/send?key=robotkey` }) // from the console, the node's own machine is out of reach
     await admin.getByText('/send?••••••').waitFor()
-    await press(admin, '改规则')
+    await press(admin, '修改规则')
     await submit(admin, { cap: '20' }) // earlier steps may have used up the five
 
     await open(page, '/duty', '.week')
@@ -108,7 +108,7 @@ export default async function ({ step, person, demo, open, check, examine, until
     await until('the SMS', () => received.some((sms) => /10000000103.*试呼/.test(sms)))
     await until('the SMS of the alert', () => received.some((sms) => /10000000103.*(危急|高危)告警/.test(sms)))
     await open(page, '/duty/notices?only=test', 'tr.row')
-    await page.locator('tr.row', { hasText: /陈志远.*政务短信.*值班群没发出去/ }).waitFor()
+    await page.locator('tr.row', { hasText: /陈志远.*政务短信.*值班群发送失败/ }).waitFor()
     await open(page, '/inbox', '.inbox li')
     await page.locator('.inbox li', { hasText: '试呼' }).getByRole('button').click()
     await page.getByText(/陈志远 .* 确认/).waitFor()

@@ -54,7 +54,7 @@ async function comingIn({ step, person, stranger, demo, open, shot, check, call,
     const link = (await demo.invite('city', 'luo', '罗振宇', 'duty')).replace('127.0.0.1', 'localhost')
     await page.goto(link)
     for (const field of ['#fresh', '#again']) await page.fill(field, password)
-    for (const name of ['设口令', '通行密钥', '绑定通行密钥']) await press(page, name)
+    for (const name of ['设置口令', '通行密钥', '绑定通行密钥']) await press(page, name)
     await sees(page, '抄下恢复码')
     await call(page, 'POST', '/logout')
     await page.goto(new URL('/me', link).href)
@@ -68,19 +68,19 @@ async function comingIn({ step, person, stranger, demo, open, shot, check, call,
   await step('behind the lock typed text stays and alerts arrive', async () => {
     const page = await person('duty', 'city')
     await open(page, '/me')
-    await press(page, '发令牌…')
-    await page.getByLabel('做什么用').fill('夜班脚本')
+    await press(page, '创建令牌…')
+    await page.getByLabel('用途').fill('夜班脚本')
     await call(page, 'POST', '/me/lock')
     await page.waitForSelector('.locked input:focus')
     for (let i = 0; i < 3; i++) await page.keyboard.press('Escape')
     await demo.cli('county', 'user', 'add', 'lost', '--role', 'duty')
     await demo.cli('county', 'user', 'reset', 'lost') // which is told upward
-    await sees(page, /锁屏以后来了 \d+ 条告警/)
+    await sees(page, /锁屏后新增 \d+ 条告警/)
     await look(page, 'locked')
     await page.fill('.locked input', page.account.password)
     await page.keyboard.press('Enter')
-    await page.getByLabel('看告警、检索').check()
-    await press(dialog(page), '发令牌')
+    await page.getByLabel('查看告警、检索').check()
+    await press(dialog(page), '创建令牌')
     await sees(page, /^fst_/)
     await sees(page, '夜班脚本')
   })
@@ -111,7 +111,7 @@ async function managing({ step, person, stranger, demo, open, check, call, clear
     const home = await person('analyst')
     await open(home, '/me')
     await home.getByLabel('站点代码').fill('440100')
-    await press(home, '领通行证')
+    await press(home, '领取通行证')
     const guest = await stranger('city')
     await press(guest, '凭上级通行证登录')
     await guest.fill('textarea', await home.textContent('.once li'))
@@ -124,7 +124,7 @@ async function managing({ step, person, stranger, demo, open, check, call, clear
   await step('a new account waits for a second person', async () => {
     const [asker, second] = [await person('system', 'city'), await person('security', 'city')]
     await open(asker, '/admin/users', 'tr.row')
-    await press(asker, '建组…')
+    await press(asker, '新建用户组…')
     await asker.getByLabel('组名').fill('夜班')
     await asker.getByLabel('值班员').check()
     await press(asker, '保存')
@@ -132,21 +132,21 @@ async function managing({ step, person, stranger, demo, open, check, call, clear
 
     await open(second, '/admin/users', 'tr.row')
     await press(second, '改…')
-    await second.getByLabel('改用户').check()
+    await second.getByLabel('修改用户').check()
     await check(second, 'login rules')
     await press(second, '保存')
-    await sees(second, '同意别人')
+    await sees(second, '审批')
 
-    await press(asker, '加用户…')
+    await press(asker, '新增用户…')
     for (const [label, text] of Object.entries({ 用户名: 'xu', 姓名: '许文杰', 单位: '市网络安全支撑队' }))
       await dialog(asker).getByRole('textbox', { name: label }).fill(text)
     await asker.getByLabel('夜班').check()
-    await press(dialog(asker), '加用户')
+    await press(dialog(asker), '新增用户')
     await sees(asker, '第 1 号申请')
     assert.doesNotMatch(await demo.cli('city', 'user', 'list'), /许文杰/)
     await sees(second, '许文杰')
     await press(second, '同意')
-    await press(asker, '现在执行')
+    await press(asker, '立即执行')
     await sees(asker, /^\w{4}-\w{4}-\w{4}-\w{4}$/)
 
     const { number } = (await call(asker, 'GET', '/users')).find((u) => u.name === 'xu')
@@ -159,9 +159,9 @@ async function managing({ step, person, stranger, demo, open, check, call, clear
   await step('the auditor sees it all, and takes it away as a table', async () => {
     const page = await person('auditor', 'city')
     await open(page, '/audit?day=', 'tr.row')
-    await sees(page, '一条没少，一条没改')
+    await sees(page, '无缺失，无篡改')
     const told = [
-      /方小敏.*连错 5 次/,
+      /方小敏.*连续失败 5 次/,
       /黄立新.*提出申请/,
       /林晓彤.*同意申请/,
       /黄立新.*新增用户.*许文杰/,

@@ -55,7 +55,7 @@ export default async function ({ step, person, open, examine, check, call, settl
     await check(page, 'numbers are offered')
     await page.keyboard.press('Enter')
     await page.keyboard.insertText(' 起事件；二是组织一次弱口令专项检查。')
-    await page.getByText('已存').waitFor()
+    await page.getByText('已保存').waitFor()
     await page.locator('.contents button').first().click()
     await examine(page, { name: 'report-month' })
     await page.locator('#section-overview a[href*="measure=incidents"]').click()

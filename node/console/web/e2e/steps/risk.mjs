@@ -112,13 +112,13 @@ export default async function ({ step, person, demo, open, call, until, examine,
     await page.setInputFiles('input[type=file]', { name: 'nuclei.txt', mimeType: 'text/plain', buffer })
     await sees(page, 'dialog', '1 条结果')
     await page.click('dialog .main')
-    await sees(page, 'dialog', '新增 1 个弱点')
+    await sees(page, 'dialog', '新增 1 个漏洞')
     await answer(page)
     await press(page, '.bar', '按安全域')
     await press(page, '.groups', '互联网出口区')
     await press(page, '.list', 'git-config')
-    await does(page, '.weakness', '下结论', { state: 'false', reason: '任何路径都返回首页' })
-    await sees(page, '.sentence', '0 个弱点')
+    await does(page, '.weakness', '处置结论', { state: 'false', reason: '任何路径都返回首页' })
+    await sees(page, '.sentence', '0 个漏洞')
 
     await open(page, '/risk/entries')
     const factors = { 'factors.availability': '5', 'factors.threat': '1', 'factors.weakness': '4' }

@@ -18,7 +18,7 @@ export default async function ({ step, person, demo, open, check, examine, call,
       await demo.cut('sibling')
       try {
         await search(page, 'events', 'event.dataset:=http source.ip:ipv4_range(198.51.100.0/24)')
-        await page.waitForSelector(':text("白云区没有答全")')
+        await page.waitForSelector(':text("白云区响应不完整")')
         assert.equal(await page.locator('td:text("白云区")').count(), 0)
         await page.keyboard.type('jjj')
         await page.waitForSelector('.detail')

@@ -28,7 +28,7 @@ export default async function ({ step, person, demo, open, check, examine, call 
     await demo.cut('city')
     const city = await person('duty', 'city')
     try {
-      await open(city, '/situation', ':text("复联后先送什么")')
+      await open(city, '/situation', ':text("恢复后的补传顺序")')
       assert.match(await city.textContent('h1'), /与省平台断开/)
       await examine(city, { name: 'city-cut-off' })
       await open(await person('duty'), '/situation', ':text("广州市失联后未计入")')

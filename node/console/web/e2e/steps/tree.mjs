@@ -49,7 +49,7 @@ export default async function ({ step, person, demo, open, check, call }) {
     }
     await open(page, '/sites/440106')
     await order('改接上级', other.site)
-    await page.getByText(`连着${other.name}`).waitFor({ timeout: 90_000 })
+    await page.getByText(`已连接${other.name}`).waitFor({ timeout: 90_000 })
     await order('改接上级', '440100')
     await page.getByText('连着广州市').waitFor({ timeout: 90_000 })
     await order('设置备用上级', other.site)

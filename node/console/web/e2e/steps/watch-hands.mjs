@@ -138,7 +138,7 @@ export default async function (stage) {
 
     const page = await person('duty', site)
     await open(page, '/watch/decoys', '.hunt .fires')
-    assert.match(await page.innerText('.hunt'), /2 个地址，共触碰 4 次/)
+    assert.match(await page.innerText('.hunt'), /2 个地址，共访问 4 次/)
     await examine(page, { name: 'decoys' })
     const [file] = await Promise.all([page.waitForEvent('download'), page.click('.hunt a:text-is("PDF")')])
     assert.match(await readFile(await file.path(), 'latin1'), /^%PDF/)

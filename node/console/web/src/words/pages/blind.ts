@@ -4,14 +4,14 @@ export default {
   blind: {
     title: ['采集健康', 'Sensor health'],
     state: { blind: ['盲区', 'blind'], warning: ['注意', 'warning'], note: ['说明', 'note'] },
-    opening: ['检测有盲区，{n} 件事需要人处理', 'Attacks would be missed: 1 thing needs a person | Attacks would be missed: {n} things need a person'],
+    opening: ['检测有盲区，待办 {n} 项', 'Attacks would be missed: 1 item needs attention | Attacks would be missed: {n} items need attention'],
     no_alerts: ['这不等于没有攻击：{why}。', 'That does not mean that there were no attacks. {why}.'],
     verb: {
-      setup: ['去接入', 'Set up'],
-      sensors: ['看采集', 'Sensors'],
-      rules: ['看规则', 'Rules'],
-      channels: ['加通道', 'Add a channel'],
-      duty: ['去排班', 'Roster'],
+      setup: ['前往接入', 'Set up'],
+      sensors: ['查看采集', 'Sensors'],
+      rules: ['查看规则', 'Rules'],
+      channels: ['新增通道', 'Add a channel'],
+      duty: ['前往排班', 'Roster'],
     },
   },
   replayed: {
@@ -35,7 +35,7 @@ export default {
     ],
     archive: ['{name} 是压缩包。请先解压，再选择里面的抓包文件。', '{name} is an archive. Unpack it and choose the capture inside.'],
     format: ['{name} 不是 pcap 或 pcapng 文件。请用 Wireshark 另存为 pcapng。', '{name} is neither pcap nor pcapng. Save it as pcapng with Wireshark.'],
-    broken: ['没有读完：{why}', 'Not read to its end: {why}'],
+    broken: ['未读完：{why}', 'Not read to its end: {why}'],
     done: ['{name}：{packets} 个报文，{flows} 条流，{alerts} 条告警', '{name}: packets {packets}, flows {flows}, alerts {alerts}'],
     times: [
       '抓包时间 {first} 至 {last}。告警和事件按上传时间 {at} 排列。',
@@ -47,7 +47,7 @@ export default {
   selftest: {
     title: ['自测', 'Self-test'],
     help: [
-      '让一条无害的测试事件走一遍检测、入账、通知和上报。值班人员会收到一条标明“测试”的通知；它不计入告警。',
+      '让一条无害的测试事件走一遍检测、入库、通知和上报。值班人员会收到一条标明“测试”的通知；它不计入告警。',
       'Passes a harmless test event through detection, ledger, notification and the parent. Whoever is on duty gets a message marked as a test. It counts as no alert.',
     ],
     run: ['开始自测', 'Run the test'],

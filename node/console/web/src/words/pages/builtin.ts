@@ -8,7 +8,7 @@ export default {
     offered: ['本版本带有内置检测，本站尚未启用', 'This version has built-in detection, which this site has not switched on'],
     version: ['随程序版本 {version} 发布（{digest}）', 'Comes with version {version} of the program ({digest})'],
     find: ['名称、编号或 ATT&CK 技术', 'Title, id or ATT&CK technique'],
-    no_match: ['没有符合条件的检测项', 'No detection matches'],
+    no_match: ['无符合条件的检测项', 'No detection matches'],
     no_match_help: ['请更换关键词或类别。', 'Try other words, or another category.'],
     meaning: ['含义', 'Meaning'],
     advice: ['处置建议', 'What to do'],

@@ -16,16 +16,16 @@ export default {
   step: {
     done: ['已办', 'done'],
     now: ['现在', 'now'],
-    later: ['还没到', 'to come'],
-    missed: ['没有应答', 'missed'],
+    later: ['未开始', 'to come'],
+    missed: ['未响应', 'missed'],
     path: ['所在位置', 'Where this page lies'],
   },
   flag: {
-    none: ['没定级', 'not graded'],
+    none: ['未定级', 'not graded'],
     level: ['{level} 级', 'level {level}'],
     colour: { 1: ['红色', 'Red'], 2: ['橙色', 'Orange'], 3: ['黄色', 'Yellow'], 4: ['蓝色', 'Blue'] },
   },
   form_field: {
-    gap: ['还没写', 'not written yet'],
+    gap: ['待填写', 'not written yet'],
   },
 } satisfies Words

@@ -15,7 +15,7 @@ export default {
     text: ['说明', 'Note'],
     who: ['登记人', 'By'],
     late: ['迟', 'late'],
-    none: ['还没有记录', 'No records yet'],
+    none: ['暂无记录', 'No records yet'],
     none_help: ['登记第一条以后，按预案的周期计时。', "From the first one on, the plan's cycle runs."],
   },
 } satisfies Words

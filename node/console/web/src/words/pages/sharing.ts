@@ -25,7 +25,7 @@ export default {
       file: ['文件分析', 'file analysis'],
     },
     rule: { sites: ['（多个独立站点上报）', 'by rule: independent sites'], trusted: ['（可信站点上报）', 'by rule: trusted site'] },
-    none: ['没有符合条件的候选情报', 'No such candidates'],
+    none: ['无符合条件的候选情报', 'No such candidates'],
     none_help: [
       '下级站点上报的指标会列在这里。采纳后下发到所有下级。',
       'Indicators that sites below report are listed here. Adopted ones go to all sites below.',
@@ -47,7 +47,7 @@ export default {
     in_library: ['在情报库中查看', 'Show in the library'],
     reports: ['上报记录', 'Reports'],
     signed: ['已验证上报站点的签名', 'each with a verified signature of its origin'],
-    unseen: ['各站点的情报库还没有命中记录。', 'No library has recorded a hit yet.'],
+    unseen: ['各站点的情报库尚无命中记录。', 'No library has recorded a hit yet.'],
     rules: ['采纳与上报规则', 'Rules for adopting and sharing'],
     rules_help: [
       '一个直属下级连同其所有下级只算一个独立站点。仅由可信站点上报的指标只告警，不触发自动处置。',
@@ -83,7 +83,7 @@ export default {
       '为本站已办结的事件编写案例。个人信息脱敏后，案例下发给下级，并上报给上级审核。',
       'A lesson is about a closed incident of this site. With personal data masked, it goes to the sites below, and as a candidate to those above.',
     ],
-    no_lesson: ['没有符合条件的知识案例', 'No such lessons'],
+    no_lesson: ['无符合条件的知识案例', 'No such lessons'],
     find_lesson: ['按关键词查找', 'Search by words'],
     more: ['显示 {n} 条，共 {of} 条，请缩小范围。', '{n} of {of} are shown: add words.'],
     revised: ['上报站点在采纳后修改了内容。再次采纳才会下发新内容。', 'Its origin has revised it since. Adopt it again to pass this text down.'],
