@@ -274,7 +274,7 @@ export default {
       '{sound} 次报告都按时送出 | {sound} 次报告按时，1 次有问题 | {sound} 次报告按时，{n} 次有问题',
       'All {sound} reports were sent in time | {sound} sent in time, 1 at fault | {sound} sent in time, {n} at fault',
     ],
-    none: ['这段时间没有到期的报告', 'No report fell due in this time'],
+    none: ['该时段无到期的报告', 'No report fell due in this time'],
     help: [
       '只算预案写明时限的报告，不含演练；谎报、瞒报由上级认定',
       'Only reports for which the plan prints a time, and no drills; false and withheld are findings from above',

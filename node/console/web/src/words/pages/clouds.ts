@@ -21,7 +21,7 @@ export default {
     running: ['运行中', 'running'],
     stopped: ['已关机', 'stopped'],
     latest: ['最新告警', 'Latest alerts'],
-    quiet: ['近 24 小时没有告警。', 'None in 24 hours.'],
+    quiet: ['近 24 小时无告警。', 'None in 24 hours.'],
     sources: ['告警最多的来源', 'Sources of most alerts'],
     targets: ['告警最多的目标', 'Targets of most alerts'],
     probes: ['看到这些流量的探针', 'Probes that see this traffic'],

@@ -6,7 +6,7 @@ export default {
     view: { posture: ['态势', 'Posture'], assets: ['数据资产', 'Assets'], sources: ['数据源', 'Sources'], classes: ['分类分级规则', 'Classes'] },
     span: { '24h': ['24 小时', '24 hours'], '7d': ['7 天', '7 days'], '30d': ['30 天', '30 days'] },
     waiting: ['{n} 组数据安全告警尚未办结', 'Alerts about data that are not closed: {n}'],
-    calm: ['没有未办结的数据安全告警', 'No alert about data is open'],
+    calm: ['无未办结的数据安全告警', 'No alert about data is open'],
     basis: ['依据 {sites} 个站点的 {n} 个数据源。', 'Sources: {n}, at sites: {sites}. '],
     unsearched: ['{n} 个数据源未能检索。', 'Sources that could not be searched: {n}. '],
     partial: ['较早的告警未计入。', 'Older alerts are not counted. '],

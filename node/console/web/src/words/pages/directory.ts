@@ -26,7 +26,7 @@ export default {
       missing: ['{column}未填写', '{column} is empty'],
       long: ['{column}太长', '{column} is too long'],
       malformed: ['{column}“{value}”格式错误', '{column}: “{value}” is malformed'],
-      unknown: ['找不到{column}“{value}”', '{column}: “{value}” is not known'],
+      unknown: ['未找到{column}“{value}”', '{column}: “{value}” is not known'],
       twice: ['{column}“{value}”重复', '{column}: “{value}” is there twice'],
       circle: ['{column}存在循环引用', '{column} leads back to the entry itself'],
       conflict: [
@@ -47,7 +47,7 @@ export default {
         'Rows whose ID is taken as the numbering of the table: {n}. If it is an ID, import the column as “id”.',
       ],
       sheet_unit: ['{n} 行按工作表名称或上方标题归入单位。', 'Rows that take their unit from their sheet or a heading above: {n}.'],
-      no_unit: ['{n} 条新记录没有所属单位。', 'New entries without a unit: {n}.'],
+      no_unit: ['{n} 条新记录无所属单位。', 'New entries without a unit: {n}.'],
       kept: ['{n} 个空单元格保留原有的值。', 'Empty cells that keep a stored value: {n}.'],
       reference: ['{n} 行的上级单位或代理人所在的行有错，这一项暂不导入。', 'Rows entered without their parent or deputy, whose own row is bad: {n}.'],
     },
@@ -58,7 +58,7 @@ export default {
         '删除它新增的记录，恢复它修改的记录；导入后又改过的记录保持不变。',
         'What it added is removed, and what it changed is restored. Entries edited since then stay.',
       ],
-      none: ['没有可以撤销的导入。', 'There is no import to undo.'],
+      none: ['无可撤销的导入。', 'There is no import to undo.'],
       done: ['已撤销导入：删除 {removed} 条，恢复 {restored} 条', 'Import undone: {removed} removed, {restored} restored'],
       partly: [
         '已部分撤销：删除 {removed} 条，恢复 {restored} 条，{refused} 条未撤销',

@@ -10,7 +10,7 @@ export default {
     undecided: ['待定', 'Undecided'],
     serves: ['开放的服务', 'Services'],
     weakest: ['最严重漏洞', 'Worst vulnerability'],
-    in_all: ['共 {n}', 'of {n}'],
+    in_all: ['共 {n}', '{n} findings'],
     seen: ['最近出现', 'Last seen'],
     lately: ['一小时内', 'this hour'],
     unseen: ['未发现', 'never'],

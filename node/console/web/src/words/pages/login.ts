@@ -31,7 +31,7 @@ export default {
     help: {
       code: ['打开手机上的验证器，输入 6 位数字，输完自动登录。', 'Open the authenticator on your phone and type its 6 digits; the last one logs you in.'],
       certificate: ['插上 UKey，用国密浏览器打开本页。', 'Plug in your key, and open this page in a browser that speaks TLCP.'],
-      passkey: ['按浏览器的提示，碰一下安全密钥或验指纹。', 'Touch your security key, or show your finger, when the browser asks.'],
+      passkey: ['按浏览器的提示，触摸安全密钥或验证指纹。', 'Touch your security key, or show your finger, when the browser asks.'],
     },
     denied: {
       picture: ['图中的数字错误', 'Those are not the digits of the picture'],

@@ -33,7 +33,7 @@ export default {
     spared: ['未呼叫', 'was not called'],
     read: ['平台：{at} 已读', 'Inbox: read {at}'],
     unread: ['平台：未读', 'Inbox: unread'],
-    no_way: ['没有账号，也没有能用的通道', 'no account, and no channel that reaches them'],
+    no_way: ['无账号，也无可用通道', 'no account, and no channel that reaches them'],
     answer: ['{by} {at} 确认', 'confirmed by {by}, {at}'],
     rules: ['升级规则', 'Escalation'],
     test: ['试呼', 'Test call'],

@@ -16,7 +16,7 @@ export default {
     steps: ['{name}，{n} 步', '{name}, {n} steps'],
     all_steps: ['全部 {n} 类的步骤', 'Steps of all {n} classes'],
     these_steps: ['仅本示例', "Only the example's"],
-    since: ['比第 {n} 版改了什么', 'Changes since version {n}'],
+    since: ['较第 {n} 版的变更', 'Changes since version {n}'],
     places: ['{n} 处', '{n} in all'],
     all_changes: ['全部改动', 'All changes'],
     try: ['示例试算', 'Try an example'],

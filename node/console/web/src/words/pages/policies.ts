@@ -82,7 +82,7 @@ export default {
     compared: ['正在比较', 'compared'],
     compare: ['比较 v{version}', 'Compare v{version}'],
     changes: ['变更内容', 'What changed'],
-    first: ['没有更早的内容', 'no earlier content'],
+    first: ['无更早内容', 'no earlier content'],
     all_changes: ['全部改动', 'All changes'],
     same: ['条目相同，最多是顺序或注释不同。', 'The entries are the same; at most order or comments differ.'],
     how: {

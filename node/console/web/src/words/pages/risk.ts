@@ -216,7 +216,7 @@ export default {
       '每台重要资产画一条最短的。粗框是重要资产；虚线是按同网段推断的。',
       'A shortest to each important asset (bold frame). Dashed: assumed, within one segment.',
     ],
-    empty: ['没有攻击路径', 'No attack path'],
+    empty: ['暂无攻击路径', 'No attack path'],
     empty_help: [
       '路径从对外开放的漏洞或已失陷的主机开始，到登记为重要的资产为止。',
       'A path begins at an exposed vulnerability or a compromised machine, and ends at an asset entered as important.',
@@ -241,7 +241,7 @@ export default {
     ],
     package: ['预警包', 'Package'],
     find: ['或贴入 CVE、CNNVD 编号', 'or numbers of CVE, CNNVD'],
-    reach: ['哪些站点已收到', 'Which sites have it'],
+    reach: ['站点接收情况', 'Which sites have it'],
     issue: ['导入预警包', 'Import a package'],
     none: ['暂无要排查的漏洞', 'No vulnerability is named'],
     none_help: ['选一个预警包，或贴入带漏洞编号的通告。', 'Choose a package, or paste a notice with the numbers of vulnerabilities.'],

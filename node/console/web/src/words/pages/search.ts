@@ -73,7 +73,7 @@ export default {
       save: ['保存这次检索', 'Save this search'],
       verb: ['保存', 'Save'],
       name: ['名称', 'Name'],
-      share: ['本站能检索的人都看得到', 'Everybody here who may search sees it'],
+      share: ['本站有检索权限的用户均可见', 'Everybody here who may search sees it'],
       shared: ['共享', 'shared'],
       done: ['已保存“{name}”', 'Saved “{name}”'],
       forget: ['删除“{name}”', 'Delete “{name}”'],

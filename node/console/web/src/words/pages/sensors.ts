@@ -4,7 +4,7 @@ export default {
   sensors: {
     title: ['采集', 'Sensors'],
     summary: ['本节点 {n} 路', '{n} at this node'],
-    dead: ['{n} 路没有数据', '{n} without data'],
+    dead: ['{n} 路无数据', '{n} without data'],
     losing: ['{n} 路在丢数据', '{n} losing data'],
     view: {
       zones: ['按区域', 'By zone'],
@@ -58,7 +58,7 @@ export default {
       done: ['已完成', 'read to the end'],
     },
     means: {
-      well: ['采集中，最近一分钟没有丢失。', 'Running; nothing was lost in the last minute.'],
+      well: ['采集中，最近一分钟无丢失。', 'Running; nothing was lost in the last minute.'],
       losing: [
         '最近一分钟有数据丢失。请分流，或为节点扩充处理器和磁盘。',
         'Some found no room in the last minute. Move part of it elsewhere, or give the node more processors and disk.',

@@ -61,7 +61,7 @@ export default {
       top: ['最上级站点：下级的记录汇到这里，策略从这里下发。', 'The topmost site: records go up to here, policies descend from here.'],
       self: ['本站。自己的和下级的记录都从这里送往上级。', 'This site. Its own records and those from below go up from here.'],
       cut: ['{at} 起与上级断开。检测照常，记录复联后补传。', 'No link upward since {at}. Detection goes on; records follow later.'],
-      well: ['{at} 起已连接{parent}，没有积压。', 'Connected to {parent} since {at}, without a backlog.'],
+      well: ['{at} 起已连接{parent}，无积压。', 'Connected to {parent} since {at}, without a backlog.'],
       behind: ['{at} 起已连接{parent}，积压正在补传，重要记录优先。', 'Connected to {parent} since {at} and catching up, the most urgent first.'],
       offline: ['{at} 起失联。下面是最后一次联系时的情况。', 'Offline since {at}. What follows is as of last contact.'],
       hidden: ['{at} 起情况未知：{parent}失联，这里随之不可见。', 'Unknown since {at}: out of sight, because {parent} is offline.'],
@@ -149,7 +149,7 @@ export default {
       to: ['备用上级', 'Backup parent'],
       none: ['不设', 'None'],
       done: ['已设置{name}的备用上级', 'Set the backup parent of {name}'],
-      first: ['{parent} 8 秒没有回应就改走备用上级', 'It stands in when {parent} has not answered for 8 seconds'],
+      first: ['{parent} 8 秒无响应则改用备用上级', 'It stands in when {parent} has not answered for 8 seconds'],
       then: ['备用上级能看到它的记录和事件，不能向它下发策略', 'It sees the records and cases of {name}, and issues no policies to it'],
     },
     remove: {

@@ -155,7 +155,7 @@ export default {
     add: ['新建用户组', 'Add a group'],
     name: ['组名', 'Name'],
     networks: ['本单位的网段：“单位”角色只看这些地址的告警', 'Its networks: the role Unit sees only alerts about these'],
-    external: ['对应 LDAP 或 OIDC 里的哪个组（选填）', 'Its group in LDAP or OIDC, if any'],
+    external: ['对应 LDAP 或 OIDC 中的用户组（选填）', 'Its group in LDAP or OIDC, if any'],
     remove: ['删除', 'Remove'],
     remove_ask: ['删除用户组 {name}？', 'Remove the group {name}?'],
     remove_then: ['{n} 人失去这个组的角色，账号还在', 'Its members ({n}) lose its roles and keep their accounts'],
