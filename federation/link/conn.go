@@ -36,6 +36,7 @@ type conn struct {
 	remote   string // where its packets come from
 	ip       netip.Addr
 	born     time.Time
+	renewals uint64 // of this node's identity, when the handshake began
 
 	control   *channel.Conn
 	instance  [instanceBytes]byte // of the peer's process
@@ -102,6 +103,9 @@ func (c *conn) from() string {
 func (c *conn) run() {
 	// A connection that came to stand while the transport closed is in none of Close's lists.
 	defer context.AfterFunc(c.t.ctx, func() { c.close(codeShutdown) })()
+	if c.foreign && c.renewals != c.t.renewals.Load() { // it may show the old certificate, and Renewed did not see it
+		c.retire()
+	}
 	var loops sync.WaitGroup
 	for _, loop := range []func(){c.controlLoop, c.datagramLoop, c.sendLoop} {
 		loops.Go(func() {

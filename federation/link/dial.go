@@ -309,6 +309,7 @@ func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call
 		return nil, hello{}, fmt.Errorf("open first stream: %w", err)
 	}
 	var verdict error
+	renewals := t.renewals.Load()
 	conf, err := t.channelConfig(q, call.target, &verdict)
 	if err != nil {
 		return nil, hello{}, err
@@ -327,6 +328,7 @@ func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call
 		return nil, hello{}, fmt.Errorf("open control stream: %w", err)
 	}
 	c := t.newConn(q, sess, second, true)
+	c.renewals = renewals
 	if !call.target.named() {
 		t.registry.learnPeer(call, c.key)
 	}

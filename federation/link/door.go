@@ -30,6 +30,7 @@ func (t *Transport) noteLet(by identity.Site) {
 // Renewed says that this node has another identity from now on than its connections with other sites were made with: they
 // take no new streams, and the next ones are made afresh.
 func (t *Transport) Renewed() {
+	t.renewals.Add(1)
 	conns, _ := t.registry.snapshot()
 	for _, c := range conns {
 		if c.foreign {

@@ -167,6 +167,7 @@ func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *
 		return nil, false, err
 	}
 	var verdict error
+	renewals := t.renewals.Load()
 	conf, err := t.channelConfig(q, Target{}, &verdict)
 	if err != nil {
 		return nil, false, err
@@ -186,6 +187,7 @@ func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *
 		return nil, false, err
 	}
 	c = t.newConn(q, sess, second, false)
+	c.renewals = renewals
 	theirs, err := c.readHello(ctx)
 	if err != nil {
 		return nil, false, protocolError(err)

@@ -36,6 +36,7 @@ type Transport struct {
 	stats     stats
 	dials     atomic.Uint64 // serial numbers of connections we dialled
 	revokedBy atomic.Pointer[Revocation]
+	renewals  atomic.Uint64 // calls of Renewed
 
 	// ctx ends with Close; everything the transport started hangs on it.
 	ctx    context.Context
