@@ -28,6 +28,20 @@ msgstr "磁盘已满"
 msgid "%d%% done"
 msgstr "已完成 %d%%"
 
+msgid "no room: make some"
+msgstr "没有空间：请清理"
+
+msgid "missing %s here"
+msgstr "没有 %s"
+
+msgctxt "alert"
+msgid "tcp"
+msgstr "传输控制协议"
+
+msgctxt "alert"
+msgid "over %s: %s"
+msgstr "经由%v：%s"
+
 msgctxt "alert"
 msgid "source %s"
 msgstr "源地址 %s"
@@ -52,9 +66,28 @@ func TestFinishedMessagesAreTranslated(t *testing.T) {
 		`unknown "a: the disk is full; b" field`: `unknown "a: the disk is full; b" field`,
 		"the disk is full; 40% done":             "磁盘已满；已完成 40%",
 		"line seven: unknown":                    "line seven: unknown",
+		"the disk is full (no room: make some)":  "磁盘已满（没有空间：请清理）",
+		"no room: make some; the disk is full":   "没有空间：请清理；磁盘已满",
+		"a: missing x here; b: missing y here":   "a：没有 x；b：没有 y",
+		"line 1: x\nline 2: the disk is full":    "第 1 行：x\n第 2 行：磁盘已满",
+		"unknown (a: b); c":                      "unknown (a: b); c",
 		"source x":                               "source x",
 	} {
 		if got := c.translate(text, 0); got != want {
+			t.Errorf("%s\n got %s\nwant %s", text, got, want)
+		}
+	}
+}
+
+func TestPhrasesKeepToTheirContext(t *testing.T) {
+	c := sampleIndex(t)
+	for text, want := range map[string]string{
+		"source the disk is full":      "源地址 the disk is full",
+		"over tcp, udp and tcp: tcp":   "经由传输控制协议、udp、传输控制协议：tcp",
+		"the disk is full":             "the disk is full",
+		"unknown: tcp; source unknown": "unknown: tcp; source unknown",
+	} {
+		if got := c.phrase("alert", text, 0); got != want {
 			t.Errorf("%s\n got %s\nwant %s", text, got, want)
 		}
 	}

@@ -27,7 +27,7 @@ func Match(text string) (Parsed, bool) {
 	if _, ok := c.exact[key{id: text}]; ok {
 		return Parsed{ID: text}, true
 	}
-	if t, params := c.match(text); t != nil {
+	if t, params := c.match("", text); t != nil {
 		return Parsed{t.id, params}, true
 	}
 	return Parsed{}, false
@@ -37,13 +37,14 @@ type key struct{ context, id string }
 
 type index struct {
 	exact     map[key]string
-	templates []*template // the most fixed text first
+	templates map[string][]*template // by context, the most fixed text first
 }
 
 type template struct {
 	id, text string
 	fixed    []string // between the verbs
 	size     int      // of the fixed text
+	typed    int      // verbs that do not print just anything
 	params   []int    // the argument of each verb
 	pattern  func() *regexp.Regexp
 }
@@ -54,14 +55,16 @@ var chinese = sync.OnceValue(func() *index {
 })
 
 func newIndex(entries []Entry) *index {
-	c := &index{exact: map[key]string{}}
+	c := &index{exact: map[key]string{}, templates: map[string][]*template{}}
 	for _, e := range entries {
 		c.exact[key{e.Context, e.ID}] = e.Text
 		if t := newTemplate(e); t != nil {
-			c.templates = append(c.templates, t)
+			c.templates[e.Context] = append(c.templates[e.Context], t)
 		}
 	}
-	slices.SortStableFunc(c.templates, func(a, b *template) int { return cmp.Compare(b.size, a.size) })
+	for _, list := range c.templates {
+		slices.SortStableFunc(list, func(a, b *template) int { return cmp.Or(b.size-a.size, b.typed-a.typed) })
+	}
 	return c
 }
 
@@ -105,12 +108,15 @@ func newTemplate(e Entry) *template {
 			letters++
 		}
 	}
-	if e.Context != "" || len(verbs) == 0 || letters < lettersMin {
+	if len(verbs) == 0 || e.Context == "" && letters < lettersMin {
 		return nil
 	}
 	t := &template{id: e.ID, text: e.Text, fixed: fixed, size: len(all)}
 	for _, v := range verbs {
 		t.params = append(t.params, v.arg)
+		if verbText[v.letter] != "" {
+			t.typed++
+		}
 	}
 	t.pattern = sync.OnceValue(func() *regexp.Regexp {
 		expr := "(?s)^"
@@ -130,15 +136,16 @@ var verbText = map[byte]string{
 	'q': `("(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)+'|\[.*?\])`,
 }
 
-func (c *index) match(text string) (*template, []string) {
+// match returns the template with the most fixed text that fits, and its parameters.
+func (c *index) match(context, text string) (*template, []string) {
 	if len(text) > messageBytesMax {
 		return nil, nil
 	}
 	absent := func(fixed string) bool { return !strings.Contains(text, fixed) }
 	var loose *template
 	var looseParams []string
-	for _, t := range c.templates {
-		if !strings.HasPrefix(text, t.fixed[0]) || slices.ContainsFunc(t.fixed, absent) {
+	for _, t := range c.templates[context] {
+		if !strings.HasPrefix(text, t.fixed[0]) || !strings.HasSuffix(text, t.fixed[len(t.fixed)-1]) || slices.ContainsFunc(t.fixed, absent) {
 			continue
 		}
 		found := t.pattern().FindStringSubmatch(text)
@@ -149,8 +156,7 @@ func (c *index) match(text string) (*template, []string) {
 		for i, arg := range t.params {
 			params[arg] = found[i+1]
 		}
-		// A format that begins with a verb also matches behind the messages that wrap it. Those come first.
-		if t.fixed[0] != "" || !strings.Contains(found[1], ": ") {
+		if !t.wrapped(params) {
 			return t, params
 		}
 		if loose == nil {
@@ -160,26 +166,13 @@ func (c *index) match(text string) (*template, []string) {
 	return loose, looseParams
 }
 
-// translate leaves parameters as they are, except those that the translation writes as %w or %v: they are messages themselves.
-func (c *index) translate(text string, depth int) string {
-	if translated, ok := c.exact[key{id: text}]; ok {
-		return translated
-	}
-	if depth > depthMax || len(text) > messageBytesMax {
-		return text
-	}
-	t, params := c.match(text)
-	if t == nil || t.fixed[0] == "" && strings.Contains(params[t.params[0]], ": ") {
-		if head, joint, tail := cutChain(text); joint != "" {
-			first, rest := c.translate(head, depth+1), c.translate(tail, depth+1)
-			if first != head || rest != tail {
-				return first + joint + rest
-			}
-		}
-	}
-	if t == nil {
-		return text
-	}
+// wrapped tells that a format that begins with a verb has matched behind other messages. Those are translated first.
+func (t *template) wrapped(params []string) bool {
+	return t.fixed[0] == "" && len(joints(params[t.params[0]])) > 0
+}
+
+// fill writes the translation with the parameters. Those that it writes as %w or %v go through inner, the others stay as they are.
+func (t *template) fill(params []string, inner func(letter byte, param string) string) string {
 	fixed, verbs := split(t.text)
 	var b strings.Builder
 	for i, v := range verbs {
@@ -188,29 +181,10 @@ func (c *index) translate(text string, depth int) string {
 			continue
 		}
 		if v.letter == 'w' || v.letter == 'v' {
-			b.WriteString(c.translate(params[v.arg], depth+1))
+			b.WriteString(inner(v.letter, params[v.arg]))
 		} else {
 			b.WriteString(params[v.arg])
 		}
 	}
 	return b.String() + fixed[len(verbs)]
-}
-
-// cutChain splits joined messages at the first colon or semicolon outside double quotes, and returns that sign in its Chinese form.
-func cutChain(text string) (head, joint, tail string) {
-	quoted := false
-	for i := 0; i+1 < len(text); i++ {
-		switch c := text[i]; {
-		case c == '\\' && quoted:
-			i++
-		case c == '"':
-			quoted = !quoted
-		case quoted || text[i+1] != ' ':
-		case c == ':':
-			return text[:i], "：", text[i+2:]
-		case c == ';':
-			return text[:i], "；", text[i+2:]
-		}
-	}
-	return text, "", ""
 }

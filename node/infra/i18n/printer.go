@@ -71,3 +71,12 @@ func (p Printer) Message(text string) string {
 	}
 	return chinese().translate(text, 0)
 }
+
+// Phrase translates a finished text with the entries of the printer's context alone. Unlike Message it does not take an unknown text apart, so the text
+// may end in a user's words.
+func (p Printer) Phrase(text string) string {
+	if p.Language != Chinese {
+		return text
+	}
+	return chinese().phrase(p.Context, text, 0)
+}

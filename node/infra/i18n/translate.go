@@ -1,0 +1,136 @@
+package i18n
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+const jointsMax = 8 // tried in one message
+
+// translate translates a message, those that it wraps, and those that are joined to it.
+func (c *index) translate(text string, depth int) string {
+	if translated, ok := c.exact[key{id: text}]; ok {
+		return translated
+	}
+	if depth > depthMax || len(text) > messageBytesMax {
+		return text
+	}
+	t, params := c.match("", text)
+	if strings.Contains(text, "\n") && (t == nil || !strings.Contains(t.id, "\n")) { // errors.Join
+		lines := strings.Split(text, "\n")
+		for i, line := range lines {
+			lines[i] = c.translate(line, depth+1)
+		}
+		if joined := strings.Join(lines, "\n"); joined != text {
+			return joined
+		}
+	}
+	if at, ok := c.cut(text, t, params); ok {
+		if translated := c.translateJoined(text, at, depth+1); translated != text {
+			return translated
+		}
+	}
+	if t == nil {
+		return text
+	}
+	return t.fill(params, func(_ byte, param string) string { return c.translate(param, depth+1) })
+}
+
+// cut finds where text is two messages. t is the template that fits all of it, if there is one.
+func (c *index) cut(text string, t *template, params []string) (at int, ok bool) {
+	all := joints(text)
+	if t != nil && !t.wrapped(params) {
+		// A parameter may have swallowed the next message of a list. Then the part before the semicolon fits the same template.
+		for _, at := range all {
+			if text[at] == ';' {
+				if first, _ := c.match("", text[:at]); first == t {
+					return at, true
+				}
+			}
+		}
+		return 0, false
+	}
+	for _, at := range slices.Backward(all) { // a known message may have colons of its own
+		_, exact := c.exact[key{id: text[:at]}]
+		if first, params := c.match("", text[:at]); exact || first != nil && !first.wrapped(params) {
+			return at, true
+		}
+	}
+	if len(all) == 0 {
+		return 0, false
+	}
+	return all[0], true
+}
+
+// translateJoined translates both sides of a joint. It returns text where it knows neither.
+func (c *index) translateJoined(text string, at, depth int) string {
+	head, tail, joint, end := text[:at], text[at+2:], "；", ""
+	switch text[at] {
+	case ':':
+		joint = "："
+	case ' ':
+		tail, joint, end = tail[:len(tail)-1], "（", "）"
+	}
+	first, rest := head, c.translate(tail, depth)
+	if joint != "：" || strings.Contains(head, " ") { // one word before a colon names a file, a key or a user
+		first = c.translate(head, depth)
+	}
+	if first == head && rest == tail {
+		return text
+	}
+	return first + joint + rest + end
+}
+
+// joints returns where messages may have been joined: at ": " and "; ", and before a last part in brackets. Quotes and brackets are not entered.
+func joints(text string) (at []int) {
+	quoted, brackets, opened := false, 0, 0
+	for i := 0; i < len(text) && len(at) < jointsMax; i++ {
+		switch c := text[i]; {
+		case c == '\\' && quoted:
+			i++
+		case c == '"':
+			quoted = !quoted
+		case quoted:
+		case c == '(':
+			if brackets++; brackets == 1 {
+				opened = i
+			}
+		case c == ')' && brackets > 0:
+			if brackets--; brackets == 0 && i == len(text)-1 && opened > 1 && text[opened-1] == ' ' {
+				at = append(at, opened-1)
+			}
+		case brackets == 0 && (c == ':' || c == ';') && strings.HasPrefix(text[i+1:], " "):
+			at = append(at, i)
+		}
+	}
+	return at
+}
+
+var listSeparator = regexp.MustCompile(`, | and `)
+
+// phrase translates with the entries of one context. There %v is a phrase of that context or a list of them, and %w a message.
+func (c *index) phrase(context, text string, depth int) string {
+	if translated, ok := c.exact[key{context, text}]; ok {
+		return translated
+	}
+	t, params := c.match(context, text)
+	if t == nil || depth > depthMax {
+		return text
+	}
+	return t.fill(params, func(letter byte, param string) string {
+		if letter == 'w' {
+			return c.translate(param, depth+1)
+		}
+		if whole := c.phrase(context, param, depth+1); whole != param {
+			return whole
+		}
+		items := listSeparator.Split(param, -1)
+		for i, item := range items {
+			if len(items) > 1 {
+				items[i] = c.phrase(context, item, depth+1)
+			}
+		}
+		return strings.Join(items, "、")
+	})
+}
