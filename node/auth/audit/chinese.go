@@ -1,0 +1,77 @@
+package audit
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"fengsui/cascade/acts"
+	"fengsui/cascade/register"
+	"fengsui/node/auth/approval"
+	"fengsui/node/auth/user"
+	"fengsui/node/infra/i18n"
+	"fengsui/node/storage/docstore"
+)
+
+// Lines are stored in English and translated when they are read. Each kind has a context of its own in the catalogue (zh/audit.po), so that a query
+// or a reason in one kind of line cannot be taken for the wording of another.
+
+func phrase(context, text string) string {
+	return i18n.Printer{Language: i18n.Chinese, Context: "audit " + context}.Phrase(text)
+}
+
+func contextOf(kind uint16) string {
+	switch {
+	case kind == KindSearch:
+		return "search"
+	case kind == KindDisclosure:
+		return "disclosure"
+	case kind == docstore.KindChange:
+		return "document"
+	case kind == acts.KindAppend, kind == acts.KindAppendLasting:
+		return "case"
+	case kind == approval.KindStep:
+		return "request"
+	case slices.Contains(user.Kinds(), kind), kind == KindEvent:
+		return "account"
+	}
+	return "action"
+}
+
+var repeats = regexp.MustCompile(`(?s)^(.*) (\(\d+ times more\))(: .*)?$`)
+
+// ChineseAction translates what a line says was done, into a short verb and the rest. Text that the catalogue does not know stays as it is.
+func ChineseAction(kind uint16, what string) (action, detail string) {
+	var again string
+	if m := repeats.FindStringSubmatch(what); m != nil && (kind == KindSearch || kind == KindEvent) {
+		what, again = m[1]+m[3], phrase("action", m[2])
+	}
+	head, call, _ := strings.Cut(what, ": ")
+	switch {
+	case kind == KindEvent && head == "call":
+		action = phrase("call", call)
+	case kind == approval.KindStep:
+		action, detail = phrase(contextOf(kind), head), phrase("call", call)
+	case kind == register.KindChart:
+		action, detail = phrase("call", "steer"), i18n.Printer{Language: i18n.Chinese}.Message(what)
+	default:
+		if action = phrase(contextOf(kind), what); action != what {
+			action, detail, _ = strings.Cut(action, "：")
+		}
+	}
+	return action, detail + again
+}
+
+// ChineseObject translates the kind of a line's object, and keeps its name.
+func ChineseObject(object string) string { return phrase("object", object) }
+
+// ChineseName translates the words around an actor's name: the node of an operator, the token of a user.
+func ChineseName(actor, name string) string {
+	kind, _, _ := strings.Cut(actor, " ")
+	return phrase(kind, name)
+}
+
+// ChineseRefusal translates why something was refused: a code or a message.
+func ChineseRefusal(text string) string {
+	return i18n.Printer{Language: i18n.Chinese, Context: "audit refusal"}.Message(text)
+}
