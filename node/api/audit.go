@@ -49,6 +49,17 @@ type AuditLine struct {
 	Digest   string      `json:"digest,omitempty"`  // SM3 of the command's body
 	Before   string      `json:"before"`            // head of the chain before the line's batch
 	After    string      `json:"after"`             // … and behind it
+
+	ZH *AuditText `json:"zh,omitempty" doc:"with Accept-Language: zh"`
+}
+
+// AuditText is the translation of a line. Names, queries and reasons in it are unchanged.
+type AuditText struct {
+	Action  string `json:"action"`
+	Detail  string `json:"detail,omitempty"`
+	Object  string `json:"object,omitempty"`
+	Name    string `json:"name,omitempty"`
+	Refused string `json:"refused,omitempty"`
 }
 
 // AuditSummary counts lines, and tells how far each site's chain is written and signed for.

@@ -65,7 +65,14 @@ type document struct {
 	Detail string `json:"detail"`
 	Code   Code   `json:"code"`
 	Hint   string `json:"hint,omitempty"`
+
+	MessageID string   `json:"message_id,omitempty" doc:"with Accept-Language: the English format of the detail; it changes when the wording does"`
+	Params    []string `json:"params,omitempty" doc:"the values in that format"`
+	DetailZH  string   `json:"detail_zh,omitempty" doc:"with Accept-Language: zh"`
+	HintZH    string   `json:"hint_zh,omitempty"`
 }
+
+const problemType = "application/problem+json"
 
 // MarshalJSON implements json.Marshaler.
 func (p *Problem) MarshalJSON() ([]byte, error) {
@@ -107,7 +114,7 @@ func (p *Problem) Is(target error) bool {
 }
 
 // ContentType implements huma.ContentTypeFilter.
-func (p *Problem) ContentType(string) string { return "application/problem+json" }
+func (p *Problem) ContentType(string) string { return problemType }
 
 // ServeHTTP answers with the problem, for a door that refuses before the API is asked.
 func (p *Problem) ServeHTTP(w http.ResponseWriter, _ *http.Request) { Refuse(w, p) }

@@ -47,7 +47,7 @@ func build(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*Route
 	exactNames()
 	s := &Router{Huma: humago.New(mux, description()), Mux: mux, Core: core, Log: log, attempts: attempts{byKey: map[string]*attempt{}}}
 	s.Huma.UseMiddleware(s.audited, s.allowed, s.confirmed, wellFormed, tagged, s.idempotent, s.within, s.seconded)
-	for _, group := range append([]func(*Router){nodeRoutes, loginRoutes, selfRoutes, userRoutes}, routes...) {
+	for _, group := range append([]func(*Router){nodeRoutes, languageRoutes, loginRoutes, selfRoutes, userRoutes}, routes...) {
 		group(s)
 	}
 	doc := s.Huma.OpenAPI()
@@ -115,7 +115,7 @@ func description() huma.Config {
 	c.CreateHooks = nil                                   // its links to schemas name the host a caller asked for
 	c.DocsPath, c.SchemasPath, c.OpenAPIPath = "", "", "" // huma would serve them to everybody
 	c.RejectUnknownQueryParameters = true
-	c.Transformers = []huma.Transformer{inOurWords}
+	c.Transformers = []huma.Transformer{inOurWords, translateAudit}
 	c.Components.Schemas = huma.NewMapRegistry("#/components/schemas/", schemaName)
 	c.Components.SecuritySchemes = map[string]*huma.SecurityScheme{
 		"session": {Type: "apiKey", In: "cookie", Name: Cookie},
@@ -295,7 +295,7 @@ func Refuse(w http.ResponseWriter, p *Problem) {
 	if err != nil { // a Problem is texts and a number
 		b = []byte(`{"code":"internal","detail":"the refusal has no text"}`)
 	}
-	w.Header().Set("Content-Type", "application/problem+json")
+	w.Header().Set("Content-Type", problemType)
 	w.WriteHeader(p.GetStatus())
 	_, _ = w.Write(append(b, '\n')) // the caller has gone: nobody to tell
 }

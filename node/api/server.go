@@ -65,7 +65,7 @@ func Open(cfg Config) (*Server, error) {
 	base, stop := context.WithCancelCause(context.Background())
 	s := &Server{cfg: cfg, ln: ln, stop: stop, slots: make(chan struct{}, callsMax)}
 	s.http = &http.Server{
-		Handler:           s.guard(withFirstRoutes(cfg.Handler)),
+		Handler:           Localized(s.guard(withFirstRoutes(cfg.Handler))),
 		ReadHeaderTimeout: cfg.IOTimeout,
 		IdleTimeout:       idleTimeout,
 		MaxHeaderBytes:    headerBytesMax,

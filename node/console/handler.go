@@ -30,7 +30,7 @@ func (s *Server) handler() http.Handler {
 		s.refusals.note("origin", "from", r.RemoteAddr)
 		api.Problemf(api.CodeNotAllowed, "", "a page of another origin may not make this call").ServeHTTP(w, r)
 	}))
-	return s.headers(patient(origins.Handler(mux)))
+	return api.Localized(s.headers(patient(origins.Handler(mux))))
 }
 
 func (s *Server) headers(next http.Handler) http.Handler {

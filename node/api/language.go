@@ -1,0 +1,118 @@
+package api
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"fengsui/node/auth/audit"
+	"fengsui/node/infra/i18n"
+)
+
+// RouteTranslations translates messages that the node has sent inside other answers.
+const RouteTranslations = Prefix + "/translations"
+
+const (
+	headerLanguage      = "Accept-Language"
+	translationBytesMax = 128 << 10
+)
+
+// preferredLanguage returns the language that an Accept-Language header rates highest, of those that the program has.
+func preferredLanguage(header string) (best i18n.Language, named bool) {
+	most := 0.0
+	for item := range strings.SplitSeq(header, ",") {
+		tag, parameter, _ := strings.Cut(item, ";")
+		weight := 1.0
+		if q, ok := strings.CutPrefix(strings.ToLower(strings.TrimSpace(parameter)), "q="); ok {
+			weight, _ = strconv.ParseFloat(q, 64) // a malformed weight counts as 0
+		}
+		if language, ok := i18n.Parse(strings.TrimSpace(tag)); ok && weight > most {
+			best, most = language, weight
+		}
+	}
+	return best, most > 0
+}
+
+// Localized adds the message's id, its parameters and its translation to the problems of next, for callers that send Accept-Language. It works on the
+// finished answer, so it also covers refusals made before the router and answers that are replayed under an Idempotency-Key.
+func Localized(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if language, named := preferredLanguage(r.Header.Get(headerLanguage)); named {
+			w = localizedWriter{w, i18n.Printer{Language: language}}
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+type localizedWriter struct {
+	http.ResponseWriter
+	printer i18n.Printer
+}
+
+// Write implements http.ResponseWriter. A problem is always written in one piece.
+func (w localizedWriter) Write(b []byte) (int, error) {
+	var d document
+	if w.Header().Get("Content-Type") != problemType || json.Unmarshal(b, &d) != nil {
+		return w.ResponseWriter.Write(b)
+	}
+	if m, ok := i18n.Match(d.Detail); ok {
+		d.MessageID, d.Params = m.ID, m.Params
+	}
+	if w.printer.Language == i18n.Chinese {
+		d.DetailZH = w.printer.Message(d.Detail)
+		if d.Code != CodeDenied { // whose hint names a step, for programs
+			d.HintZH = w.printer.Message(d.Hint)
+		}
+	}
+	if err := json.NewEncoder(w.ResponseWriter).Encode(d); err != nil {
+		return 0, err
+	}
+	return len(b), nil
+}
+
+// Unwrap lets http.ResponseController reach the connection.
+func (w localizedWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
+// translateAudit adds Chinese to a page of the audit, for callers that ask for it.
+func translateAudit(ctx huma.Context, _ string, v any) (any, error) {
+	lines, ok := v.([]AuditLine)
+	if !ok {
+		return v, nil
+	}
+	if language, _ := preferredLanguage(ctx.Header(headerLanguage)); language != i18n.Chinese {
+		return v, nil
+	}
+	for i := range lines {
+		l := &lines[i]
+		l.ZH = &AuditText{Object: audit.ChineseObject(l.Object), Name: audit.ChineseName(l.Actor, l.Name), Refused: audit.ChineseRefusal(l.Refused)}
+		l.ZH.Action, l.ZH.Detail = audit.ChineseAction(l.Kind, l.What)
+	}
+	return lines, nil
+}
+
+// Messages is a list of the node's messages, or of their translations in the same order.
+type Messages struct {
+	Messages []string `json:"messages" maxItems:"200"`
+}
+
+func languageRoutes(s *Router) {
+	type request struct {
+		Language string `header:"Accept-Language" doc:"zh for Chinese"`
+		Body     Messages
+	}
+	Handle(s, "node", Operation{
+		Method: "POST", Path: RouteTranslations, ID: "translate", Reads: true, Asleep: true, BodyMax: translationBytesMax,
+		Summary: "Translate messages of the node; unknown ones come back unchanged",
+	}, func(_ context.Context, in *request) (Messages, error) {
+		language, _ := preferredLanguage(in.Language)
+		out := Messages{Messages: make([]string, len(in.Body.Messages))}
+		for i, text := range in.Body.Messages {
+			out.Messages[i] = i18n.Printer{Language: language}.Message(text)
+		}
+		return out, nil
+	})
+}
