@@ -13,12 +13,22 @@ export class Problem extends Error {
     detail: string,
     readonly hint = '',
     readonly status = 0,
+    readonly zh?: { detail: string; hint?: string },
   ) {
     super(detail)
   }
 }
 
 const client = createClient<paths>({ baseUrl: '/', fetch: resending })
+
+/** For Accept-Language: the language chosen in the console, which need not be the browser's. */
+export const language = () => document.documentElement.lang
+
+client.use({
+  onRequest({ request }) {
+    if (!request.headers.has('Accept-Language')) request.headers.set('Accept-Language', language())
+  },
+})
 
 /** Called when a session has ended or waits for a factor, wherever that shows first. */
 let interrupted: (code: string) => void = () => undefined
@@ -37,8 +47,9 @@ async function take<T>(call: Promise<Answer<T>>): Promise<T> {
     throw new Problem('unreachable', '')
   }
   if (answer.response.ok) return answer.data as T
-  const e = (answer.error ?? {}) as { code?: string; detail?: string; hint?: string }
-  const problem = new Problem(e.code ?? 'unreadable', e.detail ?? answer.response.statusText, e.hint, answer.response.status)
+  const e = (answer.error ?? {}) as Partial<Schemas['ErrorModel']>
+  const zh = e.detail_zh ? { detail: e.detail_zh, hint: e.hint_zh } : undefined
+  const problem = new Problem(e.code ?? 'unreadable', e.detail ?? answer.response.statusText, e.hint, answer.response.status, zh)
   if (problem.code === 'login' || problem.code === 'locked') interrupted(problem.code)
   throw problem
 }

@@ -40,10 +40,15 @@ const range = computed(() => ({
   ...(day.value && { since: fromBeijing(`${day.value}T00:00`), until: fromBeijing(`${day.value}T24:00`) }),
 }))
 const query = computed(() => ({ ...range.value, limit, topic: topic.value === 'all' ? undefined : topic.value, before: Number(before.value) || undefined }))
-const { data: lines, wrong } = useLoad((o) => take(client.GET('/api/v1/audit', { ...o, params: { query: query.value } })), {
-  watch: () => query.value,
-  every: 30_000,
-})
+// The English is always there, so a change of language needs no new call.
+const chinese = { 'Accept-Language': 'zh' }
+const { data: lines, wrong } = useLoad(
+  (o) => take(client.GET('/api/v1/audit', { ...o, headers: { ...o.headers, ...chinese }, params: { query: query.value } })),
+  {
+    watch: () => query.value,
+    every: 30_000,
+  },
+)
 const { data: sum, refresh: recount } = useLoad((o) => take(client.GET('/api/v1/audit/summary', { ...o, params: { query: range.value } })), {
   watch: () => range.value,
   every: 30_000,
@@ -57,8 +62,9 @@ function read(l: Line) {
   const [kind = '', n = ''] = l.actor.split(' ')
   const chain = sum.value?.chains.find((c) => c.site === l.site)
   const below = chain !== sum.value?.chains[0]
-  const who = kind === 'user' && l.name ? l.name.replace(/^\S+ (?!by token)/, '') : t(`audit.${kind || 'part'}`, { n })
-  return { ...l, ...deed(l), who, office: kind === 'user' ? rolesOf(l.roles) : l.name, place: chain?.name ?? l.site, where: below ? chain?.name : l.from }
+  const text = deed(l)
+  const who = kind === 'user' && text.name ? text.name.replace(/^\S+ (?!by token)/, '') : t(`audit.${kind || 'part'}`, { n })
+  return { ...l, ...text, who, office: kind === 'user' ? rolesOf(l.roles) : text.name, place: chain?.name ?? l.site, where: below ? chain?.name : l.from }
 }
 const rows = computed(() => lines.value?.map(read) ?? [])
 

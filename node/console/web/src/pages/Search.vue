@@ -40,7 +40,7 @@ const go = (change: LocationQueryRaw) => router.push({ query: { ...route.query, 
 const submit = () => (typed.value === q.text ? q.reload() : go({ q: typed.value || undefined }))
 
 const refusal = computed(() => q.missing.find((s) => s.status === 'refused')?.reason)
-const mistake = computed(() => /column (\d+): (.*)/s.exec(q.wrong || refusal.value || ''))
+const mistake = computed(() => /(?:column|第) (\d+)(?:: | 列：)(.*)/s.exec(q.wrong || refusal.value || ''))
 const bars = computed(() => {
   const { step = 0, bars = [] } = q.histogram ?? {}
   const [start, end] = step < 60_000 ? [11, 19] : step < 3_600_000 ? [11, 16] : [5, 16]

@@ -6,8 +6,7 @@ import TablePreview from './TablePreview.vue'
 import { Problem, type Schemas } from '../api/client'
 import { useAction } from '../load'
 import type { Mapping, Preview } from '../preview'
-import { toldOfFile } from '../words/node'
-import { why } from '../words/say'
+import { detailOf, why } from '../words/say'
 
 /** An import: its options, the column mapping, and what would become of the file. `store` gets only a request that was previewed. */
 const { preview, store, storable } = defineProps<{
@@ -27,8 +26,7 @@ const { run, busy, wrong } = useAction()
 const state = computed(() => (busy.value ? 'storing' : preview.busy ? 'reading' : preview.error ? 'failed' : 'previewed'))
 const failure = computed(() => {
   const e = preview.error
-  const translated = e instanceof Problem && toldOfFile(e.message)
-  return translated && translated !== e.message ? translated : e ? why(e) : ''
+  return e instanceof Problem && e.code === 'bad_request' ? detailOf(e) : e ? why(e) : ''
 })
 watch(
   () => preview.checked,

@@ -1,10 +1,6 @@
 import { i18n } from '.'
-import { inChinese } from './import-messages'
 
-/*
- * The node writes its audit, its health and the reasons of alerts in fixed English words, for files, commands and other programs alike.
- * Here a Chinese reader gets them in Chinese. What is not in these tables stays as the node said it: better foreign than missing.
- */
+export { told } from './told'
 
 /** The classes of rules are whole sentences, too long for a facet in English too. */
 const reasons: Record<string, [zh: string, en: string]> = {
@@ -71,84 +67,10 @@ const reasons: Record<string, [zh: string, en: string]> = {
   'Intelligence source silent': ['情报来源停更', 'Intel source silent'],
 }
 
-const sentences: [RegExp, string | ((...found: string[]) => string)][] = [
-  // what people did
-  [/^invited$/, '发出邀请'],
-  [/^asked to enrol$/, '申请加入'],
-  [/^pending/, '待审批'],
-  [/^approved/, '同意加入'],
-  [/^rejected/, '不同意加入'],
-  [/^revoked/, '吊销'],
-  [/^key certified anew$/, '更换证书'],
-  [/^withdrawn$/, '撤回'],
-  [/^(added and )?shared$/, '上报'],
-  [/^(no longer shared|withdrawn from the sites above)$/, '撤回上报'],
-  [/^adopted$/, '采纳'],
-  [/^dismissed as harmless$/, '标为误报'],
-  [/^(\d+) new, (\d+) changed, (\d+) removed$/, '新增 $1，改动 $2，撤下 $3'],
-  [/^is the parent$/, '设为上级'],
-  [/^version (\d+), (\d+) bytes, SM3 (\w+)$/, '签发第 $1 版，$2 字节，SM3 $3'],
-  // whom it was about
-  [/^user (\d+)$/, '用户 $1'],
-  [/^keys of this site$/, '本站密钥'],
-  [/^number (\d+)$/, '第 $1 号'],
-  [/^invite (\w+)$/, '邀请 $1'],
-  [/^indicator (.+)$/, '情报 $1'],
-  [/^lesson (.+)$/, '知识案例 $1'],
-  [/^rules of sharing$/, '采纳与上报规则'],
-  [/^intelligence source (.+)$/, '情报来源 $1'],
-  [
-    /^(\d{6})\/(ruleset|indicators|blocklist|sigma)\/(.+)$/,
-    (_, __, kind, name) => `${{ ruleset: '规则集', indicators: '情报指标', blocklist: '封禁名单', sigma: '日志规则' }[kind!]} ${name}`,
-  ],
-  // how a node is
-  [/^led by (.+)$/, '主节点 $1'],
-  [/^this is the topmost site$/, '最上级站点'],
-  [/^held by (.+)$/, '由 $1 保持连接'],
-  [/^connected to (.+)$/, '已连接 $1'],
-  [/^enforcement is off at (\S+); set enforce\.mode to nftables$/, '$1 未开启封禁，要把 enforce.mode 设为 nftables'],
-  [/^(\d+) is to move from (\d+) to (\d+)$/, '$1 将从 $2 改接到 $3'],
-  [/^(\d+) has moved from (\d+) to (\d+)$/, '$1 已从 $2 改接到 $3'],
-  [/^(\d+) has handed over all of (\d+)$/, '$1 已交接完 $2 的记录'],
-  [/^the backup parent of (\d+) is (\d+)$/, '$1 的备用上级是 $2'],
-  [/^(\d+) may report directly$/, '$1 必要时可越级直报'],
-  [/^(\d+) is drained$/, '$1 不再接收下级'],
-  [/^(\d+) is retired$/, '$1 已退役'],
-  [/^(\d+) does not answer: the line is held at (\d+) .*$/, '无法连接 $1，改走 $2'],
-  [/^clocks that are off: (\d+) .*$/, '下级有 $1 个站点时钟不准，见站点页'],
-  [/^disk full$/, '磁盘已满'],
-  [/^no quorum$/, '节点不足多数'],
-  [/^block list (\S+) of (\d+) is refused: enforcement is off.*$/, '$2 下发的封禁名单 $1 未执行：未开启封禁'],
-  [/^no line to (.+)$/, '无法连接 $1'],
-  [/^(\d+) MiB free: the ledger takes nothing more$/, '只剩 $1 MiB，记录库不再收'],
-  [/^(\d+) MiB free$/, '只剩 $1 MiB'],
-  [/^(\d+) records wait for the ledger, (\d+) of them on disk$/, '$1 条等待入库，其中 $2 条在磁盘上'],
-  [/^(\d+) records shed, (\d+) damaged in the spool since the start$/, '启动以来丢弃 $1 条，损坏 $2 条'],
-  [/^this clock and the parent's are (\S+) apart: is NTP running here and there\?$/, '和上级的时钟差 $1，查两边的 NTP'],
-  [/^the node's certificate has ended: is the clock right\?$/, '节点证书已过期，先查时钟'],
-  [/^the node's certificate ends in (\d+) days and was not renewed$/, '节点证书 $1 天后到期，尚未换上新的'],
-  [/^panicked and went on: (.+): report it with this node's log$/, '出错后又接着运行：$1。带上节点日志报给厂商'],
-]
-
 const chinese = () => i18n.global.locale.value === 'zh'
-
-/** A sentence of the node, for the reader. */
-export const told = (text: string | undefined): string =>
-  !text || !chinese()
-    ? (text ?? '')
-    : sentences.reduce((s, [from, to]) => (typeof to === 'string' ? s.replace(from, to) : s.replace(from, to)), text).replace(/；$/, '')
-
-/** What the node says about an imported file, for the reader. */
-export const toldOfFile = (text: string): string => (chinese() ? told(inChinese(text)) : text)
 
 /** Why a rule raises its alerts: its class. */
 export const reason = (category: string | undefined): string => reasons[category ?? '']?.[chinese() ? 0 : 1] ?? category ?? ''
 
 /** A single word of the node, such as a state; the group is a key of the words. */
 export const word = (group: string, name: string): string => (i18n.global.te(`${group}.${name}`) ? i18n.global.t(`${group}.${name}`) : name)
-
-/** A fixed sentence of the node under a group of words, whose keys are the sentences with underscores. */
-export function phrase(group: string, text = ''): string {
-  const key = `${group}.${text.replace(/\W+/g, '_')}`
-  return text && i18n.global.te(key) ? i18n.global.t(key) : told(text)
-}

@@ -1,7 +1,6 @@
 import { Problem } from '../api/client'
 import { serverTime } from '../clock'
 import { i18n } from '.'
-import { phrase } from './node'
 
 const t = (key: string, values?: Record<string, unknown>) => i18n.global.t(key, values ?? {})
 
@@ -14,9 +13,16 @@ const weaknesses = {
   past: /one of the last (\d+)/,
 }
 
+/** The node's own sentence about a problem, with its hint, in the reader's language. */
+export function detailOf(e: Problem): string {
+  if (i18n.global.locale.value === 'zh' && e.zh) return e.zh.hint ? `${e.zh.detail}（${e.zh.hint}）` : e.zh.detail
+  return e.hint && e.code !== 'denied' && !/\p{Script=Han}/u.test(e.hint) ? `${e.message} (${e.hint})` : e.message
+}
+
 /** What everybody meets at a login or a new password is said wholly in their language. */
-function aboutPeople({ code, hint, message }: Problem): string | undefined {
-  if (code === 'denied') return hint === 'others' ? phrase('failure', message) : t(`login.denied.${hint}`)
+function aboutPeople(e: Problem): string | undefined {
+  const { code, hint, message } = e
+  if (code === 'denied') return hint === 'others' ? detailOf(e) : t(`login.denied.${hint}`)
   if (code === 'second_person') return t('requests.filed', { n: /\d+/.exec(message)?.[0] })
   const until = /^locked until (\S+)/.exec(message)?.[1]
   if (until) return t('login.locked', { at: clock(until) })
@@ -33,7 +39,7 @@ export function why(e: unknown): string {
   if (personal) return personal
   const known = ['unreachable', 'login', 'busy', 'not_allowed', 'no_quorum', 'already_done', 'conflict', 'refused'].includes(e.code)
   const head = t(`problem.${known ? e.code : 'other'}`)
-  return e.message ? `${head}${i18n.global.locale.value === 'zh' ? '：' : ': '}${e.message}` : head
+  return e.message ? `${head}${i18n.global.locale.value === 'zh' ? '：' : ': '}${detailOf(e)}` : head
 }
 
 /** 2026-12-17T14:32:06.000 in Beijing, wherever the desk stands: three tiers must mean the same by 14:32. */

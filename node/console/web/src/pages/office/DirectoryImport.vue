@@ -8,7 +8,7 @@ import ImportDialog from '../../parts/ImportDialog.vue'
 import RowList from '../../parts/RowList.vue'
 import Trouble from '../../parts/Trouble.vue'
 import { usePreview } from '../../preview'
-import { toldOfFile, word } from '../../words/node'
+import { told, word } from '../../words/node'
 
 /** A table of units, persons or assets: what it would add, replace and leave out. */
 const { kind, file } = defineProps<{ kind: Entries; file: File }>()
@@ -44,7 +44,7 @@ const columnOf = (name: string) => name && word('entry', kind === 'persons' && n
     :store
     @close="emit('close')"
   >
-    <Trouble v-if="noHeadings" :text="toldOfFile(noHeadings.text)" />
+    <Trouble v-if="noHeadings" :text="told(noHeadings.text)" />
     <p v-else>{{ t('office.trial', { added: answer.added, changed: answer.changed, unchanged: answer.unchanged }) }}</p>
     <p v-for="n in answer.notes" :key="n.code" class="second">{{ t(`office.note.${n.code}`, { n: n.count }) }}</p>
     <details v-if="answer.changes?.length" :open="options.overwrite || options.clear_empty">

@@ -1,4 +1,4 @@
-import { take, type Schemas } from '../../api/client'
+import { language, take, type Schemas } from '../../api/client'
 import { download } from '../../load'
 import { i18n } from '../../words'
 import { word } from '../../words/node'
@@ -33,7 +33,11 @@ export function fieldsOf(call: Call): [name: string, value: string][] {
 
 /** Makes an agreed call again. A password or link in its answer is returned, any other answer becomes a file. */
 export async function fetchAnswer(call: Call): Promise<string> {
-  const asking = fetch(call.target, { method: call.method, body: bytesOf(call.body), headers: { 'Content-Type': 'application/json' } })
+  const asking = fetch(call.target, {
+    method: call.method,
+    body: bytesOf(call.body),
+    headers: { 'Accept-Language': language(), 'Content-Type': 'application/json' },
+  })
   const answer = await take(asking.then(async (response) => ({ response, data: response, error: response.ok ? undefined : await response.json() })))
   const content = await answer.blob()
   if (call.operation.endsWith('-user')) {

@@ -15,7 +15,7 @@ import Trouble from '../../parts/Trouble.vue'
 import { usePreview } from '../../preview'
 import { toast } from '../../toast'
 import { everySite, nameOf, placeOf } from '../../tree'
-import { toldOfFile } from '../../words/node'
+import { told } from '../../words/node'
 import { bytes, count, some, why } from '../../words/say'
 import Changes from './Changes.vue'
 import Foresight from './Foresight.vue'
@@ -139,7 +139,7 @@ async function issue() {
           :total="(draft.changes.account.notes?.length ?? 0) + (draft.changes.account.more_notes ?? 0)"
           :label="t('imports.account', draft.changes.account)"
         >
-          {{ toldOfFile(row.text) }}
+          {{ told(row.text) }}
         </RowList>
       </template>
       <Changes v-if="!refusal || draft.changes.changes.length" :changes="draft.changes" :most="6" />
@@ -148,7 +148,7 @@ async function issue() {
         :key="m.line"
         :text="t('word.place', m) + t('policies.mistake', { what: `${m.keyword ?? ''} ${m.reason}` })"
       />
-      <Trouble v-if="refusal" :text="draft.changes.mistakes?.length ? t('updates.not_signed') : t('updates.refusal', { why: toldOfFile(refusal) })" />
+      <Trouble v-if="refusal" :text="draft.changes.mistakes?.length ? t('updates.not_signed') : t('updates.refusal', { why: told(refusal) })" />
       <p v-if="mayConfirm">
         <button type="button" class="button small" :disabled="preview.busy" @click="confirmColumns">{{ t('imports.confirm') }}</button>
       </p>

@@ -8,7 +8,7 @@ import Ask from '../../parts/Ask.vue'
 import ImportDialog from '../../parts/ImportDialog.vue'
 import Trouble from '../../parts/Trouble.vue'
 import { usePreview } from '../../preview'
-import { toldOfFile } from '../../words/node'
+import { told } from '../../words/node'
 
 /** A scanner's report: what it holds and what cannot be read, and then what came of it. */
 const { file } = defineProps<{ file: File }>()
@@ -61,7 +61,7 @@ async function store(request: Request) {
     <template #default="{ answer }">
       <p>{{ t('weakness.previewed', answer) }}</p>
       <ReportLosses :report="answer" />
-      <Trouble :text="answer.refusal ? t('imports.refusal', { why: toldOfFile(answer.refusal) }) : ''" />
+      <Trouble :text="answer.refusal ? t('imports.refusal', { why: told(answer.refusal) }) : ''" />
     </template>
   </ImportDialog>
 </template>

@@ -1,3 +1,5 @@
+import { language } from '../../api/client'
+
 /** As UploadBytesMax of the API. */
 const bytesMax = 2 ** 30
 
@@ -20,6 +22,7 @@ export const send = (file: File, signal: AbortSignal, progress: (part: number) =
     const call = new XMLHttpRequest()
     call.open('POST', `/api/v1/replay-upload?${new URLSearchParams({ name: file.name.slice(-200) })}`)
     call.setRequestHeader('Content-Type', 'application/octet-stream')
+    call.setRequestHeader('Accept-Language', language())
     call.responseType = 'json'
     call.upload.onprogress = (e) => progress(e.loaded / file.size)
     call.onload = () =>
