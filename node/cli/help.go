@@ -1,16 +1,15 @@
 package cli
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 
-	"fengsui/node/cli/manual"
+	"fengsui/node/cli/helpzh"
 	"fengsui/node/config"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
@@ -18,10 +17,10 @@ import (
 
 func helpCommand() command.Command {
 	return command.Command{
-		Name: "help", Args: "[COMMAND | config | remote | exit-codes]", Summary: "list the commands, explain one, or show the configuration file",
-		Help: `Without an argument it lists the commands. With one it shows what that command does, its flags, and an example.
-"config" prints the whole configuration file with comments and defaults, "remote" explains how to reach a node on another machine,
-and "exit-codes" explains the exit codes.
+		Name: "help", Args: "[NOUN | COMMAND | config | remote | output | exit-codes] [--all]", Summary: "list the commands, explain one, or show the configuration file",
+		Help: `Without an argument it lists the kinds of commands by task, and with --all every command. With a first word it lists that word's commands; with a
+command it shows what that does, its flags, and an example. "config" prints the whole configuration file with comments and defaults, "remote" explains
+how to reach a node on another machine, "output" the formats and languages, and "exit-codes" the exit codes.
 
     fengsui help node init
     fengsui help config > fengsui.yaml`,
@@ -29,45 +28,138 @@ and "exit-codes" explains the exit codes.
 	}
 }
 
+var topics = map[string]string{
+	"remote": remoteHelp,
+	"exit-codes": `0  done
+1  failed: the error message says what failed, where, and what to do
+2  wrong usage: an unknown command or flag, or an invalid configuration
+`,
+	"output": `  -o, --output table  for people (the default)
+  -o json             a list is one array, [] when empty; a single answer is one object. Commands that print until Ctrl-C print jsonl
+  -o jsonl            one row a line
+  -o csv              one row a line, one column for each JSON field; a cell that a spreadsheet would run as a formula gets an apostrophe
+  --json              the command's own JSON, whose shape depends on the command
+  --lang zh|en        the language of help and messages. Default: FENGSUI_LANG, then on a terminal the locale. Formats for programs stay English
+  --yes               do not ask for confirmation. Without a terminal nothing is asked
+
+With -o json or jsonl an error is the last line of standard error: {"error":{"code":…,"message":…,"hint":…}}. A command that exports a file prints it as it is.
+
+    fengsui alert list -o csv > alerts.csv
+`,
+}
+
 func runHelp(_ context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
+	all := f.Bool("all", false, "list every command")
 	if err := f.ParseArgs(args, 0, 2, "at most one command"); err != nil {
 		return err
 	}
-	switch topic := strings.Join(f.Args, " "); topic {
-	case "":
-		return printHelp(e.Stdout)
-	case "config":
+	switch topic := strings.Join(f.Args, " "); {
+	case topic == "" && *all:
+		return printText(e, commandList(e.Lang(), commands()))
+	case topic == "":
+		return printText(e, rootHelp(e))
+	case topic == "config":
 		return printConfigHelp(e.Stdout)
-	case "remote":
-		_, err := io.WriteString(e.Stdout, remoteHelp)
-		return err
-	case "exit-codes":
-		_, err := io.WriteString(e.Stdout, "0  done\n1  failed: the error message says what failed, where, and what to do\n2  wrong usage: an unknown command or flag, or an invalid configuration\n")
-		return err
+	case topics[topic] != "" && e.Lang() == "zh":
+		return printText(e, helpzh.Of("help")[topic].Body+"\n")
+	case topics[topic] != "":
+		return printText(e, topics[topic])
+	}
+	t := newCommandTree()
+	switch node, _, rest := t.find(f.Args); {
+	case len(rest) > 0 && node.HasSubCommands():
+		return t.unknown(node, rest[0])
+	case len(rest) > 0:
+		return command.Usagef("unexpected argument %q", rest[0])
+	case t.of[node] == nil:
+		return printText(e, nounHelp(e, node.Name()))
 	default:
-		c, rest := find(f.Args)
-		if c == nil || len(rest) > 0 {
-			return command.Usagef("%s", unknownCommand(f.Args))
-		}
-		return c.PrintHelp(e.Stdout)
+		return printCommandHelp(e, *t.of[node], "")
 	}
 }
 
-// printHelp lists the commands.
-func printHelp(w io.Writer) error {
-	var b strings.Builder
-	b.WriteString("Fengsui 烽燧: security monitoring for government networks; one binary at province, city and county.\n\nusage: fengsui COMMAND [--json] …\n\n")
-	width := 0
-	for _, c := range commands() {
-		width = max(width, terminal.Width(c.Name))
-	}
-	for _, c := range commands() {
-		fmt.Fprintf(&b, "  %s  %s\n", terminal.Pad(c.Name, width), c.Summary)
-	}
-	b.WriteString("\nStart with `fengsui setup`, or see `fengsui demo`. `fengsui help COMMAND` explains one command, `fengsui help config` the configuration file.\n")
-	_, err := io.WriteString(w, b.String())
+func printText(e command.Env, text string) error {
+	_, err := io.WriteString(e.Stdout, text)
 	return err
+}
+
+// rootHelp lists the nouns by task, two in a line of 80 columns.
+func rootHelp(e command.Env) string {
+	var b strings.Builder
+	b.WriteString(e.T("Fengsui 烽燧: security monitoring for government networks.\n\nusage: fengsui [--data DIR | --server URL] [--lang zh|en] [-o FORMAT] COMMAND …\n\n"))
+	for _, g := range nounGroups {
+		b.WriteString(g.title.In(e.Lang()) + "\n")
+		for pair := range slices.Chunk(g.nouns, 2) {
+			line := ""
+			for _, n := range pair {
+				line += "  " + terminal.Pad(terminal.Pad(n.name, 13)+" "+n.in(e.Lang()), 38)
+			}
+			b.WriteString(strings.TrimRight(line, " ") + "\n")
+		}
+	}
+	b.WriteString(e.T("\nStart with `fengsui setup`, or see `fengsui demo`.\n`fengsui help node` lists the commands of one kind, `fengsui help --all` all.\nMore topics: fengsui help config, remote, output, exit-codes.\n"))
+	return b.String()
+}
+
+// commandsOf returns the commands of two words that begin with a noun.
+func commandsOf(noun string) []command.Command {
+	return slices.DeleteFunc(commands(), func(c command.Command) bool { return !strings.HasPrefix(c.Name, noun+" ") })
+}
+
+func commandList(lang string, list []command.Command) string {
+	var b strings.Builder
+	width := 0
+	for _, c := range list {
+		width = max(width, len(c.Name))
+	}
+	for _, c := range list {
+		fmt.Fprintf(&b, "  %s  %s\n", terminal.Pad(c.Name, width), summaryIn(c, lang))
+	}
+	return b.String()
+}
+
+func nounHelp(e command.Env, noun string) string {
+	return e.Sprintf("%s: %s\n\nusage: fengsui %s\n\n%s\n", noun, nounSummary(noun, e.Lang()), noun+" COMMAND …", commandList(e.Lang(), commandsOf(noun))) +
+		e.Sprintf("`fengsui help %s COMMAND` explains one.\n", noun) + olderNamesNote(e, noun)
+}
+
+func olderNamesNote(e command.Env, listed string) string {
+	if older := spellings(listed)[0]; older != listed {
+		return e.Sprintf("\nThe earlier name `%s` works too.\n", older)
+	}
+	return ""
+}
+
+func chineseHelp(c command.Command) helpzh.Entry {
+	noun, _, _ := strings.Cut(c.Name, " ")
+	return helpzh.Of(noun)[c.Name]
+}
+
+func summaryIn(c command.Command, lang string) string {
+	if lang == "zh" {
+		return cmp.Or(chineseHelp(c).Summary, c.Summary)
+	}
+	return c.Summary
+}
+
+func bodyIn(c command.Command, lang string) string {
+	body := strings.TrimSpace(c.Help)
+	if lang == "zh" && chineseHelp(c).Body != "" {
+		if body = chineseHelp(c).Body; strings.Contains(c.Help, command.NodeFlagsHelp) {
+			body += "\n\n" + helpzh.Of("help")["node flags"].Body
+		}
+	}
+	return withListedNames(body)
+}
+
+// printCommandHelp explains one command, and lists the others of a word that is a noun too.
+func printCommandHelp(e command.Env, c command.Command, more string) error {
+	text := e.Sprintf("%s: %s\n\nusage: fengsui %s\n\n%s\n", c.Name, summaryIn(c, e.Lang()), strings.TrimSpace(c.Name+" "+c.Args), bodyIn(c, e.Lang()))
+	if others := commandsOf(c.Name); len(others) > 0 {
+		text += e.T("\nRelated commands:\n") + commandList(e.Lang(), others)
+	}
+	return printText(e, text+olderNamesNote(e, c.Name)+more)
 }
 
 func printConfigHelp(w io.Writer) error {
@@ -84,51 +176,6 @@ func printConfigHelp(w io.Writer) error {
 		return err
 	}
 	return t.Print(w)
-}
-
-func manualOfCommands() (list []manual.Command) {
-	for _, c := range commands() {
-		list = append(list, manual.Command{Name: c.Name, Args: c.Args, Summary: c.Summary, Help: strings.TrimSpace(c.Help)})
-	}
-	return list
-}
-
-func completionCommand() command.Command {
-	return command.Command{
-		Name: "completion", Summary: "print the bash completion script",
-		Help: `The packages install it.
-
-    fengsui completion > /etc/bash_completion.d/fengsui`,
-		Run: func(_ context.Context, e command.Env, args []string) error {
-			if err := command.NewFlags(e).ParseArgs(args, 0, 0, ""); err != nil {
-				return err
-			}
-			_, err := io.WriteString(e.Stdout, manual.Bash(manualOfCommands()))
-			return err
-		},
-	}
-}
-
-func manCommand() command.Command {
-	return command.Command{
-		Name: "man", Args: "DIR", Summary: "write the man pages",
-		Help: `Writes them into DIR/man1 and DIR/man5. The packages install them.
-
-    fengsui man /usr/local/share/man`,
-		Run: func(_ context.Context, e command.Env, args []string) error {
-			f := command.NewFlags(e)
-			if err := f.ParseArgs(args, 1, 1, "a directory"); err != nil {
-				return err
-			}
-			for name, page := range manual.Pages(version, manualOfCommands(), config.Example()) {
-				dir := filepath.Join(f.Args[0], "man"+filepath.Ext(name)[1:])
-				if err := errors.Join(os.MkdirAll(dir, 0o755), os.WriteFile(filepath.Join(dir, name), []byte(page), 0o644)); err != nil {
-					return err
-				}
-			}
-			return nil
-		},
-	}
 }
 
 func versionCommand() command.Command {

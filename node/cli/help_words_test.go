@@ -21,7 +21,7 @@ var (
 	// literalText is what users type or the program prints: quotations, flags, dotted names, variables, placeholders and YAML keys.
 	literalText = regexp.MustCompile("(?m)\"[^\"\n]*\"|`[^`\n]*`|--[a-z-]+|\\w+(\\.\\w+)+|\\b[A-Z][A-Z_]+\\b|^[ -]*\\w+:( |$)")
 
-	roffToText = strings.NewReplacer(`\-`, "-", `\(ga`, "`", `\(aq`, "'", `\&`, "")
+	roffToText = strings.NewReplacer(`\-`, "-", `\(ga`, "`", `\(aq`, "'", `\&`, "", `\fB`, "", `\fP`, "")
 )
 
 // olderWordFinder returns a function that lists the older words of a text. The commands' names and synopses do not count.
@@ -29,9 +29,10 @@ func olderWordFinder() func(text string) []string {
 	var typed []string
 	for _, c := range commands() {
 		first, _, two := strings.Cut(c.Name, " ")
-		typed = append(typed, "fengsui "+c.Name, "fengsui-"+first, "begin with "+first)
+		typed = append(typed, "fengsui-"+strings.ReplaceAll(c.Name, " ", "-"))
+		typed = append(typed, "fengsui "+c.Name, "fengsui-"+first)
 		if two {
-			typed = append(typed, "\n"+c.Name, "\n  "+c.Name, "\n.SS "+c.Name, "\n.B "+c.Name)
+			typed = append(typed, "\n"+c.Name, "\n  "+c.Name)
 		}
 		if strings.ContainsAny(c.Args, " |") {
 			typed = append(typed, c.Args)
@@ -63,7 +64,7 @@ func TestHelpUsesUsualWords(t *testing.T) {
 		}
 		return out.String()
 	}
-	for _, line := range []string{"help", "help config", "help remote", "help exit-codes", "detect --help"} {
+	for _, line := range []string{"help", "help config", "help remote", "help exit-codes", "help output", "help --all", "detect --help"} {
 		check(line, printed(strings.Fields(line)...))
 	}
 	for _, c := range commands() {
@@ -88,11 +89,11 @@ func TestOlderWordsAreFoundOutsideNames(t *testing.T) {
 	t.Parallel()
 	find := olderWordFinder()
 	for text, want := range map[string]string{
-		"decoy list: list the site's honeypots":                         "",
-		"decoy list: list the site's decoys":                            "decoys",
-		"  weakness show  say why a weakness is urgent":                 "weakness",
+		"honeypot list: list the site's honeypots":                      "",
+		"honeypot list: list the site's decoys":                         "decoys",
+		"  vulnerability show  say why a weakness is urgent":            "weakness",
 		"Prints the decoy list.":                                        "decoy",
-		"    fengsui weakness list # what to mend first":                "mend",
+		"    fengsui vulnerability list # what to mend first":           "mend",
 		"calls that wait for a second\nperson":                          "second\nperson",
 		"  # Sealed values are judged.\n  seal: [] # see files.judge":   "Sealed judged",
 		`--mend is recommended for LANE, "mended" and ` + "`decoy set`": "",

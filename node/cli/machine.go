@@ -42,12 +42,12 @@ func supervise(ctx context.Context, f *command.Flags, s command.ConfigFlags, arg
 	if err := damagemod.CheckRelease(cfg.Data); err != nil {
 		return err
 	}
-	logger, err := telemetry.NewLogger(systemd.Journal(e.Stderr, e.Getenv("JOURNAL_STREAM")), cfg.Log.Level, cfg.Log.Format)
+	logger, err := telemetry.NewLogger(systemd.Journal(terminal.Unwrap(e.Stderr), e.Getenv("JOURNAL_STREAM")), cfg.Log.Level, cfg.Log.Format)
 	if err != nil {
 		return err
 	}
 	err = upgrade.In(cfg.Data).Supervise(ctx, upgrade.Supervisor{
-		Version: version, Args: args, Environ: e.Environ, Stdout: e.Stdout, Stderr: e.Stderr, Signals: hangup, Logger: logger,
+		Version: version, Args: args, Environ: e.Environ, Stdout: terminal.Unwrap(e.Stdout), Stderr: terminal.Unwrap(e.Stderr), Signals: hangup, Logger: logger,
 	})
 	var exit interface{ ExitCode() int }
 	if errors.As(err, &exit) && exit.ExitCode() > 0 { // it has said why
@@ -95,7 +95,7 @@ func beNode(ctx context.Context, f *command.Flags, s command.ConfigFlags, self s
 		return err
 	}
 	stderr := boundLog(e.Stderr, cfg.Data, logBytesMax)
-	logger, err := telemetry.NewLoggerAt(systemd.Journal(stderr, e.Getenv("JOURNAL_STREAM")), process.Level, cfg.Log.Level, cfg.Log.Format)
+	logger, err := telemetry.NewLoggerAt(systemd.Journal(terminal.Unwrap(stderr), e.Getenv("JOURNAL_STREAM")), process.Level, cfg.Log.Level, cfg.Log.Format)
 	if err != nil {
 		return err
 	}

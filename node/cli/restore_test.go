@@ -24,7 +24,9 @@ import (
 
 func TestTheRestoreTestKnowsEveryList(t *testing.T) {
 	for _, c := range commands() {
-		known := slices.Contains(notOfASite(), c.Name) || slices.ContainsFunc(dataKinds(), func(k dataKind) bool { return strings.HasPrefix(k.list, c.Name) })
+		known := slices.ContainsFunc(spellings(c.Name), func(name string) bool {
+			return slices.Contains(notOfASite(), name) || slices.ContainsFunc(dataKinds(), func(k dataKind) bool { return strings.HasPrefix(k.list, name) })
+		})
 		if (strings.HasSuffix(c.Name, " list") || strings.HasPrefix(c.Summary, "list ")) && !known {
 			t.Errorf("%s: add it to dataKinds, and to the table in docs/*/backup.md", c.Name)
 		}

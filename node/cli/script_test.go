@@ -123,7 +123,7 @@ func TestEveryCommandExplainsItself(t *testing.T) {
 		if c.Summary == "" || strings.HasSuffix(c.Summary, ".") || c.Run == nil {
 			t.Errorf("%s: summary %q", c.Name, c.Summary)
 		}
-		if !strings.Contains(c.Help, "    fengsui "+c.Name) {
+		if !strings.Contains(bodyIn(c, "en"), "    fengsui "+c.Name) {
 			t.Errorf("%s: its help has no example", c.Name)
 		}
 		for _, args := range [][]string{append(strings.Fields(c.Name), "--help"), append([]string{"help"}, strings.Fields(c.Name)...)} {

@@ -4,6 +4,8 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+
+	"fengsui/node/infra/terminal"
 )
 
 // logBytesMax bounds the log of a node in the background. As much again is kept beside it.
@@ -18,7 +20,7 @@ type rotatingLog struct {
 
 // boundLog limits stderr if it is the log in the data directory. Any other belongs to whoever started the node.
 func boundLog(stderr io.Writer, data string, limit int64) io.Writer {
-	file, ok := stderr.(*os.File)
+	file, ok := terminal.Unwrap(stderr).(*os.File)
 	if !ok {
 		return stderr
 	}

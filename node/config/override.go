@@ -10,6 +10,9 @@ const envPrefix = "FENGSUI_"
 // EnvConfig names the variable that says where the configuration file is. Load does not read it; the command line does.
 const EnvConfig = "FENGSUI_CONFIG"
 
+// EnvLanguage names the variable that chooses the language of the command line.
+const EnvLanguage = "FENGSUI_LANG"
+
 // override applies the environment, then flags. Both are texts; lists are separated by commas.
 func override(c *Config, o Overrides) []Problem {
 	var out []Problem
@@ -58,9 +61,9 @@ func override(c *Config, o Overrides) []Problem {
 }
 
 // foreignEnv tells variables that carry our prefix without being settings: the name of the configuration file itself, those by which the command line
-// reaches a remote node, and what Kubernetes puts into containers for a service called fengsui.
+// chooses its language or reaches a remote node, and what Kubernetes puts into containers for a service called fengsui.
 func foreignEnv(name string) bool {
 	rest := strings.TrimPrefix(name, envPrefix)
-	return name == EnvConfig || strings.HasSuffix(rest, "SERVICE_HOST") || strings.Contains(rest, "SERVICE_PORT") ||
+	return name == EnvConfig || name == EnvLanguage || strings.HasSuffix(rest, "SERVICE_HOST") || strings.Contains(rest, "SERVICE_PORT") ||
 		rest == "PORT" || strings.HasPrefix(rest, "PORT_") || rest == "SERVER" || strings.HasPrefix(rest, "CLIENT_")
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"fengsui/node/cli"
+	"fengsui/node/module/command"
 )
 
 // commandFacts lists commands with their flags, and the fields of the JSON that each can print.
@@ -25,19 +26,21 @@ func commandFacts(s *source, all []cli.Description, schemas map[string]string) (
 		if start == nil {
 			return nil, nil, fmt.Errorf("the code of the command %q is not found at %s:%d", c.Name, c.File, c.Line)
 		}
-		w := &walk{source: s, command: c.Name + ":", printed: printed, inAPI: inAPI, seen: map[string]bool{}}
-		w.visit(start, scope{})
-		commands.add(c.Name)
-		for _, f := range c.Flags {
-			if b, ok := f.Value.(interface{ IsBoolFlag() bool }); ok && b.IsBoolFlag() {
-				commands.add(c.Name, "--"+f.Name)
-			} else {
-				commands.add(c.Name, "--"+f.Name, "VALUE")
+		for _, name := range c.Spellings {
+			w := &walk{source: s, command: name + ":", printed: printed, inAPI: inAPI, seen: map[string]bool{}}
+			w.visit(start, scope{})
+			commands.add(name)
+			for _, f := range c.Flags {
+				if command.IsSwitch(f) {
+					commands.add(name, "--"+f.Name)
+				} else {
+					commands.add(name, "--"+f.Name, "VALUE")
+				}
 			}
-		}
-		if len(c.Flags) == 0 {
-			for _, f := range w.flags {
-				commands.add(c.Name, f)
+			if len(c.Flags) == 0 {
+				for _, f := range append(w.flags, "--lang VALUE", "--o VALUE", "--output VALUE") { // see command.CommonFlags
+					commands.add(name, f)
+				}
 			}
 		}
 	}
@@ -168,7 +171,8 @@ func (w *walk) call(id *ast.Ident, fn *types.Func, args []ast.Expr, sc scope) {
 		}
 	}
 	decl := w.functions[name]
-	if results := fn.Signature().Results(); decl == nil || name == "fengsui/node/cli.allCommands" || len(args) == 0 && results.Len() == 1 && isCommand(results.At(0).Type()) {
+	if results := fn.Signature().Results(); decl == nil || name == "fengsui/node/cli.allCommands" || strings.HasSuffix(name, "command.CommonFlags") ||
+		len(args) == 0 && results.Len() == 1 && isCommand(results.At(0).Type()) {
 		return // help lists the other commands, and does not run them
 	}
 	inner, signature := scope{}, w.info.Defs[decl.Name].(*types.Func).Signature()

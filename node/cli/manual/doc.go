@@ -1,2 +1,2 @@
-// Package manual turns the help of commands into man pages and shell completion, so that neither can fall behind.
+// Package manual turns help into man pages, so that they cannot fall behind.
 package manual

@@ -1,89 +1,77 @@
 package manual
 
 import (
+	"bytes"
 	"fmt"
-	"maps"
 	"regexp"
-	"slices"
 	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/cobra/doc"
 )
 
-// Command is what help knows of one command.
-type Command struct{ Name, Args, Summary, Help string }
+// coding makes groff read a page as UTF-8.
+const coding = ".\\\" -*- coding: UTF-8 -*-\n"
 
-// Pages returns man pages by file name: the list of commands, one for each first word of them, and the configuration file.
-func Pages(version string, commands []Command, configuration string) map[string]string {
-	head := func(name string, section int, summary string) string {
-		return fmt.Sprintf(".\\\" -*- coding: UTF-8 -*-\n.TH %s %d \"\" \"Fengsui %s\"\n.nh\n.ad l\n.SH NAME\n%s \\- %s\n", strings.ToUpper(name), section, version, name, summary)
-	}
-	pages := map[string]string{"fengsui.yaml.5": head("fengsui.yaml", 5, "configuration of a node") + ".SH DESCRIPTION\n.nf\n" + escape(configuration) + "\n.fi\n"}
-	var index strings.Builder
-	for _, c := range commands {
-		word, _, _ := strings.Cut(c.Name, " ")
-		file := "fengsui-" + word + ".1"
-		if pages[file] == "" {
-			pages[file] = head("fengsui-"+word, 1, "the commands that begin with "+word) + ".SH COMMANDS\n"
+var chineseHeadings = strings.NewReplacer("\n.SH NAME\n", "\n.SH 名称\n", "\n.SH SYNOPSIS\n", "\n.SH 概要\n", "\n.SH DESCRIPTION\n", "\n.SH 描述\n", "\n.SH SEE ALSO\n", "\n.SH 参见\n")
+
+// Pages returns the man pages of a command and of all below it, by file name. It rewrites their plain Use, Short and Long as Markdown.
+func Pages(version string, c *cobra.Command, chinese bool) (map[string]string, error) {
+	pages := map[string]string{}
+	for left := []*cobra.Command{c}; len(left) > 0; left = left[1:] {
+		c := left[0]
+		if c.Hidden {
+			continue
 		}
-		pages[file] += fmt.Sprintf(".SS %s: %s\n.B fengsui %[1]s\n%[3]s\n%s", c.Name, escape(c.Summary), escape(c.Args), paragraphs(c.Help))
-		fmt.Fprintf(&index, ".TP\n.B %s\n%s; see\n.BR fengsui\\-%s (1)\n", c.Name, escape(c.Summary), word)
+		left = append(left, c.Commands()...)
+		name, args, _ := strings.Cut(c.Use, " ")
+		c.Use, c.Short, c.Long = strings.TrimSpace(name+" "+literal(args)), literal(c.Short), markdown(c.Long)
+		c.DisableAutoGenTag, c.DisableFlagsInUseLine = true, true
+		c.Flags().Bool("help", false, "") // or cobra adds and lists one
+		var page bytes.Buffer
+		if err := c.Flags().MarkHidden("help"); err != nil {
+			return nil, err
+		}
+		if err := doc.GenMan(c, &doc.GenManHeader{Section: "1", Source: "Fengsui " + version}, &page); err != nil {
+			return nil, fmt.Errorf("make the man page of %s: %w", c.CommandPath(), err)
+		}
+		text := buildDate.ReplaceAllString(page.String(), `$1""`)
+		text = textLine.ReplaceAllStringFunc(text, minusSigns.Replace)
+		if chinese {
+			text = chineseHeadings.Replace(text)
+		}
+		pages[strings.ReplaceAll(c.CommandPath(), " ", "-")+".1"] = coding + text
 	}
-	pages["fengsui.1"] = head("fengsui", 1, "security monitoring for government networks") + ".SH SYNOPSIS\n.B fengsui\nCOMMAND [\\-\\-json] …\n" +
-		".SH COMMANDS\n" + index.String() + ".SH EXIT STATUS\n0 done, 1 failed, 2 wrong usage.\n.SH SEE ALSO\n.BR fengsui.yaml (5)\n"
-	return pages
+	return pages, nil
 }
 
-// paragraphs leaves those with indented lines, which are examples and tables, as they are laid out.
-func paragraphs(help string) string {
+var (
+	buildDate  = regexp.MustCompile(`(?m)^(\.TH "[^"]*" "1" )"[^"]*"`) // would make two builds of one version differ
+	textLine   = regexp.MustCompile(`(?m)^[^.\n].*$`)
+	minusSigns = strings.NewReplacer(`\\`, `\\`, `\-`, `\-`, "-", `\-`, "'", `\(aq`, "`", `\(ga`) // so that what is copied from a page runs
+	markup     = regexp.MustCompile("[\\\\`*_\\[\\]<>#|~&+!:-]")
+	numbered   = regexp.MustCompile(`(?m)^(\d+)\.`)
+)
+
+func literal(text string) string {
+	return numbered.ReplaceAllString(markup.ReplaceAllString(text, `\$0`), `$1\.`)
+}
+
+// markdown leaves paragraphs with indented lines, which are examples and tables, as they are laid out.
+func markdown(help string) string {
 	var b strings.Builder
 	for p := range strings.SplitSeq(help, "\n\n") {
 		if strings.Contains("\n"+p, "\n  ") {
-			fmt.Fprintf(&b, ".PP\n.nf\n%s\n.fi\n", escape(p))
+			fmt.Fprintf(&b, "~~~~\n%s\n~~~~\n\n", p)
 		} else {
-			fmt.Fprintf(&b, ".PP\n%s\n", escape(p))
+			b.WriteString(literal(p) + "\n\n")
 		}
 	}
 	return b.String()
 }
 
-func escape(s string) string {
-	return `\&` + strings.NewReplacer(`\`, `\e`, "-", `\-`, "'", `\(aq`, "`", `\(ga`, "\n.", "\n\\&.").Replace(s)
-}
-
-var flagName = regexp.MustCompile(`--[a-z][a-z0-9-]*`)
-
-const bashScript = `_fengsui() {
-	local word=${COMP_WORDS[COMP_CWORD]} before="${COMP_WORDS[*]:1:COMP_CWORD-1}" offers=
-	if [[ $word == -* ]]; then
-		case "$before " in
-%s		esac
-	else
-		before=${before#help}
-		case "${before# }" in
-%s		esac
-	fi
-	mapfile -t COMPREPLY < <(compgen -W "$offers" -- "$word")
-}
-complete -o default -F _fengsui fengsui
-`
-
-// Bash returns a script that completes commands, the flags that their help names, and else files.
-func Bash(commands []Command) string {
-	next, flags := map[string][]string{}, map[string][]string{}
-	for _, c := range commands {
-		first, second, two := strings.Cut(c.Name, " ")
-		if next[""] = append(next[""], first); two {
-			next[first] = append(next[first], second)
-		}
-		flags[c.Name+" "] = flagName.FindAllString(c.Args+" "+c.Help+" --help", -1)
-	}
-	return fmt.Sprintf(bashScript, branches(flags, "*"), branches(next, ""))
-}
-
-// branches writes a case statement backwards, so that "upgrade status" is tried before "upgrade".
-func branches(offers map[string][]string, rest string) string {
-	var b strings.Builder
-	for _, before := range slices.Backward(slices.Sorted(maps.Keys(offers))) {
-		fmt.Fprintf(&b, "\t\t%q%s) offers=%q ;;\n", before, rest, strings.Join(slices.Compact(slices.Sorted(slices.Values(offers[before]))), " "))
-	}
-	return b.String()
+// Configuration is the page of the configuration file.
+func Configuration(version, example string) string {
+	escaped := strings.NewReplacer(`\`, `\e`, "-", `\-`, "'", `\(aq`, "`", `\(ga`, "\n.", "\n\\&.").Replace(example)
+	return coding + fmt.Sprintf(".TH FENGSUI.YAML 5 \"\" \"Fengsui %s\"\n.nh\n.ad l\n.SH NAME\nfengsui.yaml \\- configuration of a node\n.SH DESCRIPTION\n.nf\n\\&%s\n.fi\n", version, escaped)
 }

@@ -7,11 +7,11 @@ package terminal
 import (
 	"fmt"
 	"io"
-	"os"
+	"slices"
 	"strings"
 	"unicode"
 
-	"golang.org/x/term"
+	"fengsui/node/infra/i18n"
 )
 
 // wide are the ranges shown in two columns by terminals (Unicode East Asian Width W and F, to whole blocks).
@@ -90,25 +90,6 @@ func Clean(s string) string {
 	}, s)
 }
 
-// IsTerminal tells whether w writes to a terminal.
-func IsTerminal(w io.Writer) bool {
-	f, ok := w.(*os.File)
-	return ok && term.IsTerminal(int(f.Fd()))
-}
-
-// Columns is the width of the terminal behind w, or fallback where there is none.
-func Columns(w io.Writer, fallback int) int {
-	f, ok := w.(*os.File)
-	if !ok {
-		return fallback
-	}
-	n, _, err := term.GetSize(int(f.Fd()))
-	if err != nil || n <= 0 {
-		return fallback
-	}
-	return n
-}
-
 // Style colours text, or leaves it alone.
 type Style struct{ on bool }
 
@@ -143,6 +124,7 @@ func (s Style) Bad(t string) string { return s.paint("31", t) }
 type Table struct {
 	header []string
 	rows   [][]string
+	words  [][2]int // row and column of each Word
 	right  map[int]bool
 	flow   int // index of the column that may be cut to the terminal's width; -1 = none
 }
@@ -169,6 +151,9 @@ func (t *Table) Row(cells ...any) {
 	for i := range row {
 		if i < len(cells) {
 			row[i] = Clean(fmt.Sprint(cells[i]))
+			if _, ok := cells[i].(Word); ok {
+				t.words = append(t.words, [2]int{len(t.rows), i})
+			}
 		}
 		if row[i] == "" {
 			row[i] = "-"
@@ -180,15 +165,34 @@ func (t *Table) Row(cells ...any) {
 // Len is the number of rows.
 func (t *Table) Len() int { return len(t.rows) }
 
+// lines returns the heading and the rows, translated.
+func (t *Table) lines(p i18n.Printer) [][]string {
+	lines := [][]string{nil}
+	for _, h := range t.header {
+		lines[0] = append(lines[0], p.T(h))
+	}
+	for _, row := range t.rows {
+		lines = append(lines, slices.Clone(row))
+	}
+	for _, at := range t.words {
+		lines[at[0]+1][at[1]] = p.T(t.rows[at[0]][at[1]])
+	}
+	return lines
+}
+
 const gap = "  " // between columns
 
 // Print writes the table; a table without rows writes nothing.
 func (t *Table) Print(w io.Writer) error {
 	if len(t.rows) == 0 {
+		if s, ok := w.(Stream); ok {
+			s.EmptyTable()
+		}
 		return nil
 	}
+	lines := t.lines(PrinterOf(w))
 	widths := make([]int, len(t.header))
-	for _, row := range append([][]string{t.header}, t.rows...) {
+	for _, row := range lines {
 		for i, cell := range row {
 			widths[i] = max(widths[i], Width(cell))
 		}
@@ -204,7 +208,7 @@ func (t *Table) Print(w io.Writer) error {
 		}
 	}
 	var b strings.Builder
-	for _, row := range append([][]string{t.header}, t.rows...) {
+	for _, row := range lines {
 		var line strings.Builder
 		for i, cell := range row {
 			if i == t.flow {
@@ -223,31 +227,4 @@ func (t *Table) Print(w io.Writer) error {
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
-}
-
-// Progress keeps one line on a terminal up to date. On anything else it writes nothing.
-type Progress struct {
-	w     io.Writer
-	on    bool
-	shown bool
-}
-
-// NewProgress returns a Progress for w.
-func NewProgress(w io.Writer) *Progress { return &Progress{w: w, on: IsTerminal(w)} }
-
-// Show replaces the line.
-func (p *Progress) Show(format string, args ...any) {
-	if !p.on {
-		return
-	}
-	p.shown = true
-	_, _ = fmt.Fprint(p.w, "\r\x1b[K"+Cut(Clean(fmt.Sprintf(format, args...)), Columns(p.w, 80)-1)) // nobody to tell when a terminal is gone
-}
-
-// Done removes the line.
-func (p *Progress) Done() {
-	if p.shown {
-		_, _ = fmt.Fprint(p.w, "\r\x1b[K")
-		p.shown = false
-	}
 }

@@ -12,28 +12,21 @@ import (
 	"fengsui/node/api"
 )
 
-// HelpAsked is flag.ErrHelp with the flags that the command has declared.
-type HelpAsked struct{ Declared *flag.FlagSet }
+// HelpAsked is flag.ErrHelp: the command's help is to be printed.
+type HelpAsked struct {
+	Flags *Flags // that the command has declared; nil where another package reads them
+	More  string // to follow the help
+}
 
 func (HelpAsked) Error() string { return flag.ErrHelp.Error() }
 
 func (HelpAsked) Unwrap() error { return flag.ErrHelp }
 
-// PrintHelp explains one command.
-func (c *Command) PrintHelp(w io.Writer) error {
-	usage := "fengsui " + c.Name
-	if c.Args != "" {
-		usage += " " + c.Args
-	}
-	_, err := fmt.Fprintf(w, "%s: %s\n\nusage: %s\n\n%s\n", c.Name, c.Summary, usage, strings.TrimSpace(c.Help))
-	return err
-}
-
 // NodeFlagsHelp ends the help of every command that asks a node.
 const NodeFlagsHelp = `
 
 Choose the node with --data DIR, --config FILE, FENGSUI_DATA or FENGSUI_CONFIG (default: /var/lib/fengsui). You must own the data directory; for
-remote access use --server URL (fengsui help remote). --json prints one JSON object per line.`
+remote access use --server URL (fengsui help remote). For programs use -o json, jsonl or csv (fengsui help output).`
 
 // Exit codes.
 const (
@@ -49,6 +42,10 @@ type Env struct {
 	Stderr  io.Writer // everything else
 	Version string    // of the program
 	Environ []string  // NAME=value
+
+	Terminal bool // for tests: the three streams count as a terminal
+
+	session *session
 }
 
 // Getenv returns a variable, "" where it is not set.

@@ -12,6 +12,7 @@ import (
 
 	"fengsui/node/api"
 	"fengsui/node/config"
+	"fengsui/node/infra/i18n"
 )
 
 // DataDefault is where a packaged node keeps its data.
@@ -25,6 +26,14 @@ type Flags struct {
 	Args []string
 
 	data, Config, server *string // only where the command asks a node
+
+	format      string // of -o
+	yes         bool
+	waitAlone   bool // --wait may come without a time
+	streamFlags []string
+	older       map[string]bool // flags that are not offered
+	unvisited   map[string]bool // common flags and aliases
+	completers  map[string]Completer
 }
 
 // NewFlags returns the flags that every command has.
@@ -32,7 +41,10 @@ func NewFlags(e Env) *Flags {
 	fs := flag.NewFlagSet("", flag.ContinueOnError)
 	fs.SetOutput(io.Discard)
 	fs.Usage = func() {}
-	f := &Flags{FlagSet: fs, Env: e}
+	if e.session == nil {
+		e.session = &session{language: i18n.English}
+	}
+	f := &Flags{FlagSet: fs, Env: e, older: map[string]bool{}, unvisited: map[string]bool{}, completers: map[string]Completer{}}
 	f.JSON = fs.Bool("json", false, "one JSON object a line instead of tables")
 	return f
 }
@@ -47,12 +59,12 @@ func (f *Flags) ForNode() *Flags {
 
 // ParseArgs reads args and checks how many arguments there are; most < 0 means any number.
 func (f *Flags) ParseArgs(args []string, least, most int, want string) error {
+	f.declareCommon()
+	defer f.applyFormat()
+	args = f.prepare(args)
 	for len(args) > 0 {
 		if err := f.FlagSet.Parse(args); err != nil {
-			if errors.Is(err, flag.ErrHelp) {
-				return HelpAsked{f.FlagSet}
-			}
-			return Usagef("%s", strings.Replace(err.Error(), "flag provided but not defined: ", "unknown flag -", 1))
+			return f.flagError(err)
 		}
 		rest := f.FlagSet.Args()
 		if len(rest) == 0 {
@@ -70,7 +82,7 @@ func (f *Flags) ParseArgs(args []string, least, most int, want string) error {
 		}
 		return Usagef("want %s", want)
 	}
-	return nil
+	return f.checkStream()
 }
 
 // DataDir is the data directory of the node that is meant: flag, configuration, environment, the packaged place.
@@ -186,7 +198,7 @@ func PassphraseFlag(f *Flags) func() ([]byte, error) {
 }
 
 // YesNo prints a truth value.
-func YesNo(b bool) string {
+func YesNo(b bool) Word {
 	if b {
 		return "yes"
 	}

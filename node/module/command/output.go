@@ -43,6 +43,7 @@ func PrintJSON(w io.Writer, v any) error {
 // PrintAll writes items as one JSON object a line, or as a table.
 func PrintAll[T any](f *Flags, items []T, header []string, row func(T) []any) error {
 	if *f.JSON {
+		f.Rows("")
 		for _, item := range items {
 			if err := PrintJSON(f.Env.Stdout, item); err != nil {
 				return err
@@ -57,14 +58,21 @@ func PrintAll[T any](f *Flags, items []T, header []string, row func(T) []any) er
 	return t.Print(f.Env.Stdout)
 }
 
-// Pairs writes name and value lines, the names in one column.
+// Pairs writes name and value lines, the names in one column. Names and Words are translated.
 func Pairs(w io.Writer, namesAndValues ...any) error {
-	width := 0
-	for i := 0; i < len(namesAndValues); i += 2 {
-		width = max(width, terminal.Width(fmt.Sprint(namesAndValues[i])))
+	p, width := terminal.PrinterOf(w), 0
+	texts := make([]string, len(namesAndValues))
+	for i, v := range namesAndValues {
+		texts[i] = fmt.Sprint(v)
+		if _, word := v.(Word); word || i%2 == 0 {
+			texts[i] = p.T(texts[i])
+		}
+		if i%2 == 0 {
+			width = max(width, terminal.Width(texts[i]))
+		}
 	}
-	for i := 0; i+1 < len(namesAndValues); i += 2 {
-		if _, err := fmt.Fprintf(w, "%s  %s\n", terminal.Pad(fmt.Sprint(namesAndValues[i]), width), terminal.Clean(fmt.Sprint(namesAndValues[i+1]))); err != nil {
+	for i := 0; i+1 < len(texts); i += 2 {
+		if _, err := fmt.Fprintf(w, "%s  %s\n", terminal.Pad(texts[i], width), terminal.Clean(texts[i+1])); err != nil {
 			return err
 		}
 	}
@@ -144,7 +152,7 @@ func LookAgain(ctx context.Context, e Env, wait bool, look func() (awaited strin
 		if err != nil || awaited == "" || !wait {
 			return err
 		}
-		progress.Show("%s …", awaited)
+		progress.Show("%s …", e.Message(awaited))
 		if !pause.Wait(ctx) {
 			return ctx.Err()
 		}

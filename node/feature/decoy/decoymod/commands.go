@@ -16,11 +16,11 @@ import (
 )
 
 func decoySetCommand() command.Command {
-	return command.ForNode("decoy set", "NAME [--service ssh|web|smb|redis|mysql] [--listen ADDRESS:PORT] [--on NODE] [--host NAME] [--ignore LIST] [--off] [--json]", 1, 1,
+	return command.ForNode("decoy set", "NAME [--service ssh|web|smb|redis|mysql] [--listen ADDRESS:PORT] [--on NODE] [--host NAME] [--ignore LIST] [--off]", 1, 1,
 		"add or change a honeypot",
 		`Omitted settings are kept. --host is the host name it presents, and --ignore lists your own scanners. --off closes its port, --off=false opens it again.
 
-    fengsui decoy set cache --service redis --listen 10.0.0.99:6379`, func(f *command.Flags) command.Action {
+    fengsui honeypot set cache --service redis --listen 10.0.0.99:6379`, func(f *command.Flags) command.Action {
 			for _, name := range []string{"service", "listen", "on", "host", "ignore"} {
 				f.String(name, "", "of the honeypot")
 			}
@@ -40,9 +40,9 @@ func decoySetCommand() command.Command {
 					d, err = decoyNamed(ctx, c, f.Args[0])
 				}
 				if err == nil && !d.Off && d.State.Address == "" {
-					err = fmt.Errorf("%s is set, but %s", d.ID, decoyState(d))
+					err = fmt.Errorf("%s is set, but %s", d.ID, decoyState(f, d))
 				}
-				return command.Present(f, d, err, func(d decoy.Decoy) string { return d.ID + " " + decoyState(d) + "\n" })
+				return command.Present(f, d, err, func(d decoy.Decoy) string { return d.ID + " " + decoyState(f, d) + "\n" })
 			}
 		})
 }
@@ -55,44 +55,59 @@ func decoyNamed(ctx context.Context, c *api.Client, name string) (d decoy.Decoy,
 	return d, err
 }
 
-func decoyState(d decoy.Decoy) string {
+func decoyState(f *command.Flags, d decoy.Decoy) string {
 	switch s := d.State; {
 	case d.Off:
-		return "is off"
+		return f.T("is off")
 	case s.Address == "":
-		return "does not listen: " + cmp.Or(s.Trouble, "no word from the node "+d.Node)
+		return f.Sprintf("does not listen: %s", cmp.Or(f.Env.Message(s.Trouble), f.Sprintf("no word from the node %s", d.Node)))
 	case s.Namespaces:
-		return "listens at " + s.Address + ", confined by namespaces and seccomp"
+		return f.Sprintf("listens at %s, confined by namespaces and seccomp", s.Address)
 	}
-	return "listens at " + d.State.Address + ", confined by seccomp"
+	return f.Sprintf("listens at %s, confined by seccomp", d.State.Address)
+}
+
+// honeypotNames completes the name of a honeypot.
+func honeypotNames(ctx context.Context, c *api.Client, _ []string) (names []string, err error) {
+	all, err := Decoys(ctx, c)
+	for _, d := range all {
+		names = append(names, d.ID)
+	}
+	return names, err
 }
 
 func decoyListCommand() command.Command {
-	return command.ForNode("decoy list", "[--json]", 0, 0, "list the site's honeypots", `A site has no honeypots until you add one.
+	return command.ForNode("decoy list", "", 0, 0, "list the site's honeypots", `A site has no honeypots until you add one.
 
-    fengsui decoy list`, func(f *command.Flags) command.Action {
+    fengsui honeypot list`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
 			all, err := Decoys(ctx, c)
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, all, []string{"decoy", "service", "node", "state…"}, func(d decoy.Decoy) []any { return []any{d.ID, d.Service, d.Node, decoyState(d)} })
+			return command.PrintAll(f, all, []string{"decoy", "service", "node", "state…"}, func(d decoy.Decoy) []any { return []any{d.ID, d.Service, d.Node, decoyState(f, d)} })
 		}
 	})
 }
 
 func decoyRemoveCommand() command.Command {
-	return command.ForNode("decoy remove", "NAME", 1, 1, "remove a honeypot", `Its recorded connections are kept.
+	return command.ForNode("decoy remove", "NAME [--yes]", 1, 1, "remove a honeypot", `Its recorded connections are kept.
 
-    fengsui decoy remove cache`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error { return RemoveDecoy(ctx, c, f.Args[0]) }
+    fengsui honeypot remove cache`, func(f *command.Flags) command.Action {
+		f.Complete("NAME", honeypotNames)
+		return func(ctx context.Context, c *api.Client) error {
+			if err := f.Confirm("The honeypot %s will close its port and be removed. Its recorded connections are kept.", f.Args[0]); err != nil {
+				return err
+			}
+			return RemoveDecoy(ctx, c, f.Args[0])
+		}
 	})
 }
 
 func decoyTouchesCommand() command.Command {
-	return command.ForNode("decoy touches", "[WORD] [--limit N] [--json]", 0, 1, "list connections to honeypots", `The word is searched for in source, honeypot, service, action and summary.
+	return command.ForNode("decoy touches", "[WORD] [--limit N]", 0, 1, "list connections to honeypots", `The word is searched for in source, honeypot, service, action and summary.
 
-    fengsui decoy touches exploit`, func(f *command.Flags) command.Action {
+    fengsui honeypot connections exploit`, func(f *command.Flags) command.Action {
 		limit := f.Int("limit", 50, "how many")
 		return func(ctx context.Context, c *api.Client) error {
 			all, err := DecoyTouches(ctx, c, decoy.Filter{Text: cmp.Or(f.Args...), Limit: *limit})
@@ -100,25 +115,25 @@ func decoyTouchesCommand() command.Command {
 				return err
 			}
 			return command.PrintAll(f, all, []string{"touch", "began", "source", "decoy", "deed", "gist…"}, func(t decoy.Touch) []any {
-				return []any{t.ID, command.When(t.Began), t.Source, t.Decoy, string(t.Deed), t.Gist}
+				return []any{t.ID, command.When(t.Began), t.Source, t.Decoy, command.Word(t.Deed), t.Gist}
 			})
 		}
 	})
 }
 
 func decoyShowCommand() command.Command {
-	return command.ForNode("decoy show", "TOUCH [--json]", 1, 1, "show the transcript of a honeypot connection", `An alert's metadata names its connection.
+	return command.ForNode("decoy show", "TOUCH", 1, 1, "show the transcript of a honeypot connection", `An alert's metadata names its connection.
 
-    fengsui decoy show 670b5d2c9e41a7ffk3f7`, func(f *command.Flags) command.Action {
+    fengsui honeypot show 670b5d2c9e41a7ffk3f7`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
 			t, err := DecoyTouch(ctx, c, f.Args[0])
 			return command.Present(f, t, err, func(t decoy.Touch) string {
-				s := fmt.Sprintf("%s at %s (%s), %s\n", t.Source, t.Decoy, t.Service, command.When(t.Began))
+				s := f.Sprintf("%s at %s (%s), %s\n", t.Source, t.Decoy, t.Service, command.When(t.Began))
 				for _, l := range t.Lines {
-					s += command.Labelled(string(l.Deed), l.Text) + command.Labelled("  ←", l.Answer)
+					s += command.Labelled(f.T(string(l.Deed)), l.Text) + command.Labelled("  ←", l.Answer)
 				}
 				if t.More > 0 {
-					s += fmt.Sprintf("and %d lines that were not kept\n", t.More)
+					s += f.Sprintf("and %d lines that were not kept\n", t.More)
 				}
 				return s
 			})
@@ -127,10 +142,10 @@ func decoyShowCommand() command.Command {
 }
 
 func decoyReportCommand() command.Command {
-	return command.ForNode("decoy report", "[current|FIRST-DAY] [--out FILE] [--json]", 0, 1, "show or print the seven-day honeypot reports",
+	return command.ForNode("decoy report", "[current|FIRST-DAY] [--out FILE]", 0, 1, "show or print the seven-day honeypot reports",
 		`Without an argument it lists the finished reports; current is the running seven-day period. FILE ends in .pdf or .docx.
 
-    fengsui decoy report current --out decoys.pdf`, func(f *command.Flags) command.Action {
+    fengsui honeypot report current --out honeypots.pdf`, func(f *command.Flags) command.Action {
 			out := f.String("out", "", "a file to print into")
 			return func(ctx context.Context, c *api.Client) error {
 				id := cmp.Or(f.Args...)
@@ -150,12 +165,12 @@ func decoyReportCommand() command.Command {
 				}
 				r, err := DecoyReport(ctx, c, id)
 				if err = command.Present(f, r, err, func(r decoy.Report) string {
-					return fmt.Sprintf("seven days from %s: touches %d, addresses %d, inside %d\n", r.From.Format(time.DateOnly), r.Touches, r.Addresses, r.Inside)
+					return f.Sprintf("seven days from %s: touches %d, addresses %d, inside %d\n", r.From.Format(time.DateOnly), r.Touches, r.Addresses, r.Inside)
 				}); err != nil || *f.JSON {
 					return err
 				}
 				return command.PrintAll(f, r.Sources, []string{"source", "inside", "touches", "last", "deed", "gist…"}, func(s decoy.Source) []any {
-					return []any{s.Address, s.Inside, s.Touches, command.When(s.Last), string(s.Deed), s.Gist}
+					return []any{s.Address, s.Inside, s.Touches, command.When(s.Last), command.Word(s.Deed), s.Gist}
 				})
 			}
 		})

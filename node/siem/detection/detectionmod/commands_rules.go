@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"slices"
+	"strings"
 
 	"fengsui/node/module/command"
 	"fengsui/node/siem/offline/detect"
@@ -22,11 +23,14 @@ const trafficFlagsHelp = `
 --pcap FILE is repeatable and may be a directory; --checksum-validation=false, --midstream and --async-oneside as in ` + "`fengsui detect`" + `.`
 
 // standalone makes the run function of a command that reads its flags itself.
-func standalone(c func() command.Command, run func(ctx context.Context, args []string, stdout, stderr io.Writer) int) func(context.Context, command.Env, []string) error {
+func standalone(run func(ctx context.Context, args []string, stdout, stderr io.Writer) int) func(context.Context, command.Env, []string) error {
 	return func(ctx context.Context, e command.Env, args []string) error {
-		if slices.ContainsFunc(args, func(a string) bool { return a == "-h" || a == "-help" || a == "--help" }) {
-			this := c()
-			return this.PrintHelp(e.Stdout)
+		args, err := command.CommonFlags(e, args, false)
+		if err != nil {
+			return err
+		}
+		if slices.ContainsFunc(args, isHelpFlag) {
+			return command.HelpAsked{}
 		}
 		if code := run(ctx, args, e.Stdout, e.Stderr); code != command.ExitDone {
 			return command.Exit(code)
@@ -34,6 +38,8 @@ func standalone(c func() command.Command, run func(ctx context.Context, args []s
 		return nil
 	}
 }
+
+func isHelpFlag(a string) bool { return a == "-h" || a == "-help" || a == "--help" }
 
 func rulesCheckCommand() command.Command {
 	return command.Command{
@@ -43,7 +49,7 @@ totals by keyword. With --keywords it also counts the rules that use each keywor
 
     fengsui rules check local.rules
     fengsui rules check etopen.tar.gz --vars site.vars --json` + rulesFlagsHelp,
-		Run: standalone(rulesCheckCommand, rules.Check),
+		Run: standalone(rules.Check),
 	}
 }
 
@@ -56,7 +62,7 @@ follow (3, or --attempts N), then why the rule's header did not match other pack
 SID may be GID:SID.
 
     fengsui rules explain 2028765 --rules etopen.tar.gz --pcap incident.pcap` + trafficFlagsHelp + rulesFlagsHelp,
-		Run: standalone(rulesExplainCommand, rules.Explain),
+		Run: standalone(rules.Explain),
 	}
 }
 
@@ -68,7 +74,7 @@ matches, and time per evaluation. A rule is evaluated when the prefilter finds i
 never matches needs a better pattern. The prefilter's own time is not charged to any rule.
 
     fengsui rules profile --rules etopen.tar.gz --pcap busy.pcap --top 20` + trafficFlagsHelp + rulesFlagsHelp,
-		Run: standalone(rulesProfileCommand, rules.Profile),
+		Run: standalone(rules.Profile),
 	}
 }
 
@@ -81,11 +87,17 @@ line and reason, and are never partly applied. "fengsui detect --help" lists all
     fengsui detect --rules local.rules --pcap incident.pcap --json
     fengsui detect --rules etopen.tar.gz --interface eth1 --eve eve.json`,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
-			if slices.ContainsFunc(args, func(a string) bool { return a == "-h" || a == "-help" || a == "--help" }) {
-				c := detectCommand()
-				if err := c.PrintHelp(e.Stdout); err != nil {
-					return err
-				}
+			args, err := command.CommonFlags(e, args, slices.ContainsFunc(args, func(a string) bool {
+				name, _, _ := command.FlagOf(a)
+				return name == "interface"
+			}))
+			if err != nil {
+				return err
+			}
+			if slices.ContainsFunc(args, isHelpFlag) {
+				var usage strings.Builder
+				detect.Run(ctx, []string{"--help"}, &usage, io.Discard)
+				return command.HelpAsked{More: usage.String()}
 			}
 			if code := detect.Run(ctx, args, e.Stdout, e.Stderr); code != command.ExitDone {
 				return command.Exit(code)

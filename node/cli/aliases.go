@@ -1,0 +1,67 @@
+package cli
+
+import (
+	"cmp"
+	"regexp"
+	"strings"
+)
+
+// listedNames maps the names of earlier releases, which keep working, to those that help lists. A key is a noun, or a verb behind its listed noun.
+var listedNames = map[string]string{
+	"decoy":            "honeypot",
+	"linkage":          "response",
+	"question":         "deferred",
+	"weakness":         "vulnerability",
+	"file judge":       "analyse",
+	"honeypot touches": "connections",
+	"ledger balance":   "reconcile",
+	"plan judge":       "evaluate",
+	"request agree":    "approve",
+	"request decline":  "reject",
+	"user stop":        "disable",
+	"website judge":    "analyse",
+}
+
+// listedName is the name that help lists for a noun or a command, however it is spelt.
+func listedName(name string) string {
+	noun, verb, two := strings.Cut(name, " ")
+	if noun = cmp.Or(listedNames[noun], noun); !two {
+		return noun
+	}
+	return noun + " " + cmp.Or(listedNames[noun+" "+verb], verb)
+}
+
+// olderWordsFor returns the earlier spellings of the last word of a listed name.
+func olderWordsFor(listed string) (words []string) {
+	for older := range listedNames {
+		if listedName(older) == listed {
+			words = append(words, older[strings.LastIndex(older, " ")+1:])
+		}
+	}
+	return words
+}
+
+// spellings returns every name by which a command can be called.
+func spellings(listed string) (names []string) {
+	noun, verb, two := strings.Cut(listed, " ")
+	for _, n := range append(olderWordsFor(noun), noun) {
+		if !two {
+			names = append(names, n)
+			continue
+		}
+		for _, v := range append(olderWordsFor(listed), verb) {
+			names = append(names, n+" "+v)
+		}
+	}
+	return names
+}
+
+var commandInText = regexp.MustCompile(`(fengsui (?:help )?)([a-z-]+(?: [a-z-]+)?)`)
+
+// withListedNames rewrites the commands that a help text quotes.
+func withListedNames(text string) string {
+	return commandInText.ReplaceAllStringFunc(text, func(found string) string {
+		m := commandInText.FindStringSubmatch(found)
+		return m[1] + listedName(m[2])
+	})
+}

@@ -1,0 +1,306 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"fengsui/node/api"
+	"fengsui/node/infra/terminal"
+	"fengsui/node/module/command"
+	"fengsui/node/site/policy"
+	"fengsui/node/soc/cases"
+	"fengsui/node/soc/cases/casesmod"
+)
+
+func completionCommand() command.Command {
+	return command.Command{
+		Name: "completion", Args: "[bash|zsh|fish]", Summary: "print the completion script for bash, zsh or fish",
+		Help: `Without an argument it prints the one for bash. The scripts complete commands, flags and their values, and ask a running node for site codes,
+policy names and case numbers. The packages install all three.
+
+    fengsui completion > /etc/bash_completion.d/fengsui
+    fengsui completion fish > ~/.config/fish/completions/fengsui.fish`,
+		Run: func(_ context.Context, e command.Env, args []string) error {
+			f := command.NewFlags(e)
+			if err := f.ParseArgs(args, 0, 1, "bash, zsh or fish"); err != nil {
+				return err
+			}
+			switch root := (&cobra.Command{Use: "fengsui"}); strings.Join(f.Args, "") {
+			case "", "bash":
+				return errors.Join(root.GenBashCompletionV2(e.Stdout, true), printText(e, bashAlone))
+			case "zsh":
+				return root.GenZshCompletion(e.Stdout)
+			case "fish":
+				return root.GenFishCompletion(e.Stdout, true)
+			}
+			return command.Usagef("want %s", "bash, zsh or fish")
+		},
+	}
+}
+
+// bashAlone replaces the one function of cobra's script that needs the package bash-completion, which minimal servers lack.
+const bashAlone = `
+__fengsui_init_completion()
+{
+    local line=${COMP_LINE:0:COMP_POINT}
+    COMPREPLY=()
+    read -ra words <<<"$line"
+    [[ $line == *' ' ]] && words+=("")
+    cword=$((${#words[@]} - 1)) cur=${words[${#words[@]} - 1]}
+}
+`
+
+// complete answers a shell's script. The last of args is the word that is being typed.
+func (t commandTree) complete(ctx context.Context, e command.Env, args []string) int {
+	if len(args) < 2 {
+		return command.ExitUsage
+	}
+	word := args[len(args)-1]
+	leading, before := leadingFlags(args[1 : len(args)-1])
+	e.Terminal = true // the shell shows what it is sent, so the locale counts
+	e = e.Begin(ctx, "")
+	_, _ = command.CommonFlags(e, slices.Concat(leading, before), false) // for --lang
+	t.describe(e.Lang())
+	for node, c := range t.of {
+		node.ValidArgsFunction = func(_ *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
+			if c.Name == "help" {
+				return t.helpTopics(args, word), cobra.ShellCompDirectiveNoFileComp
+			}
+			if c.Hidden {
+				return nil, cobra.ShellCompDirectiveNoFileComp
+			}
+			return completeCommand(ctx, e, *c, slices.Concat(leading, args), word)
+		}
+	}
+	t.root.ValidArgsFunction = func(_ *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
+		if len(args) == 0 && !strings.HasPrefix(word, "-") {
+			return nil, cobra.ShellCompDirectiveNoFileComp
+		}
+		return completeCommand(ctx, e, command.ForNode("", "", 0, 0, "", "", func(*command.Flags) command.Action { return nil }), args, word)
+	}
+	t.root.SetArgs(slices.Concat(args[:1], before, []string{word}))
+	t.root.SetOut(terminal.Unwrap(e.Stdout))
+	t.root.SetErr(io.Discard)
+	if t.root.ExecuteContext(ctx) != nil {
+		return command.ExitFailed
+	}
+	return command.ExitDone
+}
+
+// describe gives every noun and verb its summary.
+func (t commandTree) describe(lang string) {
+	for _, node := range t.root.Commands() {
+		node.Short = nounSummary(node.Name(), lang)
+	}
+	for node, c := range t.of {
+		node.Short = summaryIn(*c, lang)
+	}
+}
+
+func (t commandTree) helpTopics(args []string, word string) (offers []string) {
+	node, _, rest := t.find(args)
+	if len(args) == 0 {
+		offers = []string{"--all", "exit-codes", "output", "remote"}
+	}
+	for _, sub := range node.Commands() {
+		if !sub.Hidden && len(rest) == 0 {
+			offers = append(offers, sub.Name()+"\t"+sub.Short)
+		}
+	}
+	return fitting(offers, word)
+}
+
+var (
+	flagInHelp = regexp.MustCompile(`--[a-z][a-z0-9-]*`)
+	// flagInArgs matches a flag of a synopsis, and its placeholder if it has one.
+	flagInArgs = regexp.MustCompile(`--([a-z][a-z0-9-]*)(?: ([^\s\]\[()|-][^\s\])]*))?`)
+	plainWord  = regexp.MustCompile(`^[\pL\pN_.,:/@+=-]+$`)
+)
+
+// completeCommand offers a command's flags, or the values of the flag or argument that is being typed.
+func completeCommand(ctx context.Context, e command.Env, c command.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
+	f := declaredFlags(ctx, c, e.Environ)
+	if f == nil { // another package reads them
+		if !strings.HasPrefix(word, "-") {
+			return nil, cobra.ShellCompDirectiveDefault
+		}
+		offers := flagInHelp.FindAllString(c.Args+" "+c.Help+" --help --lang --output", -1)
+		return fitting(slices.Compact(slices.Sorted(slices.Values(offers))), word), cobra.ShellCompDirectiveNoFileComp
+	}
+	positional, open := readTyped(f, args)
+	if name, value, hasValue := command.FlagOf(word); open == "" && hasValue {
+		open, word = name, value
+	} else if open == "" && strings.HasPrefix(word, "-") {
+		offers := []string{"--help"}
+		f.VisitAll(func(known *flag.Flag) {
+			if !f.Hidden(known.Name) && known.Name != "o" && (known.Name != "yes" || strings.Contains(c.Args, "--yes")) {
+				offers = append(offers, "--"+known.Name)
+			}
+		})
+		return fitting(offers, word), cobra.ShellCompDirectiveNoFileComp
+	}
+	var offers []string
+	known := false
+	for _, what := range wanted(c, f, open, len(positional)) {
+		values, ok := valuesOf(ctx, c, f, what, positional)
+		offers, known = append(offers, values...), known || ok
+	}
+	if !known {
+		return nil, cobra.ShellCompDirectiveDefault // files
+	}
+	return fitting(offers, word), cobra.ShellCompDirectiveNoFileComp
+}
+
+// readTyped returns the arguments, and the flag that still lacks its value. It sets the flags that choose the node, and no others.
+func readTyped(f *command.Flags, args []string) (positional []string, open string) {
+	for _, arg := range args {
+		name, value, hasValue := command.FlagOf(arg)
+		switch {
+		case open != "":
+			name, value, open = open, arg, ""
+		case name == "":
+			positional = append(positional, arg)
+		case !hasValue && f.Lookup(name) != nil && !command.IsSwitch(f.Lookup(name)) && name != "wait":
+			open = name
+			continue
+		}
+		if name == "data" || name == "config" || name == "server" {
+			_ = f.Set(name, value) // where the command has none, nothing is asked
+		}
+	}
+	return positional, open
+}
+
+// wanted reads in the synopsis what a flag, or else the argument at an index, may be: placeholders such as SITE, and literal words.
+func wanted(c command.Command, f *command.Flags, flagName string, index int) []string {
+	switch {
+	case f.Completer("--"+flagName) != nil:
+		return []string{"--" + flagName}
+	case flagName == "lang":
+		return []string{"zh", "en"}
+	case flagName == "o" || flagName == "output":
+		return command.Formats
+	}
+	placeholder := ""
+	if flagName == "" {
+		places := strings.Fields(strings.NewReplacer("[", " ", "]", " ", "(", " ", ")", " ", " | ", "|").Replace(flagInArgs.ReplaceAllString(c.Args, "")))
+		places = slices.DeleteFunc(places, func(p string) bool { return strings.Trim(p, "|…") == "" })
+		if last := len(places) - 1; index <= last || last >= 0 && strings.HasSuffix(places[last], "…") {
+			placeholder = places[min(index, last)]
+		}
+	}
+	for _, m := range flagInArgs.FindAllStringSubmatch(c.Args, -1) {
+		if m[1] == flagName {
+			placeholder = m[2]
+		}
+	}
+	choices := strings.Split(strings.Trim(placeholder, "…|,"), "|")
+	switch {
+	case placeholder == "" && slices.Contains([]string{"site", "scope", "origin", "issuer"}, flagName):
+		return []string{"SITE"}
+	case len(choices) == 1 && choices[0] != strings.ToUpper(choices[0]) && f.Completer(choices[0]) == nil: // an example, such as 2m
+		return nil
+	}
+	return choices
+}
+
+const completionPatience = time.Second
+
+// valuesOf lists what may stand for a placeholder. It is silent where no node answers in time.
+func valuesOf(ctx context.Context, c command.Command, f *command.Flags, what string, args []string) (values []string, known bool) {
+	noun, _, _ := strings.Cut(c.Name, " ")
+	completer := f.Completer(what)
+	switch {
+	case completer != nil:
+	case what != strings.ToUpper(what):
+		return []string{what}, true
+	case noun == "policy" && what == "KIND":
+		return policy.Kinds(), true
+	default:
+		completer = commonCompleter(noun, what)
+	}
+	if completer == nil || !f.AsksNode() {
+		return nil, false
+	}
+	ctx, cancel := context.WithTimeout(ctx, completionPatience)
+	defer cancel()
+	if client, err := f.Client(); err == nil {
+		values, _ = completer(ctx, client, args)
+	}
+	return values, true
+}
+
+func commonCompleter(noun, placeholder string) command.Completer {
+	switch {
+	case noun == "site" && placeholder == "CODE":
+		return childSites
+	case slices.Contains([]string{"SITE", "CODE", "PARENT", "BACKUP"}, placeholder):
+		return subtreeSites
+	case noun == "policy" && placeholder == "NAME":
+		return policyNames
+	case placeholder == "INCIDENT":
+		return caseNumbers("incident")
+	case placeholder == "CASE":
+		return caseNumbers("")
+	case placeholder == "NUMBER" && slices.Contains([]string{"incident", "ticket", "warning"}, noun):
+		return caseNumbers(cases.Kind(noun))
+	}
+	return nil
+}
+
+// childSites includes those that wait for approval.
+func childSites(ctx context.Context, c *api.Client, _ []string) (values []string, err error) {
+	sites, err := c.Sites(ctx)
+	for _, s := range sites {
+		values = append(values, s.Site+"\t"+s.Name)
+	}
+	return values, err
+}
+
+func subtreeSites(ctx context.Context, c *api.Client, _ []string) (values []string, err error) {
+	top, err := c.Topology(ctx)
+	for left := []api.TopologySite{top}; err == nil && len(left) > 0; left = append(left[1:], left[0].Children...) {
+		values = append(values, left[0].Site+"\t"+left[0].Name)
+	}
+	return values, err
+}
+
+func policyNames(ctx context.Context, c *api.Client, args []string) (values []string, err error) {
+	policies, err := c.Policies(ctx)
+	for _, p := range policies {
+		if (len(args) == 0 || p.Kind == args[0]) && !slices.Contains(values, p.Name) {
+			values = append(values, p.Name)
+		}
+	}
+	return values, err
+}
+
+// caseNumbers lists the newest cases of a kind.
+func caseNumbers(kind cases.Kind) command.Completer {
+	return func(ctx context.Context, c *api.Client, _ []string) (values []string, err error) {
+		page, err := casesmod.Cases(ctx, c, cases.Filter{Kind: kind, Limit: 200})
+		for _, row := range page.Rows {
+			values = append(values, row.Number+"\t"+row.Title)
+		}
+		return values, err
+	}
+}
+
+// fitting keeps the offers that begin with a word. Names come from other people, so only those pass that mean nothing to a shell.
+func fitting(offers []string, word string) (kept []string) {
+	for _, offer := range offers {
+		value, description, _ := strings.Cut(offer, "\t")
+		if strings.HasPrefix(value, word) && plainWord.MatchString(value) {
+			kept = append(kept, strings.TrimSuffix(value+"\t"+terminal.Cut(terminal.Clean(description), 80), "\t"))
+		}
+	}
+	return kept
+}

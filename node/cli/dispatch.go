@@ -1,0 +1,163 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"fengsui/node/module/command"
+)
+
+// commandTree holds the commands as cobra's nouns and verbs. Each command reads its own flags, because cobra's reader would refuse -data and take
+// it for -d -a -t -a.
+type commandTree struct {
+	root *cobra.Command
+	of   map[*cobra.Command]*command.Command // none for a noun that is no command
+}
+
+func newCommandTree() commandTree {
+	t := commandTree{of: map[*cobra.Command]*command.Command{}, root: &cobra.Command{
+		Use: "fengsui", Args: cobra.ArbitraryArgs, SuggestionsMinimumDistance: 2, DisableFlagParsing: true, SilenceErrors: true, SilenceUsage: true,
+		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
+	}}
+	known := map[string]*cobra.Command{}
+	child := func(parent *cobra.Command, name, word string) *cobra.Command {
+		if known[name] == nil {
+			known[name] = &cobra.Command{Use: word, Aliases: olderWordsFor(name), SuggestionsMinimumDistance: 2, DisableFlagParsing: true}
+			parent.AddCommand(known[name])
+		}
+		return known[name]
+	}
+	for _, c := range allCommands() {
+		c.Name = listedName(c.Name)
+		noun, verb, two := strings.Cut(c.Name, " ")
+		node := child(t.root, noun, noun)
+		if two {
+			node = child(node, c.Name, verb)
+		}
+		node.Hidden, t.of[node] = c.Hidden, &c
+		node.Run = func(*cobra.Command, []string) {} // cobra offers only what has one
+	}
+	t.root.SetHelpCommand(known["help"])
+	return t
+}
+
+// find returns the noun or command that args begin with, the words that named it, and the rest. A verb counts only directly behind its noun.
+func (t commandTree) find(args []string) (node *cobra.Command, typed string, rest []string) {
+	if len(args) > 0 && strings.Count(args[0], " ") == 1 { // both words in one argument
+		args = append(strings.Split(args[0], " "), args[1:]...)
+	}
+	n := 0
+	for n < min(2, len(args)) && args[n] != "" && args[n][0] != '-' {
+		n++
+	}
+	node, left, _ := t.root.Find(slices.Clone(args[:n])) // no error: the root takes any arguments
+	n -= len(left)
+	return node, strings.Join(args[:n], " "), args[n:]
+}
+
+// unknown says that a word is no command below a noun, or below the root.
+func (t commandTree) unknown(node *cobra.Command, word string) error {
+	near := node.SuggestionsFor(word)
+	slices.Sort(near)
+	meant := strings.Join(near[:min(len(near), 4)], ", ")
+	switch {
+	case word != "" && meant != "":
+		return command.Usagef("unknown command %q; did you mean %s?", word, meant)
+	case node == t.root:
+		return command.Usagef("unknown command %q; `fengsui help` lists the commands", word)
+	}
+	var verbs []string
+	for _, c := range commandsOf(node.Name()) {
+		verbs = append(verbs, strings.TrimPrefix(c.Name, node.Name()+" "))
+	}
+	return command.Usagef("unknown command %q; commands here are %s", word, strings.Join(verbs, ", "))
+}
+
+// leadingFlags splits off the flags that may stand before a command.
+func leadingFlags(args []string) (leading, rest []string) {
+	for len(args) > 0 {
+		name, _, hasValue := command.FlagOf(args[0])
+		n := 2
+		if hasValue || name == "json" {
+			n = 1
+		}
+		if n > len(args) || !slices.Contains([]string{"data", "config", "server", "lang", "o", "output", "json"}, name) {
+			break
+		}
+		leading, args = append(leading, args[:n]...), args[n:]
+	}
+	return leading, args
+}
+
+// withoutNode drops the flags that choose a node, so that an alias such as "fengsui --data DIR" serves the commands about the program too.
+func withoutNode(leading []string) (kept []string) {
+	for len(leading) > 0 {
+		name, _, hasValue := command.FlagOf(leading[0])
+		n := 2
+		if hasValue || name == "json" {
+			n = 1
+		}
+		if name != "data" && name != "config" && name != "server" {
+			kept = append(kept, leading[:n]...)
+		}
+		leading = leading[n:]
+	}
+	return kept
+}
+
+func isHelpFlag(arg string) bool { return arg == "-h" || arg == "-help" || arg == "--help" }
+
+func run(ctx context.Context, args []string, e command.Env) int {
+	t := newCommandTree()
+	if len(args) > 0 && (args[0] == cobra.ShellCompRequestCmd || args[0] == cobra.ShellCompNoDescRequestCmd) {
+		return t.complete(ctx, e, args)
+	}
+	leading, args := leadingFlags(args)
+	if len(args) > 0 && args[0] == "--version" {
+		args = []string{"version"}
+	}
+	node, typed, rest := t.find(args)
+	c := t.of[node]
+	switch {
+	case c == nil:
+		return t.runNoun(e.Begin(ctx, node.Name()), node, typed, slices.Concat(withoutNode(leading), rest))
+	case c.Hidden: // a child process of the node
+		return report(e, typed, c.Run(ctx, e, rest))
+	case slices.Contains([]string{"help", "version", "completion", "man", "api"}, c.Name):
+		leading = withoutNode(leading)
+	}
+	e = e.Begin(ctx, c.Name)
+	err := c.Run(ctx, e, slices.Concat(leading, rest))
+	if asked := (command.HelpAsked{}); errors.As(err, &asked) {
+		err = printCommandHelp(e, *c, asked.More)
+	}
+	return report(e, typed, e.End(err))
+}
+
+// runNoun answers a line that names no command with the page of its noun, or with a suggestion.
+func (t commandTree) runNoun(e command.Env, node *cobra.Command, typed string, args []string) int {
+	args, err := command.CommonFlags(e, args, false)
+	args = slices.DeleteFunc(args, func(a string) bool { return a == "--json" })
+	page := rootHelp(e)
+	if node != t.root {
+		page = nounHelp(e, node.Name())
+	}
+	switch {
+	case err != nil:
+	case len(args) > 0 && isHelpFlag(args[0]):
+		return report(e, typed, e.End(printText(e, page)))
+	case len(args) > 0 && (node == t.root || !strings.HasPrefix(args[0], "-")):
+		err = t.unknown(node, args[0])
+	case e.Format() != "":
+		err = command.Usagef("want a command")
+	default:
+		e.Notef("%s", page)
+		return command.ExitUsage
+	}
+	printError(e, typed, err, false)
+	return command.ExitUsage
+}

@@ -1,0 +1,63 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"fengsui/node/cli/manual"
+	"fengsui/node/config"
+	"fengsui/node/module/command"
+)
+
+func manCommand() command.Command {
+	return command.Command{
+		Name: "man", Args: "DIR", Summary: "write the man pages",
+		Help: `Writes them into DIR/man1 and DIR/man5, and the Chinese ones into DIR/zh_CN/man1. The packages install them.
+
+    fengsui man /usr/local/share/man`,
+		Run: func(ctx context.Context, e command.Env, args []string) error {
+			f := command.NewFlags(e)
+			if err := f.ParseArgs(args, 1, 1, "a directory"); err != nil {
+				return err
+			}
+			for lang, folder := range map[string]string{"en": "man1", "zh": "zh_CN/man1"} {
+				pages, err := manPages(command.Env{Environ: []string{config.EnvLanguage + "=" + lang}}.Begin(ctx, "man"))
+				if err == nil {
+					err = writePages(filepath.Join(f.Args[0], folder), pages)
+				}
+				if err != nil {
+					return err
+				}
+			}
+			return writePages(filepath.Join(f.Args[0], "man5"), map[string]string{"fengsui.yaml.5": manual.Configuration(version, config.Example())})
+		},
+	}
+}
+
+// manPages has a page for the program, for each noun and for each command, in the language of e.
+func manPages(e command.Env) (map[string]string, error) {
+	t := newCommandTree()
+	t.describe(e.Lang())
+	t.root.Use, t.root.Short, t.root.Long = "fengsui COMMAND …", e.T("security monitoring for government networks"), rootHelp(e)
+	for node, c := range t.of {
+		node.Use, node.Long = strings.TrimSpace(node.Use+" "+c.Args), bodyIn(*c, e.Lang())+"\n\n"
+	}
+	for _, node := range t.root.Commands() {
+		if node.HasSubCommands() {
+			node.Long += commandList(e.Lang(), commandsOf(node.Name()))
+		}
+	}
+	return manual.Pages(version, t.root, e.Lang() == "zh")
+}
+
+func writePages(dir string, pages map[string]string) error {
+	for name, page := range pages {
+		if err := errors.Join(os.MkdirAll(dir, 0o755), os.WriteFile(filepath.Join(dir, name), []byte(page), 0o644)); err != nil {
+			return err
+		}
+	}
+	return nil
+}

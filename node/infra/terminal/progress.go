@@ -1,0 +1,50 @@
+package terminal
+
+import (
+	"fmt"
+	"io"
+	"time"
+)
+
+// Progress keeps one line on a terminal up to date. On anything else it writes nothing.
+type Progress struct {
+	w       io.Writer
+	on      bool
+	shown   bool
+	counted time.Time
+}
+
+// NewProgress returns a Progress for w.
+func NewProgress(w io.Writer) *Progress { return &Progress{w: w, on: IsTerminal(w)} }
+
+// Show replaces the line. The format is translated.
+func (p *Progress) Show(format string, args ...any) {
+	if !p.on {
+		return
+	}
+	p.shown = true
+	_, _ = fmt.Fprint(p.w, "\r\x1b[K"+Cut(Clean(PrinterOf(p.w).Sprintf(format, args...)), Columns(p.w, 80)-1)) // nobody to tell when a terminal is gone
+}
+
+const redrawEvery = 100 * time.Millisecond
+
+// Count shows how much is done; total is 0 where it is unknown. It may be called for every item.
+func (p *Progress) Count(what string, done, total int64) {
+	if !p.on || p.shown && done != total && time.Since(p.counted) < redrawEvery {
+		return
+	}
+	p.counted, what = time.Now(), PrinterOf(p.w).T(what)
+	if total > 0 {
+		p.Show("%s %d/%d (%d%%)", what, done, total, done*100/total)
+	} else {
+		p.Show("%s %d", what, done)
+	}
+}
+
+// Done removes the line.
+func (p *Progress) Done() {
+	if p.shown {
+		_, _ = fmt.Fprint(p.w, "\r\x1b[K")
+		p.shown = false
+	}
+}

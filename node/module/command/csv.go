@@ -1,0 +1,91 @@
+package command
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/csv"
+	"encoding/json"
+	"io"
+	"strings"
+
+	"fengsui/analyze/document"
+	"fengsui/node/infra/terminal"
+)
+
+const columnsMax = 4096
+
+// writeCSV writes compact JSON values as rows. The columns are their fields in the order of first appearance; those of inner objects have dotted names.
+func writeCSV(w io.Writer, rows []json.RawMessage, onTerminal bool) error {
+	var header []string
+	columns := map[string]int{}
+	lines := make([][]string, len(rows))
+	safe := func(cell string) string {
+		if onTerminal {
+			return terminal.Clean(cell)
+		}
+		return cell
+	}
+	for i, row := range rows {
+		err := flatten("", row, func(name, cell string) {
+			at, ok := columns[name]
+			if !ok {
+				at, columns[name], header = len(header), len(header), append(header, document.EscapeFormula(safe(name)))
+			}
+			lines[i] = append(lines[i], make([]string, max(0, at+1-len(lines[i])))...)
+			lines[i][at] = safe(cell)
+		})
+		if err != nil {
+			return err
+		}
+		if len(header) > columnsMax {
+			return Usagef("the answer has more than %d columns: use -o jsonl", columnsMax)
+		}
+	}
+	if len(header) == 0 {
+		return nil
+	}
+	out := csv.NewWriter(w)
+	for _, line := range append([][]string{header}, lines...) {
+		if err := out.Write(append(line, make([]string, len(header)-len(line))...)); err != nil {
+			return err
+		}
+	}
+	out.Flush()
+	return out.Error()
+}
+
+func flatten(name string, v json.RawMessage, set func(name, cell string)) error {
+	if v[0] != '{' {
+		set(cmp.Or(name, "value"), cellOf(v))
+		return nil
+	}
+	if name != "" {
+		name += "."
+	}
+	in := json.NewDecoder(bytes.NewReader(v))
+	_, err := in.Token()
+	for err == nil && in.More() {
+		var key json.Token
+		var member json.RawMessage
+		if key, err = in.Token(); err == nil {
+			err = in.Decode(&member)
+		}
+		if text, ok := key.(string); ok && err == nil {
+			err = flatten(name+text, member, set)
+		}
+	}
+	return err
+}
+
+// cellOf joins a list of texts with semicolons where that loses nothing. Other lists stay JSON.
+func cellOf(v json.RawMessage) string {
+	var text string
+	var texts []string
+	switch {
+	case json.Unmarshal(v, &text) == nil:
+		return document.EscapeFormula(text)
+	case json.Unmarshal(v, &texts) == nil && !bytes.Contains(v, []byte(";")):
+		return document.EscapeFormula(strings.Join(texts, ";"))
+	}
+	return string(v)
+}

@@ -1,0 +1,156 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"sync/atomic"
+
+	"fengsui/node/config"
+	"fengsui/node/infra/i18n"
+	"fengsui/node/infra/terminal"
+)
+
+// session is what all copies of one command's Env share. Flags change it while they are read.
+type session struct {
+	done      <-chan struct{}
+	noun      string
+	language  i18n.Language
+	json      bool    // --json, or a format of -o that is for programs
+	shaper    *shaper // nil without such a format
+	shape     shape
+	wrote     atomic.Bool // to standard output
+	empty     atomic.Bool // a table had no rows
+	unwritten error       // of Printf
+}
+
+// Begin returns the Env in which a command runs under its listed name. End must follow.
+func (e Env) Begin(ctx context.Context, name string) Env {
+	noun, verb, _ := strings.Cut(name, " ")
+	s := &session{done: ctx.Done(), noun: noun, language: e.defaultLanguage(), shape: shape{list: verb == "list", stream: verb == "tail"}}
+	e.session = s
+	e.Stdout = &stream{w: e.Stdout, s: s, terminal: e.Terminal || terminal.IsTerminal(e.Stdout), results: true}
+	e.Stderr = &stream{w: e.Stderr, s: s, terminal: e.Terminal || terminal.IsTerminal(e.Stderr)}
+	return e
+}
+
+// End completes the output of a command that returned err, and returns the error to report.
+func (e Env) End(err error) error {
+	s := e.session
+	if s.shaper != nil {
+		err = cmp.Or(err, s.shaper.close(err != nil))
+	}
+	if err == nil && s.empty.Load() && !s.wrote.Load() && terminal.IsTerminal(e.Stdout) && terminal.IsTerminal(e.Stderr) {
+		e.Notef("no results\n")
+	}
+	return cmp.Or(err, s.unwritten)
+}
+
+// defaultLanguage follows the locale only on a terminal: scripts inherit a locale without asking for it.
+func (e Env) defaultLanguage() i18n.Language {
+	language, ok := i18n.Parse(e.Getenv(config.EnvLanguage))
+	if !ok && (e.Terminal || terminal.IsTerminal(e.Stdout)) {
+		language, _ = i18n.Parse(cmp.Or(e.Getenv("LC_ALL"), e.Getenv("LC_MESSAGES"), e.Getenv("LANG")))
+	}
+	return language
+}
+
+func (s *session) printer() i18n.Printer {
+	if s == nil || s.json {
+		return i18n.Printer{Language: i18n.English}
+	}
+	return i18n.Printer{Language: s.language, Context: s.noun}
+}
+
+// Printer translates for the user. It leaves everything in English when the output is for a program.
+func (e Env) Printer() i18n.Printer { return e.session.printer() }
+
+// Lang is "zh" or "en", for api.Wording.In.
+func (e Env) Lang() string { return string(e.Printer().Language) }
+
+// T translates a fixed text.
+func (e Env) T(text string) string { return e.Printer().T(text) }
+
+// Message translates a finished English message, such as an error that the node has stored.
+func (e Env) Message(text string) string { return e.Printer().Message(text) }
+
+// Sprintf translates the format, and the arguments that are errors or Words.
+func (e Env) Sprintf(format string, args ...any) string {
+	translated := make([]any, len(args))
+	for i, a := range args {
+		if word, ok := a.(Word); ok {
+			a = e.T(string(word))
+		}
+		translated[i] = a
+	}
+	return e.Printer().Sprintf(format, translated...)
+}
+
+// Printf is Sprintf to standard output. A failed write fails the command when it ends.
+func (e Env) Printf(format string, args ...any) {
+	if _, err := io.WriteString(e.Stdout, e.Sprintf(format, args...)); err != nil && e.session != nil {
+		e.session.unwritten = fmt.Errorf("write result: %w", err)
+	}
+}
+
+// Notef is Sprintf to standard error.
+func (e Env) Notef(format string, args ...any) {
+	_, _ = io.WriteString(e.Stderr, e.Sprintf(format, args...)) // nobody to tell
+}
+
+// Progress returns a line of progress on standard error.
+func (e Env) Progress() *terminal.Progress { return terminal.NewProgress(e.Stderr) }
+
+// Translating wraps a buffer, so that tables and Pairs written to it are translated like those written to Stdout.
+func (e Env) Translating(w io.Writer) io.Writer {
+	if e.session == nil {
+		return w
+	}
+	return &stream{w: w, s: e.session}
+}
+
+// Interactive tells whether somebody can see a question and answer it.
+func (e Env) Interactive() bool {
+	in, ok := e.Stdin.(*os.File)
+	return e.Terminal || ok && terminal.IsTerminal(in) && terminal.IsTerminal(e.Stderr)
+}
+
+// T is Env.T.
+func (f *Flags) T(text string) string { return f.Env.T(text) }
+
+// Sprintf is Env.Sprintf.
+func (f *Flags) Sprintf(format string, args ...any) string { return f.Env.Sprintf(format, args...) }
+
+// Printf is Env.Printf.
+func (f *Flags) Printf(format string, args ...any) { f.Env.Printf(format, args...) }
+
+// Notef is Env.Notef.
+func (f *Flags) Notef(format string, args ...any) { f.Env.Notef(format, args...) }
+
+// Word is one of the program's own words. Tables, Pairs and Sprintf translate it.
+type Word = terminal.Word
+
+// stream is a terminal.Stream.
+type stream struct {
+	w        io.Writer
+	s        *session
+	terminal bool
+	results  bool // it is standard output
+}
+
+func (o *stream) Write(p []byte) (int, error) {
+	if o.results && len(p) > 0 {
+		if o.s.wrote.Store(true); o.s.shaper != nil {
+			return o.s.shaper.Write(p)
+		}
+	}
+	return o.w.Write(p)
+}
+
+func (o *stream) Unwrap() io.Writer     { return o.w }
+func (o *stream) IsTerminal() bool      { return o.terminal }
+func (o *stream) Printer() i18n.Printer { return o.s.printer() }
+func (o *stream) EmptyTable()           { o.s.empty.Store(true) }

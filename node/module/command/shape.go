@@ -1,0 +1,213 @@
+package command
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"sync"
+)
+
+// The formats of -o.
+const (
+	FormatTable = "table"
+	FormatJSON  = "json"
+	FormatJSONL = "jsonl"
+	FormatCSV   = "csv"
+)
+
+// Formats lists them.
+var Formats = []string{FormatTable, FormatJSON, FormatJSONL, FormatCSV}
+
+// shape is what -o must know of a command's --json output.
+type shape struct {
+	list   bool
+	member string // of the printed object, which holds the rows
+	stream bool
+}
+
+// Rows declares the answer a list whose rows are in one member of the object that --json prints, or, with "", are the printed objects themselves.
+// PrintAll, a printed array and a command named "… list" need no Rows(""). Call it before printing.
+func (f *Flags) Rows(member string) {
+	f.Env.session.shape.list, f.Env.session.shape.member = true, member
+}
+
+// Stream declares that the command prints until it is interrupted: always, or when one of the named flags is given. Then -o json means jsonl, and csv is
+// refused. A command named "… tail" needs no declaration. Call it before the flags are read.
+func (f *Flags) Stream(flags ...string) {
+	f.streamFlags = flags
+	f.Env.session.shape.stream = len(flags) == 0
+}
+
+// Format is the format that -o has chosen for a program; "" for a table and for --json.
+func (e Env) Format() string {
+	if e.session == nil || e.session.shaper == nil {
+		return ""
+	}
+	return e.session.shaper.format
+}
+
+// heldBytesMax bounds one JSON value, and all rows of a CSV table, whose columns are known only after the last row.
+const heldBytesMax = 256 << 20
+
+// shaper turns what a command prints for --json into a format of -o. It reads bytes, so that it serves every encoder.
+// What is not JSON, such as an exported file, passes unchanged.
+type shaper struct {
+	out      io.Writer
+	format   string
+	shape    *shape
+	terminal bool
+
+	mu      sync.Mutex
+	pending []byte // not yet a whole value
+	raw     bool
+	values  int
+	rows    int
+	held    []json.RawMessage // all rows for csv; for json the first, until it is known to be one of several
+	size    int               // of held
+	opened  bool              // the array
+}
+
+func (s *shaper) Write(p []byte) (int, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.raw {
+		return s.out.Write(p)
+	}
+	if s.pending = append(s.pending, p...); len(s.pending) > heldBytesMax {
+		return 0, errTooLarge
+	}
+	if bytes.IndexByte(p, '\n') < 0 {
+		return len(p), nil
+	}
+	return len(p), s.drain(false)
+}
+
+var errTooLarge = fmt.Errorf("the answer is larger than %d MiB: ask for less, or use -o jsonl", heldBytesMax>>20)
+
+func (s *shaper) drain(last bool) error {
+	for {
+		text := bytes.TrimLeft(s.pending, jsonSpace)
+		if len(text) == 0 {
+			return nil
+		}
+		var value json.RawMessage
+		err := errors.ErrUnsupported
+		if text[0] == '{' || text[0] == '[' || text[0] == 'n' {
+			err = json.NewDecoder(bytes.NewReader(text)).Decode(&value)
+		}
+		switch {
+		case errors.Is(err, io.ErrUnexpectedEOF) && !last:
+			return nil
+		case err != nil:
+			return s.passOn()
+		}
+		s.pending = bytes.TrimPrefix(text[len(value):], []byte("\n"))
+		if err := s.value(value); err != nil {
+			return err
+		}
+	}
+}
+
+func (s *shaper) passOn() error {
+	if s.raw = true; s.values > 0 {
+		if err := s.finish(); err != nil {
+			return err
+		}
+	}
+	_, err := s.out.Write(s.pending)
+	return err
+}
+
+func (s *shaper) value(v json.RawMessage) error {
+	s.values++
+	if s.shape.member != "" && v[0] == '{' {
+		var members map[string]json.RawMessage
+		if err := json.Unmarshal(v, &members); err != nil {
+			return err
+		}
+		if v = members[s.shape.member]; v == nil { // omitted when empty
+			return nil
+		}
+	}
+	if v[0] != '[' && v[0] != 'n' {
+		return s.row(v)
+	}
+	s.shape.list = true
+	var rows []json.RawMessage
+	err := json.Unmarshal(v, &rows)
+	for i := 0; err == nil && i < len(rows); i++ {
+		err = s.row(rows[i])
+	}
+	return err
+}
+
+func (s *shaper) row(v json.RawMessage) error {
+	var line bytes.Buffer
+	if err := json.Compact(&line, v); err != nil {
+		return err
+	}
+	s.rows++
+	if s.format == FormatJSONL || s.shape.stream {
+		_, err := s.out.Write(append(line.Bytes(), '\n'))
+		return err
+	}
+	if s.held, s.size = append(s.held, line.Bytes()), s.size+line.Len(); s.size > heldBytesMax {
+		return errTooLarge
+	}
+	if s.format == FormatJSON && s.rows > 1 {
+		return s.elements()
+	}
+	return nil
+}
+
+// elements writes the held rows as part of an array.
+func (s *shaper) elements() error {
+	for _, row := range s.held {
+		before := ",\n"
+		if !s.opened {
+			before, s.opened = "[\n", true
+		}
+		if _, err := s.out.Write(append([]byte(before), row...)); err != nil {
+			return err
+		}
+	}
+	s.held, s.size = nil, 0
+	return nil
+}
+
+func (s *shaper) finish() (err error) {
+	switch {
+	case s.format == FormatJSONL || s.shape.stream:
+	case s.format == FormatCSV:
+		err = writeCSV(s.out, s.held, s.terminal)
+	case s.rows == 0 && s.shape.list:
+		_, err = io.WriteString(s.out, "[]\n")
+	case s.rows == 1 && !s.shape.list:
+		_, err = s.out.Write(append(s.held[0], '\n'))
+	case s.rows > 0:
+		if err = s.elements(); err == nil {
+			_, err = io.WriteString(s.out, "\n]\n")
+		}
+	}
+	return err
+}
+
+// close writes the rest. A command that failed without an answer prints nothing, which no program takes for an empty list.
+func (s *shaper) close(failed bool) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var err error
+	if !s.raw {
+		err = s.drain(true)
+	}
+	if err == nil && !s.raw && (!failed || s.values > 0) {
+		err = s.finish()
+	}
+	s.raw = true
+	if err != nil {
+		return fmt.Errorf("write result: %w", err)
+	}
+	return nil
+}

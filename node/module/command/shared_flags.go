@@ -1,0 +1,238 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/node/api"
+	"fengsui/node/config"
+	"fengsui/node/infra/i18n"
+	"fengsui/node/infra/terminal"
+)
+
+// declareCommon adds the flags of every command, except those that this one has declared itself.
+func (f *Flags) declareCommon() {
+	add := func(name string, declare func()) {
+		if f.Lookup(name) == nil {
+			declare()
+			f.unvisited[name] = true
+		}
+	}
+	add("lang", func() { f.Func("lang", "zh or en", f.Env.setLanguage) })
+	add("yes", func() { f.BoolVar(&f.yes, "yes", false, "do not ask for confirmation") })
+	for _, name := range []string{"output", "o"} {
+		add(name, func() { f.Func(name, "table, json, jsonl or csv", f.setFormat) })
+	}
+}
+
+func (e Env) setLanguage(name string) error {
+	language, ok := i18n.Parse(name)
+	if !ok {
+		return errors.New("want zh or en")
+	}
+	e.session.language = language
+	return nil
+}
+
+func (f *Flags) setFormat(name string) error {
+	if !slices.Contains(Formats, name) {
+		return errors.New("want table, json, jsonl or csv")
+	}
+	f.format = name
+	return nil
+}
+
+// applyFormat lets -o go before --json.
+func (f *Flags) applyFormat() {
+	s := f.Env.session
+	if f.format != "" {
+		*f.JSON = f.format != FormatTable
+	}
+	if s.json, s.shaper = *f.JSON, nil; s.json && f.format != "" {
+		s.shaper = &shaper{out: terminal.Unwrap(f.Env.Stdout), format: f.format, shape: &s.shape, terminal: terminal.IsTerminal(f.Env.Stdout)}
+	}
+}
+
+func (f *Flags) checkStream() error {
+	shape := &f.Env.session.shape
+	f.Visit(func(given *flag.Flag) {
+		shape.stream = shape.stream || slices.Contains(f.streamFlags, given.Name) && given.Value.String() != "false"
+	})
+	if shape.stream && f.format == FormatCSV {
+		return Usagef("-o csv needs an answer that ends: use -o jsonl")
+	}
+	return nil
+}
+
+// FlagOf takes an argument apart as package flag does. name is "" for what is no flag.
+func FlagOf(arg string) (name, value string, hasValue bool) {
+	if !strings.HasPrefix(arg, "-") {
+		return "", "", false
+	}
+	return strings.Cut(strings.TrimPrefix(arg[1:], "-"), "=")
+}
+
+// IsSwitch tells whether a flag takes no value.
+func IsSwitch(f *flag.Flag) bool {
+	b, ok := f.Value.(interface{ IsBoolFlag() bool })
+	return ok && b.IsBoolFlag()
+}
+
+// prepare reads --lang and -o ahead, so that they hold for a mistake in an earlier flag too, and completes a --wait that has no time.
+func (f *Flags) prepare(args []string) []string {
+	args = slices.Clone(args)
+	for i := 0; i < len(args) && args[i] != "--"; i++ {
+		name, value, hasValue := FlagOf(args[i])
+		declared := f.Lookup(name)
+		if declared == nil || IsSwitch(declared) {
+			continue
+		}
+		if !hasValue && i+1 < len(args) {
+			value = args[i+1]
+		}
+		if _, err := time.ParseDuration(value); name == "wait" && f.waitAlone && !hasValue && err != nil {
+			args[i] = "--wait=true"
+			continue
+		}
+		switch { // Parse reports a wrong value
+		case name == "lang":
+			_ = f.Env.setLanguage(value)
+		case (name == "o" || name == "output") && f.unvisited[name]:
+			_ = f.setFormat(value)
+		}
+		if !hasValue {
+			i++
+		}
+	}
+	return args
+}
+
+// flagError words an error of package flag.
+func (f *Flags) flagError(err error) error {
+	if errors.Is(err, flag.ErrHelp) {
+		return HelpAsked{Flags: f}
+	}
+	name, unknown := strings.CutPrefix(err.Error(), "flag provided but not defined: -")
+	if !unknown {
+		return Usagef("%s", err)
+	}
+	var names []string
+	f.VisitAll(func(known *flag.Flag) {
+		if !f.Hidden(known.Name) && len(known.Name) > 1 {
+			names = append(names, known.Name)
+		}
+	})
+	if near := config.Nearest(name, names); near != "" && len(name) > 2 {
+		return Usagef("unknown flag --%s; did you mean --%s?", name, near)
+	}
+	return Usagef("unknown flag --%s", name)
+}
+
+// CommonFlags serves a command whose flags another package reads: it takes --lang and -o out of args, and puts --json in where -o needs it.
+// endless says that the command prints until it is interrupted.
+func CommonFlags(e Env, args []string, endless bool) ([]string, error) {
+	var common, rest []string
+	for i := 0; i < len(args); i++ {
+		switch name, _, hasValue := FlagOf(args[i]); {
+		case args[i] == "--":
+			rest, i = append(rest, args[i:]...), len(args)
+		case name == "json":
+			common = append(common, args[i])
+		case name != "lang" && name != "o" && name != "output":
+			rest = append(rest, args[i])
+		case hasValue || i+1 == len(args):
+			common = append(common, args[i])
+		default:
+			common, i = append(common, args[i], args[i+1]), i+1
+		}
+	}
+	f := NewFlags(e)
+	if f.Rows(""); endless {
+		f.Stream()
+	}
+	err := f.ParseArgs(common, 0, 0, "")
+	if *f.JSON {
+		rest = append([]string{"--json"}, rest...)
+	}
+	return rest, err
+}
+
+// Alias gives a flag its listed name and older ones, which keep working but are not offered. One of the names must be declared already;
+// Visit and Overlay see the flag under that one, whichever was typed.
+func (f *Flags) Alias(listed string, older ...string) {
+	names := append([]string{listed}, older...)
+	target := f.Lookup(names[slices.IndexFunc(names, func(name string) bool { return f.Lookup(name) != nil })])
+	for _, name := range names {
+		if f.older[name] = name != listed; name == target.Name {
+			continue
+		}
+		declare := f.Func
+		if IsSwitch(target) {
+			declare = f.BoolFunc
+		}
+		declare(name, target.Usage, func(v string) error { return f.Set(target.Name, v) })
+		f.unvisited[name] = true
+	}
+}
+
+// Hide keeps older flags out of suggestions and completion.
+func (f *Flags) Hide(names ...string) {
+	for _, name := range names {
+		f.older[name] = true
+	}
+}
+
+// Hidden tells whether a flag is only kept for older scripts.
+func (f *Flags) Hidden(name string) bool { return f.older[name] }
+
+// Visit calls fn for each of the command's own flags that was given.
+func (f *Flags) Visit(fn func(*flag.Flag)) {
+	f.FlagSet.Visit(func(given *flag.Flag) {
+		if !f.unvisited[given.Name] {
+			fn(given)
+		}
+	})
+}
+
+// WaitFor declares --wait and --timeout for a command whose --wait took a time, which it still may. The result is that time or the one of --timeout;
+// alone for --wait without either; and otherwise unset.
+func (f *Flags) WaitFor(unset, alone time.Duration) *time.Duration {
+	limit, timed := unset, false
+	setLimit := func(v string) (err error) {
+		if limit, err = time.ParseDuration(v); err != nil {
+			return errors.New("want a time such as 30s or 5m")
+		}
+		timed = true
+		return nil
+	}
+	f.waitAlone = true
+	f.Func("timeout", "how long to wait", setLimit)
+	f.Func("wait", "wait for the result", func(v string) error {
+		switch {
+		case v != "true" && v != "false":
+			return setLimit(v)
+		case v == "false":
+			limit = unset
+		case !timed:
+			limit = alone
+		}
+		return nil
+	})
+	return &limit
+}
+
+// Completer lists the values that the shell offers. args are the arguments before the one that is being typed.
+type Completer func(ctx context.Context, c *api.Client, args []string) ([]string, error)
+
+// Complete registers a completer for a placeholder of Command.Args, such as "NAME", or for a flag, such as "--channel".
+func (f *Flags) Complete(what string, c Completer) { f.completers[what] = c }
+
+// Completer returns what Complete has registered, or nil.
+func (f *Flags) Completer(what string) Completer { return f.completers[what] }
+
+// AsksNode tells whether ForNode was called.
+func (f *Flags) AsksNode() bool { return f.data != nil }
