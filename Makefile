@@ -41,6 +41,8 @@ install: ## copy the program that make build made, its man pages and its complet
 	install -D bin/fengsui "$(DESTDIR)$(PREFIX)/bin/fengsui"
 	bin/fengsui man "$(DESTDIR)$(PREFIX)/share/man"
 	bin/fengsui completion | install -Dm644 /dev/stdin "$(DESTDIR)$(PREFIX)/share/bash-completion/completions/fengsui"
+	bin/fengsui completion zsh | install -Dm644 /dev/stdin "$(DESTDIR)$(PREFIX)/share/zsh/site-functions/_fengsui"
+	bin/fengsui completion fish | install -Dm644 /dev/stdin "$(DESTDIR)$(PREFIX)/share/fish/vendor_completions.d/fengsui.fish"
 	install -Dm644 -t "$(DESTDIR)$(PREFIX)/share/doc/fengsui" LICENSE NOTICE
 
 PACKAGES ?= ./...

@@ -184,8 +184,8 @@ func commandProblem(list string, words []string, inline bool) string {
 	if first := args[0]; first[0] < 'a' || first[0] > 'z' || strings.HasSuffix(first, ":") || inline && args[len(args)-1] == "v1" {
 		return "" // a placeholder, --version, a printed version or error, or the label of a format
 	}
-	if args[0] == "help" && len(args) > 1 && !slices.Contains([]string{"config", "remote", "exit-codes"}, args[1]) {
-		return commandProblem(list, append([]string{"fengsui"}, args[1:]...), false)
+	if args[0] == "help" && len(args) > 1 && !slices.Contains([]string{"config", "remote", "output", "exit-codes", "--all"}, args[1]) {
+		return commandProblem(list, append([]string{"fengsui"}, args[1:]...), len(args) == 2) // a noun has a page
 	}
 	name := args[0]
 	switch {

@@ -36,4 +36,7 @@ end
 /usr/share/bash-completion/completions/fengsui
 /usr/share/doc/fengsui
 /usr/share/fengsui
+/usr/share/fish/vendor_completions.d/fengsui.fish
 /usr/share/man/man*/*
+/usr/share/man/zh_CN/man1/*
+/usr/share/zsh/*/_fengsui

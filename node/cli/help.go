@@ -37,7 +37,7 @@ var topics = map[string]string{
 	"output": `  -o, --output table  for people (the default)
   -o json             a list is one array, [] when empty; a single answer is one object. Commands that print until Ctrl-C print jsonl
   -o jsonl            one row a line
-  -o csv              one row a line, one column for each JSON field; a cell that a spreadsheet would run as a formula gets an apostrophe
+  -o csv              one row a line, one column for each JSON field; a value that a spreadsheet would run as a formula gets an apostrophe
   --json              the command's own JSON, whose shape depends on the command
   --lang zh|en        the language of help and messages. Default: FENGSUI_LANG, then on a terminal the locale. Formats for programs stay English
   --yes               do not ask for confirmation. Without a terminal nothing is asked
