@@ -82,7 +82,7 @@ func assemble(opt Options) *Node {
 
 	intel := add(n, threatintelmod.New(n.tree, n.policy, n.events, n.detection, n.sensor, dispatch, masks, n.records, triage, cases))
 	add(n, updatesmod.New(n.tree, n.policy, n.sensor, intel))
-	assets := add(n, assetsmod.New(addresses, n.events, n.detection, n.sensor, dispatch, triage))
+	assets := add(n, assetsmod.New(n.policy, addresses, n.events, n.detection, n.sensor, dispatch, triage))
 	vulns := add(n, vulnmgmtmod.New(n.policy, addresses, n.detection, dispatch, triage, cases, intel, assets))
 	add(n, cloudmod.New(n.records, addresses, n.events, n.detection, n.sensor, n.collector, dispatch, assets))
 	add(n, websitemod.New(n.tree, n.policy, addresses, n.sensor, intel, vulns))
@@ -91,7 +91,7 @@ func assemble(opt Options) *Node {
 	add(n, appauditmod.New(n.policy, masks, n.records, n.detection, search, dispatch, cases, assets, data))
 	add(n, agentmod.New())
 	hosts := add(n, hostsmod.New(n.mesh, n.tree, n.sensor, n.collector, assets, vulns, files))
-	add(n, responsemod.New(n.tree, n.records, n.sensor, dispatch, triage, cases, hosts))
+	add(n, responsemod.New(n.tree, n.policy, n.records, n.sensor, dispatch, triage, cases, hosts))
 	add(n, decoymod.New(n.mesh, n.sensor, dispatch, cases))
 	add(n, handbackmod.New(n.tree, backups, n.records, dispatch, assets, hosts))
 	n.doctor = add(n, doctormod.New(n.mesh, n.storage, n.tree, n.policy, n.records, addresses, n.detection, n.sensor, n.collector, dispatch, status{n}))

@@ -37,6 +37,7 @@ type PolicyChanges struct {
 	Removed  int            `json:"removed"`
 	Changes  []PolicyChange `json:"changes" doc:"the first 500"`
 	Mistakes []RuleMistake  `json:"mistakes,omitempty" doc:"of a draft: in the rules among the listed changes"`
+	Covers   *Coverage      `json:"covers,omitempty" doc:"of a block list that would cut off home networks or registered assets: ask before it is issued"`
 
 	Skipped *SkippedRules  `json:"skipped,omitempty" doc:"of a draft"`
 	Refusal string         `json:"refusal,omitempty" doc:"of a preview: why it would not be signed"`
@@ -50,6 +51,41 @@ type PolicyChange struct {
 	Line int    `json:"line"`
 	Old  string `json:"old,omitempty"`
 	New  string `json:"new,omitempty"`
+
+	HeldBy []string `json:"held_by,omitempty" doc:"of a draft of a list: the lists, as ISSUER/NAME, that hold the entry whether or not this line is there"`
+	HeldAt []string `json:"held_at,omitempty" doc:"the sites where they do; absent: all that the draft is meant for"`
+}
+
+// Coverage is what a block would cut off of the site's own, and of the sites below as far as they have filed it.
+type Coverage struct {
+	EntryCount int            `json:"entry_count"`
+	AssetCount int            `json:"asset_count"`
+	Entries    []CoveredEntry `json:"entries" doc:"the 100 with the most assets"`
+}
+
+// CoveredEntry is an address or a network to be blocked, and what stands there.
+type CoveredEntry struct {
+	Entry      string           `json:"entry"`
+	Line       int              `json:"line,omitempty"`
+	AssetCount int              `json:"asset_count"`
+	Assets     []CoveredAsset   `json:"assets,omitempty" doc:"the first 10"`
+	Networks   []CoveredNetwork `json:"networks,omitempty" doc:"that it covers or lies in; at most 10"`
+}
+
+// CoveredAsset is a registered asset.
+type CoveredAsset struct {
+	Site    string `json:"site"`
+	Address string `json:"address"`
+	Name    string `json:"name"`
+	Unit    string `json:"unit,omitempty"`
+}
+
+// CoveredNetwork is a network that is the site's own, or may be.
+type CoveredNetwork struct {
+	Kind    string `json:"kind" enum:"home,unit,private" doc:"private: nothing more is known of it"`
+	Network string `json:"network"`
+	Site    string `json:"site,omitempty"`
+	Unit    string `json:"unit,omitempty"`
 }
 
 // RollbackRequest issues earlier content and targets of an own document as its next version.

@@ -129,6 +129,19 @@ func BlocklistLine(line string) (entry, canonical bool) {
 	return true, problem == ""
 }
 
+// BlocklistEntry reads the prefix of a line, and the only site for which it is. The prefix is not valid where the line has none.
+func BlocklistEntry(line string) (p netip.Prefix, site string) {
+	text, _, _ := strings.Cut(line, "#")
+	words := strings.Fields(text)
+	if len(words) == 3 && words[1] == "at" {
+		site = words[2]
+	} else if len(words) != 1 {
+		return p, ""
+	}
+	p, _ = parsePrefix(words[0], nil)
+	return p.Masked(), site
+}
+
 // Blockable says why a block list would be refused for naming an address.
 func Blockable(address string, protected []netip.Addr) error {
 	if _, problem := parsePrefix(address, protected); problem != "" {

@@ -2,6 +2,7 @@ package policy
 
 import (
 	"bytes"
+	"strings"
 	"time"
 )
 
@@ -39,6 +40,17 @@ func (w *window) dropExpired(body []byte, now time.Time) []byte {
 		kept = append(kept, line...)
 	}
 	return kept
+}
+
+// timed tells whether lines of a document may run out.
+func (k Key) timed() bool { return k.Kind == KindBlocklist && strings.HasPrefix(k.Name, TriagePrefix) }
+
+// Unexpired is the text of a document as it is in force at a moment.
+func Unexpired(key Key, text []byte, now time.Time) []byte {
+	if !key.timed() {
+		return text
+	}
+	return new(window).dropExpired(text, now)
 }
 
 // NextExpiry says how long it is at most until a timed line of a kind needs ApplyKind again; false when the kind has none.

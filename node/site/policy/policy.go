@@ -240,7 +240,7 @@ func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (res
 			var err error
 			if docs[i].Body, err = plain(docs[i].Body); err != nil {
 				refused[docs[i].Key] = err.Error()
-			} else if kind == KindBlocklist && strings.HasPrefix(docs[i].Name, TriagePrefix) {
+			} else if docs[i].timed() {
 				docs[i].Body = timed.dropExpired(docs[i].Body, a.Now())
 			}
 		}

@@ -18,6 +18,7 @@ import (
 	"fengsui/node/siem/enrich/enrichmod"
 	"fengsui/node/siem/eventsmod"
 	"fengsui/node/siem/sensor/sensormod"
+	"fengsui/node/site/policy/policymod"
 	"fengsui/node/soc/dispatch/dispatchmod"
 	"fengsui/node/soc/triage"
 	"fengsui/node/soc/triage/triagemod"
@@ -44,10 +45,12 @@ type Module struct {
 
 // New returns the module, not yet open.
 func New(
-	enrich *enrichmod.Module, events *eventsmod.Module, detection *detectionmod.Module, sensor *sensormod.Module,
+	policy *policymod.Module, enrich *enrichmod.Module, events *eventsmod.Module, detection *detectionmod.Module, sensor *sensormod.Module,
 	dispatch *dispatchmod.Module, triage *triagemod.Module,
 ) *Module {
-	return &Module{enrich: enrich, events: events, detection: detection, sensor: sensor, dispatch: dispatch, triage: triage}
+	m := &Module{enrich: enrich, events: events, detection: detection, sensor: sensor, dispatch: dispatch, triage: triage}
+	policy.Registered = m.registered
+	return m
 }
 
 // Spec implements module.Module.

@@ -44,3 +44,9 @@ func ApproveLinkageOrder(ctx context.Context, c *api.Client, id string) (respons
 func LiftLinkageOrder(ctx context.Context, c *api.Client, id string, l response.Lifting) (response.Order, error) {
 	return api.Post[response.Order](ctx, c, api.Fill(RouteLinkageOrder, id)+"/lift", l)
 }
+
+// Coverage tells which assets and home networks an order for an address would cut off; nil when none.
+func Coverage(ctx context.Context, c *api.Client, target string) (*api.Coverage, error) {
+	out, err := api.Get[TargetCoverage](ctx, c, RouteLinkageCoverage, api.Values("target", target))
+	return out.Covers, err
+}

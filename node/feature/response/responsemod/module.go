@@ -24,6 +24,7 @@ import (
 	"fengsui/node/siem/records/recordsmod"
 	"fengsui/node/siem/sensor/sensormod"
 	"fengsui/node/site/policy"
+	"fengsui/node/site/policy/policymod"
 	"fengsui/node/site/tree"
 	"fengsui/node/soc/cases/casesmod"
 	"fengsui/node/soc/dispatch/dispatchmod"
@@ -37,6 +38,7 @@ import (
 type Module struct {
 	*module.Host
 	tree     *tree.Tree
+	policy   *policymod.Module
 	records  *recordsmod.Module
 	sensor   *sensormod.Module
 	dispatch *dispatchmod.Module
@@ -49,10 +51,10 @@ type Module struct {
 
 // New returns the module, not yet open.
 func New(
-	tree *tree.Tree, records *recordsmod.Module, sensor *sensormod.Module, dispatch *dispatchmod.Module,
+	tree *tree.Tree, policy *policymod.Module, records *recordsmod.Module, sensor *sensormod.Module, dispatch *dispatchmod.Module,
 	triage *triagemod.Module, cases *casesmod.Module, hosts *hostsmod.Module,
 ) *Module {
-	return &Module{tree: tree, records: records, sensor: sensor, dispatch: dispatch, triage: triage, cases: cases, hosts: hosts}
+	return &Module{tree: tree, policy: policy, records: records, sensor: sensor, dispatch: dispatch, triage: triage, cases: cases, hosts: hosts}
 }
 
 // Spec implements module.Module.
@@ -89,7 +91,10 @@ func (m *Module) fromLogs(ctx context.Context, g *triage.Group) bool {
 	return err != nil || newest == nil || newest.FlowID == 0
 }
 
-func (m *Module) routes(r *api.Router) { linkageRoutes(r, m.cases.Port(), m.svc) }
+func (m *Module) routes(r *api.Router) {
+	linkageRoutes(r, m.cases.Port(), m.svc)
+	coverageRoute(r, m.policy.Coverage)
+}
 
 func commands() []command.Command {
 	return command.At(430, linkageProfilesCommand(), linkageSetCommand(), linkageDevicesCommand(), linkageRemoveCommand(),

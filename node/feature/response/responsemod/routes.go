@@ -3,10 +3,12 @@ package responsemod
 import (
 	"context"
 	"errors"
+	"net/netip"
 
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/feature/response"
+	"fengsui/node/site/policy/coverage"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/cases/casesmod"
 )
@@ -15,6 +17,7 @@ import (
 const (
 	RouteLinkage         = api.Prefix + "/linkage"
 	RouteLinkageProfiles = RouteLinkage + "/profiles"
+	RouteLinkageCoverage = RouteLinkage + "/coverage"
 	RouteLinkageDevices  = RouteLinkage + "/devices"
 	RouteLinkageDevice   = RouteLinkageDevices + "/{id}"
 	RouteLinkageOrders   = RouteLinkage + "/orders"
@@ -76,6 +79,29 @@ func linkageRoutes(s *api.Router, engine casesmod.CasesPort, linked *response.Se
 		func(ctx context.Context, who cases.Caller, in *lifting) (*response.Order, error) {
 			in.Body.Who = who.Person
 			return linked.Lift(ctx, in.ID, in.Body)
+		})
+}
+
+// TargetCoverage is what an order would cut off.
+type TargetCoverage struct {
+	Covers *api.Coverage `json:"covers,omitempty" doc:"absent: the address is not known as the site's own"`
+}
+
+func coverageRoute(s *api.Router, own func() (*coverage.Index, error)) {
+	type target struct {
+		Target string `query:"target" required:"true" maxLength:"64" doc:"one address"`
+	}
+	api.Handle(s, "linkage", api.Operation{Method: "GET", Path: RouteLinkageCoverage, ID: "linkage-coverage", Need: user.RightAlerts, Summary: "The assets and home networks that an order would cut off"},
+		func(_ context.Context, in *target) (out TargetCoverage, err error) {
+			a, err := netip.ParseAddr(in.Target)
+			if err != nil || a.Zone() != "" {
+				return out, api.Problemf(api.CodeBadRequest, "", "%.64q is not the address of one host", in.Target)
+			}
+			index, err := own()
+			if a = a.Unmap(); err == nil {
+				out.Covers = index.Check([]coverage.Entry{{Prefix: netip.PrefixFrom(a, a.BitLen())}})
+			}
+			return out, err
 		})
 }
 

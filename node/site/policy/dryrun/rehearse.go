@@ -39,17 +39,20 @@ func Cost(ctx context.Context, set *signature.Set) (uint64, error) {
 	return (st.Candidates + st.Steps) / max(st.Packets, 1), err
 }
 
-// Replay shows sampled traffic to judges, a new one for each run.
-func Replay(ctx context.Context, t recent.Traffic, judge func() pipeline.Inspector) error {
+// Replay shows sampled traffic to judges, a new one for each run. With each of their alerts, emit gets the number of the frame that raised it.
+func Replay(ctx context.Context, t recent.Traffic, judge func(emit func(*alert.Alert)) pipeline.Inspector, emit func(frame int, a *alert.Alert)) error {
+	frame := 0
 	for _, run := range t.Runs {
-		p := excerpts(judge())
+		p := excerpts(judge(func(a *alert.Alert) { emit(frame, a) }))
 		for i := range run {
 			if err := ctx.Err(); err != nil {
 				return err
 			}
 			p.Frame(&run[i])
+			frame++
 		}
 		p.Flush()
+		frame++
 	}
 	return nil
 }

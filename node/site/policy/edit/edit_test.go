@@ -2,6 +2,7 @@ package edit
 
 import (
 	"fmt"
+	"reflect"
 	"testing"
 
 	"fengsui/node/api"
@@ -19,7 +20,7 @@ func TestRulesAreComparedBySID(t *testing.T) {
 	if d.Title != "补上变形" || d.Added != 1 || d.Changed != 1 || d.Removed != 1 || d.After != 3 {
 		t.Fatalf("%+v", d)
 	}
-	if want := (api.PolicyChange{SID: 2, Line: 3, Old: ruleOf(2, "b"), New: ruleOf(2, "B")}); d.Changes[1] != want {
+	if want := (api.PolicyChange{SID: 2, Line: 3, Old: ruleOf(2, "b"), New: ruleOf(2, "B")}); !reflect.DeepEqual(d.Changes[1], want) {
 		t.Errorf("%+v", d.Changes)
 	}
 }

@@ -1,6 +1,7 @@
 package edit
 
 import (
+	"cmp"
 	"context"
 	"reflect"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/site/policy"
+	"fengsui/node/site/policy/coverage"
 	"fengsui/node/site/policy/dryrun"
 	"fengsui/node/site/policy/listfile"
 	"fengsui/node/site/policy/rollout"
@@ -29,6 +31,8 @@ type Editor struct {
 	Values  map[string][]string                             // of placeholders in Sigma rules
 	Formats map[string]listfile.Format                      // of the kinds that may come as tables
 	Checks  map[string]func(name string, body []byte) error // what refuses a kind before it is signed, even with force
+	// Coverage returns the addresses that are the site's own.
+	Coverage func() (*coverage.Index, error)
 
 	mu    sync.Mutex
 	layer *layer // the last that was worked out
@@ -92,7 +96,10 @@ func (e *Editor) Preview(ctx context.Context, r api.PolicyRequest) (out api.Poli
 	if r.Kind == policy.KindRuleset {
 		out.Mistakes = e.mistakes(out.Changes)
 	}
-	return out, ctx.Err()
+	if out.Covers, err = e.covers(r.Kind, text); err == nil {
+		err = e.markHeld(ctx, r, text, out.Changes)
+	}
+	return out, cmp.Or(err, ctx.Err())
 }
 
 // mistakes compiles the new rules together, and looks closer only at those that are refused.
@@ -161,8 +168,12 @@ func (e *Editor) Changes(_ context.Context, issuer, kind, name string, from, to 
 		return out, err
 	}
 	after, err := e.text(newer)
+	if err != nil {
+		return out, err
+	}
 	out = compare(kind, before, after)
 	out.From, out.To = older.GetHeader().GetVersion(), newer.GetHeader().GetVersion()
+	out.Covers, err = e.covers(kind, after)
 	return out, err
 }
 

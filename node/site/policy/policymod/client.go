@@ -28,6 +28,11 @@ func ChangeOverrides(ctx context.Context, c *api.Client, r api.OverrideRequest) 
 	return api.Post[api.OverrideResult](ctx, c, RouteOverrides, r)
 }
 
+// PreviewPolicy tells what issuing a document would change, without asking other sites.
+func PreviewPolicy(ctx context.Context, c *api.Client, r api.PolicyRequest) (api.PolicyChanges, error) {
+	return api.Post[api.PolicyChanges](ctx, c, RoutePolicyPreview, r)
+}
+
 // CheckPolicy asks the sites what they would do with a document.
 func CheckPolicy(ctx context.Context, c *api.Client, r api.PolicyCheckRequest) (api.PolicyCheck, error) {
 	return api.Post[api.PolicyCheck](ctx, c, RoutePolicyCheck, r)

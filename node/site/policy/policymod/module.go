@@ -16,6 +16,7 @@ import (
 	"fengsui/node/module/command"
 	"fengsui/node/site/policy"
 	"fengsui/node/site/policy/blockfile"
+	"fengsui/node/site/policy/coverage"
 	"fengsui/node/site/policy/dryrun"
 	"fengsui/node/site/policy/edit"
 	"fengsui/node/site/policy/listfile"
@@ -48,6 +49,7 @@ type Module struct {
 	Trials       *dryrun.Runner
 	BuiltinRules func() ([]signature.Source, []sigma.File)
 	SigmaValues  map[string][]string
+	Registered   func() (coverage.Config, error) // the assets and networks of the directory
 
 	rollouts *rollout.Service
 	builders map[string]policy.Builder
@@ -85,7 +87,10 @@ func (m *Module) ready() error {
 		Failing: func(ctx context.Context) bool { return m.Health.Report(ctx).State == telemetry.Failing },
 	})
 	m.tree.Searcher = reconciler.Searcher{Keeper: m.Reconciler, Next: m.tree.Searcher}
-	m.Editor = &edit.Editor{Rollouts: m.Rollouts(), Runner: m.Trials, Issue: m.Issue, Builtin: m.BuiltinRules, Values: m.SigmaValues, Formats: m.formats, Checks: m.checks}
+	m.Editor = &edit.Editor{
+		Rollouts: m.Rollouts(), Runner: m.Trials, Issue: m.Issue, Builtin: m.BuiltinRules, Values: m.SigmaValues, Formats: m.formats, Checks: m.checks,
+		Coverage: m.Coverage,
+	}
 	m.rollouts = m.Rollouts()
 	m.Lifecycle.Add(
 		lifecycle.Service{
@@ -95,6 +100,17 @@ func (m *Module) ready() error {
 		lifecycle.Service{Name: "documents", Order: 280, Budget: 10 * time.Second, Run: m.Reconciler.Run, Restart: true, Why: "detection keeps its rules until the last packet"},
 	)
 	return nil
+}
+
+// Coverage returns the addresses that are the site's own, as they are now.
+func (m *Module) Coverage() (*coverage.Index, error) {
+	cfg, err := m.Registered()
+	if err != nil {
+		return nil, err
+	}
+	options := m.Trials.Current()
+	cfg.Site, cfg.HomeNet, cfg.Vars = m.Site.String(), options.HomeNet, options.Vars
+	return coverage.New(cfg), nil
 }
 
 // expiryClock is the earlier of this node's clock and its parent's, as last measured: a clock that is hours ahead must not void new blocks.

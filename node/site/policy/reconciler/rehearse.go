@@ -91,7 +91,7 @@ func (k *Manager) around(key issue.Key, draft []byte) (before, after []policy.Do
 			return nil, nil, err
 		}
 		text, _ := policy.Text(body) // it is in force
-		doc := policy.Document{Key: v.Key, Version: v.InForce, Body: []byte(text)}
+		doc := policy.Document{Key: v.Key, Version: v.InForce, Body: policy.Unexpired(v.Key, []byte(text), k.cfg.Applier.Now())}
 		overridden := v.Name == key.Name && k.cfg.Tree.Above(other.Issuer, key.Issuer) && issue.TermsOf(d.Version(v.InForce).GetHeader()).Default
 		if before = append(before, doc); other != key && !overridden {
 			after = append(after, doc)
@@ -118,16 +118,28 @@ func (k *Manager) dryRun(ctx context.Context, key issue.Key, before []policy.Doc
 			return nil, err
 		}
 	}
-	counts := map[string][2]uint64{}
+	frames := map[int][2][]string{} // what each raised, before and after
 	for i, bench := range []Runner{present, draft} {
-		count := func(a *alert.Alert) {
-			what := fmt.Sprintf("%.100s", cmp.Or(a.Indicator, fmt.Sprintf("sid %d %s", a.SID, a.Msg)))
-			pair := counts[what]
-			pair[i]++
-			counts[what] = pair
+		note := func(frame int, a *alert.Alert) {
+			raised := frames[frame]
+			raised[i] = append(raised[i], fmt.Sprintf("%.100s", cmp.Or(a.Indicator, fmt.Sprintf("sid %d %s", a.SID, a.Msg))))
+			frames[frame] = raised
 		}
-		if err := dryrun.Replay(ctx, traffic, func() pipeline.Inspector { return bench.Worker(count) }); err != nil {
+		if err := dryrun.Replay(ctx, traffic, bench.Worker, note); err != nil {
 			return nil, err
+		}
+	}
+	counts := map[string][2]uint64{}
+	for _, raised := range frames {
+		if key.Kind != policy.KindRuleset {
+			creditPresent(raised[0], raised[1])
+		}
+		for i, names := range raised {
+			for _, what := range names {
+				pair := counts[what]
+				pair[i]++
+				counts[what] = pair
+			}
 		}
 	}
 	for what, pair := range counts {
@@ -140,6 +152,22 @@ func (k *Manager) dryRun(ctx context.Context, key issue.Key, before []policy.Doc
 		out.PerDay = &perDay
 	}
 	return out, nil
+}
+
+// creditPresent renames the hits of a draft on one frame after the entries that have it already. A list names only the first entry that fits, so one that
+// comes before another would otherwise seem to end it.
+func creditPresent(before, after []string) {
+	gone, fresh := slices.Clone(before), []int{}
+	for i, what := range after {
+		if at := slices.Index(gone, what); at >= 0 {
+			gone = slices.Delete(gone, at, at+1)
+		} else {
+			fresh = append(fresh, i)
+		}
+	}
+	for n := range min(len(gone), len(fresh)) {
+		after[fresh[n]] = gone[n]
+	}
 }
 
 // MostChanged adds up the hits of the same name and returns the few whose counts differ most.

@@ -69,6 +69,15 @@ func (d *Service) draft(ctx context.Context, r api.PolicyRequest) (draft issue.D
 	return draft, sites, err
 }
 
+// Sites lists those that a request is meant for.
+func (d *Service) Sites(ctx context.Context, r api.PolicyRequest) (codes []string, err error) {
+	_, sites, err := d.draft(ctx, r)
+	for _, s := range sites {
+		codes = append(codes, s.Site)
+	}
+	return codes, err
+}
+
 // Leaves lists the sites that the newest version of a document is meant for, and a request is not: there it would go out of force.
 func (d *Service) Leaves(ctx context.Context, r api.PolicyRequest) ([]string, error) {
 	draft, _, err := d.draft(ctx, r)

@@ -1,0 +1,31 @@
+package assetsmod
+
+import (
+	"net/netip"
+
+	"fengsui/node/site/policy/coverage"
+)
+
+// registered lists the assets and the networks of units, of this site and of those below.
+func (m *Module) registered() (cfg coverage.Config, err error) {
+	views, err := m.dispatch.Service.Directory.Views()
+	for site, v := range views {
+		for _, a := range v.Assets {
+			if at, err := netip.ParseAddr(a.IP); err == nil {
+				cfg.Registered = append(cfg.Registered, coverage.Registered{Prefix: netip.PrefixFrom(at, at.BitLen()), Site: site.String(), Asset: a.Name, Unit: v.UnitName(a.Unit)})
+			}
+		}
+		for _, u := range v.Units {
+			for _, text := range u.Networks {
+				if p, err := netip.ParsePrefix(text); err == nil {
+					cfg.Registered = append(cfg.Registered, coverage.Registered{Prefix: p, Site: site.String(), Unit: u.Name})
+				}
+			}
+		}
+	}
+	cfg.Find = func(a netip.Addr) (name, unit string) { // also knows assets_file
+		found, _ := m.enrich.Assets.Find(a)
+		return found.Name, found.Unit
+	}
+	return cfg, err
+}

@@ -1,0 +1,157 @@
+// Package coverage tells which of a site's own networks and registered assets a block would cut off.
+//
+// Concurrency: an Index does not change after New.
+package coverage
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+
+	"fengsui/node/api"
+)
+
+// Bounds of a report.
+const (
+	entriesMax = 100
+	namedMax   = 10 // assets, and networks, of one entry
+)
+
+// Registered is an asset, or with an empty Asset a network of a unit.
+type Registered struct {
+	Prefix            netip.Prefix
+	Site, Asset, Unit string
+}
+
+// Config is what a site knows of its own addresses and of those below it.
+type Config struct {
+	Site       string
+	HomeNet    string            // in the language of rules
+	Vars       map[string]string // that HomeNet may name
+	Registered []Registered
+	// Find looks a single address up in what cannot be listed. It may be nil.
+	Find func(netip.Addr) (asset, unit string)
+}
+
+// Index answers for any number of entries.
+type Index struct {
+	cfg      Config
+	home     home
+	assets   []Registered // by address
+	networks []Registered // by address
+	byPrefix map[netip.Prefix]Registered
+	lengths  []int // of networks, the longest first
+}
+
+// New indexes a Config.
+func New(cfg Config) *Index {
+	x := &Index{cfg: cfg, home: readHome(cfg.HomeNet, cfg.Vars), byPrefix: map[netip.Prefix]Registered{}}
+	for _, r := range slices.SortedFunc(slices.Values(cfg.Registered), func(a, b Registered) int {
+		return cmp.Or(a.Prefix.Addr().Compare(b.Prefix.Addr()), a.Prefix.Bits()-b.Prefix.Bits(), cmp.Compare(a.Site, b.Site), cmp.Compare(a.Unit, b.Unit))
+	}) {
+		if r.Asset != "" {
+			x.assets = append(x.assets, r)
+			continue
+		}
+		if x.networks = append(x.networks, r); !x.byPrefix[r.Prefix].Prefix.IsValid() {
+			x.byPrefix[r.Prefix] = r
+		}
+		if !slices.Contains(x.lengths, r.Prefix.Bits()) {
+			x.lengths = append(x.lengths, r.Prefix.Bits())
+		}
+	}
+	slices.SortFunc(x.lengths, func(a, b int) int { return b - a })
+	return x
+}
+
+// within returns the bounds of those of a sorted list that begin inside p.
+func within(list []Registered, p netip.Prefix) (from, to int) {
+	from, _ = slices.BinarySearchFunc(list, p.Addr(), func(r Registered, a netip.Addr) int { return r.Prefix.Addr().Compare(a) })
+	n, _ := slices.BinarySearchFunc(list[from:], p, func(r Registered, p netip.Prefix) int {
+		if p.Contains(r.Prefix.Addr()) {
+			return -1
+		}
+		return 1
+	})
+	return from, from + n
+}
+
+// networksOf names the networks of units that p holds, or else the narrowest that holds p, and then the home network.
+func (x *Index) networksOf(p netip.Prefix) (list []api.CoveredNetwork) {
+	add := func(r Registered) {
+		list = append(list, api.CoveredNetwork{Kind: "unit", Network: r.Prefix.String(), Site: r.Site, Unit: r.Unit})
+	}
+	from, to := within(x.networks, p)
+	for _, r := range x.networks[from:to] {
+		if len(list) == namedMax-1 {
+			break
+		}
+		if r.Prefix.Bits() >= p.Bits() {
+			add(r)
+		}
+	}
+	for _, bits := range x.lengths {
+		if r, found := x.byPrefix[netip.PrefixFrom(p.Addr(), bits).Masked()]; found && bits < p.Bits() && list == nil {
+			add(r)
+		}
+	}
+	if name := x.home.meets(p); name != "" {
+		return append(list, api.CoveredNetwork{Kind: "home", Network: name, Site: x.cfg.Site})
+	}
+	if n := private(p); list == nil && n.IsValid() { // the home networks of other sites are not known here
+		return []api.CoveredNetwork{{Kind: "private", Network: n.String()}}
+	}
+	return list
+}
+
+// Entry is an address or a network that is to be blocked.
+type Entry struct {
+	Prefix netip.Prefix
+	Line   int
+}
+
+// Check reports the entries that cover something of the site's own; nil when none does.
+func (x *Index) Check(entries []Entry) *api.Coverage {
+	out, seen, counted := &api.Coverage{}, map[netip.Prefix]bool{}, make([]bool, len(x.assets))
+	for _, e := range entries {
+		if seen[e.Prefix] {
+			continue
+		}
+		from, to := within(x.assets, e.Prefix)
+		c := api.CoveredEntry{Line: e.Line, Networks: x.networksOf(e.Prefix), AssetCount: to - from}
+		for i, r := range x.assets[from:to] {
+			if i < namedMax {
+				c.Assets = append(c.Assets, api.CoveredAsset{Site: r.Site, Address: r.Prefix.Addr().String(), Name: r.Asset, Unit: r.Unit})
+			}
+			if !counted[from+i] {
+				counted[from+i], out.AssetCount = true, out.AssetCount+1
+			}
+		}
+		if c.AssetCount == 0 && e.Prefix.IsSingleIP() && x.cfg.Find != nil {
+			if asset, unit := x.cfg.Find(e.Prefix.Addr()); asset != "" {
+				c.Assets = []api.CoveredAsset{{Site: x.cfg.Site, Address: e.Prefix.Addr().String(), Name: asset, Unit: unit}}
+				c.AssetCount, out.AssetCount = 1, out.AssetCount+1
+			}
+		}
+		if c.AssetCount == 0 && c.Networks == nil {
+			continue
+		}
+		if c.Entry = e.Prefix.String(); e.Prefix.IsSingleIP() {
+			c.Entry = e.Prefix.Addr().String()
+		}
+		seen[e.Prefix], out.EntryCount = true, out.EntryCount+1
+		if out.Entries = append(out.Entries, c); len(out.Entries) == 2*entriesMax {
+			out.Entries = worst(out.Entries)
+		}
+	}
+	if out.EntryCount == 0 {
+		return nil
+	}
+	out.Entries = worst(out.Entries)
+	return out
+}
+
+func worst(list []api.CoveredEntry) []api.CoveredEntry {
+	slices.SortStableFunc(list, func(a, b api.CoveredEntry) int { return b.AssetCount - a.AssetCount })
+	return list[:min(len(list), entriesMax)]
+}

@@ -1,0 +1,160 @@
+package edit
+
+import (
+	"context"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/cascade/issue"
+	"fengsui/cascade/wire"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/api"
+	"fengsui/node/site/policy"
+	"fengsui/node/site/policy/coverage"
+)
+
+// listEntry is an entry of a list, as far as two lists can agree on it.
+type listEntry struct {
+	prefix netip.Prefix // of a block list
+	text   string       // of other kinds
+	site   string       // the only one for which the line is
+}
+
+// isList tells whether documents of a kind add up, and may repeat each other.
+func isList(kind string) bool {
+	return kind == policy.KindBlocklist || kind == policy.KindIndicators || kind == policy.KindSuppress
+}
+
+func readListed(kind, line string) (e listEntry, ok bool) {
+	if kind == policy.KindBlocklist {
+		e.prefix, e.site = policy.BlocklistEntry(line)
+		return e, e.prefix.IsValid()
+	}
+	words := strings.Fields(line)
+	if i := slices.IndexFunc(words, func(w string) bool { return w[0] == '#' }); i >= 0 {
+		words = words[:i]
+	}
+	if kind == policy.KindIndicators && len(words) >= 2 { // the rest describes it
+		if words = []string{strings.ToLower(words[0]), words[1]}; words[0] != "url" {
+			words[1] = strings.ToLower(words[1])
+		}
+	}
+	return listEntry{text: strings.Join(words, " ")}, len(words) > 0
+}
+
+// covers reports what a block list cuts off of the site's own.
+func (e *Editor) covers(kind, text string) (*api.Coverage, error) {
+	if kind != policy.KindBlocklist {
+		return nil, nil
+	}
+	own, err := e.Coverage()
+	if err != nil {
+		return nil, err
+	}
+	var entries []coverage.Entry
+	for l := range lines(kind, text) {
+		if p, _ := policy.BlocklistEntry(l.text); p.IsValid() {
+			entries = append(entries, coverage.Entry{Prefix: p, Line: l.number})
+		}
+	}
+	return own.Check(entries), nil
+}
+
+// wanted finds the changes whose entry a line of another list holds too: the same one, or a network around it.
+type wanted map[listEntry][]int
+
+func wantedOf(kind string, changes []api.PolicyChange) wanted {
+	w := wanted{}
+	for i, c := range changes {
+		entry, ok := readListed(kind, c.Old+c.New) // only rules have both
+		if entry.site = ""; ok {
+			w[entry] = append(w[entry], i)
+		}
+		for bits := entry.prefix.Bits() - 1; bits > 0; bits-- {
+			wider := listEntry{prefix: netip.PrefixFrom(entry.prefix.Addr(), bits).Masked()}
+			w[wider] = append(w[wider], i)
+		}
+	}
+	return w
+}
+
+// in returns the changes that a list holds, by the site for which its line is; "" stands for all.
+func (w wanted) in(kind, text string) map[string][]int {
+	found, seen := map[string][]int{}, map[listEntry]bool{}
+	for l := range lines(kind, text) {
+		entry, ok := readListed(kind, l.text)
+		if changes := w[listEntry{prefix: entry.prefix, text: entry.text}]; ok && changes != nil && !seen[entry] {
+			found[entry.site], seen[entry] = append(found[entry.site], changes...), true
+		}
+	}
+	return found
+}
+
+// markHeld notes the changes that make no difference at some sites, since lists add up. It knows the lists of this site and of those above.
+func (e *Editor) markHeld(ctx context.Context, r api.PolicyRequest, text string, changes []api.PolicyChange) error {
+	if !isList(r.Kind) || len(changes) == 0 {
+		return nil
+	}
+	sites, _ := e.Rollouts.Sites(ctx, r) // see Preview
+	own, now, w := issue.Key{Issuer: e.Rollouts.Site, Kind: r.Kind, Name: r.Name}, time.Now(), wantedOf(r.Kind, changes)
+	note := func(site string, by issue.Key, found map[string][]int) {
+		for _, i := range slices.Concat(found[""], found[site]) {
+			c := &changes[i]
+			if by == own && c.Old == "" {
+				continue
+			}
+			if name := by.Issuer.String() + "/" + by.Name; !slices.Contains(c.HeldBy, name) {
+				c.HeldBy = append(c.HeldBy, name)
+			}
+			if n := len(c.HeldAt); n == 0 || c.HeldAt[n-1] != site {
+				c.HeldAt = append(c.HeldAt, site)
+			}
+		}
+	}
+	type version struct {
+		issue.Key
+		number uint64
+	}
+	draft, read := w.in(r.Kind, text), map[version]map[string][]int{}
+	for _, site := range sites {
+		note(site, own, draft)
+		all, err := e.Rollouts.Shelf.Standings(issue.Place{Site: identity.Site(site), Tree: e.Rollouts.Tree, Now: now}, func(kind string) bool { return kind == r.Kind })
+		if err != nil {
+			return err
+		}
+		for _, s := range all {
+			if s.Key == own || len(s.Versions) == 0 || e.overrides(own, s) {
+				continue
+			}
+			v := version{s.Key, s.Versions[0].GetHeader().GetVersion()}
+			if read[v] == nil {
+				other, err := e.unexpired(s.Versions[0], now)
+				if err != nil {
+					return err
+				}
+				read[v] = w.in(r.Kind, other)
+			}
+			note(site, s.Key, read[v])
+		}
+	}
+	for i := range changes {
+		if len(changes[i].HeldAt) == len(sites) {
+			changes[i].HeldAt = nil
+		}
+	}
+	return nil
+}
+
+// overrides tells whether a document of this site takes the place of a default from above.
+func (e *Editor) overrides(own issue.Key, s issue.Standing) bool {
+	return s.Name == own.Name && e.Rollouts.Tree.Above(s.Issuer, own.Issuer) && issue.TermsOf(s.Versions[0].GetHeader()).Default
+}
+
+// unexpired is the text of a version without the lines that have run out.
+func (e *Editor) unexpired(d *wire.StoredDocument, now time.Time) (string, error) {
+	text, err := e.text(d)
+	key := policy.Key{Kind: d.GetHeader().GetKind(), Name: d.GetHeader().GetName()}
+	return string(policy.Unexpired(key, []byte(text), now)), err
+}
