@@ -6,7 +6,6 @@ import (
 	"sync"
 	"time"
 
-	"fengsui/cascade/issue"
 	"fengsui/node/site/policy"
 )
 
@@ -48,12 +47,8 @@ func (l *Service) blocked() (blockLines, error) {
 	}
 	lines := blockLines{}
 	for _, list := range lists {
-		if terms := issue.TermsOf(list.Newest); !issue.Meant(l.cfg.Tree, list.Newest, l.cfg.Site) && !terms.Withdrawn && (terms.NotAfter == 0 || !list.Next.IsZero()) {
-			below, err := l.cfg.Documents.Dossier(list.Key) // most blocks are for one county
-			if err != nil {
-				return nil, err
-			}
-			list.Versions = below.Versions
+		if list, err = l.hereOrBelow(list); err != nil { // most blocks are for one county
+			return nil, err
 		}
 		if len(list.Versions) == 0 {
 			continue

@@ -46,7 +46,7 @@ func (l *Service) tell(ctx context.Context, v *view) (time.Duration, error) {
 		if err := l.cfg.Tell(ctx, notify.Message{
 			Key: "intel " + idOf(c.unit+c.product+products[c.product].Format(time.DateOnly)), Kind: notify.KindDuty, To: []notify.Address{{Unit: c.unit}},
 			Title: notify.Text{ZH: "新情报涉及 " + c.product, EN: "New intelligence concerns " + c.product},
-			Body:  notify.Text{ZH: "本单位使用它的资产：" + some, EN: "Assets of your unit that run it: " + some},
+			Body:  notify.Text{ZH: "本单位使用该产品的资产：" + some, EN: "Assets of your unit that run it: " + some},
 		}); err != nil {
 			return 0, err
 		}

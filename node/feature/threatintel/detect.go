@@ -59,7 +59,7 @@ func (e *Entry) explain(a *alert.Alert) *alert.Alert {
 		a.Rule = plan.RuleAlertOnly
 	}
 	if e.private() {
-		a.Msg, a.Indicator, a.Metadata = "Indicator that stays at its site", e.Kind+":#"+idOf(e.Key)[:8], map[string][]string{"title_zh": {"命中不出本站的情报"}}
+		a.Msg, a.Indicator, a.Metadata = "Indicator that stays at its site", e.Kind+":#"+idOf(e.Key)[:8], map[string][]string{"title_zh": {"命中仅限本站的情报"}}
 		return a
 	}
 	a.Metadata["title_zh"] = []string{"命中情报 " + cmp.Or(e.Name, e.Family, e.Value)}

@@ -59,6 +59,7 @@ type Service struct {
 	sightings *sightings
 	hunts     *lwwstore.Collection[progress]
 	blocks    blocks
+	issued    issuedLists
 	seed      maphash.Seed
 
 	view    atomic.Pointer[view]

@@ -56,6 +56,10 @@ func intelRoutes(s *api.Router, library *threatintel.Service, shared *sharing.Se
 		func(ctx context.Context, l *threatintel.Service, in *threatintel.Filter) (threatintel.Page, error) {
 			return l.List(ctx, *in)
 		})
+	intelCall(s, library, api.Operation{Method: "GET", Path: RouteIntel + "/issued", ID: "intel-issued", Need: user.RightAlerts, Summary: "The indicators of policies, which are no part of the library"},
+		func(ctx context.Context, l *threatintel.Service, in *threatintel.IssuedFilter) (threatintel.IssuedPage, error) {
+			return l.Issued(ctx, *in)
+		})
 	intelCall(s, library, api.Operation{Method: "GET", Path: RouteIntel + "/entry", ID: "intel-entry", Need: user.RightAlerts, Summary: "An indicator: who says so, and where it was seen"},
 		func(_ context.Context, l *threatintel.Service, in *which) (threatintel.Details, error) {
 			return l.Dossier(in.Key, in.Scope)

@@ -1,0 +1,128 @@
+package threatintel
+
+import (
+	"cmp"
+	"context"
+	"regexp"
+	"strings"
+	"sync"
+
+	"fengsui/cascade/issue"
+	"fengsui/node/site/policy"
+)
+
+// IssuedFilter chooses among the indicators of policies.
+type IssuedFilter struct {
+	Text  string `query:"q" maxLength:"4096" doc:"a piece of the line"`
+	Skip  int    `query:"skip" minimum:"0" maximum:"100000"`
+	Limit int    `query:"limit" minimum:"0" maximum:"1000" doc:"none: 100"`
+}
+
+// IssuedIndicator is a line of a policy of kind indicators. It raises alerts, and is no part of the library.
+type IssuedIndicator struct {
+	Issuer string `json:"issuer"`
+	Policy string `json:"policy"`
+	Line   int    `json:"line"`
+	Kind   string `json:"kind"`
+	Value  string `json:"value"`
+	Name   string `json:"name,omitempty"`
+}
+
+// IssuedPage is some of them.
+type IssuedPage struct {
+	Total   int               `json:"total" doc:"in all policies that are in force here or at a site below"`
+	Matched int               `json:"matched"`
+	Rows    []IssuedIndicator `json:"rows"`
+}
+
+// issuedLists remembers the texts until they change.
+type issuedLists struct {
+	mu    sync.Mutex
+	mark  string
+	lists []issuedList
+}
+
+type issuedList struct {
+	issuer, name, text string
+	total              int
+}
+
+var indicatorName = regexp.MustCompile(`\sname=(?:"([^"]*)"|(\S+))`)
+
+func isEntry(line string) bool {
+	line = strings.TrimSpace(line)
+	return line != "" && line[0] != '#'
+}
+
+// hereOrBelow gives a document that is only for sites below its versions all the same.
+func (l *Service) hereOrBelow(list issue.Standing) (issue.Standing, error) {
+	if terms := issue.TermsOf(list.Newest); !issue.Meant(l.cfg.Tree, list.Newest, l.cfg.Site) && !terms.Withdrawn && (terms.NotAfter == 0 || !list.Next.IsZero()) {
+		below, err := l.cfg.Documents.Dossier(list.Key)
+		if err != nil {
+			return list, err
+		}
+		list.Versions = below.Versions
+	}
+	return list, nil
+}
+
+func (l *Service) issuedLists() ([]issuedList, error) {
+	l.issued.mu.Lock()
+	defer l.issued.mu.Unlock()
+	all, err := l.standings(policy.KindIndicators)
+	if err != nil || markOf(all) == l.issued.mark {
+		return l.issued.lists, err
+	}
+	var lists []issuedList
+	for _, s := range all {
+		if s, err = l.hereOrBelow(s); err != nil {
+			return nil, err
+		}
+		if len(s.Versions) == 0 {
+			continue
+		}
+		list := issuedList{issuer: s.Issuer.String(), name: s.Name}
+		list.text, _ = l.text(s.Versions[0]) // what cannot be read matches nothing
+		for line := range strings.Lines(list.text) {
+			if isEntry(line) {
+				list.total++
+			}
+		}
+		lists = append(lists, list)
+	}
+	l.issued.mark, l.issued.lists = markOf(all), lists
+	return lists, nil
+}
+
+// Issued lists the indicators that policies have put into force.
+func (l *Service) Issued(ctx context.Context, f IssuedFilter) (IssuedPage, error) {
+	lists, err := l.issuedLists()
+	if err != nil {
+		return IssuedPage{}, err
+	}
+	p, sought, limit := IssuedPage{Rows: []IssuedIndicator{}}, strings.ToLower(strings.TrimSpace(f.Text)), cmp.Or(f.Limit, 100)
+	for _, list := range lists {
+		p.Total += list.total
+		number := 0
+		for line := range strings.Lines(list.text) {
+			if sought == "" && len(p.Rows) == limit {
+				break
+			}
+			if number++; !isEntry(line) || !strings.Contains(strings.ToLower(line), sought) {
+				continue
+			}
+			if p.Matched++; p.Matched > f.Skip && len(p.Rows) < limit {
+				words := append(strings.Fields(line), "")
+				row := IssuedIndicator{Issuer: list.issuer, Policy: list.name, Line: number, Kind: strings.ToLower(words[0]), Value: words[1]}
+				if m := indicatorName.FindStringSubmatch(line); m != nil {
+					row.Name = m[1] + m[2]
+				}
+				p.Rows = append(p.Rows, row)
+			}
+		}
+	}
+	if sought == "" {
+		p.Matched = p.Total
+	}
+	return p, ctx.Err()
+}
