@@ -1,6 +1,7 @@
 package searchmod
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -81,13 +82,12 @@ const exportPage = 5000
 func (m *Module) ExportEvents(ctx context.Context, r ExportEventsRequest) (func(io.Writer) error, error) {
 	limits, _ := limitsOf(api.CallerOf(ctx))
 	switch {
-	case r.Store != search.Events && r.Store != search.Logs:
-		return nil, api.Problemf(api.CodeBadRequest, "alerts: fengsui alert list --json", "files are written of events and logs")
 	case r.Count || r.Top != "" || r.Step > 0:
 		return nil, api.Problemf(api.CodeBadRequest, "", "files are written of rows, not of counts")
 	case r.Clear && !api.CallerOf(ctx).May(user.RightRaw):
 		return nil, api.Problemf(api.CodeNotAllowed, "", "events in clear take the right %q, which none of your roles has", user.RightRaw)
 	}
+	r.Store = cmp.Or(r.Store, search.Alerts)
 	what := "taken as " + r.Format + ":"
 	if r.Clear {
 		if err := m.Disclose(ctx, r.Store, "events in clear, "+what+" "+m.masking.Quote(r.Expr), r.Why); err != nil {
@@ -119,6 +119,9 @@ func (m *Module) write(ctx context.Context, w io.Writer, r ExportEventsRequest, 
 	if r.Excel && r.Format == "csv" {
 		out = eventexport.NewForExcel(w)
 	}
+	if r.Store == search.Alerts {
+		return m.writeAlerts(ctx, out, r, page)
+	}
 	seals := m.masking.Seals
 	if !api.CallerOf(ctx).May(user.RightRaw) {
 		seals = seals.WithoutRaw()
@@ -139,13 +142,8 @@ func (m *Module) write(ctx context.Context, w io.Writer, r ExportEventsRequest, 
 				rows[i] = m.masking.Exports().Map(m.Unseal(e, seals))
 			}
 		}
-		if err := out.Write(rows); err != nil {
+		if err := cmp.Or(out.Write(rows), gapIn(&page)); err != nil {
 			return err
-		}
-		for _, s := range page.Sites {
-			if s.Status != "answered" {
-				return fmt.Errorf("the export is not complete: %s is %s: %s", s.Site, s.Status, s.Reason)
-			}
 		}
 		if r.After = page.Next; !r.All || r.After == "" {
 			return out.Close()

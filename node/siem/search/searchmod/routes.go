@@ -72,7 +72,7 @@ func QueryRoutes(s *api.Router, deferred *Module, queries QueryService, saved Sa
 	api.Handle(s, tag, api.Operation{Method: "POST", Path: api.RouteUnmask, ID: "unmask-events", Approval: user.ApproveRaw, Fetch: true, Reads: true, Need: user.RightRaw, Summary: "Events as they came in, for who says why", Text: unmaskText}, func(ctx context.Context, in *api.Body[UnmaskRequest]) (Unmasked, error) {
 		return queries.Unmask(ctx, in.Body)
 	})
-	o := api.Operation{Method: "POST", Path: api.RouteEventExport, ID: "export-events", Approval: user.ApproveRaw, Fetch: true, Need: user.RightAlerts, Waits: true, Summary: "Events as a file: CSV, JSON lines or Parquet", Text: exportText}
+	o := api.Operation{Method: "POST", Path: api.RouteEventExport, ID: "export-events", Approval: user.ApproveRaw, Fetch: true, Need: user.RightAlerts, Waits: true, Summary: "Events, logs or alerts as a file: CSV, JSON lines or Parquet", Text: exportText}
 	huma.Register(s.Huma, o.Describe(tag), func(_ context.Context, in *api.Body[ExportEventsRequest]) (*huma.StreamResponse, error) {
 		return &huma.StreamResponse{Body: func(ctx huma.Context) {
 			_, w := humago.Unwrap(ctx)

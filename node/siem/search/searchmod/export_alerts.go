@@ -1,0 +1,70 @@
+package searchmod
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"fengsui/node/api"
+	"fengsui/node/infra/eventexport"
+)
+
+// writeAlerts writes the alerts that a query has found. A subtree's have no next page, so more than one page is fetched site by site.
+func (m *Module) writeAlerts(ctx context.Context, out eventexport.Writer, r ExportEventsRequest, first api.QueryResult) error {
+	write := func(page api.QueryResult) error {
+		rows := make([]map[string]string, len(page.Rows))
+		for i := range page.Rows {
+			if rows[i] = alertFields(&page.Rows[i]); !r.Clear {
+				rows[i] = m.masking.Exports().Map(rows[i])
+			}
+		}
+		return cmp.Or(out.Write(rows), gapIn(&page))
+	}
+	if !r.All || !first.Truncated || gapIn(&first) != nil {
+		if err := write(first); err != nil {
+			return err
+		}
+		return out.Close()
+	}
+	for _, s := range first.Sites {
+		r.Scope, r.After = s.Site+"!", ""
+		for more := s.Rows > 0; more; more = r.After != "" {
+			page, err := m.Turn(ctx, r.QueryRequest)
+			if err == nil {
+				err = write(page)
+			}
+			if err != nil {
+				return err
+			}
+			r.After = page.Next
+		}
+	}
+	return out.Close()
+}
+
+// gapIn names the first site that has not answered in full.
+func gapIn(page *api.QueryResult) error {
+	for _, s := range page.Sites {
+		if s.Status != "answered" {
+			return fmt.Errorf("the export is not complete: %s is %s: %s", s.Site, s.Status, s.Reason)
+		}
+	}
+	return nil
+}
+
+// alertFields gives an alert the names by which it is searched. All are always there, because the first page sets a table's columns.
+func alertFields(a *api.Alert) map[string]string {
+	number := func(n uint64) string { return strings.TrimPrefix(strconv.FormatUint(n, 10), "0") } // 0 is none
+	return map[string]string{
+		"@timestamp": a.When().UTC().Format(time.RFC3339Nano), "event.id": a.ID, "event.severity": strconv.Itoa(5 - a.Level), "event.count": number(a.Count),
+		"event.original": a.Line, "message": a.Msg, "fengsui.site": a.Origin, "observer.name": a.Sensor,
+		"rule.id": cmp.Or(number(uint64(a.SID)), a.Rule), "rule.ruleset": a.Detector, "rule.category": a.Category,
+		"rule.metadata.title_zh": strings.Join(a.Metadata["title_zh"], " "), "threat.indicator.name": a.Indicator,
+		"source.ip": a.SrcIP, "source.port": number(uint64(a.SrcPort)), "destination.ip": a.DestIP, "destination.port": number(uint64(a.DestPort)),
+		"network.transport": strings.ToLower(a.Proto), "network.protocol": a.AppProto,
+		"fengsui.alert.attacker": a.Attacker, "fengsui.alert.victim": a.Victim, "fengsui.alert.outcome": string(a.Outcome), "fengsui.alert.entity": a.Entity,
+	}
+}
