@@ -17,7 +17,7 @@ import (
 // placeholders stand in a cell that has no value.
 var placeholders = []string{"-", "--", "—", "——", "–", "/", "\\", "无", "暂无", "没有", "未知", "不详", "待定", "不涉及", "空", "n/a", "none", "null"}
 
-// saysNothing tells that a cell is only a placeholder. Where an entry must have a text and has none, the placeholder is the best there is.
+// saysNothing tells that a cell is only a placeholder.
 func (c column) saysNothing(cell string) bool {
 	if c.required && c.name != "name" && !c.filled() || c.name == "cii" && synonyms[document.Fold(cell)] == no || slices.Contains(c.values(), cell) {
 		return false

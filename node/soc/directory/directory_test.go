@@ -58,9 +58,9 @@ func assets(n int) [][]string {
 
 func TestTenThousandRowsWithBadOnesAmongThem(t *testing.T) {
 	b, rows := directorytest.County(t, docstoretest.New(t)), assets(10_000)
-	rows[10][2], rows[20][5], rows[30][6], rows[40][2], rows[50][7], rows[60][0], rows[70] = "10.2.0.300", " ", "没有的局", rows[1][2], "很重要", "a\r\nb", nil
+	rows[10][2], rows[20][0], rows[30][6], rows[40][2], rows[50][7], rows[60][0], rows[70] = "10.2.0.300", " ", "没有的局", rows[1][2], "很重要", "a\r\nb", nil
 	same(t, outcome(b.Assets.Import(t.Context(), through("csv", rows), false)),
-		"9993 0 0, 11 ip malformed, 21 owner missing, 31 unit unknown, 41 ip twice, 51 importance malformed, 61 name malformed")
+		"9993 0 0, 11 ip malformed, 21 name missing, 31 unit unknown, 41 ip twice, 51 importance malformed, 61 name malformed")
 	found := sure(b.Search(directory.Filter{Limit: 1}, time.Now()))
 	for by, groups := range found.Groups {
 		sum := 0
@@ -176,4 +176,21 @@ func FuzzImportAndFiling(f *testing.F) {
 		sure(0, city.Collect(t.Context(), l.read)) // no record of one county may stop the reading of all
 		sure(city.Assets.Export("440106", true))
 	})
+}
+
+func TestNameAndAddressSufficeForAnAsset(t *testing.T) {
+	county, city, ctx, l := directorytest.Empty(docstoretest.New(t), "440106"), directorytest.Empty(docstoretest.New(t), "440100"), t.Context(), &line{}
+	_, err := county.Assets.Save(ctx, directory.Asset{Type: "server"})
+	same(t, err, "name: it must not be empty, nor must ip")
+	sure(county.Assets.Save(ctx, directory.Asset{Name: "门户", IP: "10.0.0.1"}))
+	same(t, outcome(county.Assets.Import(ctx, directorytest.Rows("名称,IP地址", "邮件,10.0.0.2"), false)), "1 0 0")
+	sure(0, errors.Join(county.File(ctx, "440100", func(string) string { return "" }, l.send), city.Collect(ctx, l.read)))
+	if bytes.Contains(bytes.Join(l.records, nil), []byte(`:""`)) {
+		t.Errorf("a parent on an earlier release refuses empty attributes: %s", l.records)
+	}
+	var filed []string
+	for _, a := range sure(city.Below("440106")).Assets {
+		filed = append(filed, fmt.Sprint(a.Name, a.Type, a.System, a.Place, a.Owner, a.Complete()))
+	}
+	same(t, filed, "[门户false 邮件false]")
 }

@@ -1,6 +1,7 @@
 package directory
 
 import (
+	"slices"
 	"time"
 
 	"fengsui/node/storage/docstore"
@@ -39,15 +40,15 @@ const (
 	FiledResponder = "responder"
 )
 
-// Asset is a machine or a system. Its first six attributes are those that T/DSAG 003-2025 §6.7.5 requires.
+// Asset is a machine or a system. Name and address suffice; T/DSAG 003-2025 §6.7.5 asks for the first six attributes.
 type Asset struct {
 	docstore.Head
 	Name       string   `json:"name"`
-	Type       string   `json:"type"`
+	Type       string   `json:"type" required:"false"`
 	IP         string   `json:"ip"`
-	System     string   `json:"system" doc:"the business system"`
-	Place      string   `json:"place"`
-	Owner      string   `json:"owner" doc:"who answers for it"`
+	System     string   `json:"system" required:"false" doc:"the business system"`
+	Place      string   `json:"place" required:"false"`
+	Owner      string   `json:"owner" required:"false" doc:"who answers for it"`
 	Unit       string   `json:"unit,omitempty"`
 	Importance string   `json:"importance,omitempty" enum:",general,important,especially_important"`
 	CII        bool     `json:"cii,omitempty" doc:"critical information infrastructure"`
@@ -67,6 +68,14 @@ const checkEvery = 31 * 24 * time.Hour
 
 // Overdue tells that nobody has changed or checked the entry for a month.
 func (a *Asset) Overdue(now time.Time) bool { return now.Sub(a.Changed) > checkEvery }
+
+// details are the four of the six attributes that may be empty.
+func (a *Asset) details() []*string { return []*string{&a.Type, &a.System, &a.Place, &a.Owner} }
+
+// Complete tells whether it has all six attributes.
+func (a *Asset) Complete() bool {
+	return !slices.ContainsFunc(a.details(), func(s *string) bool { return *s == "" })
+}
 
 // Entry is a unit, a person or an asset.
 type Entry interface {
@@ -118,11 +127,11 @@ func (p *Person) columns() []column {
 func (a *Asset) columns() []column {
 	return []column{
 		{"name", "名称", &a.Name, required},
-		{"type", "类型", &a.Type, required},
+		{"type", "类型", &a.Type, free},
 		{"ip", "IP地址", &a.IP, address},
-		{"system", "业务系统", &a.System, required},
-		{"place", "部署位置", &a.Place, required},
-		{"owner", "责任人", &a.Owner, fullName},
+		{"system", "业务系统", &a.System, free},
+		{"place", "部署位置", &a.Place, free},
+		{"owner", "责任人", &a.Owner, format{tidy: fullName.tidy}},
 		{"unit", "单位", &a.Unit, unitName},
 		{"importance", "重要性", &a.Importance, oneOf(General, "一般", Important, "重要", EspeciallyImportant, "特别重要")},
 		{"cii", "关键信息基础设施", &a.CII, oneOf(yes, "是", no, "否")},

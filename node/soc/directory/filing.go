@@ -25,6 +25,9 @@ const (
 	refileEvery = 7 * 24 * time.Hour
 )
 
+// unfilled is filed for an empty attribute of an asset, which a parent on an earlier release would refuse.
+const unfilled = "（未填写）"
+
 // filing is what travels up, as JSON: an entry, a removal, or the end of a round. Fields are only ever added.
 type filing struct {
 	Round   string  `json:"round"` // drawn whenever all is filed
@@ -105,7 +108,12 @@ func filings[P Entry](kind string, d docstore.Difference[P], mask func(string) s
 			e.Group = ""
 			list = append(list, filing{Unit: e})
 		case *Asset:
-			e.Owner = cmp.Or(mask(e.Owner), "***")
+			if e.Owner != "" {
+				e.Owner = cmp.Or(mask(e.Owner), "***")
+			}
+			for _, detail := range e.details() {
+				*detail = cmp.Or(*detail, unfilled)
+			}
 			list = append(list, filing{Asset: e})
 		case *Person:
 			if e.Account, e.Logins = "", nil; e.Filed != "" {
@@ -138,6 +146,11 @@ func readFiling(record []byte) (f filing, about string, err error) {
 		e, about, f = f.Person, "person/", filing{Round: f.Round, Person: f.Person}
 	case f.Asset != nil:
 		e, about = f.Asset, "asset/"
+		for _, detail := range f.Asset.details() {
+			if *detail == unfilled {
+				*detail = ""
+			}
+		}
 	}
 	if e == nil || !idForm.MatchString(e.Heading().ID) {
 		return f, "", errors.New("it names no entry")

@@ -156,6 +156,9 @@ func (k *known) check(e Entry, taken owners) *Fault {
 	if !idForm.MatchString(id) {
 		return faultf("id", id, "malformed", "want up to 32 letters, digits and hyphens")
 	}
+	if f := missing(e); f != nil {
+		return f
+	}
 	for _, c := range e.columns() {
 		if f := c.set(k, c.values()); f != nil {
 			return f
@@ -181,6 +184,20 @@ func (k *known) check(e Entry, taken owners) *Fault {
 		e.Importance = cmp.Or(e.Importance, General)
 	}
 	return nil
+}
+
+// missing names all required columns at once where more than one is empty.
+func missing(e Entry) *Fault {
+	var names []string
+	for _, c := range e.columns() {
+		if c.required && strings.TrimSpace(strings.Join(c.values(), "")) == "" {
+			names = append(names, c.name)
+		}
+	}
+	if len(names) < 2 {
+		return nil
+	}
+	return faultf(names[0], "", "missing", "it must not be empty, nor must %s", strings.Join(names[1:], ", "))
 }
 
 // Save enters an entry or a new version of one, and returns it as stored. Units, persons and roles in it may be given by name.
