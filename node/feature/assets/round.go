@@ -95,7 +95,7 @@ func (s *Scans) lapsed(scan *Scan, why error) {
 	if scan.Every > 0 {
 		s.book.cfg.Raise(&alert.Alert{
 			Detector: Detector, Rule: "scan_failed", Entity: "scan:" + scan.ID, Msg: "Regular scan failed: " + why.Error(), Class: "Asset change",
-			Grade: alert.Low, Severity: int(alert.Low), Metadata: map[string][]string{"title_zh": {"定期扫描没有完成：" + scan.Targets[0]}},
+			Grade: alert.Low, Severity: int(alert.Low), Metadata: map[string][]string{"title_zh": {"定期扫描未完成：" + scan.Targets[0]}},
 		})
 	}
 }

@@ -36,19 +36,19 @@ var wordings = map[string]struct {
 	en, zh string
 	level  alert.Level
 }{
-	unregistered:         {"Unregistered machine", "发现没登记的主机", 0},
+	unregistered:         {"Unregistered machine", "发现未登记资产", 0},
 	Shadow:               {"Shadow asset", "发现影子资产", alert.Low},
 	tooMany:              {"Further changes of assets in this hour are events only", "本小时资产变动过多，其余只记为日志", alert.Medium},
 	leaseIgnored:         {"DHCP contradicts a server's address and was ignored", "DHCP 报文与服务器地址冲突，已忽略", alert.Low},
 	asset.Found:          {"Registered asset seen for the first time", "已登记的资产首次出现", 0},
-	asset.Moved:          {"Machine has another address", "主机换了地址", 0},
+	asset.Moved:          {"Machine has another address", "主机地址变更", 0},
 	asset.Replaced:       {"Another machine has taken the address", "地址被另一台主机占用", alert.Low},
 	asset.WentOffline:    {"Machine offline", "主机下线", 0},
 	asset.CameOnline:     {"Machine online", "主机上线", 0},
-	asset.PortOpened:     {"Port opened", "新开了端口", alert.Medium},
+	asset.PortOpened:     {"Port opened", "新增开放端口", alert.Medium},
 	asset.PortClosed:     {"Port closed", "端口已关闭", alert.Low},
-	asset.ServiceChanged: {"Service changed", "服务变了", alert.Low},
-	asset.PrintChanged:   {"Fingerprint changed", "指纹变了", 0},
+	asset.ServiceChanged: {"Service changed", "服务变更", alert.Low},
+	asset.PrintChanged:   {"Fingerprint changed", "指纹变更", 0},
 	asset.BecameExposed:  {"Service now answers the Internet", "服务开始对互联网开放", alert.Medium},
 }
 

@@ -18,10 +18,10 @@ func (f *facts) sight() (list []api.Finding) {
 	for _, well := range []finding{
 		about("sources", "流量和日志来源", "Sources").holds(true, "%d 个流量来源，%d 个日志输入", "capture sources: %d; log inputs: %d", len(f.Status.Capture), len(f.Status.Inputs)),
 		about("rules", "检测规则", "Rules").holds(true, "%d 条特征规则，%d 条 Sigma 规则，%d 个行为场景", "%d signatures, %d Sigma rules, %d scenarios", d.Signatures, d.Sigma, d.Scenarios),
-		about("traffic", "流量和日志", "Traffic and logs").holds(true, "没有发现中断的来源", "no source was found silent"),
-		about("mirror", "镜像质量", "Mirror port").holds(true, "没有发现镜像故障", "no fault was found in captured traffic"),
-		about("notification", "告警通知", "Notification").holds(true, "告警有通道可以发出", "alerts go out on a channel"),
-		about("duty", "值班", "Duty").holds(true, "现在有人值班", "somebody is on duty"),
+		about("traffic", "流量和日志", "Traffic and logs").holds(true, "未发现中断的来源", "no source was found silent"),
+		about("mirror", "镜像质量", "Mirror port").holds(true, "未发现镜像故障", "no fault was found in captured traffic"),
+		about("notification", "告警通知", "Notification").holds(true, "已配置告警通知通道", "alerts go out on a channel"),
+		about("duty", "值班", "Duty").holds(true, "当前有人值班", "somebody is on duty"),
 	} {
 		before := len(list)
 		for _, s := range f.Status.BlindSpots {

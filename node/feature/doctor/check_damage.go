@@ -38,7 +38,7 @@ func damaged(kind string, list []api.FileLoss) finding {
 	}
 	c, l, names := about("damage-"+kind, "文件损坏", "Damaged files"), list[0], strings.Join(files, ", ")
 	if !l.Refilled.IsZero() {
-		return c.unseen("%s 曾损坏，已补回", "damaged and refilled: %s", names).otherwise("检查磁盘", "check the disk")
+		return c.unseen("%s 曾损坏，已恢复", "damaged and recovered: %s", names).otherwise("检查磁盘", "check the disk")
 	}
 	return c.lacks("%[1]s 已损坏，丢失：%[2]s", "%[1]s damaged; lost: %[3]s", names, l.Lost.ZH, l.Lost.EN).
 		otherwise("%[1]s；确认接受损失：fengsui node acknowledge", "%[2]s; to accept the loss: fengsui node acknowledge", l.Remedy.ZH, l.Remedy.EN)

@@ -12,38 +12,38 @@ import (
 )
 
 func algorithms(f *facts) finding {
-	c := about("algorithms", "算法在本处理器上正确", "Algorithms right on this processor")
+	c := about("algorithms", "算法正确性自检", "Algorithm self-test")
 	c.At = f.proven
 	var cases []string
 	for _, r := range f.algorithms {
 		if r.Err != nil {
-			return c.lacks("和第二套实现不一致：%v", "the second implementation disagrees: %v", r.Err).
-				otherwise("停用这台机器，连同处理器型号报告问题", "take this machine out of service, and report it with the processor's model")
+			return c.lacks("与第二套实现不一致：%v", "the second implementation disagrees: %v", r.Err).
+				otherwise("停用该服务器，并附处理器型号报告问题", "take this machine out of service, and report it with the processor's model")
 		}
 		cases = append(cases, fmt.Sprintf("%s ×%d", r.Algorithm, r.Cases))
 	}
-	return c.holds(true, "%s 在本机（%s）和 tjfoc/gmsm 一致", "%s agree with tjfoc/gmsm here (%s)", strings.Join(cases, ", "), runtime.GOARCH)
+	return c.holds(true, "%s 在本机（%s）与 tjfoc/gmsm 一致", "%s agree with tjfoc/gmsm here (%s)", strings.Join(cases, ", "), runtime.GOARCH)
 }
 
 // moduleID marks the clauses that keys in software cannot meet.
 const moduleID = "module"
 
 func module(f *facts) finding {
-	c := about(moduleID, "密钥在认证的密码模块里", "Keys in a certified module")
+	c := about(moduleID, "密钥存于经认证的密码模块", "Keys in a certified module")
 	if f.Module != "" {
-		return c.unseen("站点密钥在 %s 里；数据密钥在内存里使用", "the site's key is in %s; data keys are used in memory", f.Module).
-			otherwise("出示它的商用密码产品认证证书", "show its product certificate")
+		return c.unseen("站点密钥存于 %s；数据密钥在内存中使用", "the site's key is in %s; data keys are used in memory", f.Module).
+			otherwise("出示其商用密码产品认证证书", "show its product certificate")
 	}
-	return c.lacks("密钥由软件保管，没有经认证的密码模块", "keys are held in software, by no certified module").
-		otherwise("改配置补不上：需要 GB/T 37092 二级以上的密码机或密码卡，以及对接它的驱动，本版本不带驱动",
+	return c.lacks("密钥由软件保管，未使用经认证的密码模块", "keys are held in software, by no certified module").
+		otherwise("无法通过配置满足：需要 GB/T 37092 二级以上的密码机或密码卡，及配套驱动，本版本未提供驱动",
 			"no setting mends this: it takes a module of GB/T 37092 level 2 and a driver for it, of which this version has none")
 }
 
 func passphrase(f *facts) finding {
 	c := about("passphrase", "节点密钥有口令保护", "Node key under a passphrase")
 	if !f.keyEncrypted {
-		return c.lacks("节点私钥没有加密，拿到磁盘就能解开密封的数据", "the node's key is not encrypted: who has the disk can open what is sealed").
-			otherwise("配上放在别处的 passphrase_file，重新登记这个节点", "enrol the node anew with a passphrase_file that lies elsewhere")
+		return c.lacks("节点私钥未加密，取得磁盘即可解密数据", "the node's key is not encrypted: anyone with the disk can decrypt the data").
+			otherwise("配置另行存放的 passphrase_file，并重新注册本节点", "enrol the node anew with a passphrase_file that lies elsewhere")
 	}
 	return c.holds(true, "节点私钥用 SM4 加密存放", "the node's key lies encrypted with SM4")
 }
@@ -51,7 +51,7 @@ func passphrase(f *facts) finding {
 func channel(f *facts) finding {
 	c := about("channel", "节点间国密通道", "SM channel between nodes")
 	if foreign := count(f.Tree.Children, func(s api.TopologySite) bool { return s.Foreign }); foreign > 0 {
-		return c.unseen("节点间是 SM2、SM4-GCM；另有 %d 个第三方平台凭令牌走 HTTPS", "nodes use SM2 and SM4-GCM; foreign platforms on HTTPS with a token: %d", foreign).
+		return c.unseen("节点间使用 SM2、SM4-GCM；另有 %d 个第三方平台使用 HTTPS 和令牌", "nodes use SM2 and SM4-GCM; foreign platforms on HTTPS with a token: %d", foreign).
 			otherwise("出示这些平台使用 TLCP 或国密 VPN 的证明", "show that they use TLCP or an SM VPN")
 	}
 	n := len(f.Status.Cluster.Nodes) - 1 + len(f.Tree.Children)
@@ -63,15 +63,15 @@ func channel(f *facts) finding {
 
 func sealed(f *facts) finding {
 	kinds := f.config.Store.Seal
-	return about("sealed", "重要数据密封存放", "Important data is sealed").
+	return about("sealed", "重要数据加密存储", "Important data is encrypted").
 		holds(slices.Contains(kinds, "credential") && slices.Contains(kinds, "identity") && slices.Contains(kinds, "person"),
-			"告警、策略、凭据用 SM4 密封；事件库密封 %d 类字段", "alerts, policies and credentials are sealed with SM4, and %d kinds of field in the store", len(kinds)).
-		otherwise("在 store.seal 里至少列出 credential、identity、person", "list at least credential, identity and person in store.seal")
+			"告警、策略、凭据用 SM4 加密；事件库加密 %d 类字段", "alerts, policies and credentials are encrypted with SM4, and %d kinds of field in the store", len(kinds)).
+		otherwise("在 store.seal 中至少列出 credential、identity、person", "list at least credential, identity and person in store.seal")
 }
 
 func chains(f *facts) finding {
 	disputed, damaged := count(f.Books.Lanes, func(l api.Balance) bool { return l.Halted }), f.Status.History.Damaged
-	return about("chains", "记录连成哈希链", "Records are chained").
+	return about("chains", "记录以哈希链保护", "Records are chained").
 		holds(disputed+damaged == 0, "%d 条 SM3 链，%d 条有争议，%d 个文件损坏", "SM3 chains: %d; disputed: %d; damaged files: %d", len(f.Books.Lanes), disputed, damaged).
 		otherwise("查看 fengsui ledger balance 和 fengsui node status", "see fengsui ledger balance and fengsui node status")
 }
@@ -80,30 +80,30 @@ func retention(f *facts) finding {
 	s, h := f.config.Store, f.Status.History
 	c, days := about("retention", "保存 6 个月以上", "Kept for six months"), min(f.config.History.Days, s.EventDays, s.LogDays, s.AlertDays)
 	if h.Shed > 0 || h.Days >= 0 && h.Days < config.HistoryDaysMin {
-		return c.lacks("空间不够存满 6 个月，已提前舍弃 %d 条", "there is no room for six months; %d records were given up early", h.Shed).
+		return c.lacks("空间不足以保存 6 个月，已提前丢弃 %d 条", "there is no room for six months; %d records were dropped early", h.Shed).
 			otherwise("扩容并调高 history.quota", "enlarge the volume and raise history.quota")
 	}
-	return c.holds(true, "设为至少 %d 天，账本没有提前舍弃的记录", "set to %d days or more; the ledger has given nothing up early", days)
+	return c.holds(true, "设为至少 %d 天，记录库未提前丢弃记录", "set to %d days or more; the ledger has dropped nothing early", days)
 }
 
 func offsite(f *facts) finding {
-	c := about("offsite", "记录实时送到异地", "Records go elsewhere at once")
+	c := about("offsite", "记录实时上报异地", "Records are copied off site in real time")
 	if f.Status.Parent == nil {
-		return c.lacks("最上级站点，记录不会实时送到别处", "the topmost site's records go nowhere else at once").
-			otherwise("把一个节点放到异地机房，并向检查人员出示", "run one of its nodes in another city, and show that to the inspector")
+		return c.lacks("最上级站点，记录无异地实时副本", "the topmost site's records have no real-time copy off site").
+			otherwise("在异地机房部署一个节点，并向检查人员出示", "run one of its nodes in another city, and show that to the inspector")
 	}
 	var pending uint64
 	for _, l := range f.Books.Lanes {
 		pending += l.Pending
 	}
-	return c.unseen("告警和审计实时送到 %s，%d 条待送；日志和账号只在本站", "alerts and audit go to %s at once, %d pending; logs and accounts stay here", f.Status.Parent.Site, pending).
-		otherwise("出示上级机房的位置，并把备份存到异地", "show where the parent stands, and keep backups in another city")
+	return c.unseen("告警和审计实时上报 %s，%d 条待上报；日志和账号仅存于本站", "alerts and audit go to %s at once, %d pending; logs and accounts stay here", f.Status.Parent.Site, pending).
+		otherwise("出示上级机房的位置，并将备份存放于异地", "show where the parent stands, and keep backups in another city")
 }
 
 func detection(f *facts) finding {
 	probes, rules := count(f.Status.Capture, func(s api.CaptureStatus) bool { return s.Kind == "interface" && s.State == "running" }), f.Status.Detection.Signatures
 	return about("detection", "流量检测", "Traffic is inspected").holds(probes > 0 && rules > 0, "本节点监听 %d 个网口，%d 条规则生效", "interfaces watched here: %d; rules in force: %d", probes, rules).
-		otherwise("在 capture.sources 里接入镜像口，并下发规则集", "name a mirror port in capture.sources, and issue a rule set")
+		otherwise("在 capture.sources 中接入镜像口，并下发规则集", "name a mirror port in capture.sources, and issue a rule set")
 }
 
 func baselines(f *facts) finding {
@@ -111,7 +111,6 @@ func baselines(f *facts) finding {
 		otherwise("启用内置行为场景（fengsui builtin on scenarios），或下发带 habit 或 volume 的场景", "run fengsui builtin on scenarios, or issue a scenario with habit or volume")
 }
 
-// assets needs no look at the entries: the directory refuses an asset that lacks one of the six attributes.
 func assets(f *facts) finding {
 	c := about("assets", "资产台账", "Register of assets")
 	if f.AssetsError != nil {
@@ -121,6 +120,15 @@ func assets(f *facts) finding {
 		otherwise("在控制台登记资产，或用 fengsui directory import assets 导入", "register assets in the console, or run fengsui directory import assets FILE")
 }
 
+func attributes(f *facts) finding {
+	c := about("asset-attributes", "资产属性", "Attributes of assets")
+	if f.AssetsError != nil {
+		return c.unseen("无法读取资产台账：%v", "the directory cannot be read: %v", f.AssetsError).otherwise("查看 fengsui node status", "see fengsui node status")
+	}
+	return c.holds(f.Incomplete == 0, "%d 项资产未填全六项属性", "assets that lack one of the six attributes: %d", f.Incomplete).
+		otherwise("补全资产的类型、业务系统、部署位置和责任人", "fill in type, system, place and owner of each asset")
+}
+
 func alerts(f *facts) finding {
 	var n uint64
 	for _, l := range f.Books.Lanes {
@@ -128,8 +136,8 @@ func alerts(f *facts) finding {
 			n += l.Produced
 		}
 	}
-	return about("alerts", "告警入账", "Alerts are recorded").holds(n > 0, "%d 条告警，记有来源、类型、目标、时间", "%d alerts with source, kind, target and time", n).
-		otherwise("回放一个攻击样本，看告警是否入账", "replay a capture of an attack, and see its alert arrive")
+	return about("alerts", "告警入库", "Alerts are recorded").holds(n > 0, "%d 条告警，记有来源、类型、目标、时间", "%d alerts with source, kind, target and time", n).
+		otherwise("回放攻击样本，确认告警入库", "replay a capture of an attack, and see its alert arrive")
 }
 
 func collection(f *facts) finding {
@@ -137,8 +145,8 @@ func collection(f *facts) finding {
 	for _, in := range f.Status.Inputs {
 		senders += in.Count
 	}
-	return about("collection", "集中收集日志", "Logs are collected").holds(senders > 0, "本节点收着 %d 个来源的日志", "senders of logs to this node: %d", senders).
-		otherwise("在 inputs 里接入设备和主机的日志", "add the logs of devices and hosts under inputs")
+	return about("collection", "集中收集日志", "Logs are collected").holds(senders > 0, "本节点接收 %d 个来源的日志", "senders of logs to this node: %d", senders).
+		otherwise("在 inputs 中接入设备和主机的日志", "add the logs of devices and hosts under inputs")
 }
 
 func policies(f *facts) finding {
@@ -158,7 +166,7 @@ func freshRules(f *facts) finding {
 	c := about("fresh-rules", "规则每月更新", "Rules renewed monthly").
 		holds(f.now.Sub(last.Created) <= 31*day, "上次 %s，规则集 %s v%d", "last at %s: rule set %s v%d", minute(last.Created), last.Name, last.Version)
 	if last.Name == "" {
-		c = c.lacks("还没有下发过规则集；内置检测只随程序升级而更新", "no rule set has been issued; built-in detection changes only with the program")
+		c = c.lacks("尚未下发规则集；内置检测只随程序升级而更新", "no rule set has been issued; built-in detection changes only with the program")
 	}
 	return c.otherwise("启用更新源（fengsui updates enable），或导入离线更新包（fengsui updates import）", "turn a source on (fengsui updates enable), or import an offline package (fengsui updates import)")
 }
@@ -166,7 +174,7 @@ func freshRules(f *facts) finding {
 // onSite is what lies outside the program; the words say what to show.
 func onSite(zh, en string) check {
 	return func(*facts) finding {
-		return about("on-site", "现场查看", "To be seen on site").unseen("系统看不到：%[1]s", "not visible from here: %[2]s", zh, en).
+		return about("on-site", "现场核查", "On-site check").unseen("系统无法自查：%[1]s", "not visible from here: %[2]s", zh, en).
 			otherwise("向检查人员出示%[1]s", "show the inspector %[2]s", zh, en)
 	}
 }
@@ -174,7 +182,7 @@ func onSite(zh, en string) check {
 // absent is what this version does not do.
 func absent(zh, en string) check {
 	return func(*facts) finding {
-		return about("absent", "产品功能", "Part of the product").lacks("本版本没有%[1]s", "this version has no %[2]s", zh, en).
-			otherwise("由别的系统或管理措施补偿，并写进整改计划", "make up for it by another system or by procedure, and say so in the plan of remedies")
+		return about("absent", "产品功能", "Part of the product").lacks("本版本未提供%[1]s", "this version has no %[2]s", zh, en).
+			otherwise("由其他系统或管理措施补偿，并列入整改计划", "make up for it by another system or by procedure, and record that in the remediation plan")
 	}
 }

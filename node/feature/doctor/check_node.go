@@ -23,9 +23,9 @@ const (
 func disk(f *facts) finding {
 	c, full := about("disk", "磁盘空间", "Disk space"), percent(f.used, f.used+f.free)
 	if f.used+f.free == 0 {
-		return c.unseen("读不到 %s 所在的卷", "the volume of %s cannot be read", f.dir).otherwise("用 df 查看", "look with df")
+		return c.unseen("无法读取 %s 所在的卷", "the volume of %s cannot be read", f.dir).otherwise("用 df 查看", "look with df")
 	}
-	return c.holds(full < diskPercentMax && f.free >= diskFreeMin, "已用 %.0f%%，还剩 %.1f GB", "%.0f%% used, %.1f GB free", full, float64(f.free)/(1<<30)).
+	return c.holds(full < diskPercentMax && f.free >= diskFreeMin, "已用 %.0f%%，剩余 %.1f GB", "%.0f%% used, %.1f GB free", full, float64(f.free)/(1<<30)).
 		otherwise("扩容，或调低 store.quota、history.quota、evidence.bytes", "enlarge the volume, or lower store.quota, history.quota and evidence.bytes")
 }
 
@@ -33,13 +33,13 @@ func ntp(f *facts) finding {
 	c := about("ntp", "对时服务", "Time service")
 	switch {
 	case !f.ntpKnown:
-		c = c.unseen("内核不告知是否在对时", "the kernel does not tell whether its clock is kept")
+		c = c.unseen("无法从内核获知对时状态", "the kernel does not tell whether its clock is kept")
 	case f.synced:
 		c = c.holds(true, "内核时钟已同步，误差不超过 %v", "the kernel's clock is kept, to within %v", f.clockError.Round(time.Millisecond))
 	default:
-		c = c.lacks("没有服务在给内核对时", "no service keeps the kernel's clock")
+		c = c.lacks("未运行对时服务", "no service keeps the kernel's clock")
 	}
-	return c.otherwise("让 chrony 对准政务网授时服务器，用 chronyc tracking 核对", "point chrony at the network's time server; check with: chronyc tracking")
+	return c.otherwise("将 chrony 指向政务网授时服务器，用 chronyc tracking 核对", "point chrony at the network's time server; check with: chronyc tracking")
 }
 
 func clock(f *facts) finding {
@@ -52,17 +52,17 @@ func clock(f *facts) finding {
 		offsets = append(offsets, f.ParentOffset.Abs())
 	}
 	if len(offsets) == 0 {
-		return c.unseen("没有上级或别的节点可以比对", "there is no parent or other node to compare with").otherwise("和授时服务器比对", "compare it with the time server")
+		return c.unseen("无上级或其他节点可供比对", "there is no parent or other node to compare with").otherwise("与授时服务器比对", "compare it with the time server")
 	}
 	worst := slices.Max(offsets)
-	return c.holds(worst <= offsetMax, "比对了 %d 个时钟，最多差 %v", "clocks compared: %d; at most %v apart", len(offsets), worst.Round(time.Millisecond)).
-		otherwise("让各节点和上级使用同一个授时源", "give all nodes and the parent the same source of time")
+	return c.holds(worst <= offsetMax, "已比对 %d 个时钟，最大偏差 %v", "clocks compared: %d; at most %v apart", len(offsets), worst.Round(time.Millisecond)).
+		otherwise("各节点与上级使用同一授时源", "give all nodes and the parent the same source of time")
 }
 
 func buffers(f *facts) finding {
 	c := about("buffers", "UDP 缓冲区", "UDP buffers").holds(min(f.rmem, f.wmem) >= bufferMin, "接收 %d kB，发送 %d kB", "%d kB to receive, %d kB to send", f.rmem/1000, f.wmem/1000)
 	if f.rmem == 0 {
-		c = c.unseen("从这里读不到内核的上限", "the kernel's limits cannot be read from here")
+		c = c.unseen("无法读取内核的上限", "the kernel's limits cannot be read from here")
 	}
 	return c.otherwise("在宿主机上执行 %s", "on the host: %s", "sysctl -w net.core.rmem_max=8388608 net.core.wmem_max=8388608")
 }
@@ -77,24 +77,24 @@ func rights(f *facts) finding {
 	if f.capabilities&capNetAdmin == 0 && f.config.Enforce.Mode != config.EnforceOff {
 		lacking = append(lacking, "CAP_NET_ADMIN")
 	}
-	c := about("rights", "进程权限", "Rights of the process")
+	c := about("rights", "进程权限", "Process privileges")
 	switch names := strings.Join(lacking, " "); {
 	case names != "":
-		return c.lacks("配置需要 %s，进程没有", "the configuration needs %s, which the process has not", names).
-			otherwise("在 systemd 单元里写 AmbientCapabilities=%s", "add to the systemd unit: AmbientCapabilities=%s", names)
+		return c.lacks("进程缺少配置所需的 %s", "the configuration needs %s, which the process lacks", names).
+			otherwise("在 systemd 单元中添加 AmbientCapabilities=%s", "add to the systemd unit: AmbientCapabilities=%s", names)
 	case f.root:
 		return c.lacks("以 root 运行", "it runs as root").
-			otherwise("改用专用账号；抓包给 CAP_NET_RAW，阻断给 CAP_NET_ADMIN", "give it a user of its own, with CAP_NET_RAW to capture and CAP_NET_ADMIN to block")
+			otherwise("改用专用账号；抓包需 CAP_NET_RAW，封禁需 CAP_NET_ADMIN", "give it a user of its own, with CAP_NET_RAW to capture and CAP_NET_ADMIN to block")
 	}
-	return c.holds(true, "不是 root，配置所需的权限都有", "not root, and has what the configuration needs")
+	return c.holds(true, "非 root 运行，具备配置所需的权限", "not root, and has what the configuration needs")
 }
 
 func files(f *facts) finding {
 	c := about("files", "文件权限", "File modes")
 	if f.exposed != "" {
-		return c.lacks("别的账号能访问 %s", "other users have access to %s", f.exposed).otherwise("执行 chmod go= %s", "chmod go= %s", f.exposed)
+		return c.lacks("其他账号可访问 %s", "other users have access to %s", f.exposed).otherwise("执行 chmod go= %s", "chmod go= %s", f.exposed)
 	}
-	return c.holds(true, "数据目录和密钥只有属主能读", "only their owner reads the data directory and the keys")
+	return c.holds(true, "数据目录和密钥仅属主可读", "only their owner reads the data directory and the keys")
 }
 
 func volume(f *facts) finding {
@@ -103,11 +103,11 @@ func volume(f *facts) finding {
 	case f.encrypted:
 		return c.holds(true, "%s 在 dm-crypt 之上", "%s lies on dm-crypt", f.volume)
 	case f.volume == "":
-		c = c.unseen("看不到数据目录下面的块设备", "no block device is to be seen below the data directory")
+		c = c.unseen("未找到数据目录所在的块设备", "no block device is to be seen below the data directory")
 	default:
-		c = c.lacks("%s 不在 dm-crypt 之上，事件库里未密封的字段是明文", "%s is not on dm-crypt: unsealed fields of the event store lie in clear", f.volume)
+		c = c.lacks("%s 不在 dm-crypt 之上，事件库中未加密的字段为明文", "%s is not on dm-crypt: unencrypted fields of the event store are in clear text", f.volume)
 	}
-	return c.otherwise("把数据目录放到 LUKS 卷上（sm4-xts-plain64），或出示存储层加密的证明",
+	return c.otherwise("将数据目录置于 LUKS 卷（sm4-xts-plain64），或出示存储层加密的证明",
 		"put the data directory on LUKS (sm4-xts-plain64), or show that the storage below encrypts")
 }
 
@@ -116,23 +116,23 @@ func certificates(f *facts) finding {
 	left := first.Until.Sub(f.now)
 	zh := map[string]string{"node": "节点", "site": "站点", "root": "根", "console": "登录网站"}[first.Kind]
 	c := about("certificates", "证书", "Certificates").
-		holds(left >= certificateMin, "%[1]s证书最先到期，还有 %[3]d 天", "the %[2]s certificate ends first, in %[3]d days", zh, first.Kind, int(left/day))
+		holds(left >= certificateMin, "%[1]s证书最先到期，剩余 %[3]d 天", "the %[2]s certificate ends first, in %[3]d days", zh, first.Kind, int(left/day))
 	switch first.Kind {
 	case "console":
 		return c.otherwise("更换 console.certificate 指向的文件", "replace the file that console.certificate names")
 	case "root":
 		return c.otherwise("在最上级站点执行 fengsui site renew-root", "at the topmost site: fengsui site renew-root")
 	}
-	return c.otherwise("它本该自动续期：检查时钟、上联链路和节点日志", "it should have renewed itself: look at the clock, the line upward and the node's log")
+	return c.otherwise("自动续期未完成：检查时钟、上联链路和节点日志", "it should have renewed itself: look at the clock, the link to the parent and the node's log")
 }
 
 func links(f *facts) finding {
 	c := about("links", "级联链路", "Links")
 	if p := f.Status.Parent; p != nil && p.Advice != nil {
-		return c.lacks("与上级 %s 没有链路：%s", "no link to the parent %s: %s", p.Site, p.Error).otherwise("%[1]s", "%[2]s", p.Advice.ZH, p.Advice.EN)
+		return c.lacks("与上级 %s 的链路未建立：%s", "no link to the parent %s: %s", p.Site, p.Error).otherwise("%[1]s", "%[2]s", p.Advice.ZH, p.Advice.EN)
 	}
 	if p := f.Status.Parent; p != nil && p.Holder == f.Status.Node && !p.Connected {
-		return c.lacks("连不上上级 %s：%s", "the parent %s is not reached: %s", p.Site, cmp.Or(p.Error, "–")).
+		return c.lacks("无法连接上级 %s：%s", "the parent %s is not reached: %s", p.Site, cmp.Or(p.Error, "–")).
 			otherwise("放行到 %s 的 UDP，路径 MTU 不小于 1280；复联前记录留在本地", "let UDP out to %s, with a path MTU of 1280 or more; records wait here meanwhile", strings.Join(p.Addrs, ", "))
 	}
 	var away []string
@@ -142,22 +142,22 @@ func links(f *facts) finding {
 		}
 	}
 	if len(away) > 0 {
-		return c.lacks("下级失联：%s", "children offline: %s", strings.Join(away, ", ")).otherwise("在那里执行 fengsui node doctor", "run fengsui node doctor there")
+		return c.lacks("下级失联：%s", "children offline: %s", strings.Join(away, ", ")).otherwise("在该站点执行 fengsui node doctor", "run fengsui node doctor there")
 	}
 	if p := f.Status.Parent; p != nil && !p.Connected {
-		return c.unseen("上联链路由主节点保持", "the site's leader holds the line upward").otherwise("在主节点上再查一次", "run the doctor on the leader too")
+		return c.unseen("上联链路由主节点保持", "the site's leader holds the link to the parent").otherwise("请在主节点上复查", "run the doctor on the leader too")
 	}
-	return c.holds(true, "没有断开的链路，%d 个下级在线", "no link is down; children online: %d", len(f.Tree.Children))
+	return c.holds(true, "链路均正常，%d 个下级在线", "no link is down; children online: %d", len(f.Tree.Children))
 }
 
 func quorum(f *facts) finding {
 	all := f.Status.Cluster.Nodes
 	alive := count(all, func(n api.NodeStatus) bool { return n.Alive })
-	c := about("nodes", "站点节点", "Nodes of the site").holds(alive == len(all), "%d / %d 个节点在线", "%d of %d are there", alive, len(all))
+	c := about("nodes", "站点节点", "Nodes of the site").holds(alive == len(all), "%d / %d 个节点在线", "%d of %d are online", alive, len(all))
 	if 2*count(all, func(n api.NodeStatus) bool { return n.Voter && n.Alive }) <= count(all, func(n api.NodeStatus) bool { return n.Voter }) {
 		return c.otherwise("已不足多数：启动缺少的节点；如果它们已无法恢复，停止本节点并执行 fengsui node recover", "that is no majority: "+api.QuorumAdvice)
 	}
-	return c.otherwise("启动缺的节点；回不来的用 fengsui node replace 替换", "start those that are missing; for one that is lost: fengsui node replace")
+	return c.otherwise("启动离线节点；无法恢复的用 fengsui node replace 替换", "start those that are missing; for one that is lost: fengsui node replace")
 }
 
 func parts(f *facts) finding {
@@ -174,9 +174,9 @@ func backups(f *facts) finding {
 	last := slices.MaxFunc(f.nodes, func(a, b api.Vitals) int { return a.Backup.Compare(b.Backup) })
 	c := about("backup", "备份", "Backup").holds(f.now.Sub(last.Backup) <= backupAgeMax, "上次 %s，由 %s 备份", "the last was at %s, by %s", minute(last.Backup), last.Node)
 	if last.Backup.IsZero() {
-		c = c.lacks("还没有备份过", "none has been made yet")
+		c = c.lacks("尚未备份", "none has been made yet")
 	}
-	return c.otherwise("把 backup.dir 设到另一块盘或另一台机器，再运行 fengsui node backup", "set backup.dir to another disk or machine, and run fengsui node backup")
+	return c.otherwise("将 backup.dir 设在另一块磁盘或另一台服务器，再运行 fengsui node backup", "set backup.dir to another disk or machine, and run fengsui node backup")
 }
 
 func redundancy(f *facts) finding {
@@ -184,8 +184,8 @@ func redundancy(f *facts) finding {
 	alive := count(f.Status.Cluster.Nodes, func(n api.NodeStatus) bool { return n.Voter && n.Alive })
 	c, spare := about("redundancy", "热冗余", "Hot redundancy"), alive-(voters/2+1)
 	if spare > 0 {
-		return c.holds(true, "%d 个节点在线，坏 %d 个不影响", "%d nodes are there, and %d may fail", alive, spare)
+		return c.holds(true, "%d 个节点在线，可容忍 %d 个故障", "%d nodes are online, and %d may fail", alive, spare)
 	}
-	return c.lacks("只有 %d 个节点在线，一个都不能坏", "nodes there: %d, and none may fail", alive).
+	return c.lacks("仅 %d 个节点在线，无法容忍节点故障", "nodes online: %d, and none may fail", alive).
 		otherwise("用 fengsui node invite 增加到三个节点", "bring the site to three nodes: fengsui node invite")
 }

@@ -18,30 +18,30 @@ func (f *facts) active() []user.Account {
 func accounts(f *facts) finding {
 	n := len(f.active())
 	return about("accounts", "一人一号，按角色授权", "Accounts with roles").
-		holds(n > 0, "%d 个账号，%d 种角色，%d 项权限；没有内置账号", "accounts: %d, with %d roles and %d rights; none is built in", n, len(user.Roles()), len(user.Rights())).
-		otherwise("用 fengsui user add 给每个人开账号", "give everybody an account: fengsui user add")
+		holds(n > 0, "%d 个账号，%d 种角色，%d 项权限；无内置账号", "accounts: %d, with %d roles and %d rights; none is built in", n, len(user.Roles()), len(user.Rights())).
+		otherwise("用 fengsui user add 为每人开设账号", "give everybody an account: fengsui user add")
 }
 
 func passwords(f *facts) finding {
 	r := f.Rules
 	return about("passwords", "口令规则", "Password rules").
 		holds(r.Length >= 8 && r.Classes >= 3 && r.Days > 0 && r.Days <= 90, "至少 %d 位、%d 类字符，有效期 %d 天", "at least %d letters of %d classes, valid for %d days", r.Length, r.Classes, r.Days).
-		otherwise("在登录规则里设为至少 8 位、3 类字符，有效期 1 到 90 天", "set the login rules to 8 letters of 3 classes or more, valid for 1 to 90 days")
+		otherwise("在登录规则中设为至少 8 位、3 类字符，有效期 1 到 90 天", "set the login rules to 8 letters of 3 classes or more, valid for 1 to 90 days")
 }
 
 func lockout(f *facts) finding {
 	r := f.Rules
 	return about("lockout", "失败锁定和空闲锁屏", "Lock after failures and idleness").
 		holds(r.Failures > 0 && r.Failures <= 5 && r.Locked >= 10 && r.Idle > 0 && r.Idle <= 10,
-			"错 %d 次锁 %d 分钟，空闲 %d 分钟锁屏", "%d failures lock for %d minutes; a session locks after %d idle minutes", r.Failures, r.Locked, r.Idle).
-		otherwise("在登录规则里设为最多 5 次、至少锁 10 分钟、最多空闲 10 分钟", "set the login rules to 5 failures, 10 minutes locked and 10 idle, or stricter")
+			"失败 %d 次锁定 %d 分钟，空闲 %d 分钟锁屏", "%d failures lock for %d minutes; a session locks after %d idle minutes", r.Failures, r.Locked, r.Idle).
+		otherwise("在登录规则中设为最多 5 次、至少锁定 10 分钟、最多空闲 10 分钟", "set the login rules to 5 failures, 10 minutes locked and 10 idle, or stricter")
 }
 
 func factors(f *facts) finding {
 	all := f.active()
 	bound := count(all, func(a user.Account) bool { return len(a.Factors) > 0 })
-	return about("factors", "第二因素", "Second factor").holds(bound > 0 && bound == len(all), "%d / %d 人已绑定第二因素", "%d of %d people have a second factor", bound, len(all)).
-		otherwise("让其余的人完成首次登录，或停用他们的账号", "have the others finish their first login, or stop their accounts")
+	return about("factors", "双因素认证", "Two-factor authentication").holds(bound > 0 && bound == len(all), "%d / %d 人已启用双因素认证", "%d of %d people have a second factor", bound, len(all)).
+		otherwise("请其余人员完成首次登录，或停用其账号", "have the others finish their first login, or stop their accounts")
 }
 
 func nationalFactors(f *facts) finding {
@@ -49,7 +49,7 @@ func nationalFactors(f *facts) finding {
 	foreign := func(x user.Factor) bool { return x.Kind != user.FactorSM3 && x.Kind != "certificate" }
 	national := count(all, func(a user.Account) bool { return len(a.Factors) > 0 && !slices.ContainsFunc(a.Factors, foreign) })
 	return about("national-factors", "鉴别使用国密算法", "Factors use SM algorithms").
-		holds(national > 0 && national == len(all), "%d / %d 人只用 SM3 动态口令或 SM2 证书", "%d of %d people use SM3 codes or SM2 certificates only", national, len(all)).
+		holds(national > 0 && national == len(all), "%d / %d 人仅使用 SM3 动态口令或 SM2 证书", "%d of %d people use SM3 codes or SM2 certificates only", national, len(all)).
 		otherwise("改绑国密动态口令或 SM2 证书，并解绑其他因素", "bind an SM3 code or an SM2 certificate, and remove the other factors")
 }
 
@@ -57,8 +57,8 @@ func unused(f *facts) finding {
 	stale := count(f.active(), func(a user.Account) bool {
 		return !a.Unused && f.now.Sub(a.Seen) > 90*day && f.now.Sub(a.Made) > 90*day
 	})
-	return about("unused", "多余账号", "Unused accounts").holds(stale == 0, "%d 个账号超过 90 天没用且未锁定", "open accounts unused for over 90 days: %d", stale).
-		otherwise("用 fengsui user stop 停用它们", "stop them: fengsui user stop")
+	return about("unused", "多余账号", "Unused accounts").holds(stale == 0, "%d 个账号超过 90 天未使用且未锁定", "open accounts unused for over 90 days: %d", stale).
+		otherwise("用 fengsui user stop 停用这些账号", "stop them: fengsui user stop")
 }
 
 func office(role user.Role, zh, en string) check {
@@ -67,7 +67,7 @@ func office(role user.Role, zh, en string) check {
 		if n := count(f.active(), func(a user.Account) bool { return slices.Contains(a.Roles, role) }); n > 0 {
 			return c.holds(true, "%[1]s %[3]d 人", "%[2]s: %[3]d", zh, strings.ToLower(en), n)
 		}
-		return c.lacks("还没有%[1]s", "there is no %[2]s yet", zh, strings.ToLower(en)).otherwise("给一个人 %s 角色", "give somebody the role %s", role)
+		return c.lacks("尚未设置%[1]s", "there is no %[2]s yet", zh, strings.ToLower(en)).otherwise("为一名用户授予 %s 角色", "give somebody the role %s", role)
 	}
 }
 
@@ -75,7 +75,7 @@ func office(role user.Role, zh, en string) check {
 func (f *facts) door(id, zh, en string) (c finding, open bool) {
 	c = about(id, zh, en)
 	if f.config.Console.Listen == "" {
-		return c.unseen("本节点不开放控制台", "this node has no console").otherwise("在供人登录的节点上再查一次", "run the doctor where people log in"), false
+		return c.unseen("本节点不开放控制台", "this node has no console").otherwise("请在开放控制台的节点上复查", "run the doctor where people log in"), false
 	}
 	return c, true
 }
@@ -110,7 +110,7 @@ func clients(f *facts) finding {
 	case len(list) > 0 && !slices.ContainsFunc(list, func(p string) bool { return strings.HasSuffix(p, "/0") }):
 		return c.holds(true, "只接受 %d 个地址范围", "ranges that may connect: %d", len(list))
 	}
-	return c.lacks("没有限定谁能连接控制台", "who may connect to the console is not limited").otherwise("在 console.clients 里列出管理网段", "list the management networks in console.clients")
+	return c.lacks("未限定可访问控制台的地址", "who may connect to the console is not limited").otherwise("在 console.clients 中列出管理网段", "list the management networks in console.clients")
 }
 
 func audited(f *facts) finding {
@@ -120,23 +120,23 @@ func audited(f *facts) finding {
 			lines += l.Produced
 		}
 	}
-	return about("audit", "审计随操作一同入账", "Audit is written with each command").
-		holds(lines > 0, "%d 条，各有时间、人、类型、结果；不能关闭", "%d lines with time, person, kind and result; it cannot be switched off", lines).
-		otherwise("还没有人操作过：开设账号后再查", "nobody has done anything yet: look again when there are accounts")
+	return about("audit", "审计随操作一同入库", "Audit is written with each command").
+		holds(lines > 0, "%d 条，均含时间、用户、类型、结果；不可关闭", "%d lines with time, person, kind and result; it cannot be switched off", lines).
+		otherwise("尚无操作记录，请在开设账号后复查", "nobody has done anything yet: look again when there are accounts")
 }
 
 func auditChain(f *facts) finding {
-	c := about("audit-chain", "审计记录逐条验过", "Audit verified line by line")
+	c := about("audit-chain", "审计记录逐条校验", "Audit verified line by line")
 	if c.At = f.proven; !f.audit.Holds {
-		return c.lacks("校验没通过：%s", "it does not hold: %s", f.audit.Fault).otherwise("保留现场，执行 fengsui audit verify", "change nothing, and run: fengsui audit verify")
+		return c.lacks("校验未通过：%s", "verification failed: %s", f.audit.Fault).otherwise("保留现场，执行 fengsui audit verify", "change nothing, and run: fengsui audit verify")
 	}
-	return c.holds(true, "%d 条连成 SM3 链，逐条验过", "%d lines form an SM3 chain, each verified", f.audit.Lines)
+	return c.holds(true, "%d 条构成 SM3 链，已逐条校验", "%d lines form an SM3 chain, each verified", f.audit.Lines)
 }
 
 func auditAnchored(f *facts) finding {
 	c := about("audit-receipt", "上级签收审计", "Audit anchored above")
 	if f.Status.Parent == nil {
-		return c.unseen("最上级站点，没有谁给它的审计签收", "the topmost site has nobody to sign for its audit").
+		return c.unseen("最上级站点，无上级签收审计", "the topmost site has nobody to sign for its audit").
 			otherwise("定期导出审计，交另一部门保管", "export the audit regularly, and have another office keep it")
 	}
 	var last api.Receipt
@@ -146,7 +146,7 @@ func auditAnchored(f *facts) finding {
 		}
 	}
 	if last.By == "" {
-		return c.lacks("上级还没有签收过", "the parent has signed for none of it").otherwise("恢复上联链路", "mend the line upward")
+		return c.lacks("上级尚未签收", "the parent has signed for none of it").otherwise("恢复上联链路", "restore the link to the parent")
 	}
 	return c.holds(true, "%s 用 SM2 签收到第 %d 条", "%s has signed with SM2 up to line %d", last.By, last.Through)
 }

@@ -10,5 +10,5 @@ func separation(f *facts) finding {
 			otherwise("另设安全管理员和审计员（fengsui user add），再去掉兼任的角色：fengsui user change 账号 --role system",
 				"name a security administrator and an auditor (fengsui user add), then: fengsui user change NAME --role system")
 	}
-	return c.holds(true, "没有账号兼任两员", "no account holds two of the three offices")
+	return c.holds(true, "无账号兼任两员", "no account holds two of the three offices")
 }

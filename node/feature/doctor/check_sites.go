@@ -21,15 +21,15 @@ func (f *facts) sitesBelow() []api.Finding {
 	}
 	blocking := func(p api.SiteProblem) bool { return p.ID == sitehealth.BlockLists || p.ID == sitehealth.Firewall }
 	return f.find(
-		judge(about("sites-stuck", "下级告警入账", "Ledgers below").holds(true, "没有下级报告阻塞", "no site below reports that it is stuck"),
+		judge(about("sites-stuck", "下级告警入库", "Ledgers below").holds(true, "无下级报告阻塞", "no site below reports that it is stuck"),
 			below.Stuck, sitehealth.AtLevel(api.SiteStuck), api.Missing, "阻塞", "stuck"),
 		judge(about("sites-blind", "下级监测", "Detection below").holds(true, "%d / %d 个下级有流量或日志来源", "%d of %d sites below have a source", below.Sensing, below.Count),
 			below.Blind, sitehealth.AtLevel(api.SiteBlind), api.Missing, "有监测盲区", "blind"),
-		judge(about("sites-block", "下级阻断", "Blocking below").holds(true, "%d / %d 个下级开启了阻断", "%d of %d sites below enforce block lists", below.Blocking, below.Count),
-			below.CannotBlock, blocking, api.Missing, "阻断名单未生效", "block lists not in force"),
-		judge(about("sites-keys", "下级密钥", "Keys below").holds(true, "没有下级在等待更换密钥", "no site below waits for a new key"),
+		judge(about("sites-block", "下级封禁", "Blocking below").holds(true, "%d / %d 个下级已开启封禁", "%d of %d sites below enforce block lists", below.Blocking, below.Count),
+			below.CannotBlock, blocking, api.Missing, "封禁名单未生效", "block lists not in force"),
+		judge(about("sites-keys", "下级密钥", "Keys below").holds(true, "无下级等待更换密钥", "no site below waits for a new key"),
 			below.KeysWait, func(p api.SiteProblem) bool { return p.ID == sitehealth.Keys }, api.Missing, "等待更换密钥", "waiting for a new key"),
-		judge(about("sites-known", "下级健康上报", "Reports from below").holds(true, "%d 个下级都在上报", "all %d sites below report their health", below.Count),
+		judge(about("sites-known", "下级健康上报", "Reports from below").holds(true, "%d 个下级均正常上报", "all %d sites below report their health", below.Count),
 			below.Unknown, nil, api.Unknown, "失联或版本较旧，状况未知", "offline or on an older release, so unknown"),
 	)
 }

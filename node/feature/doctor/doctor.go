@@ -37,6 +37,7 @@ type Node struct {
 	Module       string         // that holds the site's key; "": software
 	Learning     int            // scenarios in force that learn baselines
 	Assets       int            // in the site's directory
+	Incomplete   int            // of those: assets that lack one of the six attributes
 	AssetsError  error          // why the directory cannot be read
 }
 

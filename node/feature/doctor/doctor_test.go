@@ -99,6 +99,7 @@ func TestEveryFindingFollowsItsFacts(t *testing.T) {
 		"detection":        func(f *facts) { f.Status.Capture[0].State = "waiting" },
 		"baselines":        func(f *facts) { f.Learning = 0 },
 		"assets":           func(f *facts) { f.Assets = 0 },
+		"asset-attributes": func(f *facts) { f.Incomplete = 1 },
 		"alerts":           func(f *facts) { f.Books.Lanes = nil },
 		"collection":       func(f *facts) { f.Status.Inputs = nil },
 		"policies":         func(f *facts) { f.Policies[0].States = map[string]int{"refused": 1} },

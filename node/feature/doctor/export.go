@@ -36,7 +36,7 @@ type section struct {
 
 // Verdict is the word for a state.
 func Verdict(state string) api.Wording {
-	return map[string]api.Wording{api.Met: say("有证据", "met"), api.Unknown: say("现场看", "unknown"), api.Missing: say("缺", "MISSING")}[state]
+	return map[string]api.Wording{api.Met: say("有证据", "met"), api.Unknown: say("需现场核查", "unknown"), api.Missing: say("缺失", "MISSING")}[state]
 }
 
 // Sum counts the clauses of a standard, and names those that keys in software cannot meet.
@@ -48,12 +48,12 @@ func Sum(s api.Standard) api.Wording {
 			hardware = append(hardware, c.Number)
 		}
 	}
-	sum := say("%d 条：%d 条有证据，%d 条缺，%d 条要现场看。", "%d clauses: %d met, %d missing, %d to be seen on site.",
+	sum := say("%d 条：%d 条有证据，%d 条缺失，%d 条需现场核查。", "%d clauses: %d met, %d missing, %d to be seen on site.",
 		len(s.Clauses), states[api.Met], states[api.Missing], states[api.Unknown])
 	if len(hardware) == 0 {
 		return sum
 	}
-	return say("%[1]s软件密钥达不到：%[3]s。", "%[2]s Keys in software do not meet: %[3]s.", sum.ZH, sum.EN, strings.Join(hardware, "; "))
+	return say("%[1]s软件密钥无法满足：%[3]s。", "%[2]s Keys in software do not meet: %[3]s.", sum.ZH, sum.EN, strings.Join(hardware, "; "))
 }
 
 func reportOf(c api.Compliance, standard, language string) report {
@@ -62,7 +62,7 @@ func reportOf(c api.Compliance, standard, language string) report {
 		Title:    say("合规自查：%s（%s）", "Self-inspection of %s (%s)", c.Name, c.Site).In(language),
 		Note: say("节点 %s，版本 %s，北京时间 %s。这是系统的自查，不是测评结论；要求为摘要，以标准原文为准。",
 			"Node %s, version %s, %s Beijing time. This is the system's own view, not an assessment; demands are given in short.", c.Node, c.Version, minute(c.At)).In(language),
-		Header: strings.Split(say("条款,要求,结论,证据,怎么补上,核对时间", "Clause,Demand,State,Evidence,What to do,Checked").In(language), ","),
+		Header: strings.Split(say("条款,要求,结论,证据,整改建议,核对时间", "Clause,Requirement,State,Evidence,Remediation,Checked").In(language), ","),
 	}
 	for _, s := range c.Standards {
 		if standard != "" && s.ID != standard {

@@ -10,7 +10,7 @@ import (
 
 // Approvals that no plan names. Nobody holds these roles, so any other member of staff gives them. Never written.
 var (
-	secondApprover = cases.Word{ZH: "另一名工作人员（双人审批）", EN: "another staff member (two-person approval)"}
+	secondApprover = cases.Word{ZH: "另一名工作人员（双人复核）", EN: "another staff member (two-person approval)"}
 	logConfirmer   = cases.Word{ZH: "工作人员（告警来自日志）", EN: "a staff member (the alert came from logs)"}
 )
 

@@ -337,9 +337,9 @@ func (w *worker) save(ctx context.Context, o *Order, change func(*Order)) error 
 		return err
 	}
 	if o.Trouble != "" && !o.Dry && (was.Trouble == "" || o.State == Undoing && was.State != Undoing) {
-		rule, title := "not-done", notify.Text{ZH: "联动没有生效：" + o.chinese(), EN: "Not carried out: " + o.String()}
+		rule, title := "not-done", notify.Text{ZH: "联动未生效：" + o.chinese(), EN: "Not carried out: " + o.String()}
 		if o.State == Undoing && o.due() {
-			rule, title = "not-undone", notify.Text{ZH: "联动没能撤销：" + o.chinese(), EN: "Not undone: " + o.String()}
+			rule, title = "not-undone", notify.Text{ZH: "联动撤销失败：" + o.chinese(), EN: "Not undone: " + o.String()}
 		}
 		w.alarm(rule, "device:"+o.Device, title, o.Trouble)
 	}

@@ -38,7 +38,7 @@ func (r *Service) Cycle(ctx context.Context) (Cycle, error) {
 // Run keeps what traffic shows and, while the node leads its site, follows catalogue and tickets, until ctx ends. Without hosts it sleeps.
 func (r *Service) Run(ctx context.Context) error {
 	if err := r.load(); err != nil {
-		r.cfg.Logger.Error("the weaknesses of this node cannot be read", "error", err)
+		r.cfg.Logger.Error("the vulnerabilities of this node cannot be read", "error", err)
 	}
 	tickets := map[string]*followed{}
 	for {
@@ -56,7 +56,7 @@ func (r *Service) Run(ctx context.Context) error {
 			}
 		}
 		if err := errors.Join(faults...); err != nil && ctx.Err() == nil {
-			r.cfg.Logger.Warn("weaknesses or their tickets are not up to date", "error", err)
+			r.cfg.Logger.Warn("vulnerabilities or their tickets are not up to date", "error", err)
 		}
 		select {
 		case <-ctx.Done():

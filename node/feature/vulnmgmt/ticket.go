@@ -74,7 +74,7 @@ func (r *Service) opening(list []Detail) cases.Opening {
 	worst := list[0]
 	in := cases.Opening{Kind: cases.KindTicket, Source: ticketSource, Site: worst.Site, Address: worst.Host, Severity: Level(worst.Severity)}
 	if in.Title = cmp.Or(worst.Asset.Name, worst.Host) + "：" + cmp.Or(worst.TitleZH, worst.Title); len(list) > 1 {
-		in.Title += fmt.Sprintf(" 等 %d 个弱点", len(list))
+		in.Title += fmt.Sprintf(" 等 %d 个漏洞", len(list))
 	}
 	var lines []string
 	for _, d := range list {
@@ -139,7 +139,7 @@ func (r *Service) Retest(ctx context.Context, id string) (Row, error) {
 		}}
 	}
 	if err := r.cfg.Rescan(ctx, h.Addr, []uint16{row.Port}); err != nil {
-		return row, &cases.Refusal{Say: cases.Word{ZH: "没能扫描 " + row.Host, EN: fmt.Sprintf("scan %s: %v", row.Host, err)}}
+		return row, &cases.Refusal{Say: cases.Word{ZH: "无法扫描 " + row.Host, EN: fmt.Sprintf("scan %s: %v", row.Host, err)}}
 	}
 	return r.find(id)
 }

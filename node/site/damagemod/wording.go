@@ -21,14 +21,14 @@ func wording(kind string) (lost, remedy api.Wording) {
 			"检查采集网卡、日志输入和内置检测，缺少的重新添加", "check interfaces, log inputs and built-in detection, and add what is missing",
 		},
 		kindLedger: {
-			"本节点的账本副本", "this node's copy of the ledger",
+			"本节点的记录库副本", "this node's copy of the ledger",
 			"节点会用剩余文件或从主节点自动重建；多数节点都已损坏时，在完好的节点上执行 fengsui node recover；日志和状态都已丢失的单节点站点执行 fengsui node restore",
 			"the node rebuilds it from its other files or from the leader; if most nodes are damaged, run fengsui node recover on a good one; " +
 				"a single node that has lost both log and state needs fengsui node restore",
 		},
 		kindSpool: {
-			"等待写入账本的告警", "alerts that waited for the ledger",
-			"损坏位置之前的告警仍会写入；其余没有副本，可回放该时段的抓包文件", "those before the damage are still delivered; the others have no copy: replay a capture of that time, if there is one",
+			"等待入库的告警", "alerts that waited for the ledger",
+			"损坏位置之前的告警仍会写入；其余无副本，可回放该时段的抓包文件", "those before the damage are still delivered; the others have no copy: replay a capture of that time, if there is one",
 		},
 		kindArchive: {
 			"已归档的记录", "archived records",
@@ -68,7 +68,7 @@ func wording(kind string) (lost, remedy api.Wording) {
 		},
 		kindEvidence: {
 			"一条告警的取证数据包", "the packets kept for one alert",
-			"没有副本；告警本身仍在", "there is no other copy; the alert itself is kept",
+			"无副本；告警本身仍在", "there is no other copy; the alert itself is kept",
 		},
 		kindBackups: {
 			"下级站点备份的一部分", "a part of a child site's backup",
@@ -84,7 +84,7 @@ func wording(kind string) (lost, remedy api.Wording) {
 		},
 	}[kind]
 	if !ok {
-		w = [4]string{"没有丢失数据", "no data", "请检查磁盘", "check the disk"}
+		w = [4]string{"未丢失数据", "no data", "请检查磁盘", "check the disk"}
 	}
 	return api.Wording{ZH: w[0], EN: w[1]}, api.Wording{ZH: w[2], EN: w[3]}
 }

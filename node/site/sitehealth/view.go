@@ -11,15 +11,15 @@ import (
 )
 
 var titles = map[string]api.Wording{
-	Ledger:             {ZH: "账本只读", EN: "read-only"},
-	BlockLists:         {ZH: "无法执行阻断名单", EN: "cannot block"},
+	Ledger:             {ZH: "记录库只读", EN: "read-only"},
+	BlockLists:         {ZH: "无法执行封禁名单", EN: "cannot block"},
 	Firewall:           {ZH: "防火墙故障", EN: "firewall fault"},
 	Keys:               {ZH: "站点密钥尚未更换", EN: "site key not replaced yet"},
-	KeyRefused:         {ZH: "正在用已被更换的密钥连接，被拒绝", EN: "connects with a replaced key"},
+	KeyRefused:         {ZH: "使用已更换的密钥连接，已被拒绝", EN: "connects with a replaced key"},
 	NodeDown:           {ZH: "节点停机", EN: "node down"},
 	NodeSilent:         {ZH: "节点未上报健康状况", EN: "node reports no health"},
-	"state machine":    {ZH: "账本状态", EN: "ledger state"},
-	"intake":           {ZH: "告警入账", EN: "alert intake"},
+	"state machine":    {ZH: "记录库状态", EN: "ledger state"},
+	"intake":           {ZH: "告警入库", EN: "alert intake"},
 	"disk":             {ZH: "磁盘", EN: "disk"},
 	"capture":          {ZH: "流量采集", EN: "capture"},
 	"events":           {ZH: "事件存储", EN: "event store"},
@@ -31,12 +31,12 @@ var titles = map[string]api.Wording{
 	"console":          {ZH: "控制台", EN: "console"},
 	"share":            {ZH: "转发", EN: "forwarding"},
 	"parts":            {ZH: "内部服务", EN: "services"},
-	"no_source":        {ZH: "没有接入流量或日志", EN: "no source"},
+	"no_source":        {ZH: "未接入流量或日志", EN: "no source"},
 	"no_rules":         {ZH: "缺少检测规则", EN: "no rules"},
 	"sender_clock":     {ZH: "日志时间相差整小时", EN: "log times off by hours"},
-	"no_traffic":       {ZH: "没有流量或日志", EN: "no traffic"},
-	"no_notification":  {ZH: "告警通知不到人", EN: "nobody is notified"},
-	"nobody_on_duty":   {ZH: "没有人值班", EN: "nobody on duty"},
+	"no_traffic":       {ZH: "无流量或日志", EN: "no traffic"},
+	"no_notification":  {ZH: "告警无法通知到人", EN: "nobody is notified"},
+	"nobody_on_duty":   {ZH: "无人值班", EN: "nobody on duty"},
 	"bad_checksum":     {ZH: "校验和错误", EN: "wrong checksums"},
 	"checksum_offload": {ZH: "校验和卸载", EN: "checksum offload"},
 	"zero_length":      {ZH: "IP 长度为 0", EN: "IP length 0"},
@@ -85,7 +85,7 @@ func Describe(h api.SiteHealth, wanted func(api.SiteProblem) bool) api.Wording {
 		}
 		zh, en = append(zh, p.Title.ZH), append(en, p.Title.EN)
 		if p.ID == Ledger && h.Waiting > 0 {
-			zh, en = append(zh, fmt.Sprintf("%d 条告警等待入账", h.Waiting)), append(en, fmt.Sprintf("%d alerts wait", h.Waiting))
+			zh, en = append(zh, fmt.Sprintf("%d 条告警等待入库", h.Waiting)), append(en, fmt.Sprintf("%d alerts wait", h.Waiting))
 		}
 	}
 	return api.Wording{ZH: strings.Join(zh, "；"), EN: strings.Join(en, "; ")}

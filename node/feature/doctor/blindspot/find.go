@@ -81,9 +81,9 @@ func (f *Facts) source() []api.BlindSpot {
 		return nil
 	}
 	s := api.BlindSpot{
-		ID: NoSource, Severity: api.SeverityBlind, Title: say("没有接入流量或日志", "No traffic or log source"),
-		Detail: say("没有监听网口，也没有日志输入，发现不了任何攻击", "no interface is captured and no logs are received, so no attack can be detected"),
-		Advice: say("在控制台的初始设置里添加镜像网口或日志输入（或用 fengsui capture add、input add）", "add a mirror interface or a log input under Setup in the console, or by fengsui capture add or input add"),
+		ID: NoSource, Severity: api.SeverityBlind, Title: say("未接入流量或日志", "No traffic or log source"),
+		Detail: say("未配置监听网口和日志输入，无法检测攻击", "no interface is captured and no logs are received, so no attack can be detected"),
+		Advice: say("在控制台的初始设置中添加镜像网口或日志输入（或用 fengsui capture add、input add）", "add a mirror interface or a log input under Setup in the console, or by fengsui capture add or input add"),
 	}
 	switch {
 	case f.Siblings:
@@ -105,11 +105,11 @@ func Rules(d api.Detection) int {
 
 func noRules(d api.Detection) api.BlindSpot {
 	return api.BlindSpot{
-		ID: NoRules, Severity: api.SeverityBlind, Title: say("没有生效的检测规则", "No detection rules in force"),
-		Detail: say("特征规则、Sigma 规则、行为场景和 Web 攻击检测都没有生效", "no signature, Sigma rule or scenario is in force, and the web attack detector is off"),
+		ID: NoRules, Severity: api.SeverityBlind, Title: say("无生效的检测规则", "No detection rules in force"),
+		Detail: say("特征规则、Sigma 规则、行为场景和 Web 攻击检测均未生效", "no signature, Sigma rule or scenario is in force, and the web attack detector is off"),
 		Advice: map[bool]api.Wording{
-			false: say("启用内置检测（fengsui builtin on），或签发一份规则集", "switch on built-in detection (fengsui builtin on), or issue a rule set"),
-			true:  say("内置检测的相应部分已关闭：用 fengsui builtin list 查看，或签发一份规则集", "built-in detection for it is switched off: see fengsui builtin list, or issue a rule set"),
+			false: say("启用内置检测（fengsui builtin on），或下发规则集", "switch on built-in detection (fengsui builtin on), or issue a rule set"),
+			true:  say("内置检测的相应部分已关闭：用 fengsui builtin list 查看，或下发规则集", "built-in detection for it is switched off: see fengsui builtin list, or issue a rule set"),
 		}[d.Builtin == api.BuiltinOn],
 	}
 }
@@ -121,11 +121,11 @@ func (f *Facts) rules() []api.BlindSpot {
 		s.Severity = api.SeverityNote
 	case Rules(d) == 0:
 	case readsPackets(f.Capture) && d.Signatures == 0 && !d.Web:
-		s.Severity, s.Title = api.SeverityWarning, say("没有检测流量内容的规则", "No rules for the content of traffic")
-		s.Detail = say("在采集流量，但没有特征规则，Web 攻击检测也没有开", "traffic is captured, but no signature is in force and the web attack detector is off")
+		s.Severity, s.Title = api.SeverityWarning, say("缺少流量内容检测规则", "No rules for the content of traffic")
+		s.Detail = say("正在采集流量，但无特征规则，且未开启 Web 攻击检测", "traffic is captured, but no signature is in force and the web attack detector is off")
 	case readsLogs(f.Inputs) && d.Sigma+d.Scenarios == 0 && !d.Web:
-		s.Severity, s.Title = api.SeverityWarning, say("没有检测日志的规则", "No rules for logs")
-		s.Detail = say("在接收日志，但没有 Sigma 规则或行为场景", "logs are received, but no Sigma rule or scenario is in force")
+		s.Severity, s.Title = api.SeverityWarning, say("缺少日志检测规则", "No rules for logs")
+		s.Detail = say("正在接收日志，但无 Sigma 规则或行为场景", "logs are received, but no Sigma rule or scenario is in force")
 	default:
 		return nil
 	}
@@ -162,24 +162,24 @@ func (f *Facts) traffic() (list []api.BlindSpot) {
 func (f *Facts) silentSource(c api.CaptureStatus) (s api.BlindSpot, silent bool) {
 	h := f.Health[c.Name]
 	s = api.BlindSpot{
-		ID: NoTraffic, Severity: api.SeverityBlind, Source: c.Name, Title: say("%s 没有流量", "No traffic on %s", c.Name),
-		Advice: say("检查网线、交换机的镜像配置和这个网口的过滤条件", "check the cable, the switch's mirror session and this source's filter"),
+		ID: NoTraffic, Severity: api.SeverityBlind, Source: c.Name, Title: say("%s 无流量", "No traffic on %s", c.Name),
+		Advice: say("检查网线、交换机的镜像配置和该网口的过滤条件", "check the cable, the switch's mirror session and this source's filter"),
 	}
 	switch {
 	case c.Kind != "interface":
 		return s, false
 	case c.Error != "":
-		s.Detail = say("网口打不开：%s", "the interface cannot be captured: %s", c.Error)
+		s.Detail = say("无法打开网口：%s", "the interface cannot be captured: %s", c.Error)
 		s.Advice = say("检查网口名称、链路状态和抓包权限（CAP_NET_RAW）", "check the interface's name, its link, and the right to capture (CAP_NET_RAW)")
 	case f.Now.Sub(h.Since) < firstPacketWithin:
 		return s, false
 	case c.Packets == 0:
-		s.Detail = say("开始监听以来没有收到一个报文", "no packet has arrived since capture began")
+		s.Detail = say("开始监听以来未收到报文", "no packet has arrived since capture began")
 	case f.Now.Sub(cmp.Or(h.LastPacket, h.Since)) > silentAfter:
-		s.Detail = say("已有 %d 分钟没有收到报文", "no packet has arrived for %d minutes", int(f.Now.Sub(cmp.Or(h.LastPacket, h.Since)).Minutes()))
+		s.Detail = say("已有 %d 分钟未收到报文", "no packet has arrived for %d minutes", int(f.Now.Sub(cmp.Or(h.LastPacket, h.Since)).Minutes()))
 	case f.Now.Sub(cmp.Or(h.LastTCP, h.Since)) > silentAfter:
-		s.Severity, s.Title = api.SeverityWarning, say("%s 没有 TCP 流量", "No TCP traffic on %s", c.Name)
-		s.Detail = say("有报文，但已有 %d 分钟没有 TCP：没有配置镜像的端口只收得到广播", "packets arrive, but no TCP for %d minutes: a port that mirrors nothing receives only broadcasts",
+		s.Severity, s.Title = api.SeverityWarning, say("%s 无 TCP 流量", "No TCP traffic on %s", c.Name)
+		s.Detail = say("有报文，但已有 %d 分钟无 TCP 流量：未配置镜像的端口只能收到广播", "packets arrive, but no TCP for %d minutes: a port that mirrors nothing receives only broadcasts",
 			int(f.Now.Sub(cmp.Or(h.LastTCP, h.Since)).Minutes()))
 	default:
 		return s, false
@@ -189,17 +189,17 @@ func (f *Facts) silentSource(c api.CaptureStatus) (s api.BlindSpot, silent bool)
 
 func (f *Facts) silentInput(in api.InputStatus) (s api.BlindSpot, silent bool) {
 	s = api.BlindSpot{
-		ID: NoTraffic, Severity: api.SeverityBlind, Source: in.Name, Title: say("%s 没有日志", "No logs on %s", in.Name),
+		ID: NoTraffic, Severity: api.SeverityBlind, Source: in.Name, Title: say("%s 无日志", "No logs on %s", in.Name),
 		Advice: say("检查发送方的目的地址、端口和中间的防火墙", "check the senders' destination address and port, and firewalls on the way"),
 	}
 	switch {
 	case in.State == "failed":
-		s.Detail = say("输入没有运行：%s", "the input does not run: %s", in.Error)
-		s.Advice = say("检查这个输入的地址、端口或路径", "check this input's address, port or path")
+		s.Detail = say("输入未运行：%s", "the input does not run: %s", in.Error)
+		s.Advice = say("检查该输入的地址、端口或路径", "check this input's address, port or path")
 	case in.State == "done" || f.Now.Sub(f.Started) < firstPacketWithin:
 		return s, false
 	case in.Lines == 0:
-		s.Detail = say("启动以来没有收到一条日志", "no line has arrived since it started")
+		s.Detail = say("启动以来未收到日志", "no line has arrived since it started")
 	case in.Count > 0 && len(in.Silent) >= in.Count:
 		s.Detail = say("所有发送方（%d 个）都已停止发送", "all senders (%d) have stopped sending", in.Count)
 	default:
@@ -218,8 +218,8 @@ func (f *Facts) people() (list []api.BlindSpot) {
 	}
 	if !r.OnDuty {
 		s := api.BlindSpot{
-			ID: NobodyOnDuty, Severity: api.SeverityBlind, Title: say("现在没有人值班", "Nobody is on duty"),
-			Detail: say("高危告警没有指定的人接手", "high and critical alerts are addressed to nobody"),
+			ID: NobodyOnDuty, Severity: api.SeverityBlind, Title: say("当前无人值班", "Nobody is on duty"),
+			Detail: say("高危告警无指定人员认领", "high and critical alerts are addressed to nobody"),
 			Advice: say("登记人员并排班（控制台“值班”，或 fengsui duty roster）", "enter persons and a roster (Duty in the console, or fengsui duty roster)"),
 		}
 		if r.Deliveries > 0 { // a robot or webhook still gets them
@@ -233,13 +233,13 @@ func (f *Facts) people() (list []api.BlindSpot) {
 // NotNotified says why an alert would go out on no channel.
 func NotNotified(r notify.Reach) api.BlindSpot {
 	s := api.BlindSpot{
-		ID: NoNotification, Severity: api.SeverityBlind, Title: say("告警通知不到人", "Nobody is notified of alerts"),
-		Detail: say("没有用于告警的通知通道，只有盯着控制台才看得到告警", "no notification channel is on for alerts, so they are seen only in the console"),
+		ID: NoNotification, Severity: api.SeverityBlind, Title: say("告警无法通知到人", "Nobody is notified of alerts"),
+		Detail: say("未配置告警通知通道，告警仅在控制台可见", "no notification channel is on for alerts, so they are seen only in the console"),
 		Advice: say("添加短信、邮件或群机器人通道（控制台“管理 → 通知”，或 fengsui channel set）", "add a channel for SMS, mail or a chat robot (Admin → Notification in the console, or fengsui channel set)"),
 	}
 	if r.Channels > 0 {
-		s.Detail = say("只有短信或邮件通道，而现在没有留了手机号或邮箱的值班人员", "the only channels are SMS or mail, and nobody on duty has a number or address for them")
-		s.Advice = say("排班，并在通讯录里填上值班人员的手机号或邮箱", "enter a roster, and the phone number or mail address of those on it")
+		s.Detail = say("仅有短信或邮件通道，且当前值班人员均未登记手机号或邮箱", "the only channels are SMS or mail, and nobody on duty has a number or address for them")
+		s.Advice = say("排班，并在通讯录中填写值班人员的手机号或邮箱", "enter a roster, and the phone number or mail address of those on it")
 	}
 	return s
 }

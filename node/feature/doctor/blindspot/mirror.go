@@ -56,10 +56,10 @@ func ofFault(f pipeline.Fault) api.BlindSpot {
 	case pipeline.FaultOneSided:
 		s.Title, setting = say("只有一个方向的流量", "Only one direction is captured"), "capture.async_oneside: true"
 	}
-	result := say("没有检测", "were not inspected")
+	result := say("未检测", "were not inspected")
 	switch {
 	case f.Handled && f.Kind == pipeline.FaultOneSided:
-		result = say("只检测了这一个方向", "were inspected in that direction only")
+		result = say("仅检测了该方向", "were inspected in that direction only")
 		s.Advice = say("在交换机上同时镜像收发两个方向（both）；有非对称路由时，把两条路径接到同一个网口",
 			"mirror both directions (rx and tx) on the switch; with asymmetric routing, bring both paths to one interface")
 		if 20*f.Count >= f.Of {
@@ -72,7 +72,7 @@ func ofFault(f pipeline.Fault) api.BlindSpot {
 			s.Severity = api.SeverityBlind
 		}
 		if setting != "" {
-			s.Advice = say("在配置文件里设置 %s，然后重启节点", "set %s in the configuration and restart the node", setting)
+			s.Advice = say("在配置文件中设置 %s，然后重启节点", "set %s in the configuration and restart the node", setting)
 		}
 		if f.Kind == pipeline.FaultOneSided {
 			s.Advice = api.Wording{ZH: "在交换机上同时镜像收发两个方向，或" + s.Advice.ZH, EN: "mirror both directions on the switch, or " + s.Advice.EN}

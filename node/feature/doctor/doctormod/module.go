@@ -129,6 +129,11 @@ func (m *Module) tellDoctor(ctx context.Context) (doctor.Node, error) {
 	out.Learning = m.detection.Watch.Learning()
 	if directory, err := m.dispatch.Service.Directory.View(); err == nil {
 		out.Assets = len(directory.Assets)
+		for _, a := range directory.Assets {
+			if !a.Complete() {
+				out.Incomplete++
+			}
+		}
 	} else {
 		out.AssetsError = err // the other checks are needed most when something is broken
 	}

@@ -71,10 +71,10 @@ func (t *Tester) Run(ctx context.Context, r api.SelfTestRequest) (api.SelfTest, 
 	}
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(r.Timeout, timeoutDefault))
 	defer cancel()
-	id, skipped := t.Intake.NewID(), say("测试停在了前面的环节", "the test stopped before")
+	id, skipped := t.Intake.NewID(), say("前序环节未通过，未执行", "the test stopped before")
 	stages := []api.SelfTestStep{
 		{ID: "detection", Title: say("检测", "Detection")},
-		{ID: "ledger", Title: say("入账", "Ledger")},
+		{ID: "ledger", Title: say("入库", "Ledger")},
 		{ID: "notification", Title: say("通知", "Notification")},
 		{ID: "parent", Title: say("上报", "Parent site")},
 	}

@@ -87,7 +87,7 @@ func (t *Tester) commit(ctx context.Context, r *journal.Record) outcome {
 	}
 	if _, committed := job.Counts(); committed == 1 {
 		t.Settle(ctx)
-		return outcome{state: api.StagePassed, detail: say("测试记录已写入本站点的账本", "the site's ledger has the test record")}
+		return outcome{state: api.StagePassed, detail: say("测试记录已写入本站点的记录库", "the site's ledger has the test record")}
 	}
 	why := "no answer in time"
 	if s, err := t.Status(context.WithoutCancel(ctx)); err == nil && s.ReadOnly != "" {
@@ -96,7 +96,7 @@ func (t *Tester) commit(ctx context.Context, r *journal.Record) outcome {
 		why = "the site has no leader"
 	}
 	return outcome{
-		api.StageFailed, say("账本没有接受测试记录：%s", "the ledger did not take the test record: %s", why),
+		api.StageFailed, say("记录库未接受测试记录：%s", "the ledger did not take the test record: %s", why),
 		say("用 fengsui node status 检查本站点过半节点是否在线、磁盘是否有空间", "check with fengsui node status that most nodes of the site run and have room on their disks"),
 	}
 }
@@ -118,12 +118,12 @@ func (t *Tester) notify(ctx context.Context, id string) outcome {
 		return strings.HasPrefix(n.Key, keyPrefix) && time.Since(n.At) < 10*time.Minute
 	})
 	if len(recent) >= testsMax {
-		return outcome{api.StageFailed, say("十分钟内已发出 %d 条自测通知，这次没有发", "nothing was sent: %d self-tests have notified within ten minutes", testsMax), say("十分钟后再试", "try again in ten minutes")}
+		return outcome{api.StageFailed, say("十分钟内已发出 %d 条自测通知，本次未发送", "nothing was sent: %d self-tests have notified within ten minutes", testsMax), say("十分钟后再试", "try again in ten minutes")}
 	}
 	m := notify.AlertMessage()
 	m.Key = keyPrefix + id
-	m.Title = notify.Text{ZH: "【测试】烽燧自测，没有发生攻击", EN: "[TEST] Fengsui self-test: no attack"}
-	m.Body = notify.Text{ZH: "真实告警会按同样的途径送到。无需处理。编号 " + id, EN: "A real alert would come the same way. There is nothing to do. ID " + id}
+	m.Title = notify.Text{ZH: "【测试】烽燧自测，未发生攻击", EN: "[TEST] Fengsui self-test: no attack"}
+	m.Body = notify.Text{ZH: "真实告警将按相同途径送达。无需处理。编号 " + id, EN: "A real alert would come the same way. There is nothing to do. ID " + id}
 	if err == nil {
 		err = t.Notifier.Send(ctx, m)
 	}
@@ -158,17 +158,17 @@ func delivered(notices []*notify.Notice) outcome {
 	}
 	if len(failed) > 0 || len(took) == 0 {
 		return outcome{
-			api.StageFailed, say("测试通知没有发出：%s", "the test notification was not delivered: %s", strings.Join(failed, "; ")),
+			api.StageFailed, say("测试通知未发出：%s", "the test notification was not delivered: %s", strings.Join(failed, "; ")),
 			say("检查通道的地址和密钥，以及本节点到网关的网络（fengsui channel list）", "check the channel's address and secret, and the network to its gateway (fengsui channel list)"),
 		}
 	}
-	return outcome{state: api.StagePassed, detail: say("测试通知已交给通道：%s", "the test notification was accepted by: %s", strings.Join(slices.Compact(took), ", "))}
+	return outcome{state: api.StagePassed, detail: say("测试通知已提交至通道：%s", "the test notification was accepted by: %s", strings.Join(slices.Compact(took), ", "))}
 }
 
 // forward waits until the parent has acknowledged all that this site's lanes of urgent alerts hold now, the test record among it.
 func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome {
 	if parent == nil {
-		return outcome{state: api.StageNotSetUp, detail: say("本站点没有上级", "this site has no parent")}
+		return outcome{state: api.StageNotSetUp, detail: say("本站点无上级", "this site has no parent")}
 	}
 	wanted := map[uint32]uint64{}
 	var err error
@@ -202,13 +202,13 @@ func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome 
 	}
 	if parent.CutSince.IsZero() {
 		return outcome{
-			api.StageFailed, say("与上级 %s 的链路正常，但它没有及时确认 %s", "the link to the parent %s is up, but it has not acknowledged in time %s", parent.Site, strings.Join(parent.Waits, "; ")),
+			api.StageFailed, say("与上级 %s 的链路正常，但上级未及时确认 %s", "the link to the parent %s is up, but it has not acknowledged in time %s", parent.Site, strings.Join(parent.Waits, "; ")),
 			say("可能有积压：在两端查看 fengsui node status，或加大 --timeout", "there may be a backlog: see fengsui node status at both ends, or give a longer --timeout"),
 		}
 	}
 	return outcome{
-		api.StageFailed, say("连不上上级 %s，测试记录在本地等待 %s", "there is no link to the parent %s; the test record waits here %s", parent.Site, "("+strings.TrimSpace(strings.Join(parent.Addrs, " ")+" "+parent.Error)+")"),
-		say("检查上级节点是否在运行，以及防火墙是否放行发往它的 UDP", "check that the parent runs, and that firewalls let UDP through to it"),
+		api.StageFailed, say("无法连接上级 %s，测试记录在本地等待 %s", "there is no link to the parent %s; the test record waits here %s", parent.Site, "("+strings.TrimSpace(strings.Join(parent.Addrs, " ")+" "+parent.Error)+")"),
+		say("检查上级节点是否在运行，以及防火墙是否放行发往上级的 UDP", "check that the parent runs, and that firewalls let UDP through to it"),
 	}
 }
 

@@ -138,7 +138,7 @@ func (d *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, err
 		{Heading: "一、评估范围"},
 		{Text: fmt.Sprintf("%s：资产 %d 项，另有评估人员登记的风险 %d 项。", scope, assets.Total, len(risks.Rows)-computed)},
 		{Heading: "二、评估方法"},
-		{Text: "采用矩阵法，各项均分五级。资产价值取保密性、完整性、可用性中最高的一项；由威胁频率和脆弱性严重程度得出可能性，由资产价值和严重程度得出损失，再由二者得出风险值。没有已知脆弱性的资产不评级，这不表示它没有风险。"},
+		{Text: "采用矩阵法，各项均分五级。资产价值取保密性、完整性、可用性中最高的一项；由威胁频率和脆弱性严重程度得出可能性，由资产价值和严重程度得出损失，再由二者得出风险值。无已知脆弱性的资产不评级，但不代表无风险。"},
 		{Heading: "三、风险分析"},
 		{Text: fmt.Sprintf("风险等级为%s。下表列出风险最高的 %d 项资产和登记的风险。", strings.Join(grades, "、"), computed)},
 		{Table: risks},
@@ -153,7 +153,7 @@ func (a *Asset) treatment() (what, treatment, measure string) {
 	case slices.Contains(a.Marks, "fallen"):
 		return "已失陷", "reduce", "按安全事件处置"
 	case w == nil:
-		return "位于攻击路径上", "reduce", "修复路径入口的弱点，收紧访问控制"
+		return "位于攻击路径上", "reduce", "修复路径入口的漏洞，收紧访问控制"
 	}
 	what, measure = cmp.Or(w.Number, w.TitleZH, w.Title), cmp.Or(w.Advice(""), "修复后复测")
 	if w.State == vulnmgmt.Accepted {

@@ -54,9 +54,9 @@ func riskCall[I, O any](s *api.Router, o api.Operation, f func(context.Context, 
 
 func weaknessRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 	r := risk.Weaknesses
-	riskCall(s, api.Operation{Method: "GET", Path: RouteWeaknesses, ID: "weaknesses", Summary: "Weaknesses of this site and of those below, the most urgent first"},
+	riskCall(s, api.Operation{Method: "GET", Path: RouteWeaknesses, ID: "weaknesses", Summary: "Vulnerabilities of this site and of those below, the most urgent first"},
 		func(_ context.Context, in *vulnmgmt.Filter) (vulnmgmt.Listing, error) { return r.List(*in) })
-	riskCall(s, api.Operation{Method: "GET", Path: RouteWeakness, ID: "weakness", Summary: "A weakness, and what each tool says of it"},
+	riskCall(s, api.Operation{Method: "GET", Path: RouteWeakness, ID: "weakness", Summary: "A vulnerability, and what each tool says of it"},
 		func(ctx context.Context, in *api.PathID) (vulnmgmt.Detail, error) {
 			return r.Show(in.ID, api.CallerOf(ctx).May(user.RightRaw))
 		})
@@ -77,11 +77,11 @@ func weaknessRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 			err := spreadsheet.Write(&file, in.Format, t)
 			return t.Name + "." + in.Format, file.Bytes(), err
 		})
-	riskCall(s, api.Operation{Method: "POST", Path: RouteWeaknesses + "/forget", ID: "forget-weaknesses", Audited: true, Summary: "Forget all weaknesses of a host"},
+	riskCall(s, api.Operation{Method: "POST", Path: RouteWeaknesses + "/forget", ID: "forget-weaknesses", Audited: true, Summary: "Forget all vulnerabilities of a host"},
 		func(_ context.Context, in *api.Body[ForgottenHost]) (struct{}, error) {
 			return struct{}{}, r.Forget(in.Body.Host)
 		})
-	riskCall(s, api.Operation{Method: "POST", Path: RouteWeaknesses + "/ticket", ID: "ticket-weaknesses", Summary: "Send weaknesses to the unit that owns their host"},
+	riskCall(s, api.Operation{Method: "POST", Path: RouteWeaknesses + "/ticket", ID: "ticket-weaknesses", Summary: "Send vulnerabilities to the unit that owns their host"},
 		func(ctx context.Context, in *api.Body[vulnmgmt.Order]) (cases.Row, error) {
 			who, err := engine.Caller(ctx)
 			if err != nil {
@@ -93,7 +93,7 @@ func weaknessRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 		ID   string `path:"id" maxLength:"64"`
 		Body vulnmgmt.Verdict
 	}
-	riskCall(s, api.Operation{Method: "POST", Path: RouteWeakness + "/decision", ID: "decide-weakness", Summary: "Accept a weakness, call it false or mended, or take that back"},
+	riskCall(s, api.Operation{Method: "POST", Path: RouteWeakness + "/decision", ID: "decide-weakness", Summary: "Accept a vulnerability, call it false or fixed, or take that back"},
 		func(ctx context.Context, in *verdict) (vulnmgmt.Row, error) {
 			who, err := engine.Caller(ctx)
 			if err != nil {
@@ -101,13 +101,13 @@ func weaknessRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 			}
 			return r.Decide(ctx, cmp.Or(who.Full, who.Name), in.ID, in.Body)
 		})
-	riskCall(s, api.Operation{Method: "POST", Path: RouteWeakness + "/retest", ID: "retest-weakness", Audited: true, Summary: "Scan the port of a weakness again, under an authorisation on file"},
+	riskCall(s, api.Operation{Method: "POST", Path: RouteWeakness + "/retest", ID: "retest-weakness", Audited: true, Summary: "Scan the port of a vulnerability again, under an authorisation on file"},
 		func(ctx context.Context, in *api.PathID) (vulnmgmt.Row, error) { return r.Retest(ctx, in.ID) })
 	type export struct {
 		vulnmgmt.Filter
 		Format string `query:"format" enum:"csv,xlsx" default:"xlsx"`
 	}
-	casesmod.HandleFile(s, engine, api.Operation{Path: RouteWeaknesses + "/table", ID: "export-weaknesses", Need: user.RightAlerts, Summary: "All weaknesses that a filter chooses, as a table"},
+	casesmod.HandleFile(s, engine, api.Operation{Path: RouteWeaknesses + "/table", ID: "export-weaknesses", Need: user.RightAlerts, Summary: "All vulnerabilities that a filter chooses, as a table"},
 		func(_ context.Context, _ cases.Caller, in *export) (string, []byte, error) {
 			var file bytes.Buffer
 			t, err := r.Table(in.Filter)
