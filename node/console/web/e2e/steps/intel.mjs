@@ -24,6 +24,7 @@ http://oa-update.example/setup.exe,银狐远控下载点,90,
 
 export const pages = [
   { name: 'intel', path: `/intel?key=ip:${address}`, role: 'analyst', ready: '.raised' },
+  { name: 'intel-issued', path: '/intel?view=issued', role: 'analyst', ready: '.issued td' },
   { name: 'intel-sources', path: '/intel/sources', role: 'security', ready: '.library' },
 ]
 

@@ -51,6 +51,25 @@ export const pages = [
 export default async function ({ step, person, demo, open, shot, check, call }) {
   const atCounty = async (name) => (await demo.cli('county', 'policy', 'show', 'ruleset', name)).trim()
 
+  await step('a block list that covers own assets names them, ends no other list, and is signed only when confirmed', async () => {
+    const page = await person('security')
+    await open(page, '/policies', 'tr.row')
+    await press(page, '新建策略…')
+    await page.selectOption('dialog [name=kind]', 'blocklist')
+    await page.fill('dialog [name=name]', 'notice')
+    await draft(page, '203.0.113.5，198.51.100.8-198.51.100.9\n10.106.0.0/16\n')
+    await page.waitForSelector('.foresight:has-text("10.106.0.0/16")')
+    assert.match(await page.innerText('.covers'), /已登记资产[^]*10\.106\.0\.0\/16[^]*天河区政务服务网（10\.106\.8\.11/)
+    assert.match(await page.innerText('.changes'), /198\.51\.100\.8\/31\s+新增，已由 demo 覆盖/)
+    assert.doesNotMatch(await page.innerText('.foresight'), /198\.51\.100\.0\/24/)
+    assert.ok(await page.isDisabled('dialog .buttons .main'))
+    await check(page, 'covered assets')
+    await shot(page, 'policy-covers')
+    await page.check('.covers input')
+    assert.ok(await page.isEnabled('dialog .buttons .main'))
+    await press(page, '取消')
+  })
+
   await step('a policy is issued, seen applied site by site, and replaced by its previous content', async () => {
     const page = await person('security')
     await open(page, '/policies', 'tr.row')

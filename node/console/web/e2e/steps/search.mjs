@@ -47,7 +47,7 @@ export default async function ({ step, person, demo, open, check, examine, call,
     await search(page, 'events', 'event.dataset:=http')
     await page.locator('.bar').nth(10).dragTo(page.locator('.bar').nth(60))
     await page.waitForURL(/from=.*to=/)
-    await open(page, page.url(), '.facet:has-text("destination.port")')
+    await open(page, page.url(), '.facet:has-text("目的端口")')
     const value = page.locator('.facet label:has-text("8080")')
     const promised = Number(await value.locator('.note').textContent())
     await value.click()
@@ -63,6 +63,14 @@ export default async function ({ step, person, demo, open, check, examine, call,
     )
   })
 
+  await step('alerts that were found are exported for a spreadsheet', async () => {
+    const page = await person('analyst')
+    await search(page, 'alerts', 'ZGrab')
+    await button(page, '导出…').click()
+    const [file] = await Promise.all([page.waitForEvent('download'), button(page, '导出').click()])
+    assert.match(readFileSync(await file.path(), 'utf8'), /^\ufeff.*rule\.id.*\r?\n.*ZGrab/)
+  })
+
   await step('a search is saved, deleted, brought back by Z, and run', async () => {
     const page = await person('analyst', 'county')
     await open(page, '/search?in=alerts&q=ZGrab&span=24h', '.found')
@@ -71,7 +79,7 @@ export default async function ({ step, person, demo, open, check, examine, call,
     await page.getByLabel('名称').fill('<b>扫描')
     await page.keyboard.press('Enter')
     await page.waitForSelector('.toast')
-    await open(page, '/search?q=* | stats by (event.dataset) count() n', '.computed td:text-is("http")')
+    await open(page, '/search?q=* | stats by (event.dataset) count() n', '.computed td:text-is("HTTP")')
     await button(page, '保存的检索').click()
     await button(page, '删除“<b>扫描”').click()
     await page.waitForSelector('.toast :text("已删除")')

@@ -46,6 +46,7 @@ const filter = reactive({
 const ip = useParam('ip')
 const at = useParam('at')
 const filtering = ref(further.some((s) => s === only.value) || groupings.some((by) => filter[by]))
+const filtered = computed(() => only.value !== 'all' || !!filter.q || groupings.some((by) => filter[by]))
 const offset = useOffset(() => [filter, only.value])
 const size = 100
 const query = () => ({ ...filter, only: only.value === 'all' ? undefined : only.value, offset: offset.value, limit: size })
@@ -110,15 +111,18 @@ const columns = computed(() => [
         <option v-for="g in data?.groups[by]?.filter((g) => g.value)" :key="g.value" :value="g.value">{{ g.value }} {{ count(g.count) }}</option>
       </select>
     </div>
+    <p class="bar note">{{ t('assets.counted') }}</p>
     <Trouble :text="wrong" />
-    <Empty v-if="data && !data.total" :title="t('assets.none')" :help="t('assets.none_help')" />
+    <Empty v-if="data && !data.total" :title="t(filtered ? 'assets.none' : 'assets.empty')" :help="t('assets.none_help')" />
     <DataTable v-else v-slot="{ row: r }" class="list" :columns :rows :row-key="(r) => r.site + r.ip" :selected="(_, i) => i === place" @pick="choose">
       <td>
-        <button :class="{ 'warn figure': !r.asset }">{{ titleOf(r) }}</button>
-        <p class="note">{{ r.ip }}</p>
+        <button>{{ r.ip }}</button>
+        <p :class="r.asset ? 'second' : 'note'">{{ titleOf(r) }}</p>
       </td>
       <td>
-        <span :class="{ warn: !r.asset }">{{ r.asset?.system ?? t(r.standing === 'shadow' ? 'assets.only.shadow' : 'assets.only.unclaimed') }}</span>
+        <span :class="r.standing === 'shadow' ? 'warn' : { second: !r.asset }">
+          {{ r.asset ? r.asset.system || '—' : t(r.standing === 'shadow' ? 'assets.only.shadow' : 'assets.only.unclaimed') }}
+        </span>
         <p class="note">{{ whose(r) }}</p>
       </td>
       <td v-if="r.asset">

@@ -23,26 +23,38 @@ import Add from './intel/Add.vue'
 import Cloud from './intel/Cloud.vue'
 import Import from './intel/Import.vue'
 import { daysLeft, expiry, gist, kindOf, sourceName } from './intel/intel'
+import Issued from './intel/Issued.vue'
 import Panel from './intel/Panel.vue'
 
 /** The library: first what the tree has met, and beside it all about one indicator. */
 const { t } = useI18n()
 const { scope } = useScope()
-const views = ['all', 'today', 'blocked', 'expiring', 'disputed'] as const
+const views = ['all', 'today', 'blocked', 'expiring', 'disputed', 'issued'] as const
 const filter = reactive({ scope, view: useOneOf('view', views), q: useParam('q'), type: useParam('type'), tag: useParam('tag'), source: useParam('source') })
 const key = useParam('key')
 const skip = useOffset(() => filter)
 const size = 100
-const query = () => ({ ...filter, skip: skip.value, limit: size })
+const query = () => ({ ...filter, view: filter.view === 'issued' ? 'all' : filter.view, skip: skip.value, limit: size })
 const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/intel', { ...o, params: { query: query() } })), { every: 5000, watch: query })
 const { data: sources } = useLoad((o) => take(client.GET('/api/v1/intel/sources', o)), { every: 30_000, watch: () => data.value?.in_force })
+const issuedQuery = () => ({ q: filter.q, skip: skip.value, limit: size })
+const { data: issued, wrong: unissued } = useLoad((o) => take(client.GET('/api/v1/intel/issued', { ...o, params: { query: issuedQuery() } })), {
+  every: 30_000,
+  watch: issuedQuery,
+})
 
 const adding = ref(false)
 const narrowing = ref(false)
 const narrowed = computed(() => !!(filter.type || filter.tag || filter.source))
 const rows = computed(() => data.value?.rows ?? [])
 const at = computed(() => rows.value.findIndex((r) => r.key === key.value))
-const options = computed(() => views.map((value) => ({ value, label: `${t(`intel.view.${value}`)} ${value === 'all' ? '' : count(data.value?.[value])}` })))
+const countOf = (view: (typeof views)[number]) => (view === 'all' ? '' : count(view === 'issued' ? issued.value?.total : data.value?.[view]))
+const options = computed(() => views.map((value) => ({ value, label: `${t(`intel.view.${value}`)} ${countOf(value)}` })))
+/** Where the library has nothing to show, the indicators of policies take its place. */
+const showsIssued = computed(
+  () => filter.view === 'issued' || (filter.view === 'all' && !narrowed.value && !!data.value && !rows.value.length && !!issued.value?.matched),
+)
+const more = computed(() => (showsIssued.value ? skip.value + size < (issued.value?.matched ?? 0) : data.value?.more))
 const feeding = computed(() => sources.value?.filter((s) => s.claims && s.heard) ?? [])
 const ailing = computed(() => sources.value?.filter((s) => s.silent || s.error).map((s) => s.name) ?? [])
 const walk = (by: number) => (key.value = rows.value[at.value + by]?.key ?? key.value)
@@ -63,6 +75,9 @@ const columns = computed(() => [
       <i18n-t v-if="data" keypath="intel.sum" tag="span" class="second sum" scope="global">
         <template #n>
           <b>{{ count(data.in_force) }}</b>
+        </template>
+        <template #issued>
+          <b>{{ count(issued?.total) }}</b>
         </template>
         <template #today>
           <b>{{ count(data.today) }}</b>
@@ -93,9 +108,15 @@ const columns = computed(() => [
       </select>
       <input v-model.lazy.trim="filter.tag" type="search" :aria-label="t('intel.field.tags')" :placeholder="t('intel.field.tags')" />
     </div>
-    <Trouble :text="wrong" />
-    <template v-if="data && !rows.length">
-      <Empty v-if="data.in_force || filter.q" :title="t('intel.no_match')" :help="t('intel.no_match_help')" />
+    <Trouble :text="wrong || unissued" />
+    <template v-if="showsIssued">
+      <p class="bar note">{{ t('intel.issued.help') }}</p>
+      <Issued v-if="issued?.rows.length" :rows="issued.rows" />
+      <Empty v-else-if="issued" :title="t('intel.no_match')" />
+      <Cloud v-if="filter.q" :key="filter.q" :value="filter.q" />
+    </template>
+    <template v-else-if="data && !rows.length">
+      <Empty v-if="data.in_force || issued?.total || filter.q" :title="t('intel.no_match')" :help="t('intel.no_match_help')" />
       <Empty v-else :title="t('intel.none')" :help="t('intel.none_help')" />
       <Cloud v-if="filter.q" :key="filter.q" :value="filter.q" />
     </template>
@@ -119,9 +140,12 @@ const columns = computed(() => [
       <td class="number" :class="r.blocked ? 'figure' : 'second'">{{ t(`intel.state.${r.blocked ? 'blocked' : r.state}`) }}</td>
     </DataTable>
     <footer class="note">
-      <p v-if="skip || data?.more" class="inline">
+      <p v-if="skip || more" class="inline">
         <button class="button small" :disabled="!skip" @click="skip -= size">{{ t('office.previous') }}</button>
-        <button class="button small" :disabled="!data?.more" @click="skip += size">{{ t('office.next') }}</button>
+        <button class="button small" :disabled="!more" @click="skip += size">{{ t('office.next') }}</button>
+      </p>
+      <p v-if="filter.q && !showsIssued && issued?.matched">
+        <button class="link" @click="filter.view = 'issued'">{{ t('intel.issued.also', { n: count(issued.matched) }) }}</button>
       </p>
       <p v-if="data?.cut" class="warn">{{ t('intel.cut') }}</p>
       <p v-if="data?.unevaluated" class="warn">{{ t('intel.unevaluated', { n: data.unevaluated }) }}</p>

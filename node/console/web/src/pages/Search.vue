@@ -22,7 +22,9 @@ import Region from '../parts/Region.vue'
 import Trouble from '../parts/Trouble.vue'
 import { toast } from '../toast'
 import { nameOf } from '../tree'
-import { reason, told } from '../words/node'
+import { fieldLabel } from '../words/event-fields'
+import { valueLabel } from '../words/event-values'
+import { told } from '../words/node'
 import { ago, beijing, count, some } from '../words/say'
 
 /** One question to this site and all below it, and who did not answer. */
@@ -51,7 +53,7 @@ function zoom(first: number, last: number) {
   void go({ from: new Date(bars[first]!.at).toISOString(), to: new Date(bars[last]!.at + step).toISOString() })
 }
 const valuesOf = (field: string) =>
-  (q.facets[field] ?? []).map((v) => ({ ...v, label: field === 'event.severity' ? t(`severity.${5 - Number(v.value)}`) : reason(v.value) }))
+  (q.facets[field] ?? []).map((v) => ({ ...v, label: field === 'event.severity' ? t(`severity.${5 - Number(v.value)}`) : valueLabel(field, v.value) }))
 
 /** The link holds the times that were searched: "the last hour" would be another one tomorrow. */
 async function share() {
@@ -93,7 +95,7 @@ async function share() {
             <Share2 class="icon" />
             {{ t('search.share') }}
           </button>
-          <button v-if="q.store !== 'alerts' && q.rows.length" class="link inline" @click="exporting = true">
+          <button v-if="q.rows.length" class="link inline" @click="exporting = true">
             <Download class="icon" />
             {{ t('search.export.verb') }}…
           </button>
@@ -134,7 +136,7 @@ async function share() {
         <Facet
           v-for="f in q.fields"
           :key="f"
-          :title="f"
+          :title="fieldLabel(f)"
           :values="q.piped || q.error ? [] : valuesOf(f)"
           :model-value="q.chosen(f)"
           @update:model-value="q.choose(f, $event)"

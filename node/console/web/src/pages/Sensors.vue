@@ -19,6 +19,7 @@ import { clock, count } from '../words/say'
 import BlindSpots from './sensors/BlindSpots.vue'
 import CaptureUpload from './sensors/CaptureUpload.vue'
 import CollectSettings from './sensors/CollectSettings.vue'
+import { feedName } from './sensors/feed'
 import FeedPanel from './sensors/FeedPanel.vue'
 import SelfTest from './sensors/SelfTest.vue'
 
@@ -39,7 +40,7 @@ const dead = (list: Feed[]) => list.filter((f) => f.state === 'silent' || f.stat
 const losing = (list: Feed[]) => list.filter((f) => f.state === 'losing').length
 const rate = (n: number) => (n && n < 10 ? n.toFixed(1) : count(Math.round(n)))
 const bars = { well: 'well', losing: 'behind', silent: 'offline', failed: 'offline', waiting: 'none', done: 'well' } as const
-const rollOf = (list: Feed[]) => list.map((f) => ({ code: f.id, name: f.asset || f.name, state: bars[f.state] }))
+const rollOf = (list: Feed[]) => list.map((f) => ({ code: f.id, name: f.asset || feedName(f), state: bars[f.state] }))
 
 const zones = computed(() => {
   const named = data.value?.zones ?? []
@@ -126,7 +127,7 @@ const columns = computed(() => [
       >
         <DataTable v-slot="{ row: f }" :columns :rows="listed" row-key="id" :selected="(f) => f === chosen" @pick="(f) => (id = f.id)">
           <td>
-            <button class="name clip">{{ f.asset || f.name }}</button>
+            <button class="name clip">{{ f.asset || feedName(f) }}</button>
           </td>
           <td class="second">{{ word('sensors.kinds', f.kind) }}</td>
           <td class="second" :class="{ bad: dead([f]), warn: losing([f]) }">{{ t(`sensors.states.${f.state}`) }}</td>

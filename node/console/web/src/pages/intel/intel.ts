@@ -23,7 +23,7 @@ export function sourceName(site: string, name: string): string {
   return name === 'hand' ? t('intel.by_hand', { site: nameOf(site) }) : name
 }
 
-export function kindOf({ kind = '' }: Entry): string {
+export function kindOf({ kind = '' }: Pick<Entry, 'kind'>): string {
   const word = `intel.kind.${kind.replace(':', '_')}`
   return te(word) ? t(word) : kind.toUpperCase()
 }

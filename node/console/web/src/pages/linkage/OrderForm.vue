@@ -1,6 +1,9 @@
 <script setup lang="ts">
+import { ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { coverageOf } from './coverage'
 import Edit, { type Field } from '../office/Edit.vue'
+import Covers from '../policies/Covers.vue'
 import { client, take, type Schemas } from '../../api/client'
 import { span } from '../../words/time'
 
@@ -24,8 +27,22 @@ const how: Field[] = [
   { name: 'dry', type: 'checkbox' },
 ]
 
+const asked = shallowRef<{ act: string; target: string; covers?: Schemas['Coverage'] }>()
+const confirmed = ref(false)
+const coversOf = (d: Partial<Draft>) => (!d.dry && d.act === asked.value?.act && d.target?.trim() === asked.value?.target ? asked.value?.covers : undefined)
+
+/** An address of the site's own is named first. A confirmation holds for that address and act alone. */
+async function confirm({ act, target }: Pick<Draft, 'act' | 'target'>) {
+  if (!coversOf({ act, target })) {
+    confirmed.value = false
+    asked.value = { act, target, covers: await coverageOf(target) }
+  }
+  if (asked.value?.covers && !confirmed.value) throw Object.assign(new Error(t('covers.unconfirmed')), { name: '' }) // a question, not a failure
+}
+
 async function save({ minutes, ...draft }: Draft) {
   const body = { ...draft, target: draft.target.trim(), for_ns: Number(minutes) * 60e9 }
+  if (!trial && !body.dry) await confirm(body)
   const [first] = trial
     ? await take(client.POST('/api/v1/linkage/devices/{id}/trials', { params: { path: { id: trial.id! } }, body }))
     : await take(client.POST('/api/v1/linkage/orders', { body }))
@@ -35,6 +52,7 @@ async function save({ minutes, ...draft }: Draft) {
 
 <template>
   <Edit
+    v-slot="{ draft }"
     words="linkage.field"
     :title="trial?.id ?? t('linkage.give')"
     :verb="t(trial ? 'linkage.try' : 'linkage.give')"
@@ -42,5 +60,7 @@ async function save({ minutes, ...draft }: Draft) {
     :value="blank"
     :fields="trial ? what : [...what, ...how]"
     :save
-  />
+  >
+    <Covers v-if="coversOf(draft)" v-model="confirmed" :covers="coversOf(draft)!" :act="draft.act" />
+  </Edit>
 </template>

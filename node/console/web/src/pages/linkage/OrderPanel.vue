@@ -1,7 +1,9 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { coverageOf } from './coverage'
 import Edit from '../office/Edit.vue'
+import Covers from '../policies/Covers.vue'
 import { client, take, type Schemas } from '../../api/client'
 import { heading } from '../../cases'
 import { useAction, useLoad } from '../../load'
@@ -20,6 +22,8 @@ const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
 const params = { path: { id } }
 const { data: order, wrong: unread, reload } = useLoad((o) => take(client.GET('/api/v1/linkage/orders/{id}', { ...o, params })), { every: 1000 })
+const waiting = () => (order.value?.state === 'waiting' ? order.value.target : undefined)
+const { data: covers } = useLoad(async (o) => (waiting() ? coverageOf(waiting()!, o) : undefined), { watch: waiting })
 const { run, wrong } = useAction()
 const ending = ref<'decline' | 'lift' | 'forget'>()
 
@@ -67,6 +71,7 @@ function end({ reason }: { reason: string }) {
     <template v-if="order">
       <h2 class="title">{{ t(`linkage.act.${order.act}`) }} {{ order.target }}</h2>
       <p class="second">{{ order.reason }} · {{ span(order.for_ns / 1e6) }}</p>
+      <Covers v-if="covers" :covers />
       <p v-if="order.theirs" class="second">{{ t('linkage.theirs') }}</p>
       <p v-if="order.trouble" class="bad">{{ t(order.ended ? 'linkage.failed' : 'linkage.retrying', { why: order.trouble }) }}</p>
       <p class="inline">

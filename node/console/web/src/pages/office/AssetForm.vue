@@ -9,7 +9,8 @@ const { asset } = defineProps<{ asset: Partial<Asset> }>()
 const { t } = useI18n()
 const { unitOptions } = useContacts()
 const fields = (): Field[] => [
-  ...['name', 'ip', 'type', 'system', 'place', 'owner'].map((name) => ({ name, required: true })),
+  ...['name', 'ip'].map((name) => ({ name, required: true })),
+  ...['type', 'system', 'place', 'owner'].map((name) => ({ name })),
   { name: 'unit', options: unitOptions.value },
   { name: 'importance', required: true, options: optionsOf('assets.importance', ['general', 'important', 'especially_important']) },
   { name: 'cii', type: 'checkbox' },
@@ -21,5 +22,13 @@ const remove = () => take(client.DELETE('/api/v1/directory/assets/{id}', { param
 </script>
 
 <template>
-  <Edit :title="asset.name ?? t('assets.add')" words="entry" :value="asset" :fields="fields" :save="save" :remove="asset.id ? remove : undefined" />
+  <Edit
+    :title="asset.name ?? t('assets.add')"
+    :help="t('assets.required')"
+    words="entry"
+    :value="asset"
+    :fields="fields"
+    :save="save"
+    :remove="asset.id ? remove : undefined"
+  />
 </template>

@@ -2,18 +2,34 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
-import { count } from '../../words/say'
+import { nameOf, tree } from '../../tree'
+import { count, some } from '../../words/say'
 import { differing } from './text'
 
 /** Lines that came, changed and went. */
 const { changes, most = Infinity } = defineProps<{ changes: Schemas['PolicyChanges']; most?: number }>()
 const { t } = useI18n()
 const signs = { added: '+', changed: '~', removed: '−' }
+
+/** Lists add up, so a line may make no difference. */
+function effectOf({ held_by, held_at }: Schemas['PolicyChange'], how: keyof typeof signs) {
+  if (!held_by) return t(`policies.how.${how}`)
+  const lists = held_by.map((key) => key.split('/')).map(([issuer, name]) => (issuer === tree.root?.site ? name! : `${nameOf(issuer!)} ${name}`))
+  return t(`covers.held.${how}`, { lists: some(lists, 2) }) + (held_at ? t('covers.held.at', { sites: some(held_at.map(nameOf), 2) }) : '')
+}
 const rows = computed(() =>
   changes.changes.slice(0, most).map((c) => {
     const text = c.new ?? c.old ?? ''
     const how: keyof typeof signs = !c.old ? 'added' : c.new ? 'changed' : 'removed'
-    return { sid: c.sid, how, text, brief: c.sid ? text.slice(text.indexOf('(') + 1, -1) : text, parts: c.old && c.new ? differing(c.old, c.new) : undefined }
+    return {
+      sid: c.sid,
+      how,
+      effect: effectOf(c, how),
+      kept: !!c.held_by && !c.held_at,
+      text,
+      brief: c.sid ? text.slice(text.indexOf('(') + 1, -1) : text,
+      parts: c.old && c.new ? differing(c.old, c.new) : undefined,
+    }
   }),
 )
 const more = computed(() => changes.added + changes.changed + changes.removed - rows.value.length)
@@ -22,14 +38,14 @@ const more = computed(() => changes.added + changes.changed + changes.removed - 
 <template>
   <ul v-if="rows.length" class="changes">
     <li v-for="(c, i) in rows" :key="i" :class="c.how" :title="c.text">
-      <code aria-hidden="true">{{ signs[c.how] }}</code>
+      <code aria-hidden="true">{{ c.kept ? '=' : signs[c.how] }}</code>
       <RouterLink v-if="c.sid && changes.to" class="mono plain" :to="`/policies/rules/sid/${c.sid}`">{{ c.sid }}</RouterLink>
       <code v-if="c.parts" class="text">
         <del>{{ c.parts.went }}</del>
         <ins>{{ c.parts.came }}</ins>
       </code>
       <code v-else class="text clip">{{ c.brief }}</code>
-      <span class="second">{{ t(`policies.how.${c.how}`) }}</span>
+      <span class="second">{{ c.effect }}</span>
     </li>
   </ul>
   <p v-else class="second">{{ t('policies.same') }}</p>

@@ -18,6 +18,7 @@ import { everySite, nameOf, placeOf } from '../../tree'
 import { told } from '../../words/node'
 import { bytes, count, some, why } from '../../words/say'
 import Changes from './Changes.vue'
+import Covers from './Covers.vue'
 import Foresight from './Foresight.vue'
 import Planner from './Planner.vue'
 import { addressOf, base64, contentOf, filesOf, labelOf, termsOf, usualPlan, type Policy } from './policy'
@@ -49,6 +50,7 @@ const kinds = [
   'catalog',
 ]
 const tableKinds = ['blocklist', 'calendar', 'websites']
+const listKinds = ['blocklist', 'indicators', 'suppress']
 const editableBytes = 256 << 10
 const uploadBytesMax = 32 << 20
 
@@ -66,7 +68,8 @@ const preview = usePreview(
 )
 const draft = computed(() => preview.answer)
 const meant = ref(false)
-watch(draft, () => (meant.value = false))
+const cutMeant = ref(false)
+watch(draft, () => (meant.value = cutMeant.value = false))
 const { run, busy, wrong } = useAction()
 // An edit while the preview is on its way would be shown but not signed.
 watch([form, files, terms, plan], () => (submitted.value = undefined), { deep: true })
@@ -85,7 +88,8 @@ const consequences = computed(() => {
 const loses = computed(() => !!draft.value?.changes.shrinks || !!draft.value?.changes.leaves)
 const refusal = computed(() => draft.value?.changes.refusal ?? '')
 const maySkip = computed(() => refusal.value && ['ruleset', 'sigma'].includes(form.kind) && !draft.value?.request.skip_refused)
-const signable = computed(() => !!preview.checked && !refusal.value && (!loses.value || meant.value))
+const covers = computed(() => (refusal.value ? undefined : draft.value?.changes.covers))
+const signable = computed(() => !!preview.checked && !refusal.value && (!loses.value || meant.value) && (!covers.value || cutMeant.value))
 const ready = computed(() => !busy.value && !preview.busy && (draft.value ? signable.value : !tooLarge.value))
 const isTable = computed(() => tableKinds.includes(form.kind))
 
@@ -125,7 +129,7 @@ async function issue() {
     :verb="t(draft ? 'policies.sign' : 'policies.preview')"
     :ready="ready"
     :wrong="preview.error ? why(preview.error) : wrong"
-    :danger="loses"
+    :danger="loses || !!covers"
     @yes="run(draft ? issue : submit)"
     @no="emit('done')"
   >
@@ -143,6 +147,8 @@ async function issue() {
         </RowList>
       </template>
       <Changes v-if="!refusal || draft.changes.changes.length" :changes="draft.changes" :most="6" />
+      <p v-if="!refusal && listKinds.includes(form.kind)" class="note">{{ t('covers.adds_up') }}</p>
+      <Covers v-if="covers" v-model="cutMeant" :covers act="block" />
       <Trouble
         v-for="m in draft.changes.mistakes?.slice(0, 3)"
         :key="m.line"

@@ -6,6 +6,7 @@ import { useAction, useLoad } from '../../load'
 import Ask from '../../parts/Ask.vue'
 import { toast } from '../../toast'
 import { count } from '../../words/say'
+import Covers from './Covers.vue'
 import { paramsOf, type Policy } from './policy'
 
 /** The question before earlier content is issued again. */
@@ -21,6 +22,7 @@ const consequences = computed(
   () => changes.value && [t('policies.back_as', { to, next: from + 1 }), t('policies.sum', { ...changes.value, n: count(changes.value.entries_after) })],
 )
 const meant = ref(false)
+const cutMeant = ref(false)
 const { run, busy, wrong } = useAction()
 
 async function rollback() {
@@ -36,11 +38,12 @@ async function rollback() {
     :title="t('policies.back_ask', { to })"
     :then="consequences"
     :verb="t('policies.back', { to })"
-    :ready="!!changes && !busy && (!changes.shrinks || meant)"
+    :ready="!!changes && !busy && (!changes.shrinks || meant) && (!changes.covers || cutMeant)"
     :wrong="wrong || unknown"
     @yes="run(rollback)"
     @no="emit('done')"
   >
+    <Covers v-if="changes?.covers" v-model="cutMeant" :covers="changes.covers" act="block" />
     <label v-if="changes?.shrinks" class="inline bad">
       <input v-model="meant" type="checkbox" />
       {{ t('policies.shrinks', changes) }}

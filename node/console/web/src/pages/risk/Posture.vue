@@ -31,10 +31,11 @@ const says = computed(() => {
 })
 const bars = computed(() => data.value!.trend.map((p) => ({ label: data.value!.cycle.period ? minute(p.at) : dated(p.at).slice(5, 10), values: [p.score] })))
 const toAssets = (only: string, n: number) => (n && may('alerts') ? `/risk/assets?only=${only}` : undefined)
+const scoreOf = (name: string) => t('posture.part_score', { part: t(`posture.part.${name}`) })
 const columns = computed(() => [
   t('rail.sites'),
-  { label: t('posture.title'), span: 2 },
-  ...(data.value?.parts ?? []).map((p) => ({ label: t(`posture.part.${p.name}`), number: true })),
+  { label: t('posture.score'), span: 2 },
+  ...(data.value?.parts ?? []).map((p) => ({ label: scoreOf(p.name), number: true })),
   { label: t('posture.assets'), number: true },
 ])
 </script>
@@ -58,7 +59,7 @@ const columns = computed(() => [
         </div>
       </Topic>
       <Topic v-if="bars.length > 1">
-        <Bars :title="t('posture.trend')" :series="[{ name: t('posture.title'), tone: 'low' }]" :bars :height="96" axis />
+        <Bars :title="t('posture.trend')" :series="[{ name: t('posture.score'), tone: 'low' }]" :bars :height="96" axis />
       </Topic>
       <Threats v-if="may('alerts')" />
       <Topic :title="t('posture.sites')" :note="t('posture.comparable')">
@@ -76,8 +77,9 @@ const columns = computed(() => [
     <template v-if="data?.assets" #side>
       <Topic :title="t('posture.how')">
         <p class="note">{{ t('posture.rule') }}</p>
+        <p class="note">{{ t('risk.counted') }}</p>
       </Topic>
-      <Topic v-for="p in data.parts" :key="p.name" :title="t(`posture.part.${p.name}`)" :class="{ chosen: p.name === part }">
+      <Topic v-for="p in data.parts" :key="p.name" :title="scoreOf(p.name)" :class="{ chosen: p.name === part }">
         <template #end>
           <b class="region">{{ p.score ?? '—' }}</b>
         </template>

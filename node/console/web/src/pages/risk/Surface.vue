@@ -70,6 +70,7 @@ const columns = computed(() => [
         {{ t('risk.report') }}
       </a>
     </div>
+    <p class="bar note">{{ t('risk.counted') }}</p>
     <Trouble :text="wrong" />
     <Empty v-if="data && !data.total" :title="t('risk.no_match')" />
     <DataTable

@@ -9,6 +9,8 @@ import { useAction } from '../../load'
 import Ask from '../../parts/Ask.vue'
 import { may } from '../../session'
 import { tree } from '../../tree'
+import { fieldLabel } from '../../words/event-fields'
+import { valueLabel } from '../../words/event-values'
 
 /** All fields of a row and its raw line. Each value can narrow the search; what is sealed opens for who says why. */
 const { row, store } = defineProps<{ row: Row; store: 'events' | 'logs' | 'alerts' }>()
@@ -45,12 +47,14 @@ async function unmask() {
     <pre v-if="row.fields['event.original']" class="mono raw">{{ shown('event.original') }}</pre>
     <dl>
       <div v-for="name in listed" :key="name">
-        <dt class="mono note clip" :title="name">{{ name }}</dt>
-        <dd>{{ shown(name) }}</dd>
+        <dt class="note clip" :class="{ mono: fieldLabel(name) === name }" :title="name">{{ fieldLabel(name) }}</dt>
+        <dd>{{ valueLabel(name, shown(name)) }}</dd>
         <dd class="acts">
-          <button class="tool" :title="t('search.only', { name })" @click="emit('narrow', condition(name))"><Plus class="icon" /></button>
-          <button class="tool" :title="t('search.not', { name })" @click="emit('narrow', `!${condition(name)}`)"><Minus class="icon" /></button>
-          <button class="tool" :title="t('search.column', { name })" @click="emit('column', name)"><Columns3 class="icon" /></button>
+          <button class="tool" :title="t('search.only', { name: fieldLabel(name) })" @click="emit('narrow', condition(name))"><Plus class="icon" /></button>
+          <button class="tool" :title="t('search.not', { name: fieldLabel(name) })" @click="emit('narrow', `!${condition(name)}`)">
+            <Minus class="icon" />
+          </button>
+          <button class="tool" :title="t('search.column', { name: fieldLabel(name) })" @click="emit('column', name)"><Columns3 class="icon" /></button>
         </dd>
       </div>
     </dl>

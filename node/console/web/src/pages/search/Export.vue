@@ -47,7 +47,7 @@ async function write() {
     @no="emit('close')"
   >
     <p><Choice v-model="wish.format" :options="formats" :label="t('search.export.format')" /></p>
-    <label v-if="may('raw')" class="inline">
+    <label v-if="may('raw') && q.store !== 'alerts'" class="inline">
       <input v-model="wish.clear" type="checkbox" />
       {{ t('search.export.clear') }}
     </label>

@@ -9,6 +9,8 @@ import { useList, useParam } from '../../address'
 import { useKeys } from '../../keys'
 import Fires from '../../parts/Fires.vue'
 import { nameOf } from '../../tree'
+import { fieldLabel } from '../../words/event-fields'
+import { valueLabel } from '../../words/event-values'
 import { beijing, clock } from '../../words/say'
 
 /** The rows of an answer, one of them open. What a pipe has computed has the columns that the pipe gave it. */
@@ -22,6 +24,11 @@ const computedColumns = computed(() => [...new Set(q.rows.flatMap((r) => Object.
 const toggle = (name: string) => (columns.value = columns.value.includes(name) ? columns.value.filter((c) => c !== name) : [...columns.value, name])
 function target({ 'destination.ip': ip, 'destination.port': port, 'host.name': host }: Fields) {
   return ip && port ? `${ip.includes(':') ? `[${ip}]` : ip}:${port}` : (ip ?? host)
+}
+/** The first of some fields that a row has, for the reader. */
+function firstOf(fields: Fields, ...names: string[]) {
+  const name = names.find((n) => fields[n])
+  return name && masked(valueLabel(name, fields[name]))
 }
 function walk(by: number) {
   const row = q.rows[q.rows.findIndex((r) => r.id === open.value) + by]
@@ -40,12 +47,12 @@ useKeys([
   <table v-if="q.piped" class="computed">
     <thead>
       <tr>
-        <th v-for="c in computedColumns" :key="c">{{ c }}</th>
+        <th v-for="c in computedColumns" :key="c" :title="c">{{ fieldLabel(c) }}</th>
       </tr>
     </thead>
     <tbody>
       <tr v-for="r in q.rows" :key="r.id">
-        <td v-for="c in computedColumns" :key="c">{{ masked(r.fields[c]) }}</td>
+        <td v-for="c in computedColumns" :key="c">{{ firstOf(r.fields, c) }}</td>
       </tr>
     </tbody>
   </table>
@@ -54,8 +61,8 @@ useKeys([
       <tr>
         <th v-for="c in ['time', 'site', 'kind', 'source', 'target', 'result']" :key="c" :class="c">{{ t(`search.head.${c}`) }}</th>
         <th v-for="c in columns" :key="c">
-          <button class="inline" :title="t('search.no_column', { name: c })" @click="toggle(c)">
-            <span class="clip">{{ c }}</span>
+          <button class="inline" :title="t('search.no_column', { name: fieldLabel(c) })" @click="toggle(c)">
+            <span class="clip">{{ fieldLabel(c) }}</span>
             <X class="icon" />
           </button>
         </th>
@@ -71,11 +78,11 @@ useKeys([
             </button>
           </td>
           <td class="clip">{{ nameOf(r.fields['fengsui.site'] ?? '') }}</td>
-          <td class="clip second">{{ r.fields['event.dataset'] ?? r.fields['network.protocol'] ?? r.fields['network.transport'] }}</td>
+          <td class="clip second">{{ firstOf(r.fields, 'event.dataset', 'network.protocol', 'network.transport') }}</td>
           <td class="clip">{{ r.fields['source.ip'] }}</td>
           <td class="clip">{{ target(r.fields) }}</td>
-          <td class="clip second">{{ r.fields['http.response.status_code'] ?? r.fields['dns.response_code'] ?? r.fields['event.outcome'] }}</td>
-          <td v-for="c in columns" :key="c" class="clip">{{ masked(r.fields[c]) }}</td>
+          <td class="clip second">{{ firstOf(r.fields, 'http.response.status_code', 'dns.response_code', 'event.outcome', 'fengsui.alert.outcome') }}</td>
+          <td v-for="c in columns" :key="c" class="clip">{{ firstOf(r.fields, c) }}</td>
           <td class="clip" :class="r.fields['url.original'] ? 'mono' : 'second'">
             <Fires v-if="r.level" :severity="r.level" />
             {{ masked(r.summary) }}
@@ -110,7 +117,7 @@ td button {
 }
 .site,
 .kind {
-  width: 80px;
+  width: 92px;
 }
 .source {
   width: 124px;
@@ -119,7 +126,7 @@ td button {
   width: 154px;
 }
 .result {
-  width: 62px;
+  width: 76px;
 }
 tr.row.open {
   background: var(--soft);

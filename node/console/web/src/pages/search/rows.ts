@@ -1,3 +1,4 @@
+import { withoutHeader } from './syslog'
 import type { Alert, Schemas } from '../../api/client'
 import { i18n } from '../../words'
 import { bytes, titleOf } from '../../words/say'
@@ -42,7 +43,7 @@ function ofAlert(a: Alert): Row {
 function summaryOf(e: Fields): string {
   if (e['url.original']) return [e['http.request.method'], e['url.original']].filter(Boolean).join(' ')
   const said = ['dns.question.name', 'tls.client.server_name', 'file.name', 'message', 'event.original'].map((name) => e[name]).find((v) => v && v !== '-')
-  if (said) return said
+  if (said) return said === e.message || said === e['event.original'] ? withoutHeader(said) : said
   if (e['source.bytes']) return i18n.global.t('search.flow', { sent: bytes(Number(e['source.bytes'])), got: bytes(Number(e['destination.bytes'] ?? 0)) })
   return [e['file.mime_type'], e['file.size'] && bytes(Number(e['file.size']))].filter(Boolean).join(' · ')
 }

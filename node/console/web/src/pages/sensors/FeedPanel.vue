@@ -2,6 +2,7 @@
 import { X } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { feedName } from './feed'
 import Newest from './Newest.vue'
 import { causeOf } from './settings'
 import { client, take, type Schemas } from '../../api/client'
@@ -35,10 +36,10 @@ const bars = computed(() => {
 <template>
   <Topic>
     <p class="spread second">
-      <span class="clip">{{ [feed.input, feed.name, feed.zone].filter(Boolean).join(' · ') }}</span>
+      <span class="clip">{{ [feed.input, feedName(feed), feed.zone].filter(Boolean).join(' · ') }}</span>
       <button class="button small quiet" :aria-label="t('word.close')" @click="emit('close')"><X class="icon" /></button>
     </p>
-    <h2 class="title">{{ feed.asset || feed.name }}</h2>
+    <h2 class="title">{{ feed.asset || feedName(feed) }}</h2>
     <p class="second">{{ t(`sensors.means.${feed.state}`, { span: feed.last && ago(feed.last) }) }}</p>
     <Trouble :text="causeOf(feed.error) ?? told(feed.error)" />
   </Topic>

@@ -2,10 +2,10 @@ import type { Words } from '..'
 
 export default {
   compliance: {
-    sentence: ['{all} 条里 {met} 条有证据，{missing}', '{met} of {all} clauses have evidence, {missing}'],
-    lacking: ['还缺 {n} 条', '{n} are missing'],
+    sentence: ['{all} 条中 {met} 条有证据，{missing}', '{met} of {all} clauses have evidence, {missing}'],
+    lacking: ['缺失 {n} 条', '{n} are missing'],
     limits: [
-      '另有 {n} 条系统看不全，需现场核查。这是节点 {node} 的自查，每分钟核对一遍；要求为摘要，以标准原文为准。',
+      '另有 {n} 条系统无法自查，需现场核查。以上为节点 {node} 的自查结果，每分钟核对一次；要求为摘要，以标准原文为准。',
       '{n} more must be seen on site. This is the view of node {node}, renewed each minute; demands are given in short.',
     ],
     checking: ['正在逐条校验审计和算法', 'Verifying the audit and the algorithms'],
@@ -45,12 +45,12 @@ export default {
       csv: ['表格', 'Table'],
     },
     file: {
-      whole: ['每条附证据和核对时间，缺的附补法', 'Each clause with evidence, time, and what to do'],
+      whole: ['每条附证据和核对时间，缺失项附整改建议', 'Each clause with evidence, time, and what to do'],
       nameless: ['仅含人数，不含姓名', 'Numbers of people, never their names'],
       signed: ['带本站 SM2 签名，可离线校验', 'Signed by this site with SM2; verifies offline'],
     },
     export: ['导出 {n} 条', 'Export {n} clauses'],
-    hardware: ['软件密钥达不到的条款', 'Beyond keys in software'],
-    hardware_help: ['这些条款要求经认证的密码机或密码卡，改配置补不上。', 'These ask for a certified hardware module; no setting meets them.'],
+    hardware: ['软件密钥无法满足的条款', 'Beyond keys in software'],
+    hardware_help: ['这些条款要求经认证的密码机或密码卡，无法通过配置满足。', 'These ask for a certified hardware module; no setting meets them.'],
   },
 } satisfies Words

@@ -119,6 +119,12 @@ export default {
     find: ['名称、IP、责任人、软件', 'Name, IP, owner, software'],
     next: ['下一台', 'Next asset'],
     previous: ['上一台', 'Previous asset'],
+    required: ['名称和 IP 地址为必填项，其余可稍后补全。', 'Name and address suffice; the rest can be added later.'],
+    counted: [
+      '统计口径：已登记资产，以及流量和扫描发现的全部主机（含终端）。',
+      'Counts registered assets, and every host found in traffic or by a scan, workstations included.',
+    ],
+    empty: ['暂无资产', 'No assets yet'],
     none: ['无匹配的资产', 'No such assets'],
     none_help: [
       '逐台登记，或者下载模板，填好再导入。下级登记的将自动上报。',

@@ -18,6 +18,7 @@ export default {
       'A system administrator adds interfaces and log inputs on this page. Sensors of sites below show in their own consoles.',
     ],
     none_add: ['在下方新增采集网卡或日志接入，或者按步骤完成', 'Add an interface or a log input below, or go through the steps:'],
+    replays: ['抓包回放', 'Replayed captures'],
     no_zone: ['未分区', 'No zone'],
     kinds: {
       capture: ['流量探针', 'Packet probes'],

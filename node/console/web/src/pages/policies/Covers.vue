@@ -1,0 +1,63 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { Schemas } from '../../api/client'
+import { nameOf } from '../../tree'
+import { count } from '../../words/say'
+
+/** The home networks and registered assets that a block would cut off. With `act` it asks for a confirmation. */
+const { covers } = defineProps<{ covers: Schemas['Coverage']; act?: 'block' | 'isolate' }>()
+const confirmed = defineModel<boolean>()
+const { t } = useI18n()
+const heading = computed(() => {
+  const [first] = covers.entries
+  if (first && !first.line) return t('covers.one', { address: first.entry })
+  return t(covers.asset_count ? 'covers.assets' : 'covers.networks', { entries: count(covers.entry_count), assets: count(covers.asset_count) })
+})
+const assetsOf = ({ assets = [], asset_count }: Schemas['CoveredEntry']) => [
+  ...assets.map((a) => t('covers.asset', { ...a, site: nameOf(a.site) })),
+  ...(asset_count > assets.length ? [t('covers.more_assets', { n: count(asset_count) })] : []),
+]
+const networksOf = ({ networks = [] }: Schemas['CoveredEntry']) => networks.map((n) => t(`covers.network.${n.kind}`, { ...n, site: nameOf(n.site ?? '') }))
+</script>
+
+<template>
+  <div class="covers">
+    <p class="bad" role="alert">
+      <b>{{ heading }}</b>
+    </p>
+    <div class="entries" tabindex="0" role="group" :aria-label="heading">
+      <div v-for="e in covers.entries" :key="e.entry">
+        <p v-if="e.line">
+          <b class="mono bad">{{ e.entry }}</b>
+          {{ t('covers.line', { n: e.line }) }}
+        </p>
+        <p v-if="e.asset_count" class="bad">{{ assetsOf(e).join(' · ') }}</p>
+        <p v-if="e.networks" class="second">{{ networksOf(e).join(' · ') }}</p>
+      </div>
+      <p v-if="covers.entry_count > covers.entries.length">{{ t('covers.more_entries', { n: count(covers.entry_count - covers.entries.length) }) }}</p>
+    </div>
+    <label v-if="act" class="inline bad">
+      <input v-model="confirmed" type="checkbox" />
+      {{ t(`covers.confirm.${act}`) }}
+    </label>
+  </div>
+</template>
+
+<style scoped>
+.covers,
+.entries {
+  display: grid;
+  gap: 6px;
+}
+.covers {
+  padding: 10px 12px;
+  border-radius: 6px;
+  background: var(--critical-soft);
+  overflow-wrap: anywhere;
+}
+.entries {
+  max-height: 150px;
+  overflow: auto;
+}
+</style>
