@@ -92,7 +92,7 @@ func TestAlertsOfASubtreeAreExportedBeyondOnePage(t *testing.T) {
 		for _, row := range rows[1:] {
 			distinct[strings.Join(row, ",")] = true
 		}
-		if heading := strings.Join(rows[0], ","); !marked || len(rows) != 5068 || len(distinct) != 5067 || !strings.Contains(heading, "rule.id") || !strings.Contains(rows[1][0], " 08:") {
+		if heading := strings.Join(rows[0], ","); !marked || len(rows) != 5068 || len(distinct) != 5067 || !strings.Contains(heading, "rule.id") || !strings.HasSuffix(rows[1][0], "+08:00") {
 			s.t.Errorf("BOM %v, %d rows, %d distinct: %q, %q", marked, len(rows)-1, len(distinct), rows[0], rows[1])
 		}
 	})
