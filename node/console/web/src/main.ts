@@ -5,6 +5,7 @@ import { session, watchPresence } from './session'
 import { i18n } from './words'
 import './styles/tokens.css'
 import './styles/base.css'
+import './styles/phone.css'
 import { followTheme } from './theme'
 
 followTheme()

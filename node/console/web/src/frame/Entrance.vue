@@ -60,4 +60,18 @@ header {
     padding: 32px;
   }
 }
+@media (max-width: 700px) {
+  .entrance {
+    grid-template-columns: minmax(0, 1fr);
+  }
+  section {
+    padding: 16px 20px;
+  }
+  .language {
+    min-height: 40px;
+  }
+  .work {
+    padding: 16px 0;
+  }
+}
 </style>

@@ -120,4 +120,41 @@ li {
 [aria-selected='true'] {
   background: var(--soft);
 }
+@media (max-width: 700px) {
+  /* A magnifier, which covers the top bar while it has the focus. */
+  .find {
+    flex: none;
+    width: 40px;
+    min-width: 0;
+  }
+  .find:not(:focus-within) input {
+    padding: 0;
+    opacity: 0;
+    cursor: pointer;
+  }
+  .find:focus-within {
+    position: absolute;
+    inset: 4px 8px auto;
+    z-index: 55;
+    width: auto;
+  }
+  input {
+    display: block;
+    padding-right: 10px;
+  }
+  .glass {
+    top: 12px;
+    left: 12px;
+    pointer-events: none;
+  }
+  ul {
+    top: 44px;
+    width: 100%;
+    max-height: 60vh;
+    overflow: auto;
+  }
+  li {
+    height: 44px;
+  }
+}
 </style>

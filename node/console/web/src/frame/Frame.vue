@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { Keyboard, LogOut, Moon, Sun, User } from '@lucide/vue'
+import { CalendarClock, Keyboard, Languages, LogOut, Moon, Sun, User } from '@lucide/vue'
 import { computed, onBeforeUnmount, ref, watchEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
@@ -29,6 +29,7 @@ const main = ref<HTMLElement>()
 const keys = ref<InstanceType<typeof Keys>>()
 const me = computed(() => session.me?.full || session.me?.name || '')
 const otherTheme = computed(() => (dark.value ? 'light' : 'dark'))
+const switchLanguage = () => choose(locale.value === 'zh' ? 'en' : 'zh')
 
 useWatch()
 watchEffect(() => (document.title = [route.meta.rail && t(`rail.${route.meta.rail}`), session.me?.site, t('name')].filter(Boolean).join(' · ')))
@@ -40,19 +41,21 @@ onBeforeUnmount(() => (document.title = t('name')))
     <header>
       <button class="skip button" @click="main?.focus()">{{ t('top.skip') }}</button>
       <Scope v-if="tree.root && may('look')" :root="tree.root" />
-      <b v-else class="region">{{ session.me?.site }}</b>
+      <b v-else class="region clip">{{ session.me?.site }}</b>
       <Find class="middle" />
-      <SetupLink />
-      <InForce />
-      <b class="broken bad" role="status">{{ live.broken ? t('top.broken', { at: clock(live.last) }) : '' }}</b>
+      <div class="news">
+        <SetupLink />
+        <InForce />
+        <b class="broken bad" role="status">{{ live.broken ? t('top.broken', { at: clock(live.last) }) : '' }}</b>
+      </div>
       <OnDuty />
-      <Clock class="region time" />
+      <Clock class="region time wide-only" />
       <Sound v-if="may('triage')" />
-      <button class="tool" :aria-label="t('top.language_to')" @click="choose(locale === 'zh' ? 'en' : 'zh')">{{ t('top.language') }}</button>
-      <button class="tool" :aria-label="t(`top.theme.${otherTheme}`)" :title="t(`top.theme.${otherTheme}`)" @click="chooseTheme(otherTheme)">
+      <button class="tool wide-only" :aria-label="t('top.language_to')" @click="switchLanguage">{{ t('top.language') }}</button>
+      <button class="tool wide-only" :aria-label="t(`top.theme.${otherTheme}`)" :title="t(`top.theme.${otherTheme}`)" @click="chooseTheme(otherTheme)">
         <component :is="dark ? Sun : Moon" class="icon" />
       </button>
-      <Menu :label="me">
+      <Menu class="tool" :label="me">
         <template #button>
           <b class="face">{{ [...me][0] }}</b>
         </template>
@@ -65,7 +68,19 @@ onBeforeUnmount(() => (document.title = t('name')))
           <User class="icon" />
           {{ t('top.mine') }}
         </RouterLink>
-        <button @click="keys?.show()">
+        <RouterLink v-if="may('look')" class="phone-only" to="/duty">
+          <CalendarClock class="icon" />
+          {{ t('duty.title') }}
+        </RouterLink>
+        <button class="phone-only" @click="switchLanguage">
+          <Languages class="icon" />
+          {{ t('top.language') }}
+        </button>
+        <button class="phone-only" @click="chooseTheme(otherTheme)">
+          <component :is="dark ? Sun : Moon" class="icon" />
+          {{ t(`top.theme.${otherTheme}`) }}
+        </button>
+        <button class="wide-only" @click="keys?.show()">
           <Keyboard class="icon" />
           {{ t('keys.title') }}
         </button>
@@ -107,6 +122,9 @@ header {
 .middle {
   margin: 0 auto;
 }
+.news {
+  display: contents;
+}
 .time {
   margin: 0 4px;
   padding-right: 16px;
@@ -138,5 +156,43 @@ main {
 .stale main {
   background: var(--sunken);
   filter: grayscale(1);
+}
+@media (max-width: 700px) {
+  .frame {
+    grid: auto minmax(0, 1fr) auto / minmax(0, 1fr);
+  }
+  header {
+    position: relative;
+    grid-area: 1 / 1;
+    flex-wrap: wrap;
+    gap: 0 2px;
+    padding: 4px 8px 4px 16px;
+  }
+  header > :nth-child(2) {
+    flex: 1 1 0;
+  }
+  .middle {
+    margin: 0;
+  }
+  .skip:not(:focus) {
+    top: -48px;
+  }
+  .news {
+    display: flex;
+    flex: 100%;
+    flex-wrap: wrap;
+    order: 1;
+    column-gap: 16px;
+    white-space: normal;
+  }
+  .news > a {
+    min-height: 32px;
+  }
+  main {
+    grid-area: 2 / 1;
+  }
+  .rail {
+    grid-area: 3 / 1;
+  }
 }
 </style>

@@ -61,4 +61,12 @@ dl div {
 kbd {
   white-space: nowrap;
 }
+@media (max-width: 700px) {
+  form {
+    width: auto;
+  }
+  dl {
+    columns: 1;
+  }
+}
 </style>

@@ -92,4 +92,12 @@ form {
   padding-top: 14px;
   border-top: 1px solid var(--line);
 }
+@media (max-width: 700px) {
+  form {
+    width: 100%;
+  }
+  .buttons {
+    flex-wrap: wrap;
+  }
+}
 </style>

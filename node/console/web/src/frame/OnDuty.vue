@@ -17,7 +17,9 @@ watch(lastToast, (done) => done && Promise.all([refresh(), refreshBoard()]))
 </script>
 
 <template>
-  <RouterLink v-if="board" class="second on-duty" to="/duty">{{ t('duty.title') }} {{ board.now && (officerOf(board.now) ?? t('duty.gap')) }}</RouterLink>
+  <RouterLink v-if="board" class="second on-duty wide-only" to="/duty">
+    {{ t('duty.title') }} {{ board.now && (officerOf(board.now) ?? t('duty.gap')) }}
+  </RouterLink>
   <RouterLink class="tool plain" to="/inbox" :title="t('inbox.title')">
     <Inbox class="icon" aria-hidden="true" />
     <span class="visually-hidden">{{ t('inbox.title') }}</span>
@@ -48,5 +50,11 @@ b {
 .awaited {
   background: var(--critical-fill);
   color: #fff;
+}
+@media (max-width: 700px) {
+  b {
+    top: 2px;
+    left: 20px;
+  }
 }
 </style>

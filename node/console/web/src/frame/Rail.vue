@@ -1,5 +1,6 @@
 <script setup lang="ts">
-import { CircleHelp } from '@lucide/vue'
+import { ChevronDown, CircleHelp, Ellipsis } from '@lucide/vue'
+import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import Mark from './Mark.vue'
@@ -12,22 +13,24 @@ import { home } from '../router'
 import { may, session } from '../session'
 import { waiting } from '../watch'
 
-/** The pages that this person may open, and how much waits there. */
+/** The pages that this person may open, and how much waits there. On a phone it is a bar at the bottom, with the first five until it is unfolded. */
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
 const { data: requests } = useLoad(async (o) => (may('roles') ? take(client.GET('/api/v1/requests', o)) : []), { every: 10_000 })
 const undecided = () => requests.value?.filter((r) => r.state === 'waiting' && r.asked.number !== session.me?.number).length
 const badge = (name: string) => (name === 'alerts' && may('triage') && waiting.value?.count) || (name === 'admin' && undecided()) || waitingUnder(name)
+const folded = 5
+const open = ref(false)
 useKeys(rail.value.flatMap((w) => (w.key ? [{ keys: [w.key], says: `keys.${w.name}`, does: () => router.push(w.to) }] : [])))
 </script>
 
 <template>
-  <nav :aria-label="t('rail.pages')">
-    <RouterLink class="mark" :to="home()" :aria-label="t('name')" :aria-current="false"><Mark /></RouterLink>
+  <nav :class="{ open }" :aria-label="t('rail.pages')" @click="open = false">
+    <RouterLink class="mark wide-only" :to="home()" :aria-label="t('name')" :aria-current="false"><Mark /></RouterLink>
     <template v-for="(w, i) in rail" :key="w.name">
-      <hr v-if="i && rail[i - 1]!.group !== w.group" />
-      <RouterLink :to="w.to" :aria-current="route.meta.rail === w.name && 'page'">
+      <hr v-if="i && rail[i - 1]!.group !== w.group" class="wide-only" />
+      <RouterLink :class="{ 'wide-only': !open && i >= folded }" :to="w.to" :aria-current="route.meta.rail === w.name && 'page'">
         <component :is="w.icon" class="icon" aria-hidden="true" />
         {{ t(`rail.${w.name}`) }}
         <b
@@ -39,10 +42,14 @@ useKeys(rail.value.flatMap((w) => (w.key ? [{ keys: [w.key], says: `keys.${w.nam
         </b>
       </RouterLink>
     </template>
-    <RouterLink class="help" to="/help">
+    <RouterLink class="help" :class="{ 'wide-only': !open && rail.length > folded }" to="/help">
       <CircleHelp class="icon" aria-hidden="true" />
       {{ t('help.title') }}
     </RouterLink>
+    <button v-if="rail.length > folded" class="phone-only" :aria-expanded="open" @click.stop="open = !open">
+      <component :is="open ? ChevronDown : Ellipsis" class="icon" aria-hidden="true" />
+      {{ t(open ? 'frame.less' : 'frame.more') }}
+    </button>
   </nav>
 </template>
 
@@ -57,7 +64,8 @@ nav {
   overflow: hidden auto;
   scrollbar-width: thin;
 }
-a {
+a,
+button {
   position: relative;
   display: grid;
   justify-items: center;
@@ -110,7 +118,7 @@ hr {
   border-top: 1px solid var(--line2);
 }
 /* In a low window the words move closer, so that the last are not lost below its edge. */
-@media (max-height: 880px) {
+@media (max-height: 880px) and (min-width: 701px) {
   nav {
     gap: 0;
     padding-bottom: 4px;
@@ -123,6 +131,37 @@ hr {
   }
   .badge {
     top: calc(50% - 21px);
+  }
+}
+@media (max-width: 700px) {
+  nav {
+    display: grid;
+    grid-auto-flow: column;
+    grid-auto-columns: minmax(0, 1fr);
+    gap: 4px 0;
+    padding: 4px;
+    border-top: 1px solid var(--line);
+    border-right: 0;
+    overflow: visible;
+  }
+  nav.open {
+    grid-auto-flow: row;
+    grid-template-columns: repeat(6, minmax(0, 1fr));
+  }
+  nav.open button {
+    grid-column: 6;
+  }
+  a,
+  button {
+    align-content: center;
+    min-width: 0;
+    height: 48px;
+  }
+  .help {
+    margin: 0;
+  }
+  .badge {
+    top: 0;
   }
 }
 </style>

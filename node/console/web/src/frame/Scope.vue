@@ -31,12 +31,12 @@ useKeys([{ keys: ['[', ']'], says: 'keys.sibling', does: sideways, when: () => p
       <ChevronRight v-if="i" class="icon second" aria-hidden="true" />
       <button class="clip" :class="{ region: s === here }" @click="go(s.site)">{{ nameOf(s.site) }}</button>
     </template>
-    <span class="second">{{ here.site }}</span>
+    <span class="second wide-only">{{ here.site }}</span>
     <template v-if="roll.length">
-      <ChevronRight class="icon second" aria-hidden="true" />
+      <ChevronRight class="icon second wide-only" aria-hidden="true" />
       <Menu class="inline" left>
         <template #button>
-          {{ t(alone ? 'top.alone' : 'top.all') }}
+          <span :class="{ below: !alone }">{{ t(alone ? 'top.alone' : 'top.all') }}</span>
           <ChevronsUpDown class="icon second" aria-hidden="true" />
         </template>
         <button :aria-pressed="!alone" @click="go(here.site)">{{ t('top.all') }}</button>
@@ -48,7 +48,7 @@ useKeys([{ keys: ['[', ']'], says: 'keys.sibling', does: sideways, when: () => p
           <span class="note">{{ s.code }}</span>
         </button>
       </Menu>
-      <RouterLink class="plain inline apart" :to="`/sites/${here.site}`">
+      <RouterLink class="plain inline apart wide-only" :to="`/sites/${here.site}`">
         <RollCall :sites="roll" />
         <i18n-t :keypath="`tier.online.${tierOf(here.site)}`" tag="span" scope="global">
           <template #n>
@@ -60,7 +60,7 @@ useKeys([{ keys: ['[', ']'], says: 'keys.sibling', does: sideways, when: () => p
     </template>
     <RouterLink v-if="cutSince" class="inline apart bad" to="/sites">
       <Unplug class="icon" aria-hidden="true" />
-      <b>{{ t('top.cut') }}</b>
+      <b class="cut">{{ t('top.cut') }}</b>
     </RouterLink>
   </div>
 </template>
@@ -79,5 +79,30 @@ useKeys([{ keys: ['[', ']'], says: 'keys.sibling', does: sideways, when: () => p
   margin-left: 8px;
   padding-left: 16px;
   border-left: 1px solid var(--line2);
+}
+@media (max-width: 700px) {
+  .scope {
+    gap: 2px;
+    min-width: 0;
+  }
+  .clip {
+    min-height: 40px;
+  }
+  .below,
+  .cut {
+    position: absolute;
+    width: 1px;
+    overflow: hidden;
+    clip-path: inset(50%);
+  }
+  .apart {
+    flex: none;
+    justify-content: center;
+    width: 32px;
+    height: 40px;
+    margin: 0;
+    padding: 0;
+    border: 0;
+  }
 }
 </style>

@@ -71,4 +71,14 @@ button {
     translate: 0 8px;
   }
 }
+@media (max-width: 700px) {
+  .toasts {
+    inset: auto 12px 68px;
+    translate: none;
+  }
+  .toast {
+    min-width: 0;
+    overflow-wrap: anywhere;
+  }
+}
 </style>

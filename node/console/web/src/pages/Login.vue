@@ -263,4 +263,20 @@ h1 {
   align-items: center;
   gap: 8px;
 }
+@media (max-width: 700px) {
+  form {
+    grid-template-columns: minmax(0, 1fr);
+  }
+  .picture input {
+    min-width: 0;
+  }
+  .picture img {
+    width: 128px;
+    height: auto;
+  }
+  .spread {
+    flex-wrap: wrap;
+    gap: 0 12px;
+  }
+}
 </style>

@@ -79,4 +79,31 @@ ul {
   border-color: var(--critical-fill);
   color: #fff;
 }
+@media (max-width: 700px) {
+  /* A sheet from the bottom, whatever width a page asks for. Its buttons stay in reach. */
+  dialog {
+    min-width: 100%;
+    max-width: 100%;
+    max-height: 92%;
+    margin: auto 0 0;
+    border-width: 1px 0 0;
+    border-radius: 8px 8px 0 0;
+  }
+  form {
+    grid-template-columns: minmax(0, 1fr);
+    padding: 16px 16px 0;
+    overflow-wrap: anywhere;
+  }
+  .buttons {
+    position: sticky;
+    bottom: 0;
+    margin: 0;
+    padding: 8px 0 16px;
+    background: var(--surface);
+  }
+  .buttons .button {
+    flex: auto;
+    height: 44px;
+  }
+}
 </style>

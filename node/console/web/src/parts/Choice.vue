@@ -35,4 +35,13 @@ button[aria-pressed='true'] {
   color: var(--accent);
   font-weight: 600;
 }
+@media (max-width: 700px) {
+  .choice {
+    max-width: 100%;
+    overflow-x: auto;
+  }
+  button {
+    min-height: 38px;
+  }
+}
 </style>

@@ -68,4 +68,16 @@ input {
   height: 100%;
   opacity: 0;
 }
+@media (max-width: 700px) {
+  .digits {
+    gap: 6px;
+  }
+  span {
+    flex: 1;
+    width: auto;
+  }
+  .gap {
+    margin-right: 8px;
+  }
+}
 </style>

@@ -82,4 +82,19 @@ textarea[aria-invalid='true']:not(:focus) {
 textarea:read-only {
   border-color: var(--line);
 }
+@media (max-width: 700px) {
+  .form-fields {
+    grid-template-columns: minmax(0, 1fr);
+    row-gap: 4px;
+  }
+  label {
+    margin-top: 8px;
+  }
+  .note {
+    margin: 0;
+  }
+  textarea {
+    min-height: 40px;
+  }
+}
 </style>

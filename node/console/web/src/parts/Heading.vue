@@ -51,4 +51,31 @@ const { t } = useI18n()
 .end {
   flex: none;
 }
+@media (max-width: 700px) {
+  .object-head {
+    grid-template-columns: minmax(0, 1fr);
+    padding-inline: 16px;
+  }
+  .spread {
+    flex-direction: column;
+    align-items: stretch;
+  }
+  .line {
+    flex-wrap: wrap;
+    gap: 4px 8px;
+  }
+  .line > .title {
+    flex: 100%;
+    order: 1;
+  }
+  .end {
+    gap: 8px;
+  }
+  .end:empty {
+    display: none;
+  }
+  .end > :deep(.main) {
+    flex: auto;
+  }
+}
 </style>

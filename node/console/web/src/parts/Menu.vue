@@ -90,4 +90,21 @@ for (const event of ['pointerdown', 'focusin']) {
   border: 0;
   border-top: 1px solid var(--line);
 }
+@media (max-width: 700px) {
+  .menu > button {
+    min-width: 40px;
+    min-height: 40px;
+  }
+  /* A sheet above the bottom bar: beside its button it would leave the screen. */
+  .items {
+    position: fixed;
+    inset: auto 8px 64px;
+    width: auto;
+    max-width: none;
+    white-space: normal;
+  }
+  .items > :deep(:is(a, button, label, p)) {
+    min-height: 44px;
+  }
+}
 </style>

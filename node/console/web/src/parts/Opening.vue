@@ -22,4 +22,9 @@ p {
   flex-wrap: wrap;
   gap: 0 12px;
 }
+@media (max-width: 700px) {
+  .sentence {
+    padding-inline: 16px;
+  }
+}
 </style>

@@ -62,4 +62,15 @@ b {
   height: 20px;
   white-space: nowrap;
 }
+@media (max-width: 700px) {
+  .inline {
+    height: auto;
+  }
+  .signatures {
+    column-gap: 8px;
+  }
+  .inline > :deep(.link) {
+    margin-block: -9px;
+  }
+}
 </style>

@@ -6,7 +6,7 @@ const { width = 392 } = defineProps<{ side: string; width?: number }>()
 <template>
   <div class="split">
     <div class="sheet" tabindex="0"><slot /></div>
-    <section v-if="$slots.side" class="side" tabindex="0" :aria-label="side" :style="{ width: `${width}px` }"><slot name="side" /></section>
+    <section v-if="$slots.side" class="side" tabindex="0" :aria-label="side" :style="{ '--width': `${width}px` }"><slot name="side" /></section>
   </div>
 </template>
 
@@ -32,7 +32,22 @@ const { width = 392 } = defineProps<{ side: string; width?: number }>()
 }
 .side {
   flex: none;
+  width: var(--width);
   border-left: 1px solid var(--line);
   --inset: 16px;
+}
+@media (max-width: 700px) {
+  .split {
+    flex-direction: column;
+  }
+  .sheet {
+    --inset: 16px;
+  }
+  .side {
+    width: auto;
+    max-height: 50%;
+    border-top: 1px solid var(--line2);
+    border-left: 0;
+  }
 }
 </style>

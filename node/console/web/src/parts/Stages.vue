@@ -51,4 +51,28 @@ li:not(:last-child)::after {
 li.done:not(:last-child)::after {
   border-color: var(--ink2);
 }
+@media (max-width: 700px) {
+  /* Each word stands below its mark. */
+  .stages {
+    display: grid;
+    grid-template-columns: repeat(auto-fit, minmax(68px, 1fr));
+    align-items: start;
+    gap: 10px 0;
+  }
+  li {
+    display: grid;
+    grid-template-columns: auto 1fr;
+    gap: 0 4px;
+    font-size: 12px;
+    line-height: 18px;
+    white-space: normal;
+  }
+  li > :not(.step-mark) {
+    grid-column: 1 / -1;
+  }
+  li:not(:last-child)::after {
+    grid-area: 1 / 2;
+    margin-right: 4px;
+  }
+}
 </style>

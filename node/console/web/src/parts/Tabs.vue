@@ -60,4 +60,23 @@ nav a.router-link-active {
   gap: 10px;
   margin-left: auto;
 }
+@media (max-width: 700px) {
+  header {
+    flex-wrap: wrap;
+    gap: 8px 12px;
+    padding-inline: 16px;
+  }
+  nav {
+    max-width: 100%;
+    overflow-x: auto;
+    white-space: nowrap;
+  }
+  nav a {
+    padding-block: 8px;
+  }
+  .end {
+    flex-wrap: wrap;
+    max-width: 100%;
+  }
+}
 </style>

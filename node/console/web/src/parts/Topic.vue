@@ -51,4 +51,13 @@ defineProps<{ title?: string; note?: string }>()
   color: var(--ink2);
   text-align: right;
 }
+@media (max-width: 700px) {
+  .topic {
+    --inset: 16px;
+  }
+  .head {
+    flex-wrap: wrap;
+    row-gap: 4px;
+  }
+}
 </style>
