@@ -135,9 +135,9 @@ var reasons = map[eval.Why]string{
 }
 
 func (c *course) translate(r *eval.Refusal) *Refusal {
-	out := &Refusal{Say: Word{cmp.Or(r.Say, reasons[r.Why]), string(r.Why)}, Missing: r.Missing, Clause: r.Clause, Needs: c.say("role", r.Needs)}
+	out := &Refusal{Say: Word{cmp.Or(r.Say, reasons[r.Why]), string(r.Why)}, Missing: r.Missing, Clause: r.Clause, Needs: c.office(r.Needs)}
 	if zh, en, both := strings.Cut(r.Needs, " | "); both {
-		out.Needs = Word{zh, en}
+		out.Needs = c.withOffice(Word{zh, en})
 	}
 	return out
 }
@@ -156,7 +156,7 @@ func (c *course) admit(who Caller, in Entry) (*event, error) {
 		return e, unready
 	}
 	if !c.holds(who, e.By) && e.Stated == "" {
-		return e, &Refusal{Say: Word{"你不担任这个角色，代为记录要写明对方是谁", "the role is not yours; to write down its word, state who gave it"}, Needs: c.say("role", e.By)}
+		return e, &Refusal{Say: Word{"你不担任这个角色，代为记录要写明对方是谁", "the role is not yours; to write down its word, state who gave it"}, Needs: c.office(e.By)}
 	}
 	return e, nil
 }

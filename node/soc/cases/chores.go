@@ -16,8 +16,9 @@ type chore struct {
 	key string
 	at  time.Time // zero: at once
 
-	receipt *event  // to be entered,
-	notice  *Notice // or to be told; with neither, the case is to be archived
+	sent    *event  // whose notice is to be looked at,
+	receipt *event  // or to be entered,
+	notice  *Notice // or to be told; with none, the case is to be archived
 }
 
 // agenda returns the chores that are due, and the next moment at which the case changes by itself.
@@ -35,7 +36,7 @@ func (c *course) agenda(clocks []clock) (due []chore, next time.Time) {
 	}
 	var all []chore
 	if c.concerns(c.here) {
-		all = slices.Concat(c.news(), c.deliveries(done))
+		all = slices.Concat(c.news(), c.deliveries(done), c.reachChore(done))
 		for _, k := range clocks {
 			if all = append(all, c.reminders(k)...); k.open() && !k.Due.IsZero() {
 				later(k.Due.Add(time.Nanosecond))

@@ -70,7 +70,7 @@ func (c *course) clocksOf(who Caller, all []clock) []clock {
 
 func (c *course) clock(run eval.Clock) clock {
 	k := clock{run: run, Clock: Clock{
-		ID: run.ID, What: Word(run.What), From: c.say("role", run.From), To: sayAll(c.plan, "role", run.To), Via: c.say("via", run.Via), After: c.say("event", run.After),
+		ID: run.ID, What: Word(run.What), From: c.office(run.From), To: c.offices(run.To), Via: c.say("via", run.Via), After: c.say("event", run.After),
 		Period: run.Period, Start: run.Start, Due: run.Due.Ends(), May: run.May, Past: run.Done() && !run.Ended.IsZero(), Provisional: run.Provisional(), Clause: run.Clause,
 	}}
 	var lastReport time.Time
@@ -202,7 +202,7 @@ func (c *course) showClock(who Caller, k clock) Clock {
 // conduct counts the reports of a case by who owed them.
 func (c *course) conduct(clocks []clock) (list []Conduct) {
 	of := func(role string) *Conduct {
-		key := Conduct{Site: ancestor(c.Site, c.depthOf(role)), Who: c.say("role", role)}
+		key := Conduct{Site: ancestor(c.Site, c.depthOf(role)), Who: c.office(role)}
 		if (role == "" || c.isUnits(role)) && c.Unit.Name != "" {
 			key.Who = Word{c.Unit.Name, c.Unit.Name}
 		}

@@ -27,6 +27,9 @@ type course struct {
 	directory Directory
 	mask      func(string) string
 	verify    func(Document, *Signature) error
+	messenger Messenger
+	siteName  func(identity.Site) string
+	installed time.Time
 
 	held   []*event // all that name the case
 	events []*event // those that count, corrected and in order
@@ -34,6 +37,8 @@ type course struct {
 	shares map[share]int
 	played eval.Case
 	view   *eval.View
+
+	preview Reach // only where it is shown
 }
 
 // opening returns the event that says what the case is. Only the site in its number can say that.
@@ -91,6 +96,7 @@ func (e *Engine) newCourse(number string, h *head, edition *activeplan.Edition, 
 	c := &course{
 		head: h, number: number, here: e.Log.Site, now: time.Now().In(edition.Zone), edition: edition, plan: h.planOf(edition), calendar: e.Plans.Calendar(),
 		tree: e.Lineage, directory: e.Directory, mask: e.Mask, verify: e.Verify, held: slices.Clone(events),
+		messenger: e.Messenger, siteName: e.SiteName, installed: e.Installed,
 	}
 	c.play()
 	return c
@@ -129,6 +135,9 @@ func (c *course) play() {
 	}
 	if c.Kind == KindPeriod {
 		c.played.Modes = map[string]eval.Span{c.Mode: {From: c.From.In(c.plan.Zone), Until: c.Until.In(c.plan.Zone)}}
+	}
+	if c.played.Since = c.played.Events[0].At; c.Site == c.here {
+		c.played.Since = earliest(c.played.Since, c.installed)
 	}
 	for _, r := range c.plan.Registers {
 		for _, u := range c.directory.Units(c.seat(), r.From...) {

@@ -45,7 +45,7 @@ type Notice struct {
 	Urgent bool
 }
 
-// Config is what an Engine needs. All but Lineage, Restored, Sign, Verify and Vouch is required.
+// Config is what an Engine needs. All but Lineage, Restored, Messenger, SiteName, Installed, Sign, Verify and Vouch is required.
 type Config struct {
 	Log       *acts.Log // a lasting one
 	Plans     *activeplan.Service
@@ -60,6 +60,9 @@ type Config struct {
 	Mask      func(text string) string
 	Alerts    func(ctx context.Context, group string) (Hop, identity.Site, error)
 	Notify    func(context.Context, []Notice) error
+	Messenger Messenger
+	SiteName  func(identity.Site) string // "": not known
+	Installed time.Time                  // of this site: its registers owe nothing that was due before
 	Sign      func(ctx context.Context, who Caller, p Document) (Signature, error)
 	Verify    func(Document, *Signature) error
 	Vouch     func(receipt []byte) ([]byte, error) // signs in the name of the site
@@ -199,6 +202,11 @@ func (e *Engine) View(ctx context.Context, who Caller, number string) (View, err
 			return View{}, err
 		}
 	}
+	if who.Staff {
+		if err := c.previewReach(); err != nil { // the case must be shown all the same
+			e.Log.Logger.Warn("cannot tell whom a ticket would reach", "case", number, "error", err)
+		}
+	}
 	v := c.show(who, tree.Sites)
 	if who.Staff && c.wasAbove(c.here, c.Site) {
 		if err := e.Plans.Check(c.edition); err != nil {
@@ -239,7 +247,7 @@ func (e *Engine) Paper(ctx context.Context, who Caller, number, which string) (D
 		text, _ := c.fairCopy(f.Fields, nil)
 		p := c.paper(Report{Form: f.Name, At: c.now, Site: c.here, Who: who.Person, Fields: inFormOrder(c.form(which), text), Approvals: f.Approvals})
 		for _, o := range f.Send {
-			p.By, p.To = c.say("role", o.Entry.By), append(p.To, sayAll(c.plan, "role", o.Entry.To)...)
+			p.By, p.To = c.office(o.Entry.By), append(p.To, c.offices(o.Entry.To)...)
 		}
 		p.Draft = true
 		return p, nil
@@ -253,7 +261,11 @@ func (e *Engine) Vocabulary(ctx context.Context, who Caller, number string) (Voc
 	if err != nil {
 		return Vocabulary{}, err
 	}
-	return vocabulary(c.edition), nil
+	v := vocabulary(c.edition)
+	for i, r := range v.Roles {
+		v.Roles[i].Name = c.office(r.Name.EN)
+	}
+	return v, nil
 }
 
 // Advise returns the level that facts call for, together with those that a case has.

@@ -28,7 +28,7 @@ var wanted = map[string][]string{
 
 // read makes an event of an entry, in stored names and with what was left to the program. It says what is wrong with the entry in itself.
 func (c *course) read(who Caller, in Entry) (*event, error) {
-	e := &event{What: c.plan.Named("event", in.What), By: c.plan.Named("role", in.By), Who: who.Person, Unit: c.unitOf(who), At: c.moment(in.At)}
+	e := &event{What: c.plan.Named("event", in.What), By: c.roleNamed(in.By), Who: who.Person, Unit: c.unitOf(who), At: c.moment(in.At)}
 	e.Text, e.Stated = strings.TrimSpace(in.Text), strings.TrimSpace(in.Stated)
 	if !c.knows(e.What) {
 		return nil, invalidf("%q is nothing that can happen in this %s", in.What, c.Kind)
@@ -41,10 +41,11 @@ func (c *course) read(who Caller, in Entry) (*event, error) {
 		return nil, err
 	}
 	for _, to := range in.To {
-		if _, ok := c.plan.Role(to); !ok && !oneOf(e.What, Reminded, confirmed) {
+		role := c.roleNamed(to)
+		if _, ok := c.plan.Role(role); !ok && !oneOf(e.What, Reminded, confirmed) {
 			return nil, invalidf("the plan has no role %.100q", to)
 		}
-		e.To = append(e.To, c.plan.Named("role", to))
+		e.To = append(e.To, role)
 	}
 	if _, ok := c.plan.Role(e.By); !ok && e.By != "" {
 		return nil, invalidf("the plan has no role %q", in.By)

@@ -57,6 +57,7 @@ type texts struct {
 	Informant string            `json:"informant,omitempty"`
 	Said      map[string]string `json:"said,omitempty"`
 	Fields    map[string]string `json:"fields,omitempty"`
+	People    []Recipient       `json:"people,omitempty"` // with Reach. Like the informant, they do not leave the site
 }
 
 // event is the body of an act. The names in JSON are a file format.
@@ -70,16 +71,17 @@ type event struct {
 	Who   Person        `json:"who,omitzero"`
 	Unit  string        `json:"unit,omitempty"` // whose user entered it
 	texts
-	Unmasked  []byte     `json:"unmasked,omitempty"` // the texts as they were typed, sealed with the key of its site
-	Head      *head      `json:"head,omitempty"`
-	Hop       *Hop       `json:"hop,omitempty"`
-	File      *File      `json:"file,omitempty"`
-	Units     []Unit     `json:"units,omitempty"`  // to which a site has delivered
-	Merged    []string   `json:"merged,omitempty"` // fields of a draft
-	Signature *Signature `json:"signature,omitempty"`
-	Basis     basis      `json:"basis,omitzero"`
-	Voucher   []byte     `json:"voucher,omitempty"` // its site's signature, of a receipt
-	Chore     string     `json:"chore,omitempty"`   // that it has done
+	Unmasked  []byte       `json:"unmasked,omitempty"` // the texts as they were typed, sealed with the key of its site
+	Head      *head        `json:"head,omitempty"`
+	Hop       *Hop         `json:"hop,omitempty"`
+	File      *File        `json:"file,omitempty"`
+	Units     []Unit       `json:"units,omitempty"`  // to which a site has delivered
+	Merged    []string     `json:"merged,omitempty"` // fields of a draft
+	Signature *Signature   `json:"signature,omitempty"`
+	Basis     basis        `json:"basis,omitzero"`
+	Voucher   []byte       `json:"voucher,omitempty"` // its site's signature, of a receipt
+	Reach     *reachReport `json:"reach,omitempty"`   // of a ticket's receipt
+	Chore     string       `json:"chore,omitempty"`   // that it has done
 
 	act       acts.Act // without its body
 	weight    weight   // of what a unit of this site has entered

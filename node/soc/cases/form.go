@@ -353,7 +353,7 @@ func (c *course) reports(who Caller) (list []Report) {
 }
 
 func (c *course) report(e *event) Report {
-	return Report{ID: e.id(), Version: 1, At: e.At.In(c.plan.Zone), Site: e.origin(), Who: e.Who, By: c.say("role", e.By), To: sayAll(c.plan, "role", e.To)}
+	return Report{ID: e.id(), Version: 1, At: e.At.In(c.plan.Zone), Site: e.origin(), Who: e.Who, By: c.office(e.By), To: c.offices(e.To)}
 }
 
 func (c *course) paper(r Report) Document {
@@ -398,7 +398,7 @@ func (c *course) paperOf(e *event) Document {
 		{"事由", c.Title},
 		{"事项", c.say("subject", e.Said["subject"]).ZH},
 		{"级别", e.Basis.Level},
-		{"决定", r.By.ZH + c.say("event", e.What).ZH},
+		{"决定", c.say("role", e.By).ZH + c.say("event", e.What).ZH}, // as the plan names the office: a site can be renamed
 		{"意见", opinion},
 		{"前一签名", e.Basis.Signature},
 	} {

@@ -158,7 +158,7 @@ func (c *course) signing(approval *event) *event {
 
 // step shows a step of a chain, which e has taken unless it is nil.
 func (c *course) step(who Caller, s plan.Sign, e *event) Step {
-	out := Step{What: Word(s.Event), Role: c.say("role", s.Who)}
+	out := Step{What: Word(s.Event), Role: c.office(s.Who)}
 	if e == nil {
 		return out
 	}

@@ -31,6 +31,7 @@ type Row struct {
 	Occurred time.Time     `json:"occurred,omitzero"`
 	Opened   time.Time     `json:"opened"`
 	Sent     time.Time     `json:"sent,omitzero" doc:"when a ticket, warning or period first went out"`
+	Reach    Reach         `json:"reach,omitzero" doc:"of a ticket that was sent, for staff: whom it has reached"`
 	Answered time.Time     `json:"answered,omitzero" doc:"verified, or first answered by the unit"`
 	Changed  time.Time     `json:"changed"`
 	Closed   time.Time     `json:"closed,omitzero" doc:"from then on it is read-only"`
@@ -75,6 +76,7 @@ type View struct {
 	Members    []Member          `json:"members,omitempty"`
 	Files      []File            `json:"files,omitempty"`
 	Receivers  []Receiver        `json:"receivers,omitempty" doc:"of a warning or period: sites from this one down, and their units"`
+	Preview    Reach             `json:"reach_if_sent,omitzero" doc:"of an open ticket, for the staff of its own site: whom it would reach now; pending or nobody"`
 	ConfirmBy  time.Time         `json:"confirm_by,omitzero"`
 	Indicators string            `json:"indicators,omitempty"`
 	Public     Public            `json:"public,omitzero"`
@@ -113,9 +115,10 @@ type Advice struct {
 
 // Phase is a station on a case's way.
 type Phase struct {
-	Name Word      `json:"name"`
-	At   time.Time `json:"at,omitzero" doc:"when it was passed"`
-	Now  bool      `json:"now,omitempty"`
+	Name   Word      `json:"name"`
+	At     time.Time `json:"at,omitzero" doc:"when it was passed"`
+	Now    bool      `json:"now,omitempty"`
+	Missed bool      `json:"missed,omitempty" doc:"a ticket was sent, and has reached nobody"`
 }
 
 // Offer is an entry that is ready to be posted.

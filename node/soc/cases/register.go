@@ -78,8 +78,8 @@ func (e *Engine) Register(ctx context.Context, who Caller, site identity.Site, i
 	site = cmp.Or(site, c.here)
 	r := cmp.Or(registerOf(c.plan, id), &plan.RecordList{})
 	out := RecordList{ID: id, What: Word(r.What), Fields: r.Fields, Cycle: periods[r.Each], Clause: r.Clause}
-	if every := saySpan(c.plan, r.Every); !r.Every.IsZero() {
-		out.Cycle = Word{"每 " + every.ZH, "every " + every.EN}
+	if !r.Every.IsZero() {
+		out.Cycle = sayCycle(c.plan, r.Every)
 	}
 	for _, k := range c.clocks() {
 		if k.open() && (k.ID == id || k.record != nil) && c.seat() == site {
@@ -90,7 +90,7 @@ func (e *Engine) Register(ctx context.Context, who Caller, site identity.Site, i
 	for _, ev := range slices.Backward(c.records(site)) {
 		if ev.Said["register"] == id {
 			unit, _ := findUnit(units, ev.Said["unit"])
-			by := cmp.Or(Word{unit.Name, unit.Name}, c.say("role", ev.By))
+			by := cmp.Or(Word{unit.Name, unit.Name}, c.office(ev.By))
 			out.Records = append(out.Records, Record{ev.id(), ev.At, ev.Who, by, ev.Text, ev.Fields, c.view.Verdicts[cmp.Or(ev.Said["replaces"], ev.id())].Late})
 		}
 	}

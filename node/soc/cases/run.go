@@ -101,7 +101,7 @@ func (e *Engine) round(ctx context.Context, closed chan<- []*course) (wait time.
 		default: // after their rest
 		}
 	}
-	return 0, errors.Join(err, e.do(ctx, &w))
+	return 0, errors.Join(err, w.err, e.do(ctx, &w))
 }
 
 // work is the chores of one round.
@@ -109,6 +109,7 @@ type work struct {
 	receipts, marks []*change
 	notices         []Notice
 	closed          []*course
+	err             error
 }
 
 // add returns how many events the chores of a case will take.
@@ -118,6 +119,11 @@ func (w *work) add(c *course) int {
 	receipts, marks, row := &change{course: c}, &change{course: c}, c.row(clocks)
 	for _, ch := range due {
 		switch n := ch.notice; {
+		case ch.sent != nil:
+			receipt, err := c.reachReceipt(ch.sent)
+			if w.err = errors.Join(w.err, err); receipt != nil {
+				receipts.add(receipt)
+			}
 		case ch.receipt != nil:
 			ch.receipt.Chore = ch.key
 			receipts.add(ch.receipt)

@@ -28,7 +28,7 @@ func (c *course) row(clocks []clock) Row {
 		Number: c.number, Kind: c.Kind, Title: c.Title, Site: c.Site, Unit: c.Unit, Address: c.Address, Source: c.Source, Drill: c.Drill,
 		Class: Word(class.Word), Family: Word(class.Group), Level: c.level(), Severity: c.Severity, Mode: c.Mode, From: c.From, Until: c.Until,
 		Occurred: c.first(occurred, discovered).time(), Opened: c.Opened, Sent: c.first(noticeSent, warningIssued).time(), Closed: c.end().time(),
-		Answered: c.first(verified, graded, fixed, retestAsked).time(), Conduct: c.conduct(clocks),
+		Answered: c.first(verified, graded, fixed, retestAsked).time(), Conduct: c.conduct(clocks), Reach: c.reach(),
 	}
 	for _, e := range c.events {
 		if e.act.Case.Topic != topicLocal {
@@ -94,6 +94,7 @@ func (c *course) stages() (list []Phase) {
 		}
 		add("发现", "discovery", c.first(discovered, opened).time())
 		add("通知", "notice", c.first(noticeSent).time())
+		list[1].Missed = c.reach().Missed()
 		add("整改", "fix", cmp.Or(repair, c.retestPassed()).time())
 		add("复测", "retest", c.retestPassed().time())
 		add("办结", "closing", c.first(closed).time())
@@ -164,7 +165,7 @@ func (c *course) members() (list []Member) {
 
 // shows tells whether somebody may read an event. A unit reads its ticket; of other cases what it has said itself, and what was announced to it.
 func (c *course) shows(who Caller, e *event) bool {
-	return who.Staff || e.What != notified && c.Kind == KindTicket || isAnnouncement(e.What) || e.origin() == c.here && e.Unit != "" && oneOf(e.Unit, who.Units...)
+	return who.Staff || e.What != notified && e.Reach == nil && c.Kind == KindTicket || isAnnouncement(e.What) || e.origin() == c.here && e.Unit != "" && oneOf(e.Unit, who.Units...)
 }
 
 // objections judges each event again by all that came before it, some of which its site may not have known.
@@ -182,23 +183,33 @@ func (c *course) objections() map[string]*Refusal {
 	return found
 }
 
+// reachKey tells one result of a ticket's notice from the next.
+type reachKey struct{ sent, state string }
+
 func (c *course) timeline(who Caller, tasks []task) []Line {
-	lines, objections := []Line{}, c.objections()
+	lines, objections, reach := []Line{}, c.objections(), reachKey{}
 	for _, e := range c.events {
 		amongReceivers := c.Kind.descends() && oneOf(e.What, confirmed, delivered, TaskDone, TaskReopened)
 		if amongReceivers || e.What == drafted || e.What == notified && e.Text == "" || !c.shows(who, e) {
 			continue
 		}
 		l := Line{
-			ID: e.id(), At: e.At, Entered: e.act.At, Site: e.origin(), Who: e.Who, OfUnit: e.Unit != "", What: c.say("event", e.What), By: c.say("role", e.By),
-			To: sayAll(c.plan, "role", e.To), Said: map[string]Word{}, Text: e.Text, Stated: e.Stated, Corrected: e.corrected, Objection: objections[e.id()],
+			ID: e.id(), At: e.At, Entered: e.act.At, Site: e.origin(), Who: e.Who, OfUnit: e.Unit != "", What: c.say("event", e.What), By: c.office(e.By),
+			To: c.offices(e.To), Said: map[string]Word{}, Text: e.Text, Stated: e.Stated, Corrected: e.corrected, Objection: objections[e.id()],
 			Unsigned: e.act.Unsigned,
+		}
+		if e.Reach != nil {
+			now := reachKey{e.Said["event"], e.Reach.State}
+			if l.What, l.Text = reachLines[now.state], ""; l.What == (Word{}) || now == reach {
+				continue
+			}
+			reach = now
 		}
 		for key, v := range e.Said {
 			l.Said[key] = sayValue(c.plan, key, v)
 		}
 		if i := slices.IndexFunc(tasks, func(t task) bool { return oneOf(t.ID, e.Said["task"], stepPrefix+e.Said["step"]) }); i >= 0 {
-			l.Said["task"] = tasks[i].Do
+			l.Said["task"] = c.withOffice(tasks[i].Do)
 		}
 		lines = append(lines, l)
 	}
@@ -228,6 +239,7 @@ func (c *course) show(who Caller, sites []identity.Site) View {
 		if t.Done.IsZero() {
 			t.Offer = c.offer(who, t.entry)
 		}
+		t.Do = c.withOffice(t.Do)
 		v.Tasks = append(v.Tasks, t.Task)
 	}
 	if v.Reports = c.reports(who); who.Staff || c.Kind == KindTicket {
@@ -241,7 +253,7 @@ func (c *course) show(who Caller, sites []identity.Site) View {
 
 func (c *course) showStaff(who Caller, v *View, sites []identity.Site) {
 	v.Informant, v.Facts, v.Members, v.Receivers = c.opening().Informant, c.facts(), c.members(), c.receivers(sites)
-	v.Advice = advise(c.plan, c.tables(), v.Facts)
+	v.Advice, v.Preview = advise(c.plan, c.tables(), v.Facts), c.preview
 	if draft := c.last(PublicDrafted); draft != nil {
 		cleared := c.lastThat(func(e *event) bool { return e.What == PublicCleared && e.Said["event"] == draft.id() })
 		step := c.step(who, plan.Sign{Event: plan.Word(c.say("event", PublicCleared))}, cleared)
@@ -270,8 +282,11 @@ func (c *course) tables() []plan.Table {
 	return c.plan.Levels.Tables
 }
 
-// shownTo keeps from a unit how the offices have done.
+// shownTo keeps from a unit how the offices have done, and whom they have reached.
 func (r Row) shownTo(who Caller) Row {
+	if !who.Staff {
+		r.Reach = Reach{}
+	}
 	if !who.Staff && r.Kind != KindTicket {
 		r.Conduct, r.Urgent, r.Late, r.Groups = nil, nil, 0, nil
 	}

@@ -1,6 +1,7 @@
 package cases
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -61,6 +62,7 @@ type site struct {
 	holders []string
 	records [][]byte
 	notices []Notice
+	outcome *Outcome // of every notice
 }
 
 func (s *site) locked() func() {
@@ -70,6 +72,12 @@ func (s *site) locked() func() {
 
 func (s *site) Units(identity.Site, ...string) []Unit { defer s.locked()(); return s.units }
 func (s *site) Held(role string) bool                 { defer s.locked()(); return oneOf(role, s.holders...) }
+
+func (s *site) Outcome(string) (*Outcome, error) { defer s.locked()(); return s.outcome, nil }
+func (s *site) Preview(Notice) (*Outcome, error) {
+	defer s.locked()()
+	return cmp.Or(s.outcome, &Outcome{}), nil
+}
 
 func (s *site) Asset(_ identity.Site, address string) Asset {
 	return map[string]Asset{"10.0.0.8": {Name: "应用服务器", System: "档案查询", Place: "政务云", Unit: "archives", Important: true}}[address]
@@ -92,11 +100,12 @@ func (s *site) Read(_ context.Context, from uint64, each func(uint64, []byte) bo
 // newSite makes a site below some others, the parent first.
 func newSite(t testing.TB, code identity.Site, library *activeplan.Service, above ...*site) *site {
 	s := &site{t: t, units: []Unit{{"archives", "档案馆"}, {"school", "教育局"}}, tree: Tree{Sites: []identity.Site{code}}}
+	s.outcome = &Outcome{People: []Recipient{{Name: "李敏", Via: []string{"inbox"}}}}
 	sealer := must(gmcrypto.NewSealer(fmt.Appendf(nil, "%16s", code)))
 	table := fsmtest.OpenTable(t, fsm.Spec{Name: "cases", Kinds: acts.LastingKinds(), Table: acts.NewLastingTable()})
 	s.Engine = New(Config{
 		Log:   &acts.Log{Site: code, Ledger: table.Handle, Sealer: sealer, Logger: slog.New(slog.DiscardHandler), Lasting: true},
-		Vault: archive.New(filepath.Join(t.TempDir(), "cases.db"), s, sealer), Plans: library, Directory: s,
+		Vault: archive.New(filepath.Join(t.TempDir(), "cases.db"), s, sealer), Plans: library, Directory: s, Messenger: s,
 		Leads: func() bool { return true }, Settle: func(context.Context) {}, Offset: func() time.Duration { return 0 },
 		Mask: strings.NewReplacer("13812345678", "138****5678").Replace,
 		Tree: func() (Tree, error) { defer s.locked()(); return s.tree, nil },

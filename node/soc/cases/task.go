@@ -25,7 +25,7 @@ func (c *course) tasks(unit string) (list []task) {
 		p := c.view.Procedures[0] // steps are told apart by their number alone
 		for i, s := range p.Steps {
 			n := strconv.Itoa(i + 1)
-			t := Task{ID: stepPrefix + n, Do: Word(s.Do), Owner: c.say("role", cmp.Or(s.By...)).ZH, Clause: p.Clause}
+			t := Task{ID: stepPrefix + n, Do: Word(s.Do), Owner: c.office(cmp.Or(s.By...)).ZH, Clause: p.Clause}
 			if s.Act != nil && !c.Drill {
 				t.Act, t.Linkage = s.Act.Do, s.Act
 			}

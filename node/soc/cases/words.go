@@ -78,7 +78,7 @@ const (
 
 // ownEvents is what people read for those of the program's own events that they may enter.
 var ownEvents = map[string]string{
-	Noted: "记一笔", Decided: "决定", Called: "通话", Dismissed: "排除", AlertsAdded: "关联告警", HopAdded: "补充攻击路径", MemberJoined: "加入工作组",
+	Noted: "添加记录", Decided: "决定", Called: "通话", Dismissed: "排除", AlertsAdded: "关联告警", HopAdded: "补充攻击路径", MemberJoined: "加入工作组",
 	MemberLeft: "退出工作组", TaskAdded: "添加任务", TaskDone: "完成任务", TaskReopened: "重开任务", FileWithdrawn: "撤回文件", PaperApproved: "签批", Signed: "补签",
 	Receipted: "签收", Corrected: "更正", Faulted: "认定", Reminded: "催办", PublicDrafted: "起草公开信息", PublicCleared: "批准公开", Recorded: "登记",
 }
@@ -101,13 +101,6 @@ func say(p *plan.Plan, chapter, name string) Word {
 		return Word{zh, name}
 	}
 	return Word{cmp.Or(ownEvents[name], ownWords[name], name), name}
-}
-
-func sayAll(p *plan.Plan, chapter string, names []string) (words []Word) {
-	for _, name := range names {
-		words = append(words, say(p, chapter, name))
-	}
-	return words
 }
 
 // sayValue is say for what an event says under a key.
@@ -133,6 +126,15 @@ func saySpan(p *plan.Plan, s plan.Span) Word {
 		return Word{"1 " + spanUnits[s.Unit], strings.TrimSuffix(s.String(), "s")}
 	}
 	return Word{fmt.Sprintf("%d %s", s.N, spanUnits[s.Unit]), s.String()}
+}
+
+// sayCycle is 每年 for one year, and 每 6 个月 for six months.
+func sayCycle(p *plan.Plan, s plan.Span) Word {
+	every := saySpan(p, s)
+	if s.N == 1 {
+		return Word{"每" + strings.Replace(spanUnits[s.Unit], "个月", "月", 1), "every " + strings.TrimPrefix(every.EN, "1 ")}
+	}
+	return Word{"每 " + every.ZH, "every " + every.EN}
 }
 
 func levelOf(p *plan.Plan, l plan.Level) Level {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"fengsui/analyze/alert"
+	"fengsui/gmcrypto/identity"
 	"fengsui/node/auth/user"
 	"fengsui/node/soc/duty"
 	"fengsui/node/soc/notify"
@@ -21,6 +22,11 @@ const (
 	stale     = time.Hour        // after which a group that has fallen silent wakes nobody
 	lookEvery = 10 * time.Second // without a new alert
 	groupsMax = 10_000
+	triedMax  = 100 // messages of a lane in a window, with those that failed: all of them may go out when a gateway is back
+	namedMax  = 10  // titles in a summary
+
+	critical      = "1"
+	criticalPause = time.Minute // between two summaries, while the site has new critical groups
 )
 
 // lane is alerts that share a cap, so that a flood in one silences no other. Keys of messages are lane/group, and lane/more/time for the rest of a flood.
@@ -32,9 +38,9 @@ type lane struct {
 
 func lanes() []lane {
 	return []lane{
-		{"critical", "1", false, notify.Text{ZH: "危急告警", EN: "Critical alert"}},
+		{"critical", critical, false, notify.Text{ZH: "危急告警", EN: "Critical alert"}},
 		{"high", "2", false, notify.Text{ZH: "高危告警", EN: "High alert"}},
-		{"below", "1", true, notify.Text{ZH: "下级没人认领的危急告警", EN: "Critical alert not taken below"}},
+		{"below", critical, true, notify.Text{ZH: "下级未认领的危急告警", EN: "Critical alert unassigned below"}},
 	}
 }
 
@@ -83,37 +89,51 @@ func (l *lookout) call(ctx context.Context, lane lane, rules *notify.Rules, sent
 	if err != nil {
 		return err
 	}
-	room, told, summed := rules.Cap, map[triage.ID]bool{}, time.Time{}
+	return l.Notifier.Send(ctx, lane.messages(l.cfg.Site, open.Groups, rules, sent, now)...)
+}
+
+// messages returns what is to be sent for the open groups, which like the notices come newest first.
+func (l lane) messages(site identity.Site, open []triage.Group, rules *notify.Rules, sent []*notify.Notice, now time.Time) (messages []notify.Message) {
+	room, tries, told, summed := rules.Cap, triedMax, map[triage.ID]bool{}, time.Time{}
 	for _, n := range sent {
 		switch id := groupOf(n); {
-		case !strings.HasPrefix(n.Key, lane.name+"/"):
+		case !strings.HasPrefix(n.Key, l.name+"/"):
 		case id == "":
 			summed = cmp.Or(summed, n.At)
 		default:
-			if told[id] = true; now.Sub(n.At) < window {
+			if told[id] = true; now.Sub(n.At) >= window {
+				continue
+			}
+			if tries--; !n.Undelivered() {
 				room--
 			}
 		}
 	}
-	var messages []notify.Message
-	more := 0
-	for _, g := range slices.Backward(open.Groups) {
-		g.Received = cmp.Or(g.Received, g.Last) // the event store does not know
-		tiers := (len(g.Origin.Prefix()) - len(l.cfg.Site.Prefix())) / 2
-		due := slices.MinFunc([]time.Time{g.First, g.Received}, time.Time.Compare).Add(time.Duration(tiers) * climb) // its clock may be ahead
+	var fresh, known []*triage.Group // the rest of a flood: since its last summary, and from before
+	for i := range slices.Backward(open) {
+		g := &open[i]
+		received := cmp.Or(g.Received, g.Last) // the event store does not know
+		tiers := (len(g.Origin.Prefix()) - len(site.Prefix())) / 2
+		due := slices.MinFunc([]time.Time{g.First, received}, time.Time.Compare).Add(time.Duration(tiers*rules.Climb) * time.Minute) // its clock may be ahead
 		switch {
-		case told[g.ID] || lane.below && (g.Origin == l.cfg.Site || due.After(now)):
-		case !due.After(summed) && !g.Received.After(summed): // it was among the rest of a flood, and has been silent since
-		case len(messages) < room:
-			messages = append(messages, lane.one(&g))
+		case told[g.ID] || l.below && (g.Origin == site || due.After(now)):
+		case !due.After(summed) && !received.After(summed): // it was among the rest of a flood, and has been silent since
+		case len(messages) < min(room, tries):
+			messages = append(messages, l.one(g))
+		case due.After(summed):
+			fresh = append(fresh, g)
 		default:
-			more++
+			known = append(known, g)
 		}
 	}
-	if more > 0 && now.Sub(summed) >= window {
-		messages = append(messages, lane.rest(more, now))
+	pause := window
+	if l.level == critical && !l.below && len(fresh) > 0 {
+		pause = criticalPause
 	}
-	return l.Notifier.Send(ctx, messages...)
+	if more := append(fresh, known...); len(more) > 0 && now.Sub(summed) >= pause {
+		messages = append(messages, l.rest(more, now))
+	}
+	return messages
 }
 
 func (l lane) message(key, link string, title, body notify.Text) notify.Message {
@@ -139,17 +159,36 @@ func (l lane) one(g *triage.Group) notify.Message {
 	}
 	outcome := outcomes[g.Outcome]
 	return l.message(string(g.ID), "/alerts/"+string(g.ID), notify.Text{ZH: cmp.Or(g.TitleZH, g.Msg), EN: g.Msg},
-		notify.Text{ZH: body("攻击源", "受害者", outcome.ZH), EN: body("attacker", "victim", outcome.EN)})
+		notify.Text{ZH: body("攻击源", "受害主机", outcome.ZH), EN: body("attacker", "victim", outcome.EN)})
 }
 
 var outcomes = map[alert.Outcome]notify.Text{
 	alert.OutcomeAttempt: {ZH: "攻击尝试", EN: "attempt"}, alert.OutcomeFailed: {ZH: "攻击失败", EN: "failed"}, alert.OutcomeSucceeded: {ZH: "疑似成功", EN: "likely succeeded"},
 }
 
-func (l lane) rest(groups int, now time.Time) notify.Message {
+// rest is the summary of a flood. It names the alerts, each title once with the number of its groups.
+func (l lane) rest(groups []*triage.Group, now time.Time) notify.Message {
+	var titles []notify.Text
+	count := map[notify.Text]int{}
+	for _, g := range groups {
+		title := notify.Text{ZH: fmt.Sprintf("%.60s", cmp.Or(g.TitleZH, g.Msg)), EN: fmt.Sprintf("%.60s", g.Msg)}
+		if count[title]++; count[title] == 1 {
+			titles = append(titles, title)
+		}
+	}
+	var body notify.Text
+	for _, title := range titles[:min(len(titles), namedMax)] {
+		body.ZH += fmt.Sprintf("· %s（%d 组）\n", title.ZH, count[title])
+		body.EN += fmt.Sprintf("· %s (%d)\n", title.EN, count[title])
+	}
+	if n := len(titles) - namedMax; n > 0 {
+		body.ZH += fmt.Sprintf("另有 %d 种告警。", n)
+		body.EN += fmt.Sprintf("And %d more kinds. ", n)
+	}
+	body.ZH += "告警较多，已合并通知，请到平台查看。"
+	body.EN += "They are too many for a message each: see the console."
 	return l.message(fmt.Sprintf("more/%d", now.Unix()), "/alerts?severity="+l.level,
-		notify.Text{ZH: fmt.Sprintf("另有 %d 组", groups), EN: fmt.Sprintf("%d more groups", groups)},
-		notify.Text{ZH: "告警太多，不再逐条通知，请到平台查看。", EN: "They are too many to be told one by one: see the console."})
+		notify.Text{ZH: fmt.Sprintf("另有 %d 组（%s）", len(groups), titles[0].ZH), EN: fmt.Sprintf("%d more groups (%s)", len(groups), titles[0].EN)}, body)
 }
 
 // hangUp ends the calls for groups that somebody, at whatever tier, has taken or ended.

@@ -79,9 +79,33 @@ func (o *Service) Notify(ctx context.Context, notices []cases.Notice) error {
 	return o.Notifier.Send(ctx, messages...)
 }
 
+// Outcome implements cases.Messenger.
+func (o *Service) Outcome(key string) (*cases.Outcome, error) {
+	return outcomeOf(o.Notifier.Result(caseKey + key))
+}
+
+// Preview implements cases.Messenger.
+func (o *Service) Preview(n cases.Notice) (*cases.Outcome, error) {
+	return outcomeOf(o.Notifier.Preview(o.messageOf(&n)))
+}
+
+func outcomeOf(r *notify.Result, err error) (*cases.Outcome, error) {
+	if r == nil {
+		return nil, err
+	}
+	out := &cases.Outcome{Next: r.Next}
+	for _, a := range r.People {
+		out.People = append(out.People, cases.Recipient(a))
+	}
+	return out, err
+}
+
+// caseKey keeps the keys of cases apart from those of other messages.
+const caseKey = "case/"
+
 func (o *Service) messageOf(n *cases.Notice) notify.Message {
 	m := notify.Message{
-		Key: "case/" + n.Key, Kind: string(n.Case.Kind), Urgent: n.Urgent, Drill: n.Case.Drill,
+		Key: caseKey + n.Key, Kind: string(n.Case.Kind), Urgent: n.Urgent, Drill: n.Case.Drill,
 		Title: notify.Text{ZH: n.Title.ZH, EN: n.Title.EN}, Body: notify.Text{ZH: n.Case.Number + " " + n.Case.Title},
 		// All else is chased by the case itself, with its clocks and receipts.
 		Confirm: n.Case.Kind == cases.KindIncident && n.Urgent && !n.Clock && len(n.Roles) == 0,

@@ -3,8 +3,10 @@ package notify
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
+	"fengsui/node/soc/notify/gateway"
 	"fengsui/node/storage/docstore"
 )
 
@@ -168,6 +170,17 @@ func (n *Notice) Troubled() bool {
 		}
 	}
 	return n.State == Unanswered || n.State == Nobody
+}
+
+// Undelivered tells that every channel has failed so far. Waiting for a robot's rate limit is no failure.
+func (n *Notice) Undelivered() (failed bool) {
+	for _, d := range n.deliveries {
+		if d.Error == "" || strings.HasPrefix(d.Error, gateway.ErrRateLimited.Error()) {
+			return false
+		}
+		failed = true
+	}
+	return failed
 }
 
 // Unchecked tells that it is not known whether some gateway has accepted the notice.

@@ -26,7 +26,7 @@ func Row(r cases.Row) []any {
 	if r.Urgent != nil {
 		next = due(r.Urgent)
 	}
-	return []any{r.Number, minute(r.Opened), level(&r), r.Stage.EN, next, r.Late, r.Unit.Name, r.Title}
+	return []any{r.Number, minute(r.Opened), level(&r), stage(&r), next, r.Late, r.Unit.Name, r.Title}
 }
 
 // Brief writes where a case stands, and its clocks.
@@ -57,6 +57,9 @@ func write(w io.Writer, v *cases.View, tables ...*terminal.Table) error {
 	if v.Plan.Conflict != "" {
 		fmt.Fprintln(w, terminal.Clean("its plan is not allowed here: "+v.Plan.Conflict))
 	}
+	if line := reach(v); line != "" {
+		fmt.Fprintln(w, terminal.Clean(line))
+	}
 	for _, t := range tables {
 		if t.Len() > 0 {
 			fmt.Fprintln(w)
@@ -66,6 +69,37 @@ func write(w io.Writer, v *cases.View, tables ...*terminal.Table) error {
 		}
 	}
 	return nil
+}
+
+func stage(r *cases.Row) string {
+	if r.Reach.Missed() && r.Closed.IsZero() {
+		return r.Stage.EN + ", nobody notified"
+	}
+	return r.Stage.EN
+}
+
+// reach says whom a ticket has reached, or before it is sent whom it would.
+func reach(v *cases.View) string {
+	says := map[string]string{
+		cases.Reached: "notified", cases.ReachPending: "notification pending", cases.ReachFailed: "nobody was notified: every channel has failed",
+		cases.ReachNobody: "nobody was notified: the unit has no person with an account or a channel",
+	}
+	r := v.Reach
+	if v.Sent.IsZero() {
+		r, says = v.Preview, map[string]string{cases.ReachPending: "would notify", cases.ReachNobody: "would notify nobody: the unit has no person with an account or a channel"}
+	}
+	var people []string
+	for _, p := range r.People {
+		ways := slices.Clone(p.Via)
+		for _, way := range p.Waiting {
+			ways = append(ways, way+" to be sent")
+		}
+		for _, way := range p.Failed {
+			ways = append(ways, way+" failed")
+		}
+		people = append(people, p.Name+" ("+cmp.Or(join(", ", ways...), "no way")+")")
+	}
+	return join(": ", says[r.State], join(", ", people...))
 }
 
 func clocks(v *cases.View) *terminal.Table {

@@ -66,7 +66,10 @@ type Sender struct{ Site, Phone string }
 
 // named puts the site in the place of the tier with which a plan's roles begin: 县政府 becomes 天河区政府.
 func (o Sender) named(role string) string {
-	sameTier := map[string]string{"省": "省", "市": "市州盟", "县": "县区旗"}
+	if o.Site != "" && strings.HasPrefix(role, o.Site) {
+		return role
+	}
+	sameTier := map[string]string{"省": "省", "自治区": "区", "市": "市州盟", "州": "州", "盟": "盟", "县": "县区旗", "区": "区", "旗": "旗"}
 	for tier, endings := range sameTier {
 		if rest, ok := strings.CutPrefix(role, tier); ok && strings.TrimRight(o.Site, endings) != o.Site {
 			return o.Site + rest

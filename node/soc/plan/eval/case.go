@@ -50,6 +50,7 @@ type Case struct {
 	Units  []string          // the units of which each owes its own
 	Modes  map[string]Span
 	Events []Event
+	Since  time.Time // no register owes what was due before; zero: from the period of the first event on
 }
 
 // game is a plan, a calendar and a case in order of time.
@@ -58,13 +59,14 @@ type game struct {
 	calendar *plan.Calendar
 	given    map[string]string
 	units    []string
+	since    time.Time
 	modes    map[string]Span
 	events   []Event
 	facts    []map[string]string // known after each event
 }
 
 func play(p *plan.Plan, c *plan.Calendar, k Case) *game {
-	g := &game{Plan: p, calendar: c, given: k.Facts, units: k.Units, modes: k.Modes, events: correct(k.Events)}
+	g := &game{Plan: p, calendar: c, given: k.Facts, units: k.Units, since: k.Since, modes: k.Modes, events: correct(k.Events)}
 	slices.SortStableFunc(g.events, func(a, b Event) int {
 		return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Origin, b.Origin), cmp.Compare(a.Number, b.Number))
 	})

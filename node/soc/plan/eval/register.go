@@ -109,6 +109,8 @@ func (g *game) periods(r *plan.RecordList, from string, now time.Time) []run {
 		p.Period, p.Due = day.Format(periodForm(r.Each)), dueOf(r, day)
 		if i, ok := done[p.Period]; ok {
 			p.met, p.Met = []int{i}, g.events[i].At
+		} else if r.During == "" && p.Due.Ends().Before(g.since) {
+			continue
 		} else {
 			p.Open = []string{""}
 			if len(r.To) > 0 {

@@ -1,0 +1,45 @@
+package casesmod
+
+import (
+	"sync"
+	"time"
+
+	"fengsui/gmcrypto/identity"
+)
+
+// The register is read again after so long; sooner when a site is missing in it.
+const (
+	namesFresh = time.Minute
+	namesRetry = 5 * time.Second
+)
+
+// siteNames spares the register a reading for each office of each case.
+type siteNames struct {
+	load func() map[identity.Site]string
+
+	mu    sync.Mutex
+	names map[identity.Site]string
+	read  time.Time
+}
+
+func (n *siteNames) of(site identity.Site) string {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if age := time.Since(n.read); age > namesFresh || n.names[site] == "" && age > namesRetry {
+		n.names, n.read = n.load(), time.Now()
+	}
+	return n.names[site]
+}
+
+// siteNames returns those of this site, the sites above it and the sites below.
+func (m *Module) siteNames() map[identity.Site]string {
+	names := map[identity.Site]string{}
+	for _, c := range m.Cred.SiteChain() {
+		names[c.Site()] = c.Name()
+	}
+	sum, _ := m.tree.Subtree() // without it the offices below are named by their tier alone
+	for _, s := range sum.GetSites() {
+		names[identity.Site(s.GetSite())] = s.GetName()
+	}
+	return names
+}

@@ -1,0 +1,93 @@
+package cases
+
+import (
+	"strings"
+)
+
+// office returns a role with the Chinese name that it has for this case. A plan is written for one tier, and its "here" is the site of the case: 县委网信办
+// is 区委网信办 in a district and 省委网信办 at the province. The English name is the stored one, and stays.
+func (c *course) office(role string) Word {
+	w := c.say("role", role)
+	tier, rest := tierOf(w.ZH)
+	if tier == "" || !c.isOffice(role) {
+		return w
+	}
+	switch own := c.tierName(c.depthOf(role)); own {
+	case "", tier:
+	case "上级": // above the province the offices have names of their own, which the plan does not give
+		if strings.HasPrefix(rest, "委") {
+			rest = "党" + rest
+		}
+		w.ZH = own + strings.NewReplacer("("+tier, "(", "副"+tier+"长", "领导").Replace(rest)
+	default:
+		w.ZH = own + strings.NewReplacer("("+tier, "("+own, "副"+tier+"长", "副"+own+"长").Replace(rest)
+	}
+	return w
+}
+
+func (c *course) offices(roles []string) (words []Word) {
+	for _, role := range roles {
+		words = append(words, c.office(role))
+	}
+	return words
+}
+
+// tierOf splits 县政府 into 县 and 政府.
+func tierOf(name string) (tier, rest string) {
+	for _, tier := range []string{"县", "市", "省"} {
+		if rest, ok := strings.CutPrefix(name, tier); ok && !strings.HasPrefix(name, "市场") && !strings.HasPrefix(name, "市政工") {
+			return tier, rest
+		}
+	}
+	return "", name
+}
+
+// tierName is what the offices at some depth begin with, by the name of the site there; "" leaves them as the plan has them.
+func (c *course) tierName(at int) string {
+	if at < 1 {
+		return "上级"
+	}
+	if at > countyDepth {
+		return ""
+	}
+	var name string
+	if c.siteName != nil && at <= depth(c.seat()) {
+		name = c.siteName(ancestor(c.seat(), at))
+	}
+	if at == countyDepth && strings.HasSuffix(name, "市") { // 市 alone would be taken for the city above it
+		return name
+	}
+	endings := [][]string{{"省", "自治区", "市"}, {"市", "州", "盟"}, {"县", "区", "旗"}}[at-1]
+	for _, ending := range endings {
+		if strings.HasSuffix(name, ending) {
+			return ending
+		}
+	}
+	return endings[0]
+}
+
+// withOffice renames the office with which a Chinese sentence of the plan begins.
+func (c *course) withOffice(w Word) Word {
+	var longest Word
+	for _, r := range c.plan.Roles {
+		if strings.HasPrefix(w.ZH, r.ZH) && len(r.ZH) > len(longest.ZH) {
+			longest = Word(r.Word)
+		}
+	}
+	if longest.ZH != "" && w.ZH != w.EN { // what a person has typed is the same in both
+		w.ZH = c.office(longest.EN).ZH + strings.TrimPrefix(w.ZH, longest.ZH)
+	}
+	return w
+}
+
+// roleNamed returns the stored name of a role. The plan's own names come first, then those that the case shows.
+func (c *course) roleNamed(name string) string {
+	if _, ok := c.plan.Role(name); !ok && name != "" {
+		for _, r := range c.plan.Roles {
+			if c.office(r.EN).ZH == name {
+				return r.EN
+			}
+		}
+	}
+	return c.plan.Named("role", name)
+}

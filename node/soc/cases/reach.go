@@ -1,0 +1,157 @@
+package cases
+
+import (
+	"slices"
+	"time"
+)
+
+// States of a Reach.
+const (
+	ReachPending = "pending" // no channel has taken it yet, or the ticket's site has not said
+	Reached      = "reached"
+	ReachNobody  = "nobody" // the unit has no person to whom a channel or the inbox leads
+	ReachFailed  = "failed" // every channel has given up
+
+	reachUnknown = "unknown" // the notice is forgotten
+)
+
+// Reach says whom a ticket has reached.
+type Reach struct {
+	State  string      `json:"state" enum:"pending,reached,nobody,failed" doc:"nobody: the unit has no person with an account or a channel; failed: every channel has given up"`
+	People []Recipient `json:"people,omitempty" doc:"named only at the ticket's own site"`
+}
+
+// Recipient is a person of a unit, with the ways that lead there: inbox, phone, or a kind of channel.
+type Recipient struct {
+	Name    string   `json:"name"`
+	Via     []string `json:"via,omitempty" doc:"ways that have taken the message"`
+	Waiting []string `json:"waiting,omitempty" doc:"ways that have yet to"`
+	Failed  []string `json:"failed,omitempty"`
+}
+
+// Missed tells that nobody was reached, and nobody will be.
+func (r Reach) Missed() bool { return oneOf(r.State, ReachNobody, ReachFailed) }
+
+// Messenger knows what comes of notices.
+type Messenger interface {
+	// Outcome is nil for a key that it does not know.
+	Outcome(key string) (*Outcome, error)
+	// Preview sends nothing.
+	Preview(Notice) (*Outcome, error)
+}
+
+// Outcome is how a notice stands.
+type Outcome struct {
+	People []Recipient
+	Next   time.Time // the next try; zero when all have ended
+}
+
+func (o *Outcome) state() string {
+	some := func(ways func(Recipient) []string) bool {
+		return slices.ContainsFunc(o.People, func(r Recipient) bool { return len(ways(r)) > 0 })
+	}
+	switch {
+	case some(func(r Recipient) []string { return r.Via }):
+		return Reached
+	case some(func(r Recipient) []string { return r.Waiting }):
+		return ReachPending
+	case some(func(r Recipient) []string { return r.Failed }):
+		return ReachFailed
+	}
+	return ReachNobody
+}
+
+// reachReport is what a ticket's site says of its notice. It travels in a receipt, which earlier releases read too. The names in JSON are a file format.
+type reachReport struct {
+	State string    `json:"state"`
+	Next  time.Time `json:"next,omitzero"` // when to look again
+}
+
+// reachLines are for the timeline.
+var reachLines = map[string]Word{
+	Reached:     {"已通知到单位", "the unit was notified"},
+	ReachNobody: {"未通知到任何人：该单位没有可通知的人员", "nobody was notified: the unit has no person who can be reached"},
+	ReachFailed: {"未通知到任何人：所有通道均发送失败", "nobody was notified: every channel has failed"},
+}
+
+func (c *course) lastReach(sent *event) *event {
+	return c.lastThat(func(e *event) bool { return e.Reach != nil && e.origin() == c.Site && e.Said["event"] == sent.id() })
+}
+
+// reach is that of the last sending. An answer of the unit, or a call that somebody took, counts as well as a channel.
+func (c *course) reach() Reach {
+	sent := c.last(noticeSent)
+	if sent == nil || c.Kind != KindTicket {
+		return Reach{}
+	}
+	r, report := Reach{State: ReachPending}, c.lastReach(sent)
+	switch {
+	case report != nil:
+		r = Reach{report.Reach.State, report.People}
+	case c.preview.State == ReachNobody:
+		r = c.preview
+	}
+	if r.State != Reached {
+		answer := c.lastThat(func(e *event) bool {
+			return follows(e, sent) && (e.Unit != "" || e.What == Called && e.Said["answered"] != "")
+		})
+		switch {
+		case answer == nil:
+		case answer.Unit == "":
+			r = Reach{Reached, []Recipient{{Name: answer.Said["answered"], Via: []string{byPhone}}}}
+		default:
+			r = Reach{State: Reached}
+		}
+	}
+	if _, ended := reachLines[r.State]; !ended && (r.State != ReachPending || c.end() != nil) {
+		return Reach{}
+	}
+	return r
+}
+
+// reachChore has the ticket's site look at its notice until all deliveries have ended.
+func (c *course) reachChore(done map[string]bool) []chore {
+	sent := c.last(noticeSent)
+	if sent == nil || c.messenger == nil || c.here != c.Site || c.end() != nil || !done["news/"+sent.id()] {
+		return nil
+	}
+	ch := chore{key: "reach/" + sent.id(), sent: sent}
+	if report := c.lastReach(sent); report != nil {
+		if ch.at = report.Reach.Next; ch.at.IsZero() {
+			return nil
+		}
+	}
+	return []chore{ch}
+}
+
+// reachReceipt is nil while there is nothing new: neither another state, nor the end of the deliveries.
+func (c *course) reachReceipt(sent *event) (*event, error) {
+	o, err := c.messenger.Outcome(c.number + "/news/" + sent.id())
+	if err != nil {
+		return nil, err
+	}
+	e := receiptFor(sent, nil)
+	if e.Reach = (&reachReport{State: reachUnknown}); o != nil {
+		e.Reach, e.People = &reachReport{o.state(), o.Next}, o.People
+	}
+	if before := c.lastReach(sent); before != nil && before.Reach.State == e.Reach.State && !e.Reach.Next.IsZero() {
+		return nil, nil
+	}
+	e.Text = reachLines[e.Reach.State].ZH // for earlier releases
+	return e, nil
+}
+
+// previewReach works out whom an open ticket of this site would reach if it were sent now.
+func (c *course) previewReach() error {
+	if c.Kind != KindTicket || c.messenger == nil || c.here != c.Site || c.end() != nil {
+		return nil
+	}
+	o, err := c.messenger.Preview(Notice{Case: Row{Kind: c.Kind, Drill: c.Drill}, Units: []string{c.Unit.ID}})
+	if err != nil {
+		return err
+	}
+	if c.preview = (Reach{ReachPending, o.People}); o.state() == ReachNobody {
+		c.preview.State = ReachNobody
+	}
+	return nil
+}

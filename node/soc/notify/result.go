@@ -1,0 +1,92 @@
+package notify
+
+import (
+	"slices"
+	"time"
+
+	"fengsui/node/soc/notify/gateway"
+)
+
+// WayInbox is the console's inbox among the kinds of channels.
+const WayInbox = "inbox"
+
+// Result says whom a message has reached.
+type Result struct {
+	People []Addressee
+	Next   time.Time // the next try; zero when all deliveries have ended
+}
+
+// Addressee is one person with the kinds of channels that lead there, by what came of each.
+type Addressee struct {
+	Name                 string
+	Via, Waiting, Failed []string
+}
+
+// Result returns what has come of a message so far. It is nil for a key that was not sent, or is forgotten.
+func (n *Notifier) Result(key string) (*Result, error) {
+	all, err := n.notices.All()
+	var list []*Notice
+	for i := 0; all[n.id(key, i)] != nil; i++ {
+		list = append(list, all[n.id(key, i)])
+	}
+	if err != nil || list == nil {
+		return nil, err
+	}
+	s, err := n.scene()
+	if err != nil {
+		return nil, err
+	}
+	return s.result(list), nil
+}
+
+// Preview returns how a message would stand right after Send, and sends nothing.
+func (n *Notifier) Preview(m Message) (*Result, error) {
+	s, err := n.scene()
+	if err != nil {
+		return nil, err
+	}
+	return s.result(s.notices(m)), nil
+}
+
+func (s *scene) result(notices []*Notice) *Result {
+	out := &Result{}
+	for _, n := range notices {
+		for _, r := range n.Rounds {
+			if r.At.IsZero() {
+				continue
+			}
+			for _, who := range r.People {
+				a := Addressee{Name: who.Name}
+				if who.Account != "" {
+					a.Via = []string{WayInbox}
+				}
+				for _, d := range r.Deliveries {
+					if !s.leadsTo(d, who) {
+						continue
+					}
+					if a.add(d); d.State == Waiting && (out.Next.IsZero() || d.At.Before(out.Next)) {
+						out.Next = d.At
+					}
+				}
+				out.People = append(out.People, a)
+			}
+		}
+	}
+	return out
+}
+
+// leadsTo tells whether a delivery can reach a person. A webhook or file hands on the person's number or address; a robot posts to the site's own group.
+func (s *scene) leadsTo(d Delivery, who Recipient) bool {
+	if d.Kind != gateway.Webhook && d.Kind != gateway.File {
+		return d.Person != "" && d.Person == who.Person
+	}
+	p := s.people.Person(who.Person)
+	return p != nil && (p.Phone != "" || p.Mail != "")
+}
+
+func (a *Addressee) add(d Delivery) {
+	list := map[string]*[]string{Accepted: &a.Via, Unchecked: &a.Via, Waiting: &a.Waiting, Failed: &a.Failed}[d.State]
+	if list != nil && !slices.Contains(*list, d.Kind) {
+		*list = append(*list, d.Kind)
+	}
+}
