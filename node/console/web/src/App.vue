@@ -1,20 +1,23 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { computed, defineAsyncComponent } from 'vue'
 import { useRoute } from 'vue-router'
 import Frame from './frame/Frame.vue'
 import Locked from './frame/Locked.vue'
-import { session } from './session'
+import { may, session } from './session'
 
+const Nowhere = defineAsyncComponent(() => import('./pages/Nowhere.vue'))
 const route = useRoute()
 const bare = computed(() => route.meta.open || !session.me)
+const lacking = computed(() => (route.meta.right && !may(route.meta.right) ? route.meta.right : undefined))
 </script>
 
 <template>
   <RouterView v-if="bare" />
   <template v-else>
-    <RouterView v-if="route.meta.whole" :inert="session.locked" />
+    <RouterView v-if="route.meta.whole && !lacking" :inert="session.locked" />
     <Frame v-else :inert="session.locked">
-      <RouterView />
+      <Nowhere v-if="lacking" :right="lacking" />
+      <RouterView v-else />
     </Frame>
     <Locked v-if="session.locked" />
   </template>

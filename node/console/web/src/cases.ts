@@ -7,8 +7,8 @@ import { may } from './session'
 import { lastToast } from './toast'
 import { i18n } from './words'
 import { word } from './words/node'
+import { planWord, readable } from './plan-labels'
 import { beijing } from './words/say'
-import { worded } from './words/wording'
 
 // What all pages know of incidents, warnings and tickets.
 
@@ -25,6 +25,9 @@ const rhythms = [
   { kind: 'period', every: 60_000 },
 ] as const
 const dueByKind = shallowReactive(new Map<Kind, Schemas['CaseDue'][]>())
+
+/** Whether a ticket was sent and has reached nobody. */
+export const missed = (c: Row) => c.reach?.state === 'nobody' || c.reach?.state === 'failed'
 
 /** Open clocks of all cases that this person may see; of each kind the soonest first. */
 export const due = computed(() => [...dueByKind.values()].flat())
@@ -52,13 +55,16 @@ export const railOf = (kind: string) => (kind === 'period' ? 'warnings' : `${kin
 export const addressOf = (c: Pick<Row, 'kind' | 'number'>) => `/${railOf(c.kind)}/${c.number}`
 
 /** A word of the plan within a sentence, several of them, and one that begins a line. */
-export const term = (w?: Word) => (w ? worded(w) : '')
+export const term = (w?: Word) => (w ? planWord(w) : '')
 export const terms = (words: Word[] = []) => words.map(term).join(i18n.global.t('word.comma'))
+/** The answers that decide a level. */
+export const reasons = (words: Word[] = []) => words.map((w) => readable(w)).join(i18n.global.t('word.comma'))
 export const capital = (text: string) => text.charAt(0).toUpperCase() + text.slice(1)
 export const heading = (w?: Word) => capital(term(w))
 export const joined = (...parts: unknown[]) => parts.filter(Boolean).join(' · ')
 
-export const levelOf = (l?: Schemas['CaseLevel']) => (l ? i18n.global.t('cases.level', { key: l.key, name: term(l.name) }) : i18n.global.t('flag.none'))
+export const levelOf = (l?: Schemas['CaseLevel']) =>
+  l ? i18n.global.t('cases.level', { key: l.key, name: readable(l.name, 'level') }) : i18n.global.t('flag.none')
 /** Of a key period or exercise: which it is, and its days. */
 export const daysOf = (c: Row) =>
   c.mode ? `${word('warnings.mode', c.mode)} ${[c.from, c.until].map((day) => beijing(day ?? '').slice(5, 10)).join(' – ')}` : ''

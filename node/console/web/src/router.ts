@@ -1,4 +1,6 @@
 import { createRouter, createWebHistory, type RouteRecordRaw } from 'vue-router'
+import { client, take } from './api/client'
+import { addressOf } from './cases'
 import { look, may, session } from './session'
 
 declare module 'vue-router' {
@@ -16,9 +18,10 @@ declare module 'vue-router' {
 }
 
 const Cases = () => import('./pages/Cases.vue')
+const Nowhere = () => import('./pages/Nowhere.vue')
 const CasePaper = () => import('./pages/CasePaper.vue')
 
-/** Every page is an address. A right says who may open it; the rail shows it to nobody else. */
+/** Every page is an address. A right says who may open it: the rail shows it to nobody else, and others are told which role it needs. */
 const routes: RouteRecordRaw[] = [
   { path: '/login', name: 'login', component: () => import('./pages/Login.vue'), meta: { open: true } },
   { path: '/welcome', name: 'welcome', component: () => import('./pages/Welcome.vue'), meta: { open: true } },
@@ -41,6 +44,7 @@ const routes: RouteRecordRaw[] = [
     component: CasePaper,
     meta: { right: 'cases', rail },
   })),
+  { path: '/cases/:number', component: Nowhere, beforeEnter: (to) => pageOfCase(String(to.params['number'])), meta: { right: 'cases' } },
   { path: '/watch/websites', name: 'watch', component: () => import('./pages/Websites.vue'), meta: { right: 'look', rail: 'watch', tab: 'websites.title' } },
   { path: '/watch/business', component: () => import('./pages/Business.vue'), meta: { right: 'alerts', rail: 'watch', tab: 'business.title' } },
   { path: '/search', name: 'search', component: () => import('./pages/Search.vue'), meta: { right: 'alerts', rail: 'search' } },
@@ -109,8 +113,14 @@ const routes: RouteRecordRaw[] = [
   { path: '/inbox', name: 'inbox', component: () => import('./pages/Inbox.vue') },
   { path: '/me', name: 'me', component: () => import('./pages/Me.vue') },
   { path: '/me/clouds', name: 'own-clouds', component: () => import('./pages/Clouds.vue'), meta: { right: 'own' } },
-  { path: '/:rest(.*)*', name: 'home', component: () => import('./pages/Nowhere.vue') },
+  { path: '/:rest(.*)*', name: 'home', component: Nowhere },
 ]
+
+/** A number does not tell the kind of its case. Of one that cannot be read, the incident's page says why. */
+async function pageOfCase(number: string): Promise<string> {
+  const unread = `/incidents/${encodeURIComponent(number)}`
+  return take(client.GET('/api/v1/cases/{number}', { params: { path: { number } } })).then(addressOf, () => unread)
+}
 
 export const router = createRouter({ history: createWebHistory(), routes })
 
@@ -125,8 +135,7 @@ router.beforeEach(async (to) => {
   if (to.meta.open) return to.name === 'login' && session.me && !session.me.todo.length ? home() : true
   if (!session.me) return { name: 'login', query: { back: to.fullPath } }
   if (session.me.todo.length) return { name: 'welcome' }
-  if (to.path === '/' || (to.meta.right && !may(to.meta.right))) return home()
-  return true
+  return to.path === '/' ? home() : true
 })
 
 // The scope goes along to the next page, except on the way back, where the address is there before the page.

@@ -1,15 +1,15 @@
 <script setup lang="ts">
-import { Network, Search, Server } from '@lucide/vue'
+import { Hash, Network, Search, Server } from '@lucide/vue'
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { rail } from './pages'
+import { pagesNamed, rail } from './pages'
 import { useKeys } from '../keys'
 import { isAddress, toAddress } from '../pages/assets/assets'
 import { may } from '../session'
 import { everySite, placeOf } from '../tree'
 
-/** Ctrl K: a page, a site, or a search for whatever was typed. */
+/** Ctrl K: a case by its number, a page, a site, or a search for whatever was typed. */
 const { t } = useI18n()
 const router = useRouter()
 const input = ref<HTMLInputElement>()
@@ -20,12 +20,13 @@ const at = ref(0)
 const found = computed(() => {
   const q = text.value.trim()
   const fits = (...names: string[]) => names.some((name) => name.toLowerCase().includes(q.toLowerCase()))
-  const pages = rail.value.filter((w) => fits(w.name, t(`rail.${w.name}`)))
+  const number = may('cases') && /^\d{6,12}-\d{4}-\d{4,}$/.exec(q.normalize('NFKC'))?.[0]
   const sites = q && may('look') ? everySite().filter((s) => fits(s.site, s.name)) : []
   const stores = q && may('alerts') ? ['events', 'logs', 'alerts'] : []
   const lists = rail.value.filter((w) => q && ['incidents', 'tickets'].includes(w.name))
   return [
-    ...pages.map((w) => ({ icon: w.icon, label: t(`rail.${w.name}`), note: w.key?.toUpperCase(), to: w.to })),
+    ...(number ? [{ icon: Hash, label: number, note: t('frame.case'), to: `/cases/${number}` }] : []),
+    ...pagesNamed(q),
     ...sites.slice(0, 6).map((s) => ({ icon: Network, label: placeOf(s.site), note: s.site, to: `/sites/${s.site}` })),
     ...stores.map((store) => ({ icon: Search, label: q, note: t(`search.in.${store}`), to: { path: '/search', query: { q, in: store, span: '24h' } } })),
     ...(isAddress(q) && may('look') ? [{ icon: Server, label: q, note: t('found.page'), to: toAddress(q) }] : []),

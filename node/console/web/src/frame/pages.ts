@@ -1,5 +1,6 @@
 import {
   Antenna,
+  ArrowRight,
   ClipboardCheck,
   Eye,
   FileText,
@@ -17,8 +18,10 @@ import {
   Stamp,
 } from '@lucide/vue'
 import { computed } from 'vue'
+import { synonyms } from './synonyms'
 import { router } from '../router'
 import { may } from '../session'
+import { i18n } from '../words'
 
 const words = [
   { name: 'situation', icon: Radar, group: 'watch', key: 'g s' },
@@ -47,3 +50,35 @@ export const rail = computed(() =>
     return page ? [{ ...word, to: page.path.replace(/\/:.*$/, '') }] : []
   }),
 )
+
+/** The titles of pages that are neither a word of the rail nor a tab. */
+const titles: Record<string, string> = {
+  '/situation/wall': 'situation.view.wall',
+  '/policies/rules': 'rules.title',
+  '/policies/updates': 'updates.title',
+  '/setup': 'setup.title',
+  '/duty': 'duty.title',
+  '/duty/notices': 'notices.title',
+  '/inbox': 'inbox.title',
+  '/me': 'top.mine',
+  '/help': 'help.title',
+}
+
+/** The pages that this person may open and that some text names: by title first, then by synonym. Without a text, the rail. */
+export function pagesNamed(text: string) {
+  const { t } = i18n.global
+  const q = text.toLowerCase()
+  const ofRail = rail.value.map((w) => ({ icon: w.icon, label: t(`rail.${w.name}`), note: w.key?.toUpperCase(), to: w.to, name: w.name }))
+  if (!q) return ofRail
+  const others = router.options.routes.flatMap(({ path, meta }) => {
+    const to = path.replace(/\/:[^/]*\?$/, '')
+    const title = meta?.tab ?? titles[to]
+    if (!title || (meta?.right && !may(meta.right)) || (meta?.staff && !may('alerts'))) return []
+    const icon = words.find((w) => w.name === meta?.rail)?.icon ?? ArrowRight
+    return { icon, label: t(title), note: meta?.rail && t(`rail.${meta.rail}`), to, name: '' }
+  })
+  const all = [...ofRail, ...others]
+  const byTitle = all.filter((p) => p.label.toLowerCase().includes(q) || p.name.includes(q))
+  const bySynonym = all.filter((p) => synonyms[p.to]?.split(' ').some((s) => s.startsWith(q)))
+  return [...byTitle, ...bySynonym].filter((p, i, list) => list.findIndex((other) => other.to === p.to) === i).slice(0, 8)
+}

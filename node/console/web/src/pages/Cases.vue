@@ -109,4 +109,38 @@ tr:focus-within {
 .open {
   font-weight: 600;
 }
+@media (max-width: 700px) {
+  input {
+    width: 100%;
+  }
+  /* A case is a block: its title, then what it owes beside its stage. */
+  table,
+  tbody {
+    display: block;
+    min-width: 0;
+  }
+  thead,
+  td:first-child {
+    display: none;
+  }
+  tr {
+    display: grid;
+    grid-template-columns: repeat(3, auto);
+    justify-content: space-between;
+    gap: 2px 12px;
+    padding: 8px 16px;
+    border-bottom: 1px solid var(--line);
+  }
+  tr td {
+    height: auto;
+    padding: 0;
+    border: 0;
+    white-space: normal;
+  }
+  .what {
+    grid-column: 1 / -1;
+    width: calc(100vw - 32px);
+    max-width: none;
+  }
+}
 </style>

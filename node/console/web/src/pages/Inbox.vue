@@ -42,13 +42,12 @@ async function confirm({ id }: Item) {
     <ul class="inbox">
       <li v-for="i in data?.items" :key="i.id" class="spread" :class="{ unread: !i.read }">
         <span class="note when">
-          {{ minute(i.at) }}
-          <br />
-          {{ word('notices.kind', i.kind) }}
+          <span>{{ minute(i.at) }}</span>
+          <span>{{ word('notices.kind', i.kind) }}</span>
         </span>
         <div>
           <span :class="{ figure: !i.read }">{{ said(i.title) }}</span>
-          <p class="note">{{ said(i.body) }}</p>
+          <p class="note body">{{ said(i.body) }}</p>
         </div>
         <span v-if="i.answer" class="note">{{ t('notices.answer', { by: i.answer.by, at: minute(i.answer.at) }) }}</span>
         <button v-if="i.awaited" class="button small main" @click="run(() => confirm(i))">{{ t('inbox.confirm') }}</button>
@@ -68,10 +67,36 @@ li > div {
   flex: 1;
   overflow-wrap: anywhere;
 }
+.body {
+  white-space: pre-line;
+}
 .when {
+  display: grid;
   width: 88px;
 }
 .unread {
   box-shadow: inset 2px 0 var(--accent);
+}
+@media (max-width: 700px) {
+  .bar {
+    padding-inline: 16px;
+  }
+  li {
+    flex-wrap: wrap;
+    gap: 4px 8px;
+    padding: 12px 16px;
+  }
+  li > div,
+  .when {
+    flex: 100%;
+  }
+  .when {
+    display: flex;
+    gap: 8px;
+  }
+  li .button {
+    flex: 1;
+    margin-top: 4px;
+  }
 }
 </style>

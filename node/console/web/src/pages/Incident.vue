@@ -13,7 +13,7 @@ import Papers from './cases/Papers.vue'
 import Path from './cases/Path.vue'
 import Tasks from './cases/Tasks.vue'
 import Timeline from './cases/Timeline.vue'
-import { addressOf, heading, joined, levelOf, partiesOf, presses, terms } from '../cases'
+import { addressOf, heading, joined, levelOf, partiesOf, presses, reasons } from '../cases'
 import { useKeys } from '../keys'
 import Flag from '../parts/Flag.vue'
 import Heading from '../parts/Heading.vue'
@@ -55,7 +55,7 @@ const facts = (v: View) =>
     asset: joined(v.asset?.name, v.address),
     origin: v.source && word('cases.source', v.source),
     informant: v.informant,
-    because: v.level && v.advice?.level && joined(levelOf(v.advice.level), terms(v.advice.because), v.advice.clause),
+    because: v.level && v.advice?.level && joined(levelOf(v.advice.level), reasons(v.advice.because), v.advice.clause),
   }).filter(([, value]) => value)
 
 const note = () => dossier.beginOwn('noted', ['text'])
@@ -131,5 +131,11 @@ useKeys([{ keys: ['n'], says: 'cases.verb.noted', when: () => !!dossier.view && 
 <style scoped>
 .case-columns {
   grid-template-columns: minmax(280px, 24fr) 48fr minmax(320px, 28fr);
+}
+@media (max-width: 700px) {
+  /* The timeline has no end, so it comes last. */
+  .case-columns > :nth-child(2) {
+    order: 1;
+  }
 }
 </style>

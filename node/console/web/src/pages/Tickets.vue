@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { Check } from '@lucide/vue'
+import { Check, ChevronLeft } from '@lucide/vue'
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
@@ -10,9 +10,10 @@ import { useListing } from './cases/listing'
 import Opening from './cases/Opening.vue'
 import Ticket from './cases/Ticket.vue'
 import { client, take } from '../api/client'
-import { addressOf, heading, isStaff, joined, momentsOf, type Row } from '../cases'
+import { addressOf, heading, isStaff, joined, missed, momentsOf, type Row } from '../cases'
 import { now } from '../clock'
 import { read } from '../deadline'
+import { phone } from '../frame/phone'
 import { useKeys } from '../keys'
 import { useLoad } from '../load'
 import Choice from '../parts/Choice.vue'
@@ -29,13 +30,13 @@ const route = useRoute()
 const router = useRouter()
 const list = useListing(() => 'ticket')
 const dossier = provideDossier(() => number)
-watch(() => dossier.view?.stage.en, list.refresh) // list and ticket must not disagree
+watch([() => dossier.view?.stage.en, () => dossier.view?.reach?.state], list.refresh) // list and ticket must not disagree
 const opening = ref(false)
 const { data: owned } = useLoad(async (o) => (may('own') ? take(client.GET('/api/v1/assets/mine', o)) : undefined))
 const { data: clouds } = useLoad(async (o) => (may('own') ? take(client.GET('/api/v1/clouds/mine', o)) : undefined))
 
 /** Whether the next move is this person's: a unit mends, the centre does the rest. */
-const mine = (c: Row) => !c.closed && (c.stage.en === 'fix') !== isStaff()
+const mine = (c: Row) => !c.closed && (missed(c) || (c.stage.en === 'fix') !== isStaff())
 const ends = (c: Row) => Date.parse(c.urgent?.due ?? '') || Number.MAX_SAFE_INTEGER
 const rows = computed(() => list.rows.toSorted((a, b) => Number(mine(b)) - Number(mine(a)) || ends(a) - ends(b)))
 const waiting = computed(() => rows.value.filter(mine))
@@ -44,7 +45,7 @@ const first = computed(() => (!isStaff() && waiting.value[0]?.urgent?.due ? read
 const linkTo = (c: Row) => ({ path: addressOf(c), query: route.query })
 const show = (c?: Row) => c && router.replace(linkTo(c))
 const step = (by: number) => show(rows.value[rows.value.findIndex((c) => c.number === number) + by])
-watch([rows, () => number], () => number || show(rows.value[0]))
+watch([rows, () => number, phone], () => number || phone.value || show(rows.value[0]))
 useKeys([
   { keys: ['j'], says: 'keys.next', does: () => step(1) },
   { keys: ['k'], says: 'keys.previous', does: () => step(-1) },
@@ -59,7 +60,11 @@ const standing = (c: Row) =>
 
 <template>
   <div class="case-page">
-    <header class="spread">
+    <RouterLink v-if="number" class="phone-only inline back" :to="{ path: '/tickets', query: route.query }" :aria-current="false">
+      <ChevronLeft class="icon" aria-hidden="true" />
+      {{ t('tickets.all') }}
+    </RouterLink>
+    <header class="spread" :class="{ 'wide-only': number }">
       <div v-if="list.page">
         <h1 class="title">
           <span>{{ t(isStaff() ? 'tickets.open' : 'tickets.for_unit', isStaff() ? list.page.open : waiting.length) }}</span>
@@ -79,13 +84,14 @@ const standing = (c: Row) =>
     </header>
     <Trouble :text="list.wrong" />
     <div class="case-columns all">
-      <nav class="tickets" :aria-label="t('rail.tickets')">
+      <nav class="tickets" :class="{ 'wide-only': number }" :aria-label="t('rail.tickets')">
         <RouterLink v-for="c in rows" :key="c.number" class="plain case-item" :to="linkTo(c)">
           <Check v-if="c.closed" class="icon second" aria-hidden="true" />
           <Fires v-else :severity="c.severity ?? 4" />
           <div>
             <component :is="mine(c) ? 'b' : 'span'" class="prose">{{ c.title }}</component>
             <p class="note" :class="{ bad: c.urgent?.state === 'overdue' }">{{ standing(c) }}</p>
+            <p v-if="!c.closed && missed(c)" class="note bad">{{ t('tickets.reach.missed') }}</p>
           </div>
         </RouterLink>
         <ListEnd :list kind="ticket" />
@@ -141,5 +147,28 @@ nav a[aria-current] {
 }
 .fires {
   margin-top: 4px;
+}
+@media (max-width: 700px) {
+  header,
+  .tools {
+    flex-wrap: wrap;
+  }
+  header {
+    padding-inline: 16px;
+  }
+  .tools {
+    width: 100%;
+  }
+  input {
+    width: 100%;
+  }
+  .back {
+    height: 44px;
+    padding-inline: 12px;
+  }
+  nav a {
+    padding-inline: 16px;
+    border-bottom: 1px solid var(--line);
+  }
 }
 </style>

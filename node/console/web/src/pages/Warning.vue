@@ -139,4 +139,9 @@ const listOf = (v: View) => (v.kind === 'period' ? { text: t('warnings.periods')
 .done {
   flex: none;
 }
+@media (max-width: 700px) {
+  .case-columns > :nth-child(2) {
+    order: 1;
+  }
+}
 </style>

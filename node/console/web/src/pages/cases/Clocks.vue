@@ -86,4 +86,19 @@ li {
 .link {
   margin-block: -3px;
 }
+@media (max-width: 700px) {
+  .spread {
+    flex-wrap: wrap;
+    row-gap: 0;
+  }
+  .last {
+    align-items: center;
+  }
+  .last .note {
+    min-width: 40%;
+  }
+  .link {
+    margin-block: -6px;
+  }
+}
 </style>

@@ -1,10 +1,12 @@
 <script setup lang="ts">
-import { computed, reactive, ref } from 'vue'
+import { computed, reactive, ref, toRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import Classes from './Classes.vue'
 import { useDossier, useVocabulary, verbOf, type Question, type View } from './dossier'
 import Grading from './Grading.vue'
 import Phones from './Phones.vue'
+import Reach from './Reach.vue'
+import { keepUnsent } from './unsent'
 import When from './When.vue'
 import { heading, isStaff, levelOf, term } from '../../cases'
 import Sign from '../../parts/Sign.vue'
@@ -54,13 +56,16 @@ const fields = computed(() =>
     .map((name) => ({ name: name.replace('?', ''), required: !name.endsWith('?') })),
 )
 const office = computed(() => term(words.value?.roles.find((r) => r.name.en === q.entry.by)?.name) || q.entry.by || q.about)
+const typed = fields.value.filter(({ name }) => !choices.value[name]).map(({ name }) => toRef(said, name))
+const unsent = keepUnsent([view.number, q.entry, q.ask], [text, stated, ...typed])
 
-function enter() {
+async function enter() {
   const when = at.value ? fromBeijing(at.value) : undefined
   const { by = q.entry.by, to, ...rest } = said
   const answers = Object.entries({ ...rest, until: said.until?.replace('T', ' '), at: corrects && when }).filter(([, v]) => v)
   const entry = { ...q.entry, said: Object.fromEntries(answers.map(([name, v]) => [name, String(v)])), text: text.value, stated: stated.value }
-  return dossier.enter({ ...entry, by, to: to ? [to] : q.entry.to, at: corrects ? undefined : when })
+  await dossier.enter({ ...entry, by, to: to ? [to] : q.entry.to, at: corrects ? undefined : when })
+  unsent.sent()
 }
 </script>
 
@@ -73,6 +78,8 @@ function enter() {
     @close="dossier.question = undefined"
   >
     <p class="second prose">{{ q.about || view.title }}</p>
+    <p v-if="unsent.restored" class="note">{{ t('cases.draft_kept') }}</p>
+    <Reach v-if="q.entry.what === 'notice sent'" :view />
     <Phones v-if="isStaff() && toCall" :roles="toCall" />
     <p v-if="['closed', 'dismissed'].includes(q.entry.what)" class="warn">{{ t('cases.final') }}</p>
     <label v-if="asks('text')" class="labelled">

@@ -2,10 +2,11 @@
 import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { client, take, type Schemas } from '../../api/client'
-import { heading, joined, levelOf, terms } from '../../cases'
+import { capital, joined, levelOf, reasons } from '../../cases'
 import { useLoad } from '../../load'
 import Flag from '../../parts/Flag.vue'
 import Trouble from '../../parts/Trouble.vue'
+import { readable } from '../../plan-labels'
 
 /** The plan's questions, and the level that its table gives to the answers, with the reason. The table advises; the person decides. */
 const { words, number } = defineProps<{ words: Schemas['CaseVocabulary']; number: string }>()
@@ -27,11 +28,11 @@ const yesOrNo = [
 <template>
   <div class="pair">
     <label v-for="f in words.facts" :key="f.name.en" class="labelled">
-      {{ heading(f.name) }}
+      {{ capital(readable(f.name)) }}
       <input v-if="f.kind === 'number'" v-model="said[f.name.en]" :name="f.name.en" type="number" min="0" />
       <select v-else v-model="said[f.name.en]" :name="f.name.en">
         <option :value="undefined">{{ t('cases.not_known') }}</option>
-        <option v-for="v in f.values ?? yesOrNo" :key="v.en" :value="v.en">{{ heading(v) }}</option>
+        <option v-for="v in f.values ?? yesOrNo" :key="v.en" :value="v.en">{{ capital(readable(v)) }}</option>
       </select>
     </label>
   </div>
@@ -39,7 +40,7 @@ const yesOrNo = [
     <Flag :level="advice.level.rank" />
     <div>
       <b>{{ t('cases.advice', { level: levelOf(advice.level) }) }}</b>
-      <p class="note">{{ joined(terms(advice.because), advice.clause) }}</p>
+      <p class="note">{{ joined(reasons(advice.because), advice.clause) }}</p>
     </div>
   </div>
   <Trouble :text="wrong" />

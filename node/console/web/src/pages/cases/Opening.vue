@@ -1,9 +1,10 @@
 <script setup lang="ts">
-import { computed, reactive, ref } from 'vue'
+import { computed, reactive, ref, toRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import Classes from './Classes.vue'
 import { formAddress, inWordsOfPlan, useVocabulary } from './dossier'
+import { keepUnsent } from './unsent'
 import When from './When.vue'
 import { client, take, type Schemas } from '../../api/client'
 import { addressOf, heading, isStaff, joined, type Kind } from '../../cases'
@@ -32,6 +33,7 @@ const common = pathTo(first?.origin).findLast((s) => groups.every((g) => pathTo(
 const o = reactive<Schemas['CaseOpening']>({
   kind,
   drill,
+  unit: '',
   site: (common ?? tree.root)?.site,
   title: first && [first.asset, titleOf(first)].filter(Boolean).join('：'),
   source: first || descends ? undefined : sources[0],
@@ -40,6 +42,7 @@ const o = reactive<Schemas['CaseOpening']>({
   ...(kind === 'period' && { mode: 'key_period' }),
 })
 const [into, occurred, from, until, tasks] = [ref(''), ref(''), ref(''), ref(''), ref('')]
+const unsent = keepUnsent([kind, o.groups], [toRef(o, 'title'), toRef(o, 'text'), tasks])
 const below = childrenOf(tree.root)
 const targets = ref<string[]>([])
 
@@ -47,6 +50,8 @@ const { data: directory } = useLoad(
   async (call) => (descends || !isStaff() ? undefined : take(client.GET('/api/v1/directory', { ...call, params: { query: { site: o.site } } }))),
   { watch: () => o.site },
 )
+/** At a site without units, groups of accounts stand for them. */
+const noUnits = computed(() => directory.value?.units.length === 0)
 const { data: open } = useLoad(async (call) => first && take(client.GET('/api/v1/cases', { ...call, params: { query: { kind, state: 'open' } } })))
 const joinable = computed(() => open.value?.rows.filter((c) => pathTo(o.site).some((s) => s.site === c.site)) ?? [])
 const { data: policies } = useLoad(async (call) => (kind === 'warning' && may('policies') ? take(client.GET('/api/v1/policies', call)) : []))
@@ -63,12 +68,13 @@ function send() {
 const submit = () =>
   run(async () => {
     const view = await take(send()).catch(inWordsOfPlan)
+    unsent.sent()
     // Who makes a case of alerts has taken them. Where that fails they go on waiting for a person, which is the safe side.
     const untaken = groups.filter((g) => g.state === 'open').map((g) => g.id)
     if (untaken.length && may('triage')) await take(client.POST('/api/v1/triage/acts', { body: { verb: 'take', groups: untaken } })).catch(() => undefined)
     toast(t(into.value ? 'cases.joined' : 'cases.opened', { number: view.number }))
-    const unsent = kind !== 'incident' && !view.sent && view.forms?.[0]
-    await router.push(unsent ? formAddress(view, unsent.name.en) : addressOf(view))
+    const form = kind !== 'incident' && !view.sent && view.forms?.[0]
+    await router.push(form ? formAddress(view, form.name.en) : addressOf(view))
     emit('close')
   })
 </script>
@@ -84,6 +90,7 @@ const submit = () =>
     @no="emit('close')"
   >
     <p v-if="first" class="second">{{ t('cases.of_groups', groups.length) }}</p>
+    <p v-if="unsent.restored" class="note">{{ t('cases.draft_kept') }}</p>
     <template v-if="!into">
       <label class="labelled">
         {{ t('cases.ask.title') }}
@@ -107,7 +114,7 @@ const submit = () =>
           </label>
           <label v-if="below.length" class="labelled">
             {{ t('cases.ask.site') }}
-            <select v-model="o.site" name="site" @change="o.unit = undefined">
+            <select v-model="o.site" name="site" @change="o.unit = ''">
               <option v-for="s in everySite()" :key="s.site" :value="s.site">{{ placeOf(s.site) }}</option>
             </select>
           </label>
@@ -118,9 +125,9 @@ const submit = () =>
         </template>
         <label v-if="!descends" class="labelled">
           {{ t('cases.ask.unit') }}
-          <select v-if="directory?.units.length" v-model="o.unit" name="unit">
-            <option :value="undefined">{{ t('cases.owner') }}</option>
-            <option v-for="u in directory.units" :key="u.id" :value="u.id">{{ u.name }}</option>
+          <select v-if="!noUnits" v-model="o.unit" name="unit" :required="kind === 'ticket' && !first && !o.address">
+            <option value="">{{ t('cases.owner') }}</option>
+            <option v-for="u in directory?.units" :key="u.id" :value="u.id">{{ u.name }}</option>
           </select>
           <input v-else v-model.trim="o.unit" name="unit" maxlength="100" />
         </label>
@@ -161,6 +168,10 @@ const submit = () =>
           </label>
         </template>
       </div>
+      <p v-if="kind === 'ticket' && noUnits" class="warn">
+        {{ t('tickets.no_units') }}
+        <RouterLink to="/assets/contacts" @click="emit('close')">{{ t('cases.to_directory') }}</RouterLink>
+      </p>
       <label v-if="kind !== 'incident'" class="labelled">
         {{ t('cases.ask.tasks') }}
         <textarea v-model="tasks" name="tasks" rows="3" />

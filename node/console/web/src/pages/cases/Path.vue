@@ -87,4 +87,32 @@ p,
   border-block: 4px solid transparent;
   border-left: 7px solid var(--ink3);
 }
+@media (max-width: 700px) {
+  .path {
+    padding: 12px;
+    overflow-wrap: anywhere;
+  }
+  li {
+    flex-direction: column;
+    align-items: stretch;
+    gap: 4px;
+  }
+  .hop {
+    margin-left: 6px;
+    padding: 4px 0 4px 12px;
+    border-left: 1.5px solid var(--ink3);
+    gap: 0;
+    text-align: left;
+  }
+  .arrow {
+    position: static;
+    padding: 0;
+    border: 0;
+  }
+  .arrow::after {
+    content: ' ↓';
+    position: static;
+    border: 0;
+  }
+}
 </style>

@@ -1,11 +1,13 @@
 <script setup lang="ts">
 import { Phone } from '@lucide/vue'
 import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
 import { client, take } from '../../api/client'
 import { useLoad } from '../../load'
 
 /** Whom to call: the first who hold some roles of the plan, by the directory that the site keeps itself. */
 const { roles } = defineProps<{ roles: string[] }>()
+const { t } = useI18n()
 const { data } = useLoad((o) => take(client.GET('/api/v1/directory', o)))
 const persons = computed(() => {
   const ids = data.value?.roles.filter((r) => roles.includes(r.role)).flatMap((r) => r.persons.slice(0, 3))
@@ -18,8 +20,14 @@ const persons = computed(() => {
     <span v-for="p in persons" :key="p.id" class="inline">
       <Phone class="icon second" aria-hidden="true" />
       {{ p.name }}
-      <b>{{ p.phone }}</b>
+      <a :href="`tel:${p.phone}`">
+        <b>{{ p.phone }}</b>
+      </a>
     </span>
+  </p>
+  <p v-else-if="data" class="warn no-phone">
+    {{ t('cases.no_phone') }}
+    <RouterLink to="/assets/contacts">{{ t('cases.to_directory') }}</RouterLink>
   </p>
 </template>
 
@@ -28,5 +36,10 @@ const persons = computed(() => {
   display: flex;
   flex-wrap: wrap;
   gap: 4px 20px;
+}
+@media (max-width: 700px) {
+  a {
+    line-height: 40px;
+  }
 }
 </style>

@@ -84,4 +84,15 @@ mark {
   background: var(--critical-soft);
   color: var(--critical-text);
 }
+@media (max-width: 700px) {
+  .paper-sheet {
+    padding: 16px 12px;
+  }
+  dl {
+    grid-template-columns: fit-content(6em) minmax(0, 1fr);
+  }
+  .spread {
+    flex-wrap: wrap;
+  }
+}
 </style>

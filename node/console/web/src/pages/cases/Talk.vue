@@ -74,4 +74,10 @@ li p {
 .ours p {
   background: var(--soft);
 }
+@media (max-width: 700px) {
+  .talk {
+    min-height: 0;
+    padding-inline: 16px;
+  }
+}
 </style>

@@ -78,4 +78,9 @@ function tick({ offer, id, do: what }: Task) {
   stroke: var(--surface);
   scale: 1.15;
 }
+@media (max-width: 700px) {
+  .tool {
+    margin: -9px -8px -9px -10px;
+  }
+}
 </style>

@@ -7,10 +7,12 @@ import Fields from './Fields.vue'
 import Files from './Files.vue'
 import More from './More.vue'
 import Print from './Print.vue'
+import Reach from './Reach.vue'
 import Talk from './Talk.vue'
 import Tasks from './Tasks.vue'
 import Timeline from './Timeline.vue'
 import { heading, isStaff, joined, momentsOf } from '../../cases'
+import { phone } from '../../frame/phone'
 import Deadline from '../../parts/Deadline.vue'
 import Fires from '../../parts/Fires.vue'
 import Stages from '../../parts/Stages.vue'
@@ -44,11 +46,19 @@ const details = computed(() => {
             <Fires :severity="view.severity ?? 4" word />
             {{ joined(view.number, view.unit?.name, view.drill && t('cases.drill'), view.outcome && heading(view.stage)) }}
           </p>
-          <h2 class="title prose">{{ view.title }}</h2>
+          <component :is="phone ? 'h1' : 'h2'" class="title prose">{{ view.title }}</component>
         </div>
         <Deadline v-if="clock && (clock.done || !clock.past)" v-bind="momentsOf(clock)" />
         <Stages :stages="stagesOf(view)" />
       </div>
+      <Topic v-if="view.sent ? view.reach : view.reach_if_sent" :title="t(view.reach ? 'tickets.reach.title' : 'tickets.reach.to')">
+        <template #end>
+          <button v-if="view.reach && view.reach.state !== 'reached' && !view.closed" class="link" @click="dossier.beginOwn('called', ['text', 'answered'])">
+            {{ t('tickets.reach.call') }}…
+          </button>
+        </template>
+        <Reach :view :sent="!!view.reach" />
+      </Topic>
       <Topic :title="t('cases.about.ticket')" :note="view.asset?.name">
         <p v-if="view.text" class="prose reading">{{ view.text }}</p>
         <Fields v-if="details" :fields="details" />
@@ -133,5 +143,23 @@ const details = computed(() => {
 .beside {
   display: flex;
   flex-direction: column;
+}
+@media (max-width: 700px) {
+  .head {
+    grid-template-columns: minmax(0, 1fr);
+    padding-inline: 16px;
+  }
+  .head .note {
+    flex-wrap: wrap;
+  }
+  .acts {
+    flex-wrap: wrap;
+  }
+  .acts .main {
+    flex: auto;
+  }
+  .acts :deep(.menu .items) {
+    inset-block: auto 64px;
+  }
 }
 </style>

@@ -109,4 +109,17 @@ time {
 li:not(:hover, :focus-within) .link {
   opacity: 0;
 }
+@media (max-width: 700px) {
+  .timeline {
+    grid-template-columns: auto 22px minmax(0, 1fr);
+    column-gap: 8px;
+  }
+  li .link {
+    grid-column: 3;
+    justify-self: start;
+  }
+  li:not(:hover, :focus-within) .link {
+    opacity: 1;
+  }
+}
 </style>

@@ -32,4 +32,9 @@ function choose(to: string) {
   min-height: 34px;
   white-space: nowrap;
 }
+@media (max-width: 700px) {
+  .when {
+    flex-wrap: wrap;
+  }
+}
 </style>

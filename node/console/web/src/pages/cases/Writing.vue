@@ -136,4 +136,10 @@ async function proceed() {
   --inset: 24px;
   background: var(--sunken);
 }
+@media (max-width: 700px) {
+  .owed {
+    width: 100%;
+    margin: 0;
+  }
+}
 </style>

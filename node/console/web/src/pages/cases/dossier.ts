@@ -2,8 +2,9 @@ import { computed, inject, provide, proxyRefs, shallowRef, type InjectionKey } f
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { client, Problem, take, type Schemas } from '../../api/client'
-import { addressOf, capital, heading, joined, railOf, term } from '../../cases'
+import { addressOf, capital, heading, joined, missed, railOf, term } from '../../cases'
 import { useLoad } from '../../load'
+import type { Stage } from '../../parts/Stages.vue'
 import { toast } from '../../toast'
 import { i18n } from '../../words'
 import { fieldName } from '../../words/fields'
@@ -53,7 +54,8 @@ function load(number: () => string) {
 
   async function enter(entry: Entry, undo?: Entry) {
     const to = params()
-    await post(entry)
+    const fresh = await post(entry)
+    if (entry.what === 'notice sent' && missed(fresh)) return // a tick would pass for a notification: the page says what happened
     toast(t('cases.entered', to.path), undo && (() => post(undo, to)))
   }
 
@@ -121,7 +123,12 @@ export function useVocabulary(number?: string) {
   return useLoad((o) => take(client.GET('/api/v1/cases/vocabulary', { ...o, params: { query: { case: number } } })))
 }
 
-export const stagesOf = (v: View) => (v.stages ?? []).map((s) => ({ what: heading(s.name), at: s.at, state: s.now ? 'now' : s.at ? 'done' : 'later' }) as const)
+/** A ticket's notice is ticked only when it has reached somebody. */
+export const stagesOf = (v: View) =>
+  (v.stages ?? []).map((s): Stage => {
+    const passed = s.at && !(s.name.en === 'notice' && v.reach?.state === 'pending')
+    return { what: heading(s.name), at: s.at, state: s.missed ? 'missed' : s.now ? 'now' : passed ? 'done' : 'later' }
+  })
 
 /** The way from a paper back to its case. */
 export const crumbsOf = (v: View) => [

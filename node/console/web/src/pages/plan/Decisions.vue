@@ -3,7 +3,7 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import Flag from '../../parts/Flag.vue'
-import { worded } from '../../words/wording'
+import { planWord, readable } from '../../plan-labels'
 
 /** Levels rise from left to right. The column of the example is tinted, the cell that decided is framed, and its steps stand below. */
 const { outline, trial } = defineProps<{ outline: Schemas['PlanOutline']; trial?: Schemas['PlanTrial'] }>()
@@ -14,7 +14,7 @@ const levels = computed(() => (outline.levels ?? []).map((name, i) => ({ name, r
 const groups = computed(() => ({ criteria: outline.criteria, times: outline.times?.filter((r) => r.timed || allTimes.value), chains: outline.chains }))
 const procedures = computed(() => outline.procedures?.filter((p) => allSteps.value || trial?.procedures?.includes(p.id)))
 const cells = (row: Schemas['PlanRow'], rank: number) => row.cells.filter((c) => c.level === rank)
-const says = (row: Schemas['PlanRow'], rank: number) => [...new Set(cells(row, rank).map((c) => worded(c.say)))].join(' / ') || '–'
+const says = (row: Schemas['PlanRow'], rank: number) => [...new Set(cells(row, rank).map((c) => readable(c.say)))].join(' / ') || '–'
 </script>
 
 <template>
@@ -30,14 +30,14 @@ const says = (row: Schemas['PlanRow'], rank: number) => [...new Set(cells(row, r
         <th v-for="l in levels" :key="l.rank" :class="{ applies: l.rank === trial?.level }">
           <b :class="group === 'criteria' ? 'inline' : 'visually-hidden'">
             <Flag :level="l.rank" />
-            {{ worded(l.name) }}
+            {{ readable(l.name, 'level') }}
           </b>
         </th>
       </tr>
       <tr v-for="(row, i) in rows" :key="i">
         <td>
-          {{ worded(row.name) }}
-          <span class="note">{{ worded(row.note) }}</span>
+          {{ readable(row.name) }}
+          <span class="note">{{ readable(row.note) }}</span>
         </td>
         <td
           v-for="l in levels"
@@ -57,13 +57,13 @@ const says = (row: Schemas['PlanRow'], rank: number) => [...new Set(cells(row, r
     </button>
     <template v-for="p in procedures" :key="p.id">
       <h2>
-        <span class="region">{{ t('plan.steps', { name: worded(p.name), n: p.steps?.length ?? 0 }) }}</span>
+        <span class="region">{{ t('plan.steps', { name: planWord(p.name), n: p.steps?.length ?? 0 }) }}</span>
         <span class="note">{{ p.clause }}</span>
       </h2>
       <ol>
         <li v-for="(s, i) in p.steps" :key="i">
           <span class="note">{{ i + 1 }}</span>
-          <b>{{ worded(s) }}</b>
+          <b>{{ planWord(s) }}</b>
         </li>
       </ol>
     </template>

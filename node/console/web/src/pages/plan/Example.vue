@@ -3,6 +3,7 @@ import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import Flag from '../../parts/Flag.vue'
 import Region from '../../parts/Region.vue'
+import { readable } from '../../plan-labels'
 import { beijing } from '../../words/say'
 import { minute } from '../../words/time'
 import { worded } from '../../words/wording'
@@ -28,10 +29,10 @@ const setTime = (moment: string, e: Event) => valueOf(e) && (example.value = { .
         </select>
       </label>
       <label v-for="f in outline.facts" :key="f.name.en">
-        <span>{{ worded(f.name) }}</span>
+        <span>{{ readable(f.name) }}</span>
         <select v-if="f.values" :name="f.name.en" :value="example.facts[f.name.en] ?? ''" @change="answer(f.name.en, $event)">
           <option value="">–</option>
-          <option v-for="v in f.values" :key="v.en" :value="v.en">{{ worded(v) }}</option>
+          <option v-for="v in f.values" :key="v.en" :value="v.en">{{ readable(v) }}</option>
         </select>
         <input v-else type="number" min="0" @change="answer(f.name.en, $event)" />
       </label>
@@ -43,7 +44,7 @@ const setTime = (moment: string, e: Event) => valueOf(e) && (example.value = { .
         <div class="verdict" role="status">
           <Flag :level="trial.level" />
           <div>
-            <p class="page-title">{{ trial.level ? worded(outline.levels![trial.level - 1]!) : t('flag.none') }}</p>
+            <p class="page-title">{{ trial.level ? readable(outline.levels![trial.level - 1]!, 'level') : t('flag.none') }}</p>
             <p v-if="trial.clause" class="note">{{ t('plan.because', { clause: trial.clause }) }}</p>
           </div>
         </div>

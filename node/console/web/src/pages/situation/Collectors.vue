@@ -69,4 +69,29 @@ td:first-child a {
 a {
   vertical-align: top;
 }
+@media (max-width: 700px) {
+  .collectors {
+    grid-template-columns: minmax(0, 1fr);
+    overflow-x: auto;
+  }
+  .drawing {
+    margin-left: 0;
+  }
+  .drawing,
+  table {
+    min-width: 0;
+  }
+  td:first-child {
+    width: 72px;
+    white-space: normal;
+  }
+  td:first-child a {
+    margin-left: 0;
+  }
+  a {
+    flex-wrap: wrap;
+    justify-content: center;
+    gap: 0 4px;
+  }
+}
 </style>

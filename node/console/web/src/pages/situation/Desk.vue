@@ -166,4 +166,63 @@ useKeys([{ keys: ['.'], says: 'keys.hold', does: () => (held.value = !held.value
   border-left: 1px solid var(--line);
   overflow: auto;
 }
+@media (max-width: 700px) {
+  /* The sentence, what needs attention, live alerts, the drawing, then the other figures. */
+  .desk {
+    display: flex;
+    flex-direction: column;
+    height: auto;
+    min-height: 0;
+  }
+  .world,
+  .people {
+    display: contents;
+  }
+  .opening {
+    flex-direction: column;
+    order: -3;
+    padding: 12px 16px;
+  }
+  .people > :deep(:is(.head, .list)) {
+    order: -2;
+  }
+  .live {
+    order: -1;
+    height: auto;
+    border-top: 0;
+  }
+  .live > .inline {
+    padding: 0 16px;
+    white-space: nowrap;
+  }
+  .live > .inline > a {
+    line-height: 40px;
+  }
+  .live .note {
+    visibility: hidden;
+    width: 0;
+    overflow: hidden;
+  }
+  .scene {
+    flex: none;
+    flex-direction: column;
+    gap: 16px;
+    margin: 0;
+    padding: 16px;
+    border-block: 1px solid var(--line);
+  }
+  .scene > :first-child {
+    flex: none;
+  }
+  .scene > .land {
+    height: 380px;
+  }
+  .scene .hours,
+  .beside {
+    position: static;
+    flex: none;
+    align-self: stretch;
+    width: auto;
+  }
+}
 </style>

@@ -202,4 +202,22 @@ i {
     text-decoration: underline 2px var(--high);
   }
 }
+@media (max-width: 700px) {
+  .land {
+    align-items: end;
+  }
+  .stage {
+    width: min(100cqw - 24px, 98cqh * var(--ratio));
+    margin-bottom: 24px;
+  }
+  .review {
+    left: 0;
+  }
+  ul {
+    top: 0;
+    display: flex;
+    flex-wrap: wrap;
+    gap: 2px 12px;
+  }
+}
 </style>

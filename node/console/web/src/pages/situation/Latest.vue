@@ -28,7 +28,7 @@ function road(a: Alert) {
   <DataTable v-slot="{ row: a }" class="latest" :aria-label="t('situation.live')" :rows="alerts" row-key="id" @pick="(a) => router.push(`/alerts/${a.id}`)">
     <td class="when second">{{ clock(whenOf(a)) }}</td>
     <td class="level"><Fires :severity="a.level" word /></td>
-    <td class="clip">
+    <td class="what clip">
       <RouterLink class="plain" :class="{ grave: a.level === 1 }" :to="`/alerts/${a.id}`" @click.stop>{{ titleOf(a) }}</RouterLink>
     </td>
     <td v-if="!discreet" class="whom clip second">{{ a.asset || a.victim || a.dest_ip || a.entity }}</td>
@@ -78,5 +78,48 @@ table:has(.where.note) .whom {
 }
 .grave {
   font-weight: 600;
+}
+@media (max-width: 700px) {
+  /* Two lines an alert: level and title, then time, victim and place. */
+  table,
+  table :deep(tbody) {
+    display: block;
+    min-width: 0;
+  }
+  table :deep(tr) {
+    display: grid;
+    grid-template-columns: 5em minmax(0, 1fr) auto;
+    gap: 0 8px;
+    padding: 6px 16px;
+    border-top: 1px solid var(--line);
+  }
+  table tr td {
+    width: auto !important;
+    height: auto;
+    padding: 0;
+    border: 0;
+  }
+  .level {
+    grid-area: 1 / 1;
+  }
+  .what {
+    grid-area: 1 / 2 / 2 / 4;
+  }
+  .when,
+  .whom,
+  .where {
+    grid-row: 2;
+    font-size: 12px;
+  }
+  .when {
+    white-space: normal;
+  }
+  .where {
+    max-width: 9em;
+  }
+  .times,
+  .far {
+    display: none;
+  }
 }
 </style>

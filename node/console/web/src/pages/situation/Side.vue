@@ -113,4 +113,9 @@ const policies = computed(() => [...(s.policies ?? [])].sort((a, b) => Date.pars
   gap: 14px;
   height: 24px;
 }
+@media (max-width: 700px) {
+  .line {
+    height: 40px;
+  }
+}
 </style>
