@@ -2,6 +2,7 @@
 import { ChevronRight, ChevronsUpDown, Unplug } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { phone } from './phone'
 import { useScope } from '../address'
 import { useKeys } from '../keys'
 import Menu from '../parts/Menu.vue'
@@ -36,7 +37,7 @@ useKeys([{ keys: ['[', ']'], says: 'keys.sibling', does: sideways, when: () => p
       <ChevronRight class="icon second wide-only" aria-hidden="true" />
       <Menu class="inline" left>
         <template #button>
-          <span :class="{ below: !alone }">{{ t(alone ? 'top.alone' : 'top.all') }}</span>
+          <span :class="{ 'visually-hidden': phone && !alone }">{{ t(alone ? 'top.alone' : 'top.all') }}</span>
           <ChevronsUpDown class="icon second" aria-hidden="true" />
         </template>
         <button :aria-pressed="!alone" @click="go(here.site)">{{ t('top.all') }}</button>
@@ -60,7 +61,7 @@ useKeys([{ keys: ['[', ']'], says: 'keys.sibling', does: sideways, when: () => p
     </template>
     <RouterLink v-if="cutSince" class="inline apart bad" to="/sites">
       <Unplug class="icon" aria-hidden="true" />
-      <b class="cut">{{ t('top.cut') }}</b>
+      <b :class="{ 'visually-hidden': phone }">{{ t('top.cut') }}</b>
     </RouterLink>
   </div>
 </template>
@@ -87,13 +88,6 @@ useKeys([{ keys: ['[', ']'], says: 'keys.sibling', does: sideways, when: () => p
   }
   .clip {
     min-height: 40px;
-  }
-  .below,
-  .cut {
-    position: absolute;
-    width: 1px;
-    overflow: hidden;
-    clip-path: inset(50%);
   }
   .apart {
     flex: none;

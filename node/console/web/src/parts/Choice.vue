@@ -37,8 +37,8 @@ button[aria-pressed='true'] {
 }
 @media (max-width: 700px) {
   .choice {
+    flex-wrap: wrap;
     max-width: 100%;
-    overflow-x: auto;
   }
   button {
     min-height: 38px;

@@ -81,7 +81,7 @@ useKeys([{ keys: ['.'], says: 'keys.hold', does: () => (held.value = !held.value
       <section v-if="may('alerts')" class="live">
         <div class="inline">
           <h2 class="region">{{ t('situation.live') }}</h2>
-          <span class="note">{{ s.median === undefined ? '' : t('situation.median', { ms: count(s.median) }) }}</span>
+          <span class="note wide-only">{{ s.median === undefined ? '' : t('situation.median', { ms: count(s.median) }) }}</span>
           <button class="link" @click="held = !held">{{ t(held ? 'situation.resume' : 'situation.hold') }}</button>
           <RouterLink to="/alerts">{{ t('situation.all') }}</RouterLink>
         </div>
@@ -198,10 +198,8 @@ useKeys([{ keys: ['.'], says: 'keys.hold', does: () => (held.value = !held.value
   .live > .inline > a {
     line-height: 40px;
   }
-  .live .note {
-    visibility: hidden;
-    width: 0;
-    overflow: hidden;
+  .live h2 {
+    flex: 1;
   }
   .scene {
     flex: none;
