@@ -67,7 +67,7 @@ export default async function ({ step, person, demo, open, shot, check, call }) 
     const { id } = await call(system, 'POST', '/directory/units', { name: '区卫健局' })
     async function send(unit, expected) {
       await open(page, '/tickets', '.ticket')
-      await press(page, 'main > * > header', '派工单')
+      await page.click('main .tools > .button')
       await answer(page, {
         title: '门户存在弱口令',
         text: '管理后台使用默认口令。',
