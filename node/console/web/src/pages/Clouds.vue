@@ -20,6 +20,7 @@ import { may } from '../session'
 import { bytes, count } from '../words/say'
 import CloudSide from './assets/CloudSide.vue'
 import { hourOf, optionsOf } from './office/office'
+import { told } from '../words/node'
 
 /** The last 24 hours in clouds: four views, by platform, tenant or VPC. A unit's people get their own tenants only. */
 type Figures = Schemas['CloudFigures']
@@ -54,7 +55,7 @@ const columns = computed(() => [
     <header v-else class="bar">
       <h1 class="page-title">{{ t('clouds.mine') }}</h1>
     </header>
-    <Trouble :text="wrong || data?.trouble || ''" />
+    <Trouble :text="wrong || told(data?.trouble)" />
     <Empty v-if="data && !data.tenants.length && !filter.within" :title="t('tenants.none')" :help="t('tenants.help')" />
     <template v-else-if="data">
       <div class="tiles views" role="group" :aria-label="t('clouds.views')">

@@ -21,6 +21,7 @@ import Import from './intel/Import.vue'
 import { share, sourceName, trimmed, type Source } from './intel/intel'
 import Outcome from './intel/Outcome.vue'
 import Edit, { type Field } from './office/Edit.vue'
+import { told } from '../words/node'
 
 /** Where intelligence comes from and how each source fares; beside that, the nine libraries or one source. */
 type Draft = Schemas['IntelSource']
@@ -92,7 +93,7 @@ const columns = computed(() => [
       <td>
         <button>{{ sourceName(s.site, s.name) }}</button>
         <p class="note clip" :class="{ bad: s.error }">
-          {{ s.name.startsWith('@') ? '' : t(`intel.sort.${s.kind}`) }} {{ s.error || s.url || some(s.own ?? []) }}
+          {{ s.name.startsWith('@') ? '' : t(`intel.sort.${s.kind}`) }} {{ told(s.error) || s.url || some(s.own ?? []) }}
         </p>
       </td>
       <td class="second">
@@ -139,7 +140,7 @@ const columns = computed(() => [
             <button class="button" @click="edit(chosen)">{{ t('assets.edit') }}</button>
           </template>
         </p>
-        <Trouble :text="refused || chosen.error || ''" />
+        <Trouble :text="refused || told(chosen.error)" />
       </Topic>
       <Topic v-if="chosen.last" :title="t('intel.heard')" :note="minute(chosen.heard!)"><Outcome :update="chosen.last" /></Topic>
       <Topic v-if="chosen.claims" :title="t('intel.export')">

@@ -14,7 +14,7 @@ import Trouble from '../parts/Trouble.vue'
 import { may } from '../session'
 import { toast } from '../toast'
 import { tree } from '../tree'
-import { word } from '../words/node'
+import { told, word } from '../told, words/node'
 import { count } from '../words/say'
 import { minute } from '../words/time'
 import Edit, { type Field } from './office/Edit.vue'
@@ -163,7 +163,7 @@ const columns = computed(() => [
         <Working v-if="chosen.running" :title="t('updates.running')" />
         <template v-else-if="chosen.last">
           <Trouble v-if="chosen.last.error" :text="t('updates.untouched', { result: resultOf(chosen.last) })" />
-          <p class="note long">{{ chosen.last.error }}</p>
+          <p class="note long">{{ told(chosen.last.error) }}</p>
           <Skipped :skipped="chosen.last.skipped" />
         </template>
         <p v-if="may('issue')" class="inline">

@@ -14,7 +14,7 @@ import Split from '../../parts/Split.vue'
 import Trouble from '../../parts/Trouble.vue'
 import { may } from '../../session'
 import { nameOf, tree } from '../../tree'
-import { word } from '../../words/node'
+import { told, word } from '../../told, words/node'
 import { count } from '../../words/say'
 import { dated } from '../../words/time'
 
@@ -62,8 +62,8 @@ const columns = computed(() => [
       </td>
       <td>
         <p :class="stalled(s) ? 'warn' : 'second'">{{ t(`data.states.${s.state}`, { n: count(s.read) }) }}</p>
-        <RouterLink v-if="s.own && s.state === 'unauthorised'" to="/assets/scans" :title="s.error">{{ t('data.authorise') }}</RouterLink>
-        <p v-else class="note">{{ s.ended && dated(s.ended) }} {{ s.error }}</p>
+        <RouterLink v-if="s.own && s.state === 'unauthorised'" to="/assets/scans" :title="told(s.error)">{{ t('data.authorise') }}</RouterLink>
+        <p v-else class="note">{{ s.ended && dated(s.ended) }} {{ told(s.error) }}</p>
       </td>
       <td class="number">
         {{ count(s.assets) }}

@@ -12,6 +12,7 @@ import { may } from '../../session'
 import { filed } from '../people/people'
 import Announce from './Announce.vue'
 import { fires, items, minuteNs } from './hosts'
+import { told } from '../../words/node'
 
 /** Patches and libraries, and how far each has come. */
 type Update = Schemas['FleetProgress']
@@ -60,7 +61,7 @@ async function act(what: keyof typeof calls, update: Update) {
         <td>
           <RouterLink :to="{ query: { lacks: u.id } }">{{ t('hosts.progress', { ...u }) }}</RouterLink>
           <Meter :part="u.done / (u.done + u.pending + u.declines + u.failed)" tone="accent" />
-          <p v-for="f in u.failures" :key="f.host" class="note bad">{{ f.host }}: {{ f.error }}</p>
+          <p v-for="f in u.failures" :key="f.host" class="note bad">{{ f.host }}: {{ told(f.error) }}</p>
         </td>
         <td v-if="may('issue')" class="number">
           <span class="inline">

@@ -6,6 +6,7 @@ import { useAction } from '../../load'
 import Topic from '../../parts/Topic.vue'
 import Trouble from '../../parts/Trouble.vue'
 import { may } from '../../session'
+import { told } from '../../words/node'
 
 /** What the cloud services say. They are asked only when a person wants it. */
 const { value } = defineProps<{ value: string }>()
@@ -27,7 +28,7 @@ const ask = async () => (answers.value = await take(client.POST('/api/v1/intel/c
         <b>{{ a.source }}</b>
         <span :class="{ bad: a.why }">
           {{ t(`intel.cloud.${a.state}`) }}
-          <span class="note">{{ a.why }}</span>
+          <span class="note">{{ told(a.why) }}</span>
         </span>
       </li>
       <li v-for="f in a.facts" :key="f.topic">

@@ -3,6 +3,7 @@ import { client, take, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import { i18n } from '../../words'
 import { beijing } from '../../words/say'
+import { told } from '../../words/node'
 
 export type Notice = Schemas['NotifyNotice']
 export type Watch = Schemas['DutyWatch']
@@ -32,7 +33,7 @@ const failures = {
 /** Why a gateway did not take a message. The node says it in English; what is common gets Chinese words. */
 export function failureOf(error = ''): string {
   const [name, pattern] = Object.entries(failures).find(([, pattern]) => pattern.test(error)) ?? []
-  return pattern && i18n.global.locale.value === 'zh' ? i18n.global.t(`channels.failure.${name}`, { n: pattern.exec(error)![1] }) : error
+  return pattern && i18n.global.locale.value === 'zh' ? i18n.global.t(`channels.failure.${name}`, { n: pattern.exec(error)![1] }) : told(error)
 }
 
 /** The units and persons of this site, or of one below. */

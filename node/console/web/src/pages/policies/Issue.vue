@@ -152,7 +152,7 @@ async function issue() {
       <Trouble
         v-for="m in draft.changes.mistakes?.slice(0, 3)"
         :key="m.line"
-        :text="t('word.place', m) + t('policies.mistake', { what: `${m.keyword ?? ''} ${m.reason}` })"
+        :text="t('word.place', m) + t('policies.mistake', { what: `${m.keyword ?? ''} ${told(m.reason)}` })"
       />
       <Trouble v-if="refusal" :text="draft.changes.mistakes?.length ? t('updates.not_signed') : t('updates.refusal', { why: told(refusal) })" />
       <p v-if="mayConfirm">

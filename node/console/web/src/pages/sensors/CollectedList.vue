@@ -10,7 +10,7 @@ import { client, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
 import Ask from '../../parts/Ask.vue'
 import { toast } from '../../toast'
-import { word } from '../../words/node'
+import { told, word } from '../../told, words/node'
 import { count } from '../../words/say'
 
 /** The capture sources or the log inputs of this node, to add, change and remove. */
@@ -65,7 +65,7 @@ const remove = () =>
           </template>
         </span>
       </div>
-      <p v-if="c.error" class="bad">{{ causeOf(c.error) ?? c.error }}</p>
+      <p v-if="c.error" class="bad">{{ causeOf(c.error) ?? told(c.error) }}</p>
       <Newest v-if="shown === c.name && c.state !== 'unused'" :kind :name="c.name" />
     </div>
     <p>

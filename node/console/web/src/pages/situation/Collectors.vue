@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { feedName } from '../sensors/feed'
 import type { Schemas } from '../../api/client'
 import type { Place } from '../../figures'
 import RollCall from '../../parts/RollCall.vue'
@@ -14,7 +15,7 @@ const states = { well: 'well', done: 'well', losing: 'behind', silent: 'offline'
 const kindOf = (f: Feed) => (f.kind === 'capture' || f.kind === 'agent' ? f.kind : 'logs')
 
 function cell(kind: string, zone: string) {
-  const all = sensors.feeds.filter((f) => kindOf(f) === kind && (f.zone ?? '') === zone).map((f) => ({ code: f.id, name: f.name, state: states[f.state] }))
+  const all = sensors.feeds.filter((f) => kindOf(f) === kind && (f.zone ?? '') === zone).map((f) => ({ code: f.id, name: feedName(f), state: states[f.state] }))
   return { n: all.length, roll: all.sort((a, b) => Number(a.state === 'well') - Number(b.state === 'well')).slice(0, 8) }
 }
 const rows = computed(() => ['capture', 'logs', 'agent'].map((kind) => ({ kind, cells: ['', ...zones.map((z) => z.key)].map((zone) => cell(kind, zone)) })))

@@ -6,6 +6,7 @@ import Topic from '../../parts/Topic.vue'
 import { nameOf } from '../../tree'
 import { clock } from '../../words/say'
 import { dayOf } from '../office/office'
+import { told } from '../../words/node'
 
 /** The last round of one site that looks. */
 defineProps<{ site: string; reach: Schemas['WebsiteVantage']['reach']; sighting?: Schemas['WebsiteSighting'] }>()
@@ -29,7 +30,7 @@ const phases = ['dns', 'connect', 'tls', 'wait', 'transfer'] as const
         <template v-for="(r, i) in sighting.names" :key="i">
           <dt>{{ r.resolver || t('websites.resolver') }}</dt>
           <dd>
-            <span :class="{ bad: r.wrong || r.error }">{{ r.error || r.addresses?.join(', ') }}</span>
+            <span :class="{ bad: r.wrong || r.error }">{{ told(r.error) || r.addresses?.join(', ') }}</span>
           </dd>
         </template>
         <template v-if="sighting.certificate">
@@ -38,7 +39,7 @@ const phases = ['dns', 'connect', 'tls', 'wait', 'transfer'] as const
         </template>
         <dt>{{ t('websites.browser') }}</dt>
         <dd>
-          <span v-if="sighting.browser?.error" class="warn">{{ sighting.browser.error }}</span>
+          <span v-if="sighting.browser?.error" class="warn">{{ told(sighting.browser.error) }}</span>
           {{ sighting.browser ? clock(sighting.browser.at) : '—' }}
         </dd>
       </dl>

@@ -19,6 +19,7 @@ import { toast } from '../../toast'
 import { nameOf, tree } from '../../tree'
 import { clock, some } from '../../words/say'
 import { dated } from '../../words/time'
+import { told } from '../../words/node'
 
 /** One website, named as owner/id: what is wrong, the evidence, and how each vantage sees it. */
 const { which } = defineProps<{ which: string }>()
@@ -103,7 +104,7 @@ async function check() {
     </p>
     <details v-for="(c, i) in checker.checkups" :key="c.at" :open="!i">
       <summary>{{ dated(c.at) }} {{ t('websites.checkup', { ...c, n: c.weaknesses?.length ?? 0 }) }}</summary>
-      <p v-if="c.error" class="warn">{{ c.error }}</p>
+      <p v-if="c.error" class="warn">{{ told(c.error) }}</p>
       <p v-for="x in c.weaknesses" :key="x.id + x.path" class="line">
         <Fires :severity="tones.indexOf(x.severity) + 1" />
         <span>{{ locale === 'zh' ? x.title_zh : x.title }} {{ x.path }}</span>
