@@ -28,10 +28,14 @@ func chosen[T ~string](l command.List) []T {
 	return out
 }
 
-func commas[T ~string](items []T) string {
+// userWords lists users' own words.
+func userWords(items []string) string { return cmp.Or(strings.Join(items, ", "), "-") }
+
+// commas lists words of the program, translated.
+func commas[T ~string](f *command.Flags, items []T) string {
 	words := make([]string, len(items))
 	for i, item := range items {
-		words[i] = string(item)
+		words[i] = f.T(string(item))
 	}
 	return cmp.Or(strings.Join(words, ", "), "-")
 }
@@ -94,7 +98,7 @@ minutes --locked, --idle minutes, --hours of a session, days --unused. No value 
 				if given[b.Name] {
 					*b.Value, changed = *wanted[b.Name], true
 				}
-				shown = append(shown, b.Name, fmt.Sprintf("%d (%d to %d)", *b.Value, b.Least, b.Most))
+				shown = append(shown, ruleName(f, b.Name), f.Sprintf("%d (%d to %d)", *b.Value, b.Least, b.Most))
 			}
 			if changed {
 				if err := c.SetLoginRules(ctx, rules); err != nil {
@@ -104,14 +108,22 @@ minutes --locked, --idle minutes, --hours of a session, days --unused. No value 
 			if *f.JSON {
 				return command.PrintJSON(f.Env.Stdout, rules)
 			}
-			return command.Pairs(f.Env.Stdout, append(shown, "second", commas(rules.Second))...)
+			return command.Pairs(f.Env.Stdout, append(shown, ruleName(f, "second"), commas(f, rules.Second))...)
 		}
 	})
 }
 
+// ruleName keeps the flag's name beside its translation.
+func ruleName(f *command.Flags, name string) string {
+	if f.Env.Lang() == "en" {
+		return name
+	}
+	return f.T(name) + " --" + name
+}
+
 func userDirectoriesCommand() command.Command {
 	return command.AtNode(command.Command{
-		Name: "user directories", Args: "[--set FILE]", Summary: "show or set the LDAP server and the OpenID provider for logins",
+		Name: "user directories", Args: "[--set FILE] [--yes]", Summary: "show or set the LDAP server and the OpenID provider for logins",
 		Help: `The file is JSON, as this command prints it; {} trusts no provider. Secrets are never printed. An external user can log in only as a member of a group
 with --external, and sets up a second factor here.
 
@@ -133,6 +145,9 @@ with --external, and sets up a second factor here.
 			var d idp.Directories
 			if err := command.DecodeJSON(raw, &d); err != nil {
 				return fmt.Errorf("read %s: %w", *file, err)
+			}
+			if err := f.Confirm("The login providers will be replaced by those of %s. Users of a provider that it does not name can no longer log in.", *file); err != nil {
+				return err
 			}
 			return c.SetDirectories(ctx, d)
 		}
@@ -169,34 +184,40 @@ func groupListCommand() command.Command {
 				return err
 			}
 			return command.PrintAll(f, groups, []string{"name", "roles", "networks", "external"}, func(g user.Group) []any {
-				return []any{g.Name, commas(g.Roles), commas(g.Networks), cmp.Or(g.External, "-")}
+				return []any{g.Name, commas(f, g.Roles), userWords(g.Networks), cmp.Or(g.External, "-")}
 			})
 		}
 	})
 }
 
 func groupRemoveCommand() command.Command {
-	return command.AtNode(command.Command{Name: "group remove", Args: "NAME", Summary: "remove a user group", Help: `Its members lose its roles and keep their accounts.
+	return command.AtNode(command.Command{Name: "group remove", Args: "NAME [--yes]", Summary: "remove a user group", Help: `Its members lose its roles and keep their accounts.
 
     fengsui group remove health-office`}, "the name of one group", func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error { return c.RemoveGroup(ctx, f.Args[0]) }
+		return func(ctx context.Context, c *api.Client) error {
+			if err := f.Confirm("Group %s will be removed, and its members lose its roles.", f.Args[0]); err != nil {
+				return err
+			}
+			return c.RemoveGroup(ctx, f.Args[0])
+		}
 	})
 }
 
 func visitorAdmitCommand() command.Command {
 	return command.AtNode(command.Command{
-		Name: "visitor admit", Args: "SITE --role ROLES --for TIME [--name NAME]", Summary: "give users of a site above temporary access",
+		Name: "visitor admit", Args: "SITE --role ROLES --duration TIME [--name NAME]", Summary: "give users of a site above temporary access",
 		Help: `With --name, that user gets these roles. Without it the roles are delegated: anyone who has one of them at that site has it here. Visitors get a pass
 in their own console and present it at this one. Prints the admission's id.
 
-    fengsui visitor admit 440100 --name chen --role analyst --for 8h`,
+    fengsui visitor admit 440100 --name chen --role analyst --duration 8h`,
 	}, "the code of one site above", func(f *command.Flags) command.Action {
 		var roles command.List
 		f.Var(&roles, "role", "what they may do here")
 		name, valid := f.String("name", "", "by which they log in at home"), f.Duration("for", 0, "how long, up to a year")
+		f.Alias("duration", "for")
 		return func(ctx context.Context, c *api.Client) error {
 			if roles == nil || *valid == 0 {
-				return command.Usagef("want --role and --for")
+				return command.Usagef("want --role and --duration")
 			}
 			a, err := c.Admit(ctx, user.Admission{Site: f.Args[0], Name: *name, Roles: chosen[user.Role](roles), Until: time.Now().Add(*valid)})
 			if err == nil {
@@ -217,23 +238,28 @@ func visitorListCommand() command.Command {
 				return err
 			}
 			return command.PrintAll(f, all, []string{"id", "site", "who", "roles", "until"}, func(a user.Admission) []any {
-				return []any{a.ID, a.Site, cmp.Or(a.Name, "whoever holds the role"), commas(a.Roles), command.When(a.Until)}
+				return []any{a.ID, a.Site, cmp.Or(a.Name, f.T("whoever holds the role")), commas(f, a.Roles), command.When(a.Until)}
 			})
 		}
 	})
 }
 
 func visitorEndCommand() command.Command {
-	return command.AtNode(command.Command{Name: "visitor end", Args: "ID", Summary: "end a visitor's admission early", Help: `Everyone who logged in with it is logged out.
+	return command.AtNode(command.Command{Name: "visitor end", Args: "ID [--yes]", Summary: "end a visitor's admission early", Help: `Everyone who logged in with it is logged out.
 
     fengsui visitor end k5t2mq7a`}, "the id of one admission", func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error { return c.EndAdmission(ctx, f.Args[0]) }
+		return func(ctx context.Context, c *api.Client) error {
+			if err := f.Confirm("Admission %s will end, and everyone who logged in with it is logged out.", f.Args[0]); err != nil {
+				return err
+			}
+			return c.EndAdmission(ctx, f.Args[0])
+		}
 	})
 }
 
 func printRequests(f *command.Flags, all ...api.Request) error {
-	return command.PrintAll(f, all, []string{"number", "asked", "by", "call", "state", "second person", "why"}, func(r api.Request) []any {
-		return []any{r.Number, command.When(r.Asked.At), r.Asked.Name, r.Operation, string(r.State), cmp.Or(r.Decided, &api.Signature{Name: "-"}).Name, cmp.Or(r.Remark, r.Why)}
+	return command.PrintAll(f, all, []string{"number", "asked", "by", "call", "state", "approver", "why"}, func(r api.Request) []any {
+		return []any{r.Number, command.When(r.Asked.At), r.Asked.Name, r.Operation, command.Word(r.State), cmp.Or(r.Decided, &api.Signature{Name: "-"}).Name, cmp.Or(r.Remark, r.Why)}
 	})
 }
 
@@ -263,16 +289,17 @@ func requestShowCommand() command.Command {
 			if *f.JSON {
 				return command.PrintJSON(f.Env.Stdout, r)
 			}
-			return command.Pairs(f.Env.Stdout, "by", r.Asked.Name, "why", r.Why, "state", string(r.State), "call", r.Call.Method+" "+r.Call.Target, "sm3", r.Call.Digest, "body", string(r.Call.Body))
+			return command.Pairs(f.Env.Stdout, "by", r.Asked.Name, "why", r.Why, "state", command.Word(r.State), "call", r.Call.Method+" "+r.Call.Target, "sm3", r.Call.Digest, "body", string(r.Call.Body))
 		}
 	})
 }
 
 func requestDecideCommand(verb, summary string) command.Command {
-	return command.AtNode(command.Command{Name: "request " + verb, Args: "NUMBER [--why TEXT] [--json]", Summary: summary, Help: `Use it when the site's security administrator is away. The audit log names the node's operator.
+	return command.AtNode(command.Command{Name: "request " + verb, Args: "NUMBER [--reason TEXT] [--json]", Summary: summary, Help: `Use it when the site's security administrator is away. The audit log names the node's operator.
 
     fengsui request ` + verb + ` 7`}, "the number of one request", func(f *command.Flags) command.Action {
 		why := f.String("why", "", "for who asked")
+		f.Alias("reason", "why")
 		return func(ctx context.Context, c *api.Client) error {
 			r, err := c.DecideRequest(ctx, f.Args[0], verb, *why)
 			if err != nil {

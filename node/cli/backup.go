@@ -18,7 +18,7 @@ const keyBytesMax = 4 << 10
 
 func nodeRestoreCommand() command.Command {
 	return command.Command{
-		Name: "node restore", Args: "--data DIR --from BACKUP --key FILE [--node NAME --listen ADDR …]", Summary: "restore a site from a backup after losing its machines",
+		Name: "node restore", Args: "--data DIR --from BACKUP --key FILE [--node NAME --listen ADDR …] [--yes]", Summary: "restore a site from a backup after losing its machines",
 		Help: `Creates the site's first node from a backup: a directory of backups (the newest is used) or one *.backup file in it. --key is a file with the recovery
 key; "-" is standard input. The node needs a name that the site has never used. The site begins a new epoch and its old nodes are revoked, so an old
 machine cannot act for it. Data recorded after the backup is lost unless it reached the parent site.
@@ -48,6 +48,9 @@ func runNodeRestore(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
+	if err := f.Confirm("The site will be restored from %s, and all its former nodes will be revoked for good.\nData recorded after the backup is lost unless it reached the parent site.", *from); err != nil {
+		return err
+	}
 	known, unread := node.RestoreDefaults(*from, string(key))
 	if s.Values["listen"] != "" {
 		delete(known, "advertise")
@@ -64,7 +67,7 @@ func runNodeRestore(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	r, err := node.Restore(ctx, *cfg, node.RestoreOptions{
-		From: *from, Key: string(key), Logger: logger, Progress: func(step string) { fmt.Fprintln(e.Stderr, terminal.Clean(step)) },
+		From: *from, Key: string(key), Logger: logger, Progress: func(step string) { fmt.Fprintln(e.Stderr, terminal.Clean(e.Message(step))) },
 	})
 	if err != nil {
 		return err
@@ -73,15 +76,15 @@ func runNodeRestore(ctx context.Context, e command.Env, args []string) error {
 		return command.PrintJSON(e.Stdout, r)
 	}
 	for _, d := range r.Damaged {
-		fmt.Fprintf(e.Stderr, "segment %s is damaged in this backup: its records are missing\n", d)
+		e.Notef("segment %s is damaged in this backup: its records are missing\n", d)
 	}
-	fmt.Fprintf(e.Stdout, "%s is restored as it was at %s, with %d segments\n", r.Site, r.Through.Local().Format(time.DateTime), r.Segments)
-	fmt.Fprintf(e.Stdout, "taken over: %d observations, %d files, %d settings\n", r.Observations, r.Files, r.Settings)
+	e.Printf("%s is restored as it was at %s, with %d segments\n", r.Site, r.Through.Local().Format(time.DateTime), r.Segments)
+	e.Printf("taken over: %d observations, %d files, %d settings\n", r.Observations, r.Files, r.Settings)
 	if err := printRefounded(e, r, cfg.Data); err != nil {
 		return err
 	}
 	if r.Parent != "" {
-		fmt.Fprintf(e.Stdout, "from %s, once it is reached: later cases, triage decisions, observations and filings; accounts are stopped and sites revoked again\n", r.Parent)
+		e.Printf("from %s, once it is reached: later cases, triage decisions, observations and filings; accounts are stopped and sites revoked again\n", r.Parent)
 	}
 	printNotes(e, "changed", r.Changed)
 	printNotes(e, "missing", r.Missing)
@@ -90,16 +93,16 @@ func runNodeRestore(ctx context.Context, e command.Env, args []string) error {
 
 func printNotes(e command.Env, title string, notes []nodefiles.Note) {
 	if len(notes) > 0 {
-		fmt.Fprintf(e.Stdout, "%s:\n", title)
+		e.Printf("%s:\n", command.Word(title))
 	}
 	for _, n := range notes {
-		fmt.Fprintf(e.Stdout, "- %s\n", terminal.Clean(n.What+": "+n.Text))
+		e.Printf("- %s\n", terminal.Clean(e.T(n.What)+": "+e.Message(n.Text)))
 	}
 }
 
 func nodeRecoverCommand() command.Command {
 	return command.Command{
-		Name: "node recover", Args: "--data DIR --accept-loss", Summary: "continue with this node alone after the site has lost its quorum for good",
+		Name: "node recover", Args: "--data DIR --accept-loss [--yes]", Summary: "continue with this node alone after the site has lost its quorum for good",
 		Help: `Run it on a stopped node. The site continues with this node's data, and records that only the lost
 nodes had are lost. The other nodes are revoked and must not be started again: add new ones with ` + "`fengsui node invite`" + `. Without
 --accept-loss it only reports what may be missing. Choose the node whose "applied index" was the highest.
@@ -123,12 +126,22 @@ func runNodeRecover(_ context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
+	if *accept && f.Asks() {
+		r, err := node.RecoverQuorum(*cfg, logger, false)
+		if err != nil {
+			return err
+		}
+		if err := f.Confirm("Site %s will continue with node %s alone, and all other nodes will be revoked for good.\nWhat they committed after %s is lost.",
+			r.Site, r.Node, r.Through.Local().Format(time.DateTime)); err != nil {
+			return err
+		}
+	}
 	r, err := node.RecoverQuorum(*cfg, logger, *accept)
 	if err != nil {
 		return err
 	}
 	if !*f.JSON {
-		fmt.Fprintf(e.Stdout, "%s/%s holds the site through entry %d, of %s; what the others committed after that is missing\n", r.Site, r.Node, r.Index, r.Through.Local().Format(time.DateTime))
+		e.Printf("%s/%s holds the site through entry %d, of %s; what the others committed after that is missing\n", r.Site, r.Node, r.Index, r.Through.Local().Format(time.DateTime))
 	} else if err := command.PrintJSON(e.Stdout, r); err != nil || *accept {
 		return err
 	}
@@ -144,8 +157,8 @@ func runNodeRecover(_ context.Context, e command.Env, args []string) error {
 
 func printRefounded(e command.Env, r *node.Refounded, data string) error {
 	if len(r.Revoked) > 0 {
-		fmt.Fprintf(e.Stdout, "revoked: %s; never start them again, and invite new nodes in their place\n", strings.Join(r.Revoked, ", "))
+		e.Printf("revoked: %s; never start them again, and invite new nodes in their place\n", strings.Join(r.Revoked, ", "))
 	}
-	_, err := fmt.Fprintf(e.Stdout, "%s/%s is ready; start it with `fengsui node run --data %s`\n", r.Site, r.Node, data)
-	return err
+	e.Printf("%s/%s is ready; start it with `fengsui node run --data %s`\n", r.Site, r.Node, data)
+	return nil
 }

@@ -51,7 +51,7 @@ func runBenchLedger(ctx context.Context, e command.Env, args []string) (err erro
 		return fmt.Errorf("make a directory for the site: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	b := node.LedgerBenchmark{Records: *records, Dir: dir, Rules: sampledata.Rules(), Progress: func(step string) { fmt.Fprintln(e.Stderr, terminal.Clean(step)) }}
+	b := node.LedgerBenchmark{Records: *records, Dir: dir, Rules: sampledata.Rules(), Progress: func(step string) { fmt.Fprintln(e.Stderr, terminal.Clean(e.Message(step))) }}
 	if *capture != "" {
 		if b.Rules, err = command.ReadInput(e, *ruleFile, rulesBytesMax); err != nil {
 			return err
@@ -73,15 +73,15 @@ func runBenchLedger(ctx context.Context, e command.Env, args []string) (err erro
 	s := func(v float64) string { return fmt.Sprintf("%.2f s", v) }
 	mb := func(v int64) string { return fmt.Sprintf("%.1f MB", float64(v)/1e6) }
 	return command.Pairs(e.Stdout,
-		"records", fmt.Sprintf("%d, variations of %d alerts", r.Records, r.Templates),
-		"committed", fmt.Sprintf("%.0f a second", r.AppendPerSecond),
+		"records", e.Sprintf("%d, variations of %d alerts", r.Records, r.Templates),
+		"committed", e.Sprintf("%.0f a second", r.AppendPerSecond),
 		"state.db", mb(r.StateBytes),
-		"segments", fmt.Sprintf("%d, %s, %.1f bytes a record", r.Segments, mb(int64(r.SegmentBytes)), r.BytesPerRecord),
+		"segments", e.Sprintf("%d, %s, %.1f bytes a record", r.Segments, mb(int64(r.SegmentBytes)), r.BytesPerRecord),
 		"snapshot", fmt.Sprintf("%s, %s", s(r.Snapshot), mb(r.SnapshotBytes)),
 		"restart to serving", s(r.Restart),
-		"resident", fmt.Sprintf("%s, at most %s while records pour in", mb(r.ResidentBytes), mb(r.ResidentMost)),
-		"commit, p99", fmt.Sprintf("%s quiet, %s while a run is sealed (%.1f ×)", ms(r.QuietP99), ms(r.SealingP99), r.SealingP99/r.QuietP99),
-		"new node", fmt.Sprintf("votes after %s, holds all segments after %s", s(r.NewNodeVotes), s(r.NewNodeWhole)),
+		"resident", e.Sprintf("%s, at most %s while records pour in", mb(r.ResidentBytes), mb(r.ResidentMost)),
+		"commit, p99", e.Sprintf("%s quiet, %s while a segment is written (%.1f ×)", ms(r.QuietP99), ms(r.SealingP99), r.SealingP99/r.QuietP99),
+		"new node", e.Sprintf("votes after %s, holds all segments after %s", s(r.NewNodeVotes), s(r.NewNodeWhole)),
 	)
 }
 
@@ -133,7 +133,7 @@ func runBenchStore(ctx context.Context, e command.Env, args []string) (err error
 	}
 	r, err := benchmark.Run(ctx, benchmark.Config{
 		Rows: *rows, Dir: dir, Command: []string{self, eventsmod.EngineWord}, CommunityID: !*plain,
-		Progress: func(step string) { fmt.Fprintln(e.Stderr, terminal.Clean(step)) },
+		Progress: func(step string) { fmt.Fprintln(e.Stderr, terminal.Clean(e.Message(step))) },
 	})
 	if err != nil {
 		return err
@@ -142,16 +142,16 @@ func runBenchStore(ctx context.Context, e command.Env, args []string) (err error
 		return command.PrintJSON(e.Stdout, r)
 	}
 	if err := command.Pairs(e.Stdout,
-		"inserted", fmt.Sprintf("%.0f a second, %.2f × the bare engine", r.PerSecond, r.InsertRatio),
-		"processor time a row", fmt.Sprintf("%.1f µs here, %.1f µs in the engine", r.SenderMicros, r.EngineMicros),
-		"on disk", fmt.Sprintf("%.1f bytes a row", r.BytesARow),
+		"inserted", e.Sprintf("%.0f a second, %.2f × the bare engine", r.PerSecond, r.InsertRatio),
+		"processor time a row", e.Sprintf("%.1f µs here, %.1f µs in the engine", r.SenderMicros, r.EngineMicros),
+		"on disk", e.Sprintf("%.1f bytes a row", r.BytesARow),
 		"resident", fmt.Sprintf("%.0f MB", r.Resident/1e6),
 	); err != nil {
 		return err
 	}
-	t := terminal.NewTable("question", "seconds>", "processor>", "× the bare engine>", "found>")
+	t := terminal.NewTable("query", "seconds>", "processor>", "× the bare engine>", "found>")
 	for _, q := range r.Questions {
-		t.Row(q.Name, fmt.Sprintf("%.3f", q.Seconds), fmt.Sprintf("%.3f", q.CPU), fmt.Sprintf("%.2f", q.Ratio), q.Found)
+		t.Row(command.Word(q.Name), fmt.Sprintf("%.3f", q.Seconds), fmt.Sprintf("%.3f", q.CPU), fmt.Sprintf("%.2f", q.Ratio), q.Found)
 	}
 	return t.Print(e.Stdout)
 }

@@ -60,6 +60,7 @@ func runNodeRun(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
 	s := command.ConfigFlags{Values: map[string]string{}}
 	s.DeclareSet(f)
+	f.Stream()
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
@@ -135,9 +136,9 @@ configuration changes nothing. SIGHUP does the same and reports in the log.
 				return command.PrintJSON(e.Stdout, r)
 			}
 			for _, why := range r.Failed {
-				fmt.Fprintf(e.Stderr, "not opened, and tried again: %s\n", terminal.Clean(why))
+				e.Notef("not opened, and tried again: %s\n", terminal.Clean(e.Message(why)))
 			}
-			return command.Pairs(e.Stdout, "applied", cmp.Or(strings.Join(r.Applied, ", "), "nothing"), "needs a restart", cmp.Or(strings.Join(r.Restart, ", "), "nothing"))
+			return command.Pairs(e.Stdout, "applied", cmp.Or(strings.Join(r.Applied, ", "), e.T("nothing")), "needs a restart", cmp.Or(strings.Join(r.Restart, ", "), e.T("nothing")))
 		},
 	}
 }
@@ -163,7 +164,7 @@ node. --show prints all settings, each marked as given or default, without secre
 				err = node.CheckConfig(cfg)
 			}
 			if err == nil && migrate.Due(cfg) {
-				fmt.Fprintf(e.Stderr, "%s has format 1: the next start migrates it\n", cfg.Data)
+				e.Notef("%s has format 1: the next start migrates it\n", cfg.Data)
 			}
 			switch {
 			case err != nil:
@@ -173,8 +174,8 @@ node. --show prints all settings, each marked as given or default, without secre
 			case *show:
 				return cfg.Dump(e.Stdout)
 			}
-			_, err = fmt.Fprintf(e.Stdout, "%s is good for %s/%s\n", cfg.Path, cfg.Site, cfg.Node)
-			return err
+			e.Printf("%s is good for %s/%s\n", cfg.Path, cfg.Site, cfg.Node)
+			return nil
 		},
 	}
 }

@@ -29,11 +29,11 @@ const tokenBytesMax = 64 << 10
 
 func nodeInitCommand() command.Command {
 	return command.Command{
-		Name: "node init", Args: "--data DIR [--site CODE --node NAME …] [--invite FILE] [--wait 10m] [--json]", Summary: "create a node's configuration and keys, and enrol it",
+		Name: "node init", Args: "--data DIR [--site CODE --node NAME …] [--invite FILE] [--timeout 10m] [--json]", Summary: "create a node's configuration and keys, and enrol it",
 		Help: `Writes DIR/fengsui.yaml from the flags (and the invite) where there is none, makes the keys, and enrols. Without --invite the node is the first of
 a new root site (a province). With the token of ` + "`fengsui site invite`" + ` it becomes the first node of a site below; with that of
 ` + "`fengsui node invite`" + ` a further node of the same site. FILE "-" is standard input. Waits until the site is approved
-(--wait sets a timeout). It is safe to run again at any point.
+(--timeout sets a limit). It is safe to run again at any point.
 
 An existing site joins the inviting parent and keeps its data: stop each of its nodes, run this with the token, and start it.
 
@@ -52,7 +52,7 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
 	data := f.String("data", e.Getenv("FENGSUI_DATA"), "data directory")
 	invite := f.String("invite", "", "file with the token")
-	wait := f.Duration("wait", 0, "give up when not enrolled by then; 0 = never")
+	wait := f.WaitFor(0, 0)
 	builtin := f.Bool("builtin", true, "a new site has built-in detection on")
 	s := command.ConfigFlags{Values: map[string]string{}}
 	s.Declare(f)
@@ -82,7 +82,7 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 	defer cancel()
 	err = node.Init(waiting, *cfg, node.InitOptions{Token: token, Version: version, NoBuiltin: !*builtin, Logger: logger, Progress: func(step string) {
 		if last != step { // a step may be tried many times
-			fmt.Fprintf(e.Stderr, "%s\n", terminal.Clean(step))
+			e.Notef("%s\n", terminal.Clean(e.Message(step)))
 		}
 		last = step
 	}, Recovery: func(key string) { recovery = key }})
@@ -100,10 +100,10 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 		return command.PrintJSON(e.Stdout, out)
 	}
 	if recovery != "" {
-		fmt.Fprintf(e.Stdout, "recovery key: %s\n  It opens the backups of %s and is shown only now. Write it down and keep it away from this machine.\n", recovery, cfg.Site)
+		e.Printf("recovery key: %s\n  It opens the backups of %s and is shown only now. Write it down and keep it away from this machine.\n", recovery, cfg.Site)
 	}
-	_, err = fmt.Fprintf(e.Stdout, "%s/%s is ready; start it with `fengsui node run --data %s`\n", cfg.Site, cfg.Node, cfg.Data)
-	return err
+	e.Printf("%s/%s is ready; start it with `fengsui node run --data %s`\n", cfg.Site, cfg.Node, cfg.Data)
+	return nil
 }
 
 // readToken reads an invite and what it says about the node to be made, so that nobody has to type it again.
@@ -227,7 +227,7 @@ func writeConfig(e command.Env, dir, path string, values map[string]string) erro
 	if err := durable.WriteFile(path, []byte(b.String()), 0o600); err != nil {
 		return fmt.Errorf("write the configuration: %w", err)
 	}
-	fmt.Fprintf(e.Stderr, "wrote %s\n", path)
+	e.Notef("wrote %s\n", path)
 	return nil
 }
 

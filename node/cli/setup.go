@@ -25,6 +25,7 @@ import (
 	"fengsui/node/auth/enrol"
 	"fengsui/node/auth/user"
 	"fengsui/node/config"
+	"fengsui/node/infra/i18n"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/collector/collectormod"
@@ -41,7 +42,7 @@ func setupCommand() command.Command {
 it uses the defaults. A second run changes nothing that exists: it starts a stopped node, and prints a new link while the first is unused.
 
   --site, --name     the site's GB/T 2260 code and its name. The code cannot be changed later. Default: ` + trialSite + `, for a trial
-  --invite FILE      join the site that made this token (` + "`fengsui site invite`" + `); "-" is standard input. --wait gives up after a time.
+  --invite FILE      join the site that made this token (` + "`fengsui site invite`" + `); "-" is standard input. --timeout gives up after a time.
                      An existing site joins with its data: stop its node first
   --data DIR         default: /var/lib/fengsui for root, else ~/.local/share/fengsui
   --console IP:PORT  default: all addresses, the first free port from 8443
@@ -68,7 +69,7 @@ type setup struct {
 
 	data, invite, user, home  string
 	interfaces                command.List
-	wait                      time.Duration
+	wait                      *time.Duration
 	foreground, separate, yes bool
 	builtin                   bool
 
@@ -127,7 +128,8 @@ func (s *setup) parse(args []string) error {
 	f.Func("console", "sets console.listen", func(v string) error { s.values["console.listen"] = v; return nil })
 	f.StringVar(&s.data, "data", s.e.Getenv("FENGSUI_DATA"), "data directory")
 	f.StringVar(&s.invite, "invite", "", "file with the token")
-	f.DurationVar(&s.wait, "wait", 0, "give up when not enrolled by then; 0 = never")
+	s.wait = f.WaitFor(0, 0)
+	f.Stream("foreground")
 	f.StringVar(&s.user, "user", "admin", "name of the first account")
 	f.BoolVar(&s.separate, "separate-duties", false, "three accounts")
 	f.Var(&s.interfaces, "interface", "to capture")
@@ -145,7 +147,7 @@ func (s *setup) parse(args []string) error {
 	if s.separate && (s.user == "security" || s.user == "auditor") {
 		return command.Usagef("--user %s: with --separate-duties that is the name of another account", s.user)
 	}
-	s.english = strings.HasPrefix(cmp.Or(*lang, s.e.Getenv("LC_ALL"), s.e.Getenv("LC_MESSAGES"), s.e.Getenv("LANG")), "en")
+	s.english = strings.HasPrefix(cmp.Or(*lang, s.e.Getenv(config.EnvLanguage), s.e.Getenv("LC_ALL"), s.e.Getenv("LC_MESSAGES"), s.e.Getenv("LANG")), "en")
 	if in, ok := s.e.Stdin.(*os.File); ok && term.IsTerminal(int(in.Fd())) && !s.yes && !*f.JSON {
 		s.answers = bufio.NewReader(in)
 	}
@@ -168,6 +170,11 @@ func (s *setup) words(zh, en string) string {
 		return en
 	}
 	return zh
+}
+
+// message translates a message of the node.
+func (s *setup) message(text string) string {
+	return s.words(i18n.Printer{Language: i18n.Chinese}.Message(text), text)
 }
 
 // say tells the person a line; with --json nothing is said.
@@ -303,7 +310,7 @@ func (s *setup) ask(ctx context.Context, zh, en, preset string, check func(strin
 		if err == nil {
 			return answer, nil
 		}
-		fmt.Fprintf(s.e.Stdout, "  %s\n", terminal.Clean(err.Error()))
+		fmt.Fprintf(s.e.Stdout, "  %s\n", terminal.Clean(s.message(err.Error())))
 	}
 }
 
@@ -319,7 +326,7 @@ func (s *setup) initNode(ctx context.Context) error {
 	var out bytes.Buffer
 	joining := filepath.Join(s.data, joiningName)
 	e := command.Env{Stdin: strings.NewReader(s.token), Stdout: &out, Stderr: io.Discard, Environ: s.e.Environ}
-	args := []string{"--json", "--data", s.data, "--wait", s.wait.String(), "--builtin=" + strconv.FormatBool(s.builtin)}
+	args := []string{"--json", "--data", s.data, "--timeout", s.wait.String(), "--builtin=" + strconv.FormatBool(s.builtin)}
 	for _, key := range slices.Sorted(maps.Keys(s.values)) {
 		args = append(args, "--set", key+"="+s.values[key])
 	}

@@ -7,6 +7,7 @@ import (
 
 	"fengsui/capture/logs/push"
 	"fengsui/node/api"
+	"fengsui/node/infra/terminal"
 )
 
 // refusedShown is how many lines of refused requests or unreadable files an input gets in the status.
@@ -23,12 +24,12 @@ func printRefused(w io.Writer, inputs []api.InputStatus) {
 					continue
 				}
 				if lines++; lines <= refusedShown {
-					fmt.Fprintf(w, "input %s refused %d requests of %s, such as %q\n", in.Name, m.Count, from.Name, m.Sample)
+					fmt.Fprint(w, terminal.PrinterOf(w).Sprintf("input %s refused %d requests of %s, such as %q\n", in.Name, m.Count, from.Name, m.Sample))
 				}
 			}
 		}
 		if lines > refusedShown {
-			fmt.Fprintf(w, "input %s: --json shows %d more kinds of refused requests\n", in.Name, lines-refusedShown)
+			fmt.Fprint(w, terminal.PrinterOf(w).Sprintf("input %s: --json shows %d more kinds of refused requests\n", in.Name, lines-refusedShown))
 		}
 	}
 }
@@ -38,10 +39,10 @@ func printUnreadable(w io.Writer, inputs []api.InputStatus) {
 	for _, in := range inputs {
 		shown := in.UnreadableFiles[:min(len(in.UnreadableFiles), refusedShown)]
 		for _, f := range shown {
-			fmt.Fprintf(w, "input %s cannot read %q: %q\n", in.Name, f.Path, f.Reason)
+			fmt.Fprint(w, terminal.PrinterOf(w).Sprintf("input %s cannot read %q: %q\n", in.Name, f.Path, f.Reason))
 		}
 		if more := in.UnreadableCount - len(shown); more > 0 {
-			fmt.Fprintf(w, "input %s cannot read %d more files: --json names the first 100\n", in.Name, more)
+			fmt.Fprint(w, terminal.PrinterOf(w).Sprintf("input %s cannot read %d more files: --json names the first 100\n", in.Name, more))
 		}
 	}
 }

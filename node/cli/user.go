@@ -64,10 +64,10 @@ func printPassword(f *command.Flags, p api.FirstPassword) error {
 		return command.PrintJSON(f.Env.Stdout, p)
 	}
 	if p.Password == "" {
-		_, err := fmt.Fprintf(f.Env.Stderr, "%s has no password here; the second factors are gone\n", p.User.Name)
-		return err
+		f.Notef("%s has no password here; the second factors are gone\n", p.User.Name)
+		return nil
 	}
-	fmt.Fprintf(f.Env.Stderr, "first password of %s, to be changed at the first login:\n", p.User.Name)
+	f.Notef("first password of %s, to be changed at the first login:\n", p.User.Name)
 	_, err := fmt.Fprintln(f.Env.Stdout, p.Password)
 	return err
 }
@@ -93,9 +93,9 @@ func addWithLink(ctx context.Context, f *command.Flags, c *api.Client, r api.New
 		return command.PrintJSON(f.Env.Stdout, l)
 	}
 	if st.ConsoleNote != "" {
-		fmt.Fprintln(f.Env.Stderr, "warning: the link opens no page:", st.ConsoleNote)
+		f.Notef("warning: the link opens no page: %s\n", f.Env.Message(st.ConsoleNote))
 	}
-	fmt.Fprintln(f.Env.Stderr, "good once, for an hour:")
+	f.Notef("good once, for an hour:\n")
 	_, err = fmt.Fprintln(f.Env.Stdout, st.Console+"/welcome#"+l.Link)
 	return err
 }
@@ -121,26 +121,26 @@ func userListCommand() command.Command {
 				for i, x := range u.Factors {
 					factors[i] = x.Kind
 				}
-				return []any{u.Number, u.Name, strings.TrimSpace(u.Full + " " + u.Unit), commas(u.Roles), commas(u.Groups), commas(factors), command.When(u.Seen), userState(&u)}
+				return []any{u.Number, u.Name, strings.TrimSpace(u.Full + " " + u.Unit), commas(f, u.Roles), userWords(u.Groups), commas(f, factors), command.When(u.Seen), userState(f, &u)}
 			})
 		},
 	}
 }
 
-func userState(u *api.User) string {
+func userState(f *command.Flags, u *api.User) string {
 	switch now := time.Now(); {
 	case u.Stopped != "":
-		return "stopped: " + u.Stopped
+		return f.Sprintf("stopped: %s", u.Stopped)
 	case !u.Until.IsZero() && u.Until.Before(now):
-		return "ended " + u.Until.Format(time.DateOnly)
+		return f.Sprintf("ended %s", u.Until.Format(time.DateOnly))
 	case u.Locked.After(now):
-		return "locked until " + u.Locked.Local().Format(time.TimeOnly)
+		return f.Sprintf("locked until %s", u.Locked.Local().Format(time.TimeOnly))
 	case u.Unused:
-		return "locked: not used for too long"
+		return f.T("locked: not used for too long")
 	case u.Fresh:
-		return "first password not changed yet"
+		return f.T("first password not changed yet")
 	case u.Sessions > 0:
-		return "logged in"
+		return f.T("logged in")
 	}
 	return "-"
 }
@@ -176,9 +176,12 @@ func onUser(name, args, summary, help string, do func(ctx context.Context, f *co
 }
 
 func userResetCommand() command.Command {
-	return onUser("user reset", "NAME [--json]", "reset a user's password and second factors", `Prints a new initial password and removes the second factors. The audit log records who did it, and an alert goes to the sites above.
+	return onUser("user reset", "NAME [--yes] [--json]", "reset a user's password and second factors", `Prints a new initial password and removes the second factors. The audit log records who did it, and an alert goes to the sites above.
 
     fengsui user reset chen`, func(ctx context.Context, f *command.Flags, c *api.Client, u *api.User) error {
+		if err := f.Confirm("The password of %s will be replaced and the second factors removed. An alert goes to the sites above.", u.Name); err != nil {
+			return err
+		}
 		p, err := c.ResetUser(ctx, u.Number)
 		if err != nil {
 			return err
@@ -196,9 +199,12 @@ func userUnlockCommand() command.Command {
 }
 
 func userStopCommand() command.Command {
-	return onUser("user stop", "NAME", "disable an account", `The user's sessions end at once. Past actions stay in the audit log under the user's name.
+	return onUser("user stop", "NAME [--yes]", "disable an account", `The user's sessions end at once. Past actions stay in the audit log under the user's name.
 
-    fengsui user stop chen`, func(ctx context.Context, _ *command.Flags, c *api.Client, u *api.User) error {
+    fengsui user disable chen`, func(ctx context.Context, f *command.Flags, c *api.Client, u *api.User) error {
+		if err := f.Confirm("Account %s will be disabled, and its sessions end at once.", u.Name); err != nil {
+			return err
+		}
 		why := "stopped at the command line"
 		_, err := c.ChangeUser(ctx, u.Number, api.UserChange{Stopped: &why})
 		return err

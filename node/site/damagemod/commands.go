@@ -3,7 +3,6 @@ package damagemod
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
@@ -60,33 +59,33 @@ func runAcknowledge(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	if len(gone) == 0 && !*f.JSON {
-		_, err = fmt.Fprintln(e.Stdout, "no damaged file is reported")
+	if f.Rows(""); len(gone) == 0 && !*f.JSON {
+		e.Printf("no damaged file is reported\n")
 	}
 	for _, l := range gone {
 		if *f.JSON {
 			err = command.PrintJSON(e.Stdout, l)
 		} else {
-			_, err = fmt.Fprintln(e.Stdout, "acknowledged", terminal.Clean(l.File))
+			e.Printf("acknowledged %s\n", terminal.Clean(l.File))
 		}
 	}
 	return err
 }
 
 // StatusLines are the names and values that `node status` shows for losses.
-func StatusLines(list []api.FileLoss) (lines []any) {
+func StatusLines(e command.Env, list []api.FileLoss) (lines []any) {
 	for _, l := range list {
-		text := fmt.Sprintf("%s (%s), found %s", l.File, l.Problem, command.When(l.Found))
+		text := e.Sprintf("%s (%s), found %s", l.File, command.Word(l.Problem), command.When(l.Found))
 		if l.More > 0 {
-			text += fmt.Sprintf(", and %d more of its kind", l.More)
+			text += e.Sprintf(", and %d more of its kind", l.More)
 		}
 		if l.Aside != "" {
-			text += ", kept as " + l.Aside
+			text += e.Sprintf(", kept as %s", l.Aside)
 		}
 		if l.Refilled.IsZero() {
-			lines = append(lines, "damaged", text, "  lost", l.Lost.EN, "  remedy", l.Remedy.EN+"; to accept the loss: fengsui node acknowledge "+l.File)
+			lines = append(lines, "damaged", text, "  lost", l.Lost.In(e.Lang()), "  remedy", e.Sprintf("%s; to accept the loss: fengsui node acknowledge %s", l.Remedy.In(e.Lang()), l.File))
 		} else {
-			lines = append(lines, "refilled", text+": "+l.Remedy.EN)
+			lines = append(lines, "refilled", text+": "+l.Remedy.In(e.Lang()))
 		}
 	}
 	return lines

@@ -1,6 +1,7 @@
 package doctormod
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -33,11 +34,11 @@ as FILE.html or FILE.csv with the site's signature; --verify checks such a file,
 			f := command.NewFlags(e).ForNode()
 			compliance := f.Bool("compliance", false, "list the clauses of the standards")
 			export, verify := f.String("export", "", "file for the inspector"), f.String("verify", "", "exported file to check")
-			lang := f.String("lang", "en", "zh or en")
+			lang := f.String("lang", "", "zh or en")
 			if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 				return err
 			}
-			if *lang != "zh" && *lang != "en" {
+			if *lang = cmp.Or(*lang, e.Lang()); *lang != "zh" && *lang != "en" {
 				return command.Usagef("--lang %s: want zh or en", *lang)
 			}
 			v := visit{e, f, *lang}
@@ -78,6 +79,7 @@ func (v visit) diagnose(ctx context.Context, c *api.Client) error {
 		d.Findings = doctor.Machine(dir)
 	}
 	if *v.flags.JSON {
+		v.flags.Rows("findings")
 		if err := command.PrintJSON(v.Stdout, d); err != nil {
 			return err
 		}
@@ -98,6 +100,7 @@ func (v visit) compliance(ctx context.Context, c *api.Client) error {
 	if err != nil {
 		return err
 	}
+	v.flags.Rows("")
 	var missing error
 	for _, s := range all.Standards {
 		if slices.ContainsFunc(s.Clauses, func(c api.Clause) bool { return c.State == api.Missing }) {
@@ -163,6 +166,6 @@ func (v visit) verify(name string) error {
 	if *v.flags.JSON {
 		return command.PrintJSON(v.Stdout, s)
 	}
-	_, err = fmt.Fprintf(v.Stdout, "%s was signed by %s at %s, under the root %s\n", name, s.Site, command.When(s.At), s.Root)
-	return err
+	v.Printf("%s was signed by %s at %s, under the root %s\n", name, s.Site, command.When(s.At), s.Root)
+	return nil
 }

@@ -1,6 +1,7 @@
 package doctormod
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -28,11 +29,11 @@ func runSelfTest(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
 	strict := f.Bool("strict", false, "also fail while the node is blind")
 	timeout := f.Duration("timeout", 20*time.Second, "for the whole test, at most 1m")
-	lang := f.String("lang", "en", "zh or en")
+	lang := f.String("lang", "", "zh or en")
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
-	if *lang != "zh" && *lang != "en" {
+	if *lang = cmp.Or(*lang, e.Lang()); *lang != "zh" && *lang != "en" {
 		return command.Usagef("--lang %s: want zh or en", *lang)
 	}
 	if *timeout <= 0 || *timeout > time.Minute {
@@ -42,11 +43,14 @@ func runSelfTest(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
+	progress := e.Progress()
+	progress.Show("following the test event …")
 	r, err := SelfTest(ctx, c, api.SelfTestRequest{Timeout: *timeout})
-	if err != nil {
+	if progress.Done(); err != nil {
 		return err
 	}
 	if *f.JSON {
+		f.Rows("stages")
 		err = command.PrintJSON(e.Stdout, r)
 	} else {
 		printSelfTest(e, r, *lang)

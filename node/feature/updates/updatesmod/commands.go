@@ -29,17 +29,17 @@ func updatesListCommand() command.Command {
 					return err
 				}
 				return command.PrintAll(f, all.Sources, []string{"source", "kind", "schedule", "entries>", "updated", "licence", "last result…"}, func(s updates.UpdateSource) []any {
-					schedule, updated, last := "off", "", ""
+					schedule, updated, last := f.T("off"), "", ""
 					if s.Enabled {
-						schedule = fmt.Sprintf("every %dh", s.Hours)
+						schedule = f.Sprintf("every %dh", s.Hours)
 					}
 					if !s.Updated.IsZero() {
 						updated = command.When(s.Updated)
 					}
 					if s.Running {
-						last = "updating"
+						last = f.T("updating")
 					} else if s.Last != nil {
-						last = updateText(*s.Last)
+						last = updateText(f, *s.Last)
 					}
 					return []any{s.Name, s.Kind, schedule, s.Entries, updated, s.Licence, last}
 				})
@@ -47,22 +47,25 @@ func updatesListCommand() command.Command {
 		})
 }
 
-func updateText(r updates.UpdateResult) string {
+func updateText(f *command.Flags, r updates.UpdateResult) string {
 	switch r.State {
 	case "failed":
-		return "failed: " + r.Error
+		return f.Sprintf("failed: %s", f.Env.Message(r.Error))
 	case "waiting":
-		return "waiting for the roll-out of the last update"
+		return f.T("waiting for the roll-out of the last update")
 	}
-	out := fmt.Sprintf("%s, %d entries", r.State, r.Entries)
+	out := f.Sprintf("%s, %d entries", command.Word(r.State), r.Entries)
+	if r.State == "updated" { // the word alone is a heading
+		out = f.Sprintf("updated, %d entries", r.Entries)
+	}
 	if r.Skipped != nil {
-		out += fmt.Sprintf(", %d left out", r.Skipped.Count)
+		out += f.Sprintf(", %d left out", r.Skipped.Count)
 	}
 	if r.Version != 0 {
-		out += fmt.Sprintf(", version %d", r.Version)
+		out += f.Sprintf(", version %d", r.Version)
 	}
 	if r.Staged {
-		out += ", going out in waves"
+		out += f.T(", going out in waves")
 	}
 	return out
 }
@@ -83,7 +86,7 @@ func fileInto(f *command.Flags, to *string) func(string) error {
 
 func updatesEnableCommand() command.Command {
 	return command.ForNode("updates enable", "SOURCE [--url URL] [--kind KIND] [--hours N] [--proxy URL] [--canary SITE…] [--share PERCENT…] [--at-once] [--json]", 1, 1,
-		"fetch a source now and on a schedule, or change its settings", `Do this at the top site: what it fetches is rolled out to all others, first to a quarter of them. --canary, --share, --watch, --limit and --on-failure
+		"fetch a source now and on a schedule, or change its settings", `Do this at the top site: what it fetches is rolled out to all others, first to a quarter of them. --canary, --share, --observe, --limit and --on-failure
 set other waves, as in "policy issue"; --at-once uses none. Omitted settings are kept.
 --url names a mirror, and --default-url the publisher again. A source of your own needs --url and --kind ruleset|sigma|catalog|indicators.
 --secret FILE (- is standard input) is the password of --user U, else the value of --header NAME, else a bearer token; give it again with a new --url, --proxy or --roots FILE.
@@ -129,9 +132,9 @@ func setUpdateSource(ctx context.Context, c *api.Client, f *command.Flags, s upd
 	}
 	return command.Present(f, now, err, func(s updates.UpdateSource) string {
 		if !s.Enabled {
-			return s.Name + " is off; what it has brought stays in force\n"
+			return f.Sprintf("%s is off; what it has brought stays in force\n", s.Name)
 		}
-		return fmt.Sprintf("%s is fetched from %s every %d hours; `fengsui updates list` shows the result\n", s.Name, s.URL, s.Hours)
+		return f.Sprintf("%s is fetched from %s every %d hours; `fengsui updates list` shows the result\n", s.Name, s.URL, s.Hours)
 	})
 }
 
@@ -147,11 +150,16 @@ func updatesDisableCommand() command.Command {
 }
 
 func updatesRemoveCommand() command.Command {
-	return command.ForNode("updates remove", "SOURCE", 1, 1, "remove a source's address, secret and results",
+	return command.ForNode("updates remove", "SOURCE [--yes]", 1, 1, "remove a source's address, secret and results",
 		`Its content stays in force.
 
     fengsui updates remove cert`, func(f *command.Flags) command.Action {
-			return func(ctx context.Context, c *api.Client) error { return RemoveUpdateSource(ctx, c, f.Args[0]) }
+			return func(ctx context.Context, c *api.Client) error {
+				if err := f.Confirm("The address, secret and results of source %s will be deleted, and it will get no more updates.", f.Args[0]); err != nil {
+					return err
+				}
+				return RemoveUpdateSource(ctx, c, f.Args[0])
+			}
 		})
 }
 
@@ -164,9 +172,9 @@ func updatesPullCommand() command.Command {
 			shrink := f.Bool("shrink", false, "")
 			return func(ctx context.Context, c *api.Client) error {
 				var results []updates.UpdateResult
-				for _, name := range f.Args {
+				for i, name := range f.Args {
 					progress := terminal.NewProgress(f.Env.Stderr)
-					progress.Show("updating %s …", name)
+					progress.Show("updating %s (%d/%d) …", name, i+1, len(f.Args))
 					r, err := PullUpdateSource(ctx, c, name, updates.UpdatePull{Shrink: *shrink})
 					if progress.Done(); err != nil {
 						return errors.Join(printUpdates(f, results), err)
@@ -180,9 +188,10 @@ func updatesPullCommand() command.Command {
 
 // printUpdates fails if one of the updates has.
 func printUpdates(f *command.Flags, results []updates.UpdateResult) error {
+	f.Rows("")
 	var failed []string
 	for _, r := range results {
-		if err := command.Present(f, r, nil, func(r updates.UpdateResult) string { return r.Source + ": " + terminal.Clean(updateText(r)) + "\n" }); err != nil {
+		if err := command.Present(f, r, nil, func(r updates.UpdateResult) string { return r.Source + ": " + terminal.Clean(updateText(f, r)) + "\n" }); err != nil {
 			return err
 		}
 		if r.State == "failed" {
@@ -227,14 +236,14 @@ KIND:NAME=FILE adds one of your own. If one cannot be read, no package is made.
 			var packed []updates.Packed
 			data, err := updates.Pack(ctx, f.Args, via, key, func(p updates.Packed) {
 				packed = append(packed, p)
-				fmt.Fprintf(e.Stderr, "%s: %d entries, %d bytes\n", p.Name, p.Entries, p.Bytes)
+				e.Notef("%s: %d entries, %d bytes\n", p.Name, p.Entries, p.Bytes)
 			})
 			if err != nil {
 				return err
 			}
 			signer := key.Public().Fingerprint()
 			return command.Present(f, map[string]any{"sources": packed, "signer": signer, "bytes": len(data)}, durable.WriteFile(*out, data, 0o644), func(map[string]any) string {
-				return fmt.Sprintf("%s: %d bytes, signed by %s\n", *out, len(data), signer)
+				return f.Sprintf("%s: %d bytes, signed by %s\n", *out, len(data), signer)
 			})
 		},
 	}

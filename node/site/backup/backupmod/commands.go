@@ -2,7 +2,6 @@ package backupmod
 
 import (
 	"context"
-	"fmt"
 	"path/filepath"
 
 	"fengsui/node/api"
@@ -31,17 +30,19 @@ func runNodeBackup(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
+	progress := e.Progress()
+	progress.Show("backing up and test-restoring …")
 	b, err := c.Backup(ctx, api.BackupRequest{To: dir})
-	if err != nil {
+	if progress.Done(); err != nil {
 		return err
 	}
 	if *f.JSON {
 		return command.PrintJSON(e.Stdout, b)
 	}
-	trial := "restored on trial"
+	trial := e.T("restored on trial")
 	if b.Untried != "" {
-		trial = "not tried: " + b.Untried
+		trial = e.Sprintf("not tried: %s", e.Message(b.Untried))
 	}
-	_, err = fmt.Fprintf(e.Stdout, "%s: state of %d bytes through entry %d, %d segments, %d of them new; %s\n", terminal.Clean(b.Note), b.StateBytes, b.Index, b.Segments, b.Copied, trial)
-	return err
+	e.Printf("%s: state of %d bytes through entry %d, %d segments, %d of them new; %s\n", terminal.Clean(b.Note), b.StateBytes, b.Index, b.Segments, b.Copied, trial)
+	return nil
 }

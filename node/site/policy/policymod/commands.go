@@ -1,7 +1,6 @@
 package policymod
 
 import (
-	"bufio"
 	"bytes"
 	"cmp"
 	"compress/gzip"
@@ -30,22 +29,22 @@ const policyBytesMax = 32 << 20
 
 func policyIssueCommand() command.Command {
 	return command.Command{
-		Name: "policy issue", Args: "KIND NAME FILE… [--target SITE…] [--canary SITE…] [--share PERCENT…] [--column HEADING=FIELD…] [--empty] [--shrink] [--skip-refused] [--force] [--json]", Summary: "issue a policy, such as a rule set, indicator list or block list, to the sites below",
+		Name: "policy issue", Args: "KIND NAME FILE… [--site SITE…] [--canary SITE…] [--share PERCENT…] [--column HEADING=FIELD…] [--empty] [--shrink] [--skip-refused] [--force] [--yes] [--json]", Summary: "issue a policy, such as a rule set, indicator list or block list, to the sites below",
 		Help: `KIND is ruleset (Suricata rules), sigma (Sigma rules over logs and flows; files, or a folder with all its *.yml), scenario (behaviour over time),
 business (descriptions of systems), model (of generated names), traits (of files), packs (mapping packs for logs), indicators (one per line, such as
 "ip 203.0.113.7") or blocklist (addresses and prefixes, one per line; enforced by nodes that are allowed to). FILE "-" is standard input; files may
 also come in a folder, a .tar.gz or a .zip; several files become one policy. A classification.config among rules is read. --skip-refused leaves out
 the rules that the engine refuses. KIND overrides is local changes to rules: see "override add". Issuing the same NAME again replaces it everywhere by
-a newer version. --target 440100 means that site and everything below it; without a target it is for everything below this site.
+a newer version. --site 440100 means that site and everything below it; without it the policy is for everything below this site.
 KIND catalog is vulnerability data: KEV, EPSS, NVD or CNNVD, which are condensed before they are signed, or the package of a warning.
 A blocklist, a calendar or websites may also be a table (CSV, XLSX) or a loosely typed list, which is converted before it is signed. --column says
 what a heading means, such as --column 攻击方=address; an empty FIELD leaves the column out.
 An empty policy is refused, because it would remove everything that NAME held. If you mean that, give --empty and no FILE.
-You must confirm before a policy loses half of its entries or more, or any of its sites; in a script, give --shrink. Content that this node would
+On a terminal a blocklist is confirmed first. You must confirm before a policy loses half of its entries or more, or any of its sites; in a script, give --shrink. Content that this node would
 refuse, or rules over the cost limit, are not signed without --force.
 Each site verifies, commits and applies it, and reports the result: ` + "`fengsui policy status`" + `.
 ` + termsHelp + `
-    fengsui policy issue blocklist campaign-42 bad-addresses.txt --target 440100` + command.NodeFlagsHelp,
+    fengsui policy issue blocklist campaign-42 bad-addresses.txt --site 440100` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			r, err := readDraft(f, args)
@@ -56,12 +55,26 @@ Each site verifies, commits and applies it, and reports the result: ` + "`fengsu
 			if err != nil {
 				return err
 			}
+			if err := confirmBlocks(f, r); err != nil {
+				return err
+			}
 			return issueAsking(e, f, r.Shrink, func(shrink bool) (api.Policy, error) {
 				r.Shrink = shrink
 				return c.IssuePolicy(ctx, r)
 			})
 		},
 	}
+}
+
+// confirmBlocks asks before a block list is issued.
+func confirmBlocks(f *command.Flags, r api.PolicyRequest) error {
+	if r.Kind != policy.KindBlocklist || r.Empty {
+		return nil
+	}
+	if len(r.Targets) > 0 {
+		return f.Confirm("The addresses of block list %s will be blocked at %s and the sites below.", r.Name, strings.Join(r.Targets, ", "))
+	}
+	return f.Confirm("The addresses of block list %s will be blocked at this site and the sites below.", r.Name)
 }
 
 // readFiles puts the files behind KIND and NAME into a request.
@@ -98,7 +111,7 @@ func joinBody(e command.Env, kind string, names []string, inputs []rulefile.Inpu
 	body, err := rulefile.Join(kind, inputs)
 	if kind == policy.KindRuleset {
 		if unknown := override.UndefinedClasses(string(body)); len(unknown) > 0 {
-			fmt.Fprintf(e.Stderr, "warning: these files do not define the classtype %.300s: priority 3 is used, unless another policy does; give a classification.config with the rules\n",
+			e.Notef("warning: these files do not define the classtype %.300s: priority 3 is used, unless another policy does; give a classification.config with the rules\n",
 				strings.Join(unknown, ", "))
 		}
 	}
@@ -126,15 +139,16 @@ func readInputs(e command.Env, kind string, names []string) ([]rulefile.Input, e
 	return inputs, nil
 }
 
-// issueAsking issues a document. Where it would shrink by half or more, a person at a terminal is asked; a script has to say --shrink.
+// issueAsking issues a document. Where it would shrink by half or more, a person at a terminal is asked; a script has to say --shrink, for which --yes does not stand.
 func issueAsking(e command.Env, f *command.Flags, shrink bool, issue func(shrink bool) (api.Policy, error)) error {
 	p, err := issue(shrink)
 	var refusal *api.Problem
-	if in, ok := e.Stdin.(*os.File); ok && terminal.IsTerminal(in) && errors.As(err, &refusal) && refusal.Code == api.CodeShrinks {
-		fmt.Fprintf(e.Stderr, "%s. Issue it? [y/N] ", refusal.Message)
-		answer, _ := bufio.NewReader(in).ReadString('\n') // no answer is no
-		if !slices.Contains([]string{"y", "yes"}, strings.ToLower(strings.TrimSpace(answer))) {
-			return errors.New("nothing was issued")
+	if in, ok := e.Stdin.(*os.File); ok && terminal.IsTerminal(in) {
+		f.Env.Terminal = true // this question is asked also when the output goes through a pipe
+	}
+	if f.Asks() && errors.As(err, &refusal) && refusal.Code == api.CodeShrinks {
+		if err := f.Confirm("%s", e.Message(refusal.Message)); err != nil {
+			return err
 		}
 		p, err = issue(true)
 	}
@@ -145,9 +159,9 @@ func issueAsking(e command.Env, f *command.Flags, shrink bool, issue func(shrink
 	if *f.JSON {
 		return command.PrintJSON(e.Stdout, p)
 	}
-	_, err = fmt.Fprintf(e.Stdout, "%s %s version %d issued by %s\n", p.Kind, p.Name, p.Version, p.Issuer)
+	e.Printf("%s %s version %d issued by %s\n", p.Kind, p.Name, p.Version, p.Issuer)
 	printAccount(e, p.Account, p.Table)
-	return err
+	return nil
 }
 
 // printAccount tells what was made of a table or a loose list.
@@ -155,22 +169,22 @@ func printAccount(e command.Env, a *api.PolicyAccount, t *table.Summary) {
 	if a == nil {
 		return
 	}
-	fmt.Fprintf(e.Stderr, "rows read: %d; entries: %d; skipped: %d\n", a.Rows, a.Entries, a.Skipped)
+	e.Notef("rows read: %d; entries: %d; skipped: %d\n", a.Rows, a.Entries, a.Skipped)
 	notes := a.Notes
 	if t != nil {
 		notes = slices.Concat(t.Notes(), notes)
 	}
 	for _, note := range notes {
-		fmt.Fprintln(e.Stderr, " ", terminal.Clean(note))
+		fmt.Fprintln(e.Stderr, " ", terminal.Clean(e.Message(note)))
 	}
 	if a.MoreNotes > 0 {
-		fmt.Fprintf(e.Stderr, "  and %d more\n", a.MoreNotes)
+		e.Notef("  and %d more\n", a.MoreNotes)
 	}
 }
 
 func policyRollbackCommand() command.Command {
 	return command.Command{
-		Name: "policy rollback", Args: "KIND NAME [--to VERSION] [--shrink] [--json]", Summary: "roll a policy back to its previous content",
+		Name: "policy rollback", Args: "KIND NAME [--to VERSION] [--shrink] [--yes] [--json]", Summary: "roll a policy back to its previous content",
 		Help: `Issues the content and the targets of an earlier version as the next one: versions never go backwards. Without --to it is the last version
 that differs from the newest, so a second rollback undoes the first. Eight versions are kept. Only the issuer can do this.
 A roll-out in progress reverts at once to the version that the other sites still have.
@@ -181,6 +195,13 @@ A roll-out in progress reverts at once to the version that the other sites still
 			to, shrink := f.Uint64("to", 0, "version whose content is wanted"), f.Bool("shrink", false, "losing half of the entries or more is meant")
 			c, err := f.ParseAndDial(args, 2, 2, "a kind and a name")
 			if err != nil {
+				return err
+			}
+			question := f.Sprintf("Policy %s %s will go back to its previous content and targets, at every site.", f.Args[0], f.Args[1])
+			if *to != 0 {
+				question = f.Sprintf("Policy %s %s will go back to the content and targets of version %d, at every site.", f.Args[0], f.Args[1], *to)
+			}
+			if err := f.Confirm("%s", question); err != nil {
 				return err
 			}
 			return issueAsking(e, f, *shrink, func(shrink bool) (api.Policy, error) {
@@ -208,9 +229,10 @@ func policyDiffCommand() command.Command {
 				return err
 			}
 			if *f.JSON {
+				f.Rows("changes")
 				return command.PrintJSON(e.Stdout, d)
 			}
-			fmt.Fprintf(e.Stderr, "version %d to %d: %d added, %d changed, %d removed\n", d.From, d.To, d.Added, d.Changed, d.Removed)
+			e.Notef("version %d to %d: %d added, %d changed, %d removed\n", d.From, d.To, d.Added, d.Changed, d.Removed)
 			for _, change := range d.Changes {
 				if change.Old != "" {
 					fmt.Fprintln(e.Stdout, "-", terminal.Clean(change.Old))
@@ -241,21 +263,21 @@ func policyListCommand() command.Command {
 				return err
 			}
 			return command.PrintAll(f, all, []string{"kind", "name", "version>", "issuer", "created", "targets", "states"}, func(p api.Policy) []any {
-				return []any{p.Kind, p.Name, p.Version, p.Issuer, command.When(p.Created), cmp.Or(rollouttext.Terms(p), "all below"), stateText(p.States)}
+				return []any{p.Kind, p.Name, p.Version, p.Issuer, command.When(p.Created), cmp.Or(rollouttext.Terms(e.Printer(), p), e.T("all below")), stateText(e, p.States)}
 			})
 		},
 	}
 }
 
-// stateText lists counts by state, in the order of a document's life.
-func stateText(states map[string]int) string {
+// stateText lists counts by state, in a fixed order.
+func stateText(e command.Env, states map[string]int) string {
 	var out []string
 	for _, s := range []string{"applied", "refused", "received", "waiting", "held", "ended", "ahead"} {
 		if n := states[s]; n > 0 {
-			out = append(out, fmt.Sprintf("%d %s", n, s))
+			out = append(out, e.Sprintf("%d %s", n, command.Word(s)))
 		}
 	}
-	return strings.Join(out, ", ")
+	return strings.Join(out, e.T(", "))
 }
 
 // policyArgs reads KIND NAME and the issuer.
@@ -287,7 +309,7 @@ func policyShowCommand() command.Command {
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, p)
 			}
-			fmt.Fprintf(e.Stderr, "%s %s version %d issued by %s at %s, digest %s\n", p.Kind, p.Name, p.Version, p.Issuer, command.When(p.Created), p.Digest)
+			e.Notef("%s %s version %d issued by %s at %s, digest %s\n", p.Kind, p.Name, p.Version, p.Issuer, command.When(p.Created), p.Digest)
 			_, err = e.Stdout.Write(p.Body)
 			return err
 		},
@@ -310,7 +332,7 @@ func ReadCatalogs(ctx context.Context, e command.Env, names []string) (*catalog.
 		if err := command.WithInput(ctx, e, name, func(r io.Reader) error {
 			losses, err := known.Read(r)
 			if len(losses) > 0 {
-				fmt.Fprintf(e.Stderr, "%s:\n%s", name, command.LossLines(losses))
+				e.Notef("%s:\n%s", name, command.LossLines(losses))
 			}
 			return err
 		}); err != nil {

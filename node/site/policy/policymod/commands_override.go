@@ -14,7 +14,7 @@ import (
 )
 
 func overrideAddCommand() command.Command {
-	return command.ForNode("override add", "ACTION SELECTOR [VALUE…] [--note TEXT] [--name NAME] [--json]", 2, -1, "disable or change rules in a way that survives their updates",
+	return command.ForNode("override add", "ACTION SELECTOR [VALUE…] [--reason TEXT] [--name NAME] [--json]", 2, -1, "disable or change rules in a way that survives their updates",
 		`The override applies at this site and below, to built-in rules too. In a conflict the later one wins, and a site's own wins over one from above.
 
 ACTION    disable | enable | level SELECTOR critical|high|medium|low | threshold SELECTOR "type limit, track by_src, count 1, seconds 60"
@@ -22,9 +22,10 @@ ACTION    disable | enable | level SELECTOR critical|high|medium|low | threshold
 SELECTOR  2019401,2019402 | 2019400-2019499 | group:FILE | classtype:NAME | "metadata:KEY VALUE" | re:PATTERN | "*"
           For Sigma rules (disable, enable, level): sigma:ID | sigma:group:FOLDER | sigma:product:NAME | sigma:category:NAME | sigma:tag:NAME | sigma:re:TITLE
 
-    fengsui override add disable 2029994 --note "our own scanner"
+    fengsui override add disable 2029994 --reason "our own scanner"
     fengsui override add level group:emerging-info low`, func(f *command.Flags) command.Action {
 			note, name := f.String("note", "", "why"), overridesFlag(f)
+			f.Alias("reason", "note")
 			return func(ctx context.Context, c *api.Client) error {
 				change, err := override.New(f.Args, *note)
 				if err != nil {
@@ -78,26 +79,26 @@ func changeOverrides(ctx context.Context, c *api.Client, f *command.Flags, r api
 	return command.Present(f, out, err, func(out api.OverrideResult) string {
 		var b strings.Builder
 		for _, o := range out.Added {
-			fmt.Fprintf(&b, "%s: %s\n", terminal.Clean(o.Text), terminal.Clean(overrideEffect(o)))
+			fmt.Fprintf(&b, "%s: %s\n", terminal.Clean(o.Text), terminal.Clean(overrideEffect(f, o)))
 		}
 		p := out.Policy
-		return b.String() + fmt.Sprintf("%d added, %d removed; %s %s version %d issued by %s\n", len(out.Added), out.Removed, p.Kind, p.Name, p.Version, p.Issuer)
+		return b.String() + f.Sprintf("%d added, %d removed; %s %s version %d issued by %s\n", len(out.Added), out.Removed, p.Kind, p.Name, p.Version, p.Issuer)
 	})
 }
 
-func overrideEffect(o api.RuleOverride) string {
-	effect := fmt.Sprintf("%d rules", o.Matched)
+func overrideEffect(f *command.Flags, o api.RuleOverride) string {
+	effect := f.Sprintf("%d rules", o.Matched)
 	switch o.Matched {
 	case 0:
-		return "no rule of this site matches"
+		return f.T("no rule of this site matches")
 	case 1:
-		effect = "1 rule"
+		effect = f.T("1 rule")
 	}
 	if o.Kept > 0 {
-		effect += fmt.Sprintf("; %d kept running without alerts, for other rules", o.Kept)
+		effect += f.Sprintf("; %d kept running without alerts, for other rules", o.Kept)
 	}
 	if o.Failed > 0 {
-		effect += fmt.Sprintf("; %d left unchanged (%s)", o.Failed, o.Reason)
+		effect += f.Sprintf("; %d left unchanged (%s)", o.Failed, f.Env.Message(o.Reason))
 	}
 	return effect
 }
@@ -113,7 +114,7 @@ func overrideListCommand() command.Command {
 					return err
 				}
 				return command.PrintAll(f, all, []string{"issuer", "policy", "override", "effect…"}, func(o api.RuleOverride) []any {
-					return []any{o.Issuer, o.Name, o.Text, overrideEffect(o)}
+					return []any{o.Issuer, o.Name, o.Text, overrideEffect(f, o)}
 				})
 			}
 		})
@@ -124,8 +125,8 @@ func PrintSkipped(e command.Env, s *api.SkippedRules) {
 	if s == nil {
 		return
 	}
-	fmt.Fprintf(e.Stderr, "left out: %d\n", s.Count)
+	e.Notef("left out: %d\n", s.Count)
 	for _, reason := range s.Reasons {
-		fmt.Fprintln(e.Stderr, " ", terminal.Clean(reason))
+		fmt.Fprintln(e.Stderr, " ", terminal.Clean(e.Message(reason)))
 	}
 }

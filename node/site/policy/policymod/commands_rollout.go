@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"flag"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,16 +16,17 @@ import (
 )
 
 const termsHelp = `
-Where: --target SITE, --tier province|city|county, --label LABEL; a site must meet all that are given.
+Where: --site SITE, --tier province|city|county, --label LABEL; a site must meet all that are given.
 Precedence: --mandatory (no site may hold it), --default (a nearer site's own of the same NAME replaces it).
 When: --from and --until (a time, or from now such as 48h); --needs KIND/NAME (in force on a node first).
-In waves: --canary SITE or LABEL, then --share 25,50 per cent of the sites, then all. Each wave must stay healthy for --watch (5m), within
+In waves: --canary SITE or LABEL, then --share 25,50 per cent of the sites, then all. Each wave must stay healthy for --observe (5m), within
 --limit alerts=3,drops=0.1,cpu=10,refused=0,ailing=0; otherwise --on-failure pause (the default) or rollback. See docs/en/rollout.md.
 `
 
 // readDraft reads the command line that issuing and checking share.
 func readDraft(f *command.Flags, args []string) (r api.PolicyRequest, err error) {
-	f.Var((*command.List)(&r.Targets), "target", "site the document is for")
+	f.Var((*command.List)(&r.Targets), "target", "site the policy is for")
+	f.Alias("site", "target")
 	f.Var((*command.List)(&r.Terms.Tiers), "tier", "province, city or county")
 	f.Var((*command.List)(&r.Terms.Labels), "label", "only sites with this label")
 	f.Var((*command.List)(&r.Terms.Needs), "needs", "KIND/NAME that must be in force first")
@@ -66,7 +66,8 @@ func readDraft(f *command.Flags, args []string) (r api.PolicyRequest, err error)
 func WaveFlags(f *command.Flags) *api.RolloutPlan {
 	plan := &api.RolloutPlan{Limits: map[string]float64{}}
 	f.Var((*command.List)(&plan.Canaries), "canary", "site or label that gets it first")
-	f.DurationVar(&plan.Watch, "watch", 0, "for how long each wave has to be well")
+	f.DurationVar(&plan.Watch, "watch", 0, "for how long each wave has to stay healthy")
+	f.Alias("observe", "watch")
 	f.StringVar(&plan.OnFailure, "on-failure", "", "pause or rollback")
 	f.Func("share", "per cent of the sites", func(s string) error {
 		for item := range strings.SplitSeq(s, ",") {
@@ -127,6 +128,7 @@ site also tries it on a sample of its own recent traffic, beside what it runs no
 			}
 			PrintSkipped(e, out.Changes.Skipped)
 			if *f.JSON {
+				f.Rows("sites")
 				return errors.Join(command.PrintJSON(e.Stdout, out), rollouttext.Objection(out))
 			}
 			err = rollouttext.Check(e.Stdout, out, *dryRun)
@@ -159,6 +161,9 @@ roll-out was stopped, a site has refused, or no site is targeted.
 			}); err != nil {
 				return err
 			}
+			if f.Rows("sites"); *nodes {
+				f.Rows("nodes")
+			}
 			if *f.JSON {
 				err = command.PrintJSON(e.Stdout, s)
 			} else {
@@ -182,15 +187,17 @@ func policyResumeCommand() command.Command {
 }
 
 func policyWithdrawCommand() command.Command {
-	return policyAct("withdraw", "withdrawn", "withdraw a policy from all sites", `It is also withdrawn at sites that hold it. "policy rollback" brings it back.`)
+	c := policyAct("withdraw", "withdrawn", "withdraw a policy from all sites", `It is also withdrawn at sites that hold it. "policy rollback" brings it back.`)
+	c.Args = "KIND NAME [--yes] [--json]"
+	return c
 }
 
 func policyHoldCommand() command.Command {
 	c := policyAct("hold", "held", "keep this site on its current version of a policy", "")
-	c.Args = "KIND NAME --why TEXT [--version N] [--issuer SITE] [--json]"
+	c.Args = "KIND NAME --reason TEXT [--version N] [--issuer SITE] [--json]"
 	c.Help = `--version pins an earlier one. Later versions are kept and passed on, but not applied here; the issuer sees the reason. A mandatory version ends the hold.
 
-    fengsui policy hold ruleset base --why "election week"` + command.NodeFlagsHelp
+    fengsui policy hold ruleset base --reason "election week"` + command.NodeFlagsHelp
 	return c
 }
 
@@ -207,6 +214,7 @@ func policyAct(verb, done, summary, help string) command.Command {
 			switch verb {
 			case "hold":
 				f.StringVar(&r.Why, "why", "", "the reason")
+				f.Alias("reason", "why")
 				f.Uint64Var(&r.Version, "version", 0, "the version to stay on")
 				fallthrough
 			case "release":
@@ -215,6 +223,11 @@ func policyAct(verb, done, summary, help string) command.Command {
 			c, err := f.ParseAndDial(args, 2, 2, "a kind and a name")
 			if err != nil {
 				return err
+			}
+			if verb == "withdraw" {
+				if err := f.Confirm("Policy %s %s will be withdrawn from every site: what it detects or blocks is no longer detected or blocked.", f.Args[0], f.Args[1]); err != nil {
+					return err
+				}
 			}
 			p, err := ActOnPolicy(ctx, c, verb, f.Args[0], f.Args[1], r)
 			switch {
@@ -225,8 +238,8 @@ func policyAct(verb, done, summary, help string) command.Command {
 			case p.Hold != nil:
 				p.Version = p.Hold.Version
 			}
-			_, err = fmt.Fprintf(e.Stdout, "%s %s %s at version %d\n", p.Kind, terminal.Clean(p.Name), done, p.Version)
-			return err
+			e.Printf("%s %s %s at version %d\n", p.Kind, terminal.Clean(p.Name), command.Word(done), p.Version)
+			return nil
 		},
 	}
 }
@@ -250,9 +263,9 @@ without it the command fails when anything is untrue or stray.
 			if err != nil {
 				return err
 			}
-			fmt.Fprintf(e.Stderr, "nodes that answered: %d; findings: %d\n", d.Nodes, len(d.Findings))
-			if err := command.PrintAll(f, d.Findings, []string{"site", "node", "document", "finding", "detail…"}, func(x api.DriftFinding) []any {
-				return []any{x.Site, x.Node, x.Document, x.Finding, x.Detail}
+			e.Notef("nodes that answered: %d; findings: %d\n", d.Nodes, len(d.Findings))
+			if err := command.PrintAll(f, d.Findings, []string{"site", "node", "policy", "finding", "detail…"}, func(x api.DriftFinding) []any {
+				return []any{x.Site, x.Node, x.Document, command.Word(x.Finding), e.Message(x.Detail)}
 			}); err != nil {
 				return err
 			}
@@ -268,7 +281,7 @@ without it the command fails when anything is untrue or stray.
 			if sites = slices.Compact(sites); len(sites) == 0 {
 				return nil
 			}
-			fmt.Fprintln(e.Stderr, "applying anew at", strings.Join(sites, " "))
+			e.Notef("applying anew at %s\n", strings.Join(sites, " "))
 			return RepairPolicies(ctx, c, api.PolicyRepair{Sites: sites})
 		},
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"fengsui/node/api"
+	"fengsui/node/infra/i18n"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
 	"fengsui/node/site/policy/reconciler"
@@ -21,21 +22,26 @@ func orDash[T int | uint64](n T) any {
 	return n
 }
 
+// translator has the words of the policy commands in the language of w's reader.
+func translator(w io.Writer) i18n.Printer {
+	return i18n.Printer{Language: terminal.PrinterOf(w).Language, Context: "policy"}
+}
+
 // Terms says where and when a document is in force; "" for everywhere and always.
-func Terms(p api.Policy) string {
+func Terms(say i18n.Printer, p api.Policy) string {
 	if p.Withdrawn {
-		return "withdrawn"
+		return say.T("withdrawn")
 	}
 	var parts []string
 	add := func(word string, values ...string) {
 		if joined := strings.Join(values, " "); joined != "" && joined != "-" {
-			parts = append(parts, word+joined)
+			parts = append(parts, say.T(word)+joined)
 		}
 	}
 	add("", p.Targets...)
 	add("tier ", p.Terms.Tiers...)
 	add("label ", p.Terms.Labels...)
-	add("", p.Terms.Binding)
+	add("", say.T(p.Terms.Binding))
 	add("from ", command.When(p.Terms.From))
 	add("until ", command.When(p.Terms.Until))
 	add("needs ", p.Terms.Needs...)
@@ -44,20 +50,20 @@ func Terms(p api.Policy) string {
 
 // Heading prints what a status says of the document as a whole.
 func Heading(w io.Writer, s api.PolicyStatus) {
-	p := s.Policy
-	fmt.Fprintf(w, "%s version %d issued by %s at %s\n", terminal.Clean(p.Kind+" "+p.Name), p.Version, p.Issuer, command.When(p.Created))
-	for _, line := range []string{Terms(p), s.Notice} {
+	p, say := s.Policy, translator(w)
+	fmt.Fprint(w, say.Sprintf("%s version %d issued by %s at %s\n", terminal.Clean(p.Kind+" "+p.Name), p.Version, p.Issuer, command.When(p.Created)))
+	for _, line := range []string{Terms(say, p), say.Message(s.Notice)} {
 		if line != "" {
 			fmt.Fprintln(w, line)
 		}
 	}
 	if len(s.Sites) == 0 {
-		fmt.Fprintln(w, "it is meant for no site here or below")
+		fmt.Fprintln(w, say.T("it is meant for no site here or below"))
 	}
 	if r := p.Rollout; r != nil {
-		fmt.Fprintf(w, "roll-out of version %d: %s\n", r.Version, stage(r))
-		for _, failure := range failed(r) {
-			fmt.Fprintln(w, "the gate failed:", failure)
+		fmt.Fprint(w, say.Sprintf("roll-out of version %d: %s\n", r.Version, say.Message(stage(r))))
+		for _, failure := range failed(say, r) {
+			fmt.Fprintln(w, say.T("the gate failed:"), failure)
 		}
 	}
 }
@@ -70,11 +76,11 @@ func stage(r *api.Rollout) string {
 	return fmt.Sprintf("%s in wave %d of %d", strings.ReplaceAll(r.State, "-", " "), open+1, len(r.Waves))
 }
 
-func failed(r *api.Rollout) (list []string) {
+func failed(say i18n.Printer, r *api.Rollout) (list []string) {
 	units := map[string]string{"alerts": " times the usual", "drops": " points more", "cpu": " points more"}
 	for _, g := range r.Gate {
 		if g.Value > g.Limit {
-			list = append(list, terminal.Clean(fmt.Sprintf("%s %g%s, limit %g, at %s", g.Measure, math.Round(g.Value*100)/100, units[g.Measure], g.Limit, strings.Join(g.Sites, " "))))
+			list = append(list, terminal.Clean(say.Sprintf("%s %g%s, limit %g, at %s", g.Measure, math.Round(g.Value*100)/100, say.T(units[g.Measure]), g.Limit, strings.Join(g.Sites, " "))))
 		}
 	}
 	return list
@@ -90,15 +96,23 @@ func Status(w io.Writer, s api.PolicyStatus, nodes bool) error {
 	if nodes {
 		t := terminal.NewTable("site", "node", "version>", "state", "at", "reason…")
 		for _, n := range s.Nodes {
-			t.Row(n.Site, n.Node, n.Version, n.State, command.When(n.At), n.Reason)
+			t.Row(n.Site, n.Node, n.Version, command.Word(n.State), command.When(n.At), reason(w, n.State, n.Reason))
 		}
 		return t.Print(w)
 	}
 	t := terminal.NewTable("site", "wave>", "runs>", "state", "since", "health", "reason…")
 	for _, site := range s.Sites {
-		t.Row(site.Site, orDash(site.Wave), orDash(site.Holds), site.State, command.When(site.At), site.Health, site.Reason)
+		t.Row(site.Site, orDash(site.Wave), orDash(site.Holds), command.Word(site.State), command.When(site.At), command.Word(site.Health), reason(w, site.State, site.Reason))
 	}
 	return t.Print(w)
+}
+
+// reason translates what a node says. The reason for a hold is a user's text.
+func reason(w io.Writer, state, text string) string {
+	if state == "held" || state == "holds" {
+		return text
+	}
+	return translator(w).Message(text)
 }
 
 // Awaited says what is still under way; "" when nothing is.
@@ -129,15 +143,15 @@ func Failure(s api.PolicyStatus) error {
 
 // Check prints what would come of a draft.
 func Check(w io.Writer, c api.PolicyCheck, dryRun bool) error {
-	d := c.Changes
+	d, say := c.Changes, translator(w)
 	if d.Refusal == "" {
-		fmt.Fprintf(w, "%d entries, %d before: %d added, %d changed, %d removed\n", d.After, d.Before, d.Added, d.Changed, d.Removed)
+		fmt.Fprint(w, say.Sprintf("%d entries, %d before: %d added, %d changed, %d removed\n", d.After, d.Before, d.Added, d.Changed, d.Removed))
 	}
 	if d.Shrinks {
-		fmt.Fprintln(w, "it shrinks by half or more")
+		fmt.Fprintln(w, say.T("it shrinks by half or more"))
 	}
 	if len(d.Leaves) > 0 {
-		fmt.Fprintln(w, "it goes out of force at", terminal.Clean(strings.Join(d.Leaves, " ")))
+		fmt.Fprintln(w, say.T("it goes out of force at"), terminal.Clean(strings.Join(d.Leaves, " ")))
 	}
 	header := []string{"site", "wave>", "verdict", "cost>"}
 	if dryRun {
@@ -146,7 +160,7 @@ func Check(w io.Writer, c api.PolicyCheck, dryRun bool) error {
 	t := terminal.NewTable(append(header, "reason…")...)
 	var hits []api.DryRunHit
 	for _, s := range c.Sites {
-		row := []any{s.Site, orDash(s.Wave), s.State, orDash(s.Cost)}
+		row := []any{s.Site, orDash(s.Wave), command.Word(s.State), orDash(s.Cost)}
 		if run := s.DryRun; dryRun && run != nil && run.Packets > 0 {
 			if row, hits = append(row, run.Packets, run.Before, run.After, "-"), append(hits, run.Hits...); run.PerDay != nil {
 				row[len(row)-1] = *run.PerDay
@@ -154,7 +168,7 @@ func Check(w io.Writer, c api.PolicyCheck, dryRun bool) error {
 		} else if dryRun {
 			row = append(row, "-", "-", "-", "-")
 		}
-		t.Row(append(row, s.Reason)...)
+		t.Row(append(row, reason(w, s.State, s.Reason))...)
 	}
 	if err := t.Print(w); err != nil || len(hits) == 0 {
 		return err

@@ -22,16 +22,16 @@ import (
 
 func upgradeCommand() command.Command {
 	return command.Command{
-		Name: "upgrade", Args: "BUNDLE… [--scope site|subtree] [--target SITE] [--settle 30s] [--within 5m] [--older] [--wait] [--timeout 1h]",
+		Name: "upgrade", Args: "BUNDLE… [--scope site|subtree] [--site SITE] [--settle 30s] [--within 5m] [--older] [--wait] [--timeout 1h] [--yes] [--json]",
 		Summary: "upgrade to another version, one node of a site at a time",
 		Help: `Give one bundle for each processor architecture. Each node checks it against upgrade.keys of its own configuration, waits for its turn, and starts the
 new program. The upgrade is kept when no health check is worse than before for --settle. If that is not reached --within the time, or the program
 exits, the node rolls back by itself and the rest of its site is not upgraded.
 
---scope subtree sends it down the tree; --target only to those sites and all below them. --older allows an earlier version. --wait follows it
+--scope subtree sends it down the tree; --site only to those sites and all below them. --older allows an earlier version. --wait follows it
 for at most --timeout; the exit code is then 1 unless every node is done. Offline sites catch up when they reconnect.
 
-    fengsui upgrade fengsui-0.3.0-amd64.tar.zst --target 440106 --wait` + command.NodeFlagsHelp,
+    fengsui upgrade fengsui-0.3.0-amd64.tar.zst --site 440106 --wait` + command.NodeFlagsHelp,
 		Run: runUpgrade,
 	}
 }
@@ -41,6 +41,7 @@ func runUpgrade(ctx context.Context, e command.Env, args []string) error {
 	var r rollingupgrade.Request
 	scope, show := f.String("scope", "site", "site or subtree"), upgradePrinter(f)
 	f.Var((*command.List)(&r.Targets), "target", "only this site and those below it")
+	f.Alias("site", "target")
 	f.DurationVar(&r.Settle, "settle", 30*time.Second, "how long a node must be healthy")
 	f.DurationVar(&r.Within, "within", 5*time.Minute, "after this it goes back")
 	f.BoolVar(&r.Older, "older", false, "allow an earlier version")
@@ -54,7 +55,13 @@ func runUpgrade(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	for _, file := range f.Args {
+	if err := confirmUpgrade(f, r); err != nil {
+		return err
+	}
+	progress := e.Progress()
+	defer progress.Done()
+	for i, file := range f.Args {
+		progress.Count("bundles sent", int64(i), int64(len(f.Args)))
 		data, err := command.ReadInput(e, file, bundle.BytesMax)
 		if err != nil {
 			return err
@@ -65,11 +72,22 @@ func runUpgrade(ctx context.Context, e command.Env, args []string) error {
 		}
 		r.Bundles = append(r.Bundles, name)
 	}
+	progress.Done()
 	s, err := Upgrade(ctx, c, r)
 	if err != nil {
 		return err
 	}
 	return show(ctx, c, s)
+}
+
+func confirmUpgrade(f *command.Flags, r rollingupgrade.Request) error {
+	where := f.T("this site")
+	if len(r.Targets) > 0 {
+		where = f.Sprintf("%s and the sites below", strings.Join(r.Targets, ", "))
+	} else if r.Below {
+		where = f.T("this site and all sites below")
+	}
+	return f.Confirm("The nodes of %s will restart with the program of %s, one node of a site at a time.", where, strings.Join(f.Args, ", "))
 }
 
 func upgradeStatusCommand() command.Command {
@@ -121,7 +139,7 @@ func upgradePrinter(f *command.Flags) func(context.Context, *api.Client, rolling
 		case err != nil:
 			return err
 		case slices.ContainsFunc(s.Nodes, func(p rollingupgrade.Progress) bool { return p.Stage == rollingupgrade.Failed }):
-			return errors.New("it has failed on some nodes; mend the cause and order it again")
+			return errors.New("it has failed on some nodes; fix the cause and order it again")
 		case *wait && !s.Ended():
 			return errors.New("it has not ended, and goes on; see `fengsui upgrade status`")
 		}
@@ -142,7 +160,7 @@ func followUpgrade(ctx context.Context, e command.Env, c *api.Client, s rollingu
 		}
 		for i, p := range next.Nodes {
 			if i >= len(s.Nodes) || p.Stage != s.Nodes[i].Stage || p.Detail != s.Nodes[i].Detail {
-				fmt.Fprintln(e.Stderr, terminal.Clean(strings.TrimSuffix(fmt.Sprintf("%s/%s %s: %s", p.Site, p.Node, p.Stage, p.Detail), ": ")))
+				fmt.Fprintln(e.Stderr, terminal.Clean(strings.TrimSuffix(e.Sprintf("%s/%s %s: %s", p.Site, p.Node, command.Word(p.Stage), e.Message(p.Detail)), ": ")))
 			}
 		}
 		s = next
@@ -151,20 +169,20 @@ func followUpgrade(ctx context.Context, e command.Env, c *api.Client, s rollingu
 }
 
 func printUpgrade(f *command.Flags, s rollingupgrade.Status) error {
-	w := f.Env.Stdout
 	switch {
 	case *f.JSON:
-		return command.PrintJSON(w, s)
+		f.Rows("nodes")
+		return command.PrintJSON(f.Env.Stdout, s)
 	case s.Issuer == "":
-		_, err := fmt.Fprintln(w, "no upgrade has been ordered")
-		return err
+		f.Printf("no upgrade has been ordered\n")
+		return nil
 	case s.Version == "":
-		fmt.Fprintf(w, "called off by %s at %s\n", s.Issuer, command.When(s.Ordered))
+		f.Printf("called off by %s at %s\n", s.Issuer, command.When(s.Ordered))
 	default:
-		fmt.Fprintf(w, "version %s, ordered by %s at %s\n", terminal.Clean(s.Version), s.Issuer, command.When(s.Ordered))
+		f.Printf("version %s, ordered by %s at %s\n", terminal.Clean(s.Version), s.Issuer, command.When(s.Ordered))
 	}
 	return command.PrintAll(f, s.Nodes, []string{"site", "node", "reached", "stage", "detail"}, func(p rollingupgrade.Progress) []any {
-		return []any{p.Site, p.Node, command.YesNo(p.Alive), p.Stage, p.Detail}
+		return []any{p.Site, p.Node, command.YesNo(p.Alive), command.Word(p.Stage), f.Env.Message(p.Detail)}
 	})
 }
 
@@ -283,6 +301,6 @@ func printBundle(f *command.Flags, name string, data []byte, signer string) erro
 	if *f.JSON {
 		return command.PrintJSON(f.Env.Stdout, b)
 	}
-	_, err = fmt.Fprintf(f.Env.Stdout, "version %s for %s, signed by %s\n", b.Version, b.Arch, b.Signer)
-	return err
+	f.Printf("version %s for %s, signed by %s\n", b.Version, b.Arch, b.Signer)
+	return nil
 }

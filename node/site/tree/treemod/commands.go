@@ -11,17 +11,18 @@ import (
 
 func siteInviteCommand() command.Command {
 	return command.Command{
-		Name: "site invite", Args: "CODE [--name NAME] [--approve] [--ttl 24h] [--json]", Summary: "create a one-time token for a site below this one",
+		Name: "site invite", Args: "CODE [--name NAME] [--approve] [--duration 24h] [--json]", Summary: "create a one-time token for a site below this one",
 		Help: `Prints the token on standard output. Its holder can ask once to become site CODE below this site, so protect it like a
 key. Without --approve the request then waits for ` + "`fengsui site approve`" + `; with it the site is admitted at once.
 At the new site: fengsui node init --invite FILE.
 
-    fengsui site invite 440106 --name 天河区 --ttl 2h > tianhe.token` + command.NodeFlagsHelp,
+    fengsui site invite 440106 --name 天河区 --duration 2h > tianhe.token` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			name := f.String("name", "", "what people call the site")
 			approve := f.Bool("approve", false, "admit the site without a further decision")
 			ttl := f.Duration("ttl", 24*time.Hour, "how long the token is good for")
+			f.Alias("duration", "ttl")
 			if err := f.ParseArgs(args, 1, 1, "one site code, such as 440106"); err != nil {
 				return err
 			}
@@ -43,7 +44,7 @@ func invite(ctx context.Context, f *command.Flags, r api.InviteRequest) error {
 	if *f.JSON {
 		return command.PrintJSON(f.Env.Stdout, v)
 	}
-	fmt.Fprintf(f.Env.Stderr, "good once, until %s\n", command.When(v.Expires))
+	f.Notef("good once, until %s\n", command.When(v.Expires))
 	_, err = fmt.Fprintln(f.Env.Stdout, v.Token)
 	return err
 }
@@ -57,7 +58,7 @@ func siteApproveCommand() command.Command {
     fengsui site approve 440106` + command.NodeFlagsHelp,
 		Run: decide(func(c *api.Client, ctx context.Context, site, _ string) (api.Site, error) {
 			return c.ApproveSite(ctx, site)
-		}, false),
+		}, false, nil),
 	}
 }
 
@@ -67,23 +68,25 @@ func siteRejectCommand() command.Command {
 		Help: `The site is told the reason.
 
     fengsui site reject 440106 --reason "ask again after the move"` + command.NodeFlagsHelp,
-		Run: decide((*api.Client).RejectSite, true),
+		Run: decide((*api.Client).RejectSite, true, nil),
 	}
 }
 
 func siteRevokeCommand() command.Command {
 	return command.Command{
-		Name: "site revoke", Args: "CODE [--reason TEXT] [--json]", Summary: "revoke a site's membership",
+		Name: "site revoke", Args: "CODE [--reason TEXT] [--yes] [--json]", Summary: "revoke a site's membership",
 		Help: `Its sessions are closed and no new ones are accepted. What it delivered before stays.
 
     fengsui site revoke 440106 --reason "keys lost"` + command.NodeFlagsHelp,
-		Run: decide((*api.Client).RevokeSite, true),
+		Run: decide((*api.Client).RevokeSite, true, func(f *command.Flags) error {
+			return f.Confirm("Site %s will be revoked. Its link closes at once, and nothing more arrives from it or through it.\nIt needs a new invitation to join again.", f.Args[0])
+		}),
 	}
 }
 
 func siteRenewRootCommand() command.Command {
 	return command.Command{
-		Name: "site renew-root", Args: "[--json]", Summary: "renew the root of trust, at the top site",
+		Name: "site renew-root", Args: "[--yes] [--json]", Summary: "renew the root of trust, at the top site",
 		Help: `Do this when the root's key may be compromised; it happens automatically when a node is removed from the top site. The new root is
 signed by the old one and sent down the tree. Both are trusted for a year; every reachable site switches automatically.
 ` + "`fengsui node status`" + ` shows which roots a node trusts, and until when.
@@ -95,11 +98,14 @@ signed by the old one and sent down the tree. Both are trusted for a year; every
 			if err != nil {
 				return err
 			}
+			if err := f.Confirm("The root of trust of the whole tree will be replaced, and every site gets a new certificate.\nThe old root stays trusted for a year. This cannot be undone."); err != nil {
+				return err
+			}
 			roots, err := c.RenewRoot(ctx)
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, roots, []string{"root", "since", "believed until"}, func(r api.Root) []any {
+			return command.PrintAll(f, roots, []string{"root", "since", "trusted until"}, func(r api.Root) []any {
 				return []any{r.Fingerprint, command.When(r.Since), command.When(r.Until)}
 			})
 		},
@@ -107,7 +113,7 @@ signed by the old one and sent down the tree. Both are trusted for a year; every
 }
 
 // decide is the shared body of approve, reject and revoke.
-func decide(call func(*api.Client, context.Context, string, string) (api.Site, error), reasoned bool) func(context.Context, command.Env, []string) error {
+func decide(call func(*api.Client, context.Context, string, string) (api.Site, error), reasoned bool, confirm func(*command.Flags) error) func(context.Context, command.Env, []string) error {
 	return func(ctx context.Context, e command.Env, args []string) error {
 		f := command.NewFlags(e).ForNode()
 		reason := new(string)
@@ -118,6 +124,11 @@ func decide(call func(*api.Client, context.Context, string, string) (api.Site, e
 		if err != nil {
 			return err
 		}
+		if confirm != nil {
+			if err := confirm(f); err != nil {
+				return err
+			}
+		}
 		s, err := call(c, ctx, f.Args[0], *reason)
 		if err != nil {
 			return err
@@ -125,8 +136,8 @@ func decide(call func(*api.Client, context.Context, string, string) (api.Site, e
 		if *f.JSON {
 			return command.PrintJSON(e.Stdout, s)
 		}
-		_, err = fmt.Fprintf(e.Stdout, "%s %s %s\n", s.Site, s.Name, s.State)
-		return err
+		e.Printf("%s %s %s\n", s.Site, s.Name, command.Word(s.State))
+		return nil
 	}
 }
 
@@ -147,15 +158,15 @@ func siteListCommand() command.Command {
 				return err
 			}
 			return command.PrintAll(f, sites, []string{"site", "name", "state", "link", "since", "requested", "note…"}, func(s api.Site) []any {
-				return []any{s.Site, s.Name, s.State, s.Link, command.When(s.Since), command.When(s.Requested), noteOn(s)}
+				return []any{s.Site, s.Name, command.Word(s.State), command.Word(s.Link), command.When(s.Since), command.When(s.Requested), noteOn(e, s)}
 			})
 		},
 	}
 }
 
-func noteOn(s api.Site) string {
+func noteOn(e command.Env, s api.Site) string {
 	if s.KeyRefused {
-		return "it connects with a replaced key, as after restoring an older backup: if that is your site, revoke it and invite it again"
+		return e.T("it connects with a replaced key, as after restoring an older backup: if that is your site, revoke it and invite it again")
 	}
 	return s.Reason
 }
@@ -183,8 +194,8 @@ func siteShowCommand() command.Command {
 				if *f.JSON {
 					return command.PrintJSON(e.Stdout, s)
 				}
-				return command.Pairs(e.Stdout, "site", s.Site, "name", s.Name, "state", s.State, "reason", noteOn(s), "fingerprint", s.Fingerprint,
-					"requested", command.When(s.Requested), "decided", command.When(s.Decided), "link", s.Link, "since", command.When(s.Since), "held by", s.Holder)
+				return command.Pairs(e.Stdout, "site", s.Site, "name", s.Name, "state", command.Word(s.State), "reason", noteOn(e, s), "fingerprint", s.Fingerprint,
+					"requested", command.When(s.Requested), "decided", command.When(s.Decided), "link", command.Word(s.Link), "since", command.When(s.Since), "held by", s.Holder)
 			}
 			return api.Problemf(api.CodeNotFound, "`fengsui site list` shows those there are", "no site %s below this one", f.Args[0])
 		},

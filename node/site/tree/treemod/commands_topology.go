@@ -1,7 +1,6 @@
 package treemod
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -39,6 +38,7 @@ and log inputs that run; blocks says whether block lists are enforced. --health 
 func runTopologyShow(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
 	all, watch := f.Bool("all", false, "fold nothing"), f.Bool("watch", false, "go on until interrupted")
+	f.Stream("watch")
 	health := f.Bool("health", false, "every site's figures and problems")
 	c, err := f.ParseAndDial(args, 0, 1, "one SITE at most")
 	if err != nil {
@@ -65,32 +65,12 @@ func runTopologyShow(ctx context.Context, e command.Env, args []string) error {
 	if !*watch {
 		return show(e.Stdout)
 	}
-	wipe := ""
-	if terminal.IsTerminal(e.Stdout) && !*f.JSON {
-		wipe = "\x1b[H\x1b[2J"
-	}
-	for last := ""; ctx.Err() == nil; task.Sleep(ctx, treeEvery) {
-		var page bytes.Buffer
-		to := e.Stdout
-		if err := show(&page); err != nil && last == "" {
-			return err
-		} else if err != nil { // the node may be starting again
-			to = e.Stderr
-			fmt.Fprintln(&page, err)
-		}
-		if page.String() != last && ctx.Err() == nil {
-			last = page.String()
-			if _, err := io.WriteString(to, wipe+last); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
+	return Watch(ctx, f, treeEvery, show)
 }
 
 func topologyMoveCommand() command.Command {
 	return command.Command{
-		Name: "topology move", Args: "SITE --to PARENT [--wait 2m] [--force] [--key HEX] [--json]", Summary: "move a site to another parent",
+		Name: "topology move", Args: "SITE --to PARENT [--timeout 2m] [--force] [--yes] [--key HEX] [--json]", Summary: "move a site to another parent",
 		Help: `Run it at the top site. The site keeps its code, and its link until the new parent accepts it; no record is lost or duplicated. The new parent gets
 its history and its cases, and its policies replace the old parent's. Moving it to its present parent cancels a move.
 
@@ -107,9 +87,14 @@ its history and its cases, and its policies replace the old parent's. Moving it 
 			if o.To == "" {
 				return command.Usagef("want --to PARENT")
 			}
-			done := fmt.Sprintf("%s is below %s now; both parents know", o.Site, o.To)
+			question := o.Sprintf("Site %s and the sites below it will move to %s. The new parent gets its history and cases, and its policies replace the old parent's.", o.Site, o.To)
+			done := o.Sprintf("%s is below %s now; both parents know", o.Site, o.To)
 			if o.Force {
-				done = fmt.Sprintf("%s is below %s now", o.Site, o.To)
+				question += "\n" + o.T("The old parent is excluded at once and hands nothing over.")
+				done = o.Sprintf("%s is below %s now", o.Site, o.To)
+			}
+			if err := o.Confirm("%s", question); err != nil {
+				return err
 			}
 			return o.give(ctx, done, func(tree api.TopologySite) string { return unsettled(tree, o.Site, o.To) })
 		},
@@ -131,7 +116,7 @@ func unsettled(tree api.TopologySite, site, to identity.Site) string {
 
 func topologyBackupCommand() command.Command {
 	return command.Command{
-		Name: "topology backup", Args: "SITE [--children] (--to PARENT | --direct | --none) [--wait 2m] [--json]", Summary: "set the backup parent that a site uses while its parent is down",
+		Name: "topology backup", Args: "SITE [--children] (--to PARENT | --direct | --none) [--timeout 2m] [--json]", Summary: "set the backup parent that a site uses while its parent is down",
 		Help: `Run it at the top site. After 8 seconds without its parent, the site links to the one given with --to. With --direct, alone or as well, it sends cases
 and the most severe alerts straight to the top site when no other answers. It switches back automatically, and the parent is sent what it has missed.
 --children applies the setting to each child of SITE. A setting replaces the one before.
@@ -164,7 +149,7 @@ and the most severe alerts straight to the top site when no other answers. It sw
 
 func topologyDrainCommand() command.Command {
 	return command.Command{
-		Name: "topology drain", Args: "SITE [--to PARENT] [--undo] [--wait 2m] [--force] [--json]", Summary: "move all children away from a site, and wait until it has no backlog",
+		Name: "topology drain", Args: "SITE [--to PARENT] [--undo] [--timeout 2m] [--force] [--yes] [--json]", Summary: "move all children away from a site, and wait until it has no backlog",
 		Help: `Run it at the top site. SITE accepts no more children, and is no site's backup parent. --undo lets it accept children again, but moves none back.
 
     fengsui topology drain 440100 --to 440300` + command.NodeFlagsHelp,
@@ -177,11 +162,13 @@ func topologyDrainCommand() command.Command {
 			}
 			if *undo {
 				o.Verb = topology.Reopen
+			} else if err := o.Confirm("All children of site %s will move to another parent, and it will accept no new ones.\n--undo does not move them back.", o.Site); err != nil {
+				return err
 			}
 			if *undo || o.Force {
 				return o.give(ctx, "", func(api.TopologySite) string { return "" })
 			}
-			return o.give(ctx, fmt.Sprintf("%s is drained: no children, no backlog", o.Site), func(tree api.TopologySite) string {
+			return o.give(ctx, o.Sprintf("%s is drained: no children, no backlog", o.Site), func(tree api.TopologySite) string {
 				for s := range tree.All() {
 					if p := s.Place; p != nil && !p.Settled() && (p.Parent == o.Site || p.Former == o.Site) {
 						return unsettled(tree, identity.Site(s.Site), cmp.Or(p.Next, p.Parent))
@@ -198,7 +185,7 @@ func topologyDrainCommand() command.Command {
 
 func topologyRetireCommand() command.Command {
 	return command.Command{
-		Name: "topology retire", Args: "SITE [--wait 2m] [--force] [--json]", Summary: "remove a drained site from the tree permanently",
+		Name: "topology retire", Args: "SITE [--timeout 2m] [--force] [--yes] [--json]", Summary: "remove a drained site from the tree permanently",
 		Help: `Run it at the top site. The site's key becomes invalid; its records stay at the sites above. Stop its sensors first: later detections are not
 forwarded. --force retires a site that is not drained or cannot be reached, and abandons its backlog.
 
@@ -208,7 +195,14 @@ forwarded. --force retires a site that is not drained or cannot be reached, and 
 			if err := o.read(args); err != nil {
 				return err
 			}
-			return o.give(ctx, fmt.Sprintf("%s is retired", o.Site), func(tree api.TopologySite) string {
+			question := o.Sprintf("Site %s will leave the tree for good, and its key becomes invalid.", o.Site)
+			if o.Force {
+				question += "\n" + o.T("Records that it has not delivered yet are abandoned.")
+			}
+			if err := o.Confirm("%s", question); err != nil {
+				return err
+			}
+			return o.give(ctx, o.Sprintf("%s is retired", o.Site), func(tree api.TopologySite) string {
 				if s := tree.Find(o.Site.String()); s.Site != "" {
 					return s.Parent + " has not shut it out yet"
 				}
@@ -222,13 +216,13 @@ forwarded. --force retires a site that is not drained or cannot be reached, and 
 type treeOrder struct {
 	*command.Flags
 	topology.Order
-	wait  time.Duration
+	wait  *time.Duration
 	given topology.Chart // the first that has it
 }
 
 func newTreeOrder(e command.Env, verb topology.Verb) *treeOrder {
 	o := &treeOrder{Flags: command.NewFlags(e).ForNode(), Order: topology.Order{Verb: verb}}
-	o.DurationVar(&o.wait, "wait", 2*time.Minute, "how long to wait until it is carried out; 0: not at all")
+	o.wait = o.WaitFor(2*time.Minute, 2*time.Minute)
 	o.BoolVar(&o.Force, "force", false, "wait for no site's word")
 	return o
 }
@@ -257,7 +251,7 @@ func (o *treeOrder) give(ctx context.Context, done string, open func(api.Topolog
 	}
 	progress := terminal.NewProgress(o.Env.Stderr)
 	defer progress.Done()
-	for end := time.Now().Add(o.wait); o.wait > 0; task.Sleep(ctx, treeEvery) {
+	for end := time.Now().Add(*o.wait); *o.wait > 0; task.Sleep(ctx, treeEvery) {
 		tree, err := c.Topology(ctx)
 		if err != nil {
 			return fmt.Errorf("the order stands; looking at what becomes of it: %w", err)
@@ -267,9 +261,9 @@ func (o *treeOrder) give(ctx context.Context, done string, open func(api.Topolog
 			break
 		}
 		if time.Now().After(end) {
-			return fmt.Errorf("not done within %v: %s. The order stands: see fengsui topology show", o.wait, why)
+			return fmt.Errorf("not done within %v: %s. The order stands: see fengsui topology show", *o.wait, why)
 		}
-		progress.Show("%s", why)
+		progress.Show("%s", o.Env.Message(why))
 	}
 	progress.Done()
 	if *o.JSON {
@@ -279,7 +273,7 @@ func (o *treeOrder) give(ctx context.Context, done string, open func(api.Topolog
 		}
 		return command.PrintJSON(o.Env.Stdout, chart)
 	}
-	if done == "" || o.wait <= 0 {
+	if done == "" || *o.wait <= 0 {
 		done = strings.ReplaceAll(terminal.Clean(o.given.Note), "; ", "\n")
 	}
 	_, err = fmt.Fprintln(o.Env.Stdout, done)
@@ -291,7 +285,7 @@ func topologyExportCommand() command.Command {
 		Name: "topology export", Args: "[--json]", Summary: "print the signed topology of the tree",
 		Help: `Use it for a county whose city is gone, and which therefore cannot learn that it was moved. The text holds no secret.
 
-    fengsui topology export > chart.pem` + command.NodeFlagsHelp,
+    fengsui topology export > topology.pem` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			c, err := f.ParseAndDial(args, 0, 0, "")
@@ -316,7 +310,7 @@ func topologyImportCommand() command.Command {
 		Name: "topology import", Args: "FILE [--json]", Summary: "import a signed topology from a file",
 		Help: `It is accepted if the top site has signed it and this site has no newer one. FILE "-" is standard input.
 
-    fengsui topology import chart.pem` + command.NodeFlagsHelp,
+    fengsui topology import topology.pem` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			if err := f.ParseArgs(args, 1, 1, "one FILE"); err != nil {
@@ -337,8 +331,8 @@ func topologyImportCommand() command.Command {
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, chart)
 			}
-			_, err = fmt.Fprintf(e.Stdout, "chart %d of %s is in force: %s\n", chart.Version, chart.Top, terminal.Clean(chart.Note))
-			return err
+			e.Printf("topology version %d of %s is in force: %s\n", chart.Version, chart.Top, terminal.Clean(chart.Note))
+			return nil
 		},
 	}
 }

@@ -1,6 +1,7 @@
 package treeview
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"maps"
@@ -10,6 +11,7 @@ import (
 
 	"fengsui/federation/topology"
 	"fengsui/node/api"
+	"fengsui/node/infra/i18n"
 	"fengsui/node/infra/terminal"
 )
 
@@ -20,46 +22,52 @@ const (
 
 type printer struct {
 	*terminal.Table
+	say     i18n.Printer
 	version string // of the site at the top
 	fold    bool
+}
+
+// translator has the words of the topology commands in the language of w's reader.
+func translator(w io.Writer) i18n.Printer {
+	return i18n.Printer{Language: cmp.Or(terminal.PrinterOf(w).Language, i18n.English), Context: "topology"}
 }
 
 // Print writes the tree and its sum. Unless all is set, a large one leaves out the lowest sites of which there is nothing to say.
 func Print(w io.Writer, root api.TopologySite, all bool) error {
 	sites := slices.Collect(root.All())
 	p := printer{
-		Table:   terminal.NewTable("site", "name", "link", "since", "offset>", "backlog>", "alerts>", "version", "nodes", "health", "sources>", "blocks", "notes"),
-		version: root.Version, fold: !all && len(sites) > foldFrom,
+		Table: terminal.NewTable("site", "name", "link", "since", "offset>", "backlog>", "alerts>", "version", "nodes", "health", "sources>", "blocks", "notes"),
+		say:   translator(w), version: root.Version, fold: !all && len(sites) > foldFrom,
 	}
 	p.site(root, "", "")
 	if err := p.Print(w); err != nil || len(sites) == 1 {
 		return err
 	}
-	line := sum(sites) + "\n" + sumHealth(sites)
+	line := sum(p.say, sites) + "\n" + sumHealth(p.say, sites)
 	if hidden := len(sites) - p.Len(); hidden > 0 {
-		line += fmt.Sprintf("\n%d are folded into their parents: name a site, or add --all", hidden)
+		line += p.say.Sprintf("\n%d are counted in their parents' rows: name a site, or add --all", hidden)
 	}
 	_, err := fmt.Fprintf(w, "\n%s\n", line)
 	return err
 }
 
 func (p *printer) site(s api.TopologySite, branch, stem string) {
-	shown, notes := s.Children, notesOf(s)
+	shown, notes := s.Children, notesOf(p.say, s)
 	if p.fold && branch != "" {
 		shown = slices.DeleteFunc(slices.Clone(shown), p.quiet)
 	}
 	if folded := len(s.Children) - len(shown); folded > 0 && s.Reached() {
-		notes = append(notes, fmt.Sprintf("+%d online", folded))
+		notes = append(notes, p.say.Sprintf("+%d online", folded))
 	} else if folded > 0 {
-		notes = append(notes, fmt.Sprintf("+%d unknown since then", folded))
+		notes = append(notes, p.say.Sprintf("+%d unknown since then", folded))
 	}
 	since := "-"
 	if !s.Since.IsZero() {
 		since = s.Since.Local().Format("01-02 15:04:05")
 	}
 	alerts := s.Counts["alert"] + s.Counts["alarm"] // the gravest have a class of their own
-	p.Row(branch+s.Site, s.Name, s.Link, since, offset(s.Offset), s.Backlog, alerts, s.Version, nodes(s),
-		s.Health.State, figure(s.Health, s.Health.Captures+s.Health.Inputs), s.Health.Enforcement, strings.Join(notes, "; "))
+	p.Row(branch+s.Site, s.Name, terminal.Word(s.Link), since, offset(s.Offset), s.Backlog, alerts, s.Version, nodes(p.say, s),
+		terminal.Word(s.Health.State), figure(s.Health, s.Health.Captures+s.Health.Inputs), terminal.Word(s.Health.Enforcement), strings.Join(notes, "; "))
 	for i, child := range shown {
 		if i < len(shown)-1 {
 			p.site(child, stem+"├ ", stem+"│ ")
@@ -88,14 +96,14 @@ func offset(d *time.Duration) string {
 	return d.Round(time.Second).String()
 }
 
-func nodes(s api.TopologySite) string {
+func nodes(say i18n.Printer, s api.TopologySite) string {
 	var list []string
 	for _, n := range s.Nodes {
 		if n.Leader {
 			n.Name += "*"
 		}
 		if !n.Alive {
-			n.Name += " (down)"
+			n.Name += say.T(" (down)")
 		} else if n.Version != s.Version {
 			n.Name += " (" + n.Version + ")"
 		}
@@ -105,50 +113,50 @@ func nodes(s api.TopologySite) string {
 }
 
 // notesOf says what is special about a site.
-func notesOf(s api.TopologySite) (list []string) {
+func notesOf(say i18n.Printer, s api.TopologySite) (list []string) {
 	note := func(is bool, format string, args ...any) {
 		if is {
-			list = append(list, fmt.Sprintf(format, args...))
+			list = append(list, say.Sprintf(format, args...))
 		}
 	}
 	note(s.TooOld, "too old: upgrade it, its alerts wait there")
 	note(s.ClockOff, "clock is off")
 	note(s.Probe, "probe")
-	note(s.Foreign, "another maker's")
+	note(s.Foreign, "third-party")
 	if p := s.Place; p != nil {
-		note(s.Role == topology.Backup, "here while %s is dark", p.Parent)
-		note(s.Role == topology.Direct, "urgent only, while %s is dark", p.Parent)
+		note(s.Role == topology.Backup, "here while %s is offline", p.Parent)
+		note(s.Role == topology.Direct, "urgent only, while %s is offline", p.Parent)
 		note(p.Next != "", "moving to %s", p.Next)
-		note(s.Trouble != "", "%s", s.Trouble)
+		note(s.Trouble != "", "%s", say.Message(s.Trouble))
 		note(p.Former != "", "%s hands over", p.Former)
 		note(p.Backup != "" && s.Role != topology.Backup, "backup %s", p.Backup)
 		note(p.Direct && s.Role != topology.Direct, "may report directly")
 		note(p.Drained, "drained")
 		note(p.Retired, "retired")
 	}
-	why := problems(s, api.SiteStuck, api.SiteBlind, api.SiteDegraded, api.SiteUnknown)
+	why := problems(say, s, api.SiteStuck, api.SiteBlind, api.SiteDegraded, api.SiteUnknown)
 	note(why != "", "%s", why)
 	return list
 }
 
-func sum(sites []api.TopologySite) string {
+func sum(say i18n.Printer, sites []api.TopologySite) string {
 	links, versions := map[string]int{}, map[string]int{}
 	var backlog uint64
 	for _, s := range sites {
 		links[strings.Replace(s.Link, "self", "online", 1)]++
 		if backlog += s.Backlog; s.Version != "" {
-			versions["on "+terminal.Clean(s.Version)]++
+			versions[terminal.Clean(s.Version)]++
 		}
 	}
-	return fmt.Sprintf("%d sites: %s; %s; backlog %d", len(sites), tally(links), tally(versions), backlog)
+	return say.Sprintf("%d sites: %s; %s; backlog %d", len(sites), tally(say, "%d %s", links), tally(say, "%d on %s", versions), backlog)
 }
 
 // tally lists counts, the largest first.
-func tally(counts map[string]int) string {
+func tally(say i18n.Printer, format string, counts map[string]int) string {
 	words := slices.Sorted(maps.Keys(counts))
 	slices.SortStableFunc(words, func(a, b string) int { return counts[b] - counts[a] })
 	for i, word := range words {
-		words[i] = fmt.Sprint(counts[word], " ", word)
+		words[i] = say.Sprintf(format, counts[word], say.T(word))
 	}
-	return strings.Join(words, ", ")
+	return strings.Join(words, say.T(", "))
 }

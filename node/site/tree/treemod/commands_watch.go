@@ -1,0 +1,38 @@
+package treemod
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"time"
+
+	"fengsui/federation/task"
+	"fengsui/node/infra/terminal"
+	"fengsui/node/module/command"
+)
+
+// Watch prints what show writes whenever it changes, until ctx ends. Only a failure of the first call ends it early.
+func Watch(ctx context.Context, f *command.Flags, every time.Duration, show func(io.Writer) error) error {
+	e, wipe := f.Env, ""
+	if terminal.IsTerminal(e.Stdout) && !*f.JSON {
+		wipe = "\x1b[H\x1b[2J"
+	}
+	for last := ""; ctx.Err() == nil; task.Sleep(ctx, every) {
+		var page bytes.Buffer
+		to := e.Stdout
+		if err := show(e.Translating(&page)); err != nil && last == "" {
+			return err
+		} else if err != nil { // the node may be starting again
+			to = e.Stderr
+			fmt.Fprintln(&page, e.Message(err.Error()))
+		}
+		if page.String() != last && ctx.Err() == nil {
+			last = page.String()
+			if _, err := io.WriteString(to, wipe+last); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
