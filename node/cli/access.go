@@ -37,7 +37,7 @@ func commas[T ~string](f *command.Flags, items []T) string {
 	for i, item := range items {
 		words[i] = f.T(string(item))
 	}
-	return cmp.Or(strings.Join(words, ", "), "-")
+	return cmp.Or(strings.Join(words, f.T(", ")), "-")
 }
 
 func userChangeCommand() command.Command {
