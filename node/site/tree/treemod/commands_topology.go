@@ -331,7 +331,7 @@ func topologyImportCommand() command.Command {
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, chart)
 			}
-			e.Printf("topology version %d of %s is in force: %s\n", chart.Version, chart.Top, terminal.Clean(chart.Note))
+			e.Printf("chart %d of %s is in force: %s\n", chart.Version, chart.Top, terminal.Clean(chart.Note))
 			return nil
 		},
 	}
