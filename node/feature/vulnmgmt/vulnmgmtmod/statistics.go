@@ -1,0 +1,19 @@
+package vulnmgmtmod
+
+import (
+	"context"
+
+	"fengsui/node/feature/vulnmgmt"
+)
+
+// Findings counts the vulnerabilities that the list of a scope shows by default, and those that are fixed.
+func (m *Module) Findings(scope string) (open, fixed int, err error) {
+	list, err := m.svc.List(vulnmgmt.Filter{Scope: scope, Limit: 1})
+	return list.Total, list.Counts[string(vulnmgmt.Mended)], err
+}
+
+// Score is that of a scope's posture; nil without assets.
+func (m *Module) Score(ctx context.Context, scope string) (*int, error) {
+	o, err := m.posture.Overview(ctx, scope)
+	return o.Score, err
+}
