@@ -77,13 +77,14 @@ func assemble(opt Options) *Node {
 	triage := add(n, triagemod.New(n.mesh, n.tree, n.policy, masks, n.records, addresses, n.events, n.detection, n.sensor, dispatch))
 	cases := add(n, casesmod.New(n.tree, n.policy, masks, n.records, dispatch, triage))
 	add(n, planmod.New())
-	add(n, reportmod.New(n.tree, dispatch, cases))
+	reports := add(n, reportmod.New(n.tree, dispatch, triage, cases))
 	add(n, dashboardmod.New(n.tree, n.policy, n.records, dispatch))
 
 	intel := add(n, threatintelmod.New(n.tree, n.policy, n.events, n.detection, n.sensor, dispatch, masks, n.records, triage, cases))
 	add(n, updatesmod.New(n.tree, n.policy, n.sensor, intel))
 	assets := add(n, assetsmod.New(n.policy, addresses, n.events, n.detection, n.sensor, dispatch, triage))
 	vulns := add(n, vulnmgmtmod.New(n.policy, addresses, n.detection, dispatch, triage, cases, intel, assets))
+	reports.Risk = vulns
 	add(n, cloudmod.New(n.records, addresses, n.events, n.detection, n.sensor, n.collector, dispatch, assets))
 	add(n, websitemod.New(n.tree, n.policy, addresses, n.sensor, intel, vulns))
 	files := add(n, filescanmod.New(n.policy, n.sensor))

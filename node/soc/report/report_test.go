@@ -35,7 +35,7 @@ func TestNumbersEqualWhatIsBehindThem(t *testing.T) {
 			{Kind: cases.KindWarning, Site: "440000", Answered: time.Now()},
 		}
 		v := s.draft()
-		want := stats.Counts{"alerts": 1234, "high": 1234, "incidents": 2, "major": 1, "faulty": 1, "tickets": 2, "closed": 1, "late": 1, "weaknesses": 2, "unfixed": 1}
+		want := stats.Counts{"alerts": 1234, "high": 1234, "incidents": 2, "level2": 1, "level3": 1, "major": 1, "faulty": 1, "tickets": 2, "closed": 1, "late": 1, "weaknesses": 2, "unfixed": 1}
 		if !maps.Equal(v.Figures.Total, want) {
 			t.Errorf("the total is %v", v.Figures.Total)
 		}

@@ -124,7 +124,7 @@ func (r *report) sections() (list []Section) {
 		if unknown := placeholder.FindString(Fill(s.Body, numbers(f))); unknown != "" {
 			s.Gap = cases.Word{ZH: "“" + def.zh + "”里的 " + unknown + " 不是数据", EN: fmt.Sprintf("%s in %q names no number", unknown, def.en)}
 		} else if def.suggest == nil && strings.TrimSpace(s.Body) == "" {
-			s.Gap = cases.Word{ZH: "“" + def.zh + "”还没写", EN: fmt.Sprintf("%q is not written yet", def.en)}
+			s.Gap = cases.Word{ZH: "“" + def.zh + "”待填写", EN: fmt.Sprintf("%q is not written yet", def.en)}
 		}
 		list = append(list, s)
 	}

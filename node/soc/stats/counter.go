@@ -16,6 +16,7 @@ import (
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/soc/cases"
+	"fengsui/node/soc/triage"
 )
 
 // Counter counts for a site and all below it.
@@ -26,6 +27,11 @@ type Counter struct {
 	Sites    func() ([]Site, error) // this one and all below
 	Ask      func(context.Context, *wire.Query) (*query.Answer, error)
 	Cases    func(context.Context, cases.Caller, cases.Filter, func(*cases.Row) bool) error
+
+	// Statistics and Overview need these; reports do not.
+	Workload func(ctx context.Context, scope string, from, to time.Time) (triage.Workloads, error)
+	Findings func(scope string) (open, fixed int, err error)
+	Score    func(ctx context.Context, scope string) (*int, error) // nil: the scope has no assets
 }
 
 // Site is one of the tree.
@@ -45,16 +51,30 @@ const (
 // ErrUncounted says that this site could not put its questions.
 var ErrUncounted = errors.New("the alerts cannot be counted now")
 
+// ErrScope says that a scope is outside the tree.
+var ErrScope = errors.New("no such site here or below")
+
 // tally is Figures in the making.
 type tally struct {
 	*Counter
 	Figures
+	top   identity.Site // of the scope
+	alone bool
 	names map[string]string // of sites, by code
 	units map[string]*Row
 }
 
-// Count returns the figures of a period, as far as it had passed at a moment.
+// Count returns the figures of a period for this site and all below it, as far as the period had passed at a moment. They are what a report stores.
 func (c *Counter) Count(ctx context.Context, p Period, until time.Time) (*Figures, error) {
+	t, err := c.count(ctx, "", p, until)
+	if err != nil {
+		return nil, err
+	}
+	return &t.Figures, nil
+}
+
+// begin returns empty figures with a row for the top of a scope and, unless that stands alone, one for each of its children.
+func (c *Counter) begin(scope string, p Period, until time.Time) (*tally, error) {
 	sites, err := c.Sites()
 	if err != nil {
 		return nil, err
@@ -62,29 +82,56 @@ func (c *Counter) Count(ctx context.Context, p Period, until time.Time) (*Figure
 	if until.After(p.To) {
 		until = p.To
 	}
-	t := tally{Counter: c, names: map[string]string{}, units: map[string]*Row{}}
-	t.Figures = Figures{Period: p, Until: until.Truncate(time.Millisecond), Total: Counts{}} // a browser asks no finer
+	code, alone := strings.CutSuffix(cmp.Or(scope, c.Site.String()), "!")
+	t := &tally{Counter: c, top: identity.Site(code), alone: alone, names: map[string]string{}, units: map[string]*Row{}}
+	t.Figures = Figures{Scope: scope, Period: p, Until: until.Truncate(time.Millisecond), Total: Counts{}} // a browser asks no finer
 	for _, s := range sites {
 		code := s.Code.String()
-		if t.names[code] = cmp.Or(s.Name, code); s.Code == c.Site {
-			t.Regions = append(t.Regions, Row{Name: t.names[code] + "本级", Scope: code + "!", Counts: Counts{}})
-		} else if s.Parent == c.Site {
+		if t.names[code] = cmp.Or(s.Name, code); s.Code == t.top {
+			name := t.names[code]
+			if s.Code == c.Site || slices.ContainsFunc(sites, func(child Site) bool { return child.Parent == s.Code }) {
+				name += "本级"
+			}
+			t.Regions = append(t.Regions, Row{Name: name, Scope: code + "!", Counts: Counts{}})
+		} else if s.Parent == t.top && !alone {
 			t.Regions = append(t.Regions, Row{Name: t.names[code], Scope: code, Counts: Counts{}})
 		}
 	}
-	if err := t.alerts(ctx); err != nil {
+	if scope != "" && t.names[code] == "" {
+		return nil, fmt.Errorf("%.20q: %w", code, ErrScope)
+	}
+	return t, nil
+}
+
+func (c *Counter) count(ctx context.Context, scope string, p Period, until time.Time) (*tally, error) {
+	t, err := c.begin(scope, p, until)
+	if err != nil {
+		return nil, err
+	}
+	if err := t.totals(ctx); err != nil {
+		return nil, err
+	}
+	if err := t.kindsAndBefore(ctx); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUncounted, err)
 	}
-	if err := c.each(ctx, p.From, t.Until, t.add); err != nil {
-		return nil, fmt.Errorf("count the cases of %s: %w", p.Name, err)
-	}
 	t.rank()
-	return &t.Figures, nil
+	return t, nil
+}
+
+// totals counts the alerts and cases of the period.
+func (t *tally) totals(ctx context.Context) error {
+	if err := t.alerts(ctx); err != nil {
+		return fmt.Errorf("%w: %w", ErrUncounted, err)
+	}
+	if err := t.each(ctx, t.Scope, t.Period.From, t.Until, t.add); err != nil {
+		return fmt.Errorf("count the cases of %s: %w", t.Period.Name, err)
+	}
+	return nil
 }
 
 // Selector names one number that counts cases.
 type Selector struct {
-	Measure string    `query:"measure" required:"true" enum:"weaknesses,unfixed,tickets,closed,late,incidents,major,faulty,warnings"`
+	Measure string    `query:"measure" required:"true" enum:"weaknesses,unfixed,tickets,closed,late,incidents,major,faulty,warnings,level1,level2,level3,level4,ungraded"`
 	From    time.Time `query:"from"`
 	To      time.Time `query:"to"`
 	Scope   string    `query:"scope" maxLength:"13" doc:"of a region's row"`
@@ -99,16 +146,19 @@ type Behind struct {
 
 // Behind opens a number.
 func (c *Counter) Behind(ctx context.Context, cell Selector) (b Behind, err error) {
-	err = c.each(ctx, cell.From, cell.To, func(r *cases.Row, measures []string) {
-		if slices.Contains(measures, cell.Measure) && (cell.Scope == "" || c.within(cell.Scope, r.Site)) && (cell.Unit == "" || cell.Unit == r.Unit.Name) {
+	err = c.each(ctx, cell.Scope, cell.From, cell.To, func(r *cases.Row, measures []string) {
+		if slices.Contains(measures, cell.Measure) && (cell.Unit == "" || cell.Unit == r.Unit.Name) {
 			b.Count, b.Items = b.Count+1, listed(b.Items, r)
 		}
 	})
 	return b, err
 }
 
-func (c *Counter) each(ctx context.Context, from, to time.Time, f func(r *cases.Row, measures []string)) error {
+func (c *Counter) each(ctx context.Context, scope string, from, to time.Time, f func(r *cases.Row, measures []string)) error {
 	return c.Cases(ctx, cases.Caller{Staff: true}, cases.Filter{From: from, To: to}, func(r *cases.Row) bool {
+		if scope != "" && !c.within(scope, r.Site) {
+			return true
+		}
 		if measures := measuresOf(r); measures != nil && !c.Tree.Above(r.Site, c.Site) { // a warning from above is not this site's
 			f(r, measures)
 		}
@@ -158,7 +208,7 @@ func (t *tally) add(r *cases.Row, measures []string) {
 
 func (t *tally) ask(ctx context.Context, filter string, from, to time.Time, figure *wire.Figure) (*query.Answer, error) {
 	a, err := t.Ask(ctx, &wire.Query{
-		Id: []byte(rand.Text()[:wire.IDBytes]), Asker: t.Site.String(), Scope: t.Site.String(), Subtree: true,
+		Id: []byte(rand.Text()[:wire.IDBytes]), Asker: t.Site.String(), Scope: t.top.String(), Subtree: !t.alone,
 		Expr: filter, Since: from.UnixNano(), Until: to.UnixNano(), Figure: figure, BudgetBytes: wire.QueryBytesMax, RemainingMs: uint32(patience.Milliseconds()),
 	})
 	if err != nil {
@@ -190,6 +240,16 @@ func (t *tally) alerts(ctx context.Context) error {
 			unit.Counts[measure] += int64(v.GetCount())
 		}
 	}
+	if kept := t.kept(); t.Period.From.Before(kept) {
+		t.Kept = kept.Format(time.DateOnly)
+	}
+	return t.days(ctx)
+}
+
+// kept is the moment before which alerts may have expired.
+func (c *Counter) kept() time.Time { return time.Now().In(Beijing()).AddDate(0, 0, -c.KeptDays) }
+
+func (t *tally) kindsAndBefore(ctx context.Context) error {
 	a, err := t.ask(ctx, "*", t.Period.From, t.Until, &wire.Figure{Field: "rule.category", Top: kindsMax})
 	if err != nil {
 		return err
@@ -199,17 +259,13 @@ func (t *tally) alerts(ctx context.Context) error {
 			t.Kinds = append(t.Kinds, Value{v.GetValue(), int64(v.GetCount())})
 		}
 	}
-	from, to := t.Period.before(t.Until)
-	switch kept := time.Now().In(Beijing()).AddDate(0, 0, -t.KeptDays); {
-	case t.Period.From.Before(kept):
-		t.Kept = kept.Format(time.DateOnly)
-	case from.After(kept): // else what has expired would look like a rise
+	if from, to := t.Period.before(t.Until); from.After(t.kept()) { // else what has expired would look like a rise
 		if a, err = t.ask(ctx, "*", from, to, nil); err != nil {
 			return err
 		}
 		t.Before = int64(a.Matched)
 	}
-	return t.days(ctx)
+	return nil
 }
 
 func (t *tally) days(ctx context.Context) error {

@@ -9,6 +9,7 @@ package stats
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"time"
 
 	"fengsui/gmcrypto/identity"
@@ -30,7 +31,25 @@ const (
 	Warnings   = "warnings"
 )
 
-// Measures lists all of them.
+// Measures that reports do not print. Incidents also count as level1 (the most severe) to level4, or as Ungraded.
+const (
+	Ungraded    = "ungraded"
+	Findings    = "findings"     // vulnerabilities that are open or ticketed now, whenever they were found
+	Fixed       = "fixed"        // vulnerabilities that are fixed now
+	Groups      = "groups"       // alert groups
+	Unassigned  = "unassigned"   // those that nobody has
+	Taken       = "taken"        // those on which somebody has acted
+	TakeSeconds = "take_seconds" // the sum of their waits
+)
+
+func levelOf(r *cases.Row) string {
+	if r.Level.Rank < 1 || r.Level.Rank > 4 {
+		return Ungraded
+	}
+	return "level" + strconv.Itoa(r.Level.Rank)
+}
+
+// Measures lists those of a report.
 func Measures() []string {
 	return []string{Alerts, High, Weaknesses, Unfixed, Tickets, Closed, Late, Incidents, Major, Faulty, Warnings}
 }
@@ -52,6 +71,7 @@ func measuresOf(r *cases.Row) (list []string) {
 	count(Weaknesses, ticket && r.Source == "weakness")
 	count(Unfixed, ticket && r.Source == "weakness" && open)
 	count(Incidents, incident)
+	count(levelOf(r), incident)
 	count(Major, incident && (r.Level.Rank == 1 || r.Level.Rank == 2))
 	count(Faulty, incident && slices.ContainsFunc(r.Conduct, func(c cases.Conduct) bool { return c.Late+c.Missing+c.False+c.Withheld > 0 }))
 	count(Warnings, r.Kind == cases.KindWarning && !r.Answered.IsZero())
@@ -63,6 +83,7 @@ type Counts map[string]int64
 
 // Figures are the numbers of a period. Cases belong to the period in which they were opened, and count as they stood when they were counted.
 type Figures struct {
+	Scope     string    `json:"scope,omitempty" doc:"as asked; absent: this site and all below it"`
 	Period    Period    `json:"period"`
 	Until     time.Time `json:"until" doc:"the end of the period, or of what had passed of it"`
 	Total     Counts    `json:"total"`

@@ -19,6 +19,7 @@ import (
 	"fengsui/node/soc/dispatch/dispatchmod"
 	"fengsui/node/soc/report"
 	"fengsui/node/soc/stats"
+	"fengsui/node/soc/triage/triagemod"
 	"fengsui/node/storage/restores"
 	"fengsui/node/storage/schema"
 )
@@ -28,14 +29,24 @@ type Module struct {
 	*module.Host
 	tree     *tree.Tree
 	dispatch *dispatchmod.Module
+	triage   *triagemod.Module
 	cases    *casesmod.Module
+
+	// Risk is set before the module opens: vulnerabilities are a later module's.
+	Risk Risk
 
 	svc *report.Service
 }
 
+// Risk tells how a scope stands now.
+type Risk interface {
+	Findings(scope string) (open, fixed int, err error)
+	Score(ctx context.Context, scope string) (*int, error)
+}
+
 // New returns the module, not yet open.
-func New(tree *tree.Tree, dispatch *dispatchmod.Module, cases *casesmod.Module) *Module {
-	return &Module{tree: tree, dispatch: dispatch, cases: cases}
+func New(tree *tree.Tree, dispatch *dispatchmod.Module, triage *triagemod.Module, cases *casesmod.Module) *Module {
+	return &Module{tree: tree, dispatch: dispatch, triage: triage, cases: cases}
 }
 
 // Spec implements module.Module.
@@ -65,6 +76,7 @@ func (m *Module) newService() *report.Service {
 	return &report.Service{
 		Counter: &stats.Counter{
 			Site: m.Site, Tree: &m.Lineage, KeptDays: min(m.Config.History.Days, m.Config.Store.AlertDays), Sites: m.cases.Sites, Cases: m.cases.Engine.Each,
+			Workload: m.triage.Service.Workloads, Findings: m.Risk.Findings, Score: m.Risk.Score,
 			Ask: func(ctx context.Context, q *wire.Query) (*query.Answer, error) {
 				q.User = m.By(ctx)
 				return m.tree.Hub.Ask(ctx, q)

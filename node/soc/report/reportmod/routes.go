@@ -18,6 +18,7 @@ import (
 const (
 	RouteStatistics     = api.Prefix + "/statistics"
 	RouteStatisticCases = RouteStatistics + "/cases"
+	RouteOverview       = RouteStatistics + "/overview"
 	RouteReports        = api.Prefix + "/reports"
 	RouteReport         = RouteReports + "/{id}"
 	RouteReportSection  = RouteReport + "/sections/{section}"
@@ -41,7 +42,7 @@ func reportCall[I, O any](s *api.Router, engine casesmod.CasesPort, o api.Operat
 
 func reportProblem(err error) error {
 	switch {
-	case errors.Is(err, report.ErrUnknown):
+	case errors.Is(err, report.ErrUnknown), errors.Is(err, stats.ErrScope):
 		return api.Problemf(api.CodeNotFound, "", "%v", err)
 	case errors.Is(err, stats.ErrPeriod):
 		return api.Problemf(api.CodeBadRequest, "", "%v", err)
@@ -67,6 +68,7 @@ func reportRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Serv
 	type (
 		period struct {
 			Period string `query:"period" default:"month" maxLength:"30"`
+			Scope  string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 		}
 		whose struct {
 			Below bool `query:"below" doc:"those of the sites below, in the place of the site's own and those from above"`
@@ -94,7 +96,15 @@ func reportRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Serv
 			if err != nil {
 				return nil, err
 			}
-			return desk.Count(ctx, p, time.Now())
+			return desk.Statistics(ctx, in.Scope, p, time.Now())
+		}))
+	casesmod.HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteOverview, ID: "statistics-overview", Summary: "A period beside the one before, with the response and posture of each region"},
+		forStaff(func(ctx context.Context, in *period) (*stats.Overview, error) {
+			p, err := stats.ParsePeriod(in.Period, time.Now())
+			if err != nil {
+				return nil, err
+			}
+			return desk.Overview(ctx, in.Scope, p, time.Now())
 		}))
 	casesmod.HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteStatisticCases, ID: "statistic-cases", Summary: "The cases behind a number"},
 		forStaff(func(ctx context.Context, in *stats.Selector) (stats.Behind, error) { return desk.Behind(ctx, *in) }))

@@ -1,0 +1,119 @@
+package stats
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+)
+
+// Statistics returns the figures of a period within a scope, with the vulnerabilities that each region has now.
+// A scope is a site with all below it, or with "!" behind its code that site alone; "" is this site's whole subtree.
+func (c *Counter) Statistics(ctx context.Context, scope string, p Period, until time.Time) (*Figures, error) {
+	t, err := c.count(ctx, scope, p, until)
+	if err != nil {
+		return nil, err
+	}
+	return &t.Figures, t.findings()
+}
+
+// findings asks for each row as the list of vulnerabilities is asked, so that the two agree.
+func (t *tally) findings() error {
+	count := func(scope string, into Counts) error {
+		open, fixed, err := t.Findings(scope)
+		if err != nil {
+			return fmt.Errorf("count the vulnerabilities: %w", err)
+		}
+		into[Findings], into[Fixed] = int64(open), int64(fixed)
+		return nil
+	}
+	for _, r := range t.Regions {
+		if err := count(r.Scope, r.Counts); err != nil {
+			return err
+		}
+	}
+	if err := count(t.Scope, t.Total); err != nil {
+		return err
+	}
+	rest := t.beyond(t.Regions) // of sites that have left the tree
+	if maps.DeleteFunc(rest, func(m string, n int64) bool { return m != Findings && m != Fixed || n < 0 }); len(rest) > 0 {
+		t.Regions = append(t.Regions, Row{Counts: rest})
+	}
+	return nil
+}
+
+// Overview is a period as managers read it: beside the period before, and with how each region responds and stands.
+type Overview struct {
+	Now     Figures        `json:"now" doc:"total and regions also count groups, unassigned, taken and take_seconds"`
+	Before  Figures        `json:"before" doc:"as much of the period before as has passed of this one; without units and vulnerabilities"`
+	Score   *int           `json:"score,omitempty" doc:"of the scope's posture now; absent without assets"`
+	Scores  map[string]int `json:"scores" doc:"the same by the scope of a region"`
+	Partial bool           `json:"partial,omitempty" doc:"some alert groups could not be counted"`
+}
+
+// Overview counts a period and the one before it within a scope.
+func (c *Counter) Overview(ctx context.Context, scope string, p Period, until time.Time) (*Overview, error) {
+	now, err := c.count(ctx, scope, p, until)
+	if err != nil {
+		return nil, err
+	}
+	from, to := p.before(now.Until)
+	earlier := around(p.Kind, from)
+	if p.Kind == Key {
+		earlier = named(from.Format(time.DateOnly)+"_"+p.From.Add(-day).Format(time.DateOnly), until)
+	}
+	before, err := c.begin(scope, earlier, to)
+	if err != nil {
+		return nil, err
+	}
+	if err := before.totals(ctx); err != nil {
+		return nil, err
+	}
+	slices.Sort(before.Missing)
+	o := &Overview{Scores: map[string]int{}}
+	for _, t := range []*tally{now, before} {
+		partial, err := t.workload(ctx)
+		if err != nil {
+			return nil, fmt.Errorf("count the alert groups of %s: %w", t.Period.Name, err)
+		}
+		o.Partial = o.Partial || partial
+	}
+	if err := o.score(ctx, now); err != nil {
+		return nil, fmt.Errorf("score the posture: %w", err)
+	}
+	err = now.findings()
+	o.Now, o.Before = now.Figures, before.Figures
+	return o, err
+}
+
+func (t *tally) workload(ctx context.Context) (partial bool, err error) {
+	if !t.Until.After(t.Period.From) {
+		return false, nil
+	}
+	all, err := t.Workload(ctx, t.Scope, t.Period.From, t.Until)
+	for _, site := range slices.Sorted(maps.Keys(all.Sites)) {
+		w := all.Sites[site]
+		for _, counts := range []Counts{t.Total, t.region(site)} {
+			counts[Groups] += int64(w.Groups)
+			counts[Unassigned] += int64(w.Unassigned)
+			counts[Taken] += int64(w.Taken)
+			counts[TakeSeconds] += w.WaitSeconds
+		}
+	}
+	return all.Partial, err
+}
+
+func (o *Overview) score(ctx context.Context, t *tally) (err error) {
+	for _, r := range t.Regions {
+		score, err := t.Score(ctx, r.Scope)
+		if err != nil {
+			return err
+		}
+		if score != nil {
+			o.Scores[r.Scope] = *score
+		}
+	}
+	o.Score, err = t.Score(ctx, t.Scope)
+	return err
+}
