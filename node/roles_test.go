@@ -68,7 +68,7 @@ func TestBlocksNameTheAttackerAndIncidentsTheVictim(t *testing.T) {
 	w.same("440106", county, city)
 
 	for _, c := range []struct{ words, attacker, victim, asset, inside string }{
-		{"服务器反弹 root 命令行", "198.51.100.88", "10.106.8.11", "portal", ""},
+		{"服务器反弹 Shell（root）", "198.51.100.88", "10.106.8.11", "portal", ""},
 		{"主机登录矿池", "198.51.100.240", "10.106.16.40", "", ""},
 		{"a database error goes out", "172.16.0.1", "10.106.8.11", "portal", "gateway"},
 	} {

@@ -16,7 +16,7 @@ import (
 
 func demoCommand() command.Command {
 	return command.Command{
-		Name: "demo", Args: "[--once | --small] [--cities N | --shape 1,21,122] [--pcap FILE] [--rules FILE…] [--keep] [--json]", Summary: "run a three-tier demo on this machine, with real traffic",
+		Name: "demo", Args: "[--once | --small] [--bare] [--cities N | --shape 1,21,122] [--pcap FILE] [--rules FILE…] [--keep] [--json]", Summary: "run a three-tier demo on this machine, with real traffic",
 		Help: `Starts eight processes of this program in a temporary directory: a province of three nodes, a city of three, and two counties. In the scripted tour
 they enrol, the province issues rules, attacks in a county's traffic reach the province, block lists are enforced, a link fails and is restored, and a
 leader is killed during a burst. Every figure is measured. A failed check ends the demo with exit code 1 and shows the step, the process and the end
@@ -25,6 +25,9 @@ of its log.
 On a terminal it then runs until Ctrl-C and suggests what to try; --once exits after the tour. The sites then get everyday traffic, more cities join
 (--cities, up to 21), and you can type "cut SITE" (take its link down), "mend SITE" (restore it) and "attack SITE". --small skips the tour, gives
 every site one node, and keeps running without a terminal too.
+
+A demo that keeps running prints a link to the province's console for each role, and fills its pages with sample data in the background. Its websites,
+honeypots, firewall and host agents are the demo's own, on loopback. --bare leaves those accounts and samples out.
 
 --shape starts a whole province instead, with that many cities and counties, each a process with its own ledger. All get rules and a block list, every
 county is attacked, some are killed, and the ledgers are reconciled record by record.
@@ -43,6 +46,7 @@ func runDemo(ctx context.Context, e command.Env, args []string) error {
 	var rules command.List
 	f.BoolVar(&o.Once, "once", false, "end after the story")
 	f.BoolVar(&o.Small, "small", false, "one node a site, and no story")
+	f.BoolVar(&o.Bare, "bare", false, "no sample data but traffic and cases, and one account")
 	f.IntVar(&o.Cities, "cities", 6, "cities of the province after the story")
 	f.Var(&o.Shape, "shape", "a province of so many cities and counties")
 	f.BoolVar(&o.Keep, "keep", false, "leave the directory")

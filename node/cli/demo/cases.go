@@ -20,7 +20,9 @@ func (s *story) casework(ctx context.Context, sites []watched) error {
 	ctx, cancel := context.WithTimeout(ctx, stepBudget)
 	defer cancel()
 	c := s.lab.Site(county)[0].Client()
-	if err := errors.Join(pastIncident(ctx, c), breachIncident(ctx, c), repairs(ctx, c), s.warn(ctx, sites)); err != nil {
+	past, err := pastIncident(ctx, c)
+	s.closedIncident = past.Number
+	if err := errors.Join(err, breachIncident(ctx, c), repairs(ctx, c), s.warn(ctx, sites)); err != nil {
 		return fmt.Errorf("lay out the day's cases: %w", err)
 	}
 	return nil
@@ -43,10 +45,10 @@ func phoned(office, caller, answered string, at time.Time) cases.Entry {
 }
 
 // pastIncident is over, with one call that was late.
-func pastIncident(ctx context.Context, c *api.Client) error {
+func pastIncident(ctx context.Context, c *api.Client) (cases.View, error) {
 	ago := func(minutes time.Duration) time.Time { return time.Now().Add(-minutes * time.Minute) }
 	form := said{"form": "事件信息报告"}
-	_, err := playCase(ctx, c,
+	return playCase(ctx, c,
 		cases.Opening{
 			Kind: cases.KindIncident, Title: "卫健局一台办公终端被植入挖矿程序", Address: "10.106.16.40", Source: "unit", Occurred: ago(75),
 			Fields: said{
@@ -62,7 +64,6 @@ func pastIncident(ctx context.Context, c *api.Client) error {
 		cases.Entry{What: "报告", By: "县委办公室", Stated: "黄伟", Said: said{"via": "书面"}},
 		cases.Entry{What: "处置完成", Text: "已重装；同网段没有其他终端连接矿池"}, cases.Entry{What: "结案"},
 	)
-	return err
 }
 
 // breachIncident has just been verified: its clocks run while the visitor looks.
@@ -79,7 +80,7 @@ func breachIncident(ctx context.Context, c *api.Client) error {
 		return cases.Entry{What: cases.MemberJoined, Said: said{"duty": duty, "name": name, "office": office, "phone": phone}}
 	}
 	_, err := playCase(ctx, c,
-		cases.Opening{Kind: cases.KindIncident, Title: "政务服务网服务器被控制，向外反弹命令行", Groups: []string{string(shell.ID)}},
+		cases.Opening{Kind: cases.KindIncident, Title: "政务服务网服务器被控制，向外反弹 Shell", Groups: []string{string(shell.ID)}},
 		phoned("事发单位", "何俊杰", "陈志远", time.Time{}),
 		cases.Entry{What: "核实", Said: said{"class": "失陷主机事件", "影响对象": "其他重要网络和信息系统", "系统损失": "较大"}},
 		phoned("县委网信办", "许静", "周敏", time.Time{}), phoned("县政府", "刘建国", "周敏", time.Time{}),

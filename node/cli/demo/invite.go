@@ -3,28 +3,76 @@ package demo
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 )
 
-// welcome makes the first account of the province and returns the address that opens it once.
+// welcome makes the first account of the province and returns the address that opens it once. It has every role but the auditor's.
 func (s *story) welcome(ctx context.Context) (string, error) {
+	return s.newAccount(ctx, api.NewUser{Name: "admin", Full: "管理员", Roles: user.SoleRoles(), Sole: true})
+}
+
+// roleAccounts are one for each role. Those of the duty room and of the unit are persons of the directory.
+func roleAccounts() []api.NewUser {
+	one := func(role user.Role, name, full string, groups ...string) api.NewUser {
+		return api.NewUser{Name: name, Full: full, Roles: []user.Role{role}, Groups: groups}
+	}
+	return []api.NewUser{
+		one(user.RoleSystem, "huanglixin", "黄立新"), one(user.RoleSecurity, "linxiaotong", "林晓彤"), one(user.RoleAuditor, "hezhiming", "何志明"),
+		one(user.RoleDuty, "jiangchen", "江晨", staffGroup), one(user.RoleAnalyst, "fanghui", "方慧", staffGroup),
+		one(user.RoleLeader, "luowenbin", "罗文斌", staffGroup), one(user.RoleUnit, "hejunjie", "何俊杰", unitGroup),
+	}
+}
+
+// withAccounts fills the last column of a table of persons for those who have one of roleAccounts.
+func withAccounts(persons string) string {
+	rows := strings.Split(persons, "\n")
+	for i, row := range rows {
+		for _, u := range roleAccounts() {
+			if strings.HasPrefix(row, u.Full+",") {
+				rows[i] += u.Name
+			}
+		}
+	}
+	return strings.Join(rows, "\n")
+}
+
+// roleLinks makes the accounts of the roles, and returns the address of each.
+func (s *story) roleLinks(ctx context.Context) (links map[user.Role]string, err error) {
+	links = map[user.Role]string{}
+	if s.o.Bare {
+		return links, nil
+	}
+	if err := addGroups(ctx, s.lab.Node(province+"/n1").Client()); err != nil {
+		return nil, err
+	}
+	for _, u := range roleAccounts() {
+		if links[u.Roles[0]], err = s.newAccount(ctx, u); err != nil {
+			return nil, err
+		}
+	}
+	return links, nil
+}
+
+// newAccount makes an account at the province, and returns the address that opens it once.
+func (s *story) newAccount(ctx context.Context, u api.NewUser) (string, error) {
 	c := s.lab.Node(province + "/n1").Client()
-	made, err := c.AddUser(ctx, api.NewUser{Name: "admin", Full: "管理员", Roles: []user.Role{user.RoleSystem, user.RoleAnalyst}})
+	made, err := c.AddUser(ctx, u)
 	if err != nil {
-		return "", fmt.Errorf("make the first account: %w", err)
+		return "", fmt.Errorf("make the account %s: %w", u.Name, err)
 	}
 	link, err := c.LinkUser(ctx, made.User.Number)
 	if err != nil {
-		return "", fmt.Errorf("make a link to the first account: %w", err)
+		return "", fmt.Errorf("make a link to the account %s: %w", u.Name, err)
 	}
 	st, err := c.Status(ctx)
 	return st.Console + "/welcome#" + link.Link, err
 }
 
 // announce tells a program where the sites are.
-func (s *story) announce(ctx context.Context, link string) error {
+func (s *story) announce(ctx context.Context, link string, links map[user.Role]string) error {
 	sites := map[string]any{}
 	for _, n := range s.lab.Nodes {
 		st, err := n.Client().Status(ctx)
@@ -35,12 +83,12 @@ func (s *story) announce(ctx context.Context, link string) error {
 			sites[n.Site] = map[string]string{"console": st.Console, "data": n.Data}
 		}
 	}
-	s.out.object(map[string]any{"step": "open", "link": link, "sites": sites})
+	s.out.object(map[string]any{"step": "open", "link": link, "links": links, "sites": sites})
 	return nil
 }
 
 // invite tells a person what to try, and last of all the address for a browser.
-func (s *story) invite(link string) {
+func (s *story) invite(link string, links map[user.Role]string) {
 	heading := func(bold, dim string) {
 		s.out.write("\n  " + s.out.style.Bold(bold) + "  " + s.out.style.Dim(dim) + "\n")
 	}
@@ -60,6 +108,12 @@ func (s *story) invite(link string) {
 	}
 	heading("Type here", "and watch the console:")
 	s.out.write("     cut " + city + "     mend " + city + "     attack " + county)
+	if len(links) > 0 {
+		heading("One role each", "to see the console as that role does; use a private window:")
+		for _, role := range user.Roles() {
+			s.out.write(fmt.Sprintf("     %-9s %s", role, links[role]))
+		}
+	}
 	heading("The console", "opens once, within the hour:")
 	s.out.write("     " + link)
 	s.out.write("\n  " + s.out.style.Dim("Ctrl-C ends everything and removes "+s.lab.Dir))

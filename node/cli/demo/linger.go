@@ -40,19 +40,27 @@ func (s *story) linger(ctx context.Context) error {
 		<-ctx.Done()
 		return context.Cause(ctx)
 	}
+	links, err := s.roleLinks(ctx)
+	if err != nil {
+		return err
+	}
 	if err := s.staff(ctx); err != nil {
 		return err
 	}
 	if !s.o.JSON { // a person can choose a password while the day is laid out; a program wants to find it whole
-		s.invite(link)
+		s.invite(link, links)
 	}
 	sites, err := s.dawn(ctx)
 	if err == nil {
 		err = s.casework(ctx, sites)
 	}
 	if err == nil && s.o.JSON {
-		err = s.announce(ctx, link)
+		err = s.announce(ctx, link, links)
 	}
+	if err != nil {
+		return err
+	}
+	filled := s.startSamples(ctx)
 	orders := readLines(ctx, s.o.Stdin)
 	tick := time.NewTicker(momentEvery)
 	defer tick.Stop()
@@ -60,6 +68,10 @@ func (s *story) linger(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			err = context.Cause(ctx)
+		case outcome := <-filled:
+			if ctx.Err() == nil {
+				s.tellSamples(outcome)
+			}
 		case line := <-orders:
 			s.answer(line, s.obey(ctx, line))
 		case now := <-tick.C:
@@ -98,14 +110,22 @@ func (s *story) wake(ctx context.Context, code string, perHour float64) (watched
 		}
 	}
 	site := watched{day.New(code, siteName(code), perHour), s.lab.Site(code)[0]}
-	err := poll(ctx, func() (bool, error) {
-		st, err := site.node.Client().Status(ctx)
-		return slices.ContainsFunc(st.Detection.Documents, func(d api.AppliedDocument) bool { return d.Name == dayRules && d.State == "applied" }), err
-	})
-	if err != nil {
-		return site, fmt.Errorf("wait for the rules: %w", err)
+	if err := site.node.awaitPolicy(ctx, dayRules); err != nil {
+		return site, err
 	}
 	return site, s.feed(ctx, site.node, site.Past(time.Now()))
+}
+
+// awaitPolicy waits until a node detects by a policy.
+func (n *Node) awaitPolicy(ctx context.Context, name string) error {
+	err := poll(ctx, func() (bool, error) {
+		st, err := n.Client().Status(ctx)
+		return slices.ContainsFunc(st.Detection.Documents, func(d api.AppliedDocument) bool { return d.Name == name && d.State == "applied" }), err
+	})
+	if err != nil {
+		return fmt.Errorf("wait for the policy %s: %w", name, err)
+	}
+	return nil
 }
 
 // feed lets a node see traffic, and the county its logs as well.

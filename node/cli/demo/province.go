@@ -231,7 +231,7 @@ func (p *wholeProvince) dark(ctx context.Context) error {
 
 // close compares every county's ledger with its city's and the province's, record by record.
 func (p *wholeProvince) close(ctx context.Context) error {
-	p.out.begin("account", "账", "They are back, and the books are closed", "对账：产生 = 送达")
+	p.out.begin("account", "账", "They are back, and the books are closed", "对账：产生 = 已上报")
 	b, err := p.books.settle(ctx)
 	if err != nil {
 		return err

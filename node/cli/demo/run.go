@@ -19,6 +19,7 @@ type Options struct {
 
 	Once    bool     // end after the story even on a terminal
 	Small   bool     // one node a site and no story: only the tree at work, until ctx ends
+	Bare    bool     // while the tree is at work: only traffic and cases, no other sample data and no account for each role
 	Shape   Shape    // a whole province of this size, with a story of its own
 	Cities  int      // how many the province has while the tree is at work; 0 = 1
 	JSON    bool     // one object a step instead of prose

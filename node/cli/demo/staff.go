@@ -66,7 +66,7 @@ const persons = `name,unit,title,phone,filed,deputy,account
 func (s *story) staff(ctx context.Context) error {
 	for _, code := range []string{province, city, county, sibling} {
 		c := s.lab.Site(code)[0].Client()
-		err := enterDirectory(ctx, c, code)
+		err := enterDirectory(ctx, c, code, !s.o.Bare)
 		if err == nil {
 			err = enterRoster(ctx, c)
 		}
@@ -85,9 +85,13 @@ func (s *story) staff(ctx context.Context) error {
 	return nil
 }
 
-func enterDirectory(ctx context.Context, c *api.Client, code string) error {
+func addGroups(ctx context.Context, c *api.Client) error {
+	return errors.Join(c.SetGroup(ctx, user.Group{Name: staffGroup, Roles: []user.Role{}}), c.SetGroup(ctx, user.Group{Name: unitGroup, Roles: []user.Role{}}))
+}
+
+func enterDirectory(ctx context.Context, c *api.Client, code string, everyRole bool) error {
 	empty, err := dispatchmod.Directory(ctx, c, "")
-	if err = errors.Join(err, c.SetGroup(ctx, user.Group{Name: staffGroup, Roles: []user.Role{}}), c.SetGroup(ctx, user.Group{Name: unitGroup, Roles: []user.Role{}})); err != nil {
+	if err = errors.Join(err, addGroups(ctx, c)); err != nil {
 		return err
 	}
 	var roles []string
@@ -107,6 +111,9 @@ func enterDirectory(ctx context.Context, c *api.Client, code string) error {
 		}
 	}
 	tables := [][2]string{{"units", fmt.Sprintf(units, strings.Join(roles, ";"))}, {"persons", fmt.Sprintf(persons, officer, responder)}}
+	if code == province && everyRole {
+		tables[1][1] = withAccounts(tables[1][1])
+	}
 	if code == county || code == sibling {
 		tables = append(tables, [2]string{"assets", day.New(code, siteName(code), 0).Inventory()})
 	}
@@ -137,7 +144,7 @@ func enterRoster(ctx context.Context, c *api.Client) error {
 			shift("夜班", "20:00", "罗文斌,许静", "马骏,吴绍华", "苏晴,,苏晴,丁宁,苏晴,丁宁,丁宁", "郑凯"),
 		}}),
 		dispatchmod.SwapDuty(ctx, c, duty.Swap{Start: time.Now(), Post: duty.Officer, Person: "陈志远"}),
-		dispatchmod.WriteDutyNote(ctx, c, dispatchmod.DutyLine{Kind: duty.KindHandover, Text: "档案馆还没有备案负责人，已催过一次"}),
-		dispatchmod.WriteDutyNote(ctx, c, dispatchmod.DutyLine{Kind: duty.KindHandover, Text: "明晚夜班少一名分析员，请带班领导找人"}),
+		dispatchmod.WriteDutyNote(ctx, c, dispatchmod.DutyLine{Kind: duty.KindHandover, Text: "档案馆尚未备案负责人，已催办一次"}),
+		dispatchmod.WriteDutyNote(ctx, c, dispatchmod.DutyLine{Kind: duty.KindHandover, Text: "明晚夜班缺一名分析员，请带班领导安排"}),
 	)
 }

@@ -26,6 +26,8 @@ type story struct {
 	blocked  []string // what the county's kernel blocks, as read back
 	balanced uint64
 
+	closedIncident string // number of the one that the county has closed
+
 	summary Summary
 }
 

@@ -99,7 +99,7 @@ func (s *story) leaderOf(ctx context.Context, site string, not *Node) (*Node, er
 
 // account closes the books: ledgers equal, and every lane balanced.
 func (s *story) account(ctx context.Context) error {
-	s.out.begin("account", "账", "The books are closed", "对账：产生 = 送达 + 待送")
+	s.out.begin("account", "账", "The books are closed", "对账：产生 = 已上报 + 待上报")
 	a, err := s.settle(ctx)
 	if err != nil {
 		return err

@@ -91,9 +91,12 @@ func enforcing(n *Node) []string {
 // foldWindow keeps the tallies of repeated alerts inside the demo's patience.
 const foldWindow = "capture.fold_window=5s"
 
+// loopbackWebsites lets a node watch the websites that the demo serves.
+const loopbackWebsites = "websites.loopback=true"
+
 // first makes and starts the first node of a site: the root, or one that is invited, asks, and is approved.
 func (l *Lab) first(ctx context.Context, n, parent *Node, settings ...string) error {
-	settings = append(settings, foldWindow, "console.listen=127.0.0.1:0", "console.plain=true", "websites.loopback=true")
+	settings = append(settings, foldWindow, "console.listen=127.0.0.1:0", "console.plain=true", loopbackWebsites)
 	if parent == nil {
 		if err := l.Init(ctx, n, siteName(n.Site), "", settings...); err != nil {
 			return err
@@ -170,7 +173,7 @@ func (l *Lab) others(ctx context.Context, site string) error {
 		if err != nil {
 			return err
 		}
-		if err := l.Init(ctx, n, siteName(site), token, foldWindow); err != nil {
+		if err := l.Init(ctx, n, siteName(site), token, foldWindow, loopbackWebsites); err != nil {
 			return err
 		}
 		if err := n.Start(ctx); err != nil {

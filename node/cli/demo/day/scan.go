@@ -18,7 +18,7 @@ var flaws = []struct {
 	{5, "22,Low,CVE-2008-5161,SSH 启用了 CBC 模式,停用 CBC 模式"},
 }
 
-// Scan is the site's last report of a scanner. Sites with an odd network have mended every second flaw.
+// Scan is the site's last report of a scanner. Sites with an odd network have fixed every second flaw.
 func (s *Site) Scan() []byte {
 	table := []byte("Plugin ID,Host,Port,Risk,CVE,Name,Solution\n")
 	for i, f := range flaws {
