@@ -18,6 +18,16 @@ export function chooseTheme(to: 'dark' | 'light') {
   chosen.value = to
 }
 
+/** For a page that is printed light whatever was chosen. Returns the way to print it. */
+export function useLightPrint() {
+  const paint = (e: Event) => document.documentElement.classList.toggle('dark', dark.value && e.type === 'afterprint')
+  for (const event of ['beforeprint', 'afterprint']) {
+    window.addEventListener(event, paint)
+    onScopeDispose(() => window.removeEventListener(event, paint))
+  }
+  return () => window.print()
+}
+
 /** For a page that is dark whatever was chosen. */
 export function useDark() {
   forced.value = true
