@@ -11,7 +11,8 @@ import { dated } from '../words/time'
 
 /** The cases behind one number of the statistics. */
 const { t } = useI18n()
-const measure = useOneOf('measure', ['incidents', 'major', 'faulty', 'tickets', 'closed', 'late', 'weaknesses', 'unfixed', 'warnings'])
+const levels = ['level1', 'level2', 'level3', 'level4', 'ungraded'] as const
+const measure = useOneOf('measure', ['incidents', 'major', 'faulty', ...levels, 'tickets', 'closed', 'late', 'weaknesses', 'unfixed', 'warnings'])
 const [from, to, unit] = [useParam('from'), useParam('to'), useParam('unit')]
 const { scope, site } = useScope()
 const query = () => ({ measure: measure.value, from: from.value, to: to.value, unit: unit.value, scope: scope.value })

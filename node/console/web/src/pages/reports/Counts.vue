@@ -1,15 +1,19 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import RegionName from './RegionName.vue'
 import { behind, type Figures } from './report'
 import type { Schemas } from '../../api/client'
 import Lead from '../../parts/Lead.vue'
 import { count } from '../../words/say'
 
-/** Regions or units: the first few, the rest in one row, and the total. With `linked` each number opens what it counts. */
-const { figures, of, linked, most = 4 } = defineProps<{ figures: Figures; of: 'regions' | 'units'; linked?: boolean; most?: number }>()
+/**
+ * Regions or units: the first few, the rest in one row, and the total. With `linked` each number opens what it counts.
+ * `live` is for regions counted now: they have their open vulnerabilities, and lead to their own statistics.
+ */
+const { figures, of, linked, live, most = 4 } = defineProps<{ figures: Figures; of: 'regions' | 'units'; linked?: boolean; live?: boolean; most?: number }>()
 const { t } = useI18n()
-const measures = ['alerts', 'high', 'weaknesses', 'unfixed', 'tickets', 'closed', 'late', 'incidents']
+const measures = computed(() => ['alerts', 'high', ...(live ? ['findings'] : []), 'weaknesses', 'unfixed', 'tickets', 'closed', 'late', 'incidents'])
 const unfolded = ref(false)
 const all = computed(() => figures[of] ?? [])
 const cut = computed(() => (unfolded.value || all.value.length <= most + 1 ? Infinity : most))
@@ -27,8 +31,15 @@ const to = (measure: string, row?: Schemas['StatsRow']) => (linked && (row?.coun
     </thead>
     <tbody>
       <tr v-for="(row, i) in all.slice(0, cut)" :key="i">
-        <td class="words">{{ row.name || t('periodic.unlisted') }}</td>
-        <td v-for="m in measures" :key="m" class="number" :class="{ warn: row.counts[m] && ['unfixed', 'late'].includes(m), note: !row.counts[m] }">
+        <td v-if="live" class="words"><RegionName :figures :row /></td>
+        <td v-else class="words">{{ row.name || t('periodic.unlisted') }}</td>
+        <td
+          v-for="m in measures"
+          :key="m"
+          :data-measure="m"
+          class="number"
+          :class="{ warn: row.counts[m] && ['unfixed', 'late'].includes(m), note: !row.counts[m] }"
+        >
           <Lead class="counted" :to="to(m, row)">{{ count(row.counts[m]) }}</Lead>
         </td>
       </tr>
@@ -42,7 +53,7 @@ const to = (measure: string, row?: Schemas['StatsRow']) => (linked && (row?.coun
     <tfoot>
       <tr>
         <td>{{ t('periodic.total') }}</td>
-        <td v-for="m in measures" :key="m" class="number">
+        <td v-for="m in measures" :key="m" :data-measure="m" class="number">
           <Lead class="counted" :to="to(m)">{{ count(figures.total[m]) }}</Lead>
         </td>
       </tr>

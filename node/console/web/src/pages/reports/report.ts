@@ -1,6 +1,8 @@
 import type { RouteLocationRaw } from 'vue-router'
 import { client, take, type Schemas } from '../../api/client'
 import { may } from '../../session'
+import { everySite, siteOf } from '../../tree'
+import { i18n } from '../../words'
 
 export type Report = Schemas['ReportView']
 export type Figures = Schemas['StatsFigures']
@@ -13,8 +15,28 @@ export const printed = (r: Report, format: string) => `/api/v1/reports/${encodeU
 export function behind(f: Figures, measure?: string, row?: Schemas['StatsRow']): RouteLocationRaw | undefined {
   if (!measure || !may('alerts') || row?.name === '') return
   const unit = row?.scope ? undefined : row
-  const query = { from: f.period.from, to: f.until, scope: row?.scope }
+  const scope = row?.scope ?? f.scope
+  if (measure === 'findings' || measure === 'fixed') return { path: '/risk/weaknesses', query: { scope, state: measure === 'fixed' ? 'mended' : undefined } }
+  const query = { from: f.period.from, to: f.until, scope }
+  if (measure === 'unassigned') return { path: '/alerts', query: { ...query, state: 'open' } }
+  if (measure === 'taken') return { path: '/alerts', query: { ...query, state: ['taken', 'false', 'done'] } }
   if (measure !== 'alerts' && measure !== 'high') return { path: '/reports/cases', query: { ...query, measure, unit: unit?.name } }
   if (unit && !unit.filter) return
   return { path: '/search', query: { ...query, in: 'alerts', q: [unit?.filter, measure === 'high' && 'event.severity:>=3'].filter(Boolean).join(' ') } }
+}
+
+/** The high and critical alerts of each day, for `Bars`. */
+export function daily(f: Figures) {
+  const dawn = (day: number) => new Date(Math.min(Date.parse(f.period.from) + day * 86_400_000, Date.parse(f.until))).toJSON()
+  const to = (day: number) => behind({ ...f, period: { ...f.period, from: dawn(day) }, until: dawn(day + 1) }, 'high')
+  return {
+    series: [{ name: i18n.global.t('periodic.measure.high'), tone: 'low' as const }],
+    bars: f.days?.map((d, i) => ({ label: d.name, values: [d.count], to: to(i) })) ?? [],
+  }
+}
+
+/** The sites of a row's scope; none once they have left the tree. */
+export function sitesIn(scope = '') {
+  const site = siteOf(scope.replace('!', ''))
+  return !site ? [] : scope.endsWith('!') ? [site] : everySite(site)
 }

@@ -24,7 +24,7 @@ import { childrenOf, nameOf, type TreeSite } from '../../tree'
 import { waiting } from '../../watch'
 import { ago, count } from '../../words/say'
 
-/** For leaders: a sentence, one number, the trend, and what is open. Nothing to press. */
+/** For leaders: a sentence, one number, the trend, and what is open. */
 const { s, site, figures } = defineProps<{ s: Situation; site: TreeSite; figures: Figures }>()
 const { t } = useI18n()
 const { data: posture } = usePosture()
@@ -64,6 +64,7 @@ const sentence = computed(() => {
       <div>
         <h1>{{ sentence }}</h1>
         <p class="second">{{ s.limits || t('brief.whole') }}</p>
+        <RouterLink v-if="may('cases') && may('alerts')" class="link" to="/reports/management">{{ t('management.more') }}</RouterLink>
         <Trouble :text="s.wrong || wrong" />
       </div>
       <div class="views"><slot /></div>

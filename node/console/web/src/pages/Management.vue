@@ -1,0 +1,167 @@
+<script setup lang="ts">
+import { Printer } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import Gaps from './reports/Gaps.vue'
+import { changeOf, percent, waitOf, type Counts } from './reports/management'
+import PickPeriod from './reports/PickPeriod.vue'
+import Ranking from './reports/Ranking.vue'
+import { behind, daily } from './reports/report'
+import { useParam, useScope } from '../address'
+import { client, take } from '../api/client'
+import { serverTime } from '../clock'
+import { useLoad } from '../load'
+import Bars from '../parts/Bars.vue'
+import Lead from '../parts/Lead.vue'
+import Tabs from '../parts/Tabs.vue'
+import Trouble from '../parts/Trouble.vue'
+import { useLightPrint } from '../theme'
+import { nameOf } from '../tree'
+import { beijing, count } from '../words/say'
+import { dated, span } from '../words/time'
+
+/** For leaders: a period against the one before, and the regions ranked. It can be printed. */
+const { t } = useI18n()
+const period = useParam('period', beijing(serverTime()).slice(0, 7))
+const { scope, site, alone } = useScope()
+const query = () => ({ period: period.value, scope: scope.value || undefined })
+const { data, wrong, busy } = useLoad((o) => take(client.GET('/api/v1/statistics/overview', { ...o, params: { query: query() } })), { watch: query })
+const print = useLightPrint()
+
+const place = computed(() => {
+  const name = nameOf(site.value?.site ?? '')
+  return alone.value && site.value?.children.length ? t('management.alone', { site: name }) : name
+})
+const last = (until: string) => dated(Date.parse(until) - 1)
+const covers = computed(() => {
+  const { now, before } = data.value!
+  return t('management.covers', { from: dated(now.period.from), until: last(now.until), earlier: dated(before.period.from), then: last(before.until) })
+})
+
+const trends = computed(() =>
+  ['alerts', 'high', 'unassigned', 'wait', 'incidents', 'late'].map((name) => {
+    const { now, before } = data.value!
+    const [value, say, measure] = name === 'wait' ? [waitOf, span, 'taken'] : [(c: Counts) => c[name] ?? 0, count, name]
+    const expired = !!before.kept && name !== 'incidents' && name !== 'late' // what has expired would look like a rise
+    const [is, was] = [value(now.total), expired ? undefined : value(before.total)]
+    const change = is === undefined || was === undefined ? undefined : changeOf(is, was)
+    return {
+      name,
+      expired,
+      is: { text: is === undefined ? '–' : say(is), to: is ? behind(now, measure) : undefined },
+      was: { text: was === undefined ? '–' : say(was), to: was ? behind(before, measure) : undefined },
+      change: change && t(`management.change.${change.way}`, { by: change.share === undefined ? say(is!) : percent(change.share) }),
+    }
+  }),
+)
+const charts = computed(() => (data.value!.before.kept ? (['now'] as const) : (['before', 'now'] as const)))
+</script>
+
+<template>
+  <div class="management">
+    <Tabs class="screen">
+      <PickPeriod v-model="period" />
+      <button class="button" :disabled="!data || busy || !!wrong" @click="print">
+        <Printer class="icon" aria-hidden="true" />
+        {{ t('management.print') }}
+      </button>
+    </Tabs>
+    <div class="sheet">
+      <Trouble v-if="wrong" :text="wrong" />
+      <p v-else-if="busy" class="second" role="status">{{ t('periodic.counting') }}</p>
+      <template v-else-if="data">
+        <div>
+          <h2 class="title">{{ t('management.heading', { site: place }) }}</h2>
+          <p class="second">{{ covers }}</p>
+          <Gaps :figures="data.now" />
+          <p v-if="data.partial" class="bad">{{ t('management.partial') }}</p>
+        </div>
+        <dl>
+          <div v-for="f in trends" :key="f.name" :data-trend="f.name">
+            <dt class="second">{{ t(`management.figure.${f.name}`) }}</dt>
+            <dd class="large">
+              <Lead class="counted" :to="f.is.to">{{ f.is.text }}</Lead>
+            </dd>
+            <dd v-if="f.expired" class="note">{{ t('management.expired') }}</dd>
+            <dd v-else class="note">
+              {{ t('management.was') }}
+              <Lead class="counted" :to="f.was.to">{{ f.was.text }}</Lead>
+              {{ f.change && `· ${f.change}` }}
+            </dd>
+          </div>
+        </dl>
+        <div class="charts">
+          <Bars v-for="when in charts" :key="when" axis :height="88" :title="t(`management.daily.${when}`)" v-bind="daily(data[when])" />
+        </div>
+        <section>
+          <h2 class="region">
+            {{ t('management.ranking') }}
+            <span class="note screen">{{ t('management.order') }}</span>
+          </h2>
+          <Ranking :overview="data" />
+        </section>
+        <p class="note">{{ t('management.method') }}</p>
+      </template>
+    </div>
+  </div>
+</template>
+
+<style scoped>
+.sheet {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr);
+  gap: 20px;
+  padding: 16px 20px;
+}
+dl,
+.charts {
+  display: grid;
+  grid-auto-flow: column;
+  grid-auto-columns: minmax(0, 1fr);
+  gap: 32px;
+}
+dl {
+  gap: 16px;
+  padding: 12px 0;
+  border-block: 1px solid var(--line);
+}
+.large {
+  font-size: 22px;
+  line-height: 36px;
+  font-weight: 600;
+}
+h2 .note {
+  margin-left: 8px;
+  font-weight: 400;
+}
+</style>
+<style>
+@page management {
+  size: A4 landscape;
+  margin: 12mm;
+}
+@media print {
+  body:has(.management) {
+    page: management;
+    background: none;
+    print-color-adjust: exact;
+  }
+  :is(html, body, #app, .frame, main):has(.management) {
+    display: block !important;
+    height: auto !important;
+    overflow: visible !important;
+  }
+  .frame:has(.management) > :not(main),
+  .management .screen,
+  .management figcaption button {
+    display: none !important;
+  }
+  .management a {
+    color: inherit;
+    text-decoration: none !important;
+  }
+  .management tr {
+    break-inside: avoid;
+  }
+}
+</style>

@@ -1,0 +1,113 @@
+<script setup lang="ts">
+import { ArrowDown } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { percent, ranked, remediationOf, waitOf } from './management'
+import RegionName from './RegionName.vue'
+import { behind, sitesIn } from './report'
+import { useOneOf } from '../../address'
+import type { Schemas } from '../../api/client'
+import Lead from '../../parts/Lead.vue'
+import { tree, unheard, type TreeSite } from '../../tree'
+import { count } from '../../words/say'
+import { span } from '../../words/time'
+
+/** The regions side by side, ordered by any one figure. Each figure opens what it counts. */
+type Row = Schemas['StatsRow']
+const { overview } = defineProps<{ overview: Schemas['StatsOverview'] }>()
+const { t } = useI18n()
+const names = ['unassigned', 'wait', 'incidents', 'level1', 'level2', 'level3', 'level4', 'ungraded', 'late', 'remediation', 'score', 'coverage'] as const
+type Name = (typeof names)[number]
+const by = useOneOf('by', names)
+const monitors = (s: TreeSite) => !unheard(s) && !s.health.stale && s.health.captures + s.health.inputs > 0
+
+/** A figure of a row, or without a row of the total. */
+function cell(name: Name, row?: Row): { value?: number; text: string; to?: ReturnType<typeof behind> } {
+  const counts = row?.counts ?? overview.now.total
+  const scope = row ? row.scope : (overview.now.scope ?? tree.root?.site)
+  const shown = (value: number | undefined, say: (n: number) => string, to: ReturnType<typeof behind>) =>
+    value === undefined ? { text: '–' } : { value, text: say(value), to }
+  switch (name) {
+    case 'wait':
+      return shown(waitOf(counts), span, behind(overview.now, 'taken', row))
+    case 'remediation':
+      return shown(remediationOf(counts), percent, behind(overview.now, counts.fixed ? 'fixed' : 'findings', row))
+    case 'score':
+      return shown(row ? overview.scores[scope ?? ''] : overview.score, String, { path: '/risk', query: { scope } })
+    case 'coverage': {
+      const sites = sitesIn(scope)
+      const n = sites.filter(monitors).length
+      return shown(sites.length ? n / sites.length : undefined, () => `${n} / ${sites.length}`, { path: '/sites/health', query: { scope } })
+    }
+    default:
+      return shown(counts[name] ?? 0, count, counts[name] ? behind(overview.now, name, row) : undefined)
+  }
+}
+const cells = (row?: Row) => names.map((name) => ({ name, ...cell(name, row) }))
+const rows = computed(() => ranked(overview.now.regions, (r) => cell(by.value, r).value, ['remediation', 'score', 'coverage'].includes(by.value)))
+</script>
+
+<template>
+  <table class="report-table ranking">
+    <thead>
+      <tr>
+        <th>{{ t('periodic.regions') }}</th>
+        <th v-for="name in names" :key="name" class="number" :aria-sort="name === by ? 'other' : undefined">
+          <button @click="by = name">
+            <ArrowDown v-if="name === by" class="icon" aria-hidden="true" />
+            {{ t(`management.figure.${name}`) }}
+          </button>
+        </th>
+      </tr>
+    </thead>
+    <tbody>
+      <tr v-for="(row, i) in rows" :key="row.scope">
+        <td>
+          <span class="note place">{{ i + 1 }}</span>
+          <RegionName :figures="overview.now" :row />
+        </td>
+        <td v-for="c in cells(row)" :key="c.name" class="number" :class="{ note: !c.to, figure: c.name === by }" :data-figure="c.name">
+          <Lead class="counted" :to="c.to">{{ c.text }}</Lead>
+        </td>
+      </tr>
+    </tbody>
+    <tfoot>
+      <tr>
+        <td>{{ t('periodic.total') }}</td>
+        <td v-for="c in cells()" :key="c.name" class="number" :data-figure="c.name">
+          <Lead class="counted" :to="c.to">{{ c.text }}</Lead>
+        </td>
+      </tr>
+    </tfoot>
+  </table>
+</template>
+
+<style src="./report.css"></style>
+<style scoped>
+table {
+  table-layout: auto;
+}
+th button {
+  min-width: 24px;
+  min-height: 24px;
+  text-align: right;
+}
+th .icon {
+  width: 12px;
+  vertical-align: middle;
+}
+th[aria-sort] {
+  color: var(--ink);
+  font-weight: 600;
+}
+.place {
+  display: inline-block;
+  width: 24px;
+}
+@media print {
+  th,
+  td {
+    padding-inline: 4px;
+  }
+}
+</style>
