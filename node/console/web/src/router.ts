@@ -76,6 +76,11 @@ const routes: RouteRecordRaw[] = [
     meta: { right: 'cases', staff: true, rail: 'reports', tab: 'periodic.statistics' },
   },
   {
+    path: '/reports/management',
+    component: () => import('./pages/Management.vue'),
+    meta: { right: 'cases', staff: true, rail: 'reports', tab: 'management.title' },
+  },
+  {
     path: '/reports/registers/:id?',
     props: true,
     component: () => import('./pages/Registers.vue'),
