@@ -6,9 +6,12 @@ import { promisify } from 'node:util'
 const codes = { province: '440000', city: '440100', county: '440106', sibling: '440111' }
 const codeOf = (site) => codes[site] ?? site
 
-/** Starts a tree of real nodes, one a site, and returns the handles on it. Sites go by the names above, or by their codes. */
-export async function startDemo(program, cities) {
-  const running = spawn(program, ['demo', '--small', '--json', '--cities', cities], { stdio: ['pipe', 'pipe', 'inherit'] })
+/**
+ * Starts a tree of real nodes, one a site, and returns the handles on it. Sites go by the names above, or by their codes.
+ * With `samples` it is the demo that a visitor gets; without, most pages are empty for the steps to fill.
+ */
+export async function startDemo(program, cities, samples = false) {
+  const running = spawn(program, ['demo', '--small', '--json', '--cities', cities, ...(samples ? [] : ['--bare'])], { stdio: ['pipe', 'pipe', 'inherit'] })
   const ended = once(running, 'exit')
   process.on('exit', () => running.kill())
   const lines = createInterface({ input: running.stdout })[Symbol.asyncIterator]()
@@ -25,11 +28,13 @@ export async function startDemo(program, cities) {
     running.stdin.write(`${verb} ${codeOf(site)}\n`)
     return hear(verb)
   }
-  const { link, sites } = await hear('open')
+  const { link, links, sites } = await hear('open')
+  if (samples) await hear('samples')
   const cli = async (site, ...args) => (await promisify(execFile)(program, [...args, '--data', sites[codeOf(site)].data], { maxBuffer: 64 << 20 })).stdout
 
   return {
     link,
+    links: { main: link, ...links },
     program,
     sites: Object.keys(sites),
     cli,

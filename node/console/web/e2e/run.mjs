@@ -27,12 +27,12 @@ process.on('SIGTERM', () => process.exit(1)) // so that demo and browser end too
 rmSync(failures, { recursive: true, force: true })
 const browser = await launch()
 
-// Areas share a tree of one city; those that say `wide` share another.
-const citiesOf = (area) => (area.wide ? Number(options.cities) : 1)
-for (const cities of new Set(options.short ? [1] : areas.map(citiesOf))) {
-  const demo = await startDemo(options.program, cities)
+// Areas share a tree of one city; those that say `wide` share another, and those that say `samples` one with the demo's sample data.
+const treeOf = (area) => (area.samples ? 'samples' : area.wide ? Number(options.cities) : 1)
+for (const tree of new Set(options.short ? [1] : areas.map(treeOf))) {
+  const demo = await (tree === 'samples' ? startDemo(options.program, 1, true) : startDemo(options.program, tree))
   const stage = setStage(browser, demo, { ...options, failures })
-  for (const area of areas.filter((a) => citiesOf(a) === cities)) {
+  for (const area of areas.filter((a) => treeOf(a) === tree)) {
     console.log(`${area.name}  (at ${Math.round(process.uptime())} s)`)
     await area.default?.(stage)
     await stage.clear()

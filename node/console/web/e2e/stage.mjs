@@ -36,17 +36,20 @@ export function setStage(browser, demo, options) {
   }
 
   /** Somebody with a password and a second factor, logged in. The same name at the same site is the same person. */
-  async function person(roles, site = 'province', { name = roles.replaceAll(',', '-'), full = names[roles.split(',')[0]] ?? name } = {}) {
+  async function person(roles, site = 'province', { name = roles.replaceAll(',', '-'), full = names[roles.split(',')[0]] ?? name, link } = {}) {
     const known = people.get(`${name}@${site}`)
     if (known && !known.isClosed()) return known
     const page = await pageAt(site, { storageState: known && { cookies: known.cookies, origins: [] } })
     await page.goto('/icon.svg') // the cheapest address from which the API can be called
-    page.account = known?.account ?? (await enrol(page, name, await demo.invite(site, name, full, roles, ...groupOf(roles))))
+    page.account = known?.account ?? (await enrol(page, name, link ?? (await demo.invite(site, name, full, roles, ...groupOf(roles)))))
     await wake(page)
     page.cookies = await page.context().cookies()
     people.set(`${name}@${site}`, page)
     return page
   }
+
+  /** Somebody who came by the link that a demo with samples prints for a role. */
+  const visitor = (role) => person(role, 'province', { link: demo.links[role] })
 
   async function shot(page, name) {
     if (!options.screens) return
@@ -85,7 +88,7 @@ export function setStage(browser, demo, options) {
     await Promise.all(browser.contexts().map((c) => c.close()))
   }
 
-  return { step, person, stranger, demo, open, shot, check, call, until, settled, examine, visit, clear }
+  return { step, person, visitor, stranger, demo, open, shot, check, call, until, settled, examine, visit, clear }
 }
 
 async function enrol(page, name, address) {

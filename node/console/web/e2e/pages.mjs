@@ -1,0 +1,54 @@
+// Every page and tab of the console, and who opens it in the demo with its sample data.
+
+/** The demo prints a link for each. `main` is its first account, which has every role but the auditor's. */
+export const roles = ['main', 'system', 'security', 'auditor', 'duty', 'analyst', 'leader', 'unit']
+
+const first = (path, pick) => async (get) => pick(await get(path))
+const caseOf = (kind, tail = '') => first(`/cases?kind=${kind}&state=open`, ({ rows }) => `/${kind}s/${rows[0].number}${tail}`)
+const views = (path, ...names) => names.map((name) => `${path}${name}`)
+
+/** An address, or a function that finds one with `get`, which asks the API. */
+const byRole = {
+  main: ['/setup', '/inbox', '/me', '/help', ...views('/sensors?view=', 'zones', 'list', 'settings', 'test')],
+  system: ['/admin/users', '/admin/system', '/admin/notify', '/admin/compliance', '/sites', '/sites/440106', '/sites/health', '/assets/tenants'],
+  security: [
+    ...views('/policies', '', '/ruleset/day', '/builtin', '/updates', '/overrides', '/rules', '/rules/sid/9100009'),
+    ...views('/watch/hosts?view=', 'hosts', 'updates', 'baseline'),
+    '/incidents/plans',
+  ],
+  auditor: ['/audit'],
+  duty: [
+    ...views('/situation', '', '/wall'),
+    '/alerts',
+    first('/triage/groups?limit=1', ({ groups }) => `/alerts/${groups[0].id}`),
+    ...views('/incidents', '', '/linkage', '/conduct'),
+    caseOf('incident'),
+    caseOf('incident', '/report'),
+    ...views('/warnings', '', '/periods'),
+    caseOf('warning'),
+    '/tickets',
+    caseOf('ticket'),
+    ...views('/duty', '', '/notices'),
+    '/reports/registers',
+  ],
+  analyst: [
+    ...views('/watch/', 'threats', 'websites', 'business', 'decoys', 'files'),
+    ...views('/watch/data?view=', 'posture', 'assets', 'sources', 'classes'),
+    ...views('/search?in=', 'events', 'logs', 'alerts'),
+    ...views('/assets', '', '/scans', '/clouds', '/contacts'),
+    ...views('/risk', '', '/weaknesses', '/assets', '/paths', '/exposure', '/entries'),
+    ...views('/intel', '', '/sources', '/candidates', '/lessons'),
+  ],
+  leader: [
+    '/situation?view=brief',
+    ...views('/reports', '', '/statistics', '/management'),
+    first('/reports', ([report]) => `/reports/${report.id}`),
+    first('/statistics', (f) => `/reports/cases?${new URLSearchParams({ measure: 'incidents', from: f.period.from, to: f.until })}`),
+  ],
+  unit: ['/tickets', '/me/clouds'],
+}
+
+export const pages = roles.flatMap((role) => byRole[role].map((address) => ({ role, address })))
+
+/** The address of a page, for somebody who has logged in at `page`. `call` is the stage's. */
+export const addressOf = ({ address }, page, call) => (typeof address === 'string' ? address : address((path) => call(page, 'GET', path)))
