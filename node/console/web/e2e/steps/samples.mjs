@@ -22,7 +22,7 @@ export default async function ({ step, visitor, open, call, until, shot, check, 
         const address = await addressOf(entry, page, call)
         const { pathname } = new URL(address, demo.origin())
         await open(page, address, 'main, .wall')
-        assert.equal(new URL(page.url()).pathname, pathname, `${role} is led away from ${address}`)
+        assert.ok(new URL(page.url()).pathname.startsWith(pathname), `${role} is led away from ${address}`) // a list may open its first row
         const gaps = page.locator('.empty, .trouble', { hasNotText: '请在左侧选择规则' }) // that one stands beside the list, until a rule is chosen
         for (const text of await gaps.allInnerTexts()) empty.push(`${address}: ${text}`)
         seen.push(pathname)
