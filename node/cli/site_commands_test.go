@@ -17,6 +17,7 @@ import (
 
 	"fengsui/node/api"
 	"fengsui/node/module/command"
+	"fengsui/node/site/policy/policymod"
 )
 
 // recordingNode answers on the socket of a data directory, and refuses every change after noting it.
@@ -41,6 +42,8 @@ func newRecordingNode(t *testing.T, status api.Status) *recordingNode {
 	server := &httptest.Server{Listener: listener, Config: &http.Server{ReadHeaderTimeout: time.Minute, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
 		switch {
+		case r.URL.Path == policymod.RoutePolicyPreview:
+			_, _ = io.WriteString(w, `{"covers":{"entry_count":1,"asset_count":1,"entries":[{"entry":"10.106.0.0/16","assets":[{"address":"10.106.8.11","name":"政务服务网"}]}]}}`)
 		case r.Method != http.MethodGet:
 			body, _ := io.ReadAll(r.Body)
 			n.mu.Lock()
@@ -91,6 +94,7 @@ func TestHarmfulSiteCommandsAsk(t *testing.T) {
 		"policy withdraw ruleset base":             "ruleset base will be withdrawn",
 		"policy rollback ruleset base --to 3":      "version 3",
 		"policy issue blocklist bad FILE":          "block list bad will be blocked",
+		"policy issue blocklist own FILE":          "10.106.0.0/16: 10.106.8.11 (政务服务网)",
 		"upgrade FILE --scope subtree":             "all sites below will restart",
 		"platform revoke 440115":                   "Platform 440115",
 		"updates remove cert":                      "source cert",

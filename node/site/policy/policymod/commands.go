@@ -55,7 +55,7 @@ Each site verifies, commits and applies it, and reports the result: ` + "`fengsu
 			if err != nil {
 				return err
 			}
-			if err := confirmBlocks(f, r); err != nil {
+			if err := confirmBlocks(ctx, f, c, r); err != nil {
 				return err
 			}
 			return issueAsking(e, f, r.Shrink, func(shrink bool) (api.Policy, error) {
@@ -64,17 +64,6 @@ Each site verifies, commits and applies it, and reports the result: ` + "`fengsu
 			})
 		},
 	}
-}
-
-// confirmBlocks asks before a block list is issued.
-func confirmBlocks(f *command.Flags, r api.PolicyRequest) error {
-	if r.Kind != policy.KindBlocklist || r.Empty {
-		return nil
-	}
-	if len(r.Targets) > 0 {
-		return f.Confirm("The addresses of block list %s will be blocked at %s and the sites below.", r.Name, strings.Join(r.Targets, ", "))
-	}
-	return f.Confirm("The addresses of block list %s will be blocked at this site and the sites below.", r.Name)
 }
 
 // readFiles puts the files behind KIND and NAME into a request.

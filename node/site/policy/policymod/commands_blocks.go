@@ -1,0 +1,45 @@
+package policymod
+
+import (
+	"context"
+	"strings"
+
+	"fengsui/node/api"
+	"fengsui/node/module/command"
+	"fengsui/node/site/policy"
+)
+
+const coveredShown = 10
+
+// confirmBlocks asks before a block list is issued, and names the site's own networks and assets that it would cut off.
+func confirmBlocks(ctx context.Context, f *command.Flags, c *api.Client, r api.PolicyRequest) error {
+	if r.Kind != policy.KindBlocklist || r.Empty || !f.Asks() {
+		return nil
+	}
+	question := f.Sprintf("The addresses of block list %s will be blocked at this site and the sites below.", r.Name)
+	if len(r.Targets) > 0 {
+		question = f.Sprintf("The addresses of block list %s will be blocked at %s and the sites below.", r.Name, strings.Join(r.Targets, ", "))
+	}
+	switch preview, err := PreviewPolicy(ctx, c, r); {
+	case err != nil: // an older node has no preview
+		question += f.Sprintf("\nIt is not known whether it covers your own assets: %v", err)
+	case preview.Covers != nil:
+		question += coveredLines(f, preview.Covers)
+	}
+	return f.Confirm("%s", question)
+}
+
+func coveredLines(f *command.Flags, covers *api.Coverage) string {
+	text := f.Sprintf("\nEntries that cover your own networks or assets: %d. Registered assets cut off: %d.", covers.EntryCount, covers.AssetCount)
+	for _, e := range covers.Entries[:min(len(covers.Entries), coveredShown)] {
+		var names []string
+		for _, a := range e.Assets {
+			names = append(names, command.WithName(a.Address, a.Name))
+		}
+		for _, n := range e.Networks {
+			names = append(names, command.WithName(n.Network, n.Unit))
+		}
+		text += "\n  " + e.Entry + ": " + strings.Join(names, ", ")
+	}
+	return text
+}
