@@ -54,7 +54,7 @@ func runStoreTail(ctx context.Context, e command.Env, args []string) error {
 		return command.Usagef("%v", err)
 	}
 	for _, w := range x.Warnings(nil) {
-		fmt.Fprintln(e.Stderr, "warning:", w.Text)
+		e.Notef("warning: %s\n", e.Message(w.Text))
 	}
 	node := cfg.Site + "/" + cfg.Node
 	var row logsql.Row
@@ -102,7 +102,7 @@ func appendEvent(dst []byte, e *event.Event) []byte {
 
 func storeVerifyCommand() command.Command {
 	return command.Command{
-		Name: "store verify", Args: "[--mend] [--json]", Summary: "check this node's stored events for damage",
+		Name: "store verify", Args: "[--mend] [--yes] [--json]", Summary: "check this node's stored events for damage",
 		Help: `Verifies the checksum of every batch in the journal, and each finished file of journal and store against the SM3 that the node signed (in the store,
 when the day is over). The node may be running. Exit code 1 when something is damaged or was changed. --mend sets damaged parts of the store aside, so
 that the rest of their day can be searched; fengsui store restore restores a whole day from a backup.
@@ -123,6 +123,14 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
+	if *mend {
+		if err := f.Confirm("Damaged parts of the store will be set aside, and missing events will be accepted as lost and not be reported again."); err != nil {
+			return err
+		}
+	}
+	progress := e.Progress()
+	defer progress.Done()
+	progress.Show("verifying the journal …")
 	crt, err := os.ReadFile(filepath.Join(dir, "node.crt"))
 	if err != nil {
 		return fmt.Errorf("read the node's certificate: %w", err)
@@ -137,14 +145,16 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	store, about, err := verifyStore(ctx, dir, chain[0].PublicKey(), *mend)
+	progress.Show("%d events of the journal are verified; verifying the store …", found.Events)
+	store, about, err := verifyStore(ctx, e, dir, chain[0].PublicKey(), *mend)
 	if err != nil {
 		return err
 	}
-	missing, counted, err := verifyCounts(ctx, dir, *mend)
+	missing, counted, err := verifyCounts(ctx, e, dir, *mend)
 	if err != nil {
 		return err
 	}
+	progress.Done()
 	about = append(about, counted...)
 	if *f.JSON {
 		err = command.PrintJSON(e.Stdout, struct {
@@ -153,12 +163,12 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 			Missing map[string][]counts.Gap         `json:"missing,omitempty"`
 		}{found, store, missing})
 	} else {
-		lines := []any{"journal", fmt.Sprintf("%d events in %d batches, %d files, %d MB; %d files are as they were signed", found.Events, found.Batches, found.Files, found.Bytes>>20, found.Signed)}
+		lines := []any{"journal", e.Sprintf("%d events in %d batches, %d files, %d MB; %d files are as they were signed", found.Events, found.Batches, found.Files, found.Bytes>>20, found.Signed)}
 		for _, d := range found.Damaged {
-			lines = append(lines, "damaged", fmt.Sprintf("%s at byte %d: %d events are lost", d.File, d.Offset, d.Events))
+			lines = append(lines, "damaged", e.Sprintf("%s at byte %d: %d events are lost", d.File, d.Offset, d.Events))
 		}
 		for _, c := range found.Changed {
-			lines = append(lines, "changed", c)
+			lines = append(lines, "changed", e.Message(c))
 		}
 		err = command.Pairs(e.Stdout, append(lines, about...)...)
 	}

@@ -79,7 +79,7 @@ func dataOwner(f *command.Flags) (dir string, cfg *config.Config, cred *enrol.Cr
 }
 
 // verifyStore checks the storages; with mend it puts aside what is damaged. It returns lines for people.
-func verifyStore(ctx context.Context, dir string, key *gmcrypto.PublicKey, mend bool) (all map[string]maintenance.Findings, lines []any, err error) {
+func verifyStore(ctx context.Context, e command.Env, dir string, key *gmcrypto.PublicKey, mend bool) (all map[string]maintenance.Findings, lines []any, err error) {
 	all = map[string]maintenance.Findings{}
 	err = eachStorage(dir, func(s storage) error {
 		found, err := maintenance.Verify(ctx, s.dir, func(text, signature []byte) error { return key.Verify(maintenance.Label, text, signature) })
@@ -87,14 +87,14 @@ func verifyStore(ctx context.Context, dir string, key *gmcrypto.PublicKey, mend 
 			return err
 		}
 		all[s.class] = found
-		lines = append(lines, s.class, fmt.Sprintf("%d days, %d MB; %d parts are as they were signed, %d are not signed yet", found.Days, found.Bytes>>20, found.Parts, found.Unsigned))
+		lines = append(lines, s.class, e.Sprintf("%d days, %d MB; %d parts are as they were signed, %d are not signed yet", found.Days, found.Bytes>>20, found.Parts, found.Unsigned))
 		for _, day := range found.Changed {
-			lines = append(lines, "changed", "what was signed of "+day+" is not the node's")
+			lines = append(lines, "changed", e.Sprintf("what was signed of %s is not the node's", day))
 		}
 		for _, d := range found.Damaged {
-			what := fmt.Sprintf("%s %s: %s", d.Day, d.Part, d.Why)
+			what := fmt.Sprintf("%s %s: %s", d.Day, d.Part, e.Message(d.Why))
 			if d.Rows > 0 {
-				what = fmt.Sprintf("%d events between %s and %s: %s of %s: %s", d.Rows, command.When(d.From), command.When(d.To), d.Part, d.Day, d.Why)
+				what = e.Sprintf("%d events between %s and %s: %s of %s: %s", d.Rows, command.When(d.From), command.When(d.To), d.Part, d.Day, e.Message(d.Why))
 			}
 			lines = append(lines, "damaged", what)
 			if mend {
@@ -165,19 +165,22 @@ func copyStore(_ context.Context, e command.Env, args []string, way string, f fu
 	}
 	all := map[string]maintenance.Copied{}
 	var damage error
+	progress := e.Progress()
 	t := terminal.NewTable("class", "days>", "parts copied>", "there already>", "MB>", "left as they are…")
 	err = eachStorage(dir, func(s storage) error {
+		progress.Show("copying %s (%d of %d) …", e.T(s.class), len(all)+1, len(storeClasses()))
 		done, err := f(s, filepath.Join(*other, s.class), sealfile.Vault{Sealer: cred.Sealer})
+		progress.Done()
 		all[s.class] = done
-		t.Row(s.class, done.Days, done.Parts, done.Had, done.Bytes>>20, strings.Join(done.Skipped, " "))
+		t.Row(command.Word(s.class), done.Days, done.Parts, done.Had, done.Bytes>>20, strings.Join(done.Skipped, " "))
 		for _, what := range done.Damaged {
 			damage = errors.Join(damage, fmt.Errorf("%s: the backup has lost %s", s.class, what))
 		}
 		for _, day := range done.Kept {
-			fmt.Fprintf(e.Stderr, "%s: the earlier copy %s holds what the store has no more, and is kept: fengsui store restore brings it back\n", s.class, day)
+			e.Notef("%s: the earlier copy %s holds what the store has no more, and is kept: fengsui store restore brings it back\n", command.Word(s.class), day)
 		}
 		if len(done.Skipped) > 0 && s.engine != nil {
-			fmt.Fprintf(e.Stderr, "%s: days that the store has begun stay as they are while the node runs; to fill them, stop it and restore again\n", s.class)
+			e.Notef("%s: days that the store has begun stay as they are while the node runs; to fill them, stop it and restore again\n", command.Word(s.class))
 		}
 		return err
 	})
@@ -255,7 +258,7 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 		return err
 	}
 	m := maintenance.Move{Dir: own.Dir, Node: own.Node, From: from, To: to, Tell: func(class string, day time.Time, rows uint64) {
-		fmt.Fprintf(e.Stderr, "%s  %s  %d\n", day.Format(time.DateOnly), class, rows)
+		e.Notef("%s  %s  %d\n", day.Format(time.DateOnly), command.Word(class), rows)
 	}}
 	rows, err := m.Run(ctx, storeClasses(), func(class string) ([]string, error) { return maintenance.Days(filepath.Join(own.Dir, class)) })
 	if err != nil {
@@ -264,6 +267,6 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 	if *f.JSON {
 		return command.PrintJSON(e.Stdout, map[string]any{"moved": rows, "left": own.Dir})
 	}
-	_, err = fmt.Fprintf(e.Stdout, "%d events have moved; when you have seen them there, remove %s\n", rows, own.Dir)
-	return err
+	e.Printf("%d events have moved; when you have seen them there, remove %s\n", rows, own.Dir)
+	return nil
 }

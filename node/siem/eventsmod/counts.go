@@ -193,12 +193,12 @@ func (m *Module) checkCounts() (telemetry.State, string) {
 }
 
 // verifyCounts compares each storage with its record; with accept, what is missing is not reported again. It returns lines for people.
-func verifyCounts(ctx context.Context, data string, accept bool) (missing map[string][]counts.Gap, lines []any, err error) {
+func verifyCounts(ctx context.Context, e command.Env, data string, accept bool) (missing map[string][]counts.Gap, lines []any, err error) {
 	missing = map[string][]counts.Gap{}
 	err = eachStorage(data, func(s storage) error {
 		r, err := counts.Load(s.dir)
 		if err != nil {
-			lines = append(lines, "not counted", err.Error()+"; the node writes it anew")
+			lines = append(lines, "not counted", e.Sprintf("%v; the node writes it anew", err))
 			return nil
 		}
 		if r.Days == nil {
@@ -207,7 +207,7 @@ func verifyCounts(ctx context.Context, data string, accept bool) (missing map[st
 		how := "as last counted by the node, which is stopped"
 		if engine, runs := s.engine.(counts.Counter); runs {
 			if err := r.Recount(ctx, engine, time.Now()); err != nil {
-				lines = append(lines, "not counted", err.Error()) // a damaged part can fail the query, and must still be listed
+				lines = append(lines, "not counted", e.Message(err.Error())) // a damaged part can fail the query, and must still be listed
 				how = "as last counted by the node"
 			} else {
 				how = "counted now"
@@ -217,14 +217,14 @@ func verifyCounts(ctx context.Context, data string, accept bool) (missing map[st
 		for _, d := range r.Days {
 			found, acknowledged = found+d.Found, acknowledged+d.Acknowledged
 		}
-		lines = append(lines, "counts", fmt.Sprintf("%d of %d %s acknowledged until %s are stored (%s)", found, acknowledged, s.class, command.When(r.Mark.At), how))
+		lines = append(lines, "counts", e.Sprintf("%d of %d %s acknowledged until %s are stored (%s)", found, acknowledged, command.Word(s.class), command.When(r.Mark.At), command.Word(how)))
 		gaps, unreadable := r.Gaps(s.dir, time.Now())
 		for _, g := range gaps {
 			missing[s.class] = append(missing[s.class], g)
-			lines = append(lines, "missing", fmt.Sprintf("%d of %d %s of %s", g.Acknowledged-g.Found, g.Acknowledged, s.class, g.Day))
+			lines = append(lines, "missing", e.Sprintf("%d of %d %s of %s", g.Acknowledged-g.Found, g.Acknowledged, command.Word(s.class), g.Day))
 		}
 		if accept && (len(gaps) > 0 || unreadable != nil) {
-			lines = append(lines, "accepted", "the missing "+s.class+" are not reported again")
+			lines = append(lines, "accepted", e.Sprintf("the missing %s are not reported again", command.Word(s.class)))
 			return r.Accept(s.dir)
 		}
 		if unreadable != nil {

@@ -11,6 +11,7 @@ import (
 	"fengsui/capture/event"
 	"fengsui/federation/task"
 	"fengsui/node/infra/telemetry"
+	"fengsui/node/module/command"
 	"fengsui/node/storage/eventstore"
 	"fengsui/node/storage/eventstore/counts"
 	"fengsui/node/storage/eventstore/wal"
@@ -80,7 +81,7 @@ func TestMissingLogsDegradeHealthAndFailVerify(t *testing.T) {
 		c.record.Recounted = time.Time{} // a day later
 		missing, err := c.count(ctx, m.mark(c.class))
 		must(err)
-		gaps, lines, err := verifyCounts(ctx, data, false)
+		gaps, lines, err := verifyCounts(ctx, command.Env{}, data, false)
 		must(err)
 		if state, why := m.checkCounts(); missing != alerted || len(gaps["logs"]) != days || state != health {
 			t.Errorf("%s: alert for %d, health %v (%s), verify %q", what, missing, state, why, lines)
@@ -98,7 +99,7 @@ func TestMissingLogsDegradeHealthAndFailVerify(t *testing.T) {
 	check("restored", 0, 0, telemetry.OK)
 	must(days.Detach(ctx, day))
 	check("gone again", 2, 1, telemetry.Degraded)
-	_, _, err = verifyCounts(ctx, data, true)
+	_, _, err = verifyCounts(ctx, command.Env{}, data, true)
 	must(err)
 	check("accepted", 0, 0, telemetry.OK)
 }

@@ -51,13 +51,18 @@ func (d *Service) owner(g *Group, address string) (asset string, own bool) {
 	return asset, own || said || unplaced || asset != "" || correlate.Private(a)
 }
 
-// aim returns the address that a block or an isolation of a group drops, or why there is none.
-func (d *Service) aim(want *Decision, g *Group) (string, *Refusal) {
+// AddressIn is the address that a block or an isolation means in a group; "" if the group does not tell.
+func (want *Decision) AddressIn(g *Group) string {
 	address, _ := g.Parties()
 	if want.Verb == Isolate {
 		address = g.OwnHost()
 	}
-	address = cmp.Or(want.Address, address)
+	return cmp.Or(want.Address, address)
+}
+
+// aim returns the address that a block or an isolation of a group drops, or why there is none.
+func (d *Service) aim(want *Decision, g *Group) (string, *Refusal) {
+	address := want.AddressIn(g)
 	switch {
 	case address == "" && want.Verb == Isolate:
 		return "", refuse("no_victim", "it does not tell which host is the victim: name the address")

@@ -35,8 +35,8 @@ func (d Decision) Orders() bool { return d.Verb.cuts() || d.Suppress != "" }
 
 // How long orders last unless somebody says.
 const (
-	blockHours    = 24
-	suppressHours = 30 * 24
+	BlockHours    = 24
+	SuppressHours = 30 * 24
 )
 
 // Outcome says what became of each group. Those that were as wanted already are in neither list.
@@ -151,7 +151,7 @@ func (d *Service) judge(by Person, want *Decision, g *Group, s Standing) (*Deed,
 		if refusal := d.unconfirmed(want, g, address); refusal != nil {
 			return nil, refusal
 		}
-		deed.Verb, deed.Isolate, deed.Order = Block, want.Verb == Isolate, &Order{Likeness{Source: address}, lasts(blockHours)}
+		deed.Verb, deed.Isolate, deed.Order = Block, want.Verb == Isolate, &Order{Likeness{Source: address}, lasts(BlockHours)}
 	case want.Suppress != "" && g.Detector == "platform":
 		return nil, refuse("foreign", "a foreign platform has raised it, and takes no suppressions: change the rule there")
 	case want.Suppress != "":
@@ -159,7 +159,7 @@ func (d *Service) judge(by Person, want *Decision, g *Group, s Standing) (*Deed,
 		if !ok {
 			return nil, refuse("broad", "it names no rule or no such end, so more than its like would be suppressed: change the rule instead")
 		}
-		deed.Order = &Order{like, lasts(suppressHours)}
+		deed.Order = &Order{like, lasts(SuppressHours)}
 	}
 	return deed, nil
 }

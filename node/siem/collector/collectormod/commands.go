@@ -40,7 +40,7 @@ workers, snaplen, ring, as under capture.sources in `+"`fengsui help config`"+`.
 		asking("capture change", "NAME KEY=VALUE… [--json]", "change a capture source", `KEY= resets a key to its default. A source from the configuration file can be changed only there.
 
     fengsui capture change mirror filter=`, 2, -1, sources.change),
-		asking("capture remove", "NAME", "stop capturing an interface", `Its alerts and events stay.
+		asking("capture remove", "NAME [--yes]", "stop capturing an interface", `Its alerts and events stay.
 
     fengsui capture remove mirror`, 1, 1, sources.remove),
 		asking("capture last", "NAME [--json]", "show the headers of a source's newest packets", `At most 20, the newest first. On a busy interface they are a sample.
@@ -63,7 +63,7 @@ workers, snaplen, ring, as under capture.sources in `+"`fengsui help config`"+`.
 		asking("input change", "NAME KEY=VALUE… [--json]", "change a log input", `KEY= resets a key to its default. An input from the configuration file can be changed only there.
 
     fengsui input change devices protocol=tcp`, 2, -1, inputs.change),
-		asking("input remove", "NAME", "remove a log input", `Its logs stay.
+		asking("input remove", "NAME [--yes]", "remove a log input", `Its logs stay.
 
     fengsui input remove devices`, 1, 1, inputs.remove),
 		asking("input last", "NAME [--json]", "show the newest logs of an input", `At most 20, the newest first, with passwords and personal data masked.
@@ -75,7 +75,7 @@ workers, snaplen, ring, as under capture.sources in `+"`fengsui help config`"+`.
 // asking is a command that takes only arguments, and asks a node.
 func asking(name, args, summary, help string, least, most int, do func(context.Context, *command.Flags, *api.Client) error) command.Command {
 	return command.Command{Name: name, Args: args, Summary: summary, Help: help + command.NodeFlagsHelp, Run: func(ctx context.Context, e command.Env, rest []string) error {
-		f, want := command.NewFlags(e).ForNode(), strings.TrimSpace(strings.TrimSuffix(args, "[--json]"))
+		f, want := command.NewFlags(e).ForNode(), strings.TrimSpace(strings.TrimSuffix(strings.TrimSuffix(args, "[--json]"), "[--yes]"))
 		c, err := f.ParseAndDial(rest, least, most, want)
 		if err != nil {
 			return err
@@ -96,7 +96,7 @@ func listInterfaces(ctx context.Context, f *command.Flags, c *api.Client) error 
 		} else if !i.Carrier {
 			state = "no link"
 		}
-		return []any{i.Name, state, cmp.Or(strings.Join(i.Addresses, " "), "-"), i.Received, cmp.Or(i.Source, "-")}
+		return []any{i.Name, command.Word(state), cmp.Or(strings.Join(i.Addresses, " "), "-"), i.Received, cmp.Or(i.Source, "-")}
 	})
 }
 
@@ -120,7 +120,7 @@ func (k collected) table(f *command.Flags, list ...api.Collected) error {
 				settings = append(settings, key+"="+value)
 			}
 		}
-		return []any{c.Name, c.Origin, strings.TrimSuffix(c.State+": "+c.Error, ": "), c.Count, strings.Join(settings, " ")}
+		return []any{c.Name, command.Word(c.Origin), strings.TrimSuffix(f.T(c.State)+": "+f.Env.Message(c.Error), ": "), c.Count, strings.Join(settings, " ")}
 	})
 }
 
@@ -163,6 +163,13 @@ func (k collected) put(ctx context.Context, f *command.Flags, c *api.Client, nam
 }
 
 func (k collected) remove(ctx context.Context, f *command.Flags, c *api.Client) error {
+	question := "The node will stop capturing %s, and will not see attacks in that traffic. Its alerts and events stay."
+	if k.route == RouteInputs {
+		question = "The node will stop collecting logs with the input %s. Its stored logs stay."
+	}
+	if err := f.Confirm(question, f.Args[0]); err != nil {
+		return err
+	}
 	return RemoveCollected(ctx, c, k.route, f.Args[0])
 }
 
@@ -199,7 +206,7 @@ func homeNetworks(ctx context.Context, f *command.Flags, c *api.Client) error {
 	if *f.JSON {
 		return command.PrintJSON(f.Env.Stdout, s.HomeNetworks)
 	}
-	return command.Pairs(f.Env.Stdout, "home networks", strings.Join(s.HomeNetworks.Networks, " "), "set by", s.HomeNetworks.Origin)
+	return command.Pairs(f.Env.Stdout, "home networks", strings.Join(s.HomeNetworks.Networks, " "), "set by", command.Word(s.HomeNetworks.Origin))
 }
 
 func keepEvidence(ctx context.Context, f *command.Flags, c *api.Client) error {
@@ -216,5 +223,5 @@ func keepEvidence(ctx context.Context, f *command.Flags, c *api.Client) error {
 	if *f.JSON {
 		return command.PrintJSON(f.Env.Stdout, s.Evidence)
 	}
-	return command.Pairs(f.Env.Stdout, "evidence is kept", command.YesNo(s.Evidence.Keep), "set by", s.Evidence.Origin)
+	return command.Pairs(f.Env.Stdout, "evidence is kept", command.YesNo(s.Evidence.Keep), "set by", command.Word(s.Evidence.Origin))
 }

@@ -32,6 +32,7 @@ it with masking_file in the configuration, or for sites below: fengsui policy is
 func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
 	on := f.String("on", "answers", "which way out")
+	f.Rows("")
 	if err := f.ParseArgs(args, 0, 1, "at most one file of rules"); err != nil {
 		return err
 	}
@@ -94,7 +95,7 @@ func showMasked(e command.Env, in, out *event.Event) error {
 		name := in.NameOf(&fields[i])
 		if now := out.TextOf(name); fields[i].Name() != event.EventOriginal && now != in.TextOf(name) {
 			if now == "" {
-				now = "(left out)"
+				now = e.T("(left out)")
 			}
 			rows = append(rows, name, terminal.Clean(now))
 		}

@@ -18,6 +18,7 @@ import (
 	"fengsui/capture/normalize"
 	"fengsui/capture/normalize/sample"
 	"fengsui/node/infra/terminal"
+	"fengsui/node/infra/terminal/localize"
 	"fengsui/node/module/command"
 )
 
@@ -66,7 +67,7 @@ func normalizePacksCommand() command.Command {
 			return command.PrintAll(f, set.About(), []string{"pack", "programs", "markers"}, func(p normalize.About) []any {
 				markers := few(p.Markers, "  ")
 				if markers == "" && p.Guesses {
-					markers = "(guesses)"
+					markers = e.T("(guesses)")
 				}
 				return []any{p.Name, few(p.Programs, ", "), markers}
 			})
@@ -100,6 +101,7 @@ func packSet(dir string) (*normalize.Set, error) {
 func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
 	dir := f.String("packs", "", "")
+	f.Rows("")
 	from := &logs.Sender{}
 	f.Func("encoding", "", func(name string) (err error) { from.Encoding, err = logs.ParseEncoding(name); return err })
 	if err := f.ParseArgs(args, 1, 1, "the name of a pack, or auto"); err != nil {
@@ -130,7 +132,7 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 		}
 		t := r.Trace()
 		ev.Remove(event.EventOriginal)
-		explain(&b, t.Line, &t.Header, &t.Packs, &ev)
+		explain(e.Translating(&b), t.Line, &t.Header, &t.Packs, &ev)
 	}
 	in, err := logfile.NewReader(e.Stdin)
 	for err == nil && ctx.Err() == nil {
@@ -154,23 +156,23 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 }
 
 // explain writes how one line was read.
-func explain(b *strings.Builder, line []byte, h *logs.Header, x *normalize.Explanation, ev *event.Event) {
-	fmt.Fprintf(b, "line     %s\n", terminal.Clean(string(line)))
-	fmt.Fprintf(b, "header   host %s, program %s, pid %s, time %s\n", orDash(h.Host), orDash(h.Program), orDash(h.PID), command.When(h.Time))
+func explain(b io.Writer, line []byte, h *logs.Header, x *normalize.Explanation, ev *event.Event) {
+	localize.Fprintf(b, "line     %s\n", terminal.Clean(string(line)))
+	localize.Fprintf(b, "header   host %s, program %s, pid %s, time %s\n", orDash(h.Host), orDash(h.Program), orDash(h.PID), command.When(h.Time))
 	for _, t := range x.Tries {
 		verdict := "does not read it"
 		if t.Fits {
 			verdict = "reads it"
 		}
-		fmt.Fprintf(b, "pack     %s %s\n", t.Pack, verdict)
+		localize.Fprintf(b, "pack     %s %s\n", t.Pack, localize.T(b, verdict))
 		for _, s := range t.Steps {
 			switch {
 			case s.Fits:
-				fmt.Fprintf(b, "  fits   %s\n", terminal.Clean(s.Reader+" on "+s.Slot))
+				localize.Fprintf(b, "  fits   %s\n", terminal.Clean(localize.Sprintf(b, "%s on %s", s.Reader, s.Slot)))
 			case s.Want != "":
-				fmt.Fprintf(b, "  stops  %s\n", terminal.Clean(fmt.Sprintf("%s at column %d: expected %q", s.Reader, s.At+1, s.Want)))
+				localize.Fprintf(b, "  stops  %s\n", terminal.Clean(localize.Sprintf(b, "%s at column %d: expected %q", s.Reader, s.At+1, s.Want)))
 			default:
-				fmt.Fprintf(b, "  stops  %s\n", terminal.Clean(s.Reader+" on "+s.Slot+": nothing found"))
+				localize.Fprintf(b, "  stops  %s\n", terminal.Clean(localize.Sprintf(b, "%s on %s: nothing found", s.Reader, s.Slot)))
 			}
 		}
 		if t.Fits {
@@ -178,26 +180,26 @@ func explain(b *strings.Builder, line []byte, h *logs.Header, x *normalize.Expla
 		}
 	}
 	if x.Fate == normalize.Dropped {
-		b.WriteString("dropped  the pack says that nobody needs this line\n")
+		localize.Fprintf(b, "dropped  the pack says that nobody needs this line\n")
 	}
-	fmt.Fprintf(b, "event    %s, severity %s, %s\n", ev.Kind, sample.Grades[ev.Severity], command.When(ev.When()))
+	localize.Fprintf(b, "event    %s, severity %s, %s\n", ev.Kind, sample.Grades[ev.Severity], command.When(ev.When()))
 	list := ev.Fields()
 	for i := 0; i < len(list); i = ev.End(i) {
 		value := string(ev.AppendValue(nil, &list[i]))
 		for j := i + 1; j < ev.End(i); j++ {
 			value += ", " + string(ev.AppendValue(nil, &list[j]))
 		}
-		fmt.Fprintf(b, "  %s = %s\n", terminal.Clean(ev.NameOf(&list[i])), terminal.Clean(value))
+		localize.Fprintf(b, "  %s = %s\n", terminal.Clean(ev.NameOf(&list[i])), terminal.Clean(value))
 	}
 	if n := len(x.Tries); n > 0 && x.Tries[n-1].Fits {
 		slots(b, "unused", x.Tries[n-1].Unused)
 	}
-	b.WriteByte('\n')
+	fmt.Fprintln(b)
 }
 
-func slots(b *strings.Builder, title string, list []normalize.Slot) {
+func slots(b io.Writer, title string, list []normalize.Slot) {
 	for _, s := range list {
-		fmt.Fprintf(b, "  %s %s = %s\n", title, terminal.Clean(s.Name), terminal.Clean(s.Value))
+		localize.Fprintf(b, "  %s %s = %s\n", localize.T(b, title), terminal.Clean(s.Name), terminal.Clean(s.Value))
 	}
 }
 
@@ -237,7 +239,7 @@ func runNormalizeSamples(_ context.Context, e command.Env, args []string) error 
 			res := sample.Check(r, l, time.Now())
 			c.add(&res)
 			if *all || !res.Whole() || !res.Graded() {
-				note(&notes, file, &res)
+				note(e.Translating(&notes), file, &res)
 			}
 		}
 		table.Row(filepath.Base(file), c.Lines, c.Whole, c.Graded, c.Right, c.Expected)
@@ -248,7 +250,7 @@ func runNormalizeSamples(_ context.Context, e command.Env, args []string) error 
 			return err
 		}
 	} else {
-		table.Row("all", total.Lines, total.Whole, total.Graded, total.Right, total.Expected)
+		table.Row(command.Word("all"), total.Lines, total.Whole, total.Graded, total.Right, total.Expected)
 		if err := table.Print(e.Stdout); err != nil {
 			return err
 		}
@@ -290,21 +292,21 @@ func (c *sampleCount) merge(o sampleCount) {
 }
 
 // note says of one line what holds and what does not.
-func note(b *strings.Builder, file string, r *sample.Result) {
+func note(b io.Writer, file string, r *sample.Result) {
 	pack := r.Pack
 	if pack == "" {
-		pack = "no pack"
+		pack = localize.T(b, "no pack")
 	}
 	verdict := "differs"
 	if r.Whole() && r.Graded() {
 		verdict = "holds"
 	}
-	fmt.Fprintf(b, "%s:%d: %s, read by %s\n", filepath.Base(file), r.Line.Number, verdict, pack)
+	localize.Fprintf(b, "%s:%d: %s, read by %s\n", filepath.Base(file), r.Line.Number, localize.T(b, verdict), pack)
 	for _, d := range r.Wrong {
-		fmt.Fprintf(b, "  %s: expected %s, found %s\n", d.Field, terminal.Clean(d.Want), terminal.Clean(d.Got))
+		localize.Fprintf(b, "  %s: expected %s, found %s\n", d.Field, terminal.Clean(d.Want), terminal.Clean(d.Got))
 	}
 	if !r.Graded() {
-		fmt.Fprintf(b, "  severity: expected %s, found %s\n", r.Line.Severity, r.Severity)
+		localize.Fprintf(b, "  severity: expected %s, found %s\n", r.Line.Severity, r.Severity)
 	}
 }
 

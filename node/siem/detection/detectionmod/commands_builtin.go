@@ -33,12 +33,13 @@ func builtinListCommand() command.Command {
 				return err
 			case len(f.Args) > 0:
 				return command.PrintAll(f, b.Detections, []string{"id", "category", "state", "level", "title…"}, func(d api.BuiltinDetection) []any {
-					return []any{d.ID, d.Part + "/" + d.Category, onOff(d.On), alert.Level(d.Level).String(), d.Title.ZH + " · " + d.Title.EN}
+					return []any{d.ID, d.Part + "/" + d.Category, command.Word(onOff(d.On)), command.Word(alert.Level(d.Level).String()), api.Wording{ZH: d.Title.ZH, EN: d.Title.ZH + " · " + d.Title.EN}.In(e.Lang())}
 				})
 			case *f.JSON:
+				f.Rows("groups")
 				return command.PrintJSON(e.Stdout, b)
 			}
-			fmt.Fprintf(e.Stdout, "built-in detection of %s (%s): %s\n", b.Version, b.Digest, BuiltinState(b.State))
+			e.Printf("built-in detection of %s (%s): %s\n", b.Version, b.Digest, command.Word(BuiltinState(b.State)))
 			return command.PrintAll(f, b.Groups, []string{"category", "on", "all"}, func(g api.BuiltinGroup) []any { return []any{g.Part + "/" + g.Category, g.On, g.Total} })
 		},
 	}
@@ -78,20 +79,25 @@ func builtinShowCommand() command.Command {
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, d)
 			}
-			state := onOff(d.On)
+			state := e.T(onOff(d.On))
 			if d.OffBy != "" {
-				state += ", by the policy " + d.OffBy
+				state += e.Sprintf(", by the policy %s", d.OffBy)
 			}
-			return command.Pairs(e.Stdout, "id", d.ID, "category", d.Part+"/"+d.Category, "state", state, "level", alert.Level(d.Level).String(),
+			pairs := []any{
+				"id", d.ID, "category", d.Part + "/" + d.Category, "state", state, "level", command.Word(alert.Level(d.Level).String()),
 				"ATT&CK", strings.Join(d.Techniques, " "), "名称", d.Title.ZH, "含义", d.Meaning.ZH, "处置建议", d.Advice.ZH,
-				"title", d.Title.EN, "meaning", d.Meaning.EN, "what to do", d.Advice.EN)
+			}
+			if e.Lang() != "zh" {
+				pairs = append(pairs, "title", d.Title.EN, "meaning", d.Meaning.EN, "what to do", d.Advice.EN)
+			}
+			return command.Pairs(e.Stdout, pairs...)
 		},
 	}
 }
 
 // builtinSwitchCommand is `builtin on` or `builtin off`.
 func builtinSwitchCommand(on bool) command.Command {
-	args, least, example := "SELECTOR…", 1, "fengsui builtin off port-scan signatures/mining"
+	args, least, example := "SELECTOR… [--yes]", 1, "fengsui builtin off port-scan signatures/mining"
 	if on {
 		args, least, example = "[SELECTOR…]", 0, "fengsui builtin on --subtree"
 	}
@@ -113,6 +119,15 @@ A detection runs when some policy switches it on and none switches it off.
 			if len(r.Select) == 0 {
 				r.Select = []string{builtin.All}
 			}
+			if !on && (*subtree || slices.Contains(r.Select, builtin.All)) {
+				where := "at this site"
+				if *subtree {
+					where = "at this site and at every site below"
+				}
+				if err := f.Confirm("These built-in detections will raise no more alerts %s: %s.", command.Word(where), strings.Join(r.Select, " ")); err != nil {
+					return err
+				}
+			}
 			b, err := SwitchBuiltin(ctx, c, r)
 			if err != nil {
 				return err
@@ -121,9 +136,9 @@ A detection runs when some policy switches it on and none switches it off.
 				return command.PrintJSON(e.Stdout, b)
 			}
 			held := slices.DeleteFunc(slices.Clone(b.Detections), func(d api.BuiltinDetection) bool { return d.On == on })
-			fmt.Fprintf(e.Stdout, "detections switched %s: %d\n", onOff(on), len(b.Detections)-len(held))
+			e.Printf("detections switched %s: %d\n", command.Word(onOff(on)), len(b.Detections)-len(held))
 			if len(held) > 0 {
-				fmt.Fprintf(e.Stdout, "still off: %d, such as %s by the policy %s\n", len(held), held[0].ID, held[0].OffBy)
+				e.Printf("still off: %d, such as %s by the policy %s\n", len(held), held[0].ID, held[0].OffBy)
 			}
 			return nil
 		},
@@ -149,9 +164,9 @@ func enforceShowCommand() command.Command {
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, s)
 			}
-			fmt.Fprintf(e.Stderr, "mode %s, %s since %s, %d packets (%d bytes) dropped\n", s.Mode, s.State, command.When(s.Since), s.Packets, s.Bytes)
+			e.Notef("mode %s, %s since %s, %d packets (%d bytes) dropped\n", command.Word(s.Mode), command.Word(s.State), command.When(s.Since), s.Packets, s.Bytes)
 			if s.Reason != "" {
-				fmt.Fprintf(e.Stderr, "%s\n", terminal.Clean(s.Reason))
+				e.Notef("%s\n", terminal.Clean(e.Message(s.Reason)))
 			}
 			for _, entry := range s.Entries {
 				if _, err := fmt.Fprintln(e.Stdout, terminal.Clean(entry)); err != nil {

@@ -96,7 +96,7 @@ line and reason, and are never partly applied. "fengsui detect --help" lists all
 			}
 			if slices.ContainsFunc(args, isHelpFlag) {
 				var usage strings.Builder
-				detect.Run(ctx, []string{"--help"}, &usage, io.Discard)
+				detect.Run(ctx, []string{"--help"}, e.Translating(&usage), io.Discard)
 				return command.HelpAsked{More: usage.String()}
 			}
 			if code := detect.Run(ctx, args, e.Stdout, e.Stderr); code != command.ExitDone {

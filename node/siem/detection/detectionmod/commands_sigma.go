@@ -64,6 +64,7 @@ Each rule that matched is one line: level, events, files, id, title.
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			c := sigma.Config{Stdout: e.Stdout, Stderr: e.Stderr}
+			f.Rows("")
 			var rules, files, stores command.List
 			f.Var(&stores, "in", "")
 			since, until := f.String("since", "", ""), f.String("until", "", "")
@@ -142,6 +143,7 @@ func scenarioTryCommand() command.Command {
     fengsui scenario try /var/log/auth.log monday.pcap`,
 		Run: func(ctx context.Context, e command.Env, args []string) (err error) {
 			f := command.NewFlags(e)
+			f.Rows("")
 			var paths command.List
 			f.Var(&paths, "scenarios", "")
 			home, values := f.String("home", "[10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,fc00::/7]", ""), f.String("values", "", "")
@@ -160,14 +162,14 @@ func scenarioTryCommand() command.Command {
 			}
 			for _, s := range all {
 				if s.Off != "" {
-					fmt.Fprintln(e.Stderr, terminal.Clean(s.Name+" is off: "+s.Off))
+					fmt.Fprintln(e.Stderr, terminal.Clean(e.Sprintf("%s is off: %s", s.Name, e.Message(s.Off))))
 				}
 			}
 			found, events, err := behavior.Try(ctx, scenario.On(all), *home, f.Args)
 			if err != nil {
 				return err
 			}
-			defer fmt.Fprintf(e.Stderr, "%d scenarios, %d events, %d alerts\n", len(scenario.On(all)), events, len(found))
+			defer e.Notef("%d scenarios, %d events, %d alerts\n", len(scenario.On(all)), events, len(found))
 			if len(found) == 0 {
 				return nil
 			}
@@ -190,6 +192,7 @@ func dnsNamesCommand() command.Command {
     fengsui dns names asked.txt`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
+			f.Rows("")
 			batches, path := f.Bool("batches", false, ""), f.String("model", "", "")
 			if err := f.ParseArgs(args, 1, 1, "a file of names"); err != nil {
 				return err
@@ -208,15 +211,15 @@ func dnsNamesCommand() command.Command {
 					return command.PrintJSON(out, v)
 				}
 				verdict := map[bool]string{true: "generated", false: "ordinary"}[v.Generated]
-				_, err := fmt.Fprintf(out, "%s\t%s\t%.2f\t%s\n", terminal.Clean(v.Name), verdict, v.Score, strings.Join(v.Reasons, ", "))
+				_, err := fmt.Fprintf(out, "%s\t%s\t%.2f\t%s\n", terminal.Clean(v.Name), e.T(verdict), v.Score, strings.Join(v.Reasons, ", "))
 				return err
 			})
 			if err := errors.Join(err, out.Flush()); err != nil {
 				return err
 			}
-			fmt.Fprintf(e.Stderr, "%d of %d look generated\n", counts[true], counts[true]+counts[false])
+			e.Notef("%d of %d look generated\n", counts[true], counts[true]+counts[false])
 			if rest > 0 {
-				fmt.Fprintf(e.Stderr, "the last %d names are too few for a batch\n", rest)
+				e.Notef("the last %d names are too few for a batch\n", rest)
 			}
 			return nil
 		},

@@ -10,6 +10,7 @@ import (
 	"fengsui/analyze/builtin/signatures"
 	"fengsui/analyze/override"
 	"fengsui/analyze/signature"
+	"fengsui/node/infra/terminal/localize"
 )
 
 // RuleFiles say which rules are meant and what they need beside their text. Zero fields leave the defaults of package signature.
@@ -84,7 +85,7 @@ func loadNamed(s *settings, names *signature.Names) (*signature.Set, []signature
 // WarnOfClasses names the classtypes that nothing defines.
 func WarnOfClasses(w io.Writer, set *signature.Set) {
 	if names := override.UnknownClasses(set); len(names) > 0 {
-		fmt.Fprintf(w, "warning: unknown classtype %.300s: priority 3 is used; give a classification.config with the rules\n", strings.Join(names, ", "))
+		localize.Fprintf(w, "warning: unknown classtype %.300s: priority 3 is used; give a classification.config with the rules\n", strings.Join(names, ", "))
 	}
 }
 

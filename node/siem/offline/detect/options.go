@@ -104,7 +104,7 @@ func parse(args []string, stdout io.Writer) (*settings, error) {
 	set := s.flags(&x)
 	if err := set.Parse(args); err != nil {
 		if errors.Is(err, flag.ErrHelp) {
-			_, _ = io.WriteString(stdout, usage) // nobody to tell
+			_, _ = io.WriteString(stdout, usageFor(stdout)) // nobody to tell
 			return nil, err
 		}
 		return nil, errors.New(strings.Replace(err.Error(), "flag provided but not defined: ", "unknown flag -", 1))

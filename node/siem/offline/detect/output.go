@@ -12,6 +12,7 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/signature"
 	"fengsui/capture/eve"
+	"fengsui/node/infra/terminal/localize"
 )
 
 // refusalsListed is how many refused rules are listed one by one without being asked for.
@@ -53,7 +54,7 @@ func printRefusals(w io.Writer, refusals []signature.Refusal, all bool) {
 	}
 	if all || len(refusals) <= refusalsListed {
 		for _, r := range refusals {
-			fmt.Fprintf(w, "refused %s:%d:%d: sid %d: %s%s\n", r.File, r.Line, r.Column, r.SID, keywordText(r.Keyword), r.Reason)
+			localize.Fprintf(w, "refused %s:%d:%d: sid %d: %s%s\n", r.File, r.Line, r.Column, r.SID, keywordText(r.Keyword), localize.Message(w, r.Reason))
 		}
 		return
 	}
@@ -69,10 +70,10 @@ func printRefusals(w io.Writer, refusals []signature.Refusal, all bool) {
 		names = append(names, name)
 	}
 	slices.SortFunc(names, func(a, b string) int { return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a, b)) })
-	fmt.Fprintf(w, "refused rules by keyword (--refused lists each):\n")
+	localize.Fprintf(w, "refused rules by keyword (--refused lists each):\n")
 	for _, name := range names {
 		r := first[name]
-		fmt.Fprintf(w, "%6d  %-22s first: %s:%d: %s\n", counts[name], cmp.Or(name, "(form)"), r.File, r.Line, r.Reason)
+		localize.Fprintf(w, "%6d  %-22s first: %s:%d: %s\n", counts[name], cmp.Or(name, localize.T(w, "(form)")), r.File, r.Line, localize.Message(w, r.Reason))
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"fengsui/capture/flow"
 	"fengsui/capture/pipeline"
+	"fengsui/node/infra/terminal/localize"
 )
 
 // repairFlag is --repair: kinds of faults, separated by commas.
@@ -52,9 +53,9 @@ func writeFaults(w io.Writer, faults []pipeline.Fault) {
 		switch {
 		case f.Count == 0 || what[f.Kind] == "":
 		case f.Handled:
-			fmt.Fprintf(w, "%d of %d %s; they were inspected\n", f.Count, f.Of, what[f.Kind])
+			localize.Fprintf(w, "%d of %d %s; they were inspected\n", f.Count, f.Of, localize.T(w, what[f.Kind]))
 		default:
-			fmt.Fprintf(w, "%d of %d %s; to inspect them, give --repair %s\n", f.Count, f.Of, what[f.Kind], f.Kind)
+			localize.Fprintf(w, "%d of %d %s; to inspect them, give --repair %s\n", f.Count, f.Of, localize.T(w, what[f.Kind]), f.Kind)
 		}
 	}
 }

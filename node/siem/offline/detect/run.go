@@ -15,6 +15,7 @@ import (
 	"fengsui/capture/pipeline"
 	"fengsui/capture/source"
 	"fengsui/node/infra/gctune"
+	"fengsui/node/infra/terminal/localize"
 )
 
 // Exit codes.
@@ -35,17 +36,17 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	case errors.Is(err, flag.ErrHelp):
 		return exitDone
 	case errors.As(err, &file):
-		fmt.Fprintf(stderr, "fengsui detect: %v\n", err)
+		localize.Fprintf(stderr, "fengsui detect: %v\n", err)
 		return exitFailed
 	case err != nil:
-		fmt.Fprintf(stderr, "fengsui detect: %v; see `fengsui detect --help`\n", err)
+		localize.Fprintf(stderr, "fengsui detect: %v; see `fengsui detect --help`\n", err)
 		return exitUsage
 	}
 	if os.Getenv("GOGC") == "" {
 		pace().Keep()
 	}
-	if err := run(ctx, s, stdout, &locked{w: stderr}); err != nil {
-		fmt.Fprintf(stderr, "fengsui detect: %v\n", err)
+	if err := run(ctx, s, stdout, localize.Like(stderr, &locked{w: stderr})); err != nil {
+		localize.Fprintf(stderr, "fengsui detect: %v\n", err)
 		return exitFailed
 	}
 	return exitDone

@@ -13,6 +13,7 @@ import (
 	"fengsui/capture/evidence"
 	"fengsui/capture/file"
 	"fengsui/capture/pipeline"
+	"fengsui/node/infra/terminal/localize"
 )
 
 // Summary is what a run amounted to.
@@ -98,53 +99,54 @@ func (s *Summary) print(w io.Writer) {
 	if seconds > 0 {
 		rate = float64(s.Packets) / seconds
 	}
-	var b strings.Builder
-	fmt.Fprintf(&b, "packets %d, bytes %d, flows %d, alerts %d, rules %d loaded %d refused, %s, %.0f packets/s\n",
+	var text strings.Builder
+	b := localize.Like(w, &text)
+	localize.Fprintf(b, "packets %d, bytes %d, flows %d, alerts %d, rules %d loaded %d refused, %s, %.0f packets/s\n",
 		s.Packets, s.Bytes, s.Flows, s.Alerts, s.Loaded, s.Refused, since(s.Elapsed), rate)
 	if len(s.rules) > 0 {
-		fmt.Fprintf(&b, "rules that alerted: %d", s.ruleCount)
+		localize.Fprintf(b, "rules that alerted: %d", s.ruleCount)
 		if len(s.rules) < s.ruleCount {
-			fmt.Fprintf(&b, ", the first %d", len(s.rules))
+			localize.Fprintf(b, ", the first %d", len(s.rules))
 		}
-		b.WriteString("\n")
+		text.WriteString("\n")
 		for _, r := range s.rules {
-			fmt.Fprintf(&b, "%8d  [%s] %s\n", r.alerts, r.id, r.msg)
+			localize.Fprintf(b, "%8d  [%s] %s\n", r.alerts, r.id, r.msg)
 		}
 	}
 	if len(s.protocols) > 0 {
-		fmt.Fprintf(&b, "flows by protocol: %s\n", strings.Join(s.protocols, ", "))
+		localize.Fprintf(b, "flows by protocol: %s\n", strings.ReplaceAll(strings.Join(s.protocols, ", "), " transactions)", localize.T(b, " transactions)")))
 	}
 	if s.eveFile != "" && s.eveFile != "-" {
-		fmt.Fprintf(&b, "%d EVE records in %s\n", s.records, s.eveFile)
+		localize.Fprintf(b, "%d EVE records in %s\n", s.records, s.eveFile)
 	}
 	if s.store != nil {
-		fmt.Fprintf(&b, "files kept in %s: %d written, %d known already, %d not kept (incomplete, too large, or faster than the disk)\n",
+		localize.Fprintf(b, "files kept in %s: %d written, %d known already, %d not kept (incomplete, too large, or faster than the disk)\n",
 			s.storeDir, s.store.Written, s.store.Known, s.store.Refused)
 		if s.store.Failed > 0 {
-			fmt.Fprintf(&b, "%d files could not be written to %s: look at its space and rights\n", s.store.Failed, s.storeDir)
+			localize.Fprintf(b, "%d files could not be written to %s: look at its space and rights\n", s.store.Failed, s.storeDir)
 		}
 	}
 	if s.evidence != nil {
-		fmt.Fprintf(&b, "evidence in %s: %d files written, %d alerts share another's file, %d could not be kept (too many at once, or the disk)\n",
+		localize.Fprintf(b, "evidence in %s: %d files written, %d alerts share another's file, %d could not be kept (too many at once, or the disk)\n",
 			s.evidenceDir, s.evidence.Written, s.evidence.Joined, s.evidence.Refused+s.evidence.Lost+s.evidence.Failed)
 	}
-	s.troubles(&b)
-	_, _ = io.WriteString(w, b.String()) // nobody to tell
+	s.troubles(b)
+	_, _ = io.WriteString(w, text.String()) // nobody to tell
 }
 
 // troubles says what was not seen, and why.
-func (s *Summary) troubles(b *strings.Builder) {
+func (s *Summary) troubles(b io.Writer) {
 	for _, name := range s.CutOff {
-		fmt.Fprintf(b, "%s ends inside a packet: the file is cut off; everything before was read\n", name)
+		localize.Fprintf(b, "%s ends inside a packet: the file is cut off; everything before was read\n", name)
 	}
 	if s.filtered > 0 {
-		fmt.Fprintf(b, "%d packets were left out by the filter\n", s.filtered)
+		localize.Fprintf(b, "%d packets were left out by the filter\n", s.filtered)
 	}
 	if s.kernelDrops > 0 {
-		fmt.Fprintf(b, "%d packets were dropped by the kernel before they could be read: give more --workers or a narrower --filter\n", s.kernelDrops)
+		localize.Fprintf(b, "%d packets were dropped by the kernel before they could be read: give more --workers or a narrower --filter\n", s.kernelDrops)
 	}
 	if s.Invalid > 0 {
-		fmt.Fprintf(b, "%d packets could not be decoded\n", s.Invalid)
+		localize.Fprintf(b, "%d packets could not be decoded\n", s.Invalid)
 	}
 	if len(s.malformed) > 0 {
 		names := slices.SortedFunc(maps.Keys(s.malformed), func(x, y string) int {
@@ -153,25 +155,25 @@ func (s *Summary) troubles(b *strings.Builder) {
 		for i, name := range names {
 			names[i] = fmt.Sprintf("%s %d", name, s.malformed[name])
 		}
-		fmt.Fprintf(b, "oddities in packets: %s\n", strings.Join(names, ", "))
+		localize.Fprintf(b, "anomalies in packets: %s\n", strings.Join(names, ", "))
 	}
 	if s.evicted > 0 {
-		fmt.Fprintf(b, "%d flows were let go early because the flow table was full\n", s.evicted)
+		localize.Fprintf(b, "%d flows were evicted early because the flow table was full\n", s.evicted)
 	}
 	if s.txLost > 0 {
-		fmt.Fprintf(b, "%d transactions were let go early because their flow had too many open or held too much\n", s.txLost)
+		localize.Fprintf(b, "%d transactions were dropped early because their flow had too many open or held too much\n", s.txLost)
 	}
 	if s.cut > 0 {
-		fmt.Fprintf(b, "%d searches of rules were cut short because they would have taken too long; their rules were taken not to match\n", s.cut)
+		localize.Fprintf(b, "%d searches of rules were cut short because they would have taken too long; their rules were taken not to match\n", s.cut)
 	}
 	if s.forgotten > 0 {
-		fmt.Fprintf(b, "%d counts and bits of hosts were forgotten early because there were too many\n", s.forgotten)
+		localize.Fprintf(b, "%d counts and bits of hosts were forgotten early because there were too many\n", s.forgotten)
 	}
 	if s.budget.Times > 0 {
-		fmt.Fprintf(b, "memory for traffic was full (%d MB): flows gave way %d times, with %d MB in all\n", s.budget.Most>>20, s.budget.Times, s.budget.Bytes>>20)
+		localize.Fprintf(b, "memory for traffic was full (%d MB): flows gave way %d times, with %d MB in all\n", s.budget.Most>>20, s.budget.Times, s.budget.Bytes>>20)
 	}
 	if s.BadChecksum > 0 {
-		fmt.Fprintf(b, "%d TCP segments with a wrong checksum were not used; if the capture was taken on a host that leaves checksums to its card, "+
+		localize.Fprintf(b, "%d TCP segments with a wrong checksum were not used; if the capture was taken on a host that leaves checksums to its card, "+
 			"give --checksum-validation=false\n", s.BadChecksum)
 	}
 	writeFaults(b, s.faults)

@@ -17,6 +17,7 @@ import (
 	"fengsui/capture/pipeline"
 	"fengsui/capture/source"
 	"fengsui/capture/spread"
+	"fengsui/node/infra/terminal/localize"
 )
 
 // traffic runs the captures, or the interface, through the workers.
@@ -109,7 +110,7 @@ func (j *job) live(ctx context.Context) error {
 			}
 		})
 	}
-	fmt.Fprintf(j.stderr, "listening on %s with %d worker(s); Ctrl-C ends\n", j.s.iface, len(sources))
+	localize.Fprintf(j.stderr, "listening on %s with %d worker(s); Ctrl-C ends\n", j.s.iface, len(sources))
 	group.Wait()
 	return errors.Join(errs...)
 }
@@ -117,10 +118,10 @@ func (j *job) live(ctx context.Context) error {
 // notice tells that the interface has gone, or is captured again.
 func (j *job) notice(why error) {
 	if why != nil {
-		fmt.Fprintf(j.stderr, "%v: waiting for it to come back\n", why)
+		localize.Fprintf(j.stderr, "%v: waiting for it to come back\n", why)
 		return
 	}
-	fmt.Fprintf(j.stderr, "%s is captured again\n", j.s.iface)
+	localize.Fprintf(j.stderr, "%s is captured again\n", j.s.iface)
 }
 
 // run feeds the worker until the source ends, then ends all flows.
@@ -181,16 +182,16 @@ func (j *job) reloads(ctx context.Context, ready chan<- struct{}) {
 func (j *job) reload() {
 	begun := time.Now()
 	if err := j.saveState(); err != nil {
-		fmt.Fprintf(j.stderr, "fengsui detect: %v\n", err)
+		localize.Fprintf(j.stderr, "fengsui detect: %v\n", err)
 	}
 	set, refusals, err := loadNamed(j.s, j.names)
 	if err != nil {
-		fmt.Fprintf(j.stderr, "fengsui detect: rules not reloaded, the old ones stay in force: %v\n", err)
+		localize.Fprintf(j.stderr, "fengsui detect: rules not reloaded, the old ones stay in force: %v\n", err)
 		return
 	}
 	j.eng.Swap(j.ruleset(set))
 	j.set.Store(set)
-	fmt.Fprintf(j.stderr, "rules reloaded: %d loaded, %d refused, in %s\n", set.Len(), len(refusals), time.Since(begun).Round(time.Millisecond))
+	localize.Fprintf(j.stderr, "rules reloaded: %d loaded, %d refused, in %s\n", set.Len(), len(refusals), time.Since(begun).Round(time.Millisecond))
 	printRefusals(j.stderr, refusals, j.s.refused)
 }
 
@@ -211,7 +212,7 @@ func (j *job) reports(ctx context.Context) {
 		t := j.totals()
 		rate := float64(t.Pipeline.Packets-before) / j.s.stats.Seconds()
 		before = t.Pipeline.Packets
-		fmt.Fprintf(j.stderr, "stats: %s up, packet time %s, packets %d (%.0f/s), flows %d now, alerts %d, not decoded %d, dropped by kernel %d\n",
+		localize.Fprintf(j.stderr, "stats: %s up, packet time %s, packets %d (%.0f/s), flows %d now, alerts %d, not decoded %d, dropped by kernel %d\n",
 			t.Uptime.Round(time.Second), t.At.UTC().Format(time.DateTime), t.Pipeline.Packets, rate, t.Pipeline.Flows.Now, t.Alerts, t.Pipeline.Invalid, t.KernelDrops)
 		if j.eveOut != nil && j.s.types.Has("stats") {
 			eve.WriteStats(j.eveOut, j.s.iface, t)

@@ -21,6 +21,9 @@ func TestEveryOptionIsDocumented(t *testing.T) {
 	n := 0
 	s.flags(&x).VisitAll(func(f *flag.Flag) {
 		n++
+		if !strings.Contains(usageChinese, "  --"+f.Name+" ") && !strings.Contains(usageChinese, "  --"+f.Name+"=") {
+			t.Errorf("--%s is not in the Chinese usage text", f.Name)
+		}
 		if !strings.Contains(usage, "  --"+f.Name+" ") && !strings.Contains(usage, "  --"+f.Name+"=") && !strings.Contains(usage, "  --"+f.Name+"\n") {
 			t.Errorf("--%s is not in the usage text", f.Name)
 		}

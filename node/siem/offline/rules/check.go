@@ -12,6 +12,7 @@ import (
 
 	"fengsui/analyze/signature"
 	"fengsui/analyze/signature/rule"
+	"fengsui/node/infra/terminal/localize"
 	"fengsui/node/siem/offline/detect"
 )
 
@@ -65,7 +66,7 @@ func Check(_ context.Context, args []string, stdout, stderr io.Writer) int {
 	if f.json {
 		err = printJSON(out, refusals, &t)
 	} else {
-		printCheck(out, refusals, &t)
+		printCheck(localize.Like(stdout, out), refusals, &t)
 	}
 	if flushErr := out.Flush(); err == nil {
 		err = flushErr
@@ -92,29 +93,29 @@ func printJSON(w io.Writer, refusals []signature.Refusal, t *totals) error {
 
 func printCheck(w io.Writer, refusals []signature.Refusal, t *totals) {
 	for _, r := range refusals {
-		fmt.Fprintf(w, "%s:%d:%d: refused: ", r.File, r.Line, r.Column)
+		localize.Fprintf(w, "%s:%d:%d: refused: ", r.File, r.Line, r.Column)
 		if r.SID != 0 {
-			fmt.Fprintf(w, "sid %d: ", r.SID)
+			localize.Fprintf(w, "sid %d: ", r.SID)
 		}
 		if r.Keyword != "" {
-			fmt.Fprintf(w, "%s: ", r.Keyword)
+			localize.Fprintf(w, "%s: ", r.Keyword)
 		}
-		fmt.Fprintln(w, r.Reason)
+		fmt.Fprintln(w, localize.Message(w, r.Reason))
 	}
-	fmt.Fprintf(w, "%d accepted, %d refused\n", t.Accepted, t.Refused)
+	localize.Fprintf(w, "%d accepted, %d refused\n", t.Accepted, t.Refused)
 	if len(t.ByKeyword) > 0 {
-		fmt.Fprintln(w, "refused by keyword:")
+		localize.Fprintf(w, "refused by keyword:\n")
 		table(w, t.ByKeyword)
 	}
 	if len(t.Keywords) > 0 {
-		fmt.Fprintln(w, "rules by keyword they use:")
+		localize.Fprintf(w, "rules by keyword they use:\n")
 		table(w, t.Keywords)
 	}
 }
 
 func table(w io.Writer, counts map[string]int) {
 	for _, k := range slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a, b)) }) {
-		fmt.Fprintf(w, "%8d  %s\n", counts[k], k)
+		localize.Fprintf(w, "%8d  %s\n", counts[k], k)
 	}
 }
 

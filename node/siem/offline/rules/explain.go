@@ -13,6 +13,7 @@ import (
 	"fengsui/capture/flow"
 	"fengsui/capture/pipeline"
 	"fengsui/capture/source"
+	"fengsui/node/infra/terminal/localize"
 )
 
 // Explain is `fengsui rules explain`: it runs the rules over captures and tells of one of them where it matched or failed.
@@ -64,7 +65,7 @@ func explain(ctx context.Context, f *flags, attempts int, stdout io.Writer) erro
 		enc.SetEscapeHTML(false)
 		err = enc.Encode(x)
 	} else {
-		p := &printer{w: out}
+		p := &printer{w: localize.Like(stdout, out)}
 		p.explanation(x, attempts)
 		if stats.BadChecksum > 0 {
 			p.line("\n%d TCP segments with a wrong checksum were not used; if the capture was taken on the sending host, give --checksum-validation=false", stats.BadChecksum)

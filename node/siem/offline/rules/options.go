@@ -8,6 +8,7 @@ import (
 	"maps"
 	"strings"
 
+	"fengsui/node/infra/terminal/localize"
 	"fengsui/node/siem/offline/detect"
 )
 
@@ -105,9 +106,9 @@ func end(name string, stderr io.Writer, err error) int {
 	case err == nil:
 		return exitDone
 	case errors.As(err, &usage):
-		fmt.Fprintf(stderr, "fengsui rules %s: %v; see `fengsui help rules %s`\n", name, err, name)
+		localize.Fprintf(stderr, "fengsui rules %s: %v; see `fengsui help rules %s`\n", name, err, name)
 		return exitUsage
 	}
-	fmt.Fprintf(stderr, "fengsui rules %s: %v\n", name, err)
+	localize.Fprintf(stderr, "fengsui rules %s: %v\n", name, err)
 	return exitFailed
 }

@@ -7,15 +7,22 @@ import (
 	"time"
 
 	"fengsui/analyze/signature"
+	"fengsui/node/infra/terminal/localize"
 )
 
 // printer writes an explanation for people.
 type printer struct{ w io.Writer }
 
-func (p *printer) line(format string, args ...any) { fmt.Fprintf(p.w, format+"\n", args...) }
+func (p *printer) line(format string, args ...any) { fmt.Fprintln(p.w, p.sprintf(format, args...)) }
+
+func (p *printer) sprintf(format string, args ...any) string {
+	return localize.Sprintf(p.w, format, args...)
+}
+
+func (p *printer) message(text string) string { return localize.Message(p.w, text) }
 
 func (p *printer) explanation(x *signature.Explanation, attempts int) {
-	p.line("%s", verdict(x))
+	p.line("%s", p.verdict(x))
 	m := &x.Meta
 	p.line("")
 	p.line("rule %d:%d:%d  %s", m.GID, m.SID, m.Rev, m.Msg)
@@ -37,64 +44,64 @@ func (p *printer) explanation(x *signature.Explanation, attempts int) {
 				p.line("          … and %d other reasons", len(x.Misfits)-i)
 				break
 			}
-			p.line("%8d  %s", f.Packets, f.Reason)
+			p.line("%8d  %s", f.Packets, p.message(f.Reason))
 		}
 	}
 }
 
 // verdict is the answer in one line.
-func verdict(x *signature.Explanation) string {
+func (p *printer) verdict(x *signature.Explanation) string {
 	m := &x.Meta
-	id := fmt.Sprintf("rule %d:%d", m.GID, m.SID)
+	id := p.sprintf("rule %d:%d", m.GID, m.SID)
 	switch {
 	case x.Alerts > 0 && x.Alerts == x.Matches:
-		return fmt.Sprintf("MATCHED: %s alerted %s in %d packets", id, times(x.Alerts), x.Packets)
+		return p.sprintf("MATCHED: %s alerted %s in %d packets", id, p.times(x.Alerts), x.Packets)
 	case x.Alerts > 0:
-		return fmt.Sprintf("MATCHED: %s matched %s in %d packets and alerted %s", id, times(x.Matches), x.Packets, times(x.Alerts))
+		return p.sprintf("MATCHED: %s matched %s in %d packets and alerted %s", id, p.times(x.Matches), x.Packets, p.times(x.Alerts))
 	case x.Matches > 0:
-		return fmt.Sprintf("MATCHED, NO ALERT: %s matched %s in %d packets; %s", id, times(x.Matches), x.Packets, quiet(x))
+		return p.sprintf("MATCHED, NO ALERT: %s matched %s in %d packets; %s", id, p.times(x.Matches), x.Packets, p.quiet(x))
 	case x.Packets == 0:
-		return "NO PACKETS: the capture is empty"
+		return localize.T(p.w, "NO PACKETS: the capture is empty")
 	case len(x.Attempts) == 0 && x.TxRule && x.Looked == 0 && len(x.Misfits) == 0:
-		return fmt.Sprintf("MISSED: %s looks at transactions, and none of its protocol was seen in %d packets", id, x.Packets)
+		return p.sprintf("MISSED: %s looks at transactions, and none of its protocol was seen in %d packets", id, x.Packets)
 	case len(x.Attempts) == 0:
 		if len(x.Misfits) == 1 {
-			return fmt.Sprintf("MISSED: %s was tried on none of %d packets: %s", id, x.Packets, x.Misfits[0].Reason)
+			return p.sprintf("MISSED: %s was tried on none of %d packets: %s", id, x.Packets, p.message(x.Misfits[0].Reason))
 		}
-		return fmt.Sprintf("MISSED: %s was tried on none of %d packets: its header or its buffers fit none of them", id, x.Packets)
+		return p.sprintf("MISSED: %s was tried on none of %d packets: its header or its buffers fit none of them", id, x.Packets)
 	}
 	a := &x.Attempts[0]
 	s := a.Steps[len(a.Steps)-1]
 	where := s.What
 	if s.Buffer != "" {
-		where += " in " + s.Buffer
+		where = p.sprintf("%s in %s", where, s.Buffer)
 	}
-	return fmt.Sprintf("MISSED: %s did not match in %d packets; it got furthest on %s, where it failed at %s: %s", id, x.Packets, packetName(a), where, s.Detail)
+	return p.sprintf("MISSED: %s did not match in %d packets; it got furthest on %s, where it failed at %s: %s", id, x.Packets, p.packetName(a), where, p.message(s.Detail))
 }
 
-func times(n uint64) string {
+func (p *printer) times(n uint64) string {
 	if n == 1 {
-		return "once"
+		return localize.T(p.w, "once")
 	}
-	return fmt.Sprintf("%d times", n)
+	return p.sprintf("%d times", n)
 }
 
 // quiet says what kept a match from becoming an alert.
-func quiet(x *signature.Explanation) string {
+func (p *printer) quiet(x *signature.Explanation) string {
 	for i := range x.Attempts {
 		if a := &x.Attempts[i]; a.Matched && len(a.Steps) > 0 {
 			s := a.Steps[len(a.Steps)-1]
-			return s.What + ": " + s.Detail
+			return s.What + ": " + p.message(s.Detail)
 		}
 	}
-	return "see below"
+	return localize.T(p.w, "see below")
 }
 
-func packetName(a *signature.Attempt) string {
+func (p *printer) packetName(a *signature.Attempt) string {
 	if a.Packet == 0 {
-		return "the end of a flow"
+		return localize.T(p.w, "the end of a flow")
 	}
-	return fmt.Sprintf("packet %d", a.Packet)
+	return p.sprintf("packet %d", a.Packet)
 }
 
 func (p *printer) attempt(n int, a *signature.Attempt) {
@@ -105,14 +112,14 @@ func (p *printer) attempt(n int, a *signature.Attempt) {
 	case a.Matched:
 		what = "matched, no alert"
 	}
-	head := fmt.Sprintf("%d. %s  %s  %s %s -> %s", n, packetName(a), a.At.UTC().Format(time.RFC3339Nano), a.Proto, a.Src, a.Dst)
+	head := p.sprintf("%d. %s  %s  %s %s -> %s", n, p.packetName(a), a.At.UTC().Format(time.RFC3339Nano), a.Proto, a.Src, a.Dst)
 	if a.Tx != "" {
 		head += ", " + a.Tx
 	}
 	if a.Tried > 1 {
-		head += fmt.Sprintf(" (the best of %d tries)", a.Tried)
+		head += p.sprintf(" (the best of %d tries)", a.Tried)
 	}
-	p.line("%s: %s", head, what)
+	p.line("%s: %s", head, localize.T(p.w, what))
 	buffer := ""
 	for i := range a.Steps {
 		s := &a.Steps[i]
@@ -135,9 +142,9 @@ func (p *printer) step(s *signature.ExplainStep) {
 	}
 	text := s.What
 	if s.Detail != "" {
-		text += " -- " + s.Detail
+		text += " -- " + p.message(s.Detail)
 	}
-	p.line("   %s  %s%s", mark, indent, text)
+	p.line("   %s  %s%s", localize.T(p.w, mark), indent, text)
 	if len(s.Data) > 0 {
 		p.data(s)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/signature"
+	"fengsui/node/infra/terminal/localize"
 )
 
 // cost is what one rule has taken. Times are in nanoseconds.
@@ -97,7 +98,7 @@ func profile(ctx context.Context, f *flags, top int, order string, stdout io.Wri
 	if f.json {
 		err = profileJSON(out, list, &t)
 	} else {
-		printProfile(out, list, &t, top)
+		printProfile(localize.Like(stdout, out), list, &t, top)
 	}
 	if err == nil {
 		err = out.Flush()
@@ -143,15 +144,15 @@ func profileJSON(w io.Writer, list []cost, t *profileTotals) error {
 }
 
 func printProfile(w io.Writer, list []cost, t *profileTotals, top int) {
-	fmt.Fprintf(w, "%d packets, %d of %d rules judged, %d checks, %d matches, %d alerts; judging took %s of %s\n\n", t.Packets, t.Judged, t.Rules, t.Checks, t.Matches, t.Alerts,
+	localize.Fprintf(w, "%d packets, %d of %d rules judged, %d checks, %d matches, %d alerts; judging took %s of %s\n\n", t.Packets, t.Judged, t.Rules, t.Checks, t.Matches, t.Alerts,
 		time.Duration(t.Time).Round(time.Microsecond), time.Duration(t.Elapsed).Round(time.Microsecond))
-	fmt.Fprintf(w, "%10s %6s %9s %8s %10s  %s\n", "time", "share", "checks", "matches", "each", "rule")
+	localize.Fprintf(w, "      time  share    checks  matches       each  rule\n")
 	for i := range list[:min(len(list), top)] {
 		c := &list[i]
-		fmt.Fprintf(w, "%10s %5.1f%% %9d %8d %10s  %d:%d:%d %s\n", time.Duration(c.Time).Round(time.Microsecond), 100*c.Share, c.Checks, c.Matches,
+		localize.Fprintf(w, "%10s %5.1f%% %9d %8d %10s  %d:%d:%d %s\n", time.Duration(c.Time).Round(time.Microsecond), 100*c.Share, c.Checks, c.Matches,
 			time.Duration(c.Each), c.GID, c.SID, c.Rev, c.Msg)
 	}
 	if len(list) > top {
-		fmt.Fprintf(w, "\n%d further rules cost less; --top N shows more\n", len(list)-top)
+		localize.Fprintf(w, "\n%d further rules cost less; --top N shows more\n", len(list)-top)
 	}
 }

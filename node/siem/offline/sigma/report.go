@@ -11,6 +11,7 @@ import (
 
 	"fengsui/analyze/sigma"
 	"fengsui/node/infra/terminal"
+	"fengsui/node/infra/terminal/localize"
 )
 
 // line writes one JSON object.
@@ -26,14 +27,14 @@ func (r *run) line(v any) error {
 func (r *run) printRefused() error {
 	for _, e := range r.refused {
 		if !r.JSON {
-			fmt.Fprintf(r.Stderr, "%s\n", terminal.Clean("refused: "+e.Error()))
+			localize.Fprintf(r.Stderr, "%s\n", terminal.Clean(localize.Sprintf(r.Stderr, "refused: %v", e)))
 			continue
 		}
 		if err := r.line(map[string]any{"kind": "refused", "file": e.File, "line": e.Line, "column": e.Column, "reason": e.Reason}); err != nil {
 			return err
 		}
 	}
-	fmt.Fprintf(r.Stderr, "%d rules read, %d refused\n", len(r.set.Rules()), len(r.refused))
+	localize.Fprintf(r.Stderr, "%d rules read, %d refused\n", len(r.set.Rules()), len(r.refused))
 	return nil
 }
 
@@ -69,7 +70,7 @@ func (r *run) report(took time.Duration) error {
 			}
 			continue
 		}
-		table.Row(cmp.Or(m.Level, "-"), m.Events, len(m.Files), cmp.Or(m.ID, "-"), m.Title)
+		table.Row(terminal.Word(cmp.Or(m.Level, "-")), m.Events, len(m.Files), cmp.Or(m.ID, "-"), m.Title)
 	}
 	if err := table.Print(r.Stdout); err != nil {
 		return err
@@ -84,23 +85,23 @@ func (r *run) report(took time.Duration) error {
 			return err
 		}
 	}
-	where := fmt.Sprintf("in %d files", r.files)
+	where := localize.Sprintf(r.Stderr, "in %d files", r.files)
 	if r.Stored != nil {
-		where = "fetched"
+		where = localize.T(r.Stderr, "fetched")
 	}
-	fmt.Fprintf(r.Stderr, "%d events %s, %.1f s; %d rules matched", r.events, where, took.Seconds(), len(all))
+	localize.Fprintf(r.Stderr, "%d events %s, %.1f s; %d rules matched", r.events, where, took.Seconds(), len(all))
 	if r.logs.bad > 0 {
-		fmt.Fprintf(r.Stderr, "; %d pieces could not be read", r.logs.bad)
+		localize.Fprintf(r.Stderr, "; %d pieces could not be read", r.logs.bad)
 	}
 	if r.undated > 0 {
-		fmt.Fprintf(r.Stderr, "; %d events name no time and were not counted", r.undated)
+		localize.Fprintf(r.Stderr, "; %d events name no time and were not counted", r.undated)
 	}
 	if n := r.counter.Evicted(); n > 0 {
-		fmt.Fprintf(r.Stderr, "; %d groups of correlations made room for others", n)
+		localize.Fprintf(r.Stderr, "; %d groups of correlations made room for others", n)
 	}
 	fmt.Fprintln(r.Stderr)
 	for _, site := range slices.Sorted(maps.Keys(r.missing)) {
-		fmt.Fprintf(r.Stderr, "%s is missing, wholly or in part: %s\n", site, terminal.Clean(r.missing[site]))
+		localize.Fprintf(r.Stderr, "%s is missing, wholly or in part: %s\n", site, terminal.Clean(localize.Message(r.Stderr, r.missing[site])))
 	}
 	return nil
 }
@@ -189,7 +190,7 @@ func (r *run) profile() error {
 			if c.Always {
 				woken = "every event"
 			}
-			table.Row(c.Time.Round(time.Microsecond), fmt.Sprintf("%.1f %%", 100*float64(c.Time)/float64(max(total, 1))), c.Judged, c.Matched, woken, one.Title)
+			table.Row(c.Time.Round(time.Microsecond), fmt.Sprintf("%.1f %%", 100*float64(c.Time)/float64(max(total, 1))), c.Judged, c.Matched, terminal.Word(woken), one.Title)
 		}
 	}
 	return r.print(table)
@@ -213,5 +214,5 @@ func (r *run) printEvent(f sigma.Finding) {
 	if f.Match != nil {
 		what += fmt.Sprintf(" [%s: %g]", strings.Join(f.Group, ", "), f.Match.Count)
 	}
-	fmt.Fprintf(r.Stdout, "%s\n    %s\n", terminal.Clean(what), terminal.Clean(string(event)))
+	localize.Fprintf(r.Stdout, "%s\n    %s\n", terminal.Clean(what), terminal.Clean(string(event)))
 }

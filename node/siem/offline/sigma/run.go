@@ -14,6 +14,8 @@ import (
 	"fengsui/analyze/sigma"
 	"fengsui/analyze/sigma/rule"
 	"fengsui/capture/event"
+	"fengsui/node/infra/terminal"
+	"fengsui/node/infra/terminal/localize"
 )
 
 // Config says what is run over what, and what is told of it.
@@ -120,12 +122,18 @@ func (r *run) read(ctx context.Context) error {
 		return err
 	}
 	var faults []error
+	progress := terminal.NewProgress(r.Stderr)
+	defer progress.Done()
 	for _, path := range paths {
 		r.file = path
+		if !r.Events { // those are printed as they come
+			progress.Count("reading files", int64(r.files), int64(len(paths)))
+		}
 		r.files++
 		if err := r.logs.file(path, r.one); err != nil {
 			faults = append(faults, err)
-			fmt.Fprintf(r.Stderr, "fengsui sigma: %v\n", err)
+			progress.Done()
+			localize.Fprintf(r.Stderr, "fengsui sigma: %v\n", err)
 		}
 		if ctx.Err() != nil {
 			return ctx.Err()

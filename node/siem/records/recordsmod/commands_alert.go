@@ -1,6 +1,7 @@
 package recordsmod
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -9,8 +10,10 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/alert"
 	"fengsui/node/api"
 	"fengsui/node/infra/terminal"
+	"fengsui/node/infra/terminal/localize"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/alertcodec"
 	"fengsui/node/siem/records"
@@ -19,11 +22,13 @@ import (
 
 func alertListCommand() command.Command {
 	return command.Command{
-		Name: "alert list", Args: "[EXPR] [--origin SITE] [--since TIME] [--until TIME] [--limit N] [--oldest] [--json]",
+		Name: "alert list", Args: "[EXPR] [--site SITE] [--since TIME] [--until TIME] [--limit N | --all] [--oldest] [--json]",
 		Summary: "list alerts of this site's ledger, own and received",
 		Help: `Lists the newest alerts in ledger order, newest last; --oldest starts from the beginning instead. EXPR is a filter, such as
 'event.severity:>=高危 source.ip:ipv4_range(198.51.100.0/24)', 'sid=1000001 and dest_port=80', or a word.
-Times are 2026-03-12T08:00:00+08:00, or an age such as 15m.
+Times are 2026-03-12T08:00:00+08:00, or an age such as 15m. --site keeps the alerts raised at that site. --limit is at most 1000; --all prints every alert,
+the oldest first, as tables of 1000 rows. The column severity is the rule's priority as in Suricata, 1 the highest. Filters, triage and the console go by
+the level ("level" with --json): priority 1 is high, 2 medium and the rest low, unless the rule states a level of its own.
 
     fengsui alert list --since 15m 'event.severity:>=高危'` + command.NodeFlagsHelp,
 		Run: runAlertList,
@@ -33,6 +38,8 @@ Times are 2026-03-12T08:00:00+08:00, or an age such as 15m.
 func runAlertList(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
 	origin := f.String("origin", "", "only alerts raised at this site")
+	f.Alias("site", "origin")
+	all := f.Bool("all", false, "every alert, the oldest first")
 	sinceText := f.String("since", "", "not older than this")
 	untilText := f.String("until", "", "older than this")
 	limit := f.Int("limit", 100, "how many at most")
@@ -40,7 +47,7 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 0, -1, ""); err != nil {
 		return err
 	}
-	filter := api.AlertFilter{Origin: *origin, Expr: strings.Join(f.Args, " "), Limit: *limit, Newest: !*oldest}
+	filter := api.AlertFilter{Origin: *origin, Expr: strings.Join(f.Args, " "), Limit: *limit, Newest: !*oldest && !*all}
 	var err error
 	if filter.Since, err = command.ParseTime(*sinceText); err != nil {
 		return command.Usagef("--since: %v", err)
@@ -48,33 +55,79 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 	if filter.Until, err = command.ParseTime(*untilText); err != nil {
 		return command.Usagef("--until: %v", err)
 	}
-	if *limit < 1 || *limit > 1000 {
+	if *limit < 1 || *limit > alertPageMax {
 		return command.Usagef("--limit %d: want 1 to 1000", *limit)
 	}
 	c, err := f.Client()
 	if err != nil {
 		return err
 	}
-	page, err := c.Alerts(ctx, filter)
-	if err != nil {
-		return err
+	if *all {
+		filter.Limit = alertPageMax
 	}
-	if filter.Newest {
-		slices.Reverse(page.Alerts) // the newest next to the prompt
-	}
-	if err := command.PrintAll(f, page.Alerts, command.AlertHeader, command.AlertRow); err != nil {
-		return err
+	var shown int
+	var unread uint64
+	for more := true; more; more = *all && filter.After != "" {
+		page, err := c.Alerts(ctx, filter)
+		if err != nil {
+			return err
+		}
+		leftOut := !*all && len(page.Alerts) == filter.Limit && hasMore(ctx, c, filter, page.Alerts[filter.Limit-1])
+		if filter.Newest {
+			slices.Reverse(page.Alerts) // the newest next to the prompt
+		}
+		if err := command.PrintAll(f, page.Alerts, command.AlertHeader, func(a api.Alert) []any { return AlertRow(e, a) }); err != nil {
+			return err
+		}
+		if leftOut {
+			e.Notef("only %d alerts are shown: --all prints the rest too\n", filter.Limit)
+		}
+		shown, unread, filter.After = shown+len(page.Alerts), unread+page.Unread, page.Next
 	}
 	for _, w := range alertWarnings(ctx, c, filter.Expr) {
-		fmt.Fprintln(e.Stderr, "warning:", w.Text)
+		e.Notef("warning: %s\n", e.Message(w.Text))
 	}
-	if page.Unread > 0 {
-		fmt.Fprintf(e.Stderr, "%d records are missing here: their files are damaged (see: fengsui node status)\n", page.Unread)
+	if unread > 0 {
+		e.Notef("%d records are missing here: their files are damaged (see: fengsui node status)\n", unread)
 	}
-	if len(page.Alerts) == 0 && !*f.JSON {
-		fmt.Fprintln(e.Stderr, "no alerts")
+	if shown == 0 && !*f.JSON {
+		e.Notef("no alerts\n")
 	}
 	return nil
+}
+
+const alertPageMax = 1000
+
+// hasMore tells whether alerts follow the last of a page: then another is at the far end of the list. If a second does not tell, they are assumed to.
+func hasMore(ctx context.Context, c *api.Client, filter api.AlertFilter, last api.Alert) bool {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	filter.Newest, filter.Limit = !filter.Newest, 1
+	end, err := c.Alerts(ctx, filter)
+	return err != nil || len(end.Alerts) > 0 && end.Alerts[0].ID != last.ID
+}
+
+// AlertRow is command.AlertRow for the reader. In Chinese it has the alert's Chinese title, and its level in the place of the rule's priority.
+func AlertRow(e command.Env, a api.Alert) []any {
+	a.Msg, a.Outcome = alertTitle(e, a), alert.Outcome(outcomeWord(e, a.Outcome))
+	row := command.AlertRow(a)
+	if e.Lang() == "zh" {
+		row[slices.Index(command.AlertHeader, "severity>")] = levelWord(e, a)
+	}
+	return row
+}
+
+func alertTitle(e command.Env, a api.Alert) string {
+	return cmp.Or(api.Wording{ZH: strings.Join(a.Metadata["title_zh"], " ")}.In(e.Lang()), a.Msg)
+}
+
+func outcomeWord(e command.Env, o alert.Outcome) string {
+	return localize.T(localize.Within(e.Stdout, "alert"), string(o))
+}
+
+func levelWord(e command.Env, a api.Alert) string {
+	level := (&alert.Alert{Grade: alert.Level(a.Level), Severity: a.Severity, Metadata: a.Metadata}).Level()
+	return localize.T(localize.Within(e.Stdout, "alert"), level.String())
 }
 
 // alertWarnings says why a list may not be what was meant. A field counts as unknown if a search of at most a second shows that no alert has it.
@@ -127,23 +180,29 @@ func showAlert(e command.Env, a api.Alert) error {
 			rows = append(rows, name, value)
 		}
 	}
-	add("alert", a.Msg)
+	add("alert", alertTitle(e, a))
 	add("id", a.ID)
-	add("detector", a.Detector)
+	add("detector", e.T(a.Detector))
 	add("rule", rule)
 	add("indicator", a.Indicator)
 	add("category", a.Category)
-	add("severity", fmt.Sprint(a.Severity))
+	if e.Lang() == "zh" {
+		add("level", levelWord(e, a))
+		add("rule priority", fmt.Sprint(a.Severity))
+	} else {
+		add("severity", fmt.Sprint(a.Severity))
+	}
 	add("sensor", a.Origin+"/"+a.Sensor)
 	add("time", command.When(a.Time))
 	add("detected", command.When(a.Detected))
 	if a.Count > 1 {
-		add("repeats", fmt.Sprintf("%d from %s to %s", a.Count, command.When(a.First), command.When(a.Last)))
+		add("repeats", e.Sprintf("%d from %s to %s", a.Count, command.When(a.First), command.When(a.Last)))
 	}
 	add("source", command.Endpoint(a.SrcIP, a.SrcPort))
 	add("destination", command.Endpoint(a.DestIP, a.DestPort))
 	add("attacker", command.WithName(a.Attacker, a.AttackerAsset))
 	add("victim", command.WithName(a.Victim, a.VictimAsset))
+	a.Outcome = alert.Outcome(outcomeWord(e, a.Outcome))
 	add("outcome", command.OutcomeText(a.Roles))
 	add("about", a.Entity)
 	for _, key := range slices.Sorted(maps.Keys(a.Metadata)) {
@@ -160,13 +219,14 @@ func showAlert(e command.Env, a api.Alert) error {
 
 func alertTailCommand() command.Command {
 	return command.Command{
-		Name: "alert tail", Args: "[EXPR] [--origin SITE] [--from-start] [--json]", Summary: "print alerts as they are committed, until Ctrl-C",
+		Name: "alert tail", Args: "[EXPR] [--site SITE] [--from-start] [--json]", Summary: "print alerts as they are committed, until Ctrl-C",
 		Help: `Each alert is printed once, when this site's ledger has it. --from-start prints what is already there first.
 
     fengsui alert tail 'event.severity:>=中危'` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			origin := f.String("origin", "", "only alerts raised at this site")
+			f.Alias("site", "origin")
 			fromStart := f.Bool("from-start", false, "print what is already there first")
 			c, err := f.ParseAndDial(args, 0, -1, "")
 			if err != nil {
@@ -180,8 +240,8 @@ func alertTailCommand() command.Command {
 				if *f.JSON {
 					return command.PrintJSON(e.Stdout, a)
 				}
-				row := command.AlertRow(a)
-				_, err := fmt.Fprintf(e.Stdout, "%s  %s  %d  %s → %s  %s\n", row[0], row[1], a.Severity, row[3], row[4], terminal.Clean(fmt.Sprint(row[len(row)-1])))
+				row := AlertRow(e, a)
+				_, err := fmt.Fprintf(e.Stdout, "%s  %s  %v  %s → %s  %s\n", row[0], row[1], row[2], row[3], row[4], terminal.Clean(fmt.Sprint(row[len(row)-1])))
 				return err
 			})
 		},

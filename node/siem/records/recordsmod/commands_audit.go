@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"fengsui/node/api"
+	"fengsui/node/auth/audit"
 	"fengsui/node/module/command"
 	"fengsui/node/storage/schema"
 )
@@ -45,7 +46,16 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 				return err
 			}
 			return command.PrintAll(f, list, []string{"at", "site", "actor", "name", "from", "command", "about", "what", "refused"}, func(l api.AuditLine) []any {
-				return []any{command.When(l.At), l.Site, l.Actor, l.Name, l.From, kindName(l.Kind), strings.TrimSpace(l.Object + " " + l.Whom), l.What, l.Refused}
+				kind := kindName(l.Kind)
+				if e.Lang() == "zh" {
+					l.Name, l.Object, l.Refused = audit.ChineseName(l.Actor, l.Name), audit.ChineseObject(l.Object), audit.ChineseRefusal(l.Refused)
+					if action, detail := audit.ChineseAction(l.Kind, l.What); action != "" {
+						kind, l.What = action, detail
+					}
+					who, number, _ := strings.Cut(l.Actor, " ")
+					l.Actor = strings.TrimSpace(e.T(who) + " " + number)
+				}
+				return []any{command.When(l.At), l.Site, l.Actor, l.Name, l.From, kind, strings.TrimSpace(l.Object + " " + l.Whom), l.What, l.Refused}
 			})
 		},
 	}
@@ -79,7 +89,7 @@ func auditVerifyCommand() command.Command {
 	return command.Command{
 		Name: "audit verify", Args: "[--json]", Summary: "check that no entry of this site's audit log was changed or removed",
 		Help: `Checks every entry against its hash, every hash against the chain, and the chain against the site's signatures. To have it checked by others,
-export it: fengsui audit export --format fsx --why TEXT.
+export it: fengsui audit export --format fsx --reason TEXT.
 
     fengsui audit verify` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -95,7 +105,7 @@ export it: fengsui audit export --format fsx --why TEXT.
 			if *f.JSON {
 				err = command.PrintJSON(e.Stdout, p)
 			} else if p.Holds {
-				_, err = fmt.Fprintf(e.Stdout, "%d lines hold, %d were given up\nroot of trust: %s\n", p.Lines, p.GivenUp, p.Root)
+				e.Printf("%d lines hold, %d were given up\nroot of trust: %s\n", p.Lines, p.GivenUp, p.Root)
 			}
 			if !p.Holds {
 				err = errors.Join(err, fmt.Errorf("the audit does not hold: %s", p.Fault))
@@ -122,19 +132,20 @@ func auditRange(f *command.Flags, since, until *time.Time, site *string) {
 
 func auditExportCommand() command.Command {
 	return command.AtNode(command.Command{
-		Name: "audit export", Args: "--why TEXT [--format csv|jsonl|fsx] [--since TIME] [--until TIME] [--site CODE]", Summary: "export the audit log to standard output, for an assessor",
+		Name: "audit export", Args: "--reason TEXT [--format csv|jsonl|fsx] [--since TIME] [--until TIME] [--site CODE]", Summary: "export the audit log to standard output, for an assessor",
 		Help: `csv and jsonl are for reading. fsx can be checked with fengsui ledger verify on any machine, and therefore always runs to the newest entry. The export
 is itself audited.
 
-    fengsui audit export --why "annual inspection" > audit.csv`,
+    fengsui audit export --reason "annual inspection" > audit.csv`,
 	}, "", func(f *command.Flags) command.Action {
 		var r AuditExport
 		auditRange(f, &r.Since, &r.Until, &r.Site)
 		f.StringVar(&r.Format, "format", "csv", "csv, jsonl or fsx")
 		f.StringVar(&r.Why, "why", "", "written into the audit")
+		f.Alias("reason", "why")
 		return func(ctx context.Context, c *api.Client) error {
 			if r.Why == "" {
-				return command.Usagef("want --why")
+				return command.Usagef("want --reason")
 			}
 			return ExportAudit(ctx, c, r, f.Env.Stdout)
 		}

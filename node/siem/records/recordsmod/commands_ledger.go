@@ -24,13 +24,14 @@ what its parent holds, shed what was dropped, and pending the rest. More than on
 between others, or that two epochs share a stream. Alerts of the two highest levels are of the class alarm; the total of both classes is printed on
 standard error, and is "alerts" with --json.
 
-    fengsui ledger balance` + command.NodeFlagsHelp,
+    fengsui ledger reconcile` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			c, err := f.ParseAndDial(args, 0, 0, "")
 			if err != nil {
 				return err
 			}
+			f.Rows("lanes")
 			b, err := c.Balance(ctx)
 			if err != nil {
 				return err
@@ -39,46 +40,50 @@ standard error, and is "alerts" with --json.
 				return command.PrintJSON(e.Stdout, b)
 			}
 			if b.Root {
-				fmt.Fprintf(e.Stderr, "%s is the top of the tree: it delivers to nobody\n", b.Site)
+				e.Notef("%s is the top of the tree: it delivers to nobody\n", b.Site)
 			}
 			var total api.AlertTotal // summed here: a node of an earlier release sends none
 			for _, l := range b.Lanes {
 				total.Add(l)
 			}
-			fmt.Fprintf(e.Stderr, "total of alerts (classes alert and alarm): %d produced, %d delivered, %d shed, %d pending\n", total.Produced, total.Delivered, total.Shed, total.Pending)
+			e.Notef("total of alerts (classes alert and alarm): %d produced, %d delivered, %d shed, %d pending\n", total.Produced, total.Delivered, total.Shed, total.Pending)
 			for _, l := range b.Lanes {
 				if l.Halted {
-					fmt.Fprintf(e.Stderr, "%s/%d/%s is halted: its origin signed another head at record %d than the one here (see: fengsui help ledger resume)\n", l.Origin, l.Epoch, l.Class, l.Disputed)
+					e.Notef("%s/%d/%s is halted: its origin signed another head at record %d than the one here (see: fengsui help ledger resume)\n", l.Origin, l.Epoch, l.Class, l.Disputed)
 				}
 			}
 			return command.PrintAll(f, b.Lanes, []string{"origin", "class", "life", "signed>", "produced>", "delivered>", "shed>", "pending>", "strands>"}, func(l api.Balance) []any {
-				return []any{l.Origin, l.Class, life(l.Epoch), l.Signed, l.Produced, l.Delivered, l.Shed, l.Pending, l.Strands}
+				return []any{l.Origin, command.Word(l.Class), life(e, l.Epoch), l.Signed, l.Produced, l.Delivered, l.Shed, l.Pending, l.Strands}
 			})
 		},
 	}
 }
 
 // life is how an epoch is written for people: the second in which it began.
-func life(epoch uint32) string {
+func life(e command.Env, epoch uint32) string {
 	if epoch < 1<<16 { // format 1 counted its lives
-		return fmt.Sprintf("epoch %d", epoch)
+		return e.Sprintf("epoch %d", epoch)
 	}
 	return time.Unix(int64(epoch), 0).Format("2006-01-02 15:04:05")
 }
 
 func ledgerResumeCommand() command.Command {
 	return command.Command{
-		Name: "ledger resume", Args: "LANE --why TEXT [--json]", Summary: "resume a record stream that was halted because it was altered in transit",
+		Name: "ledger resume", Args: "LANE --reason TEXT [--yes] [--json]", Summary: "resume a record stream that was halted because it was altered in transit",
 		Help: `LANE names the stream. Origins sign what they send. When a site above finds that a stream's records differ from the signed ones, they were altered in
 between: it accepts no more of the stream, and every site on the path reports that. Compare the sites' exports (fengsui ledger export, ledger verify),
 investigate the site that altered them, and resume the stream. The altered records stay marked in the reconciliation.
 
-    fengsui ledger resume 440106/1797498479/alert --why "the disk of 440100 was broken"` + command.NodeFlagsHelp,
+    fengsui ledger resume 440106/1797498479/alert --reason "the disk of 440100 was broken"` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			why := f.String("why", "", "the reason, for the audit")
-			c, err := f.ParseAndDial(args, 1, 1, "a lane")
+			f.Alias("reason", "why")
+			c, err := f.ParseAndDial(args, 1, 1, "a record stream")
 			if err != nil {
+				return err
+			}
+			if err := f.Confirm("The stream %s will be accepted again, although records of it were altered in transit. Those stay marked.", f.Args[0]); err != nil {
 				return err
 			}
 			l, err := Resume(ctx, c, ResumeRequest{Lane: f.Args[0], Why: *why})
@@ -88,8 +93,8 @@ investigate the site that altered them, and resume the stream. The altered recor
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, l)
 			}
-			_, err = fmt.Fprintf(e.Stdout, "%s goes on behind record %d\n", terminal.Clean(f.Args[0]), l.Produced)
-			return err
+			e.Printf("%s resumes after record %d\n", terminal.Clean(f.Args[0]), l.Produced)
+			return nil
 		},
 	}
 }
@@ -112,7 +117,7 @@ sixteen of each stream are kept.
 				return err
 			}
 			return command.PrintAll(f, list, []string{"origin", "class", "life", "through>", "by", "at", "head"}, func(r api.Receipt) []any {
-				return []any{r.Origin, r.Class, life(r.Epoch), r.Through, r.By, command.When(r.At), r.Head[:min(len(r.Head), 16)]}
+				return []any{r.Origin, command.Word(r.Class), life(e, r.Epoch), r.Through, r.By, command.When(r.At), r.Head[:min(len(r.Head), 16)]}
 			})
 		},
 	}
@@ -120,18 +125,20 @@ sixteen of each stream are kept.
 
 func ledgerExportCommand() command.Command {
 	return command.Command{
-		Name: "ledger export", Args: "FILE --why TEXT [--origin SITE] [--class CLASS] [--since TIME] [--withhold who] [--json]", Summary: "export records with their proofs to a file",
+		Name: "ledger export", Args: "FILE --reason TEXT [--site SITE] [--class CLASS] [--since TIME] [--withhold who] [--json]", Summary: "export records with their proofs to a file",
 		Help: `The file holds the records, the hashes that chain them, and the signatures of origins and sites above. Anyone can check it without this site:
 fengsui ledger verify FILE. With --withhold who, addresses, accounts and excerpts are replaced by their hashes, so the rest can still be verified. The
 audit log records who exported what, and why.
 
-    fengsui ledger export january.fsx --why "asked for by the inspection" --origin 440106 --since 2027-01-01T00:00:00+08:00` + command.NodeFlagsHelp,
+    fengsui ledger export january.fsx --reason "asked for by the inspection" --site 440106 --since 2027-01-01T00:00:00+08:00` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			var r api.ExportRequest
 			f.StringVar(&r.Origin, "origin", "", "only records of this site")
+			f.Alias("site", "origin")
 			f.StringVar(&r.Class, "class", "", "only records of this class")
 			f.StringVar(&r.Why, "why", "", "the reason, for the audit")
+			f.Alias("reason", "why")
 			since := f.String("since", "", "only what was received here since then")
 			withhold := f.String("withhold", "", "who: keep back whom it happened to")
 			if err := f.ParseArgs(args, 1, 1, "a file to write"); err != nil {
@@ -153,15 +160,18 @@ audit log records who exported what, and why.
 			if err != nil {
 				return err
 			}
+			progress := e.Progress()
+			progress.Show("exporting …")
 			out, err := c.Export(ctx, r)
+			progress.Done()
 			if err != nil {
 				return err
 			}
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, out)
 			}
-			_, err = fmt.Fprintf(e.Stdout, "%d records of %d lanes in %s, %d bytes\n", out.Records, out.Lanes, terminal.Clean(out.File), out.Bytes)
-			return err
+			e.Printf("%d records of %d streams in %s, %d bytes\n", out.Records, out.Lanes, terminal.Clean(out.File), out.Bytes)
+			return nil
 		},
 	}
 }
@@ -200,20 +210,20 @@ printed when it was created, or give it with --root.
 				return command.PrintJSON(e.Stdout, r)
 			}
 			if err := command.PrintAll(f, r.Lanes, []string{"origin", "class", "life", "from>", "to>", "records>", "given up>", "signed to>", "receipts"}, func(l *proof.LaneReport) []any {
-				return []any{l.Origin, l.Class.Word(), life(l.Epoch), l.First, l.Last, l.Records, l.GivenUp, l.Signed, receipts(l)}
+				return []any{l.Origin, command.Word(l.Class.Word()), life(e, l.Epoch), l.First, l.Last, l.Records, l.GivenUp, l.Signed, receipts(e, l)}
 			}); err != nil {
 				return err
 			}
-			_, err = fmt.Fprintf(e.Stdout, "%d records hold; written by %s at %s\nroot of trust: %s\n", r.Records, r.Site, command.When(r.At), r.Root)
-			return err
+			e.Printf("%d records hold; written by %s at %s\nroot of trust: %s\n", r.Records, r.Site, command.When(r.At), r.Root)
+			return nil
 		},
 	}
 }
 
-func receipts(l *proof.LaneReport) string {
+func receipts(e command.Env, l *proof.LaneReport) string {
 	if len(l.Receipts) == 0 {
 		return "-"
 	}
 	last := l.Receipts[len(l.Receipts)-1]
-	return fmt.Sprintf("%s to %d, %s", last.By, last.Seq, command.When(last.At))
+	return e.Sprintf("%s to %d, %s", last.By, last.Seq, command.When(last.At))
 }

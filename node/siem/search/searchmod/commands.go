@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"slices"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"fengsui/node/infra/eventexport"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
+	"fengsui/node/siem/records/recordsmod"
 )
 
 func queryCommand() command.Command {
@@ -26,18 +26,18 @@ func queryCommand() command.Command {
 files) or logs.
 
 Rows go to standard output, the newest first. Which sites answered, were late or were offline goes to standard error (with --json both are in one
-object). Instead of rows, --count gives their number, --top the most frequent values of a field, and --each the number per time interval. A query of a
+object; -o prints the rows). Instead of rows, --count gives their number, --top the most frequent values of a field, and --each the number per time interval. A query of a
 single site may continue after "|" with any computation. --format writes rows for other programs (with --all, every page), with personal data masked
 by the site's rules for exports. Add --excel to a CSV that a spreadsheet will open: it gets a byte order mark and Beijing time.
 
 Passwords, names, telephone numbers and the like are encrypted and shown as "<sealed_…>"; equal values look the same. --clear decrypts them, if you
-have the permission and give --why. --saved NAME runs a saved search (fengsui search save). --limit is the number of rows (100) or values (10), and
+have the permission and give --reason. --saved NAME runs a saved search (fengsui search save). --limit is the number of rows (100) or values (10), and
 --zone the time zone to show (default: this machine's).
 
 For a site that is offline, late or restored, its alerts are taken from the copy that this site holds, and the list of sites says so. A partial
 answer has exit code 0; with --strict it is printed, and the exit code is 1.
 
-With --defer 24h the query stays open that long for offline sites, and their answers are added (fengsui question show).
+With --defer 24h the query stays open that long for offline sites, and their answers are added (fengsui deferred show).
 
     fengsui query 'Failed password' --in logs --since 1h --top source.ip --scope subtree` + command.NodeFlagsHelp,
 		Run: runQuery,
@@ -71,8 +71,9 @@ func newQueryFlags(e command.Env) *queryFlags {
 	f.format = f.String("format", "", "write rows as csv, jsonl or parquet")
 	f.all = f.Bool("all", false, "with --format: all rows, not the newest only")
 	f.excel = f.Bool("excel", false, "with --format csv: a byte order mark and Beijing time, for a spreadsheet")
-	f.clear = f.Bool("clear", false, "decrypt encrypted values; needs --why")
+	f.clear = f.Bool("clear", false, "decrypt encrypted values; needs --reason")
 	f.why = f.String("why", "", "why you ask: stands in the audit")
+	f.Alias("reason", "why")
 	f.saved = f.String("saved", "", "run the saved search of this name")
 	return f
 }
@@ -116,7 +117,7 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 	case *f.all && *f.format == "":
 		return r, nil, command.Usagef("--all goes with --format")
 	case *f.clear && (*f.why == "" || r.Store == "alerts"):
-		return r, nil, command.Usagef("--clear goes with --why and with events or logs")
+		return r, nil, command.Usagef("--clear goes with --reason and with events or logs")
 	}
 	return r, zone, nil
 }
@@ -153,7 +154,10 @@ func runQuery(ctx context.Context, e command.Env, args []string) error {
 		}
 		return showQuestion(f.Flags, q, zone)
 	}
-	progress := terminal.NewProgress(e.Stderr)
+	if member := rowsMember(&request); member != "" {
+		f.Rows(member)
+	}
+	progress := e.Progress()
 	progress.Show("asking %s, answer by %s …", request.Scope, request.Deadline)
 	r, err := c.Query(ctx, request)
 	progress.Done()
@@ -165,8 +169,11 @@ func runQuery(ctx context.Context, e command.Env, args []string) error {
 	}
 	if *f.JSON {
 		err = command.PrintJSON(e.Stdout, r)
-	} else if err = showAnswer(e.Stdout, &request, &r, zone); err == nil {
-		err = showSites(e.Stderr, &request, &r)
+	} else if err = showAnswer(e, &request, &r, zone); err == nil {
+		err = showSites(e, &request, &r)
+	}
+	if err == nil && e.Format() != "" && !request.Count { // -o prints only the rows, so a partial answer must show here
+		err = showSites(e, &request, &r)
 	}
 	if err == nil && *f.strict { // judged here, so that what was found is still shown
 		err = incomplete(&r)
@@ -174,12 +181,27 @@ func runQuery(ctx context.Context, e command.Env, args []string) error {
 	return err
 }
 
+// rowsMember names the member of api.QueryResult that holds what was asked for; "" for a count.
+func rowsMember(r *api.QueryRequest) string {
+	switch {
+	case r.Count:
+		return ""
+	case r.Step > 0:
+		return "steps"
+	case r.Top != "":
+		return "top"
+	case r.Store == "events" || r.Store == "logs":
+		return "events"
+	}
+	return "rows"
+}
+
 // showAnswer prints what was asked for as a table.
-func showAnswer(w io.Writer, request *api.QueryRequest, r *api.QueryResult, zone *time.Location) error {
+func showAnswer(env command.Env, request *api.QueryRequest, r *api.QueryResult, zone *time.Location) error {
 	var t *terminal.Table
 	switch {
 	case request.Count:
-		_, err := fmt.Fprintln(w, r.Matched)
+		_, err := fmt.Fprintln(env.Stdout, r.Matched)
 		return err
 	case request.Step > 0:
 		t = terminal.NewTable("from", "count>")
@@ -208,10 +230,10 @@ func showAnswer(w io.Writer, request *api.QueryRequest, r *api.QueryResult, zone
 	default:
 		t = terminal.NewTable(command.AlertHeader...)
 		for _, a := range r.Rows {
-			t.Row(command.AlertRow(a)...)
+			t.Row(recordsmod.AlertRow(env, a)...)
 		}
 	}
-	return t.Print(w)
+	return t.Print(env.Stdout)
 }
 
 // summary is an event in one line: what it says, or its fields.
@@ -229,20 +251,20 @@ func summary(e api.Event) string {
 }
 
 // showSites says how many matched, and who answered.
-func showSites(w io.Writer, request *api.QueryRequest, r *api.QueryResult) error {
+func showSites(e command.Env, request *api.QueryRequest, r *api.QueryResult) error {
 	for _, warning := range r.Warnings {
-		fmt.Fprintln(w, "warning:", warning.Text)
+		e.Notef("warning: %s\n", e.Message(warning.Text))
 	}
-	fmt.Fprintf(w, "%d matched in %s", r.Matched, r.Elapsed.Round(time.Millisecond))
+	e.Notef("%d matched in %s", r.Matched, r.Elapsed.Round(time.Millisecond))
 	if shown := len(r.Rows) + len(r.Events); r.Truncated && shown > 0 {
-		fmt.Fprintf(w, ", the newest %d shown", shown)
+		e.Notef(", the newest %d shown", shown)
 	}
-	fmt.Fprintln(w)
+	e.Notef("\n")
 	t := terminal.NewTable("site", "answer", "rows>", "after", "reason…")
 	for _, s := range r.Sites {
-		t.Row(s.Site, s.Status, s.Rows, s.Elapsed.Round(time.Millisecond), s.Reason)
+		t.Row(s.Site, command.Word(s.Status), s.Rows, s.Elapsed.Round(time.Millisecond), e.Message(s.Reason))
 	}
-	return t.Print(w)
+	return t.Print(e.Stderr)
 }
 
 // export writes rows for other programs. A site that did not answer is an error: nobody reads the list of sites then.
@@ -253,7 +275,7 @@ func (f *queryFlags) export(ctx context.Context, c *api.Client, request api.Quer
 	if !slices.Contains(eventexport.Formats(), *f.format) {
 		return command.Usagef("--format %s: want %s", *f.format, strings.Join(eventexport.Formats(), ", "))
 	}
-	warn := func(text string) { fmt.Fprintln(f.Env.Stderr, "warning:", text) }
+	warn := func(text string) { f.Notef("warning: %s\n", f.Env.Message(text)) }
 	return ExportEvents(ctx, c, ExportEventsRequest{QueryRequest: request, Format: *f.format, All: *f.all, Clear: *f.clear, Excel: *f.excel, Warn: warn}, f.Env.Stdout)
 }
 
@@ -291,10 +313,10 @@ func showQuestion(f *command.Flags, q DeferredQuery, zone *time.Location) error 
 	if *f.JSON {
 		return command.PrintJSON(f.Env.Stdout, q)
 	}
-	err := errors.Join(showAnswer(f.Env.Stdout, &q.Request, &q.Result, zone), showSites(f.Env.Stderr, &q.Request, &q.Result))
-	fmt.Fprintf(f.Env.Stderr, "question %.*s is %s", questionDigits, q.Result.ID, q.State)
+	err := errors.Join(showAnswer(f.Env, &q.Request, &q.Result, zone), showSites(f.Env, &q.Request, &q.Result))
+	f.Notef("question %s is %s", fmt.Sprintf("%.*s", questionDigits, q.Result.ID), command.Word(q.State))
 	if q.State == "open" {
-		fmt.Fprintf(f.Env.Stderr, " until %s for %s", q.Until.In(zone).Format(time.DateTime), strings.Join(q.Missing, " "))
+		f.Notef(" until %s for %s", q.Until.In(zone).Format(time.DateTime), strings.Join(q.Missing, " "))
 	}
 	fmt.Fprintln(f.Env.Stderr)
 	return err
@@ -305,7 +327,7 @@ func questionListCommand() command.Command {
 		Name: "question list", Args: "[--json]", Summary: "list deferred queries (those run with --defer)",
 		Help: `Lists the open ones, and the others for a week after they expire.
 
-    fengsui question list` + command.NodeFlagsHelp,
+    fengsui deferred list` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			c, err := f.ParseAndDial(args, 0, 0, "")
@@ -317,7 +339,7 @@ func questionListCommand() command.Command {
 				return err
 			}
 			return command.PrintAll(f, list, []string{"id", "asked", "state", "matched>", "missing>", "query…"}, func(q DeferredQuery) []any {
-				return []any{fmt.Sprintf("%.*s", questionDigits, q.Result.ID), command.When(q.Asked), q.State, q.Result.Matched, len(q.Missing), q.Request.Expr}
+				return []any{fmt.Sprintf("%.*s", questionDigits, q.Result.ID), command.When(q.Asked), command.Word(q.State), q.Result.Matched, len(q.Missing), q.Request.Expr}
 			})
 		},
 	}
@@ -328,18 +350,18 @@ func questionShowCommand() command.Command {
 		Name: "question show", Args: "ID [--wait] [--json]", Summary: "print the results that a deferred query has so far",
 		Help: `--wait waits until all sites have answered or the query expires.
 
-    fengsui question show 3fa85f64` + command.NodeFlagsHelp,
+    fengsui deferred show 3fa85f64` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			wait := f.Bool("wait", false, "until it is no longer open")
-			c, err := f.ParseAndDial(args, 1, 1, "the id of a question")
+			c, err := f.ParseAndDial(args, 1, 1, "the id of a deferred query")
 			if err != nil {
 				return err
 			}
 			var q DeferredQuery
 			if err := command.LookAgain(ctx, e, *wait, func() (awaited string, err error) {
 				if q, err = Question(ctx, c, f.Args[0]); q.State == "open" {
-					awaited = fmt.Sprintf("%d matched, %d sites missing", q.Result.Matched, len(q.Missing))
+					awaited = e.Sprintf("%d matched, %d sites missing", q.Result.Matched, len(q.Missing))
 				}
 				return awaited, err
 			}); err != nil {
@@ -352,14 +374,17 @@ func questionShowCommand() command.Command {
 
 func questionCancelCommand() command.Command {
 	return command.Command{
-		Name: "question cancel", Args: "ID", Summary: "cancel a deferred query and delete its results",
+		Name: "question cancel", Args: "ID [--yes]", Summary: "cancel a deferred query and delete its results",
 		Help: `Sites that are still offline will not be queried.
 
-    fengsui question cancel 3fa85f64` + command.NodeFlagsHelp,
+    fengsui deferred cancel 3fa85f64` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			c, err := f.ParseAndDial(args, 1, 1, "the id of a question")
+			c, err := f.ParseAndDial(args, 1, 1, "the id of a deferred query")
 			if err != nil {
+				return err
+			}
+			if err := f.Confirm("The deferred query %s will be cancelled, and the results that it has so far will be deleted.", f.Args[0]); err != nil {
 				return err
 			}
 			return CancelQuestion(ctx, c, f.Args[0])

@@ -12,7 +12,7 @@ import (
 
 func searchSaveCommand() command.Command {
 	return command.Command{
-		Name: "search save", Args: "NAME QUERY [--in alerts|events|logs] [--scope site|subtree|SITE] [--last 24h] [--top FIELD | --each 1h] [--shared] [--json]",
+		Name: "search save", Args: "NAME QUERY [--in alerts|events|logs] [--scope site|subtree|SITE] [--last 24h] [--top FIELD | --each 1h] [--shared] [--yes] [--json]",
 		Summary: "save a search, for yourself or for everybody at this site",
 		Help: `Saving under the same NAME again replaces it. --last is how far back it looks from the moment it is run. With --shared everybody
 of the site who may search sees it, also in the console.
@@ -39,6 +39,9 @@ of the site who may search sees it, also in the console.
 			if old, err := savedSearch(ctx, c, name, true); err != nil {
 				return err
 			} else if old != nil {
+				if err := f.Confirm("The saved search %q (%s) will be replaced.", name, old.Expr); err != nil {
+					return err
+				}
 				s.ID = old.ID
 			}
 			if s, err = SaveSearch(ctx, c, s); err != nil {
@@ -47,8 +50,8 @@ of the site who may search sees it, also in the console.
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, s)
 			}
-			_, err = fmt.Fprintf(e.Stdout, "saved; run it with: fengsui query --saved %q\n", name)
-			return err
+			e.Printf("saved; run it with: fengsui query --saved %q\n", name)
+			return nil
 		},
 	}
 }
@@ -70,7 +73,7 @@ func searchListCommand() command.Command {
 				return err
 			}
 			return command.PrintAll(f, list, []string{"name", "in", "last", "shared", "changed", "query…"}, func(s SavedSearch) []any {
-				return []any{s.Name, s.Store, age(s.Span), s.Shared, command.When(s.Changed), s.Expr}
+				return []any{s.Name, command.Word(s.Store), age(s.Span), command.Word(fmt.Sprint(s.Shared)), command.When(s.Changed), s.Expr}
 			})
 		},
 	}
@@ -86,7 +89,7 @@ func age(d time.Duration) string {
 
 func searchRemoveCommand() command.Command {
 	return command.Command{
-		Name: "search remove", Args: "NAME", Summary: "remove a saved search",
+		Name: "search remove", Args: "NAME [--yes]", Summary: "remove a saved search",
 		Help: `The command line can remove any search that it lists.
 
     fengsui search remove 'logins at night'` + command.NodeFlagsHelp,
@@ -98,6 +101,9 @@ func searchRemoveCommand() command.Command {
 			}
 			s, err := savedSearch(ctx, c, f.Args[0], false)
 			if err != nil {
+				return err
+			}
+			if err := f.Confirm("The saved search %q (%s) will be removed.", s.Name, s.Expr); err != nil {
 				return err
 			}
 			return ForgetSearch(ctx, c, s.ID)

@@ -16,11 +16,11 @@ import (
 
 func alertPacketsCommand() command.Command {
 	return command.Command{
-		Name: "alert packets", Args: "NAME --why TEXT [--out FILE]", Summary: "export an alert's packets to a capture file",
+		Name: "alert packets", Args: "NAME --reason TEXT [--out FILE]", Summary: "export an alert's packets to a capture file",
 		Help: `NAME is the evidence name in the alert's metadata, or the alert's id. The packets are stored encrypted on the node that raised the alert. They are
 written as pcapng to FILE ("-": standard output; default: NAME in the current directory). The audit log records who exported them, and why.
 
-    fengsui alert packets 01a2012bf3757537817dd8084d2bcef1 --why "incident 2026-17"` + command.NodeFlagsHelp,
+    fengsui alert packets 01a2012bf3757537817dd8084d2bcef1 --reason "incident 2026-17"` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			return writeEvidence(ctx, e, args, "the name of the evidence, or the alert's id", ".pcapng")
 		},
@@ -29,11 +29,11 @@ written as pcapng to FILE ("-": standard output; default: NAME in the current di
 
 func alertFileCommand() command.Command {
 	return command.Command{
-		Name: "alert file", Args: "SHA256 --why TEXT [--out FILE]", Summary: "export a file that was extracted from traffic",
+		Name: "alert file", Args: "SHA256 --reason TEXT [--out FILE]", Summary: "export a file that was extracted from traffic",
 		Help: `When files.store is set, files are stored encrypted on the node that saw them. The file may be malware: it is written unchanged to FILE ("-": standard
 output; default: SHA256.kept in the current directory). The audit log records who exported it, and why.
 
-    fengsui alert file 9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08 --why "sample for the laboratory"` + command.NodeFlagsHelp,
+    fengsui alert file 9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08 --reason "sample for the laboratory"` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			return writeEvidence(ctx, e, args, "the file's SHA-256", "")
 		},
@@ -45,6 +45,7 @@ func writeEvidence(ctx context.Context, e command.Env, args []string, want, endi
 	f := command.NewFlags(e).ForNode()
 	var r EvidenceRequest
 	f.StringVar(&r.Why, "why", "", "the reason, for the audit")
+	f.Alias("reason", "why")
 	to := f.String("out", "", "file to write")
 	if err := f.ParseArgs(args, 1, 1, want); err != nil {
 		return err
@@ -67,7 +68,7 @@ func writeEvidence(ctx context.Context, e command.Env, args []string, want, endi
 	out := &command.LazyFile{Path: *to}
 	err = errors.Join(Evidence(ctx, c, r, out), out.Close())
 	if out.File != nil {
-		fmt.Fprintf(e.Stderr, "%d bytes in %s\n", out.Size, terminal.Clean(*to))
+		e.Notef("%d bytes in %s\n", out.Size, terminal.Clean(*to))
 	}
 	return err
 }
@@ -102,11 +103,11 @@ func uplinkLimitCommand() command.Command {
 				return command.PrintJSON(e.Stdout, u)
 			}
 			if u.Limit == 0 {
-				_, err = fmt.Fprintln(e.Stdout, "records use the line as they need it")
+				e.Printf("records use the link as they need it\n")
 			} else {
-				_, err = fmt.Fprintf(e.Stdout, "records use at most %.3g Mbit/s of the line\n", float64(u.Limit)*8/1e6)
+				e.Printf("records use at most %.3g Mbit/s of the link\n", float64(u.Limit)*8/1e6)
 			}
-			return err
+			return nil
 		},
 	}
 }
@@ -115,7 +116,8 @@ func captureReplayCommand() command.Command {
 	return command.Command{
 		Name: "capture replay", Args: "FILE [--speed N] [--repeat N] [--own-time] [--wait] [--json]", Summary: "run a capture file through a running node's detection",
 		Help: `The alerts are real: they are committed and forwarded to the parent. --speed 1 replays as captured, 0 as fast as possible. Each pass counts
-afresh. The file is read by the node, on the node's machine. --wait returns when all alerts are in the ledger.
+afresh. The file is read by the node, on the node's machine. --wait returns when all alerts are in the ledger; it shows the
+counts meanwhile, and says why when alerts cannot be committed.
 Alerts and events get the time of the replay; --own-time keeps the capture's own timestamps.
 
     fengsui capture replay incident.pcap.gz --speed 10 --wait` + command.NodeFlagsHelp,
@@ -143,12 +145,10 @@ func runCaptureReplay(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	progress := terminal.NewProgress(e.Stderr)
-	if *wait {
-		progress.Show("replaying %s …", f.Args[0])
+	r, err := c.StartReplay(ctx, api.ReplayRequest{Path: path, Speed: *speed, Repeat: *repeat, OwnTime: *ownTime})
+	if err == nil && *wait {
+		r, err = awaitReplay(ctx, e, c, r.ID)
 	}
-	r, err := c.StartReplay(ctx, api.ReplayRequest{Path: path, Speed: *speed, Repeat: *repeat, OwnTime: *ownTime, Wait: *wait})
-	progress.Done()
 	if err != nil {
 		return err
 	}
@@ -156,19 +156,17 @@ func runCaptureReplay(ctx context.Context, e command.Env, args []string) error {
 		return command.PrintJSON(e.Stdout, r)
 	}
 	if !*wait {
-		_, err = fmt.Fprintf(e.Stdout, "replay %s runs\n", r.ID)
-		return err
+		e.Printf("replay %s runs\n", r.ID)
+		return nil
 	}
-	if _, err := fmt.Fprintf(e.Stdout, "replay %s %s: %d packets, %d flows, %d alerts, %d committed, %s\n",
-		r.ID, r.State, r.Packets, r.Flows, r.Alerts, r.Committed, r.Ended.Sub(r.Started).Round(time.Millisecond)); err != nil {
-		return err
-	}
+	e.Printf("replay %s %s: %d packets, %d flows, %d alerts, %d committed, %s\n",
+		r.ID, command.Word(r.State), r.Packets, r.Flows, r.Alerts, r.Committed, r.Ended.Sub(r.Started).Round(time.Millisecond))
 	if !r.First.IsZero() {
-		fmt.Fprintf(e.Stderr, "captured from %s to %s; alerts and events are listed under the time of this replay\n", command.When(r.First), command.When(r.Last))
+		e.Notef("captured from %s to %s; alerts and events are listed under the time of this replay\n", command.When(r.First), command.When(r.Last))
 	}
-	command.PrintBlindSpots(e.Stderr, r.Hints, "en")
+	command.PrintBlindSpots(e.Stderr, r.Hints, e.Lang())
 	if r.CutOff {
-		fmt.Fprintf(e.Stderr, "%s ends inside a packet: the file is cut off; everything before was read\n", terminal.Clean(r.Path))
+		e.Notef("%s ends inside a packet: the file is cut off; everything before was read\n", terminal.Clean(r.Path))
 	}
 	if r.State != "done" {
 		return fmt.Errorf("replay %s: %s", r.State, r.Error)

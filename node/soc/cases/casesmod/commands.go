@@ -39,7 +39,7 @@ func (k caseKind) command(c command.Command, example string) command.Command {
 
 func (k caseKind) list() command.Command {
 	return k.command(command.Command{
-		Name: "list", Args: "[WORD] [--state open|closed] [--scope SITE] [--unit ID] [--since TIME] [--until TIME] [--drill] [--limit N] [--json]",
+		Name: "list", Args: "[WORD] [--state open|closed] [--site SITE] [--unit ID] [--since TIME] [--until TIME] [--drill] [--limit N] [--json]",
 		Summary: fmt.Sprintf("list %ss, each with what is due next", k),
 		Help:    "The newest first, of this site and all below it. WORD must occur in number, title, unit or address. --drill lists drills instead.",
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -63,18 +63,18 @@ func (k caseKind) list() command.Command {
 				rows, filter.After = append(rows, page.Rows...), page.Next
 			}
 			if filter.After != "" {
-				defer fmt.Fprintln(e.Stderr, "there are more: raise --limit")
+				defer e.Notef("there are more: raise --limit\n")
 			} else if len(rows) == 0 {
-				fmt.Fprintf(e.Stderr, "no %s fits\n", k)
+				e.Notef("no %s fits\n", command.Word(k))
 			}
-			return command.PrintAll(f, rows, casetext.Header(), casetext.Row)
+			return printRows(f, rows, casetext.List)
 		},
 	}, "--state open")
 }
 
 func (k caseKind) lateness() command.Command {
 	return k.command(command.Command{
-		Name: "lateness", Args: "[--scope SITE] [--unit ID] [--since TIME] [--until TIME] [--drill] [--json]", Summary: "count late, missing, false and withheld reports by office",
+		Name: "lateness", Args: "[--site SITE] [--unit ID] [--since TIME] [--until TIME] [--drill] [--json]", Summary: "count late, missing, false and withheld reports by office",
 		Help: "Only reports for which the plan sets a time limit count. Delayed ones were sent in time and received late; false and withheld are findings from above.",
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
@@ -87,9 +87,7 @@ func (k caseKind) lateness() command.Command {
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, all, []string{"site", "who", "on time>", "delayed>", "late>", "missing>", "false>", "withheld>", "in…"}, func(r cases.Conduct) []any {
-				return []any{r.Site, r.Who.EN, r.OnTime, r.Delayed, r.Late, r.Missing, r.False, r.Withheld, strings.Join(r.Cases, " ")}
-			})
+			return printRows(f, all, casetext.Conduct)
 		},
 	}, "--since 720h")
 }
@@ -97,6 +95,7 @@ func (k caseKind) lateness() command.Command {
 func (k caseKind) filterFlags(f *command.Flags) *cases.Filter {
 	filter := &cases.Filter{Kind: cases.Kind(k)}
 	f.StringVar(&filter.Scope, "scope", "", "this site and all below it")
+	f.Alias("site", "scope")
 	f.StringVar(&filter.Unit, "unit", "", "ID of a unit")
 	f.BoolVar(&filter.Drill, "drill", false, "drills in the place of live cases")
 	f.Func("since", "opened then or later", intoTime(&filter.From))
@@ -132,7 +131,7 @@ func (k caseKind) open() command.Command {
 			`"后台弱口令" --address 10.106.8.12 --source check --class 网络漏洞事件 --text "admin 用的是默认口令" --task "改口令" --field 影响程度=后台可被登录`,
 		},
 		warnings: {
-			"--colour COLOUR [--target SITE]… [--indicators NAME]", "draft a warning",
+			"--colour COLOUR [--site SITE]… [--indicators NAME]", "draft a warning",
 			"--text is the assessment. Nobody below sees it before it is issued: `warning show` says by whom.",
 			`"Log4j 变形利用" --colour yellow --text "一小时内三个区县出现利用"`,
 		},
@@ -152,7 +151,7 @@ func (k caseKind) open() command.Command {
 				return err
 			}
 			if k != incidents && v.Sent.IsZero() {
-				defer fmt.Fprintf(e.Stderr, "not sent yet: `fengsui %s show %s` says what it takes\n", k, v.Number)
+				defer e.Notef("not sent yet: `fengsui %s show %s` says what it takes\n", k, v.Number)
 			}
 			return printCase(f, &v, casetext.Brief)
 		},
@@ -171,6 +170,7 @@ func (k caseKind) openingFlags(f *command.Flags) *cases.Opening {
 		f.StringVar(&o.Colour, "colour", "", "blue, yellow, orange or red")
 		f.StringVar(&o.Indicators, "indicators", "", "name of an issued list")
 		f.Func("target", "a site with all below it", intoList(&o.Targets))
+		f.Alias("site", "target")
 		return o
 	case tickets:
 		f.IntVar(&o.Severity, "severity", 0, "1 critical to 4 low")
@@ -244,7 +244,7 @@ func (k caseKind) form() command.Command {
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, form)
 			}
-			return casetext.Fields(form.Fields).Print(e.Stdout)
+			return casetext.Fields(e.Stdout, form.Fields)
 		},
 	}, exampleCase)
 }
@@ -289,7 +289,10 @@ func (k caseKind) attach() command.Command {
 			if err != nil {
 				return err
 			}
+			progress := e.Progress()
+			progress.Show("reading %s …", f.Args[1])
 			u, err := readUpload(f.Args[1])
+			progress.Done()
 			if err != nil {
 				return fmt.Errorf("read the file: %w", err)
 			}
@@ -298,7 +301,7 @@ func (k caseKind) attach() command.Command {
 				return err
 			}
 			if u.Bytes > cases.FileBytesMax {
-				fmt.Fprintln(e.Stderr, "too large to be kept: only digest and size are entered, so keep the original")
+				e.Notef("too large to be kept: only digest and size are entered, so keep the original\n")
 			}
 			added := slices.DeleteFunc(v.Files, func(file cases.File) bool { return file.SM3 != u.SM3 })
 			return command.PrintAll(f, added, []string{"file", "bytes>", "SM3"}, func(file cases.File) []any { return []any{file.Name, file.Bytes, file.SM3} })
@@ -347,6 +350,13 @@ func printCase(f *command.Flags, v *cases.View, write func(io.Writer, *cases.Vie
 		return command.PrintJSON(f.Env.Stdout, v)
 	}
 	return write(f.Env.Stdout, v)
+}
+
+func printRows[T any](f *command.Flags, rows []T, write func(io.Writer, []T) error) error {
+	if *f.JSON {
+		return command.PrintAll(f, rows, nil, nil)
+	}
+	return write(f.Env.Stdout, rows)
 }
 
 func assign(to map[string]string, assignments ...string) error {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -27,11 +28,22 @@ func SavePaper(f *command.Flags, fetch func(format string) ([]byte, error), form
 	if !slices.Contains(formats, format) {
 		return command.Usagef("want a file that ends in .%s", strings.Join(formats, " or ."))
 	}
+	if err := ConfirmOverwrite(f, name); err != nil {
+		return err
+	}
 	file, err := fetch(format)
 	if err != nil {
 		return err
 	}
 	return durable.WriteFile(name, file, 0o600)
+}
+
+// ConfirmOverwrite asks before an existing file is replaced.
+func ConfirmOverwrite(f *command.Flags, name string) error {
+	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() {
+		return nil
+	}
+	return f.Confirm("The existing file %s will be overwritten by this export.", name)
 }
 
 func planMinute(t time.Time) string {
@@ -44,7 +56,7 @@ func planMinute(t time.Time) string {
 func printRegisters(f *command.Flags, list ...cases.RecordList) error {
 	return command.PrintAll(f, list, []string{"register", "what", "cycle", "records>", "due", "state", "clause"}, func(r cases.RecordList) []any {
 		next := append(r.Clocks, cases.Clock{})[0]
-		return []any{r.ID, r.What.ZH, r.Cycle.ZH, r.Count, planMinute(next.Due), next.State, r.Clause}
+		return []any{r.ID, r.What.ZH, r.Cycle.ZH, r.Count, planMinute(next.Due), command.Word(next.State), r.Clause}
 	})
 }
 
@@ -74,6 +86,7 @@ func registerShowCommand() command.Command {
 				return err
 			}
 			if *f.JSON {
+				f.Rows("records")
 				return command.PrintJSON(f.Env.Stdout, r)
 			}
 			table := render.Register(&r)
@@ -118,7 +131,7 @@ func registerAddCommand() command.Command {
 }
 
 func registerExportCommand() command.Command {
-	return command.ForNode("register export", "REGISTER FILE [--site SITE]", 2, 2, "export a register as a table", `FILE ends in .xlsx or .csv.
+	return command.ForNode("register export", "REGISTER FILE [--site SITE] [--yes]", 2, 2, "export a register as a table", `FILE ends in .xlsx or .csv.
 
     fengsui register export training 培训.xlsx`, func(f *command.Flags) command.Action {
 		site := f.String("site", "", "")
@@ -129,7 +142,7 @@ func registerExportCommand() command.Command {
 }
 
 func planExportCommand() command.Command {
-	return command.ForNode("plan export", "CASE FILE", 2, 2, "export a case with its plan, calendar and receipts, for evaluation elsewhere", `FILE ends in .json, and is signed by this site.
+	return command.ForNode("plan export", "CASE FILE [--yes]", 2, 2, "export a case with its plan, calendar and receipts, for evaluation elsewhere", `FILE ends in .json, and is signed by this site.
 
     fengsui plan export 440106-2026-0042 case.json`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
@@ -144,7 +157,7 @@ func planJudgeCommand() command.Command {
 		Help: `Checks the site's signature, then replays the case with the plan and calendar in the file, as at the moment of the export. Times are Beijing time.
 --root is the fingerprint of the tree's root; without it, compare the one that is printed.
 
-    fengsui plan judge case.json`,
+    fengsui plan evaluate case.json`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
 			var want gmcrypto.Fingerprint
@@ -174,15 +187,15 @@ func printJudged(f *command.Flags, x *cases.Export, root gmcrypto.Fingerprint) e
 		return err
 	}
 	if !*f.JSON {
-		err = command.Pairs(f.Env.Stdout, "case", row.Number+"  "+row.Title, "level", cmp.Or(row.Level.Key, "-"), "signed by", x.Site.String()+" at "+planMinute(x.At), "root", root)
+		err = command.Pairs(f.Env.Stdout, "case", row.Number+"  "+row.Title, "level", cmp.Or(row.Level.Key, "-"), "signed by", f.Sprintf("%s at %s", x.Site, planMinute(x.At)), "root", root)
 	}
 	return errors.Join(err, command.PrintAll(f, clocks, []string{"what", "who", "due", "done", "received", "verdict", "clause"}, func(k cases.Clock) []any {
-		verdict := k.State
+		verdict := f.T(k.State)
 		if k.LateBy > 0 {
-			verdict += " by " + k.LateBy.Round(time.Second).String()
+			verdict = f.Sprintf("%s by %s", verdict, k.LateBy.Round(time.Second))
 		}
 		if k.Unproven {
-			verdict += ", by the sender's word"
+			verdict += f.T(", by the sender's word")
 		}
 		return []any{k.Via.ZH + k.What.ZH, k.From.ZH, planMinute(k.Due), planMinute(k.Done), planMinute(k.Received), verdict, k.Clause}
 	}))

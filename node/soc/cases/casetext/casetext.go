@@ -11,75 +11,108 @@ import (
 	"unicode"
 
 	"fengsui/analyze/alert"
+	"fengsui/node/infra/i18n"
 	"fengsui/node/infra/terminal"
+	"fengsui/node/infra/terminal/localize"
 	"fengsui/node/soc/cases"
 )
 
-// Header names the columns of Row.
-func Header() []string {
-	return []string{"number", "opened", "level", "stage", "next due", "late>", "unit", "title…"}
+// List writes cases, each with what is due next.
+func List(w io.Writer, rows []cases.Row) error {
+	p, t := printerFor(w), terminal.NewTable("number", "opened", "level", "stage", "next due", "late>", "unit", "title…")
+	for _, r := range rows {
+		next := ""
+		if r.Urgent != nil {
+			next = p.due(r.Urgent)
+		}
+		t.Row(r.Number, minute(r.Opened), p.level(&r), p.stage(&r), next, r.Late, r.Unit.Name, r.Title)
+	}
+	return t.Print(p.w)
 }
 
-// Row is a case in a list.
-func Row(r cases.Row) []any {
-	next := ""
-	if r.Urgent != nil {
-		next = due(r.Urgent)
+// Conduct writes how punctually each office has reported.
+func Conduct(w io.Writer, rows []cases.Conduct) error {
+	p, t := printerFor(w), terminal.NewTable("site", "who", "on time>", "delayed>", "late>", "missing>", "false>", "withheld>", "in…")
+	for _, r := range rows {
+		t.Row(r.Site, p.word(r.Who), r.OnTime, r.Delayed, r.Late, r.Missing, r.False, r.Withheld, strings.Join(r.Cases, " "))
 	}
-	return []any{r.Number, minute(r.Opened), level(&r), stage(&r), next, r.Late, r.Unit.Name, r.Title}
+	return t.Print(p.w)
 }
 
 // Brief writes where a case stands, and its clocks.
-func Brief(w io.Writer, v *cases.View) error { return write(w, v, clocks(v)) }
+func Brief(w io.Writer, v *cases.View) error {
+	p := printerFor(w)
+	return p.write(v, p.clocks(v))
+}
 
 // Whole writes all of a case.
 func Whole(w io.Writer, v *cases.View) error {
-	return write(w, v, clocks(v), tasks(v), approvals(v), receivers(v), files(v), timeline(v), next(v))
+	p := printerFor(w)
+	return p.write(v, p.clocks(v), p.tasks(v), p.approvals(v), receivers(v), files(v), p.timeline(v), p.next(v))
 }
 
-// Fields is the table of a form.
-func Fields(fields []cases.FormItem) *terminal.Table {
-	t := terminal.NewTable("field", "from", "value")
+// Fields writes a form.
+func Fields(w io.Writer, fields []cases.FormItem) error {
+	p, t := printerFor(w), terminal.NewTable("field", "from", "value")
 	for _, f := range fields {
-		t.Row(f.Name, cmp.Or(name(f.Who), f.Source), cmp.Or(f.Value, "MISSING"))
+		t.Row(f.Name, cmp.Or(name(f.Who), p.T(f.Source)), cmp.Or(f.Value, p.T("MISSING")))
 	}
-	return t
+	return t.Print(p.w)
 }
 
-func write(w io.Writer, v *cases.View, tables ...*terminal.Table) error {
+// printer writes for one reader. All kinds of case share their translations.
+type printer struct {
+	i18n.Printer
+	w io.Writer
+}
+
+func printerFor(w io.Writer) printer {
+	w = localize.Within(w, "case")
+	return printer{terminal.PrinterOf(w), w}
+}
+
+// word is a term of the plan in the reader's language.
+func (p printer) word(w cases.Word) string {
+	if p.Language == i18n.Chinese {
+		return cmp.Or(w.ZH, w.EN)
+	}
+	return w.EN
+}
+
+func (p printer) write(v *cases.View, tables ...*terminal.Table) error {
 	title := v.Title
 	if v.Drill {
 		title = "【演练】" + title
 	}
-	if _, err := fmt.Fprintln(w, terminal.Clean(join("  ", v.Number, title, level(&v.Row), v.Class.EN, v.Unit.Name, "stage: "+v.Stage.EN))); err != nil {
+	if _, err := fmt.Fprintln(p.w, terminal.Clean(join("  ", v.Number, title, p.level(&v.Row), p.word(v.Class), v.Unit.Name, p.Sprintf("stage: %s", p.word(v.Stage))))); err != nil {
 		return err
 	}
 	if v.Plan.Conflict != "" {
-		fmt.Fprintln(w, terminal.Clean("its plan is not allowed here: "+v.Plan.Conflict))
+		fmt.Fprintln(p.w, terminal.Clean(p.Sprintf("its plan is not allowed here: %s", p.Message(v.Plan.Conflict))))
 	}
-	if line := reach(v); line != "" {
-		fmt.Fprintln(w, terminal.Clean(line))
+	if line := p.reach(v); line != "" {
+		fmt.Fprintln(p.w, terminal.Clean(line))
 	}
 	for _, t := range tables {
 		if t.Len() > 0 {
-			fmt.Fprintln(w)
+			fmt.Fprintln(p.w)
 		}
-		if err := t.Print(w); err != nil {
+		if err := t.Print(p.w); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func stage(r *cases.Row) string {
+func (p printer) stage(r *cases.Row) string {
 	if r.Reach.Missed() && r.Closed.IsZero() {
-		return r.Stage.EN + ", nobody notified"
+		return p.word(r.Stage) + p.T(", nobody notified")
 	}
-	return r.Stage.EN
+	return p.word(r.Stage)
 }
 
 // reach says whom a ticket has reached, or before it is sent whom it would.
-func reach(v *cases.View) string {
+func (p printer) reach(v *cases.View) string {
 	says := map[string]string{
 		cases.Reached: "notified", cases.ReachPending: "notification pending", cases.ReachFailed: "nobody was notified: every channel has failed",
 		cases.ReachNobody: "nobody was notified: the unit has no person with an account or a channel",
@@ -89,54 +122,57 @@ func reach(v *cases.View) string {
 		r, says = v.Preview, map[string]string{cases.ReachPending: "would notify", cases.ReachNobody: "would notify nobody: the unit has no person with an account or a channel"}
 	}
 	var people []string
-	for _, p := range r.People {
-		ways := slices.Clone(p.Via)
-		for _, way := range p.Waiting {
-			ways = append(ways, way+" to be sent")
+	for _, person := range r.People {
+		var ways []string
+		for _, way := range person.Via {
+			ways = append(ways, p.T(way))
 		}
-		for _, way := range p.Failed {
-			ways = append(ways, way+" failed")
+		for _, way := range person.Waiting {
+			ways = append(ways, p.Sprintf("%s to be sent", p.T(way)))
 		}
-		people = append(people, p.Name+" ("+cmp.Or(join(", ", ways...), "no way")+")")
+		for _, way := range person.Failed {
+			ways = append(ways, p.Sprintf("%s failed", p.T(way)))
+		}
+		people = append(people, person.Name+" ("+cmp.Or(join(", ", ways...), p.T("no channel"))+")")
 	}
-	return join(": ", says[r.State], join(", ", people...))
+	return join(": ", p.T(says[r.State]), join(", ", people...))
 }
 
-func clocks(v *cases.View) *terminal.Table {
+func (p printer) clocks(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("owed", "due", "state", "by whom, to whom…")
 	for _, c := range v.Clocks {
-		state := c.State
+		state := p.T(c.State)
 		switch {
 		case c.LateBy > 0:
-			state += " by " + c.LateBy.Round(time.Second).String()
+			state = p.Sprintf("%s by %s", state, c.LateBy.Round(time.Second))
 		case c.State == cases.Running && !c.Due.IsZero():
-			state = c.Due.Sub(v.Now).Round(time.Second).String() + " left"
+			state = p.Sprintf("%s left", c.Due.Sub(v.Now).Round(time.Second))
 		}
 		if c.Unproven {
-			state += ", no receipt"
+			state += p.T(", no receipt")
 		}
-		t.Row(join(" ", c.Via.EN, c.What.EN), due(&c), state, join(" → ", c.From.EN, words(c.To)))
+		t.Row(join(" ", p.word(c.Via), p.word(c.What)), p.due(&c), state, join(" → ", p.word(c.From), p.words(c.To)))
 	}
 	return t
 }
 
-func tasks(v *cases.View) *terminal.Table {
+func (p printer) tasks(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("done", "who", "task…")
 	for _, task := range v.Tasks {
-		t.Row(minute(task.Done), cmp.Or(name(task.Who), task.Owner), task.Do.EN)
+		t.Row(minute(task.Done), cmp.Or(name(task.Who), task.Owner), p.word(task.Do))
 	}
 	return t
 }
 
-func approvals(v *cases.View) *terminal.Table {
+func (p printer) approvals(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("approval", "step", "role", "at", "who")
 	for _, chain := range v.Chains {
 		for _, s := range chain.Steps {
 			who := cmp.Or(s.Stated, name(s.Who))
 			if s.Unsigned {
-				who += " (owes the signature)"
+				who += p.T(" (owes the signature)")
 			}
-			t.Row(chain.Subject.EN, s.What.EN, s.Role.EN, minute(s.At), who)
+			t.Row(p.word(chain.Subject), p.word(s.What), p.word(s.Role), minute(s.At), who)
 		}
 	}
 	return t
@@ -158,28 +194,28 @@ func files(v *cases.View) *terminal.Table {
 	return t
 }
 
-func timeline(v *cases.View) *terminal.Table {
+func (p printer) timeline(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("at", "site", "who", "what")
 	for _, l := range v.Timeline {
-		what := []string{join(" to ", l.What.EN, words(l.To))}
+		what := []string{join(p.T(" to "), p.word(l.What), p.words(l.To))}
 		for _, key := range slices.Sorted(maps.Keys(l.Said)) {
 			if !slices.Contains([]string{"event", "digest", "sm3"}, key) {
-				what = append(what, key+"="+l.Said[key].EN)
+				what = append(what, p.T(key)+"="+p.word(l.Said[key]))
 			}
 		}
-		t.Row(minute(l.At), l.Site, join(" for ", name(l.Who), l.Stated), join(": ", join(", ", what...), l.Text))
+		t.Row(minute(l.At), l.Site, join(p.T(" for "), name(l.Who), l.Stated), join(": ", join(", ", what...), l.Text))
 	}
 	return t
 }
 
-func next(v *cases.View) *terminal.Table {
-	t := terminal.NewTable(fmt.Sprintf("next: fengsui %s enter %s", v.Kind, terminal.Clean(v.Number)))
+func (p printer) next(v *cases.View) *terminal.Table {
+	t := terminal.NewTable(p.Sprintf("next: fengsui %s enter %s", v.Kind, terminal.Clean(v.Number)))
 	seen := map[string]bool{}
 	add := func(o *cases.Offer) {
 		if o == nil || o.Entry.What == cases.Signed { // a signature is given in the console
 			return
 		}
-		if line := arguments(o); !seen[line] {
+		if line := p.arguments(o); !seen[line] {
 			seen[line] = true
 			t.Row("  " + line)
 		}
@@ -208,7 +244,7 @@ func next(v *cases.View) *terminal.Table {
 }
 
 // arguments writes an offer as it is typed; … is for the person to fill.
-func arguments(o *cases.Offer) string {
+func (p printer) arguments(o *cases.Offer) string {
 	args := []string{quote(o.Entry.What)}
 	for _, key := range slices.Sorted(maps.Keys(o.Entry.Said)) {
 		if !slices.Contains(o.Ask, key) {
@@ -228,7 +264,7 @@ func arguments(o *cases.Offer) string {
 		args = append(args, "--stated …")
 	}
 	if o.Refusal != nil {
-		args = append(args, " # not yet: "+o.Refusal.Error())
+		args = append(args, p.Sprintf(" # not yet: %s", p.word(cases.Word{ZH: o.Refusal.Chinese(), EN: o.Refusal.Error()})))
 	}
 	return strings.Join(args, " ")
 }
@@ -241,14 +277,14 @@ func quote(word string) string {
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }
 
-func level(r *cases.Row) string {
+func (p printer) level(r *cases.Row) string {
 	if r.Kind == cases.KindTicket {
-		return alert.Level(r.Severity).String()
+		return p.T(alert.Level(r.Severity).String())
 	}
-	return cmp.Or(r.Colour.EN, r.Level.Key)
+	return cmp.Or(p.word(r.Colour), r.Level.Key)
 }
 
-func due(c *cases.Clock) string { return cmp.Or(minute(c.Due), c.Within.EN) }
+func (p printer) due(c *cases.Clock) string { return cmp.Or(minute(c.Due), p.word(c.Within)) }
 
 func minute(t time.Time) string {
 	if t.IsZero() {
@@ -259,12 +295,12 @@ func minute(t time.Time) string {
 
 func name(p cases.Person) string { return cmp.Or(p.Full, p.Name) }
 
-func words(list []cases.Word) string {
+func (p printer) words(list []cases.Word) string {
 	names := make([]string, len(list))
 	for i, w := range list {
-		names[i] = w.EN
+		names[i] = p.word(w)
 	}
-	return join(", ", names...)
+	return join(p.word(cases.Word{ZH: "、", EN: ", "}), names...)
 }
 
 // join leaves out what is empty.

@@ -28,18 +28,19 @@ func directoryListCommand() command.Command {
     fengsui directory list assets 教育局 --only important`, func(f *command.Flags) command.Action {
 			site, only, limit := f.String("site", "", "a site below"), f.String("only", "", "which assets"), f.Int("limit", 100, "how many assets")
 			return func(ctx context.Context, c *api.Client) error {
+				f.Rows(f.Args[0])
 				if f.Args[0] == "assets" {
 					found, err := Assets(ctx, c, directory.Filter{Scope: *site, Text: strings.Join(f.Args[1:], " "), Only: *only, Limit: *limit})
-					return command.Present(f, found, err, dispatchtext.Assets)
+					return command.Present(f, found, err, dispatchtext.For(f.Env.Stdout).Assets)
 				}
 				if len(f.Args) > 1 || *only != "" {
 					return command.Usagef("only assets are searched")
 				}
 				all, err := Directory(ctx, c, *site)
 				if f.Args[0] == "units" {
-					return command.Present(f, all, err, dispatchtext.Units)
+					return command.Present(f, all, err, dispatchtext.For(f.Env.Stdout).Units)
 				}
-				return command.Present(f, all, err, dispatchtext.Persons)
+				return command.Present(f, all, err, dispatchtext.For(f.Env.Stdout).Persons)
 			}
 		})
 }
@@ -50,8 +51,9 @@ func directoryRolesCommand() command.Command {
 
     fengsui directory roles`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
+				f.Rows("roles")
 				all, err := Directory(ctx, c, "")
-				if err := command.Present(f, all, err, dispatchtext.Roles); err != nil {
+				if err := command.Present(f, all, err, dispatchtext.For(f.Env.Stdout).Roles); err != nil {
 					return err
 				}
 				if vacant := slices.DeleteFunc(all.Roles, func(h directory.Holding) bool { return h.Lack != "nobody" }); len(vacant) > 0 {
@@ -64,7 +66,9 @@ func directoryRolesCommand() command.Command {
 
 func importEntries(ctx context.Context, f *command.Flags, c *api.Client, t TableImport) error {
 	done, err := ImportEntries(ctx, c, f.Args[0], t)
-	account := func(done directory.Imported) string { return dispatchtext.Imported(f.Args[0], done, t.Typed) }
+	account := func(done directory.Imported) string {
+		return dispatchtext.For(f.Env.Stdout).Imported(f.Args[0], done, t.Typed)
+	}
 	if err = command.Present(f, done, err, account); err == nil && done.Bad > 0 {
 		return command.Exit(command.ExitFailed)
 	}
@@ -97,10 +101,15 @@ assets: name type ip system place owner unit importance cii data tags.
 }
 
 func directoryRemoveCommand() command.Command {
-	return kindCommand("directory remove", "KIND ID", 2, 2, "remove a unit, a person or an asset", `References to it in other entries stay until those are changed.
+	return kindCommand("directory remove", "KIND ID [--yes]", 2, 2, "remove a unit, a person or an asset", `An entry that other entries refer to is not removed: change those first.
 
     fengsui directory remove assets k3v7q2m4xw5a`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error { return RemoveEntry(ctx, c, f.Args[0], f.Args[1]) }
+		return func(ctx context.Context, c *api.Client) error {
+			if err := f.Confirm("The entry %s will be removed from the %s of the directory. This cannot be undone.", f.Args[1], command.Word(f.Args[0])); err != nil {
+				return err
+			}
+			return RemoveEntry(ctx, c, f.Args[0], f.Args[1])
+		}
 	})
 }
 
@@ -125,14 +134,18 @@ A row that would turn an entry into a different thing is refused, and a field le
 }
 
 func directoryUndoCommand() command.Command {
-	return kindCommand("directory undo", "KIND [ID] [--json]", 1, 2, "undo an import of units, persons or assets",
+	return kindCommand("directory undo", "KIND [ID] [--yes] [--json]", 1, 2, "undo an import of units, persons or assets",
 		`Removes what the import added and restores what it changed. ID is printed by the import; without it, the latest is undone. The last 10 of each kind are kept.
 Entries that have changed since, or that others name, stay and are listed, and the command fails.
 
     fengsui directory undo assets`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
+				which := cmp.Or(strings.Join(f.Args[1:], ""), f.T("the latest"))
+				if err := f.Confirm("An import of %s (%s) will be undone: what it added is removed, and what it changed is restored.", command.Word(f.Args[0]), which); err != nil {
+					return err
+				}
 				done, err := UndoImport(ctx, c, f.Args[0], strings.Join(f.Args[1:], ""))
-				if err = command.Present(f, done, err, dispatchtext.Undone); err == nil && done.Refused > 0 {
+				if err = command.Present(f, done, err, dispatchtext.For(f.Env.Stdout).Undone); err == nil && done.Refused > 0 {
 					return command.Exit(command.ExitFailed)
 				}
 				return err
@@ -173,12 +186,17 @@ func directoryTemplateCommand() command.Command {
 }
 
 func directoryExportCommand() command.Command {
-	return kindCommand("directory export", "KIND FILE [--site SITE] [--language zh|en]", 2, 2, "export units, persons or assets as a table",
+	return kindCommand("directory export", "KIND FILE [--site SITE] [--language zh|en] [--yes]", 2, 2, "export units, persons or assets as a table",
 		`FILE ends in .csv or .xlsx. An import reads it back.
 
     fengsui directory export assets 资产.xlsx`, func(f *command.Flags) command.Action {
 			site, language := f.String("site", "", "a site below"), f.String("language", "zh", "of the headings")
 			return func(ctx context.Context, c *api.Client) error {
+				if info, err := os.Stat(f.Args[1]); err == nil && info.Mode().IsRegular() {
+					if err := f.Confirm("The existing file %s will be overwritten by this export.", f.Args[1]); err != nil {
+						return err
+					}
+				}
 				var file bytes.Buffer
 				want := TableExport{Format: strings.TrimPrefix(filepath.Ext(f.Args[1]), "."), Site: *site, Language: *language}
 				if err := ExportEntries(ctx, c, f.Args[0], want, &file); err != nil {
@@ -213,7 +231,7 @@ func dutyShowCommand() command.Command {
 				return err
 			}
 			board, err := Duty(ctx, c, within)
-			return command.Present(f, board, err, dispatchtext.Board)
+			return command.Present(f, board, err, dispatchtext.For(f.Env.Stdout).Board)
 		}
 	})
 }
@@ -248,7 +266,7 @@ func dutyNoteCommand() command.Command {
 }
 
 func channelSetCommand() command.Command {
-	return command.ForNode("channel set", "NAME WAY ADDRESS [--secret FILE] [--user U] [--from MAIL] [--body T] [--expect T] [--protocol mas --company C --sign S] [--roots FILE] [--local] [--off]", 3, 3,
+	return command.ForNode("channel set", "NAME WAY ADDRESS [--secret FILE] [--user U] [--from MAIL] [--body T] [--expect T] [--protocol mas --company C --sign S] [--roots FILE] [--local] [--off] [--yes]", 3, 3,
 		"add or replace a notification channel", `WAY is sms, mail, wecom, dingtalk, webhook or file; docs/en/notification.md has an example of each. A channel of the same name is replaced whole.
 The secret is read from a file, or with - from standard input. --local allows a gateway on the node's own machine.
 
@@ -279,6 +297,9 @@ The secret is read from a file, or with - from standard input. --local allows a 
 					return err
 				}
 				if i := slices.IndexFunc(present, func(s notify.Standing) bool { return s.Channel.ID == ch.ID }); i >= 0 {
+					if err := f.Confirm("The channel %s will be replaced whole: its secret and every setting that is not given again are lost.", ch.ID); err != nil {
+						return err
+					}
 					ch.Version = present[i].Channel.Version
 				}
 				return SaveChannel(ctx, c, ch)
@@ -292,16 +313,21 @@ func channelListCommand() command.Command {
     fengsui channel list`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
 			list, err := Channels(ctx, c)
-			return command.Present(f, list, err, dispatchtext.Channels)
+			return command.Present(f, list, err, dispatchtext.For(f.Env.Stdout).Channels)
 		}
 	})
 }
 
 func channelRemoveCommand() command.Command {
-	return command.ForNode("channel remove", "NAME", 1, 1, "remove a notification channel", `Messages that are queued for it fail.
+	return command.ForNode("channel remove", "NAME [--yes]", 1, 1, "remove a notification channel", `Messages that are queued for it fail.
 
     fengsui channel remove mail`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error { return RemoveChannel(ctx, c, f.Args[0]) }
+		return func(ctx context.Context, c *api.Client) error {
+			if err := f.Confirm("The channel %s will be removed with its secret. Messages that are queued for it will fail.", f.Args[0]); err != nil {
+				return err
+			}
+			return RemoveChannel(ctx, c, f.Args[0])
+		}
 	})
 }
 
@@ -332,6 +358,7 @@ func notifyTestCommand() command.Command {
     fengsui notify test --person 陈志远 --channel mail`, func(f *command.Flags) command.Action {
 			var to notify.Address
 			var test dispatch.Test
+			f.Rows("notices")
 			f.StringVar(&to.Person, "person", "", "somebody of the directory")
 			f.StringVar(&to.Unit, "unit", "", "a unit")
 			f.StringVar(&to.Role, "role", "", "a role of the plan, by its English name")
@@ -347,7 +374,7 @@ func notifyTestCommand() command.Command {
 				}
 				r.Total = cmp.Or(r.Total, len(r.Notices))
 				failed := slices.ContainsFunc(r.Notices, (*notify.Notice).Troubled) || slices.ContainsFunc(r.Notices, (*notify.Notice).Unchecked)
-				if err = command.Present(f, r, err, dispatchtext.Receipts); err == nil && failed {
+				if err = command.Present(f, r, err, dispatchtext.For(f.Env.Stdout).Receipts); err == nil && failed {
 					return command.Exit(command.ExitFailed)
 				}
 				return err
@@ -361,9 +388,10 @@ func notifyListCommand() command.Command {
 
     fengsui notify list --only troubled`, func(f *command.Flags) command.Action {
 			only, limit := f.String("only", "", "which"), f.Int("limit", 20, "how many")
+			f.Rows("notices")
 			return func(ctx context.Context, c *api.Client) error {
 				r, err := Notices(ctx, c, dispatch.Filter{Only: *only, Limit: *limit})
-				return command.Present(f, r, err, dispatchtext.Receipts)
+				return command.Present(f, r, err, dispatchtext.For(f.Env.Stdout).Receipts)
 			}
 		})
 }

@@ -88,7 +88,7 @@ func ImportRoster(ctx context.Context, c *api.Client, r RosterImport) (duty.Impo
 }
 
 func dutyRosterCommand() command.Command {
-	return command.ForNode("duty roster", "FILE [--dry-run] [--column HEADING=FIELD]… [--json]", 1, 1, "apply a duty roster",
+	return command.ForNode("duty roster", "FILE [--dry-run] [--column HEADING=FIELD]… [--yes] [--json]", 1, 1, "apply a duty roster",
 		`FILE is a table (CSV or XLSX) with headings such as 日期, 星期, 班次, 时间, 带班领导 and 值班员. One with dates sets those days; one with only
 weekdays repeats every week. If a row is bad, nothing is applied. --column says what a heading means: date, until, weekday, shift, hours, start, end,
 post, leader, officer, analyst, backup, day_shift or night_shift.
@@ -105,14 +105,23 @@ FILE may also be JSON. A shift lasts until the next begins; the persons of a pos
 					return err
 				}
 				r, err := rosterJSON(request.Content)
-				switch {
-				case err != nil:
+				if err != nil {
 					return command.Usagef("read %s: %v", f.Args[0], err)
-				case r != nil && !request.Trial: // nodes of earlier releases take this too
+				}
+				if f.Asks() && !request.Trial && f.Args[0] != "-" { // standard input has ended, and holds no answer
+					board, err := Duty(ctx, c, time.Now())
+					if err == nil && board.Roster != nil {
+						err = f.Confirm("%s will replace the present duty roster for the days that it covers.", f.Args[0])
+					}
+					if err != nil {
+						return err
+					}
+				}
+				if r != nil && !request.Trial { // nodes of earlier releases take this too
 					return SetRoster(ctx, c, *r)
 				}
 				done, err := ImportRoster(ctx, c, request)
-				if err = command.Present(f, done, err, dispatchtext.RosterImported); err == nil && len(done.Faults) > 0 {
+				if err = command.Present(f, done, err, dispatchtext.For(f.Env.Stdout).RosterImported); err == nil && len(done.Faults) > 0 {
 					return command.Exit(command.ExitFailed)
 				}
 				return err

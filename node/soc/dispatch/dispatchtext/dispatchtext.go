@@ -4,11 +4,14 @@ package dispatchtext
 import (
 	"cmp"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"time"
 
+	"fengsui/node/infra/i18n"
 	"fengsui/node/infra/terminal"
+	"fengsui/node/infra/terminal/localize"
 	"fengsui/node/soc/directory"
 	"fengsui/node/soc/dispatch"
 	"fengsui/node/soc/duty"
@@ -16,9 +19,25 @@ import (
 	"fengsui/node/soc/notify/gateway"
 )
 
-func written(t *terminal.Table) string {
+// Printer writes for one reader. The commands of directory, duty and notification share their translations.
+type Printer struct {
+	i18n.Printer
+	out io.Writer
+}
+
+// For returns the Printer for the reader of w.
+func For(w io.Writer) Printer {
+	w = localize.Within(w, "dispatch")
+	return Printer{terminal.PrinterOf(w), w}
+}
+
+func (p Printer) written(t *terminal.Table) string {
+	if t.Len() == 0 {
+		_ = t.Print(p.out) // it writes nothing, and notes that the list is empty
+		return ""
+	}
 	var b strings.Builder
-	_ = t.Print(&b) // a Builder takes everything
+	_ = t.Print(localize.Like(p.out, &b)) // a Builder takes everything
 	return b.String()
 }
 
@@ -46,120 +65,140 @@ func namer(c dispatch.Contacts) func(kind string, ids ...string) string {
 }
 
 // Units lists them.
-func Units(c dispatch.Contacts) string {
+func (p Printer) Units(c dispatch.Contacts) string {
 	t, name := terminal.NewTable("id", "version", "unit", "within", "filing", "networks", "roles"), namer(c)
 	for _, u := range c.Units {
 		filing := "whole"
 		if slices.Contains(c.Unfiled, u.ID) {
 			filing = "incomplete"
 		}
-		t.Row(u.ID, u.Version, u.Name, name("unit", u.Parent), filing, strings.Join(u.Networks, ", "), name("role", u.Roles...))
+		t.Row(u.ID, u.Version, u.Name, name("unit", u.Parent), terminal.Word(filing), strings.Join(u.Networks, ", "), name("role", u.Roles...))
 	}
-	return written(t)
+	return p.written(t)
 }
 
 // Persons lists them.
-func Persons(c dispatch.Contacts) string {
+func (p Printer) Persons(c dispatch.Contacts) string {
 	t, name := terminal.NewTable("id", "version", "name", "unit", "phone", "mail", "account", "filed", "deputy", "roles"), namer(c)
-	for _, p := range c.Persons {
-		t.Row(p.ID, p.Version, p.Name, name("unit", p.Unit), p.Phone, p.Mail, p.Account, p.Filed, name("person", p.Deputy), name("role", p.Roles...))
+	for _, x := range c.Persons {
+		t.Row(x.ID, x.Version, x.Name, name("unit", x.Unit), x.Phone, x.Mail, x.Account, p.filed(x.Filed), name("person", x.Deputy), name("role", x.Roles...))
 	}
-	return written(t)
+	return p.written(t)
+}
+
+// filed words what a person is filed as. A unit's leader is not the leader of a shift.
+func (p Printer) filed(as string) string {
+	return i18n.Printer{Language: p.Language, Context: "directory"}.T(as)
 }
 
 // Roles lists those that the site has to fill, or that somebody holds.
-func Roles(c dispatch.Contacts) string {
+func (p Printer) Roles(c dispatch.Contacts) string {
 	t, name := terminal.NewTable("role", "stored as", "lacks", "held by"), namer(c)
 	for _, r := range c.Roles {
 		if r.Ours || len(r.Persons) > 0 {
-			t.Row(r.ZH, r.Role, map[string]string{"nobody": "a holder", "deputy": "a deputy"}[r.Lack], terminal.Cut(name("person", r.Persons...), 60))
+			t.Row(r.ZH, r.Role, map[string]terminal.Word{"nobody": "a holder", "deputy": "a deputy"}[r.Lack], terminal.Cut(name("person", r.Persons...), 60))
 		}
 	}
-	return written(t)
+	return p.written(t)
 }
 
 // Assets lists a page of them.
-func Assets(found directory.Inventory) string {
+func (p Printer) Assets(found directory.Inventory) string {
 	t := terminal.NewTable("site", "id", "ip", "name", "type", "system", "place", "unit", "owner", "marks")
 	for _, f := range found.Assets {
 		a := f.Asset
-		marks := slices.Concat([]string{a.Importance}, a.Data, a.Tags)
+		marks := slices.Concat([]string{p.T(a.Importance)}, a.Data, a.Tags)
+		for i, kind := range a.Data {
+			marks[1+i] = p.T(kind)
+		}
 		if a.CII {
-			marks = append(marks, "CII")
+			marks = append(marks, p.T("CII"))
 		}
 		t.Row(f.Site.String(), a.ID, a.IP, a.Name, a.Type, a.System, a.Place, f.Unit, a.Owner, strings.Join(marks, ", "))
 	}
-	return fmt.Sprintf("%s%d of %d\n", written(t), len(found.Assets), found.Total)
+	return p.written(t) + p.Sprintf("%d of %d\n", len(found.Assets), found.Total)
 }
 
 // Board writes the week's watches and the log.
-func Board(b dispatch.Overview) string {
+func (p Printer) Board(b dispatch.Overview) string {
 	watches := b.Watches
 	if b.Now != nil && b.Now.Start.Before(b.Monday) {
 		watches = append([]duty.Watch{*b.Now}, watches...)
 	}
-	out := watchTable(watches, b.Now)
+	out := p.watchTable(watches, b.Now)
 	if b.Roster == nil {
-		out = "nobody is on duty: there is no roster (see: fengsui help duty roster)\n"
+		out = p.T("nobody is on duty: there is no roster (see: fengsui help duty roster)\n")
 	}
 	log := terminal.NewTable("id", "at", "kind", "by", "text", "done")
 	for _, n := range b.Notes {
-		log.Row(n.ID, minute(n.At), n.Kind, n.By, n.Text, n.Outcome)
+		log.Row(n.ID, minute(n.At), terminal.Word(n.Kind), n.By, n.Text, n.Outcome)
 	}
 	if log.Len() > 0 {
-		out += "\n" + written(log)
+		out += "\n" + p.written(log)
 	}
 	return out
 }
 
-func watchTable(watches []duty.Watch, now *duty.Watch) string {
+func (p Printer) weekday(t time.Time) string {
+	if t = t.In(duty.Zone); p.Language == i18n.Chinese {
+		return "周" + string([]rune("日一二三四五六")[t.Weekday()])
+	}
+	return t.Format("Mon")
+}
+
+func (p Printer) watchTable(watches []duty.Watch, now *duty.Watch) string {
 	week := terminal.NewTable(append([]string{"", "from", "shift"}, duty.Posts()...)...)
 	for _, w := range watches {
-		row := []any{" ", w.Start.In(duty.Zone).Format("Mon ") + minute(w.Start), w.Shift, "", "", "", ""}
+		row := []any{" ", p.weekday(w.Start) + " " + minute(w.Start), w.Shift, "", "", "", ""}
 		if now != nil && w.Start.Equal(now.Start) {
-			row[0] = "now"
+			row[0] = p.T("now")
 		}
 		for _, s := range w.Seats {
-			row[3+slices.Index(duty.Posts(), s.Post)] = cmp.Or(s.Name, "NOBODY")
+			row[3+slices.Index(duty.Posts(), s.Post)] = cmp.Or(s.Name, p.T("NOBODY"))
 		}
 		week.Row(row...)
 	}
-	return written(week)
+	return p.written(week)
 }
 
 // Channels lists them.
-func Channels(list []notify.Standing) string {
+func (p Printer) Channels(list []notify.Standing) string {
 	t := terminal.NewTable("name", "way", "address", "on", "accepted", "waiting", "failed", "last error")
 	for _, s := range list {
-		if s.Error == "" && s.Unchecked > 0 {
-			s.Error = fmt.Sprintf("%d %v", s.Unchecked, gateway.ErrUnchecked)
+		if s.Error = p.Message(s.Error); s.Error == "" && s.Unchecked > 0 {
+			s.Error = p.Sprintf("%d %v", s.Unchecked, gateway.ErrUnchecked)
 		}
-		t.Row(s.Channel.ID, s.Channel.Kind, s.Channel.Address, !s.Channel.Off, s.Accepted, s.Waiting, s.Failed, s.Error)
+		t.Row(s.Channel.ID, terminal.Word(s.Channel.Kind), s.Channel.Address, terminal.Word(fmt.Sprint(!s.Channel.Off)), s.Accepted, s.Waiting, s.Failed, s.Error)
 	}
-	return written(t)
+	return p.written(t)
 }
 
 // Receipts writes each notice, and below it whom it reached how.
-func Receipts(r dispatch.Receipts) string {
+func (p Printer) Receipts(r dispatch.Receipts) string {
 	var b strings.Builder
 	line := func(format string, args ...any) {
-		b.WriteString(strings.TrimRight(terminal.Clean(fmt.Sprintf(format, args...)), " ") + "\n")
+		b.WriteString(strings.TrimRight(terminal.Clean(p.Sprintf(format, args...)), " ") + "\n")
 	}
 	way := func(at time.Time, who, channel, state, why string) {
-		line("  %s  %s %s %-8s  %s", minute(at), terminal.Pad(who, 10), terminal.Pad(channel, 10), state, why)
+		line("  %s  %s %s %s  %s", minute(at), terminal.Pad(who, 10), terminal.Pad(channel, 10), terminal.Pad(p.T(state), 8), p.Message(why))
 	}
+	inbox := p.T("inbox")
 	for _, n := range r.Notices {
-		line("%s  %s  %s", n.ID, n.State, n.Title.EN)
+		title := n.Title.EN
+		if p.Language == i18n.Chinese {
+			title = cmp.Or(n.Title.ZH, title)
+		}
+		line("%s  %s  %s", n.ID, p.T(n.State), title)
 		for _, round := range n.Rounds {
 			names := map[string]string{}
 			for _, p := range round.People {
 				if names[p.Person] = p.Name; !p.Read.IsZero() {
-					way(p.Read, p.Name, "inbox", "read", "")
+					way(p.Read, p.Name, inbox, "read", "")
 				} else if p.Account != "" && !round.At.IsZero() {
-					way(round.At, p.Name, "inbox", "unread", "")
+					way(round.At, p.Name, inbox, "unread", "")
 				}
 			}
-			names[""] = "all"
+			names[""] = p.T("all")
 			for _, d := range round.Deliveries {
 				if d.State == notify.Unchecked {
 					d.Error = gateway.ErrUnchecked.Error()

@@ -2,6 +2,7 @@ package dispatchtext
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"fengsui/node/infra/terminal"
@@ -9,40 +10,44 @@ import (
 )
 
 // RosterImported writes the account of a roster file.
-func RosterImported(done duty.Imported) string {
+func (p Printer) RosterImported(done duty.Imported) string {
 	var out strings.Builder
 	if !done.Applied && len(done.Watches) > 0 {
-		out.WriteString(watchTable(done.Watches, nil) + "\n")
+		out.WriteString(p.watchTable(done.Watches, nil) + "\n")
 	}
 	notes, read := done.Notes, ""
 	if done.Table != nil {
-		notes, read = append(done.Table.Notes(), notes...), fmt.Sprintf("%d rows read; ", done.Table.Rows)
+		notes, read = append(done.Table.Notes(), notes...), p.Sprintf("%d rows read; ", done.Table.Rows)
+	}
+	notes = slices.Clone(notes)
+	for i, note := range notes {
+		notes[i] = p.Message(note)
 	}
 	for _, f := range done.Faults {
 		var place []string
 		if f.Sheet != "" {
-			place = append(place, "sheet "+f.Sheet)
+			place = append(place, p.Sprintf("sheet %s", f.Sheet))
 		}
 		if f.Row > 0 {
-			place = append(place, fmt.Sprint("row ", f.Row))
+			place = append(place, p.Sprintf("row %d", f.Row))
 		}
 		if f.Column != "" {
 			place = append(place, fmt.Sprintf("%s %q", f.Column, f.Value))
 		}
-		notes = append(notes, strings.TrimPrefix(strings.Join(place, ", ")+": ", ": ")+f.Text)
+		notes = append(notes, strings.TrimPrefix(strings.Join(place, ", ")+": ", ": ")+p.Message(f.Text))
 	}
 	for _, note := range notes {
 		out.WriteString(terminal.Clean(note) + "\n")
 	}
 	if len(done.Faults) > 0 || len(done.Watches) == 0 {
-		return out.String() + read + "nothing was applied\n"
+		return out.String() + read + p.T("nothing was applied\n")
 	}
-	span, state := " to "+minute(done.Watches[len(done.Watches)-1].End), "applied"
+	span, state := p.Sprintf(" to %s", minute(done.Watches[len(done.Watches)-1].End)), p.T("applied")
 	if done.Weekly || done.Table == nil {
-		span = ", repeating"
+		span = p.T(", repeating")
 	}
 	if !done.Applied {
-		state = "not applied (dry run)"
+		state = p.T("not applied (dry run)")
 	}
-	return out.String() + fmt.Sprintf("%s%d shifts from %s%s: %s\n", read, len(done.Watches), done.Watches[0].Start.In(duty.Zone).Format("2006-01-02 15:04"), span, state)
+	return out.String() + p.Sprintf("%s%d shifts from %s%s: %s\n", read, len(done.Watches), done.Watches[0].Start.In(duty.Zone).Format("2006-01-02 15:04"), span, state)
 }

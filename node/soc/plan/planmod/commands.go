@@ -93,7 +93,7 @@ the same, and time limits may only be shorter. Exit code 1 when something is wro
 			wrong := false
 			say := func(name string, err error) error {
 				wrong = true
-				_, err = fmt.Fprintln(e.Stdout, planText(name, err))
+				_, err = fmt.Fprintln(e.Stdout, e.Message(planText(name, err)))
 				return err
 			}
 			for _, name := range f.Args {
@@ -110,10 +110,8 @@ the same, and time limits may only be shorter. Exit code 1 when something is wro
 					}
 					continue
 				}
-				if _, err := fmt.Fprintf(e.Stdout, "%s: %s is sound: %d clocks, %d gates, %d chains, %d registers\n",
-					name, p.Name.ZH, len(p.Clocks), len(p.Gates), len(p.Chains)+len(p.Warning.Chains), len(p.Registers)); err != nil {
-					return err
-				}
+				e.Printf("%s: %s is sound: %d clocks, %d gates, %d chains, %d registers\n",
+					name, p.Name.ZH, len(p.Clocks), len(p.Gates), len(p.Chains)+len(p.Warning.Chains), len(p.Registers))
 			}
 			if wrong {
 				return command.Exit(command.ExitFailed)
@@ -148,6 +146,7 @@ func planDiffCommand() command.Command {
     fengsui plan diff default 440106.yaml`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
+			f.Rows("")
 			if err := f.ParseArgs(args, 2, 2, "two plans"); err != nil {
 				return err
 			}
@@ -259,7 +258,7 @@ func printCourse(e command.Env, p *plan.Plan, c *examples.Course) error {
 		if !k.Start.IsZero() {
 			start = k.Start.Format("01-02 15:04")
 		}
-		clocks.Row(k.What.ZH, cmp.Or(p.Say("role", k.From), "-"), roleNames(p, k.To), p.Say("via", k.Via), start, dueText(p, k.Due), clockState(k, c.Now), k.Clause)
+		clocks.Row(k.What.ZH, cmp.Or(p.Say("role", k.From), "-"), roleNames(p, k.To), p.Say("via", k.Via), start, dueText(p, k.Due), clockState(e, k, c.Now), k.Clause)
 	}
 	if _, err := fmt.Fprintln(e.Stdout); err != nil {
 		return err
@@ -270,21 +269,21 @@ func printCourse(e command.Env, p *plan.Plan, c *examples.Course) error {
 	var b strings.Builder
 	for _, event := range c.Case.Events {
 		if verdict, ok := v.Verdicts[event.ID]; ok && verdict.Late {
-			fmt.Fprintf(&b, "late     %s %s: %s\n", event.At.Format("01-02 15:04"), p.Say("event", event.What), verdict.By.Round(time.Minute))
+			b.WriteString(e.Sprintf("late     %s %s: %s\n", event.At.Format("01-02 15:04"), p.Say("event", event.What), verdict.By.Round(time.Minute)))
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(c.Refused)) {
 		r := c.Refused[id]
-		fmt.Fprintf(&b, "refused  %s: %s %s %s %s\n", id, r.Why, r.Needs, strings.Join(r.Missing, ", "), r.Clause)
+		b.WriteString(e.Sprintf("refused  %s: %s %s %s %s\n", id, e.T(string(r.Why)), r.Needs, strings.Join(r.Missing, ", "), r.Clause))
 	}
 	for _, t := range v.Told {
-		fmt.Fprintf(&b, "told     %s %s %s\n", t.At.Format("01-02 15:04"), roleNames(p, t.To), t.Because)
+		b.WriteString(e.Sprintf("told     %s %s %s\n", t.At.Format("01-02 15:04"), roleNames(p, t.To), t.Because))
 	}
 	for _, d := range v.Duties {
-		fmt.Fprintf(&b, "task     %s  %s\n", d.ZH, d.Clause)
+		b.WriteString(e.Sprintf("task     %s  %s\n", d.ZH, d.Clause))
 	}
 	for _, procedure := range v.Procedures {
-		fmt.Fprintf(&b, "steps    %s  %s\n", procedure.Name.ZH, procedure.Clause)
+		b.WriteString(e.Sprintf("steps    %s  %s\n", procedure.Name.ZH, procedure.Clause))
 		for i, s := range procedure.Steps {
 			mark := " "
 			if procedure.Done[i+1] {
@@ -315,18 +314,18 @@ func dueText(p *plan.Plan, d plan.Due) string {
 	return d.At.Format("2006-01-02 15:04")
 }
 
-func clockState(k eval.Clock, now time.Time) string {
+func clockState(e command.Env, k eval.Clock, now time.Time) string {
 	switch {
 	case k.Done():
-		return "done " + k.Met.Format("01-02 15:04")
+		return e.Sprintf("done %s", k.Met.Format("01-02 15:04"))
 	case k.Late(now):
-		return "late"
+		return e.T("late")
 	case k.Paused:
-		return "paused"
+		return e.T("paused")
 	case k.May:
-		return "may"
+		return e.T("may")
 	}
-	return "owed"
+	return e.T("owed")
 }
 
 func planExamplesCommand() command.Command {
@@ -339,6 +338,7 @@ example fails. An unreadable example counts as a failure.` + planNameHelp + `
 		Run: func(_ context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
 			name := f.String("plan", "", "")
+			f.Rows("")
 			if err := f.ParseArgs(args, 1, 1000, "examples"); err != nil {
 				return err
 			}
@@ -357,9 +357,7 @@ example fails. An unreadable example counts as a failure.` + planNameHelp + `
 				}
 			}
 			if !*f.JSON {
-				if _, err := fmt.Fprintf(e.Stdout, "%d of %d examples hold\n", held, len(files)); err != nil {
-					return err
-				}
+				e.Printf("%d of %d examples hold\n", held, len(files))
 			}
 			if held < len(files) {
 				return command.Exit(command.ExitFailed)
@@ -401,7 +399,7 @@ func printExample(f *command.Flags, file string, differs []string) error {
 		return err
 	}
 	for _, d := range differs {
-		if _, err := fmt.Fprintf(f.Env.Stdout, "    %s\n", terminal.Clean(d)); err != nil {
+		if _, err := fmt.Fprintf(f.Env.Stdout, "    %s\n", terminal.Clean(f.Env.Message(d))); err != nil {
 			return err
 		}
 	}

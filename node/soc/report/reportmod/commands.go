@@ -25,18 +25,21 @@ func reportStatsCommand() command.Command {
 			if err != nil {
 				return err
 			}
+			if f.Rows("regions"); *units {
+				f.Rows("units")
+			}
 			if *f.JSON {
 				return command.PrintJSON(f.Env.Stdout, figures)
 			}
-			rows, total := figures.Regions, stats.Row{Name: "total", Counts: figures.Total}
+			rows, total := figures.Regions, stats.Row{Name: f.T("total"), Counts: figures.Total}
 			if *units {
 				rows = figures.Units
 			}
 			if figures.Missing != nil {
-				total.Name += fmt.Sprintf(", without answers of %d sites", len(figures.Missing))
+				total.Name += f.Sprintf(", without answers of %d sites", len(figures.Missing))
 			}
 			return command.PrintAll(f, append(rows, total), strings.Fields("name "+strings.Join(stats.Measures(), "> ")+">"), func(r stats.Row) []any {
-				cells := []any{cmp.Or(r.Name, "others")}
+				cells := []any{cmp.Or(r.Name, f.T("others"))}
 				for _, m := range stats.Measures() {
 					cells = append(cells, r.Counts[m])
 				}
@@ -57,7 +60,7 @@ func reportListCommand() command.Command {
 				return err
 			}
 			return command.PrintAll(f, list, []string{"report", "state", "read>", "title…"}, func(e periodic.Entry) []any {
-				return []any{e.ID, e.State, fmt.Sprint(e.Receipts, "/", e.Receivers), e.Title.ZH}
+				return []any{e.ID, command.Word(e.State), fmt.Sprint(e.Receipts, "/", e.Receivers), e.Title.ZH}
 			})
 		}
 	})
@@ -73,12 +76,18 @@ func showingReport(f *command.Flags, call func(context.Context, *api.Client) (pe
 		if *f.JSON {
 			return command.PrintJSON(f.Env.Stdout, v)
 		}
-		lines := []any{"report", v.ID + "  " + v.Title.ZH, "state", v.State, "you may", strings.Join(v.May, ", "), "digest", v.Digest}
+		may := make([]string, len(v.May))
+		for i, action := range v.May {
+			if may[i] = action; f.T(action) != action { // it is typed in English
+				may[i] += "（" + f.T(action) + "）"
+			}
+		}
+		lines := []any{"report", v.ID + "  " + v.Title.ZH, "state", command.Word(v.State), "you may", strings.Join(may, ", "), "digest", v.Digest}
 		if v.Figures.Missing != nil {
 			lines = append(lines, "no answer", strings.Join(v.Figures.Missing, ", "))
 		}
 		for _, s := range v.Sections {
-			lines = append(lines, s.ID, cmp.Or(s.Gap.EN, strings.ReplaceAll(periodic.Fill(s.Body, v.Numbers), "\n", " "), "-"))
+			lines = append(lines, s.ID, cmp.Or(api.Wording{ZH: s.Gap.ZH, EN: s.Gap.EN}.In(f.Env.Lang()), strings.ReplaceAll(periodic.Fill(s.Body, v.Numbers), "\n", " "), "-"))
 		}
 		for _, s := range v.Steps {
 			lines = append(lines, s.Action, command.When(s.At)+"  "+s.Who.Name)
@@ -108,7 +117,7 @@ func reportShowCommand() command.Command {
 }
 
 func reportWriteCommand() command.Command {
-	return command.ForNode("report write", "REPORT SECTION TEXT [--replace] [--json]", 3, 3, "write the text of a section of a draft",
+	return command.ForNode("report write", "REPORT SECTION TEXT [--replace] [--yes] [--json]", 3, 3, "write the text of a section of a draft",
 		`SECTION is overview, regions, units, incidents, risks, fixes or next. {告警}, {事件} and the like are placeholders for numbers. A suggested text is
 replaced; what a person has written stays above the new text, unless you --replace it.
 
@@ -122,6 +131,9 @@ replaced; what a person has written stays above the new text, unless you --repla
 				edit := periodic.Edit{Body: f.Args[2]}
 				for _, s := range v.Sections {
 					if s.ID == f.Args[1] && *replace {
+						if err := f.Confirm("The text of the section %s of report %s will be replaced.", s.ID, v.ID); err != nil {
+							return v, err
+						}
 						edit.Seen = s.Version
 					}
 				}
@@ -131,13 +143,22 @@ replaced; what a person has written stays above the new text, unless you --repla
 }
 
 func reportActCommand() command.Command {
-	return command.ForNode("report act", "REPORT ACTION [--reason TEXT] [--issuer OFFICE] [--units] [--json]", 2, 2, "move a report forward or back in its workflow",
+	return command.ForNode("report act", "REPORT ACTION [--reason TEXT] [--issuer OFFICE] [--units] [--yes] [--json]", 2, 2, "move a report forward or back in its workflow",
 		`ACTION is recount, discard, submit, return, send, read or correct. Reviewing and issuing are done in the console, where people sign with their own keys.
 With submit, --issuer names the office under the masthead and --units sends it to the site's units too.
 
     fengsui report act 440106-2026-12 submit --issuer 天河区委网信办`, func(f *command.Flags) command.Action {
 			reason, issuer, units := f.String("reason", "", ""), f.String("issuer", "", ""), f.Bool("units", false, "")
 			return showingReport(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
+				question := map[string]string{
+					periodic.Discard: "The draft %s will be deleted, with the texts written for it.",
+					periodic.Send:    "The report %s will be sent to its receivers, and cannot be taken back.",
+				}[f.Args[1]]
+				if question != "" {
+					if err := f.Confirm(question, f.Args[0]); err != nil {
+						return periodic.View{}, err
+					}
+				}
 				return ActOnReport(ctx, c, f.Args[0], periodic.Request{Action: f.Args[1], Reason: *reason, Issuer: *issuer, Units: *units})
 			})
 		})
@@ -155,9 +176,9 @@ func reportCheckCommand() command.Command {
 			case *f.JSON:
 				err = command.PrintJSON(f.Env.Stdout, check)
 			default:
-				lines := []any{"equal", fmt.Sprint(check.Numbers-len(check.Differ), " of ", check.Numbers, " numbers"), "totals tie", check.Ties}
+				lines := []any{"equal", f.Sprintf("%d of %d numbers", check.Numbers-len(check.Differ), check.Numbers), "totals tie", command.Word(fmt.Sprint(check.Ties))}
 				for _, d := range check.Differ {
-					lines = append(lines, d.Measure, fmt.Sprintf("%s: %d, now %d", cmp.Or(d.Row, "total"), d.Was, d.Is))
+					lines = append(lines, d.Measure, f.Sprintf("%s: %d, now %d", cmp.Or(d.Row, f.T("total")), d.Was, d.Is))
 				}
 				err = command.Pairs(f.Env.Stdout, append(lines, "no answer", cmp.Or(strings.Join(check.Missing, ", "), "-"))...)
 			}
@@ -170,7 +191,7 @@ func reportCheckCommand() command.Command {
 }
 
 func reportPrintCommand() command.Command {
-	return command.ForNode("report print", "REPORT|CASE FILE [--form FORM]", 2, 2, "print a periodic report, or a form of a case, as an official document",
+	return command.ForNode("report print", "REPORT|CASE FILE [--form FORM] [--yes]", 2, 2, "print a periodic report, or a form of a case, as an official document",
 		`FILE ends in .pdf or .docx, or in .xlsx for the tables of a periodic report. With --form it is a case's: the name of a form for its draft, or the ID
 of a report or approval.
 

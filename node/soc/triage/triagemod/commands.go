@@ -20,10 +20,11 @@ const exampleGroup = "440106-20261225-9f2c41d07be3a6558c10"
 
 func triageListCommand() command.Command {
 	return command.Command{
-		Name: "triage list", Args: "[WORD…] [--scope SITE] [--attack ID] [--state STATE,…] [--level 1,…] [--threat KIND,…] [--outcome OUTCOME,…] [--since TIME] [--until TIME] [--limit N] [--json]",
+		Name: "triage list", Args: "[WORD…] [--site SITE] [--attack ID] [--state STATE,…] [--level 1,…] [--threat KIND,…] [--outcome OUTCOME,…] [--since TIME] [--until TIME] [--limit N] [--json]",
 		Summary: "list alert groups and their assignees",
 		Help: `A group is the alerts of one rule between one source and one target, at one site on one day. WORDs must occur in message, rule or addresses.
-States are open, taken, handed, false and done; levels go from 1 (critical) to 4 (low). Without --since, the last 24 hours.
+States are open, taken, handed, false and done; levels go from 1 (critical) to 4 (low). A level is not the rule's priority, which
+"alert list" prints as severity. Without --since, the last 24 hours. The date in a group's id is Beijing's; times are this machine's.
 Threats are malware, attack, data, violation and other. Outcomes are attempt, failed and likely_succeeded.
 
     fengsui triage list --state open --level 1,2` + command.NodeFlagsHelp,
@@ -32,6 +33,7 @@ Threats are malware, attack, data, violation and other. Outcomes are attempt, fa
 			scope, states, levels := f.String("scope", "", "this site and all below it"), f.String("state", "", "only these"), f.String("level", "", "only these")
 			from, to, limit := f.String("since", "", "not older than this"), f.String("until", "", "older than this"), f.Int("limit", 100, "how many at most")
 			attack, threats := f.String("attack", "", "only the groups of this attack"), f.String("threat", "", "only these")
+			f.Alias("site", "scope")
 			outcomes := f.String("outcome", "", "only these")
 			if err := f.ParseArgs(args, 0, -1, ""); err != nil {
 				return err
@@ -53,12 +55,15 @@ Threats are malware, attack, data, violation and other. Outcomes are attempt, fa
 			if err != nil {
 				return err
 			}
-			defer fmt.Fprintf(e.Stderr, "%d of %d groups\n", len(list.Groups), list.Total)
+			defer e.Notef("%d of %d groups\n", len(list.Groups), list.Total)
+			if !*f.JSON {
+				defer noteZone(e, list.Groups...)
+			}
 			if !list.Partial.IsZero() {
-				fmt.Fprintf(e.Stderr, "groups before %s are missing: they are too many, or the event store does not answer\n", command.When(list.Partial))
+				e.Notef("groups before %s are missing: they are too many, or the event store does not answer\n", command.When(list.Partial))
 			}
 			return command.PrintAll(f, list.Groups, []string{"group", "last", "level", "count", "source", "attacker", "victim", "outcome", "state", "alert…"}, func(g triage.Group) []any {
-				return []any{string(g.ID), command.When(g.Last), alert.Level(g.Level).String(), g.Count, g.Source, g.Attacker, g.Victim, string(g.Outcome), standing(g.Standing), g.Msg}
+				return []any{string(g.ID), command.When(g.Last), command.Word(alert.Level(g.Level).String()), g.Count, g.Source, g.Attacker, g.Victim, command.Word(g.Outcome), standing(e, g.Standing), title(e, &g)}
 			})
 		},
 	}
@@ -66,13 +71,15 @@ Threats are malware, attack, data, violation and other. Outcomes are attempt, fa
 
 func triageAttacksCommand() command.Command {
 	return command.Command{
-		Name: "triage attacks", Args: "[--scope SITE] [--since TIME] [--json]", Summary: "show alert groups correlated into attacks, in order",
+		Name: "triage attacks", Args: "[--site SITE] [--since TIME] [--json]", Summary: "show alert groups correlated into attacks, in order",
 		Help: `Groups are one attack when the same attacker, or a machine that it has reached, goes through several stages. Breaches come first.
 
     fengsui triage attacks --since 72h` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			scope, since := f.String("scope", "", "this site and all below it"), f.String("since", "", "not older than this")
+			f.Alias("site", "scope")
+			f.Rows("attacks")
 			if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 				return err
 			}
@@ -94,7 +101,7 @@ func triageAttacksCommand() command.Command {
 			for _, a := range all.Attacks {
 				err = errors.Join(err, printAttack(f, &a))
 			}
-			fmt.Fprintf(e.Stdout, "%d alerts in %d groups: %d attacks, and %d groups beside them (%.1f : 1)\n",
+			e.Printf("%d alerts in %d groups: %d attacks, and %d groups beside them (%.1f : 1)\n",
 				all.Alerts, all.Groups, all.Total, all.Loose, float64(all.Alerts)/float64(max(all.Total+all.Loose, 1)))
 			return err
 		},
@@ -104,19 +111,33 @@ func triageAttacksCommand() command.Command {
 func printAttack(f *command.Flags, a *triage.Attack) error {
 	defer fmt.Fprintln(f.Env.Stdout)
 	return errors.Join(
-		command.Pairs(f.Env.Stdout, "attack", fmt.Sprintf("%s: %s, %d alerts in %d groups", a.ID, alert.Level(a.Level), a.Alerts, a.Groups),
-			"attackers", strings.Join(a.Attackers, " "), "victims", strings.Join(a.Victims, " "), "outcome", string(a.Outcome),
+		command.Pairs(f.Env.Stdout, "attack", f.Sprintf("%s: %s, %d alerts in %d groups", a.ID, command.Word(alert.Level(a.Level).String()), a.Alerts, a.Groups),
+			"attackers", strings.Join(a.Attackers, " "), "victims", strings.Join(a.Victims, " "), "outcome", command.Word(a.Outcome),
 			"techniques", strings.Join(a.Techniques, " ")),
 		command.PrintAll(f, a.Steps, []string{"first", "stage", "source", "target", "count", "outcome", "alert…"}, func(g triage.Group) []any {
-			return []any{command.When(g.First), string(g.Stage), g.Source, cmp.Or(g.Target, g.Entity), g.Count, string(g.Outcome), g.Msg}
+			return []any{command.When(g.First), command.Word(g.Stage), g.Source, cmp.Or(g.Target, g.Entity), g.Count, command.Word(g.Outcome), title(f.Env, &g)}
 		}))
 }
 
-func standing(s triage.Standing) string {
-	if s.Holder == nil {
-		return string(s.State)
+// noteZone explains times whose day is not the one in their group's id.
+func noteZone(e command.Env, groups ...triage.Group) {
+	for _, g := range groups {
+		if local := g.Last.Local(); local.Day() != g.Last.UTC().Add(triage.DayOffset).Day() {
+			e.Notef("times are this machine's (UTC%s); the date in a group's id is Beijing's\n", local.Format("-07:00"))
+			return
+		}
 	}
-	return fmt.Sprintf("%s: %s", s.State, s.Holder)
+}
+
+func title(e command.Env, g *triage.Group) string {
+	return cmp.Or(api.Wording{ZH: g.TitleZH}.In(e.Lang()), g.Msg)
+}
+
+func standing(e command.Env, s triage.Standing) string {
+	if s.Holder == nil {
+		return e.T(string(s.State))
+	}
+	return e.Sprintf("%s: %s", command.Word(s.State), s.Holder)
 }
 
 func triageShowCommand() command.Command {
@@ -137,40 +158,43 @@ func triageShowCommand() command.Command {
 				return command.PrintJSON(e.Stdout, found)
 			}
 			g := found.Group
-			if err := command.Pairs(e.Stdout, "group", string(g.ID), "alert", g.Msg, "source", g.Source, "target", cmp.Or(g.Target, g.Entity),
-				"attacker", cmp.Or(command.WithName(g.Attacker, g.AttackerAsset), "unknown"), "victim", cmp.Or(command.WithName(g.Victim, g.VictimAsset), "unknown"),
-				"outcome", cmp.Or(groupOutcome(&g), "unknown"),
-				"matches", fmt.Sprintf("%d from %s to %s", g.Count, command.When(g.First), command.When(g.Last)), "state", standing(g.Standing)); err != nil {
+			defer noteZone(e, g)
+			if err := command.Pairs(e.Stdout, "group", string(g.ID), "alert", title(e, &g), "source", g.Source, "target", cmp.Or(g.Target, g.Entity),
+				"attacker", cmp.Or(command.WithName(g.Attacker, g.AttackerAsset), e.T("unknown")), "victim", cmp.Or(command.WithName(g.Victim, g.VictimAsset), e.T("unknown")),
+				"outcome", cmp.Or(groupOutcome(e, g), e.T("unknown")),
+				"matches", e.Sprintf("%d from %s to %s", g.Count, command.When(g.First), command.When(g.Last)), "state", standing(e, g.Standing)); err != nil {
 				return err
 			}
-			if d := found.Builtin; d != nil {
+			if d := found.Builtin; d != nil && e.Lang() == "zh" {
+				fmt.Fprintf(e.Stdout, "\n%s\n%s\n", d.Meaning.ZH, d.Advice.ZH)
+			} else if d != nil {
 				fmt.Fprintf(e.Stdout, "\n%s\n%s\n\n%s\n%s\n", d.Meaning.ZH, d.Advice.ZH, d.Meaning.EN, d.Advice.EN)
 			}
 			fmt.Fprintln(e.Stdout)
 			return command.PrintAll(f, found.Acts, []string{"act", "at", "by", "what…"}, func(a triage.Act) []any {
-				return []any{a.ID, command.When(a.At), a.By.String(), deed(&a) + refusal(ctx, c, &g, &a)}
+				return []any{a.ID, command.When(a.At), a.By.String(), deed(e, &a) + refusal(ctx, e, c, &g, &a)}
 			})
 		},
 	}
 }
 
-func deed(a *triage.Act) string {
-	s := strings.TrimSpace(string(a.Verb) + " " + a.Undoes)
+func deed(e command.Env, a *triage.Act) string {
+	s := strings.TrimSpace(e.T(string(a.Verb)) + " " + a.Undoes)
 	switch {
 	case a.To != nil:
-		s += " to " + a.To.String()
+		s += e.Sprintf(" to %s", a.To)
 	case a.Order != nil && a.Verb == triage.False:
-		s += ", suppressed until " + command.When(a.Order.Until)
+		s += e.Sprintf(", suppressed until %s", command.When(a.Order.Until))
 	case a.Order != nil && a.Isolate:
-		s = "isolate " + a.Order.Source + " until " + command.When(a.Order.Until)
+		s = e.Sprintf("isolate %s until %s", a.Order.Source, command.When(a.Order.Until))
 	case a.Order != nil:
-		s += " " + a.Order.Source + " until " + command.When(a.Order.Until)
+		s += e.Sprintf(" %s until %s", a.Order.Source, command.When(a.Order.Until))
 	}
 	switch {
 	case a.Undone:
-		s += " (undone)"
+		s += e.T(" (undone)")
 	case a.Late:
-		s += " (somebody else was first)"
+		s += e.T(" (somebody else was first)")
 	}
 	if a.Text != "" {
 		s += ": " + a.Text
@@ -179,14 +203,14 @@ func deed(a *triage.Act) string {
 }
 
 // refusal says that a node does not carry out the block of an act, as far as this site knows.
-func refusal(ctx context.Context, c *api.Client, g *triage.Group, a *triage.Act) string {
+func refusal(ctx context.Context, e command.Env, c *api.Client, g *triage.Group, a *triage.Act) string {
 	if a.Verb != triage.Block || a.Undone {
 		return ""
 	}
 	st, _ := c.PolicyStatus(ctx, a.By.Site.String(), "blocklist", triage.DocumentPrefix+string(g.Origin)) // a site above the one that decided has no such document
 	for _, n := range st.Nodes {
 		if n.State == "refused" && n.Site == string(g.Origin) {
-			return " (NOT IN FORCE: " + n.Reason + ")"
+			return e.Sprintf(" (NOT IN FORCE: %s)", e.Message(n.Reason))
 		}
 	}
 	return ""
@@ -194,20 +218,23 @@ func refusal(ctx context.Context, c *api.Client, g *triage.Group, a *triage.Act)
 
 func triageActCommand() command.Command {
 	return command.Command{
-		Name: "triage act", Args: "VERB GROUP… [--text TEXT] [--to NAME|SITE] [--suppress pair|source|target] [--hours N] [--address IP] [--confirm IP,…] [--over] [--json]",
+		Name: "triage act", Args: "VERB GROUP… [--reason TEXT | --text TEXT] [--to NAME|SITE] [--suppress pair|source|target] [--duration 48h] [--address IP] [--confirm IP,…] [--over] [--yes] [--json]",
 		Summary: "claim groups, mark false positives, block the attacker, isolate the victim, or hand groups over",
-		Help: `VERB is take, false, block, isolate, hand, note, close or reopen. false and note need --text, hand needs --to. With false, --suppress also silences
-the rule at the group's site, for 720 hours. block makes that site drop the attacker's traffic for 24 hours, isolate the victim's; --hours changes the
-duration, and --address names another address. One of the site's own addresses is blocked only when --confirm repeats it. Groups assigned to somebody
-else are skipped without --over.
+		Help: `VERB is take, false, block, isolate, hand, note, close or reopen. false needs --reason, note needs --text, hand needs --to. With false, --suppress also silences
+the rule at the group's site, for 720 hours. block makes that site drop the attacker's traffic for 24 hours, isolate the victim's; --duration changes the
+time, in whole hours, and --address names another address. One of the site's own addresses is blocked only when --confirm repeats it. Groups assigned to somebody
+else are skipped without --over. On a terminal, a block, an isolation and a suppression are described and must be confirmed.
 
-    fengsui triage act false ` + exampleGroup + ` --text "our own scanner" --suppress source` + command.NodeFlagsHelp,
+    fengsui triage act false ` + exampleGroup + ` --reason "our own scanner" --suppress source` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			var d triage.Decision
 			f.StringVar(&d.Text, "text", "", "the reason, or the note")
 			f.StringVar(&d.Suppress, "suppress", "", "silence the rule for the pair, the source or the target")
 			f.IntVar(&d.Hours, "hours", 0, "how long a block or suppression lasts")
+			f.Func("duration", "how long a block or suppression lasts", intoHours(&d.Hours))
+			f.Hide("hours")
+			f.StringVar(&d.Text, "reason", "", "why it is done")
 			f.BoolVar(&d.Over, "over", false, "also what somebody else has")
 			f.StringVar(&d.Address, "address", "", "the end to block or isolate, instead of the attacker or the victim")
 			confirm := f.String("confirm", "", "addresses of the site's own that may be dropped")
@@ -228,12 +255,15 @@ else are skipped without --over.
 			if err != nil {
 				return err
 			}
+			if err := confirmDecision(ctx, f, c, &d); err != nil {
+				return err
+			}
 			out, err := Triage(ctx, c, d)
 			if err != nil {
 				return err
 			}
 			if dropped := addressesOf(out.Done); dropped != "" {
-				fmt.Fprintf(e.Stderr, "the block is ordered for %s; a site that does not enforce refuses it, which `fengsui triage show` tells\n", terminal.Clean(dropped))
+				e.Notef("the block is ordered for %s; a site that does not enforce refuses it, which `fengsui triage show` tells\n", terminal.Clean(dropped))
 			}
 			return printOutcome(e, f, out)
 		},
@@ -262,7 +292,7 @@ func triageUndoCommand() command.Command {
 
 func printOutcome(e command.Env, f *command.Flags, out triage.Outcome) error {
 	for _, r := range out.Refused {
-		if r.Code == "confirm" {
+		if r.Text = e.Message(r.Text); r.Code == "confirm" {
 			r.Text += " (--confirm " + r.Address + ")"
 		}
 		fmt.Fprintln(e.Stderr, terminal.Clean(string(r.Group)+": "+r.Text))
@@ -272,26 +302,27 @@ func printOutcome(e command.Env, f *command.Flags, out triage.Outcome) error {
 	case len(out.Refused) > 0:
 		return errors.Join(err, fmt.Errorf("%d done, %d refused", len(out.Done), len(out.Refused)))
 	case len(out.Done) == 0:
-		fmt.Fprintln(e.Stderr, "nothing to do: it is so already")
+		e.Notef("nothing to do: it is so already\n")
 	}
 	return err
 }
 
 func triageEvidenceCommand() command.Command {
 	return command.Command{
-		Name: "triage evidence", Args: "ID --why TEXT [--out FILE] [--json]", Summary: "fetch an alert's evidence from the site that raised it",
+		Name: "triage evidence", Args: "ID --reason TEXT [--out FILE] [--json]", Summary: "fetch an alert's evidence from the site that raised it",
 		Help: `Prints the rule, the bytes it matched and the log lines it is based on; --out writes the packets as pcapng. ID is an alert's, or a group's for its newest.
 The audit logs of both sites record who asked, and why.
 
-    fengsui triage evidence ` + exampleGroup + ` --why "incident 2026-17" --out attack.pcapng` + command.NodeFlagsHelp,
+    fengsui triage evidence ` + exampleGroup + ` --reason "incident 2026-17" --out attack.pcapng` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			why, to := f.String("why", "", "the reason, for the audit"), f.String("out", "", "file for the packets")
+			f.Alias("reason", "why")
 			if err := f.ParseArgs(args, 1, 1, "the id of an alert or a group"); err != nil {
 				return err
 			}
 			if *why == "" {
-				return command.Usagef("say why with --why: it is written into the audit")
+				return command.Usagef("say why with --reason: it is written into the audit")
 			}
 			c, err := f.Client()
 			if err != nil {
@@ -314,7 +345,7 @@ The audit logs of both sites record who asked, and why.
 			}
 			rows := []any{"packets", fmt.Sprint(x.Packets[0] + x.Packets[1])}
 			for _, h := range x.Hits {
-				rows = append(rows, "matched", fmt.Sprintf("%s at byte %d of %s: %q", h.Option, h.Offset+h.From, h.Buffer, h.Data))
+				rows = append(rows, "matched", e.Sprintf("%s at byte %d of %s: %q", h.Option, h.Offset+h.From, h.Buffer, h.Data))
 			}
 			for _, one := range x.Events {
 				rows = append(rows, "event", one["@timestamp"]+" "+cmp.Or(one["event.original"], one["message"], one["event.id"]))
@@ -324,9 +355,10 @@ The audit logs of both sites record who asked, and why.
 	}
 }
 
-func groupOutcome(g *triage.Group) string {
+func groupOutcome(e command.Env, g triage.Group) string {
+	g.Outcome = alert.Outcome(e.T(string(g.Outcome)))
 	if g.OutcomeFrom != "" {
-		return fmt.Sprintf("%s (followed by %s)", g.Outcome, g.OutcomeFrom)
+		return e.Sprintf("%s (followed by %s)", g.Outcome, g.OutcomeFrom)
 	}
 	return command.OutcomeText(g.Roles)
 }

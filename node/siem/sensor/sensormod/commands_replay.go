@@ -1,0 +1,62 @@
+package sensormod
+
+import (
+	"context"
+	"time"
+
+	"fengsui/node/api"
+	"fengsui/node/infra/terminal"
+	"fengsui/node/module/command"
+)
+
+const (
+	replayPollEvery = 250 * time.Millisecond
+	stalledPolls    = 8 // without a commit, before the node's health is asked for
+)
+
+// replayWatcher is the part of api.Client that awaitReplay needs.
+type replayWatcher interface {
+	Replay(ctx context.Context, id string, wait bool) (api.Replay, error)
+	Health(ctx context.Context) (api.Health, error)
+}
+
+// awaitReplay waits for the end of a replay. It shows the counts, and says what is wrong with the node while alerts are not committed.
+func awaitReplay(ctx context.Context, e command.Env, c replayWatcher, id string) (ended api.Replay, err error) {
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		ended, err = c.Replay(ctx, id, true)
+	}()
+	progress, tick := e.Progress(), time.NewTicker(replayPollEvery)
+	defer progress.Done()
+	defer tick.Stop()
+	told := map[string]bool{}
+	var committed uint64
+	for stalled := 0; ; {
+		select {
+		case <-done:
+			return ended, err
+		case <-tick.C:
+		}
+		r, fault := c.Replay(ctx, id, false)
+		if fault != nil { // the waiting call reports it
+			continue
+		}
+		progress.Show("replaying: %d packets, %d alerts, %d committed", r.Packets, r.Alerts, r.Committed)
+		if r.Committed > committed || r.Committed >= r.Alerts {
+			stalled, committed = 0, r.Committed
+			continue
+		}
+		if stalled++; stalled%stalledPolls != 0 {
+			continue
+		}
+		health, _ := c.Health(ctx) // without it there is no reason to give
+		for _, check := range health.Checks {
+			if check.Status == "failing" && !told[check.Name] {
+				told[check.Name] = true
+				progress.Done()
+				e.Notef("%d alerts wait to be committed; the health check %s fails: %s\n", r.Alerts-r.Committed, terminal.Clean(check.Name), terminal.Clean(e.Message(check.Detail)))
+			}
+		}
+	}
+}

@@ -1,0 +1,65 @@
+package triagemod
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/node/api"
+	"fengsui/node/module/command"
+	"fengsui/node/soc/triage"
+)
+
+// confirmDecision names the addresses that a block or an isolation cuts off, or says what is suppressed, and asks.
+func confirmDecision(ctx context.Context, f *command.Flags, c *api.Client, d *triage.Decision) error {
+	switch {
+	case !f.Asks() || !d.Orders():
+		return nil
+	case d.Verb == triage.Isolate && len(d.Confirm) == 0: // the node refuses it, and names the address
+		return nil
+	case d.Verb != triage.Block && d.Verb != triage.Isolate:
+		return f.Confirm("The rules of %d groups will raise no more alerts for the same %s for %d hours.", len(d.Groups), command.Word(d.Suppress), cmp.Or(d.Hours, triage.SuppressHours))
+	}
+	var lines []string
+	for _, id := range d.Groups {
+		found, err := GetAlertGroup(ctx, c, string(id))
+		if err != nil {
+			return err
+		}
+		if line := consequence(f, d, &found.Group); !slices.Contains(lines, line) {
+			lines = append(lines, line)
+		}
+	}
+	return f.Confirm("%s", strings.Join(lines, "\n"))
+}
+
+func consequence(f *command.Flags, d *triage.Decision, g *triage.Group) string {
+	address, hours := d.AddressIn(g), cmp.Or(d.Hours, triage.BlockHours)
+	switch address {
+	case "":
+		return f.Sprintf("The group %s names no such address and will be skipped.", g.ID)
+	case g.Attacker:
+		address = command.WithName(address, g.AttackerAsset)
+	case g.Victim:
+		address = command.WithName(address, g.VictimAsset)
+	}
+	if d.Verb == triage.Isolate {
+		return f.Sprintf("Site %s will cut the host %s off the network for %d hours.", g.Origin, address, hours)
+	}
+	return f.Sprintf("Site %s will block all traffic of %s for %d hours.", g.Origin, address, hours)
+}
+
+// intoHours reads --duration.
+func intoHours(hours *int) func(string) error {
+	return func(text string) error {
+		d, err := time.ParseDuration(text)
+		if err != nil || d < time.Hour || d%time.Hour != 0 {
+			return errors.New("want whole hours, such as 48h")
+		}
+		*hours = int(d / time.Hour)
+		return nil
+	}
+}
