@@ -9,11 +9,13 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"fengsui/node/api"
 	"fengsui/node/module/command"
@@ -166,5 +168,20 @@ func TestReplayCountsAndSaysWhyItWaits(t *testing.T) {
 	if code != command.ExitDone || !strings.Contains(stdout, "7 alerts, 7 committed") || !strings.Contains(stderr, "replaying: 90 packets, 7 alerts, 0 committed") ||
 		strings.Count(stderr, "7 alerts wait to be committed; the health check disk fails: 3 MiB free\n") != 1 || strings.Contains(stderr, "clock") {
 		t.Errorf("exit code %d\n%s\n%q", code, stdout, stderr)
+	}
+}
+
+func TestTriageListExplainsAnotherDate(t *testing.T) {
+	t.Parallel()
+	n, beijing := newScriptedNode(t), time.FixedZone("", 8*60*60)
+	n.answer("GET "+triagemod.RouteAlertGroups, func(r *http.Request) any {
+		group := map[string]any{"id": "g", "level": 2, "state": "open", "msg": "Port scan", "title_zh": "端口扫描", "last": r.URL.Query().Get("attack")}
+		return map[string]any{"total": 1, "groups": []any{group}}
+	})
+	for _, last := range []time.Time{time.Date(2026, 12, 26, 0, 1, 0, 0, beijing), time.Date(2026, 12, 26, 12, 0, 0, 0, beijing), time.Date(2026, 12, 26, 23, 59, 0, 0, beijing)} {
+		_, stdout, stderr, _ := n.typed(t, "triage list --lang zh --attack "+last.Format(time.RFC3339), "") // the mock takes the group's time from --attack
+		if !regexp.MustCompile(`高危 .*待处置 +端口扫描`).MatchString(stdout) || strings.Contains(stderr, "北京时间") != (last.Local().Day() != 26) {
+			t.Errorf("%s:\n%s%s", last, stdout, stderr)
+		}
 	}
 }

@@ -290,7 +290,7 @@ func (k caseKind) attach() command.Command {
 				return err
 			}
 			progress := e.Progress()
-			progress.Show("reading %s …", f.Args[1])
+			progress.Show("computing the SM3 of %s …", f.Args[1])
 			u, err := readUpload(f.Args[1])
 			progress.Done()
 			if err != nil {
