@@ -87,7 +87,7 @@ func showingReport(f *command.Flags, call func(context.Context, *api.Client) (pe
 			lines = append(lines, "no answer", strings.Join(v.Figures.Missing, ", "))
 		}
 		for _, s := range v.Sections {
-			lines = append(lines, sectionName(f, s.ID), cmp.Or(api.Wording{ZH: s.Gap.ZH, EN: s.Gap.EN}.In(f.Env.Lang()), strings.ReplaceAll(periodic.Fill(s.Body, v.Numbers), "\n", " "), "-"))
+			lines = append(lines, sectionName(f, &s), cmp.Or(api.Wording{ZH: s.Gap.ZH, EN: s.Gap.EN}.In(f.Env.Lang()), strings.ReplaceAll(periodic.Fill(s.Body, v.Numbers), "\n", " "), "-"))
 		}
 		for _, s := range v.Steps {
 			lines = append(lines, s.Action, command.When(s.At)+"  "+s.Who.Name)
@@ -100,12 +100,8 @@ func showingReport(f *command.Flags, call func(context.Context, *api.Client) (pe
 }
 
 // sectionName keeps the ID, which is typed after `report write`.
-func sectionName(f *command.Flags, id string) string {
-	names := map[string]string{"overview": "总体情况", "regions": "各地区", "units": "各单位", "incidents": "安全事件", "risks": "主要风险", "fixes": "整改情况", "next": "下一步措施"}
-	if f.Env.Lang() == "zh" && names[id] != "" {
-		return id + "（" + names[id] + "）"
-	}
-	return id
+func sectionName(f *command.Flags, s *periodic.Section) string {
+	return api.Wording{ZH: s.ID + "（" + s.Title.ZH + "）", EN: s.ID}.In(f.Env.Lang())
 }
 
 func reportNewCommand() command.Command {
