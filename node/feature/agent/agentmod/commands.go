@@ -121,7 +121,7 @@ func agentCommands() []command.Command {
 			Help: `Reports packages, programs, weak configuration, changed files, processes, connections and the named logs. The site can change on this host only what
 --allow names:
 
-    isolate   isolate it from the network for a time; fengsui agent release ends that
+    isolate   isolate it from the network for a time; "agent release" ends that
     patch     upgrade installed packages, whose scripts run as root
     library   put signature files into --libraries
     samples   collect programs that appear among the watched files
@@ -183,8 +183,8 @@ func enrolAgent(ctx context.Context, e command.Env, args []string) error {
 	if err := agent.Enrol(ctx, agent.OverLink, *data, *name, token); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(e.Stdout, "%s is a host of %s; next: fengsui agent run\n", *name, token.Site)
-	return err
+	e.Printf("%s is a host of %s; next: fengsui agent run\n", *name, token.Site)
+	return nil
 }
 
 func guardHost(ctx context.Context, e command.Env, args []string) (err error) {

@@ -37,7 +37,10 @@ func businessLearnCommand() command.Command {
 			if err := f.ParseArgs(args, 2, -1, "a name for the system, and its logs"); err != nil {
 				return err
 			}
+			progress := e.Progress()
+			progress.Show("reading %d files or folders …", len(f.Args)-1)
 			proposal, err := trial.Learn(ctx, f.Args[0], f.Args[1:])
+			progress.Done()
 			if err == nil {
 				_, err = e.Stdout.Write(proposal)
 			}
@@ -69,19 +72,23 @@ func businessCheckCommand() command.Command {
 			if err != nil {
 				return err
 			}
+			progress := e.Progress()
+			progress.Show("reading %d files or folders …", len(f.Args)-1)
 			t, err := trial.Try(ctx, list, business.Site{Worked: shipped.Calendar().Worked}, f.Args[1:])
+			progress.Done()
 			if err != nil {
 				return err
 			}
 			if len(f.Args) > 1 && t.Acts == 0 && len(t.Findings) == 0 {
 				return fmt.Errorf("none of %d events is an act of a described system: compare logs and servers with `fengsui normalize test auto`", t.Events)
 			}
-			defer fmt.Fprintf(e.Stderr, "%d systems, %d events, %d acts, %d alerts\n", len(list), t.Events, t.Acts, len(t.Findings))
+			f.Rows("")
+			defer f.Notef("%d systems, %d events, %d acts, %d alerts\n", len(list), t.Events, t.Acts, len(t.Findings))
 			if len(t.Findings) == 0 {
 				return nil
 			}
 			return command.PrintAll(f, t.Findings, []string{"time", "check", "source", "about", "why…"}, func(x behavior.Finding) []any {
-				return []any{command.When(x.Time), x.Scenario, x.Source, x.Entity, x.Why}
+				return []any{command.When(x.Time), command.Word(x.Scenario), x.Source, x.Entity, e.Message(x.Why)}
 			})
 		},
 	}
@@ -138,17 +145,18 @@ func businessShowCommand() command.Command {
 func businessTraceCommand() command.Command {
 	return command.Command{
 		Name: "business trace", Summary: "follow an alert or a leaked value to session, person and machine",
-		Args: "ALERT | --system NAME [--account A] [--address IP] [--clue TEXT] [--last 168h]  [--out FILE --why REASON [--clear]] [--json]",
+		Args: "ALERT | --system NAME [--account A] [--address IP] [--clue TEXT] [--last 168h]  [--out FILE --reason REASON [--clear]] [--json]",
 		Help: `--clue is a value from a leaked record, and finds who requested it. With --out the trace and its events become an evidence package that the site
 signs; --clear leaves names and numbers in it unmasked. Traces and packages are audited.
 
-    fengsui business trace --system benefits --account li.na --out case-7.zip --why 'incident 7'` + command.NodeFlagsHelp,
+    fengsui business trace --system benefits --account li.na --out case-7.zip --reason 'incident 7'` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			var r TraceEvidenceRequest
 			for name, to := range map[string]*string{"system": &r.System, "account": &r.Account, "address": &r.Address, "clue": &r.Clue, "why": &r.Why} {
 				f.StringVar(to, name, "", "")
 			}
+			f.Alias("reason", "why")
 			f.BoolVar(&r.Clear, "clear", false, "")
 			last, out := f.Duration("last", 7*24*time.Hour, ""), f.String("out", "", "")
 			if err := f.ParseArgs(args, 0, 1, ""); err != nil {
@@ -158,7 +166,7 @@ signs; --clear leaves names and numbers in it unmasked. Traces and packages are 
 				return command.Usagef("name an alert, or a --system")
 			}
 			if (*out == "") != (r.Why == "") || r.Clear && *out == "" {
-				return command.Usagef("an evidence package takes both --out and --why")
+				return command.Usagef("an evidence package takes both --out and --reason")
 			}
 			c, err := f.Client()
 			if err != nil {
@@ -174,7 +182,7 @@ signs; --clear leaves names and numbers in it unmasked. Traces and packages are 
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, t)
 			}
-			_, err = io.WriteString(e.Stdout, t.String())
+			_, err = io.WriteString(e.Stdout, t.Report(e.T))
 			return err
 		},
 	}
@@ -228,10 +236,10 @@ func verifyEvidence(e command.Env, f *command.Flags, file string, archive []byte
 	if *f.JSON {
 		return command.PrintJSON(e.Stdout, r)
 	}
-	trust := "as given"
+	trust := f.T("as given")
 	if root == nil {
-		trust = "the package's own: compare it with the topmost site's"
+		trust = f.T("the package's own: compare it with the topmost site's")
 	}
-	return command.Pairs(e.Stdout, "intact", strings.Join(slices.Sorted(maps.Keys(r.Files)), ", "), "sealed", fmt.Sprintf("%s at %s", command.When(r.At), r.Site),
+	return command.Pairs(e.Stdout, "intact", strings.Join(slices.Sorted(maps.Keys(r.Files)), ", "), "sealed", f.Sprintf("%s at %s", command.When(r.At), r.Site),
 		"by", terminal.Clean(r.By), "why", terminal.Clean(r.Why), "digest", r.Digest, "root", fmt.Sprintf("%s (%s)", r.Root, trust))
 }

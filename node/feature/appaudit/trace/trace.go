@@ -12,6 +12,7 @@ import (
 
 	"fengsui/analyze/business"
 	"fengsui/capture/event"
+	"fengsui/node/infra/terminal"
 )
 
 // Row is a stored event: texts by the names of their fields.
@@ -139,29 +140,34 @@ func (t *Trace) Files(mask func(Row) Row) (map[string][]byte, error) {
 }
 
 // String is the trace as a person reads it.
-func (t *Trace) String() string {
+func (t *Trace) String() string { return t.Report(func(text string) string { return text }) }
+
+// Report is String with its own words and formats translated.
+func (t *Trace) Report(translate func(string) string) string {
 	var b strings.Builder
 	line := func(name string, parts ...string) {
 		text := strings.Join(slices.DeleteFunc(parts, func(p string) bool { return p == "" }), ", ")
 		quoted := fmt.Sprintf("%q", text) // a log must not write lines of the report
-		fmt.Fprintf(&b, "%-9s %s\n", name, quoted[1:len(quoted)-1])
+		fmt.Fprintf(&b, "%s %s\n", terminal.Pad(translate(name), 9), quoted[1:len(quoted)-1])
 	}
 	when := func(at time.Time) string { return business.Beijing(at).Format(time.DateTime) }
-	line("system", t.System, t.Title, fmt.Sprintf("%d events", t.Events), "Beijing time")
+	line("system", t.System, t.Title, fmt.Sprintf(translate("%d events"), t.Events), translate("Beijing time"))
 	for _, s := range t.Sessions {
 		b.WriteByte('\n')
-		line("session", s.ID, when(s.From)+" to "+when(s.To), fmt.Sprintf("%d acts, %d rows read", s.Acts, s.Rows), word(s.Inferred, "inferred from time and amount"))
-		line("account", cmp.Or(s.Account, "none"), s.Role, word(s.Program, "a program"), s.Person, s.Unit)
+		line("session", s.ID, fmt.Sprintf(translate("%s to %s"), when(s.From), when(s.To)),
+			fmt.Sprintf(translate("%d acts, %d rows read"), s.Acts, s.Rows), word(s.Inferred, translate("inferred from time and amount")))
+		line("account", cmp.Or(s.Account, translate("none")), s.Role, word(s.Program, translate("a program")), s.Person, s.Unit)
 		for _, m := range s.Machines {
-			line("machine", m.Address, m.Host, m.MAC, word(!m.Leased.IsZero(), "leased "+when(m.Leased)), m.Asset, m.Place, m.Agent)
+			line("machine", m.Address, m.Host, m.MAC, word(!m.Leased.IsZero(), fmt.Sprintf(translate("leased %s"), when(m.Leased))), m.Asset, m.Place, m.Agent)
 		}
 		for _, x := range s.Steps {
-			line(business.Beijing(x.At).Format(time.TimeOnly), word(x.Asked, "▶ ")+string(x.Verb)+" "+word(x.Table, "table ")+x.Resource,
-				word(x.Acts > 1, fmt.Sprintf("%d times", x.Acts)), word(x.Rows > 0, fmt.Sprintf("%d rows", x.Rows)), word(x.Refused, "refused"), word(x.Inferred, "inferred"))
+			line(business.Beijing(x.At).Format(time.TimeOnly), word(x.Asked, "▶ ")+translate(string(x.Verb))+" "+word(x.Table, translate("table "))+x.Resource,
+				word(x.Acts > 1, fmt.Sprintf(translate("%d times"), x.Acts)), word(x.Rows > 0, fmt.Sprintf(translate("%d rows"), x.Rows)),
+				word(x.Refused, translate("refused")), word(x.Inferred, translate("inferred")))
 		}
 	}
 	for _, g := range t.Gaps {
-		line("gap", gapWords[g])
+		line("gap", translate(gapWords[g]))
 	}
 	return b.String()
 }

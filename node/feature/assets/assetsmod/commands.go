@@ -28,8 +28,9 @@ important, cii or overdue.
 			only, zone, site := f.String("only", "", "which assets"), f.String("zone", "", "of the network"), f.String("site", "", "a site below")
 			limit, offset := f.Int("limit", 100, "how many"), f.Int("offset", 0, "how many to pass over")
 			return func(ctx context.Context, c *api.Client) error {
+				f.Rows("rows")
 				found, err := Inventory(ctx, c, assets.Filter{Scope: triage.Scope(*site), Text: strings.Join(f.Args, " "), Only: *only, Zone: *zone, Limit: *limit, Offset: *offset})
-				return command.Present(f, found, err, assettext.List)
+				return command.Present(f, found, err, assettext.For(f).List)
 			}
 		})
 }
@@ -56,7 +57,7 @@ func assetShowCommand() command.Command {
 			}
 			page.Logins = slices.Concat(ask("logs", s.Logins, "").Events, ask("events", s.Logins, "").Events)
 			page.Peers = ask("events", s.Peers, "destination.ip").Top
-			return command.Present(f, page, nil, assettext.Address.String)
+			return command.Present(f, page, nil, assettext.For(f).Address)
 		}
 	})
 }
@@ -73,24 +74,29 @@ func assetClaimCommand() command.Command {
 			return func(ctx context.Context, c *api.Client) error {
 				a.IP = f.Args[0]
 				saved, err := Claim(ctx, c, a)
-				return command.Present(f, saved, err, func(a directory.Asset) string { return fmt.Sprintf("%s is registered as %s\n", a.IP, a.Name) })
+				return command.Present(f, saved, err, func(a directory.Asset) string { return f.Sprintf("%s is registered as %s\n", a.IP, a.Name) })
 			}
 		})
 }
 
 func assetForgetCommand() command.Command {
-	return command.ForNode("asset forget", "IP", 1, 1, "remove a discovered machine until it is found again", `Its entry in the directory stays.
+	return command.ForNode("asset forget", "IP [--yes]", 1, 1, "remove a discovered machine until it is found again", `Its entry in the directory stays.
 
     fengsui asset forget 10.106.8.77`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error { return ForgetMachine(ctx, c, f.Args[0]) }
+		return func(ctx context.Context, c *api.Client) error {
+			if err := f.Confirm("The discovered services and the history of %s will be removed. Its entry in the directory stays.", f.Args[0]); err != nil {
+				return err
+			}
+			return ForgetMachine(ctx, c, f.Args[0])
+		}
 	})
 }
 
 func assetAuthoriseCommand() command.Command {
-	return command.ForNode("asset authorise", "TARGET… --reference TEXT --by NAME [--until DAY] [--for PURPOSES] [--exclude TARGET]… [--hours 22:00-06:00] [--rate N] [--json]", 1, -1,
+	return command.ForNode("asset authorise", "TARGET… --reference TEXT --by NAME [--until DAY] [--purpose LIST] [--exclude TARGET]… [--hours 22:00-06:00] [--rate N] [--json]", 1, -1,
 		"file an owner's authorisation to probe networks or hosts",
 		`A target is a network, an address, a host name or *.domain. --reference names the written authorisation, and --by its signer. It lasts 30 days unless
---until gives its last day. --for takes a comma-separated list of "inventory", "weaknesses" (vulnerabilities) and "data". Hours are Beijing time; the
+--until gives its last day. --purpose takes a comma-separated list of "inventory", "weaknesses" (vulnerabilities) and "data". Hours are Beijing time; the
 rate is probes per second.
 
     fengsui asset authorise 10.106.0.0/16 --exclude 10.106.30.0/24 --reference 天政数函12号 --by 何俊杰 --hours 22:00-06:00`, func(f *command.Flags) command.Action {
@@ -101,6 +107,7 @@ rate is probes per second.
 			f.IntVar(&p.Rate, "rate", 0, "probes a second")
 			f.Var((*command.List)(&p.Exclude), "exclude", "what is never probed")
 			until, purposes := f.String("until", "", "its last day"), f.String("for", scanpermit.Inventory, "purposes")
+			f.Alias("purpose", "for")
 			return func(ctx context.Context, c *api.Client) error {
 				last, err := time.ParseInLocation(time.DateOnly, cmp.Or(*until, time.Now().AddDate(0, 0, 30).Format(time.DateOnly)), duty.Zone)
 				if err != nil {
@@ -108,22 +115,25 @@ rate is probes per second.
 				}
 				p.Targets, p.Purposes, p.Until = f.Args, strings.Split(*purposes, ","), last.AddDate(0, 0, 1).Add(-time.Second)
 				p, err = Authorise(ctx, c, p)
-				return command.Present(f, p, err, func(p scanpermit.Permit) string { return assettext.Authorisations([]scanpermit.Permit{p}) })
+				return command.Present(f, p, err, func(p scanpermit.Permit) string { return assettext.For(f).Authorisations([]scanpermit.Permit{p}) })
 			}
 		})
 }
 
 func assetAuthorisationsCommand() command.Command {
-	return command.ForNode("asset authorisations", "[--withdraw ID] [--json]", 0, 0, "list the authorisations on file, or withdraw one", `When an authorisation is withdrawn, its probes stop at once.
+	return command.ForNode("asset authorisations", "[--withdraw ID] [--yes] [--json]", 0, 0, "list the authorisations on file, or withdraw one", `When an authorisation is withdrawn, its probes stop at once.
 
     fengsui asset authorisations`, func(f *command.Flags) command.Action {
 		id := f.String("withdraw", "", "an authorisation")
 		return func(ctx context.Context, c *api.Client) error {
 			if *id != "" {
+				if err := f.Confirm("Authorisation %s will be withdrawn, and the scans that depend on it will stop at once.", *id); err != nil {
+					return err
+				}
 				return WithdrawAuthorisation(ctx, c, *id)
 			}
 			all, err := Authorisations(ctx, c)
-			return command.Present(f, all, err, assettext.Authorisations)
+			return command.Present(f, all, err, assettext.For(f).Authorisations)
 		}
 	})
 }
@@ -141,16 +151,18 @@ another round of the same scan.
 				if err != nil {
 					return err
 				}
-				p, err := followScan(ctx, c, scan.ID, *wait)
+				p, err := followScan(ctx, f.Env, c, scan.ID, *wait)
 				if err == nil && p.Round.State == assets.Failed {
 					err = fmt.Errorf("the scan has failed: %s", p.Round.Why)
 				}
-				return command.Present(f, p, err, func(p assets.Progress) string { return assettext.Scans([]assets.Progress{p}) })
+				return command.Present(f, p, err, func(p assets.Progress) string { return assettext.For(f).Scans([]assets.Progress{p}) })
 			}
 		})
 }
 
-func followScan(ctx context.Context, c *api.Client, id string, toItsEnd bool) (assets.Progress, error) {
+func followScan(ctx context.Context, e command.Env, c *api.Client, id string, toItsEnd bool) (assets.Progress, error) {
+	progress := e.Progress()
+	defer progress.Done()
 	for {
 		all, err := Scans(ctx, c)
 		i := slices.IndexFunc(all, func(p assets.Progress) bool { return p.Scan.ID == id })
@@ -159,6 +171,11 @@ func followScan(ctx context.Context, c *api.Client, id string, toItsEnd bool) (a
 		}
 		if !toItsEnd || !all[i].Round.Ended.IsZero() {
 			return all[i], nil
+		}
+		if r := all[i].Round; r.Why != "" {
+			progress.Show("%s …", e.Message(r.Why))
+		} else {
+			progress.Count("addresses scanned", int64(r.Passed), int64(r.Total))
 		}
 		select {
 		case <-ctx.Done():
@@ -177,7 +194,7 @@ func assetScansCommand() command.Command {
 				return RemoveScan(ctx, c, *id)
 			}
 			all, err := Scans(ctx, c)
-			return command.Present(f, all, err, assettext.Scans)
+			return command.Present(f, all, err, assettext.For(f).Scans)
 		}
 	})
 }

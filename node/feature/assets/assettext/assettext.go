@@ -12,22 +12,29 @@ import (
 	"fengsui/node/feature/assets"
 	"fengsui/node/feature/scanpermit"
 	"fengsui/node/infra/terminal"
+	"fengsui/node/module/command"
 	"fengsui/node/soc/directory"
 	"fengsui/node/soc/duty"
 	"fengsui/node/soc/triage"
 )
 
+// Text writes in the language of a command's user.
+type Text struct{ command.Env }
+
+// For returns the Text of a command.
+func For(f *command.Flags) Text { return Text{f.Env} }
+
 // Table prints items in columns.
-func Table[T any](items []T, header string, row func(T) []any) string {
+func Table[T any](x Text, items []T, header string, row func(T) []any) string {
 	if len(items) == 0 {
-		return "none\n"
+		return x.T("none\n")
 	}
 	t := terminal.NewTable(strings.Split(header, ",")...)
 	for _, item := range items {
 		t.Row(row(item)...)
 	}
 	var out strings.Builder
-	_ = t.Print(&out) // a Builder takes everything
+	_ = t.Print(x.Translating(&out)) // a Builder takes everything
 	return out.String()
 }
 
@@ -39,8 +46,8 @@ func When(t time.Time) string {
 	return t.In(duty.Zone).Format("2006-01-02 15:04")
 }
 
-func level(n int) string {
-	return [...]string{"", "critical", "high", "medium", "low"}[min(max(n, 0), 4)]
+func level(n int) command.Word {
+	return [...]command.Word{"", "critical", "high", "medium", "low"}[min(max(n, 0), 4)]
 }
 
 func parts(r *assets.Row) (*directory.Asset, *asset.Machine) {
@@ -48,15 +55,15 @@ func parts(r *assets.Row) (*directory.Asset, *asset.Machine) {
 }
 
 // List is a page of assets with its figures.
-func List(l assets.Listing) string {
-	return Table(l.Rows, "site,ip,standing,name,unit,weakest,seen,services…", func(r assets.Row) []any {
+func (x Text) List(l assets.Listing) string {
+	return Table(x, l.Rows, "site,ip,state,name,unit,severity,seen,services…", func(r assets.Row) []any {
 		a, m := parts(&r)
 		var services []string
 		for _, s := range m.Services {
 			services = append(services, strings.TrimSpace(fmt.Sprint(s.Port, " ", s.Software())))
 		}
-		return []any{r.Site, r.IP, r.Standing, cmp.Or(a.Name, cmp.Or(m.Names...)), r.Unit, level(r.Weak.Level), When(m.Last), strings.Join(services, ", ")}
-	}) + fmt.Sprintf("%d of %d; shadow %d, exposed %d, registered and not seen %d\n", len(l.Rows), l.Total, l.Counts[assets.Shadow], l.Counts["exposed"], l.Counts[assets.Unseen])
+		return []any{r.Site, r.IP, command.Word(r.Standing), cmp.Or(a.Name, cmp.Or(m.Names...)), r.Unit, level(r.Weak.Level), When(m.Last), strings.Join(services, ", ")}
+	}) + x.Sprintf("%d of %d; shadow %d, exposed %d, registered and not seen %d\n", len(l.Rows), l.Total, l.Counts[assets.Shadow], l.Counts["exposed"], l.Counts[assets.Unseen])
 }
 
 // Address is the page of an address with what its searches have found.
@@ -68,71 +75,81 @@ type Address struct {
 }
 
 // Facts prints pairs of names and values.
-func Facts(namesAndValues ...string) (out string) {
+func (x Text) Facts(namesAndValues ...string) (out string) {
 	for i := 0; i < len(namesAndValues); i += 2 {
 		if value := strings.TrimSpace(namesAndValues[i+1]); value != "" && value != "-" {
-			out += terminal.Pad(namesAndValues[i], 12) + terminal.Clean(value) + "\n"
+			out += terminal.Pad(x.T(namesAndValues[i]), 12) + terminal.Clean(value) + "\n"
 		}
 	}
 	return out
 }
 
+// each translates a list of the program's own words.
+func each[T ~string](x Text, list []T) string {
+	var words []string
+	for _, word := range list {
+		words = append(words, x.T(string(word)))
+	}
+	return strings.Join(words, " ")
+}
+
 func bare(list any) string { return strings.Trim(fmt.Sprint(list), "[]") }
 
-func (p Address) String() (out string) {
+// Address is the page of an address.
+func (x Text) Address(p Address) (out string) {
 	switch {
 	case p.Row != nil:
-		out = inside(p.Row) + Facts("also at", bare(p.Elsewhere))
+		out = x.inside(p.Row) + x.Facts("also at", bare(p.Elsewhere))
 	case p.Inside:
-		out = fmt.Sprintf("%s is inside, and neither registered nor found\n", p.IP)
+		out = x.Sprintf("%s is inside, and neither registered nor found\n", p.IP)
 	default:
-		out = fmt.Sprintf("%s is outside\n", p.IP) + Facts("first seen", When(p.Met.First))
+		out = x.Sprintf("%s is outside\n", p.IP) + x.Facts("first seen", When(p.Met.First))
 	}
-	out += fmt.Sprintf("\nAlerts of the last day: %d\n", p.Groups) + Table(p.Alerts, "last,level,count,source,target,message…", func(g triage.Group) []any {
+	out += x.Sprintf("\nAlerts of the last day: %d\n", p.Groups) + Table(x, p.Alerts, "last,level,count,source,target,message…", func(g triage.Group) []any {
 		return []any{When(g.Last), level(g.Level), g.Count, g.Source, g.Target, g.Msg}
 	})
 	at := func(text string) string {
 		t, _ := time.Parse(time.RFC3339, text) // none is shown as none
 		return When(t)
 	}
-	out += "\nLogins of the last day\n" + Table(p.Logins, "time,by,user,from,to,outcome", func(e api.Event) []any {
-		return []any{at(e["@timestamp"]), e["event.dataset"], cmp.Or(e["user.name"], e["fengsui.db.user"]), e["source.ip"], e["destination.ip"], cmp.Or(e["event.outcome"], e["fengsui.db.outcome"])}
+	out += x.T("\nLogins of the last day\n") + Table(x, p.Logins, "time,by,user,from,to,outcome", func(e api.Event) []any {
+		return []any{at(e["@timestamp"]), e["event.dataset"], cmp.Or(e["user.name"], e["fengsui.db.user"]), e["source.ip"], e["destination.ip"], command.Word(cmp.Or(e["event.outcome"], e["fengsui.db.outcome"]))}
 	})
-	return out + "\nConnections from it in the last day\n" + Table(p.Peers, "to,flows", func(v api.ValueCount) []any { return []any{v.Value, v.Count} }) +
-		Facts("incomplete", p.Missing)
+	return out + x.T("\nConnections from it in the last day\n") + Table(x, p.Peers, "to,flows", func(v api.ValueCount) []any { return []any{v.Value, v.Count} }) +
+		x.Facts("incomplete", x.Message(p.Missing))
 }
 
-func inside(r *assets.Row) string {
+func (x Text) inside(r *assets.Row) string {
 	a, m := parts(r)
-	out := fmt.Sprintf("%s at %s: %s\n", r.IP, r.Site, r.Standing) + Facts(
+	out := x.Sprintf("%s at %s: %s\n", r.IP, r.Site, command.Word(r.Standing)) + x.Facts(
 		"name", a.Name, "type", a.Type, "system", a.System, "place", a.Place, "owner", a.Owner, "unit", r.Unit, "importance", a.Importance,
 		"addresses", bare(m.Addresses), "called", bare(m.Names), "runs", m.OS, "marks", bare(m.Marks), "prints", bare(m.Prints), "zone", m.Zone,
-		"found by", bare(m.Sources), "first seen", When(m.First), "last seen", When(m.Last), "scanned", When(m.Scanned),
+		"found by", each(x, m.Sources), "first seen", When(m.First), "last seen", When(m.Last), "scanned", When(m.Scanned),
 	)
 	if r.Weak.Count > 0 {
-		out += Facts("weaknesses", fmt.Sprintf("%d, the worst %s", r.Weak.Count, level(r.Weak.Level)))
+		out += x.Facts("weaknesses", x.Sprintf("%d, the worst %s", r.Weak.Count, level(r.Weak.Level)))
 	}
-	out += "\nServices\n" + Table(m.Services, "port,protocol,software,since,serves…", func(s asset.OpenPort) []any {
+	out += x.T("\nServices\n") + Table(x, m.Services, "port,protocol,software,since,serves…", func(s asset.OpenPort) []any {
 		serves := bare(s.Clients)
 		if !s.Exposed.IsZero() {
-			serves = "the Internet " + serves
+			serves = x.T("the Internet") + " " + serves
 		}
 		return []any{s.Name(), s.Protocol, strings.TrimSpace(s.Product + " " + s.Version), When(s.First), serves}
 	})
-	return out + "\nHistory\n" + Table(m.History, "time,what,port,from,to", func(t asset.Turn) []any { return []any{When(t.At), t.What, t.Port, t.From, t.To} })
+	return out + x.T("\nHistory\n") + Table(x, m.History, "time,what,port,from,to", func(t asset.Turn) []any { return []any{When(t.At), command.Word(t.What), t.Port, t.From, t.To} })
 }
 
 // Scans lists scans.
-func Scans(list []assets.Progress) string {
-	return Table(list, "id,targets,ports,state,addresses,answered,new,excluded,next,why…", func(p assets.Progress) []any {
+func (x Text) Scans(list []assets.Progress) string {
+	return Table(x, list, "id,targets,ports,state,addresses,answered,new,excluded,next,why…", func(p assets.Progress) []any {
 		r := p.Round
-		return []any{p.Scan.ID, bare(p.Scan.Targets), p.Scan.Ports, r.State, fmt.Sprint(r.Passed, "/", r.Total), r.Answered, r.New, r.Excluded, When(p.Next), r.Why}
+		return []any{p.Scan.ID, bare(p.Scan.Targets), p.Scan.Ports, command.Word(r.State), fmt.Sprint(r.Passed, "/", r.Total), r.Answered, r.New, r.Excluded, When(p.Next), x.Message(r.Why)}
 	})
 }
 
 // Authorisations lists authorisations.
-func Authorisations(list []scanpermit.Permit) string {
-	return Table(list, "id,reference,by,for,until,hours,rate,targets,excluded…", func(p scanpermit.Permit) []any {
-		return []any{p.ID, p.Reference, p.GrantedBy, bare(p.Purposes), When(p.Until), p.Hours, p.Rate, bare(p.Targets), bare(p.Exclude)}
+func (x Text) Authorisations(list []scanpermit.Permit) string {
+	return Table(x, list, "id,reference,by,for,until,hours,rate,targets,excluded…", func(p scanpermit.Permit) []any {
+		return []any{p.ID, p.Reference, p.GrantedBy, each(x, p.Purposes), When(p.Until), p.Hours, p.Rate, bare(p.Targets), bare(p.Exclude)}
 	})
 }

@@ -43,16 +43,21 @@ func cloudListCommand() command.Command {
     fengsui cloud list`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
 			all, err := Tenants(ctx, c)
-			return command.Present(f, all, err, tenantsText)
+			return command.Present(f, all, err, func(all []cloud.Connection) string { return tenantsText(assettext.For(f), all) })
 		}
 	})
 }
 
 func cloudRemoveCommand() command.Command {
-	return command.ForNode("cloud remove", "ID", 1, 1, "remove a cloud tenant and its key", `Its logs and alerts stay.
+	return command.ForNode("cloud remove", "ID [--yes]", 1, 1, "remove a cloud tenant and its key", `Its logs and alerts stay.
 
     fengsui cloud remove school`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error { return RemoveTenant(ctx, c, f.Args[0]) }
+		return func(ctx context.Context, c *api.Client) error {
+			if err := f.Confirm("Cloud tenant %s and its key will be removed, and its cloud will not be read any more.", f.Args[0]); err != nil {
+				return err
+			}
+			return RemoveTenant(ctx, c, f.Args[0])
+		}
 	})
 }
 
@@ -64,36 +69,39 @@ func cloudPostureCommand() command.Command {
 			view, site := f.String("view", "", "one of the four"), f.String("site", "", "a site below")
 			return func(ctx context.Context, c *api.Client) error {
 				p, err := CloudPosture(ctx, c, cloud.Filter{Scope: triage.Scope(*site), Within: cmp.Or(f.Args...), View: *view})
-				return command.Present(f, p, err, postureText)
+				return command.Present(f, p, err, func(p cloud.Posture) string { return postureText(assettext.For(f), p) })
 			}
 		})
 }
 
 // tenantsText lists tenants of clouds.
-func tenantsText(list []cloud.Connection) string {
-	return assettext.Table(list, "id,name,platform,provider,read,logs,findings,trouble…", func(c cloud.Connection) []any {
+func tenantsText(x assettext.Text, list []cloud.Connection) string {
+	return assettext.Table(x, list, "id,name,platform,provider,read,logs,findings,trouble…", func(c cloud.Connection) []any {
 		t, r := c.Tenant, c.Reading
-		return []any{t.ID, t.Name, t.Platform, t.Provider, assettext.When(r.At), r.Acts, r.Findings, cmp.Or(r.Errors["assets"], r.Errors["logs"], r.Errors["findings"])}
+		return []any{t.ID, t.Name, t.Platform, command.Word(t.Provider), assettext.When(r.At), r.Acts, r.Findings, x.Message(cmp.Or(r.Errors["assets"], r.Errors["logs"], r.Errors["findings"]))}
 	})
 }
 
 // postureText is the figures of clouds.
-func postureText(p cloud.Posture) string {
+func postureText(x assettext.Text, p cloud.Posture) string {
 	if len(p.Tenants) == 0 {
-		return "no tenant is known here; enter one with: fengsui cloud set\n"
+		return x.T("no tenant is known here; enter one with: fengsui cloud set\n")
 	}
 	figures := func(of string, rows []*cloud.Figures) string {
-		return assettext.Table(rows, of+",machines,public,flows,bytes,critical,high,medium,low", func(f *cloud.Figures) []any {
+		return assettext.Table(x, rows, of+",machines,public,flows,bytes,critical,high,medium,low", func(f *cloud.Figures) []any {
 			key := f.Key
+			if of == "view" {
+				key = x.T(key)
+			}
 			if f.Unread {
-				key += " (unread)"
+				key += x.T(" (unread)")
 			}
 			return []any{key, f.Instances, f.Public, f.Flows, f.Bytes, f.Alerts[0], f.Alerts[1], f.Alerts[2], f.Alerts[3]}
 		}) + "\n"
 	}
-	if p.Rough {
-		p.Trouble += " not everything is counted"
+	if p.Trouble = x.Message(p.Trouble); p.Rough {
+		p.Trouble += x.T(" not everything is counted")
 	}
-	return figures("view", p.Views) + figures("platform", p.Platforms) + figures("tenant", p.Tenants) + figures("vpc", p.VPCs) + "Probes\n" +
-		assettext.Table(p.Probes, "node,last,flows,bytes", func(p *cloud.Probe) []any { return []any{p.Node, assettext.When(p.Last), p.Flows, p.Bytes} }) + assettext.Facts("trouble", p.Trouble)
+	return figures("view", p.Views) + figures("platform", p.Platforms) + figures("tenant", p.Tenants) + figures("vpc", p.VPCs) + x.T("Probes\n") +
+		assettext.Table(x, p.Probes, "node,last,flows,bytes", func(p *cloud.Probe) []any { return []any{p.Node, assettext.When(p.Last), p.Flows, p.Bytes} }) + x.Facts("trouble", p.Trouble)
 }

@@ -53,10 +53,15 @@ The password is read from a file, or with - from standard input. A source of the
 }
 
 func dataRemoveCommand() command.Command {
-	return command.ForNode("data remove", "NAME", 1, 1, "remove a data source and its findings", `Corrections are kept for a source of the same name.
+	return command.ForNode("data remove", "NAME [--yes]", 1, 1, "remove a data source and its findings", `Corrections are kept for a source of the same name.
 
     fengsui data remove social`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error { return RemoveDataSource(ctx, c, f.Args[0]) }
+		return func(ctx context.Context, c *api.Client) error {
+			if err := f.Confirm("Data source %s will be removed with its password and all that was found in it.", f.Args[0]); err != nil {
+				return err
+			}
+			return RemoveDataSource(ctx, c, f.Args[0])
+		}
 	})
 }
 
@@ -69,6 +74,8 @@ func dataSearchCommand() command.Command {
 			if err == nil {
 				err = SearchDataSource(ctx, c, f.Args[0])
 			}
+			progress, began := f.Env.Progress(), time.Now()
+			defer progress.Done()
 			for err == nil {
 				var p datasec.Posture
 				p, err = DataPosture(ctx, c, status.Site+"!", 1)
@@ -79,8 +86,10 @@ func dataSearchCommand() command.Command {
 				case found[0].Error != "":
 					return errors.New(found[0].Error)
 				case found[0].State == datasec.Searched:
+					progress.Done()
 					return printDataSources(f, found)
 				default:
+					progress.Show("%s: %s, %s …", f.Args[0], command.Word(found[0].State), command.Since(began))
 					time.Sleep(300 * time.Millisecond)
 				}
 			}
@@ -90,20 +99,21 @@ func dataSearchCommand() command.Command {
 }
 
 func printDataSources(f *command.Flags, sources []datasec.Summary) error {
-	return command.PrintAll(f, sources, []string{"site", "source", "type", "state", "searched", "assets", "grade 3", "grade 4", "unread", "weaknesses", "error…"}, func(s datasec.Summary) []any {
+	return command.PrintAll(f, sources, []string{"site", "source", "type", "state", "searched", "assets", "grade 3", "grade 4", "unread", "vulnerabilities", "error…"}, func(s datasec.Summary) []any {
 		flaws := 0
 		for _, n := range s.Flaws {
 			flaws += n
 		}
-		return []any{s.Site, s.Name, s.Kind, s.State, command.When(s.Ended), s.Assets, s.Grades[dataclass.Sensitive], s.Grades[dataclass.HighlySensitive], s.Unread, flaws, s.Error}
+		return []any{s.Site, s.Name, command.Word(s.Kind), command.Word(s.State), command.When(s.Ended), s.Assets, s.Grades[dataclass.Sensitive], s.Grades[dataclass.HighlySensitive], s.Unread, flaws, f.Env.Message(s.Error)}
 	})
 }
 
 func dataStatusCommand() command.Command {
-	return command.ForNode("data status", "[--scope SITE] [--json]", 0, 0, "list the data sources here and below, and what they contain", `The cause of a failed scan is shown only at the source's own site.
+	return command.ForNode("data status", "[--site SITE] [--json]", 0, 0, "list the data sources here and below, and what they contain", `The cause of a failed scan is shown only at the source's own site.
 
-    fengsui data status --scope 440106`, func(f *command.Flags) command.Action {
+    fengsui data status --site 440106`, func(f *command.Flags) command.Action {
 		scope := f.String("scope", "", "a site and all below it")
+		f.Alias("site", "scope")
 		return func(ctx context.Context, c *api.Client) error {
 			p, err := DataPosture(ctx, c, *scope, 1)
 			if err != nil {
@@ -115,17 +125,18 @@ func dataStatusCommand() command.Command {
 }
 
 func dataAlertsCommand() command.Command {
-	return command.ForNode("data alerts", "[--scope SITE] [--days N] [--json]", 0, 0, "list alerts about data, with type, level and asset", `Shows the newest 200 alert groups that are not closed.
+	return command.ForNode("data alerts", "[--site SITE] [--days N] [--json]", 0, 0, "list alerts about data, with type, level and asset", `Shows the newest 200 alert groups that are not closed.
 
     fengsui data alerts --days 30`, func(f *command.Flags) command.Action {
 		scope, days := f.String("scope", "", "a site and all below it"), f.Int("days", 7, "how far back")
+		f.Alias("site", "scope")
 		return func(ctx context.Context, c *api.Client) error {
 			p, err := DataPosture(ctx, c, *scope, *days)
 			if err != nil {
 				return err
 			}
 			return command.PrintAll(f, p.Alerts, []string{"last", "site", "type", "level", "who", "count", "asset…"}, func(a datasec.Alert) []any {
-				return []any{command.When(a.Last), a.Site, a.Type, alert.Level(a.Level), a.Who, a.Count, a.Asset}
+				return []any{command.When(a.Last), a.Site, command.Word(a.Type), command.Word(fmt.Sprint(alert.Level(a.Level))), a.Who, a.Count, a.Asset}
 			})
 		}
 	})
@@ -148,7 +159,7 @@ func dataListCommand() command.Command {
 					return err
 				}
 				if found.Total > len(found.Assets) {
-					fmt.Fprintf(f.Env.Stderr, "the first %d of %d; more with --limit\n", len(found.Assets), found.Total)
+					f.Notef("the first %d of %d; more with --limit\n", len(found.Assets), found.Total)
 				}
 				return printDataAssets(f, found.Assets...)
 			}
@@ -160,6 +171,9 @@ func printDataAssets(f *command.Flags, assets ...datasec.Asset) error {
 		trouble := strings.Fields(a.Unread)
 		for _, flaw := range a.Flaws {
 			trouble = append(trouble, flaw.Type)
+		}
+		for i, word := range trouble {
+			trouble[i] = f.T(word)
 		}
 		return []any{a.ID, a.Grade, a.Rows, strings.Join(a.Classes, ","), strings.Join(trouble, ","), a.Title()}
 	})
@@ -183,16 +197,21 @@ func dataShowCommand() command.Command {
     fengsui data show social/public.insured`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
 			a, err := dataAsset(ctx, c, f.Args[0])
+			if err == nil && *f.JSON {
+				return command.PrintJSON(f.Env.Stdout, a)
+			}
 			if err == nil {
 				err = printDataAssets(f, a)
 			}
-			if err != nil || *f.JSON {
+			if err != nil {
 				return err
 			}
 			fmt.Fprintln(f.Env.Stdout)
 			return command.PrintAll(f, a.Fields, []string{"field", "class", "grade", "matched", "sampled", "by…"}, func(field datasec.Element) []any {
 				if field.Correction != nil {
-					field.Basis = "a person: " + field.Correction.Reason
+					field.Basis = f.Sprintf("a person: %s", field.Correction.Reason)
+				} else {
+					field.Basis = f.T(field.Basis)
 				}
 				return []any{field.Name, field.Class, field.Grade, field.Matched, field.Sampled, field.Basis}
 			})
@@ -247,7 +266,7 @@ func dataClassesCommand() command.Command {
 				return err
 			}
 			return command.PrintAll(f, classes, []string{"class", "category", "grade", "name…"}, func(c dataclass.Class) []any {
-				return []any{c.ID, c.Category, c.Grade, c.Name + " " + c.NameZH}
+				return []any{c.ID, command.Word(c.Category), c.Grade, c.Name + " " + c.NameZH}
 			})
 		}
 	})
@@ -279,14 +298,21 @@ func dataFindCommand() command.Command {
 			if err := f.ParseArgs(args, 1, -1, "a file or folder"); err != nil {
 				return err
 			}
+			f.Rows("")
 			var found []examinedFile
+			var examined int64
+			progress := e.Progress()
+			defer progress.Done()
 			for _, root := range f.Args {
-				more, err := examineFiles(ctx, scheme, root)
+				more, err := examineFiles(ctx, scheme, root, func() {
+					examined++
+					progress.Count("files examined", examined, 0)
+				})
 				if found = append(found, more...); err != nil {
 					return err
 				}
 			}
-			if len(found) == 0 {
+			if progress.Done(); len(found) == 0 {
 				return nil
 			}
 			return cmp.Or(command.PrintAll(f, found, []string{"holds", "unread", "file…"}, func(file examinedFile) []any {
@@ -294,19 +320,20 @@ func dataFindCommand() command.Command {
 				for _, l := range file.Holds {
 					holds = append(holds, strings.TrimSuffix(fmt.Sprint(l.Class, " ", l.Matched), " 0"))
 				}
-				return []any{strings.Join(holds, ", "), file.Unread, file.File}
+				return []any{strings.Join(holds, ", "), e.Message(file.Unread), file.File}
 			}), fmt.Errorf("files to look at: %d", len(found)))
 		},
 	}
 }
 
-func examineFiles(ctx context.Context, scheme *dataclass.Scheme, root string) (found []examinedFile, err error) {
+func examineFiles(ctx context.Context, scheme *dataclass.Scheme, root string, count func()) (found []examinedFile, err error) {
 	if root, err = filepath.EvalSymlinks(root); err != nil {
 		return nil, err
 	}
 	err = filepath.WalkDir(root, func(name string, entry fs.DirEntry, err error) error {
 		file := examinedFile{File: name}
 		if err == nil && entry.Type().IsRegular() {
+			count()
 			file.Holds, err = datasec.Examine(ctx, scheme, func(name string) (fs.File, error) { return os.Open(name) }, name)
 		}
 		if err != nil && !errors.Is(err, textextract.ErrNoText) {

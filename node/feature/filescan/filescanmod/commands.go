@@ -1,6 +1,7 @@
 package filescanmod
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -8,6 +9,7 @@ import (
 	"strings"
 
 	"fengsui/analyze/specimen"
+	"fengsui/node/api"
 	"fengsui/node/feature/filescan"
 	"fengsui/node/module/command"
 )
@@ -18,7 +20,7 @@ func fileJudgeCommand() command.Command {
 		Help: `Each file is parsed in a sandbox that can open nothing, and is never run. No node is needed; --traits adds your own traits to the built-in ones. With
 --submit the node analyses the files with the policies in force, and keeps the report. The exit code is 1 unless all are clean.
 
-    fengsui file judge notice.docm` + command.NodeFlagsHelp,
+    fengsui file analyse notice.docm` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			traits, submit := f.String("traits", "", "a file of traits and families"), f.Bool("submit", false, "analyse on the node")
@@ -30,11 +32,15 @@ func fileJudgeCommand() command.Command {
 				return err
 			}
 			var outcome error
-			for _, name := range f.Args {
+			f.Rows("")
+			progress := e.Progress()
+			for i, name := range f.Args {
 				var r specimen.Report
 				data, err := command.ReadInput(e, name, filescan.BytesMax)
 				if err == nil {
+					progress.Show("analysing %s (%d of %d) …", name, i+1, len(f.Args))
 					r, err = judge(filepath.Base(name), data)
+					progress.Done()
 				}
 				if r.Verdict != specimen.Clean {
 					outcome = command.Exit(command.ExitFailed)
@@ -42,11 +48,11 @@ func fileJudgeCommand() command.Command {
 				switch {
 				case ctx.Err() != nil:
 				case err != nil:
-					_, err = fmt.Fprintf(e.Stderr, "fengsui: file judge: %s: %s\n", name, command.OneLine(command.ErrorText(err)))
+					_, err = fmt.Fprintf(e.Stderr, "fengsui: file judge: %s: %s\n", name, command.OneLine(e.Message(command.ErrorText(err))))
 				case *f.JSON:
 					err = command.PrintJSON(e.Stdout, r)
 				default:
-					err = printSpecimen(e.Stdout, &r)
+					err = printSpecimen(e, &r)
 				}
 				if err != nil {
 					return err
@@ -62,7 +68,7 @@ func fileJudge(ctx context.Context, e command.Env, f *command.Flags, traits stri
 	var text []byte
 	switch {
 	case submit && traits != "":
-		return nil, command.Usagef("the node judges by the documents in force: issue yours as a policy of the kind traits")
+		return nil, command.Usagef("the node uses the policies in force: issue yours as a policy of the kind traits")
 	case submit:
 		c, err := f.Client()
 		return func(name string, data []byte) (specimen.Report, error) {
@@ -82,26 +88,26 @@ func fileJudge(ctx context.Context, e command.Env, f *command.Flags, traits stri
 	}, nil
 }
 
-func printSpecimen(w io.Writer, r *specimen.Report) error {
+func printSpecimen(e command.Env, r *specimen.Report) error {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s (%d)  %s\n", r.Verdict, r.Score, r.Parts[0].SHA256)
+	fmt.Fprintf(&b, "%s (%d)  %s\n", e.T(r.Verdict), r.Score, r.Parts[0].SHA256)
 	for _, p := range r.Parts {
 		indent := strings.Repeat("  ", p.Depth+1)
-		fmt.Fprintf(&b, "%s%s: %.60s, %d bytes\n", indent, p.Name, p.Type, p.Size)
+		b.WriteString(e.Sprintf("%s%s: %.60s, %d bytes\n", indent, p.Name, p.Type, p.Size))
 		if p.Unread != "" {
-			fmt.Fprintf(&b, "%s  not read to its end: %s\n", indent, p.Unread)
+			b.WriteString(e.Sprintf("%s  not read to its end: %s\n", indent, e.Message(p.Unread)))
 		}
 		for _, why := range p.Reasons {
-			fmt.Fprintf(&b, "%s  +%d %s\n", indent, why.Weight, strings.Join(append([]string{why.EN}, why.Words...), " · "))
+			fmt.Fprintf(&b, "%s  +%d %s\n", indent, why.Weight, strings.Join(append([]string{api.Wording{ZH: cmp.Or(why.ZH, why.EN), EN: why.EN}.In(e.Lang())}, why.Words...), " · "))
 		}
 		if p.TLSH != "" && (p.Depth == 0 || len(p.Reasons) > 0) {
 			fmt.Fprintf(&b, "%s  %s\n", indent, p.TLSH)
 		}
 	}
 	if more := r.Count - len(r.Parts); more > 0 {
-		fmt.Fprintf(&b, "  and %d more\n", more)
+		b.WriteString(e.Sprintf("  and %d more\n", more))
 	}
-	_, err := io.WriteString(w, b.String())
+	_, err := io.WriteString(e.Stdout, b.String())
 	return err
 }
 
@@ -123,7 +129,7 @@ func fileListCommand() command.Command {
 				return err
 			}
 			return command.PrintAll(f, page.Files, []string{"sha256", "verdict", "last", "from", "seen", "name", "why…"}, func(s filescan.Summary) []any {
-				return []any{s.SHA256[:12], s.Verdict, command.When(s.Last.At), s.Last.From, s.Seen, s.Last.Name, s.Why.EN}
+				return []any{s.SHA256[:12], command.Word(s.Verdict), command.When(s.Last.At), command.Word(s.Last.From), s.Seen, s.Last.Name, api.Wording{ZH: cmp.Or(s.Why.ZH, s.Why.EN), EN: s.Why.EN}.In(e.Lang())}
 			})
 		},
 	}
@@ -150,12 +156,12 @@ func fileShowCommand() command.Command {
 			}
 			var lines []any
 			for _, s := range file.Sightings {
-				lines = append(lines, "seen", strings.Join([]string{command.When(s.At), s.From, s.Where, s.Name}, " "))
+				lines = append(lines, "seen", strings.Join([]string{command.When(s.At), e.T(s.From), s.Where, s.Name}, " "))
 			}
 			for _, s := range file.Akin {
-				lines = append(lines, "akin", strings.Join([]string{s.SHA256[:12], s.Verdict, s.Last.Name}, " "))
+				lines = append(lines, "akin", strings.Join([]string{s.SHA256[:12], e.T(s.Verdict), s.Last.Name}, " "))
 			}
-			if err := printSpecimen(e.Stdout, &file.Report); err != nil {
+			if err := printSpecimen(e, &file.Report); err != nil {
 				return err
 			}
 			return command.Pairs(e.Stdout, lines...)

@@ -1,10 +1,12 @@
 package hostsmod
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -37,32 +39,48 @@ func withWord(do func(context.Context, *api.Client, string) error) func(*command
 	}
 }
 
+// confirmed is withWord that asks first. The word is the argument of the format.
+func confirmed(format string, do func(context.Context, *api.Client, string) error) func(*command.Flags) hostWork {
+	return func(f *command.Flags) hostWork {
+		return func(ctx context.Context, c *api.Client) error {
+			if err := f.Confirm(format, f.Args[0]); err != nil {
+				return err
+			}
+			return do(ctx, c, f.Args[0])
+		}
+	}
+}
+
 func hostCommands() []command.Command {
 	return []command.Command{
-		hostCommand("invite", "[--hosts 1] [--valid 24h] [--group NAME] [--json]", "create an enrolment token for hosts",
+		hostCommand("invite", "[--hosts 1] [--duration 24h] [--group NAME] [--json]", "create an enrolment token for hosts",
 			"It is shown once. On each host: fengsui agent enrol.\n\n    fengsui host invite --hosts 40 --group 财政局 > token", inviteHosts),
 		hostCommand("invites", "[--json]", "list the valid enrolment tokens", "The tokens themselves are not stored.\n\n    fengsui host invites", listHostInvitations),
-		hostCommand("uninvite", "ID", "revoke an enrolment token", "Hosts that have used it stay enrolled.\n\n    fengsui host uninvite 5d41402abc4b2a76b9719d911017c592", withWord(UninviteHosts)),
+		hostCommand("uninvite", "ID [--yes]", "revoke an enrolment token", "Hosts that have used it stay enrolled.\n\n    fengsui host uninvite 5d41402abc4b2a76b9719d911017c592",
+			confirmed("Enrolment token %s will be revoked. No more hosts can enrol with it.", UninviteHosts)),
 		hostCommand("score", "[--json]", "score the hosts of this site and of those below", "100 is best; --json has the trend.\n\n    fengsui host score", scoreHosts),
 		hostCommand("list", "[--find TEXT] [--state STATE] [--lacks UPDATE] [--fails CHECK] [--json]", "list hosts, the worst first",
 			"States are waiting, online, silent, isolating, isolated, releasing, loose and revoked.\n\n    fengsui host list --fails ssh-root", listHosts),
 		hostCommand("show", "HOST [--json]", "show a host's problems", "HOST is a name or an address. --json has its packages and programs too.\n\n    fengsui host show web01", showHost),
-		hostCommand("accept", "HOST", "accept the file changes on a host", "They stop lowering its score.\n\n    fengsui host accept web01", withWord(AcceptHostChanges)),
-		hostCommand("isolate", "HOST --reason TEXT [--for 4h] [--allow NETWORK,…]", "isolate a host from the network for a time",
+		hostCommand("accept", "HOST [--yes]", "accept the file changes on a host", "They stop lowering its score.\n\n    fengsui host accept web01",
+			confirmed("All file changes on host %s will be accepted as harmless.", AcceptHostChanges)),
+		hostCommand("isolate", "HOST --reason TEXT [--duration 4h] [--allow NETWORK,…] [--yes]", "isolate a host from the network for a time",
 			"From its next check-in it can reach only this site's nodes and the allowed networks. Its kernel ends the isolation on time, after 7 days at most.\n\n"+
 				"    fengsui host isolate web01 --reason 'web shell' --allow 10.20.0.5", isolateHost),
 		hostCommand("release", "HOST", "end a host's isolation", "Without a link to the site, run on the host itself: fengsui agent release.\n\n    fengsui host release web01", withWord(ReleaseHost)),
-		hostCommand("revoke", "HOST --reason TEXT", "revoke a host's enrolment", "Its key becomes invalid, and it gets no more orders.\n\n    fengsui host revoke web01 --reason 'taken over'", revokeHost),
-		hostCommand("remove", "HOST", "remove a revoked host", "Its name can be used again.\n\n    fengsui host remove web01", withWord(RemoveHost)),
-		hostCommand("baseline", "[--set FILE] [--json]", "list or change the baseline checks for hosts", "FILE is YAML that skips shipped checks and adds the site's own: docs/en/hosts.md.\n\n    fengsui host baseline --set ours.yaml", hostBaseline),
+		hostCommand("revoke", "HOST --reason TEXT [--yes]", "revoke a host's enrolment", "Its key becomes invalid, and it gets no more orders.\n\n    fengsui host revoke web01 --reason 'taken over'", revokeHost),
+		hostCommand("remove", "HOST [--yes]", "remove a revoked host", "Its name can be used again.\n\n    fengsui host remove web01",
+			confirmed("Host %s will be removed with all that it has reported.", RemoveHost)),
+		hostCommand("baseline", "[--set FILE] [--yes] [--json]", "list or change the baseline checks for hosts", "FILE is YAML that skips shipped checks and adds the site's own: docs/en/hosts.md.\n\n    fengsui host baseline --set ours.yaml", hostBaseline),
 		hostCommand("announce", "patch|library NAME VERSION [--file FILE] [--severity high] [--fixes ID,…] [--system NAME] [--arch ARCH] [--note TEXT] [--json]", "announce a patch or a library",
 			"Hosts with an older version are listed as lacking it. NAME is a package, or a library's file. It prints the ID; nothing is sent before host push.\n"+
 				"A file of more than 32 MiB must be on the node's machine.\n\n    fengsui host announce patch nginx 1.22.1-9+deb12u1 --file nginx.deb --system 'debian 12'", announceUpdate),
 		hostCommand("updates", "[--json]", "list patches and libraries, and their progress on hosts", "A host declines when its owner does not allow that kind of update.\n\n    fengsui host updates", listUpdates),
-		hostCommand("push", "ID [--first HOST,…] [--soak 30m]", "send an update to two hosts, and then to all",
+		hostCommand("push", "ID [--first HOST,…] [--soak 30m] [--yes]", "send an update to two hosts, and then to all",
 			"The others follow when the first have the new version and, --soak later, still report and serve their ports. Otherwise the roll-out halts.\n\n    fengsui host push k3vq7mzt2xwa --first test01,test02", pushUpdate),
 		hostCommand("halt", "ID", "stop sending an update to hosts", "host push starts it again.\n\n    fengsui host halt k3vq7mzt2xwa", withWord(HaltHostUpdate)),
-		hostCommand("withdraw", "ID", "withdraw an announced update", "Hosts keep what they have installed.\n\n    fengsui host withdraw k3vq7mzt2xwa", withWord(WithdrawHostUpdate)),
+		hostCommand("withdraw", "ID [--yes]", "withdraw an announced update", "Hosts keep what they have installed.\n\n    fengsui host withdraw k3vq7mzt2xwa",
+			confirmed("Update %s will be withdrawn. Hosts that lack it will not be listed or get it.", WithdrawHostUpdate)),
 	}
 }
 
@@ -77,6 +95,7 @@ func printMade(f *command.Flags, all any, word string) error {
 
 func inviteHosts(f *command.Flags) hostWork {
 	hosts, valid, group := f.Int("hosts", 1, ""), f.Duration("valid", 24*time.Hour, ""), f.String("group", "", "")
+	f.Alias("duration", "valid")
 	return func(ctx context.Context, c *api.Client) error {
 		in, err := InviteHosts(ctx, c, HostInvite{Group: *group, Hosts: *hosts, Valid: *valid})
 		if err != nil {
@@ -129,7 +148,7 @@ func listHosts(f *command.Flags) hostWork {
 			more = len(rows) < page.Total
 		}
 		return command.PrintAll(f, rows, []string{"host", "address", "state", "score", "lacks", "in use", "fails", "changed", "system…"}, func(r hosts.Row) []any {
-			return []any{r.Name, r.Address, r.State, shownScore(r.Score, r.Scored), r.Lacks, r.InUse, r.Failed, r.Changed, r.OS}
+			return []any{r.Name, r.Address, command.Word(r.State), shownScore(r.Score, r.Scored), r.Lacks, r.InUse, r.Failed, r.Changed, r.OS}
 		})
 	}
 }
@@ -143,8 +162,8 @@ func showHost(f *command.Flags) hostWork {
 		if *f.JSON {
 			return command.PrintJSON(f.Env.Stdout, h)
 		}
-		lines := []any{"host", h.Name, "address", h.Address, "system", h.OS, "state", strings.TrimSpace(h.State + " " + h.Revoked + h.Trouble), "seen", command.When(h.Seen), "allows", strings.Join(h.Agent.Allows, ", "), "hears", h.Agent.Hears}
-		say := func(name, format string, args ...any) { lines = append(lines, name, fmt.Sprintf(format, args...)) }
+		lines := []any{"host", h.Name, "address", h.Address, "system", h.OS, "state", strings.TrimSpace(f.T(h.State) + " " + h.Revoked + f.Env.Message(h.Trouble)), "seen", command.When(h.Seen), "allows", strings.Join(h.Agent.Allows, ", "), "hears", h.Agent.Hears}
+		say := func(name, format string, args ...any) { lines = append(lines, name, f.Sprintf(format, args...)) }
 		if h.Scored {
 			say("score", "%d: updates cost %d, baseline %d, files %d, silence %d", h.Score, h.Costs.Updates, h.Costs.Baseline, h.Costs.Files, h.Costs.Silence)
 		}
@@ -152,7 +171,7 @@ func showHost(f *command.Flags) hostWork {
 			say("isolation", "until %s: %s", command.When(i.Until), i.Reason)
 		}
 		for _, fault := range h.Agent.Faults {
-			say("cannot", "%s", fault)
+			say("cannot", "%s", f.Env.Message(fault))
 		}
 		for _, l := range h.Libraries {
 			say("library", "%s %s", l.Name, l.Version)
@@ -162,18 +181,18 @@ func showHost(f *command.Flags) hostWork {
 			case m.Restart:
 				say("restart", "%s, for %s %s", programs, m.Name, m.To)
 			case programs != "":
-				say("lacks", "%s %s (%s); %s is in use by %s", m.Name, m.To, m.Severity, m.Has, programs)
+				say("lacks", "%s %s (%s); %s is in use by %s", m.Name, m.To, command.Word(m.Severity), m.Has, programs)
 			default:
-				say("lacks", "%s %s (%s)", m.Name, m.To, m.Severity)
+				say("lacks", "%s %s (%s)", m.Name, m.To, command.Word(m.Severity))
 			}
 		}
 		for _, check := range h.Checks {
 			if check.State == baseline.Failed {
-				say("fails", "%s", strings.TrimSpace(check.ID+" ("+check.Severity+") "+check.Found))
+				say("fails", "%s", strings.TrimSpace(check.ID+" ("+f.T(check.Severity)+") "+check.Found))
 			}
 		}
 		for _, change := range h.Changes[:min(len(h.Changes), 10)] {
-			say("file", "%s %s: %s", command.When(change.At), change.Path, strings.TrimSpace(change.What+" "+change.Package))
+			say("file", "%s %s: %s", command.When(change.At), change.Path, strings.TrimSpace(f.T(change.What)+" "+change.Package))
 		}
 		return command.Pairs(f.Env.Stdout, lines...)
 	}
@@ -182,14 +201,25 @@ func showHost(f *command.Flags) hostWork {
 func isolateHost(f *command.Flags) hostWork {
 	var r HostIsolate
 	f.DurationVar(&r.For, "for", 4*time.Hour, "")
+	f.Alias("duration", "for")
 	f.StringVar(&r.Reason, "reason", "", "")
 	f.Var((*command.List)(&r.Allow), "allow", "")
-	return func(ctx context.Context, c *api.Client) error { return IsolateHost(ctx, c, f.Args[0], r) }
+	return func(ctx context.Context, c *api.Client) error {
+		if err := f.Confirm("Host %s will be isolated from the network for %s. It will reach only this site's nodes and the allowed networks.", f.Args[0], r.For); err != nil {
+			return err
+		}
+		return IsolateHost(ctx, c, f.Args[0], r)
+	}
 }
 
 func revokeHost(f *command.Flags) hostWork {
 	reason := f.String("reason", "", "")
-	return func(ctx context.Context, c *api.Client) error { return RevokeHost(ctx, c, f.Args[0], *reason) }
+	return func(ctx context.Context, c *api.Client) error {
+		if err := f.Confirm("Host %s will be revoked. It will stop reporting and take no more orders until it enrols again.", f.Args[0]); err != nil {
+			return err
+		}
+		return RevokeHost(ctx, c, f.Args[0], *reason)
+	}
 }
 
 func hostBaseline(f *command.Flags) hostWork {
@@ -201,12 +231,17 @@ func hostBaseline(f *command.Flags) hostWork {
 		}
 		if *file == "" {
 			return command.PrintAll(f, b.Checks, []string{"check", "clause", "severity", "failing", "what must hold…"}, func(c baseline.Check) []any {
-				return []any{c.ID, c.Clause, c.Severity, b.Failing[c.ID], c.Title.EN}
+				return []any{c.ID, c.Clause, command.Word(c.Severity), b.Failing[c.ID], api.Wording{ZH: cmp.Or(c.Title.ZH, c.Title.EN), EN: c.Title.EN}.In(f.Env.Lang())}
 			})
 		}
 		text, err := command.ReadText(f.Env, *file, 1<<20)
 		if err != nil {
 			return err
+		}
+		if b.Own.Text != "" {
+			if err := f.Confirm("This site's own baseline will be replaced with %s, for all of its hosts.", *file); err != nil {
+				return err
+			}
 		}
 		b.Own.Text = string(text)
 		return SetHostBaseline(ctx, c, b.Own)
@@ -246,7 +281,7 @@ func listUpdates(f *command.Flags) hostWork {
 			return err
 		}
 		return command.PrintAll(f, all, []string{"id", "kind", "name", "version", "state", "done", "pending", "declines", "failed", "why…"}, func(p hosts.Progress) []any {
-			return []any{p.ID, p.Kind, p.Name, p.To, p.State, p.Done, p.Pending, p.Declines, p.Failed, p.Why}
+			return []any{p.ID, command.Word(p.Kind), p.Name, p.To, command.Word(p.State), p.Done, p.Pending, p.Declines, p.Failed, f.Env.Message(p.Why)}
 		})
 	}
 }
@@ -255,5 +290,26 @@ func pushUpdate(f *command.Flags) hostWork {
 	var r HostPush
 	f.Var((*command.List)(&r.First), "first", "")
 	f.DurationVar(&r.Soak, "soak", 30*time.Minute, "")
-	return func(ctx context.Context, c *api.Client) error { return PushHostUpdate(ctx, c, f.Args[0], r) }
+	return func(ctx context.Context, c *api.Client) error {
+		if err := confirmPush(ctx, f, c, r); err != nil {
+			return err
+		}
+		return PushHostUpdate(ctx, c, f.Args[0], r)
+	}
+}
+
+func confirmPush(ctx context.Context, f *command.Flags, c *api.Client, r HostPush) error {
+	if !f.Asks() {
+		return nil
+	}
+	all, err := HostUpdates(ctx, c)
+	if err != nil {
+		return err
+	}
+	update := f.Args[0]
+	if i := slices.IndexFunc(all, func(p hosts.Progress) bool { return p.ID == update }); i >= 0 {
+		update = all[i].Name + " " + all[i].To
+	}
+	return f.Confirm("%s will be installed on %s and, %s later, on all hosts that lack it. Services may restart, and it cannot be undone from here.",
+		update, cmp.Or(strings.Join(r.First, ", "), f.T("two hosts")), r.Soak)
 }

@@ -3,9 +3,9 @@ package responsemod
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -19,7 +19,7 @@ func linkageProfilesCommand() command.Command {
 		Name: "linkage profiles", Args: "[NAME] [--json]", Summary: "list the supported kinds of response devices",
 		Help: `With a name it prints that profile, as a template for a device of your own.
 
-    fengsui linkage profiles ios > ours.yaml`,
+    fengsui response profiles ios > ours.yaml`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
 			if err := f.ParseArgs(args, 0, 1, ""); err != nil {
@@ -31,7 +31,7 @@ func linkageProfilesCommand() command.Command {
 			}
 			if len(f.Args) == 0 {
 				return command.PrintAll(f, all, []string{"profile", "via", "acts", "settings", "for"}, func(p response.Profile) []any {
-					return []any{p.Name, p.Via, strings.Join(p.Acts, ","), strings.Join(slices.Sorted(maps.Keys(p.Settings)), ","), p.Title.EN}
+					return []any{p.Name, p.Via, actsText(e, p.Acts), strings.Join(slices.Sorted(maps.Keys(p.Settings)), ","), p.Title.In(e.Lang())}
 				})
 			}
 			i := slices.IndexFunc(all, func(p response.Profile) bool { return p.Name == f.Args[0] })
@@ -51,7 +51,7 @@ func linkageSetCommand() command.Command {
 and --spare what it never acts against. With --dry its orders only show what they would send; --dry=false ends that. The first dry run shows the
 fingerprint to compare.
 
-    fengsui linkage set border --profile nftables --at 10.0.0.1:22 --login root --secret id_ed25519`, func(f *command.Flags) command.Action {
+    fengsui response set border --profile nftables --at 10.0.0.1:22 --login root --secret id_ed25519`, func(f *command.Flags) command.Action {
 			for _, name := range []string{"profile", "at", "login", "fingerprint", "networks", "spare"} {
 				f.String(name, "", "of the device")
 			}
@@ -93,7 +93,7 @@ fingerprint to compare.
 				}
 				d, err = SetLinkageDevice(ctx, c, d)
 				return command.Present(f, d, err, func(d response.Device) string {
-					return fmt.Sprintf("%s is set; try it with: fengsui linkage %s ADDRESS --on %[1]s --dry\n", d.ID, d.Acts[0])
+					return f.Sprintf("%s is set; try it with: fengsui response %s ADDRESS --on %[1]s --dry\n", d.ID, d.Acts[0])
 				})
 			}
 		})
@@ -103,35 +103,41 @@ func linkageDevicesCommand() command.Command {
 	return command.ForNode("linkage devices", "[--json]", 0, 0, "list this site's response devices",
 		`A device with a lease undoes its actions by itself when the connection to it is lost.
 
-    fengsui linkage devices`, func(f *command.Flags) command.Action {
+    fengsui response devices`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
 				board, err := Linkage(ctx, c, response.Filter{Limit: 1})
 				if err != nil {
 					return err
 				}
 				return command.PrintAll(f, board.Devices, []string{"device", "profile", "at", "acts", "lease", "dry"}, func(d response.Device) []any {
-					return []any{d.ID, cmp.Or(d.Profile, "(own)"), d.Address, strings.Join(d.Acts, ","), d.Leased, d.Dry}
+					return []any{d.ID, cmp.Or(d.Profile, f.T("(own)")), d.Address, actsText(f.Env, d.Acts), command.Word(strconv.FormatBool(d.Leased)), command.Word(strconv.FormatBool(d.Dry))}
 				})
 			}
 		})
 }
 
 func linkageRemoveCommand() command.Command {
-	return command.ForNode("linkage remove", "NAME", 1, 1, "remove a response device", `End its open orders first, with fengsui linkage lift.
+	return command.ForNode("linkage remove", "NAME [--yes]", 1, 1, "remove a response device", `End its open orders first, with fengsui response lift.
 
-    fengsui linkage remove border`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error { return RemoveLinkageDevice(ctx, c, f.Args[0]) }
+    fengsui response remove border`, func(f *command.Flags) command.Action {
+		return func(ctx context.Context, c *api.Client) error {
+			if err := f.Confirm("Device %s and its credentials will be removed. It will not block or isolate any more.", f.Args[0]); err != nil {
+				return err
+			}
+			return RemoveLinkageDevice(ctx, c, f.Args[0])
+		}
 	})
 }
 
 func linkageActCommand(act, summary string) command.Command {
-	return command.ForNode("linkage "+act, "ADDRESS [--reason TEXT] [--for 1h] [--on DEVICE]… [--dry] [--json]", 1, 1, summary,
+	return command.ForNode("linkage "+act, "ADDRESS [--reason TEXT] [--duration 1h] [--on DEVICE]… [--dry] [--yes] [--json]", 1, 1, summary,
 		`It waits for the devices to answer, and fails if one does not comply. --dry logs in, queries the device, and shows what would be sent; anything else needs a reason.
 
-    fengsui linkage `+act+` 203.0.113.9 --for 24h --reason 'notice 2026-118'`, func(f *command.Flags) command.Action {
+    fengsui response `+act+` 203.0.113.9 --duration 24h --reason 'notice 2026-118'`, func(f *command.Flags) command.Action {
 			r := response.Request{Act: act}
 			f.StringVar(&r.Reason, "reason", "", "why")
 			f.DurationVar(&r.For, "for", time.Hour, "how long")
+			f.Alias("duration", "for")
 			f.BoolVar(&r.Dry, "dry", false, "change nothing")
 			f.Var((*command.List)(&r.Devices), "on", "a device")
 			return func(ctx context.Context, c *api.Client) error {
@@ -139,10 +145,33 @@ func linkageActCommand(act, summary string) command.Command {
 					return command.Usagef("say why, with --reason")
 				}
 				r.Target, r.Reason = f.Args[0], cmp.Or(r.Reason, "试运行")
+				if err := confirmAct(f, r); err != nil {
+					return err
+				}
 				orders, err := AskLinkage(ctx, c, r)
 				return followOrders(ctx, f, c, err, orders...)
 			}
 		})
+}
+
+// confirmAct asks before a block or an isolation that is not a dry run.
+func confirmAct(f *command.Flags, r response.Request) error {
+	devices := cmp.Or(strings.Join(r.Devices, ", "), f.T("every device that can do so"))
+	switch {
+	case r.Dry:
+		return nil
+	case r.Act == "isolate":
+		return f.Confirm("Host %s will be isolated from the network for %s, on %s. Its services will be unreachable.", r.Target, r.For, devices)
+	}
+	return f.Confirm("Address %s will be blocked for %s, on %s. Everybody behind that address will lose access.", r.Target, r.For, devices)
+}
+
+func actsText(e command.Env, acts []string) string {
+	var words []string
+	for _, act := range acts {
+		words = append(words, e.T(act))
+	}
+	return strings.Join(words, ",")
 }
 
 // followOrders prints orders once their devices have answered.
@@ -152,13 +181,16 @@ func followOrders(ctx context.Context, f *command.Flags, c *api.Client, err erro
 	}
 	var printed []string
 	end := time.Now().Add(3 * time.Minute)
+	progress := f.Env.Progress()
 	for i := range orders {
 		for err == nil && underWay(orders[i]) && time.Now().Before(end) {
+			progress.Count("devices that have answered", int64(i), int64(len(orders)))
 			<-time.After(100 * time.Millisecond)
 			orders[i], err = LinkageOrder(ctx, c, orders[i].ID)
 		}
-		printed = append(printed, orderText(orders[i]))
+		printed = append(printed, orderText(f, orders[i]))
 	}
+	progress.Done()
 	err = command.Present(f, orders, err, func([]response.Order) string { return strings.Join(printed, "\n") })
 	if err == nil && slices.ContainsFunc(orders, func(o response.Order) bool { return o.Trouble != "" || underWay(o) }) {
 		return command.Exit(command.ExitFailed)
@@ -166,21 +198,21 @@ func followOrders(ctx context.Context, f *command.Flags, c *api.Client, err erro
 	return err
 }
 
-func orderText(o response.Order) string {
-	s := fmt.Sprintf("%s  %s: %s", o.ID, o.String(), o.State)
+func orderText(f *command.Flags, o response.Order) string {
+	s := f.Sprintf("%s  %s %s on %s: %s", o.ID, command.Word(o.Act), o.Target, o.Device, command.Word(o.State))
 	if o.Ended.IsZero() {
-		s += ", until " + command.When(o.Until)
+		s += f.Sprintf(", until %s", command.When(o.Until))
 	}
-	s += "\n" + command.Labelled("reason", o.Reason) + command.Labelled("rule", o.Rule) + command.Labelled("trouble", o.Trouble)
-	s += command.Labelled("warning", o.Warning)
+	s += "\n" + command.Labelled(f.T("reason"), o.Reason) + command.Labelled(f.T("rule"), o.Rule) + command.Labelled(f.T("trouble"), f.Env.Message(o.Trouble))
+	s += command.Labelled(f.T("warning"), f.Env.Message(o.Warning))
 	for _, a := range o.Approvals {
-		s += command.Labelled("approval", a.Role.EN+": "+cmp.Or(a.Who.Name, "awaited"))
+		s += command.Labelled(f.T("approval"), api.Wording{ZH: a.Role.ZH, EN: a.Role.EN}.In(f.Env.Lang())+": "+cmp.Or(a.Who.Name, f.T("awaited")))
 	}
 	for _, e := range o.Said {
 		if e.Dry {
 			e.Phase = "would " + e.Phase
 		}
-		s += command.Labelled(e.Phase, e.Sent) + command.Labelled("  ← "+e.Shows, cmp.Or(e.Answer, e.Error))
+		s += command.Labelled(f.T(e.Phase), e.Sent) + command.Labelled("  ← "+f.T(e.Shows), cmp.Or(e.Answer, f.Env.Message(e.Error)))
 	}
 	return s
 }
@@ -189,7 +221,7 @@ func linkageListCommand() command.Command {
 	return command.ForNode("linkage list", "[WORD] [--limit N] [--json]", 0, 1, "list the orders sent to response devices",
 		`Open orders come first. The word is searched for in address, device, rule, case and reason.
 
-    fengsui linkage list 203.0.113.9`, func(f *command.Flags) command.Action {
+    fengsui response list 203.0.113.9`, func(f *command.Flags) command.Action {
 			limit := f.Int("limit", 50, "how many")
 			return func(ctx context.Context, c *api.Client) error {
 				board, err := Linkage(ctx, c, response.Filter{Text: cmp.Or(f.Args...), Limit: *limit})
@@ -197,7 +229,7 @@ func linkageListCommand() command.Command {
 					return err
 				}
 				return command.PrintAll(f, board.Orders, []string{"order", "act", "address", "device", "state", "until", "by", "why…"}, func(o response.Order) []any {
-					return []any{o.ID, o.Act, o.Target, o.Device, string(o.State), command.When(cmp.Or(o.Ended, o.Until)), cmp.Or(o.By.Name, o.Rule), cmp.Or(o.Trouble, o.Reason)}
+					return []any{o.ID, command.Word(o.Act), o.Target, o.Device, command.Word(o.State), command.When(cmp.Or(o.Ended, o.Until)), cmp.Or(o.By.Name, o.Rule), cmp.Or(f.Env.Message(o.Trouble), o.Reason)}
 				})
 			}
 		})
@@ -206,19 +238,28 @@ func linkageListCommand() command.Command {
 func linkageShowCommand() command.Command {
 	return command.ForNode("linkage show", "ORDER [--json]", 1, 1, "show an order and the device's response", `Secrets are left out.
 
-    fengsui linkage show k3f7q2m5xw4a`, func(f *command.Flags) command.Action {
+    fengsui response show k3f7q2m5xw4a`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
 			o, err := LinkageOrder(ctx, c, f.Args[0])
-			return command.Present(f, o, err, orderText)
+			return command.Present(f, o, err, func(o response.Order) string { return orderText(f, o) })
 		}
 	})
 }
 
 func linkageApproveCommand() command.Command {
-	return command.ForNode("linkage approve", "ORDER [--json]", 1, 1, "approve a pending order", `The emergency plan says who may approve. Nobody can approve their own order.
+	return command.ForNode("linkage approve", "ORDER [--yes] [--json]", 1, 1, "approve a pending order", `The emergency plan says who may approve. Nobody can approve their own order.
 
-    fengsui linkage approve k3f7q2m5xw4a`, func(f *command.Flags) command.Action {
+    fengsui response approve k3f7q2m5xw4a`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
+			if f.Asks() {
+				o, err := LinkageOrder(ctx, c, f.Args[0])
+				if err == nil {
+					err = confirmAct(f, response.Request{Act: o.Act, Target: o.Target, Devices: []string{o.Device}, For: o.For, Dry: o.Dry})
+				}
+				if err != nil {
+					return err
+				}
+			}
 			o, err := ApproveLinkageOrder(ctx, c, f.Args[0])
 			return followOrders(ctx, f, c, err, o)
 		}
@@ -226,15 +267,20 @@ func linkageApproveCommand() command.Command {
 }
 
 func linkageLiftCommand() command.Command {
-	return command.ForNode("linkage lift", "ORDER REASON [--forget] [--json]", 2, 2, "end an order early",
+	return command.ForNode("linkage lift", "ORDER REASON [--forget] [--yes] [--json]", 2, 2, "end an order early",
 		`--forget abandons an undo that keeps failing; you must then clean up the device yourself.
 
-    fengsui linkage lift k3f7q2m5xw4a 'it is the bank'`, func(f *command.Flags) command.Action {
+    fengsui response lift k3f7q2m5xw4a 'it is the bank'`, func(f *command.Flags) command.Action {
 			forget := f.Bool("forget", false, "stop trying")
 			return func(ctx context.Context, c *api.Client) error {
+				if *forget {
+					if err := f.Confirm("Order %s will be closed without being undone. What it has set on the device stays until you remove it.", f.Args[0]); err != nil {
+						return err
+					}
+				}
 				o, err := LiftLinkageOrder(ctx, c, f.Args[0], response.Lifting{Reason: f.Args[1], Forget: *forget})
 				if *forget {
-					return command.Present(f, o, err, orderText)
+					return command.Present(f, o, err, func(o response.Order) string { return orderText(f, o) })
 				}
 				return followOrders(ctx, f, c, err, o)
 			}

@@ -36,11 +36,20 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 	if err != nil {
 		return err
 	}
-	for _, name := range f.Args {
+	f.Rows("")
+	progress := f.Env.Progress()
+	defer progress.Done()
+	for i, name := range f.Args {
 		one := in
 		one.File = filepath.Base(name)
 		stem, _, _ := strings.Cut(strings.ReplaceAll(one.File, " ", "-"), ".")
 		one.Source = cmp.Or(in.Source, fmt.Sprintf("%.48s", stem))
+		if in.Replace && !in.Trial {
+			if err := f.Confirm("The entries of source %s that are not in %s will be removed.", one.Source, name); err != nil {
+				return err
+			}
+		}
+		progress.Show("importing %s (%d of %d) …", name, i+1, len(f.Args))
 		var folder feed.Reading
 		if one.Content, folder, err = intelContent(f.Env, name, in.As != "sample"); err != nil {
 			return fmt.Errorf("%s: %w", name, err)
@@ -49,12 +58,13 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 			return fmt.Errorf("%s was not read completely, so it replaces nothing: %s", name, folder.FirstFault())
 		}
 		u, err := ImportIntel(ctx, c, one)
+		progress.Done()
 		u.Losses = append(folder.Losses, u.Losses...)
 		if err := command.Present(f.Flags, u, err, func(u threatintel.Update) string {
 			if u.Refusal != "" {
-				return accountLines(u.Account, u.Table)
+				return accountLines(f.Env, u.Account, u.Table)
 			}
-			return inteltext.Update(one.Source, u, in.Trial) + accountLines(u.Account, u.Table) + command.LossLines(u.Losses)
+			return inteltext.For(f.Flags).Update(one.Source, u, in.Trial) + accountLines(f.Env, u.Account, u.Table) + LossLines(f.Env, u.Losses)
 		}); err != nil {
 			return err
 		}
@@ -91,9 +101,10 @@ func intelContent(e command.Env, name string, pack bool) (content []byte, readin
 // decideIntel is the errand that decides the same about each of some values.
 func decideIntel(f *command.Flags, d *threatintel.Decision, done string, values func() []string) command.Action {
 	return func(ctx context.Context, c *api.Client) error {
+		f.Rows("")
 		for _, d.Value = range values() {
 			key, err := DecideIntel(ctx, c, *d)
-			if err := command.Present(f, key, err, func(k IntelKey) string { return inteltext.Line("%s %s", done, k.Key) }); err != nil {
+			if err := command.Present(f, key, err, func(k IntelKey) string { return inteltext.For(f).Line("%s %s", command.Word(done), k.Key) }); err != nil {
 				return err
 			}
 		}
@@ -102,13 +113,13 @@ func decideIntel(f *command.Flags, d *threatintel.Decision, done string, values 
 }
 
 func intelAddCommand() command.Command {
-	return command.ForNode("intel add", "VALUE… [--name TEXT] [--type TYPE] [--tag TAG] [--confidence N] [--days N] [--share] [--json]", 1, -1, "add indicators by hand",
+	return command.ForNode("intel add", "VALUE… [--name TEXT] [--type TYPE] [--tag TAG] [--confidence N] [--duration D] [--share] [--json]", 1, -1, "add indicators by hand",
 		`A VALUE is an address, a network, a domain, one of them with a port, a URL, a digest, or a STIX pattern. It is matched here and at every site below,
 against new traffic and logs and against stored data. TYPE is `+strings.Join(claim.Types(), ", ")+`.
 Also: --family --actor --stage --platform --description TEXT, --severity 1…4, --tlp LIGHT (red stays at this site), --kind ja3|hassh|sm3.
 --share also reports it to the sites above.
 
-    fengsui intel add 203.0.113.150:3333 --name 矿池 --family Kinsing --type botnet --days 30`, func(f *command.Flags) command.Action {
+    fengsui intel add 203.0.113.150:3333 --name 矿池 --family Kinsing --type botnet --duration 720h`, func(f *command.Flags) command.Action {
 			d := &threatintel.Decision{Act: threatintel.Add}
 			for name, to := range map[string]*string{
 				"kind": &d.Kind, "name": &d.Name, "type": &d.Type, "family": &d.Family, "actor": &d.Actor, "stage": &d.Stage, "platform": &d.Platform, "description": &d.Description,
@@ -126,9 +137,12 @@ Also: --family --actor --stage --platform --description TEXT, --severity 1…4, 
 				return nil
 			})
 			f.BoolVar(&d.Share, "share", false, "")
-			days := f.Int("days", 0, "")
+			days, duration := f.Int("days", 0, ""), f.Duration("duration", 0, "")
+			f.Hide("days")
 			return decideIntel(f, d, "added", func() []string {
-				if *days != 0 {
+				if *duration != 0 {
+					d.Until = time.Now().Add(*duration)
+				} else if *days != 0 {
 					d.Until = time.Now().AddDate(0, 0, *days)
 				}
 				return f.Args
@@ -137,21 +151,28 @@ Also: --family --actor --stage --platform --description TEXT, --severity 1…4, 
 }
 
 func intelRemoveCommand() command.Command {
-	return command.ForNode("intel remove", "VALUE… [--json]", 1, -1, "withdraw what was added, tagged or dismissed by hand",
+	return command.ForNode("intel remove", "VALUE… [--yes] [--json]", 1, -1, "withdraw what was added, tagged or dismissed by hand",
 		`What sources report about the value is kept; "intel dismiss" overrides them.
 
     fengsui intel remove 203.0.113.150:3333`, func(f *command.Flags) command.Action {
-			return decideIntel(f, &threatintel.Decision{Act: threatintel.Withdraw}, "withdrawn", func() []string { return f.Args })
+			withdraw := decideIntel(f, &threatintel.Decision{Act: threatintel.Withdraw}, "withdrawn", func() []string { return f.Args })
+			return func(ctx context.Context, c *api.Client) error {
+				if err := f.Confirm("What was added, tagged or dismissed by hand for %s will be withdrawn, here and at every site below.", strings.Join(f.Args, ", ")); err != nil {
+					return err
+				}
+				return withdraw(ctx, c)
+			}
 		})
 }
 
 func intelDismissCommand() command.Command {
-	return command.ForNode("intel dismiss", "VALUE… --why TEXT [--json]", 1, -1, "mark indicators as false positives, overriding their sources",
+	return command.ForNode("intel dismiss", "VALUE… --reason TEXT [--json]", 1, -1, "mark indicators as false positives, overriding their sources",
 		`It applies here and at every site below, until "intel remove".
 
-    fengsui intel dismiss cdn.example.com --why 'our supplier of updates'`, func(f *command.Flags) command.Action {
+    fengsui intel dismiss cdn.example.com --reason 'our supplier of updates'`, func(f *command.Flags) command.Action {
 			d := &threatintel.Decision{Act: threatintel.Dismiss}
 			f.StringVar(&d.Description, "why", "", "")
+			f.Alias("reason", "why")
 			return decideIntel(f, d, "dismissed", func() []string { return f.Args })
 		})
 }
@@ -178,8 +199,9 @@ func intelListCommand() command.Command {
 			f.IntVar(&filter.Limit, "limit", 30, "")
 			return func(ctx context.Context, c *api.Client) error {
 				filter.Text = strings.Join(f.Args, "")
+				f.Rows("rows")
 				page, err := Intel(ctx, c, filter)
-				return command.Present(f, page, err, inteltext.Page)
+				return command.Present(f, page, err, inteltext.For(f).Page)
 			}
 		})
 }
@@ -193,10 +215,10 @@ func intelShowCommand() command.Command {
 			return func(ctx context.Context, c *api.Client) error {
 				if *cloud {
 					answers, err := AskCloud(ctx, c, f.Args[0])
-					return command.Present(f, answers, err, inteltext.Cloud)
+					return command.Present(f, answers, err, inteltext.For(f).Cloud)
 				}
 				d, err := IntelEntry(ctx, c, f.Args[0])
-				return command.Present(f, d, err, inteltext.Dossier)
+				return command.Present(f, d, err, inteltext.For(f).Dossier)
 			}
 		})
 }
@@ -220,15 +242,18 @@ What sites below have reported is listed as a candidate, with its origin.
 					return command.Usagef("want a VALUE, or --file")
 				}
 				var all []threatintel.Finding
-				began := time.Now()
+				began, progress := time.Now(), f.Env.Progress()
+				defer progress.Done()
 				for values := range slices.Chunk(f.Args, IntelValuesMax) {
+					progress.Count("values looked up", int64(len(all)), int64(len(f.Args)))
 					found, err := LookUp(ctx, c, values)
 					if err != nil {
 						return err
 					}
 					all = append(all, found...)
 				}
-				return command.Present(f, all, nil, func(all []threatintel.Finding) string { return inteltext.Findings(all, time.Since(began)) })
+				progress.Done()
+				return command.Present(f, all, nil, func(all []threatintel.Finding) string { return inteltext.For(f).Findings(all, time.Since(began)) })
 			}
 		})
 }
@@ -246,7 +271,7 @@ func intelExportCommand() command.Command {
 				}
 				x.Content = nil
 				return command.Present(f, x, err, func(x threatintel.Exported) string {
-					return inteltext.Line("%d indicators written as %s", x.Indicators, *to) + command.LossLines(x.Losses)
+					return inteltext.For(f).Line("%d indicators written as %s", x.Indicators, *to) + LossLines(f.Env, x.Losses)
 				})
 			}
 		})
@@ -258,13 +283,13 @@ func intelSourcesCommand() command.Command {
     fengsui intel sources`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
 			list, err := IntelSources(ctx, c)
-			return command.Present(f, list, err, inteltext.Sources)
+			return command.Present(f, list, err, inteltext.For(f).Sources)
 		}
 	})
 }
 
 func intelSourceCommand() command.Command {
-	return command.ForNode("intel source", "set|pull|undo|remove NAME [KIND [URL | VALUE…]] [--trust N] [--hours N] [--secret FILE] [--private]", 2, -1,
+	return command.ForNode("intel source", "set|pull|undo|remove NAME [KIND [URL | VALUE…]] [--trust N] [--hours N] [--secret FILE] [--private] [--yes]", 2, -1,
 		"add a feed, pull it, undo its last update, or remove it", `KIND is taxii (a collection), misp-feed, url (one file with the complete list), warninglist, file, the cloud services threatbook and virustotal,
 or own: names and networks that are never indicators. --trust is its reliability, out of 100. --private keeps it from the sites below.
 The secret is read from a file, or with - from standard input. It is the password of --user U, else the value of --header NAME, else a bearer token.
@@ -293,13 +318,22 @@ Also: --roots FILE, --proxy URL, and --local for a server on the node's own mach
 					return setIntelSource(ctx, c, f, s)
 				case len(f.Args) > 2:
 				case f.Args[0] == "pull":
+					progress := f.Env.Progress()
+					progress.Show("pulling %s …", s.Name)
 					u, err := PullIntelSource(ctx, c, s.Name)
+					progress.Done()
 					return command.Present(f, u, err, func(u threatintel.Update) string {
-						return inteltext.Update(s.Name, u, false) + command.LossLines(u.Losses)
+						return inteltext.For(f).Update(s.Name, u, false) + LossLines(f.Env, u.Losses)
 					})
 				case f.Args[0] == "undo":
+					if err := f.Confirm("The last update of source %s will be undone.", s.Name); err != nil {
+						return err
+					}
 					return UndoIntelSource(ctx, c, s.Name)
 				case f.Args[0] == "remove":
+					if err := f.Confirm("Source %s will be removed with its indicators, here and at the sites below that receive it.", s.Name); err != nil {
+						return err
+					}
 					return RemoveIntelSource(ctx, c, s.Name)
 				}
 				return command.Usagef("want set, pull, undo or remove, and one name")

@@ -67,7 +67,10 @@ func (f *intelFlags) read(ctx context.Context) (*threat.Collection, []feed.Readi
 	}
 	c := threat.NewCollection(time.Now())
 	readings := make([]feed.Reading, len(f.Args))
+	progress := f.Env.Progress()
+	defer progress.Done()
 	for i, name := range f.Args {
+		progress.Show("reading %s (%d of %d) …", name, i+1, len(f.Args))
 		if err := command.WithInput(ctx, f.Env, name, func(r io.Reader) (err error) {
 			if command.IsFolder(name) {
 				readings[i], err = feed.ReadFolder(os.DirFS(name), c)
@@ -102,7 +105,7 @@ func (f *intelFlags) readWarningLists(ctx context.Context, top string) error {
 
 func intelImportCommand() command.Command {
 	return command.Command{
-		Name: "intel import", Args: "FILE… [--source NAME] [--replace] [--column HEADING=FIELD] [--as warninglist|sample] [--share] [--dry-run] [--json]",
+		Name: "intel import", Args: "FILE… [--source NAME] [--replace] [--column HEADING=FIELD] [--as warninglist|sample] [--share] [--dry-run] [--yes] [--json]",
 		Summary: "import threat intelligence, or preview the import",
 		Help: `Each file adds to a source, named after the file unless --source is given. --replace removes the source's entries that are not in the file,
 and is refused unless all of the file can be read. --share reports the source to the sites above, until "intel unshare --source".
@@ -146,9 +149,9 @@ func runIntelImport(ctx context.Context, e command.Env, args []string) error {
 	if *f.JSON {
 		return command.PrintJSON(e.Stdout, map[string]any{"files": readings, "objects": objects, "for_sensors": values, "not_for_sensors": left.List(), "stored": false})
 	}
-	_, err = fmt.Fprintf(e.Stdout, "%sobjects: %s\nfor sensors: %s\n%sNothing was stored.\n",
-		readingLines(readings), CountsByName(objects), CountsByName(values), command.LossLines(left.List()))
-	return err
+	e.Printf("%sobjects: %s\nfor sensors: %s\n%sNothing was stored.\n",
+		readingLines(e, readings), CountsByName(e, objects), CountsByName(e, values), LossLines(e, left.List()))
+	return nil
 }
 
 func intelConvertCommand() command.Command {
@@ -193,7 +196,7 @@ func runIntelConvert(ctx context.Context, e command.Env, args []string) error {
 	if *f.JSON {
 		return command.PrintJSON(w, map[string]any{"files": readings, "format": *to, "losses": losses})
 	}
-	_, err = fmt.Fprintf(w, "%swritten as %s\n%s", readingLines(readings), *to, command.LossLines(losses))
+	_, err = io.WriteString(w, e.Sprintf("%swritten as %s\n%s", readingLines(e, readings), *to, LossLines(e, losses)))
 	return err
 }
 
@@ -221,20 +224,20 @@ func (f *intelFlags) write(c *threat.Collection, format, out string) ([]document
 	return losses, err
 }
 
-func readingLines(readings []feed.Reading) string {
+func readingLines(e command.Env, readings []feed.Reading) string {
 	var b strings.Builder
 	for _, r := range readings {
-		fmt.Fprintf(&b, "%s: %s, %s, objects: %d\n%s%s", terminal.Clean(r.File), r.Format, r.Encoding, r.Objects, accountLines(r.Account, r.Table), command.LossLines(r.Losses))
+		b.WriteString(e.Sprintf("%s: %s, %s, objects: %d\n%s%s", terminal.Clean(r.File), r.Format, r.Encoding, r.Objects, accountLines(e, r.Account, r.Table), LossLines(e, r.Losses)))
 	}
 	return b.String()
 }
 
 // accountLines says how many rows were read, from which columns, and which were skipped.
-func accountLines(a flat.Account, summary *table.Summary) string {
+func accountLines(e command.Env, a flat.Account, summary *table.Summary) string {
 	if a.Rows == 0 {
 		return ""
 	}
-	lines := []string{fmt.Sprintf("rows: %d, read: %d, skipped in whole or in part: %d", a.Rows, a.Rows-a.Skipped, a.Skipped)}
+	lines := []string{e.Sprintf("rows: %d, read: %d, skipped in whole or in part: %d", a.Rows, a.Rows-a.Skipped, a.Skipped)}
 	if summary != nil {
 		var headings []string
 		for _, c := range summary.Columns {
@@ -242,10 +245,13 @@ func accountLines(a flat.Account, summary *table.Summary) string {
 				headings = append(headings, c.Heading)
 			}
 		}
-		lines = append(append(lines, "indicators are taken from: "+strings.Join(headings, ", ")), summary.Notes()...)
+		lines = append(lines, e.Sprintf("indicators are taken from: %s", strings.Join(headings, ", ")))
+		for _, note := range summary.Notes() {
+			lines = append(lines, e.Message(note))
+		}
 	}
 	for _, f := range a.Faults {
-		lines = append(lines, fmt.Sprintf("%s: %s: %s", f.Place, terminal.Cut(f.Value, 100), f.Text))
+		lines = append(lines, fmt.Sprintf("%s: %s: %s", e.Message(f.Place), terminal.Cut(f.Value, 100), e.Message(f.Text)))
 	}
 	var b strings.Builder
 	for _, line := range lines {
@@ -254,11 +260,23 @@ func accountLines(a flat.Account, summary *table.Summary) string {
 	return b.String()
 }
 
+// LossLines is command.LossLines in the user's language.
+func LossLines(e command.Env, losses []document.Loss) string {
+	if len(losses) == 0 {
+		return e.T("         nothing lost\n")
+	}
+	losses = slices.Clone(losses)
+	for i, l := range losses {
+		losses[i].What, losses[i].Why = e.T(l.What), e.Message(l.Why)
+	}
+	return command.LossLines(losses)
+}
+
 // CountsByName prints counts in the order of their names.
-func CountsByName(counts map[string]int) string {
+func CountsByName(e command.Env, counts map[string]int) string {
 	var parts []string
 	for _, name := range slices.Sorted(maps.Keys(counts)) {
-		parts = append(parts, fmt.Sprint(counts[name], " ", name))
+		parts = append(parts, fmt.Sprint(counts[name], " ", e.T(name)))
 	}
-	return cmp.Or(strings.Join(parts, ", "), "none")
+	return cmp.Or(strings.Join(parts, ", "), e.T("none"))
 }

@@ -26,6 +26,7 @@ func listing[T any](f *command.Flags, route string, states bool, text func(T) st
 		f.StringVar(state, "state", "", "")
 	}
 	return func(ctx context.Context, c *api.Client) error {
+		f.Rows("rows")
 		page, err := api.Get[T](ctx, c, route, api.Values("q", strings.Join(f.Args, " "), "state", *state, "limit", strconv.Itoa(*limit)))
 		return command.Present(f, page, err, text)
 	}
@@ -33,9 +34,10 @@ func listing[T any](f *command.Flags, route string, states bool, text func(T) st
 
 // postEach sends one request after the other, and says of each what was done.
 func postEach[T any](ctx context.Context, c *api.Client, f *command.Flags, route, done string, requests []T) error {
+	f.Rows("")
 	for _, r := range requests {
 		key, err := api.Post[IntelKey](ctx, c, route, r)
-		if err := command.Present(f, key, err, func(k IntelKey) string { return inteltext.Line("%s %s", done, k.Key) }); err != nil {
+		if err := command.Present(f, key, err, func(k IntelKey) string { return inteltext.For(f).Line("%s %s", command.Word(done), k.Key) }); err != nil {
 			return err
 		}
 	}
@@ -96,15 +98,17 @@ func intelSharedCommand() command.Command {
 	return command.ForNode("intel shared", "[TEXT…] [--limit N] [--json]", 0, -1, "list what this site reports to the sites above",
 		`It covers what users have marked, attackers that they have blocked, attackers of honeypots, and malicious files.
 
-    fengsui intel shared`, func(f *command.Flags) command.Action { return listing(f, RouteIntelShared, false, inteltext.Shared) })
+    fengsui intel shared`, func(f *command.Flags) command.Action {
+			return listing(f, RouteIntelShared, false, inteltext.For(f).Shared)
+		})
 }
 
 func intelCandidatesCommand() command.Command {
 	return command.ForNode("intel candidates", "[TEXT…] [--state new|adopted|rejected|held] [--limit N] [--json]", 0, -1, "list the indicators that sites below have reported",
-		`Each report has a row, with its origin and evidence. INDEPENDENT counts this site and its direct children: a city and all its counties are one.
+		`Each report has a row, with its origin and evidence. The column "independent" counts this site and its direct children: a city and all its counties are one.
 
     fengsui intel candidates --state new`, func(f *command.Flags) command.Action {
-			return listing(f, RouteIntelCandidates, true, inteltext.Candidates)
+			return listing(f, RouteIntelCandidates, true, inteltext.For(f).Candidates)
 		})
 }
 
@@ -151,7 +155,7 @@ no automatic response. --withhold names the findings that this site does not sha
 				if err == nil && changed {
 					rules, err = SetSharingRules(ctx, c, rules)
 				}
-				return command.Present(f, rules, err, inteltext.Rules)
+				return command.Present(f, rules, err, inteltext.For(f).Rules)
 			}
 		})
 }
@@ -160,7 +164,7 @@ func lessonListCommand() command.Command {
 	return command.ForNode("lesson list", "[TEXT…] [--state own|new|adopted|rejected|received] [--limit N] [--json]", 0, -1, "search the lessons from closed incidents",
 		`Lists this site's own, the candidates from below (new), and those received from above. Every word of TEXT must occur.
 
-    fengsui lesson list 勒索 备份`, func(f *command.Flags) command.Action { return listing(f, RouteLessons, true, inteltext.Lessons) })
+    fengsui lesson list 勒索 备份`, func(f *command.Flags) command.Action { return listing(f, RouteLessons, true, inteltext.For(f).Lessons) })
 }
 
 func lessonShowCommand() command.Command {
@@ -169,7 +173,7 @@ func lessonShowCommand() command.Command {
     fengsui lesson show 440106-2026-0042`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
 			l, err := api.Get[sharing.LessonEntry](ctx, c, api.Fill(RouteLesson, f.Args[0]), nil)
-			return command.Present(f, l, err, inteltext.Lesson)
+			return command.Present(f, l, err, inteltext.For(f).Lesson)
 		}
 	})
 }
@@ -188,16 +192,19 @@ func lessonAddCommand() command.Command {
 					return command.Usagef("say with --advice what others should do")
 				}
 				added, err := api.Post[sharing.LessonEntry](ctx, c, RouteLessons, l)
-				return command.Present(f, added, err, inteltext.Lesson)
+				return command.Present(f, added, err, inteltext.For(f).Lesson)
 			}
 		})
 }
 
 func lessonRemoveCommand() command.Command {
-	return command.ForNode("lesson remove", "INCIDENT", 1, 1, "withdraw a lesson of this site", `It also disappears wherever it was adopted.
+	return command.ForNode("lesson remove", "INCIDENT [--yes]", 1, 1, "withdraw a lesson of this site", `It also disappears wherever it was adopted.
 
     fengsui lesson remove 440106-2026-0042`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
+			if err := f.Confirm("The lesson of incident %s will be removed, here and wherever it was adopted.", f.Args[0]); err != nil {
+				return err
+			}
 			_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.Fill(RouteLesson, f.Args[0]), nil, nil)
 			return err
 		}

@@ -13,13 +13,20 @@ import (
 	"fengsui/node/feature/vulnmgmt"
 	"fengsui/node/feature/vulnmgmt/posture"
 	"fengsui/node/infra/terminal"
+	"fengsui/node/module/command"
 	"fengsui/node/soc/duty"
 )
 
-func written(t *terminal.Table) string {
+// Text writes in the language of a command's user.
+type Text struct{ command.Env }
+
+// For returns the Text of a command.
+func For(f *command.Flags) Text { return Text{f.Env} }
+
+func (x Text) written(t *terminal.Table) string {
 	var b strings.Builder
 	if t.Len() > 0 {
-		_ = t.Print(&b) // a Builder takes everything
+		_ = t.Print(x.Translating(&b)) // a Builder takes everything
 	}
 	return b.String()
 }
@@ -42,6 +49,25 @@ func words(list ...string) string {
 	return terminal.Clean(strings.Join(strings.Fields(strings.Join(list, " ")), " "))
 }
 
+// each translates a list of the program's own words.
+func (x Text) each(list []string) string {
+	var all []string
+	for _, word := range list {
+		all = append(all, x.T(word))
+	}
+	return words(all...)
+}
+
+// Reasons lists the terms of a priority, each of the form "+15 exposed".
+func (x Text) Reasons(list []string) string {
+	var all []string
+	for _, reason := range list {
+		points, why, _ := strings.Cut(reason, " ")
+		all = append(all, points, x.T(why))
+	}
+	return words(all...)
+}
+
 func title(w *vulnmgmt.Row) string {
 	switch {
 	case w == nil:
@@ -53,49 +79,53 @@ func title(w *vulnmgmt.Row) string {
 }
 
 // Weaknesses is a list, or its groups if it has some.
-func Weaknesses(l vulnmgmt.Listing) string {
-	t := terminal.NewTable("PRIORITY>", "ID", "SITE", "WHERE…", "ASSET…", "WHAT…", "TOOLS", "STATE")
+func (x Text) Weaknesses(l vulnmgmt.Listing) string {
+	t := terminal.NewTable("priority>", "id", "site", "where…", "asset…", "what…", "tools", "state")
 	for _, w := range l.Rows {
-		t.Row(w.Priority, w.ID, w.Site, where(w.Host, w.Port), w.Asset.Name, title(&w), w.Tools, words(string(w.State), w.Ticket))
+		t.Row(w.Priority, w.ID, w.Site, where(w.Host, w.Port), w.Asset.Name, title(&w), w.Tools, words(x.T(string(w.State)), w.Ticket))
 	}
 	if l.Groups != nil {
-		t = terminal.NewTable("GROUP…", "HOSTS>", "CRITICAL>", "HIGH>", "MEDIUM>", "LOW>")
+		t = terminal.NewTable("group…", "hosts>", "critical>", "high>", "medium>", "low>")
 	}
 	for _, g := range l.Groups {
-		t.Row(words(g.Site.String(), cmp.Or(g.Value, "(all others)"), g.Name), g.Hosts, g.Levels[0], g.Levels[1], g.Levels[2], g.Levels[3])
+		t.Row(words(g.Site.String(), cmp.Or(g.Value, x.T("(all others)")), g.Name), g.Hosts, g.Levels[0], g.Levels[1], g.Levels[2], g.Levels[3])
 	}
-	out := written(t) + fmt.Sprintf("weaknesses: %d, hosts: %d\n", l.Total, l.Hosts)
+	out := x.written(t) + x.Sprintf("weaknesses: %d, hosts: %d\n", l.Total, l.Hosts)
 	if !l.Catalog {
-		out += "No catalogue is in force, so no version is matched and nothing is known to be exploited: fengsui policy issue catalog NAME FILE\n"
+		out += x.T("No catalogue is in force, so no version is matched and nothing is known to be exploited: fengsui policy issue catalog NAME FILE\n")
 	}
 	return out
 }
 
 // State says where a vulnerability stands now.
-func State(w vulnmgmt.Row) string {
-	return words(title(&w), "on", where(w.Host, w.Port), "is", string(w.State)) + "\n"
+func (x Text) State(w vulnmgmt.Row) string {
+	return words(x.Sprintf("%s on %s is %s", title(&w), where(w.Host, w.Port), command.Word(w.State))) + "\n"
 }
 
 // Weakness is all about one.
-func Weakness(d vulnmgmt.Detail) string {
+func (x Text) Weakness(d vulnmgmt.Detail) string {
 	var b strings.Builder
 	line := func(name string, values ...string) {
 		if value := words(values...); value != "" {
 			fmt.Fprintf(&b, "%s  %s\n", terminal.Pad(terminal.Clean(name), 10), value)
 		}
 	}
-	line("what", title(&d.Row), d.Alias)
-	line("where", d.Site.String(), where(d.Host, d.Port), d.Asset.Name, d.Asset.Unit)
-	line("priority", strconv.Itoa(d.Priority), "=", words(d.Points.Reasons(d.Severity, d.EPSS)...))
-	line("state", string(d.State), d.Ticket, minute(cmp.Or(d.Mended, d.Until)))
+	line(x.T("what"), title(&d.Row), d.Alias)
+	line(x.T("where"), d.Site.String(), where(d.Host, d.Port), d.Asset.Name, d.Asset.Unit)
+	line(x.T("priority"), strconv.Itoa(d.Priority), "=", x.Reasons(d.Points.Reasons(d.Severity, d.EPSS)))
+	line(x.T("state"), x.T(string(d.State)), d.Ticket, minute(cmp.Or(d.Mended, d.Until)))
 	if d.Decision != nil {
-		line("decided", string(d.Decision.State), "by", d.Decision.Who+":", d.Decision.Reason)
+		line(x.T("decided"), x.Sprintf("%s by %s: %s", command.Word(d.Decision.State), d.Decision.Who, d.Decision.Reason))
 	}
-	line("first seen", minute(d.First))
-	line("last seen", minute(d.Seen))
-	line("about", cmp.Or(d.Description, d.DescriptionZH))
-	line("fixed in", d.FixedIn)
-	line("solution", d.Solution)
+	line(x.T("first seen"), minute(d.First))
+	line(x.T("last seen"), minute(d.Seen))
+	about := cmp.Or(d.Description, d.DescriptionZH)
+	if x.Lang() == "zh" {
+		about = cmp.Or(d.DescriptionZH, about)
+	}
+	line(x.T("about"), about)
+	line(x.T("fixed in"), d.FixedIn)
+	line(x.T("solution"), d.Solution)
 	for _, f := range d.Findings {
 		line(f.Tool, cmp.Or(f.Evidence, f.Title))
 	}
@@ -110,24 +140,24 @@ func score(n *int) string {
 }
 
 // Posture is the score with its inputs, and that of each site.
-func Posture(o posture.Overview) string {
+func (x Text) Posture(o posture.Overview) string {
 	if o.Score == nil {
-		return "No asset is known, so there is no score: fengsui directory import assets FILE\n"
+		return x.T("No asset is known, so there is no score: fengsui directory import assets FILE\n")
 	}
-	head := fmt.Sprintf("posture %d of 100, assets: %d, attack paths: %d\n", *o.Score, o.Assets, o.Paths)
+	head := x.Sprintf("posture %d of 100, assets: %d, attack paths: %d\n", *o.Score, o.Assets, o.Paths)
 	if o.Cycle.Period != "" {
-		head += words("key period", o.Cycle.Period, o.Cycle.Title+": reviewed every hour") + "\n"
+		head += words(x.Sprintf("key period %s %s: reviewed every hour", o.Cycle.Period, o.Cycle.Title)) + "\n"
 	}
 	if o.Partial {
-		head += "Some of the week's alerts could not be counted.\n"
+		head += x.T("Some of the week's alerts could not be counted.\n")
 	}
-	inputs := terminal.NewTable("PART", "SCORE>", "INPUT", "ASSETS>", "AMONG>", "LOST>", "OF>")
+	inputs := terminal.NewTable("area", "score>", "input", "assets>", "among>", "lost>", "of>")
 	for _, p := range o.Parts {
 		for _, in := range p.Inputs {
-			inputs.Row(p.Name, score(p.Score), in.Name, in.Count, in.Among, fmt.Sprintf("%.1f", in.Lost), in.Points)
+			inputs.Row(command.Word(p.Name), score(p.Score), command.Word(in.Name), in.Count, in.Among, fmt.Sprintf("%.1f", in.Lost), in.Points)
 		}
 	}
-	sites := terminal.NewTable("SITE", "ASSETS>", "SCORE>", "THREAT>", "ASSET>", "WEAKNESS>", "DATA>", "RESPONSE>")
+	sites := terminal.NewTable("site", "assets>", "score>", "threat>", "asset>", "vulnerability>", "data>", "response>")
 	for _, s := range o.Sites {
 		row := []any{s.Site, s.Assets, score(s.Score)}
 		for _, p := range s.Parts {
@@ -135,70 +165,70 @@ func Posture(o posture.Overview) string {
 		}
 		sites.Row(row...)
 	}
-	return head + written(inputs) + "\n" + written(sites)
+	return head + x.written(inputs) + "\n" + x.written(sites)
 }
 
-func graded(c risk.Cell) string {
+func (x Text) graded(c risk.Cell) string {
 	if c.Grade < 1 || c.Grade > 5 {
 		return ""
 	}
-	return fmt.Sprint(c.Value, " ", []string{"very low", "low", "medium", "high", "very high"}[c.Grade-1])
+	return fmt.Sprint(c.Value, " ", x.T([]string{"very low", "low", "medium", "high", "very high"}[c.Grade-1]))
 }
 
 // Assets lists them by risk.
-func Assets(l posture.Assets) string {
-	t := terminal.NewTable("RISK", "VALUE>", "THREAT>", "WEAKNESS>", "SITE", "ASSET…", "MARKS")
+func (x Text) Assets(l posture.Assets) string {
+	t := terminal.NewTable("risk", "value>", "threat>", "vulnerability>", "site", "asset…", "marks")
 	for _, a := range l.Rows {
-		t.Row(graded(a.Rating.Risk), a.Rating.Value, a.Rating.Threat, a.Rating.Weakness, a.Site, words(a.Host, a.Name), words(a.Marks...))
+		t.Row(x.graded(a.Rating.Risk), a.Rating.Value, a.Rating.Threat, a.Rating.Weakness, a.Site, words(a.Host, a.Name), x.each(a.Marks))
 	}
-	return written(t) + fmt.Sprintf("%d of %d shown\n", len(l.Rows), l.Total)
+	return x.written(t) + x.Sprintf("%d of %d shown\n", len(l.Rows), l.Total)
 }
 
 // Threats has both lists in one table.
-func Threats(all posture.Threats) string {
-	t := terminal.NewTable("SUFFERED", "THREAT…", "ASSETS>", "IMPORTANT>")
-	for _, x := range all.Suffered {
-		t.Row("yes", x.Value, x.Assets, x.Important)
+func (x Text) Threats(all posture.Threats) string {
+	t := terminal.NewTable("observed", "threat…", "assets>", "important>")
+	for _, threat := range all.Suffered {
+		t.Row(command.Word("yes"), threat.Value, threat.Assets, threat.Important)
 	}
-	for _, x := range all.Looming {
-		t.Row("not yet", words(x.Kind, x.Value, x.Title), x.Assets, x.Important)
+	for _, threat := range all.Looming {
+		t.Row(command.Word("not yet"), words(x.T(threat.Kind), threat.Value, threat.Title), threat.Assets, threat.Important)
 	}
-	return cmp.Or(written(t), "No threat to an asset is known.\n")
+	return cmp.Or(x.written(t), x.T("No threat to an asset is known.\n"))
 }
 
 // Paths has a line for each step.
-func Paths(g posture.Graph) string {
-	t := terminal.NewTable("PATH>", "SITE", "HOW", "MACHINE…", "BY…", "ID")
+func (x Text) Paths(g posture.Graph) string {
+	t := terminal.NewTable("path>", "site", "how", "machine…", "by…", "id")
 	for i, path := range g.Paths {
 		for _, s := range path {
-			t.Row(i+1, s.Site, s.How, words(where(s.Host, s.Port), s.Name), title(s.Weakness), cmp.Or(s.Weakness, &vulnmgmt.Row{}).ID)
+			t.Row(i+1, s.Site, command.Word(s.How), words(where(s.Host, s.Port), s.Name), title(s.Weakness), cmp.Or(s.Weakness, &vulnmgmt.Row{}).ID)
 		}
 	}
-	return written(t) + fmt.Sprintf("%d of %d important assets can be reached; assets not surveyed: %d\n", g.Total, g.Important, g.Unsurveyed)
+	return x.written(t) + x.Sprintf("%d of %d important assets can be reached; assets not surveyed: %d\n", g.Total, g.Important, g.Unsurveyed)
 }
 
 // Exposure lists whom a warning concerns.
-func Exposure(e posture.Exposure) string {
+func (x Text) Exposure(e posture.Exposure) string {
 	if len(e.Numbers) == 0 {
-		return "That names no flaw by a number of CVE, CNVD or CNNVD.\n"
+		return x.T("That names no vulnerability by a CVE, CNVD or CNNVD ID.\n")
 	}
-	t := terminal.NewTable("SITE", "ASSET…", "UNIT…", "WEAK SINCE", "ATTACKED", "FELL", "MENDED")
+	t := terminal.NewTable("site", "asset…", "unit…", "vulnerability found", "attacked", "compromised", "fixed")
 	for _, a := range e.Assets {
 		t.Row(a.Site, words(a.Host, a.Name), a.Unit, minute(a.Weak), minute(a.Attacked), minute(a.Fell), minute(a.Mended))
 	}
-	return written(t) + fmt.Sprintf("%s: %d exposed, %d attacked, %d fallen, %d mended; assets not surveyed: %d\n",
+	return x.written(t) + x.Sprintf("%s: %d exposed, %d attacked, %d fallen, %d mended; assets not surveyed: %d\n",
 		terminal.Cut(words(e.Numbers...), 70), e.Now.Weak, e.Now.Attacked, e.Now.Fallen, e.Now.Mended, e.Unsurveyed)
 }
 
 // Entries lists the risks that were entered.
-func Entries(list []posture.Rated) string {
-	t := terminal.NewTable("ID", "RISK", "ASSET…", "WEAKNESS…", "TREATMENT", "OWNER", "RATED")
+func (x Text) Entries(list []posture.Rated) string {
+	t := terminal.NewTable("id", "risk", "asset…", "vulnerability…", "treatment", "owner", "rated")
 	for _, r := range list {
 		e, rated := r.Entry, minute(r.Entry.Changed)
 		if r.Stale {
-			rated += ", due again"
+			rated += x.T(", due again")
 		}
-		t.Row(e.ID, graded(r.Rating.Risk), e.Asset, e.Weakness, e.Treatment, e.Owner, rated)
+		t.Row(e.ID, x.graded(r.Rating.Risk), e.Asset, e.Weakness, command.Word(e.Treatment), e.Owner, rated)
 	}
-	return cmp.Or(written(t), "No risk has been entered.\n")
+	return cmp.Or(x.written(t), x.T("No risk has been entered.\n"))
 }

@@ -2,7 +2,6 @@ package vulnmgmtmod
 
 import (
 	"context"
-	"fmt"
 	"strings"
 	"time"
 
@@ -15,18 +14,19 @@ import (
 )
 
 func weaknessListCommand() command.Command {
-	return command.ForNode("weakness list", "[WORD…] [--scope SITE] [--host HOST] [--zone ZONE] [--system NAME] [--state STATE] [--only WHICH] [--by WHAT] [--limit N] [--offset N] [--out FILE] [--json]",
+	return command.ForNode("weakness list", "[WORD…] [--site SITE] [--host HOST] [--zone ZONE] [--system NAME] [--state STATE] [--only WHICH] [--by WHAT] [--limit N] [--offset N] [--out FILE] [--json]",
 		0, -1, "list vulnerabilities, the most urgent first", `--host    an address, a network or a name
 --state   open, ticketed, accepted, false, "mended" (fixed) or all; default: open and ticketed
 --only    critical, high, medium, low, exploited, exposed, important, "flaw" (in software), configuration or password
 --by      count them by asset, zone or system
 --out     write all of them into FILE.csv or FILE.xlsx
 
-    fengsui weakness list log4j --only exposed`, func(f *command.Flags) command.Action {
+    fengsui vulnerability list log4j --only exposed`, func(f *command.Flags) command.Action {
 			var q vulnmgmt.Filter
 			for name, value := range map[string]*string{"scope": &q.Scope, "host": &q.Host, "zone": &q.Zone, "system": &q.System, "state": &q.State, "only": &q.Only, "by": &q.By} {
 				f.StringVar(value, name, "", "")
 			}
+			f.Alias("site", "scope")
 			f.IntVar(&q.Limit, "limit", 50, "")
 			f.IntVar(&q.Offset, "offset", 0, "")
 			out := f.String("out", "", "")
@@ -34,8 +34,11 @@ func weaknessListCommand() command.Command {
 				if q.Text = strings.Join(f.Args, " "); *out != "" {
 					return fetchAs(*out, func(format string) ([]byte, error) { return WeaknessTable(ctx, c, q, format) })
 				}
+				if f.Rows("rows"); q.By != "" {
+					f.Rows("groups")
+				}
 				list, err := Weaknesses(ctx, c, q)
-				return command.Present(f, list, err, risktext.Weaknesses)
+				return command.Present(f, list, err, risktext.For(f).Weaknesses)
 			}
 		})
 }
@@ -44,10 +47,10 @@ func weaknessShowCommand() command.Command {
 	return command.ForNode("weakness show", "ID [--json]", 1, 1, "show a vulnerability's urgency, source and remedy",
 		`The scanners' output is shown only at the site that has the vulnerability.
 
-    fengsui weakness show kqzmwhtrbdxaplte`, func(f *command.Flags) command.Action {
+    fengsui vulnerability show kqzmwhtrbdxaplte`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
 				d, err := Weakness(ctx, c, f.Args[0])
-				return command.Present(f, d, err, risktext.Weakness)
+				return command.Present(f, d, err, risktext.For(f).Weakness)
 			}
 		})
 }
@@ -56,15 +59,15 @@ func weaknessTicketCommand() command.Command {
 	return command.ForNode("weakness ticket", "ID… [--unit UNIT] [--json]", 1, -1, "open a ticket for the owner of a host with vulnerabilities",
 		`The ticket closes by itself when a retest finds none of them.
 
-    fengsui weakness ticket kqzmwhtrbdxaplte`, func(f *command.Flags) command.Action {
+    fengsui vulnerability ticket kqzmwhtrbdxaplte`, func(f *command.Flags) command.Action {
 			unit := f.String("unit", "", "")
 			return func(ctx context.Context, c *api.Client) error {
 				ticket, err := TicketWeaknesses(ctx, c, vulnmgmt.Order{IDs: f.Args, Unit: *unit})
 				return command.Present(f, ticket, err, func(t cases.Row) string {
 					if t.Sent.IsZero() {
-						return fmt.Sprintf("ticket %s is opened; the plan wants more before it is sent\n", t.Number)
+						return f.Sprintf("ticket %s is opened; the plan requires further steps before it is sent\n", t.Number)
 					}
-					return fmt.Sprintf("ticket %s is sent to %s\n", t.Number, terminal.Clean(t.Unit.Name))
+					return f.Sprintf("ticket %s is sent to %s\n", t.Number, terminal.Clean(t.Unit.Name))
 				})
 			}
 		})
@@ -72,41 +75,48 @@ func weaknessTicketCommand() command.Command {
 
 func weaknessRetestCommand() command.Command {
 	return command.ForNode("weakness retest", "ID [--json]", 1, 1, "rescan the port of a vulnerability",
-		`This verifies a finding that was inferred from a service's version, and needs an authorisation on file. For a scanner's findings, use fengsui weakness import --retest.
+		`This verifies a finding that was inferred from a service's version, and needs an authorisation on file. For a scanner's findings, use fengsui vulnerability import --retest.
 
-    fengsui weakness retest kqzmwhtrbdxaplte`, func(f *command.Flags) command.Action {
+    fengsui vulnerability retest kqzmwhtrbdxaplte`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
 				w, err := RetestWeakness(ctx, c, f.Args[0])
-				return command.Present(f, w, err, risktext.State)
+				return command.Present(f, w, err, risktext.For(f).State)
 			}
 		})
 }
 
 func weaknessDecideCommand() command.Command {
-	return command.ForNode("weakness decide", "ID accepted|false|mended|open [--reason TEXT] [--days N] [--json]", 2, 2, "mark a vulnerability as accepted, false positive or fixed",
-		`"accepted" lasts for --days (30), "false" (a false positive) for good, and "mended" (fixed) until the vulnerability is seen again; "open" undoes a decision.
+	return command.ForNode("weakness decide", "ID accepted|false|mended|open [--reason TEXT] [--duration 720h] [--json]", 2, 2, "mark a vulnerability as accepted, false positive or fixed",
+		`"accepted" lasts for --duration (30 days), "false" (a false positive) for good, and "mended" (fixed) until the vulnerability is seen again; "open" undoes a decision.
 
-    fengsui weakness decide kqzmwhtrbdxaplte false --reason "Debian has fixed it"`, func(f *command.Flags) command.Action {
+    fengsui vulnerability decide kqzmwhtrbdxaplte false --reason "Debian has fixed it"`, func(f *command.Flags) command.Action {
 			reason, days := f.String("reason", "", ""), f.Int("days", 30, "")
+			duration := f.Duration("duration", 0, "")
+			f.Hide("days")
 			return func(ctx context.Context, c *api.Client) error {
 				v := vulnmgmt.Verdict{State: vulnmgmt.State(f.Args[1]), Reason: *reason}
 				if v.State == vulnmgmt.Accepted {
-					v.Until = time.Now().AddDate(0, 0, *days)
+					if v.Until = time.Now().AddDate(0, 0, *days); *duration != 0 {
+						v.Until = time.Now().Add(*duration)
+					}
 				}
 				w, err := DecideWeakness(ctx, c, f.Args[0], v)
-				return command.Present(f, w, err, risktext.State)
+				return command.Present(f, w, err, risktext.For(f).State)
 			}
 		})
 }
 
 func weaknessForgetCommand() command.Command {
-	return command.ForNode("weakness forget", "HOST [--json]", 1, 1, "remove the vulnerabilities of a decommissioned host",
+	return command.ForNode("weakness forget", "HOST [--yes] [--json]", 1, 1, "remove the vulnerabilities of a decommissioned host",
 		`They are removed here and at the sites above. Tickets are not changed.
 
-    fengsui weakness forget 10.1.0.8`, func(f *command.Flags) command.Action {
+    fengsui vulnerability forget 10.1.0.8`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
+				if err := f.Confirm("All vulnerabilities of %s will be removed, here and at the sites above.", f.Args[0]); err != nil {
+					return err
+				}
 				err := ForgetWeaknesses(ctx, c, f.Args[0])
-				return command.Present(f, ForgottenHost{Host: f.Args[0]}, err, func(h ForgottenHost) string { return h.Host + " is forgotten\n" })
+				return command.Present(f, ForgottenHost{Host: f.Args[0]}, err, func(h ForgottenHost) string { return f.Sprintf("the vulnerabilities of %s are removed\n", h.Host) })
 			}
 		})
 }

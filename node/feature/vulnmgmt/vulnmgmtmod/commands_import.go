@@ -18,6 +18,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/feature/threatintel/threatintelmod"
 	"fengsui/node/feature/vulnmgmt"
+	"fengsui/node/feature/vulnmgmt/risktext"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
 	"fengsui/node/site/policy/policymod"
@@ -42,7 +43,7 @@ content, and plain tables of vulnerabilities (CSV, XLSX). A file that cannot be 
 --important HOST,…   the most important hosts
 --all                every vulnerability, not the first 20, and the name of every field that was not read; --json always has all
 
-    fengsui weakness import --dry-run office.nessus openvas.xml --catalog kev.json --exposed 203.0.113.0/24` + command.NodeFlagsHelp,
+    fengsui vulnerability import --dry-run office.nessus openvas.xml --catalog kev.json --exposed 203.0.113.0/24` + command.NodeFlagsHelp,
 		Run: runWeaknessImport,
 	}
 }
@@ -81,7 +82,9 @@ func runWeaknessImport(ctx context.Context, e command.Env, args []string) error 
 	}
 	files, findings := make([]scanFile, len(f.Args)), []vuln.Finding{}
 	var unread []error
+	progress := e.Progress()
 	for i, name := range f.Args {
+		progress.Show("reading %s (%d of %d) …", name, i+1, len(f.Args))
 		file := &files[i]
 		file.File = name
 		err := command.WithInput(ctx, e, name, func(r io.Reader) (err error) {
@@ -96,6 +99,7 @@ func runWeaknessImport(ctx context.Context, e command.Env, args []string) error 
 			}
 			return err
 		})
+		progress.Done()
 		switch {
 		case ctx.Err() != nil:
 			return ctx.Err()
@@ -117,20 +121,20 @@ func runWeaknessImport(ctx context.Context, e command.Env, args []string) error 
 	if *f.JSON {
 		err = command.PrintJSON(e.Stdout, map[string]any{"files": files, "findings": findings, "weaknesses": weaknesses, "stored": false})
 	} else if len(unread) < len(files) || len(findings) > 0 {
-		err = printWeaknesses(e.Stdout, files, findings, weaknesses, *all)
+		err = printWeaknesses(e, files, findings, weaknesses, *all)
 	}
 	return errors.Join(append(unread, err)...)
 }
 
-func scanLosses(list []document.Loss, all bool) string {
+func scanLosses(e command.Env, list []document.Loss, all bool) string {
 	var losses document.Losses
 	for _, l := range list {
 		if l.Why == document.NotRead && !all {
-			l.What, l.Example = "values", "--all names their fields"
+			l.What, l.Example = "values", e.T("--all names their fields")
 		}
 		losses.Merge([]document.Loss{l})
 	}
-	return command.LossLines(losses.List())
+	return threatintelmod.LossLines(e, losses.List())
 }
 
 func fieldNames() string {
@@ -142,48 +146,48 @@ func fieldNames() string {
 }
 
 // tableLines tells how a table was read, if the file was one.
-func tableLines(s *table.Summary) string {
+func tableLines(e command.Env, s *table.Summary) string {
 	if s == nil {
 		return ""
 	}
-	lines := fmt.Sprintf("%7d  rows read\n", s.Rows)
+	lines := e.Sprintf("%7d  rows read\n", s.Rows)
 	if ignored := s.Ignored(); len(s.Fields) > 0 && ignored != nil { // a scanner's own columns are among the losses
-		lines += "         columns left out (see --column): " + terminal.Clean(strings.Join(ignored, ", ")) + "\n"
+		lines += e.Sprintf("         columns left out (see --column): %s\n", terminal.Clean(strings.Join(ignored, ", ")))
 	}
 	for _, note := range s.Notes() {
-		lines += "         " + terminal.Clean(note) + "\n"
+		lines += "         " + terminal.Clean(e.Message(note)) + "\n"
 	}
 	return lines
 }
 
-func (f scanFile) lines(all bool) string {
-	return fmt.Sprintf("%s: %s %s, %s, hosts: %d, findings: %d\n%s",
-		terminal.Clean(f.File), cmp.Or(f.Tool, "empty"), f.Syntax, f.Encoding, len(f.Hosts), f.Count, tableLines(f.Table)+scanLosses(f.Losses, all))
+func (f scanFile) lines(e command.Env, all bool) string {
+	return e.Sprintf("%s: %s %s, %s, hosts: %d, findings: %d\n%s",
+		terminal.Clean(f.File), cmp.Or(f.Tool, e.T("empty")), f.Syntax, f.Encoding, len(f.Hosts), f.Count, tableLines(e, f.Table)+scanLosses(e, f.Losses, all))
 }
 
-func printWeaknesses(out io.Writer, files []scanFile, findings []vuln.Finding, weaknesses []vuln.Weakness, all bool) error {
+func printWeaknesses(e command.Env, files []scanFile, findings []vuln.Finding, weaknesses []vuln.Weakness, all bool) error {
 	for _, f := range files {
 		if f.Report != nil {
-			fmt.Fprint(out, f.lines(all))
+			e.Printf("%s", f.lines(e, all))
 		}
 	}
 	statuses, severities := map[string]int{}, map[string]int{}
 	for _, f := range findings {
 		statuses[string(f.Status)]++
 	}
-	t := terminal.NewTable("PRIORITY>", "WHERE…", "ID", "TITLE…", "TOOLS", "WHY")
+	t := terminal.NewTable("priority>", "where…", "id", "title…", "tools", "why")
 	for i, w := range weaknesses {
 		severities[w.Severity.String()]++
 		if all || i < 20 {
-			t.Row(w.Priority, command.Endpoint(w.Host, w.Port), w.ID, terminal.Cut(terminal.Clean(w.Title), 80), strings.Join(w.Tools, ","), strings.Join(w.Reasons, " "))
+			t.Row(w.Priority, command.Endpoint(w.Host, w.Port), w.ID, terminal.Cut(terminal.Clean(w.Title), 80), strings.Join(w.Tools, ","), risktext.Text{Env: e}.Reasons(w.Reasons))
 		}
 	}
-	fmt.Fprintf(out, "findings: %s\nweaknesses: %s\n", threatintelmod.CountsByName(statuses), threatintelmod.CountsByName(severities))
-	if err := t.Print(out); err != nil {
+	e.Printf("findings: %s\nweaknesses: %s\n", threatintelmod.CountsByName(e, statuses), threatintelmod.CountsByName(e, severities))
+	if err := t.Print(e.Stdout); err != nil {
 		return err
 	}
-	_, err := fmt.Fprintf(out, "%d of %d shown. Nothing was stored.\n", t.Len(), len(weaknesses))
-	return err
+	e.Printf("%d of %d shown. Nothing was stored.\n", t.Len(), len(weaknesses))
+	return nil
 }
 
 // compressed is a file as it is sent. It is not decoded here, so that the node sees all that is wrong with it.
@@ -219,18 +223,23 @@ func keepReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, all b
 		return err
 	}
 	var faults []error
-	for _, name := range f.Args {
+	f.Rows("")
+	progress := f.Env.Progress()
+	for i, name := range f.Args {
 		faults = append(faults, command.WithInput(ctx, f.Env, name, func(r io.Reader) error {
+			progress.Show("importing %s (%d of %d) …", name, i+1, len(f.Args))
+			defer progress.Done()
 			if u.Content, err = compressed(r); err != nil {
 				return err
 			}
 			done, err := ImportWeaknesses(ctx, c, u)
+			progress.Done()
 			if api.CodeOf(err) == api.CodeBadRequest {
 				return errors.New(err.Error()) // a Problem would be printed alone, without the name of its file
 			}
 			return command.Present(f, done, err, func(d vulnmgmt.Imported) string {
-				return fmt.Sprintf("%s: %s, hosts: %d, findings: %d (%d information, %d older than the last retest, %d dropped)\n%sweaknesses: %d new, %d mended\n",
-					terminal.Clean(name), d.Tool, d.Hosts, d.Findings, d.Information, d.Stale, d.Dropped, tableLines(d.Table)+scanLosses(d.Losses, all), d.New, d.Mended)
+				return f.Sprintf("%s: %s, hosts: %d, findings: %d (%d information, %d older than the last retest, %d dropped)\n%sweaknesses: %d new, %d mended\n",
+					terminal.Clean(name), d.Tool, d.Hosts, d.Findings, d.Information, d.Stale, d.Dropped, tableLines(f.Env, d.Table)+scanLosses(f.Env, d.Losses, all), d.New, d.Mended)
 			})
 		}))
 	}

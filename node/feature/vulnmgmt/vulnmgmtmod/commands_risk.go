@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"fengsui/node/api"
@@ -14,33 +15,36 @@ import (
 )
 
 func riskPostureCommand() command.Command {
-	return command.ForNode("risk posture", "[--scope SITE] [--json]", 0, 0, "score the security posture in five areas, and compare the sites",
-		`Each input is a share of assets; "risk assets --only INPUT" lists them. --scope is a site with all below it; with ! after its code, that site alone.
+	return command.ForNode("risk posture", "[--site SITE] [--json]", 0, 0, "score the security posture in five areas, and compare the sites",
+		`Each input is a share of assets; "risk assets --only INPUT" lists them. --site is a site with all below it; with ! after its code, that site alone.
 
-    fengsui risk posture --scope 440100`, func(f *command.Flags) command.Action {
+    fengsui risk posture --site 440100`, func(f *command.Flags) command.Action {
 			scope := f.String("scope", "", "")
+			f.Alias("site", "scope")
 			return func(ctx context.Context, c *api.Client) error {
 				o, err := Posture(ctx, c, *scope)
-				return command.Present(f, o, err, risktext.Posture)
+				return command.Present(f, o, err, risktext.For(f).Posture)
 			}
 		})
 }
 
 func riskAssetsCommand() command.Command {
-	return command.ForNode("risk assets", "[TEXT] [--scope SITE] [--only NAME] [--limit N] [--offset N] [--out FILE] [--json]", 0, 1, "rank assets by risk, or print the assessment",
+	return command.ForNode("risk assets", "[TEXT] [--site SITE] [--only NAME] [--limit N] [--offset N] [--out FILE] [--json]", 0, 1, "rank assets by risk, or print the assessment",
 		`The risk, from 3 to 25, is computed by the matrix method from the asset's value, its threat and its worst vulnerability. --only takes a mark, such as
 important, exposed or unregistered, or an input of the posture. --out FILE.pdf or FILE.docx writes the assessment with its treatment plan.
 
     fengsui risk assets --only important`, func(f *command.Flags) command.Action {
 			scope, only, out := f.String("scope", "", ""), f.String("only", "", ""), f.String("out", "", "")
+			f.Alias("site", "scope")
 			limit, offset := f.Int("limit", 50, ""), f.Int("offset", 0, "")
 			return func(ctx context.Context, c *api.Client) error {
 				filter := posture.Filter{Scope: *scope, Text: strings.Join(f.Args, ""), Only: *only, Limit: *limit, Offset: *offset}
 				if *out != "" {
 					return fetchAs(*out, func(format string) ([]byte, error) { return RiskReport(ctx, c, filter, format) })
 				}
+				f.Rows("rows")
 				list, err := RiskAssets(ctx, c, filter)
-				return command.Present(f, list, err, risktext.Assets)
+				return command.Present(f, list, err, risktext.For(f).Assets)
 			}
 		})
 }
@@ -55,52 +59,95 @@ func fetchAs(name string, fetch func(format string) ([]byte, error)) error {
 }
 
 func riskThreatsCommand() command.Command {
-	return command.ForNode("risk threats", "[--scope SITE] [--json]", 0, 0, "list observed and potential threats to assets",
+	return command.ForNode("risk threats", "[--site SITE] [--json]", 0, 0, "list observed and potential threats to assets",
 		`Observed threats are the alerts of 7 days. Potential threats are the assets' vulnerabilities that are exploited elsewhere, and indicators that name the assets.
 
     fengsui risk threats`, func(f *command.Flags) command.Action {
 			scope := f.String("scope", "", "")
+			f.Alias("site", "scope")
 			return func(ctx context.Context, c *api.Client) error {
 				all, err := RiskThreats(ctx, c, *scope)
-				return command.Present(f, all, err, risktext.Threats)
+				if err == nil && f.Env.Format() != "" {
+					return command.PrintJSON(f.Env.Stdout, threatRows(all))
+				}
+				return command.Present(f, all, err, risktext.For(f).Threats)
 			}
 		})
 }
 
+// threatRow is a row of the table of threats, for -o.
+type threatRow struct {
+	Observed bool `json:"observed"`
+	posture.Threat
+}
+
+func threatRows(all posture.Threats) (rows []threatRow) {
+	for i, t := range slices.Concat(all.Suffered, all.Looming) {
+		rows = append(rows, threatRow{i < len(all.Suffered), t})
+	}
+	return rows
+}
+
+// stepRow is a row of the table of attack paths, for -o.
+type stepRow struct {
+	Path int `json:"path"`
+	posture.Step
+}
+
+func stepRows(g posture.Graph) (rows []stepRow) {
+	for i, path := range g.Paths {
+		for _, step := range path {
+			rows = append(rows, stepRow{i + 1, step})
+		}
+	}
+	return rows
+}
+
 func riskPathsCommand() command.Command {
-	return command.ForNode("risk paths", "[--scope SITE] [--json]", 0, 0, "list possible attack paths to important assets",
+	return command.ForNode("risk paths", "[--site SITE] [--json]", 0, 0, "list possible attack paths to important assets",
 		`A path begins outside or at a compromised machine. It continues to a vulnerable service of which the machine is a client or a neighbour, or to a
 database or a login to which it has access.
 
     fengsui risk paths`, func(f *command.Flags) command.Action {
 			scope := f.String("scope", "", "")
+			f.Alias("site", "scope")
 			return func(ctx context.Context, c *api.Client) error {
 				g, err := AttackPaths(ctx, c, *scope)
-				return command.Present(f, g, err, risktext.Paths)
+				if err == nil && f.Env.Format() != "" {
+					return command.PrintJSON(f.Env.Stdout, stepRows(g))
+				}
+				return command.Present(f, g, err, risktext.For(f).Paths)
 			}
 		})
 }
 
 func riskExposureCommand() command.Command {
-	return command.ForNode("risk exposure", "[NUMBER…] [--package NAME] [--warning NUMBER] [--scope SITE] [--json]", 0, -1, "show who is affected by the vulnerabilities of a warning",
+	return command.ForNode("risk exposure", "[NUMBER…] [--package NAME] [--warning NUMBER] [--site SITE] [--json]", 0, -1, "show who is affected by the vulnerabilities of a warning",
 		`Name vulnerabilities by their IDs, by an issued package (fengsui policy issue catalog NAME FILE), or by a warning whose text has their IDs.
 
     fengsui risk exposure CVE-2021-44228`, func(f *command.Flags) command.Action {
 			scope, pack, warning := f.String("scope", "", ""), f.String("package", "", ""), f.String("warning", "", "")
+			f.Alias("site", "scope")
 			return func(ctx context.Context, c *api.Client) error {
+				f.Rows("assets")
 				e, err := Exposure(ctx, c, posture.Query{Scope: *scope, Package: *pack, Warning: *warning, Text: strings.Join(f.Args, " ")})
-				return command.Present(f, e, err, risktext.Exposure)
+				return command.Present(f, e, err, risktext.For(f).Exposure)
 			}
 		})
 }
 
 func riskEntriesCommand() command.Command {
-	return command.ForNode("risk entries", "[--save FILE] [--remove ID] [--json]", 0, 0, "list, add or remove manually recorded risks",
+	return command.ForNode("risk entries", "[--save FILE] [--remove ID] [--yes] [--json]", 0, 0, "list, add or remove manually recorded risks",
 		`FILE is one entry in JSON, as --json prints them; with id and version it reassesses that risk. docs/en/risk.md has an example.
 
     fengsui risk entries --save cellar.json`, func(f *command.Flags) command.Action {
 			save, remove := f.String("save", "", ""), f.String("remove", "", "")
 			return func(ctx context.Context, c *api.Client) (err error) {
+				if *remove != "" {
+					if err := f.Confirm("Risk entry %s will be removed with its treatment plan.", *remove); err != nil {
+						return err
+					}
+				}
 				if *save != "" {
 					err = saveRisk(ctx, f.Env, c, *save)
 				}
@@ -111,7 +158,7 @@ func riskEntriesCommand() command.Command {
 					return err
 				}
 				list, err := Risks(ctx, c)
-				return command.Present(f, list, err, risktext.Entries)
+				return command.Present(f, list, err, risktext.For(f).Entries)
 			}
 		})
 }

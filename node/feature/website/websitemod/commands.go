@@ -45,24 +45,32 @@ func websiteAddCommand() command.Command {
 			for _, site := range split(from) {
 				entry.From = append(entry.From, identity.Site(site))
 			}
-			return websiteDone(f, "is entered", SaveWebsites(ctx, c, entry))
+			return websiteDone(f, "is saved", SaveWebsites(ctx, c, entry))
 		},
 	}
 }
 
 func websiteDone(f *command.Flags, what string, err error) error {
 	if err == nil {
-		fmt.Fprintln(f.Env.Stderr, f.Args[0], what)
+		f.Notef("%s %s\n", f.Args[0], command.Word(what))
 	}
 	return err
 }
 
-func websiteOrder(verb, summary, help, done string, do func(context.Context, *api.Client, string) error) command.Command {
+// websiteOrder is a command about one website. With a warning, a format for its ID, it asks first.
+func websiteOrder(verb, summary, help, done, warning string, do func(context.Context, *api.Client, string) error) command.Command {
+	args := "ID"
+	if warning != "" {
+		args += " [--yes]"
+	}
 	return command.Command{
-		Name: "website " + verb, Args: "ID", Summary: summary, Help: help + "\n\n    fengsui website " + verb + " 4401060001" + command.NodeFlagsHelp,
+		Name: "website " + verb, Args: args, Summary: summary, Help: help + "\n\n    fengsui website " + verb + " 4401060001" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			c, err := f.ParseAndDial(args, 1, 1, "the ID of a website")
+			if err == nil && warning != "" {
+				err = f.Confirm(warning, f.Args[0])
+			}
 			if err != nil {
 				return err
 			}
@@ -72,16 +80,18 @@ func websiteOrder(verb, summary, help, done string, do func(context.Context, *ap
 }
 
 func websiteRemoveCommand() command.Command {
-	return websiteOrder("remove", "stop monitoring a website", "Its alerts and evidence stay.", "is watched no longer", RemoveWebsite)
+	return websiteOrder("remove", "stop monitoring a website", "Its alerts and evidence stay.", "is removed",
+		"Website %s will be removed, and no site will monitor it any more.", RemoveWebsite)
 }
 
 func websiteCheckCommand() command.Command {
 	return websiteOrder("check", "check a website from every probe site now", "If an authorisation is on file, it is also checked for vulnerabilities.",
-		"is being looked at: see fengsui website show", CheckWebsite)
+		"is being checked: see fengsui website show", "", CheckWebsite)
 }
 
 func websiteAcceptCommand() command.Command {
-	return websiteOrder("accept", "accept a website's current changes as harmless", "Review them first with `fengsui website show`.", "is expected to be as it is now",
+	return websiteOrder("accept", "accept a website's current changes as harmless", "Review them first with `fengsui website show`.", "is accepted as it is now",
+		"The current changes of website %s will be accepted as harmless, and will raise no more alerts.",
 		func(ctx context.Context, c *api.Client, id string) error {
 			row, err := Website(ctx, c, "", id)
 			if err != nil {
@@ -93,11 +103,12 @@ func websiteAcceptCommand() command.Command {
 
 func websiteListCommand() command.Command {
 	return command.Command{
-		Name: "website list", Args: "[WORD] [--scope SITE] [--only unreachable|unsafe] [--limit N] [--json]", Summary: "list availability and safety of websites, the worst first",
+		Name: "website list", Args: "[WORD] [--site SITE] [--only unreachable|unsafe] [--limit N] [--json]", Summary: "list availability and safety of websites, the worst first",
 		Help: "A website is up, down for all probe sites, or partly down. Availability covers the last 30 days.\n\n    fengsui website list --only unsafe" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			scope, only, limit := f.String("scope", "", "this site and all below it"), f.String("only", "", "only these"), f.Int("limit", 1000, "how many at most")
+			f.Alias("site", "scope")
 			c, err := f.ParseAndDial(args, 0, 1, "")
 			if err != nil {
 				return err
@@ -106,9 +117,13 @@ func websiteListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			defer fmt.Fprintf(e.Stderr, "%d of %d websites\n", len(b.Rows), b.All)
+			defer f.Notef("%d of %d websites\n", len(b.Rows), b.All)
 			return command.PrintAll(f, b.Rows, []string{"id", "owner", "reach", "available", "troubles", "url…"}, func(r website.Row) []any {
-				return []any{r.ID, string(r.Owner), string(r.Reach), availability(r), strings.Trim(fmt.Sprint(r.Troubles), "[]"), r.URL}
+				var troubles []string
+				for _, kind := range r.Troubles {
+					troubles = append(troubles, e.T(string(kind)))
+				}
+				return []any{r.ID, string(r.Owner), command.Word(r.Reach), availability(r), strings.Join(troubles, " "), r.URL}
 			})
 		},
 	}
@@ -123,11 +138,12 @@ func availability(r website.Row) string {
 
 func websiteShowCommand() command.Command {
 	return command.Command{
-		Name: "website show", Args: "ID [--owner SITE] [--json]", Summary: "show a website as each probe site sees it",
+		Name: "website show", Args: "ID [--site SITE] [--json]", Summary: "show a website as each probe site sees it",
 		Help: "Shows timings by phase, certificate, resolvers, findings, evidence, and the last two vulnerability checks.\n\n    fengsui website show 4401060001" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			owner := f.String("owner", "", "the site that has entered it")
+			f.Alias("site", "owner")
 			c, err := f.ParseAndDial(args, 1, 1, "the ID of a website")
 			if err != nil {
 				return err
@@ -139,21 +155,21 @@ func websiteShowCommand() command.Command {
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, r)
 			}
-			err = command.Pairs(e.Stdout, "website", r.ID+" "+r.Name, "url", r.URL, "reach", string(r.Reach), "available", availability(r))
+			err = command.Pairs(e.Stdout, "website", r.ID+" "+r.Name, "url", r.URL, "reach", command.Word(r.Reach), "available", availability(r))
 			for _, v := range r.Vantages {
 				fmt.Fprintln(e.Stdout)
-				err = errors.Join(err, command.Pairs(e.Stdout, vantageLines(v)...))
+				err = errors.Join(err, command.Pairs(e.Stdout, vantageLines(e, v)...))
 			}
 			return err
 		},
 	}
 }
 
-func vantageLines(v website.ProbeSite) (lines []any) {
+func vantageLines(e command.Env, v website.ProbeSite) (lines []any) {
 	add := func(name, format string, args ...any) {
-		lines = append(lines, name, strings.TrimSpace(fmt.Sprintf(format, args...)))
+		lines = append(lines, name, strings.TrimSpace(e.Sprintf(format, args...)))
 	}
-	add("from", "%s: %s", v.Site, v.Reach)
+	add("from", "%s: %s", v.Site, command.Word(v.Reach))
 	s := v.Sighting
 	if s == nil {
 		return lines
@@ -166,32 +182,32 @@ func vantageLines(v website.ProbeSite) (lines []any) {
 		add("certificate", "of %s, until %s", c.Issuer, command.When(c.Until))
 	}
 	for _, r := range s.Names {
-		add("resolver", "%s: %s%s", cmp.Or(r.Resolver, "local"), strings.Join(r.Addresses, " "), r.Error)
+		add("resolver", "%s: %s%s", cmp.Or(r.Resolver, e.T("local")), strings.Join(r.Addresses, " "), e.Message(r.Error))
 	}
-	add("browser", "%s %s", command.When(s.Browser.At), s.Browser.Error)
+	add("browser", "%s %s", command.When(s.Browser.At), e.Message(s.Browser.Error))
 	var signs []webpage.Sign
 	for _, f := range s.Findings {
 		signs = append(signs, f.Sign)
 	}
-	lines = append(lines, signLines(webpage.Gravest(signs, len(signs)))...)
-	for _, e := range s.Episodes {
-		if e.Evidence != "" {
-			add("evidence", "%s %s (%s, %s)", v.Site, e.Evidence, e.Kind, command.When(e.Since))
+	lines = append(lines, signLines(e, webpage.Gravest(signs, len(signs)))...)
+	for _, episode := range s.Episodes {
+		if episode.Evidence != "" {
+			add("evidence", "%s %s (%s, %s)", v.Site, episode.Evidence, command.Word(episode.Kind), command.When(episode.Since))
 		}
 	}
 	for _, c := range s.Checkups {
-		add("checkup", "%s under %s: %d weaknesses in %d requests %s", command.When(c.At), c.Permit, len(c.Weaknesses), c.Requests, c.Error)
+		add("checkup", "%s under %s: %d vulnerabilities in %d requests %s", command.When(c.At), c.Permit, len(c.Weaknesses), c.Requests, e.Message(c.Error))
 		for _, w := range c.Weaknesses {
-			add("  "+w.Grade().String(), "%s %s", w.Title, w.Path)
+			add("  "+e.T(w.Grade().String()), "%s %s", w.Title, w.Path)
 		}
 	}
-	add("next checkup", "%s", cmp.Or(s.Forbidden, command.When(s.Next)))
+	add("next checkup", "%s", cmp.Or(e.Message(s.Forbidden), command.When(s.Next)))
 	return lines
 }
 
-func signLines(signs []webpage.Sign) (lines []any) {
+func signLines(e command.Env, signs []webpage.Sign) (lines []any) {
 	for _, s := range signs {
-		lines = append(lines, terminal.Clean(string(s.Kind)), s.Why+": "+s.Subject)
+		lines = append(lines, terminal.Clean(string(s.Kind)), e.Message(s.Why)+": "+s.Subject)
 	}
 	return lines
 }
@@ -219,8 +235,8 @@ func websiteEvidenceCommand() command.Command {
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, kept)
 			}
-			gone := fmt.Sprintf("structure %d%%, text %d%%, picture %d%%", kept.Change.Structure, kept.Change.Text, kept.Change.Picture)
-			lines := append([]any{"url", kept.URL, "seen", command.When(kept.At), "sm3", kept.SM3, "changed", gone}, signLines(kept.Signs)...)
+			gone := f.Sprintf("structure %d%%, text %d%%, picture %d%%", kept.Change.Structure, kept.Change.Text, kept.Change.Picture)
+			lines := append([]any{"url", kept.URL, "seen", command.When(kept.At), "sm3", kept.SM3, "changed", gone}, signLines(e, kept.Signs)...)
 			for _, line := range kept.Removed {
 				lines = append(lines, "-", line)
 			}
@@ -235,14 +251,17 @@ func websiteEvidenceCommand() command.Command {
 func websiteJudgeCommand() command.Command {
 	return command.Command{
 		Name: "website judge", Args: "URL [--json]", Summary: "open any URL in a sandboxed browser and report whether it is harmful",
-		Help: "The verdict comes with its reasons and every request that the page made. Its server sees the node's address.\n\n    fengsui website judge https://example.com/" + command.NodeFlagsHelp,
+		Help: "The verdict comes with its reasons and every request that the page made. Its server sees the node's address.\n\n    fengsui website analyse https://example.com/" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			c, err := f.ParseAndDial(args, 1, 1, "a URL")
 			if err != nil {
 				return err
 			}
+			progress := e.Progress()
+			progress.Show("opening %s …", f.Args[0])
 			j, err := JudgeURL(ctx, c, f.Args[0])
+			progress.Done()
 			if err != nil {
 				return err
 			}
@@ -250,9 +269,9 @@ func websiteJudgeCommand() command.Command {
 				return command.PrintJSON(e.Stdout, j)
 			}
 			if j.Partial != "" {
-				fmt.Fprintf(e.Stderr, "judged in part: %q\n", j.Partial)
+				f.Notef("analysed in part: %q\n", e.Message(j.Partial))
 			}
-			if err := command.Pairs(e.Stdout, append([]any{"verdict", j.Verdict, "url", j.URL}, signLines(j.Signs)...)...); err != nil || len(j.Trace) == 0 {
+			if err := command.Pairs(e.Stdout, append([]any{"verdict", command.Word(j.Verdict), "url", j.URL}, signLines(e, j.Signs)...)...); err != nil || len(j.Trace) == 0 {
 				return err
 			}
 			fmt.Fprintln(e.Stdout)
