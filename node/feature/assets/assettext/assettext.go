@@ -25,11 +25,11 @@ type Text struct{ command.Env }
 func For(f *command.Flags) Text { return Text{f.Env} }
 
 // Table prints items in columns.
-func Table[T any](x Text, items []T, header string, row func(T) []any) string {
+func Table[T any](x Text, items []T, header []string, row func(T) []any) string {
 	if len(items) == 0 {
 		return x.T("none\n")
 	}
-	t := terminal.NewTable(strings.Split(header, ",")...)
+	t := terminal.NewTable(header...)
 	for _, item := range items {
 		t.Row(row(item)...)
 	}
@@ -56,7 +56,7 @@ func parts(r *assets.Row) (*directory.Asset, *asset.Machine) {
 
 // List is a page of assets with its figures.
 func (x Text) List(l assets.Listing) string {
-	return Table(x, l.Rows, "site,ip,state,name,unit,severity,seen,services…", func(r assets.Row) []any {
+	return Table(x, l.Rows, []string{"site", "ip", "state", "name", "unit", "severity", "seen", "services…"}, func(r assets.Row) []any {
 		a, m := parts(&r)
 		var services []string
 		for _, s := range m.Services {
@@ -105,17 +105,17 @@ func (x Text) Address(p Address) (out string) {
 	default:
 		out = x.Sprintf("%s is outside\n", p.IP) + x.Facts("first seen", When(p.Met.First))
 	}
-	out += x.Sprintf("\nAlerts of the last day: %d\n", p.Groups) + Table(x, p.Alerts, "last,level,count,source,target,message…", func(g triage.Group) []any {
+	out += x.Sprintf("\nAlerts of the last day: %d\n", p.Groups) + Table(x, p.Alerts, []string{"last", "level", "count", "source", "target", "message…"}, func(g triage.Group) []any {
 		return []any{When(g.Last), level(g.Level), g.Count, g.Source, g.Target, g.Msg}
 	})
 	at := func(text string) string {
 		t, _ := time.Parse(time.RFC3339, text) // none is shown as none
 		return When(t)
 	}
-	out += x.T("\nLogins of the last day\n") + Table(x, p.Logins, "time,by,user,from,to,outcome", func(e api.Event) []any {
+	out += x.T("\nLogins of the last day\n") + Table(x, p.Logins, []string{"time", "by", "user", "from", "to", "outcome"}, func(e api.Event) []any {
 		return []any{at(e["@timestamp"]), e["event.dataset"], cmp.Or(e["user.name"], e["fengsui.db.user"]), e["source.ip"], e["destination.ip"], command.Word(cmp.Or(e["event.outcome"], e["fengsui.db.outcome"]))}
 	})
-	return out + x.T("\nConnections from it in the last day\n") + Table(x, p.Peers, "to,flows", func(v api.ValueCount) []any { return []any{v.Value, v.Count} }) +
+	return out + x.T("\nConnections from it in the last day\n") + Table(x, p.Peers, []string{"to", "flows"}, func(v api.ValueCount) []any { return []any{v.Value, v.Count} }) +
 		x.Facts("incomplete", x.Message(p.Missing))
 }
 
@@ -129,19 +129,19 @@ func (x Text) inside(r *assets.Row) string {
 	if r.Weak.Count > 0 {
 		out += x.Facts("weaknesses", x.Sprintf("%d, the worst %s", r.Weak.Count, level(r.Weak.Level)))
 	}
-	out += x.T("\nServices\n") + Table(x, m.Services, "port,protocol,software,since,serves…", func(s asset.OpenPort) []any {
+	out += x.T("\nServices\n") + Table(x, m.Services, []string{"port", "protocol", "software", "since", "serves…"}, func(s asset.OpenPort) []any {
 		serves := bare(s.Clients)
 		if !s.Exposed.IsZero() {
 			serves = x.T("the Internet") + " " + serves
 		}
 		return []any{s.Name(), s.Protocol, strings.TrimSpace(s.Product + " " + s.Version), When(s.First), serves}
 	})
-	return out + x.T("\nHistory\n") + Table(x, m.History, "time,what,port,from,to", func(t asset.Turn) []any { return []any{When(t.At), command.Word(t.What), t.Port, t.From, t.To} })
+	return out + x.T("\nHistory\n") + Table(x, m.History, []string{"time", "what", "port", "from", "to"}, func(t asset.Turn) []any { return []any{When(t.At), command.Word(t.What), t.Port, t.From, t.To} })
 }
 
 // Scans lists scans.
 func (x Text) Scans(list []assets.Progress) string {
-	return Table(x, list, "id,targets,ports,state,addresses,answered,new,excluded,next,why…", func(p assets.Progress) []any {
+	return Table(x, list, []string{"id", "targets", "ports", "state", "addresses", "answered", "new", "excluded", "next", "why…"}, func(p assets.Progress) []any {
 		r := p.Round
 		return []any{p.Scan.ID, bare(p.Scan.Targets), p.Scan.Ports, command.Word(r.State), fmt.Sprint(r.Passed, "/", r.Total), r.Answered, r.New, r.Excluded, When(p.Next), x.Message(r.Why)}
 	})
@@ -149,7 +149,7 @@ func (x Text) Scans(list []assets.Progress) string {
 
 // Authorisations lists authorisations.
 func (x Text) Authorisations(list []scanpermit.Permit) string {
-	return Table(x, list, "id,reference,by,for,until,hours,rate,targets,excluded…", func(p scanpermit.Permit) []any {
+	return Table(x, list, []string{"id", "reference", "by", "for", "until", "hours", "rate", "targets", "excluded…"}, func(p scanpermit.Permit) []any {
 		return []any{p.ID, p.Reference, p.GrantedBy, each(x, p.Purposes), When(p.Until), p.Hours, p.Rate, bare(p.Targets), bare(p.Exclude)}
 	})
 }

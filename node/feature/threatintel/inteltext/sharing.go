@@ -43,7 +43,7 @@ func (x Text) reports(list []threatintel.Candidate) string {
 			rows = append(rows, []any{c.Key, state, c.Independent, r.Origin.String(), command.Word(r.Basis), r.Confidence, hits, x.when(r.Last, time.DateTime), note})
 		}
 	}
-	return table(x, rows, "candidate state independent origin basis confidence sightings last evidence…", func(row []any) []any { return row })
+	return table(x, rows, []string{"candidate", "state", "independent", "origin", "basis", "confidence", "sightings", "last", "evidence…"}, func(row []any) []any { return row })
 }
 
 // Candidates lists what sites below have reported, and what was refused.
@@ -58,7 +58,7 @@ func (x Text) Candidates(p sharing.CandidatePage) string {
 
 // Shared lists what a site reports.
 func (x Text) Shared(p sharing.SharedPage) string {
-	out := table(x, p.Rows, "indicator basis confidence last evidence…", func(r sharing.SharedIndicator) []any {
+	out := table(x, p.Rows, []string{"indicator", "basis", "confidence", "last", "evidence…"}, func(r sharing.SharedIndicator) []any {
 		return []any{r.Key, command.Word(r.Evidence.Basis), r.Confidence, x.when(r.Evidence.Last, time.DateTime), evidence(r.Evidence, r.Name)}
 	}) + x.more(len(p.Rows), p.Total)
 	if p.LeftOut > 0 {
@@ -89,7 +89,7 @@ func (x Text) lessonState(l sharing.LessonEntry) string {
 
 // Lessons lists some.
 func (x Text) Lessons(p sharing.LessonPage) string {
-	return cmp.Or(table(x, p.Rows, "incident origin state added class title…", func(l sharing.LessonEntry) []any {
+	return cmp.Or(table(x, p.Rows, []string{"incident", "origin", "state", "added", "class", "title…"}, func(l sharing.LessonEntry) []any {
 		return []any{l.Case, l.Origin.String(), x.lessonState(l), x.when(l.Added, time.DateOnly), l.Class, l.Title}
 	})+x.more(len(p.Rows), p.Total), x.T("no lesson found\n"))
 }

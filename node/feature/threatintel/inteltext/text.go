@@ -29,12 +29,12 @@ func (x Text) pair(width int, name, value string) string {
 	return x.Line("%s %s", terminal.Pad(x.T(name), width), value)
 }
 
-func table[T any](x Text, items []T, header string, row func(T) []any) string {
+func table[T any](x Text, items []T, header []string, row func(T) []any) string {
 	if len(items) == 0 {
 		return ""
 	}
 	var b strings.Builder
-	t := terminal.NewTable(strings.Fields(header)...)
+	t := terminal.NewTable(header...)
 	for _, item := range items {
 		t.Row(row(item)...)
 	}
@@ -56,14 +56,16 @@ func (x Text) Update(source string, u threatintel.Update, trial bool) string {
 		what = ""
 	}
 	if trial {
-		return x.Line("%s: %s, %snothing was stored", source, u.Format, what)
+		what += x.T("nothing was stored")
+	} else {
+		what += x.Sprintf("%d bytes stored", u.Bytes)
 	}
-	return x.Line("%s: %s, %s%d bytes stored", source, u.Format, what, u.Bytes)
+	return x.Line("%s: %s, %s", source, u.Format, what)
 }
 
 // Page lists entries and counts the library.
 func (x Text) Page(p threatintel.Page) string {
-	out := table(x, p.Rows, "indicator type confidence state today expires name…", func(r threatintel.Row) []any {
+	out := table(x, p.Rows, []string{"indicator", "type", "confidence", "state", "today", "expires", "name…"}, func(r threatintel.Row) []any {
 		return []any{r.Key, command.Word(r.Type), r.Confidence, command.Word(r.State), cmp.Or(r.Seen, &threatintel.Sighting{}).Today, x.when(r.Expires, time.DateOnly), cmp.Or(r.Name, r.Family)}
 	})
 	if p.More || p.Cut {
@@ -73,7 +75,7 @@ func (x Text) Page(p threatintel.Page) string {
 	if p.Unevaluated > 0 {
 		out += x.Line("%d patterns are not evaluated: there are too many", p.Unevaluated)
 	}
-	return out + table(x, p.Types, "type count sources…", func(t threatintel.TypeCount) []any {
+	return out + table(x, p.Types, []string{"type", "count", "sources…"}, func(t threatintel.TypeCount) []any {
 		return []any{command.Word(t.Type), t.Count, strings.Join(t.Sources, ", ")}
 	})
 }
@@ -93,7 +95,7 @@ func (x Text) Findings(all []threatintel.Finding, took time.Duration) (out strin
 			rows = append(rows, []any{f.Value, "", "", "", "", "", "", "", command.Word("invalid"), x.Message(f.Error)})
 		}
 	}
-	return table(x, rows, "asked indicator stage confidence type family actor platform state description…", func(row []any) []any { return row }) +
+	return table(x, rows, []string{"asked", "indicator", "stage", "confidence", "type", "family", "actor", "platform", "state", "description…"}, func(row []any) []any { return row }) +
 		x.reports(candidates) +
 		x.Line("%d of %d known, in %v", known, len(all), took.Round(100*time.Microsecond))
 }
@@ -123,7 +125,7 @@ func (x Text) Dossier(d threatintel.Details) (out string) {
 	for _, b := range d.Blocks {
 		out += x.pair(12, "blocked", x.Sprintf("%s by %s/%s at %s", b.Network, b.Issuer, b.List, cmp.Or(b.Site, x.T("its targets"))))
 	}
-	out += "\n" + table(x, d.Voices, "source says trust weight since", func(v claim.Voice) []any {
+	out += "\n" + table(x, d.Voices, []string{"source", "says", "trust", "weight", "since"}, func(v claim.Voice) []any {
 		says := fmt.Sprint(v.Confidence)
 		if v.Benign {
 			says += x.T(" harmless")
@@ -135,7 +137,7 @@ func (x Text) Dossier(d threatintel.Details) (out string) {
 		first = x.Sprintf("first seen %d days ago", time.Since(d.Sightings[0].First)/claim.Day)
 	}
 	return out + "\n" + x.Line("%s; stored events were searched at: %s", first, cmp.Or(strings.Join(d.Hunted, " "), x.T("no site"))) +
-		table(x, d.Sightings, "site first last stored hits today", func(s threatintel.Sighting) []any {
+		table(x, d.Sightings, []string{"site", "first", "last", "stored", "hits", "today"}, func(s threatintel.Sighting) []any {
 			return []any{s.Site, x.when(s.First, time.DateTime), x.when(s.Last, time.DateTime), s.Stored, s.Hits, s.Today}
 		})
 }
@@ -153,7 +155,7 @@ func (x Text) Cloud(answers []reputation.Answer) (out string) {
 
 // Sources lists them.
 func (x Text) Sources(list []threatintel.SourceState) string {
-	return cmp.Or(table(x, list, "source kind trust entries parts bytes updated note…", func(s threatintel.SourceState) []any {
+	return cmp.Or(table(x, list, []string{"source", "kind", "trust", "entries", "parts", "bytes", "updated", "note…"}, func(s threatintel.SourceState) []any {
 		note := cmp.Or(x.Message(s.Error), s.URL, strings.Join(s.Own, " "))
 		if s.Private {
 			note = x.T("private ") + note
