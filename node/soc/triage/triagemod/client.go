@@ -27,11 +27,6 @@ func GetAlertGroup(ctx context.Context, c *api.Client, id string) (AlertGroup, e
 	return api.Get[AlertGroup](ctx, c, api.Fill(RouteAlertGroup, id), nil)
 }
 
-// Exhibit fetches an alert's evidence from the site that raised it.
-func Exhibit(ctx context.Context, c *api.Client, id, why string) (api.AlertEvidence, error) {
-	return api.Post[api.AlertEvidence](ctx, c, api.Fill(RouteAlertEvidence, id), EvidenceRequest{why})
-}
-
 // Triage acts on groups.
 func Triage(ctx context.Context, c *api.Client, d triage.Decision) (triage.Outcome, error) {
 	if d.Orders() {

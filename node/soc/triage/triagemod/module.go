@@ -73,7 +73,10 @@ func (m *Module) open(h *module.Host) error {
 	return nil
 }
 
-func (m *Module) routes(r *api.Router) { triageRoutes(r, m.detection.Builtin, m.Service) }
+func (m *Module) routes(r *api.Router) {
+	triageRoutes(r, m.detection.Builtin, m.Service)
+	evidenceRoutes(r, m.Service)
+}
 
 func commands() []command.Command {
 	return command.At(240, triageListCommand(), triageAttacksCommand(), triageShowCommand(), triageActCommand(), triageUndoCommand(), triageEvidenceCommand())

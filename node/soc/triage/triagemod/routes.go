@@ -52,11 +52,6 @@ type AlertRule struct {
 	Text string `json:"text" doc:"empty when no policy of this site has it"`
 }
 
-// EvidenceRequest asks for an alert's evidence.
-type EvidenceRequest struct {
-	Why string `json:"why" minLength:"1" maxLength:"160" doc:"written into the audit here and where it lies"`
-}
-
 // UndoRequest names acts to be taken back.
 type UndoRequest struct {
 	Acts []triage.Receipt `json:"acts" minItems:"1" maxItems:"500"`
@@ -76,10 +71,6 @@ func triageRoutes(s *api.Router, builtins *builtin.Service, groups *Adapter) {
 		}
 		which struct {
 			ID string `path:"id" maxLength:"64" doc:"of a group, or of one of its alerts"`
-		}
-		reasoned struct {
-			ID   string `path:"id" maxLength:"64"`
-			Body EvidenceRequest
 		}
 	)
 	list := func(ctx context.Context, f *triage.Filter) (triage.Listing, error) {
@@ -109,10 +100,6 @@ func triageRoutes(s *api.Router, builtins *builtin.Service, groups *Adapter) {
 		})
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteAlertRule, ID: "alert-rule", Need: user.RightPolicies, Summary: "The rule that raised it"},
 		func(ctx context.Context, in *which) (AlertRule, error) { return Triaged(desk.Rule(ctx, in.ID)) })
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: RouteAlertEvidence, ID: "alert-evidence", Reads: true, Approval: user.ApproveRaw, Fetch: true, Need: user.RightRaw, Summary: "Packets, matched bytes and log lines, from the site that raised it"},
-		func(ctx context.Context, in *reasoned) (api.AlertEvidence, error) {
-			return Triaged(desk.Exhibit(ctx, in.ID, in.Body.Why))
-		})
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteColleagues, ID: "triage-people", Need: user.RightTriage, Summary: "Who at this site may be handed a group"},
 		func(context.Context, *api.NoInput) ([]triage.Person, error) { return desk.People() })
 	decide := func(orders bool) func(context.Context, *api.Body[triage.Decision]) (triage.Outcome, error) {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"net/netip"
-	"strings"
 	"time"
 
 	"fengsui/cascade/acts"
@@ -154,20 +153,4 @@ func (p *Adapter) Rule(ctx context.Context, id string) (out AlertRule, err error
 		out.Text, err = p.rules.Text(ctx, forensics.RuleOf(a))
 	}
 	return out, err
-}
-
-// Exhibit fetches an alert's evidence. It is shown only when both audits say so.
-func (p *Adapter) Exhibit(ctx context.Context, id, why string) (api.AlertEvidence, error) {
-	a, err := p.alert(ctx, id)
-	if err != nil {
-		return api.AlertEvidence{}, err
-	}
-	e, err := forensics.Fetch(ctx, p.m.tree.Hub, forensics.Asker{Site: p.m.Site.String(), User: p.m.By(ctx), Why: strings.TrimSpace(why)}, a)
-	if err == nil {
-		err = p.m.Disclose(ctx, a.ID, "evidence from "+a.Origin, why)
-	}
-	if err != nil {
-		return api.AlertEvidence{}, api.LedgerProblem(err)
-	}
-	return e, nil
 }
