@@ -18,12 +18,15 @@ import (
 	"fengsui/analyze/sigma"
 	"fengsui/capture/logs/tail"
 	"fengsui/cascade/acts"
+	"fengsui/gmcrypto"
 	"fengsui/node/api"
 	"fengsui/node/auth/audit"
 	"fengsui/node/auth/user"
 	"fengsui/node/config"
 	"fengsui/node/infra/sampledata"
 	"fengsui/node/siem/alertcodec"
+	"fengsui/node/siem/forensics"
+	"fengsui/node/siem/forensics/transcript"
 	"fengsui/node/siem/records/recordsmod"
 	"fengsui/node/site/policy"
 	"fengsui/node/soc/triage"
@@ -162,7 +165,7 @@ func TestEvidenceComesUpAndSuppressionsGoDown(t *testing.T) {
 	county.replay()
 
 	attack := province.group("9000001")
-	var e api.AlertEvidence
+	var e forensics.Evidence
 	w.until("the packets", func() (err error) {
 		e, err = triagemod.Exhibit(ctx, province.Client, string(attack.ID), "incident 7")
 		return err
@@ -170,6 +173,10 @@ func TestEvidenceComesUpAndSuppressionsGoDown(t *testing.T) {
 	if !bytes.HasPrefix(e.Capture, []byte("\n\r\r\n")) || e.Packets[0] == 0 || !strings.Contains(e.Rule, "sid:9000001") || len(e.Hits) != 1 ||
 		!strings.EqualFold(string(e.Hits[0].Data[e.Hits[0].From:e.Hits[0].To]), "${jndi:") {
 		t.Errorf("%v packets, rule %q, hits %+v", e.Packets, e.Rule, e.Hits)
+	}
+	if x := e.Transcript.Exchanges[0]; x.Method == "" || x.Status == 0 || e.SM3 != fmt.Sprintf("%x", gmcrypto.SM3(e.Capture)) ||
+		!slices.ContainsFunc(append(x.Request.Line.Spans, x.Request.Headers.Spans...), func(s transcript.Span) bool { return s.Match && strings.EqualFold(s.Text, "${jndi:") }) {
+		t.Errorf("two tiers above, the transcript has %+v, the digest is %s", x, e.SM3)
 	}
 	for n, want := range map[*testNode]string{province: "evidence from 440106: incident 7", county: "evidence given out: incident 7"} {
 		lines := sure(recordsmod.Audit(ctx, n.Client, api.AuditFilter{Kind: audit.KindDisclosure, Limit: 10}))

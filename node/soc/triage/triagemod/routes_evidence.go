@@ -21,30 +21,30 @@ func evidenceRoutes(s *api.Router, groups *Adapter) {
 	}
 	o := api.Operation{
 		Method: "POST", Path: RouteAlertEvidence, ID: "alert-evidence", Reads: true, Approval: user.ApproveRaw, Fetch: true, Need: user.RightRaw,
-		Summary: "Packets, matched bytes and log lines, from the site that raised it",
+		Summary: "Packets with their transcript, matched bytes and log lines, from the site that raised it",
 	}
-	api.Handle(s, "triage", o, func(ctx context.Context, in *reasoned) (api.AlertEvidence, error) {
+	api.Handle(s, "triage", o, func(ctx context.Context, in *reasoned) (forensics.Evidence, error) {
 		return Triaged(groups.Exhibit(ctx, in.ID, in.Body.Why))
 	})
 }
 
 // Exhibit fetches an alert's evidence. It is shown only when both audits say so.
-func (p *Adapter) Exhibit(ctx context.Context, id, why string) (api.AlertEvidence, error) {
+func (p *Adapter) Exhibit(ctx context.Context, id, why string) (forensics.Evidence, error) {
 	a, err := p.alert(ctx, id)
 	if err != nil {
-		return api.AlertEvidence{}, err
+		return forensics.Evidence{}, err
 	}
 	e, err := forensics.Fetch(ctx, p.m.tree.Hub, forensics.Asker{Site: p.m.Site.String(), User: p.m.By(ctx), Why: strings.TrimSpace(why)}, a)
 	if err == nil {
 		err = p.m.Disclose(ctx, a.ID, "evidence from "+a.Origin, why)
 	}
 	if err != nil {
-		return api.AlertEvidence{}, api.LedgerProblem(err)
+		return forensics.Evidence{}, api.LedgerProblem(err)
 	}
-	return e, nil
+	return forensics.Read(ctx, a, e)
 }
 
 // Exhibit fetches an alert's evidence from the site that raised it.
-func Exhibit(ctx context.Context, c *api.Client, id, why string) (api.AlertEvidence, error) {
-	return api.Post[api.AlertEvidence](ctx, c, api.Fill(RouteAlertEvidence, id), EvidenceRequest{why})
+func Exhibit(ctx context.Context, c *api.Client, id, why string) (forensics.Evidence, error) {
+	return api.Post[forensics.Evidence](ctx, c, api.Fill(RouteAlertEvidence, id), EvidenceRequest{why})
 }

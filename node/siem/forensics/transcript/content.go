@@ -1,0 +1,238 @@
+package transcript
+
+import (
+	"bytes"
+	"encoding/hex"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/htmlindex"
+	"golang.org/x/text/encoding/simplifiedchinese"
+)
+
+// budget is how many bytes may still be shown.
+type budget int
+
+// charset is a way to read bytes as text. Without an encoding it is UTF-8.
+type charset struct {
+	name     string
+	encoding encoding.Encoding
+}
+
+func gb18030() charset { return charset{"gb18030", simplifiedchinese.GB18030} }
+
+// declaration finds the character set in a Content-Type, an HTML meta element or an XML declaration.
+var declaration = regexp.MustCompile(`(?i)(?:charset|<\?xml[^>]*encoding)\s*=\s*["']?([\w.:-]+)`)
+
+// declared lists the character sets that a body claims, in the order in which a browser believes them.
+func declared(data []byte, contentType string) (list []charset) {
+	var names []string
+	for mark, name := range map[string]string{"\xef\xbb\xbf": "utf-8", "\xff\xfe": "utf-16le", "\xfe\xff": "utf-16be"} {
+		if bytes.HasPrefix(data, []byte(mark)) {
+			names = append(names, name)
+		}
+	}
+	for _, text := range [...][]byte{[]byte(contentType), data[:min(len(data), 1024)]} {
+		if m := declaration.FindSubmatch(text); m != nil {
+			names = append(names, string(m[1]))
+		}
+	}
+	for _, name := range names {
+		e, err := htmlindex.Get(name)
+		if err != nil {
+			continue
+		}
+		switch name, _ = htmlindex.Name(e); {
+		case name == "utf-8":
+			list = append(list, charset{name: name})
+		case name == "gbk":
+			list = append(list, charset{name, simplifiedchinese.GB18030})
+		case strings.HasPrefix(name, "utf-16") && !wide(data, charset{name, e}), name == "replacement": // would hide ASCII from the reader
+		case name == "windows-1252" && (utf8.Valid(data) || allHan(data)): // servers say ISO-8859-1 by default, whatever they send
+		default:
+			list = append(list, charset{name, e})
+		}
+	}
+	return list
+}
+
+// wide tells that data is UTF-16. Nearly all bytes can be read as that, and Telnet begins like its byte order mark.
+func wide(data []byte, c charset) bool {
+	invalid, controls := c.faults(data)
+	return invalid+controls == 0 && bytes.Contains(data, []byte{0})
+}
+
+// allHan tells that all bytes beyond ASCII pair up as in GB 2312, which accented letters hardly do.
+func allHan(data []byte) bool {
+	for i := 0; i < len(data); i++ {
+		if data[i] >= 0x80 {
+			if data[i] < 0xa1 || i+1 < len(data) && data[i+1] < 0xa1 {
+				return false
+			}
+			i++
+		}
+	}
+	return true
+}
+
+// faults counts what text does not have: bytes that are no character, and control characters.
+func (c charset) faults(data []byte) (invalid, controls int) {
+	if c.encoding != nil {
+		data, _ = c.encoding.NewDecoder().Bytes(data) // these decoders replace, and do not fail
+		data = bytes.TrimSuffix(data, []byte("\ufffd"))
+		invalid = bytes.Count(data, []byte("\ufffd"))
+	}
+	for len(data) > 0 && utf8.FullRune(data) { // the last character may be cut off
+		r, n := utf8.DecodeRune(data)
+		switch data = data[n:]; {
+		case r == utf8.RuneError && n == 1:
+			invalid++
+		case r < ' ' && r != '\t' && r != '\n' && r != '\r' && r != 0x1b:
+			controls++
+		}
+	}
+	return invalid, controls
+}
+
+// detect chooses the character set: the declared one, else UTF-8, else GB 18030, as far as the bytes fit it. It also tells whether they are text.
+func detect(data []byte, contentType string) (best charset, text bool) {
+	least, controls := 0, 0
+	for i, c := range append(declared(data, contentType), charset{name: "utf-8"}, gb18030()) {
+		invalid, n := c.faults(data)
+		if c.name == "gb18030" && invalid > 0 { // nearly any two bytes are a character of it
+			invalid *= 4
+		}
+		if i == 0 || invalid < least {
+			best, least, controls = c, invalid, n
+		}
+		if least == 0 {
+			break
+		}
+	}
+	return best, (least+controls)*20 <= len(data) // a stray byte in twenty: an exploit's null byte, an old page's bad character
+}
+
+// spans decodes data, and cuts it at the marks. A mark takes in whole characters.
+func (c charset) spans(data []byte, marks [][2]int) []Span {
+	var decoder *encoding.Decoder
+	if c.encoding != nil {
+		decoder = c.encoding.NewDecoder()
+	}
+	at := 0
+	return cut(len(data), marks, func(to int, match bool) string {
+		var text []byte
+		for end := to; at < to && end <= len(data); end++ {
+			n := 0
+			if decoder != nil {
+				out := make([]byte, 3*(end-at)+8)
+				var written int
+				written, n, _ = decoder.Transform(out, data[at:end], end == len(data)) // the error is that of a character that goes on
+				text = append(text, out[:written]...)
+			} else {
+				text, n = appendUTF8(text, data[at:end], end == len(data))
+			}
+			if at += n; !match {
+				break
+			}
+		}
+		return string(text)
+	})
+}
+
+// appendUTF8 writes bytes that are no character as \xNN. Unless last is set, it leaves a character that goes on.
+func appendUTF8(text, data []byte, last bool) (_ []byte, read int) {
+	for read < len(data) && (last || utf8.FullRune(data[read:])) {
+		r, n := utf8.DecodeRune(data[read:])
+		if r == utf8.RuneError && n == 1 {
+			text = fmt.Appendf(text, `\x%02x`, data[read])
+		} else {
+			text = append(text, data[read:read+n]...)
+		}
+		read += n
+	}
+	return text, read
+}
+
+// cut makes the spans of size bytes. upTo returns the text from where it last ended to a position. The marks are sorted.
+func cut(size int, marks [][2]int, upTo func(to int, match bool) string) []Span {
+	spans, at := []Span{}, 0
+	add := func(to int, match bool) {
+		if to = min(to, size); to <= at {
+			return
+		}
+		at = to
+		switch text, n := upTo(to, match), len(spans); {
+		case text == "":
+		case n > 0 && spans[n-1].Match == match:
+			spans[n-1].Text += text
+		default:
+			spans = append(spans, Span{text, match})
+		}
+	}
+	for _, m := range marks {
+		add(m[0], false)
+		add(m[1], true)
+	}
+	add(size, false)
+	return spans
+}
+
+// plain is a short value as text.
+func plain(data []byte) string {
+	c, _ := detect(data, "")
+	var text strings.Builder
+	for _, s := range c.spans(data, nil) {
+		text.WriteString(s.Text)
+	}
+	return text.String()
+}
+
+// window returns at most so many bytes, from the beginning or else around the first mark, with the marks in them.
+func (f *field) window(most int, left *budget) (data []byte, offset int, marks [][2]int) {
+	most = max(min(most, int(*left)), shownMin)
+	slices.SortFunc(f.marks, func(a, b [2]int) int { return a[0] - b[0] })
+	if len(f.marks) > 0 && f.marks[0][1] > most {
+		offset = max(f.marks[0][0]-most/4, 0) &^ 15
+	}
+	data = f.data[offset:min(offset+most, len(f.data))]
+	for _, m := range f.marks {
+		marks = append(marks, [2]int{m[0] - offset, m[1] - offset})
+	}
+	*left -= budget(len(data))
+	return data, offset, marks
+}
+
+// text shows a field as text, whatever it holds.
+func (f *field) text(left *budget) Content {
+	c, _ := detect(f.data, "")
+	return f.as(c, left)
+}
+
+func (f *field) as(c charset, left *budget) Content {
+	data, offset, marks := f.window(textMax, left)
+	out := Content{Spans: c.spans(data, marks), Bytes: int64(len(f.data)), Offset: offset, Shown: len(data)}
+	if len(out.Spans) > 0 && (c.encoding != nil || slices.ContainsFunc(data, func(b byte) bool { return b >= utf8.RuneSelf })) {
+		out.Charset = c.name
+	}
+	return out
+}
+
+// show shows a field as text, or as hex when it is none.
+func (f *field) show(contentType string, left *budget) Content {
+	if c, text := detect(f.data, contentType); text {
+		return f.as(c, left)
+	}
+	data, offset, marks := f.window(binaryMax, left)
+	*left -= budget(3 * len(data)) // a dump takes four characters for a byte
+	at := 0
+	spans := cut(len(data), marks, func(to int, _ bool) string {
+		from := at
+		at = to
+		return hex.EncodeToString(data[from:to])
+	})
+	return Content{Spans: spans, Hex: true, Bytes: int64(len(f.data)), Offset: offset, Shown: len(data)}
+}

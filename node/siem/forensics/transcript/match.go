@@ -1,0 +1,128 @@
+package transcript
+
+import (
+	"bytes"
+	"encoding/hex"
+	"slices"
+	"strings"
+)
+
+// field is bytes that are shown as one piece.
+type field struct {
+	data  []byte
+	marks [][2]int
+}
+
+// place is where a hit lies. Its score is how many bytes agree, of the match and around it.
+type place struct {
+	in       *field
+	from, to int
+	score    int
+}
+
+func (p place) mark() { p.in.marks = append(p.in.marks, [2]int{p.from, p.to}) }
+
+// usable leaves out hits that point at nothing: they come from another site.
+func usable(hits []Hit) []Hit {
+	hits = slices.DeleteFunc(slices.Clone(hits), func(h Hit) bool { return h.From < 0 || h.To <= h.From || h.To > len(h.Data) || len(h.Data) > 1024 })
+	return hits[:min(len(hits), hitsMax)]
+}
+
+// triesMax bounds the occurrences of a match that are compared in one field.
+const triesMax = 4096
+
+// locate finds a hit in bytes as they were sent. A rule sees normalised buffers, so offsets do not carry over: the match is sought by its bytes, and
+// told from equal bytes elsewhere by those around it.
+func locate(h Hit, fields []*field) (best place) {
+	around := lower(h.Data)
+	match := around[h.From:h.To]
+	for _, f := range fields {
+		for _, v := range views(f.data, h.Buffer) {
+			for at, tries := 0, 0; tries < triesMax; at, tries = at+1, tries+1 {
+				i := bytes.Index(v.data[at:], match)
+				if i < 0 {
+					break
+				}
+				at += i
+				end := at + len(match)
+				if score := len(match) + commonSuffix(v.data[:at], around[:h.From]) + commonPrefix(v.data[end:], around[h.To:]); score > best.score {
+					best = place{f, v.sent(at), v.sent(end), score}
+				}
+				if best.score == len(around) {
+					return best
+				}
+			}
+		}
+	}
+	return best
+}
+
+// view is bytes as a rule may have seen them, in lower case.
+type view struct {
+	data    []byte
+	escapes []int // positions in data of the bytes that were sent as %XX
+}
+
+// sent turns a position in the view into one in the bytes as they were sent.
+func (v view) sent(at int) int {
+	n, _ := slices.BinarySearch(v.escapes, at)
+	return at + 2*n
+}
+
+func views(data []byte, buffer string) []view {
+	list := []view{{data: lower(data)}}
+	switch {
+	case strings.HasPrefix(buffer, "dns"): // on the wire a name has lengths in place of its dots
+		dotted := lower(data)
+		for i, c := range dotted {
+			if c < '-' {
+				dotted[i] = '.'
+			}
+		}
+		list = append(list, view{data: dotted})
+	case strings.Contains(buffer, "url_decode"):
+		list = append(list, unescaped(data), unescaped(bytes.ReplaceAll(data, []byte("+"), []byte(" "))))
+	case strings.Contains(buffer, "uri") || strings.Contains(buffer, "_line"):
+		list = append(list, unescaped(data))
+	}
+	return list
+}
+
+func unescaped(data []byte) (v view) {
+	for i := 0; i < len(data); i++ {
+		c := [1]byte{data[i]}
+		if c[0] == '%' && i+2 < len(data) {
+			if _, err := hex.Decode(c[:], data[i+1:i+3]); err == nil {
+				v.escapes, i = append(v.escapes, len(v.data)), i+2
+			}
+		}
+		v.data = append(v.data, c[0])
+	}
+	v.data = lower(v.data)
+	return v
+}
+
+// lower returns a copy with ASCII in lower case; bytes.ToLower would change the length of what is not UTF-8.
+func lower(data []byte) []byte {
+	out := bytes.Clone(data)
+	for i, c := range out {
+		if 'A' <= c && c <= 'Z' {
+			out[i] = c + 'a' - 'A'
+		}
+	}
+	return out
+}
+
+func commonPrefix(a, b []byte) (n int) {
+	for n < len(a) && n < len(b) && a[n] == b[n] {
+		n++
+	}
+	return n
+}
+
+func commonSuffix(a, b []byte) (n int) {
+	for n < len(a) && n < len(b) && a[len(a)-1-n] == b[len(b)-1-n] {
+		n++
+	}
+	return n
+}

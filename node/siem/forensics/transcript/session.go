@@ -1,0 +1,173 @@
+package transcript
+
+import (
+	"net/netip"
+	"strings"
+	"time"
+
+	"fengsui/capture/flow"
+	"fengsui/capture/packet"
+	"fengsui/capture/proto"
+	"fengsui/capture/source"
+	"fengsui/capture/stream"
+)
+
+// session is what is known of a flow at its end.
+type session struct {
+	id             uint64
+	client, server netip.AddrPort
+	kind           packet.Kind
+	app            flow.App
+	community      string
+	count          [2]flow.Counters
+	flags          [2]uint8
+	encrypted      bool
+	fit            int
+}
+
+// finder chooses the alert's flow: in a tunnel the same packets are of two.
+type finder struct {
+	alert Alert
+	best  session
+	bytes uint64
+}
+
+func (*finder) frame(*source.Frame)                                              {}
+func (*finder) Packet(*packet.Packet, *flow.Flow, flow.Direction)                {}
+func (*finder) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chunk) {}
+func (n *finder) unpacked() uint64                                               { return n.bytes }
+
+// Transaction implements pipeline.Inspector.
+func (n *finder) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction, tx proto.Transaction) {
+	if t := httpOf(tx); t != nil && t.Complete(dir) {
+		n.bytes += t.Side(dir).Body.Total
+	}
+}
+
+// FlowEnd implements pipeline.Inspector.
+func (n *finder) FlowEnd(f *flow.Flow) {
+	s := session{f.ID, f.Client, f.Server, f.Kind, f.App, f.CommunityID(0), f.Count, f.TCPFlags, f.NoPayload, 1}
+	for _, end := range [...]netip.AddrPort{n.alert.Source, n.alert.Destination} {
+		if end == f.Client || end == f.Server {
+			s.fit += 2
+		} else if end.Addr() == f.Client.Addr() || end.Addr() == f.Server.Addr() {
+			s.fit++
+		}
+	}
+	if s.fit > n.best.fit || s.fit == n.best.fit && s.packets() > n.best.packets() {
+		n.best = s
+	}
+}
+
+func (s *session) packets() uint64 { return s.count[0].Packets + s.count[1].Packets }
+
+// reader gathers what is shown of one session.
+type reader struct {
+	finder
+	session session
+	side    flow.Direction // that raised the alert
+	packets []Packet
+	frames  int
+	snapped int
+	http    exchanges
+	stream  chunks
+}
+
+func newReader(a Alert, s session) *reader {
+	r := &reader{finder: finder{alert: a}, session: s, packets: []Packet{}}
+	if a.Source == s.server || a.Source.Addr() == s.server.Addr() && s.client.Addr() != s.server.Addr() {
+		r.side = flow.ToClient
+	}
+	r.http.alert = a.Time
+	return r
+}
+
+func (r *reader) frame(f *source.Frame) {
+	if len(f.Data) < f.OrigLen {
+		r.snapped++
+	}
+	if r.frames++; r.frames <= packetsMax {
+		r.packets = append(r.packets, Packet{Time: showable(f.Time), Bytes: max(f.OrigLen, len(f.Data)), Alert: f.Time.Equal(r.alert.Time)})
+	}
+}
+
+// Packet implements pipeline.Inspector. The innermost packet of a frame comes last, and is the one that is listed.
+func (r *reader) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
+	if p.Pseudo {
+		return
+	}
+	if r.frames == len(r.packets) && p.IPVersion != 0 {
+		row := &r.packets[r.frames-1]
+		row.Source, row.Destination = endpoint(p.Src, p.SrcPort), endpoint(p.Dst, p.DstPort)
+		row.Protocol, row.Payload, row.Flags = flow.TransportName(p.Proto), len(p.Payload), ""
+		if p.Kind == packet.KindTCP {
+			row.Flags = flagNames(p.TCP.Flags)
+		}
+	}
+	if f == nil || f.ID != r.session.id || p.Kind != r.session.kind {
+		return
+	}
+	dir := flow.ToClient
+	if c := r.session.client; p.Src == c.Addr() && (p.SrcPort == c.Port() || p.IsICMP()) {
+		dir = flow.ToServer
+	}
+	r.stream.packet(p, dir)
+}
+
+// Transaction implements pipeline.Inspector.
+func (r *reader) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
+	r.finder.Transaction(p, f, dir, tx)
+	if t := httpOf(tx); t != nil && f.ID == r.session.id {
+		r.http.take(t, dir, p.Time)
+	}
+}
+
+// FlowEnd implements pipeline.Inspector.
+func (*reader) FlowEnd(*flow.Flow) {}
+
+// describe names the session, and says what the capture lacks of it.
+func (r *reader) describe(t *Transcript) {
+	s := &r.session
+	if s.fit > 0 {
+		t.Client, t.Server, t.CommunityID = endpoint(s.client.Addr(), s.client.Port()), endpoint(s.server.Addr(), s.server.Port()), s.community
+	}
+	if s.app.Known() {
+		t.Protocol = s.app.String()
+	}
+	tcp, flags := s.kind == packet.KindTCP, s.flags[0]|s.flags[1]
+	for _, n := range [...]struct {
+		holds bool
+		Note
+	}{
+		{tcp && flags&packet.SYN == 0, Note{Code: "no_start"}},
+		{tcp && flags&(packet.FIN|packet.RST) == 0, Note{Code: "no_end"}},
+		{s.fit > 0 && min(s.count[0].Packets, s.count[1].Packets) == 0, Note{Code: "one_sided"}},
+		{s.encrypted || s.app == flow.AppTLS || s.app == flow.AppSSH, Note{Code: "encrypted"}},
+		{r.snapped > 0, Note{"snapped", int64(r.snapped)}},
+		{r.frames > packetsMax, Note{"packets_limit", int64(r.frames - packetsMax)}},
+	} {
+		if n.holds {
+			t.Notes = append(t.Notes, n.Note)
+		}
+	}
+}
+
+func endpoint(a netip.Addr, port uint16) string {
+	if port == 0 {
+		return a.String()
+	}
+	return netip.AddrPortFrom(a, port).String()
+}
+
+func flagNames(flags uint8) string {
+	var set []string
+	for i, name := range [...]string{"FIN", "SYN", "RST", "PSH", "ACK", "URG", "ECE", "CWR"} {
+		if flags&(1<<i) != 0 {
+			set = append(set, name)
+		}
+	}
+	return strings.Join(set, " ")
+}
+
+// showable keeps a time within the years that JSON can hold.
+func showable(t time.Time) time.Time { return time.Unix(0, t.UnixNano()).UTC() }

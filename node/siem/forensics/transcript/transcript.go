@@ -1,0 +1,185 @@
+// Package transcript turns the packets that were kept for an alert into what a person reads: HTTP requests with their responses, the stream by
+// direction, and a list of packets, with the rule's match marked.
+//
+// It uses the sensor's own reassembly and parsers, so it shows what the rules saw. It needs only the capture and the alert, so it runs at the site that
+// asks, whatever release the origin has. Texts are valid UTF-8 but otherwise as captured: whoever shows them must make control characters visible.
+package transcript
+
+import (
+	"context"
+	"errors"
+	"net/netip"
+	"time"
+
+	"fengsui/capture/file"
+	"fengsui/capture/pipeline"
+	"fengsui/capture/proto/http"
+	"fengsui/capture/proto/registry"
+	"fengsui/capture/source"
+)
+
+// Limits. A note says when one is reached.
+const (
+	packetsMax   = 1000      // listed
+	exchangesMax = 50        // HTTP transactions
+	chunksMax    = 200       // of the stream
+	bodyMax      = 512 << 10 // of one body, unpacked: searched for the match
+	unpackedMax  = 64 << 20  // of all bodies together; the capture is not read further
+	textMax      = 128 << 10 // shown of one body or chunk
+	binaryMax    = 4 << 10   // the same, where it is shown as hex
+	shownMax     = 512 << 10 // shown of all transactions together, and again of the stream
+	shownMin     = 256       // shown of each body or chunk when that is used up
+	hitsMax      = 32
+)
+
+// Alert says what to look for in a capture.
+type Alert struct {
+	Source, Destination netip.AddrPort // of the packet that raised it
+	Time                time.Time
+	Hits                []Hit
+}
+
+// Hit is what one option of a rule has matched: Data[From:To], within bytes of the buffer that the rule looked at.
+type Hit struct {
+	Buffer   string
+	Data     []byte
+	From, To int
+}
+
+// Transcript is one session.
+type Transcript struct {
+	Client      string     `json:"client,omitempty"`
+	Server      string     `json:"server,omitempty"`
+	Protocol    string     `json:"protocol,omitempty" doc:"of the application, where it was recognised"`
+	CommunityID string     `json:"community_id,omitempty"`
+	Exchanges   []Exchange `json:"exchanges,omitempty" doc:"HTTP transactions: the alert's own first, then the others in their order"`
+	Stream      []Chunk    `json:"stream,omitempty" doc:"the payload as it was sent, reassembled, in its order"`
+	Packets     []Packet   `json:"packets"`
+	Notes       []Note     `json:"notes,omitempty"`
+}
+
+// Exchange is an HTTP request with its response. Either is absent when the capture lacks it.
+type Exchange struct {
+	Number   int      `json:"number" doc:"among those in the capture, from 1"`
+	Method   string   `json:"method,omitempty"`
+	URL      string   `json:"url,omitempty" doc:"as sent"`
+	Host     string   `json:"host,omitempty"`
+	Status   int      `json:"status,omitempty"`
+	Request  *Message `json:"request,omitempty"`
+	Response *Message `json:"response,omitempty"`
+}
+
+// Message is a request or a response.
+type Message struct {
+	Line     Content `json:"line"`
+	Headers  Content `json:"headers"`
+	Body     Content `json:"body" doc:"with chunking and compression undone"`
+	Encoding string  `json:"encoding,omitempty" doc:"the compression that was undone"`
+	Notes    []Note  `json:"notes,omitempty"`
+}
+
+// Chunk is what one side sent before the other went on, or one datagram.
+type Chunk struct {
+	FromClient bool      `json:"from_client"`
+	Time       time.Time `json:"time"`
+	Missing    int64     `json:"missing,omitempty" doc:"bytes in front of it that the capture lacks"`
+	Alert      bool      `json:"alert,omitempty" doc:"it holds the match, or else is the last that the alert's source sent before the alert"`
+	Content    Content   `json:"content"`
+}
+
+// Content is bytes, or a part of them, as text or as hex digits.
+type Content struct {
+	Spans   []Span `json:"spans"`
+	Hex     bool   `json:"hex,omitempty"`
+	Charset string `json:"charset,omitempty" doc:"that the text was read in; absent for ASCII"`
+	Bytes   int64  `json:"bytes" doc:"of the whole"`
+	Offset  int    `json:"offset,omitempty" doc:"of what is shown"`
+	Shown   int    `json:"shown" doc:"bytes"`
+}
+
+// Span is a run of text.
+type Span struct {
+	Text  string `json:"text"`
+	Match bool   `json:"match,omitempty"`
+}
+
+// Packet is one frame of the capture.
+type Packet struct {
+	Time        time.Time `json:"time"`
+	Source      string    `json:"source,omitempty"`
+	Destination string    `json:"destination,omitempty"`
+	Protocol    string    `json:"protocol,omitempty"`
+	Flags       string    `json:"flags,omitempty" doc:"of TCP"`
+	Bytes       int       `json:"bytes" doc:"on the wire"`
+	Payload     int       `json:"payload"`
+	Alert       bool      `json:"alert,omitempty" doc:"the alert was raised at it"`
+}
+
+// Note says what is missing or was left out.
+type Note struct {
+	Code string `json:"code" enum:"damaged,no_start,no_end,one_sided,snapped,not_reassembled,encrypted,match_not_shown,packets_limit,exchanges_limit,stream_limit,unpacked_limit,gap,incomplete,body_limit,not_unpacked"`
+	N    int64  `json:"n,omitempty" doc:"how many packets, transactions, chunks or bytes"`
+}
+
+// Build reads a capture. Of a damaged one it returns what could be read, with a note. The only error is that of ctx.
+func Build(ctx context.Context, capture []byte, a Alert) (*Transcript, error) {
+	// Which end is the client is certain only when its flow has ended, so the capture is read twice.
+	find := &finder{alert: a}
+	_ = read(ctx, capture, find) // the second reading meets the same error
+	r := newReader(a, find.best)
+	err := read(ctx, capture, r)
+	if ctx.Err() != nil {
+		return nil, ctx.Err()
+	}
+	t := &Transcript{Packets: r.packets}
+	switch {
+	case errors.Is(err, errUnpacked):
+		t.note("unpacked_limit", unpackedMax)
+	case err != nil:
+		t.note("damaged", 0)
+	}
+	r.describe(t)
+	hits := usable(a.Hits)
+	inHTTP := r.http.write(t, r.side, hits)
+	if inStream := r.stream.write(t, a.Time, r.side, hits); len(hits) > 0 && !inHTTP && !inStream {
+		t.note("match_not_shown", 0)
+	}
+	return t, nil
+}
+
+func (t *Transcript) note(code string, n int64) { t.Notes = append(t.Notes, Note{code, n}) }
+
+var (
+	errUnpacked = errors.New("too much was unpacked")
+	errDamaged  = errors.New("the capture is damaged")
+)
+
+// inspector is told of each frame before the pipeline takes it, and adds up the bodies that it is shown.
+type inspector interface {
+	pipeline.Inspector
+	frame(*source.Frame)
+	unpacked() uint64
+}
+
+// read runs a capture through a pipeline that takes whatever a sensor may have been told to take.
+func read(ctx context.Context, capture []byte, in inspector) error {
+	p := pipeline.New(pipeline.Config{
+		IgnoreChecksums: true, Midstream: true, Repairs: pipeline.AllRepairs(), Files: &file.Config{Keep: bodyMax},
+		Limits: registry.Limits{HTTP: http.Limits{BodyBytesMax: bodyMax, DecodedBytesMax: 2 * bodyMax}},
+	}, []pipeline.Inspector{in}, nil)
+	defer p.Close()
+	defer p.Flush()
+	src := source.PcapBytes("evidence", capture)
+	err := src.Run(ctx, func(f *source.Frame) error {
+		if in.unpacked() > unpackedMax {
+			return errUnpacked
+		}
+		in.frame(f)
+		p.Frame(f)
+		return nil
+	})
+	if c := src.Counters(); err == nil && c.Truncated+c.Invalid > 0 {
+		return errDamaged
+	}
+	return err
+}
