@@ -1,5 +1,6 @@
 import { createApp, watch } from 'vue'
 import App from './App.vue'
+import './pages/evidence/reason' // forgets stated reasons at logout, on whatever page that happens
 import { router } from './router'
 import { session, watchPresence } from './session'
 import { i18n } from './words'

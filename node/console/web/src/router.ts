@@ -29,6 +29,7 @@ const routes: RouteRecordRaw[] = [
   { path: '/situation/wall', name: 'wall', component: () => import('./pages/Wall.vue'), meta: { right: 'look', whole: true } },
   { path: '/help', name: 'help', component: () => import('./pages/Help.vue') },
   { path: '/alerts/:id?', name: 'alerts', component: () => import('./pages/Alerts.vue'), meta: { right: 'alerts', rail: 'alerts' } },
+  { path: '/alerts/:id/evidence', props: true, component: () => import('./pages/evidence/Page.vue'), meta: { right: 'alerts', rail: 'alerts' } },
   { path: '/tickets/:number?', name: 'tickets', props: true, component: () => import('./pages/Tickets.vue'), meta: { right: 'cases', rail: 'tickets' } },
   { path: '/watch/threats', component: () => import('./pages/Threats.vue'), meta: { right: 'alerts', rail: 'watch', tab: 'threats.title' } },
   { path: '/incidents', name: 'incidents', props: { kind: 'incident' }, component: Cases, meta: { right: 'cases', rail: 'incidents', tab: 'class.incident' } },

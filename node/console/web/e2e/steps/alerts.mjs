@@ -14,9 +14,11 @@ async function answer(page, text, ...keys) {
 }
 
 async function fetchEvidence(page) {
-  await page.waitForSelector('.evidence button')
+  await page.waitForSelector('.ask-reason, .provenance')
+  if (await page.isVisible('.provenance')) return // the reason for this alert is still in force
   await press(page, 'e')
-  await answer(page, '核实是否得手')
+  await page.keyboard.insertText('核实是否得手')
+  await press(page, 'Enter')
 }
 
 const sees = (page, where, text) => page.locator(where, { hasText: text }).first().waitFor()
@@ -59,8 +61,8 @@ export default async function (stage) {
       await sees(page, '.panel', 'sid:9000001')
       await fetchEvidence(page)
       await page.waitForSelector('.bytes')
-      assert.equal((await page.locator('.letters .hit').allTextContents()).join('').toLowerCase(), '${jndi:')
-      const [file] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: '下载' }).click()])
+      assert.equal((await page.locator('.exchange.own mark').allTextContents()).join('').toLowerCase(), '${jndi:')
+      const [file] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: '下载报文' }).click()])
       assert.equal((await readFile(await file.path())).toString('hex', 0, 4), '0a0d0d0a')
       assert.match(await demo.cli('county', 'audit', 'list', '--json'), /analyst@440000.*核实是否得手|核实是否得手.*analyst@440000/)
     },
@@ -160,8 +162,7 @@ export default async function (stage) {
       await press(below, 'a')
       await sees(below, '.standing', '陈志远')
       await fetchEvidence(above)
-      await sees(above, 'dialog', '天河区失联')
-      await press(above, 'Escape')
+      await sees(above, '.viewer .trouble', '天河区失联')
     } finally {
       await demo.mend('county')
     }

@@ -81,4 +81,13 @@ li + li i::before {
 .pending i::before {
   border-left-style: dotted;
 }
+@media (max-width: 700px) {
+  ol {
+    grid-template-columns: auto 8px minmax(0, 1fr);
+    white-space: normal;
+  }
+  .why {
+    display: none;
+  }
+}
 </style>

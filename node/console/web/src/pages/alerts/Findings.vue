@@ -1,56 +1,38 @@
 <script setup lang="ts">
-import { FileText, Footprints, Package, Waypoints } from '@lucide/vue'
-import { computed, ref, shallowRef, type Component } from 'vue'
+import { Footprints, Waypoints } from '@lucide/vue'
+import { computed, type Component } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { toAddress } from '../assets/assets'
 import { endpoint } from './group'
 import Why from './Why.vue'
+import { visible } from '../evidence/text'
 import IntelVerdict from '../intel/Verdict.vue'
 import Guidance from '../policies/Guidance.vue'
-import { client, Problem, take, type Schemas } from '../../api/client'
-import { useKeys } from '../../keys'
-import { download, useAction, useLoad } from '../../load'
-import Ask from '../../parts/Ask.vue'
-import Progress from '../../parts/Progress.vue'
+import { client, take, type Schemas } from '../../api/client'
+import { useLoad } from '../../load'
 import Trouble from '../../parts/Trouble.vue'
-import { replayNote, whenOf } from '../../replayed'
+import { replayNote } from '../../replayed'
 import { may } from '../../session'
-import { nameOf, siteOf, tree, unheard } from '../../tree'
-import { bytes, clock } from '../../words/say'
+import { tree } from '../../tree'
+import { bytes } from '../../words/say'
 import OfWebsite from '../websites/OfAlert.vue'
 
-/** Why an alert was raised, who spoke to whom, and its evidence, which stays where it was seen until somebody says why they want it. */
-const { alert: a, group } = defineProps<{ alert: Schemas['PlacedAlert']; group: string; builtin?: Schemas['BuiltinDetection'] }>()
-const { t, te, locale } = useI18n()
+/** Why an alert was raised, who spoke to whom, and what is related to it. */
+const {
+  alert: a,
+  group,
+  exhibit,
+} = defineProps<{ alert: Schemas['PlacedAlert']; group: string; builtin?: Schemas['BuiltinDetection']; exhibit?: Schemas['Exhibit'] }>()
+const { t, locale } = useI18n()
 // A feature links from its alerts to its page with an AlertLink.vue in its folder, so it can be removed without a change here.
 const featureLinks = import.meta.glob<Component>('../*/AlertLink.vue', { eager: true, import: 'default' })
-const site = computed(() => nameOf(a.origin))
 const rule = useLoad(async (o) =>
   may('policies') ? take(client.GET('/api/v1/triage/groups/{id}/rule', { ...o, params: { path: { id: group } } })) : undefined,
 )
 
-const exhibit = shallowRef<Schemas['Exhibit']>()
-const asking = ref(false)
-const reason = ref('')
-const { run, busy, wrong } = useAction()
-const kept = computed(() => !!(a.metadata?.evidence || a.events?.length))
-const fetchable = computed(() => kept.value && may('raw') && !exhibit.value)
-useKeys([{ keys: ['e'], says: 'alerts.keys.evidence', when: () => fetchable.value, does: () => (asking.value = true) }])
-
-async function bring() {
-  try {
-    exhibit.value = await take(client.POST('/api/v1/triage/groups/{id}/evidence', { params: { path: { id: a.id } }, body: { why: reason.value } }))
-    asking.value = false
-  } catch (e) {
-    if (!(e instanceof Problem) || !te(`alerts.evidence.${e.code}`)) throw e
-    wrong.value = t(`alerts.evidence.${e.code}`, { site: site.value })
-  }
-}
-
-const text = computed(() => exhibit.value?.rule || rule.data.value?.text || '')
-const capture = computed(() => exhibit.value?.capture && new Blob([Uint8Array.from(atob(exhibit.value.capture), (c) => c.charCodeAt(0))]))
+const text = computed(() => exhibit?.rule || rule.data.value?.text || '')
 const session = computed(() => {
-  const e = exhibit.value
+  const e = exhibit
   const protocols = [a.proto, a.app_proto]
     .filter((p) => p && p !== 'unknown')
     .join(' / ')
@@ -71,17 +53,6 @@ const facts = computed(() =>
 const suspect = computed(() => a.attacker || a.src_ip)
 const system = computed(() => a.metadata?.business_system?.[0])
 const traceable = computed(() => system.value && a.events?.length && a.origin === tree.root?.site)
-const around = (hours: number) => new Date(Date.parse(whenOf(a)) + hours * 3_600_000).toJSON()
-const search = computed(() => ({
-  name: 'search',
-  query: {
-    in: 'events',
-    from: around(-1),
-    to: around(1),
-    scope: a.origin,
-    q: `source.ip:in("${a.src_ip}","${a.dest_ip}") destination.ip:in("${a.src_ip}","${a.dest_ip}")`,
-  },
-}))
 </script>
 
 <template>
@@ -94,22 +65,20 @@ const search = computed(() => ({
       </RouterLink>
     </header>
     <Guidance v-if="builtin" :detection="builtin" />
-    <p v-for="reason in a.metadata?.[locale === 'zh' ? 'why_zh' : 'why']" :key="reason" class="reason">{{ reason }}</p>
+    <p v-for="reason in a.metadata?.[locale === 'zh' ? 'why_zh' : 'why']" :key="reason" class="reason">{{ visible(reason) }}</p>
     <Why :rule="text" :signature="!!a.sid" :hits="exhibit?.hits" />
     <Trouble :text="rule.wrong.value" />
     <p v-if="!text && !rule.busy.value && !a.metadata?.why && !builtin" class="second">
       {{ a.indicator ? t('alerts.why.indicator', { name: a.indicator }) : a.msg }}
     </p>
     <IntelVerdict v-if="a.detector === 'intel' && a.indicator && may('alerts')" :value="a.indicator" />
-    <p v-if="a.line" class="line mono">{{ a.line }}</p>
+    <p v-if="a.line" class="line mono">{{ visible(a.line) }}</p>
     <component :is="link" v-for="(link, file) in featureLinks" :key="file" :alert="a" />
-    <button v-if="a.sid && fetchable" class="link after" @click="asking = true">{{ t('alerts.why.bytes') }}</button>
-    <p v-else-if="a.sid && exhibit && !exhibit.hits" class="note after">{{ t('alerts.why.no_bytes') }}</p>
+    <p v-if="a.sid && exhibit && !exhibit.hits" class="note after">{{ t('alerts.why.no_bytes') }}</p>
   </section>
   <section v-if="facts.length">
-    <header class="spread">
+    <header>
       <h3>{{ t('alerts.flow.title') }}</h3>
-      <RouterLink v-if="a.flow_id" :to="search">{{ t('alerts.flow.search') }}</RouterLink>
     </header>
     <dl>
       <template v-for="[name, value, ip] in facts" :key="name">
@@ -121,34 +90,11 @@ const search = computed(() => ({
       </template>
     </dl>
   </section>
-  <section class="evidence">
+  <section v-if="a.detector === 'website' || traceable || suspect" class="evidence">
     <header>
-      <h3>{{ t('alerts.evidence.title') }}</h3>
+      <h3>{{ t(a.detector === 'website' ? 'alerts.evidence.title' : 'evidence.related') }}</h3>
     </header>
-    <p v-if="kept" class="item">
-      <component :is="a.events ? FileText : Package" class="icon" aria-hidden="true" />
-      <span v-if="capture">{{ t('alerts.evidence.packets_n', { n: exhibit!.packets[0]! + exhibit!.packets[1]! }) }}</span>
-      <span v-else>{{ a.events ? t('alerts.evidence.lines', { n: (exhibit?.events ?? a.events).length }) : t('alerts.evidence.packets') }}</span>
-      <span v-if="exhibit" class="note">{{ capture ? `pcapng · ${bytes(capture.size)} · ` : '' }}{{ t('alerts.evidence.fetched', { site }) }}</span>
-      <span v-else-if="unheard(siteOf(a.origin))" class="note bad">{{ t('alerts.evidence.unavailable', { site }) }}</span>
-      <span v-else class="note">{{ t(may('raw') ? 'alerts.evidence.kept' : 'alerts.evidence.not_yours', { site }) }}</span>
-      <button v-if="fetchable" class="link" @click="asking = true">{{ t('alerts.evidence.fetch') }}…</button>
-      <button v-else-if="capture" class="link" @click="download(`${a.id}.pcapng`, capture)">{{ t('alerts.evidence.save') }}</button>
-    </p>
-    <OfWebsite v-else-if="a.detector === 'website'" :alert="a" />
-    <p v-else class="item note">
-      <Package class="icon" aria-hidden="true" />
-      {{ t('alerts.evidence.none', { site }) }}
-    </p>
-    <details v-for="(e, i) in exhibit?.events" :key="i" class="line mono">
-      <summary>{{ e['event.original'] || e.message || `${clock(e['@timestamp'] ?? '')} ${e['event.dataset']}` }}</summary>
-      <dl>
-        <template v-for="(value, name) in e" :key="name">
-          <dt>{{ name }}</dt>
-          <dd>{{ value }}</dd>
-        </template>
-      </dl>
-    </details>
+    <OfWebsite v-if="a.detector === 'website'" :alert="a" />
     <p v-if="traceable" class="item">
       <Footprints class="icon" aria-hidden="true" />
       {{ t('business.trace.lead') }}
@@ -162,21 +108,6 @@ const search = computed(() => ({
       <RouterLink class="link" :to="{ path: '/alerts', query: { q: suspect, span: '7d' } }">{{ t('alerts.evidence.show') }}</RouterLink>
     </p>
   </section>
-  <Ask
-    v-if="asking"
-    :title="t('alerts.evidence.ask', { site })"
-    :then="[t('alerts.evidence.audited', { site })]"
-    :verb="t('alerts.evidence.fetch')"
-    :wrong
-    @yes="run(bring)"
-    @no="asking = false"
-  >
-    <label class="labelled">
-      {{ t('alerts.evidence.reason') }}
-      <input v-model.trim="reason" maxlength="120" required />
-    </label>
-    <Progress v-if="busy" :title="t('alerts.evidence.asking', { site })" />
-  </Ask>
 </template>
 
 <style scoped>
@@ -215,6 +146,7 @@ dd {
   align-items: center;
   gap: 8px;
   min-height: 28px;
+  overflow-wrap: anywhere;
 }
 .item .link {
   margin-left: auto;

@@ -19,8 +19,12 @@ import { may } from '../../session'
 import { toast } from '../../toast'
 import { placeOf } from '../../tree'
 import { ago, count } from '../../words/say'
+import { useSessionEvents } from '../evidence/events'
+import { useEvidence } from '../evidence/evidence'
+import Request from '../evidence/Request.vue'
+import Viewer from '../evidence/Viewer.vue'
 
-/** One group explained: the verdict in a sentence, what can be done and was done, the road, why, the flow, the evidence. */
+/** One group explained: who attacked whom and how it ended, what can be done, the evidence, why it was raised, what was done, its delivery. */
 const { group: g, detail, deciding } = defineProps<{ group: Group; detail?: Schemas['AlertGroup']; place: string; wrong: string; deciding: Deciding }>()
 defineEmits<{ step: [by: number]; case: [Kind]; close: [] }>()
 const { t } = useI18n()
@@ -30,6 +34,12 @@ const read = shallowRef<{ group: string; alert: Schemas['PlacedAlert'] }>()
 watchEffect(() => {
   if (read.value?.group !== g.id) read.value = detail?.alert && { group: g.id, alert: detail.alert }
 })
+
+const evidence = useEvidence(
+  () => read.value?.alert,
+  () => g.id,
+)
+const events = useSessionEvents(() => read.value?.alert)
 
 const verdict = computed(() => {
   const target = endpoint(g.target, g.port) || g.entity
@@ -65,8 +75,9 @@ async function copy() {
         <button :aria-label="t('alerts.copy')" :title="t('alerts.copy')" @click="copy"><Link class="icon" /></button>
         <button :aria-label="t('word.close')" :title="t('word.close')" @click="$emit('close')"><X class="icon" /></button>
       </p>
-      <h2 class="title">{{ title(g) }}</h2>
+      <h2 class="page-title">{{ title(g) }}</h2>
       <Roles v-if="g.source || g.target || g.outcome" :group="g" />
+      <Request :evidence :events />
       <p class="second">
         {{ verdict }}
         <b v-if="g.state !== 'open'" class="standing">{{ standing(g) }}</b>
@@ -97,12 +108,14 @@ async function copy() {
       <Trouble :text="wrong" />
     </div>
     <div v-if="detail" class="rest">
+      <Viewer v-if="read && read.alert.detector !== 'website'" :key="`evidence ${read.alert.id}`" v-bind="read" :evidence :events />
       <section v-if="detail.acts.length">
         <header>
           <h3>{{ t('alerts.course') }}</h3>
         </header>
         <Course :acts="detail.acts" :origin="g.origin" @undo="deciding.undo(g.id, $event)" />
       </section>
+      <Findings v-if="read" :key="read.alert.id" v-bind="read" :builtin="detail.builtin" :exhibit="evidence.fetched" />
       <section>
         <header>
           <h3>{{ t('alerts.road.title') }}</h3>
@@ -110,7 +123,6 @@ async function copy() {
         <Climb v-if="detail.alert" :alert="detail.alert" :parent="detail.parent" />
         <p v-else class="note">{{ t('alerts.road.gone') }}</p>
       </section>
-      <Findings v-if="read" :key="read.alert.id" v-bind="read" :builtin="detail?.builtin" />
     </div>
   </aside>
 </template>
@@ -122,7 +134,7 @@ async function copy() {
   background: var(--surface);
 }
 .top {
-  padding: 12px 20px 16px;
+  padding: 12px 20px;
   border-bottom: 1px solid var(--line);
   overflow-wrap: anywhere;
 }
@@ -144,7 +156,7 @@ async function copy() {
   height: 24px;
   color: var(--ink2);
 }
-.title {
+.page-title {
   margin: 4px 0 2px;
 }
 .standing {
@@ -160,12 +172,26 @@ async function copy() {
   display: grid;
   grid-template-columns: minmax(0, 1fr);
   gap: 16px;
-  padding: 16px 20px 24px;
+  padding: 12px 20px 24px;
 }
 .rest :deep(header) {
   margin-bottom: 8px;
 }
 .rest :deep(h3) {
   font-weight: 600;
+}
+@media (max-width: 700px) {
+  .top,
+  .rest {
+    padding-inline: 12px;
+  }
+  .tools button {
+    flex: none;
+    width: 36px;
+    height: 36px;
+  }
+  .panel :deep(kbd) {
+    display: none;
+  }
 }
 </style>

@@ -51,4 +51,16 @@ dd {
 .bad {
   font-weight: 600;
 }
+@media (max-width: 700px) {
+  .roles {
+    grid-template-columns: repeat(2, minmax(0, 1fr));
+    row-gap: 4px;
+  }
+  .outcome {
+    display: flex;
+    align-items: baseline;
+    grid-column: 1 / -1;
+    gap: 8px;
+  }
+}
 </style>

@@ -2,6 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
+import Content from '../evidence/Content.vue'
 
 /** The rule, and the bytes that it matched. */
 const { rule, signature, hits = [] } = defineProps<{ rule: string; signature: boolean; hits?: Schemas['ExhibitHit'][] }>()
@@ -19,17 +20,11 @@ const lines = computed(() => {
   return list
 })
 
-const perLine = 16
-function dump(hit: Schemas['ExhibitHit']) {
-  const bytes = Array.from(atob(hit.data), (c, i) => ({
-    hex: c.charCodeAt(0).toString(16).padStart(2, '0'),
-    letter: c >= ' ' && c <= '~' ? c : '·',
-    hit: i >= hit.from && i < hit.to,
-  }))
-  return Array.from({ length: Math.ceil(bytes.length / perLine) }, (_, i) => ({
-    offset: (hit.offset + i * perLine).toString(16).padStart(4, '0'),
-    bytes: bytes.slice(i * perLine, (i + 1) * perLine),
-  }))
+const hex = (text: string) => Array.from(text, (c) => c.charCodeAt(0).toString(16).padStart(2, '0')).join('')
+function excerpt({ data, from, to, offset }: Schemas['ExhibitHit']) {
+  const bytes = atob(data)
+  const spans = [bytes.slice(0, from), bytes.slice(from, to), bytes.slice(to)].map((part, i) => ({ text: hex(part), match: i === 1 }))
+  return { spans, hex: true, offset, bytes: bytes.length, shown: bytes.length }
 }
 </script>
 
@@ -42,25 +37,16 @@ function dump(hit: Schemas['ExhibitHit']) {
   <pre v-else-if="rule" class="rule mono">{{ rule }}</pre>
   <figure v-for="(hit, i) in hits" :key="i">
     <figcaption class="note second">{{ t('alerts.why.hit', { buffer: hit.buffer, at: hit.offset + hit.from, n: hit.to - hit.from }) }}</figcaption>
-    <div class="bytes mono" role="group" tabindex="0" :aria-label="hit.option">
-      <template v-for="line in dump(hit)" :key="line.offset">
-        <span class="note">{{ line.offset }}</span>
-        <span class="hex" aria-hidden="true"><span v-for="(b, k) in line.bytes" :key="k" :class="{ hit: b.hit }" v-text="b.hex" /></span>
-        <span class="letters"><span v-for="(b, k) in line.bytes" :key="k" :class="{ hit: b.hit }" v-text="b.letter" /></span>
-      </template>
-    </div>
+    <div class="bytes"><Content :content="excerpt(hit)" :label="hit.option" /></div>
   </figure>
 </template>
 
 <style scoped>
-.rule,
-.bytes {
+.rule {
   margin: 0;
   padding: 8px 12px;
   border-radius: 6px;
   line-height: 19px;
-}
-.rule {
   background: var(--sunken);
   color: var(--ink2);
   white-space: pre-wrap;
@@ -73,16 +59,8 @@ figcaption {
   margin: 8px 0 4px;
 }
 .bytes {
-  display: grid;
-  grid-template-columns: auto auto 16ch;
-  justify-content: space-between;
-  column-gap: 8px;
   border: 1px solid var(--line);
-  white-space: pre;
-  overflow-x: auto;
-}
-.hex span {
-  padding-inline: 3px;
+  border-radius: 6px;
 }
 .hit {
   background: color-mix(in srgb, var(--high) 13%, var(--surface));

@@ -1,0 +1,61 @@
+<script setup lang="ts">
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { Placed } from './evidence'
+import { transcriptFile } from './text'
+import { client, take, type Schemas } from '../../api/client'
+import { addressOf, joined } from '../../cases'
+import { base64, useAction, useLoad } from '../../load'
+import Menu from '../../parts/Menu.vue'
+import Trouble from '../../parts/Trouble.vue'
+import { toast } from '../../toast'
+import { inWordsOfPlan } from '../cases/dossier'
+
+/** Puts capture and transcript among an incident's files: by one click where the alert is in an incident, else into the one that is chosen. */
+const { alert: a, group, fetched } = defineProps<{ alert: Placed; group: string; fetched: Schemas['Exhibit'] }>()
+const { t } = useI18n()
+const { run, busy, wrong } = useAction()
+const incidents = (group?: string) =>
+  useLoad((o) => take(client.GET('/api/v1/cases', { ...o, params: { query: { kind: 'incident', state: 'open', group } } })), { every: 30_000 }).data
+const [own, all] = [incidents(group), incidents()]
+const first = computed(() => own.value?.rows[0])
+const others = computed(() => all.value?.rows.filter((c) => c.number !== first.value?.number) ?? [])
+const added = ref('')
+
+const attach = (number: string) =>
+  run(async () => {
+    const about = { id: a.id, site: a.origin, sm3: fetched.sm3 }
+    const text = new File(['\ufeff', transcriptFile(a, fetched)], '') // with the mark, Windows reads it as UTF-8
+    for (const body of [
+      { name: `${a.id}.pcapng`, content: fetched.capture, sm3: fetched.sm3, text: t('evidence.file.capture', about) },
+      { name: `${a.id}.txt`, content: await base64(text), text: t('evidence.file.transcript', about) },
+    ])
+      await take(client.POST('/api/v1/cases/{number}/files', { params: { path: { number } }, body })).catch(inWordsOfPlan)
+    added.value = number
+    toast(t('evidence.attached', { number }))
+  })
+</script>
+
+<template>
+  <RouterLink v-if="added" :to="addressOf({ kind: 'incident', number: added })">{{ t('evidence.attached', { number: added }) }}</RouterLink>
+  <button v-else-if="first" class="button small" :disabled="busy" :title="first.title" @click="attach(first.number)">
+    {{ t('evidence.attach_to', { number: first.number }) }}
+  </button>
+  <Menu v-if="others.length || !first" class="button small" :disabled="busy" left>
+    <template #button>{{ t(first ? 'evidence.attach_other' : 'evidence.attach') }}…</template>
+    <button v-for="c in others" :key="c.number" class="incident" @click="attach(c.number)">
+      <span class="clip">{{ joined(c.number, c.title) }}</span>
+    </button>
+    <p v-if="!others.length" class="second incident">{{ t('evidence.no_incident') }}</p>
+  </Menu>
+  <Trouble :text="wrong" />
+</template>
+
+<style scoped>
+.incident {
+  max-width: min(400px, 70vw);
+}
+.trouble {
+  flex-basis: 100%;
+}
+</style>

@@ -1,0 +1,88 @@
+<script setup lang="ts">
+import { X } from '@lucide/vue'
+import { computed, ref, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { decoders, fromText, toText, type Encoding } from './decoding'
+import Runs from './Runs.vue'
+import { runs } from './text'
+
+/** Decodes a selection, one step after another. */
+const text = defineModel<string>({ required: true })
+defineEmits<{ close: [] }>()
+const { t } = useI18n()
+const stepsMax = 16
+const steps = ref<{ encoding: Encoding; bytes: string }[]>([])
+const failed = ref<Encoding>()
+const result = computed(() => runs([{ text: toText(steps.value.at(-1)?.bytes ?? '') }]))
+
+function back(to: number) {
+  steps.value = steps.value.slice(0, to)
+  failed.value = undefined
+}
+watch(text, () => back(0))
+
+function decode(encoding: Encoding) {
+  const before = steps.value.at(-1)?.bytes ?? fromText(text.value)
+  const bytes = decoders[encoding](before)
+  failed.value = !bytes || bytes === before ? encoding : undefined
+  if (bytes && !failed.value) steps.value.push({ encoding, bytes })
+}
+</script>
+
+<template>
+  <div class="decoder" role="group" :aria-label="t('evidence.decode.title')">
+    <p class="steps">
+      <b>{{ t('evidence.decode.title') }}</b>
+      <button v-for="(_, name) in decoders" :key="name" class="button small" :disabled="!text || steps.length === stepsMax" @click="decode(name)">
+        {{ t(`evidence.decode.${name}`) }}
+      </button>
+      <button class="tool" :aria-label="t('word.close')" :title="t('word.close')" @click="$emit('close')"><X class="icon" /></button>
+    </p>
+    <textarea v-model="text" class="mono" rows="1" spellcheck="false" :aria-label="t('evidence.decode.input')" :placeholder="t('evidence.decode.input')" />
+    <template v-if="steps.length">
+      <p class="note spread">
+        {{ steps.map((s) => t(`evidence.decode.${s.encoding}`)).join(' → ') }}
+        <button class="link" @click="back(-1)">{{ t('evidence.decode.back') }}</button>
+      </p>
+      <output class="mono" tabindex="0"><Runs :runs="result" /></output>
+    </template>
+    <p v-if="failed" class="warn" role="status">{{ t('evidence.decode.failed', { name: t(`evidence.decode.${failed}`) }) }}</p>
+  </div>
+</template>
+
+<style scoped>
+.decoder {
+  position: sticky;
+  bottom: 8px;
+  display: grid;
+  grid-template-columns: minmax(0, 1fr);
+  gap: 6px;
+  padding: 8px 10px;
+  border: 1px solid var(--line2);
+  border-radius: 6px;
+  background: var(--surface);
+}
+.steps {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: 6px;
+}
+.tool {
+  margin-left: auto;
+}
+textarea {
+  padding-block: 4px;
+  resize: vertical;
+}
+output {
+  max-height: 140px;
+  padding: 4px 10px;
+  overflow: auto;
+  border-radius: 6px;
+  background: var(--sunken);
+  white-space: pre-wrap;
+  word-break: break-all;
+  unicode-bidi: bidi-override;
+}
+</style>

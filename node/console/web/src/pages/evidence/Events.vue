@@ -1,0 +1,57 @@
+<script setup lang="ts">
+import { useI18n } from 'vue-i18n'
+import { searchBetween, searchSession, timeOf, type SessionEvents } from './events'
+import type { Placed } from './evidence'
+import { visible } from './text'
+import Trouble from '../../parts/Trouble.vue'
+import { nameOf } from '../../tree'
+import { clock, count } from '../../words/say'
+import { masked, type Row } from '../search/rows'
+
+/** The stored events of the alert's own session; then the way to all else between its two addresses. */
+defineProps<{ alert: Placed; events: SessionEvents }>()
+const { t } = useI18n()
+const kindOf = ({ fields: f }: Row) =>
+  f['file.size'] ? t('evidence.events.file') : f['network.community_id'] ? t('evidence.events.flow') : f['network.protocol']?.toUpperCase()
+</script>
+
+<template>
+  <Trouble :text="events.wrong" />
+  <ol v-if="events.rows?.length" class="session-events" tabindex="0" :aria-label="t('evidence.view.events')">
+    <li v-for="row in events.rows" :key="row.id">
+      <span class="note">{{ clock(timeOf(row.fields), true) }}</span>
+      <span class="tag">{{ kindOf(row) }}</span>
+      <span class="mono clip">{{ visible(masked(row.summary)) }}</span>
+      <span>{{ row.fields['http.response.status_code'] ?? row.fields['dns.response_code'] }}</span>
+    </li>
+  </ol>
+  <p v-if="events.rows && events.partial" class="warn">{{ t('evidence.events.partial', { site: nameOf(alert.origin) }) }}</p>
+  <p v-else-if="events.rows && !events.rows.length" class="second">{{ t('evidence.events.none') }}</p>
+  <p v-if="events.more" class="note">{{ t('evidence.events.more', { n: count(events.more) }) }}</p>
+  <p class="links">
+    <RouterLink :to="searchSession(alert)">{{ t('evidence.events.session') }}</RouterLink>
+    <RouterLink :to="searchBetween(alert)">{{ t('evidence.events.between') }}</RouterLink>
+  </p>
+</template>
+
+<style scoped>
+ol {
+  max-height: 260px;
+  overflow: auto;
+}
+li {
+  display: flex;
+  align-items: center;
+  gap: 8px;
+  min-height: 24px;
+  white-space: nowrap;
+}
+.clip {
+  flex: 1;
+}
+.links {
+  display: flex;
+  flex-wrap: wrap;
+  gap: 4px 16px;
+}
+</style>

@@ -1,0 +1,51 @@
+<script setup lang="ts">
+import { reactive } from 'vue'
+import { useI18n } from 'vue-i18n'
+import Message from './Message.vue'
+import { visible } from './text'
+import type { Schemas } from '../../api/client'
+
+/** The alert's request and response, and folded below them the others of the session. */
+defineProps<{ exchanges: Schemas['TranscriptExchange'][]; wide?: boolean }>()
+const { t } = useI18n()
+const opened = reactive(new Set<number>())
+</script>
+
+<template>
+  <template v-for="(e, i) in exchanges" :key="e.number">
+    <p v-if="i === 1" class="note">{{ t('evidence.others', { own: exchanges[0]!.number }) }}</p>
+    <button v-if="i" class="other mono" :aria-expanded="opened.has(i)" @click="opened.delete(i) || opened.add(i)">
+      <span class="note">{{ e.number }}</span>
+      <span class="link clip">{{ visible(e.method) }} {{ visible(e.url) }}</span>
+      <span>{{ e.status }}</span>
+    </button>
+    <div v-if="!i || opened.has(i)" class="exchange" :class="{ wide, own: !i }">
+      <Message side="request" :message="e.request" :wide />
+      <Message side="response" :message="e.response" :wide />
+    </div>
+  </template>
+</template>
+
+<style scoped>
+.exchange {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr);
+  align-items: start;
+  gap: 8px;
+}
+.other {
+  display: flex;
+  gap: 8px;
+  min-height: 24px;
+  align-items: center;
+}
+@media (width >= 1000px) {
+  .wide {
+    --head-height: 240px;
+    --captured-height: 60vh;
+    --request-height: 60vh;
+    grid-template-columns: repeat(2, minmax(0, 1fr));
+    gap: 12px;
+  }
+}
+</style>

@@ -1,0 +1,60 @@
+<script setup lang="ts">
+import { useI18n } from 'vue-i18n'
+import type { Schemas } from '../../api/client'
+
+/** The packets of the capture. The session's ends are named once, above them. */
+const { transcript: x } = defineProps<{ transcript: Schemas['Transcript'] }>()
+const { t } = useI18n()
+const since = (at: string) => ((Date.parse(at) - Date.parse(x.packets[0]!.time)) / 1000).toFixed(3)
+function way({ source, destination }: Schemas['TranscriptPacket']) {
+  if (source === x.client && destination === x.server) return t('evidence.from_client')
+  return source === x.server && destination === x.client ? t('evidence.from_server') : source && `${source} → ${destination}`
+}
+</script>
+
+<template>
+  <p class="second ends">{{ t('evidence.ends', { client: x.client, server: x.server }) }} · Community ID {{ x.community_id }}</p>
+  <div class="packets" role="group" tabindex="0" :aria-label="t('evidence.view.packets')">
+    <table>
+      <thead>
+        <tr>
+          <th v-for="name in ['number', 'time', 'way', 'flags', 'bytes', 'payload']" :key="name">{{ t(`evidence.packet.${name}`) }}</th>
+        </tr>
+      </thead>
+      <tbody>
+        <tr v-for="(p, i) in x.packets" :key="i" :class="{ own: p.alert }">
+          <td>
+            {{ i + 1 }}
+            <b v-if="p.alert">{{ t('evidence.raised') }}</b>
+          </td>
+          <td>{{ since(p.time) }}</td>
+          <td>{{ way(p) }}</td>
+          <td>{{ p.protocol?.toUpperCase() }} {{ p.flags }}</td>
+          <td>{{ p.bytes }}</td>
+          <td>{{ p.payload || '' }}</td>
+        </tr>
+      </tbody>
+    </table>
+  </div>
+</template>
+
+<style scoped>
+.ends {
+  overflow-wrap: anywhere;
+}
+.packets {
+  max-height: 60vh;
+  overflow: auto;
+  font-size: 12px;
+}
+td {
+  height: 24px;
+}
+td:first-child,
+th:first-child {
+  padding-left: 4px;
+}
+.own {
+  background: var(--soft);
+}
+</style>

@@ -1,0 +1,70 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import { useSessionEvents } from './events'
+import { useEvidence } from './evidence'
+import Request from './Request.vue'
+import Viewer from './Viewer.vue'
+import { client, take } from '../../api/client'
+import { useLoad } from '../../load'
+import Fires from '../../parts/Fires.vue'
+import Trouble from '../../parts/Trouble.vue'
+import { title } from '../alerts/group'
+import Roles from '../alerts/Roles.vue'
+
+/** One alert's evidence with the whole width of the screen: request and response side by side. */
+const { id } = defineProps<{ id: string }>()
+const { t } = useI18n()
+const router = useRouter()
+const { data, wrong } = useLoad((o) => take(client.GET('/api/v1/triage/groups/{id}', { ...o, params: { path: { id } } })), { watch: () => id })
+const alert = computed(() => data.value?.alert)
+const evidence = useEvidence(
+  () => alert.value,
+  () => data.value?.group.id ?? '',
+)
+const events = useSessionEvents(() => alert.value)
+
+/** The list keeps its filter in its address, so the way back is the browser's where that leads there. */
+const back = () => (String(router.options.history.state.back).startsWith('/alerts/') ? router.back() : router.push(`/alerts/${id}`))
+</script>
+
+<template>
+  <div class="evidence-page">
+    <header>
+      <Fires v-if="data" :severity="data.group.level" word />
+      <h1 class="page-title">{{ data ? title(data.group) : t('evidence.title') }}</h1>
+      <button class="button small" @click="back">{{ t('evidence.back') }}</button>
+    </header>
+    <Trouble :text="wrong" />
+    <div v-if="data" class="summary">
+      <Roles :group="data.group" />
+      <Request :evidence :events />
+    </div>
+    <Viewer v-if="data && alert" :key="alert.id" :alert :group="data.group.id" :evidence :events wide />
+    <p v-else-if="data" class="note">{{ t('alerts.road.gone') }}</p>
+  </div>
+</template>
+
+<style scoped>
+.evidence-page {
+  padding: 12px 20px 24px;
+}
+header {
+  display: flex;
+  align-items: center;
+  gap: 12px;
+}
+h1 {
+  flex: 1;
+  min-width: 0;
+  overflow-wrap: anywhere;
+}
+.summary {
+  display: grid;
+  grid-template-columns: repeat(auto-fit, minmax(min(460px, 100%), 1fr));
+  align-items: center;
+  gap: 0 12px;
+  overflow-wrap: anywhere;
+}
+</style>

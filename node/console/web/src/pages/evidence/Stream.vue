@@ -1,0 +1,47 @@
+<script setup lang="ts">
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import Content from './Content.vue'
+import type { Schemas } from '../../api/client'
+import { bytes, clock, count } from '../../words/say'
+
+/** What each side sent, from the alert's place on; what came before it unfolds. */
+const { chunks } = defineProps<{ chunks: Schemas['TranscriptChunk'][] }>()
+const { t } = useI18n()
+const step = 20
+const own = chunks.findIndex((c) => c.alert)
+// A match in the server's answer needs the question.
+const from = ref(Math.max(own - (chunks[own]?.from_client ? 0 : 1), 0))
+const to = ref(from.value + step)
+const shown = computed(() => chunks.slice(from.value, to.value))
+const way = (c: Schemas['TranscriptChunk']) => t(c.from_client ? 'evidence.from_client' : 'evidence.from_server')
+</script>
+
+<template>
+  <button v-if="from" class="link" @click="from = Math.max(from - step, 0)">{{ t('evidence.earlier', { n: from }) }}</button>
+  <div v-for="(c, i) in shown" :key="from + i" class="chunk" :class="{ client: c.from_client, own: c.alert }">
+    <p v-if="c.missing" class="warn">{{ t('evidence.missing', { n: count(c.missing) }) }}</p>
+    <p class="note">
+      <b>{{ way(c) }}</b>
+      {{ [clock(c.time, true), bytes(c.content.bytes), c.content.charset?.toUpperCase()].filter(Boolean).join(' · ') }}
+      <span v-if="c.alert" class="tag">{{ t('evidence.raised') }}</span>
+    </p>
+    <Content v-if="c.content.bytes" :content="c.content" :label="way(c)" />
+  </div>
+  <button v-if="to < chunks.length" class="link" @click="to += step">{{ t('evidence.later', { n: chunks.length - to }) }}</button>
+</template>
+
+<style scoped>
+.chunk {
+  border-left: 2px solid var(--line2);
+}
+.client {
+  border-color: var(--accent);
+}
+.chunk > p {
+  padding-left: 10px;
+}
+button {
+  justify-self: start;
+}
+</style>

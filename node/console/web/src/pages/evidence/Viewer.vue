@@ -1,0 +1,168 @@
+<script setup lang="ts">
+import { computed, nextTick, onScopeDispose, ref, useTemplateRef, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import Attach from './Attach.vue'
+import Decoder from './Decoder.vue'
+import type { SessionEvents } from './events'
+import Events from './Events.vue'
+import { captureOf, type Evidence, type Placed } from './evidence'
+import Exchanges from './Exchanges.vue'
+import Packets from './Packets.vue'
+import Reason from './Reason.vue'
+import Stream from './Stream.vue'
+import { noteOf, visible } from './text'
+import { download } from '../../load'
+import Choice from '../../parts/Choice.vue'
+import Trouble from '../../parts/Trouble.vue'
+import { may } from '../../session'
+import { nameOf, siteOf, unheard } from '../../tree'
+import { clock } from '../../words/say'
+import { minute } from '../../words/time'
+
+/** An alert's evidence: request and response or the stream, the packets, the log lines, and the events of its session. */
+const { alert: a, evidence } = defineProps<{ alert: Placed; group: string; evidence: Evidence; events: SessionEvents; wide?: boolean }>()
+const { t } = useI18n()
+const site = computed(() => nameOf(a.origin))
+const x = computed(() => evidence.fetched?.transcript)
+
+const views = computed(() =>
+  Object.entries({ http: x.value?.exchanges, stream: x.value?.stream, packets: x.value, lines: evidence.fetched?.events, events: a.flow_id })
+    .filter(([, there]) => there)
+    .map(([value]) => ({ value, label: t(`evidence.view.${value}`) })),
+)
+const chosen = ref('')
+const view = computed({ get: () => (views.value.find((v) => v.value === chosen.value) ?? views.value[0])?.value ?? '', set: (v) => (chosen.value = v) })
+
+// Who has just asked for it sees the response without scrolling.
+const root = useTemplateRef('root')
+const asked = ref(false)
+watch(x, async () => {
+  await nextTick()
+  if (asked.value) root.value?.querySelector('.own .response, .chunk.own')?.scrollIntoView({ block: 'nearest' })
+})
+
+const save = () => download(`${a.id}.pcapng`, new Blob([captureOf(evidence.fetched!)]))
+
+const selectionMax = 64 << 10
+const selection = ref<string>()
+let settling = 0
+function selected() {
+  clearTimeout(settling)
+  settling = window.setTimeout(() => {
+    const s = getSelection()
+    const from = s?.anchorNode?.parentElement?.closest('.captured')
+    if (s && !s.isCollapsed && from && root.value?.contains(from)) selection.value = s.toString().slice(0, selectionMax)
+  }, 200)
+}
+document.addEventListener('selectionchange', selected)
+onScopeDispose(() => document.removeEventListener('selectionchange', selected))
+</script>
+
+<template>
+  <section ref="root" class="viewer" :aria-label="t('evidence.title')">
+    <template v-if="!evidence.fetched">
+      <p v-if="!evidence.kept" class="note">{{ t('evidence.none', { site }) }}</p>
+      <p v-else-if="!may('raw')" class="note">{{ t('evidence.not_yours', { site }) }}</p>
+      <p v-else-if="evidence.busy" class="second" role="status">{{ t(evidence.waiting ? 'evidence.waiting' : 'evidence.asking', { site }) }}</p>
+      <Reason v-else :evidence :site @asked="asked = true" />
+      <Trouble :text="evidence.wrong || (evidence.kept && unheard(siteOf(a.origin)) ? t('evidence.problem.unavailable', { site }) : '')" />
+    </template>
+    <div v-if="views.length" class="bar">
+      <Choice v-if="views.length > 1" v-model="view" :options="views" :label="t('evidence.title')" />
+      <h3 v-else>{{ views[0]!.label }}</h3>
+      <RouterLink v-if="x && !wide" class="widen" :to="`/alerts/${a.id}/evidence`">{{ t('evidence.widen') }}</RouterLink>
+    </div>
+    <Exchanges v-if="view === 'http'" :exchanges="x!.exchanges!" :wide />
+    <Stream v-else-if="view === 'stream'" :chunks="x!.stream!" />
+    <Packets v-else-if="view === 'packets'" :transcript="x!" />
+    <Events v-else-if="view === 'events'" :alert="a" :events />
+    <template v-else>
+      <details v-for="(e, i) in evidence.fetched?.events" :key="i" class="captured mono">
+        <summary>{{ visible(e['event.original'] || e.message || `${clock(e['@timestamp'] ?? '')} ${e['event.dataset']}`) }}</summary>
+        <dl>
+          <template v-for="(value, name) in e" :key="name">
+            <dt>{{ visible(name) }}</dt>
+            <dd>{{ visible(value) }}</dd>
+          </template>
+        </dl>
+      </details>
+    </template>
+    <p v-for="n in x?.notes" :key="n.code" class="note">{{ noteOf(n) }}</p>
+    <Decoder v-if="evidence.fetched && selection !== undefined" v-model="selection" @close="selection = undefined" />
+    <template v-if="evidence.fetched">
+      <div class="acts">
+        <Attach v-if="x && may('cases')" :alert="a" :group :fetched="evidence.fetched" />
+        <button v-if="x" class="button small" @click="save">{{ t('evidence.save') }}</button>
+        <button v-if="selection === undefined" class="button small" :title="t('evidence.decode.input')" @click="selection = ''">
+          {{ t('evidence.decode.title') }}…
+        </button>
+      </div>
+      <p class="note provenance">
+        {{ t('evidence.fetched', { site }) }}
+        <template v-if="evidence.reason">
+          ·
+          {{ t(evidence.reason.group ? 'evidence.of_alert' : 'evidence.of_shift', { why: evidence.reason.why, until: minute(evidence.reason.until) }) }}
+          <button class="link" @click="evidence.withdraw">{{ t('evidence.withdraw') }}</button>
+        </template>
+        <span v-if="wide && x" class="digest">SM3 {{ evidence.fetched.sm3 }}</span>
+      </p>
+    </template>
+  </section>
+</template>
+
+<style scoped>
+.viewer {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr);
+  gap: 8px;
+}
+h3 {
+  font-weight: 600;
+}
+.trouble {
+  margin: 0;
+}
+.bar,
+.acts {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: 8px;
+}
+.bar .choice {
+  flex-wrap: wrap;
+  max-width: 100%;
+}
+.widen {
+  margin-left: auto;
+}
+.provenance {
+  overflow-wrap: anywhere;
+}
+.digest {
+  display: block;
+}
+details {
+  padding: 6px 12px;
+  border: 1px solid var(--line);
+  border-radius: 6px;
+  white-space: pre-line;
+  overflow-wrap: anywhere;
+}
+dl {
+  display: grid;
+  grid-template-columns: fit-content(45%) minmax(0, 1fr);
+  gap: 3px 20px;
+}
+dt {
+  color: var(--ink3);
+}
+@media (max-width: 700px) {
+  .widen {
+    display: none;
+  }
+  .bar .choice :deep(button) {
+    padding-inline: 7px;
+  }
+}
+</style>

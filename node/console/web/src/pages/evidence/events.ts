@@ -1,0 +1,87 @@
+import { computed, onScopeDispose, reactive, ref, shallowRef, watch } from 'vue'
+import { isFresh, pause, type Placed } from './evidence'
+import { quiet } from '../../api/client'
+import { whenOf } from '../../replayed'
+import { why } from '../../words/say'
+import { oneOf } from '../search/language'
+import { ask } from '../search/question'
+import { masked, rowsOf, type Fields, type Row } from '../search/rows'
+
+export type SessionEvents = ReturnType<typeof useSessionEvents>
+const eventsMax = 100
+const retry = 5000
+
+const either = (field: string, values: unknown[]) => ['source', 'destination'].map((end) => oneOf(`${end}.${field}`, values.map(String))).join(' ')
+const between = (a: Placed) => either('ip', [a.src_ip, a.dest_ip])
+
+/** Only a flow's last event has its Community ID; all have its number. Numbers begin anew at a restart, so addresses and ports are compared too. */
+function ofSession(a: Placed): string {
+  const ports = a.src_port && a.dest_port && either('port', [a.src_port, a.dest_port])
+  return [Number.isSafeInteger(a.flow_id) && `fengsui.flow.id:=${a.flow_id}`, between(a), ports].filter(Boolean).join(' ')
+}
+
+const around = (a: Placed, hours: number) => new Date(Date.parse(whenOf(a)) + hours * 3_600_000).toJSON()
+const search = (a: Placed, q: string) => ({ name: 'search', query: { in: 'events', from: around(a, -1), to: around(a, 1), scope: a.origin, q } })
+export const searchSession = (a: Placed) => search(a, ofSession(a))
+export const searchBetween = (a: Placed) => search(a, between(a))
+
+/** The packets' own time, which the event of a replayed capture has beside that of the replay. */
+export const timeOf = (e: Fields) => e['fengsui.time.claimed'] ?? e['@timestamp'] ?? ''
+/** Microseconds: one millisecond may hold several requests. */
+const micros = (at: string) => Math.floor(Date.parse(at) / 1000) * 1e6 + Math.floor(Number(`0${/\.\d+/.exec(at)?.[0] ?? ''}`) * 1e6)
+
+/** The last request that began before an alert. The packet on which a response is judged may also be the one that lets the next request begin. */
+export function requestOf(events: Fields[], a: Pick<Placed, 'time' | 'src_ip' | 'src_port' | 'http_status'>) {
+  const requests = events.filter((e) => e['http.request.method']).sort((x, y) => micros(timeOf(x)) - micros(timeOf(y)))
+  const age = (e: Fields) => micros(a.time) - micros(timeOf(e))
+  const answered = (e: Fields) => e['destination.ip'] === a.src_ip && e['destination.port'] === String(a.src_port)
+  const e = requests.findLast((e) => age(e) > 0 || (age(e) === 0 && !answered(e))) ?? requests.find((e) => age(e) === 0)
+  const status = Number(e?.['http.response.status_code']) || undefined
+  if (!e || (a.http_status && status !== a.http_status)) return undefined
+  return { method: e['http.request.method'], url: masked(e['url.original']), host: masked(e['url.domain']), status, among: requests.length }
+}
+
+/** The stored events of an alert's session. They take no reason: they are masked like any search result. */
+export function useSessionEvents(alert: () => Placed | undefined) {
+  const rows = shallowRef<Row[]>()
+  const [more, partial, wrong] = [ref(0), ref(false), ref('')]
+  let asking: AbortController | undefined
+  let timer = 0
+
+  function cancel() {
+    clearTimeout(timer)
+    asking?.abort()
+  }
+  async function load(a: Placed, headers = {}) {
+    const { signal } = (asking = new AbortController())
+    const body = { store: 'events' as const, expr: ofSession(a), scope: `${a.origin}!`, since: around(a, -1), until: around(a, 1), limit: eventsMax }
+    const [answer] = await Promise.allSettled([ask(body, { signal, headers })])
+    if (signal.aborted) return
+    wrong.value = answer.status === 'rejected' ? why(answer.reason) : ''
+    if (answer.status === 'rejected') return
+    rows.value = rowsOf(answer.value).reverse()
+    more.value = Math.max(answer.value.matched - rows.value.length, 0)
+    partial.value = !answer.value.complete
+    // The store takes a few seconds. Searches are audited, so there are no more of them than it takes.
+    const settled = a.app_proto === 'http' ? request.value?.among === 1 : rows.value.length > 0
+    if (!settled && isFresh(a)) timer = window.setTimeout(() => load(a, quiet), retry)
+  }
+  const request = computed(() => {
+    const a = alert()
+    return a && requestOf(rows.value?.map((r) => r.fields) ?? [], a)
+  })
+
+  watch(
+    () => alert()?.id,
+    () => {
+      cancel()
+      rows.value = undefined
+      wrong.value = ''
+      const a = alert()
+      if (a?.flow_id) timer = window.setTimeout(() => load(a), pause)
+    },
+    { immediate: true },
+  )
+  onScopeDispose(cancel)
+  return reactive({ rows, more, partial, wrong, request })
+}

@@ -1,0 +1,92 @@
+import { computed, onScopeDispose, reactive, ref, shallowRef, watch } from 'vue'
+import { login, reasonFor, state, withdraw } from './reason'
+import { client, Problem, take, type Schemas } from '../../api/client'
+import { serverTime } from '../../clock'
+import { may, session } from '../../session'
+import { nameOf } from '../../tree'
+import { i18n } from '../../words'
+import { why } from '../../words/say'
+
+export type Placed = Schemas['PlacedAlert']
+export type Evidence = ReturnType<typeof useEvidence>
+
+/** Who walks down the list does not fetch, and is not audited for, what they pass over. */
+export const pause = 300
+/** A node writes the packets 30 s after the alert, unless their flow has ended before. */
+export const isFresh = (a: Placed) => serverTime() - Date.parse(a.received) < 60_000
+const retry = 4000
+
+/** An approval is good for one fetch, so what it has brought stays for the way back. */
+let approved: { id: string; fetched: Schemas['Exhibit'] } | undefined
+watch(login, () => (approved = undefined), { flush: 'sync' })
+const needsApproval = () => !!session.me?.rules.second?.includes('raw')
+
+export const captureOf = (e: Schemas['Exhibit']) => Uint8Array.from(atob(e.capture ?? ''), (c) => c.charCodeAt(0))
+
+/** The evidence of an alert. It loads by itself while a reason is in force, except where each fetch would file a request for approval. */
+export function useEvidence(alert: () => Placed | undefined, group: () => string) {
+  const fetched = shallowRef<Schemas['Exhibit']>()
+  const [busy, waiting, wrong] = [ref(false), ref(false), ref('')]
+  const kept = computed(() => !!(alert()?.metadata?.evidence || alert()?.events?.length))
+  const reason = computed(() => reasonFor(group()))
+  let asking: AbortController | undefined
+  let timer = 0
+
+  function reset() {
+    clearTimeout(timer)
+    asking?.abort()
+    busy.value = waiting.value = false
+    wrong.value = ''
+    fetched.value = undefined
+  }
+
+  async function load() {
+    const a = alert()
+    if (!a || !reason.value) return reset()
+    const { signal } = (asking = new AbortController())
+    const call = client.POST('/api/v1/triage/groups/{id}/evidence', { signal, params: { path: { id: a.id } }, body: { why: reason.value.why } })
+    const [answer] = await Promise.allSettled([take(call)])
+    if (signal.aborted) return
+    const code = answer.status === 'rejected' && answer.reason instanceof Problem ? answer.reason.code : ''
+    busy.value = waiting.value = code === 'not_found' && isFresh(a) && !needsApproval()
+    if (answer.status === 'fulfilled') {
+      fetched.value = answer.value
+      if (needsApproval()) approved = { id: a.id, fetched: answer.value }
+    } else if (waiting.value) timer = window.setTimeout(load, retry)
+    else wrong.value = i18n.global.te(`evidence.problem.${code}`) ? i18n.global.t(`evidence.problem.${code}`, { site: nameOf(a.origin) }) : why(answer.reason)
+  }
+
+  watch(
+    () => alert()?.id,
+    (id) => {
+      reset()
+      if (id && id === approved?.id) fetched.value = approved.fetched
+      else if (kept.value && may('raw') && reason.value && !needsApproval()) {
+        busy.value = true
+        timer = window.setTimeout(load, pause)
+      }
+    },
+    { immediate: true },
+  )
+  onScopeDispose(reset)
+
+  return reactive({
+    fetched,
+    busy,
+    waiting,
+    wrong,
+    kept,
+    reason,
+    fetch(text: string, shift: boolean) {
+      if (text !== reason.value?.why || shift !== !reason.value.group) state(text, group(), shift) // the same again does not make it last longer
+      reset()
+      busy.value = true
+      return load()
+    },
+    withdraw() {
+      if (reason.value) withdraw(reason.value)
+      approved = undefined
+      reset()
+    },
+  })
+}
