@@ -50,7 +50,7 @@ function selected() {
   clearTimeout(settling)
   settling = window.setTimeout(() => {
     const s = getSelection()
-    const from = s?.anchorNode?.parentElement?.closest('.captured')
+    const from = (s?.anchorNode instanceof Element ? s.anchorNode : s?.anchorNode?.parentElement)?.closest('.captured')
     if (s && !s.isCollapsed && from && root.value?.contains(from)) selection.value = s.toString().slice(0, selectionMax)
   }, 200)
 }
