@@ -158,7 +158,7 @@ try {
   let own
   await step('right after a live attack its response appears by itself, as text', async () => {
     await visit('/', attack, '/help.jsp')
-    own = await until('the attack is listed', async () => (await groups()).find((g) => g.source === client && /UNION SELECT/i.test(g.msg)))
+    own = await until('the attack is listed', async () => (await groups()).find((g) => g.rule === 'web-sql-injection'))
     await clickRow(own)
     await give('核实是否得手')
     await sees('.own .response', '系统管理员')
@@ -247,7 +247,7 @@ try {
     await page.check('.ask-reason [type=checkbox]')
     await give('夜班研判')
     await page.waitForSelector('.own .response')
-    await clickRow((await groups()).find((g) => g.source === client && g.id !== own.id && /SQL/.test(g.msg)))
+    await clickRow((await groups()).find((g) => g.source === server && /^ET /.test(g.msg)))
     await sees('.own .response', '系统管理员')
     assert.equal(await audited('夜班研判'), 2)
   })
