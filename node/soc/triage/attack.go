@@ -40,15 +40,22 @@ type Attacks struct {
 	Attacks  []Attack  `json:"attacks" doc:"at most 20: breaches first, then by level, then the newest"`
 	Total    int       `json:"total"`
 	Breaches int       `json:"breaches" doc:"among them"`
-	Alerts   uint64    `json:"alerts" doc:"all matches of that time"`
+	Alerts   uint64    `json:"alerts" doc:"all matches that pass the filter"`
 	Groups   int       `json:"groups" doc:"that they fold into"`
 	Loose    int       `json:"loose" doc:"groups that belong to no attack"`
 	Partial  time.Time `json:"partial,omitzero"`
 }
 
-// Attacks joins the groups of a filter's scope and time. Its other parts do not count: an attack is seen whole.
-func (d *Service) Attacks(ctx context.Context, f Filter) (Attacks, error) {
+// Attacks joins the groups of a filter's scope and time, and returns the attacks of which some group passes the rest of it. An attack is seen whole.
+func (d *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, error) {
+	if f.After != "" {
+		return Attacks{}, errNoPages
+	}
 	now := time.Now().UTC()
+	m, err := newMatcher(me, &f)
+	if err != nil {
+		return Attacks{}, err
+	}
 	groups, period, err := d.during(ctx, &f, now)
 	if err != nil {
 		return Attacks{}, err
@@ -57,10 +64,28 @@ func (d *Service) Attacks(ctx context.Context, f Filter) (Attacks, error) {
 	if err != nil {
 		return Attacks{}, err
 	}
-	out := Attacks{Attacks: []Attack{}, Total: len(j.attacks), Groups: len(groups), Loose: len(groups), Partial: period.Partial}
-	for _, g := range groups {
-		out.Alerts += g.Count
+	if f.Attack != "" {
+		groups = j.beside(f.Attack)
 	}
+	rows, err := d.matching(m, groups, now)
+	if err != nil {
+		return Attacks{}, err
+	}
+	out := Attacks{Attacks: []Attack{}, Groups: len(rows), Loose: len(rows), Partial: period.Partial}
+	passes := make(map[*Group]bool, len(rows))
+	for _, r := range rows {
+		out.Alerts, passes[r.group] = out.Alerts+r.group.Count, true
+	}
+	j.attacks = slices.DeleteFunc(j.attacks, func(a *correlate.Attack) bool {
+		before := out.Loose
+		for _, i := range a.Findings {
+			if passes[j.rows[i].group] {
+				out.Loose--
+			}
+		}
+		return out.Loose == before
+	})
+	out.Total = len(j.attacks)
 	slices.SortStableFunc(j.attacks, func(a, b *correlate.Attack) int {
 		return cmp.Or(cmp.Compare(urgency(a), urgency(b)), b.Last.Compare(a.Last))
 	})
@@ -68,7 +93,7 @@ func (d *Service) Attacks(ctx context.Context, f Filter) (Attacks, error) {
 		if a.Breached {
 			out.Breaches++
 		}
-		if out.Loose -= len(a.Findings); i < attacksMax {
+		if i < min(cmp.Or(f.Limit, attacksMax), attacksMax) {
 			out.Attacks = append(out.Attacks, j.describe(a, now))
 		}
 	}
@@ -96,8 +121,8 @@ func (d *Service) correlate(groups []*Group, now time.Time) (j joined, err error
 	}
 	findings, ahead := make([]correlate.Finding, 0, len(groups)), d.clocks()
 	for i, g := range groups {
-		if standings[i].at(now, g).State != StateFalse {
-			j.rows = append(j.rows, row{g, standings[i]})
+		if state := standings[i].at(now, g).State; state != StateFalse {
+			j.rows = append(j.rows, row{g, standings[i], state})
 			findings = append(findings, correlate.Finding{
 				Site: string(g.Origin), Source: g.Source, Target: g.Target, Port: g.Port, Entity: g.Entity, Stage: g.Stage, Level: alert.Level(g.Level),
 				First: g.First.Add(-ahead[g.Origin]), Last: g.Last.Add(-ahead[g.Origin]), ID: string(g.ID), Roles: g.sides(),

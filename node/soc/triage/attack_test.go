@@ -47,7 +47,7 @@ func TestTwoAttacksAtOnceStayApart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := newOffice(t)
 		o.twoAttacks(300)
-		all := must(o.Attacks(t.Context(), Filter{}))
+		all := must(o.Attacks(t.Context(), chen, Filter{}))
 		if all.Total != 2 || all.Alerts != 900 || all.Loose != 300 {
 			t.Fatalf("%d alerts: %d attacks, %d loose groups", all.Alerts, all.Total, all.Loose)
 		}
@@ -66,7 +66,7 @@ func TestTwoAttacksAtOnceStayApart(t *testing.T) {
 		}
 		steps := all.Attacks[0].Steps
 		must(o.Decide(t.Context(), chen, Decision{Verb: False, Text: "the backup", Groups: []ID{steps[len(steps)-1].ID}}))
-		if loose := must(o.Attacks(t.Context(), Filter{})).Loose; loose != 301 {
+		if loose := must(o.Attacks(t.Context(), chen, Filter{})).Loose; loose != 301 {
 			t.Errorf("%d loose groups after one was marked false", loose)
 		}
 	})
@@ -77,7 +77,7 @@ func BenchmarkAttacks(b *testing.B) {
 		b.Run(fmt.Sprint(ordinary), func(b *testing.B) {
 			o := newOffice(b)
 			for o.twoAttacks(ordinary); b.Loop(); {
-				must(o.Attacks(b.Context(), Filter{}))
+				must(o.Attacks(b.Context(), chen, Filter{}))
 			}
 		})
 	}

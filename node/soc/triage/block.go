@@ -13,6 +13,26 @@ import (
 // cuts tells whether a verb has an address dropped.
 func (v Verb) cuts() bool { return v == Block || v == Isolate }
 
+// auditedMax is how many addresses a line of the audit names, as many as it names groups.
+const auditedMax = 20
+
+// audited says for the audit what is done, and to which addresses.
+func audited(verb Verb, done []Receipt) string {
+	var addresses []string
+	for _, r := range done {
+		if r.Address != "" && !slices.Contains(addresses, r.Address) {
+			addresses = append(addresses, r.Address)
+		}
+	}
+	if len(addresses) == 0 {
+		return string(verb)
+	}
+	if more := len(addresses) - auditedMax; more > 0 {
+		addresses = append(addresses[:auditedMax], fmt.Sprint("+", more))
+	}
+	return string(verb) + ": " + strings.Join(addresses, " ")
+}
+
 // checkAddresses writes the addresses of a decision as groups have them.
 func (want *Decision) checkAddresses() error {
 	if !want.Verb.cuts() && (want.Address != "" || len(want.Confirm) > 0) {

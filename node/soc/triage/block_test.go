@@ -106,7 +106,7 @@ func TestWhatFollowsRaisesAnAttempt(t *testing.T) {
 		for _, id := range []ID{early, scan, other} {
 			expect(id, alert.OutcomeAttempt)
 		}
-		if all := must(o.Attacks(ctx, Filter{})); all.Attacks[0].Outcome != alert.OutcomeSucceeded {
+		if all := must(o.Attacks(ctx, chen, Filter{})); all.Attacks[0].Outcome != alert.OutcomeSucceeded {
 			t.Errorf("%+v", all)
 		}
 		must(o.Decide(ctx, chen, Decision{Verb: False, Groups: []ID{back}, Text: "an update"}))

@@ -49,7 +49,7 @@ type Outcome struct {
 type Receipt struct {
 	Group   ID     `json:"group" maxLength:"64"`
 	Act     string `json:"act" maxLength:"32"`
-	Address string `json:"address,omitempty" maxLength:"64" doc:"that is blocked or isolated"`
+	Address string `json:"address,omitempty" maxLength:"64" doc:"that is blocked or isolated, or whose block is undone"`
 }
 
 // Refusal is why one group was left as it is.
@@ -208,7 +208,7 @@ func (d *Service) enter(ctx context.Context, verb Verb, ids []ID, judge func(i i
 		if err != nil || len(drafts) == 0 {
 			return out, err
 		}
-		made, err := d.cfg.Log.Append(ctx, string(verb), drafts...)
+		made, err := d.cfg.Log.Append(ctx, audited(verb, out.Done), drafts...)
 		if err != nil && !errors.Is(err, acts.ErrChanged) {
 			return Outcome{}, err
 		}
@@ -230,7 +230,8 @@ func (d *Service) draft(ids []ID, judge func(i int, c course) (*Deed, *Refusal))
 		if err != nil {
 			return out, nil, err
 		}
-		deed, refusal := judge(i, derive(read[0]))
+		course := derive(read[0])
+		deed, refusal := judge(i, course)
 		began, _ := id.day()
 		expires := began.Add(kept)
 		if deed != nil && !expires.After(deed.Order.outlasts(time.Now())) {
@@ -248,6 +249,8 @@ func (d *Service) draft(ids []ID, judge func(i int, c course) (*Deed, *Refusal))
 			receipt := Receipt{Group: id}
 			if deed.Verb == Block {
 				receipt.Address = deed.Order.Source
+			} else if undone := course.find(deed.Undoes); undone != nil && undone.Verb == Block && undone.Order != nil {
+				receipt.Address = undone.Order.Source
 			}
 			out.Done = append(out.Done, receipt)
 			drafts = append(drafts, acts.Draft{Case: id.asCase(), Seen: read[0], Body: body, Expires: expires})

@@ -47,6 +47,7 @@ type Group struct {
 	TitleZH     string        `json:"title_zh,omitempty" doc:"the rule's Chinese title"`
 	Category    string        `json:"category,omitempty"`
 	Port        uint16        `json:"port,omitempty" doc:"of the target"`
+	SourcePort  uint16        `json:"source_port,omitempty" doc:"of the newest alert"`
 	Zone        string        `json:"zone,omitempty" doc:"of the site's own end"`
 	Asset       string        `json:"asset,omitempty" doc:"what stands there"`
 	Count       uint64        `json:"count" doc:"matches, folded repeats included"`
@@ -60,7 +61,8 @@ type Group struct {
 	Techniques string          `json:"techniques,omitempty" doc:"of ATT&CK, with spaces between"`
 	category.Buckets
 
-	Newest uint64 `json:"-"` // the number by which this site's ledger finds that alert
+	Newest uint64    `json:"-"` // the number by which this site's ledger finds that alert
+	Packet time.Time `json:"-"` // that alert's own time, also where Last is that of its detection
 	active minutes
 }
 

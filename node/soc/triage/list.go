@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -41,7 +40,7 @@ type Filter struct {
 	IDs    []string  `query:"id,explode" maxItems:"100" doc:"only these groups"`
 	Attack ID        `query:"attack" maxLength:"64" doc:"only the groups of the attack to which this one belongs"`
 	Mine   bool      `query:"mine" doc:"only what the caller holds or was handed"`
-	After  string    `query:"after" maxLength:"128" doc:"\"next\" of the page before"`
+	After  string    `query:"after" maxLength:"2048" doc:"\"next\" of the page before"`
 	Limit  int       `query:"limit" default:"100" minimum:"1" maximum:"10000"`
 
 	Threats []string `query:"threat,explode" maxItems:"8" doc:"this and the next three: as a group's fields of these names"`
@@ -50,11 +49,21 @@ type Filter struct {
 	Watches []string `query:"watch,explode" maxItems:"8"`
 
 	Outcomes []string `query:"outcome,explode" maxItems:"3" enum:"attempt,failed,likely_succeeded"`
+	Bucket   string   `query:"bucket" maxLength:"1024" doc:"only the groups of this bucket, by its id"`
+}
+
+// Query is a filter, and how to arrange what it chooses.
+type Query struct {
+	Filter
+	Sort  string `query:"sort" enum:"time,level,count,outcome,title,title_zh,rule,attacker,victim,asset,site,state,name,name_zh,groups,open" doc:"without it, by time, and buckets by level. Buckets sort by the first four and the last four, groups by all but the last four"`
+	Order string `query:"order" enum:"asc,desc" doc:"without it, the newest, gravest or most first, and texts and addresses ascending"`
+	Fold  bool   `query:"fold" doc:"groups whose newest alerts come from one request are one row"`
+	By    string `query:"by" enum:"rule,attacker,victim,asset" doc:"answer with buckets in place of groups"`
 }
 
 // Listing is a page of groups, and figures about all that the filter chooses.
 type Listing struct {
-	Groups  []Group            `json:"groups" doc:"by their newest alert, the newest first"`
+	Groups  []Group            `json:"groups" doc:"in the order asked for; with fold, the first of each row"`
 	Next    string             `json:"next,omitempty"`
 	Total   int                `json:"total"`
 	Facets  map[string][]Tally `json:"facets" doc:"level, state, kind, site, zone, threat, cause, device, watch, outcome: each counted under all other filters"`
@@ -62,6 +71,10 @@ type Listing struct {
 	From    time.Time          `json:"from"`
 	To      time.Time          `json:"to"`
 	Partial time.Time          `json:"partial,omitzero" doc:"before this moment groups are missing: they are too many, or the event store does not answer"`
+
+	Folded  map[ID][]Group `json:"folded,omitempty" doc:"with fold: the other groups of each row, by the id of its first"`
+	Buckets []Bucket       `json:"buckets,omitempty" doc:"with by"`
+	Rows    int            `json:"rows,omitempty" doc:"with fold or by: how many rows or buckets all pages have"`
 }
 
 // Tally is how many groups have a value.
@@ -82,49 +95,133 @@ const (
 	spanMax    = 10 * 366 * day
 )
 
-// List returns a page of what a filter chooses for somebody.
+// List returns a page of what a filter chooses for somebody, the newest first.
 func (d *Service) List(ctx context.Context, me Person, f Filter) (Listing, error) {
+	return d.Search(ctx, me, Query{Filter: f})
+}
+
+// Search returns a page of what a filter chooses for somebody, sorted, folded or put into buckets as the query says.
+func (d *Service) Search(ctx context.Context, me Person, q Query) (Listing, error) {
 	now := time.Now().UTC()
-	page, err := newPage(f.After, f.Limit, d.clocks())
+	order, err := newOrder(&q, d.clocks())
 	if err != nil {
 		return Listing{}, err
 	}
-	groups, out, err := d.during(ctx, &f, now)
+	rows, out, err := d.choose(ctx, me, &q.Filter, now)
 	if err != nil {
 		return out, err
+	}
+	if q.By != "" {
+		out.fillBuckets(rows, &q, order, now)
+	} else {
+		out.fillRows(rows, &q, order, now)
+	}
+	return out, nil
+}
+
+// row is a group and how it stands.
+type row struct {
+	group    *Group
+	standing *Standing
+	state    State
+}
+
+// shown returns a copy of the group with its standing.
+func (r row) shown(now time.Time) Group {
+	g := *r.group
+	g.Standing = r.standing.at(now, r.group)
+	return g
+}
+
+// choose returns the groups that pass a filter, and a listing with the figures about them.
+func (d *Service) choose(ctx context.Context, me Person, f *Filter, now time.Time) ([]row, Listing, error) {
+	m, err := newMatcher(me, f)
+	if err != nil {
+		return nil, Listing{}, err
+	}
+	groups, out, err := d.during(ctx, f, now)
+	if err != nil {
+		return nil, out, err
 	}
 	if f.Attack != "" {
 		j, err := d.correlate(groups, now)
 		if err != nil {
-			return out, err
+			return nil, out, err
 		}
 		groups = j.beside(f.Attack)
 	}
-	words := strings.Fields(strings.ToLower(f.Text))
-	groups = slices.DeleteFunc(groups, func(g *Group) bool { return !g.says(words) || len(f.IDs) > 0 && !slices.Contains(f.IDs, string(g.ID)) })
-	standings, err := d.standingsOf(groups)
+	rows, err := d.matching(m, groups, now)
 	if err != nil {
-		return out, err
+		return nil, out, err
 	}
 	span := out.To.Sub(out.From)
 	step := max(span/bars, time.Second)
 	for i := range min(bars, (span+step-1)/step) {
 		out.Bars = append(out.Bars, Bar{At: out.From.Add(i * step)})
 	}
-	facets := newFacets(&f)
-	for i, g := range groups {
-		s := standings[i].at(now, g)
-		if f.Mine && (s.Holder == nil || !s.Holder.covers(me)) || !facets.count(g, s.State) {
-			continue
-		}
-		out.Total++
-		out.plot(g, step)
-		page.offer(g, standings[i])
+	for _, r := range rows {
+		out.plot(r.group, step)
 	}
-	out.Groups, out.Next = page.close(now)
-	out.Facets = facets.tallies()
-	return out, nil
+	out.Total, out.Facets = len(rows), m.facets.tallies()
+	return rows, out, nil
 }
+
+// fillRows makes the page of groups.
+func (l *Listing) fillRows(rows []row, q *Query, o *order, now time.Time) {
+	page, count := newPage[[]row](o, q.Limit), 0
+	lines := slices.Chunk(rows, 1)
+	if q.Fold {
+		lines = foldRequests(rows)
+	}
+	for line := range lines {
+		count++
+		page.offer(o.ofLine(line), line)
+	}
+	var shown [][]row
+	shown, l.Next = page.close(func(line []row) int { return len(line) })
+	l.Groups = make([]Group, len(shown))
+	for i, line := range shown {
+		l.Groups[i] = line[0].shown(now)
+		for _, r := range line[1:] {
+			if l.Folded == nil {
+				l.Folded = map[ID][]Group{}
+			}
+			l.Folded[line[0].group.ID] = append(l.Folded[line[0].group.ID], r.shown(now))
+		}
+	}
+	if q.Fold {
+		l.Rows = count
+	}
+}
+
+// MatchesMax bounds an act on all that match a filter. A site keeps about 200 000 acts and then drops its oldest, so one such act and its undoing take a twentieth.
+const MatchesMax = 5000
+
+// Matches names all groups that pass a filter, so that an act reaches exactly those that were counted.
+type Matches struct {
+	Groups  []ID      `json:"groups" doc:"none when there are more than the limit"`
+	Total   int       `json:"total"`
+	Limit   int       `json:"limit"`
+	Partial time.Time `json:"partial,omitzero" doc:"before this moment groups are missing"`
+}
+
+// Matches returns the IDs of all groups that pass a filter, whatever its limit.
+func (d *Service) Matches(ctx context.Context, me Person, f Filter) (Matches, error) {
+	if f.After != "" {
+		return Matches{}, errNoPages
+	}
+	rows, l, err := d.choose(ctx, me, &f, time.Now().UTC())
+	out := Matches{Groups: []ID{}, Total: l.Total, Limit: MatchesMax, Partial: l.Partial}
+	if len(rows) <= MatchesMax {
+		for _, r := range rows {
+			out.Groups = append(out.Groups, r.group.ID)
+		}
+		slices.Sort(out.Groups)
+	}
+	return out, err
+}
+
+var errNoPages = fmt.Errorf("%w: this answer has no pages: leave out after", ErrInvalid)
 
 // during returns the groups of a filter's scope and time, and a listing that says which time that is.
 func (d *Service) during(ctx context.Context, f *Filter, now time.Time) (groups []*Group, out Listing, err error) {
@@ -157,149 +254,4 @@ func (g *Group) within(from, to time.Time) bool {
 		return !later(g.Last, g.Received).Before(from)
 	}
 	return !g.Last.Before(from) && g.First.Before(to)
-}
-
-func (g *Group) says(words []string) bool {
-	if len(words) == 0 {
-		return true
-	}
-	text := strings.ToLower(strings.Join([]string{g.Msg, g.TitleZH, g.Rule, g.Source, g.Target, g.Indicator, g.Entity, g.Asset, g.AttackerAsset}, " "))
-	return !slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(text, w) })
-}
-
-type facets [10]struct {
-	name   string
-	chosen []string
-	counts map[string]int
-}
-
-func newFacets(f *Filter) *facets {
-	all := &facets{
-		{name: "level", chosen: f.Levels},
-		{name: "state", chosen: f.States},
-		{name: "kind", chosen: f.Kinds},
-		{name: "site", chosen: f.Sites},
-		{name: "zone", chosen: f.Zones},
-		{name: "threat", chosen: f.Threats},
-		{name: "cause", chosen: f.Causes},
-		{name: "device", chosen: f.Devices},
-		{name: "watch", chosen: f.Watches},
-		{name: "outcome", chosen: f.Outcomes},
-	}
-	for i := range all {
-		all[i].counts = map[string]int{}
-	}
-	return all
-}
-
-// count tells whether a group passes all facets, and counts it in each for which it passes the others.
-func (f *facets) count(g *Group, state State) bool {
-	values := [...]string{strconv.Itoa(g.Level), string(state), g.Category, g.Origin.String(), g.Zone, g.Threat, g.Cause, g.Device, g.Watch, string(g.Outcome)}
-	failed := -1
-	for i, v := range values {
-		if len(f[i].chosen) > 0 && !slices.Contains(f[i].chosen, v) {
-			if failed >= 0 {
-				return false
-			}
-			failed = i
-		}
-	}
-	for i, v := range values {
-		if v != "" && (failed < 0 || failed == i) {
-			f[i].counts[v]++
-		}
-	}
-	return failed < 0
-}
-
-func (f *facets) tallies() map[string][]Tally {
-	out := map[string][]Tally{}
-	for _, facet := range f {
-		list := []Tally{}
-		for value, n := range facet.counts {
-			list = append(list, Tally{value, n})
-		}
-		slices.SortFunc(list, func(a, b Tally) int { return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Value, b.Value)) })
-		out[facet.name] = list[:min(len(list), talliesMax)]
-	}
-	return out
-}
-
-// page keeps the first groups of those it is offered, without sorting them all.
-type page struct {
-	order       func(a, b *Group) int
-	ahead       Clocks
-	limit       int
-	after, last *Group // it lies between them; last is set once it has run over
-	rows        []row
-}
-
-type row struct {
-	group    *Group
-	standing *Standing
-}
-
-// Clocks says of the sites whose clock is off how far it is ahead of this site's.
-type Clocks map[identity.Site]time.Duration
-
-func (d *Service) clocks() Clocks {
-	if d.cfg.Clocks == nil {
-		return nil
-	}
-	return d.cfg.Clocks()
-}
-
-// last is when a group had its newest alert by this site's clock, which cannot have been after that arrived.
-func (c Clocks) last(g *Group) time.Time {
-	at := g.Last.Add(-c[g.Origin])
-	if !g.Received.IsZero() && at.After(g.Received) {
-		return g.Received
-	}
-	return at
-}
-
-func (c Clocks) newestFirst(a, b *Group) int {
-	return cmp.Or(c.last(b).Compare(c.last(a)), cmp.Compare(a.ID, b.ID))
-}
-
-func newPage(after string, limit int, ahead Clocks) (*page, error) {
-	p := &page{order: ahead.newestFirst, ahead: ahead, limit: max(limit, 1)}
-	if after != "" {
-		at, id, _ := strings.Cut(after, ".")
-		ns, err := strconv.ParseInt(at, 10, 64)
-		if err != nil {
-			return nil, fmt.Errorf("%w: after is not the \"next\" of a page", ErrInvalid)
-		}
-		p.after = &Group{ID: ID(id), Last: time.Unix(0, ns)}
-	}
-	return p, nil
-}
-
-func (p *page) offer(g *Group, s *Standing) {
-	if p.after != nil && p.order(g, p.after) <= 0 || p.last != nil && p.order(g, p.last) > 0 {
-		return
-	}
-	if p.rows = append(p.rows, row{g, s}); len(p.rows) > 2*p.limit {
-		p.cut()
-	}
-}
-
-func (p *page) cut() {
-	slices.SortFunc(p.rows, func(a, b row) int { return p.order(a.group, b.group) })
-	if len(p.rows) > p.limit {
-		p.rows, p.last = p.rows[:p.limit], p.rows[p.limit-1].group
-	}
-}
-
-func (p *page) close(now time.Time) (groups []Group, next string) {
-	p.cut()
-	groups = make([]Group, len(p.rows))
-	for i, r := range p.rows {
-		groups[i] = *r.group
-		groups[i].Standing = r.standing.at(now, r.group)
-	}
-	if p.last != nil {
-		next = fmt.Sprintf("%d.%s", p.ahead.last(p.last).UnixNano(), p.last.ID)
-	}
-	return groups, next
 }

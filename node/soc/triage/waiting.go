@@ -49,8 +49,8 @@ func (d *Service) Waiting(ctx context.Context, me Person, scope Scope) (Waiting,
 	if err != nil {
 		return out, err
 	}
-	first := page{limit: waitingShown, order: func(a, b *Group) int {
-		return cmp.Or(cmp.Compare(a.Level, b.Level), a.First.Compare(b.First), cmp.Compare(a.ID, b.ID))
+	first := top[row]{limit: waitingShown, compare: func(a, b *row) int {
+		return cmp.Or(cmp.Compare(a.group.Level, b.group.Level), a.group.First.Compare(b.group.First), cmp.Compare(a.group.ID, b.group.ID))
 	}}
 	for i, g := range groups {
 		s := standings[i].at(now, g)
@@ -59,10 +59,14 @@ func (d *Service) Waiting(ctx context.Context, me Person, scope Scope) (Waiting,
 		}
 		if s.State == StateOpen && g.Level <= urgentLevel || s.State == StateHanded && s.Holder.covers(me) {
 			out.Count++
-			first.offer(g, standings[i])
+			first.offer(row{g, standings[i], s.State})
 		}
 	}
-	out.First, _ = first.close(now)
+	first.cut()
+	out.First = make([]Group, len(first.items))
+	for i, r := range first.items {
+		out.First[i] = r.shown(now)
+	}
 	return out, nil
 }
 

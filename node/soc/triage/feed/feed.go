@@ -54,7 +54,7 @@ func Part(a *api.Alert) *triage.Group {
 		Origin:   identity.Site(a.Origin),
 		Likeness: triage.Likeness{Detector: a.Detector, Rule: a.Rule, Indicator: a.Indicator, Entity: a.Entity, Source: a.SrcIP, Target: a.DestIP},
 		Level:    min(max(a.Level, 1), 4), Msg: a.Msg, Category: a.Category, Port: a.DestPort, Zone: a.Zone, Asset: a.Asset, Count: max(a.Count, 1),
-		TitleZH: strings.Join(a.Metadata["title_zh"], " "), Last: a.Detected, Received: a.Received,
+		TitleZH: strings.Join(a.Metadata["title_zh"], " "), Last: a.Detected, Received: a.Received, SourcePort: a.SrcPort, Packet: a.Time,
 		Roles: a.Roles, Stage: stageOf(a), Techniques: strings.Join(a.Metadata[correlate.LabelTechnique], " "),
 	}
 	g.Buckets = category.Of(category.Signs{Detector: g.Detector, Class: g.Category, Stage: string(g.Stage), Techniques: g.Techniques, Port: g.Port})

@@ -2,24 +2,43 @@ package triagemod
 
 import (
 	"context"
+	"net/url"
 	"strconv"
 
 	"fengsui/node/api"
 	"fengsui/node/soc/triage"
+	"fengsui/node/soc/triage/guidance"
 )
 
-// AlertGroups returns a page of groups.
-func AlertGroups(ctx context.Context, c *api.Client, f triage.Filter) (triage.Listing, error) {
-	v := api.Values("scope", string(f.Scope), "q", f.Text, "attack", string(f.Attack), "after", f.After, "limit", strconv.Itoa(f.Limit), "mine", strconv.FormatBool(f.Mine))
+func filterValues(f triage.Filter) url.Values {
+	v := api.Values("scope", string(f.Scope), "q", f.Text, "attack", string(f.Attack), "after", f.After, "bucket", f.Bucket)
+	if f.Mine {
+		v.Set("mine", "true")
+	}
+	if f.Limit != 0 {
+		v.Set("limit", strconv.Itoa(f.Limit))
+	}
 	v["level"], v["state"], v["kind"], v["site"], v["zone"], v["id"] = f.Levels, f.States, f.Kinds, f.Sites, f.Zones, f.IDs
 	v["threat"], v["cause"], v["device"], v["watch"] = f.Threats, f.Causes, f.Devices, f.Watches
 	v["outcome"] = f.Outcomes
-	return api.Get[triage.Listing](ctx, c, RouteAlertGroups, withPeriod(v, f))
+	return withPeriod(v, f)
 }
 
-// Attacks returns the attacks of a filter's scope and time.
+// AlertGroups returns a page of groups.
+func AlertGroups(ctx context.Context, c *api.Client, f triage.Filter) (triage.Listing, error) {
+	v := filterValues(f)
+	v.Set("limit", strconv.Itoa(f.Limit)) // so that 0 is refused
+	return api.Get[triage.Listing](ctx, c, RouteAlertGroups, v)
+}
+
+// Attacks returns the attacks of which some group passes a filter.
 func Attacks(ctx context.Context, c *api.Client, f triage.Filter) (triage.Attacks, error) {
-	return api.Get[triage.Attacks](ctx, c, RouteAttacks, withPeriod(api.Values("scope", string(f.Scope)), f))
+	return api.Get[triage.Attacks](ctx, c, RouteAttacks, filterValues(f))
+}
+
+// Guidance returns what the rule of a group means, if it is not a built-in one.
+func Guidance(ctx context.Context, c *api.Client, id string) (guidance.Guidance, error) {
+	return api.Get[guidance.Guidance](ctx, c, api.Fill(RouteAlertGuidance, id), nil)
 }
 
 // GetAlertGroup returns a group by its id, or by that of one of its alerts.

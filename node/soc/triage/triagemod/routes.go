@@ -11,6 +11,7 @@ import (
 	"fengsui/node/auth/user"
 	"fengsui/node/siem/builtin"
 	"fengsui/node/soc/triage"
+	"fengsui/node/soc/triage/guidance"
 )
 
 // builtinOf finds the built-in detection behind a group. An issued rule may have taken its id, so the title must agree too.
@@ -29,6 +30,8 @@ const (
 	RouteAlertRule     = api.Prefix + "/triage/groups/{id}/rule"
 	RouteAlertEvidence = api.Prefix + "/triage/groups/{id}/evidence"
 	RouteAlertExport   = api.Prefix + "/triage/export"
+	RouteAlertMatches  = api.Prefix + "/triage/matches"
+	RouteAlertGuidance = api.Prefix + "/triage/groups/{id}/guidance"
 	RouteAttacks       = api.Prefix + "/triage/attacks"
 	RouteWaiting       = api.Prefix + "/triage/waiting"
 	RouteColleagues    = api.Prefix + "/triage/people"
@@ -64,23 +67,26 @@ func triageRoutes(s *api.Router, builtins *builtin.Service, groups *Adapter) {
 		scoped struct {
 			Scope triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$"`
 		}
-		period struct {
-			Scope triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$"`
-			From  time.Time    `query:"from" doc:"without it, 24 hours before the end"`
-			To    time.Time    `query:"to"`
-		}
 		which struct {
 			ID string `path:"id" maxLength:"64" doc:"of a group, or of one of its alerts"`
 		}
 	)
-	list := func(ctx context.Context, f *triage.Filter) (triage.Listing, error) {
-		return Triaged(desk.List(ctx, desk.Me(ctx), *f))
+	list := func(ctx context.Context, q *triage.Query) (triage.Listing, error) {
+		return Triaged(desk.Search(ctx, desk.Me(ctx), *q))
 	}
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteAlertGroups, ID: "alert-groups", Need: user.RightAlerts, Summary: "Groups of like alerts, with facets and a histogram"}, list)
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteAlertExport, ID: "export-alert-groups", Audited: true, Need: user.RightAlerts, Summary: "The same groups, to be written into a file"}, list)
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteAttacks, ID: "attacks", Need: user.RightAlerts, Summary: "Groups joined by entity and stage"},
-		func(ctx context.Context, in *period) (triage.Attacks, error) {
-			return Triaged(desk.Attacks(ctx, triage.Filter{Scope: in.Scope, From: in.From, To: in.To}))
+		func(ctx context.Context, f *triage.Filter) (triage.Attacks, error) {
+			return Triaged(desk.Attacks(ctx, desk.Me(ctx), *f))
+		})
+	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteAlertMatches, ID: "matching-alert-groups", Need: user.RightAlerts, Summary: "The ids of all groups that pass a filter, to act on them"},
+		func(ctx context.Context, f *triage.Filter) (triage.Matches, error) {
+			return Triaged(desk.Matches(ctx, desk.Me(ctx), *f))
+		})
+	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteAlertGuidance, ID: "alert-guidance", Need: user.RightAlerts, Summary: "What a rule from elsewhere means by its class, what to do, and its references"},
+		func(ctx context.Context, in *which) (guidance.Guidance, error) {
+			return Triaged(desk.guidance(ctx, in.ID, func(g *triage.Group) bool { return builtinOf(s, builtins, g) != nil }))
 		})
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteWaiting, ID: "waiting-alerts", Need: user.RightLook, Summary: "What waits for a person; who may not read alerts gets the numbers"},
 		func(ctx context.Context, in *scoped) (triage.Waiting, error) {

@@ -1,0 +1,121 @@
+package triage
+
+import (
+	"cmp"
+	"fmt"
+	"net/netip"
+	"strings"
+	"time"
+
+	"fengsui/analyze/alert"
+	"fengsui/gmcrypto/identity"
+)
+
+// Bucket is the groups of one rule, attacker, victim or asset.
+type Bucket struct {
+	ID      string        `json:"id" doc:"as the parameter bucket, it lists these groups"`
+	Value   string        `json:"value" doc:"the rule, address or name; empty for the groups that have none"`
+	Site    identity.Site `json:"site,omitempty" doc:"of an asset, a name or a private address, which mean something at one site only"`
+	Groups  int           `json:"groups"`
+	Open    int           `json:"open" doc:"groups that nobody has"`
+	Alerts  uint64        `json:"alerts"`
+	Level   int           `json:"level" doc:"the gravest"`
+	Outcome alert.Outcome `json:"outcome,omitempty" enum:"attempt,failed,likely_succeeded" doc:"the gravest"`
+	Newest  Group         `json:"newest"`
+}
+
+// bucketKey is a value, and where it means one thing: at a site, for a detector, or with "" everywhere.
+type bucketKey struct{ scope, value string }
+
+var groupings = map[string]func(*Group) bucketKey{
+	"rule":     func(g *Group) bucketKey { return bucketKey{g.Detector, cmp.Or(g.Rule, g.Indicator, g.Msg)} },
+	"attacker": func(g *Group) bucketKey { return g.keyOfHost(g.Attacker) },
+	"victim":   func(g *Group) bucketKey { return g.keyOfHost(g.victim()) },
+	"asset":    func(g *Group) bucketKey { return g.keyAtSite(g.Asset) },
+}
+
+// victim is the victim's address, or else the host or user that the group is about.
+func (g *Group) victim() string { return cmp.Or(g.Victim, g.Entity) }
+
+func (g *Group) keyAtSite(value string) bucketKey {
+	if value == "" {
+		return bucketKey{}
+	}
+	return bucketKey{string(g.Origin), value}
+}
+
+func (g *Group) keyOfHost(host string) bucketKey {
+	if host == "" {
+		return bucketKey{}
+	}
+	if a, err := netip.ParseAddr(host); err == nil && a.IsGlobalUnicast() && !a.IsPrivate() {
+		return bucketKey{value: host}
+	}
+	return g.keyAtSite(host)
+}
+
+// inBucket returns the test for the groups of a bucket, whose id is BY:SCOPE:VALUE.
+func inBucket(id string) (func(*Group) bool, error) {
+	by, rest, _ := strings.Cut(id, ":")
+	keyOf := groupings[by]
+	if keyOf == nil || !strings.Contains(rest, ":") {
+		return nil, fmt.Errorf("%w: %.64q is not the id of a bucket", ErrInvalid, id)
+	}
+	return func(g *Group) bool {
+		k := keyOf(g)
+		value, ok := strings.CutPrefix(rest, k.scope)
+		return ok && strings.HasPrefix(value, ":") && value[1:] == k.value
+	}, nil
+}
+
+// bucket is a Bucket while it is counted: there may be as many as groups, so it is small.
+type bucket struct {
+	key                 bucketKey
+	groups, open, level int
+	alerts              uint64
+	outcome             alert.Outcome
+	newest              *row
+	at                  int64 // of the newest
+}
+
+func (b *bucket) add(r *row, at int64) {
+	g := r.group
+	if b.newest == nil || at > b.at || at == b.at && g.ID < b.newest.group.ID {
+		b.newest, b.at = r, at
+	}
+	if r.state == StateOpen {
+		b.open++
+	}
+	b.groups, b.alerts, b.level, b.outcome = b.groups+1, b.alerts+g.Count, min(b.level, g.Level), b.outcome.Graver(g.Outcome)
+}
+
+// fillBuckets makes the page of buckets.
+func (l *Listing) fillBuckets(rows []row, q *Query, o *order, now time.Time) {
+	keyOf, buckets := groupings[q.By], make(map[bucketKey]*bucket, len(rows)/4)
+	for i := range rows {
+		g := rows[i].group
+		key := keyOf(g)
+		b := buckets[key]
+		if b == nil {
+			b = &bucket{key: key, level: g.Level}
+			buckets[key] = b
+		}
+		b.add(&rows[i], o.ahead.last(g))
+	}
+	page := newPage[*bucket](o, q.Limit)
+	for _, b := range buckets {
+		page.offer(o.ofBucket(b), b)
+	}
+	shown, next := page.close(func(*bucket) int { return 1 })
+	l.Groups, l.Next, l.Rows = []Group{}, next, len(buckets)
+	for _, b := range shown {
+		out := Bucket{
+			ID: q.By + ":" + b.key.scope + ":" + b.key.value, Value: b.key.value,
+			Groups: b.groups, Open: b.open, Alerts: b.alerts, Level: b.level, Outcome: b.outcome, Newest: b.newest.shown(now),
+		}
+		if q.By != "rule" {
+			out.Site = identity.Site(b.key.scope)
+		}
+		l.Buckets = append(l.Buckets, out)
+	}
+}

@@ -1,0 +1,97 @@
+package triage
+
+import (
+	"cmp"
+	"hash/maphash"
+	"iter"
+	"slices"
+	"time"
+
+	"fengsui/analyze/alert"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/soc/triage/guidance"
+)
+
+const (
+	// requestSpan is how far apart the packets of one request may be. Alerts carry no number of their request, so connection and time stand for it.
+	requestSpan = 100 * time.Millisecond
+	// rowMax is how many groups a row holds, as many as an incident takes at once.
+	rowMax = 50
+)
+
+// connection is what the groups of a row share. Their state is part of it, so that a row never shows one state for another.
+type connection struct {
+	origin           identity.Site
+	source, target   string
+	sourcePort, port uint16
+	state            State
+}
+
+// ofOneRequest tells whether a group's alerts each rest on one request, and not on what was counted over many.
+func (g *Group) ofOneRequest() bool {
+	return g.Source != "" && g.Target != "" && (g.Detector == alert.Signature || g.Detector == "web")
+}
+
+// foldRequests yields all groups in rows: those whose newest alerts come from one request together, the most telling first.
+func foldRequests(rows []row) iter.Seq[[]row] {
+	return func(yield func([]row) bool) {
+		type turn struct { // small, for there may be a hundred thousand to sort
+			connection uint64
+			at         int64
+			place      int
+		}
+		turns, seed := make([]turn, 0, len(rows)), maphash.MakeSeed()
+		for i, r := range rows {
+			if g := r.group; g.ofOneRequest() {
+				turns = append(turns, turn{maphash.Comparable(seed, connection{g.Origin, g.Source, g.Target, g.SourcePort, g.Port, r.state}), g.Packet.UnixNano(), i})
+			} else if !yield(rows[i : i+1]) {
+				return
+			}
+		}
+		slices.SortFunc(turns, func(a, b turn) int {
+			if a.connection != b.connection {
+				return cmp.Compare(a.connection, b.connection)
+			}
+			return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(rows[a.place].group.ID, rows[b.place].group.ID))
+		})
+		for len(turns) > 0 {
+			first, n := turns[0], 1
+			for n < min(len(turns), rowMax) && turns[n].connection == first.connection && turns[n].at-first.at <= rows[first.place].group.span() {
+				n++
+			}
+			line := rows[first.place : first.place+1 : first.place+1]
+			for _, t := range turns[1:n] {
+				line = append(line, rows[t.place])
+			}
+			slices.SortFunc(line, mostTellingFirst)
+			if turns = turns[n:]; !yield(line) {
+				return
+			}
+		}
+	}
+}
+
+// span is requestSpan in nanoseconds. Without ports there is no connection, and a request is one packet.
+func (g *Group) span() int64 {
+	if g.SourcePort == 0 {
+		return 0
+	}
+	return int64(requestSpan)
+}
+
+func mostTellingFirst(x, y row) int {
+	a, b := x.group, y.group
+	if a.Level != b.Level {
+		return cmp.Compare(a.Level, b.Level)
+	}
+	return cmp.Or(cmp.Compare(b.specificity(), a.specificity()), cmp.Compare(ruleKey(a).high, ruleKey(b).high), cmp.Compare(a.ID, b.ID))
+}
+
+// specificity prefers, of two titles that say as much, the one that has a Chinese twin.
+func (g *Group) specificity() int {
+	n := 2 * guidance.Specificity(g.Msg)
+	if g.TitleZH != "" {
+		n++
+	}
+	return n
+}

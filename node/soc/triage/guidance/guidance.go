@@ -1,0 +1,74 @@
+// Package guidance explains rules from elsewhere, such as ET Open: what their class means, what to do about it, and where their references lead.
+package guidance
+
+import (
+	"cmp"
+	"strings"
+)
+
+// Text is one text in both languages.
+type Text struct {
+	ZH string `json:"zh"`
+	EN string `json:"en"`
+}
+
+// Guidance is what can be said of a rule without knowing the rule itself.
+type Guidance struct {
+	Class      Text        `json:"class,omitzero" doc:"the kind of rule that meaning and advice are about"`
+	Meaning    Text        `json:"meaning,omitzero"`
+	Advice     Text        `json:"advice,omitzero"`
+	References []Reference `json:"references"`
+}
+
+// OfSignature explains a signature by its message and the description of its classtype. Its text, which may be "", gives the references.
+func OfSignature(msg, class, text string) Guidance {
+	t := topicOf(msg, class)
+	return Guidance{Class: t.name, Meaning: t.meaning, Advice: t.advice, References: signatureReferences(msg, text)}
+}
+
+// OfSigma returns the references of a Sigma rule, which has no class.
+func OfSigma(title, text string) Guidance { return Guidance{References: sigmaReferences(title, text)} }
+
+// topicOf asks the classtype first, unless that is one of those which vendors give to rules of every kind.
+func topicOf(msg, class string) *topic {
+	prefix, _ := SplitTitle(msg)
+	_, category, _ := strings.Cut(prefix, " ")
+	return cmp.Or(byClass[class], byCategory[category], byBroadClass[class], &other)
+}
+
+// SplitTitle takes a vendor's prefix, such as "ET EXPLOIT" or Snort's "SERVER-WEBAPP", off a message. The console's list does the same.
+func SplitTitle(msg string) (prefix, name string) {
+	first, rest, _ := strings.Cut(msg, " ")
+	switch family, _, dashed := strings.Cut(first, "-"); {
+	case first == "ET" || first == "ETPRO" || first == "GPL":
+		if category, name, _ := strings.Cut(rest, " "); capitals(category) && name != "" {
+			return msg[:len(first)+1+len(category)], name
+		}
+	case dashed && snortFamilies[family] && capitals(first) && rest != "":
+		return first, rest
+	}
+	return "", msg
+}
+
+var snortFamilies = map[string]bool{
+	"APP": true, "BROWSER": true, "EXPLOIT": true, "FILE": true, "INDICATOR": true, "MALWARE": true, "OS": true, "POLICY": true, "PROTOCOL": true, "PUA": true, "SERVER": true,
+}
+
+func capitals(s string) bool {
+	return s != "" && !strings.ContainsFunc(s, func(c rune) bool { return (c < 'A' || c > 'Z') && (c < '0' || c > '9') && c != '_' && c != '-' })
+}
+
+// Specificity says how much a message tells: more where it names a vulnerability, less where it only informs or guesses.
+func Specificity(msg string) (n int) {
+	prefix, name := SplitTitle(msg)
+	if strings.Contains(name, "CVE-") {
+		n += 2
+	}
+	if _, category, _ := strings.Cut(prefix, " "); category == "INFO" || category == "HUNTING" || category == "POLICY" {
+		n -= 4
+	}
+	if strings.Contains(name, "Possible") || strings.Contains(name, "Generic") || strings.Contains(name, "Suspicious") {
+		n--
+	}
+	return n
+}

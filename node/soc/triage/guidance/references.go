@@ -1,0 +1,113 @@
+package guidance
+
+import (
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/goccy/go-yaml"
+
+	"fengsui/analyze/signature/rule"
+)
+
+// Reference is where a rule's author points for more.
+type Reference struct {
+	Kind string `json:"kind" doc:"cve, url, md5, bugtraq and so on"`
+	Name string `json:"name"`
+	URL  string `json:"url,omitempty" doc:"http or https; absent when the reference leads to no such page"`
+}
+
+const (
+	referencesMax = 32
+	referenceMax  = 2048 // bytes
+)
+
+var (
+	cveInText = regexp.MustCompile(`\bCVE-\d{4}-\d{4,7}\b`)
+	cveValue  = regexp.MustCompile(`^(?i:CVE-|CAN-)?(\d{4}-\d{4,7})$`)
+	digits    = regexp.MustCompile(`^\d{1,10}$`)
+	digest    = regexp.MustCompile(`^[0-9a-fA-F]{32,64}$`)
+	scheme    = regexp.MustCompile(`^[a-zA-Z][a-zA-Z0-9+.-]*:(\D|$)`) // a colon before digits begins a port
+)
+
+// catalogues are the kinds whose value is the number of a page.
+var catalogues = map[string]struct {
+	value *regexp.Regexp
+	base  string
+}{
+	"bugtraq":   {digits, "https://www.securityfocus.com/bid/"},
+	"bid":       {digits, "https://www.securityfocus.com/bid/"},
+	"nessus":    {digits, "https://www.tenable.com/plugins/nessus/"},
+	"exploitdb": {digits, "https://www.exploit-db.com/exploits/"},
+	"md5":       {digest, "https://www.virustotal.com/gui/file/"},
+	"sha1":      {digest, "https://www.virustotal.com/gui/file/"},
+	"sha256":    {digest, "https://www.virustotal.com/gui/file/"},
+}
+
+func reference(kind, value string) Reference {
+	r := Reference{Kind: strings.ToLower(strings.TrimSpace(kind)), Name: strings.TrimSpace(value)}
+	if r.Kind == "url" {
+		r.URL = webAddress(r.Name)
+	} else if id := cveValue.FindStringSubmatch(r.Name); r.Kind == "cve" && id != nil {
+		r.Name = "CVE-" + id[1]
+		r.URL = "https://www.cve.org/CVERecord?id=" + r.Name
+	} else if c, known := catalogues[r.Kind]; known && c.value.MatchString(r.Name) {
+		r.URL = c.base + r.Name
+	}
+	return r
+}
+
+// webAddress returns an http or https URL, or "". Rules leave out "http://". A user name is refused, since it makes a link look like another host's.
+func webAddress(s string) string {
+	if !scheme.MatchString(s) {
+		s = "http://" + s
+	}
+	u, err := url.Parse(s)
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" || !strings.Contains(u.Hostname(), ".") || u.User != nil {
+		return ""
+	}
+	return u.String()
+}
+
+type references []Reference
+
+func (list *references) add(kind, value string) {
+	if r := reference(kind, value); r.Name != "" && len(kind)+len(value) <= referenceMax && len(*list) < referencesMax && !slices.Contains(*list, r) {
+		*list = append(*list, r)
+	}
+}
+
+// ofTitle begins a list with the vulnerabilities that a title names: a site above may have the alert and not the rule.
+func ofTitle(title string) references {
+	list := references{}
+	for _, id := range cveInText.FindAllString(title, referencesMax) {
+		list.add("cve", id)
+	}
+	return list
+}
+
+func signatureReferences(msg, text string) []Reference {
+	list := ofTitle(msg)
+	rule.Read("", text, func(r *rule.Rule) {
+		for _, o := range r.Options {
+			if kind, value, _ := strings.Cut(rule.Text(o.Value), ","); o.Name == "reference" {
+				list.add(kind, value)
+			}
+		}
+	}, func(*rule.Problem) {}) // what cannot be read has raised no alert
+	return list
+}
+
+func sigmaReferences(title, text string) []Reference {
+	list := ofTitle(title)
+	var r struct {
+		References []string `yaml:"references"`
+	}
+	if yaml.Unmarshal([]byte(text), &r) == nil {
+		for _, value := range r.References {
+			list.add("url", value)
+		}
+	}
+	return list
+}

@@ -1,0 +1,152 @@
+package triage
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+	"unicode/utf8"
+)
+
+// matcher tells which groups pass the parts of a filter other than scope, time and attack, and counts facets on the way.
+type matcher struct {
+	me     Person
+	filter *Filter
+	words  [][]byte
+	bucket func(*Group) bool // nil: any
+	facets *facets
+	text   []byte // is used again for each group
+}
+
+func newMatcher(me Person, f *Filter) (m *matcher, err error) {
+	m = &matcher{me: me, filter: f, words: bytes.Fields([]byte(strings.ToLower(f.Text))), facets: newFacets(f)}
+	if f.Bucket != "" {
+		m.bucket, err = inBucket(f.Bucket)
+	}
+	return m, err
+}
+
+// matching returns the groups that pass. It reorders what it is given.
+func (d *Service) matching(m *matcher, groups []*Group, now time.Time) ([]row, error) {
+	f := m.filter
+	groups = slices.DeleteFunc(groups, func(g *Group) bool {
+		return len(f.IDs) > 0 && !slices.Contains(f.IDs, string(g.ID)) || m.bucket != nil && !m.bucket(g) || !m.says(g)
+	})
+	standings, err := d.standingsOf(groups)
+	if err != nil {
+		return nil, err
+	}
+	rows := make([]row, 0, len(groups))
+	for i, g := range groups {
+		s := standings[i].at(now, g)
+		if (!f.Mine || s.Holder != nil && s.Holder.covers(m.me)) && m.facets.count(g, s.State) {
+			rows = append(rows, row{g, standings[i], s.State})
+		}
+	}
+	return rows, nil
+}
+
+func (m *matcher) says(g *Group) bool {
+	if len(m.words) == 0 {
+		return true
+	}
+	m.text = m.text[:0]
+	for _, s := range [...]string{g.Msg, g.TitleZH, g.Rule, g.Source, g.Target, g.Indicator, g.Entity, g.Asset, g.AttackerAsset} {
+		m.text = append(appendLower(m.text, s), ' ')
+	}
+	return !slices.ContainsFunc(m.words, func(w []byte) bool { return !bytes.Contains(m.text, w) })
+}
+
+// appendLower allocates nothing for ASCII, which most texts are.
+func appendLower(b []byte, s string) []byte {
+	start := len(b)
+	b = append(b, s...)
+	for i, c := range b[start:] {
+		if c >= utf8.RuneSelf {
+			return append(b[:start+i], strings.ToLower(s[i:])...)
+		}
+		if 'A' <= c && c <= 'Z' {
+			b[start+i] = c + 'a' - 'A'
+		}
+	}
+	return b
+}
+
+type facets [10]facet
+
+type facet struct {
+	name   string
+	chosen []string
+	common []Tally // the first few values: most facets have no more, and comparing is quicker than hashing
+	counts map[string]int
+}
+
+const commonMax = 8
+
+func (f *facet) add(value string) {
+	for i := range f.common {
+		if f.common[i].Value == value {
+			f.common[i].Count++
+			return
+		}
+	}
+	if len(f.common) < commonMax {
+		f.common = append(f.common, Tally{value, 1})
+	} else {
+		f.counts[value]++
+	}
+}
+
+func newFacets(f *Filter) *facets {
+	all := &facets{
+		{name: "level", chosen: f.Levels},
+		{name: "state", chosen: f.States},
+		{name: "kind", chosen: f.Kinds},
+		{name: "site", chosen: f.Sites},
+		{name: "zone", chosen: f.Zones},
+		{name: "threat", chosen: f.Threats},
+		{name: "cause", chosen: f.Causes},
+		{name: "device", chosen: f.Devices},
+		{name: "watch", chosen: f.Watches},
+		{name: "outcome", chosen: f.Outcomes},
+	}
+	for i := range all {
+		all[i].counts = map[string]int{}
+	}
+	return all
+}
+
+// count tells whether a group passes all facets, and counts it in each for which it passes the others.
+func (f *facets) count(g *Group, state State) bool {
+	values := [...]string{strconv.Itoa(g.Level), string(state), g.Category, g.Origin.String(), g.Zone, g.Threat, g.Cause, g.Device, g.Watch, string(g.Outcome)}
+	failed := -1
+	for i, v := range values {
+		if len(f[i].chosen) > 0 && !slices.Contains(f[i].chosen, v) {
+			if failed >= 0 {
+				return false
+			}
+			failed = i
+		}
+	}
+	for i, v := range values {
+		if v != "" && (failed < 0 || failed == i) {
+			f[i].add(v)
+		}
+	}
+	return failed < 0
+}
+
+func (f *facets) tallies() map[string][]Tally {
+	out := map[string][]Tally{}
+	for _, facet := range f {
+		list := append([]Tally{}, facet.common...)
+		for value, n := range facet.counts {
+			list = append(list, Tally{value, n})
+		}
+		slices.SortFunc(list, func(a, b Tally) int { return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Value, b.Value)) })
+		out[facet.name] = list[:min(len(list), talliesMax)]
+	}
+	return out
+}

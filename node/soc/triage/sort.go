@@ -1,0 +1,224 @@
+package triage
+
+import (
+	"cmp"
+	"encoding/binary"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"fengsui/analyze/alert"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/soc/triage/guidance"
+)
+
+// Clocks says of the sites whose clock is off how far it is ahead of this site's.
+type Clocks map[identity.Site]time.Duration
+
+func (d *Service) clocks() Clocks {
+	if d.cfg.Clocks == nil {
+		return nil
+	}
+	return d.cfg.Clocks()
+}
+
+// last is when a group had its newest alert by this site's clock, which cannot have been after that arrived.
+func (c Clocks) last(g *Group) int64 {
+	at := g.Last.UnixNano() - int64(c[g.Origin])
+	if !g.Received.IsZero() {
+		return min(at, g.Received.UnixNano())
+	}
+	return at
+}
+
+// sortKey is the value of a column.
+type sortKey struct {
+	missing   bool // sorts last in both directions
+	high, low uint64
+	text      string
+}
+
+func number(n int64) sortKey { return sortKey{high: uint64(n) ^ 1<<63} }
+
+func text(s string) sortKey { return sortKey{missing: s == "", text: s} }
+
+// address sorts addresses by their numbers, and names after them.
+func address(s string) sortKey {
+	if s == "" {
+		return sortKey{missing: true}
+	}
+	a, err := netip.ParseAddr(s)
+	if err != nil {
+		return sortKey{high: 1<<64 - 1, text: s}
+	}
+	b := a.As16()
+	return sortKey{high: binary.BigEndian.Uint64(b[:8]), low: binary.BigEndian.Uint64(b[8:])}
+}
+
+func level(l int) sortKey { return number(-int64(l)) }
+
+func outcome(o alert.Outcome) sortKey {
+	rank := slices.Index([]alert.Outcome{alert.OutcomeFailed, alert.OutcomeAttempt, alert.OutcomeSucceeded}, o)
+	return sortKey{missing: rank < 0, high: uint64(rank + 1)}
+}
+
+// position is the place of a row or a bucket in an order: by its key, then the newest first, then by id.
+type position struct {
+	sortKey
+	at int64
+	id string
+}
+
+// order is how one query sorts, and where its page begins.
+type order struct {
+	name       string
+	by, sort   string
+	descending bool
+	ahead      Clocks
+	after      *position         // nil: the first page
+	titles     map[string]string // as they sort; many groups share one
+}
+
+var (
+	rowSorts    = []string{"time", "level", "count", "outcome", "title", "title_zh", "rule", "attacker", "victim", "asset", "site", "state"}
+	bucketSorts = []string{"time", "level", "count", "outcome", "name", "name_zh", "groups", "open"}
+	mostFirst   = []string{"time", "level", "count", "outcome", "groups", "open"}
+	stateOrder  = []State{StateOpen, StateHanded, StateTaken, StateDone, StateFalse}
+)
+
+func newOrder(q *Query, ahead Clocks) (o *order, err error) {
+	o = &order{by: q.By, sort: cmp.Or(q.Sort, "time"), ahead: ahead, titles: map[string]string{}}
+	sorts := rowSorts
+	if q.By != "" {
+		sorts, o.sort = bucketSorts, cmp.Or(q.Sort, "level")
+	}
+	switch {
+	case q.By != "" && groupings[q.By] == nil:
+		return nil, fmt.Errorf("%w: by must be rule, attacker, victim or asset", ErrInvalid)
+	case q.By != "" && q.Fold:
+		return nil, fmt.Errorf("%w: fold and by exclude each other", ErrInvalid)
+	case !slices.Contains(sorts, o.sort):
+		return nil, fmt.Errorf("%w: this list sorts by one of %s", ErrInvalid, strings.Join(sorts, ", "))
+	}
+	o.descending = q.Order == "desc" || q.Order == "" && slices.Contains(mostFirst, o.sort)
+	if o.name = q.By + "-" + o.sort + "-asc"; o.descending {
+		o.name = q.By + "-" + o.sort + "-desc"
+	}
+	if q.After != "" {
+		o.after, err = o.readCursor(q.After)
+	}
+	return o, err
+}
+
+func (o *order) compare(a, b *position) int {
+	if a.missing != b.missing {
+		if a.missing {
+			return 1
+		}
+		return -1
+	}
+	c := cmp.Or(cmp.Compare(a.high, b.high), cmp.Compare(a.low, b.low), strings.Compare(a.text, b.text))
+	switch {
+	case c != 0 && o.descending:
+		return -c
+	case c != 0:
+		return c
+	case a.at != b.at:
+		return cmp.Compare(b.at, a.at)
+	}
+	return strings.Compare(a.id, b.id)
+}
+
+// title sorts as the list shows it: without the vendor's prefix, whatever its case.
+func (o *order) title(g *Group, chinese bool) sortKey {
+	title := g.Msg
+	if chinese {
+		title = cmp.Or(g.TitleZH, title)
+	}
+	key, known := o.titles[title]
+	if !known {
+		_, name := guidance.SplitTitle(title)
+		key = strings.ToLower(name)
+		o.titles[title] = key
+	}
+	return text(key)
+}
+
+// ofLine places a row by its first group, and by the gravest outcome of all.
+func (o *order) ofLine(line []row) position {
+	g := line[0].group
+	p := position{at: o.ahead.last(g), id: string(g.ID)}
+	switch o.sort {
+	case "time":
+		p.sortKey = number(p.at)
+	case "level":
+		p.sortKey = level(g.Level)
+	case "count":
+		p.high = g.Count
+	case "outcome":
+		gravest := g.Outcome
+		for _, r := range line[1:] {
+			gravest = gravest.Graver(r.group.Outcome)
+		}
+		p.sortKey = outcome(gravest)
+	case "title", "title_zh":
+		p.sortKey = o.title(g, o.sort == "title_zh")
+	case "rule":
+		p.sortKey = ruleKey(g)
+	case "attacker":
+		from, _ := g.Parties()
+		p.sortKey = address(from)
+		p.missing = g.Attacker == ""
+	case "victim":
+		_, to := g.Parties()
+		p.sortKey = address(cmp.Or(to, g.Entity))
+		p.missing = g.victim() == ""
+	case "asset":
+		p.sortKey = text(g.Asset)
+	case "site":
+		p.sortKey = text(string(g.Origin))
+	case "state":
+		p.high = uint64(slices.Index(stateOrder, line[0].state))
+	}
+	return p
+}
+
+// ruleKey sorts sids by their numbers, and named rules after them.
+func ruleKey(g *Group) sortKey {
+	if sid, err := strconv.ParseUint(g.Rule, 10, 32); err == nil {
+		return sortKey{high: sid}
+	}
+	return sortKey{missing: g.Rule == "", high: 1 << 32, text: g.Rule}
+}
+
+func (o *order) ofBucket(b *bucket) position {
+	p := position{at: b.at, id: b.key.scope + ":" + b.key.value}
+	switch chinese := o.sort == "name_zh"; o.sort {
+	case "time":
+		p.sortKey = number(b.at)
+	case "level": // of one level, the largest first
+		p.sortKey = level(b.level)
+		p.low = uint64(b.groups)
+	case "count":
+		p.high = b.alerts
+	case "groups":
+		p.high = uint64(b.groups)
+	case "open":
+		p.high = uint64(b.open)
+	case "outcome":
+		p.sortKey = outcome(b.outcome)
+	default:
+		switch o.by {
+		case "rule":
+			p.sortKey = o.title(b.newest.group, chinese)
+		case "asset":
+			p.sortKey = text(b.key.value)
+		default:
+			p.sortKey = address(b.key.value)
+		}
+	}
+	return p
+}

@@ -1,0 +1,32 @@
+package triagemod
+
+import (
+	"context"
+
+	"fengsui/analyze/alert"
+	"fengsui/node/siem/forensics"
+	"fengsui/node/soc/triage"
+	"fengsui/node/soc/triage/guidance"
+)
+
+// guidance explains the rule of a group or an alert, unless it is built in: those bring their own texts.
+func (p *Adapter) guidance(ctx context.Context, id string, builtin func(*triage.Group) bool) (guidance.Guidance, error) {
+	none := guidance.Guidance{References: []guidance.Reference{}}
+	found, err := p.Open(ctx, id)
+	if err != nil || builtin(&found.Group) {
+		return none, err
+	}
+	g, text := &found.Group, ""
+	if found.Alert != nil && (g.Detector == alert.Signature || g.Detector == alert.Sigma) {
+		if text, err = p.rules.Text(ctx, forensics.RuleOf(&found.Alert.Alert)); err != nil {
+			return none, err
+		}
+	}
+	switch g.Detector {
+	case alert.Signature:
+		return guidance.OfSignature(g.Msg, g.Category, text), nil
+	case alert.Sigma:
+		return guidance.OfSigma(g.Msg, text), nil
+	}
+	return none, nil
+}
