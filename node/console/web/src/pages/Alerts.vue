@@ -3,18 +3,22 @@ import { computed, onScopeDispose, reactive, ref, shallowRef, useTemplateRef, wa
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import Attacks from './alerts/Attacks.vue'
+import Buckets from './alerts/Buckets.vue'
 import Bulk from './alerts/Bulk.vue'
+import { useColumns } from './alerts/columns'
 import Confirm from './alerts/Confirm.vue'
 import { bulkMax, useDeciding, verbKeys } from './alerts/deciding'
 import Facets from './alerts/Facets.vue'
 import { useFilter } from './alerts/filter'
 import type { Group, Verb } from './alerts/group'
 import Heading from './alerts/Heading.vue'
+import OpenBucket from './alerts/OpenBucket.vue'
 import Panel from './alerts/Panel.vue'
 import Question from './alerts/Question.vue'
 import Refused from './alerts/Refused.vue'
 import { useRows } from './alerts/rows'
 import Table from './alerts/Table.vue'
+import { useView } from './alerts/view'
 import Opening from './cases/Opening.vue'
 import { client, take } from '../api/client'
 import type { Kind } from '../cases'
@@ -31,14 +35,17 @@ import { count } from '../words/say'
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
-const { narrowed, clear } = useFilter()
+const { filter, query, narrowed, clear } = useFilter()
+const view = useView()
 const table = useTemplateRef<InstanceType<typeof Table>>('table')
 
 const cursor = ref('') // the group that keys are meant for
 const selected = reactive(new Set<string>())
 const [held, pointed, scrolled, unfolded] = [ref(false), ref(false), ref(false), ref(false)]
 const still = computed(() => held.value || pointed.value || scrolled.value || !!cursor.value || selected.size > 0)
-const { rows, listing, shownFor, busy, wrong, waiting, indexOf, more, showNewest, refresh } = useRows(still, () => table.value?.inSight() ?? [])
+const list = useRows(still, () => table.value?.inSight() ?? [])
+const { rows, buckets, total, folding, listing, shownFor, busy, wrong, waiting, indexOf, groupOf, more, showNewest, refresh } = list
+const columns = useColumns(rows)
 const at = computed(() => indexOf(cursor.value))
 
 // The address names a group, or one of its alerts.
@@ -48,27 +55,36 @@ const loaded = useLoad(
   { every: 2000, watch: () => opened.value },
 )
 const detail = computed(() => [loaded.data.value].find((d) => d?.group.id === opened.value || d?.alert?.id === opened.value))
-const open = computed(() => detail.value?.group ?? rows.value[indexOf(opened.value)])
+const open = computed(() => detail.value?.group ?? groupOf(opened.value))
 watch(
   () => open.value?.id,
   (id) => id && (cursor.value = id),
 )
+watch([() => open.value?.id, shownFor], ([id]) => id && folding.reveal(id))
 
-const large = matchMedia('(min-width: 1900px)')
-const roomy = ref(large.matches)
-large.onchange = () => (roomy.value = large.matches)
-onScopeDispose(() => (large.onchange = null))
-const narrow = computed(() => !!open.value && !roomy.value)
+function useMedia(condition: string) {
+  const media = matchMedia(condition)
+  const holds = ref(media.matches)
+  media.onchange = () => (holds.value = media.matches)
+  onScopeDispose(() => (media.onchange = null))
+  return holds
+}
+const [roomy, phone] = [useMedia('(min-width: 1900px)'), useMedia('(max-width: 700px)')]
+const narrow = computed(() => phone.value || (!!open.value && !roomy.value))
 
-const deciding = useDeciding(() => {
-  selected.clear()
-  void refresh()
-  void loaded.refresh()
+const deciding = useDeciding({
+  changed() {
+    selected.clear()
+    void refresh()
+    void loaded.refresh()
+  },
+  whole: folding.whole,
+  open: () => open.value,
 })
-const targets = computed(() => (selected.size ? [...selected].map((id) => rows.value[indexOf(id)]) : [open.value ?? rows.value[at.value]]).filter((g) => !!g))
+const targets = computed(() => folding.whole((selected.size ? [...selected].map(groupOf) : [open.value ?? rows.value[at.value]]).filter((g) => !!g)))
 
 const opening = shallowRef<{ kind: Kind; groups: Group[] }>()
-const openCase = (kind: Kind, groups = targets.value) => (opening.value = { kind, groups })
+const openCase = (kind: Kind, groups = targets.value) => (opening.value = { kind, groups: folding.whole(groups) })
 
 const show = (id: string) => router.replace({ params: { id }, query: route.query })
 function go(index: number, opens = !!opened.value) {
@@ -84,8 +100,13 @@ let anchor = 0
 function select(index: number, upTo: boolean) {
   const from = upTo ? anchor : index
   anchor = index
-  if (!upTo && selected.delete(rows.value[index]!.id)) return
-  for (const g of rows.value.slice(Math.min(from, index), Math.max(from, index) + 1)) if (selected.size < bulkMax) selected.add(g.id)
+  const idsOf = (g: Group) => folding.whole([g]).map((one) => one.id)
+  const { id } = rows.value[index] ?? {}
+  if (!upTo && id && selected.has(id)) return [...idsOf(rows.value[index]!), folding.leadOf(id)].forEach((one) => selected.delete(one))
+  for (const ids of rows.value.slice(Math.min(from, index), Math.max(from, index) + 1).map(idsOf)) {
+    if (selected.size + ids.length > bulkMax) break
+    ids.forEach((one) => selected.add(one))
+  }
 }
 function selectAll() {
   anchor = 0
@@ -94,11 +115,14 @@ function selectAll() {
 }
 function toTop() {
   showNewest()
-  for (const id of selected) if (indexOf(id) < 0) selected.delete(id)
+  for (const id of selected) if (!groupOf(id)) selected.delete(id)
   cursor.value = open.value?.id ?? ''
   table.value?.top()
 }
-watch(shownFor, toTop)
+watch(shownFor, () => {
+  scrolled.value = pointed.value = false // the table that said so may be gone
+  toTop()
+})
 
 function close() {
   table.value?.focus()
@@ -109,7 +133,8 @@ function back() {
   deciding.dismiss()
   if (selected.size) selected.clear()
   else if (opened.value) close()
-  else cursor.value = ''
+  else if (cursor.value) cursor.value = ''
+  else if (filter.bucket) view.open('')
 }
 
 const onRow = () => at.value >= 0
@@ -120,6 +145,7 @@ useKeys([
   { keys: ['Escape'], says: 'alerts.keys.back', does: back },
   { keys: ['x'], says: 'alerts.keys.select', when: onRow, does: () => select(at.value, false) },
   { keys: ['Shift X'], says: 'alerts.keys.select_to', when: onRow, does: () => select(at.value, true) },
+  { keys: ['o'], says: 'alertlist.unfold', when: onRow, does: () => folding.toggle(cursor.value) },
   { keys: ['.'], says: 'alerts.keys.hold', does: () => (held.value = !held.value) },
   { keys: ['i'], says: 'cases.from_alerts.incident', when: () => may('cases') && targets.value.length > 0, does: () => openCase('incident') },
   ...Object.entries(may('triage') ? verbKeys : {}).map(([verb, key]) => ({
@@ -135,16 +161,17 @@ useKeys([
   <div class="alerts" :class="{ unfolded }">
     <Facets :counts="listing?.facets" @leave="table?.focus()" />
     <div class="list">
-      <Heading v-model:held="held" :listing :narrow>
+      <Heading v-model:held="held" v-model:columns="columns" :listing :narrow @all="deciding.beginAll($event, query())">
         <button class="button small unfold" :aria-expanded="unfolded" @click="unfolded = !unfolded">{{ t('alerts.filter') }}</button>
       </Heading>
       <Attacks @open="show" @take="deciding.begin('take', $event)" @incident="openCase('incident', $event)" />
+      <OpenBucket v-if="filter.bucket" :first="rows[0]" />
       <div class="notices">
         <Trouble :text="wrong || (open ? '' : loaded.wrong.value)" />
         <Refused v-if="!open" :deciding />
         <Progress v-if="busy" :title="t('alerts.gathering')" />
         <Empty
-          v-else-if="listing && !rows.length"
+          v-else-if="listing && !rows.length && !buckets.length"
           :title="t(narrowed ? 'alerts.no_match' : 'alerts.none')"
           :help="narrowed ? '' : whyNoAlerts(t('alerts.none_help'))"
         >
@@ -152,11 +179,24 @@ useKeys([
         </Empty>
         <button v-if="waiting" class="waiting button small" @click="toTop">{{ t('alerts.waiting', { n: waiting }) }}</button>
       </div>
+      <Buckets
+        v-if="buckets.length"
+        :key="shownFor"
+        :buckets
+        :total
+        :narrow
+        @more="more"
+        @scrolled="scrolled = $event"
+        @pointerenter="pointed = true"
+        @pointerleave="pointed = false"
+      />
       <Table
-        v-if="rows.length"
+        v-else-if="rows.length"
         ref="table"
         :rows
-        :total="listing?.total ?? 0"
+        :total
+        :columns
+        :folding
         :at
         :selected
         :narrow
@@ -168,13 +208,13 @@ useKeys([
         @pointerenter="pointed = true"
         @pointerleave="pointed = false"
       />
-      <Bulk v-if="selected.size" :count="selected.size" @begin="deciding.begin($event, targets)" @case="openCase" @cancel="selected.clear()" />
+      <Bulk v-if="selected.size" :groups="targets" @begin="deciding.begin($event, targets)" @case="openCase" @cancel="selected.clear()" />
     </div>
     <Panel
       v-if="open"
       :group="open"
       :detail
-      :place="at < 0 ? '' : `${count(at + 1)} / ${count(Math.max(rows.length, listing?.total ?? 0))}`"
+      :place="at < 0 ? '' : `${count(at + 1)} / ${count(Math.max(rows.length, total))}`"
       :wrong="loaded.wrong.value"
       :deciding
       @step="go(at + $event)"
@@ -186,11 +226,19 @@ useKeys([
       v-if="deciding.confirming"
       :verb="deciding.confirming.details.verb"
       :hosts="deciding.confirming.hosts"
+      :doubt="deciding.confirming.doubt"
       :wrong="deciding.wrong"
       @yes="deciding.confirm"
       @no="deciding.dismiss"
     />
-    <Question v-if="deciding.question" v-bind="deciding.question" :wrong="deciding.wrong" @answer="deciding.answer" @cancel="deciding.dismiss" />
+    <Question
+      v-if="deciding.question"
+      v-bind="deciding.question"
+      :progress="deciding.progress"
+      :wrong="deciding.wrong"
+      @answer="deciding.answer"
+      @cancel="deciding.dismiss"
+    />
   </div>
 </template>
 
@@ -245,6 +293,25 @@ useKeys([
 @media (width >= 1200px) {
   .unfold {
     display: none;
+  }
+}
+@media (max-width: 700px) {
+  .alerts {
+    flex-direction: column;
+  }
+  .facets {
+    width: auto;
+    max-height: 45%;
+    border-bottom: 1px solid var(--line2);
+  }
+  .list {
+    min-height: 0;
+  }
+  .panel {
+    position: fixed;
+    inset: 0;
+    z-index: 60;
+    width: auto;
   }
 }
 </style>

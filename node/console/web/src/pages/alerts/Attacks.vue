@@ -14,13 +14,14 @@ import { clock, count, some } from '../../words/say'
 
 type Attack = Schemas['TriageAttack']
 
-/** What the alerts of this time add up to. Choosing an attack tells it in order, and narrows the list below to it. */
+/** The attacks of which some group passes the filter. Choosing an attack tells it in order, and narrows the list below to it. */
 defineEmits<{ open: [id: string]; take: [Group[]]; incident: [Group[]] }>()
 const { t } = useI18n()
-const { filter, range } = useFilter()
-const { data: all, wrong } = useLoad((o) => take(client.GET('/api/v1/triage/attacks', { ...o, params: { query: range() } })), {
+const { filter, query } = useFilter()
+// Choosing an attack narrows the list below, and not this one.
+const { data: all, wrong } = useLoad((o) => take(client.GET('/api/v1/triage/attacks', { ...o, params: { query: { ...query(), attack: undefined } } })), {
   every: 20_000,
-  watch: () => [filter.scope, filter.span, filter.from, filter.to],
+  watch: () => ({ ...filter, attack: '' }),
 })
 const unfolded = ref(!!filter.attack)
 const chosen = computed(() => all.value?.attacks.find((a) => a.steps.some((g) => g.id === filter.attack)))
@@ -147,5 +148,18 @@ ul > li {
   grid-template-columns: 84px 76px 2fr 3fr 2fr;
   height: 26px;
   border-left: 2px solid var(--line2);
+}
+@media (max-width: 700px) {
+  .attack,
+  .move {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0 12px;
+    height: auto;
+    padding-block: 6px;
+  }
+  .attack .mono {
+    flex-basis: 60%;
+  }
 }
 </style>

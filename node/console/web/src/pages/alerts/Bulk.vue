@@ -1,25 +1,32 @@
 <script setup lang="ts">
 import { Check, Flame, Forward, ShieldBan, ThumbsDown, UserCheck } from '@lucide/vue'
+import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { bulkMax, verbKeys } from './deciding'
-import type { Verb } from './group'
+import { toBlock, type Group, type Verb } from './group'
 import type { Kind } from '../../cases'
 import { may } from '../../session'
 
 /** What can be done with all selected rows at once. */
-defineProps<{ count: number }>()
+const { groups } = defineProps<{ groups: Group[] }>()
 defineEmits<{ begin: [Verb]; case: [Kind]; cancel: [] }>()
 const { t } = useI18n()
 const icons = { take: UserCheck, false: ThumbsDown, hand: Forward, block: ShieldBan, close: Check }
+const addresses = computed(() => [...new Set(groups.flatMap((g) => toBlock(g) ?? []))])
+function label(verb: Verb) {
+  const [address, ...more] = addresses.value
+  if (verb !== 'block' || !address) return t(`alerts.verb.${verb}`)
+  return t('alerts.block.address', { address: more.length ? t('alerts.addresses', { n: more.length + 1 }) : address })
+}
 </script>
 
 <template>
   <div class="bulk floating">
-    <b role="status">{{ t(count < bulkMax ? 'alerts.selected' : 'alerts.selected_most', { n: count }) }}</b>
+    <b role="status">{{ t(groups.length < bulkMax ? 'alerts.selected' : 'alerts.selected_most', { n: groups.length }) }}</b>
     <template v-if="may('triage')">
       <button v-for="(icon, verb) in icons" :key="verb" class="button small" @click="$emit('begin', verb)">
         <component :is="icon" class="icon" aria-hidden="true" />
-        {{ t(`alerts.verb.${verb}`) }}
+        {{ label(verb) }}
         <kbd>{{ verbKeys[verb].toUpperCase() }}</kbd>
       </button>
     </template>

@@ -4,22 +4,26 @@ import { useI18n } from 'vue-i18n'
 import type { Host } from './deciding'
 import Ask from '../../parts/Ask.vue'
 
-/** Asks before addresses of the site's own are dropped, and names what stands there. */
-const { verb, hosts } = defineProps<{ verb: string; hosts: Host[]; wrong: string }>()
+/** Asks before several addresses, or any of the site's own, are dropped, and names them and what stands there. */
+const { verb, hosts } = defineProps<{ verb: string; hosts: Host[]; doubt: string; wrong: string }>()
 defineEmits<{ yes: []; no: [] }>()
 const { t } = useI18n()
 const what = computed(() => (hosts.length === 1 ? hosts[0]!.address : t('alerts.addresses', { n: hosts.length })))
+const own = computed(() => hosts.filter((h) => h.own).length)
+const heading = computed(() => t(own.value === hosts.length ? `alerts.confirm.${verb}` : 'alertlist.block.ask', { what: what.value }))
 </script>
 
 <template>
-  <Ask :title="t(`alerts.confirm.${verb}`, { what })" :verb="t(`alerts.confirm.${verb}_verb`, { what })" :wrong danger @yes="$emit('yes')" @no="$emit('no')">
+  <Ask :title="heading" :verb="t(`alerts.confirm.${verb}_verb`, { what })" :wrong danger @yes="$emit('yes')" @no="$emit('no')">
     <ul class="hosts" tabindex="0">
       <li v-for="h in hosts" :key="h.address">
-        <b>{{ h.asset || t('alerts.confirm.unregistered') }}</b>
+        <b v-if="h.own">{{ h.asset || t('alerts.confirm.unregistered') }}</b>
         <span class="mono second">{{ h.address }}</span>
       </li>
     </ul>
-    <p class="second">{{ t(`alerts.confirm.${verb}_then`) }}</p>
+    <p v-if="own === hosts.length" class="second">{{ t(`alerts.confirm.${verb}_then`) }}</p>
+    <p v-else :class="own ? 'bad' : 'second'">{{ t(own ? 'alertlist.block.some_own' : 'alertlist.block.then', { n: own }) }}</p>
+    <p v-if="doubt" class="warn">{{ doubt }}</p>
   </Ask>
 </template>
 

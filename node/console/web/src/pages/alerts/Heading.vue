@@ -1,10 +1,13 @@
 <script setup lang="ts">
-import { Columns3, Download, Pause, Play } from '@lucide/vue'
+import { Columns3, Download, Layers, ListChecks, Pause, Play } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useColumns, useFilter } from './filter'
-import { outcome, standing, title } from './group'
+import { optional } from './columns'
+import { verbsForAll } from './deciding'
+import { useFilter } from './filter'
 import Period from './Period.vue'
+import { sheetOf } from './sheet'
+import { groupings, useView } from './view'
 import { useScope } from '../../address'
 import { client, take, type Schemas } from '../../api/client'
 import { csv } from '../../csv'
@@ -12,6 +15,7 @@ import { download, useAction } from '../../load'
 import Bars from '../../parts/Bars.vue'
 import Menu from '../../parts/Menu.vue'
 import Trouble from '../../parts/Trouble.vue'
+import { may } from '../../session'
 import { toast } from '../../toast'
 import { nameOf, siteOf, unheard } from '../../tree'
 import { beijing, clock, count, some } from '../../words/say'
@@ -19,9 +23,11 @@ import { beijing, clock, count, some } from '../../words/say'
 /** Above the list: how many, what that number leaves out, and when they came. */
 const { listing } = defineProps<{ listing?: Schemas['TriageListing']; narrow: boolean }>()
 const held = defineModel<boolean>('held', { required: true })
+const columns = defineModel<string[]>('columns', { required: true })
+defineEmits<{ all: [(typeof verbsForAll)[number]] }>()
 const { t } = useI18n()
 const { filter, query } = useFilter()
-const { optional, shown } = useColumns()
+const view = useView()
 const { codes } = useScope()
 
 const offline = computed(() => codes.value.filter((code) => unheard(siteOf(code))).map(nameOf))
@@ -38,25 +44,10 @@ const zoom = (first: number, last: number) => Object.assign(filter, { from: list
 
 const { run, wrong } = useAction()
 async function save() {
-  const { groups, total } = await take(client.GET('/api/v1/triage/export', { params: { query: { ...query(), limit: 10_000 } } }))
-  const head = ['time', 'level', 'what', 'source', 'target', 'asset', 'site', 'state', 'count', 'attacker', 'victim', 'outcome'].map((c) =>
-    t(`alerts.column.${c}`),
+  const { groups, total } = await take(
+    client.GET('/api/v1/triage/export', { params: { query: { ...query(), ...(!view.buckets && view.sorting()), limit: 10_000 } } }),
   )
-  const lines = groups.map((g) => [
-    beijing(g.last),
-    t(`severity.${g.level}`),
-    title(g),
-    g.source,
-    g.target,
-    g.asset,
-    nameOf(g.origin),
-    standing(g),
-    g.count,
-    g.attacker,
-    g.victim,
-    outcome(g),
-  ])
-  download('alerts.csv', new Blob([csv([head, ...lines])], { type: 'text/csv' }))
+  download('alerts.csv', new Blob([csv(sheetOf(groups))], { type: 'text/csv' }))
   toast(t('alerts.exported', { n: count(groups.length), all: count(total) }))
 }
 </script>
@@ -66,24 +57,45 @@ async function save() {
     <header>
       <h1>{{ t('alerts.title') }}</h1>
       <p class="second clip total">
-        <i18n-t v-if="listing" keypath="alerts.total" scope="global">
+        <i18n-t v-if="listing" :keypath="listing.rows && listing.rows < listing.total ? 'alertlist.total' : 'alerts.total'" scope="global">
           <b>{{ count(listing.total) }}</b>
+          <span>{{ count(listing.rows) }}</span>
         </i18n-t>
       </p>
       <slot />
       <Period />
-      <button class="button small" @click="held = !held">
+      <Menu class="button small">
+        <template #button>
+          <Layers class="icon" aria-hidden="true" />
+          {{ t(view.by ? `alertlist.by.${view.by}` : 'alertlist.by.title') }}
+        </template>
+        <button v-for="by in groupings" :key="by" :aria-pressed="view.by === by" @click="view.groupBy(by)">{{ t(`alertlist.by.${by || 'none'}`) }}</button>
+        <hr />
+        <label class="inline">
+          <input v-model="view.fold" type="checkbox" />
+          {{ t('alertlist.fold') }}
+        </label>
+      </Menu>
+      <button class="button small pause" @click="held = !held">
         <component :is="held ? Play : Pause" class="icon" aria-hidden="true" />
         {{ t(held ? 'alerts.go' : 'alerts.hold') }}
       </button>
       <template v-if="!narrow">
-        <Menu class="button small">
+        <Menu v-if="may('triage')" class="button small" :disabled="!listing?.total">
+          <template #button>
+            <ListChecks class="icon" aria-hidden="true" />
+            {{ t('alertlist.all.title') }}
+          </template>
+          <p class="note">{{ t('alertlist.all.head', { n: count(listing?.total) }) }}</p>
+          <button v-for="verb in verbsForAll" :key="verb" @click="$emit('all', verb)">{{ t(`alerts.verb.${verb}`) }}…</button>
+        </Menu>
+        <Menu v-if="!view.buckets" class="button small">
           <template #button>
             <Columns3 class="icon" aria-hidden="true" />
             {{ t('alerts.columns') }}
           </template>
           <label v-for="c in optional" :key="c" class="inline">
-            <input v-model="shown" type="checkbox" :value="c" />
+            <input v-model="columns" type="checkbox" :value="c" />
             {{ t(`alerts.column.${c}`) }}
           </label>
         </Menu>
@@ -130,5 +142,21 @@ label {
 .heading :deep(figcaption b) {
   font: 400 12px/18px var(--sans);
   color: var(--ink3);
+}
+@media (max-width: 700px) {
+  header {
+    position: relative;
+    flex-wrap: wrap;
+  }
+  .total {
+    flex-basis: 70%;
+  }
+  .pause {
+    display: none;
+  }
+  /* A menu hangs from the header's edge: from its button it would leave the screen. */
+  header > :deep(.menu) {
+    position: static;
+  }
 }
 </style>

@@ -1,15 +1,16 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { contains, isMe, title, wayUp, who, type Decision, type Group, type Person, type Verb } from './group'
+import type { Question } from './deciding'
+import { contains, isMe, originOf, title, wayUp, who, type Decision, type Person } from './group'
 import { client, take } from '../../api/client'
 import { useLoad } from '../../load'
 import Ask from '../../parts/Ask.vue'
 import { nameOf, tree } from '../../tree'
-import { some } from '../../words/say'
+import { clock, count, some } from '../../words/say'
 
-/** Asks for what a decision needs: a reason, a note, whom to hand to. */
-const { verb, groups } = defineProps<{ verb: Verb; groups: Group[]; wrong: string }>()
+/** Asks for what a decision needs: a reason, a note, whom to hand to; and before an act on all that match, says how many they are. */
+const { verb, ids, groups, matches } = defineProps<Question & { wrong: string; progress: string }>()
 const emit = defineEmits<{ answer: [Omit<Decision, 'groups'>]; cancel: [] }>()
 const { t } = useI18n()
 const text = ref('')
@@ -18,11 +19,13 @@ const days = ref(30)
 const to = ref<Person>()
 
 const colleagues = useLoad(async (o) => (verb === 'hand' ? take(client.GET('/api/v1/triage/people', o)) : []))
+const origins = computed(() => [...new Set(ids.map(originOf))])
+const needsWords = computed(() => verb === 'false' || verb === 'note' || verb === 'hand')
 const receivers = computed(() => {
-  const sites = [...wayUp(groups[0]!.origin), tree.root?.parent ?? ''].filter((site) => site && groups.every((g) => contains(site, g.origin)))
+  const sites = [...wayUp(origins.value[0]!), tree.root?.parent ?? ''].filter((site) => site && origins.value.every((origin) => contains(site, origin)))
   return [...(colleagues.data.value ?? []), ...sites.map((site) => ({ site }))].filter((p) => !isMe(p))
 })
-const places = computed(() => some([...new Set(groups.map((g) => nameOf(g.origin)))]))
+const places = computed(() => some(origins.value.map(nameOf)))
 
 /** A suppression goes by the packets' source and target, and either may be the victim: so it names them. */
 function ends(kept: string) {
@@ -42,19 +45,30 @@ function enter(e: KeyboardEvent) {
 </script>
 
 <template>
-  <Ask :title="t(`alerts.ask.${verb}`)" :verb="t(`alerts.verb.${verb}`)" :wrong="wrong || colleagues.wrong.value" @yes="answer" @no="emit('cancel')">
-    <p class="second clip">{{ groups.length > 1 ? t('alerts.selected', { n: groups.length }) : title(groups[0]!) }}</p>
+  <Ask
+    :title="matches ? t('alertlist.all.ask', { verb: t(`alerts.verb.${verb}`), n: count(ids.length) }) : t(`alerts.ask.${verb}`)"
+    :verb="t(`alerts.verb.${verb}`)"
+    :wrong="wrong || colleagues.wrong.value"
+    :ready="!progress"
+    @yes="answer"
+    @no="emit('cancel')"
+  >
+    <template v-if="matches">
+      <p class="second">{{ t('alertlist.all.then', { n: count(ids.length), limit: count(matches.limit) }) }}</p>
+      <p v-if="matches.partial" class="warn">{{ t('alerts.partial', { at: clock(matches.partial) }) }}</p>
+    </template>
+    <p v-else class="second clip">{{ groups.length > 1 ? t('alerts.selected', { n: groups.length }) : title(groups[0]!) }}</p>
     <label v-if="verb === 'hand'" class="labelled">
       {{ t('alerts.ask.to') }}
       <select v-model="to" required>
         <option v-for="p in receivers" :key="JSON.stringify(p)" :value="p">{{ who(p) }}</option>
       </select>
     </label>
-    <label class="labelled">
+    <label v-if="needsWords" class="labelled">
       {{ t(`alerts.ask.${verb}_text`) }}
       <textarea v-model.trim="text" rows="3" maxlength="1000" :required="verb !== 'hand'" @keydown.enter.exact="enter" />
     </label>
-    <label v-if="verb === 'false'" class="labelled">
+    <label v-if="verb === 'false' && !matches" class="labelled">
       {{ t('alerts.suppress.title') }}
       <select v-model="suppress">
         <option v-for="s in ['', 'pair', 'source', 'target']" :key="s" :value="s">{{ t(`alerts.suppress.${s || 'none'}`) }}{{ ends(s) }}</option>
@@ -65,5 +79,6 @@ function enter(e: KeyboardEvent) {
       <input v-model="days" type="number" min="1" max="90" required />
       <span class="note">{{ t('alerts.suppress.then', { places }) }}</span>
     </label>
+    <p v-if="progress" class="note" role="status">{{ progress }}</p>
   </Ask>
 </template>

@@ -3,12 +3,13 @@ import { useI18n } from 'vue-i18n'
 import type { Deciding } from './deciding'
 import Trouble from '../../parts/Trouble.vue'
 
-/** Why the last decision was not carried out, and where a colleague was faster, the way to do it all the same. */
+/** Which other groups a decision reaches. Why the last decision was not carried out, and where a colleague was faster, the way to do it all the same. */
 defineProps<{ deciding: Deciding }>()
 const { t } = useI18n()
 </script>
 
 <template>
+  <p v-if="deciding.alongside" class="note alongside">{{ t('alertlist.alongside', { n: deciding.alongside }) }}</p>
   <div v-if="!deciding.question && !deciding.confirming && (deciding.wrong || deciding.refusal)" class="refused spread">
     <Trouble :text="deciding.wrong || deciding.refusal" />
     <button v-if="deciding.contested" class="button small" @click="deciding.insist()">
@@ -18,6 +19,7 @@ const { t } = useI18n()
 </template>
 
 <style scoped>
+.alongside,
 .refused {
   margin-block: 8px;
 }

@@ -1,53 +1,89 @@
 <script setup lang="ts">
-import { ShieldBan } from '@lucide/vue'
+import { ChevronDown, ChevronRight, ShieldBan } from '@lucide/vue'
 import { computed } from 'vue'
-import { hasRoles, outcome, parties, standing, subject, title, wayUp, type Group } from './group'
+import { useI18n } from 'vue-i18n'
+import { endpoint, hasRoles, outcome, parties, standing, subject, victim, wayUp, type Group } from './group'
+import RuleTitle from './RuleTitle.vue'
 import Fires from '../../parts/Fires.vue'
 import Road from '../../parts/Road.vue'
-import { placeOf } from '../../tree'
+import { nameOf, placeOf } from '../../tree'
 import { clock, count, latency } from '../../words/say'
 
-/** One group: a line of the wide table, or two lines beside the panel. */
-const { group: g } = defineProps<{ group: Group; narrow: boolean; columns: string[]; selected: boolean }>()
-defineEmits<{ open: []; select: [upTo: boolean] }>()
+/** One group, or the first of those that one request has raised: a line of the wide table, or a card of two lines. */
+const { group: g, others } = defineProps<{
+  group: Group
+  others: Group[]
+  unfolded: boolean
+  inner: boolean
+  narrow: boolean
+  columns: string[]
+  selected: boolean
+}>()
+defineEmits<{ open: []; select: [upTo: boolean]; unfold: [] }>()
+const { t } = useI18n()
 const tiers = computed(() => wayUp(g.origin).length)
 const took = computed(() => (g.climb_ns ? latency(new Date(0).toJSON(), new Date(g.climb_ns / 1e6).toJSON()) : ''))
-const flow = computed(() => parties(g))
+const gravest = computed(() => ({ outcome: (['likely_succeeded', 'attempt', 'failed'] as const).find((o) => [g, ...others].some((one) => one.outcome === o)) }))
+const succeeded = computed(() => gravest.value.outcome === 'likely_succeeded')
+
+/** The two ends with what stands there. Without roles they are only source and target, and say so. */
+const ends = computed(() =>
+  hasRoles(g)
+    ? { attacker: [g.attacker, g.attacker_asset], victim: [victim(g) || g.entity, g.victim_asset || (g.attacker_asset ? '' : g.asset)] }
+    : {
+        attacker: [g.source, g.source && t('alerts.column.source')],
+        victim: [endpoint(g.target, g.port) || g.entity, [g.target && t('alerts.column.target'), g.asset].filter(Boolean).join(' · ')],
+      },
+)
+const brief = computed(() => (g.attacker && g.asset && !g.attacker_asset ? `${g.attacker} → ${subject(g)}` : parties(g) || subject(g)))
 </script>
 
 <template>
-  <div class="group" :class="[g.state, { narrow, critical: g.level === 1 }]" role="row" :aria-selected="selected" @click="$emit('open')">
-    <span v-if="!narrow" role="gridcell" class="pick" @click.stop="$emit('select', $event.shiftKey)">
-      <input type="checkbox" tabindex="-1" :checked="selected" :aria-label="$t('alerts.keys.select')" />
-    </span>
-    <span role="gridcell">{{ clock(g.last) }}</span>
-    <span role="gridcell"><Fires :severity="g.level" :word="!narrow" /></span>
-    <div v-if="narrow" role="gridcell" class="lines">
+  <div class="group" :class="[g.state, { narrow, inner, critical: g.level === 1 }]" role="row" :aria-selected="selected" @click="$emit('open')">
+    <div v-if="narrow" role="gridcell" class="card">
       <p class="inline">
-        <span class="what clip">{{ title(g) }}</span>
-        <span v-if="g.outcome === 'likely_succeeded'" class="tag bad">{{ outcome(g) }}</span>
+        <Fires :severity="g.level" />
+        <RuleTitle :group="g" one-line />
+        <span v-if="succeeded" class="tag bad">{{ outcome(gravest) }}</span>
         <span v-if="g.count > 1" class="tag">×{{ count(g.count) }}</span>
       </p>
-      <p class="note second number clip">{{ placeOf(g.origin) }}</p>
-      <p class="note clip">{{ [subject(g), g.state !== 'open' && standing(g)].filter(Boolean).join(' · ') }}</p>
-      <p class="note number clip">{{ hasRoles(g) ? g.attacker : g.source }}</p>
+      <p class="inline note">
+        <span>{{ clock(g.last) }}</span>
+        <span class="clip ends">{{ [brief, columns.includes('site') && nameOf(g.origin)].filter(Boolean).join(' · ') }}</span>
+        <span v-if="g.state !== 'open'" class="clip second">{{ standing(g) }}</span>
+        <button v-if="others.length" class="link others" tabindex="-1" :aria-expanded="unfolded" @click.stop="$emit('unfold')">
+          {{ t('alertlist.others', others.length) }}
+        </button>
+      </p>
     </div>
     <template v-else>
-      <span role="gridcell" class="named" :title="title(g)">
-        <span class="what clip">{{ title(g) }}</span>
-        <span v-if="g.detector === 'signature'" class="note">{{ $t('alerts.rule', { id: g.rule }) }}</span>
+      <span role="gridcell" class="pick" @click.stop="$emit('select', $event.shiftKey)">
+        <input type="checkbox" tabindex="-1" :checked="selected" :aria-label="t('alerts.keys.select')" />
       </span>
-      <span v-if="columns.includes('flow')" role="gridcell" class="second clip" :title="flow">{{ flow }}</span>
-      <span v-if="columns.includes('outcome')" role="gridcell" class="note clip" :class="{ bad: g.outcome === 'likely_succeeded' }" :title="outcome(g)">
-        {{ outcome(g) }}
+      <span role="gridcell" class="second">{{ clock(g.last) }}</span>
+      <span role="gridcell"><Fires :severity="g.level" :word="$i18n.locale === 'zh'" /></span>
+      <span role="gridcell" class="named">
+        <RuleTitle :group="g" />
+        <button v-if="others.length" class="link others" tabindex="-1" :aria-expanded="unfolded" @click.stop="$emit('unfold')">
+          {{ t('alertlist.others', others.length) }}
+          <component :is="unfolded ? ChevronDown : ChevronRight" class="icon" aria-hidden="true" />
+        </button>
       </span>
-      <span v-if="columns.includes('asset')" role="gridcell" class="second clip" :title="g.asset || g.entity">{{ g.asset || g.entity }}</span>
-      <span v-if="columns.includes('site')" role="gridcell" class="second clip" :title="placeOf(g.origin)">{{ placeOf(g.origin) }}</span>
+      <template v-for="([address, name], end) in ends" :key="end">
+        <span v-if="columns.includes(end)" role="gridcell" class="end" :class="end" :title="[address, name].filter(Boolean).join(' · ')">
+          <span class="second clip">{{ address }}</span>
+          <span v-if="name" class="note clip">{{ name }}</span>
+        </span>
+      </template>
+      <span v-if="columns.includes('outcome')" role="gridcell" class="note wraps" :class="{ bad: succeeded }">{{ outcome(gravest) }}</span>
+      <span v-if="columns.includes('asset')" role="gridcell" class="second clip" :title="g.asset">{{ g.asset }}</span>
+      <span v-if="columns.includes('site')" role="gridcell" class="second clip" :title="placeOf(g.origin)">{{ nameOf(g.origin) }}</span>
       <span v-if="columns.includes('state')" role="gridcell" class="note inline">
-        <ShieldBan v-if="g.blocked || g.isolated" class="icon" role="img" :aria-label="$t(g.blocked ? 'alerts.blocked' : 'alerts.isolated')" />
-        <span class="clip" :title="standing(g)">{{ standing(g) }}</span>
+        <ShieldBan v-if="g.blocked || g.isolated" class="icon" role="img" :aria-label="t(g.blocked ? 'alerts.blocked' : 'alerts.isolated')" />
+        <span class="wraps" :title="standing(g)">{{ standing(g) }}</span>
       </span>
-      <span v-if="columns.includes('count')" role="gridcell" class="number">{{ count(g.count) }}</span>
+      <span v-if="columns.includes('count')" role="gridcell" class="number clip">{{ count(g.count) }}</span>
+      <span v-if="columns.includes('rule')" role="gridcell" class="note clip" :title="g.rule">{{ g.rule }}</span>
       <span v-if="columns.includes('road')" role="gridcell" class="note"><Road :tiers :reached="tiers" :took /></span>
     </template>
   </div>
@@ -55,19 +91,11 @@ const flow = computed(() => parties(g))
 
 <style scoped>
 .group {
-  height: 36px;
+  height: 48px;
   cursor: pointer;
 }
 .group.narrow {
   height: 56px;
-}
-.narrow > span {
-  align-self: start;
-  margin-top: 8px;
-  color: var(--ink2);
-}
-.narrow .fires {
-  vertical-align: -2px;
 }
 .pick {
   display: flex;
@@ -76,20 +104,43 @@ const flow = computed(() => parties(g))
   margin-inline: -16px -8px;
   padding-left: 16px;
 }
-.lines {
+.card,
+.end {
   display: grid;
-  grid-template-columns: minmax(0, 1fr) fit-content(40%);
-  gap: 0 12px;
-  align-items: center;
+  grid-template-columns: minmax(0, 1fr);
 }
-/* Half a rule number misleads: one that does not fit wraps out of sight. */
+.card .fires,
+.others {
+  flex: none;
+}
 .named {
   display: flex;
-  flex-wrap: wrap;
-  align-items: baseline;
+  align-items: center;
   gap: 8px;
-  height: 20px;
+  min-width: 0;
+}
+.what,
+.ends {
+  flex: 1;
+}
+.others {
+  display: inline-flex;
+  align-items: center;
+  min-height: 24px;
+  font-size: 12px;
+}
+.inner :is(.named, .card) {
+  padding-left: 12px;
+  border-left: 2px solid var(--line2);
+}
+.wraps {
+  display: -webkit-box;
+  -webkit-box-orient: vertical;
+  -webkit-line-clamp: 2;
   overflow: hidden;
+  white-space: normal;
+  word-break: keep-all;
+  overflow-wrap: anywhere;
 }
 .group .bad {
   color: var(--critical-text);

@@ -2,35 +2,28 @@
 import { useVirtualizer } from '@tanstack/vue-virtual'
 import { computed, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useColumns } from './filter'
+import { tracks } from './columns'
 import type { Group } from './group'
 import Row from './Row.vue'
+import type { Folding } from './rows'
+import SortHeading from './SortHeading.vue'
 
 /** The rows, of which only those in sight are drawn. */
-const props = defineProps<{ rows: Group[]; total: number; at: number; selected: Set<string>; narrow: boolean }>()
+const props = defineProps<{ rows: Group[]; total: number; at: number; selected: Set<string>; narrow: boolean; columns: string[]; folding: Folding }>()
 const emit = defineEmits<{ open: [index: number]; select: [index: number, upTo: boolean]; all: []; more: []; scrolled: [boolean] }>()
 const { t } = useI18n()
-const { shown } = useColumns()
 const box = useTemplateRef('box')
 
 const headHeight = 30
 const ahead = 100 // rows before the end at which more are asked for
-const widths: Record<string, string> = {
-  flow: 'minmax(min(250px, 24%), 5.6fr)',
-  outcome: 'minmax(50px, 1.3fr)',
-  asset: 'minmax(0, 2.6fr)',
-  site: 'minmax(94px, 2.2fr)',
-  state: 'minmax(0, 1.9fr)',
-  count: '40px',
-  road: '84px',
-}
-const columns = computed(() => (props.narrow ? '80px 24px minmax(0, 1fr)' : `16px 82px 76px minmax(0, 4.8fr) ${shown.value.map((c) => widths[c]).join(' ')}`))
+const headings = computed(() => ['time', 'level', 'what', ...props.columns])
+const grid = computed(() => (props.narrow ? 'minmax(0, 1fr)' : ['16px', ...headings.value.map((c) => tracks[c])].join(' ')))
 
 const virtual = useVirtualizer(
   computed(() => ({
     count: props.rows.length,
     getScrollElement: () => box.value,
-    estimateSize: () => (props.narrow ? 56 : 36),
+    estimateSize: () => (props.narrow ? 56 : 48),
     scrollPaddingEnd: props.narrow ? 0 : headHeight + 80, // the bar of a selection floats there
     overscan: 4,
   })),
@@ -65,7 +58,7 @@ defineExpose({
     :aria-label="t('alerts.title')"
     :aria-rowcount="Math.max(total, rows.length) + 1"
     :aria-activedescendant="items.some((item) => item.index === at) ? rows[at]!.id : undefined"
-    :style="{ '--columns': columns }"
+    :style="{ '--columns': grid }"
     @scroll.passive="scrolled"
   >
     <div v-if="!narrow" class="head note" role="row" aria-rowindex="1">
@@ -73,14 +66,12 @@ defineExpose({
         <input
           type="checkbox"
           :checked="selected.size > 0"
-          :indeterminate="selected.size > 0 && selected.size < rows.length"
+          :indeterminate="selected.size > 0 && rows.some((g) => !selected.has(g.id))"
           :aria-label="t('alerts.all')"
           @change="emit('all')"
         />
       </span>
-      <span v-for="c in ['time', 'level', 'what', ...shown]" :key="c" role="columnheader" class="clip" :class="{ number: c === 'count' }">
-        {{ t(`alerts.column.${c}`) }}
-      </span>
+      <SortHeading v-for="c in headings" :key="c" :sort="c === 'what' ? 'title' : c" :class="{ number: c === 'count' }" :label="t(`alerts.column.${c}`)" />
     </div>
     <div class="body" role="rowgroup" :style="{ height: `${virtual.getTotalSize()}px`, paddingTop: `${items[0]?.start ?? 0}px` }">
       <Row
@@ -91,8 +82,12 @@ defineExpose({
         :aria-rowindex="index + 2"
         :group="rows[index]!"
         :selected="selected.has(rows[index]!.id)"
-        :columns="shown"
+        :columns
+        :others="folding.others(rows[index]!.id)"
+        :unfolded="folding.unfolded.has(rows[index]!.id)"
+        :inner="folding.inner(rows[index]!.id)"
         :narrow
+        @unfold="folding.toggle(rows[index]!.id)"
         @open="emit('open', index)"
         @select="emit('select', index, $event)"
       />

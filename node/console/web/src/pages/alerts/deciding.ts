@@ -1,68 +1,123 @@
-import { computed, reactive, shallowRef } from 'vue'
+import { computed, reactive, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { toIsolate, who, type Decision, type Group, type Verb } from './group'
+import type { useFilter } from './filter'
+import { originOf, toBlock, toIsolate, who, type Decision, type Group, type Verb } from './group'
 import { client, take, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
 import { toast } from '../../toast'
+import { nameOf, siteOf, unheard } from '../../tree'
+import { count, some } from '../../words/say'
 
-/** How many groups one decision may name. */
+/** How many groups one call may name. */
 export const bulkMax = 500
 
 export const verbKeys = { take: 'a', false: 'f', block: 'b', note: 'n', hand: 'h', close: 'c' }
 
+/** What may be done to all that match a filter: nothing that drops traffic or silences a rule. */
+export const verbsForAll = ['take', 'close', 'false', 'note', 'hand'] as const
+
 type Details = Omit<Decision, 'groups'>
+type Receipt = Schemas['TriageReceipt']
+type Refusal = Schemas['TriageRefusal']
 export interface Host {
   address: string
   asset?: string
+  own: boolean
+}
+export interface Question {
+  verb: Verb
+  ids: string[]
+  groups: Group[]
+  matches?: { limit: number; partial?: string }
 }
 export type Deciding = ReturnType<typeof useDeciding>
 
-/** The site's own host that a verb would drop, as far as the group tells. The node refuses others with the code confirm; asking first spares a second approval. */
-function ownHost(verb: Verb, g: Group): Host | undefined {
-  const address = verb === 'isolate' ? toIsolate(g) : verb === 'block' && g.attacker_inside ? g.attacker : undefined
-  return address ? { address, asset: address === g.attacker ? g.attacker_asset : g.victim_asset } : undefined
+const cuts = (verb: Verb) => verb === 'block' || verb === 'isolate'
+const parts = <T>(list: T[]) => Array.from({ length: Math.ceil(list.length / bulkMax) }, (_, i) => list.slice(i * bulkMax, (i + 1) * bulkMax))
+
+/** The hosts that a verb would drop, the site's own first. The node knows of more own ones and refuses them with the code confirm; asking first spares a second approval. */
+function hostsOf(verb: Verb, groups: Group[]): Host[] {
+  return distinct(
+    groups.flatMap((g) => {
+      const address = verb === 'isolate' ? toIsolate(g) : toBlock(g)
+      const asset = address === g.attacker ? g.attacker_asset : g.victim_asset
+      return address ? { address, asset, own: verb === 'isolate' || !!g.attacker_inside || !!asset } : []
+    }),
+  )
 }
 
+const distinct = (hosts: Host[]) => [...new Map(hosts.sort((a, b) => +a.own - +b.own).map((h) => [h.address, h])).values()].sort((a, b) => +b.own - +a.own)
+
 /** Doing something about groups: at once where no words are needed, else after a question; always with a way back. */
-export function useDeciding(changed: () => unknown) {
+export function useDeciding(list: { changed: () => unknown; whole: (groups: Group[]) => Group[]; open: () => Group | undefined }) {
   const { t } = useI18n()
   const { run, wrong } = useAction()
-  const question = shallowRef<{ verb: Verb; groups: Group[] }>()
-  const left = shallowRef<{ details: Details; groups: Group[]; refused: Schemas['TriageRefusal'][] }>()
-  const confirming = shallowRef<{ details: Details; groups: Group[]; hosts: Host[] }>()
+  const question = shallowRef<Question>()
+  const left = shallowRef<{ details: Details; ids: string[]; refused: Refusal[] }>()
+  const confirming = shallowRef<{ details: Details; ids: string[]; hosts: Host[]; doubt: string; done: Receipt[] }>()
+  const progress = ref('')
   let last = Promise.resolve(true)
 
   /** Keys come faster than a commit; none of them is lost. */
   const inTurn = (does: () => Promise<unknown>) => (last = last.then(() => run(does)))
 
-  async function undo(acts: Schemas['TriageReceipt'][]) {
-    const { refused } = await take(client.POST('/api/v1/triage/undo', { body: { acts } }))
-    changed()
+  async function undo(receipts: Receipt[]) {
+    const refused: Refusal[] = []
+    try {
+      for (const acts of parts(receipts)) refused.push(...(await take(client.POST('/api/v1/triage/undo', { body: { acts } }))).refused)
+    } finally {
+      list.changed()
+    }
     if (refused[0]) throw new Error(refused[0].text)
   }
 
-  async function decide(details: Details, groups: Group[]) {
-    const path = details.verb === 'block' || details.verb === 'isolate' || details.suppress ? '/api/v1/triage/orders' : '/api/v1/triage/acts'
-    const { done, refused: all } = await take(client.POST(path, { body: { ...details, groups: groups.map((g) => g.id) } }))
+  /** Why a block of these groups may drop nothing, as far as their sites have reported. */
+  function doubtAbout(ids: string[]) {
+    const sites = [...new Set(ids.map(originOf))]
+    const stateOf = (code: string) => (unheard(siteOf(code)) ? 'offline' : (siteOf(code)?.health.enforcement ?? 'unknown'))
+    const reasons = ['off', 'failing', 'offline', 'unknown'].map((state) => ({ state, places: sites.filter((s) => stateOf(s) === state).map(nameOf) }))
+    return reasons.flatMap(({ state, places }) => (places.length ? t(`alertlist.block.${state}`, { places: some(places) }) : [])).join(t('alertlist.and'))
+  }
+
+  function tell({ verb, to }: Details, done: Receipt[]) {
+    const addresses = [...new Set(done.flatMap((d) => d.address ?? []))]
+    const did = t(`alerts.did.${verb}`, { n: count(done.length), what: some(addresses), who: who(to) })
+    toast([did, cuts(verb) && doubtAbout(done.map((d) => d.group))].filter(Boolean).join(t('alertlist.and')), () => undo(done))
+  }
+
+  /** `before` is what the same decision has done before a question, so that one undo takes back both. */
+  async function decide(details: Details, ids: string[], before: Receipt[] = []) {
+    const path = cuts(details.verb) || details.suppress ? '/api/v1/triage/orders' : '/api/v1/triage/acts'
+    const [done, all] = [[...before], [] as Refusal[]]
+    let sent = 0
+    try {
+      for (const groups of parts(ids)) {
+        if (ids.length > bulkMax) progress.value = t('alertlist.all.progress', { n: count(sent), all: count(ids.length) })
+        const outcome = await take(client.POST(path, { body: { ...details, groups } }))
+        done.push(...outcome.done)
+        all.push(...outcome.refused)
+        sent += groups.length
+      }
+    } catch (e) {
+      if (question.value) question.value = { ...question.value, ids: ids.slice(sent) } // only the rest is tried again
+      throw e
+    } finally {
+      progress.value = ''
+      if (done.length > before.length) tell(details, done) // also when a later part fails: what is done can be undone
+    }
     question.value = confirming.value = undefined
     const [unconfirmed, refused] = [all.filter((r) => r.code === 'confirm'), all.filter((r) => r.code !== 'confirm')]
     if (unconfirmed.length) {
-      const hosts = unconfirmed.map(({ address = '', asset }) => ({ address, asset }))
-      ask(
-        details,
-        groups.filter((g) => unconfirmed.some((r) => r.group === g.id)),
-        hosts,
-      )
+      const hosts = distinct(unconfirmed.map(({ address = '', asset }) => ({ address, asset, own: true })))
+      const again = unconfirmed.map((r) => r.group)
+      ask(details, again, hosts, done)
     }
-    left.value = refused.length ? { details, refused, groups: groups.filter((g) => refused.some((r) => r.group === g.id && r.code === 'held')) } : undefined
-    const addresses = [...new Set(done.map((d) => d.address))]
-    const what = addresses.length === 1 ? addresses[0] : t('alerts.addresses', { n: addresses.length })
-    if (done.length) toast(t(`alerts.did.${details.verb}`, { n: done.length, what, who: who(details.to) }), () => undo(done))
-    changed()
+    left.value = refused.length ? { details, refused, ids: refused.filter((r) => r.code === 'held').map((r) => r.group) } : undefined
+    list.changed()
   }
 
-  function ask(details: Details, groups: Group[], hosts: Host[]) {
-    confirming.value = { details, groups, hosts: [...new Map(hosts.map((h) => [h.address, h])).values()] }
+  function ask(details: Details, ids: string[], hosts: Host[], done: Receipt[] = []) {
+    confirming.value = { details, ids, hosts, done, doubt: doubtAbout(ids) }
   }
 
   function dismiss() {
@@ -73,6 +128,7 @@ export function useDeciding(changed: () => unknown) {
   return reactive({
     question,
     confirming,
+    progress,
     wrong,
     dismiss,
     refusal: computed(() => {
@@ -82,21 +138,33 @@ export function useDeciding(changed: () => unknown) {
       return others.length ? t('alerts.refused.several', { n: others.length + 1, reason }) : reason
     }),
     /** The verb that was refused only because somebody else has the groups. */
-    contested: computed(() => (left.value?.groups.length ? left.value.details.verb : undefined)),
-    begin(verb: Verb, groups: Group[], address?: string) {
+    contested: computed(() => (left.value?.ids.length ? left.value.details.verb : undefined)),
+    /** How many other groups a decision about the open one reaches. */
+    alongside: computed(() => Math.max(0, list.whole([list.open()].filter((g) => !!g)).length - 1)),
+    begin(verb: Verb, rows: Group[], address?: string) {
       dismiss()
-      const hosts = address ? [] : groups.flatMap((g) => ownHost(verb, g) ?? [])
-      if (verb === 'false' || verb === 'note' || verb === 'hand') question.value = { verb, groups }
-      else if (hosts.length) ask({ verb }, groups, hosts)
-      else void inTurn(() => decide({ verb, address }, groups))
+      const groups = list.whole(rows)
+      const ids = groups.map((g) => g.id)
+      const hosts = address || !cuts(verb) ? [] : hostsOf(verb, groups)
+      if (verb === 'false' || verb === 'note' || verb === 'hand') question.value = { verb, ids, groups }
+      else if (hosts.length > 1 || hosts[0]?.own) ask({ verb }, ids, hosts)
+      else void inTurn(() => decide({ verb, address }, ids))
     },
+    /** Counts what matches a filter, and asks. The act then goes to exactly those groups. */
+    beginAll: (verb: (typeof verbsForAll)[number], query: ReturnType<ReturnType<typeof useFilter>['query']>) =>
+      inTurn(async () => {
+        dismiss()
+        const { groups: ids, total, limit, partial } = await take(client.GET('/api/v1/triage/matches', { params: { query } }))
+        if (ids.length) question.value = { verb, ids, groups: [], matches: { limit, partial } }
+        else wrong.value = total ? t('alertlist.all.too_many', { n: count(total), limit: count(limit) }) : t('alerts.no_match')
+      }),
     confirm: () =>
       inTurn(async () => {
         const asked = confirming.value
-        if (asked) await decide({ ...asked.details, confirm: asked.hosts.map((h) => h.address) }, asked.groups)
+        if (asked) await decide({ ...asked.details, confirm: asked.hosts.filter((h) => h.own).map((h) => h.address) }, asked.ids, asked.done)
       }),
-    answer: (details: Details) => inTurn(async () => question.value && decide(details, question.value.groups)),
-    insist: () => inTurn(async () => left.value && decide({ ...left.value.details, over: true }, left.value.groups)),
+    answer: (details: Details) => inTurn(async () => question.value && decide(details, question.value.ids)),
+    insist: () => inTurn(async () => left.value && decide({ ...left.value.details, over: true }, left.value.ids)),
     undo: (group: string, act: string) => inTurn(() => undo([{ group, act }])),
   })
 }

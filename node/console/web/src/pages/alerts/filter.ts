@@ -15,6 +15,7 @@ export function useFilter() {
     q: useParam('q'),
     attack: useParam('attack'),
     mine: useParam('mine'),
+    bucket: useParam('bucket'),
     level: useList('severity'),
     state: useList('state'),
     kind: useList('kind'),
@@ -26,7 +27,22 @@ export function useFilter() {
     watch: useList('watch'),
     outcome: useList('outcome'),
   })
-  const open = { q: '', attack: '', mine: '', level: [], state: [], kind: [], site: [], zone: [], threat: [], cause: [], device: [], watch: [], outcome: [] }
+  const open = {
+    q: '',
+    attack: '',
+    mine: '',
+    bucket: '',
+    level: [],
+    state: [],
+    kind: [],
+    site: [],
+    zone: [],
+    threat: [],
+    cause: [],
+    device: [],
+    watch: [],
+    outcome: [],
+  }
   const range = () => ({
     scope: filter.scope || undefined,
     from: filter.from || new Date((Date.parse(filter.to) || serverTime()) - spans[filter.span] * 3_600_000).toISOString(),
@@ -37,6 +53,7 @@ export function useFilter() {
     q: filter.q || undefined,
     attack: filter.attack || undefined,
     mine: !!filter.mine,
+    bucket: filter.bucket || undefined,
     level: filter.level as ('1' | '2' | '3' | '4')[],
     state: filter.state as Group['state'][],
     kind: filter.kind,
@@ -50,16 +67,4 @@ export function useFilter() {
   })
   const narrowed = computed(() => (Object.keys(open) as (keyof typeof open)[]).some((name) => filter[name].length))
   return { filter, range, query, narrowed, clear: () => Object.assign(filter, open) }
-}
-
-const optional = ['flow', 'outcome', 'asset', 'site', 'state', 'count', 'road'] as const
-
-/** The columns of the wide table that can be hidden. */
-export function useColumns() {
-  const hidden = useList('hide')
-  const shown = computed<string[]>({
-    get: () => optional.filter((c) => !hidden.value.includes(c)),
-    set: (list) => (hidden.value = optional.filter((c) => !list.includes(c))),
-  })
-  return { optional, shown }
 }

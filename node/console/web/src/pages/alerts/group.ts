@@ -10,12 +10,23 @@ export type Verb = Decision['verb']
 
 export const title = (g: Group) => (i18n.global.locale.value === 'zh' && g.title_zh) || g.msg
 
+const vendorPrefix = /^((?:ET|ETPRO|GPL) [A-Z0-9_-]+|(?:APP|BROWSER|EXPLOIT|FILE|INDICATOR|MALWARE|OS|POLICY|PROTOCOL|PUA|SERVER)-[A-Z0-9_-]*) (.+)/s
+
+/** A title without its vendor's prefix, such as "ET EXPLOIT". The node sorts by the same name. */
+export function splitTitle(text: string) {
+  const [, prefix = '', name = text] = vendorPrefix.exec(text) ?? []
+  return { prefix, name }
+}
+
+/** The site that has raised a group, by its id. */
+export const originOf = (id: string) => id.split('-')[0]!
+
 export const endpoint = (ip = '', port?: number) => (!port ? ip : ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`)
 
 export const hasRoles = (g: Group) => !!(g.attacker || g.victim)
 
 /** The victim, with its port where it is the target of the packets. */
-const victim = (g: Group) => (g.victim === g.target ? endpoint(g.victim, g.port) : g.victim)
+export const victim = (g: Group) => (g.victim === g.target ? endpoint(g.victim, g.port) : g.victim)
 
 /** What was aimed at, by its name where it has one. */
 export const subject = (g: Group) => g.asset || (hasRoles(g) ? victim(g) : endpoint(g.target, g.port)) || g.entity || ''

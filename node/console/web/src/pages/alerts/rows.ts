@@ -1,35 +1,110 @@
-import { computed, onScopeDispose, ref, shallowRef, watch, type Ref } from 'vue'
+import { computed, onScopeDispose, reactive, ref, shallowReactive, shallowRef, watch, type Ref } from 'vue'
 import { useFilter } from './filter'
 import type { Group } from './group'
-import { client, take } from '../../api/client'
+import { useView } from './view'
+import { client, take, type Schemas } from '../../api/client'
 import { listen } from '../../live'
 import { useAction, useLoad } from '../../load'
 import { session } from '../../session'
+
+export type Bucket = Schemas['TriageBucket']
+export type Folding = ReturnType<typeof useLoaded>['folding']
+type Page = Pick<Schemas['TriageListing'], 'groups' | 'folded' | 'buckets'>
 
 const firstPage = 200
 const largestPage = 5000
 const every = 3000 // milliseconds: what colleagues decide is seen that soon; new alerts do not wait for it
 
-/** The rows of the list. While `still` is true none of them moves: those in sight are kept current, and new ones are counted. */
+const groupsOf = (page: Page) => page.groups.flatMap((g) => [g, ...(page.folded?.[g.id] ?? [])])
+
+/** The pages that have been loaded. The groups of one request stand behind the first of them, their lead, and are rows only while that is unfolded. */
+export function useLoaded() {
+  const leads = shallowRef<string[]>([])
+  const buckets = shallowRef<Bucket[]>([])
+  const unfolded = shallowReactive(new Set<string>())
+  // Plain maps, for they may hold 100 000 entries: whoever reads them also reads `changes`.
+  const [groups, behind, leadIds] = [new Map<string, Group>(), new Map<string, string[]>(), new Map<string, string>()]
+  const changes = ref(0)
+
+  const groupOf = (id: string) => (changes.value ? groups.get(id) : undefined)
+  const ids = computed(() => (unfolded.size ? leads.value.flatMap((id) => (unfolded.has(id) ? [id, ...(behind.get(id) ?? [])] : id)) : leads.value))
+  const places = computed(() => new Map(ids.value.map((id, i) => [id, i])))
+  const rows = computed(() => (changes.value ? ids.value.map((id) => groups.get(id)!) : []))
+  const others = (id: string) => (changes.value ? (behind.get(id) ?? []) : []).map((other) => groups.get(other)!)
+  const leadOf = (id: string) => leadIds.get(id) ?? id
+
+  return {
+    rows,
+    buckets,
+    groupOf,
+    indexOf: (id: string) => places.value.get(id) ?? -1,
+    /** How many rows unfolding has added. */
+    added: computed(() => ids.value.length - leads.value.length),
+    clear() {
+      for (const map of [groups, behind, leadIds]) map.clear()
+      leads.value = []
+      buckets.value = []
+    },
+    append(page: Page) {
+      const fresh = page.groups.flatMap((g) => {
+        const [lead, ...rest] = [g, ...(page.folded?.[g.id] ?? [])].filter((one) => !groups.has(one.id))
+        if (!lead) return []
+        for (const one of [lead, ...rest]) groups.set(one.id, one)
+        for (const one of rest) leadIds.set(one.id, lead.id)
+        if (rest.length)
+          behind.set(
+            lead.id,
+            rest.map((one) => one.id),
+          )
+        return lead.id
+      })
+      const known = new Set(buckets.value.map((b) => b.id))
+      leads.value = leads.value.concat(fresh)
+      buckets.value = buckets.value.concat(page.buckets?.filter((b) => !known.has(b.id)) ?? [])
+      changes.value++
+    },
+    update(current: Group[]) {
+      for (const g of current) if (groups.has(g.id)) groups.set(g.id, g)
+      changes.value++
+    },
+    folding: reactive({
+      unfolded,
+      others,
+      leadOf,
+      inner: (id: string) => leadIds.has(id),
+      toggle: (id: string) => void (unfolded.delete(id) || (behind.has(id) && unfolded.add(id))),
+      reveal: (id: string) => void (leadIds.has(id) && unfolded.add(leadOf(id))),
+      /** The groups that an act on some rows reaches: a lead stands for all behind it. */
+      whole: (list: Group[]) => [...new Map(list.flatMap((g) => [g, ...others(g.id)]).map((g) => [g.id, g])).values()],
+    }),
+  }
+}
+
+/** The rows or buckets of the list. While `still` is true none of them moves: groups in sight are kept current, and new ones are counted. */
 export function useRows(still: Ref<boolean>, inSight: () => string[]) {
   const { filter, range, query } = useFilter()
-  const rows = shallowRef<Group[]>([])
+  const view = useView()
+  const loaded = useLoaded()
+  const { rows, buckets } = loaded
   const next = ref<string>()
   const shownFor = ref('')
-  const places = new Map<string, number>()
+  const wanted = () => JSON.stringify([filter, view.query()])
   let restUntil = 0
 
   const head = useLoad(
     async (o) => {
-      const [askedFor, began] = [JSON.stringify(filter), Date.now()]
+      const [askedFor, began] = [wanted(), Date.now()]
       restUntil = Infinity
       try {
-        return { ...(await take(client.GET('/api/v1/triage/groups', { ...o, params: { query: { ...query(), limit: firstPage } } }))), askedFor }
+        return {
+          ...(await take(client.GET('/api/v1/triage/groups', { ...o, params: { query: { ...query(), ...view.query(), limit: firstPage } } }))),
+          askedFor,
+        }
       } finally {
         restUntil = Date.now() + 4 * (Date.now() - began) // in a flood a page keeps the node busy for a fifth of the time at most
       }
     },
-    { every, watch: () => filter },
+    { every, watch: wanted },
   )
   const sight = useLoad(
     async (o) => {
@@ -39,37 +114,26 @@ export function useRows(still: Ref<boolean>, inSight: () => string[]) {
     { every },
   )
 
-  function append(groups: Group[]) {
-    const fresh = groups.filter((g) => !places.has(g.id))
-    fresh.forEach((g) => places.set(g.id, places.size))
-    rows.value = rows.value.concat(fresh)
-  }
   function showNewest() {
     if (!head.data.value) return
-    places.clear()
-    rows.value = []
-    append(head.data.value.groups)
+    loaded.clear()
+    loaded.append(head.data.value)
     next.value = head.data.value.next
     shownFor.value = head.data.value.askedFor
   }
-  watch([head.data, still], ([listing]) => (!still.value || !rows.value.length || listing?.askedFor !== shownFor.value) && showNewest())
-  watch(sight.data, (groups = []) => {
-    if (!groups.length) return
-    const all = rows.value.slice()
-    for (const g of groups) if (places.has(g.id)) all[places.get(g.id)!] = g
-    rows.value = all
-  })
+  const empty = () => !rows.value.length && !buckets.value.length
+  watch([head.data, still], ([listing]) => (!still.value || empty() || listing?.askedFor !== shownFor.value) && showNewest())
+  watch(sight.data, (groups = []) => groups.length && loaded.update(groups))
 
   const older = useAction()
   async function more() {
-    const after = next.value
-    if (!after) return
+    const [after, askedFor] = [next.value, wanted()]
+    if (!after || askedFor !== shownFor.value) return
     await older.run(async () => {
-      const page = await take(
-        client.GET('/api/v1/triage/groups', { params: { query: { ...query(), after, limit: Math.min(2 * rows.value.length, largestPage) } } }),
-      )
-      if (after !== next.value) return // the list has begun anew meanwhile
-      append(page.groups)
+      const limit = Math.min(Math.max(2 * rows.value.length, firstPage), largestPage)
+      const page = await take(client.GET('/api/v1/triage/groups', { params: { query: { ...query(), ...view.query(), after, limit } } }))
+      if (after !== next.value || askedFor !== shownFor.value) return // the list has begun anew meanwhile
+      loaded.append(page)
       next.value = page.next
     })
   }
@@ -83,19 +147,20 @@ export function useRows(still: Ref<boolean>, inSight: () => string[]) {
   onScopeDispose(listen(arrived))
   onScopeDispose(() => clearTimeout(timer))
 
-  const indexOf = (id: string) => (rows.value.length ? (places.get(id) ?? -1) : -1)
   return {
-    rows,
+    ...loaded,
     shownFor,
     listing: head.data,
+    total: computed(() => (head.data.value?.rows ?? head.data.value?.total ?? 0) + loaded.added.value),
     busy: head.busy,
     wrong: computed(() => head.wrong.value || older.wrong.value),
     waiting: computed(() => {
-      const [listing, oldest] = [head.data.value, Date.parse(rows.value.at(-1)?.last ?? '')]
-      const n = listing?.groups.filter((g) => indexOf(g.id) < 0 && (!next.value || Date.parse(g.last) > oldest)).length
-      return n === firstPage ? `${n}+` : n
+      if (!head.data.value) return 0
+      const newestFirst = view.sort === 'time' && view.order === 'desc'
+      const oldest = next.value && newestFirst ? Date.parse(rows.value.at(-1)?.last ?? '') : -Infinity
+      const n = groupsOf(head.data.value).filter((g) => !loaded.groupOf(g.id) && Date.parse(g.last) > oldest).length
+      return n >= firstPage ? `${firstPage}+` : n
     }),
-    indexOf,
     more,
     showNewest,
     refresh: () => Promise.all([head.refresh(), sight.refresh()]),

@@ -1,0 +1,67 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { said } from '../office/office'
+import { client, take, type Schemas } from '../../api/client'
+import { useLoad } from '../../load'
+import Trouble from '../../parts/Trouble.vue'
+
+/** What a rule from elsewhere means by its class, what to do about it, and its references. */
+const { alert } = defineProps<{ alert: Schemas['PlacedAlert'] }>()
+const { t } = useI18n()
+const { data, wrong } = useLoad(
+  async (o) =>
+    ['signature', 'sigma'].includes(alert.detector)
+      ? take(client.GET('/api/v1/triage/groups/{id}/guidance', { ...o, params: { path: { id: alert.id } } }))
+      : undefined,
+  { watch: () => alert.id },
+)
+const references = computed(() => data.value?.references.map((r) => ({ ...r, url: /^https?:\/\//.test(r.url ?? '') ? r.url : undefined })) ?? [])
+const label = (r: Schemas['RuleReference']) => (r.kind === 'url' || r.kind === 'cve' ? r.name : `${r.kind} ${r.name}`)
+</script>
+
+<template>
+  <dl v-if="data?.meaning || references.length" class="by-class">
+    <template v-if="data?.class && data.meaning && data.advice">
+      <dt>{{ t('builtin.meaning') }}</dt>
+      <dd>
+        <b>{{ said(data.class) }}</b>
+        {{ said(data.meaning) }}
+      </dd>
+      <dt>{{ t('builtin.advice') }}</dt>
+      <dd>
+        {{ said(data.advice) }}
+        <p class="note">{{ t('alertlist.by_class') }}</p>
+      </dd>
+    </template>
+    <template v-if="references.length">
+      <dt>{{ t('alertlist.references') }}</dt>
+      <dd>
+        <p v-for="r in references" :key="r.kind + r.name" class="clip reference" :title="r.url">
+          <a v-if="r.url" :href="r.url" target="_blank" rel="noopener noreferrer">{{ label(r) }}</a>
+          <template v-else>{{ label(r) }}</template>
+        </p>
+      </dd>
+    </template>
+  </dl>
+  <Trouble :text="wrong" />
+</template>
+
+<style scoped>
+dl.by-class {
+  display: grid;
+  grid-template-columns: auto minmax(0, 1fr);
+  gap: 6px 12px;
+  margin-block: 8px;
+}
+dt {
+  color: var(--ink2);
+}
+dl.by-class > dd {
+  margin: 0;
+  text-align: left;
+}
+.reference {
+  line-height: 24px;
+}
+</style>

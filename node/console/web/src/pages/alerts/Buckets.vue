@@ -1,0 +1,116 @@
+<script setup lang="ts">
+import { useI18n } from 'vue-i18n'
+import { outcome } from './group'
+import type { Bucket } from './rows'
+import RuleTitle from './RuleTitle.vue'
+import SortHeading from './SortHeading.vue'
+import { useView } from './view'
+import Fires from '../../parts/Fires.vue'
+import { nameOf, tree } from '../../tree'
+import { clock, count } from '../../words/say'
+
+/** The groups counted by rule, attacker, victim or asset. A click opens one bucket into its groups. */
+defineProps<{ buckets: Bucket[]; total: number; narrow: boolean }>()
+defineEmits<{ more: []; scrolled: [boolean] }>()
+const { t } = useI18n()
+const view = useView()
+
+/** What stands at a bucket's address, and at which site. */
+function about({ id, site, value, newest: g }: Bucket) {
+  const asset = value && (id.startsWith('attacker:') ? g.attacker_asset : id.startsWith('victim:') && g.victim_asset)
+  return [asset, site && tree.root?.children?.length && nameOf(site)].filter(Boolean).join(' · ')
+}
+</script>
+
+<template>
+  <div class="buckets" :class="{ narrow }" @scroll.passive="$emit('scrolled', ($event.target as Element).scrollTop > 0)">
+    <div role="table" :aria-label="t(`alertlist.by.${view.by || 'title'}`)" :aria-rowcount="total + 1">
+      <div class="head note" role="row">
+        <SortHeading sort="level" :label="t(narrow ? 'alerts.column.level' : 'alertlist.column.level')" />
+        <SortHeading sort="name" :label="t(`alerts.column.${view.by === 'rule' ? 'what' : view.by || 'what'}`)" />
+        <SortHeading sort="groups" class="number" :label="t('alertlist.column.groups')" />
+        <template v-if="!narrow">
+          <SortHeading sort="open" class="number" :label="t('alerts.state.open')" />
+          <SortHeading sort="count" class="number" :label="t('alerts.column.count')" />
+          <SortHeading sort="outcome" class="apart" :label="t('alertlist.column.outcome')" />
+          <SortHeading sort="time" :label="t('alertlist.column.last')" />
+        </template>
+      </div>
+      <div v-for="b in buckets" :key="b.id" class="bucket" role="row" @click="view.open(b.id)">
+        <span role="cell"><Fires :severity="b.level" :word="!narrow" /></span>
+        <span role="cell">
+          <button class="name">
+            <RuleTitle v-if="b.id.startsWith('rule:')" :group="b.newest" />
+            <span v-else class="clip" :class="{ second: !b.value }">
+              {{ b.value || t(view.by === 'asset' ? 'alertlist.no_asset' : 'alerts.roles.unknown') }}
+            </span>
+            <span v-if="about(b)" class="note clip">{{ about(b) }}</span>
+          </button>
+        </span>
+        <span role="cell" class="number">{{ count(b.groups) }}</span>
+        <template v-if="!narrow">
+          <span role="cell" class="number second">{{ count(b.open) }}</span>
+          <span role="cell" class="number second">{{ count(b.alerts) }}</span>
+          <span role="cell" class="note clip apart" :class="{ bad: b.outcome === 'likely_succeeded' }">{{ outcome(b) }}</span>
+          <span role="cell" class="second">{{ clock(b.newest.last) }}</span>
+        </template>
+      </div>
+    </div>
+    <button v-if="buckets.length < total" class="link more" @click="$emit('more')">
+      {{ t('alertlist.more', { n: count(buckets.length), all: count(total) }) }}
+    </button>
+  </div>
+</template>
+
+<style scoped>
+.buckets {
+  flex: 1;
+  overflow: auto;
+  contain: strict;
+  border-top: 1px solid var(--line);
+  background: var(--surface);
+}
+.head,
+.bucket {
+  display: grid;
+  grid-template-columns: 80px minmax(0, 1fr) 64px 84px 72px 124px 84px;
+  column-gap: 10px;
+  align-items: center;
+  padding-inline: 16px;
+  border-bottom: 1px solid var(--line);
+  white-space: nowrap;
+}
+.narrow :is(.head, .bucket) {
+  grid-template-columns: 44px minmax(0, 1fr) 64px;
+}
+.head {
+  position: sticky;
+  top: 0;
+  z-index: 1;
+  height: 30px;
+  background: var(--surface);
+}
+.bucket {
+  height: 48px;
+  cursor: pointer;
+}
+.bucket:hover {
+  background: var(--hover);
+}
+.name {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr);
+  width: 100%;
+  min-height: 24px;
+  text-align: left;
+}
+.apart {
+  padding-left: 20px;
+}
+.bucket .bad {
+  color: var(--critical-text);
+}
+.more {
+  margin: 12px 16px;
+}
+</style>

@@ -1,0 +1,36 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { splitTitle, title, type Group } from './group'
+
+/** A group's title on at most two lines, or on one. The vendor's prefix is a tag behind it, so that titles begin with what tells them apart. */
+const { group: g } = defineProps<{ group: Group; oneLine?: boolean }>()
+const parts = computed(() => splitTitle(title(g)))
+</script>
+
+<template>
+  <span class="what" :class="oneLine ? 'clip' : 'two'" :title="title(g)">
+    {{ parts.name }}
+    <span v-if="parts.prefix" class="tag">{{ parts.prefix }}</span>
+    <span v-else-if="g.detector === 'signature'" class="note">{{ $t('alerts.rule', { id: g.rule }) }}</span>
+  </span>
+</template>
+
+<style scoped>
+.two {
+  display: -webkit-box;
+  -webkit-box-orient: vertical;
+  -webkit-line-clamp: 2;
+  min-width: 0;
+  overflow: hidden;
+  white-space: normal;
+  overflow-wrap: anywhere;
+}
+.tag,
+.note {
+  font-weight: 400;
+  white-space: nowrap;
+}
+.tag {
+  color: var(--ink3);
+}
+</style>

@@ -1,0 +1,44 @@
+<script setup lang="ts">
+import { ArrowDown, ArrowUp } from '@lucide/vue'
+import { useView } from './view'
+
+/** The heading of a column. A click sorts by it, and another turns the order round. */
+defineProps<{ sort: string; label: string }>()
+const view = useView()
+</script>
+
+<template>
+  <span role="columnheader" :aria-sort="view.sort === sort ? (view.order === 'asc' ? 'ascending' : 'descending') : undefined">
+    <button v-if="view.sortable(sort)" :class="{ chosen: view.sort === sort }" @click="view.sortBy(sort)">
+      <span class="clip">{{ label }}</span>
+      <component :is="view.order === 'asc' ? ArrowUp : ArrowDown" v-if="view.sort === sort" class="icon" aria-hidden="true" />
+    </button>
+    <span v-else class="clip">{{ label }}</span>
+  </span>
+</template>
+
+<style scoped>
+[role='columnheader'],
+button {
+  display: flex;
+  align-items: center;
+  min-width: 0;
+}
+.number {
+  justify-content: end;
+}
+button {
+  gap: 2px;
+  min-width: 24px;
+  height: 28px;
+  outline-offset: -2px;
+}
+button:hover,
+.chosen {
+  color: var(--accent);
+}
+.icon {
+  width: 12px;
+  height: 12px;
+}
+</style>

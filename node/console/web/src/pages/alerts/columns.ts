@@ -1,0 +1,48 @@
+import { computed, type Ref } from 'vue'
+import type { Group } from './group'
+import { useList } from '../../address'
+
+export const optional = ['attacker', 'victim', 'outcome', 'asset', 'site', 'state', 'count', 'rule', 'road']
+
+/** The title takes what the others leave. */
+export const tracks: Record<string, string> = {
+  time: '78px',
+  level: '56px',
+  what: 'minmax(200px, 1fr)',
+  attacker: 'minmax(60px, max(112px, 10%))',
+  victim: 'minmax(60px, max(140px, 12%))',
+  outcome: 'minmax(40px, 66px)',
+  asset: 'minmax(40px, 12%)',
+  site: 'minmax(40px, max(60px, 6%))',
+  state: 'minmax(40px, 72px)',
+  count: '44px',
+  rule: 'minmax(40px, 72px)',
+  road: '84px',
+}
+
+/** Whether a column is shown unless somebody chooses: not when it is empty or says the same in every row. The asset stands under its address. */
+function useful(column: string, rows: Group[]): boolean {
+  const some: Record<string, (g: Group) => unknown> = {
+    attacker: (g) => g.attacker || g.source,
+    victim: (g) => g.victim || g.target || g.entity || g.asset,
+    outcome: (g) => g.outcome,
+    site: (g) => g.origin !== rows[0]!.origin,
+    count: (g) => g.count > 1,
+    state: () => true, // it answers every act
+  }
+  return column in some && rows.some(some[column]!)
+}
+
+/** The columns of the wide table. What somebody has switched on or off is in the address. */
+export function useColumns(rows: Ref<Group[]>) {
+  const [hidden, shown] = [useList('hide'), useList('show')]
+  const now = computed(() => optional.filter((c) => !hidden.value.includes(c) && (shown.value.includes(c) || useful(c, rows.value))))
+  return computed({
+    get: () => now.value,
+    set(wanted: string[]) {
+      const changed = optional.filter((c) => wanted.includes(c) !== now.value.includes(c))
+      hidden.value = optional.filter((c) => (changed.includes(c) ? !wanted.includes(c) : hidden.value.includes(c)))
+      shown.value = optional.filter((c) => (changed.includes(c) ? wanted.includes(c) : shown.value.includes(c)))
+    },
+  })
+}

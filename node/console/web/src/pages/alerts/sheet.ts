@@ -1,0 +1,30 @@
+import { outcome, standing, title, type Group } from './group'
+import { nameOf } from '../../tree'
+import { i18n } from '../../words'
+import { beijing } from '../../words/say'
+
+// New columns go at the end: spreadsheets refer to them by their place.
+const cells: Record<string, (g: Group) => unknown> = {
+  time: (g) => beijing(g.last),
+  level: (g) => i18n.global.t(`severity.${g.level}`),
+  what: title,
+  source: (g) => g.source,
+  target: (g) => g.target,
+  asset: (g) => g.asset,
+  site: (g) => nameOf(g.origin),
+  state: standing,
+  count: (g) => g.count,
+  attacker: (g) => g.attacker,
+  victim: (g) => g.victim,
+  outcome,
+  rule: (g) => g.rule,
+  source_port: (g) => g.source_port,
+  port: (g) => g.port,
+  id: (g) => g.id,
+}
+
+/** Groups as the rows of a spreadsheet, under their headings. */
+export const sheetOf = (groups: Group[]) => [
+  Object.keys(cells).map((column) => i18n.global.t(`alerts.column.${column}`)),
+  ...groups.map((g) => Object.values(cells).map((cell) => cell(g))),
+]

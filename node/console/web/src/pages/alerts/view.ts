@@ -1,0 +1,50 @@
+import { computed, reactive } from 'vue'
+import { useOneOf, useParam } from '../../address'
+import { i18n } from '../../words'
+
+export const groupings = ['', 'rule', 'attacker', 'victim', 'asset'] as const
+const rowSorts = ['time', 'level', 'count', 'outcome', 'title', 'rule', 'attacker', 'victim', 'asset', 'site', 'state'] as const
+const bucketSorts = ['level', 'time', 'count', 'outcome', 'name', 'groups', 'open'] as const
+const mostFirst = ['time', 'level', 'count', 'outcome', 'groups', 'open']
+const inChinese = { title: 'title_zh', name: 'name_zh' } as const
+
+/** How the list is arranged: its order, its grouping, and whether one request is one row. It lives in the address. */
+export function useView() {
+  const by = useOneOf('by', groupings)
+  const [sortParam, orderParam, foldParam, bucket] = [useParam('sort'), useParam('order'), useParam('fold', '1'), useParam('bucket')]
+  const buckets = computed(() => !!by.value && !bucket.value)
+  const sorts = computed(() => (buckets.value ? bucketSorts : rowSorts))
+  const sort = computed(() => sorts.value.find((s) => s === sortParam.value) ?? sorts.value[0])
+  const usual = computed(() => (mostFirst.includes(sort.value) ? 'desc' : 'asc'))
+  const order = computed(() => (['asc', 'desc'] as const).find((o) => o === orderParam.value) ?? usual.value)
+  const fold = computed({ get: () => foldParam.value !== '0', set: (on) => (foldParam.value = on ? '1' : '0') })
+
+  function sorting() {
+    const column = sort.value
+    return { sort: i18n.global.locale.value === 'zh' && (column === 'title' || column === 'name') ? inChinese[column] : column, order: order.value }
+  }
+  /** Opens a bucket, or with '' goes back to all. Buckets and groups have different columns, so the order begins anew. */
+  function open(id: string) {
+    bucket.value = id
+    sortParam.value = orderParam.value = ''
+  }
+  return reactive({
+    by,
+    buckets,
+    sort,
+    order,
+    fold,
+    sorting,
+    open,
+    query: () => ({ ...sorting(), ...(buckets.value ? { by: by.value || undefined } : { fold: fold.value }) }),
+    sortable: (column: string) => sorts.value.some((s) => s === column),
+    sortBy(column: string) {
+      orderParam.value = column === sort.value && order.value === usual.value ? (usual.value === 'asc' ? 'desc' : 'asc') : ''
+      sortParam.value = column === sorts.value[0] ? '' : column
+    },
+    groupBy(what: (typeof groupings)[number]) {
+      by.value = what
+      open('')
+    },
+  })
+}
