@@ -67,24 +67,23 @@ func (d *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, er
 	if f.Attack != "" {
 		groups = j.beside(f.Attack)
 	}
-	rows, err := d.matching(m, groups, now)
-	if err != nil {
+	out, attackOf, passes := Attacks{Attacks: []Attack{}, Partial: period.Partial}, map[*Group]*correlate.Attack{}, map[*correlate.Attack]bool{}
+	for _, a := range j.attacks {
+		for _, i := range a.Findings {
+			attackOf[j.rows[i].group] = a
+		}
+	}
+	if _, err := d.matching(m, groups, now, func(g *Group) {
+		out.Groups, out.Alerts = out.Groups+1, out.Alerts+g.Count
+		if a := attackOf[g]; a != nil {
+			passes[a] = true
+		} else {
+			out.Loose++
+		}
+	}); err != nil {
 		return Attacks{}, err
 	}
-	out := Attacks{Attacks: []Attack{}, Groups: len(rows), Loose: len(rows), Partial: period.Partial}
-	passes := make(map[*Group]bool, len(rows))
-	for _, r := range rows {
-		out.Alerts, passes[r.group] = out.Alerts+r.group.Count, true
-	}
-	j.attacks = slices.DeleteFunc(j.attacks, func(a *correlate.Attack) bool {
-		before := out.Loose
-		for _, i := range a.Findings {
-			if passes[j.rows[i].group] {
-				out.Loose--
-			}
-		}
-		return out.Loose == before
-	})
+	j.attacks = slices.DeleteFunc(j.attacks, func(a *correlate.Attack) bool { return !passes[a] })
 	out.Total = len(j.attacks)
 	slices.SortStableFunc(j.attacks, func(a, b *correlate.Attack) int {
 		return cmp.Or(cmp.Compare(urgency(a), urgency(b)), b.Last.Compare(a.Last))
@@ -120,6 +119,7 @@ func (d *Service) correlate(groups []*Group, now time.Time) (j joined, err error
 		return j, err
 	}
 	findings, ahead := make([]correlate.Finding, 0, len(groups)), d.clocks()
+	j.rows = make([]row, 0, len(groups))
 	for i, g := range groups {
 		if state := standings[i].at(now, g).State; state != StateFalse {
 			j.rows = append(j.rows, row{g, standings[i], state})

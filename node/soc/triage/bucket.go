@@ -91,14 +91,15 @@ func (b *bucket) add(r *row, at int64) {
 
 // fillBuckets makes the page of buckets.
 func (l *Listing) fillBuckets(rows []row, q *Query, o *order, now time.Time) {
-	keyOf, buckets := groupings[q.By], make(map[bucketKey]*bucket, len(rows)/4)
+	keyOf, byKey := groupings[q.By], make(map[bucketKey]*bucket, len(rows)/2)
+	var buckets []*bucket // as they lie in memory
 	for i := range rows {
 		g := rows[i].group
 		key := keyOf(g)
-		b := buckets[key]
+		b := byKey[key]
 		if b == nil {
 			b = &bucket{key: key, level: g.Level}
-			buckets[key] = b
+			byKey[key], buckets = b, append(buckets, b)
 		}
 		b.add(&rows[i], o.ahead.last(g))
 	}

@@ -35,40 +35,53 @@ func (g *Group) ofOneRequest() bool {
 // foldRequests yields all groups in rows: those whose newest alerts come from one request together, the most telling first.
 func foldRequests(rows []row) iter.Seq[[]row] {
 	return func(yield func([]row) bool) {
-		type turn struct { // small, for there may be a hundred thousand to sort
-			connection uint64
-			at         int64
-			place      int
-		}
-		turns, seed := make([]turn, 0, len(rows)), maphash.MakeSeed()
-		for i, r := range rows {
-			if g := r.group; g.ofOneRequest() {
-				turns = append(turns, turn{maphash.Comparable(seed, connection{g.Origin, g.Source, g.Target, g.SourcePort, g.Port, r.state}), g.Packet.UnixNano(), i})
-			} else if !yield(rows[i : i+1]) {
-				return
-			}
-		}
-		slices.SortFunc(turns, func(a, b turn) int {
-			if a.connection != b.connection {
-				return cmp.Compare(a.connection, b.connection)
-			}
-			return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(rows[a.place].group.ID, rows[b.place].group.ID))
-		})
-		for len(turns) > 0 {
+		folded := make([]bool, len(rows))
+		for turns := byConnection(rows); len(turns) > 0; {
 			first, n := turns[0], 1
 			for n < min(len(turns), rowMax) && turns[n].connection == first.connection && turns[n].at-first.at <= rows[first.place].group.span() {
 				n++
 			}
-			line := rows[first.place : first.place+1 : first.place+1]
-			for _, t := range turns[1:n] {
-				line = append(line, rows[t.place])
+			if n > 1 {
+				line := make([]row, n)
+				for i, t := range turns[:n] {
+					line[i], folded[t.place] = rows[t.place], true
+				}
+				if slices.SortFunc(line, mostTellingFirst); !yield(line) {
+					return
+				}
 			}
-			slices.SortFunc(line, mostTellingFirst)
-			if turns = turns[n:]; !yield(line) {
+			turns = turns[n:]
+		}
+		for i := range rows { // last, and as they lie in memory
+			if !folded[i] && !yield(rows[i:i+1]) {
 				return
 			}
 		}
 	}
+}
+
+// turn is a row among those of its connection. It is small, for there may be a hundred thousand to sort.
+type turn struct {
+	connection uint64 // a hash with a random seed
+	at         int64
+	place      int
+}
+
+// byConnection returns the rows that may be folded, by connection and then by time.
+func byConnection(rows []row) []turn {
+	turns, seed := make([]turn, 0, len(rows)), maphash.MakeSeed()
+	for i, r := range rows {
+		if g := r.group; g.ofOneRequest() {
+			turns = append(turns, turn{maphash.Comparable(seed, connection{g.Origin, g.Source, g.Target, g.SourcePort, g.Port, r.state}), g.Packet.UnixNano(), i})
+		}
+	}
+	slices.SortFunc(turns, func(a, b turn) int {
+		if a.connection != b.connection {
+			return cmp.Compare(a.connection, b.connection)
+		}
+		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(rows[a.place].group.ID, rows[b.place].group.ID))
+	})
+	return turns
 }
 
 // span is requestSpan in nanoseconds. Without ports there is no connection, and a request is one packet.

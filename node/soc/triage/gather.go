@@ -27,8 +27,8 @@ const (
 // ErrNoStore is what Alerts.Stored returns on a node without an event store.
 var ErrNoStore = errors.New("this node keeps no event store")
 
-// add joins a part to its group.
-func add(groups map[ID]*Group, part *Group) {
+// add joins a part to its group, and returns the group as it was and as it is.
+func add(groups map[ID]*Group, part *Group) (before, after *Group) {
 	part.ID = part.Identify()
 	part.active.set(part.First)
 	part.active.set(part.Last)
@@ -41,7 +41,10 @@ func add(groups map[ID]*Group, part *Group) {
 		}
 		*text = unique.Make(*text).Value() // most groups say the same
 	}
-	groups[part.ID] = join(groups[part.ID], part)
+	before = groups[part.ID]
+	after = join(before, part)
+	groups[part.ID] = after
+	return before, after
 }
 
 // cutMark ends a text that was cut.
@@ -54,6 +57,8 @@ type recent struct {
 
 	mu     sync.Mutex
 	groups map[ID]*Group
+	list   []*Group  // the same as they came, which is how they lie in memory: walking them in a map's order is several times slower
+	free   []int     // places in it that are empty, the lowest last
 	since  time.Time // the first day that is held
 	missed time.Time // alerts up to then were too many
 }
@@ -63,17 +68,38 @@ func (r *recent) catchUp(ctx context.Context) (time.Time, error) {
 	if since := dayOf(time.Now().Add(-recentSpan - time.Hour)); since.After(r.since) { // an hour more, for "7 days" by a browser's clock
 		r.since = since
 		maps.DeleteFunc(r.groups, func(_ ID, g *Group) bool { return g.Last.Before(since) && g.Received.Before(since) })
+		r.relist()
 	} else if since.Before(r.since) { // the clock was ahead
 		r.since, r.missed = since, time.Time{}
 		clear(r.groups)
+		r.relist()
 	}
 	missed, err := r.alerts.Fresh(ctx, r.since, func(part *Group) {
-		if add(r.groups, part); len(r.groups) > r.most {
+		if before, after := add(r.groups, part); before != nil {
+			r.list[before.place-1], after.place = after, before.place
+		} else if n := len(r.free); n > 0 {
+			after.place, r.free = r.free[n-1], r.free[:n-1]
+			r.list[after.place-1] = after
+		} else {
+			r.list, after.place = append(r.list, after), len(r.list)+1
+		}
+		if len(r.groups) > r.most {
 			r.makeRoom()
+			r.relist()
 		}
 	})
 	r.missed = later(r.missed, missed)
 	return later(r.since, r.missed), err
+}
+
+// relist empties the places of groups that are gone. The others keep theirs, for readers share them.
+func (r *recent) relist() {
+	r.free = r.free[:0]
+	for i, g := range slices.Backward(r.list) {
+		if g == nil || r.groups[g.ID] != g {
+			r.list[i], r.free = nil, append(r.free, i+1)
+		}
+	}
 }
 
 func later(a, b time.Time) time.Time {
@@ -108,7 +134,7 @@ func (r *recent) all(ctx context.Context) (groups []*Group, horizon time.Time, e
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	horizon, err = r.catchUp(ctx)
-	return slices.AppendSeq(make([]*Group, 0, len(r.groups)), maps.Values(r.groups)), horizon, err
+	return slices.DeleteFunc(slices.Clone(r.list), func(g *Group) bool { return g == nil }), horizon, err
 }
 
 func (r *recent) find(ctx context.Context, id ID) (g *Group, horizon time.Time, err error) {

@@ -63,6 +63,7 @@ type Group struct {
 
 	Newest uint64    `json:"-"` // the number by which this site's ledger finds that alert
 	Packet time.Time `json:"-"` // that alert's own time, also where Last is that of its detection
+	place  int       // in recent.list, from 1; 0 for groups from the event store
 	active minutes
 }
 
@@ -128,15 +129,16 @@ func (m *minutes) set(t time.Time) {
 	m[n/64] |= 1 << (n % 64)
 }
 
-// moments yields when a group had alerts, to the minute, the oldest first.
-func (g *Group) moments(yield func(time.Time) bool) {
-	began := dayOf(g.Last)
-	for i, word := range g.active {
-		for ; word != 0; word &= word - 1 {
-			if !yield(later(began.Add(time.Duration(i*64+bits.TrailingZeros64(word))*time.Minute), g.First)) {
+// moments yields when a group had alerts, in Unix nanoseconds to the minute, the oldest first.
+func (g *Group) moments(yield func(int64) bool) {
+	first, last := g.First.UnixNano(), g.Last.UnixNano()
+	began := last - (last+int64(DayOffset))%int64(day)
+	for i := range g.active {
+		for word := g.active[i]; word != 0; word &= word - 1 {
+			if !yield(max(began+int64(i*64+bits.TrailingZeros64(word))*int64(time.Minute), first)) {
 				return
 			}
 		}
 	}
-	yield(g.Last)
+	yield(last)
 }

@@ -150,20 +150,14 @@ func (d *Service) choose(ctx context.Context, me Person, f *Filter, now time.Tim
 		}
 		groups = j.beside(f.Attack)
 	}
-	rows, err := d.matching(m, groups, now)
-	if err != nil {
-		return nil, out, err
-	}
 	span := out.To.Sub(out.From)
 	step := max(span/bars, time.Second)
 	for i := range min(bars, (span+step-1)/step) {
 		out.Bars = append(out.Bars, Bar{At: out.From.Add(i * step)})
 	}
-	for _, r := range rows {
-		out.plot(r.group, step)
-	}
+	rows, err := d.matching(m, groups, now, func(g *Group) { out.plot(g, step) })
 	out.Total, out.Facets = len(rows), m.facets.tallies()
-	return rows, out, nil
+	return rows, out, err
 }
 
 // fillRows makes the page of groups.
@@ -239,9 +233,9 @@ func (d *Service) during(ctx context.Context, f *Filter, now time.Time) (groups 
 
 // plot counts a group once in each bar in which it had alerts.
 func (l *Listing) plot(g *Group, step time.Duration) {
-	last := -1
+	last, from, to := -1, l.From.UnixNano(), l.To.UnixNano()
 	for at := range g.moments {
-		if i := min(int(at.Sub(l.From)/step), len(l.Bars)-1); i > last && !at.Before(l.From) && !at.After(l.To) {
+		if i := min(int((at-from)/int64(step)), len(l.Bars)-1); i > last && at >= from && at <= to {
 			l.Bars[i].Levels[g.Level-1]++
 			last = i
 		}

@@ -28,8 +28,8 @@ func newMatcher(me Person, f *Filter) (m *matcher, err error) {
 	return m, err
 }
 
-// matching returns the groups that pass. It reorders what it is given.
-func (d *Service) matching(m *matcher, groups []*Group, now time.Time) ([]row, error) {
+// matching returns the groups that pass, and shows each to passed while it is in the processor's cache. It overwrites what it is given.
+func (d *Service) matching(m *matcher, groups []*Group, now time.Time, passed func(*Group)) ([]row, error) {
 	f := m.filter
 	groups = slices.DeleteFunc(groups, func(g *Group) bool {
 		return len(f.IDs) > 0 && !slices.Contains(f.IDs, string(g.ID)) || m.bucket != nil && !m.bucket(g) || !m.says(g)
@@ -43,6 +43,7 @@ func (d *Service) matching(m *matcher, groups []*Group, now time.Time) ([]row, e
 		s := standings[i].at(now, g)
 		if (!f.Mine || s.Holder != nil && s.Holder.covers(m.me)) && m.facets.count(g, s.State) {
 			rows = append(rows, row{g, standings[i], s.State})
+			passed(g)
 		}
 	}
 	return rows, nil

@@ -244,3 +244,23 @@ func FuzzCursor(f *testing.F) {
 		}
 	})
 }
+
+func TestAGroupDoesNotInheritTheStandingOfItsPlace(t *testing.T) {
+	o, ctx := newOffice(t), t.Context()
+	o.recent.most = 10
+	taken := map[ID]bool{}
+	for i := range 60 {
+		if id := o.raise(county, 1, fmt.Sprint(i%25)); i%3 == 0 && len(must(o.Decide(ctx, chen, Decision{Verb: Take, Groups: []ID{id}})).Done) > 0 {
+			taken[id] = true
+		}
+		l := must(o.List(ctx, chen, Filter{Limit: 20}))
+		if l.Total != len(o.recent.groups) || len(o.recent.list) > 11 {
+			t.Fatalf("%d listed, %d held in %d places", l.Total, len(o.recent.groups), len(o.recent.list))
+		}
+		for _, g := range l.Groups {
+			if (g.State == StateTaken) != taken[g.ID] {
+				t.Fatalf("after %d alerts %s is %s", i, g.Source, g.State)
+			}
+		}
+	}
+}

@@ -41,7 +41,13 @@ type Service struct {
 
 	mu        sync.Mutex
 	standings map[ID]*Standing // of groups that were looked at; nil for those without acts
+	byPlace   []knownStanding  // the same by Group.place: a list of all then walks memory in order
 	read      uint64           // the place in the log up to which that holds
+}
+
+type knownStanding struct {
+	id       ID
+	standing *Standing
 }
 
 // New returns a Service. It reads nothing before it is asked.
@@ -101,21 +107,18 @@ func (d *Service) find(ctx context.Context, id ID) (*Group, error) {
 func (d *Service) standingsOf(groups []*Group) (list []*Standing, err error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if len(d.standings) == 0 || len(d.standings) > 3*groupsMax {
-		d.standings = map[ID]*Standing{}
-		d.read, err = d.cfg.Log.End()
-	} else {
-		d.read, err = d.cfg.Log.Changes(d.read, func(c acts.Case, _ identity.Site) { delete(d.standings, idOf(c)) })
-	}
-	if err != nil {
+	if err := d.forgetChanged(); err != nil {
 		return nil, err
 	}
 	list = make([]*Standing, len(groups))
 	var places []int
 	var cases []acts.Case
 	for i, g := range groups {
-		var known bool
-		if list[i], known = d.standings[g.ID]; !known {
+		if g.place < len(d.byPlace) && d.byPlace[g.place].id == g.ID {
+			list[i] = d.byPlace[g.place].standing
+		} else if s, known := d.standings[g.ID]; known {
+			list[i] = d.remember(g, s)
+		} else {
 			places, cases = append(places, i), append(cases, g.ID.asCase())
 		}
 	}
@@ -124,8 +127,36 @@ func (d *Service) standingsOf(groups []*Group) (list []*Standing, err error) {
 		return nil, err
 	}
 	for n, i := range places {
-		list[i] = derive(read[n]).standing
+		list[i] = d.remember(groups[i], derive(read[n]).standing)
 		d.standings[groups[i].ID] = list[i]
 	}
 	return list, nil
+}
+
+func (d *Service) remember(g *Group, s *Standing) *Standing {
+	for len(d.byPlace) <= g.place {
+		d.byPlace = append(d.byPlace, knownStanding{})
+	}
+	d.byPlace[g.place] = knownStanding{g.ID, s}
+	return s
+}
+
+// forgetChanged drops the standings of groups that have got an act since it was last called.
+func (d *Service) forgetChanged() (err error) {
+	if len(d.standings) == 0 || len(d.standings) > 3*groupsMax {
+		d.standings, d.byPlace = map[ID]*Standing{}, nil
+		d.read, err = d.cfg.Log.End()
+		return err
+	}
+	changed := map[ID]bool{}
+	d.read, err = d.cfg.Log.Changes(d.read, func(c acts.Case, _ identity.Site) {
+		delete(d.standings, idOf(c))
+		changed[idOf(c)] = true
+	})
+	for i := 0; len(changed) > 0 && i < len(d.byPlace); i++ {
+		if changed[d.byPlace[i].id] {
+			d.byPlace[i] = knownStanding{}
+		}
+	}
+	return err
 }
