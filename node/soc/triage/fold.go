@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"fengsui/analyze/alert"
+	"fengsui/analyze/webattack"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/soc/triage/guidance"
 )
@@ -15,6 +16,8 @@ import (
 const (
 	// requestSpan is how far apart the packets of one request may be. Alerts carry no number of their request, so connection and time stand for it.
 	requestSpan = 100 * time.Millisecond
+	// signatureLag is how long after a web attack the signatures of its request may match: an exploited server can keep the request waiting.
+	signatureLag = time.Minute
 	// rowMax is how many groups a row holds, as many as an incident takes at once.
 	rowMax = 50
 )
@@ -29,7 +32,7 @@ type connection struct {
 
 // ofOneRequest tells whether a group's alerts each rest on one request, and not on what was counted over many.
 func (g *Group) ofOneRequest() bool {
-	return g.Source != "" && g.Target != "" && (g.Detector == alert.Signature || g.Detector == "web")
+	return g.Source != "" && g.Target != "" && (g.Detector == alert.Signature || g.Detector == webattack.Name)
 }
 
 // foldRequests yields all groups in rows: those whose newest alerts come from one request together, the most telling first.
@@ -37,10 +40,7 @@ func foldRequests(rows []row) iter.Seq[[]row] {
 	return func(yield func([]row) bool) {
 		folded := make([]bool, len(rows))
 		for turns := byConnection(rows); len(turns) > 0; {
-			first, n := turns[0], 1
-			for n < min(len(turns), rowMax) && turns[n].connection == first.connection && turns[n].at-first.at <= rows[first.place].group.span() {
-				n++
-			}
+			n := oneRequest(turns, rows)
 			if n > 1 {
 				line := make([]row, n)
 				for i, t := range turns[:n] {
@@ -84,12 +84,20 @@ func byConnection(rows []row) []turn {
 	return turns
 }
 
-// span is requestSpan in nanoseconds. Without ports there is no connection, and a request is one packet.
-func (g *Group) span() int64 {
-	if g.SourcePort == 0 {
-		return 0
+// oneRequest returns how many turns, from the first on, belong to one request.
+func oneRequest(turns []turn, rows []row) (n int) {
+	began := turns[0].at
+	for n = 1; n < min(len(turns), rowMax) && turns[n].connection == turns[0].connection; n++ {
+		before, g, since := rows[turns[n-1].place].group, rows[turns[n].place].group, time.Duration(turns[n].at-began)
+		switch {
+		case since == 0, g.SourcePort != 0 && since <= requestSpan: // without ports there is no connection, and a request is one packet
+		case before.Detector == webattack.Name && g.Detector == alert.Signature && began == turns[0].at && since <= signatureLag:
+			began = turns[n].at
+		default:
+			return n
+		}
 	}
-	return int64(requestSpan)
+	return n
 }
 
 func mostTellingFirst(x, y row) int {

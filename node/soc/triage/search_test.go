@@ -264,3 +264,20 @@ func TestAGroupDoesNotInheritTheStandingOfItsPlace(t *testing.T) {
 		}
 	}
 }
+
+func TestSignaturesThatMatchLateJoinTheirWebAttack(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newOffice(t)
+		o.request("jndi", 1, 4000, "")
+		o.alerts[0].Detector = "web"
+		for _, rules := range []string{"1 2", "3"} {
+			<-time.After(20 * time.Second)
+			for rule := range strings.FieldsSeq(rules) {
+				o.request(rule, 2, 4000, "")
+			}
+		}
+		if got := rulesOf(must(o.Search(t.Context(), chen, Query{Filter: Filter{Limit: 9}, Fold: true}))); got != "3 jndi+1+2" {
+			t.Error(got)
+		}
+	})
+}
