@@ -30,7 +30,7 @@ func audited(verb Verb, done []Receipt) string {
 	if more := len(addresses) - auditedMax; more > 0 {
 		addresses = append(addresses[:auditedMax], fmt.Sprint("+", more))
 	}
-	return string(verb) + ": " + strings.Join(addresses, " ")
+	return string(verb) + " " + strings.Join(addresses, " ")
 }
 
 // checkAddresses writes the addresses of a decision as groups have them.

@@ -96,7 +96,7 @@ type cursorHead struct {
 	Text      uint16
 }
 
-var errCursor = fmt.Errorf("%w: after is not the \"next\" of a page in this order", ErrInvalid)
+var errCursor = fmt.Errorf("%w: after is not the \"next\" of a page", ErrInvalid)
 
 func (o *order) readCursor(cursor string) (*position, error) {
 	head, rest, _ := strings.Cut(cursor, ".")

@@ -228,7 +228,7 @@ func TestTheAuditNamesWhatIsBlocked(t *testing.T) {
 		many = append(many, Receipt{Address: fmt.Sprint("192.0.2.", i)})
 	}
 	got := []string{audited(Block, blocked), audited(Undo, undone), audited(Take, []Receipt{{}})}
-	if want := []string{"block: " + stranger, "undo: " + stranger, "take"}; !slices.Equal(got, want) || !strings.HasSuffix(audited(Block, many), " 192.0.2.19 +2") {
+	if want := []string{"block " + stranger, "undo " + stranger, "take"}; !slices.Equal(got, want) || !strings.HasSuffix(audited(Block, many), " 192.0.2.19 +2") {
 		t.Error(got, audited(Block, many))
 	}
 }

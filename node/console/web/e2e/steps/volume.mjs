@@ -114,7 +114,7 @@ async function workThroughAList(stage) {
     await sees(page, '.toast', /198\.18\.0\..*未开启封禁/)
     await page.keyboard.press('z')
     await until('it is audited', async () =>
-      /triage: block: 198\.18\.0\.[12] 198\.18\.0\.[12]/.test(await stage.demo.cli('province', 'audit', 'list', '--json')),
+      /triage: block\W+198\.18\.0\.[12] 198\.18\.0\.[12]/.test(await stage.demo.cli('province', 'audit', 'list', '--json')),
     )
   })
 

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { ChevronDown, ChevronRight } from '@lucide/vue'
-import { computed, ref } from 'vue'
+import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useFilter } from './filter'
 import { hasRoles, outcome, title, type Group } from './group'
@@ -18,10 +18,19 @@ type Attack = Schemas['TriageAttack']
 defineEmits<{ open: [id: string]; take: [Group[]]; incident: [Group[]] }>()
 const { t } = useI18n()
 const { filter, query } = useFilter()
+// Correlating costs more than listing, so it waits until somebody has finished typing.
+const words = ref(filter.q)
+watch(
+  () => filter.q,
+  (q, _, cleanUp) => {
+    const timer = setTimeout(() => (words.value = q), 500)
+    cleanUp(() => clearTimeout(timer))
+  },
+)
 // Choosing an attack narrows the list below, and not this one.
 const { data: all, wrong } = useLoad((o) => take(client.GET('/api/v1/triage/attacks', { ...o, params: { query: { ...query(), attack: undefined } } })), {
   every: 20_000,
-  watch: () => ({ ...filter, attack: '' }),
+  watch: () => ({ ...filter, q: words.value, attack: '' }),
 })
 const unfolded = ref(!!filter.attack)
 const chosen = computed(() => all.value?.attacks.find((a) => a.steps.some((g) => g.id === filter.attack)))
