@@ -22,12 +22,16 @@ const (
 	rowMax = 50
 )
 
-// connection is what the groups of a row share. Their state is part of it, so that a row never shows one state for another.
-type connection struct {
-	origin           identity.Site
-	source, target   string
-	sourcePort, port uint16
-	state            State
+// connectionSeed is random, so nobody can choose two connections with one hash.
+var connectionSeed = maphash.MakeSeed()
+
+func (g *Group) connectionHash() uint64 {
+	type connection struct {
+		origin           identity.Site
+		source, target   string
+		sourcePort, port uint16
+	}
+	return maphash.Comparable(connectionSeed, connection{g.Origin, g.Source, g.Target, g.SourcePort, g.Port})
 }
 
 // ofOneRequest tells whether a group's alerts each rest on one request, and not on what was counted over many.
@@ -62,17 +66,17 @@ func foldRequests(rows []row) iter.Seq[[]row] {
 
 // turn is a row among those of its connection. It is small, for there may be a hundred thousand to sort.
 type turn struct {
-	connection uint64 // a hash with a random seed
+	connection uint64 // and state, so that a row never shows one state for another
 	at         int64
 	place      int
 }
 
 // byConnection returns the rows that may be folded, by connection and then by time.
 func byConnection(rows []row) []turn {
-	turns, seed := make([]turn, 0, len(rows)), maphash.MakeSeed()
+	turns := make([]turn, 0, len(rows))
 	for i, r := range rows {
 		if g := r.group; g.ofOneRequest() {
-			turns = append(turns, turn{maphash.Comparable(seed, connection{g.Origin, g.Source, g.Target, g.SourcePort, g.Port, r.state}), g.Packet.UnixNano(), i})
+			turns = append(turns, turn{g.keys.connection + uint64(slices.Index(stateOrder, r.state)), g.Packet.UnixNano(), i})
 		}
 	}
 	slices.SortFunc(turns, func(a, b turn) int {
@@ -102,10 +106,10 @@ func oneRequest(turns []turn, rows []row) (n int) {
 
 func mostTellingFirst(x, y row) int {
 	a, b := x.group, y.group
-	if a.Level != b.Level {
-		return cmp.Compare(a.Level, b.Level)
+	if c := cmp.Or(cmp.Compare(a.Level, b.Level), cmp.Compare(b.keys.specificity, a.keys.specificity)); c != 0 {
+		return c
 	}
-	return cmp.Or(cmp.Compare(b.specificity(), a.specificity()), cmp.Compare(ruleKey(a).high, ruleKey(b).high), cmp.Compare(a.ID, b.ID))
+	return cmp.Or(cmp.Compare(len(a.Rule), len(b.Rule)), cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.ID, b.ID)) // the lowest sid
 }
 
 // specificity prefers, of two titles that say as much, the one that has a Chinese twin.

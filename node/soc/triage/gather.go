@@ -41,6 +41,7 @@ func add(groups map[ID]*Group, part *Group) (before, after *Group) {
 		}
 		*text = unique.Make(*text).Value() // most groups say the same
 	}
+	part.keys = keysOf(part)
 	before = groups[part.ID]
 	after = join(before, part)
 	groups[part.ID] = after

@@ -65,6 +65,7 @@ type Group struct {
 	Packet time.Time `json:"-"` // that alert's own time, also where Last is that of its detection
 	place  int       // in recent.list, from 1; 0 for groups from the event store
 	active minutes
+	keys   keys
 }
 
 // ID names a group: site, day and a digest of its likeness, as in 440106-20261225-9f2c41d07be3a6558c10.

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unique"
 
 	"fengsui/analyze/alert"
 	"fengsui/gmcrypto/identity"
@@ -78,8 +79,7 @@ type order struct {
 	by, sort   string
 	descending bool
 	ahead      Clocks
-	after      *position         // nil: the first page
-	titles     map[string]string // as they sort; many groups share one
+	after      *position // nil: the first page
 }
 
 var (
@@ -90,7 +90,7 @@ var (
 )
 
 func newOrder(q *Query, ahead Clocks) (o *order, err error) {
-	o = &order{by: q.By, sort: cmp.Or(q.Sort, "time"), ahead: ahead, titles: map[string]string{}}
+	o = &order{by: q.By, sort: cmp.Or(q.Sort, "time"), ahead: ahead}
 	sorts := rowSorts
 	if q.By != "" {
 		sorts, o.sort = bucketSorts, cmp.Or(q.Sort, "level")
@@ -132,19 +132,30 @@ func (o *order) compare(a, b *position) int {
 	return strings.Compare(a.id, b.id)
 }
 
-// title sorts as the list shows it: without the vendor's prefix, whatever its case.
-func (o *order) title(g *Group, chinese bool) sortKey {
-	title := g.Msg
-	if chinese {
-		title = cmp.Or(g.TitleZH, title)
-	}
-	key, known := o.titles[title]
-	if !known {
+// keys is what sorting and folding need of a group's newest alert. It is worked out once, and not for each list.
+type keys struct {
+	title, titleZH string // as the list shows them: without the vendor's prefix, whatever their case
+	specificity    int
+	connection     uint64 // a hash
+}
+
+func keysOf(g *Group) keys {
+	name := func(title string) string {
 		_, name := guidance.SplitTitle(title)
-		key = strings.ToLower(name)
-		o.titles[title] = key
+		return unique.Make(strings.ToLower(name)).Value()
 	}
-	return text(key)
+	k := keys{title: name(g.Msg), specificity: g.specificity(), connection: g.connectionHash()}
+	if k.titleZH = k.title; g.TitleZH != "" {
+		k.titleZH = name(g.TitleZH)
+	}
+	return k
+}
+
+func (g *Group) title(chinese bool) sortKey {
+	if chinese {
+		return text(g.keys.titleZH)
+	}
+	return text(g.keys.title)
 }
 
 // ofLine places a row by its first group, and by the gravest outcome of all.
@@ -165,7 +176,7 @@ func (o *order) ofLine(line []row) position {
 		}
 		p.sortKey = outcome(gravest)
 	case "title", "title_zh":
-		p.sortKey = o.title(g, o.sort == "title_zh")
+		p.sortKey = g.title(o.sort == "title_zh")
 	case "rule":
 		p.sortKey = ruleKey(g)
 	case "attacker":
@@ -213,7 +224,7 @@ func (o *order) ofBucket(b *bucket) position {
 	default:
 		switch o.by {
 		case "rule":
-			p.sortKey = o.title(b.newest.group, chinese)
+			p.sortKey = b.newest.group.title(chinese)
 		case "asset":
 			p.sortKey = text(b.key.value)
 		default:

@@ -4,7 +4,7 @@ export default {
   alertlist: {
     total: ['{0} 组，归并为 {1} 行', '{0} groups in {1} rows'],
     others: ['另 {n} 条规则', 'and 1 more rule | and {n} more rules'],
-    alongside: ['同一请求还触发了 {n} 组告警，此处的操作一并生效。', 'The same request raised {n} more. Actions here apply to them too.'],
+    alongside: ['同一请求另有 {n} 组告警，此处的操作一并生效。', 'The same request raised {n} more. Actions here apply to them too.'],
     fold: ['合并同一请求的告警', 'One row per request'],
     unfold: ['展开或收起同一请求的告警', 'Show or hide the other rules of a request'],
     more: ['加载更多（已显示 {n} 行，共 {all} 行）', 'Show more ({n} of {all})'],
