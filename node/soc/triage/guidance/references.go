@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/goccy/go-yaml"
-
 	"fengsui/analyze/signature/rule"
 )
 
@@ -99,14 +97,17 @@ func signatureReferences(msg, text string) []Reference {
 	return list
 }
 
+// sigmaReferences reads the items under "references:", one a line as Sigma rules have them.
 func sigmaReferences(title, text string) []Reference {
 	list := ofTitle(title)
-	var r struct {
-		References []string `yaml:"references"`
-	}
-	if yaml.Unmarshal([]byte(text), &r) == nil {
-		for _, value := range r.References {
-			list.add("url", value)
+	_, items, _ := strings.Cut("\n"+text, "\nreferences:")
+	for line := range strings.Lines(items) {
+		line, _, _ = strings.Cut(line, " #")
+		line = strings.TrimSpace(line)
+		if item, ok := strings.CutPrefix(line, "- "); ok {
+			list.add("url", strings.Trim(item, ` '"`))
+		} else if line != "" {
+			break
 		}
 	}
 	return list
