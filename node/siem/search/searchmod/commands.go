@@ -269,9 +269,6 @@ func showSites(e command.Env, request *api.QueryRequest, r *api.QueryResult) err
 
 // export writes rows for other programs. A site that did not answer is an error: nobody reads the list of sites then.
 func (f *queryFlags) export(ctx context.Context, c *api.Client, request api.QueryRequest) error {
-	if request.Store == "alerts" {
-		return command.Usagef("--format writes events and logs; alerts: fengsui alert list --json")
-	}
 	if !slices.Contains(eventexport.Formats(), *f.format) {
 		return command.Usagef("--format %s: want %s", *f.format, strings.Join(eventexport.Formats(), ", "))
 	}
