@@ -14,7 +14,7 @@ import Split from '../../parts/Split.vue'
 import Trouble from '../../parts/Trouble.vue'
 import { may } from '../../session'
 import { nameOf, tree } from '../../tree'
-import { told, word } from '../../told, words/node'
+import { told, word } from '../../words/node'
 import { count } from '../../words/say'
 import { dated } from '../../words/time'
 

@@ -10,7 +10,7 @@ import { client, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
 import Ask from '../../parts/Ask.vue'
 import { toast } from '../../toast'
-import { told, word } from '../../told, words/node'
+import { told, word } from '../../words/node'
 import { count } from '../../words/say'
 
 /** The capture sources or the log inputs of this node, to add, change and remove. */
