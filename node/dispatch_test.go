@@ -86,14 +86,14 @@ func TestGraveAlertsCallTheDutyRoomAndThenTheTierAbove(t *testing.T) {
 		for range 30 {
 			county.alarm(alert.High, "flood")
 		}
-		county.called(chen, "flood", "flood", "more groups")
+		county.called(chen, "flood", "flood", "more groups (flood)")
 		county.alarm(alert.Critical, "overslept")
-		county.called(chen, "flood", "flood", "more groups", "overslept")
+		county.called(chen, "flood", "flood", "more groups (flood)", "overslept")
 		city.called(feng)
 
 		s.pass(time.Minute)
 		sure(0, city.node.dispatch().Service.Confirm(ctx, city.called(feng, "overslept").ID, feng))
-		county.called(chen, "flood", "flood", "more groups")
+		county.called(chen, "flood", "flood", "more groups (flood)")
 		if taken := sure(county.node.triage().Service.List(ctx, triage.Person{}, triage.Filter{States: []string{"taken"}, Limit: 5})); taken.Total != 2 {
 			s.t.Errorf("%d groups were taken by confirming", taken.Total)
 		}

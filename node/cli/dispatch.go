@@ -50,6 +50,11 @@ func (t commandTree) find(args []string) (node *cobra.Command, typed string, res
 	if len(args) > 0 && strings.Count(args[0], " ") == 1 { // both words in one argument
 		args = append(strings.Split(args[0], " "), args[1:]...)
 	}
+	for node, c := range t.of {
+		if c.Hidden && len(args) > 0 && args[0] == c.Name { // it may look like a flag
+			return node, c.Name, args[1:]
+		}
+	}
 	n := 0
 	for n < min(2, len(args)) && args[n] != "" && args[n][0] != '-' {
 		n++

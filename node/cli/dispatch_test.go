@@ -162,3 +162,14 @@ func TestManPagesKeepTheirText(t *testing.T) {
 		}
 	}
 }
+
+func TestEveryCommandIsFoundByItsName(t *testing.T) {
+	t.Parallel()
+	tree := newCommandTree()
+	for _, c := range allCommands() {
+		node, _, rest := tree.find(append(strings.Fields(c.Name), "--json"))
+		if found := tree.of[node]; found == nil || found.Name != listedName(c.Name) || !slices.Equal(rest, []string{"--json"}) {
+			t.Errorf("%s: found %s, then %q", c.Name, node.Name(), rest)
+		}
+	}
+}

@@ -168,7 +168,7 @@ func TestFlagsMayFollowArguments(t *testing.T) {
 	f([]string{"a", "--", "--json"}, "a|--json", false, "")
 	f([]string{"--", "-x"}, "-x", false, "")
 	f([]string{"a", "b", "c"}, "", false, "want at most two words")
-	f([]string{"a", "--jsn"}, "", false, "unknown flag --jsn")
+	f([]string{"a", "--jsn"}, "", false, "unknown flag --jsn; did you mean --json?")
 }
 
 // tamper DIR OLD NEW changes a text in the ledger's state of a stopped node, as somebody with access to the disk would.

@@ -20,7 +20,7 @@ func TestSetupAsksUntilItUnderstands(t *testing.T) {
 	if err := s.interview(t.Context()); err != nil || s.values["site"] != "440106" || s.values["name"] != "天河区" || !s.separate {
 		t.Fatalf("%v: %v, %s", err, s.values, &out)
 	}
-	for _, want := range []string{"no such file", "应为 6 位数字", "请输入 y 或 n"} {
+	for _, want := range []string{"文件或目录不存在", "应为 6 位数字", "请输入 y 或 n"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("%q is not in %s", want, &out)
 		}
