@@ -33,7 +33,10 @@ func BenchmarkAlertList(b *testing.B) {
 	raiseGroups(w, n, groups)
 
 	get := func(b *testing.B, path string) []byte {
-		res := sure(browser.Get(p.url + path))
+		res, err := browser.Get(p.url + path)
+		if err != nil {
+			b.Fatal(err)
+		}
 		defer res.Body.Close()
 		body := sure(io.ReadAll(res.Body))
 		if res.StatusCode != http.StatusOK {

@@ -72,8 +72,8 @@ func (x *samples) fill(ctx context.Context) error {
 			return nil
 		})
 	}
-	_ = g.Wait()                                       // the errors are in errs
-	return errors.Join(append(errs, x.report(ctx))...) // last, so that it counts the rest
+	_ = g.Wait()                                            // the errors are in errs
+	return errors.Join(errors.Join(errs...), x.report(ctx)) // last, so that it counts the rest
 }
 
 func (s *story) tellSamples(err error) {

@@ -111,7 +111,7 @@ func touch(ctx context.Context, address, said string) error {
 	if err != nil {
 		return err
 	}
-	defer conn.Close()
+	defer func() { _ = conn.Close() }()
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
 	if _, err := io.WriteString(conn, said); err != nil {
 		return err

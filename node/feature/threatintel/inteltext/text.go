@@ -105,7 +105,7 @@ func (x Text) Dossier(d threatintel.Details) (out string) {
 	for _, field := range [][2]string{
 		{"indicator", d.Key},
 		{"name", d.Name},
-		{"state", strings.TrimSuffix(x.T(string(d.State))+": "+x.Message(d.Why), ": ")},
+		{"state", strings.TrimSuffix(x.T(d.State)+": "+x.Message(d.Why), ": ")},
 		{"confidence", fmt.Sprintf("%d, %s", d.Confidence, x.T(fmt.Sprint(d.Grade)))},
 		{"type", x.T(d.Type)},
 		{"stage", d.Stage},
