@@ -194,6 +194,7 @@ try {
     await press('URL')
     await press('GBK')
     await sees('.decoder output', "dept=办公室&id=1' UNION SELECT name,password")
+    await page.evaluate(() => window.getSelection().removeAllRanges()) // it would hide the marked match
     await picture('alert-evidence')
     await press('报文列表')
     await sees('.packets', 'SYN ACK')
@@ -216,11 +217,9 @@ try {
   await step('at 390 px nothing scrolls sideways', async () => {
     await page.setViewportSize({ width: 390, height: 844 })
     await open(page, `/alerts/${own.id}`, '.panel .own .response')
-    // The width is the test's, so that this is about the panel and not about the page around it.
-    await page.locator('.panel').evaluate((panel) => Object.assign(panel.style, { position: 'fixed', inset: 0, width: '390px', zIndex: 99 }))
     for (const view of ['数据流', '报文列表', '本会话日志', '请求与响应']) {
       await press(view)
-      assert.equal(await page.locator('.panel').evaluate((panel) => panel.scrollWidth - panel.clientWidth), 0, view)
+      for (const box of ['.panel', 'html']) assert.equal(await page.locator(box).evaluate((e) => e.scrollWidth - e.clientWidth), 0, `${view}: ${box}`)
     }
     await page.setViewportSize({ width: 1366, height: 768 })
   })
