@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { Check } from '@lucide/vue'
+import { Check, TriangleAlert } from '@lucide/vue'
 import { onBeforeUnmount, ref, watchEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useKeys } from '../keys'
@@ -36,7 +36,8 @@ useKeys([{ keys: ['z'], says: 'keys.undo', does: undo, when: () => !!lastToast.v
     <div v-if="lastToast" class="toast floating" @pointerenter="held = true" @pointerleave="held = false">
       <p class="spread">
         <span class="inline">
-          <Check class="icon" aria-hidden="true" />
+          <TriangleAlert v-if="lastToast.warning" class="icon warn" aria-hidden="true" />
+          <Check v-else class="icon" aria-hidden="true" />
           {{ lastToast.text }}
         </span>
         <button v-if="lastToast.undo" class="link inline" @click="undo">
@@ -62,7 +63,8 @@ useKeys([{ keys: ['z'], says: 'keys.undo', does: undo, when: () => !!lastToast.v
   padding: 10px 14px;
   animation: rise 160ms ease-out;
 }
-button {
+button,
+.icon {
   flex: none;
 }
 @keyframes rise {

@@ -3,6 +3,7 @@ import { Footprints, Waypoints } from '@lucide/vue'
 import { computed, type Component } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { toAddress } from '../assets/assets'
+import ClassGuidance from './ClassGuidance.vue'
 import { endpoint } from './group'
 import Why from './Why.vue'
 import { visible } from '../evidence/text'
@@ -65,6 +66,7 @@ const traceable = computed(() => system.value && a.events?.length && a.origin ==
       </RouterLink>
     </header>
     <Guidance v-if="builtin" :detection="builtin" />
+    <ClassGuidance :alert="a" />
     <p v-for="reason in a.metadata?.[locale === 'zh' ? 'why_zh' : 'why']" :key="reason" class="reason">{{ visible(reason) }}</p>
     <Why :rule="text" :signature="!!a.sid" :hits="exhibit?.hits" />
     <Trouble :text="rule.wrong.value" />

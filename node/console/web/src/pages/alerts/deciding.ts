@@ -82,7 +82,8 @@ export function useDeciding(list: { changed: () => unknown; whole: (groups: Grou
   function tell({ verb, to }: Details, done: Receipt[]) {
     const addresses = [...new Set(done.flatMap((d) => d.address ?? []))]
     const did = t(`alerts.did.${verb}`, { n: count(done.length), what: some(addresses), who: who(to) })
-    toast([did, cuts(verb) && doubtAbout(done.map((d) => d.group))].filter(Boolean).join(t('alertlist.and')), () => undo(done))
+    const doubt = cuts(verb) && doubtAbout(done.map((d) => d.group))
+    toast([did, doubt].filter(Boolean).join(t('alertlist.and')), () => undo(done), { warning: !!doubt })
   }
 
   /** `before` is what the same decision has done before a question, so that one undo takes back both. */
