@@ -32,7 +32,7 @@ const byRole = {
     '/reports/registers',
   ],
   analyst: [
-    first('/triage/groups?q=9000001&limit=1', ({ groups }) => `/alerts/${groups[0].id}/evidence`),
+    first('/triage/groups?q=9100009&limit=1', ({ groups }) => `/alerts/${groups[0].id}/evidence`),
     ...views('/watch/', 'threats', 'websites', 'business', 'decoys', 'files'),
     ...views('/watch/data?view=', 'posture', 'assets', 'sources', 'classes'),
     ...views('/search?in=', 'events', 'logs', 'alerts'),

@@ -131,7 +131,7 @@ async function managing({ step, person, stranger, demo, open, check, call, clear
     await asker.getByRole('cell', { name: '夜班' }).waitFor()
 
     await open(second, '/admin/users', 'tr.row')
-    await press(second, '改…')
+    await press(second, '修改…')
     await second.getByLabel('修改用户').check()
     await check(second, 'login rules')
     await press(second, '保存')

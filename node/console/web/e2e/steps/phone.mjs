@@ -86,7 +86,7 @@ export default async function ({ step, person, stranger, open, shot, check, call
       const page = await onPhone()
       const first = async () => (await call(page, 'GET', '/triage/groups?state=open&limit=1')).groups[0]
       const { id } = await until('an alert waits', first)
-      await open(page, `/alerts/${id}`, '.panel')
+      await open(page, `/alerts/${id}`, '.panel .session-events, .panel .viewer .second')
       await fits(page, 'alert')
       await press(page, '.panel', '认领')
       await until('it is taken', async () => (await call(page, 'GET', `/triage/groups/${id}`)).group.state === 'taken')

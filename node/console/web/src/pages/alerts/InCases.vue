@@ -12,7 +12,7 @@ const { data } = useLoad((o) => take(client.GET('/api/v1/cases', { ...o, params:
 </script>
 
 <template>
-  <p class="in-cases inline">
+  <p class="in-cases">
     <button class="button" @click="$emit('open', 'incident')">
       {{ t('cases.from_alerts.incident') }}…
       <kbd>I</kbd>
@@ -26,8 +26,6 @@ const { data } = useLoad((o) => take(client.GET('/api/v1/cases', { ...o, params:
 
 <style scoped>
 .in-cases {
-  flex-wrap: wrap;
-  gap: 8px;
-  margin-top: 8px;
+  display: contents; /* its buttons share the rows of the panel's */
 }
 </style>

@@ -82,28 +82,30 @@ async function copy() {
         {{ verdict }}
         <b v-if="g.state !== 'open'" class="standing">{{ standing(g) }}</b>
       </p>
-      <div v-if="may('triage')" class="actions">
-        <button class="button" :class="{ main: main !== 'reopen' }" @click="begin(main)">
-          {{ t(`alerts.verb.${main}`) }}
-          <kbd v-if="main !== 'reopen'">{{ main === 'take' ? 'A' : 'C' }}</kbd>
-        </button>
-        <button class="button" @click="begin('hand')">{{ t('alerts.verb.hand') }}…</button>
-        <button v-if="address" class="button" :disabled="blocked" @click="begin('block')">
-          {{ t(blocked ? 'alerts.block.done' : 'alerts.block.address', { address }) }}
-        </button>
-        <button v-if="toIsolate(g)" class="button" :disabled="!!g.isolated" @click="begin('isolate')">
-          {{ g.isolated ? t('alerts.isolated') : `${t('alerts.verb.isolate')}…` }}
-        </button>
-        <button class="button" @click="begin('false')">{{ t('alerts.verb.false') }}…</button>
-        <Menu class="button" :label="t('alerts.further')">
-          <template #button><Ellipsis class="icon" /></template>
-          <button @click="begin('note')">{{ t('alerts.verb.note') }}…</button>
-          <button v-for="end in others" :key="end" @click="begin('block', end)">{{ t('alerts.block.address', { address: end }) }}</button>
-          <button v-if="main === 'take'" @click="begin('close')">{{ t('alerts.verb.close') }}</button>
-          <button v-if="main !== 'reopen' && g.holder" @click="begin('reopen')">{{ t('alerts.verb.reopen') }}</button>
-        </Menu>
+      <div v-if="may('triage') || may('cases')" class="actions">
+        <template v-if="may('triage')">
+          <button class="button" :class="{ main: main !== 'reopen' }" @click="begin(main)">
+            {{ t(`alerts.verb.${main}`) }}
+            <kbd v-if="main !== 'reopen'">{{ main === 'take' ? 'A' : 'C' }}</kbd>
+          </button>
+          <button class="button" @click="begin('hand')">{{ t('alerts.verb.hand') }}…</button>
+          <button v-if="address" class="button" :disabled="blocked" @click="begin('block')">
+            {{ t(blocked ? 'alerts.block.done' : 'alerts.block.address', { address }) }}
+          </button>
+          <button v-if="toIsolate(g)" class="button" :disabled="!!g.isolated" @click="begin('isolate')">
+            {{ g.isolated ? t('alerts.isolated') : `${t('alerts.verb.isolate')}…` }}
+          </button>
+          <button class="button" @click="begin('false')">{{ t('alerts.verb.false') }}…</button>
+          <Menu class="button" :label="t('alerts.further')">
+            <template #button><Ellipsis class="icon" /></template>
+            <button @click="begin('note')">{{ t('alerts.verb.note') }}…</button>
+            <button v-for="end in others" :key="end" @click="begin('block', end)">{{ t('alerts.block.address', { address: end }) }}</button>
+            <button v-if="main === 'take'" @click="begin('close')">{{ t('alerts.verb.close') }}</button>
+            <button v-if="main !== 'reopen' && g.holder" @click="begin('reopen')">{{ t('alerts.verb.reopen') }}</button>
+          </Menu>
+        </template>
+        <InCases v-if="may('cases')" :key="g.id" :group="g.id" @open="$emit('case', $event)" />
       </div>
-      <InCases v-if="may('cases')" :key="g.id" :group="g.id" @open="$emit('case', $event)" />
       <Refused :deciding />
       <Trouble :text="wrong" />
     </div>
@@ -165,6 +167,7 @@ async function copy() {
 .actions {
   display: flex;
   flex-wrap: wrap;
+  align-items: center;
   gap: 8px;
   margin-top: 12px;
 }

@@ -38,7 +38,7 @@ export default {
         below: ['由{site}按其通讯录通知{unit}，结果将显示在工单上。', '{site} notifies {unit} by its own directory, and the ticket will show the result.'],
       },
       sent: {
-        pending: ['尚无{unit}的通知结果。', 'It is not known yet whether {unit} was notified.'],
+        pending: ['{unit}尚无通知结果。', 'It is not known yet whether {unit} was notified.'],
         reached: ['已通知到{unit}。', '{unit} was notified.'],
         nobody: [
           '未通知到任何人：{unit}没有可通过账号、短信或邮件通知的人员。',
