@@ -37,6 +37,7 @@ func TestActionsReadAsChinese(t *testing.T) {
 		{docstore.KindChange, "asked to block 192.0.2.1 on a, block 192.0.2.1 on b", "发起联动|在 a 上封禁 192.0.2.1、在 b 上封禁 192.0.2.1"},
 		{KindSearch, "searched for logged out, another end (2 times more): disk full", "查询日志|logged out, another end: disk full（又重复 2 次）"},
 		{KindDisclosure, "packets: 核实：no quorum", "查看原始报文|核实：no quorum"},
+		{KindDisclosure, "dry run on the recent packets of n1: asked by 440000 for a draft with the SM3 digest 0a0b", "试运行策略|使用最近的报文，节点 n1，由 440000 发起，草稿 SM3 0a0b"},
 		{docstore.KindChange, "of a later release：x", "of a later release：x|"},
 	} {
 		if action, detail := ChineseAction(c.kind, c.what); action+"|"+detail != c.want {
@@ -48,6 +49,7 @@ func TestActionsReadAsChinese(t *testing.T) {
 func TestNamesStayInObjects(t *testing.T) {
 	for object, want := range map[string]string{
 		"440000/blocklist/logs": "封禁名单 logs（440000）", "group user 3": "用户组 user 3", "logs, subtree": "日志，含全部下级", "440106/n1": "440106/n1",
+		"440000/overrides/local": "规则调整 local（440000）", "440000/suppress/scanner": "误报抑制 scanner（440000）",
 	} {
 		if got := ChineseObject(object); got != want {
 			t.Errorf("%s: %s, want %s", object, got, want)
