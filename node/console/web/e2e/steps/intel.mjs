@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
+import { once } from 'node:events'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -90,7 +92,9 @@ export default async function ({ step, person, open, call, until, demo, check })
     const page = await person('security')
     await open(page, '/intel/sources', '.library')
     await press(page, 'main', '接入来源')
-    await answer(page, { name: 'down', url: 'http://127.0.0.1:1/collections/1/' })
+    const feed = createServer((socket) => socket.destroy()).unref()
+    await once(feed.listen(0, '127.0.0.1'), 'listening')
+    await answer(page, { name: 'down', url: `http://127.0.0.1:${feed.address().port}/collections/1/` })
     await sees(page, 'tbody .bad', '无法访问')
     await call(page, 'DELETE', '/intel/sources/down')
     const { token } = await call(page, 'POST', '/me/tokens', { name: 'taxii', rights: ['policies'], days: 1 })
