@@ -35,7 +35,7 @@ export default async function ({ step, person, demo, open, check, examine, until
     await check(page, 'import')
     await submit(page)
     await open(page, '/assets?q=10.111.30.8', 'tr.row')
-    await press(page, '视频专网摄像机')
+    await page.locator('tr.row', { hasText: '视频专网摄像机' }).getByRole('button', { name: '10.111.30.8' }).click()
     await press(page, '修改登记信息')
     await page.getByLabel('数据标记').selectOption('key_data')
     await check(page, 'asset form')

@@ -33,6 +33,10 @@ header {
   padding: 8px 20px;
   border-bottom: 1px solid var(--line);
 }
+h1,
+nav {
+  flex: none;
+}
 nav {
   display: flex;
   border: 1px solid var(--line2);
