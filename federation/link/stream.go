@@ -6,7 +6,6 @@ import (
 	"io"
 	"net"
 	"runtime/debug"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -58,10 +57,10 @@ type Stream struct {
 	sealed *channel.Conn
 	kind   Kind
 
-	writing   atomic.Int32
-	closeOnce sync.Once
-	closeErr  error
-	done      chan struct{}
+	writing  atomic.Int32
+	closing  atomic.Bool
+	closeErr error
+	done     chan struct{}
 }
 
 var _ net.Conn = (*Stream)(nil)
@@ -128,18 +127,21 @@ func (s *Stream) CloseWrite() error {
 // is still delivered while the connection stands. A Write that is blocked in another goroutine fails, and then the peer
 // sees a reset instead of an end. Close does not wait for the peer; a second Close returns the first one's result.
 func (s *Stream) Close() error {
-	s.closeOnce.Do(func() {
-		defer func() {
-			close(s.done)
-			s.conn.streamEnded()
-		}()
-		if s.writing.Load() > 0 {
-			s.reset(streamAborted)
-		}
-		if err := s.sealed.Close(); err != nil && !errors.Is(err, net.ErrClosed) {
-			s.closeErr = fmt.Errorf("close stream: %w", err)
-		}
-	})
+	// Not sync.Once: the first may wait for a deadline, and a simulated clock stands still while another waits for a mutex.
+	if s.closing.Swap(true) {
+		<-s.done
+		return s.closeErr
+	}
+	defer func() {
+		close(s.done)
+		s.conn.streamEnded()
+	}()
+	if s.writing.Load() > 0 {
+		s.reset(streamAborted)
+	}
+	if err := s.sealed.Close(); err != nil && !errors.Is(err, net.ErrClosed) {
+		s.closeErr = fmt.Errorf("close stream: %w", err)
+	}
 	return s.closeErr
 }
 
