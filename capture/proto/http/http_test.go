@@ -13,6 +13,7 @@ import (
 
 	"github.com/andybalholm/brotli"
 
+	"fengsui/capture/file"
 	"fengsui/capture/flow"
 	"fengsui/capture/proto"
 	"fengsui/capture/proto/prototest"
@@ -381,8 +382,14 @@ func FuzzParser(f *testing.F) {
 		d.JSON()
 		for _, l := range d.Live.List {
 			x := l.(*Transaction)
-			if len(x.Request.Body.Data) > 4096 || len(x.Response.Body.Data) > 4096 {
-				t.Fatal("body beyond its limit")
+			for _, dir := range []flow.Direction{ts, tc} {
+				limit := 4096
+				if x.carriesFile(dir) {
+					limit = file.KeepDefault // BodyBytesMax is for other bodies
+				}
+				if len(x.Side(dir).Body.Data) > limit {
+					t.Fatal("body beyond its limit")
+				}
 			}
 			for _, a := range x.Anomalies {
 				if !slices.Contains(Anomalies, a) {
