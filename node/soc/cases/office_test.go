@@ -54,7 +54,7 @@ func TestARegisterOwesNothingFromBeforeTheInstallation(t *testing.T) {
 		}
 		january := time.Now()
 		pass(345 * day) // it was due on 30 November
-		is(t, "[]", owed(time.Now()))
+		is(t, "[2001 running 2001 running]", owed(time.Now()))
 		is(t, "[2000 overdue 2000 overdue]", owed(january))
 		cycle := func(id string) Word { return must(s.Register(t.Context(), officer, "", id)).Cycle }
 		is(t, "{每年 every year} {每月 every month} {每 6 个月 every 6 months}", cycle("drill"), cycle("library"), cycle("equipment"))

@@ -110,6 +110,9 @@ func (g *game) periods(r *plan.RecordList, from string, now time.Time) []run {
 		if i, ok := done[p.Period]; ok {
 			p.met, p.Met = []int{i}, g.events[i].At
 		} else if r.During == "" && p.Due.Ends().Before(g.since) {
+			if next := nextOf(r.Each, day); next.After(last) { // a new site sees when its first record is due
+				last = next
+			}
 			continue
 		} else {
 			p.Open = []string{""}
