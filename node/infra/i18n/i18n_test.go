@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 const sample = `
@@ -177,4 +178,17 @@ func FuzzMessage(f *testing.F) {
 			t.Fatalf("%q became %q without a translation", text, got)
 		}
 	})
+}
+
+func TestDurationsAreWrittenInChinese(t *testing.T) {
+	for d, want := range map[time.Duration]string{
+		49 * time.Millisecond: "49ms", time.Hour: "1 小时", 26*time.Hour + 5*time.Minute: "26 小时 5 分钟", 90 * time.Second: "1 分钟 30 秒",
+	} {
+		if got := (Printer{Language: Chinese}).Sprintf("%s", d); got != want {
+			t.Errorf("%s: %s, want %s", d, got, want)
+		}
+		if got := (Printer{}).Sprintf("%s", d); got != d.String() {
+			t.Errorf("%s in English: %s", d, got)
+		}
+	}
 }

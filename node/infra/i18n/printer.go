@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 )
 
 // Language is "en" or "zh".
@@ -47,18 +48,38 @@ func (p Printer) T(text string) string {
 	return text
 }
 
-// Sprintf translates the format, and the arguments that are errors.
+// Sprintf translates the format, and the arguments that are errors or durations.
 func (p Printer) Sprintf(format string, args ...any) string {
 	if p.Language != Chinese {
 		return fmt.Sprintf(format, args...)
 	}
 	translated := slices.Clone(args)
 	for i, a := range args {
-		if err, ok := a.(error); ok {
-			translated[i] = p.Message(err.Error())
+		switch a := a.(type) {
+		case error:
+			translated[i] = p.Message(a.Error())
+		case time.Duration:
+			translated[i] = chineseDuration(a)
 		}
 	}
 	return fmt.Sprintf(p.T(format), translated...)
+}
+
+// chineseDuration writes 1h5m0s as 1 小时 5 分钟. Less than a minute keeps its usual unit.
+func chineseDuration(d time.Duration) string {
+	if d < time.Minute {
+		return d.String()
+	}
+	var parts []string
+	for _, unit := range []struct {
+		size time.Duration
+		name string
+	}{{time.Hour, "小时"}, {time.Minute, "分钟"}, {time.Second, "秒"}} {
+		if n := int64(d / unit.size); n > 0 {
+			parts, d = append(parts, fmt.Sprint(n, " ", unit.name)), d%unit.size
+		}
+	}
+	return strings.Join(parts, " ")
 }
 
 // Message translates a finished English message, such as an error, with the messages that it wraps. Do not give it a user's text.

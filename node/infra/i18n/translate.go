@@ -43,7 +43,7 @@ func (c *index) cut(text string, t *template, params []string) (at int, ok bool)
 	if t != nil && !t.wrapped(params) {
 		// A parameter may have swallowed the next message of a list. Then the part before the semicolon fits the same template.
 		for _, at := range all {
-			if text[at] == ';' {
+			if text[at] == ';' && !c.owns(params, text[at:]) {
 				if first, _ := c.match("", text[:at]); first == t {
 					return at, true
 				}
@@ -61,6 +61,19 @@ func (c *index) cut(text string, t *template, params []string) (at int, ok bool)
 		return 0, false
 	}
 	return all[0], true
+}
+
+// owns tells that the last parameter is a known message whose own words have the semicolon with which tail begins.
+func (c *index) owns(params []string, tail string) bool {
+	last := params[len(params)-1]
+	if !strings.HasSuffix(last, tail) {
+		return false
+	}
+	if _, ok := c.exact[key{id: last}]; ok {
+		return true
+	}
+	t, inner := c.match("", last)
+	return t != nil && !slices.ContainsFunc(inner, func(param string) bool { return strings.Contains(param, ";") })
 }
 
 // translateJoined translates both sides of a joint. It returns text where it knows neither.
@@ -125,11 +138,15 @@ func (c *index) phrase(context, text string, depth int) string {
 		if whole := c.phrase(context, param, depth+1); whole != param {
 			return whole
 		}
-		items := listSeparator.Split(param, -1)
+		items, known := listSeparator.Split(param, -1), false
 		for i, item := range items {
 			if len(items) > 1 {
 				items[i] = c.phrase(context, item, depth+1)
+				known = known || items[i] != item
 			}
+		}
+		if !known { // no list, but a text with commas
+			return param
 		}
 		return strings.Join(items, "、")
 	})
