@@ -1,11 +1,21 @@
 package api
 
-import "time"
+import (
+	"fmt"
+	"time"
+
+	"fengsui/node/infra/i18n"
+)
 
 // Wording is a text in both languages.
 type Wording struct {
 	ZH string `json:"zh"`
 	EN string `json:"en"`
+}
+
+// Wordingf fills the same values into both languages. An error among them is translated for the Chinese text.
+func Wordingf(zh, en string, args ...any) Wording {
+	return Wording{ZH: i18n.Printer{Language: i18n.Chinese}.Sprintf(zh, args...), EN: fmt.Sprintf(en, args...)}
 }
 
 // In returns the Chinese text for "zh", else the English.

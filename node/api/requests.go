@@ -58,7 +58,7 @@ func (s *Router) seconded(ctx huma.Context, next func(huma.Context)) {
 	call := approval.Call{Operation: o.ID, Method: r.Method, Target: r.URL.RequestURI(), Body: body.content, From: who.From.String(), Fetch: o.Fetch}
 	number, agreed, err := s.Core.Requests.Pass(ctx.Context(), who.Session.Account.Number, call)
 	if err == nil && !agreed {
-		err = Problemf(CodeSecondPerson, "a security administrator agrees or declines within a day", "request %d waits for a second person", number)
+		err = Problemf(CodeSecondPerson, "a security administrator agrees or declines within a day", "request %d waits for approval", number)
 	}
 	if err != nil {
 		Refuse(w, s.Problem(ctx.Context(), o.ID, personal(err)))
@@ -177,7 +177,7 @@ func requestRoutes(s *Router) {
 		x.o.Method, x.o.Path, x.o.ID = "POST", RouteRequest+"/"+x.verb, x.verb+"-request"
 		Handle(s, tag, x.o, func(ctx context.Context, in *step) (Request, error) {
 			if who := CallerOf(ctx).Session; x.to == approval.Agreed && who != nil && who.Token != "" {
-				return Request{}, Problemf(CodeRefused, "log in to the console", "a program is no second person")
+				return Request{}, Problemf(CodeRefused, "log in to the console", "a program cannot approve a request")
 			}
 			r, err := s.request(ctx, in.Number)
 			if err == nil {

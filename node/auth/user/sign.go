@@ -13,7 +13,7 @@ import (
 
 // Why somebody cannot sign.
 var (
-	ErrKeySealed   = errors.New("your signing key is sealed until you show your second factor")
+	ErrKeySealed   = errors.New("your signing key is locked until you show your second factor")
 	ErrNotEntitled = errors.New("only a person signs, who is logged in at their own site and whose account is still as it was then")
 )
 

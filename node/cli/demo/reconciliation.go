@@ -57,7 +57,7 @@ func (b *books) settle(ctx context.Context) (sum Balance, err error) {
 		sum.Duplicated += a.duplicated + a.strange + max(0, a.county-raised)
 	}
 	if sum.Lost+sum.Duplicated > 0 || sum.Detected == 0 {
-		err = fmt.Errorf("the books do not balance: %+v", sum)
+		err = fmt.Errorf("the counts do not add up: %+v", sum)
 	}
 	return sum, err
 }

@@ -115,7 +115,7 @@ func (s *story) account(ctx context.Context) error {
 			here, s.balanced = nil, 0
 			for _, l := range b.Lanes {
 				if l.Produced != l.Delivered+l.Pending {
-					return false, fmt.Errorf("the books of %s do not balance: %s %s produced %d, delivered %d, pending %d", site, l.Origin, l.Class, l.Produced, l.Delivered, l.Pending)
+					return false, fmt.Errorf("the counts of %s do not add up: %s %s produced %d, delivered %d, pending %d", site, l.Origin, l.Class, l.Produced, l.Delivered, l.Pending)
 				}
 				if l.Pending > 0 {
 					return false, nil
@@ -130,7 +130,7 @@ func (s *story) account(ctx context.Context) error {
 			return len(here) > 0, nil
 		})
 		if err != nil {
-			return fmt.Errorf("balance the books of %s: %w", site, err)
+			return fmt.Errorf("reconcile the counts of %s: %w", site, err)
 		}
 		lanes = append(lanes, here...)
 		s.out.fact(named(site), fmt.Sprintf("produced %d = delivered %d + pending 0", s.balanced, s.balanced), "balanced")

@@ -10,6 +10,7 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/asset"
 	"fengsui/capture/event"
+	"fengsui/node/infra/i18n"
 	"fengsui/node/soc/directory"
 )
 
@@ -31,25 +32,25 @@ const (
 	tooMany      = "too_many"
 )
 
-// wordings has, for what is told, the title in both languages and the level of its alert; 0 makes none. Never written.
+// wordings has, for what is told, the title and the level of its alert; 0 makes none. Never written.
 var wordings = map[string]struct {
-	en, zh string
-	level  alert.Level
+	title string
+	level alert.Level
 }{
-	unregistered:         {"Unregistered machine", "发现未登记资产", 0},
-	Shadow:               {"Shadow asset", "发现影子资产", alert.Low},
-	tooMany:              {"Further changes of assets in this hour are events only", "本小时资产变动过多，其余只记为日志", alert.Medium},
-	leaseIgnored:         {"DHCP contradicts a server's address and was ignored", "DHCP 报文与服务器地址冲突，已忽略", alert.Low},
-	asset.Found:          {"Registered asset seen for the first time", "已登记的资产首次出现", 0},
-	asset.Moved:          {"Machine has another address", "主机地址变更", 0},
-	asset.Replaced:       {"Another machine has taken the address", "地址被另一台主机占用", alert.Low},
-	asset.WentOffline:    {"Machine offline", "主机下线", 0},
-	asset.CameOnline:     {"Machine online", "主机上线", 0},
-	asset.PortOpened:     {"Port opened", "新增开放端口", alert.Medium},
-	asset.PortClosed:     {"Port closed", "端口已关闭", alert.Low},
-	asset.ServiceChanged: {"Service changed", "服务变更", alert.Low},
-	asset.PrintChanged:   {"Fingerprint changed", "指纹变更", 0},
-	asset.BecameExposed:  {"Service now answers the Internet", "服务开始对互联网开放", alert.Medium},
+	unregistered:         {"Unregistered machine", 0},
+	Shadow:               {"Shadow asset", alert.Low},
+	tooMany:              {"Further changes of assets in this hour are events only", alert.Medium},
+	leaseIgnored:         {"DHCP contradicts a server's address and was ignored", alert.Low},
+	asset.Found:          {"Registered asset seen for the first time", 0},
+	asset.Moved:          {"Machine has another address", 0},
+	asset.Replaced:       {"Another machine has taken the address", alert.Low},
+	asset.WentOffline:    {"Machine offline", 0},
+	asset.CameOnline:     {"Machine online", 0},
+	asset.PortOpened:     {"Port opened", alert.Medium},
+	asset.PortClosed:     {"Port closed", alert.Low},
+	asset.ServiceChanged: {"Service changed", alert.Low},
+	asset.PrintChanged:   {"Fingerprint changed", 0},
+	asset.BecameExposed:  {"Service now answers the Internet", alert.Medium},
 }
 
 // tell makes events of changes, and alerts of those to registered assets and of new shadow assets.
@@ -129,7 +130,7 @@ func eventOf(c change, t asset.Turn, entry *directory.Asset) *event.Event {
 	e.Str(event.EventCategory, "host")
 	e.Str(event.EventAction, t.What)
 	e.Str(event.EventProvider, c.source)
-	e.Str(event.Message, sentence(wordings[t.What].en, ": ", t))
+	e.Str(event.Message, sentence(wordings[t.What].title, ": ", t))
 	e.Addr(event.DestinationIP, c.After.Addr())
 	if port, transport := portOf(t); port != 0 {
 		e.Uint(event.DestinationPort, uint64(port))
@@ -144,10 +145,11 @@ func eventOf(c change, t asset.Turn, entry *directory.Asset) *event.Event {
 
 func alertOf(at netip.Addr, t asset.Turn, entry *directory.Asset) *alert.Alert {
 	w := wordings[t.What]
+	zh := i18n.Printer{Language: i18n.Chinese}.T(w.title)
 	port, transport := portOf(t)
 	a := &alert.Alert{
-		Detector: Detector, Rule: t.What, Indicator: t.Port, Msg: sentence(w.en, ": ", t), Class: "Asset change", Grade: w.level, Severity: int(w.level),
-		Proto: strings.ToUpper(transport), Dst: netip.AddrPortFrom(at, port), Metadata: map[string][]string{"title_zh": {sentence(w.zh, "：", t)}},
+		Detector: Detector, Rule: t.What, Indicator: t.Port, Msg: sentence(w.title, ": ", t), Class: "Asset change", Grade: w.level, Severity: int(w.level),
+		Proto: strings.ToUpper(transport), Dst: netip.AddrPortFrom(at, port), Metadata: map[string][]string{"title_zh": {sentence(zh, "：", t)}},
 	}
 	if entry != nil {
 		a.Metadata["business_system"] = []string{entry.System}

@@ -114,7 +114,7 @@ func (f *Service) stand(ctx context.Context, cards []*card) error {
 	cancel()
 	p.all.Wait()
 	p.flush()
-	return fmt.Errorf("the decoys' process has ended (%w), and is started again", err)
+	return fmt.Errorf("the honeypot process has ended (%w), and is started again", err)
 }
 
 func (p *post) listen(ctx context.Context, c *card) error {

@@ -1,7 +1,6 @@
 package doctor
 
 import (
-	"fmt"
 	"time"
 
 	"fengsui/node/api"
@@ -26,10 +25,7 @@ func (f *facts) find(checks ...check) (list []api.Finding) {
 	return list
 }
 
-// say fills the same values into both languages.
-func say(zh, en string, args ...any) api.Wording {
-	return api.Wording{ZH: fmt.Sprintf(zh, args...), EN: fmt.Sprintf(en, args...)}
-}
+func say(zh, en string, args ...any) api.Wording { return api.Wordingf(zh, en, args...) }
 
 func about(id, zh, en string) finding { return finding{ID: id, Title: api.Wording{ZH: zh, EN: en}} }
 

@@ -108,7 +108,7 @@ func detection(f *facts) finding {
 
 func baselines(f *facts) finding {
 	return about("baselines", "行为基线", "Baselines of behaviour").holds(f.Learning > 0, "%d 个生效的行为场景学习基线", "scenarios in force that learn baselines: %d", f.Learning).
-		otherwise("启用内置行为场景（fengsui builtin on scenarios），或下发带 habit 或 volume 的场景", "run fengsui builtin on scenarios, or issue a scenario with habit or volume")
+		otherwise("启用内置行为场景（fengsui builtin on scenarios），或下发带习惯（habit）或流量（volume）基线的场景", "run fengsui builtin on scenarios, or issue a scenario with habit or volume")
 }
 
 func assets(f *facts) finding {

@@ -2,12 +2,14 @@ package doctor
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"strings"
 	"time"
 
 	"fengsui/node/api"
 	"fengsui/node/config"
+	"fengsui/node/site/sitehealth"
 )
 
 // Where a finding turns.
@@ -129,10 +131,10 @@ func certificates(f *facts) finding {
 func links(f *facts) finding {
 	c := about("links", "级联链路", "Links")
 	if p := f.Status.Parent; p != nil && p.Advice != nil {
-		return c.lacks("与上级 %s 的链路未建立：%s", "no link to the parent %s: %s", p.Site, p.Error).otherwise("%[1]s", "%[2]s", p.Advice.ZH, p.Advice.EN)
+		return c.lacks("与上级 %s 的链路未建立：%s", "no link to the parent %s: %s", p.Site, errors.New(p.Error)).otherwise("%[1]s", "%[2]s", p.Advice.ZH, p.Advice.EN)
 	}
 	if p := f.Status.Parent; p != nil && p.Holder == f.Status.Node && !p.Connected {
-		return c.lacks("无法连接上级 %s：%s", "the parent %s is not reached: %s", p.Site, cmp.Or(p.Error, "–")).
+		return c.lacks("无法连接上级 %s：%s", "the parent %s is not reached: %s", p.Site, errors.New(cmp.Or(p.Error, "–"))).
 			otherwise("放行到 %s 的 UDP，路径 MTU 不小于 1280；复联前记录留在本地", "let UDP out to %s, with a path MTU of 1280 or more; records wait here meanwhile", strings.Join(p.Addrs, ", "))
 	}
 	var away []string
@@ -164,7 +166,8 @@ func parts(f *facts) finding {
 	c := about("parts", "运行自检", "Self-monitoring")
 	for _, h := range f.Health.Checks {
 		if h.Status != "ok" && !slices.Contains([]string{"parent", "disk", "clock", "certificate", "sites", "damage"}, h.Name) { // those have findings of their own
-			return c.lacks("%s：%s", "%s: %s", h.Name, h.Detail).otherwise("查看 fengsui node status 和节点日志", "see fengsui node status and the node's log")
+			name := sitehealth.Title(h.Name).ZH
+			return c.lacks("%[1]s：%[3]s", "%[2]s: %[3]s", name, h.Name, errors.New(h.Detail)).otherwise("查看 fengsui node status 和节点日志", "see fengsui node status and the node's log")
 		}
 	}
 	return c.holds(true, "%d 项自检在运行；处理器 %.0f%%，内存 %.0f%%", "%d checks run; processors %.0f%%, memory %.0f%%", len(f.Health.Checks), f.nodes[0].CPU, f.nodes[0].Memory)

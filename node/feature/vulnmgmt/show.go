@@ -45,7 +45,7 @@ func (r *Service) find(id string) (Row, error) {
 			}
 		}
 	}
-	return Row{}, fmt.Errorf("%w: no weakness %.40q", docstore.ErrUnknown, id)
+	return Row{}, fmt.Errorf("%w: no vulnerability %.40q", docstore.ErrUnknown, id)
 }
 
 // Show returns one. What a scanner quotes of a machine's answers may hold passwords, and is left out unless raw is set.

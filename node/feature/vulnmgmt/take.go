@@ -171,7 +171,7 @@ func (r *Service) file(hosts []string, said map[string]map[string]*statement, ou
 		}
 	}
 	if grows && r.index.full() {
-		return fmt.Errorf("%w: a site keeps %d weaknesses; forget hosts that are gone", docstore.ErrFull, weaknessesMax)
+		return fmt.Errorf("%w: a site keeps %d vulnerabilities; forget hosts that are gone", docstore.ErrFull, weaknessesMax)
 	}
 	if err := r.statements.PutAll(all); err != nil {
 		return err

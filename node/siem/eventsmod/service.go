@@ -141,7 +141,7 @@ func (m *Module) checkEvents(context.Context) (telemetry.State, string) {
 	for _, a := range s.Classes {
 		switch {
 		case !a.Balanced:
-			return telemetry.Degraded, fmt.Sprintf("the books of %s do not balance: %+v: please report it", a.Class, a)
+			return telemetry.Degraded, fmt.Sprintf("the counts of %s do not add up: %+v: please report it", a.Class, a)
 		case a.Error != "":
 			return telemetry.Degraded, fmt.Sprintf("%d %s wait for the store: %s", a.Waiting, a.Class, a.Error)
 		}

@@ -93,7 +93,7 @@ func TestBurst(t *testing.T) {
 	}
 	for _, a := range accounts {
 		if !a.Balanced() {
-			t.Errorf("the books do not balance: %+v", a)
+			t.Errorf("the counts do not add up: %+v", a)
 		}
 	}
 }

@@ -62,3 +62,15 @@ func TestAProblemThatComesAndGoesStaysReported(t *testing.T) {
 		t.Errorf("12 s after the last fault: %s", got)
 	}
 }
+
+func TestTheDetailOfAProblemIsTranslated(t *testing.T) {
+	report := Only(BlockLists, api.SiteDegraded, "n1")
+	report.Problems[0].Detail = "block list urgent of 440000 is refused: enforcement is off at 440111/n1; set enforce.mode to nftables"
+	got := Describe(View(report, true), AtLevel(api.SiteDegraded))
+	if !strings.HasPrefix(got.ZH, "无法执行封禁名单：440000 下发的封禁名单 urgent 未执行：") || strings.Contains(got.ZH, "enforcement") {
+		t.Error(got.ZH)
+	}
+	if got.EN != "cannot block: "+report.Problems[0].Detail {
+		t.Error(got.EN)
+	}
+}

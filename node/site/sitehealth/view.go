@@ -2,6 +2,7 @@ package sitehealth
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -30,6 +31,11 @@ var titles = map[string]api.Wording{
 	"certificate":      {ZH: "证书", EN: "certificate"},
 	"console":          {ZH: "控制台", EN: "console"},
 	"share":            {ZH: "转发", EN: "forwarding"},
+	"copies":           {ZH: "日志副本", EN: "copies"},
+	"inputs":           {ZH: "日志输入", EN: "inputs"},
+	"restore":          {ZH: "恢复", EN: "restore"},
+	"signatures":       {ZH: "数据签名", EN: "signatures"},
+	"topology":         {ZH: "级联关系", EN: "topology"},
 	"parts":            {ZH: "内部服务", EN: "services"},
 	"no_source":        {ZH: "未接入流量或日志", EN: "no source"},
 	"no_rules":         {ZH: "缺少检测规则", EN: "no rules"},
@@ -46,6 +52,9 @@ var titles = map[string]api.Wording{
 	"midstream":        {ZH: "会话缺少握手", EN: "sessions without a handshake"},
 }
 
+// Title names a problem or a health check.
+func Title(id string) api.Wording { return cmp.Or(titles[id], api.Wording{ZH: id, EN: id}) }
+
 // View is a report, which may be nil, as the API shows it. A site that is not reached is unknown, unless its last word was that it is stuck.
 func View(h *wire.SiteHealth, reached bool) api.SiteHealth {
 	out := api.SiteHealth{
@@ -56,8 +65,7 @@ func View(h *wire.SiteHealth, reached bool) api.SiteHealth {
 		out.Enforcement = h.GetEnforcement()
 	}
 	for _, p := range worst(slices.Clone(h.GetProblems())) {
-		title := cmp.Or(titles[p.Id], api.Wording{ZH: p.Id, EN: p.Id})
-		out.Problems = append(out.Problems, api.SiteProblem{ID: p.Id, Level: known(p.Level), Node: p.Node, Title: title, Detail: p.Detail})
+		out.Problems = append(out.Problems, api.SiteProblem{ID: p.Id, Level: known(p.Level), Node: p.Node, Title: Title(p.Id), Detail: p.Detail})
 	}
 	if len(out.Problems) > 0 && out.Problems[0].Level != api.SiteWarning {
 		out.State = out.Problems[0].Level
@@ -81,7 +89,7 @@ func Describe(h api.SiteHealth, wanted func(api.SiteProblem) bool) api.Wording {
 			continue
 		}
 		if detail := cmp.Or(p.Detail, map[string]string{NodeDown: p.Node, NodeSilent: p.Node}[p.ID]); detail != "" {
-			p.Title = api.Wording{ZH: p.Title.ZH + "：" + detail, EN: p.Title.EN + ": " + detail}
+			p.Title = api.Wordingf("%[1]s：%[3]s", "%[2]s: %[3]s", p.Title.ZH, p.Title.EN, errors.New(detail))
 		}
 		zh, en = append(zh, p.Title.ZH), append(en, p.Title.EN)
 		if p.ID == Ledger && h.Waiting > 0 {

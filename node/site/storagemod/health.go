@@ -85,7 +85,7 @@ func (m *Module) checkIntake(context.Context) (telemetry.State, string) {
 	s := m.Intake.Stats()
 	switch {
 	case s.Shed > 0 || s.Damaged > 0:
-		return telemetry.Degraded, fmt.Sprintf("%d records shed, %d damaged in the spool since the start", s.Shed, s.Damaged)
+		return telemetry.Degraded, fmt.Sprintf("%d records dropped, %d damaged in the spool since the start", s.Shed, s.Damaged)
 	case s.Waiting:
 		return telemetry.Degraded, fmt.Sprintf("%d records wait for the ledger, %d of them on disk", uint64(s.Queued)+s.Spooled, s.Spooled)
 	}

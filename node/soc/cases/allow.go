@@ -54,7 +54,7 @@ func (c *course) permits(who Caller, e *event) bool {
 }
 
 func (c *course) notBefore(what string) *Refusal {
-	return &Refusal{Say: Word{"前一步还没有做", string(eval.WrongOrder)}, Needs: c.say("event", what)}
+	return &Refusal{Say: Word{"前序步骤未完成", string(eval.WrongOrder)}, Needs: c.say("event", what)}
 }
 
 func again() *Refusal { return refusal("已经做过了", "that has been done") }
@@ -130,8 +130,8 @@ func (c *course) refuseClosing() *Refusal {
 }
 
 var reasons = map[eval.Why]string{
-	eval.WrongRole: "不是这个角色的职责", eval.WrongIssuer: "无权发布这个级别的预警", eval.WrongOrder: "前一步还没有做", eval.FieldMissing: "还有没填的项",
-	eval.NotApproved: "还没有批准", eval.NoReason: "没有写理由", eval.NotExtendable: "这个时限不能延长", eval.NotOpen: "这个级别不能越级报告", eval.CriterionUnmet: "条件还不满足",
+	eval.WrongRole: "不属于该角色的职责", eval.WrongIssuer: "无权发布该级别的预警", eval.WrongOrder: "前一步还没有做", eval.FieldMissing: "必填项未填写",
+	eval.NotApproved: "尚未批准", eval.NoReason: "未填写理由", eval.NotExtendable: "该时限不可延长", eval.NotOpen: "该级别不可越级报告", eval.CriterionUnmet: "条件尚未满足",
 }
 
 func (c *course) translate(r *eval.Refusal) *Refusal {

@@ -50,7 +50,7 @@ func TestAnIncidentFromAlertToClosing(t *testing.T) {
 		above.approve(n)
 		home.enter(officer, n, entry(TaskAdded, "needs", "留存证据").saying("清除后门"))
 		clean := find(home.view(n).Tasks, func(t Task) bool { return t.Do.ZH == "清除后门" }).Offer
-		is(t, "前一步还没有做：留存证据", clean.Refusal.Chinese())
+		is(t, "前序步骤未完成：留存证据", clean.Refusal.Chinese())
 		home.refuses(officer, n, entry("恢复系统"), "evidence not taken")
 		home.enter(officer, n, entry("留存证据"), clean.Entry, entry("恢复系统"), entry(disposed))
 		home.refuses(officer, n, entry(closed), responseEnded)

@@ -158,7 +158,7 @@ func (o *Service) Test(ctx context.Context, by string, t Test) ([]*notify.Notice
 	m := notify.Message{
 		Key: testKey + docstore.NewID(), Kind: notify.KindDuty, To: t.To, Only: t.Channel, Urgent: true, Confirm: t.Channel == "",
 		Title: notify.Text{ZH: "试呼：收到请确认", EN: "Test call: please confirm"},
-		Body:  notify.Text{ZH: by + " 在检查能不能找到人，没有发生事件。", EN: by + " is checking who can be reached. Nothing has happened."},
+		Body:  notify.Text{ZH: by + " 正在测试通知是否可达，并非真实事件。", EN: by + " is testing notifications. This is not an incident."},
 	}
 	if !m.Confirm {
 		m.Title = notify.Text{ZH: "通道测试：" + t.Channel, EN: "Test of the channel " + t.Channel}

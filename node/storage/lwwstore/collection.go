@@ -20,7 +20,7 @@ const (
 )
 
 // ErrFull says that some items found no room. The others were taken.
-var ErrFull = errors.New("the shelf is full")
+var ErrFull = errors.New("the collection is full")
 
 // Kind describes a shelf.
 type Kind struct {

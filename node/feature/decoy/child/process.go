@@ -56,7 +56,7 @@ func start(child *exec.Cmd) (*Process, error) {
 	}
 	child.Stdin = theirs
 	if err := errors.Join(child.Start(), theirs.Close()); err != nil {
-		return nil, errors.Join(fmt.Errorf("start the decoys' process: %w", err), ours.Close())
+		return nil, errors.Join(fmt.Errorf("start the honeypot process: %w", err), ours.Close())
 	}
 	c, answer := &Process{child: child, control: ours}, make([]byte, 512)
 	_ = ours.SetReadDeadline(time.Now().Add(startMost))
@@ -66,7 +66,7 @@ func start(child *exec.Cmd) (*Process, error) {
 	}
 	if err != nil {
 		_ = child.Process.Kill()
-		return nil, fmt.Errorf("confine the decoys' process: %w", errors.Join(err, c.Wait()))
+		return nil, fmt.Errorf("confine the honeypot process: %w", errors.Join(err, c.Wait()))
 	}
 	return c, nil
 }
@@ -84,12 +84,12 @@ func (c *Process) Play(ctx context.Context, conn *net.TCPConn, role emulator.Rol
 	defer hangUp()
 	defer context.AfterFunc(ctx, hangUp)()
 	if err := errors.Join(c.handOver(role, conn, theirs), theirs.Close()); err != nil {
-		return fmt.Errorf("hand a visitor to the decoys' process: %w", err)
+		return fmt.Errorf("pass a connection to the honeypot process: %w", err)
 	}
 	for lines := bufio.NewScanner(io.LimitReader(ours, toldBytesMax)); lines.Scan(); {
 		var l emulator.Line
 		if err := json.Unmarshal(lines.Bytes(), &l); err != nil {
-			return fmt.Errorf("read what the decoys' process tells: %w", err)
+			return fmt.Errorf("read from the honeypot process: %w", err)
 		}
 		tell(l.Clean())
 	}
@@ -111,7 +111,7 @@ func (c *Process) handOver(role emulator.Role, conn *net.TCPConn, report *os.Fil
 func pair(kind int) (ours *net.UnixConn, theirs *os.File, err error) {
 	fds, err := unix.Socketpair(unix.AF_UNIX, kind|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
-		return nil, nil, fmt.Errorf("make a line to the decoys' process: %w", err)
+		return nil, nil, fmt.Errorf("connect to the honeypot process: %w", err)
 	}
 	conn, err := adopt(fds[0])
 	if err != nil {

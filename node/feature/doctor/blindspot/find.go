@@ -2,7 +2,7 @@ package blindspot
 
 import (
 	"cmp"
-	"fmt"
+	"errors"
 	"slices"
 	"time"
 
@@ -68,10 +68,7 @@ func sorted(list []api.BlindSpot) []api.BlindSpot {
 	return list
 }
 
-// say fills the same values into both languages.
-func say(zh, en string, args ...any) api.Wording {
-	return api.Wording{ZH: fmt.Sprintf(zh, args...), EN: fmt.Sprintf(en, args...)}
-}
+func say(zh, en string, args ...any) api.Wording { return api.Wordingf(zh, en, args...) }
 
 // relays tells that the node rightly has no source.
 func (f *Facts) relays() bool { return !Watches(f.Capture, f.Inputs) && (f.Children || f.Siblings) }
@@ -169,7 +166,7 @@ func (f *Facts) silentSource(c api.CaptureStatus) (s api.BlindSpot, silent bool)
 	case c.Kind != "interface":
 		return s, false
 	case c.Error != "":
-		s.Detail = say("无法打开网口：%s", "the interface cannot be captured: %s", c.Error)
+		s.Detail = say("无法打开网口：%s", "the interface cannot be captured: %s", errors.New(c.Error))
 		s.Advice = say("检查网口名称、链路状态和抓包权限（CAP_NET_RAW）", "check the interface's name, its link, and the right to capture (CAP_NET_RAW)")
 	case f.Now.Sub(h.Since) < firstPacketWithin:
 		return s, false
@@ -194,7 +191,7 @@ func (f *Facts) silentInput(in api.InputStatus) (s api.BlindSpot, silent bool) {
 	}
 	switch {
 	case in.State == "failed":
-		s.Detail = say("输入未运行：%s", "the input does not run: %s", in.Error)
+		s.Detail = say("输入未运行：%s", "the input does not run: %s", errors.New(in.Error))
 		s.Advice = say("检查该输入的地址、端口或路径", "check this input's address, port or path")
 	case in.State == "done" || f.Now.Sub(f.Started) < firstPacketWithin:
 		return s, false

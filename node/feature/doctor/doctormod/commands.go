@@ -126,7 +126,7 @@ func (v visit) compliance(ctx context.Context, c *api.Client) error {
 }
 
 func (v visit) line(state, name string, w api.Wording) {
-	verdict := terminal.Pad(doctor.Verdict(state).In(v.lang), 8)
+	verdict := terminal.Pad(doctor.Verdict(state).In(v.lang), max(8, terminal.Width(doctor.Verdict(api.Unknown).In(v.lang))))
 	if state == api.Missing {
 		verdict = terminal.NewStyle(v.Stdout, v.Getenv).Bad(verdict)
 	}

@@ -8,7 +8,6 @@ package selftest
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"sync"
 	"time"
 
@@ -48,9 +47,7 @@ type outcome struct {
 	detail, advice api.Wording
 }
 
-func say(zh, en string, args ...any) api.Wording {
-	return api.Wording{ZH: fmt.Sprintf(zh, args...), EN: fmt.Sprintf(en, args...)}
-}
+func say(zh, en string, args ...any) api.Wording { return api.Wordingf(zh, en, args...) }
 
 func run(stage *api.SelfTestStep, f func() outcome) (goOn bool) {
 	began := time.Now()

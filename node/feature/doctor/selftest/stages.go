@@ -96,7 +96,7 @@ func (t *Tester) commit(ctx context.Context, r *journal.Record) outcome {
 		why = "the site has no leader"
 	}
 	return outcome{
-		api.StageFailed, say("记录库未接受测试记录：%s", "the ledger did not take the test record: %s", why),
+		api.StageFailed, say("记录库未接受测试记录：%s", "the ledger did not take the test record: %s", errors.New(why)),
 		say("用 fengsui node status 检查本站点过半节点是否在线、磁盘是否有空间", "check with fengsui node status that most nodes of the site run and have room on their disks"),
 	}
 }
@@ -158,7 +158,7 @@ func delivered(notices []*notify.Notice) outcome {
 	}
 	if len(failed) > 0 || len(took) == 0 {
 		return outcome{
-			api.StageFailed, say("测试通知未发出：%s", "the test notification was not delivered: %s", strings.Join(failed, "; ")),
+			api.StageFailed, say("测试通知未发出：%s", "the test notification was not delivered: %s", errors.New(strings.Join(failed, "; "))),
 			say("检查通道的地址和密钥，以及本节点到网关的网络（fengsui channel list）", "check the channel's address and secret, and the network to its gateway (fengsui channel list)"),
 		}
 	}
@@ -202,7 +202,7 @@ func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome 
 	}
 	if parent.CutSince.IsZero() {
 		return outcome{
-			api.StageFailed, say("与上级 %s 的链路正常，但上级未及时确认 %s", "the link to the parent %s is up, but it has not acknowledged in time %s", parent.Site, strings.Join(parent.Waits, "; ")),
+			api.StageFailed, say("与上级 %s 的链路正常，但上级未及时确认 %s", "the link to the parent %s is up, but it has not acknowledged in time %s", parent.Site, errors.New(strings.Join(parent.Waits, "; "))),
 			say("可能有积压：在两端查看 fengsui node status，或加大 --timeout", "there may be a backlog: see fengsui node status at both ends, or give a longer --timeout"),
 		}
 	}

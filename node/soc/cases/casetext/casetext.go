@@ -55,7 +55,7 @@ func Whole(w io.Writer, v *cases.View) error {
 func Fields(w io.Writer, fields []cases.FormItem) error {
 	p, t := printerFor(w), terminal.NewTable("field", "from", "value")
 	for _, f := range fields {
-		t.Row(f.Name, cmp.Or(name(f.Who), p.T(f.Source)), cmp.Or(f.Value, p.T("MISSING")))
+		t.Row(f.Name, cmp.Or(p.name(f.Who), p.T(f.Source)), cmp.Or(f.Value, p.T("MISSING")))
 	}
 	return t.Print(p.w)
 }
@@ -159,7 +159,7 @@ func (p printer) clocks(v *cases.View) *terminal.Table {
 func (p printer) tasks(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("done", "who", "task…")
 	for _, task := range v.Tasks {
-		t.Row(minute(task.Done), cmp.Or(name(task.Who), task.Owner), p.word(task.Do))
+		t.Row(minute(task.Done), cmp.Or(p.name(task.Who), task.Owner), p.word(task.Do))
 	}
 	return t
 }
@@ -168,7 +168,7 @@ func (p printer) approvals(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("approval", "step", "role", "at", "who")
 	for _, chain := range v.Chains {
 		for _, s := range chain.Steps {
-			who := cmp.Or(s.Stated, name(s.Who))
+			who := cmp.Or(s.Stated, p.name(s.Who))
 			if s.Unsigned {
 				who += p.T(" (owes the signature)")
 			}
@@ -203,7 +203,7 @@ func (p printer) timeline(v *cases.View) *terminal.Table {
 				what = append(what, p.T(key)+"="+p.word(l.Said[key]))
 			}
 		}
-		t.Row(minute(l.At), l.Site, join(p.T(" for "), name(l.Who), l.Stated), join(": ", join(", ", what...), l.Text))
+		t.Row(minute(l.At), l.Site, join(p.T(" for "), p.name(l.Who), l.Stated), join(": ", join(", ", what...), l.Text))
 	}
 	return t
 }
@@ -293,7 +293,12 @@ func minute(t time.Time) string {
 	return t.Local().Format("2006-01-02 15:04")
 }
 
-func name(p cases.Person) string { return cmp.Or(p.Full, p.Name) }
+func (p printer) name(who cases.Person) string {
+	if who.Name == "(operator)" {
+		return p.T(who.Name)
+	}
+	return cmp.Or(who.Full, who.Name)
+}
 
 func (p printer) words(list []cases.Word) string {
 	names := make([]string, len(list))

@@ -222,7 +222,7 @@ func (p *packing) unpack(r records, offset int64, h *head, b *event.Batch) error
 	packed := p.packed
 	if h.sealed {
 		if p.sealer == nil {
-			return errors.New("the event journal is sealed, and there is no key")
+			return errors.New("the event journal is encrypted, and there is no key")
 		}
 		var err error
 		if p.small, err = p.sealer.Open(p.small[:0], p.packed, []byte(purpose)); err != nil {
