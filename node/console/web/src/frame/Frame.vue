@@ -51,7 +51,7 @@ onBeforeUnmount(() => (document.title = t('name')))
       <OnDuty />
       <Clock class="region time wide-only" />
       <Sound v-if="may('triage')" />
-      <button class="tool wide-only" :aria-label="t('top.language_to')" @click="switchLanguage">{{ t('top.language') }}</button>
+      <button class="tool wide-only" :lang="t('top.other_language')" :aria-label="t('top.language_to')" @click="switchLanguage">{{ t('top.language') }}</button>
       <button class="tool wide-only" :aria-label="t(`top.theme.${otherTheme}`)" :title="t(`top.theme.${otherTheme}`)" @click="chooseTheme(otherTheme)">
         <component :is="dark ? Sun : Moon" class="icon" />
       </button>

@@ -20,6 +20,7 @@ import { digits, span } from '../words/time'
 import DeviceForm from './linkage/DeviceForm.vue'
 import OrderForm from './linkage/OrderForm.vue'
 import OrderPanel from './linkage/OrderPanel.vue'
+import { called } from '../words/node'
 
 type Device = Schemas['LinkageDevice']
 
@@ -68,7 +69,7 @@ const columns = computed(() => [
       </td>
       <td>
         {{ o.device }}
-        <p class="note">{{ o.by?.full || o.by?.name || t('linkage.by_rule', { id: o.rule }) }}</p>
+        <p class="note">{{ called(o.by) || t('linkage.by_rule', { id: o.rule }) }}</p>
       </td>
       <td>
         <span :class="o.trouble ? 'bad' : o.state === 'waiting' ? 'warn' : o.ended ? 'second' : 'figure'">{{ t(`linkage.state.${o.state}`) }}</span>

@@ -15,6 +15,7 @@ import { toast } from '../toast'
 import { tree } from '../tree'
 import { dated } from '../words/time'
 import { worded } from '../words/wording'
+import { called } from '../words/node'
 
 /** The lists that the plan has a site keep. The page knows none of them: names, columns and cycles are the plan's. */
 const props = defineProps<{ id?: string }>()
@@ -98,7 +99,7 @@ const columns = computed(() => [t('register.at'), ...(register.value?.fields ?? 
           <td class="words">{{ r.text }}</td>
           <td>
             <span class="spread">
-              {{ r.by && worded(r.by) }} {{ r.who?.full || r.who?.name }}
+              {{ r.by && worded(r.by) }} {{ called(r.who) }}
               <button v-if="own" class="link" @click="correct(r)">{{ t('register.correct') }}</button>
             </span>
           </td>

@@ -104,7 +104,6 @@ const columns = computed(() => [
           <tr v-for="r in rows" :key="r.kind">
             <td>
               {{ word('sensors.kinds', r.kind) }}
-              <p class="note">{{ r.kind }}</p>
             </td>
             <td v-for="c in r.cells" :key="c.key" :colspan="zones.length / r.cells.length" class="note">
               <button v-if="c.feeds.length" :aria-pressed="cell === c.key" @click="cell = cell === c.key ? '' : c.key">

@@ -34,7 +34,7 @@ const name = useParam('source')
 const chosen = computed(() => data.value?.sources.find((s) => s.name === name.value))
 const enabling = ref<Source>()
 const editing = ref<Partial<Settings>>()
-const titleOf = (s: Source) => s.title ?? s.name
+const titleOf = (s: Source) => (word('updates.titles', s.name) === s.name ? (s.title ?? s.name) : word('updates.titles', s.name))
 const licenceOf = (s: Source) => (word('updates.terms', s.name) === s.name ? s.licence : word('updates.terms', s.name))
 const at = (source: string) => ({ params: { path: { name: source } } })
 const save = ({ name: source, ...body }: Settings) => take(client.POST('/api/v1/updates/sources/{name}', { ...at(source), body }))

@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { count } from '../words/say'
 
 /** The values of one field with their counts: five, then the rest on request. A value without rows goes, unless it is chosen. */
-const props = defineProps<{ title: string; values: { value: string; label?: string; count: number }[] }>()
+const props = defineProps<{ title: string; values: { value: string; label?: string; count: number }[]; labelOf?: (value: string) => string }>()
 const chosen = defineModel<string[]>({ required: true })
 const { t } = useI18n()
 const all = ref(false)
@@ -12,6 +12,7 @@ const present = computed<typeof props.values>(() => [
   ...props.values.filter((v) => v.count || chosen.value.includes(v.value)),
   ...chosen.value.filter((value) => !props.values.some((v) => v.value === value)).map((value) => ({ value, count: 0 })),
 ])
+const shown = (v: (typeof props.values)[number]) => v.label ?? props.labelOf?.(v.value) ?? v.value
 const first = computed(() => present.value.filter((v, i) => i < 5 || chosen.value.includes(v.value)))
 </script>
 
@@ -20,8 +21,8 @@ const first = computed(() => present.value.filter((v, i) => i < 5 || chosen.valu
     <legend class="note">{{ title }}</legend>
     <label v-for="v in all ? present : first" :key="v.value">
       <input v-model="chosen" type="checkbox" :value="v.value" />
-      <span class="clip" :title="v.label ?? v.value">
-        <slot :value="v.value">{{ v.label ?? v.value }}</slot>
+      <span class="clip" :title="shown(v)">
+        <slot :value="v.value">{{ shown(v) }}</slot>
       </span>
       <span class="note">{{ count(v.count) }}</span>
     </label>

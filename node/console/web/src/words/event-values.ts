@@ -19,7 +19,8 @@ const directions = table(
 )
 const acts = table(`allow 放行, allowed 放行, permit 放行, accept 放行, pass 放行, deny 拒绝, denied 拒绝, reject 拒绝, drop 丢弃, block 封禁, blocked 封禁,
   alert 告警, login 登录, logout 退出, password 口令认证, publickey 公钥认证, start 开始, end 结束, info 信息, connection 连接, access 访问, change 变更,
-  creation 创建, deletion 删除, error 错误, log-cleared 清除日志, port_opened 端口开放, port_closed 端口关闭`)
+  creation 创建, deletion 删除, error 错误, log-cleared 清除日志, port_opened 端口开放, port_closed 端口关闭, found 首次发现, unregistered 未登记资产,
+  shadow 影子资产, moved 地址变更, replaced 地址被占用, offline 下线, online 上线, service_changed 服务变更, print_changed 指纹变更, exposed 对互联网开放`)
 
 const values: Record<string, Map<string, string>> = {
   'event.dataset': table(`${protocols}, ${kinds}`),

@@ -65,6 +65,13 @@ const reasons: Record<string, [zh: string, en: string]> = {
   'Threat Intelligence Match': ['命中情报', 'Intel match'],
   'Intelligence report forged': ['上报的情报被伪造', 'Intel report forged'],
   'Intelligence source silent': ['情报来源停更', 'Intel source silent'],
+  'Host security': ['主机安全', 'Host security'],
+  'Intelligence source suppressed': ['情报来源被抑制', 'Intel source suppressed'],
+  'Log source silent': ['日志源中断', 'Log source silent'],
+  'Malicious File': ['恶意文件', 'Malicious file'],
+  'Rule update failed': ['规则更新失败', 'Rule update failed'],
+  'Sensor overloaded': ['探针过载', 'Sensor overloaded'],
+  'Stored events lost': ['已存事件丢失', 'Stored events lost'],
 }
 
 const chinese = () => i18n.global.locale.value === 'zh'
@@ -74,3 +81,12 @@ export const reason = (category: string | undefined): string => reasons[category
 
 /** A single word of the node, such as a state; the group is a key of the words. */
 export const word = (group: string, name: string): string => (i18n.global.te(`${group}.${name}`) ? i18n.global.t(`${group}.${name}`) : name)
+
+/** Whom an alert is about where that is no address: "user:li, host:pc1" in the reader's words. */
+export const entityOf = (entity = ''): string =>
+  entity.replace(/(^|, )(\w+):/g, (part, comma: string, kind: string) =>
+    i18n.global.te(`entity.${kind}`) ? `${comma && ' · '}${i18n.global.t(`entity.${kind}`)} ` : part,
+  )
+
+/** Who did something. The command line has no account. */
+export const called = (p?: { name?: string; full?: string }): string => (p?.name === '(operator)' ? i18n.global.t('cases.operator') : p?.full || p?.name || '')

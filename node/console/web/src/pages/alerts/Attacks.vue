@@ -11,6 +11,7 @@ import Trouble from '../../parts/Trouble.vue'
 import { may } from '../../session'
 import { nameOf } from '../../tree'
 import { clock, count, some } from '../../words/say'
+import { entityOf } from '../../words/node'
 
 type Attack = Schemas['TriageAttack']
 
@@ -51,7 +52,10 @@ function moves(a: Attack) {
   }
   return runs.map((run) => {
     const each = (of: (g: Group) => string | undefined, most: number) => some([...new Set(run.flatMap((g) => of(g) ?? []))], most)
-    const [from, to] = [each((g) => (hasRoles(g) ? g.attacker : g.source), 1), each((g) => (hasRoles(g) ? g.victim : g.target) ?? g.entity, 1)]
+    const [from, to] = [
+      each((g) => (hasRoles(g) ? g.attacker : g.source), 1),
+      each((g) => (hasRoles(g) ? g.victim : g.target) ?? (g.entity && entityOf(g.entity)), 1),
+    ]
     return { ...run[0]!, ends: between(from, to), sites: each((g) => nameOf(g.origin), 2), count: run.reduce((n, g) => n + g.count, 0) }
   })
 }

@@ -39,23 +39,29 @@ const leave = (e: KeyboardEvent) => e.isComposing || emit('leave')
     <Facet v-slot="{ value }" v-model="filter.level" :title="t('alerts.column.level')" :values="inOrder('level', ['1', '2', '3', '4'])">
       <Fires :severity="Number(value)" word />
     </Facet>
-    <Facet v-slot="{ value }" v-model="filter.state" :title="t('alerts.column.state')" :values="inOrder('state', ['open', 'taken', 'handed', 'false', 'done'])">
-      {{ t(`alerts.state.${value}`) }}
-    </Facet>
     <Facet
-      v-slot="{ value }"
+      v-model="filter.state"
+      :title="t('alerts.column.state')"
+      :values="inOrder('state', ['open', 'taken', 'handed', 'false', 'done'])"
+      :label-of="(value) => t(`alerts.state.${value}`)"
+    />
+    <Facet
       v-model="filter.outcome"
       :title="t('alerts.column.outcome')"
       :values="inOrder('outcome', ['likely_succeeded', 'attempt', 'failed'])"
-    >
-      {{ t(`alerts.outcome.${value}`) }}
-    </Facet>
-    <Facet v-slot="{ value }" v-model="filter.kind" :title="t('alerts.kind')" :values="counts.kind ?? []">{{ reason(value) }}</Facet>
-    <Facet v-slot="{ value }" v-model="filter.site" :title="t('alerts.column.site')" :values="counts.site ?? []">{{ nameOf(value) }}</Facet>
+      :label-of="(value) => t(`alerts.outcome.${value}`)"
+    />
+    <Facet v-model="filter.kind" :title="t('alerts.kind')" :values="counts.kind ?? []" :label-of="reason" />
+    <Facet v-model="filter.site" :title="t('alerts.column.site')" :values="counts.site ?? []" :label-of="nameOf" />
     <Facet v-model="filter.zone" :title="t('alerts.zone')" :values="counts.zone ?? []" />
-    <Facet v-for="by in lists" :key="by" v-slot="{ value }" v-model="filter[by]" :title="t(`category.by.${by}`)" :values="counts[by] ?? []">
-      {{ word(`category.${by}`, value) }}
-    </Facet>
+    <Facet
+      v-for="by in lists"
+      :key="by"
+      v-model="filter[by]"
+      :title="t(`category.by.${by}`)"
+      :values="counts[by] ?? []"
+      :label-of="(value) => word(`category.${by}`, value)"
+    />
   </aside>
 </template>
 

@@ -17,6 +17,7 @@ import { may } from '../../session'
 import { tree } from '../../tree'
 import { bytes } from '../../words/say'
 import OfWebsite from '../websites/OfAlert.vue'
+import { entityOf } from '../../words/node'
 
 /** Why an alert was raised, who spoke to whom, and what is related to it. */
 const {
@@ -46,7 +47,7 @@ const facts = computed(() =>
   [
     ['column.source', endpoint(a.src_ip, a.src_port), a.src_ip],
     ['column.target', endpoint(a.dest_ip, a.dest_port), a.dest_ip],
-    ['flow.asset', [a.asset, a.unit, a.entity].filter(Boolean).join(' · ')],
+    ['flow.asset', [a.asset, a.unit, entityOf(a.entity)].filter(Boolean).join(' · ')],
     ['flow.session', session.value],
     ['flow.replay', replayNote(a, true)],
   ].filter(([, value]) => value),

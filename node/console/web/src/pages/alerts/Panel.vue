@@ -23,6 +23,7 @@ import { useSessionEvents } from '../evidence/events'
 import { useEvidence } from '../evidence/evidence'
 import Request from '../evidence/Request.vue'
 import Viewer from '../evidence/Viewer.vue'
+import { entityOf } from '../../words/node'
 
 /** One group explained: who attacked whom and how it ended, what can be done, the evidence, why it was raised, what was done, its delivery. */
 const { group: g, detail, deciding } = defineProps<{ group: Group; detail?: Schemas['AlertGroup']; place: string; wrong: string; deciding: Deciding }>()
@@ -42,7 +43,7 @@ const evidence = useEvidence(
 const events = useSessionEvents(() => read.value?.alert)
 
 const verdict = computed(() => {
-  const target = endpoint(g.target, g.port) || g.entity
+  const target = endpoint(g.target, g.port) || entityOf(g.entity)
   const parties = g.source && target ? t('alerts.verdict.between', { source: g.source, target }) : g.source || target || ''
   const span = ago(g.first, Math.max(Date.parse(g.last), Date.parse(g.first) + 1000))
   return [

@@ -2,12 +2,13 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Group } from './group'
+import { entityOf } from '../../words/node'
 
 /** Who attacks whom, and how it ended. */
 const { group: g } = defineProps<{ group: Group }>()
 const { t } = useI18n()
 const own = (inside?: boolean, asset?: string) => (inside ? asset || t('alerts.roles.inside') : '')
-const victim = computed(() => g.victim || (g.attacker && g.entity))
+const victim = computed(() => g.victim || (g.attacker && entityOf(g.entity)))
 </script>
 
 <template>

@@ -8,6 +8,7 @@ import Fires from '../../parts/Fires.vue'
 import Road from '../../parts/Road.vue'
 import { nameOf, placeOf } from '../../tree'
 import { clock, count, latency } from '../../words/say'
+import { entityOf } from '../../words/node'
 
 /** One group, or the first of those that one request has raised: a line of the wide table, or a card of two lines. */
 const { group: g, others } = defineProps<{
@@ -29,10 +30,10 @@ const succeeded = computed(() => gravest.value.outcome === 'likely_succeeded')
 /** The two ends with what stands there. Without roles they are only source and target, and say so. */
 const ends = computed(() =>
   hasRoles(g)
-    ? { attacker: [g.attacker, g.attacker_asset], victim: [victim(g) || g.entity, g.victim_asset || (g.attacker_asset ? '' : g.asset)] }
+    ? { attacker: [g.attacker, g.attacker_asset], victim: [victim(g) || entityOf(g.entity), g.victim_asset || (g.attacker_asset ? '' : g.asset)] }
     : {
         attacker: [g.source, g.source && t('alerts.column.source')],
-        victim: [endpoint(g.target, g.port) || g.entity, [g.target && t('alerts.column.target'), g.asset].filter(Boolean).join(' · ')],
+        victim: [endpoint(g.target, g.port) || entityOf(g.entity), [g.target && t('alerts.column.target'), g.asset].filter(Boolean).join(' · ')],
       },
 )
 const brief = computed(() => (g.attacker && g.asset && !g.attacker_asset ? `${g.attacker} → ${subject(g)}` : parties(g) || subject(g)))

@@ -2,6 +2,7 @@ import type { Schemas } from '../../api/client'
 import { session } from '../../session'
 import { everySite, nameOf, siteOf, tree } from '../../tree'
 import { i18n } from '../../words'
+import { called, entityOf } from '../../words/node'
 
 export type Group = Schemas['TriageGroup']
 export type Person = Schemas['TriagePerson']
@@ -29,11 +30,11 @@ export const hasRoles = (g: Group) => !!(g.attacker || g.victim)
 export const victim = (g: Group) => (g.victim === g.target ? endpoint(g.victim, g.port) : g.victim)
 
 /** What was aimed at, by its name where it has one. */
-export const subject = (g: Group) => g.asset || (hasRoles(g) ? victim(g) : endpoint(g.target, g.port)) || g.entity || ''
+export const subject = (g: Group) => g.asset || (hasRoles(g) ? victim(g) : endpoint(g.target, g.port)) || entityOf(g.entity)
 
 /** Attacker → victim; two ends without roles get no arrow that would give them some. */
 export const parties = (g: Group) =>
-  hasRoles(g) ? `${g.attacker || '?'} → ${victim(g) || g.entity || '?'}` : [g.source, endpoint(g.target, g.port)].filter(Boolean).join(' ↔ ')
+  hasRoles(g) ? `${g.attacker || '?'} → ${victim(g) || entityOf(g.entity) || '?'}` : [g.source, endpoint(g.target, g.port)].filter(Boolean).join(' ↔ ')
 
 /** What a block drops: the attacker, or the source where no roles are known. */
 export const toBlock = (g: Group) => (hasRoles(g) ? g.attacker : g.source)
@@ -45,7 +46,7 @@ export const outcome = (g: Pick<Group, 'outcome'>) => (g.outcome ? i18n.global.t
 
 /** A colleague by name; somebody of another site with that site. */
 export function who(p?: Person): string {
-  const name = p?.full || p?.name
+  const name = called(p)
   if (!p || !name) return nameOf(p?.site ?? '')
   return p.site === tree.root?.site ? name : `${name} · ${nameOf(p.site)}`
 }

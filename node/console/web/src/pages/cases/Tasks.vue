@@ -13,6 +13,9 @@ import { minute } from '../../words/time'
 
 type Task = Schemas['CaseTask']
 
+/** By the ID at its end the node finds a task's vulnerability again. It tells a reader nothing. */
+const textOf = (task: Task) => heading(task.do).replace(/ \[[a-z]{16}\]$/, '')
+
 /** What is to be done. A task that has to wait has a lock, and says for what. The slot stands below each. */
 const { view } = defineProps<{ view: View; title?: string }>()
 const { t } = useI18n()
@@ -44,14 +47,14 @@ function tick({ offer, id, do: what }: Task) {
           class="tool second"
           role="checkbox"
           :aria-checked="!!task.done"
-          :aria-label="heading(task.do)"
+          :aria-label="textOf(task)"
           :disabled="!!task.done || !task.offer || locked(task.offer)"
           @click="tick(task)"
         >
           <component :is="task.done ? SquareCheck : locked(task.offer) ? LockKeyhole : Square" :size="18" :stroke-width="1.6" />
         </button>
         <div>
-          <p class="prose" :class="{ second: task.done }" :title="task.clause">{{ heading(task.do) }}</p>
+          <p class="prose" :class="{ second: task.done }" :title="task.clause">{{ textOf(task) }}</p>
           <p class="note" :class="{ bad: !task.done && task.due && Date.parse(task.due) < now }">{{ standing(task) }}</p>
           <RouterLink v-if="task.act" class="note" :to="{ path: '/incidents/linkage', query: { q: view.number } }">
             {{ t(task.done ? 'linkage.of_case' : `linkage.on_tick.${task.act}`) }}

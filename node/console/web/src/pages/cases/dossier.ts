@@ -92,7 +92,7 @@ export function inWordsOfPlan(e: unknown): never {
 }
 
 export const formAddress = (v: View, form: string, more = {}) => ({ path: `${addressOf(v)}/report`, query: { form, ...more } })
-export const called = (p?: Schemas['CasePerson']) => (p?.name === '(operator)' ? i18n.global.t('cases.operator') : p?.full || p?.name || '')
+export { called } from '../../words/node'
 export const fieldNames = (names: string[] = []) => names.map(fieldName).join(i18n.global.t('word.comma'))
 
 /** A button says a verb; the plan names what has happened. An event of a plan's own keeps its name. */

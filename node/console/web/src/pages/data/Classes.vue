@@ -25,7 +25,7 @@ const columns = computed(() => [{ label: t('data.class'), width: '16%' }, { labe
       <td><Grade :grade="c.grade" /></td>
       <td>
         {{ listOf([(c.form || c.pattern) && t('data.by.values'), c.columns && t('data.by.columns'), c.phrases && t('data.by.phrases')]) }}
-        <p class="note">{{ listOf([...(c.columns ?? []), ...(c.phrases ?? [])]) }}</p>
+        <p class="note" translate="no">{{ listOf([...(c.columns ?? []), ...(c.phrases ?? [])]) }}</p>
       </td>
     </DataTable>
   </Split>

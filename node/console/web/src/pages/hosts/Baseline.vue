@@ -41,7 +41,7 @@ const columns = computed(() => [
   <DataTable v-slot="{ row: c }" class="list" :columns :rows row-key="id">
     <td>
       {{ said(c.title) }}
-      <p class="note">{{ c.id }}</p>
+      <p class="note mono">{{ c.id }}</p>
     </td>
     <td class="mono second">{{ c.mend }}</td>
     <td class="second">{{ c.own ? t('hosts.own_checks') : c.clause }}</td>

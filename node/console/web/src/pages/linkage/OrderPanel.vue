@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { coverageOf } from './coverage'
 import Edit from '../office/Edit.vue'
 import Covers from '../policies/Covers.vue'
-import { client, take, type Schemas } from '../../api/client'
+import { client, take } from '../../api/client'
 import { heading } from '../../cases'
 import { useAction, useLoad } from '../../load'
 import Close from '../../parts/Close.vue'
@@ -15,6 +15,7 @@ import Trouble from '../../parts/Trouble.vue'
 import { may } from '../../session'
 import { latency } from '../../words/say'
 import { span } from '../../words/time'
+import { called } from '../../words/node'
 
 /** One order: why it was given, who agreed, and all that the device has answered. */
 const { id } = defineProps<{ id: string }>()
@@ -27,14 +28,13 @@ const { data: covers } = useLoad(async (o) => (waiting() ? coverageOf(waiting()!
 const { run, wrong } = useAction()
 const ending = ref<'decline' | 'lift' | 'forget'>()
 
-const nameOf = (p?: Schemas['CasePerson']) => p?.full || p?.name
 const steps = computed<Signature[]>(() => {
   const o = order.value!
   const all = [
-    { what: t('linkage.step.asked'), at: o.asked, who: nameOf(o.by), office: o.rule && t('linkage.by_rule', { id: o.rule }) },
-    ...(o.approvals ?? []).map((a) => ({ what: t('linkage.step.approved'), at: a.at, who: nameOf(a.who), office: heading(a.role) })),
+    { what: t('linkage.step.asked'), at: o.asked, who: called(o.by), office: o.rule && t('linkage.by_rule', { id: o.rule }) },
+    ...(o.approvals ?? []).map((a) => ({ what: t('linkage.step.approved'), at: a.at, who: called(a.who), office: heading(a.role) })),
     ...(o.dry ? [] : [{ what: t('linkage.step.began'), at: o.began, office: o.began && t('linkage.took', { time: latency(o.decided!, o.began) }) }]),
-    { what: t('linkage.step.ended'), at: o.ended, who: nameOf(o.lifted?.who), office: o.lifted?.reason ?? (o.began && t('linkage.by_itself')) },
+    { what: t('linkage.step.ended'), at: o.ended, who: called(o.lifted?.who), office: o.lifted?.reason ?? (o.began && t('linkage.by_itself')) },
   ]
   const next = all.find((s) => !s.at)
   return all.map((s) => ({ ...s, state: s.at ? 'done' : s !== next ? 'later' : o.ended ? 'missed' : 'now' }))

@@ -12,7 +12,7 @@ export const offices = ['system', 'security', 'auditor']
 
 export const listOf = (items: string[]) => items.join(i18n.global.t('word.comma'))
 export const rolesOf = (roles: string[] = []) => listOf(roles.map((r) => word('users.role', r)))
-export const called = (who: { name: string; full?: string }) => who.full || who.name
+export { called } from '../../words/node'
 export const past = (at?: string) => !!at && Date.parse(at) < Date.now()
 
 /** What an input of the type datetime-local holds is Beijing time, like every time on a page. */

@@ -37,14 +37,14 @@ const more = computed(() => changes.added + changes.changed + changes.removed - 
 
 <template>
   <ul v-if="rows.length" class="changes">
-    <li v-for="(c, i) in rows" :key="i" :class="c.how" :title="c.text">
+    <li v-for="(c, i) in rows" :key="i" :class="c.how">
       <code aria-hidden="true">{{ c.kept ? '=' : signs[c.how] }}</code>
       <RouterLink v-if="c.sid && changes.to" class="mono plain" :to="`/policies/rules/sid/${c.sid}`">{{ c.sid }}</RouterLink>
-      <code v-if="c.parts" class="text">
+      <code v-if="c.parts" class="text" :title="c.text">
         <del>{{ c.parts.went }}</del>
         <ins>{{ c.parts.came }}</ins>
       </code>
-      <code v-else class="text clip">{{ c.brief }}</code>
+      <code v-else class="text clip" :title="c.text">{{ c.brief }}</code>
       <span class="second">{{ c.effect }}</span>
     </li>
   </ul>

@@ -10,6 +10,7 @@ import Lead from '../../parts/Lead.vue'
 import Trouble from '../../parts/Trouble.vue'
 import { minute } from '../../words/time'
 import { worded } from '../../words/wording'
+import { called } from '../../words/node'
 
 /** A section's heading and text. What is typed saves itself, and stays in the field until the node has it; `#` offers the numbers. */
 const { report, section } = defineProps<{ report: Report; section: Schemas['ReportSection']; heading: string; linked: boolean }>()
@@ -89,7 +90,7 @@ function steer(e: KeyboardEvent) {
   <div class="spread">
     <h2 class="page-title">{{ heading }}</h2>
     <span v-if="report.state === 'draft' && !editing" class="note inline">
-      {{ section.at ? `${section.who?.full || section.who?.name} ${minute(section.at)}` : section.body && t('periodic.suggested') }}
+      {{ section.at ? `${called(section.who)} ${minute(section.at)}` : section.body && t('periodic.suggested') }}
       <button class="link" @click="edit">{{ t('periodic.edit') }}</button>
     </span>
   </div>

@@ -12,6 +12,7 @@ import { tree } from '../../tree'
 import { count, some } from '../../words/say'
 import { minute } from '../../words/time'
 import { worded } from '../../words/wording'
+import { called } from '../../words/node'
 
 /** Beside a report: whether its numbers hold, who has signed, who has read it. The slot stands at the right of the first. */
 const { report, own } = defineProps<{ report: Report; own: boolean }>()
@@ -45,7 +46,7 @@ const steps = computed(() =>
     return {
       what: t(`periodic.step.${action}`),
       state,
-      who: step?.who.full || step?.who.name,
+      who: called(step?.who),
       at: step?.at,
       office: step ? (i ? t('periodic.signed') : '') : t(`periodic.by.${action}`),
     }
@@ -69,7 +70,7 @@ const addressed = computed(() => (report.state === 'draft' ? (tree.root?.childre
   </Region>
   <Region :title="t('periodic.approval')">
     <p v-if="report.returned" class="warn">
-      {{ t(`periodic.since.${report.returned.action}`, { who: report.returned.who.full || report.returned.who.name, why: report.returned.reason }) }}
+      {{ t(`periodic.since.${report.returned.action}`, { who: called(report.returned.who), why: report.returned.reason }) }}
     </p>
     <Signatures :steps />
   </Region>

@@ -83,7 +83,7 @@ useKeys([
           <td class="clip">{{ target(r.fields) }}</td>
           <td class="clip second">{{ firstOf(r.fields, 'http.response.status_code', 'dns.response_code', 'event.outcome', 'fengsui.alert.outcome') }}</td>
           <td v-for="c in columns" :key="c" class="clip">{{ firstOf(r.fields, c) }}</td>
-          <td class="clip" :class="r.fields['url.original'] ? 'mono' : 'second'">
+          <td class="clip" :class="r.fields['url.original'] ? 'mono' : 'second'" :translate="r.fields['event.original'] ? 'no' : undefined">
             <Fires v-if="r.level" :severity="r.level" />
             {{ masked(r.summary) }}
           </td>

@@ -8,6 +8,7 @@ import Road from '../../parts/Road.vue'
 import { replayNote, whenOf } from '../../replayed'
 import { cutSince, pathTo, placeOf, tree } from '../../tree'
 import { clock, count, latency, titleOf } from '../../words/say'
+import { entityOf } from '../../words/node'
 
 /** The newest alerts, each with how far it has climbed. `discreet` leaves out whom it happened to. */
 defineProps<{ alerts: Alert[]; zoned: boolean; discreet?: boolean }>()
@@ -31,7 +32,7 @@ function road(a: Alert) {
     <td class="what clip">
       <RouterLink class="plain" :class="{ grave: a.level === 1 }" :to="`/alerts/${a.id}`" @click.stop>{{ titleOf(a) }}</RouterLink>
     </td>
-    <td v-if="!discreet" class="whom clip second">{{ a.asset || a.victim || a.dest_ip || a.entity }}</td>
+    <td v-if="!discreet" class="whom clip second">{{ a.asset || a.victim || a.dest_ip || entityOf(a.entity) }}</td>
     <td v-if="replayNote(a)" class="where clip note" :title="`${placeOf(a.origin)} · ${replayNote(a, true)}`">{{ replayNote(a) }}</td>
     <td v-else class="where clip second">{{ (zoned && a.zone) || placeOf(a.origin) }}</td>
     <td class="times number second">{{ a.count > 1 ? `×${count(a.count)}` : '' }}</td>

@@ -11,6 +11,13 @@ export default {
     last: ['最近结果', 'Last result'],
     actions: ['操作', 'Actions'],
     licence: ['许可', 'Licence'],
+    titles: {
+      sigmahq: ['SigmaHQ 核心规则', 'SigmaHQ core rules'],
+      'cisa-kev': ['CISA 已知被利用漏洞（KEV）', 'CISA Known Exploited Vulnerabilities'],
+      epss: ['FIRST EPSS 评分', 'FIRST EPSS scores'],
+      'et-compromised': ['Emerging Threats 失陷主机', 'Emerging Threats compromised hosts'],
+      threatfox: ['abuse.ch ThreatFox 域名', 'abuse.ch ThreatFox domains'],
+    },
     terms: { epss: ['免费使用，须注明来自 FIRST', 'free with attribution to FIRST'], feodo: abuse, urlhaus: abuse, threatfox: abuse },
     kind: {
       ruleset: ['流量规则', 'Signatures'],
