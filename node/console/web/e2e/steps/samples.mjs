@@ -1,7 +1,8 @@
-// The demo as a visitor gets it: each role's link opens the console, and no page is empty.
+// The demo as a visitor gets it: each role's link opens the console, and every page has content, in Chinese.
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { addressOf, pages as everyPage, roles } from '../pages.mjs'
+import { faultOf, wordingFaults } from '../wording.mjs'
 
 export const samples = true
 
@@ -13,21 +14,28 @@ function routes() {
 }
 
 export default async function ({ step, visitor, open, call, until, shot, check, examine, demo, clear }) {
+  await step('English, identifiers and old words are told from names and addresses', async () => {
+    const wrong = ['操作失败：the session was quiet for too long', 'check-policy', 'fairly_large', 'data.threat', 'success', 'host:vm', '已下令阻断', '没答']
+    const right = ['反弹 Shell（root）', 'CVE-2021-44228', '访问 https://www.example.gov.cn/a_b', '440106/n1', 'Apache Log4j', '12 ms', '命令行']
+    assert.deepEqual([wrong.filter((text) => !faultOf(text)), right.filter(faultOf)], [[], []])
+  })
+
   const seen = []
   for (const role of roles) {
-    await step(`no page is empty for ${role}`, async () => {
+    await step(`no page is empty or in English for ${role}`, async () => {
       const page = await visitor(role)
-      const empty = []
+      const faults = []
       for (const entry of everyPage.filter((p) => p.role === role)) {
         const address = await addressOf(entry, page, call)
         const { pathname } = new URL(address, demo.origin())
         await open(page, address, 'main, .wall')
         assert.ok(new URL(page.url()).pathname.startsWith(pathname), `${role} is led away from ${address}`) // a list may open its first row
         const gaps = page.locator('.empty, .trouble', { hasNotText: '请在左侧选择规则' }) // that one stands beside the list, until a rule is chosen
-        for (const text of await gaps.allInnerTexts()) empty.push(`${address}: ${text}`)
+        for (const text of await gaps.allInnerTexts()) faults.push(`${address}: empty: ${text}`)
+        for (const fault of await wordingFaults(page)) faults.push(`${address}: ${fault}`)
         seen.push(pathname)
       }
-      assert.deepEqual(empty, [])
+      assert.ok(!faults.length, faults.join('\n'))
       await clear()
     })
   }
