@@ -8,6 +8,7 @@ import (
 	"fengsui/capture/flow"
 	"fengsui/capture/packet"
 	"fengsui/capture/proto"
+	"fengsui/capture/proto/http"
 	"fengsui/capture/source"
 	"fengsui/capture/stream"
 )
@@ -30,17 +31,28 @@ type finder struct {
 	alert Alert
 	best  session
 	bytes uint64
+	open  map[*http.Message]uint64 // what is counted of bodies that go on
 }
+
+func newFinder(a Alert) *finder { return &finder{alert: a, open: map[*http.Message]uint64{}} }
 
 func (*finder) frame(*source.Frame)                                              {}
 func (*finder) Packet(*packet.Packet, *flow.Flow, flow.Direction)                {}
 func (*finder) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chunk) {}
 func (n *finder) unpacked() uint64                                               { return n.bytes }
 
-// Transaction implements pipeline.Inspector.
+// Transaction implements pipeline.Inspector. A body counts as it grows: HTTP/2 can keep hundreds open, and end none.
 func (n *finder) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction, tx proto.Transaction) {
-	if t := httpOf(tx); t != nil && t.Complete(dir) {
-		n.bytes += t.Side(dir).Body.Total
+	t := httpOf(tx)
+	if t == nil {
+		return
+	}
+	m := t.Side(dir)
+	n.bytes += m.Body.Total - min(n.open[m], m.Body.Total)
+	if t.Complete(dir) {
+		delete(n.open, m)
+	} else if m.Body.Total > 0 {
+		n.open[m] = m.Body.Total
 	}
 }
 
@@ -74,7 +86,7 @@ type reader struct {
 }
 
 func newReader(a Alert, s session) *reader {
-	r := &reader{finder: finder{alert: a}, session: s, packets: []Packet{}}
+	r := &reader{finder: *newFinder(a), session: s, packets: []Packet{}}
 	if a.Source == s.server || a.Source.Addr() == s.server.Addr() && s.client.Addr() != s.server.Addr() {
 		r.side = flow.ToClient
 	}

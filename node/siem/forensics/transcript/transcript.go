@@ -124,7 +124,7 @@ type Note struct {
 // Build reads a capture. Of a damaged one it returns what could be read, with a note. The only error is that of ctx.
 func Build(ctx context.Context, capture []byte, a Alert) (*Transcript, error) {
 	// Which end is the client is certain only when its flow has ended, so the capture is read twice.
-	find := &finder{alert: a}
+	find := newFinder(a)
 	_ = read(ctx, capture, find) // the second reading meets the same error
 	r := newReader(a, find.best)
 	err := read(ctx, capture, r)

@@ -309,3 +309,19 @@ func FuzzBuild(f *testing.F) {
 		}
 	})
 }
+
+func TestBodiesThatNeverEndCountAsUnpacked(t *testing.T) {
+	frame := func(kind, flags byte, stream int, payload string) string {
+		head := binary.BigEndian.AppendUint32(nil, uint32(len(payload))<<8|uint32(kind))
+		return string(binary.BigEndian.AppendUint32(append(head, flags), uint32(stream))) + payload
+	}
+	const data, headers, settings, endHeaders = 0, 1, 4, 4
+	const postGzip = "\x83\x86\x84\x0f\x0b\x04gzip" // HPACK for POST, http, / and content-encoding
+	c, v := talk("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"+frame(settings, 0, 0, ""), frame(settings, 0, 0, ""))
+	bomb := packed("gzip", strings.Repeat("0", 2*bodyMax))
+	for i := range unpackedMax / bodyMax {
+		v.Send(up, []byte(frame(headers, endHeaders, 2*i+1, postGzip)+frame(data, 0, 2*i+1, bomb))).Send(down, []byte(frame(settings, 1, 0, "")))
+	}
+	got := build(t, c, Alert{Time: packettest.Start()})
+	same(t, "note", got.Protocol+" "+got.Notes[0].Code, "http2 unpacked_limit")
+}
