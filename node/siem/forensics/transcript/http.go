@@ -39,8 +39,9 @@ type message struct {
 
 type exchange struct {
 	Exchange
-	of    *http.Transaction
-	sides [2]*message
+	of                *http.Transaction
+	sides             [2]*message
+	method, url, host []byte // decoded only when shown: a slow request advances with each of its packets
 }
 
 // exchanges keeps the transactions around an alert.
@@ -57,7 +58,7 @@ func (x *exchanges) take(t *http.Transaction, dir flow.Direction, now time.Time)
 		e := &exchange{Exchange: Exchange{Number: x.seen}, of: t}
 		t.Ext = e
 		if len(x.list) == exchangesMax && !t.Begun.After(x.alert) { // the alert's own may still be to come
-			x.list[0].of, x.list[0].sides = nil, [2]*message{}
+			*x.list[0] = exchange{}
 			x.list = slices.Delete(x.list, 0, 1)
 		}
 		if len(x.list) < exchangesMax {
@@ -78,7 +79,8 @@ func (x *exchanges) take(t *http.Transaction, dir flow.Direction, now time.Time)
 		m.judged = now
 	}
 	if dir == flow.ToServer {
-		e.Method, e.URL, e.Host = plain(t.Request.Method), plain(t.Request.RawURI), plain(t.Request.HostRaw)
+		r := &t.Request
+		e.method, e.url, e.host = append(e.method[:0], r.Method...), append(e.url[:0], r.RawURI...), append(e.host[:0], r.HostRaw...)
 	} else {
 		e.Status = t.Response.Status
 	}
@@ -182,7 +184,7 @@ func (x *exchanges) write(t *Transcript, side flow.Direction, hits []Hit) bool {
 	left := budget(shownMax)
 	for _, e := range append([]*exchange{own}, slices.DeleteFunc(x.list, func(e *exchange) bool { return e == own })...) {
 		e.Request, e.Response = e.sides[flow.ToServer].show(&left), e.sides[flow.ToClient].show(&left)
-		e.URL, e.Host, e.Method = clip(e.URL), clip(e.Host), clip(e.Method)
+		e.URL, e.Host, e.Method = clip(plain(e.url)), clip(plain(e.host)), clip(plain(e.method))
 		t.Exchanges = append(t.Exchanges, e.Exchange)
 	}
 	if x.seen > exchangesMax {

@@ -12,6 +12,7 @@ import (
 	"io"
 	"math/rand/v2"
 	"net/netip"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -324,4 +325,21 @@ func TestBodiesThatNeverEndCountAsUnpacked(t *testing.T) {
 	}
 	got := build(t, c, Alert{Time: packettest.Start()})
 	same(t, "note", got.Protocol+" "+got.Notes[0].Code, "http2 unpacked_limit")
+}
+
+func TestALongURLIsNotDecodedForEachPacket(t *testing.T) {
+	allocated := func(path string) uint64 {
+		c, v := talk("POST " + path + " HTTP/1.1\r\nHost: oa.example\r\nContent-Length: 9999\r\n\r\n")
+		for range 1000 {
+			v.Send(up, []byte("a"))
+		}
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		same(t, "body", build(t, c, Alert{}).Exchanges[0].Request.Body.Bytes, 1000)
+		runtime.ReadMemStats(&after)
+		return after.TotalAlloc - before.TotalAlloc
+	}
+	if short, long := allocated("/"), allocated("/"+strings.Repeat("a", 15000)); long > short+4<<20 {
+		t.Errorf("a slow request takes %d bytes with a long URL, and %d with a short one", long, short)
+	}
 }
