@@ -136,9 +136,7 @@ func (c *course) play() {
 	if c.Kind == KindPeriod {
 		c.played.Modes = map[string]eval.Span{c.Mode: {From: c.From.In(c.plan.Zone), Until: c.Until.In(c.plan.Zone)}}
 	}
-	if c.played.Since = c.played.Events[0].At; c.Site == c.here {
-		c.played.Since = earliest(c.played.Since, c.installed)
-	}
+	c.played.Since = earliest(c.played.Events[0].At, c.installed) // also for a site below, whose own day of installation is not known here
 	for _, r := range c.plan.Registers {
 		for _, u := range c.directory.Units(c.seat(), r.From...) {
 			c.played.Units = append(c.played.Units, u.ID)

@@ -62,7 +62,7 @@ type Config struct {
 	Notify    func(context.Context, []Notice) error
 	Messenger Messenger
 	SiteName  func(identity.Site) string // "": not known
-	Installed time.Time                  // of this site: its registers owe nothing that was due before
+	Installed time.Time                  // of this site: registers owe nothing that was due before
 	Sign      func(ctx context.Context, who Caller, p Document) (Signature, error)
 	Verify    func(Document, *Signature) error
 	Vouch     func(receipt []byte) ([]byte, error) // signs in the name of the site
