@@ -23,8 +23,8 @@ func nodeRestoreCommand() command.Command {
 key; "-" is standard input. The node needs a name that the site has never used. The site begins a new epoch and its old nodes are revoked, so an old
 machine cannot act for it. Data recorded after the backup is lost unless it reached the parent site.
 
-The configuration of the node that made the backup is restored, with the files it names. Flags and an existing fengsui.yaml take precedence. At the
-end the command lists what is missing.
+The configuration of the node that made the backup is restored, with the files it names. Flags, such as --set KEY=VALUE, and an existing
+fengsui.yaml take precedence. At the end the command lists what is missing.
 
     fengsui node restore --data /var/lib/fengsui --from /mnt/backup/440106 --key - --site 440106 --node n4 --listen 10.6.0.14:7400`,
 		Run: runNodeRestore,

@@ -32,7 +32,7 @@ func dataKinds() []dataKind {
 		{list: "report list", fill: []string{"report new 2020-0{N}"}, shows: "440106-2020-0{N}"},
 		live("register show training", "", "register add training 内容={T}-x"),
 		one("search list", "search save {T}-x marker"),
-		live("weakness list", "", "weakness import @{T}.csv"),
+		live("vulnerability list", "", "weakness import @{T}.csv"),
 		one("risk entries", "risk entries --save @{T}.risk"),
 		live("intel sources", "", "intel import @{T}.iocs --source {T}-x"),
 		{list: "intel list", shows: "45.33.32.{N}", varies: true},
@@ -44,7 +44,7 @@ func dataKinds() []dataKind {
 		live("host invites", "", "host invite --hosts 2 --group {T}-x > {T}.token"),
 		live("host list", "", "agent enrol @{T}.token --name {T}-x --data @{T}.agent"),
 		live("host updates", "", "host announce library {T}-x 7 --file @{T}.iocs"),
-		live("decoy list", "", "decoy set {T}-x --service redis --listen 127.6.{N}.2:{P} --off"),
+		live("honeypot list", "", "decoy set {T}-x --service redis --listen 127.6.{N}.2:{P} --off"),
 		live("data status", "", "data set {T}-x api 10.1.{N}.0/24"),
 		live("cloud list", "", "cloud set @{T}.cloud"),
 		live("channel list", "", "channel set {T}-x file @{T}.drop"),
@@ -54,7 +54,7 @@ func dataKinds() []dataKind {
 		live("audit list", "group {T}-x"),
 
 		// Lists for which nothing is entered: they must answer as before.
-		one("request list"), one("question list"), one("notify list"), one("linkage devices"), one("linkage list"), one("decoy touches"),
+		one("request list"), one("deferred list"), one("notify list"), one("response devices"), one("response list"), one("honeypot connections"),
 		one("business list"), one("data list"), one("data classes"), one("data alerts"), one("host baseline"), one("updates list"), one("builtin list"),
 		one("capture list"), live("register list", ""), live("risk threats", ""), live("risk paths", ""), one("intel candidates"), one("lesson list"),
 	}
