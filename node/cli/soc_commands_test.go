@@ -89,6 +89,7 @@ func TestOperationsCommandsAskBeforeHarm(t *testing.T) {
 		{"directory undo assets --lang zh", "将撤销资产导入（最近一次）", "assets"},
 		{"deferred cancel 3fa85f64", "3fa85f64 will be cancelled", "3fa85f64"},
 		{"ledger resume 440106/1/alert --why repaired", "440106/1/alert will be accepted again", `"repaired"`},
+		{"builtin off signatures", "no more alerts at this site: signatures", `"signatures"`},
 		{"builtin off all", "no more alerts at this site: all", `"all"`},
 		{"report act 440106-2026-12 discard", "The draft 440106-2026-12 will be deleted", "discard"},
 	} {

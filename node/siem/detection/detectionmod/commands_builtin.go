@@ -95,6 +95,11 @@ func builtinShowCommand() command.Command {
 	}
 }
 
+// isWholePart tells whether a selector is all, or a part such as every signature.
+func isWholePart(selector string) bool {
+	return selector == builtin.All || slices.Contains([]builtin.Part{builtin.Signatures, builtin.Web, builtin.Scenarios, builtin.Sigma}, builtin.Part(selector))
+}
+
 // builtinSwitchCommand is `builtin on` or `builtin off`.
 func builtinSwitchCommand(on bool) command.Command {
 	args, least, example := "SELECTOR… [--yes]", 1, "fengsui builtin off port-scan signatures/mining"
@@ -119,7 +124,7 @@ A detection runs when some policy switches it on and none switches it off.
 			if len(r.Select) == 0 {
 				r.Select = []string{builtin.All}
 			}
-			if !on && (*subtree || slices.Contains(r.Select, builtin.All)) {
+			if !on && (*subtree || slices.ContainsFunc(r.Select, isWholePart)) {
 				where := "at this site"
 				if *subtree {
 					where = "at this site and at every site below"
