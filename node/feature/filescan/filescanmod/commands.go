@@ -3,6 +3,7 @@ package filescanmod
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
@@ -31,7 +32,7 @@ func fileJudgeCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			var outcome error
+			var outcome, unread error
 			f.Rows("")
 			progress := e.Progress()
 			for i, name := range f.Args {
@@ -47,8 +48,10 @@ func fileJudgeCommand() command.Command {
 				}
 				switch {
 				case ctx.Err() != nil:
+				case err != nil && (e.Format() == command.FormatJSON || e.Format() == command.FormatJSONL): // these end with one error object
+					unread, err = errors.Join(unread, fmt.Errorf("%s: %s", name, command.ErrorText(err))), nil
 				case err != nil:
-					_, err = fmt.Fprintf(e.Stderr, "fengsui: file judge: %s: %s\n", name, command.OneLine(e.Message(command.ErrorText(err))))
+					_, err = fmt.Fprintf(e.Stderr, "fengsui: file analyse: %s: %s\n", name, command.OneLine(e.Message(command.ErrorText(err))))
 				case *f.JSON:
 					err = command.PrintJSON(e.Stdout, r)
 				default:
@@ -58,7 +61,7 @@ func fileJudgeCommand() command.Command {
 					return err
 				}
 			}
-			return outcome
+			return cmp.Or(unread, outcome)
 		},
 	}
 }
