@@ -21,6 +21,7 @@ import (
 	"fengsui/node/config"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/infra/terminal"
+	"fengsui/node/infra/terminal/localize"
 	"fengsui/node/module/command"
 )
 
@@ -82,7 +83,7 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 	defer cancel()
 	err = node.Init(waiting, *cfg, node.InitOptions{Token: token, Version: version, NoBuiltin: !*builtin, Logger: logger, Progress: func(step string) {
 		if last != step { // a step may be tried many times
-			e.Notef("%s\n", terminal.Clean(e.Message(step)))
+			fmt.Fprintln(e.Stderr, terminal.Clean(localize.Message(e.Stderr, step)))
 		}
 		last = step
 	}, Recovery: func(key string) { recovery = key }})
@@ -227,7 +228,7 @@ func writeConfig(e command.Env, dir, path string, values map[string]string) erro
 	if err := durable.WriteFile(path, []byte(b.String()), 0o600); err != nil {
 		return fmt.Errorf("write the configuration: %w", err)
 	}
-	e.Notef("wrote %s\n", path)
+	localize.Fprintf(e.Stderr, "wrote %s\n", path)
 	return nil
 }
 

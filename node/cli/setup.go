@@ -333,6 +333,9 @@ func (s *setup) initNode(ctx context.Context) error {
 	if s.token != "" {
 		s.say("正在加入。若邀请需要审批，请上级执行 fengsui site approve %s。", "Joining. If the invitation needs approval, the parent runs: fengsui site approve %s", s.known["site"])
 		args, e.Stderr = append(args, "--invite", "-"), s.e.Stderr
+		if !*s.f.JSON { // the steps come in setup's language, although `node init` runs with --json
+			e.Stderr = command.Env{Stderr: s.e.Stderr, Environ: []string{config.EnvLanguage + "=" + s.words("zh", "en")}}.Begin(ctx, "node init").Stderr
+		}
 		if err := errors.Join(os.MkdirAll(s.data, 0o700), os.WriteFile(joining, nil, 0o600)); err != nil {
 			return fmt.Errorf("make the data directory: %w", err)
 		}
