@@ -127,8 +127,13 @@ func userListCommand() command.Command {
 	}
 }
 
+// stoppedHere is the reason that `user disable` stores.
+const stoppedHere = "stopped at the command line"
+
 func userState(f *command.Flags, u *api.User) string {
 	switch now := time.Now(); {
+	case u.Stopped == stoppedHere: // any other reason is a user's text
+		return f.Sprintf("stopped: %s", f.T(stoppedHere))
 	case u.Stopped != "":
 		return f.Sprintf("stopped: %s", u.Stopped)
 	case !u.Until.IsZero() && u.Until.Before(now):
@@ -205,7 +210,7 @@ func userStopCommand() command.Command {
 		if err := f.Confirm("Account %s will be disabled, and its sessions end at once.", u.Name); err != nil {
 			return err
 		}
-		why := "stopped at the command line"
+		why := stoppedHere
 		_, err := c.ChangeUser(ctx, u.Number, api.UserChange{Stopped: &why})
 		return err
 	})

@@ -168,6 +168,9 @@ func noteOn(e command.Env, s api.Site) string {
 	if s.KeyRefused {
 		return e.T("it connects with a replaced key, as after restoring an older backup: if that is your site, revoke it and invite it again")
 	}
+	if s.Reason == "approved with the invite" { // the node's words; any other reason is a user's
+		return e.T(s.Reason)
+	}
 	return s.Reason
 }
 
