@@ -21,6 +21,9 @@ func (f *Flags) Confirm(format string, args ...any) error {
 	if !f.Asks() {
 		return nil
 	}
+	s := f.Env.session
+	defer func(json bool) { s.json = json }(s.json)
+	s.json = false // the question is for a person, whoever reads the result
 	for line := range strings.Lines(f.Sprintf(format, args...)) {
 		f.Notef("%s\n", terminal.Clean(strings.TrimSuffix(line, "\n")))
 	}
@@ -28,7 +31,7 @@ func (f *Flags) Confirm(format string, args ...any) error {
 	answer := make(chan string, 1)
 	go func() { answer <- readLine(f.Env.Stdin) }() // a read cannot be interrupted; it ends with the process
 	select {
-	case <-f.Env.session.done:
+	case <-s.done:
 		f.Notef("\n")
 		return context.Canceled
 	case line := <-answer:

@@ -274,3 +274,28 @@ func TestWaitIsASwitchAndStillTakesATime(t *testing.T) {
 		}
 	}
 }
+
+func TestADurationTakesDays(t *testing.T) {
+	for line, want := range map[string]time.Duration{"--duration 30d": 720 * time.Hour, "--duration=1d x": 24 * time.Hour, "--duration 90m": 90 * time.Minute} {
+		var got *time.Duration
+		declare := func(f *Flags) {
+			got = f.Duration("for", 0, "")
+			f.Alias("duration", "for")
+		}
+		if _, _, err := execute(t.Context(), Env{}, "x add", line, declare, nil); err != nil || *got != want {
+			t.Errorf("%s: %v, %v", line, *got, err)
+		}
+	}
+}
+
+func TestAQuestionIsInChineseThoughTheResultIsJSON(t *testing.T) {
+	e := Env{Terminal: true, Stdin: strings.NewReader("y\n")}
+	stdout, stderr, err := execute(t.Context(), e, "x remove", "--lang zh --json", nil, func(f *Flags) error {
+		err := f.Confirm("x")
+		f.Printf("no results\n")
+		return err
+	})
+	if err != nil || strings.Contains(stderr, "Continue") || stdout != "no results\n" {
+		t.Errorf("%q, %q, %v", stdout, stderr, err)
+	}
+}

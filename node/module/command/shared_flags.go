@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -82,7 +83,8 @@ func IsSwitch(f *flag.Flag) bool {
 	return ok && b.IsBoolFlag()
 }
 
-// prepare reads --lang and -o ahead, so that they hold for a mistake in an earlier flag too, and completes a --wait that has no time.
+// prepare reads --lang and -o ahead, so that they hold for a mistake in an earlier flag too, completes a --wait that has no time, and lets
+// --duration take days.
 func (f *Flags) prepare(args []string) []string {
 	args = slices.Clone(args)
 	for i := 0; i < len(args) && args[i] != "--"; i++ {
@@ -99,6 +101,10 @@ func (f *Flags) prepare(args []string) []string {
 			continue
 		}
 		switch { // Parse reports a wrong value
+		case name == "duration" && hasValue:
+			args[i] = "--duration=" + daysInHours(value)
+		case name == "duration" && i+1 < len(args):
+			args[i+1] = daysInHours(value)
 		case name == "lang":
 			_ = f.Env.setLanguage(value)
 		case (name == "o" || name == "output") && f.unvisited[name]:
@@ -109,6 +115,16 @@ func (f *Flags) prepare(args []string) []string {
 		}
 	}
 	return args
+}
+
+// daysInHours writes 30d as 720h, for Go's durations have no days.
+func daysInHours(value string) string {
+	if number, ok := strings.CutSuffix(value, "d"); ok {
+		if days, err := strconv.ParseUint(number, 10, 16); err == nil {
+			return strconv.FormatUint(24*days, 10) + "h"
+		}
+	}
+	return value
 }
 
 // flagError words an error of package flag.

@@ -214,6 +214,9 @@ func keepEvidence(ctx context.Context, f *command.Flags, c *api.Client) error {
 		return command.Usagef("want on or off, not %q", f.Args[0])
 	}
 	s, err := Settings(ctx, c)
+	if err == nil && s.Evidence.Keep && slices.Contains(f.Args, "off") {
+		err = f.Confirm("The packets of new alerts will not be kept, so their requests and responses cannot be shown.")
+	}
 	if err == nil && len(f.Args) == 1 {
 		s.Evidence, err = KeepEvidence(ctx, c, f.Args[0] == "on")
 	}

@@ -2,9 +2,11 @@ package detectionmod
 
 import (
 	"context"
+	"errors"
 	"io"
 	"slices"
 	"strings"
+	"sync"
 
 	"fengsui/node/module/command"
 	"fengsui/node/siem/offline/detect"
@@ -22,8 +24,11 @@ const trafficFlagsHelp = `
 
 --pcap FILE is repeatable and may be a directory; --checksum-validation=false, --midstream and --async-oneside as in ` + "`fengsui detect`" + `.`
 
-// standalone makes the run function of a command that reads its flags itself.
-func standalone(run func(ctx context.Context, args []string, stdout, stderr io.Writer) int) func(context.Context, command.Env, []string) error {
+// runFunc is a command that reads its flags and prints its errors itself.
+type runFunc func(ctx context.Context, args []string, stdout, stderr io.Writer) int
+
+// standalone makes the run function of such a command.
+func standalone(run runFunc) func(context.Context, command.Env, []string) error {
 	return func(ctx context.Context, e command.Env, args []string) error {
 		args, err := command.CommonFlags(e, args, false)
 		if err != nil {
@@ -32,11 +37,41 @@ func standalone(run func(ctx context.Context, args []string, stdout, stderr io.W
 		if slices.ContainsFunc(args, isHelpFlag) {
 			return command.HelpAsked{}
 		}
-		if code := run(ctx, args, e.Stdout, e.Stderr); code != command.ExitDone {
-			return command.Exit(code)
-		}
-		return nil
+		return runStandalone(ctx, e, args, run)
 	}
+}
+
+// runStandalone returns the command's exit code. With -o json, the last line that it has printed on standard error becomes the error object.
+func runStandalone(ctx context.Context, e command.Env, args []string, run runFunc) error {
+	stderr, last := e.Stderr, &lastLine{}
+	if e.Format() == command.FormatJSON || e.Format() == command.FormatJSONL {
+		stderr = io.MultiWriter(stderr, last)
+	}
+	switch code := run(ctx, args, e.Stdout, stderr); {
+	case code == command.ExitDone:
+		return nil
+	case code == command.ExitUsage && last.text != "":
+		return command.Usagef("%s", last.text)
+	case code == command.ExitFailed && last.text != "":
+		return errors.New(last.text)
+	default:
+		return command.Exit(code)
+	}
+}
+
+// lastLine keeps the last line that is written to it in one piece.
+type lastLine struct {
+	mu   sync.Mutex
+	text string
+}
+
+func (l *lastLine) Write(p []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if text := strings.TrimSpace(string(p)); text != "" {
+		l.text = text[strings.LastIndexByte(text, '\n')+1:]
+	}
+	return len(p), nil
 }
 
 func isHelpFlag(a string) bool { return a == "-h" || a == "-help" || a == "--help" }
@@ -99,10 +134,7 @@ line and reason, and are never partly applied. "fengsui detect --help" lists all
 				detect.Run(ctx, []string{"--help"}, e.Translating(&usage), io.Discard)
 				return command.HelpAsked{More: usage.String()}
 			}
-			if code := detect.Run(ctx, args, e.Stdout, e.Stderr); code != command.ExitDone {
-				return command.Exit(code)
-			}
-			return nil
+			return runStandalone(ctx, e, args, detect.Run)
 		},
 	}
 }
