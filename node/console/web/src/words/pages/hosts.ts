@@ -11,7 +11,7 @@ export default {
     fleet_score: ['本级终端得分', 'Fleet score'],
     formula: ['一半是全部主机的平均分，一半是最差十分之一的平均分', 'Half the mean of all hosts, half the mean of the worst tenth'],
     lead: ['{hosts} 台主机，没有在运行缺补丁的程序', 'No host of {hosts} runs a program that lacks a patch'],
-    lead_in_use: ['{hosts} 台主机，{in_use} 台的漏洞正在使用中', 'A vulnerability is in use on {in_use} of {hosts} hosts'],
+    lead_in_use: ['{hosts} 台主机，{in_use} 台存在运行中漏洞', 'A vulnerability is in use on {in_use} of {hosts} hosts'],
     tally: [
       '良好 {sound}，一般 {fair}，较差 {poor}；已隔离 {isolated}，失联 {silent}',
       '{sound} sound, {fair} fair, {poor} poor; {isolated} isolated, {silent} silent',
@@ -54,7 +54,7 @@ export default {
       revoked: ['已吊销', 'Revoked'],
     },
     has: {
-      in_use: ['{n} 个漏洞在用', 'Vulnerabilities in use: {n}'],
+      in_use: ['运行中漏洞 {n} 个', 'Vulnerabilities in use: {n}'],
       lacks: ['缺 {n} 个更新', 'Updates missing: {n}'],
       failed: ['{n} 项基线不符', 'checks failed: {n}'],
       changed: ['{n} 处文件改动', 'files changed: {n}'],
