@@ -1,12 +1,13 @@
-import { computed, reactive, ref, shallowRef } from 'vue'
+import { computed, reactive, ref, shallowRef, type ShallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { useFilter } from './filter'
 import { originOf, toBlock, toIsolate, who, type Decision, type Group, type Verb } from './group'
-import { client, take, type Schemas } from '../../api/client'
+import { client, Problem, take, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
 import { toast } from '../../toast'
 import { nameOf, siteOf, unheard } from '../../tree'
 import { count, some } from '../../words/say'
+import { told } from '../../words/told'
 
 /** How many groups one call may name. */
 export const bulkMax = 500
@@ -29,6 +30,8 @@ export interface Question {
   ids: string[]
   groups: Group[]
   matches?: { limit: number; partial?: string }
+  /** What an answer had done before it failed. */
+  done?: Receipt[]
 }
 export type Deciding = ReturnType<typeof useDeciding>
 
@@ -60,6 +63,11 @@ export function useDeciding(list: { changed: () => unknown; whole: (groups: Grou
 
   /** Keys come faster than a commit; none of them is lost. */
   const inTurn = (does: () => Promise<unknown>) => (last = last.then(() => run(does)))
+  /** An answer holds for what was shown when it was given: a second click must not confirm what the first has brought up. */
+  function answering<T>(shown: ShallowRef<T | undefined>, does: (asked: T) => Promise<unknown>) {
+    const asked = shown.value
+    return (last = last.then(() => !!asked && asked === shown.value && run(() => does(asked))))
+  }
 
   async function undo(receipts: Receipt[]) {
     const refused: Refusal[] = []
@@ -68,7 +76,7 @@ export function useDeciding(list: { changed: () => unknown; whole: (groups: Grou
     } finally {
       list.changed()
     }
-    if (refused[0]) throw new Error(refused[0].text)
+    if (refused[0]) throw new Problem('refused', refused[0].text)
   }
 
   /** Why a block of these groups may drop nothing, as far as their sites have reported. */
@@ -86,13 +94,16 @@ export function useDeciding(list: { changed: () => unknown; whole: (groups: Grou
     toast([did, doubt].filter(Boolean).join(t('alertlist.and')), () => undo(done), { warning: !!doubt })
   }
 
-  /** `before` is what the same decision has done before a question, so that one undo takes back both. */
-  async function decide(details: Details, ids: string[], before: Receipt[] = []) {
+  /** `asked` is the dialog that this answers; another may open meanwhile. One undo also takes back what was done before it. */
+  async function decide(details: Details, ids: string[], asked?: { done?: Receipt[] }) {
+    const before = asked?.done ?? []
+    const dialog = () => asked && [question, confirming].find((shown) => shown.value === asked)
     const path = cuts(details.verb) || details.suppress ? '/api/v1/triage/orders' : '/api/v1/triage/acts'
     const [done, all] = [[...before], [] as Refusal[]]
     let sent = 0
     try {
       for (const groups of parts(ids)) {
+        if (sent && asked && !dialog()) break // cancelled
         if (ids.length > bulkMax) progress.value = t('alertlist.all.progress', { n: count(sent), all: count(ids.length) })
         const outcome = await take(client.POST(path, { body: { ...details, groups } }))
         done.push(...outcome.done)
@@ -100,13 +111,14 @@ export function useDeciding(list: { changed: () => unknown; whole: (groups: Grou
         sent += groups.length
       }
     } catch (e) {
-      if (question.value) question.value = { ...question.value, ids: ids.slice(sent) } // only the rest is tried again
+      if (sent && question.value && question.value === asked) question.value = { ...question.value, ids: ids.slice(sent), done } // only the rest is tried again
       throw e
     } finally {
       progress.value = ''
       if (done.length > before.length) tell(details, done) // also when a later part fails: what is done can be undone
     }
-    question.value = confirming.value = undefined
+    const answered = dialog()
+    if (answered) answered.value = undefined
     const [unconfirmed, refused] = [all.filter((r) => r.code === 'confirm'), all.filter((r) => r.code !== 'confirm')]
     if (unconfirmed.length) {
       const hosts = distinct(unconfirmed.map(({ address = '', asset }) => ({ address, asset, own: true })))
@@ -135,7 +147,7 @@ export function useDeciding(list: { changed: () => unknown; whole: (groups: Grou
     refusal: computed(() => {
       const [first, ...others] = left.value?.refused ?? []
       if (!first) return ''
-      const reason = t(`alerts.refused.${first.code}`, { who: who(first.holder), text: first.text, address: first.address })
+      const reason = t(`alerts.refused.${first.code}`, { who: who(first.holder), text: told(first.text), address: first.address })
       return others.length ? t('alerts.refused.several', { n: others.length + 1, reason }) : reason
     }),
     /** The verb that was refused only because somebody else has the groups. */
@@ -160,12 +172,9 @@ export function useDeciding(list: { changed: () => unknown; whole: (groups: Grou
         else wrong.value = total ? t('alertlist.all.too_many', { n: count(total), limit: count(limit) }) : t('alerts.no_match')
       }),
     confirm: () =>
-      inTurn(async () => {
-        const asked = confirming.value
-        if (asked) await decide({ ...asked.details, confirm: asked.hosts.filter((h) => h.own).map((h) => h.address) }, asked.ids, asked.done)
-      }),
-    answer: (details: Details) => inTurn(async () => question.value && decide(details, question.value.ids)),
-    insist: () => inTurn(async () => left.value && decide({ ...left.value.details, over: true }, left.value.ids)),
+      answering(confirming, (asked) => decide({ ...asked.details, confirm: asked.hosts.filter((h) => h.own).map((h) => h.address) }, asked.ids, asked)),
+    answer: (details: Details) => answering(question, (asked) => decide(details, asked.ids, asked)),
+    insist: () => answering(left, ({ details, ids }) => decide({ ...details, over: true }, ids)),
     undo: (group: string, act: string) => inTurn(() => undo([{ group, act }])),
   })
 }

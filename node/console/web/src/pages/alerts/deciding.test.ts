@@ -1,0 +1,65 @@
+import { beforeEach, expect, test, vi } from 'vitest'
+import { bulkMax, useDeciding } from './deciding'
+import type { Decision, Group } from './group'
+import { lastToast } from '../../toast'
+
+const { post, get } = vi.hoisted(() => ({ post: vi.fn(), get: vi.fn() }))
+vi.mock('vue-i18n', () => ({ useI18n: () => ({ t: (key: string) => key }) }))
+vi.mock('../../api/client', () => ({ client: { POST: post, GET: get }, take: (call: unknown) => call }))
+vi.mock('../../session', () => ({ session: {} }))
+vi.mock('../../tree', () => ({ nameOf: String, siteOf: () => undefined, unheard: () => false }))
+vi.mock('../../words', () => ({}))
+vi.mock('../../words/node', () => ({ called: () => '' }))
+vi.mock('../../words/say', () => ({ count: String, some: String, why: String }))
+vi.mock('../../words/told', () => ({ told: String }))
+
+const group = (id: string, attacker?: string) => ({ id, attacker }) as Group
+const fresh = () => useDeciding({ changed() {}, whole: (groups) => groups, open: () => undefined })
+const accept = async (_: string, { body }: { body: Decision }) => ({ done: body.groups?.map((id) => ({ group: id })), refused: [] })
+const idle = () => new Promise((resolve) => setTimeout(resolve))
+beforeEach(() => void post.mockReset().mockImplementation(accept))
+
+async function askedAboutAll(n: number) {
+  const deciding = fresh()
+  get.mockResolvedValue({ groups: Array.from({ length: n }, (_, i) => `g${i}`), total: n, limit: 5000 })
+  await deciding.beginAll('close', {} as never)
+  return deciding
+}
+
+test.each(['succeeds', 'fails'])('a key whose act %s late leaves the next question alone', async (end) => {
+  const deciding = fresh()
+  if (end === 'fails') post.mockRejectedValueOnce(new Error('busy'))
+  deciding.begin('take', [group('first')])
+  deciding.begin('false', [group('second')])
+  await idle()
+  expect(deciding.question?.ids).toEqual(['second'])
+})
+
+test('a double click does not confirm an own address that was not shown', async () => {
+  const deciding = fresh()
+  post.mockResolvedValueOnce({ done: [], refused: [{ code: 'confirm', group: 'a', address: '203.0.113.1' }] })
+  deciding.begin('block', [group('a', '203.0.113.1'), group('b', '203.0.113.2')])
+  await Promise.all([deciding.confirm(), deciding.confirm()])
+  expect(post).toHaveBeenCalledOnce()
+  expect(deciding.confirming?.hosts).toMatchObject([{ address: '203.0.113.1', own: true }])
+  await deciding.confirm()
+  expect(deciding.confirming).toBeUndefined()
+})
+
+test('cancelling an act on all stops it after the part that is under way', async () => {
+  const deciding = await askedAboutAll(3 * bulkMax)
+  post.mockImplementationOnce((path: string, o: { body: Decision }) => (deciding.dismiss(), accept(path, o)))
+  await deciding.answer({ verb: 'close' })
+  expect(post).toHaveBeenCalledOnce()
+})
+
+test('after a failure the rest is tried again, and one undo takes back all', async () => {
+  const deciding = await askedAboutAll(bulkMax + 1)
+  post.mockImplementationOnce(accept).mockRejectedValueOnce(new Error('busy'))
+  await deciding.answer({ verb: 'close' })
+  expect(deciding.question?.ids).toHaveLength(1)
+  await deciding.answer({ verb: 'close' })
+  post.mockClear()
+  await lastToast.value?.undo?.()
+  expect(post.mock.calls.flatMap(([, o]) => (o as { body: { acts: unknown[] } }).body.acts)).toHaveLength(bulkMax + 1)
+})
