@@ -26,11 +26,15 @@ const attach = (number: string) =>
   run(async () => {
     const about = { id: a.id, site: a.origin, sm3: fetched.sm3 }
     const text = new File(['\ufeff', transcriptFile(a, fetched)], '') // with the mark, Windows reads it as UTF-8
+    const params = { path: { number } }
+    // A case's record cannot be edited, so what it has already is not entered again.
+    const { files = [] } = await take(client.GET('/api/v1/cases/{number}', { params }))
+    const stored = (name: string) => files.some((f) => f.sm3 === about.sm3) && files.some((f) => f.name === name)
     for (const body of [
       { name: `${a.id}.pcapng`, content: fetched.capture, sm3: fetched.sm3, text: t('evidence.file.capture', about) },
       { name: `${a.id}.txt`, content: await base64(text), text: t('evidence.file.transcript', about) },
     ])
-      await take(client.POST('/api/v1/cases/{number}/files', { params: { path: { number } }, body })).catch(inWordsOfPlan)
+      if (!stored(body.name)) await take(client.POST('/api/v1/cases/{number}/files', { params, body })).catch(inWordsOfPlan)
     added.value = number
     toast(t('evidence.attached', { number }))
   })

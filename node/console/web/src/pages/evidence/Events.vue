@@ -2,10 +2,10 @@
 import { useI18n } from 'vue-i18n'
 import { searchBetween, searchSession, timeOf, type SessionEvents } from './events'
 import type { Placed } from './evidence'
-import { visible } from './text'
+import { instant, visible } from './text'
 import Trouble from '../../parts/Trouble.vue'
 import { nameOf } from '../../tree'
-import { clock, count } from '../../words/say'
+import { count } from '../../words/say'
 import { masked, type Row } from '../search/rows'
 
 /** The stored events of the alert's own session; then the way to all else between its two addresses. */
@@ -19,7 +19,7 @@ const kindOf = ({ fields: f }: Row) =>
   <Trouble :text="events.wrong" />
   <ol v-if="events.rows?.length" class="session-events" tabindex="0" :aria-label="t('evidence.view.events')">
     <li v-for="row in events.rows" :key="row.id">
-      <span class="note">{{ clock(timeOf(row.fields), true) }}</span>
+      <span class="note">{{ instant(timeOf(row.fields)) }}</span>
       <span class="tag">{{ kindOf(row) }}</span>
       <span class="mono clip">{{ visible(masked(row.summary)) }}</span>
       <span>{{ row.fields['http.response.status_code'] ?? row.fields['dns.response_code'] }}</span>

@@ -2,8 +2,9 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import Content from './Content.vue'
+import { instant } from './text'
 import type { Schemas } from '../../api/client'
-import { bytes, clock, count } from '../../words/say'
+import { bytes, count } from '../../words/say'
 
 /** What each side sent, from the alert's place on; what came before it unfolds. */
 const { chunks } = defineProps<{ chunks: Schemas['TranscriptChunk'][] }>()
@@ -23,7 +24,7 @@ const way = (c: Schemas['TranscriptChunk']) => t(c.from_client ? 'evidence.from_
     <p v-if="c.missing" class="warn">{{ t('evidence.missing', { n: count(c.missing) }) }}</p>
     <p class="note">
       <b>{{ way(c) }}</b>
-      {{ [clock(c.time, true), bytes(c.content.bytes), c.content.charset?.toUpperCase()].filter(Boolean).join(' · ') }}
+      {{ [instant(c.time), bytes(c.content.bytes), c.content.charset?.toUpperCase()].filter(Boolean).join(' · ') }}
       <span v-if="c.alert" class="tag">{{ t('evidence.raised') }}</span>
     </p>
     <Content v-if="c.content.bytes" :content="c.content" :label="way(c)" />

@@ -10,13 +10,12 @@ import Exchanges from './Exchanges.vue'
 import Packets from './Packets.vue'
 import Reason from './Reason.vue'
 import Stream from './Stream.vue'
-import { noteOf, visible } from './text'
+import { lineOf, noteOf, visible } from './text'
 import { download } from '../../load'
 import Choice from '../../parts/Choice.vue'
 import Trouble from '../../parts/Trouble.vue'
 import { may } from '../../session'
 import { nameOf, siteOf, unheard } from '../../tree'
-import { clock } from '../../words/say'
 import { minute } from '../../words/time'
 
 /** An alert's evidence: request and response or the stream, the packets, the log lines, and the events of its session. */
@@ -78,7 +77,7 @@ onScopeDispose(() => document.removeEventListener('selectionchange', selected))
     <Events v-else-if="view === 'events'" :alert="a" :events />
     <template v-else>
       <details v-for="(e, i) in evidence.fetched?.events" :key="i" class="captured mono">
-        <summary>{{ visible(e['event.original'] || e.message || `${clock(e['@timestamp'] ?? '')} ${e['event.dataset']}`) }}</summary>
+        <summary>{{ lineOf(e) }}</summary>
         <dl>
           <template v-for="(value, name) in e" :key="name">
             <dt>{{ visible(name) }}</dt>

@@ -76,6 +76,7 @@ export function useSessionEvents(alert: () => Placed | undefined) {
     () => {
       cancel()
       rows.value = undefined
+      more.value = 0
       wrong.value = ''
       const a = alert()
       if (a?.flow_id) timer = window.setTimeout(() => load(a), pause)

@@ -1,6 +1,6 @@
 import type { Schemas } from '../../api/client'
 import { i18n } from '../../words'
-import { beijing, bytes, count } from '../../words/say'
+import { beijing, bytes, clock, count } from '../../words/say'
 
 export type Content = Schemas['TranscriptContent']
 export interface Run {
@@ -67,6 +67,16 @@ function plain(c: Content): string {
 }
 
 export const stamp = (at: string) => beijing(at).replace('T', ' ')
+
+/** To the millisecond on any day: within a session the date alone says nothing. */
+export const instant = (at: string) => (clock(at).includes('-') ? stamp(at) : clock(at, true))
+
+/** One line for an event behind an alert. Those of the probe have no text of their own. */
+export function lineOf(e: Record<string, string>): string {
+  const ends = [e['source.ip'], e['destination.ip']].filter(Boolean).join(' → ')
+  const facts = [clock(e['@timestamp'] ?? ''), e['event.dataset'], ends, e['user.name'], e['url.original'] ?? e['dns.question.name']]
+  return visible(e['event.original'] || e.message || facts.filter(Boolean).join(' '))
+}
 
 /** The transcript as a text file, which names its capture by its digest. */
 export function transcriptFile(a: Schemas['PlacedAlert'], { transcript: x, sm3, hits = [] }: Schemas['Exhibit']): string {
