@@ -42,7 +42,7 @@ const o = reactive<Schemas['CaseOpening']>({
   ...(kind === 'period' && { mode: 'key_period' }),
 })
 const [into, occurred, from, until, tasks] = [ref(''), ref(''), ref(''), ref(''), ref('')]
-const unsent = keepUnsent([kind, o.groups], [toRef(o, 'title'), toRef(o, 'text'), tasks])
+const unsent = keepUnsent([kind, !!drill, o.groups], [toRef(o, 'title'), toRef(o, 'text'), tasks])
 const below = childrenOf(tree.root)
 const targets = ref<string[]>([])
 
