@@ -173,7 +173,7 @@ useKeys([
         <Empty
           v-else-if="listing && !rows.length && !buckets.length"
           :title="t(narrowed ? 'alerts.no_match' : 'alerts.none')"
-          :help="narrowed ? '' : whyNoAlerts(t('alerts.none_help'))"
+          :help="filter.q ? t('alertlist.words_help') : narrowed ? '' : whyNoAlerts(t('alerts.none_help'))"
         >
           <button v-if="narrowed" class="link" @click="clear">{{ t('alerts.clear_all') }}</button>
         </Empty>
