@@ -1,7 +1,6 @@
 package triage
 
 import (
-	"bytes"
 	"cmp"
 	"slices"
 	"strconv"
@@ -14,14 +13,14 @@ import (
 type matcher struct {
 	me     Person
 	filter *Filter
-	words  [][]byte
+	words  []word
 	bucket func(*Group) bool // nil: any
 	facets *facets
 	text   []byte // is used again for each group
 }
 
 func newMatcher(me Person, f *Filter) (m *matcher, err error) {
-	m = &matcher{me: me, filter: f, words: bytes.Fields([]byte(strings.ToLower(f.Text))), facets: newFacets(f)}
+	m = &matcher{me: me, filter: f, words: parseWords(f.Text), facets: newFacets(f)}
 	if f.Bucket != "" {
 		m.bucket, err = inBucket(f.Bucket)
 	}
@@ -57,7 +56,7 @@ func (m *matcher) says(g *Group) bool {
 	for _, s := range [...]string{g.Msg, g.TitleZH, g.Rule, g.Source, g.Target, g.Indicator, g.Entity, g.Asset, g.AttackerAsset} {
 		m.text = append(appendLower(m.text, s), ' ')
 	}
-	return !slices.ContainsFunc(m.words, func(w []byte) bool { return !bytes.Contains(m.text, w) })
+	return !slices.ContainsFunc(m.words, func(has word) bool { return !has(g, m.text) })
 }
 
 // appendLower allocates nothing for ASCII, which most texts are.

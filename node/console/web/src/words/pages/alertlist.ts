@@ -9,8 +9,8 @@ export default {
     unfold: ['展开或收起同一请求的告警', 'Show or hide the other rules of a request'],
     more: ['加载更多（已显示 {n} 行，共 {all} 行）', 'Show more ({n} of {all})'],
     words_help: [
-      '只在所选时段内按文字匹配告警名称、规则号、IP 和资产名称，不支持网段、端口和 URL。网段请输入开头部分，如 192.168.1.；其他条件请用“检索”。',
-      'Words are matched as text in name, rule, IP and asset, within the period. For a network type its beginning, such as 192.168.1.; for ports and URLs use Search.',
+      '筛选范围是所选时段内的告警名称、规则号、资产名称、IP、IP:端口和网段。URL 等其他条件请用“检索”。',
+      'The filter takes names, rules, assets, IP, IP:port and networks, within the period. For URLs and other fields use Search.',
     ],
     no_asset: ['未关联资产', 'No asset'],
     and: ['；', '; '],

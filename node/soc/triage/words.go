@@ -1,0 +1,71 @@
+package triage
+
+import (
+	"bytes"
+	"net/netip"
+	"strings"
+
+	"golang.org/x/text/width"
+)
+
+// word tells whether a group, whose texts are given in lower case, has one word of a filter.
+type word func(g *Group, text []byte) bool
+
+// parseWords reads an address, an address with its port and a network as such: an act on all that match 10.0.0.5 must not reach 10.0.0.52.
+// Any other word matches within a text.
+func parseWords(filter string) (words []word) {
+	for _, typed := range strings.Fields(strings.ToLower(filter)) {
+		plain := strings.ReplaceAll(width.Fold.String(typed), "。", ".") // as a Chinese input method writes it
+		if a, err := netip.ParseAddr(plain); err == nil {
+			words = append(words, addressWord(a))
+		} else if end, err := netip.ParseAddrPort(plain); err == nil {
+			words = append(words, endpointWord(end))
+		} else if network, err := netip.ParsePrefix(plain); err == nil {
+			words = append(words, networkWord(network))
+		} else {
+			part := []byte(typed)
+			words = append(words, func(_ *Group, text []byte) bool { return bytes.Contains(text, part) })
+		}
+	}
+	return words
+}
+
+func addressWord(a netip.Addr) word {
+	written, continues := []byte(a.Unmap().String()), "0123456789"
+	if a.Unmap().Is6() {
+		continues += "abcdef:"
+	}
+	return func(_ *Group, text []byte) bool { return containsWhole(text, written, continues) }
+}
+
+func endpointWord(end netip.AddrPort) word {
+	host, written := end.Addr().Unmap().String(), []byte(end.String())
+	return func(g *Group, text []byte) bool {
+		return g.Target == host && g.Port == end.Port() || g.Source == host && g.SourcePort == end.Port() || containsWhole(text, written, "0123456789")
+	}
+}
+
+func networkWord(network netip.Prefix) word {
+	written := []byte(network.String())
+	has := func(host string) bool {
+		a, err := netip.ParseAddr(host)
+		return err == nil && network.Contains(a)
+	}
+	return func(g *Group, text []byte) bool {
+		return has(g.Source) || has(g.Target) || containsWhole(text, written, "0123456789")
+	}
+}
+
+// containsWhole tells whether part stands in text with none of the continuing characters on either side.
+func containsWhole(text, part []byte, continuing string) bool {
+	continues := func(at int) bool { return at >= 0 && at < len(text) && strings.IndexByte(continuing, text[at]) >= 0 }
+	for from := 0; ; from++ {
+		i := bytes.Index(text[from:], part)
+		if i < 0 {
+			return false
+		}
+		if from += i; !continues(from-1) && !continues(from+len(part)) {
+			return true
+		}
+	}
+}
