@@ -42,7 +42,7 @@ export async function wordingFaults(page) {
     const where = (e) => `${e.localName}.${e.closest('[class]')?.classList[0]}`
     for (const e of document.querySelectorAll('body *')) {
       if (e.closest(`script, style, ${verbatim}`)) continue
-      const own = [...e.childNodes].filter((n) => n.nodeType === Node.TEXT_NODE).map((n) => n.data)
+      const own = [...e.childNodes].filter((n) => n.nodeType === window.Node.TEXT_NODE).map((n) => n.data)
       for (const text of [own.join(''), ...['title', 'aria-label', 'alt'].map((a) => e.getAttribute(a))]) if (text?.trim()) found.push([text.trim(), where(e)])
     }
     return [...new Map(found)]

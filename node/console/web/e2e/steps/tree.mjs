@@ -51,7 +51,7 @@ export default async function ({ step, person, demo, open, check, call }) {
     await order('改接上级', other.site)
     await page.getByText(`已连接${other.name}`).waitFor({ timeout: 90_000 })
     await order('改接上级', '440100')
-    await page.getByText('连着广州市').waitFor({ timeout: 90_000 })
+    await page.getByText('已连接广州市').waitFor({ timeout: 90_000 })
     await order('设置备用上级', other.site)
     await page.locator('.facts dd').getByText(other.name).waitFor()
   })

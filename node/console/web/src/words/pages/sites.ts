@@ -65,7 +65,7 @@ export default {
       behind: ['{at} 起已连接{parent}，积压正在补传，重要记录优先。', 'Connected to {parent} since {at} and catching up, the most urgent first.'],
       offline: ['{at} 起失联。下面是最后一次联系时的情况。', 'Offline since {at}. What follows is as of last contact.'],
       hidden: ['{at} 起情况未知：{parent}失联，这里随之不可见。', 'Unknown since {at}: out of sight, because {parent} is offline.'],
-      backup: ['无法连接{parent}，{at} 起改走备用上级{other}，恢复后自动回去。', '{parent} does not answer: {other} stands in since {at}, until it is back.'],
+      backup: ['无法连接{parent}，{at} 起改用备用上级{other}，恢复后自动切回。', '{parent} does not answer: {other} stands in since {at}, until it is back.'],
       direct: [
         '无法连接{parent}，{at} 起事件和高危告警直报{other}，其余留在当地。',
         '{parent} does not answer: since {at} cases and high-severity alerts go straight to {other}, the rest waits.',
