@@ -23,7 +23,7 @@ const sealContext = "fengsui approval v1"
 var ErrUnknown = errors.New("there is no such request")
 
 // ErrTooLong says that an approver could not be shown what they would agree to.
-var ErrTooLong = errors.New("the call is too long to be shown to an approver")
+var ErrTooLong = errors.New("the call is too long to be shown to a second person")
 
 // Call is what somebody wants done.
 type Call struct {

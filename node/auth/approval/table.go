@@ -119,7 +119,7 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 
 func file(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*stored, error) {
 	if person == 0 {
-		return nil, errors.New("log in to ask for approval")
+		return nil, errors.New("only somebody who has logged in asks for a second person")
 	}
 	all, own, last := requests(b), 0, uint32(0)
 	for _, r := range all {
@@ -152,7 +152,7 @@ func advance(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*stored, er
 	case !slices.Contains(from[s.To], r.stateAt(at)):
 		return nil, fmt.Errorf("request %d is %s", r.Number, r.stateAt(at))
 	case decides && person == r.Asker:
-		return nil, errors.New("you cannot approve your own request")
+		return nil, errors.New("nobody is their own second person")
 	case decides:
 		r.Decider, r.Decided, r.Until, r.Remark = person, at, at.Add(life), s.Words
 	case person != r.Asker:

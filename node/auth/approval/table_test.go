@@ -32,7 +32,7 @@ func TestTable(t *testing.T) {
 		{command(t, 0, 1, ask), "request 1 asked: revoke-site"},
 		{command(t, 0, 1, ask), "request 1 asked"},
 		{command(t, 0, 1, step{Number: 1, To: Done}), "request 1 is waiting"},
-		{command(t, 0, 1, step{Number: 1, To: Agreed}), "you cannot approve your own request"},
+		{command(t, 0, 1, step{Number: 1, To: Agreed}), "nobody is their own second person"},
 		{command(t, 0, 2, step{Number: 1, To: Withdrawn}), "request 1 is somebody else's"},
 		{command(t, 0, 1, step{Number: 1, To: Waiting}), "request 1 explained"},
 		{command(t, 23, 2, step{Number: 1, To: Agreed}), "request 1 agreed"},

@@ -105,7 +105,7 @@ func (b *Service) SetRules(ctx context.Context, r Rules) error {
 	}
 	for _, m := range r.Second {
 		if !slices.Contains(Matters(), m) {
-			return invalidf("%q is not a matter that can need approval: want %s", m, join(Matters()))
+			return invalidf("there is no matter %q for a second person: want %s", m, join(Matters()))
 		}
 	}
 	r.Second = append([]ApprovalClass{}, union(r.Second)...)

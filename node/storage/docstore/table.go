@@ -87,7 +87,7 @@ func NewTable() *Table { return &Table{} }
 // Apply carries out one command.
 func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Kind != KindChange || c.Version > 1 {
-		return nil, fmt.Errorf("command kind %d, version %d, does not belong to the document store: upgrade this node", c.Kind, c.Version)
+		return nil, fmt.Errorf("command kind %d, version %d, does not belong to the cabinet: upgrade this node", c.Kind, c.Version)
 	}
 	var body command
 	if err := json.Unmarshal(c.Body, &body); err != nil {
