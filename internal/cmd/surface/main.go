@@ -70,6 +70,10 @@ func update(write bool) error {
 	if err != nil {
 		return err
 	}
+	refusals, err := refusalFacts(os.DirFS("."))
+	if err != nil {
+		return err
+	}
 	keys := facts{}
 	for _, k := range config.Keys() {
 		keys.add("key", k.Path)
@@ -81,7 +85,7 @@ func update(write bool) error {
 		store(documentFile, write, func(string) (string, error) { return indented.String(), nil }),
 		store(namesFile, write, func(old string) (string, error) { return pinNames(old, schemas) }),
 	}
-	for name, now := range map[string]facts{"api": routes, "commands": commands, "json": printed, "config": keys, "metrics": metricFacts(code)} {
+	for name, now := range map[string]facts{"api": routes, "commands": commands, "json": printed, "config": keys, "metrics": metricFacts(code), "refusals": refusals} {
 		faults = append(faults, store(filepath.Join(listsDir, name+".txt"), write, now.extend))
 	}
 	return errors.Join(faults...)

@@ -7,6 +7,7 @@ import (
 	"go/types"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"golang.org/x/exp/apidiff"
 )
@@ -71,5 +72,25 @@ func TestARemovedGoNameIsIncompatible(t *testing.T) {
 	got := incompatible("r1", module("func Old() {}; func Kept() {}"), module("func New() {}; func Kept() {}"))
 	if len(got) != 1 || !strings.HasSuffix(got[0], "Old: removed") {
 		t.Errorf("%q", got)
+	}
+}
+
+func TestARewordedRefusalOfATableFails(t *testing.T) {
+	extend := func(list, refusal string) (string, error) {
+		f, err := refusalFacts(fstest.MapFS{
+			"a/table.go": {Data: []byte("package a\nfunc (t *T) Apply(tx *ledger.Tx) error { return errors.New(\"" + refusal + "\") }")},
+			"a/other.go": {Data: []byte("package a\nvar e = errors.New(\"not of a table\")")},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return f.extend(list)
+	}
+	released, err := extend("", "it is taken")
+	if want := listHead + "says \"it is taken\"\n"; err != nil || released != want {
+		t.Fatal(released, err)
+	}
+	if _, err := extend(released, "it is in use"); err == nil {
+		t.Error("the new wording passes")
 	}
 }

@@ -1,0 +1,45 @@
+package main
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"io/fs"
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+var appliesCommands = regexp.MustCompile(`(?m)^func \(.*\) Apply\(\w+ \*ledger\.Tx`)
+
+// refusalFacts lists the sentences in the files of replicated tables. Every node writes a refusal's text into its own copy of the audit, so nodes of two
+// releases must word it alike.
+func refusalFacts(tree fs.FS) (facts, error) {
+	f := facts{}
+	return f, fs.WalkDir(tree, ".", func(name string, d fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case d.IsDir() && name != "." && (d.Name() == "node_modules" || strings.HasPrefix(d.Name(), ".")):
+			return fs.SkipDir
+		case !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go"):
+			return nil
+		}
+		text, err := fs.ReadFile(tree, name)
+		if err != nil || !appliesCommands.Match(text) {
+			return err
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), name, text, parser.SkipObjectResolution)
+		if err != nil {
+			return err
+		}
+		for n := range ast.Preorder(file) {
+			if lit, ok := n.(*ast.BasicLit); ok && lit.Kind == token.STRING {
+				if words, _ := strconv.Unquote(lit.Value); strings.Count(words, " ") > 1 { // the parser has checked the literal
+					f.add("says", strconv.Quote(words))
+				}
+			}
+		}
+		return nil
+	})
+}
