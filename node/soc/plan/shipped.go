@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-//go:embed plans/*.yaml plans/*.csv
+//go:embed plans/*.yaml plans/*.yml plans/*.csv
 var files embed.FS
 
 // Shipped lists the plans that come with the program.
@@ -41,6 +41,10 @@ func ShippedText(id string) ([]byte, error) {
 	text, err := files.ReadFile(path.Join("plans", id+".yaml"))
 	if err != nil {
 		return nil, fmt.Errorf("there is no plan %q; with the program come %s", id, strings.Join(Shipped(), ", "))
+	}
+	// A plan's registers may stand in a file of their own. Users get one text.
+	if registers, err := files.ReadFile(path.Join("plans", id+".registers.yml")); err == nil {
+		text = slices.Concat(text, []byte("\n"), registers)
 	}
 	return text, nil
 }
