@@ -62,56 +62,6 @@ type eveExtra struct {
 	Last      string `json:"last,omitempty"`
 }
 
-// AppendEVE appends the alert as one JSON line without the line end.
-func (a *Alert) AppendEVE(dst []byte) ([]byte, error) {
-	e := eve{
-		Timestamp: a.Time.Format(timestampLayout),
-		FlowID:    a.FlowID,
-		PcapCnt:   a.PacketNumber,
-		EventType: "alert",
-		SrcIP:     addrText(a.Src.Addr()),
-		DestIP:    addrText(a.Dst.Addr()),
-		Proto:     a.Proto,
-		AppProto:  a.AppProto,
-		Alert: eveAlert{
-			Action: a.Action, GID: a.GID, SignatureID: a.SID, Rev: a.Rev, Signature: a.Msg, Category: a.Class,
-			Severity: a.Severity, Metadata: a.Metadata,
-		},
-		Fengsui: &eveExtra{ID: hex.EncodeToString(a.ID[:]), Detector: a.Detector, Indicator: a.Indicator, Outcome: string(a.Outcome)},
-	}
-	if a.Proto == "TCP" || a.Proto == "UDP" || a.Proto == "SCTP" {
-		src, dst := a.Src.Port(), a.Dst.Port()
-		e.SrcPort, e.DestPort = &src, &dst
-	}
-	if a.Target != SideUnknown && a.Src.IsValid() && a.Dst.IsValid() {
-		e.Alert.Source, e.Alert.Target = &eveEnd{e.SrcIP, e.SrcPort}, &eveEnd{e.DestIP, e.DestPort}
-		if a.Target == SideSource {
-			e.Alert.Source, e.Alert.Target = e.Alert.Target, e.Alert.Source
-		}
-	}
-	if a.HasTx {
-		tx := a.TxID
-		e.TxID = &tx
-	}
-	if a.Count > 1 {
-		e.Fengsui.Count = a.Count
-		e.Fengsui.First = a.First.Format(timestampLayout)
-		e.Fengsui.Last = a.Last.Format(timestampLayout)
-	}
-	line, err := json.Marshal(&e)
-	if err != nil {
-		return dst, fmt.Errorf("encode alert: %w", err)
-	}
-	return append(dst, line...), nil
-}
-
-func addrText(a netip.Addr) string {
-	if !a.IsValid() {
-		return ""
-	}
-	return a.String()
-}
-
 // ParseEVE reads a line AppendEVE wrote, or Suricata did.
 func ParseEVE(line []byte) (*Alert, error) {
 	var e eve

@@ -8,7 +8,7 @@
 // level of the cache says for a position of the buffer whether some window hashes there; only then is the window looked up exactly and the whole
 // pattern compared. Four bytes are hashed at once (case folded by one OR), and positions are independent of each other, so that the processor works
 // on several at a time: this is what a rolling value or an automaton cannot do. With AVX2 these are eight, with NEON four (package vector); elsewhere, and
-// as what the tests hold both against, stands the same in Go (skipPlain).
+// as what the tests hold both against, stands the same in Go (lookPlain).
 //
 // Not every position is looked at. A pattern of window+stride-1 bytes has stride windows in a row, one of which falls on a position that
 // is a multiple of the stride, wherever the pattern lies. So tables of long patterns look at every fourth position, those with patterns of five bytes at every

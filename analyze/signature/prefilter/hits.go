@@ -1,13 +1,16 @@
 package prefilter
 
+import "fengsui/analyze/signature/prefilter/vector"
+
 // Hits collects the identifiers a scan finds, each once.
 type Hits struct {
-	IDs   []uint32
-	Tried uint64 // patterns compared, in all scans
-	stamp []uint32
-	round uint32
-	done  [16]exhausted
-	space *workspace //nolint:unused // of accelerators, which builds with the tag hyperscan have
+	IDs    []uint32
+	Tried  uint64 // patterns compared, in all scans
+	stamp  []uint32
+	round  uint32
+	done   [16]exhausted
+	blocks [vector.BlocksMax]uint16 // hits of the blocks being scanned
+	space  *workspace               //nolint:unused // of accelerators, which builds with the tag hyperscan have
 }
 
 // exhausted is a window all of whose patterns have been found: hostile bytes repeat one that hundreds of rules share.

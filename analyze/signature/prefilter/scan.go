@@ -8,61 +8,82 @@ import (
 )
 
 const (
-	// blockSize is how many bytes skip looks at in one go.
+	// blockSize is how many bytes are looked at in one go.
 	blockSize = 32
-	// blockMore is how many bytes behind the last block it may read.
+	// blockMore is how many bytes behind the last block are read.
 	blockMore = 2
 )
 
-// scan looks at every stride-th position of data: by blocks, and what is left in a copy that ends in zeros.
+// scan looks at every stride-th position of data, by blocks. If the last block cannot be read where it is, it is looked at in a copy.
 func (p *pass) scan(data []byte, anchor, seen int, h *Hits) {
-	blocks := max(len(data)-blockMore, 0) / blockSize
-	p.scanBlocks(data, 0, blocks, data, anchor, seen, h)
-	at := blocks * blockSize
-	if rest := len(data) - at; rest >= p.reach {
-		var tail [2*blockSize + blockMore]byte
-		copy(tail[:], data[at:])
-		p.scanBlocks(tail[:], at, (rest+blockSize-1)/blockSize, data, anchor, seen, h)
+	if len(data) < p.reach {
+		return
 	}
+	blocks := (len(data)-p.reach)/blockSize + 1
+	if vector.There && vector.Readable(data, blocks*blockSize+blockMore) {
+		p.scanBlocks(data, 0, blocks, data, anchor, seen, h)
+		return
+	}
+	whole := max(len(data)-blockMore, 0) / blockSize
+	p.scanBlocks(data, 0, whole, data, anchor, seen, h)
+	var tail [2*blockSize + blockMore]byte
+	copy(tail[:], data[whole*blockSize:])
+	p.scanBlocks(tail[:], whole*blockSize, blocks-whole, data, anchor, seen, h)
 }
 
-// scanBlocks looks at blocks of view, which shows data from at on.
+// scanBlocks looks at blocks of view, which shows data from at on. What view has beyond the end of data changes nothing.
 func (p *pass) scanBlocks(view []byte, at, blocks int, data []byte, anchor, seen int, h *Hits) {
-	for done := 0; done < blocks; done++ {
-		skipped, hits := p.skip(view[done*blockSize:], blocks-done)
-		done += skipped
-		for ; hits != 0; hits &= hits - 1 {
-			bit := bits.TrailingZeros32(hits)
-			from := done*blockSize + bit%8*4 + bit/8*2
-			if at+from+p.reach <= len(data) {
-				p.verify(data, at+from, anchor, seen, (binary.LittleEndian.Uint32(view[from:])|foldBits)&p.mask, h)
+	for done := 0; done < blocks; done += vector.BlocksMax {
+		for some := p.lookAll(view[done*blockSize:], min(blocks-done, vector.BlocksMax), &h.blocks); some != 0; {
+			block := bits.LeadingZeros64(some) & 63
+			some &^= 1 << (63 - block)
+			for hits := uint32(h.blocks[block]); hits != 0; hits &= hits - 1 {
+				bit := bits.TrailingZeros32(hits)
+				from := at + (done+block)*blockSize + bit%8*4 + bit/8*2
+				if from+4 <= len(data) {
+					p.verify(data, from, anchor, seen, (binary.LittleEndian.Uint32(data[from:])|foldBits)&p.mask, h)
+				} else if from+p.reach <= len(data) {
+					p.verifyEnd(data, from, anchor, seen, h)
+				}
 			}
 		}
 	}
 }
 
-// skip is skipPlain by many windows at once, where the processor can.
-func (p *pass) skip(data []byte, blocks int) (skipped int, hits uint32) {
-	if !vector.There {
-		return p.skipPlain(data, blocks)
+// verifyEnd is verify for a window in the last three bytes of data.
+func (p *pass) verifyEnd(data []byte, at, anchor, seen int, h *Hits) {
+	var four [4]byte
+	n := copy(four[:], data[at:])
+	key := (binary.LittleEndian.Uint32(four[:]) | foldBits) & p.mask
+	if n >= p.window {
+		p.verify(data, at, anchor, seen, key, h)
+	} else {
+		p.compare(data, at, anchor, seen, key&(p.mask>>8), h)
 	}
-	return vector.Skip(data, blocks, p.bits, p.mask, uint32(p.shift), p.stride)
 }
 
-// skipPlain looks at blocks until one has windows whose bits are set. hits has a bit for each of them: the lower eight for the positions that are multiples of four, the
-// next eight for those two bytes behind. It is what skip does where there are no vectors, and what skip is tested against.
-func (p *pass) skipPlain(data []byte, blocks int) (skipped int, hits uint32) {
-	for ; skipped < blocks; skipped++ {
-		block := data[skipped*blockSize:]
-		hits = p.look((*[blockSize]byte)(block))
+// lookAll is lookPlain by many windows at once, where the processor can.
+func (p *pass) lookAll(data []byte, blocks int, hits *[vector.BlocksMax]uint16) (some uint64) {
+	if !vector.There {
+		return p.lookPlain(data, blocks, hits)
+	}
+	return vector.Look(data, blocks, p.bits, p.mask, uint32(p.shift), p.stride, hits)
+}
+
+// lookPlain sets a bit of some for each block that has windows whose bits are set, the highest for the first block. The block's hits have a bit for each such
+// window: the lower eight for the positions that are multiples of four, the next eight for those two bytes behind. The vectors are tested against it.
+func (p *pass) lookPlain(data []byte, blocks int, hits *[vector.BlocksMax]uint16) (some uint64) {
+	for i := range blocks {
+		block := data[i*blockSize:]
+		found := p.look((*[blockSize]byte)(block))
 		if p.stride == 2 {
-			hits |= p.look((*[blockSize]byte)(block[2:])) << 8
+			found |= p.look((*[blockSize]byte)(block[2:])) << 8
 		}
-		if hits != 0 {
-			break
+		if hits[i] = uint16(found); found != 0 {
+			some |= 1 << (63 - i)
 		}
 	}
-	return skipped, hits
+	return some
 }
 
 // look gives a bit for each of the eight windows of a block.

@@ -3,9 +3,12 @@ package prefilter
 import (
 	"bytes"
 	"fmt"
+	"math/bits"
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"fengsui/analyze/signature/prefilter/vector"
 )
 
 // naive is the obvious way.
@@ -215,13 +218,20 @@ func TestSizes(t *testing.T) {
 // checkSkip holds the processor's vectors against the plain form.
 func checkSkip(t *testing.T, p *pass, data []byte) {
 	t.Helper()
-	for blocks := max(len(data)-blockMore, 0) / blockSize; blocks > 0; {
-		skipped, hits := p.skip(data, blocks)
-		if s, h := p.skipPlain(data, blocks); s != skipped || h != hits {
-			t.Fatalf("window %d stride %d: %d blocks, hits %#x; plain %d, %#x; data %q", p.window, p.stride, skipped, hits, s, h, data)
+	for blocks := max(len(data)-blockMore, 0) / blockSize; blocks > 0; blocks -= vector.BlocksMax {
+		var got, want [vector.BlocksMax]uint16
+		n := min(blocks, vector.BlocksMax)
+		some, plain := p.lookAll(data, n, &got), p.lookPlain(data, n, &want)
+		if some != plain || got != want {
+			t.Fatalf("window %d stride %d: blocks %#x, hits %#x; plain %#x, %#x; data %q", p.window, p.stride, some, got, plain, want, data)
 		}
-		blocks -= skipped + 1
-		data = data[min(skipped+1, len(data)/blockSize)*blockSize:]
+		if vector.There {
+			first := min(bits.LeadingZeros64(plain), n)
+			if skipped, hits := vector.Skip(data, n, p.bits, p.mask, uint32(p.shift), p.stride); skipped != first || first < n && hits != uint32(want[first]) {
+				t.Fatalf("window %d stride %d: skipped %d blocks, not %d; hits %#x", p.window, p.stride, skipped, first, hits)
+			}
+		}
+		data = data[n*blockSize:]
 	}
 }
 

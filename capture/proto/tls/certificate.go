@@ -25,11 +25,14 @@ func parseChain(b []byte) []Certificate {
 		if !list.ok || len(der) == 0 {
 			break
 		}
-		c := Certificate{DER: bytes.Clone(der)}
-		if len(chain) < chainRead {
-			c.parse()
+		if chain == nil {
+			chain = make([]Certificate, 0, 3)
 		}
-		chain = append(chain, c)
+		if len(chain) < chainRead {
+			chain = append(chain, *parsedCertificate(der))
+		} else {
+			chain = append(chain, Certificate{DER: bytes.Clone(der)})
+		}
 	}
 	return chain
 }

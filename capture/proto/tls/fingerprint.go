@@ -28,7 +28,9 @@ func joinDecimal(dst []byte, list []uint16) []byte {
 
 func md5Hex(b []byte) string {
 	sum := md5.Sum(b)
-	return hex.EncodeToString(sum[:])
+	var text [2 * md5.Size]byte
+	hex.Encode(text[:], sum[:])
+	return string(text[:])
 }
 
 // fingerprint fills JA3 and JA4.
@@ -74,7 +76,9 @@ func (h *ClientHello) ja4(b []byte) string {
 	if len(h.Versions) > 0 {
 		version = slices.Max(h.Versions)
 	}
-	ciphers, extensions := kept(h.Ciphers), kept(h.Extensions)
+	var lists [3][64]uint16 // room for ordinary hellos, on the stack
+	var room [512]byte
+	ciphers, extensions := kept(lists[0][:0], h.Ciphers), kept(lists[1][:0], h.Extensions)
 	if h.transport == 0 {
 		h.transport = 't'
 	}
@@ -90,7 +94,7 @@ func (h *ClientHello) ja4(b []byte) string {
 	b = h.ja4ALPN(b)
 	b = append(b, '_')
 	slices.Sort(ciphers)
-	b = shortHash(b, hexList(nil, ciphers))
+	b = shortHash(b, hexList(room[:0], ciphers))
 	b = append(b, '_')
 	listed := extensions[:0]
 	for _, e := range extensions {
@@ -99,16 +103,15 @@ func (h *ClientHello) ja4(b []byte) string {
 		}
 	}
 	slices.Sort(listed)
-	text := hexList(nil, listed)
-	if sig := kept(h.SigAlgs); len(sig) > 0 && len(text) > 0 {
+	text := hexList(room[:0], listed)
+	if sig := kept(lists[2][:0], h.SigAlgs); len(sig) > 0 && len(text) > 0 {
 		text = append(text, '_')
 		text = hexList(text, sig)
 	}
 	return string(shortHash(b, text))
 }
 
-func kept(list []uint16) []uint16 {
-	out := make([]uint16, 0, len(list))
+func kept(out, list []uint16) []uint16 {
 	for _, v := range list {
 		if !grease(v) {
 			out = append(out, v)

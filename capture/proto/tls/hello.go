@@ -86,6 +86,9 @@ func (h *ClientHello) parse(b []byte) bool {
 	r.bytes(r.u8()) // compression methods
 	if r.ok && len(r.b) > 0 {
 		ext := reader{r.bytes(r.u16()), r.ok}
+		if len(ext.b) >= 4 {
+			h.Extensions = slices.Grow(h.Extensions, 20)
+		}
 		for ext.ok && len(ext.b) > 0 {
 			kind := uint16(ext.u16())
 			body := ext.bytes(ext.u16())

@@ -3,3 +3,6 @@
 //
 // What Skip finds is told by prefilter's plain form of it, which does the work where there are no vectors; the tests of prefilter hold both to the same results.
 package vector
+
+// BlocksMax is how many blocks Look takes at once.
+const BlocksMax = 64

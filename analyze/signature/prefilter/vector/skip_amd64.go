@@ -1,18 +1,39 @@
 package vector
 
 import (
+	"math/bits"
 	"unsafe"
 
 	"golang.org/x/sys/cpu"
 )
 
-// There tells whether Skip can be used on this machine. Never written.
+// There tells whether Look and Skip can be used on this machine. Never written.
 var There = cpu.X86.HasAVX2
 
 //go:noescape
-func skipAVX2(data *byte, blocks int, table *uint32, mask, shift uint32, stride int) (skipped int, hits uint32)
+func lookAVX2(data *byte, blocks int, table *uint32, mask, shift uint32, stride int, hits *[BlocksMax]uint16) (some uint64)
+
+// Look looks at 1 to BlocksMax blocks of 32 bytes, which with two bytes more must be Readable. It sets a bit of some for each block that has windows whose two
+// bits are set in table, the highest for the first block, and writes that block's hits.
+func Look(data []byte, blocks int, table []uint32, mask, shift uint32, stride int, hits *[BlocksMax]uint16) (some uint64) {
+	return lookAVX2(unsafe.SliceData(data), blocks, unsafe.SliceData(table), mask, shift, stride, hits) << ((BlocksMax - blocks) & 63)
+}
+
+// Readable tells whether Look may read n bytes from the start of data, which is not empty. Bytes beyond it are readable if they share a page with its end.
+func Readable(data []byte, n int) bool {
+	const page = 4096
+	start := uintptr(unsafe.Pointer(unsafe.SliceData(data)))
+	return n <= len(data) || (start+uintptr(len(data)-1))/page == (start+uintptr(n-1))/page
+}
 
 // Skip looks at blocks of 32 bytes, of which data must hold that many and two bytes more, until one has windows whose two bits are set in table.
 func Skip(data []byte, blocks int, table []uint32, mask, shift uint32, stride int) (skipped int, hits uint32) {
-	return skipAVX2(unsafe.SliceData(data), blocks, unsafe.SliceData(table), mask, shift, stride)
+	var each [BlocksMax]uint16
+	for ; skipped < blocks; skipped += BlocksMax {
+		if some := Look(data[skipped*32:], min(blocks-skipped, BlocksMax), table, mask, shift, stride, &each); some != 0 {
+			first := bits.LeadingZeros64(some)
+			return skipped + first, uint32(each[first])
+		}
+	}
+	return blocks, 0
 }

@@ -20,8 +20,16 @@
 	VPAND      IN, W, W           \
 	VMOVMSKPS  W, OUT
 
-// func skipAVX2(data *byte, blocks int, table *uint32, mask, shift uint32, stride int) (skipped int, hits uint32)
-TEXT ·skipAVX2(SB), NOSPLIT, $0-52
+// NOTE stores the hits of block DX, and shifts a bit into R9 that says whether there are any. Nothing branches on them, so the fetches of many blocks overlap.
+#define NOTE \
+	MOVW AX, (R8)(DX*2) \
+	NEGL AX             \
+	ADCQ R9, R9         \
+	ADDQ $32, SI        \
+	INCQ DX
+
+// func lookAVX2(data *byte, blocks int, table *uint32, mask, shift uint32, stride int, hits *[BlocksMax]uint16) (some uint64)
+TEXT ·lookAVX2(SB), NOSPLIT, $0-56
 	MOVQ         data+0(FP), SI
 	MOVQ         blocks+8(FP), CX
 	MOVQ         table+16(FP), DI
@@ -40,38 +48,32 @@ TEXT ·skipAVX2(SB), NOSPLIT, $0-52
 	MOVL         $31, AX
 	VMOVD        AX, X4
 	VPBROADCASTD X4, Y4
+	MOVQ         hits+40(FP), R8
 	XORQ         DX, DX
-	XORL         AX, AX
+	XORQ         R9, R9
 	CMPQ         stride+32(FP), $4
 	JNE          two
 
 four:
-	CMPQ    DX, CX
-	JGE     done
 	VMOVDQU (SI), Y5
 	LOOK(Y5, Y6, Y7, Y8, AX)
-	TESTL   AX, AX
-	JNZ     done
-	ADDQ    $32, SI
-	INCQ    DX
-	JMP     four
+	NOTE
+	CMPQ    DX, CX
+	JLT     four
+	JMP     done
 
 two:
-	CMPQ    DX, CX
-	JGE     done
 	VMOVDQU (SI), Y5
 	VMOVDQU 2(SI), Y9
 	LOOK(Y5, Y6, Y7, Y8, AX)
 	LOOK(Y9, Y10, Y11, Y12, BX)
 	SHLL    $8, BX
 	ORL     BX, AX
-	JNZ     done
-	ADDQ    $32, SI
-	INCQ    DX
-	JMP     two
+	NOTE
+	CMPQ    DX, CX
+	JLT     two
 
 done:
 	VZEROUPPER
-	MOVQ DX, skipped+40(FP)
-	MOVL AX, hits+48(FP)
+	MOVQ R9, some+48(FP)
 	RET

@@ -1,0 +1,127 @@
+package alert
+
+import (
+	"encoding/hex"
+	"encoding/json"
+	"net/netip"
+	"slices"
+	"strconv"
+	"time"
+)
+
+// AppendEVE appends the alert as one JSON line without the line end. It writes what encoding/json makes of type eve, without its reflection.
+func (a *Alert) AppendEVE(dst []byte) ([]byte, error) {
+	ports := a.Proto == "TCP" || a.Proto == "UDP" || a.Proto == "SCTP"
+	dst = appendTime(dst, `{"timestamp":`, a.Time)
+	if a.FlowID != 0 {
+		dst = appendNumber(dst, `,"flow_id":`, a.FlowID)
+	}
+	if a.PacketNumber != 0 {
+		dst = appendNumber(dst, `,"pcap_cnt":`, a.PacketNumber)
+	}
+	dst = appendEnd(dst, `,"event_type":"alert","src_ip":`, `,"src_port":`, a.Src, ports)
+	dst = appendEnd(dst, `,"dest_ip":`, `,"dest_port":`, a.Dst, ports)
+	dst = appendText(dst, `,"proto":`, a.Proto)
+	if a.HasTx {
+		dst = appendNumber(dst, `,"tx_id":`, a.TxID)
+	}
+	dst = a.appendRule(dst)
+	if a.Target != SideUnknown && a.Src.IsValid() && a.Dst.IsValid() {
+		source, target := a.Src, a.Dst
+		if a.Target == SideSource {
+			source, target = target, source
+		}
+		dst = appendEnd(dst, `,"source":{"ip":`, `,"port":`, source, ports)
+		dst = append(appendEnd(dst, `},"target":{"ip":`, `,"port":`, target, ports), '}')
+	}
+	dst = append(dst, '}')
+	if a.AppProto != "" {
+		dst = appendText(dst, `,"app_proto":`, a.AppProto)
+	}
+	return append(a.appendExtra(dst), '}'), nil
+}
+
+// appendRule opens the object "alert".
+func (a *Alert) appendRule(dst []byte) []byte {
+	dst = appendText(dst, `,"alert":{"action":`, a.Action)
+	dst = appendNumber(dst, `,"gid":`, uint64(a.GID))
+	dst = appendNumber(dst, `,"signature_id":`, uint64(a.SID))
+	dst = appendNumber(dst, `,"rev":`, uint64(a.Rev))
+	dst = appendText(dst, `,"signature":`, a.Msg)
+	dst = appendText(dst, `,"category":`, a.Class)
+	dst = strconv.AppendInt(append(dst, `,"severity":`...), int64(a.Severity), 10)
+	if len(a.Metadata) == 0 {
+		return dst
+	}
+	keys := make([]string, 0, 16)
+	for key := range a.Metadata {
+		keys = append(keys, key)
+	}
+	slices.Sort(keys)
+	before := `,"metadata":{`
+	for _, key := range keys {
+		dst = appendList(append(appendText(dst, before, key), ':'), a.Metadata[key])
+		before = ","
+	}
+	return append(dst, '}')
+}
+
+func (a *Alert) appendExtra(dst []byte) []byte {
+	dst = hex.AppendEncode(append(dst, `,"fengsui":{"id":"`...), a.ID[:])
+	dst = appendText(dst, `","detector":`, a.Detector)
+	if a.Indicator != "" {
+		dst = appendText(dst, `,"indicator":`, a.Indicator)
+	}
+	if a.Outcome != "" {
+		dst = appendText(dst, `,"outcome":`, string(a.Outcome))
+	}
+	if a.Count > 1 {
+		dst = appendNumber(dst, `,"count":`, a.Count)
+		dst = appendTime(dst, `,"first":`, a.First)
+		dst = appendTime(dst, `,"last":`, a.Last)
+	}
+	return append(dst, '}')
+}
+
+func appendList(dst []byte, values []string) []byte {
+	if values == nil {
+		return append(dst, "null"...)
+	}
+	dst = append(dst, '[')
+	before := ""
+	for _, v := range values {
+		dst, before = appendText(dst, before, v), ","
+	}
+	return append(dst, ']')
+}
+
+func appendEnd(dst []byte, beforeAddr, beforePort string, end netip.AddrPort, port bool) []byte {
+	if addr := end.Addr(); addr.Zone() != "" {
+		dst = appendText(dst, beforeAddr, addr.String())
+	} else {
+		dst = append(addr.AppendTo(append(append(dst, beforeAddr...), '"')), '"')
+	}
+	if port {
+		dst = appendNumber(dst, beforePort, uint64(end.Port()))
+	}
+	return dst
+}
+
+func appendNumber(dst []byte, before string, n uint64) []byte {
+	return strconv.AppendUint(append(dst, before...), n, 10)
+}
+
+func appendTime(dst []byte, before string, t time.Time) []byte {
+	return append(t.AppendFormat(append(append(dst, before...), '"'), timestampLayout), '"')
+}
+
+func appendText(dst []byte, before, text string) []byte {
+	dst = append(dst, before...)
+	for i := range len(text) {
+		if c := text[i]; c < ' ' || c > '~' || c == '"' || c == '\\' || c == '<' || c == '>' || c == '&' {
+			quoted, _ := json.Marshal(text) // a string always encodes
+			return append(dst, quoted...)
+		}
+	}
+	return append(append(append(dst, '"'), text...), '"')
+}

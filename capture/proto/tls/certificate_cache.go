@@ -1,0 +1,34 @@
+package tls
+
+import (
+	"bytes"
+	"hash/maphash"
+	"slices"
+	"sync/atomic"
+)
+
+// Servers and their authorities show the same certificates in every handshake, so the latest are kept parsed: at most 4 MiB of DER in a process.
+const (
+	cachedCertificates = 1024
+	cachedBytesMax     = 4 << 10
+)
+
+var (
+	certificateCache [cachedCertificates]atomic.Pointer[Certificate]
+	certificateSeed  = maphash.MakeSeed()
+)
+
+// parsedCertificate returns the certificate that der encodes. It is shared between flows and workers, and must not be changed.
+func parsedCertificate(der []byte) *Certificate {
+	slot := &certificateCache[maphash.Bytes(certificateSeed, der)%cachedCertificates]
+	if c := slot.Load(); c != nil && bytes.Equal(c.DER, der) {
+		return c
+	}
+	c := &Certificate{DER: slices.Clip(bytes.Clone(der))}
+	c.parse()
+	c.AltNames, c.faults = slices.Clip(c.AltNames), slices.Clip(c.faults)
+	if len(der) <= cachedBytesMax {
+		slot.Store(c)
+	}
+	return c
+}
