@@ -1,24 +1,52 @@
 #include "textflag.h"
 
-// Eight windows of four bytes at once: fold, mask, multiply, shift to the numbers of a word and two of its bits, fetch the word, and shift both bits to the top.
-// Y0 fold, Y1 mask, Y2 factor, Y3 shift, Y4 31. IN holds the windows; the answer is a bit a window in OUT.
-// W is cleared because a gather merges into it: each would wait for the one before.
-#define LOOK(IN, T, W, ONES, OUT) \
-	VPOR       Y0, IN, IN         \
-	VPAND      Y1, IN, IN         \
-	VPMULLD    Y2, IN, IN         \
-	VPSRLVD    Y3, IN, IN         \
-	VPSRLD     $10, IN, T         \
-	VPCMPEQD   ONES, ONES, ONES   \
-	VPXOR      W, W, W            \
-	VPGATHERDD ONES, (DI)(T*4), W \
-	VPSRLD     $5, IN, T          \
-	VPANDN     Y4, IN, IN         \
-	VPANDN     Y4, T, T           \
-	VPSLLVD    IN, W, IN          \
-	VPSLLVD    T, W, W            \
-	VPAND      IN, W, W           \
-	VMOVMSKPS  W, OUT
+// FETCH loads the words whose numbers stand at AT(R15) into W, and uses T and Y13. VPGATHERDD does the same several times more slowly on AMD's
+// processors, and on Intel's with the microcode against Downfall.
+#define FETCH(AT, T, W) \
+	MOVL         (AT+0)(R15), R10     \
+	MOVL         (AT+4)(R15), R11     \
+	MOVL         (AT+8)(R15), R12     \
+	MOVL         (AT+12)(R15), R13    \
+	VPBROADCASTD (DI)(R10*4), W      \
+	VPBROADCASTD (DI)(R11*4), T      \
+	VPBLENDD     $0x02, T, W, W      \
+	VPBROADCASTD (DI)(R12*4), Y13    \
+	VPBLENDD     $0x04, Y13, W, W    \
+	VPBROADCASTD (DI)(R13*4), T      \
+	VPBLENDD     $0x08, T, W, W      \
+	MOVL         (AT+16)(R15), R10    \
+	MOVL         (AT+20)(R15), R11    \
+	MOVL         (AT+24)(R15), R12    \
+	MOVL         (AT+28)(R15), R13    \
+	VPBROADCASTD (DI)(R10*4), Y13    \
+	VPBROADCASTD (DI)(R11*4), T      \
+	VPBLENDD     $0x20, T, Y13, Y13  \
+	VPBROADCASTD (DI)(R12*4), T      \
+	VPBLENDD     $0x40, T, Y13, Y13  \
+	VPBROADCASTD (DI)(R13*4), T      \
+	VPBLENDD     $0x80, T, Y13, Y13  \
+	VPBLENDD     $0xf0, Y13, W, W
+
+// HASH folds, masks and multiplies the eight windows in IN, and shifts them to the numbers of a word and two of its bits. The words' numbers go to AT(R15).
+// Y0 fold, Y1 mask, Y2 factor, Y3 shift.
+#define HASH(IN, T, AT) \
+	VPOR    Y0, IN, IN \
+	VPAND   Y1, IN, IN \
+	VPMULLD Y2, IN, IN \
+	VPSRLVD Y3, IN, IN \
+	VPSRLD  $10, IN, T \
+	VMOVDQU T, (AT)(R15)
+
+// LOOK fetches the word of each hash in IN and shifts both its bits to the top. The answer is a bit a window in OUT. Y4 is 31.
+#define LOOK(IN, T, W, AT, OUT) \
+	FETCH(AT, T, W)      \
+	VPSRLD    $5, IN, T  \
+	VPANDN    Y4, IN, IN \
+	VPANDN    Y4, T, T   \
+	VPSLLVD   IN, W, IN  \
+	VPSLLVD   T, W, W    \
+	VPAND     IN, W, W   \
+	VMOVMSKPS W, OUT
 
 // NOTE stores the hits of block DX, and shifts a bit into R9 that says whether there are any. Nothing branches on them, so the fetches of many blocks overlap.
 #define NOTE \
@@ -29,7 +57,7 @@
 	INCQ DX
 
 // func lookAVX2(data *byte, blocks int, table *uint32, mask, shift uint32, stride int, hits *[BlocksMax]uint16) (some uint64)
-TEXT ·lookAVX2(SB), NOSPLIT, $0-56
+TEXT ·lookAVX2(SB), NOSPLIT, $96-56
 	MOVQ         data+0(FP), SI
 	MOVQ         blocks+8(FP), CX
 	MOVQ         table+16(FP), DI
@@ -51,12 +79,15 @@ TEXT ·lookAVX2(SB), NOSPLIT, $0-56
 	MOVQ         hits+40(FP), R8
 	XORQ         DX, DX
 	XORQ         R9, R9
+	LEAQ         31(SP), R15 // aligned, or the loads would wait for a store across two cache lines
+	ANDQ         $-32, R15
 	CMPQ         stride+32(FP), $4
 	JNE          two
 
 four:
 	VMOVDQU (SI), Y5
-	LOOK(Y5, Y6, Y7, Y8, AX)
+	HASH(Y5, Y6, 0)
+	LOOK(Y5, Y6, Y7, 0, AX)
 	NOTE
 	CMPQ    DX, CX
 	JLT     four
@@ -65,8 +96,10 @@ four:
 two:
 	VMOVDQU (SI), Y5
 	VMOVDQU 2(SI), Y9
-	LOOK(Y5, Y6, Y7, Y8, AX)
-	LOOK(Y9, Y10, Y11, Y12, BX)
+	HASH(Y5, Y6, 0)
+	HASH(Y9, Y10, 32)
+	LOOK(Y5, Y6, Y7, 0, AX)
+	LOOK(Y9, Y10, Y11, 32, BX)
 	SHLL    $8, BX
 	ORL     BX, AX
 	NOTE
