@@ -12,7 +12,7 @@
 //
 // Each worker sees its packets in the order of the source. Workers run ahead of each other by what fits in the queues. Where they share something
 // (thresholds by host, bits of hosts) a worker waits until all packets before its own have been judged: Gate. So alerts are those of one
-// worker; only their order between flows may differ. At the end of the input workers flush one after the other.
+// worker; only their order between flows may differ. At the end of the input all flush at once, and pass their gates one worker after the other.
 //
 // # Limits
 //

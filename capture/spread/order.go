@@ -10,7 +10,7 @@ import (
 type order struct {
 	frontier atomic.Uint64 // every frame below it has been sent
 	at       []position
-	waiters  atomic.Int32
+	awaited  atomic.Uint64 // the lowest frame at which a worker sleeps, idle when none does
 	mu       sync.Mutex
 	moved    *sync.Cond
 }
@@ -28,6 +28,7 @@ const idle = math.MaxUint64
 func (o *order) init(workers int) {
 	o.at = make([]position, workers)
 	o.moved = sync.NewCond(&o.mu)
+	o.awaited.Store(idle)
 }
 
 // start puts all workers behind the frames up to number.
@@ -58,37 +59,43 @@ func highest(numbers []uint64) uint64 {
 // reach notes that every frame below number has been sent.
 func (o *order) reach(number uint64) {
 	o.frontier.Store(number)
-	o.tell()
+	o.tell(number)
 }
 
 // begin notes that worker i is at a frame.
 func (o *order) begin(i int, number uint64) {
 	o.at[i].current.Store(number)
-	o.tell()
+	o.tell(number)
 }
 
 // done notes that worker i is through with a batch: it stands behind the batch's last frame.
 func (o *order) done(i int, numbers []uint64) {
 	if n := highest(numbers); n > 0 {
 		o.at[i].current.Store(n + 1)
-		o.tell()
+		o.tell(idle - 1) // if it has no more, it is past everything below the frontier
 	}
 }
 
-// flushing lets worker i, which ends its flows after all frames, use what is shared without waiting.
-func (o *order) flushing(i int) {
+// flushing puts the workers in a row behind the frames up to number, to end their flows. Each may use what is shared when those before it have flushed.
+func (o *order) flushing(number uint64) {
 	for k := range o.at {
-		o.at[k].current.Store(idle)
+		o.at[k].last.Store(number + 1 + uint64(k))
+		o.at[k].current.Store(number + 1 + uint64(k))
 	}
-	o.at[i].current.Store(0)
 }
 
-func (o *order) tell() {
-	if o.waiters.Load() > 0 {
-		o.mu.Lock()
-		o.mu.Unlock() //nolint:staticcheck // a waiter that has looked but does not sleep yet must not miss this
-		o.moved.Broadcast()
+// flushed notes that worker i has ended its flows.
+func (o *order) flushed(i int) { o.begin(i, idle-1) }
+
+// tell wakes the sleepers if getting to a frame may be what one of them waits for. Waking them at every frame costs more than the frame.
+func (o *order) tell(number uint64) {
+	if number < o.awaited.Load() {
+		return
 	}
+	o.mu.Lock() // a waiter that has looked but does not sleep yet must not miss this
+	o.awaited.Store(idle)
+	o.mu.Unlock()
+	o.moved.Broadcast()
 }
 
 // wait returns when every other worker is past all frames before the one that worker i is at.
@@ -98,12 +105,14 @@ func (o *order) wait(i int) {
 		return
 	}
 	o.mu.Lock()
-	o.waiters.Add(1)
-	for !o.past(i, number) {
+	defer o.mu.Unlock()
+	for {
+		o.awaited.Store(min(o.awaited.Load(), number))
+		if o.past(i, number) {
+			return
+		}
 		o.moved.Wait()
 	}
-	o.waiters.Add(-1)
-	o.mu.Unlock()
 }
 
 // past tells whether all workers but i are past the frames before number. The frontier is read first: what was sent before it was reached

@@ -73,7 +73,7 @@ func (s *Spread) Gate(i int) func() {
 	return func() { s.order.wait(i) }
 }
 
-// Unordered lets workers end their flows at the same time. Callers that give no Gate either have each worker use what it shares as it gets there,
+// Unordered lets workers pass their gates at once when they end their flows. Callers that give no Gate either have each worker use what it shares as it gets there,
 // as workers of live rings do: faster, but which of several packets uses up a host's threshold then differs from run to run.
 func (s *Spread) Unordered() { s.loose = true }
 
@@ -105,16 +105,18 @@ func (s *Spread) Run(ctx context.Context, src source.Source) error {
 	return nil
 }
 
-// flush ends all flows, in order one worker after the other.
+// flush ends all flows. Gates open for one worker after the other.
 func (s *Spread) flush() {
 	var group sync.WaitGroup
+	s.order.flushing(s.number)
 	for i, x := range s.shares {
-		if s.loose {
-			group.Go(x.worker.Flush)
-			continue
-		}
-		s.order.flushing(i)
-		x.worker.Flush()
+		group.Go(func() {
+			if s.loose {
+				s.order.flushed(i)
+			}
+			x.worker.Flush()
+			s.order.flushed(i)
+		})
 	}
 	group.Wait()
 }

@@ -84,7 +84,31 @@ func (r *recorder) FrameAt(number uint64, f *source.Frame) {
 }
 
 func (r *recorder) Tick(time.Time) { r.ticks++ }
-func (r *recorder) Flush()         { r.flushed = true }
+
+// Flush writes the worker's first number into the log, as a flow that ends may use a threshold.
+func (r *recorder) Flush() {
+	r.flushed = true
+	if r.every == atFlush {
+		r.gate()
+		r.mu.Lock()
+		*r.shared = append(*r.shared, r.numbers[0])
+		r.mu.Unlock()
+	}
+}
+
+const atFlush = 1 << 40
+
+func TestGatesOpenInTurnAtTheEnd(t *testing.T) {
+	src := &frames{}
+	for i := range byte(8) {
+		src.list = append(src.list, udp(2*i, 2*i+1, 1, 10))
+	}
+	for range 50 {
+		if _, shared := run(t, 8, atFlush, src); !slices.IsSorted(shared) || len(shared) != 8 {
+			t.Fatalf("workers passed their gates as %v", shared)
+		}
+	}
+}
 
 func run(t *testing.T, workers int, every uint64, src source.Source) (list []*recorder, shared []uint64) {
 	t.Helper()
