@@ -116,7 +116,7 @@ func (l *Logger) beginPacket(p *packet.Packet, kind string) []byte {
 
 // metadata writes a rule's metadata, keys in order.
 func (l *Logger) metadata(b []byte, m map[string][]string) []byte {
-	keys := make([]string, 0, len(m))
+	keys := make([]string, 0, 16) // on the stack
 	for k := range m {
 		keys = append(keys, k)
 	}

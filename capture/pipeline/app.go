@@ -206,11 +206,11 @@ func (w *Pipeline) pass(p *packet.Packet, f *flow.Flow, l *layer, dir flow.Direc
 func (w *Pipeline) detect(p *packet.Packet, f *flow.Flow, l *layer, dir flow.Direction, b []byte) bool {
 	l.tried[dir] = len(b)
 	if !f.AppDone[dir] {
-		probe := proto.Probe{
+		w.probe = proto.Probe{
 			Dir: dir, Data: b[:min(len(b), proto.DetectBytesMax)],
 			ServerPort: f.Server.Port(), ClientPort: f.Client.Port(),
 		}
-		found, reversed, pending := proto.Detect(w.protocols, &probe)
+		found, reversed, pending := proto.Detect(w.protocols, &w.probe)
 		if found != nil {
 			turn := reversed && f.TCP.Midstream && !f.TCP.Shown()
 			if turn {
@@ -290,8 +290,8 @@ func (w *Pipeline) datagram(p *packet.Packet, f *flow.Flow, l *layer, dir flow.D
 	}
 	if l.parser == nil && !f.AppDone[dir] {
 		l.probes[dir]++
-		probe := proto.Probe{Dir: dir, Data: p.Payload, Datagram: true, ServerPort: f.Server.Port(), ClientPort: f.Client.Port()}
-		if found, _, _ := proto.Detect(w.protocols, &probe); found != nil {
+		w.probe = proto.Probe{Dir: dir, Data: p.Payload, Datagram: true, ServerPort: f.Server.Port(), ClientPort: f.Client.Port()}
+		if found, _, _ := proto.Detect(w.protocols, &w.probe); found != nil {
 			w.adopt(p, f, l, dir, found)
 		} else {
 			f.AppDir[dir] = flow.AppFailed // unless the next one tells

@@ -27,10 +27,10 @@ const secondBytesMin = 16
 // lookAtSecond tries to recognise the first bytes of the direction that did not decide the flow's protocol.
 func (w *Pipeline) lookAtSecond(f *flow.Flow, l *layer, b []byte) {
 	l.second = false
-	probe := proto.Probe{
+	w.probe = proto.Probe{
 		Dir: l.secondDir, Data: b[:min(len(b), proto.DetectBytesMax)], ServerPort: f.Server.Port(), ClientPort: f.Client.Port(),
 	}
-	found, _, pending := proto.Detect(w.protocols, &probe)
+	found, _, pending := proto.Detect(w.protocols, &w.probe)
 	switch {
 	case found != nil && found.App == f.App:
 	case found != nil && found.BothSides:

@@ -60,6 +60,7 @@ type Pipeline struct {
 	pkts   [packet.TunnelDepthMax + 3]packet.Packet
 	pseudo [2]packet.Packet // by direction, see makePseudo
 	ctx    proto.Context
+	probe  proto.Probe     // here, so that recognition allocates nothing
 	chunks []*stream.Chunk // shown for the current packet
 	shown  int
 	raws   [2]bool // chunks were shown by direction since Packet was last called

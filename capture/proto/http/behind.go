@@ -27,7 +27,7 @@ func (p *Parser) behind(c *proto.Context, dir flow.Direction, b []byte) (int, pr
 	if dir == flow.ToClient && answers(b) && (h.stage == atAfter || responseLike(b) == proto.Yes) || dir == flow.ToServer && asks(b[:n], whole) {
 		return 0, p.complete(c, dir)
 	}
-	h.tx.Anomaly(sideName(dir) + "_body_unexpected")
+	h.tx.Anomaly([2]string{flow.ToServer: "request_body_unexpected", flow.ToClient: "response_body_unexpected"}[dir])
 	if h.body.to == nil {
 		p.startBody(h.tx, h, dir)
 	}

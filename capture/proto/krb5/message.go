@@ -75,9 +75,10 @@ func sequence(e *ber.Element) (ber.Reader, bool) {
 
 // each calls visit for the tagged fields of a sequence; false when one cannot be read.
 func each(r ber.Reader, visit func(tag uint32, e *ber.Element) bool) bool {
+	var e ber.Element // outside the loop, because it escapes
 	for r.More() {
-		e, err := r.Next()
-		if err != nil {
+		var err error
+		if e, err = r.Next(); err != nil {
 			return false
 		}
 		if !visit(e.Tag, &e) {
