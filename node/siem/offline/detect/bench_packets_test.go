@@ -5,7 +5,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -55,7 +54,8 @@ type benchResult struct {
 }
 
 // TestBenchPackets measures packets a second, as make bench-packets prints them, and writes docs/bench-packets.md when BENCH_WRITE is set. Each figure comes out of a process
-// of its own, so that the resident size means something. BENCH_PCAP names the capture, BENCH_ONLY picks rows by prefix.
+// of its own, so that the resident size means something. BENCH_PCAP names the capture and BENCH_MIX a second one,
+// BENCH_ONLY picks rows by prefix, and ROUNDS says how often each is measured.
 func TestBenchPackets(t *testing.T) {
 	if spec := os.Getenv("BENCH_CHILD"); spec != "" {
 		var r benchRun
@@ -86,12 +86,6 @@ func TestBenchPackets(t *testing.T) {
 		t.Fatal(err)
 	}
 }
-
-// benchPeers says what the figures are to be held against.
-const benchPeers = "The targets are 900 000 packets/s without rules, two workers 1.6 times as fast as one, less than 400 MB, " +
-	"and that Suricata with Hyperscan takes at least 1.5 times Fengsui's CPU time.\n\n" +
-	"In unordered runs (`fengsui detect --unordered`), workers do not wait for each other where hosts share a threshold. Live capture always works that way.\n\n" +
-	"The capture is built from the [test data](README.md#test-data), by repeating its captures with rewritten addresses.\n"
 
 // benchCapture builds the capture when it is not there.
 func benchCapture(t *testing.T, pcap string) {
@@ -291,105 +285,4 @@ func (b *bench) stats() pipeline.Stats {
 		list = append(list, p.Stats())
 	}
 	return pipeline.Sum(list...)
-}
-
-// benchModes names the modes in the report. Never written.
-var benchModes = map[string]string{"norules": "without rules", "alerts": "rules, alerts only", "eve": "rules, full EVE"}
-
-// benchRuns lists the rows that BENCH_ONLY leaves. BENCH_HYPERSCAN names these tests built with the tag hyperscan.
-func benchRuns(pcap, dir string) (runs []benchRun) {
-	hyperscan := os.Getenv("BENCH_HYPERSCAN")
-	for _, mode := range [...]string{"norules", "alerts", "eve"} {
-		r := benchRun{Mode: mode, Workers: 1, Pcap: pcap}
-		if mode == "eve" {
-			r.Out = filepath.Join(dir, "eve.json")
-		}
-		two, unordered, other := r, r, r
-		two.Workers, unordered.Workers, unordered.Unordered, other.Program = 2, 2, true, hyperscan
-		list := []benchRun{r, two, unordered}
-		if hyperscan != "" && mode != "norules" {
-			list = append(list, other)
-		}
-		for _, r := range list {
-			if strings.HasPrefix(fmt.Sprint(mode, r.Workers), os.Getenv("BENCH_ONLY")) {
-				runs = append(runs, r)
-			}
-		}
-	}
-	return runs
-}
-
-// label says what is special about a run.
-func (r benchRun) label() string {
-	switch {
-	case r.Program != "":
-		return ", tag hyperscan"
-	case r.Unordered:
-		return ", unordered"
-	}
-	return ""
-}
-
-// row is a line of the table.
-func (b benchResult) row(r benchRun) string {
-	n, wall := float64(b.Packets), b.Wall.Seconds()
-	return fmt.Sprintf("| %s | %d%s | %.0f | %.0f | %.0f | %d | %d | %.2f | %d | %d | %.2f |\n", benchModes[r.Mode], r.Workers, r.label(), n/wall, float64(b.Bytes)*8/1e6/wall,
-		n/b.CPU.Seconds(), b.RSS/1e6, b.Rules, b.Load.Seconds(), b.Alerts, b.Flows, float64(b.Mallocs)/n)
-}
-
-// benchReport measures everything and prints the table.
-func benchReport(t *testing.T, pcap string) error {
-	digest, err := fileDigest(pcap)
-	if err != nil {
-		return err
-	}
-	dir := t.TempDir()
-	var doc strings.Builder
-	cpu, _ := exec.Command("sh", "-c", "grep -m1 'model name' /proc/cpuinfo | cut -d: -f2").Output()
-	var table strings.Builder
-	table.WriteString("| run | workers | packets/s | Mbit/s | packets/s of CPU time | resident MB | rules | load s | alerts | flows | allocations/packet |\n" +
-		"|---|---|---|---|---|---|---|---|---|---|---|\n")
-	for _, r := range benchRuns(pcap, dir) {
-		var best benchResult
-		for range 2 { // the best of two: what else the machine does only makes it slower
-			got, err := r.child(t)
-			if err != nil {
-				return err
-			}
-			if best.Wall == 0 || got.Wall < best.Wall {
-				best = got
-			}
-		}
-		table.WriteString(best.row(r))
-	}
-	beside, err := benchBeside(t, pcap, dir)
-	if err != nil {
-		return err
-	}
-	info, err := os.Stat(pcap)
-	if err != nil {
-		return err
-	}
-	fmt.Fprintf(&doc, "# Packets a second\n\nWritten by `make bench-packets` on %s.\n\n- machine:%s, %d cores, %s/%s\n- %s\n- capture: %d bytes, sha256 %s\n- rules: %s\n"+
-		"- HOME_NET [192.168.0.0/16,10.0.0.0/8,172.16.0.0/12], EXTERNAL_NET any, checksums not checked; the best of two runs, each in a process of its own\n\n%s\n%s\n",
-		time.Now().UTC().Format(time.DateOnly), strings.TrimRight(string(cpu), "\n"), runtime.NumCPU(), runtime.GOOS, runtime.GOARCH, runtime.Version(),
-		info.Size(), digest, filepath.Base(rulesetFile), table.String(), beside+benchPeers)
-	fmt.Print(doc.String())
-	if os.Getenv("BENCH_WRITE") == "" {
-		return nil
-	}
-	return os.WriteFile("../../../../docs/bench-packets.md", []byte(doc.String()), 0o644)
-}
-
-func fileDigest(name string) (string, error) {
-	f, err := os.Open(name)
-	if err != nil {
-		return "", err
-	}
-	defer f.Close() //nolint:errcheck // opened for reading only
-	h := sha256.New()
-	if _, err := io.Copy(h, f); err != nil {
-		return "", err
-	}
-	return fmt.Sprintf("%x", h.Sum(nil)), nil
 }

@@ -11,7 +11,6 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
-	"testing"
 	"time"
 )
 
@@ -153,39 +152,3 @@ func processCPU(pid int) time.Duration {
 	system, _ := strconv.ParseInt(fields[12], 10, 64)
 	return time.Duration(user+system) * 10 * time.Millisecond
 }
-
-// benchBeside measures Suricata and us in turn and gives the ratios of CPU time, "" when there is no Suricata.
-func benchBeside(t *testing.T, pcap, dir string) (string, error) {
-	s, err := findSuricata(t.Context())
-	if s == nil || err != nil {
-		return "", err
-	}
-	if err := s.prepare(dir); err != nil {
-		return "", err
-	}
-	var text strings.Builder
-	fmt.Fprintf(&text, "Suricata %s and Fengsui ran alternately, %d times, with one packet thread each. The figures are CPU seconds, without loading the rules:\n\n"+
-		"| run | Suricata | Fengsui | Suricata ÷ Fengsui |\n|---|---|---|---|\n", s.version, besideRounds)
-	for _, r := range benchRuns(pcap, dir) {
-		if r.Workers > 1 || r.Mode == "norules" {
-			continue
-		}
-		var theirs, ours time.Duration
-		for range besideRounds {
-			cpu, err := s.measure(t.Context(), dir, r.Mode, pcap)
-			if err != nil {
-				return "", err
-			}
-			got, err := r.child(t)
-			if err != nil {
-				return "", err
-			}
-			theirs, ours = theirs+cpu, ours+got.CPU
-		}
-		fmt.Fprintf(&text, "| %s%s | %.2f | %.2f | %.2f |\n", benchModes[r.Mode], r.label(), theirs.Seconds()/besideRounds, ours.Seconds()/besideRounds, theirs.Seconds()/ours.Seconds())
-	}
-	return text.String() + "\n", nil
-}
-
-// besideRounds is how often both are measured.
-const besideRounds = 3
