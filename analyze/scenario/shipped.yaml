@@ -445,6 +445,30 @@ steps:
 - match: {network.protocol: dns, fengsui.tx.anomalies|exists: true}
   bucket: {holds: 3, leak: 10m}
 ---
+scenario: dns-exploit-answer
+title: A DNS answer is crafted to attack its resolver
+title_zh: DNS 协议漏洞利用（恶意应答）
+level: high
+stage: access
+techniques: [T1190]
+by: [source.ip, destination.ip]
+steps:
+- match:
+    dns.type: answer
+    fengsui.tx.anomalies: [name_over_255, invalid_pointer, record_overrun, invalid_address_length, oversized_signature, excessive_iterations]
+---
+scenario: dns-exploit-query
+title: A DNS query is crafted to attack its server
+title_zh: DNS 协议漏洞利用（恶意查询）
+level: high
+stage: access
+techniques: [T1190]
+by: [source.ip, destination.ip]
+steps:
+- match:
+    dns.type: query
+    fengsui.tx.anomalies: [name_over_255, invalid_pointer, record_overrun, invalid_address_length, oversized_signature, tkey_missing]
+---
 scenario: dns-zone-transfer
 title: A whole zone was handed to the outside
 title_zh: DNS 区域传送泄露

@@ -1,7 +1,8 @@
 package dns
 
-// Anomalies are the names Transaction.Anomalies can hold, those of the rule keyword app-layer-event:dns. Never written.
+// Anomalies are the names Transaction.Anomalies can hold, those of the rule keyword app-layer-event:dns. Suricata lacks those of flaw.go. Never written.
 var Anomalies = []string{
-	"infinite_loop", "invalid_additionals", "invalid_authorities", "invalid_opcode", "malformed_data", "name_too_long", "not_a_request",
-	"not_a_response", "too_many_labels", "z_flag_set",
+	"excessive_iterations", "infinite_loop", "invalid_additionals", "invalid_address_length", "invalid_authorities", "invalid_opcode", "invalid_option",
+	"invalid_pointer", "malformed_data", "name_over_255", "name_too_long", "not_a_request", "not_a_response", "oversized_signature", "record_overrun",
+	"tkey_missing", "too_many_labels", "z_flag_set",
 }

@@ -50,6 +50,7 @@ type parser struct {
 	arena []byte // names and texts
 	// flags noted on the way
 	loop, long, labels bool
+	flaws              flaws
 	broken             string // the anomaly of the section that could not be read
 }
 
@@ -83,6 +84,7 @@ func (m *Message) Parse(b []byte) (anomalies []string, err error) {
 			m.RCode |= uint16(r.TTL>>24) << 4 // RFC 6891 6.1.3
 		}
 	}
+	m.flaws = p.flawsOf(m)
 	return p.anomalies(m), nil
 }
 
@@ -150,6 +152,7 @@ func (p *parser) records(to *[]Record, off, n int) (int, error) {
 		r.Raw = p.msg[next : next+size]
 		if len(*to) < recordsMax && len(p.arena) < arenaBytesMax {
 			r.Data = p.data(&r, next)
+			p.checkRecord(&r, next)
 			*to = append(*to, r)
 		}
 		off = next + size
@@ -172,6 +175,9 @@ func (p *parser) name(off int) ([]byte, int, bool) {
 			if next < 0 {
 				next = off + 1
 			}
+			if len(p.arena)-at > nameTextMax {
+				p.flaws |= flawName
+			}
 			return p.arena[at:len(p.arena):len(p.arena)], next, true
 		case c&0xc0 == 0xc0:
 			if off+1 >= len(p.msg) {
@@ -184,7 +190,9 @@ func (p *parser) name(off int) ([]byte, int, bool) {
 				p.loop, p.labels = true, p.labels || len(p.arena) > at
 				return p.arena[at:len(p.arena):len(p.arena)], next, true
 			}
-			off = c&0x3f<<8 | int(p.msg[off+1])
+			if off = c&0x3f<<8 | int(p.msg[off+1]); off < headerBytes {
+				p.flaws |= flawPointer
+			}
 		case c&0xc0 != 0:
 			return nil, 0, false
 		default:

@@ -121,6 +121,11 @@ func (p *Parser) message(c *proto.Context, dir flow.Direction, b []byte) *Transa
 	for _, a := range anomalies {
 		t.Anomaly(a)
 	}
+	for i := 0; t.flaws>>i != 0 && !p.mdns; i++ { // devices are careless with multicast DNS
+		if t.flaws>>i&1 != 0 {
+			t.Anomaly(flawNames[i])
+		}
+	}
 	// A flow whose first question was not captured has the server for its client.
 	if turned := c.Flow.Client.Port() == 53 && c.Flow.Server.Port() != 53; !p.mdns && !turned {
 		if t.Response && dir == flow.ToServer {

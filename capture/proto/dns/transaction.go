@@ -37,6 +37,7 @@ type Message struct {
 	Flags       uint16 // the second header word as sent
 	Response    bool
 	Opcode      uint8
+	flaws       flaws
 	RCode       uint16 // with the extended bits of an OPT record
 	Questions   []Question
 	Answers     []Record

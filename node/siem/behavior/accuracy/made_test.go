@@ -110,6 +110,10 @@ func (o *office) attack(name string, n int) {
 		o.resolve(me, agency(n), foe)
 	case "dns-flaw":
 		o.every(slow*2, 10, func(int) { o.add("dns", foe, resolver, 53, event.TXAnomalies, "malformed_data") })
+	case "dns-exploit-answer":
+		o.add("dns", me, foe, 53, event.DNSType, "answer", event.TXAnomalies, pick("oversized_signature", "name_over_255", "invalid_pointer", "record_overrun"))
+	case "dns-exploit-query":
+		o.add("dns", foe, resolver, 53, event.DNSType, "query", event.TXAnomalies, pick("tkey_missing", "name_over_255", "record_overrun"))
 	case "dns-zone-transfer":
 		o.add("dns", foe, resolver, 53, event.DNSQuestionType, "AXFR", event.DNSResponseCode, "NOERROR")
 	}

@@ -45,11 +45,11 @@ var recordings = []struct{ file, scenario string }{
 	{"pcaps/malcolm-zeek-asyncrat-detector-ae32d843.pcap", "calling-home"},
 	{"pcaps/ndpi-dns-tunnel-iodine.pcap", "dns-tunnel"},
 	{"pcaps/malcolm-proto-DNS.pcap", "dns-tunnel"},
-	{"pcaps/malcolm-SIGred-sigxploit.pcap", "dns-flaw"},
+	{"pcaps/malcolm-SIGred-sigxploit.pcap", "dns-exploit-answer"},
 }
 
 // foundBefore is how many of them scenarios are known to find.
-const foundBefore = 19
+const foundBefore = 20
 
 var harmless = []string{"ndpi-1kxun.pcap", "ndpi-wechat.pcap", "ndpi-alexa-app.pcapng", "zeek-postgresql-greenhouse-app.pcap", "zeek-redis-django-cloud.pcapng"}
 

@@ -1,0 +1,155 @@
+package dns
+
+import "encoding/binary"
+
+// flaws are shapes of a message by which the parsers of resolvers and servers are attacked. They become anomalies of the transaction.
+// A message that merely ends early has none.
+type flaws uint8
+
+// In the order of flawNames.
+const (
+	flawName      flaws = 1 << iota // a name that expands beyond 255 bytes
+	flawPointer                     // a compression pointer into the header, or in a circle
+	flawOverrun                     // a name or text that does not end within its record
+	flawAddress                     // an address record of another size than an address
+	flawSignature                   // a key or signature that nearly fills a message, and overflows 16 bits with its name
+	flawKeyRecord                   // a TKEY query without its TKEY record
+	flawWork                        // NSEC3 iterations that only exhaust a validator
+	flawOption                      // an EDNS option that does not end within its record; faulty devices send these too
+)
+
+var flawNames = [...]string{
+	"name_over_255", "invalid_pointer", "record_overrun", "invalid_address_length", "oversized_signature", "tkey_missing", "excessive_iterations", "invalid_option",
+}
+
+const (
+	typeSIG    = 24
+	typeKEY    = 25
+	typeRRSIG  = 46
+	typeNSEC   = 47
+	typeDNSKEY = 48
+	typeNSEC3  = 50
+	typeTKEY   = 249
+
+	nameTextMax       = 253      // 255 bytes as sent: RFC 1035 3.1
+	signatureBytesMax = 32 << 10 // RSA with 4096 bits takes 512
+	signerAt          = 18       // in the data of a signature
+	iterationsMax     = 2500     // RFC 5155 10.3
+)
+
+// checkRecord notes the flaws of a record whose data begin at off.
+func (p *parser) checkRecord(r *Record, off int) {
+	size := len(r.Raw)
+	if size == 0 { // as in an update that deletes
+		return
+	}
+	whole := true
+	switch r.Type {
+	case TypeA, TypeAAAA:
+		if r.Class == classInternet && (r.Type == TypeA && size != 4 || r.Type == TypeAAAA && size != 16) {
+			p.flaws |= flawAddress
+		}
+	case TypeNS, TypeCNAME, TypePTR, TypeDNAME:
+		whole = p.nameFits(off, off+size)
+	case TypeMX:
+		whole = p.nameFits(off+2, off+size)
+	case TypeSRV:
+		whole = p.nameFits(off+6, off+size)
+	case TypeSOA:
+		whole = p.nameFits(off, off+size) && p.nameFits(p.skipName(off), off+size-20)
+	case typeSIG, typeRRSIG, typeKEY, typeDNSKEY:
+		if size > signatureBytesMax {
+			p.flaws |= flawSignature
+		}
+		whole = r.Type == typeKEY || r.Type == typeDNSKEY || p.expand(off+signerAt, off+size)
+	case typeNSEC:
+		whole = p.expand(off, off+size)
+	case typeNSEC3:
+		if size >= 4 && binary.BigEndian.Uint16(r.Raw[2:]) > iterationsMax {
+			p.flaws |= flawWork
+		}
+	case TypeTXT:
+		at := 0
+		for at < size {
+			at += 1 + int(r.Raw[at])
+		}
+		whole = at == size
+	case TypeOPT:
+		at := 0
+		for at+4 <= size {
+			at += 4 + int(binary.BigEndian.Uint16(r.Raw[at+2:]))
+		}
+		if at > size {
+			p.flaws |= flawOption
+		}
+	}
+	if !whole {
+		p.flaws |= flawOverrun
+	}
+}
+
+// nameFits tells whether the name at off ends by end, and a pointer at its end stays within the message. It follows no pointer: data does that.
+func (p *parser) nameFits(off, end int) bool {
+	for off < end {
+		switch c := int(p.msg[off]); {
+		case c == 0:
+			return true
+		case c&0xc0 == 0xc0:
+			return off+2 <= end && c&0x3f<<8|int(p.msg[off+1]) < len(p.msg)
+		case c&0xc0 != 0:
+			return false
+		default:
+			off += 1 + c
+		}
+	}
+	return false
+}
+
+// expand is nameFits for a name that data does not read. The name is not kept, and adds none of the anomalies that Parse returns.
+func (p *parser) expand(off, end int) bool {
+	if !p.nameFits(off, end) {
+		return false
+	}
+	for length, jumps := -1, 0; off+1 < len(p.msg) && p.msg[off] != 0; {
+		c := int(p.msg[off])
+		if c&0xc0 == 0xc0 {
+			if off, jumps = c&0x3f<<8|int(p.msg[off+1]), jumps+1; off < headerBytes || jumps > jumpsMax {
+				p.flaws |= flawPointer
+				break
+			}
+		} else if off, length = off+1+c, length+1+c; length > nameTextMax {
+			p.flaws |= flawName
+			break
+		}
+	}
+	return true
+}
+
+// flawsOf returns all that a message has, once it is read.
+func (p *parser) flawsOf(m *Message) flaws {
+	if p.loop {
+		p.flaws |= flawPointer
+	}
+	if p.long {
+		p.flaws |= flawName
+	}
+	if !m.Response && p.broken == "" && len(m.Questions) > 0 && m.Questions[0].Type == typeTKEY && len(m.Answers)+len(m.Additionals) > 0 &&
+		!hasType(m.Answers, typeTKEY) && !hasType(m.Additionals, typeTKEY) && !onlyOptions(m) {
+		p.flaws |= flawKeyRecord
+	}
+	return p.flaws
+}
+
+func hasType(list []Record, kind uint16) bool {
+	for i := range list {
+		if list[i].Type == kind {
+			return true
+		}
+	}
+	return false
+}
+
+// onlyOptions tells a question as dig asks it.
+func onlyOptions(m *Message) bool {
+	return len(m.Answers) == 0 && len(m.Additionals) == 1 && m.Additionals[0].Type == TypeOPT
+}
