@@ -62,7 +62,7 @@ func (n *Node) openAccounts(*module.Host) error {
 	})
 	n.People = user.New(user.Config{
 		Ledger: n.Table(schema.TableUsers), Sealer: n.Cred.Sealer, Issuer: n.SiteName(), Rules: user.DefaultRules(), Settle: n.Settle, Logger: log, KiB: n.opt.hashKiB,
-		Site: n.Site, Signer: n.Signer(), Trust: n.Cred.Trust, Tree: &n.Lineage, Audit: n.Recorder, ReadOnly: n.Cluster.ReadOnly,
+		Documents: n.Documents(), Site: n.Site, Signer: n.Signer(), Trust: n.Cred.Trust, Tree: &n.Lineage, Audit: n.Recorder, ReadOnly: n.Cluster.ReadOnly,
 	})
 	c := n.Config.Console
 	n.CA = ca.New(ca.Config{

@@ -250,7 +250,7 @@ func (c *Caller) Refusal(o *Operation) *Problem {
 		return nil
 	case len(c.Session.Todo) > 0:
 		return Problemf(CodeNotAllowed, "first of all: "+c.Session.Todo[0], "a password of one's own and a second factor come before everything else")
-	case o.Need != "" && !user.May(c.Session.Account.Roles, o.Need):
+	case o.Need != "" && !c.Session.Account.May(o.Need):
 		return Problemf(CodeNotAllowed, "", "this takes the right %q, which none of your roles has", o.Need)
 	}
 	return nil

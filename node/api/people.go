@@ -273,12 +273,17 @@ type RoleList struct {
 	Rules   user.Rules           `json:"rules"`
 	Bounds  []user.Bound         `json:"bounds"`
 	Matters []user.ApprovalClass `json:"matters"` // that may take an approver
+
+	SiteRights []user.Right `json:"site_rights,omitempty" doc:"those that a role of the site's own may have"`
 }
 
 // RoleRights is one role.
 type RoleRights struct {
 	Role   user.Role    `json:"role"`
 	Rights []user.Right `json:"rights"`
+
+	Custom      bool   `json:"custom,omitempty" doc:"the site has defined it"`
+	Description string `json:"description,omitempty"`
 }
 
 // Roles returns what each role may do, and what is asked of logins.

@@ -190,7 +190,7 @@ func (s *Router) me(who *user.Session) Me {
 		out.Todo = []string{}
 	}
 	for _, r := range user.Rights() {
-		if user.May(a.Roles, r) {
+		if a.May(r) {
 			out.Rights = append(out.Rights, r)
 		}
 	}

@@ -15,15 +15,9 @@ func Days(n int) time.Duration { return time.Duration(n) * 24 * time.Hour }
 func userRoutes(s *Router) {
 	accessRoutes(s)
 	requestRoutes(s)
+	roleRoutes(s)
 	const tag = "users"
 	people := s.Core.People
-	Handle(s, tag, Operation{Method: "GET", Path: RouteRoles, ID: "roles", Need: user.RightLook, Summary: "What each role may do, and what is asked of logins"}, func(context.Context, *NoInput) (RoleList, error) {
-		out := RoleList{Rights: user.Rights(), Rules: people.Rules(), Bounds: new(user.Rules).Bounds(), Matters: user.Matters()}
-		for _, r := range user.Roles() {
-			out.Roles = append(out.Roles, RoleRights{r, append([]user.Right{}, r.Rights()...)})
-		}
-		return out, nil
-	})
 	Handle(s, tag, Operation{Method: "GET", Path: RouteUsers, ID: "users", Need: user.RightPeople, Summary: "Everybody who has an account here"}, func(context.Context, *NoInput) ([]User, error) {
 		list, err := people.Accounts()
 		out := []User{}
@@ -212,7 +206,7 @@ func mayName(who *Caller, roles []user.Role) error {
 		if r.IsOffice() && who.visiting() {
 			return Problemf(CodeNotAllowed, "ask somebody of this site", "an account of the role %s is beyond a visitor: it would outlast the admission", r)
 		}
-		if (r == user.RoleSecurity || r == user.RoleAuditor) && !user.May(who.Session.Account.Roles, user.RightRoles) {
+		if (r == user.RoleSecurity || r == user.RoleAuditor) && !who.Session.Account.May(user.RightRoles) {
 			return Problemf(CodeNotAllowed, "ask the node's operator: fengsui user", "an account of the role %s is beyond you: that office watches yours", r)
 		}
 	}

@@ -157,7 +157,7 @@ with --external, and sets up a second factor here.
 func groupSetCommand() command.Command {
 	return command.AtNode(command.Command{
 		Name: "group set", Args: "NAME --role ROLES [--external NAME] [--network CIDRS]", Summary: "create or replace a user group",
-		Help: `Members have the group's roles: duty, analyst, leader or unit. Members with the role unit see only the alerts about the group's networks.
+		Help: `Members have the group's roles: duty, analyst, leader, unit or custom ones. Members with the role unit see only the alerts about the group's networks.
 
     fengsui group set health-office --role unit --network 10.101.8.0/24`,
 	}, "the name of one group", func(f *command.Flags) command.Action {
@@ -184,7 +184,7 @@ func groupListCommand() command.Command {
 				return err
 			}
 			return command.PrintAll(f, groups, []string{"name", "roles", "networks", "external"}, func(g user.Group) []any {
-				return []any{g.Name, commas(f, g.Roles), userWords(g.Networks), cmp.Or(g.External, "-")}
+				return []any{g.Name, roleNames(f, g.Roles...), userWords(g.Networks), cmp.Or(g.External, "-")}
 			})
 		}
 	})

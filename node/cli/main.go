@@ -38,7 +38,8 @@ func ownCommands() []command.Command {
 		command.At(70, nodeRestoreCommand(), nodeRecoverCommand()),
 		command.At(90, siteRootCommand(), certificateRequestCommand(), userAddCommand(), userListCommand(), userResetCommand(), userUnlockCommand(),
 			userStopCommand(), userChangeCommand(), userRulesCommand(), userDirectoriesCommand(), groupSetCommand(), groupListCommand(),
-			groupRemoveCommand(), visitorAdmitCommand(), visitorListCommand(), visitorEndCommand(), requestListCommand(), requestShowCommand(),
+			groupRemoveCommand(), roleSetCommand(), roleListCommand(), roleRemoveCommand(),
+			visitorAdmitCommand(), visitorListCommand(), visitorEndCommand(), requestListCommand(), requestShowCommand(),
 			requestDecideCommand("agree", "approve a request (two-person approval)"), requestDecideCommand("decline", "reject an approval request")),
 		command.At(490, benchLedgerCommand(), benchStoreCommand(), apiCommand(), versionCommand(), completionCommand(), manCommand(), helpCommand()),
 	)

@@ -121,7 +121,7 @@ func userListCommand() command.Command {
 				for i, x := range u.Factors {
 					factors[i] = x.Kind
 				}
-				return []any{u.Number, u.Name, strings.TrimSpace(u.Full + " " + u.Unit), commas(f, u.Roles), userWords(u.Groups), commas(f, factors), command.When(u.Seen), userState(f, &u)}
+				return []any{u.Number, u.Name, strings.TrimSpace(u.Full + " " + u.Unit), roleNames(f, u.Roles...), userWords(u.Groups), commas(f, factors), command.When(u.Seen), userState(f, &u)}
 			})
 		},
 	}

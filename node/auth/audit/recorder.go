@@ -94,6 +94,9 @@ func (r *Recorder) Person(ctx context.Context, s *user.Session) context.Context 
 		}
 	}
 	who := strings.TrimSpace(s.Account.Name + " " + s.Account.Full)
+	for _, role := range s.Account.SiteRoles() { // the line has bits for the built-in ones only
+		who += " [" + string(role) + "]"
+	}
 	if s.Token != "" {
 		who += " by token " + s.Token
 	}

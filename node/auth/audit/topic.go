@@ -7,12 +7,13 @@ import (
 	"fengsui/cascade/issue"
 	"fengsui/node/auth/approval"
 	"fengsui/node/auth/user"
+	"fengsui/node/storage/docstore"
 )
 
 // Topics sort lines for who reads them. They are found when a line is read, so they may change from one version to the next.
 const (
 	TopicLogin   = "login"
-	TopicRights  = "rights" // accounts, groups, rules, visitors, the approver
+	TopicRights  = "rights" // accounts, roles, groups, rules, visitors, the approver
 	TopicPolicy  = "policy"
 	TopicData    = "data" // raw data read, masked values shown
 	TopicExport  = "export"
@@ -46,6 +47,10 @@ func (l Line) subject() string {
 		return TopicRights
 	case user.KindAccount, user.KindToken, user.KindRules, user.KindGroup, user.KindAdmission, user.KindDirectories, approval.KindStep:
 		return TopicRights
+	case docstore.KindChange:
+		if strings.HasPrefix(l.Object, user.RoleObject) {
+			return TopicRights
+		}
 	case issue.KindCommit, issue.KindHold, issue.KindLabel:
 		return TopicPolicy
 	case KindDisclosure, KindSearch:

@@ -24,7 +24,8 @@ func (b *Service) SetGroup(ctx context.Context, g Group) error {
 	if err := checkName(g.Name); err != nil {
 		return err
 	}
-	if err := checkRoles(g.Roles); err != nil {
+	rules, err := b.withSiteRoles(soleCharter(), g.Roles) // a group gives no office
+	if err != nil {
 		return err
 	}
 	if i := slices.IndexFunc(g.Roles, Role.IsOffice); i >= 0 {
@@ -39,7 +40,7 @@ func (b *Service) SetGroup(ctx context.Context, g Group) error {
 		}
 	}
 	g.Roles = append([]Role{}, union(g.Roles)...)
-	_, err := b.propose(ctx, KindGroup, groupCommand{Group: g, Charter: soleCharter()}) // a group gives no office
+	_, err = b.propose(ctx, KindGroup, groupCommand{Group: g, Charter: rules})
 	return err
 }
 

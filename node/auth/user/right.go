@@ -42,7 +42,7 @@ const (
 	RoleUnit     Role = "unit"     // 单位: sees only its own
 )
 
-// Roles lists all of them, as a person would. The audit knows a role by its place here: append.
+// Roles lists the built-in ones, as a person would. The audit knows a role by its place here: append.
 func Roles() []Role {
 	return []Role{RoleSystem, RoleSecurity, RoleAuditor, RoleDuty, RoleAnalyst, RoleLeader, RoleUnit}
 }
@@ -68,7 +68,7 @@ func (r Role) Rights() []Right {
 	return nil
 }
 
-// May tells whether one of the roles gives a right: the one place where that is decided.
+// May tells whether one of the built-in roles gives a right. For a person, ask Account.May: it also knows the site's own roles.
 func May(roles []Role, right Right) bool {
 	return slices.ContainsFunc(roles, func(r Role) bool { return slices.Contains(r.Rights(), right) })
 }
@@ -91,13 +91,16 @@ func ourCharter() (c charter) {
 	return c
 }
 
-func checkRoles(roles []Role) error {
-	if len(roles) > len(Roles()) {
+// checkRoles refuses all but built-in roles.
+func checkRoles(roles []Role) error { return checkAmong(roles, Roles()) }
+
+func checkAmong(roles, known []Role) error {
+	if len(roles) > len(known) {
 		return invalidf("%d roles are more than there are", len(roles))
 	}
 	for _, r := range roles {
-		if !slices.Contains(Roles(), r) {
-			return invalidf("there is no role %q: want %s", r, join(Roles()))
+		if !slices.Contains(known, r) {
+			return invalidf("there is no role %q: want %s", r, join(known))
 		}
 	}
 	return nil

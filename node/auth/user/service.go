@@ -16,6 +16,7 @@ import (
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/auth/user/assertion"
+	"fengsui/node/storage/docstore"
 )
 
 // Config says where people are kept and by which rules.
@@ -27,6 +28,8 @@ type Config struct {
 	Logger *slog.Logger              // nil = discard
 	Settle func(ctx context.Context) // waits until this node holds what was committed, so that people read what they wrote; nil = it always does
 	KiB    uint32                    // memory that checking a password takes; 0 = 32 MiB
+
+	Documents *docstore.Store // keeps the site's own roles; nil = it has none
 
 	Site     identity.Site
 	Signer   assertion.Signer        // vouches for the site's people below
@@ -69,6 +72,7 @@ type Service struct {
 	live    live
 	quiz    quiz
 	debts   debts
+	roles   *docstore.Collection[*roleDocument]
 }
 
 // hashingMax is how many passwords are checked at once.
@@ -88,8 +92,12 @@ func New(cfg Config) *Service {
 	if cfg.ReadOnly == nil {
 		cfg.ReadOnly = func() *ledger.ReadOnly { return nil }
 	}
+	var roles *docstore.Collection[*roleDocument]
+	if cfg.Documents != nil {
+		roles = docstore.Open[*roleDocument](cfg.Documents, rolesCollection, siteRolesMax)
+	}
 	return &Service{
-		cfg: cfg, log: cfg.Logger, hashing: make(chan struct{}, hashingMax),
+		cfg: cfg, roles: roles, log: cfg.Logger, hashing: make(chan struct{}, hashingMax),
 		gate:  gate{busy: map[uint32]chan struct{}{}},
 		live:  live{used: map[[32]byte]use{}, alone: map[[32]byte]sessionRecord{}},
 		debts: debts{more: make(chan struct{}, 1)},
@@ -127,6 +135,8 @@ type Account struct {
 	Seen     time.Time
 	From     string
 	Sessions int
+
+	granted []Right // by the site's own roles
 }
 
 // Factor is a second way to prove oneself.
@@ -149,6 +159,7 @@ func (b *Service) open(a *stored) (Account, error) {
 		Number: a.Number, Revision: a.Revision, Roles: a.roles(), Made: moment(a.Made), Until: moment(a.Until), Stopped: a.Stopped, Locked: moment(a.Locked),
 		Fresh: a.Fresh, Password: moment(a.Set), Recovery: len(a.Recovery), Seen: moment(a.Seen), Own: a.Roles, Groups: a.Groups, Source: a.Source,
 	}
+	out.granted = b.granted(out.Roles)
 	p, err := b.cfg.Sealer.Open(nil, a.Profile, []byte(profileContext))
 	if err == nil {
 		err = json.Unmarshal(p, &out.Profile)
@@ -222,7 +233,8 @@ func (b *Service) Add(ctx context.Context, p Profile, roles []Role, until time.T
 }
 
 func (b *Service) addBy(ctx context.Context, rules charter, p Profile, roles []Role, until time.Time, groups []string) (Account, string, error) {
-	if err := errors.Join(p.check(), checkRoles(roles)); err != nil {
+	rules, err := b.withSiteRoles(rules, roles)
+	if err = errors.Join(p.check(), err); err != nil {
 		return Account{}, "", err
 	}
 	if len(roles)+len(groups) == 0 {
@@ -268,13 +280,14 @@ func (p *Profile) check() error {
 // Alter changes an account. What somebody may do from now on ends the sessions in which they could do something else.
 func (b *Service) Alter(ctx context.Context, number uint32, c Change) (Account, error) {
 	old, err := b.Account(number)
-	if err = errors.Join(err, checkRoles(c.Roles)); err != nil {
+	rules, unknown := b.withSiteRoles(charterOf(old.Own), c.Roles)
+	if err = errors.Join(err, unknown); err != nil {
 		return old, err
 	}
 	if old.Source != "" && (c.Roles != nil || c.Groups != nil) || old.Source == SourceAbove && c.Until != nil {
 		return old, invalidf("what this account may do follows from its groups in the directory, or from its admission: change those")
 	}
-	cmd := accountCommand{Number: number, If: c.If, Roles: c.Roles, Groups: c.Groups, Stopped: c.Stopped, Charter: charterOf(old.Own)}
+	cmd := accountCommand{Number: number, If: c.If, Roles: c.Roles, Groups: c.Groups, Stopped: c.Stopped, Charter: rules}
 	if c.Profile != nil {
 		c.Profile.Name = old.Name // sessions, tokens and the audit know people by it
 		if err := c.Profile.check(); err != nil {

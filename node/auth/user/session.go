@@ -362,8 +362,9 @@ func (b *Service) grant(ctx context.Context, digest [32]byte, t tokenRecord) err
 	if slices.Contains(t.Rights, RightUsers) { // nobody manages accounts without seeing them
 		t.Rights = union(t.Rights, []Right{RightPeople})
 	}
+	owner := Account{Roles: a.roles(), granted: b.granted(a.roles())}
 	for _, r := range t.Rights {
-		if !May(a.roles(), r) {
+		if !owner.May(r) {
 			return &ledger.Refusal{Code: codeClash, Text: "the account has no right " + string(r) + " to give"}
 		}
 	}

@@ -101,7 +101,9 @@ func (b *Service) Pass(ctx context.Context, s *Session, to string) (string, erro
 	}
 	p := assertion.Pass{From: b.cfg.Site, To: site, Name: s.Account.Name, Full: s.Account.Full, Unit: b.cfg.Issuer, Issued: time.Now()}
 	for _, r := range s.Account.Roles {
-		p.Roles = append(p.Roles, string(r))
+		if r.BuiltIn() { // a site's own roles mean nothing elsewhere
+			p.Roles = append(p.Roles, string(r))
+		}
 	}
 	b.cfg.Audit.Happened(ctx, site.String(), "pass made")
 	return p.Sign(b.cfg.Signer)

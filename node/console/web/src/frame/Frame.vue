@@ -20,6 +20,7 @@ import { chooseTheme, dark } from '../theme'
 import { tree } from '../tree'
 import { useWatch } from '../watch'
 import { choose } from '../words'
+import { word } from '../words/node'
 import { clock } from '../words/say'
 
 /** What stands around every page. When the node falls silent the bar says so and the page greys: old numbers never pass for new ones. */
@@ -61,7 +62,7 @@ onBeforeUnmount(() => (document.title = t('name')))
         </template>
         <p>
           <b>{{ me }}</b>
-          <span class="note">{{ session.me?.roles.map((r) => t(`users.role.${r}`)).join(' · ') }}</span>
+          <span class="note">{{ session.me?.roles.map((r) => word('users.role', r)).join(' · ') }}</span>
         </p>
         <hr />
         <RouterLink to="/me">

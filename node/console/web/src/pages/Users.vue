@@ -19,6 +19,7 @@ import { called, listOf, offices, past, rolesOf, type User } from './people/peop
 import Requests from './people/Requests.vue'
 import RoleMatrix from './people/RoleMatrix.vue'
 import Secret from './people/Secret.vue'
+import SiteRoles from './people/SiteRoles.vue'
 import UserForm from './people/UserForm.vue'
 import UserPanel from './people/UserPanel.vue'
 import Visitors from './people/Visitors.vue'
@@ -42,6 +43,7 @@ const list = computed(() => data.value?.[1])
 const groups = computed(() => data.value?.[2] ?? [])
 const chosen = computed(() => users.value.find((u) => String(u.number) === route.params.number))
 const grantable = computed(() => list.value?.roles.map((r) => r.role).filter((r) => r !== 'security' && r !== 'auditor') ?? [])
+const builtIn = computed(() => grantable.value.filter((role) => !list.value?.roles.find((r) => r.role === role)?.custom))
 const holders = (role: string) => users.value.filter((u) => u.roles.includes(role) && !u.stopped && !past(u.until)).length
 const thin = computed(() => offices.filter((o) => holders(o) < 2))
 
@@ -123,8 +125,9 @@ const columns = computed(() => [
         </DataTable>
         <p v-if="!found.length" class="nothing">{{ t('users.nobody') }}</p>
         <RoleMatrix :list="list" :holders="holders" />
+        <SiteRoles :list="list" :holders="holders" @changed="reload" />
         <Groups :groups="groups" :users="users" :roles="grantable" @changed="reload" />
-        <Visitors v-if="tree.root?.parent" :parent="tree.root.parent" :roles="grantable" />
+        <Visitors v-if="tree.root?.parent" :parent="tree.root.parent" :roles="builtIn" />
       </template>
     </div>
     <div class="side">

@@ -6,11 +6,12 @@ import type { Schemas } from '../../api/client'
 import { word } from '../../words/node'
 import { offices } from './people'
 
-/** What each role may do, as the node decides it. A right to read shares its row with the right to change. */
+/** What each built-in role may do, as the node decides it. A right to read shares its row with the right to change. */
 const { list } = defineProps<{ list: Schemas['RoleList']; holders: (role: string) => number }>()
 const { t } = useI18n()
 const reading: Record<string, string> = { users: 'people', issue: 'policies', triage: 'alerts', sites: 'look' }
 const matters: Record<string, string> = { users: 'users', issue: 'policies', sites: 'sites', system: 'system', raw: 'raw' }
+const roles = computed(() => list.roles.filter((r) => !r.custom))
 const rows = computed(() => list.rights.filter((r) => !Object.values(reading).includes(r)))
 
 function cell(right: string, held: string[]) {
@@ -38,7 +39,7 @@ function cell(right: string, held: string[]) {
     <thead>
       <tr>
         <td />
-        <th v-for="{ role } in list.roles" :key="role" scope="col" :class="{ tint: offices.includes(role) }">
+        <th v-for="{ role } in roles" :key="role" scope="col" :class="{ tint: offices.includes(role) }">
           {{ word('users.role', role) }}
           <span class="note">{{ holders(role) }}</span>
         </th>
@@ -47,7 +48,7 @@ function cell(right: string, held: string[]) {
     <tbody>
       <tr v-for="right in rows" :key="right">
         <th scope="row">{{ word('users.right', right) }}</th>
-        <td v-for="{ role, rights } in list.roles" :key="role" :class="{ tint: offices.includes(role) }">
+        <td v-for="{ role, rights } in roles" :key="role" :class="{ tint: offices.includes(role) }">
           <i v-if="cell(right, rights) === 'may'" class="is-may" role="img" :aria-label="t('users.cell.may')"><Check aria-hidden="true" /></i>
           <i v-else :class="`is-${cell(right, rights)}`">{{ t(`users.cell.${cell(right, rights)}`) }}</i>
         </td>

@@ -15,6 +15,7 @@ export const whole = (call: Call) => bytesOf(call.body).length === call.bytes
 function said(name: string, value: unknown): string {
   if (name === 'body') return textOf(value as string).trimEnd() // of a policy
   if (name === 'roles') return rolesOf(value as string[])
+  if (name === 'rights') return listOf((value as string[]).map((r) => word('users.right', r)))
   if (name === 'kind') return word('requests.kind', value as string)
   if (name === 'second') return listOf((value as string[]).map((m) => word('users.matter', m)))
   return typeof value === 'string' ? value : JSON.stringify(value)

@@ -1,0 +1,67 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"slices"
+
+	"fengsui/node/auth/user"
+)
+
+// RouteRole names one of the site's own roles.
+const RouteRole = RouteRoles + "/{role}"
+
+// roleRoutes let the security administrator define roles. Giving them to people is the system administrator's part.
+func roleRoutes(s *Router) {
+	const tag = "users"
+	people := s.Core.People
+	Handle(s, tag, Operation{Method: "GET", Path: RouteRoles, ID: "roles", Need: user.RightLook, Summary: "What each role may do, and what is asked of logins"}, func(context.Context, *NoInput) (RoleList, error) {
+		out := RoleList{Rights: user.Rights(), Rules: people.Rules(), Bounds: new(user.Rules).Bounds(), Matters: user.Matters(), SiteRights: user.SiteRoleRights()}
+		for _, r := range user.Roles() {
+			out.Roles = append(out.Roles, RoleRights{Role: r, Rights: append([]user.Right{}, r.Rights()...)})
+		}
+		own, err := people.SiteRoles()
+		for _, r := range own {
+			out.Roles = append(out.Roles, RoleRights{Role: r.Role, Rights: r.Rights, Custom: true, Description: r.Description})
+		}
+		return out, err
+	})
+	Handle(s, tag, Operation{Method: "POST", Path: RouteRoles, ID: "set-role", Need: user.RightRoles, Approval: user.ApproveUsers, Summary: "Define a role of the site's own, or replace it"}, func(ctx context.Context, in *Body[user.SiteRole]) (struct{}, error) {
+		if err := mayDefine(CallerOf(ctx), in.Body.Role); err != nil {
+			return struct{}{}, err
+		}
+		return struct{}{}, personal(people.SetRole(ctx, in.Body))
+	})
+	type role struct {
+		Role user.Role `path:"role" maxLength:"64"`
+	}
+	Handle(s, tag, Operation{Method: "DELETE", Path: RouteRole, ID: "remove-role", Need: user.RightRoles, Approval: user.ApproveUsers, Summary: "Remove one that nobody holds"}, func(ctx context.Context, in *role) (struct{}, error) {
+		if err := mayDefine(CallerOf(ctx), in.Role); err != nil {
+			return struct{}{}, err
+		}
+		return struct{}{}, personal(people.RemoveRole(ctx, in.Role))
+	})
+}
+
+// mayDefine refuses the holder of a role, who would raise their own rights, and visitors, whose role would outlast their admission.
+func mayDefine(who *Caller, role user.Role) error {
+	switch {
+	case who.visiting():
+		return Problemf(CodeRefused, "ask somebody of this site", "a visitor cannot define roles")
+	case who.Session != nil && slices.Contains(who.Session.Account.SiteRoles(), role):
+		return ownRights()
+	}
+	return nil
+}
+
+// SetRole defines a role of the site's own, or replaces it.
+func (c *Client) SetRole(ctx context.Context, r user.SiteRole) error {
+	_, err := Call[struct{}](ctx, c, http.MethodPost, RouteRoles, nil, r)
+	return err
+}
+
+// RemoveRole removes one that nobody holds.
+func (c *Client) RemoveRole(ctx context.Context, name string) error {
+	_, err := Call[struct{}](ctx, c, http.MethodDelete, Fill(RouteRole, name), nil, nil)
+	return err
+}

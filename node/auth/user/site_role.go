@@ -1,0 +1,211 @@
+package user
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"fengsui/node/storage/docstore"
+)
+
+// A site's own roles lie in the document store, and accounts and groups hold only their names. So a node of an earlier release applies every command
+// alike, and gives nothing for a name that it does not know.
+
+// SiteRole is a role that a site has defined itself.
+type SiteRole struct {
+	Role        Role    `json:"role" minLength:"1" maxLength:"64"`
+	Rights      []Right `json:"rights" minItems:"1"`
+	Description string  `json:"description,omitempty" maxLength:"200"`
+}
+
+type roleDocument struct {
+	docstore.Head
+	SiteRole
+}
+
+// Limits of a site's own roles.
+const (
+	siteRolesMax    = 64
+	heldRolesMax    = 16 // in one account or group
+	roleBytesMax    = 64
+	roleLettersMax  = 200 // of a description
+	rolesCollection = "roles"
+)
+
+// RoleObject begins what the audit calls a site's own role.
+const RoleObject = "role "
+
+// reservedRoleNames are read as something else: the first by the command line and the audit, the others by whoever approves a change.
+var reservedRoleNames = []Role{"none", "系统管理员", "安全管理员", "审计员", "值班员", "分析员", "领导", "单位"}
+
+// BuiltIn tells a role of the program from one that a site has defined.
+func (r Role) BuiltIn() bool { return slices.Contains(Roles(), r) }
+
+// SiteRoleRights lists the rights that a site's own role may have. The others make up the three administrative roles, and stay with them.
+func SiteRoleRights() []Right {
+	return []Right{RightLook, RightAlerts, RightTriage, RightRaw, RightPolicies, RightPeople, RightOwn, RightCases}
+}
+
+// prerequisites returns the rights of which a role needs one beside r: nobody acts on what they cannot see.
+func (r Right) prerequisites() []Right {
+	switch r {
+	case RightAlerts, RightPolicies, RightPeople:
+		return []Right{RightLook}
+	case RightTriage, RightRaw:
+		return []Right{RightAlerts}
+	case RightCases:
+		return []Right{RightAlerts, RightOwn}
+	}
+	return nil
+}
+
+func (r *SiteRole) check() error {
+	odd := func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) && c != '-' && c != '_' }
+	switch lower := Role(strings.ToLower(string(r.Role))); {
+	case r.Role == "" || len(r.Role) > roleBytesMax || strings.ContainsFunc(string(r.Role), odd):
+		return invalidf("the role name %.80q: want up to %d bytes of letters, digits, - and _", r.Role, roleBytesMax)
+	case lower.BuiltIn() || slices.Contains(reservedRoleNames, lower):
+		return invalidf("the role name %s is reserved, and built-in roles cannot be changed: choose another name", r.Role)
+	case utf8.RuneCountInString(r.Description) > roleLettersMax:
+		return invalidf("the description of a role has at most %d characters", roleLettersMax)
+	case len(r.Rights) == 0:
+		return invalidf("a role needs a right")
+	}
+	for _, right := range r.Rights {
+		switch needs := right.prerequisites(); {
+		case !slices.Contains(Rights(), right):
+			return invalidf("there is no right %.80q: want %s", right, join(SiteRoleRights()))
+		case !slices.Contains(SiteRoleRights(), right):
+			return invalidf("the right %s stays with the system administrator, the security administrator or the auditor: want %s", right, join(SiteRoleRights()))
+		case needs != nil && !slices.ContainsFunc(needs, func(n Right) bool { return slices.Contains(r.Rights, n) }):
+			return invalidf("the right %s needs one of these beside it: %s", right, join(needs))
+		}
+	}
+	return nil
+}
+
+func (b *Service) roleDocuments() (map[string]*roleDocument, error) {
+	if b.roles == nil {
+		return nil, nil
+	}
+	return b.roles.All()
+}
+
+// SiteRoles lists the site's own roles by name.
+func (b *Service) SiteRoles() ([]SiteRole, error) {
+	all, err := b.roleDocuments()
+	list := make([]SiteRole, 0, len(all))
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		list = append(list, all[name].SiteRole)
+	}
+	return list, err
+}
+
+// SetRole defines a role or replaces it. Its holders have the new rights from their next call on.
+func (b *Service) SetRole(ctx context.Context, r SiteRole) error {
+	if b.roles == nil {
+		return invalidf("this node keeps no roles of the site's own")
+	}
+	if err := r.check(); err != nil {
+		return err
+	}
+	r.Rights = union(r.Rights)
+	err := docstore.Retry(func() error {
+		all, err := b.roles.All()
+		if err != nil {
+			return err
+		}
+		d := &roleDocument{docstore.Head{ID: string(r.Role)}, r}
+		if old := all[d.ID]; old != nil {
+			d.Version = old.Version
+		}
+		return b.cfg.Documents.Commit(ctx, RoleObject+d.ID, "rights: "+join(r.Rights), b.roles.Put(d))
+	})
+	if errors.Is(err, docstore.ErrFull) {
+		return refuse(codeFull, "%d roles are as many as a site may define", siteRolesMax)
+	}
+	return err
+}
+
+// RemoveRole removes a role that no account and no group holds, so that a later one of its name begins without holders.
+func (b *Service) RemoveRole(ctx context.Context, name Role) error {
+	return docstore.Retry(func() error {
+		all, err := b.roleDocuments()
+		if err != nil {
+			return err
+		}
+		if all[string(name)] == nil {
+			return refuse(codeMissing, "the site has defined no role %.80q", name)
+		}
+		if err := b.checkUnheld(name); err != nil {
+			return err
+		}
+		return b.cfg.Documents.Commit(ctx, RoleObject+string(name), "removed", b.roles.Remove(all[string(name)]))
+	})
+}
+
+func (b *Service) checkUnheld(name Role) error {
+	groups, err := b.Groups()
+	if err != nil {
+		return err
+	}
+	if i := slices.IndexFunc(groups, func(g Group) bool { return slices.Contains(g.Roles, name) }); i >= 0 {
+		return refuse(codeClash, "the group %s has the role %s: take it away first", groups[i].Name, name)
+	}
+	people, err := b.Accounts()
+	if i := slices.IndexFunc(people, func(a Account) bool { return slices.Contains(a.Own, name) }); i >= 0 {
+		return refuse(codeClash, "the account %s has the role %s: take it away first", people[i].Name, name)
+	}
+	return err
+}
+
+// siteRolesOf returns those among roles that are not built in.
+func siteRolesOf(roles []Role) []Role { return slices.DeleteFunc(slices.Clone(roles), Role.BuiltIn) }
+
+// SiteRoles returns those of the account's roles that its site has defined.
+func (a *Account) SiteRoles() []Role { return siteRolesOf(a.Roles) }
+
+// May tells whether one of the account's roles gives a right.
+func (a *Account) May(right Right) bool {
+	return May(a.Roles, right) || slices.Contains(a.granted, right)
+}
+
+// granted returns the rights that the site's own roles give to the holder of roles. An auditor gets none: a node of an earlier release may have
+// put one into a group with such a role.
+func (b *Service) granted(roles []Role) (rights []Right) {
+	own := siteRolesOf(roles)
+	if len(own) == 0 || slices.Contains(roles, RoleAuditor) {
+		return nil
+	}
+	all, err := b.roleDocuments()
+	if err != nil {
+		b.log.Error("the site's own roles cannot be read, and give no rights meanwhile", "error", err)
+		return nil
+	}
+	for _, name := range own {
+		if d := all[string(name)]; d != nil {
+			rights = union(rights, d.Rights)
+		}
+	}
+	return slices.DeleteFunc(rights, func(r Right) bool { return !slices.Contains(SiteRoleRights(), r) })
+}
+
+// withSiteRoles refuses roles that are neither built in nor defined, and returns the charter in which an auditor holds none of the defined ones.
+func (b *Service) withSiteRoles(c charter, roles []Role) (charter, error) {
+	defined, err := b.SiteRoles()
+	if err != nil {
+		return c, err
+	}
+	known := Roles()
+	for _, r := range defined {
+		known, c.Apart = append(known, r.Role), append(c.Apart, [2]Role{RoleAuditor, r.Role})
+	}
+	if len(roles) > heldRolesMax {
+		return c, invalidf("an account or a group has at most %d roles", heldRolesMax)
+	}
+	return c, checkAmong(roles, known)
+}

@@ -1,0 +1,89 @@
+<script setup lang="ts">
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { client, take, type Schemas } from '../../api/client'
+import { useAction } from '../../load'
+import Ask from '../../parts/Ask.vue'
+import DataTable from '../../parts/DataTable.vue'
+import { may, session } from '../../session'
+import { word } from '../../words/node'
+import { filed, listOf } from './people'
+import Ticks from './Ticks.vue'
+
+/** The roles that the site has defined itself. Nobody changes one that they hold. */
+const { list } = defineProps<{ list: Schemas['RoleList']; holders: (role: string) => number }>()
+const emit = defineEmits<{ changed: [] }>()
+const { t } = useI18n()
+const { run, wrong } = useAction()
+const roles = computed(() => list.roles.filter((r) => r.custom))
+const form = ref<{ role: string; rights: string[]; description: string; known: boolean }>()
+const removing = ref('')
+
+function edit(r?: Schemas['RoleRights']) {
+  form.value = { role: r?.role ?? '', rights: r?.rights ?? [], description: r?.description ?? '', known: !!r }
+}
+function close() {
+  form.value = undefined
+  removing.value = wrong.value = ''
+  emit('changed')
+}
+function save() {
+  const { role, rights, description, known } = form.value!
+  if (!known && list.roles.some((r) => r.role === role)) return void (wrong.value = t('site_roles.taken'))
+  if (!rights.length) return void (wrong.value = t('site_roles.no_rights'))
+  return run(() =>
+    take(client.POST('/api/v1/roles', { body: { role, rights, description } }))
+      .catch(filed)
+      .then(close),
+  )
+}
+const remove = () =>
+  run(() =>
+    take(client.DELETE('/api/v1/roles/{role}', { params: { path: { role: removing.value } } }))
+      .catch(filed)
+      .then(close),
+  )
+</script>
+
+<template>
+  <header class="head">
+    <h2 class="region">{{ t('site_roles.title') }}</h2>
+    <span class="note clip">{{ t('site_roles.help') }}</span>
+    <button v-if="may('roles')" class="link end" @click="edit()">{{ t('site_roles.add') }}…</button>
+  </header>
+  <DataTable v-if="roles.length" v-slot="{ row: r }" :rows="roles" row-key="role">
+    <td>{{ r.role }}</td>
+    <td>{{ listOf(r.rights.map((right) => word('users.right', right))) }}</td>
+    <td class="second">{{ r.description || '—' }}</td>
+    <td class="second">{{ t('site_roles.holders', { n: holders(r.role) }) }}</td>
+    <td class="number">
+      <span v-if="may('roles') && !session.me?.roles.includes(r.role)" class="inline">
+        <button class="button small" @click="edit(r)">{{ t('users.change') }}</button>
+        <button class="button small" @click="removing = r.role">{{ t('groups.remove') }}…</button>
+      </span>
+    </td>
+  </DataTable>
+  <p v-else class="nothing">{{ t('site_roles.none') }}</p>
+  <Ask v-if="form" :title="form.known ? form.role : t('site_roles.add')" :verb="t('users.save')" :wrong="wrong" @yes="save" @no="close">
+    <label v-if="!form.known" class="labelled">
+      {{ t('site_roles.name') }}
+      <input v-model.trim="form.role" required />
+    </label>
+    <Ticks v-model="form.rights" :title="t('site_roles.rights')" :values="list.site_rights ?? []" words="users.right" />
+    <p class="note">{{ t('site_roles.limits') }}</p>
+    <label class="labelled">
+      {{ t('site_roles.description') }}
+      <input v-model.trim="form.description" maxlength="200" />
+    </label>
+  </Ask>
+  <Ask
+    v-if="removing"
+    :title="t('site_roles.remove_ask', { name: removing })"
+    :then="[t('site_roles.remove_then')]"
+    :verb="t('groups.remove')"
+    :wrong="wrong"
+    danger
+    @yes="remove"
+    @no="close"
+  />
+</template>
