@@ -7,6 +7,8 @@
 //  2. What happens on a machine, or goes out from it, belongs to the attack that has got furthest there; among equals, the latest. A scan gets nowhere.
 //  3. Anything else begins an attack. One that has been silent for [Gap] is over, and one with a single stage is not reported.
 //
+// Attacks of different addresses are related without being merged: a [Sketch] compares their payloads, and [ToolOf] and [FamilyOf] name what they used.
+//
 // [RolesOf] is the one place that tells the attacker of an alert from its victim.
 //
 // [Join] is a pure function: sites that hold the same alerts see the same attacks.

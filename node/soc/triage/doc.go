@@ -4,7 +4,8 @@
 // same name without being told, and nothing is written or looked up when an alert is raised. Groups are gathered when somebody looks: those of the last days from
 // the ledger into memory, older ones by the event store.
 //
-// Groups that belong together are shown as an [Attack], which is derived as they are (analyze/correlate).
+// Groups that belong together are shown as an [Attack], which is derived as they are (analyze/correlate). So is what resembles a group at other
+// sources: [Service.Similar].
 //
 // What people do is acts (cascade/acts carries them through the tree). How a group stands is derived from its acts alone, so sites that hold the same acts agree.
 // An act is judged once, where it is entered, by what that site knew; none is ever removed, and undoing one is another.

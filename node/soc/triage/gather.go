@@ -34,7 +34,7 @@ func add(groups map[ID]*Group, part *Group) (before, after *Group) {
 	part.active.set(part.Last)
 	for _, text := range []*string{
 		&part.Detector, &part.Rule, &part.Indicator, &part.Entity, &part.Msg, &part.Category, &part.Zone, &part.Asset,
-		&part.AttackerAsset, &part.VictimAsset, &part.TitleZH, &part.Techniques,
+		&part.AttackerAsset, &part.VictimAsset, &part.TitleZH, &part.Techniques, &part.Payload, &part.Family,
 	} {
 		if len(*text) > textMax {
 			*text = strings.ToValidUTF8((*text)[:textMax], "") + cutMark

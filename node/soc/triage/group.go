@@ -1,6 +1,7 @@
 package triage
 
 import (
+	"cmp"
 	"fmt"
 	"math/bits"
 	"strings"
@@ -61,6 +62,9 @@ type Group struct {
 	Techniques string          `json:"techniques,omitempty" doc:"of ATT&CK, with spaces between"`
 	category.Buckets
 
+	Payload string `json:"-"` // of the newest alert that quotes one; "" for groups from the event store
+	Family  string `json:"-"` // of malware, where the rule names one
+
 	Newest uint64    `json:"-"` // the number by which this site's ledger finds that alert
 	Packet time.Time `json:"-"` // that alert's own time, also where Last is that of its detection
 	place  int       // in recent.list, from 1; 0 for groups from the event store
@@ -90,6 +94,7 @@ func join(a, b *Group) *Group {
 		sum.active[i] |= word
 	}
 	sum.Count, sum.Level = a.Count+b.Count, min(a.Level, b.Level)
+	sum.Payload = cmp.Or(b.Payload, a.Payload)
 	if !b.Known() {
 		sum.Roles = a.Roles
 	}

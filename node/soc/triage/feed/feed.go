@@ -56,6 +56,7 @@ func Part(a *api.Alert) *triage.Group {
 		Level:    min(max(a.Level, 1), 4), Msg: a.Msg, Category: a.Category, Port: a.DestPort, Zone: a.Zone, Asset: a.Asset, Count: max(a.Count, 1),
 		TitleZH: strings.Join(a.Metadata["title_zh"], " "), Last: a.Detected, Received: a.Received, SourcePort: a.SrcPort, Packet: a.Time,
 		Roles: a.Roles, Stage: stageOf(a), Techniques: strings.Join(a.Metadata[correlate.LabelTechnique], " "),
+		Payload: correlate.PayloadOf(a.Detector, a.Metadata, a.Line), Family: correlate.FamilyOf(a.Metadata),
 	}
 	g.Buckets = category.Of(category.Signs{Detector: g.Detector, Class: g.Category, Stage: string(g.Stage), Techniques: g.Techniques, Port: g.Port})
 	if a.SID != 0 {

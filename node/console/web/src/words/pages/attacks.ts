@@ -11,6 +11,13 @@ export default {
     all: ['全部攻击链', 'All attacks'],
     some_steps: ['此处及按钮仅涉及 {all} 组中的 {n} 组，完整内容见下方列表', 'These, and the buttons, cover {n} of {all} groups; the list below has all'],
     gravest: ['只列出最严重的 {n} 条', 'Only the {n} most severe are listed'],
+    similar: {
+      title: ['其他来源的相似攻击', 'Similar attacks from other sources'],
+      payload: ['载荷相似度 {n}%', 'payload {n}% alike'],
+      tool: ['相同工具：{tool}', 'same tool: {tool}'],
+      rules: ['命中规则重合 {n}%', '{n}% of the same rules'],
+      more: ['共 {all} 个来源，仅列出最相似的 {n} 个', 'The {n} most similar of {all} sources'],
+    },
     stage: {
       reconnaissance: ['侦察', 'Recon'],
       access: ['尝试入侵', 'Access'],

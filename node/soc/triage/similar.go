@@ -1,0 +1,180 @@
+package triage
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/analyze/alert"
+	"fengsui/analyze/correlate"
+	"fengsui/gmcrypto/identity"
+)
+
+const (
+	similarMax = 20
+	// commonRulesMin keeps two sources apart that have only set off what everybody does.
+	commonRulesMin = 3
+)
+
+// Reasons for which two groups are similar, the strongest first.
+const (
+	ByPayload = "payload"
+	ByTool    = "tool"
+	ByRules   = "rules"
+)
+
+// SimilarGroup is a group of another source that resembles the one that was asked about.
+type SimilarGroup struct {
+	Group      Group  `json:"group"`
+	Source     string `json:"source" doc:"its attacker; where none is known, its source or entity"`
+	Reason     string `json:"reason" enum:"payload,tool,rules" doc:"a similar payload, the same tool, malware or file, or much the same set of rules from both sources"`
+	Similarity int    `json:"similarity" doc:"in percent"`
+	Tool       string `json:"tool,omitempty"`
+}
+
+// Similar is what resembles a group at other sources.
+type Similar struct {
+	Groups  []SimilarGroup `json:"groups" doc:"the best of each source, at most 20"`
+	Sources int            `json:"sources" doc:"how many there are in all"`
+}
+
+// actor is who is behind a group. A private address or a host's name means something at one site only.
+type actor struct {
+	site identity.Site
+	name string
+}
+
+func (g *Group) actor() actor {
+	name := cmp.Or(g.Attacker, g.Source, g.Entity, g.Target)
+	if a, err := netip.ParseAddr(name); err == nil && a.IsGlobalUnicast() && !a.IsPrivate() {
+		return actor{name: name}
+	}
+	return actor{g.Origin, name}
+}
+
+// toolIndicators are the kinds of indicator that stand for a file or a client program, and not for an address.
+var toolIndicators = []string{"yara", "md5", "sha1", "sha256", "sha512", "sm3", "ja3", "ja4", "hassh"}
+
+// tool names what the attacker used: such an indicator, or else what the title or the metadata of the rule says.
+func (g *Group) tool(byTitle map[string]string) string {
+	if kind, _, _ := strings.Cut(g.Indicator, ":"); slices.Contains(toolIndicators, kind) {
+		return g.Indicator
+	}
+	if g.Family != "" {
+		return g.Family
+	}
+	name, known := byTitle[g.Msg]
+	if !known {
+		name = correlate.ToolOf(g.Msg)
+		byTitle[g.Msg] = name
+	}
+	return name
+}
+
+// Similar finds the groups of other sources that resemble one, among those in memory: each is looked at twice, and none is compared with any but that one.
+func (d *Service) Similar(ctx context.Context, id ID) (Similar, error) {
+	g, err := d.find(ctx, id)
+	if err != nil {
+		return Similar{}, err
+	}
+	all, _, err := d.recent.all(ctx)
+	if err != nil {
+		return Similar{}, err
+	}
+	standings, err := d.standingsOf(all)
+	if err != nil {
+		return Similar{}, err
+	}
+	now, rows := time.Now(), make([]row, 0, len(all))
+	for i, other := range all {
+		if state := standings[i].at(now, other).State; state != StateFalse {
+			rows = append(rows, row{group: other, standing: standings[i], state: state})
+		}
+	}
+	best := resembling(g, rows)
+	out := Similar{Groups: []SimilarGroup{}, Sources: len(best)}
+	for _, r := range best[:min(len(best), similarMax)] {
+		found := SimilarGroup{Group: *r.group, Source: r.group.actor().name, Reason: r.reason, Similarity: r.similarity, Tool: r.tool}
+		found.Group.Standing = r.standing.at(now, r.group)
+		out.Groups = append(out.Groups, found)
+	}
+	return out, nil
+}
+
+type resemblance struct {
+	row
+	reason, tool string
+	similarity   int
+}
+
+func (a resemblance) compare(b resemblance) int {
+	reasons := []string{ByPayload, ByTool, ByRules}
+	return cmp.Or(
+		slices.Index(reasons, a.reason)-slices.Index(reasons, b.reason), b.similarity-a.similarity, b.group.Last.Compare(a.group.Last), cmp.Compare(a.group.ID, b.group.ID),
+	)
+}
+
+// resembling returns the best of each other actor, the best first.
+func resembling(g *Group, rows []row) []resemblance {
+	me, byTitle, best := g.actor(), map[string]string{}, map[actor]resemblance{}
+	tool, byRules := g.tool(byTitle), ruleOverlaps(me, rows)
+	var payload, theirs correlate.Sketch
+	payload.Set(g.Payload)
+	for _, r := range rows {
+		who, found := r.group.actor(), resemblance{row: r}
+		if who == me || who.name == "" {
+			continue
+		}
+		if g.Payload != "" && r.group.Payload != "" {
+			theirs.Set(r.group.Payload)
+			found.similarity = payload.Similarity(&theirs)
+		}
+		switch {
+		case found.similarity >= correlate.SimilarFrom:
+			found.reason = ByPayload
+		case tool != "" && r.group.tool(byTitle) == tool:
+			found.reason, found.similarity, found.tool = ByTool, 100, tool
+		case byRules[who] > 0 && r.group.Detector == g.Detector && r.group.Rule == g.Rule:
+			found.reason, found.similarity = ByRules, byRules[who]
+		default:
+			continue
+		}
+		if before, ok := best[who]; !ok || found.compare(before) < 0 {
+			best[who] = found
+		}
+	}
+	return slices.SortedFunc(maps.Values(best), resemblance.compare)
+}
+
+// ruleOverlaps returns the actors that have set off much the same signatures and Sigma rules as one, as two runs of a tool do. Other detectors have
+// too few rules to tell tools apart.
+func ruleOverlaps(me actor, rows []row) map[actor]int {
+	type hit struct {
+		actor
+		rule string
+	}
+	type tally struct{ all, common int }
+	hits, tallies, out := map[hit]bool{}, map[actor]tally{}, map[actor]int{}
+	for _, r := range rows {
+		if g := r.group; g.Detector == alert.Signature || g.Detector == alert.Sigma {
+			hits[hit{g.actor(), g.Rule}] = true
+		}
+	}
+	for h := range hits {
+		t := tallies[h.actor]
+		if t.all++; hits[hit{me, h.rule}] {
+			t.common++
+		}
+		tallies[h.actor] = t
+	}
+	for who, t := range tallies {
+		if overlap := correlate.Overlap(t.common, t.all, tallies[me].all); t.common >= commonRulesMin && overlap >= correlate.SimilarFrom {
+			out[who] = overlap
+		}
+	}
+	return out
+}

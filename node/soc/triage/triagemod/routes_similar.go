@@ -1,0 +1,22 @@
+package triagemod
+
+import (
+	"context"
+
+	"fengsui/node/api"
+	"fengsui/node/auth/user"
+	"fengsui/node/soc/triage"
+)
+
+// RouteSimilarGroups lists what resembles a group at other sources.
+const RouteSimilarGroups = api.Prefix + "/triage/groups/{id}/similar"
+
+func similarRoutes(s *api.Router, groups *Adapter) {
+	type which struct {
+		ID triage.ID `path:"id" maxLength:"64" doc:"of a group"`
+	}
+	api.Handle(s, "triage", api.Operation{Method: "GET", Path: RouteSimilarGroups, ID: "similar-alert-groups", Need: user.RightAlerts, Summary: "Groups of other sources with a similar payload or the same tool"},
+		func(ctx context.Context, in *which) (triage.Similar, error) {
+			return Triaged(groups.Similar(ctx, in.ID))
+		})
+}
