@@ -1,0 +1,29 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { Schemas } from '../../api/client'
+import DataTable from '../../parts/DataTable.vue'
+import Topic from '../../parts/Topic.vue'
+import { told } from '../../words/node'
+import { count } from '../../words/say'
+
+/** The systems of other departments to which this node forwards alerts and events. */
+defineProps<{ receivers: Schemas['ShareStatus'][] }>()
+const { t } = useI18n()
+const numbers = ['sent', 'left', 'refused', 'missed'] as const
+const columns = computed(() => [t('receivers.name'), t('receivers.state'), ...numbers.map((n) => ({ label: t(`receivers.${n}`), number: true }))])
+</script>
+
+<template>
+  <Topic class="dense" :title="t('receivers.title')" :note="t('receivers.help')">
+    <DataTable v-if="receivers?.length" v-slot="{ row: r }" :columns :rows="receivers" row-key="name">
+      <td>
+        {{ r.name }}
+        <span class="note">{{ r.type }}</span>
+      </td>
+      <td :class="r.error ? 'bad' : 'second'" :title="told(r.error)">{{ told(r.error) || t('receivers.well') }}</td>
+      <td v-for="n in numbers" :key="n" class="number" :class="{ second: !r[n] }">{{ count(r[n]) }}</td>
+    </DataTable>
+    <p v-else class="second">{{ t('receivers.none') }}</p>
+  </Topic>
+</template>
