@@ -1,10 +1,15 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"go/ast"
+	"io/fs"
 	"os"
+	"path"
+	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -50,6 +55,61 @@ func TestEveryRequirementStandsOnce(t *testing.T) {
 			t.Errorf("%s has no row", row[0])
 		}
 	}
+}
+
+// TestEveryShownRequirementNamesATestThatCIRuns refuses a row that rests on a benchmark, a long run or the full browser test alone.
+func TestEveryShownRequirementNamesATestThatCIRuns(t *testing.T) {
+	text, err := os.ReadFile("docs/requirements.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	runs, names := testsOfCI(t), regexp.MustCompile("`(Test\\w+|[\\w-]+\\.test\\.ts)`")
+	if !runs["TestSyslogSenders"] || runs["TestBenchPackets"] {
+		t.Fatal(".ci/run or .ci/skips.txt is misread")
+	}
+	for _, row := range clauseRows(text, "## Shown", "## Open") {
+		if !slices.ContainsFunc(names.FindAllStringSubmatch(row[len(row)-1], -1), func(m []string) bool { return runs[m[1]] }) {
+			t.Errorf("%s is shown by %s: name a test that .ci/run runs", row[0], row[len(row)-1])
+		}
+	}
+}
+
+// testsOfCI returns the names of the Go tests, and of the console's test files, that .ci/run runs.
+func testsOfCI(t *testing.T) map[string]bool {
+	t.Helper()
+	script, errScript := os.ReadFile(".ci/run")
+	skips, errSkips := os.ReadFile(".ci/skips.txt")
+	if err := errors.Join(errScript, errSkips); err != nil {
+		t.Fatal(err)
+	}
+	entries := regexp.MustCompile(`(?m)^([^#\s]\S*) +(Test\S*) +(\S+)`).FindAllStringSubmatch(string(skips), -1)
+	byHand := func(folder, test string) bool {
+		for _, e := range entries {
+			if matches, _ := path.Match(e[2], test); matches && e[1] == folder {
+				target, isMake := strings.CutPrefix(e[3], "make:")
+				called := regexp.MustCompile(`(?m)^[^#\n]*\bmake (\S+ )*` + regexp.QuoteMeta(target) + `( |$)`)
+				return strings.HasPrefix(e[3], "env:") || isMake && !called.Match(script)
+			}
+		}
+		return false
+	}
+	runs := map[string]bool{}
+	for _, s := range sources(t) {
+		for _, d := range s.file.Decls {
+			if fn, ok := d.(*ast.FuncDecl); ok && s.test && !byHand(path.Dir(s.path), fn.Name.Name) {
+				runs[fn.Name.Name] = true
+			}
+		}
+	}
+	if err := filepath.WalkDir("node/console/web/src", func(name string, _ fs.DirEntry, err error) error {
+		if strings.HasSuffix(name, ".test.ts") {
+			runs[filepath.Base(name)] = true
+		}
+		return err
+	}); err != nil {
+		t.Fatal(err)
+	}
+	return runs
 }
 
 // clauseRows returns the cells of each row that begins with a clause, between two headings.
