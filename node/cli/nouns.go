@@ -84,6 +84,7 @@ var nounGroups = []struct {
 	{api.Wording{EN: "Accounts and records", ZH: "账号与记录"}, []noun{
 		{"user", "console accounts", "控制台账号"},
 		{"group", "user groups", "用户组"},
+		{"role", "roles and rights", "角色与权限"},
 		{"visitor", "access from above", "上级用户临时访问"},
 		{"request", "two-person approval", "双人复核"},
 		{"certificate", "keys for remote access", "远程访问证书"},

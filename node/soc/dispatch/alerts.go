@@ -212,7 +212,7 @@ func (l *lookout) hangUp(ctx context.Context, sent []*notify.Notice) error {
 // Confirm is somebody's answer to a notice of their own. Who may take alerts takes the group by it, and so spares the tier above its call.
 func (o *Service) Confirm(ctx context.Context, id string, a *user.Account) error {
 	n, err := o.Notifier.Confirm(ctx, id, a.Name, notify.Answer{By: cmp.Or(a.Full, a.Name)})
-	if err == nil && n.Awaited() && groupOf(n) != "" && user.May(a.Roles, user.RightTriage) {
+	if err == nil && n.Awaited() && groupOf(n) != "" && a.May(user.RightTriage) {
 		me := triage.Person{Site: o.cfg.Site, Name: a.Name, Full: a.Full}
 		_, err = o.cfg.Alerts().Decide(ctx, me, triage.Decision{Verb: triage.Take, Groups: []triage.ID{groupOf(n)}})
 	}

@@ -102,7 +102,7 @@ func (p settingsPort) Setup() (api.Setup, error) {
 	}
 	staffed := true
 	for _, right := range []user.Right{user.RightSystem, user.RightIssue, user.RightTriage} {
-		staffed = staffed && slices.ContainsFunc(accounts, func(a user.Account) bool { return a.Stopped == "" && user.May(a.Roles, right) })
+		staffed = staffed && slices.ContainsFunc(accounts, func(a user.Account) bool { return a.Stopped == "" && a.May(right) })
 	}
 	notifies, err := p.m.Notifies()
 	if err != nil {

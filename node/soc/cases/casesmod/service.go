@@ -65,7 +65,7 @@ func (m *Module) caseCaller(ctx context.Context) (cases.Caller, error) {
 	}
 	a := c.Session.Account
 	units, roles, err := m.dispatch.Service.Place(&a)
-	return cases.Caller{Person: cases.Person{Name: a.Name, Full: a.Full}, Staff: user.May(a.Roles, user.RightAlerts), Signs: c.Session.Token == "", Units: units, Roles: roles}, err
+	return cases.Caller{Person: cases.Person{Name: a.Name, Full: a.Full}, Staff: a.May(user.RightAlerts), Signs: c.Session.Token == "", Units: units, Roles: roles}, err
 }
 
 // caseTree leaves out the platforms of other makers, which keep no cases.

@@ -56,7 +56,7 @@ func ownAlerts(ctx context.Context, s *api.Router, alerts recordsmod.AlertServic
 
 func glimpse(ctx context.Context, s *api.Router, alerts recordsmod.AlertService, balance func(context.Context) (api.Balances, error), policies policymod.PolicyService, topologyOf func(context.Context) (api.TopologySite, error), _ *api.NoInput) (api.Glimpse, error) {
 	out := api.Glimpse{Sites: []api.GlimpseSite{}}
-	if who := api.CallerOf(ctx).Session; !who.ByLink() || !user.May(who.Account.Roles, user.RightLook) {
+	if who := api.CallerOf(ctx).Session; !who.ByLink() || !who.Account.May(user.RightLook) {
 		return out, nil
 	}
 	top, noTree := topologyOf(ctx)

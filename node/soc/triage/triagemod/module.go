@@ -76,6 +76,7 @@ func (m *Module) open(h *module.Host) error {
 func (m *Module) routes(r *api.Router) {
 	triageRoutes(r, m.detection.Builtin, m.Service)
 	evidenceRoutes(r, m.Service)
+	similarRoutes(r, m.Service)
 }
 
 func commands() []command.Command {

@@ -71,7 +71,7 @@ func (p *Adapter) people() ([]triage.Person, error) {
 	accounts, err := p.m.People.Accounts()
 	list := []triage.Person{}
 	for _, a := range accounts {
-		if user.May(a.Roles, user.RightTriage) && a.Stopped == "" && (a.Until.IsZero() || a.Until.After(time.Now())) {
+		if a.May(user.RightTriage) && a.Stopped == "" && (a.Until.IsZero() || a.Until.After(time.Now())) {
 			list = append(list, triage.Person{Site: p.m.Site, Name: a.Name, Full: a.Full})
 		}
 	}

@@ -20,6 +20,7 @@ import { nameOf } from '../tree'
 import { told, word } from '../words/node'
 import { ago, beijing, bytes, clock, count } from '../words/say'
 import { worded } from '../words/wording'
+import Receivers from './sites/Receivers.vue'
 
 /** The machines of this site, and what the doctor finds at the node that answers. */
 const { t } = useI18n()
@@ -164,6 +165,7 @@ const queueColumns = computed(() => [
           <td v-for="(n, i) in q.numbers" :key="i" class="number" :class="{ second: !n, bad: n && i === 2 }">{{ count(n) }}</td>
         </DataTable>
       </Topic>
+      <Receivers :receivers="data.status.share" />
     </template>
     <Ask
       v-if="target !== undefined"

@@ -10,6 +10,7 @@ import { endpoint, isMe, standing, title, toBlock, toIsolate, type Group, type V
 import InCases from './InCases.vue'
 import Refused from './Refused.vue'
 import Roles from './Roles.vue'
+import Similar from './Similar.vue'
 import type { Schemas } from '../../api/client'
 import type { Kind } from '../../cases'
 import Fires from '../../parts/Fires.vue'
@@ -119,6 +120,7 @@ async function copy() {
         <Course :acts="detail.acts" :origin="g.origin" @undo="deciding.undo(g.id, $event)" />
       </section>
       <Findings v-if="read" :key="read.alert.id" v-bind="read" :builtin="detail.builtin" :exhibit="evidence.fetched" />
+      <Similar :key="`similar ${g.id}`" :group="g.id" />
       <section>
         <header>
           <h3>{{ t('alerts.road.title') }}</h3>
