@@ -98,6 +98,13 @@ func flatten(all lines, where string, n *node) lines {
 	return all
 }
 
+// asksLess tells that a row of levels lacks a condition of the fixed one and keeps another. Such a row reaches its level sooner. Earlier versions of the
+// default plan, and the copies that sites made of them, did not ask for the kind of data.
+func asksLess(mine map[string]string, where string) bool {
+	row, condition, _ := strings.Cut(where, "/if/")
+	return strings.HasPrefix(row, "levels/tables/") && condition == "受害数据" && mine[where] == "" && mine[row+"/if/数据威胁"] != ""
+}
+
 // Against checks a plan against that of the site above: what it fixed must come out the same, and its times may only be shorter.
 func (p *Plan) Against(above *Plan) error {
 	var problems Problems
@@ -105,7 +112,7 @@ func (p *Plan) Against(above *Plan) error {
 	for _, chapter := range above.fixed {
 		where := strings.ReplaceAll(chapter, ".", "/")
 		for _, l := range theirs {
-			if (l.where == where || strings.HasPrefix(l.where, where+"/")) && mine[l.where] != l.value {
+			if (l.where == where || strings.HasPrefix(l.where, where+"/")) && mine[l.where] != l.value && !asksLess(mine, l.where) {
 				problems = append(problems, p.root.get("id").problem("%s is fixed by %s: it must be %q, not %q", l.where, above.ID, l.value, mine[l.where]))
 			}
 		}

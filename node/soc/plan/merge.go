@@ -47,7 +47,9 @@ func join(above, own *node, chapter string) *node {
 	case above.isMap && own.isMap:
 		both.keys = nil
 		for _, m := range above.keys {
-			if o := own.get(m.key.text); o != nil {
+			if o := own.get(m.key.text); o != nil && chapter == "notify" && m.key.text != "rules" { // else channels and posts could only be added
+				m.value = o
+			} else if o != nil {
 				m.value = join(m.value, o, chapter)
 			}
 			both.keys = append(both.keys, m)

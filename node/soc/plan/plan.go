@@ -37,6 +37,7 @@ type Plan struct {
 	Linkage    []Act
 	Forms      []Form
 	Registers  []RecordList
+	Notify     Notify
 	Texts      []Text
 	Alarm      Span // when a clock without a number turns red
 	SignWithin Span // how long the signature under an approval by telephone may take
@@ -58,6 +59,12 @@ type Role struct {
 func (r Role) Units() bool { return r.Tier == tierUnits }
 
 const tierUnits = "units"
+
+// Roles to which the program gives a meaning.
+const (
+	NoticeApprover = "notice approver" // approves a ticket's notice only where somebody holds the role, so it is never vacant
+	AllUnits       = "units concerned" // every unit of the directory
+)
 
 // Fact is a question that grading asks.
 type Fact struct {
@@ -358,6 +365,11 @@ func (p *Plan) Fact(name string) (Fact, bool) {
 func (p *Plan) Named(chapter, word string) string {
 	if en, ok := p.words[chapter][word]; ok {
 		return en
+	}
+	for zh, alias := range p.words[chapterAlias] {
+		if en := p.words[chapter][zh]; alias == word && en != "" {
+			return en
+		}
 	}
 	return word
 }

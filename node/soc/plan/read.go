@@ -90,7 +90,7 @@ func (r *reader) chapters() []handler {
 		{"warning", r.warning},
 		{"tasks", r.tasks},
 		{"registers", r.registers},
-		{"notify", ignore},
+		{"notify", r.notify},
 		{"texts", func(n *node) {
 			for _, m := range n.keys {
 				p.Texts = append(p.Texts, Text{m.key.text, r.text(m.value)})
@@ -223,10 +223,11 @@ const (
 	chapterMode  = "mode"
 	chapterDue   = "due"
 	chapterClock = "clock"
+	chapterAlias = "alias" // a second English name of a word of any chapter
 )
 
 // unique are the chapters in which one English name stands for one Chinese word: events and offices are stored by it.
-var unique = []string{chapterRole, chapterEvent, chapterFact, chapterClass, chapterForm, chapterMode, chapterClock}
+var unique = []string{chapterRole, chapterEvent, chapterFact, chapterClass, chapterForm, chapterMode, chapterClock, chapterAlias}
 
 func isASCII(s string) bool {
 	return !strings.ContainsFunc(s, func(r rune) bool { return r > 126 })

@@ -9,6 +9,10 @@ import (
 )
 
 var shippedDigests = sync.OnceValue(func() (list []string) {
+	list = []string{ // default, j1, j2 and l in version 1
+		"1a47a5cf97860f5f143cea6930046ec39a8aac556c777b33bd3ceeedb9168cb8", "d79c728e387474b5397427749d2c501c7d4f01cd61d8f680b903068446738305",
+		"a6615a33c576f412f2144429bbad288d7ec253e0f58fb987b48fea3534afd155", "36a55d4add857aae968b5378eed84fb3615d1950a64b0d321ef74b2c506f2ae9",
+	}
 	for _, id := range plan.Shipped() {
 		if e, err := shipped(id); err == nil {
 			list = append(list, e.Digest)
@@ -18,7 +22,7 @@ var shippedDigests = sync.OnceValue(func() (list []string) {
 })
 
 // Check says where a plan that came with the case of a site below departs from what the plans in force here fix or limit. While none is issued, the plans
-// that come with the program pass too.
+// that come with the program, or came with an earlier release, pass too.
 func (l *Service) Check(attached *Edition) error {
 	here := l.InForce()
 	if attached.Digest == here.Digest {

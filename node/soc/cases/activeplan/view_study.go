@@ -11,6 +11,7 @@ import (
 	"fengsui/federation/ledger"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/site/policy"
+	"fengsui/node/soc/plan"
 	"fengsui/node/soc/plan/outline"
 )
 
@@ -40,6 +41,9 @@ func (r *Reader) Study(q outline.Query) (outline.Study, error) {
 			above = append(slices.Clip(above), now)
 		}
 		shown, err = readIssued(policy.Document{Key: policy.Key{Issuer: r.Site.String(), Name: "draft"}, Body: []byte(q.Draft)}, above)
+		if err == nil && len(shown.Notify.Problems) > 0 {
+			err = shown.Notify.Problems
+		}
 	case asked >= 0:
 		shown, err = readIssued(policy.Document{Key: now.key, Body: bodies[asked]}, now.above)
 		before = r.predecessor(now, bodies[asked+1:])
@@ -55,7 +59,7 @@ func (r *Reader) Study(q outline.Query) (outline.Study, error) {
 		s.Trial = outline.Try(shown.Plan, r.Calendar(), q.Example)
 	}
 	for _, role := range shown.Roles {
-		if role.Tier == "here" && !r.Held(role.EN) {
+		if role.Tier == "here" && role.EN != plan.NoticeApprover && !r.Held(role.EN) {
 			s.Vacant = append(s.Vacant, outline.Word(role.Word))
 		}
 	}

@@ -41,6 +41,18 @@ func Advise(p *plan.Plan, tables []plan.Table, facts map[string]string) *plan.Ro
 	return play(p, nil, Case{Facts: facts}).advised(tables, -1)
 }
 
+// Unanswered returns the questions that alone keep the answers from a row graver than a level: its other conditions hold.
+func Unanswered(p *plan.Plan, tables []plan.Table, facts map[string]string, level plan.Level) (keys []string) {
+	g := play(p, nil, Case{Facts: facts})
+	for _, row := range slices.Concat(tables...) {
+		open := slices.DeleteFunc(slices.Clone(row.If), func(c plan.Cond) bool { return g.holds([]plan.Cond{c}, -1) })
+		if (level == 0 || row.Level < level) && len(open) == 1 && len(row.If) > 1 && facts[open[0].Key] == "" && !slices.Contains(keys, open[0].Key) {
+			keys = append(keys, open[0].Key)
+		}
+	}
+	return keys
+}
+
 // level returns the one that counts after event i: the decided one, before that the advised one, before that what the plan says.
 func (g *game) level(i int) plan.Level {
 	if l := g.decided(i); l != 0 {

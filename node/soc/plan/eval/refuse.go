@@ -29,6 +29,7 @@ type Refusal struct {
 	Missing []string // fields
 	Needs   string   // what must come first: 中文 | English
 	Clause  string
+	Step    string // of a step out of order: its own clause, while Clause is that of the step that is missing
 }
 
 func refuse(why Why, clause, needs string) *Refusal {

@@ -70,7 +70,9 @@ func (g *game) refuseStepOrder(i int) *Refusal {
 		}
 		for before, s := range p.Steps[:n-1] {
 			if !s.May && !done[before+1] {
-				return refuse(WrongOrder, plan.StepClause(p.Clause, n), s.Do.ZH+" | step "+strconv.Itoa(before+1))
+				r := refuse(WrongOrder, plan.StepClause(p.Clause, before+1), s.Do.ZH+" | step "+strconv.Itoa(before+1))
+				r.Step = plan.StepClause(p.Clause, n)
+				return r
 			}
 		}
 	}

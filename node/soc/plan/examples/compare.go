@@ -43,7 +43,7 @@ func compare(p *plan.Plan, e *Expect, course *Course) []string {
 	}
 	c.procedure(e)
 	for _, d := range e.Duties {
-		if !slices.ContainsFunc(c.view.Duties, func(have eval.Duty) bool { return alike(d, have.Word) }) {
+		if !slices.ContainsFunc(c.view.Duties, func(have eval.Duty) bool { return alike(d, have.Word) || alike(c.withoutSubject(d), have.Word) }) {
 			c.differ("the duty %q does not begin", d)
 		}
 	}
@@ -100,9 +100,9 @@ func (c *comparison) clocks(e *Expect) {
 func (c *comparison) isClock(w Clock, k eval.Clock, to []string) bool {
 	same := func(want, have string) bool { return want == "" || want == have }
 	receivers := slices.Concat(w.To, w.ToAny)
-	return alikeOr(w.What, k.What) && same(c.plan.Named("role", w.From), k.From) && same(w.Via, k.Via) && same(w.Clause, k.Clause) &&
+	return alikeOr(w.What, k.What) && same(role(c.plan, w.From), k.From) && same(w.Via, k.Via) && same(w.Clause, k.Clause) &&
 		(w.ToAny == nil || k.Any) && (w.Optional == nil || *w.Optional == k.May) &&
-		!slices.ContainsFunc(receivers, func(r string) bool { return !slices.Contains(to, c.plan.Named("role", r)) }) &&
+		!slices.ContainsFunc(receivers, func(r string) bool { return !slices.Contains(to, role(c.plan, r)) }) &&
 		sameTime(w.Start, plan.Due{At: k.Start}) && sameTime(w.Due, k.Due) && sameTime(w.Remind, k.Remind) &&
 		same(w.Day+w.Month+w.Year, k.Period)
 }
@@ -195,7 +195,7 @@ func (c *comparison) refused(want []Refused) {
 			c.differ("%s is refused as %q, expected %q", w.Event, r.Why, w.Why)
 		case w.Missing != nil && !sameSet(w.Missing, r.Missing):
 			c.differ("%s lacks %s, expected %s", w.Event, list(r.Missing), list(w.Missing))
-		case w.Clause != "" && r.Clause != w.Clause:
+		case w.Clause != "" && r.Clause != w.Clause && r.Step != w.Clause:
 			c.differ("%s is refused by %q, expected %s", w.Event, r.Clause, w.Clause)
 		}
 	}
@@ -212,7 +212,7 @@ func (c *comparison) chain(want []Sign) {
 	for _, chain := range c.view.Chains {
 		at := 0
 		for _, s := range slices.Concat(chain.Steps, chain.Then) {
-			if at < len(want) && c.plan.Named("role", want[at].Who) == s.Who && want[at].Does == eval.Verb(s.Event.EN) {
+			if at < len(want) && role(c.plan, want[at].Who) == s.Who && slices.Equal(stems(want[at].Does), stems(eval.Verb(s.Event.EN))) {
 				at++
 			}
 		}
@@ -273,15 +273,45 @@ func (c *comparison) procedure(e *Expect) {
 	c.differ("the procedure does not open; open are: %s", list(near))
 }
 
-// alike tells whether words mean one of the plan's: in either language, without articles, and perhaps shorter.
+// withoutSubject leaves out the words at the start of a duty that name who has it: "county", "county command office".
+func (c *comparison) withoutSubject(duty string) string {
+	shortest := duty
+	for _, r := range c.plan.Roles {
+		rest := duty
+		for word := range strings.FieldsSeq(r.EN) {
+			after, ok := strings.CutPrefix(rest, word+" ")
+			if !ok {
+				break
+			}
+			rest = after
+		}
+		if len(rest) < len(shortest) {
+			shortest = rest
+		}
+	}
+	return shortest
+}
+
+// stems returns English words without articles and possessives, and alike in singular and plural.
+func stems(text string) (list []string) {
+	for word := range strings.FieldsSeq(strings.ToLower(text)) {
+		switch word {
+		case "the", "a", "an", "its", "their":
+		case "is", "are":
+			list = append(list, "is")
+		default:
+			list = append(list, strings.TrimSuffix(word, "s"))
+		}
+	}
+	return list
+}
+
+// alike tells whether words mean one of the plan's: in either language, by their stems, and perhaps shorter.
 func alike(want string, have plan.Word) bool {
 	if want == have.ZH || want == have.EN {
 		return true
 	}
-	words := func(s string) []string {
-		return slices.DeleteFunc(strings.Fields(strings.ToLower(s)), func(w string) bool { return w == "the" || w == "a" || w == "an" })
-	}
-	w, h := words(want), words(have.EN)
+	w, h := stems(want), stems(have.EN)
 	for _, word := range h {
 		if len(w) > 0 && w[0] == word {
 			w = w[1:]

@@ -58,3 +58,49 @@ func TestEveryRowOfTheTablesOfLevels(t *testing.T) {
 		t.Errorf("%d classes with %d sub-classes, and the codes %v", len(groups), n, codes)
 	}
 }
+
+func TestAnUnknownAnswerIsRefused(t *testing.T) {
+	plans, calendar := shipped(t)
+	for story, want := range map[string]string{
+		"facts: {spread: very strong}":                                      "it has: 很强 (very_strong), 强 (strong)",
+		"facts: {扩散性: 极强}":                                                  "it has: 很强 (very_strong)",
+		"facts: {social_stability_affected: perhaps}":                       "it has: 是 (true), 否 (false)",
+		"facts: {may_affect: {important_systems: two}}":                     "takes a whole number",
+		"facts: {class: 病毒}":                                                "it has: 计算机病毒事件 (computer virus)",
+		`events: [{at: "2026-01-05 10:00", what: graded, level: V}]`:        "event 1: \"V\" is no level",
+		`events: [{at: "2026-01-05 10:00", what: graded, scope: the city}]`: "个别单位 (single unit)",
+	} {
+		s, err := Read("story.yaml", strings.NewReader("title: x\nplan: J1\nexpect: {}\n"+story))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := Check(plans["j1"], calendar, s); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v, want %s", story, err, want)
+		}
+	}
+}
+
+func TestScopeAndLevelDecideOnReportAndWarning(t *testing.T) {
+	plans, calendar := shipped(t)
+	for reach, want := range map[string][]string{
+		"own unit":        {"upward", "upward", "", ""},
+		"several units":   {"upward warning", "upward warning", "upward warning", ""},
+		"several regions": {"upward warning", "upward warning", "upward warning", "upward warning"},
+	} {
+		for i, level := range []string{"I", "II", "III", "IV"} {
+			course, err := Play(plans["l"], calendar, &Story{Events: []map[string]any{{"at": "2026-08-24 09:00", "what": "verified", "level": level, "reach": reach}}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			var owed []string
+			for _, k := range course.View.Clocks {
+				if kind, _, _ := strings.Cut(k.ID, "."); k.Clause == "L-11.1.5" {
+					owed = append(owed, kind)
+				}
+			}
+			if got := strings.Join(owed, " "); got != want[i] {
+				t.Errorf("%s at level %s: %q, want %q", reach, level, got, want[i])
+			}
+		}
+	}
+}

@@ -2,6 +2,7 @@ package examples
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"fengsui/node/soc/plan"
@@ -22,6 +23,9 @@ const nothing = "now"
 // Play enters the events one after the other, as people would.
 func Play(p *plan.Plan, c *plan.Calendar, s *Story) (*Course, error) {
 	k, err := given(s.Facts)
+	if err == nil {
+		k.Facts, err = p.Answers(k.Facts)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: facts: %w", s.File, err)
 	}
@@ -56,7 +60,9 @@ func Check(p *plan.Plan, c *plan.Calendar, s *Story) ([]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		differs = compare(p, s.Expect, course)
+		if differs = compare(p, s.Expect, course); differs != nil {
+			differs = append(differs, unknownEvents(p, course)...)
+		}
 	}
 	for n, row := range s.Rows {
 		course, err := Play(p, c, &Story{File: s.File, Facts: row.Facts})
@@ -78,4 +84,15 @@ func Check(p *plan.Plan, c *plan.Calendar, s *Story) ([]string, error) {
 		}
 	}
 	return differs, nil
+}
+
+// unknownEvents names what no rule can see, as a likely cause of a failure. It is none by itself: a story may tell more than its plan regulates.
+func unknownEvents(p *plan.Plan, course *Course) (list []string) {
+	for _, e := range course.Case.Events {
+		known := slices.ContainsFunc(p.Events, func(w plan.Word) bool { return w.EN == e.What })
+		if line := fmt.Sprintf("the plan has no event %q, so no rule applies to it", e.What); !known && !slices.Contains(list, line) {
+			list = append(list, line)
+		}
+	}
+	return list
 }

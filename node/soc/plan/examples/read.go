@@ -244,27 +244,35 @@ func event(p *plan.Plan, said map[string]any, number int) (eval.Event, error) {
 		case "id":
 			e.ID = text
 		case "by":
-			e.By = p.Named("role", text)
+			e.By = role(p, text)
 		case "to":
 			for _, to := range many(v) {
-				e.To = append(e.To, p.Named("role", to))
+				e.To = append(e.To, role(p, to))
 			}
 		case "lacks":
 			e.Lacks = many(v)
 		default:
-			if f, ok := p.Fact(key); ok {
-				key = f.EN
-			}
-			e.Said[key] = text
+			e.Said[p.Named("fact", key)], err = p.Answer(key, text)
 		}
 		if err != nil {
-			return e, err
+			return e, fmt.Errorf("event %d: %w", number, err)
 		}
 	}
 	if e.What == "" || e.At.IsZero() {
 		return e, fmt.Errorf("event %d says neither what happened nor when", number)
 	}
 	return e, nil
+}
+
+// role returns the stored name of a role. A kind of units may stand in the plural. Any other name is that of a unit or a person.
+func role(p *plan.Plan, name string) string {
+	name = p.Named("role", name)
+	if _, ok := p.Role(name); !ok {
+		if r, ok := p.Role(strings.TrimSuffix(name, "s")); ok && r.Units() {
+			return r.EN
+		}
+	}
+	return name
 }
 
 func many(v any) []string {

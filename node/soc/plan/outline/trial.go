@@ -23,6 +23,7 @@ type Trial struct {
 	Clause     string   `json:"clause,omitempty"`
 	Clocks     []Owed   `json:"clocks,omitempty" doc:"the soonest first"`
 	Procedures []string `json:"procedures,omitempty"`
+	Refused    string   `json:"refused,omitempty" doc:"an answer that the plan does not list; nothing else is given then"`
 }
 
 // Owed is a clock that would run.
@@ -36,6 +37,10 @@ type Owed struct {
 
 // Try plays an example. Registers are no part of it.
 func Try(p *plan.Plan, c *plan.Calendar, e Example) *Trial {
+	var err error
+	if e.Facts, err = p.Answers(e.Facts); err != nil {
+		return &Trial{Refused: err.Error()}
+	}
 	p = new(*p)
 	p.Registers = nil
 	k, now := eval.Case{Facts: e.Facts}, e.Verified.In(p.Zone)

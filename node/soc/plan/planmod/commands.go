@@ -98,6 +98,9 @@ the same, and time limits may only be shorter. Exit code 1 when something is wro
 			}
 			for _, name := range f.Args {
 				p, err := plan.Open(name)
+				if err == nil && len(p.Notify.Problems) > 0 {
+					err = p.Notify.Problems
+				}
 				if err == nil && *above != "" {
 					var up *plan.Plan
 					if up, err = plan.Open(*above); err == nil {

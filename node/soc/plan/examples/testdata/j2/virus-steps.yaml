@@ -10,5 +10,5 @@ events:
   - {at: "2026-03-24 10:10", what: step done, step: 5}
   - {at: "2026-03-24 11:30", what: step done, step: 6}
 expect:
-  refused: [{event: skipped, why: wrong order, clause: J2-5.1 (3)}]
+  refused: [{event: skipped, why: wrong order, clause: J2-5.1 (2)}]
   escalations: [{at: "2026-03-24 11:00", to: [unit security lead, city information office], because: J2-5.1 (4) 2)}]

@@ -1,0 +1,86 @@
+package plan
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Answer returns the stored form of an answer to one of the plan's questions, or of a class, code, level or colour. A value that the plan does not list is
+// an error that names those it does: it would match no row, and the case would be graded too low. Under any other key the value is returned as it is.
+func (p *Plan) Answer(key, value string) (string, error) {
+	var known []Word
+	switch f, isFact := p.Fact(key); {
+	case isFact && f.Kind == FactNumber:
+		if n, err := strconv.Atoi(value); err != nil || n < 0 {
+			return "", fmt.Errorf("%s takes a whole number, not %.60q", key, value)
+		}
+		return value, nil
+	case isFact && f.Kind == FactBool:
+		known = []Word{{"是", "true"}, {"否", "false"}}
+	case isFact:
+		known = f.Values
+	case key == "class":
+		for _, c := range p.Classes {
+			known = append(known, c.Word)
+		}
+	case key == "code":
+		for _, c := range p.Classes {
+			if code := (Word{c.Code, c.Code}); !slices.Contains(known, code) {
+				known = append(known, code)
+			}
+		}
+	case key == "level":
+		if l, ok := p.Level(value); ok {
+			return p.LevelKey(l), nil
+		}
+		for _, n := range p.Levels.Names {
+			known = append(known, Word{n.ZH, n.Key})
+		}
+	case key == "colour":
+		for _, c := range p.Warning.Colours {
+			known = append(known, c.Word)
+		}
+	default:
+		return value, nil
+	}
+	if i := slices.IndexFunc(known, func(w Word) bool { return w.ZH == value || w.EN == value }); i >= 0 {
+		return known[i].EN, nil
+	}
+	return "", fmt.Errorf("%.60q is no %.60s that the plan knows; it has: %s", value, key, listed(known))
+}
+
+// listedMax keeps the 77 classes out of an error.
+const listedMax = 16
+
+func listed(words []Word) string {
+	var names []string
+	for _, w := range words[:min(len(words), listedMax)] {
+		if w.ZH != w.EN {
+			w.ZH += " (" + w.EN + ")"
+		}
+		names = append(names, w.ZH)
+	}
+	if len(words) > listedMax {
+		names = append(names, "…")
+	}
+	return strings.Join(names, ", ")
+}
+
+// Answers returns answers by their stored names and in their stored form. Empty ones are left out.
+func (p *Plan) Answers(given map[string]string) (map[string]string, error) {
+	out := make(map[string]string, len(given))
+	for _, key := range slices.Sorted(maps.Keys(given)) {
+		if given[key] == "" {
+			continue
+		}
+		value, err := p.Answer(key, given[key])
+		if err != nil {
+			return nil, err
+		}
+		out[p.Named(chapterFact, key)] = value
+	}
+	return out, nil
+}

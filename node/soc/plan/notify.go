@@ -1,0 +1,155 @@
+package plan
+
+import (
+	"slices"
+	"time"
+)
+
+// Notify says who is told of what, and how. What is empty is left to the program.
+type Notify struct {
+	Channels              []string // for messages without a rule
+	Rules                 []NotifyRule
+	Ring                  time.Duration // how long an urgent call waits for a confirmation
+	Then                  []string      // the posts that are called next, in this order
+	QuietFrom, QuietUntil string        // 22:00
+	ClocksBreakQuiet      bool
+	Standing, Emergency   []string // the roles in charge of an incident: before and after a response, and during it
+
+	// Problems are the mistakes in this chapter of the plan's own text. Earlier releases did not read it, and their plans must still open, so a mistake
+	// costs only the value in which it stands.
+	Problems Problems
+}
+
+// NotifyRule is for alerts of some severities, for a moment of a deadline, or for the news of a kind of case.
+type NotifyRule struct {
+	For        string
+	Severities []int  // 1 critical to 4 low
+	Left       string // HalfLeft, NoneLeft, or both
+	Posts      []string
+	Roles      []string
+	Via        []string
+	Ticket     time.Duration // after which alerts that nobody has taken become a ticket
+	Source
+}
+
+// Words of the chapter that others look for.
+const (
+	ForAlert = "alert"
+	ForClock = "clock"
+	HalfLeft = "half"
+	NoneLeft = "none"
+	ViaInbox = "inbox"
+	ViaChat  = "instant message"
+
+	postOwner = "handler"     // always told
+	postAbove = "parent duty" // the site above calls its own duty room
+)
+
+var (
+	notifyKinds = []Word{{"告警", ForAlert}, {"时限", ForClock}, {"事件", "incident"}, {"预警", "warning"}, {"工单", "ticket"}}
+	notifyWays  = []Word{{"平台", ViaInbox}, {"短信", "sms"}, {"邮件", "mail"}, {"即时通讯", ViaChat}, {"接口", "webhook"}, {"文件", "file"}}
+	notifyPosts = []Word{{"值班人员", "officer"}, {"分析员", "analyst"}, {"备班", "backup"}, {"带班领导", "leader"}, {"经办人", postOwner}, {"上一级值班", postAbove}}
+	severities  = []Word{{"危急", "critical"}, {"高危", "high"}, {"中危", "medium"}, {"低危", "low"}}
+)
+
+// Fitting returns the rules for a kind of message. severity is that of an alert, and left the moment of a deadline.
+func (n *Notify) Fitting(kind string, severity int, left string) []NotifyRule {
+	return slices.DeleteFunc(slices.Clone(n.Rules), func(r NotifyRule) bool {
+		return r.For != kind || r.Severities != nil && !slices.Contains(r.Severities, severity) || r.Left != "" && r.Left != left
+	})
+}
+
+func (r *reader) notify(n *node) {
+	own, out := &reader{plan: r.plan}, &r.plan.Notify
+	own.object(n, "notify", []handler{
+		{"channels", func(n *node) { out.Channels = own.choices(n, notifyWays) }},
+		{"rules", func(n *node) {
+			for _, rule := range spread(n) {
+				out.Rules = append(out.Rules, own.notifyRule(rule))
+			}
+		}},
+		{"unanswered", func(n *node) {
+			own.object(n, "unanswered", append(own.source(n, &Source{}), []handler{
+				{"ring", func(n *node) { out.Ring = own.duration(n) }},
+				{"then", func(n *node) { out.Then = dutyPosts(own.choices(n, notifyPosts)) }},
+			}...))
+		}},
+		{"quiet", func(n *node) {
+			own.object(n, "quiet", []handler{
+				{"from", func(n *node) { out.QuietFrom = own.timeOfDay(n) }},
+				{"until", func(n *node) { out.QuietUntil = own.timeOfDay(n) }},
+				{"except", func(n *node) {
+					out.ClocksBreakQuiet = slices.Contains(own.choices(n, []Word{severities[0], severities[1], {"时限", ForClock}}), ForClock)
+				}},
+			})
+			own.wants(n, "quiet", "from", "until")
+		}},
+		{"standing", func(n *node) { out.Standing = compacted(own.role(n)) }},
+		{"emergency", func(n *node) { out.Emergency = compacted(own.role(n)) }},
+	})
+	// A plan may take the chapter without the roles that it names.
+	out.Problems = slices.DeleteFunc(inOrder(own.problems), func(p Problem) bool { return p.File != r.plan.root.file })
+}
+
+func (r *reader) notifyRule(n *node) (rule NotifyRule) {
+	before := len(r.problems)
+	r.object(n, "a rule of notify", append(r.source(n, &rule.Source), []handler{
+		{"id", func(*node) {}},
+		{"for", func(n *node) { rule.For = r.choice(n, notifyKinds...) }},
+		{"severity", func(n *node) {
+			for _, name := range r.choices(n, severities) {
+				rule.Severities = append(rule.Severities, 1+slices.IndexFunc(severities, func(w Word) bool { return w.EN == name }))
+			}
+		}},
+		{"left", func(n *node) { rule.Left = r.choice(n, Word{"一半", HalfLeft}, Word{"0分钟", NoneLeft}) }},
+		{"to", func(n *node) {
+			for _, i := range n.items() {
+				if role, ok := r.plan.Role(i.text); ok && !slices.ContainsFunc(notifyPosts, func(w Word) bool { return w.ZH == role.ZH }) {
+					rule.Roles = append(rule.Roles, role.EN)
+				} else {
+					rule.Posts = append(rule.Posts, dutyPosts(r.choices(i, notifyPosts))...)
+				}
+			}
+		}},
+		{"via", func(n *node) { rule.Via = r.choices(n, notifyWays) }},
+		{"ticket", func(n *node) { rule.Ticket = r.duration(n) }},
+	}...))
+	r.wants(n, "a rule of notify", "for")
+	if (rule.Severities != nil || rule.Ticket != 0) && rule.For != ForAlert || rule.Left != "" && rule.For != ForClock || rule.Ticket != 0 && rule.Severities == nil {
+		r.wrong(n, "severity belongs to a rule for 告警, ticket to one with severity, and left to one for 时限")
+	}
+	if len(r.problems) > before { // half of a rule would fit more than was meant
+		return NotifyRule{}
+	}
+	return rule
+}
+
+// choices reads a list of some fixed words, without those that are none of them.
+func (r *reader) choices(n *node, words []Word) (all []string) {
+	for _, i := range n.items() {
+		all = append(all, r.choice(i, words...))
+	}
+	return compacted(all)
+}
+
+// compacted leaves out empty and repeated names.
+func compacted(names []string) (all []string) {
+	for _, name := range names {
+		if name != "" && !slices.Contains(all, name) {
+			all = append(all, name)
+		}
+	}
+	return all
+}
+
+func dutyPosts(names []string) []string {
+	return slices.DeleteFunc(names, func(name string) bool { return name == postOwner || name == postAbove })
+}
+
+func (r *reader) timeOfDay(n *node) string {
+	if _, err := time.Parse("15:04", n.text); err != nil {
+		r.wrong(n, "%q is no time of day; write \"22:00\"", n.text)
+		return ""
+	}
+	return n.text
+}
