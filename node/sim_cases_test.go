@@ -66,7 +66,7 @@ func TestCasesOverACutOfThreeDays(t *testing.T) {
 		county.enterCase(incident, "verified", "level", "III")
 		city.awaitCase(incident, "report.call-party running", "call 138****5678")
 
-		warning, form := city.openCase(cases.Opening{Kind: cases.KindWarning, Title: "Log4j", Colour: "blue"}), map[string]string{}
+		warning, form := city.openCase(cases.Opening{Kind: cases.KindWarning, Title: "Log4j", Text: "scans", Colour: "blue"}), map[string]string{}
 		for _, name := range city.enterCase(warning, "warning proposed").Forms[0].Missing {
 			form[name] = "-"
 		}

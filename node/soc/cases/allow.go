@@ -21,7 +21,7 @@ func (c *course) refuse(who Caller, e *event) *Refusal {
 	case e.What == Faulted && !c.tree.Above(c.here, c.Site):
 		return refusal("谎报、瞒报由上级认定", "a site above finds that")
 	}
-	if r := cmp.Or(c.refuseTurn(e), c.refuseWarning(e), c.refuseExcess(e)); r != nil || !c.plays(e) || e.What == Recorded {
+	if r := cmp.Or(c.refuseTurn(e), c.refuseWarning(e), c.refuseAuthor(e), c.refuseExcess(e)); r != nil || !c.plays(e) || e.What == Recorded {
 		return r
 	}
 	if r := eval.Refuse(c.plan, c.calendar, c.played, c.forJudge(e)); r != nil {
@@ -50,7 +50,7 @@ func (c *course) permits(who Caller, e *event) bool {
 	case oneOf(e.What, TaskDone, TaskReopened):
 		return c.Kind != KindIncident
 	}
-	return oneOf(e.What, Noted, fileAdded, FileWithdrawn, reported) || c.Kind == KindTicket && oneOf(e.What, fixed, retestAsked)
+	return oneOf(e.What, Noted, UsersWarned, fileAdded, FileWithdrawn, reported) || c.Kind == KindTicket && oneOf(e.What, fixed, retestAsked)
 }
 
 func (c *course) notBefore(what string) *Refusal {
@@ -61,7 +61,7 @@ func again() *Refusal { return refusal("已经做过了", "that has been done") 
 
 // refuseTurn holds what is true under every plan.
 func (c *course) refuseTurn(e *event) *Refusal {
-	responding := follows(c.last(responseStarted), c.last(responseEnded))
+	responding := c.responding()
 	switch {
 	case oneOf(e.What, occurred, verified, noticeSent) && c.first(e.What) != nil, e.What == retestAsked && follows(c.last(retestAsked), c.last(retested)):
 		return again() // it would start its clocks anew
@@ -85,18 +85,14 @@ func (c *course) refuseTurn(e *event) *Refusal {
 		return c.notBefore(noticeSent)
 	case e.What == extended && !slices.ContainsFunc(c.view.Clocks, func(k eval.Clock) bool { return k.ID == e.Said["clock"] && k.Rule.Extend != nil && !k.Done() }):
 		return c.translate(&eval.Refusal{Why: eval.NotExtendable})
-	case e.What == PublicCleared && e.Stated == "" && c.hasDrafted(e.Who, e), e.What == Signed && c.hasDrafted(e.Who, c.byID[e.Said["event"]]):
-		return refusal("起草人不能自己批准", "who has drafted it cannot approve it")
+	case e.What == UsersWarned && (c.Unit.ID == "" || c.here != c.Site):
+		return refusal("须在事发单位所属站点办理，且事件已指明单位", "that takes an incident of one of this site's units")
+	case e.What == UsersWarned && len(c.all(UsersWarned)) >= userWarningsMax:
+		return refusal("通知次数已到上限", "the users have been warned as often as a case takes")
 	case e.What == TaskDone:
 		return c.lock(c.task(e.Said["task"]))
 	}
 	return nil
-}
-
-// hasDrafted tells whether an approval is that of a text for the public which somebody of this site wrote.
-func (c *course) hasDrafted(who Person, approval *event) bool {
-	draft := c.byID[approval.Said["event"]]
-	return approval.What == PublicCleared && draft != nil && draft.Who.Name == who.Name && draft.origin() == c.here
 }
 
 // gradedBy is the event by which the plan has an incident graded first.
@@ -118,6 +114,14 @@ func (c *course) retestPassed() *event {
 func (c *course) refuseClosing() *Refusal {
 	if c.Kind == KindTicket && c.retestPassed() == nil {
 		return refusal("复测没有通过", "not retested")
+	}
+	for _, v := range c.vulnerabilities() {
+		if !v.Passed {
+			return &Refusal{Say: Word{"复测没有通过", "not retested"}, Needs: Word{v.Name, v.Name}}
+		}
+	}
+	if c.owesSummary() {
+		return c.notBefore(Summarised)
 	}
 	for _, k := range c.view.Clocks {
 		if len(k.Rule.Done) > 0 && !k.Done() && !k.May && !k.Due.Ends().IsZero() {

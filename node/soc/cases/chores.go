@@ -36,7 +36,7 @@ func (c *course) agenda(clocks []clock) (due []chore, next time.Time) {
 	}
 	var all []chore
 	if c.concerns(c.here) {
-		all = slices.Concat(c.news(), c.deliveries(done), c.reachChore(done))
+		all = slices.Concat(c.news(), c.handovers(), c.forwards(done), c.deliveries(done), c.reachChore(done))
 		for _, k := range clocks {
 			if all = append(all, c.reminders(k)...); k.open() && !k.Due.IsZero() {
 				later(k.Due.Add(time.Nanosecond))
@@ -104,11 +104,14 @@ func (c *course) reminders(k clock) (list []chore) {
 	}
 	if ours && k.State == Running && !k.Due.IsZero() {
 		half := k.Due.Add(-k.Due.Sub(cmp.Or(k.Start, plan.Midnight(k.Due))) / 2)
-		add("remind", cmp.Or(k.run.Remind.At, half), "："+c.minute(k.Due)+" 到期", "due "+c.minute(k.Due), k.run.From)
+		add("remind", cmp.Or(k.run.Remind.At, half), "："+c.minute(k.Due)+" 到期", "due "+c.minute(k.Due), k.run.From).Left = plan.HalfLeft
 	}
 	if ours && !end.IsZero() {
 		n := add("due", end.Add(time.Nanosecond), "：时间已到，还没有完成", "the time is over", k.run.From)
-		n.Duty, n.Leader, n.Urgent = true, true, c.Kind == KindIncident
+		n.Duty, n.Leader, n.Urgent, n.Left = true, true, c.Kind == KindIncident, plan.NoneLeft
+		if c.responding() {
+			n.Roles = append(n.Roles, c.tell(n.Title, c.plan.Notify.Emergency...).Roles...)
+		}
 	}
 	if owing == depth(c.here)+1 && !k.Due.IsZero() && oneOf(c.Kind, KindIncident, KindTicket) {
 		add("below", end.Add(time.Nanosecond), "：下级超时，本级还没有收到", "overdue below, for all that is known here").Urgent = c.Kind == KindIncident
@@ -131,6 +134,8 @@ func (c *course) news() (list []chore) {
 			list = append(list, chore{key: "receipt/" + e.id(), receipt: receiptFor(e, nil)})
 			n = c.tell(Word{"收到书面报告", "a written report has come"}, e.To...)
 		case !open || c.Kind.descends():
+		case c.Kind == KindTicket && home && e.What == opened && e.Who == Person{} && c.Source == "alert" && c.first(assessed) == nil:
+			n = &Notice{Title: Word{"告警无人认领，已自动起草工单，请核实", "alerts that nobody took have become a ticket: verify it"}, Duty: true, Analyst: true}
 		case c.Kind == KindTicket && home && oneOf(e.What, noticeSent, retested, extended, Noted) && e.Unit == "" && c.first(noticeSent) != nil:
 			n = &Notice{Title: c.say("event", e.What), Units: []string{c.Unit.ID}}
 		case home && (e.Unit != "" || e.origin() != c.here) && oneOf(e.What, opened, retestAsked, Noted, responseStarted, responseEnded, regraded),
@@ -164,6 +169,9 @@ func (c *course) news() (list []chore) {
 // unitsAtOnce is how many units one receipt, and one notice, names.
 const unitsAtOnce = 100
 
+// clearingReminded is how late a reminder of a clearing is still worth sending.
+const clearingReminded = 24 * time.Hour
+
 // deliveries hands an announcement to this site and its units, and reminds those who have not confirmed it.
 func (c *course) deliveries(done map[string]bool) (list []chore) {
 	a := c.announcement()
@@ -183,7 +191,7 @@ func (c *course) deliveries(done map[string]bool) (list []chore) {
 		}
 		return list // whom to tell follows from these
 	}
-	tell := func(key string, at time.Time, title Word, concerned func(Receiver) bool) {
+	tell := func(key string, at time.Time, title Word, concerned func(Receiver) bool) *Notice {
 		n := &Notice{Title: title, Urgent: c.Kind == KindWarning && c.end() == nil}
 		if !done[key] && !at.After(c.now) {
 			for _, r := range c.receivers(nil) {
@@ -197,13 +205,18 @@ func (c *course) deliveries(done map[string]bool) (list []chore) {
 			}
 		}
 		list = append(list, chore{key: key, at: at, notice: n})
+		return n
 	}
 	everybody, reminder := func(Receiver) bool { return true }, Word{"请确认收到。" + title.ZH, "please confirm: " + title.EN}
-	if tell("news/"+a.id(), time.Time{}, title, everybody); c.end() != nil {
-		return list
+	tell("news/"+a.id(), time.Time{}, title, everybody)
+	if at := c.after(a.At, c.plan.Warning.Remind); !at.IsZero() && (c.end() == nil || c.end() == a && c.now.Sub(at) < clearingReminded) {
+		key := "remind/" + a.id()
+		if n := tell(key, at, reminder, everybody); !done[key] && !at.After(c.now) {
+			n.People = c.silent()
+		}
 	}
-	if at := c.after(a.At, c.plan.Warning.Remind); !at.IsZero() {
-		tell("remind/"+a.id(), at, reminder, everybody)
+	if c.end() != nil {
+		return list
 	}
 	for _, e := range c.all(Reminded) {
 		if c.tree.Carried(e.origin(), c.here) {

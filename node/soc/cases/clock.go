@@ -189,6 +189,9 @@ func (c *course) showClock(who Caller, k clock) Clock {
 		}
 		k.Offer = c.offer(who, in)
 	}
+	if who.Staff && k.isReport() {
+		k.Receipts = c.acknowledgements(who, &k.run)
+	}
 	if rule := k.run.Rule; rule != nil && k.open() {
 		if rule.Extend != nil {
 			k.Extend = c.offer(who, Entry{What: extended, Said: map[string]string{"clock": k.ID}})

@@ -28,6 +28,7 @@ type course struct {
 	mask      func(string) string
 	verify    func(Document, *Signature) error
 	messenger Messenger
+	notified  func(key string) ([]Addressee, error)
 	siteName  func(identity.Site) string
 	installed time.Time
 
@@ -96,7 +97,7 @@ func (e *Engine) newCourse(number string, h *head, edition *activeplan.Edition, 
 	c := &course{
 		head: h, number: number, here: e.Log.Site, now: time.Now().In(edition.Zone), edition: edition, plan: h.planOf(edition), calendar: e.Plans.Calendar(),
 		tree: e.Lineage, directory: e.Directory, mask: e.Mask, verify: e.Verify, held: slices.Clone(events),
-		messenger: e.Messenger, siteName: e.SiteName, installed: e.Installed,
+		messenger: e.Messenger, notified: e.Notified, siteName: e.SiteName, installed: e.Installed,
 	}
 	c.play()
 	return c

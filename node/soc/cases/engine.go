@@ -43,9 +43,15 @@ type Notice struct {
 	Duty   bool // for the officer on duty
 	Leader bool // for the leader on duty
 	Urgent bool
+
+	Analyst  bool        // for the analyst on duty
+	Everyone bool        // for all people of the Units, not only those who answer for them
+	People   []Addressee // by name
+	Text     string      // in the place of the case's number, title and link
+	Left     string      // of a deadline: plan.HalfLeft or plan.NoneLeft
 }
 
-// Config is what an Engine needs. All but Lineage, Restored, Messenger, SiteName, Installed, Sign, Verify and Vouch is required.
+// Config is what an Engine needs. All but Lineage, Restored, Messenger, Notified, Groups, SiteName, Installed, Sign, Verify and Vouch is required.
 type Config struct {
 	Log       *acts.Log // a lasting one
 	Plans     *activeplan.Service
@@ -61,6 +67,8 @@ type Config struct {
 	Alerts    func(ctx context.Context, group string) (Hop, identity.Site, error)
 	Notify    func(context.Context, []Notice) error
 	Messenger Messenger
+	Notified  func(key string) ([]Addressee, error) // to whom a notice has gone
+	Groups    func(context.Context, GroupQuery) ([]Hop, error)
 	SiteName  func(identity.Site) string // "": not known
 	Installed time.Time                  // of this site: registers owe nothing that was due before
 	Sign      func(ctx context.Context, who Caller, p Document) (Signature, error)

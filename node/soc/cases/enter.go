@@ -34,6 +34,9 @@ func (ch *change) add(e *event) {
 	if oneOf(e.What, opened, warningIssued) { // the sites below have not seen the draft
 		e.Head = ch.head
 	}
+	if oneOf(e.What, closed, Dismissed) && !ch.Kind.descends() {
+		e.Seal = ch.seal()
+	}
 	if takesSignature(e.What) {
 		e.Basis = ch.basis()
 	}
@@ -134,6 +137,10 @@ func (e *Engine) amend(ctx context.Context, who Caller, number, what string, dec
 
 // Enter writes down what has happened, if the plan lets it.
 func (e *Engine) Enter(ctx context.Context, who Caller, number string, in Entry) (View, error) {
+	in, err := e.fromRegister(ctx, who, in)
+	if err != nil {
+		return View{}, err
+	}
 	return e.amend(ctx, who, number, in.What, func(ch *change) error {
 		ev, err := ch.admit(who, in)
 		if err != nil {

@@ -3,7 +3,6 @@ package cases
 import (
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -24,6 +23,7 @@ var wanted = map[string][]string{
 	Receipted: {"event"}, Corrected: {"event", "reason"}, Faulted: {"finding", "reason"}, PublicDrafted: {"text"}, Recorded: {"register"},
 	reported: {"via"}, verified: {"level"}, graded: {"level"}, regraded: {"level"}, retested: {"result"}, extended: {"clock", "until"}, plan.StepDone: {"step"},
 	warningProposed: {"colour"}, warningIssued: {"colour"}, warningRaised: {"colour"}, warningLowered: {"colour"},
+	UsersWarned: {"text"}, VulnerabilityAdded: {"vulnerability"}, AttackersNamed: {"text"}, Summarised: {"text"},
 }
 
 // read makes an event of an entry, in stored names and with what was left to the program. It says what is wrong with the entry in itself.
@@ -56,7 +56,11 @@ func (c *course) read(who Caller, in Entry) (*event, error) {
 			return nil, staffOnly()
 		}
 	}
+	if err := c.checkQuestions(e); err != nil {
+		return nil, err
+	}
 	c.complete(who, e)
+	e.Deliver = c.delivers(who, e)
 	for _, key := range wanted[e.What] {
 		if key == "text" && e.Text == "" || key != "text" && e.Said[key] == "" {
 			return nil, invalidf("%q wants its %s", e.What, key)
@@ -88,11 +92,15 @@ func (c *course) knows(what string) bool {
 		return c.Kind == KindWarning
 	case oneOf(what, confirmed, Reminded):
 		return c.Kind.descends()
+	case what == verdictAsked:
+		return false // the program enters it
+	case oneOf(what, AttackersNamed, Summarised):
+		return c.Kind == KindPeriod
 	case what == noticeSent:
 		return c.Kind == KindTicket
 	case what == closed:
 		return c.Kind != KindWarning
-	case oneOf(what, occurred, verified, graded, regraded, responseStarted, responseEnded, Faulted):
+	case oneOf(what, occurred, verified, graded, regraded, responseStarted, responseEnded, Faulted, UsersWarned, VulnerabilityAdded):
 		return c.Kind == KindIncident
 	}
 	return true
@@ -106,6 +114,10 @@ func storedNames(p *plan.Plan, said map[string]string) (map[string]string, error
 		if v == "" {
 			continue
 		}
+		v, err := p.Answer(given, v)
+		if err != nil {
+			return nil, invalidf("%v", err)
+		}
 		stored, ok := storedName(p, key, v)
 		if !ok || utf8.RuneCountInString(key+v) > saidMax {
 			return nil, invalidf("%.60q is no %.60s that the plan knows, or longer than %d characters", v, given, saidMax)
@@ -116,23 +128,10 @@ func storedNames(p *plan.Plan, said map[string]string) (map[string]string, error
 }
 
 func storedName(p *plan.Plan, key, v string) (string, bool) {
-	if f, ok := p.Fact(key); ok {
-		if i := slices.IndexFunc(f.Values, func(w plan.Word) bool { return oneOf(v, w.ZH, w.EN) }); i >= 0 {
-			return f.Values[i].EN, true
-		}
-		_, err := strconv.Atoi(v)
-		return v, f.Kind == plan.FactBool && oneOf(v, "true", "false") || f.Kind == plan.FactNumber && err == nil
+	if _, ok := p.Fact(key); ok {
+		return v, true
 	}
 	switch key {
-	case "level":
-		l, ok := p.Level(v)
-		return p.LevelKey(l), ok
-	case "class":
-		class, ok := p.Class(v)
-		return class.EN, ok
-	case "colour":
-		colour, ok := p.Colour(v)
-		return colour.EN, ok
 	case "until", "at":
 		due, ok := parseMoment(v, p.Zone)
 		if due.Dated {
@@ -153,6 +152,19 @@ func storedName(p *plan.Plan, key, v string) (string, bool) {
 		return p.Named(key, v), true
 	}
 	return v, true
+}
+
+// checkQuestions refuses a misspelt question where the level is left to the tables, which would pass over its answer.
+func (c *course) checkQuestions(e *event) error {
+	if !oneOf(e.What, verified, graded, regraded) || e.Said["level"] != "" {
+		return nil
+	}
+	for _, key := range slices.Sorted(maps.Keys(e.Said)) {
+		if _, ok := c.plan.Fact(key); !ok && !oneOf(key, "class", "reason", "clause", "subject", "result", "outcome", "via", "answered", "step", "form") {
+			return invalidf("the plan asks no %.60q", key)
+		}
+	}
+	return nil
 }
 
 // complete fills in what follows from the case.
@@ -198,6 +210,13 @@ func (c *course) complete(who Caller, e *event) {
 		c.address(who, e)
 	case Receipted:
 		e.At = c.moment(time.Time{})
+	case assessed:
+		if c.Kind == KindWarning && c.first(verdictAsked) != nil { // earlier releases' callers give no result
+			fallBack("result", "passed")
+		}
+		if c.first(verdictAsked) != nil {
+			e.At = latest(e.At, c.last(assessed, verdictAsked).At)
+		}
 	case closed, Dismissed, retested: // the latest counts, and is not to be slipped in before others
 		e.At = latest(e.At, c.played.Events[len(c.played.Events)-1].At)
 	}
@@ -245,7 +264,12 @@ func (c *course) checkNamed(e *event) error {
 	case Signed:
 		ok = other != nil && takesSignature(other.What) && c.signing(other) == nil
 	case Receipted:
-		ok = other != nil && other.What == reported
+		ok = other != nil && other.What == reported && !slices.ContainsFunc(e.To, func(to string) bool { return !oneOf(to, other.To...) })
+	case retested:
+		ok = e.Said["vulnerability"] == "" || slices.ContainsFunc(c.vulnerabilities(), func(v Vulnerability) bool { return v.Name == e.Said["vulnerability"] })
+	case AttackersNamed:
+		_, err := parseNetworks(e.Text)
+		return err
 	case PublicCleared:
 		ok = other != nil && other == c.last(PublicDrafted)
 	case Corrected:

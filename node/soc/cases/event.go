@@ -82,6 +82,8 @@ type event struct {
 	Voucher   []byte       `json:"voucher,omitempty"` // its site's signature, of a receipt
 	Reach     *reachReport `json:"reach,omitempty"`   // of a ticket's receipt
 	Chore     string       `json:"chore,omitempty"`   // that it has done
+	Deliver   bool         `json:"deliver,omitempty"` // its site passes it on to the units that it names
+	Seal      *seal        `json:"seal,omitempty"`    // of a closing
 
 	act       acts.Act // without its body
 	weight    weight   // of what a unit of this site has entered

@@ -126,7 +126,7 @@ func (c *course) source(from string, with *event) string {
 	case "预警.起始":
 		add(c.minute(earliest(c.first(warningIssued).time(), c.now)))
 	case "预警.发布机关":
-		add(c.say("role", cmp.Or(with.By, c.issuer())).ZH)
+		add(c.office(cmp.Or(with.By, c.issuer())).ZH)
 	case "任务.已完成", "任务.全部":
 		for _, t := range c.tasks("") {
 			if from == "任务.全部" || !t.Done.IsZero() {
@@ -241,6 +241,9 @@ func (c *course) fill(e *event, over map[string]string) error {
 	next := steps[len(given)]
 	if e.What == PaperApproved && oneOf(e.By, "", next.Who) {
 		e.By = next.Who
+		if unchanged, _ := c.fairCopy(c.draft(f, e), nil); e.Stated == "" && e.Who.Name != Operator && !maps.Equal(unchanged, e.Fields) {
+			return ownApproval()
+		}
 		return nil
 	}
 	r := c.translate(&eval.Refusal{Why: eval.NotApproved, Needs: next.Who, Clause: f.Clause})
@@ -250,7 +253,9 @@ func (c *course) fill(e *event, over map[string]string) error {
 
 // approvals returns the steps that a form takes at a site, and the events of those that were taken over a text.
 func (c *course) approvals(f *plan.Form, site identity.Site, text map[string]string) (steps []plan.Sign, given []*event) {
-	steps = slices.DeleteFunc(slices.Clone(f.Approve), func(s plan.Sign) bool { return !c.sitsAt(s.Who, site) })
+	steps = slices.DeleteFunc(slices.Clone(f.Approve), func(s plan.Sign) bool {
+		return !c.sitsAt(s.Who, site) || s.Who == plan.NoticeApprover && !c.wantsApprover(site, text)
+	})
 	for _, s := range steps {
 		e := c.lastThat(func(e *event) bool {
 			return e.What == PaperApproved && e.origin() == site && e.By == s.Who && maps.Equal(e.Fields, text) && !oneOf(e, given...)
@@ -358,6 +363,9 @@ func (c *course) report(e *event) Report {
 
 func (c *course) paper(r Report) Document {
 	p := Document{Report: r, Case: c.row(c.clocks())}
+	if f := c.form(r.Form.EN); f != nil && names(f.For, reviewFinished) {
+		p.Path, p.Vulnerabilities = c.path(), c.vulnerabilities()
+	}
 	for _, t := range c.plan.Texts {
 		if t.Form == r.Form.ZH {
 			p.Template = t.Body

@@ -37,7 +37,7 @@ func TestAnIncidentFromAlertToClosing(t *testing.T) {
 			v.clock("report.call-party").State, v.clock("report.call-party").LateBy, v.clock("report.call-party").Unproven)
 		above.enter(analyst, n, v.Reports[0].Offer.Entry)
 		sent := home.view(n).Reports[0]
-		is(t, "440100 黄伟 zhou", sent.Receipts[0].Site, sent.Receipts[1].Who.Full, string(sent.Approvals[1].Signature.Proof))
+		is(t, "440100 黄伟 huang", sent.Receipts[0].Site, sent.Receipts[1].Who.Full, string(sent.Approvals[1].Signature.Proof))
 
 		paper.Fields = map[string]string{"危害程度": "数据库被查询"}
 		home.refuses(officer, n, paper, "not approved")

@@ -14,6 +14,7 @@ import (
 // asked is what a person adds to an offer.
 var asked = map[string][]string{
 	verified: {"class", "facts", "level"}, graded: {"class", "facts", "level"}, regraded: {"facts", "level", "reason"}, retested: {"result"}, "state": {"facts"},
+	released: {"text"}, Summarised: {"text"},
 	extended: {"until", "reason"}, Dismissed: {"outcome", "reason"}, warningProposed: {"colour"}, warningRaised: {"colour"}, warningLowered: {"colour"},
 }
 
@@ -28,12 +29,17 @@ func (c *course) offer(who Caller, in Entry, ask ...string) *Offer {
 	}
 	maps.DeleteFunc(standIns, func(key, _ string) bool { return !oneOf(key, o.Ask...) })
 	maps.Copy(standIns, in.Said)
-	in.Said, in.Stated = standIns, "-"
+	if in.Said, in.Stated = standIns, "-"; oneOf("text", o.Ask...) {
+		in.Text = "-"
+	}
 	e, err := c.admit(who, in)
 	if e == nil || !c.permits(who, e) {
 		return nil
 	}
 	o.Form, o.Foreign = e.Said["form"], !c.holds(who, e.By)
+	if e.Stated = ""; in.What == PaperApproved && c.refuseAuthor(e) != nil { // its author can only write down another's approval
+		o.Foreign = true
+	}
 	if o.Refusal, _ = errors.AsType[*Refusal](err); o.Refusal != nil && (c.end() != nil || in.What == Signed) {
 		return nil
 	}
@@ -74,6 +80,9 @@ func (c *course) offers(who Caller) (list []Offer) {
 			list = appendOffer(list, c.offer(who, Entry{What: what}))
 		}
 	}
+	if c.first(verdictAsked) != nil && c.first(noticeSent, warningIssued) == nil {
+		list = appendOffer(list, c.offer(who, Entry{What: assessed}, "result", "text"))
+	}
 	switch c.Kind {
 	case KindIncident:
 		if c.grading() == nil {
@@ -85,6 +94,10 @@ func (c *course) offers(who Caller) (list []Offer) {
 			if o := c.offer(who, in); o != nil {
 				for _, key := range slices.Sorted(maps.Keys(in.Said)) {
 					o.Name.ZH += "：" + sayValue(c.plan, key, in.Said[key]).ZH
+				}
+				if in.What == released && len(in.To) > 0 {
+					to := c.office(in.To[0])
+					o.Name = Word{o.Name.ZH + "：" + to.ZH, o.Name.EN + ": " + to.EN}
 				}
 				list = append(list, *o)
 			}
@@ -100,6 +113,7 @@ func (c *course) offers(who Caller) (list []Offer) {
 		for _, in := range c.warningEntries(who) {
 			list = appendOffer(list, c.offer(who, in))
 		}
+		list = appendOffer(list, c.summaryOffer(who))
 	}
 	return list
 }
@@ -116,12 +130,12 @@ func (c *course) awaited() (list []Entry) {
 		patterns = append(patterns, s.After...)
 	}
 	for _, g := range c.plan.Gates {
-		if !applies(g.Procedure, g.Levels) {
+		if !applies(g.Procedure, g.Levels) || !slices.ContainsFunc(g.For, func(p plan.Pattern) bool { return c.knows(p.Event) }) {
 			continue
 		}
 		for _, need := range slices.Concat(g.Needs, slices.Concat(g.NeedsAny...)) {
 			patterns = append(patterns, *cmp.Or(need.Event, &plan.Pattern{Event: "state"}))
-			if need.Event != nil && slices.ContainsFunc(g.Since, func(p plan.Pattern) bool { return follows(c.last(p.Event), c.last(need.Event.Event)) }) {
+			if need.Event != nil && slices.ContainsFunc(g.Since, func(p plan.Pattern) bool { return follows(c.last(p.Event), c.lastLike(entryOf(*need.Event))) }) {
 				undone[need.Event.Event] = true
 			}
 		}
@@ -135,14 +149,18 @@ func (c *course) awaited() (list []Entry) {
 	for _, p := range patterns {
 		in := entryOf(p)
 		elsewhere := oneOf(in.What, discovered, reported, verified, graded, regraded, retested, closed, responseStarted, responseEnded, plan.StepDone)
-		happened := in.What != "state" && !undone[in.What] && c.lastThat(func(e *event) bool {
-			return e.What == in.What && oneOf(in.By, "", e.By) && e.Said["subject"] == in.Said["subject"] && oneOf(in.Said["result"], "", e.Said["result"])
-		}) != nil
+		happened := !oneOf(in.What, "state", released) && !undone[in.What] && c.lastLike(in) != nil
 		if !elsewhere && !happened && !slices.ContainsFunc(list, func(o Entry) bool { return reflect.DeepEqual(o, in) }) {
 			list = append(list, in)
 		}
 	}
 	return list
+}
+
+func (c *course) lastLike(in Entry) *event {
+	return c.lastThat(func(e *event) bool {
+		return e.What == in.What && oneOf(in.By, "", e.By) && e.Said["subject"] == in.Said["subject"] && oneOf(in.Said["result"], "", e.Said["result"])
+	})
 }
 
 func takesSignature(what string) bool {

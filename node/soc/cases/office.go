@@ -68,16 +68,21 @@ func (c *course) tierName(at int) string {
 
 // withOffice renames the office with which a Chinese sentence of the plan begins.
 func (c *course) withOffice(w Word) Word {
+	if role, ok := c.plan.Role(c.leadingRole(w.ZH)); ok && w.ZH != w.EN { // what a person has typed is the same in both
+		w.ZH = c.office(role.EN).ZH + strings.TrimPrefix(w.ZH, role.ZH)
+	}
+	return w
+}
+
+// leadingRole returns the role with which a Chinese sentence of the plan begins, or "".
+func (c *course) leadingRole(sentence string) string {
 	var longest Word
 	for _, r := range c.plan.Roles {
-		if strings.HasPrefix(w.ZH, r.ZH) && len(r.ZH) > len(longest.ZH) {
+		if strings.HasPrefix(sentence, r.ZH) && len(r.ZH) > len(longest.ZH) {
 			longest = Word(r.Word)
 		}
 	}
-	if longest.ZH != "" && w.ZH != w.EN { // what a person has typed is the same in both
-		w.ZH = c.office(longest.EN).ZH + strings.TrimPrefix(w.ZH, longest.ZH)
-	}
-	return w
+	return longest.EN
 }
 
 // roleNamed returns the stored name of a role. The plan's own names come first, then those that the case shows.

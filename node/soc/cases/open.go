@@ -138,6 +138,9 @@ func (e *Engine) headOf(p *activeplan.Edition, in Opening) (*head, error) {
 		if !credible(h.From) || h.Until.Before(h.From) || h.Until.Sub(h.From) > periodMax {
 			return nil, invalidf("a period wants its last day, within a year of its first")
 		}
+		if h.Mode == specialCheck && strings.TrimSpace(in.Text) == "" {
+			return nil, invalidf("a special check wants the notice that has caused it as its text")
+		}
 	default:
 		return nil, invalidf("there is no kind of case %q", h.Kind)
 	}
@@ -194,9 +197,7 @@ func (ch *change) begin(who Caller, in Opening, hops []Hop) error {
 		ch.add(&event{What: discovered, At: began, Who: who.Person, Unit: unit})
 	}
 	ch.add(&event{What: opened, At: ch.Opened, Who: who.Person, Unit: unit, texts: texts{Text: in.Text, Informant: in.Informant}})
-	if ch.Kind == KindWarning && in.Text != "" {
-		ch.add(&event{What: assessed, Who: who.Person})
-	}
+	ch.addVerdict(who, in)
 	if len(in.Fields) > 0 {
 		f := cmp.Or(cmp.Or(ch.forms()...), &plan.Form{})
 		if err := checkFields(in.Fields, fieldNames(f)); err != nil {
@@ -211,7 +212,7 @@ func (ch *change) begin(who Caller, in Opening, hops []Hop) error {
 		next = Entry{What: reported, Said: map[string]string{"via": inWriting}}
 	}
 	ch.play()
-	if e, err := ch.admit(who, next); err == nil { // else the view offers it, and says what is missing
+	if e, err := ch.admit(who, next); err == nil && !in.Unverified { // else the view offers it, and says what is missing
 		ch.add(e)
 	}
 	return nil

@@ -82,6 +82,13 @@ type View struct {
 	Public     Public            `json:"public,omitzero"`
 	Offers     []Offer           `json:"offers,omitempty" doc:"what else the plan lets happen now"`
 	Like       []Row             `json:"like,omitempty" doc:"closed incidents of the same class"`
+
+	InCharge        InCharge        `json:"in_charge,omitzero" doc:"of an incident"`
+	People          []Confirmation  `json:"people,omitempty" doc:"of a warning or period: who was notified at this site, or has confirmed here"`
+	Vulnerabilities []Vulnerability `json:"vulnerabilities,omitempty"`
+	Attackers       []string        `json:"attackers,omitempty" doc:"of an exercise; not shown below its site"`
+	Summary         string          `json:"summary,omitempty" doc:"of a period"`
+	Seal            Seal            `json:"seal,omitzero" doc:"of a closed incident or ticket"`
 }
 
 // Asset is what the directory said of the address when the case was opened.
@@ -111,6 +118,8 @@ type Advice struct {
 	Level   Level  `json:"level,omitzero"`
 	Clause  string `json:"clause,omitempty"`
 	Because []Word `json:"because,omitempty" doc:"the answers that decide"`
+
+	Unanswered []Word `json:"unanswered,omitempty" doc:"questions whose answer alone may raise the level"`
 }
 
 // Phase is a station on a case's way.
@@ -168,6 +177,8 @@ type Clock struct {
 	Clause      string        `json:"clause,omitempty"`
 	Offer       *Offer        `json:"offer,omitempty"`
 	Extend      *Offer        `json:"extend,omitempty"`
+
+	Receipts []Acknowledgement `json:"receipts,omitempty" doc:"of a report to units or outside parties: one for each receiver"`
 }
 
 // Due is an open clock with its case.
@@ -303,6 +314,10 @@ type Document struct {
 	Case     Row
 	Template string // the plan's text for the form, if it has one
 	Draft    bool
+
+	// The annex of an investigation report.
+	Path            []Hop
+	Vulnerabilities []Vulnerability
 }
 
 // Member of a working group.

@@ -68,12 +68,13 @@ type Opening struct {
 	Colour     string            `json:"colour,omitempty" maxLength:"32" doc:"that a warning is meant to have"`
 	Targets    []identity.Site   `json:"targets,omitempty" maxItems:"200" doc:"subtrees that a warning or period is for; default: all"`
 	Indicators string            `json:"indicators,omitempty" maxLength:"64" doc:"name of an issued indicator list that belongs to a warning"`
-	Mode       string            `json:"mode,omitempty" maxLength:"64" doc:"of a period: key_period (default), exercise, or another of the plan"`
+	Mode       string            `json:"mode,omitempty" maxLength:"64" doc:"of a period: key_period (default), exercise, special_check, or another of the plan"`
 	From       time.Time         `json:"from,omitzero" doc:"first day of a period"`
 	Until      time.Time         `json:"until,omitzero" doc:"its last day"`
 	Tasks      []string          `json:"tasks,omitempty" maxItems:"50" doc:"what is to be done, beyond what the plan says"`
 	Fields     map[string]string `json:"fields,omitempty" maxProperties:"64" doc:"of the warning's or the notice's form. A ticket is sent at once when that is complete"`
 	Drill      bool              `json:"drill,omitempty"`
+	Unverified bool              `json:"unverified,omitempty" doc:"of a ticket or warning: text is not yet an analyst's verdict"`
 }
 
 // Entry is what somebody writes into a case. Views hold them ready: see Offer.

@@ -49,7 +49,7 @@ func (e *Engine) tend(ctx context.Context, closed <-chan []*course) {
 		if err == nil && len(list) > 0 {
 			err = e.archive(ctx, list)
 		} else if e.Leads() {
-			err = errors.Join(err, e.followAlerts(ctx))
+			err = errors.Join(err, e.followAlerts(ctx), e.draftTickets(ctx), e.markExercises(ctx))
 		}
 		if err != nil && ctx.Err() == nil {
 			e.Log.Logger.Warn("the archive or the alerts of cases are not up to date, and will be tried again", "error", err)
@@ -133,7 +133,7 @@ func (w *work) add(c *course) int {
 				mark.Text = n.Title.ZH
 			}
 			marks.add(mark)
-			if n.Key, n.Case = c.number+"/"+ch.key, row; n.Duty || len(n.Units) > 0 {
+			if n.Key, n.Case = c.number+"/"+ch.key, row; n.Duty || len(n.Units)+len(n.People) > 0 {
 				w.notices = append(w.notices, *n)
 			}
 		case len(due) == 1:

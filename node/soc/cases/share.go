@@ -34,14 +34,14 @@ func (c *course) shareOf(origin identity.Site, e *event) (s share, most int) {
 	switch county := origin[:6]; {
 	case c.plays(e) && e.What != Recorded:
 		return share{county, "played"}, playedMax
-	case oneOf(e.What, PaperApproved, PublicCleared, Corrected, TaskAdded, MemberJoined, MemberLeft, Reminded):
+	case oneOf(e.What, PaperApproved, PublicCleared, Corrected, TaskAdded, MemberJoined, MemberLeft, Reminded, VulnerabilityAdded, AttackersNamed):
 		return share{county, e.What}, playedMax
 	default:
 		return share{county: county}, eventsMax
 	}
 }
 
-// refuseExcess never refuses a confirmation of a unit, of which there is one for each announcement.
+// refuseExcess never refuses a confirmation of a unit, of which there is one for each person and announcement.
 func (c *course) refuseExcess(e *event) *Refusal {
 	placed := *e
 	placed.act.Origin = c.here

@@ -190,7 +190,7 @@ func (c *course) timeline(who Caller, tasks []task) []Line {
 	lines, objections, reach := []Line{}, c.objections(), reachKey{}
 	for _, e := range c.events {
 		amongReceivers := c.Kind.descends() && oneOf(e.What, confirmed, delivered, TaskDone, TaskReopened)
-		if amongReceivers || e.What == drafted || e.What == notified && e.Text == "" || !c.shows(who, e) {
+		if amongReceivers || oneOf(e.What, drafted, verdictAsked) || e.What == notified && e.Text == "" || !c.shows(who, e) {
 			continue
 		}
 		l := Line{
@@ -253,6 +253,11 @@ func (c *course) show(who Caller, sites []identity.Site) View {
 
 func (c *course) showStaff(who Caller, v *View, sites []identity.Site) {
 	v.Informant, v.Facts, v.Members, v.Receivers = c.opening().Informant, c.facts(), c.members(), c.receivers(sites)
+	v.InCharge, v.People, v.Vulnerabilities, v.Seal = c.inCharge(), c.confirmations(), c.vulnerabilities(), c.checkSeal()
+	v.Summary = cmp.Or(c.last(Summarised), &event{}).Text
+	for _, network := range c.attackers() {
+		v.Attackers = append(v.Attackers, network.String())
+	}
 	v.Advice, v.Preview = advise(c.plan, c.tables(), v.Facts), c.preview
 	if draft := c.last(PublicDrafted); draft != nil {
 		cleared := c.lastThat(func(e *event) bool { return e.What == PublicCleared && e.Said["event"] == draft.id() })

@@ -62,7 +62,10 @@ type site struct {
 	holders []string
 	records [][]byte
 	notices []Notice
-	outcome *Outcome // of every notice
+	outcome *Outcome    // of every notice
+	people  []Addressee // to whom every notice has gone
+	groups  []Hop
+	roles   map[string][]Unit // if set, who has which
 }
 
 func (s *site) locked() func() {
@@ -70,8 +73,15 @@ func (s *site) locked() func() {
 	return s.mu.Unlock
 }
 
-func (s *site) Units(identity.Site, ...string) []Unit { defer s.locked()(); return s.units }
-func (s *site) Held(role string) bool                 { defer s.locked()(); return oneOf(role, s.holders...) }
+func (s *site) Units(_ identity.Site, roles ...string) []Unit {
+	defer s.locked()()
+	if s.roles != nil && len(roles) > 0 {
+		return s.roles[roles[0]]
+	}
+	return s.units
+}
+
+func (s *site) Held(role string) bool { defer s.locked()(); return oneOf(role, s.holders...) }
 
 func (s *site) Outcome(string) (*Outcome, error) { defer s.locked()(); return s.outcome, nil }
 func (s *site) Preview(Notice) (*Outcome, error) {
@@ -111,6 +121,13 @@ func newSite(t testing.TB, code identity.Site, library *activeplan.Service, abov
 		Tree: func() (Tree, error) { defer s.locked()(); return s.tree, nil },
 		Alerts: func(_ context.Context, group string) (Hop, identity.Site, error) {
 			return Hop{At: time.Now().Add(-time.Minute), Source: "198.51.100.88", Target: "10.0.0.8", How: "网页后门", Count: s.alerts.Load(), Group: group}, county, nil
+		},
+		Notified: func(string) ([]Addressee, error) { defer s.locked()(); return s.people, nil },
+		Groups: func(_ context.Context, q GroupQuery) ([]Hop, error) {
+			defer s.locked()()
+			return slices.DeleteFunc(slices.Clone(s.groups), func(h Hop) bool {
+				return time.Since(h.At) < q.Waiting || q.Severities != nil && !oneOf(h.Level, q.Severities...)
+			}), nil
 		},
 		Notify: func(_ context.Context, list []Notice) error {
 			defer s.locked()()
@@ -256,7 +273,7 @@ func (s *site) finish(number, form string) {
 		gaps[name] = "无"
 	}
 	for i := range must(s.Edit(s.t.Context(), officer, number, form, Edit{Fields: gaps})).form(form).Approvals {
-		s.enter(officer, number, s.view(number).form(form).Approvals[i].Offer.Entry)
+		s.enter(analyst, number, s.view(number).form(form).Approvals[i].Offer.Entry)
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// TestStories plays each file of testdata/stories with a county and its city, on a moved clock (the form: docs/en/plan.md). At its end the export of each case
+// TestStories plays each file of testdata/stories with a county and its city, on a moved clock (see stage.play). At its end the export of each case
 // must be judged as the city shows it, and ten random orders of its events must give the same.
 func TestStories(t *testing.T) {
 	for _, file := range must(os.ReadDir("testdata/stories")) {
@@ -95,7 +95,7 @@ func statements(v View) []string {
 func (s *site) judgesOffline(number string) {
 	want := s.view(number).Clocks
 	for i := range want {
-		want[i].Offer, want[i].Extend = nil, nil
+		want[i].Offer, want[i].Extend, want[i].Receipts = nil, nil, nil
 	}
 	x := decoded[Export](string(must(json.Marshal(must(s.Export(s.t.Context(), officer, number))))))
 	_, clocks, err := x.Judge()

@@ -33,7 +33,7 @@ func (c *course) tasks(unit string) (list []task) {
 		}
 	}
 	for _, d := range c.view.Duties {
-		add(Task{ID: "duty." + d.EN, Do: Word(d.Word), Clause: d.Clause}, "")
+		add(Task{ID: "duty." + d.EN, Do: Word(d.Word), Owner: c.office(c.leadingRole(d.ZH)).ZH, Clause: d.Clause}, "")
 	}
 	for i, text := range c.Tasks {
 		add(Task{ID: strconv.Itoa(i + 1), Do: Word{text, text}}, "")

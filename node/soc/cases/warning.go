@@ -74,7 +74,7 @@ func (c *course) refuseWarning(e *event) *Refusal {
 		return refusal("预警刚有变化，请再看一遍", "it has changed: read it again")
 	case e.What == confirmed && len(e.To) > 0 && e.Stated == "":
 		return refusal("代为确认要写明对方是谁", "to confirm for others, state who gave their word")
-	case e.What == confirmed && len(e.To) == 0 && c.confirmation(e.Unit) != nil:
+	case e.What == confirmed && len(e.To) == 0 && c.hasConfirmed(e.Who, e.Unit):
 		return again()
 	}
 	return nil
@@ -154,9 +154,12 @@ func (c *course) warningEntries(who Caller) (list []Entry) {
 		if len(c.warningChains()) == 0 {
 			list = append(list, Entry{What: warningIssued})
 		}
-		return append(list, Entry{What: assessed}, Entry{What: Dismissed})
+		if c.first(verdictAsked) == nil { // else it is offered with its result
+			list = append(list, Entry{What: assessed})
+		}
+		return append(list, Entry{What: Dismissed})
 	}
-	if (c.tree.Above(c.Site, c.here) || !who.Staff) && c.confirmation(c.unitOf(who)) == nil {
+	if (c.tree.Above(c.Site, c.here) || !who.Staff) && !c.hasConfirmed(who.Person, c.unitOf(who)) {
 		list = append(list, Entry{What: confirmed, Said: map[string]string{"event": a.id()}})
 	}
 	if !who.Staff {

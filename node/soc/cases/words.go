@@ -19,7 +19,7 @@ const (
 	Dismissed     = "dismissed"      // said: outcome (false alarm, handed over, withdrawn), reason, receiver. Closes the case
 	AlertsAdded   = "alerts added"   // Groups
 	HopAdded      = "hop added"      // Text; said: source, target
-	MemberJoined  = "member joined"  // said: name, duty, office, phone
+	MemberJoined  = "member joined"  // said: name, duty, office, phone; or register and record
 	MemberLeft    = "member left"    // said: name
 	TaskAdded     = "task added"     // Text; said: owner, until, needs (an event or another task's ID)
 	TaskDone      = "task done"      // said: task
@@ -34,6 +34,11 @@ const (
 	PublicDrafted = "public drafted" // Text
 	PublicCleared = "public cleared" // by somebody else than who drafted
 	Recorded      = "register entry" // Fields; said: register, day, month, year, replaces
+
+	UsersWarned        = "users warned"        // Text, for all people of the incident's unit
+	VulnerabilityAdded = "vulnerability added" // said: vulnerability. The incident closes after its own passed retest
+	AttackersNamed     = "attackers named"     // Text: addresses and networks of an exercise's attacking team
+	Summarised         = "summarised"          // Text. Of a period
 )
 
 // Events that the program enters by itself.
@@ -74,6 +79,8 @@ const (
 	warningLowered  = "warning lowered"
 	warningCleared  = "warning cleared"
 	confirmed       = "confirmed"
+	verdictAsked    = "verification asked for"
+	released        = "information released"
 )
 
 // ownEvents is what people read for those of the program's own events that they may enter.
@@ -81,6 +88,7 @@ var ownEvents = map[string]string{
 	Noted: "添加记录", Decided: "决定", Called: "通话", Dismissed: "排除", AlertsAdded: "关联告警", HopAdded: "补充攻击路径", MemberJoined: "加入工作组",
 	MemberLeft: "退出工作组", TaskAdded: "添加任务", TaskDone: "完成任务", TaskReopened: "重开任务", FileWithdrawn: "撤回文件", PaperApproved: "签批", Signed: "补签",
 	Receipted: "签收", Corrected: "更正", Faulted: "认定", Reminded: "催办", PublicDrafted: "起草公开信息", PublicCleared: "批准公开", Recorded: "登记",
+	UsersWarned: "通知本单位用户", VulnerabilityAdded: "登记漏洞", AttackersNamed: "登记攻击队地址", Summarised: "提交总结",
 }
 
 // ownWords is the same for the program's other words.
@@ -154,6 +162,9 @@ func advise(p *plan.Plan, tables []plan.Table, facts map[string]string) Advice {
 		return Advice{}
 	}
 	a := Advice{Level: levelOf(p, row.Level), Clause: row.Clause}
+	for _, key := range eval.Unanswered(p, tables, facts, row.Level) {
+		a.Unanswered = append(a.Unanswered, say(p, "fact", key))
+	}
 	for _, c := range row.If {
 		question, answer := say(p, "fact", c.Key), sayValue(p, c.Key, facts[c.Key])
 		a.Because = append(a.Because, Word{question.ZH + "：" + answer.ZH, question.EN + ": " + answer.EN})

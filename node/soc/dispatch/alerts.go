@@ -14,6 +14,7 @@ import (
 	"fengsui/node/auth/user"
 	"fengsui/node/soc/duty"
 	"fengsui/node/soc/notify"
+	"fengsui/node/soc/plan"
 	"fengsui/node/soc/triage"
 )
 
@@ -41,6 +42,8 @@ func lanes() []lane {
 		{"critical", critical, false, notify.Text{ZH: "危急告警", EN: "Critical alert"}},
 		{"high", "2", false, notify.Text{ZH: "高危告警", EN: "High alert"}},
 		{"below", critical, true, notify.Text{ZH: "下级未认领的危急告警", EN: "Critical alert unassigned below"}},
+		{"medium", "3", false, notify.Text{ZH: "中危告警", EN: "Medium alert"}},
+		{"low", "4", false, notify.Text{ZH: "低危告警", EN: "Low alert"}},
 	}
 }
 
@@ -74,7 +77,9 @@ func (l *lookout) look(ctx context.Context) error {
 		return err
 	}
 	for _, lane := range lanes() {
-		err = errors.Join(err, l.call(ctx, lane, rules, sent, now))
+		if lane.calledBy(l.planned()) {
+			err = errors.Join(err, l.call(ctx, lane, rules, sent, now))
+		}
 	}
 	return errors.Join(err, l.hangUp(ctx, sent))
 }
@@ -89,7 +94,11 @@ func (l *lookout) call(ctx context.Context, lane lane, rules *notify.Rules, sent
 	if err != nil {
 		return err
 	}
-	return l.Notifier.Send(ctx, lane.messages(l.cfg.Site, open.Groups, rules, sent, now)...)
+	messages, planned := lane.messages(l.cfg.Site, open.Groups, rules, sent, now), l.planned()
+	for i := range messages {
+		l.follow(&messages[i], planned.Fitting(plan.ForAlert, lane.severity(), ""))
+	}
+	return l.Notifier.Send(ctx, messages...)
 }
 
 // messages returns what is to be sent for the open groups, which like the notices come newest first.
@@ -97,7 +106,7 @@ func (l lane) messages(site identity.Site, open []triage.Group, rules *notify.Ru
 	room, tries, told, summed := rules.Cap, triedMax, map[triage.ID]bool{}, time.Time{}
 	for _, n := range sent {
 		switch id := groupOf(n); {
-		case !strings.HasPrefix(n.Key, l.name+"/"):
+		case !strings.HasPrefix(n.Key, l.name+"/"), n.Copy:
 		case id == "":
 			summed = cmp.Or(summed, n.At)
 		default:
@@ -138,7 +147,7 @@ func (l lane) messages(site identity.Site, open []triage.Group, rules *notify.Ru
 
 func (l lane) message(key, link string, title, body notify.Text) notify.Message {
 	return notify.Message{
-		Key: l.name + "/" + key, Kind: notify.KindAlert, To: []notify.Address{{Post: duty.Officer}}, Link: link, Urgent: true, Confirm: true,
+		Key: l.name + "/" + key, Kind: notify.KindAlert, To: []notify.Address{{Post: duty.Officer}}, Link: link, Urgent: l.urgent(), Confirm: true,
 		Title: notify.Text{ZH: l.what.ZH + "：" + title.ZH, EN: l.what.EN + ": " + title.EN}, Body: body,
 	}
 }

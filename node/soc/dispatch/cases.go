@@ -131,7 +131,58 @@ func (o *Service) messageOf(n *cases.Notice) notify.Message {
 		}
 	}
 	for _, unit := range n.Units {
-		m.To = append(m.To, notify.Address{Unit: unit})
+		if m.To = append(m.To, notify.Address{Unit: unit}); n.Everyone {
+			m.To = append(m.To, o.everyone(unit)...)
+		}
 	}
+	if n.Analyst {
+		m.To = append(m.To, notify.Address{Post: duty.Analyst})
+	}
+	for _, p := range n.People {
+		m.To = append(m.To, notify.Address{Person: p.ID, Account: p.Account})
+	}
+	if n.Text != "" { // for units that cannot open the case
+		m.Body, m.Link = notify.Text{ZH: n.Text}, ""
+		return m
+	}
+	planned := o.planned()
+	m.Urgent = m.Urgent || n.Clock && planned.ClocksBreakQuiet
+	o.follow(&m, planned.Fitting(m.Kind, 0, n.Left))
 	return m
+}
+
+// everyoneMax bounds the persons, and the accounts, that one message to a whole unit names.
+const everyoneMax = 500
+
+// everyone addresses each person and each account of a unit.
+func (o *Service) everyone(unit string) (list []notify.Address) {
+	v, group := o.viewOf(o.cfg.Site), unit
+	if u := v.Unit(unit); u != nil {
+		group = u.Group
+	}
+	staff, accounts := v.Staff(unit), o.members()[group]
+	for _, p := range staff[:min(len(staff), everyoneMax)] {
+		list = append(list, notify.Address{Person: p.ID})
+	}
+	for _, name := range accounts[:min(len(accounts), everyoneMax)] {
+		if p := v.ByAccount(name); p == nil || p.Unit == "" {
+			list = append(list, notify.Address{Account: name})
+		}
+	}
+	return list
+}
+
+// Notified lists the people to whom a notice of a case has gone.
+func (o *Service) Notified(key string) (list []cases.Addressee, err error) {
+	notices, err := o.Notifier.Of(caseKey + key)
+	for _, n := range notices {
+		for _, r := range n.Rounds {
+			for _, p := range r.People {
+				if !r.At.IsZero() {
+					list = append(list, cases.Addressee{ID: p.Person, Account: p.Account, Name: p.Name, Unit: n.For.Unit})
+				}
+			}
+		}
+	}
+	return list, err
 }

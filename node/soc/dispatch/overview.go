@@ -43,6 +43,11 @@ func (o *Service) Contacts(site identity.Site) (Contacts, error) {
 		tier = tierOf(site, p)
 	}
 	c := Contacts{Site: site, Sites: slices.Sorted(maps.Keys(all)), Units: v.Units, Persons: v.Persons, Roles: v.Holdings(p, tier), Unfiled: []string{}}
+	for i, h := range c.Roles {
+		if h.Role == plan.NoticeApprover {
+			c.Roles[i].Ours, c.Roles[i].Lack = false, ""
+		}
+	}
 	for _, u := range v.Units {
 		if u.Parent == "" && (len(v.FiledAs(u.ID, directory.FiledLeader)) == 0 || len(v.FiledAs(u.ID, directory.FiledResponder)) == 0) {
 			c.Unfiled = append(c.Unfiled, u.ID)

@@ -79,9 +79,20 @@ func (n *Notifier) Run(ctx context.Context) error {
 	busy, back, robots := map[string]bool{}, make(chan string), pacers{}
 	for {
 		changed := n.notices.Watch()
-		s, errScene := n.scene()
 		notices, err := n.notices.All()
-		if err = errors.Join(err, errScene); err != nil {
+		if err != nil {
+			return err
+		}
+		if len(notices) == 0 && len(busy) == 0 { // an idle node need not read its plan
+			select {
+			case <-ctx.Done():
+				return nil
+			case <-changed:
+				continue
+			}
+		}
+		s, err := n.scene()
+		if err != nil {
 			return err
 		}
 		a := agendaOf(notices, s.now)

@@ -57,6 +57,7 @@ type Message struct {
 	Urgent  bool      `json:"urgent,omitempty" doc:"breaks the quiet hours"`
 	Confirm bool      `json:"confirm,omitempty" doc:"goes to the next while nobody confirms"`
 	Drill   bool      `json:"drill,omitempty"`
+	Via     []string  `json:"via,omitempty" doc:"the ways that the plan's rule for it names; rules that the site has saved come first"`
 }
 
 // States of a notice.

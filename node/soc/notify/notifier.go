@@ -16,6 +16,7 @@ import (
 	"fengsui/node/soc/directory"
 	"fengsui/node/soc/duty"
 	"fengsui/node/soc/notify/gateway"
+	"fengsui/node/soc/plan"
 	"fengsui/node/storage/docstore"
 )
 
@@ -35,6 +36,8 @@ type Config struct {
 	Duty    *duty.Service
 	Members func() map[string][]string // the accounts of each group
 	Logger  *slog.Logger
+
+	Plan func() plan.Notify // of the emergency plan in force; nil: it says nothing
 
 	Post func(*gateway.Gateway, context.Context, gateway.Message) error // nil: Gateway.Send
 }
@@ -56,6 +59,9 @@ func New(cfg Config) *Notifier {
 	if cfg.Post == nil {
 		cfg.Post = (*gateway.Gateway).Send
 	}
+	if cfg.Plan == nil {
+		cfg.Plan = func() plan.Notify { return plan.Notify{} }
+	}
 	return &Notifier{
 		cfg:      cfg,
 		rules:    docstore.Open[*Rules](cfg.Docs, "notification rules", 1),
@@ -70,7 +76,7 @@ func (n *Notifier) sortedChannels() ([]*Channel, error) {
 }
 
 func (n *Notifier) scene() (*scene, error) {
-	s := &scene{now: time.Now().UTC(), members: sync.OnceValue(n.cfg.Members)}
+	s := &scene{now: time.Now().UTC(), members: sync.OnceValue(n.cfg.Members), then: n.cfg.Plan().Then}
 	var errs [4]error
 	s.people, errs[0] = n.cfg.People()
 	s.watch, errs[1] = n.cfg.Duty.At(s.now)
@@ -81,8 +87,9 @@ func (n *Notifier) scene() (*scene, error) {
 
 // Attended tells whether a message to the duty room would go anywhere.
 func (n *Notifier) Attended() bool {
-	s, err := n.scene()
-	return err == nil && (s.watch != nil || len(s.channels) > 0)
+	watch, err := n.cfg.Duty.At(time.Now().UTC())
+	channels, errChannels := n.channels.All()
+	return err == nil && errChannels == nil && (watch != nil || len(channels) > 0)
 }
 
 // id names the notices of a message. A key may name people, and IDs lie in clear.

@@ -41,6 +41,7 @@ type scene struct {
 	members  func() map[string][]string
 	rules    *Rules
 	channels []*Channel
+	then     []string // the posts that the plan calls after the first
 }
 
 // parties finds at least one for an address, though it may have nobody.
@@ -55,7 +56,7 @@ func (s *scene) parties(a Address) (list []party) {
 			list = append(list, s.parties(Address{Unit: u.ID})...)
 		}
 	case a.Post != "":
-		for _, post := range []string{a.Post, duty.Officer, duty.Backup, duty.Leader} {
+		for _, post := range slices.Concat([]string{a.Post, duty.Officer}, s.then, []string{duty.Backup, duty.Leader}) {
 			p.add(post, s.acting(s.people.Person(s.watch.Holder(post)))...)
 		}
 	case s.people.Unit(a.Unit) != nil:
@@ -134,7 +135,7 @@ func (s *scene) advance(n *Notice) {
 	for _, c := range s.channels {
 		d := Delivery{Channel: c.ID, Kind: c.Kind, State: Waiting, At: out}
 		switch {
-		case !s.rules.uses(&n.Message, c):
+		case !s.rules.uses(&n.Message, c), !s.planUses(&n.Message, c):
 		case c.Personal():
 			for _, who := range r.People {
 				if d.Person = who.Person; reaches(c, s.people.Person(who.Person)) || n.Only != "" {

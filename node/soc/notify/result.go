@@ -22,13 +22,18 @@ type Addressee struct {
 	Via, Waiting, Failed []string
 }
 
-// Result returns what has come of a message so far. It is nil for a key that was not sent, or is forgotten.
-func (n *Notifier) Result(key string) (*Result, error) {
+// Of returns the notices of a message.
+func (n *Notifier) Of(key string) (list []*Notice, err error) {
 	all, err := n.notices.All()
-	var list []*Notice
 	for i := 0; all[n.id(key, i)] != nil; i++ {
 		list = append(list, all[n.id(key, i)])
 	}
+	return list, err
+}
+
+// Result returns what has come of a message so far. It is nil for a key that was not sent, or is forgotten.
+func (n *Notifier) Result(key string) (*Result, error) {
+	list, err := n.Of(key)
 	if err != nil || list == nil {
 		return nil, err
 	}

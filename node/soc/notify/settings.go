@@ -3,6 +3,7 @@ package notify
 import (
 	"cmp"
 	"context"
+	"errors"
 	"net/url"
 	"regexp"
 	"slices"
@@ -42,13 +43,14 @@ func defaultRules() *Rules {
 	return r
 }
 
-// Rules returns those in force.
+// Rules returns those that the site has saved, or else those of its emergency plan.
 func (n *Notifier) Rules() (*Rules, error) {
 	all, err := n.rules.All()
 	if r := all[rulesID]; r != nil {
 		return r, err
 	}
-	return defaultRules(), err
+	channels, errChannels := n.sortedChannels()
+	return planned(n.cfg.Plan(), channels), errors.Join(err, errChannels)
 }
 
 // SetRules replaces them.

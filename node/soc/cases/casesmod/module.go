@@ -33,6 +33,7 @@ type Module struct {
 	records  *recordsmod.Module
 	dispatch *dispatchmod.Module
 	triage   *triagemod.Module
+	opened   time.Time
 
 	Engine *cases.Engine
 }
@@ -57,7 +58,7 @@ func (m *Module) Spec() module.Spec {
 }
 
 func (m *Module) open(h *module.Host) error {
-	m.Host = h
+	m.Host, m.opened = h, time.Now()
 	if err := m.openCases(); err != nil {
 		return err
 	}

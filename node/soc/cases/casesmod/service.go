@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"strconv"
 	"time"
 
 	"fengsui/cascade/acts"
@@ -39,7 +40,8 @@ func (m *Module) openCases() error {
 		Log:   &acts.Log{Site: m.Site, Tree: &m.Lineage, Ledger: m.Table(schema.TableCases), Sealer: m.Cred.Sealer, Logger: m.Log.With("part", "cases"), Lasting: true},
 		Vault: vault,
 		Plans: library, Lineage: &m.Lineage, Tree: m.caseTree, Leads: m.Cluster.IsLeader, Settle: m.Settle, Alerts: m.hopOf,
-		Directory: m.dispatch.Service, Notify: m.dispatch.Service.Notify, Messenger: m.dispatch.Service,
+		Directory: m.dispatch.Service, Notify: m.dispatch.Service.Notify, Messenger: m.dispatch.Service, Notified: m.dispatch.Service.Notified,
+		Groups:   m.groups,
 		SiteName: (&siteNames{load: m.siteNames}).of, Installed: m.Cred.SiteCertificate().NotBefore(),
 		Restored: restores.Open(m.Documents()).Last,
 		Sign:     m.signPaper, Verify: m.verifyPaper,
@@ -61,7 +63,7 @@ func (m *Module) openCases() error {
 func (m *Module) caseCaller(ctx context.Context) (cases.Caller, error) {
 	c := api.CallerOf(ctx)
 	if c == nil || c.Session == nil {
-		return cases.Caller{Person: cases.Person{Name: "(operator)"}, Staff: true}, nil
+		return cases.Caller{Person: cases.Person{Name: cases.Operator}, Staff: true}, nil
 	}
 	a := c.Session.Account
 	units, roles, err := m.dispatch.Service.Place(&a)
@@ -97,14 +99,38 @@ func (m *Module) hopOf(ctx context.Context, group string) (cases.Hop, identity.S
 	if errors.Is(err, triage.ErrUnknown) || errors.Is(err, triage.ErrInvalid) {
 		err = fmt.Errorf("%w: %w", cases.ErrInvalid, err)
 	}
+	return asHop(g), g.Origin, err
+}
+
+// groupsMax is how many alert groups, the newest, are looked through for tickets and exercises.
+const groupsMax = 10_000
+
+func (m *Module) groups(ctx context.Context, q cases.GroupQuery) (hops []cases.Hop, err error) {
+	f := triage.Filter{From: q.From, To: q.To, Limit: groupsMax}
+	for _, severity := range q.Severities {
+		f.Levels = append(f.Levels, strconv.Itoa(severity))
+	}
+	if q.Waiting > 0 {
+		f.Scope, f.States = triage.Scope(m.Site+"!"), []string{string(triage.StateOpen)}
+	}
+	found, err := m.triage.Service.List(ctx, triage.Person{}, f)
+	for _, g := range found.Groups {
+		if q.Waiting == 0 || time.Since(g.First) >= q.Waiting && time.Since(m.opened) >= q.Waiting { // nobody could take them while the node was down
+			hops = append(hops, asHop(g))
+		}
+	}
+	return hops, err
+}
+
+func asHop(g triage.Group) cases.Hop {
 	from, to := g.Parties()
 	if g.Victim != "" {
 		g.Asset = g.VictimAsset
 	}
 	return cases.Hop{
-		At: g.First, Source: from, Target: cmp.Or(to, g.Entity), Asset: g.Asset, How: cmp.Or(g.TitleZH, g.Msg), Count: g.Count, Level: g.Level, Group: group,
+		At: g.First, Source: from, Target: cmp.Or(to, g.Entity), Asset: g.Asset, How: cmp.Or(g.TitleZH, g.Msg), Count: g.Count, Level: g.Level, Group: string(g.ID),
 		Outcome: string(g.Outcome), Own: g.OwnHost(),
-	}, g.Origin, err
+	}
 }
 
 // caseJournal holds archived cases, in a class that is kept for years.

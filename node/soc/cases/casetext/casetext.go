@@ -252,7 +252,11 @@ func (p printer) arguments(o *cases.Offer) string {
 		}
 	}
 	for _, key := range o.Ask {
-		args = append(args, strings.Replace(key, "facts", "FACT", 1)+"=…")
+		if key == "text" {
+			args = append(args, "--text …")
+		} else {
+			args = append(args, strings.Replace(key, "facts", "FACT", 1)+"=…")
+		}
 	}
 	if o.Entry.By != "" {
 		args = append(args, "--by", quote(o.Entry.By))

@@ -112,6 +112,7 @@ func Document(p *cases.Document, from Sender, trust assertion.Trust) *printdoc.D
 			d.Blocks = append(d.Blocks, printdoc.Block{Text: parts[0]})
 		}
 	}
+	d.Blocks = append(d.Blocks, annex(p)...)
 	return d
 }
 

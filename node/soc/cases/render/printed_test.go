@@ -45,3 +45,17 @@ func TestAPaperShowsOnlySignaturesThatFit(t *testing.T) {
 		}
 	}
 }
+
+func TestAnInvestigationReportDrawsThePathAndListsTheRetests(t *testing.T) {
+	p := &cases.Document{
+		Case:            cases.Row{Kind: cases.KindIncident},
+		Path:            []cases.Hop{{Source: "a", Target: "b"}, {Source: "b", Target: "c", How: "弱口令"}, {Source: "a", Target: "d"}},
+		Vulnerabilities: []cases.Vulnerability{{Name: "CVE-2021-44228", Retested: time.Unix(0, 0), Passed: true}, {Name: "默认口令"}},
+	}
+	d := Document(p, Sender{}, nil)
+	blocks := d.Blocks[len(d.Blocks)-4:]
+	got := fmt.Sprintln(blocks[0].Text, blocks[1].Table.Rows[1][4], blocks[3].Table.Rows)
+	if want := "a —1→ b —2→ c\na —3→ d 弱口令 [[CVE-2021-44228 1970-01-01 08:00 通过 ] [默认口令  未复测 ]]\n"; got != want {
+		t.Errorf("got %swant %s", got, want)
+	}
+}

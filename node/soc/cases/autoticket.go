@@ -1,0 +1,73 @@
+package cases
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"fengsui/node/soc/plan"
+)
+
+// GroupQuery chooses alert groups of this site and those below it.
+type GroupQuery struct {
+	From, To   time.Time
+	Severities []int
+	Waiting    time.Duration // if set, only this site's own that nobody has taken for so long
+}
+
+// program is the caller of what nobody has asked for.
+var program = Caller{Staff: true}
+
+// draftsMax is how many tickets from alerts may wait unsent. Beyond it a flood of alerts adds none.
+const draftsMax = 50
+
+// draftTickets opens a ticket for alerts that have waited as long as a rule of the plan says: one for an address, and only where a unit owns it. Nothing
+// goes to the unit before a person has verified it.
+func (e *Engine) draftTickets(ctx context.Context) (err error) {
+	if e.Groups == nil || len(e.Directory.Units(e.Log.Site)) == 0 {
+		return nil
+	}
+	for _, rule := range e.Plans.InForce().Notify.Rules {
+		if rule.Ticket > 0 {
+			err = errors.Join(err, e.draftTicketsBy(ctx, rule))
+		}
+	}
+	return err
+}
+
+func (e *Engine) draftTicketsBy(ctx context.Context, rule plan.NotifyRule) error {
+	site, since := e.Log.Site, time.Now().Add(-rule.Ticket-groupLife)
+	waiting, err := e.Groups(ctx, GroupQuery{From: since, Severities: rule.Severities, Waiting: rule.Ticket})
+	if err != nil || len(waiting) == 0 {
+		return err
+	}
+	drafts, covered := 0, map[string]bool{} // groups and addresses
+	if err := e.current(ctx, func(x *index) {
+		for _, f := range x.folders {
+			r := f.row
+			if r == nil || r.Drill {
+				continue
+			}
+			for _, group := range r.Groups {
+				covered[group] = true
+			}
+			if r.Kind == KindTicket && r.Site == site && r.Source == "alert" && r.Closed.IsZero() {
+				if covered[r.Address] = true; r.Sent.IsZero() {
+					drafts++
+				}
+			}
+		}
+	}); err != nil {
+		return err
+	}
+	for _, hop := range waiting {
+		address := e.ownEnd(site, hop)
+		if drafts >= draftsMax || covered[hop.Group] || covered[address] || e.Directory.Asset(site, address).Unit == "" {
+			continue
+		}
+		_, failed := e.Open(ctx, program, Opening{Kind: KindTicket, Groups: []string{hop.Group}, Unverified: true})
+		err, covered[address] = errors.Join(err, failed), true
+		drafts++
+	}
+	return err
+}

@@ -1,0 +1,76 @@
+package cases
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+)
+
+// InCharge is the body that leads an incident now.
+type InCharge struct {
+	Emergency bool      `json:"emergency,omitempty" doc:"a response runs; else it is the standing body"`
+	Roles     []Word    `json:"roles"`
+	Since     time.Time `json:"since,omitzero"`
+}
+
+func (c *course) responding() bool { return follows(c.last(responseStarted), c.last(responseEnded)) }
+
+func (c *course) inCharge() InCharge {
+	roles := c.plan.Notify.Standing
+	if c.responding() {
+		roles = c.plan.Notify.Emergency
+	}
+	if c.Kind != KindIncident || len(roles) == 0 {
+		return InCharge{}
+	}
+	return InCharge{c.responding(), c.offices(roles), c.last(responseStarted, responseEnded).time()}
+}
+
+// handovers tell both bodies when one takes over from the other, and the handlers of the tasks that a level brings.
+func (c *course) handovers() (list []chore) {
+	if c.Kind != KindIncident || c.here != c.Site || c.end() != nil {
+		return nil
+	}
+	bodies := c.plan.Notify
+	if e := c.last(responseStarted, responseEnded); e != nil && len(bodies.Emergency) > 0 {
+		title := Word{"响应结束，恢复日常工作机构", "the response has ended: the standing body is in charge again"}
+		if e.What == responseStarted {
+			title = Word{"响应启动，转入应急指挥机构", "the response has started: the emergency body is in charge"}
+		}
+		n := c.tell(title, slices.Concat(bodies.Emergency, bodies.Standing)...)
+		n.Urgent = e.What == responseStarted && len(n.Roles) > 0
+		list = append(list, chore{key: "body/" + e.id(), notice: n})
+	}
+	grading := c.grading()
+	for _, d := range c.view.Duties {
+		if role := c.leadingRole(d.ZH); role != "" && grading != nil && d.Since.Equal(grading.At) {
+			n := c.tell(c.withOffice(Word{d.ZH, d.EN}), role)
+			list = append(list, chore{key: "handler/" + grading.id() + "/" + d.EN, notice: n})
+		}
+	}
+	return list
+}
+
+// fromRegister makes a member of the working group of the record that an entry names: an expert, a team, or equipment.
+func (e *Engine) fromRegister(ctx context.Context, who Caller, in Entry) (Entry, error) {
+	if in.What != MemberJoined || in.Said["record"] == "" {
+		return in, nil
+	}
+	r, err := e.Register(ctx, who, "", in.Said["register"])
+	if err != nil {
+		return in, err
+	}
+	i := slices.IndexFunc(r.Records, func(record Record) bool { return record.ID == in.Said["record"] })
+	if i < 0 {
+		return in, fmt.Errorf("%w: the register %s has no record %.40q", ErrUnknown, r.ID, in.Said["record"])
+	}
+	fields, said := r.Records[i].Fields, maps.Clone(in.Said)
+	delete(said, "record")
+	said["name"], said["duty"] = fields[cmp.Or(r.Fields...)], cmp.Or(said["duty"], fields["专长"], r.What.ZH)
+	said["office"], said["phone"] = cmp.Or(fields["联系人"], fields["存放地点"]), fields["电话"]
+	in.Said = said
+	return in, nil
+}

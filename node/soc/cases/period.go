@@ -1,0 +1,128 @@
+package cases
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+	"unicode"
+
+	"fengsui/node/soc/plan"
+)
+
+// Modes of periods that end with a summary.
+const (
+	exercise     = "exercise"
+	specialCheck = "special_check"
+)
+
+const attackersMax = 200 // addresses and networks
+
+func parseNetworks(text string) (list []netip.Prefix, err error) {
+	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(",;，；、", r) }) {
+		network, err := netip.ParsePrefix(word)
+		if a, errAddr := netip.ParseAddr(word); errAddr == nil {
+			network, err = a.Unmap().Prefix(a.Unmap().BitLen())
+		}
+		if err != nil || len(list) == attackersMax {
+			return nil, invalidf("%.60q is no address or network, or one more than %d", word, attackersMax)
+		}
+		list = append(list, network.Masked())
+	}
+	return list, nil
+}
+
+// attackers are those that were named last.
+func (c *course) attackers() []netip.Prefix {
+	e := c.last(AttackersNamed)
+	if e == nil {
+		return nil
+	}
+	list, _ := parseNetworks(e.Text) // checked when it was entered
+	return list
+}
+
+// markExercises adds the alerts of the attacking team to each open exercise of this site. An alert shows the cases that it is in.
+func (e *Engine) markExercises(ctx context.Context) error {
+	if e.Groups == nil {
+		return nil
+	}
+	var numbers []string
+	err := e.Each(ctx, program, Filter{Kind: KindPeriod, State: "open"}, func(r *Row) bool {
+		if r.Mode == exercise && r.Site == e.Log.Site && len(r.Groups) < hopsMax {
+			numbers = append(numbers, r.Number)
+		}
+		return true
+	})
+	for _, number := range numbers {
+		err = errors.Join(err, e.markExercise(ctx, number))
+	}
+	return err
+}
+
+func (e *Engine) markExercise(ctx context.Context, number string) error {
+	c, err := e.load(ctx, program, number)
+	if err != nil {
+		return err
+	}
+	attackers, until := c.attackers(), c.Until.AddDate(0, 0, 1)
+	over := c.now.After(until.Add(groupLife)) && c.now.After(c.last(AttackersNamed).time().Add(groupLife))
+	if attackers == nil || c.now.Before(c.From) || over {
+		return nil
+	}
+	groups, err := e.Groups(ctx, GroupQuery{From: c.From, To: until})
+	if err != nil {
+		return err
+	}
+	path := c.path()
+	groups = slices.DeleteFunc(groups, func(hop Hop) bool {
+		source, _ := netip.ParseAddr(hop.Source) // what is none lies in no network
+		return !slices.ContainsFunc(attackers, func(p netip.Prefix) bool { return p.Contains(source.Unmap()) }) ||
+			slices.ContainsFunc(path, func(known Hop) bool { return known.Group == hop.Group })
+	})
+	groups = groups[:min(len(groups), hopsMax-len(path))]
+	for i := range groups {
+		groups[i].How = e.Mask(groups[i].How)
+	}
+	ch := &change{course: c}
+	ch.addHops(groups)
+	return e.note(ctx, []*change{ch})
+}
+
+// owesSummary tells an exercise or special check without one. A plan without tasks for these, as earlier ones are, asks for none.
+func (c *course) owesSummary() bool {
+	return c.Kind == KindPeriod && oneOf(c.Mode, exercise, specialCheck) && c.first(Summarised) == nil &&
+		slices.ContainsFunc(c.plan.Tasks, func(t plan.Task) bool { return t.During == c.Mode })
+}
+
+// summaryOffer drafts a period's summary from its figures. Documents are Chinese.
+func (c *course) summaryOffer(who Caller) *Offer {
+	if c.Kind != KindPeriod || !who.Staff || !c.tree.Contains(c.here, c.Site) {
+		return nil
+	}
+	if last := c.last(Summarised); last != nil {
+		return c.offer(who, Entry{What: Summarised, Text: last.Text})
+	}
+	var answered, finished int
+	receivers, tasks := c.receivers(nil), len(c.tasks(""))
+	for _, r := range receivers {
+		if !r.Confirmed.IsZero() {
+			answered++
+		}
+		if tasks > 0 && len(r.Done) >= tasks {
+			finished++
+		}
+	}
+	feedback := c.count(func(e *event) bool { return e.What == Noted && (e.origin() != c.Site || e.Unit != "") })
+	text := fmt.Sprintf("%s：送达 %d 家，确认 %d 家，完成全部任务 %d 家，收到反馈 %d 条。", c.Title, len(receivers), answered, finished, feedback)
+	if path := c.path(); c.Mode == exercise {
+		targets := map[string]bool{}
+		for _, hop := range path {
+			targets[hop.Target] = true
+		}
+		text += fmt.Sprintf("发现攻击队告警 %d 组，涉及目标 %d 个。", len(path), len(targets))
+	}
+	return c.offer(who, Entry{What: Summarised, Text: text})
+}

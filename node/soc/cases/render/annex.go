@@ -1,0 +1,47 @@
+package render
+
+import (
+	"strconv"
+	"strings"
+
+	"fengsui/node/infra/printdoc"
+	"fengsui/node/soc/cases"
+	"fengsui/node/soc/stats"
+)
+
+const minuteLayout = "2006-01-02 15:04"
+
+// annex prints the attack's path and the retests behind an investigation report. They are taken from the case as it is now, and are not signed.
+func annex(p *cases.Document) (blocks []printdoc.Block) {
+	if len(p.Path) > 0 {
+		steps := &printdoc.Table{Columns: []string{"序号", "时间", "来源", "目标", "手法"}}
+		for i, hop := range p.Path {
+			steps.Rows = append(steps.Rows, []string{strconv.Itoa(i + 1), hop.At.In(stats.Beijing()).Format(minuteLayout), hop.Source, strings.TrimSpace(hop.Target + " " + hop.Asset), hop.How})
+		}
+		blocks = append(blocks, printdoc.Block{Heading: "附件：攻击路径"}, printdoc.Block{Text: chains(p.Path)}, printdoc.Block{Table: steps})
+	}
+	if len(p.Vulnerabilities) > 0 {
+		retests := &printdoc.Table{Columns: []string{"漏洞", "复测时间", "结果", "说明"}}
+		for _, v := range p.Vulnerabilities {
+			row := []string{v.Name, "", "未复测", v.Text}
+			if !v.Retested.IsZero() {
+				row[1], row[2] = v.Retested.In(stats.Beijing()).Format(minuteLayout), map[bool]string{true: "通过", false: "未通过"}[v.Passed]
+			}
+			retests.Rows = append(retests.Rows, row)
+		}
+		blocks = append(blocks, printdoc.Block{Heading: "附件：漏洞复测"}, printdoc.Block{Table: retests})
+	}
+	return blocks
+}
+
+// chains draws the path with an arrow for each step. A step that begins where the last one ended goes on in its line.
+func chains(path []cases.Hop) string {
+	var b strings.Builder
+	for i, hop := range path {
+		if i == 0 || path[i-1].Target != hop.Source {
+			b.WriteString("\n" + hop.Source)
+		}
+		b.WriteString(" —" + strconv.Itoa(i+1) + "→ " + hop.Target)
+	}
+	return strings.TrimSpace(b.String())
+}

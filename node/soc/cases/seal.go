@@ -1,0 +1,70 @@
+package cases
+
+import (
+	"fmt"
+	"slices"
+
+	"fengsui/gmcrypto/identity"
+)
+
+// Bounds of a seal, which must fit in one event.
+const (
+	sealedMax   = 2000 // the last so many events
+	sealedIDLen = 12   // of each ID
+)
+
+// seal is what a closing says of the events before it. The names in JSON are a file format.
+type seal struct {
+	Events []string `json:"events"` // how their IDs begin
+	SM3    string   `json:"sm3"`
+}
+
+// Seal compares this site's copy of a closed case with that of the site that closed it.
+type Seal struct {
+	Site    identity.Site `json:"site" doc:"that has closed it"`
+	SM3     string        `json:"sm3" doc:"of that site's events"`
+	Here    string        `json:"here" doc:"of the same events at this site, in the ledger or the archive"`
+	Events  int           `json:"events"`
+	Missing int           `json:"missing,omitempty" doc:"of these, not at this site"`
+}
+
+func shortID(e *event) string { return fmt.Sprintf("%.*s", sealedIDLen, e.id()) }
+
+// sealDigest leaves typed texts to the IDs, which are digests of the events as they travel: their own site holds them unmasked.
+func sealDigest(events []*event) string {
+	var text []byte
+	for _, e := range events {
+		text = fmt.Appendf(text, "%q %q %q %d %q %q %q\n", e.id(), e.origin(), e.What, e.At.UnixNano(), e.By, e.To, e.Who.Name)
+	}
+	return sm3Of(text)
+}
+
+func (c *course) seal() *seal {
+	shared := slices.DeleteFunc(slices.Clone(c.held), func(e *event) bool {
+		return e.act.Place == 0 || e.What == "" || e.act.Case.Topic != topicShared || e.act.Case.Home != c.Site
+	})
+	shared = shared[max(0, len(shared)-sealedMax):]
+	s := &seal{SM3: sealDigest(shared)}
+	for _, e := range shared {
+		s.Events = append(s.Events, shortID(e))
+	}
+	return s
+}
+
+func (c *course) checkSeal() Seal {
+	end := c.end()
+	if end == nil || end.Seal == nil {
+		return Seal{}
+	}
+	held := make(map[string]*event, len(c.held))
+	for _, e := range c.held {
+		held[shortID(e)] = e
+	}
+	var found []*event
+	for _, id := range end.Seal.Events {
+		if e := held[id]; e != nil {
+			found = append(found, e)
+		}
+	}
+	return Seal{end.origin(), end.Seal.SM3, sealDigest(found), len(end.Seal.Events), len(end.Seal.Events) - len(found)}
+}

@@ -1,0 +1,59 @@
+package notify
+
+import (
+	"slices"
+	"time"
+
+	"fengsui/node/soc/notify/gateway"
+	"fengsui/node/soc/plan"
+)
+
+// waitMax is the bound of Rules.Wait.
+const waitMax = 120
+
+// planned returns the rules that an emergency plan gives. Where the site has no channel of the ways that the plan names, it uses all: a message must not
+// stay in the inbox because the plan was written for another site.
+func planned(p plan.Notify, channels []*Channel) *Rules {
+	r := defaultRules()
+	for _, kind := range Kinds() {
+		named := slices.Clone(p.Channels)
+		for _, rule := range p.Rules {
+			if rule.For == kind {
+				named = append(named, rule.Via...)
+			}
+		}
+		if ways := channelKinds(named); len(channels) == 0 && len(ways) > 0 || available(ways, channels) {
+			r.Ways[kind] = ways
+		}
+	}
+	if p.QuietFrom != "" && p.QuietUntil != "" {
+		r.QuietFrom, r.QuietUntil = p.QuietFrom, p.QuietUntil
+	}
+	if p.Ring > 0 {
+		r.Wait = min(waitMax, int((p.Ring+time.Minute-1)/time.Minute))
+	}
+	return r
+}
+
+// channelKinds returns the kinds of channels that some ways of a plan mean.
+func channelKinds(ways []string) []string {
+	return slices.DeleteFunc(gateway.Kinds(), func(kind string) bool {
+		if kind == gateway.WeCom || kind == gateway.DingTalk {
+			kind = plan.ViaChat
+		}
+		return !slices.Contains(ways, kind)
+	})
+}
+
+func available(kinds []string, channels []*Channel) bool {
+	return slices.ContainsFunc(channels, func(c *Channel) bool { return !c.Off && slices.Contains(kinds, c.Kind) })
+}
+
+// planUses tells whether the plan's rule for a message lets it take a channel.
+func (s *scene) planUses(m *Message, c *Channel) bool {
+	if m.Via == nil || s.rules.ID != "" {
+		return true
+	}
+	kinds := channelKinds(m.Via)
+	return slices.Contains(kinds, c.Kind) || len(kinds) > 0 && !available(kinds, s.channels)
+}
