@@ -82,7 +82,10 @@ export default async function (stage) {
     await county.keyboard.press('Tab')
     await sees(county, '.form-fields', '内容均已保留')
 
-    for (const verb of ['审核', '签发', '报送', '报送']) await does(county, head, verb)
+    const approver = await person('leader', 'county') // its authors cannot approve it
+    await open(approver, county.url().slice(new URL(county.url()).origin.length), '.form-fields')
+    for (const verb of ['审核', '签发']) await does(approver, head, verb)
+    for (const verb of ['报送', '报送']) await does(county, head, verb)
     for (const id of ['report.paper-gov', 'report.paper-party']) await sees(county, clock(id), /按时.*有回执/)
   })
 

@@ -11,9 +11,11 @@ import Members from './cases/Members.vue'
 import More from './cases/More.vue'
 import Papers from './cases/Papers.vue'
 import Path from './cases/Path.vue'
+import Seal from './cases/Seal.vue'
 import Tasks from './cases/Tasks.vue'
 import Timeline from './cases/Timeline.vue'
-import { addressOf, heading, joined, levelOf, partiesOf, presses, reasons } from '../cases'
+import Vulnerabilities from './cases/Vulnerabilities.vue'
+import { addressOf, heading, isStaff, joined, levelOf, partiesOf, presses, reasons } from '../cases'
 import { useKeys } from '../keys'
 import Flag from '../parts/Flag.vue'
 import Heading from '../parts/Heading.vue'
@@ -58,6 +60,7 @@ const facts = (v: View) =>
     because: v.level && v.advice?.level && joined(levelOf(v.advice.level), reasons(v.advice.because), v.advice.clause),
   }).filter(([, value]) => value)
 
+const warnUsers = () => dossier.beginOwn('users warned', ['text'])
 const note = () => dossier.beginOwn('noted', ['text'])
 useKeys([{ keys: ['n'], says: 'cases.verb.noted', when: () => !!dossier.view && !dossier.view.closed, does: note }])
 </script>
@@ -84,7 +87,9 @@ useKeys([{ keys: ['n'], says: 'cases.verb.noted', when: () => !!dossier.view && 
           <ArrowUpNarrowWide class="icon" aria-hidden="true" />
           {{ verbOf(regrade) }}…
         </button>
+        <button v-if="!isStaff() && !view.closed" class="button" @click="warnUsers">{{ t('cases.verb.users warned') }}…</button>
         <More :view>
+          <button v-if="own && view.unit" @click="warnUsers">{{ t('cases.verb.users warned') }}…</button>
           <button @click="dossier.beginOwn('called', ['text', 'answered'])">{{ t('cases.other_call') }}…</button>
           <button @click="dossier.beginOwn('decided', ['text'])">{{ t('cases.verb.decided') }}…</button>
           <button @click="dossier.beginOwn('hop added', ['text', 'source', 'target'])">{{ t('cases.verb.hop added') }}…</button>
@@ -106,6 +111,8 @@ useKeys([{ keys: ['n'], says: 'cases.verb.noted', when: () => !!dossier.view && 
         <Papers :view />
         <Chains :view />
         <Members :view />
+        <Vulnerabilities v-if="isStaff()" :view />
+        <Seal v-if="view.seal" :seal="view.seal" />
         <Files :view :title="t('cases.file.evidence')" />
         <Topic :title="t('cases.facts')">
           <p v-if="view.text" class="prose">{{ view.text }}</p>

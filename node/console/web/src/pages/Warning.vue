@@ -7,7 +7,10 @@ import Chains from './cases/Chains.vue'
 import Clocks from './cases/Clocks.vue'
 import { formAddress, nextStep, provideDossier, verbOf, type View } from './cases/dossier'
 import Fields from './cases/Fields.vue'
+import Files from './cases/Files.vue'
 import More from './cases/More.vue'
+import Path from './cases/Path.vue'
+import People from './cases/People.vue'
 import Print from './cases/Print.vue'
 import { receiversAt, rollCall } from './cases/receivers'
 import Receivers from './cases/Receivers.vue'
@@ -16,7 +19,7 @@ import Tasks from './cases/Tasks.vue'
 import Timeline from './cases/Timeline.vue'
 import Concerned from './risk/Concerned.vue'
 import { useScope } from '../address'
-import { daysOf, heading, joined, levelOf } from '../cases'
+import { daysOf, heading, isStaff, joined, levelOf } from '../cases'
 import { now } from '../clock'
 import Flag from '../parts/Flag.vue'
 import Heading from '../parts/Heading.vue'
@@ -24,6 +27,7 @@ import Lead from '../parts/Lead.vue'
 import RollCall from '../parts/RollCall.vue'
 import Topic from '../parts/Topic.vue'
 import { may } from '../session'
+import { tree } from '../tree'
 import { some } from '../words/say'
 import { minute, span } from '../words/time'
 
@@ -67,7 +71,7 @@ const listOf = (v: View) => (v.kind === 'period' ? { text: t('warnings.periods')
           receivers.length && t('warnings.confirmed', { n: receivers.length - silent.length, all: receivers.length }),
         )
       }}
-      <template v-if="silent.length && !view.closed">
+      <template v-if="silent.length && (!view.closed || view.kind === 'warning')">
         ·
         <b>{{ t('warnings.silent', { names: some(silent, 2) }) }}</b>
         <span v-if="left" :class="{ bad: left < 0 }">{{ t(left < 0 ? 'warnings.over' : 'warnings.left', { time: span(Math.abs(left)) }) }}</span>
@@ -84,6 +88,9 @@ const listOf = (v: View) => (v.kind === 'period' ? { text: t('warnings.periods')
             {{ t('warnings.clear') }}…
           </button>
         </template>
+        <button v-if="!isStaff() && view.kind === 'period' && !view.closed" class="button" @click="dossier.beginOwn('noted', ['text'])">
+          {{ t('cases.verb.noted') }}…
+        </button>
         <More :view>
           <button @click="dossier.beginOwn('noted', ['text'])">{{ t('cases.verb.noted') }}…</button>
           <button v-if="draft" @click="dossier.beginOwn('public drafted', ['text'], { text: view.public?.text })">{{ t('cases.verb.public drafted') }}…</button>
@@ -102,6 +109,23 @@ const listOf = (v: View) => (v.kind === 'period' ? { text: t('warnings.periods')
         <Topic v-if="view.text" :title="t(`cases.about.${view.kind}`)">
           <p class="prose">{{ view.text }}</p>
         </Topic>
+        <Topic v-if="view.summary" :title="t('warnings.summary')">
+          <p class="prose">{{ view.summary }}</p>
+        </Topic>
+        <Topic
+          v-if="view.mode === 'exercise' && isStaff() && view.site === tree.root?.site"
+          :title="t('warnings.attackers')"
+          :note="t('warnings.attackers_help')"
+        >
+          <template #end>
+            <button v-if="!view.closed" class="link" @click="dossier.beginOwn('attackers named', ['text'], { text: view.attackers?.join('\n') })">
+              {{ t('cases.add') }}
+            </button>
+          </template>
+          <p class="prose">{{ view.attackers?.join(t('word.comma')) }}</p>
+          <Path v-if="view.path?.length" :hops="view.path" :view />
+        </Topic>
+        <Files v-if="view.kind === 'period'" :view :title="t('cases.file.proof')" />
         <Topic v-if="view.indicators" :title="t('warnings.indicators')">
           <Lead :to="may('policies') ? `/policies/indicators/${encodeURIComponent(view.indicators)}` : undefined">{{ view.indicators }}</Lead>
         </Topic>
@@ -113,6 +137,7 @@ const listOf = (v: View) => (v.kind === 'period' ? { text: t('warnings.periods')
       <div tabindex="0">
         <Concerned v-if="view.kind === 'warning' && may('alerts')" :warning="number" />
         <Receivers v-if="receivers.length" :receivers />
+        <People v-if="view.people?.length" :people="view.people" />
         <Timeline :view />
       </div>
       <div tabindex="0">

@@ -57,6 +57,10 @@ onMounted(async () => {
           <button v-if="c.offer && !locked(c.offer)" class="link" @click="begin(c)">{{ verbOf(c.offer) }}…</button>
         </p>
         <p v-if="remarks(c)" class="note">{{ remarks(c) }}</p>
+        <p v-for="r in c.receipts" :key="r.to.en" class="spread">
+          <span class="note">{{ joined(term(r.to), r.at && t('cases.clock.receipt', { who: r.who, at: minute(r.at) })) }}</span>
+          <button v-if="r.offer" class="link" @click="dossier.begin(r.offer, term(r.to))">{{ verbOf(r.offer) }}…</button>
+        </p>
       </li>
     </ul>
     <p v-if="!clocks.length" class="note">{{ t('cases.clock.none') }}</p>

@@ -1,6 +1,8 @@
 <script setup lang="ts">
 import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { checklistsFor } from './checklist'
+import Checklist from './Checklist.vue'
 import { client, take, type Schemas } from '../../api/client'
 import { capital, joined, levelOf, reasons } from '../../cases'
 import { useLoad } from '../../load'
@@ -36,11 +38,13 @@ const yesOrNo = [
       </select>
     </label>
   </div>
+  <Checklist v-for="list in checklistsFor(words.facts)" :key="list.name" v-model="said[list.fact]" :list />
   <div v-if="advice?.level" class="advice case-item" role="status">
     <Flag :level="advice.level.rank" />
     <div>
       <b>{{ t('cases.advice', { level: levelOf(advice.level) }) }}</b>
       <p class="note">{{ joined(reasons(advice.because), advice.clause) }}</p>
+      <p v-if="advice.unanswered" class="note warn">{{ t('cases.unanswered', [reasons(advice.unanswered)]) }}</p>
     </div>
   </div>
   <Trouble :text="wrong" />

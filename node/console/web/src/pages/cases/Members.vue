@@ -2,13 +2,31 @@
 import { X } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
 import { useDossier, type View } from './dossier'
-import { isStaff } from '../../cases'
+import { client, take } from '../../api/client'
+import { heading, isStaff, terms } from '../../cases'
+import { useAction, useLoad } from '../../load'
 import Topic from '../../parts/Topic.vue'
+import Trouble from '../../parts/Trouble.vue'
 
-/** The working group, with the numbers to dial. */
-defineProps<{ view: View }>()
+/** Who is in charge, and the working group with the numbers to dial. */
+const { view } = defineProps<{ view: View }>()
 const { t } = useI18n()
 const dossier = useDossier()
+const { run, wrong } = useAction()
+
+// A site's own plan may have neither register.
+const { data: registers } = useLoad(async (call) => {
+  const ids = isStaff() && !view.closed ? ['teams', 'equipment'] : []
+  const read = await Promise.allSettled(ids.map((id) => take(client.GET('/api/v1/registers/{id}', { ...call, params: { path: { id } } }))))
+  return read.flatMap((r) => (r.status === 'fulfilled' && r.value.records?.length ? r.value : []))
+})
+
+function choose(e: Event) {
+  const select = e.target as HTMLSelectElement
+  const [register = '', record = ''] = select.value.split(' ')
+  select.value = ''
+  void run(() => dossier.enter({ what: 'member joined', said: { register, record } }))
+}
 </script>
 
 <template>
@@ -18,6 +36,10 @@ const dossier = useDossier()
         {{ t('cases.add') }}
       </button>
     </template>
+    <p v-if="view.in_charge" class="spread">
+      <span class="tag">{{ t(view.in_charge.emergency ? 'cases.emergency' : 'cases.standing') }}</span>
+      <span class="clip" :title="terms(view.in_charge.roles)">{{ terms(view.in_charge.roles) }}</span>
+    </p>
     <ul v-if="view.members?.length">
       <li v-for="{ name, duty, office, phone } in view.members" :key="name" class="spread">
         <span class="second">{{ duty }}</span>
@@ -37,10 +59,20 @@ const dossier = useDossier()
         </button>
       </li>
     </ul>
+    <select v-if="registers?.length && !view.closed" name="record" :aria-label="t('cases.from_register')" @change="choose">
+      <option value="">{{ t('cases.from_register') }}</option>
+      <optgroup v-for="r in registers" :key="r.id" :label="heading(r.what)">
+        <option v-for="record in r.records" :key="record.id" :value="`${r.id} ${record.id}`">{{ record.fields?.[r.fields?.[0] ?? ''] }}</option>
+      </optgroup>
+    </select>
+    <Trouble :text="wrong" />
   </Topic>
 </template>
 
 <style scoped>
+select {
+  width: 100%;
+}
 .clip {
   flex: 1;
 }

@@ -34,6 +34,7 @@ const o = reactive<Schemas['CaseOpening']>({
   kind,
   drill,
   unit: '',
+  unverified: false,
   site: (common ?? tree.root)?.site,
   title: first && [first.asset, titleOf(first)].filter(Boolean).join('：'),
   source: first || descends ? undefined : sources[0],
@@ -73,7 +74,7 @@ const submit = () =>
     const untaken = groups.filter((g) => g.state === 'open').map((g) => g.id)
     if (untaken.length && may('triage')) await take(client.POST('/api/v1/triage/acts', { body: { verb: 'take', groups: untaken } })).catch(() => undefined)
     toast(t(into.value ? 'cases.joined' : 'cases.opened', { number: view.number }))
-    const form = kind !== 'incident' && !view.sent && view.forms?.[0]
+    const form = kind !== 'incident' && !view.sent && !o.unverified && view.forms?.[0]
     await router.push(form ? formAddress(view, form.name.en) : addressOf(view))
     emit('close')
   })
@@ -97,8 +98,12 @@ const submit = () =>
         <input v-model.trim="o.title" name="title" maxlength="200" autocomplete="off" required />
       </label>
       <label class="labelled">
-        {{ t(`cases.about.${kind}`) }}
-        <textarea v-model.trim="o.text" name="text" rows="2" maxlength="4000" :required="kind === 'warning'" />
+        {{ t(`cases.about.${o.mode === 'special_check' ? o.mode : kind}`) }}
+        <textarea v-model.trim="o.text" name="text" rows="2" maxlength="4000" :required="kind === 'warning' || o.mode === 'special_check'" />
+      </label>
+      <label v-if="o.text && (kind === 'ticket' || kind === 'warning')" class="inline">
+        <input v-model="o.unverified" name="verified" type="checkbox" :true-value="false" :false-value="true" />
+        {{ t('cases.verified') }}
       </label>
       <div v-if="isStaff()" class="pair">
         <template v-if="!descends && !first">
@@ -163,7 +168,7 @@ const submit = () =>
           <label class="labelled">
             {{ t('cases.ask.class') }}
             <select v-model="o.mode" name="mode">
-              <option v-for="m in ['key_period', 'exercise']" :key="m" :value="m">{{ t(`warnings.mode.${m}`) }}</option>
+              <option v-for="m in ['key_period', 'exercise', 'special_check']" :key="m" :value="m">{{ t(`warnings.mode.${m}`) }}</option>
             </select>
           </label>
         </template>

@@ -2,12 +2,13 @@
 import { CircleCheck, CircleDashed, CircleX } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { stagesOf, useDossier, verbOf, type View } from './dossier'
+import { formAddress, stagesOf, useDossier, verbOf, type View } from './dossier'
 import Fields from './Fields.vue'
 import Files from './Files.vue'
 import More from './More.vue'
 import Print from './Print.vue'
 import Reach from './Reach.vue'
+import Seal from './Seal.vue'
 import Talk from './Talk.vue'
 import Tasks from './Tasks.vue'
 import Timeline from './Timeline.vue'
@@ -27,7 +28,13 @@ const clock = computed(() => view.clocks?.[0])
 const notice = computed(() => view.reports?.at(-1))
 const retests = computed(() => view.timeline.filter((l) => l.what.en === 'retested').map((l) => ({ ...l, passed: l.said?.['result']?.en === 'passed' })))
 const mending = computed(() => view.stage.en === 'fix')
-const next = computed(() => (isStaff() ? dossier.offered('notice sent', 'closed', 'retested') : mending.value && dossier.offered('retest asked for')))
+const verified = computed(() => view.timeline.findLast((l) => l.what.en === 'assessed')?.said?.['result']?.en === 'passed')
+const draft = computed(() => (view.sent ? undefined : view.forms?.[0]))
+const next = computed(() =>
+  isStaff()
+    ? dossier.offered(...(verified.value ? [] : ['assessed']), 'notice sent', 'closed', 'retested')
+    : mending.value && dossier.offered('retest asked for'),
+)
 const whole = ref(false)
 
 /** The notice without what stands on the page already. */
@@ -68,6 +75,7 @@ const details = computed(() => {
       <Topic class="foot">
         <div class="inline acts">
           <button v-if="next" class="button main" @click="dossier.begin(next)">{{ verbOf(next) }}…</button>
+          <RouterLink v-else-if="draft" class="button main" :to="formAddress(view, draft.name.en)">{{ t('cases.paper.go_on') }}</RouterLink>
           <button v-if="clock?.extend" class="button" @click="dossier.begin(clock.extend)">{{ verbOf(clock.extend) }}…</button>
           <Print v-if="notice" :number="view.number" :paper="notice.id" left />
           <More v-if="isStaff()" :view left />
@@ -93,6 +101,7 @@ const details = computed(() => {
           </li>
         </ol>
       </Topic>
+      <Seal v-if="view.seal" :seal="view.seal" />
       <Talk :view />
     </div>
   </div>

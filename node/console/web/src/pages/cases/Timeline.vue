@@ -26,9 +26,20 @@ const most = ref(200)
 function sentence({ what, said = {}, to, text }: Line): string {
   if (what.en === 'noted') return text ?? ''
   const deed = said['via'] ? t('cases.line.via', { via: term(said['via']), what: term(what) }) : term(what)
-  const answers = ['subject', said['colour'] ? 'colour' : 'form', 'level', 'class', 'result', 'outcome', 'finding', 'task', 'name', 'until', 'reason'].map(
-    (name) => said[name]?.zh !== what.zh && term(said[name]),
-  )
+  const answers = [
+    'subject',
+    said['colour'] ? 'colour' : 'form',
+    'level',
+    'class',
+    'result',
+    'outcome',
+    'finding',
+    'task',
+    'name',
+    'vulnerability',
+    'until',
+    'reason',
+  ].map((name) => said[name]?.zh !== what.zh && term(said[name]))
   const more = joined(terms(to), ...answers, text)
   return capital(more && more !== deed ? t('cases.colon', [deed, more]) : deed)
 }

@@ -6,6 +6,7 @@ import Region from '../../parts/Region.vue'
 import { readable } from '../../plan-labels'
 import { beijing } from '../../words/say'
 import { minute } from '../../words/time'
+import { told } from '../../words/told'
 import { worded } from '../../words/wording'
 
 defineProps<{ outline: Schemas['PlanOutline']; trial?: Schemas['PlanTrial'] }>()
@@ -40,7 +41,8 @@ const setTime = (moment: string, e: Event) => valueOf(e) && (example.value = { .
         <span>{{ t(`plan.${m}`) }}</span>
         <input type="datetime-local" :value="beijing(example[m]).slice(0, 16)" @change="setTime(m, $event)" />
       </label>
-      <template v-if="trial">
+      <p v-if="trial?.refused" class="bad" role="status">{{ told(trial.refused) }}</p>
+      <template v-else-if="trial">
         <div class="verdict" role="status">
           <Flag :level="trial.level" />
           <div>

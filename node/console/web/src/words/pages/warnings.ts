@@ -17,6 +17,10 @@ export default {
     public: ['公开信息', 'For the public'],
     not_public: ['尚未批准，不能对外发布', 'not approved: do not publish'],
     who: ['确认情况', 'Who has confirmed'],
+    people: ['本级人员确认情况', 'People at this site'],
+    attackers: ['攻击队', 'Attacking team'],
+    attackers_help: ['来自这些地址的告警自动归入本次演习，下级不可见', 'their alerts are added to this exercise; sites below do not see this'],
+    summary: ['总结', 'Summary'],
     confirmer: ['确认人', 'By'],
     reminded: ['催办', 'Reminded'],
     below: ['下级', 'Below'],
@@ -31,6 +35,7 @@ export default {
     mode: {
       key_period: ['重保期', 'Key period'],
       exercise: ['演习', 'Exercise'],
+      special_check: ['专项检查', 'Special check'],
     },
   },
 } satisfies Words
