@@ -1,0 +1,135 @@
+package sm3batch
+
+import (
+	"encoding/binary"
+	"math/bits"
+	"sync"
+
+	"fengsui/gmcrypto"
+)
+
+const (
+	lanes      = 8
+	blockBytes = 64
+	// A vector step costs as much as two or three single ones, however few lanes are in use.
+	messagesMin     = 3
+	messageBytesMax = 4 << 10
+)
+
+// Batch collects messages. The zero value is ready, and keeps its memory from one use to the next. It belongs to one goroutine.
+type Batch struct {
+	padded   []byte
+	messages []message
+}
+
+// message is a range of Batch.padded: the content up to end, then padding up to next.
+type message struct{ start, end, next int }
+
+// Add copies one message, given in pieces.
+func (b *Batch) Add(pieces ...[]byte) {
+	var zeros [blockBytes]byte
+	start := len(b.padded)
+	for _, p := range pieces {
+		b.padded = append(b.padded, p...)
+	}
+	end := len(b.padded)
+	b.padded = append(append(b.padded, 0x80), zeros[:-(end-start+9)&(blockBytes-1)]...)
+	b.padded = binary.BigEndian.AppendUint64(b.padded, uint64(end-start)*8)
+	b.messages = append(b.messages, message{start, end, len(b.padded)})
+}
+
+// Sums appends the digests to dst in the order of Add, and empties the batch.
+func (b *Batch) Sums(dst [][32]byte) [][32]byte {
+	dst = append(dst, make([][32]byte, len(b.messages))...)
+	sums := dst[len(dst)-len(b.messages):]
+	if len(b.messages) >= messagesMin && vectorWorks() {
+		b.sumVector(sums)
+	} else {
+		for i, m := range b.messages {
+			sums[i] = gmcrypto.SM3(b.padded[m.start:m.end])
+		}
+	}
+	b.padded, b.messages = b.padded[:0], b.messages[:0]
+	return dst
+}
+
+// vectorWorks is the self-test of the vector code.
+var vectorWorks = sync.OnceValue(func() bool {
+	if !hasVector {
+		return false
+	}
+	var b Batch
+	var sums [lanes + 1][32]byte
+	var text []byte
+	for i := range sums {
+		text = append(text, "the self-test of sm3batch"[i:]...)
+		b.Add(text)
+	}
+	b.sumVector(sums[:])
+	for i, m := range b.messages {
+		if sums[i] != gmcrypto.SM3(b.padded[m.start:m.end]) {
+			return false
+		}
+	}
+	return true
+})
+
+var initial = [8]uint32{0x7380166f, 0x4914b2b9, 0x172442d7, 0xda8a0600, 0xa96f30bc, 0x163138aa, 0xe38dee4d, 0xb0fb0e4e}
+
+// roundConstants are T(j) <<< j.
+var roundConstants = func() (k [64]uint32) {
+	for j := range k {
+		t := uint32(0x79cc4519)
+		if j >= 16 {
+			t = 0x7a879d8a
+		}
+		k[j] = bits.RotateLeft32(t, j)
+	}
+	return k
+}()
+
+// sumVector gives each lane the next message as soon as it has finished one.
+func (b *Batch) sumVector(sums [][32]byte) {
+	var (
+		state [8][lanes]uint32
+		words [68][lanes]uint32
+		rest  [lanes][]byte // blocks still to be hashed; empty: the lane is free
+		index [lanes]int    // of the lane's message
+	)
+	for next := 0; ; {
+		busy := false
+		for l := range lanes {
+			for ; len(rest[l]) == 0 && next < len(b.messages); next++ {
+				m := b.messages[next]
+				if m.end-m.start > messageBytesMax {
+					sums[next] = gmcrypto.SM3(b.padded[m.start:m.end])
+					continue
+				}
+				rest[l], index[l] = b.padded[m.start:m.next], next
+				for i, v := range &initial {
+					state[i][l] = v
+				}
+			}
+			if len(rest[l]) > 0 {
+				busy = true
+				block := (*[blockBytes]byte)(rest[l])
+				for i := range 16 {
+					words[i][l] = binary.BigEndian.Uint32(block[4*i : 4*i+4])
+				}
+			}
+		}
+		if !busy {
+			return
+		}
+		compress(&state, &words, &roundConstants)
+		for l := range lanes {
+			if len(rest[l]) == blockBytes {
+				sum := &sums[index[l]]
+				for i := range state {
+					binary.BigEndian.PutUint32(sum[4*i:4*i+4], state[i][l])
+				}
+			}
+			rest[l] = rest[l][min(blockBytes, len(rest[l])):]
+		}
+	}
+}
