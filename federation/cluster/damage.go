@@ -15,7 +15,9 @@ import (
 
 	"github.com/hashicorp/raft"
 	wal "github.com/hashicorp/raft-wal"
+	walfs "github.com/hashicorp/raft-wal/fs"
 	"github.com/hashicorp/raft-wal/metadb"
+	"github.com/hashicorp/raft-wal/segment"
 	"github.com/hashicorp/raft-wal/types"
 )
 
@@ -27,7 +29,8 @@ func openLog(dir string, cfg *Config, log *logAdapter) (w *wal.WAL, err error) {
 	meta := &guardedMeta{}
 	if err = checkMeta(dir); err == nil {
 		err = boltfile.Guard(func() (err error) {
-			w, err = wal.Open(dir, wal.WithLogger(log.hclog()), wal.WithSegmentSize(int(cfg.SegmentBytes)), wal.WithMetaStore(meta))
+			w, err = wal.Open(dir, wal.WithLogger(log.hclog()), wal.WithSegmentSize(int(cfg.SegmentBytes)), wal.WithMetaStore(meta),
+				wal.WithSegmentFiler(segment.NewFiler(dir, logFiles{walfs.New()})))
 			return err
 		})
 	}

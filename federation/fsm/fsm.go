@@ -224,7 +224,7 @@ func (f *FSM) applyBatch(logs []*raft.Log) (out *batch, err error) {
 		// Nothing to write; applyLogs still compares terms, and touches no bucket.
 		out, err = applyLogs(nil, f.reg, at, logs, nil)
 	} else {
-		out, err = f.commit(s.db, at, logs)
+		out, err = f.commit(s, at, logs)
 	}
 	switch {
 	case errors.Is(err, errRegroup):
@@ -242,10 +242,10 @@ func (f *FSM) applyBatch(logs []*raft.Log) (out *batch, err error) {
 // commit runs applyLogs in a transaction, again for each command that has to be undone.
 // So a command's result never depends on how raft grouped the entries: it is carried out,
 // or refused, after exactly those before it.
-func (f *FSM) commit(db *bbolt.DB, at position, logs []*raft.Log) (*batch, error) {
+func (f *FSM) commit(s *store, at position, logs []*raft.Log) (*batch, error) {
 	known := map[place]verdict{}
 	for {
-		out, err := transact(db, f.reg, at, logs, known)
+		out, err := transact(s, f.reg, at, logs, known)
 		var again *undo
 		if !errors.As(err, &again) {
 			return out, err
@@ -262,14 +262,15 @@ func (f *FSM) commit(db *bbolt.DB, at position, logs []*raft.Log) (*batch, error
 
 // transact runs applyLogs in one transaction. Faults of the mapped file and panics inside
 // bbolt become errors: see applyCommand.
-func transact(db *bbolt.DB, reg *registry, at position, logs []*raft.Log, known map[place]verdict) (out *batch, err error) {
+func transact(s *store, reg *registry, at position, logs []*raft.Log, known map[place]verdict) (out *batch, err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {
 		if p := recover(); p != nil {
 			err = &FatalError{Step: "committing", Index: logs[0].Index, Err: fmt.Errorf("panic: %v\n%s", p, debug.Stack())}
 		}
 	}()
-	err = db.Update(func(tx *bbolt.Tx) error {
+	err = s.db.Update(func(tx *bbolt.Tx) error {
+		s.prefill.Advance(s.file, tx.Size()) // no page from there on has ever been committed
 		out, err = applyLogs(tx, reg, at, logs, known)
 		return err
 	})

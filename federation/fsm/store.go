@@ -3,8 +3,11 @@ package fsm
 import (
 	"errors"
 	"fmt"
+	"os"
 	"sync"
 	"time"
+
+	"fengsui/federation/durable"
 
 	"go.etcd.io/bbolt"
 	berrors "go.etcd.io/bbolt/errors"
@@ -14,7 +17,9 @@ import (
 // in place at once; the old one stays readable for those who still read it and is closed
 // by the last of them. So a swap waits for nobody and nobody waits for a swap.
 type store struct {
-	db *bbolt.DB
+	db      *bbolt.DB
+	file    *os.File        // db's own
+	prefill durable.Prefill // used inside write transactions only
 
 	mu     sync.Mutex
 	refs   int // the FSM's own plus one per transaction
@@ -33,7 +38,12 @@ const lockWait = 300 * time.Millisecond
 //   - the address space is reserved at once (InitialMmapSize): growing the map has to wait
 //     for every reader, so one slow reader or snapshot would stall Apply.
 func openStore(path string, names []string) (*store, error) {
+	var file *os.File
 	db, err := bbolt.Open(path, 0o600, &bbolt.Options{
+		OpenFile: func(name string, flag int, mode os.FileMode) (_ *os.File, err error) {
+			file, err = os.OpenFile(name, flag, mode)
+			return file, err
+		},
 		Timeout:         lockWait,
 		NoFreelistSync:  true,
 		FreelistType:    bbolt.FreelistMapType,
@@ -46,7 +56,7 @@ func openStore(path string, names []string) (*store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("opening the state %s: %w", path, err)
 	}
-	s := &store{db: db, refs: 1, closed: make(chan struct{})}
+	s := &store{db: db, file: file, refs: 1, closed: make(chan struct{})}
 	if err := s.ensureBuckets(names); err != nil {
 		return nil, fmt.Errorf("opening the state %s: %w", path, errors.Join(err, s.close()))
 	}

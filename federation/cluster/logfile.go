@@ -1,0 +1,61 @@
+package cluster
+
+import (
+	"os"
+
+	"fengsui/federation/durable"
+
+	walfs "github.com/hashicorp/raft-wal/fs"
+	"github.com/hashicorp/raft-wal/types"
+)
+
+// logFiles is raft-wal's file system with cheaper flushes. The files' content is the same.
+type logFiles struct{ *walfs.FS }
+
+// Create implements types.VFS.
+func (v logFiles) Create(dir, name string, size uint64) (types.WritableFile, error) {
+	f, err := v.FS.Create(dir, name, size)
+	if made, ok := f.(*walfs.File); ok && err == nil {
+		return &logFile{File: &made.File, dir: dir}, nil
+	}
+	return f, err
+}
+
+// OpenWriter implements types.VFS.
+func (v logFiles) OpenWriter(dir, name string) (types.WritableFile, error) {
+	f, err := v.FS.OpenWriter(dir, name)
+	if opened, ok := f.(*os.File); ok && err == nil {
+		return &logFile{File: opened, dir: dir}, nil
+	}
+	return f, err
+}
+
+// logFile is a segment of the log that is being written. raft-wal only appends to it, from one goroutine at a time.
+type logFile struct {
+	*os.File
+	dir     string
+	named   bool // its directory has been flushed
+	prefill durable.Prefill
+}
+
+// WriteAt implements io.WriterAt.
+func (f *logFile) WriteAt(p []byte, offset int64) (int, error) {
+	n, err := f.File.WriteAt(p, offset)
+	if err == nil {
+		f.prefill.Advance(f.File, offset+int64(n))
+	}
+	return n, err
+}
+
+// Sync makes what was written durable, and the first time also the file's name.
+func (f *logFile) Sync() error {
+	if f.named {
+		return durable.SyncData(f.File)
+	}
+	err := f.File.Sync()
+	if err == nil {
+		err = durable.SyncDir(f.dir)
+	}
+	f.named = err == nil
+	return err
+}
