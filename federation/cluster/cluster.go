@@ -18,6 +18,7 @@ type Cluster struct {
 	log     *logAdapter
 	storage *storage
 	layer   *trackedLayer
+	notices notices
 
 	calls   chan *call     // Propose → proposer; unbuffered: a call not received has had no effect
 	reads   chan *readCall // Read → reader; unbuffered
@@ -76,7 +77,7 @@ func Open(cfg Config) (*Cluster, error) {
 		runEnded:   make(chan struct{}),
 		gathered:   make(chan struct{}),
 	}
-	s.logs.failure = c.fail
+	s.logs.failure, c.notices.stop = c.fail, c.dead
 	c.closeErr = sync.OnceValue(c.shut)
 	return c, nil
 }
@@ -146,6 +147,9 @@ func (c *Cluster) Run(ctx context.Context) error {
 	loops.Wait()
 	c.inFlight.Wait()
 	c.serving.Wait()
+	if stopErr == nil { // else raft may still open pipelines
+		c.notices.sending.Wait()
+	}
 	return errors.Join(cause, stopErr)
 }
 
@@ -222,7 +226,7 @@ func (c *Cluster) startRaft() (r *raft.Raft, trans *raft.NetworkTransport, err e
 				err = fmt.Errorf("panic: %v", p)
 			}
 		}()
-		r, err = raft.NewRaft(c.cfg.raftConfig(c.log), follower{c.cfg.FSM, c.cfg.Dir}, s.cache, s.logs, s.snaps, pipelining{trans})
+		r, err = raft.NewRaft(c.cfg.raftConfig(c.log), announcing{follower{c.cfg.FSM, c.cfg.Dir}, &c.notices}, s.cache, s.logs, s.snaps, pipelining{trans, &c.notices})
 	}()
 	<-done
 	if err != nil {

@@ -69,7 +69,7 @@ type Timing struct {
 	// Default 500 ms.
 	Lease time.Duration
 	// Commit is how soon followers of an idle leader hear that an entry is committed (after
-	// one to two times this). Default 25 ms.
+	// one to two times this) if the notice that is sent at once did not reach them. Default 25 ms.
 	Commit time.Duration
 }
 

@@ -21,7 +21,8 @@
 // goroutines live in Run: the proposer, which alone hands entries to raft, so that the
 // commands of one call stay in order; the reader, which alone verifies leadership, so
 // that waiting reads share one round; the keeper, which watches leadership, disk space
-// and log size. raft v1.8.0 never answers some futures that are queued when it shuts
+// and log size. A leader has one more for each follower, which tells it of commits
+// (notice.go). raft v1.8.0 never answers some futures that are queued when it shuts
 // down; await gives up on those, leaving a parked goroutine that holds one future. A dial in
 // progress when raft stops ends by its own timeout (10 s), after Close has returned.
 //

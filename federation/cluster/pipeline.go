@@ -10,7 +10,10 @@ import (
 //
 // Raft 1.8.0 stops reading a pipeline's answers after such a one, and closes the pipeline only once its sender returns.
 // A sender with further requests under way waits for that reader for ever: the follower gets no more entries, and raft cannot stop.
-type pipelining struct{ *raft.NetworkTransport }
+type pipelining struct {
+	*raft.NetworkTransport
+	notices *notices
+}
 
 // AppendEntriesPipeline implements raft.Transport.
 func (t pipelining) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddress) (raft.AppendPipeline, error) {
@@ -18,8 +21,13 @@ func (t pipelining) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAd
 	if err != nil {
 		return nil, err
 	}
-	p := &pipeline{AppendPipeline: inner, answers: make(chan raft.AppendFuture), closed: make(chan struct{})}
+	p := &pipeline{AppendPipeline: inner, answers: make(chan raft.AppendFuture), closed: make(chan struct{}), stored: make(chan struct{}, 1)}
 	p.passing.Go(p.pass)
+	t.notices.sending.Go(func() { // Close does not wait for it: a silent follower would hold it up
+		t.notices.serve(p, func(r *raft.AppendEntriesRequest) {
+			_ = t.AppendEntries(id, target, r, new(raft.AppendEntriesResponse)) // raft's own messages make up for it
+		})
+	})
 	return p, nil
 }
 
@@ -29,6 +37,15 @@ type pipeline struct {
 	closed  chan struct{}
 	once    sync.Once
 	passing sync.WaitGroup
+
+	progress progress
+	stored   chan struct{} // the follower has stored more entries
+}
+
+// AppendEntries implements raft.AppendPipeline.
+func (p *pipeline) AppendEntries(r *raft.AppendEntriesRequest, answer *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
+	p.progress.sent(r)
+	return p.AppendPipeline.AppendEntries(r, answer)
 }
 
 func (p *pipeline) pass() {
@@ -36,6 +53,12 @@ func (p *pipeline) pass() {
 		select {
 		case answer := <-p.AppendPipeline.Consumer():
 			good = answer.Response().Success
+			if good && p.progress.acknowledged(answer.Request()) {
+				select {
+				case p.stored <- struct{}{}:
+				default:
+				}
+			}
 			select {
 			case p.answers <- answer:
 			case <-p.closed:
