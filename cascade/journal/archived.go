@@ -65,7 +65,7 @@ func (c *Codec) plain(e *Entry, s Sealer) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.unzip(packed)
+	return c.unzip(nil, packed)
 }
 
 // Body is an entry as a segment keeps it, where many are compressed and sealed together: kind u8 ‖ received i64 ‖ the records, or the gap. The rest a
@@ -78,8 +78,21 @@ func (c *Codec) Body(e *Entry, s Sealer) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	b := make([]byte, 0, 9+len(plain))
-	return append(binary.BigEndian.AppendUint64(append(b, rowBatch), uint64(e.Received)), plain...), nil
+	return append(e.appendBodyHeader(make([]byte, 0, 9+len(plain))), plain...), nil
+}
+
+func (e *Entry) appendBodyHeader(b []byte) []byte {
+	return binary.BigEndian.AppendUint64(append(b, rowBatch), uint64(e.Received))
+}
+
+// PackedBody is Codec.Body without decompressing: the body is header, then the e.Size bytes that packed holds. Both are nil if the entry is not
+// kept compressed.
+func (e *Entry) PackedBody(s Sealer) (header, packed []byte, err error) {
+	if e.Gap != nil || e.plain != nil {
+		return nil, nil, nil
+	}
+	packed, err = e.Packed(s)
+	return e.appendBodyHeader(nil), packed, err
 }
 
 // Restore makes the entry of a segment's body, and computes its outline anew.
@@ -124,12 +137,9 @@ func DecodeRecords(b []byte) ([]Record, error) { return readRecords(b) }
 
 // Leaves are the hashes of records, each with all its parts.
 func Leaves(records []Record) []Hash {
-	leaves := make([]Hash, len(records))
-	var buf []byte
-	for i := range records {
-		leaves[i], buf = leafOf(buf, &records[i])
-	}
-	return leaves
+	s := takeScratch()
+	defer s.release()
+	return s.appendLeaves(make([]Hash, 0, len(records)), records)
 }
 
 // RootOf is the hash under which leaves enter the chain.

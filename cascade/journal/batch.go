@@ -1,9 +1,11 @@
 package journal
 
 import (
+	"bytes"
 	"crypto/rand"
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"github.com/klauspost/compress/zstd"
 
@@ -46,7 +48,8 @@ type Codec struct {
 
 // NewCodec returns a Codec.
 func NewCodec() (*Codec, error) {
-	enc, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderCRC(false), zstd.WithSingleSegment(true), zstd.WithEncoderConcurrency(2))
+	enc, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderCRC(false), zstd.WithSingleSegment(true), zstd.WithEncoderConcurrency(2),
+		zstd.WithWindowSize(BatchBytesMax))
 	if err != nil {
 		return nil, fmt.Errorf("making the compressor: %w", err)
 	}
@@ -82,9 +85,12 @@ func (c *Codec) Form(records []Record) (*Batch, error) {
 		return nil, fmt.Errorf("forming a batch: %d bytes, at most %d", size, BatchBytesMax)
 	}
 	giveSalt(records)
-	plain := appendRecords(make([]byte, 0, size), records)
-	b := &Batch{Outline: outline(records), Packed: c.enc.EncodeAll(plain, make([]byte, 0, len(plain)/2))}
-	b.Size = len(plain)
+	s := takeScratch()
+	defer s.release()
+	s.plain = appendRecords(slices.Grow(s.plain[:0], size), records)
+	s.packed = c.enc.EncodeAll(s.plain, s.packed[:0])
+	b := &Batch{Outline: s.outline(records), Packed: bytes.Clone(s.packed)}
+	b.Size = len(s.plain)
 	return b, nil
 }
 
@@ -117,6 +123,12 @@ func appendRecords(b []byte, records []Record) []byte {
 
 // outline computes all but Size.
 func outline(records []Record) Outline {
+	s := takeScratch()
+	defer s.release()
+	return s.outline(records)
+}
+
+func (s *scratch) outline(records []Record) Outline {
 	o := Outline{Records: len(records), From: records[0].At, To: records[0].At, Process: records[0].ID.Process(), Low: records[0].ID.Counter()}
 	o.High = o.Low
 	for i := range records {
@@ -130,7 +142,7 @@ func outline(records []Record) Outline {
 	if o.Process == (Process{}) {
 		o.Low, o.High = 0, 0
 	}
-	o.Root = rootOf(Leaves(records))
+	o.Root = s.root(records)
 	return o
 }
 
@@ -141,20 +153,15 @@ func (o *Outline) Holds(id ID) bool {
 
 // Unpack reads the records of a batch. It believes nothing: not the lengths, and not that it is a batch.
 func (c *Codec) Unpack(packed []byte) ([]Record, error) {
-	records, _, err := c.unpack(packed)
-	return records, err
-}
-
-func (c *Codec) unpack(packed []byte) ([]Record, int, error) {
-	plain, err := c.unzip(packed)
+	plain, err := c.unzip(nil, packed)
 	if err != nil {
-		return nil, 0, err
+		return nil, err
 	}
-	records, err := readRecords(plain)
-	return records, len(plain), err
+	return readRecords(plain)
 }
 
-func (c *Codec) unzip(packed []byte) ([]byte, error) {
+// unzip decompresses a batch, into buf if it fits.
+func (c *Codec) unzip(buf, packed []byte) ([]byte, error) {
 	if len(packed) > PackedBytesMax {
 		return nil, fmt.Errorf("a batch of %d packed bytes, at most %d", len(packed), PackedBytesMax)
 	}
@@ -162,7 +169,8 @@ func (c *Codec) unzip(packed []byte) ([]byte, error) {
 	if err := header.Decode(packed); err != nil || !header.HasFCS || header.FrameContentSize > BatchBytesMax {
 		return nil, fmt.Errorf("a batch does not say its size, or more than %d bytes", BatchBytesMax)
 	}
-	plain, err := c.dec.DecodeAll(packed, make([]byte, 0, header.FrameContentSize))
+	const spare = 16 // with this much room behind the end, the decoder copies in whole words
+	plain, err := c.dec.DecodeAll(packed, slices.Grow(buf[:0], int(header.FrameContentSize)+spare))
 	if err != nil {
 		return nil, fmt.Errorf("a batch does not decompress: %w", err)
 	}
@@ -170,6 +178,12 @@ func (c *Codec) unzip(packed []byte) ([]byte, error) {
 }
 
 func readRecords(plain []byte) ([]Record, error) {
+	var own scratch
+	return own.readRecords(plain)
+}
+
+// readRecords returns records that point into plain and into the scratch.
+func (s *scratch) readRecords(plain []byte) ([]Record, error) {
 	r := reader{b: plain}
 	if v := r.u8("format"); r.err == nil && v != batchFormat {
 		return nil, fmt.Errorf("a batch has format %d, known here is %d: upgrade this node", v, batchFormat)
@@ -178,10 +192,9 @@ func readRecords(plain []byte) ([]Record, error) {
 	if n == 0 || n > BatchRecordsMax {
 		return nil, fmt.Errorf("a batch of %d records, want 1 to %d", n, BatchRecordsMax)
 	}
-	records := make([]Record, n)
-	parts := make([]Part, 0, 2*n)
-	for i := range records {
-		parts = readRecord(&r, &records[i], parts)
+	s.records, s.parts = slices.Grow(s.records[:0], n)[:n], slices.Grow(s.parts[:0], 2*n)
+	for i := range s.records {
+		s.parts = readRecord(&r, &s.records[i], s.parts)
 		if r.err != nil {
 			return nil, &RecordError{i, r.err}
 		}
@@ -189,12 +202,19 @@ func readRecords(plain []byte) ([]Record, error) {
 	if err := r.end(); err != nil {
 		return nil, fmt.Errorf("a batch: %w", err)
 	}
-	return records, nil
+	return s.records, nil
 }
 
 // Receive checks a batch that came from outside, record by record, and computes its outline anew.
 func (c *Codec) Receive(packed []byte) (*Batch, error) {
-	records, size, err := c.unpack(packed)
+	s := takeScratch()
+	defer s.release()
+	plain, err := c.unzip(s.plain, packed)
+	if err != nil {
+		return nil, err
+	}
+	s.plain = plain
+	records, err := s.readRecords(plain)
 	if err != nil {
 		return nil, err
 	}
@@ -203,7 +223,7 @@ func (c *Codec) Receive(packed []byte) (*Batch, error) {
 			return nil, fmt.Errorf("record %d of a batch: %w", i, err)
 		}
 	}
-	b := &Batch{Outline: outline(records), Packed: packed}
-	b.Size = size
+	b := &Batch{Outline: s.outline(records), Packed: packed}
+	b.Size = len(plain)
 	return b, nil
 }

@@ -21,28 +21,27 @@ const (
 	hashLife  = 5
 )
 
-// leafOf is SM3(0 ‖ u16 length ‖ header ‖ u8 parts ‖ SM3(part 1) ‖ …); buf is scratch and comes back grown.
-func leafOf(buf []byte, r *Record) (Hash, []byte) {
-	buf = append(buf[:0], hashLeaf, 0, 0)
-	buf = r.appendHeader(buf)
-	binary.BigEndian.PutUint16(buf[1:], uint16(len(buf)-3))
-	buf = append(buf, byte(len(r.Parts)))
-	for i := range r.Parts {
-		sum := r.Parts[i].sum()
-		buf = append(buf, sum[:]...)
-	}
-	return gmcrypto.SM3(buf), buf
+// appendLeafHeader begins what a leaf is the hash of: 0 ‖ u16 length ‖ header ‖ u8 parts. SM3(part 1) ‖ … follow.
+func (r *Record) appendLeafHeader(b []byte) []byte {
+	at := len(b) + 1
+	b = r.appendHeader(append(b, hashLeaf, 0, 0))
+	binary.BigEndian.PutUint16(b[at:], uint16(len(b)-at-2))
+	return append(b, byte(len(r.Parts)))
 }
 
 // rootOf is SM3(1 ‖ u16 records ‖ leaf 1 ‖ …).
 func rootOf(leaves []Hash) Hash {
-	b := make([]byte, 3, 3+len(leaves)*len(Hash{}))
-	b[0] = hashRoot
-	binary.BigEndian.PutUint16(b[1:], uint16(len(leaves)))
+	root, _ := hashLeaves(make([]byte, 0, 3+len(leaves)*len(Hash{})), leaves)
+	return root
+}
+
+// hashLeaves is rootOf; buf is scratch and comes back grown.
+func hashLeaves(buf []byte, leaves []Hash) (Hash, []byte) {
+	buf = binary.BigEndian.AppendUint16(append(buf[:0], hashRoot), uint16(len(leaves)))
 	for i := range leaves {
-		b = append(b, leaves[i][:]...)
+		buf = append(buf, leaves[i][:]...)
 	}
-	return gmcrypto.SM3(b)
+	return gmcrypto.SM3(buf), buf
 }
 
 // Next is the head behind a batch: SM3(2 ‖ head before ‖ first sequence u64 ‖ records u16 ‖ ingest i64 ‖ root).

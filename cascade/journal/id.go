@@ -51,7 +51,7 @@ func (id ID) Process() Process { return Process(id[:ProcessBytes]) }
 
 // Counter is the rest.
 func (id ID) Counter() uint64 {
-	return binary.BigEndian.Uint64(append([]byte{0, 0}, id[ProcessBytes:]...))
+	return binary.BigEndian.Uint64(id[8:]) & (1<<48 - 1)
 }
 
 // IDs hands out the ids of one process. Safe for concurrent use.

@@ -12,6 +12,7 @@ type reader struct {
 	off   int
 	err   error
 	names map[string]string // texts seen before, so that a thousand records share one
+	last  string
 }
 
 func (r *reader) fail(format string, args ...any) {
@@ -74,14 +75,20 @@ func (r *reader) str8(field string) string {
 // name is a text of n bytes that is likely to have been read before.
 func (r *reader) name(n int) string {
 	b := r.take(n, "text")
-	if s, ok := r.names[string(b)]; ok {
-		return s
+	if string(b) == r.last {
+		return r.last
 	}
-	if r.names == nil {
-		r.names = map[string]string{}
+	s, ok := r.names[string(b)]
+	if !ok {
+		s = string(b)
 	}
-	s := string(b)
-	r.names[s] = s
+	if r.last != "" { // most readers meet one name, and need no map
+		if r.names == nil {
+			r.names = map[string]string{}
+		}
+		r.names[r.last] = r.last
+	}
+	r.last = s
 	return s
 }
 

@@ -72,6 +72,19 @@ func Runs(b *bbolt.Bucket, class wire.Class, from uint64) (list []*Run, err erro
 	return list, nil
 }
 
+// ClosedRuns returns at most so many closed runs of a class whose entries are still in the state, the oldest first.
+func ClosedRuns(b *bbolt.Bucket, class wire.Class, most int) (list []*Run, err error) {
+	s := store{b}
+	err = s.each(inData, []byte{byte(class)}, func(k, _ []byte) (bool, error) {
+		r, err := readRun(k, s.get(inRuns, k))
+		if err == nil && r.Closed {
+			list = append(list, r)
+		}
+		return len(list) < most, err
+	})
+	return list, err
+}
+
 // Own returns the site whose own records these are, its present epoch and its life; nothing before the first record.
 func Own(b *bbolt.Bucket) (origin identity.Site, epoch uint32, life Hash, err error) {
 	o, err := store{b}.own()

@@ -1,0 +1,60 @@
+package journal
+
+import (
+	"sync"
+
+	"fengsui/gmcrypto/sm3batch"
+)
+
+// scratch is the memory that forming or checking one batch needs for a moment. Nothing that is returned may point into it.
+type scratch struct {
+	plain, packed []byte
+	records       []Record
+	parts         []Part
+
+	hashes       sm3batch.Batch
+	sums, leaves []Hash
+	leaf         []byte
+}
+
+var scratches = sync.Pool{New: func() any { return new(scratch) }}
+
+func takeScratch() *scratch {
+	s, _ := scratches.Get().(*scratch) // the pool holds nothing else
+	return s
+}
+
+func (s *scratch) release() { scratches.Put(s) }
+
+// appendLeaves hashes all parts together, and then all leaves.
+func (s *scratch) appendLeaves(dst []Hash, records []Record) []Hash {
+	for i := range records {
+		for j := range records[i].Parts {
+			if p := &records[i].Parts[j]; p.withheld == nil {
+				s.hashes.Add(p.salt, p.Data)
+			}
+		}
+	}
+	s.sums = s.hashes.Sums(s.sums[:0])
+	sums := s.sums
+	for i := range records {
+		s.leaf = records[i].appendLeafHeader(s.leaf[:0])
+		for j := range records[i].Parts {
+			if p := &records[i].Parts[j]; p.withheld != nil {
+				s.leaf = append(s.leaf, p.withheld[:]...)
+			} else {
+				s.leaf, sums = append(s.leaf, sums[0][:]...), sums[1:]
+			}
+		}
+		s.hashes.Add(s.leaf)
+	}
+	return s.hashes.Sums(dst)
+}
+
+// root is the hash under which records enter the chain.
+func (s *scratch) root(records []Record) Hash {
+	s.leaves = s.appendLeaves(s.leaves[:0], records)
+	var root Hash
+	root, s.leaf = hashLeaves(s.leaf, s.leaves)
+	return root
+}
