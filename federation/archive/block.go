@@ -76,13 +76,16 @@ func (r Run) context(block int) []byte {
 // footerContext says that sealed bytes are a footer. What else it is bound to is its own digest, by which it is asked for.
 const footerContext = "fengsui segment footer v1"
 
-func (p *packer) seal(run Run, block int, batches []byte) []byte {
-	clear := make([]byte, 1, 1+len(batches))
+// seal makes a block of what is compressed already and of the batches that follow it.
+func (p *packer) seal(run Run, block int, frames, batches []byte) []byte {
+	clear := append(make([]byte, 1, 1+len(frames)+len(batches)), frames...)
 	if run.Plain {
 		clear = append(clear, batches...)
 	} else {
 		clear[0] = formZstd
-		clear = p.enc.EncodeAll(batches, clear)
+		if len(batches) > 0 {
+			clear = p.enc.EncodeAll(batches, clear)
+		}
 	}
 	return p.sealer.Seal(make([]byte, 0, len(clear)+gmcrypto.SealOverhead+sealRoom), clear, run.context(block))
 }
@@ -113,11 +116,11 @@ func (p *packer) open(f *Footer, i int, sealed []byte) ([]Batch, error) {
 }
 
 // appendBatch writes one batch: stretch, records and length as uvarints, the time since the batch before as a varint, the body.
-func appendBatch(dst []byte, stretch int, b *Batch, since int64) []byte {
+func appendBatch(dst []byte, stretch int, b *Batch, since int64, length int) []byte {
 	dst = binary.AppendUvarint(dst, uint64(stretch))
 	dst = binary.AppendUvarint(dst, uint64(b.Records))
 	dst = binary.AppendVarint(dst, b.Ingest-since)
-	dst = binary.AppendUvarint(dst, uint64(len(b.Body)))
+	dst = binary.AppendUvarint(dst, uint64(length))
 	return append(dst, b.Body...)
 }
 

@@ -36,7 +36,10 @@ type Build struct {
 	open    map[end]int // stretches by where they go on
 	written int64
 
-	pending []byte // batches of the block that is being filled
+	// The block that is being filled: frames, then pending.
+	frames  []byte // compressed
+	pending []byte
+	size    int // of both, before compression
 	block   Block
 	ingest  int64 // of the batch before in the same block
 }
@@ -60,21 +63,38 @@ func (a *Archive) Create(run Run) (*Build, error) {
 }
 
 func (b *Build) begin(position uint64) {
-	b.pending, b.ingest = b.pending[:0], 0
+	b.frames, b.pending, b.size, b.ingest = b.frames[:0], b.pending[:0], 0, 0
 	b.block = Block{First: position, Ingest: nothing(), Event: nothing(), ids: []IDs{}}
 }
 
 // Add takes the next batch of the run; it may keep none of its bytes. When a block was full and has been written, it rests
 // as long as Config.Rest says, so that commits find the disk and the processor free.
 func (b *Build) Add(ctx context.Context, batch Batch, o Outline) error {
+	return b.add(ctx, &batch, &o, len(batch.Body))
+}
+
+// AddFrame is Add for a batch whose body goes on, behind batch.Body, with the size bytes that a frame holds. The frame is not compressed again.
+func (b *Build) AddFrame(ctx context.Context, batch Batch, o Outline, frame []byte, size int) error {
+	if !b.Takes(frame, size) {
+		return fmt.Errorf("adding to the segment of class %d, run %d: a batch of %d records, %d bytes", b.run.Class, b.run.Number, batch.Records, size)
+	}
+	if err := b.add(ctx, &batch, &o, len(batch.Body)+size); err != nil {
+		return err
+	}
+	b.frames, b.pending = append(b.a.pack.enc.EncodeAll(b.pending, b.frames), frame...), b.pending[:0]
+	return nil
+}
+
+// add takes a batch whose whole body has length bytes.
+func (b *Build) add(ctx context.Context, batch *Batch, o *Outline, length int) error {
 	next := b.block.First + uint64(b.block.Records)
 	switch {
-	case batch.Records == 0 || len(batch.Body) > BodyBytesMax || len(batch.Origin) > 255:
-		return fmt.Errorf("adding to the segment of class %d, run %d: a batch of %d records, %d bytes", b.run.Class, b.run.Number, batch.Records, len(batch.Body))
+	case batch.Records == 0 || length > BodyBytesMax || len(batch.Origin) > 255:
+		return fmt.Errorf("adding to the segment of class %d, run %d: a batch of %d records, %d bytes", b.run.Class, b.run.Number, batch.Records, length)
 	case batch.Position != next:
 		return fmt.Errorf("adding to the segment of class %d, run %d: batch at position %d, expected %d", b.run.Class, b.run.Number, batch.Position, next)
 	}
-	if len(b.pending) > 0 && len(b.pending)+len(batch.Body)+batchHeaderMax > blockBytes {
+	if b.size > 0 && b.size+length+batchHeaderMax > blockBytes {
 		if err := b.flush(); err != nil {
 			return err
 		}
@@ -82,9 +102,11 @@ func (b *Build) Add(ctx context.Context, batch Batch, o Outline) error {
 			return context.Cause(ctx)
 		}
 	}
-	b.pending = appendBatch(b.pending, b.stretch(&batch, &o), &batch, b.ingest)
+	before := len(b.pending)
+	b.pending = appendBatch(b.pending, b.stretch(batch, o, length), batch, b.ingest, length)
+	b.size += len(b.pending) - before - len(batch.Body) + length
 	b.ingest = batch.Ingest
-	b.block.add(&batch, &o)
+	b.block.add(batch, o)
 	return nil
 }
 
@@ -120,7 +142,7 @@ func (k *Block) add(batch *Batch, o *Outline) {
 }
 
 // stretch finds the stretch that the batch goes on, or opens one, and notes it for the present block.
-func (b *Build) stretch(batch *Batch, o *Outline) int {
+func (b *Build) stretch(batch *Batch, o *Outline, length int) int {
 	from := end{batch.Lane, batch.Sequence, o.Before}
 	i, known := b.open[from]
 	if known {
@@ -139,7 +161,7 @@ func (b *Build) stretch(batch *Batch, o *Outline) int {
 	m := &s.marks[len(s.marks)-1]
 	m.records += batch.Records
 	if !o.Gap {
-		m.bytes += uint32(len(batch.Body))
+		m.bytes += uint32(length)
 	}
 	return i
 }
@@ -149,7 +171,7 @@ func (b *Build) flush() error {
 	if len(b.footer.Blocks) == blocksMax {
 		return fmt.Errorf("writing the segment of class %d, run %d: more than %d blocks", b.run.Class, b.run.Number, blocksMax)
 	}
-	sealed := b.a.pack.seal(b.run, len(b.footer.Blocks), b.pending)
+	sealed := b.a.pack.seal(b.run, len(b.footer.Blocks), b.frames, b.pending)
 	if _, err := b.file.Write(sealed); err != nil {
 		return fmt.Errorf("writing the segment of class %d, run %d: %w", b.run.Class, b.run.Number, err)
 	}

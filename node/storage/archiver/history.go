@@ -40,6 +40,14 @@ const (
 	unchanged = 10 * time.Second // without any change
 	retry     = 5 * time.Second  // after something went wrong
 	proposing = 10 * time.Second // for one command
+
+	briefPause = 100 * time.Millisecond // instead of pause, while records arrive faster than they leave the state
+)
+
+// Numbers of closed runs in the state.
+const (
+	calmRuns    = 2  // with more, room in the state comes before rests
+	stalledRuns = 32 // with more, the other voters evidently take no segments, and haste would not help
 )
 
 // Manager moves a node's history into segments.
@@ -50,6 +58,7 @@ type Manager struct {
 	chores  chores                                      // Run's own
 	known   map[archive.Digest]map[identity.Site]uint64 // Run's own: who has what in a segment
 	cuts    map[journal.RunRef]cut                      // Run's own
+	counted time.Time                                   // Run's own: when Stats.Waiting was
 
 	mu    sync.Mutex
 	stats Stats
@@ -89,11 +98,15 @@ func (k *Manager) Run(ctx context.Context) error {
 		case did:
 			wait = 0
 		}
-		if !task.Sleep(ctx, min(wait, pause)) {
+		least := pause
+		if waiting := k.Stats().Waiting; err == nil && waiting > 0 && waiting <= stalledRuns {
+			least = briefPause
+		}
+		if !task.Sleep(ctx, min(wait, least)) {
 			break
 		}
-		if wait > pause {
-			timer := time.NewTimer(wait - pause)
+		if wait > least {
+			timer := time.NewTimer(wait - least)
 			select {
 			case <-ctx.Done():
 			case <-changed:
@@ -124,16 +137,40 @@ func (k *Manager) step(ctx context.Context) (did bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	start := time.Now()
-	for _, j := range jobs {
-		if ctx.Err() != nil || time.Since(start) > unchanged {
-			return true, err
+	start, tried := time.Now(), map[journal.RunRef]bool{}
+	do := func(j job) {
+		if tried[ref(j.run)] && j.what == dropping {
+			return
 		}
+		tried[ref(j.run)] = j.what == dropping
 		if fault := j.do(ctx); fault != nil {
 			err = fmt.Errorf("%s %s: %w", j.what, ref(j.run), fault)
 		}
 	}
+	for _, j := range jobs {
+		if ctx.Err() != nil || time.Since(start) > unchanged {
+			return true, err
+		}
+		if do(j); j.what == dropping || k.Stats().Waiting <= calmRuns {
+			continue
+		}
+		ready, _ := k.plan() // an error shows at the next step
+		for _, next := range ready {
+			if next.what == dropping { // in a backlog, runs leave the state before the next is begun
+				do(next)
+			}
+		}
+	}
 	return len(jobs) > 0, errors.Join(err, k.tend(ctx))
+}
+
+const dropping = "dropping"
+
+// recount keeps Stats.Waiting current during a long job, because it decides about rests.
+func (k *Manager) recount() {
+	if time.Since(k.counted) >= briefPause {
+		_, _ = k.plan() // an error shows at the next step
+	}
 }
 
 // job is one thing to do with a run.
@@ -149,6 +186,7 @@ func (k *Manager) plan() (jobs []job, err error) {
 	var waiting, missing []job
 	var s Stats
 	leads := k.cfg.Leads()
+	k.counted = time.Now()
 	if err := k.look(k.settled, func(state *journal.ClassState, runs []*journal.Run) {
 		done := true // so far, from the oldest on
 		for _, run := range runs {
@@ -204,7 +242,7 @@ func (k *Manager) jobFor(run *journal.Run, leads bool) (*job, bool) {
 	case !has || !held:
 		return &job{"holding", run, func(ctx context.Context) error { return k.hold(ctx, run, leads) }}, false
 	case !run.Dropped && leads && k.majority(run.Holders):
-		return &job{"dropping", run, command(journal.KindDrop, journal.DropBody(ref(run), len(k.cfg.Voters())))}, false
+		return &job{dropping, run, command(journal.KindDrop, journal.DropBody(ref(run), len(k.cfg.Voters())))}, false
 	}
 	return nil, run.Dropped
 }

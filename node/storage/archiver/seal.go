@@ -25,6 +25,7 @@ func (k *Manager) entries(run *journal.Run, each func(*journal.Entry) error) err
 			if e.Position >= run.End() {
 				break
 			}
+			k.recount()
 			if err := each(e); err != nil {
 				return err
 			}
@@ -89,7 +90,7 @@ func (k *Manager) compare(ctx context.Context, run *journal.Run) error {
 				return err
 			}
 			block++
-			if !task.Sleep(ctx, blockRest) {
+			if k.Stats().Waiting <= calmRuns && !task.Sleep(ctx, blockRest) {
 				return context.Cause(ctx)
 			}
 		}

@@ -27,13 +27,21 @@ func (k *Manager) create(run *journal.Run) (*archive.Build, error) {
 }
 
 func (k *Manager) add(ctx context.Context, build *archive.Build, e *journal.Entry) error {
-	body, err := k.cfg.Codec.Body(e, k.cfg.Sealer)
-	if err != nil {
+	batch := archive.Batch{Lane: archive.Lane{Origin: string(e.Origin), Epoch: e.Epoch}, Position: e.Position, Sequence: e.First, Records: uint32(e.Records), Ingest: e.Ingest}
+	var err error
+	if e.Size >= archive.FrameBytesMin {
+		var packed []byte
+		if batch.Body, packed, err = e.PackedBody(k.cfg.Sealer); err != nil {
+			return err
+		}
+		if build.Takes(packed, e.Size) {
+			return build.AddFrame(ctx, batch, outline(e), packed, e.Size)
+		}
+	}
+	if batch.Body, err = k.cfg.Codec.Body(e, k.cfg.Sealer); err != nil {
 		return err
 	}
-	return build.Add(ctx, archive.Batch{
-		Lane: archive.Lane{Origin: string(e.Origin), Epoch: e.Epoch}, Position: e.Position, Sequence: e.First, Records: uint32(e.Records), Ingest: e.Ingest, Body: body,
-	}, outline(e))
+	return build.Add(ctx, batch, outline(e))
 }
 
 // trim writes a run's segment anew, with gaps in the place of what one child brought, and proposes it. The old one stays until a majority holds the new.
