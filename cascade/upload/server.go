@@ -8,6 +8,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"fengsui/cascade/backlog"
 	"fengsui/cascade/journal"
 	"fengsui/cascade/wire"
 	"fengsui/federation/ledger"
@@ -51,7 +52,8 @@ type Server struct {
 	stats struct {
 		sessions, batches, records, passed, disputed, busy, waits atomic.Uint64
 	}
-	ends wire.Endings
+	ends    wire.Endings
+	backlog *backlog.Limiter
 
 	mu       sync.Mutex
 	children map[identity.Site]*budget
@@ -65,7 +67,7 @@ func NewServer(cfg ServerConfig) (*Server, error) {
 	if cfg.Waits == nil {
 		cfg.Waits = func(identity.Site, wire.Class) string { return "" }
 	}
-	return &Server{cfg: cfg, children: map[identity.Site]*budget{}}, nil
+	return &Server{cfg: cfg, backlog: backlog.NewLimiter(cfg.Ledger), children: map[identity.Site]*budget{}}, nil
 }
 
 // Stats returns the counters.

@@ -224,6 +224,7 @@ func (v *serving) propose(ctx context.Context, group []incoming) error {
 }
 
 func (v *serving) accept(ctx context.Context, offers []*journal.Offer) (*journal.Accepted, error) {
+	v.backlog.Wait(ctx, v.class)
 	value, err := v.turn(ctx, ledger.Command{Kind: journal.KindAccept, Body: journal.AcceptBody(v.peer.Site, v.class, offers)})
 	if err != nil {
 		return nil, v.unavailable(ctx, fmt.Sprintf("%d batches", len(offers)), err)

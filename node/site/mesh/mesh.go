@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"fengsui/cascade/backlog"
 	"fengsui/cascade/journal"
 	"fengsui/cascade/register"
 	"fengsui/cascade/wire"
@@ -44,6 +45,7 @@ func (m *Mesh) connect() error {
 		Logger: m.Log.With("part", "raft"), Final: ErrOldCopy, RetryFirst: m.opt.Retry,
 	})
 	m.Ledger = ledger.New(m.State, idempotency.Proposer{Site: m.Cluster, Preparing: preparing()})
+	m.backlog = backlog.NewLimiter(m.Ledger.Table(schema.TableJournal))
 	if err := m.mendStarts(); err != nil {
 		return err
 	}
@@ -270,8 +272,13 @@ type Options struct {
 	Socket net.PacketConn        // instead of a UDP socket
 }
 
-// AppendOwn offers batches of this site to its ledger, in order.
+// AppendOwn offers batches of this site to its ledger, in order. They are of one class, and may wait for its backlog of closed runs.
 func (m *Mesh) AppendOwn(ctx context.Context, batches [][]byte) ([]journal.Answer, error) {
+	if len(batches) > 0 {
+		if first, err := journal.DecodeFormed(batches[0]); err == nil { // else the ledger refuses it
+			m.backlog.Wait(ctx, first.Class)
+		}
+	}
 	list := make([]ledger.Command, len(batches))
 	for i, b := range batches {
 		list[i] = ledger.Command{Kind: journal.KindAppend, Body: b}

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"fengsui/cascade/backlog"
 	"fengsui/cascade/issue"
 	"fengsui/cascade/journal"
 	"fengsui/cascade/register"
@@ -32,6 +33,7 @@ type Mesh struct {
 	Gossip *gossip.Gossip
 
 	opt       Options
+	backlog   *backlog.Limiter
 	Auth      *peerauth.Authorizer
 	starts    uint64 // of this node, as its disk had counted them before this one
 	confirmed bool   // that the disk is no old copy; owned by the service that runs the cluster

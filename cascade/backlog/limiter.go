@@ -1,0 +1,76 @@
+package backlog
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"fengsui/cascade/wire"
+	"fengsui/federation/ledger"
+)
+
+const (
+	// bytesMax is how much of a class's closed runs may be in the state before writers wait: more than three full runs.
+	bytesMax = 52 << 20
+	// waitMax is the longest delay of one proposal.
+	waitMax = time.Second
+	// stalledAfter is how long one run may be the oldest before waiting for it counts as useless.
+	stalledAfter = 10 * time.Second
+)
+
+// Limiter watches one site's journal. Safe for concurrent use.
+type Limiter struct {
+	journal  *ledger.Handle
+	bytesMax uint64
+
+	mu     sync.Mutex
+	oldest map[wire.Class]oldestRun
+}
+
+// oldestRun is the closed run that should leave the state next.
+type oldestRun struct {
+	number uint64
+	since  time.Time
+}
+
+// NewLimiter returns a Limiter for the journal's table.
+func NewLimiter(journal *ledger.Handle) *Limiter {
+	return &Limiter{journal: journal, bytesMax: bytesMax, oldest: map[wire.Class]oldestRun{}}
+}
+
+// Wait returns when records of a class may be proposed, or ctx ends; after a second at the latest.
+func (l *Limiter) Wait(ctx context.Context, class wire.Class) {
+	if !l.full(class) {
+		return
+	}
+	late := time.NewTimer(waitMax)
+	defer late.Stop()
+	for changed := l.journal.Watch(); l.full(class); changed = l.journal.Watch() {
+		select {
+		case <-changed:
+		case <-late.C:
+			return
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+func (l *Limiter) full(class wire.Class) bool {
+	run, bytes, err := l.closed(class)
+	if err != nil || run == nil { // the proposal will meet the error too
+		return false
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	now := time.Now()
+	oldest, seen := l.oldest[class]
+	if run.Number > oldest.number {
+		oldest = oldestRun{run.Number, now}
+		if closed := time.Unix(0, run.Newest); !seen && closed.Before(now) {
+			oldest.since = closed
+		}
+		l.oldest[class] = oldest
+	}
+	return bytes >= l.bytesMax && now.Sub(oldest.since) < stalledAfter
+}

@@ -1,0 +1,26 @@
+package backlog
+
+import (
+	"go.etcd.io/bbolt"
+
+	"fengsui/cascade/journal"
+	"fengsui/cascade/wire"
+)
+
+// closed returns the oldest closed run of a class that is in the state, and about how much they take together.
+func (l *Limiter) closed(class wire.Class) (oldest *journal.Run, bytes uint64, err error) {
+	err = l.journal.View(func(b *bbolt.Bucket) error {
+		runs, err := journal.ClosedRuns(b, class, runsMax)
+		for _, r := range runs {
+			bytes += r.Bytes
+		}
+		if len(runs) > 0 {
+			oldest = runs[0]
+		}
+		return err
+	})
+	return oldest, bytes, err
+}
+
+// runsMax bounds the work for each proposal in a site that has stalled.
+const runsMax = 64
