@@ -22,6 +22,7 @@ const (
 	waitingAfter  = 2 * time.Second        // and for so long says that the ledger does not take records
 	groupBytesMax = 640 << 10              // of one proposal
 	groupMost     = 64                     // batches of one proposal
+	batchRecords  = 256                    // larger batches compress hardly better, and each commit writes the state's last few batches again
 )
 
 // ErrStopped is returned by Put once Run has ended.

@@ -26,11 +26,24 @@ type batch struct {
 type stream struct {
 	class   wire.Class
 	number  uint64 // of the last batch formed
-	waiting []item // not formed yet
+	waiting []item // not formed yet; a part of buffer
+	buffer  []item
 	lost    uint32 // shed since the last batch was formed
 	batches []*batch
 	flying  int       // how many of the first are under way
 	since   time.Time // when they set out first
+}
+
+// push adds a record to those that wait. It allocates only when more wait than ever before.
+func (s *stream) push(it item) {
+	if len(s.waiting) == cap(s.waiting) {
+		if len(s.waiting) >= len(s.buffer)/2 {
+			s.buffer = make([]item, max(16, 2*len(s.buffer)))
+		}
+		s.waiting = s.buffer[:copy(s.buffer, s.waiting)]
+		clear(s.buffer[len(s.waiting):])
+	}
+	s.waiting = append(s.waiting, it)
 }
 
 // landed is the end of a proposal.
@@ -48,6 +61,10 @@ type run struct {
 	flights int
 	full    time.Time // when the spool took nothing; it is tried again a second later
 	noted   bool      // the spool says what is in memory alone
+
+	// Empty, and kept for their memory.
+	spare   []item
+	records []journal.Record
 }
 
 // Run forms batches and offers them until ctx ends, then puts on disk what has no answer, and returns nil. What comes back wrong from the spool's
@@ -55,13 +72,13 @@ type run struct {
 func (in *Intake) Run(ctx context.Context) error {
 	r := &run{Intake: in, landed: make(chan landed)}
 	r.resume()
+	timer := time.NewTimer(time.Hour)
 	for ctx.Err() == nil {
 		r.collect()
 		for _, s := range r.streams {
 			r.launch(ctx, s)
 		}
 		var overdue <-chan time.Time
-		timer := time.NewTimer(time.Hour)
 		if at, some := r.deadline(); some {
 			timer.Reset(time.Until(at))
 			overdue = timer.C
@@ -140,15 +157,16 @@ func (r *run) stream(class wire.Class) *stream {
 func (r *run) collect() {
 	r.mu.Lock()
 	list, lost := r.inbox, r.lost
-	r.inbox, r.lost = nil, nil
+	r.inbox, r.lost = r.spare, nil
 	r.mu.Unlock()
 	for class, n := range lost {
 		r.stream(class).lost += n
 	}
 	for _, it := range list {
-		s := r.stream(it.Class)
-		s.waiting = append(s.waiting, it)
+		r.stream(it.Class).push(it)
 	}
+	clear(list)
+	r.spare = list[:0]
 }
 
 // form makes a batch of the records that have waited longest.
@@ -164,21 +182,24 @@ func (r *run) form(s *stream) {
 		return
 	}
 	n, size := 0, 8
-	for n < len(s.waiting) && n < journal.BatchRecordsMax {
+	for n < len(s.waiting) && n < batchRecords {
 		if size += s.waiting[n].Size(); n > 0 && size > journal.BatchBytesMax {
 			break
 		}
 		n++
 	}
-	records, jobs := make([]journal.Record, n), map[*Job]uint64{}
-	for i, it := range s.waiting[:n] {
-		records[i] = it.Record.Record
+	records, jobs := r.records, map[*Job]uint64{}
+	for _, it := range s.waiting[:n] {
+		records = append(records, it.Record.Record)
 		if it.job != nil {
 			jobs[it.job]++
 		}
 	}
+	clear(s.waiting[:n])
 	s.waiting = s.waiting[n:]
 	formed, err := r.cfg.Codec.Form(records)
+	clear(records)
+	r.records = records[:0]
 	if err != nil { // each was checked: this is a fault of ours
 		r.cfg.Logger.Error("a batch cannot be formed", "records", n, "error", err)
 		r.refused.Add(uint64(n))
