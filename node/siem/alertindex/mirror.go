@@ -22,6 +22,8 @@ const (
 	backAlerts = 20_000
 	look       = time.Second // for the death of an engine that gets nothing now
 	pauseAfter = 2 * time.Second
+	// gather is how long new alerts wait for others. An insert for each commit would compete with the alert on its way up, on every node.
+	gather = 200 * time.Millisecond
 	// patience is how long Current waits for the mirror to catch up.
 	patience = 500 * time.Millisecond
 )
@@ -48,6 +50,7 @@ type Mirror struct {
 	node   string        // site/node whose rows are its own
 	kept   time.Duration // older alerts are not sent: the store would not keep them
 	log    *slog.Logger
+	asked  chan struct{} // Current waits: do not gather
 
 	mu     sync.Mutex
 	at     records.Place // everything before is in the store
@@ -58,7 +61,7 @@ type Mirror struct {
 
 // New returns a mirror of the ledger in the store of a node.
 func New(from Ledger, to Store, node string, kept time.Duration, log *slog.Logger) *Mirror {
-	return &Mirror{ledger: from, store: to, node: node, kept: kept, log: log, moved: make(chan struct{})}
+	return &Mirror{ledger: from, store: to, node: node, kept: kept, log: log, asked: make(chan struct{}, 1), moved: make(chan struct{})}
 }
 
 // Run copies until ctx ends.
@@ -108,14 +111,24 @@ func (m *Mirror) follow(ctx context.Context, life uint64) error {
 		from = next
 		m.reached(from, life)
 		if end {
-			select {
-			case <-ctx.Done():
-			case <-changed:
-			case <-time.After(look):
-			}
+			m.wait(ctx, changed)
 		}
 	}
 	return nil
+}
+
+// wait returns when it is time to look at the ledger again.
+func (m *Mirror) wait(ctx context.Context, changed <-chan struct{}) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(look):
+	case <-changed:
+		select {
+		case <-ctx.Done():
+		case <-m.asked:
+		case <-time.After(gather):
+		}
+	}
 }
 
 func (m *Mirror) reached(at records.Place, life uint64) {
@@ -191,6 +204,10 @@ func (m *Mirror) Current(ctx context.Context) bool {
 		m.mu.Unlock()
 		if life != 0 && life == m.store.Life(event.ClassAlert) && at[0] >= want[0] && at[1] >= want[1] {
 			return m.store.Flush(ctx, event.ClassAlert) == nil
+		}
+		select {
+		case m.asked <- struct{}{}:
+		default:
 		}
 		select {
 		case <-ctx.Done():

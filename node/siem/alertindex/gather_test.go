@@ -1,0 +1,40 @@
+package alertindex
+
+import (
+	"context"
+	"log/slog"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"fengsui/node/siem/records"
+)
+
+func TestAlertsAreGatheredUnlessSomebodyAsks(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l, s := &ledger{ends: records.Place{1, 1}, changed: make(chan struct{})}, &store{life: 1}
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		m := New(l, s, "440106/n1", time.Hour, slog.New(slog.DiscardHandler))
+		go m.Run(ctx)
+		expect := func(when string, rows int) {
+			t.Helper()
+			synctest.Wait()
+			s.mu.Lock()
+			defer s.mu.Unlock()
+			if len(s.rows) != rows {
+				t.Fatalf("%s: %d rows, want %d", when, len(s.rows), rows)
+			}
+		}
+		expect("at first", 0)
+		l.grow(1)
+		expect("right after a commit", 0)
+		<-time.After(gather)
+		expect("a moment later", 3)
+		l.grow(1)
+		if asked := time.Now(); !m.Current(ctx) || time.Since(asked) > 0 {
+			t.Fatal("a search had to wait")
+		}
+		expect("after a search", 6)
+	})
+}
