@@ -264,8 +264,8 @@ func (s *Store) Open(name string) (io.ReadCloser, error) {
 	}{r, f}, nil
 }
 
-// write puts a file in place whole. A sealed one is forced to the disk chunk by chunk, as long as the queue lets it: its packets are for whoever asks
-// what happened before the power went.
+// write puts a file in place whole. A sealed one is flushed, as long as the queue lets it: its packets are for whoever asks what happened before the
+// power went. One flush is enough, because all of it is written at once.
 func (s *Store) write(j job) error {
 	f, err := os.CreateTemp(s.cfg.Dir, "."+j.name+".*")
 	if err != nil {
@@ -275,13 +275,15 @@ func (s *Store) write(j job) error {
 	if s.cfg.Vault == nil {
 		_, err = f.Write(j.data)
 	} else {
-		out := &flushed{f: f, busy: func() bool { return len(s.queue) > cap(s.queue)/32 }}
+		out := &counted{f: f}
 		var w io.WriteCloser
 		if w, err = s.cfg.Vault.Create(out, j.name); err == nil {
 			_, err = w.Write(j.data)
 			err = errors.Join(err, w.Close())
 		}
-		size = out.size
+		if size = out.size; err == nil && len(s.queue) <= cap(s.queue)/32 {
+			err = f.Sync()
+		}
 	}
 	err = errors.Join(err, f.Close())
 	if err == nil {
@@ -294,19 +296,16 @@ func (s *Store) write(j job) error {
 	return nil
 }
 
-// flushed makes each write durable, unless there is too much else to do.
-type flushed struct {
+// counted counts the bytes written to a file.
+type counted struct {
 	f    *os.File
-	busy func() bool
 	size int64
 }
 
 // Write implements io.Writer.
-func (w *flushed) Write(p []byte) (int, error) {
+func (w *counted) Write(p []byte) (int, error) {
 	n, err := w.f.Write(p)
-	if w.size += int64(n); err == nil && !w.busy() {
-		err = w.f.Sync()
-	}
+	w.size += int64(n)
 	return n, err
 }
 
