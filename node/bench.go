@@ -12,8 +12,6 @@ import (
 	"path/filepath"
 	"runtime/debug"
 	"slices"
-	"strconv"
-	"strings"
 	"sync"
 	"time"
 
@@ -39,7 +37,7 @@ type LedgerFigures struct {
 	Records         int     `json:"records"`
 	Templates       int     `json:"templates"` // alerts the sensor made, of which the records are variations
 	AppendPerSecond float64 `json:"append_per_second"`
-	StateBytes      int64   `json:"state_db_bytes"`
+	StateBytes      int64   `json:"state_db_bytes"` // the file never shrinks, so this is its peak
 	Segments        uint64  `json:"segments"`
 	SegmentRecords  uint64  `json:"segment_records"`
 	SegmentBytes    uint64  `json:"segment_bytes"`
@@ -48,7 +46,7 @@ type LedgerFigures struct {
 	SnapshotBytes   int64   `json:"snapshot_bytes"`
 	Restart         float64 `json:"restart_to_serving"`
 	ResidentBytes   int64   `json:"resident_bytes"`      // when all is quiet
-	ResidentMost    int64   `json:"resident_most_bytes"` // while records pour in
+	ResidentMost    int64   `json:"resident_most_bytes"` // the peak under load
 	QuietP99        float64 `json:"commit_p99_quiet_ms"`
 	SealingP99      float64 `json:"commit_p99_sealing_ms"`
 	NewNodeVotes    float64 `json:"new_node_votes"`
@@ -80,9 +78,9 @@ func BenchLedger(ctx context.Context, b LedgerBenchmark) (*LedgerFigures, error)
 		do   func() error
 	}{
 		{"letting the sensor make alerts", m.makeTemplates},
-		{"filling the ledger", m.fill},
-		{"waiting until closed runs are segments", m.settle},
-		{"measuring commits, quiet and while runs are sealed", m.commits},
+		{"filling the ledger", m.loaded(m.fill)},
+		{"waiting until closed runs are segments", m.loaded(m.settle)},
+		{"measuring commits, quiet and while runs are sealed", m.loaded(m.commits)},
 		{"measuring the state", m.state},
 		{"restarting", m.restart},
 		{"adding a node", m.join},
@@ -93,6 +91,15 @@ func BenchLedger(ctx context.Context, b LedgerBenchmark) (*LedgerFigures, error)
 		}
 	}
 	return &m.out, m.stop()
+}
+
+// loaded makes a step count towards the peak of memory.
+func (m *bench) loaded(step func() error) func() error {
+	return func() error {
+		peak, err := peakResident(step)
+		m.out.ResidentMost = max(m.out.ResidentMost, peak)
+		return err
+	}
 }
 
 // begin starts a node in a directory of its own.
@@ -320,7 +327,6 @@ func (m *bench) fill() (err error) {
 			return err
 		}
 		done += part
-		m.out.ResidentMost = max(m.out.ResidentMost, resident())
 		m.Progress(fmt.Sprintf("  %d records after %v, %d MB resident", done, time.Since(start).Round(time.Second), resident()>>20))
 	}
 	m.out.AppendPerSecond = float64(m.Records) / time.Since(start).Seconds()
@@ -468,14 +474,4 @@ func (m *bench) join() error {
 		m.out.NewNodeWhole = time.Since(start).Seconds()
 	}
 	return errors.Join(err, second.stop())
-}
-
-// resident is the memory of this process that is in RAM.
-func resident() int64 {
-	b, err := os.ReadFile("/proc/self/statm")
-	if fields := strings.Fields(string(b)); err == nil && len(fields) > 1 {
-		pages, _ := strconv.ParseInt(fields[1], 10, 64) // the kernel writes numbers
-		return pages * int64(os.Getpagesize())
-	}
-	return 0
 }

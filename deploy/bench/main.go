@@ -1,4 +1,4 @@
-// Command bench runs Fengsui, NATS JetStream and etcd by turns over one course (package course) and prints the table of docs/benchmarks.md.
+// Command bench runs Fengsui, NATS JetStream and etcd by turns over one course (package workload) and prints the table of docs/benchmarks.md.
 //
 // It is a module of its own, so that the peers never become dependencies of the product. `make bench-peers` builds what it needs.
 package main
@@ -46,6 +46,7 @@ func events(part, cut time.Duration) []event {
 		{"µs of processor time a record", "cpu", tuned},
 		{"peak memory, MB", "memory", jetStream},
 		{"p50 at 10 000/s, ms", "p50", jetStream},
+		{"p50 at 10 000/s, ms", "p50", tuned},
 		{"p99 at 10 000/s, ms", "p99", jetStream},
 		{"p50 at 10 000/s, ms", "p50", synced},
 		{"p99 at 10 000/s, ms", "p99", synced},
@@ -68,9 +69,17 @@ func events(part, cut time.Duration) []event {
 	}
 }
 
+// twoHops keeps only the rows for two hops, and of them those that take seconds.
+func twoHops(all []event) []event {
+	e := all[slices.IndexFunc(all, func(e event) bool { return e.heat.Hops == 2 })]
+	e.rows = slices.DeleteFunc(slices.Clone(e.rows), func(r row) bool { return r.peer == synced })
+	return []event{e}
+}
+
 func main() {
 	nodes := flag.String("nodes", "", "the compiled tests of package node")
-	rounds := flag.Int("rounds", 3, "of which the median is told; the cuts and SyncAlways, which take a minute, are run once")
+	rounds := flag.Int("rounds", 5, "runs of each contestant, of which median and range are printed")
+	short := flag.Bool("two-hops", false, "only two hops, against JetStream's default and tuned settings")
 	part := flag.Duration("time", 3*time.Second, "of each measurement")
 	cut := flag.Duration("cut", 30*time.Second, "how long the link is away")
 	flag.Parse()
@@ -78,7 +87,11 @@ func main() {
 	if heat := os.Getenv(workload.Variable); heat != "" {
 		err = contend(flag.Arg(0), heat)
 	} else {
-		err = compare(*nodes, max(1, *rounds), events(*part, *cut))
+		list := events(*part, *cut)
+		if *short {
+			list = twoHops(list)
+		}
+		err = compare(*nodes, max(1, *rounds), list)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -86,7 +99,8 @@ func main() {
 	}
 }
 
-// compare runs every event, the contestants by turns so that the machine's other work falls on all of them.
+// compare runs every event, the contestants by turns so that the machine's other work falls on all of them. A cell is a median with its range;
+// that of a ratio is over the rounds.
 func compare(nodes string, rounds int, events []event) error {
 	fmt.Println("| | | Fengsui | peer | | Fengsui ÷ peer |\n|---|---|--:|--:|---|--:|")
 	for _, e := range events {
@@ -96,12 +110,8 @@ func compare(nodes string, rounds int, events []event) error {
 				field = append(field, r.peer)
 			}
 		}
-		if !e.heat.Cut {
-			quick := slices.DeleteFunc(slices.Clone(field), func(who string) bool { return who == synced })
-			field = append(field, slices.Repeat(quick, rounds-1)...)
-		}
 		results := map[string][]workload.Figures{}
-		for _, who := range field {
+		for _, who := range slices.Repeat(field, rounds) {
 			cmd := exec.Command(os.Args[0], who)
 			if who == ours {
 				cmd = exec.Command(nodes, "-test.run", "^TestHeat$")
@@ -113,8 +123,13 @@ func compare(nodes string, rounds int, events []event) error {
 			results[who] = append(results[who], figures)
 		}
 		for _, r := range e.rows {
-			we, they := median(results[ours], r.figure), median(results[r.peer], r.figure)
-			fmt.Printf("| %s | %s | %s | %s | %s | %.2f |\n", e.title, r.title, number(we), number(they), r.peer, we/they)
+			we, they := values(results[ours], r.figure), values(results[r.peer], r.figure)
+			ratios := make([]float64, rounds)
+			for i := range ratios {
+				ratios[i] = we[i] / they[i]
+			}
+			fmt.Printf("| %s | %s | %s | %s | %s | %.2f (%.2f–%.2f) |\n", e.title, r.title, cell(we), cell(they), r.peer,
+				median(we)/median(they), slices.Min(ratios), slices.Max(ratios))
 			e.title = ""
 		}
 	}
@@ -158,13 +173,20 @@ func contend(who, text string) error {
 	return errors.Join(err, json.NewEncoder(os.Stdout).Encode(figures))
 }
 
-func median(all []workload.Figures, name string) float64 {
-	var values []float64
+func values(all []workload.Figures, name string) (list []float64) {
 	for _, f := range all {
-		values = append(values, f[name])
+		list = append(list, f[name])
 	}
-	slices.Sort(values)
-	return values[len(values)/2]
+	return list
+}
+
+func median(list []float64) float64 {
+	sorted := slices.Sorted(slices.Values(list))
+	return (sorted[(len(sorted)-1)/2] + sorted[len(sorted)/2]) / 2
+}
+
+func cell(list []float64) string {
+	return fmt.Sprintf("%s (%s–%s)", number(median(list)), number(slices.Min(list)), number(slices.Max(list)))
 }
 
 func number(v float64) string {
