@@ -1,5 +1,5 @@
 // Package durable does crash-safe file work for the rooms above it: replacing a file
-// atomically, making directory entries durable, locking a data directory, and asking
+// atomically, making directory entries durable, making flushes cheap, locking a data directory, and asking
 // how much space is left.
 //
 // What it guarantees: when WriteFile or Replace has returned nil, the new content is
@@ -7,7 +7,7 @@
 // holds either the whole old content or the whole new one. Left-over temporary files
 // end in ".tmp" and are never read.
 //
-// What it deliberately does not do: it keeps no state, starts no goroutine and knows
+// What it deliberately does not do: it keeps no global state, starts no goroutine and knows
 // no file format. It does not protect against a disk that acknowledges a flush it has
 // not done.
 //
