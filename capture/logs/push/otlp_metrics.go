@@ -1,0 +1,183 @@
+package push
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"net/http"
+	"strings"
+	"time"
+
+	common "go.opentelemetry.io/proto/otlp/common/v1"
+	metrics "go.opentelemetry.io/proto/otlp/metrics/v1"
+	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/proto"
+
+	"fengsui/capture/event"
+)
+
+// DatasetMetric is the event.dataset of telemetry: one event for each data point. The store keeps every dataset in streams of its own.
+const DatasetMetric = "metric"
+
+var (
+	errNoName  = errors.New("the metric has no name")
+	errNoValue = errors.New("the data point has no finite value")
+)
+
+// dataPoint is what the points of all kinds of metrics have.
+type dataPoint interface {
+	GetAttributes() []*common.KeyValue
+	GetTimeUnixNano() uint64
+	GetFlags() uint32
+}
+
+// distribution is a point of a histogram or a summary. Its buckets and quantiles are not kept.
+type distribution interface {
+	GetCount() uint64
+	GetSum() float64
+}
+
+func sentAsJSON(q *request) bool {
+	return strings.HasPrefix(q.Header.Get("Content-Type"), "application/json")
+}
+
+// takeMetrics reads an OTLP export request, which has the form of MetricsData. A bad data point costs only itself.
+func takeMetrics(q *request) error {
+	var data metrics.MetricsData
+	if err := q.decodeMetrics(&data); err != nil {
+		return err
+	}
+	var first error
+	for i, resource := range data.GetResourceMetrics() {
+		shared := proto.Size(resource.GetResource())
+		for j, scope := range resource.GetScopeMetrics() {
+			for k, m := range scope.GetMetrics() {
+				for n, p := range pointsOf(m) {
+					if p.GetFlags()&uint32(metrics.DataPointFlags_DATA_POINT_FLAGS_NO_RECORDED_VALUE_MASK) != 0 { // marks the end of a series
+						continue
+					}
+					if err := q.spend(shared + len(m.GetName()) + len(m.GetUnit())); err != nil {
+						return err
+					}
+					wrong := fillReading(&q.staged.scratch, m, p, resource.GetResource().GetAttributes())
+					if wrong == nil {
+						if err := q.stageReading(); err != nil {
+							return err
+						}
+						continue
+					}
+					if q.bad++; first == nil {
+						first = fmt.Errorf("resourceMetrics[%d].scopeMetrics[%d].metrics[%d].dataPoints[%d]: %w", i, j, k, n, wrong)
+					}
+					q.from.Malformed("metric", []byte(first.Error()), time.Now())
+				}
+			}
+		}
+	}
+	if q.taken == 0 && first != nil {
+		return fmt.Errorf("%w: %w", errMalformed, first)
+	}
+	return nil
+}
+
+// decodeMetrics reserves the memory that the decoder will take before it runs.
+func (q *request) decodeMetrics(data *metrics.MetricsData) error {
+	text, err := q.body.whole()
+	if err != nil {
+		return err
+	}
+	decode, cost := proto.Unmarshal, 0
+	if sentAsJSON(q) {
+		objects, others := countJSON(text)
+		decode, cost = protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal, objects*nodeCost+others*itemCost
+	} else if cost, err = messageCost(text, data.ProtoReflect().Descriptor(), 0); err != nil {
+		return err
+	} else {
+		cost += 8 * len(text) // a packed bucket count of one byte becomes eight
+	}
+	if err := q.seat.hold(len(text) + cost); err != nil {
+		return err
+	}
+	if err := decode(text, data); err != nil {
+		return fmt.Errorf("%w: %w", errMalformed, err)
+	}
+	return nil
+}
+
+func pointsOf(m *metrics.Metric) (list []dataPoint) {
+	list = appendPoints(list, m.GetGauge().GetDataPoints())
+	list = appendPoints(list, m.GetSum().GetDataPoints())
+	list = appendPoints(list, m.GetHistogram().GetDataPoints())
+	list = appendPoints(list, m.GetExponentialHistogram().GetDataPoints())
+	return appendPoints(list, m.GetSummary().GetDataPoints())
+}
+
+func appendPoints[P dataPoint](list []dataPoint, points []P) []dataPoint {
+	for _, p := range points {
+		list = append(list, p)
+	}
+	return list
+}
+
+// fillReading makes e the event of a data point.
+func fillReading(e *event.Event, m *metrics.Metric, p dataPoint, resource []*common.KeyValue) error {
+	if m.GetName() == "" {
+		return errNoName
+	}
+	e.Reset(DatasetMetric, time.Time{})
+	e.Class, e.Time = event.ClassLog, int64(p.GetTimeUnixNano())
+	e.Str(event.EventKind, DatasetMetric)
+	e.Str(e.Name("metric.name"), m.GetName())
+	e.Str(e.Name("metric.unit"), m.GetUnit())
+	if err := addValue(e, p); err != nil {
+		return err
+	}
+	attributes(e, "labels.", p.GetAttributes(), 0)
+	for i, a := range resource {
+		path := ""
+		if family, _, _ := strings.Cut(a.GetKey(), "."); family == "metric" || family == "event" { // must not pass for the reading's own fields
+			path = "labels."
+		}
+		attributes(e, path, resource[i:i+1], 0)
+	}
+	e.Disown()
+	return nil
+}
+
+func addValue(e *event.Event, p dataPoint) error {
+	if d, ok := p.(distribution); ok {
+		e.Uint(e.Name("metric.count"), d.GetCount())
+		e.Float(e.Name("metric.sum"), d.GetSum())
+		return nil
+	}
+	number, _ := p.(*metrics.NumberDataPoint)
+	switch v := number.GetValue().(type) {
+	case *metrics.NumberDataPoint_AsInt:
+		e.Int(e.Name("metric.value"), v.AsInt)
+		return nil
+	case *metrics.NumberDataPoint_AsDouble:
+		if !math.IsNaN(v.AsDouble) && !math.IsInf(v.AsDouble, 0) {
+			e.Float(e.Name("metric.value"), v.AsDouble)
+			return nil
+		}
+	}
+	return errNoValue
+}
+
+// stageReading stages the scratch event. Unlike a log, it keeps its own dataset.
+func (q *request) stageReading() error {
+	before := q.staged.events.Size()
+	q.staged.events.Add(&q.staged.scratch)
+	q.taken++
+	return q.seat.hold(logCost + q.staged.events.Size() - before)
+}
+
+// answerMetrics differs from the answer to logs only in a name that JSON has.
+func answerMetrics(w http.ResponseWriter, q *request) {
+	if q.bad == 0 || !sentAsJSON(q) {
+		answerOTLP(w, q)
+		return
+	}
+	w.Header().Set("Content-Type", "application/json")
+	fmt.Fprintf(w, `{"partialSuccess":{"rejectedDataPoints":"%d","errorMessage":"data points without a name or a finite value"}}`, q.bad)
+}
