@@ -50,6 +50,11 @@ type Filter struct {
 
 	Outcomes []string `query:"outcome,explode" maxItems:"3" enum:"attempt,failed,likely_succeeded"`
 	Bucket   string   `query:"bucket" maxLength:"1024" doc:"only the groups of this bucket, by its id"`
+
+	MinCount uint64 `query:"min_count" doc:"only groups of at least so many matches"`
+	Source   string `query:"source" maxLength:"64" doc:"address or network of the source"`
+	Target   string `query:"target" maxLength:"64" doc:"likewise of the target"`
+	System   string `query:"system" maxLength:"256" doc:"the business system concerned, as the directory has it now; - for none"`
 }
 
 // Query is a filter, and how to arrange what it chooses.

@@ -2,6 +2,8 @@ package triage
 
 import (
 	"cmp"
+	"fmt"
+	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,23 +17,53 @@ type matcher struct {
 	filter *Filter
 	words  []word
 	bucket func(*Group) bool // nil: any
+	source netip.Prefix      // zero: any
+	target netip.Prefix
 	facets *facets
 	text   []byte // is used again for each group
 }
 
 func newMatcher(me Person, f *Filter) (m *matcher, err error) {
 	m = &matcher{me: me, filter: f, words: parseWords(f.Text), facets: newFacets(f)}
+	if m.source, err = parseNetwork("source", f.Source); err != nil {
+		return m, err
+	}
+	if m.target, err = parseNetwork("target", f.Target); err != nil {
+		return m, err
+	}
 	if f.Bucket != "" {
 		m.bucket, err = inBucket(f.Bucket)
 	}
 	return m, err
 }
 
+// parseNetwork reads an address or a network; "" is the zero prefix.
+func parseNetwork(name, text string) (netip.Prefix, error) {
+	if a, err := netip.ParseAddr(text); err == nil {
+		return netip.PrefixFrom(a.Unmap(), a.Unmap().BitLen()), nil
+	}
+	network, err := netip.ParsePrefix(text)
+	if err != nil && text != "" {
+		return network, fmt.Errorf("%w: %s: %q is no address or network", ErrInvalid, name, text)
+	}
+	return network, nil
+}
+
+func inNetwork(network netip.Prefix, address string) bool {
+	if !network.IsValid() {
+		return true
+	}
+	a, err := netip.ParseAddr(address)
+	return err == nil && network.Contains(a)
+}
+
 // matching returns the groups that pass, and shows each to passed while it is in the processor's cache. It overwrites what it is given.
 func (d *Service) matching(m *matcher, groups []*Group, now time.Time, passed func(*Group)) ([]row, error) {
 	f := m.filter
+	systemOf := d.systemFinder()
 	groups = slices.DeleteFunc(groups, func(g *Group) bool {
-		return len(f.IDs) > 0 && !slices.Contains(f.IDs, string(g.ID)) || m.bucket != nil && !m.bucket(g) || !m.says(g)
+		return g.Count < f.MinCount || !inNetwork(m.source, g.Source) || !inNetwork(m.target, g.Target) ||
+			len(f.IDs) > 0 && !slices.Contains(f.IDs, string(g.ID)) || m.bucket != nil && !m.bucket(g) || !m.says(g) || f.System != "" && systemOf(g) != f.System
 	})
 	standings, err := d.standingsOf(groups)
 	if err != nil {

@@ -20,12 +20,13 @@ const exampleGroup = "440106-20261225-9f2c41d07be3a6558c10"
 
 func triageListCommand() command.Command {
 	return command.Command{
-		Name: "triage list", Args: "[WORD…] [--site SITE] [--attack ID] [--state STATE,…] [--level 1,…] [--threat KIND,…] [--outcome OUTCOME,…] [--since TIME] [--until TIME] [--limit N] [--json]",
+		Name: "triage list", Args: "[WORD…] [--site SITE] [--attack ID] [--state STATE,…] [--level 1,…] [--threat KIND,…] [--outcome OUTCOME,…] [--source NET] [--target NET] [--system NAME] [--min-count N] [--since TIME] [--until TIME] [--limit N] [--json]",
 		Summary: "list alert groups and their assignees",
 		Help: `A group is the alerts of one rule between one source and one target, at one site on one day. WORDs must occur in message, rule or addresses.
 States are open, taken, handed, false and done; levels go from 1 (critical) to 4 (low). A level is not the rule's priority, which
 "alert list" prints as severity. Without --since, the last 24 hours. The date in a group's id is Beijing's; times are this machine's.
 Threats are malware, attack, data, violation and other. Outcomes are attempt, failed and likely_succeeded.
+NET is an address or a network. --system takes a business system of the directory, or - for none.
 
     fengsui triage list --state open --level 1,2` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) (err error) {
@@ -34,13 +35,15 @@ Threats are malware, attack, data, violation and other. Outcomes are attempt, fa
 			from, to, limit := f.String("since", "", "not older than this"), f.String("until", "", "older than this"), f.Int("limit", 100, "how many at most")
 			attack, threats := f.String("attack", "", "only the groups of this attack"), f.String("threat", "", "only these")
 			f.Alias("site", "scope")
-			outcomes := f.String("outcome", "", "only these")
+			outcomes, least := f.String("outcome", "", "only these"), f.Uint64("min-count", 0, "only groups of at least so many matches")
+			source, target, system := f.String("source", "", "address or network"), f.String("target", "", "address or network"), f.String("system", "", "business system")
 			if err := f.ParseArgs(args, 0, -1, ""); err != nil {
 				return err
 			}
 			split := func(s string) []string { return strings.Fields(strings.ReplaceAll(s, ",", " ")) }
 			filter := triage.Filter{Scope: triage.Scope(*scope), Text: strings.Join(f.Args, " "), States: split(*states), Levels: split(*levels), Limit: *limit}
 			filter.Attack, filter.Threats, filter.Outcomes = triage.ID(*attack), split(*threats), split(*outcomes)
+			filter.MinCount, filter.Source, filter.Target, filter.System = *least, *source, *target, *system
 			if filter.From, err = command.ParseTime(*from); err != nil {
 				return command.Usagef("--since: %v", err)
 			}

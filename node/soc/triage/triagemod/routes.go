@@ -33,6 +33,7 @@ const (
 	RouteAlertMatches  = api.Prefix + "/triage/matches"
 	RouteAlertGuidance = api.Prefix + "/triage/groups/{id}/guidance"
 	RouteAttacks       = api.Prefix + "/triage/attacks"
+	RouteAlertSystems  = api.Prefix + "/triage/systems"
 	RouteWaiting       = api.Prefix + "/triage/waiting"
 	RouteColleagues    = api.Prefix + "/triage/people"
 	RouteActs          = api.Prefix + "/triage/acts"
@@ -79,6 +80,10 @@ func triageRoutes(s *api.Router, builtins *builtin.Service, groups *Adapter) {
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteAttacks, ID: "attacks", Need: user.RightAlerts, Summary: "Groups joined by entity and stage"},
 		func(ctx context.Context, f *triage.Filter) (triage.Attacks, error) {
 			return Triaged(desk.Attacks(ctx, desk.Me(ctx), *f))
+		})
+	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteAlertSystems, ID: "alerts-by-system", Need: user.RightAlerts, Summary: "The alerts that pass a filter, by business system"},
+		func(ctx context.Context, f *triage.Filter) (triage.Distribution, error) {
+			return Triaged(desk.BySystem(ctx, desk.Me(ctx), *f))
 		})
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteAlertMatches, ID: "matching-alert-groups", Need: user.RightAlerts, Summary: "The ids of all groups that pass a filter, to act on them"},
 		func(ctx context.Context, f *triage.Filter) (triage.Matches, error) {

@@ -25,6 +25,19 @@ func (m *Module) clocks() triage.Clocks {
 	return reparent.Ahead(view)
 }
 
+// systemsAt looks business systems up in a site's directory. While that cannot be read, which its own service reports, none is known.
+func (m *Module) systemsAt(site identity.Site) func(netip.Addr) string {
+	view, err := m.dispatch.Service.Directory.Below(site)
+	return func(a netip.Addr) string {
+		if err == nil {
+			if asset := view.AssetAt(a); asset != nil {
+				return asset.System
+			}
+		}
+		return ""
+	}
+}
+
 // Adapter is what people do about alerts at this node.
 type Adapter struct {
 	*triage.Service
@@ -37,7 +50,7 @@ func (m *Module) openTriage() error {
 	p := &Adapter{m: m, rules: &forensics.Rules{Heads: func() ([]policy.Head, error) { return m.policy.Reconciler.Heads() }, Options: m.detection.Rules.Options}}
 	p.acts = &acts.Log{Site: m.Site, Tree: &m.Lineage, Ledger: m.Table(schema.TableActs), Sealer: m.Cred.Sealer, Logger: m.Log.With("part", "triage")}
 	p.acts.Signatures = m.tree.Signatures
-	p.Service = triage.New(triage.Config{Log: p.acts, Alerts: m.AlertFeed(), Settle: m.Settle, Blockable: p.blockable, Owner: p.owner, People: p.people, Clocks: m.clocks})
+	p.Service = triage.New(triage.Config{Log: p.acts, Alerts: m.AlertFeed(), Settle: m.Settle, Blockable: p.blockable, Owner: p.owner, People: p.people, Clocks: m.clocks, Systems: m.systemsAt})
 	m.Service = p
 	m.Counter("fengsui_alerts_suppressed_total", "Alerts that a suppression has held back.", m.detection.Suppressions.Held)
 	m.Counter("fengsui_acts_refused_total", "Acts and sessions of other sites that were not believed.", p.acts.Refused)

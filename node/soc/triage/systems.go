@@ -1,0 +1,79 @@
+package triage
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"net/netip"
+	"slices"
+	"time"
+
+	"fengsui/gmcrypto/identity"
+)
+
+// NoSystem stands for the alerts that concern no registered business system.
+const NoSystem = "-"
+
+// Distribution is alerts by business system.
+type Distribution struct {
+	Systems []SystemAlerts `json:"systems" doc:"the 200 with most alerts, in that order"`
+	Rest    uint64         `json:"rest" doc:"alerts of further systems"`
+	Alerts  uint64         `json:"alerts" doc:"all matches that pass the filter: the systems and the rest add up to it"`
+	Partial time.Time      `json:"partial,omitzero" doc:"before this moment groups are missing"`
+}
+
+// SystemAlerts counts the alerts of one business system.
+type SystemAlerts struct {
+	System string `json:"system" doc:"- for none"`
+	Alerts uint64 `json:"alerts"`
+	Groups int    `json:"groups"`
+	Open   int    `json:"open" doc:"groups that nobody has"`
+	Level  int    `json:"level" doc:"of its gravest group"`
+}
+
+// systemFinder returns a function, for one goroutine, that names a group's business system: that of the site's own host, else of the target or the source.
+func (d *Service) systemFinder() func(*Group) string {
+	sites := map[identity.Site]func(netip.Addr) string{}
+	return func(g *Group) string {
+		if d.cfg.Systems == nil {
+			return NoSystem
+		}
+		if sites[g.Origin] == nil {
+			sites[g.Origin] = d.cfg.Systems(g.Origin)
+		}
+		for _, host := range [...]string{g.OwnHost(), g.Target, g.Source} {
+			if a, err := netip.ParseAddr(host); err == nil {
+				if system := sites[g.Origin](a); system != "" {
+					return system
+				}
+			}
+		}
+		return NoSystem
+	}
+}
+
+// BySystem counts all alerts that pass a filter, each under one business system. Systems of the same name at several sites are one.
+func (d *Service) BySystem(ctx context.Context, me Person, f Filter) (Distribution, error) {
+	if f.After != "" {
+		return Distribution{}, errNoPages
+	}
+	rows, l, err := d.choose(ctx, me, &f, time.Now().UTC())
+	out, sums, systemOf := Distribution{Partial: l.Partial}, map[string]SystemAlerts{}, d.systemFinder()
+	for _, r := range rows {
+		name := systemOf(r.group)
+		s := cmp.Or(sums[name], SystemAlerts{System: name, Level: r.group.Level})
+		s.Alerts, s.Groups, s.Level = s.Alerts+r.group.Count, s.Groups+1, min(s.Level, r.group.Level)
+		if r.state == StateOpen {
+			s.Open++
+		}
+		sums[name], out.Alerts = s, out.Alerts+r.group.Count
+	}
+	all := slices.SortedFunc(maps.Values(sums), func(a, b SystemAlerts) int {
+		return cmp.Or(cmp.Compare(b.Alerts, a.Alerts), cmp.Compare(a.System, b.System))
+	})
+	out.Systems = append([]SystemAlerts{}, all[:min(len(all), talliesMax)]...)
+	for _, s := range all[len(out.Systems):] {
+		out.Rest += s.Alerts
+	}
+	return out, err
+}
