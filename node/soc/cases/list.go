@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
@@ -55,12 +56,62 @@ func (f *Filter) fits(r *Row, tree *topology.Lineage) bool {
 		(f.State == "" || r.Closed.IsZero() == (f.State == "open")) &&
 		(oneOf(scope, "", r.Site) || !alone && tree.Carried(scope, r.Site) || r.Kind.descends() && tree.Contains(r.Site, scope)) &&
 		!r.Opened.Before(f.From) && (f.To.IsZero() || r.Opened.Before(f.To)) &&
-		(f.Group == "" || oneOf(f.Group, r.Groups...)) &&
+		(f.Group == "" || oneOf(f.Group, r.Groups...)) && oneOf(f.Level, 0, r.Level.Rank) &&
+		anyIn(f.Source, r.SourceIPs) && (anyIn(f.Target, r.TargetIPs) || anyIn(f.Target, []string{r.Address})) &&
+		(f.Asset == "" || strings.Contains(strings.ToLower(strings.Join(r.AssetNames, "\n")), strings.ToLower(f.Asset))) &&
 		(f.Text == "" || strings.Contains(strings.ToLower(r.Number+" "+r.Title+" "+r.Unit.Name+" "+r.Address), strings.ToLower(f.Text)))
+}
+
+// addEnds notes a step's addresses and asset, each once.
+func (r *Row) addEnds(hop Hop) {
+	add := func(list []string, v string) []string {
+		if v == "" || slices.Contains(list, v) {
+			return list
+		}
+		return append(list, v)
+	}
+	r.SourceIPs, r.TargetIPs, r.AssetNames = add(r.SourceIPs, hop.Source), add(r.TargetIPs, hop.Target), add(r.AssetNames, hop.Asset)
+}
+
+// networkOf reads an address or a network; what is neither gives an invalid prefix.
+func networkOf(text string) netip.Prefix {
+	if a, err := netip.ParseAddr(text); err == nil {
+		return netip.PrefixFrom(a.Unmap(), a.Unmap().BitLen())
+	}
+	network, _ := netip.ParsePrefix(text)
+	return network
+}
+
+// anyIn tells whether a network has one of the addresses. "" asks for nothing.
+func anyIn(network string, addresses []string) bool {
+	if network == "" {
+		return true
+	}
+	prefix := networkOf(network)
+	return slices.ContainsFunc(addresses, func(text string) bool {
+		a, err := netip.ParseAddr(text)
+		return err == nil && prefix.Contains(a.Unmap())
+	})
+}
+
+// check refuses a malformed filter, and one that would tell a unit of a path that it is not shown.
+func (f *Filter) check(who Caller) error {
+	if !who.Staff && f.Source+f.Target+f.Asset != "" {
+		return staffOnly()
+	}
+	for _, end := range [][2]string{{"source", f.Source}, {"target", f.Target}} {
+		if end[1] != "" && !networkOf(end[1]).IsValid() {
+			return invalidf("%s: %q is no address or network", end[0], end[1])
+		}
+	}
+	return nil
 }
 
 // walk shows the rows that fit, the newest first, from ledger and archive. It counts the open ones, and says where it gave up after opening so many cards.
 func (e *Engine) walk(ctx context.Context, who Caller, f Filter, cards int, each func(*Row) bool) (open int, gaveUp string, err error) {
+	if err := f.check(who); err != nil {
+		return 0, "", err
+	}
 	from, before := "", cmp.Or(f.After, "~")
 	if !f.From.IsZero() {
 		from = orderAt(f.From)
@@ -151,8 +202,35 @@ func (e *Engine) List(ctx context.Context, who Caller, f Filter) (Listing, error
 	return out, err
 }
 
+// WarningsFor returns the newest warnings in force that are meant for a code below this site, as a unit would see them.
+func (e *Engine) WarningsFor(ctx context.Context, site identity.Site, limit int) (list []View, err error) {
+	var numbers []string
+	if err := e.Each(ctx, Caller{}, Filter{Kind: KindWarning, State: "open"}, func(r *Row) bool {
+		numbers = append(numbers, r.Number)
+		return true
+	}); err != nil {
+		return nil, err
+	}
+	for _, number := range numbers {
+		c, err := e.load(ctx, Caller{}, number)
+		if err != nil {
+			return nil, err
+		}
+		if c.reaches(site) {
+			list = append(list, c.show(Caller{}, nil))
+		}
+		if len(list) == limit {
+			break
+		}
+	}
+	return list, nil
+}
+
 // Due returns the open clocks that end first.
 func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
+	if err := f.check(who); err != nil {
+		return nil, err
+	}
 	var rows []*Row
 	if err := e.current(ctx, func(x *index) {
 		for _, folder := range x.folders {
