@@ -157,14 +157,15 @@ type ParentStatus struct {
 
 // CaptureStatus is one capture source.
 type CaptureStatus struct {
-	Name    string `json:"name"`
-	Kind    string `json:"kind"`  // pcap or interface
-	State   string `json:"state"` // running, waiting (for an interface that went away), done, failed, retrying
-	Packets uint64 `json:"packets"`
-	Bytes   uint64 `json:"bytes"`
-	Dropped uint64 `json:"dropped"`           // by the kernel or by us
-	Outages uint64 `json:"outages,omitempty"` // times the interface went away
-	Error   string `json:"error,omitempty"`
+	Name      string `json:"name"`
+	Kind      string `json:"kind"`  // pcap or interface
+	State     string `json:"state"` // running, waiting (for an interface that went away), done, failed, retrying
+	Packets   uint64 `json:"packets"`
+	Bytes     uint64 `json:"bytes"`
+	Dropped   uint64 `json:"dropped"`           // by the kernel or by us
+	Outages   uint64 `json:"outages,omitempty"` // times the interface went away
+	Error     string `json:"error,omitempty"`
+	Interface string `json:"interface,omitempty"` // that it reads
 }
 
 // Detection tells which rules and indicators judge the traffic now.

@@ -50,6 +50,8 @@ type Diagnosis struct {
 	Storage      []Stored  `json:"storage"`
 	Certificates []Expiry  `json:"certificates"`
 	Backups      []Backup  `json:"backups" doc:"the last made by this node, the newest first"`
+
+	Modules []Finding `json:"modules,omitempty" doc:"the same node under the seven modules of T/DSAG 003 §5.1"`
 }
 
 // Vitals is what one node tells of its machine.
@@ -64,6 +66,23 @@ type Vitals struct {
 	Offset      time.Duration `json:"offset_ns" doc:"of that clock from the answering node's, at least"`
 	Certificate time.Time     `json:"certificate" doc:"ends"`
 	Backup      time.Time     `json:"backup,omitzero" doc:"the last that it made"`
+
+	Captures      []CaptureLink `json:"captures,omitempty" doc:"its first 32 interfaces; older releases tell none"`
+	EvidenceFiles uint64        `json:"evidence_files,omitempty" doc:"captures of alerts that it keeps"`
+}
+
+// States of a capture link.
+const (
+	LinkUp        = "up"
+	LinkUnplugged = "unplugged" // the interface has no carrier
+	LinkSilent    = "silent"    // no packets arrive
+	LinkFailed    = "failed"    // the interface cannot be captured
+)
+
+// CaptureLink is the cable between a mirror port and a node.
+type CaptureLink struct {
+	Name  string `json:"name" doc:"of the capture source"`
+	State string `json:"state" enum:"up,unplugged,silent,failed"`
 }
 
 // Stored is what one kind of data takes of a node's disks.

@@ -8,6 +8,7 @@ import (
 
 	"fengsui/node/api"
 	"fengsui/node/config"
+	"fengsui/node/feature/doctor/coverage"
 	"fengsui/node/site/policy"
 )
 
@@ -96,14 +97,16 @@ func offsite(f *facts) finding {
 	for _, l := range f.Books.Lanes {
 		pending += l.Pending
 	}
-	return c.unseen("告警和审计实时上报 %s，%d 条待上报；日志和账号仅存于本站", "alerts and audit go to %s at once, %d pending; logs and accounts stay here", f.Status.Parent.Site, pending).
+	return c.unseen("告警、事件和审计实时上报 %s，%d 条待上报；日志和账号只随备份离开本站",
+		"alerts, cases and audit go to %s at once, %d pending; logs and accounts leave only in backups", f.Status.Parent.Site, pending).
 		otherwise("出示上级机房的位置，并将备份存放于异地", "show where the parent stands, and keep backups in another city")
 }
 
 func detection(f *facts) finding {
-	probes, rules := count(f.Status.Capture, func(s api.CaptureStatus) bool { return s.Kind == "interface" && s.State == "running" }), f.Status.Detection.Signatures
-	return about("detection", "流量检测", "Traffic is inspected").holds(probes > 0 && rules > 0, "本节点监听 %d 个网口，%d 条规则生效", "interfaces watched here: %d; rules in force: %d", probes, rules).
-		otherwise("在 capture.sources 中接入镜像口，并下发规则集", "name a mirror port in capture.sources, and issue a rule set")
+	probes, rules := count(f.coverage().Probes, func(p coverage.ProbeState) bool { return p.State == api.LinkUp }), f.Status.Detection.Signatures
+	return about("detection", "流量检测", "Traffic is inspected").
+		holds(probes > 0 && rules > 0, "本站 %d 个镜像口或探针在采集，%d 条规则生效", "mirror ports and probes of this site that capture: %d; rules in force: %d", probes, rules).
+		otherwise("接入镜像口（fengsui capture add）或探针，并启用内置检测或下发规则集", "add a mirror port (fengsui capture add) or a probe, and switch on built-in detection or issue a rule set")
 }
 
 func baselines(f *facts) finding {
@@ -159,7 +162,7 @@ func policies(f *facts) finding {
 func freshRules(f *facts) finding {
 	var last api.Policy
 	for _, p := range f.Policies {
-		if p.Kind == policy.KindRuleset && p.Created.After(last.Created) {
+		if p.Kind == policy.KindRuleset && !p.Withdrawn && p.Created.After(last.Created) {
 			last = p
 		}
 	}

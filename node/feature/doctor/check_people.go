@@ -18,7 +18,7 @@ func (f *facts) active() []user.Account {
 func accounts(f *facts) finding {
 	n := len(f.active())
 	return about("accounts", "一人一号，按角色授权", "Accounts with roles").
-		holds(n > 0, "%d 个账号，%d 种角色，%d 项权限；无内置账号", "accounts: %d, with %d roles and %d rights; none is built in", n, len(user.Roles()), len(user.Rights())).
+		holds(n > 0, "%d 个账号，按角色分配 %d 项权限；无内置账号", "accounts: %d, whose roles give them some of %d rights; none is built in", n, len(user.Rights())).
 		otherwise("用 fengsui user add 为每人开设账号", "give everybody an account: fengsui user add")
 }
 

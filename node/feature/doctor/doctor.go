@@ -39,6 +39,10 @@ type Node struct {
 	Assets       int            // in the site's directory
 	Incomplete   int            // of those: assets that lack one of the six attributes
 	AssetsError  error          // why the directory cannot be read
+
+	Areas        map[string][]string // that each probe watches
+	IntelSources int
+	IntelFailing []string // names of those that fail or are silent
 }
 
 // facts is all that checks look at.
@@ -75,6 +79,7 @@ type Doctor struct {
 	Node        func(context.Context) (Node, error)
 	Peer        func(ctx context.Context, node string) (api.Vitals, error)
 	VerifyAudit func(context.Context) (api.AuditProof, error)
+	AddSensor   func(*api.Vitals)
 
 	sizes  recent[[]api.Stored]
 	proofs recent[proofs]
@@ -113,6 +118,7 @@ func (d *Doctor) Vitals() api.Vitals {
 	if made := backup.Made(d.Config.Data); len(made) > 0 {
 		v.Backup = made[0].At
 	}
+	d.AddSensor(&v)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if busy, ticks := processorTicks(system); ticks >= d.ticks+ticksMin {
@@ -144,13 +150,17 @@ func (d *Doctor) peers(ctx context.Context, nodes []api.NodeStatus) []api.Vitals
 	return slices.DeleteFunc(list, func(v api.Vitals) bool { return v.Node == "" })
 }
 
+// Nodes returns the vitals of this node, and of those others that answer.
+func (d *Doctor) Nodes(ctx context.Context, all []api.NodeStatus) []api.Vitals {
+	return append([]api.Vitals{d.Vitals()}, d.peers(ctx, all)...)
+}
+
 func (d *Doctor) gather(ctx context.Context) (*facts, error) {
 	n, err := d.Node(ctx)
 	if err != nil {
 		return nil, err
 	}
-	nodes := append([]api.Vitals{d.Vitals()}, d.peers(ctx, n.Status.Cluster.Nodes)...)
-	return &facts{Node: n, machine: readMachine(d.Config.Data), now: time.Now(), config: d.Config, nodes: nodes}, nil
+	return &facts{Node: n, machine: readMachine(d.Config.Data), now: time.Now(), config: d.Config, nodes: d.Nodes(ctx, n.Status.Cluster.Nodes)}, nil
 }
 
 // Machine is what can be said of a data directory whose node does not run.
@@ -166,7 +176,7 @@ func (d *Doctor) Diagnose(ctx context.Context) (api.Diagnosis, error) {
 	}
 	out := api.Diagnosis{
 		Findings: slices.Concat(f.find(parts, quorum, links, disk, certificates, clock, ntp, buffers, rights, files, volume, backups), f.sight(), f.sitesBelow()),
-		Nodes:    f.nodes, Certificates: f.Certificates, Backups: backup.Made(d.Config.Data),
+		Nodes:    f.nodes, Certificates: f.Certificates, Backups: backup.Made(d.Config.Data), Modules: f.find(modules()...),
 	}
 	out.Findings = append(out.Findings, f.damage()...)
 	out.Storage, err = d.sizes.get(sizesEvery, func() (list []api.Stored, _ error) {

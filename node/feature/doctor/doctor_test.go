@@ -15,6 +15,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/config"
+	"fengsui/node/site/sitehealth"
 )
 
 // sound is a site that is kept as well as this version allows.
@@ -31,7 +32,9 @@ func sound() *facts {
 	}
 	f.Status.Parent, f.Status.History.Days, f.Status.Detection.Signatures = &api.ParentStatus{Connected: true}, 400, 1
 	f.Status.Capture, f.Status.Inputs = []api.CaptureStatus{{Kind: "interface", State: "running"}}, []api.InputStatus{{Count: 1}}
-	f.Learning, f.Assets = 1, 1
+	f.Learning, f.Assets, f.IntelSources = 1, 1, 1
+	f.nodes[0].Node, f.nodes[0].Captures = "n1", []api.CaptureLink{{Name: "eth1", State: api.LinkUp}}
+	f.Areas = map[string][]string{"n1/eth1": {"wan", "man", "cloud"}}
 	f.Books.Lanes = []api.Balance{{Class: "audit", Produced: 1}, {Class: "alarm", Produced: 1}}
 	f.Receipts, f.Policies = []api.Receipt{{Class: "audit", By: "440000", At: now}}, []api.Policy{{Kind: "ruleset", Name: "base", Created: now}}
 	return f
@@ -96,7 +99,7 @@ func TestEveryFindingFollowsItsFacts(t *testing.T) {
 		"sealed":           func(f *facts) { f.config.Store.Seal = nil },
 		"chains":           func(f *facts) { f.Status.History.Damaged = 1 },
 		"retention":        func(f *facts) { f.Status.History.Days = 100 },
-		"detection":        func(f *facts) { f.Status.Capture[0].State = "waiting" },
+		"detection":        func(f *facts) { f.nodes[0].Captures[0].State = api.LinkFailed },
 		"baselines":        func(f *facts) { f.Learning = 0 },
 		"assets":           func(f *facts) { f.Assets = 0 },
 		"asset-attributes": func(f *facts) { f.Incomplete = 1 },
@@ -104,6 +107,11 @@ func TestEveryFindingFollowsItsFacts(t *testing.T) {
 		"collection":       func(f *facts) { f.Status.Inputs = nil },
 		"policies":         func(f *facts) { f.Policies[0].States = map[string]int{"refused": 1} },
 		"fresh-rules":      func(f *facts) { f.now = f.now.Add(32 * day) },
+		"areas":            func(f *facts) { f.Areas["n1/eth1"] = []string{"wan", "man"} },
+		"module-intel":     func(f *facts) { f.IntelFailing = []string{"cert"} },
+	}
+	for module, name := range map[string]string{"collection": "inputs", "storage": "ledger", "bus": "parent", "analysis": sitehealth.Firewall, "display": "console", "management": "parts"} {
+		spoil["module-"+module] = func(f *facts) { f.Health.Checks = []api.HealthCheck{{Name: name, Status: "failing"}} }
 	}
 	for id, state := range findings(t, sound()) {
 		if (state == api.Met) != (spoil[id] != nil) {

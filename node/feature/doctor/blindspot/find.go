@@ -3,6 +3,7 @@ package blindspot
 import (
 	"cmp"
 	"errors"
+	"net"
 	"slices"
 	"time"
 
@@ -30,6 +31,7 @@ type Facts struct {
 	Now, Started time.Time
 	Capture      []api.CaptureStatus
 	Health       map[string]sensor.Health // of Capture, by name
+	Interfaces   []net.Interface          // of the machine; nil: not known
 	Inputs       []api.InputStatus
 	Detection    api.Detection
 	Children     bool          // sites below report to this one
@@ -156,6 +158,32 @@ func (f *Facts) traffic() (list []api.BlindSpot) {
 	return list
 }
 
+// unplugged is known at once, while silence takes minutes to be sure of.
+func (f *Facts) unplugged(c api.CaptureStatus) bool {
+	return slices.ContainsFunc(f.Interfaces, func(i net.Interface) bool {
+		return i.Name == c.Interface && i.Flags&(net.FlagUp|net.FlagRunning) == net.FlagUp
+	})
+}
+
+// Links tells how each captured interface is connected.
+func Links(f Facts) (list []api.CaptureLink) {
+	for _, c := range f.Capture {
+		link := api.CaptureLink{Name: c.Name, State: api.LinkUp}
+		switch s, silent := f.silentSource(c); {
+		case c.Kind != "interface":
+			continue
+		case f.unplugged(c):
+			link.State = api.LinkUnplugged
+		case c.Error != "":
+			link.State = api.LinkFailed
+		case silent && s.Severity == api.SeverityBlind:
+			link.State = api.LinkSilent
+		}
+		list = append(list, link)
+	}
+	return list
+}
+
 func (f *Facts) silentSource(c api.CaptureStatus) (s api.BlindSpot, silent bool) {
 	h := f.Health[c.Name]
 	s = api.BlindSpot{
@@ -165,6 +193,8 @@ func (f *Facts) silentSource(c api.CaptureStatus) (s api.BlindSpot, silent bool)
 	switch {
 	case c.Kind != "interface":
 		return s, false
+	case f.unplugged(c):
+		s.Detail = say("网口 %s 无载波：网线已拔出，或交换机端口已关闭", "%s has no carrier: the cable is pulled, or the switch's port is down", c.Interface)
 	case c.Error != "":
 		s.Detail = say("无法打开网口：%s", "the interface cannot be captured: %s", errors.New(c.Error))
 		s.Advice = say("检查网口名称、链路状态和抓包权限（CAP_NET_RAW）", "check the interface's name, its link, and the right to capture (CAP_NET_RAW)")

@@ -2,6 +2,7 @@ package doctormod
 
 import (
 	"context"
+	"net"
 	"slices"
 	"time"
 
@@ -23,14 +24,32 @@ func (m *Module) role() string {
 	return roleIdle
 }
 
+func (m *Module) captureFacts() blindspot.Facts {
+	f := blindspot.Facts{Started: m.Started, Capture: m.sensor.Service.Sources(), Health: m.sensor.Service.Health(), Now: time.Now()}
+	if slices.ContainsFunc(f.Capture, func(c api.CaptureStatus) bool { return c.Interface != "" }) {
+		f.Interfaces, _ = net.Interfaces() // without them a pulled cable shows as silence
+	}
+	return f
+}
+
+// linksMax keeps a node's vitals within one frame.
+const linksMax = 32
+
+func (m *Module) addSensor(v *api.Vitals) {
+	v.Captures = blindspot.Links(m.captureFacts())
+	v.Captures = v.Captures[:min(len(v.Captures), linksMax)]
+	if kept := m.sensor.EvidenceStatus(); kept != nil {
+		v.EvidenceFiles = kept.Files
+	}
+}
+
 // BlindSpots says why this node may miss attacks.
 func (m *Module) BlindSpots(ctx context.Context) []api.BlindSpot {
-	f := blindspot.Facts{
-		Started: m.Started, Capture: m.sensor.Service.Sources(), Health: m.sensor.Service.Health(), Inputs: m.collector.InputsStatus(), Detection: m.detection.Status(), Now: time.Now(),
-		Siblings: slices.ContainsFunc(m.mesh.Gossip.Members(), func(member gossip.Member) bool {
-			return member.Name != m.Config.Node && member.Meta.Role != roleIdle && m.mesh.Alive(member.Name)
-		}),
-	}
+	f := m.captureFacts()
+	f.Inputs, f.Detection = m.collector.InputsStatus(), m.detection.Status()
+	f.Siblings = slices.ContainsFunc(m.mesh.Gossip.Members(), func(member gossip.Member) bool {
+		return member.Name != m.Config.Node && member.Meta.Role != roleIdle && m.mesh.Alive(member.Name)
+	})
 	children, _ := m.tree.Sites(ctx) // a ledger that cannot be read fails a health check of its own
 	f.Children = slices.ContainsFunc(children, func(s api.Site) bool { return s.State == "approved" })
 	if reach, err := m.dispatch.Service.Notifier.Reach(); err == nil && !m.Config.Probe {

@@ -3,6 +3,7 @@ package doctormod
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -20,19 +21,21 @@ const reportBytesMax = 16 << 20
 
 func nodeDoctorCommand() command.Command {
 	return command.Command{
-		Name: "node doctor", Args: "[--compliance] [--export FILE] [--verify FILE] [--lang zh|en] [--json]", Summary: "diagnose a node, or check it for compliance",
+		Name: "node doctor", Args: "[--modules] [--compliance] [--export FILE] [--verify FILE] [--lang zh|en] [--json]", Summary: "diagnose a node, or check it for compliance",
 		Help: `Checks disk, clock, time service, buffers, privileges, volume encryption, certificates, links and backups, and blind spots in sources, rules, traffic,
 mirroring, notification and duty. At a parent it names the sites below that are stuck, blind, cannot block or report nothing. Each problem comes with
 a remedy.
 If the node is not running, only the machine is checked. The exit code is 1 when something is missing.
 
---compliance lists the clauses of 等保 level 3, 密评 and T/DSAG 003 §6.7 with their live evidence. --export writes them for the assessor,
+--modules sums the node up as seven modules: collection, storage, bus, analysis, display, intelligence and management.
+--compliance lists the clauses of 等保 level 3, 密评 and T/DSAG 003 with their live evidence. --export writes them for the assessor,
 as FILE.html or FILE.csv with the site's signature; --verify checks such a file, without a node.
 
     fengsui node doctor --compliance --lang zh` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			compliance := f.Bool("compliance", false, "list the clauses of the standards")
+			modules := f.Bool("modules", false, "list the seven modules with their states")
 			export, verify := f.String("export", "", "file for the inspector"), f.String("verify", "", "exported file to check")
 			lang := f.String("lang", "", "zh or en")
 			if err := f.ParseArgs(args, 0, 0, ""); err != nil {
@@ -54,7 +57,7 @@ as FILE.html or FILE.csv with the site's signature; --verify checks such a file,
 			case *compliance:
 				return v.compliance(ctx, c)
 			}
-			return v.diagnose(ctx, c)
+			return v.diagnose(ctx, c, *modules)
 		},
 	}
 }
@@ -66,17 +69,22 @@ type visit struct {
 	lang  string
 }
 
-func (v visit) diagnose(ctx context.Context, c *api.Client) error {
+func (v visit) diagnose(ctx context.Context, c *api.Client, modules bool) error {
 	d, err := Diagnose(ctx, c)
 	if err != nil {
 		dir, _ := v.flags.DataDir() // none for a node elsewhere
-		if _, gone := os.Stat(dir); gone != nil || api.CodeOf(err) != api.CodeNotRunning {
+		if _, gone := os.Stat(dir); modules || gone != nil || api.CodeOf(err) != api.CodeNotRunning {
 			return err
 		}
 		if err := format.Check(dir); err != nil {
 			return err
 		}
 		d.Findings = doctor.Machine(dir)
+	}
+	if modules {
+		if d.Findings = d.Modules; len(d.Modules) == 0 {
+			return errors.New("this node's release does not report modules")
+		}
 	}
 	if *v.flags.JSON {
 		v.flags.Rows("findings")

@@ -11,7 +11,9 @@ import (
 	"fengsui/federation/link"
 	"fengsui/node/api"
 	"fengsui/node/feature/doctor"
+	"fengsui/node/feature/doctor/coverage"
 	"fengsui/node/feature/doctor/selftest"
+	"fengsui/node/feature/threatintel/threatintelmod"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
 	"fengsui/node/module/command"
@@ -44,20 +46,22 @@ type Module struct {
 	sensor    *sensormod.Module
 	collector *collectormod.Module
 	dispatch  *dispatchmod.Module
+	intel     *threatintelmod.Module
 
 	node    api.Node
 	Service *doctor.Doctor
 	feeds   *inputstats.Watch
 	tester  *selftest.Tester
+	areas   *coverage.Assignments
 }
 
 // New returns the module, not yet open.
 func New(
 	mesh *mesh.Mesh, storage *storagemod.Module, tree *tree.Tree, policy *policymod.Module, records *recordsmod.Module,
 	enrich *enrichmod.Module, detection *detectionmod.Module, sensor *sensormod.Module, collector *collectormod.Module,
-	dispatch *dispatchmod.Module, node api.Node,
+	dispatch *dispatchmod.Module, intel *threatintelmod.Module, node api.Node,
 ) *Module {
-	m := &Module{mesh: mesh, storage: storage, tree: tree, policy: policy, records: records, enrich: enrich, detection: detection, sensor: sensor, collector: collector, dispatch: dispatch, node: node}
+	m := &Module{mesh: mesh, storage: storage, tree: tree, policy: policy, records: records, enrich: enrich, detection: detection, sensor: sensor, collector: collector, dispatch: dispatch, intel: intel, node: node}
 	m.tree.Role, m.tree.Vitals = m.role, func() api.Vitals { return m.Service.Vitals() }
 	m.tree.NodeHealth = m.nodeHealth
 	m.sensor.Hints, m.collector.Notifies = m.replayHints, m.dispatch.CanNotify
@@ -74,7 +78,7 @@ func (m *Module) open(h *module.Host) error {
 	c := m.Config
 	in := func(dir string) string { return filepath.Join(c.Data, dir) }
 	m.Service = &doctor.Doctor{
-		Config: c, Version: m.Version, Signer: m.Signer(), Node: m.tellDoctor, Peer: m.askVitals, VerifyAudit: m.records.VerifyAudit,
+		Config: c, Version: m.Version, Signer: m.Signer(), Node: m.tellDoctor, Peer: m.askVitals, VerifyAudit: m.records.VerifyAudit, AddSensor: m.addSensor,
 		Expires: func() time.Time { return m.Cred.Certificate().NotAfter() },
 		Shelves: []doctor.DataLocation{
 			{Kind: "store", Days: min(c.Store.EventDays, c.Store.LogDays), Dirs: []string{in(format.StoreDir)}},
@@ -96,7 +100,7 @@ func (m *Module) open(h *module.Host) error {
 	if err != nil {
 		return err
 	}
-	m.tester = m.selfTester()
+	m.tester, m.areas = m.selfTester(), coverage.OpenAssignments(m.Documents())
 	m.watchBlindSpots()
 	m.Lifecycle.Add(lifecycle.Service{Name: "feeds", Order: 500, Budget: time.Second, Run: m.feeds.Run, Restart: true, Why: "it reads the counters of capture and logs"})
 	return nil
@@ -105,6 +109,7 @@ func (m *Module) open(h *module.Host) error {
 func (m *Module) routes(r *api.Router) {
 	inspectionRoutes(r, m.Service, m.feeds.Feeds)
 	selfTestRoutes(r, m.tester.Run)
+	m.coverageRoutes(r)
 }
 
 func commands() []command.Command {
@@ -136,6 +141,16 @@ func (m *Module) tellDoctor(ctx context.Context) (doctor.Node, error) {
 		}
 	} else {
 		out.AssetsError = err // the other checks are needed most when something is broken
+	}
+	out.Areas, _ = m.areas.All() // likewise: then no area counts as covered
+	sources, err := m.intel.Service.Sources()
+	if out.IntelSources = len(sources); err != nil {
+		out.IntelFailing = []string{err.Error()}
+	}
+	for _, s := range sources {
+		if s.Mine && (s.Error != "" || s.Silent) {
+			out.IntelFailing = append(out.IntelFailing, s.Name)
+		}
 	}
 	var errs [7]error
 	out.Status, errs[0] = m.node.Status(ctx)

@@ -1,0 +1,129 @@
+package doctor
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"strings"
+
+	"fengsui/node/api"
+	"fengsui/node/feature/doctor/blindspot"
+	"fengsui/node/feature/doctor/coverage"
+	"fengsui/node/site/sitehealth"
+)
+
+// modules are the seven of T/DSAG 003 §5.1.
+func modules() []check {
+	return []check{collectionModule, storageModule, busModule, analysisModule, displayModule, intelModule, managementModule}
+}
+
+// moduleOf names the module of a health check or a blind spot. Watching the system itself is part of security management, so that has all others.
+func moduleOf(id string) string {
+	switch id {
+	case "capture", "inputs", blindspot.NoSource, blindspot.NoTraffic:
+		return "collection"
+	case "ledger", "state machine", "history", "events", "storage", "copies", "shelves", "damage", "disk", "backup", "restore":
+		return "storage"
+	case "intake", "lanes", "parent", "sites", "topology", "signatures", "share":
+		return "bus"
+	case sitehealth.Firewall, sitehealth.BlockLists, blindspot.NoRules:
+		return "analysis"
+	case "console", blindspot.NoNotification, blindspot.NobodyOnDuty:
+		return "display"
+	}
+	return "management"
+}
+
+// judged lets the first fault of a module overrule the finding that it works.
+func (f *facts) judged(module string, c finding) finding {
+	c.ID = "module-" + module
+	for _, h := range f.Health.Checks {
+		if h.Status != "ok" && moduleOf(h.Name) == module {
+			return c.lacks("%[1]s：%[3]s", "%[2]s: %[3]s", sitehealth.Title(h.Name).ZH, h.Name, errors.New(h.Detail)).
+				otherwise("查看 fengsui node status 和节点日志", "see fengsui node status and the node's log")
+		}
+	}
+	for _, s := range f.Status.BlindSpots {
+		of := moduleOf(s.ID)
+		if of == "management" { // the faults of a mirror port
+			of = "collection"
+		}
+		if s.Severity == api.SeverityBlind && of == module {
+			return c.instead(s)
+		}
+	}
+	return c
+}
+
+func collectionModule(f *facts) finding {
+	return f.judged("collection", about("", "数据采集与预处理", "Collection").
+		holds(true, "%d 个流量来源，%d 个日志输入，%d 个下级", "capture sources: %d; log inputs: %d; children: %d", len(f.Status.Capture), len(f.Status.Inputs), len(f.Tree.Children)))
+}
+
+func storageModule(f *facts) finding {
+	return f.judged("storage", about("", "数据存储", "Storage").
+		holds(true, "记录库分布在 %d 个节点，事件库有 %d 个类别", "nodes with the ledger: %d; classes in the event store: %d", len(f.Status.Cluster.Nodes), len(f.Status.Events.Classes)))
+}
+
+func busModule(f *facts) finding {
+	return f.judged("bus", about("", "数据总线", "Data bus").
+		holds(true, "%d 条记录流，%d 个转发目标", "streams of records: %d; forwarding targets: %d", len(f.Books.Lanes), len(f.Status.Share)))
+}
+
+func analysisModule(f *facts) finding {
+	return f.judged("analysis", about("", "数据分析", "Analysis").holds(true, "%d 条规则和场景生效", "rules and scenarios in force: %d", blindspot.Rules(f.Status.Detection)))
+}
+
+func displayModule(f *facts) finding {
+	c, open := f.door("", "展示与应用", "Display and application")
+	if open {
+		c = c.holds(true, "控制台开放于 %s", "the console listens on %s", cmp.Or(f.Status.Console, f.config.Console.Listen))
+	}
+	return f.judged("display", c)
+}
+
+func intelModule(f *facts) finding {
+	c := about("module-intel", "威胁情报", "Threat intelligence")
+	if failing := f.IntelFailing; len(failing) > 0 {
+		return c.lacks("%d 个情报源出错或停止更新：%s", "sources that fail or are no longer updated: %d (%s)", len(failing), strings.Join(failing[:min(len(failing), 3)], ", ")).
+			otherwise("在控制台“情报 → 来源”中查看原因", "see why under Intel → Sources in the console")
+	}
+	n := f.Status.Detection.Indicators
+	return c.holds(n+f.IntelSources > 0, "%d 个情报源，%d 条指标生效", "sources: %d; indicators in force: %d", f.IntelSources, n).
+		otherwise("添加情报源，或导入指标（fengsui intel import）", "add a source, or import indicators (fengsui intel import)")
+}
+
+func managementModule(f *facts) finding {
+	return f.judged("management", about("", "安全管理", "Security management").
+		holds(true, "%d 个账号，%d 项自检在运行", "accounts: %d; health checks that run: %d", len(f.active()), len(f.Health.Checks)))
+}
+
+func (f *facts) coverage() coverage.ProbeCoverage { return coverage.Judge(f.Tree, f.nodes, f.Areas) }
+
+// deploymentClause is the one that says where a site's tier places its probes.
+func deploymentClause(site string) string {
+	return [...]string{coverage.Province: "5.3.2", coverage.City: "5.3.3", coverage.County: "5.3.4"}[coverage.TierOf(site)]
+}
+
+func areas(f *facts) finding {
+	names := map[string]api.Wording{
+		coverage.WAN:   {ZH: "下级广域网接入区", EN: "the lines of the tier below"},
+		coverage.MAN:   {ZH: "城域网接入区", EN: "the metropolitan network"},
+		coverage.Cloud: {ZH: "政务云平台", EN: "the government cloud"},
+	}
+	own := f.coverage().Regions[0].Areas
+	var zh, en []string
+	for _, a := range own {
+		if a.State != api.Met {
+			zh, en = append(zh, names[a.Area].ZH), append(en, names[a.Area].EN)
+		}
+	}
+	c := about("areas", "探针覆盖范围", "Coverage by probes").holds(true, "%d 个区域均有探针在采集", "each of %d areas has a probe that captures", len(own))
+	if len(zh) > 0 {
+		c = c.lacks("未发现正在采集的探针：%[1]s", "no probe is known to capture in: %[2]s", strings.Join(zh, "、"), strings.Join(en, ", "))
+		if !slices.ContainsFunc(own, func(a coverage.AreaCoverage) bool { return a.State == api.Missing }) {
+			c.State = api.Unknown
+		}
+	}
+	return c.otherwise("部署探针，并在控制台“采集 → 覆盖范围”中登记其区域", "place a probe there, and enter its area under Sensors → Coverage in the console")
+}

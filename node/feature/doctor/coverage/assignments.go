@@ -1,0 +1,79 @@
+package coverage
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"slices"
+
+	"fengsui/gmcrypto"
+	"fengsui/node/storage/docstore"
+)
+
+const probesMax = 1000
+
+// ProbeAreas says which areas a probe watches.
+type ProbeAreas struct {
+	Probe string   `json:"probe" minLength:"1" maxLength:"200" doc:"its id"`
+	Areas []string `json:"areas" maxItems:"3" enum:"wan,man,cloud" doc:"none: forget it"`
+}
+
+type stored struct {
+	docstore.Head
+	ProbeAreas
+}
+
+// Assignments keeps them in the site's ledger.
+type Assignments struct {
+	store  *docstore.Store
+	probes *docstore.Collection[*stored]
+}
+
+// OpenAssignments reads nothing yet.
+func OpenAssignments(store *docstore.Store) *Assignments {
+	return &Assignments{store, docstore.Open[*stored](store, "probe-areas", probesMax)}
+}
+
+// All returns the areas by probe.
+func (a *Assignments) All() (map[string][]string, error) {
+	docs, err := a.probes.All()
+	all := make(map[string][]string, len(docs))
+	for _, d := range docs {
+		all[d.Probe] = d.Areas
+	}
+	return all, err
+}
+
+// Set replaces the areas of one of a report's probes.
+func (a *Assignments) Set(ctx context.Context, now ProbeCoverage, in ProbeAreas) error {
+	i := slices.IndexFunc(now.Probes, func(p ProbeState) bool { return p.ID == in.Probe })
+	if i < 0 {
+		return fmt.Errorf("%w: this site has no probe %q", docstore.ErrUnknown, in.Probe)
+	}
+	for _, area := range in.Areas {
+		if region := now.Probes[i].Region; !slices.Contains(areasOf(region), area) {
+			return docstore.Invalidf("%s has no area %q", region, area)
+		}
+	}
+	in.Areas = slices.Compact(slices.Sorted(slices.Values(in.Areas)))
+	sum := gmcrypto.SM3([]byte(in.Probe))
+	id := hex.EncodeToString(sum[:16])
+	return docstore.Retry(func() error {
+		next := &stored{docstore.Head{ID: id}, in}
+		before, err := a.probes.Get(id)
+		switch {
+		case err == nil:
+			next.Head = before.Head
+		case !errors.Is(err, docstore.ErrUnknown):
+			return err
+		case len(in.Areas) == 0:
+			return nil
+		}
+		change := a.probes.Put(next)
+		if len(in.Areas) == 0 {
+			change = a.probes.Remove(next)
+		}
+		return a.store.Commit(ctx, "probe "+in.Probe, fmt.Sprintf("areas set to %s", in.Areas), change)
+	})
+}

@@ -1,0 +1,156 @@
+// Package coverage tells whether each area that a tier must watch has a working probe (T/DSAG 003 §5.3.2 to §5.3.4).
+//
+// A probe is a captured interface of one of the site's nodes, or a child site that runs as a probe. People say which areas it watches, because that
+// depends on the switch that it is plugged into.
+package coverage
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"fengsui/node/api"
+	"fengsui/node/feature/doctor/blindspot"
+)
+
+// Areas.
+const (
+	WAN   = "wan"   // where the lines of the tier below come in
+	MAN   = "man"   // where the tier's own units come in
+	Cloud = "cloud" // the tier's government cloud
+)
+
+// States of a probe, beside those of api.CaptureLink.
+const (
+	Offline = "offline" // its node or site does not answer, or it has been removed
+	Idle    = "idle"    // a probe site that captures nothing
+	Unknown = "unknown" // a probe site of a release that reports no health
+)
+
+// ProbeCoverage is the probes of a site, and the areas of each region that it watches with them.
+type ProbeCoverage struct {
+	Regions []RegionCoverage `json:"regions" doc:"this site's own, then those below that have only probes"`
+	Probes  []ProbeState     `json:"probes"`
+}
+
+// RegionCoverage is the areas of a province, city or county.
+type RegionCoverage struct {
+	Region string         `json:"region" doc:"its code of six digits"`
+	Areas  []AreaCoverage `json:"areas"`
+}
+
+// AreaCoverage is met while one of its probes is up.
+type AreaCoverage struct {
+	Area   string   `json:"area" enum:"wan,man,cloud"`
+	State  string   `json:"state" enum:"met,unknown,missing"`
+	Probes []string `json:"probes" doc:"their ids"`
+}
+
+// ProbeState is one place where packets are captured.
+type ProbeState struct {
+	ID     string   `json:"id" doc:"NODE/SOURCE, or the code of a probe site"`
+	Name   string   `json:"name"`
+	Node   string   `json:"node,omitempty" doc:"of this site; absent for a probe site"`
+	Region string   `json:"region"`
+	State  string   `json:"state" enum:"up,unplugged,silent,failed,offline,idle,unknown"`
+	Areas  []string `json:"areas" enum:"wan,man,cloud"`
+}
+
+// Tiers.
+const (
+	Province = iota
+	City
+	County
+)
+
+func regionOf(site string) string { return site[:min(len(site), 6)] }
+
+// TierOf reads a site's tier from its GB/T 2260 code.
+func TierOf(site string) int {
+	switch region := regionOf(site); {
+	case strings.HasSuffix(region, "0000"):
+		return Province
+	case strings.HasSuffix(region, "00"):
+		return City
+	}
+	return County
+}
+
+// areasOf lists what a region must watch. A county has no tier below it.
+func areasOf(region string) []string {
+	if TierOf(region) == County {
+		return []string{MAN, Cloud}
+	}
+	return []string{WAN, MAN, Cloud}
+}
+
+// Judge makes the report of the tree's own site, from the nodes that have answered and the areas by probe.
+func Judge(tree api.TopologySite, nodes []api.Vitals, assigned map[string][]string) ProbeCoverage {
+	own, probes := regionOf(tree.Site), map[string]ProbeState{}
+	for id := range assigned { // replaced below if it is still there
+		p := ProbeState{ID: id, Name: id, Region: regionOf(id), State: Offline}
+		if node, source, local := strings.Cut(id, "/"); local {
+			p.Node, p.Name, p.Region = node, source, own
+		}
+		probes[id] = p
+	}
+	for _, n := range nodes {
+		for _, c := range n.Captures {
+			id := n.Node + "/" + c.Name
+			probes[id] = ProbeState{ID: id, Name: c.Name, Node: n.Node, Region: own, State: c.State}
+		}
+	}
+	for _, s := range tree.Children {
+		if s.Probe {
+			probes[s.Site] = ProbeState{ID: s.Site, Name: cmp.Or(s.Name, s.Site), Region: regionOf(s.Site), State: stateOf(s)}
+		}
+	}
+	out, regions := ProbeCoverage{Probes: []ProbeState{}}, []string{own}
+	for _, id := range slices.Sorted(maps.Keys(probes)) {
+		p := probes[id]
+		p.Areas = append([]string{}, assigned[id]...)
+		if out.Probes = append(out.Probes, p); !slices.Contains(regions, p.Region) {
+			regions = append(regions, p.Region)
+		}
+	}
+	for _, region := range regions {
+		r := RegionCoverage{Region: region}
+		for _, area := range areasOf(region) {
+			r.Areas = append(r.Areas, out.area(region, area))
+		}
+		out.Regions = append(out.Regions, r)
+	}
+	return out
+}
+
+func stateOf(s api.TopologySite) string {
+	silent := func(p api.SiteProblem) bool { return p.ID == blindspot.NoTraffic && p.Level == api.SiteBlind }
+	switch {
+	case !s.Reached():
+		return Offline
+	case !s.Health.Reported:
+		return Unknown
+	case slices.ContainsFunc(s.Health.Problems, silent):
+		return api.LinkSilent
+	case s.Health.Captures == 0:
+		return Idle
+	}
+	return api.LinkUp
+}
+
+func (r *ProbeCoverage) area(region, area string) AreaCoverage {
+	out := AreaCoverage{Area: area, State: api.Missing, Probes: []string{}}
+	for _, p := range r.Probes {
+		if p.Region != region || !slices.Contains(p.Areas, area) {
+			continue
+		}
+		out.Probes = append(out.Probes, p.ID)
+		if p.State == api.LinkUp {
+			out.State = api.Met
+		} else if p.State == Unknown && out.State == api.Missing {
+			out.State = api.Unknown
+		}
+	}
+	return out
+}

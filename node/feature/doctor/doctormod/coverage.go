@@ -1,0 +1,43 @@
+package doctormod
+
+import (
+	"context"
+
+	"fengsui/node/api"
+	"fengsui/node/auth/user"
+	"fengsui/node/feature/doctor/coverage"
+)
+
+// RouteCoverage lists the site's probes and the areas that they watch.
+const RouteCoverage = api.Prefix + "/coverage"
+
+func (m *Module) coverageRoutes(r *api.Router) {
+	const tag = "node"
+	api.Handle(r, tag, api.Operation{Method: "GET", Path: RouteCoverage, ID: "coverage", Need: user.RightLook, Summary: "The site's probes, their cables, and the areas that they cover"},
+		func(ctx context.Context, _ *api.NoInput) (coverage.ProbeCoverage, error) { return m.coverage(ctx) })
+	api.HandleStored(r, tag, api.Operation{Method: "PUT", Path: RouteCoverage, ID: "set-probe-areas", Need: user.RightSystem, Summary: "Say which areas a probe watches"},
+		func(ctx context.Context, in *api.Body[coverage.ProbeAreas]) (struct{}, error) {
+			now, err := m.coverage(ctx)
+			if err == nil {
+				err = m.areas.Set(ctx, now, in.Body)
+			}
+			return struct{}{}, err
+		})
+}
+
+// Nodes returns the vitals of the site's nodes that answer, this one first, and whether all have.
+func (m *Module) Nodes(ctx context.Context) (list []api.Vitals, all bool) {
+	nodes := m.mesh.Status().Nodes
+	list = m.Service.Nodes(ctx, nodes)
+	return list, len(list) >= len(nodes)
+}
+
+func (m *Module) coverage(ctx context.Context) (coverage.ProbeCoverage, error) {
+	tree, err := m.tree.Topology(ctx)
+	if err != nil {
+		return coverage.ProbeCoverage{}, err
+	}
+	assigned, err := m.areas.All()
+	nodes, _ := m.Nodes(ctx)
+	return coverage.Judge(tree, nodes, assigned), err
+}
