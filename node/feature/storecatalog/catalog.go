@@ -1,0 +1,110 @@
+// Package storecatalog lists the classes of data that a site holds: where each lies, how long it is kept, and how much each node has.
+package storecatalog
+
+import (
+	"context"
+	"errors"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/node/api"
+	"fengsui/node/config"
+)
+
+// window is how far back events are counted. Counting half a year of them would take minutes at a province.
+const window = 24 * time.Hour
+
+var errNodeSilent = errors.New("a node of the site does not answer")
+
+// StoredClass is one class of data at a site.
+type StoredClass struct {
+	Class     string      `json:"class" enum:"traffic,logs,telemetry,device_alerts,packets,alerts,incidents,knowledge,intel,assets,vulnerabilities"`
+	Store     string      `json:"store" enum:"events,logs,files,ledger,observations"`
+	Placement string      `json:"placement" enum:"sharded,cluster,replicated" doc:"sharded: each node keeps what it took. cluster: in an external event store. replicated: every node has all"`
+	Days      int         `json:"days,omitempty" doc:"it is kept; absent: not by age"`
+	Count     uint64      `json:"count"`
+	Counted   string      `json:"counted" enum:"day,open,all" doc:"day: the last 24 hours. open: those that are not closed"`
+	Nodes     []NodeCount `json:"nodes" doc:"unless it is replicated, they add up to the count"`
+	Query     string      `json:"query,omitempty" doc:"finds it in that store"`
+	Partial   bool        `json:"partial,omitempty" doc:"a node or a store did not answer"`
+	Error     string      `json:"error,omitempty"`
+}
+
+// NodeCount is a node's share. In a cluster it is what the node has written there.
+type NodeCount struct {
+	Node  string `json:"node"`
+	Count uint64 `json:"count"`
+}
+
+// Counter counts one class.
+type Counter func(context.Context) (int, error)
+
+// Catalog asks the stores. All fields are required.
+type Catalog struct {
+	Config *config.Config
+	Nodes  func(context.Context) (answered []api.Vitals, all bool)
+	Events func(ctx context.Context, store, expr string, since time.Time) (api.QueryResult, error) // counted by node
+
+	Alerts, Incidents, Knowledge, Intel, Assets, Vulnerabilities Counter
+}
+
+// List returns all classes. A store that fails costs only its own.
+func (c *Catalog) List(ctx context.Context) []StoredClass {
+	const telemetry, deviceAlerts = "event.dataset:=metric", "event.kind:=alert"
+	nodes, all := c.Nodes(ctx)
+	packets := StoredClass{Class: "packets", Store: "files", Placement: "sharded", Counted: "all", Nodes: []NodeCount{}, Partial: !all}
+	for _, n := range nodes {
+		packets.Nodes, packets.Count = append(packets.Nodes, NodeCount{n.Node, n.EvidenceFiles}), packets.Count+n.EvidenceFiles
+	}
+	if !all {
+		packets.Error = errNodeSilent.Error()
+	}
+	sortNodes(packets.Nodes)
+	replicated := func(d StoredClass, count Counter) StoredClass {
+		n, err := count(ctx)
+		d.Placement, d.Count, d.Nodes = "replicated", uint64(n), []NodeCount{{c.Config.Node, uint64(n)}}
+		return d.failed(err)
+	}
+	s := c.Config.Store
+	return []StoredClass{
+		c.events(ctx, StoredClass{Class: "traffic", Store: "events", Days: s.EventDays, Query: "*"}),
+		c.events(ctx, StoredClass{Class: "logs", Store: "logs", Days: s.LogDays, Query: "NOT " + telemetry + " NOT " + deviceAlerts}),
+		c.events(ctx, StoredClass{Class: "telemetry", Store: "logs", Days: s.LogDays, Query: telemetry}),
+		c.events(ctx, StoredClass{Class: "device_alerts", Store: "logs", Days: s.LogDays, Query: deviceAlerts}),
+		packets,
+		replicated(StoredClass{Class: "alerts", Store: "ledger", Days: c.Config.History.Days, Counted: "all"}, c.Alerts),
+		replicated(StoredClass{Class: "incidents", Store: "ledger", Counted: "open"}, c.Incidents),
+		replicated(StoredClass{Class: "knowledge", Store: "ledger", Counted: "all"}, c.Knowledge),
+		replicated(StoredClass{Class: "intel", Store: "files", Counted: "all"}, c.Intel),
+		replicated(StoredClass{Class: "assets", Store: "observations", Counted: "all"}, c.Assets),
+		replicated(StoredClass{Class: "vulnerabilities", Store: "observations", Counted: "open"}, c.Vulnerabilities),
+	}
+}
+
+func (c *Catalog) events(ctx context.Context, d StoredClass) StoredClass {
+	if d.Placement, d.Counted, d.Nodes = "sharded", "day", []NodeCount{}; c.Config.Store.URL != "" {
+		d.Placement = "cluster"
+	}
+	r, err := c.Events(ctx, d.Store, d.Query, time.Now().Add(-window))
+	for _, v := range r.Top {
+		d.Nodes, d.Count = append(d.Nodes, NodeCount{path.Base(v.Value), v.Count}), d.Count+v.Count
+	}
+	sortNodes(d.Nodes)
+	if d.Partial = !r.Complete; d.Partial && len(r.Sites) > 0 {
+		d.Error = r.Sites[0].Reason
+	}
+	return d.failed(err)
+}
+
+func (d StoredClass) failed(err error) StoredClass {
+	if err != nil {
+		d.Partial, d.Error = true, err.Error()
+	}
+	return d
+}
+
+func sortNodes(list []NodeCount) {
+	slices.SortFunc(list, func(a, b NodeCount) int { return strings.Compare(a.Node, b.Node) })
+}

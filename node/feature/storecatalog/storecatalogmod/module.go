@@ -1,0 +1,140 @@
+// Package storecatalogmod lists the site's stores by class of data and by node.
+package storecatalogmod
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"fengsui/node/api"
+	"fengsui/node/auth/user"
+	"fengsui/node/feature/assets"
+	"fengsui/node/feature/assets/assetsmod"
+	"fengsui/node/feature/doctor/doctormod"
+	"fengsui/node/feature/storecatalog"
+	"fengsui/node/feature/threatintel"
+	"fengsui/node/feature/threatintel/sharing"
+	"fengsui/node/feature/threatintel/threatintelmod"
+	"fengsui/node/feature/vulnmgmt/vulnmgmtmod"
+	"fengsui/node/module"
+	"fengsui/node/module/command"
+	"fengsui/node/siem/records/recordsmod"
+	"fengsui/node/siem/search/searchmod"
+	"fengsui/node/soc/cases"
+	"fengsui/node/soc/cases/casesmod"
+)
+
+// RouteStores lists the classes of data.
+const RouteStores = api.Prefix + "/stores"
+
+// Module implements module.Module.
+type Module struct {
+	catalog storecatalog.Catalog
+}
+
+// New returns the module, not yet open.
+func New(
+	records *recordsmod.Module, search *searchmod.Module, incidents *casesmod.Module, intel *threatintelmod.Module,
+	inventory *assetsmod.Module, vulns *vulnmgmtmod.Module, doctor *doctormod.Module,
+) *Module {
+	return &Module{storecatalog.Catalog{
+		Nodes: doctor.Nodes, Events: search.CountByNode,
+		Alerts: func(ctx context.Context) (n int, err error) {
+			books, err := records.Balance(ctx)
+			for _, l := range books.Lanes {
+				if l.Class == "alert" || l.Class == "alarm" {
+					n += int(l.Produced)
+				}
+			}
+			return n, err
+		},
+		Incidents: func(ctx context.Context) (int, error) {
+			l, err := incidents.Engine.List(ctx, cases.Caller{Staff: true}, cases.Filter{Kind: cases.KindIncident, State: "open", Limit: 1})
+			return l.Open, err
+		},
+		Knowledge: func(context.Context) (int, error) {
+			page, err := intel.Sharing.Lessons(sharing.CandidateFilter{Limit: 1})
+			return page.Total, err
+		},
+		Intel: func(ctx context.Context) (int, error) {
+			page, err := intel.Service.List(ctx, threatintel.Filter{Limit: 1})
+			return page.InForce, err
+		},
+		Assets: func(ctx context.Context) (int, error) {
+			l, err := inventory.Service.Search(ctx, assets.Filter{Limit: 1}, false)
+			return l.Total, err
+		},
+		Vulnerabilities: func(context.Context) (int, error) {
+			open, _, err := vulns.Findings("")
+			return open, err
+		},
+	}}
+}
+
+// Spec implements module.Module.
+func (m *Module) Spec() module.Spec {
+	return module.Spec{Name: "catalog of stores", Routes: m.routes, Commands: commands, Open: m.open}
+}
+
+func (m *Module) open(h *module.Host) error {
+	m.catalog.Config = h.Config
+	return nil
+}
+
+func (m *Module) routes(r *api.Router) {
+	api.Handle(r, "node", api.Operation{Method: "GET", Path: RouteStores, ID: "stores", Need: user.RightLook, Summary: "Each class of data: its store, its retention, and its count by node"},
+		func(ctx context.Context, _ *api.NoInput) ([]storecatalog.StoredClass, error) {
+			return m.catalog.List(ctx), nil
+		})
+}
+
+// Stores returns the classes of data.
+func Stores(ctx context.Context, c *api.Client) ([]storecatalog.StoredClass, error) {
+	return api.Get[[]storecatalog.StoredClass](ctx, c, RouteStores, nil)
+}
+
+func commands() []command.Command {
+	return command.At(390, command.Command{
+		Name: "store list", Args: "[--json]", Summary: "count each class of data, by store and node",
+		Help: `Traffic, logs, telemetry and devices' alerts are counted over the last 24 hours, incidents and vulnerabilities while they are open.
+A replicated class is whole on every node, and is counted on this one. The exit code is 1 when a node or a store did not answer.
+
+    fengsui store list` + command.NodeFlagsHelp,
+		Run: runList,
+	})
+}
+
+func runList(ctx context.Context, e command.Env, args []string) error {
+	f := command.NewFlags(e).ForNode()
+	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
+		return err
+	}
+	c, err := f.Client()
+	if err != nil {
+		return err
+	}
+	list, err := Stores(ctx, c)
+	if err != nil {
+		return err
+	}
+	if err := command.PrintAll(f, list, []string{"class", "store", "placement", "days", "count", "by node…"}, func(d storecatalog.StoredClass) []any {
+		var nodes []string
+		for _, n := range d.Nodes {
+			nodes = append(nodes, fmt.Sprint(n.Node, "=", n.Count))
+		}
+		var days any = ""
+		if d.Days > 0 {
+			days = d.Days
+		}
+		return []any{d.Class, d.Store, d.Placement, days, d.Count, strings.Join(nodes, " ")}
+	}); err != nil {
+		return err
+	}
+	for _, d := range list {
+		if d.Partial {
+			e.Notef("%s is not counted in full: %s\n", d.Class, d.Error)
+			err = command.Exit(1)
+		}
+	}
+	return err
+}

@@ -1,0 +1,18 @@
+package searchmod
+
+import (
+	"context"
+	"time"
+
+	"fengsui/capture/event"
+	"fengsui/node/api"
+)
+
+// CountByNode counts this site's events that match, by the node that took them. It reads no row, so the audit is not told.
+func (m *Module) CountByNode(ctx context.Context, store, expr string, since time.Time) (api.QueryResult, error) {
+	r := api.QueryRequest{Store: store, Expr: expr, Since: since, Top: event.Node.String()}
+	if err := r.Complete(); err != nil {
+		return api.QueryResult{}, err
+	}
+	return m.ask(ctx, r)
+}
