@@ -1,0 +1,97 @@
+// Package exchange trades incidents and warnings with third-party platforms. What a platform reports becomes a case of this site, once, and is then
+// handled by the emergency plan like any other. docs/en/platforms.md is the contract.
+package exchange
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/soc/cases"
+	"fengsui/node/storage/docstore"
+)
+
+const (
+	listMax    = 100 // of the incidents or warnings in one answer
+	openMax    = 20  // cases that one platform's reports may keep open
+	receiptMax = 200 // of one platform
+	platforms  = 64  // of one site
+)
+
+// Service answers platforms. Any goroutine may use it.
+type Service struct {
+	cases    *cases.Engine
+	store    *docstore.Store
+	receipts *docstore.Collection[*receipt]
+}
+
+// New returns a Service. It reads nothing before it is asked.
+func New(engine *cases.Engine, store *docstore.Store) *Service {
+	return &Service{engine, store, docstore.Open[*receipt](store, "platform-reports", 2*platforms*receiptMax)}
+}
+
+// SharedIncident is how far this site has come with an incident.
+type SharedIncident struct {
+	Number   string     `json:"number"`
+	ID       string     `json:"id,omitempty" doc:"under which the platform has reported it; absent: the site opened it from the platform's alerts"`
+	Title    string     `json:"title"`
+	Class    cases.Word `json:"class,omitzero"`
+	Level    int        `json:"level,omitempty" doc:"1 is the gravest; absent: not graded yet"`
+	Stage    cases.Word `json:"stage"`
+	Occurred time.Time  `json:"occurred"`
+	Changed  time.Time  `json:"changed"`
+}
+
+// SharedWarning is a warning in force.
+type SharedWarning struct {
+	Number  string            `json:"number"`
+	Issuer  identity.Site     `json:"issuer"`
+	Title   string            `json:"title"`
+	Colour  string            `json:"colour"`
+	Issued  time.Time         `json:"issued"`
+	Changed time.Time         `json:"changed"`
+	Fields  map[string]string `json:"fields" doc:"of its latest notice, by the names of the issuer's plan"`
+}
+
+// staff is in whose name cases are read and written for a platform. What the platform is told of them is decided here.
+func staff(platform identity.Site) cases.Caller {
+	return cases.Caller{Person: cases.Person{Name: "platform " + platform.String()}, Staff: true}
+}
+
+// Incidents lists the newest open incidents that a platform has reported, or that rest on its alerts.
+func (s *Service) Incidents(ctx context.Context, platform identity.Site) ([]SharedIncident, error) {
+	receipts, err := s.receiptsOf(platform)
+	if err != nil {
+		return nil, err
+	}
+	ids, list := map[string]string{}, []SharedIncident{}
+	for _, r := range receipts {
+		ids[r.Number] = r.Reference
+	}
+	own := func(group string) bool { return strings.HasPrefix(group, platform.String()+"-") }
+	err = s.cases.Each(ctx, staff(platform), cases.Filter{Kind: cases.KindIncident, State: "open"}, func(r *cases.Row) bool {
+		if id := ids[r.Number]; id != "" || slices.ContainsFunc(r.Groups, own) {
+			list = append(list, SharedIncident{r.Number, id, r.Title, r.Class, r.Level.Rank, r.Stage, r.Occurred, r.Changed})
+		}
+		return len(list) < listMax
+	})
+	return list, err
+}
+
+// Warnings lists the newest warnings in force for a platform's code, with personal data masked.
+func (s *Service) Warnings(ctx context.Context, platform identity.Site) ([]SharedWarning, error) {
+	views, err := s.cases.WarningsFor(ctx, platform, listMax)
+	list := []SharedWarning{}
+	for _, v := range views {
+		w := SharedWarning{v.Number, v.Site, v.Title, v.Colour.EN, v.Sent, v.Changed, map[string]string{}}
+		if n := len(v.Reports); n > 0 {
+			for _, f := range v.Reports[n-1].Fields {
+				w.Fields[f.Name] = s.cases.Mask(f.Value)
+			}
+		}
+		list = append(list, w)
+	}
+	return list, err
+}

@@ -1,0 +1,184 @@
+package exchange
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"time"
+
+	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/site/thirdparty"
+	"fengsui/node/soc/cases"
+	"fengsui/node/storage/docstore"
+)
+
+const (
+	source = "department" // of the cases that platforms report
+	// openingTime is how long a call may take to open a case. After it, another call takes over.
+	openingTime = time.Minute
+)
+
+// Report is what incidents and warnings of a platform have in common.
+type Report struct {
+	ID    string `json:"id" pattern:"^[A-Za-z0-9._:-]{1,64}$" doc:"the platform's own; the same again opens no second case"`
+	Title string `json:"title" minLength:"1" maxLength:"200"`
+	Text  string `json:"text,omitempty" maxLength:"4000"`
+}
+
+// IncidentReport tells the site of an incident.
+type IncidentReport struct {
+	Report
+	Occurred time.Time `json:"occurred,omitzero" doc:"absent: now"`
+	Address  string    `json:"address,omitempty" maxLength:"45" doc:"IP address of the asset concerned"`
+}
+
+// WarningReport proposes a warning, which the site's people assess and may issue.
+type WarningReport struct {
+	Report
+	Colour string `json:"colour" enum:"red,orange,yellow,blue"`
+}
+
+// ReportedCase names the case of a report.
+type ReportedCase struct {
+	Number   string `json:"number"`
+	Repeated bool   `json:"repeated" doc:"the site had it before"`
+}
+
+// receipt is written before the case is opened and completed after it, so that a call that is repeated at any node finds either.
+type receipt struct {
+	docstore.Head
+	Platform  identity.Site `json:"platform"`
+	Reference string        `json:"reference"`
+	First     time.Time     `json:"first"`
+	Number    string        `json:"number,omitempty"`
+}
+
+// ReportIncident opens an incident that is yet to be verified.
+func (s *Service) ReportIncident(ctx context.Context, platform identity.Site, r IncidentReport) (ReportedCase, error) {
+	if _, err := netip.ParseAddr(r.Address); err != nil && r.Address != "" {
+		return ReportedCase{}, docstore.Invalidf("address: %q is no IP address", r.Address)
+	}
+	return s.take(ctx, platform, r.ID, cases.Opening{Kind: cases.KindIncident, Title: r.Title, Text: r.Text, Occurred: r.Occurred, Address: r.Address}, "")
+}
+
+// ReportWarning opens the draft of a warning. Its text is a note, because the text of an opening would count as this site's own assessment.
+func (s *Service) ReportWarning(ctx context.Context, platform identity.Site, r WarningReport) (ReportedCase, error) {
+	return s.take(ctx, platform, r.ID, cases.Opening{Kind: cases.KindWarning, Title: r.Title, Colour: r.Colour}, r.Text)
+}
+
+func (s *Service) take(ctx context.Context, platform identity.Site, reference string, o cases.Opening, note string) (ReportedCase, error) {
+	ctx, cancel := context.WithTimeout(ctx, openingTime/2)
+	defer cancel()
+	sum, who := gmcrypto.SM3(fmt.Appendf(nil, "%s %s %s", platform, o.Kind, reference)), staff(platform)
+	id := hex.EncodeToString(sum[:16])
+	o.Source, o.Informant = source, who.Name+" "+reference
+
+	r, err := s.receipts.Get(id)
+	var v cases.View
+	switch {
+	case errors.Is(err, docstore.ErrUnknown):
+		r = &receipt{Head: docstore.Head{ID: id}, Platform: platform, Reference: reference, First: time.Now()}
+	case err != nil:
+		return ReportedCase{}, err
+	case r.Number != "":
+		return ReportedCase{r.Number, true}, nil
+	default:
+		if v, err = s.find(ctx, who, o, r.First); err != nil {
+			return ReportedCase{}, err
+		}
+		if v.Number == "" && time.Since(r.Changed) < openingTime {
+			return ReportedCase{}, errUnderWay
+		}
+	}
+	repeated := v.Number != ""
+	if !repeated {
+		if r, err = s.reserve(ctx, r); err != nil {
+			return ReportedCase{}, err
+		}
+		if v, err = s.cases.Open(ctx, who, o); errors.Is(err, cases.ErrInvalid) { // nothing was written, so the corrected report need not wait
+			_ = s.store.Commit(ctx, who.Name, "report refused", s.receipts.Remove(r)) // else it waits for openingTime
+		}
+		if err != nil {
+			return ReportedCase{}, err
+		}
+	}
+	if note != "" && !slices.ContainsFunc(v.Timeline, func(l cases.Line) bool { return l.What.EN == cases.Noted && l.Who == who.Person }) {
+		if _, err := s.cases.Enter(ctx, who, v.Number, cases.Entry{What: cases.Noted, Text: note}); err != nil {
+			return ReportedCase{}, err
+		}
+	}
+	done := *r
+	done.Number = v.Number
+	return ReportedCase{v.Number, repeated}, s.commit(ctx, who.Name, fmt.Sprintf("report filed as %s", v.Number), s.receipts.Put(&done))
+}
+
+var errUnderWay = fmt.Errorf("%w: an earlier call with this id is under way", thirdparty.ErrBusy)
+
+func (s *Service) commit(ctx context.Context, object, what string, changes ...docstore.Change) error {
+	err := s.store.Commit(ctx, object, what, changes...)
+	if errors.Is(err, docstore.ErrChanged) {
+		return errUnderWay
+	}
+	return err
+}
+
+// find returns the case of a call that ended before it had completed its receipt; the zero View if it opened none.
+func (s *Service) find(ctx context.Context, who cases.Caller, o cases.Opening, first time.Time) (cases.View, error) {
+	var numbers []string
+	err := s.cases.Each(ctx, who, cases.Filter{Kind: o.Kind, Scope: s.cases.Log.Site.String() + "!", From: first.Add(-openingTime)}, func(r *cases.Row) bool {
+		if r.Source == source {
+			numbers = append(numbers, r.Number)
+		}
+		return true
+	})
+	for _, number := range numbers {
+		if v, err := s.cases.View(ctx, who, number); err != nil || v.Informant == o.Informant {
+			return v, err
+		}
+	}
+	return cases.View{}, err
+}
+
+// reserve stores a receipt without a number, within the platform's limits, and returns it as stored.
+func (s *Service) reserve(ctx context.Context, r *receipt) (*receipt, error) {
+	open, who := map[string]bool{}, staff(r.Platform)
+	if err := s.cases.Each(ctx, who, cases.Filter{State: "open"}, func(c *cases.Row) bool { open[c.Number] = true; return true }); err != nil {
+		return nil, err
+	}
+	all, err := s.receiptsOf(r.Platform)
+	if err != nil {
+		return nil, err
+	}
+	settled := slices.DeleteFunc(slices.Clone(all), func(x *receipt) bool { return open[x.Number] || x.Number == "" && time.Since(x.Changed) < openingTime })
+	if len(all)-len(settled) >= openMax {
+		return nil, fmt.Errorf("%w: %d of its reports are open at the site", thirdparty.ErrBusy, openMax)
+	}
+	changes := []docstore.Change{s.receipts.Put(r)}
+	if r.Version == 0 {
+		for _, old := range settled[:min(len(settled), max(0, len(all)+1-receiptMax))] {
+			changes = append(changes, s.receipts.Remove(old))
+		}
+	}
+	if err := s.commit(ctx, who.Name, "report received", changes...); err != nil {
+		return nil, err
+	}
+	stored := *r
+	stored.Version++
+	return &stored, nil
+}
+
+// receiptsOf returns those of a platform, the oldest first.
+func (s *Service) receiptsOf(platform identity.Site) (list []*receipt, err error) {
+	all, err := s.receipts.All()
+	for _, r := range all {
+		if r.Platform == platform {
+			list = append(list, r)
+		}
+	}
+	slices.SortFunc(list, func(a, b *receipt) int { return a.First.Compare(b.First) })
+	return list, err
+}
