@@ -2,10 +2,11 @@
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
+import IncidentFilter from './cases/IncidentFilter.vue'
 import ListEnd from './cases/ListEnd.vue'
 import { useListing } from './cases/listing'
 import Opening from './cases/Opening.vue'
-import { addressOf, daysOf, dutyOf, heading, isStaff, joined, momentsOf, type Kind } from '../cases'
+import { addressOf, daysOf, dutyOf, heading, isStaff, joined, momentsOf, type Kind, type Row } from '../cases'
 import { useKeys } from '../keys'
 import Choice from '../parts/Choice.vue'
 import Deadline from '../parts/Deadline.vue'
@@ -22,6 +23,8 @@ const router = useRouter()
 const list = useListing(() => kind)
 const opening = ref(false)
 const [filter, body] = [ref<HTMLElement>(), ref<HTMLElement>()]
+
+const endsOf = (c: Row) => kind === 'incident' && joined([c.source_ips?.[0], c.target_ips?.[0]].filter(Boolean).join(' → '), c.asset_names?.[0])
 
 function step(by: number) {
   const links = [...(body.value?.querySelectorAll('a') ?? [])]
@@ -43,6 +46,7 @@ useKeys([
     </Tabs>
     <Trouble :text="list.wrong" />
     <div>
+      <IncidentFilter v-if="kind === 'incident' && isStaff()" :model-value="list.criteria" />
       <table v-if="list.rows.length">
         <thead>
           <tr>
@@ -61,7 +65,7 @@ useKeys([
                 <span><Flag v-if="kind !== 'period'" :level="c.level?.rank" :warning="kind === 'warning'" /></span>
                 <div>
                   <RouterLink class="plain clip" :class="{ open: !c.closed }" :to="addressOf(c)" @click.stop>{{ c.title }}</RouterLink>
-                  <p class="note clip">{{ joined(c.number, heading(c.class), daysOf(c)) }}</p>
+                  <p class="note clip">{{ joined(c.number, heading(c.class), daysOf(c), endsOf(c)) }}</p>
                 </div>
               </div>
             </td>

@@ -19,23 +19,27 @@ import { clock, count } from '../words/say'
 import BlindSpots from './sensors/BlindSpots.vue'
 import CaptureUpload from './sensors/CaptureUpload.vue'
 import CollectSettings from './sensors/CollectSettings.vue'
+import Coverage from './sensors/Coverage.vue'
 import { feedName } from './sensors/feed'
 import FeedPanel from './sensors/FeedPanel.vue'
 import SelfTest from './sensors/SelfTest.vue'
+import Stores from './sensors/Stores.vue'
 
 /** Where this node's packets and logs come from: zones × ways of collecting, and below them the feeds of the chosen cell. */
 type Feed = Schemas['Feed']
 const { t } = useI18n()
-const views = ['zones', 'list', ...(may('system') ? (['settings', 'test'] as const) : [])] as const
+const views = ['zones', 'list', 'coverage', 'stores', ...(may('system') ? (['settings', 'test'] as const) : [])] as const
 const view = useOneOf('view', views)
 const cell = useParam('cell')
 const id = useParam('feed')
 const { data, wrong } = useLoad((o) => take(client.GET('/api/v1/feeds', { ...o, params: { query: { id: id.value } } })), { every: 3000, watch: () => id.value })
 
 const feeds = computed(() => data.value?.feeds ?? [])
+// These views need no source at this node.
+const standsAlone = computed(() => ['test', 'coverage', 'stores'].includes(view.value))
 // Who finds nothing collected gets the settings, and stays with them after adding the first source.
 const empty = computed(() => !!data.value && !feeds.value.length)
-watch(empty, (now, before) => before && !now && may('system') && view.value !== 'test' && (view.value = 'settings'))
+watch(empty, (now, before) => before && !now && may('system') && !standsAlone.value && (view.value = 'settings'))
 const dead = (list: Feed[]) => list.filter((f) => f.state === 'silent' || f.state === 'failed').length
 const losing = (list: Feed[]) => list.filter((f) => f.state === 'losing').length
 const rate = (n: number) => (n && n < 10 ? n.toFixed(1) : count(Math.round(n)))
@@ -84,13 +88,15 @@ const columns = computed(() => [
     </header>
     <Trouble :text="wrong" />
     <Topic v-if="faults.length" :title="t('blind.title')"><BlindSpots :spots="faults" /></Topic>
-    <Empty v-if="empty && view !== 'test'" :title="t('sensors.none')" :help="t(may('system') ? 'sensors.none_add' : 'sensors.none_help')">
+    <Empty v-if="empty && !standsAlone" :title="t('sensors.none')" :help="t(may('system') ? 'sensors.none_add' : 'sensors.none_help')">
       <RouterLink v-if="may('system')" to="/setup">{{ t('setup.title') }}</RouterLink>
     </Empty>
     <template v-if="view === 'test'">
       <SelfTest />
       <CaptureUpload />
     </template>
+    <Coverage v-else-if="view === 'coverage'" />
+    <Stores v-else-if="view === 'stores'" />
     <CollectSettings v-else-if="may('system') && (view === 'settings' || empty)" />
     <template v-else-if="data && feeds.length">
       <table v-if="view === 'zones'" class="matrix">
@@ -147,6 +153,7 @@ const columns = computed(() => [
 <style scoped>
 header {
   display: flex;
+  flex-wrap: wrap;
   align-items: center;
   gap: 12px;
   padding: 12px 20px;

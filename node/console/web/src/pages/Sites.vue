@@ -4,6 +4,8 @@ import { computed, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
 import Books from './sites/Books.vue'
+import { cablesOf } from './sites/cables'
+import Cables from './sites/Cables.vue'
 import Decide from './sites/Decide.vue'
 import { approve, reject, resume, revoke, type Decision } from './sites/decisions'
 import Facts from './sites/Facts.vue'
@@ -41,6 +43,9 @@ const codes = computed(() => everySite(site.value).map((s) => s.site))
 const { data: figures } = useFigures(() => (site.value && site.value !== tree.root ? codes.value : undefined))
 const { data: register, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/sites', o)), { every: 5000 })
 watch(decision, reload)
+const own = () => site.value?.link === 'self'
+const { data: coverage } = useLoad(async (o) => (own() ? take(client.GET('/api/v1/coverage', o)) : null), { every: 3000, watch: own })
+const cables = computed(() => (site.value ? cablesOf(site.value, coverage.value?.probes) : []))
 
 const places = computed(() => (site.value?.children.length ? placesBelow(site.value, figures.value, (c) => `/sites/${c}`) : zonesOf(figures.value, code.value)))
 const joining = computed(() => (register.value ?? []).filter((s) => s.state === 'pending'))
@@ -114,6 +119,7 @@ const sentence = computed(() => {
         </div>
         <Places v-if="table" :places="places" />
         <Ladder v-else class="drawing" :site="site" :places="places" />
+        <Cables v-if="cables.length" class="cables" :cables />
         <Books :site="site" />
       </template>
       <Empty v-else :title="t('sites.unknown', { code })" />
@@ -172,6 +178,9 @@ const sentence = computed(() => {
 .drawing {
   height: 340px;
   margin: 4px 20px 20px;
+}
+.cables {
+  margin: 0 20px 20px;
 }
 .hours {
   padding: 11px 16px 8px;

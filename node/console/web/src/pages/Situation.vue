@@ -4,6 +4,8 @@ import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import Brief from './situation/Brief.vue'
 import Desk from './situation/Desk.vue'
+import { homeOf, homes } from './situation/home'
+import Manage from './situation/Manage.vue'
 import { useSituation } from './situation/situation'
 import { useParam, useScope } from '../address'
 import Choice from '../parts/Choice.vue'
@@ -11,18 +13,18 @@ import Empty from '../parts/Empty.vue'
 import { session } from '../session'
 import { tree } from '../tree'
 
-/** The home of a site: the duty desk's view, or the leaders'. */
+/** The home of a site: the duty desk's view, management's, or the leaders'. */
 const { t } = useI18n()
 const router = useRouter()
 const s = useSituation()
 const { scope } = useScope()
-const view = useParam('view', session.me?.roles.join() === 'leader' ? 'brief' : 'desk')
-const views = computed(() => ['desk', 'brief', 'wall'].map((value) => ({ value, label: t(`situation.view.${value}`) })))
+const view = useParam('view', homeOf(session.me?.roles))
+const views = computed(() => [...homes, 'wall'].map((value) => ({ value, label: t(`situation.view.${value}`) })))
 const choose = (to: string) => (to === 'wall' ? router.push('/situation/wall') : (view.value = to))
 </script>
 
 <template>
-  <component :is="view === 'brief' ? Brief : Desk" v-if="s.site && s.figures" :s="s" :site="s.site" :figures="s.figures">
+  <component :is="view === 'brief' ? Brief : view === 'manage' ? Manage : Desk" v-if="s.site && s.figures" :s="s" :site="s.site" :figures="s.figures">
     <Choice :model-value="view" :options="views" :label="t('situation.view.title')" @update:model-value="choose" />
   </component>
   <Empty v-else-if="tree.root && !s.site" :title="t('sites.unknown', { code: scope })">

@@ -140,6 +140,17 @@ const queueColumns = computed(() => [
           <td v-else colspan="5" class="bad">{{ t('system.silent') }}</td>
         </DataTable>
       </Topic>
+      <Topic v-if="data.modules" class="dense" :title="t('manage.modules')" :note="data.status.node">
+        <DataTable v-slot="{ row: m }" :rows="data.modules" row-key="id">
+          <td>
+            <span class="inline">
+              <Verdict :state="m.state" />
+              {{ worded(m.title) }}
+            </span>
+          </td>
+          <td class="note module" :class="{ bad: m.state === 'missing' }" :title="worded(m.advice)">{{ worded(m.evidence) }}</td>
+        </DataTable>
+      </Topic>
       <Topic
         class="dense"
         :title="t('system.storage')"
@@ -217,6 +228,9 @@ const queueColumns = computed(() => [
 </template>
 
 <style scoped>
+.module {
+  white-space: normal;
+}
 .sentence {
   display: flex;
   align-items: center;

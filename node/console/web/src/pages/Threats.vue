@@ -14,6 +14,7 @@ import Trouble from '../parts/Trouble.vue'
 import { ago, beijing, count, titleOf } from '../words/say'
 import { minute } from '../words/time'
 import { useFilter } from './alerts/filter'
+import BySystem from './situation/BySystem.vue'
 
 /** The five kinds of monitoring and the four kinds of threats. Each figure is the list of alerts under one filter, and leads there. */
 const { t } = useI18n()
@@ -75,6 +76,7 @@ const title = (g: Schemas['TriageGroup']) => titleOf({ msg: g.msg, metadata: g.t
         </Bars>
       </section>
     </div>
+    <BySystem :most="20" />
   </div>
 </template>
 

@@ -19,6 +19,7 @@ const field = useTemplateRef('field')
 useKeys([{ keys: ['/'], says: 'alerts.keys.filter', does: () => field.value?.select() }])
 
 const lists = ['threat', 'cause', 'device', 'watch'] as const
+const criteria = ['source', 'target', 'system', 'min_count'] as const
 const inOrder = (name: string, values: string[]) => values.map((value) => ({ value, count: counts[name]?.find((v) => v.value === value)?.count ?? 0 }))
 const leave = (e: KeyboardEvent) => e.isComposing || emit('leave')
 </script>
@@ -31,6 +32,18 @@ const leave = (e: KeyboardEvent) => e.isComposing || emit('leave')
         <button v-if="narrowed" class="note" @click="clear">{{ t('alerts.clear') }}</button>
       </p>
       <input ref="field" v-model="filter.q" maxlength="256" :placeholder="t('alerts.query')" :aria-label="t('alerts.query')" @keydown.enter.esc.stop="leave" />
+      <details :open="criteria.some((name) => filter[name])">
+        <summary class="note">{{ t('criteria.more') }}</summary>
+        <input
+          v-for="name in criteria"
+          :key="name"
+          v-model.lazy.trim="filter[name]"
+          :inputmode="name === 'min_count' ? 'numeric' : undefined"
+          :maxlength="name === 'system' ? 256 : 64"
+          :placeholder="t(`criteria.${name}`)"
+          :aria-label="t(`criteria.${name}`)"
+        />
+      </details>
       <label v-if="may('triage')" class="inline">
         <input v-model="filter.mine" type="checkbox" true-value="1" false-value="" />
         {{ t('alerts.mine') }}
@@ -84,6 +97,14 @@ header {
 }
 header > input {
   height: 30px;
+}
+summary {
+  cursor: pointer;
+}
+details input {
+  width: 100%;
+  height: 30px;
+  margin-top: 6px;
 }
 header label {
   gap: 8px;

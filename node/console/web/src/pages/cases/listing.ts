@@ -1,4 +1,4 @@
-import { computed, proxyRefs, watch } from 'vue'
+import { computed, proxyRefs, reactive, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useOneOf, useParam, useScope } from '../../address'
 import { client, take } from '../../api/client'
@@ -15,12 +15,24 @@ export function useListing(kind: () => Kind) {
   const { scope } = useScope()
   const names = ['all', 'open', 'closed', 'drill'] as const
   const [show, text, after] = [useOneOf('show', names), useParam('q'), useParam('after')]
+  const criteria = reactive({
+    class: useParam('class'),
+    level: useParam('level'),
+    source: useParam('source'),
+    target: useParam('target'),
+    asset: useParam('asset'),
+  })
   const filter = computed(() => ({
     kind: kind(),
     state: show.value === 'open' || show.value === 'closed' ? show.value : undefined,
     drill: show.value === 'drill',
     scope: scope.value || undefined,
     q: text.value,
+    class: criteria.class || undefined,
+    level: Number(criteria.level) || undefined,
+    source: criteria.source || undefined,
+    target: criteria.target || undefined,
+    asset: criteria.asset || undefined,
   }))
   watch(filter, () => after.value && (after.value = ''))
   const query = () => ({ ...filter.value, after: after.value, limit: 100 })
@@ -36,9 +48,14 @@ export function useListing(kind: () => Kind) {
     show,
     text,
     after,
+    criteria,
     options: computed(() => names.map((value) => ({ value, label: t(`cases.show.${value}`) }))),
-    narrowed: computed(() => show.value !== 'all' || !!text.value || !!after.value),
+    narrowed: computed(() => show.value !== 'all' || !!text.value || !!after.value || Object.values(criteria).some(Boolean)),
     turn: (to = '') => (after.value = to),
-    clear: () => ([show.value, text.value, after.value] = ['all', '', '']),
+    clear() {
+      show.value = 'all'
+      text.value = after.value = ''
+      Object.assign(criteria, { class: '', level: '', source: '', target: '', asset: '' })
+    },
   })
 }

@@ -9,6 +9,8 @@ export default {
     view: {
       zones: ['按区域', 'By zone'],
       list: ['列表', 'List'],
+      coverage: ['覆盖范围', 'Coverage'],
+      stores: ['数据分类', 'Data'],
       settings: ['采集设置', 'Settings'],
       test: ['自测与抓包回放', 'Test'],
     },

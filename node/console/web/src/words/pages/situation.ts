@@ -2,7 +2,7 @@ import type { Words } from '..'
 
 export default {
   situation: {
-    view: { title: ['视图', 'View'], desk: ['值班', 'Duty'], brief: ['领导', 'Summary'], wall: ['大屏', 'Wall'] },
+    view: { title: ['视图', 'View'], desk: ['值班', 'Duty'], manage: ['管理', 'Management'], brief: ['领导', 'Summary'], wall: ['大屏', 'Wall'] },
     asking: ['正在加载待办', 'Looking for what needs attention'],
     needs: ['暂无待办 | 待办 1 项 | 待办 {n} 项', 'Nothing needs attention | 1 item needs attention | {n} items need attention'],
     left: ['待办 {n} 项，最紧急的还剩 {time}', '1 item needs attention within {time} | {n} items need attention; the first has {time} left'],

@@ -1,0 +1,64 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { spreadOf, type Attack } from './spread'
+import { clock } from '../../words/say'
+
+/** An attack's way from host to host, numbered in the order in which they were reached. */
+const { attack } = defineProps<{ attack: Attack }>()
+const { t } = useI18n()
+const [width, gap, height, box] = [150, 60, 56, 44]
+const hosts = computed(() => spreadOf(attack))
+type Place = { column: number; row: number }
+const x = (p: Place) => 1 + p.column * (width + gap)
+const y = (p: Place) => 1 + p.row * height
+const size = computed(() => ({ width: Math.max(...hosts.value.map(x)) + width + 1, height: Math.max(...hosts.value.map(y)) + box + 1 }))
+const arrow = (from: Place, to: Place) => `M${x(from) + width} ${y(from) + box / 2} h${gap / 2} V${y(to) + box / 2} H${x(to)} m-7 -4 l7 4 l-7 4`
+const caption = ({ order, step }: (typeof hosts.value)[number]['step']) =>
+  step ? [`${order}.`, clock(step.first), step.stage && t(`attacks.stage.${step.stage}`)].filter(Boolean).join(' ') : t('spread.start')
+</script>
+
+<template>
+  <div v-if="hosts.length" class="spread-path" tabindex="0" role="group" :aria-label="t('spread.title')">
+    <svg v-bind="size">
+      <g v-for="h in hosts" :key="h.step.address" :class="{ victim: h.from }">
+        <title>{{ h.step.address }}</title>
+        <path v-if="h.from" :d="arrow(h.from, h)" />
+        <svg :x="x(h)" :y="y(h)" :width :height="box">
+          <rect x="0.5" y="0.5" :width="width - 1" :height="box - 1" rx="6" />
+          <text x="8" y="18" class="mono">{{ h.step.address }}</text>
+          <text x="8" y="35" class="caption">{{ caption(h.step) }}</text>
+        </svg>
+      </g>
+    </svg>
+  </div>
+</template>
+
+<style scoped>
+.spread-path {
+  margin-bottom: 8px;
+  overflow-x: auto;
+}
+svg {
+  max-width: none;
+}
+path {
+  fill: none;
+  stroke: var(--critical);
+}
+rect {
+  fill: var(--sunken);
+  stroke: var(--edge);
+}
+.victim rect {
+  fill: var(--critical-soft);
+  stroke: var(--critical);
+}
+text {
+  fill: var(--ink);
+}
+.caption {
+  fill: var(--ink2);
+  font-size: 12px;
+}
+</style>

@@ -1,0 +1,27 @@
+import type { Schemas } from '../../api/client'
+import { layOut, type Placed } from '../risk/layout'
+
+export type Attack = Pick<Schemas['TriageAttack'], 'steps' | 'victims'>
+
+/** A host of an attack, and the step by which it was first reached. */
+export interface Host {
+  address: string
+  /** 1 for the first victim; absent where the attack begins. */
+  order?: number
+  step?: Attack['steps'][number]
+}
+
+/** Lays out how an attack went from host to host. Hosts that were only scanned or tried are no victims, and are left out. */
+export function spreadOf({ steps, victims = [] }: Attack): Placed<Host>[] {
+  const paths = new Map<string, Host[]>()
+  const inOrder = [...steps].sort((a, b) => Date.parse(a.first) - Date.parse(b.first))
+  let order = 0
+  for (const step of inOrder) {
+    const [from, to] = step.attacker || step.victim ? [step.attacker, step.victim] : [step.source, step.target]
+    if (!from || !to || from === to || step.stage === 'reconnaissance' || !victims.includes(to) || paths.has(to)) continue
+    if (!paths.has(from)) paths.set(from, [{ address: from }])
+    paths.set(to, [...paths.get(from)!, { address: to, order: ++order, step }])
+  }
+  const below = (path: Host[]): Host[][] => [path, ...[...paths.values()].filter((p) => p.at(-2) === path.at(-1)).flatMap(below)]
+  return layOut([...paths.values()].filter((p) => p.length === 1).flatMap(below), (host) => host.address)
+}

@@ -1,0 +1,56 @@
+<script setup lang="ts">
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import Areas from './Areas.vue'
+import { client, take, type Schemas } from '../../api/client'
+import { useAction, useLoad } from '../../load'
+import DataTable from '../../parts/DataTable.vue'
+import Topic from '../../parts/Topic.vue'
+import Trouble from '../../parts/Trouble.vue'
+import { may } from '../../session'
+import { nameOf } from '../../tree'
+
+type Probe = Schemas['ProbeState']
+type Area = Schemas['AreaCoverage']['area']
+
+/** Which probe watches which area: of this site, and of the regions below that have only probes. */
+const { t } = useI18n()
+const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/coverage', o)), { every: 5000 })
+const { run, busy, wrong: refused } = useAction()
+/** Changes after each attempt, so that a box that was refused is drawn anew. */
+const attempts = ref(0)
+async function toggle(p: Probe, area: Area) {
+  const areas = p.areas.includes(area) ? p.areas.filter((a) => a !== area) : [...p.areas, area]
+  if (!(await run(() => take(client.PUT('/api/v1/coverage', { body: { probe: p.id, areas } })).then(reload)))) attempts.value++
+}
+const columns = computed(() => ['probe', 'state', 'areas'].map((h) => t(`coverage.column.${h}`)))
+const probesOf = (region: string) => data.value?.probes.filter((p) => p.region === region) ?? []
+</script>
+
+<template>
+  <Trouble :text="wrong || refused" />
+  <Topic v-for="r in data?.regions" :key="r.region" :title="nameOf(r.region)" :note="t('coverage.help')">
+    <Areas :region="r" />
+    <DataTable v-if="probesOf(r.region).length" v-slot="{ row: p }" :key="attempts" :columns :rows="probesOf(r.region)" row-key="id">
+      <td>
+        {{ p.name }}
+        <span class="note">{{ p.node ?? p.id }}</span>
+      </td>
+      <td :class="p.state === 'up' ? 'second' : 'bad'">{{ t(`coverage.probe.${p.state}`) }}</td>
+      <td>
+        <label v-for="a in r.areas" :key="a.area" class="inline">
+          <input type="checkbox" :checked="p.areas.includes(a.area)" :disabled="busy || !may('system')" @change="toggle(p, a.area)" />
+          {{ t(`coverage.area.${a.area}`) }}
+        </label>
+      </td>
+    </DataTable>
+    <p v-else class="second">{{ t('coverage.no_probes') }}</p>
+  </Topic>
+</template>
+
+<style scoped>
+label.inline {
+  display: inline-flex;
+  margin: 0 16px 0 0;
+}
+</style>

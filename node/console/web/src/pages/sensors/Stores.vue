@@ -1,0 +1,65 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { client, take, type Schemas } from '../../api/client'
+import { useLoad } from '../../load'
+import DataTable from '../../parts/DataTable.vue'
+import Lead from '../../parts/Lead.vue'
+import Topic from '../../parts/Topic.vue'
+import Trouble from '../../parts/Trouble.vue'
+import { may } from '../../session'
+import { told } from '../../words/node'
+import { count } from '../../words/say'
+
+/** Every class of data that the site holds. A count leads to what it counts. */
+const { t } = useI18n()
+const { data, wrong } = useLoad((o) => take(client.GET('/api/v1/stores', o)), { every: 60_000 })
+const pages: Record<string, string> = {
+  packets: '/alerts',
+  alerts: '/alerts',
+  incidents: '/incidents?show=open',
+  knowledge: '/intel/lessons',
+  intel: '/intel',
+  assets: '/assets',
+  vulnerabilities: '/risk/weaknesses',
+}
+function pageOf(c: Schemas['StoredClass']) {
+  if (!may('alerts') || (c.class === 'incidents' && !may('cases'))) return undefined
+  return c.query ? { path: '/search', query: { in: c.store, q: c.query, span: '24h' } } : pages[c.class]
+}
+const columns = computed(() => [
+  ...['class', 'store', 'nodes'].map((h) => t(`stores.column.${h}`)),
+  ...['days', 'count'].map((h) => ({ label: t(`stores.column.${h}`), number: true })),
+])
+</script>
+
+<template>
+  <Trouble :text="wrong" />
+  <Topic v-if="data" :title="t('stores.title')">
+    <DataTable v-slot="{ row: c }" :columns :rows="data" row-key="class">
+      <td>
+        {{ t(`stores.class.${c.class}`) }}
+        <p v-if="c.partial" class="note bad">{{ t('stores.partial', { why: told(c.error ?? '') }) }}</p>
+      </td>
+      <td class="second">{{ t(`stores.store.${c.store}`) }}</td>
+      <td class="second">
+        {{ t(`stores.placement.${c.placement}`) }}
+        <template v-if="c.placement !== 'replicated'">
+          <span v-for="n in c.nodes" :key="n.node" class="tag">{{ n.node }} {{ count(n.count) }}</span>
+        </template>
+      </td>
+      <td class="number second">{{ c.days ? t('system.days', { n: c.days }) : '—' }}</td>
+      <td class="number">
+        <span class="note">{{ c.counted === 'all' ? '' : t(`stores.counted.${c.counted}`) }}</span>
+        <Lead :to="pageOf(c)">{{ count(c.count) }}</Lead>
+      </td>
+    </DataTable>
+  </Topic>
+</template>
+
+<style scoped>
+.tag,
+.number .note {
+  margin-inline: 4px;
+}
+</style>

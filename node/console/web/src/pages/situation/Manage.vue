@@ -1,0 +1,106 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import BySystem from './BySystem.vue'
+import NeedList from './NeedList.vue'
+import type { Situation } from './situation'
+import Areas from '../sensors/Areas.vue'
+import { useScope } from '../../address'
+import { client, take } from '../../api/client'
+import { chartOf, toAlerts, type Figures } from '../../figures'
+import { useLoad } from '../../load'
+import Bars from '../../parts/Bars.vue'
+import Hours from '../../parts/Hours.vue'
+import Ranks from '../../parts/Ranks.vue'
+import Trouble from '../../parts/Trouble.vue'
+import { may } from '../../session'
+import { everySite, nameOf, type TreeSite } from '../../tree'
+
+/** For who manages the monitoring: whether alerts are handled, where they fall, and whether sites and probes work. */
+const { s, site, figures } = defineProps<{ s: Situation; site: TreeSite; figures: Figures }>()
+const { t } = useI18n()
+const { scope } = useScope()
+const { data: groups, wrong } = useLoad(
+  async (o) => (may('alerts') ? take(client.GET('/api/v1/triage/groups', { ...o, params: { query: { scope: scope.value || undefined, limit: 1 } } })) : null),
+  { every: 30_000, watch: () => scope.value },
+)
+const handling = computed(() =>
+  ['open', 'taken', 'handed', 'done', 'false'].map((state) => ({
+    label: t(`alerts.state.${state}`),
+    n: groups.value?.facets['state']?.find((v) => v.value === state)?.count ?? 0,
+    to: toAlerts({ state }),
+  })),
+)
+const health = computed(() =>
+  ['ok', 'degraded', 'blind', 'stuck', 'unknown']
+    .map((state) => ({ label: t(`site_health.state.${state}`), n: everySite(site).filter((x) => x.health.state === state).length, to: '/sites/health' }))
+    .filter((line) => line.n),
+)
+const { data: coverage } = useLoad((o) => take(client.GET('/api/v1/coverage', o)), { every: 10_000 })
+const region = computed(() => coverage.value?.regions.find((r) => r.region === site.site))
+</script>
+
+<template>
+  <div>
+    <div class="spread opening">
+      <div>
+        <h1 class="title">{{ t('manage.heading', { site: nameOf(site.site) }) }}</h1>
+        <p class="second">{{ s.limits }}</p>
+        <RouterLink v-if="may('cases') && may('alerts')" class="link" to="/reports/management">{{ t('management.more') }}</RouterLink>
+        <Trouble :text="s.wrong || wrong" />
+      </div>
+      <slot />
+    </div>
+    <div class="panels">
+      <section><Hours :figures :height="112" axis /></section>
+      <section><Bars :title="t('manage.month')" v-bind="chartOf(figures.days, 'day')" :height="112" axis /></section>
+      <section v-if="groups">
+        <h2 class="region">{{ t('manage.handling') }}</h2>
+        <Ranks v-if="groups.total" :lines="handling" />
+        <p v-else class="second">{{ t('situation.none') }}</p>
+      </section>
+      <BySystem v-if="may('alerts')" :most="6" />
+      <section>
+        <h2 class="region">{{ t('needs.title') }}</h2>
+        <NeedList :needs="s.needs" acts />
+      </section>
+      <section>
+        <h2 class="region">{{ t('manage.sites') }}</h2>
+        <Ranks :lines="health" />
+        <template v-if="region">
+          <h2 class="region coverage">
+            <RouterLink to="/sensors?view=coverage">{{ t('sensors.view.coverage') }}</RouterLink>
+          </h2>
+          <Areas :region />
+        </template>
+      </section>
+    </div>
+  </div>
+</template>
+
+<style scoped>
+.opening {
+  flex-wrap: wrap;
+  align-items: start;
+  padding: 16px 20px;
+}
+.panels {
+  display: grid;
+  grid-template-columns: repeat(2, minmax(0, 1fr));
+}
+.panels > section {
+  padding: 14px 20px;
+  border-top: 1px solid var(--line);
+}
+h2 {
+  margin-bottom: 8px;
+}
+.coverage {
+  margin-top: 16px;
+}
+@media (max-width: 700px) {
+  .panels {
+    grid-template-columns: minmax(0, 1fr);
+  }
+}
+</style>

@@ -1,0 +1,58 @@
+import type { Words } from '..'
+
+export default {
+  stores: {
+    title: ['本站各类数据', 'The data of this site'],
+    partial: ['统计不完整 {why}', 'Not counted in full. {why}'],
+    column: { class: ['类别', 'Class'], store: ['存储', 'Store'], nodes: ['分布', 'Nodes'], days: ['保存期限', 'Kept'], count: ['数量', 'Count'] },
+    class: {
+      traffic: ['流量元数据', 'Traffic metadata'],
+      logs: ['安全日志', 'Logs'],
+      telemetry: ['遥测数据', 'Telemetry'],
+      device_alerts: ['设备告警', 'Alerts of devices'],
+      packets: ['原始报文（PCAP）', 'Packet captures'],
+      alerts: ['告警', 'Alerts'],
+      incidents: ['安全事件', 'Incidents'],
+      knowledge: ['案例知识', 'Case knowledge'],
+      intel: ['威胁情报', 'Threat intelligence'],
+      assets: ['资产', 'Assets'],
+      vulnerabilities: ['漏洞', 'Vulnerabilities'],
+    },
+    store: {
+      events: ['事件库 · 流量', 'Event store: traffic'],
+      logs: ['事件库 · 日志', 'Event store: logs'],
+      files: ['加密文件', 'Encrypted files'],
+      ledger: ['记录库', 'Ledger'],
+      observations: ['观测库', 'Observations'],
+    },
+    placement: {
+      sharded: ['按节点分片', 'Sharded by node'],
+      cluster: ['外部集群', 'External cluster'],
+      replicated: ['各节点全量副本', 'A copy on every node'],
+    },
+    counted: { day: ['24 小时内', 'in 24 hours'], open: ['未办结', 'open'] },
+  },
+  coverage: {
+    help: ['每个区域至少需要一个正在采集的探针', 'Each area needs a probe that captures'],
+    no_probes: ['尚无镜像网口或下级探针。', 'There is no mirror interface or probe site yet.'],
+    cables: ['探针接线', 'Cables of probes'],
+    mirror: ['镜像口', 'Mirror port'],
+    column: { probe: ['探针', 'Probe'], state: ['状态', 'State'], areas: ['监测区域', 'Watches'] },
+    area: { wan: ['下级广域网接入区', 'Lines of the tier below'], man: ['城域网接入区', 'Metropolitan network'], cloud: ['政务云平台', 'Government cloud'] },
+    state: {
+      met: ['已覆盖', 'covered'],
+      missing: ['探针未在采集', 'its probes capture nothing'],
+      unknown: ['状态未知', 'unknown'],
+      none: ['未登记探针', 'no probe is assigned'],
+    },
+    probe: {
+      up: ['采集中', 'capturing'],
+      unplugged: ['网线断开', 'cable pulled'],
+      silent: ['无流量', 'no traffic'],
+      failed: ['网口故障', 'interface fails'],
+      offline: ['离线', 'offline'],
+      idle: ['未采集流量', 'captures nothing'],
+      unknown: ['未知', 'unknown'],
+    },
+  },
+} satisfies Words
