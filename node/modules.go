@@ -15,6 +15,7 @@ import (
 	"fengsui/node/feature/handback/handbackmod"
 	"fengsui/node/feature/hosts/hostsmod"
 	"fengsui/node/feature/response/responsemod"
+	"fengsui/node/feature/storecatalog/storecatalogmod"
 	"fengsui/node/feature/threatintel/threatintelmod"
 	"fengsui/node/feature/updates/updatesmod"
 	"fengsui/node/feature/vulnmgmt/vulnmgmtmod"
@@ -42,6 +43,7 @@ import (
 	"fengsui/node/soc/cases/casesmod"
 	"fengsui/node/soc/dashboard/dashboardmod"
 	"fengsui/node/soc/dispatch/dispatchmod"
+	"fengsui/node/soc/exchange/exchangemod"
 	"fengsui/node/soc/plan/planmod"
 	"fengsui/node/soc/report/reportmod"
 	"fengsui/node/soc/triage/triagemod"
@@ -77,6 +79,7 @@ func assemble(opt Options) *Node {
 	triage := add(n, triagemod.New(n.mesh, n.tree, n.policy, masks, n.records, addresses, n.events, n.detection, n.sensor, dispatch))
 	cases := add(n, casesmod.New(n.tree, n.policy, masks, n.records, dispatch, triage))
 	add(n, planmod.New())
+	add(n, exchangemod.New(cases))
 	reports := add(n, reportmod.New(n.tree, dispatch, triage, cases))
 	add(n, dashboardmod.New(n.tree, n.policy, n.records, dispatch))
 
@@ -95,7 +98,8 @@ func assemble(opt Options) *Node {
 	add(n, responsemod.New(n.tree, n.policy, n.records, n.sensor, dispatch, triage, cases, hosts))
 	add(n, decoymod.New(n.mesh, n.sensor, dispatch, cases))
 	add(n, handbackmod.New(n.tree, backups, n.records, dispatch, assets, hosts))
-	n.doctor = add(n, doctormod.New(n.mesh, n.storage, n.tree, n.policy, n.records, addresses, n.detection, n.sensor, n.collector, dispatch, status{n}))
+	n.doctor = add(n, doctormod.New(n.mesh, n.storage, n.tree, n.policy, n.records, addresses, n.detection, n.sensor, n.collector, dispatch, intel, status{n}))
+	add(n, storecatalogmod.New(n.records, search, cases, intel, assets, vulns, n.doctor))
 	return n
 }
 

@@ -6,6 +6,7 @@
 //	POST /INDEX/_doc, /INDEX/TYPE Elasticsearch, one document; also PUT, with an id, and _create
 //	POST /loki/api/v1/push        Loki, JSON or protobuf
 //	POST /v1/logs                 OTLP, JSON or protobuf
+//	POST /v1/metrics              OTLP, likewise: telemetry
 //	POST /services/collector/…    Splunk HEC: event, raw
 //
 // A request is read to its end before any of it is stored, so one that is refused leaves nothing behind. It is answered with success when all it brought is

@@ -106,6 +106,8 @@ func dialectOf(r *http.Request) *dialect {
 		return &dialect{takeLoki, answerNothing}
 	case p == "/v1/logs":
 		return &dialect{takeOTLP, answerOTLP}
+	case p == "/v1/metrics":
+		return &dialect{takeMetrics, answerMetrics}
 	case p == "/services/collector/raw", strings.HasPrefix(p, "/services/collector/raw/"):
 		return &dialect{takeText, answerSplunk}
 	case p == "/services/collector", strings.HasPrefix(p, "/services/collector/event"):

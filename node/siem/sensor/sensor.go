@@ -356,7 +356,7 @@ func (s *Sensor) Sources() []api.CaptureStatus {
 		}
 		st := api.CaptureStatus{Name: w.Name, Kind: "pcap", State: w.state, Packets: c.Frames, Bytes: c.Bytes, Dropped: c.KernelDrops, Outages: c.Outages}
 		if w.Interface != "" {
-			st.Kind = "interface"
+			st.Kind, st.Interface = "interface", w.Interface
 		}
 		if w.err != nil {
 			st.Error = w.err.Error()

@@ -39,6 +39,10 @@ type Row struct {
 	Late     int           `json:"late,omitempty" doc:"clocks that were met late, or have run out"`
 	Urgent   *Clock        `json:"urgent,omitempty" doc:"the open clock that ends first"`
 	Conduct  []Conduct     `json:"conduct,omitempty"`
+
+	SourceIPs  []string `json:"source_ips,omitempty" doc:"the sources of its path; this and the next two are for staff"`
+	TargetIPs  []string `json:"target_ips,omitempty" doc:"its address, and the targets of its path"`
+	AssetNames []string `json:"asset_names,omitempty" doc:"what stands at these"`
 }
 
 // Listing is a page of cases, the newest first.

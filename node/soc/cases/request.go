@@ -119,6 +119,11 @@ type Filter struct {
 	Drill bool      `query:"drill" doc:"drills in the place of live cases"`
 	After string    `query:"after" maxLength:"100" doc:"next of the page before"`
 	Limit int       `query:"limit" minimum:"0" maximum:"500" doc:"default 50"`
+
+	Level  int    `query:"level" minimum:"0" maximum:"16" doc:"by its rank: 1 is the gravest"`
+	Source string `query:"source" maxLength:"64" doc:"address or network of an attacker; this and the next two are for staff"`
+	Target string `query:"target" maxLength:"64" doc:"likewise of a victim, or of the case itself"`
+	Asset  string `query:"asset" maxLength:"200" doc:"in the name of an asset"`
 }
 
 // Errors after which nothing was written. Refusal is another.

@@ -38,8 +38,9 @@ func (c *course) row(clocks []clock) Row {
 			r.Answered = earliest(r.Answered, e.At)
 		}
 	}
+	r.addEnds(Hop{Target: c.Address, Asset: c.Asset.Name})
 	for _, hop := range c.path() {
-		if hop.Group != "" {
+		if r.addEnds(hop); hop.Group != "" {
 			r.Groups = append(r.Groups, hop.Group)
 		}
 	}
@@ -290,7 +291,7 @@ func (c *course) tables() []plan.Table {
 // shownTo keeps from a unit how the offices have done, and whom they have reached.
 func (r Row) shownTo(who Caller) Row {
 	if !who.Staff {
-		r.Reach = Reach{}
+		r.Reach, r.SourceIPs, r.TargetIPs, r.AssetNames = Reach{}, nil, nil, nil
 	}
 	if !who.Staff && r.Kind != KindTicket {
 		r.Conduct, r.Urgent, r.Late, r.Groups = nil, nil, 0, nil

@@ -3,6 +3,7 @@ package triage
 import (
 	"context"
 	"errors"
+	"net/netip"
 	"sync"
 	"time"
 
@@ -31,6 +32,8 @@ type Config struct {
 	Owner     func(at identity.Site, address string) (asset string, own bool) // what this site knows of an address of a site; nil: nothing
 	People    func() ([]Person, error)                                        // who at this site may be handed a group
 	Clocks    func() Clocks                                                   // nil: all are right
+
+	Systems func(at identity.Site) func(netip.Addr) string // the business systems of a site's addresses; nil: none is known
 }
 
 // Service shows groups and takes decisions. Any goroutine may use it.

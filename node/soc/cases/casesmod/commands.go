@@ -39,13 +39,18 @@ func (k caseKind) command(c command.Command, example string) command.Command {
 
 func (k caseKind) list() command.Command {
 	return k.command(command.Command{
-		Name: "list", Args: "[WORD] [--state open|closed] [--site SITE] [--unit ID] [--since TIME] [--until TIME] [--drill] [--limit N] [--json]",
+		Name: "list", Args: "[WORD] [--state open|closed] [--site SITE] [--unit ID] [--class CLASS] [--level RANK] [--source NET] [--target NET] [--asset NAME] [--since TIME] [--until TIME] [--drill] [--limit N] [--json]",
 		Summary: fmt.Sprintf("list %ss, each with what is due next", k),
 		Help:    "The newest first, of this site and all below it. WORD must occur in number, title, unit or address. --drill lists drills instead.",
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			filter := k.filterFlags(f)
 			f.StringVar(&filter.State, "state", "", "open or closed")
+			f.StringVar(&filter.Class, "class", "", "by its English name in the plan")
+			f.IntVar(&filter.Level, "level", 0, "1 is the gravest")
+			f.StringVar(&filter.Source, "source", "", "address or network")
+			f.StringVar(&filter.Target, "target", "", "address or network")
+			f.StringVar(&filter.Asset, "asset", "", "in the name of an asset")
 			limit := f.Int("limit", 100, "how many at most")
 			c, err := caseClient(f, args, 0, 1, "at most one word")
 			if err != nil {

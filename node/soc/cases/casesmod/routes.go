@@ -170,7 +170,10 @@ func registerRoutes(s *api.Router, engine CasesPort) {
 
 func caseQuery(f cases.Filter) url.Values {
 	v := api.Values("kind", string(f.Kind), "state", f.State, "scope", f.Scope, "unit", f.Unit, "class", f.Class, "group", f.Group, "q", f.Text,
-		"drill", strconv.FormatBool(f.Drill), "after", f.After, "limit", strconv.Itoa(f.Limit))
+		"drill", strconv.FormatBool(f.Drill), "after", f.After, "limit", strconv.Itoa(f.Limit), "source", f.Source, "target", f.Target, "asset", f.Asset)
+	if f.Level != 0 {
+		v.Set("level", strconv.Itoa(f.Level))
+	}
 	for name, t := range map[string]time.Time{"from": f.From, "to": f.To} {
 		if !t.IsZero() {
 			v.Set(name, t.Format(time.RFC3339Nano))

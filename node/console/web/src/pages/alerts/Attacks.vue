@@ -4,6 +4,7 @@ import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useFilter } from './filter'
 import { hasRoles, outcome, title, type Group } from './group'
+import Spread from './Spread.vue'
 import { client, take, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import Fires from '../../parts/Fires.vue'
@@ -90,6 +91,7 @@ function moves(a: Attack) {
             <button v-if="may('cases')" class="button small" @click="$emit('incident', gravestFirst(a))">{{ t('cases.from_alerts.incident') }}</button>
             <button class="button small quiet" @click="filter.attack = ''">{{ t('attacks.all') }}</button>
           </p>
+          <Spread :attack="a" />
           <ol>
             <li v-for="g in moves(a)" :key="g.id">
               <button class="move" @click="$emit('open', g.id)">
