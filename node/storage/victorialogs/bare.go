@@ -2,12 +2,12 @@ package victorialogs
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"fmt"
 	"net/url"
 	"strconv"
 	"strings"
-	"time"
 
 	"fengsui/capture/event"
 )
@@ -16,14 +16,9 @@ import (
 
 // Prepare returns the request that Insert would make of a batch.
 func (s *Store) Prepare(c event.Class, b *event.Batch) []byte {
-	r := rows{node: s.cfg.Node, account: s.clients[c].account, streams: s.clients[c].streams}
-	r.reset(time.Now(), s.clients[c].class.kept)
-	var e event.Event
-	for i := range b.Len() {
-		b.Event(i, &e)
-		r.add(&e)
-	}
-	return r.bytes
+	r := s.clients[c].encode(b)
+	defer s.clients[c].pool.Put(r)
+	return bytes.Clone(r.bytes)
 }
 
 // Bare makes a request of the engine and throws the answer away. Without a body it is a search.
@@ -34,7 +29,7 @@ func (s *Store) Bare(ctx context.Context, c event.Class, path string, form url.V
 	return s.clients[c].do(ctx, path, form, body)
 }
 
-// Metric reads a figure the engine has of itself.
+// Metric reads a figure the engine has of itself. All but engine_cpu_seconds_total are up to a second old.
 func (s *Store) Metric(ctx context.Context, c event.Class, name string) (float64, error) {
 	body, err := s.clients[c].call(ctx, "/metrics", nil, nil)
 	if err != nil {

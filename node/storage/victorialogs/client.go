@@ -121,24 +121,38 @@ func (c *client) do(ctx context.Context, path string, form url.Values, body []by
 	return answer.Close()
 }
 
+// insertPath is where rows go. An embedded engine gathers them into full blocks; a cluster has only the engine's own request.
+func (c *client) insertPath() string {
+	if c.proc != nil {
+		return "/insert/blocks"
+	}
+	return "/internal/insert"
+}
+
+// encode makes rows of a batch. The caller puts them back into the pool.
+func (c *client) encode(b *event.Batch) *rows {
+	r := c.pool.Get().(*rows)
+	r.reset(time.Now(), c.class.kept)
+	var e event.Event
+	for i := range b.Len() {
+		b.Event(i, &e)
+		r.add(&e)
+	}
+	return r
+}
+
 // Insert gives a batch to the engine. All of it is taken, or an error says that perhaps none is.
 func (s *Store) Insert(ctx context.Context, c event.Class, b *event.Batch) error {
 	to := s.clients[c]
 	if s.quota.full() {
 		return fmt.Errorf("%s: %w", to.class.name, ErrFull)
 	}
-	r := to.pool.Get().(*rows)
+	r := to.encode(b)
 	defer to.pool.Put(r)
-	r.reset(time.Now(), to.class.kept)
-	var e event.Event
-	for i := range b.Len() {
-		b.Event(i, &e)
-		r.add(&e)
-	}
 	if len(r.bytes) == 0 {
 		return nil
 	}
-	if err := to.do(ctx, "/internal/insert", url.Values{"version": {protocol}}, r.bytes); err != nil {
+	if err := to.do(ctx, to.insertPath(), url.Values{"version": {protocol}}, r.bytes); err != nil {
 		to.refused.Add(1)
 		return fmt.Errorf("insert %d events into the store: %w", b.Len(), err)
 	}

@@ -51,8 +51,10 @@ type rows struct {
 	bytes   []byte
 	seen    []uint32 // by name of the dictionary: the row that had it last
 	row     uint32
-	own     []string // names of this row that the dictionary does not know
-	fields  uint64
+	own     []string    // names of this row that the dictionary does not know
+	spans   []fieldSpan // the fields of this row
+	order   []uint32
+	scratch []byte
 	cut     bool // something of this row was left out
 	oldest  int64
 	newest  int64
@@ -71,7 +73,7 @@ func (r *rows) reset(now time.Time, kept time.Duration) {
 // add appends an event as a row.
 func (r *rows) add(e *event.Event) {
 	r.row++
-	r.own, r.fields, r.cut = r.own[:0], 0, false
+	r.own, r.spans, r.cut = r.own[:0], r.spans[:0], false
 	begin := len(r.bytes)
 	b := binary.BigEndian.AppendUint32(r.bytes, r.account)
 	b = binary.BigEndian.AppendUint32(b, 0)
@@ -92,35 +94,47 @@ func (r *rows) add(e *event.Event) {
 	b = append(b, 0, 0) // the number of fields, below 2^14
 	r.bytes = b
 
-	r.text(columnPart, partKnown)
-	r.text(columnDataset, e.Kind)
-	r.text(event.Node.String(), r.node)
+	r.text(knownColumns.part, partKnown)
+	r.text(knownColumns.dataset, e.Kind)
+	r.text(knownColumns.byName[event.Node], r.node)
 	r.seen[event.Node] = r.row
-	r.uint(columnSequence, e.Sequence)
-	r.uint(columnSeverity, uint64(e.Severity))
+	r.uint(knownColumns.sequence, e.Sequence)
+	r.uint(knownColumns.severity, uint64(e.Severity))
 	if e.Ingest != 0 && e.Ingest != at {
-		r.name(columnIngested)
-		r.value(func(b []byte) []byte { return time.Unix(0, e.Ingest).UTC().AppendFormat(b, time.RFC3339Nano) })
+		r.time(knownColumns.ingested, e.Ingest)
 	}
 	if claimed {
-		r.name(event.TimeClaimed.String())
+		r.time(knownColumns.byName[event.TimeClaimed], e.Time)
 		r.seen[event.TimeClaimed] = r.row
-		r.value(func(b []byte) []byte { return e.When().AppendFormat(b, time.RFC3339Nano) })
 	}
 	if r.seal != nil {
 		r.seal.Start(e)
 	}
 	r.addFields(e, begin)
-	if listWords(&r.words, r.bytes[count+2:]) {
-		r.name(logsql.WordsField)
-		r.value(r.words.Append)
+	r.addWords()
+	r.bytes[count], r.bytes[count+1] = byte(len(r.spans))|0x80, byte(len(r.spans)>>7)
+	if len(r.own) == 0 {
+		r.sortFields()
+		return
 	}
-	r.bytes[count], r.bytes[count+1] = byte(r.fields)|0x80, byte(r.fields>>7)
-	if len(r.own) > 0 {
-		fields := r.bytes[count+2:]
-		part := r.streams.part(e.Kind, e.Text(event.Sender), fields)
-		copy(r.bytes[stream+1+partOffset:], part)
-		copy(fields[partOffset:], part)
+	fields := r.bytes[count+2:]
+	part := r.streams.part(e.Kind, e.Text(event.Sender), fields)
+	copy(r.bytes[stream+1+partOffset:], part)
+	copy(fields[partOffset:], part)
+}
+
+// addWords does for the row in hand what listWords does, without reading values that can have no such word.
+func (r *rows) addWords() {
+	r.words.Reset()
+	for _, s := range r.spans {
+		if !s.noWords {
+			value, _ := cutText(r.bytes[s.value:])
+			r.words.Add(value)
+		}
+	}
+	if !r.words.Empty() {
+		r.name(knownColumns.words)
+		r.value(r.words.Append)
 	}
 }
 
@@ -142,11 +156,11 @@ func (r *rows) addFields(e *event.Event, begin int) {
 	fields := e.Fields()
 	for i := 0; i < len(fields); {
 		f, end := &fields[i], e.End(i)
-		if r.fields >= fieldsMax || len(r.own) >= fieldsMax {
+		if len(r.spans) >= fieldsMax || len(r.own) >= fieldsMax {
 			r.cut = true
 			break
 		}
-		size, count := len(r.bytes), r.fields
+		size, count := len(r.bytes), len(r.spans)
 		if f.Name() == event.EventTruncated {
 			r.cut = r.cut || string(e.AppendValue(nil, f)) == "true"
 		} else if r.first(e, f) {
@@ -157,12 +171,12 @@ func (r *rows) addFields(e *event.Event, begin int) {
 			}
 		}
 		if len(r.bytes)-begin > rowBytesMax {
-			r.bytes, r.fields, r.cut = r.bytes[:size], count, true
+			r.bytes, r.spans, r.cut = r.bytes[:size], r.spans[:count], true
 		}
 		i = end
 	}
 	if r.cut {
-		r.text(event.EventTruncated.String(), "true")
+		r.text(knownColumns.byName[event.EventTruncated], "true")
 	}
 }
 
@@ -173,11 +187,7 @@ func (r *rows) first(e *event.Event, f *event.Field) bool {
 			return false
 		}
 		r.seen[n] = r.row
-		if n == event.Message {
-			r.name(columnMessage)
-		} else {
-			r.name(n.String())
-		}
+		r.name(knownColumns.byName[n])
 		return true
 	}
 	name := e.NameOf(f)
@@ -193,7 +203,9 @@ func (r *rows) first(e *event.Event, f *event.Field) bool {
 		return false
 	}
 	r.own = append(r.own, name)
-	r.name(name)
+	from := len(r.bytes)
+	r.bytes = text(r.bytes, name)
+	r.spans = append(r.spans, fieldSpan{from: from, value: len(r.bytes)})
 	return true
 }
 
@@ -214,20 +226,32 @@ func clip(s string, most int) string {
 	return s[:most]
 }
 
-func (r *rows) name(s string) {
-	r.fields++
-	r.bytes = text(r.bytes, s)
+// name begins a field.
+func (r *rows) name(c rankedName) {
+	r.spans = append(r.spans, fieldSpan{rank: c.rank, from: len(r.bytes), value: len(r.bytes) + len(c.encoded)})
+	r.bytes = append(r.bytes, c.encoded...)
 }
 
-func (r *rows) text(name, v string) {
-	r.name(name)
+// wordless writes the value of a number, an address or a time.
+func (r *rows) wordless(add func([]byte) []byte) {
+	r.spans[len(r.spans)-1].noWords = true
+	r.value(add)
+}
+
+func (r *rows) time(c rankedName, nanos int64) {
+	r.name(c)
+	r.wordless(func(b []byte) []byte { return time.Unix(0, nanos).UTC().AppendFormat(b, time.RFC3339Nano) })
+}
+
+func (r *rows) text(c rankedName, v string) {
+	r.name(c)
 	r.bytes = text(r.bytes, v)
 }
 
-func (r *rows) uint(name string, v uint64) {
+func (r *rows) uint(c rankedName, v uint64) {
 	if v != 0 {
-		r.name(name)
-		r.value(func(b []byte) []byte { return strconv.AppendUint(b, v, 10) })
+		r.name(c)
+		r.wordless(func(b []byte) []byte { return strconv.AppendUint(b, v, 10) })
 	}
 }
 
@@ -242,7 +266,7 @@ func (r *rows) one(e *event.Event, f *event.Field) {
 	}
 	switch {
 	case raw == nil:
-		r.value(func(b []byte) []byte { return e.AppendValue(b, f) })
+		r.wordless(func(b []byte) []byte { return e.AppendValue(b, f) })
 	case r.seal != nil:
 		r.value(func(b []byte) []byte { return r.seal.Text(b, f.Name(), raw) })
 	default:
@@ -295,7 +319,8 @@ func (r *rows) list(b []byte, e *event.Event, items []event.Field) []byte {
 			b = append(b, ',')
 		}
 		if raw := e.Raw(&items[i]); raw != nil && r.seal != nil {
-			b = jsontext.Text(b, r.seal.Text(nil, items[i].Name(), raw))
+			r.scratch = r.seal.Text(r.scratch[:0], items[i].Name(), raw)
+			b = jsontext.Text(b, r.scratch)
 		} else {
 			b = e.AppendJSONValue(b, &items[i])
 		}

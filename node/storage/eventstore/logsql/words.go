@@ -35,26 +35,54 @@ type Words struct {
 // Reset begins a row.
 func (w *Words) Reset() { w.hashes, w.scan = w.hashes[:0], false }
 
+// What a byte is to a word.
+const (
+	inWord = 1 << iota
+	lowerCase
+	upperCase
+	notASCII
+)
+
+// byteKinds is never written.
+var byteKinds = func() (kinds [256]uint8) {
+	for c := range kinds {
+		switch {
+		case c >= utf8.RuneSelf:
+			kinds[c] = notASCII
+		case c >= 'a' && c <= 'z':
+			kinds[c] = inWord | lowerCase
+		case c >= 'A' && c <= 'Z':
+			kinds[c] = inWord | upperCase
+		case asciiWord(byte(c)):
+			kinds[c] = inWord
+		}
+	}
+	return kinds
+}()
+
 // Add reads a value of the row as it is stored.
 func (w *Words) Add(value []byte) {
+	var all uint8
+	for _, c := range value {
+		all |= byteKinds[c]
+	}
+	if all&notASCII == 0 && all&(lowerCase|upperCase) != lowerCase|upperCase {
+		return
+	}
 	for i := 0; i < len(value) && !w.scan; {
-		if !asciiWord(value[i]) {
-			w.scan = value[i] >= utf8.RuneSelf && (startsWith(value[i:], kelvin) || startsWith(value[i:], longS))
+		first := byteKinds[value[i]]
+		if first&inWord == 0 {
+			w.scan = first == notASCII && (startsWith(value[i:], kelvin) || startsWith(value[i:], longS))
 			i++
 			continue
 		}
-		begin, lower, upper, laterUpper := i, false, false, false
-		for ; i < len(value); i++ {
-			if c := value[i]; c >= 'a' && c <= 'z' {
-				lower = true
-			} else if c >= 'A' && c <= 'Z' {
-				upper, laterUpper = true, i > begin
-			} else if (c < '0' || c > '9') && c != '_' {
-				break
-			}
+		begin, later := i, uint8(0)
+		for i++; i < len(value) && byteKinds[value[i]]&inWord != 0; i++ {
+			later |= byteKinds[value[i]]
 		}
+		letters := (first | later) & (lowerCase | upperCase)
 		joined := begin > 0 && value[begin-1] >= utf8.RuneSelf || i < len(value) && value[i] >= utf8.RuneSelf
-		if lower && laterUpper || joined && (lower || upper) {
+		if letters&lowerCase != 0 && later&upperCase != 0 || joined && letters != 0 {
 			if sum := wordHash(value[begin:i]); !slices.Contains(w.hashes, sum) {
 				w.hashes = append(w.hashes, sum)
 				w.scan = len(w.hashes) > wordsMax

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"syscall"
 	"time"
 
 	"github.com/VictoriaMetrics/VictoriaLogs/app/vlinsert/insertutil"
@@ -39,8 +40,10 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 	vlstorage.Init()
 	defer vlstorage.Stop()
 	insertutil.SetLogRowsStorage(&vlstorage.Storage{})
+	blocks := newBlockBuffer(storePart, *insertutil.DefaultMsgValue, bufferAge)
+	defer blocks.close()
 
-	server := &http.Server{Handler: handler(), ReadHeaderTimeout: 10 * time.Second}
+	server := &http.Server{Handler: handler(blocks), ReadHeaderTimeout: 10 * time.Second}
 	ended := make(chan error, 1)
 	go func() { ended <- server.Serve(listener) }()
 	if _, err := io.WriteString(stdout, "ready\n"); err != nil {
@@ -84,9 +87,10 @@ func listen(socket string) (net.Listener, error) {
 }
 
 // handler is the table of what is served.
-func handler() http.Handler {
+func handler(blocks *blockBuffer) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("/internal/insert", internalinsert.RequestHandler)
+	mux.HandleFunc("POST /insert/blocks", insertHandler(blocks))
 	for path, serve := range map[string]func(context.Context, http.ResponseWriter, *http.Request){
 		"/select/logsql/query":        logsql.ProcessQueryRequest,
 		"/select/logsql/hits":         logsql.ProcessHitsRequest,
@@ -98,10 +102,20 @@ func handler() http.Handler {
 		})
 	}
 	mux.HandleFunc("/internal/", func(w http.ResponseWriter, r *http.Request) {
+		blocks.flush() // flushes, merges and snapshots cover every row that was taken
 		if !vlstorage.RequestHandler(w, r) {
 			http.NotFound(w, r)
 		}
 	})
-	mux.HandleFunc("/metrics", func(w http.ResponseWriter, _ *http.Request) { appmetrics.WritePrometheusMetrics(w) })
+	mux.HandleFunc("/metrics", writeMetrics)
 	return mux
+}
+
+// writeMetrics adds the CPU time of this moment to the engine's metrics, which are up to a second old.
+func writeMetrics(w http.ResponseWriter, _ *http.Request) {
+	var u syscall.Rusage
+	if syscall.Getrusage(syscall.RUSAGE_SELF, &u) == nil {
+		fmt.Fprintf(w, "engine_cpu_seconds_total %g\n", time.Duration(u.Utime.Nano()+u.Stime.Nano()).Seconds())
+	}
+	appmetrics.WritePrometheusMetrics(w)
 }

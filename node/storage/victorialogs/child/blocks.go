@@ -1,0 +1,203 @@
+package child
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/VictoriaMetrics/VictoriaLogs/lib/logstorage"
+)
+
+const (
+	// blockBytes is the size, as logstorage.EstimatedJSONRowLen counts, from which the engine regards a block as full.
+	blockBytes = 2 << 20
+	// bufferAge is how long a row waits for its block to fill. It takes the place of the engine's own buffer, which holds rows as long.
+	bufferAge = time.Second
+	// bufferedMax limits the memory of the rows of all streams together.
+	bufferedMax = 24 << 20
+	chunkBytes  = 32 << 10
+)
+
+// blockBuffer gives rows to the engine in full blocks of one stream. The engine by itself cuts a part from whatever came last, so that every stream has a
+// short block in it, and each merge decodes, tokenizes and compresses those again. Full blocks are only copied.
+type blockBuffer struct {
+	store      func(*logstorage.LogRows) // makes a searchable part of the rows
+	defaultMsg string
+	age        time.Duration
+	chunks     sync.Pool // *[chunkBytes]byte
+
+	mu       sync.Mutex
+	streams  map[string]*streamRows // by stream tags
+	buffered int
+	timer    *time.Timer // runs while there are streams
+	closed   bool
+	row      logstorage.InsertRow
+	rows     *logstorage.LogRows // kept while the timer runs: it grows to several MB
+}
+
+// streamRows are the waiting rows of a stream, encoded as they were sent.
+type streamRows struct {
+	chunks [][]byte
+	size   int       // as the engine counts
+	since  time.Time // when the first of them came
+	busy   bool      // the rows before them filled a block
+}
+
+func newBlockBuffer(store func(*logstorage.LogRows), defaultMsg string, age time.Duration) *blockBuffer {
+	b := &blockBuffer{store: store, defaultMsg: defaultMsg, age: age, streams: map[string]*streamRows{}}
+	b.chunks.New = func() any { return new([chunkBytes]byte) }
+	return b
+}
+
+// add takes the rows of a request. Those before a malformed one stay taken.
+func (b *blockBuffer) add(body []byte) error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.closed {
+		return errClosed
+	}
+	now, row := time.Now(), logstorage.GetInsertRow()
+	defer logstorage.PutInsertRow(row)
+	for n := 0; len(body) > 0; n++ {
+		rest, err := b.read(row, body)
+		if err != nil {
+			return fmt.Errorf("read row %d: %w", n, err)
+		}
+		s := b.streams[row.StreamTagsCanonical]
+		if s == nil {
+			s = &streamRows{}
+			b.streams[strings.Clone(row.StreamTagsCanonical)] = s
+		}
+		if s.size == 0 {
+			s.since = now
+		}
+		b.keep(s, body[:len(body)-len(rest)])
+		if s.size += logstorage.EstimatedJSONRowLen(row.Fields); s.size >= blockBytes {
+			b.write(s)
+			s.busy = true
+		}
+		if b.buffered > bufferedMax {
+			b.flushLocked(func(*streamRows) bool { return true })
+		}
+		if b.timer == nil {
+			b.timer = time.AfterFunc(b.age, b.expire)
+		}
+		body = rest
+	}
+	return nil
+}
+
+// read decodes the first row of src. It adds the default message in front, where the engine sorts it; the engine would add it at the end.
+func (b *blockBuffer) read(row *logstorage.InsertRow, src []byte) (rest []byte, err error) {
+	if rest, err = row.UnmarshalInplace(src); err != nil {
+		return nil, err
+	}
+	if !slices.ContainsFunc(row.Fields, func(f logstorage.Field) bool { return f.Name == "_msg" || f.Name == "" }) {
+		row.Fields = slices.Insert(row.Fields, 0, logstorage.Field{Value: b.defaultMsg})
+	}
+	return rest, nil
+}
+
+// keep copies an encoded row. A row never spans two chunks.
+func (b *blockBuffer) keep(s *streamRows, row []byte) {
+	if n := len(s.chunks); n > 0 && len(row) <= cap(s.chunks[n-1])-len(s.chunks[n-1]) {
+		s.chunks[n-1] = append(s.chunks[n-1], row...)
+		return
+	}
+	var chunk []byte
+	if len(row) <= chunkBytes {
+		chunk = b.chunks.Get().(*[chunkBytes]byte)[:0]
+	}
+	chunk = append(chunk, row...)
+	s.chunks, b.buffered = append(s.chunks, chunk), b.buffered+cap(chunk)
+}
+
+// write makes one part of the rows of some streams, and empties them.
+func (b *blockBuffer) write(streams ...*streamRows) {
+	if b.rows == nil {
+		b.rows = logstorage.GetLogRows(nil, nil, nil, nil, b.defaultMsg)
+	}
+	rows := b.rows
+	defer rows.ResetKeepSettings()
+	for _, s := range streams {
+		for _, chunk := range s.chunks {
+			for rest := chunk; len(rest) > 0; {
+				rest, _ = b.read(&b.row, rest) // add has read it once
+				rows.MustAddInsertRow(&b.row)
+			}
+			if b.buffered -= cap(chunk); cap(chunk) == chunkBytes {
+				b.chunks.Put((*[chunkBytes]byte)(chunk[:chunkBytes]))
+			}
+		}
+		clear(s.chunks)
+		s.chunks, s.size = s.chunks[:0], 0
+	}
+	b.row.Reset()
+	if rows.RowsCount() > 0 {
+		b.store(rows)
+	}
+}
+
+// flushLocked writes the chosen streams and forgets them. Short blocks share parts of about the size of a full one.
+func (b *blockBuffer) flushLocked(chosen func(*streamRows) bool) {
+	var part []*streamRows
+	size := 0
+	for tags, s := range b.streams {
+		if !chosen(s) {
+			continue
+		}
+		delete(b.streams, tags)
+		if part, size = append(part, s), size+s.size; size >= blockBytes {
+			b.write(part...)
+			part, size = part[:0], 0
+		}
+	}
+	if len(part) > 0 {
+		b.write(part...)
+	}
+}
+
+// expire writes the rows that have waited long enough, and with them those of the other quiet streams, so that these make few parts.
+func (b *blockBuffer) expire() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	now := time.Now()
+	due := func(s *streamRows) bool { return now.Sub(s.since) >= b.age }
+	for _, s := range b.streams {
+		if due(s) {
+			b.flushLocked(func(s *streamRows) bool { return due(s) || !s.busy })
+			break
+		}
+	}
+	if len(b.streams) == 0 {
+		if b.rows != nil {
+			logstorage.PutLogRows(b.rows)
+		}
+		b.timer, b.rows = nil, nil
+		return
+	}
+	oldest := now
+	for _, s := range b.streams {
+		if s.since.Before(oldest) {
+			oldest = s.since
+		}
+	}
+	b.timer.Reset(time.Until(oldest.Add(b.age)))
+}
+
+// flush makes every row searchable.
+func (b *blockBuffer) flush() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.flushLocked(func(*streamRows) bool { return true })
+}
+
+// close flushes. The buffer takes nothing afterwards, so the storage may close.
+func (b *blockBuffer) close() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.closed = true
+	b.flushLocked(func(*streamRows) bool { return true })
+}

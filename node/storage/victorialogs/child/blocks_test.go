@@ -1,0 +1,158 @@
+package child
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/VictoriaMetrics/VictoriaLogs/lib/logstorage"
+)
+
+// partLog records what a blockBuffer stores.
+type partLog struct {
+	mu    sync.Mutex
+	parts []map[string]int // size by stream, as the engine counts
+	rows  []string
+}
+
+func (l *partLog) store(rows *logstorage.LogRows) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	part := map[string]int{}
+	rows.ForEachRow(func(_ uint64, r *logstorage.InsertRow) {
+		part[strings.Clone(r.Fields[1].Value)] += logstorage.EstimatedJSONRowLen(r.Fields)
+		l.rows = append(l.rows, fmt.Sprint(r.Fields[0].Value, " ", r.Fields[1].Value, " ", r.Timestamp))
+	})
+	l.parts = append(l.parts, part)
+}
+
+func (l *partLog) counts() (parts, rows int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return len(l.parts), len(l.rows)
+}
+
+func appendRow(body []byte, stream string, number, size int) []byte {
+	tags := logstorage.GetStreamTags()
+	defer logstorage.PutStreamTags(tags)
+	tags.Add("dataset", stream)
+	row := logstorage.InsertRow{
+		StreamTagsCanonical: string(tags.MarshalCanonical(nil)), Timestamp: int64(number),
+		Fields: []logstorage.Field{{Name: "dataset", Value: stream}, {Name: "text", Value: strings.Repeat("x", size)}},
+	}
+	return row.Marshal(body)
+}
+
+func TestBusyStreamsAreStoredInFullBlocks(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var log partLog
+		b := newBlockBuffer(log.store, "-", bufferAge)
+		var want []string
+		for request := range 30 { // three seconds
+			var body []byte
+			for i := range 100 {
+				stream, size := []string{"flow", "dns"}[i%2], 10_000
+				if i == 99 {
+					stream, size = "rare", 2*chunkBytes
+				}
+				body = appendRow(body, stream, request*100+i, size)
+				want = append(want, fmt.Sprint("- ", stream, " ", request*100+i))
+			}
+			if err := b.add(body); err != nil {
+				t.Fatal(err)
+			}
+			clear(body) // the caller's again
+			<-time.After(bufferAge / 10)
+		}
+		synctest.Wait()
+		rare := 0
+		for _, part := range log.parts {
+			if part["rare"] > 0 {
+				rare++
+			}
+			for _, stream := range []string{"flow", "dns"} {
+				if size := part[stream]; size > 0 && (len(part) > 1 || size < blockBytes || size > blockBytes+10_100) {
+					t.Errorf("a part is not one full block: %v", part)
+				}
+			}
+		}
+		if rare < 2 || rare > 3 {
+			t.Errorf("the quiet stream is in %d parts, want one a second", rare)
+		}
+		b.close()
+		slices.Sort(want)
+		if slices.Sort(log.rows); !slices.Equal(log.rows, want) {
+			t.Errorf("%d rows were stored, of %d, or others", len(log.rows), len(want))
+		}
+		if err := b.add(appendRow(nil, "flow", 1, 1)); !errors.Is(err, errClosed) || b.buffered != 0 {
+			t.Errorf("after close: %v, %d bytes held", err, b.buffered)
+		}
+	})
+}
+
+func TestNoRowWaitsLongerThanTheBufferAge(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var log partLog
+		b := newBlockBuffer(log.store, "-", bufferAge)
+		add := func(stream string, sizes ...int) {
+			for _, size := range sizes {
+				if err := b.add(appendRow(nil, stream, 1, size)); err != nil {
+					t.Fatal(err)
+				}
+			}
+		}
+		after := func(d time.Duration, want int) {
+			t.Helper()
+			<-time.After(d)
+			synctest.Wait()
+			if _, rows := log.counts(); rows != want {
+				t.Fatalf("%d rows stored, want %d", rows, want)
+			}
+		}
+		add("quiet", 1)
+		after(bufferAge/2, 0)
+		add("busy", blockBytes/2, blockBytes/2, 1)
+		after(0, 2)
+		after(bufferAge/2, 3)
+		after(bufferAge/2, 4)
+		add("quiet", 1) // the timer had stopped
+		after(bufferAge, 5)
+		add("quiet", 1)
+		b.flush()
+		after(0, 6)
+	})
+}
+
+func TestManyStreamsStayWithinTheMemoryLimit(t *testing.T) {
+	var log partLog
+	b := newBlockBuffer(log.store, "-", time.Hour)
+	const streams = 2 * bufferedMax / chunkBytes
+	for i := range streams {
+		if err := b.add(appendRow(nil, strconv.Itoa(i), i, 1)); err != nil || b.buffered > bufferedMax {
+			t.Fatalf("stream %d: %v, %d bytes held", i, err, b.buffered)
+		}
+	}
+	b.close()
+	if parts, rows := log.counts(); rows != streams || parts != 2 {
+		t.Errorf("%d rows in %d parts, want %d in 2", rows, parts, streams)
+	}
+}
+
+func TestAMalformedRowIsRefusedByNumber(t *testing.T) {
+	var log partLog
+	b := newBlockBuffer(log.store, "-", time.Hour)
+	body := appendRow(appendRow(nil, "flow", 1, 10), "flow", 2, 10)
+	if err := b.add(body[:len(body)-1]); err == nil || !strings.Contains(err.Error(), "row 1") {
+		t.Errorf("a request that is cut off: %v", err)
+	}
+	b.close()
+	if !slices.Equal(log.rows, []string{"- flow 1"}) {
+		t.Errorf("stored: %v", log.rows)
+	}
+}

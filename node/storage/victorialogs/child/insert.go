@@ -1,0 +1,56 @@
+package child
+
+import (
+	"bytes"
+	"errors"
+	"net/http"
+	"net/url"
+	"sync"
+
+	"github.com/VictoriaMetrics/VictoriaLogs/app/vlinsert/insertutil"
+	"github.com/VictoriaMetrics/VictoriaLogs/app/vlstorage"
+	"github.com/VictoriaMetrics/VictoriaLogs/lib/logstorage"
+)
+
+// requestMax limits the body of an insert, as the engine does.
+const requestMax = 64 << 20
+
+var errClosed = errors.New("the engine is stopping")
+
+// insertHandler takes what the engine's /internal/insert takes, and answers with the same statuses.
+func insertHandler(blocks *blockBuffer) http.HandlerFunc {
+	bodies := sync.Pool{New: func() any { return &bytes.Buffer{} }}
+	return func(w http.ResponseWriter, r *http.Request) {
+		if err := insertutil.CanWriteData(); err != nil {
+			http.Error(w, err.Error(), http.StatusTooManyRequests)
+			return
+		}
+		body := bodies.Get().(*bytes.Buffer)
+		defer bodies.Put(body)
+		body.Reset()
+		body.Grow(int(min(max(r.ContentLength, 0), requestMax)) + bytes.MinRead)
+		_, err := body.ReadFrom(http.MaxBytesReader(w, r.Body, requestMax))
+		if err == nil {
+			err = blocks.add(body.Bytes())
+		}
+		switch {
+		case errors.Is(err, errClosed):
+			http.Error(w, err.Error(), http.StatusServiceUnavailable)
+		case err != nil:
+			http.Error(w, err.Error(), http.StatusBadRequest)
+		}
+	}
+}
+
+// storePart makes a part of the rows at once. Left in the engine's buffer, they would be mixed with the next and cut differently.
+func storePart(rows *logstorage.LogRows) {
+	(&vlstorage.Storage{}).MustAddRows(rows)
+	vlstorage.RequestHandler(noAnswer{}, &http.Request{Method: http.MethodPost, URL: &url.URL{Path: "/internal/force_flush"}, Form: url.Values{}})
+}
+
+// noAnswer lets the engine's handler be called as a function: it exports no other way to flush.
+type noAnswer struct{}
+
+func (noAnswer) Header() http.Header         { return http.Header{} }
+func (noAnswer) Write(b []byte) (int, error) { return len(b), nil }
+func (noAnswer) WriteHeader(int)             {}

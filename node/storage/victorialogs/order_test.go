@@ -1,0 +1,62 @@
+package victorialogs
+
+import (
+	"maps"
+	"net"
+	"net/netip"
+	"slices"
+	"testing"
+	"time"
+
+	"fengsui/capture/event"
+	"fengsui/node/storage/eventstore/logsql"
+)
+
+func TestRowsOfTheDictionaryAreInTheEnginesOrder(t *testing.T) {
+	now := time.Now()
+	var e event.Event
+	e.Reset("http", now)
+	e.Sequence = 7
+	e.Str(event.UserAgentOriginal, "sqlMap/1.7")
+	e.Addr(event.SourceIP, netip.MustParseAddr("2001:db8::a"))
+	e.MAC(event.SourceMAC, net.HardwareAddr{0xaa, 1, 2, 3, 4, 5})
+	e.Str(event.Message, "用户admin登录")
+	e.Uint(event.DestinationPort, 80)
+	e.Strs(event.DNSAnswersData, []string{"a", "bC"})
+	r := rows{node: "440106/n1", streams: newStreams()}
+	r.reset(now, RetentionMin)
+	r.add(&e)
+
+	_, rest := cutText(r.bytes[8:])
+	fields := rest[8+2:]
+	var names []string
+	got := map[string]string{}
+	var others []byte
+	for len(fields) > 0 {
+		var name, value []byte
+		name, fields = cutText(fields)
+		value, fields = cutText(fields)
+		names, got[string(name)] = append(names, string(name)), string(value)
+		if string(name) != logsql.WordsField {
+			others = text(text(others, string(name)), string(value))
+		}
+	}
+	if names[0] != columnMessage || !slices.IsSorted(names[1:]) {
+		t.Errorf("order: %v", names)
+	}
+	var words logsql.Words
+	listWords(&words, others)
+	listed, all := []rune(got[logsql.WordsField]), []rune(string(words.Append(nil)))
+	slices.Sort(listed)
+	if slices.Sort(all); len(all) != 3*2+2 || !slices.Equal(listed, all) {
+		t.Errorf("words: %q, but all values have %q", string(listed), string(all))
+	}
+	delete(got, logsql.WordsField)
+	want := map[string]string{
+		columnMessage: "用户admin登录", columnPart: partKnown, columnDataset: "http", columnSequence: "7", "fengsui.node": "440106/n1", "destination.port": "80",
+		"user_agent.original": "sqlMap/1.7", "source.ip": "2001:db8::a", "source.mac": "aa:01:02:03:04:05", "dns.answers.data": `["a","bC"]`,
+	}
+	if !maps.Equal(got, want) {
+		t.Errorf("fields: %v", got)
+	}
+}
