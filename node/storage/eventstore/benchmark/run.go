@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"fengsui/capture/event"
+	"fengsui/federation/task"
 	"fengsui/node/storage/victorialogs"
 )
 
@@ -54,6 +55,9 @@ const (
 	roundsMax = 50 // of quick questions
 	enough    = time.Second
 	spare     = event.ClassLog // whose storage takes the prepared requests
+
+	engineCPU  = "engine_cpu_seconds_total"
+	metricsAge = 1100 * time.Millisecond // the engine repeats its other metrics for a second
 )
 
 // Run measures.
@@ -118,11 +122,17 @@ func (m *measurement) insert(ctx context.Context) error {
 	r := &m.result
 	r.PerSecond = float64(m.Rows) / took.Seconds()
 	r.SenderMicros = (processorTime() - cpu - encoding).Seconds() * 1e6 / float64(m.Rows)
-	used, err := m.store.Metric(ctx, event.ClassTraffic, "process_cpu_seconds_total")
+	m.Progress("merging")
+	for _, c := range []event.Class{event.ClassTraffic, spare} {
+		if err := m.settle(ctx, c); err != nil {
+			return err
+		}
+	}
+	used, err := m.store.Metric(ctx, event.ClassTraffic, engineCPU)
 	if err != nil {
 		return err
 	}
-	alone, err := m.store.Metric(ctx, spare, "process_cpu_seconds_total")
+	alone, err := m.store.Metric(ctx, spare, engineCPU)
 	r.EngineMicros = used * 1e6 / float64(m.Rows)
 	r.InsertRatio = (r.EngineMicros + encoding.Seconds()*1e6/float64(twice)) / (alone * 1e6 / float64(twice))
 	return err
@@ -134,29 +144,33 @@ func processorTime() time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// size merges what was written, as the engine does by itself in time, and counts its bytes.
-func (m *measurement) size(ctx context.Context) (err error) {
-	m.Progress("merging")
-	if err := m.store.Bare(ctx, event.ClassTraffic, "/internal/force_flush", nil, nil); err != nil {
+// settle waits until a storage has written all its rows to disk and has ended the merges that it starts by itself. During a merge, rows are on disk twice.
+func (m *measurement) settle(ctx context.Context, c event.Class) error {
+	if err := m.store.Flush(ctx, c); err != nil {
 		return err
 	}
-	if err := m.store.Bare(ctx, event.ClassTraffic, "/internal/force_merge", url.Values{}, nil); err != nil {
-		return err
-	}
-	for quiet := 0; quiet < 3; {
-		select {
-		case <-ctx.Done():
+	for quiet := 0; quiet < 2; {
+		if !task.Sleep(ctx, metricsAge) {
 			return context.Cause(ctx)
-		case <-time.After(300 * time.Millisecond):
 		}
-		n, err := m.store.Metric(ctx, event.ClassTraffic, "vl_active_force_merges")
-		if err != nil {
-			return err
-		}
-		if quiet++; n > 0 {
-			quiet = 0
+		quiet++
+		for _, name := range []string{
+			`vl_storage_parts{type="storage/inmemory"}`, `vl_active_merges{type="storage/small"}`, `vl_active_merges{type="storage/big"}`,
+		} {
+			n, err := m.store.Metric(ctx, c, name)
+			if err != nil {
+				return err
+			}
+			if n > 0 {
+				quiet = 0
+			}
 		}
 	}
+	return nil
+}
+
+// size counts the bytes on disk as the engine leaves them: a node forces no merge.
+func (m *measurement) size(ctx context.Context) (err error) {
 	var bytes int64
 	err = filepath.WalkDir(filepath.Join(m.Dir, "events", "data"), func(_ string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
@@ -192,7 +206,7 @@ func (m *measurement) ask(ctx context.Context) error {
 		var found uint64
 		var cpu float64
 		for first := time.Now(); len(ours) <= rounds || len(ours) <= roundsMax && time.Since(first) < enough; {
-			before, err := m.store.Metric(ctx, event.ClassTraffic, "process_cpu_seconds_total")
+			before, err := m.store.Metric(ctx, event.ClassTraffic, engineCPU)
 			if err != nil {
 				return err
 			}
@@ -202,7 +216,7 @@ func (m *measurement) ask(ctx context.Context) error {
 				return fmt.Errorf("%s: %w", q.name, err)
 			}
 			ours, found = append(ours, time.Since(began)), n
-			after, err := m.store.Metric(ctx, event.ClassTraffic, "process_cpu_seconds_total")
+			after, err := m.store.Metric(ctx, event.ClassTraffic, engineCPU)
 			if err != nil {
 				return err
 			}
