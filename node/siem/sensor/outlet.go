@@ -15,6 +15,12 @@ import (
 	"fengsui/node/storage/ingest"
 )
 
+// The records of a file that is read at full speed go to the intake in groups: one by one, each would cost a commit with its flushes.
+const (
+	groupAge     = 200 * time.Millisecond
+	groupRecords = 1024
+)
+
 // outlet is where the alerts of one source or replay go: through a fold into the intake.
 type outlet struct {
 	site  identity.Site
@@ -26,13 +32,16 @@ type outlet struct {
 	known alertcodec.Known
 
 	replayed string // name of a capture that is read with its own times; "" for all else
+	grouped  bool   // a file is read at full speed
 
 	raised  atomic.Uint64
 	emitted atomic.Uint64
 	total   *totals
 
-	mu   sync.Mutex // guards fold: workers of one source share it
-	fold *alert.Fold
+	mu    sync.Mutex // guards what follows: workers of one source share it
+	fold  *alert.Fold
+	group []ingest.Record
+	timer *time.Timer // runs while records are grouped
 }
 
 // totals count over all sources and replays since the start.
@@ -66,6 +75,11 @@ func (o *outlet) flush() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.fold.Flush()
+	o.putGroup()
+	if o.timer != nil {
+		o.timer.Stop()
+		o.timer = nil
+	}
 }
 
 // emit hands a folded alert on; called with mu held.
@@ -87,7 +101,41 @@ func (o *outlet) emit(a *alert.Alert) {
 	}
 	o.emitted.Add(1)
 	o.total.emitted.Add(1)
-	o.put(ingest.Record{Class: class, Record: r})
+	o.add(ingest.Record{Class: class, Record: r})
+}
+
+// add passes a record on, at once unless another has just gone; called with mu held.
+func (o *outlet) add(r ingest.Record) {
+	if o.timer != nil {
+		if o.group = append(o.group, r); len(o.group) >= groupRecords {
+			o.putGroup()
+		}
+		return
+	}
+	o.put(r)
+	if o.grouped {
+		o.timer = time.AfterFunc(groupAge, o.groupIsOld)
+	}
+}
+
+func (o *outlet) groupIsOld() {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if len(o.group) == 0 {
+		o.timer = nil
+		return
+	}
+	o.putGroup()
+	o.timer.Reset(groupAge)
+}
+
+// putGroup is called with mu held.
+func (o *outlet) putGroup() {
+	for _, r := range o.group {
+		o.put(r)
+	}
+	clear(o.group)
+	o.group = o.group[:0]
 }
 
 func (o *outlet) put(r ingest.Record) {

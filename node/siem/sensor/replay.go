@@ -92,6 +92,7 @@ func (s *Sensor) begin(ctx context.Context, r api.ReplayRequest, src source.Sour
 		src: src, job: &ingest.Job{}, state: "running",
 	}
 	j.out = newOutlet(ctx, s, j.job)
+	j.out.grouped = r.Speed <= 0
 	if !r.Rebase && !r.OwnTime {
 		j.out.replayed = filepath.Base(r.Path)
 	}

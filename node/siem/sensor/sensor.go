@@ -285,7 +285,7 @@ func (s *Sensor) runSource(ctx context.Context, w *watched) error {
 	}
 	out := newOutlet(ctx, s, job)
 	if w.Path != "" && w.Speed <= 0 {
-		out.replayed = w.Name
+		out.replayed, out.grouped = w.Name, true
 	}
 	w.set("running", nil, out, runs)
 	defer out.flush()
