@@ -1,0 +1,79 @@
+// Command linkpcap writes a capture with the mix of an office's link to the internet, for benchmarks: most bytes are in long TLS flows, each after its DNS
+// query; there is some plain HTTP, and one session in 500 is an attack. The same seed and size give the same file.
+package main
+
+import (
+	"bufio"
+	"encoding/binary"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"time"
+
+	"fengsui/capture/packettest"
+	"fengsui/capture/source"
+)
+
+const (
+	sessionsASecond = 50
+	pcapHeaderBytes = 24
+)
+
+func main() {
+	seed := flag.Uint64("seed", 1, "of the random numbers")
+	megabytes := flag.Int("mb", 440, "size of the capture, about")
+	flag.Parse()
+	if flag.NArg() != 1 || *megabytes < 1 {
+		fmt.Fprintln(os.Stderr, "usage: linkpcap [-seed N] [-mb N] FILE")
+		os.Exit(2)
+	}
+	if err := writeFile(flag.Arg(0), *seed, *megabytes*1e6); err != nil {
+		fmt.Fprintln(os.Stderr, "linkpcap:", err)
+		os.Exit(1)
+	}
+}
+
+// writeFile leaves no half capture under the name: make would take it for a whole one.
+func writeFile(name string, seed uint64, size int) error {
+	f, err := os.Create(name + ".part")
+	if err != nil {
+		return err
+	}
+	out := bufio.NewWriterSize(f, 1<<20)
+	if err := errors.Join(write(out, seed, size), out.Flush(), f.Close()); err != nil {
+		return err
+	}
+	return os.Rename(f.Name(), name)
+}
+
+// write begins sessions until their frames have the size, and writes the frames in the order of their times.
+func write(out io.Writer, seed uint64, size int) error {
+	if _, err := out.Write(packettest.NewCapture().Pcap(binary.LittleEndian, false)); err != nil {
+		return err
+	}
+	o := newOffice(seed)
+	var open [][]source.Frame // what is left of each session
+	for second, made := packettest.Start(), 0; made < size || len(open) > 0; second = second.Add(time.Second) {
+		for i := 0; i < sessionsASecond && made < size; i++ {
+			frames := o.session(second.Add(time.Duration(o.r.Int64N(int64(time.Second)))))
+			for _, f := range frames {
+				made += len(f.Data)
+			}
+			open = append(open, frames)
+		}
+		var due packettest.Capture
+		for i, frames := range open {
+			n, _ := slices.BinarySearchFunc(frames, second.Add(time.Second), func(f source.Frame, t time.Time) int { return f.Time.Compare(t) })
+			due.Frames, open[i] = append(due.Frames, frames[:n]...), frames[n:]
+		}
+		open = slices.DeleteFunc(open, func(frames []source.Frame) bool { return len(frames) == 0 })
+		slices.SortStableFunc(due.Frames, func(a, b source.Frame) int { return a.Time.Compare(b.Time) })
+		if _, err := out.Write(due.Pcap(binary.LittleEndian, false)[pcapHeaderBytes:]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
