@@ -1,0 +1,238 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+	"time"
+)
+
+const (
+	ringBytes = 32 << 20 // of Fengsui by default; Suricata gets as much
+	rateStep  = 1.1
+	rateMin   = 1000.0
+	// countMax is how long a contestant may take to account for a trial's packets. Suricata's counters are up to 4 seconds old.
+	countMax = 20 * time.Second
+)
+
+// counters are a contestant's, since its start.
+type counters struct {
+	read, dropped uint64 // packets
+	shed          uint64 // events and alerts
+}
+
+// listener is a contestant on a link of its own. It runs through all rounds.
+type listener struct {
+	*process
+	name, link string
+	count      func() (counters, error)
+	check      func() error // after the last round; may be nil
+
+	rate           float64 // where the next search begins
+	packets, mbits []float64
+	limited        bool // by the sender, in some round
+}
+
+// live finds the highest rate at which each contestant loses nothing.
+func (b *bench) live(ctx context.Context) error {
+	s, err := newSender(b.pcap, b.livePackets)
+	if err != nil {
+		return err
+	}
+	var all []*listener
+	for i, c := range []string{withNode, withBuiltin, withDetect, withSuricata} {
+		// One node is enough here, and the time is short: that with built-in detection, unless it was not asked for.
+		if !b.has(c) || c == withSuricata && b.suricata == nil || c == withNode && b.has(withBuiltin) {
+			continue
+		}
+		progress("live: starting %s", c)
+		l, err := b.listen(ctx, c, strconv.Itoa(i), s.mtu)
+		if err != nil {
+			return err
+		}
+		defer l.stop()
+		all = append(all, l)
+	}
+	for round := range b.rounds {
+		for _, l := range all {
+			best, limited, err := highestRate(l.rate, func(rate float64) (sent, float64, error) { return l.trial(ctx, s, b.livePackets, rate) })
+			if err != nil {
+				return fmt.Errorf("%s: %w", l.name, err)
+			}
+			progress("live, round %d: %s: %.0f packets/s", round+1, l.name, best.packets)
+			l.rate, l.packets, l.mbits, l.limited = best.packets, append(l.packets, best.packets), append(l.mbits, best.mbits), l.limited || limited
+		}
+	}
+	for _, l := range all {
+		if l.check != nil {
+			if err := l.check(); err != nil {
+				return err
+			}
+		}
+	}
+	fmt.Printf("\nThe highest rate, in steps of %.0f %%, at which the first %d packets cross a veth pair without a lost packet, event or alert. "+
+		"The sender shares the cores. A ring of %d MiB and a node's journal absorb part of so short a burst, so a sustained rate is lower.\n\n"+
+		"| contestant | packets/s | Mbit/s |\n|---|---|---|\n", 100*(rateStep-1), b.livePackets, ringBytes>>20)
+	for _, l := range all {
+		note := ""
+		if l.limited {
+			note = "; the sender was the limit"
+		}
+		fmt.Printf("| %s | %s%s | %s |\n", b.label(l.name), spread("%.0f", l.packets), note, spread("%.0f", l.mbits))
+	}
+	return nil
+}
+
+// highestRate steps up from a rate until a trial loses something, or down until one does not. From 0 it begins with what is kept of the sender's full speed.
+// A trial returns the share that was kept. limited means that the sender could go no faster.
+func highestRate(rate float64, trial func(rate float64) (sent, float64, error)) (best sent, limited bool, err error) {
+	for lost := false; ; {
+		got, kept, err := trial(rate)
+		switch {
+		case err != nil:
+			return sent{}, false, err
+		case kept < 1 && best.packets > 0:
+			return best, false, nil
+		case kept < 1 && rate == 0:
+			rate = max(got.packets*kept/rateStep, rateMin)
+		case kept < 1:
+			if lost, rate = true, got.packets/rateStep; rate < rateMin {
+				return sent{}, false, fmt.Errorf("it loses packets even at %.0f a second", got.packets)
+			}
+		case lost:
+			return got, false, nil
+		case rate == 0 || got.packets < 0.95*rate:
+			return slices.MaxFunc([]sent{best, got}, func(a, b sent) int { return int(a.packets - b.packets) }), true, nil
+		default:
+			best, rate = got, rate*rateStep
+		}
+	}
+}
+
+// trial sends once, and returns the share of the packets that was kept; it is below 1 also when events or alerts were shed.
+func (l *listener) trial(ctx context.Context, s *sender, packets int, rate float64) (got sent, kept float64, err error) {
+	before, err := l.count()
+	if err != nil {
+		return got, 0, err
+	}
+	if got, err = s.send(ctx, l.link, packets, rate); err != nil {
+		return got, 0, err
+	}
+	if err := l.untilIdle(ctx); err != nil {
+		return got, 0, err
+	}
+	now, ended := before, time.Now()
+	if waitErr := l.until(ctx, "it had counted the packets", 200*time.Millisecond, func() bool {
+		now, err = l.count()
+		return err != nil || now.read+now.dropped >= before.read+before.dropped+uint64(packets) || time.Since(ended) > countMax
+	}); waitErr != nil {
+		return got, 0, waitErr
+	}
+	kept = float64(now.read-before.read) / float64(packets)
+	if now.dropped > before.dropped || now.shed > before.shed {
+		kept = min(kept, 0.999)
+	}
+	return got, kept, err
+}
+
+// listen makes a veth pair, and starts a contestant on one end of it.
+func (b *bench) listen(ctx context.Context, contestant, number string, mtu int) (*listener, error) {
+	l, in := &listener{name: contestant, link: "send" + number}, "capture"+number
+	if err := ip(ctx, "link", "add", l.link, "type", "veth", "peer", "name", in); err != nil {
+		return nil, err
+	}
+	for _, end := range []string{l.link, in} { // without an address it sends nothing of its own
+		if err := ip(ctx, "link", "set", end, "mtu", strconv.Itoa(mtu), "addrgenmode", "none"); err != nil {
+			return nil, err
+		}
+		if err := ip(ctx, "link", "set", end, "up"); err != nil {
+			return nil, err
+		}
+	}
+	dir, err := os.MkdirTemp(b.dir, contestant)
+	if err != nil {
+		return nil, err
+	}
+	switch contestant {
+	case withDetect:
+		err = b.listenDetect(ctx, l, dir, in)
+	case withSuricata:
+		err = b.listenSuricata(ctx, l, dir, in, mtu)
+	default:
+		err = b.listenNode(ctx, l, in)
+	}
+	if err == nil {
+		err = l.untilIdle(ctx)
+	}
+	if err != nil && l.process != nil {
+		l.stop()
+	}
+	return l, err
+}
+
+func (b *bench) listenDetect(ctx context.Context, l *listener, dir, in string) error {
+	cmd, eve, err := b.detect(ctx, dir, "--interface", in, "--stats", "1")
+	if err != nil {
+		return err
+	}
+	defer eve.Close()
+	if l.process, err = start(cmd, dir); err != nil {
+		return err
+	}
+	l.count = func() (counters, error) {
+		said := l.said()
+		return counters{read: lastNumber(said, ", packets"), dropped: lastNumber(said, "dropped by kernel")}, nil
+	}
+	return l.untilSaid(ctx, "stats: ", nil)
+}
+
+func (b *bench) listenSuricata(ctx context.Context, l *listener, dir, in string, mtu int) (err error) {
+	// Suricata sizes its ring in frames of the largest size, each with a header.
+	const blockBytes, headerBytes = 1 << 20, 128
+	frame := mtu + ethernetBytes + 8
+	args := []string{"--af-packet=" + in, "--runmode", "workers", "--set", "default-packet-size=" + strconv.Itoa(frame)}
+	for _, setting := range []string{
+		"interface=" + in, "threads=1", "tpacket-v3=yes", "defrag=no", "block-size=" + strconv.Itoa(blockBytes),
+		"ring-size=" + strconv.Itoa(blockBytes/(frame+headerBytes)*(ringBytes/blockBytes)-1),
+	} {
+		args = append(args, "--set", "af-packet.0."+setting)
+	}
+	l.count = func() (counters, error) {
+		all := suricataCounter(dir, "capture.kernel_packets")
+		dropped := min(all, suricataCounter(dir, "capture.kernel_drops"))
+		return counters{read: all - dropped, dropped: dropped}, nil
+	}
+	l.process, err = b.suricata.start(ctx, dir, args...)
+	return err
+}
+
+func (b *bench) listenNode(ctx context.Context, l *listener, in string) error {
+	n, err := b.startNode(ctx, l.name == withBuiltin)
+	if err != nil {
+		return err
+	}
+	l.process = n.process
+	l.count = func() (counters, error) {
+		s, err := n.status(ctx)
+		c := counters{shed: s.shed()}
+		for _, source := range s.Capture {
+			c.read, c.dropped = c.read+source.Packets, c.dropped+source.Dropped
+		}
+		return c, err
+	}
+	l.check = func() error { // flows go on timing out, so there may be more
+		s, err := n.status(ctx)
+		if err != nil {
+			return err
+		}
+		return n.until(ctx, fmt.Sprintf("a search found its %d events", s.Events.Taken), time.Second, func() bool {
+			found, err := n.searchable(ctx)
+			return err == nil && found >= s.Events.Taken
+		})
+	}
+	return n.call(ctx, nil, "capture", "add", in, "workers=1")
+}

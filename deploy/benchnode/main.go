@@ -1,0 +1,174 @@
+//go:build linux
+
+// Command benchnode measures a whole node beside `fengsui detect` and Suricata: the CPU time for a replayed capture, and the highest rate of live traffic
+// without loss. It drives the built programs from outside, and prints Markdown. `make bench-node` runs it.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"os/signal"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"syscall"
+)
+
+// The contestants, as -contestants names them.
+const (
+	withDetect   = "detect"
+	withNode     = "node"
+	withBuiltin  = "builtin"
+	withSuricata = "suricata"
+)
+
+// inNamespace is set for the copy of this program that runs in its own network namespace.
+const inNamespace = "BENCHNODE_IN_NAMESPACE"
+
+// bench is what all parts share.
+type bench struct {
+	program, pcap, rules string
+	rounds, livePackets  int
+	parts, contestants   []string
+	suricata             *suricata // nil: not measured
+	dir                  string
+}
+
+func main() {
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	err := run(ctx)
+	stop()
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "benchnode:", err)
+		os.Exit(1)
+	}
+}
+
+func run(ctx context.Context) error {
+	b, err := readFlags()
+	if err != nil {
+		return err
+	}
+	if slices.Contains(b.parts, "live") && os.Getenv(inNamespace) == "" {
+		return runInNamespace(ctx)
+	}
+	if b.dir, err = os.MkdirTemp("", "benchnode"); err != nil {
+		return err
+	}
+	defer func() { _ = os.RemoveAll(b.dir) }()
+	if os.Getenv(inNamespace) != "" {
+		if err := ip(ctx, "link", "set", "lo", "up"); err != nil {
+			return err
+		}
+	}
+	if b.has(withSuricata) {
+		if b.suricata, err = findSuricata(ctx, b); err != nil {
+			return err
+		}
+	}
+	cpuinfo, _ := os.ReadFile("/proc/cpuinfo") // only for the heading
+	_, model, _ := strings.Cut(string(cpuinfo), "model name\t: ")
+	model, _, _ = strings.Cut(model, "\n")
+	fmt.Printf("%s, %d cores; %s with %s; one packet thread each. Median (range) of %d rounds, in which the contestants alternate.\n",
+		model, runtime.NumCPU(), filepath.Base(b.pcap), filepath.Base(b.rules), b.rounds)
+	for _, part := range b.parts {
+		measure := b.replay
+		if part == "live" {
+			measure = b.live
+		}
+		if err := measure(ctx); err != nil {
+			return fmt.Errorf("%s: %w", part, err)
+		}
+	}
+	return nil
+}
+
+func readFlags() (*bench, error) {
+	b := &bench{}
+	all := []string{withNode, withBuiltin, withDetect, withSuricata}
+	flag.StringVar(&b.program, "program", "bin/fengsui", "the built program")
+	flag.StringVar(&b.pcap, "pcap", "", "the capture: classic pcap, Ethernet")
+	flag.StringVar(&b.rules, "rules", "", "a rule file, or a .tar.gz of them")
+	flag.IntVar(&b.rounds, "rounds", 5, "how often each contestant is measured")
+	flag.IntVar(&b.livePackets, "live-packets", 300_000, "packets in one live trial")
+	parts := flag.String("parts", "replay,live", "what is measured")
+	contestants := flag.String("contestants", strings.Join(all, ","), "who is measured; Suricata only if SURICATA names it or it is on PATH")
+	flag.Parse()
+	if b.pcap == "" || b.rules == "" || b.rounds < 1 || b.livePackets < 1 {
+		return nil, errors.New("-pcap and -rules are required, and -rounds and -live-packets are at least 1")
+	}
+	var errs [2]error
+	b.parts, errs[0] = choices("parts", *parts, []string{"replay", "live"})
+	b.contestants, errs[1] = choices("contestants", *contestants, all)
+	err := errors.Join(errs[:]...)
+	for _, path := range []*string{&b.program, &b.pcap, &b.rules} {
+		if err == nil {
+			*path, err = filepath.Abs(*path)
+		}
+		if err == nil {
+			_, err = os.Stat(*path)
+		}
+	}
+	return b, err
+}
+
+func choices(name, list string, known []string) ([]string, error) {
+	words := strings.Split(list, ",")
+	for _, word := range words {
+		if !slices.Contains(known, word) {
+			return nil, fmt.Errorf("-%s: %q is not one of %s", name, word, strings.Join(known, ", "))
+		}
+	}
+	return words, nil
+}
+
+func (b *bench) has(contestant string) bool { return slices.Contains(b.contestants, contestant) }
+
+// label names a contestant in the tables.
+func (b *bench) label(contestant string) string {
+	switch contestant {
+	case withDetect:
+		return "`fengsui detect`, full EVE"
+	case withNode:
+		return "node with its event store"
+	case withBuiltin:
+		return "node with its event store and built-in detection"
+	}
+	return "Suricata " + b.suricata.version + ", full EVE"
+}
+
+// runInNamespace starts this program again where no packet can reach a real interface. The namespace and its links end with the process.
+func runInNamespace(ctx context.Context) error {
+	self, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	cmd := exec.CommandContext(ctx, self, os.Args[1:]...)
+	cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), inNamespace+"=1"), os.Stdout, os.Stderr
+	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
+	cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET}
+	if err := cmd.Start(); err != nil {
+		return fmt.Errorf("make a network namespace, which takes root (the part replay needs none): %w", err)
+	}
+	return cmd.Wait()
+}
+
+// spread writes the median and the range of some figures, each in a format.
+func spread(format string, values []float64) string {
+	if len(values) == 0 {
+		return ""
+	}
+	sorted := slices.Sorted(slices.Values(values))
+	median := (sorted[len(sorted)/2] + sorted[(len(sorted)-1)/2]) / 2
+	if sorted[0] == sorted[len(sorted)-1] {
+		return fmt.Sprintf(format, median)
+	}
+	return fmt.Sprintf(format+" ("+format+"–"+format+")", median, sorted[0], sorted[len(sorted)-1])
+}
+
+func progress(format string, args ...any) { fmt.Fprintf(os.Stderr, format+"\n", args...) }

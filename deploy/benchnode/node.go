@@ -1,0 +1,122 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"strconv"
+	"time"
+)
+
+// node is a site of one node, new and with the rules in force.
+type node struct {
+	*process
+	program, data string
+}
+
+// nodeStatus is what is read of `node status --json`.
+type nodeStatus struct {
+	Cluster struct {
+		IsLeader bool `json:"is_leader"`
+	}
+	Capture   []struct{ Packets, Dropped uint64 }
+	Detection struct{ Scenarios int }
+	Pipeline  struct{ Alerts, Shed uint64 }
+	Events    struct {
+		Taken   uint64
+		Shed    map[string]uint64
+		Classes []struct{ Stored, Waiting, Refused, Missed, Starts uint64 }
+	}
+}
+
+// shed counts the alerts and events that were given up.
+func (s *nodeStatus) shed() uint64 {
+	n := s.Pipeline.Shed
+	for _, count := range s.Events.Shed {
+		n += count
+	}
+	return n
+}
+
+func (b *bench) startNode(ctx context.Context, builtin bool) (*node, error) {
+	data, err := os.MkdirTemp(b.dir, "node")
+	if err != nil {
+		return nil, err
+	}
+	free, err := net.ListenPacket("udp", "127.0.0.1:0")
+	if err != nil {
+		return nil, err
+	}
+	_ = free.Close() // only its port was wanted
+	n := &node{program: b.program, data: data}
+	if err := n.call(ctx, nil, "node", "init", "--site", "440106", "--node", "n1", "--listen", free.LocalAddr().String(), "--builtin="+strconv.FormatBool(builtin),
+		"--set", "capture.external_net=any", "--set", "capture.checksum_validation=false"); err != nil {
+		return nil, err
+	}
+	if n.process, err = start(exec.CommandContext(ctx, n.program, "--data", n.data, "node", "run"), b.dir); err != nil {
+		return nil, err
+	}
+	if err := n.load(ctx, b.rules, builtin); err != nil {
+		n.close()
+		return nil, err
+	}
+	return n, nil
+}
+
+func (n *node) load(ctx context.Context, rules string, builtin bool) error {
+	err := n.until(ctx, "the node was ready", 300*time.Millisecond, func() bool {
+		s, err := n.status(ctx)
+		ready := err == nil && s.Cluster.IsLeader && len(s.Events.Classes) > 0 && (!builtin || s.Detection.Scenarios > 0)
+		for _, c := range s.Events.Classes {
+			ready = ready && c.Starts > 0
+		}
+		return ready
+	})
+	if err == nil {
+		err = n.call(ctx, nil, "policy", "issue", "ruleset", "rules", rules)
+	}
+	if err == nil {
+		err = n.call(ctx, nil, "policy", "status", "ruleset", "rules", "--wait")
+	}
+	if err == nil {
+		err = n.untilIdle(ctx)
+	}
+	return err
+}
+
+func (n *node) close() {
+	n.stop()
+	_ = os.RemoveAll(n.data) // or with the benchmark's directory
+}
+
+// call runs a command against the node, and reads its JSON into answer unless that is nil.
+func (n *node) call(ctx context.Context, answer any, args ...string) error {
+	if answer != nil {
+		args = append(args, "--json")
+	}
+	out, err := output(exec.CommandContext(ctx, n.program, append([]string{"--data", n.data}, args...)...))
+	if err != nil || answer == nil {
+		return err
+	}
+	if err := json.Unmarshal(out, answer); err != nil {
+		return fmt.Errorf("read the answer to %v: %w", args, err)
+	}
+	return nil
+}
+
+func (n *node) status(ctx context.Context) (s nodeStatus, err error) {
+	err = n.call(ctx, &s, "node", "status")
+	return s, err
+}
+
+// searchable counts the events that a search finds.
+func (n *node) searchable(ctx context.Context) (uint64, error) {
+	var answer struct{ Matched uint64 }
+	err := n.call(ctx, &answer, "query", "*", "--in", "events", "--count", "--strict")
+	return answer.Matched, err
+}

@@ -1,0 +1,182 @@
+//go:build linux
+
+package main
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"fengsui/federation/task"
+)
+
+const (
+	ticksASecond = 100              // of /proc/PID/stat, on every processor that Go runs Linux on
+	patience     = 10 * time.Minute // for anything: Suricata may compile its rules for minutes
+)
+
+// process is a contestant that runs.
+type process struct {
+	cmd   *exec.Cmd
+	log   string // the file with what it has said
+	ended chan struct{}
+	err   error // once it has ended
+}
+
+// start runs cmd with its messages in a file of dir.
+func start(cmd *exec.Cmd, dir string) (*process, error) {
+	log, err := os.CreateTemp(dir, "log")
+	if err != nil {
+		return nil, err
+	}
+	defer log.Close()
+	if cmd.Stderr = log; cmd.Stdout == nil {
+		cmd.Stdout = log
+	}
+	cmd.Env = append(cmd.Environ(), "FENGSUI_LANG=en", "LC_ALL=C")
+	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(syscall.SIGTERM) }, time.Minute
+	if err := cmd.Start(); err != nil {
+		return nil, err
+	}
+	p := &process{cmd: cmd, log: log.Name(), ended: make(chan struct{})}
+	go func() { // stop and wait wait for it
+		p.err = cmd.Wait()
+		close(p.ended)
+	}()
+	return p, nil
+}
+
+func (p *process) said() string {
+	text, _ := os.ReadFile(p.log) // nothing yet is the same as nothing
+	return string(text)
+}
+
+func (p *process) failure(err error) error {
+	said := strings.TrimSpace(p.said())
+	return fmt.Errorf("%s: %w; it said last: %s", strings.Join(p.cmd.Args, " "), err, said[max(0, len(said)-500):])
+}
+
+// wait returns the CPU seconds of a process that ends by itself.
+func (p *process) wait() (float64, error) {
+	if <-p.ended; p.err != nil {
+		return 0, p.failure(p.err)
+	}
+	return (p.cmd.ProcessState.UserTime() + p.cmd.ProcessState.SystemTime()).Seconds(), nil
+}
+
+func (p *process) stop() {
+	_ = p.cmd.Process.Signal(syscall.SIGTERM) // it may have ended
+	<-p.ended
+}
+
+// until asks at intervals whether something has happened. It fails when the process ends before.
+func (p *process) until(ctx context.Context, what string, every time.Duration, happened func() bool) error {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	for !happened() {
+		select {
+		case <-p.ended:
+			if happened() {
+				return nil
+			}
+			return p.failure(fmt.Errorf("it ended before %s", what))
+		default:
+		}
+		if !task.Sleep(ctx, every) {
+			return p.failure(fmt.Errorf("wait for %s: %w", what, context.Cause(ctx)))
+		}
+	}
+	return nil
+}
+
+// untilSaid waits for words among the process's messages. each, which may be nil, is called whenever it looks.
+func (p *process) untilSaid(ctx context.Context, words string, each func()) error {
+	var read int64
+	return p.until(ctx, fmt.Sprintf("it said %q", words), 10*time.Millisecond, func() bool {
+		if each != nil {
+			each()
+		}
+		info, err := os.Stat(p.log)
+		if err != nil || info.Size() == read {
+			return false
+		}
+		read = info.Size()
+		return strings.Contains(p.said(), words)
+	})
+}
+
+// untilIdle waits until the process and its children have next to nothing to do.
+func (p *process) untilIdle(ctx context.Context) error {
+	const every, idle = 300 * time.Millisecond, 0.035
+	last := -1.0
+	return p.until(ctx, "it was idle", every, func() bool {
+		own, children := p.cpu()
+		used := own + children - last
+		last = own + children
+		return used < idle
+	})
+}
+
+// cpu returns the CPU seconds of the process, and those of its children, living or not.
+func (p *process) cpu() (own, children float64) { return processCPU(strconv.Itoa(p.cmd.Process.Pid)) }
+
+func processCPU(pid string) (own, children float64) {
+	stat, _ := os.ReadFile("/proc/" + pid + "/stat") // one that has ended counts in its parent
+	own, children = statCPU(stat)
+	lists, _ := filepath.Glob("/proc/" + pid + "/task/*/children")
+	for _, list := range lists {
+		pids, _ := os.ReadFile(list)
+		for child := range strings.FieldsSeq(string(pids)) {
+			its, below := processCPU(child)
+			children += its + below
+		}
+	}
+	return own, children
+}
+
+// statCPU reads utime and stime, and cutime and cstime, of /proc/PID/stat.
+func statCPU(stat []byte) (own, ended float64) {
+	fields := bytes.Fields(stat[bytes.LastIndexByte(stat, ')')+1:]) // the name may hold anything
+	if len(fields) < 15 {
+		return 0, 0
+	}
+	var ticks [4]float64
+	for i := range ticks {
+		ticks[i], _ = strconv.ParseFloat(string(fields[11+i]), 64)
+	}
+	return (ticks[0] + ticks[1]) / ticksASecond, (ticks[2] + ticks[3]) / ticksASecond
+}
+
+// output runs a short command.
+func output(cmd *exec.Cmd) ([]byte, error) {
+	var said bytes.Buffer
+	cmd.Stderr = &said
+	out, err := cmd.Output()
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w: %s", strings.Join(cmd.Args, " "), err, bytes.TrimSpace(said.Bytes()))
+	}
+	return out, nil
+}
+
+func ip(ctx context.Context, args ...string) error {
+	_, err := output(exec.CommandContext(ctx, "ip", args...))
+	return err
+}
+
+// lastNumber reads the number that follows the last occurrence of a label; 0 if there is none.
+func lastNumber(text, label string) uint64 {
+	at := strings.LastIndex(text, label)
+	if at < 0 {
+		return 0
+	}
+	rest := strings.TrimLeft(text[at+len(label):], " ")
+	n, _ := strconv.ParseUint(rest[:len(rest)-len(strings.TrimLeft(rest, "0123456789"))], 10, 64)
+	return n
+}

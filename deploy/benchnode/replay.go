@@ -1,0 +1,219 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"fengsui/federation/task"
+)
+
+// storeHold is how long a node waits at least before it counts events as stored.
+const storeHold = 15 * time.Second
+
+// cost is what one replay took.
+type cost struct {
+	cpu, engines   float64 // seconds of all processes, and of the store's engines among them
+	alerts, events uint64
+}
+
+// replay measures the CPU time for the capture. Every contestant is started anew in every round.
+func (b *bench) replay(ctx context.Context) error {
+	order := slices.DeleteFunc([]string{withNode, withBuiltin, withDetect, withSuricata}, func(c string) bool {
+		return !b.has(c) || c == withSuricata && b.suricata == nil
+	})
+	costs := map[string][]cost{}
+	for _, c := range order {
+		costs[c] = make([]cost, b.rounds)
+	}
+	if err := b.replayRounds(ctx, order, costs); err != nil {
+		return err
+	}
+	fmt.Print("\nCPU seconds for the replayed capture, without start-up and the loading of rules. A node's are those of all its processes until every event is stored.\n\n" +
+		"| contestant | CPU seconds | in the store's engines | ÷ `detect` | alerts | events stored |\n|---|---|---|---|---|---|\n")
+	for _, c := range order {
+		var cpu, engines, ratio, alerts, events []float64
+		for round, one := range costs[c] {
+			cpu, alerts = append(cpu, one.cpu), append(alerts, float64(one.alerts))
+			if c == withNode || c == withBuiltin {
+				engines, events = append(engines, one.engines), append(events, float64(one.events))
+			}
+			if b.has(withDetect) {
+				ratio = append(ratio, one.cpu/costs[withDetect][round].cpu)
+			}
+		}
+		fmt.Printf("| %s | %s | %s | %s | %s | %s |\n", b.label(c), spread("%.2f", cpu), spread("%.2f", engines), spread("%.2f", ratio), spread("%.0f", alerts), spread("%.0f", events))
+	}
+	return nil
+}
+
+// replayRounds fills costs. A node is nearly idle while it waits for its store's flush, so the next contestant runs meanwhile.
+func (b *bench) replayRounds(ctx context.Context, order []string, costs map[string][]cost) error {
+	ctx, fail := context.WithCancelCause(ctx)
+	defer fail(nil)
+	var storing sync.WaitGroup
+	for round := range b.rounds {
+		for _, c := range order {
+			if ctx.Err() != nil {
+				break
+			}
+			progress("replay, round %d: %s", round+1, c)
+			into := &costs[c][round]
+			var err error
+			switch c {
+			case withDetect:
+				*into, err = b.replayDetect(ctx)
+			case withSuricata:
+				*into, err = b.replaySuricata(ctx)
+			default:
+				var finish func() (cost, error)
+				if finish, err = b.replayNode(ctx, c == withBuiltin); err == nil {
+					storing.Go(func() {
+						var err error
+						if *into, err = finish(); err != nil {
+							fail(err)
+						}
+					})
+				}
+			}
+			if err != nil {
+				fail(err)
+			}
+		}
+	}
+	storing.Wait()
+	return context.Cause(ctx)
+}
+
+// replayNode replays the capture in a new node. finish waits until the events are stored, and ends the node.
+func (b *bench) replayNode(ctx context.Context, builtin bool) (finish func() (cost, error), err error) {
+	n, err := b.startNode(ctx, builtin)
+	if err != nil {
+		return nil, err
+	}
+	own, engines := n.cpu()
+	var job struct {
+		State  string
+		Raised uint64
+	}
+	if err = n.call(ctx, &job, "capture", "replay", b.pcap, "--wait"); err == nil && job.State != "done" {
+		err = fmt.Errorf("the replay is %s", job.State)
+	}
+	ended := time.Now()
+	if err == nil {
+		err = n.untilIdle(ctx)
+	}
+	if err != nil {
+		n.close()
+		return nil, err
+	}
+	return func() (cost, error) {
+		defer n.close()
+		task.Sleep(ctx, storeHold-time.Since(ended))
+		var s nodeStatus
+		if err := n.until(ctx, "its events were stored", time.Second, func() bool {
+			var err error
+			s, err = n.status(ctx)
+			return err == nil && s.Events.Classes[0].Waiting == 0
+		}); err != nil {
+			return cost{}, err
+		}
+		ownNow, enginesNow := n.cpu()
+		found, err := n.searchable(ctx)
+		if stored := s.Events.Classes[0].Stored; err == nil && (found != s.Events.Taken || stored != found || s.shed() > 0) {
+			err = fmt.Errorf("the node took %d events, stored %d and finds %d; it shed %d events and alerts", s.Events.Taken, stored, found, s.shed())
+		}
+		return cost{cpu: ownNow - own + enginesNow - engines, engines: enginesNow - engines, alerts: job.Raised, events: found}, err
+	}, nil
+}
+
+// detect prepares `fengsui detect` with a node's settings. Its EVE goes to a file in dir, which the caller closes.
+func (b *bench) detect(ctx context.Context, dir string, args ...string) (*exec.Cmd, *os.File, error) {
+	eve, err := os.Create(filepath.Join(dir, "eve.json"))
+	cmd := exec.CommandContext(ctx, b.program, append([]string{
+		"detect", "--rules", b.rules, "--external-net", "any", "--checksum-validation=false", "--repair", "zero_length,vlan_mismatch,synack_first,one_direction,midstream", "--eve", "-",
+	}, args...)...)
+	cmd.Stdout = eve
+	return cmd, eve, err
+}
+
+// replayDetect gives detect an empty capture on a pipe before the real one: when it has read that, its rules are loaded.
+func (b *bench) replayDetect(ctx context.Context) (cost, error) {
+	dir, err := os.MkdirTemp(b.dir, withDetect)
+	if err != nil {
+		return cost{}, err
+	}
+	defer func() { _ = os.RemoveAll(dir) }()
+	cmd, eve, err := b.detect(ctx, dir, "--pcap", "-", "--pcap", b.pcap)
+	if err != nil {
+		return cost{}, err
+	}
+	defer eve.Close()
+	empty, feed, err := os.Pipe()
+	if err != nil {
+		return cost{}, err
+	}
+	defer empty.Close()
+	defer feed.Close()
+	if err := copyHeader(feed, b.pcap); err != nil {
+		return cost{}, err
+	}
+	cmd.Stdin = empty
+	p, err := start(cmd, dir)
+	if err != nil {
+		return cost{}, err
+	}
+	err = p.until(ctx, "its rules were loaded", 20*time.Millisecond, func() bool {
+		unread, err := unix.IoctlGetInt(int(empty.Fd()), unix.TIOCINQ)
+		return err == nil && unread == 0
+	})
+	if err == nil {
+		err = p.untilIdle(ctx)
+	}
+	loading, _ := p.cpu()
+	err = errors.Join(err, feed.Close())
+	all, waitErr := p.wait()
+	return cost{cpu: all - loading, alerts: lastNumber(p.said(), ", alerts")}, errors.Join(err, waitErr)
+}
+
+func copyHeader(to io.Writer, pcap string) error {
+	f, err := os.Open(pcap)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	_, err = io.CopyN(to, f, pcapHeaderBytes)
+	return err
+}
+
+// replaySuricata counts until Suricata says that it has read the capture: freeing its rules afterwards is no work on packets.
+func (b *bench) replaySuricata(ctx context.Context) (cost, error) {
+	dir, err := os.MkdirTemp(b.dir, withSuricata)
+	if err != nil {
+		return cost{}, err
+	}
+	defer func() { _ = os.RemoveAll(dir) }()
+	p, err := b.suricata.start(ctx, dir, "--runmode", "single", "-r", b.pcap)
+	if err != nil {
+		return cost{}, err
+	}
+	loading, _ := p.cpu()
+	all := loading
+	err = p.untilSaid(ctx, "pcap: read ", func() {
+		own, _ := p.cpu()
+		all = max(all, own) // 0 once it has ended
+	})
+	_, waitErr := p.wait()
+	return cost{cpu: all - loading, alerts: suricataCounter(dir, "detect.alert")}, errors.Join(err, waitErr)
+}

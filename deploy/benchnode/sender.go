@@ -1,0 +1,141 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"encoding/binary"
+	"fmt"
+	"net"
+	"os"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+const (
+	pcapHeaderBytes = 24
+	ethernetBytes   = 14
+	mtuMax          = 65535 // of a veth
+)
+
+// sender puts the packets of a capture on a link.
+type sender struct {
+	frames [][]byte
+	mtu    int    // that the longest needs
+	pass   uint16 // over the frames; each has addresses of its own
+}
+
+// newSender reads the first frames of a classic pcap, at most so many.
+func newSender(path string, most int) (*sender, error) {
+	data, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	le := binary.LittleEndian
+	if len(data) < pcapHeaderBytes || le.Uint32(data) != 0xa1b2c3d4 && le.Uint32(data) != 0xa1b23c4d || le.Uint32(data[20:]) != 1 {
+		return nil, fmt.Errorf("%s is no little-endian pcap of Ethernet: convert it with editcap -F pcap", path)
+	}
+	s := &sender{mtu: 1500}
+	for at := pcapHeaderBytes; at < len(data) && len(s.frames) < most; {
+		if len(data)-at < 16 || int64(le.Uint32(data[at+8:])) > int64(len(data)-at-16) {
+			return nil, fmt.Errorf("%s is cut off in the packet at byte %d", path, at)
+		}
+		size := int(le.Uint32(data[at+8:]))
+		if size >= ethernetBytes+8 && size <= ethernetBytes+mtuMax { // no link carries the others
+			s.frames, s.mtu = append(s.frames, data[at+16:][:size]), max(s.mtu, size-ethernetBytes)
+		}
+		at += 16 + size
+	}
+	if len(s.frames) == 0 {
+		return nil, fmt.Errorf("%s has no packets", path)
+	}
+	return s, nil
+}
+
+// sent is how fast packets left.
+type sent struct{ packets, mbits float64 } // a second
+
+// send sends so many packets at a rate, or as fast as it can if that is 0.
+func (s *sender) send(ctx context.Context, link string, packets int, rate float64) (sent, error) {
+	ifc, err := net.InterfaceByName(link)
+	if err != nil {
+		return sent{}, err
+	}
+	fd, err := unix.Socket(unix.AF_PACKET, unix.SOCK_RAW|unix.SOCK_CLOEXEC, 0)
+	if err != nil {
+		return sent{}, fmt.Errorf("open a packet socket: %w", err)
+	}
+	defer func() { _ = unix.Close(fd) }()
+	if err := unix.Bind(fd, &unix.SockaddrLinklayer{Ifindex: ifc.Index}); err != nil {
+		return sent{}, fmt.Errorf("bind to %s: %w", link, err)
+	}
+	var frame []byte
+	size, began := 0, time.Now()
+	for i := range packets {
+		if i%len(s.frames) == 0 {
+			s.pass++
+		}
+		if i%64 == 0 && rate > 0 {
+			time.Sleep(time.Duration(float64(i)/rate*float64(time.Second)) - time.Since(began))
+			if ctx.Err() != nil {
+				return sent{}, context.Cause(ctx)
+			}
+		}
+		frame = append(frame[:0], s.frames[i%len(s.frames)]...)
+		readdress(frame, s.pass*257)
+		if _, err := unix.Write(fd, frame); err != nil {
+			return sent{}, fmt.Errorf("send packet %d of %d bytes on %s: %w", i, len(frame), link, err)
+		}
+		size += len(frame)
+	}
+	took := time.Since(began).Seconds()
+	return sent{float64(packets) / took, float64(size) * 8 / 1e6 / took}, nil
+}
+
+// readdress changes the last two bytes of the outer unicast addresses, and the checksums with them. Sent unchanged a second time, a flow would be taken for
+// retransmissions and not be inspected.
+func readdress(frame []byte, by uint16) {
+	be := binary.BigEndian
+	at := ethernetBytes
+	for len(frame) >= at+4 && (be.Uint16(frame[at-2:]) == 0x8100 || be.Uint16(frame[at-2:]) == 0x88a8) {
+		at += 4
+	}
+	header := frame[at:]
+	var addresses [2][]byte
+	var sums [][]byte
+	var protocol byte
+	var transport []byte
+	switch kind := be.Uint16(frame[at-2:]); {
+	case kind == 0x0800 && len(header) >= 20:
+		addresses, sums, protocol = [2][]byte{header[12:16], header[16:20]}, append(make([][]byte, 0, 2), header[10:]), header[9]
+		if be.Uint16(header[6:])&0x1fff == 0 { // later fragments have no transport header
+			transport = header[min(len(header), int(header[0]&15)*4):]
+		}
+	case kind == 0x86dd && len(header) >= 40:
+		addresses, protocol, transport = [2][]byte{header[8:24], header[24:40]}, header[6], header[40:]
+	default:
+		return
+	}
+	switch {
+	case protocol == unix.IPPROTO_TCP && len(transport) >= 18:
+		sums = append(sums, transport[16:])
+	case protocol == unix.IPPROTO_UDP && len(transport) >= 8 && be.Uint16(transport[6:]) != 0:
+		sums = append(sums, transport[6:])
+	case protocol == unix.IPPROTO_ICMPV6 && len(transport) >= 4:
+		sums = append(sums, transport[2:])
+	}
+	for _, address := range addresses {
+		if !net.IP(address).IsGlobalUnicast() {
+			continue
+		}
+		low := address[len(address)-2:]
+		old := be.Uint16(low)
+		be.PutUint16(low, old+by)
+		for _, sum := range sums { // RFC 1624
+			n := uint32(^be.Uint16(sum)) + uint32(^old) + uint32(old+by)
+			n = n&0xffff + n>>16
+			be.PutUint16(sum, ^uint16(n+n>>16))
+		}
+	}
+}

@@ -1,0 +1,141 @@
+//go:build linux
+
+package main
+
+import (
+	"archive/tar"
+	"bytes"
+	"cmp"
+	"compress/gzip"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// suricata is an installed Suricata, with the benchmark's rules and settings.
+type suricata struct {
+	program []string // with what must stand in front of it
+	env     []string
+	args    []string
+	version string
+}
+
+// suricataOutputs writes the events that `detect --eve` writes, and the counters every second.
+const suricataOutputs = `%%YAML 1.1
+---
+classification-file: %[1]s/classification.config
+reference-config-file: %[1]s/reference.config
+outputs:
+  - eve-log:
+      enabled: yes
+      filetype: regular
+      filename: eve.json
+      types: [alert, anomaly, http, dns, tls, files, smtp, ftp, rdp, nfs, smb, tftp, ike, dcerpc, krb5, snmp, rfb, sip, dhcp, ssh, mqtt, http2, pgsql, quic, ldap, flow]
+  - stats:
+      enabled: yes
+      filename: stats.log
+      totals: yes
+      threads: no
+`
+
+// findSuricata takes what SURICATA names, a program or a whole Debian tree, or else the one on PATH. It returns nil if there is none and none was named.
+func findSuricata(ctx context.Context, b *bench) (*suricata, error) {
+	name, etc, s := os.Getenv("SURICATA"), "/etc/suricata", &suricata{}
+	if info, err := os.Stat(name); err == nil && info.IsDir() {
+		loaders, _ := filepath.Glob(filepath.Join(name, "lib*", "ld-linux*.so.*"))
+		libraries, _ := filepath.Glob(filepath.Join(name, "usr/lib/*-linux-gnu"))
+		if len(loaders) == 0 || len(libraries) == 0 {
+			return nil, fmt.Errorf("%s holds no loader or no libraries: SURICATA must name a program or a whole Debian tree", name)
+		}
+		s.program = []string{loaders[0], "--library-path", strings.Join(libraries, ":"), filepath.Join(name, "usr/bin/suricata")}
+		etc, s.env = filepath.Join(name, etc), []string{"MAGIC=" + filepath.Join(name, "usr/lib/file/magic.mgc")}
+	} else if path, err := exec.LookPath(cmp.Or(name, "suricata")); err == nil {
+		s.program = []string{path}
+	} else if name != "" {
+		return nil, fmt.Errorf("SURICATA: %w", err)
+	} else {
+		progress("Suricata is left out: SURICATA is not set, and it is not on PATH")
+		return nil, nil
+	}
+	out, err := output(s.command(ctx, "-V"))
+	if err != nil {
+		return nil, err
+	}
+	_, s.version, _ = strings.Cut(strings.TrimSpace(string(out)), "version ")
+	s.version, _, _ = strings.Cut(s.version, " ")
+	text, err := ruleText(b.rules)
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", b.rules, err)
+	}
+	rules, outputs := filepath.Join(b.dir, "all.rules"), filepath.Join(b.dir, "outputs.yaml")
+	s.args = []string{"-c", filepath.Join(etc, "suricata.yaml"), "--include", outputs, "-S", rules, "-k", "none"}
+	for _, setting := range []string{
+		"vars.address-groups.EXTERNAL_NET=any", "stream.midstream=true", "stream.async-oneside=true", "stats.interval=1", "unix-command.enabled=no",
+		"detect.sgh-mpm-caching-path=" + filepath.Join(filepath.Dir(b.pcap), "suricata-cache"), // compiling for Hyperscan takes ten times as long as the packets
+	} {
+		s.args = append(s.args, "--set", setting)
+	}
+	return s, errors.Join(os.WriteFile(rules, text, 0o600), os.WriteFile(outputs, fmt.Appendf(nil, suricataOutputs, etc), 0o600))
+}
+
+// ruleText returns a rule file, or all those of a .tar.gz in one text.
+func ruleText(path string) ([]byte, error) {
+	content, err := os.ReadFile(path)
+	if err != nil || !strings.HasSuffix(path, ".tar.gz") {
+		return content, err
+	}
+	unpacked, err := gzip.NewReader(bytes.NewReader(content))
+	if err != nil {
+		return nil, err
+	}
+	var all bytes.Buffer
+	for archive := tar.NewReader(unpacked); ; {
+		file, err := archive.Next()
+		if errors.Is(err, io.EOF) {
+			return all.Bytes(), nil
+		}
+		if err == nil && strings.HasSuffix(file.Name, ".rules") {
+			_, err = all.ReadFrom(archive)
+			all.WriteByte('\n')
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+}
+
+func (s *suricata) command(ctx context.Context, args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, s.program[0], slices.Concat(s.program[1:], s.args, args)...)
+	cmd.Env = append(os.Environ(), s.env...)
+	return cmd
+}
+
+// start returns when the rules are loaded. Suricata writes into dir.
+func (s *suricata) start(ctx context.Context, dir string, args ...string) (*process, error) {
+	p, err := start(s.command(ctx, append(args, "-l", dir)...), dir)
+	if err != nil {
+		return nil, err
+	}
+	if err := p.untilSaid(ctx, "Engine started", nil); err != nil {
+		p.stop()
+		return nil, err
+	}
+	return p, nil
+}
+
+// suricataCounter reads the latest value of a counter from the stats.log in dir.
+func suricataCounter(dir, name string) uint64 {
+	text, _ := os.ReadFile(filepath.Join(dir, "stats.log")) // it is not there at first
+	at := bytes.LastIndex(text, []byte("\n"+name+" "))
+	if at < 0 {
+		return 0
+	}
+	line, _, _ := strings.Cut(string(text[at+1:]), "\n")
+	return lastNumber(line, "|")
+}
