@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
+	"strings"
 	"sync"
 
 	"github.com/VictoriaMetrics/VictoriaLogs/app/vlinsert/insertutil"
@@ -16,6 +17,21 @@ import (
 const requestMax = 64 << 20
 
 var errClosed = errors.New("the engine is stopping")
+
+// withBlocks puts the buffer in front of the engine's requests. Flushes, merges and snapshots cover every row that it has taken.
+func withBlocks(blocks *blockBuffer, engine http.Handler) http.Handler {
+	insert := insertHandler(blocks)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/insert/blocks" {
+			insert(w, r)
+			return
+		}
+		if strings.HasPrefix(r.URL.Path, "/internal/force_") || strings.HasPrefix(r.URL.Path, "/internal/partition/") {
+			blocks.flush()
+		}
+		engine.ServeHTTP(w, r)
+	})
+}
 
 // insertHandler takes what the engine's /internal/insert takes, and answers with the same statuses.
 func insertHandler(blocks *blockBuffer) http.HandlerFunc {

@@ -40,11 +40,12 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 	vlstorage.Init()
 	defer vlstorage.Stop()
 	insertutil.SetLogRowsStorage(&vlstorage.Storage{})
+
+	server := &http.Server{Handler: handler(), ReadHeaderTimeout: 10 * time.Second}
+	ended := make(chan error, 1)
 	blocks := newBlockBuffer(storePart, *insertutil.DefaultMsgValue, bufferAge)
 	defer blocks.close()
-
-	server := &http.Server{Handler: handler(blocks), ReadHeaderTimeout: 10 * time.Second}
-	ended := make(chan error, 1)
+	server.Handler = withBlocks(blocks, server.Handler)
 	go func() { ended <- server.Serve(listener) }()
 	if _, err := io.WriteString(stdout, "ready\n"); err != nil {
 		return fmt.Errorf("tell the parent: %w", err)
@@ -87,10 +88,9 @@ func listen(socket string) (net.Listener, error) {
 }
 
 // handler is the table of what is served.
-func handler(blocks *blockBuffer) http.Handler {
+func handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("/internal/insert", internalinsert.RequestHandler)
-	mux.HandleFunc("POST /insert/blocks", insertHandler(blocks))
 	for path, serve := range map[string]func(context.Context, http.ResponseWriter, *http.Request){
 		"/select/logsql/query":        logsql.ProcessQueryRequest,
 		"/select/logsql/hits":         logsql.ProcessHitsRequest,
@@ -102,7 +102,6 @@ func handler(blocks *blockBuffer) http.Handler {
 		})
 	}
 	mux.HandleFunc("/internal/", func(w http.ResponseWriter, r *http.Request) {
-		blocks.flush() // flushes, merges and snapshots cover every row that was taken
 		if !vlstorage.RequestHandler(w, r) {
 			http.NotFound(w, r)
 		}
