@@ -11,7 +11,6 @@ import (
 
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/soc/plan"
-	"fengsui/node/soc/plan/eval"
 )
 
 func registerOf(p *plan.Plan, id string) *plan.RecordList {
@@ -23,12 +22,17 @@ func registerOf(p *plan.Plan, id string) *plan.RecordList {
 	return nil
 }
 
+// openTo tells whether somebody may read and write a register.
+func openTo(who Caller, r *plan.RecordList) bool {
+	return who.Staff || len(who.Units) > 0 && len(r.Units) > 0 && r.During == ""
+}
+
 // book returns the case that holds a site's register: one of its own, which begins with the first record, or the period during which it is kept.
 func (e *Engine) book(ctx context.Context, who Caller, site identity.Site, id string) (*course, error) {
 	edition, site := e.Plans.InForce(), cmp.Or(site, e.Log.Site)
 	r := registerOf(edition.Plan, id)
 	switch _, err := identity.ParseSite(site.String()); {
-	case !who.Staff:
+	case !who.Staff && (r == nil || !openTo(who, r) || site != e.Log.Site):
 		return nil, staffOnly()
 	case err != nil || !e.Lineage.Contains(e.Log.Site, site):
 		return nil, invalidf("%q is not %s or a site below it", site, e.Log.Site)
@@ -46,28 +50,45 @@ func (e *Engine) book(ctx context.Context, who Caller, site identity.Site, id st
 			return nil, err
 		}
 	}
-	c, err := e.load(ctx, who, number)
+	c, err := e.load(ctx, Caller{Staff: true}, number) // Register and Record keep a unit to its own records
 	if errors.Is(err, ErrUnknown) {
 		return e.newCourse(number, &head{Kind: KindRegister, Site: site, Plan: edition.Digest, Opened: time.Now(), Title: r.What.ZH, Register: id}, edition, nil), nil
 	}
 	return c, err
 }
 
-// Registers lists those of a site, "" being this one, without their records.
+// Registers lists those of a site, "" being this one, without their records. A unit's user gets those that are open to units.
 func (e *Engine) Registers(ctx context.Context, who Caller, site identity.Site) ([]RecordList, error) {
 	list := []RecordList{}
 	for _, r := range e.Plans.InForce().Registers {
-		one, err := e.Register(ctx, who, site, r.ID)
+		if !openTo(who, &r) {
+			continue
+		}
+		c, err := e.book(ctx, who, site, r.ID)
 		if err != nil {
 			return nil, err
 		}
-		one.Records = nil
-		list = append(list, one)
+		list = append(list, c.showRegister(who, cmp.Or(site, c.here), r.ID))
 	}
 	return list, nil
 }
 
 var periods = map[plan.Period]Word{plan.EachDay: {"每日", "daily"}, plan.EachMonth: {"每月", "monthly"}, plan.EachYear: {"每年", "yearly"}}
+
+// showRegister returns a register without its records.
+func (c *course) showRegister(who Caller, site identity.Site, id string) RecordList {
+	r := cmp.Or(registerOf(c.plan, id), &plan.RecordList{})
+	out := RecordList{ID: id, What: Word(r.What), Fields: r.Fields, Cycle: periods[r.Each], Clause: r.Clause, Count: len(c.recordsFor(who, site, id))}
+	if !r.Every.IsZero() {
+		out.Cycle = sayCycle(c.plan, r.Every)
+	}
+	for _, k := range c.clocks() {
+		if k.open() && c.seat() == site && (who.Staff && k.ID == id || k.record != nil && mayRead(who, k.record)) {
+			out.Clocks = append(out.Clocks, c.showClock(who, k))
+		}
+	}
+	return out
+}
 
 // Register returns one with its records.
 func (e *Engine) Register(ctx context.Context, who Caller, site identity.Site, id string) (RecordList, error) {
@@ -76,26 +97,38 @@ func (e *Engine) Register(ctx context.Context, who Caller, site identity.Site, i
 		return RecordList{}, err
 	}
 	site = cmp.Or(site, c.here)
-	r := cmp.Or(registerOf(c.plan, id), &plan.RecordList{})
-	out := RecordList{ID: id, What: Word(r.What), Fields: r.Fields, Cycle: periods[r.Each], Clause: r.Clause}
-	if !r.Every.IsZero() {
-		out.Cycle = sayCycle(c.plan, r.Every)
-	}
-	for _, k := range c.clocks() {
-		if k.open() && (k.ID == id || k.record != nil) && c.seat() == site {
-			out.Clocks = append(out.Clocks, c.showClock(who, k))
+	r, units, out := cmp.Or(registerOf(c.plan, id), &plan.RecordList{ID: id}), c.directory.Units(site), c.showRegister(who, site, id)
+	out.Records, out.Approval = c.showRecords(r, site, who, units), r.Approval
+	if who.Staff {
+		for _, s := range r.Sums {
+			out.Sums = append(out.Sums, sumUp(r, s, out.Records, units))
 		}
 	}
-	units := c.directory.Units(site)
-	for _, ev := range slices.Backward(c.records(site)) {
-		if ev.Said["register"] == id {
-			unit, _ := findUnit(units, ev.Said["unit"])
-			by := cmp.Or(Word{unit.Name, unit.Name}, c.office(ev.By))
-			out.Records = append(out.Records, Record{ev.id(), ev.At, ev.Who, by, ev.Text, ev.Fields, c.view.Verdicts[cmp.Or(ev.Said["replaces"], ev.id())].Late})
-		}
+	if site != c.here {
+		return out, nil
 	}
-	out.Count = len(out.Records)
-	return out, nil
+	if r.FilesPlan {
+		newest := c.lastThat(func(e *event) bool { return e.What == Recorded && e.Head != nil && e.Said["replaces"] == "" })
+		out.Unfiled = newest == nil || newest.Head.Plan != c.edition.Digest
+	}
+	out.Columns, err = e.columnsOf(ctx, who, r, units)
+	return out, err
+}
+
+func mayRead(who Caller, record *event) bool {
+	return who.Staff || oneOf(record.Said["unit"], who.Units...)
+}
+
+func (c *course) recordsFor(who Caller, site identity.Site, id string) []*event {
+	return slices.DeleteFunc(c.records(site), func(e *event) bool { return e.Said["register"] != id || !mayRead(who, e) })
+}
+
+// showRecords returns the newest first.
+func (c *course) showRecords(r *plan.RecordList, site identity.Site, who Caller, units []Unit) (list []Record) {
+	for _, e := range slices.Backward(c.recordsFor(who, site, r.ID)) {
+		list = append(list, c.showRecord(r, e, units))
+	}
+	return list
 }
 
 // records returns those of a site that no later one replaces.
@@ -105,37 +138,6 @@ func (c *course) records(site identity.Site) []*event {
 		replaced[e.Said["replaces"]] = true
 	}
 	return slices.DeleteFunc(all, func(e *event) bool { return e.act.Case.Home != site || replaced[e.id()] })
-}
-
-// expiryNotice is the earliest that people hear of a record's end: half the time of a certificate would be years too soon.
-const expiryNotice = 30 * 24 * time.Hour
-
-// recordClocks returns a clock for each record that runs out. It is named by the record's first field.
-func (c *course) recordClocks() (list []clock) {
-	if c.Kind != KindRegister {
-		return nil
-	}
-	for _, e := range c.records(c.Site) {
-		r := registerOf(c.plan, e.Said["register"])
-		if r == nil || e.Fields[r.Settled] != "" {
-			continue
-		}
-		due, ok := parseMoment(e.Fields[r.Expires], c.plan.Zone)
-		if !ok {
-			due = c.calendar.After(e.At.In(c.plan.Zone), r.Lasts)
-		}
-		if due.At.IsZero() {
-			continue
-		}
-		name := fmt.Sprintf("%.40s", e.Fields[cmp.Or(r.Fields...)])
-		k := c.clock(eval.Clock{
-			ID: "record." + e.id(), What: plan.Word{ZH: r.What.ZH + "（" + name + "）", EN: r.What.EN + " (" + name + ")"}, Period: name, Clause: r.Clause,
-			Start: e.At, Due: due, Remind: plan.Due{At: due.At.Add(-min(expiryNotice, due.At.Sub(e.At)/2))}, Open: []string{""},
-		})
-		k.record = e
-		list = append(list, k)
-	}
-	return list
 }
 
 // Record adds a record to a register of this site.
@@ -151,7 +153,7 @@ func (e *Engine) Record(ctx context.Context, who Caller, id string, in Entry) (R
 		if err != nil {
 			return nil, err
 		}
-		ev, err := c.admit(who, in)
+		ev, err := e.admitRecord(ctx, c, who, in)
 		if err != nil {
 			return nil, err
 		}
@@ -165,6 +167,19 @@ func (e *Engine) Record(ctx context.Context, who Caller, id string, in Entry) (R
 		return RecordList{}, err
 	}
 	return e.Register(ctx, who, "", id)
+}
+
+func (e *Engine) admitRecord(ctx context.Context, c *course, who Caller, in Entry) (ev *event, err error) {
+	r := cmp.Or(registerOf(c.plan, in.Said["register"]), &plan.RecordList{})
+	if who.Staff {
+		ev, err = c.admit(who, in)
+	} else {
+		ev, err = c.admitOfUnit(r, who, in)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return ev, e.checkReferences(ctx, r, ev)
 }
 
 func (c *course) fillRecord(e *event, fields map[string]string) error {
@@ -185,6 +200,14 @@ func (c *course) fillRecord(e *event, fields map[string]string) error {
 	if e.By == "" && c.Kind == KindRegister { // a record of nobody would count for all who owe one
 		e.By = cmp.Or(r.From...)
 	}
-	e.Fields = fields
-	return checkFields(fields, r.Fields)
+	if err := checkFields(fields, r.Fields); err != nil {
+		return err
+	}
+	if e.Fields = fields; r.FilesPlan && c.Kind == KindRegister {
+		e.Head = c.filingHead()
+		if old := c.byID[e.Said["replaces"]]; old != nil { // a correction is of the words, not of the plan
+			e.Head = old.Head
+		}
+	}
+	return c.applyRules(r, e)
 }

@@ -34,3 +34,26 @@ registers:
   - {id: budget, what: 应急经费 | budget, every: 1年, fields: [项目, 预算, 已用], clause: C-6.9, product: 没有印周期}
   - {id: aftermath, what: 善后 | aftermath, fields: [事件编号, 损失, 补偿和理赔, 整改和重建, 责任人, 完成期限, 完成情况], expires: 完成期限, settled: 完成情况, clause: "C-5.1, J1-6.1, J1-6.3"}
   - {id: requisition, what: 征用和补偿 | requisition and compensation, fields: [物品, 所有人, 征用日期, 归还日期, 补偿], clause: C-4.3.2 (4)②}
+  # 下面这些从第一条记录起才计时。栏目的种类、审批、汇总和升级随程序内置，见手册“台账”。
+  - {id: admission, what: 设备接入 | device admission, fields: [设备, IP地址, 单位, 使用人, 类别, 评估内容, 评估结论, 评估人, 保密协议, 有效期], expires: 有效期, clause: "D-7.3.1-b, D-7.2-b"}
+  - {id: security-check, what: 定期检测 | regular checks, fields: [检查种类, 对象, 日期, 执行人, 结果, 检出率, 报告], clause: D-7.3.3-a, product: 没有印周期}
+  - {id: training-score, what: 培训成绩 | training scores, fields: [姓名, 单位, 培训, 出勤, 成绩], clause: "D-7.6-a, C-7.2, J1-8.2, J2-4.3"}
+  - {id: policies, what: 单位制度备案 | policies by unit, fields: [单位, 机房管理, 设备管理, 病毒防治, 数据备份与恢复, 网站管理, 值班, 安全审计, 应急响应], clause: J2-4.2}
+  - {id: product, what: 安全产品 | security products, fields: [产品, 厂商, 部署位置, 库, 库版本, 库更新日期], clause: L-10}
+  - {id: backup, what: 数据备份 | backup targets, fields: [数据, 单位, 方式, 备份地点, 距离公里, 上次成功, 上次恢复测试, 测试结果], clause: "J2-4.4, J2-4.5", product: 没有印恢复测试的周期}
+  - {id: zone, what: 监测范围 | monitored zones, fields: [区域, 网段, 监测方式, 负责人], clause: D-5.2}
+  - {id: zone-log, what: 区域配置记录 | configured zones, fields: [区域, 节点, 种类, 成员], clause: D-5.2}
+  - {id: boundary, what: 责任边界 | boundaries of duty, fields: [落地路由器, 对方, 分界接口, 本级负责, 对方负责, 依据], clause: D-5.2}
+  - {id: plan-filing, what: 预案备案 | plan filing, fields: [修订说明, 批准人, 发布日期], every: 1年, clause: "D-7.7-a, C-7.3, J1-8.5"}
+  - {id: supplier-flaw, what: 产品缺陷报告 | flaws reported by suppliers, fields: [产品或服务, 单位, 缺陷或漏洞, 发现时间, 补救措施, 告知用户时间, 报告主管部门时间], clause: C-2.5 (4), product: 没有印时限}
+  - {id: publicity, what: 宣传教育 | publicity, fields: [主题, 形式, 日期, 单位, 覆盖人数, 材料], clause: J1-8.1}
+  - {id: assessment-request, what: 安全评估需求单 | requests for an assessment, fields: [评估范围, 单位, 评估目的, 期望完成日期, 联系人, 受理意见, 评估报告],
+     expires: 期望完成日期, settled: 评估报告, clause: M-5.3.4}
+  # 服务商的台账。没有客户的站点不欠任何一项。
+  - {id: customer, what: 服务启动 | service start, fields: [单位, 签约时间, 首次联系时间, 客户信息, 专属服务群, 启动会纪要, 保密协议, 风险告知函, 联动设备], clause: M-5.3.1}
+  - {id: delivery, what: 交付计划 | delivery plan, fields: [交付项, 单位, 责任人, 计划完成日期, 完成情况], expires: 计划完成日期, settled: 完成情况, clause: M-5.3.1}
+  - {id: onboarding, what: 上线检查 | onboarding checklist, fields: [单位, 资产确认, 资产指纹, 组件登录, 组件上报, 安全策略, 网络拓扑, DNS, 代理], clause: M-5.3.1}
+  - {id: authorisation, what: 处置授权 | authorisations to act, fields: [单位, 操作, 授权人, 授权书, 有效期], expires: 有效期, clause: M-5.3.1}
+  - {id: threat-plan, what: 威胁处置方案 | plans for threats, fields: [威胁, 单位, 处置方案, 策略调优, 完成期限, 闭环情况], expires: 完成期限, settled: 闭环情况, clause: M-5.3.1}
+  - {id: escort, what: 护航项目 | escort projects, expires: 结束日期, settled: 重保总结报告, clause: "M-5.3.2, M-5.2.2",
+     fields: [项目, 单位, 结束日期, 资产台账, 漏洞扫描报告, 基线核查报告, 渗透测试报告, 攻防演练总结, 脆弱点及加固建议, 值守记录, 重保总结报告]}

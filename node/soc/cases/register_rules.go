@@ -1,0 +1,271 @@
+package cases
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/soc/plan"
+)
+
+// approves is the key of Said by which a record approves the one that it replaces.
+const approves = "approves"
+
+// ParseNetwork reads the value of an address column.
+func ParseNetwork(text string) (netip.Prefix, bool) {
+	if a, err := netip.ParseAddr(text); err == nil {
+		return netip.PrefixFrom(a.Unmap(), a.Unmap().BitLen()), a.Zone() == ""
+	}
+	p, err := netip.ParsePrefix(text)
+	return p.Masked(), err == nil
+}
+
+func parseNumber(text string) (float64, bool) {
+	n, err := strconv.ParseFloat(text, 64)
+	return n, err == nil && math.Abs(n) <= 1e12 // also false for NaN
+}
+
+func emptyOf(fields map[string]string, names []string) []string {
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return fields[name] != "" })
+}
+
+// missingOf lists the fields that keep a record from being complete.
+func missingOf(r *plan.RecordList, fields map[string]string) []string {
+	missing := emptyOf(fields, r.Checklist)
+	for _, need := range r.Needs {
+		if !need.If.Holds(fields) {
+			continue
+		}
+		missing = append(missing, emptyOf(fields, need.Filled)...)
+		for _, is := range need.Is {
+			if !is.Holds(fields[is.Key]) {
+				missing = append(missing, is.Key)
+			}
+		}
+	}
+	return missing
+}
+
+// currentRecord returns one of this site's records that nothing replaces; nil when there is no such.
+func (c *course) currentRecord(fits func(*event) bool) *event {
+	all := c.records(c.here)
+	if i := slices.IndexFunc(all, fits); i >= 0 {
+		return all[i]
+	}
+	return nil
+}
+
+// applyRules puts a new record's values into their stored form, and says which rule it breaks.
+func (c *course) applyRules(r *plan.RecordList, e *event) error {
+	old := c.currentRecord(func(o *event) bool { return o.id() == e.Said["replaces"] })
+	if old == nil && e.Said["replaces"] != "" && (r.Approval || len(r.Key) > 0) {
+		return invalidf("the record has been changed meanwhile: read it again")
+	}
+	if e.Said[approves] != "" {
+		return approveRecord(r, old, e)
+	}
+	e.Fields = maps.Clone(e.Fields)
+	for name, v := range e.Fields {
+		if strings.TrimSpace(v) == "" {
+			delete(e.Fields, name)
+		} else if slices.Contains(r.Key, name) {
+			e.Fields[name] = strings.TrimSpace(v)
+		}
+	}
+	if missing := emptyOf(e.Fields, slices.Concat(r.Key, r.Required)); len(missing) > 0 {
+		return &Refusal{Say: Word{"必填项未填写", "required fields are empty"}, Missing: missing, Clause: r.Clause}
+	}
+	for _, column := range r.Columns {
+		if err := c.storeColumn(column, e); err != nil {
+			return err
+		}
+	}
+	if len(r.Key) == 0 {
+		return nil
+	}
+	switch same := c.currentRecord(func(o *event) bool { return o.Said["register"] == r.ID && sameKey(r, o, e) }); {
+	case same == nil || same == old:
+	case old != nil:
+		return invalidf("another record has the same %s", strings.Join(r.Key, ", "))
+	default:
+		e.set("replaces", same.id())
+	}
+	return nil
+}
+
+// sameKey compares units by their IDs, so that one which is renamed keeps its record.
+func sameKey(r *plan.RecordList, a, b *event) bool {
+	return !slices.ContainsFunc(r.Key, func(name string) bool {
+		return a.Fields[name] != b.Fields[name] && (name != r.UnitField() || a.Said["unit"] != b.Said["unit"])
+	})
+}
+
+func (c *course) storeColumn(column plan.Column, e *event) error {
+	name, v := column.Field, strings.TrimSpace(e.Fields[column.Field])
+	if v == "" {
+		return nil
+	}
+	switch column.Kind {
+	case plan.ColumnNumber:
+		if _, ok := parseNumber(v); !ok {
+			return invalidf("%s takes a number, not %.60q", name, v)
+		}
+	case plan.ColumnDate:
+		if _, ok := parseMoment(v, c.plan.Zone); !ok {
+			return invalidf("%s takes a time such as 2027-03-31 or 2027-03-31 09:30, not %.60q", name, v)
+		}
+	case plan.ColumnChoice:
+		if !slices.Contains(column.Values, v) {
+			return invalidf("%s takes one of [%s], not %.60q", name, strings.Join(column.Values, ", "), v)
+		}
+	case plan.ColumnAddress:
+		network, ok := ParseNetwork(v)
+		if !ok {
+			return invalidf("%s takes an address or a network, not %.60q", name, v)
+		}
+		if v = network.String(); network.IsSingleIP() {
+			v = network.Addr().String()
+		}
+	case plan.ColumnUnit:
+		units := c.directory.Units(c.here)
+		unit, ok := findUnit(units, v)
+		if !ok && len(units) > 0 {
+			return invalidf("%s takes a unit of the directory, not %.60q", name, v)
+		}
+		v = unit.Name
+		e.set("unit", unit.ID)
+	}
+	e.Fields[name] = v
+	return nil
+}
+
+// approveRecord makes e a copy of the record that it approves. An earlier release shows it as a correction.
+func approveRecord(r *plan.RecordList, old, e *event) error {
+	switch {
+	case !r.Approval || old == nil:
+		return invalidf("there is no such record to approve")
+	case old.Said[approves] != "":
+		return again()
+	case old.Who.Name == e.Who.Name:
+		return refusal("起草人不能自己批准", "who has drafted it cannot approve it")
+	}
+	if missing := missingOf(r, old.Fields); len(missing) > 0 {
+		return &Refusal{Say: Word{"这些项没有填写或没有通过", "these items are empty or have not passed"}, Missing: missing, Clause: r.Clause}
+	}
+	e.Fields, e.Text = old.Fields, old.Text
+	if delete(e.Said, "unit"); old.Said["unit"] != "" {
+		e.set("unit", old.Said["unit"])
+	}
+	return nil
+}
+
+// previous returns the version that a record replaces. It is always an earlier one, whatever a site below says.
+func (c *course) previous(e *event) *event {
+	if old := c.byID[e.Said["replaces"]]; old != nil && inOrder(old, e) < 0 {
+		return old
+	}
+	return nil
+}
+
+// approved judges again: a node of an earlier release writes whatever it is given.
+func (c *course) approved(r *plan.RecordList, e *event) bool {
+	old := c.previous(e)
+	return e.Said[approves] != "" && old != nil && old.Who.Name != e.Who.Name && maps.Equal(old.Fields, e.Fields) && len(missingOf(r, e.Fields)) == 0
+}
+
+// admitOfUnit admits what a unit's user writes: the fields that are open to units, in a record of the unit's own.
+func (c *course) admitOfUnit(r *plan.RecordList, who Caller, in Entry) (*event, error) {
+	unit, replaces, fields := c.unitOf(who), in.Said["replaces"], map[string]string{}
+	if replaces != "" {
+		old := c.currentRecord(func(o *event) bool { return o.id() == replaces && o.Said["unit"] == unit })
+		if old == nil {
+			return nil, invalidf("the record has been changed meanwhile: read it again")
+		}
+		maps.Copy(fields, old.Fields)
+	}
+	for name, v := range in.Fields {
+		if slices.Contains(r.Units, name) {
+			fields[name] = v
+		} else if v != fields[name] {
+			return nil, staffOnly()
+		}
+	}
+	if c.count(func(o *event) bool { return o.Unit == unit }) >= unitEventsMax {
+		return nil, refusal("单位在这件事里的记录已到上限，请电话联系运营中心", "the unit has entered as many events as a case takes: telephone the centre")
+	}
+	fields[r.UnitField()] = unit
+	e, err := c.admit(Caller{Person: who.Person, Staff: true}, Entry{What: Recorded, Text: in.Text, Fields: fields, Said: map[string]string{"register": r.ID, "replaces": replaces}})
+	if err == nil {
+		e.Unit = unit
+	}
+	return e, err
+}
+
+// choicesMax bounds the values that a reference offers, the newest first.
+const choicesMax = 500
+
+// referenced returns the values that a reference takes.
+func (e *Engine) referenced(ctx context.Context, column plan.Column) (values []string, _ error) {
+	c, err := e.book(ctx, Caller{Staff: true}, "", column.Register)
+	if errors.Is(err, ErrUnknown) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	for _, record := range slices.Backward(c.records(c.here)) {
+		if v := strings.TrimSpace(record.Fields[column.Other]); v != "" && len(values) < choicesMax && !slices.Contains(values, v) {
+			values = append(values, v)
+		}
+	}
+	return values, nil
+}
+
+func (e *Engine) checkReferences(ctx context.Context, r *plan.RecordList, record *event) error {
+	for _, column := range r.Columns {
+		v := record.Fields[column.Field]
+		if column.Kind != plan.ColumnReference || v == "" || record.Said[approves] != "" {
+			continue
+		}
+		if values, err := e.referenced(ctx, column); err != nil {
+			return err
+		} else if !slices.Contains(values, v) {
+			return invalidf("%s takes a %s of the register %s, not %.60q", column.Field, column.Other, column.Register, v)
+		}
+	}
+	return nil
+}
+
+// kindFiling marks the head of a record that files a plan. It opens no case, but makes the plan travel as an opening does.
+const kindFiling Kind = "filing"
+
+func (c *course) filingHead() *head {
+	return &head{Kind: kindFiling, Site: c.here, Plan: c.edition.Digest, Title: fmt.Sprintf("%s（第 %d 版）", c.edition.Name.ZH, c.edition.Version)}
+}
+
+// FiledPlan returns the text of the plan that a record of this site, or of one below, has filed.
+func (e *Engine) FiledPlan(ctx context.Context, who Caller, site identity.Site, id, record string) ([]byte, error) {
+	if !who.Staff {
+		return nil, staffOnly()
+	}
+	c, err := e.book(ctx, who, site, id)
+	if err != nil {
+		return nil, err
+	}
+	filing := cmp.Or(c.byID[record], &event{})
+	if filing.Head == nil || filing.Head.Kind != kindFiling || filing.Head.Site != c.Site {
+		return nil, fmt.Errorf("%w: the record %.60q has filed no plan", ErrUnknown, record)
+	}
+	edition, err := e.edition(filing)
+	if err != nil {
+		return nil, err
+	}
+	return edition.Document, nil
+}

@@ -1,0 +1,235 @@
+package cases
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"fengsui/node/soc/plan"
+)
+
+// RecordListDetails is what follows from the rules of a register. It is given only where one register was asked for.
+type RecordListDetails struct {
+	Columns  []RecordColumn `json:"columns,omitempty" doc:"the fields that the caller may write"`
+	Sums     []RecordSums   `json:"sums,omitempty"`
+	Approval bool           `json:"approval,omitempty" doc:"somebody else approves each record: post said.replaces and said.approves"`
+	Unfiled  bool           `json:"unfiled,omitempty" doc:"the register files plans, and the one in force at this site is not its newest"`
+}
+
+// RecordColumn says what a field takes.
+type RecordColumn struct {
+	Name     string   `json:"name"`
+	Kind     string   `json:"kind,omitempty" enum:"number,date,address,unit,choice,suggested,reference" doc:"absent: text"`
+	Values   []string `json:"values,omitempty"`
+	Required bool     `json:"required,omitempty"`
+}
+
+// RecordSums counts the records by the values of a field.
+type RecordSums struct {
+	By    string      `json:"by"`
+	Of    string      `json:"of,omitempty" doc:"the field of mean and max"`
+	Above int         `json:"above,omitempty" doc:"what the max of each row must exceed"`
+	Rows  []RecordSum `json:"rows" doc:"with units and choices that have no record"`
+}
+
+// RecordSum is one row of them.
+type RecordSum struct {
+	Value      string  `json:"value"`
+	Count      int     `json:"count"`
+	Incomplete int     `json:"incomplete,omitempty" doc:"records that miss something"`
+	Numbers    int     `json:"numbers,omitempty" doc:"records that have a number"`
+	Mean       float64 `json:"mean,omitempty"`
+	Max        float64 `json:"max,omitempty"`
+	Short      bool    `json:"short,omitempty" doc:"max does not exceed what it must"`
+}
+
+// RecordDetails is what follows for a record from the rules of its register, and from its earlier versions.
+type RecordDetails struct {
+	Unit     string         `json:"unit,omitempty" doc:"the ID of the unit whose record it is"`
+	Version  int            `json:"version,omitempty" doc:"from 1; an approval is no new version"`
+	Missing  []string       `json:"missing,omitempty" doc:"fields that are still empty, or have not passed"`
+	Approver Person         `json:"approver,omitzero"`
+	Approved time.Time      `json:"approved,omitzero"`
+	Expired  bool           `json:"expired,omitempty"`
+	Ages     map[string]int `json:"ages,omitempty" doc:"in days, of the dates that must be renewed"`
+	Changes  []RecordChange `json:"changes,omitempty" doc:"of the last 20 versions, the newest first"`
+	Plan     string         `json:"plan,omitempty" doc:"name and version of the plan that it files"`
+}
+
+// InForce tells a record that is approved and has not run out.
+func (d *RecordDetails) InForce() bool { return !d.Approved.IsZero() && !d.Expired }
+
+// RecordChange is one field that a version has changed.
+type RecordChange struct {
+	At    time.Time `json:"at"`
+	Who   Person    `json:"who,omitzero"`
+	Field string    `json:"field"`
+	Old   string    `json:"old,omitempty"`
+	New   string    `json:"new,omitempty"`
+}
+
+const versionsShown = 20
+
+func (c *course) showRecord(r *plan.RecordList, e *event, units []Unit) Record {
+	unit, _ := findUnit(units, e.Said["unit"])
+	out := Record{ID: e.id(), At: e.At, Who: e.Who, By: cmp.Or(Word{unit.Name, unit.Name}, c.office(e.By)), Text: e.Text, Fields: e.Fields}
+	out.Late = c.view.Verdicts[cmp.Or(e.Said["replaces"], e.id())].Late || c.missedDeadline(r, e)
+	out.Unit, out.Missing = e.Said["unit"], missingOf(r, e.Fields)
+	if r.Approval && c.approved(r, e) {
+		written := c.previous(e)
+		out.Approver, out.Approved, out.Who, out.At = e.Who, e.At, written.Who, written.At
+	}
+	if due := c.expiry(r, e); !due.At.IsZero() && e.Fields[r.Settled] == "" {
+		out.Expired = c.now.After(due.Ends())
+	}
+	for _, d := range r.Deadlines {
+		if since, ok := parseMoment(e.Fields[d.After], c.plan.Zone); ok && d.Fill == "" {
+			if out.Ages == nil {
+				out.Ages = map[string]int{}
+			}
+			out.Ages[d.After] = int(c.now.Sub(since.At).Hours() / 24)
+		}
+	}
+	if h := e.Head; h != nil && h.Kind == kindFiling {
+		out.Plan = fmt.Sprintf("%.*s", titleMax, h.Title)
+	}
+	for v := e; v != nil; v = c.previous(v) {
+		if v.Said[approves] != "" {
+			continue
+		}
+		if out.Version++; c.previous(v) == nil || out.Version > versionsShown {
+			continue
+		}
+		for _, name := range r.Fields {
+			if was := c.previous(v).Fields[name]; was != v.Fields[name] {
+				out.Changes = append(out.Changes, RecordChange{v.At, v.Who, name, was, v.Fields[name]})
+			}
+		}
+	}
+	return out
+}
+
+// valuesOf lists what a column offers by itself.
+func valuesOf(column plan.Column, units []Unit) (values []string) {
+	if column.Kind != plan.ColumnUnit {
+		return column.Values
+	}
+	for _, u := range units {
+		values = append(values, u.Name)
+	}
+	return values
+}
+
+func (e *Engine) columnsOf(ctx context.Context, who Caller, r *plan.RecordList, units []Unit) (list []RecordColumn, err error) {
+	for _, name := range r.Fields {
+		if !who.Staff && !slices.Contains(r.Units, name) {
+			continue
+		}
+		column := r.Column(name)
+		out := RecordColumn{Name: name, Kind: column.Kind, Values: valuesOf(column, units), Required: slices.Contains(r.Key, name) || slices.Contains(r.Required, name)}
+		if column.Kind == plan.ColumnReference {
+			if out.Values, err = e.referenced(ctx, column); err != nil {
+				return nil, err
+			}
+		}
+		list = append(list, out)
+	}
+	return list, nil
+}
+
+func sumUp(r *plan.RecordList, s plan.Sum, records []Record, units []Unit) RecordSums {
+	rows, column := map[string]RecordSum{}, r.Column(s.By)
+	for _, v := range valuesOf(column, units) {
+		rows[v] = RecordSum{}
+	}
+	for _, record := range records {
+		value := record.Fields[s.By]
+		if unit, ok := findUnit(units, record.Unit); ok && column.Kind == plan.ColumnUnit { // it may have been renamed
+			value = unit.Name
+		}
+		row := rows[value]
+		row.Count, row.Incomplete = row.Count+1, row.Incomplete+min(len(record.Missing), 1)
+		if n, ok := parseNumber(record.Fields[s.Of]); ok {
+			if row.Numbers++; row.Numbers == 1 || n > row.Max {
+				row.Max = n
+			}
+			row.Mean += (n - row.Mean) / float64(row.Numbers)
+		}
+		rows[value] = row
+	}
+	out := RecordSums{By: s.By, Of: s.Of, Above: s.Above, Rows: []RecordSum{}}
+	for _, value := range slices.Sorted(maps.Keys(rows)) {
+		row := rows[value]
+		row.Value, row.Short = value, s.Above > 0 && row.Max <= float64(s.Above)
+		out.Rows = append(out.Rows, row)
+	}
+	return out
+}
+
+// KeyedRecords returns the records of one of this site's registers, for a part of the program that acts on them. There are none if the plan has no such
+// register, or one of its own by that id which has no key.
+func (e *Engine) KeyedRecords(ctx context.Context, id string) ([]Record, error) {
+	r := registerOf(e.Plans.InForce().Plan, id)
+	if r == nil || len(r.Key) == 0 {
+		return nil, nil
+	}
+	c, err := e.book(ctx, Caller{Staff: true}, "", id)
+	if err != nil {
+		return nil, err
+	}
+	return c.showRecords(r, c.here, Caller{Staff: true}, nil), nil
+}
+
+// Attachment is the records of a register that go with a periodic report.
+type Attachment struct {
+	Name    Word       `json:"name"`
+	Columns []string   `json:"columns"`
+	Rows    [][]string `json:"rows" doc:"the newest 100"`
+	Count   int        `json:"count"`
+}
+
+// Bounds of an attachment.
+const (
+	attachedMax = 100
+	cellMax     = 200 // characters
+)
+
+// Attachments returns what this site's registers attach to a kind of report, masked. Records that were settled before from are left out.
+func (e *Engine) Attachments(ctx context.Context, report string, from time.Time) (list []Attachment, _ error) {
+	registers, staff := e.Plans.InForce().Registers, Caller{Staff: true}
+	for i := range registers {
+		r := &registers[i]
+		rules := slices.DeleteFunc(slices.Clone(r.Attach), func(a plan.Attachment) bool { return !slices.Contains(a.To, report) })
+		if len(rules) == 0 {
+			continue
+		}
+		c, err := e.book(ctx, staff, "", r.ID)
+		if errors.Is(err, ErrUnknown) { // the plan has just changed
+			continue
+		} else if err != nil {
+			return nil, err
+		}
+		a := Attachment{Name: Word(r.What), Columns: r.Fields}
+		for _, record := range c.showRecords(r, c.here, staff, nil) {
+			if record.Fields[r.Settled] != "" && record.At.Before(from) || !slices.ContainsFunc(rules, func(a plan.Attachment) bool { return a.If.Holds(record.Fields) }) {
+				continue
+			}
+			if a.Count++; a.Count > attachedMax {
+				continue
+			}
+			var row []string
+			for _, name := range r.Fields {
+				row = append(row, fmt.Sprintf("%.*s", cellMax, e.Mask(record.Fields[name])))
+			}
+			a.Rows = append(a.Rows, row)
+		}
+		if a.Count > 0 {
+			list = append(list, a)
+		}
+	}
+	return list, nil
+}

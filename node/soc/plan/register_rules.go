@@ -1,0 +1,305 @@
+package plan
+
+import (
+	"slices"
+	"strings"
+	"sync"
+)
+
+// RecordRules say what the records of a register hold, and what follows from them.
+type RecordRules struct {
+	Key       []string // a new record replaces the one that has the same values in these fields
+	Required  []string
+	Checklist []string // shown as missing while they are empty
+	Columns   []Column
+	Deadlines []Deadline
+	Approval  bool // somebody else approves each version, once it has its checklist and its Needs
+	Needs     []Requirement
+	Sums      []Sum
+	Escalate  []Escalation
+	Attach    []Attachment
+	Units     []string // the fields that a unit's user may write, in the unit's own records
+	FilesPlan bool     // each record takes the plan in force to the sites above
+}
+
+// Kinds of columns.
+const (
+	ColumnNumber    = "number"
+	ColumnDate      = "date"    // a day, or a day with a time
+	ColumnAddress   = "address" // or a network
+	ColumnUnit      = "unit"
+	ColumnChoice    = "choice"
+	ColumnSuggested = "suggested" // any text
+	ColumnReference = "reference" // a value of another register
+)
+
+// Column says what a field takes.
+type Column struct {
+	Field, Kind     string
+	Values          []string
+	Register, Other string // of a reference: the register and its field
+}
+
+// Deadline runs from the time in one field until another is filled. Without Fill it runs until After is moved on.
+type Deadline struct {
+	After, Fill string
+	Within      Span
+}
+
+// Match holds for a record whose fields each have one of the values.
+type Match []Cond
+
+// Holds tells whether a record matches.
+func (m Match) Holds(fields map[string]string) bool {
+	return !slices.ContainsFunc(m, func(c Cond) bool { return !c.Holds(fields[c.Key]) })
+}
+
+// Requirement is what the records that match If need before they are approved.
+type Requirement struct {
+	If, Is Match
+	Filled []string
+}
+
+// Sum counts records by one field, with the mean and maximum of another.
+type Sum struct {
+	By, Of string
+	Above  int // what the maximum of each group must exceed; 0: nothing
+}
+
+// Escalation tells the first of To when a record is overdue, and the next after each further Every.
+type Escalation struct {
+	Name  string
+	Every Span
+	To    []string // roles of the plan, or titles
+}
+
+// Attachment puts the matching records into some kinds of periodic report.
+type Attachment struct {
+	To []string
+	If Match
+}
+
+// Column returns what a field takes. Its Kind is empty for plain text.
+func (g *RecordRules) Column(field string) Column {
+	if i := slices.IndexFunc(g.Columns, func(c Column) bool { return c.Field == field }); i >= 0 {
+		return g.Columns[i]
+	}
+	return Column{Field: field}
+}
+
+// UnitField is the field that says whose a record is; "" when there is none.
+func (g *RecordRules) UnitField() string {
+	if i := slices.IndexFunc(g.Columns, func(c Column) bool { return c.Kind == ColumnUnit }); i >= 0 {
+		return g.Columns[i].Field
+	}
+	return ""
+}
+
+// rulesReader reads the rules of one register, and notes each field that they name.
+type rulesReader struct {
+	*reader
+	rules RecordRules
+	named []*node
+}
+
+func (r *reader) readRules(n *node) *rulesReader {
+	x := &rulesReader{reader: r}
+	g := &x.rules
+	r.object(n, "rules", []handler{
+		{"key", func(n *node) { g.Key = x.fields(n) }},
+		{"required", func(n *node) { g.Required = x.fields(n) }},
+		{"checklist", func(n *node) { g.Checklist = x.fields(n) }},
+		{"columns", func(n *node) { x.pairs(n, x.column) }},
+		{"suggest", func(n *node) {
+			x.pairs(n, func(field string, n *node) {
+				g.Columns = append(g.Columns, Column{Field: field, Kind: ColumnSuggested, Values: r.texts(n)})
+			})
+		}},
+		{"deadlines", x.deadlines},
+		{"approve", x.approve},
+		{"sums", x.sums},
+		{"escalate", x.escalate},
+		{"attach", x.attach},
+		{"units", func(n *node) {
+			if g.Units = x.fields(n); g.UnitField() == "" || len(g.Key) > 0 {
+				r.wrong(n, "a register that units write into wants a column of the kind 单位, and no key")
+			}
+		}},
+		{"files_plan", func(n *node) { g.FilesPlan = r.yes(n) }},
+	})
+	return x
+}
+
+func (x *rulesReader) field(n *node) string {
+	x.named = append(x.named, n)
+	return x.text(n)
+}
+
+func (x *rulesReader) fields(n *node) (all []string) {
+	for _, i := range n.items() {
+		all = append(all, x.field(i))
+	}
+	return all
+}
+
+// typed reads a field that must be a column of one kind.
+func (x *rulesReader) typed(n *node, kind, word string) string {
+	if x.rules.Column(n.text).Kind != kind {
+		x.wrong(n, "%s must stand under columns as %s", n.text, word)
+	}
+	return x.field(n)
+}
+
+func (x *rulesReader) pairs(n *node, each func(field string, value *node)) {
+	if !n.isMap {
+		x.wrong(n, "fields with their values are wanted here: {结论: [通过]}")
+	}
+	for _, m := range n.keys {
+		each(x.field(m.key), m.value)
+	}
+}
+
+func (x *rulesReader) match(n *node) (m Match) {
+	x.pairs(n, func(field string, n *node) { m = append(m, Cond{Key: field, In: x.texts(n)}) })
+	return m
+}
+
+func (x *rulesReader) column(field string, n *node) {
+	c := Column{Field: field}
+	if n.isList {
+		c.Kind, c.Values = ColumnChoice, x.texts(n)
+	} else if register, other, ok := strings.Cut(n.text, "/"); ok {
+		c.Kind, c.Register, c.Other = ColumnReference, register, other
+	} else {
+		c.Kind = x.choice(n, Word{"数", ColumnNumber}, Word{"日期", ColumnDate}, Word{"地址", ColumnAddress}, Word{"单位", ColumnUnit})
+	}
+	x.rules.Columns = append(x.rules.Columns, c)
+}
+
+// length reads a span with a number.
+func (x *rulesReader) length(n *node) Span {
+	s, ok := readSpan(x.text(n))
+	if !ok || s.N == 0 {
+		x.wrong(n, "%q is no length of time; write 24小时, 30天, 7个工作日 or 1个月", n.text)
+	}
+	return s
+}
+
+func (x *rulesReader) deadlines(n *node) {
+	for _, rule := range n.items() {
+		var d Deadline
+		x.object(rule, "deadlines", []handler{
+			{"after", func(n *node) { d.After = x.typed(n, ColumnDate, "日期") }},
+			{"fill", func(n *node) { d.Fill = x.field(n) }},
+			{"within", func(n *node) { d.Within = x.length(n) }},
+		})
+		x.wants(rule, "deadlines", "within")
+		x.rules.Deadlines = append(x.rules.Deadlines, d)
+	}
+}
+
+func (x *rulesReader) approve(n *node) {
+	if n.plain {
+		x.rules.Approval = x.yes(n)
+		return
+	}
+	x.rules.Approval = true
+	for _, rule := range n.items() {
+		var q Requirement
+		x.object(rule, "approve", []handler{
+			{"if", func(n *node) { q.If = x.match(n) }},
+			{"is", func(n *node) { q.Is = x.match(n) }},
+			{"filled", func(n *node) { q.Filled = x.fields(n) }},
+		})
+		x.rules.Needs = append(x.rules.Needs, q)
+	}
+}
+
+func (x *rulesReader) sums(n *node) {
+	for _, rule := range n.items() {
+		var s Sum
+		x.object(rule, "sums", []handler{
+			{"by", func(n *node) { s.By = x.field(n) }},
+			{"of", func(n *node) { s.Of = x.typed(n, ColumnNumber, "数") }},
+			{"above", func(n *node) { s.Above = x.between(n, 1, 1_000_000_000); x.wants(rule, "sums", "of") }},
+		})
+		x.wants(rule, "sums", "by")
+		x.rules.Sums = append(x.rules.Sums, s)
+	}
+}
+
+func (x *rulesReader) escalate(n *node) {
+	for _, rule := range n.items() {
+		var e Escalation
+		x.object(rule, "escalate", []handler{
+			{"name", func(n *node) { e.Name = x.text(n) }},
+			{"every", func(n *node) { e.Every = x.length(n) }},
+			{"to", func(n *node) { e.To = x.texts(n) }},
+		})
+		x.wants(rule, "escalate", "name", "every", "to")
+		x.rules.Escalate = append(x.rules.Escalate, e)
+	}
+}
+
+func (x *rulesReader) attach(n *node) {
+	reports := []Word{{"日报", "daily"}, {"周报", "week"}, {"月报", "month"}, {"半年报", "half"}, {"年报", "year"}, {"重保专报", "key"}, {"首次报告", "first"}, {"验收报告", "accept"}}
+	for _, rule := range n.items() {
+		var a Attachment
+		x.object(rule, "attach", []handler{
+			{"to", func(n *node) {
+				for _, i := range n.items() {
+					a.To = append(a.To, x.choice(i, reports...))
+				}
+			}},
+			{"if", func(n *node) { a.If = x.match(n) }},
+		})
+		x.wants(rule, "attach", "to")
+		x.rules.Attach = append(x.rules.Attach, a)
+	}
+}
+
+// absent returns where the rules name a field that a register has not.
+func (x *rulesReader) absent(g *RecordList) []*node {
+	return slices.DeleteFunc(slices.Clone(x.named), func(n *node) bool { return slices.Contains(g.Fields, n.text) })
+}
+
+// builtinRules are those of the shipped registers, by id. They stand outside the plan's text, which travels with each case: release e345e9c0 refuses a
+// plan with a key that it does not know, and would lose the cases of every site below it.
+var builtinRules = sync.OnceValues(func() (map[string]*rulesReader, error) {
+	const file = "plans/register-rules.yml"
+	text, err := files.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	root, err := parse(file, text)
+	if err != nil {
+		return nil, err
+	}
+	r, all := &reader{}, map[string]*rulesReader{}
+	for _, m := range root.keys {
+		all[m.key.text] = r.readRules(m.value)
+	}
+	if len(r.problems) > 0 {
+		return nil, r.problems
+	}
+	return all, nil
+})
+
+// recordRules gives a register its own rules, or else the built-in ones of its id if it has their fields.
+func (r *reader) recordRules(rule *node, g *RecordList) {
+	if own := rule.get("rules"); own != nil {
+		x := r.readRules(own)
+		for _, n := range x.absent(g) {
+			r.wrong(n, "%s is none of the register's fields", n.text)
+		}
+		g.RecordRules = x.rules
+		return
+	}
+	all, err := builtinRules()
+	if err != nil {
+		r.wrong(rule, "%v", err)
+	}
+	if x := all[g.ID]; x != nil && len(x.absent(g)) == 0 {
+		g.RecordRules = x.rules
+	}
+}
