@@ -37,8 +37,20 @@ func (d *Service) refuse(who Caller, c *course, action string) error {
 		return refusal("要由领导签发", "it takes the role leader to issue it")
 	case (action == Review || action == Issue) && c.Steps[0].Who.Name == who.Name:
 		return refusal("送审的人不能自己审签", "who has submitted it cannot approve it")
+	case (action == Review || action == Issue) && c.writtenBy(who.Name):
+		return refusal("撰写人不能自己审签", "who has written part of it cannot approve it")
 	}
 	return nil
+}
+
+// writtenBy also looks at the texts: a correction inherits them, and a report of an earlier release has no list of authors.
+func (c *course) writtenBy(account string) bool {
+	for _, text := range c.Texts {
+		if text.Version > 0 && text.Who.Name == account {
+			return true
+		}
+	}
+	return slices.Contains(c.Authors, account)
 }
 
 // Act takes a report one step on, or back. It returns the report that follows: the new version after Correct, the last sight of it after Discard.
@@ -90,7 +102,7 @@ func (d *Service) take(ctx context.Context, r *report, step Step, q Request) err
 	case Recount:
 		return d.recount(ctx, r)
 	case Return:
-		*c, r.Matter = course{Head: c.Head, Texts: c.Texts, Returned: step}, &matter{Figures: r.Matter.Figures}
+		*c, r.Matter = course{Head: c.Head, Texts: c.Texts, Authors: c.Authors, Returned: step}, &matter{Figures: r.Matter.Figures, Attachments: r.Matter.Attachments}
 		c.State = Draft
 		return nil
 	case Submit:

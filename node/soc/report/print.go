@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"fengsui/node/infra/printdoc"
 	"fengsui/node/infra/spreadsheet"
+	"fengsui/node/soc/cases"
 	"fengsui/node/soc/stats"
 )
 
@@ -29,11 +31,16 @@ func (r *report) document(now time.Time) *printdoc.Document {
 		if i == 0 {
 			d.Blocks = append(d.Blocks, printdoc.Block{Line: []string{limits(f)}}, printdoc.Block{Chart: chart(f)})
 		}
-		if t := sections()[i].tableOf(f); len(t.Rows) > 0 {
-			tables++
-			t.Caption = fmt.Sprintf("表 %d　%s", tables, t.Caption)
-			d.Blocks = append(d.Blocks, printdoc.Block{Table: &t})
+		for _, t := range sections()[i].tablesOf(f) {
+			if len(t.Rows) > 0 {
+				tables++
+				t.Caption = fmt.Sprintf("表 %d　%s", tables, t.Caption)
+				d.Blocks = append(d.Blocks, printdoc.Block{Table: &t})
+			}
 		}
+	}
+	for i, a := range r.Matter.Attachments {
+		d.Blocks = append(d.Blocks, printdoc.Block{Table: attachmentTable(i+1, a)})
 	}
 	return d
 }
@@ -57,11 +64,53 @@ func chart(f *stats.Figures) *printdoc.Chart {
 	return c
 }
 
-func (s section) tableOf(f *stats.Figures) printdoc.Table {
-	if s.table == nil {
-		return printdoc.Table{}
+func (s section) tablesOf(f *stats.Figures) []printdoc.Table {
+	if s.tables == nil {
+		return nil
 	}
-	return s.table(f)
+	return s.tables(f)
+}
+
+// columnsMax is as many as a page has room for. A wider register is printed with a row for each field.
+const columnsMax = 7
+
+func attachmentTable(n int, a cases.Attachment) *printdoc.Table {
+	t := &printdoc.Table{Caption: fmt.Sprintf("附件 %d　%s", n, a.Name.ZH), Columns: a.Columns, Rows: a.Rows}
+	t.Caption += when(int64(a.Count-len(a.Rows)), fmt.Sprintf("（共 %d 项，列出前 %d 项）", a.Count, len(a.Rows)))
+	if len(a.Columns) > columnsMax {
+		t.Columns, t.Rows = []string{"序号", "项目", "内容"}, nil
+		for i, row := range a.Rows {
+			for k, cell := range row {
+				t.Rows = append(t.Rows, []string{strconv.Itoa(i + 1), a.Columns[k], cmp.Or(cell, none)})
+			}
+		}
+	}
+	return t
+}
+
+func riskTables(f *stats.Figures) []printdoc.Table {
+	tables := []printdoc.Table{kindsTable(f)}
+	if f.Risk == nil {
+		return tables
+	}
+	table := func(caption, of string, rows []stats.RiskRow, scored bool) {
+		t, total := printdoc.Table{Caption: caption, Columns: []string{of, "待修复漏洞", "危急", "高危", "中危", "低危"}}, f.Risk.Total
+		if total.Name = "合计"; scored {
+			t.Columns = append(t.Columns, "态势得分")
+		}
+		for _, r := range append(slices.Clip(rows), total) {
+			cells := []string{cmp.Or(r.Name, "其他和未登记"), printdoc.Count(r.Open)}
+			for _, n := range r.Levels {
+				cells = append(cells, printdoc.Count(n))
+			}
+			t.Rows = append(t.Rows, append(cells, scoreText(r.Score))[:len(t.Columns)])
+		}
+		tables = append(tables, t)
+	}
+	if table("各地区漏洞和态势（统计时）", "地区", f.Risk.Regions, true); len(f.Risk.Units) > 0 {
+		table("各单位漏洞（统计时）", "单位", f.Risk.Units, false)
+	}
+	return tables
 }
 
 func countsTable(of string, rows []stats.Row, total stats.Counts) printdoc.Table {

@@ -102,26 +102,29 @@ type course struct {
 	Texts      map[string]Text        `json:"texts"` // by section
 	Steps      []Step                 `json:"steps,omitempty"`
 	Returned   Step                   `json:"returned,omitzero"`
+	Authors    []string               `json:"authors,omitempty"` // accounts that have written into it
 	Signatures []*signature.Signature `json:"signatures,omitempty"`
 	Receivers  []Receiver             `json:"receivers,omitempty"`
 }
 
 type matter struct {
-	Figures stats.Figures      `json:"figures"`
-	Frozen  *printdoc.Document `json:"frozen,omitempty"` // as submitted: no later version of the program words it anew
+	Figures     stats.Figures      `json:"figures"`
+	Attachments []cases.Attachment `json:"attachments,omitempty"`
+	Frozen      *printdoc.Document `json:"frozen,omitempty"` // as submitted: no later version of the program words it anew
 }
 
 // View is a report for one caller.
 type View struct {
 	Head
-	Figures   stats.Figures `json:"figures"`
-	Sections  []Section     `json:"sections"`
-	Numbers   []Number      `json:"numbers"`
-	Steps     []Step        `json:"steps,omitempty"`
-	Returned  Step          `json:"returned,omitzero" doc:"why it is a draft again"`
-	Digest    string        `json:"digest" doc:"SM3 of the document: what is signed"`
-	Receivers []Receiver    `json:"receivers,omitempty"`
-	May       []string      `json:"may" doc:"the actions that are the caller's to take now"`
+	Figures     stats.Figures      `json:"figures"`
+	Attachments []cases.Attachment `json:"attachments,omitempty" doc:"what the registers of its site attach"`
+	Sections    []Section          `json:"sections"`
+	Numbers     []Number           `json:"numbers"`
+	Steps       []Step             `json:"steps,omitempty"`
+	Returned    Step               `json:"returned,omitzero" doc:"why it is a draft again"`
+	Digest      string             `json:"digest" doc:"SM3 of the document: what is signed"`
+	Receivers   []Receiver         `json:"receivers,omitempty"`
+	May         []string           `json:"may" doc:"the actions that are the caller's to take now"`
 }
 
 // Section is one of a View.

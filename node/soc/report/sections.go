@@ -1,11 +1,14 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	"fengsui/node/infra/printdoc"
 	"fengsui/node/soc/cases"
@@ -15,18 +18,22 @@ import (
 // section is one of every report, after T/DSAG 003-2025 §7.3.4.
 type section struct {
 	id, zh, en string
-	suggest    func(*stats.Figures) string         // nil: only a person can say it
-	table      func(*stats.Figures) printdoc.Table // nil: it has none
+	suggest    func(*stats.Figures) string           // nil: only a person can say it
+	tables     func(*stats.Figures) []printdoc.Table // nil: it has none
 }
 
 func sections() []section {
 	return []section{
 		{"overview", "总体情况", "Overview", suggestOverview, nil},
-		{"regions", "分地区情况", "By region", suggestRegions, func(f *stats.Figures) printdoc.Table { return countsTable("地区", f.Regions, f.Total) }},
-		{"units", "分单位情况", "By unit", suggestUnits, func(f *stats.Figures) printdoc.Table { return countsTable("单位", f.Units, f.Total) }},
-		{"incidents", "安全事件", "Incidents", suggestIncidents, incidentTable},
-		{"risks", "风险与短板", "Risks and weak points", suggestRisks, kindsTable},
-		{"fixes", "整改跟踪", "Rectification", suggestFixes, pendingTable},
+		{"regions", "分地区情况", "By region", suggestRegions, func(f *stats.Figures) []printdoc.Table {
+			return []printdoc.Table{countsTable("地区", f.Regions, f.Total)}
+		}},
+		{"units", "分单位情况", "By unit", suggestUnits, func(f *stats.Figures) []printdoc.Table {
+			return []printdoc.Table{countsTable("单位", f.Units, f.Total)}
+		}},
+		{"incidents", "安全事件", "Incidents", suggestIncidents, func(f *stats.Figures) []printdoc.Table { return []printdoc.Table{incidentTable(f)} }},
+		{"risks", "风险与短板", "Risks and weak points", suggestRisks, riskTables},
+		{"fixes", "整改跟踪", "Rectification", suggestFixes, func(f *stats.Figures) []printdoc.Table { return []printdoc.Table{pendingTable(f)} }},
 		{"next", "下一步措施", "Next steps", nil, nil},
 	}
 }
@@ -34,7 +41,14 @@ func sections() []section {
 // naming returns what the report of a period is called, and its masthead.
 func naming(p stats.Period) (title cases.Word, masthead string) {
 	zh, en := fmt.Sprintf("%d 年", p.Year), fmt.Sprint(p.Year)
-	switch p.Kind {
+	days, daysEN := p.From.Format("2006 年 1 月 2 日至 ")+p.To.Add(-1).Format("2006 年 1 月 2 日"), p.From.Format(time.DateOnly)+" to "+p.To.Add(-1).Format(time.DateOnly)
+	switch cmp.Or(p.Purpose, p.Kind) {
+	case stats.First:
+		return cases.Word{ZH: "首次威胁分析报告（" + days + "）", EN: "First threat analysis, " + daysEN}, "网络安全态势专报"
+	case stats.Acceptance:
+		return cases.Word{ZH: "项目验收报告（" + days + "）", EN: "Acceptance report, " + daysEN}, "网络安全态势专报"
+	case stats.Daily:
+		zh, en, masthead = p.From.Format("2006 年 1 月 2 日"), p.Name, "日报"
 	case stats.Week:
 		zh, en, masthead = fmt.Sprintf("%s第 %d 周", zh, p.Number), fmt.Sprintf("week %d of %s", p.Number, en), "周报"
 	case stats.Month:
@@ -69,6 +83,10 @@ func numbers(f *stats.Figures) (list []Number) {
 	for _, m := range stats.Measures() {
 		list = append(list, Number{measureName(m), printdoc.Count(f.Total[m]), m})
 	}
+	if r := f.Risk; r != nil {
+		list = append(list, Number{Name: "待修复漏洞", Value: printdoc.Count(r.Total.Open)},
+			Number{Name: "高危以上漏洞", Value: printdoc.Count(r.Total.Levels[0] + r.Total.Levels[1])}, Number{Name: "态势得分", Value: scoreText(r.Total.Score)})
+	}
 	change := "持平"
 	if more := f.Total[stats.Alerts] - f.Before; more > 0 {
 		change = "增加 " + percent(more, f.Before)
@@ -88,6 +106,13 @@ func percent(part, whole int64) string {
 		return none
 	}
 	return fmt.Sprintf("%.1f%%", float64(1000*part/whole)/10)
+}
+
+func scoreText(score *int) string {
+	if score == nil {
+		return none
+	}
+	return strconv.Itoa(*score)
 }
 
 func length(m stats.Mean) string {
@@ -171,7 +196,13 @@ func suggestIncidents(f *stats.Figures) string {
 }
 
 func suggestRisks(f *stats.Figures) string {
-	return "本期有高危以上告警 {高危以上} 条，通报的漏洞还有 {未修复} 个未修复。" + leading("未修复漏洞较多的是", f.Units, stats.Unfixed) + leading("安全事件较多的是", f.Units, stats.Incidents)
+	now := ""
+	if f.Risk != nil {
+		if now = "目前共有待修复漏洞 {待修复漏洞} 个，其中高危以上 {高危以上漏洞} 个。"; f.Risk.Total.Score != nil {
+			now += "安全态势得分 {态势得分} 分。"
+		}
+	}
+	return now + "本期有高危以上告警 {高危以上} 条，通报的漏洞还有 {未修复} 个未修复。" + leading("未修复漏洞较多的是", f.Units, stats.Unfixed) + leading("安全事件较多的是", f.Units, stats.Incidents)
 }
 
 func suggestFixes(f *stats.Figures) string {

@@ -15,6 +15,7 @@ import (
 	"fengsui/node/auth/user/assertion"
 	"fengsui/node/auth/user/signature"
 	"fengsui/node/soc/cases"
+	"fengsui/node/soc/directory"
 	"fengsui/node/soc/stats"
 )
 
@@ -31,6 +32,9 @@ type Service struct {
 	Units  func() []cases.Unit
 	Sign   func(context.Context, signature.Statement) (*signature.Signature, error) // with the key of who calls
 	Issued func(context.Context, Caller, Head)                                      // is told, to enter it in the plan's register
+
+	Registers RecordStore
+	Directory func() (*directory.View, error)
 
 	Restored func() (time.Time, error) // when the site last began anew; may be nil
 
@@ -95,7 +99,7 @@ func (d *Service) View(who Caller, id string) (View, error) {
 		return View{}, err
 	}
 	c, f := &r.Course, &r.Matter.Figures
-	v := View{Head: c.Head, Figures: *f, Sections: r.sections(), Numbers: numbers(f), Steps: c.Steps, Returned: c.Returned}
+	v := View{Head: c.Head, Figures: *f, Attachments: r.Matter.Attachments, Sections: r.sections(), Numbers: numbers(f), Steps: c.Steps, Returned: c.Returned}
 	v.Digest = r.document(time.Now()).Digest().String()
 	v.May = slices.DeleteFunc([]string{Recount, Discard, Submit, Return, Review, Issue, Send, Read, Correct}, func(a string) bool { return d.refuse(who, c, a) != nil })
 	v.Receivers, err = d.receivers(who, c)
@@ -164,8 +168,10 @@ func (d *Service) recount(ctx context.Context, r *report) error {
 	for i, k := range f.Kinds {
 		f.Kinds[i].Name = cmp.Or(categoryNames()[k.Name], k.Name)
 	}
-	r.Matter = &matter{Figures: *f}
-	return nil
+	p := r.Course.Period
+	attachments, err := d.Registers.Attachments(ctx, cmp.Or(p.Purpose, p.Kind), p.From)
+	r.Matter = &matter{Figures: *f, Attachments: attachments}
+	return err
 }
 
 // change commits what f makes of a report. When somebody else was faster, it judges and asks f again.
@@ -209,7 +215,9 @@ func (d *Service) Write(ctx context.Context, who Caller, id, name string, e Edit
 		if len(text.Body) > textBytesMax {
 			return refusal("和别人写的合起来太长，先删减", "together with what others have written it is too long: shorten it")
 		}
-		r.Course.Texts[name] = text
+		if r.Course.Texts[name] = text; !slices.Contains(r.Course.Authors, who.Name) {
+			r.Course.Authors = append(r.Course.Authors, who.Name)
+		}
 		return nil
 	}); err != nil {
 		return View{}, err

@@ -45,6 +45,8 @@ func spec() fsm.Spec { return fsm.Spec{Name: "reports", Kinds: Kinds(), Table: N
 func counter(code identity.Site, rows *[]cases.Row) *stats.Counter {
 	return &stats.Counter{
 		Site: code, KeptDays: 200,
+		EachFinding: func(func(identity.Site, string, int)) error { return nil },
+		Score:       func(context.Context, string) (*int, error) { return nil, nil },
 		Sites: func() ([]stats.Site, error) {
 			return []stats.Site{{Code: city, Name: "广州市"}, {Code: county, Parent: city, Name: "天河区"}, {Code: silent, Parent: city, Name: "白云区"}}, nil
 		},
@@ -73,8 +75,9 @@ func newSite(t *testing.T, code identity.Site, ca, root *linktest.CA) *site {
 	post := fsmtest.OpenTable(t, fsm.Spec{Name: "cases", Kinds: acts.LastingKinds(), Table: acts.NewLastingTable()})
 	s.Service = &Service{
 		Counter: counter(code, &s.rows), Ledger: fsmtest.OpenTable(t, spec()).Handle, Sealer: sealer, Trust: identity.NewTrust(root.Chain[0]),
-		Post:   &acts.Log{Site: code, Ledger: post.Handle, Sealer: sealer, Logger: slog.New(slog.DiscardHandler), Lasting: true},
-		Settle: func(context.Context) {}, Issued: func(context.Context, Caller, Head) {}, Mask: strings.NewReplacer("13800138000", "138****8000").Replace,
+		Post:      &acts.Log{Site: code, Ledger: post.Handle, Sealer: sealer, Logger: slog.New(slog.DiscardHandler), Lasting: true},
+		Registers: &registers{},
+		Settle:    func(context.Context) {}, Issued: func(context.Context, Caller, Head) {}, Mask: strings.NewReplacer("13800138000", "138****8000").Replace,
 		Units: func() []cases.Unit {
 			return []cases.Unit{{ID: "health", Name: "卫健局"}, {ID: "education", Name: "教育局"}}
 		},

@@ -28,10 +28,10 @@ type Counter struct {
 	Ask      func(context.Context, *wire.Query) (*query.Answer, error)
 	Cases    func(context.Context, cases.Caller, cases.Filter, func(*cases.Row) bool) error
 
-	// Statistics and Overview need these; reports do not.
-	Workload func(ctx context.Context, scope string, from, to time.Time) (triage.Workloads, error)
-	Findings func(scope string) (open, fixed int, err error)
-	Score    func(ctx context.Context, scope string) (*int, error) // nil: the scope has no assets
+	Workload    func(ctx context.Context, scope string, from, to time.Time) (triage.Workloads, error)
+	Findings    func(scope string) (open, fixed int, err error)
+	EachFinding func(each func(site identity.Site, unit string, level int)) error // that is open
+	Score       func(ctx context.Context, scope string) (*int, error)             // nil: the scope has no assets
 }
 
 // Site is one of the tree.
@@ -70,7 +70,8 @@ func (c *Counter) Count(ctx context.Context, p Period, until time.Time) (*Figure
 	if err != nil {
 		return nil, err
 	}
-	return &t.Figures, nil
+	t.Risk, err = t.risk(ctx)
+	return &t.Figures, err
 }
 
 // begin returns empty figures with a row for the top of a scope and, unless that stands alone, one for each of its children.

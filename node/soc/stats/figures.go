@@ -99,6 +99,7 @@ type Figures struct {
 	Close     Mean      `json:"close" doc:"and to its closing"`
 	Kept      string    `json:"kept,omitempty" doc:"a day before which alerts of the period may have expired"`
 	Missing   []string  `json:"missing,omitempty" doc:"sites that did not answer in full: their alerts are not all counted"`
+	Risk      *Risk     `json:"risk,omitempty" doc:"only in reports, and not in those of earlier releases"`
 }
 
 // Row is a region or a unit.

@@ -16,14 +16,22 @@ const (
 	Key   = "key" // any days: a key period (重保)
 )
 
+// Purposes of a report on some days.
+const (
+	Daily      = "daily"  // one day, named 2026-12-26
+	First      = "first"  // a provider's first analysis of threats, named 2026-10-01_2026-10-07_first
+	Acceptance = "accept" // the end of a contract, likewise
+)
+
 // Period is whole days of Beijing time.
 type Period struct {
-	Name   string    `json:"name" example:"2026-12"`
-	Kind   string    `json:"kind" enum:"week,month,half,year,key"`
-	Year   int       `json:"year"`
-	Number int       `json:"number,omitempty" doc:"of the week, month or half in its year"`
-	From   time.Time `json:"from"`
-	To     time.Time `json:"to" doc:"exclusive"`
+	Name    string    `json:"name" example:"2026-12"`
+	Kind    string    `json:"kind" enum:"week,month,half,year,key"`
+	Purpose string    `json:"purpose,omitempty" enum:"daily,first,accept" doc:"of the kind key; absent: a key period"`
+	Year    int       `json:"year"`
+	Number  int       `json:"number,omitempty" doc:"of the week, month or half in its year"`
+	From    time.Time `json:"from"`
+	To      time.Time `json:"to" doc:"exclusive"`
 }
 
 // Beijing is the time in which days are counted, so that three tiers mean the same by a month.
@@ -44,13 +52,19 @@ func ParsePeriod(name string, now time.Time) (Period, error) {
 }
 
 func named(name string, now time.Time) Period {
+	if _, err := time.Parse(time.DateOnly, name); err == nil {
+		p := named(name+"_"+name, now)
+		p.Name, p.Purpose = name, Daily
+		return p
+	}
 	if first, last, ok := strings.Cut(name, "_"); ok {
+		last, purpose, marked := strings.Cut(last, "_")
 		from, err := time.ParseInLocation(time.DateOnly, first, Beijing())
 		to, errLast := time.ParseInLocation(time.DateOnly, last, Beijing())
-		if err != nil || errLast != nil || to.Before(from) || to.Sub(from) > 365*day {
+		if err != nil || errLast != nil || to.Before(from) || to.Sub(from) > 365*day || marked && purpose != First && purpose != Acceptance {
 			return Period{}
 		}
-		return Period{Name: name, Kind: Key, Year: from.Year(), From: from, To: to.Add(day)}
+		return Period{Name: name, Kind: Key, Purpose: purpose, Year: from.Year(), From: from, To: to.Add(day)}
 	}
 	year, _ := time.ParseInLocation("2006", fmt.Sprintf("%.4s", name), Beijing()) // if it is none, no name below fits
 	for _, kind := range []string{Week, Month, Half, Year} {

@@ -3,6 +3,7 @@ package vulnmgmtmod
 import (
 	"context"
 
+	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/vulnmgmt"
 )
 
@@ -16,4 +17,9 @@ func (m *Module) Findings(scope string) (open, fixed int, err error) {
 func (m *Module) Score(ctx context.Context, scope string) (*int, error) {
 	o, err := m.posture.Overview(ctx, scope)
 	return o.Score, err
+}
+
+// EachFinding yields the vulnerabilities that Findings counts as open.
+func (m *Module) EachFinding(each func(site identity.Site, unit string, level int)) error {
+	return m.svc.EachOpen(each)
 }

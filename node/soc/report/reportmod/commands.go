@@ -13,7 +13,8 @@ import (
 	"fengsui/node/soc/stats"
 )
 
-const periodHelp = `PERIOD is 2026-12, 2026-W51, 2026-H2, 2026, the days of a key period as 2026-10-01_2026-10-07, or week, month, half or year for the present one.`
+const periodHelp = `PERIOD is 2026-12, 2026-W51, 2026-H2, 2026, the days of a key period as 2026-10-01_2026-10-07, or week, month, half or year for the present one.
+2026-12-26 is a daily report. _first or _accept after two days makes a first threat analysis or an acceptance report.`
 
 func reportStatsCommand() command.Command {
 	return command.ForNode("report stats", "PERIOD [--units] [--json]", 1, 1, "count a period's alerts, tickets and incidents, by region or unit", periodHelp+`

@@ -8,6 +8,7 @@ import (
 
 	"fengsui/cascade/query"
 	"fengsui/cascade/wire"
+	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/auth/audit"
 	"fengsui/node/infra/lifecycle"
@@ -41,6 +42,7 @@ type Module struct {
 // Risk tells how a scope stands now.
 type Risk interface {
 	Findings(scope string) (open, fixed int, err error)
+	EachFinding(each func(site identity.Site, unit string, level int)) error
 	Score(ctx context.Context, scope string) (*int, error)
 }
 
@@ -65,7 +67,10 @@ func (m *Module) open(h *module.Host) error {
 	return nil
 }
 
-func (m *Module) routes(r *api.Router) { reportRoutes(r, m.cases.Port(), m.svc) }
+func (m *Module) routes(r *api.Router) {
+	reportRoutes(r, m.cases.Port(), m.svc)
+	assessmentRoutes(r, m.cases.Port(), m.svc)
+}
 
 func commands() []command.Command {
 	return command.At(130, reportStatsCommand(), reportListCommand(), reportNewCommand(), reportShowCommand(), reportWriteCommand(), reportCheckCommand(),
@@ -76,7 +81,7 @@ func (m *Module) newService() *report.Service {
 	return &report.Service{
 		Counter: &stats.Counter{
 			Site: m.Site, Tree: &m.Lineage, KeptDays: min(m.Config.History.Days, m.Config.Store.AlertDays), Sites: m.cases.Sites, Cases: m.cases.Engine.Each,
-			Workload: m.triage.Service.Workloads, Findings: m.Risk.Findings, Score: m.Risk.Score,
+			Workload: m.triage.Service.Workloads, Findings: m.Risk.Findings, EachFinding: m.Risk.EachFinding, Score: m.Risk.Score,
 			Ask: func(ctx context.Context, q *wire.Query) (*query.Answer, error) {
 				q.User = m.By(ctx)
 				return m.tree.Hub.Ask(ctx, q)
@@ -85,6 +90,7 @@ func (m *Module) newService() *report.Service {
 		Restored: restores.Open(m.Documents()).Last,
 		Name:     m.SiteName(), Ledger: m.Table(schema.TableReports), Sealer: m.Cred.Sealer, Settle: m.Settle, Post: m.cases.Engine.Log, Trust: m.Cred.Trust,
 		Mask: m.cases.Engine.Mask, Units: func() []cases.Unit { return m.cases.Engine.Directory.Units(m.Site) }, Sign: m.cases.Sign, Issued: m.register,
+		Registers: m.cases.Engine, Directory: m.dispatch.Service.Directory.View,
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/soc/cases"
@@ -19,6 +20,9 @@ const (
 	RouteStatistics     = api.Prefix + "/statistics"
 	RouteStatisticCases = RouteStatistics + "/cases"
 	RouteOverview       = RouteStatistics + "/overview"
+	RouteTrend          = RouteStatistics + "/trend"
+	RouteIndicators     = RouteStatistics + "/indicators"
+	RouteFiledPlan      = casesmod.RouteRegister + "/records/{record}/plan"
 	RouteReports        = api.Prefix + "/reports"
 	RouteReport         = RouteReports + "/{id}"
 	RouteReportSection  = RouteReport + "/sections/{section}"
@@ -29,7 +33,7 @@ const (
 
 // NewReport asks for the report of a period.
 type NewReport struct {
-	Period string `json:"period" maxLength:"30" doc:"2026-12, 2026-W51, 2026-H2, 2026, 2026-10-01_2026-10-07; week, month, half or year for the present one"`
+	Period string `json:"period" maxLength:"30" doc:"2026-12, 2026-W51, 2026-H2, 2026, 2026-12-26, 2026-10-01_2026-10-07, the same with _first or _accept; week, month, half or year for the present one"`
 }
 
 func reportCall[I, O any](s *api.Router, engine casesmod.CasesPort, o api.Operation, f func(context.Context, report.Caller, *I) (O, error)) {
@@ -61,6 +65,46 @@ func forStaff[I, O any](f func(context.Context, *I) (O, error)) func(context.Con
 		out, err = f(ctx, in)
 		return out, reportProblem(err)
 	}
+}
+
+func assessmentRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Service) {
+	type (
+		trend struct {
+			Period string `query:"period" default:"month" maxLength:"30" doc:"the last month is the one in which it ends"`
+			Scope  string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
+		}
+		sheet struct {
+			Period string `query:"period" default:"year" maxLength:"30"`
+		}
+		filing struct {
+			ID     string        `path:"id" maxLength:"64"`
+			Record string        `path:"record" maxLength:"100"`
+			Site   identity.Site `query:"site" maxLength:"12" doc:"default: this one"`
+		}
+	)
+	casesmod.HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteTrend, ID: "statistics-trend", Summary: "Incidents, and the times to detect and respond, over twelve months"},
+		forStaff(func(ctx context.Context, in *trend) ([]stats.TrendMonth, error) {
+			p, err := stats.ParsePeriod(in.Period, time.Now())
+			if err != nil {
+				return nil, err
+			}
+			return reports.Trend(ctx, in.Scope, p, time.Now())
+		}))
+	casesmod.HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteIndicators, ID: "indicators-sheet", Summary: "The computed indicators of a performance assessment"},
+		forStaff(func(ctx context.Context, in *sheet) (report.Indicators, error) {
+			return reports.Indicators(ctx, in.Period)
+		}))
+	casesmod.HandleCase(s, engine, api.Operation{Method: "POST", Path: RouteIndicators, ID: "record-indicators", Summary: "Enter the indicators of a period into the register kpi"},
+		func(ctx context.Context, who cases.Caller, in *api.Body[NewReport]) (cases.RecordList, error) {
+			return forStaff(func(ctx context.Context, in *NewReport) (cases.RecordList, error) {
+				return reports.Assess(ctx, who, in.Period)
+			})(ctx, who, &in.Body)
+		})
+	casesmod.HandleFile(s, engine, api.Operation{Path: RouteFiledPlan, ID: "filed-plan", Summary: "The text of a plan that a site has filed"},
+		func(ctx context.Context, who cases.Caller, in *filing) (string, []byte, error) {
+			text, err := engine.FiledPlan(ctx, who, in.Site, in.ID, in.Record)
+			return "plan.yaml", text, err
+		})
 }
 
 func reportRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Service) {

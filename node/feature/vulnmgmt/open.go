@@ -1,0 +1,24 @@
+package vulnmgmt
+
+import "fengsui/gmcrypto/identity"
+
+// EachOpen yields every vulnerability that is open or ticketed, here and below: its site, the name of its unit, and its level from 1 (critical).
+func (r *Service) EachOpen(each func(site identity.Site, unit string, level int)) error {
+	g, err := r.Ranking("")
+	if err != nil {
+		return err
+	}
+	for _, h := range g.Hosts {
+		if len(h.items) == 0 {
+			continue
+		}
+		a := g.Estate.At(h.Site, h.Addr)
+		unit := a.Label().Unit
+		for w := range g.Of(h, &a) {
+			if w.traits()&waiting != 0 {
+				each(h.Site, unit, int(w.level))
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,135 @@
+package report
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/soc/cases"
+	"fengsui/node/soc/directory"
+	"fengsui/node/soc/stats"
+)
+
+// RecordStore is what reports need of the plan's registers.
+type RecordStore interface {
+	Registers(ctx context.Context, who cases.Caller, site identity.Site) ([]cases.RecordList, error)
+	Record(ctx context.Context, who cases.Caller, id string, in cases.Entry) (cases.RecordList, error)
+	Attachments(ctx context.Context, report string, from time.Time) ([]cases.Attachment, error)
+}
+
+// Indicators is the sheet of a performance assessment, in the four groups of T/DSAG 003-2025 §7.6.
+type Indicators struct {
+	Period  stats.Period     `json:"period"`
+	Groups  []IndicatorGroup `json:"groups"`
+	Missing []string         `json:"missing,omitempty" doc:"sites that did not answer in full"`
+}
+
+// IndicatorGroup is one of the four. Its Chinese name is a field of the register kpi.
+type IndicatorGroup struct {
+	Name       cases.Word  `json:"name"`
+	Indicators []Indicator `json:"indicators"`
+}
+
+// Indicator is a computed figure.
+type Indicator struct {
+	Name  cases.Word `json:"name"`
+	Value string     `json:"value" doc:"– where there is nothing to count"`
+	Basis string     `json:"basis,omitempty" doc:"of a share: part/whole"`
+}
+
+func share(zh, en string, part, whole int64) Indicator {
+	return Indicator{cases.Word{ZH: zh, EN: en}, percent(part, whole), when(whole, fmt.Sprintf("%d/%d", part, whole))}
+}
+
+func shareOf[T any](zh, en string, all []T, counts, good func(T) bool) Indicator {
+	var part, whole int64
+	for _, v := range all {
+		if counts != nil && !counts(v) {
+			continue
+		}
+		if whole++; good(v) {
+			part++
+		}
+	}
+	return share(zh, en, part, whole)
+}
+
+func figure(zh, en, value string) Indicator {
+	return Indicator{Name: cases.Word{ZH: zh, EN: en}, Value: value}
+}
+
+func minutes(m stats.Mean) string {
+	if m.Cases == 0 {
+		return none
+	}
+	return strconv.FormatFloat(m.Minutes, 'f', 0, 64)
+}
+
+// Indicators computes the sheet of a period. Registers and directory are this site's, as they stand now; all else includes the sites below.
+func (d *Service) Indicators(ctx context.Context, period string) (Indicators, error) {
+	p, err := stats.ParsePeriod(period, time.Now())
+	if err != nil {
+		return Indicators{}, err
+	}
+	f, err := d.Statistics(ctx, "", p, time.Now())
+	if err != nil {
+		return Indicators{}, err
+	}
+	score, err := d.Score(ctx, "")
+	if err != nil {
+		return Indicators{}, fmt.Errorf("score the posture: %w", err)
+	}
+	registers, err := d.Registers.Registers(ctx, cases.Caller{Staff: true}, "")
+	if err != nil {
+		return Indicators{}, err
+	}
+	v, err := d.Directory()
+	if err != nil {
+		return Indicators{}, err
+	}
+	n, now := f.Total, time.Now()
+	return Indicators{Period: p, Missing: f.Missing, Groups: []IndicatorGroup{
+		{cases.Word{ZH: "安全管理指标", EN: "Management"}, []Indicator{
+			shareOf("台账按期率", "Registers not overdue", registers, func(r cases.RecordList) bool { return len(r.Clocks) > 0 }, func(r cases.RecordList) bool {
+				return !slices.ContainsFunc(r.Clocks, func(k cases.Clock) bool { return k.State == cases.Overdue })
+			}),
+			shareOf("责任人备案率", "Units with a filed leader and responder", v.Units, func(u *directory.Unit) bool { return u.Parent == "" }, func(u *directory.Unit) bool {
+				return len(v.FiledAs(u.ID, directory.FiledLeader)) > 0 && len(v.FiledAs(u.ID, directory.FiledResponder)) > 0
+			}),
+			share("事件规范报告率", "Incidents reported properly", n[stats.Incidents]-n[stats.Faulty], n[stats.Incidents]),
+		}},
+		{cases.Word{ZH: "安全建设指标", EN: "Construction"}, []Indicator{
+			shareOf("资产信息完整率", "Assets with all six attributes", v.Assets, nil, (*directory.Asset).Complete),
+			shareOf("资产按期核对率", "Assets checked within a month", v.Assets, nil, func(a *directory.Asset) bool { return !a.Overdue(now) }),
+		}},
+		{cases.Word{ZH: "运行能力指标", EN: "Operation"}, []Indicator{
+			share("工单办结率", "Tickets closed", n[stats.Closed], n[stats.Tickets]),
+			share("工单按期率", "Tickets not late", n[stats.Tickets]-n[stats.Late], n[stats.Tickets]),
+			figure("平均发现用时（分钟）", "Mean minutes to detect", minutes(f.Detect)),
+			figure("平均响应用时（分钟）", "Mean minutes to respond", minutes(f.Respond)),
+		}},
+		{cases.Word{ZH: "安全态势指标", EN: "Posture"}, []Indicator{
+			figure("态势得分", "Posture score", scoreText(score)),
+			share("漏洞修复率", "Vulnerabilities fixed", n[stats.Fixed], n[stats.Fixed]+n[stats.Findings]),
+			figure("重大以上事件", "Major incidents", strconv.FormatInt(n[stats.Major], 10)),
+		}},
+	}}, nil
+}
+
+// Assess enters the sheet of a period into the plan's register kpi, which meets its yearly clock.
+func (d *Service) Assess(ctx context.Context, who cases.Caller, period string) (cases.RecordList, error) {
+	sheet, err := d.Indicators(ctx, period)
+	if err != nil {
+		return cases.RecordList{}, err
+	}
+	entry := cases.Entry{Text: "统计期 " + sheet.Period.Name, Fields: map[string]string{}}
+	for _, g := range sheet.Groups {
+		for n, i := range g.Indicators {
+			entry.Fields[g.Name.ZH] += when(int64(n), "\n") + i.Name.ZH + " " + i.Value + when(int64(len(i.Basis)), "（"+i.Basis+"）")
+		}
+	}
+	return d.Registers.Record(ctx, who, "kpi", entry)
+}

@@ -1,0 +1,84 @@
+package stats
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"fengsui/gmcrypto/identity"
+)
+
+// Risk is the open vulnerabilities and the posture at the moment of counting, whatever the period and whether or not anybody has opened a ticket.
+type Risk struct {
+	Total   RiskRow   `json:"total"`
+	Regions []RiskRow `json:"regions"`
+	Units   []RiskRow `json:"units,omitempty" doc:"those with vulnerabilities, the worst first; a last one without a name has the rest"`
+}
+
+// RiskRow is a region or a unit.
+type RiskRow struct {
+	Name   string   `json:"name"`
+	Open   int64    `json:"open"`
+	Levels [4]int64 `json:"levels" doc:"of those that are open, critical first"`
+	Score  *int     `json:"score,omitempty" doc:"of the posture; absent for units, and without assets"`
+}
+
+func (r *RiskRow) add(level int, n int64) {
+	r.Open += n
+	r.Levels[min(max(level, 1), len(r.Levels))-1] += n
+}
+
+// risk counts for the regions that the figures have.
+func (t *tally) risk(ctx context.Context) (*Risk, error) {
+	type place struct {
+		site  identity.Site
+		unit  string
+		level int
+	}
+	found := map[place]int64{}
+	if err := t.EachFinding(func(site identity.Site, unit string, level int) { found[place{site, unit, level}]++ }); err != nil {
+		return nil, fmt.Errorf("count the vulnerabilities: %w", err)
+	}
+	for p := range found {
+		t.region(p.site) // one that has left the tree gets a row
+	}
+	out, units := &Risk{Regions: make([]RiskRow, len(t.Regions))}, map[string]*RiskRow{}
+	for p, n := range found {
+		if units[p.unit] == nil {
+			units[p.unit] = &RiskRow{Name: p.unit}
+		}
+		out.Total.add(p.level, n)
+		out.Regions[slices.IndexFunc(t.Regions, func(r Row) bool { return t.within(r.Scope, p.site) })].add(p.level, n)
+		units[p.unit].add(p.level, n)
+	}
+	rest := cmp.Or(units[""], &RiskRow{})
+	delete(units, "")
+	for i, u := range slices.SortedFunc(maps.Values(units), func(a, b *RiskRow) int {
+		return cmp.Or(slices.Compare(b.Levels[:], a.Levels[:]), cmp.Compare(a.Name, b.Name))
+	}) {
+		if i < unitsMax {
+			out.Units = append(out.Units, *u)
+			continue
+		}
+		for level, n := range u.Levels {
+			rest.add(level+1, n)
+		}
+	}
+	if rest.Open > 0 {
+		out.Units = append(out.Units, *rest)
+	}
+	scores := Overview{Scores: map[string]int{}}
+	if err := scores.score(ctx, t); err != nil {
+		return nil, fmt.Errorf("score the posture: %w", err)
+	}
+	out.Total.Score = scores.Score
+	for i, r := range t.Regions {
+		out.Regions[i].Name = r.Name
+		if score, ok := scores.Scores[r.Scope]; ok {
+			out.Regions[i].Score = &score
+		}
+	}
+	return out, nil
+}
