@@ -141,7 +141,7 @@ func (d *Service) Ask(ctx context.Context, who cases.Caller, r Request) ([]*Orde
 				return nil, docstore.Invalidf("the plan's rule %s allows %v at most", o.Rule, rule.For)
 			}
 		}
-		if err := d.requireSecondApprover(o); err != nil {
+		if err := cmp.Or(d.checkAuthorised(ctx, o, docstore.ErrInvalid), d.requireSecondApprover(o)); err != nil {
 			return nil, err
 		}
 	}

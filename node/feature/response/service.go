@@ -60,6 +60,9 @@ type Config struct {
 	Inside    func(netip.Addr) bool  // it belongs to those whom the site looks after
 	Blockable func(netip.Addr) error // refuses what the site cannot do without
 
+	Records func(ctx context.Context, register string) ([]cases.Record, error)
+	UnitAt  func(address string) string // the ID of the unit whose it is
+
 	TwoPersons func() bool                                                  // the site asks two people to isolate a host
 	FromLogs   func(context.Context, *triage.Group) bool                    // its newest alert may rest on a log line
 	Resolve    func(ctx context.Context, host string) ([]netip.Addr, error) // of a device

@@ -119,7 +119,10 @@ func (w *worker) serve(ctx context.Context, o *Order) error {
 func (w *worker) begin(ctx context.Context, o *Order) error {
 	job, other := w.job(o)
 	theirs, warning := false, ""
-	err := w.connectFor(ctx, job.Target)
+	err := w.checkAuthorised(ctx, o, driver.ErrRefused) // here too: the plan gives orders, and an authorisation may end while one waits
+	if err == nil {
+		err = w.connectFor(ctx, job.Target)
+	}
 	switch {
 	case err != nil:
 	case other != nil && !o.Dry: // the device would tell of our own work

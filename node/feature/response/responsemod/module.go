@@ -73,6 +73,7 @@ func (m *Module) open(h *module.Host) error {
 		Resolve: func(ctx context.Context, host string) ([]netip.Addr, error) {
 			return net.DefaultResolver.LookupNetIP(ctx, "ip", host)
 		},
+		Records: m.cases.Engine.KeyedRecords, UnitAt: func(address string) string { return m.dispatch.Service.Asset(m.Site, address).Unit },
 		Held: m.dispatch.Service.Held, Audit: m.auditAct, Raise: m.sensor.Raise, Notify: m.dispatch.Service.Notifier.Send,
 	})
 	m.Counter("fengsui_linkage_acts_total", "Acts that a device has shown to be in force.", m.svc.Done.Load)
