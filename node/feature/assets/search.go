@@ -29,7 +29,7 @@ const (
 type Filter struct {
 	Scope  triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	Text   string       `query:"q" maxLength:"256" doc:"words that must all occur: in the entry, addresses, names, ports (22/tcp) or software"`
-	Only   string       `query:"only" enum:"exposed,targeted,unclaimed,shadow,unseen,important,cii,overdue" doc:"targeted: has a weakness and open alerts; unclaimed: of no unit, or not registered"`
+	Only   string       `query:"only" enum:"exposed,targeted,unclaimed,shadow,unseen,important,cii,overdue,unapproved" doc:"targeted: has a weakness and open alerts; unclaimed: of no unit, or not registered"`
 	Type   string       `query:"type" maxLength:"64"`
 	Place  string       `query:"place" maxLength:"64"`
 	System string       `query:"system" maxLength:"64"`
@@ -47,16 +47,17 @@ type Weak struct {
 
 // Row is one asset.
 type Row struct {
-	Site     identity.Site      `json:"site"`
-	IP       netip.Addr         `json:"ip"`
-	Standing string             `json:"standing" enum:"known,unseen,shadow,unknown"`
-	Unit     string             `json:"unit,omitempty" doc:"its name; without an entry, whose network it stands in"`
-	Overdue  bool               `json:"overdue,omitempty"`
-	Asset    *directory.Asset   `json:"asset,omitempty"`
-	Twins    []*directory.Asset `json:"twins,omitempty" doc:"further entries that are this machine"`
-	Machine  *asset.Machine     `json:"machine,omitempty"`
-	Weak     Weak               `json:"weak,omitzero"`
-	Attacked bool               `json:"attacked,omitempty" doc:"it is the target of alerts of the last day that are not settled"`
+	Site       identity.Site      `json:"site"`
+	IP         netip.Addr         `json:"ip"`
+	Standing   string             `json:"standing" enum:"known,unseen,shadow,unknown"`
+	Unit       string             `json:"unit,omitempty" doc:"its name; without an entry, whose network it stands in"`
+	Overdue    bool               `json:"overdue,omitempty"`
+	Unapproved bool               `json:"unapproved,omitempty" doc:"it was found at this site, which keeps the register admission, and has no record in force there"`
+	Asset      *directory.Asset   `json:"asset,omitempty"`
+	Twins      []*directory.Asset `json:"twins,omitempty" doc:"further entries that are this machine"`
+	Machine    *asset.Machine     `json:"machine,omitempty"`
+	Weak       Weak               `json:"weak,omitzero"`
+	Attacked   bool               `json:"attacked,omitempty" doc:"it is the target of alerts of the last day that are not settled"`
 }
 
 // Listing is a page of rows, and figures about all that the filter chooses.
@@ -183,6 +184,10 @@ func (b *Service) Search(ctx context.Context, f Filter, threats bool) (Listing, 
 	if err != nil {
 		return Listing{}, err
 	}
+	admitted, err := b.admissions(ctx)
+	if err != nil {
+		return Listing{}, err
+	}
 	s := newSieve(f)
 	for site, v := range views {
 		attacked := targets[site]
@@ -190,6 +195,7 @@ func (b *Service) Search(ctx context.Context, f Filter, threats bool) (Listing, 
 			if threats {
 				b.judge(r, attacked)
 			}
+			r.Unapproved = site == b.cfg.Site && admitted.refuse(r.Machine)
 			s.offer(r)
 		})
 	}
@@ -204,7 +210,7 @@ func (b *Service) Search(ctx context.Context, f Filter, threats bool) (Listing, 
 
 // Names of what a Listing counts and groups by. Never written.
 var (
-	selections = [...]string{"all", "exposed", "targeted", "unclaimed", Shadow, Unseen, "important", "cii", "overdue"}
+	selections = [...]string{"all", "exposed", "targeted", "unclaimed", Shadow, Unseen, "important", "cii", "overdue", "unapproved"}
 	groupings  = [...]string{"type", "place", "system", "zone", "tag"}
 )
 
@@ -249,7 +255,7 @@ func (s *sieve) offer(r *Row) {
 	if s.Tag != "" && !slices.Contains(a.Tags, s.Tag) || len(s.words) > 0 && !s.finds(r) {
 		return
 	}
-	among := [len(selections)]bool{true, m.Exposed(), r.targeted(), r.Unit == "", r.Standing == Shadow, r.Standing == Unseen, a.Importance != directory.General, a.CII, r.Overdue}
+	among := [len(selections)]bool{true, m.Exposed(), r.targeted(), r.Unit == "", r.Standing == Shadow, r.Standing == Unseen, a.Importance != directory.General, a.CII, r.Overdue, r.Unapproved}
 	for i, is := range among {
 		if is {
 			s.counts[i]++

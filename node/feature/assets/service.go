@@ -17,6 +17,7 @@ import (
 	"fengsui/analyze/asset"
 	"fengsui/analyze/vuln"
 	"fengsui/capture/event"
+	"fengsui/capture/zone"
 	"fengsui/federation/task"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
@@ -36,6 +37,8 @@ const (
 // Config is what a Service needs.
 type Config struct {
 	Site         identity.Site
+	Node         string
+	Zones        []zone.Zone // as this node is configured
 	Tree         *topology.Lineage
 	Observations *lwwstore.Store
 	Docs         *docstore.Store
@@ -53,6 +56,7 @@ type Config struct {
 	KeyPeriod  func() bool
 	System     func(netip.Addr) string // the business system that is watched at an address, registered or not
 	Weaknesses func(identity.Site, netip.Addr) (count, level int)
+	Registers  RecordStore
 }
 
 // Service is the inventory of a site and of those below it.
@@ -243,6 +247,7 @@ func (b *Service) Run(ctx context.Context) error {
 	defer scans.Wait()
 	defer cancel()
 	scans.Go(func() { b.Scans.run(ctx) })
+	scans.Go(func() { b.runZoneLog(ctx) })
 	for warned := (time.Time{}); ctx.Err() == nil; {
 		select {
 		case <-ctx.Done():

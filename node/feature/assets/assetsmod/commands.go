@@ -22,7 +22,7 @@ import (
 func assetListCommand() command.Command {
 	return command.ForNode("asset list", "[WORD…] [--only WHICH] [--zone ZONE] [--site SITE] [--limit N] [--offset N] [--json]", 0, -1, "list registered and discovered assets",
 		`Searches entries, addresses, names, ports and software. --only takes exposed, targeted (vulnerable and attacked), unclaimed, shadow, unseen,
-important, cii or overdue.
+important, cii, overdue or unapproved.
 
     fengsui asset list 3389/tcp --only shadow`, func(f *command.Flags) command.Action {
 			only, zone, site := f.String("only", "", "which assets"), f.String("zone", "", "of the network"), f.String("site", "", "a site below")

@@ -8,6 +8,7 @@ import (
 
 	"fengsui/analyze/engine"
 	"fengsui/analyze/vuln"
+	"fengsui/capture/zone"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/feature/assets"
@@ -19,6 +20,7 @@ import (
 	"fengsui/node/siem/eventsmod"
 	"fengsui/node/siem/sensor/sensormod"
 	"fengsui/node/site/policy/policymod"
+	"fengsui/node/soc/cases/casesmod"
 	"fengsui/node/soc/dispatch/dispatchmod"
 	"fengsui/node/soc/triage"
 	"fengsui/node/soc/triage/triagemod"
@@ -33,6 +35,7 @@ type Module struct {
 	sensor    *sensormod.Module
 	dispatch  *dispatchmod.Module
 	triage    *triagemod.Module
+	cases     *casesmod.Module
 
 	Service *assets.Service
 
@@ -53,6 +56,9 @@ func New(
 	return m
 }
 
+// UseRegisters names the module that keeps admissions and the log of zones. It must be called before Open.
+func (m *Module) UseRegisters(cases *casesmod.Module) { m.cases = cases }
+
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
 	return module.Spec{Name: "assets", Routes: m.routes, Commands: commands, Open: m.open}
@@ -60,9 +66,13 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
+	var zones []zone.Zone
+	if m.enrich.Zones != nil {
+		zones = m.enrich.Zones.Own()
+	}
 	m.Service = assets.New(assets.Config{
 		Site: m.Site, Tree: &m.Lineage, Observations: m.Observations, Directory: m.dispatch.Service.Directory, Leads: m.Cluster.IsLeader, Logger: m.Log.With("part", "assets"),
-		Docs:   m.Documents(),
+		Docs: m.Documents(), Registers: m.cases.Engine, Node: m.Config.Node, Zones: zones,
 		Inside: m.enrich.Inside,
 		Raise:  m.sensor.Raise, System: m.SystemAt, Record: m.events.Journal.Offer, Survey: m.Survey, KeyPeriod: m.KeyPeriod, Weaknesses: m.Worst,
 		Alerts: func(ctx context.Context, f triage.Filter) (triage.Listing, error) {

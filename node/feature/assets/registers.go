@@ -1,0 +1,127 @@
+package assets
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/analyze/asset"
+	"fengsui/capture/zone"
+	"fengsui/federation/task"
+	"fengsui/node/soc/cases"
+)
+
+// RecordStore is what assets need of the plan's registers.
+type RecordStore interface {
+	KeyedRecords(ctx context.Context, id string) ([]cases.Record, error)
+	Record(ctx context.Context, who cases.Caller, id string, in cases.Entry) (cases.RecordList, error)
+}
+
+// The registers, and their fields.
+const (
+	admissionRegister, addressField = "admission", "IP地址"
+
+	zoneRegister                                  = "zone-log"
+	zoneField, nodeField, kindField, membersField = "区域", "节点", "种类", "成员"
+)
+
+// admissions says of addresses and networks whether their record is in force. It is empty at a site that has not begun to keep the register.
+type admissions map[netip.Prefix]bool
+
+func (b *Service) admissions(ctx context.Context) (admissions, error) {
+	if b.cfg.Registers == nil {
+		return nil, nil
+	}
+	records, err := b.cfg.Registers.KeyedRecords(ctx, admissionRegister)
+	all := admissions{}
+	for _, r := range records {
+		if network, ok := cases.ParseNetwork(r.Fields[addressField]); ok {
+			all[network] = r.InForce()
+		}
+	}
+	return all, err
+}
+
+// refuse tells a machine none of whose addresses is admitted. The narrowest record decides, so one device can be refused within an admitted network.
+func (all admissions) refuse(m *asset.Machine) bool {
+	return len(all) > 0 && m != nil && !slices.ContainsFunc(m.Addresses, func(a netip.Addr) bool {
+		for bits := a.BitLen(); bits >= 0; bits-- {
+			network, _ := a.Prefix(bits) // bits is within the address
+			if inForce, ok := all[network]; ok {
+				return inForce
+			}
+		}
+		return false
+	})
+}
+
+const (
+	zonesLoggedMax = 200 // changes at one start; the rest follows at the next
+	membersMax     = 3000
+	zoneLogDelay   = time.Minute
+)
+
+// runZoneLog logs the zones once: they change only when the node starts.
+func (b *Service) runZoneLog(ctx context.Context) {
+	if b.cfg.Registers == nil {
+		return
+	}
+	for wait := zoneLogDelay; ; wait = time.Hour {
+		if !task.Sleep(ctx, wait) {
+			return
+		}
+		err := b.logZones(ctx)
+		if err == nil || errors.Is(err, cases.ErrUnknown) || ctx.Err() != nil { // unknown: the plan keeps no such register
+			return
+		}
+		b.cfg.Logger.Warn("changes of the zones are not in their register yet", "error", err)
+	}
+}
+
+// logZones enters each zone of this node that is new, changed or gone.
+func (b *Service) logZones(ctx context.Context) error {
+	records, err := b.cfg.Registers.KeyedRecords(ctx, zoneRegister)
+	if err != nil {
+		return err
+	}
+	logged, wanted := map[string]map[string]string{}, map[string]map[string]string{}
+	for _, r := range records {
+		if name := r.Fields[zoneField]; r.Fields[nodeField] == b.cfg.Node {
+			logged[name], wanted[name] = r.Fields, map[string]string{zoneField: name, nodeField: b.cfg.Node, kindField: "已删除"}
+		}
+	}
+	for _, z := range b.cfg.Zones {
+		wanted[z.Name] = map[string]string{zoneField: z.Name, nodeField: b.cfg.Node, kindField: z.Kind.String(), membersField: membersOf(z)}
+	}
+	changed := slices.DeleteFunc(slices.Sorted(maps.Keys(wanted)), func(name string) bool { return maps.Equal(logged[name], wanted[name]) })
+	for _, name := range changed[:min(len(changed), zonesLoggedMax)] {
+		if _, err := b.cfg.Registers.Record(ctx, cases.Caller{Staff: true}, zoneRegister, cases.Entry{Fields: wanted[name]}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func membersOf(z zone.Zone) string {
+	var members []string
+	for _, p := range slices.Concat(z.Networks, z.Anywhere) {
+		members = append(members, p.String())
+	}
+	for _, id := range z.VLANs {
+		members = append(members, fmt.Sprint("vlan:", id))
+	}
+	for _, id := range z.VNIs {
+		members = append(members, fmt.Sprint("vni:", id))
+	}
+	text := cmp.Or(strings.Join(members, " "), "-")
+	if len(text) > membersMax {
+		return fmt.Sprintf("%s … (%d)", text[:membersMax], len(members))
+	}
+	return text
+}
