@@ -31,7 +31,7 @@ import Transfer from './office/Transfer.vue'
 const { t } = useI18n()
 const { scope, site } = useScope()
 const usual = ['all', 'exposed', 'targeted', 'unclaimed'] as const
-const further = ['shadow', 'unseen', 'important', 'cii', 'overdue'] as const
+const further = ['shadow', 'unseen', 'important', 'cii', 'overdue', 'unapproved'] as const
 const groupings = ['type', 'place', 'system', 'tag', 'zone'] as const
 const only = useOneOf('only', [...usual, ...further])
 const filter = reactive({
@@ -124,6 +124,7 @@ const columns = computed(() => [
           {{ r.asset ? r.asset.system || '—' : t(r.standing === 'shadow' ? 'assets.only.shadow' : 'assets.only.unclaimed') }}
         </span>
         <p class="note">{{ whose(r) }}</p>
+        <p v-if="r.unapproved" class="note warn">{{ t('assets.only.unapproved') }}</p>
       </td>
       <td v-if="r.asset">
         <span :class="r.asset.importance === 'general' ? 'second' : 'figure'">{{ t(`assets.importance.${r.asset.importance || 'general'}`) }}</span>

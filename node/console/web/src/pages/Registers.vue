@@ -2,15 +2,18 @@
 import { Plus, Table } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { listOf } from './office/office'
+import RecordForm from './reports/RecordForm.vue'
+import RecordSums from './reports/RecordSums.vue'
 import { useScope } from '../address'
 import { client, take, type Schemas } from '../api/client'
 import { useAction, useLoad } from '../load'
 import Ask from '../parts/Ask.vue'
 import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
-import FormFields from '../parts/FormFields.vue'
 import Tabs from '../parts/Tabs.vue'
 import Trouble from '../parts/Trouble.vue'
+import { may } from '../session'
 import { toast } from '../toast'
 import { tree } from '../tree'
 import { dated } from '../words/time'
@@ -49,13 +52,25 @@ async function save() {
   toast(t('register.added'))
   await all.refresh()
 }
-const columns = computed(() => [t('register.at'), ...(register.value?.fields ?? []), t('register.text'), t('register.who')])
+const { run: decide, busy: deciding, wrong: declined } = useAction()
+async function approve(r: Schemas['CaseRecord']) {
+  const body = { what: 'register entry', said: { replaces: r.id, approves: 'true' } }
+  register.value = await take(client.POST('/api/v1/registers/{id}', { params: { path: { id: register.value!.id } }, body }))
+}
+const stated = computed(() => !!register.value?.approval || !!register.value?.records?.some((r) => r.missing || r.expired || r.changes || r.plan))
+const columns = computed(() => [
+  t('register.at'),
+  ...(register.value?.fields ?? []),
+  t('register.text'),
+  stated.value && t('register.state'),
+  t('register.who'),
+])
 </script>
 
 <template>
   <div class="registers">
     <Tabs />
-    <Trouble :text="all.wrong.value || wrong" />
+    <Trouble :text="all.wrong.value || wrong || declined" />
     <div class="columns">
       <nav :aria-label="t('register.title')">
         <RouterLink v-for="r in list" :key="r.id" class="plain spread" :class="{ chosen: r.id === chosen }" :to="`/reports/registers/${r.id}`">
@@ -83,6 +98,7 @@ const columns = computed(() => [t('register.at'), ...(register.value?.fields ?? 
             </button>
           </p>
         </div>
+        <p v-if="register.unfiled" class="owed warn">{{ t('register.unfiled') }}</p>
         <p v-for="(c, i) in register.clocks" :key="i" class="spread owed">
           <span>
             {{ c.period ?? t('register.next') }} {{ c.from && worded(c.from) }}
@@ -90,13 +106,35 @@ const columns = computed(() => [t('register.at'), ...(register.value?.fields ?? 
           </span>
           <button v-if="own && (c.period || register.clocks!.length > 1)" class="link" @click="add(c)">{{ t('register.for_this') }}</button>
         </p>
+        <template v-if="register.records">
+          <RecordSums v-for="sums in register.sums" :key="register.id + sums.by" :sums />
+        </template>
         <DataTable v-if="register.records" v-slot="{ row: r }" :columns :rows="register.records" row-key="id">
           <td>
             {{ dated(r.at) }}
             <span v-if="r.late" class="bad">{{ t('register.late') }}</span>
           </td>
-          <td v-for="f in register.fields" :key="f" class="words">{{ r.fields?.[f] }}</td>
+          <td v-for="f in register.fields" :key="f" class="words">
+            <span>{{ r.fields?.[f] }}</span>
+            <p v-if="r.ages?.[f] !== undefined" class="note">{{ t('register.age', { n: r.ages[f] }) }}</p>
+          </td>
           <td class="words">{{ r.text }}</td>
+          <td v-if="stated" class="words">
+            <p v-if="r.expired" class="bad">{{ t('register.expired') }}</p>
+            <p v-if="r.missing" class="warn">{{ t('register.missing', { fields: listOf(r.missing) }) }}</p>
+            <p v-else-if="r.approved">{{ t('register.approved', { who: called(r.approver) }) }}</p>
+            <p v-else-if="register.approval" class="inline">
+              <span class="warn">{{ t('register.waiting') }}</span>
+              <button v-if="own && may('alerts')" class="link" :disabled="deciding" @click="decide(() => approve(r))">{{ t('register.approve') }}</button>
+            </p>
+            <a v-if="r.plan" :href="`/api/v1/registers/${register.id}/records/${encodeURIComponent(r.id)}/plan?site=${site}`" download>{{ r.plan }}</a>
+            <details v-if="r.changes">
+              <summary>{{ t('register.version', { n: r.version }) }}</summary>
+              <p v-for="(c, i) in r.changes" :key="i" class="note">
+                {{ dated(c.at) }} {{ called(c.who) }} · {{ c.field }}: {{ c.old ?? '–' }} → {{ c.new ?? '–' }}
+              </p>
+            </details>
+          </td>
           <td>
             <span class="spread">
               {{ r.by && worded(r.by) }} {{ called(r.who) }}
@@ -116,7 +154,7 @@ const columns = computed(() => [t('register.at'), ...(register.value?.fields ?? 
       @yes="run(save)"
       @no="entry = undefined"
     >
-      <FormFields v-model="entry.fields" :fields="register.fields?.map((name) => ({ name, optional: true })) ?? []" />
+      <RecordForm v-model="entry.fields" :columns="register.columns ?? []" />
       <label class="labelled">
         {{ t('register.text') }}
         <textarea v-model="entry.text" rows="2" maxlength="4000" />
@@ -157,6 +195,7 @@ nav a,
   border-bottom: 1px solid var(--line);
 }
 .words {
+  min-width: 6em;
   padding-block: 8px;
   white-space: pre-wrap;
   overflow-wrap: anywhere;

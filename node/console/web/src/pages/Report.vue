@@ -7,10 +7,12 @@ import Counts from './reports/Counts.vue'
 import Decide from './reports/Decide.vue'
 import Items from './reports/Items.vue'
 import Passage from './reports/Passage.vue'
+import Risk from './reports/Risk.vue'
 import Side from './reports/Side.vue'
 import { act, printed, type Report, type Request } from './reports/report'
 import { client, take } from '../api/client'
 import { useAction, useLoad } from '../load'
+import DataTable from '../parts/DataTable.vue'
 import Heading from '../parts/Heading.vue'
 import Split from '../parts/Split.vue'
 import Trouble from '../parts/Trouble.vue'
@@ -138,6 +140,14 @@ async function begin(action: Request['action']) {
               :linked="own"
             />
             <p v-else-if="s.id === 'risks'" class="note">{{ report.figures.kinds?.map((k) => `${k.name} ${count(k.count)}`).join(' · ') }}</p>
+            <Risk v-if="s.id === 'risks' && report.figures.risk" :risk="report.figures.risk" />
+          </section>
+          <section v-for="(a, i) in report.attachments" :key="i" class="part attachment">
+            <h2 class="region">{{ t('periodic.attachment', { n: i + 1, name: worded(a.name) }) }}</h2>
+            <DataTable v-slot="{ row }" :columns="a.columns" :rows="a.rows">
+              <td v-for="(cell, k) in row" :key="k">{{ cell }}</td>
+            </DataTable>
+            <p v-if="a.count > a.rows.length" class="note">{{ t('periodic.first_of', { all: a.count, n: a.rows.length }) }}</p>
           </section>
           <template #side>
             <Side :report :own>
@@ -198,5 +208,9 @@ async function begin(action: Request['action']) {
   max-width: 960px;
   margin: 14px 32px;
   scroll-margin-top: 14px;
+}
+.attachment td {
+  white-space: pre-wrap;
+  overflow-wrap: anywhere;
 }
 </style>

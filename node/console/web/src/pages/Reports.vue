@@ -36,7 +36,7 @@ const columns = computed(() => ['period', 'column.title', 'issuer', 'column.stag
   <div>
     <Tabs>
       <template v-if="may('alerts')">
-        <PickPeriod v-model="period" />
+        <PickPeriod v-model="period" reports />
         <button class="button main" :disabled="busy" @click="begin">{{ t(busy ? 'periodic.counting' : 'periodic.begin') }}</button>
       </template>
     </Tabs>

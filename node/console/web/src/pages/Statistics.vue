@@ -1,9 +1,12 @@
 <script setup lang="ts">
+import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import Counts from './reports/Counts.vue'
 import Gaps from './reports/Gaps.vue'
+import Indicators from './reports/Indicators.vue'
 import PickPeriod from './reports/PickPeriod.vue'
 import { daily } from './reports/report'
+import Trend from './reports/Trend.vue'
 import { useParam, useScope } from '../address'
 import { client, take } from '../api/client'
 import { serverTime } from '../clock'
@@ -11,6 +14,7 @@ import { useLoad } from '../load'
 import Bars from '../parts/Bars.vue'
 import Tabs from '../parts/Tabs.vue'
 import Trouble from '../parts/Trouble.vue'
+import { tree } from '../tree'
 import { beijing, count } from '../words/say'
 import { span } from '../words/time'
 
@@ -19,6 +23,7 @@ const period = useParam('period', beijing(serverTime()).slice(0, 7))
 const { scope } = useScope()
 const query = () => ({ period: period.value, scope: scope.value || undefined })
 const { data: figures, wrong, busy } = useLoad((o) => take(client.GET('/api/v1/statistics', { ...o, params: { query: query() } })), { watch: query })
+const whole = computed(() => !scope.value || scope.value === tree.root?.site)
 const means = ['detect', 'respond', 'close'] as const
 </script>
 
@@ -37,6 +42,8 @@ const means = ['detect', 'respond', 'close'] as const
           </div>
         </dl>
         <Bars axis :height="96" :title="t('periodic.daily')" v-bind="daily(figures)" />
+        <Trend :period :scope />
+        <Indicators v-if="figures.period.kind === 'year' && whole" :period />
         <Counts :figures of="regions" :most="25" linked live />
         <p class="note">{{ t('periodic.findings_note') }}</p>
         <Counts :figures of="units" :most="25" linked />

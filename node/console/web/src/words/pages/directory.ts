@@ -148,6 +148,7 @@ export default {
       shadow: ['影子资产', 'Shadow assets'],
       unseen: ['已登记未发现', 'Never seen'],
       overdue: ['待核对', 'Check due'],
+      unapproved: ['未经接入审批', 'Not admitted'],
     },
     by: {
       type: ['全部类型', 'All types'],

@@ -1,0 +1,57 @@
+<script setup lang="ts">
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import { client, take } from '../../api/client'
+import { useAction, useLoad } from '../../load'
+import Trouble from '../../parts/Trouble.vue'
+import { worded } from '../../words/wording'
+
+/** The sheet of a yearly assessment. Recording it computes it again on the node. */
+const { period } = defineProps<{ period: string }>()
+const { t } = useI18n()
+const router = useRouter()
+const { data: sheet, wrong } = useLoad((o) => take(client.GET('/api/v1/statistics/indicators', { ...o, params: { query: { period } } })), {
+  watch: () => period,
+})
+const { run, busy, wrong: refused } = useAction()
+async function record() {
+  await take(client.POST('/api/v1/statistics/indicators', { body: { period } }))
+  await router.push('/reports/registers/kpi')
+}
+</script>
+
+<template>
+  <section :aria-label="t('periodic.indicators')">
+    <div class="spread">
+      <h2 class="region">{{ t('periodic.indicators') }}</h2>
+      <button class="button" :disabled="!sheet || busy" @click="run(record)">{{ t('periodic.assess') }}</button>
+    </div>
+    <Trouble :text="wrong || refused" />
+    <div class="groups">
+      <dl v-for="g in sheet?.groups" :key="g.name.en">
+        <dt>
+          <b>{{ worded(g.name) }}</b>
+        </dt>
+        <dd v-for="i in g.indicators" :key="i.name.en" class="spread">
+          <span class="second">{{ worded(i.name) }}</span>
+          <span>
+            <span class="note">{{ i.basis }}</span>
+            {{ i.value }}
+          </span>
+        </dd>
+      </dl>
+    </div>
+  </section>
+</template>
+
+<style scoped>
+.groups {
+  display: grid;
+  grid-template-columns: repeat(auto-fit, minmax(240px, 1fr));
+  gap: 16px 32px;
+}
+dd {
+  padding: 5px 0;
+  border-bottom: 1px solid var(--line);
+}
+</style>

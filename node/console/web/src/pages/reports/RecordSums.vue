@@ -1,0 +1,46 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { Schemas } from '../../api/client'
+import DataTable from '../../parts/DataTable.vue'
+import { count } from '../../words/say'
+
+/** The records of a register counted by one field. Units and choices without a record stand out. */
+const { sums } = defineProps<{ sums: Schemas['CaseRecordSums'] }>()
+const { t } = useI18n()
+const columns = computed(() => [
+  sums.by,
+  { label: t('register.count'), number: true },
+  !!sums.of && { label: t('register.mean', { of: sums.of }), number: true },
+  !!sums.of && { label: t('register.max', { of: sums.of }), number: true },
+  t('register.state'),
+])
+const rounded = (n = 0) => Math.round(10 * n) / 10
+</script>
+
+<template>
+  <details v-if="sums.rows.some((r) => r.value)" class="sums" :open="sums.rows.length <= 8">
+    <summary>{{ t('register.sums', { by: sums.by }) }}</summary>
+    <DataTable v-slot="{ row: r }" :columns :rows="sums.rows" row-key="value">
+      <td>{{ r.value || '–' }}</td>
+      <td class="number">{{ count(r.count) }}</td>
+      <template v-if="sums.of">
+        <td class="number">{{ r.numbers ? rounded(r.mean) : '–' }}</td>
+        <td class="number">{{ r.numbers ? rounded(r.max) : '–' }}</td>
+      </template>
+      <td v-if="!r.count" class="warn">{{ t('register.none') }}</td>
+      <td v-else-if="r.short" class="bad">{{ t('register.short', { of: sums.of, n: sums.above }) }}</td>
+      <td v-else class="warn">{{ r.incomplete ? t('register.incomplete', { n: r.incomplete }) : '' }}</td>
+    </DataTable>
+  </details>
+</template>
+
+<style scoped>
+.sums {
+  border-bottom: 1px solid var(--line);
+}
+summary {
+  padding: 8px 20px;
+  cursor: pointer;
+}
+</style>

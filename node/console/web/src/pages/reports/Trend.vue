@@ -1,0 +1,91 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { pathOf, place } from './trend'
+import { useParam } from '../../address'
+import { client, take, type Schemas } from '../../api/client'
+import { useLoad } from '../../load'
+import DataTable from '../../parts/DataTable.vue'
+import Trouble from '../../parts/Trouble.vue'
+import { count } from '../../words/say'
+import { span } from '../../words/time'
+
+/** Incidents and the times to detect and respond, a line each over twelve months. The page's switch between charts and tables holds here too. */
+const { period, scope } = defineProps<{ period: string; scope?: string }>()
+const { t } = useI18n()
+const table = useParam('table')
+const query = () => ({ period, scope: scope || undefined })
+const { data: months, wrong } = useLoad((o) => take(client.GET('/api/v1/statistics/trend', { ...o, params: { query: query() } })), { watch: query })
+const length = (m: Schemas['StatsMean']) => (m.cases ? m.minutes * 60_000 : undefined)
+const lines = computed(() =>
+  (['detect', 'respond', 'incidents'] as const).map((name) => {
+    const values = (months.value ?? []).map((m) => (name === 'incidents' ? m.incidents : length(m[name])))
+    const say = (v?: number) => (v === undefined ? '–' : name === 'incidents' ? count(v) : span(v))
+    const known = values.filter((v) => v !== undefined)
+    return { title: t(`periodic.trend.${name}`), points: place(values), texts: values.map(say), top: say(known.length ? Math.max(...known) : undefined) }
+  }),
+)
+const columns = computed(() => [t('periodic.kind.month'), ...lines.value.map((l) => ({ label: l.title, number: true }))])
+</script>
+
+<template>
+  <section :aria-label="t('periodic.trend.title')">
+    <h2 class="region">{{ t('periodic.trend.title') }}</h2>
+    <Trouble :text="wrong" />
+    <DataTable v-if="months && table" v-slot="{ row: m, index: i }" :columns :rows="months" row-key="month">
+      <td>{{ m.month }}</td>
+      <td v-for="l in lines" :key="l.title" class="number">{{ l.texts[i] }}</td>
+    </DataTable>
+    <div v-else-if="months" class="lines">
+      <figure v-for="l in lines" :key="l.title">
+        <figcaption class="spread">
+          <b>{{ l.title }}</b>
+          <span class="note">{{ t('periodic.trend.top', { value: l.top }) }}</span>
+        </figcaption>
+        <div class="plot" role="img" :aria-label="l.title">
+          <svg viewBox="0 0 100 100" preserveAspectRatio="none"><path :d="pathOf(l.points)" /></svg>
+          <template v-for="(p, i) in l.points" :key="i">
+            <i v-if="p" :style="{ left: `${p.x}%`, top: `${p.y}%` }" :title="`${months[i]?.month} ${l.texts[i]}`" />
+          </template>
+        </div>
+        <p class="spread note">
+          <span>{{ months[0]?.month }}</span>
+          <span>{{ months.at(-1)?.month }}</span>
+        </p>
+      </figure>
+    </div>
+  </section>
+</template>
+
+<style scoped>
+.lines {
+  display: grid;
+  grid-template-columns: repeat(auto-fit, minmax(220px, 1fr));
+  gap: 32px;
+}
+.plot {
+  position: relative;
+  height: 80px;
+  margin: 10px 0 4px;
+  border-bottom: 1px solid var(--line2);
+}
+svg {
+  width: 100%;
+  height: 100%;
+  overflow: visible;
+}
+path {
+  fill: none;
+  stroke: var(--accent);
+  stroke-width: 2;
+  vector-effect: non-scaling-stroke;
+}
+i {
+  position: absolute;
+  width: 7px;
+  height: 7px;
+  border-radius: 50%;
+  background: var(--accent);
+  translate: -50% -50%;
+}
+</style>
