@@ -85,7 +85,7 @@ func assemble(opt Options) *Node {
 
 	intel := add(n, threatintelmod.New(n.tree, n.policy, n.events, n.detection, n.sensor, dispatch, masks, n.records, triage, cases))
 	add(n, updatesmod.New(n.tree, n.policy, n.sensor, intel))
-	assets := add(n, assetsmod.New(n.policy, addresses, n.events, n.detection, n.sensor, dispatch, triage))
+	assets := add(n, assetsmod.New(n.policy, addresses, n.events, n.detection, n.sensor, dispatch, triage, cases))
 	vulns := add(n, vulnmgmtmod.New(n.policy, addresses, n.detection, dispatch, triage, cases, intel, assets))
 	reports.Risk = vulns
 	add(n, cloudmod.New(n.records, addresses, n.events, n.detection, n.sensor, n.collector, dispatch, assets))

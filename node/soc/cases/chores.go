@@ -36,7 +36,7 @@ func (c *course) agenda(clocks []clock) (due []chore, next time.Time) {
 	}
 	var all []chore
 	if c.concerns(c.here) {
-		all = slices.Concat(c.news(), c.handovers(), c.forwards(done), c.deliveries(done), c.reachChore(done))
+		all = slices.Concat(c.news(), c.handovers(), c.forwards(done), c.deliveries(done), c.reachChore(done), c.recordChores(clocks))
 		for _, k := range clocks {
 			if all = append(all, c.reminders(k)...); k.open() && !k.Due.IsZero() {
 				later(k.Due.Add(time.Nanosecond))

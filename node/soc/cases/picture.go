@@ -386,6 +386,7 @@ type RecordList struct {
 	Count   int      `json:"count"`
 	Clocks  []Clock  `json:"clocks,omitempty" doc:"the open ones"`
 	Records []Record `json:"records,omitempty" doc:"the newest first; only where one register was asked for"`
+	RecordListDetails
 }
 
 // Record of a register.
@@ -397,6 +398,7 @@ type Record struct {
 	Text   string            `json:"text,omitempty"`
 	Fields map[string]string `json:"fields,omitempty"`
 	Late   bool              `json:"late,omitempty"`
+	RecordDetails
 }
 
 // Vocabulary is what a plan lets people choose from.

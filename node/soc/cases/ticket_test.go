@@ -119,7 +119,7 @@ func TestRegisters(t *testing.T) {
 		r = must(home.Record(t.Context(), officer, "week", Entry{}))
 		is(t, "true running", r.Records[0].Late, r.Clocks[0].State)
 		r = must(home.Record(t.Context(), officer, "drill-report", Entry{By: "档案馆"}))
-		is(t, "1 教育局 25", len(r.Clocks), r.Clocks[0].From.ZH, len(must(home.Registers(t.Context(), officer, ""))))
+		is(t, "1 教育局 44", len(r.Clocks), r.Clocks[0].From.ZH, len(must(home.Registers(t.Context(), officer, ""))))
 	})
 }
 

@@ -276,6 +276,7 @@ func (r *reader) registers(n *node) {
 			{"expires", func(n *node) { g.Expires = r.text(n) }},
 			{"lasts", func(n *node) { g.Lasts = r.span(n) }},
 			{"settled", func(n *node) { g.Settled = r.text(n) }},
+			{"rules", func(*node) {}}, // read below, also when absent
 		}...))
 		r.wants(rule, "a register", "id", "what")
 		for _, name := range []string{g.Expires, g.Settled} {
@@ -283,6 +284,7 @@ func (r *reader) registers(n *node) {
 				r.wrong(rule, "%s is none of the register's fields", name)
 			}
 		}
+		r.recordRules(rule, &g)
 		r.plan.Registers = append(r.plan.Registers, g)
 	}
 }

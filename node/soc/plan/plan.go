@@ -282,6 +282,7 @@ type RecordList struct {
 	Expires  string // the field with the day on which a record runs out
 	Lasts    Span   // or, without such a day, how long it holds from its last change on
 	Settled  string // the field that ends a record's clock once it is filled
+	RecordRules
 	Source
 }
 

@@ -85,7 +85,7 @@ const routes: RouteRecordRaw[] = [
     path: '/reports/registers/:id?',
     props: true,
     component: () => import('./pages/Registers.vue'),
-    meta: { right: 'cases', staff: true, rail: 'reports', tab: 'register.title' },
+    meta: { right: 'cases', rail: 'reports', tab: 'register.title' },
   },
   { path: '/reports/cases', component: () => import('./pages/Counted.vue'), meta: { right: 'cases', rail: 'reports' } },
   { path: '/reports/:id', props: true, component: () => import('./pages/Report.vue'), meta: { right: 'cases', rail: 'reports' } },

@@ -49,15 +49,12 @@ type Module struct {
 // New returns the module, not yet open.
 func New(
 	policy *policymod.Module, enrich *enrichmod.Module, events *eventsmod.Module, detection *detectionmod.Module, sensor *sensormod.Module,
-	dispatch *dispatchmod.Module, triage *triagemod.Module,
+	dispatch *dispatchmod.Module, triage *triagemod.Module, cases *casesmod.Module,
 ) *Module {
-	m := &Module{enrich: enrich, events: events, detection: detection, sensor: sensor, dispatch: dispatch, triage: triage}
+	m := &Module{enrich: enrich, events: events, detection: detection, sensor: sensor, dispatch: dispatch, triage: triage, cases: cases}
 	policy.Registered = m.registered
 	return m
 }
-
-// UseRegisters names the module that keeps admissions and the log of zones. It must be called before Open.
-func (m *Module) UseRegisters(cases *casesmod.Module) { m.cases = cases }
 
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
