@@ -73,7 +73,7 @@ var fences = []struct {
 	{"www.velocidex.com/golang/oleparse", []string{"analyze/specimen/dissect"}, "it can be made to loop: it runs in a confined child"},
 	{"github.com/chromedp", []string{"node/feature/website/browser"}, "one place drives a browser, and confines it"},
 	{"github.com/go-webauthn", []string{"node/auth/user/passkey"}, "one place reads what devices sign"},
-	{"github.com/cloudsoda/go-smb2", []string{"node/feature/datasec/fileshare"}, "one place opens the shares of others"},
+	{"github.com/cloudsoda/go-smb2", []string{"node/feature/datasec/fileshare", "capture/logs/smb"}, "shares are opened to classify their files, and to read logs"},
 	{"github.com/go-ldap", []string{"node/auth/user/idp"}, "one place asks others who a person is"},
 	{"github.com/coreos/go-oidc", []string{"node/auth/user/idp"}, "one place asks others who a person is"},
 	{"github.com/VictoriaMetrics", []string{"node/storage/victorialogs/child", "node/storage/eventstore/logsql"}, "the store's engine runs in a process of its own; only its language is read elsewhere"},
@@ -439,10 +439,11 @@ func TestBannedCalls(t *testing.T) {
 
 // ownHTTPClients are the files outside node/infra/egress that may build an HTTP client, and whom it calls.
 var ownHTTPClients = map[string]string{
-	"node/api/client.go":                  "the node's local socket",
-	"node/api/remote.go":                  "a node's own API, from the command line",
-	"node/storage/victorialogs/client.go": "the event store",
-	"node/storage/victorialogs/days.go":   "the event store's socket",
+	"node/api/client.go":                        "the node's local socket",
+	"node/api/remote.go":                        "a node's own API, from the command line",
+	"node/storage/victorialogs/client.go":       "the event store",
+	"node/storage/victorialogs/cluster/pool.go": "the site's storage nodes",
+	"node/storage/victorialogs/days.go":         "the event store's socket",
 }
 
 func TestOutboundHTTPGoesThroughEgress(t *testing.T) {

@@ -162,6 +162,13 @@ func checkReachable(s string) string {
 	return ""
 }
 
+func checkStorageNode(s string) string {
+	if strings.ContainsAny(s, ",=?#@") {
+		return checkReachable("")
+	}
+	return checkReachable(s)
+}
+
 func checkOther(s string) string {
 	site, addr, _ := strings.Cut(s, "=")
 	if checkSite(site) != "" {

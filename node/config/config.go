@@ -136,10 +136,16 @@ type Store struct {
 	Quota     int64    // store.quota: of this node's own; 0 = the volume
 	Seal      []string // store.seal: kinds of node/infra/privacy
 
+	Nodes   []string // store.nodes: storage nodes that keep the events, as host:port
+	KeyFile string   // store.key_file: their key
+
 	CopyOff  bool          // store.copy_off: this node's logs get no copy on another node
 	CopyWait time.Duration // store.copy_wait: how long an acknowledgement waits for that copy
 	Adopt    []string      // store.adopt: removed nodes whose logs this node takes over
 }
+
+// External tells that the events are kept on other machines, which all nodes of the site share.
+func (s Store) External() bool { return s.URL != "" || len(s.Nodes) > 0 }
 
 // Modes of Enforce.Mode and Enforce.Namespace.
 const (

@@ -15,6 +15,7 @@ import (
 	"fengsui/capture/logs/netflow"
 	"fengsui/capture/logs/push"
 	"fengsui/capture/logs/sftp"
+	"fengsui/capture/logs/smb"
 	"fengsui/capture/logs/snmp"
 	"fengsui/capture/logs/sqltable"
 	"fengsui/capture/logs/suricata"
@@ -34,6 +35,7 @@ type Input struct {
 	Run  logs.Input // with its own settings
 
 	Encoding string // of its lines; "" = found from them
+	Failover bool   // of the nodes that have an input of this name, one runs it
 }
 
 // transport is one type of input.
@@ -57,6 +59,7 @@ func transports() []transport {
 		{"kafka", func() logs.Input { return kafka.New() }},
 		{"sql", func() logs.Input { return sqltable.New() }},
 		{"sftp", func() logs.Input { return sftp.New() }},
+		{"smb", func() logs.Input { return smb.New() }},
 		{"wef", func() logs.Input { return wef.New() }},
 		{"agent", func() logs.Input { return agent.New() }},
 	}
@@ -75,6 +78,22 @@ func inputKeys() []key[Input] {
 		{path: "time_zone", doc: "of times that name none", ptr: func(i *Input) any { return &i.Zone }, check: checkZone},
 		{path: "encoding", doc: "of its lines: utf-8, gb18030, gbk, big5, latin1, utf-16; left out: found from them", ptr: func(i *Input) any { return &i.Encoding }, check: checkEncoding},
 	}
+}
+
+// keys are all that an input may say.
+func (in *Input) keys() []key[Input] {
+	keys := inputKeys()
+	switch in.Run.(type) {
+	case nil:
+		return keys
+	case *sftp.Config, *smb.Config, *sqltable.Config, *snmp.Poll: // a Kafka group shares its topics by itself
+		keys = append(keys, failoverKey())
+	}
+	return append(keys, settingKeys(in.Run.Settings())...)
+}
+
+func failoverKey() key[Input] {
+	return key[Input]{path: "failover", doc: "of the site's nodes that have this input, one runs it, and another when that one fails", ptr: func(i *Input) any { return &i.Failover }}
 }
 
 func transportNames() (out []string) {
@@ -131,10 +150,7 @@ func (r *reader) input(item ast.Node, path string) (in Input, ok bool) {
 			}
 		}
 	}
-	fields := inputKeys()
-	if in.Run != nil {
-		fields = append(fields, settingKeys(in.Run.Settings())...)
-	}
+	fields := in.keys()
 	for _, v := range values {
 		name, ok := r.keyName(v, path+".")
 		if !ok {
@@ -173,7 +189,7 @@ func (c *Config) dumpInputs(b *strings.Builder) {
 	b.WriteString("inputs: # given\n")
 	for _, in := range c.Inputs {
 		dash := "  - "
-		for _, k := range append(inputKeys(), settingKeys(in.Run.Settings())...) {
+		for _, k := range in.keys() {
 			if value := dumpValue(k.ptr(&in)); value != `""` {
 				fmt.Fprintf(b, "%s%s: %s\n", dash, k.path, value)
 				dash = "    "

@@ -41,3 +41,18 @@ func TestProblemsOfInputs(t *testing.T) {
 	f("inputs: [{type: syslog, time_zone: Mars}]\n", `f.yaml:5:36: inputs[0].time_zone: "Mars" is no time zone; write such as +08:00 or Asia/Urumqi`)
 	f("inputs: {type: syslog}\n", `f.yaml:5:9: inputs: is keys with values, want a list; start each input with a dash, such as `+"`- type: syslog`")
 }
+
+func TestOnlyPullingInputsHaveFailover(t *testing.T) {
+	share := Values{"type": "smb", "address": "10.0.0.1:139", "netbios_name": "WEB01", "share": "logs", "user": "u", "password_file": "p", "paths": []any{"*.log"}}
+	in, err := ParseInput(share, "/etc")
+	if _, has := in.Values()["failover"]; err != nil || has {
+		t.Errorf("without failover: %v, %v", in.Values(), err)
+	}
+	share["failover"] = true
+	if in, err := ParseInput(share, "/etc"); err != nil || !in.Failover || in.Values()["failover"] != true {
+		t.Errorf("with failover: %+v, %v", in, err)
+	}
+	if _, err := ParseInput(Values{"type": "syslog", "failover": true}, "/etc"); err == nil {
+		t.Error("a listening input has failover")
+	}
+}

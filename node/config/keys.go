@@ -77,6 +77,8 @@ func keys() []key[Config] {
 		{path: "upgrade.keys", doc: "fingerprints of the keys trusted to sign upgrade bundles", ptr: func(c *Config) any { return &c.UpgradeKeys }, check: checkFingerprint},
 		{path: "store.off", doc: "keep no events, only the alerts of the ledger: for a very small machine", ptr: func(c *Config) any { return &c.Store.Off }},
 		{path: "store.url", doc: "VictoriaLogs cluster that keeps events; empty = this node does", ptr: func(c *Config) any { return &c.Store.URL }, check: checkStore},
+		{path: "store.nodes", doc: "storage nodes that keep events, each as host:port; empty = this node does", ptr: func(c *Config) any { return &c.Store.Nodes }, check: checkStorageNode},
+		{path: "store.key_file", doc: "file with their key, from `fengsui store key`", ptr: func(c *Config) any { return &c.Store.KeyFile }, check: checkNotEmpty, file: true},
 		{path: "store.events", doc: "days that flows, transactions and files are kept, at least 184", ptr: func(c *Config) any { return &c.Store.EventDays }},
 		{path: "store.logs", doc: "days that lines of logs are kept, at least 184", ptr: func(c *Config) any { return &c.Store.LogDays }},
 		{path: "store.alerts", doc: "days that alerts are kept in the store, at least 184", ptr: func(c *Config) any { return &c.Store.AlertDays }},
@@ -224,7 +226,7 @@ func Keys() []Key {
 	for _, k := range zoneKeys() {
 		out = append(out, Key{zonesPath + "[]." + k.path, "", k.doc})
 	}
-	for _, k := range inputKeys() {
+	for _, k := range append(inputKeys(), failoverKey()) {
 		out = append(out, Key{inputsPath + "[]." + k.path, "", k.doc})
 	}
 	for _, k := range shareKeys() {

@@ -70,6 +70,7 @@ func relate(c *Config, name string) []Problem {
 	if c.Store.Off && (c.Store.URL != "" || len(c.Inputs) > 0) {
 		add("store.off", "goes with neither store.url nor inputs: logs would be acknowledged and never kept", "remove store.off, or those")
 	}
+	c.relateNodes(add)
 	if c.Files.Store == "" && (c.Files.StoreBytes > 0 || c.Files.StoreFiles > 0) {
 		add("files.store", "is not given although its size is", "add the directory, or remove the sizes")
 	}
@@ -90,6 +91,23 @@ func relate(c *Config, name string) []Problem {
 		seen[s.Interface] = i
 	}
 	return out
+}
+
+// storageNodesMax is how many storage nodes a site may have.
+const storageNodesMax = 64
+
+func (c *Config) relateNodes(add func(key, text, hint string)) {
+	switch s := c.Store; {
+	case len(s.Nodes) == 0:
+	case s.Off || s.URL != "":
+		add("store.nodes", "goes with neither store.off nor store.url", "remove one of them")
+	case s.KeyFile == "":
+		add("store.key_file", "is not given although storage nodes are", "name the file that they were started with")
+	case len(s.Nodes) > storageNodesMax:
+		add("store.nodes", fmt.Sprintf("lists more than %d storage nodes", storageNodesMax), "give them larger disks")
+	case len(slices.Compact(slices.Sorted(slices.Values(s.Nodes)))) < len(s.Nodes):
+		add("store.nodes", "lists an address twice", "remove one of them")
+	}
 }
 
 // envName is the variable that overrides a key: log.level becomes FENGSUI_LOG_LEVEL.

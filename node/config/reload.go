@@ -11,7 +11,7 @@ import (
 // live lists the keys that a running node takes over.
 var live = []string{
 	"parent.via", "parent.others", "governor.link", "governor.upward", "backup.every", "backup.dir", "backup.parent", "backup.quota", "upgrade.keys", "log.level",
-	"capture.home_net", "console.log_directories",
+	"capture.home_net", "console.log_directories", "store.nodes",
 }
 
 func isLive(path string) bool { return slices.Contains(live, path) }
@@ -30,6 +30,8 @@ func (c *Config) Reload(next *Config, started time.Time) (*Config, Reloaded) {
 	for _, k := range keys() {
 		same := dumpValue(k.ptr(c)) == dumpValue(k.ptr(next))
 		switch {
+		case k.path == "store.nodes" && (len(c.Store.Nodes) == 0) != (len(next.Store.Nodes) == 0): // another kind of store
+			r.Restart = append(r.Restart, k.path)
 		case !same && isLive(k.path):
 			reflect.ValueOf(k.ptr(&merged)).Elem().Set(reflect.ValueOf(k.ptr(next)).Elem())
 			r.Applied = append(r.Applied, k.path)

@@ -56,10 +56,14 @@ func ParseInput(v Values, dir string) (Input, error) {
 	return in, nil
 }
 
-func (in *Input) keys() []key[Input] { return append(inputKeys(), settingKeys(in.Run.Settings())...) }
-
 // Values returns every setting that is not empty, defaults too.
-func (in Input) Values() Values { return valuesOf(in.keys(), &in) }
+func (in Input) Values() Values {
+	values := valuesOf(in.keys(), &in)
+	if !in.Failover {
+		delete(values, "failover") // earlier releases refuse the key
+	}
+	return values
+}
 
 // Files returns the settings that name a file, set or not.
 func (in Input) Files() map[string]string {

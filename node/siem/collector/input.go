@@ -51,8 +51,9 @@ type input struct {
 const (
 	StateWaiting = "waiting" // for the node to start
 	StateRunning = "running"
-	StateFailed  = "failed" // tried again soon
-	StateDone    = "done"   // it had an end
+	StateStandby = "standby" // another node runs it
+	StateFailed  = "failed"  // tried again soon
+	StateDone    = "done"    // it had an end
 )
 
 const (
@@ -120,6 +121,22 @@ func (in *input) recovered() {
 	defer in.mu.Unlock()
 	if in.state == StateFailed {
 		in.state, in.fault = StateRunning, nil
+	}
+}
+
+// Standby implements failover.Standby.
+func (in *input) Standby(waits bool) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	if waits {
+		in.state, in.fault, in.unreadable = StateStandby, nil, nil
+		for _, s := range in.senders { // their silence here is no fault
+			in.gone.Add(s.Leave())
+		}
+		clear(in.senders)
+		in.silent = nil
+	} else if in.state == StateStandby {
+		in.state = StateRunning
 	}
 }
 

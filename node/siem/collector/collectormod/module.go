@@ -10,6 +10,7 @@ import (
 	"fengsui/node/module"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/collector"
+	"fengsui/node/siem/collector/failover"
 	"fengsui/node/siem/detection/detectionmod"
 	"fengsui/node/siem/enrich/enrichmod"
 	"fengsui/node/siem/eventsmod"
@@ -35,9 +36,10 @@ type Module struct {
 
 	Notifies func() (bool, error) // whether anybody would be told of an alert; set by a later module
 
-	svc    *collector.Collector
-	Packs  *MappingPacks
-	agents agents
+	svc      *collector.Collector
+	Packs    *MappingPacks
+	agents   agents
+	failover *failover.Service
 }
 
 // New returns the module, not yet open.
@@ -62,8 +64,9 @@ func (m *Module) open(h *module.Host) (err error) {
 	if err := m.openLogs(); err != nil {
 		return err
 	}
+	m.openFailover()
 	m.Lifecycle.Add(lifecycle.Service{
-		Name: "logs", Order: 370, Budget: 18 * time.Second, Run: m.svc.Run, Restart: true, Why: "no more logs are taken; those in hand go into the journal, and their senders get an answer",
+		Name: "logs", Order: 370, Budget: 18 * time.Second, Run: m.run, Restart: true, Why: "no more logs are taken; those in hand go into the journal, and their senders get an answer",
 	})
 	m.countInputs()
 	m.Health.Add("inputs", m.checkInputs)

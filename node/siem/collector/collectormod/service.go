@@ -70,6 +70,9 @@ func (m *Module) addInput(ctx context.Context, in config.Input) error {
 	if a, ok := in.Run.(*agent.Config); ok && a.Streams == nil {
 		a.Streams = m.agents.run
 	}
+	if in.Failover {
+		in.Run = m.failover.Share(in.Name, in.Run)
+	}
 	zone, _ := inputZone(in.Zone)                  // checkInput has seen it
 	encoding, _ := logs.ParseEncoding(in.Encoding) // the configuration has checked it
 	return m.svc.Add(ctx, collector.Input{Name: in.Name, Kind: in.Type, Unit: in.Unit, Pack: in.Pack, Zone: zone, Encoding: encoding, Run: in.Run})

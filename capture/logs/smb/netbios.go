@@ -1,0 +1,98 @@
+package smb
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"strings"
+	"time"
+)
+
+// Packets of the session service. Each begins with its type and a length of three bytes.
+const (
+	typeRequest   = 0x81
+	typePositive  = 0x82
+	typeNegative  = 0x83
+	typeKeepAlive = 0x85
+
+	nameBytes     = 15
+	suffixServer  = 0x20
+	suffixMachine = 0x00
+)
+
+func checkName(s string) string {
+	if s == "" || len(s) > nameBytes || strings.ContainsFunc(s, func(r rune) bool { return r <= ' ' || r > '~' }) {
+		return "is no NetBIOS name; write at most 15 ASCII characters, or *SMBSERVER"
+	}
+	return ""
+}
+
+// appendName writes each half of a byte as a letter from A on.
+func appendName(b []byte, name string, suffix byte) []byte {
+	b = append(b, 2*(nameBytes+1))
+	for _, c := range append(fmt.Appendf(nil, "%-*s", nameBytes, strings.ToUpper(name)), suffix) {
+		b = append(b, 'A'+c>>4, 'A'+c&15)
+	}
+	return append(b, 0)
+}
+
+// openSession asks for a session with the server of that name. Afterwards the packets are those of SMB over TCP, and keep-alives.
+func openSession(conn io.ReadWriter, name string) error {
+	names := appendName(appendName(nil, name, suffixServer), "FENGSUI", suffixMachine)
+	if _, err := conn.Write(append([]byte{typeRequest, 0, 0, byte(len(names))}, names...)); err != nil {
+		return err
+	}
+	head, err := readHead(conn)
+	switch {
+	case err != nil:
+		return err
+	case head == [4]byte{typePositive}:
+		return nil
+	case head[0] == typeNegative:
+		return fmt.Errorf("it refuses a session for the name %s: `nmblookup -A` lists its names", name)
+	}
+	return errors.New("it is no NetBIOS session service: remove netbios_name, or use port 139")
+}
+
+func readHead(r io.Reader) (head [4]byte, err error) {
+	for {
+		if _, err = io.ReadFull(r, head[:]); err != nil || head != [4]byte{typeKeepAlive} {
+			return head, err
+		}
+	}
+}
+
+// transport leaves out keep-alives, which the SMB library takes for an error, and gives up on a server that does not answer.
+type transport struct {
+	net.Conn
+	head    []byte // what is left of the packet's first bytes
+	left    int    // and of the rest
+	timeout time.Duration
+}
+
+// Read implements net.Conn.
+func (t *transport) Read(p []byte) (n int, err error) {
+	if len(t.head) == 0 && t.left == 0 {
+		head, err := readHead(t.Conn)
+		if err != nil {
+			return 0, err
+		}
+		t.head, t.left = head[:], int(binary.BigEndian.Uint32(head[:])&(1<<24-1))
+	}
+	if len(t.head) > 0 {
+		n = copy(p, t.head)
+		t.head = t.head[n:]
+		return n, nil
+	}
+	n, err = t.Conn.Read(p[:min(len(p), t.left)])
+	t.left -= n
+	return n, err
+}
+
+// Write implements net.Conn.
+func (t *transport) Write(p []byte) (int, error) {
+	_ = t.SetDeadline(time.Now().Add(t.timeout))
+	return t.Conn.Write(p)
+}

@@ -1,0 +1,128 @@
+package smb
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"net"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/cloudsoda/go-smb2"
+
+	"fengsui/capture/logs/tail"
+)
+
+const dialTime = 20 * time.Second
+
+// share implements tail.Place.
+type share struct {
+	conn  net.Conn
+	files *smb2.Share
+	paths []string
+}
+
+func (c *Config) connect(ctx context.Context) (*share, error) {
+	password, err := os.ReadFile(c.Password)
+	if err != nil {
+		return nil, fmt.Errorf("read what to log in with: %w", err)
+	}
+	conn, err := (&net.Dialer{Timeout: dialTime}).DialContext(ctx, "tcp", c.Address)
+	if err != nil {
+		return nil, fmt.Errorf("reach %s: %w", c.Address, err)
+	}
+	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+	files, err := c.mount(ctx, conn, strings.TrimRight(string(password), "\r\n"))
+	if err != nil {
+		_ = conn.Close()
+		return nil, fmt.Errorf("log in to %s: %w", c.Address, err)
+	}
+	return &share{conn: conn, files: files, paths: c.Paths}, nil
+}
+
+func (c *Config) mount(ctx context.Context, conn net.Conn, password string) (*smb2.Share, error) {
+	if c.NetBIOS != "" {
+		_ = conn.SetDeadline(time.Now().Add(dialTime))
+		if err := openSession(conn, c.NetBIOS); err != nil {
+			return nil, err
+		}
+	}
+	login := &smb2.NTLMInitiator{User: c.User, Password: password}
+	if domain, user, ok := strings.Cut(c.User, `\`); ok {
+		login.Domain, login.User = domain, user
+	}
+	dialer := smb2.Dialer{Initiator: login, Negotiator: smb2.Negotiator{RequireMessageSigning: true}}
+	session, err := dialer.DialConn(ctx, &transport{Conn: conn, timeout: c.Every + time.Minute}, c.Address) // the library reads between two looks, too
+	if err != nil {
+		return nil, err
+	}
+	files, err := session.WithContext(ctx).Mount(c.Share)
+	if err != nil {
+		return nil, err
+	}
+	return files.WithContext(ctx), nil
+}
+
+// List implements tail.Place. Each file is asked for its size: the directory's is out of date while Windows writes it.
+func (s *share) List() (out []tail.Entry, err error) {
+	if _, err := s.files.Stat(""); err != nil { // Glob takes a broken connection for an empty directory
+		return nil, fmt.Errorf("list files: %w", err)
+	}
+	for _, pattern := range s.paths {
+		names, err := fs.Glob(directories{s.files}, tail.Around(pattern))
+		if err != nil {
+			return nil, fmt.Errorf("find %s: %w", pattern, err)
+		}
+		for _, name := range names {
+			matches, rotated := tail.Match(pattern, name)
+			if !matches {
+				continue
+			}
+			switch info, err := s.files.Stat(name); {
+			case errors.Is(err, fs.ErrNotExist):
+			case err != nil:
+				out = append(out, tail.Entry{Path: name, Rotated: rotated, Err: err})
+			case info.Mode().IsRegular():
+				out = append(out, tail.Entry{Path: name, ID: name, Size: info.Size(), Modified: info.ModTime(), Rotated: rotated})
+			}
+		}
+	}
+	return out, nil
+}
+
+// directories lets fs.Glob match as tail.Match does; the library's own Glob leaves that to the server.
+type directories struct{ files *smb2.Share }
+
+// Open implements fs.FS.
+func (d directories) Open(name string) (fs.File, error) { return d.files.DirFS("").Open(name) }
+
+// Open implements tail.Place.
+func (s *share) Open(name string) (tail.File, error) { return file{s.files, name}, nil }
+
+// file is open only during a read: Windows cannot rename or delete a file that the library holds open. tail checks after each read that it is the same file.
+type file struct {
+	files *smb2.Share
+	name  string
+}
+
+// ReadAt implements io.ReaderAt. A file that is gone is empty.
+func (f file) ReadAt(p []byte, at int64) (int, error) {
+	open, err := f.files.Open(f.name)
+	if errors.Is(err, fs.ErrNotExist) {
+		return 0, io.EOF
+	} else if err != nil {
+		return 0, err
+	}
+	defer func() { _ = open.Close() }() // only read
+	n, err := open.ReadAt(p, at)
+	if err == nil && n < len(p) {
+		err = io.EOF
+	}
+	return n, err
+}
+
+// Close implements io.Closer.
+func (file) Close() error { return nil }

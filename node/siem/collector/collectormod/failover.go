@@ -1,0 +1,36 @@
+package collectormod
+
+import (
+	"context"
+
+	"fengsui/capture/logs"
+	"fengsui/federation/task"
+	"fengsui/node/siem/collector/failover"
+)
+
+func (m *Module) openFailover() {
+	m.failover = failover.New(failover.Config{
+		Site: m.Site, Node: m.Config.Node, Docs: m.Documents(), Positions: m.Observations, Alive: m.mesh.Alive, Grace: failover.Grace, Logger: m.Log.With("part", "logs"),
+		Current: func(ctx context.Context) error {
+			if n := len(m.mesh.Voters()); n == 1 || n == 2 { // no quorum has been without this node
+				return nil
+			}
+			return m.Cluster.Catchup(ctx)
+		},
+		Inputs: func() (list []logs.Input) {
+			for _, in := range m.svc.Inputs() {
+				list = append(list, in.Run)
+			}
+			return list
+		},
+	})
+}
+
+func (m *Module) run(ctx context.Context) error {
+	ctx, cancel := context.WithCancel(ctx)
+	beside := task.Group{Stop: cancel}
+	defer beside.Wait()
+	defer cancel()
+	beside.Go(func() { m.failover.Run(ctx) })
+	return m.svc.Run(ctx)
+}

@@ -1,0 +1,287 @@
+// Package failover runs an input that several nodes of a site have on one of them.
+//
+// Who runs it is a document of the site, so a change takes a quorum and is audited. The first node to have the input is its home. When the owner has been dead
+// for Config.Grace, another takes it; when the home is back, it asks for the input, and the owner stops before it hands it over.
+//
+// Read positions are observations, which reach the other nodes a moment after the logs are on disk. So a takeover loses nothing, and may read the last logs
+// of a dead owner again. A handover names the last position, so only a read that it interrupts is repeated.
+package failover
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"fengsui/capture/logs"
+	"fengsui/federation/task"
+	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/storage/docstore"
+	"fengsui/node/storage/lwwstore"
+)
+
+const (
+	inputsMax = 1000
+	lookEvery = time.Second
+	// Grace is how long an owner may be dead before it is replaced: a restart takes less.
+	Grace = 15 * time.Second
+	// positionWait is how long a handover waits for its position. With an older one some logs are read again.
+	positionWait = 30 * time.Second
+)
+
+// Config is what a Service needs.
+type Config struct {
+	Site      identity.Site
+	Node      string
+	Docs      *docstore.Store
+	Positions *lwwstore.Store
+	Alive     func(node string) bool
+	// Current returns when this node knows who owns what: after a restart its own documents may be out of date.
+	Current func(ctx context.Context) error
+	Inputs  func() []logs.Input // all that this node has
+	Grace   time.Duration
+	Logger  *slog.Logger
+}
+
+// assignment says which node runs an input.
+type assignment struct {
+	docstore.Head
+	Name   string `json:"name"`
+	Home   string `json:"home"`
+	Owner  string `json:"owner"`            // "" = whoever has it may take it
+	Wanted bool   `json:"wanted,omitempty"` // the home is back
+	Serial uint64 `json:"serial,omitempty"` // of the position at the last handover
+}
+
+// positions are all that an input keeps.
+type positions struct {
+	Node   string            `json:"node"` // who wrote them
+	Serial uint64            `json:"serial"`
+	Values map[string][]byte `json:"values"`
+}
+
+// Service shares the inputs of one node.
+type Service struct {
+	cfg         Config
+	assignments *docstore.Collection[*assignment]
+	positions   *lwwstore.Collection[positions]
+}
+
+// New returns the service. Call it before the observations run.
+func New(cfg Config) *Service {
+	return &Service{
+		cfg: cfg, assignments: docstore.Open[*assignment](cfg.Docs, "input assignments", inputsMax),
+		positions: lwwstore.Of[positions](cfg.Positions, lwwstore.Kind{Name: "input positions", Most: inputsMax}),
+	}
+}
+
+// Share returns an input that runs only while this node owns its name.
+func (s *Service) Share(name string, in logs.Input) logs.Input {
+	sum := gmcrypto.SM3([]byte(name)) // a name may be longer than an ID
+	return &shared{Input: in, s: s, name: name, id: hex.EncodeToString(sum[:16])}
+}
+
+// Run gives up the inputs that this node no longer has, until ctx ends.
+func (s *Service) Run(ctx context.Context) {
+	for task.Sleep(ctx, 5*lookEvery) {
+		all, _ := s.assignments.All() // the inputs report it
+		for _, a := range all {
+			if me := s.cfg.Node; (a.Owner == me || a.Home == me) && !s.has(a.ID) {
+				next := *a
+				if a.Home == me {
+					next.Home, next.Wanted = "", false
+				}
+				if a.Owner == me {
+					next.Owner, next.Serial = "", s.read(a.ID).Serial
+				}
+				_ = s.commit(ctx, &next, "removed from node "+me) // tried again
+			}
+		}
+	}
+}
+
+func (s *Service) has(id string) bool {
+	for _, in := range s.cfg.Inputs() {
+		if one, ok := in.(*shared); ok && one.id == id {
+			return true
+		}
+	}
+	return false
+}
+
+func (s *Service) read(id string) positions {
+	p, _, _ := s.positions.Get(s.cfg.Site, id) // only its serial is wanted; intake.Position reports the error
+	return p
+}
+
+func (s *Service) commit(ctx context.Context, a *assignment, what string) error {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	return s.cfg.Docs.Commit(ctx, "input "+a.Name, what, s.assignments.Put(a))
+}
+
+// shared implements logs.Input.
+type shared struct {
+	logs.Input
+	s        *Service
+	name, id string
+}
+
+// Standby is an intake that shows whether its input waits for its turn.
+type Standby interface{ Standby(waits bool) }
+
+// Run implements logs.Input.
+func (in *shared) Run(ctx context.Context, to logs.Intake) error {
+	standby := func(bool) {}
+	if s, ok := to.(Standby); ok {
+		standby = s.Standby
+	}
+	for {
+		if err := in.acquire(ctx, standby); err != nil || ctx.Err() != nil {
+			return err
+		}
+		standby(false)
+		if err := in.own(ctx, to); err != nil || ctx.Err() != nil {
+			return err
+		}
+	}
+}
+
+func (in *shared) assignment() (assignment, error) {
+	a, err := in.s.assignments.Get(in.id)
+	if errors.Is(err, docstore.ErrUnknown) {
+		return assignment{Head: docstore.Head{ID: in.id}, Name: in.name}, nil
+	} else if err != nil {
+		return assignment{}, fmt.Errorf("find the node that runs the input: %w", err)
+	}
+	return *a, nil
+}
+
+// acquire returns when this node owns the input and has its position, or when ctx ends.
+func (in *shared) acquire(ctx context.Context, standby func(bool)) error {
+	s, me := in.s, in.s.cfg.Node
+	for s.cfg.Current(ctx) != nil {
+		if standby(true); !task.Sleep(ctx, lookEvery) {
+			return nil
+		}
+	}
+	seen, owned := time.Now(), time.Time{} // when the owner last lived; since when it is this node
+	for {
+		a, err := in.assignment()
+		if err != nil {
+			return err
+		}
+		if a.Owner == me || s.cfg.Alive(a.Owner) {
+			seen = time.Now()
+		}
+		what := ""
+		switch {
+		case a.Owner == me && in.dueHome(a):
+			a.Owner, a.Wanted, a.Serial, what = a.Home, false, max(a.Serial, s.read(in.id).Serial), "handed back to node "+a.Home
+		case a.Owner == me:
+			if owned.IsZero() {
+				owned = time.Now()
+			}
+			if s.read(in.id).Serial >= a.Serial || time.Since(owned) > positionWait {
+				return nil
+			}
+		case a.Owner == "" || !s.cfg.Alive(a.Owner) && time.Since(seen) >= s.cfg.Grace:
+			if a.Owner, a.Wanted, what = me, false, "taken by node "+me; a.Home == "" {
+				a.Home = me
+			}
+		case a.Home == me && !a.Wanted:
+			a.Wanted, what = true, "wanted back by node "+me
+		}
+		if what != "" && s.commit(ctx, &a, what) == nil { // else another node was first, or there is no quorum
+			s.cfg.Logger.Info("the assignment of an input has changed", "input", in.name, "change", what)
+			continue
+		}
+		if standby(true); !task.Sleep(ctx, lookEvery) {
+			return nil
+		}
+	}
+}
+
+func (in *shared) dueHome(a assignment) bool {
+	return a.Wanted && a.Home != in.s.cfg.Node && in.s.cfg.Alive(a.Home)
+}
+
+// own runs the input until it fails, or belongs to another node.
+func (in *shared) own(ctx context.Context, to logs.Intake) error {
+	ctx, cancel := context.WithCancel(ctx)
+	watch := task.Group{Stop: cancel}
+	defer watch.Wait()
+	defer cancel()
+	watch.Go(func() {
+		for task.Sleep(ctx, lookEvery) {
+			if a, err := in.assignment(); err == nil && (a.Owner != in.s.cfg.Node || in.dueHome(a)) {
+				cancel()
+			}
+		}
+	})
+	positions := &intake{Intake: to, in: in}
+	run := ctx
+	if own := logs.ReceiptsOf(ctx); own != nil {
+		run = logs.WithReceipts(ctx, receipts{own, positions})
+	}
+	if err := in.Input.Run(run, positions); ctx.Err() == nil {
+		return err
+	}
+	return nil
+}
+
+// intake keeps positions where all nodes find them. Its input reads and writes them from one goroutine.
+type intake struct {
+	logs.Intake
+	in      *shared
+	foreign bool // the position that was read is another node's
+}
+
+// Position implements logs.Intake. An input that was not shared before goes on from its own.
+func (i *intake) Position(key string) ([]byte, error) {
+	s := i.in.s
+	p, _, err := s.positions.Get(s.cfg.Site, i.in.id)
+	if err != nil {
+		return nil, fmt.Errorf("read the position of %s: %w", key, err)
+	}
+	if value, ok := p.Values[key]; ok {
+		i.foreign = p.Node != s.cfg.Node
+		return value, nil
+	}
+	return i.Intake.Position(key)
+}
+
+// Keep implements logs.Intake.
+func (i *intake) Keep(key string, position []byte) error {
+	s := i.in.s
+	p, _, err := s.positions.Get(s.cfg.Site, i.in.id)
+	if err == nil {
+		if p.Values == nil {
+			p.Values = map[string][]byte{}
+		}
+		a, _ := i.in.assignment() // the serial of a handover whose position has not arrived
+		p.Node, p.Serial, p.Values[key] = s.cfg.Node, max(p.Serial, a.Serial)+1, position
+		err = s.positions.Put(i.in.id, p)
+	}
+	if err != nil {
+		return fmt.Errorf("keep the position of %s: %w", key, err)
+	}
+	return i.Intake.Keep(key, position) // for a day when it is no longer shared
+}
+
+// receipts knows that a point in another node's journal means nothing here.
+type receipts struct {
+	logs.Receipts
+	positions *intake
+}
+
+// Since implements logs.Receipts.
+func (r receipts) Since(point uint64) ([]uint64, error) {
+	if r.positions.foreign {
+		return nil, nil
+	}
+	return r.Receipts.Since(point)
+}
