@@ -1,0 +1,83 @@
+<script setup lang="ts">
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { client, take } from '../../api/client'
+import { serverTime } from '../../clock'
+import { useAction, useLoad } from '../../load'
+import Ask from '../../parts/Ask.vue'
+import DataTable from '../../parts/DataTable.vue'
+import Topic from '../../parts/Topic.vue'
+import Trouble from '../../parts/Trouble.vue'
+import { beijing } from '../../words/say'
+
+/** The site's availability by month, and its maintenance windows. */
+const { t } = useI18n()
+const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/availability', { ...o })), { every: 60_000 })
+const rows = computed(() => (data.value?.months.length ? [{ ...data.value.year, month: t('availability.year') }, ...data.value.months] : []))
+const columns = computed(() => [
+  t('availability.month'),
+  ...['percent', 'planned', 'unplanned', 'target'].map((h) => ({ label: t(`availability.${h}`), number: true })),
+])
+const two = (n: number) => String(Math.floor(n)).padStart(2, '0')
+const length = (seconds: number) => `${Math.floor(seconds / 3600)}:${two((seconds / 60) % 60)}:${two(seconds % 60)}`
+const minute = (at: string | number) => beijing(at).slice(0, 16)
+const shown = (at: string) => minute(at).replace('T', ' ')
+
+const draft = ref<{ from: string; to: string; reason: string }>()
+const { run, busy, wrong: failed } = useAction()
+const begin = () => (draft.value = { from: minute(serverTime() + 600_000), to: minute(serverTime() + 4_200_000), reason: '' })
+async function announce() {
+  const { from, to, reason } = draft.value!
+  await take(client.POST('/api/v1/maintenance-windows', { body: { from: `${from}:00+08:00`, to: `${to}:00+08:00`, reason } }))
+  draft.value = undefined
+  await reload()
+}
+async function cancel(id: string) {
+  await take(client.DELETE('/api/v1/maintenance-windows/{id}', { params: { path: { id } } }))
+  await reload()
+}
+</script>
+
+<template>
+  <Topic class="dense" :title="t('availability.title')" :note="data && t('availability.note', { target: data.target_percent })">
+    <template #end>
+      <button class="button small" @click="begin">{{ t('availability.announce') }}</button>
+    </template>
+    <Trouble :text="wrong || (draft ? '' : failed)" />
+    <p v-for="w in data?.maintenance" :key="w.id" class="inline">
+      {{ t('availability.window', { from: shown(w.from), to: shown(w.to), reason: w.reason }) }}
+      <button v-if="Date.parse(w.from) > serverTime()" class="button small" :disabled="busy" @click="run(() => cancel(w.id!))">
+        {{ t('availability.cancel') }}
+      </button>
+    </p>
+    <Ask
+      v-if="draft"
+      :title="t('availability.announce')"
+      :verb="t('availability.announce')"
+      :ready="!busy"
+      :wrong="failed"
+      @yes="run(announce)"
+      @no="draft = undefined"
+    >
+      <label class="labelled">
+        {{ t('availability.from') }}
+        <input v-model="draft.from" type="datetime-local" required />
+      </label>
+      <label class="labelled">
+        {{ t('availability.to') }}
+        <input v-model="draft.to" type="datetime-local" required />
+      </label>
+      <label class="labelled">
+        {{ t('availability.reason') }}
+        <input v-model.trim="draft.reason" maxlength="200" required />
+      </label>
+    </Ask>
+    <DataTable v-slot="{ row: m }" :columns :rows row-key="month">
+      <td>{{ m.month }}</td>
+      <td class="number">{{ m.percent.toFixed(3) }}%</td>
+      <td class="number second">{{ length(m.planned_seconds) }}</td>
+      <td class="number" :class="{ second: !m.unplanned_seconds }">{{ length(m.unplanned_seconds) }}</td>
+      <td class="number" :class="m.met ? 'second' : 'bad'">{{ t(m.met ? 'availability.met' : 'availability.missed') }}</td>
+    </DataTable>
+  </Topic>
+</template>

@@ -1,0 +1,29 @@
+<script setup lang="ts">
+import { useI18n } from 'vue-i18n'
+import { client, take } from '../../api/client'
+import { useLoad } from '../../load'
+import DataTable from '../../parts/DataTable.vue'
+import Meter from '../../parts/Meter.vue'
+import Topic from '../../parts/Topic.vue'
+import { told } from '../../words/node'
+import { bytes } from '../../words/say'
+
+/** The machines that keep the site's events; nothing where its nodes keep them. */
+const { t } = useI18n()
+const { data } = useLoad((o) => take(client.GET('/api/v1/storage-nodes', { ...o })), { every: 5000 })
+</script>
+
+<template>
+  <Topic v-if="data?.length" class="dense" :title="t('availability.nodes')">
+    <DataTable v-slot="{ row: n }" :columns="[t('availability.address'), t('availability.disk')]" :rows="data" row-key="address">
+      <td>{{ n.address }}</td>
+      <td v-if="n.up">
+        <span class="inline">
+          <Meter :part="1 - n.free_bytes / (n.size_bytes || 1)" :tone="n.free_bytes > n.size_bytes / 5 ? 'low' : 'medium'" />
+          <span class="note">{{ bytes(n.size_bytes - n.free_bytes) }} / {{ bytes(n.size_bytes) }}</span>
+        </span>
+      </td>
+      <td v-else class="bad">{{ t('availability.down', { why: told(n.error ?? '') }) }}</td>
+    </DataTable>
+  </Topic>
+</template>

@@ -1,0 +1,232 @@
+// Package availability computes how much of each month a site was in service.
+//
+// A site is in service while at least one of its nodes runs and reaches a leader with a quorum. Each node notes the spans in which it did, as observations
+// that the other nodes copy. Whatever no span covers is downtime, so a node needs no chance to record its own death. Downtime inside a maintenance window
+// that was announced before it began is planned.
+package availability
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"fengsui/capture/logs"
+	"fengsui/federation/task"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/storage/docstore"
+	"fengsui/node/storage/lwwstore"
+)
+
+const (
+	sampleEvery = 10 * time.Second
+	// gapMax is how far apart two good samples of one span may be. More means that the machine stood still, or that its clock was set.
+	gapMax    = 3 * sampleEvery
+	saveEvery = time.Minute // a crash adds at most this to the downtime
+	spansMax  = 1000        // of a node in a month; beyond it the shortest count as downtime
+	// monthsMax is how many months are kept and reported.
+	monthsMax  = 36
+	windowsMax = 1000
+	monthForm  = "2006-01"
+)
+
+// Config is what a Service needs.
+type Config struct {
+	Site         identity.Site
+	Node         string
+	Docs         *docstore.Store
+	Observations *lwwstore.Store
+	Serving      func(ctx context.Context) bool // whether this node reaches a leader with a quorum
+	Logger       *slog.Logger
+}
+
+// span is from one second to another, since 1970.
+type span [2]int64
+
+func (s span) length() int64 { return s[1] - s[0] }
+
+// Service records and reports.
+type Service struct {
+	cfg     Config
+	uptime  *lwwstore.Collection[[]span] // by month and node
+	windows *docstore.Collection[*MaintenanceWindow]
+
+	mu      sync.Mutex
+	current span // zero while this node is not in service
+}
+
+// New returns the service. Call it before the observations run.
+func New(cfg Config) *Service {
+	return &Service{
+		cfg: cfg, windows: docstore.Open[*MaintenanceWindow](cfg.Docs, "maintenance windows", windowsMax),
+		uptime: lwwstore.Of[[]span](cfg.Observations, lwwstore.Kind{Name: "uptime", Keep: (monthsMax + 1) * 31 * 24 * time.Hour}),
+	}
+}
+
+// Run samples until ctx ends.
+func (s *Service) Run(ctx context.Context) error {
+	var saved time.Time
+	for {
+		began := time.Now()
+		ask, cancel := context.WithTimeout(ctx, sampleEvery)
+		serving := s.cfg.Serving(ask)
+		cancel()
+		if ctx.Err() != nil {
+			break
+		}
+		if s.save(s.sample(serving)); time.Since(saved) >= saveEvery && serving {
+			s.save(s.open())
+			saved = time.Now()
+		}
+		pause := sampleEvery
+		if !serving {
+			pause = time.Second
+		}
+		if !task.Sleep(ctx, pause-time.Since(began)) {
+			break
+		}
+	}
+	s.save(s.open())
+	s.sample(false)
+	return nil
+}
+
+// sample lengthens the current span, or returns it if it has ended.
+func (s *Service) sample(serving bool) (ended span) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	now := time.Now().Unix()
+	if serving && s.reaches(now) {
+		s.current[1] = now
+		return span{}
+	}
+	if ended, s.current = s.current, (span{}); serving {
+		s.current = span{now, now}
+	}
+	return ended
+}
+
+func (s *Service) reaches(now int64) bool {
+	return now >= s.current[1] && now-s.current[1] <= int64(gapMax/time.Second)
+}
+
+// open returns the current span up to now.
+func (s *Service) open() span {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if now := time.Now().Unix(); s.reaches(now) {
+		return span{s.current[0], now}
+	}
+	return s.current
+}
+
+// save writes a span into the month of its end and the one before; earlier months have their part already.
+func (s *Service) save(up span) {
+	if up == (span{}) {
+		return
+	}
+	last := monthOf(time.Unix(up[1], 0))
+	for _, month := range []time.Time{last.AddDate(0, -1, 0), last} {
+		part := span{max(up[0], month.Unix()), min(up[1], month.AddDate(0, 1, 0).Unix())}
+		if part.length() < 0 {
+			continue
+		}
+		key := month.Format(monthForm) + "/" + s.cfg.Node
+		had, _, err := s.uptime.Get(s.cfg.Site, key)
+		list := union(append(slices.Clone(had), part))
+		if len(list) > spansMax {
+			i := slices.Index(list, slices.MinFunc(list[1:len(list)-1], func(a, b span) int { return cmp.Compare(a.length(), b.length()) }))
+			list = slices.Delete(list, i, i+1)
+		}
+		if err == nil && !slices.Equal(list, had) {
+			err = s.uptime.Put(key, list)
+		}
+		if err != nil {
+			s.cfg.Logger.Error("the time in service cannot be recorded, and will count as downtime", "error", err)
+		}
+	}
+}
+
+// spans returns when any node was in service.
+func (s *Service) spans() (all []span, err error) {
+	if up := s.open(); up != (span{}) {
+		all = append(all, up)
+	}
+	err = s.uptime.Each(s.cfg.Site, "", func(it lwwstore.Item[[]span]) bool {
+		all = append(all, it.Value...)
+		return true
+	})
+	return union(all), err
+}
+
+// monthOf returns the beginning of a month in Beijing time.
+func monthOf(t time.Time) time.Time {
+	year, month, _ := t.In(logs.China()).Date()
+	return time.Date(year, month, 1, 0, 0, 0, 0, logs.China())
+}
+
+// union sorts spans and joins those that touch.
+func union(list []span) (out []span) {
+	slices.SortFunc(list, func(a, b span) int { return cmp.Compare(a[0], b[0]) })
+	for _, s := range list {
+		if n := len(out); n > 0 && s[0] <= out[n-1][1] {
+			out[n-1][1] = max(out[n-1][1], s[1])
+		} else {
+			out = append(out, s)
+		}
+	}
+	return out
+}
+
+// MaintenanceWindow is a time in which downtime counts as planned.
+type MaintenanceWindow struct {
+	docstore.Head
+	From   time.Time `json:"from"`
+	To     time.Time `json:"to"`
+	Reason string    `json:"reason" minLength:"1" maxLength:"200"`
+}
+
+// windowMax is the longest maintenance window.
+const windowMax = 7 * 24 * time.Hour
+
+// Announce adds a window. It cannot reach into the past, so an outage is never made planned afterwards.
+func (s *Service) Announce(ctx context.Context, w MaintenanceWindow) (MaintenanceWindow, error) {
+	now := time.Now().Truncate(time.Second)
+	switch {
+	case w.From.Before(now.Add(-time.Minute)):
+		return w, docstore.Invalidf("maintenance is announced before it begins")
+	case !w.To.After(w.From) || !w.To.After(now) || w.To.Sub(w.From) > windowMax:
+		return w, docstore.Invalidf("maintenance ends after it begins, and within 7 days")
+	case strings.TrimSpace(w.Reason) == "":
+		return w, docstore.Invalidf("maintenance needs a reason")
+	case w.From.Before(now):
+		w.From = now
+	}
+	all, err := s.windows.All()
+	if err != nil {
+		return w, err
+	}
+	w.Head = docstore.Head{ID: docstore.NewID()}
+	changes := []docstore.Change{s.windows.Put(&w)}
+	for _, old := range all {
+		if old.To.Before(monthOf(now).AddDate(0, -monthsMax, 0)) && len(changes) < 10 {
+			changes = append(changes, s.windows.Remove(old))
+		}
+	}
+	return w, s.cfg.Docs.Commit(ctx, "maintenance "+w.ID, "announced from "+w.From.Format(time.RFC3339)+" to "+w.To.Format(time.RFC3339), changes...)
+}
+
+// Cancel removes a window that has not begun.
+func (s *Service) Cancel(ctx context.Context, id string) error {
+	w, err := s.windows.Get(id)
+	if err != nil {
+		return err
+	}
+	if !w.From.After(time.Now()) {
+		return docstore.Invalidf("maintenance that has begun cannot be cancelled")
+	}
+	return s.cfg.Docs.Commit(ctx, "maintenance "+id, "cancelled", s.windows.Remove(w))
+}

@@ -1,0 +1,81 @@
+package availabilitymod
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"time"
+
+	"fengsui/node/api"
+	"fengsui/node/module/command"
+	"fengsui/node/site/availability"
+)
+
+func commands() []command.Command {
+	return command.At(395, reportCommand(), announceCommand(), cancelCommand())
+}
+
+func reportCommand() command.Command {
+	return command.ForNode("availability show", "", 0, 0, "show the site's availability by month",
+		`The site is in service while a node runs and reaches a leader with a quorum. The target is 99.9 %, and planned downtime counts against it too.
+
+    fengsui availability show`, func(f *command.Flags) command.Action {
+			return func(ctx context.Context, c *api.Client) error {
+				r, err := api.Get[availability.AvailabilityReport](ctx, c, RouteAvailability, nil)
+				if err != nil || *f.JSON {
+					return command.Present(f, r, err, nil)
+				}
+				if r.Year.Month = f.T("12 months"); len(r.Months) > 0 {
+					r.Months = append(r.Months, r.Year)
+				}
+				err = command.PrintAll(f, r.Months, []string{"month", "availability", "planned downtime", "unplanned downtime", "target met"}, func(p availability.AvailabilityPeriod) []any {
+					return []any{p.Month, fmt.Sprintf("%.3f %%", p.Percent), seconds(p.Planned), seconds(p.Unplanned), command.YesNo(p.Met)}
+				})
+				for _, w := range r.Windows {
+					f.Printf("%s", describe(f, w))
+				}
+				return err
+			}
+		})
+}
+
+func seconds(n int64) string { return (time.Duration(n) * time.Second).String() }
+
+func describe(f *command.Flags, w availability.MaintenanceWindow) string {
+	return f.Sprintf("maintenance %s from %s to %s: %s", w.ID, command.When(w.From), command.When(w.To), command.OneLine(w.Reason)) + "\n"
+}
+
+func announceCommand() command.Command {
+	return command.ForNode("availability announce", "REASON --for DURATION [--from TIME]", 1, 1, "announce a maintenance window",
+		`Downtime inside the window is reported as planned. It begins now, or at a later --from, and lasts at most 7 days.
+
+    fengsui availability announce 'new power supply' --for 2h`, func(f *command.Flags) command.Action {
+			from, length := f.String("from", "", "when it begins"), f.Duration("for", 0, "how long it lasts")
+			return func(ctx context.Context, c *api.Client) (err error) {
+				w := availability.MaintenanceWindow{From: time.Now(), Reason: f.Args[0]}
+				if *length <= 0 {
+					return command.Usagef("want --for, such as --for 2h")
+				}
+				if *from != "" {
+					if w.From, err = command.ParseTime(*from); err != nil {
+						return err
+					}
+				}
+				w.To = w.From.Add(*length)
+				w, err = api.Post[availability.MaintenanceWindow](ctx, c, RouteWindows, w)
+				return command.Present(f, w, err, func(w availability.MaintenanceWindow) string { return describe(f, w) })
+			}
+		})
+}
+
+func cancelCommand() command.Command {
+	return command.ForNode("availability cancel", "ID", 1, 1, "cancel a maintenance window",
+		`Only a window that has not begun can be cancelled. fengsui availability show lists them.
+
+    fengsui availability cancel 7f3a9c2e`, func(f *command.Flags) command.Action {
+			return func(ctx context.Context, c *api.Client) error {
+				done, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.Fill(RouteWindow, f.Args[0]), nil, nil)
+				return command.Present(f, done, err, func(struct{}) string { return f.Sprintf("maintenance %s is cancelled", f.Args[0]) + "\n" })
+			}
+		})
+}

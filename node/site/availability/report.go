@@ -1,0 +1,112 @@
+package availability
+
+import (
+	"math"
+	"slices"
+	"time"
+)
+
+// Target is the share of the time, in percent, that LD/T 04-2022 asks a site to be in service.
+const Target = 99.9
+
+// outagesMax is how many outages a report lists.
+const outagesMax = 100
+
+// AvailabilityPeriod is the availability in a month, or in several.
+type AvailabilityPeriod struct {
+	Month          string  `json:"month,omitempty" doc:"such as 2026-12, in Beijing time"`
+	Observed       int64   `json:"observed_seconds" doc:"from the first record on, and up to now"`
+	Planned        int64   `json:"planned_seconds" doc:"downtime inside maintenance windows"`
+	Unplanned      int64   `json:"unplanned_seconds"`
+	Percent        float64 `json:"percent" doc:"all downtime counts; rounded down"`
+	WithoutPlanned float64 `json:"percent_without_planned"`
+	Met            bool    `json:"met" doc:"percent reaches the target"`
+}
+
+// SiteOutage is a time in which no node was in service.
+type SiteOutage struct {
+	From    time.Time `json:"from"`
+	To      time.Time `json:"to"`
+	Planned int64     `json:"planned_seconds"`
+}
+
+// AvailabilityReport is a site's availability.
+type AvailabilityReport struct {
+	Target  float64              `json:"target_percent"`
+	Year    AvailabilityPeriod   `json:"year" doc:"this month and the eleven before"`
+	Months  []AvailabilityPeriod `json:"months" doc:"the newest first, at most 36"`
+	Outages []SiteOutage         `json:"outages" doc:"the newest first, at most 100"`
+	Windows []MaintenanceWindow  `json:"maintenance" doc:"those that have not ended"`
+}
+
+// Report computes the availability up to now.
+func (s *Service) Report() (AvailabilityReport, error) {
+	now := time.Now()
+	r := AvailabilityReport{Target: Target, Months: []AvailabilityPeriod{}, Outages: []SiteOutage{}, Windows: []MaintenanceWindow{}}
+	windows, err := s.windows.All()
+	if err != nil {
+		return r, err
+	}
+	var planned []span
+	for _, w := range windows {
+		if planned = append(planned, span{w.From.Unix(), w.To.Unix()}); w.To.After(now) {
+			r.Windows = append(r.Windows, *w)
+		}
+	}
+	slices.SortFunc(r.Windows, func(a, b MaintenanceWindow) int { return a.From.Compare(b.From) })
+	up, err := s.spans()
+	if err != nil || len(up) == 0 {
+		return r, err
+	}
+	planned = union(planned)
+	down := gaps(up, now.Unix())
+	for i := len(down) - 1; i >= 0 && len(r.Outages) < outagesMax; i-- {
+		r.Outages = append(r.Outages, SiteOutage{From: time.Unix(down[i][0], 0), To: time.Unix(down[i][1], 0), Planned: overlap(down[i], planned)})
+	}
+	for month := monthOf(now); len(r.Months) < monthsMax && month.AddDate(0, 1, 0).Unix() > up[0][0]; month = month.AddDate(0, -1, 0) {
+		observed := span{max(month.Unix(), up[0][0]), min(month.AddDate(0, 1, 0).Unix(), now.Unix())}
+		p := AvailabilityPeriod{Month: month.Format(monthForm), Observed: max(0, observed.length())}
+		for _, d := range down {
+			p.Planned += overlap(span{max(d[0], observed[0]), min(d[1], observed[1])}, planned)
+		}
+		p.Unplanned = overlap(observed, down) - p.Planned
+		if r.Months = append(r.Months, p.rated()); len(r.Months) <= 12 {
+			r.Year.Observed, r.Year.Planned, r.Year.Unplanned = r.Year.Observed+p.Observed, r.Year.Planned+p.Planned, r.Year.Unplanned+p.Unplanned
+		}
+	}
+	r.Year = r.Year.rated()
+	return r, nil
+}
+
+func (p AvailabilityPeriod) rated() AvailabilityPeriod {
+	percent := func(down, of int64) float64 {
+		if of == 0 {
+			return 100
+		}
+		return math.Floor(float64(of-down)*1e5/float64(of)) / 1e3
+	}
+	p.Percent, p.WithoutPlanned = percent(p.Planned+p.Unplanned, p.Observed), percent(p.Unplanned, p.Observed-p.Planned)
+	p.Met = p.Percent >= Target
+	return p
+}
+
+// gaps returns what lies between sorted spans and behind them, up to now.
+func gaps(up []span, now int64) (down []span) {
+	for i, s := range up {
+		gap := span{s[1], now}
+		if i+1 < len(up) {
+			gap[1] = min(now, up[i+1][0])
+		}
+		if gap.length() > 0 {
+			down = append(down, gap)
+		}
+	}
+	return down
+}
+
+func overlap(s span, list []span) (seconds int64) {
+	for _, other := range list {
+		seconds += max(0, min(s[1], other[1])-max(s[0], other[0]))
+	}
+	return seconds
+}
