@@ -39,7 +39,8 @@ func agentCommand() command.Command {
 		Help: `Follows files and the systemd journal, and sends each line to the node's listen port. Read positions are kept in --data and advance when the node has
 the lines on disk. The node needs an input of type agent whose tokens_file names this host; --root is the fingerprint that its node status shows.
 
-The agent uses at most 5 % of the host's memory, and 10 % of the bandwidth in Mbit/s that --link gives.
+The agent uses at most 5 % of the host's memory, and 10 % of the bandwidth in Mbit/s that --link gives: by default that of the slowest network card,
+or else 100.
 
     fengsui agent --node 10.20.6.11:7400 --site 440106 --root 1f8c… --token-file token --data /var/lib/fengsui-agent --files '/var/log/nginx/*.log' --journal`,
 		Run: runAgent,
@@ -70,7 +71,7 @@ func runAgent(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return fmt.Errorf("read the agent's token: %w", err)
 	}
-	cfg.Site, cfg.Token, cfg.Rate = identity.Site(*site), strings.TrimSpace(string(document.PlainText(text))), *line*1_000_000/8*agentLink/100
+	cfg.Site, cfg.Token, cfg.Rate = identity.Site(*site), strings.TrimSpace(string(document.PlainText(text))), uploadRate(*line, os.DirFS("/sys/class/net"))
 	if cfg.Inputs, err = agentInputs(*files, *journal); err != nil {
 		return err
 	}
@@ -206,7 +207,7 @@ func guardHost(ctx context.Context, e command.Env, args []string) (err error) {
 	if err := t.Check(); err != nil {
 		return command.Usagef("%v", err)
 	}
-	t.Rate = *line * 1_000_000 / 8 * agentLink / 100
+	t.Rate = uploadRate(*line, os.DirFS("/sys/class/net"))
 	if t.Inputs, err = agentInputs(*files, *journal); err != nil {
 		return err
 	}
