@@ -62,7 +62,7 @@ func dataKinds() []dataKind {
 
 // notOfASite are the list commands that show what comes with the program or the machine.
 func notOfASite() []string {
-	return []string{"plan list", "linkage profiles", "normalize packs", "rules profile", "capture interfaces", "help"}
+	return []string{"plan list", "linkage profiles", "normalize packs", "rules profile", "capture interfaces", "store nodes", "help"}
 }
 
 // dataFiles are the inputs of dataKinds, by name.

@@ -196,7 +196,7 @@ func copyStore(_ context.Context, e command.Env, args []string, way string, f fu
 func storeMoveCommand() command.Command {
 	return command.Command{
 		Name: "store move", Args: "[--json]", Summary: "migrate this node's stored events to an external cluster",
-		Help: `First set the cluster's address in the configuration (store.url) and restart the node, so that new events go there. This command then moves the
+		Help: `First set the cluster's address in the configuration (store.nodes or store.url) and restart the node, so that new events go there. This command then moves the
 earlier days, the oldest first. It resumes after any interruption, also a power cut. The local copy stays until you remove the directory that is named
 at the end.
 
@@ -214,7 +214,7 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 	if err != nil {
 		return err
 	}
-	if cfg.Store.URL == "" {
+	if !cfg.Store.External() {
 		return command.Usagef("store.url in the configuration names no cluster")
 	}
 	if err := eachStorage(dir, func(s storage) error {
@@ -235,7 +235,12 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 		Kept: victorialogs.Kept{days(cfg.Store.EventDays), days(cfg.Store.LogDays), days(cfg.Store.AlertDays)}, Logger: slog.New(slog.DiscardHandler),
 	}
 	cluster := own
-	cluster.Dir, cluster.Command, cluster.URL = "", nil, cfg.Store.URL
+	if cfg.Store.URL != "" {
+		cluster.Dir, cluster.Command, cluster.URL = "", nil, cfg.Store.URL
+	} else { // beside the running node, with engines and an outbox of its own
+		cluster.Dir, cluster.Purpose = filepath.Join(own.Dir, "move"), " move"
+		cluster.KeyFile, cluster.Nodes = cfg.Store.KeyFile, func() []string { return cfg.Store.Nodes }
+	}
 	from, err := victorialogs.New(own)
 	if err != nil {
 		return err
@@ -244,25 +249,29 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 	if err != nil {
 		return err
 	}
-	if err := to.CheckCluster(ctx); err != nil {
-		return err
-	}
 	running, stop := context.WithCancel(context.WithoutCancel(ctx))
-	ended := make(chan error, 1)
+	ended := make(chan error, 2)
 	go func() { ended <- from.Run(running) }()
+	go func() { ended <- to.Run(running) }()
 	defer func() {
 		stop()
-		err = errors.Join(err, <-ended)
+		err = errors.Join(err, <-ended, <-ended)
 	}()
-	if err := from.Ready(ctx); err != nil {
+	if err := errors.Join(to.CheckCluster(ctx), from.Ready(ctx), to.Ready(ctx)); err != nil {
 		return err
 	}
 	m := maintenance.Move{Dir: own.Dir, Node: own.Node, From: from, To: to, Tell: func(class string, day time.Time, rows uint64) {
 		e.Notef("%s  %s  %d\n", day.Format(time.DateOnly), command.Word(class), rows)
 	}}
 	rows, err := m.Run(ctx, storeClasses(), func(class string) ([]string, error) { return maintenance.Days(filepath.Join(own.Dir, class)) })
+	if err == nil {
+		err = to.Drain(ctx)
+	}
 	if err != nil {
 		return err
+	}
+	if cfg.Store.URL == "" { // the directory also holds what is on its way to the storage nodes
+		own.Dir = filepath.Join(own.Dir, "{events,logs,alerts,move}")
 	}
 	if *f.JSON {
 		return command.PrintJSON(e.Stdout, map[string]any{"moved": rows, "left": own.Dir})

@@ -27,6 +27,9 @@ func (s *Store) watchCluster(ctx context.Context) error {
 
 // CheckCluster reads the retention of a cluster from its own settings: of each storage node, where the URL leads to a front.
 func (s *Store) CheckCluster(ctx context.Context) error {
+	if s.pools != nil {
+		return s.checkNodes(ctx)
+	}
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 	flags, err := s.flags(ctx, s.cfg.URL)

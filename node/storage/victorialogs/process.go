@@ -32,6 +32,7 @@ type process struct {
 	class  class
 	dir    string
 	cfg    Config
+	flags  []string // for the engine, beside those of every storage
 	log    *slog.Logger
 	mu     sync.Mutex
 	up     bool
@@ -155,7 +156,7 @@ func (p *process) once(ctx context.Context) error {
 		"-search.maxQueryLen=1MB",
 		"-loggerFormat=json",
 	)
-	cmd := exec.Command(p.cfg.Command[0], args...)
+	cmd := exec.Command(p.cfg.Command[0], append(args, p.flags...)...)
 	cmd.Env = append(os.Environ(), "GOMEMLIMIT="+strconv.FormatInt(p.class.memory*3/2, 10))
 	stdin, err := cmd.StdinPipe()
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/federation/task"
+	"fengsui/node/storage/victorialogs/cluster"
 )
 
 // RetentionMin is how long logs and events are kept at least.
@@ -43,6 +44,10 @@ type Config struct {
 	Command []string // starts this program as an engine; the socket and the engine's flags are appended
 	URL     string   // of a VictoriaLogs cluster; "" = embedded
 	Kept    Kept
+	// Nodes lists the storage nodes that keep the events, as host:port; nil = there are none. The embedded engines then only merge their answers.
+	Nodes   func() []string
+	KeyFile string // of the storage nodes
+	Purpose string // tells them a second process of the same node from the first
 	// MinFree is the free disk below which the engine takes nothing more; 0 = 1 GiB.
 	MinFree int64
 	// Quota is the disk the embedded storages may take together; 0 = all there is. When it is used up they take nothing more, and delete nothing.
@@ -79,7 +84,8 @@ func (c *Config) Check() error {
 type Store struct {
 	cfg     Config
 	clients [classes]*client
-	procs   []*process // none for a cluster
+	procs   []*process      // none with a URL
+	pools   []*cluster.Pool // by class; none without storage nodes
 	quota   quota
 }
 
@@ -100,6 +106,13 @@ func New(cfg Config) (*Store, error) {
 			s.clients[i] = newClient(cfg.URL, cfg.Node, uint32(i+1), of, nil, cfg.Seal)
 			continue
 		}
+		if cfg.Nodes != nil {
+			var err error
+			if s.clients[i], err = s.useNodes(of); err != nil {
+				return nil, err
+			}
+			continue
+		}
 		p := newProcess(cfg, of, filepath.Join(cfg.Dir, of.name))
 		p.quota, p.taken = &s.quota, &s.quota.taken[i]
 		s.procs, s.clients[i] = append(s.procs, p), newClient("http://"+of.name, cfg.Node, 0, of, p, cfg.Seal)
@@ -118,6 +131,9 @@ func (s *Store) Run(ctx context.Context) error {
 	for _, p := range s.procs {
 		wg.Go(func() { p.run(ctx) })
 	}
+	for _, pool := range s.pools {
+		wg.Go(func() { pool.Run(ctx) })
+	}
 	wg.Wait()
 	return nil
 }
@@ -133,8 +149,11 @@ func (s *Store) Ready(ctx context.Context) error {
 }
 
 // Life numbers the process that keeps a class: when it is the same before an Insert and later, that process has not died in between. 0 means that
-// none runs. A cluster has one life.
+// none runs. A cluster at a URL has one life.
 func (s *Store) Life(c event.Class) uint64 {
+	if s.pools != nil {
+		return s.pools[c].Life()
+	}
 	if p := s.clients[c].proc; p != nil {
 		return p.life()
 	}

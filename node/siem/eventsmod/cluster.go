@@ -1,0 +1,186 @@
+package eventsmod
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"fengsui/deploy/systemd"
+	"fengsui/federation/durable"
+	"fengsui/node/api"
+	"fengsui/node/auth/user"
+	"fengsui/node/infra/telemetry"
+	"fengsui/node/module/command"
+	"fengsui/node/storage/victorialogs"
+	"fengsui/node/storage/victorialogs/cluster"
+)
+
+// RouteStorageNodes lists the storage nodes.
+const RouteStorageNodes = api.Prefix + "/storage-nodes"
+
+// StorageNode is a machine that keeps a share of the site's events.
+type StorageNode struct {
+	Address string `json:"address"`
+	Up      bool   `json:"up"`
+	Error   string `json:"error,omitempty"`
+	Size    uint64 `json:"size_bytes" doc:"of its volume, when it last answered"`
+	Free    uint64 `json:"free_bytes"`
+}
+
+// useStorageNodes has the store follow store.nodes, if the node started with any.
+func (m *Module) useStorageNodes(cfg *victorialogs.Config) {
+	if len(m.Config.Store.Nodes) == 0 {
+		return
+	}
+	cfg.KeyFile, cfg.Nodes = m.Config.Store.KeyFile, func() []string { return m.Live.Load().Store.Nodes }
+	m.Health.Add("storage", m.checkStorageNodes)
+}
+
+func (m *Module) storageNodes() []StorageNode {
+	list := []StorageNode{}
+	if m.Store == nil {
+		return list
+	}
+	for _, n := range m.Store.Nodes() {
+		one := StorageNode{Address: n.Address, Up: n.Fault == nil, Size: n.Size, Free: n.Free}
+		if !one.Up {
+			one.Error = n.Fault.Error()
+		}
+		list = append(list, one)
+	}
+	return list
+}
+
+func (n StorageNode) used() float64 { return float64(n.Size-n.Free) / float64(max(n.Size, 1)) }
+
+func (m *Module) checkStorageNodes(context.Context) (telemetry.State, string) {
+	var problems []string
+	for _, n := range m.storageNodes() {
+		if !n.Up {
+			problems = append(problems, fmt.Sprintf("storage node %s is down: %s", n.Address, n.Error))
+		} else if n.used() >= victorialogs.DiskAlarm {
+			problems = append(problems, fmt.Sprintf("storage node %s is %.0f %% full: add another", n.Address, 100*n.used()))
+		}
+	}
+	if len(problems) > 0 {
+		return telemetry.Degraded, strings.Join(problems, "; ")
+	}
+	return telemetry.OK, ""
+}
+
+func (m *Module) clusterRoutes(r *api.Router) {
+	api.Handle(r, "node", api.Operation{Method: "GET", Path: RouteStorageNodes, ID: "storage-nodes", Need: user.RightSystem, Summary: "The storage nodes, as this node sees them"},
+		func(context.Context, *api.NoInput) ([]StorageNode, error) { return m.storageNodes(), nil })
+}
+
+func clusterCommands() []command.Command {
+	return command.At(391, storeNodesCommand(), storeKeyCommand(), storeServeCommand())
+}
+
+func storeNodesCommand() command.Command {
+	return command.ForNode("store nodes", "", 0, 0, "list the storage nodes", `Shows each address of store.nodes as this node sees it.
+
+    fengsui store nodes`, func(f *command.Flags) command.Action {
+		return func(ctx context.Context, c *api.Client) error {
+			all, err := api.Get[[]StorageNode](ctx, c, RouteStorageNodes, nil)
+			if err != nil {
+				return err
+			}
+			return command.PrintAll(f, all, []string{"address", "answers", "disk used", "error…"}, func(n StorageNode) []any {
+				return []any{n.Address, command.YesNo(n.Up), fmt.Sprintf("%.0f %%", 100*n.used()), f.Env.Message(n.Error)}
+			})
+		}
+	})
+}
+
+func storeKeyCommand() command.Command {
+	return command.Command{
+		Name: "store key", Args: "FILE [--json]", Summary: "create the key of a site's storage nodes",
+		Help: `Every storage node and every node of the site gets a copy of FILE. Whoever has it can read and write all events.
+
+    fengsui store key store.key`,
+		Run: func(_ context.Context, e command.Env, args []string) error {
+			f := command.NewFlags(e)
+			if err := f.ParseArgs(args, 1, 1, "FILE"); err != nil {
+				return err
+			}
+			if _, err := os.Lstat(f.Args[0]); err == nil {
+				return fmt.Errorf("%s exists: storage nodes may be using it", f.Args[0])
+			}
+			key, err := cluster.NewKey()
+			if err == nil {
+				err = durable.WriteFile(f.Args[0], key, 0o600)
+			}
+			return command.Present(f, map[string]string{"file": f.Args[0]}, err, func(map[string]string) string {
+				return f.Sprintf("the key of the storage nodes is in %s", f.Args[0]) + "\n"
+			})
+		},
+	}
+}
+
+func storeServeCommand() command.Command {
+	return command.Command{
+		Name: "store serve", Args: "--dir DIR [--listen ADDRESS:PORT] [--key FILE] [--events DAYS] [--logs DAYS] [--alerts DAYS] [--json]", Summary: "run a storage node",
+		Help: `Keeps a share of a site's events in DIR, for the nodes that list it in store.nodes. It listens at TCP port 7410, and the key is DIR/store.key.
+Events and logs are kept for 184 days and alerts for 366; the site's own settings may not ask for more.
+
+    fengsui store serve --dir /var/lib/fengsui-store`,
+		Run: runStoreServe,
+	}
+}
+
+func runStoreServe(ctx context.Context, e command.Env, args []string) (err error) {
+	f := command.NewFlags(e)
+	dir, listen, keyFile := f.String("dir", "", "where events are kept"), f.String("listen", ":7410", "TCP address"), f.String("key", "", "file from fengsui store key")
+	days := []*int{f.Int("events", 184, "days"), f.Int("logs", 184, "days"), f.Int("alerts", 366, "days")}
+	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
+		return err
+	}
+	if *dir == "" {
+		return command.Usagef("want --dir")
+	}
+	if *keyFile == "" {
+		*keyFile = filepath.Join(*dir, "store.key")
+	}
+	cfg := victorialogs.Config{Node: "storage"}
+	for i, n := range days {
+		cfg.Kept[i] = time.Duration(min(max(*n, 1), 36500)) * 24 * time.Hour
+	}
+	self, selfErr := os.Executable()
+	key, keyErr := cluster.LoadKey(*keyFile)
+	cfg.Logger, err = telemetry.NewLogger(e.Stderr, "info", "text")
+	if err := errors.Join(err, selfErr, keyErr); err != nil {
+		return err
+	}
+	cfg.Dir, cfg.Command = *dir, []string{self, EngineWord}
+	store, err := victorialogs.New(cfg)
+	if err == nil {
+		err = durable.EnsureDir(*dir, 0o700)
+	}
+	if err != nil {
+		return err
+	}
+	unlock, err := durable.LockDir(*dir)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, unlock()) }()
+	listener, err := net.Listen("tcp", *listen)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = listener.Close() }() // the server may have closed it
+	at := listener.Addr().String()
+	err = command.Present(f, map[string]string{"listen": at}, systemd.Ready(e.Getenv("NOTIFY_SOCKET"), at), func(map[string]string) string {
+		return f.Sprintf("the storage node listens at %s", at) + "\n"
+	})
+	if err != nil {
+		return err
+	}
+	return store.Serve(ctx, listener, key)
+}

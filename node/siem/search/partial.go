@@ -1,0 +1,27 @@
+package search
+
+import (
+	"context"
+
+	"fengsui/cascade/query"
+	"fengsui/cascade/wire"
+	"fengsui/node/storage/victorialogs/cluster"
+)
+
+// Partial answers from the storage nodes that are up, and marks the answer as partial when any is not.
+type Partial struct{ *Site }
+
+// Search implements query.Searcher.
+func (p Partial) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) bool) (uint64, *wire.Figures, error) {
+	if store := q.GetStore(); store != Events && store != Logs { // the ledger has all alerts
+		return p.Site.Search(ctx, q, found)
+	}
+	ctx, gap := cluster.AllowPartial(ctx)
+	n, sums, err := p.Site.Search(ctx, q, found)
+	if gap() != "" && err == nil {
+		err = missingError(gap())
+	}
+	return n, sums, err
+}
+
+var _ query.Copies = Partial{}

@@ -1,0 +1,104 @@
+package child
+
+import (
+	"context"
+	"flag"
+	"net/http"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/VictoriaMetrics/VictoriaLogs/app/vlstorage"
+	"github.com/VictoriaMetrics/VictoriaMetrics/lib/flagutil"
+
+	"fengsui/node/storage/victorialogs/cluster"
+)
+
+// merger is an engine without a storage. It asks the storage nodes that each request names, and merges their answers.
+type merger struct {
+	next http.Handler
+
+	mu      sync.Mutex
+	nodes   string // as the last request named them
+	ctx     context.Context
+	cancel  context.CancelFunc
+	running sync.WaitGroup
+}
+
+// isMerger tells that the engine was started with the key of storage nodes.
+func isMerger() bool { return len(*list("storageNode.tlsKeyFile")) > 0 }
+
+func list(name string) *flagutil.ArrayString { return flag.Lookup(name).Value.(*flagutil.ArrayString) }
+
+// ServeHTTP implements http.Handler.
+func (m *merger) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	nodes := r.Header.Get(cluster.NodesHeader)
+	if nodes == "" {
+		http.Error(w, "no storage node is named", http.StatusServiceUnavailable)
+		return
+	}
+	current := m.enter(nodes)
+	defer m.running.Done()
+	ctx, cancel := context.WithCancel(r.Context())
+	defer cancel()
+	defer context.AfterFunc(current, cancel)()
+	defer context.AfterFunc(current, func() { _ = http.NewResponseController(w).SetWriteDeadline(time.Now()) })() // a slow reader must not hold up the change
+	whole(m.next).ServeHTTP(w, r.WithContext(ctx))
+	if current.Err() != nil { // the library ends a cancelled search like a finished one
+		panic(http.ErrAbortHandler)
+	}
+}
+
+// enter points the library at other storage nodes if need be. It has one list for the whole process, so the searches under way are ended first.
+func (m *merger) enter(nodes string) context.Context {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if nodes != m.nodes {
+		if m.cancel != nil {
+			m.cancel()
+			m.running.Wait()
+			vlstorage.Stop()
+		}
+		addresses, tokens := list("storageNode"), list("storageNode.bearerToken")
+		*addresses, *tokens = nil, nil
+		for node := range strings.SplitSeq(nodes, ",") {
+			address, token, _ := strings.Cut(node, "=")
+			*addresses, *tokens = append(*addresses, address), append(*tokens, token)
+		}
+		vlstorage.Init()
+		m.nodes = nodes
+		m.ctx, m.cancel = context.WithCancel(context.Background())
+	}
+	m.running.Add(1)
+	return m.ctx
+}
+
+// whole breaks the connection when a handler fails after it has begun to answer. The library would append the error to the rows.
+func whole(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		watched := &lateFailure{ResponseWriter: w}
+		if next.ServeHTTP(watched, r); watched.failed {
+			panic(http.ErrAbortHandler)
+		}
+	})
+}
+
+type lateFailure struct {
+	http.ResponseWriter
+	begun, failed bool
+}
+
+// WriteHeader implements http.ResponseWriter.
+func (w *lateFailure) WriteHeader(code int) {
+	if w.failed = w.failed || w.begun; !w.failed {
+		w.ResponseWriter.WriteHeader(code)
+	}
+}
+
+// Write implements http.ResponseWriter.
+func (w *lateFailure) Write(b []byte) (int, error) {
+	if w.begun = true; w.failed {
+		return 0, http.ErrAbortHandler
+	}
+	return w.ResponseWriter.Write(b)
+}

@@ -1,0 +1,179 @@
+package cluster
+
+import (
+	"crypto/rand"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"fengsui/federation/durable"
+)
+
+const (
+	segmentEnd = ".rows"
+	segmentAge = 2 * time.Second
+	// syncAge is how long a batch may wait for its flush. The event journal has it for far longer.
+	syncAge    = time.Second
+	recordHead = 8 // length and CRC-32
+)
+
+// outbox holds the batches that one storage node may not have written yet: those of the last Config.Hold, or of the time before it failed.
+type outbox struct {
+	dir string
+
+	mu       sync.Mutex
+	segments []*segment
+	file     *os.File // of the last segment, while it is appended to
+	began    time.Time
+	size     int64
+	dirty    time.Time // since when the file has not been flushed
+	created  bool      // nor the directory
+}
+
+type segment struct {
+	path  string
+	taken time.Time // when the storage node had all of it; zero while that is not known
+}
+
+func segmentsIn(dir string) (paths []string, err error) {
+	entries, err := os.ReadDir(dir)
+	for _, e := range entries {
+		if strings.HasSuffix(e.Name(), segmentEnd) {
+			paths = append(paths, filepath.Join(dir, e.Name()))
+		}
+	}
+	return paths, err
+}
+
+// reopen lists all segments, none of which counts as taken.
+func (o *outbox) reopen() ([]string, error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if err := o.endLocked(); err != nil {
+		return nil, err
+	}
+	paths, err := segmentsIn(o.dir)
+	o.segments = nil
+	for _, path := range paths {
+		o.segments = append(o.segments, &segment{path: path})
+	}
+	return paths, err
+}
+
+// add appends a batch. The caller then calls taken or, if the storage node has refused it, undo; or else reopen before the next add.
+func (o *outbox) add(body []byte) error {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.file == nil || time.Since(o.began) >= segmentAge {
+		if err := o.endLocked(); err != nil {
+			return err
+		}
+		path := filepath.Join(o.dir, rand.Text()+segmentEnd)
+		file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+		if err != nil {
+			return err
+		}
+		o.file, o.began, o.size, o.created, o.segments = file, time.Now(), 0, true, append(o.segments, &segment{path: path})
+	}
+	record := binary.BigEndian.AppendUint32(make([]byte, 0, recordHead+len(body)), uint32(len(body)))
+	record = append(binary.BigEndian.AppendUint32(record, crc32.ChecksumIEEE(body)), body...)
+	if _, err := o.file.WriteAt(record, o.size); err != nil {
+		return err // what was written fails its checksum
+	}
+	o.size += int64(len(record))
+	o.segments[len(o.segments)-1].taken = time.Time{}
+	if o.dirty.IsZero() {
+		o.dirty = time.Now()
+	}
+	return nil
+}
+
+func (o *outbox) undo(body []byte) error {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.size -= int64(recordHead + len(body))
+	return errors.Join(o.file.Truncate(o.size), o.file.Sync())
+}
+
+// taken notes that the storage node has everything.
+func (o *outbox) taken() {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for _, s := range o.segments {
+		if s.taken.IsZero() {
+			s.taken = time.Now()
+		}
+	}
+}
+
+// release removes what the storage node had before a moment.
+func (o *outbox) release(before time.Time) (err error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	written := func(s *segment) bool { return !s.taken.IsZero() && s.taken.Before(before) }
+	if n := len(o.segments); n > 0 && written(o.segments[n-1]) {
+		err = o.endLocked()
+	}
+	o.segments = slices.DeleteFunc(o.segments, func(s *segment) bool { return written(s) && os.Remove(s.path) == nil })
+	return err
+}
+
+// sync flushes what has waited for syncAge.
+func (o *outbox) sync() error {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if time.Since(o.dirty) < syncAge {
+		return nil
+	}
+	return o.syncLocked()
+}
+
+func (o *outbox) syncLocked() error {
+	if o.dirty.IsZero() {
+		return nil
+	}
+	err := o.file.Sync()
+	if o.created {
+		err = errors.Join(err, durable.SyncDir(o.dir))
+	}
+	o.dirty, o.created = time.Time{}, false
+	return err
+}
+
+func (o *outbox) close() error {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.endLocked()
+}
+
+func (o *outbox) endLocked() error {
+	if o.file == nil {
+		return nil
+	}
+	err := errors.Join(o.syncLocked(), o.file.Close())
+	o.file = nil
+	return err
+}
+
+// readSegment returns the batches of a file. A torn end was never flushed, so the event journal still has those events.
+func readSegment(path string) (bodies [][]byte, err error) {
+	rest, err := os.ReadFile(path)
+	if err != nil {
+		return nil, fmt.Errorf("read the batches for a storage node: %w", err)
+	}
+	for len(rest) >= recordHead {
+		size, sum := uint64(binary.BigEndian.Uint32(rest)), binary.BigEndian.Uint32(rest[4:])
+		if rest = rest[recordHead:]; size == 0 || size > uint64(len(rest)) || crc32.ChecksumIEEE(rest[:size]) != sum {
+			break
+		}
+		bodies, rest = append(bodies, rest[:size]), rest[size:]
+	}
+	return bodies, nil
+}

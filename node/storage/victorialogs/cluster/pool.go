@@ -1,0 +1,405 @@
+package cluster
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"net/url"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/klauspost/compress/zstd"
+
+	"fengsui/federation/durable"
+	"fengsui/federation/task"
+)
+
+const (
+	checkEvery    = time.Second
+	checkTimeout  = 5 * time.Second
+	insertTimeout = 15 * time.Second
+	resendTimeout = 2 * time.Minute
+	// addressFile lies in the outbox of a storage node that is listed.
+	addressFile = "address"
+)
+
+// Config is what a Pool needs.
+type Config struct {
+	Class   string          // events, logs or alerts
+	Sender  string          // names this process at the storage nodes
+	Nodes   func() []string // host:port of each; asked every second
+	Dir     string          // has an outbox for each, named by Status.ID
+	TLS     *tls.Config
+	Days    int               // a storage node must keep events this long
+	Hold    time.Duration     // after which an engine has written what it took
+	Version string            // of the engine's protocol for inserts
+	Merger  http.RoundTripper // the local engine that merges answers
+	Logger  *slog.Logger
+}
+
+// Pool is the storage nodes of one class.
+type Pool struct {
+	cfg     Config
+	http    *http.Transport
+	pack    *zstd.Encoder
+	unpack  *zstd.Decoder
+	life    atomic.Uint64
+	checks  chan chan struct{} // asks for a check, and is told of its end
+	checked chan struct{}      // closed after the first
+	once    sync.Once
+
+	mu      sync.Mutex
+	members []*member
+	orphans []string // outboxes of storage nodes that are no longer listed
+}
+
+// member is a listed storage node.
+type member struct {
+	address string
+	writing sync.Mutex // held while rows are sent to it
+
+	// Under the pool's mutex:
+	box    *outbox // nil until it has answered for the first time
+	token  string  // of the session; "" while it is down
+	fault  error   // why it is
+	status Status
+	load   float64 // bytes sent for each byte that is free there
+}
+
+// session is a storage node as it was when it had all of its outbox.
+type session struct{ address, token string }
+
+// New prepares a pool; no storage node is asked before Run.
+func New(cfg Config) (*Pool, error) {
+	p := &Pool{cfg: cfg, checks: make(chan chan struct{}), checked: make(chan struct{})}
+	p.http = &http.Transport{TLSClientConfig: cfg.TLS, TLSHandshakeTimeout: checkTimeout, MaxIdleConnsPerHost: 4, IdleConnTimeout: 30 * time.Second, DisableCompression: true}
+	p.life.Store(1)
+	var err error
+	if p.pack, err = zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(1<<20)); err != nil {
+		return nil, err
+	}
+	p.unpack, err = zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(bodyMax))
+	return p, err
+}
+
+// Run watches the storage nodes until ctx ends.
+func (p *Pool) Run(ctx context.Context) {
+	defer p.http.CloseIdleConnections()
+	tick := time.NewTicker(checkEvery)
+	defer tick.Stop()
+	for told, last := make(chan struct{}), ""; ; {
+		problem := ""
+		if err := p.check(ctx); err != nil && ctx.Err() == nil {
+			if problem = err.Error(); problem != last {
+				p.cfg.Logger.Error("the batches for storage nodes cannot be kept", "error", err)
+			}
+		}
+		p.once.Do(func() { close(p.checked) })
+		close(told)
+		told, last = make(chan struct{}), problem
+		select {
+		case <-ctx.Done():
+			for _, m := range p.list() {
+				p.retire(m)
+			}
+			return
+		case told = <-p.checks:
+		case <-tick.C:
+		}
+	}
+}
+
+// Check returns when every storage node has been asked anew.
+func (p *Pool) Check(ctx context.Context) error {
+	told := make(chan struct{})
+	select {
+	case p.checks <- told:
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+	return await(ctx, told)
+}
+
+func await(ctx context.Context, done <-chan struct{}) error {
+	select {
+	case <-done:
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}
+
+// Life stays the same as long as no batch that was taken can be lost. To make that true it flushes the outboxes.
+func (p *Pool) Life() uint64 {
+	for _, m := range p.list() {
+		if box, _ := p.state(m); box != nil {
+			_ = p.onDisk(box.sync()) // the number tells
+		}
+	}
+	return p.life.Load()
+}
+
+// onDisk begins another life if an outbox has failed: the event journal then asks what the storage nodes have.
+func (p *Pool) onDisk(err error) error {
+	if err != nil {
+		p.life.Add(1)
+	}
+	return err
+}
+
+func (p *Pool) list() []*member {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.Clone(p.members)
+}
+
+func (p *Pool) state(m *member) (*outbox, session) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return m.box, session{m.address, m.token}
+}
+
+func (p *Pool) fail(m *member, err error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if (m.token != "" || errors.Is(m.fault, errNotAsked)) && !errors.Is(err, context.Canceled) && !errors.Is(err, errResending) {
+		p.cfg.Logger.Warn("a storage node is down: the others take its events, and searches are partial", "address", m.address, "error", err)
+	}
+	m.token, m.fault = "", err
+}
+
+var (
+	errNotAsked  = errors.New("it has not been asked yet")
+	errResending = errors.New("it gets the last events of a removed storage node")
+)
+
+// retire lets nothing more go to a storage node.
+func (p *Pool) retire(m *member) {
+	m.writing.Lock()
+	defer m.writing.Unlock()
+	p.fail(m, context.Canceled)
+	if box, _ := p.state(m); box != nil {
+		_ = p.onDisk(box.close()) // the number tells
+	}
+}
+
+func (p *Pool) check(ctx context.Context) error {
+	if err := p.follow(p.cfg.Nodes()); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	all := task.Group{Stop: cancel}
+	for _, m := range p.list() {
+		all.Go(func() { p.checkMember(ctx, m) })
+	}
+	all.Wait()
+	p.Life()
+	return p.adopt(ctx)
+}
+
+// follow makes the members those that are listed, each with the outbox that its address had.
+func (p *Pool) follow(addresses []string) error {
+	old := p.list()
+	if slices.EqualFunc(old, addresses, func(m *member, a string) bool { return m.address == a }) {
+		return nil
+	}
+	members := make([]*member, len(addresses))
+	for i, address := range addresses {
+		members[i] = &member{address: address, fault: errNotAsked}
+	}
+	for _, m := range old {
+		if i := slices.Index(addresses, m.address); i >= 0 {
+			members[i] = m
+		} else {
+			p.retire(m)
+		}
+	}
+	if err := durable.EnsureDir(p.cfg.Dir, 0o700); err != nil {
+		return err
+	}
+	entries, err := os.ReadDir(p.cfg.Dir)
+	if err != nil {
+		return err
+	}
+	var orphans []string
+	for _, e := range entries {
+		if !e.IsDir() {
+			continue
+		}
+		dir := filepath.Join(p.cfg.Dir, e.Name())
+		address, err := os.ReadFile(filepath.Join(dir, addressFile))
+		if i := slices.Index(addresses, string(address)); i < 0 {
+			if orphans = append(orphans, dir); err == nil {
+				err = durable.Remove(filepath.Join(dir, addressFile))
+			}
+		} else if !slices.Contains(old, members[i]) {
+			members[i].box = &outbox{dir: dir}
+		}
+		if err != nil && !errors.Is(err, os.ErrNotExist) {
+			return err
+		}
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.members, p.orphans = members, orphans
+	return nil
+}
+
+func (p *Pool) checkMember(ctx context.Context, m *member) {
+	if box, at := p.state(m); at.token != "" {
+		asked := time.Now()
+		status, err := p.askStatus(ctx, at, pathStatus)
+		if err == nil {
+			p.mu.Lock()
+			m.status = status
+			p.mu.Unlock()
+			err = p.onDisk(box.release(asked.Add(-p.cfg.Hold)))
+		}
+		if err == nil {
+			return
+		}
+		if p.fail(m, err); errors.Is(err, context.DeadlineExceeded) { // searches wait for this check
+			return
+		}
+	}
+	if err := p.connect(ctx, m); err != nil {
+		p.fail(m, err)
+	}
+}
+
+// connect opens a session, and makes the storage node usable once it has all of its outbox.
+func (p *Pool) connect(ctx context.Context, m *member) error {
+	m.writing.Lock()
+	defer m.writing.Unlock()
+	status, err := p.askStatus(ctx, session{address: m.address}, pathOpen+"?sender="+url.QueryEscape(p.cfg.Sender))
+	if err != nil {
+		return err
+	}
+	if status.Days < p.cfg.Days {
+		return fmt.Errorf("it keeps %s for %d days, and %d are required: start it with a larger --%s", p.cfg.Class, status.Days, p.cfg.Days, p.cfg.Class)
+	}
+	box, err := p.identify(m, status.ID)
+	if err != nil {
+		return err
+	}
+	sent, err := p.resend(ctx, session{m.address, status.Session}, box)
+	if err != nil {
+		return err
+	}
+	p.cfg.Logger.Info("a storage node answers", "address", m.address, "events_sent_again", sent)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	m.token, m.fault, m.status = status.Session, nil, status
+	for _, other := range p.members { // or the new one would get everything until it had caught up
+		other.load = 0
+	}
+	return nil
+}
+
+var validID = regexp.MustCompile(`^[A-Z2-7]{26}$`)
+
+// identify returns the outbox of a storage node, unless it has lost its data or is listed twice.
+func (p *Pool) identify(m *member, id string) (*outbox, error) {
+	if !validID.MatchString(id) {
+		return nil, errors.New("it is no storage node")
+	}
+	dir := filepath.Join(p.cfg.Dir, id)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if m.box != nil {
+		if m.box.dir != dir {
+			return nil, errors.New("it no longer has its data: restore its directory, or accept the loss by taking it out of store.nodes for one reload")
+		}
+		return m.box, nil
+	}
+	for _, other := range p.members {
+		if other.box != nil && other.box.dir == dir {
+			return nil, fmt.Errorf("it is the same storage node as %s: list it once", other.address)
+		}
+	}
+	if err := durable.EnsureDir(dir, 0o700); err != nil {
+		return nil, err
+	}
+	if err := durable.WriteFile(filepath.Join(dir, addressFile), []byte(m.address), 0o600); err != nil {
+		return nil, err
+	}
+	m.box, p.orphans = &outbox{dir: dir}, slices.DeleteFunc(p.orphans, func(orphan string) bool { return orphan == dir })
+	return m.box, nil
+}
+
+// adopt moves the outboxes of removed storage nodes to one that is up. It waits until all have answered once: one of them may only have a new address.
+func (p *Pool) adopt(ctx context.Context) error {
+	p.mu.Lock()
+	orphans, to := slices.Clone(p.orphans), p.pickLocked()
+	unknown := slices.ContainsFunc(p.members, func(m *member) bool { return m.box == nil })
+	p.mu.Unlock()
+	if len(orphans) == 0 || to == nil || unknown {
+		return nil
+	}
+	to.writing.Lock()
+	p.fail(to, errResending)
+	box, _ := p.state(to)
+	var err error
+	for _, dir := range orphans {
+		err = errors.Join(err, moveSegments(dir, box.dir))
+	}
+	to.writing.Unlock()
+	if err == nil {
+		p.mu.Lock()
+		p.orphans = nil
+		p.mu.Unlock()
+	}
+	p.checkMember(ctx, to)
+	return err
+}
+
+func moveSegments(from, to string) error {
+	paths, err := segmentsIn(from)
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
+		return err
+	}
+	for _, path := range paths {
+		if err := durable.Move(path, filepath.Join(to, filepath.Base(path))); err != nil {
+			return err
+		}
+	}
+	return os.RemoveAll(from)
+}
+
+// Drained tells that no outbox holds anything.
+func (p *Pool) Drained() bool {
+	for _, m := range p.list() {
+		if box, _ := p.state(m); box != nil {
+			if paths, err := segmentsIn(box.dir); err != nil || len(paths) > 0 {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// Node is the state of a storage node.
+type Node struct {
+	Address    string
+	Fault      error // nil while it is up
+	Size, Free uint64
+}
+
+// Nodes lists the storage nodes.
+func (p *Pool) Nodes() (list []Node) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, m := range p.members {
+		list = append(list, Node{Address: m.address, Fault: m.fault, Size: m.status.Size, Free: m.status.Free})
+	}
+	return list
+}

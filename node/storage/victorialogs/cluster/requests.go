@@ -1,0 +1,240 @@
+package cluster
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"sync/atomic"
+)
+
+// NodesHeader tells the merging engine whom to ask: HOST:PORT/CLASS=SESSION, separated by commas.
+const NodesHeader = "Storage-Nodes"
+
+var errNoNode = errors.New("no storage node is up")
+
+// statusError is an answer other than 2xx.
+type statusError struct {
+	code int
+	text string
+}
+
+func (e *statusError) Error() string { return e.text }
+
+func hasStatus(err error, code int) bool {
+	e, ok := errors.AsType[*statusError](err)
+	return ok && e.code == code
+}
+
+func refused(err error) bool { return hasStatus(err, http.StatusBadRequest) }
+
+// request asks one storage node. A body is compressed rows.
+func (p *Pool) request(ctx context.Context, to session, path string, body []byte) (io.ReadCloser, error) {
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "https://"+to.address+"/"+p.cfg.Class+path, bytes.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	r.Header.Set("Authorization", "Bearer "+to.token)
+	if body != nil {
+		r.Header.Set("Content-Encoding", "zstd")
+	}
+	answer, err := p.http.RoundTrip(r)
+	if err != nil {
+		return nil, err
+	}
+	if answer.StatusCode/100 == 2 {
+		return answer.Body, nil
+	}
+	defer answer.Body.Close()
+	text, _ := io.ReadAll(io.LimitReader(answer.Body, 4096)) // the status says enough
+	return nil, &statusError{answer.StatusCode, strings.TrimSpace(string(text))}
+}
+
+// call is request for an empty answer.
+func (p *Pool) call(ctx context.Context, to session, path string, body []byte) error {
+	ctx, cancel := context.WithTimeout(ctx, insertTimeout)
+	defer cancel()
+	answer, err := p.request(ctx, to, path, body)
+	if err != nil {
+		return err
+	}
+	return answer.Close()
+}
+
+func (p *Pool) insertAt(ctx context.Context, to session, body []byte) error {
+	return p.call(ctx, to, pathInsert+"?version="+p.cfg.Version, body)
+}
+
+func (p *Pool) askStatus(ctx context.Context, to session, path string) (status Status, err error) {
+	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
+	defer cancel()
+	answer, err := p.request(ctx, to, path, nil)
+	if err != nil {
+		return status, err
+	}
+	defer answer.Close()
+	text, err := io.ReadAll(io.LimitReader(answer, 4096))
+	if err == nil {
+		err = json.Unmarshal(text, &status)
+	}
+	return status, err
+}
+
+// RoundTrip answers the requests that a single engine would.
+func (p *Pool) RoundTrip(r *http.Request) (*http.Response, error) {
+	body, err := io.ReadAll(r.Body)
+	if err := errors.Join(err, r.Body.Close(), await(r.Context(), p.checked)); err != nil {
+		return nil, err
+	}
+	switch r.URL.Path {
+	case pathInsert:
+		err = p.insert(r.Context(), p.pack.EncodeAll(body, nil))
+	case pathFlush:
+		err = p.flush(r.Context())
+	default:
+		return p.search(r, body)
+	}
+	answer := &http.Response{StatusCode: http.StatusOK, Body: http.NoBody, Request: r}
+	if e, ok := errors.AsType[*statusError](err); ok && (e.code == http.StatusBadRequest || e.code == http.StatusTooManyRequests) {
+		answer.StatusCode, answer.Body = e.code, io.NopCloser(strings.NewReader(e.text))
+	} else if err != nil {
+		return nil, err
+	}
+	return answer, nil
+}
+
+// pickLocked chooses the storage node for a batch, so that each gets bytes in proportion to its free disk.
+func (p *Pool) pickLocked() (best *member) {
+	for _, m := range p.members {
+		if m.token != "" && !m.status.Full && (best == nil || m.load < best.load) {
+			best = m
+		}
+	}
+	return best
+}
+
+// insert returns nil once a batch is in an outbox. After an error it is in none.
+func (p *Pool) insert(ctx context.Context, body []byte) error {
+	for ctx.Err() == nil {
+		p.mu.Lock()
+		to := p.pickLocked()
+		if to != nil {
+			to.load += float64(len(body)) / float64(max(to.status.Free, 1))
+		}
+		p.mu.Unlock()
+		if to == nil {
+			if up, _ := p.sessions(); len(up) > 0 {
+				return &statusError{http.StatusTooManyRequests, ""}
+			}
+			return errNoNode
+		}
+		if done, err := p.insertInto(ctx, to, body); done {
+			return err
+		}
+	}
+	return context.Cause(ctx)
+}
+
+// insertInto reports false when another storage node may be tried.
+func (p *Pool) insertInto(ctx context.Context, m *member, body []byte) (done bool, err error) {
+	m.writing.Lock()
+	defer m.writing.Unlock()
+	box, to := p.state(m)
+	if to.token == "" {
+		return false, nil
+	}
+	if err := p.onDisk(box.add(body)); err != nil {
+		return true, err
+	}
+	err = p.insertAt(ctx, to, body)
+	full := hasStatus(err, http.StatusTooManyRequests)
+	if err != nil && (!full && !refused(err) || box.undo(body) != nil) {
+		p.fail(m, err) // it may have the batch, so no other gets it
+		return true, nil
+	}
+	box.taken()
+	if full {
+		p.mu.Lock()
+		m.status.Full = true
+		p.mu.Unlock()
+	}
+	return !full, err
+}
+
+// sessions lists the storage nodes that can be searched, and says what an answer from them lacks.
+func (p *Pool) sessions() (up []session, gap error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	var down []string
+	for _, m := range p.members {
+		if m.token == "" {
+			down = append(down, m.address)
+		} else {
+			up = append(up, session{m.address, m.token})
+		}
+	}
+	switch {
+	case len(up) == 0:
+		gap = errNoNode
+	case len(down) > 0:
+		gap = fmt.Errorf("%d of %d storage nodes are down and were not searched: %s", len(down), len(p.members), strings.Join(down, ", "))
+	case len(p.orphans) > 0:
+		gap = errors.New("the last events of a removed storage node are not stored again yet")
+	}
+	return up, gap
+}
+
+func (p *Pool) flush(ctx context.Context) error {
+	up, err := p.sessions()
+	for _, to := range up {
+		if err == nil {
+			err = p.call(ctx, to, pathFlush, nil)
+		}
+	}
+	return err
+}
+
+type gapKey struct{}
+
+// AllowPartial returns a context whose searches leave out storage nodes that are down, and a function that says afterwards what was left out; "" is nothing.
+func AllowPartial(ctx context.Context) (context.Context, func() string) {
+	gap := &atomic.Value{}
+	gap.Store("")
+	return context.WithValue(ctx, gapKey{}, gap), func() string { return gap.Load().(string) }
+}
+
+// search has the merging engine ask the storage nodes that are up. It fails if any of them does, so an answer is from all of them.
+func (p *Pool) search(r *http.Request, body []byte) (*http.Response, error) {
+	ctx := r.Context()
+	note, partial := ctx.Value(gapKey{}).(*atomic.Value)
+	for retried := false; ; retried = true {
+		up, gap := p.sessions()
+		if len(up) == 0 || gap != nil && !partial {
+			return nil, gap
+		}
+		if gap != nil {
+			note.Store(gap.Error())
+		}
+		list := make([]string, len(up))
+		for i, s := range up {
+			list[i] = s.address + "/" + p.cfg.Class + "=" + s.token
+		}
+		request := r.Clone(ctx)
+		request.Body = io.NopCloser(bytes.NewReader(body))
+		request.Header.Set(NodesHeader, strings.Join(list, ","))
+		answer, err := p.cfg.Merger.RoundTrip(request)
+		if retried || err == nil && answer.StatusCode < http.StatusInternalServerError {
+			return answer, err
+		}
+		if err == nil {
+			_ = answer.Body.Close() // only read
+		}
+		if err := p.Check(ctx); err != nil { // one may have failed since the last check
+			return nil, err
+		}
+	}
+}

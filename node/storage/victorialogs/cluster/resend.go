@@ -1,0 +1,179 @@
+package cluster
+
+import (
+	"context"
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"net/url"
+	"strconv"
+	"time"
+
+	"fengsui/capture/event"
+)
+
+const columnSequence = "event.sequence"
+
+// row is an event in the engine's binary form.
+type row struct {
+	rowKey
+	bytes []byte
+}
+
+// rowKey tells the events of a site apart.
+type rowKey struct {
+	at             int64
+	node, sequence string
+}
+
+var errRow = errors.New("a batch for a storage node is damaged")
+
+// rowReader cuts numbers and texts off its bytes.
+type rowReader struct {
+	rest []byte
+	bad  bool
+}
+
+func (r *rowReader) take(n uint64) (b []byte) {
+	if r.bad = r.bad || n > uint64(len(r.rest)); !r.bad {
+		b, r.rest = r.rest[:n], r.rest[n:]
+	}
+	return b
+}
+
+func (r *rowReader) number() uint64 {
+	v, n := binary.Uvarint(r.rest)
+	r.bad = r.bad || n <= 0
+	r.take(uint64(max(n, 0)))
+	return v
+}
+
+func (r *rowReader) text() []byte { return r.take(r.number()) }
+
+// splitRows reads rows of the form: tenant(8) text(stream) time(8) count (text(name) text(value))…
+func splitRows(b []byte) (rows []row, err error) {
+	for r := (rowReader{rest: b}); len(r.rest) > 0; {
+		one := row{bytes: r.rest}
+		r.take(8)
+		r.text()
+		at := r.take(8)
+		for fields := r.number(); fields > 0 && !r.bad; fields-- {
+			switch name, value := r.text(), r.text(); string(name) {
+			case columnSequence:
+				one.sequence = string(value)
+			case event.Node.String():
+				one.node = string(value)
+			}
+		}
+		if r.bad {
+			return nil, errRow
+		}
+		one.at, one.bytes = int64(binary.BigEndian.Uint64(at)), one.bytes[:len(one.bytes)-len(r.rest)]
+		rows = append(rows, one)
+	}
+	return rows, nil
+}
+
+// resend gives a storage node those rows of its outbox that it lacks.
+func (p *Pool) resend(ctx context.Context, to session, box *outbox) (sent int, err error) {
+	paths, err := box.reopen()
+	if err != nil {
+		return 0, err
+	}
+	for _, path := range paths {
+		bodies, err := readSegment(path)
+		if err != nil {
+			return sent, err
+		}
+		if err := p.call(ctx, to, pathFlush, nil); err != nil {
+			return sent, err
+		}
+		var rows []row
+		size := 0
+		for i, body := range bodies {
+			plain, err := p.unpack.DecodeAll(body, nil)
+			if err != nil {
+				return sent, fmt.Errorf("%s: %w", path, errRow)
+			}
+			more, err := splitRows(plain)
+			if err != nil {
+				return sent, fmt.Errorf("%s: %w", path, err)
+			}
+			if rows, size = append(rows, more...), size+len(plain); size < resendBytes && i < len(bodies)-1 {
+				continue
+			}
+			n, err := p.resendRows(ctx, to, rows)
+			if sent += n; err != nil {
+				return sent, err
+			}
+			rows, size = nil, 0
+		}
+	}
+	box.taken()
+	return sent, nil
+}
+
+// resendBytes is how much is asked about at once.
+const resendBytes = 8 << 20
+
+func (p *Pool) resendRows(ctx context.Context, to session, rows []row) (sent int, err error) {
+	ctx, cancel := context.WithTimeout(ctx, resendTimeout)
+	defer cancel()
+	held, err := p.held(ctx, to, rows)
+	if err != nil {
+		return 0, err
+	}
+	var body []byte
+	for _, r := range rows {
+		if held[r.rowKey] > 0 {
+			held[r.rowKey]--
+			continue
+		}
+		body, sent = append(body, r.bytes...), sent+1
+	}
+	if sent == 0 {
+		return 0, nil
+	}
+	err = p.insertAt(ctx, to, p.pack.EncodeAll(body, nil))
+	if refused(err) { // sending them for ever would keep the storage node out of every search
+		p.cfg.Logger.Error("a storage node refuses events that were sent again", "address", to.address, "events", sent, "error", err)
+		return 0, nil
+	}
+	return sent, err
+}
+
+// held counts the rows that a storage node has among and around those given. It uses no stream filter: a killed engine may have rows whose stream it has
+// not written.
+func (p *Pool) held(ctx context.Context, at session, rows []row) (map[rowKey]int, error) {
+	begin, end, first, last := int64(math.MaxInt64), int64(0), uint64(math.MaxUint64), uint64(0)
+	for _, r := range rows {
+		n, _ := strconv.ParseUint(r.sequence, 10, 64) // a copied row may have none
+		begin, end, first, last = min(begin, r.at), max(end, r.at), min(first, n), max(last, n)
+	}
+	moment := func(ns int64) string { return time.Unix(0, ns).UTC().Format(time.RFC3339Nano) }
+	form := url.Values{"start": {moment(begin)}, "end": {moment(end + 1)}, "query": {
+		fmt.Sprintf(`(%[1]s:range[%[2]d,%[3]d] or %[1]s:"") | fields _time, %[4]s, %[1]s`, columnSequence, first, last, event.Node),
+	}}
+	answer, err := p.request(ctx, at, pathQuery+"?"+form.Encode(), nil)
+	if err != nil {
+		return nil, err
+	}
+	defer answer.Close()
+	held := map[rowKey]int{}
+	for lines := json.NewDecoder(answer); ; {
+		var fields map[string]string
+		if err := lines.Decode(&fields); errors.Is(err, io.EOF) {
+			return held, nil
+		} else if err != nil {
+			return nil, err
+		}
+		when, err := time.Parse(time.RFC3339Nano, fields["_time"])
+		if err != nil {
+			return nil, err
+		}
+		held[rowKey{when.UnixNano(), fields[event.Node.String()], fields[columnSequence]}]++
+	}
+}

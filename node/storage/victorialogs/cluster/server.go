@@ -1,0 +1,189 @@
+package cluster
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"io"
+	"net/http"
+	"strings"
+	"sync"
+)
+
+// Paths below /CLASS. All but pathOpen take a session as their bearer token.
+const (
+	pathOpen   = "/open"
+	pathStatus = "/status"
+	pathInsert = "/internal/insert"
+	pathFlush  = "/internal/force_flush"
+	pathQuery  = "/select/logsql/query"
+	pathSelect = "/internal/select/query" // what the merging engine asks
+)
+
+const (
+	sendersMax = 1024
+	bodyMax    = 64 << 20
+)
+
+// Status is what a storage node says of one class.
+type Status struct {
+	ID      string `json:"id"` // of its data directory
+	Days    int    `json:"days"`
+	Size    uint64 `json:"size"` // of the volume
+	Free    uint64 `json:"free"`
+	Full    bool   `json:"full"`
+	Session string `json:"session,omitempty"`
+}
+
+// Engine is one class of a storage node.
+type Engine interface {
+	http.RoundTripper
+	// Life numbers the engine's process; 0 means that none runs.
+	Life() uint64
+	Status() (Status, error)
+}
+
+// Server serves one class of a storage node.
+type Server struct {
+	engine Engine
+
+	mu       sync.Mutex
+	senders  map[string]*sender // by name
+	sessions map[string]*sender // by token
+}
+
+// sender is a node that writes here. Its session ends when it opens another, or when the engine ends.
+type sender struct {
+	turn  chan struct{} // held during an insert, so that none takes effect after its session
+	token string
+	life  uint64
+}
+
+// NewServer returns the handler of an engine.
+func NewServer(engine Engine) *Server {
+	return &Server{engine: engine, senders: map[string]*sender{}, sessions: map[string]*sender{}}
+}
+
+// ServeHTTP implements http.Handler. Status 400 and 429 come only from the engine.
+func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if r.URL.Path == pathOpen {
+		s.open(w, r)
+		return
+	}
+	token := strings.TrimPrefix(r.Header.Get("Authorization"), "Bearer ")
+	from, life := s.session(token)
+	switch {
+	case from == nil:
+		http.Error(w, errRestarted.Error(), http.StatusConflict)
+	case r.URL.Path == pathStatus:
+		s.status(w, "")
+	case r.URL.Path == pathInsert:
+		s.insert(w, r, from, token)
+	case r.URL.Path == pathFlush, r.URL.Path == pathQuery, r.URL.Path == pathSelect:
+		s.forward(r.Context(), w, r, r.Body, life)
+	default:
+		http.NotFound(w, r)
+	}
+}
+
+var (
+	errRestarted = errors.New("the storage node has restarted")
+	errStarting  = errors.New("the storage node is starting")
+)
+
+func (s *Server) session(token string) (*sender, uint64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if from := s.sessions[token]; from != nil && from.life == s.engine.Life() {
+		return from, from.life
+	}
+	return nil, 0
+}
+
+func (s *Server) open(w http.ResponseWriter, r *http.Request) {
+	name := r.URL.Query().Get("sender")
+	s.mu.Lock()
+	from := s.senders[name]
+	if from == nil && len(s.senders) < sendersMax {
+		from = &sender{turn: make(chan struct{}, 1)}
+		s.senders[name] = from
+	}
+	s.mu.Unlock()
+	if from == nil {
+		http.Error(w, "too many nodes write to this storage node", http.StatusServiceUnavailable)
+		return
+	}
+	if !from.enter(r.Context()) {
+		return
+	}
+	defer from.leave()
+	life, token := s.engine.Life(), rand.Text()
+	if life == 0 {
+		http.Error(w, errStarting.Error(), http.StatusServiceUnavailable)
+		return
+	}
+	s.mu.Lock()
+	delete(s.sessions, from.token)
+	from.token, from.life, s.sessions[token] = token, life, from
+	s.mu.Unlock()
+	s.status(w, token)
+}
+
+func (s *sender) enter(ctx context.Context) bool {
+	select {
+	case s.turn <- struct{}{}:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
+func (s *sender) leave() { <-s.turn }
+
+func (s *Server) status(w http.ResponseWriter, session string) {
+	status, err := s.engine.Status()
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusServiceUnavailable)
+		return
+	}
+	status.Session = session
+	_ = json.NewEncoder(w).Encode(status) // the sender notices
+}
+
+func (s *Server) insert(w http.ResponseWriter, r *http.Request, from *sender, token string) {
+	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, bodyMax))
+	if err != nil || !from.enter(r.Context()) {
+		panic(http.ErrAbortHandler)
+	}
+	defer from.leave()
+	if still, life := s.session(token); still != nil {
+		s.forward(context.WithoutCancel(r.Context()), w, r, bytes.NewReader(body), life) // the turn lasts until the engine has answered
+		return
+	}
+	http.Error(w, errRestarted.Error(), http.StatusConflict)
+}
+
+func (s *Server) forward(ctx context.Context, w http.ResponseWriter, r *http.Request, body io.Reader, life uint64) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://engine"+r.URL.RequestURI(), body)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+		return
+	}
+	request.Header = r.Header.Clone()
+	answer, err := s.engine.RoundTrip(request)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusServiceUnavailable)
+		return
+	}
+	defer answer.Body.Close()
+	if s.engine.Life() != life {
+		http.Error(w, errRestarted.Error(), http.StatusConflict)
+		return
+	}
+	w.WriteHeader(answer.StatusCode)
+	if _, err := io.Copy(w, answer.Body); err != nil {
+		panic(http.ErrAbortHandler) // a cut answer must not end like a whole one
+	}
+}

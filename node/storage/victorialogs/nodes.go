@@ -1,0 +1,150 @@
+package victorialogs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"net/http"
+	"path/filepath"
+	"strconv"
+	"sync/atomic"
+	"time"
+
+	"fengsui/capture/event"
+	"fengsui/federation/task"
+	"fengsui/node/storage/victorialogs/cluster"
+)
+
+// clusterDir lies in Config.Dir, beside the storages of a node that has kept its own events before.
+const clusterDir = "cluster"
+
+// useNodes makes the client of a class that is kept on storage nodes. Its local engine only merges their answers.
+func (s *Store) useNodes(of class) (*client, error) {
+	key, err := cluster.LoadKey(s.cfg.KeyFile)
+	if err != nil {
+		return nil, err
+	}
+	file, err := filepath.Abs(s.cfg.KeyFile) // the engine runs in its own directory
+	if err != nil {
+		return nil, err
+	}
+	cfg := s.cfg
+	cfg.Repair = nil
+	p := newProcess(cfg, of, filepath.Join(cfg.Dir, clusterDir, of.name))
+	p.quota, p.flags = &quota{}, []string{"-storageNode.tls", "-storageNode.tlsServerName=" + cluster.ServerName}
+	for _, use := range []string{"CA", "Cert", "Key"} {
+		p.flags = append(p.flags, "-storageNode.tls"+use+"File="+strconv.Quote(file))
+	}
+	c := newClient("http://"+of.name, cfg.Node, 0, of, p, cfg.Seal)
+	pool, err := cluster.New(cluster.Config{
+		Class: of.name, Sender: cfg.Node + cfg.Purpose, Nodes: cfg.Nodes, Dir: filepath.Join(p.dir, "outbox"), TLS: key, Days: days(of.kept),
+		Hold: FlushInterval + 10*time.Second, Version: protocol, Merger: whenReady{c.http.Transport, p}, Logger: p.log,
+	})
+	if err != nil {
+		return nil, err
+	}
+	c.proc, c.http.Transport = nil, pool
+	s.procs, s.pools = append(s.procs, p), append(s.pools, pool)
+	return c, nil
+}
+
+// whenReady lets a request wait for an engine that is starting.
+type whenReady struct {
+	next    http.RoundTripper
+	process *process
+}
+
+// RoundTrip implements http.RoundTripper.
+func (w whenReady) RoundTrip(r *http.Request) (*http.Response, error) {
+	ctx, cancel := context.WithTimeout(r.Context(), 2*pauseMax)
+	defer cancel()
+	_ = w.process.ready(ctx) // else the request fails
+	return w.next.RoundTrip(r)
+}
+
+func days(d time.Duration) int { return int(d / (24 * time.Hour)) }
+
+// Nodes lists the storage nodes. One counts as down when any of its classes is.
+func (s *Store) Nodes() (list []cluster.Node) {
+	place := map[string]int{}
+	for _, pool := range s.pools {
+		for _, n := range pool.Nodes() {
+			if i, seen := place[n.Address]; !seen {
+				place[n.Address], list = len(list), append(list, n)
+			} else if list[i].Fault == nil {
+				list[i].Fault = n.Fault
+			}
+		}
+	}
+	return list
+}
+
+// Drain returns when the storage nodes have written all that they were given.
+func (s *Store) Drain(ctx context.Context) error {
+	for _, pool := range s.pools {
+		for !pool.Drained() {
+			if !task.Sleep(ctx, time.Second) {
+				return context.Cause(ctx)
+			}
+			if err := s.checkNodes(ctx); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// checkNodes asks every storage node now, and returns why any is down.
+func (s *Store) checkNodes(ctx context.Context) (err error) {
+	for _, pool := range s.pools {
+		if err := pool.Check(ctx); err != nil {
+			return err
+		}
+	}
+	for _, n := range s.Nodes() {
+		if n.Fault != nil {
+			err = errors.Join(err, fmt.Errorf("storage node %s is down: %w", n.Address, n.Fault))
+		}
+	}
+	return err
+}
+
+// Ordered is a Store for the node's event journal, whose numbers only rise. Storage nodes say what they have only when all are up; once they have said that
+// they have nothing beyond a number, Ordered answers for them, so that the loss of one does not hold up new events.
+type Ordered struct {
+	*Store
+	next [classes]atomic.Uint64 // no storage node has this number or a later one; 0 = not known
+}
+
+// Insert is Store.Insert.
+func (o *Ordered) Insert(ctx context.Context, c event.Class, b *event.Batch) error {
+	err := o.Store.Insert(ctx, c, b)
+	if next := o.next[c].Load(); next != 0 && b.Len() > 0 && (err == nil || ctx.Err() != nil) {
+		var e event.Event
+		b.Event(b.Len()-1, &e)
+		o.next[c].Store(max(next, e.Sequence+1))
+	}
+	return err
+}
+
+// Has is Store.Has.
+func (o *Ordered) Has(ctx context.Context, c event.Class, first, last uint64) ([]uint64, error) {
+	next := o.next[c].Load()
+	if next != 0 && first >= next {
+		return nil, nil
+	}
+	held, err := o.Store.Has(ctx, c, first, last)
+	if err != nil || next != 0 || len(o.pools) == 0 {
+		return held, err
+	}
+	// The ledger's alerts have numbers of their own.
+	later := fmt.Sprintf("{%s=%q,%s!=%q} %s:range(%d,%d] | limit 1", event.Node, o.cfg.Node, columnDataset, "alert", columnSequence, last, int64(math.MaxInt64))
+	if n, err := o.Count(ctx, c, Query{Query: later}); err == nil && n == 0 {
+		if next = max(first, 1); len(held) > 0 {
+			next = held[len(held)-1] + 1
+		}
+		o.next[c].Store(next)
+	}
+	return held, nil
+}

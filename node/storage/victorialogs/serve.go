@@ -1,0 +1,65 @@
+package victorialogs
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/tls"
+	"errors"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"fengsui/federation/durable"
+	"fengsui/federation/task"
+	"fengsui/node/storage/victorialogs/cluster"
+)
+
+// Serve makes an embedded store a storage node until ctx ends. It runs the engines itself.
+func (s *Store) Serve(ctx context.Context, listener net.Listener, key *tls.Config) error {
+	mux := http.NewServeMux()
+	for _, c := range s.clients {
+		prefix := "/" + c.class.name
+		mux.Handle(prefix+"/", http.StripPrefix(prefix, cluster.NewServer(&served{RoundTripper: c.http.Transport, process: c.proc})))
+	}
+	server := &http.Server{Handler: mux, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute, ErrorLog: slog.NewLogLogger(s.cfg.Logger.Handler(), slog.LevelDebug)}
+	ctx, cancel := context.WithCancel(ctx)
+	all := task.Group{Stop: cancel}
+	defer all.Wait()
+	defer cancel()
+	all.Go(func() { _ = s.Run(ctx) }) // fails only with a URL
+	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
+	if err := server.Serve(tls.NewListener(listener, key)); ctx.Err() == nil {
+		return err
+	}
+	return nil
+}
+
+// served implements cluster.Engine.
+type served struct {
+	http.RoundTripper
+	process *process
+	mu      sync.Mutex // for making the ID
+}
+
+// Life implements cluster.Engine.
+func (e *served) Life() uint64 { return e.process.life() }
+
+// Status implements cluster.Engine. The ID lies among the engine's files, so that it is lost with them.
+func (e *served) Status() (cluster.Status, error) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	p := e.process
+	file := filepath.Join(p.dir, "data", "fengsui-id")
+	id, err := os.ReadFile(file)
+	if errors.Is(err, os.ErrNotExist) {
+		id = []byte(rand.Text()[:26])
+		err = durable.WriteFile(file, id, 0o600)
+	}
+	size, sizeErr := durable.VolumeSize(p.dir)
+	free, freeErr := durable.FreeSpace(p.dir)
+	return cluster.Status{ID: string(id), Days: days(p.class.kept), Size: size, Free: free, Full: free < uint64(p.cfg.MinFree)}, errors.Join(err, sizeErr, freeErr)
+}
