@@ -29,6 +29,14 @@ func TestOperatingAsPrinted(t *testing.T) {
 	r.play("operate.md")
 }
 
+func TestStorageNodesAsPrinted(t *testing.T) {
+	r := newRoom(t, os.Getenv("E2E_TREE"))
+	if r.tree != "" {
+		r.pack("$E2E_BINARY", "0.2.0", "deb")
+	}
+	r.play("storage-nodes.md")
+}
+
 func TestDebianPackageAsPrinted(t *testing.T) {
 	r := newRoom(t, needs(t, "E2E_TREE"))
 	r.pack("$E2E_BINARY", "0.2.0", "deb")

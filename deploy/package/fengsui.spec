@@ -20,12 +20,12 @@ cp -a %{tree}/. %{buildroot}
 %post -p <lua>
 if posix.access("/run/systemd/system") then
   os.execute("systemd-sysusers fengsui.conf; systemd-tmpfiles --create fengsui.conf; /usr/lib/systemd/systemd-sysctl 60-fengsui.conf")
-  os.execute("systemctl daemon-reload; systemctl try-restart fengsui.service 'fengsui@*.service'")
+  os.execute("systemctl daemon-reload; systemctl try-restart fengsui.service fengsui-store.service 'fengsui@*.service'")
 end
 
 %preun -p <lua>
 if tonumber(arg[2]) == 0 and posix.access("/run/systemd/system") then
-  os.execute("systemctl stop fengsui.service 'fengsui@*.service'; systemctl disable fengsui.service fengsui@.service")
+  os.execute("systemctl stop fengsui.service fengsui-store.service 'fengsui@*.service'; systemctl disable fengsui.service fengsui-store.service fengsui@.service")
 end
 
 %files
