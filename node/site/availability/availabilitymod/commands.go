@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"fengsui/node/api"
+	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
 	"fengsui/node/site/availability"
 )
@@ -28,9 +29,11 @@ func reportCommand() command.Command {
 				if r.Year.Month = f.T("12 months"); len(r.Months) > 0 {
 					r.Months = append(r.Months, r.Year)
 				}
-				err = command.PrintAll(f, r.Months, []string{"month", "availability", "planned downtime", "unplanned downtime", "target met"}, func(p availability.AvailabilityPeriod) []any {
-					return []any{p.Month, fmt.Sprintf("%.3f %%", p.Percent), seconds(p.Planned), seconds(p.Unplanned), command.YesNo(p.Met)}
-				})
+				table := terminal.NewTable("month", "availability", "planned downtime", "unplanned downtime", "target met")
+				for _, p := range r.Months {
+					table.Row(p.Month, fmt.Sprintf("%.3f %%", p.Percent), seconds(p.Planned), seconds(p.Unplanned), command.YesNo(p.Met))
+				}
+				err = table.Print(f.Env.Stdout)
 				for _, w := range r.Windows {
 					f.Printf("%s", describe(f, w))
 				}
