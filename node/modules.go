@@ -31,6 +31,7 @@ import (
 	"fengsui/node/siem/search/searchmod"
 	"fengsui/node/siem/sensor/sensormod"
 	"fengsui/node/siem/settings/settingsmod"
+	"fengsui/node/site/availability/availabilitymod"
 	"fengsui/node/site/backup/backupmod"
 	"fengsui/node/site/damagemod"
 	"fengsui/node/site/mesh"
@@ -61,6 +62,7 @@ func assemble(opt Options) *Node {
 	n.policy = add(n, policymod.New(n.tree))
 	backups := add(n, backupmod.New(n.mesh, n.storage, n.tree))
 	add(n, upgrademod.New(n.mesh, n.tree))
+	add(n, availabilitymod.New())
 
 	masks := add(n, maskingmod.New(n.platforms, n.policy))
 	n.records = add(n, recordsmod.New(n.tree, masks, n.platforms))

@@ -230,6 +230,21 @@ inputs:
     start: beginning
     first_line: ^
     every: 1m
+    failover: false
+
+  # Files in a Windows share.
+  - type: smb
+    address: 10.20.0.33:139
+    # Leave it out for port 445.
+    netbios_name: WEB01
+    share: logs
+    user: OFFICE\logs
+    password_file: /etc/fengsui/smb
+    paths: [W3SVC1/*.log]
+    exclude: []
+    start: beginning
+    first_line: ^
+    every: 1m
 
   # Windows hosts, by their own event forwarding. Nothing is installed there.
   - type: wef
@@ -352,6 +367,8 @@ store:
   # A very small machine without inputs may keep none; its ledger still has every alert.
   off: false
   # url: http://10.20.0.30:9428
+  nodes: []
+  # key_file: store.key
   events: 184
   logs: 184
   alerts: 366

@@ -43,7 +43,7 @@ func New(site *mesh.Mesh, masking *maskingmod.Module, records *recordsmod.Module
 
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
-	return module.Spec{Name: "events", Commands: commands, Open: m.open}
+	return module.Spec{Name: "events", Routes: m.clusterRoutes, Commands: commands, Open: m.open}
 }
 
 func (m *Module) open(h *module.Host) error {
@@ -82,6 +82,7 @@ func (m *Module) open(h *module.Host) error {
 func commands() []command.Command {
 	return slices.Concat(
 		command.At(390, storeTailCommand(), storeVerifyCommand(), storeBackupCommand(), storeRestoreCommand(), storeMoveCommand()),
+		clusterCommands(),
 		[]command.Command{{Name: EngineWord, Hidden: true, Run: runEngine}},
 	)
 }

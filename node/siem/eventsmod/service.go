@@ -37,13 +37,14 @@ func (m *Module) openEvents() (err error) {
 		cfg.Dir, cfg.Command = filepath.Join(m.Config.Data, format.StoreDir), m.Engine
 		cfg.Repair = m.repairStore
 	}
+	m.useStorageNodes(&cfg)
 	if m.Store, err = victorialogs.New(cfg); err != nil {
 		return err
 	}
 	m.Index = alertindex.New(m.records.Reader, m.Store, cfg.Node, m.Store.Kept(event.ClassAlert), log)
 	var refusal *victorialogs.Refusal
 	m.Pump, err = eventstore.New(eventstore.Config{
-		Journal: m.Journal, Engine: m.Store, Refused: func(err error) bool { return errors.As(err, &refusal) }, Hold: victorialogs.FlushInterval + 10*time.Second, Logger: log,
+		Journal: m.Journal, Engine: &victorialogs.Ordered{Store: m.Store}, Refused: func(err error) bool { return errors.As(err, &refusal) }, Hold: victorialogs.FlushInterval + 10*time.Second, Logger: log,
 	})
 	return err
 }
@@ -58,7 +59,7 @@ const attestEvery = time.Hour
 
 // attestStore signs the files of days that are over, so that `fengsui store verify` finds what has changed since.
 func (m *Module) attestStore(ctx context.Context) error {
-	if m.Config.Store.URL != "" {
+	if m.Config.Store.External() {
 		<-ctx.Done()
 		return nil
 	}

@@ -68,7 +68,7 @@ func (w *Watch) sample() {
 // read lists the feeds as their counters stand, and says how many senders are left out.
 func (w *Watch) read() (list []api.Feed, more int) {
 	now := time.Now()
-	states := map[string]string{"running": "well", "done": "done"}
+	states := map[string]string{"running": "well", "done": "done", "standby": "waiting"}
 	for _, s := range w.Sources() {
 		list = append(list, api.Feed{
 			ID: "capture:" + s.Name, Kind: "capture", Name: s.Name, State: cmp.Or(states[s.State], "failed"), Error: s.Error,

@@ -223,7 +223,7 @@ func (f *Facts) silentInput(in api.InputStatus) (s api.BlindSpot, silent bool) {
 	case in.State == "failed":
 		s.Detail = say("输入未运行：%s", "the input does not run: %s", errors.New(in.Error))
 		s.Advice = say("检查该输入的地址、端口或路径", "check this input's address, port or path")
-	case in.State == "done" || f.Now.Sub(f.Started) < firstPacketWithin:
+	case in.State == "done" || in.State == "standby" || f.Now.Sub(f.Started) < firstPacketWithin:
 		return s, false
 	case in.Lines == 0:
 		s.Detail = say("启动以来未收到日志", "no line has arrived since it started")

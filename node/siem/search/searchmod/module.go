@@ -54,7 +54,7 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	m.tree.Searcher, m.tree.Holdings = m.answers(), m.records.Reader.Holdings
+	m.tree.Searcher, m.tree.Holdings = search.Partial{Site: m.answers()}, m.records.Reader.Holdings
 	return nil
 }
 

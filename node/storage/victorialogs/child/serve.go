@@ -15,6 +15,7 @@ import (
 
 	"github.com/VictoriaMetrics/VictoriaLogs/app/vlinsert/insertutil"
 	"github.com/VictoriaMetrics/VictoriaLogs/app/vlinsert/internalinsert"
+	"github.com/VictoriaMetrics/VictoriaLogs/app/vlselect/internalselect"
 	"github.com/VictoriaMetrics/VictoriaLogs/app/vlselect/logsql"
 	"github.com/VictoriaMetrics/VictoriaLogs/app/vlstorage"
 	"github.com/VictoriaMetrics/VictoriaMetrics/lib/appmetrics"
@@ -37,11 +38,15 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 	if err != nil {
 		return err
 	}
-	vlstorage.Init()
-	defer vlstorage.Stop()
-	insertutil.SetLogRowsStorage(&vlstorage.Storage{})
-
 	server := &http.Server{Handler: handler(), ReadHeaderTimeout: 10 * time.Second}
+	if isMerger() {
+		server.Handler = &merger{next: server.Handler}
+	} else {
+		vlstorage.Init()
+		defer vlstorage.Stop()
+		insertutil.SetLogRowsStorage(&vlstorage.Storage{})
+		internalselect.Init()
+	}
 	ended := make(chan error, 1)
 	blocks := newBlockBuffer(storePart, *insertutil.DefaultMsgValue, bufferAge)
 	defer blocks.close()
@@ -101,6 +106,7 @@ func handler() http.Handler {
 			serve(r.Context(), w, r)
 		})
 	}
+	mux.Handle("/internal/select/", whole(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { internalselect.RequestHandler(r.Context(), w, r) })))
 	mux.HandleFunc("/internal/", func(w http.ResponseWriter, r *http.Request) {
 		if !vlstorage.RequestHandler(w, r) {
 			http.NotFound(w, r)

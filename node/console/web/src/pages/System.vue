@@ -21,6 +21,8 @@ import { told, word } from '../words/node'
 import { ago, beijing, bytes, clock, count } from '../words/say'
 import { worded } from '../words/wording'
 import Receivers from './sites/Receivers.vue'
+import Availability from './system/Availability.vue'
+import StorageNodes from './system/StorageNodes.vue'
 
 /** The machines of this site, and what the doctor finds at the node that answers. */
 const { t } = useI18n()
@@ -169,6 +171,8 @@ const queueColumns = computed(() => [
           <td class="number">{{ bytes(s.bytes) }}</td>
         </DataTable>
       </Topic>
+      <StorageNodes />
+      <Availability />
       <Topic class="dense" :title="t('system.queues')" :note="t('system.queues_help')">
         <DataTable v-slot="{ row: q }" :columns="queueColumns" :rows="queues" :row-key="(q) => q.what + q.to">
           <td>{{ q.what }}</td>

@@ -37,6 +37,7 @@ export default {
       kafka: ['消息队列', 'Message queue'],
       sql: ['数据库表', 'Database tables'],
       wef: ['Windows 事件', 'Windows events'],
+      smb: ['共享文件', 'Shared files'],
       sftp: ['远程文件', 'Remote files'],
     },
     packet_rate: ['{rate} 包/秒', '{rate} packets/s'],

@@ -113,6 +113,7 @@ export default {
       starting: ['启动中', 'starting'],
       running: ['采集中', 'running'],
       waiting: ['等待中', 'waiting'],
+      standby: ['备用', 'standby'],
       retrying: ['打开失败，重试中', 'failed, retrying'],
       failed: ['打开失败', 'failed'],
       stopped: ['已停止', 'stopped'],
