@@ -100,7 +100,7 @@ func assemble(opt Options) *Node {
 	add(n, responsemod.New(n.tree, n.policy, n.records, n.sensor, dispatch, triage, cases, hosts))
 	add(n, decoymod.New(n.mesh, n.sensor, dispatch, cases))
 	add(n, handbackmod.New(n.tree, backups, n.records, dispatch, assets, hosts))
-	n.doctor = add(n, doctormod.New(n.mesh, n.storage, n.tree, n.policy, n.records, addresses, n.detection, n.sensor, n.collector, dispatch, intel, status{n}))
+	n.doctor = add(n, doctormod.New(n.mesh, n.storage, n.tree, n.policy, n.records, addresses, n.detection, n.sensor, n.collector, dispatch, intel, n.events, status{n}))
 	add(n, storecatalogmod.New(n.records, search, cases, intel, assets, vulns, n.doctor))
 	return n
 }

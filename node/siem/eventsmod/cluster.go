@@ -184,3 +184,22 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 	}
 	return store.Serve(ctx, listener, key)
 }
+
+// FullVolumes returns the share in use of each volume above the threshold, by this node's name or a storage node's address.
+func (m *Module) FullVolumes() map[string]float64 {
+	full := map[string]float64{}
+	if m.Store == nil {
+		return full
+	}
+	for _, s := range m.Store.States() {
+		if s.Alarm {
+			full[m.Config.Node] = s.Used
+		}
+	}
+	for _, n := range m.storageNodes() {
+		if n.used() >= victorialogs.DiskAlarm {
+			full[n.Address] = n.used()
+		}
+	}
+	return full
+}

@@ -12,6 +12,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/feature/doctor"
 	"fengsui/node/feature/doctor/coverage"
+	"fengsui/node/feature/doctor/diskalarm"
 	"fengsui/node/feature/doctor/selftest"
 	"fengsui/node/feature/threatintel/threatintelmod"
 	"fengsui/node/infra/lifecycle"
@@ -21,6 +22,7 @@ import (
 	"fengsui/node/siem/detection/detectionmod"
 	"fengsui/node/siem/enrich"
 	"fengsui/node/siem/enrich/enrichmod"
+	"fengsui/node/siem/eventsmod"
 	"fengsui/node/siem/inputstats"
 	"fengsui/node/siem/records/recordsmod"
 	"fengsui/node/siem/sensor/sensormod"
@@ -47,6 +49,7 @@ type Module struct {
 	collector *collectormod.Module
 	dispatch  *dispatchmod.Module
 	intel     *threatintelmod.Module
+	events    *eventsmod.Module
 
 	node    api.Node
 	Service *doctor.Doctor
@@ -59,9 +62,12 @@ type Module struct {
 func New(
 	mesh *mesh.Mesh, storage *storagemod.Module, tree *tree.Tree, policy *policymod.Module, records *recordsmod.Module,
 	enrich *enrichmod.Module, detection *detectionmod.Module, sensor *sensormod.Module, collector *collectormod.Module,
-	dispatch *dispatchmod.Module, intel *threatintelmod.Module, node api.Node,
+	dispatch *dispatchmod.Module, intel *threatintelmod.Module, events *eventsmod.Module, node api.Node,
 ) *Module {
-	m := &Module{mesh: mesh, storage: storage, tree: tree, policy: policy, records: records, enrich: enrich, detection: detection, sensor: sensor, collector: collector, dispatch: dispatch, intel: intel, node: node}
+	m := &Module{
+		mesh: mesh, storage: storage, tree: tree, policy: policy, records: records, enrich: enrich, detection: detection, sensor: sensor, collector: collector,
+		dispatch: dispatch, intel: intel, events: events, node: node,
+	}
 	m.tree.Role, m.tree.Vitals = m.role, func() api.Vitals { return m.Service.Vitals() }
 	m.tree.NodeHealth = m.nodeHealth
 	m.sensor.Hints, m.collector.Notifies = m.replayHints, m.dispatch.CanNotify
@@ -103,6 +109,8 @@ func (m *Module) open(h *module.Host) error {
 	m.tester, m.areas = m.selfTester(), coverage.OpenAssignments(m.Documents())
 	m.watchBlindSpots()
 	m.Lifecycle.Add(lifecycle.Service{Name: "feeds", Order: 500, Budget: time.Second, Run: m.feeds.Run, Restart: true, Why: "it reads the counters of capture and logs"})
+	alarm := &diskalarm.Alarm{Full: m.events.FullVolumes, Send: m.dispatch.Service.Notifier.Send, Logger: m.Log.With("part", "disk alarm")}
+	m.Lifecycle.Add(lifecycle.Service{Name: "disk alarm", Order: 501, Budget: time.Second, Run: alarm.Run, Restart: true, Why: "it proposes"})
 	return nil
 }
 

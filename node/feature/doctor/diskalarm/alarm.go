@@ -1,0 +1,43 @@
+// Package diskalarm tells the duty officer of a volume that is filling up.
+package diskalarm
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"fengsui/federation/task"
+	"fengsui/node/soc/duty"
+	"fengsui/node/soc/notify"
+)
+
+const lookEvery = time.Minute
+
+// Alarm sends one message a day for each volume above its threshold.
+type Alarm struct {
+	Full   func() map[string]float64 // the share in use, by node or storage node
+	Send   func(context.Context, ...notify.Message) error
+	Logger *slog.Logger
+}
+
+// Run looks until ctx ends.
+func (a *Alarm) Run(ctx context.Context) error {
+	for task.Sleep(ctx, lookEvery) {
+		for name, used := range a.Full() {
+			if err := a.Send(ctx, message(name, used, time.Now())); err != nil && ctx.Err() == nil {
+				a.Logger.Warn("nobody could be told of a volume that is filling up", "volume", name, "error", err)
+			}
+		}
+	}
+	return nil
+}
+
+// message has the day in its key, and the notifier takes a key once.
+func message(name string, used float64, now time.Time) notify.Message {
+	return notify.Message{
+		Key: "disk/" + name + now.In(duty.Zone).Format("/20060102"), Kind: notify.KindDuty, To: []notify.Address{{Post: duty.Officer}}, Link: "/system",
+		Title: notify.Text{ZH: fmt.Sprintf("%s 的存储空间已用 %.0f%%", name, 100*used), EN: fmt.Sprintf("The storage of %s is %.0f %% full", name, 100*used)},
+		Body:  notify.Text{ZH: "请扩容。未到保存期限的数据不会被删除，写满后将停止写入。", EN: "Give it room. Nothing is deleted early, and a full store accepts nothing more."},
+	}
+}
