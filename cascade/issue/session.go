@@ -35,7 +35,7 @@ func (c *Client) session(ctx context.Context) (greeted bool, err error) {
 	defer cancel()
 	defer wire.Bind(ctx, conn)()
 	c.stats.sessions.Add(1)
-	s := &session{Client: c, conn: wire.NewConn(conn), acks: make(chan uint64, 1), later: make(chan *wire.Document, laterMax), wake: make(chan struct{}, 1)}
+	s := &session{Client: c, conn: wire.NewSmallConn(conn), acks: make(chan uint64, 1), later: make(chan *wire.Document, laterMax), wake: make(chan struct{}, 1)}
 	mark, err := s.greet()
 	if err != nil {
 		return false, err

@@ -47,7 +47,7 @@ func (c *Client) session(ctx context.Context) error {
 		return err
 	}
 	defer wire.Bind(ctx, conn)()
-	framed := wire.NewConn(conn)
+	framed := wire.NewSmallConn(conn)
 	if err := framed.Write(&wire.QueryUp{Body: &wire.QueryUp_Hello{Hello: &wire.QueryHello{Version: wire.Version}}}); err != nil {
 		return err
 	}

@@ -47,7 +47,7 @@ func (h *Hub) Stats() Stats {
 // this one holds the child's session. It returns nil on an ordinary end.
 func (h *Hub) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	defer wire.Bind(ctx, conn)()
-	framed := wire.NewConn(conn)
+	framed := wire.NewSmallConn(conn)
 	var err error
 	if peer.Site == h.cfg.Site {
 		err = answer(ctx, framed, h.viaSession)

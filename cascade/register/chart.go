@@ -210,7 +210,7 @@ func (s *Server) askChart(ctx context.Context, conn net.Conn, once bool) error {
 	if err != nil {
 		return err
 	}
-	c := wire.NewConn(conn)
+	c := wire.NewSmallConn(conn)
 	if err := c.Write(&wire.RegisterUp{Body: &wire.RegisterUp_Chart{Chart: &wire.ChartOffer{Chart: held.Chart}}}); err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"net"
 	"sync"
 	"time"
@@ -26,14 +27,23 @@ type Conn struct {
 	conn net.Conn
 	r    *bufio.Reader
 
-	mu  sync.Mutex // guards writing
-	buf []byte
-	err error // first write error; sticky, because half a frame may be out
+	mu   sync.Mutex // guards writing
+	buf  []byte
+	keep int   // the largest buf that is kept for the next frame
+	err  error // first write error; sticky, because half a frame may be out
 }
 
 // NewConn frames c. The caller still closes c.
 func NewConn(c net.Conn) *Conn {
-	return &Conn{conn: c, r: bufio.NewReaderSize(c, 32<<10)}
+	return &Conn{conn: c, r: bufio.NewReaderSize(c, 32<<10), keep: math.MaxInt}
+}
+
+// smallBufferBytes holds a heartbeat, a report or an acknowledgement.
+const smallBufferBytes = 1 << 10
+
+// NewSmallConn is NewConn for a session that is mostly idle, of which a parent holds several for each child: it keeps little memory between frames.
+func NewSmallConn(c net.Conn) *Conn {
+	return &Conn{conn: c, r: bufio.NewReaderSize(c, smallBufferBytes), keep: smallBufferBytes}
 }
 
 // Read reads the next frame into m and checks it. A clean end of the stream is io.EOF; a frame
@@ -82,7 +92,9 @@ func (c *Conn) Write(m Message) error {
 	if err != nil {
 		return fmt.Errorf("encoding frame: %w", err)
 	}
-	c.buf = buf
+	if cap(buf) <= c.keep {
+		c.buf = buf
+	}
 	if err := c.conn.SetWriteDeadline(time.Now().Add(WriteTimeout)); err != nil {
 		c.err = fmt.Errorf("setting write deadline: %w", err)
 		return c.err
