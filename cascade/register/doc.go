@@ -17,7 +17,7 @@
 //	Enrol(ctx, EnrolConfig) (*Enrolled, error)         // client; blocks until decided; safe to call again for ever
 //	NewHeartbeat(HeartbeatConfig) (*Heartbeat, error)  // client; Run(ctx) error
 //	health.go: EncodeHealth, DecodeHealth, ReportHealth and Server.ServeHealth (a child without a leader), Server.Refresh
-//	view.go: Members, MemberOf, Invites, ParentOf, Reports, Subtree
+//	view.go: Members, MemberOf, Invites, ParentOf, Reports, ChildOf, WholeSubtree, Subtree
 //
 // Ports the node supplies: a [ledger.Handle], [Issuer] (signs with the site
 // key), [Secrets] (seals the site's secrets to a node).

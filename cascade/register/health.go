@@ -83,17 +83,13 @@ func (s *Server) Refresh(sum *wire.Summary) {
 	}
 	s.mu.Unlock()
 	below := sum.Sites[1:]
-	for _, x := range below {
-		x.Health = nil
-	}
-	via, room := map[string]string{}, wire.SummaryBytesMax-proto.Size(sum)
+	via := map[string]string{}
 	for _, x := range below {
 		if via[x.Site] = via[x.Parent]; x.Parent == sum.Site {
 			via[x.Site] = x.Site
 		}
-		const framing = 8
-		if h := told[[2]string{via[x.Site], x.Site}]; len(h) <= wire.HealthBytesMax && len(h)+framing <= room {
-			x.Health, room = h, room-len(h)-framing
+		if x.Health = told[[2]string{via[x.Site], x.Site}]; len(x.Health) > wire.HealthBytesMax {
+			x.Health = nil
 		}
 	}
 }

@@ -18,7 +18,7 @@ import (
 type HeartbeatConfig struct {
 	// Open returns a new stream to the parent site; it may block until there is a link.
 	Open func(ctx context.Context) (net.Conn, error)
-	// Summary returns what this site knows of its subtree, itself first; see Subtree.
+	// Summary returns what this site knows of its subtree, itself first; see WholeSubtree. What a parent would not take is left out.
 	Summary func() (*wire.Summary, error)
 	// OnReply is told each answer: the parent's present nodes, for the record of the parent.
 	OnReply func(*wire.HeartbeatReply)
@@ -85,7 +85,7 @@ func (h *Heartbeat) session(ctx context.Context) (answered bool, err error) {
 		return false, fmt.Errorf("opening heartbeat stream: %w", err)
 	}
 	defer wire.Bind(ctx, conn)()
-	c := wire.NewConn(conn)
+	c := wire.NewSmallConn(conn)
 	tick := time.NewTicker(wire.HeartbeatEvery)
 	defer tick.Stop()
 	var told *wire.Summary
@@ -95,7 +95,7 @@ func (h *Heartbeat) session(ctx context.Context) (answered bool, err error) {
 		if err != nil {
 			return answered, fmt.Errorf("summing up the subtree: %w", err)
 		}
-		if told == nil || !proto.Equal(s, told) {
+		if s = fit(s); told == nil || !proto.Equal(s, told) {
 			beat.Summary, told = s, s
 		}
 		sent := time.Now()

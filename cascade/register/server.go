@@ -119,7 +119,7 @@ func (s *Server) serve(ctx context.Context, conn net.Conn, peer identity.Peer, f
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer wire.Bind(ctx, conn)()
-	c := wire.NewConn(conn)
+	c := wire.NewSmallConn(conn)
 	var up wire.RegisterUp
 	err := c.ReadWithin(wire.HelloTimeout, &up)
 	if err == nil {
@@ -248,9 +248,9 @@ func (s *Server) mayInvite(site identity.Site) error {
 	case chart.Place(s.cfg.Site).Drained:
 		return wire.Refuse(wire.CodeForbidden, "%s is drained, and takes no children", s.cfg.Site)
 	}
-	reports, err := Reports(s.cfg.Ledger, s.cfg.Site)
+	reports, err := readReportsOn(s.cfg.Ledger, chart, s.cfg.Site, site)
 	for _, r := range reports {
-		if r.Site == string(site) && r.Parent != string(s.cfg.Site) && r.Live {
+		if r.Parent != string(s.cfg.Site) && r.Live {
 			return wire.Refuse(wire.CodeNameTaken, "%s is at work below %s: move it (fengsui topology move), or have it revoked there", site, r.Parent)
 		}
 	}

@@ -2,14 +2,17 @@ package register
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/proto"
 
 	"fengsui/cascade/wire"
+	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
 )
 
@@ -138,14 +141,14 @@ func (v *session) summary(ctx context.Context) error {
 
 // sameShape compares summaries without their counts and health.
 func sameShape(a, b *wire.Summary) bool {
-	strip := func(s *wire.Summary) *wire.Summary {
+	shape := func(s *wire.Summary) *wire.Summary {
 		s = proto.Clone(s).(*wire.Summary)
 		for _, x := range s.Sites {
 			x.Counts, x.Backlog, x.Health = nil, 0, nil
 		}
 		return s
 	}
-	return proto.Equal(strip(a), strip(b))
+	return proto.Equal(shape(a), shape(b))
 }
 
 // summaryDue tells whether a child's summary may be committed now. Its pace is kept for as long as the server lives.
@@ -193,17 +196,28 @@ func (s *Server) Run(ctx context.Context) error {
 	}
 }
 
+// reapAtOnce is how many links are set offline together, and so in one commit: after a restart all of them are dead.
+const reapAtOnce = 128
+
 func (s *Server) reap(ctx context.Context) error {
 	children, err := readMembers(s.cfg.Ledger, wire.PurposeSite)
 	if err != nil {
 		return err
 	}
-	for _, m := range children {
-		if l := m.GetLink(); !l.GetOnline() || !s.dead(m, l) {
-			continue
+	children = slices.DeleteFunc(children, func(m *wire.Member) bool { return !m.GetLink().GetOnline() || !s.dead(m, m.Link) })
+	for some := range slices.Chunk(children, reapAtOnce) {
+		var proposing task.Group
+		errs := make([]error, len(some))
+		for i, m := range some {
+			proposing.Go(func() {
+				_, err := s.propose(ctx, KindLink, &wire.CommandLink{Site: m.Site, Node: m.Link.Node, Session: m.Link.Session})
+				if wire.CodeOf(err) != wire.CodeNotFound {
+					errs[i] = err
+				}
+			})
 		}
-		_, err := s.propose(ctx, KindLink, &wire.CommandLink{Site: m.Site, Node: m.Link.Node, Session: m.Link.Session})
-		if err != nil && wire.CodeOf(err) != wire.CodeNotFound {
+		proposing.Wait()
+		if err := cmp.Or(errs...); err != nil {
 			return err
 		}
 	}

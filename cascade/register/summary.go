@@ -1,6 +1,8 @@
 package register
 
 import (
+	"container/heap"
+
 	"google.golang.org/protobuf/proto"
 
 	"fengsui/cascade/wire"
@@ -14,6 +16,7 @@ type branch struct {
 	sites []*wire.SiteState
 	bytes int
 	bare  int // what has been left out below the child: 1 counts, 2 nodes too
+	own   int // the same, of the child itself
 }
 
 func (b *branch) weigh() {
@@ -23,47 +26,96 @@ func (b *branch) weigh() {
 	}
 }
 
-// lighten leaves out what is least missed: counts and details of health of the sites below the child, then their nodes and health, then the sites named last.
-func (b *branch) lighten() {
-	if b.bare++; b.bare > 2 {
-		b.sites = b.sites[:max(1, len(b.sites)-max(1, len(b.sites)/8))]
+// strip leaves out a site's counts and the details of its health, and from level 2 on its nodes and all of its health.
+func strip(s *wire.SiteState, level int) {
+	if s.Counts, s.Health = nil, briefHealth(s.Health); level > 1 {
+		s.Nodes, s.Health = nil, nil
 	}
-	for _, s := range b.sites[1:] {
-		if s.Counts, s.Health = nil, briefHealth(s.Health); b.bare > 1 {
-			s.Nodes, s.Health = nil, nil
-		}
-	}
-	b.weigh()
 }
 
-// share makes the branches fit, always at the cost of the one that takes most: a child that invents sites hides none of its
-// sisters.
-func share(parts []*branch, sites, bytes int) {
+// lighten leaves out what is least missed: details of the sites below the child, then the sites named last, then details of the child, then the child.
+func (b *branch) lighten() {
+	defer b.weigh()
+	if len(b.sites) == 1 {
+		if b.own++; b.own > 2 {
+			b.sites = nil
+			return
+		}
+		strip(b.sites[0], b.own)
+		return
+	}
+	if b.bare++; b.bare > 2 {
+		b.sites = b.sites[:len(b.sites)-max(1, len(b.sites)/8)]
+	}
+	for _, s := range b.sites[1:] {
+		strip(s, b.bare)
+	}
+}
+
+// largestFirst is a heap of branches.
+type largestFirst struct {
+	list []*branch
+	size func(*branch) int
+}
+
+func (h *largestFirst) Len() int           { return len(h.list) }
+func (h *largestFirst) Less(i, j int) bool { return h.size(h.list[i]) > h.size(h.list[j]) }
+func (h *largestFirst) Swap(i, j int)      { h.list[i], h.list[j] = h.list[j], h.list[i] }
+func (h *largestFirst) Push(b any)         { h.list = append(h.list, b.(*branch)) }
+
+func (h *largestFirst) Pop() any {
+	last := h.list[len(h.list)-1]
+	h.list = h.list[:len(h.list)-1]
+	return last
+}
+
+// shrink reduces the largest branch until all together are within a limit: a child that invents sites hides none of its sisters.
+func shrink(parts []*branch, limit int, size func(*branch) int, reduce func(*branch)) {
+	h, total := &largestFirst{size: size}, 0
+	for _, p := range parts {
+		heap.Push(h, p)
+		total += size(p)
+	}
+	for total > max(limit, 0) {
+		largest := h.list[0]
+		total -= size(largest)
+		reduce(largest)
+		total += size(largest)
+		heap.Fix(h, 0)
+	}
+}
+
+// fit returns sum, or a copy with as much of it as a parent takes. A site must come after its parent in sum.
+func fit(sum *wire.Summary) *wire.Summary {
+	if len(sum.GetSites()) < 2 || len(sum.Sites) <= wire.SummarySitesMax && proto.Size(sum) <= wire.SummaryBytesMax {
+		return sum
+	}
+	sum = proto.CloneOf(sum)
+	var parts []*branch
+	within := map[string]*branch{}
+	for _, s := range sum.Sites[1:] {
+		b := within[s.Parent]
+		if b == nil {
+			b = &branch{}
+			parts = append(parts, b)
+		}
+		b.sites, within[s.Site] = append(b.sites, s), b
+	}
 	for _, p := range parts {
 		p.weigh()
 	}
-	for {
-		var count, size int
-		var longest, heaviest *branch
-		for _, p := range parts {
-			count, size = count+len(p.sites), size+p.bytes
-			if longest == nil || len(p.sites) > len(longest.sites) {
-				longest = p
-			}
-			if heaviest == nil || p.bytes > heaviest.bytes {
-				heaviest = p
-			}
+	shrink(parts, wire.SummarySitesMax-1, func(b *branch) int { return len(b.sites) }, func(b *branch) {
+		if b.bare = max(b.bare, 2); len(b.sites) == 1 {
+			b.own = 2
 		}
-		switch {
-		case count > sites && len(longest.sites) > 1:
-			longest.bare = max(longest.bare, 2)
-			longest.lighten()
-		case size > bytes && (heaviest.bare < 2 || len(heaviest.sites) > 1):
-			heaviest.lighten()
-		default:
-			return
-		}
+		b.lighten()
+	})
+	shrink(parts, wire.SummaryBytesMax-proto.Size(sum.Sites[0])-summaryOverhead, func(b *branch) int { return b.bytes }, (*branch).lighten)
+	sum.Sites = sum.Sites[:1]
+	for _, p := range parts {
+		sum.Sites = append(sum.Sites, p.sites...)
 	}
+	return sum
 }
 
 // shapesEvery is how often a child's summary may be committed when sites, nodes or links have changed: with each heartbeat, and no more often for a child

@@ -3,6 +3,7 @@ package register
 import (
 	"bytes"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"go.etcd.io/bbolt"
@@ -48,14 +49,16 @@ const TopicTrust = "trust"
 //	'p'                  wire.Parent
 //	'k'                  wire.SiteKeys
 //	'c'                  wire.CommandChart
-type Table struct{}
+type Table struct {
+	chart atomic.Pointer[parsedChart] // every summary is checked against the chart, which grows with the number of sites
+}
 
 // NewTable returns the table.
 func NewTable() *Table { return &Table{} }
 
 // Apply carries out one command. An error means the body does not decode or breaks a rule of
 // form; what a person or program decides upon is the Outcome's code.
-func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
+func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Version > commandVersion {
 		return nil, fmt.Errorf("register command %d has version %d, known up to %d: upgrade this node", c.Kind, c.Version, commandVersion)
 	}
@@ -73,7 +76,7 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	case KindLink:
 		return run(tx, c, &wire.CommandLink{}, applyLink)
 	case KindSummary:
-		return run(tx, c, &wire.Summary{}, applySummary)
+		return run(tx, c, &wire.Summary{}, t.applySummary)
 	case KindParent:
 		return run(tx, c, &wire.Parent{}, applyParent)
 	case KindWithdraw:
@@ -184,30 +187,39 @@ func applyInvite(b *bbolt.Bucket, at time.Time, in *wire.Invite) (*wire.Outcome,
 	if in.Expires <= now {
 		return refused(wire.CodeInviteExpired, "the invite would have expired already"), nil
 	}
-	// Make room by dropping the oldest invite that can no longer be used.
-	var count int
+	if full, err := makeRoomForInvite(b, now); err != nil || full != nil {
+		return full, err
+	}
+	in.Created, in.UsedBy, in.UsedAt, in.Withdrawn = now, nil, 0, false
+	return &wire.Outcome{Code: wire.CodeOK}, put(b, inviteKey(in.Id), in)
+}
+
+// makeRoomForInvite drops the oldest invite that can no longer be used if there are too many, or returns the refusal.
+func makeRoomForInvite(b *bbolt.Bucket, now int64) (*wire.Outcome, error) {
+	count, c := 0, b.Cursor()
+	for k, _ := c.Seek([]byte{prefixInvite}); len(k) > 0 && k[0] == prefixInvite; k, _ = c.Next() {
+		count++
+	}
+	if count < wire.InvitesMax {
+		return nil, nil
+	}
 	var oldest *wire.Invite
-	c := b.Cursor()
-	for k, v := c.Seek([]byte{prefixInvite}); bytes.HasPrefix(k, []byte{prefixInvite}); k, v = c.Next() {
+	for k, v := c.Seek([]byte{prefixInvite}); len(k) > 0 && k[0] == prefixInvite; k, v = c.Next() {
 		old := &wire.Invite{}
 		if err := proto.Unmarshal(v, old); err != nil {
 			return nil, fmt.Errorf("reading invite: %w", err)
 		}
-		count++
 		if dead := old.Withdrawn || old.Expires <= now || len(old.UsedBy) > 0; dead && (oldest == nil || old.Created < oldest.Created) {
 			oldest = old
 		}
 	}
-	if count >= wire.InvitesMax {
-		if oldest == nil {
-			return refused(wire.CodeBusy, "%d invites are open: withdraw some", count), nil
-		}
-		if err := b.Delete(inviteKey(oldest.Id)); err != nil {
-			return nil, fmt.Errorf("dropping an old invite: %w", err)
-		}
+	if oldest == nil {
+		return refused(wire.CodeBusy, "%d invites are open: withdraw some", count), nil
 	}
-	in.Created, in.UsedBy, in.UsedAt, in.Withdrawn = now, nil, 0, false
-	return &wire.Outcome{Code: wire.CodeOK}, put(b, inviteKey(in.Id), in)
+	if err := b.Delete(inviteKey(oldest.Id)); err != nil {
+		return nil, fmt.Errorf("dropping an old invite: %w", err)
+	}
+	return nil, nil
 }
 
 func applyWithdraw(b *bbolt.Bucket, _ time.Time, cmd *wire.CommandWithdraw) (*wire.Outcome, error) {
@@ -318,11 +330,11 @@ func applyLink(b *bbolt.Bucket, at time.Time, cmd *wire.CommandLink) (*wire.Outc
 	return &wire.Outcome{Code: wire.CodeOK, Member: m}, put(b, memberKey(wire.PurposeSite, m.Site, ""), m)
 }
 
-func applySummary(b *bbolt.Bucket, _ time.Time, s *wire.Summary) (*wire.Outcome, error) {
+func (t *Table) applySummary(b *bbolt.Bucket, _ time.Time, s *wire.Summary) (*wire.Outcome, error) {
 	if err := s.Check(); err != nil {
 		return nil, fmt.Errorf("summary: %w", err)
 	}
-	chart, err := chartOf(b)
+	chart, err := t.chartOf(b)
 	if err != nil {
 		return nil, err
 	}

@@ -3,7 +3,6 @@ package register
 import (
 	"bytes"
 	"cmp"
-	"slices"
 	"time"
 
 	"go.etcd.io/bbolt"
@@ -42,7 +41,7 @@ func applyChart(b *bbolt.Bucket, at time.Time, cmd *wire.CommandChart) (*wire.Ou
 	}
 	here := identity.Site(cmd.GetSite())
 	for _, site := range chart.Sites() {
-		if chart.RoleOf(here, site) != "" && !slices.ContainsFunc(members, func(m *wire.Member) bool { return m.Site == string(site) }) {
+		if chart.RoleOf(here, site) != "" && b.Get(memberKey(wire.PurposeSite, string(site), "")) == nil {
 			members = append(members, &wire.Member{
 				Purpose: wire.PurposeSite, Site: string(site), Name: chart.Place(site).Name, State: wire.EnrolMoved, AskedAt: at.UnixNano(),
 			})
@@ -97,6 +96,25 @@ func chartOf(b *bbolt.Bucket) (*topology.Chart, error) {
 		return nil, err
 	}
 	return topology.Parse(held.GetChart().GetBody())
+}
+
+// parsedChart is a chart with the bytes that it was read from.
+type parsedChart struct {
+	stored []byte
+	chart  *topology.Chart
+}
+
+// chartOf parses the chart held only when its bytes are others than last time.
+func (t *Table) chartOf(b *bbolt.Bucket) (*topology.Chart, error) {
+	stored := b.Get(keyChart)
+	if last := t.chart.Load(); last != nil && bytes.Equal(last.stored, stored) {
+		return last.chart, nil
+	}
+	chart, err := chartOf(b)
+	if err == nil {
+		t.chart.Store(&parsedChart{bytes.Clone(stored), chart})
+	}
+	return chart, err
 }
 
 // readChart returns the chart as it is stored; empty when there is none.

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"go.etcd.io/bbolt"
-	"google.golang.org/protobuf/proto"
 
 	"fengsui/cascade/wire"
 	"fengsui/federation/ledger"
@@ -30,6 +29,11 @@ func reports(b *bbolt.Bucket, here string) ([][]Report, error) {
 	if err != nil {
 		return nil, err
 	}
+	return reportsOf(b, here, chart, members)
+}
+
+// reportsOf is reports for some of the children.
+func reportsOf(b *bbolt.Bucket, here string, chart *topology.Chart, members []*wire.Member) ([][]Report, error) {
 	members = slices.DeleteFunc(members, func(m *wire.Member) bool {
 		return m.State != wire.EnrolApproved || m.Site == here || m.Standby && !m.GetLink().GetOnline()
 	})
@@ -96,11 +100,56 @@ func Reports(l *ledger.Handle, here identity.Site) (list []Report, err error) {
 	return list, err
 }
 
-// Subtree joins what this site says of itself with its approved children, their links as seen
+// membersAbove returns the children that are a site, or may carry it, ordered by code. It reads no others.
+func membersAbove(b *bbolt.Bucket, chart *topology.Chart, site identity.Site) (list []*wire.Member, _ error) {
+	for _, code := range chart.Ancestors(site) {
+		m, err := MemberOf(b, wire.PurposeSite, code, "")
+		if err != nil {
+			return nil, err
+		}
+		if m != nil {
+			list = append(list, m)
+		}
+	}
+	return list, nil
+}
+
+// ChildOf is the child that is a site or has it under its command; the site itself where there is none.
+func ChildOf(b *bbolt.Bucket, chart *topology.Chart, site identity.Site) (identity.Site, error) {
+	members, err := membersAbove(b, chart, site)
+	for _, m := range slices.Backward(members) {
+		if child := identity.Site(m.Site); m.State != wire.EnrolMoved && chart.Contains(child, site) {
+			return child, nil
+		}
+	}
+	return site, err
+}
+
+// readReportsOn returns what the children have told of one site.
+func readReportsOn(l *ledger.Handle, chart *topology.Chart, here, site identity.Site) (list []Report, err error) {
+	err = l.View(func(b *bbolt.Bucket) error {
+		members, err := membersAbove(b, chart, site)
+		if err != nil {
+			return err
+		}
+		all, err := reportsOf(b, string(here), chart, members)
+		list = slices.DeleteFunc(slices.Concat(all...), func(r Report) bool { return r.Site != string(site) })
+		return err
+	})
+	return list, err
+}
+
+// Subtree is WholeSubtree, cut to what a parent takes.
+func Subtree(b *bbolt.Bucket, self *wire.SiteState, foreign ...*wire.SiteState) (*wire.Summary, error) {
+	sum, err := WholeSubtree(b, self, foreign...)
+	return fit(sum), err
+}
+
+// WholeSubtree joins what this site says of itself with its approved children, their links as seen
 // here, and what they last told of theirs: the summary for this site's own parent, and the tree
 // for its console. A site below one that is offline keeps the state last told.
 // foreign are further children, which the register does not know.
-func Subtree(b *bbolt.Bucket, self *wire.SiteState, foreign ...*wire.SiteState) (*wire.Summary, error) {
+func WholeSubtree(b *bbolt.Bucket, self *wire.SiteState, foreign ...*wire.SiteState) (*wire.Summary, error) {
 	all, err := reports(b, self.GetSite())
 	if err != nil {
 		return nil, err
@@ -111,27 +160,19 @@ func Subtree(b *bbolt.Bucket, self *wire.SiteState, foreign ...*wire.SiteState) 
 			best[r.Site] = r
 		}
 	}
-	var parts []*branch
+	out := &wire.Summary{Site: self.GetSite(), Sites: []*wire.SiteState{self}}
 	for _, list := range all {
-		from, named := &branch{}, map[string]bool{self.GetSite(): true}
+		named := map[string]bool{self.GetSite(): true}
 		for _, r := range list {
 			if named[r.Parent] && best[r.Site].SiteState == r.SiteState {
-				from.sites, named[r.Site] = append(from.sites, r.SiteState), true
+				out.Sites, named[r.Site] = append(out.Sites, r.SiteState), true
 			}
-		}
-		if len(from.sites) > 0 {
-			parts = append(parts, from)
 		}
 	}
 	for _, s := range foreign {
 		if _, taken := best[s.Site]; !taken {
-			parts = append(parts, &branch{sites: []*wire.SiteState{s}})
+			out.Sites = append(out.Sites, s)
 		}
-	}
-	share(parts, wire.SummarySitesMax-1, wire.SummaryBytesMax-proto.Size(self)-summaryOverhead)
-	out := &wire.Summary{Site: self.GetSite(), Sites: []*wire.SiteState{self}}
-	for _, p := range parts {
-		out.Sites = append(out.Sites, p.sites...)
 	}
 	return out, nil
 }

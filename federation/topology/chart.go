@@ -164,14 +164,31 @@ func (c *Chart) reaches(a, b identity.Site, ways func(Place) []identity.Site) bo
 
 // nearest is the site itself or the lowest above it by code that has a place; empty when none has.
 func (c *Chart) nearest(site identity.Site) identity.Site {
-	const shortest = "000000"
 	for p := site.Prefix(); len(p) >= 2; p = p[:len(p)-2] {
-		code := identity.Site(p + shortest[min(len(p), len(shortest)):])
-		if _, ok := c.Places[code]; ok {
-			return code
+		if _, ok := c.Places[codeOf(p)]; ok {
+			return codeOf(p)
 		}
 	}
 	return ""
+}
+
+// codeOf is the code that has a prefix.
+func codeOf(prefix string) identity.Site {
+	const shortest = "000000"
+	return identity.Site(prefix + shortest[min(len(prefix), len(shortest)):])
+}
+
+// Ancestors lists, in order, a site and every code below 000000 that carries it or once did, by the codes or by the chart.
+func (c *Chart) Ancestors(site identity.Site) (list []identity.Site) {
+	for queue := []identity.Site{site}; len(queue) > 0; queue = queue[1:] {
+		for p := queue[0].Prefix(); len(p) >= 2; p = p[:len(p)-2] {
+			if code := codeOf(p); !slices.Contains(list, code) {
+				list, queue = append(list, code), append(queue, c.Place(code).ever()...)
+			}
+		}
+	}
+	slices.Sort(list)
+	return list
 }
 
 // Wards lists the sites that a carries though their codes do not lie below its own.

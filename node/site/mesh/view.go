@@ -5,7 +5,6 @@ import (
 
 	"fengsui/cascade/journal"
 	"fengsui/cascade/register"
-	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/storage/schema"
 )
@@ -13,13 +12,8 @@ import (
 // ChildOf is the child below which an origin lies; the site itself for its own records, and the origin where no child is known any more.
 func (m *Mesh) ChildOf(origin identity.Site) identity.Site {
 	child := origin
-	_ = m.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
-		members, err := register.Members(b, wire.PurposeSite)
-		for _, member := range members {
-			if site := identity.Site(member.GetSite()); member.GetState() != wire.EnrolMoved && m.Lineage.Contains(site, origin) {
-				child = site
-			}
-		}
+	_ = m.Table(schema.TableRegister).View(func(b *bbolt.Bucket) (err error) {
+		child, err = register.ChildOf(b, m.Lineage.Chart(), origin)
 		return err
 	})
 	return child

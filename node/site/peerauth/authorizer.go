@@ -175,8 +175,12 @@ func (d *Authorizer) Roll() (Roll, error) {
 	return roll, nil
 }
 
-// readmitPause is the least time between two rounds through everything that stands.
-const readmitPause = 100 * time.Millisecond
+// The pause between two rounds through everything that stands grows with the last round: while many children enrol, one would follow the other.
+const (
+	readmitPause    = 100 * time.Millisecond
+	readmitPauseMax = 2 * time.Second
+	readmitRest     = 10 // times as long as the round took
+)
 
 // Run puts the chart into force and calls readmit after each change of the register, until ctx ends, and then returns nil.
 func (d *Authorizer) Run(ctx context.Context, readmit func()) error {
@@ -185,11 +189,12 @@ func (d *Authorizer) Run(ctx context.Context, readmit func()) error {
 		if err := register.Follow(d.register, d.tree); err != nil {
 			return err
 		}
+		began := time.Now()
 		readmit()
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(readmitPause):
+		case <-time.After(min(max(readmitPause, readmitRest*time.Since(began)), readmitPauseMax)):
 		}
 		select {
 		case <-ctx.Done():

@@ -32,9 +32,9 @@ func (t *Tree) others() []string {
 
 // fellows lists the other nodes of this site.
 func (t *Tree) fellows() (list []string) {
-	for _, node := range t.self().GetNodes() {
-		if node.GetNode() != t.Config.Node {
-			list = append(list, node.GetNode())
+	for _, s := range t.Cluster.Servers() {
+		if s.Node != t.Config.Node {
+			list = append(list, s.Node)
 		}
 	}
 	return list

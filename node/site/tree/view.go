@@ -116,7 +116,7 @@ func (t *Tree) Subtree() (sum *wire.Summary, err error) {
 		return nil, err
 	}
 	err = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
-		sum, err = register.Subtree(b, self, foreign...)
+		sum, err = register.WholeSubtree(b, self, foreign...)
 		return err
 	})
 	if err == nil {
@@ -221,28 +221,30 @@ func (r roots) Told() (line []*identity.Certificate, err error) {
 // of the change would refuse it otherwise, though it still stands. A document of which somebody below holds a version that this site does not know, after
 // a restored backup, is left to a person: to issue the older text again would undo the newer one.
 func (t *Tree) signAnew(ctx context.Context) (bool, error) {
+	docs, err := t.PolicyStore().Documents()
+	docs = slices.DeleteFunc(docs, func(d *wire.StoredDocument) bool {
+		if d.GetHeader().GetIssuer() != t.Site.String() {
+			return true
+		}
+		_, err := issue.SignedBy(d.GetHeader(), enrol.Signatures{Credentials: t.Cred}, time.Now())
+		return !errors.Is(err, identity.ErrUntrusted)
+	})
+	if err != nil || len(docs) == 0 { // as a rule, and after each enrolment: what follows reads a record of every child
+		return false, err
+	}
 	if told, err := t.toldBelow(); err != nil || !told {
 		return false, err
 	}
 	var stale *wire.StoredDocument
 	var body []byte
-	err := t.Table(schema.TableIssue).View(func(b *bbolt.Bucket) error {
-		docs, err := issue.Documents(b)
-		if err != nil {
-			return err
-		}
+	err = t.Table(schema.TableIssue).View(func(b *bbolt.Bucket) (err error) {
 		for _, d := range docs {
-			if d.GetHeader().GetIssuer() != t.Site.String() {
-				continue
-			}
 			if highest, err := issue.Highest(b, issue.KeyOf(d.GetHeader())); err != nil || highest > d.GetHeader().GetVersion() {
 				continue
 			}
-			if _, err := issue.SignedBy(d.GetHeader(), enrol.Signatures{Credentials: t.Cred}, time.Now()); errors.Is(err, identity.ErrUntrusted) {
-				stale = d
-				body, err = issue.Body(b, t.Cred.Sealer, d)
-				return err
-			}
+			stale = d
+			body, err = issue.Body(b, t.Cred.Sealer, d)
+			return err
 		}
 		return nil
 	})
