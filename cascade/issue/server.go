@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"fengsui/cascade/wire"
 	"fengsui/federation/ledger"
 	"fengsui/federation/task"
@@ -39,6 +41,7 @@ type Server struct {
 	cfg   ServerConfig
 	stats struct{ sessions, documents, states atomic.Uint64 }
 	ends  wire.Endings
+	index index
 }
 
 // NewServer returns a Server.
@@ -64,6 +67,9 @@ type serving struct {
 	acks  chan uint64    // reports committed, for the writer to acknowledge
 	have  map[Key]uint64 // version the child holds or was sent; greet's, then the writer's
 	blobs bool           // it fetches large bodies itself
+
+	seen  uint64          // the revision of the index that the writer has gone through
+	chart *topology.Chart // by which it did
 }
 
 // Serve runs one session until the stream or ctx ends, and closes conn. It returns nil on an
@@ -73,7 +79,7 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 	defer cancel()
 	defer wire.Bind(ctx, conn)()
 	s.stats.sessions.Add(1)
-	v := &serving{Server: s, conn: wire.NewConn(conn), peer: peer, acks: make(chan uint64, 1), have: map[Key]uint64{}}
+	v := &serving{Server: s, conn: wire.NewSmallConn(conn), peer: peer, acks: make(chan uint64, 1), have: map[Key]uint64{}}
 	err := v.greet()
 	if err == nil {
 		wg := task.Group{Stop: cancel}
@@ -136,8 +142,14 @@ func (v *serving) greet() error {
 // acknowledges its reports.
 func (v *serving) send(ctx context.Context) error {
 	for {
-		changed := v.cfg.Ledger.WatchTopic(TopicDocuments)
-		due, err := v.due()
+		if chart := v.cfg.Tree.Chart(); chart != v.chart { // other documents may concern the child now
+			v.seen, v.chart = 0, chart
+		}
+		list, err := v.index.current(v.cfg.Ledger)
+		if err != nil {
+			return err
+		}
+		due, err := v.due(list.since(v.seen))
 		if err != nil {
 			return err
 		}
@@ -153,8 +165,9 @@ func (v *serving) send(ctx context.Context) error {
 			default:
 			}
 		}
+		v.seen = list.revision
 		select {
-		case <-changed:
+		case <-list.outdated:
 		case through := <-v.acks:
 			if err := v.acknowledge(through); err != nil {
 				return err
@@ -168,9 +181,8 @@ func (v *serving) send(ctx context.Context) error {
 // due picks what the child does not hold and is to have. One that was concerned and is no longer
 // must hear that too, or it would apply the older version for ever.
 // Before a version that may have to wait goes the one that is in force meanwhile.
-func (v *serving) due() (due []*wire.StoredDocument, err error) {
+func (v *serving) due(all []*wire.StoredDocument) (due []*wire.StoredDocument, _ error) {
 	shelf := Store{v.cfg.Ledger, v.cfg.Sealer}
-	all, err := shelf.Documents()
 	for _, d := range all {
 		h := d.GetHeader()
 		held := v.have[KeyOf(h)]
@@ -191,13 +203,13 @@ func (v *serving) due() (due []*wire.StoredDocument, err error) {
 			due = append(due, d)
 		}
 	}
-	return due, err
+	return due, nil
 }
 
 // document sends one document. Its body is read within one transaction: a newer version may
 // let it go meanwhile.
 func (v *serving) document(d *wire.StoredDocument) (err error) {
-	h := d.GetHeader()
+	h := proto.CloneOf(d.GetHeader()) // all sessions share d
 	var body []byte
 	if h.Detached = v.blobs && h.GetBodySize() > wire.DocumentChunkBytes; !h.Detached {
 		if body, err = readBody(v.cfg.Ledger, v.cfg.Sealer, d); err != nil {
