@@ -34,12 +34,14 @@ func (h *Hub) ask(caller context.Context, q *wire.Query, copies Copies) (*Answer
 	}
 	ctx, cancel := context.WithTimeout(caller, time.Duration(q.GetRemainingMs())*time.Millisecond)
 	defer cancel()
-	here, below, err := h.inScope(q)
+	m := newMerge(q, h.cfg.Tree)
+	here, below, err := h.inScope(q, m.only)
 	if err != nil {
 		return nil, err
 	}
+	template := withVia(q, "") // each branch gets a copy, which names only its own sites
+	template.Only = nil
 
-	m := newMerge(q, h.cfg.Tree)
 	var wg task.Group
 	var refused error
 	if here {
@@ -50,7 +52,7 @@ func (h *Hub) ask(caller context.Context, q *wire.Query, copies Copies) (*Answer
 		})
 	}
 	for _, b := range below {
-		wg.Go(func() { m.add(h.askChild(ctx, narrowed(q, b, len(below)), b.child), b.sites, b.child) })
+		wg.Go(func() { m.add(h.askChild(ctx, narrowed(template, m.only, b, len(below)), b.child), b.sites, b.child) })
 	}
 	wg.Wait()
 	if refused != nil && (len(below) == 0 || wire.CodeOf(refused) == wire.CodeQuery) {
@@ -93,10 +95,14 @@ func (h *Hub) askSite(ctx context.Context, q *wire.Query, m *merge) error {
 const rowBytes = 8 << 10
 
 // narrowed is q for one of so many branches. Each gets twice an even share of the budget, for few use theirs.
-func narrowed(q *wire.Query, b branch, branches int) *wire.Query {
+func narrowed(q *wire.Query, only selection, b branch, branches int) *wire.Query {
 	down := withVia(q, "")
 	down.BudgetBytes = min(q.BudgetBytes, max(2*q.BudgetBytes/uint64(branches), uint64(q.Limit)*rowBytes, wire.RecordPayloadBytesMax))
-	down.Only = slices.DeleteFunc(down.Only, func(s string) bool { return !slices.Contains(b.sites, identity.Site(s)) })
+	if len(only) > 0 {
+		for _, site := range b.sites {
+			down.Only = append(down.Only, site.String())
+		}
+	}
 	return down
 }
 
@@ -118,10 +124,10 @@ type branch struct {
 }
 
 // inScope tells whether this site itself is asked, and which children are.
-func (h *Hub) inScope(q *wire.Query) (here bool, below []branch, err error) {
+func (h *Hub) inScope(q *wire.Query, only selection) (here bool, below []branch, err error) {
 	scope := identity.Site(q.GetScope())
 	wanted := func(s identity.Site) bool {
-		return (s == scope || q.GetSubtree() && h.cfg.Tree.Contains(scope, s)) && named(q, s.String())
+		return (s == scope || q.GetSubtree() && h.cfg.Tree.Contains(scope, s)) && only.has(s.String())
 	}
 	if identity.Site(q.GetAsker()) == h.cfg.Site && !h.cfg.Tree.Contains(h.cfg.Site, scope) { // asked here, not by a site above
 		where := "beside"
@@ -152,10 +158,18 @@ func (h *Hub) inScope(q *wire.Query) (here bool, below []branch, err error) {
 	return here, below, nil
 }
 
-// named tells whether a site is among those to which a question is restricted, if it is.
-func named(q *wire.Query, site string) bool {
-	return len(q.GetOnly()) == 0 || slices.Contains(q.GetOnly(), site)
+// selection is the sites to which a question is restricted; empty when it is not.
+type selection map[string]bool
+
+func selectionOf(q *wire.Query) selection {
+	only := make(selection, len(q.GetOnly()))
+	for _, site := range q.GetOnly() {
+		only[site] = true
+	}
+	return only
 }
+
+func (s selection) has(site string) bool { return len(s) == 0 || s[site] }
 
 // search is this site's own part.
 func (h *Hub) search(ctx context.Context, q *wire.Query) (*part, error) {
@@ -264,7 +278,7 @@ func (h *Hub) forward(ctx context.Context, q *wire.Query, via identity.Site, nod
 	hop, cancel := context.WithCancel(ctx)
 	defer cancel()
 	release := wire.Bind(hop, conn)
-	s := newSession(wire.NewConn(conn))
+	s := newSession(wire.NewSmallConn(conn))
 	var wg task.Group
 	wg.Go(func() { _ = s.run(hop) }) // its end shows in the part
 	p := s.ask(ctx, withVia(q, string(via)))

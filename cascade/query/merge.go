@@ -19,6 +19,7 @@ const overBudget = "its rows are larger than its share of the answer: ask it alo
 // merge joins parts into one answer, each when it comes.
 type merge struct {
 	q    *wire.Query
+	only selection
 	tree *topology.Lineage
 
 	mu      sync.Mutex
@@ -39,7 +40,7 @@ type share struct {
 }
 
 func newMerge(q *wire.Query, tree *topology.Lineage) *merge {
-	return &merge{q: q, tree: tree, sites: map[identity.Site]*wire.SiteAnswer{}}
+	return &merge{q: q, only: selectionOf(q), tree: tree, sites: map[identity.Site]*wire.SiteAnswer{}}
 }
 
 // add joins the part of one source. It may speak for itself and for what lies below it, and
@@ -53,12 +54,12 @@ func (m *merge) add(p *part, expected []identity.Site, source identity.Site) {
 func (m *merge) addLocked(p *part, expected []identity.Site, source identity.Site) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.sums != nil && slices.ContainsFunc(p.sites, func(s *wire.SiteAnswer) bool { return s.GetMatched() > 0 && !named(m.q, s.GetSite()) }) {
+	if p.sums != nil && slices.ContainsFunc(p.sites, func(s *wire.SiteAnswer) bool { return s.GetMatched() > 0 && !m.only.has(s.GetSite()) }) {
 		p = newPart(m.q).end(wire.Refused, wire.CodeVersion, source.String()+" cannot count for some of its sites alone: upgrade it")
 	}
 	speaksFor := func(name string) bool { // a backup parent only for the sites that it was asked about, because it carries them now
 		site := identity.Site(name)
-		return (m.tree.Contains(source, site) || m.tree.Carries(source, site) && slices.Contains(expected, site)) && named(m.q, name)
+		return (m.tree.Contains(source, site) || m.tree.Carries(source, site) && slices.Contains(expected, site)) && m.only.has(name)
 	}
 	from, nodes := &share{source: source}, map[string]int{}
 	for _, r := range p.rows {
