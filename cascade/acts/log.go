@@ -36,6 +36,7 @@ type Log struct {
 	Signatures *attest.Service // nil: nothing is signed or verified
 
 	endings wire.Endings
+	index   index
 }
 
 // Draft is an act to be appended.

@@ -67,7 +67,7 @@ func (l *Log) exchange(ctx context.Context, conn net.Conn, peer identity.Site) e
 	defer unbind()
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer wire.Bind(ctx, conn)()
-	s := l.session(wire.NewConn(conn), peer)
+	s := l.session(wire.NewSmallConn(conn), peer)
 	sender := task.Group{Stop: func() { cancel(nil) }}
 	defer sender.Wait()
 	defer cancel(nil)
@@ -134,6 +134,7 @@ func (s *session) send(ctx context.Context, held *wire.LogPlace) error {
 	if err != nil {
 		return err
 	}
+	keys := s.indexKeys()
 	for {
 		changed := s.Ledger.Watch()
 		if s.Lasting {
@@ -144,7 +145,7 @@ func (s *session) send(ctx context.Context, held *wire.LogPlace) error {
 		var due []*wire.StoredAct
 		size, brought := 0, false
 		reached := &wire.LogPlace{Seq: after}
-		if err := s.walk(after, func(seq uint64, a *wire.StoredAct) bool {
+		if err := s.walkFor(keys, after, func(seq uint64, a *wire.StoredAct) bool {
 			if s.concerns(a.GetAct()) && (seq <= began || a.GetVia() != s.peer.String()) {
 				due, size = append(due, a), size+len(a.GetAct().GetBody())
 			}
