@@ -144,14 +144,51 @@ type survey struct {
 	*Service
 	all  []api.TopologySite
 	gone func(site, node string) bool
+
+	// There may be a document for each site, so the status of one does not look at all sites.
+	unheard map[string]bool         // sites that report no policies
+	below   map[identity.Site][]int // by code, the positions in all of those that may be below it
 }
 
 func (d *Service) survey(ctx context.Context) (s survey, err error) {
 	s.Service = d
-	if s.all, err = d.sites(ctx); err == nil {
+	all, err := d.sites(ctx)
+	if err == nil {
 		s.gone, err = d.Departed()
 	}
-	return s, err
+	return s.of(all), err
+}
+
+// of is the survey of some sites.
+func (s survey) of(sites []api.TopologySite) survey {
+	s.all, s.unheard, s.below = sites, map[string]bool{}, map[identity.Site][]int{}
+	chart := s.Tree.Chart()
+	for i, site := range s.all {
+		s.unheard[site.Site] = !reportsPolicies(site)
+		for _, above := range chart.Ancestors(identity.Site(site.Site)) {
+			s.below[above] = append(s.below[above], i)
+		}
+	}
+	return s
+}
+
+// candidates lists, in the order of all, the sites that a document's targets may include.
+func (s survey) candidates(doc *wire.Document) (list []api.TopologySite) {
+	if len(doc.GetTargets()) == 0 {
+		return s.all
+	}
+	var positions []int
+	for _, target := range doc.GetTargets() {
+		if identity.Site(target).Prefix() == "" { // the whole country
+			return s.all
+		}
+		positions = append(positions, s.below[identity.Site(target)]...)
+	}
+	slices.Sort(positions)
+	for _, i := range slices.Compact(positions) {
+		list = append(list, s.all[i])
+	}
+	return list
 }
 
 func (s survey) each(visit func(*issue.Dossier, api.PolicyStatus)) error {
@@ -184,10 +221,7 @@ func (s survey) status(dossier *issue.Dossier) (api.PolicyStatus, error) {
 		out.Versions = append(out.Versions, PolicyOf(v.GetHeader()))
 	}
 	states, err := s.Shelf.States(issue.KeyOf(newest))
-	told, unheard := map[string][]*wire.DocumentState{}, map[string]bool{}
-	for _, site := range s.all {
-		unheard[site.Site] = !reportsPolicies(site)
-	}
+	told := map[string][]*wire.DocumentState{}
 	for _, st := range states {
 		told[st.Site] = append(told[st.Site], st)
 	}
@@ -196,7 +230,7 @@ func (s survey) status(dossier *issue.Dossier) (api.PolicyStatus, error) {
 			continue
 		}
 		word := wordOf(st.State)
-		if st.State == wire.StateApplied && st.Version == newest.Version && expired(newest) && unheard[st.Site] {
+		if st.State == wire.StateApplied && st.Version == newest.Version && expired(newest) && s.unheard[st.Site] {
 			word = "unknown"
 		}
 		out.Nodes = append(out.Nodes, api.PolicyState{Site: st.Site, Node: st.Node, Version: st.Version, State: word, Reason: st.Reason, At: timeOf(st.At)})
@@ -206,7 +240,7 @@ func (s survey) status(dossier *issue.Dossier) (api.PolicyStatus, error) {
 		out.Policy.States[[]string{"pending", word, "ahead"}[1+cmp.Compare(st.Version, newest.Version)]]++
 	}
 	plan := issue.TermsOf(newest).Rollout
-	for _, site := range s.meant(newest, s.all) {
+	for _, site := range s.meant(newest, s.candidates(newest)) {
 		one := reached(site, newest.Version, slices.DeleteFunc(told[site.Site], func(st *wire.DocumentState) bool { return s.gone(st.Site, st.Node) }))
 		explain(&one, site, newest)
 		if plan != nil {
