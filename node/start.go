@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"os"
 	"slices"
+	"sync"
 	"syscall"
 	"time"
 
@@ -108,12 +109,15 @@ func (n *Node) openMonitor() error {
 	return err
 }
 
-// handler is the API with the routes of all modules. The socket and the console each get their own.
+// handler is the API with the routes of all modules. The socket and the console each get their own. It is built for the first request: its schemas
+// are more than half of the heap of an idle node.
 func (n *Node) handler(log *slog.Logger) http.Handler {
-	return api.Handler(api.Core{
+	core := api.Core{
 		Node: status{n}, Site: n.SiteName(), People: n.People, Requests: n.requests(), Recorder: n.Recorder, Rescued: n.rescued,
 		Root: n.CA.Root, SM2: n.CA, Metrics: n.Metrics.Handler(), Reload: n.reload, Directories: n.Config.Console.Directories,
-	}, log, n.routes)
+	}
+	built := sync.OnceValue(func() http.Handler { return api.Handler(core, log, n.routes) })
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { built().ServeHTTP(w, r) })
 }
 
 func (n *Node) openAPI() error {

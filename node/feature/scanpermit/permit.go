@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"golang.org/x/net/idna"
@@ -115,7 +116,10 @@ type target struct {
 }
 
 // hostName wants a letter at the head of the last label, for resolvers read names such as 0x7f.1 as addresses.
-var hostName = regexp.MustCompile(`^([a-z0-9_][a-z0-9_-]{0,62}\.){0,16}[a-z][a-z0-9-]{0,62}$`)
+// It is large once compiled, and most nodes never need it.
+var hostName = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^([a-z0-9_][a-z0-9_-]{0,62}\.){0,16}[a-z][a-z0-9-]{0,62}$`)
+})
 
 // ParseNetwork reads a network or a single address.
 func ParseNetwork(text string) (netip.Prefix, error) {
@@ -136,7 +140,7 @@ func parseTarget(text string) (target, error) {
 	}
 	name, below := strings.CutPrefix(strings.ToLower(strings.TrimSuffix(text, ".")), "*.")
 	name, err := idna.ToASCII(name)
-	if err != nil || !hostName.MatchString(name) {
+	if err != nil || !hostName().MatchString(name) {
 		return target{}, fmt.Errorf("%.80q is no network, address or host name", text)
 	}
 	if below {

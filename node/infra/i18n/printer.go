@@ -53,6 +53,14 @@ func (p Printer) Sprintf(format string, args ...any) string {
 	if p.Language != Chinese {
 		return fmt.Sprintf(format, args...)
 	}
+	return fmt.Sprintf(p.T(format), p.Arguments(args)...)
+}
+
+// Arguments translates those that are errors or durations, for a format that needs no translation. Only an error loads the catalogue.
+func (p Printer) Arguments(args []any) []any {
+	if p.Language != Chinese {
+		return args
+	}
 	translated := slices.Clone(args)
 	for i, a := range args {
 		switch a := a.(type) {
@@ -62,7 +70,7 @@ func (p Printer) Sprintf(format string, args ...any) string {
 			translated[i] = chineseDuration(a)
 		}
 	}
-	return fmt.Sprintf(p.T(format), translated...)
+	return translated
 }
 
 // chineseDuration writes 1h5m0s as 1 小时 5 分钟. Less than a minute keeps its usual unit.
