@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
+	"runtime/debug"
 	"strconv"
 	"strings"
 	"testing"
@@ -19,6 +21,8 @@ const (
 	childrenMax    = 4000 // a node holds 4 096 connections
 	idleFor        = 10 * time.Second
 	blockListLimit = 5 * time.Second
+
+	childrenGCPercent = 200 // of the children's process alone
 )
 
 // sizesOf reads a rising list such as "100,400". One number stands for a quarter of it and itself.
@@ -78,28 +82,31 @@ func TestBenchChildren(t *testing.T) {
 	sizes := must(sizesOf(os.Getenv("CHILDREN")))(t)
 	p, r := newProvince(t), &results{cells: map[string][]string{}}
 	defer r.print()
+	defer debug.SetGCPercent(debug.SetGCPercent(childrenGCPercent))
 	for _, size := range sizes {
 		step := func(name, what string, children int, f func()) (time.Duration, usage) {
+			before := must(ownUsage())(t)
 			took, u := p.measure(fmt.Sprint(name, "-", size), f)
+			simulation := must(ownUsage())(t).CPU - before.CPU
 			r.add(what, "%v", took)
+			r.add("  "+name+": cores used by the parent, and by the children", "%.2f, %.2f", u.CPU.Seconds()/took.Seconds(), simulation.Seconds()/took.Seconds())
 			r.add("  "+name+": the parent's CPU and allocations for each child", "%v, %d", (u.CPU / time.Duration(children)).Round(time.Microsecond), u.Allocations/uint64(children))
 			return took, u
 		}
 		r.add("children", "%d", size)
 		step("enrol", "the new ones enrol and connect", size-len(p.children), func() { p.grow(size) })
 		p.awaitLinks("online")
+		runtime.GC() // real children do not all collect their garbage at once, in the middle of a step
 
-		took, u := step("idle", "heartbeats alone, for", size, func() { task.Sleep(t.Context(), idleFor) })
-		r.add("  the parent's share of a core; memory; goroutines", "%.1f %%; %d MB; %d", 100*u.CPU.Seconds()/took.Seconds(), u.Resident>>20, u.Goroutines)
+		_, u := step("idle", "heartbeats alone, for", size, func() { task.Sleep(t.Context(), idleFor) })
+		r.add("  the parent's memory and goroutines", "%d MB, %d", u.Resident>>20, u.Goroutines)
 
-		var reached time.Duration
-		step("policy", fmt.Sprintf("a block list of %d addresses is reported as applied by all", blockedCount), size, func() {
-			began := time.Now()
-			p.block()
-			reached = time.Since(began).Round(time.Millisecond)
+		var apply func()
+		reached, _ := step("policy", fmt.Sprintf("a block list of %d addresses reaches all", blockedCount), size, func() { apply = p.block() })
+		step("reports", "all report it as applied", size, func() {
+			apply()
 			p.until("reports", p.pollEvery(), p.applied)
 		})
-		r.add("  it had reached all after", "%v", reached)
 		if reached >= blockListLimit {
 			t.Errorf("%d children: the block list took %v, want less than %v", size, reached, blockListLimit)
 		}

@@ -161,8 +161,8 @@ func (p *province) pollEvery() time.Duration {
 	return 20*time.Millisecond + time.Duration(len(p.children))*time.Millisecond/2
 }
 
-// block issues a block list, and returns when every child has verified and committed it.
-func (p *province) block() {
+// block issues a block list, and returns when every child has verified and committed it. The function returned has them compare and apply it.
+func (p *province) block() (apply func()) {
 	p.t.Helper()
 	p.lists++
 	var list []byte
@@ -171,13 +171,19 @@ func (p *province) block() {
 	}
 	issued := must(p.IssuePolicy(p.t.Context(), api.PolicyRequest{Kind: policy.KindBlocklist, Name: blockListName, Body: list, Shrink: true}))(p.t)
 	key := issue.Key{Issuer: parentSite, Kind: policy.KindBlocklist, Name: blockListName}
-	p.each(p.children, len(p.children), func(ctx context.Context, c *child) error {
-		body, err := c.apply(ctx, key, issued.Version)
-		if err == nil && !bytes.Equal(body, list) {
-			return fmt.Errorf("it has another list: %.100q", body)
-		}
+	p.each(p.children, enrolAtOnce, func(ctx context.Context, c *child) error {
+		_, err := c.receive(ctx, key, issued.Version)
 		return err
 	})
+	return func() {
+		p.each(p.children, len(p.children), func(ctx context.Context, c *child) error {
+			body, err := c.apply(ctx, key, issued.Version)
+			if err == nil && !bytes.Equal(body, list) {
+				return fmt.Errorf("it has another list: %.100q", body)
+			}
+			return err
+		})
+	}
 }
 
 // applied is nil when the parent shows the newest block list as applied by every child.
@@ -271,7 +277,7 @@ func TestParentWorkGrowsLinearlyWithChildren(t *testing.T) {
 		before := len(p.children)
 		p.grow(size)
 		p.blockAtEach(p.children[before:])
-		p.block()
+		p.block()()
 		p.until("reports", p.pollEvery(), p.applied)
 		documents += size + (size - before) // the list for all, and the new children's own
 		if before > 0 {

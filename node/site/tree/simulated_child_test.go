@@ -285,13 +285,9 @@ func (c *child) delivered() error {
 	})
 }
 
-// apply waits until the child has verified and committed a version of a policy, reports it as applied, and returns its body.
-func (c *child) apply(ctx context.Context, key issue.Key, version uint64) ([]byte, error) {
+// receive waits until the child has verified and committed a version of a policy.
+func (c *child) receive(ctx context.Context, key issue.Key, version uint64) (*wire.StoredDocument, error) {
 	store := issue.Store{Ledger: c.ledger.Table(schema.TableIssue), Sealer: c.sealer}
-	reporter, err := issue.NewReporter(issue.ReporterConfig{Site: c.site, Node: "n1", Ledger: store.Ledger, Sealer: c.sealer})
-	if err != nil {
-		return nil, err
-	}
 	for {
 		changed := store.Ledger.WatchTopic(issue.TopicDocuments)
 		dossier, err := store.Dossier(key)
@@ -299,8 +295,7 @@ func (c *child) apply(ctx context.Context, key issue.Key, version uint64) ([]byt
 			return nil, err
 		}
 		if held := dossier.Version(version); held != nil {
-			body, err := store.Body(held)
-			return body, errors.Join(err, reporter.Report(ctx, issue.Report{Key: key, Version: version, InForce: version, State: wire.StateApplied, At: time.Now()}))
+			return held, nil
 		}
 		select {
 		case <-changed:
@@ -308,4 +303,19 @@ func (c *child) apply(ctx context.Context, key issue.Key, version uint64) ([]byt
 			return nil, ctx.Err()
 		}
 	}
+}
+
+// apply receives a version of a policy, reports it as applied, and returns its body.
+func (c *child) apply(ctx context.Context, key issue.Key, version uint64) ([]byte, error) {
+	store := issue.Store{Ledger: c.ledger.Table(schema.TableIssue), Sealer: c.sealer}
+	reporter, err := issue.NewReporter(issue.ReporterConfig{Site: c.site, Node: "n1", Ledger: store.Ledger, Sealer: c.sealer})
+	if err != nil {
+		return nil, err
+	}
+	held, err := c.receive(ctx, key, version)
+	if err != nil {
+		return nil, err
+	}
+	body, err := store.Body(held)
+	return body, errors.Join(err, reporter.Report(ctx, issue.Report{Key: key, Version: version, InForce: version, State: wire.StateApplied, At: time.Now()}))
 }
