@@ -66,7 +66,7 @@ func (r *Reader) Line(line []byte, h *logs.Header, hints Hints, e *event.Event) 
 	w.line = end(line)
 	e.Class = event.ClassLog
 	w.peel()
-	p := r.choose(r.packs.set.Load())
+	p := r.choose(r.packs.inUse())
 	h = w.header // that of a relay may have stood before it
 	r.last, w.assumed = p, nil
 	if !h.Time.IsZero() {
@@ -97,7 +97,7 @@ func (r *Reader) AssumedZone() *time.Location { return r.work.assumed }
 
 // Known tells that the last line was read by a pack for its product, not by one that guesses.
 func (r *Reader) Known() bool {
-	return r.last != nil && !slices.Contains(r.packs.set.Load().guesses, r.last)
+	return r.last != nil && !slices.Contains(r.packs.inUse().guesses, r.last)
 }
 
 // Structured tells that the last line was read by a pack for JSON.

@@ -207,15 +207,27 @@ func (s *Set) byProgram(program []byte) []*pack {
 // Packs is where a running node keeps its set: readers take up a new one between two lines.
 type Packs struct{ set atomic.Pointer[Set] }
 
-// NewPacks returns a place that holds a set.
+// NewPacks returns a place that holds a set. Nil stands for the built-in one, here and in Use.
 func NewPacks(s *Set) *Packs {
 	p := &Packs{}
 	p.set.Store(s)
 	return p
 }
 
+// inUse is the set in use. Where that is nil, it is the built-in one, which is compiled when it is first needed.
+func (p *Packs) inUse() *Set {
+	if s := p.set.Load(); s != nil {
+		return s
+	}
+	s, err := builtinSet()
+	if err != nil {
+		panic(fmt.Errorf("the built-in packs: %w", err)) // they are part of the program, and tested
+	}
+	return s
+}
+
 // Has tells whether the set in use has a pack of that name.
-func (p *Packs) Has(name string) bool { return p.set.Load().Has(name) }
+func (p *Packs) Has(name string) bool { return p.inUse().Has(name) }
 
 // Use puts another set in the place of the one in use.
 func (p *Packs) Use(s *Set) { p.set.Store(s) }

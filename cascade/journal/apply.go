@@ -22,6 +22,7 @@ const (
 	KindNote      uint16 = 215 // a record that the ledger makes itself, in the transaction of what it is about
 	KindHalt      uint16 = 216 // the origin signed another head than the one here
 	KindResume    uint16 = 217 // a person lets the lane go on
+	KindGrant     uint16 = 218 // KindVouch for an enrolled child, where this site has granted lives to OriginsMax sites already
 	KindClose     uint16 = 220
 	KindSealed    uint16 = 221
 	KindHeld      uint16 = 222
@@ -36,7 +37,7 @@ const (
 
 // Kinds lists the table's command kinds.
 func Kinds() []uint16 {
-	return []uint16{KindAppend, KindAccept, KindAbove, KindLife, KindVouch, KindNote, KindHalt, KindResume, KindClose, KindSealed, KindHeld, KindDrop, KindExpire, KindShed, KindHold, KindTrim, KindTrimmed}
+	return []uint16{KindAppend, KindAccept, KindAbove, KindLife, KindVouch, KindNote, KindHalt, KindResume, KindGrant, KindClose, KindSealed, KindHeld, KindDrop, KindExpire, KindShed, KindHold, KindTrim, KindTrimmed}
 }
 
 // Table is what a site has of its own records and of those from below. It holds no state itself: all of it lies in the bucket.
@@ -60,8 +61,8 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		return nil, s.applyAbove(c.Body)
 	case KindLife:
 		return s.applyLife(c)
-	case KindVouch:
-		return nil, s.applyVouch(at, c.Body)
+	case KindVouch, KindGrant:
+		return nil, s.applyVouch(at, c.Body, c.Kind == KindGrant)
 	case KindNote:
 		return nil, s.applyNote(c)
 	case KindHalt:

@@ -14,7 +14,7 @@ import (
 const (
 	LivesMax   = 256 // of one origin
 	livesBurst = 8   // of one origin in as many minutes
-	OriginsMax = 256 // whose lives one site has granted
+	OriginsMax = 256 // whose lives one site has granted; not counted at that site itself
 )
 
 // ErrBudget means that a child has used up what it may have.
@@ -63,8 +63,9 @@ func (s store) putLife(v *Signed, at int64) error {
 	return s.put(inLives, lifeKey(v.Origin, v.Epoch, v.Head), append(binary.BigEndian.AppendUint64(nil, uint64(at)), row...))
 }
 
-// mayLive refuses a new life when its origin has too many, or too many have come here at once: it may be tried again.
-func (s store) mayLive(v *Signed, at int64) error {
+// mayLive refuses a new life when its origin has too many, or too many have come here at once: it may be tried again. A child
+// that is enrolled here was invited by a person, so there may be any number of those.
+func (s store) mayLive(v *Signed, at int64, enrolled bool) error {
 	count, lately := 0, 0
 	err := s.lives(v.Origin, func(_ uint32, _ Hash, came int64, _ []byte) bool {
 		if count++; at-came < int64(livesBurst*time.Minute) {
@@ -78,7 +79,7 @@ func (s store) mayLive(v *Signed, at int64) error {
 	if count >= LivesMax || lately >= livesBurst {
 		return fmt.Errorf("%w: %s has %d lives on record, %d of them begun in the last %d minutes", ErrBudget, v.Origin, count, lately, livesBurst)
 	}
-	if count > 0 {
+	if count > 0 || enrolled {
 		return nil
 	}
 	return s.mayParent(v.By)

@@ -176,7 +176,7 @@ func DecodeSigned(b []byte) (*Signed, error) {
 const vouchedPerLane = 16
 
 // applyVouch stores signed statements, each checked by whoever proposed it. Their chains are stored once.
-func (s store) applyVouch(at int64, body []byte) error {
+func (s store) applyVouch(at int64, body []byte, enrolled bool) error {
 	r := reader{b: body}
 	var list []*Signed
 	for n := int(r.u16("statements")); n > 0 && r.err == nil; n-- {
@@ -191,7 +191,7 @@ func (s store) applyVouch(at int64, body []byte) error {
 	}
 	for _, v := range list { // all are looked at before one is written
 		if v.Kind == Granted && s.get(inLives, lifeKey(v.Origin, v.Epoch, v.Head)) == nil {
-			if err := s.mayLive(v, at); err != nil {
+			if err := s.mayLive(v, at, enrolled); err != nil {
 				return err
 			}
 		}

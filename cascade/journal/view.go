@@ -119,7 +119,16 @@ func Lives(b *bbolt.Bucket, origin identity.Site) (list []Life, err error) {
 
 // Admits tells why a life could not be granted now, so that nobody has to propose what will be refused.
 func Admits(b *bbolt.Bucket, grant *Signed, now time.Time) error {
-	return store{b}.mayLive(grant, now.UnixNano())
+	return store{b}.mayLive(grant, now.UnixNano(), false)
+}
+
+// AdmitsChild is Admits for a child that is enrolled at this site. It also returns the kind of command to propose: KindVouch as long as that
+// will do, because earlier releases know no other.
+func AdmitsChild(b *bbolt.Bucket, grant *Signed, now time.Time) (kind uint16, err error) {
+	if Admits(b, grant, now) == nil {
+		return KindVouch, nil
+	}
+	return KindGrant, store{b}.mayLive(grant, now.UnixNano(), true)
 }
 
 // Vouched returns the newest statements of a kind about a lane, the oldest first.

@@ -434,11 +434,17 @@ func (v *serving) life(ctx context.Context, k known, l *wire.Life) (*journal.Sig
 	if err != nil {
 		return nil, err
 	}
-	if err := admits(v.cfg.Ledger, grant); err != nil { // no commit for what is refused anyway
+	kind, err := admits(v.cfg.Ledger, grant, k.Origin == v.peer.Site)
+	if err != nil { // no commit for what is refused anyway
 		return nil, wire.Refuse(wire.CodeBusy, "%w", err)
 	}
-	_, err = v.turn(ctx, ledger.Command{Kind: journal.KindVouch, Body: journal.VouchBody(grant)})
+	_, err = v.turn(ctx, ledger.Command{Kind: kind, Body: journal.VouchBody(grant)})
 	var refusal *ledger.Refusal
+	if errors.As(err, &refusal) && k.Origin == v.peer.Site { // other children may have taken the last places of KindVouch meanwhile
+		if next, refused := admits(v.cfg.Ledger, grant, true); refused == nil && next != kind {
+			_, err = v.turn(ctx, ledger.Command{Kind: next, Body: journal.VouchBody(grant)})
+		}
+	}
 	if errors.As(err, &refusal) {
 		return nil, wire.Refuse(wire.CodeBusy, "%s", refusal.Text)
 	}

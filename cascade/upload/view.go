@@ -149,15 +149,19 @@ func readOwn(l *ledger.Handle) (origin identity.Site, epoch uint32, err error) {
 	return origin, epoch, err
 }
 
-// admits tells why a life cannot be granted now.
-func admits(l *ledger.Handle, grant *journal.Signed) (refused error) {
+// admits returns the kind of command that stores a grant, or why the life cannot be granted now. child says that it is a direct child's own.
+func admits(l *ledger.Handle, grant *journal.Signed, child bool) (kind uint16, refused error) {
 	if err := view(l, "the lives on record", func(b *bbolt.Bucket) error {
-		refused = journal.Admits(b, grant, time.Now())
+		if child {
+			kind, refused = journal.AdmitsChild(b, grant, time.Now())
+		} else {
+			kind, refused = journal.KindVouch, journal.Admits(b, grant, time.Now())
+		}
 		return nil
 	}); err != nil {
-		return err
+		return 0, err
 	}
-	return refused
+	return kind, refused
 }
 
 // readHead returns the newest head of a lane that its origin signed; none when two lives share the lane, since the parent may have the other one.

@@ -30,6 +30,7 @@ func Kinds() []Kind {
 		{215, "journal note", "0.2"},
 		{216, "journal halt", "0.2"},
 		{217, "journal resume", "0.2"},
+		{218, "journal grant", "0.2"},
 		{220, "journal close", "0.2"},
 		{221, "journal sealed", "0.2"},
 		{222, "journal held", "0.2"},

@@ -18,7 +18,7 @@ type MappingPacks struct {
 
 // OpenPacks compiles the packs of this node alone. A pack that is wrong keeps the node from starting: its logs would be read by none.
 func OpenPacks(cfg *config.Config) (*MappingPacks, error) {
-	b := &MappingPacks{}
+	b := &MappingPacks{Packs: normalize.NewPacks(nil)}
 	if cfg.Packs != "" {
 		more, err := normalize.Directory(cfg.Packs)
 		if err != nil {
@@ -26,11 +26,14 @@ func OpenPacks(cfg *config.Config) (*MappingPacks, error) {
 		}
 		b.own = more
 	}
+	if len(b.own) == 0 { // the built-in ones are compiled for the first line
+		return b, nil
+	}
 	set, err := normalize.CompileOverBuiltin(b.own)
 	if err != nil {
 		return nil, fmt.Errorf("packs: %w", err)
 	}
-	b.Packs = normalize.NewPacks(set)
+	b.Packs.Use(set)
 	return b, nil
 }
 
@@ -47,6 +50,12 @@ func (b *MappingPacks) Build(docs []policy.Document) (func(context.Context) (int
 	}
 	if len(refused) > 0 {
 		return nil, refused
+	}
+	if len(sources) == 0 {
+		return func(context.Context) (int, error) {
+			b.Packs.Use(nil)
+			return 0, nil
+		}, nil
 	}
 	set, err := normalize.CompileOverBuiltin(sources)
 	return func(context.Context) (int, error) {
