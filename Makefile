@@ -171,10 +171,11 @@ BENCH_HYPERSCAN := $(CURDIR)/.cache/bench-hyperscan
 bench-burst: ## ten minutes of packets with their events stored: at least 85 % of the speed without (BENCH_PCAP, BENCH_RULES; BENCH_BURST=1m is shorter)
 	BENCH_PCAP=$(BENCH_PCAP) BENCH_RULES=$(BENCH_RULES) BENCH_BURST=$${BENCH_BURST:-10m} go test ./node/siem/sensor -count 1 -timeout 60m -run '^TestBurst$$' -v
 
-bench-packets: ## packets a second on the large capture (built when missing), beside Suricata if SURICATA names it or it is on PATH; writes docs/bench-packets.md
-	@$(MAKE) --no-print-directory debian DEBIAN="libhyperscan-dev tcpreplay wireshark-common python3"
-	CGO_ENABLED=1 go test -c -tags hyperscan -o $(BENCH_HYPERSCAN) ./node/siem/offline/detect
-	BENCH_PCAP=$(BENCH_PCAP) BENCH_HYPERSCAN=$(BENCH_HYPERSCAN) BENCH_WRITE=1 go test ./node/siem/offline/detect -count 1 -timeout 60m -run '^TestBenchPackets$$' -v
+bench-packets: link-pcap ## packets a second on two captures (built when missing), beside Suricata if SURICATA names it or it is on PATH; HYPERSCAN=1 adds that build; writes docs/bench-packets.md
+	@$(MAKE) --no-print-directory debian DEBIAN="tcpreplay wireshark-common python3 $(if $(HYPERSCAN),libhyperscan-dev)"
+	$(if $(HYPERSCAN),CGO_ENABLED=1 go test -c -tags hyperscan -o $(BENCH_HYPERSCAN) ./node/siem/offline/detect)
+	BENCH_PCAP=$(BENCH_PCAP) BENCH_MIX=$(LINK_PCAP) BENCH_HYPERSCAN=$(if $(HYPERSCAN),$(BENCH_HYPERSCAN)) ROUNDS=$(ROUNDS) BENCH_WRITE=1 \
+		$(AS_SHIPPED) ./node/siem/offline/detect -count 1 -timeout 60m -run '^TestBenchPackets$$' -v
 
 protocols: ## write the golden files and docs/protocols.md from the captures
 	go test ./capture/proto/registry -count 1 -update
