@@ -88,6 +88,7 @@ func TestBenchChildren(t *testing.T) {
 			before := must(ownUsage())(t)
 			took, u := p.measure(fmt.Sprint(name, "-", size), f)
 			simulation := must(ownUsage())(t).CPU - before.CPU
+			t.Logf("%d children: %s: %v", size, name, took)
 			r.add(what, "%v", took)
 			r.add("  "+name+": cores used by the parent, and by the children", "%.2f, %.2f", u.CPU.Seconds()/took.Seconds(), simulation.Seconds()/took.Seconds())
 			r.add("  "+name+": the parent's CPU and allocations for each child", "%v, %d", (u.CPU / time.Duration(children)).Round(time.Microsecond), u.Allocations/uint64(children))
