@@ -14,9 +14,11 @@
 // (thresholds by host, bits of hosts) a worker waits until all packets before its own have been judged: Gate. So alerts are those of one
 // worker; only their order between flows may differ. At the end of the input all flush at once, and pass their gates one worker after the other.
 //
+// A worker at its gate leaves a core idle. So a caller that keeps order makes more workers than it has threads (WorkersFor), and lets only that many run (Limit).
+//
 // # Limits
 //
-// A queue holds at most 8 batches of 512 frames or 256 KiB. Nothing is dropped: the source waits, which for files is what one wants. A live
+// There are at most 8 batches for each worker, of 512 frames or 256 KiB. Nothing is dropped: the source waits, which for files is what one wants. A live
 // interface needs no Spread, it has a ring and a worker for each share of the kernel's fanout.
 //
 // Concurrency: Run uses the calling goroutine to read and one goroutine for each worker; when it returns all have ended.

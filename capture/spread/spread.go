@@ -23,7 +23,7 @@ type Worker interface {
 const (
 	batchFrames = 512
 	batchBytes  = 256 << 10
-	queueMax    = 8
+	batchesEach = 8 // for each worker; any of them may have all
 	// WorkersMax bounds the workers of a Spread.
 	WorkersMax = 255
 )
@@ -45,13 +45,15 @@ type share struct {
 
 // Spread parts a source over workers.
 type Spread struct {
-	shares []*share
-	order  order
-	free   chan *batch
-	owner  [1 << 16]uint8 // worker of a pair of addresses, plus one
-	layers [packet.TunnelDepthMax + 2]packet.Packet
-	number uint64
-	loose  bool // see Unordered
+	shares  []*share
+	order   order
+	free    chan *batch
+	batches int            // made so far
+	owner   [1 << 16]uint8 // worker of a pair of addresses, plus one
+	layers  [packet.TunnelDepthMax + 2]packet.Packet
+	number  uint64
+	loose   bool          // see Unordered
+	turns   chan struct{} // one for each worker that runs; nil when all may, see Limit
 }
 
 // New makes a Spread over workers, at least one and at most WorkersMax.
@@ -59,9 +61,9 @@ func New(workers []Worker) (*Spread, error) {
 	if len(workers) == 0 || len(workers) > WorkersMax {
 		return nil, fmt.Errorf("spread over %d workers: want 1 to %d", len(workers), WorkersMax)
 	}
-	s := &Spread{free: make(chan *batch, len(workers)*(queueMax+2))}
+	s := &Spread{free: make(chan *batch, len(workers)*batchesEach)}
 	for _, w := range workers {
-		s.shares = append(s.shares, &share{worker: w, queue: make(chan *batch, queueMax)})
+		s.shares = append(s.shares, &share{worker: w})
 	}
 	s.order.init(len(workers))
 	return s, nil
@@ -70,7 +72,32 @@ func New(workers []Worker) (*Spread, error) {
 // Gate gives the function that worker i calls before it uses what it shares with others. It returns when every other worker is past all packets before the one
 // that worker i is at.
 func (s *Spread) Gate(i int) func() {
-	return func() { s.order.wait(i) }
+	return func() {
+		if s.order.past(i, s.order.at[i].current.Load()) {
+			return
+		}
+		s.pause()
+		s.order.wait(i)
+		s.resume()
+	}
+}
+
+// WorkersFor is how many workers keep so many threads busy although some of them wait at their gates.
+func WorkersFor(threads int) int { return max(threads, min(3*threads, WorkersMax)) }
+
+// Limit lets only so many workers run at a time. One that waits at its gate, or for frames, leaves its turn to another. It is called before Run.
+func (s *Spread) Limit(threads int) { s.turns = make(chan struct{}, max(threads, 1)) }
+
+func (s *Spread) resume() {
+	if s.turns != nil {
+		s.turns <- struct{}{}
+	}
+}
+
+func (s *Spread) pause() {
+	if s.turns != nil {
+		<-s.turns
+	}
 }
 
 // Unordered lets workers pass their gates at once when they end their flows. Callers that give no Gate either have each worker use what it shares as it gets there,
@@ -83,7 +110,7 @@ func (s *Spread) Run(ctx context.Context, src source.Source) error {
 	s.order.start(s.number)
 	var group sync.WaitGroup
 	for i := range s.shares {
-		s.shares[i].queue = make(chan *batch, queueMax)
+		s.shares[i].queue = make(chan *batch, cap(s.free))
 		group.Go(func() { s.work(i) })
 	}
 	err := src.Run(ctx, func(f *source.Frame) error {
@@ -114,7 +141,9 @@ func (s *Spread) flush() {
 			if s.loose {
 				s.order.flushed(i)
 			}
+			s.resume()
 			x.worker.Flush()
+			s.pause()
 			s.order.flushed(i)
 		})
 	}
@@ -143,11 +172,7 @@ func (s *Spread) frame(f *source.Frame) {
 func (s *Spread) add(i int, number uint64, f *source.Frame) {
 	x := s.shares[i]
 	if x.fill == nil {
-		select {
-		case x.fill = <-s.free:
-		default:
-			x.fill = &batch{bytes: make([]byte, 0, batchBytes+1<<16)}
-		}
+		x.fill = s.emptyBatch()
 	}
 	b := x.fill
 	at := len(b.bytes)
@@ -157,30 +182,33 @@ func (s *Spread) add(i int, number uint64, f *source.Frame) {
 	b.numbers = append(b.numbers, number)
 }
 
-// send gives a worker its batch. When its queue is full the others get theirs first: a worker may be waiting for them.
+// send gives a worker its batch. It never waits: a queue has room for all batches.
 func (s *Spread) send(i int) {
 	x := s.shares[i]
 	if x.fill == nil {
 		return
 	}
-	b := x.fill
+	s.order.sent(i, x.fill.numbers)
+	x.queue <- x.fill
 	x.fill = nil
-	s.order.sent(i, b.numbers)
+}
+
+// emptyBatch waits for one if all are in use. Before that every worker gets what there is for it, since the others may be waiting for those frames.
+func (s *Spread) emptyBatch() *batch {
 	select {
-	case x.queue <- b:
-		return
+	case b := <-s.free:
+		return b
 	default:
 	}
-	for k := range s.shares {
-		if y := s.shares[k]; k != i && y.fill != nil {
-			other := y.fill
-			y.fill = nil
-			s.order.sent(k, other.numbers)
-			y.queue <- other
-		}
+	if s.batches < cap(s.free) {
+		s.batches++
+		return &batch{bytes: make([]byte, 0, batchBytes+1<<16)}
 	}
-	s.order.reach(s.number + 1)
-	x.queue <- b
+	for i := range s.shares {
+		s.send(i)
+	}
+	s.order.reach(s.number)
+	return <-s.free
 }
 
 // unsent is the lowest number that no worker has been sent yet.
@@ -198,6 +226,7 @@ func (s *Spread) unsent() uint64 {
 func (s *Spread) work(i int) {
 	x := s.shares[i]
 	for b := range x.queue {
+		s.resume()
 		for k := range b.frames {
 			if n := b.numbers[k]; n > 0 {
 				s.order.begin(i, n)
@@ -207,11 +236,9 @@ func (s *Spread) work(i int) {
 			}
 		}
 		s.order.done(i, b.numbers)
+		s.pause()
 		b.frames, b.numbers, b.bytes = b.frames[:0], b.numbers[:0], b.bytes[:0]
-		select {
-		case s.free <- b:
-		default:
-		}
+		s.free <- b
 	}
 }
 

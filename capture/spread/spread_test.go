@@ -4,9 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"net/netip"
+	"runtime"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -188,6 +191,73 @@ func TestGateKeepsOrder(t *testing.T) {
 				t.Errorf("%d entries, sorted %v", len(shared), slices.IsSorted(shared))
 			}
 		})
+	}
+}
+
+// counting is a worker that notes how many run at once.
+type counting struct {
+	gate          func()
+	running, most *atomic.Int32
+	passed        *[]uint64
+}
+
+func (c *counting) FrameAt(number uint64, _ *source.Frame) {
+	if number%50 == 0 {
+		c.gate()
+		*c.passed = append(*c.passed, number)
+	}
+	if n := c.running.Add(1); n > c.most.Load() {
+		c.most.Store(n)
+	}
+	runtime.Gosched()
+	c.running.Add(-1)
+}
+
+func (*counting) Tick(time.Time) {}
+func (c *counting) Flush()       { c.gate() }
+
+func TestLimitBoundsTheWorkersThatRunAndKeepsOrder(t *testing.T) {
+	src := &frames{}
+	for i := range 20000 {
+		host := byte(i * i % 120 * 2)
+		src.list = append(src.list, udp(host, host+1, 1, 600))
+	}
+	for _, threads := range []int{1, 2} {
+		var running, most atomic.Int32
+		var passed []uint64
+		var workers []spread.Worker
+		for range spread.WorkersFor(threads) {
+			workers = append(workers, &counting{running: &running, most: &most, passed: &passed})
+		}
+		s, err := spread.New(workers)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.Limit(threads)
+		for i, w := range workers {
+			w.(*counting).gate = s.Gate(i)
+		}
+		if err := s.Run(t.Context(), src); err != nil {
+			t.Fatal(err)
+		}
+		if int(most.Load()) > threads || len(passed) != 400 || !slices.IsSorted(passed) {
+			t.Errorf("%d threads: %d workers ran at once; %d passed their gates, sorted %v", threads, most.Load(), len(passed), slices.IsSorted(passed))
+		}
+	}
+}
+
+// A reader that waits for room at one worker must not hold back frames for which that worker waits.
+func TestBurstsToSeveralWorkersDoNotDeadlock(t *testing.T) {
+	rng := rand.New(rand.NewPCG(1, 2))
+	src := &frames{}
+	for len(src.list) < 200_000 {
+		burst := udp(byte(2*rng.IntN(6)), 100, 1, 4)
+		for range 1 + rng.IntN(1<<rng.IntN(14)) {
+			src.list = append(src.list, burst)
+		}
+	}
+	if _, shared := run(t, 6, 97, src); !slices.IsSorted(shared) || len(shared) != len(src.list)/97 {
+		t.Errorf("%d entries, sorted %v", len(shared), slices.IsSorted(shared))
 	}
 }
 

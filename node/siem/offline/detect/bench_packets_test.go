@@ -220,7 +220,7 @@ func newBench(r benchRun, set *signature.Set, out io.Writer) *bench {
 	types, _ := eve.ParseTypes("all")
 	var workers []spread.Worker
 	var gates []*engine.Worker
-	for i := range r.Workers {
+	for i := range lanesFor(r.Workers, r.Unordered) {
 		cfg := (&settings{}).pipeline()
 		cfg.Flow.Worker, cfg.Frames = uint16(i), eng.Frames
 		var insp []pipeline.Inspector
@@ -251,6 +251,7 @@ func newBench(r benchRun, set *signature.Set, out io.Writer) *bench {
 	}
 	if r.Workers > 1 {
 		b.spread, _ = spread.New(workers)
+		b.spread.Limit(r.Workers)
 		if r.Unordered {
 			b.spread.Unordered()
 		} else {

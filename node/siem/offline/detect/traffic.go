@@ -44,8 +44,8 @@ func (j *job) traffic(ctx context.Context) error {
 func (j *job) spread(ctx context.Context, src source.Source) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	lanes := make([]*lane, j.s.workers)
-	workers := make([]spread.Worker, j.s.workers)
+	lanes := make([]*lane, lanesFor(j.s.workers, j.s.unordered))
+	workers := make([]spread.Worker, len(lanes))
 	for i := range lanes {
 		lanes[i] = j.newLane()
 		lanes[i].stop = stop
@@ -55,6 +55,7 @@ func (j *job) spread(ctx context.Context, src source.Source) error {
 	if err != nil {
 		return err
 	}
+	s.Limit(j.s.workers)
 	if j.s.unordered {
 		s.Unordered()
 	} else {
@@ -66,6 +67,14 @@ func (j *job) spread(ctx context.Context, src source.Source) error {
 		return err
 	}
 	return j.problem()
+}
+
+// lanesFor is into how many parts captures are divided for so many threads.
+func lanesFor(threads int, unordered bool) int {
+	if unordered || threads == 1 {
+		return threads
+	}
+	return spread.WorkersFor(threads)
 }
 
 // FrameAt implements spread.Worker.
