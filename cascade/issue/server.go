@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/time/rate"
 	"google.golang.org/protobuf/proto"
 
 	"fengsui/cascade/wire"
@@ -42,14 +43,24 @@ type Server struct {
 	stats struct{ sessions, documents, states atomic.Uint64 }
 	ends  wire.Endings
 	index index
+	pace  *rate.Limiter
 }
+
+// The pace of documents to all children together. Sent to thousands at once, their acknowledgements overflow the socket, and links are taken for dead.
+// Large bodies are not paced here: children fetch those.
+const (
+	paceBytes  = 10 << 20 // a second
+	burstBytes = 1 << 20
+	// headerBytes is counted for each document, whatever its body.
+	headerBytes = 2 << 10
+)
 
 // NewServer returns a Server.
 func NewServer(cfg ServerConfig) (*Server, error) {
 	if cfg.Site == "" || cfg.Ledger == nil || cfg.Sealer == nil || cfg.Logger == nil {
 		return nil, errors.New("issue server: site, ledger, sealer and logger are required")
 	}
-	return &Server{cfg: cfg}, nil
+	return &Server{cfg: cfg, pace: rate.NewLimiter(paceBytes, burstBytes)}, nil
 }
 
 // Stats returns the counters.
@@ -154,6 +165,9 @@ func (v *serving) send(ctx context.Context) error {
 			return err
 		}
 		for _, d := range due {
+			if !task.Sleep(ctx, v.delay(d)) {
+				return nil
+			}
 			if err := v.document(d); err != nil {
 				return err
 			}
@@ -310,4 +324,13 @@ func (v *serving) commit(ctx context.Context, c *wire.CommandStates) error {
 		return wire.Refuse(wire.CodeUnavailable, "cannot commit now")
 	}
 	return nil
+}
+
+// delay takes a document's share of the pace, and returns how long it must wait.
+func (s *Server) delay(d *wire.StoredDocument) time.Duration {
+	size := headerBytes
+	if body := d.GetHeader().GetBodySize(); body <= wire.DocumentChunkBytes {
+		size += int(body)
+	}
+	return s.pace.ReserveN(time.Now(), size).Delay()
 }

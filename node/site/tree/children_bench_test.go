@@ -25,17 +25,17 @@ const (
 	childrenGCPercent = 200 // of the children's process alone
 )
 
-// sizesOf reads a rising list such as "100,400". One number stands for a quarter of it and itself.
+// sizesOf reads a rising list such as "100,400". One number stands for a quarter of it and itself, unless a comma follows.
 func sizesOf(text string) (sizes []int, _ error) {
 	last := 0
-	for i, word := range strings.Split(text, ",") {
+	for i, word := range strings.Split(strings.TrimSuffix(text, ","), ",") {
 		n, err := strconv.Atoi(strings.TrimSpace(word))
 		if err != nil || n <= last || n > childrenMax {
 			return nil, fmt.Errorf("CHILDREN: size %d is %q, want a number from %d to %d", i+1, word, last+1, childrenMax)
 		}
 		sizes, last = append(sizes, n), n
 	}
-	if len(sizes) == 1 && last >= 4 {
+	if !strings.Contains(text, ",") && last >= 4 {
 		return []int{last / 4, last}, nil
 	}
 	return sizes, nil
@@ -102,14 +102,17 @@ func TestBenchChildren(t *testing.T) {
 		_, u := step("idle", "heartbeats alone, for", size, func() { task.Sleep(t.Context(), idleFor) })
 		r.add("  the parent's memory and goroutines", "%d MB, %d", u.Resident>>20, u.Goroutines)
 
-		var apply func()
-		reached, _ := step("policy", fmt.Sprintf("a block list of %d addresses reaches all", blockedCount), size, func() { apply = p.block() })
-		step("reports", "all report it as applied", size, func() {
-			apply()
-			p.until("reports", p.pollEvery(), p.applied)
-		})
-		if reached >= blockListLimit {
-			t.Errorf("%d children: the block list took %v, want less than %v", size, reached, blockListLimit)
+		for _, count := range []int{blockedCount / 10, blockedCount} {
+			var apply func()
+			reached, _ := step(fmt.Sprint("policy", count), fmt.Sprintf("a block list of %d addresses reaches all", count), size, func() { apply = p.block(count) })
+			step(fmt.Sprint("reports", count), fmt.Sprintf("all report the %d as applied", count), size, func() {
+				apply()
+				p.until("reports", p.pollEvery(), p.applied)
+			})
+			if reached >= blockListLimit {
+				t.Errorf("%d children: %d addresses took %v, want less than %v", size, count, reached, blockListLimit)
+			}
+			task.Sleep(t.Context(), idleFor/2) // links that fell silent are dialled again
 		}
 
 		step("query", "a query is answered by all", size, func() { check(t, p.ask()) })

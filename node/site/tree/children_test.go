@@ -162,11 +162,11 @@ func (p *province) pollEvery() time.Duration {
 }
 
 // block issues a block list, and returns when every child has verified and committed it. The function returned has them compare and apply it.
-func (p *province) block() (apply func()) {
+func (p *province) block(count int) (apply func()) {
 	p.t.Helper()
 	p.lists++
 	var list []byte
-	for i := range blockedCount {
+	for i := range count {
 		list = fmt.Appendf(list, "45.%d.%d.%d\n", p.lists, i/100, 2*(i%100)+1)
 	}
 	issued := must(p.IssuePolicy(p.t.Context(), api.PolicyRequest{Kind: policy.KindBlocklist, Name: blockListName, Body: list, Shrink: true}))(p.t)
@@ -277,7 +277,7 @@ func TestParentWorkGrowsLinearlyWithChildren(t *testing.T) {
 		before := len(p.children)
 		p.grow(size)
 		p.blockAtEach(p.children[before:])
-		p.block()()
+		p.block(blockedCount)()
 		p.until("reports", p.pollEvery(), p.applied)
 		documents += size + (size - before) // the list for all, and the new children's own
 		if before > 0 {
