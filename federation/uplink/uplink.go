@@ -217,10 +217,15 @@ func (u *Uplink) round(ctx context.Context, p Parent) (*link.Connection, link.Ta
 	return nil, link.Target{}, errors.Join(errs...)
 }
 
+// soleAddressPatience is how much longer a silent parent is waited for when it has no other node. If it is only busy, handshakes from all its children
+// would keep it so.
+const soleAddressPatience = 2 * time.Second
+
 // hold returns when the connection is of no more use: ended, silent, complained about, or the parent is elsewhere.
 func (u *Uplink) hold(ctx context.Context, conn *link.Connection, target link.Target) {
 	look := time.NewTicker(lookPeriod)
 	defer look.Stop()
+	usable := time.Now()
 	for {
 		select {
 		case <-ctx.Done():
@@ -235,13 +240,16 @@ func (u *Uplink) hold(ctx context.Context, conn *link.Connection, target link.Ta
 				return
 			}
 		case <-look.C:
-			if !conn.Usable() {
+			p := u.cfg.Parent()
+			if conn.Usable() {
+				usable = time.Now()
+			} else if len(p.Addrs) > 1 || time.Since(usable) >= soleAddressPatience {
 				u.mu.Lock()
 				u.avoid = target.Addr
 				u.mu.Unlock()
 				return
 			}
-			if p := u.cfg.Parent(); p.Site != target.Site || !slices.Contains(p.Addrs, target.Addr) {
+			if p.Site != target.Site || !slices.Contains(p.Addrs, target.Addr) {
 				return
 			}
 		}
