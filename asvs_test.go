@@ -69,6 +69,7 @@ func TestNothingTurnsTextIntoCode(t *testing.T) {
 		"analyze/dnswatch/train",
 		"capture/logs/journald",
 		"capture/logs/sqltable/sqltest",
+		"deploy/benchnode", // a benchmark, not part of the program
 		"deploy/faultnet",
 		"deploy/upgrade",
 		"internal/cmd/notice",

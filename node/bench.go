@@ -19,6 +19,7 @@ import (
 	"fengsui/cascade/wire"
 	"fengsui/node/api"
 	"fengsui/node/config"
+	"fengsui/node/infra/resident"
 	"fengsui/node/siem/alertcodec"
 	"fengsui/node/storage/format"
 )
@@ -96,7 +97,7 @@ func BenchLedger(ctx context.Context, b LedgerBenchmark) (*LedgerFigures, error)
 // loaded makes a step count towards the peak of memory.
 func (m *bench) loaded(step func() error) func() error {
 	return func() error {
-		peak, err := peakResident(step)
+		peak, err := resident.Peak(step)
 		m.out.ResidentMost = max(m.out.ResidentMost, peak)
 		return err
 	}
@@ -327,7 +328,7 @@ func (m *bench) fill() (err error) {
 			return err
 		}
 		done += part
-		m.Progress(fmt.Sprintf("  %d records after %v, %d MB resident", done, time.Since(start).Round(time.Second), resident()>>20))
+		m.Progress(fmt.Sprintf("  %d records after %v, %d MB resident", done, time.Since(start).Round(time.Second), resident.Bytes()>>20))
 	}
 	m.out.AppendPerSecond = float64(m.Records) / time.Since(start).Seconds()
 	return nil
@@ -411,7 +412,7 @@ func (m *bench) state() error {
 	}
 	m.out.Snapshot, m.out.SnapshotBytes = time.Since(start).Seconds(), count.n
 	debug.FreeOSMemory()
-	m.out.ResidentBytes = resident()
+	m.out.ResidentBytes = resident.Bytes()
 	return nil
 }
 

@@ -16,6 +16,7 @@ func dataKinds() []dataKind {
 		return dataKind{list: list, fill: fill, shows: shows, varies: true}
 	}
 	return []dataKind{
+		one("role list", "role set {T}-x --right look"),
 		one("group list", "group set {T}-x --role analyst"),
 		one("user list", "user add {T}-x --role duty"),
 		one("visitor list", "visitor admit 440100 --name {T}-x --role analyst --for 8h"),
@@ -56,7 +57,7 @@ func dataKinds() []dataKind {
 		// Lists for which nothing is entered: they must answer as before.
 		one("request list"), one("deferred list"), one("notify list"), one("response devices"), one("response list"), one("honeypot connections"),
 		one("business list"), one("data list"), one("data classes"), one("data alerts"), one("host baseline"), one("updates list"), one("builtin list"),
-		one("capture list"), live("register list", ""), live("risk threats", ""), live("risk paths", ""), one("intel candidates"), one("lesson list"),
+		one("capture list"), live("register list", ""), live("store list", ""), live("risk threats", ""), live("risk paths", ""), one("intel candidates"), one("lesson list"),
 	}
 }
 

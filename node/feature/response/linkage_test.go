@@ -69,7 +69,7 @@ func (s *site) incident(class string, drill bool) (number string, tick func(step
 func TestTheStepsOfAnIntrusionIsolateAndBlock(t *testing.T) {
 	withFirewall(t, func(t *testing.T, s *site) {
 		number, tick := s.incident("后门植入事件", false)
-		refused(t, tick(2), "J2-5.3 (2)")
+		refused(t, tick(2), "J2-5.3 (1)") // the clause of the missing step
 		must(0, tick(1))
 		s.after(time.Second, "")
 		must(0, tick(2))

@@ -9,7 +9,7 @@
 //	open.go, enter.go        writing: entry.go reads an entry, allow.go and role.go say who may enter what
 //	show.go                  reading: it draws on clock.go, form.go, offer.go, task.go and warning.go
 //	index.go, run.go         next moments; chores.go says what falls due
-//	confirm.go, forward.go   who has confirmed; what goes on to units. command.go: who is in charge
+//	warning.go, forward.go   who has confirmed; what goes on to units. command.go: who is in charge
 //	period.go, autoticket.go exercises and summaries; tickets from alerts that nobody takes
 //	share.go                 how much one unit or one county may have
 //	archive.go               closed cases leave the ledger for the vault

@@ -119,7 +119,7 @@ func TestDamageIsFoundNamedAndPutAside(t *testing.T) {
 	if err != nil || found.Days != 3 || found.Parts < 6 || found.Unsigned != 0 || len(found.Damaged)+len(found.Changed) != 0 {
 		t.Fatalf("%+v, %v", found, err)
 	}
-	day := today.Add(-24 * time.Hour).Format(dayForm)
+	day := today.Add(-48 * time.Hour).Format(dayForm) // yesterday is still open for an hour after midnight
 	list, err := parts(dayPath(dir, day))
 	if err != nil {
 		t.Fatal(err)

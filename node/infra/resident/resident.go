@@ -1,4 +1,5 @@
-package node
+// Package resident measures the memory of this process that is in RAM.
+package resident
 
 import (
 	"context"
@@ -19,18 +20,18 @@ func memoryBytes(field string) int64 {
 	return kilobytes << 10
 }
 
-// resident is the memory of this process that is in RAM, mapped files included.
-func resident() int64 { return memoryBytes("VmRSS") }
+// Bytes is the memory of this process that is in RAM, mapped files included.
+func Bytes() int64 { return memoryBytes("VmRSS") }
 
-// peakResident runs work and returns the most memory that was resident meanwhile. The kernel's own peak is exact, but may be from earlier work;
+// Peak runs work and returns the most memory that was resident meanwhile. The kernel's own peak is exact, but may be from earlier work;
 // so there are samples too.
-func peakResident(work func() error) (int64, error) {
+func Peak(work func() error) (int64, error) {
 	earlier, sampled := memoryBytes("VmHWM"), make(chan int64)
 	ctx, stop := context.WithCancel(context.Background())
 	go func() {
-		peak := resident()
+		peak := Bytes()
 		for task.Sleep(ctx, 20*time.Millisecond) {
-			peak = max(peak, resident())
+			peak = max(peak, Bytes())
 		}
 		sampled <- peak
 	}()
