@@ -21,7 +21,7 @@ func TestDatabaseAuditsGiveUserStatementAndServer(t *testing.T) {
 			t.Fatal(err)
 		}
 		var e event.Event
-		read(r, string(samples[0].Raw), "", &e)
+		read(r, samples[0].Raw, "", &e)
 		if got := [3]string{e.Text(event.UserName), e.TextOf("fengsui.db.statement"), e.Text(event.DestinationIP)}; got != want {
 			t.Errorf("%s: got %q, want %q", format, got, want)
 		}

@@ -37,7 +37,7 @@ func TestEachKindOfThreatCountsWhatItsFilterLists(t *testing.T) {
 			listed, drawn := must(o.List(t.Context(), chen, f)), 0
 			for _, bar := range listed.Bars {
 				for _, n := range bar.Levels {
-					drawn += int(n)
+					drawn += n
 				}
 			}
 			if len(listed.Groups) != tally.Count || drawn != tally.Count || c.want != nil && c.want[tally.Value] != tally.Count {
