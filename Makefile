@@ -93,16 +93,17 @@ fmt: $(TOOLS)/gofumpt-$(GOFUMPT_VERSION) ## format all Go files, and the console
 	gofumpt -w $$(git ls-files '*.go' | grep -v '\.pb\.go$$')
 	@$(MAKE) --silent $(NODE_MODULES) && cd $(WEB) && npm run --silent fmt
 
-generate: generate-code surface ## write every generated file: wire messages, names of fields, the public surface, NOTICE
+generate: generate-code surface ## write every generated file: wire messages, names of fields, reference pages, the public surface, NOTICE
 
 .PHONY: generate-code
 generate-code: $(TOOLS)/protoc-gen-go-$(PROTOC_GEN_GO_VERSION)
 	@$(MAKE) --no-print-directory debian DEBIAN="protobuf-compiler libprotobuf-dev"
 	CGO_ENABLED=0 GOFLAGS="$(GOFLAGS) -trimpath" go generate ./...
+	$(GO_RUN) ./internal/cmd/reference
 	$(GO_RUN) ./internal/cmd/notice text > .cache/NOTICE && cp .cache/NOTICE NOTICE
 
 generated: generate-code
-	@git diff --exit-code --stat -- '*.pb.go' '*_gen.go' docs/fields.md NOTICE || { echo "generated files were not current: commit what make generate changed"; exit 1; }
+	@git diff --exit-code --stat -- '*.pb.go' '*_gen.go' docs/fields.md docs/reference NOTICE || { echo "generated files were not current: commit what make generate changed"; exit 1; }
 
 surface: ## only docs/openapi.json and the lists in deploy/surface; refuses to remove a line
 	$(GO_RUN) ./internal/cmd/surface write

@@ -158,6 +158,9 @@ func unknownCommands(tree fs.FS, p manualPage) (problems []string) {
 		lines := strings.Split(strings.ReplaceAll(p.text[m[2]:m[3]], "\\\n", " "), "\n")
 		transcript := slices.ContainsFunc(lines, shellPrompt.MatchString) // its lines without a prompt are output
 		for _, line := range lines {
+			if strings.HasPrefix(p.name, "docs/reference/") && !strings.HasPrefix(line, "  ") {
+				continue // help is prose, and indents its examples
+			}
 			if !transcript || shellPrompt.MatchString(line) {
 				check(m[0], strings.TrimPrefix(line, "# "), false) // "# " may be root's prompt
 			}
@@ -275,6 +278,7 @@ func TestManualCheckersFindMistakes(t *testing.T) {
 			"`fengsui node\nwalk`", "`fengsui help nothing`", block("fengsui node"), block("sudo fengsui node run \\\n  --fast"), block("# fengsui stop"),
 			block("b# for n in 2 3; do echo $n | fengsui node run --json --fast; done"), block("$ x=$(runuser -u fengsui -- fengsui stop)"),
 		}},
+		"examples in help":         {unknownCommands, "docs/reference/x.md", block("fengsui node run. With --fast"), []string{block("    fengsui node run --fast")}},
 		"words":                    {olderWordsInProse, "docs/en/x.md", "`decoy list` [recommended](weakness.md)\n" + block("lane"), []string{"[Decoys](a.md)", "a second\nperson"}},
 		"words outside the manual": {olderWordsInProse, "cascade/DESIGN.md", "a stream (`Lane`)", []string{"a lane"}},
 	} {

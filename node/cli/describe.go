@@ -5,10 +5,13 @@ import (
 	"errors"
 	"flag"
 	"io"
+	"maps"
 	"reflect"
 	"runtime"
+	"slices"
 	"strings"
 
+	"fengsui/node/config"
 	"fengsui/node/module/command"
 )
 
@@ -46,4 +49,44 @@ func declaredFlags(ctx context.Context, c command.Command, environ []string) *co
 		return asked.Flags
 	}
 	return nil
+}
+
+// HelpSection is a task, a first word, a command or a topic of the help.
+type HelpSection struct {
+	Title, Summary string
+	Text           string // as `fengsui help` lays it out
+	Sections       []HelpSection
+}
+
+// Help returns the whole help in one language: the tasks with their first words and commands, and the topics that all commands share.
+func Help(ctx context.Context, lang string) (tasks, shared []HelpSection) {
+	all := commands()
+	for _, g := range nounGroups {
+		task := HelpSection{Title: g.title.In(lang)}
+		for _, n := range g.nouns {
+			word := HelpSection{Title: n.name, Summary: n.in(lang)}
+			for _, c := range all {
+				if strings.HasPrefix(c.Name+" ", n.name+" ") {
+					word.Sections = append(word.Sections, HelpSection{Title: c.Name, Summary: summaryIn(c, lang), Text: fullHelp(ctx, c, lang)})
+				}
+			}
+			task.Sections = append(task.Sections, word)
+		}
+		tasks = append(tasks, task)
+	}
+	for _, name := range slices.Sorted(maps.Keys(topics)) {
+		shared = append(shared, HelpSection{Title: "help " + name, Text: topicIn(name, lang)})
+	}
+	return tasks, shared
+}
+
+// fullHelp is what a command prints for --help, without the first line, which is its summary.
+func fullHelp(ctx context.Context, c command.Command, lang string) string {
+	e := command.Env{Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: io.Discard, Environ: []string{config.EnvLanguage + "=" + lang}}.Begin(ctx, c.Name)
+	_, text, _ := strings.Cut(commandHelp(e, c), "\n\n")
+	var asked command.HelpAsked
+	if errors.As(c.Run(ctx, e, []string{"--help"}), &asked) && asked.More != "" {
+		text += "\n" + asked.More
+	}
+	return text
 }

@@ -60,11 +60,9 @@ func runHelp(_ context.Context, e command.Env, args []string) error {
 	case topic == "":
 		return printText(e, rootHelp(e))
 	case topic == "config":
-		return printConfigHelp(e.Stdout)
-	case topics[topic] != "" && e.Lang() == "zh":
-		return printText(e, helpzh.Of("help")[topic].Body+"\n")
+		return printConfigHelp(e)
 	case topics[topic] != "":
-		return printText(e, topics[topic])
+		return printText(e, topicIn(topic, e.Lang()))
 	}
 	t := newCommandTree()
 	switch node, _, rest := t.find(f.Args); {
@@ -77,6 +75,13 @@ func runHelp(_ context.Context, e command.Env, args []string) error {
 	default:
 		return printCommandHelp(e, *t.of[node], "")
 	}
+}
+
+func topicIn(topic, lang string) string {
+	if lang == "zh" {
+		return helpzh.Of("help")[topic].Body + "\n"
+	}
+	return topics[topic]
 }
 
 func printText(e command.Env, text string) error {
@@ -153,29 +158,38 @@ func bodyIn(c command.Command, lang string) string {
 	return withListedNames(body)
 }
 
+func commandHelp(e command.Env, c command.Command) string {
+	return e.Sprintf("%s: %s\n\nusage: fengsui %s\n\n%s\n", c.Name, summaryIn(c, e.Lang()), strings.TrimSpace(c.Name+" "+c.Args), bodyIn(c, e.Lang()))
+}
+
 // printCommandHelp explains one command, and lists the others of a word that is a noun too.
 func printCommandHelp(e command.Env, c command.Command, more string) error {
-	text := e.Sprintf("%s: %s\n\nusage: fengsui %s\n\n%s\n", c.Name, summaryIn(c, e.Lang()), strings.TrimSpace(c.Name+" "+c.Args), bodyIn(c, e.Lang()))
+	text := commandHelp(e, c)
 	if others := commandsOf(c.Name); len(others) > 0 {
 		text += e.T("\nRelated commands:\n") + commandList(e.Lang(), others)
 	}
 	return printText(e, text+olderNamesNote(e, c.Name)+more)
 }
 
-func printConfigHelp(w io.Writer) error {
-	if _, err := io.WriteString(w, config.Example()); err != nil {
-		return err
+func printConfigHelp(e command.Env) error {
+	chinese := e.Lang() == "zh"
+	text, t := config.Example()+"\n# Variables\n#\n", terminal.NewTable("# variable", "overrides", "meaning")
+	if chinese {
+		text, t = helpzh.Example()+"\n# 环境变量\n#\n", terminal.NewTable("# 变量", "对应的配置项")
 	}
-	t := terminal.NewTable("# variable", "overrides", "meaning")
 	for _, k := range config.Keys() {
-		if k.Env != "" {
+		switch {
+		case k.Env == "":
+		case chinese:
+			t.Row("# "+k.Env, k.Path)
+		default:
 			t.Row("# "+k.Env, k.Path, k.Doc)
 		}
 	}
-	if _, err := io.WriteString(w, "\n# Variables\n#\n"); err != nil {
+	if err := printText(e, text); err != nil {
 		return err
 	}
-	return t.Print(w)
+	return t.Print(e.Stdout)
 }
 
 func versionCommand() command.Command {

@@ -103,3 +103,16 @@ func TestOlderWordsAreFoundOutsideNames(t *testing.T) {
 		}
 	}
 }
+
+func TestConfigurationHelpIsInChinese(t *testing.T) {
+	t.Parallel()
+	var out bytes.Buffer
+	if code := run(t.Context(), []string{"--lang", "zh", "help", "config"}, command.Env{Stdout: &out, Stderr: &out}); code != command.ExitDone {
+		t.Fatalf("exit code %d: %s", code, &out)
+	}
+	for _, want := range []string{"# 站点的显示名称", "\nsite: 440106\n", "\n# FENGSUI_LOG_LEVEL "} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("%q is missing", want)
+		}
+	}
+}

@@ -25,3 +25,9 @@ func Of(noun string) map[string]Entry {
 	}
 	return entries
 }
+
+//go:embed example.yaml
+var example string
+
+// Example is node/config/example.yaml with Chinese comments.
+func Example() string { return example }

@@ -7,14 +7,14 @@ import (
 	"testing"
 )
 
-// TestEveryOptionIsDocumented holds usage text and docs/en/detect.md to the flags there are.
+// TestEveryOptionIsDocumented holds usage text and docs/reference/commands.md to the flags there are.
 func TestEveryOptionIsDocumented(t *testing.T) {
-	text, err := os.ReadFile("../../../../docs/en/detect.md")
+	text, err := os.ReadFile("../../../../docs/reference/commands.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	if !strings.Contains(string(text), strings.TrimSpace(usage)) {
-		t.Error("docs/en/detect.md does not show the usage text as it is printed")
+		t.Error("docs/reference/commands.md does not show the usage text as it is printed")
 	}
 	s := &settings{vars: Pairs{}}
 	var x raw

@@ -1,0 +1,110 @@
+// Command reference writes the pages of docs/reference from the program's help, in English and in Chinese.
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"fengsui/node/cli"
+	"fengsui/node/cli/helpzh"
+	"fengsui/node/config"
+)
+
+const folder = "docs/reference"
+
+// language holds what a page says besides the help.
+type language struct {
+	code, suffix, example        string
+	commands, shared             string
+	configuration, variablesHead string
+}
+
+func languages() []language {
+	return []language{{
+		code: "en", suffix: ".md", example: config.Example(),
+		commands: "# Commands\n\n[中文](commands.zh-CN.md)\n\n`make generate` writes this page from the text that `fengsui COMMAND --help` prints. " +
+			"[The command line](../en/command-line.md) explains what all commands share.\n",
+		shared: "For all commands",
+		configuration: "# Configuration\n\n[中文](configuration.zh-CN.md)\n\n`make generate` writes this page from the text that `fengsui help config` prints. " +
+			"`fengsui config check` checks a file.\n",
+		variablesHead: "| key | environment variable |",
+	}, {
+		code: "zh", suffix: ".zh-CN.md", example: helpzh.Example(),
+		commands: "# 命令参考\n\n[English](commands.md)\n\n本页由 `make generate` 生成，内容与 `fengsui COMMAND --help` 的输出相同。" +
+			"各命令的通用用法见[命令行](../zh/command-line.md)。\n",
+		shared: "通用说明",
+		configuration: "# 配置参考\n\n[English](configuration.md)\n\n本页由 `make generate` 生成，内容与 `fengsui help config` 的输出相同。" +
+			"可用 `fengsui config check` 检查配置文件。\n",
+		variablesHead: "| 配置项 | 环境变量 |",
+	}}
+}
+
+func main() {
+	if err := write(context.Background(), folder); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+}
+
+func write(ctx context.Context, dir string) error {
+	for _, l := range languages() {
+		for name, page := range map[string]string{"commands": commandsPage(ctx, l), "configuration": configurationPage(l)} {
+			if err := os.WriteFile(filepath.Join(dir, name+l.suffix), []byte(page), 0o644); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func commandsPage(ctx context.Context, l language) string {
+	tasks, shared := cli.Help(ctx, l.code)
+	var index, body strings.Builder
+	for _, task := range tasks {
+		fmt.Fprintf(&index, "\n| %s | |\n|---|---|\n", task.Title)
+		fmt.Fprintf(&body, "\n## %s\n", task.Title)
+		for _, word := range task.Sections {
+			fmt.Fprintf(&index, "| [`%s`](#%s) | %s |\n", word.Title, strings.ReplaceAll(word.Sections[0].Title, " ", "-"), word.Summary)
+			for _, c := range word.Sections {
+				fmt.Fprintf(&body, "\n### %s\n%s", c.Title, fenced("text", c.Summary+"\n\n"+c.Text))
+			}
+		}
+	}
+	fmt.Fprintf(&body, "\n## %s\n", l.shared)
+	for _, topic := range shared {
+		fmt.Fprintf(&body, "\n### %s\n%s", topic.Title, fenced("text", topic.Text))
+	}
+	return l.commands + index.String() + body.String()
+}
+
+// topKey finds a key of the top level, with the comment before it.
+var topKey = regexp.MustCompile(`(?m)^(?:#.*\n)*(\w+):`)
+
+func configurationPage(l language) string {
+	var b strings.Builder
+	starts := topKey.FindAllStringSubmatchIndex(l.example, -1)
+	b.WriteString(l.configuration + fenced("yaml", l.example[:starts[0][0]]))
+	for i, m := range starts {
+		key, end := l.example[m[2]:m[3]], len(l.example)
+		if i+1 < len(starts) {
+			end = starts[i+1][0]
+		}
+		fmt.Fprintf(&b, "\n## %s\n%s", key, fenced("yaml", l.example[m[0]:end]))
+		head := "\n" + l.variablesHead + "\n|---|---|\n"
+		for _, k := range config.Keys() {
+			if k.Env != "" && strings.HasPrefix(k.Path+".", key+".") {
+				fmt.Fprintf(&b, "%s| `%s` | `%s` |\n", head, k.Path, k.Env)
+				head = ""
+			}
+		}
+	}
+	return b.String()
+}
+
+func fenced(kind, text string) string {
+	return "\n```" + kind + "\n" + strings.TrimRight(text, "\n") + "\n```\n"
+}
