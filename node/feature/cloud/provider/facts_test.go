@@ -11,7 +11,7 @@ import (
 	"fengsui/analyze/alert"
 )
 
-// Names and codes here are those of the providers' examples and SDK models; docs/en/clouds.md says which.
+// Names and codes here are those of the providers' examples and SDK models; doc.go says which.
 
 func TestFurtherNetworksAndInterfacesAreRead(t *testing.T) {
 	c := always(`{"VpcSet": [{"CidrBlock": "10.0.0.0/16", "AssistantCidrSet": [{"CidrBlock": "192.168.1.0/24", "AssistantType": 0}]}],
