@@ -117,6 +117,9 @@ func TestPrinter(t *testing.T) {
 	if got := zh.Sprintf("want %s", cause); got != "需要文件或目录不存在" {
 		t.Errorf("Chinese: %s", got)
 	}
+	if got := zh.Message(`invalid: 距离 takes a number, not "x"`); got != `无效：距离 须为数字，不能是 "x"` {
+		t.Errorf("the refusal of a case: %s", got)
+	}
 	text := "read yes: no such file or directory"
 	if got := zh.Message(text); got != "读取 yes 失败：文件或目录不存在" {
 		t.Errorf("Message: %s", got)

@@ -86,7 +86,7 @@ func (c *index) translateJoined(text string, at, depth int) string {
 		tail, joint, end = tail[:len(tail)-1], "（", "）"
 	}
 	first, rest := head, c.translate(tail, depth)
-	if joint != "：" || strings.Contains(head, " ") { // one word before a colon names a file, a key or a user
+	if joint != "：" || strings.Contains(head, " ") || head == "invalid" { // any other single word before a colon names a file, a key or a user
 		first = c.translate(head, depth)
 	}
 	if first == head && rest == tail {
