@@ -93,7 +93,13 @@ func TestPlatformsExchangeIncidentsAndWarnings(t *testing.T) {
 		nansha.call(200, "POST /alerts", map[string]any{"batch": 1, "alerts": []thirdparty.ForeignAlert{{Time: time.Now(), Msg: "worm", Severity: 1}}}, nil)
 		var groups triage.Listing
 		operator.call("", "GET /triage/groups", nil, &groups)
-		city.openCase(cases.Opening{Kind: cases.KindIncident, Site: "440100", Groups: []string{string(groups.Groups[0].ID)}})
+		worm := []string{string(groups.Groups[0].ID)}
+		for _, site := range []identity.Site{"", "440115"} {
+			if v := city.awaitCase(city.openCase(cases.Opening{Kind: cases.KindTicket, Site: site, Unit: "档案馆", Groups: worm}), "worm"); v.Site != "440100" {
+				t.Errorf("a ticket from a platform's alerts, with site %q, is of %s", site, v.Site)
+			}
+		}
+		city.openCase(cases.Opening{Kind: cases.KindIncident, Groups: worm})
 		city.openCase(cases.Opening{Kind: cases.KindIncident, Title: "none of its business"})
 		city.enterCase(first.Number, "verified", "level", "III")
 		var incidents []exchange.SharedIncident
@@ -110,8 +116,12 @@ func TestPlatformsExchangeIncidentsAndWarnings(t *testing.T) {
 		})
 		county.awaitCase(city.issueWarning(cases.Opening{Title: "for one county", Targets: []identity.Site{"440106"}}, "-"), "blue")
 		city.issueWarning(cases.Opening{Title: "a drill", Drill: true}, "-")
-		number := city.issueWarning(cases.Opening{Title: "for all"}, "call 13812345678")
+		targeted := city.issueWarning(cases.Opening{Title: "for one platform", Targets: []identity.Site{"440115"}}, "-")
 		var warnings []exchange.SharedWarning
+		if nansha.call(200, "GET /warnings", nil, &warnings); len(warnings) != 1 || warnings[0].Number != targeted {
+			t.Errorf("the platform that a warning names is told %+v", warnings)
+		}
+		number := city.issueWarning(cases.Opening{Title: "for all"}, "call 13812345678")
 		other.call(200, "GET /warnings", nil, &warnings)
 		if told := fmt.Sprint(warnings); len(warnings) != 1 || warnings[0].Number != number || !strings.Contains(told, "138****5678") || strings.Contains(told, "13812345678") {
 			t.Errorf("the platform is warned of %s", told)

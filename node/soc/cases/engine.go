@@ -30,6 +30,7 @@ type Directory interface {
 type Tree struct {
 	Sites      []identity.Site // from this one down
 	Neighbours []identity.Site // the parent and the children
+	Platforms  []identity.Site // this site's third-party platforms: they keep no cases, but fetch its warnings
 }
 
 // Notice is something that people of this site are to be told.

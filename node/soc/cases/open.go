@@ -38,7 +38,10 @@ func (e *Engine) Open(ctx context.Context, who Caller, in Opening) (View, error)
 		first := hops[0]
 		in.Title, in.Source, in.Occurred = cmp.Or(in.Title, first.How), cmp.Or(in.Source, "alert"), cmp.Or(in.Occurred, earliest(first.At, time.Now()))
 		if !in.Kind.descends() {
-			in.Site, in.Address, in.Severity = cmp.Or(in.Site, site), cmp.Or(in.Address, e.ownEnd(site, first)), cmp.Or(in.Severity, first.Level)
+			in.Address, in.Severity = cmp.Or(in.Address, e.ownEnd(site, first)), cmp.Or(in.Severity, first.Level)
+			if in.Site, err = e.handlingSite(cmp.Or(in.Site, site)); err != nil {
+				return View{}, err
+			}
 		}
 	}
 	edition := e.Plans.InForce()
@@ -61,6 +64,21 @@ func (e *Engine) Open(ctx context.Context, who Caller, in Opening) (View, error)
 		return View{}, err
 	}
 	return e.View(ctx, who, number)
+}
+
+// handlingSite returns the lowest site that keeps cases and contains the origin of some alerts, which may be a third-party platform or a site that has left.
+func (e *Engine) handlingSite(origin identity.Site) (identity.Site, error) {
+	if !e.Lineage.Above(e.Log.Site, origin) {
+		return origin, nil
+	}
+	tree, err := e.Tree()
+	lowest := e.Log.Site
+	for _, site := range tree.Sites {
+		if e.Lineage.Contains(site, origin) && e.Lineage.Contains(lowest, site) {
+			lowest = site
+		}
+	}
+	return lowest, err
 }
 
 // claimOf is where a site takes a number: of two nodes that want the same one, the ledger refuses the second.
@@ -165,7 +183,7 @@ func (e *Engine) checkSites(h *head) error {
 		return err
 	}
 	for _, site := range append([]identity.Site{h.Site}, h.Targets...) {
-		if !oneOf(site, tree.Sites...) {
+		if !oneOf(site, tree.Sites...) && !(h.Kind == KindWarning && oneOf(site, tree.Platforms...)) {
 			return invalidf("%.20q is not %s or a site below it", site, e.Log.Site)
 		}
 	}

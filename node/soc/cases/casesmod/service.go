@@ -79,7 +79,7 @@ func (m *Module) caseTree() (t cases.Tree, err error) {
 	platforms, err := m.tree.Platforms.Platforms()
 	foreign := map[identity.Site]bool{}
 	for _, p := range platforms {
-		foreign[p.Site] = true
+		foreign[p.Site], t.Platforms = true, append(t.Platforms, p.Site)
 	}
 	if parent := m.Parent().GetSite(); parent != "" {
 		t.Neighbours = append(t.Neighbours, identity.Site(parent))

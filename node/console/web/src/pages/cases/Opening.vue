@@ -28,8 +28,11 @@ const descends = kind === 'warning' || kind === 'period'
 const sources = kind === 'ticket' ? (['weakness', 'check'] as const) : (['hand', 'unit', 'public', 'department', 'above'] as const)
 const [first] = groups
 
+// Third-party platforms keep no cases, and fetch only the warnings.
+const sites = everySite().filter((s) => !s.foreign)
+const below = childrenOf(tree.root).filter((s) => !s.foreign || kind === 'warning')
 /** The lowest site that all the alerts lie within. */
-const common = pathTo(first?.origin).findLast((s) => groups.every((g) => pathTo(g.origin).includes(s)))
+const common = pathTo(first?.origin).findLast((s) => !s.foreign && groups.every((g) => pathTo(g.origin).includes(s)))
 const o = reactive<Schemas['CaseOpening']>({
   kind,
   drill,
@@ -44,7 +47,6 @@ const o = reactive<Schemas['CaseOpening']>({
 })
 const [into, occurred, from, until, tasks] = [ref(''), ref(''), ref(''), ref(''), ref('')]
 const unsent = keepUnsent([kind, !!drill, o.groups], [toRef(o, 'title'), toRef(o, 'text'), tasks])
-const below = childrenOf(tree.root)
 const targets = ref<string[]>([])
 
 const { data: directory } = useLoad(
@@ -117,10 +119,10 @@ const submit = () =>
             {{ t('cases.ask.informant') }}
             <input v-model.trim="o.informant" name="informant" maxlength="200" autocomplete="off" />
           </label>
-          <label v-if="below.length" class="labelled">
+          <label v-if="sites.length > 1" class="labelled">
             {{ t('cases.ask.site') }}
             <select v-model="o.site" name="site" @change="o.unit = ''">
-              <option v-for="s in everySite()" :key="s.site" :value="s.site">{{ placeOf(s.site) }}</option>
+              <option v-for="s in sites" :key="s.site" :value="s.site">{{ placeOf(s.site) }}</option>
             </select>
           </label>
           <label class="labelled">
