@@ -58,7 +58,7 @@ func (f *Filter) fits(r *Row, tree *topology.Lineage) bool {
 		!r.Opened.Before(f.From) && (f.To.IsZero() || r.Opened.Before(f.To)) &&
 		(f.Group == "" || oneOf(f.Group, r.Groups...)) && oneOf(f.Level, 0, r.Level.Rank) &&
 		anyIn(f.Source, r.SourceIPs) && (anyIn(f.Target, r.TargetIPs) || anyIn(f.Target, []string{r.Address})) &&
-		(f.Asset == "" || strings.Contains(strings.ToLower(strings.Join(r.AssetNames, "\n")), strings.ToLower(f.Asset))) &&
+		(oneOf(f.Asset, "", r.Address) || strings.Contains(strings.ToLower(strings.Join(r.AssetNames, "\n")), strings.ToLower(f.Asset))) &&
 		(f.Text == "" || strings.Contains(strings.ToLower(r.Number+" "+r.Title+" "+r.Unit.Name+" "+r.Address), strings.ToLower(f.Text)))
 }
 

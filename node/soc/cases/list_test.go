@@ -35,6 +35,7 @@ func TestIncidentsAreFilteredByTypeSourceTargetAssetLevelAndState(t *testing.T) 
 			{Filter{Target: "10.0.0.80"}, "[worm]"},
 			{Filter{Target: "10.0.1.0/24"}, "[worm]"},
 			{Filter{Asset: "应用"}, "[rumour shell]"},
+			{Filter{Asset: "10.0.0.80"}, "[worm]"},
 			{Filter{Level: 3}, "[shell]"},
 			{Filter{Level: 4}, "[worm]"},
 			{Filter{State: "closed"}, "[rumour]"},
