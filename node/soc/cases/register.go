@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"fengsui/gmcrypto/identity"
@@ -195,6 +196,10 @@ func (c *course) fillRecord(e *event, fields map[string]string) error {
 		return invalidf("a record takes no form")
 	case old != "" && (c.byID[old] == nil || c.byID[old].origin() != c.here):
 		return invalidf("this site has made no record %q", old)
+	}
+	if typed := fields[r.Expires]; typed != "" {
+		fields = maps.Clone(fields)
+		fields[r.Expires] = storedDate(strings.TrimSpace(typed), c.plan.Zone)
 	}
 	if _, ok := parseMoment(fields[r.Expires], c.plan.Zone); !ok && fields[r.Expires] != "" {
 		return refusal(r.Expires+"要写成 2027-03-31 的样子，没有就空着", r.Expires+" takes a day such as 2027-03-31, or nothing")

@@ -11,7 +11,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
+	"fengsui/analyze/document"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/soc/plan"
 )
@@ -31,6 +33,21 @@ func ParseNetwork(text string) (netip.Prefix, bool) {
 func parseNumber(text string) (float64, bool) {
 	n, err := strconv.ParseFloat(text, 64)
 	return n, err == nil && math.Abs(n) <= 1e12 // also false for NaN
+}
+
+// storedDate returns a date as people write it, such as 2027年3月31日, in the form that every release reads. Other text comes back as it is.
+func storedDate(text string, zone *time.Location) string {
+	if _, ok := parseMoment(text, zone); ok {
+		return text
+	}
+	switch d, err := document.ParseDate(text, zone); {
+	case err != nil || !strings.ContainsAny(text, "-/.年－／．") && len(text) != len("20270331"): // a bare number is no spreadsheet's serial here
+		return text
+	case d.HasClock:
+		return d.Time.In(zone).Format(minuteLayout)
+	default:
+		return d.Time.Format(time.DateOnly)
+	}
 }
 
 func emptyOf(fields map[string]string, names []string) []string {
@@ -88,6 +105,11 @@ func (c *course) applyRules(r *plan.RecordList, e *event) error {
 			return err
 		}
 	}
+	for _, d := range r.Deadlines { // a mistyped year would put the renewal off for good
+		if since, ok := parseMoment(e.Fields[d.After], c.plan.Zone); ok && d.Fill == "" && since.At.After(c.now.Add(clockSlack)) {
+			return invalidf("%s cannot be in the future: %s", d.After, e.Fields[d.After])
+		}
+	}
 	if len(r.Key) == 0 {
 		return nil
 	}
@@ -115,10 +137,12 @@ func (c *course) storeColumn(column plan.Column, e *event) error {
 	}
 	switch column.Kind {
 	case plan.ColumnNumber:
+		v = document.Fold(v)
 		if _, ok := parseNumber(v); !ok {
 			return invalidf("%s takes a number, not %.60q", name, v)
 		}
 	case plan.ColumnDate:
+		v = storedDate(v, c.plan.Zone)
 		if _, ok := parseMoment(v, c.plan.Zone); !ok {
 			return invalidf("%s takes a time such as 2027-03-31 or 2027-03-31 09:30, not %.60q", name, v)
 		}
@@ -127,7 +151,7 @@ func (c *course) storeColumn(column plan.Column, e *event) error {
 			return invalidf("%s takes one of [%s], not %.60q", name, strings.Join(column.Values, ", "), v)
 		}
 	case plan.ColumnAddress:
-		network, ok := ParseNetwork(v)
+		network, ok := ParseNetwork(strings.ReplaceAll(document.Fold(v), "。", "."))
 		if !ok {
 			return invalidf("%s takes an address or a network, not %.60q", name, v)
 		}

@@ -89,7 +89,8 @@ func TestColumnsRefuseWhatTheyDoNotTake(t *testing.T) {
 		backup := []string{"数据", "档案", "备份地点", "西安", "方式", "定时", "距离公里", "500"}
 		for why, pair := range map[string][]string{
 			"takes a number": {"距离公里", "NaN"}, "takes a time": {"上次成功", "昨天"}, "takes one of [实时, 定时]": {"方式", "偶尔"},
-			"takes a unit": {"单位", "无此局"}, "required fields are empty: 备份地点": {"备份地点", " "},
+			"cannot be in the future": {"上次恢复测试", "2000-01-02"},
+			"takes a unit":            {"单位", "无此局"}, "required fields are empty: 备份地点": {"备份地点", " "},
 		} {
 			home.refusesRecord(officer, "backup", withFields(slices.Concat(backup, pair)...), why)
 		}
@@ -98,6 +99,23 @@ func TestColumnsRefuseWhatTheyDoNotTake(t *testing.T) {
 		clash := withFields(backup...)
 		clash.Said = map[string]string{"replaces": home.addRecord("backup", append(backup, "备份地点", "本地")...).Records[0].ID}
 		home.refusesRecord(officer, "backup", clash, "another record has the same")
+	})
+}
+
+func TestColumnsReadWhatAChineseKeyboardTypes(t *testing.T) {
+	inTree(t, func(t *testing.T, _, home *site) {
+		backup := []string{"数据", "档案", "备份地点", "西安", "方式", "定时", "距离公里", "５００"}
+		for typed, stored := range map[string]string{
+			"1999/12/1": "1999-12-01", "1999年12月1日": "1999-12-01", "19991201": "1999-12-01", "１９９９－１２－０１": "1999-12-01", "1999.12.1 9：30": "1999-12-01 09:30",
+		} {
+			got := home.addRecord("backup", append(backup, "上次成功", typed)...).Records[0].Fields
+			is(t, "500 "+stored, got["距离公里"], got["上次成功"])
+		}
+		for _, typed := range []string{"36495", "1/2/1999", "1999年2月30日"} {
+			home.refusesRecord(officer, "backup", withFields(append(backup, "上次成功", typed)...), "takes a time")
+		}
+		got := home.addRecord("admission", "设备", "甲", "类别", "单位设备", "IP地址", "１０。0。0。9", "有效期", "2001年3月1日").Records[0].Fields
+		is(t, "10.0.0.9 2001-03-01", got["IP地址"], got["有效期"])
 	})
 }
 
