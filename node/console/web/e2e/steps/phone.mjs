@@ -136,5 +136,20 @@ export default async function ({ step, person, stranger, open, shot, check, call
     short,
   )
 
+  await step('phone: users and roles fit', async () => {
+    const page = await onPhone('system')
+    await open(page, '/admin/users', '.people .list')
+    assert.ok((await page.locator('.people .list').boundingBox()).width > 380)
+  })
+
+  await step('phone: a periodic report has the whole width', async () => {
+    const page = await onPhone()
+    await open(page, '/reports', 'main')
+    const { id } = await call(page, 'POST', '/reports', { period: new Date().toJSON().slice(0, 10) })
+    await open(page, `/reports/${id}`, '.part')
+    assert.ok((await page.locator('.part').first().boundingBox()).width > 340)
+    await call(page, 'POST', `/reports/${id}/actions`, { action: 'discard' })
+  })
+
   await step('phone: nothing scrolled sideways, and no target was too small', async () => assert.deepEqual(misfits, []), short)
 }

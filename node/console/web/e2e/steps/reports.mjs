@@ -122,4 +122,18 @@ export default async function ({ step, person, open, examine, check, call, settl
     assert.equal(await page.locator('tbody tr').count(), 1)
     await page.locator('.owed', { hasText: / 前/ }).waitFor()
   })
+
+  await step('on a phone a register refuses in Chinese, and does not offer its author the approval', async () => {
+    const page = await person('duty', 'sibling')
+    await page.setViewportSize({ width: 390, height: 844 })
+    await open(page, '/reports/registers/boundary', 'h2.title')
+    assert.ok((await page.locator('.columns > section').boundingBox()).width > 380)
+    await press(page, '登记…')
+    await page.fill('[name=落地路由器]', 'R1')
+    await press(page, '登记')
+    assert.match(await page.textContent('dialog .trouble'), /^[^a-z]*必填项未填写：对方[^a-z]*$/)
+    for (const name of ['对方', '分界接口', '本级负责', '对方负责', '依据']) await page.fill(`[name=${name}]`, '市级')
+    await press(page, '登记')
+    await page.getByRole('cell', { name: '待审批', exact: true }).waitFor()
+  })
 }

@@ -2,6 +2,7 @@
 import { Plus, Table } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { inWordsOfPlan } from './cases/dossier'
 import { listOf } from './office/office'
 import RecordForm from './reports/RecordForm.vue'
 import RecordSums from './reports/RecordSums.vue'
@@ -13,7 +14,7 @@ import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
 import Tabs from '../parts/Tabs.vue'
 import Trouble from '../parts/Trouble.vue'
-import { may } from '../session'
+import { may, session } from '../session'
 import { toast } from '../toast'
 import { tree } from '../tree'
 import { dated } from '../words/time'
@@ -47,7 +48,7 @@ const filled = computed(() => [entry.value?.text, ...Object.values(entry.value?.
 async function save() {
   register.value = await take(
     client.POST('/api/v1/registers/{id}', { params: { path: { id: register.value!.id } }, body: { what: 'register entry', ...entry.value } }),
-  )
+  ).catch(inWordsOfPlan)
   entry.value = undefined
   toast(t('register.added'))
   await all.refresh()
@@ -55,7 +56,7 @@ async function save() {
 const { run: decide, busy: deciding, wrong: declined } = useAction()
 async function approve(r: Schemas['CaseRecord']) {
   const body = { what: 'register entry', said: { replaces: r.id, approves: 'true' } }
-  register.value = await take(client.POST('/api/v1/registers/{id}', { params: { path: { id: register.value!.id } }, body }))
+  register.value = await take(client.POST('/api/v1/registers/{id}', { params: { path: { id: register.value!.id } }, body })).catch(inWordsOfPlan)
 }
 const stated = computed(() => !!register.value?.approval || !!register.value?.records?.some((r) => r.missing || r.expired || r.changes || r.plan))
 const columns = computed(() => [
@@ -125,7 +126,9 @@ const columns = computed(() => [
             <p v-else-if="r.approved">{{ t('register.approved', { who: called(r.approver) }) }}</p>
             <p v-else-if="register.approval" class="inline">
               <span class="warn">{{ t('register.waiting') }}</span>
-              <button v-if="own && may('alerts')" class="link" :disabled="deciding" @click="decide(() => approve(r))">{{ t('register.approve') }}</button>
+              <button v-if="own && may('alerts') && r.who?.name !== session.me?.name" class="link" :disabled="deciding" @click="decide(() => approve(r))">
+                {{ t('register.approve') }}
+              </button>
             </p>
             <a v-if="r.plan" :href="`/api/v1/registers/${register.id}/records/${encodeURIComponent(r.id)}/plan?site=${site}`" download>{{ r.plan }}</a>
             <details v-if="r.changes">
@@ -199,5 +202,17 @@ nav a,
   padding-block: 8px;
   white-space: pre-wrap;
   overflow-wrap: anywhere;
+}
+@media (max-width: 700px) {
+  .columns {
+    grid-template: 25vh minmax(0, 1fr) / minmax(0, 1fr);
+  }
+  nav {
+    border-right: 0;
+    border-bottom: 1px solid var(--line2);
+  }
+  .top {
+    flex-wrap: wrap;
+  }
 }
 </style>

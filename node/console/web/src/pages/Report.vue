@@ -4,6 +4,7 @@ import { computed, ref, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import Counts from './reports/Counts.vue'
+import { periodName } from './reports/periods'
 import Decide from './reports/Decide.vue'
 import Items from './reports/Items.vue'
 import Passage from './reports/Passage.vue'
@@ -102,7 +103,7 @@ async function begin(action: Request['action']) {
         </template>
       </Heading>
       <div :key="report.id" class="columns">
-        <nav class="contents" :aria-label="t('periodic.contents')">
+        <nav class="contents wide-only" :aria-label="t('periodic.contents')">
           <h2 class="region">{{ t('periodic.contents') }}</h2>
           <button v-for="(s, i) in report.sections" :key="s.id" :aria-current="current === s.id" @click="show(s.id)">
             <span class="second">{{ numeral(i) }}</span>
@@ -115,7 +116,7 @@ async function begin(action: Request['action']) {
           </button>
           <h2 v-if="others?.length" class="region">{{ t('periodic.others') }}</h2>
           <RouterLink v-for="r in others" :key="r.id" class="plain" :to="`/reports/${r.id}`">
-            {{ r.id.slice(r.site.length + 1) }}
+            {{ periodName(r.id.slice(r.site.length + 1)) }}
             <span class="note">
               {{ r.state === 'issued' && r.receivers ? t('periodic.read_by', { n: r.receipts ?? 0, all: r.receivers }) : t(`periodic.state.${r.state}`) }}
             </span>
@@ -212,5 +213,13 @@ async function begin(action: Request['action']) {
 .attachment td {
   white-space: pre-wrap;
   overflow-wrap: anywhere;
+}
+@media (max-width: 700px) {
+  .columns {
+    grid-template-columns: minmax(0, 1fr);
+  }
+  .part {
+    margin-inline: 16px;
+  }
 }
 </style>

@@ -181,4 +181,14 @@ td.bad {
   flex: 1;
   border-top: 1px dashed var(--line2);
 }
+@media (max-width: 700px) {
+  .people {
+    display: block;
+    height: auto;
+  }
+  .people > .side {
+    border-top: 1px solid var(--line);
+    border-left: 0;
+  }
+}
 </style>

@@ -7,7 +7,7 @@ import Ask from '../../parts/Ask.vue'
 import DataTable from '../../parts/DataTable.vue'
 import { may, session } from '../../session'
 import { word } from '../../words/node'
-import { filed, listOf } from './people'
+import { filed, listOf, withRightsInWords } from './people'
 import Ticks from './Ticks.vue'
 
 /** The roles that the site has defined itself. Nobody changes one that they hold. */
@@ -34,6 +34,7 @@ function save() {
   return run(() =>
     take(client.POST('/api/v1/roles', { body: { role, rights, description } }))
       .catch(filed)
+      .catch(withRightsInWords)
       .then(close),
   )
 }

@@ -23,3 +23,10 @@ export function filed(e: unknown): undefined {
   if (!(e instanceof Problem) || e.code !== 'second_person') throw e
   toast(why(e))
 }
+
+/** The node names rights by their codes, and a form by their words. */
+export function withRightsInWords(e: unknown): never {
+  if (!(e instanceof Problem) || !e.zh || !e.message.startsWith('the right ')) throw e
+  const detail = e.zh.detail.replace(/ ?\b([a-z]+)\b ?/g, (_, right: string) => `“${word('users.right', right)}”`)
+  throw new Problem(e.code, e.message, e.hint, e.status, { ...e.zh, detail })
+}

@@ -1,5 +1,11 @@
-import { expect, test } from 'vitest'
-import { recent } from './periods'
+import { expect, test, vi } from 'vitest'
+import { periodName, recent } from './periods'
+
+vi.mock('../../words', () => ({ i18n: { global: { t: (key: string) => key, te: (key: string) => key.endsWith('.first') } } }))
+
+test('a report with a purpose is listed by that purpose', () => {
+  expect(['2026-W51', '2026-10-01_2026-10-07_first'].map(periodName)).toEqual(['2026-W51', 'periodic.purpose.first 2026-10-07'])
+})
 
 test('periods are named as the node names them, also at the turn of a year', () => {
   expect(recent('week', '2027-01-04').slice(0, 3)).toEqual(['2027-W01', '2026-W53', '2026-W52'])

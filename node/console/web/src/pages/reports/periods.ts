@@ -1,3 +1,5 @@
+import { i18n } from '../../words'
+
 export const kinds = ['month', 'week', 'half', 'year', 'key'] as const
 export type Kind = (typeof kinds)[number]
 
@@ -18,4 +20,10 @@ export function recent(kind: Kind, today: string): string[] {
     return kind === 'half' ? `${day.getUTCFullYear()}-H${day.getUTCMonth() < 6 ? 1 : 2}` : day.toJSON().slice(0, kind === 'year' ? 4 : 7)
   })
   return [...new Set(names)]
+}
+
+/** A period as a list shows it: one with a purpose, such as 2026-10-01_2026-10-07_first, by that purpose and its last day. */
+export function periodName(period: string): string {
+  const [, last, purpose] = period.split('_')
+  return purpose && i18n.global.te(`periodic.purpose.${purpose}`) ? `${i18n.global.t(`periodic.purpose.${purpose}`)} ${last}` : period
 }

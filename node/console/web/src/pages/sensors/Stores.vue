@@ -50,7 +50,7 @@ const columns = computed(() => [
       </td>
       <td class="number second">{{ c.days ? t('system.days', { n: c.days }) : '—' }}</td>
       <td class="number">
-        <span class="note">{{ c.counted === 'all' ? '' : t(`stores.counted.${c.counted}`) }}</span>
+        <span class="note">{{ c.counted === 'all' ? '' : t(`stores.counted.${c.class === 'vulnerabilities' ? 'unfixed' : c.counted}`) + ' ' }}</span>
         <Lead :to="pageOf(c)">{{ count(c.count) }}</Lead>
       </td>
     </DataTable>

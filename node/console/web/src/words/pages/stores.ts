@@ -30,7 +30,7 @@ export default {
       cluster: ['外部集群', 'External cluster'],
       replicated: ['各节点全量副本', 'A copy on every node'],
     },
-    counted: { day: ['24 小时内', 'in 24 hours'], open: ['未办结', 'open'] },
+    counted: { day: ['24 小时内', 'in 24 hours'], open: ['未办结', 'open'], unfixed: ['待修复', 'open'] },
   },
   coverage: {
     help: ['每个区域至少需要一个正在采集的探针', 'Each area needs a probe that captures'],
