@@ -116,7 +116,7 @@ const (
 	// ReceiptTimeout ends an upload session whose batches are not answered.
 	ReceiptTimeout = 30 * time.Second
 	// HeartbeatEvery is the time between heartbeats, HeartbeatLost the silence after which
-	// a child counts as offline (design §6: marked within 10 s).
+	// a child counts as offline, which must show within 10 s.
 	HeartbeatEvery = 2 * time.Second
 	HeartbeatLost  = 7 * time.Second
 )

@@ -10,7 +10,7 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// Entry layout, big-endian (see DESIGN.md):
+// Entry layout, big-endian; at is in Unix nanoseconds:
 //
 //	0  u8   format, 2
 //	1  u8   reserved, 0

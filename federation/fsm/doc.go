@@ -4,7 +4,7 @@
 // It owns the command envelope and its binary codec, the dispatch of commands to
 // tables, the one transaction per batch in which the data and the index of the last
 // applied log entry are written together, snapshots, restores, and change
-// notification. DESIGN.md in this folder gives the layouts byte by byte, the
+// notification. DESIGN.md in this folder gives the layout of a snapshot, the
 // guarantees and what happens at each crash point.
 //
 // It deliberately does not know what a command means (tables do), who is the leader

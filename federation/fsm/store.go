@@ -30,7 +30,7 @@ type store struct {
 // lockWait is how long opening waits for another process to let go of the file.
 const lockWait = 300 * time.Millisecond
 
-// openStore opens or creates the file and its buckets. See DESIGN.md for the reasons:
+// openStore opens or creates the file and its buckets, with these options:
 //   - every commit is flushed (no NoSync): bbolt pages carry no checksums, so damage from
 //     an unflushed, half-written file could not be noticed;
 //   - the free list is not written (NoFreelistSync): after a backlog has drained it would
