@@ -220,6 +220,8 @@ fuzz: ## every fuzz target for FUZZTIME (20s)
 
 # The console's client is made from the committed OpenAPI document, so the program is compiled once. After a change to the API: make surface.
 console: $(PAGES) ## the console's pages, which the binary embeds
+# The help carries the manual: .manual lists the files that the last build read for it.
+$(PAGES): $(wildcard $(shell cat node/console/dist/.manual 2>/dev/null))
 $(PAGES): $(NODE_MODULES) docs/openapi.json $(shell find $(WEB)/src $(WEB)/public $(WEB)/*.* -type f -not -name schema.d.ts -not -name openapi.json 2>/dev/null)
 	cp docs/openapi.json $(WEB)/openapi.json
 	cd $(WEB) && npm run --silent types && rm -rf ../dist/assets && npm run --silent build

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { computed, defineAsyncComponent } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useOneOf } from '../address'
 import Choice from '../parts/Choice.vue'
@@ -13,9 +13,11 @@ import Spot from '../parts/Spot.vue'
 import { may } from '../session'
 import { tree } from '../tree'
 
-/** What the signs mean, what to do when, the keys, and how to write a query. It comes with the program: a site that is cut off has it too. */
+const Manual = defineAsyncComponent(() => import('./help/Manual.vue'))
+
+/** What the signs mean, what to do when, the keys, how to write a query, and the manual. It comes with the program: a site that is cut off has it too. */
 const { t } = useI18n()
-const topics = ['signs', 'when', 'keys', 'search'] as const
+const topics = ['signs', 'when', 'keys', 'search', 'manual'] as const
 const topic = useOneOf('topic', topics)
 const options = computed(() => topics.map((value) => ({ value, label: t(`help.topic.${value}`) })))
 const roll = (['well', 'well', 'behind', 'offline', 'none'] as const).map((state, i) => ({ code: String(i), name: '', state }))
@@ -57,8 +59,9 @@ const queries = {
       <Choice v-model="topic" :options="options" :label="t('help.title')" />
       <span class="note">{{ t('name') }} {{ tree.status?.version }}</span>
     </div>
-    <p class="second">{{ t(`help.about.${topic}`) }}</p>
-    <dl v-if="topic === 'signs'">
+    <p v-if="topic !== 'manual'" class="second">{{ t(`help.about.${topic}`) }}</p>
+    <Manual v-if="topic === 'manual'" />
+    <dl v-else-if="topic === 'signs'">
       <dt><Fires v-for="level in [4, 3, 2, 1]" :key="level" :severity="level" word /></dt>
       <dd>{{ t('help.signs.fires') }}</dd>
       <dt><Flag v-for="level in [4, 3, 2, 1]" :key="level" :level /></dt>
@@ -112,6 +115,7 @@ const queries = {
 <style scoped>
 .head {
   display: flex;
+  flex-wrap: wrap;
   align-items: center;
   gap: 14px;
   padding: 12px 20px;

@@ -3,7 +3,12 @@ import type { Words } from '..'
 export default {
   help: {
     title: ['帮助', 'Help'],
-    topic: { signs: ['图例', 'Signs'], when: ['常见情形', 'What to do'], keys: ['按键', 'Keys'], search: ['检索条件', 'Queries'] },
+    topic: { signs: ['图例', 'Signs'], when: ['常见情形', 'What to do'], keys: ['按键', 'Keys'], search: ['检索条件', 'Queries'], manual: ['手册', 'Manual'] },
+    manual: {
+      index: ['手册目录', 'Index of the manual'],
+      unknown: ['手册中没有此页。', 'The manual has no such page.'],
+      unread: ['此页加载失败，请刷新页面。', 'This page could not be loaded. Reload it.'],
+    },
     about: {
       signs: [
         '灰色表示正常，彩色表示需要关注。各标记不依赖颜色也可识别。',
