@@ -131,8 +131,8 @@ func (b *Batch) Decode(src []byte) error {
 			b.Add(&e)
 		}
 	}
-	if d.bad || len(d.src) > 0 {
-		return fmt.Errorf("read batch of events at byte %d of %d: %w", len(src)-len(d.src), len(src), errCut)
+	if d.bad || d.at < len(d.src) {
+		return fmt.Errorf("read batch of events at byte %d of %d: %w", d.at, len(src), errCut)
 	}
 	return nil
 }
@@ -140,16 +140,25 @@ func (b *Batch) Decode(src []byte) error {
 // decoder reads numbers and texts until something is not there.
 type decoder struct {
 	src []byte
+	at  int // moving a slice instead would write a pointer for every number
 	bad bool
 }
 
 func (d *decoder) uvarint() uint64 {
-	v, n := binary.Uvarint(d.src)
+	if d.at < len(d.src) && d.src[d.at] < 0x80 {
+		d.at++
+		return uint64(d.src[d.at-1])
+	}
+	return d.longUvarint()
+}
+
+func (d *decoder) longUvarint() uint64 {
+	v, n := binary.Uvarint(d.src[d.at:])
 	if n <= 0 {
-		d.bad, d.src = true, nil
+		d.bad, d.at = true, len(d.src)
 		return 0
 	}
-	d.src = d.src[n:]
+	d.at += n
 	return v
 }
 
@@ -159,27 +168,28 @@ func (d *decoder) varint() int64 {
 }
 
 func (d *decoder) byte() byte {
-	if b := d.bytes(1); b != nil {
-		return b[0]
+	if d.at < len(d.src) {
+		d.at++
+		return d.src[d.at-1]
 	}
+	d.bad = true
 	return 0
 }
 
 func (d *decoder) bytes(n uint64) []byte {
-	if n > uint64(len(d.src)) {
-		d.bad, d.src = true, nil
+	if n > uint64(len(d.src)-d.at) {
+		d.bad, d.at = true, len(d.src)
 		return nil
 	}
-	b := d.src[:n:n]
-	d.src = d.src[n:]
-	return b
+	d.at += int(n)
+	return d.src[d.at-int(n) : d.at : d.at]
 }
 
 // count reads how many things follow, each of which takes at least least bytes.
 func (d *decoder) count(least int) int {
 	n := d.uvarint()
-	if n > uint64(len(d.src)/least) {
-		d.bad, d.src = true, nil
+	if n > uint64((len(d.src)-d.at)/least) {
+		d.bad, d.at = true, len(d.src)
 		return 0
 	}
 	return int(n)
@@ -196,7 +206,7 @@ func (d *decoder) texts() []string {
 func (d *decoder) pick(list []string) string {
 	n := d.uvarint()
 	if n >= uint64(len(list)) {
-		d.bad, d.src = true, nil
+		d.bad, d.at = true, len(d.src)
 		return ""
 	}
 	return list[n]
@@ -207,7 +217,7 @@ func (d *decoder) field(e *Event, fields []string, known []Name) {
 	flags := d.byte()
 	t, r := Type(flags&15), row(flags>>4)
 	if at >= uint64(len(fields)) || t > TypeMAC || r > next || r == next && len(e.fields) == 0 {
-		d.bad, d.src = true, nil
+		d.bad, d.at = true, len(d.src)
 		return
 	}
 	name := known[at]
@@ -218,14 +228,14 @@ func (d *decoder) field(e *Event, fields []string, known []Name) {
 	switch t {
 	case TypeText:
 		if v > TextMax {
-			d.bad, d.src = true, nil
+			d.bad, d.at = true, len(d.src)
 			return
 		}
 		put(e, name, r, d.bytes(v))
 	case TypeIP:
 		b := d.bytes(v)
 		if v != 4 && v != 16 {
-			d.bad, d.src = true, nil
+			d.bad, d.at = true, len(d.src)
 			return
 		}
 		f := Field{name: name, typ: t, row: r, size: uint16(v)}
