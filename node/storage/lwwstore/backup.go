@@ -51,7 +51,8 @@ func (s *Store) importPage(t tables, page [][2][]byte, own map[string]int) error
 	for _, item := range page {
 		p, r := s.unhide(item[0]), row(item[1])
 		last := max(t.log.Sequence(), binary.BigEndian.Uint64(r.number()))
-		if err := errors.Join(s.replace(t, p, t.items.Get(s.hide(p)), r), t.log.SetSequence(last)); err != nil {
+		k := s.hide(p)
+		if err := errors.Join(s.replace(t, p, k, t.items.Get(k), r), t.log.SetSequence(last)); err != nil {
 			return err
 		}
 		if r.live() && p.origin == s.cfg.Site {

@@ -73,8 +73,15 @@ const (
 
 // hide is a place as the file has it. Keys are addresses and names, so they are sealed too: under the site's first key, to be found again.
 func (s *Store) hide(p place) []byte {
-	group := s.cfg.Sealer.BlindIndex("shelf", []byte(p.key[:strings.IndexAny(p.key, separators)+1]))[:groupBytes]
+	group := s.plainGroup()
+	if end := strings.IndexAny(p.key, separators); end >= 0 {
+		group = s.group(p.key[:end+1])
+	}
 	return s.cfg.Sealer.SealAlikeBy(1, append(place{p.shelf, p.origin, ""}.bytes(), group...), []byte(p.key))
+}
+
+func (s *Store) group(prefix string) []byte {
+	return s.cfg.Sealer.BlindIndex("shelf", []byte(prefix))[:groupBytes]
 }
 
 func (s *Store) unhide(k []byte) place {
@@ -202,7 +209,7 @@ func (s *Store) apply(list []entry, from *mark, now time.Time) (left int, err er
 				left++
 				continue
 			}
-			if err := errors.Join(s.replace(t, e.place, old, r), t.putNote(k, n), t.log.SetSequence(next)); err != nil {
+			if err := errors.Join(s.replace(t, e.place, k, old, r), t.putNote(k, n), t.log.SetSequence(next)); err != nil {
 				return nil, err
 			}
 			done = append(done, e)
@@ -253,7 +260,7 @@ func (t tables) add(name []byte, n int64) error {
 	return t.sums.Put(name, binary.AppendVarint(nil, n))
 }
 
-func (s *Store) replace(t tables, p place, old, r row) (err error) {
+func (s *Store) replace(t tables, p place, k []byte, old, r row) (err error) {
 	for _, c := range s.charges(p, old, r) {
 		err = errors.Join(err, t.add([]byte(c.sum), c.amount))
 	}
@@ -261,9 +268,8 @@ func (s *Store) replace(t tables, p place, old, r row) (err error) {
 		err = errors.Join(err, t.log.Delete(old.number()))
 	}
 	if r == nil {
-		return errors.Join(err, t.items.Delete(s.hide(p)), t.putNote(s.hide(p), nil))
+		return errors.Join(err, t.items.Delete(k), t.putNote(k, nil))
 	}
-	k := s.hide(p)
 	return errors.Join(err, t.items.Put(k, r), t.log.Put(r.number(), k))
 }
 
@@ -333,11 +339,12 @@ func (s *Store) sweep(now time.Time) (err error) {
 	var page []place
 	forget := func(t tables) (done []entry, err error) {
 		for _, p := range page {
-			if r := row(t.items.Get(s.hide(p))); over(p, r) { // unless it was written meanwhile
+			k := s.hide(p)
+			if r := row(t.items.Get(k)); over(p, r) { // unless it was written meanwhile
 				if r.live() {
 					done = append(done, entry{place: p, at: r.at()})
 				}
-				err = errors.Join(err, s.replace(t, p, r, nil))
+				err = errors.Join(err, s.replace(t, p, k, r, nil))
 			}
 		}
 		return done, err

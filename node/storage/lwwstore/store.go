@@ -42,6 +42,8 @@ type Store struct {
 	kinds  sync.Map             // of Kind, by name
 	file   atomic.Pointer[file] // nil until something is written
 
+	plainGroup func() []byte // of keys without a separator
+
 	writing  sync.Mutex // held until watchers have been told
 	watchers map[string][]func(entry)
 	closed   bool
@@ -84,6 +86,7 @@ func Open(cfg Config) (*Store, error) {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	s := &Store{cfg: cfg, watchers: map[string][]func(entry){}}
 	s.changed.Store(new(make(chan struct{})))
+	s.plainGroup = sync.OnceValue(func() []byte { return s.group("") })
 	return s, s.reopen()
 }
 
