@@ -1,6 +1,7 @@
 package victorialogs
 
 import (
+	"math/bits"
 	"slices"
 
 	"fengsui/capture/event"
@@ -19,6 +20,7 @@ type rankedName struct {
 type rankedNames struct {
 	byName                                             []rankedName // by event.Name
 	part, words, dataset, sequence, severity, ingested rankedName
+	ranks                                              int // all are below it
 }
 
 // knownColumns is never written.
@@ -39,7 +41,7 @@ var knownColumns = func() *rankedNames {
 	}
 	c := &rankedNames{
 		part: of(columnPart), words: of(logsql.WordsField), dataset: of(columnDataset),
-		sequence: of(columnSequence), severity: of(columnSeverity), ingested: of(columnIngested),
+		sequence: of(columnSequence), severity: of(columnSeverity), ingested: of(columnIngested), ranks: len(sorted) + 1,
 	}
 	for _, name := range names {
 		c.byName = append(c.byName, of(name))
@@ -62,19 +64,20 @@ func (r *rows) end(i int) int {
 	return len(r.bytes)
 }
 
-// sortFields puts the fields of the row in hand into the order of their ranks.
+// sortFields puts the fields of the row in hand into the order of their ranks. A row has no name twice.
 func (r *rows) sortFields() {
-	const placeBits = 16
-	r.order = r.order[:0]
 	for i, s := range r.spans {
-		r.order = append(r.order, s.rank<<placeBits|uint32(i))
+		r.present[s.rank/64] |= 1 << (s.rank % 64)
+		r.spanOf[s.rank] = uint16(i)
 	}
-	slices.Sort(r.order)
 	begin := r.spans[0].from
 	r.scratch = append(r.scratch[:0], r.bytes[begin:]...)
 	at := begin
-	for _, key := range r.order {
-		i := int(key & (1<<placeBits - 1))
-		at += copy(r.bytes[at:], r.scratch[r.spans[i].from-begin:r.end(i)-begin])
+	for word, set := range r.present {
+		for ; set != 0; set &= set - 1 {
+			i := int(r.spanOf[word*64+bits.TrailingZeros64(set)])
+			at += copy(r.bytes[at:], r.scratch[r.spans[i].from-begin:r.end(i)-begin])
+		}
 	}
+	clear(r.present)
 }

@@ -53,7 +53,8 @@ type rows struct {
 	row     uint32
 	own     []string    // names of this row that the dictionary does not know
 	spans   []fieldSpan // the fields of this row
-	order   []uint32
+	present []uint64    // a bit for each rank among them
+	spanOf  []uint16    // by rank
 	scratch []byte
 	cut     bool // something of this row was left out
 	oldest  int64
@@ -67,6 +68,7 @@ func (r *rows) reset(now time.Time, kept time.Duration) {
 	r.oldest, r.newest = now.Add(24*time.Hour-kept).UnixNano(), now.Add(time.Hour).UnixNano()
 	if r.seen == nil {
 		r.seen = make([]uint32, event.Names())
+		r.present, r.spanOf = make([]uint64, knownColumns.ranks/64+1), make([]uint16, knownColumns.ranks)
 	}
 }
 
