@@ -68,7 +68,7 @@ func (m *Module) openCopies() (err error) {
 			logs, alerts := accounts[event.ClassLog], accounts[event.ClassAlert]
 			return logs.Taken - logs.Waiting + alerts.Taken - alerts.Waiting
 		},
-		Hold: victorialogs.FlushInterval + 10*time.Second, Keep: m.Store.Kept(event.ClassLog),
+		Hold: victorialogs.Hold, Keep: m.Store.Kept(event.ClassLog),
 		Wait: m.Config.Store.CopyWait, Off: m.Config.Store.CopyOff, Adopt: m.Config.Store.Adopt, Logger: m.Log.With("part", "log copies"),
 	}
 	if m.Config.Store.External() {

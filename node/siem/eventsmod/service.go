@@ -44,7 +44,7 @@ func (m *Module) openEvents() (err error) {
 	m.Index = alertindex.New(m.records.Reader, m.Store, cfg.Node, m.Store.Kept(event.ClassAlert), log)
 	var refusal *victorialogs.Refusal
 	m.Pump, err = eventstore.New(eventstore.Config{
-		Journal: m.Journal, Engine: &victorialogs.Ordered{Store: m.Store}, Refused: func(err error) bool { return errors.As(err, &refusal) }, Hold: victorialogs.FlushInterval + 10*time.Second, Logger: log,
+		Journal: m.Journal, Engine: &victorialogs.Ordered{Store: m.Store}, Refused: func(err error) bool { return errors.As(err, &refusal) }, Hold: victorialogs.Hold, Logger: log,
 	})
 	return err
 }

@@ -15,7 +15,7 @@ import (
 
 // Times of the pump.
 const (
-	// HoldDefault is how long an engine must have had a batch: its flush interval of 5 s, and 10 more.
+	// HoldDefault is how long an engine must have had a batch for it to be on disk.
 	HoldDefault = 15 * time.Second
 	stretchAge  = 5 * time.Second // batches are let go together, and the position is written as seldom
 	look        = time.Second     // for the death of an engine that gets nothing now

@@ -152,7 +152,11 @@ func (s *Store) Insert(ctx context.Context, c event.Class, b *event.Batch) error
 	if len(r.bytes) == 0 {
 		return nil
 	}
-	if err := to.do(ctx, to.insertPath(), url.Values{"version": {protocol}}, r.bytes); err != nil {
+	form := url.Values{"version": {protocol}}
+	if c == event.ClassAlert && to.proc != nil { // after a crash, the alert index looks for gaps only near the newest alert that it finds
+		form.Set("ordered", "1")
+	}
+	if err := to.do(ctx, to.insertPath(), form, r.bytes); err != nil {
 		to.refused.Add(1)
 		return fmt.Errorf("insert %d events into the store: %w", b.Len(), err)
 	}

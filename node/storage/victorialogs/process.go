@@ -19,12 +19,17 @@ import (
 
 const (
 	socketName = "engine.sock"
-	// FlushInterval is how often the engine writes to disk what it took.
-	FlushInterval = 5 * time.Second
-	readyMax      = 2 * time.Minute  // opening a storage after a crash reads all its parts
-	endMax        = 20 * time.Second // for the engine to write what it holds
-	pauseMin      = 100 * time.Millisecond
-	pauseMax      = 3 * time.Second // so it is back within 5 s of any death
+	// Hold is how long an engine must live on for an inserted row to be on disk. The row waits child.BufferAge for its block, and its part up to two flush
+	// intervals; four seconds are left for writing.
+	Hold          = 15 * time.Second
+	flushInterval = 3 * time.Second
+	// servedFlushInterval is that of a storage node, where a row waits only for the second of the engine's own buffer.
+	servedFlushInterval = 5 * time.Second
+
+	readyMax = 2 * time.Minute  // opening a storage after a crash reads all its parts
+	endMax   = 20 * time.Second // for the engine to write what it holds
+	pauseMin = 100 * time.Millisecond
+	pauseMax = 3 * time.Second // so it is back within 5 s of any death
 )
 
 // process is a storage's engine, started again whenever it ends.
@@ -32,7 +37,8 @@ type process struct {
 	class  class
 	dir    string
 	cfg    Config
-	flags  []string // for the engine, beside those of every storage
+	flags  []string      // for the engine, beside those of every storage
+	flush  time.Duration // how often the engine writes to disk what it took
 	log    *slog.Logger
 	mu     sync.Mutex
 	up     bool
@@ -51,7 +57,7 @@ type process struct {
 }
 
 func newProcess(cfg Config, of class, dir string) *process {
-	return &process{class: of, dir: dir, cfg: cfg, log: cfg.Logger.With("store", of.name), change: make(chan struct{})}
+	return &process{class: of, dir: dir, cfg: cfg, flush: flushInterval, log: cfg.Logger.With("store", of.name), change: make(chan struct{})}
 }
 
 func (p *process) life() uint64 {
@@ -150,7 +156,7 @@ func (p *process) once(ctx context.Context) error {
 		"-retentionPeriod="+strconv.Itoa(int(p.class.kept/time.Hour))+"h",
 		"-futureRetention=2d",
 		"-memory.allowedBytes="+strconv.FormatInt(p.class.memory, 10),
-		"-inmemoryDataFlushInterval="+FlushInterval.String(),
+		"-inmemoryDataFlushInterval="+p.flush.String(),
 		"-storage.minFreeDiskSpaceBytes="+strconv.FormatInt(p.cfg.MinFree, 10),
 		"-defaultMsgValue=-",
 		"-search.maxQueryLen=1MB",

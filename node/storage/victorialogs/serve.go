@@ -22,6 +22,7 @@ import (
 func (s *Store) Serve(ctx context.Context, listener net.Listener, key *tls.Config) error {
 	mux := http.NewServeMux()
 	for _, c := range s.clients {
+		c.proc.flush = servedFlushInterval
 		prefix := "/" + c.class.name
 		mux.Handle(prefix+"/", http.StripPrefix(prefix, cluster.NewServer(&served{RoundTripper: c.http.Transport, process: c.proc})))
 	}

@@ -3,7 +3,6 @@ package child
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -13,8 +12,10 @@ import (
 const (
 	// blockBytes is the size, as logstorage.EstimatedJSONRowLen counts, from which the engine regards a block as full.
 	blockBytes = 2 << 20
-	// bufferAge is how long a row waits for its block to fill. It takes the place of the engine's own buffer, which holds rows as long.
-	bufferAge = time.Second
+	// BufferAge is how long a row waits for its block to fill while nobody searches. It counts toward victorialogs.Hold.
+	BufferAge = 5 * time.Second
+	// searchAge is the age from which a search must find a row. The engine's own buffer holds rows as long.
+	searchAge = time.Second
 	// bufferedMax limits the memory of the rows of all streams together.
 	bufferedMax = 24 << 20
 	chunkBytes  = 32 << 10
@@ -51,34 +52,33 @@ func newBlockBuffer(store func(*logstorage.LogRows), defaultMsg string, age time
 	return b
 }
 
-// add takes the rows of a request. Those before a malformed one stay taken.
-func (b *blockBuffer) add(body []byte) error {
+// add takes the rows of a request. Those before a malformed one stay taken. With ordered, a full block takes the rows of all other streams with it.
+func (b *blockBuffer) add(body []byte, ordered bool) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.closed {
 		return errClosed
 	}
-	now, row := time.Now(), logstorage.GetInsertRow()
-	defer logstorage.PutInsertRow(row)
+	now := time.Now()
 	for n := 0; len(body) > 0; n++ {
-		rest, err := b.read(row, body)
-		if err != nil {
-			return fmt.Errorf("read row %d: %w", n, err)
+		tags, size, rest, ok := measureRow(body, len(b.defaultMsg))
+		if !ok {
+			return fmt.Errorf("read row %d: %w", n, errRow)
 		}
-		s := b.streams[row.StreamTagsCanonical]
+		s := b.streams[string(tags)]
 		if s == nil {
 			s = &streamRows{}
-			b.streams[strings.Clone(row.StreamTagsCanonical)] = s
+			b.streams[string(tags)] = s
 		}
 		if s.size == 0 {
 			s.since = now
 		}
 		b.keep(s, body[:len(body)-len(rest)])
-		if s.size += logstorage.EstimatedJSONRowLen(row.Fields); s.size >= blockBytes {
+		if s.size += size; s.size >= blockBytes {
 			b.write(s)
 			s.busy = true
 		}
-		if b.buffered > bufferedMax {
+		if b.buffered > bufferedMax || ordered && s.size == 0 {
 			b.flushLocked(func(*streamRows) bool { return true })
 		}
 		if b.timer == nil {
@@ -89,15 +89,16 @@ func (b *blockBuffer) add(body []byte) error {
 	return nil
 }
 
-// read decodes the first row of src. It adds the default message in front, where the engine sorts it; the engine would add it at the end.
-func (b *blockBuffer) read(row *logstorage.InsertRow, src []byte) (rest []byte, err error) {
-	if rest, err = row.UnmarshalInplace(src); err != nil {
-		return nil, err
+// read decodes the first row of src, which measureRow has accepted. It adds the default message in front, where the engine sorts it; the engine would add it at the end.
+func (b *blockBuffer) read(row *logstorage.InsertRow, src []byte) (rest []byte) {
+	rest, err := row.UnmarshalInplace(src)
+	if err != nil {
+		panic(fmt.Errorf("decode a buffered row: %w", err))
 	}
-	if !slices.ContainsFunc(row.Fields, func(f logstorage.Field) bool { return f.Name == "_msg" || f.Name == "" }) {
+	if !slices.ContainsFunc(row.Fields, func(f logstorage.Field) bool { return f.Name == messageName || f.Name == "" }) {
 		row.Fields = slices.Insert(row.Fields, 0, logstorage.Field{Value: b.defaultMsg})
 	}
-	return rest, nil
+	return rest
 }
 
 // keep copies an encoded row. A row never spans two chunks.
@@ -124,7 +125,7 @@ func (b *blockBuffer) write(streams ...*streamRows) {
 	for _, s := range streams {
 		for _, chunk := range s.chunks {
 			for rest := chunk; len(rest) > 0; {
-				rest, _ = b.read(&b.row, rest) // add has read it once
+				rest = b.read(&b.row, rest)
 				rows.MustAddInsertRow(&b.row)
 			}
 			if b.buffered -= cap(chunk); cap(chunk) == chunkBytes {
@@ -159,18 +160,30 @@ func (b *blockBuffer) flushLocked(chosen func(*streamRows) bool) {
 	}
 }
 
-// expire writes the rows that have waited long enough, and with them those of the other quiet streams, so that these make few parts.
+// flushOldLocked writes the streams with a row of that age, and with them the other quiet streams, so that these make few parts.
+func (b *blockBuffer) flushOldLocked(now time.Time, age time.Duration) {
+	due := func(s *streamRows) bool { return now.Sub(s.since) >= age }
+	for _, s := range b.streams {
+		if due(s) {
+			b.flushLocked(func(s *streamRows) bool { return due(s) || !s.busy })
+			return
+		}
+	}
+}
+
+// beforeSearch makes the rows searchable that are searchAge old. However many search, a stream gets no more than one short block in that time.
+func (b *blockBuffer) beforeSearch() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.flushOldLocked(time.Now(), searchAge)
+}
+
+// expire writes the rows that have waited long enough.
 func (b *blockBuffer) expire() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	now := time.Now()
-	due := func(s *streamRows) bool { return now.Sub(s.since) >= b.age }
-	for _, s := range b.streams {
-		if due(s) {
-			b.flushLocked(func(s *streamRows) bool { return due(s) || !s.busy })
-			break
-		}
-	}
+	b.flushOldLocked(now, b.age)
 	if len(b.streams) == 0 {
 		if b.rows != nil {
 			logstorage.PutLogRows(b.rows)

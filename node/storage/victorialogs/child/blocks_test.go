@@ -3,6 +3,8 @@ package child
 import (
 	"errors"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"slices"
 	"strconv"
 	"strings"
@@ -52,9 +54,9 @@ func appendRow(body []byte, stream string, number, size int) []byte {
 func TestBusyStreamsAreStoredInFullBlocks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log partLog
-		b := newBlockBuffer(log.store, "-", bufferAge)
+		b := newBlockBuffer(log.store, "-", BufferAge)
 		var want []string
-		for request := range 30 { // three seconds
+		for request := range 30 { // three times BufferAge
 			var body []byte
 			for i := range 100 {
 				stream, size := []string{"flow", "dns"}[i%2], 10_000
@@ -64,11 +66,11 @@ func TestBusyStreamsAreStoredInFullBlocks(t *testing.T) {
 				body = appendRow(body, stream, request*100+i, size)
 				want = append(want, fmt.Sprint("- ", stream, " ", request*100+i))
 			}
-			if err := b.add(body); err != nil {
+			if err := b.add(body, false); err != nil {
 				t.Fatal(err)
 			}
 			clear(body) // the caller's again
-			<-time.After(bufferAge / 10)
+			<-time.After(BufferAge / 10)
 		}
 		synctest.Wait()
 		rare := 0
@@ -83,14 +85,14 @@ func TestBusyStreamsAreStoredInFullBlocks(t *testing.T) {
 			}
 		}
 		if rare < 2 || rare > 3 {
-			t.Errorf("the quiet stream is in %d parts, want one a second", rare)
+			t.Errorf("the quiet stream is in %d parts, want one in each BufferAge", rare)
 		}
 		b.close()
 		slices.Sort(want)
 		if slices.Sort(log.rows); !slices.Equal(log.rows, want) {
 			t.Errorf("%d rows were stored, of %d, or others", len(log.rows), len(want))
 		}
-		if err := b.add(appendRow(nil, "flow", 1, 1)); !errors.Is(err, errClosed) || b.buffered != 0 {
+		if err := b.add(appendRow(nil, "flow", 1, 1), false); !errors.Is(err, errClosed) || b.buffered != 0 {
 			t.Errorf("after close: %v, %d bytes held", err, b.buffered)
 		}
 	})
@@ -99,10 +101,10 @@ func TestBusyStreamsAreStoredInFullBlocks(t *testing.T) {
 func TestNoRowWaitsLongerThanTheBufferAge(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log partLog
-		b := newBlockBuffer(log.store, "-", bufferAge)
+		b := newBlockBuffer(log.store, "-", BufferAge)
 		add := func(stream string, sizes ...int) {
 			for _, size := range sizes {
-				if err := b.add(appendRow(nil, stream, 1, size)); err != nil {
+				if err := b.add(appendRow(nil, stream, 1, size), false); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -116,17 +118,57 @@ func TestNoRowWaitsLongerThanTheBufferAge(t *testing.T) {
 			}
 		}
 		add("quiet", 1)
-		after(bufferAge/2, 0)
+		after(BufferAge/2, 0)
 		add("busy", blockBytes/2, blockBytes/2, 1)
 		after(0, 2)
-		after(bufferAge/2, 3)
-		after(bufferAge/2, 4)
+		after(BufferAge/2, 3)
+		after(BufferAge/2, 4)
 		add("quiet", 1) // the timer had stopped
-		after(bufferAge, 5)
+		after(BufferAge, 5)
 		add("quiet", 1)
 		b.flush()
 		after(0, 6)
 	})
+}
+
+func TestASearchFindsRowsThatAreASecondOld(t *testing.T) {
+	for _, path := range []string{"/select/logsql/query", "/select/logsql/hits", "/internal/select/query"} {
+		synctest.Test(t, func(t *testing.T) {
+			var log partLog
+			b := newBlockBuffer(log.store, "-", BufferAge)
+			defer b.close()
+			found := 0
+			h := withBlocks(b, http.HandlerFunc(func(http.ResponseWriter, *http.Request) { _, found = log.counts() }))
+			ask := func(path string, want int) {
+				t.Helper()
+				if h.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest(http.MethodPost, path, nil)); found != want {
+					t.Errorf("%s found %d rows, want %d", path, found, want)
+				}
+			}
+			if err := b.add(appendRow(nil, "flow", 1, 1), false); err != nil {
+				t.Fatal(err)
+			}
+			ask(path, 0)
+			<-time.After(time.Second)
+			ask("/metrics", 0)
+			ask(path, 1)
+		})
+	}
+}
+
+func TestAnOrderedFullBlockOvertakesNoRow(t *testing.T) {
+	for ordered, want := range map[bool]int{false: 2, true: 3} {
+		var log partLog
+		b := newBlockBuffer(log.store, "-", time.Hour)
+		body := appendRow(appendRow(appendRow(nil, "quiet", 1, 1), "busy", 2, blockBytes/2), "busy", 3, blockBytes/2)
+		if err := b.add(appendRow(body, "quiet", 4, 1), ordered); err != nil {
+			t.Fatal(err)
+		}
+		if _, rows := log.counts(); rows != want {
+			t.Errorf("ordered %t: %d rows stored, want %d", ordered, rows, want)
+		}
+		b.close()
+	}
 }
 
 func TestManyStreamsStayWithinTheMemoryLimit(t *testing.T) {
@@ -134,7 +176,7 @@ func TestManyStreamsStayWithinTheMemoryLimit(t *testing.T) {
 	b := newBlockBuffer(log.store, "-", time.Hour)
 	const streams = 2 * bufferedMax / chunkBytes
 	for i := range streams {
-		if err := b.add(appendRow(nil, strconv.Itoa(i), i, 1)); err != nil || b.buffered > bufferedMax {
+		if err := b.add(appendRow(nil, strconv.Itoa(i), i, 1), false); err != nil || b.buffered > bufferedMax {
 			t.Fatalf("stream %d: %v, %d bytes held", i, err, b.buffered)
 		}
 	}
@@ -148,7 +190,7 @@ func TestAMalformedRowIsRefusedByNumber(t *testing.T) {
 	var log partLog
 	b := newBlockBuffer(log.store, "-", time.Hour)
 	body := appendRow(appendRow(nil, "flow", 1, 10), "flow", 2, 10)
-	if err := b.add(body[:len(body)-1]); err == nil || !strings.Contains(err.Error(), "row 1") {
+	if err := b.add(body[:len(body)-1], false); err == nil || !strings.Contains(err.Error(), "row 1") {
 		t.Errorf("a request that is cut off: %v", err)
 	}
 	b.close()

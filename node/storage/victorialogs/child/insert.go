@@ -22,12 +22,14 @@ var errClosed = errors.New("the engine is stopping")
 func withBlocks(blocks *blockBuffer, engine http.Handler) http.Handler {
 	insert := insertHandler(blocks)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path == "/insert/blocks" {
+		switch path := r.URL.Path; {
+		case path == "/insert/blocks":
 			insert(w, r)
 			return
-		}
-		if strings.HasPrefix(r.URL.Path, "/internal/force_") || strings.HasPrefix(r.URL.Path, "/internal/partition/") {
+		case strings.HasPrefix(path, "/internal/force_"), strings.HasPrefix(path, "/internal/partition/"):
 			blocks.flush()
+		case strings.Contains(path, "/select/"):
+			blocks.beforeSearch()
 		}
 		engine.ServeHTTP(w, r)
 	})
@@ -47,7 +49,7 @@ func insertHandler(blocks *blockBuffer) http.HandlerFunc {
 		body.Grow(int(min(max(r.ContentLength, 0), requestMax)) + bytes.MinRead)
 		_, err := body.ReadFrom(http.MaxBytesReader(w, r.Body, requestMax))
 		if err == nil {
-			err = blocks.add(body.Bytes())
+			err = blocks.add(body.Bytes(), r.URL.Query().Has("ordered"))
 		}
 		switch {
 		case errors.Is(err, errClosed):

@@ -48,7 +48,7 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 		internalselect.Init()
 	}
 	ended := make(chan error, 1)
-	blocks := newBlockBuffer(storePart, *insertutil.DefaultMsgValue, bufferAge)
+	blocks := newBlockBuffer(storePart, *insertutil.DefaultMsgValue, BufferAge)
 	defer blocks.close()
 	server.Handler = withBlocks(blocks, server.Handler)
 	go func() { ended <- server.Serve(listener) }()

@@ -1,0 +1,65 @@
+package child
+
+import (
+	"encoding/binary"
+	"errors"
+	"time"
+)
+
+// How the engine encodes a row, and how it estimates the row's size as JSON.
+const (
+	tenantBytes, timeBytes = 8, 8
+	fieldsMax              = 2000
+
+	rowOverhead   = len("{}\n") + len(`"_time":""`) + len(time.RFC3339Nano)
+	fieldOverhead = len(`,"":""`)
+	messageName   = "_msg"
+)
+
+var errRow = errors.New("it is cut off or damaged")
+
+// measureRow finds the stream tags and the end of the first row of src without decoding its fields. size is logstorage.EstimatedJSONRowLen of the row, which
+// gets a message of defaultMsg bytes if it has none.
+func measureRow(src []byte, defaultMsg int) (tags []byte, size int, rest []byte, ok bool) {
+	if len(src) < tenantBytes {
+		return nil, 0, nil, false
+	}
+	tags, rest, ok = cutText(src[tenantBytes:])
+	if !ok || len(rest) < timeBytes {
+		return nil, 0, nil, false
+	}
+	count, n := binary.Uvarint(rest[timeBytes:])
+	if n <= 0 || count > fieldsMax {
+		return nil, 0, nil, false
+	}
+	size, rest = rowOverhead, rest[timeBytes+n:]
+	for range count {
+		var name, value []byte
+		if name, rest, ok = cutText(rest); ok {
+			value, rest, ok = cutText(rest)
+		}
+		if !ok {
+			return nil, 0, nil, false
+		}
+		nameBytes := len(name)
+		if nameBytes == 0 || string(name) == messageName {
+			nameBytes, defaultMsg = len(messageName), 0
+		}
+		if len(value) > 0 {
+			size += fieldOverhead + nameBytes + len(value)
+		}
+	}
+	if defaultMsg > 0 {
+		size += fieldOverhead + len(messageName) + defaultMsg
+	}
+	return tags, size, rest, true
+}
+
+// cutText reads a text with its length in front.
+func cutText(src []byte) (text, rest []byte, ok bool) {
+	size, n := binary.Uvarint(src)
+	if n <= 0 || size > uint64(len(src)-n) {
+		return nil, nil, false
+	}
+	return src[n:][:size], src[n:][size:], true
+}
