@@ -60,3 +60,15 @@ func TestRowsOfTheDictionaryAreInTheEnginesOrder(t *testing.T) {
 		t.Errorf("fields: %v", got)
 	}
 }
+
+// sortFields has one place for each rank.
+func TestKnownNamesHaveRanksOfTheirOwn(t *testing.T) {
+	c := knownColumns
+	taken := map[uint32]string{}
+	for _, n := range append([]rankedName{c.part, c.words, c.dataset, c.sequence, c.severity, c.ingested}, c.byName...) {
+		if other, twice := taken[n.rank]; twice || int(n.rank) >= c.ranks {
+			t.Errorf("%q has rank %d of %d, like %q", n.encoded, n.rank, c.ranks, other)
+		}
+		taken[n.rank] = n.encoded
+	}
+}
