@@ -93,7 +93,7 @@ func (b *blockBuffer) add(body []byte, ordered bool) error {
 func (b *blockBuffer) read(row *logstorage.InsertRow, src []byte) (rest []byte) {
 	rest, err := row.UnmarshalInplace(src)
 	if err != nil {
-		panic(fmt.Errorf("decode a buffered row: %w", err))
+		panic(err) // the two disagree; the journal brings the rows again
 	}
 	if !slices.ContainsFunc(row.Fields, func(f logstorage.Field) bool { return f.Name == messageName || f.Name == "" }) {
 		row.Fields = slices.Insert(row.Fields, 0, logstorage.Field{Value: b.defaultMsg})
