@@ -16,7 +16,7 @@ const (
 
 // cut is a file in the making.
 type cut struct {
-	name     string
+	file     stored
 	rule     uint64
 	limits   *Limits
 	end      time.Time // of packet time
@@ -28,6 +28,11 @@ type cut struct {
 	packets int
 	bytes   int
 	full    bool
+
+	draft bool      // its alert may yet turn out to be a repeat
+	long  bool      // it has a place among the open cuts
+	early time.Time // of packet time, when it is written for the first time; zero: at its end
+	saved bool      // nothing was added since that
 }
 
 type iface struct {
@@ -43,7 +48,7 @@ func (c *cut) comment(s string) {
 		if len(s) > commentBytes {
 			s = strings.ToValidUTF8(s[:commentBytes], "") + "…"
 		}
-		c.comments = append(c.comments, s)
+		c.comments, c.saved = append(c.comments, s), false
 	}
 }
 
@@ -70,6 +75,7 @@ func (c *cut) add(r *ring, e *entry) {
 		c.ifaces = append(c.ifaces, iface{e.link, e.iface})
 	}
 	c.packets++
+	c.saved = false
 	c.bytes += int(e.size)
 	o := binary.LittleEndian
 	body := o.AppendUint32(nil, uint32(index))
@@ -96,8 +102,8 @@ const (
 	optTSResol  = 9
 )
 
-// file returns the whole file.
-func (c *cut) file() []byte {
+// encode returns the whole file.
+func (c *cut) encode() []byte {
 	o := binary.LittleEndian
 	head := o.AppendUint32(nil, 0x1a2b3c4d)
 	head = o.AppendUint16(head, 1)

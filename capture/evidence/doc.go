@@ -4,7 +4,7 @@
 // A Recorder stands in front of a pipeline (Frame) and among its inspectors (first: Packet tells which flow a frame
 // belonged to, the tunnel's and the inner one, fragments included). Cut begins a file; it is finished when the flow ends,
 // when enough packets or bytes have come, or when packet time has passed the limit. Finished cuts go to the Store, whose
-// one goroutine writes them and removes the oldest files when there are too many; the worker never waits for a disk.
+// one goroutine writes them and removes files when the store is full; the worker never waits for a disk.
 //
 // # Files
 //
@@ -13,19 +13,30 @@
 // by time, because alert ids do. A file appears under its name only when it is whole. An alert that repeats in its flow while the first one's cut is open
 // joins that file (one more comment), and Cut says which file that is.
 //
+// # What gives way
+//
+// A file has a level, an alert group, a rule and a source. The ends of a group are its first and its newest file. A full store deletes:
+//
+//  1. level by level from Low: what a source or rule holds beyond its share, then files of closed groups, then those between the ends of open groups;
+//  2. the ends of open groups, from Low, the first four of each rule last;
+//  3. the files of incidents.
+//
+// Low and medium ends, and incidents, are each protected up to half the store. The newest Critical file goes last of all. The limits always hold;
+// Stats.Displaced counts the protected files that this has cost. Files without a rank, as of earlier releases, count as ends of Medium groups.
+//
 // # Limits
 //
-// Ring: 32 MiB for each worker; a cut: 64 packets and 256 KiB before, 1000 packets and 1 MiB in all, 60 s before, 30 s
-// after; open cuts: 256 a worker, then 2048 in 30 s that end with the alert's packet,
-// beyond that an alert gets no file and Refused counts it; comments: 16 of 1 KiB; queue
-// to the disk: 4096 cuts and 64 MiB, beyond that Lost counts; store: 10000 files, 1 GiB, oldest first. All configurable.
+// Ring: 32 MiB for each worker; a cut: 64 packets and 256 KiB before, 1000 packets and 1 MiB in all, 60 s before, 30 s after; open cuts: 256 a worker, then
+// 16384 in 30 s that end with the alert's packet, beyond that an alert gets no file and Refused counts it; comments: 16 of 1 KiB; queue to the disk: 4096 cuts
+// and 64 MiB, beyond that Lost counts; store: 1 GiB. All configurable. Open cuts, short cuts and the queue each have a reserve of half as much again, which
+// a flood cannot use, and of which the more severe levels get more.
 //
 // It does not judge, and it does not sign. A node's files are sealed under its site's data key (gmcrypto/sealfile, name and ".sealed") and read through
 // Open; a power cut in the middle of one costs its last chunk. Files in clear, for an analyst's own directory, are not forced to the disk one by one.
 //
 // # Sketch
 //
-// A frame costs one copy and about 20 ns; memory is the ring and 56 bytes for each frame in it.
+// A frame costs one copy and about 20 ns; memory is the ring and 56 bytes for each frame in it, and 56 bytes for each file.
 //
 // Concurrency: a Recorder belongs to its worker. A Store may be used by any goroutine.
 package evidence

@@ -1,6 +1,8 @@
 package evidence
 
 import (
+	"cmp"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -21,7 +23,7 @@ type Limits struct {
 	Packets       int           // packets in all, 1000
 	Bytes         int           // bytes of packets in all, 1 MiB
 	Open          int           // cuts that wait for more packets, 256
-	Short         int           // further cuts in the time of After, which end with the alert's packet, 2048
+	Short         int           // further cuts in the time of After, which end with the alert's packet, 16384
 }
 
 func (l *Limits) fill() {
@@ -36,7 +38,7 @@ func (l *Limits) fill() {
 	set(&l.Packets, 1000)
 	set(&l.Bytes, 1<<20)
 	set(&l.Open, 256)
-	set(&l.Short, 2048)
+	set(&l.Short, 16384)
 	if l.Before <= 0 {
 		l.Before = time.Minute
 	}
@@ -52,6 +54,21 @@ type Request struct {
 	FlowID  uint64    // 0: no flow, the current frame alone
 	Time    time.Time // packet time
 	Comment string    // the alert, for people
+
+	// These rank the file, and share out room among alerts. Each may be left out.
+	Level  Level
+	Group  string // the alert group
+	Source string // who sent it
+	Kind   string // the rule whose share it counts against; Rule when that is ""
+
+	Early bool // somebody may be waiting: the file is also written a second after the alert
+}
+
+// earlyAfter is time enough for the server's answer.
+const earlyAfter = time.Second
+
+func (q *Request) origin() origin {
+	return origin{group: hash(q.Group), rule: short(cmp.Or(hash(q.Kind), q.Rule)), source: short(hash(q.Source)), level: min(q.Level, Low)}
 }
 
 // Recorder keeps the recent frames of one worker and cuts evidence out of them. It is a pipeline.Inspector.
@@ -61,9 +78,10 @@ type Recorder struct {
 	ring   *ring
 	open   map[uint64][]*cut // by flow
 	count  int               // open cuts
-	due    time.Time         // when the first of them ends
+	due    time.Time         // when the first of them ends or is written early
+	long   quota             // those of them that are no drafts
 
-	short      int // short cuts made in the time that ends at shortUntil
+	short      quota // short cuts made in the time that ends at shortUntil
 	shortUntil time.Time
 
 	stats recorderStats
@@ -160,66 +178,142 @@ func (r *Recorder) FlowEnd(f *flow.Flow) {
 	if r.count == 0 {
 		return
 	}
-	for _, c := range r.open[f.ID] {
-		r.finish(c)
-	}
-	delete(r.open, f.ID)
+	r.end(f.ID)
 }
 
-// Cut begins a file for an alert and returns its name, "" when there are too many cuts. It is called by the worker,
+// Cut begins a file for an alert and returns its name, "" when there are too many cuts; for a Critical alert there never are. It is called by the worker,
 // from within the pipeline's call for the packet the alert was raised on.
 func (r *Recorder) Cut(q Request) string {
-	if q.Rule != 0 && q.FlowID != 0 {
-		for _, c := range r.open[q.FlowID] {
-			if c.rule == q.Rule {
-				c.comment(q.Comment)
-				r.stats.joined.Add(1)
-				return c.name
+	if name := r.join(&q); name != "" {
+		return name
+	}
+	long, ok := r.admit(&q)
+	if !ok {
+		return ""
+	}
+	return r.keep(r.start(&q), &q, long)
+}
+
+// Draft is a cut that takes no file until Keep is called. Its caller bounds how many there are, and calls Keep or Discard before the recorder is closed.
+type Draft struct {
+	r *Recorder
+	c *cut
+	q Request
+}
+
+// Draft is Cut for an alert of which it is not yet known whether it needs a file.
+func (r *Recorder) Draft(q Request) *Draft { return &Draft{r, r.start(&q), q} }
+
+// Keep returns what Cut would have.
+func (d *Draft) Keep() string {
+	name := d.r.join(&d.q)
+	if name == "" {
+		if long, ok := d.r.admit(&d.q); ok {
+			return d.r.keep(d.c, &d.q, long)
+		}
+	}
+	d.Discard()
+	return name
+}
+
+// Discard drops the packets.
+func (d *Draft) Discard() {
+	d.c.full = true
+	d.r.sweep(d.q.FlowID)
+}
+
+// join adds an alert to an open cut of its flow and rule, if that is ranked as well as its own would be.
+func (r *Recorder) join(q *Request) string {
+	o := q.origin()
+	for _, c := range r.open[q.FlowID] {
+		if q.Rule != 0 && c.rule == q.Rule && !c.draft && c.file.group == o.group && c.file.level.known() <= o.level.known() {
+			c.comment(q.Comment)
+			r.stats.joined.Add(1)
+			return Name(c.file.id)
+		}
+	}
+	return ""
+}
+
+// admit tells whether an alert gets a file, and whether that waits for more packets. One that finds all places taken still gets the packets that led to it:
+// a scan must not leave the attack behind it without evidence.
+func (r *Recorder) admit(q *Request) (long, ok bool) {
+	o := q.origin()
+	if long = r.long.admits(o, 1); !long {
+		if !q.Time.Before(r.shortUntil) || r.short.held == nil {
+			r.short, r.shortUntil = newQuota(int64(r.limits.Short)), q.Time.Add(r.limits.After)
+		}
+		if ok = o.level == Critical || r.short.admits(o, 1); ok {
+			r.short.add(o, 1)
+		} else {
+			r.stats.refused.Add(1)
+		}
+	}
+	r.store.begin(q.ID, long || ok)
+	return long, long || ok
+}
+
+// start returns a draft with the packets up to the alert's. Unless it is full, it is listed under its flow.
+func (r *Recorder) start(q *Request) *cut {
+	c := &cut{
+		file: stored{id: q.ID, at: r.store.cfg.Now().UnixNano(), origin: q.origin()}, rule: q.Rule, limits: &r.limits,
+		end: q.Time.Add(r.limits.After), mark: r.ring.seq, draft: true,
+	}
+	c.comment(q.Comment)
+	if q.FlowID == 0 {
+		c.add(r.ring, r.ring.get(r.ring.seq))
+		c.full = true
+		return c
+	}
+	for _, seq := range slices.Backward(r.ring.before(q.FlowID, q.Time.Add(-r.limits.Before), r.limits.BeforePackets, r.limits.BeforeBytes)) {
+		c.add(r.ring, r.ring.get(seq))
+	}
+	if !c.full {
+		r.open[q.FlowID] = append(r.open[q.FlowID], c)
+		if r.count++; r.count == 1 || c.end.Before(r.due) {
+			r.due = c.end
+		}
+	}
+	return c
+}
+
+// keep makes a file of a draft.
+func (r *Recorder) keep(c *cut, q *Request, long bool) string {
+	r.stats.cuts.Add(1)
+	switch c.draft = false; {
+	case c.full: // and no longer listed
+		r.finish(c)
+	case !long:
+		c.full = true
+		r.sweep(q.FlowID)
+	default:
+		c.long = true
+		r.long.add(c.file.origin, 1)
+		if q.Early {
+			if c.early = q.Time.Add(earlyAfter); c.early.Before(r.due) {
+				r.due = c.early
 			}
 		}
 	}
-	crowded := r.count >= r.limits.Open
-	if crowded && !r.allowShort(q.Time) {
-		r.stats.refused.Add(1)
-		return ""
-	}
-	r.stats.cuts.Add(1)
-	c := &cut{name: Name(q.ID), rule: q.Rule, limits: &r.limits, end: q.Time.Add(r.limits.After), mark: r.ring.seq}
-	c.comment(q.Comment)
-	if q.FlowID == 0 {
-		if e := r.ring.get(r.ring.seq); e != nil {
-			c.add(r.ring, e)
-		}
-		r.count++
-		r.finish(c)
-		return c.name
-	}
-	list := r.ring.before(q.FlowID, q.Time.Add(-r.limits.Before), r.limits.BeforePackets, r.limits.BeforeBytes)
-	for i := len(list) - 1; i >= 0; i-- {
-		c.add(r.ring, r.ring.get(list[i]))
-	}
-	c.full = c.full || crowded
-	r.open[q.FlowID] = append(r.open[q.FlowID], c)
-	if r.count++; r.count == 1 || c.end.Before(r.due) {
-		r.due = c.end
-	}
-	r.sweep(q.FlowID)
-	return c.name
+	return Name(q.ID)
 }
 
-// allowShort tells whether an alert that finds all places taken still gets the packets that led to it: a scan must not leave the attack behind it without evidence.
-func (r *Recorder) allowShort(now time.Time) bool {
-	if !now.Before(r.shortUntil) {
-		r.short, r.shortUntil = 0, now.Add(r.limits.After)
-	}
-	r.short++
-	return r.short <= r.limits.Short
-}
-
-// finish hands a cut to the store; the caller takes it out of the list.
+// finish hands a cut to the store, unless it is a draft or its early file is complete.
 func (r *Recorder) finish(c *cut) {
-	r.count--
-	r.store.put(c.name, c.file())
+	if c.long {
+		r.long.add(c.file.origin, -1)
+	}
+	if !c.draft && !c.saved {
+		r.store.put(job{stored: c.file, data: c.encode()})
+	}
+}
+
+// end finishes the cuts of a flow.
+func (r *Recorder) end(flowID uint64) {
+	for _, c := range r.open[flowID] {
+		c.full = true
+	}
+	r.sweep(flowID)
 }
 
 // sweep finishes the full cuts of a flow.
@@ -228,6 +322,7 @@ func (r *Recorder) sweep(flowID uint64) {
 	kept := list[:0]
 	for _, c := range list {
 		if c.full {
+			r.count--
 			r.finish(c)
 		} else {
 			kept = append(kept, c)
@@ -241,15 +336,21 @@ func (r *Recorder) sweep(flowID uint64) {
 	r.open[flowID] = kept
 }
 
-// expire finishes the cuts whose time is over.
+// expire finishes the cuts whose time is over, and writes those early that ask for it.
 func (r *Recorder) expire(now time.Time) {
 	r.due = time.Time{}
 	for id, list := range r.open {
 		for _, c := range list {
-			if !now.Before(c.end) {
-				c.full = true
-			} else if r.due.IsZero() || c.end.Before(r.due) {
-				r.due = c.end
+			if c.full = !now.Before(c.end); c.full {
+				continue
+			}
+			if !c.early.IsZero() && !now.Before(c.early) {
+				c.early, c.saved = time.Time{}, r.store.put(job{stored: c.file, data: c.encode(), early: true})
+			}
+			for _, t := range [...]time.Time{c.early, c.end} {
+				if !t.IsZero() && (r.due.IsZero() || t.Before(r.due)) {
+					r.due = t
+				}
 			}
 		}
 		r.sweep(id)
@@ -258,11 +359,8 @@ func (r *Recorder) expire(now time.Time) {
 
 // Close finishes all open cuts; the worker has ended.
 func (r *Recorder) Close() {
-	for id, list := range r.open {
-		for _, c := range list {
-			r.finish(c)
-		}
-		delete(r.open, id)
+	for id := range r.open {
+		r.end(id)
 	}
 	r.stats.frames.Store(r.ring.seq)
 }

@@ -1,6 +1,7 @@
 package evidence
 
 import (
+	"bytes"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -11,7 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
+	"time"
 )
 
 // Vault seals what lies on the disk; gmcrypto/sealfile has one. Each chunk of a sealed file is one write.
@@ -23,12 +24,16 @@ type Vault interface {
 // StoreConfig says where evidence goes. A zero field takes the default in its comment.
 type StoreConfig struct {
 	Dir        string // made when it is not there, mode 0700
-	FilesMax   int    // 10000
+	FilesMax   int    // as many as BytesMax has blocks of 4 KiB, so that it is never the limit
 	BytesMax   int64  // 1 GiB
 	Queue      int    // cuts that wait for the disk, 4096
 	QueueBytes int64  // and their bytes, 64 MiB
 	Limits     Limits
-	Vault      Vault // nil: the files lie in clear, for whoever may read the directory
+	Vault      Vault // nil: the files lie in clear, for whoever may read the directory, and their ranks are not stored
+
+	// Decisions is asked before files give way, never by two goroutines at once and not by NewStore; see Review. nil: all groups are open.
+	Decisions func() (Decisions, error)
+	Now       func() time.Time // time.Now
 }
 
 // Stats count since the store was opened.
@@ -42,8 +47,20 @@ type Stats struct {
 	Written uint64 // files
 	Removed uint64 // files that gave way
 	Files   uint64 // now there
-	Bytes   uint64 // now there
+	Bytes   uint64 // now there, in whole blocks of 4 KiB
 	Error   string // of the last write that failed
+
+	Displaced                  uint64 // of Removed, the protected: an incident's, and an open group's first or newest file of the last 30 days
+	LastNotKept, LastDisplaced time.Time
+	FilesMax, BytesMax         uint64
+	Levels                     [4]Reach // from Critical to Low
+}
+
+// Reach is how far back the files of a level go.
+type Reach struct {
+	Files       uint64
+	Oldest      time.Time // zero: there is none
+	RemovedUpTo time.Time // no later file gave way; zero: none has
 }
 
 const (
@@ -80,39 +97,44 @@ func parseName(name string) ([16]byte, bool) {
 
 // Store writes finished cuts into a directory it owns, and keeps that within its bounds.
 type Store struct {
-	cfg   StoreConfig
-	queue chan job
-	done  chan struct{}
+	cfg  StoreConfig
+	done chan struct{}
 
-	waiting atomic.Int64 // bytes in the queue
-
-	lost, failed, written, removed, files, bytes atomic.Uint64
+	work    sync.Mutex // held while the directory is changed; taken before mu
+	index   index
+	decided Decisions
 
 	mu        sync.Mutex
+	changed   sync.Cond // of queue, writing and closed
 	closed    bool
+	writing   bool
+	queue     [4][]job // by level: the most severe is written first
+	queued    quota
 	recorders []*Recorder
-	lastError string
+	stats     Stats
+	begun     map[[16]byte]bool // named, and not yet written
 
-	index []stored // by name, which is by time; owned by the writing goroutine
-}
+	notKept, gaveWay losses
 
-type stored struct {
-	name string
-	size int64
+	// Changed with both locks held, read with either.
+	files       []stored // by id, which is by time
+	bytes       int64
+	removedUpTo [4]int64
 }
 
 type job struct {
-	name string
-	data []byte
+	stored
+	data  []byte
+	early bool // the cut goes on
 }
 
 // NewStore opens a directory and starts writing. Close ends it.
 func NewStore(cfg StoreConfig) (*Store, error) {
-	if cfg.FilesMax <= 0 {
-		cfg.FilesMax = 10000
-	}
 	if cfg.BytesMax <= 0 {
 		cfg.BytesMax = 1 << 30
+	}
+	if cfg.FilesMax <= 0 {
+		cfg.FilesMax = int(min(blocksOf(min(cfg.BytesMax, 1<<42)), 1<<30))
 	}
 	if cfg.Queue <= 0 {
 		cfg.Queue = 4096
@@ -120,22 +142,29 @@ func NewStore(cfg StoreConfig) (*Store, error) {
 	if cfg.QueueBytes <= 0 {
 		cfg.QueueBytes = 64 << 20
 	}
+	if cfg.Now == nil {
+		cfg.Now = time.Now
+	}
 	cfg.Limits.fill()
 	if err := os.MkdirAll(cfg.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("evidence: %w", err)
 	}
-	s := &Store{cfg: cfg, queue: make(chan job, cfg.Queue), done: make(chan struct{})}
+	s := &Store{cfg: cfg, done: make(chan struct{}), index: index{dir: cfg.Dir, vault: cfg.Vault}, queued: newQuota(cfg.QueueBytes), begun: map[[16]byte]bool{}}
+	s.changed.L = &s.mu
 	if err := s.scan(); err != nil {
 		return nil, fmt.Errorf("evidence: %w", err)
 	}
-	s.shrink()
+	if cfg.Decisions == nil {
+		s.trim()
+	}
 	go s.run()
 	return s, nil
 }
 
 // NewRecorder returns the recorder of one worker.
 func (s *Store) NewRecorder() *Recorder {
-	r := &Recorder{limits: s.cfg.Limits, store: s, ring: newRing(s.cfg.Limits.RingBytes), open: map[uint64][]*cut{}}
+	l := s.cfg.Limits
+	r := &Recorder{limits: l, store: s, ring: newRing(l.RingBytes), open: map[uint64][]*cut{}, long: newQuota(int64(l.Open))}
 	s.mu.Lock()
 	s.recorders = append(s.recorders, r)
 	s.mu.Unlock()
@@ -169,12 +198,15 @@ func (s *Store) Dir() string { return s.cfg.Dir }
 
 // Stats counts what recorders and the store have done.
 func (s *Store) Stats() Stats {
-	st := Stats{
-		Lost: s.lost.Load(), Failed: s.failed.Load(), Written: s.written.Load(), Removed: s.removed.Load(), Files: s.files.Load(), Bytes: s.bytes.Load(),
-	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	st.Error = s.lastError
+	st := s.stats
+	st.Files, st.Bytes, st.FilesMax, st.BytesMax = uint64(len(s.files)), uint64(s.bytes), uint64(s.cfg.FilesMax), uint64(s.cfg.BytesMax)
+	for i, at := range s.removedUpTo {
+		if at != 0 {
+			st.Levels[i].RemovedUpTo = time.Unix(0, at)
+		}
+	}
 	for _, r := range s.recorders {
 		st.Frames += r.stats.frames.Load()
 		st.Cuts += r.stats.cuts.Load()
@@ -184,19 +216,66 @@ func (s *Store) Stats() Stats {
 	return st
 }
 
-// put queues a finished cut, or counts it as lost.
-func (s *Store) put(name string, data []byte) {
+// begin notes that an alert names a file that is yet to come, or that it gets none.
+func (s *Store) begin(id [16]byte, admitted bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.closed || s.waiting.Load()+int64(len(data)) > s.cfg.QueueBytes {
-		s.lost.Add(1)
-		return
+	if admitted {
+		s.begun[id] = true
+	} else {
+		s.lose(id, TooMany)
 	}
-	select {
-	case s.queue <- job{name, data}:
-		s.waiting.Add(int64(len(data)))
-	default:
-		s.lost.Add(1)
+}
+
+// cost makes one limit of the queue's two.
+func (s *Store) cost(j job) int64 { return max(int64(len(j.data)), s.cfg.QueueBytes/int64(s.cfg.Queue)) }
+
+// put queues a cut, or counts it as lost. An early one takes only room that nobody needs.
+func (s *Store) put(j job) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.closed || !s.queued.admits(j.origin, s.cost(j)) || j.early && j.level != Critical && s.queued.used > s.queued.limit/4 {
+		if !j.early {
+			s.stats.Lost++
+			s.lose(j.id, DiskSlow)
+		}
+		return false
+	}
+	s.queued.add(j.origin, s.cost(j))
+	q := &s.queue[j.level.known()-1]
+	*q = append(*q, j)
+	s.changed.Broadcast()
+	return true
+}
+
+// next waits for a job; false when the store is closed and none is left. idle tells that there is time to flush it.
+func (s *Store) next() (j job, idle, ok bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.writing = false
+	s.changed.Broadcast()
+	for {
+		for i, q := range s.queue {
+			if len(q) > 0 {
+				j, q[0] = q[0], job{}
+				s.queue[i], s.writing = q[1:], true
+				s.queued.add(j.origin, -s.cost(j))
+				return j, s.queued.used <= s.queued.limit/32, true
+			}
+		}
+		if s.closed {
+			return j, false, false
+		}
+		s.changed.Wait()
+	}
+}
+
+// Flush waits until nothing is queued for the disk. Cuts that are open stay so.
+func (s *Store) Flush() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for s.writing || slices.ContainsFunc(s.queue[:], func(q []job) bool { return len(q) > 0 }) {
+		s.changed.Wait()
 	}
 }
 
@@ -205,33 +284,58 @@ func (s *Store) Close() error {
 	s.mu.Lock()
 	again := s.closed
 	s.closed = true
+	s.changed.Broadcast()
 	s.mu.Unlock()
-	if !again {
-		close(s.queue)
-	}
 	<-s.done
-	if n := s.failed.Load(); n > 0 && !again {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		return fmt.Errorf("evidence: %d files could not be written; the last: %s", n, s.lastError)
+	if st := s.Stats(); st.Failed > 0 && !again {
+		return fmt.Errorf("evidence: %d files could not be written; the last: %s", st.Failed, st.Error)
 	}
 	return nil
 }
 
 func (s *Store) run() {
 	defer close(s.done)
-	for j := range s.queue {
-		s.waiting.Add(-int64(len(j.data)))
-		if err := s.write(j); err != nil {
-			s.failed.Add(1)
-			s.mu.Lock()
-			s.lastError = err.Error()
-			s.mu.Unlock()
-			continue
+	for j, idle, ok := s.next(); ok; j, idle, ok = s.next() {
+		s.work.Lock()
+		s.store(j, idle)
+		if s.over() {
+			_ = s.ask() // the decisions last known hold, and Review reports the error
+			s.trim()
 		}
-		s.written.Add(1)
-		s.shrink()
+		s.work.Unlock()
 	}
+}
+
+// store writes a file and keeps the books about it; called with work held.
+func (s *Store) store(j job, flush bool) {
+	err := s.write(&j, flush)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delete(s.begun, j.id)
+	switch at, again := s.find(j.id); {
+	case err != nil:
+		s.stats.Failed++
+		s.stats.Error = err.Error()
+		s.lose(j.id, DiskError)
+	case again:
+		s.bytes += j.bytes() - s.files[at].bytes()
+		s.files[at].blocks = j.blocks
+	default:
+		s.files = slices.Insert(s.files, at, j.stored)
+		s.count(&j.stored)
+		s.stats.Written++
+	}
+}
+
+func (s *Store) fault(err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.stats.Failed++
+	s.stats.Error, s.stats.LastNotKept = err.Error(), s.cfg.Now()
+}
+
+func (s *Store) find(id [16]byte) (int, bool) {
+	return slices.BinarySearchFunc(s.files, id, func(f stored, id [16]byte) int { return bytes.Compare(f.id[:], id[:]) })
 }
 
 // file is where an alert's packets lie.
@@ -243,11 +347,19 @@ func (s *Store) file(name string) string {
 }
 
 // Open reads the packets kept for an alert, by the name that its metadata tells. What an interrupted write left ends with the vault's error.
+// A *MissingError says why there is none.
 func (s *Store) Open(name string) (io.ReadCloser, error) {
-	if _, ours := parseName(name); !ours {
+	id, ours := parseName(name)
+	if !ours {
 		return nil, fmt.Errorf("evidence: %q is no name of a file: %w", name, fs.ErrNotExist)
 	}
 	f, err := os.Open(s.file(name))
+	if errors.Is(err, fs.ErrNotExist) {
+		why := s.missing(id)
+		if f, err = os.Open(s.file(name)); errors.Is(err, fs.ErrNotExist) { // it may have been written meanwhile
+			return nil, why
+		}
+	}
 	if err != nil {
 		return nil, fmt.Errorf("evidence: %w", err)
 	}
@@ -262,136 +374,4 @@ func (s *Store) Open(name string) (io.ReadCloser, error) {
 		io.Reader
 		io.Closer
 	}{r, f}, nil
-}
-
-// write puts a file in place whole. A sealed one is flushed, as long as the queue lets it: its packets are for whoever asks what happened before the
-// power went. One flush is enough, because all of it is written at once.
-func (s *Store) write(j job) error {
-	f, err := os.CreateTemp(s.cfg.Dir, "."+j.name+".*")
-	if err != nil {
-		return err
-	}
-	size := int64(len(j.data))
-	if s.cfg.Vault == nil {
-		_, err = f.Write(j.data)
-	} else {
-		out := &counted{f: f}
-		var w io.WriteCloser
-		if w, err = s.cfg.Vault.Create(out, j.name); err == nil {
-			_, err = w.Write(j.data)
-			err = errors.Join(err, w.Close())
-		}
-		if size = out.size; err == nil && len(s.queue) <= cap(s.queue)/32 {
-			err = f.Sync()
-		}
-	}
-	err = errors.Join(err, f.Close())
-	if err == nil {
-		err = os.Rename(f.Name(), s.file(j.name))
-	}
-	if err != nil {
-		return errors.Join(err, os.Remove(f.Name()))
-	}
-	s.note(j.name, size)
-	return nil
-}
-
-// counted counts the bytes written to a file.
-type counted struct {
-	f    *os.File
-	size int64
-}
-
-// Write implements io.Writer.
-func (w *counted) Write(p []byte) (int, error) {
-	n, err := w.f.Write(p)
-	w.size += int64(n)
-	return n, err
-}
-
-// note keeps the books about a file that is there.
-func (s *Store) note(name string, size int64) {
-	at, again := slices.BinarySearchFunc(s.index, name, func(a stored, name string) int { return strings.Compare(a.name, name) })
-	if again {
-		s.bytes.Add(-uint64(s.index[at].size))
-		s.index[at].size = size
-	} else {
-		s.index = slices.Insert(s.index, at, stored{name, size})
-	}
-	s.bytes.Add(uint64(size))
-	s.files.Store(uint64(len(s.index)))
-}
-
-// scan finds what is there from before. Files that are not ours are left alone. Of an interrupted write, what was sealed is kept: it can be read up to
-// where it was cut off.
-func (s *Store) scan() error {
-	entries, err := os.ReadDir(s.cfg.Dir)
-	if err != nil {
-		return err
-	}
-	for _, e := range entries {
-		info, err := e.Info()
-		if err != nil || !info.Mode().IsRegular() {
-			continue // or removed by somebody since
-		}
-		name := e.Name()
-		if hidden, ok := strings.CutPrefix(name, "."); ok {
-			i := strings.Index(hidden, extension+".")
-			if i < 0 {
-				continue
-			}
-			if name = hidden[:i+len(extension)]; !s.half(name, e.Name()) {
-				continue
-			}
-		} else {
-			if _, ours := s.parseName(name); !ours {
-				continue
-			}
-			name = strings.TrimSuffix(name, sealed)
-		}
-		s.note(name, info.Size())
-	}
-	return nil
-}
-
-// half puts what an interrupted write left into its place, or removes it.
-func (s *Store) half(name, as string) (kept bool) {
-	path := filepath.Join(s.cfg.Dir, as)
-	if _, ours := parseName(name); !ours {
-		return false
-	}
-	if _, err := os.Stat(s.file(name)); s.cfg.Vault != nil && errors.Is(err, fs.ErrNotExist) {
-		if f, err := os.Open(path); err == nil {
-			r, err := s.cfg.Vault.Unseal(f, name)
-			if err == nil {
-				_, err = io.ReadFull(r, make([]byte, 1))
-			}
-			_ = f.Close()
-			if err == nil && os.Rename(path, s.file(name)) == nil {
-				return true
-			}
-		}
-	}
-	_ = os.Remove(path) // tried again at the next start
-	return false
-}
-
-// shrink removes the oldest files until the bounds hold.
-func (s *Store) shrink() {
-	n := 0
-	for n < len(s.index) && (len(s.index)-n > s.cfg.FilesMax || int64(s.bytes.Load()) > s.cfg.BytesMax) {
-		old := s.index[n]
-		if err := os.Remove(s.file(old.name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			s.failed.Add(1)
-			s.mu.Lock()
-			s.lastError = err.Error()
-			s.mu.Unlock()
-			break // it stays in the books, and is tried again
-		}
-		s.bytes.Add(-uint64(old.size))
-		s.removed.Add(1)
-		n++
-	}
-	s.index = slices.Delete(s.index, 0, n)
-	s.files.Store(uint64(len(s.index)))
 }

@@ -1,0 +1,124 @@
+package evidence
+
+import (
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// write puts a file in place whole. A sealed one is flushed, as long as the queue lets it: its packets are for whoever asks what happened before the
+// power went. One flush is enough, because all of it is written at once.
+func (s *Store) write(j *job, flush bool) error {
+	name := Name(j.id)
+	f, err := os.CreateTemp(s.cfg.Dir, "."+name+".*")
+	if err != nil {
+		return err
+	}
+	size := int64(len(j.data))
+	if s.cfg.Vault == nil {
+		_, err = f.Write(j.data)
+	} else {
+		out := &counted{f: f}
+		var w io.WriteCloser
+		if w, err = s.cfg.Vault.Create(out, name); err == nil {
+			_, err = w.Write(j.data)
+			err = errors.Join(err, w.Close())
+		}
+		if size = out.size; err == nil && flush {
+			err = f.Sync()
+		}
+	}
+	if err = errors.Join(err, f.Close()); err == nil {
+		j.blocks = blocksOf(size)
+		if at, again := s.find(j.id); again {
+			j.incident = s.files[at].incident
+		}
+		s.record(flush && j.level.known() <= High, j.stored) // first, so that a crash leaves no file without its rank
+		err = os.Rename(f.Name(), s.file(name))
+	}
+	if err != nil {
+		return errors.Join(err, os.Remove(f.Name()))
+	}
+	return nil
+}
+
+// counted counts the bytes written to a file.
+type counted struct {
+	f    *os.File
+	size int64
+}
+
+// Write implements io.Writer.
+func (w *counted) Write(p []byte) (int, error) {
+	n, err := w.f.Write(p)
+	w.size += int64(n)
+	return n, err
+}
+
+// scan finds what is there from before. Files that are not ours are left alone. Of an interrupted write, what was sealed is kept: it can be read up to
+// where it was cut off. A file that the index does not know has its time of change, and no level or group.
+func (s *Store) scan() error {
+	entries, err := os.ReadDir(s.cfg.Dir)
+	if err != nil {
+		return err
+	}
+	for _, e := range entries {
+		if !e.Type().IsRegular() {
+			continue
+		}
+		id, ours := s.parseName(e.Name())
+		if hidden, ok := strings.CutPrefix(e.Name(), "."); ok {
+			name, _, ok := strings.Cut(hidden, extension+".")
+			id, _ = parseName(name + extension)
+			ours = ok && s.half(name+extension, e.Name())
+		}
+		if ours {
+			s.files = append(s.files, stored{id: id})
+		}
+	}
+	slices.SortFunc(s.files, func(a, b stored) int { return slices.Compare(a.id[:], b.id[:]) })
+	if err := s.index.read(func(f stored) {
+		if at, there := s.find(f.id); there {
+			s.files[at] = f
+		} else if f.id == [16]byte{} {
+			s.removedUpTo[f.level.known()-1] = f.at
+		}
+	}); err != nil {
+		return err
+	}
+	for i := range s.files {
+		if f := &s.files[i]; f.blocks == 0 {
+			if info, err := os.Stat(s.file(Name(f.id))); err == nil { // else removed by somebody since
+				f.at, f.blocks = info.ModTime().UnixNano(), blocksOf(info.Size())
+			}
+		}
+	}
+	s.recount()
+	return nil
+}
+
+// half puts what an interrupted write left into its place, or removes it.
+func (s *Store) half(name, as string) (kept bool) {
+	path := filepath.Join(s.cfg.Dir, as)
+	if _, ours := parseName(name); !ours {
+		return false
+	}
+	if _, err := os.Stat(s.file(name)); s.cfg.Vault != nil && errors.Is(err, fs.ErrNotExist) {
+		if f, err := os.Open(path); err == nil {
+			r, err := s.cfg.Vault.Unseal(f, name)
+			if err == nil {
+				_, err = io.ReadFull(r, make([]byte, 1))
+			}
+			_ = f.Close()
+			if err == nil && os.Rename(path, s.file(name)) == nil {
+				return true
+			}
+		}
+	}
+	_ = os.Remove(path) // tried again at the next start
+	return false
+}

@@ -1,0 +1,34 @@
+package evidence
+
+// quota bounds open cuts, short cuts or the queue to the disk. Up to its limit it admits everybody. Above it lies a reserve for rules and sources that hold
+// little: an eighth of the limit for Low, and another for each level above.
+type quota struct {
+	limit, used int64
+	held        map[holder]int64
+}
+
+func newQuota(limit int64) quota { return quota{limit: limit, held: map[holder]int64{}} }
+
+func (q *quota) admits(o origin, cost int64) bool {
+	if q.used+cost <= q.limit {
+		return true
+	}
+	little := max(q.limit/32, 1)
+	if o.level == 0 || q.held[o.ruleHolder()] >= little || q.held[o.sourceHolder()] >= little {
+		return false
+	}
+	return q.used < q.limit+max(q.limit/8, 1)*int64(Low+1-o.level.known())
+}
+
+// add takes room, or gives it back when cost is negative.
+func (q *quota) add(o origin, cost int64) {
+	q.used += cost
+	for _, h := range [...]holder{o.ruleHolder(), o.sourceHolder()} {
+		if h.hash == 0 {
+			continue
+		}
+		if q.held[h] += cost; q.held[h] <= 0 {
+			delete(q.held, h)
+		}
+	}
+}

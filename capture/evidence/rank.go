@@ -1,0 +1,282 @@
+package evidence
+
+import (
+	"cmp"
+	"hash/fnv"
+	"slices"
+	"time"
+)
+
+// Level is the level of an alert, 1 the most severe. 0 is not known and ranks as Medium.
+type Level uint8
+
+// The levels, numbered as those of alerts.
+const (
+	Critical Level = 1 + iota
+	High
+	Medium
+	Low
+)
+
+func (l Level) known() Level {
+	if l == 0 {
+		return Medium
+	}
+	return min(l, Low)
+}
+
+// Decisions is what people have decided about alert groups, by Request.Group. All other groups are open.
+type Decisions struct {
+	Closed    map[string]time.Time // a group with a file of a later time is open again
+	Incidents []string
+}
+
+// origin is whose a file is, as hashes; 0 is not known.
+type origin struct {
+	group        uint64
+	rule, source uint32
+	level        Level
+}
+
+func hash(s string) uint64 {
+	if s == "" {
+		return 0
+	}
+	h := fnv.New64a()
+	_, _ = h.Write([]byte(s)) // a hash takes everything
+	return h.Sum64() | 1
+}
+
+func short(h uint64) uint32 {
+	if h == 0 {
+		return 0
+	}
+	return uint32(h*0x9e3779b97f4a7c15>>32) | 1
+}
+
+// holder is a rule or a source at one level. A source's flood of low alerts does not count against its critical one.
+type holder struct {
+	hash   uint32
+	level  Level
+	source bool
+}
+
+func (o origin) ruleHolder() holder   { return holder{o.rule, o.level.known(), false} }
+func (o origin) sourceHolder() holder { return holder{o.source, o.level.known(), true} }
+
+// stored is a file on the disk.
+type stored struct {
+	id [16]byte
+	at int64 // when it was begun, in Unix nanoseconds
+	origin
+	blocks   uint32
+	incident bool // its group has been part of one
+}
+
+// blockBytes is the unit in which files are counted, as file systems do: small files cannot take more of the disk than the limit says.
+const blockBytes = 4096
+
+func blocksOf(size int64) uint32 { return uint32((size + blockBytes - 1) / blockBytes) }
+
+func (f *stored) bytes() int64 { return int64(f.blocks) * blockBytes }
+
+const (
+	// incidentKept is how long a file stays protected when its incident is no longer listed: the six months for which logs must be kept.
+	incidentKept = 184 * 24 * time.Hour
+	// earlyFiles of each rule go last within their level: they show how it began.
+	earlyFiles = 4
+	// floodFiles is what a rule or source may always hold, however large they are.
+	floodFiles = 2 * earlyFiles
+)
+
+// role is what a file is to its group. Ends are the first and the newest file, which is the one the console opens.
+type role uint8
+
+const (
+	ofClosed role = iota
+	middleOfOpen
+	endOfOpen
+	earlyOfRule // and an end
+	middleOfIncident
+	endOfIncident
+)
+
+// Ranks: the lowest gives way first. Each level, from Low upward, has the first four, and the two of rankEnds.
+const (
+	rankFlood   = iota // beyond the share of its rule or source
+	rankClosed         // its group is closed
+	rankCrowd          // an end of the level below, while low and medium ends hold more than half the store
+	rankMiddle         // of an open group
+	ranksALevel        // how many those are
+
+	rankIncidentExcess = 4 * ranksALevel // while incidents hold more than half the store
+	rankEnds           = rankIncidentExcess + 1
+	rankIncident       = rankEnds + 4*2
+	rankNewestCritical = rankIncident + 2
+)
+
+// ranking orders the files of a store.
+type ranking struct {
+	files  []stored // the oldest first
+	total  int64    // the store's limit in bytes
+	least  int64    // what a file counts at least, so that shares also hold where the number of files is the limit
+	roles  []role
+	ranks  []uint8
+	groups map[uint64]span
+	order  []int32 // of files, the first to give way first
+}
+
+// span is the files of a group.
+type span struct{ first, last, count int32 }
+
+func rank(files []stored, bytesMax int64, filesMax int, d Decisions, now time.Time) *ranking {
+	r := &ranking{
+		files: files, total: bytesMax, least: bytesMax / int64(filesMax),
+		roles: make([]role, len(files)), ranks: make([]uint8, len(files)), groups: map[uint64]span{},
+	}
+	r.assignRoles(d, now)
+	r.sort()
+	r.markFloods(origin.sourceHolder, 16) // the smaller share, so that one source does not use up the share of a rule
+	r.markFloods(origin.ruleHolder, 8)
+	r.markCrowd()
+	r.markIncidentExcess()
+	for i, f := range slices.Backward(files) {
+		if f.level == Critical && r.roles[i] != ofClosed {
+			r.ranks[i] = rankNewestCritical
+			break
+		}
+	}
+	r.sort()
+	return r
+}
+
+func (r *ranking) cost(i int32) int64 { return max(r.files[i].bytes(), r.least) }
+
+// step counts levels from Low, which is 0.
+func (r *ranking) step(i int32) uint8 { return uint8(Low - r.files[i].level.known()) }
+
+func (r *ranking) assignRoles(d Decisions, now time.Time) {
+	for i, f := range r.files {
+		s, seen := r.groups[f.group]
+		if !seen {
+			s.first = int32(i)
+		}
+		r.groups[f.group] = span{s.first, int32(i), s.count + 1}
+	}
+	closed, incidents := map[uint64]bool{}, hashes(d.Incidents)
+	for name, upTo := range d.Closed {
+		if s, ok := r.groups[hash(name)]; ok && !time.Unix(0, r.files[s.last].at).After(upTo) {
+			closed[hash(name)] = true
+		}
+	}
+	early := map[holder]int{}
+	for n, f := range r.files {
+		i, s := int32(n), r.groups[f.group]
+		end := f.group == 0 || i == s.first || i == s.last // a file of no known group may be the only one of an open one
+		switch incident := incidents[f.group] || f.incident && now.Sub(time.Unix(0, f.at)) < incidentKept; {
+		case incident && end:
+			r.roles[i], r.ranks[i] = endOfIncident, rankIncident+1
+		case incident:
+			r.roles[i], r.ranks[i] = middleOfIncident, rankIncident
+		case closed[f.group]:
+			r.roles[i], r.ranks[i] = ofClosed, r.step(i)*ranksALevel+rankClosed
+		case !end:
+			r.roles[i], r.ranks[i] = middleOfOpen, r.step(i)*ranksALevel+rankMiddle
+		case f.rule != 0 && early[f.ruleHolder()] < earlyFiles:
+			early[f.ruleHolder()]++
+			r.roles[i], r.ranks[i] = earlyOfRule, rankEnds+2*r.step(i)+1
+		default:
+			r.roles[i], r.ranks[i] = endOfOpen, rankEnds+2*r.step(i)
+		}
+	}
+}
+
+func hashes(groups []string) map[uint64]bool {
+	set := make(map[uint64]bool, len(groups))
+	for _, g := range groups {
+		set[hash(g)] = g != ""
+	}
+	return set
+}
+
+// sort orders by rank, then by age. There are few ranks and may be a million files, so it counts.
+func (r *ranking) sort() {
+	var next [rankNewestCritical + 2]int32
+	for _, rank := range r.ranks {
+		next[rank+1]++
+	}
+	for i := 1; i < len(next); i++ {
+		next[i] += next[i-1]
+	}
+	r.order = make([]int32, len(r.files))
+	for i, rank := range r.ranks {
+		r.order[next[rank]] = int32(i)
+		next[rank]++
+	}
+}
+
+// markFloods puts first in their level the files with which a holder exceeds its share: one part of the store, twice that at High, four times at Critical.
+func (r *ranking) markFloods(of func(origin) holder, parts int64) {
+	type use struct{ cost, files int64 }
+	uses := map[holder]use{}
+	counts := func(i int32) bool { return r.roles[i] < middleOfIncident && r.ranks[i] != r.step(i)*ranksALevel+rankFlood }
+	for _, i := range r.order {
+		if h := of(r.files[i].origin); h.hash != 0 && counts(i) {
+			uses[h] = use{uses[h].cost + r.cost(i), uses[h].files + 1}
+		}
+	}
+	for _, i := range r.order {
+		h := of(r.files[i].origin)
+		if u := uses[h]; u.files > floodFiles && u.cost > r.total/parts<<(Medium-min(h.level, Medium)) && counts(i) {
+			uses[h] = use{u.cost - r.cost(i), u.files - 1}
+			r.ranks[i] = r.step(i)*ranksALevel + rankFlood
+		}
+	}
+}
+
+// markCrowd keeps a flood of many rules and sources, whose every group is open, from taking the middles of more severe groups.
+func (r *ranking) markCrowd() {
+	var crowd []int32
+	for _, i := range r.order {
+		if r.ranks[i] >= rankEnds && r.ranks[i] < rankEnds+2*2 {
+			crowd = append(crowd, i)
+		}
+	}
+	for _, i := range r.beyondHalf(crowd, 0) {
+		if r.roles[i] != earlyOfRule {
+			r.ranks[i] = (r.step(i)+1)*ranksALevel + rankCrowd
+		}
+	}
+}
+
+// markIncidentExcess keeps an incident about a flood from taking the whole store: the largest groups lose their latest middles.
+func (r *ranking) markIncidentExcess() {
+	var middles []int32
+	var ends int64
+	for _, i := range r.order {
+		switch r.roles[i] {
+		case middleOfIncident:
+			middles = append(middles, i)
+		case endOfIncident:
+			ends += r.cost(i)
+		default:
+		}
+	}
+	size := func(i int32) int32 { return r.groups[r.files[i].group].count }
+	slices.SortFunc(middles, func(a, b int32) int { return cmp.Or(cmp.Compare(size(b), size(a)), cmp.Compare(b, a)) })
+	for _, i := range r.beyondHalf(middles, ends) {
+		r.ranks[i] = rankIncidentExcess
+	}
+}
+
+// beyondHalf returns the first files of a list without which the rest, and what is used besides, fit into half the store.
+func (r *ranking) beyondHalf(list []int32, used int64) []int32 {
+	for _, i := range list {
+		used += r.cost(i)
+	}
+	n := 0
+	for ; n < len(list) && used > r.total/2; n++ {
+		used -= r.cost(list[n])
+	}
+	return list[:n]
+}
