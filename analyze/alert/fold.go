@@ -1,6 +1,7 @@
 package alert
 
 import (
+	"cmp"
 	"net/netip"
 	"strings"
 	"time"
@@ -60,11 +61,7 @@ func (f *Fold) Add(a *Alert) {
 		return
 	}
 	f.Advance(a.Time)
-	label := func(name string) string { return strings.Join(a.Metadata[name], " ") }
-	key := foldKey{
-		a.Detector, a.GID, a.SID, a.Indicator, a.Rule, a.Entity, a.Src.Addr(), a.Dst.Addr(), a.Dst.Port(), label(zone.LabelSource), label(zone.LabelDestination),
-		a.Outcome, a.Refused(),
-	}
+	key := keyOf(a)
 	if have := f.live[key]; have != nil {
 		have.last = a
 		have.count += a.Count
@@ -80,6 +77,24 @@ func (f *Fold) Add(a *Alert) {
 	f.emit(a)
 }
 
+func keyOf(a *Alert) foldKey {
+	label := func(name string) string { return strings.Join(a.Metadata[name], " ") }
+	return foldKey{
+		a.Detector, a.GID, a.SID, a.Indicator, a.Rule, a.Entity, a.Src.Addr(), a.Dst.Addr(), a.Dst.Port(), label(zone.LabelSource), label(zone.LabelDestination),
+		a.Outcome, a.Refused(),
+	}
+}
+
+// Previous returns the newest alert of the window in which Add would count a as a repeat, nil when Add would emit it.
+func (f *Fold) Previous(a *Alert) *Alert {
+	f.Advance(a.Time)
+	have := f.live[keyOf(a)]
+	if have == nil {
+		return nil
+	}
+	return cmp.Or(have.last, have.first)
+}
+
 // Advance closes the windows that ended before now.
 func (f *Fold) Advance(now time.Time) {
 	n := 0
@@ -87,7 +102,7 @@ func (f *Fold) Advance(now time.Time) {
 		f.close(f.order[n])
 		n++
 	}
-	f.order = append(f.order[:0], f.order[n:]...)
+	f.order = f.order[n:] // not moved: in a flood that would copy the whole table for each alert
 }
 
 // Flush closes every window.
