@@ -34,6 +34,7 @@ const (
 	kindPosition     = "position"
 	kindLearnt       = "baseline"
 	kindEvidence     = "evidence"
+	kindRanks        = "evidence index"
 	kindBackups      = "backups"
 	kindRelease      = "release"
 	kindCache        = "cache"
@@ -87,7 +88,8 @@ func kinds(cfg *config.Config) []datadir.Kind {
 		{Name: kindPosition, Patterns: in("positions/*"), Permanent: true, Bulk: true, Valid: position},
 		{Name: kindStore, Patterns: in("store/*/data/partitions/????????"), Form: datadir.Folder, Bulk: true, Expired: func(name string) bool { return dayExpired(cfg, name) }},
 
-		{Name: kindEvidence, Patterns: in("evidence/*.pcapng", "evidence/*.sealed"), Form: immutable, Queue: true, Bulk: true, Stays: true},
+		{Name: kindEvidence, Patterns: in("evidence/*.pcapng", "evidence/*.sealed"), Form: immutable, Most: 10000, Bulk: true, Stays: true},
+		{Name: kindRanks, Patterns: in("evidence/index"), Bulk: true, Stays: true},
 		{Name: kindBackups, Patterns: in("backups/*/*.backup", "backups/*/*.state", "backups/*/segments/??/*"), Form: immutable, Bulk: true},
 		{Name: kindRelease, Patterns: in(releasesFile), Unlocked: true, Valid: json.Valid},
 		{Name: kindRelease, Patterns: in("releases/fengsui-*"), Form: immutable, Bulk: true, Open: true},

@@ -70,6 +70,10 @@ func wording(kind string) (lost, remedy api.Wording) {
 			"一条告警的取证数据包", "the packets kept for one alert",
 			"无副本；告警本身仍在", "there is no other copy; the alert itself is kept",
 		},
+		kindRanks: {
+			"取证数据包的级别和所属告警组", "the levels and alert groups of kept packets",
+			"数据包仍可读取；存储已满时按中危告警对待", "the packets can still be read; when room is short they count as medium",
+		},
 		kindBackups: {
 			"下级站点备份的一部分", "a part of a child site's backup",
 			"在该下级站点执行 fengsui node backup", "run fengsui node backup at that site",

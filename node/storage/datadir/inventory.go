@@ -159,7 +159,21 @@ func (v *Inventory) names(bulk bool) []string {
 		}
 	}
 	slices.Sort(names)
-	return slices.Compact(names)
+	return v.watched(slices.Compact(names))
+}
+
+// watched leaves out, and forgets, the files beyond their Kind's Most.
+func (v *Inventory) watched(names []string) []string {
+	counts := map[*Kind]int{}
+	for i, name := range slices.Backward(names) {
+		if k := v.kindOf(name); k.Most > 0 {
+			if counts[k]++; counts[k] > k.Most {
+				delete(v.rec.Files, name)
+				names[i] = ""
+			}
+		}
+	}
+	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
 }
 
 // Trust says that the node's keys have been read from this directory: from now on files are copied to spare/, and Close records them.

@@ -46,6 +46,7 @@ type Kind struct {
 	Name     string
 	Patterns []string // of path.Match
 	Form     Form
+	Most     int // only so many are watched, the last by name; 0: all
 
 	Permanent bool // no release removes it
 	Queue     bool // removed in the order of the names
@@ -103,6 +104,9 @@ func (v *Inventory) list(bulk bool) (names []string) {
 		}
 		for _, pattern := range k.Patterns {
 			found, _ := fs.Glob(os.DirFS(v.cfg.Dir), pattern) // the patterns are constants
+			if k.Most > 0 {
+				found = found[max(len(found)-k.Most, 0):]
+			}
 			for _, name := range found {
 				if !Scratch(name) {
 					names = append(names, name)
