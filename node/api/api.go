@@ -110,16 +110,6 @@ type LoadStatus struct {
 	GaveBytes   uint64  `json:"traffic_memory_given_bytes"` // what it let go
 }
 
-// EvidenceStatus tells what was kept of alerts' packets.
-type EvidenceStatus struct {
-	Files   uint64 `json:"files"` // now there
-	Bytes   uint64 `json:"bytes"`
-	Written uint64 `json:"written"`
-	Removed uint64 `json:"removed"`  // to make room
-	NotKept uint64 `json:"not_kept"` // too many at once, or the disk
-	Error   string `json:"error,omitempty"`
-}
-
 // ClusterStatus is the node's view of its site's Raft group.
 type ClusterStatus struct {
 	Leader   string       `json:"leader"` // node name, "" while there is none

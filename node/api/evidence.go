@@ -29,3 +29,30 @@ type EvidenceHit struct {
 	From   int    `json:"from" doc:"the match, in data"`
 	To     int    `json:"to"`
 }
+
+// LabelEvidence is the metadata that names the file of an alert's packets.
+const LabelEvidence = "evidence"
+
+// EvidenceStatus tells what was kept of alerts' packets.
+type EvidenceStatus struct {
+	Files   uint64 `json:"files"` // now there
+	Bytes   uint64 `json:"bytes"`
+	Written uint64 `json:"written"`
+	Removed uint64 `json:"removed"`  // to make room
+	NotKept uint64 `json:"not_kept"` // too many at once, or the disk
+	Error   string `json:"error,omitempty"`
+
+	FilesMax  uint64          `json:"files_max,omitempty"`
+	BytesMax  uint64          `json:"bytes_max,omitempty"`
+	Displaced uint64          `json:"displaced,omitempty" doc:"removed files that an open alert group or an incident protected"`
+	Oldest    time.Time       `json:"oldest,omitzero"`
+	Levels    []EvidenceReach `json:"levels,omitempty"`
+}
+
+// EvidenceReach is how far back the evidence of a level goes.
+type EvidenceReach struct {
+	Level       string    `json:"level" enum:"critical,high,medium,low"`
+	Files       uint64    `json:"files"`
+	Oldest      time.Time `json:"oldest,omitzero"`
+	RemovedUpTo time.Time `json:"removed_up_to,omitzero" doc:"no later file was removed; absent when none was"`
+}
