@@ -87,8 +87,9 @@ func (s *Store) scan() error {
 		} else if f.id == [16]byte{} {
 			s.removedUpTo[f.level.known()-1] = f.at
 		}
-	}); err != nil {
-		return err
+	}); err != nil { // the packets can be read without it
+		s.index.torn = true
+		s.fault(err)
 	}
 	for i := range s.files {
 		if f := &s.files[i]; f.blocks == 0 {

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"os"
@@ -98,8 +99,9 @@ func (x *index) writeFrames(f *os.File, list []stored) error {
 		if err != nil {
 			return err
 		}
-		if _, err = w.Write(plain); errors.Join(err, w.Close()) != nil {
-			return errors.New("evidence: the index could not be encrypted")
+		_, err = w.Write(plain)
+		if err = errors.Join(err, w.Close()); err != nil {
+			return fmt.Errorf("evidence: encrypt the index: %w", err)
 		}
 		binary.LittleEndian.PutUint32(frame.Bytes(), uint32(frame.Len()-4))
 		if _, err := f.Write(frame.Bytes()); err != nil {

@@ -219,7 +219,9 @@ func (r *ranking) sort() {
 func (r *ranking) markFloods(of func(origin) holder, parts int64) {
 	type use struct{ cost, files int64 }
 	uses := map[holder]use{}
-	counts := func(i int32) bool { return r.roles[i] < middleOfIncident && r.ranks[i] != r.step(i)*ranksALevel+rankFlood }
+	counts := func(i int32) bool {
+		return r.roles[i] < middleOfIncident && r.ranks[i] != r.step(i)*ranksALevel+rankFlood
+	}
 	for _, i := range r.order {
 		if h := of(r.files[i].origin); h.hash != 0 && counts(i) {
 			uses[h] = use{uses[h].cost + r.cost(i), uses[h].files + 1}

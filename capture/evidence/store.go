@@ -228,7 +228,9 @@ func (s *Store) begin(id [16]byte, admitted bool) {
 }
 
 // cost makes one limit of the queue's two.
-func (s *Store) cost(j job) int64 { return max(int64(len(j.data)), s.cfg.QueueBytes/int64(s.cfg.Queue)) }
+func (s *Store) cost(j job) int64 {
+	return max(int64(len(j.data)), s.cfg.QueueBytes/int64(s.cfg.Queue))
+}
 
 // put queues a cut, or counts it as lost. An early one takes only room that nobody needs.
 func (s *Store) put(j job) bool {

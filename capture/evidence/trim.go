@@ -11,6 +11,8 @@ import (
 const (
 	// slackParts: a full store frees this part of its limits at once, so that it is ranked once for many files.
 	slackParts = 64
+	// faultsMax files that cannot be removed end a round: one must not keep all others, and a read-only disk refuses all.
+	faultsMax = 8
 	// forgottenAfter is the age from which the loss of an open group's end is no longer Displaced: nobody is going to triage it.
 	forgottenAfter = 30 * 24 * time.Hour
 )
@@ -61,15 +63,18 @@ func (s *Store) trim() {
 	now := s.cfg.Now()
 	r := rank(s.files, s.cfg.BytesMax, s.cfg.FilesMax, s.decided, now)
 	files, bytes := len(s.files)-s.cfg.FilesMax+s.cfg.FilesMax/slackParts, s.bytes-s.cfg.BytesMax+s.cfg.BytesMax/slackParts
-	gone := map[[16]byte]bool{}
+	gone, faults := map[[16]byte]bool{}, 0
 	for _, i := range r.order {
 		if files <= 0 && bytes <= 0 {
 			break
 		}
 		f := &s.files[i]
 		if err := os.Remove(s.file(Name(f.id))); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			s.fault(err)
-			break // it stays in the books, and is tried again
+			s.fault(err) // it stays in the books, and is tried again
+			if faults++; faults == faultsMax {
+				break
+			}
+			continue
 		}
 		files, bytes, gone[f.id] = files-1, bytes-f.bytes(), true
 		s.noteRemoved(f, r.roles[i], r.ranks[i] == r.step(i)*ranksALevel+rankFlood, now)
