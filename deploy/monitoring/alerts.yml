@@ -44,6 +44,20 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} gives up events"
           description: See the event store in fengsui node status.
+      - alert: FengsuiEvidenceNotKept
+        expr: increase(fengsui_evidence_not_kept_total[10m]) > 0
+        for: 0m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not keep the packets of some alerts"
+          description: Alerts come too fast, or the disk is slow or failing. Its log says which.
+      - alert: FengsuiEvidenceFull
+        expr: increase(fengsui_evidence_displaced_total[10m]) > 0
+        for: 0m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} deletes the packets of open alert groups or incidents"
+          description: Raise evidence.bytes, or suppress noisy rules.
       - alert: FengsuiPacketsDropped
         expr: rate(fengsui_capture_dropped_total[5m]) > 0.01 * rate(fengsui_capture_packets_total[5m])
         for: 10m

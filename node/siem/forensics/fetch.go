@@ -33,7 +33,7 @@ type Asker struct{ Site, User, Why string }
 
 // Fetch asks the site that raised an alert for its evidence. What keeps it from answering is an *api.Problem.
 func Fetch(ctx context.Context, hub *query.Hub, who Asker, a *api.Alert) (out api.AlertEvidence, err error) {
-	expr, err := json.Marshal(request{Alert: a.ID, Node: a.Sensor, Packets: strings.Join(a.Metadata["evidence"], ""), Events: a.Events, Time: a.Time, Rule: RuleOf(a)})
+	expr, err := json.Marshal(request{Alert: a.ID, Node: a.Sensor, Packets: strings.Join(a.Metadata[api.LabelEvidence], ""), Events: a.Events, Time: a.Time, Rule: RuleOf(a)})
 	if err != nil {
 		return out, fmt.Errorf("write a request for evidence: %w", err)
 	}
@@ -70,6 +70,5 @@ func missing(answer *query.Answer, a *api.Alert) error {
 			return api.Problemf(api.CodeRefused, "", "%s does not give it: %s", a.Origin, s.GetText())
 		}
 	}
-	return api.Problemf(api.CodeNotFound, "where keeping evidence is switched on, packets are kept from the end of their flow until they give way to newer ones",
-		"%s/%s has no evidence of this alert", a.Origin, a.Sensor)
+	return api.Problemf(api.CodeNotFound, "`fengsui alert packets ID` on that node says why", "%s/%s has no evidence of this alert", a.Origin, a.Sensor)
 }

@@ -31,6 +31,8 @@ type outlet struct {
 	log   *slog.Logger
 	known alertcodec.Known
 
+	groupOf func(*api.Alert) string // nil: not known
+
 	replayed string // name of a capture that is read with its own times; "" for all else
 	grouped  bool   // a file is read at full speed
 
@@ -48,19 +50,31 @@ type outlet struct {
 type totals struct{ raised, emitted atomic.Uint64 }
 
 func newOutlet(ctx context.Context, s *Sensor, job *ingest.Job) *outlet {
-	o := &outlet{site: s.cfg.Site, node: s.cfg.Node, in: s.cfg.Intake, job: job, ctx: ctx, log: s.cfg.Logger, total: &s.total}
+	o := &outlet{site: s.cfg.Site, node: s.cfg.Node, in: s.cfg.Intake, job: job, ctx: ctx, log: s.cfg.Logger, total: &s.total, groupOf: s.cfg.Group}
 	o.known = alertcodec.Known{Assets: s.cfg.Assets, Zones: s.cfg.Zones, Home: s.cfg.Home}
 	o.fold = alert.NewFold(s.cfg.FoldWindow, func() [16]byte { return s.cfg.Intake.NewID() }, o.emit)
 	return o
 }
 
-// raise takes an alert from a worker.
-func (o *outlet) raise(a *alert.Alert) {
+// raised is an alert and its packets.
+type raised struct {
+	*alert.Alert
+	packets *exhibit // nil: none are kept
+}
+
+// raise takes an alert without packets.
+func (o *outlet) raise(a *alert.Alert) { o.take(raised{Alert: a}) }
+
+// take takes an alert from a worker.
+func (o *outlet) take(a raised) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	if a.packets != nil {
+		a.packets.settle(a.Alert, o.fold.Previous(a.Alert))
+	}
 	o.raised.Add(1)
 	o.total.raised.Add(1)
-	o.fold.Add(a)
+	o.fold.Add(a.Alert)
 }
 
 // advance closes windows while nothing arrives.

@@ -19,8 +19,11 @@ const (
 )
 
 // pass hands an alert on, or keeps it back until the server has answered: the status tells a failed attack from one that may have worked.
-func (g *guard) pass(a *alert.Alert) {
-	if g.flow != nil && len(g.waiting) < waitingMax && correlate.AwaitsResponse(a) {
+func (g *guard) pass(a raised) {
+	if g.flow != nil && len(g.waiting) < waitingMax && correlate.AwaitsResponse(a.Alert) {
+		if x := a.packets; x != nil {
+			x.draft = x.rec.Draft(x.request(a.Alert))
+		}
 		g.waiting = append(g.waiting, a)
 		return
 	}
@@ -29,8 +32,8 @@ func (g *guard) pass(a *alert.Alert) {
 
 // release hands on the waiting alerts that are done.
 func (g *guard) release(done func(*alert.Alert) bool) {
-	g.waiting = slices.DeleteFunc(g.waiting, func(a *alert.Alert) bool {
-		if !done(a) {
+	g.waiting = slices.DeleteFunc(g.waiting, func(a raised) bool {
+		if !done(a.Alert) {
 			return false
 		}
 		g.raise(a)

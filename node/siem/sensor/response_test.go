@@ -10,27 +10,27 @@ import (
 )
 
 func TestAlertsWaitForAResponseOnlyBriefly(t *testing.T) {
-	var raised []*alert.Alert
-	g, now := &guard{flow: &flow.Flow{ID: 1}, raise: func(a *alert.Alert) { raised = append(raised, a) }}, time.Unix(1000, 0)
+	var passed []*alert.Alert
+	g, now := &guard{flow: &flow.Flow{ID: 1}, raise: func(a raised) { passed = append(passed, a.Alert) }}, time.Unix(1000, 0)
 	request := func(flowID uint64) {
-		g.pass(&alert.Alert{Time: now, Detector: alert.Signature, Class: "Web Application Attack", AppProto: "http", Client: alert.SideSource, FlowID: flowID})
+		g.pass(raised{Alert: &alert.Alert{Time: now, Detector: alert.Signature, Class: "Web Application Attack", AppProto: "http", Client: alert.SideSource, FlowID: flowID}})
 	}
 	request(1)
 	request(2)
 	g.answered(g.flow, &http.Transaction{Response: http.Response{Status: 100}})
-	if g.expire(now.Add(responseWait / 2)); len(raised) != 0 {
-		t.Fatalf("%d did not wait", len(raised))
+	if g.expire(now.Add(responseWait / 2)); len(passed) != 0 {
+		t.Fatalf("%d did not wait", len(passed))
 	}
-	if g.answered(g.flow, &http.Transaction{Response: http.Response{Status: 403}}); len(raised) != 1 || raised[0].Status != 403 {
-		t.Fatalf("after the response: %+v", raised)
+	if g.answered(g.flow, &http.Transaction{Response: http.Response{Status: 403}}); len(passed) != 1 || passed[0].Status != 403 {
+		t.Fatalf("after the response: %+v", passed)
 	}
-	if g.expire(now.Add(responseWait)); len(raised) != 2 || raised[1].Status != 0 {
-		t.Fatalf("without one: %+v", raised)
+	if g.expire(now.Add(responseWait)); len(passed) != 2 || passed[1].Status != 0 {
+		t.Fatalf("without one: %+v", passed)
 	}
 	for range waitingMax + 3 {
 		request(1)
 	}
-	if len(raised) != 5 || len(g.waiting) != waitingMax {
-		t.Errorf("in a flood %d went on and %d wait", len(raised), len(g.waiting))
+	if len(passed) != 5 || len(g.waiting) != waitingMax {
+		t.Errorf("in a flood %d went on and %d wait", len(passed), len(g.waiting))
 	}
 }

@@ -74,6 +74,7 @@ type Config struct {
 	Enrich        func(e *event.Event)                                            // adds what is known of an event's addresses; nil: nothing
 	Evidence      *evidence.Store                                                 // nil: no packets are kept; closed when Run ends
 	EvidenceOff   bool                                                            // none are kept until KeepEvidence says so
+	Group         func(*api.Alert) string                                         // names an alert's group, which protects its evidence; nil: not known
 	Events        Events                                                          // nil: flows, transactions, files and anomalies are not kept
 	Governor      *governor.Governor                                              // nil: nothing is shed; run by Run
 	Beside        []Task                                                          // run by Run for as long as a worker may need them

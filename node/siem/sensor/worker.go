@@ -1,10 +1,6 @@
 package sensor
 
 import (
-	"fmt"
-	"hash/fnv"
-	"net/netip"
-
 	"fengsui/analyze/alert"
 	"fengsui/capture/budget"
 	"fengsui/capture/evidence"
@@ -39,7 +35,7 @@ func (s *Sensor) newWorker(name string, out *outlet) *worker {
 		w.rec = s.cfg.Evidence.NewRecorder()
 		list = append(list, w.rec) // first: a frame belongs to its flow before an alert asks for it
 	}
-	g := &guard{zones: s.cfg.Zones, rec: w.rec, id: s.cfg.Intake.NewID, raise: out.raise}
+	g := &guard{zones: s.cfg.Zones, rec: w.rec, id: s.cfg.Intake.NewID, out: out, raise: out.take}
 	g.judge, w.guard = s.cfg.Inspector(g.alert), g
 	cfg := s.cfg.Pipeline
 	if s.cfg.Governor != nil {
@@ -143,12 +139,13 @@ type guard struct {
 	zones *zone.Table
 	rec   *evidence.Recorder
 	id    func() journal.ID // of the record that the alert becomes; its evidence has the same name
-	raise func(*alert.Alert)
+	out   *outlet
+	raise func(raised)
 
 	flow *flow.Flow // of the call that is under way
 	p    *packet.Packet
 
-	waiting []*alert.Alert // for a response, the oldest first
+	waiting []raised // for a response, the oldest first
 }
 
 // Packet implements pipeline.Inspector.
@@ -192,7 +189,7 @@ func (g *guard) alert(a *alert.Alert) {
 		}
 	}
 	if g.zones.Empty() && g.rec == nil {
-		g.pass(a)
+		g.pass(raised{Alert: a})
 		return
 	}
 	extra := make(map[string][]string, len(a.Metadata)+5) // the rule's own map is shared by all its alerts
@@ -203,17 +200,15 @@ func (g *guard) alert(a *alert.Alert) {
 		vlan, vni := g.tags()
 		g.zones.Path(a.Src.Addr(), a.Dst.Addr(), vlan, vni).Label(extra)
 	}
-	if g.rec != nil {
-		q := evidence.Request{ID: a.ID, Rule: rule(a), Time: a.Time, Comment: comment(a)}
-		if q.FlowID = a.FlowID; q.FlowID == 0 && g.flow != nil { // an alert that has waited is raised during another flow's packet
-			q.FlowID = g.flow.ID
-		}
-		if name := g.rec.Cut(q); name != "" {
-			extra["evidence"] = []string{name}
-		}
+	if a.Metadata = extra; g.rec == nil {
+		g.pass(raised{Alert: a})
+		return
 	}
-	a.Metadata = extra
-	g.pass(a)
+	x := &exhibit{rec: g.rec, out: g.out, flowID: a.FlowID}
+	if x.flowID == 0 && g.flow != nil { // an alert that has waited is raised during another flow's packet
+		x.flowID = g.flow.ID
+	}
+	g.pass(raised{a, x})
 }
 
 // tags returns the innermost VLAN and the VNI of what is being judged.
@@ -231,27 +226,4 @@ func (g *guard) tags() (vlan uint16, vni uint32) {
 		return vlan, g.p.VNI
 	}
 	return 0, 0
-}
-
-// rule numbers what raised an alert, so that repeats in a flow share one file.
-func rule(a *alert.Alert) uint64 {
-	h := fnv.New64a()
-	_, _ = fmt.Fprint(h, a.Detector, a.GID, a.SID, a.Indicator) // a hash takes everything
-	return h.Sum64() | 1
-}
-
-// comment describes an alert for people who open its packets.
-func comment(a *alert.Alert) string {
-	what := fmt.Sprintf("%s [%d:%d:%d]", a.Msg, a.GID, a.SID, a.Rev)
-	if a.Detector == alert.Intel {
-		what = fmt.Sprintf("%s (indicator %s)", a.Msg, a.Indicator)
-	}
-	return fmt.Sprintf("%s %s %s -> %s, %s, alert %x", what, a.Proto, end(a.Src), end(a.Dst), a.Time.UTC().Format("2006-01-02T15:04:05.000000Z"), a.ID)
-}
-
-func end(a netip.AddrPort) string {
-	if !a.IsValid() {
-		return "-"
-	}
-	return a.String()
 }

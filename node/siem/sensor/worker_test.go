@@ -76,7 +76,13 @@ func single(cfg Config, alerts *[]*alert.Alert) (*worker, *seer, *Sensor) {
 	s.cfg.Inspector = func(emit func(*alert.Alert)) pipeline.Inspector { j.emit = emit; return j }
 	w := s.newWorker("eth0", &outlet{})
 	// The outlet folds and encodes; here the alerts themselves are wanted.
-	g := &guard{zones: cfg.Zones, rec: w.rec, judge: j, id: journal.NewIDs(journal.Process{1}).Next, raise: func(a *alert.Alert) { *alerts = append(*alerts, a) }}
+	g := &guard{zones: cfg.Zones, rec: w.rec, judge: j, id: journal.NewIDs(journal.Process{1}).Next, out: &outlet{}}
+	g.raise = func(a raised) {
+		if a.packets != nil {
+			a.packets.settle(a.Alert, nil)
+		}
+		*alerts = append(*alerts, a.Alert)
+	}
 	j.emit = g.alert
 	list := []pipeline.Inspector{g}
 	if w.rec != nil {

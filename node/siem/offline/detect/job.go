@@ -157,7 +157,10 @@ func (l *lane) alert(a *alert.Alert) {
 		l.log.Alert(eveAlert(a))
 	}
 	if l.record != nil {
-		l.record.Cut(evidence.Request{ID: a.ID, Rule: uint64(a.GID)<<32 | uint64(a.SID), FlowID: a.FlowID, Time: a.Time, Comment: fmt.Sprintf("[%d:%d:%d] %s", a.GID, a.SID, a.Rev, a.Msg)})
+		l.record.Cut(evidence.Request{
+			ID: a.ID, Rule: uint64(a.GID)<<32 | uint64(a.SID), FlowID: a.FlowID, Time: a.Time, Comment: fmt.Sprintf("[%d:%d:%d] %s", a.GID, a.SID, a.Rev, a.Msg),
+			Level: evidence.Level(a.Level()), Source: a.Src.Addr().String(),
+		})
 	}
 	if j.alertsTo == nil {
 		return

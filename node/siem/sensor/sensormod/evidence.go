@@ -5,7 +5,11 @@ import (
 	"errors"
 	"io"
 	"io/fs"
+	"strings"
+	"time"
 
+	"fengsui/capture/evidence"
+	"fengsui/cascade/journal"
 	"fengsui/node/api"
 )
 
@@ -20,14 +24,11 @@ func (m *Module) Open(ctx context.Context, r EvidenceRequest) (found io.ReadClos
 		if what = "file"; m.Kept == nil {
 			return nil, api.Problemf(api.CodeNotFound, "set files.store to keep files from now on", "this node keeps no files")
 		}
-		found, err = m.Kept.Open(r.Name)
-	default:
-		if found, err = m.Evidence.Open(r.Name); errors.Is(err, fs.ErrNotExist) && !m.settings.Manager.Evidence() {
-			return nil, api.Problemf(api.CodeNotFound, "to keep them from now on: fengsui capture evidence on", "this node keeps no packets")
+		if found, err = m.Kept.Open(r.Name); errors.Is(err, fs.ErrNotExist) {
+			return nil, api.Problemf(api.CodeNotFound, "ask the node that saw it; the oldest files give way to new ones", "nothing under the name %q is on this node", r.Name)
 		}
-	}
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, api.Problemf(api.CodeNotFound, "ask the node that saw it; the oldest files give way to new ones", "nothing under the name %q is on this node", r.Name)
+	default:
+		found, r.Name, err = m.openPackets(ctx, r.Name)
 	}
 	if err != nil {
 		return nil, err
@@ -36,4 +37,86 @@ func (m *Module) Open(ctx context.Context, r EvidenceRequest) (found io.ReadClos
 		return nil, errors.Join(err, found.Close())
 	}
 	return found, nil
+}
+
+// openPackets opens a file by its name, or that which the alert of this id names: a count of repeats has none of its own. It returns the file's name.
+func (m *Module) openPackets(ctx context.Context, name string) (io.ReadCloser, string, error) {
+	found, err := m.Evidence.Open(name)
+	if !errors.Is(err, fs.ErrNotExist) {
+		return found, name, err
+	}
+	id, _, _ := strings.Cut(name, ".")
+	var a *api.PlacedAlert
+	missing := &evidence.MissingError{}
+	if errors.As(err, &missing) && missing.Cause == evidence.Unknown && m.AlertByID != nil {
+		record, _ := journal.ParseID(id) // the store has checked the name
+		if a, err = m.AlertByID(ctx, record); err != nil {
+			return nil, "", api.LedgerProblem(err)
+		}
+	}
+	if a != nil && len(a.Metadata[api.LabelEvidence]) > 0 {
+		name = a.Metadata[api.LabelEvidence][0]
+		if found, err = m.Evidence.Open(name); !errors.Is(err, fs.ErrNotExist) {
+			return found, name, err
+		}
+		errors.As(err, &missing)
+	}
+	if p := explainLoss(id, missing); p != nil {
+		return nil, "", p
+	}
+	return nil, "", m.explainAlert(id, name, a)
+}
+
+// shownTime names its zone: the reader may be elsewhere.
+func shownTime(t time.Time) string { return t.Local().Format("2006-01-02 15:04:05 -07:00") }
+
+const (
+	hintFlood = "another alert of its group may have packets; suppress noisy rules"
+	hintFull  = "the first and the newest alert of a group keep theirs longest; to keep more, raise evidence.bytes"
+)
+
+// explainLoss returns nil when the store does not know the cause.
+func explainLoss(id string, e *evidence.MissingError) *api.Problem {
+	switch e.Cause {
+	case evidence.Recording:
+		return api.Problemf(api.CodeNotFound, "try again in a few seconds", "the packets of %s are still being recorded", id)
+	case evidence.TooMany:
+		return api.Problemf(api.CodeNotFound, hintFlood, "the packets of %s were not kept: too many alerts came at once", id)
+	case evidence.DiskSlow:
+		return api.Problemf(api.CodeNotFound, hintFlood, "the packets of %s were not kept: the disk was too slow", id)
+	case evidence.DiskError:
+		return api.Problemf(api.CodeNotFound, "`fengsui node status` shows the disk's error", "the packets of %s were not kept: the disk refused them", id)
+	case evidence.GaveWay:
+		return api.Problemf(api.CodeNotFound, hintFull, "the packets of %s were deleted at %s: evidence was full", id, shownTime(e.At))
+	case evidence.Flooded:
+		return api.Problemf(api.CodeNotFound, hintFlood,
+			"the packets of %s were deleted at %s: evidence was full, and their rule or source held more than its share", id, shownTime(e.At))
+	case evidence.Vanished:
+		return api.Problemf(api.CodeNotFound, "", "the packets of %s were written, but something other than this node has deleted the file", id)
+	default:
+		return nil
+	}
+}
+
+// explainAlert says what the alert tells of its missing packets; a is nil when the ledger has none of that id.
+func (m *Module) explainAlert(id, name string, a *api.PlacedAlert) *api.Problem {
+	switch named := a != nil && len(a.Metadata[api.LabelEvidence]) > 0; {
+	case a != nil && a.Proto == "" && !named:
+		return api.Problemf(api.CodeNotFound, "`fengsui triage evidence ID` shows the events behind an alert", "alert %s was not raised on a packet, so it has none", id)
+	case named && (a.Origin != m.Site.String() || a.Sensor != m.Config.Node):
+		return api.Problemf(api.CodeNotFound, "fetch them with `fengsui triage evidence ID`", "alert %s was raised on %s/%s, and its packets stay there", id, a.Origin, a.Sensor)
+	case named:
+		// A file is begun a moment before its first alert is recorded, and a window before the count of its repeats is.
+		upTo := m.Evidence.Stats().Levels[min(max(a.Level, 1), 4)-1].RemovedUpTo
+		if !a.Detected.After(upTo.Add(m.Config.FoldWindow + time.Minute)) {
+			return api.Problemf(api.CodeNotFound, hintFull, "the packets of %s are gone: evidence was full, and files of its level were deleted up to %s", id, shownTime(upTo))
+		}
+		return api.Problemf(api.CodeNotFound, "see this node's log at the time of the alert",
+			"the packets of %s are not on the disk, and did not give way to others: their write failed or was interrupted, or the file was removed", id)
+	case !m.settings.Manager.Evidence() && (a == nil || a.Origin == m.Site.String() && a.Sensor == m.Config.Node):
+		return api.Problemf(api.CodeNotFound, "to keep them from now on: fengsui capture evidence on", "this node keeps no packets")
+	case a != nil:
+		return api.Problemf(api.CodeNotFound, "", "no packets were recorded for alert %s: evidence was switched off, too many alerts came at once, or it rests on events", id)
+	}
+	return api.Problemf(api.CodeNotFound, "give an alert's id, or the evidence name in its metadata; `fengsui alert list` shows alerts", "nothing under the name %q is on this node", name)
 }

@@ -16,17 +16,7 @@ func (m *Module) LoadStatus() api.LoadStatus {
 	}
 }
 
-func (m *Module) EvidenceStatus() *api.EvidenceStatus {
-	st, on := m.Service.Evidence()
-	if !on {
-		return nil
-	}
-	return &api.EvidenceStatus{
-		Files: st.Files, Bytes: st.Bytes, Written: st.Written, Removed: st.Removed, NotKept: st.Refused + st.Lost + st.Failed, Error: st.Error,
-	}
-}
-
-// countLoad publishes load, shedding and evidence.
+// countLoad publishes load and shedding.
 func (m *Module) countLoad() {
 	number := func(kind telemetry.Kind, name, help string, read func(api.LoadStatus) float64) {
 		m.AddFamily(telemetry.Family{Name: name, Help: help, Kind: kind, Read: func(emit func(float64, ...string)) { emit(read(m.LoadStatus())) }})
@@ -41,18 +31,6 @@ func (m *Module) countLoad() {
 	number(telemetry.Counter, "fengsui_shed_flow_bytes_total", "Payload of flows let go because of load.", func(l api.LoadStatus) float64 { return float64(l.FlowBytes) })
 	number(telemetry.Gauge, "fengsui_traffic_memory_bytes", "Bytes held for the traffic being read.", func(l api.LoadStatus) float64 { return float64(l.Held) })
 	number(telemetry.Counter, "fengsui_traffic_memory_given_way_total", "Times a flow had to let go of what it held because that memory was full.", func(l api.LoadStatus) float64 { return float64(l.GaveWay) })
-	evidence := func(kind telemetry.Kind, name, help string, read func(*api.EvidenceStatus) uint64) {
-		m.AddFamily(telemetry.Family{Name: name, Help: help, Kind: kind, Read: func(emit func(float64, ...string)) {
-			if st := m.EvidenceStatus(); st != nil {
-				emit(float64(read(st)))
-			}
-		}})
-	}
-	evidence(telemetry.Gauge, "fengsui_evidence_files", "Files of alerts' packets on disk.", func(e *api.EvidenceStatus) uint64 { return e.Files })
-	evidence(telemetry.Gauge, "fengsui_evidence_bytes", "Size of those files.", func(e *api.EvidenceStatus) uint64 { return e.Bytes })
-	evidence(telemetry.Counter, "fengsui_evidence_written_total", "Files of alerts' packets written.", func(e *api.EvidenceStatus) uint64 { return e.Written })
-	evidence(telemetry.Counter, "fengsui_evidence_removed_total", "Files of alerts' packets removed to make room.", func(e *api.EvidenceStatus) uint64 { return e.Removed })
-	evidence(telemetry.Counter, "fengsui_evidence_not_kept_total", "Alerts whose packets were not kept.", func(e *api.EvidenceStatus) uint64 { return e.NotKept })
 }
 
 func (m *Module) checkCapture(context.Context) (telemetry.State, string) {

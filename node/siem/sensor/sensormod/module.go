@@ -11,6 +11,7 @@ import (
 	"fengsui/capture/file"
 	"fengsui/capture/pipeline"
 	"fengsui/capture/recent"
+	"fengsui/cascade/journal"
 	"fengsui/node/api"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
@@ -45,6 +46,12 @@ type Module struct {
 	// Set by later modules.
 	Hints     func([]pipeline.Fault) []api.BlindSpot // why a replay may have missed attacks
 	ScanFiles func(*file.Config, *file.StoreConfig)  // subscribes to kept files
+
+	// Set by triage and cases: what protects evidence, and what explains its absence.
+	GroupOf        func(*api.Alert) string
+	ClosedGroups   func() (map[string]time.Time, error)
+	IncidentGroups func(context.Context) ([]string, error)
+	AlertByID      func(context.Context, journal.ID) (*api.PlacedAlert, error)
 }
 
 // New returns the module, not yet open.
@@ -82,6 +89,8 @@ func (m *Module) open(h *module.Host) error {
 	if m.events.Store != nil {
 		m.Lifecycle.Add(lifecycle.Service{Name: "priority of the store", Order: 150, Budget: time.Second, Run: m.givePriority, Why: "it only looks at the store"})
 	}
+	m.countEvidence()
+	m.Health.Add("evidence", m.checkEvidence)
 	m.countAlerts()
 	m.countLoad()
 	m.Health.Add("capture", m.checkCapture)

@@ -8,13 +8,11 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"os"
-	"path/filepath"
 	"runtime"
 	"runtime/debug"
 	"time"
 
 	"fengsui/analyze/alert"
-	"fengsui/capture/evidence"
 	"fengsui/capture/file"
 	"fengsui/capture/flow"
 	"fengsui/capture/pipeline"
@@ -80,14 +78,10 @@ func (m *Module) openSensor() error {
 		OpenFile: openFile, OpenInterface: openInterface(m.Config.Limits.Workers),
 		Events: m.events.Journal, Zones: m.enrich.Zones, Assets: m.enrich.Assets, Home: m.enrich.Inside, Enrich: m.enrich.TagTraffic, Governor: m.Governor, Beside: beside,
 	}
-	e := m.Config.Evidence
-	m.Evidence, err = evidence.NewStore(evidence.StoreConfig{
-		Vault: sealfile.Vault{Sealer: m.Cred.Sealer}, Dir: cmp.Or(e.Dir, filepath.Join(m.Config.Data, EvidenceDir)), FilesMax: e.Files, BytesMax: e.Bytes,
-		Limits: evidence.Limits{RingBytes: int(e.RingBytes), Before: e.Before, After: e.After, Bytes: int(e.CutBytes)},
-	})
-	if err != nil {
+	if err := m.openEvidence(); err != nil {
 		return err
 	}
+	cfg.Beside, cfg.Group = append(cfg.Beside, m.watchEvidence), m.GroupOf
 	cfg.Evidence, cfg.EvidenceOff = m.Evidence, !m.settings.Manager.Evidence()
 	m.Service, err = sensor.New(cfg)
 	return err
@@ -220,6 +214,3 @@ func (m *Module) counters() reconciler.Counters {
 	}
 	return c
 }
-
-// EvidenceDir holds the packets behind alerts where the configuration names no other place.
-const EvidenceDir = "evidence"

@@ -1,0 +1,155 @@
+package sensormod
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"fengsui/analyze/alert"
+	"fengsui/capture/evidence"
+	"fengsui/federation/durable"
+	"fengsui/gmcrypto/sealfile"
+	"fengsui/node/api"
+	"fengsui/node/infra/telemetry"
+)
+
+// EvidenceDir holds the packets behind alerts where the configuration names no other place.
+const EvidenceDir = "evidence"
+
+const (
+	reviewEvery = time.Minute      // incidents are looked up, and losses are logged
+	decideWait  = 3 * time.Second  // the writer of evidence waits so long for triage and cases
+	warnFor     = 20 * time.Minute // after a loss; longer than monitoring waits before it reports a degraded check
+)
+
+func (m *Module) openEvidence() (err error) {
+	e := m.Config.Evidence
+	if e.Dir = cmp.Or(e.Dir, filepath.Join(m.Config.Data, EvidenceDir)); e.Bytes == 0 && os.MkdirAll(e.Dir, 0o700) == nil { // else the store says why
+		if size, err := durable.VolumeSize(e.Dir); err == nil {
+			e.Bytes = defaultEvidenceBytes(size)
+		}
+	}
+	m.Evidence, err = evidence.NewStore(evidence.StoreConfig{
+		Vault: sealfile.Vault{Sealer: m.Cred.Sealer}, Dir: e.Dir, FilesMax: e.Files, BytesMax: e.Bytes, Decisions: m.decisions,
+		Limits: evidence.Limits{RingBytes: int(e.RingBytes), Before: e.Before, After: e.After, Bytes: int(e.CutBytes)},
+	})
+	return err
+}
+
+// defaultEvidenceBytes is a twentieth of the volume, from 1 to 4 GiB, and never more than a tenth.
+func defaultEvidenceBytes(volume uint64) int64 {
+	return int64(min(max(volume/20, 1<<30), volume/10, 4<<30))
+}
+
+func (m *Module) decisions() (d evidence.Decisions, err error) {
+	ctx, cancel := context.WithTimeout(context.Background(), decideWait)
+	defer cancel()
+	if m.ClosedGroups != nil {
+		d.Closed, err = m.ClosedGroups()
+	}
+	if m.IncidentGroups != nil && err == nil {
+		d.Incidents, err = m.IncidentGroups(ctx)
+	}
+	return d, err
+}
+
+// watchEvidence keeps the store's knowledge of incidents fresh, and logs losses.
+func (m *Module) watchEvidence(ctx context.Context) error {
+	tick := time.NewTicker(reviewEvery)
+	defer tick.Stop()
+	var told evidence.Stats
+	for {
+		if m.Evidence.Stats().Files > 0 {
+			if err := m.Evidence.Review(); err != nil && ctx.Err() == nil {
+				m.Log.Warn("evidence is ranked by earlier decisions: groups and incidents could not be read", "error", err)
+			}
+		}
+		select {
+		case <-ctx.Done():
+			m.logLosses(told, m.Evidence.Stats())
+			return nil
+		case <-tick.C:
+		}
+		st := m.Evidence.Stats()
+		m.logLosses(told, st)
+		told = st
+	}
+}
+
+func (m *Module) logLosses(was, st evidence.Stats) {
+	if notKept(st) > notKept(was) {
+		m.Log.Warn("the packets of some alerts were not kept",
+			"too_many", st.Refused-was.Refused, "disk_slow", st.Lost-was.Lost, "disk_errors", st.Failed-was.Failed, "error", st.Error)
+	}
+	if st.Displaced > was.Displaced {
+		m.Log.Warn("evidence of open alert groups or incidents was deleted to make room: raise evidence.bytes, or suppress noisy rules",
+			"files", st.Displaced-was.Displaced, "bytes_max", st.BytesMax, "files_max", st.FilesMax)
+	}
+}
+
+func notKept(st evidence.Stats) uint64 { return st.Refused + st.Lost + st.Failed }
+
+func (m *Module) checkEvidence(context.Context) (telemetry.State, string) {
+	return judgeEvidence(m.Evidence.Stats(), time.Now())
+}
+
+func judgeEvidence(st evidence.Stats, now time.Time) (telemetry.State, string) {
+	switch {
+	case now.Sub(st.LastNotKept) < warnFor:
+		return telemetry.Degraded, fmt.Sprintf("the packets of %d alerts were not kept: %d came too fast, %d met a slow disk, %d a disk error", notKept(st), st.Refused, st.Lost, st.Failed)
+	case now.Sub(st.LastDisplaced) < warnFor:
+		return telemetry.Degraded, fmt.Sprintf("evidence is full: %d files of open alert groups or incidents were deleted; raise evidence.bytes, or suppress noisy rules", st.Displaced)
+	}
+	return telemetry.OK, ""
+}
+
+// EvidenceStatus is nil when no packets are kept.
+func (m *Module) EvidenceStatus() *api.EvidenceStatus {
+	st, on := m.Service.Evidence()
+	if !on {
+		return nil
+	}
+	out := &api.EvidenceStatus{
+		Files: st.Files, Bytes: st.Bytes, Written: st.Written, Removed: st.Removed, NotKept: notKept(st), Error: st.Error,
+		FilesMax: st.FilesMax, BytesMax: st.BytesMax, Displaced: st.Displaced,
+	}
+	for i, l := range st.Levels {
+		out.Levels = append(out.Levels, api.EvidenceReach{Level: alert.Level(i + 1).String(), Files: l.Files, Oldest: l.Oldest, RemovedUpTo: l.RemovedUpTo})
+		if l.Files > 0 && (out.Oldest.IsZero() || l.Oldest.Before(out.Oldest)) {
+			out.Oldest = l.Oldest
+		}
+	}
+	return out
+}
+
+func (m *Module) countEvidence() {
+	number := func(kind telemetry.Kind, name, help string, read func(*api.EvidenceStatus) uint64) {
+		m.AddFamily(telemetry.Family{Name: name, Help: help, Kind: kind, Read: func(emit func(float64, ...string)) {
+			if st := m.EvidenceStatus(); st != nil {
+				emit(float64(read(st)))
+			}
+		}})
+	}
+	number(telemetry.Gauge, "fengsui_evidence_files", "Files of alerts' packets on disk.", func(e *api.EvidenceStatus) uint64 { return e.Files })
+	number(telemetry.Gauge, "fengsui_evidence_bytes", "Size of those files.", func(e *api.EvidenceStatus) uint64 { return e.Bytes })
+	number(telemetry.Gauge, "fengsui_evidence_bytes_max", "Limit of that size.", func(e *api.EvidenceStatus) uint64 { return e.BytesMax })
+	number(telemetry.Counter, "fengsui_evidence_written_total", "Files of alerts' packets written.", func(e *api.EvidenceStatus) uint64 { return e.Written })
+	number(telemetry.Counter, "fengsui_evidence_removed_total", "Files of alerts' packets removed to make room.", func(e *api.EvidenceStatus) uint64 { return e.Removed })
+	number(telemetry.Counter, "fengsui_evidence_displaced_total", "Removed files that an open alert group or an incident protected.", func(e *api.EvidenceStatus) uint64 { return e.Displaced })
+	number(telemetry.Counter, "fengsui_evidence_not_kept_total", "Alerts whose packets were not kept.", func(e *api.EvidenceStatus) uint64 { return e.NotKept })
+	m.AddFamily(telemetry.Family{
+		Name: "fengsui_evidence_reach_seconds", Help: "How far back no file of a level was removed.", Kind: telemetry.Gauge, Labels: []string{"level"},
+		Read: func(emit func(float64, ...string)) {
+			if st := m.EvidenceStatus(); st != nil {
+				for _, l := range st.Levels {
+					if since := cmp.Or(l.RemovedUpTo, l.Oldest); !since.IsZero() {
+						emit(time.Since(since).Seconds(), l.Level)
+					}
+				}
+			}
+		},
+	})
+}
