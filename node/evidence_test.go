@@ -2,15 +2,22 @@ package node
 
 import (
 	"bytes"
+	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"fengsui/node/api"
 	"fengsui/node/infra/sampledata"
+	"fengsui/node/infra/telemetry"
 	"fengsui/node/siem/records/recordsmod"
 	"fengsui/node/siem/sensor/sensormod"
+	"fengsui/node/soc/cases"
+	"fengsui/node/soc/cases/casesmod"
+	"fengsui/node/soc/triage"
+	"fengsui/node/soc/triage/triagemod"
 )
 
 // Packets and exports are for who says why, and the audit says who did; on the disk they lie sealed.
@@ -62,5 +69,59 @@ func TestPacketsAreForWhoSaysWhy(t *testing.T) {
 	}
 	if l := lines[0]; l.Object != "all sites" || !strings.HasSuffix(l.What, ": the inspection") {
 		t.Errorf("the export: %+v", l)
+	}
+}
+
+// The node is restarted with room for two files: the least severe group keeps its packets, because it is an incident's.
+func TestAnIncidentKeepsItsPackets(t *testing.T) {
+	t.Parallel()
+	w, ctx := newWorld(t), t.Context()
+	n := w.add("440100", "n1", "")
+	n.cfg.Evidence.Dir = filepath.Join(w.dir, "evidence")
+	n.start()
+	sure(n.IssuePolicy(ctx, api.PolicyRequest{Kind: "ruleset", Name: "base", Body: sampledata.Rules()}))
+	n.applied("ruleset", "base", 1, "applied", "440100/n1")
+	n.replay()
+	n.node.sensor.Evidence.Flush()
+	packets := func(id string) error {
+		return sensormod.Evidence(ctx, n.Client, sensormod.EvidenceRequest{Name: id + ".pcapng", Why: "incident 7"}, io.Discard)
+	}
+	alerts := slices.DeleteFunc(sure(n.Alerts(ctx, api.AlertFilter{Limit: 1000})).Alerts, func(a api.Alert) bool { return a.Detector != "signature" })
+	for _, a := range alerts { // counts of repeats too
+		if err := packets(a.ID); err != nil {
+			t.Errorf("%s ×%d: %v", a.Msg, a.Count, err)
+		}
+	}
+	groups := sure(triagemod.AlertGroups(ctx, n.Client, triage.Filter{Limit: 1000})).Groups
+	least := slices.MaxFunc(groups, func(a, b triage.Group) int { return a.Level - b.Level })
+	sure(casesmod.OpenCase(ctx, n.Client, cases.Opening{Kind: cases.KindIncident, Groups: []string{string(least.ID)}}))
+
+	n.stop()
+	n.cfg.Evidence.Files = 2
+	n.start()
+	if err := n.node.sensor.Evidence.Review(); err != nil {
+		t.Fatal(err)
+	}
+	if e, err := triagemod.Exhibit(ctx, n.Client, string(least.ID), "incident 7"); err != nil || len(e.Capture) == 0 {
+		t.Errorf("the incident's packets: %v", err)
+	}
+	explained := func(want string) bool {
+		return slices.ContainsFunc(alerts, func(a api.Alert) bool {
+			err := packets(a.ID)
+			return err != nil && strings.Contains(err.Error(), want)
+		})
+	}
+	if st := sure(n.Status(ctx)).Evidence; st.Files != 2 || st.Displaced == 0 || st.Oldest.IsZero() || !explained("were deleted at") {
+		t.Errorf("%+v", st)
+	}
+	if !slices.ContainsFunc(n.node.Health.Report(ctx).Findings, func(f telemetry.Finding) bool { return f.Name == "evidence" && f.State == telemetry.Degraded }) {
+		t.Error("health does not tell")
+	}
+	n.stop()
+	if n.start(); !explained("files of its level were deleted up to") {
+		t.Error("after a restart the cause is not told")
+	}
+	if err := packets(strings.Repeat("0", 31) + "1"); err == nil || !strings.Contains(err.Error(), "nothing under the name") {
+		t.Errorf("of no alert: %v", err)
 	}
 }

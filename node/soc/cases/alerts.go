@@ -85,3 +85,15 @@ func (e *Engine) followAlerts(ctx context.Context) error {
 	}
 	return err
 }
+
+// IncidentGroups returns the alert groups of the incidents in the ledger.
+func (e *Engine) IncidentGroups(ctx context.Context) (groups []string, err error) {
+	err = e.current(ctx, func(x *index) {
+		for _, f := range x.folders {
+			if r := f.row; r != nil && r.Kind == KindIncident {
+				groups = append(groups, r.Groups...)
+			}
+		}
+	})
+	return groups, err
+}

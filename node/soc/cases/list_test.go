@@ -23,6 +23,7 @@ func TestIncidentsAreFilteredByTypeSourceTargetAssetLevelAndState(t *testing.T) 
 		open(Opening{Title: "worm", Class: classes[1].EN, Address: "10.0.0.80"}, Entry{What: "verified", Said: map[string]string{"level": "IV"}},
 			Entry{What: HopAdded, Text: "SMB", Said: map[string]string{"source": "10.0.0.8", "target": "10.0.1.5"}})
 		open(Opening{Title: "rumour", Groups: []string{"g2"}}, Entry{What: Dismissed, Said: map[string]string{"outcome": "false alarm", "reason": "a test"}})
+		is(t, "[g1 g2]", slices.Sorted(slices.Values(must(s.IncidentGroups(ctx)))))
 		for _, c := range []struct {
 			Filter
 			want string

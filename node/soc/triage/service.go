@@ -41,6 +41,7 @@ type Service struct {
 	cfg    Config
 	recent recent
 	older  older
+	closed closedGroups
 
 	mu        sync.Mutex
 	standings map[ID]*Standing // of groups that were looked at; nil for those without acts

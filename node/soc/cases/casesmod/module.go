@@ -62,6 +62,7 @@ func (m *Module) open(h *module.Host) error {
 	if err := m.openCases(); err != nil {
 		return err
 	}
+	m.triage.ProtectEvidence(m.Engine.IncidentGroups)
 	m.policy.Handle(policy.KindPlan, m.Engine.Plans.Plans())
 	m.policy.Handle(policy.KindCalendar, m.Engine.Plans.Calendars())
 	m.policy.Convert(policy.KindCalendar, calendarfile.Format())

@@ -2,6 +2,7 @@
 package triagemod
 
 import (
+	"context"
 	"time"
 
 	"fengsui/cascade/acts"
@@ -21,6 +22,7 @@ import (
 	"fengsui/node/site/tree"
 	"fengsui/node/soc/dispatch/dispatchmod"
 	"fengsui/node/soc/triage"
+	"fengsui/node/soc/triage/feed"
 	"fengsui/node/storage/schema"
 )
 
@@ -49,6 +51,7 @@ func New(
 ) *Module {
 	m := &Module{mesh: mesh, tree: tree, policy: policy, masking: masking, records: records, enrich: enrich, events: events, detection: detection, sensor: sensor, dispatch: dispatch}
 	m.policy.Reserved = triage.Reserved
+	m.sensor.GroupOf = func(a *api.Alert) string { return string(feed.Part(a).Identify()) }
 	m.dispatch.Alerts = func() *triage.Service { return m.Service.Service }
 	return m
 }
@@ -67,10 +70,17 @@ func (m *Module) open(h *module.Host) error {
 	if err := m.openTriage(); err != nil {
 		return err
 	}
+	m.sensor.ClosedGroups = func() (map[string]time.Time, error) { return m.Service.Closed(m.Config.FoldWindow) }
+	m.sensor.AlertByID = m.records.Reader.ByID
 	m.tree.Searcher = m.keeper()
 	m.tree.Replicate(link.KindActs, m.Service.acts.Serve, m.Service.acts.Uplink)
 	m.Lifecycle.Add(lifecycle.Service{Name: "orders", Order: 220, Budget: 3 * time.Second, Run: m.runOrders, Restart: true, Why: "it issues policies"})
 	return nil
+}
+
+// ProtectEvidence names who lists the groups of incidents, whose packets are deleted last.
+func (m *Module) ProtectEvidence(groups func(context.Context) ([]string, error)) {
+	m.sensor.IncidentGroups = groups
 }
 
 func (m *Module) routes(r *api.Router) {
