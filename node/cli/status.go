@@ -232,7 +232,16 @@ func loadLines(e command.Env, s api.Status) (out []any) {
 		out = append(out, "memory", e.Sprintf("%d of %d MB held for traffic; it was full: flows gave way %d times, with %d MB", l.Held>>20, l.HeldMost>>20, l.GaveWay, l.GaveBytes>>20))
 	}
 	if ev := s.Evidence; ev != nil {
-		out = append(out, "evidence", strings.TrimSpace(e.Sprintf("%d files, %d bytes, %d not kept %s", ev.Files, ev.Bytes, ev.NotKept, e.Message(ev.Error))))
+		out = append(out, "evidence", strings.TrimSpace(e.Sprintf("%d files, %d of %d MiB, the oldest of %s, %d not kept %s",
+			ev.Files, ev.Bytes>>20, ev.BytesMax>>20, command.When(ev.Oldest), ev.NotKept, e.Message(ev.Error))))
+		for _, l := range ev.Levels {
+			if !l.RemovedUpTo.IsZero() {
+				out = append(out, "", e.Sprintf("%s: %d files, none deleted after %s", command.Word(l.Level), l.Files, command.When(l.RemovedUpTo)))
+			}
+		}
+		if ev.Displaced > 0 {
+			out = append(out, "", e.Sprintf("%d files of open alert groups or incidents were deleted: raise evidence.bytes, or suppress noisy rules", ev.Displaced))
+		}
 	}
 	return out
 }

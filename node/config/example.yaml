@@ -280,7 +280,7 @@ websites:
 evidence:
   # Directory. Left out: none are kept, unless the console or `fengsui capture evidence on` has them kept in the data directory.
   dir: /var/lib/fengsui/evidence
-  # Its size, oldest files go first. 0: 1 GiB, 10000 files.
+  # Its size. 0: 5 % of the volume, 1 to 4 GiB; any number of files.
   bytes: 0
   files: 0
   # Recent packets held in memory for this, for each worker. 0: 32 MiB.

@@ -277,7 +277,7 @@ websites:
 evidence:
   # 存放目录。省略则不留存；在控制台或用 `fengsui capture evidence on` 开启时，存放在数据目录中。
   dir: /var/lib/fengsui/evidence
-  # 该目录的容量，超出时先删除最早的文件。0 表示 1 GiB、10000 个文件。
+  # 该目录的容量。0 表示所在卷的 5%（1 至 4 GiB），文件数不限。
   bytes: 0
   files: 0
   # 每个工作协程为此在内存中缓存的近期报文。0 表示 32 MiB。

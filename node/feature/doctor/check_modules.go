@@ -22,7 +22,7 @@ func moduleOf(id string) string {
 	switch id {
 	case "capture", "inputs", blindspot.NoSource, blindspot.NoTraffic:
 		return "collection"
-	case "ledger", "state machine", "history", "events", "storage", "copies", "shelves", "damage", "disk", "backup", "restore":
+	case "ledger", "state machine", "history", "events", "storage", "copies", "evidence", "shelves", "damage", "disk", "backup", "restore":
 		return "storage"
 	case "intake", "lanes", "parent", "sites", "topology", "signatures", "share":
 		return "bus"

@@ -32,6 +32,7 @@ var titles = map[string]api.Wording{
 	"console":          {ZH: "控制台", EN: "console"},
 	"share":            {ZH: "转发", EN: "forwarding"},
 	"copies":           {ZH: "日志副本", EN: "copies"},
+	"evidence":         {ZH: "证据留存", EN: "evidence"},
 	"inputs":           {ZH: "日志输入", EN: "inputs"},
 	"restore":          {ZH: "恢复", EN: "restore"},
 	"signatures":       {ZH: "数据签名", EN: "signatures"},

@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strings"
 
+	"fengsui/capture/evidence"
 	"fengsui/node/config"
 	"fengsui/node/site/backup"
 	"fengsui/node/storage/format"
@@ -166,5 +167,5 @@ func countFiles(dir string) int {
 	if dir == "" {
 		return 0
 	}
-	return len(filesIn(dir))
+	return len(slices.DeleteFunc(filesIn(dir), func(path string) bool { return path == filepath.Join(dir, evidence.IndexFile) }))
 }
