@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { changed } from './settings'
 import { client, type Schemas } from '../../api/client'
@@ -6,12 +7,15 @@ import { useAction } from '../../load'
 import Choice from '../../parts/Choice.vue'
 import Trouble from '../../parts/Trouble.vue'
 import { toast } from '../../toast'
+import { tree } from '../../tree'
+import { bytes, clock, count } from '../../words/say'
 
 /** Whether the packets behind alerts are kept. */
 defineProps<{ evidence: Schemas['EvidenceSetting'] }>()
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
 const { run, wrong } = useAction()
+const kept = computed(() => tree.status?.evidence)
 const set = (choice: string) =>
   run(async () => {
     await changed(client.PUT('/api/v1/settings/evidence', { body: { keep: choice === 'on' } }))
@@ -37,6 +41,11 @@ const set = (choice: string) =>
       :options="['on', 'off'].map((value) => ({ value, label: t(`collect.evidence.${value}`) }))"
       @update:model-value="set"
     />
+    <p v-if="kept?.oldest" class="note">
+      {{ t('collect.evidence.reach', { used: bytes(kept.bytes), most: bytes(kept.bytes_max ?? 0), oldest: clock(kept.oldest) }) }}
+    </p>
+    <p v-if="kept?.not_kept" class="note bad">{{ t('collect.evidence.not_kept', { n: count(kept.not_kept) }) }}</p>
+    <p v-if="kept?.displaced" class="note bad">{{ t('collect.evidence.displaced', { n: count(kept.displaced) }) }}</p>
     <Trouble :text="wrong" />
   </div>
 </template>

@@ -99,6 +99,7 @@ export default {
     backup: ['备份', 'Backup'],
     console: ['控制台', 'Console'],
     copies: ['日志副本', 'Copies of logs'],
+    evidence: ['证据留存', 'Evidence'],
     damage: ['数据文件', 'Data files'],
     inputs: ['日志输入', 'Log inputs'],
     keys: ['站点密钥', 'Site keys'],

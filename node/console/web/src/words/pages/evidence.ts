@@ -32,7 +32,7 @@ export default {
     problem: {
       unavailable: ['{site}失联。证据留存在该站点，请在链路恢复后重试', '{site} is offline. The evidence stays there until it is back'],
       timeout: ['{site}响应超时，请重试', '{site} did not answer in time. Try again'],
-      not_found: ['{site}暂无该证据：仍在留存，或已被新证据覆盖', '{site} does not have it: it is still being recorded, or newer evidence has taken its place'],
+      not_found: ['{site}暂无该证据：仍在留存，或因存储已满而删除', '{site} does not have it: it is still being recorded, or was deleted to make room'],
     },
 
     view: {

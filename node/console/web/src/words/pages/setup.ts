@@ -51,8 +51,8 @@ export default {
     evidence: {
       title: ['证据留存', 'Evidence'],
       help: [
-        '加密保存每条告警前后的原始报文，供研判和取证。最多占用 1 GB，满后删除最早的。',
-        'Keep the packets around each alert, encrypted, for analysis and proof. They take at most 1 GB; the oldest go first.',
+        '加密保存每条告警前后的原始报文，供研判和取证。默认最多占用 4 GB，满后先删除低级别的。',
+        'Keep the packets around each alert, encrypted, for analysis and proof. By default they take at most 4 GB; low levels go first.',
       ],
     },
     notification: {
@@ -108,6 +108,9 @@ export default {
       note: ['加密保存每条告警前后的原始报文', 'the packets around each alert, encrypted'],
       on: ['留存报文', 'Keep packets'],
       off: ['不留存', 'Keep none'],
+      reach: ['已用 {used}，上限 {most}，最早 {oldest}', '{used} of {most} used, back to {oldest}'],
+      not_kept: ['{n} 条告警的报文未能留存', 'Alerts whose packets were not kept: {n}'],
+      displaced: ['存储已满，已删除未办结告警组或事件的 {n} 个文件', 'Full. Files of open groups or incidents deleted: {n}'],
     },
     state: {
       starting: ['启动中', 'starting'],

@@ -37,7 +37,7 @@ export default {
     holds: {
       store: ['流量记录和日志', 'traffic records and logs'],
       archive: ['封存的告警和审计', 'closed runs of alerts and audit'],
-      evidence: ['告警的证据，满了先删最早的', 'evidence of alerts; the oldest go first'],
+      evidence: ['告警的证据，满了先删低级别的', 'evidence of alerts; low levels go first'],
       ledger: ['策略、账号、最新的记录和预留空间', 'policies, accounts, the newest records, reserved room'],
       waiting: ['等待入库', 'for the store or the ledger'],
     },
