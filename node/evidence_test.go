@@ -11,7 +11,6 @@ import (
 
 	"fengsui/node/api"
 	"fengsui/node/infra/sampledata"
-	"fengsui/node/infra/telemetry"
 	"fengsui/node/siem/records/recordsmod"
 	"fengsui/node/siem/sensor/sensormod"
 	"fengsui/node/soc/cases"
@@ -82,15 +81,12 @@ func TestAnIncidentKeepsItsPackets(t *testing.T) {
 	sure(n.IssuePolicy(ctx, api.PolicyRequest{Kind: "ruleset", Name: "base", Body: sampledata.Rules()}))
 	n.applied("ruleset", "base", 1, "applied", "440100/n1")
 	n.replay()
-	n.node.sensor.Evidence.Flush()
 	packets := func(id string) error {
 		return sensormod.Evidence(ctx, n.Client, sensormod.EvidenceRequest{Name: id + ".pcapng", Why: "incident 7"}, io.Discard)
 	}
 	alerts := slices.DeleteFunc(sure(n.Alerts(ctx, api.AlertFilter{Limit: 1000})).Alerts, func(a api.Alert) bool { return a.Detector != "signature" })
 	for _, a := range alerts { // counts of repeats too
-		if err := packets(a.ID); err != nil {
-			t.Errorf("%s ×%d: %v", a.Msg, a.Count, err)
-		}
+		w.until("the packets of "+a.Msg, func() error { return packets(a.ID) })
 	}
 	groups := sure(triagemod.AlertGroups(ctx, n.Client, triage.Filter{Limit: 1000})).Groups
 	least := slices.MaxFunc(groups, func(a, b triage.Group) int { return a.Level - b.Level })
@@ -99,9 +95,12 @@ func TestAnIncidentKeepsItsPackets(t *testing.T) {
 	n.stop()
 	n.cfg.Evidence.Files = 2
 	n.start()
-	if err := n.node.sensor.Evidence.Review(); err != nil {
-		t.Fatal(err)
-	}
+	w.until("the limit", func() error {
+		if st := sure(n.Status(ctx)).Evidence; st.Files > 2 {
+			return os.ErrExist
+		}
+		return nil
+	})
 	if e, err := triagemod.Exhibit(ctx, n.Client, string(least.ID), "incident 7"); err != nil || len(e.Capture) == 0 {
 		t.Errorf("the incident's packets: %v", err)
 	}
@@ -114,7 +113,7 @@ func TestAnIncidentKeepsItsPackets(t *testing.T) {
 	if st := sure(n.Status(ctx)).Evidence; st.Files != 2 || st.Displaced == 0 || st.Oldest.IsZero() || !explained("were deleted at") {
 		t.Errorf("%+v", st)
 	}
-	if !slices.ContainsFunc(n.node.Health.Report(ctx).Findings, func(f telemetry.Finding) bool { return f.Name == "evidence" && f.State == telemetry.Degraded }) {
+	if !slices.ContainsFunc(sure(n.Health(ctx)).Checks, func(c api.HealthCheck) bool { return c.Name == "evidence" && c.Status == "degraded" }) {
 		t.Error("health does not tell")
 	}
 	n.stop()
