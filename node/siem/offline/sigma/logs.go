@@ -26,8 +26,8 @@ import (
 	"fengsui/capture/windows/evtx"
 )
 
-// isLog tells the files of a folder that are read, by their names: auth.log, auth.log.2.gz, syslog. A file that is named itself may be called anything.
-func isLog(path string) bool {
+// IsLog tells the files of a folder that are read, by their names: auth.log, auth.log.2.gz, syslog. A file that is named itself may be called anything.
+func IsLog(path string) bool {
 	name := strings.ToLower(filepath.Base(path))
 	for _, packed := range []string{".gz", ".xz", ".bz2", ".zst"} {
 		name = strings.TrimSuffix(name, packed)
@@ -51,7 +51,7 @@ func logFiles(paths []string) ([]string, error) {
 			continue
 		}
 		err = filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
-			if err == nil && d.Type().IsRegular() && isLog(path) {
+			if err == nil && d.Type().IsRegular() && IsLog(path) {
 				all = append(all, path)
 			}
 			return err
