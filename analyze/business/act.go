@@ -5,11 +5,12 @@ import (
 	"net/netip"
 	"net/url"
 	"path"
+	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 	"unicode"
+	"unicode/utf8"
 
 	"fengsui/capture/event"
 	"fengsui/capture/proto/database"
@@ -38,6 +39,16 @@ const (
 	aheadMax = 24 * time.Hour
 )
 
+// KindRecord is the kind of an event that was made of a row of an exported audit log.
+const KindRecord = "record"
+
+var (
+	requestLine = regexp.MustCompile(`^([A-Z]{3,7}) (/\S*)(?: HTTP/\S+)?$`)
+	refusal     = regexp.MustCompile(`^(?i:[45]..|fail(ed|ure)?|false|error|denied|forbidden|rejected|否)$|^[^,，]{0,4}(失败|拒绝|无权|异常|不成功)`)
+	// particulars is where an action goes on to name its record, as in 查看详情：张三 or "view case 1234". The colon of s3:getobject is none.
+	particulars = regexp.MustCompile(`[：，（【“《(\[{"=#]|[:,] |[^\x00-\x7f]([:,\d]|\s\d)|[ :]\d|\d{3}`)
+)
+
 // Act is one thing that somebody did in a system.
 type Act struct {
 	At      time.Time
@@ -50,6 +61,8 @@ type Act struct {
 	Verb      Verb
 	Method    string // GET, SELECT
 	Resource  string // its name in the description; else the table, the action, or the path without what varies in it
+	Target    string // the path or the action, with what varies in it
+	Query     string
 	Described bool
 	Sensitive bool
 	Database  bool
@@ -86,106 +99,84 @@ func (a *Act) Records() int64 {
 	return 1
 }
 
-// field is the names under which something may stand in an event.
-type field []fieldName
-
-type fieldName struct {
-	text  string
-	known event.Name // 0: one of the sender's own
-}
-
-func fieldOf(names ...string) (f field) {
-	for _, text := range names {
-		known, _ := event.Lookup(text)
-		f = append(f, fieldName{text, known})
-	}
-	return f
-}
-
-func (f field) read(e *event.Event) (text string) {
-	for _, name := range f {
-		if name.known != 0 {
-			text = e.Text(name.known)
-		} else if e.Class == event.ClassLog {
-			text = e.TextOf(name.text)
-		}
-		if text != "" && text != "-" {
-			return text
-		}
-	}
-	return ""
-}
-
-func (f field) number(e *event.Event) (int64, bool) {
-	n, err := strconv.ParseUint(f.read(e), 10, 64)
-	return int64(min(n, AmountMax)), err == nil
-}
-
-type fields struct{ account, role, session, address, path, action, status, rows, bytes field }
-
-// usualFields are those of the dictionary, and what applications tend to write.
-func usualFields() fields {
-	return fields{
-		account: fieldOf("user.name", "fengsui.db.user", "user.id", "user_id", "remote_user", "operator"),
-		role:    fieldOf("user.roles", "user.group.name", "role"),
-		session: fieldOf("session", "session_id", "session.id", "sessionId", "sid"),
-		address: fieldOf("client.ip", "source.ip"),
-		path:    fieldOf("url.original", "url.path", "path", "request_uri"),
-		action:  fieldOf("event.action"),
-		status:  fieldOf("http.response.status_code", "event.outcome", "status"),
-		rows:    fieldOf("fengsui.db.rows", "rows", "records", "count"),
-		bytes:   fieldOf("http.response.body.bytes", "http.response.bytes", "bytes", "body_bytes_sent"),
-	}
-}
-
-// AccountFields lists where an account may stand in the system's events.
-func (s *System) AccountFields() (names []string) {
-	for _, name := range s.fields.account {
-		names = append(names, name.text)
-	}
-	return names
-}
-
 // Acts appends what an event of the system tells: mostly one act, and one for each table of each statement.
 func (s *System) Acts(list []Act, e *event.Event) []Act {
-	f := &s.fields
-	sql, target, action := e.Text(event.DBStatement), f.path.read(e), fold(f.action.read(e))
+	list, _ = s.acts(list, e)
+	return list
+}
+
+// Understands tells that an event is a request, an action or a statement, be it one that counts as nothing.
+func (s *System) Understands(e *event.Event) bool {
+	_, understood := s.acts(nil, e)
+	return understood
+}
+
+func (s *System) acts(list []Act, e *event.Event) (_ []Act, understood bool) {
+	r := s.readRecord(e)
+	sql, method, target := e.Text(event.DBStatement), r.text[slotMethod], r.text[slotPath]
+	module, action := fold(r.text[slotModule]), fold(r.text[slotAction])
+	if m := requestLine.FindStringSubmatch(target); m != nil {
+		method, target = cmp.Or(method, m[1]), m[2]
+	}
 	if sql == "" && target == "" && e.Text(event.EventCategory) == "authentication" {
 		action = cmp.Or(action, string(Login))
 	}
-	a := Act{At: timeOf(e), Account: fold(f.account.read(e)), terms: &s.Terms}
-	if sql == "" && target == "" && (action == "" || a.Account == "") {
-		return list
+	if action == "" && e.Kind == KindRecord { // in a line of a program's log, a module is where the code stands
+		module, action = "", module
 	}
-	a.Session, a.Address = f.session.read(e), lastAddress(f.address.read(e))
-	a.Rows, a.Counted = f.rows.number(e)
-	a.Bytes, _ = f.bytes.number(e)
-	status := f.status.read(e)
-	a.Refused = status == "failure" || len(status) == 3 && (status[0] == '4' || status[0] == '5')
+	a := Act{At: timeOf(e), Account: fold(r.text[slotAccount]), terms: &s.Terms}
+	if sql == "" && target == "" && (action == "" || a.Account == "") {
+		return list, false
+	}
+	a.Session, a.Address = r.text[slotSession], lastAddress(r.text[slotAddress])
+	a.Rows, a.Counted = r.number(slotRows)
+	a.Bytes, _ = r.number(slotBytes)
+	status := r.text[slotStatus]
+	a.Refused = refusal.MatchString(status)
 	if a.Account != "" {
-		a.Role = fold(f.role.read(e))
+		a.Role = fold(r.text[slotRole])
 	}
 	if role := s.roleOf(a.Actor(), a.Role); role != nil {
 		a.Role, a.Program, a.terms = role.Name, role.Program, &role.Terms
 	}
 	if sql != "" {
 		a.database = e.Text(event.DBName)
-		return s.statements(list, a, sql, e.Find(event.DBStatementCut) != nil)
+		return s.statements(list, a, sql, e.Find(event.DBStatementCut) != nil), true
 	}
-	a.Method = strings.ToUpper(clip(e.Text(event.HTTPRequestMethod)))
-	if s.request(&a, target, action); a.Verb == Nothing {
-		return list
+	a.Method = strings.ToUpper(clip(method))
+	if s.request(&a, target, module, action); a.Verb == Nothing {
+		return list, true
 	}
 	a.Refused = a.Refused || a.Reads() && a.Account == "" && (status == "302" || status == "303") // sent to the login page
-	return append(list, a)
+	return append(list, a), true
 }
 
-func (s *System) request(a *Act, target, action string) {
+func (s *System) request(a *Act, target, module, action string) {
 	target, query := plainPath(target)
-	a.Resource, a.Verb = cmp.Or(template(target), action), guess(a.Method, target, action)
+	name := actionName(action)
+	a.Target, a.Query, a.Verb = cmp.Or(target, action), query, guess(a.Method, target, name)
+	if module != "" && name != "" {
+		name = clip(module + " " + name)
+	}
+	a.Resource = cmp.Or(template(target), name)
 	s.describe(a, func(r *Resource) bool {
-		return fitsAny(r.actions, action) || target != "" && slices.ContainsFunc(r.pages, func(p page) bool { return p.fits(a.Method, target, query) })
+		return fitsAny(r.actions, action) || fitsAny(r.actions, name) ||
+			target != "" && slices.ContainsFunc(r.pages, func(p page) bool { return p.fits(a.Method, target, query) })
 	})
+}
+
+// actionName puts * for the particulars of an action: they differ each time, and are often a citizen's name or number.
+func actionName(action string) string {
+	_, first := utf8.DecodeRuneInString(action)
+	at := particulars.FindStringIndex(action[first:]) // an action may begin with a bracket or a number
+	if at == nil || strings.Trim(action, "0123456789") == "" {
+		return action
+	}
+	end := first + at[0]
+	if r, size := utf8.DecodeRuneInString(action[end:]); unicode.IsLetter(r) {
+		end += size
+	}
+	return strings.TrimSpace(action[:end]) + "*"
 }
 
 func (s *System) describe(a *Act, fits func(*Resource) bool) {
@@ -271,12 +262,18 @@ var verbWords = []struct {
 	verb  Verb
 	words []string
 }{
-	{Logout, []string{"logout", "signout", "logoff", "退出"}},
-	{Login, []string{"login", "signin", "logon", "登录"}},
+	{Logout, []string{"logout", "signout", "logoff", "退出", "登出"}},
+	{Login, []string{"login", "signin", "logon", "登录", "登陆"}},
 	{Export, []string{"export", "download", "dump", "导出", "下载"}},
-	{Change, []string{"update", "delete", "remove", "save", "modify", "create", "insert", "edit", "change", "approve", "修改", "删除", "新增", "保存", "审批"}},
+	{Change, []string{
+		"update", "delete", "remove", "save", "modify", "create", "insert", "edit", "change", "approve", "修改", "删除", "新增", "保存", "审批",
+		"添加", "编辑", "更新", "录入", "提交", "审核",
+	}},
 	{View, []string{"query", "search", "list", "find", "get", "view", "detail", "查询", "查看"}},
 }
+
+// looksAt is an action that reads, whatever it reads: 查看登录日志 is no login.
+var looksAt = regexp.MustCompile(`^(查看|查询|浏览)`)
 
 var ornaments = []string{".css", ".js", ".map", ".ico", ".png", ".jpg", ".jpeg", ".gif", ".svg", ".webp", ".woff", ".woff2", ".ttf"}
 
@@ -287,6 +284,9 @@ func guess(method, target, action string) Verb {
 	}
 	if method == "PUT" || method == "PATCH" || method == "DELETE" {
 		return Change
+	}
+	if looksAt.MatchString(action) && !strings.Contains(action, "导出") && !strings.Contains(action, "下载") {
+		return View
 	}
 	text := action + " " + target
 	for _, row := range verbWords {
@@ -304,7 +304,12 @@ func guess(method, target, action string) Verb {
 
 // lastAddress takes of a list, as in X-Forwarded-For, the one that the nearest proxy wrote: the others are the client's claim.
 func lastAddress(text string) netip.Addr {
-	a, _ := netip.ParseAddr(strings.TrimSpace(text[strings.LastIndexByte(text, ',')+1:])) // none is an answer
+	text = strings.TrimSpace(text[strings.LastIndexByte(text, ',')+1:])
+	a, err := netip.ParseAddr(text)
+	if err != nil {
+		withPort, _ := netip.ParseAddrPort(text) // none is an answer
+		a = withPort.Addr()
+	}
 	return a.Unmap().WithZone("")
 }
 

@@ -114,12 +114,9 @@ func (r *reader) server(n form.Node) netip.AddrPort {
 }
 
 func (r *reader) fields(n form.Node) {
-	f, keys := &r.s.fields, form.Keys{}
-	for key, to := range map[string]*field{
-		"account": &f.account, "role": &f.role, "session": &f.session, "address": &f.address, "path": &f.path, "action": &f.action, "status": &f.status,
-		"rows": &f.rows, "bytes": &f.bytes,
-	} {
-		keys[key] = func(n form.Node) { *to = append(fieldOf(r.Text(n)), *to...) }
+	keys := form.Keys{}
+	for i, key := range FieldKeys() {
+		keys[key] = func(n form.Node) { r.s.fields[i] = fieldOf(r.Text(n)) }
 	}
 	r.Members(n, keys)
 }

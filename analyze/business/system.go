@@ -18,7 +18,7 @@ type System struct {
 	Roles       []*Role
 	Resources   []*Resource // the first that fits counts
 
-	fields  fields
+	fields  [slotCount]field // that the description names
 	members map[string]*Role // by account
 }
 
@@ -80,7 +80,7 @@ func NewSystem() *System {
 			Hours:  Hours{6 * 60, 23 * 60},
 			Limits: Limits{Peers: 8, Views: 30, Repeats: 120, Calls: 600, Addresses: 5, Exported: 1000, Megabytes: 20, Changed: 1000, Read: 10_000},
 		},
-		fields: usualFields(), members: map[string]*Role{},
+		members: map[string]*Role{},
 	}
 }
 

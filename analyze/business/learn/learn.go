@@ -36,6 +36,11 @@ type Learner struct {
 	networks  map[netip.Prefix]*presence
 	accounts  map[string]*account
 	resources map[resourceKey]*resource
+	guessed   map[[2]string]int // key and heading
+
+	timers timers
+	second bool   // the events come for the second time
+	polls  []Poll // found the first time
 }
 
 // presence is the days on which something was seen.
@@ -84,8 +89,12 @@ func New() *Learner {
 	return &Learner{
 		reader: business.NewSystem(), days: map[string]bool{}, marks: map[[2]string]int{}, servers: map[netip.AddrPort]*presence{}, serving: map[netip.Addr]bool{},
 		networks: map[netip.Prefix]*presence{}, accounts: map[string]*account{}, resources: map[resourceKey]*resource{},
+		guessed: map[[2]string]int{}, timers: timers{shapes: map[shapeKey]*shape{}},
 	}
 }
+
+// System is what the events are read with. Fields that are set on it before the first event become part of the proposal.
+func (l *Learner) System() *business.System { return l.reader }
 
 // slot returns the value of a key; in a full table, one that is thrown away.
 func slot[K comparable, V any](l *Learner, table map[K]*V, key K) *V {
@@ -116,7 +125,7 @@ func (l *Learner) Event(e *event.Event) {
 		}
 	}
 	for i := range l.acts {
-		if a := &l.acts[i]; !a.Refused {
+		if a := &l.acts[i]; !a.Refused && !slices.ContainsFunc(l.polls, func(p Poll) bool { return p.covers(a) }) {
 			l.days[day] = true
 			l.act(a, day)
 		}
@@ -127,6 +136,11 @@ func (l *Learner) Event(e *event.Event) {
 			mark = [2]string{marks[i], e.TextOf(marks[i])}
 		}
 		l.marks[mark]++
+		for key, heading := range l.reader.GuessedFields(e) {
+			if len(l.guessed) < keysMax {
+				l.guessed[[2]string{key, heading}]++
+			}
+		}
 	}
 }
 
@@ -137,6 +151,9 @@ func (l *Learner) act(a *business.Act, day string) {
 		r.verbs = map[business.Verb]int{}
 	}
 	r.verbs[a.Verb]++
+	if !l.second {
+		l.timers.add(a, day)
+	}
 	if a.Address.IsValid() {
 		slot(l, l.networks, netip.PrefixFrom(a.Address, min(a.Address.BitLen()*3/4, 56)).Masked()).add(day)
 	}

@@ -39,6 +39,7 @@ func (l *Learner) Propose(name string) ([]byte, error) {
 	}
 	fmt.Fprintf(&b, "system: %s\ntitle: %[1]s\n", quote(name))
 	l.writeSources(&b, name)
+	l.writeFields(&b)
 	l.writeNetworks(&b)
 	fmt.Fprintf(&b, "hours: %s\ndays: all  # or: working\n", l.reader.Hours)
 	l.writeRoles(&b)
@@ -71,6 +72,25 @@ func (l *Learner) writeSources(b *bytes.Buffer, name string) {
 		return
 	}
 	fmt.Fprintf(b, "servers: %s\n", list(servers))
+}
+
+// writeFields names the fields that were given or recognised: a person can correct them, and a trace searches by them.
+func (l *Learner) writeFields(b *bytes.Buffer) {
+	named, parts := l.reader.NamedFields(), []string{}
+	for _, key := range business.FieldKeys() {
+		heading, most := named[key], 0
+		for guess, n := range l.guessed {
+			if named[key] == "" && guess[0] == key && key != "date" && key != "time" && cmp.Or(n-most, cmp.Compare(heading, guess[1])) > 0 {
+				heading, most = guess[1], n
+			}
+		}
+		if heading != "" {
+			parts = append(parts, key+": "+quote(heading))
+		}
+	}
+	if len(parts) > 0 {
+		fmt.Fprintf(b, "fields: {%s}\n", strings.Join(parts, ", "))
+	}
 }
 
 func (l *Learner) writeNetworks(b *bytes.Buffer) {
@@ -136,27 +156,49 @@ func (l *Learner) limits(r *role) (raised []string) {
 	return raised
 }
 
+// describable tells that a resource's name is a pattern for it alone.
+func describable(name string) bool {
+	return strings.Trim(name, "/*") != "" && !strings.ContainsAny(name, `[\?`)
+}
+
+func kindOf(name string) string {
+	if name[0] == '/' {
+		return "path"
+	}
+	return "action"
+}
+
+// writePolls comes before the other resources, because the first that fits counts.
+func writePolls(b *bytes.Buffer, polls []Poll) {
+	for _, p := range polls {
+		if p.Counted {
+			fmt.Fprintf(b, "  # %s is polled every %s and still counts: if it gives out no data, describe it with `does: nothing`\n", quote(p.Pattern()), p.Period)
+			continue
+		}
+		fmt.Fprintf(b, "  %s: {%s: %[1]s, does: nothing}  # %[3]d acts, polled every %s by %d clients\n", quote(p.Pattern()), kindOf(p.Resource), p.Acts, p.Period, p.Clients)
+	}
+}
+
 func (l *Learner) writeResources(b *bytes.Buffer) {
+	polls := l.Polls()
 	keys := slices.SortedFunc(maps.Keys(l.resources), func(x, y resourceKey) int {
 		return cmp.Or(l.resources[y].acts-l.resources[x].acts, cmp.Compare(x.name, y.name))
 	})
 	keys = slices.DeleteFunc(keys, func(k resourceKey) bool {
-		return strings.Trim(k.name, "/*") == "" || strings.ContainsAny(k.name, `[\?`)
+		return !describable(k.name) || !k.table && slices.ContainsFunc(polls, func(p Poll) bool { return !p.Counted && p.Pattern() == k.name })
 	})
 	keys = keys[:min(len(keys), shownMax)]
 	slices.SortStableFunc(keys, func(x, y resourceKey) int { return strings.Count(x.name, "*") - strings.Count(y.name, "*") }) // the first that fits counts
-	for i, k := range keys {
-		if i == 0 {
-			b.WriteString("resources:  # give them the names that people use; `roles: [a]` keeps one for a role\n")
-		}
-		r, name, kind, more := l.resources[k], k.name, "action", ""
-		switch {
-		case k.table:
+	if len(keys)+len(polls) > 0 {
+		b.WriteString("resources:  # give them the names that people use; `roles: [a]` keeps one for a role\n")
+	}
+	writePolls(b, polls)
+	for _, k := range keys {
+		r, name, kind, more := l.resources[k], k.name, kindOf(k.name), ""
+		if k.table {
 			if kind = "table"; l.resources[resourceKey{name: name}] != nil {
 				name += " (table)"
 			}
-		case name[0] == '/':
-			kind = "path"
 		}
 		if verbs := slices.Collect(maps.Keys(r.verbs)); polling.MatchString(name) {
 			more = ", does: nothing"

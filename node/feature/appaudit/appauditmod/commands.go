@@ -27,36 +27,57 @@ import (
 
 func businessLearnCommand() command.Command {
 	return command.Command{
-		Name: "business learn", Args: "NAME FILE…", Summary: "propose the description of a business system from a week of its logs",
+		Name: "business learn", Args: "NAME FILE… [--column HEADING=FIELD]…", Summary: "propose the description of a business system from a week of its logs",
 		Help: `FILEs are logs, folders of logs or captures of one system, or what 'fengsui query --format jsonl --all' wrote. Correct the proposal, try it with
-'business check', and apply it with 'policy issue business'.
+'business check', and apply it with 'policy issue business'. Audit logs in CSV, XLSX or JSON are read by their headings. --column names one that is not
+recognised; FIELD is account, role, session, address, method, path, module, action, status, rows, bytes, date or time.
 
-    fengsui business learn benefits access.log postgresql.log > benefits.yaml`,
+    fengsui business learn benefits access.log postgresql.log > benefits.yaml
+    fengsui business learn benefits audit.xlsx --column 受理人=account > benefits.yaml`,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
+			var columns trial.Columns
+			f.Var(&columns, "column", "")
 			if err := f.ParseArgs(args, 2, -1, "a name for the system, and its logs"); err != nil {
 				return err
 			}
 			progress := e.Progress()
 			progress.Show("reading %d files or folders …", len(f.Args)-1)
-			proposal, err := trial.Learn(ctx, f.Args[0], f.Args[1:])
+			proposal, err := trial.Learn(ctx, f.Args[0], f.Args[1:], columns)
 			progress.Done()
-			if err == nil {
-				_, err = e.Stdout.Write(proposal)
+			if noteUnread(e, proposal.Notes); err != nil {
+				return err
 			}
+			for _, p := range proposal.Polls {
+				if p.Counted {
+					e.Notef("%s is polled every %s but may give out data, so it still counts; if it gives out none, describe it with does: nothing\n", terminal.Clean(p.Pattern()), p.Period)
+				} else {
+					e.Notef("%s is polled every %s by %d clients: the proposal does not count its %d requests\n", terminal.Clean(p.Pattern()), p.Period, p.Clients, p.Acts)
+				}
+			}
+			_, err = e.Stdout.Write(proposal.Text)
 			return err
 		},
 	}
 }
 
+func noteUnread(e command.Env, notes []error) {
+	for _, note := range notes {
+		e.Notef("%s\n", terminal.Clean(e.Message(note.Error())))
+	}
+}
+
 func businessCheckCommand() command.Command {
 	return command.Command{
-		Name: "business check", Args: "DESCRIPTION [FILE…] [--json]", Summary: "check descriptions of business systems, and run them over logs and captures",
+		Name: "business check", Args: "DESCRIPTION [FILE…] [--column HEADING=FIELD]… [--json]", Summary: "check descriptions of business systems, and run them over logs and captures",
 		Help: `FILEs are read one after the other, so name the oldest first; without any, DESCRIPTION is only checked. It needs no node.
+--column is as for 'business learn', and overrides the description's fields.
 
     fengsui business check benefits.yaml access.log`,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
+			var columns trial.Columns
+			f.Var(&columns, "column", "")
 			if err := f.ParseArgs(args, 1, -1, "a file of descriptions"); err != nil {
 				return err
 			}
@@ -74,13 +95,10 @@ func businessCheckCommand() command.Command {
 			}
 			progress := e.Progress()
 			progress.Show("reading %d files or folders …", len(f.Args)-1)
-			t, err := trial.Try(ctx, list, business.Site{Worked: shipped.Calendar().Worked}, f.Args[1:])
+			t, err := trial.Try(ctx, list, business.Site{Worked: shipped.Calendar().Worked}, f.Args[1:], columns)
 			progress.Done()
-			if err != nil {
+			if noteUnread(e, t.Notes); err != nil {
 				return err
-			}
-			if len(f.Args) > 1 && t.Acts == 0 && len(t.Findings) == 0 {
-				return fmt.Errorf("none of %d events is an act of a described system: compare logs and servers with `fengsui normalize test auto`", t.Events)
 			}
 			f.Rows("")
 			defer f.Notef("%d systems, %d events, %d acts, %d alerts\n", len(list), t.Events, t.Acts, len(t.Findings))

@@ -7,7 +7,7 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/business"
 	"fengsui/analyze/business/learn"
-	"fengsui/analyze/engine"
+	"fengsui/analyze/document/table"
 	"fengsui/capture/event"
 	"fengsui/node/siem/behavior"
 )
@@ -18,17 +18,25 @@ const findingsMax = 100_000
 type Result struct {
 	Findings     []behavior.Finding
 	Events, Acts int64
+	Notes        []error // what of the files was not read
 }
 
+// Columns says what the names in a log stand for, as --column does. An empty key leaves the column out.
+type Columns = table.Mapping
+
 // Try plays logs and captures, one after the other. Files do not say which input would have taken them: where there is one system, they are taken for its own.
-func Try(ctx context.Context, list []*business.System, site business.Site, paths []string) (t Result, err error) {
+func Try(ctx context.Context, list []*business.System, site business.Site, paths []string, columns Columns) (t Result, err error) {
+	in, err := newPlayer(list, columns)
+	if err != nil {
+		return t, err
+	}
 	var memory business.Memory
 	judge := business.NewDetector(list, site, &memory).NewJudge(func(a *alert.Alert) {
 		if len(t.Findings) < findingsMax {
 			t.Findings = append(t.Findings, behavior.FindingOf(a))
 		}
 	})
-	err = play(ctx, paths, func(e *event.Event) {
+	err = in.play(ctx, paths, func(e *event.Event) {
 		if t.Events++; len(list) == 1 && e.Class == event.ClassLog {
 			stamp(e, list[0])
 		}
@@ -38,6 +46,9 @@ func Try(ctx context.Context, list []*business.System, site business.Site, paths
 		for _, n := range d.Hours {
 			t.Acts += n
 		}
+	}
+	if t.Notes = in.notes; err == nil && len(paths) > 0 && t.Acts == 0 && len(t.Findings) == 0 {
+		err = in.nothingUnderstood(fmt.Errorf("none of %d events is an act of a described system: compare logs and servers with `fengsui normalize test auto`", t.Events))
 	}
 	if err == nil && len(t.Findings) == findingsMax {
 		err = fmt.Errorf("%d alerts and more: correct the descriptions", findingsMax)
@@ -56,20 +67,29 @@ func stamp(e *event.Event, s *business.System) {
 	}
 }
 
-// Learn proposes a description from logs and captures.
-func Learn(ctx context.Context, name string, paths []string) ([]byte, error) {
-	l := learn.New()
-	if err := play(ctx, paths, l.Event); err != nil {
-		return nil, err
-	}
-	return l.Propose(name)
+// Proposal is a description, and what its reader should know.
+type Proposal struct {
+	Text  []byte
+	Polls []learn.Poll
+	Notes []error // what of the files was not read
 }
 
-func play(ctx context.Context, paths []string, sink engine.Tap) error {
-	for _, path := range paths {
-		if err := behavior.PlayAsNode(ctx, path, sink); err != nil {
-			return err
-		}
+// Learn proposes a description from logs and captures.
+func Learn(ctx context.Context, name string, paths []string, columns Columns) (p Proposal, err error) {
+	l := learn.New()
+	in, err := newPlayer([]*business.System{l.System()}, columns)
+	if err == nil {
+		err = in.play(ctx, paths, l.Event)
 	}
-	return ctx.Err()
+	if err == nil && !in.piped && l.Again() {
+		err = in.play(ctx, paths, l.Event)
+	}
+	if err != nil {
+		return p, err
+	}
+	p.Polls, p.Notes = l.Polls(), in.notes
+	if p.Text, err = l.Propose(name); l.Acts == 0 {
+		err = in.nothingUnderstood(err)
+	}
+	return p, err
 }

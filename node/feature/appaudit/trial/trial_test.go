@@ -82,7 +82,7 @@ func TestShop(t *testing.T) {
 			raised := func() string {
 				by := make([]string, 3)
 				for i, path := range s.files() {
-					for _, f := range must(Try(t.Context(), list, business.Site{}, []string{path})).Findings {
+					for _, f := range must(Try(t.Context(), list, business.Site{}, []string{path}, nil)).Findings {
 						by[i] += f.Scenario
 					}
 				}

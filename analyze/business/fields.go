@@ -1,0 +1,324 @@
+package business
+
+import (
+	"fmt"
+	"iter"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"unicode"
+
+	"github.com/valyala/fastjson"
+
+	"fengsui/capture/event"
+)
+
+const (
+	membersMax = 256 // of one record
+	depthMax   = 4
+	nameMax    = 100
+)
+
+// slot is one thing that a record tells about an act.
+type slot int
+
+const (
+	slotAccount slot = iota
+	slotRole
+	slotSession
+	slotAddress
+	slotMethod
+	slotPath
+	slotModule
+	slotAction
+	slotStatus
+	slotRows
+	slotBytes
+	slotDate
+	slotTime
+	slotCount
+)
+
+// vocabulary has for each slot its key in a description, the event fields that hold it, and the headings that applications give it. The best come first.
+var vocabulary = [slotCount]struct{ key, fields, headings string }{
+	slotAccount: {"account", "user.name fengsui.db.user user.id user_id remote_user operator", `操作人账号 操作账号 操作员账号 登录账号 用户账号 登录名 账号 帐号 账户 帐户 用户名
+		操作人 操作员 操作人员 操作用户 操作者 经办人 经办人员 访问人 查询人 登录用户 用户 工号 操作人姓名 用户名称 用户姓名 用户id 操作人id 用户编号
+		operatoraccount operaccount operator opername operatorname operuser opuser loginname loginaccount useraccount account accountname username user loginuser
+		actor actorname principal performedby operatorid operid actorid userid usercode loginid accountid staffno createby createdby uid`},
+	slotRole:    {"role", "user.roles user.group.name role", "角色 角色名称 用户角色 操作人角色 所属角色 岗位 role rolename roles userrole operatorrole actorrole rolecode"},
+	slotSession: {"session", "session session_id session.id sessionId sid", "会话id 会话 会话标识 会话编号 sessionid session jsessionid"},
+	slotAddress: {"address", "client.ip source.ip", `客户端ip 操作ip 来源ip 源ip 登录ip 访问ip 用户ip 终端ip 请求ip ip地址 ip 客户端ip地址 操作ip地址 源ip地址 客户端地址 操作地址 来源地址 源地址
+		登录地址 主机ip clientip operip operatorip sourceip srcip remoteip remoteaddr remoteaddress userip loginip requestip actorip ipaddress ipaddr clientaddress clientaddr`},
+	slotMethod: {"method", "http.request.method", "请求方式 请求方法 httpmethod requestmethod reqmethod requesttype method"},
+	slotPath: {"path", "url.original url.path path request_uri", `请求地址 请求路径 请求url 请求uri 访问地址 访问路径 访问url 操作url 接口地址 接口路径 url地址
+		requesturi requesturl requestpath requrl requri operurl httppath apipath url uri path endpoint`},
+	slotModule: {"module", "", "功能模块 操作模块 业务模块 系统模块 所属模块 模块名称 模块 菜单名称 菜单 module modulename opermodule menuname resourcetype"},
+	slotAction: {"action", "event.action", `操作名称 功能名称 操作类型 操作类别 操作行为 操作动作 操作事项 操作 动作 行为 操作内容 操作描述 操作说明 事件名称 事件类型 业务类型 功能 日志内容 操作详情 事件 内容 描述
+		action actionname operation operationname actiontype operationtype operatetype opertype optype eventname activity eventtype event
+		opercontent operatecontent operationcontent operdesc operationdesc logcontent content description`},
+	slotStatus: {"status", "http.response.status_code event.outcome status", `操作结果 执行结果 结果 是否成功 操作状态 状态码 响应码 状态
+		statuscode httpstatus responsecode responsestatus outcome status result operresult success issuccess`},
+	slotRows: {"rows", "fengsui.db.rows rows records count", `返回条数 记录条数 数据条数 导出条数 记录数 返回记录数 条数 行数 返回行数 影响行数 数据量
+		rows records rowcount recordcount resultcount affectedrows count`},
+	slotBytes: {"bytes", "http.response.body.bytes http.response.bytes bytes body_bytes_sent", "字节数 响应字节数 bytes responsebytes responsesize bytessent"},
+	slotDate:  {"date", "", "操作日期 访问日期 日期 operdate operatedate logdate date"},
+	slotTime: {"time", "", `操作时间 访问时间 请求时间 发生时间 日志时间 记录时间 事件时间 查询时间 时间 日期时间 时间戳 创建时间 登录时间
+		opertime operatetime operationtime optime eventtime logtime accesstime actiontime occurredat timestamp @timestamp datetime time ts requesttime
+		createtime createdtime createdat createdate gmtcreate`},
+}
+
+// meaning is what a heading stands for. Of two headings for one slot, that of the lower rank counts.
+type meaning struct {
+	slot slot
+	rank int
+}
+
+var meanings = sync.OnceValue(func() map[string]meaning {
+	all := map[string]meaning{}
+	for s, v := range vocabulary {
+		for rank, heading := range strings.Fields(v.headings) {
+			all[heading] = meaning{slot(s), rank}
+		}
+	}
+	return all
+})
+
+// envelopes are objects in which applications put the record itself.
+var envelopes = []string{"data.", "audit.", "payload.", "context.", "fields.", "mdc."}
+
+// meaningOf ignores case, separators and a remark in brackets.
+func meaningOf(name string) (meaning, bool) {
+	for _, envelope := range envelopes {
+		name = strings.TrimPrefix(name, envelope)
+	}
+	var room [nameMax]byte
+	key := room[:0]
+	for _, r := range name[:min(len(name), nameMax)] {
+		if r >= '！' && r <= '～' {
+			r -= '！' - '!'
+		}
+		if r == '(' || r == '[' || r == '【' {
+			break
+		}
+		if r == '@' || unicode.IsLetter(r) || unicode.IsDigit(r) {
+			key = append(key, string(unicode.ToLower(r))...)
+		}
+	}
+	m, ok := meanings()[string(key)]
+	return m, ok
+}
+
+// field is the names under which something may stand in an event.
+type field []fieldName
+
+type fieldName struct {
+	text  string
+	known event.Name // 0: one of the sender's own
+}
+
+func fieldOf(names ...string) (f field) {
+	for _, text := range names {
+		known, _ := event.Lookup(text)
+		f = append(f, fieldName{text, known})
+	}
+	return f
+}
+
+func (f field) read(e *event.Event) (text string) {
+	for _, name := range f {
+		if name.known != 0 {
+			text = e.Text(name.known)
+		} else if e.Class == event.ClassLog {
+			text = e.TextOf(name.text)
+		}
+		if text != "" && text != "-" {
+			return text
+		}
+	}
+	return ""
+}
+
+var usualFields = sync.OnceValue(func() (all [slotCount]field) {
+	for s, v := range vocabulary {
+		all[s] = fieldOf(strings.Fields(v.fields)...)
+	}
+	return all
+})
+
+// FieldKeys lists what a description can name a log's field for.
+func FieldKeys() (keys []string) {
+	for _, v := range vocabulary {
+		keys = append(keys, v.key)
+	}
+	return keys
+}
+
+// SetField says under which name the system's logs have one of FieldKeys.
+func (s *System) SetField(key, name string) error {
+	i := slices.Index(FieldKeys(), key)
+	if i < 0 {
+		return fmt.Errorf("column %.60q is mapped to %.60q, which is none of %s", name, key, strings.Join(FieldKeys(), ", "))
+	}
+	s.fields[i] = fieldOf(name)
+	return nil
+}
+
+// NamedFields returns, by key, the names that the description or SetField gave.
+func (s *System) NamedFields() map[string]string {
+	named := map[string]string{}
+	for i, f := range s.fields {
+		if len(f) > 0 {
+			named[vocabulary[i].key] = f[0].text
+		}
+	}
+	return named
+}
+
+// AccountFields lists where an account may stand in the system's events.
+func (s *System) AccountFields() (names []string) {
+	for _, name := range slices.Concat(s.fields[slotAccount], usualFields()[slotAccount]) {
+		names = append(names, name.text)
+	}
+	return names
+}
+
+// AreHeadings tells whether names are those of an audit log's columns: when, what, and who or from where.
+func (s *System) AreHeadings(names []string) bool {
+	var has [slotCount]bool
+	for _, name := range names {
+		if m, ok := meaningOf(name); ok {
+			has[m.slot] = true
+		}
+		for i, f := range s.fields {
+			has[i] = has[i] || len(f) > 0 && f[0].text == name
+		}
+	}
+	return (has[slotTime] || has[slotDate]) && (has[slotPath] || has[slotAction] || has[slotModule]) && (has[slotAccount] || has[slotAddress])
+}
+
+// TimeText is what the record has for its time, and whether the description names that field.
+func (s *System) TimeText(e *event.Event) (date, clock string, named bool) {
+	r := s.readRecord(e)
+	return r.text[slotDate], r.text[slotTime], r.named[slotDate] || r.named[slotTime]
+}
+
+// GuessedFields returns, by key, the names in a record that were recognised as usual headings.
+func (s *System) GuessedFields(e *event.Event) map[string]string {
+	guessed := map[string]string{}
+	for i, name := range s.readRecord(e).guessed {
+		guessed[vocabulary[i].key] = name
+	}
+	maps.DeleteFunc(guessed, func(_, name string) bool { return name == "" })
+	return guessed
+}
+
+// reading is what one record has in each slot.
+type reading struct {
+	text    [slotCount]string
+	named   [slotCount]bool
+	guessed [slotCount]string // the heading
+}
+
+// readRecord takes first what the description names, then the standard fields, then usual headings.
+func (s *System) readRecord(e *event.Event) (r reading) {
+	for i, f := range s.fields {
+		r.text[i] = f.read(e)
+		r.named[i] = r.text[i] != ""
+	}
+	var best [slotCount]struct {
+		name, text string
+		rank       int
+	}
+	for name, text := range Members(e) {
+		if text == "-" {
+			text = ""
+		}
+		for i, f := range s.fields { // a mapping pack may have renamed it
+			if len(f) > 0 && !r.named[i] && f[0].text == name && text != "" {
+				r.text[i], r.named[i] = text, true
+			}
+		}
+		// An empty cell of the better column counts: the next best may be about the citizen, not the clerk.
+		if m, ok := meaningOf(name); ok && (best[m.slot].name == "" || m.rank < best[m.slot].rank) && !s.namesField(name) {
+			best[m.slot].name, best[m.slot].text, best[m.slot].rank = name, text, m.rank
+		}
+	}
+	for i, usual := range usualFields() {
+		if r.named[i] {
+			continue
+		}
+		if r.text[i] = usual.read(e); r.text[i] == "" && best[i].text != "" {
+			r.text[i], r.guessed[i] = best[i].text, best[i].name
+		}
+	}
+	return r
+}
+
+func (s *System) namesField(name string) bool {
+	return slices.ContainsFunc(s.fields[:], func(f field) bool { return len(f) > 0 && f[0].text == name })
+}
+
+func (r *reading) number(s slot) (int64, bool) {
+	if r.text[s] == "" {
+		return 0, false
+	}
+	n, err := strconv.ParseUint(strings.TrimRight(strings.ReplaceAll(r.text[s], ",", ""), " 条行"), 10, 64)
+	return int64(min(n, AmountMax)), err == nil
+}
+
+var parsers fastjson.ParserPool
+
+// Members gives a log record's values under the names that its sender wrote: those of its JSON, or else the fields that are not standard.
+func Members(e *event.Event) iter.Seq2[string, string] {
+	return func(yield func(name, text string) bool) {
+		if e.Class != event.ClassLog {
+			return
+		}
+		if f := e.Find(event.EventOriginal); f != nil && len(e.Raw(f)) > 0 && e.Raw(f)[0] == '{' {
+			p := parsers.Get()
+			defer parsers.Put(p)
+			if v, err := p.ParseBytes(e.Raw(f)); err == nil {
+				room := membersMax
+				flatten("", v, depthMax, &room, yield)
+				return
+			}
+		}
+		fields := e.Fields()
+		for i := 0; i < min(len(fields), membersMax); i = e.End(i) {
+			name := e.NameOf(&fields[i])
+			if _, standard := event.Lookup(name); !standard && !yield(name, string(e.AppendValue(nil, &fields[i]))) {
+				return
+			}
+		}
+	}
+}
+
+// flatten gives inner members dotted names, and of a list its first item. It ends when room is used up.
+func flatten(name string, v *fastjson.Value, depth int, room *int, yield func(name, text string) bool) {
+	if *room <= 0 || depth < 0 {
+		return
+	}
+	var text string
+	switch v.Type() {
+	case fastjson.TypeObject:
+		v.GetObject().Visit(func(key []byte, inner *fastjson.Value) {
+			flatten(strings.TrimPrefix(name+"."+string(key), "."), inner, depth-1, room, yield)
+		})
+		return
+	case fastjson.TypeArray:
+		if items := v.GetArray(); len(items) > 0 {
+			flatten(name, items[0], depth-1, room, yield)
+		}
+		return
+	case fastjson.TypeString:
+		text = string(v.GetStringBytes())
+	case fastjson.TypeNull:
+	default:
+		text = v.String()
+	}
+	if *room--; !yield(name, text) {
+		*room = 0
+	}
+}

@@ -1,0 +1,229 @@
+package trial
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/valyala/fastjson"
+
+	"fengsui/analyze/business"
+	"fengsui/analyze/document"
+	"fengsui/analyze/document/table"
+	"fengsui/capture/event"
+	"fengsui/capture/logs/logfile"
+)
+
+// headBytes of a file tell whether it is a table.
+const headBytes = 256 << 10
+
+func namedTable(path string) bool {
+	return slices.Contains([]string{".csv", ".tsv", ".xlsx", ".xls"}, strings.ToLower(filepath.Ext(strings.TrimSuffix(path, ".gz"))))
+}
+
+// export plays a file if it is an exported audit log: a table, or an answer in JSON that holds a list of records. All else is left to the reader of logs.
+// headings are those of the table, also if they were not understood.
+func (p *player) export(path string, take func(*event.Event)) (played bool, headings []string, err error) {
+	data, err := p.readExport(path)
+	if data == nil && err == nil {
+		return false, nil, nil
+	}
+	if err == nil {
+		if records := p.listIn(data); records != nil {
+			p.playList(path, records, take)
+			return true, nil, nil
+		}
+		played, headings, err = p.playTable(path, data, take)
+	}
+	if err != nil {
+		return false, nil, fmt.Errorf("read logs: %s: %w", path, err)
+	}
+	return played, headings, nil
+}
+
+// readExport returns nil for what cannot be an export, without reading all of it.
+func (p *player) readExport(path string) ([]byte, error) {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return nil, nil //nolint:nilerr // the reader of logs says what is wrong
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	var magic [4]byte
+	if n, _ := f.ReadAt(magic[:], 0); string(magic[:n]) == "PK\x03\x04" || string(magic[:n]) == "\xd0\xcf\x11\xe0" {
+		data, err := io.ReadAll(io.NewSectionReader(f, 0, table.BytesMax+1))
+		if err != nil || table.IsWorkbook(data) || namedTable(path) {
+			return data, cmp.Or(err, tooLarge(data))
+		}
+	}
+	text, err := logfile.Unpack(f)
+	if err != nil {
+		return nil, nil //nolint:nilerr // it may be a capture
+	}
+	head, _ := io.ReadAll(io.LimitReader(text, headBytes)) // an error comes again below, or to the reader of logs
+	lines := head
+	if len(head) == headBytes {
+		lines = head[:bytes.LastIndexAny(head, "\r\n")+1]
+	}
+	object := bytes.HasPrefix(bytes.TrimSpace(head), []byte("{"))
+	if object && bytes.Contains(head, []byte("\n{")) || !object && !namedTable(path) && !p.isTable(lines) {
+		return nil, nil
+	}
+	data, err := io.ReadAll(io.MultiReader(bytes.NewReader(head), io.LimitReader(text, table.BytesMax)))
+	if err == nil && tooLarge(data) != nil && (object || !p.isTable(lines)) {
+		return nil, nil
+	}
+	return data, cmp.Or(err, tooLarge(data))
+}
+
+func tooLarge(data []byte) error {
+	if len(data) > table.BytesMax {
+		return fmt.Errorf("%w: the file has more than %d MiB; split it", table.ErrTooLarge, table.BytesMax>>20)
+	}
+	return nil
+}
+
+func (p *player) areHeadings(names []string) bool {
+	return slices.ContainsFunc(p.systems, func(s *business.System) bool { return s.AreHeadings(names) })
+}
+
+func (p *player) isTable(head []byte) bool {
+	source, err := table.Open(head, 0)
+	if err != nil || bytes.HasPrefix(head, []byte("#separator")) { // Zeek's logs have a reader of their own
+		return false
+	}
+	found := false
+	_, _ = source.Scan(table.Scanner{IsHeader: func(names []string) bool {
+		found = found || p.areHeadings(names)
+		return found
+	}}, func(table.Row) error { return io.EOF }) // one row is enough
+	return found
+}
+
+// skipped counts the rows of a file that are left out, and keeps the reason for the first.
+type skipped struct {
+	count int
+	first error
+}
+
+func (s *skipped) add(place string, why error) {
+	if s.count++; s.first == nil {
+		s.first = fmt.Errorf("%s: %w", place, why)
+	}
+}
+
+func (p *player) noteSkipped(path string, s skipped) {
+	if s.count > 0 {
+		p.notes = append(p.notes, fmt.Errorf("%s: %d records are left out, the first at %w", path, s.count, s.first))
+	}
+}
+
+// record hands on an event whose fields are set, if it has a time.
+func (p *player) record(e *event.Event, take func(*event.Event)) error {
+	e.Time, e.Class = 0, event.ClassLog
+	if err := p.date(e, false); err != nil {
+		return err
+	}
+	if !p.understands(e) {
+		return errors.New("it has no path, and lacks an account or an action")
+	}
+	take(e)
+	return nil
+}
+
+func (p *player) playTable(path string, data []byte, take func(*event.Event)) (played bool, headings []string, err error) {
+	if bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) {
+		return false, nil, nil
+	}
+	source, err := table.Open(data, sortedMax)
+	if err != nil {
+		return false, nil, err
+	}
+	var e event.Event
+	var left skipped
+	summary, err := source.Scan(table.Scanner{Options: table.Options{RowsMax: sortedMax}, IsHeader: p.areHeadings}, func(r table.Row) error {
+		if r.Fault != "" {
+			left.add(r.Place(), errors.New(r.Fault))
+			return nil
+		}
+		e.Reset(business.KindRecord, time.Time{})
+		for i, heading := range r.Headings[:min(len(r.Headings), len(r.Cells))] {
+			if key, named := p.columns[heading]; !named || key != "" {
+				e.Str(e.Name(heading), cmp.Or(document.UnescapeFormula(document.Fold(r.Cells[i])), "-"))
+			}
+		}
+		if err := p.record(&e, take); err != nil {
+			left.add(r.Place(), err)
+		}
+		return nil
+	})
+	for _, c := range summary.Columns {
+		headings = append(headings, c.Heading)
+	}
+	if errors.Is(err, table.ErrNoHeader) && len(headings) > 0 {
+		if table.IsWorkbook(data) {
+			p.notes = append(p.notes, fmt.Errorf("%s: its headings were not understood", path))
+		}
+		return table.IsWorkbook(data), headings, nil // a database writes its log as CSV without headings
+	}
+	if err != nil {
+		return false, nil, err
+	}
+	for _, note := range summary.Notes() {
+		p.notes = append(p.notes, fmt.Errorf("%s: %w", path, errors.New(note)))
+	}
+	p.noteSkipped(path, left)
+	return true, headings, nil
+}
+
+// listIn finds the records in an answer such as {"total":2,"data":{"rows":[…]}}: its longest list of objects. It is nil if data is a record itself.
+func (p *player) listIn(data []byte) (records []*fastjson.Value) {
+	if !bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) {
+		return nil
+	}
+	root, err := fastjson.ParseBytes(document.PlainText(data))
+	if err != nil {
+		return nil
+	}
+	var top []string
+	root.GetObject().Visit(func(key []byte, _ *fastjson.Value) { top = append(top, string(key)) })
+	if p.areHeadings(top) || root.Exists("event_type") || root.Exists("@timestamp") {
+		return nil
+	}
+	var search func(_ []byte, v *fastjson.Value)
+	search = func(_ []byte, v *fastjson.Value) {
+		if items := v.GetArray(); len(items) > len(records) && items[0].Type() == fastjson.TypeObject {
+			records = items
+		}
+		v.GetObject().Visit(search)
+	}
+	search(nil, root)
+	return records
+}
+
+func (p *player) playList(path string, records []*fastjson.Value, take func(*event.Event)) {
+	var e event.Event
+	var left skipped
+	for i, v := range records {
+		e.Reset(business.KindRecord, time.Time{})
+		e.Class = event.ClassLog
+		if e.Bytes(event.EventOriginal, v.MarshalTo(nil)); i < aheadMax {
+			for name := range business.Members(&e) {
+				p.seen = addName(p.seen, name)
+			}
+		}
+		if err := p.record(&e, take); err != nil {
+			left.add(table.Place("", i+1), err)
+		}
+	}
+	p.noteSkipped(path, left)
+}

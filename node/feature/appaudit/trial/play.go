@@ -1,0 +1,257 @@
+package trial
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/analyze/business"
+	"fengsui/analyze/document"
+	"fengsui/analyze/engine"
+	"fengsui/capture/event"
+	"fengsui/capture/logs"
+	"fengsui/node/siem/behavior"
+	"fengsui/node/siem/offline/sigma"
+)
+
+const (
+	seenMax   = 1000    // names of fields
+	listedMax = 40      // of them in a message
+	aheadMax  = 1000    // events by which a log's order is judged
+	sortedMax = 500_000 // events of a file that must be sorted
+)
+
+// player reads files into events, each file oldest first.
+type player struct {
+	systems []*business.System
+	columns Columns
+
+	piped bool     // a file cannot be read twice
+	acted bool     // some record was understood
+	seen  []string // names of fields, as the files have them
+	notes []error
+}
+
+func newPlayer(systems []*business.System, columns Columns) (*player, error) {
+	for _, heading := range slices.Sorted(maps.Keys(columns)) {
+		for _, s := range systems {
+			if key := columns[heading]; key != "" {
+				if err := s.SetField(key, heading); err != nil {
+					return nil, err
+				}
+			}
+		}
+	}
+	return &player{systems: systems, columns: columns}, nil
+}
+
+func (p *player) play(ctx context.Context, paths []string, sink engine.Tap) error {
+	p.notes = nil
+	for _, root := range paths {
+		files, err := p.filesIn(root)
+		for i := 0; err == nil && i < len(files); i++ {
+			err = cmp.Or(p.file(ctx, files[i], sink), ctx.Err())
+		}
+		if err != nil {
+			return err
+		}
+	}
+	for _, heading := range slices.Sorted(maps.Keys(p.columns)) {
+		if _, standard := event.Lookup(heading); len(paths) > 0 && !standard && !slices.Contains(p.seen, heading) {
+			return fmt.Errorf("--column names %.60q, but the fields of the files are: %s", heading, list(p.seen))
+		}
+	}
+	return ctx.Err()
+}
+
+func (p *player) filesIn(root string) (files []string, err error) {
+	if info, err := os.Stat(root); err != nil || !info.IsDir() {
+		p.piped = p.piped || err == nil && !info.Mode().IsRegular()
+		return []string{root}, nil // who opens it says what is wrong
+	}
+	err = filepath.WalkDir(root+string(filepath.Separator), func(path string, d fs.DirEntry, err error) error {
+		if err == nil && d.Type().IsRegular() && (sigma.IsLog(path) || namedTable(path)) {
+			files = append(files, path)
+		}
+		return err
+	})
+	return files, err
+}
+
+// file plays one, and notes what of it was not understood.
+func (p *player) file(ctx context.Context, path string, sink engine.Tap) error {
+	var records, acts, undated int
+	var names []string
+	began, order := time.Now().UnixNano(), sorter{sink: sink}
+	take := func(e *event.Event) {
+		if e.Class != event.ClassLog {
+			sink(e)
+			return
+		}
+		if records++; records <= aheadMax || len(p.columns) > 0 {
+			for name := range business.Members(e) {
+				names = addName(names, name)
+			}
+		}
+		own := e.Time != 0 && (e.Time < began || e.Time > time.Now().UnixNano()) // a line without a time gets that of its reading
+		if dated := e.Kind == business.KindRecord || p.date(e, own) == nil; p.understands(e) {
+			if acts++; !dated {
+				undated++
+				return
+			}
+		}
+		order.add(e)
+	}
+	exported, headings, err := p.export(path, func(e *event.Event) { order.all = true; take(e) })
+	if !exported && err == nil {
+		err = behavior.PlayAsNode(ctx, path, engine.Tap(take))
+	}
+	if err != nil {
+		return err
+	}
+	if order.flush(); order.overflowed {
+		return fmt.Errorf("%s has more than %d records that must be sorted by time: split it", path, sortedMax)
+	}
+	if len(headings) > 0 && (exported || acts == 0) {
+		names = headings
+	}
+	for _, name := range names {
+		p.seen = addName(p.seen, name)
+	}
+	switch p.acted = p.acted || acts > undated; {
+	case undated > 0:
+		p.notes = append(p.notes, fmt.Errorf("%s: %d records are left out because their time was not understood", path, undated))
+	case acts == 0 && records > 0:
+		p.notes = append(p.notes, fmt.Errorf("%s: none of its %d records was understood", path, records))
+	}
+	return nil
+}
+
+func addName(names []string, name string) []string {
+	if len(names) < seenMax && !slices.Contains(names, name) {
+		return append(names, strings.Clone(name))
+	}
+	return names
+}
+
+func list(names []string) string {
+	var shown []string
+	for _, name := range names[:min(len(names), listedMax)] {
+		shown = append(shown, fmt.Sprintf("%.40q", name))
+	}
+	if len(names) > listedMax {
+		shown = append(shown, "…")
+	}
+	return cmp.Or(strings.Join(shown, ", "), "-")
+}
+
+func (p *player) understands(e *event.Event) bool {
+	return slices.ContainsFunc(p.systems, func(s *business.System) bool { return s.Understands(e) })
+}
+
+// date gives a record the time in its own fields, unless it has one and no description names another.
+func (p *player) date(e *event.Event, has bool) (err error) {
+	for _, s := range p.systems {
+		date, clock, named := s.TimeText(e)
+		if has && !named {
+			continue
+		}
+		var at time.Time
+		if at, err = parseTime(date, clock); err == nil {
+			e.Time = at.UnixNano()
+			return nil
+		}
+	}
+	return err
+}
+
+// parseTime reads a time that may stand in two columns. Without an offset it is Beijing time.
+func parseTime(date, clock string) (time.Time, error) {
+	var first error
+	for _, text := range []string{clock, date + " " + clock, date} {
+		if text = strings.TrimSpace(text); text == "" {
+			continue
+		}
+		d, err := document.ParseDate(text, logs.China())
+		if err == nil && d.Year() < 2200 && (d.HasClock || !strings.ContainsAny(text, "-/.年") && len(text) == 5) { // a spreadsheet's whole number is midnight
+			return d.Time, nil
+		}
+		if err == nil {
+			err = fmt.Errorf("%.40q has no time of day", text)
+		} else if at, _, size := logs.ReadTime([]byte(text), time.Now(), logs.China()); size == len(text) && !numbersFirst(text) {
+			return at, nil
+		}
+		first = cmp.Or(first, err)
+	}
+	if first == nil {
+		_, first = document.ParseDate("", logs.China())
+	}
+	return time.Time{}, first
+}
+
+// numbersFirst tells a date like 01/02/2026, whose month must not be guessed.
+func numbersFirst(text string) bool {
+	i := strings.IndexAny(text, "-/.")
+	return i > 0 && i <= 2 && i+1 < len(text) && text[i+1] >= '0' && text[i+1] <= '9'
+}
+
+// nothingUnderstood adds to err which fields the files have, and how to say what they are.
+func (p *player) nothingUnderstood(err error) error {
+	if p.acted || len(p.seen) == 0 {
+		return err
+	}
+	return fmt.Errorf("no record was understood: each needs a time, and a path or else an account and an action. The fields of the files are: %s. "+
+		"Name them with --column HEADING=FIELD, or under fields in the description; FIELD is one of %s", list(p.seen), strings.Join(business.FieldKeys(), ", "))
+}
+
+// sorter hands events on as they come, unless they come newest first, as in most exports: then it sorts them.
+type sorter struct {
+	sink       engine.Tap
+	all        bool // they are sorted whatever their order
+	held       []*event.Event
+	judged     bool
+	overflowed bool
+}
+
+func (s *sorter) add(e *event.Event) {
+	switch {
+	case s.judged && !s.all:
+		s.sink(e)
+	case len(s.held) == sortedMax:
+		s.overflowed = true
+	default:
+		if s.held = append(s.held, e.Clone()); len(s.held) == aheadMax {
+			if s.judge(); !s.all {
+				s.flush()
+			}
+		}
+	}
+}
+
+func (s *sorter) judge() {
+	back := 0
+	for i := 1; i < len(s.held); i++ {
+		back += cmp.Compare(s.held[i-1].Time, s.held[i].Time)
+	}
+	s.judged, s.all = true, s.all || back > 0
+}
+
+func (s *sorter) flush() {
+	if !s.judged {
+		s.judge()
+	}
+	if s.all {
+		slices.SortStableFunc(s.held, func(a, b *event.Event) int { return cmp.Compare(a.Time, b.Time) })
+	}
+	for _, e := range s.held {
+		s.sink(e)
+	}
+	s.held = nil
+}
