@@ -74,6 +74,7 @@ func (g *guard) look(ctx context.Context) error {
 
 func (g *guard) scan(ctx context.Context, versions map[string]string) error {
 	f := &g.files
+	g.note("watch files", integrity.Idle(g.System, g.Watch))
 	index, changes, err := integrity.Scan(ctx, g.System, g.Watch, f.Index)
 	if err != nil {
 		return err

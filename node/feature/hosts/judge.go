@@ -30,7 +30,8 @@ type verdict struct {
 	Claims string   `json:"claims,omitempty"` // its first address, by its own word
 	Ports  []uint16 `json:"ports,omitempty"`
 	Gaps   []Gap    `json:"gaps,omitempty"`
-	Failed []string `json:"failed,omitempty"` // checks
+	Failed []string `json:"failed,omitempty"`  // checks
+	NotRun []string `json:"not_run,omitempty"` // checks that do not apply, or whose files cannot be read
 	Costs  Costs    `json:"costs"`
 }
 
@@ -62,9 +63,12 @@ func (d *decisions) judge(found *protocol.Findings, allows []string) verdict {
 		}
 	}
 	for _, c := range d.checks {
-		if resultOf(found, c.ID).State == baseline.Failed {
+		switch resultOf(found, c.ID).State {
+		case baseline.Failed:
 			v.Failed = append(v.Failed, c.ID)
 			v.Costs.Baseline += weight(c.Severity)
+		case baseline.Absent, baseline.Unreadable:
+			v.NotRun = append(v.NotRun, c.ID)
 		}
 	}
 	for _, u := range d.updatesInOrder() {

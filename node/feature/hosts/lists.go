@@ -107,6 +107,18 @@ type Host struct {
 	Counted   int                      `json:"counted" doc:"changes ever: who accepts them sends this back"`
 }
 
+// SplitChanges returns the changes that nobody has accepted, and those that somebody has or that a package explains. Both are newest first.
+func (h *Host) SplitChanges() (open, settled []integrity.Change) {
+	for _, c := range h.Changes {
+		if c.Package == "" && len(open) < h.Changed { // accepting always covers the oldest
+			open = append(open, c)
+		} else {
+			settled = append(settled, c)
+		}
+	}
+	return open, settled
+}
+
 // Missing is a gap beside its update.
 type Missing struct {
 	Gap
@@ -218,6 +230,7 @@ type Baseline struct {
 	Own     OwnChecks        `json:"own"`
 	Checks  []baseline.Check `json:"checks"`
 	Failing map[string]int   `json:"failing" doc:"hosts, by check"`
+	Checked map[string]int   `json:"checked" doc:"hosts on which a check passed or failed, by check"`
 }
 
 // Baseline shows the checks, and how many hosts fail each.
@@ -226,11 +239,18 @@ func (f *Service) Baseline() (*Baseline, error) {
 	if err != nil {
 		return nil, err
 	}
-	b := &Baseline{Own: *d.own, Checks: d.checks, Failing: map[string]int{}}
+	b := &Baseline{Own: *d.own, Checks: d.checks, Failing: map[string]int{}, Checked: map[string]int{}}
 	for _, m := range d.members {
-		if m.Revoked == "" {
-			for _, id := range f.statusOf(m).Failed {
-				b.Failing[id]++
+		if m.Revoked != "" {
+			continue
+		}
+		s := f.statusOf(m)
+		for _, id := range s.Failed {
+			b.Failing[id]++
+		}
+		for _, c := range d.checks {
+			if len(s.Trend) > 0 && !slices.Contains(s.NotRun, c.ID) {
+				b.Checked[c.ID]++
 			}
 		}
 	}

@@ -194,6 +194,20 @@ func TestASitesOwnBaselineReachesItsHosts(t *testing.T) {
 		if b := must(s.Baseline()); b.Failing["kylin"] != 1 || b.Failing["clock"] != 0 || must(s.Hosts(Filter{Fails: "kylin"})).Total != 1 {
 			t.Errorf("failing: %v", b.Failing)
 		}
+		if b := must(s.Baseline()); b.Checked["kylin"] != 1 || b.Checked["selinux"] != 0 {
+			t.Errorf("a host without SELinux is checked for %v", b.Checked)
+		}
+	})
+}
+
+func TestAMistypedWatchReachesTheSite(t *testing.T) {
+	play(t, func(t *testing.T, s *site) {
+		m := s.machine("web")
+		m.Watch = append(m.Watch, "/nonexistent-www")
+		s.restart(m)
+		if faults := s.is("web", Online).Agent.Faults; len(faults) != 1 || !strings.HasSuffix(faults[0], ": /nonexistent-www") {
+			t.Errorf("faults: %q", faults)
+		}
 	})
 }
 

@@ -2,6 +2,7 @@ package baseline
 
 import (
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -104,4 +105,35 @@ func FuzzParse(f *testing.F) {
 			Run(d.Checks, root, nil)
 		}
 	})
+}
+
+func TestResultsSayWhatWasFound(t *testing.T) {
+	checks, err := Compile("")
+	if err != nil {
+		t.Fatal(err)
+	}
+	f := func(id, want string, files ...string) {
+		t.Helper()
+		root := t.TempDir()
+		for i := 0; i < len(files); i += 2 {
+			agenttest.Write(t, root, 0o644, map[string]string{files[i]: files[i+1]})
+		}
+		results := Run(checks, root, nil)
+		if r := results[slices.IndexFunc(results, func(r Result) bool { return r.Check == id })]; r.State+" "+r.Found != want {
+			t.Errorf("%q: %s %s, want %s", files, r.State, r.Found, want)
+		}
+	}
+	const ssh, more, empty = "etc/ssh/sshd_config", "etc/ssh/sshd_config.d/a.conf", "ssh-empty-password"
+	f(empty, "failed /etc/ssh/sshd_config:3: PermitEmptyPasswords yes (Match)", ssh, "PermitEmptyPasswords no\nMatch User kiosk\n  PermitEmptyPasswords yes")
+	f(empty, "failed /etc/ssh/sshd_config:4: PermitEmptyPasswords yes (Match)", ssh, "Match User a\nPermitEmptyPasswords no\nmatch=Group b\nPermitEmptyPasswords yes")
+	f(empty, "failed /etc/ssh/sshd_config.d/a.conf:2: PermitEmptyPasswords yes (Match)", more, "Match Address 10.0.0.0/8\nPermitEmptyPasswords yes", ssh, "")
+	f(empty, "failed /etc/ssh/sshd_config:1: PermitEmptyPasswords yes", more, "Match User a\nPermitEmptyPasswords no", ssh, "PermitEmptyPasswords yes")
+	f(empty, "failed /etc/ssh/sshd_config:3: PermitEmptyPasswords yes", ssh, "PermitEmptyPasswords no\nMatch all\nPermitEmptyPasswords yes")
+	f(empty, "passed PermitEmptyPasswords is not set, and its default is no", ssh, "Match User a\nPermitEmptyPasswords no\nPermitEmptyPasswords yes")
+	f("ssh-root", "failed /etc/ssh/sshd_config:3: PermitRootLogin yes (Match)", ssh, "PermitRootLogin no\nMatch Address 10.0.0.5\nPermitRootLogin yes")
+	f("ssh-tries", "passed /etc/ssh/sshd_config:4: MaxAuthTries 3", ssh, "Match User a\nX11Forwarding no\nMatch all\nMaxAuthTries 3")
+	f("password-length", "failed minlen is set in none of the files", "etc/security/pwquality.conf", "# minlen = 8")
+	f("password-length", "failed /etc/security/pwquality.conf:1: minlen 6", "etc/security/pwquality.conf", "minlen = 6")
+	f("login-lockout", "failed the required line is missing from /etc/pam.d/common-auth", "etc/pam.d/common-auth", "")
+	f("audit-running", "failed none of these programs runs: auditd")
 }

@@ -56,9 +56,10 @@ type Check struct {
 
 // Setting is a line "key value" or "key = value", and what its value may be.
 type Setting struct {
-	Key     string   `yaml:"key"`   // "": the line is the value
-	First   bool     `yaml:"first"` // the first line counts, not the last
-	Until   string   `yaml:"until"` // the key at which a file's general part ends
+	Key     string   `yaml:"key"`    // "": the line is the value
+	First   bool     `yaml:"first"`  // the first line counts, not the last
+	Until   string   `yaml:"until"`  // the key at which a file's general part ends
+	Blocks  string   `yaml:"blocks"` // the key that begins a block of exceptions, whose value must hold too
 	Default string   `yaml:"default"`
 	Is      []string `yaml:"is"`
 	Between []int64  `yaml:"between"`

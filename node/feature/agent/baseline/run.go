@@ -2,6 +2,7 @@ package baseline
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -76,7 +77,10 @@ func (p *probe) run(programs []inventory.Program) (holds bool, found string, err
 		}
 		return true, "", nil
 	case len(p.Running) > 0:
-		return slices.ContainsFunc(programs, func(r inventory.Program) bool { return slices.Contains(p.Running, filepath.Base(r.Path)) }), "", nil
+		if slices.ContainsFunc(programs, func(r inventory.Program) bool { return slices.Contains(p.Running, filepath.Base(r.Path)) }) {
+			return true, "", nil
+		}
+		return false, fmt.Sprintf("none of these programs runs: %s", strings.Join(p.Running, ", ")), nil
 	case len(p.Closed) > 0:
 		for _, r := range programs {
 			if i := slices.IndexFunc(r.Ports, func(o inventory.Port) bool { return slices.Contains(p.Closed, o.Number) }); i >= 0 {
@@ -91,32 +95,76 @@ func (p *probe) run(programs []inventory.Program) (holds bool, found string, err
 		}
 		return found == ""
 	})
+	if found == "" && p.Has != "" && len(p.paths) > 0 {
+		return false, fmt.Sprintf("the required line is missing from %s", p.paths[0][len(p.root):]), err
+	}
 	return (found != "") == (p.Has != ""), found, err
+}
+
+func (s *Setting) allows(value string) bool {
+	if n, err := strconv.ParseInt(value, 10, 64); err == nil && len(s.Between) == 2 {
+		return s.Between[0] <= n && n <= s.Between[1]
+	}
+	return slices.ContainsFunc(s.Is, func(want string) bool { return strings.EqualFold(want, value) })
+}
+
+// assignment is a value, and the file and line that give it.
+type assignment struct{ value, where string }
+
+// block is the part of a file from one line with Setting.Blocks to the next.
+type block struct {
+	file string
+	all  bool // "Match all": it overrides the general part for everybody
+	assignment
 }
 
 func (p *probe) setting() (holds bool, found string, err error) {
 	s := p.Setting
-	value, at := s.Default, ""
+	general := assignment{value: s.Default}
+	var blocks []block
 	err = p.lines(func(where, line string) bool {
-		words := strings.FieldsFunc(line, func(r rune) bool { return strings.ContainsRune(" \t=\"';", r) })
+		words, file := strings.FieldsFunc(line, func(r rune) bool { return strings.ContainsRune(" \t=\"';", r) }), where[:strings.LastIndexByte(where, ':')]
 		if s.Key == "" {
 			words = slices.Insert(words, 0, "")
 		}
-		if len(words) > 0 && s.Until != "" && strings.EqualFold(words[0], s.Until) {
+		begins := func(key string) bool { return len(words) > 0 && key != "" && strings.EqualFold(words[0], key) }
+		if begins(s.Until) {
 			return false
+		}
+		if begins(s.Blocks) {
+			blocks = append(blocks, block{file: file, all: len(words) == 2 && strings.EqualFold(words[1], "all")})
+			return true
+		}
+		to := &general
+		if n := len(blocks); n > 0 && blocks[n-1].file == file {
+			to = &blocks[n-1].assignment
 		}
 		// The key may stand anywhere: behind "export", or among the arguments of a PAM module.
 		i := slices.IndexFunc(words, func(w string) bool { return strings.EqualFold(w, s.Key) })
-		if i >= 0 && i+1 < len(words) && (at == "" || !s.First) {
-			value, at = words[i+1], where+": "
+		if i >= 0 && i+1 < len(words) && (to.where == "" || !s.First) {
+			*to = assignment{words[i+1], where}
 		}
 		return true
 	})
-	holds = slices.ContainsFunc(s.Is, func(want string) bool { return strings.EqualFold(want, value) })
-	if n, err := strconv.ParseInt(value, 10, 64); err == nil && len(s.Between) == 2 {
-		holds = s.Between[0] <= n && n <= s.Between[1]
+	for _, b := range blocks {
+		if b.where != "" && b.all {
+			general = b.assignment
+			break
+		}
+		if b.where != "" && !s.allows(b.value) {
+			return false, fmt.Sprintf("%s: %s %.40s (%s)", b.where, s.Key, b.value, s.Blocks), err
+		}
 	}
-	return holds, at + strings.TrimSpace(fmt.Sprintf("%s %.40s", s.Key, value)), err
+	name := cmp.Or(s.Key, p.Files[0])
+	switch {
+	case general.where != "":
+		found = general.where + ": " + strings.TrimSpace(fmt.Sprintf("%s %.40s", s.Key, general.value))
+	case s.Default == "":
+		found = fmt.Sprintf("%s is set in none of the files", name)
+	default:
+		found = fmt.Sprintf("%s is not set, and its default is %.40s", name, s.Default)
+	}
+	return s.allows(general.value), found, err
 }
 
 // lines shows the lines of the files without their comments. When each says false, the next file begins.

@@ -40,7 +40,7 @@ checks:
   severity: critical
   title: {zh: "SSH 拒绝空口令", en: "SSH refuses empty passwords"}
   files: [/etc/ssh/sshd_config.d/*.conf, /etc/ssh/sshd_config]
-  setting: {key: PermitEmptyPasswords, first: true, until: Match, default: "no", is: ["no"]}
+  setting: {key: PermitEmptyPasswords, first: true, blocks: Match, default: "no", is: ["no"]}
   mend: PermitEmptyPasswords no
 - id: trusted-hosts
   clause: 8.1.4.1 a
@@ -61,7 +61,7 @@ checks:
   severity: low
   title: {zh: "SSH 每次连接至多尝试 5 次", en: "SSH allows 5 tries a connection at most"}
   files: [/etc/ssh/sshd_config.d/*.conf, /etc/ssh/sshd_config]
-  setting: {key: MaxAuthTries, first: true, until: Match, default: "6", between: [1, 5]}
+  setting: {key: MaxAuthTries, first: true, blocks: Match, default: "6", between: [1, 5]}
   mend: MaxAuthTries 4
 - id: idle-shell
   clause: 8.1.4.1 b
@@ -123,7 +123,7 @@ checks:
   severity: high
   title: {zh: "root 不能用口令远程登录", en: "root cannot log in over SSH by password"}
   files: [/etc/ssh/sshd_config.d/*.conf, /etc/ssh/sshd_config]
-  setting: {key: PermitRootLogin, first: true, until: Match, default: "prohibit-password", is: ["no", prohibit-password, without-password, forced-commands-only]}
+  setting: {key: PermitRootLogin, first: true, blocks: Match, default: "prohibit-password", is: ["no", prohibit-password, without-password, forced-commands-only]}
   mend: PermitRootLogin no
 - id: second-root
   clause: 8.1.4.2 d

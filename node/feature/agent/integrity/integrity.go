@@ -119,6 +119,30 @@ func Scan(ctx context.Context, root string, patterns []string, old Index) (Index
 	return index, changes, nil
 }
 
+// Idle says which of the owner's patterns watch nothing. Those of Watched need not exist on every host.
+func Idle(root string, patterns []string) error {
+	var idle []string
+	for _, pattern := range patterns {
+		if slices.Contains(Watched(), pattern) {
+			continue
+		}
+		tops, _ := filepath.Glob(strings.TrimSuffix(root, "/") + pattern) // Scan reports a bad pattern
+		if !slices.ContainsFunc(tops, func(path string) bool { return !linksToDirectory(path) }) {
+			idle = append(idle, pattern)
+		}
+	}
+	if len(idle) > 0 {
+		return fmt.Errorf("--watch matches nothing, or only a link to a directory, which is not followed: %s", strings.Join(idle, ", "))
+	}
+	return nil
+}
+
+func linksToDirectory(path string) bool {
+	_, notLink := os.Readlink(path)
+	info, err := os.Stat(path)
+	return notLink == nil && err == nil && info.IsDir()
+}
+
 // count is how many files a pattern covers.
 func (x Index) count(pattern string) (n int) {
 	literal := pattern[:strings.IndexAny(pattern+"*", `*?[\`)]

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -40,5 +41,20 @@ func TestAFloodInOnePlaceLeavesRoomForTheOthers(t *testing.T) {
 	index, _, err := Scan(t.Context(), root, old.Patterns, old)
 	if _, seen := index.Files["/etc/ld.so.preload"]; err != nil || !seen || index.Left != 1 {
 		t.Errorf("%+v, %v", index, err)
+	}
+}
+
+func TestPatternsThatWatchNothingAreNamed(t *testing.T) {
+	root := t.TempDir()
+	agenttest.Write(t, root, 0o644, map[string]string{"srv/www/index.html": ""})
+	if err := errors.Join(os.Mkdir(root+"/empty", 0o755), os.Symlink("srv/www", root+"/www")); err != nil {
+		t.Fatal(err)
+	}
+	good := append(Watched(), "/srv/*", "/empty")
+	if err := Idle(root, good); err != nil {
+		t.Error(err)
+	}
+	if err := Idle(root, append(good, "/wwww", "/srv/*.php", "/www")); err == nil || !strings.HasSuffix(err.Error(), ": /wwww, /srv/*.php, /www") {
+		t.Error(err)
 	}
 }

@@ -187,15 +187,35 @@ func showHost(f *command.Flags) hostWork {
 			}
 		}
 		for _, check := range h.Checks {
-			if check.State == baseline.Failed {
-				say("fails", "%s", strings.TrimSpace(check.ID+" ("+f.T(check.Severity)+") "+check.Found))
+			switch found := strings.TrimSpace(check.ID + " (" + f.T(check.Severity) + ") " + f.Env.Message(check.Found)); check.State {
+			case baseline.Failed:
+				say("fails", "%s", found)
+			case baseline.Unreadable:
+				say("not checked", "%s", found)
 			}
 		}
-		for _, change := range h.Changes[:min(len(h.Changes), 10)] {
-			say("file", "%s %s: %s", command.When(change.At), change.Path, strings.TrimSpace(f.T(change.What)+" "+change.Package))
-		}
-		return command.Pairs(f.Env.Stdout, lines...)
+		return command.Pairs(f.Env.Stdout, append(lines, changeLines(f.Env, &h)...)...)
 	}
+}
+
+const changesShown = 10
+
+// changeLines begins with the changes that wait for somebody.
+func changeLines(e command.Env, h *hosts.Host) (lines []any) {
+	open, settled := h.SplitChanges()
+	all := slices.Concat(open, settled)
+	for i, c := range all[:min(len(all), changesShown)] {
+		what := strings.TrimSpace(e.T(c.What) + " " + c.Package)
+		if i >= len(open) && c.Package == "" {
+			what = e.Sprintf("%s (accepted)", what)
+		}
+		lines = append(lines, "file", e.Sprintf("%s %s: %s", command.When(c.At), c.Path, what))
+	}
+	waiting := h.Changed - min(len(open), changesShown) // also those that the site no longer keeps
+	if more := max(0, len(all)-changesShown) + h.Changed - len(open); more > 0 {
+		lines = append(lines, "file", e.Sprintf("%d more changes, %d of them not accepted; --json lists the latest %d", more, waiting, len(all)))
+	}
+	return lines
 }
 
 func isolateHost(f *command.Flags) hostWork {
@@ -230,8 +250,9 @@ func hostBaseline(f *command.Flags) hostWork {
 			return err
 		}
 		if *file == "" {
-			return command.PrintAll(f, b.Checks, []string{"check", "clause", "severity", "failing", "what must hold…"}, func(c baseline.Check) []any {
-				return []any{c.ID, c.Clause, command.Word(c.Severity), b.Failing[c.ID], api.Wording{ZH: cmp.Or(c.Title.ZH, c.Title.EN), EN: c.Title.EN}.In(f.Env.Lang())}
+			return command.PrintAll(f, b.Checks, []string{"check", "clause", "severity", "failing", "checked", "what must hold…"}, func(c baseline.Check) []any {
+				failing := shownScore(b.Failing[c.ID], b.Checked[c.ID]+b.Failing[c.ID] > 0)
+				return []any{c.ID, c.Clause, command.Word(c.Severity), failing, b.Checked[c.ID], api.Wording{ZH: cmp.Or(c.Title.ZH, c.Title.EN), EN: c.Title.EN}.In(f.Env.Lang())}
 			})
 		}
 		text, err := command.ReadText(f.Env, *file, 1<<20)

@@ -48,7 +48,7 @@ const columns = computed(() => [
     <td><Fires :severity="fires(c.severity)" word /></td>
     <td class="number">
       <RouterLink v-if="c.failing" :to="{ query: { fails: c.id } }">{{ count(c.failing) }}</RouterLink>
-      <span v-else class="note">0</span>
+      <span v-else class="note">{{ data?.checked[c.id] ? 0 : t('hosts.not_applicable') }}</span>
     </td>
   </DataTable>
   <Ask

@@ -11,6 +11,7 @@ import { may } from '../../session'
 import { word } from '../../words/node'
 import { count } from '../../words/say'
 import { dated, minute } from '../../words/time'
+import { told } from '../../words/told'
 import { said } from '../office/office'
 import HostActs from './HostActs.vue'
 import { fires, portsOf, stateTone } from './hosts'
@@ -25,6 +26,7 @@ const { data: host, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/ho
 const checked = (state: string) => (host.value?.checks ?? []).filter((c) => c.state === state).sort((a, b) => fires(a.severity) - fires(b.severity))
 const allChanges = ref(false)
 const changes = computed(() => host.value?.changes?.slice(0, allChanges.value ? undefined : 8) ?? [])
+const accepted = computed(() => host.value?.changes?.filter((c) => !c.package).slice(host.value.changed) ?? [])
 const wanted = ref('')
 const programs = computed(() => host.value?.inventory?.programs?.filter((p) => (wanted.value ? p.path.includes(wanted.value) : p.ports)))
 const packages = computed(() => (wanted.value ? host.value?.inventory?.packages?.filter((p) => p.name.includes(wanted.value)) : host.value?.libraries))
@@ -74,7 +76,7 @@ const accept = (counted: number) => run(() => take(client.POST('/api/v1/hosts/{h
         <Fires :severity="fires(c.severity)" />
         <div>
           {{ t(`hosts.check.${c.state}`, { title: said(c.title) }) }}
-          <p class="note mono">{{ c.found }}</p>
+          <p class="note mono">{{ told(c.found) }}</p>
           <p v-if="c.mend" class="note mono">→ {{ c.mend }}</p>
         </div>
       </div>
@@ -89,6 +91,7 @@ const accept = (counted: number) => run(() => take(client.POST('/api/v1/hosts/{h
         <summary>
           {{ c.path }}
           <span class="note">{{ minute(c.at) }} · {{ c.package ? t('hosts.by_package', { name: c.package }) : word('hosts.change', c.what) }}</span>
+          <span v-if="accepted.includes(c)" class="note"> · {{ t('hosts.change_accepted') }}</span>
         </summary>
         <p class="note mono">{{ c.before }} → {{ c.after }}</p>
       </details>

@@ -117,6 +117,8 @@ export default {
     watched: ['监视 {n} 个文件', '{n} watched'],
     unwatched: ['另有 {n} 个文件超出上限，未被监视', '{n} more are beyond the bound and not watched'],
     accept: ['确认 {n} 处', 'Accept {n}'],
+    not_applicable: ['不适用', 'Not applicable'],
+    change_accepted: ['已确认', 'accepted'],
     all_changes: ['显示全部', 'Show all'],
     by_package: ['随 {name} 升级', 'with the upgrade of {name}'],
     change: {
