@@ -399,7 +399,7 @@ var bans = []ban{
 	{"rand.*", deterministic, "apply must give the same result on every replica: randomness comes stamped by the proposer"},
 	{"time.Sleep", func(s source) bool { return s.test }, "a sleeping test is slow when it passes and flaky when it fails: wait for what should happen"},
 	{"os.Exit", func(s source) bool { return !s.test && s.file.Name.Name != "main" }, "only the door exits, so that everything else can clean up"},
-	{"log.*", func(s source) bool { return !s.test }, "logging goes through the *slog.Logger a part was given, which redacts"},
+	{"log.*", func(s source) bool { return !s.test && s.file.Name.Name != "quietinit" }, "logging goes through the *slog.Logger a part was given, which redacts"},
 	{"os.WriteFile", func(s source) bool {
 		return !s.test && (within(s.path, "federation") || within(s.path, "gmcrypto")) && !within(s.path, "federation/durable")
 	}, "state is written atomically (federation/durable), or a crash leaves half a file"},

@@ -67,6 +67,9 @@ func (s *speech) reason(err error) error {
 // parseLog reads a line of the engine's log; what is no line of it comes from a crash.
 func parseLog(line string) (slog.Level, string) {
 	v, err := fastjson.Parse(line)
+	if err != nil && strings.Contains(line, " INFO: ") { // a library of the engine, before its log is set up
+		return slog.LevelDebug, line
+	}
 	if err != nil {
 		return slog.LevelError, line
 	}

@@ -9,6 +9,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/VictoriaMetrics/VictoriaLogs/lib/logstorage"
+
+	_ "fengsui/node/storage/eventstore/logsql/quietinit" // or logstorage's imports print in every command
 )
 
 // textMax is the longest query.

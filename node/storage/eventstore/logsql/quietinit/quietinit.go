@@ -1,0 +1,27 @@
+// Package quietinit drops the notices that the store's metrics library prints before main begins, such as that a machine has no PSI counters.
+//
+// Go initialises packages in the order of their paths once their imports are ready. So this one comes first as long as it imports only what that library does.
+package quietinit
+
+import (
+	"bytes"
+	"io"
+	"log"
+)
+
+var _ = install()
+
+func install() bool {
+	log.SetOutput(filter{log.Writer()})
+	return true
+}
+
+// filter gets one line with each Write.
+type filter struct{ io.Writer }
+
+func (f filter) Write(line []byte) (int, error) {
+	if bytes.Contains(line, []byte("INFO: metrics: ")) {
+		return len(line), nil
+	}
+	return f.Writer.Write(line)
+}
