@@ -196,8 +196,11 @@ func andWhy(e command.Env, message string) string {
 
 // eventLines count the events.
 func eventLines(e command.Env, s api.EventsStatus) (out []any) {
-	line := e.Sprintf("%d taken, %d of %d MB of the journal wait for the store", s.Taken, s.Bytes>>20, s.BytesMost>>20)
-	var shed uint64
+	var waiting, shed uint64
+	for _, a := range s.Classes {
+		waiting += a.Waiting
+	}
+	line := e.Sprintf("%d taken, %d wait for the store; their journal files take %d of %d MB", s.Taken, waiting, s.Bytes>>20, s.BytesMost>>20)
 	for _, n := range s.Shed {
 		shed += n
 	}
