@@ -8,6 +8,7 @@ import (
 
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/auth/enrol"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/site/damagemod"
 )
@@ -35,7 +36,7 @@ func (n *Node) renew(now time.Time) {
 		return
 	}
 	if err := n.Cred.Renew(now); err != nil {
-		n.Log.Error("the node's certificate could not be renewed", "error", err, "clock", now.Format(time.DateTime))
+		n.Log.Error("the node's certificate could not be renewed", "error", err, "clock", beijing.Stamp(now))
 		return
 	}
 	n.Log.Info("the node's certificate was renewed", "until", n.Cred.Certificate().NotAfter())
@@ -46,7 +47,7 @@ func (n *Node) checkClock() error {
 	now := time.Now()
 	_, err := n.Cred.Trust.Verify(n.Cred.Chain(), now)
 	if errors.Is(err, identity.ErrExpired) && !n.Cred.IsTop() {
-		n.Log.Warn("the site's certificate has lapsed: the parent is asked to renew it, and does nothing else for this site until then", "clock", now.Format(time.DateTime))
+		n.Log.Warn("the site's certificate has lapsed: the parent is asked to renew it, and does nothing else for this site until then", "clock", beijing.Stamp(now))
 		return nil
 	}
 	if err != nil {

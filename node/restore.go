@@ -19,6 +19,7 @@ import (
 	"fengsui/node/auth/enrol"
 	"fengsui/node/auth/user"
 	"fengsui/node/config"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/module"
 	"fengsui/node/site/backup"
 	"fengsui/node/site/backup/nodefiles"
@@ -71,7 +72,7 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Refou
 	if site := identity.Site(cfg.Site); copied.Keys.Site != site {
 		return nil, fmt.Errorf("this is a backup of %s, and %s is configured for %s", copied.Keys.Site, cfg.Data, site)
 	}
-	opt.Progress(fmt.Sprintf("checking the backup that %s/%s made at %s", copied.Keys.Site, copied.Node, copied.At.Format(time.DateTime)))
+	opt.Progress(fmt.Sprintf("checking the backup that %s/%s made at %s", copied.Keys.Site, copied.Node, beijing.Stamp(copied.At)))
 	sealer, err := copied.Verify(key)
 	if err != nil {
 		return nil, err

@@ -7,11 +7,11 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"time"
 
 	"fengsui/federation/durable"
 	"fengsui/node/api"
 	"fengsui/node/console"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/site/storagemod"
 	"fengsui/node/site/tree"
@@ -54,7 +54,7 @@ func (n status) Status(ctx context.Context) (api.Status, error) {
 	out.Damage = n.damage.Losses()
 	out.Keys, out.Halted = n.tree.Keys.Fault(), n.mesh.Halted()
 	if r := n.mesh.Link.Revoked(); r != nil && (r.By == n.Site || r.By.String() == n.Parent().GetSite()) {
-		out.Revoked = fmt.Sprintf("%s does not let this node in since %s", r.By, r.At.Format(time.DateTime))
+		out.Revoked = fmt.Sprintf("%s does not let this node in since %s", r.By, beijing.Stamp(r.At))
 	}
 	return out, nil
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"fengsui/node"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
@@ -78,7 +79,7 @@ func runNodeRestore(ctx context.Context, e command.Env, args []string) error {
 	for _, d := range r.Damaged {
 		e.Notef("segment %s is damaged in this backup: its records are missing\n", d)
 	}
-	e.Printf("%s is restored as it was at %s, with %d segments\n", r.Site, r.Through.Local().Format(time.DateTime), r.Segments)
+	e.Printf("%s is restored as it was at %s, with %d segments\n", r.Site, beijing.Format(r.Through, time.DateTime), r.Segments)
 	e.Printf("taken over: %d observations, %d files, %d settings\n", r.Observations, r.Files, r.Settings)
 	if err := printRefounded(e, r, cfg.Data); err != nil {
 		return err
@@ -132,7 +133,7 @@ func runNodeRecover(_ context.Context, e command.Env, args []string) error {
 			return err
 		}
 		if err := f.Confirm("Site %s will continue with node %s alone, and all other nodes will be revoked for good.\nWhat they committed after %s is lost.",
-			r.Site, r.Node, r.Through.Local().Format(time.DateTime)); err != nil {
+			r.Site, r.Node, beijing.Format(r.Through, time.DateTime)); err != nil {
 			return err
 		}
 	}
@@ -141,7 +142,7 @@ func runNodeRecover(_ context.Context, e command.Env, args []string) error {
 		return err
 	}
 	if !*f.JSON {
-		e.Printf("%s/%s holds the site through entry %d, of %s; what the others committed after that is missing\n", r.Site, r.Node, r.Index, r.Through.Local().Format(time.DateTime))
+		e.Printf("%s/%s holds the site through entry %d, of %s; what the others committed after that is missing\n", r.Site, r.Node, r.Index, beijing.Format(r.Through, time.DateTime))
 	} else if err := command.PrintJSON(e.Stdout, r); err != nil || *accept {
 		return err
 	}

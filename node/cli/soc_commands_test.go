@@ -172,16 +172,18 @@ func TestReplayCountsAndSaysWhyItWaits(t *testing.T) {
 	}
 }
 
-func TestTriageListExplainsAnotherDate(t *testing.T) {
+func TestTimesAreBeijingTimeAndSaySoElsewhere(t *testing.T) {
 	t.Parallel()
 	n, beijing := newScriptedNode(t), time.FixedZone("", 8*60*60)
 	n.answer("GET "+triagemod.RouteAlertGroups, func(r *http.Request) any {
 		group := map[string]any{"id": "g", "level": 2, "state": "open", "msg": "Port scan", "title_zh": "端口扫描", "last": r.URL.Query().Get("attack")}
 		return map[string]any{"total": 1, "groups": []any{group}}
 	})
+	_, here := time.Now().Zone()
 	for _, last := range []time.Time{time.Date(2026, 12, 26, 0, 1, 0, 0, beijing), time.Date(2026, 12, 26, 12, 0, 0, 0, beijing), time.Date(2026, 12, 26, 23, 59, 0, 0, beijing)} {
-		_, stdout, stderr, _ := n.typed(t, "triage list --lang zh --attack "+last.Format(time.RFC3339), "") // the mock takes the group's time from --attack
-		if !regexp.MustCompile(`高危 .*待处置 +端口扫描`).MatchString(stdout) || strings.Contains(stderr, "北京时间") != (last.Local().Day() != 26) {
+		_, stdout, stderr, _ := n.typed(t, "triage list --lang zh --attack "+last.UTC().Format(time.RFC3339), "") // the mock takes the group's time from --attack
+		if !regexp.MustCompile(`高危 .*待处置 +端口扫描`).MatchString(stdout) || !strings.Contains(stdout, last.Format("01-02 15:04")) ||
+			strings.Contains(stderr, "北京时间") != (here != 8*60*60) {
 			t.Errorf("%s:\n%s%s", last, stdout, stderr)
 		}
 	}

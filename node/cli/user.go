@@ -8,6 +8,7 @@ import (
 
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/module/command"
 )
 
@@ -37,7 +38,7 @@ officer: system, security, duty and analyst in one account, which the compliance
 				return command.Usagef("want --role or --group")
 			}
 			if *until != "" {
-				day, err := time.ParseInLocation(time.DateOnly, *until, time.Local)
+				day, err := time.ParseInLocation(time.DateOnly, *until, beijing.Zone())
 				if err != nil {
 					return command.Usagef("--until %s is no day: write 2027-01-31", *until)
 				}
@@ -137,9 +138,9 @@ func userState(f *command.Flags, u *api.User) string {
 	case u.Stopped != "":
 		return f.Sprintf("stopped: %s", u.Stopped)
 	case !u.Until.IsZero() && u.Until.Before(now):
-		return f.Sprintf("ended %s", u.Until.Format(time.DateOnly))
+		return f.Sprintf("ended %s", beijing.Format(u.Until, time.DateOnly))
 	case u.Locked.After(now):
-		return f.Sprintf("locked until %s", u.Locked.Local().Format(time.TimeOnly))
+		return f.Sprintf("locked until %s", beijing.Format(u.Locked, time.TimeOnly))
 	case u.Unused:
 		return f.T("locked: not used for too long")
 	case u.Fresh:

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"fengsui/node/infra/beijing"
 )
 
 // noticeBefore is how early the end of a certificate is announced: a new one has to be ordered.
@@ -31,7 +33,7 @@ func (a *Authority) Notices(now time.Time) []Notice {
 	for _, e := range ends {
 		switch left := e.at.Sub(now); {
 		case left < 0:
-			list = append(list, Notice{Text: fmt.Sprintf("%s ended on %s: replace the file", e.file, e.at.Format(time.DateOnly)), Ended: true})
+			list = append(list, Notice{Text: fmt.Sprintf("%s ended on %s: replace the file", e.file, beijing.Format(e.at, time.DateOnly)), Ended: true})
 		case left < noticeBefore:
 			list = append(list, Notice{Text: fmt.Sprintf("%s ends in %d days: replace the file, no restart is needed", e.file, int(left.Hours()/24))})
 		}
@@ -41,7 +43,7 @@ func (a *Authority) Notices(now time.Time) []Notice {
 		command string
 	}{{KindRoot, "fengsui site root"}, {KindSM2Root, "fengsui site root --sm2"}} {
 		if r, err := a.stored(k.kind); err == nil && !r.lasts(now.Add(noticeBefore)) {
-			day := r.ends.Add(-rootSpare).Format(time.DateOnly)
+			day := beijing.Format(r.ends.Add(-rootSpare), time.DateOnly)
 			list = append(list, Notice{Text: fmt.Sprintf("the site's root is replaced on %s: from then on, install what `%s` prints", day, k.command)})
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/beijing"
 )
 
 // ErrReplaced means that a signature goes by a key that its site, or one above it, has replaced.
@@ -25,7 +26,7 @@ func (s Signatures) Verify(chain []*identity.Certificate, now time.Time) (identi
 		}
 		for _, own := range append(s.chain[1:len(s.chain):len(s.chain)], s.root) {
 			if c.Site() == own.Site() && c.Role() == identity.RoleSite && !c.PublicKey().Equal(own.PublicKey()) && !c.NotBefore().After(own.NotBefore()) {
-				return peer, fmt.Errorf("%s of %s: %w", c, c.NotBefore().Format(time.DateTime), ErrReplaced)
+				return peer, fmt.Errorf("%s of %s: %w", c, beijing.Stamp(c.NotBefore()), ErrReplaced)
 			}
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"fengsui/node/api"
+	"fengsui/node/infra/beijing"
 )
 
 const day = 24 * time.Hour
@@ -64,4 +65,4 @@ func count[T any](list []T, is func(T) bool) (n int) {
 }
 
 // minute writes Beijing time, as the console does.
-func minute(t time.Time) string { return t.In(time.FixedZone("", 8*3600)).Format("2006-01-02 15:04") }
+func minute(t time.Time) string { return beijing.Format(t, "2006-01-02 15:04") }

@@ -27,6 +27,7 @@ import (
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/auth/user"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/site/backup"
 	"fengsui/node/soc/directory"
@@ -193,10 +194,10 @@ func (s *Service) Check(context.Context) (telemetry.State, string) {
 	last := all[len(all)-1]
 	switch {
 	case last.Asked.IsZero():
-		return telemetry.Degraded, fmt.Sprintf("accounts stopped and sites revoked since %s are let in until %s is reached", last.Through.Format(time.RFC3339), s.Parent())
+		return telemetry.Degraded, fmt.Sprintf("accounts stopped and sites revoked since %s are let in until %s is reached", beijing.Stamp(last.Through), s.Parent())
 	case len(last.ByHand) > 0 && time.Since(last.Asked) < toldFor:
 		return telemetry.Degraded, fmt.Sprintf("after the restore: %s; at %s see: fengsui audit list --site %s --since %s",
-			strings.Join(append(last.ByHand[:len(last.ByHand):len(last.ByHand)], last.Returned...), "; "), s.Parent(), s.Site, last.Through.Format(time.RFC3339))
+			strings.Join(append(last.ByHand[:len(last.ByHand):len(last.ByHand)], last.Returned...), "; "), s.Parent(), s.Site, beijing.Stamp(last.Through))
 	}
 	return telemetry.OK, strings.Join(last.Returned, "; ")
 }

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"fengsui/node/infra/beijing"
 	"fengsui/node/storage/docstore"
 )
 
@@ -128,11 +129,11 @@ func (b *Service) Allows(purpose, what string, at time.Time) (*Permit, error) {
 	case allowed != nil:
 		return allowed, nil
 	case later != nil && at.Before(later.From):
-		return nil, fmt.Errorf("%w: %s allows %s from %s", ErrNotNow, later.Reference, t, later.From.Format(time.DateOnly))
+		return nil, fmt.Errorf("%w: %s allows %s from %s", ErrNotNow, later.Reference, t, beijing.Format(later.From, time.DateOnly))
 	case later != nil:
 		return nil, fmt.Errorf("%w: %s allows %s during %s", ErrNotNow, later.Reference, t, later.Hours)
 	case ended != nil:
-		return nil, fmt.Errorf("%w: %s for %s ended on %s: have it renewed", ErrRefused, ended.Reference, t, ended.Until.Format(time.DateOnly))
+		return nil, fmt.Errorf("%w: %s for %s ended on %s: have it renewed", ErrRefused, ended.Reference, t, beijing.Format(ended.Until, time.DateOnly))
 	}
 	return nil, fmt.Errorf("%w: no authorisation on file covers %s for %s: get its owner's, then run: fengsui asset authorise", ErrRefused, t, purpose)
 }

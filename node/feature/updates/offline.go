@@ -14,6 +14,7 @@ import (
 	"fengsui/gmcrypto"
 	"fengsui/node/api"
 	"fengsui/node/feature/threatintel/client"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/storage/docstore"
 )
 
@@ -76,7 +77,7 @@ func (s *Service) Import(ctx context.Context, in UpdatePackage) (results []Updat
 		s.running.Store(u.ID, true)
 		var outcome error
 		if u.Updated.After(u.made) {
-			outcome = failf(older, "what is in force was fetched at %s, after the package was made", u.Updated.Format(time.RFC3339))
+			outcome = failf(older, "what is in force was fetched at %s, after the package was made", beijing.Stamp(u.Updated))
 		} else {
 			outcome = s.apply(ctx, u)
 		}
@@ -116,9 +117,9 @@ func (s *Service) open(in UpdatePackage) (opened *bundle.Update, updates []*upda
 		return nil, nil, api.Problemf(api.CodeBadRequest, "copy it again", "%v", err)
 	case opened.Created.Before(p.Created):
 		return nil, nil, api.Problemf(api.CodeConflict, "to go back: fengsui policy rollback", "the package is older than the one applied: made at %s, that one at %s",
-			opened.Created.Format(time.RFC3339), p.Created.Format(time.RFC3339))
+			beijing.Stamp(opened.Created), beijing.Stamp(p.Created))
 	case time.Until(opened.Created) > aheadMax:
-		return nil, nil, api.Problemf(api.CodeRefused, "set the clock of the machine that made it", "the package is dated in the future: %s", opened.Created.Format(time.RFC3339))
+		return nil, nil, api.Problemf(api.CodeRefused, "set the clock of the machine that made it", "the package is dated in the future: %s", beijing.Stamp(opened.Created))
 	}
 	for _, f := range opened.Files {
 		kind, name, _ := strings.Cut(f.Name, "/")

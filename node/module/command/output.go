@@ -15,6 +15,7 @@ import (
 	"fengsui/federation/task"
 	"fengsui/node/api"
 	"fengsui/node/api/parties"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/terminal"
 )
 
@@ -79,12 +80,12 @@ func Pairs(w io.Writer, namesAndValues ...any) error {
 	return nil
 }
 
-// When shows a time as a person at this machine reads it.
+// When shows a time to a person.
 func When(t time.Time) string {
 	if t.IsZero() {
 		return "-"
 	}
-	return t.Local().Format("2006-01-02 15:04:05.000")
+	return beijing.Format(t, "2006-01-02 15:04:05.000")
 }
 
 // Since shows how long ago a time was.

@@ -6,10 +6,13 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"regexp"
 	"strings"
 	"sync/atomic"
+	"time"
 
 	"fengsui/node/config"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/i18n"
 	"fengsui/node/infra/terminal"
 )
@@ -23,6 +26,8 @@ type session struct {
 	shaper    *shaper // nil without such a format
 	shape     shape
 	wrote     atomic.Bool // to standard output
+	showsTime atomic.Bool // what it wrote has a time without a zone
+	ownZone   atomic.Bool // the user chose another
 	empty     atomic.Bool // a table had no rows
 	unwritten error       // of Printf
 }
@@ -46,7 +51,20 @@ func (e Env) End(err error) error {
 	if err == nil && s.empty.Load() && !s.wrote.Load() && terminal.IsTerminal(e.Stdout) && terminal.IsTerminal(e.Stderr) {
 		e.Notef("no results\n")
 	}
+	if err == nil && s.showsTime.Load() && !s.ownZone.Load() && (e.Terminal || terminal.IsTerminal(e.Stderr)) && beijing.Mistakable(time.Now()) {
+		e.Notef("times are Beijing time (UTC+8), not this machine's\n")
+	}
 	return cmp.Or(err, s.unwritten)
+}
+
+// bareTime is looked for at the start of each write, where a table has its first rows.
+var bareTime = regexp.MustCompile(`-\d\d \d\d:\d\d`)
+
+// OwnZone says that the command shows times in a zone that the user chose, so that End does not call them Beijing time.
+func (e Env) OwnZone() {
+	if e.session != nil {
+		e.session.ownZone.Store(true)
+	}
 }
 
 // defaultLanguage follows the locale only on a terminal: scripts inherit a locale without asking for it.
@@ -145,6 +163,9 @@ func (o *stream) Write(p []byte) (int, error) {
 	if o.results && len(p) > 0 {
 		if o.s.wrote.Store(true); o.s.shaper != nil {
 			return o.s.shaper.Write(p)
+		}
+		if !o.s.json && !o.s.showsTime.Load() && bareTime.Match(p[:min(len(p), 1024)]) {
+			o.s.showsTime.Store(true)
 		}
 	}
 	return o.w.Write(p)

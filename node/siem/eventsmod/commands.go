@@ -12,6 +12,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
 	"fengsui/node/storage/eventstore/counts"
@@ -85,7 +86,7 @@ func runStoreTail(ctx context.Context, e command.Env, args []string) error {
 
 // appendEvent writes an event as one line for people.
 func appendEvent(dst []byte, e *event.Event) []byte {
-	dst = e.When().Local().AppendFormat(dst, "15:04:05.000")
+	dst = append(dst, beijing.Format(e.When(), "15:04:05.000")...)
 	dst = fmt.Appendf(dst, "  %-8s", terminal.Clean(e.Kind))
 	fields := e.Fields()
 	for i := 0; i < len(fields); i = e.End(i) {

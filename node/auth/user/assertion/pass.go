@@ -11,6 +11,7 @@ import (
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/beijing"
 )
 
 const (
@@ -94,7 +95,7 @@ func Verify(text string, here identity.Site, tree *topology.Lineage, trust Trust
 	case p.To != here:
 		return nil, fmt.Errorf("the pass is for %s, this is %s", p.To, here)
 	case now.Sub(p.Issued).Abs() > Life:
-		return nil, fmt.Errorf("the pass was made at %s and is good for %v: fetch another", p.Issued.Format(time.RFC3339), Life)
+		return nil, fmt.Errorf("the pass was made at %s and is good for %v: fetch another", beijing.Stamp(p.Issued), Life)
 	}
 	return &p, nil
 }

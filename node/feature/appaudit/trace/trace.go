@@ -12,6 +12,7 @@ import (
 
 	"fengsui/analyze/business"
 	"fengsui/capture/event"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/terminal"
 )
 
@@ -150,7 +151,7 @@ func (t *Trace) Report(translate func(string) string) string {
 		quoted := fmt.Sprintf("%q", text) // a log must not write lines of the report
 		fmt.Fprintf(&b, "%s %s\n", terminal.Pad(translate(name), 9), quoted[1:len(quoted)-1])
 	}
-	when := func(at time.Time) string { return business.Beijing(at).Format(time.DateTime) }
+	when := func(at time.Time) string { return beijing.Format(at, time.DateTime) }
 	line("system", t.System, t.Title, fmt.Sprintf(translate("%d events"), t.Events), translate("Beijing time"))
 	for _, s := range t.Sessions {
 		b.WriteByte('\n')
@@ -161,7 +162,7 @@ func (t *Trace) Report(translate func(string) string) string {
 			line("machine", m.Address, m.Host, m.MAC, word(!m.Leased.IsZero(), fmt.Sprintf(translate("leased %s"), when(m.Leased))), m.Asset, m.Place, m.Agent)
 		}
 		for _, x := range s.Steps {
-			line(business.Beijing(x.At).Format(time.TimeOnly), word(x.Asked, "▶ ")+translate(string(x.Verb))+" "+word(x.Table, translate("table "))+x.Resource,
+			line(beijing.Format(x.At, time.TimeOnly), word(x.Asked, "▶ ")+translate(string(x.Verb))+" "+word(x.Table, translate("table "))+x.Resource,
 				word(x.Acts > 1, fmt.Sprintf(translate("%d times"), x.Acts)), word(x.Rows > 0, fmt.Sprintf(translate("%d rows"), x.Rows)),
 				word(x.Refused, translate("refused")), word(x.Inferred, translate("inferred")))
 		}

@@ -13,6 +13,7 @@ import (
 	"fengsui/node/feature/assets"
 	"fengsui/node/feature/assets/assettext"
 	"fengsui/node/feature/scanpermit"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/module/command"
 	"fengsui/node/soc/directory"
 	"fengsui/node/soc/duty"
@@ -109,7 +110,7 @@ rate is probes per second.
 			until, purposes := f.String("until", "", "its last day"), f.String("for", scanpermit.Inventory, "purposes")
 			f.Alias("purpose", "for")
 			return func(ctx context.Context, c *api.Client) error {
-				last, err := time.ParseInLocation(time.DateOnly, cmp.Or(*until, time.Now().AddDate(0, 0, 30).Format(time.DateOnly)), duty.Zone)
+				last, err := time.ParseInLocation(time.DateOnly, cmp.Or(*until, beijing.Format(time.Now().AddDate(0, 0, 30), time.DateOnly)), duty.Zone)
 				if err != nil {
 					return command.Usagef("--until %q is no day like 2027-06-30", *until)
 				}

@@ -11,10 +11,10 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/feature/assets"
 	"fengsui/node/feature/scanpermit"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
 	"fengsui/node/soc/directory"
-	"fengsui/node/soc/duty"
 	"fengsui/node/soc/triage"
 )
 
@@ -43,7 +43,7 @@ func When(t time.Time) string {
 	if t.IsZero() {
 		return "-"
 	}
-	return t.In(duty.Zone).Format("2006-01-02 15:04")
+	return beijing.Format(t, "2006-01-02 15:04")
 }
 
 func level(n int) command.Word {

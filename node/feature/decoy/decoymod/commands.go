@@ -12,6 +12,7 @@ import (
 
 	"fengsui/node/api"
 	"fengsui/node/feature/decoy"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/module/command"
 )
 
@@ -165,7 +166,7 @@ func decoyReportCommand() command.Command {
 				}
 				r, err := DecoyReport(ctx, c, id)
 				if err = command.Present(f, r, err, func(r decoy.Report) string {
-					return f.Sprintf("seven days from %s: touches %d, addresses %d, inside %d\n", r.From.Format(time.DateOnly), r.Touches, r.Addresses, r.Inside)
+					return f.Sprintf("seven days from %s: touches %d, addresses %d, inside %d\n", beijing.Format(r.From, time.DateOnly), r.Touches, r.Addresses, r.Inside)
 				}); err != nil || *f.JSON {
 					return err
 				}

@@ -9,6 +9,7 @@ import (
 	"fengsui/analyze/intel/claim"
 	"fengsui/node/feature/threatintel"
 	"fengsui/node/feature/threatintel/reputation"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
 )
@@ -46,7 +47,7 @@ func (x Text) when(t time.Time, layout string) string {
 	if t.IsZero() {
 		return x.T("never")
 	}
-	return t.Local().Format(layout)
+	return beijing.Format(t, layout)
 }
 
 // Update says what an import or a pull has changed.

@@ -12,9 +12,9 @@ import (
 	"fengsui/analyze/risk"
 	"fengsui/node/feature/vulnmgmt"
 	"fengsui/node/feature/vulnmgmt/posture"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
-	"fengsui/node/soc/duty"
 )
 
 // Text writes in the language of a command's user.
@@ -35,7 +35,7 @@ func minute(t time.Time) string {
 	if t.IsZero() {
 		return ""
 	}
-	return t.In(duty.Zone).Format("2006-01-02 15:04")
+	return beijing.Format(t, "2006-01-02 15:04")
 }
 
 func where(host string, port uint16) string {

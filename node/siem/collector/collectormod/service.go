@@ -15,6 +15,7 @@ import (
 	"fengsui/federation/link"
 	"fengsui/node/api"
 	"fengsui/node/config"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/siem/alertcodec"
 	"fengsui/node/siem/collector"
@@ -89,7 +90,7 @@ func (m *Module) senderSilent(s collector.Silence) {
 		who = fmt.Sprintf("%s and %d others", who, s.Others)
 	}
 	a := &alert.Alert{
-		ID: m.Intake.NewID(), Time: now, Detector: alert.Collection, Msg: fmt.Sprintf("no logs from %s (%s) since %s", who, from.Input, since.In(logs.China()).Format(time.DateTime)),
+		ID: m.Intake.NewID(), Time: now, Detector: alert.Collection, Msg: fmt.Sprintf("no logs from %s (%s) since %s", who, from.Input, beijing.Format(since, time.DateTime)),
 		Class: "Log source silent", Severity: 2, Action: "allowed", Src: netip.AddrPortFrom(from.Addr, 0), Count: 1, First: since, Last: now,
 	}
 	class, r, err := alertcodec.AlertRecord(a, m.Site, m.Config.Node, now)

@@ -17,6 +17,7 @@ import (
 	"fengsui/capture/pipeline"
 	"fengsui/capture/source"
 	"fengsui/capture/spread"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/terminal/localize"
 )
 
@@ -222,7 +223,7 @@ func (j *job) reports(ctx context.Context) {
 		rate := float64(t.Pipeline.Packets-before) / j.s.stats.Seconds()
 		before = t.Pipeline.Packets
 		localize.Fprintf(j.stderr, "stats: %s up, packet time %s, packets %d (%.0f/s), flows %d now, alerts %d, not decoded %d, dropped by kernel %d\n",
-			t.Uptime.Round(time.Second), t.At.UTC().Format(time.DateTime), t.Pipeline.Packets, rate, t.Pipeline.Flows.Now, t.Alerts, t.Pipeline.Invalid, t.KernelDrops)
+			t.Uptime.Round(time.Second), beijing.Format(t.At, time.DateTime), t.Pipeline.Packets, rate, t.Pipeline.Flows.Now, t.Alerts, t.Pipeline.Invalid, t.KernelDrops)
 		if j.eveOut != nil && j.s.types.Has("stats") {
 			eve.WriteStats(j.eveOut, j.s.iface, t)
 		}

@@ -11,6 +11,7 @@ import (
 	"fengsui/cascade/proof"
 	"fengsui/gmcrypto"
 	"fengsui/node/api"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
 )
@@ -64,7 +65,7 @@ func life(e command.Env, epoch uint32) string {
 	if epoch < 1<<16 { // format 1 counted its lives
 		return e.Sprintf("epoch %d", epoch)
 	}
-	return time.Unix(int64(epoch), 0).Format("2006-01-02 15:04:05")
+	return beijing.Format(time.Unix(int64(epoch), 0), time.DateTime)
 }
 
 func ledgerResumeCommand() command.Command {

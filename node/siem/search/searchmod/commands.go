@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"fengsui/node/api"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/eventexport"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
@@ -32,7 +33,7 @@ by the site's rules for exports. Add --excel to a CSV that a spreadsheet will op
 
 Passwords, names, telephone numbers and the like are encrypted and shown as "<sealed_…>"; equal values look the same. --clear decrypts them, if you
 have the permission and give --reason. --saved NAME runs a saved search (fengsui search save). --limit is the number of rows (100) or values (10), and
---zone the time zone to show (default: this machine's).
+--zone the time zone to show (default: Beijing time).
 
 For a site that is offline, late or restored, its alerts are taken from the copy that this site holds, and the list of sites says so. A partial
 answer has exit code 0; with --strict it is printed, and the exit code is 1.
@@ -81,8 +82,9 @@ func newQueryFlags(e command.Env) *queryFlags {
 // request turns flags into a question.
 func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err error) {
 	r = api.QueryRequest{Why: *f.why, Expr: strings.Join(f.Args, " "), Store: *f.in, Scope: *f.scope, Deadline: *f.deadline, Limit: *f.limit, Count: *f.count, Top: *f.top, Step: *f.each}
-	zone = time.Local
+	zone = beijing.Zone()
 	if *f.zone != "" {
+		f.Env.OwnZone()
 		if zone, err = time.LoadLocation(*f.zone); err != nil {
 			return r, nil, command.Usagef("--zone: %v", err)
 		}
@@ -364,7 +366,7 @@ func questionShowCommand() command.Command {
 			}); err != nil {
 				return err
 			}
-			return showQuestion(f, q, time.Local)
+			return showQuestion(f, q, beijing.Zone())
 		},
 	}
 }

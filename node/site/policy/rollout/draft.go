@@ -14,6 +14,7 @@ import (
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
+	"fengsui/node/infra/beijing"
 )
 
 const (
@@ -144,7 +145,7 @@ func (d *Service) terms(key issue.Key, r api.PolicyTerms, labels map[string][]st
 	}
 	if !r.Until.IsZero() {
 		if t.NotAfter = r.Until.UnixNano(); !r.Until.After(now) {
-			return nil, wrong("it would expire at %s, before it is in force", r.Until.Format(time.RFC3339))
+			return nil, wrong("it would expire at %s, before it is in force", beijing.Stamp(r.Until))
 		}
 	}
 	for _, need := range r.Needs {

@@ -11,6 +11,7 @@ import (
 
 	"fengsui/federation/topology"
 	"fengsui/node/api"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/i18n"
 	"fengsui/node/infra/terminal"
 )
@@ -63,7 +64,7 @@ func (p *printer) site(s api.TopologySite, branch, stem string) {
 	}
 	since := "-"
 	if !s.Since.IsZero() {
-		since = s.Since.Local().Format("01-02 15:04:05")
+		since = beijing.Format(s.Since, "01-02 15:04:05")
 	}
 	alerts := s.Counts["alert"] + s.Counts["alarm"] // the gravest have a class of their own
 	p.Row(branch+s.Site, s.Name, terminal.Word(s.Link), since, offset(s.Offset), s.Backlog, alerts, s.Version, nodes(p.say, s),

@@ -14,11 +14,11 @@ import (
 	"fengsui/federation/durable"
 	"fengsui/gmcrypto"
 	"fengsui/node/api"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/module/command"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/cases/casefile"
 	"fengsui/node/soc/cases/render"
-	"fengsui/node/soc/stats"
 )
 
 // SavePaper fetches the file that the last argument names, in the format of its ending.
@@ -50,7 +50,7 @@ func planMinute(t time.Time) string {
 	if t.IsZero() {
 		return "-"
 	}
-	return t.In(stats.Beijing()).Format("2006-01-02 15:04")
+	return beijing.Format(t, "2006-01-02 15:04")
 }
 
 func printRegisters(f *command.Flags, list ...cases.RecordList) error {

@@ -11,6 +11,7 @@ import (
 	"unicode"
 
 	"fengsui/analyze/alert"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/i18n"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/infra/terminal/localize"
@@ -294,7 +295,7 @@ func minute(t time.Time) string {
 	if t.IsZero() {
 		return ""
 	}
-	return t.Local().Format("2006-01-02 15:04")
+	return beijing.Format(t, "2006-01-02 15:04")
 }
 
 func (p printer) name(who cases.Person) string {

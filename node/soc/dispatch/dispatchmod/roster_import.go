@@ -13,6 +13,7 @@ import (
 	"fengsui/analyze/document/table"
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/spreadsheet"
 	"fengsui/node/module/command"
 	"fengsui/node/soc/dispatch"
@@ -38,7 +39,7 @@ func rosterJSON(content []byte) (*duty.Roster, error) {
 	if start := document.Fold(fmt.Sprintf("%.64s", document.PlainText(content))); !strings.HasPrefix(start, "{") && !strings.HasPrefix(start, "[") {
 		return nil, nil
 	}
-	r := &duty.Roster{From: time.Now().In(duty.Zone).Format(time.DateOnly)}
+	r := &duty.Roster{From: beijing.Format(time.Now(), time.DateOnly)}
 	return r, command.DecodeJSON(content, r)
 }
 

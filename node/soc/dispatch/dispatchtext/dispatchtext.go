@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/i18n"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/infra/terminal/localize"
@@ -41,7 +42,7 @@ func (p Printer) written(t *terminal.Table) string {
 	return b.String()
 }
 
-func minute(t time.Time) string { return t.In(duty.Zone).Format("01-02 15:04") }
+func minute(t time.Time) string { return beijing.Format(t, "01-02 15:04") }
 
 // namer returns what puts names in the place of IDs and stored roles.
 func namer(c dispatch.Contacts) func(kind string, ids ...string) string {
@@ -143,7 +144,7 @@ func (p Printer) weekday(t time.Time) string {
 	if t = t.In(duty.Zone); p.Language == i18n.Chinese {
 		return "周" + string([]rune("日一二三四五六")[t.Weekday()])
 	}
-	return t.Format("Mon")
+	return beijing.Format(t, "Mon")
 }
 
 func (p Printer) watchTable(watches []duty.Watch, now *duty.Watch) string {

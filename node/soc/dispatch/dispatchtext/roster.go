@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/soc/duty"
 )
@@ -49,5 +50,5 @@ func (p Printer) RosterImported(done duty.Imported) string {
 	if !done.Applied {
 		state = p.T("not applied (dry run)")
 	}
-	return out.String() + read + p.Sprintf("%d shifts from %s: %s\n", len(done.Watches), done.Watches[0].Start.In(duty.Zone).Format("2006-01-02 15:04")+span, state)
+	return out.String() + read + p.Sprintf("%d shifts from %s: %s\n", len(done.Watches), beijing.Format(done.Watches[0].Start, "2006-01-02 15:04")+span, state)
 }

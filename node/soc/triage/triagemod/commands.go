@@ -60,7 +60,6 @@ NET is an address or a network. --system takes a business system of the director
 			}
 			defer e.Notef("%d of %d groups\n", len(list.Groups), list.Total)
 			if !*f.JSON {
-				defer noteZone(e, list.Groups...)
 			}
 			if !list.Partial.IsZero() {
 				e.Notef("groups before %s are missing: they are too many, or the event store does not answer\n", command.When(list.Partial))
@@ -122,16 +121,6 @@ func printAttack(f *command.Flags, a *triage.Attack) error {
 		}))
 }
 
-// noteZone explains times whose day is not the one in their group's id.
-func noteZone(e command.Env, groups ...triage.Group) {
-	for _, g := range groups {
-		if local := g.Last.Local(); local.Day() != g.Last.UTC().Add(triage.DayOffset).Day() {
-			e.Notef("times are this machine's (UTC%s); the date in a group's id is Beijing's\n", local.Format("-07:00"))
-			return
-		}
-	}
-}
-
 func title(e command.Env, g *triage.Group) string {
 	return cmp.Or(api.Wording{ZH: g.TitleZH}.In(e.Lang()), g.Msg)
 }
@@ -161,7 +150,6 @@ func triageShowCommand() command.Command {
 				return command.PrintJSON(e.Stdout, found)
 			}
 			g := found.Group
-			defer noteZone(e, g)
 			if err := command.Pairs(e.Stdout, "group", string(g.ID), "alert", title(e, &g), "source", g.Source, "target", cmp.Or(g.Target, g.Entity),
 				"attacker", cmp.Or(command.WithName(g.Attacker, g.AttackerAsset), e.T("unknown")), "victim", cmp.Or(command.WithName(g.Victim, g.VictimAsset), e.T("unknown")),
 				"outcome", cmp.Or(groupOutcome(e, g), e.T("unknown")),
