@@ -66,7 +66,8 @@ func logFiles(paths []string) ([]string, error) {
 // ReadLogs calls do for each event of a log, or of the logs in a folder. The event is good until do returns.
 func ReadLogs(path string, do func(*event.Event)) error { return readLogs(path, false, do) }
 
-// ReadLogsAsNode is ReadLogs, but takes for finished events only those that name the node that stored them.
+// ReadLogsAsNode is ReadLogs, but takes for finished events only those that name the node that stored them. It ends with a DamageError if
+// records could not be read.
 func ReadLogsAsNode(path string, do func(*event.Event)) error { return readLogs(path, true, do) }
 
 func readLogs(path string, asNode bool, do func(*event.Event)) error {
@@ -79,7 +80,20 @@ func readLogs(path string, asNode bool, do func(*event.Event)) error {
 		l.asNode = asNode
 		err = l.file(paths[i], do)
 	}
+	if err == nil && asNode && l.bad > 0 {
+		return &DamageError{Path: path, Records: l.bad}
+	}
 	return err
+}
+
+// DamageError says that all was read but for some records.
+type DamageError struct {
+	Path    string
+	Records uint64
+}
+
+func (e *DamageError) Error() string {
+	return fmt.Sprintf("%s: %d damaged records are left out", e.Path, e.Records)
 }
 
 // source is what --logsource says of events that do not say it themselves.
