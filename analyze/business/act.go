@@ -267,13 +267,13 @@ var verbWords = []struct {
 	{Export, []string{"export", "download", "dump", "导出", "下载"}},
 	{Change, []string{
 		"update", "delete", "remove", "save", "modify", "create", "insert", "edit", "change", "approve", "修改", "删除", "新增", "保存", "审批",
-		"添加", "编辑", "更新", "录入", "提交", "审核",
+		"添加", "编辑", "录入",
 	}},
 	{View, []string{"query", "search", "list", "find", "get", "view", "detail", "查询", "查看"}},
 }
 
 // looksAt is an action that reads, whatever it reads: 查看登录日志 is no login.
-var looksAt = regexp.MustCompile(`^(查看|查询|浏览)`)
+var looksAt = regexp.MustCompile(`^(查看|查询|浏览)|(查看|查询|浏览)\*?$`)
 
 var ornaments = []string{".css", ".js", ".map", ".ico", ".png", ".jpg", ".jpeg", ".gif", ".svg", ".webp", ".woff", ".woff2", ".ttf"}
 

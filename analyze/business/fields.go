@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 	"unicode"
+	"unicode/utf8"
 
 	"github.com/valyala/fastjson"
 
@@ -45,7 +46,7 @@ const (
 var vocabulary = [slotCount]struct{ key, fields, headings string }{
 	slotAccount: {"account", "user.name fengsui.db.user user.id user_id remote_user operator", `操作人账号 操作账号 操作员账号 登录账号 用户账号 登录名 账号 帐号 账户 帐户 用户名
 		操作人 操作员 操作人员 操作用户 操作者 经办人 经办人员 访问人 查询人 登录用户 用户 工号 操作人姓名 用户名称 用户姓名 用户id 操作人id 用户编号
-		operatoraccount operaccount operator opername operatorname operuser opuser loginname loginaccount useraccount account accountname username user loginuser
+		operatoraccount operaccount loginname loginaccount operator opername operatorname operuser opuser useraccount account accountname username user loginuser
 		actor actorname principal performedby operatorid operid actorid userid usercode loginid accountid staffno createby createdby uid`},
 	slotRole:    {"role", "user.roles user.group.name role", "角色 角色名称 用户角色 操作人角色 所属角色 岗位 role rolename roles userrole operatorrole actorrole rolecode"},
 	slotSession: {"session", "session session_id session.id sessionId sid", "会话id 会话 会话标识 会话编号 sessionid session jsessionid"},
@@ -55,7 +56,7 @@ var vocabulary = [slotCount]struct{ key, fields, headings string }{
 	slotPath: {"path", "url.original url.path path request_uri", `请求地址 请求路径 请求url 请求uri 访问地址 访问路径 访问url 操作url 接口地址 接口路径 url地址
 		requesturi requesturl requestpath requrl requri operurl httppath apipath url uri path endpoint`},
 	slotModule: {"module", "", "功能模块 操作模块 业务模块 系统模块 所属模块 模块名称 模块 菜单名称 菜单 module modulename opermodule menuname resourcetype"},
-	slotAction: {"action", "event.action", `操作名称 功能名称 操作类型 操作类别 操作行为 操作动作 操作事项 操作 动作 行为 操作内容 操作描述 操作说明 事件名称 事件类型 业务类型 功能 日志内容 操作详情 事件 内容 描述
+	slotAction: {"action", "event.action", `操作名称 功能名称 操作类型 操作行为 操作动作 操作事项 操作 动作 行为 操作内容 操作描述 操作说明 事件名称 事件类型 业务类型 操作类别 功能 日志内容 操作详情 事件 内容 描述
 		action actionname operation operationname actiontype operationtype operatetype opertype optype eventname activity eventtype event
 		opercontent operatecontent operationcontent operdesc operationdesc logcontent content description`},
 	slotStatus: {"status", "http.response.status_code event.outcome status", `操作结果 执行结果 结果 是否成功 操作状态 状态码 响应码 状态
@@ -64,8 +65,8 @@ var vocabulary = [slotCount]struct{ key, fields, headings string }{
 		rows records rowcount recordcount resultcount affectedrows count`},
 	slotBytes: {"bytes", "http.response.body.bytes http.response.bytes bytes body_bytes_sent", "字节数 响应字节数 bytes responsebytes responsesize bytessent"},
 	slotDate:  {"date", "", "操作日期 访问日期 日期 operdate operatedate logdate date"},
-	slotTime: {"time", "", `操作时间 访问时间 请求时间 发生时间 日志时间 记录时间 事件时间 查询时间 时间 日期时间 时间戳 创建时间 登录时间
-		opertime operatetime operationtime optime eventtime logtime accesstime actiontime occurredat timestamp @timestamp datetime time ts requesttime
+	slotTime: {"time", "", `操作时间 访问时间 请求时间 发生时间 日志时间 记录时间 事件时间 审计时间 查询时间 时间 日期时间 时间戳 创建时间 登录时间
+		opertime operatetime operationtime optime eventtime logtime audittime accesstime actiontime occurredat timestamp @timestamp datetime time ts requesttime
 		createtime createdtime createdat createdate gmtcreate`},
 }
 
@@ -88,11 +89,31 @@ var meanings = sync.OnceValue(func() map[string]meaning {
 // envelopes are objects in which applications put the record itself.
 var envelopes = []string{"data.", "audit.", "payload.", "context.", "fields.", "mdc."}
 
-// meaningOf ignores case, separators and a remark in brackets.
+// subjects are objects about who acts, and not about what he acts on.
+var subjects = []string{"operator", "user", "actor", "subject", "principal", "client", "source", "request", "req", "http", "response"}
+
+// meaningOf also understands inner members such as operator.loginName and operation.code.
 func meaningOf(name string) (meaning, bool) {
 	for _, envelope := range envelopes {
 		name = strings.TrimPrefix(name, envelope)
 	}
+	m, ok := headingOf(name)
+	outer, inner, nested := strings.Cut(name, ".")
+	switch {
+	case ok || !nested:
+		return m, ok
+	case inner == "name" || inner == "code" || inner == "type":
+		m, ok = headingOf(outer)
+		ok = ok && (inner != "type" || m.slot == slotAction)
+		m.rank += membersMax // less certain than any plain heading
+	case slices.Contains(subjects, outer):
+		m, ok = headingOf(inner)
+	}
+	return m, ok
+}
+
+// headingOf ignores case, separators and a remark in brackets.
+func headingOf(name string) (meaning, bool) {
 	var room [nameMax]byte
 	key := room[:0]
 	for _, r := range name[:min(len(name), nameMax)] {
@@ -103,7 +124,7 @@ func meaningOf(name string) (meaning, bool) {
 			break
 		}
 		if r == '@' || unicode.IsLetter(r) || unicode.IsDigit(r) {
-			key = append(key, string(unicode.ToLower(r))...)
+			key = utf8.AppendRune(key, unicode.ToLower(r))
 		}
 	}
 	m, ok := meanings()[string(key)]

@@ -3,6 +3,7 @@ package trial
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -112,6 +113,9 @@ func (p *player) file(ctx context.Context, path string, sink engine.Tap) error {
 	exported, headings, err := p.export(path, func(e *event.Event) { order.all = true; take(e) })
 	if !exported && err == nil {
 		err = behavior.PlayAsNode(ctx, path, engine.Tap(take))
+	}
+	if errors.As(err, new(*sigma.DamageError)) {
+		p.notes, err = append(p.notes, err), nil
 	}
 	if err != nil {
 		return err
