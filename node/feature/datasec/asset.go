@@ -27,7 +27,7 @@ type Asset struct {
 	Name   string    `json:"name"`
 	Server string    `json:"server,omitempty" doc:"address and port of an endpoint"`
 	Rows   int64     `json:"rows,omitempty" doc:"of a table, estimated beyond 500; of a file, the people in it"`
-	Unread string    `json:"unread,omitempty" enum:"locked,denied,unlike,encrypted,too-large,format,no-tool,damaged" doc:"why it was not read, or only in part"`
+	Unread string    `json:"unread,omitempty" enum:"locked,denied,unlike,encrypted,too-large,format,no-tool,damaged,illegible" doc:"why it was not read, or only in part"`
 	Seen   time.Time `json:"seen"`
 	Fields []Element `json:"fields,omitempty" doc:"not in lists"`
 	Flaws  []Flaw    `json:"flaws,omitempty"`

@@ -237,6 +237,7 @@ func unreadBecause(err error) string {
 		{textextract.ErrTooLarge, "too-large"},
 		{textextract.ErrFormat, "format"},
 		{textextract.ErrNoTool, "no-tool"},
+		{textextract.ErrIllegible, "illegible"},
 	} {
 		if errors.Is(err, known.err) {
 			return known.word
@@ -344,7 +345,7 @@ func (s *search) keepFile(share fs.FS, name string, labels []dataclass.Label, un
 	return nil
 }
 
-// Examine says what a file holds: with an error of doctext, what the part holds that could be read.
+// Examine says what a file holds: with an error of textextract, what the part holds that could be read.
 func Examine(ctx context.Context, scheme *dataclass.Scheme, open func(string) (fs.File, error), name string) ([]dataclass.Label, error) {
 	f, err := open(name)
 	if err != nil {
@@ -352,6 +353,6 @@ func Examine(ctx context.Context, scheme *dataclass.Scheme, open func(string) (f
 	}
 	defer func() { _ = f.Close() }() // only read
 	text := scheme.NewText()
-	err = textextract.Extract(ctx, text, f)
+	err = textextract.Extract(ctx, text, name, f, textextract.Limits{})
 	return text.Labels(), err
 }

@@ -1,19 +1,23 @@
 // Package textextract gets the text out of a file, whatever the file is called: as UTF-8, the rows of tables as lines with tabs between their cells.
 //
-// Text in UTF-8, GB 18030 and UTF-16, HTML, the formats that are XML in a ZIP (Office, OpenDocument, OFD) and archives are read here. PDF, scans and the old
-// formats of Office are left to poppler, tesseract and catdoc, each confined. What cannot be read whole is an error that says why, so that no file passes for
-// harmless because it was encrypted.
+// Text, HTML, mail, RTF, the formats of Office, OpenDocument, OFD, ZIP and tar are parsed here. Libraries that do not bound their memory (7z, RAR, compound
+// files, pictures) run in a confined child, and so do poppler and tesseract. What cannot be read whole is an error that says where and why, so that no file
+// passes for harmless because it was encrypted.
 package textextract
 
 import (
 	"bufio"
 	"bytes"
+	"cmp"
+	"compress/bzip2"
 	"compress/gzip"
 	"context"
 	"errors"
+	"fmt"
 	"io"
-	"slices"
 	"time"
+
+	"golang.org/x/text/encoding/unicode"
 
 	"fengsui/analyze/personal"
 )
@@ -25,28 +29,41 @@ var (
 	ErrTooLarge  = errors.New("it is too large, or packed too often")
 	ErrFormat    = errors.New("its format is not read")
 	ErrNoTool    = errors.New("the program that reads it cannot be run")
+	ErrIllegible = errors.New("a scan is not legible")
+)
+
+var (
+	errDamaged   = errors.New("it is damaged or truncated")
+	errScans     = fmt.Errorf("%w: it has more scanned pages and pictures than are read", ErrTooLarge)
+	errExhausted = fmt.Errorf("%w: it takes more memory or time than a file may", ErrTooLarge)
+	errPicture   = fmt.Errorf("%w: it holds a vector picture or an object", ErrFormat)
 )
 
 const (
-	pieceSize   = 1 << 20
-	wholeMax    = 64 << 20  // of a file that has to be in memory
-	textMax     = 4 << 30   // of one that has not
-	unpackedMax = 256 << 20 // of all that is packed in one file
-	depthMax    = 3
-	scansMax    = 20 // pages and pictures of one file
-	patience    = 5 * time.Minute
+	pieceSize = 1 << 20
+	wholeMax  = 64 << 20 // of a file that has to be in memory
+	textMax   = 4 << 30  // of one that has not
+	depthMax  = 5
 )
 
-// Extract writes the text of a file. With an error, what was written is what could be read.
-func Extract(ctx context.Context, w io.Writer, file io.Reader) error {
-	return extract(ctx, w, file, unpackedMax)
+// Limits is what one file may cost. A zero field is the default.
+type Limits struct {
+	Unpacked int64         // bytes of all that is packed in it: 256 MiB
+	Scans    int           // scanned pages and pictures: 20
+	Time     time.Duration // five minutes
 }
 
-func extract(ctx context.Context, w io.Writer, file io.Reader, unpacked int64) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, patience, ErrTooLarge)
+// Extract writes the text of a file. With an error, what was written is what could be read. The name never chooses the format: it only decides whether
+// unknown content is ErrFormat, as in a file that is called a document, or ErrNoText.
+func Extract(ctx context.Context, w io.Writer, name string, file io.Reader, l Limits) error {
+	ctx, cancel := context.WithTimeoutCause(ctx, cmp.Or(l.Time, 5*time.Minute), errExhausted)
 	defer cancel()
-	x, size := extraction{out: w, unpacked: unpacked, scans: scansMax}, int64(textMax)
-	return x.file(ctx, rationed{file, &size}, 0)
+	x, size := extraction{out: w, unpacked: cmp.Or(l.Unpacked, 256<<20), scans: cmp.Or(l.Scans, 20), scanned: map[[32]byte]bool{}}, int64(textMax)
+	err := x.file(ctx, name, rationed{file, &size}, 0)
+	if errors.Is(err, io.ErrUnexpectedEOF) && errors.Unwrap(err) == nil {
+		return errDamaged
+	}
+	return err
 }
 
 // extraction is the work on one file, with what it may still spend.
@@ -54,6 +71,15 @@ type extraction struct {
 	out      io.Writer
 	unpacked int64
 	scans    int
+	scanned  map[[32]byte]bool // pictures, by their hash
+}
+
+// spend charges for bytes that a file makes of fewer.
+func (x *extraction) spend(ctx context.Context, size int) error {
+	if x.unpacked -= int64(size); x.unpacked < 0 {
+		return ErrTooLarge
+	}
+	return context.Cause(ctx)
 }
 
 // rationed is like io.LimitedReader, but shares its limit with others and does not hide that it was reached.
@@ -76,51 +102,53 @@ func readWhole(r io.Reader) ([]byte, error) {
 	return io.ReadAll(rationed{r, &size})
 }
 
-func (x *extraction) file(ctx context.Context, r io.Reader, depth int) error {
-	in := bufio.NewReader(r)
-	head, err := in.Peek(512)
-	begins := func(magic ...string) bool {
-		return slices.ContainsFunc(magic, func(m string) bool { return bytes.HasPrefix(head, []byte(m)) })
-	}
-	binary := bytes.IndexByte(head, 0) >= 0
-	var read func(context.Context, []byte) error
-	switch {
-	case err != nil && !errors.Is(err, io.EOF):
+// A reader reads a format that has to be in memory.
+type reader func(ctx context.Context, data []byte, depth int) error
+
+func (x *extraction) file(ctx context.Context, name string, r io.Reader, depth int) error {
+	in := bufio.NewReaderSize(r, headSize)
+	head, err := in.Peek(headSize)
+	if err != nil && !errors.Is(err, io.EOF) {
 		return err
-	case depth > depthMax:
+	} else if depth > depthMax {
 		return ErrTooLarge
-	case begins("\x1f\x8b"):
+	}
+	kind := formatOf(head)
+	switch kind {
+	case gzipped:
 		unpacked, err := gzip.NewReader(in)
 		if err != nil {
 			return err
 		}
-		return x.file(ctx, rationed{unpacked, &x.unpacked}, depth+1)
-	case binary && len(head) == 512 && string(head[257:262]) == "ustar":
+		return x.file(ctx, unpackedName(name), rationed{unpacked, &x.unpacked}, depth+1)
+	case bzipped:
+		return x.file(ctx, unpackedName(name), rationed{bzip2.NewReader(in), &x.unpacked}, depth+1)
+	case tarFile:
 		return x.tar(ctx, in, depth)
-	case begins("PK\x03\x04"):
-		read = func(ctx context.Context, data []byte) error { return x.zip(ctx, data, depth) }
-	case begins("%PDF-"):
-		read = x.pdf
-	case begins("\xd0\xcf\x11\xe0", `{\rtf`):
-		read = x.oldOffice
-	case begins("\x89PNG", "\xff\xd8\xff", "II*\x00", "MM\x00*"), binary && begins("BM"):
-		read = x.scan
-	case begins("Salted__", "age-encryption.org/", "-----BEGIN PGP MESSAGE", "LUKS\xba\xbe"):
-		return ErrEncrypted
-	case begins("Rar!", "7z\xbc\xaf", "\xfd7zXZ", "BZh9", "\x28\xb5\x2f\xfd", "SQLite format", "PGDMP", "\x00\x01\x00\x00Standard ", "!BDN", "PAR1"):
-		return ErrFormat
-	case begins("\xff\xfe", "\xfe\xff"):
-		return x.text(ctx, personal.Encoding(head).NewDecoder().Reader(in))
-	case binary:
-		return ErrNoText
-	default:
+	case plainText:
 		return x.text(ctx, in)
+	case utf16Text:
+		return x.file(ctx, name, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder().Reader(in), depth+1)
+	case webPage:
+		return x.html(ctx, in, depth)
+	case encrypted:
+		return ErrEncrypted
+	case unsupported:
+		return ErrFormat
+	case unknown, noDocument:
+		if IsDocumentName(name) {
+			return ErrFormat
+		}
+		return ErrNoText
 	}
 	data, err := readWhole(in)
 	if err != nil {
 		return err
 	}
-	return read(ctx, data)
+	return map[format]reader{
+		zipFile: x.zip, otherArchive: x.archive, pdfFile: x.pdf, compoundFile: x.compound, bareWorkbook: x.xls, rtfFile: x.rtf, officeXML: x.markup,
+		mailFile: x.mail, picture: x.picture,
+	}[kind](ctx, data, depth)
 }
 
 // text decodes piece by piece: a dump may have its first Chinese word after megabytes.
@@ -139,14 +167,26 @@ func (x *extraction) text(ctx context.Context, r io.Reader) error {
 		return len(data), data, nil
 	})
 	for ctx.Err() == nil && pieces.Scan() {
-		if _, err := x.out.Write(personal.Plain(pieces.Bytes())); err != nil {
+		if _, err := x.out.Write(Plain(pieces.Bytes())); err != nil {
 			return err
 		}
 	}
-	return errors.Join(context.Cause(ctx), pieces.Err(), x.write("\n"))
+	return cmp.Or(context.Cause(ctx), pieces.Err(), x.write("\n"))
 }
 
+// Plain is the text of a piece of text or HTML. It may return body itself.
+func Plain(body []byte) []byte {
+	if isMarkup(body) {
+		return joinInCells(personal.Plain(body))
+	}
+	return personal.Plain(body)
+}
+
+// write takes text that a parser has decoded, and folds its wide digits. The dot keeps Plain from taking a first "<" for markup.
 func (x *extraction) write(text string) error {
+	if len(text) > 1 {
+		text = string(personal.Plain([]byte("." + text))[1:])
+	}
 	_, err := io.WriteString(x.out, text)
 	return err
 }

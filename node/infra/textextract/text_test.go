@@ -5,9 +5,9 @@ import (
 	"archive/zip"
 	"bytes"
 	"compress/gzip"
+	"encoding/base64"
 	"errors"
 	"io"
-	"os"
 	"strings"
 	"testing"
 
@@ -23,6 +23,7 @@ import (
 
 func TestMain(m *testing.M) {
 	sandbox.Enter()
+	Enter()
 	m.Run()
 }
 
@@ -91,10 +92,38 @@ func examples(t testing.TB) []example {
 			return errors.Join(err, archive.Close(), packed.Close())
 		}), nil},
 		{"encrypted ZIP", zipped(t, 1, "a", table), ErrEncrypted},
-		{"encrypted DOCX", "\xd0\xcf\x11\xe0" + strings.ReplaceAll("EncryptedPackage", "", "\x00") + "\x00\x00", ErrEncrypted},
+		{"encrypted DOCX", compoundOf("EncryptedPackage", "x"), ErrEncrypted},
+		{"UTF-16 without its mark", wide[2:], nil},
+		{"OFD with a wrapped cell", zipped(t, 0, "OFD.xml", "<OFD/>", "Doc_0/Content.xml", wrappedOFD), nil},
+		{"an embedded workbook", zipped(t, 0, "[Content_Types].xml", "<a/>", "word/embeddings/a.bin", compoundOf("Package", printed(t, "docx"))), nil},
+		{"a dropped file", compoundOf("Ole10Native", "size\x02\x00a.csv\x00a\x00\x00\x00\x03\x00\x01\x00\x00\x00\x00"+le(4, len(table))+table), nil},
+		{"a small part in HTML", zipped(t, 0, "[Content_Types].xml", "<a/>", "word/chunk.htm", "<p>身份证号："+identity), nil},
+		{"a break in a cell of DOCX", zipped(t, 0, "[Content_Types].xml", "<a/>", "word/document.xml",
+			"<d><tr><tc><p>身份证号</p></tc></tr><tr><tc><p>"+identity[:10]+"</p><p>"+identity[10:]+"</p></tc></tr></d>"), nil},
+		{"a break in a cell of HTML", "<table><tr><td>类别<td>身份证号<tr><td>低保<td>" + identity[:10] + "<br>" + identity[10:] + "</table>", nil},
+		{"Excel's XML", "<?xml version='1.0'?><Workbook><Row><Cell>身份证号</Cell><Cell>订单号</Cell></Row><Row><Cell>" + identity + "</Cell><Cell>" + order + "</Cell></Row></Workbook>", nil},
+		{"a web archive", "MIME-Version: 1.0\r\nContent-Type: multipart/related; boundary=b\r\n\r\n--b\r\nContent-Transfer-Encoding: base64\r\n\r\n" +
+			base64.StdEncoding.EncodeToString([]byte(old)) + "\r\n--b--\r\n", nil},
+		{"RTF in GBK", `{\rtf1\ansicpg936{\fonttbl{\f0 a;}}\'c9\'ed\'b7\'dd\'d6\'a4\u21495?\'a3\'ba{\b ` + identity[:6] + `}` + identity[6:] + `\par}`, nil},
+		{"PPT", compoundOf("PowerPoint Document", "\x0f\x00\xe8\x03size\x00\x00\xa8\x0f"+le(4, 27)+"ID card: "+identity), nil},
+		{"XLS with a text in two records", compoundOf("Workbook", splitWorkbook()), nil},
+		{"RAR", storedRAR(table), nil},
+		{"blank lines before a ZIP", "\r\n\r\n" + printed(t, "docx"), nil},
+		{"encrypted DOC", compoundOf("WordDocument", "\xec\xa5\xc1\x00\x00\x00\x00\x00\x00\x00\x00\x01"), ErrEncrypted},
+		{"encrypted XLS", compoundOf("Workbook", record(xlsBegin, le(16, 0x600))+record(xlsPassword, "")), ErrEncrypted},
+		{"encrypted OpenDocument", zipped(t, 0, "META-INF/manifest.xml", "<m:encryption-data/>"), ErrEncrypted},
+		{"a DOC without its pieces", compoundOf("WordDocument", "\xec\xa5\xc1\x00"), errDamaged},
+		{"an XLS cut short", compoundOf("Workbook", strings.TrimSuffix(splitWorkbook(), record(xlsEnd, ""))+"\x01"), errDamaged},
+		{"an RTF cut short", `{\rtf1 a`, errDamaged},
+		{"a part cut short", zipped(t, 0, "[Content_Types].xml", "<a/>", "word/document.xml", "<d><p>"), errDamaged},
+		{"a picture cut short", "\x89PNG\r\n\x1a\n", errDamaged},
+		{"a table pasted as a picture", `{\rtf1{\pict\emfblip ` + strings.Repeat("01", metafileMin) + `}}`, ErrFormat},
+		{"XLSB", zipped(t, 0, "[Content_Types].xml", "<a/>", "xl/workbook.bin", "\x00"), ErrFormat},
+		{"what a leak guard has encrypted", zipped(t, 0, "名单.xlsx", strings.Repeat("\x02\x9c\x11\xe7", 200)), ErrFormat},
+		{"CAB", "MSCF\x00\x00\x00\x00", ErrFormat},
 		{"bomb", zipped(t, 0, "a", strings.Repeat("a", 1<<20)), ErrTooLarge},
 		{"nested", nested, ErrTooLarge},
-		{"RAR", "Rar!\x1a\x07\x00", ErrFormat},
+		{"RAR cut short", "Rar!\x1a\x07\x00", errDamaged},
 		{"cut short", printed(t, "docx")[:500], zip.ErrFormat},
 		{"program", "\x7fELF\x00", ErrNoText},
 	}
@@ -104,10 +133,7 @@ const unpackedInTests = 400 << 10
 
 func (e example) try(t *testing.T) {
 	var text bytes.Buffer
-	err := extract(t.Context(), &text, strings.NewReader(e.file), unpackedInTests)
-	if errors.Is(err, ErrNoTool) {
-		t.Skip(err)
-	}
+	err := Extract(t.Context(), &text, "", strings.NewReader(e.file), Limits{Unpacked: unpackedInTests})
 	if got := personal.Count(personal.Find(text.Bytes())).String(); !errors.Is(err, e.err) || err == nil && got != "identity 1" {
 		t.Errorf("%q, %v in:\n%.500s", got, err, &text)
 	}
@@ -118,28 +144,27 @@ func TestFormatsThatAreReadHere(t *testing.T) {
 		t.Run(e.name, e.try)
 	}
 	t.Run("GB 18030 after a megabyte", example{file: strings.Repeat("-- dump\n", pieceSize/8+9) + examples(t)[0].file}.try)
+	t.Run("XLS", example{file: fixture(t, "old.xls")}.try)
+	t.Run("RTF", example{file: `{\rtf1\ansi ID card: ` + identity + `\par}`}.try)
+	t.Run("encrypted 7z", example{file: fixture(t, "encrypted.7z"), err: ErrEncrypted}.try)
 }
 
-// The files of testdata were made by qpdf, Pillow and xlwt.
+// The files of testdata were made by qpdf, Pillow, xlwt, 7-Zip and LibreOffice. Their people are invented.
 func TestFormatsThatOtherProgramsRead(t *testing.T) {
-	testenv.Programs(t, "pdftotext", "tesseract", "catdoc")
+	testenv.Programs(t, "pdftotext", "tesseract")
 	if testing.Short() {
 		t.Skip("it starts processes")
 	}
 	t.Run("PDF", example{file: printed(t, "pdf")}.try)
-	t.Run("RTF", example{file: `{\rtf1\ansi ID card: ` + identity + `\par}`}.try)
-	for name, want := range map[string]error{"scanned.pdf": nil, "encrypted.pdf": ErrEncrypted, "old.xls": nil} {
-		file, err := os.ReadFile("testdata/" + name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Run(name, example{name, string(file), want}.try)
+	t.Run("PDF cut short", example{file: strings.Split(printed(t, "pdf"), "startxref")[0], err: errDamaged}.try)
+	for name, want := range map[string]error{"scanned.pdf": nil, "encrypted.pdf": ErrEncrypted} {
+		t.Run(name, example{name, fixture(t, name), want}.try)
 	}
 }
 
 func TestAScanIsNotHarmlessBecauseNothingReadsIt(t *testing.T) {
 	t.Setenv("PATH", "")
-	if err := Extract(t.Context(), io.Discard, strings.NewReader("\x89PNG")); !errors.Is(err, ErrNoTool) {
+	if err := Extract(t.Context(), io.Discard, "", strings.NewReader(fixture(t, "two-pages.tif")), Limits{}); !errors.Is(err, ErrNoTool) {
 		t.Error(err)
 	}
 }
@@ -150,6 +175,6 @@ func FuzzExtract(f *testing.F) {
 		f.Add(e.file)
 	}
 	f.Fuzz(func(t *testing.T, file string) {
-		_ = extract(t.Context(), io.Discard, strings.NewReader(file), unpackedInTests)
+		_ = Extract(t.Context(), io.Discard, "", strings.NewReader(file), Limits{Unpacked: unpackedInTests})
 	})
 }

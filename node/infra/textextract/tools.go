@@ -1,12 +1,14 @@
 package textextract
 
 import (
-	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"os"
-	"strconv"
+	"os/exec"
+	"regexp"
 	"strings"
 	"time"
 
@@ -17,6 +19,12 @@ import (
 
 // input is where a program finds the file. It lies in memory: nobody's document is copied to our disk.
 const input = "/proc/self/fd/0"
+
+// output is for a program that can only write to a named file.
+const output = "/proc/self/fd/1"
+
+// lostContent matches the complaints with which poppler skips a part of a file, and succeeds.
+var lostContent = regexp.MustCompile(`syntax error.*(xref|trailer|stream|page|end of file|unknown operator|illegal character)`)
 
 // run has a confined program read data, and returns what it prints.
 func run(ctx context.Context, data []byte, program string, args ...string) ([]byte, error) {
@@ -34,11 +42,20 @@ func run(ctx context.Context, data []byte, program string, args ...string) ([]by
 		return nil, err
 	}
 	out, complaints := capped{most: wholeMax}, capped{most: 4096}
-	cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.Env = file, &out, &complaints, append(cmd.Env, "OMP_THREAD_LIMIT=1", "LC_ALL=C.UTF-8")
-	if err := cmd.Start(); err != nil {
-		return nil, fmt.Errorf("%w: %w (under systemd it takes the drop-in cells.conf)", ErrNoTool, err)
+	cmd.Stdin, cmd.Stderr, cmd.Env = file, &complaints, append(cmd.Env, "OMP_THREAD_LIMIT=1", "LC_ALL=C.UTF-8")
+	printed, err := cmd.StdoutPipe()
+	if pipe, ok := cmd.Stdout.(*os.File); ok {
+		err = pipe.Chmod(0o622) // the child is another user, and opens it again as output
 	}
+	if err == nil {
+		err = cmd.Start()
+	}
+	if err != nil {
+		return nil, cmp.Or(context.Cause(ctx), fmt.Errorf("%w: %w (under systemd it takes the drop-in cells.conf)", ErrNoTool, err))
+	}
+	_, _ = io.Copy(&out, printed) // it ends with the child, whose end tells more
 	err = cmd.Wait()
+	exit, exited := errors.AsType[*exec.ExitError](err)
 	switch said := strings.ToLower(string(complaints.data)); { // their exit codes do not tell
 	case strings.Contains(said, "incorrect password") || strings.Contains(said, "is encrypted"):
 		err = ErrEncrypted
@@ -46,6 +63,12 @@ func run(ctx context.Context, data []byte, program string, args ...string) ([]by
 		err = fmt.Errorf("%w: %s lacks its files for Chinese", ErrNoTool, program)
 	case len(out.data) == out.most:
 		err = ErrTooLarge
+	case strings.HasPrefix(said, "confine "):
+		err = fmt.Errorf("%w: %.200s", ErrNoTool, strings.TrimSpace(said))
+	case exited && !exit.Exited():
+		err = errExhausted
+	case err != nil, lostContent.MatchString(said):
+		err = errDamaged
 	}
 	return out.data, cmp.Or(context.Cause(ctx), err)
 }
@@ -59,54 +82,4 @@ type capped struct {
 func (c *capped) Write(p []byte) (int, error) {
 	c.data = append(c.data, p[:min(len(p), c.most-len(c.data))]...)
 	return len(p), nil
-}
-
-// pdf takes a page with hardly any text, such as a number and a scanner's watermark, for a scan.
-func (x *extraction) pdf(ctx context.Context, data []byte) error {
-	const pageTextMin = 40
-	text, err := run(ctx, data, "pdftotext", "-layout", "-enc", "UTF-8", input, "-")
-	if err := cmp.Or(x.text(ctx, bytes.NewReader(bytes.ReplaceAll(text, []byte("\f"), []byte("\n")))), err); err != nil {
-		return err
-	}
-	number := 0
-	for page := range bytes.SplitSeq(bytes.TrimSuffix(text, []byte("\f")), []byte("\f")) {
-		if number++; len(page)-bytes.Count(page, []byte(" "))-bytes.Count(page, []byte("\n")) >= pageTextMin {
-			continue
-		}
-		picture, err := run(ctx, data, "pdftoppm", "-gray", "-scale-to", "2400", "-singlefile", "-f", strconv.Itoa(number), input)
-		if err == nil {
-			err = x.scan(ctx, picture)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (x *extraction) scan(ctx context.Context, picture []byte) error {
-	if x.scans--; x.scans < 0 {
-		return ErrTooLarge
-	}
-	text, err := run(ctx, picture, "tesseract", "stdin", "stdout", "-l", "chi_sim", "--psm", "6", "-c", "preserve_interword_spaces=1")
-	return cmp.Or(err, x.text(ctx, bytes.NewReader(text)))
-}
-
-// oldOffice tells the formats apart by the names of their streams. The new ones, when encrypted, come in the same container.
-func (x *extraction) oldOffice(ctx context.Context, data []byte) (err error) {
-	has := func(stream string) bool {
-		return bytes.Contains(data, []byte(strings.Join(strings.Split(stream, ""), "\x00")+"\x00\x00\x00"))
-	}
-	var text []byte
-	switch {
-	case has("EncryptedPackage"):
-		return ErrEncrypted
-	case has("WordDocument"), data[0] == '{':
-		text, err = run(ctx, data, "catdoc", "-w", "-d", "utf-8", input)
-	case has("Workbook"):
-		text, err = run(ctx, data, "xls2csv", "-d", "utf-8", "-b", "\n", input)
-	default:
-		return ErrFormat
-	}
-	return cmp.Or(err, x.text(ctx, bytes.NewReader(text)))
 }

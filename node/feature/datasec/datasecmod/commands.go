@@ -300,19 +300,24 @@ func dataFindCommand() command.Command {
 			}
 			f.Rows("")
 			var found []examinedFile
-			var examined int64
+			var examined, skipped int64
 			progress := e.Progress()
 			defer progress.Done()
 			for _, root := range f.Args {
-				more, err := examineFiles(ctx, scheme, root, func() {
-					examined++
+				more, err := examineFiles(ctx, scheme, root, func(isDocument bool) {
+					if examined++; !isDocument {
+						skipped++
+					}
 					progress.Count("files examined", examined, 0)
 				})
 				if found = append(found, more...); err != nil {
 					return err
 				}
 			}
-			if progress.Done(); len(found) == 0 {
+			if progress.Done(); skipped > 0 {
+				f.Notef("not searched: %d files that are no documents, such as programs, video and links\n", skipped)
+			}
+			if len(found) == 0 {
 				return nil
 			}
 			return cmp.Or(command.PrintAll(f, found, []string{"holds", "unread", "file…"}, func(file examinedFile) []any {
@@ -326,15 +331,17 @@ func dataFindCommand() command.Command {
 	}
 }
 
-func examineFiles(ctx context.Context, scheme *dataclass.Scheme, root string, count func()) (found []examinedFile, err error) {
+func examineFiles(ctx context.Context, scheme *dataclass.Scheme, root string, count func(isDocument bool)) (found []examinedFile, err error) {
 	if root, err = filepath.EvalSymlinks(root); err != nil {
 		return nil, err
 	}
 	err = filepath.WalkDir(root, func(name string, entry fs.DirEntry, err error) error {
 		file := examinedFile{File: name}
 		if err == nil && entry.Type().IsRegular() {
-			count()
 			file.Holds, err = datasec.Examine(ctx, scheme, func(name string) (fs.File, error) { return os.Open(name) }, name)
+			count(!errors.Is(err, textextract.ErrNoText))
+		} else if err == nil && !entry.IsDir() {
+			count(false)
 		}
 		if err != nil && !errors.Is(err, textextract.ErrNoText) {
 			file.Unread = err.Error()

@@ -9,6 +9,7 @@ import (
 	"fengsui/node/feature/datasec"
 	"fengsui/node/feature/vulnmgmt/vulnmgmtmod"
 	"fengsui/node/infra/lifecycle"
+	"fengsui/node/infra/textextract"
 	"fengsui/node/module"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/detection/detectionmod"
@@ -40,7 +41,7 @@ func New(
 
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
-	return module.Spec{Name: "data security", Routes: m.routes, Commands: commands, Open: m.open}
+	return module.Spec{Name: "data security", Routes: m.routes, Commands: commands, Enter: textextract.Enter, Open: m.open}
 }
 
 func (m *Module) open(h *module.Host) (err error) {

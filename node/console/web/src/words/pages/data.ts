@@ -69,6 +69,7 @@ export default {
       'too-large': ['太大或嵌套太深', 'Too large or too deep'],
       format: ['不支持这种格式', 'Its format is not read'],
       'no-tool': ['节点上无法运行读取程序', 'Its reader cannot run on the node'],
+      illegible: ['扫描件无法辨认', 'A scan is not legible'],
       damaged: ['已损坏', 'Damaged'],
     },
     unread_note: ['未完整读取：{why}。实际级别可能更高。', 'Not read whole: {why}. Its true grade may be higher.'],

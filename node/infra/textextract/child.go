@@ -1,0 +1,215 @@
+package textextract
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/gob"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"io"
+	"os"
+	"path"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/bodgit/sevenzip"
+	"github.com/klauspost/compress/zstd"
+	"github.com/nwaples/rardecode/v2"
+	"github.com/richardlehane/mscfb"
+	"github.com/ulikunitz/xz"
+
+	"fengsui/node/infra/sandbox"
+	"fengsui/node/infra/textextract/scanpage"
+)
+
+// childWord, as the first argument, makes this program the child. The second is its job: unpackJob, or by how many quarters a picture is turned.
+const (
+	childWord = "-reader-of-a-document"
+	unpackJob = "unpack"
+)
+
+// piece is one answer of the child: a member of an archive, a stream of a compound file or a page of a picture. The first is empty, and says that it is confined.
+type piece struct {
+	Name  string
+	Data  []byte
+	Page  scanpage.Page
+	Fault string
+}
+
+// faults are those that cross from the child, as their text.
+func faults() []error { return []error{ErrEncrypted, ErrTooLarge, ErrFormat, errDamaged} }
+
+func (p piece) err() error {
+	for _, known := range faults() {
+		if p.Fault == known.Error() {
+			return known
+		}
+	}
+	return nil
+}
+
+func faultOf(err error) string {
+	seven, isSeven := errors.AsType[*sevenzip.ReadError](err)
+	switch {
+	case err == nil:
+		return ""
+	case errors.Is(err, ErrEncrypted), isSeven && seven.Encrypted, errors.Is(err, rardecode.ErrArchiveEncrypted), errors.Is(err, rardecode.ErrArchivedFileEncrypted):
+		return ErrEncrypted.Error()
+	case errors.Is(err, ErrTooLarge), errors.Is(err, rardecode.ErrDictionaryTooLarge), errors.Is(err, scanpage.ErrTooLarge):
+		return ErrTooLarge.Error()
+	case errors.Is(err, scanpage.ErrFormat):
+		return ErrFormat.Error()
+	}
+	return errDamaged.Error()
+}
+
+// inChild has a confined copy of this program do a job, and hands over its answers until each fails.
+func inChild(ctx context.Context, job string, data []byte, each func(piece) error) error {
+	running, stop := context.WithCancel(ctx)
+	defer stop()
+	cmd := sandbox.Again(running, childWord, job)
+	cmd.Stdin = bytes.NewReader(data)
+	out, err := cmd.StdoutPipe()
+	if err == nil {
+		err = cmd.Start()
+	}
+	if err != nil {
+		return cmp.Or(context.Cause(ctx), fmt.Errorf("%w: %w", ErrNoTool, err))
+	}
+	answers := gob.NewDecoder(out)
+	if answers.Decode(&piece{}) != nil {
+		err = ErrNoTool
+	}
+	for err == nil {
+		var p piece
+		if answers.Decode(&p) != nil {
+			break
+		}
+		err = each(p)
+	}
+	if err != nil {
+		stop()
+	}
+	if cmd.Wait() != nil && err == nil {
+		err = errExhausted
+	}
+	return cmp.Or(context.Cause(ctx), err)
+}
+
+// Enter does not return in the child. In any other process it does nothing. A program that calls Extract begins with it, and with sandbox.Enter.
+func Enter() {
+	if len(os.Args) != 3 || os.Args[1] != childWord {
+		return
+	}
+	out := gob.NewEncoder(os.Stdout)
+	send := func(p piece) {
+		if out.Encode(p) != nil {
+			os.Exit(1) // the parent has had enough
+		}
+	}
+	if sandbox.Self(sandbox.Limits{Memory: 1 << 30, CPU: time.Minute}) != nil {
+		os.Exit(1)
+	}
+	send(piece{})
+	data, err := io.ReadAll(os.Stdin)
+	if err == nil {
+		err = serve(os.Args[2], data, send)
+	}
+	if err != nil {
+		send(piece{Fault: faultOf(err)})
+	}
+	os.Exit(0)
+}
+
+func serve(job string, data []byte, send func(piece)) (err error) {
+	defer func() {
+		if recover() != nil {
+			err = errDamaged
+		}
+	}()
+	if turns, wrong := strconv.Atoi(job); wrong == nil {
+		return scanpage.Each(data, turns, func(p scanpage.Page) { send(piece{Page: p}) })
+	}
+	return unpack(data, func(name string, r io.Reader, err error) {
+		p := piece{Name: name}
+		if err == nil {
+			p.Data, err = readWhole(r)
+		}
+		p.Fault = faultOf(err)
+		send(p)
+	})
+}
+
+func unpack(data []byte, member func(name string, r io.Reader, err error)) error {
+	const dictionaryMax = 256 << 20
+	in := bytes.NewReader(data)
+	switch {
+	case begins(data, compoundMagic):
+		c, err := mscfb.New(in)
+		if err != nil {
+			return err
+		}
+		for _, f := range c.File[1:] {
+			if !f.FileInfo().IsDir() {
+				member(path.Join(strings.Join(f.Path, "/"), f.Name), f, nil)
+			}
+		}
+	case begins(data, "7z"):
+		z, err := sevenzip.NewReader(in, in.Size())
+		if err != nil {
+			return err
+		}
+		const aes = "\x24\x06\xf1\x07\x01" // as a coder in the header, which is at the end; if that is packed, the library finds out
+		encrypted := contains(from(data, 32+u32(data, 12)), aes) && u32(data, 16) == 0
+		for _, f := range z.File {
+			r, err := f.Open()
+			if encrypted {
+				member(f.Name, nil, ErrEncrypted)
+			} else {
+				member(f.Name, &checked{Reader: r, want: f.CRC32}, err)
+			}
+			if err == nil {
+				_ = r.Close() // only read
+			}
+		}
+	case begins(data, "Rar!"):
+		return unpackRAR(in, dictionaryMax, member)
+	case begins(data, "\xfd7zXZ"):
+		r, err := xz.NewReader(in)
+		member("", r, err)
+	default:
+		r, err := zstd.NewReader(in, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(dictionaryMax))
+		member("", r, err)
+	}
+	return nil
+}
+
+func unpackRAR(in *bytes.Reader, dictionaryMax int64, member func(string, io.Reader, error)) error {
+	r, err := rardecode.NewReader(in, rardecode.MaxDictionarySize(dictionaryMax))
+	for members := 0; err == nil; members++ {
+		var h *rardecode.FileHeader
+		if h, err = r.Next(); err == nil {
+			member(h.Name, r, nil)
+		} else if errors.Is(err, io.EOF) && members > 0 {
+			return nil
+		}
+	}
+	return err
+}
+
+// checked verifies the checksum of a member of a 7z, which its library does not: an encrypted one that is not compressed would pass for some binary file.
+type checked struct {
+	io.Reader
+	want, sum uint32
+}
+
+func (c *checked) Read(p []byte) (int, error) {
+	n, err := c.Reader.Read(p)
+	if c.sum = crc32.Update(c.sum, crc32.IEEETable, p[:n]); errors.Is(err, io.EOF) && c.want != 0 && c.sum != c.want {
+		err = errDamaged
+	}
+	return n, err
+}

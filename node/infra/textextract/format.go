@@ -1,0 +1,182 @@
+package textextract
+
+import (
+	"bytes"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// headSize is how much of a file decides its format.
+const headSize = 4096
+
+type format int
+
+const (
+	unknown    format = iota
+	noDocument        // a program, a font, sound or video
+	unsupported
+	encrypted
+	plainText
+	utf16Text
+	webPage
+	officeXML
+	mailFile
+	rtfFile
+	pdfFile
+	compoundFile
+	bareWorkbook
+	picture
+	zipFile
+	tarFile
+	gzipped
+	bzipped
+	otherArchive
+)
+
+func begins(data []byte, magic ...string) bool {
+	return slices.ContainsFunc(magic, func(m string) bool { return len(data) >= len(m) && string(data[:len(m)]) == m })
+}
+
+func contains(data []byte, parts ...string) bool {
+	return slices.ContainsFunc(parts, func(part string) bool { return bytes.Contains(data, []byte(part)) })
+}
+
+// from is the rest of data, which is empty beyond its end.
+func from(data []byte, at int) []byte {
+	if at < 0 || at > len(data) {
+		return nil
+	}
+	return data[at:]
+}
+
+const compoundMagic = "\xd0\xcf\x11\xe0"
+
+var (
+	mailHeader = regexp.MustCompile(`(?i)\A(?:[a-z-]+:.*\n(?:[ \t].*\n)*)*(?:mime-version: *1|received: from )`)
+	pdfHeader  = regexp.MustCompile(`(?m)^\s*%PDF-\d\.\d\s`)
+)
+
+func formatOf(head []byte) format {
+	text := trimStart(head) // download handlers print blank lines before the file
+	switch {
+	case begins(head, "\x1f\x8b"):
+		return gzipped
+	case begins(head, "BZh") && begins(from(head, 4), "1AY&SY"):
+		return bzipped
+	case begins(from(head, 257), "ustar\x00", "ustar  \x00"):
+		return tarFile
+	case begins(text, "PK\x03\x04", "PK\x05\x06"):
+		return zipFile
+	case begins(head, "Rar!\x1a", "7z\xbc\xaf", "\xfd7zXZ", "\x28\xb5\x2f\xfd"):
+		return otherArchive
+	case begins(text, compoundMagic):
+		return compoundFile
+	case begins(head, "\x09\x08\x08\x00", "\x09\x08\x10\x00"):
+		return bareWorkbook
+	case begins(text, "%PDF-"), contains(head, "%PDF-") && pdfHeader.Match(head[:min(len(head), 1024)]) && contains(head, " 0 obj"):
+		return pdfFile
+	case begins(text, `{\rtf`):
+		return rtfFile
+	case begins(head, "\x89PNG", "\xff\xd8\xff", "II*\x00", "MM\x00*", "GIF87a", "GIF89a"), begins(head, "BM") && isBinary(head),
+		begins(head, "RIFF") && begins(from(head, 8), "WEBP"):
+		return picture
+	case begins(head, "Salted__", "age-encryption.org/", "-----BEGIN PGP MESSAGE", "LUKS\xba\xbe"):
+		return encrypted
+	case begins(head, "SQLite format", "PGDMP", "\x00\x01\x00\x00Standard ", "!BDN", "PAR1", "MSCF\x00", "PK\x07\x08", "\x04\x22\x4d\x18", "\x1f\x9d", "\xd7\xcd\xc6\x9a",
+		"\x00\x00\x00\x0cjP  ", "\x97JB2", "AT&TFORM"), begins(from(head, 40), " EMF") && head[0] == 1, begins(from(head, 4), "ftyphei", "ftypmif1", "ftypavif"):
+		return unsupported
+	case begins(head, "\xff\xfe", "\xfe\xff"):
+		return utf16Text
+	case !isBinary(head):
+		return textFormat(text)
+	case begins(head, "MZ", "\x7fELF", "RIFF", "ID3", "OggS", "FLV", "fLaC", "\x1a\x45\xdf\xa3", "\x30\x26\xb2\x75", "wOF", "OTTO", "ttcf", "\x00\x01\x00\x00", "\x00\x00\x01\x00"),
+		begins(from(head, 4), "ftyp"):
+		return noDocument
+	case isUTF16(head):
+		return utf16Text
+	}
+	return unknown
+}
+
+func textFormat(text []byte) format {
+	switch {
+	case isMarkup(text) && contains(text, "<?mso-application", "<w:wordDocument", "<pkg:package", "<office:document ", "<Workbook"):
+		return officeXML
+	case isMarkup(text):
+		return webPage
+	case mailHeader.Match(text):
+		return mailFile
+	}
+	return plainText
+}
+
+func trimStart(data []byte) []byte {
+	return bytes.TrimLeft(bytes.TrimPrefix(bytes.TrimLeft(data, " \t\r\n"), []byte("\ufeff")), " \t\r\n")
+}
+
+func isMarkup(text []byte) bool { return begins(trimStart(text), "<") }
+
+// isBinary also knows encrypted bytes that happen to have no zero. Colours of terminals and the separators of dumps are text.
+func isBinary(head []byte) bool {
+	head = head[:min(len(head), 512)]
+	controls := 0
+	for _, c := range head {
+		if c >= 2 && c < 8 || c >= 14 && c < 26 {
+			controls++
+		}
+	}
+	return bytes.IndexByte(head, 0) >= 0 || controls*32 > len(head)
+}
+
+// isUTF16 knows little-endian text without a byte order mark: nearly all of it is ASCII, Chinese or wide punctuation.
+func isUTF16(head []byte) bool {
+	ascii, other := 0, 0
+	for i := 0; i+1 < len(head); i += 2 {
+		switch c := u16(head, i); {
+		case c >= ' ' && c < 0x7f, c == '\t', c == '\r', c == '\n':
+			ascii++
+		case c >= 0x4e00 && c < 0xa000, c>>8 == 0x30, c>>8 == 0x20, c>>8 == 0xff:
+		default:
+			other++
+		}
+	}
+	return ascii >= 11 && other*100 <= len(head)
+}
+
+// IsPage tells HTML from the files that a website serves beside it.
+func IsPage(body []byte) bool { return formatOf(body[:min(len(body), headSize)]) == webPage }
+
+// IsText tells a file that is plain text.
+func IsText(body []byte) bool { return formatOf(body[:min(len(body), headSize)]) == plainText }
+
+// IsMedia tells programs, fonts, sound and video by their beginning.
+func IsMedia(body []byte) bool { return formatOf(body[:min(len(body), headSize)]) == noDocument }
+
+// IsDocumentName tells whether a file is called a document, an archive or a scan.
+func IsDocumentName(name string) bool {
+	const endings = " doc docx docm dot dotx wps wpt rtf odt uof uot xls xlsx xlsm xlsb xlt et ett ods uos csv tsv dbf mdb accdb ppt pptx dps odp pdf ofd xps ceb cebx caj gd sep" +
+		" txt eml msg mht zip zipx rar 7z tar tgz gz bz2 xz zst cab iso arj lzh z01 001 gpg pgp enc jpg jpeg png tif tiff bmp emf wmf "
+	ending := strings.ToLower(path.Ext(name))
+	return len(ending) > 1 && strings.Contains(endings, " "+ending[1:]+" ")
+}
+
+// unpackedName is a.csv for a.csv.gz.
+func unpackedName(name string) string { return strings.TrimSuffix(name, path.Ext(name)) }
+
+// u16 and u32 read little-endian numbers, which are 0 beyond the end of data.
+func u16(data []byte, at int) int {
+	if data = from(data, at); len(data) < 2 {
+		return 0
+	}
+	return int(data[0]) | int(data[1])<<8
+}
+
+func u32(data []byte, at int) int { return u16(data, at) | u16(data, at+2)<<16 }
+
+// part returns size bytes from a place, and whether they are all there.
+func part(data []byte, at, size int) ([]byte, bool) {
+	data = from(data, at)
+	return data[:max(0, min(size, len(data)))], size >= 0 && size <= len(data)
+}

@@ -1,0 +1,230 @@
+package textextract
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+	"strings"
+
+	"golang.org/x/text/width"
+
+	"fengsui/analyze/personal"
+)
+
+// word is text with its place on a page. y grows downward.
+type word struct {
+	text                     string
+	left, top, right, bottom float64
+}
+
+func (w *word) height() float64 { return w.bottom - w.top }
+func (w *word) middle() float64 { return (w.top + w.bottom) / 2 }
+func (w *word) centre() float64 { return (w.left + w.right) / 2 }
+
+// pageText makes lines of the words of a page, as PDF, OFD and scans give them, and joins the numbers that wrap in a cell or at the end of a line.
+// misread counts those that look like an identity card and fail its check digit.
+func pageText(words []word) (text string, misread int) {
+	lines := linesOf(words)
+	wraps := keepLikely(lines, findWraps(lines))
+	joinCentred(lines, wraps)
+	joinWraps(lines, wraps)
+	var out []byte
+	for _, line := range lines {
+		line = slices.DeleteFunc(line, func(w *word) bool { return w.text == "" })
+		slices.SortStableFunc(line, func(a, b *word) int { return cmp.Compare(a.left, b.left) })
+		for i, w := range line {
+			if i > 0 {
+				out = append(out, ' ')
+			} else if head := trailingDigits(string(out[max(0, len(out)-20):max(0, len(out)-1)])); head != "" { // prose that wraps
+				if more := leadingDigits(w.text); more != "" && personal.IsIdentity([]byte(head+more)) {
+					out = out[:len(out)-1]
+				}
+			}
+			if out = append(out, w.text...); resemblesIdentity(w.text) && !isNumber(w.text) {
+				misread++
+			}
+		}
+		if len(line) > 0 {
+			out = append(out, '\n')
+		}
+	}
+	return string(out), misread
+}
+
+// resemblesIdentity is true of about 18 digits with a birthday in its place.
+func resemblesIdentity(s string) bool {
+	if len(s) < 17 || len(s) > 19 || leadingDigits(s) != s {
+		return false
+	}
+	return s[6:10] >= "1900" && s[6:10] < "2040" && s[10:12] >= "01" && s[10:12] <= "12" && s[12:14] >= "01" && s[12:14] <= "31"
+}
+
+// linesOf sorts words into lines, and merges those that touch: some writers place every character by itself.
+func linesOf(words []word) (lines [][]*word) {
+	sorted := make([]*word, 0, len(words))
+	for i := range words {
+		if w := &words[i]; strings.TrimSpace(w.text) != "" && w.height() > 0 {
+			w.text = strings.ReplaceAll(width.Fold.String(w.text), "×", "X")
+			sorted = append(sorted, w)
+		}
+	}
+	slices.SortStableFunc(sorted, func(a, b *word) int { return cmp.Compare(a.middle(), b.middle()) })
+	for len(sorted) > 0 {
+		n := 1
+		for n < len(sorted) && sorted[n].middle()-sorted[0].middle() < 0.35*min(sorted[0].height(), sorted[n].height()) {
+			n++
+		}
+		lines, sorted = append(lines, mergeTouching(sorted[:n:n])), sorted[n:]
+	}
+	return lines
+}
+
+func mergeTouching(line []*word) (merged []*word) {
+	const wordMax = 1 << 10
+	slices.SortStableFunc(line, func(a, b *word) int { return cmp.Compare(a.left, b.left) })
+	for _, w := range line {
+		if n := len(merged); n > 0 && len(merged[n-1].text) < wordMax {
+			last := merged[n-1]
+			// A whole number may run over the edge of its cell.
+			if gap := (w.left - last.right) / w.height(); gap < 0.15 && gap > -0.4 && !isNumber(last.text) && !isNumber(w.text) {
+				last.text, last.right = last.text+w.text, w.right
+				continue
+			}
+		}
+		merged = append(merged, w)
+	}
+	return merged
+}
+
+// wrap is the parts of a number, each below the one before.
+type wrap struct {
+	parts       []*word
+	first, last int // lines
+	number      string
+}
+
+// below returns the word that continues a cell, and its line. Lines of other columns may lie between.
+func below(lines [][]*word, w *word, line int) (*word, int) {
+	const linesBetween = 6
+	for i := line + 1; i < min(len(lines), line+linesBetween); i++ {
+		j := sort.Search(len(lines[i]), func(j int) bool { return lines[i][j].right > w.left })
+		if j == len(lines[i]) || lines[i][j].left >= w.right {
+			continue
+		}
+		if next := lines[i][j]; next.top-w.bottom < 2*w.height() {
+			return next, i
+		}
+		break
+	}
+	return nil, 0
+}
+
+// findWraps returns the stacks of digits that have the form of somebody's number.
+func findWraps(lines [][]*word) (wraps []wrap) {
+	used := map[*word]bool{}
+	for i, line := range lines {
+		for _, w := range line {
+			number := trailingDigits(w.text)
+			if len(number) < 3 || used[w] || personal.IsIdentity([]byte(number)) {
+				continue
+			}
+			var best wrap
+			for next, at, parts := w, i, []*word{w}; len(parts) < linesMax; {
+				if next, at = below(lines, next, at); next == nil || used[next] || leadingDigits(next.text) == "" {
+					break
+				}
+				more := leadingDigits(next.text)
+				if number, parts = number+more, append(parts, next); len(more) > len(w.text)+1 { // the first line fills the cell
+					break
+				}
+				if isNumber(number) || len(number) == 18 && resemblesIdentity(number) {
+					best = wrap{slices.Clone(parts), i, at, number}
+				}
+				if more != next.text || len(more) < len(trailingDigits(w.text))-1 {
+					break
+				}
+			}
+			if best.number != "" {
+				wraps = append(wraps, best)
+			}
+			for _, p := range best.parts {
+				used[p] = true
+			}
+		}
+	}
+	return wraps
+}
+
+// keepLikely drops chance: two amounts, one above the other, can look like a phone or a card. Those count where most digits of their column join so.
+// An identity card has a birthday, which is proof enough.
+func keepLikely(lines [][]*word, wraps []wrap) []wrap {
+	var all, joined []float64
+	for _, line := range lines {
+		for _, w := range line {
+			if len(w.text) < 11 && leadingDigits(w.text) == w.text || len(w.text) < 19 && trailingDigits(w.text) == w.text && !isNumber(w.text) {
+				all = append(all, w.centre())
+			}
+		}
+	}
+	for _, w := range wraps {
+		for _, p := range w.parts {
+			joined = append(joined, p.centre())
+		}
+	}
+	slices.Sort(all)
+	slices.Sort(joined)
+	return slices.DeleteFunc(wraps, func(w wrap) bool {
+		count := func(centres []float64) int {
+			return sort.SearchFloat64s(centres, w.parts[0].right) - sort.SearchFloat64s(centres, w.parts[0].left)
+		}
+		return !resemblesIdentity(w.number) && count(joined)*3 < count(all)*2
+	})
+}
+
+// joinCentred joins the two lines of a cell that lie around the line of its row, so that a heading such as 订单/号 stands over its column.
+func joinCentred(lines [][]*word, wraps []wrap) {
+	joined, taken := map[int][]*word{}, map[*word]bool{}
+	for _, w := range wraps {
+		for _, p := range w.parts {
+			taken[p] = true
+		}
+	}
+	for i, line := range lines {
+		for _, w := range line {
+			if w.text == "" || isASCII(w.text[0]) || taken[w] {
+				continue
+			}
+			if next, at := below(lines, w, i); at == i+2 && next.text != "" && !taken[next] && next.top-w.bottom < 0.6*w.height() {
+				whole := *w
+				whole.text, w.text, next.text = w.text+next.text, "", ""
+				joined[i+1] = append(joined[i+1], &whole)
+			}
+		}
+	}
+	for i, words := range joined {
+		lines[i] = append(lines[i], words...)
+	}
+}
+
+// joinWraps puts each number on the line that has most of its row: the first where cells are aligned at the top, another where they are centred.
+func joinWraps(lines [][]*word, wraps []wrap) {
+	joined := make([]word, len(wraps))
+	for i, w := range wraps {
+		joined[i] = *w.parts[0]
+		joined[i].text = ""
+		for _, p := range w.parts {
+			joined[i].text, p.text = joined[i].text+p.text, ""
+		}
+	}
+	others := make([]int, len(lines))
+	for i, line := range lines {
+		for _, w := range line {
+			others[i] += min(1, len(w.text))
+		}
+	}
+	for i, w := range wraps {
+		around := others[w.first : w.last+1]
+		home := w.first + slices.Index(around, slices.Max(around))
+		lines[home] = append(lines[home], &joined[i])
+	}
+}

@@ -1,0 +1,168 @@
+package textextract
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/base64"
+	"encoding/xml"
+	"errors"
+	"io"
+	"mime"
+	"mime/multipart"
+	"mime/quotedprintable"
+	"net/mail"
+	"net/textproto"
+	"strings"
+	"sync"
+	"unicode/utf8"
+
+	"golang.org/x/net/html/charset"
+)
+
+// eachToken walks XML, and fails if it ends within an element.
+func eachToken(ctx context.Context, data []byte, visit func(xml.Token)) error {
+	const tokenMax, binaryMax = 1 << 20, 16 << 20
+	var left int64
+	data = trimStart(data)
+	valid := sync.OnceValue(func() bool { return utf8.Valid(data) })
+	in := xml.NewDecoder(rationed{bytes.NewReader(data), &left})
+	in.Strict, in.CharsetReader = false, func(label string, r io.Reader) (io.Reader, error) {
+		if valid() { // it was decoded, or its label is wrong
+			return r, nil
+		}
+		return charset.NewReaderLabel(label, r)
+	}
+	for open, most := 0, int64(tokenMax); ctx.Err() == nil; {
+		left = most
+		token, err := in.RawToken()
+		switch {
+		case errors.Is(err, io.EOF) && open <= 0:
+			return nil
+		case errors.Is(err, ErrTooLarge):
+			return err
+		case err != nil:
+			return errDamaged // the parser's message may quote the file
+		}
+		switch most = tokenMax; t := token.(type) {
+		case xml.StartElement:
+			if open++; isBinaryElement(t.Name.Local) && !begins(from(data, int(in.InputOffset())), "<") {
+				most = binaryMax
+			}
+		case xml.EndElement:
+			open--
+		}
+		visit(token)
+	}
+	return context.Cause(ctx)
+}
+
+// isBinaryElement tells where documents that are one XML file keep their pictures, in base64.
+func isBinaryElement(name string) bool {
+	return name == "binData" || name == "binaryData" || name == "binary-data"
+}
+
+func attribute(e xml.StartElement, name string) string {
+	for _, a := range e.Attr {
+		if a.Name.Local == name {
+			return a.Value
+		}
+	}
+	return ""
+}
+
+// markup reads a document in XML, or a part of one. The formats differ only in what they call paragraphs, rows and cells.
+func (x *extraction) markup(ctx context.Context, data []byte, depth int) error {
+	var text flow
+	var embedded error
+	cells, binary := 0, false
+	err := eachToken(ctx, data, func(token xml.Token) {
+		switch t := token.(type) {
+		case xml.CharData:
+			if binary {
+				embedded = cmp.Or(embedded, x.base64(ctx, t, depth))
+			} else if !bytes.Contains(t, []byte("\n")) || len(bytes.TrimSpace(t)) > 0 {
+				text.add(string(t))
+			}
+		case xml.StartElement:
+			switch binary = isBinaryElement(t.Name.Local); t.Name.Local {
+			case "tc", "table-cell", "Cell":
+				cells++
+			case "s": // a pivot table keeps a copy of its source
+				if value := attribute(t, "v"); value != "" {
+					text.add(value + "\n")
+				}
+			}
+		case xml.EndElement:
+			switch binary = false; t.Name.Local {
+			case "tc", "table-cell", "Cell":
+				cells = max(0, cells-1)
+				text.endCell()
+			case "tr", "table-row", "Row":
+				text.endRow()
+			case "p", "h", "br", "line-break", "comment", "row":
+				text.endParagraph(cells > 0)
+			case "tab", "s", "v", "instrText", "delText", "posOffset":
+				text.add(" ")
+			}
+		}
+	})
+	return cmp.Or(x.write(text.String()), err, embedded)
+}
+
+func (x *extraction) base64(ctx context.Context, text []byte, depth int) error {
+	text = bytes.TrimRight(bytes.Join(bytes.Fields(text), nil), "=")
+	return x.member(ctx, "", base64.NewDecoder(base64.RawStdEncoding, bytes.NewReader(text)), depth)
+}
+
+// html reads HTML and other XML, and the pictures that it holds as data: URLs.
+func (x *extraction) html(ctx context.Context, r io.Reader, depth int) error {
+	data, err := io.ReadAll(io.LimitReader(r, wholeMax))
+	first := cmp.Or(err, x.text(ctx, io.MultiReader(bytes.NewReader(data), r)))
+	for x.spend(ctx, 0) == nil {
+		_, rest, found := bytes.Cut(data, []byte("data:image/"))
+		if !found {
+			return first
+		}
+		data = rest
+		if i := bytes.Index(rest[:min(len(rest), 32)], []byte(";base64,")); i >= 0 {
+			encoded := rest[i+len(";base64,"):]
+			data = from(encoded, bytes.IndexAny(encoded, `"')<>&\`))
+			first = cmp.Or(first, x.base64(ctx, encoded[:len(encoded)-len(data)], depth))
+		}
+	}
+	return cmp.Or(first, x.spend(ctx, 0))
+}
+
+// mail reads a message, and the web archive that many systems export as a DOC or XLS.
+func (x *extraction) mail(ctx context.Context, data []byte, depth int) error {
+	m, err := mail.ReadMessage(bytes.NewReader(trimStart(data)))
+	if err != nil {
+		return x.text(ctx, bytes.NewReader(data))
+	}
+	subject, _ := (&mime.WordDecoder{CharsetReader: charset.NewReaderLabel}).DecodeHeader(m.Header.Get("Subject")) // the body matters more
+	return cmp.Or(x.write(subject+"\n"), x.mimePart(ctx, textproto.MIMEHeader(m.Header), m.Body, depth))
+}
+
+func (x *extraction) mimePart(ctx context.Context, header textproto.MIMEHeader, body io.Reader, depth int) (first error) {
+	kind, parameters, _ := mime.ParseMediaType(header.Get("Content-Type")) // without one it is a single part
+	if !strings.HasPrefix(kind, "multipart/") {
+		switch strings.ToLower(header.Get("Content-Transfer-Encoding")) {
+		case "base64":
+			body = base64.NewDecoder(base64.StdEncoding, body)
+		case "quoted-printable":
+			body = quotedprintable.NewReader(body)
+		}
+		return x.member(ctx, parameters["name"], body, depth)
+	}
+	for parts := multipart.NewReader(body, parameters["boundary"]); depth <= depthMax && x.spend(ctx, 0) == nil; {
+		p, err := parts.NextRawPart()
+		if err == io.EOF { //nolint:errorlint // a message that is cut short wraps it
+			return first
+		} else if err != nil {
+			return cmp.Or(first, errDamaged)
+		}
+		first = cmp.Or(first, x.mimePart(ctx, p.Header, p, depth+1))
+	}
+	return cmp.Or(first, ErrTooLarge)
+}

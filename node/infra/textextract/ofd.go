@@ -1,0 +1,123 @@
+package textextract
+
+import (
+	"cmp"
+	"context"
+	"encoding/xml"
+	"fmt"
+	"math"
+	"strconv"
+	"strings"
+	"unicode"
+)
+
+// wordCost is what a word of a page takes in memory.
+const wordCost = 128
+
+// ofd reads a part of an OFD file (GB/T 33190). Pages, templates and annotations place their text; other parts are plain XML.
+func (x *extraction) ofd(ctx context.Context, data []byte, depth int) error {
+	const outlinesMin = 300 // so many curves on a page without text are its characters
+	if !contains(data, "TextCode", "AbbreviatedData") {
+		return x.markup(ctx, data, depth)
+	}
+	var (
+		object, code xml.StartElement
+		words        []word
+		inCode       bool
+		text         []byte
+		curves       int
+	)
+	err := eachToken(ctx, data, func(token xml.Token) {
+		switch t := token.(type) {
+		case xml.StartElement:
+			if inCode = t.Name.Local == "TextCode"; inCode {
+				code, text = t, text[:0]
+			} else if t.Name.Local == "TextObject" {
+				object = t
+			}
+		case xml.CharData:
+			if inCode {
+				text = append(text, t...)
+			} else {
+				curves += strings.Count(string(t), " B ") + strings.Count(string(t), " Q ")
+			}
+		case xml.EndElement:
+			if inCode && x.spend(ctx, wordCost*len(text)/4+len(attribute(object, "Boundary"))+len(attribute(object, "CTM"))) == nil {
+				words = append(words, placeCharacters(object, code, strings.Trim(string(text), "\r\n"), len(words))...)
+			}
+			inCode = false
+		}
+	})
+	if len(words) < pageTextMin/8 && curves >= outlinesMin {
+		err = cmp.Or(err, fmt.Errorf("%w: its text is drawn as outlines", ErrFormat))
+	}
+	page, _ := pageText(words)
+	return cmp.Or(x.write(page), err, x.spend(ctx, 0))
+}
+
+// numbers reads up to so many of a list, in which "g 3 1.5" stands for three times 1.5.
+func numbers(list string, most int) (out []float64) {
+	repeat, counting := 1, false
+	for field := range strings.FieldsSeq(list) {
+		n, err := strconv.ParseFloat(field, 64)
+		switch {
+		case len(out) >= most:
+			return out
+		case field == "g":
+			counting = true
+		case err != nil || math.IsNaN(n) || math.Abs(n) > 1e6:
+		case counting:
+			repeat, counting = int(n), false
+		default:
+			for range min(repeat, most-len(out)) {
+				out = append(out, n)
+			}
+			repeat = 1
+		}
+	}
+	return out
+}
+
+// placeCharacters cuts a TextCode into words where its characters jump: one may hold a whole row, or all lines of a cell.
+func placeCharacters(object, code xml.StartElement, text string, serial int) (words []word) {
+	one := func(e xml.StartElement, name string) float64 { return append(numbers(attribute(e, name), 1), 0)[0] }
+	size, box, m := cmp.Or(one(object, "Size"), 3.5), numbers(attribute(object, "Boundary"), 2), numbers(attribute(object, "CTM"), 6)
+	if len(box) < 2 {
+		box = []float64{0, float64(serial) * 10 * size}
+	}
+	if len(m) < 6 || m[0] <= 0 || m[3] <= 0 { // turned text is taken as upright
+		m = []float64{1, 0, 0, 1, 0, 0}
+	}
+	across, down := numbers(attribute(code, "DeltaX"), len(text)), numbers(attribute(code, "DeltaY"), len(text))
+	x, y, jumped := one(code, "X"), one(code, "Y"), true
+	var run strings.Builder
+	for i, r := range []rune(text) {
+		wide := size
+		if r < unicode.MaxASCII {
+			wide = size / 2
+		}
+		left, base := box[0]+m[0]*x+m[4], box[1]+m[3]*y+m[5]
+		if jumped {
+			run = strings.Builder{}
+			words = append(words, word{left: left, top: base - 0.85*m[3]*size, bottom: base + 0.15*m[3]*size})
+		}
+		if !unicode.IsSpace(r) {
+			run.WriteRune(r)
+		}
+		dx, dy := wide, 0.0
+		if i < len(across) {
+			dx = across[i]
+		}
+		if i < len(down) {
+			dy = down[i]
+		}
+		words[len(words)-1].text, words[len(words)-1].right = run.String(), left+m[0]*wide
+		x, y, jumped = x+dx, y+dy, unicode.IsSpace(r) || math.Abs(dy) > size/3 || dx < 0 || dx > wide+size/3
+		if unicode.IsSpace(r) {
+			words[len(words)-1].right = left
+		} else if !jumped {
+			words[len(words)-1].right = left + m[0]*max(dx, wide)
+		}
+	}
+	return words
+}

@@ -1,0 +1,158 @@
+package textextract
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"html"
+	"regexp"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"fengsui/node/infra/textextract/scanpage"
+)
+
+// pageTextMin is how many bytes of text a page has that is no scan with a number and a scanner's watermark.
+const pageTextMin = 40
+
+// pdf reads the text of all pages, and then as scans those that have hardly any, unreadable characters or a picture.
+func (x *extraction) pdf(ctx context.Context, data []byte, depth int) error {
+	boxes, first := run(ctx, data, "pdftotext", "-bbox", "-enc", "UTF-8", input, "-")
+	if !contains(from(data, max(0, len(data)-headSize)), "%%EOF") {
+		first = cmp.Or(first, errDamaged)
+	}
+	var scans []bool
+	for page := range bytes.SplitSeq(from(boxes, bytes.Index(boxes, []byte("<page "))+1), []byte("<page ")) {
+		text, _ := pageText(upright(pdfWords(page)))
+		if err := cmp.Or(x.write(text), context.Cause(ctx)); err != nil {
+			return err
+		}
+		scans = append(scans, !isText(text))
+	}
+	if !contains(boxes, "<page ") || errors.Is(first, ErrNoTool) {
+		return cmp.Or(first, errDamaged)
+	}
+	first = cmp.Or(first, markPictures(ctx, data, scans), markUnmapped(ctx, data, scans), x.pdfAttachments(ctx, data, depth))
+	for i, scan := range scans {
+		if !scan {
+			continue
+		}
+		image, err := run(ctx, data, "pdftoppm", "-gray", "-png", "-scale-to", "2400", "-singlefile", "-f", strconv.Itoa(i+1), input)
+		if len(image) > 0 {
+			err = cmp.Or(x.picture(ctx, image, depth), err)
+		}
+		if err != nil {
+			first = cmp.Or(first, fmt.Errorf("on page %d: %w", i+1, err))
+		}
+		if x.scans < 0 || ctx.Err() != nil || errors.Is(err, ErrNoTool) {
+			return cmp.Or(first, context.Cause(ctx), errScans)
+		}
+	}
+	return first
+}
+
+// pdfWords reads lines such as <word xMin="1" yMin="2" xMax="3" yMax="4">text</word>.
+func pdfWords(page []byte) (words []word) {
+	for line := range strings.Lines(string(page)) {
+		fields := strings.SplitN(line, `"`, 9)
+		if len(fields) < 9 || !strings.HasSuffix(fields[0], "<word xMin=") {
+			continue
+		}
+		w := word{text: html.UnescapeString(strings.TrimSuffix(strings.TrimPrefix(strings.TrimSpace(fields[8]), ">"), "</word>"))}
+		for i, edge := range []*float64{&w.left, &w.top, &w.right, &w.bottom} {
+			*edge, _ = strconv.ParseFloat(fields[2*i+1], 64) // poppler has printed it
+		}
+		w.bottom = max(w.bottom, w.top+0.1)
+		words = append(words, w)
+	}
+	return words
+}
+
+// upright turns a page whose text runs up or down, as a wide table does. Poppler lists words in reading order, which tells the direction.
+func upright(words []word) []word {
+	tall := 0
+	for _, w := range words {
+		if utf8.RuneCountInString(w.text) < 4 {
+			continue
+		}
+		if tall--; w.height() > w.right-w.left {
+			tall += 2
+		}
+	}
+	if tall <= 0 {
+		return words
+	}
+	downward := words[len(words)-1].left < words[0].left
+	for i, w := range words {
+		if words[i] = (word{w.text, -w.bottom, w.left, -w.top, w.right}); downward {
+			words[i] = word{w.text, w.top, -w.right, w.bottom, -w.left}
+		}
+	}
+	return words
+}
+
+// isText is false for a page with hardly any, or with what fonts give that do not say which characters they show.
+func isText(text string) bool {
+	size, odd := 0, 0
+	for _, r := range text {
+		if unicode.IsSpace(r) {
+			continue
+		}
+		if size += utf8.RuneLen(r); r == unicode.ReplacementChar || unicode.In(r, unicode.Co, unicode.Cc) {
+			odd += utf8.RuneLen(r)
+		}
+	}
+	return size >= pageTextMin && odd*10 < size
+}
+
+// markPictures marks the pages that show a picture larger than a seal. One that is repeated, such as a letterhead, counts once.
+func markPictures(ctx context.Context, data []byte, scans []bool) error {
+	const sealInches = 2
+	list, err := run(ctx, data, "pdfimages", "-list", input)
+	seen := map[string]bool{}
+	for line := range strings.Lines(string(list)) {
+		f := strings.Fields(line) // page num type width height color comp bpc enc interp object ID x-ppi y-ppi size ratio; an inline picture has no ID
+		if len(f) < 15 || f[2] == "smask" {
+			continue
+		}
+		n := func(i int) float64 { v, _ := strconv.ParseFloat(f[i], 64); return v } // the heading gives page 0
+		page, inches := int(n(0)), max(n(3)/n(len(f)-4), n(4)/n(len(f)-3))
+		if page >= 1 && page <= len(scans) && !(inches <= sealInches) && max(n(3), n(4)) >= scanpage.SideMin && (!seen[f[10]] || len(f) == 15) {
+			scans[page-1], seen[f[10]] = true, true
+		}
+	}
+	return err
+}
+
+var unmappedFont = regexp.MustCompile(`(?m)(Identity-[HV]|Type 3 +\S+) +yes +\S+ +no +\d+ +\d+$`)
+
+// markUnmapped marks all pages if a font has no table of its characters: poppler leaves them out, or prints others.
+func markUnmapped(ctx context.Context, data []byte, scans []bool) error {
+	list, err := run(ctx, data, "pdffonts", input)
+	if unmappedFont.Match(list) {
+		for i := range scans {
+			scans[i] = true
+		}
+	}
+	return err
+}
+
+func (x *extraction) pdfAttachments(ctx context.Context, data []byte, depth int) error {
+	const attachmentsMax = 20
+	list, first := run(ctx, data, "pdfdetach", "-list", "-enc", "UTF-8", input)
+	for line := range strings.Lines(string(list)) {
+		number, name, _ := strings.Cut(strings.TrimSpace(line), ": ")
+		if n, err := strconv.Atoi(number); err != nil {
+			continue
+		} else if n > attachmentsMax || x.spend(ctx, 0) != nil {
+			return cmp.Or(first, ErrTooLarge)
+		}
+		file, err := run(ctx, data, "pdfdetach", "-save", number, "-o", output, input)
+		first = cmp.Or(first, inMember(name, err), x.member(ctx, name, bytes.NewReader(file), depth))
+	}
+	return first
+}

@@ -1,0 +1,166 @@
+package textextract
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/hex"
+	"strconv"
+	"strings"
+
+	"golang.org/x/text/encoding/simplifiedchinese"
+)
+
+// rtfGroup is what braces save and restore.
+type rtfGroup struct {
+	mute     bool   // it holds settings, not text
+	second   bool   // a picture's second form, for old readers
+	holds    string // "pict" or "objdata"
+	fallback int    // characters after \u that stand in for it
+}
+
+// rtfReader is the state of reading one file.
+type rtfReader struct {
+	rtfGroup
+	text    flow
+	pending []byte // text in the file's code page
+	binary  []byte
+	skip    int
+	inCell  bool
+	utf8    bool
+}
+
+const rtfSettings = " fonttbl colortbl stylesheet info listtable listoverridetable rsidtbl generator themedata colorschememapping datastore latentstyles xmlnstbl" +
+	" sp fldinst bkmkstart bkmkend blipuid objclass pntext pntxta pntxtb pgdsctbl "
+
+func (x *extraction) rtf(ctx context.Context, data []byte, depth int) (first error) {
+	const groupsMax = 1000
+	r := rtfReader{rtfGroup: rtfGroup{fallback: 1}}
+	var outer []rtfGroup
+	for data = trimStart(data); len(data) > 0 && len(outer) < groupsMax; {
+		c := data[0]
+		switch data = data[1:]; c {
+		case '{':
+			outer, r.holds = append(outer, r.rtfGroup), ""
+			r.mute = r.mute || outer[len(outer)-1].holds != ""
+		case '}':
+			if r.holds != "" {
+				if !r.second {
+					first = cmp.Or(first, x.rtfBinary(ctx, r.holds, r.binary, depth))
+				}
+				r.binary = nil
+			}
+			if len(outer) > 0 {
+				r.rtfGroup, outer, r.skip = outer[len(outer)-1], outer[:len(outer)-1], 0
+			}
+		case '\\':
+			data = r.control(data)
+		case '\r', '\n':
+		default:
+			r.character(c)
+		}
+	}
+	if r.flush(); len(outer) > 0 {
+		first = errDamaged
+	}
+	return cmp.Or(x.write(r.text.String()), first)
+}
+
+func (x *extraction) rtfBinary(ctx context.Context, kind string, digits []byte, depth int) error {
+	data, _ := hex.AppendDecode(nil, bytes.ReplaceAll(digits, []byte(" "), nil)) // what is cut short fails below
+	if i := bytes.Index(data, []byte(compoundMagic)); kind == "objdata" && i >= 0 {
+		data = data[i:]
+	} else if formatOf(data[:min(len(data), headSize)]) != picture {
+		if len(data) < metafileMin && kind == "pict" {
+			return nil
+		}
+		return errPicture
+	}
+	return x.member(ctx, "", bytes.NewReader(data), depth)
+}
+
+func (r *rtfReader) character(c byte) {
+	switch {
+	case r.holds != "":
+		r.binary = append(r.binary, c)
+	case r.skip > 0:
+		r.skip--
+	case !r.mute:
+		r.pending = append(r.pending, c)
+	}
+}
+
+func (r *rtfReader) flush() {
+	if len(r.pending) > 0 {
+		text, _ := simplifiedchinese.GB18030.NewDecoder().Bytes(r.pending) // decoders replace what they cannot read
+		if r.utf8 {
+			text = r.pending
+		}
+		r.text.add(string(text))
+		r.pending = r.pending[:0]
+	}
+}
+
+// control reads what follows a backslash, and returns the rest.
+func (r *rtfReader) control(data []byte) []byte {
+	rest := bytes.TrimLeftFunc(data, func(c rune) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' })
+	word := string(data[:len(data)-len(rest)])
+	if word == "" {
+		return r.symbol(data)
+	}
+	data = bytes.TrimLeft(bytes.TrimPrefix(rest, []byte("-")), "0123456789")
+	n, _ := strconv.Atoi(string(rest[:len(rest)-len(data)])) // most words have none
+	data = bytes.TrimPrefix(data, []byte(" "))
+	switch word {
+	case "uc":
+		r.fallback = n
+	case "ansicpg":
+		r.utf8 = n == 65001
+	case "pict", "objdata":
+		r.holds = word
+	case "nonshppict":
+		r.second = true
+	case "bin":
+		raw, _ := part(data, 0, n)
+		r.binary, data = hex.AppendEncode(r.binary, raw), data[len(raw):]
+	case "intbl", "pard":
+		r.inCell = word == "intbl"
+	case "u", "par", "line", "tab", "cell", "nestcell", "row", "nestrow", "page", "sect":
+		if r.flush(); !r.mute {
+			r.mark(word, n)
+		}
+	default:
+		r.mute = r.mute || strings.Contains(rtfSettings, " "+word+" ")
+	}
+	return data
+}
+
+func (r *rtfReader) mark(word string, n int) {
+	switch word {
+	case "u":
+		r.text.add(string(rune(uint16(n))))
+		r.skip = r.fallback
+	case "tab":
+		r.text.add(" ")
+	case "cell", "nestcell":
+		r.text.endCell()
+	case "row", "nestrow":
+		r.text.endRow()
+	default:
+		r.text.endParagraph(r.inCell)
+	}
+}
+
+func (r *rtfReader) symbol(data []byte) []byte {
+	switch {
+	case begins(data, "'") && len(data) >= 3:
+		c, _ := strconv.ParseUint(string(data[1:3]), 16, 8) // nonsense is a zero
+		r.character(byte(c))
+		return data[3:]
+	case begins(data, `\`, "{", "}"):
+		r.character(data[0])
+	case begins(data, "~", "\r", "\n"):
+		r.character(' ')
+	}
+	return from(data, 1)
+}

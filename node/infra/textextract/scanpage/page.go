@@ -1,0 +1,247 @@
+// Package scanpage prepares a scan for OCR. Tesseract reads the rules of a table as characters, and mixes the lines of cells that wrap. So the page is
+// straightened, cut along its rules, and shown as one column with each line of each cell on a line of its own.
+//
+// Decoders of pictures allocate what a file claims: call it in a confined process.
+package scanpage
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"image"
+	"image/draw"
+	_ "image/gif" // the formats of scans
+	"image/jpeg"
+	_ "image/png"
+	"math"
+
+	_ "golang.org/x/image/bmp"
+	"golang.org/x/image/tiff"
+	_ "golang.org/x/image/webp"
+)
+
+// SideMin is how many pixels the longer side of a picture has at least that can show a number.
+const SideMin = 160
+
+const (
+	pixelsMax = 80 << 20
+	sideMax   = 3600 // a larger picture is reduced
+	pagesMax  = 1000
+)
+
+// Why a picture is not prepared. Any other error means that it is damaged.
+var (
+	ErrTooLarge = errors.New("the picture has too many pixels or pages")
+	ErrFormat   = errors.New("this variant of a picture is not decoded")
+)
+
+// Page is what OCR is shown.
+type Page struct {
+	Image []byte // PGM; nil for an empty page or an icon
+	Lines []Line // from top to bottom, if it has a ruled table; without, Image is the page itself
+	Rows  int    // that look like text, on a page without such a table
+}
+
+// Line is one line of text.
+type Line struct {
+	Shown, Place image.Rectangle // in Image, and on the page
+}
+
+// Each prepares the pages of a picture, turned clockwise by so many quarters.
+func Each(file []byte, turns int, page func(Page)) error {
+	for range pagesMax {
+		config, kind, err := image.DecodeConfig(bytes.NewReader(file))
+		if err == nil && config.Width*config.Height > pixelsMax {
+			return ErrTooLarge
+		}
+		var picture image.Image
+		if err == nil {
+			picture, _, err = image.Decode(bytes.NewReader(file))
+		}
+		if err != nil {
+			if kind == "bmp" || errors.As(err, new(tiff.UnsupportedError)) || errors.As(err, new(jpeg.UnsupportedError)) {
+				return ErrFormat
+			}
+			return err
+		}
+		if page(prepare(picture, turns)); kind != "tiff" || !nextDirectory(file) {
+			return nil
+		}
+	}
+	return ErrTooLarge
+}
+
+// nextDirectory makes the next page of a TIFF its first, which is the one that the decoder reads.
+func nextDirectory(file []byte) bool {
+	var order binary.ByteOrder = binary.LittleEndian
+	if file[0] == 'M' {
+		order = binary.BigEndian
+	}
+	at := int(order.Uint32(file[4:]))
+	if at += 2 + 12*int(order.Uint16(file[at:])); at+4 > len(file) || order.Uint32(file[at:]) == 0 {
+		return false
+	}
+	copy(file[4:8], file[at:])
+	return true
+}
+
+func prepare(picture image.Image, turns int) Page {
+	size := picture.Bounds().Size()
+	if max(size.X, size.Y) < SideMin || min(size.X, size.Y) < 10 {
+		return Page{}
+	}
+	g := white(size.X, size.Y)
+	draw.Draw(g, g.Rect, picture, picture.Bounds().Min, draw.Over)
+	for max(g.Rect.Dx(), g.Rect.Dy()) > sideMax {
+		g = resample(g, (g.Rect.Dx()+1)/2, (g.Rect.Dy()+1)/2, func(x, y float64) (float64, float64) { return 2*x + 0.5, 2*y + 0.5 })
+	}
+	for range turns {
+		last := float64(g.Rect.Dy() - 1)
+		g = resample(g, g.Rect.Dy(), g.Rect.Dx(), func(x, y float64) (float64, float64) { return y, last - x })
+	}
+	whiten(g)
+	slope, ink := slopeOf(g)
+	if ink < 50 {
+		return Page{}
+	}
+	if slope != 0 {
+		cx, cy := float64(g.Rect.Dx())/2, float64(g.Rect.Dy())/2
+		g = resample(g, g.Rect.Dx(), g.Rect.Dy(), func(x, y float64) (float64, float64) { return x - slope*(y-cy), y + slope*(x-cx) })
+	}
+	if column, lines := cutTable(g); column != nil {
+		return Page{Image: pgm(column), Lines: lines}
+	}
+	rows := rowsOf(g)
+	if w, h := g.Rect.Dx(), g.Rect.Dy(); max(w, h) <= sideMax/2 { // a screenshot, or a coarse scan
+		g = resample(g, 2*w, 2*h, func(x, y float64) (float64, float64) { return x / 2, y / 2 })
+	}
+	return Page{Image: pgm(g), Rows: rows}
+}
+
+// rowsOf counts the low bands of ink between empty rows. A photograph has next to none, and nor does it matter if OCR finds nothing in it.
+func rowsOf(g *image.Gray) (rows int) {
+	const least = 4
+	w, h, band := g.Rect.Dx(), g.Rect.Dy(), 0
+	for y := range h {
+		ink := 0
+		for _, v := range g.Pix[y*w : (y+1)*w] {
+			if v <= 215 {
+				ink++
+			}
+		}
+		if ink*50 > w {
+			band++
+			continue
+		}
+		if band >= 3 && band*15 < w {
+			rows++
+		}
+		band = 0
+	}
+	if rows < least {
+		return 0
+	}
+	return rows
+}
+
+func white(width, height int) *image.Gray {
+	return &image.Gray{Pix: bytes.Repeat([]byte{0xff}, width*height), Stride: width, Rect: image.Rect(0, 0, width, height)}
+}
+
+func pgm(g *image.Gray) []byte {
+	return append(fmt.Appendf(nil, "P5\n%d %d\n255\n", g.Rect.Dx(), g.Rect.Dy()), g.Pix...)
+}
+
+// resample makes a picture of which each pixel is interpolated at the place that source gives.
+func resample(g *image.Gray, width, height int, source func(x, y float64) (float64, float64)) *image.Gray {
+	out, w, h := white(width, height), g.Rect.Dx(), g.Rect.Dy()
+	for y := range height {
+		for x := range width {
+			sx, sy := source(float64(x), float64(y))
+			ix, iy := int(sx), int(sy)
+			if sx < 0 || sy < 0 || ix >= w || iy >= h {
+				continue
+			}
+			fx, fy, right, upper, lower := sx-float64(ix), sy-float64(iy), min(ix+1, w-1), g.Pix[iy*w:], g.Pix[min(iy+1, h-1)*w:]
+			out.Pix[y*width+x] = uint8((float64(upper[ix])*(1-fx)+float64(upper[right])*fx)*(1-fy) + (float64(lower[ix])*(1-fx)+float64(lower[right])*fx)*fy + 0.5)
+		}
+	}
+	return out
+}
+
+// inkMax is the lightest grey that is ink, on whitened paper.
+const inkMax = 190
+
+// whiten makes the paper white, also where it is grey or in shadow. Light text on a dark screen is inverted.
+func whiten(g *image.Gray) {
+	const block = 48
+	w, h, dark := g.Rect.Dx(), g.Rect.Dy(), 0
+	for _, v := range g.Pix {
+		if v < 80 {
+			dark++
+		}
+	}
+	if dark*3 > len(g.Pix)*2 {
+		for i := range g.Pix {
+			g.Pix[i] ^= 0xff
+		}
+	}
+	for top := 0; top < h; top += block {
+		for left := 0; left < w; left += block {
+			right, bottom := min(w, left+block), min(h, top+block)
+			var levels [256]int
+			for y := top; y < bottom; y++ {
+				for _, v := range g.Pix[y*w+left : y*w+right] {
+					levels[v]++
+				}
+			}
+			paper := 255 // the level that the lightest third reaches
+			for n := levels[paper]; n*3 < (right-left)*(bottom-top) && paper > 110; n += levels[paper] {
+				paper--
+			}
+			for y := top; y < bottom && paper < 255; y++ {
+				for x := left; x < right; x++ {
+					g.Pix[y*w+x] = uint8(min(255, int(g.Pix[y*w+x])*255/paper))
+				}
+			}
+		}
+	}
+}
+
+// slopeOf finds the slope, up to five degrees, along which the ink lies in the sharpest rows. It also counts a third of the ink.
+func slopeOf(g *image.Gray) (best float64, ink int) {
+	const slopeMax, pointsMax = 0.09, 60_000
+	w, h := g.Rect.Dx(), g.Rect.Dy()
+	var points [][2]int32
+	for y := range h {
+		for x := y % 3; x < w; x += 3 {
+			if g.Pix[y*w+x] <= inkMax {
+				points = append(points, [2]int32{int32(x), int32(y)})
+			}
+		}
+	}
+	rows, stride, sharpest := make([]int, h+2*w), 1+len(points)/pointsMax, 0
+	try := func(slope float64) {
+		clear(rows)
+		sharpness := 0
+		for i := 0; i < len(points); i += stride {
+			row := &rows[int(float64(w)+float64(points[i][1])-slope*float64(points[i][0])+0.5)]
+			sharpness, *row = sharpness+*row, *row+1
+		}
+		if sharpness > sharpest {
+			best, sharpest = slope, sharpness
+		}
+	}
+	try(0)
+	for slope := -slopeMax; slope <= slopeMax; slope += 0.002 {
+		try(slope)
+	}
+	for around, step := best, -4.0; step <= 4; step++ {
+		try(around + step*0.0004)
+	}
+	if math.Abs(best)*float64(w) < 1 {
+		best = 0
+	}
+	return best, len(points)
+}

@@ -1,0 +1,119 @@
+package textextract
+
+import (
+	"bytes"
+	"context"
+	"regexp"
+	"strings"
+
+	"fengsui/analyze/personal"
+)
+
+// linesMax is over how many lines of a cell a number may wrap.
+const linesMax = 5
+
+// cellText puts a cell on one line. A number that a line break has cut is joined; two numbers stay apart.
+func cellText(text string) string {
+	if !strings.ContainsAny(text, " \t\r\n\v") {
+		return text
+	}
+	words := strings.Fields(text)
+	var out strings.Builder
+	for i := 0; i < len(words); i++ {
+		if out.Len() > 0 && isASCII(words[i][0]) && isASCII(words[i-1][len(words[i-1])-1]) || i > 0 && len(words) > 2*linesMax {
+			out.WriteByte(' ') // Chinese wraps without one, as in the heading 身份/证号
+		}
+		out.WriteString(words[i])
+		for n, number := 1, trailingDigits(words[i]); number != "" && n < linesMax && i+n < len(words); n++ {
+			more := leadingDigits(words[i+n])
+			if number += more; more != "" && isNumber(number) {
+				out.WriteString(strings.Join(words[i+1:i+n+1], ""))
+				i += n
+				break
+			} else if more != words[i+n] {
+				break
+			}
+		}
+	}
+	return out.String()
+}
+
+func isASCII(c byte) bool { return c < 0x80 }
+
+func trailingDigits(s string) string { return s[len(strings.TrimRight(s, "0123456789")):] }
+
+// leadingDigits includes the X that ends an identity card.
+func leadingDigits(s string) string {
+	n := len(s) - len(strings.TrimLeft(s, "0123456789"))
+	if n < len(s) && s[n]|0x20 == 'x' {
+		n++
+	}
+	return s[:n]
+}
+
+func isNumber(digits string) bool {
+	kind, faint := personal.Form(digits)
+	return kind != "" && !faint
+}
+
+var brokenCell = regexp.MustCompile(`(?m)(?:^|\t) *\d{4,17}(?: +[\dXx]{1,14}){1,4} *`)
+
+// joinInCells does what cellText does for the tables of flattened HTML.
+func joinInCells(text []byte) []byte {
+	if bytes.IndexByte(text, '\t') < 0 {
+		return text
+	}
+	return brokenCell.ReplaceAllFunc(text, func(cell []byte) []byte {
+		if joined := bytes.ReplaceAll(cell, []byte(" "), nil); isNumber(string(joined)) {
+			return joined
+		}
+		return cell
+	})
+}
+
+// flow collects the text of a word processor: paragraphs, and tables whose cells hold paragraphs.
+type flow struct {
+	done, open strings.Builder
+}
+
+func (f *flow) add(text string) { f.open.WriteString(text) }
+
+func (f *flow) endParagraph(inCell bool) {
+	if f.open.WriteByte('\n'); !inCell {
+		f.done.WriteString(f.open.String())
+		f.open.Reset()
+	}
+}
+
+func (f *flow) endCell() {
+	f.done.WriteString(cellText(f.open.String()) + "\t")
+	f.open.Reset()
+}
+
+func (f *flow) endRow() { f.endParagraph(false) }
+
+func (f *flow) String() string { return f.done.String() + f.open.String() + "\n" }
+
+// sheet writes the rows of a spreadsheet.
+type sheet struct {
+	*extraction
+	width int // a row stands under its heading only if it has as many cells
+}
+
+func (s *sheet) row(ctx context.Context, cells []string) error {
+	s.width = max(s.width, len(cells))
+	var row strings.Builder
+	for i, cell := range cells {
+		if err := s.spend(ctx, len(cell)); err != nil { // one shared text may stand in every cell
+			return err
+		}
+		if i > 0 {
+			row.WriteByte('\t')
+		}
+		row.WriteString(cellText(cell))
+	}
+	if err := s.spend(ctx, s.width); err != nil {
+		return err
+	}
+	return s.write(row.String() + strings.Repeat("\t", s.width-len(cells)) + "\n")
+}
