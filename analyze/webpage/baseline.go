@@ -63,7 +63,7 @@ func (b *Baseline) Judge(now *Outline, signs []Sign) (alarms []Sign) {
 	for _, s := range Gravest(signs, marksMax/4) {
 		switch {
 		case slices.Contains(b.Marks, s.Mark()):
-		case !b.Seen && s.Weight < Sure:
+		case !b.Seen && s.Weight < Sure && (s.Kind != HiddenLink || s.Weight == Common): // hidden links may be years old
 			b.learn(s)
 		default:
 			alarms = append(alarms, s)

@@ -46,6 +46,7 @@ type Ref struct {
 	URL    *url.URL
 	Text   string
 	Hidden string // how; "" when a visitor can see it
+	folded bool   // it is hidden in something that visitors can open
 }
 
 // Page is what is left of HTML for judging.
@@ -102,6 +103,7 @@ func parse(at *url.URL, source string, rendered bool, b budget) (*Page, error) {
 		return nil, errBomb
 	}
 	r.endLine()
+	r.markFolded(r.blocks)
 	slices.Sort(r.Shape)
 	r.Shape = slices.Compact(r.Shape)
 	return r.Page, nil
@@ -140,6 +142,7 @@ type reader struct {
 	meter      *meter
 	appearance func(*html.Node) string
 	line       strings.Builder
+	blocks     []block
 	spent      int // of attributeBytesMax
 }
 
@@ -185,7 +188,9 @@ func (r *reader) element(n *html.Node, in place) {
 	case how == covering:
 		r.Covers = append(r.Covers, "<"+n.Data+"> "+cmp.Or(textOf(n), attr(n, "src")))
 	case in.menu <= 0 || how == tinyText || n.DataAtom == atom.A && attr(n, "style") != "" || n.DataAtom == atom.Iframe:
-		in.hidden = how
+		if in.hidden = how; how != "" {
+			defer r.endBlock(n, len(r.Refs))
+		}
 	}
 	r.references(n, in.hidden)
 	switch n.DataAtom {
@@ -215,6 +220,13 @@ func (r *reader) element(n *html.Node, in place) {
 		in.cell = false
 		r.children(n, in)
 		r.endLine()
+	}
+}
+
+// endBlock notes a hidden element whose references begin at first.
+func (r *reader) endBlock(n *html.Node, first int) {
+	if first < len(r.Refs) {
+		r.blocks = append(r.blocks, block{attr(n, "id"), isWidget(n), first, len(r.Refs)})
 	}
 }
 

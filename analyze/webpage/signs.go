@@ -51,6 +51,8 @@ func NewSign(kind Kind, weight Weight, why, whyZH, subject string) Sign {
 // Mark is the same for a sign that is seen again.
 func (s Sign) Mark() string { return string(s.Kind) + " " + s.Subject }
 
+const coverWhy = "something lies over the whole page"
+
 // Signs returns all that a page of the website at home shows by itself.
 func (l Lexicon) Signs(home *url.URL, p *Page) []Sign {
 	signs := l.inText(p)
@@ -63,7 +65,7 @@ func (l Lexicon) Signs(home *url.URL, p *Page) []Sign {
 		signs = append(signs, l.inCode(home, unescapeMarkup(foldCode(code)))...)
 	}
 	for _, cover := range p.Covers {
-		signs = append(signs, NewSign(Defaced, Common, "something lies over the whole page", "整个页面被覆盖", withoutDigits(cover)))
+		signs = append(signs, NewSign(Defaced, Common, coverWhy, "整个页面被覆盖", withoutDigits(cover)))
 	}
 	return signs
 }
@@ -105,6 +107,9 @@ func (l Lexicon) inRef(home *url.URL, r Ref) (Sign, bool) {
 	case !l.Foreign(home, r.URL):
 	case r.Use == Link && r.Hidden != "":
 		weight := Odd + Weight(min(1, l.count(fold(r.Text+" "+host), l.Spam)))
+		if weight == Odd && r.isOrdinary() {
+			weight = Common
+		}
 		return NewSign(HiddenLink, weight, "a link to another domain is hidden by "+Clip(r.Hidden), "外链被隐藏（"+Clip(r.Hidden)+"）", host), true
 	case (r.Use == Link || r.Use == Image) && l.count(fold(r.Text+" "+host), l.Spam) > 0:
 		return NewSign(HiddenLink, Sure, "a link leads to spam", "链接指向违规网站", host), true
@@ -132,9 +137,12 @@ func IsProgram(name string) bool {
 	return slices.Contains([]string{".exe", ".scr", ".msi", ".hta", ".vbs", ".bat", ".ps1", ".apk", ".jar", ".lnk"}, strings.ToLower(path.Ext(name)))
 }
 
+// fetches matches the actions of download handlers.
+var fetches = regexp.MustCompile(`(action|do)=(down|attach|file|getfile)`)
+
 // Acts tells links that may do something when they are followed.
 func Acts(u *url.URL) bool {
-	return containsAny(strings.ToLower(u.RequestURI()), "delete", "remove", "logout", "vote", "action=", "do=")
+	return containsAny(fetches.ReplaceAllString(strings.ToLower(u.RequestURI()), ""), "delete", "remove", "logout", "vote", "action=", "do=")
 }
 
 var (
@@ -175,6 +183,9 @@ func (l Lexicon) Foreign(home, to *url.URL) bool {
 	host := "." + strings.ToLower(to.Hostname())
 	return domain(home) != domain(to) && !slices.ContainsFunc(l.Trusted, func(d string) bool { return strings.HasSuffix(host, "."+d) })
 }
+
+// SameOwner tells whether two addresses are under one registered domain.
+func SameOwner(a, b *url.URL) bool { return domain(a) == domain(b) }
 
 // domain is what somebody has registered. Where there are only numbers, the port tells owners apart.
 func domain(u *url.URL) string {

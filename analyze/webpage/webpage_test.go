@@ -88,6 +88,54 @@ func TestAtFirstSightOnlySureSignsCount(t *testing.T) {
 	}
 }
 
+func TestHiddenLinksAtFirstSight(t *testing.T) {
+	const link = `<a href="http://www.tank.example/">不锈钢水箱厂家</a>`
+	for more, want := range map[string]Kind{
+		`<div style="position:absolute;left:-9999px">` + link:                                                                     HiddenLink,
+		`<div class=links style="display:none">` + link:                                                                           HiddenLink,
+		`<div class=share style="font-size:0"><p style="font-size:1px">` + link:                                                   HiddenLink,
+		`<marquee width=1 height=1>` + link + `</marquee>`:                                                                        HiddenLink,
+		`<div id=a style="display:none">` + link + `</div><script>document.getElementById('a').style.display='none'</script>`:     HiddenLink,
+		`<div id=a style="display:none">` + link + `</div><b onclick="document.getElementById('a').style.display='block'">更多</b>`: "",
+		`<div class=modal hidden>` + link:                                                                                         "",
+		`<nav><ul hidden><li>` + link:                                                                                             "",
+		`<a style="position:absolute;left:-9999px" href="#main">跳到正文</a>`:                                                         "",
+		`<p hidden><a href="//service.weibo.com/share">微博</a>`:                                                                    "",
+		`<p hidden><a href="//paper.example">青山日报</a>`:                                                                            "",
+		`<p hidden><a href="//www.gd.gov.cn">省</a><a href="//www.gz.gov.cn">市</a>` + link:                                         "",
+	} {
+		var b Baseline
+		if first, second := judge(t, &b, frame+more), judge(t, &b, frame+more); first != want || second != want {
+			t.Errorf("%s: %q, then %q, want %q", more, first, second, want)
+		}
+	}
+}
+
+func TestStandIns(t *testing.T) {
+	const notice = `<title>网站维护中</title><h1>系统维护公告</h1><p>因系统升级，青川县人民政府网站于12月25日20:00至26日8:00暂停访问，给您带来不便敬请谅解。`
+	for source, want := range map[string]bool{
+		notice: true,
+		`<title>青山区</title><p>为进一步提升服务质量，本站正在改版，预计明日恢复。联系电话：020-38622000`:                                  true,
+		`<title>Maintenance</title>Briefly unavailable for scheduled maintenance. Check back in a minute.`: true,
+		`<title>提示</title>抱歉！该站点已经被管理员停止运行，请联系管理员了解详情！`:                                                    true,
+		`<title>维护</title>维护世界和平`:                          false,
+		notice + `<p>今天不上班，都回家种地去`:                         false,
+		notice + `<p>Hacked by N1ght`:                      false,
+		notice + `<p>by N1ght`:                             false,
+		notice + `<a href="//new.example">点击进入</a>`:        false,
+		notice + `<img src="//pictures.example/flag.jpg">`: false,
+		`<title>网站维护中</title>你们的网站需要维护了`:                   false,
+		frame + `<p>系统维护公告`:                                false,
+	} {
+		var b Baseline
+		judge(t, &b, frame)
+		p, err := Parse(site(), source)
+		if _, got := b.StandIn(Builtin(), site(), p); err != nil || got != want {
+			t.Errorf("%s: %v, %v", source, got, err)
+		}
+	}
+}
+
 func TestGB18030(t *testing.T) {
 	old, _ := simplifiedchinese.GB18030.NewEncoder().String(frame)
 	for _, header := range []string{"text/html", "text/html; charset=gb2312"} {

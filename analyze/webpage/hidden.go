@@ -1,0 +1,80 @@
+package webpage
+
+import (
+	"net/url"
+	"slices"
+	"strings"
+
+	"golang.org/x/net/html"
+	"golang.org/x/net/html/atom"
+)
+
+// isFamiliar tells the domains that nobody advertises by hidden links, and that honest pages hide in share buttons and notices.
+func isFamiliar(u *url.URL) bool {
+	host := "." + strings.ToLower(u.Hostname())
+	return slices.ContainsFunc(ordinaryWords().Familiar, func(d string) bool { return strings.HasSuffix(host, "."+d) })
+}
+
+// isOrdinary tells a hidden link that honest pages have. It matters only when it is new.
+func (r Ref) isOrdinary() bool {
+	body := slices.ContainsFunc(ordinaryWords().Bodies, func(ending string) bool { return strings.HasSuffix(r.Text, ending) })
+	return isFamiliar(r.URL) || isFolded(r.Hidden) && (r.folded || body)
+}
+
+// isFolded tells the ways in which pages put away what a click brings back. Nothing that is meant to be seen has tiny letters, or those of its background.
+func isFolded(how string) bool { return how == undisplayed || how == transparent || how == noRoom }
+
+// isWidget tells, by its names, an element that is shown on demand, or lies in one: a dialog, a share box, a panel.
+func isWidget(n *html.Node) bool {
+	for range 3 {
+		if n == nil || n.DataAtom == atom.Body {
+			break
+		}
+		if n.DataAtom == atom.Dialog || containsAny(strings.ToLower(attr(n, "class")+" "+attr(n, "id")+" "+attr(n, "role")), ordinaryWords().Widgets...) {
+			return true
+		}
+		n = n.Parent
+	}
+	return false
+}
+
+// block is a hidden element, and the references from first to last that it holds.
+type block struct {
+	id          string
+	widget      bool
+	first, last int
+}
+
+// markFolded marks the links of blocks that visitors can open: widgets, lists of authorities, and those that a script shows.
+func (p *Page) markFolded(blocks []block) {
+	const searchesMax = 50
+	searches := 0
+	for _, b := range blocks {
+		refs, official := p.Refs[b.first:b.last], 0
+		for _, r := range refs {
+			if r.URL.Host != p.URL.Host && strings.HasSuffix(r.URL.Hostname(), ".gov.cn") {
+				official++
+			}
+		}
+		folded := b.widget || official*2 >= len(refs)
+		if !folded && b.id != "" && searches < searchesMax {
+			searches++
+			folded = slices.ContainsFunc(p.Code, func(code string) bool { return shows(code, b.id) })
+		}
+		for i := range refs {
+			refs[i].folded = folded
+		}
+	}
+}
+
+// shows tells whether code names an element close to a word for showing it.
+func shows(code, id string) bool {
+	const near = 80
+	for _, name := range []string{"'" + id + "'", `"` + id + `"`, "#" + id + "'", "#" + id + `"`} {
+		if at := strings.Index(code, name); at >= 0 &&
+			containsAny(strings.ToLower(code[max(0, at-near):min(len(code), at+near)]), "block", "show", "toggle", "fadein", "slidedown", "open") {
+			return true
+		}
+	}
+	return false
+}
