@@ -42,6 +42,7 @@ type Row struct {
 	Owner    identity.Site  `json:"owner" doc:"the site that has entered it"`
 	Reach    Reach          `json:"reach" enum:"up,partly,down,unknown,paused"`
 	Troubles []webpage.Kind `json:"troubles,omitempty" doc:"beside being down; the gravest first"`
+	Unread   int            `json:"unread,omitempty" doc:"attachments that were not read, or only in part"`
 	Level    int            `json:"level,omitempty" doc:"of the gravest thing, 1 to 4"`
 	Took     time.Duration  `json:"took_ns,omitempty" doc:"for the slowest vantage that reaches it"`
 	Until    time.Time      `json:"certificate_until,omitzero"`
@@ -89,7 +90,7 @@ func (w *Watcher) index(it lwwstore.Item[Sighting]) {
 	key, s := Key{identity.Site(owner), id}, &it.Value
 	if it.Gone {
 		s = nil
-	} else if s.Entry.check() != nil || s.Entry.ID != id || !slices.Contains(s.Entry.From, it.Origin) || len(s.Findings)+len(s.Episodes) > 500 {
+	} else if s.Entry.check() != nil || s.Entry.ID != id || !slices.Contains(s.Entry.From, it.Origin) || len(s.Findings)+len(s.Episodes)+len(s.Unread) > 500 {
 		w.fault(key, fmt.Errorf("%s sent a sighting that makes no sense", it.Origin))
 		return
 	}
@@ -177,6 +178,7 @@ func (w *Watcher) row(key Key, e *Entry, now time.Time) Row {
 		if v.Reach == Up {
 			r.Took = max(r.Took, s.Phases.Total())
 		}
+		r.Unread = max(r.Unread, s.Unreads)
 		if s.Certificate != nil {
 			r.Until = s.Certificate.Until
 		}

@@ -149,6 +149,8 @@ func (p *post) round(ctx context.Context) error {
 		}
 	}
 	v, where := l.Read(ctx, a), &p.memory.Whereabouts
+	shown := v
+	notice, closed := p.standIn(l, &p.memory.Page, &v)
 	where.Page = cmp.Or(p.memory.Page.Outline, v.Outline)
 	where.Declared, _ = p.Entry.networks() // the entry has been checked
 	names, signs := l.Names(ctx, p.Entry.Resolvers, where)
@@ -158,10 +160,14 @@ func (p *post) round(ctx context.Context) error {
 	if p.Status, p.Phases, p.Certificate, p.Names = a.Status, a.Phases, a.Certificate, names; a.Address.IsValid() {
 		p.Address = a.Address.String()
 	}
-	if a.OK() && !strings.Contains(v.Source, p.Entry.Expect) && !strings.Contains(strings.Join(v.Page.Lines, " "), p.Entry.Expect) {
+	var keep func([]webpage.Sign) string
+	if closed {
+		signs = append(signs, webpage.NewSign(checks.Down, webpage.Sure, "a notice stands in for the website", "网站被维护或停用公告代替", notice))
+		keep = func(signs []webpage.Sign) string { return p.keep(signs, p.memory.Page.Outline, shown) }
+	} else if a.OK() && !strings.Contains(v.Source, p.Entry.Expect) && !strings.Contains(strings.Join(v.Page.Lines, " "), p.Entry.Expect) {
 		signs = append(signs, webpage.NewSign(checks.Down, webpage.Sure, "the page lacks the words", "页面缺少应有内容", p.Entry.Expect))
 	}
-	p.settle(byReach, append(signs, checks.Reach(a, p.At)...), nil)
+	p.settle(byReach, append(signs, checks.Reach(a, p.At)...), keep)
 	p.count(p.has(checks.Down))
 	if p.w.Rounds.Add(1); p.has(checks.Down) {
 		p.w.Failed.Add(1)
@@ -169,10 +175,21 @@ func (p *post) round(ctx context.Context) error {
 	if a.OK() || p.has(checks.TurnedAway) { // a browser may be let in
 		p.digest = v.Page.Digest() | 1
 	}
-	if p.judge(byPage, &p.memory.Page, v, a.OK()) {
+	if p.judge(byPage, &p.memory.Page, v, a.OK() && !closed) {
 		p.hurry()
 	}
 	return nil
+}
+
+// standIn tells whether a view is a notice in place of the website, and makes it one that is not whole: it is neither a defacement nor a baseline.
+func (p *post) standIn(l checks.Looker, b *webpage.Baseline, v *checks.View) (notice string, ok bool) {
+	if v.Outline == nil {
+		return "", false
+	}
+	if notice, ok = b.StandIn(l.Lexicon, l.Client.Site, v.Page); ok {
+		v.Outline, v.Signs = nil, slices.DeleteFunc(slices.Clone(v.Signs), func(s webpage.Sign) bool { return s.Weight == webpage.Common })
+	}
+	return notice, ok
 }
 
 // judge holds a view against its baseline, and tells whether the findings have changed. A view that is not whole closes none and teaches nothing.
@@ -209,22 +226,39 @@ func (p *post) aroundDue(time.Time) time.Time { return p.passDue(byAround, p.Aro
 // around looks at what the page shows to others, at its files and at its links.
 func (p *post) around(ctx context.Context) error {
 	p.Around, p.urgent[byAround] = Pass{At: time.Now(), Digest: p.digest}, false
+	reading, stop := context.WithTimeout(ctx, 5*time.Minute) // which leaves the first attachment all its time
+	defer stop()
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
 	l, known := p.looker(), &p.memory.Surroundings
 	usual := l.Read(ctx, l.Get(ctx))
-	if usual.Outline == nil {
+	if p.standIn(l, &p.memory.Page, &usual); usual.Outline == nil {
 		return nil
 	}
 	v, files := l.Cloaked(ctx, usual), known.Digest
 	v.Signs = slices.Concat(v.Signs, l.Files(ctx, usual.Page, known), l.Links(ctx, usual.Page, known))
+	whole := ctx.Err() == nil
+	v.Signs = append(v.Signs, l.Attachments(reading, known)...)
+	p.noteUnread(known)
 	if p.memory.Around.Seen && files != known.Digest {
 		p.Browser.Digest = 0
 	}
-	if p.judge(byAround, &p.memory.Around, v, ctx.Err() == nil) {
+	if p.judge(byAround, &p.memory.Around, v, whole) {
 		p.urgent[byBrowser] = true
 	}
 	return nil
+}
+
+// noteUnread shows the attachments that were not read. While some wait for their turn, the next pass comes as after a change.
+func (p *post) noteUnread(known *checks.Surroundings) {
+	const shown = 20
+	all := known.Unread()
+	if list := all[:min(len(all), shown)]; len(all) != p.Unreads || !slices.Equal(list, p.Unread) {
+		p.Unread, p.Unreads, p.shelved = list, len(all), time.Time{}
+	}
+	if known.Waiting() {
+		p.Around.Digest = 0
+	}
 }
 
 func (p *post) renderDue(time.Time) time.Time {
@@ -250,6 +284,7 @@ func (p *post) render(ctx context.Context) error {
 	}
 	// What the rounds hold to be bad must not become the browser's idea of the page.
 	b := p.memory.Browser
+	p.standIn(l, &webpage.Baseline{Outline: cmp.Or(b.Outline, p.memory.Page.Outline), Marks: slices.Concat(b.Marks, p.memory.Page.Marks)}, &v)
 	if p.judge(byBrowser, &b, v, v.Outline != nil); !p.has(webpage.Defaced) {
 		p.memory.Browser = b
 	}

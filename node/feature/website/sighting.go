@@ -55,11 +55,13 @@ type Sighting struct {
 	Hours       Series              `json:"hours"`
 	Days        Series              `json:"days"`
 
-	Around    Pass              `json:"around,omitzero" doc:"the last look at files, links and guises"`
-	Browser   Pass              `json:"browser,omitzero"`
-	Checkups  []vulnscan.Result `json:"checkups,omitempty" doc:"the last two, newest first"`
-	Next      time.Time         `json:"next_checkup,omitzero"`
-	Forbidden string            `json:"forbidden,omitempty" doc:"why there is no checkup now"`
+	Around    Pass                `json:"around,omitzero" doc:"the last look at files, links and guises"`
+	Unread    []checks.UnreadFile `json:"unread,omitempty" doc:"the first 20 attachments that were not read, or only in part"`
+	Unreads   int                 `json:"unread_count,omitempty" doc:"all of them"`
+	Browser   Pass                `json:"browser,omitzero"`
+	Checkups  []vulnscan.Result   `json:"checkups,omitempty" doc:"the last two, newest first"`
+	Next      time.Time           `json:"next_checkup,omitzero"`
+	Forbidden string              `json:"forbidden,omitempty" doc:"why there is no checkup now"`
 }
 
 // Pass is a look that is not part of every round.

@@ -27,12 +27,14 @@ import (
 	"fengsui/node/feature/scanpermit"
 	"fengsui/node/feature/website/fetch"
 	"fengsui/node/infra/sandbox"
+	"fengsui/node/infra/textextract"
 	"fengsui/node/site/policy"
 	"fengsui/node/storage/lwwstore/lwwstoretest"
 )
 
 func TestMain(m *testing.M) {
 	sandbox.Enter()
+	textextract.Enter()
 	os.Exit(m.Run())
 }
 

@@ -1,7 +1,6 @@
 package checks
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"hash/crc32"
@@ -12,7 +11,6 @@ import (
 	"strings"
 
 	"fengsui/analyze/webpage"
-	"fengsui/node/feature/website/fetch"
 	"fengsui/node/infra/textextract"
 )
 
@@ -82,6 +80,9 @@ type Surroundings struct {
 	Banners map[string]Banner `json:"banners,omitempty"`
 	Read    []uint32          `json:"read,omitempty"` // links that were followed, longest ago first
 	Bad     []string          `json:"bad,omitempty"`  // … and are followed each time, until they are mended
+
+	Attachments []Attachment `json:"attachments,omitempty"`
+	Overflow    string       `json:"overflow,omitempty"` // a page whose attachments found no room
 }
 
 // own returns the addresses that a page has on its own server.
@@ -138,11 +139,24 @@ func within(u *url.URL, signs []webpage.Sign) []webpage.Sign {
 	return signs
 }
 
-// Links follows a few of a page's links, new ones first, and returns the sure signs of those pages and of the tables attached to them.
+// Links follows a few of a page's links, new ones first, and returns the sure signs of those pages. It notes the attachments of all, for Attachments.
 func (l Looker) Links(ctx context.Context, p *webpage.Page, known *Surroundings) (signs []webpage.Sign) {
 	const atOnce, remembered = 8, 500
 	key := func(u *url.URL) uint32 { return crc32.ChecksumIEEE([]byte(u.RequestURI())) }
-	links := slices.DeleteFunc(own(p, webpage.Link, remembered), func(u *url.URL) bool { return slices.Contains(known.Bad, u.String()) || !readable(u) })
+	links, pages := own(p, webpage.Link, remembered), map[string]bool{l.Client.Site.String(): true}
+	for _, u := range links {
+		pages[u.String()] = true
+	}
+	for _, bad := range known.Bad {
+		pages[bad] = true
+	}
+	if known.forget(func(a Attachment) bool { return !pages[a.Page] && a.Unread != errWaiting.Error() }); len(known.Attachments) < attachmentsMax {
+		known.Overflow = ""
+	}
+	l.discover(l.Client.Site.String(), p, known)
+	links = slices.DeleteFunc(links, func(u *url.URL) bool {
+		return slices.Contains(known.Bad, u.String()) || !readable(u) || textextract.IsDocumentName(u.Path)
+	})
 	slices.SortStableFunc(links, func(a, b *url.URL) int { return slices.Index(known.Read, key(a)) - slices.Index(known.Read, key(b)) })
 	links = links[:min(len(links), atOnce)]
 	for _, bad := range known.Bad {
@@ -153,7 +167,7 @@ func (l Looker) Links(ctx context.Context, p *webpage.Page, known *Surroundings)
 	known.Bad = nil
 	for _, u := range links {
 		known.Read = append(slices.DeleteFunc(known.Read[max(0, len(known.Read)-remembered):], func(k uint32) bool { return k == key(u) }), key(u))
-		found := slices.DeleteFunc(l.linked(ctx, u), func(s webpage.Sign) bool { return s.Weight < webpage.Sure })
+		found := slices.DeleteFunc(l.linked(ctx, u, known), func(s webpage.Sign) bool { return s.Weight < webpage.Sure })
 		if signs = append(signs, within(u, found)...); len(found) > 0 && len(known.Bad) < atOnce {
 			known.Bad = append(known.Bad, u.String())
 		}
@@ -161,41 +175,24 @@ func (l Looker) Links(ctx context.Context, p *webpage.Page, known *Surroundings)
 	return signs
 }
 
-func isTable(u *url.URL) bool {
-	return slices.Contains([]string{".xlsx", ".csv"}, strings.ToLower(path.Ext(u.Path)))
-}
-
-// readable leaves out downloads, and links that may do something.
+// readable leaves out programs, sound and video, and links that may do something.
 func readable(u *url.URL) bool {
-	return !webpage.Acts(u) && !webpage.IsProgram(u.Path) && !slices.Contains(strings.Fields(".pdf .ofd .doc .docx .wps .xls .zip .rar .mp4 .jpg .png"), strings.ToLower(path.Ext(u.Path)))
+	return !webpage.Acts(u) && !webpage.IsProgram(u.Path) && !slices.Contains(strings.Fields(".mp4 .mp3 .flv .avi .wmv .mov"), strings.ToLower(path.Ext(u.Path)))
 }
 
-// beginning takes about as much text as a page may have.
-type beginning []byte
-
-func (b *beginning) Write(text []byte) (int, error) {
-	if len(*b) > fetch.BodyMax {
-		return 0, fetch.ErrTooLarge
-	}
-	*b = append(*b, text...)
-	return len(text), nil
-}
-
-func (l Looker) linked(ctx context.Context, u *url.URL) []webpage.Sign {
-	const tablesMax = 3
+// linked judges a page and notes its attachments. What turns out to be a file is an attachment itself.
+func (l Looker) linked(ctx context.Context, u *url.URL, known *Surroundings) []webpage.Sign {
 	a := l.Client.Get(ctx, u, nil)
-	if isTable(u) {
-		var text beginning
-		_ = textextract.Extract(ctx, &text, bytes.NewReader(a.Body)) // what could be read is judged
-		return leak(u, text)
+	if a.Status/100 == 2 && (!isPage(a) || a.Err != nil) {
+		known.attachment(u.String(), u.String())
+		return nil
 	}
-	if !a.OK() || !strings.HasPrefix(a.Header.Get("Content-Type"), "text/") {
+	if !a.OK() {
 		return nil
 	}
 	v := l.Read(ctx, a)
-	tables := slices.DeleteFunc(own(v.Page, webpage.Link, len(v.Page.Refs)), func(u *url.URL) bool { return !isTable(u) })
-	for _, table := range tables[:min(len(tables), tablesMax)] {
-		v.Signs = append(v.Signs, l.linked(ctx, table)...)
+	if v.Outline != nil {
+		l.discover(u.String(), v.Page, known)
 	}
 	return v.Signs
 }

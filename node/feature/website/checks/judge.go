@@ -8,6 +8,7 @@ import (
 	"fengsui/analyze/personal"
 	"fengsui/analyze/webpage"
 	"fengsui/node/feature/website/browser"
+	"fengsui/node/infra/textextract"
 )
 
 // Judgement is what can be said of a URL at first sight.
@@ -26,7 +27,13 @@ func (l Looker) Judge(ctx context.Context) Judgement {
 	a := l.Get(ctx)
 	v := l.Read(ctx, a)
 	j := Judgement{URL: webpage.Clip(a.URL.String()), Title: v.Page.Title, Verdict: "clean"}
-	if a.Address.IsValid() {
+	if a.Status/100 == 2 && !isPage(a) && !textextract.IsText(a.Body) && !textextract.IsMedia(a.Body) {
+		var file Attachment
+		l.readAttachment(ctx, &file, l.getFile(ctx, a.URL))
+		if v.Signs, j.Partial = slices.DeleteFunc(v.Signs, func(s webpage.Sign) bool { return s.Kind == webpage.Leak }), file.Unread; file.Holds != "" {
+			v.Signs = append(v.Signs, leakSign(a.URL, file.Holds))
+		}
+	} else if a.Address.IsValid() {
 		v.Signs = slices.Concat(v.Signs, l.Cloaked(ctx, v).Signs, l.Files(ctx, v.Page, &Surroundings{}))
 		rendered, err := l.Render(ctx)
 		if err != nil {
@@ -41,7 +48,7 @@ func (l Looker) Judge(ctx context.Context) Judgement {
 		j.Verdict = "harmful"
 	case len(j.Signs) > 0 && j.Signs[0].Weight == webpage.Odd:
 		j.Verdict = "suspicious"
-	case !a.OK() || j.Partial != "":
+	case !a.OK() || ctx.Err() != nil || j.Partial != "":
 		j.Verdict = "unknown"
 	}
 	j.Signs = append(j.Signs, Reach(a, time.Now())...)

@@ -11,6 +11,7 @@ import (
 	"fengsui/analyze/webpage"
 	"fengsui/node/feature/website/browser"
 	"fengsui/node/feature/website/fetch"
+	"fengsui/node/infra/textextract"
 )
 
 // Looker looks at the website of its client.
@@ -71,7 +72,7 @@ func (l Looker) signs(p *webpage.Page) []webpage.Sign {
 }
 
 func (v *View) parse(source string, parse func(*url.URL, string) (*webpage.Page, error)) {
-	v.Source, v.Signs = source, append(v.Signs, leak(v.Page.URL, personal.Plain([]byte(source)))...)
+	v.Source, v.Signs = source, append(v.Signs, leak(v.Page.URL, textextract.Plain([]byte(source)))...)
 	page, err := parse(v.Page.URL, source)
 	if err != nil {
 		v.Signs = append(v.Signs, webpage.NewSign(webpage.Defaced, webpage.Sure, "the page is built so that it cannot be read", "页面结构异常，无法解析", err.Error()))
@@ -85,7 +86,11 @@ func leak(at *url.URL, text []byte) []webpage.Sign {
 	if !found.Serious() {
 		return nil
 	}
-	return []webpage.Sign{webpage.NewSign(webpage.Leak, webpage.Sure, "numbers of people lie open", "个人信息未脱敏", at.RequestURI()+" ("+found.String()+")")}
+	return []webpage.Sign{leakSign(at, found.String())}
+}
+
+func leakSign(at *url.URL, holds string) webpage.Sign {
+	return webpage.NewSign(webpage.Leak, webpage.Sure, "numbers of people lie open", "个人信息未脱敏", at.RequestURI()+" ("+holds+")")
 }
 
 // Render opens the page in the browser. With an error, the view has what the page did until then.

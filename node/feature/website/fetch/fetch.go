@@ -46,6 +46,8 @@ type Client struct {
 	Site   *url.URL
 	Inside bool
 	At     []netip.Addr // where the website's name leads; none: it is resolved
+
+	BodyMax int // of an answer, if not the usual
 }
 
 // Request is a GET unless it says otherwise.
@@ -139,7 +141,7 @@ func (c Client) ask(ctx context.Context, r Request, jar http.CookieJar, a *Answe
 	conn, err := c.connect(ctx, r, a)
 	if err == nil {
 		defer conn.Close()
-		err = exchange(ctx, conn, r, jar, a)
+		err = exchange(ctx, conn, r, jar, cmp.Or(c.BodyMax, BodyMax), a)
 	}
 	if a.Err = err; err != nil && ctx.Err() != nil {
 		a.Err = context.Cause(ctx)
@@ -223,7 +225,7 @@ func (c Client) verify(host string, chain []*x509.Certificate) *Certificate {
 }
 
 // exchange speaks HTTP over a connection that the guard has let through, and can make no other.
-func exchange(ctx context.Context, conn net.Conn, r Request, jar http.CookieJar, a *Answer) error {
+func exchange(ctx context.Context, conn net.Conn, r Request, jar http.CookieJar, most int, a *Answer) error {
 	request, err := http.NewRequestWithContext(ctx, r.Method, r.URL.String(), bytes.NewReader(r.Body))
 	if err != nil {
 		return err
@@ -239,7 +241,7 @@ func exchange(ctx context.Context, conn net.Conn, r Request, jar http.CookieJar,
 	defer response.Body.Close()
 	defer timed(&a.Phases.Transfer)()
 	a.Status, a.Header = response.StatusCode, response.Header
-	if a.Body, err = io.ReadAll(io.LimitReader(response.Body, BodyMax+1)); len(a.Body) > BodyMax {
+	if a.Body, err = io.ReadAll(io.LimitReader(response.Body, int64(most)+1)); len(a.Body) > most {
 		return ErrTooLarge
 	}
 	return err

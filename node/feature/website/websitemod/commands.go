@@ -123,6 +123,9 @@ func websiteListCommand() command.Command {
 				for _, kind := range r.Troubles {
 					troubles = append(troubles, e.T(string(kind)))
 				}
+				if r.Unread > 0 {
+					troubles = append(troubles, e.Sprintf("(%d unread)", r.Unread))
+				}
 				return []any{r.ID, string(r.Owner), command.Word(r.Reach), availability(r), strings.Join(troubles, " "), r.URL}
 			})
 		},
@@ -190,6 +193,12 @@ func vantageLines(e command.Env, v website.ProbeSite) (lines []any) {
 		signs = append(signs, f.Sign)
 	}
 	lines = append(lines, signLines(e, webpage.Gravest(signs, len(signs)))...)
+	for _, file := range s.Unread {
+		add("unread", "%s: %s", file.URL, e.Message(file.Why))
+	}
+	if more := s.Unreads - len(s.Unread); more > 0 {
+		add("unread", "%d more attachments", more)
+	}
 	for _, episode := range s.Episodes {
 		if episode.Evidence != "" {
 			add("evidence", "%s %s (%s, %s)", v.Site, episode.Evidence, command.Word(episode.Kind), command.When(episode.Since))

@@ -90,7 +90,8 @@ const columns = computed(() => [
           <Fires :severity="r.level" />
           <b>{{ listOf(r.troubles.map((k) => t(`websites.kind.${k}`))) }}</b>
         </span>
-        <span v-else class="second">{{ r.took_ns ? t('websites.sound') : '—' }}</span>
+        <span v-else-if="!r.unread" class="second">{{ r.took_ns ? t('websites.sound') : '—' }}</span>
+        <p v-if="r.unread" class="warn">{{ t('websites.unread_count', { n: r.unread }) }}</p>
       </td>
       <td>
         <span :class="tone[r.reach]">{{ t(`websites.reach.${r.reach}`) }}</span>

@@ -42,7 +42,24 @@ const phases = ['dns', 'connect', 'tls', 'wait', 'transfer'] as const
           <span v-if="sighting.browser?.error" class="warn">{{ told(sighting.browser.error) }}</span>
           {{ sighting.browser ? clock(sighting.browser.at) : '—' }}
         </dd>
+        <template v-if="sighting.unread?.length">
+          <dt>{{ t('websites.unread') }}</dt>
+          <dd>
+            <p v-for="(file, i) in sighting.unread" :key="i" class="file">
+              {{ file.url }} <span class="warn">{{ told(file.why) }}</span>
+            </p>
+            <p v-if="(sighting.unread_count ?? 0) > sighting.unread.length" class="note">
+              {{ t('websites.unread_more', { n: (sighting.unread_count ?? 0) - sighting.unread.length }) }}
+            </p>
+          </dd>
+        </template>
       </dl>
     </template>
   </Topic>
 </template>
+
+<style scoped>
+.file {
+  overflow-wrap: anywhere;
+}
+</style>

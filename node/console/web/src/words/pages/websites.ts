@@ -25,6 +25,9 @@ export default {
     until: ['证书到期', 'Certificate ends'],
     reached: ['{n}/{of} 个监测点可达', 'from {n} of {of}'],
     sound: ['未见异常', 'Nothing found'],
+    unread: ['未完整读取的附件', 'Unread attachments'],
+    unread_count: ['{n} 个附件未完整读取', '{n} attachments not read whole'],
+    unread_more: ['另有 {n} 个', '{n} more'],
     reach: {
       up: ['正常', 'Up'],
       partly: ['部分不通', 'Down for some'],

@@ -1,0 +1,254 @@
+package checks
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/analyze/personal"
+	"fengsui/analyze/webpage"
+	"fengsui/node/feature/website/fetch"
+	"fengsui/node/infra/textextract"
+)
+
+// Bounds of attachments.
+const (
+	attachmentsMax = 500      // of a website that are remembered
+	fileMax        = 16 << 20 // of one, as it is sent
+	filesAtOnce    = 24       // in one pass
+	recheckBytes   = 8 << 20  // in one pass, for those that were read before
+)
+
+// Why an attachment is not read, beside the reasons of textextract.
+var (
+	errWaiting   = errors.New("it waits for its turn")
+	errElsewhere = errors.New("it is on another domain")
+	errFileSize  = errors.New("it is larger than 16 MiB")
+	errTooMany   = errors.New("it has more attachments than are remembered")
+)
+
+// Attachment is a file that a page links to, as it was last read.
+type Attachment struct {
+	URL    string    `json:"url"`
+	Page   string    `json:"page"`
+	Name   string    `json:"name,omitempty"` // by which it is called a document
+	Tried  time.Time `json:"tried,omitzero"`
+	Sum    []byte    `json:"sum,omitempty"`   // of the content that need not be read again
+	Holds  string    `json:"holds,omitempty"` // numbers of people, counted
+	Unread string    `json:"unread,omitempty"`
+}
+
+// UnreadFile is an attachment that was not read, or only in part.
+type UnreadFile struct {
+	URL string `json:"url"`
+	Why string `json:"why"`
+}
+
+// Unread lists the attachments that may hold more than was found.
+func (s *Surroundings) Unread() (list []UnreadFile) {
+	if s.Overflow != "" {
+		list = append(list, UnreadFile{personal.Redact(webpage.Clip(s.Overflow)), errTooMany.Error()})
+	}
+	for _, a := range s.Attachments {
+		if a.Unread != "" {
+			list = append(list, UnreadFile{personal.Redact(webpage.Clip(a.URL)), a.Unread})
+		}
+	}
+	return list
+}
+
+// Waiting tells whether an attachment has not had its turn.
+func (s *Surroundings) Waiting() bool {
+	return slices.ContainsFunc(s.Attachments, func(a Attachment) bool { return a.Unread == errWaiting.Error() })
+}
+
+var (
+	fileName = regexp.MustCompile(`\.[A-Za-z7][A-Za-z0-9]{1,3}\b`)
+	handler  = regexp.MustCompile(`(?i)down|attach|annex|accessor|upload|fujian|export|file|blob`)
+	roster   = regexp.MustCompile(`公示|名单|名册|明细`)
+	offer    = regexp.MustCompile(`附件|下载|名单|名册|明细|清单|台账|[一-龥]表$`)
+)
+
+// documentName returns the ending by which a link is called a document, in its path, its query or its text.
+func documentName(r webpage.Ref) string {
+	if namesPage(r.URL) {
+		return ""
+	}
+	query, _ := url.QueryUnescape(r.URL.RawQuery) // a broken one names nothing
+	for _, ending := range append([]string{path.Ext(r.URL.Path)}, fileName.FindAllString(query+" "+r.Text, 8)...) {
+		if textextract.IsDocumentName(ending) {
+			return ending
+		}
+	}
+	return ""
+}
+
+func namesPage(u *url.URL) bool {
+	return u.RawQuery == "" && (slices.Contains([]string{".html", ".htm", ".shtml"}, path.Ext(u.Path)) || strings.HasSuffix(u.Path, "/"))
+}
+
+// mayBeFile tells the links that are worth a request. What they are, only their content says.
+func mayBeFile(r webpage.Ref) bool {
+	return documentName(r) != "" || !namesPage(r.URL) && (handler.MatchString(r.URL.RequestURI()) || offer.MatchString(r.Text))
+}
+
+// discover notes the attachments of a page, and forgets those that it has no more. One that leaks stays until the server stops serving it.
+func (l Looker) discover(address string, p *webpage.Page, known *Surroundings) {
+	linked, lists := map[string]bool{}, address != l.Client.Site.String() && roster.MatchString(p.Title)
+	for _, r := range p.Refs {
+		at, own := r.URL.String(), webpage.SameOwner(l.Client.Site, r.URL)
+		offered := (r.Use == webpage.Link || r.Use == webpage.Frame) && mayBeFile(r) && (own || documentName(r) != "")
+		scan := r.Use == webpage.Image && own && (lists || roster.MatchString(r.Text)) // OCR of every photograph of the news would cost too much
+		if !offered && !scan || len(at) >= 1000 || linked[at] || !readable(r.URL) || !strings.HasPrefix(r.URL.Scheme, "http") {
+			continue
+		}
+		linked[at] = true
+		if a := known.attachment(at, address); a != nil && a.Tried.IsZero() {
+			if a.Name = documentName(r); !own {
+				a.Unread = errElsewhere.Error()
+			}
+		}
+	}
+	known.forget(func(a Attachment) bool { return a.Page == address && a.URL != address && !linked[a.URL] })
+}
+
+func (s *Surroundings) forget(gone func(Attachment) bool) {
+	s.Attachments = slices.DeleteFunc(s.Attachments, func(a Attachment) bool { return a.Holds == "" && gone(a) })
+}
+
+// attachment finds or adds one. Where there is no room, one that was read and held nothing gives way; without such a one it returns nil.
+func (s *Surroundings) attachment(address, page string) *Attachment {
+	if i := slices.IndexFunc(s.Attachments, func(a Attachment) bool { return a.URL == address }); i >= 0 {
+		return &s.Attachments[i]
+	}
+	if len(s.Attachments) >= attachmentsMax {
+		i := slices.IndexFunc(s.Attachments, func(a Attachment) bool { return a.Holds == "" && a.Unread == "" })
+		if i < 0 {
+			s.Overflow = page
+			return nil
+		}
+		s.Attachments = slices.Delete(s.Attachments, i, i+1)
+	}
+	s.Attachments = append(s.Attachments, Attachment{URL: address, Page: page, Unread: errWaiting.Error()})
+	return &s.Attachments[len(s.Attachments)-1]
+}
+
+// Attachments reads those that Links has found, new ones first, and returns the signs of all that are known to leak.
+func (l Looker) Attachments(ctx context.Context, known *Surroundings) (signs []webpage.Sign) {
+	var order []*Attachment
+	for i := range known.Attachments {
+		if known.Attachments[i].Unread != errElsewhere.Error() {
+			order = append(order, &known.Attachments[i])
+		}
+	}
+	turn := func(a *Attachment) int64 { // a leak that was mended should close soon
+		if a.Holds != "" {
+			return a.Tried.Add(-24 * time.Hour).UnixMilli()
+		}
+		return a.Tried.UnixMilli()
+	}
+	slices.SortStableFunc(order, func(a, b *Attachment) int { return cmp.Compare(turn(a), turn(b)) })
+	again := 0
+	for _, a := range order[:min(len(order), filesAtOnce)] {
+		u, err := url.Parse(a.URL)
+		if err != nil || ctx.Err() != nil || again > recheckBytes && a.Holds == "" {
+			continue
+		}
+		answer := l.getFile(ctx, u)
+		if !a.Tried.IsZero() {
+			again += len(answer.Body)
+		}
+		l.readAttachment(ctx, a, answer)
+	}
+	for _, a := range known.Attachments {
+		if u, err := url.Parse(a.URL); err == nil && a.Holds != "" {
+			signs = append(signs, leakSign(u, a.Holds))
+		}
+	}
+	return signs
+}
+
+func (l Looker) getFile(ctx context.Context, u *url.URL) *fetch.Answer {
+	l.Client.BodyMax = fileMax
+	return l.Client.Get(ctx, u, http.Header{"Referer": {l.Client.Site.String()}}) // handlers refuse links from elsewhere
+}
+
+// readAttachment changes nothing if ctx ends meanwhile. What was found stays while the file cannot be fetched.
+func (l Looker) readAttachment(ctx context.Context, a *Attachment, answer *fetch.Answer) {
+	now, sum := *a, sha256.Sum256(answer.Body)
+	var err error
+	switch {
+	case answer.Status == http.StatusNotFound || answer.Status == http.StatusGone:
+		now.Sum, now.Holds, now.Unread = nil, "", ""
+	case answer.Status/100 != 2 && answer.Err == nil:
+		now.Sum, now.Holds, err = nil, "", fmt.Errorf("the server answers with status %d", answer.Status)
+		if answer.Status/100 == 5 || answer.Status == http.StatusTooManyRequests {
+			now.Holds = a.Holds
+		}
+	case answer.Status/100 != 2:
+		now.Sum, err = nil, fetchError(answer.Err)
+	case answer.Err == nil && bytes.Equal(a.Sum, sum[:]):
+	default:
+		now.Holds, err = l.readFile(ctx, a.Name, answer)
+		if now.Sum, now.Unread = sum[:], ""; answer.Err != nil || errors.Is(err, textextract.ErrNoTool) {
+			now.Sum, now.Holds = nil, cmp.Or(now.Holds, a.Holds)
+		}
+	}
+	if err != nil {
+		now.Unread = personal.Redact(webpage.Clip(err.Error()))
+	}
+	if now.Tried = time.Now(); ctx.Err() == nil {
+		*a = now
+	}
+}
+
+func fetchError(err error) error {
+	if errors.Is(err, fetch.ErrTooLarge) {
+		return errFileSize
+	}
+	return fmt.Errorf("its download fails: %w", err)
+}
+
+var errPageInstead = errors.New("the server answers with a page, such as a login, instead of the file")
+
+// readFile counts the numbers of people in as much of a file as has come.
+func (l Looker) readFile(ctx context.Context, name string, answer *fetch.Answer) (holds string, err error) {
+	if textextract.IsMedia(answer.Body) {
+		return "", nil
+	}
+	if !l.Parsers.acquireReader(ctx) {
+		return "", ctx.Err()
+	}
+	defer l.Parsers.releaseReader()
+	var numbers personal.Counter
+	// Whatever else is offered for download counts as a document, so that content which nothing reads is reported.
+	err = textextract.Extract(ctx, &numbers, "attachment.doc", bytes.NewReader(answer.Body), textextract.Limits{Unpacked: 128 << 20, Time: 2 * time.Minute})
+	if tally := numbers.Tally(); tally.Serious() {
+		holds = tally.String()
+	}
+	switch {
+	case answer.Err != nil:
+		err = fetchError(answer.Err)
+	case err == nil && holds == "" && name != "" && isPage(answer) && strings.Contains(answer.Header.Get("Content-Type"), "html"):
+		err = errPageInstead
+	}
+	return holds, err
+}
+
+// isPage tells what a browser shows from what it saves.
+func isPage(a *fetch.Answer) bool {
+	if strings.HasPrefix(strings.ToLower(a.Header.Get("Content-Disposition")), "attachment") {
+		return false
+	}
+	return textextract.IsPage(a.Body) || strings.HasPrefix(a.Header.Get("Content-Type"), "text/html") && textextract.IsText(a.Body)
+}
