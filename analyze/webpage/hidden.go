@@ -18,7 +18,7 @@ func isFamiliar(u *url.URL) bool {
 // isOrdinary tells a hidden link that honest pages have. It matters only when it is new.
 func (r Ref) isOrdinary() bool {
 	body := slices.ContainsFunc(ordinaryWords().Bodies, func(ending string) bool { return strings.HasSuffix(r.Text, ending) })
-	return isFamiliar(r.URL) || isFolded(r.Hidden) && (r.folded || body)
+	return isFamiliar(r.URL) || isFolded(r.Hidden) && (r.folded || body) && !containsAny(strings.ToLower(r.Text), ordinaryWords().Adverts...)
 }
 
 // isFolded tells the ways in which pages put away what a click brings back. Nothing that is meant to be seen has tiny letters, or those of its background.
@@ -36,6 +36,30 @@ func isWidget(n *html.Node) bool {
 		n = n.Parent
 	}
 	return false
+}
+
+// isDropdown tells a list that follows a short label in a box of their own.
+func isDropdown(n *html.Node) bool {
+	const labelMax = 36 // bytes
+	if n.Parent == nil || n.Parent.DataAtom == atom.Body {
+		return false
+	}
+	list := n
+	for c := range n.ChildNodes() {
+		if list.DataAtom == atom.Div && c.Type == html.ElementNode {
+			list = c
+		}
+	}
+	if list.DataAtom != atom.Ul && list.DataAtom != atom.Ol && list.DataAtom != atom.Dd {
+		return false
+	}
+	label, siblings := "", 0
+	for c := n.PrevSibling; c != nil && siblings < 8; c, siblings = c.PrevSibling, siblings+1 {
+		if label += textOf(c); c.Type == html.TextNode {
+			label += Clip(squeeze(c.Data))
+		}
+	}
+	return siblings < 8 && label != "" && len(label) <= labelMax
 }
 
 // block is a hidden element, and the references from first to last that it holds.

@@ -226,7 +226,7 @@ func (r *reader) element(n *html.Node, in place) {
 // endBlock notes a hidden element whose references begin at first.
 func (r *reader) endBlock(n *html.Node, first int) {
 	if first < len(r.Refs) {
-		r.blocks = append(r.blocks, block{attr(n, "id"), isWidget(n), first, len(r.Refs)})
+		r.blocks = append(r.blocks, block{attr(n, "id"), isWidget(n) || isDropdown(n), first, len(r.Refs)})
 	}
 }
 

@@ -19,6 +19,7 @@ type ordinary struct {
 	Taunts   []string `json:"taunts"`
 	Familiar []string `json:"familiar"`
 	Widgets  []string `json:"widgets"`
+	Adverts  []string `json:"adverts"`
 	Bodies   []string `json:"bodies"`
 }
 

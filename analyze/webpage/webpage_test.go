@@ -89,8 +89,10 @@ func TestAtFirstSightOnlySureSignsCount(t *testing.T) {
 }
 
 func TestHiddenLinksAtFirstSight(t *testing.T) {
-	const link = `<a href="http://www.tank.example/">不锈钢水箱厂家</a>`
+	const link = `<a href="http://www.tank.example/">宏达水箱</a>`
 	for more, want := range map[string]Kind{
+		`<div><b>媒体网站</b><ul style="display:none"><li>` + link:                                                                    "",
+		`<div><b>友情链接</b><ul style="display:none"><li><a href="//a.example">水箱厂家</a>`:                                             HiddenLink,
 		`<div style="position:absolute;left:-9999px">` + link:                                                                     HiddenLink,
 		`<div class=links style="display:none">` + link:                                                                           HiddenLink,
 		`<div class=share style="font-size:0"><p style="font-size:1px">` + link:                                                   HiddenLink,

@@ -82,11 +82,21 @@ func TestAttachmentsAreReadByTheirContent(t *testing.T) {
 		{"/", "/module/download?fileId=8812", "查看", octets, roster(t, "xlsx")},
 		{"/", "/s/8812", "查看", "text/html", roster(t, "docx")},
 		{"/open", "/index.php?action=download&id=3", "点击", octets, zipOf(t, 0, roster(t, "docx"))},
+		{"/open", "/r/77ab", "此处", octets, roster(t, "xlsx")},
 		{"/open", "/s/8812", "附件1", "image/png", roster(t, "xlsx")},
 		{"/open", "/upload/P020261225.xls", "1", "application/vnd.ms-excel", string(xls)},
 		{"/", "/upload/P020261225.7z", "1", octets, string(doc)},
 	} {
 		leakIsFoundAndClosed(t, c[0], c[1], c[2], c[3], c[4])
+	}
+}
+
+func TestFilesOfViewersAndScripts(t *testing.T) {
+	for _, page := range []string{`<iframe src="/pdfjs/viewer.html?file=%2Fu%2F3.xlsx"></iframe>`, `<script>document.write('<a href="./u/3.xlsx">a</a>')</script>`} {
+		p := newPortal(t)
+		p.show("/open", home(page))
+		p.show("/u/3.xlsx", roster(t, "xlsx"))
+		watching(t, Entry{URL: p.url}).expect(page, "leak", (*post).around)
 	}
 }
 

@@ -94,8 +94,13 @@ func formatOf(head []byte) format {
 	case begins(head, "MZ", "\x7fELF", "RIFF", "ID3", "OggS", "FLV", "fLaC", "\x1a\x45\xdf\xa3", "\x30\x26\xb2\x75", "wOF", "OTTO", "ttcf", "\x00\x01\x00\x00", "\x00\x00\x01\x00"),
 		begins(from(head, 4), "ftyp"):
 		return noDocument
+	case begins(head, "\xff\xfb", "\xff\xf3", "\xff\xf1", "\x00\x00\x01\xba", ".RMF", "CWS", "#!AMR", "AC10", "II\xbc", "PACK\x00"), // also CAD, Office's second copy of a photo, git
+		begins(head, "G") && begins(from(head, 188), "G") && begins(from(head, 376), "G"):
+		return noDocument
 	case isUTF16(head):
 		return utf16Text
+	case isRandom(head):
+		return unsupported
 	}
 	return unknown
 }
@@ -128,6 +133,17 @@ func isBinary(head []byte) bool {
 		}
 	}
 	return bytes.IndexByte(head, 0) >= 0 || controls*32 > len(head)
+}
+
+// isRandom tells what is packed or encrypted in a way that we do not know, such as a later volume of an archive. Anything may be in it.
+func isRandom(head []byte) bool {
+	var counts [256]int
+	pairs := 0 // of equal bytes: one in 256, if they are random
+	for _, c := range head {
+		pairs += counts[c]
+		counts[c]++
+	}
+	return len(head) >= 512 && pairs*200 < len(head)*(len(head)-1)/2
 }
 
 // isUTF16 knows little-endian text without a byte order mark: nearly all of it is ASCII, Chinese or wide punctuation.

@@ -40,7 +40,7 @@ func pageText(words []word) (text string, misread int) {
 					out = out[:len(out)-1]
 				}
 			}
-			if out = append(out, w.text...); resemblesIdentity(w.text) && !isNumber(w.text) {
+			if out = append(out, w.text...); resemblesIdentity(w.text) && !isNumber(leadingDigits(w.text)) {
 				misread++
 			}
 		}
@@ -53,7 +53,7 @@ func pageText(words []word) (text string, misread int) {
 
 // resemblesIdentity is true of about 18 digits with a birthday in its place.
 func resemblesIdentity(s string) bool {
-	if len(s) < 17 || len(s) > 19 || leadingDigits(s) != s {
+	if len(s) < 17 || len(s) > 19 || len(leadingDigits(s)) < 14 {
 		return false
 	}
 	return s[6:10] >= "1900" && s[6:10] < "2040" && s[10:12] >= "01" && s[10:12] <= "12" && s[12:14] >= "01" && s[12:14] <= "31"
@@ -194,7 +194,7 @@ func joinCentred(lines [][]*word, wraps []wrap) {
 			if w.text == "" || isASCII(w.text[0]) || taken[w] {
 				continue
 			}
-			if next, at := below(lines, w, i); at == i+2 && next.text != "" && !taken[next] && next.top-w.bottom < 0.6*w.height() {
+			if next, at := below(lines, w, i); at == i+2 && next.text != "" && !taken[next] && next.top-w.bottom < 0.8*w.height() {
 				whole := *w
 				whole.text, w.text, next.text = w.text+next.text, "", ""
 				joined[i+1] = append(joined[i+1], &whole)

@@ -104,7 +104,7 @@ func recognise(ctx context.Context, page scanpage.Page) (reading, error) {
 		}
 		line := strings.Join(f[1:5], " ")
 		if last := len(words) - 1; line == lastLine && (len(page.Lines) > 0 || w.left-words[last].right < 0.4*max(w.height(), words[last].height())) {
-			if w.left-words[last].right > 0.6*max(w.height(), words[last].height()) {
+			if w.left-words[last].right > 0.6*max(w.height(), words[last].height()) || len(page.Lines) > 0 && page.Lines[lineAt(page.Lines, w)].Cell {
 				w.text = " " + w.text
 			}
 			words[last] = word{words[last].text + w.text, words[last].left, min(w.top, words[last].top), w.right, max(w.bottom, words[last].bottom)}
@@ -123,6 +123,10 @@ func recognise(ctx context.Context, page scanpage.Page) (reading, error) {
 	return r, err
 }
 
+func lineAt(lines []scanpage.Line, w word) int {
+	return min(len(lines)-1, sort.Search(len(lines), func(i int) bool { return float64(lines[i].Shown.Max.Y) >= w.middle() }))
+}
+
 // putBack moves words from the column of lines that tesseract was shown to their places on the page. A line that it has skipped becomes a question mark, so
 // that the other cells of the row stay under their headings.
 func putBack(words []word, lines []scanpage.Line) (placed []word) {
@@ -131,9 +135,11 @@ func putBack(words []word, lines []scanpage.Line) (placed []word) {
 		return word{text, float64(r.Min.X), float64(r.Min.Y), float64(r.Max.X), float64(r.Max.Y)}
 	}
 	for _, w := range words {
-		i := min(len(lines)-1, sort.Search(len(lines), func(i int) bool { return float64(lines[i].Shown.Max.Y) >= w.middle() }))
+		i := lineAt(lines, w)
 		shown, p := at("", lines[i].Shown), at(w.text, lines[i].Place)
-		if scale := p.height() / shown.height(); w.height()*2 < shown.height() { // several lines that touch
+		if scale := p.height() / shown.height(); lines[i].Cell {
+			p.text = cellText(p.text)
+		} else if w.height()*2 < shown.height() { // several lines that touch
 			p.top, p.bottom = p.top+scale*(w.top-shown.top), p.top+scale*(w.bottom-shown.top)
 		}
 		placed, read[i] = append(placed, p), true
@@ -156,7 +162,7 @@ func mendDigits(text string) string {
 			digits++
 		}
 	}
-	if digits < 4 || digits*5 < utf8.RuneCountInString(text)*4 {
+	if digits < 4 || digits*5 < (utf8.RuneCountInString(text)-strings.Count(text, " "))*4 {
 		return text
 	}
 	if mended := lookalikes.Replace(text); isNumber(mended) || resemblesIdentity(mended) {

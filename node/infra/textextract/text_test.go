@@ -120,6 +120,7 @@ func examples(t testing.TB) []example {
 		{"a table pasted as a picture", `{\rtf1{\pict\emfblip ` + strings.Repeat("01", metafileMin) + `}}`, ErrFormat},
 		{"XLSB", zipped(t, 0, "[Content_Types].xml", "<a/>", "xl/workbook.bin", "\x00"), ErrFormat},
 		{"what a leak guard has encrypted", zipped(t, 0, "名单.xlsx", strings.Repeat("\x02\x9c\x11\xe7", 200)), ErrFormat},
+		{"a later volume of an archive", fixture(t, "office.7z")[2000:], ErrFormat},
 		{"CAB", "MSCF\x00\x00\x00\x00", ErrFormat},
 		{"bomb", zipped(t, 0, "a", strings.Repeat("a", 1<<20)), ErrTooLarge},
 		{"nested", nested, ErrTooLarge},

@@ -153,7 +153,7 @@ func (l Looker) Links(ctx context.Context, p *webpage.Page, known *Surroundings)
 	if known.forget(func(a Attachment) bool { return !pages[a.Page] && a.Unread != errWaiting.Error() }); len(known.Attachments) < attachmentsMax {
 		known.Overflow = ""
 	}
-	l.discover(l.Client.Site.String(), p, known)
+	l.discover(l.Client.Site.String(), p, pages, known)
 	links = slices.DeleteFunc(links, func(u *url.URL) bool {
 		return slices.Contains(known.Bad, u.String()) || !readable(u) || textextract.IsDocumentName(u.Path)
 	})
@@ -167,7 +167,7 @@ func (l Looker) Links(ctx context.Context, p *webpage.Page, known *Surroundings)
 	known.Bad = nil
 	for _, u := range links {
 		known.Read = append(slices.DeleteFunc(known.Read[max(0, len(known.Read)-remembered):], func(k uint32) bool { return k == key(u) }), key(u))
-		found := slices.DeleteFunc(l.linked(ctx, u, known), func(s webpage.Sign) bool { return s.Weight < webpage.Sure })
+		found := slices.DeleteFunc(l.linked(ctx, u, pages, known), func(s webpage.Sign) bool { return s.Weight < webpage.Sure })
 		if signs = append(signs, within(u, found)...); len(found) > 0 && len(known.Bad) < atOnce {
 			known.Bad = append(known.Bad, u.String())
 		}
@@ -181,7 +181,7 @@ func readable(u *url.URL) bool {
 }
 
 // linked judges a page and notes its attachments. What turns out to be a file is an attachment itself.
-func (l Looker) linked(ctx context.Context, u *url.URL, known *Surroundings) []webpage.Sign {
+func (l Looker) linked(ctx context.Context, u *url.URL, front map[string]bool, known *Surroundings) []webpage.Sign {
 	a := l.Client.Get(ctx, u, nil)
 	if a.Status/100 == 2 && (!isPage(a) || a.Err != nil) {
 		known.attachment(u.String(), u.String())
@@ -192,7 +192,7 @@ func (l Looker) linked(ctx context.Context, u *url.URL, known *Surroundings) []w
 	}
 	v := l.Read(ctx, a)
 	if v.Outline != nil {
-		l.discover(u.String(), v.Page, known)
+		l.discover(u.String(), v.Page, front, known)
 	}
 	return v.Signs
 }

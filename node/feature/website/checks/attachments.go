@@ -41,7 +41,8 @@ var (
 type Attachment struct {
 	URL    string    `json:"url"`
 	Page   string    `json:"page"`
-	Name   string    `json:"name,omitempty"` // by which it is called a document
+	Name   string    `json:"name,omitempty"`  // by which it is called a document
+	Guess  bool      `json:"guess,omitempty"` // nothing says so far that it is a file
 	Tried  time.Time `json:"tried,omitzero"`
 	Sum    []byte    `json:"sum,omitempty"`   // of the content that need not be read again
 	Holds  string    `json:"holds,omitempty"` // numbers of people, counted
@@ -60,7 +61,7 @@ func (s *Surroundings) Unread() (list []UnreadFile) {
 		list = append(list, UnreadFile{personal.Redact(webpage.Clip(s.Overflow)), errTooMany.Error()})
 	}
 	for _, a := range s.Attachments {
-		if a.Unread != "" {
+		if a.Unread != "" && !a.Guess {
 			list = append(list, UnreadFile{personal.Redact(webpage.Clip(a.URL)), a.Unread})
 		}
 	}
@@ -102,21 +103,57 @@ func mayBeFile(r webpage.Ref) bool {
 	return documentName(r) != "" || !namesPage(r.URL) && (handler.MatchString(r.URL.RequestURI()) || offer.MatchString(r.Text))
 }
 
+// quotedFile matches the address of a document in a script, which is how several CMSs write their list of attachments.
+var quotedFile = regexp.MustCompile(`(?i)['"]([^'"\s<>|\\+]{1,300}\.(?:docx?|xlsx?|pdf|ofd|wps|et|csv|zip|rar|7z))\\?['"|]`)
+
+// offers returns the references of a page, with the files that its scripts name and that a viewer is given.
+func offers(p *webpage.Page) []webpage.Ref {
+	const perScript = 50
+	refs := slices.Clone(p.Refs)
+	for i, r := range refs {
+		if file := r.URL.Query().Get("file"); strings.Contains(r.URL.Path, "viewer") && file != "" {
+			if to, err := webpage.Resolve(r.URL, file); err == nil {
+				refs[i] = webpage.Ref{Use: webpage.Link, URL: to, Text: ".pdf"}
+			}
+		}
+	}
+	for _, code := range p.Code {
+		for _, match := range quotedFile.FindAllStringSubmatch(code, perScript) {
+			if to, err := webpage.Resolve(p.URL, match[1]); err == nil && len(refs) < len(p.Refs)+attachmentsMax {
+				refs = append(refs, webpage.Ref{Use: webpage.Link, URL: to})
+			}
+		}
+	}
+	return refs
+}
+
 // discover notes the attachments of a page, and forgets those that it has no more. One that leaks stays until the server stops serving it.
-func (l Looker) discover(address string, p *webpage.Page, known *Surroundings) {
-	linked, lists := map[string]bool{}, address != l.Client.Site.String() && roster.MatchString(p.Title)
-	for _, r := range p.Refs {
+// Of a linked page, a few links that do not say what they are and that the front page lacks are noted too, as guesses.
+func (l Looker) discover(address string, p *webpage.Page, front map[string]bool, known *Surroundings) {
+	const guessesMax = 8
+	linked, inner, guesses := map[string]bool{}, address != l.Client.Site.String(), 0
+	lists := inner && roster.MatchString(p.Title)
+	for _, r := range offers(p) {
 		at, own := r.URL.String(), webpage.SameOwner(l.Client.Site, r.URL)
-		offered := (r.Use == webpage.Link || r.Use == webpage.Frame) && mayBeFile(r) && (own || documentName(r) != "")
-		scan := r.Use == webpage.Image && own && (lists || roster.MatchString(r.Text)) // OCR of every photograph of the news would cost too much
-		if !offered && !scan || len(at) >= 1000 || linked[at] || !readable(r.URL) || !strings.HasPrefix(r.URL.Scheme, "http") {
+		if len(at) >= 1000 || at == address || linked[at] || !readable(r.URL) || !strings.HasPrefix(r.URL.Scheme, "http") {
 			continue
 		}
-		linked[at] = true
-		if a := known.attachment(at, address); a != nil && a.Tried.IsZero() {
-			if a.Name = documentName(r); !own {
+		offered := (r.Use == webpage.Link || r.Use == webpage.Frame) && mayBeFile(r) && (own || documentName(r) != "")
+		scan := r.Use == webpage.Image && own && (lists || roster.MatchString(r.Text)) // OCR of every photograph of the news would cost too much
+		guess := !offered && !scan
+		if guess && (r.Use != webpage.Link || !inner || r.URL.Host != p.URL.Host || namesPage(r.URL) || front[at] || guesses == guessesMax) {
+			continue
+		}
+		if linked[at] = true; guess {
+			guesses++
+		}
+		if a := known.attachment(at, address); a != nil && a.Tried.IsZero() && (!guess || a.Page == address) {
+			if a.Name, a.Guess = documentName(r), guess; !own {
 				a.Unread = errElsewhere.Error()
 			}
+		}
+		if len(linked) > 2*attachmentsMax { // the overflow has been noted
+			break
 		}
 	}
 	known.forget(func(a Attachment) bool { return a.Page == address && a.URL != address && !linked[a.URL] })
@@ -132,7 +169,7 @@ func (s *Surroundings) attachment(address, page string) *Attachment {
 		return &s.Attachments[i]
 	}
 	if len(s.Attachments) >= attachmentsMax {
-		i := slices.IndexFunc(s.Attachments, func(a Attachment) bool { return a.Holds == "" && a.Unread == "" })
+		i := slices.IndexFunc(s.Attachments, func(a Attachment) bool { return a.Holds == "" && (a.Unread == "" || a.Guess) })
 		if i < 0 {
 			s.Overflow = page
 			return nil
@@ -147,13 +184,16 @@ func (s *Surroundings) attachment(address, page string) *Attachment {
 func (l Looker) Attachments(ctx context.Context, known *Surroundings) (signs []webpage.Sign) {
 	var order []*Attachment
 	for i := range known.Attachments {
-		if known.Attachments[i].Unread != errElsewhere.Error() {
-			order = append(order, &known.Attachments[i])
+		if a := &known.Attachments[i]; a.Unread != errElsewhere.Error() && (!a.Guess || a.Tried.IsZero()) {
+			order = append(order, a)
 		}
 	}
 	turn := func(a *Attachment) int64 { // a leak that was mended should close soon
 		if a.Holds != "" {
 			return a.Tried.Add(-24 * time.Hour).UnixMilli()
+		}
+		if a.Guess {
+			return 0 // after the files that were never read, before the others
 		}
 		return a.Tried.UnixMilli()
 	}
@@ -187,8 +227,9 @@ func (l Looker) getFile(ctx context.Context, u *url.URL) *fetch.Answer {
 func (l Looker) readAttachment(ctx context.Context, a *Attachment, answer *fetch.Answer) {
 	now, sum := *a, sha256.Sum256(answer.Body)
 	var err error
+	now.Guess = a.Guess && (answer.Status/100 != 2 || isPage(answer))
 	switch {
-	case answer.Status == http.StatusNotFound || answer.Status == http.StatusGone:
+	case now.Guess, answer.Status == http.StatusNotFound || answer.Status == http.StatusGone:
 		now.Sum, now.Holds, now.Unread = nil, "", ""
 	case answer.Status/100 != 2 && answer.Err == nil:
 		now.Sum, now.Holds, err = nil, "", fmt.Errorf("the server answers with status %d", answer.Status)

@@ -1,5 +1,5 @@
 // Package scanpage prepares a scan for OCR. Tesseract reads the rules of a table as characters, and mixes the lines of cells that wrap. So the page is
-// straightened, cut along its rules, and shown as one column with each line of each cell on a line of its own.
+// straightened, cut along its rules, and shown as one column with each cell on a line of its own.
 //
 // Decoders of pictures allocate what a file claims: call it in a confined process.
 package scanpage
@@ -46,6 +46,7 @@ type Page struct {
 // Line is one line of text.
 type Line struct {
 	Shown, Place image.Rectangle // in Image, and on the page
+	Cell         bool            // it is all lines of a cell, with spaces between them
 }
 
 // Each prepares the pages of a picture, turned clockwise by so many quarters.

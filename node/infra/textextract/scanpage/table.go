@@ -116,14 +116,16 @@ func (g grid) mark(runs []run, pitch, step int) {
 	}
 }
 
-// cut is a line of text in an area.
+// cut is what is shown as one line: a line of text, or all lines of a cell.
 type cut struct {
-	image.Rectangle
-	area int32
+	bands  []image.Rectangle
+	area   int32
+	middle int // of the cell; 0 for text outside of one
 }
 
-// fill numbers the area around a pixel, and returns its lines: the bands of rows that have ink.
+// fill numbers the area around a pixel, and returns its text: the bands of rows that have ink.
 func (g grid) fill(start int) (lines []cut) {
+	const cellLinesMax = 5
 	const textMax = 160 // darker than what is left of a rule
 	type row struct{ ink, left, right int }
 	id, top := int32(start+1), start/g.w
@@ -152,56 +154,85 @@ func (g grid) fill(start int) (lines []cut) {
 			}
 		}
 	}
+	var bands []image.Rectangle
 	for i, r := range rows {
 		if r.ink == 0 {
 			continue
 		}
 		band := image.Rect(r.left, top+i, r.right, top+i+1)
-		if n := len(lines); n > 0 && lines[n-1].Max.Y == band.Min.Y {
-			lines[n-1].Rectangle = lines[n-1].Union(band)
+		if n := len(bands); n > 0 && bands[n-1].Max.Y == band.Min.Y {
+			bands[n-1] = bands[n-1].Union(band)
 		} else {
-			lines = append(lines, cut{band, id})
+			bands = append(bands, band)
 		}
 	}
-	return slices.DeleteFunc(lines, func(c cut) bool { return c.Dx() < 2 || c.Dy() < 5 })
+	bands = slices.DeleteFunc(bands, func(b image.Rectangle) bool { return b.Dx() < 2 || b.Dy() < 5 })
+	if n := len(bands); n > 0 && n <= cellLinesMax && top > 0 && top+len(rows) < g.h && !slices.ContainsFunc(bands, func(b image.Rectangle) bool { return b.Dx() > g.w/2 }) {
+		return []cut{{bands, id, top + len(rows)/2}}
+	}
+	for _, b := range bands {
+		lines = append(lines, cut{bands: []image.Rectangle{b}, area: id})
+	}
+	return lines
 }
 
-// column sets the lines one below the other, at the size that OCR reads best. It is nil if they are too many for one picture.
-func (g grid) column(lines []cut) (*image.Gray, []Line) {
-	const bestHeight, margin, sizeMax = 26.0, 14, 32_000
-	heights := make([]int, len(lines))
-	for i, c := range lines {
-		heights[i] = c.Dy()
+// column sets the cuts one below the other, at the size that OCR reads best. It is nil if they are too many for one picture.
+func (g grid) column(cuts []cut) (*image.Gray, []Line) {
+	const bestHeight, margin, sizeMax = 26.0, 16, 32_000
+	heights := make([]int, len(cuts))
+	for i, c := range cuts {
+		heights[i] = c.bands[0].Dy()
 	}
 	slices.Sort(heights)
 	usual := heights[len(heights)/2]
-	scale := min(3, max(1, bestHeight/float64(usual)))
-	lines = slices.DeleteFunc(lines, func(c cut) bool { return c.Dy()*2 < usual }) // specks
-	shown, size := make([]Line, len(lines)), image.Pt(0, margin)
-	for i, c := range lines {
-		padded := c.Inset(-2)
-		at := image.Rect(margin, size.Y, margin+int(scale*float64(padded.Dx())), size.Y+int(scale*float64(padded.Dy())))
-		shown[i], size = Line{at, c.Rectangle}, image.Pt(max(size.X, at.Max.X+margin), at.Max.Y+margin)
-	}
-	if size.Y > sizeMax || size.X*size.Y > pixelsMax {
-		return nil, nil
+	scale, size := min(3, max(1, bestHeight/float64(usual))), image.Pt(0, margin)
+	var lines []Line
+	var texts []*image.Gray
+	for _, c := range cuts {
+		if c.bands = slices.DeleteFunc(c.bands, func(b image.Rectangle) bool { return b.Dy()*2 < usual }); len(c.bands) == 0 { // specks
+			continue
+		}
+		text, place := g.setInLine(c, usual*2/3)
+		shown := image.Rect(margin, size.Y, margin+int(scale*float64(text.Rect.Dx())), size.Y+int(scale*float64(text.Rect.Dy())))
+		lines, texts, size = append(lines, Line{shown, place, c.middle > 0}), append(texts, text), image.Pt(max(size.X, shown.Max.X+margin), shown.Max.Y+margin)
+		if max(size.X, size.Y) > sizeMax || size.X*size.Y > pixelsMax {
+			return nil, nil
+		}
 	}
 	column := white(size.X, size.Y)
-	for i, c := range lines {
-		padded := c.Inset(-2)
-		text := white(padded.Dx(), padded.Dy())
-		for y := max(0, padded.Min.Y); y < min(g.h, padded.Max.Y); y++ {
-			for x := max(0, padded.Min.X); x < min(g.w, padded.Max.X); x++ {
-				if g.area[y*g.w+x] == c.area {
-					text.Pix[(y-padded.Min.Y)*text.Stride+x-padded.Min.X] = g.Pix[y*g.w+x]
-				}
-			}
-		}
-		at := shown[i].Shown
+	for i, text := range texts {
+		at := lines[i].Shown
 		text = resample(text, at.Dx(), at.Dy(), func(x, y float64) (float64, float64) { return x / scale, y / scale })
 		for y := range at.Dy() {
 			copy(column.Pix[column.PixOffset(at.Min.X, at.Min.Y+y):], text.Pix[y*text.Stride:(y+1)*text.Stride])
 		}
 	}
-	return column, shown
+	return column, lines
+}
+
+// setInLine copies the bands of a cut side by side. Its place is one line high and, for a cell, in the middle of its row.
+func (g grid) setInLine(c cut, gap int) (text *image.Gray, place image.Rectangle) {
+	const blur = 2
+	width, height := -gap, 0
+	for _, b := range c.bands {
+		width, height, place = width+gap+b.Dx(), max(height, b.Dy()), place.Union(b)
+	}
+	if c.middle > 0 {
+		place.Min.Y, place.Max.Y = c.middle-gap*3/4, c.middle+gap*3/4+1
+	}
+	text = white(width+2*blur, height+2*blur)
+	left := 0
+	for _, b := range c.bands {
+		padded := b.Inset(-blur)
+		shift, from := image.Pt(left, (height-b.Dy())/2).Sub(padded.Min), padded.Intersect(g.Rect)
+		for y := from.Min.Y; y < from.Max.Y; y++ {
+			for x := from.Min.X; x < from.Max.X; x++ {
+				if g.area[y*g.w+x] == c.area {
+					text.Pix[text.PixOffset(x+shift.X, y+shift.Y)] = g.Pix[y*g.w+x]
+				}
+			}
+		}
+		left += b.Dx() + gap
+	}
+	return text, place
 }
