@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"encoding/gob"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"hash/crc32"
@@ -20,6 +20,7 @@ import (
 	"github.com/nwaples/rardecode/v2"
 	"github.com/richardlehane/mscfb"
 	"github.com/ulikunitz/xz"
+	"golang.org/x/sys/unix"
 
 	"fengsui/node/infra/sandbox"
 	"fengsui/node/infra/textextract/scanpage"
@@ -79,7 +80,7 @@ func inChild(ctx context.Context, job string, data []byte, each func(piece) erro
 	if err != nil {
 		return cmp.Or(context.Cause(ctx), fmt.Errorf("%w: %w", ErrNoTool, err))
 	}
-	answers := gob.NewDecoder(out)
+	answers := json.NewDecoder(out)
 	if answers.Decode(&piece{}) != nil {
 		err = ErrNoTool
 	}
@@ -104,14 +105,14 @@ func Enter() {
 	if len(os.Args) != 3 || os.Args[1] != childWord {
 		return
 	}
-	out := gob.NewEncoder(os.Stdout)
+	out := json.NewEncoder(os.Stdout)
 	send := func(p piece) {
 		if out.Encode(p) != nil {
-			os.Exit(1) // the parent has had enough
+			unix.Exit(1) // the parent has had enough
 		}
 	}
 	if sandbox.Self(sandbox.Limits{Memory: 1 << 30, CPU: time.Minute}) != nil {
-		os.Exit(1)
+		unix.Exit(1)
 	}
 	send(piece{})
 	data, err := io.ReadAll(os.Stdin)
@@ -121,7 +122,7 @@ func Enter() {
 	if err != nil {
 		send(piece{Fault: faultOf(err)})
 	}
-	os.Exit(0)
+	unix.Exit(0)
 }
 
 func serve(job string, data []byte, send func(piece)) (err error) {
@@ -134,7 +135,7 @@ func serve(job string, data []byte, send func(piece)) (err error) {
 		return scanpage.Each(data, turns, func(p scanpage.Page) { send(piece{Page: p}) })
 	}
 	return unpack(data, func(name string, r io.Reader, err error) {
-		p := piece{Name: name}
+		p := piece{Name: decodeName(name)}
 		if err == nil {
 			p.Data, err = readWhole(r)
 		}

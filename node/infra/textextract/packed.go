@@ -20,7 +20,7 @@ import (
 
 const memberCost = 16 << 10 // what an empty member of an archive counts for
 
-// inMember says where in an archive an error is. Windows in China writes names in GBK, and files are often called by somebody's number.
+// inMember says where in an archive an error is. Files are often called by somebody's number.
 func inMember(name string, err error) error {
 	if errors.Is(err, io.ErrUnexpectedEOF) && errors.Unwrap(err) == nil {
 		err = errDamaged
@@ -28,8 +28,13 @@ func inMember(name string, err error) error {
 	if err == nil || name == "" {
 		return err
 	}
+	return fmt.Errorf("in its part %.100q: %w", personal.Redact(decodeName(name)), err)
+}
+
+// decodeName reads the GBK in which Windows in China writes the names in archives.
+func decodeName(name string) string {
 	name, _ = personal.Encoding([]byte(name)).NewDecoder().String(name) // decoders replace what they cannot read
-	return fmt.Errorf("in its part %.100q: %w", personal.Redact(name), err)
+	return name
 }
 
 // member reads one file of an archive, or one that is embedded in a document.

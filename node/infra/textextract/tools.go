@@ -3,11 +3,9 @@ package textextract
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"regexp"
 	"strings"
 	"time"
@@ -55,7 +53,6 @@ func run(ctx context.Context, data []byte, program string, args ...string) ([]by
 	}
 	_, _ = io.Copy(&out, printed) // it ends with the child, whose end tells more
 	err = cmd.Wait()
-	exit, exited := errors.AsType[*exec.ExitError](err)
 	switch said := strings.ToLower(string(complaints.data)); { // their exit codes do not tell
 	case strings.Contains(said, "incorrect password") || strings.Contains(said, "is encrypted"):
 		err = ErrEncrypted
@@ -65,7 +62,7 @@ func run(ctx context.Context, data []byte, program string, args ...string) ([]by
 		err = ErrTooLarge
 	case strings.HasPrefix(said, "confine "):
 		err = fmt.Errorf("%w: %.200s", ErrNoTool, strings.TrimSpace(said))
-	case exited && !exit.Exited():
+	case cmd.ProcessState != nil && !cmd.ProcessState.Exited():
 		err = errExhausted
 	case err != nil, lostContent.MatchString(said):
 		err = errDamaged
