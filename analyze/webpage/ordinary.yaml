@@ -23,7 +23,7 @@ notice: [网站, 站点, 本站, 我站, 本网, 门户, 官网, 官方, 系统,
   will, working, you, your, apache, tengine, ll, re]
 
 # No owner writes these.
-taunts: [黑客, 入侵, 攻陷, 攻破, 拿下, 接管, 控制, 来过, 路过, 留名, 漏洞太, 太差, 垃圾, 哈哈, 呵呵, 嘿嘿, 打倒, 你们, 赎金, 比特币, 付款, 转账, 加群, 加微信, 扫码, 帮你, 替你, qq, telegram, t.me, btc, usdt, hack, h4ck, lol]
+taunts: [黑客, 入侵, 攻陷, 攻破, 拿下, 接管, 控制, 来过, 路过, 留名, 漏洞太, 太差, 垃圾, 哈哈, 呵呵, 嘿嘿, 打倒, 不作为, 腐败, 无能, 活该, 抗议, 还我, 欠薪, 你们, 赎金, 比特币, 付款, 转账, 加群, 加微信, 扫码, 帮你, 替你, qq, telegram, t.me, btc, usdt, hack, h4ck, lol]
 
 # Domains of share buttons, browsers, platforms and makers of servers.
 familiar: [edu.cn, ac.cn, mil.cn, weibo.com, weibo.cn, sina.com.cn, qq.com, douban.com, douyin.com, toutiao.com, kuaishou.com, bilibili.com, zhihu.com, baidu.com, renren.com,

@@ -53,7 +53,7 @@ func pageText(words []word) (text string, misread int) {
 
 // resemblesIdentity is true of about 18 digits with a birthday in its place.
 func resemblesIdentity(s string) bool {
-	if len(s) < 17 || len(s) > 19 || len(leadingDigits(s)) < 14 {
+	if len(s) < 17 || len(s) > 20 || len(leadingDigits(s)) < 14 {
 		return false
 	}
 	return s[6:10] >= "1900" && s[6:10] < "2040" && s[10:12] >= "01" && s[10:12] <= "12" && s[12:14] >= "01" && s[12:14] <= "31"
@@ -86,7 +86,7 @@ func mergeTouching(line []*word) (merged []*word) {
 		if n := len(merged); n > 0 && len(merged[n-1].text) < wordMax {
 			last := merged[n-1]
 			// A whole number may run over the edge of its cell.
-			if gap := (w.left - last.right) / w.height(); gap < 0.15 && gap > -0.4 && !isNumber(last.text) && !isNumber(w.text) {
+			if gap := (w.left - last.right) / w.height(); gap < 0.15 && gap > -0.4 && !isWhole(last.text) && !isNumber(w.text) {
 				last.text, last.right = last.text+w.text, w.right
 				continue
 			}
@@ -95,6 +95,9 @@ func mergeTouching(line []*word) (merged []*word) {
 	}
 	return merged
 }
+
+// isWhole is true of an identity card. Shorter forms are also the beginnings of longer ones.
+func isWhole(text string) bool { return personal.IsIdentity([]byte(text)) }
 
 // wrap is the parts of a number, each below the one before.
 type wrap struct {
@@ -137,7 +140,7 @@ func findWraps(lines [][]*word) (wraps []wrap) {
 				if number, parts = number+more, append(parts, next); len(more) > len(w.text)+1 { // the first line fills the cell
 					break
 				}
-				if isNumber(number) || len(number) == 18 && resemblesIdentity(number) {
+				if isNumber(number) || len(number)%2 == 0 && resemblesIdentity(number) {
 					best = wrap{slices.Clone(parts), i, at, number}
 				}
 				if more != next.text || len(more) < len(trailingDigits(w.text))-1 {

@@ -24,16 +24,18 @@ func cellText(text string) string {
 			out.WriteByte(' ') // Chinese wraps without one, as in the heading 身份/证号
 		}
 		out.WriteString(words[i])
+		last := i // of the longest number that begins here
 		for n, number := 1, trailingDigits(words[i]); number != "" && n < linesMax && i+n < len(words); n++ {
 			more := leadingDigits(words[i+n])
 			if number += more; more != "" && isNumber(number) {
-				out.WriteString(strings.Join(words[i+1:i+n+1], ""))
-				i += n
-				break
-			} else if more != words[i+n] {
+				last = i + n
+			}
+			if more != words[i+n] {
 				break
 			}
 		}
+		out.WriteString(strings.Join(words[i+1:last+1], ""))
+		i = last
 	}
 	return out.String()
 }
@@ -42,18 +44,19 @@ func isASCII(c byte) bool { return c < 0x80 }
 
 func trailingDigits(s string) string { return s[len(strings.TrimRight(s, "0123456789")):] }
 
-// leadingDigits includes the X that ends an identity card.
+// leadingDigits includes the X of an identity card, which a disability card continues.
 func leadingDigits(s string) string {
 	n := len(s) - len(strings.TrimLeft(s, "0123456789"))
 	if n < len(s) && s[n]|0x20 == 'x' {
-		n++
+		n = len(s) - len(strings.TrimLeft(s[n+1:], "0123456789"))
 	}
 	return s[:n]
 }
 
+// isNumber includes the forms that count only under their heading, such as old identity cards: whether they count is decided once they are whole.
 func isNumber(digits string) bool {
-	kind, faint := personal.Form(digits)
-	return kind != "" && !faint
+	kind, _ := personal.Form(digits)
+	return kind != ""
 }
 
 var brokenCell = regexp.MustCompile(`(?m)(?:^|\t) *\d{4,17}(?: +[\dXx]{1,14}){1,4} *`)

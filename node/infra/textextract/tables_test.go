@@ -125,6 +125,15 @@ func TestWrappedColumns(t *testing.T) {
 	}
 }
 
+func TestLongAndOldCardsWrapToo(t *testing.T) {
+	for _, card := range []string{identity + "42", "11010519491231002X42", "440524800101001"} {
+		text, _ := pageText([]word{{card[:11], 0, 0, 55, 10}, {card[11:], 0, 12, 45, 22}})
+		if cell := cellText(card[:11] + "\n" + card[11:]); text != card+"\n" || cell != card {
+			t.Errorf("%s: %q on a page, %q in a cell", card, text, cell)
+		}
+	}
+}
+
 func TestTwoNumbersInACellStayApart(t *testing.T) {
 	if got := cellText(order + "\n" + order); got != order+" "+order {
 		t.Error(got)

@@ -46,7 +46,8 @@ const phases = ['dns', 'connect', 'tls', 'wait', 'transfer'] as const
           <dt>{{ t('websites.unread') }}</dt>
           <dd>
             <p v-for="(file, i) in sighting.unread" :key="i" class="file">
-              {{ file.url }} <span class="warn">{{ told(file.why) }}</span>
+              {{ file.url }}
+              <span class="warn">{{ told(file.why) }}</span>
             </p>
             <p v-if="(sighting.unread_count ?? 0) > sighting.unread.length" class="note">
               {{ t('websites.unread_more', { n: (sighting.unread_count ?? 0) - sighting.unread.length }) }}
