@@ -1,0 +1,238 @@
+package scanpage
+
+import (
+	"image"
+	"slices"
+)
+
+// rule marks a pixel of a rule among the numbers of areas.
+const rule = -1
+
+// grid is a page with the area that each pixel belongs to: a cell, or what lies around the tables.
+type grid struct {
+	*image.Gray
+	w, h int
+	area []int32
+}
+
+// cutTable returns nil if the page has no ruled table. Rules that run only across it are erased from the page.
+func cutTable(page *image.Gray) (*image.Gray, []Line) {
+	g := grid{Gray: page, w: page.Rect.Dx(), h: page.Rect.Dy(), area: make([]int32, len(page.Pix))}
+	across := g.runs(g.h, g.w, g.w, 1, max(70, g.w/12))
+	g.mark(across, g.w, 1)
+	// A stroke of a large character is as long as a short rule, but meets no other.
+	down := slices.DeleteFunc(g.runs(g.w, g.h, 1, g.w, max(36, max(g.w, g.h)/40)), func(r run) bool {
+		for i := range r.length {
+			if g.area[r.start+i*g.w] == rule {
+				return false
+			}
+		}
+		return true
+	})
+	g.mark(down, 1, g.w)
+	rules := 0
+	for _, a := range g.area {
+		if a == rule {
+			rules++
+		}
+	}
+	if rules*5 > len(g.area) { // a photograph
+		return nil, nil
+	}
+	var lines []cut
+	cells := 0
+	for i := range g.area {
+		if g.area[i] == 0 {
+			if found := g.fill(i); len(found) > 0 {
+				lines, cells = append(lines, found...), cells+1
+			}
+		}
+	}
+	if cells >= 4 && len(down) > 0 {
+		if column, shown := g.column(lines); column != nil {
+			return column, shown
+		}
+	}
+	for i, a := range g.area {
+		if a == rule {
+			g.Pix[i] = 0xff
+		}
+	}
+	return nil, nil
+}
+
+// run is a straight stretch of ink.
+type run struct{ start, length int }
+
+// runs finds those of a least length in count lines of size pixels. Lines are pitch apart, and their pixels step. A run may waver by a pixel, and have small gaps.
+func (g grid) runs(count, size, pitch, step, least int) (found []run) {
+	const thin = 215 // a hairline is lighter than text
+	for line := 1; line < count-1; line++ {
+		start, last, exact := -1, 0, 0
+		for i := 0; i <= size; i++ {
+			at := line*pitch + i*step
+			if i < size && min(g.Pix[at], g.Pix[at-pitch], g.Pix[at+pitch]) <= thin {
+				if last = i; start < 0 {
+					start, exact = i, 0
+				}
+				if g.Pix[at] <= thin {
+					exact++
+				}
+			} else if start >= 0 && (i == size || i-last > 1) {
+				if length := last - start + 1; length >= least && exact*2 >= length && g.solid(line*pitch+start*step, length, pitch, step) {
+					found = append(found, run{line*pitch + start*step, length})
+				}
+				start = -1
+			}
+		}
+	}
+	return found
+}
+
+// solid tells a rule from a row of characters that touch: along a rule the darkness hardly changes.
+func (g grid) solid(start, length, pitch, step int) bool {
+	sum, change, before := 0, 0, 0
+	for i := range length {
+		at := start + i*step
+		dark := 255 - int(min(g.Pix[at], g.Pix[at-pitch], g.Pix[at+pitch]))
+		if sum += dark; i > 0 {
+			change += max(dark-before, before-dark)
+		}
+		before = dark
+	}
+	return change*8 < sum
+}
+
+// mark takes a pixel on either side too, where a rule has its blur, and some beyond the ends, so that corners close.
+func (g grid) mark(runs []run, pitch, step int) {
+	for _, r := range runs {
+		for i := -2; i < r.length+2; i++ {
+			for side := -1; side <= 1; side++ {
+				if at := r.start + i*step + side*pitch; at >= 0 && at < len(g.area) {
+					g.area[at] = rule
+				}
+			}
+		}
+	}
+}
+
+// cut is what is shown as one line: a line of text, or all lines of a cell.
+type cut struct {
+	bands  []image.Rectangle
+	area   int32
+	middle int // of the cell; 0 for text outside of one
+}
+
+// fill numbers the area around a pixel, and returns its text: the bands of rows that have ink.
+func (g grid) fill(start int) (lines []cut) {
+	const cellLinesMax = 5
+	const textMax = 160 // darker than what is left of a rule
+	type row struct{ ink, left, right int }
+	id, top := int32(start+1), start/g.w
+	var rows []row
+	for stack := []int{start}; len(stack) > 0; {
+		at := stack[len(stack)-1]
+		if stack = stack[:len(stack)-1]; g.area[at] != 0 {
+			continue
+		}
+		y := at / g.w
+		for at > y*g.w && g.area[at-1] == 0 {
+			at--
+		}
+		for len(rows) <= y-top {
+			rows = append(rows, row{left: g.w})
+		}
+		for first := at; at < (y+1)*g.w && g.area[at] == 0; at++ {
+			if g.area[at] = id; g.Pix[at] <= textMax {
+				r := &rows[y-top]
+				*r = row{r.ink + 1, min(r.left, at-y*g.w), max(r.right, at-y*g.w+1)}
+			}
+			for _, next := range [2]int{at - g.w, at + g.w} {
+				if next >= 0 && next < len(g.area) && g.area[next] == 0 && (at == first || g.area[next-1] != 0) {
+					stack = append(stack, next)
+				}
+			}
+		}
+	}
+	var bands []image.Rectangle
+	for i, r := range rows {
+		if r.ink == 0 {
+			continue
+		}
+		band := image.Rect(r.left, top+i, r.right, top+i+1)
+		if n := len(bands); n > 0 && bands[n-1].Max.Y == band.Min.Y {
+			bands[n-1] = bands[n-1].Union(band)
+		} else {
+			bands = append(bands, band)
+		}
+	}
+	bands = slices.DeleteFunc(bands, func(b image.Rectangle) bool { return b.Dx() < 2 || b.Dy() < 5 })
+	if n := len(bands); n > 0 && n <= cellLinesMax && top > 0 && top+len(rows) < g.h && !slices.ContainsFunc(bands, func(b image.Rectangle) bool { return b.Dx() > g.w/2 }) {
+		return []cut{{bands, id, top + len(rows)/2}}
+	}
+	for _, b := range bands {
+		lines = append(lines, cut{bands: []image.Rectangle{b}, area: id})
+	}
+	return lines
+}
+
+// column sets the cuts one below the other, at the size that OCR reads best. It is nil if they are too many for one picture.
+func (g grid) column(cuts []cut) (*image.Gray, []Line) {
+	const bestHeight, margin, sizeMax = 26.0, 16, 32_000
+	heights := make([]int, len(cuts))
+	for i, c := range cuts {
+		heights[i] = c.bands[0].Dy()
+	}
+	slices.Sort(heights)
+	usual := heights[len(heights)/2]
+	scale, size := min(3, max(1, bestHeight/float64(usual))), image.Pt(0, margin)
+	var lines []Line
+	var texts []*image.Gray
+	for _, c := range cuts {
+		if c.bands = slices.DeleteFunc(c.bands, func(b image.Rectangle) bool { return b.Dy()*2 < usual }); len(c.bands) == 0 { // specks
+			continue
+		}
+		text, place := g.setInLine(c, usual*2/3)
+		shown := image.Rect(margin, size.Y, margin+int(scale*float64(text.Rect.Dx())), size.Y+int(scale*float64(text.Rect.Dy())))
+		lines, texts, size = append(lines, Line{shown, place, c.middle > 0}), append(texts, text), image.Pt(max(size.X, shown.Max.X+margin), shown.Max.Y+margin)
+		if max(size.X, size.Y) > sizeMax || size.X*size.Y > pixelsMax {
+			return nil, nil
+		}
+	}
+	column := white(size.X, size.Y)
+	for i, text := range texts {
+		at := lines[i].Shown
+		text = resample(text, at.Dx(), at.Dy(), func(x, y float64) (float64, float64) { return x / scale, y / scale })
+		for y := range at.Dy() {
+			copy(column.Pix[column.PixOffset(at.Min.X, at.Min.Y+y):], text.Pix[y*text.Stride:(y+1)*text.Stride])
+		}
+	}
+	return column, lines
+}
+
+// setInLine copies the bands of a cut side by side. Its place is one line high and, for a cell, in the middle of its row.
+func (g grid) setInLine(c cut, gap int) (text *image.Gray, place image.Rectangle) {
+	const blur = 2
+	width, height := -gap, 0
+	for _, b := range c.bands {
+		width, height, place = width+gap+b.Dx(), max(height, b.Dy()), place.Union(b)
+	}
+	if c.middle > 0 {
+		place.Min.Y, place.Max.Y = c.middle-gap*3/4, c.middle+gap*3/4+1
+	}
+	text = white(width+2*blur, height+2*blur)
+	left := 0
+	for _, b := range c.bands {
+		padded := b.Inset(-blur)
+		shift, from := image.Pt(left, (height-b.Dy())/2).Sub(padded.Min), padded.Intersect(g.Rect)
+		for y := from.Min.Y; y < from.Max.Y; y++ {
+			for x := from.Min.X; x < from.Max.X; x++ {
+				if g.area[y*g.w+x] == c.area {
+					text.Pix[text.PixOffset(x+shift.X, y+shift.Y)] = g.Pix[y*g.w+x]
+				}
+			}
+		}
+		left += b.Dx() + gap
+	}
+	return text, place
+}
