@@ -20,8 +20,8 @@ type LiveOptions struct {
 	FanoutGroup int
 	// Filter is a tcpdump expression the kernel applies: what it refuses never reaches the ring. "" passes everything.
 	Filter string
-	// Notice is told when the interface goes away or down (why), and when it is captured again (nil). It is called from the goroutine of the first
-	// source.
+	// Notice is told when the interface goes away, goes down or loses its carrier (why), and when it is captured again (nil). It is called from the
+	// goroutine of the first source.
 	Notice func(why error)
 }
 

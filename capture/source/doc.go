@@ -20,9 +20,10 @@
 // that library where there is no AF_PACKET.
 //
 // An interface that goes down or is removed is waited for, and captured again by all rings (LiveOptions.Notice, Counters.Outages).
+// A lost carrier is told and counted in the same way.
 //
-// Where several rings share an interface the kernel puts IP fragments together before it chooses a ring: what is odd about
-// fragments (overlaps) is then seen in files and by a single ring only.
+// Every frame that the filter passes is delivered or counted as dropped, IP fragments one by one. A tunnel whose own packets are
+// fragmented goes to one ring from its first fragment on.
 //
 // A Source delivers frames in order from one goroutine, the caller's of Run, and stops when its context is cancelled. It
 // returns errors and does not retry what it could not open: supervising is the caller's. A frame's bytes are reused for the next frame.

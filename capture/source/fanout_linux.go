@@ -2,15 +2,17 @@ package source
 
 import (
 	"fmt"
+	"slices"
 
 	"golang.org/x/net/bpf"
 	"golang.org/x/sys/unix"
 )
 
-// join makes the ring share its interface: a program of ours tells by a hash of addresses to which ring of the group a packet goes. The kernel puts
-// fragments together before it asks. fresh asks for a group nobody uses (which may be number 0); the group is returned.
+// join makes the ring share its interface: a program of ours tells by a hash of addresses to which ring of the group a packet goes. fresh asks for a
+// group nobody uses (which may be number 0); the group is returned.
 func (r *ring) join(group int, fresh bool) (int, error) {
-	kind := unix.PACKET_FANOUT_CBPF | unix.PACKET_FANOUT_FLAG_DEFRAG
+	// Not PACKET_FANOUT_FLAG_DEFRAG: the kernel would discard overlapping and incomplete fragments, and count none of them.
+	kind := unix.PACKET_FANOUT_CBPF
 	if fresh {
 		kind |= unix.PACKET_FANOUT_FLAG_UNIQUEID
 	}
@@ -21,9 +23,14 @@ func (r *ring) join(group int, fresh bool) (int, error) {
 	if err != nil {
 		return 0, fmt.Errorf("joining a fanout group: %w", err)
 	}
-	code, err := bpf.Assemble(shareProgram(netOffset, bpf.LoadExtension{Num: bpf.ExtProto}))
+	return got & 0xffff, nil
+}
+
+// share loads the program of the ring's group, in place of the one before.
+func (r *ring) share(fragmented []tunnelKey) error {
+	code, err := bpf.Assemble(shareProgram(netOffset, bpf.LoadExtension{Num: bpf.ExtProto}, fragmented...))
 	if err != nil {
-		return 0, fmt.Errorf("assembling the fanout program: %w", err)
+		return fmt.Errorf("assembling the fanout program: %w", err)
 	}
 	list := make([]unix.SockFilter, len(code))
 	for i, c := range code {
@@ -31,10 +38,24 @@ func (r *ring) join(group int, fresh bool) (int, error) {
 	}
 	prog := unix.SockFprog{Len: uint16(len(list)), Filter: &list[0]}
 	if err := unix.SetsockoptSockFprog(r.fd, unix.SOL_PACKET, unix.PACKET_FANOUT_DATA, &prog); err != nil {
-		return 0, fmt.Errorf("loading the fanout program: %w", err)
+		return fmt.Errorf("loading the fanout program: %w", err)
 	}
-	return got & 0xffff, nil
+	return nil
 }
+
+// keepTogether sends all of a tunnel that carries fragments to one ring from now on.
+func (t *tap) keepTogether(r *ring, key tunnelKey) error {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if len(t.fragmented) > tunnelsMax || slices.Contains(t.fragmented, key) {
+		return nil
+	}
+	t.fragmented = append(t.fragmented, key)
+	return r.share(t.fragmented)
+}
+
+// shared tells whether the rings are in a fanout group.
+func (t *tap) shared() bool { return len(t.rings) > 1 || t.opts.FanoutGroup > 0 }
 
 // netOffset is where the kernel finds the network header, whatever stands before it (SKF_NET_OFF in linux/filter.h).
 const netOffset = 0xfff00000

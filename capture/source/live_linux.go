@@ -39,6 +39,8 @@ type tap struct {
 	mu    sync.Mutex // for what follows: rings come back one by one
 	group int
 	bound []int // interface index each ring is bound to
+
+	fragmented []tunnelKey // tunnels that were seen to carry fragments
 }
 
 // live is a Source that captures an interface through a TPACKET_V3 ring.
@@ -47,6 +49,10 @@ type live struct {
 	index  int
 	counts counts
 	away   atomic.Bool // the interface has gone and not come back
+
+	// Of the first source only.
+	told      error // what Notice was told last
+	noCarrier bool  // at the last look
 }
 
 // Live returns sources that share the traffic of a network interface, each packet going to one of them and the packets
@@ -141,11 +147,14 @@ func (t *tap) bind(i int, ifc *net.Interface) (*ring, error) {
 	if err != nil {
 		return nil, err
 	}
-	if len(t.rings) > 1 || t.opts.FanoutGroup > 0 {
+	if t.shared() {
 		if i == 0 {
 			t.group = t.opts.FanoutGroup
 		}
-		if t.group, err = r.join(t.group, i == 0 && t.opts.FanoutGroup == 0); err != nil {
+		if t.group, err = r.join(t.group, i == 0 && t.opts.FanoutGroup == 0); err == nil {
+			err = r.share(t.fragmented)
+		}
+		if err != nil {
 			r.close()
 			return nil, err
 		}
@@ -166,12 +175,17 @@ func (s *live) Run(ctx context.Context, emit func(*Frame) error) error {
 	defer func() { r.close() }() // it may be another one by then
 	defer s.counts.publish()
 	f := Frame{Link: s.tap.link, Iface: s.tap.iface}
-	ethernet := s.tap.link == packet.LinkEthernet
+	ethernet, shared := s.tap.link == packet.LinkEthernet, s.tap.shared()
 	asked, ticked := time.Now(), time.Now()
 	stopped := errors.New("stopped")
 	deliver := func() error {
 		if ctx.Err() != nil {
 			return stopped
+		}
+		if key, found := fragmentedTunnel(f.Data, ethernet); found && shared {
+			if err := s.tap.keepTogether(r, key); err != nil {
+				return err
+			}
 		}
 		f.Number = s.counts.delivered(len(f.Data))
 		return emit(&f)
@@ -204,6 +218,7 @@ func (s *live) Run(ctx context.Context, emit func(*Frame) error) error {
 		if now.Sub(asked) >= statsEvery {
 			asked = now
 			s.counts.drops.Add(r.lost())
+			s.watchCarrier(r)
 		}
 		if ready {
 			ticked = now

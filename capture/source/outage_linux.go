@@ -2,6 +2,7 @@ package source
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"time"
@@ -10,15 +11,10 @@ import (
 // regain waits until the interface can be captured again: the same one, whatever it is called by then, or another one by its name. What the workers
 // know of their flows stays. idle is called each second.
 func (s *live) regain(ctx context.Context, r *ring, idle func() error) (*ring, error) {
-	t, first := s.tap, s.index == 0
+	t := s.tap
 	s.away.Store(true)
 	defer s.away.Store(false)
-	if first {
-		s.counts.outages.Add(1)
-		if t.opts.Notice != nil {
-			t.opts.Notice(fmt.Errorf("capturing %s: %w", t.iface, errDown))
-		}
-	}
+	s.tell(errDown)
 	look := time.NewTicker(pollEvery)
 	defer look.Stop()
 	ticked, fresh := time.Now(), false
@@ -30,7 +26,7 @@ func (s *live) regain(ctx context.Context, r *ring, idle func() error) (*ring, e
 				return r, err
 			}
 			if next != nil {
-				r.close()
+				s.counts.drops.Add(r.abandon())
 				r, fresh = next, true
 			}
 		}
@@ -40,9 +36,8 @@ func (s *live) regain(ctx context.Context, r *ring, idle func() error) (*ring, e
 					return r, err
 				}
 			}
-			if first && t.opts.Notice != nil {
-				t.opts.Notice(nil)
-			}
+			s.noCarrier = false
+			s.watchCarrier(r)
 			return r, nil
 		}
 		select {
@@ -56,6 +51,37 @@ func (s *live) regain(ctx context.Context, r *ring, idle func() error) (*ring, e
 				}
 			}
 		}
+	}
+}
+
+// watchCarrier is called each second. The kernel tells a socket nothing of the carrier. It must be missing twice, because the flag lags behind an interface
+// that has just come up; the ring is read meanwhile, so a wrong flag loses nothing.
+func (s *live) watchCarrier(r *ring) {
+	switch {
+	case s.index > 0:
+	case r.hasCarrier():
+		s.noCarrier = false
+		s.tell(nil)
+	case s.noCarrier:
+		s.tell(errNoCarrier)
+	default:
+		s.noCarrier = true
+	}
+}
+
+// tell passes on why nothing is captured, or nil, if that has changed.
+func (s *live) tell(why error) {
+	if s.index > 0 || errors.Is(s.told, why) {
+		return
+	}
+	if s.told == nil {
+		s.counts.outages.Add(1)
+	}
+	if s.told = why; why != nil {
+		why = fmt.Errorf("capturing %s: %w", s.tap.iface, why)
+	}
+	if s.tap.opts.Notice != nil {
+		s.tap.opts.Notice(why)
 	}
 }
 

@@ -22,6 +22,8 @@ type ring struct {
 	size    int // of a block
 	blocks  int
 	current int // block to be read next
+
+	stored, read uint64 // packets that the kernel has put in, as of the last call of lost, and packets taken out
 }
 
 // Offsets in struct tpacket_block_desc and struct tpacket3_hdr (linux/if_packet.h).
@@ -108,10 +110,31 @@ func (r *ring) lost() uint64 {
 	if err != nil {
 		return 0
 	}
+	r.stored += uint64(st.Packets - st.Drops) // the first includes the second
 	return uint64(st.Drops)
 }
 
-var errDown = errors.New("the interface went away or down")
+// abandon closes a ring that is replaced, and returns the packets that are lost with it.
+func (r *ring) abandon() uint64 {
+	n := r.lost()
+	r.close()
+	return n + r.stored - min(r.read, r.stored)
+}
+
+// hasCarrier is true also when the kernel does not say. It asks by index, since the interface may have been renamed.
+func (r *ring) hasCarrier() bool {
+	req, _ := unix.NewIfreq("") // fails only for a long name
+	req.SetUint32(uint32(r.index))
+	if unix.IoctlIfreq(r.fd, unix.SIOCGIFNAME, req) != nil || unix.IoctlIfreq(r.fd, unix.SIOCGIFFLAGS, req) != nil {
+		return true
+	}
+	return req.Uint16()&unix.IFF_RUNNING != 0
+}
+
+var (
+	errDown      = errors.New("the interface went away or down")
+	errNoCarrier = errors.New("no carrier: the cable is pulled, or the port at its other end is down")
+)
 
 // wait returns true when the current block is ours, false when nothing came for d.
 func (r *ring) wait(d time.Duration) (bool, error) {
@@ -149,6 +172,7 @@ func (r *ring) packets(f *Frame, ethernet bool, emit func() error) error {
 	block := r.mem[r.current*r.size : (r.current+1)*r.size]
 	n := int(native.Uint32(block[blockPackets:]))
 	at := int(native.Uint32(block[blockFirst:]))
+	r.read += uint64(n)
 	for range n {
 		if at < 0 || at+hdrBytes > len(block) { // the kernel is trusted, but not with our memory
 			return fmt.Errorf("the ring is damaged at byte %d", at)

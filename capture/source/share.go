@@ -1,6 +1,40 @@
 package source
 
-import "golang.org/x/net/bpf"
+import (
+	"encoding/binary"
+	"slices"
+
+	"golang.org/x/net/bpf"
+)
+
+// tunnelsMax bounds the tunnels that the program names. Beyond it every tunnel goes by its outer addresses.
+const tunnelsMax = 32
+
+// tunnelKey is the exclusive or of a tunnel's two IPv4 addresses, which is the same both ways.
+type tunnelKey uint32
+
+// fragmentedTunnel recognises the first fragment of a packet of a tunnel that shareProgram looks into.
+func fragmentedTunnel(frame []byte, ethernet bool) (tunnelKey, bool) {
+	be, ip := binary.BigEndian, frame
+	if ethernet {
+		at := 12
+		if len(frame) >= 18 && (be.Uint16(frame[at:]) == 0x8100 || be.Uint16(frame[at:]) == 0x88a8) {
+			at += 4
+		}
+		if len(frame) < at+2 || be.Uint16(frame[at:]) != 0x0800 {
+			return 0, false
+		}
+		ip = frame[at+2:]
+	}
+	if len(ip) < 20 || ip[0]>>4 != 4 || be.Uint16(ip[6:])&0x3fff != 0x2000 {
+		return 0, false
+	}
+	key, udp := tunnelKey(be.Uint32(ip[12:])^be.Uint32(ip[16:])), ip[min(int(ip[0]&15)*4, len(ip)):]
+	if ip[9] == 17 {
+		return key, len(udp) >= 4 && slices.Contains([]uint16{4789, 8472, 6081, 2152}, be.Uint16(udp[2:]))
+	}
+	return key, ip[9] == 4 || ip[9] == 41 || ip[9] == 47
+}
 
 // sharer writes a program with jumps to names.
 type sharer struct {
@@ -44,7 +78,10 @@ func (s *sharer) program() []bpf.Instruction {
 // shareProgram returns a number for each packet that is the same for both directions between two addresses. Of a tunnel (VXLAN, GENEVE, GTP-U, GRE with
 // ERSPAN, IP in IP) it is that of the addresses within, so that both directions of a flow meet and a mirror that sends everything through one tunnel is
 // spread. network is where the network header begins, proto loads its EtherType. What cannot be read has the number 0.
-func shareProgram(network uint32, proto bpf.Instruction) []bpf.Instruction {
+//
+// Only the first fragment of a packet shows what is within, so all fragments go by their outer addresses. So do the whole packets of the tunnels named in
+// fragmented, or their flows would be in two rings.
+func shareProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKey) []bpf.Instruction {
 	s := &sharer{marks: map[string]int{}, jumps: map[int][2]string{}}
 	// X is the distance from the network header throughout.
 	load := func(off uint32, size int) bpf.Instruction { return bpf.LoadIndirect{Off: network + off, Size: size} }
@@ -54,6 +91,17 @@ func shareProgram(network uint32, proto bpf.Instruction) []bpf.Instruction {
 	s.when(bpf.JumpEqual, 0x0800, "ip4", "")
 	s.when(bpf.JumpEqual, 0x86dd, "inner6", "none")
 	s.mark("ip4")
+	if len(fragmented) > tunnelsMax {
+		s.jump("outer")
+	} else if len(fragmented) > 0 {
+		s.add(load(12, 4), bpf.StoreScratch{Src: bpf.RegA, N: 0}, load(16, 4), bpf.LoadScratch{Dst: bpf.RegX, N: 0}, bpf.ALUOpX{Op: bpf.ALUOpXor},
+			bpf.LoadConstant{Dst: bpf.RegX, Val: 0})
+		for _, key := range fragmented {
+			s.when(bpf.JumpEqual, uint32(key), "outer", "")
+		}
+	}
+	s.add(load(6, 2))
+	s.when(bpf.JumpBitsSet, 0x3fff, "outer", "")
 	s.add(load(9, 1), bpf.StoreScratch{Src: bpf.RegA, N: 0}, load(0, 1),
 		bpf.ALUOpConstant{Op: bpf.ALUOpAnd, Val: 15}, bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 4}, plusX, bpf.TAX{}, bpf.LoadScratch{Dst: bpf.RegA, N: 0})
 	// X stands behind the IP header.

@@ -98,3 +98,55 @@ func TestShareProgram(t *testing.T) {
 		t.Errorf("ARP has number %d", n)
 	}
 }
+
+// fragment cuts bytes from..to out of the payload of an IPv4 packet.
+func fragment(packet []byte, from, to int) []byte {
+	out := slices.Concat(packet[:20], packet[20+from:20+to])
+	binary.BigEndian.PutUint16(out[2:], uint16(len(out)))
+	binary.BigEndian.PutUint16(out[6:], uint16(from/8))
+	if 20+to < len(packet) {
+		out[6] |= 0x20
+	}
+	return out
+}
+
+func vxlan(src, dst byte, inner []byte) []byte {
+	return ip4(17, src, dst, udp4(4789, append([]byte{8, 0, 0, 0, 0, 0, 7, 0}, eth(0x0800, inner)...)))
+}
+
+func TestFragmentsMeetTheirFlow(t *testing.T) {
+	share := func(packet []byte, fragmented ...tunnelKey) int {
+		vm, err := bpf.NewVM(shareProgram(14, bpf.LoadAbsolute{Off: 12, Size: 2}, fragmented...))
+		if err != nil {
+			t.Fatal(err)
+		}
+		n, err := vm.Run(eth(0x0800, packet))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return n
+	}
+	inner := ip4(6, 1, 2, make([]byte, 150))
+	tunnel := vxlan(100, 200, inner)
+	disguised := ip4(17, 100, 200, slices.Concat(udp4(53, nil), tunnel[20:])) // its second fragment looks like a tunnel
+	outer := share(ip4(6, 200, 100, make([]byte, 20)))
+	for i, packet := range [][]byte{fragment(tunnel, 0, 96), fragment(tunnel, 96, 200), fragment(disguised, 0, 8), fragment(disguised, 8, 208)} {
+		if _, found := fragmentedTunnel(packet, false); share(packet) != outer || found != (i == 0) {
+			t.Errorf("fragment %d has number %d, not %d; taken for a tunnel's first: %v", i, share(packet), outer, found)
+		}
+	}
+	first := eth(0x8100, append([]byte{0, 5, 8, 0}, fragment(tunnel, 0, 96)...))
+	key, _ := fragmentedTunnel(first, true)
+	full := append(make([]tunnelKey, tunnelsMax-1), key)
+	if share(tunnel, full...) != outer || share(vxlan(200, 100, inner), key) != outer || share(tunnel, make([]tunnelKey, tunnelsMax+1)...) != outer {
+		t.Error("whole packets of the tunnel do not follow its fragments")
+	}
+	if share(vxlan(101, 200, inner), full...) != share(inner) {
+		t.Error("another tunnel no longer goes by the addresses within")
+	}
+	for size := range 18 + 20 + 4 {
+		if _, found := fragmentedTunnel(first[:size:size], true); found {
+			t.Errorf("%d bytes are taken for a tunnel", size)
+		}
+	}
+}

@@ -35,7 +35,7 @@ type Counters struct {
 	Filtered    uint64 // frames of files that the filter refused (a live filter works in the kernel, which does not count)
 	Bytes       uint64 // delivered, captured length
 	KernelDrops uint64 // lost before we could read them (live)
-	Outages     uint64 // times the interface went away and came back, or has not yet
+	Outages     uint64 // times the interface went away or lost its carrier
 	Truncated   uint64 // frames that the file cut off in the middle; everything before them was delivered
 	Invalid     uint64 // pcapng blocks or records that were skipped as malformed
 }

@@ -20,7 +20,7 @@ import (
 // vethChild is set in the process that has a network of its own.
 const vethChild = "FENGSUI_TEST_VETH"
 
-// TestLiveOnVeth runs the TestVeth tests of this file in a process with a user and a network namespace of its own, where
+// TestLiveOnVeth runs the TestVeth tests in a process with a user and a network namespace of its own, where
 // it may make interfaces whoever runs it.
 func TestLiveOnVeth(t *testing.T) {
 	testenv.System(t, "namespaces")
@@ -40,7 +40,7 @@ func TestLiveOnVeth(t *testing.T) {
 		}
 		t.Skipf("no namespaces here: %v", err)
 	}
-	if err != nil || strings.Count(string(out), "--- PASS: TestVeth") != 5 {
+	if err != nil || strings.Count(string(out), "--- PASS: TestVeth") != 8 {
 		t.Errorf("%v\n%s", err, out)
 	}
 	for line := range strings.Lines(string(out)) {
