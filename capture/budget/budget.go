@@ -8,6 +8,20 @@ import (
 // Default is the budget of a process: beside a large rule set it keeps the program below 600 MB.
 const Default = 128 << 20
 
+const (
+	least       = 16 << 20 // below it ordinary flows give way
+	fittingMost = 4 << 30
+)
+
+// Size returns the budget that was asked for, but at least 16 MiB. For 0 it is a thirty-second of the memory that the process may use, from Default to
+// 4 GiB: what is held costs about twice as much in the Go heap.
+func Size(asked int64, memory uint64) int64 {
+	if asked > 0 {
+		return max(asked, least)
+	}
+	return int64(min(max(memory/32, Default), fittingMost))
+}
+
 // Budget is the bytes of the process.
 type Budget struct {
 	total   int64
@@ -21,6 +35,9 @@ func New(total int64) *Budget {
 	}
 	return &Budget{total: total}
 }
+
+// Total is the bytes of all workers together.
+func (b *Budget) Total() int64 { return b.total }
 
 // Join gives a worker its share; those of the others become smaller.
 func (b *Budget) Join() *Share {

@@ -222,6 +222,8 @@ type Limits struct {
 	SpoolBytes int64 // limits.spool: disk for alerts that wait for a quorum
 	FreeBytes  int64 // limits.free_disk: below it the ledger takes only what makes room; half as much is held in reserve
 	EventBytes int64 // limits.events: disk for events on their way to the store
+
+	TrafficBytes int64 // limits.traffic_memory: memory for streams, fragments, transactions and files being read
 }
 
 // FileName is what a node's configuration is called inside its data directory.

@@ -394,6 +394,8 @@ log:
 limits:
   # Goroutines that inspect packets. 0: by the number of cores.
   workers: 0
+  # Memory for the traffic being read, at least 16MiB. 0: by the machine's.
+  traffic_memory: 0
   # Alerts waiting to be committed.
   alert_queue: 0
   # Disk for alerts that wait for a quorum.

@@ -109,6 +109,7 @@ func keys() []key[Config] {
 		{path: "log.level", doc: "debug, info, warn or error", ptr: func(c *Config) any { return &c.Log.Level }, check: oneOf("debug", "info", "warn", "error")},
 		{path: "log.format", doc: "text or json", ptr: func(c *Config) any { return &c.Log.Format }, check: oneOf("text", "json")},
 		{path: "limits.workers", doc: "goroutines that inspect packets; 0 = by the number of cores", ptr: func(c *Config) any { return &c.Limits.Workers }},
+		{path: "limits.traffic_memory", doc: "memory for the traffic being read, at least 16MiB; 0 = 1/32 of the machine's, from 128MiB to 4GiB", ptr: func(c *Config) any { return &c.Limits.TrafficBytes }},
 		{path: "limits.alert_queue", doc: "alerts waiting to be committed; 0 = default", ptr: func(c *Config) any { return &c.Limits.AlertQueue }},
 		{path: "limits.spool", doc: "disk for alerts that wait for a quorum; 0 = default", ptr: func(c *Config) any { return &c.Limits.SpoolBytes }},
 		{path: "limits.free_disk", doc: "free disk below which the ledger takes nothing new; half as much is held in reserve; 0 = default, 256MiB", ptr: func(c *Config) any { return &c.Limits.FreeBytes }},
@@ -172,7 +173,7 @@ func bounds(path string) (bound, bool) {
 		return bound{0, 1 << 50}, true
 	case "files.store_files", "evidence.files":
 		return bound{0, 10_000_000}, true
-	case "evidence.ring":
+	case "evidence.ring", "limits.traffic_memory":
 		return bound{0, 1 << 34}, true
 	case "evidence.cut":
 		return bound{0, 1 << 28}, true
