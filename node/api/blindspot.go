@@ -11,7 +11,7 @@ const (
 
 // BlindSpot is a reason why a node may miss attacks.
 type BlindSpot struct {
-	ID       string  `json:"id" doc:"no_source, no_rules, no_traffic, no_notification, nobody_on_duty, sender_clock, or a fault of the capture: bad_checksum, checksum_offload, zero_length, vlan_mismatch, synack_first, one_direction, midstream"`
+	ID       string  `json:"id" doc:"no_source, no_rules, no_traffic, packet_drops, traffic_memory, no_notification, nobody_on_duty, sender_clock, or a fault of the capture: bad_checksum, checksum_offload, zero_length, vlan_mismatch, synack_first, one_direction, midstream"`
 	Severity string  `json:"severity" enum:"blind,warning,note"`
 	Source   string  `json:"source,omitempty" doc:"the capture source or log input that it is about"`
 	Title    Wording `json:"title"`

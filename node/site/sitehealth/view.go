@@ -41,6 +41,8 @@ var titles = map[string]api.Wording{
 	"no_rules":         {ZH: "缺少检测规则", EN: "no rules"},
 	"sender_clock":     {ZH: "日志时间相差整小时", EN: "log times off by hours"},
 	"no_traffic":       {ZH: "无流量或日志", EN: "no traffic"},
+	"packet_drops":     {ZH: "采集丢包", EN: "packets dropped"},
+	"traffic_memory":   {ZH: "流量检测内存已满", EN: "memory for traffic is full"},
 	"no_notification":  {ZH: "告警无法通知到人", EN: "nobody is notified"},
 	"nobody_on_duty":   {ZH: "无人值班", EN: "nobody on duty"},
 	"bad_checksum":     {ZH: "校验和错误", EN: "wrong checksums"},

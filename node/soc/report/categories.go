@@ -69,6 +69,8 @@ func categoryNames() map[string]string {
 		"Log source silent":                                           "日志源中断",
 		"Malicious File":                                              "恶意文件",
 		"Rule update failed":                                          "规则更新失败",
+		"Capture impaired":                                            "流量采集异常",
+		"Capture restored":                                            "流量采集恢复",
 		"Sensor overloaded":                                           "探针过载",
 		"Stored events lost":                                          "已存事件丢失",
 	}

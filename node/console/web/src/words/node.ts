@@ -70,6 +70,8 @@ const reasons: Record<string, [zh: string, en: string]> = {
   'Log source silent': ['日志源中断', 'Log source silent'],
   'Malicious File': ['恶意文件', 'Malicious file'],
   'Rule update failed': ['规则更新失败', 'Rule update failed'],
+  'Capture impaired': ['流量采集异常', 'Capture impaired'],
+  'Capture restored': ['流量采集恢复', 'Capture restored'],
   'Sensor overloaded': ['探针过载', 'Sensor overloaded'],
   'Stored events lost': ['已存事件丢失', 'Stored events lost'],
 }
