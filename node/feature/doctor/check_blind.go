@@ -13,7 +13,7 @@ func (f *facts) sight() (list []api.Finding) {
 	d := f.Status.Detection
 	subjects := map[string]string{
 		blindspot.NoSource: "sources", blindspot.NoRules: "rules", blindspot.NoTraffic: "traffic", blindspot.NoNotification: "notification", blindspot.NobodyOnDuty: "duty",
-		blindspot.SenderClock: "traffic",
+		blindspot.SenderClock: "traffic", blindspot.PacketDrops: "traffic", blindspot.TrafficMemory: "traffic",
 	}
 	for _, well := range []finding{
 		about("sources", "流量和日志来源", "Sources").holds(true, "%d 个流量来源，%d 个日志输入", "capture sources: %d; log inputs: %d", len(f.Status.Capture), len(f.Status.Inputs)),

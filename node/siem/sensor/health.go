@@ -12,6 +12,7 @@ import (
 const (
 	healthStep    = 10 * time.Second
 	healthSamples = 60
+	minuteSamples = int(time.Minute / healthStep)
 )
 
 // Health is what a configured source has delivered.
@@ -20,10 +21,24 @@ type Health struct {
 	LastPacket, LastTCP time.Time // zero: none yet
 	Total               []pipeline.Fault
 	Recent              []pipeline.Fault // of the last ten minutes
+
+	LastMinute, LastTenMinutes Loss
+}
+
+// Loss is what a source did not inspect.
+type Loss struct {
+	Read, Dropped uint64 // packets
+	DropSteps     uint64 // steps of ten seconds in which some were dropped
+	GaveWay       uint64 // times a flow gave way because the memory for traffic was full
+}
+
+func (l Loss) since(then Loss) Loss {
+	return Loss{l.Read - then.Read, l.Dropped - then.Dropped, l.DropSteps - then.DropSteps, l.GaveWay - then.GaveWay}
 }
 
 // healthBook follows the sources by name.
 type healthBook struct {
+	looking sync.Mutex // taken first: older counters must not follow newer ones, which would look like a new source
 	mu      sync.Mutex
 	sampled time.Time
 	sources map[string]*healthLog
@@ -34,6 +49,9 @@ type healthLog struct {
 	ended        pipeline.Stats // of workers that have ended
 	packets, tcp uint64
 	samples      [][]pipeline.Fault // the oldest first
+
+	loss   Loss
+	losses []Loss // one for each step, the oldest first
 }
 
 // log returns the entry of a source; called with mu held.
@@ -69,7 +87,10 @@ func (s *Sensor) watchHealth(now time.Time) {
 }
 
 func (s *Sensor) look(now time.Time) map[string]Health {
-	sources, b := s.Sources(), &s.health
+	b := &s.health
+	b.looking.Lock()
+	defer b.looking.Unlock()
+	sources := s.Sources()
 	s.workersMu.Lock()
 	defer s.workersMu.Unlock()
 	b.mu.Lock()
@@ -86,6 +107,7 @@ func (s *Sensor) look(now time.Time) map[string]Health {
 		}
 		sum := pipeline.Sum(stats...)
 		l.update(now, sum.Packets, sum.TCP, s.cfg.Pipeline.Faults(&sum), due)
+		l.updateLoss(Loss{Read: src.Packets, Dropped: src.Dropped, GaveWay: sum.Shed.Budget.Times}, due)
 		out[src.Name], kept[src.Name] = l.Health, l
 	}
 	if b.sources = kept; due { // replays and sources that were removed are forgotten
@@ -112,6 +134,22 @@ func (l *healthLog) update(now time.Time, packets, tcp uint64, total []pipeline.
 		f := &l.Recent[i]
 		f.Count, f.Of = f.Count-min(f.Count, then.Count), f.Of-min(f.Of, then.Of)
 	}
+}
+
+// updateLoss takes the counters of the source since it was added.
+func (l *healthLog) updateLoss(total Loss, sample bool) {
+	total.DropSteps = l.loss.DropSteps
+	if len(l.losses) == 0 || total.Read < l.loss.Read || total.Dropped < l.loss.Dropped || total.GaveWay < l.loss.GaveWay { // changed settings count anew
+		l.losses, total.DropSteps = []Loss{{}}, 0
+	}
+	if sample {
+		if total.Dropped > l.losses[len(l.losses)-1].Dropped {
+			total.DropSteps++
+		}
+		l.losses = append(l.losses[max(0, len(l.losses)-healthSamples):], total)
+	}
+	l.loss = total
+	l.LastMinute, l.LastTenMinutes = total.since(l.losses[max(0, len(l.losses)-1-minuteSamples)]), total.since(l.losses[0])
 }
 
 // Pipeline is how this sensor reads packets.

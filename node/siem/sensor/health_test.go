@@ -22,3 +22,30 @@ func TestARepairedMirrorIsForgotten(t *testing.T) {
 		t.Errorf("afterwards: %+v", l.Health)
 	}
 }
+
+func TestLossIsOfTheLastMinutes(t *testing.T) {
+	var l healthLog
+	var total Loss
+	steps := func(n int, dropped, gaveWay uint64) {
+		for range n {
+			total.Read, total.Dropped, total.GaveWay = total.Read+100, total.Dropped+dropped, total.GaveWay+gaveWay
+			l.updateLoss(total, false)
+			l.updateLoss(total, true)
+		}
+	}
+	expect := func(when string, minute, ten Loss) {
+		t.Helper()
+		if l.LastMinute != minute || l.LastTenMinutes != ten {
+			t.Errorf("%s: %+v and %+v", when, l.LastMinute, l.LastTenMinutes)
+		}
+	}
+	steps(3, 50, 1)
+	expect("from the start", Loss{300, 150, 3, 3}, Loss{300, 150, 3, 3})
+	steps(minuteSamples, 0, 0)
+	expect("a minute later", Loss{Read: 600}, Loss{900, 150, 3, 3})
+	steps(healthSamples-minuteSamples, 0, 0)
+	expect("ten minutes later", Loss{Read: 600}, Loss{Read: 6000})
+	total = Loss{}
+	steps(1, 7, 0)
+	expect("opened anew", Loss{100, 7, 1, 0}, Loss{100, 7, 1, 0})
+}

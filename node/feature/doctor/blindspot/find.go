@@ -17,6 +17,8 @@ const (
 	NoSource       = "no_source"
 	NoRules        = "no_rules"
 	NoTraffic      = "no_traffic"
+	PacketDrops    = "packet_drops"
+	TrafficMemory  = "traffic_memory"
 	NoNotification = "no_notification"
 	NobodyOnDuty   = "nobody_on_duty"
 )
@@ -59,6 +61,7 @@ func Find(f Facts) []api.BlindSpot {
 	list = append(list, f.traffic()...)
 	list = append(list, f.clocks()...)
 	for _, c := range f.Capture {
+		list = append(list, f.losses(c)...)
 		list = append(list, ofSource(c.Name, f.Health[c.Name].Recent)...)
 	}
 	return sorted(append(list, f.people()...))

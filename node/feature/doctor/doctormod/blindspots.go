@@ -8,6 +8,7 @@ import (
 
 	"fengsui/capture/pipeline"
 	"fengsui/federation/gossip"
+	"fengsui/federation/task"
 	"fengsui/node/api"
 	"fengsui/node/feature/doctor/blindspot"
 	"fengsui/node/feature/doctor/selftest"
@@ -30,6 +31,20 @@ func (m *Module) captureFacts() blindspot.Facts {
 		f.Interfaces, _ = net.Interfaces() // without them a pulled cable shows as silence
 	}
 	return f
+}
+
+const alarmEvery = 5 * time.Second
+
+// alarmCapture raises the alerts of sources that miss packets.
+func (m *Module) alarmCapture(ctx context.Context) error {
+	alarm := blindspot.Alarm{Node: m.Config.Node}
+	for task.Sleep(ctx, alarmEvery) {
+		for _, a := range alarm.Look(m.captureFacts()) {
+			m.Log.Warn("the state of capture has changed", "part", "capture", "alert", a.Msg)
+			m.sensor.Raise(a)
+		}
+	}
+	return nil
 }
 
 // linksMax keeps a node's vitals within one frame.
@@ -62,7 +77,7 @@ func (m *Module) replayHints(faults []pipeline.Fault) []api.BlindSpot {
 	return blindspot.OfReplay(faults, m.detection.Status())
 }
 
-// watchBlindSpots publishes them beside the health checks, whose status they leave alone: a load balancer must not take a node out for an empty roster.
+// watchBlindSpots publishes them beside the health checks, whose status only those of capture change: an empty roster is no fault of the node.
 func (m *Module) watchBlindSpots() {
 	m.Health.SetBlindSpots(func(ctx context.Context) any { return m.BlindSpots(ctx) })
 	m.AddFamily(telemetry.Family{

@@ -52,18 +52,22 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 	}
 	for _, f := range m.Health.Report(ctx).Findings {
 		seenAbove := slices.Contains([]string{"parent", "topology", "sites", "clock"}, f.Name) // the summary has links, clocks and the sites below
-		if f.State == telemetry.OK || seenAbove || ro != nil && (f.Name == sitehealth.Ledger || f.Name == "intake") {
+		toldBelow := f.Name == "capture" && f.State == telemetry.Degraded                      // as a blind spot
+		if f.State == telemetry.OK || seenAbove || toldBelow || ro != nil && (f.Name == sitehealth.Ledger || f.Name == "intake") {
 			continue
 		}
 		if add(f.Name, api.SiteDegraded, f.Detail); f.Name == sitehealth.Firewall {
 			h.Enforcement = sitehealth.EnforcementFailing
 		}
 	}
+	impaired := m.sensor.Impaired()
 	for _, s := range m.BlindSpots(ctx) {
 		switch {
 		case s.Severity == api.SeverityNote:
 		case s.Severity == api.SeverityBlind && s.ID != blindspot.NoNotification && s.ID != blindspot.NobodyOnDuty: // such alerts still reach the sites above
 			add(s.ID, api.SiteBlind, s.Source)
+		case slices.ContainsFunc(impaired, func(c api.BlindSpot) bool { return c.ID == s.ID && c.Source == s.Source }):
+			add(s.ID, api.SiteDegraded, s.Source)
 		default:
 			add(s.ID, api.SiteWarning, s.Source)
 		}

@@ -11,6 +11,7 @@ import (
 	"fengsui/federation/link"
 	"fengsui/node/api"
 	"fengsui/node/feature/doctor"
+	"fengsui/node/feature/doctor/blindspot"
 	"fengsui/node/feature/doctor/coverage"
 	"fengsui/node/feature/doctor/diskalarm"
 	"fengsui/node/feature/doctor/selftest"
@@ -71,6 +72,7 @@ func New(
 	m.tree.Role, m.tree.Vitals = m.role, func() api.Vitals { return m.Service.Vitals() }
 	m.tree.NodeHealth = m.nodeHealth
 	m.sensor.Hints, m.collector.Notifies = m.replayHints, m.dispatch.CanNotify
+	m.sensor.Impaired = func() []api.BlindSpot { return blindspot.OfCapture(m.captureFacts()) }
 	return m
 }
 
@@ -109,6 +111,7 @@ func (m *Module) open(h *module.Host) error {
 	m.tester, m.areas = m.selfTester(), coverage.OpenAssignments(m.Documents())
 	m.watchBlindSpots()
 	m.Lifecycle.Add(lifecycle.Service{Name: "feeds", Order: 500, Budget: time.Second, Run: m.feeds.Run, Restart: true, Why: "it reads the counters of capture and logs"})
+	m.Lifecycle.Add(lifecycle.Service{Name: "capture alarm", Order: 502, Budget: time.Second, Run: m.alarmCapture, Restart: true, Why: "it raises alerts, and capture that is stopping is no outage"})
 	alarm := &diskalarm.Alarm{Full: m.events.FullVolumes, Send: m.dispatch.Service.Notifier.Send, Logger: m.Log.With("part", "disk alarm")}
 	m.Lifecycle.Add(lifecycle.Service{Name: "disk alarm", Order: 501, Budget: time.Second, Run: alarm.Run, Restart: true, Why: "it proposes"})
 	return nil

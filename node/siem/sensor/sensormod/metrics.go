@@ -40,6 +40,7 @@ func (m *Module) countLoad() {
 	number(telemetry.Counter, "fengsui_shed_flows_total", "Flows let go because of load.", func(l api.LoadStatus) float64 { return float64(l.Flows) })
 	number(telemetry.Counter, "fengsui_shed_flow_bytes_total", "Payload of flows let go because of load.", func(l api.LoadStatus) float64 { return float64(l.FlowBytes) })
 	number(telemetry.Gauge, "fengsui_traffic_memory_bytes", "Bytes held for the traffic being read.", func(l api.LoadStatus) float64 { return float64(l.Held) })
+	number(telemetry.Gauge, "fengsui_traffic_memory_limit_bytes", "Bytes that may be held for it (limits.traffic_memory).", func(api.LoadStatus) float64 { return float64(m.Service.Pipeline().Budget.Total()) })
 	number(telemetry.Counter, "fengsui_traffic_memory_given_way_total", "Times a flow had to let go of what it held because that memory was full.", func(l api.LoadStatus) float64 { return float64(l.GaveWay) })
 	evidence := func(kind telemetry.Kind, name, help string, read func(*api.EvidenceStatus) uint64) {
 		m.AddFamily(telemetry.Family{Name: name, Help: help, Kind: kind, Read: func(emit func(float64, ...string)) {
@@ -56,10 +57,20 @@ func (m *Module) countLoad() {
 }
 
 func (m *Module) checkCapture(context.Context) (telemetry.State, string) {
-	for _, s := range m.Service.Sources() {
+	sources := m.Service.Sources()
+	for _, s := range sources {
 		if s.State == "failed" || s.State == "retrying" {
 			return telemetry.Failing, s.Name + ": " + s.Error
 		}
+	}
+	// Not failing: the rest of the node works, and a load balancer must not take it out for a pulled cable.
+	for _, s := range sources {
+		if s.State == "waiting" {
+			return telemetry.Degraded, s.Name + ": " + s.Error
+		}
+	}
+	if spots := m.Impaired(); len(spots) > 0 {
+		return telemetry.Degraded, spots[0].Title.EN
 	}
 	return telemetry.OK, ""
 }

@@ -44,6 +44,7 @@ type Module struct {
 
 	// Set by later modules.
 	Hints     func([]pipeline.Fault) []api.BlindSpot // why a replay may have missed attacks
+	Impaired  func() []api.BlindSpot                 // why the configured sources miss packets
 	ScanFiles func(*file.Config, *file.StoreConfig)  // subscribes to kept files
 }
 

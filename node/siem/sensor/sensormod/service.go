@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"fengsui/analyze/alert"
+	"fengsui/capture/budget"
 	"fengsui/capture/evidence"
 	"fengsui/capture/file"
 	"fengsui/capture/flow"
@@ -69,7 +70,10 @@ func (m *Module) openSensor() error {
 	})
 	cfg := sensor.Config{
 		Site: m.Site, Node: m.Config.Node, Intake: m.Intake, FoldWindow: m.Config.FoldWindow, Logger: log,
-		Pipeline:  pipeline.Config{IgnoreChecksums: !m.Config.ChecksumValidation, Repairs: repairs(m.Config.Mirror), Files: files, Frames: func(app flow.App) []string { return m.detection.Rules.Engine.Frames(app) }},
+		Pipeline: pipeline.Config{
+			IgnoreChecksums: !m.Config.ChecksumValidation, Repairs: repairs(m.Config.Mirror), Files: files, Budget: m.trafficMemory(),
+			Frames: func(app flow.App) []string { return m.detection.Rules.Engine.Frames(app) },
+		},
 		Inspector: func(emit func(*alert.Alert)) pipeline.Inspector { return m.detection.Worker(emit) },
 		Judge: func(emit func(*alert.Alert)) sensor.Judge {
 			j := m.detection.Rules.Engine.NewJudge(m.detection.Suppressions.Gate(emit))
@@ -91,6 +95,15 @@ func (m *Module) openSensor() error {
 	cfg.Evidence, cfg.EvidenceOff = m.Evidence, !m.settings.Manager.Evidence()
 	m.Service, err = sensor.New(cfg)
 	return err
+}
+
+// trafficMemory is one budget for all sources and replays.
+func (m *Module) trafficMemory() *budget.Budget {
+	machine, _ := governor.Self()() // unknown is 0, which gives the smallest default
+	if percent := m.Config.Governor.Memory; percent > 0 {
+		machine.Memory = uint64(float64(machine.Memory) * percent / 100)
+	}
+	return budget.New(budget.Size(m.Config.Limits.TrafficBytes, machine.Memory))
 }
 
 func repairs(m config.Mirror) pipeline.Repairs {
