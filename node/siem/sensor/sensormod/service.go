@@ -159,6 +159,10 @@ func (m *Module) openFiles() (*file.Config, []sensor.Task, error) {
 	return out, []sensor.Task{store.Run}, nil
 }
 
+// blockTimeout is how long packets may wait for a worker. The kernel closes a block after it however empty it is, so the 32 blocks of a ring bridge a stall
+// of 1.6 s; with the default it would be 0.3 s, at any rate.
+const blockTimeout = 50 * time.Millisecond
+
 // openInterface opens the rings of an interface: as many as the source says, else as limits.workers says, else one a core.
 func openInterface(workers int) func(c sensor.Source, notice func(error)) ([]source.Source, error) {
 	return func(c sensor.Source, notice func(error)) ([]source.Source, error) {
@@ -173,7 +177,7 @@ func openInterface(workers int) func(c sensor.Source, notice func(error)) ([]sou
 			rings = runtime.NumCPU()
 		}
 		return source.Live(c.Interface, rings, source.LiveOptions{
-			SnapLen: c.SnapLen, RingBytes: int(c.RingBytes), NoPromisc: !c.Promiscuous, Filter: c.Filter, Notice: notice,
+			SnapLen: c.SnapLen, RingBytes: int(c.RingBytes), NoPromisc: !c.Promiscuous, Filter: c.Filter, Notice: notice, BlockTimeout: blockTimeout,
 		}), nil
 	}
 }
