@@ -5,6 +5,7 @@ package main
 import (
 	"bytes"
 	"encoding/binary"
+	"strings"
 	"testing"
 )
 
@@ -70,5 +71,37 @@ func TestFiguresAreRead(t *testing.T) {
 	}
 	if got := spread("%.1f", []float64{4, 1, 2, 9}); got != "3.0 (1.0–9.0)" {
 		t.Errorf("spread: %s", got)
+	}
+}
+
+func TestJudgeGrowth(t *testing.T) {
+	for _, c := range []struct {
+		name  string
+		size  func(i int64) int64 // in MiB, at sample i of 120
+		slack int64
+		want  string
+	}{
+		{"fills early", func(i int64) int64 { return min(i, 55) }, 1, "flat"},
+		{"rises and falls", func(i int64) int64 { return i % 10 * 9 }, 1, "flat"},
+		{"a temporary file", func(i int64) int64 { return i / 119 * 500 }, 1, "flat"},
+		{"never ends", func(i int64) int64 { return i / 10 }, 1, "GROWS"},
+		{"never ends, in a short run", func(i int64) int64 { return i / 10 }, 8, "flat"},
+		{"appears late", func(i int64) int64 { return i / 95 * 5 }, 1, "GROWS"},
+		{nodeMemory, func(i int64) int64 { return 800 + i }, 1, "flat"},
+		{childMemory, func(i int64) int64 { return 800 + 4*i }, 1, "GROWS"},
+		{"store", func(i int64) int64 { return i / 2 }, 1, "bound of 64 kept"},
+		{"store", func(i int64) int64 { return min(5*i, 100) }, 1, "BEYOND its bound of 64"},
+	} {
+		var samples []sample
+		for i := range int64(120) {
+			samples = append(samples, sample{c.name: c.size(i) * mib})
+		}
+		table, err := judgeGrowth(samples, map[string]int64{"store": 64 * mib}, c.slack)
+		if fails := c.want != strings.ToLower(c.want); !strings.Contains(table, "| "+c.want+" |") || fails != (err != nil) {
+			t.Errorf("%s: %v\n%s", c.name, err, table)
+		}
+	}
+	if _, err := judgeGrowth(nil, nil, 1); err == nil {
+		t.Error("no samples pass")
 	}
 }

@@ -142,16 +142,8 @@ func (l *listener) trial(ctx context.Context, s *sender, packets int, rate float
 // listen makes a veth pair, and starts a contestant on one end of it.
 func (b *bench) listen(ctx context.Context, contestant, number string, mtu int) (*listener, error) {
 	l, in := &listener{name: contestant, link: "send" + number}, "capture"+number
-	if err := ip(ctx, "link", "add", l.link, "type", "veth", "peer", "name", in); err != nil {
+	if err := addVeth(ctx, l.link, in, mtu); err != nil {
 		return nil, err
-	}
-	for _, end := range []string{l.link, in} { // without an address it sends nothing of its own
-		if err := ip(ctx, "link", "set", end, "mtu", strconv.Itoa(mtu), "addrgenmode", "none"); err != nil {
-			return nil, err
-		}
-		if err := ip(ctx, "link", "set", end, "up"); err != nil {
-			return nil, err
-		}
 	}
 	dir, err := os.MkdirTemp(b.dir, contestant)
 	if err != nil {
@@ -172,6 +164,21 @@ func (b *bench) listen(ctx context.Context, contestant, number string, mtu int) 
 		l.stop()
 	}
 	return l, err
+}
+
+func addVeth(ctx context.Context, out, in string, mtu int) error {
+	if err := ip(ctx, "link", "add", out, "type", "veth", "peer", "name", in); err != nil {
+		return err
+	}
+	for _, end := range []string{out, in} { // without an address it sends nothing of its own
+		if err := ip(ctx, "link", "set", end, "mtu", strconv.Itoa(mtu), "addrgenmode", "none"); err != nil {
+			return err
+		}
+		if err := ip(ctx, "link", "set", end, "up"); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (b *bench) listenDetect(ctx context.Context, l *listener, dir, in string) error {

@@ -2,6 +2,8 @@
 
 // Command benchnode measures a whole node beside `fengsui detect` and Suricata: the CPU time for a replayed capture, and the highest rate of live traffic
 // without loss. It drives the built programs from outside, and prints Markdown. `make bench-node` runs it.
+//
+// The part soak (`make soak-node`) runs a node alone for a long time, and fails unless its memory and files stop growing.
 package main
 
 import (
@@ -17,6 +19,7 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+	"time"
 )
 
 // The contestants, as -contestants names them.
@@ -37,6 +40,7 @@ type bench struct {
 	parts, contestants   []string
 	suricata             *suricata // nil: not measured
 	dir                  string
+	soak                 soakOptions
 }
 
 func main() {
@@ -54,7 +58,7 @@ func run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if slices.Contains(b.parts, "live") && os.Getenv(inNamespace) == "" {
+	if slices.ContainsFunc(b.parts, func(part string) bool { return part != "replay" }) && os.Getenv(inNamespace) == "" {
 		return runInNamespace(ctx)
 	}
 	if b.dir, err = os.MkdirTemp("", "benchnode"); err != nil {
@@ -65,6 +69,9 @@ func run(ctx context.Context) error {
 		if err := ip(ctx, "link", "set", "lo", "up"); err != nil {
 			return err
 		}
+	}
+	if slices.Contains(b.parts, "soak") {
+		return b.runSoak(ctx)
 	}
 	if b.has(withSuricata) {
 		if b.suricata, err = findSuricata(ctx, b); err != nil {
@@ -92,18 +99,24 @@ func readFlags() (*bench, error) {
 	b := &bench{}
 	all := []string{withNode, withBuiltin, withDetect, withSuricata}
 	flag.StringVar(&b.program, "program", "bin/fengsui", "the built program")
-	flag.StringVar(&b.pcap, "pcap", "", "the capture: classic pcap, Ethernet")
+	flag.StringVar(&b.pcap, "pcap", "", "the capture: classic pcap, Ethernet; for soak also a directory of them")
 	flag.StringVar(&b.rules, "rules", "", "a rule file, or a .tar.gz of them")
 	flag.IntVar(&b.rounds, "rounds", 5, "how often each contestant is measured")
 	flag.IntVar(&b.livePackets, "live-packets", 300_000, "packets in one live trial")
-	parts := flag.String("parts", "replay,live", "what is measured")
+	flag.DurationVar(&b.soak.length, "soak", 2*time.Hour, "length of the soak")
+	flag.Float64Var(&b.soak.rate, "rate", 2000, "packets a second in the soak")
+	flag.Int64Var(&b.soak.slack, "slack", 1, "multiplies the growth that counts as flat, for a soak too short to fill the node's tables")
+	parts := flag.String("parts", "replay,live", "what is measured; or soak alone")
 	contestants := flag.String("contestants", strings.Join(all, ","), "who is measured; Suricata only if SURICATA names it or it is on PATH")
 	flag.Parse()
 	if b.pcap == "" || b.rules == "" || b.rounds < 1 || b.livePackets < 1 {
 		return nil, errors.New("-pcap and -rules are required, and -rounds and -live-packets are at least 1")
 	}
+	if b.soak.length < 20*time.Second || b.soak.rate < 100 || b.soak.slack < 1 || *parts != "soak" && strings.Contains(*parts, "soak") {
+		return nil, errors.New("-soak is at least 20s, -rate 100 and -slack 1, and the part soak runs alone")
+	}
 	var errs [2]error
-	b.parts, errs[0] = choices("parts", *parts, []string{"replay", "live"})
+	b.parts, errs[0] = choices("parts", *parts, []string{"replay", "live", "soak"})
 	b.contestants, errs[1] = choices("contestants", *contestants, all)
 	err := errors.Join(errs[:]...)
 	for _, path := range []*string{&b.program, &b.pcap, &b.rules} {

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -24,7 +26,11 @@ type nodeStatus struct {
 	Cluster struct {
 		IsLeader bool `json:"is_leader"`
 	}
-	Capture   []struct{ Packets, Dropped uint64 }
+	Capture []struct {
+		State            string
+		Packets, Dropped uint64
+	}
+	Inputs    []struct{ Lines uint64 }
 	Detection struct{ Scenarios int }
 	Pipeline  struct{ Alerts, Shed uint64 }
 	Events    struct {
@@ -43,7 +49,8 @@ func (s *nodeStatus) shed() uint64 {
 	return n
 }
 
-func (b *bench) startNode(ctx context.Context, builtin bool) (*node, error) {
+// startNode takes further settings as KEY=VALUE, where a value may begin with DATA/ for the data directory.
+func (b *bench) startNode(ctx context.Context, builtin bool, settings ...string) (*node, error) {
 	data, err := os.MkdirTemp(b.dir, "node")
 	if err != nil {
 		return nil, err
@@ -54,8 +61,11 @@ func (b *bench) startNode(ctx context.Context, builtin bool) (*node, error) {
 	}
 	_ = free.Close() // only its port was wanted
 	n := &node{program: b.program, data: data}
-	if err := n.call(ctx, nil, "node", "init", "--site", "440106", "--node", "n1", "--listen", free.LocalAddr().String(), "--builtin="+strconv.FormatBool(builtin),
-		"--set", "capture.external_net=any", "--set", "capture.checksum_validation=false"); err != nil {
+	args := []string{"node", "init", "--site", "440106", "--node", "n1", "--listen", free.LocalAddr().String(), "--builtin=" + strconv.FormatBool(builtin)}
+	for _, setting := range append([]string{"capture.external_net=any", "capture.checksum_validation=false"}, settings...) {
+		args = append(args, "--set", strings.Replace(setting, "=DATA/", "="+data+"/", 1))
+	}
+	if err := n.call(ctx, nil, args...); err != nil {
 		return nil, err
 	}
 	if n.process, err = start(exec.CommandContext(ctx, n.program, "--data", n.data, "node", "run"), b.dir); err != nil {
@@ -112,6 +122,30 @@ func (n *node) call(ctx context.Context, answer any, args ...string) error {
 func (n *node) status(ctx context.Context) (s nodeStatus, err error) {
 	err = n.call(ctx, &s, "node", "status")
 	return s, err
+}
+
+// nodeAlert is what is read of `alert list --json`.
+type nodeAlert struct {
+	ID, Msg  string
+	Detected time.Time
+	FlowID   uint64 `json:"flow_id"`
+	Metadata struct{ Evidence []string }
+}
+
+// alerts returns the first hundred that match a query.
+func (n *node) alerts(ctx context.Context, query string) (list []nodeAlert, err error) {
+	out, err := output(exec.CommandContext(ctx, n.program, "--data", n.data, "alert", "list", query, "--oldest", "--limit", "100", "--json"))
+	if err != nil {
+		return nil, err
+	}
+	for line := range bytes.Lines(out) {
+		var a nodeAlert
+		if err := json.Unmarshal(line, &a); err != nil {
+			return nil, fmt.Errorf("read an alert of %s: %w", query, err)
+		}
+		list = append(list, a)
+	}
+	return list, nil
 }
 
 // searchable counts the events that a search finds.

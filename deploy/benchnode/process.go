@@ -130,15 +130,32 @@ func (p *process) cpu() (own, children float64) { return processCPU(strconv.Itoa
 func processCPU(pid string) (own, children float64) {
 	stat, _ := os.ReadFile("/proc/" + pid + "/stat") // one that has ended counts in its parent
 	own, children = statCPU(stat)
+	for _, child := range childrenOf(pid) {
+		its, below := processCPU(child)
+		children += its + below
+	}
+	return own, children
+}
+
+func childrenOf(pid string) (children []string) {
 	lists, _ := filepath.Glob("/proc/" + pid + "/task/*/children")
 	for _, list := range lists {
 		pids, _ := os.ReadFile(list)
-		for child := range strings.FieldsSeq(string(pids)) {
-			its, below := processCPU(child)
-			children += its + below
-		}
+		children = append(children, strings.Fields(string(pids))...)
 	}
-	return own, children
+	return children
+}
+
+// processMemory returns the resident bytes of a process and of its descendants, without mapped files: the kernel takes those pages back as it needs them.
+func processMemory(pid string) (own, children int64) {
+	status, _ := os.ReadFile("/proc/" + pid + "/status") // one that has ended holds nothing
+	_, rest, _ := strings.Cut(string(status), "RssAnon:")
+	_, _ = fmt.Sscan(rest, &own)
+	for _, child := range childrenOf(pid) {
+		its, below := processMemory(child)
+		children += its + below
+	}
+	return own << 10, children
 }
 
 // statCPU reads utime and stime, and cutime and cstime, of /proc/PID/stat.

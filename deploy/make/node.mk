@@ -13,3 +13,14 @@ bench-node: $(if $(BENCH_PROGRAM),,build) $(filter $(LINK_PCAP),$(abspath $(BENC
 	CGO_ENABLED=0 go build -trimpath -o .cache/benchnode ./deploy/benchnode
 	.cache/benchnode -program $(or $(BENCH_PROGRAM),bin/fengsui) -pcap $(BENCH_PCAP) -rules $(BENCH_RULES) $(addprefix -parts ,$(BENCH_PARTS)) \
 		$(addprefix -contestants ,$(BENCH_CONTESTANTS)) $(addprefix -rounds ,$(ROUNDS)) $(addprefix -live-packets ,$(LIVE_PACKETS))
+
+SOAK_PCAP ?= ../shared/data/pcaps
+SOAK_NODE = CGO_ENABLED=0 go build -trimpath -o .cache/soaknode ./deploy/benchnode && \
+	.cache/soaknode -parts soak -program $(or $(BENCH_PROGRAM),bin/fengsui) -pcap $(SOAK_PCAP) -rules $(BENCH_RULES)
+
+.PHONY: soak-node soak-node-short
+soak-node: $(if $(BENCH_PROGRAM),,build) ## a whole node on live traffic and logs (as root): memory and files must stop growing; SOAK=2h, RATE=2000 packets/s, SOAK_PCAP
+	$(SOAK_NODE) $(if $(filter file,$(origin SOAK)),,-soak $(SOAK)) $(addprefix -rate ,$(RATE))
+# Five minutes do not fill the node's tables, so only fast growth fails.
+soak-node-short: $(if $(BENCH_PROGRAM),,build) ## five minutes of soak-node
+	$(SOAK_NODE) -soak 5m -rate $(or $(RATE),1000) -slack 8

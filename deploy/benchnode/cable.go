@@ -1,0 +1,63 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"os/exec"
+	"slices"
+	"strings"
+	"time"
+)
+
+// checkCable ends the soak with a pulled cable, which must show everywhere, and plugs it in again.
+func (n *node) checkCable(ctx context.Context) error {
+	state := func(want string) func() bool {
+		return func() bool {
+			s, err := n.status(ctx)
+			return err == nil && len(s.Capture) == 1 && s.Capture[0].State == want
+		}
+	}
+	for _, step := range []struct {
+		farEnd, what string
+		happened     func() bool
+	}{
+		{"down", "the status showed the pulled cable", state("waiting")},
+		{"down", "the health check of capture showed it", func() bool { return n.unhealthyCapture(ctx) }},
+		{"down", "the site reported it", func() bool { return n.reportsNoTraffic(ctx) }},
+		{"down", "it raised one alert", func() bool { return n.cableAlerts(ctx) == 1 }},
+		{"up", "capture ran again", state("running")},
+		{"up", "the site reported no more of it", func() bool { return !n.reportsNoTraffic(ctx) }},
+	} {
+		if err := ip(ctx, "link", "set", soakOut, step.farEnd); err != nil {
+			return err
+		}
+		if err := n.until(ctx, step.what, 2*time.Second, step.happened); err != nil {
+			return err
+		}
+	}
+	fmt.Println("A pulled cable showed in the status, in health and in the site's report, and raised one alert.")
+	return nil
+}
+
+func (n *node) unhealthyCapture(ctx context.Context) bool {
+	type finding struct{ Evidence struct{ EN string } }
+	var report struct{ Findings []finding }
+	out, _ := exec.CommandContext(ctx, n.program, "--data", n.data, "node", "doctor", "--json").Output() // it fails whenever something is missing
+	return json.Unmarshal(out, &report) == nil && slices.ContainsFunc(report.Findings, func(f finding) bool {
+		return strings.HasPrefix(f.Evidence.EN, "capture: ") && strings.Contains(f.Evidence.EN, "no carrier")
+	})
+}
+
+func (n *node) reportsNoTraffic(ctx context.Context) bool {
+	type problem struct{ ID, Level, Detail string }
+	var site struct{ Health struct{ Problems []problem } }
+	return n.call(ctx, &site, "topology", "show") == nil && slices.Contains(site.Health.Problems, problem{"no_traffic", "blind", soakIn})
+}
+
+func (n *node) cableAlerts(ctx context.Context) int {
+	alerts, _ := n.alerts(ctx, `rule.id:"capture-no-traffic"`) // asked again
+	return len(alerts)
+}

@@ -1,0 +1,100 @@
+//go:build linux
+
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+const (
+	mib = 1 << 20
+
+	nodeMemory  = "memory of the node"
+	childMemory = "memory of its children"
+
+	// Flat is growth from the third quarter to the last of at most a twentieth and these bytes.
+	memorySlack = 32 * mib
+	fileSlack   = mib
+)
+
+// sample has the bytes of memory, and of each file or folder of the data directory, at one time.
+type sample map[string]int64
+
+func (n *node) sample() sample {
+	s := sample{}
+	s[nodeMemory], s[childMemory] = processMemory(strconv.Itoa(n.cmd.Process.Pid))
+	_ = filepath.WalkDir(n.data, func(path string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() {
+			return nil //nolint:nilerr // files come and go
+		}
+		if info, err := d.Info(); err == nil {
+			top, _, _ := strings.Cut(strings.TrimPrefix(path, n.data+"/"), "/")
+			s[top] += info.Size()
+		}
+		return nil
+	})
+	return s
+}
+
+// judgeGrowth makes a table of the samples. Each thing must be flat in the second half, or have a bound; and what has a bound must keep it. Medians are
+// compared, because memory and journals rise and fall. A bound may be passed by a quarter: quotas are enforced between writes, and files grow in steps.
+func judgeGrowth(samples []sample, bounds map[string]int64, slack int64) (string, error) {
+	if len(samples) < 8 {
+		return "", fmt.Errorf("%d samples are too few to judge", len(samples))
+	}
+	peaks := sample{}
+	for _, s := range samples {
+		for name, size := range s {
+			peaks[name] = max(peaks[name], size)
+		}
+	}
+	table := "| MiB, median of quarter | 1 | 2 | 3 | 4 | peak | verdict |\n|---|---|---|---|---|---|---|\n"
+	var faults []error
+	small := 0
+	for _, name := range slices.Sorted(maps.Keys(peaks)) {
+		q, peak, bound, allowed := quarters(samples, name), peaks[name], bounds[name], slack*fileSlack
+		if name == nodeMemory || name == childMemory {
+			allowed = slack * memorySlack
+		}
+		verdict := "flat"
+		switch flat := q[3]-q[2] <= q[2]/20+allowed; {
+		case bound > 0 && peak > bound+bound/4:
+			verdict = fmt.Sprintf("BEYOND its bound of %d", bound/mib)
+			faults = append(faults, fmt.Errorf("%s has reached %d MiB, beyond its bound of %d", name, peak/mib, bound/mib))
+		case bound > 0:
+			verdict = fmt.Sprintf("bound of %d kept", bound/mib)
+		case !flat:
+			verdict = "GROWS"
+			faults = append(faults, fmt.Errorf("%s grows in the second half, from %.1f to %.1f MiB", name, inMiB(q[2]), inMiB(q[3])))
+		case peak < mib/10:
+			small++
+			continue
+		}
+		table += fmt.Sprintf("| %s | %.1f | %.1f | %.1f | %.1f | %.1f | %s |\n", name, inMiB(q[0]), inMiB(q[1]), inMiB(q[2]), inMiB(q[3]), inMiB(peak), verdict)
+	}
+	table += fmt.Sprintf("\n%d more files stay below 0.1 MiB. Flat: the last quarter exceeds the third by at most 5 %% and %d MiB (memory: %d MiB).",
+		small, slack*fileSlack/mib, slack*memorySlack/mib)
+	return table, errors.Join(faults...)
+}
+
+// quarters returns the median of each quarter of the samples.
+func quarters(samples []sample, name string) (medians [4]int64) {
+	for i := range medians {
+		var sizes []int64
+		for _, s := range samples[i*len(samples)/4 : (i+1)*len(samples)/4] {
+			sizes = append(sizes, s[name])
+		}
+		slices.Sort(sizes)
+		medians[i] = sizes[len(sizes)/2]
+	}
+	return medians
+}
+
+func inMiB(bytes int64) float64 { return float64(bytes) / mib }

@@ -1,0 +1,226 @@
+//go:build linux
+
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"math"
+	"net"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"runtime"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"fengsui/federation/task"
+)
+
+const (
+	soakOut, soakIn = "send0", "capture0"
+	soakSyslog      = "127.0.0.1:5514" // free: the namespace is ours
+	packetsALine    = 100
+	soakSamples     = 120
+	accountWithin   = 2 * time.Minute
+)
+
+type soakOptions struct {
+	length time.Duration
+	rate   float64 // packets a second
+	slack  int64
+}
+
+// soakLimits are small, so that the node reaches them early.
+var soakLimits = []string{
+	"limits.traffic_memory=16MiB", "limits.events=256MiB", "limits.free_disk=64MiB", "store.quota=128MiB", "history.quota=64MiB",
+	"evidence.dir=DATA/evidence", "evidence.bytes=32MiB", "evidence.files=500", "evidence.ring=8MiB",
+}
+
+// soakBounds are of what grows by design until it reaches a limit. Everything else must be flat.
+var soakBounds = map[string]int64{
+	"events":   256 * mib,
+	"evidence": 32 * mib,
+	"archive":  64 * mib,
+	"store":    128 * mib,
+	"state":    96 * mib,                     // records that are not yet archived
+	"raft":     (128 + 64 + 32 + 2*96) * mib, // the log before and after a snapshot, the reserve, and two snapshots
+}
+
+// runSoak sends traffic and logs to a whole node, and judges how it has grown.
+func (b *bench) runSoak(ctx context.Context) error {
+	s, err := soakSender(b.pcap)
+	if err != nil {
+		return err
+	}
+	// Else the kernel answers router advertisements in the capture, with packets that nobody has sent.
+	_ = os.WriteFile("/proc/sys/net/ipv6/conf/default/disable_ipv6", []byte("1"), 0o600) // absent without IPv6
+	if err := addVeth(ctx, soakOut, soakIn, s.mtu); err != nil {
+		return err
+	}
+	n, err := b.startNode(ctx, true, soakLimits...)
+	if err != nil {
+		return err
+	}
+	defer n.close()
+	if err := errors.Join(
+		n.call(ctx, nil, "input", "add", "syslog", "name=hosts", "protocol=udp", "listen="+soakSyslog),
+		n.call(ctx, nil, "capture", "add", soakIn, "workers=2"),
+	); err != nil {
+		return err
+	}
+	packets := int(b.soak.rate * b.soak.length.Seconds())
+	rate, samples, err := b.feed(ctx, n, s, packets)
+	if err != nil {
+		return err
+	}
+	fmt.Printf("%s at %.0f packets/s (%.1f Mbit/s) on %d cores, %d passes with new addresses.\n\n", b.soak.length, rate.packets, rate.mbits, runtime.NumCPU(), s.pass)
+	table, growing := judgeGrowth(samples, soakBounds, b.soak.slack)
+	fmt.Println(table)
+	return errors.Join(growing, n.checkAccount(ctx, uint64(packets)), n.checkEvidence(ctx), n.checkCable(ctx))
+}
+
+// soakSender reads a capture, or those of a directory one after the other.
+func soakSender(path string) (*sender, error) {
+	files, _ := filepath.Glob(filepath.Join(path, "*.pcap"))
+	if len(files) == 0 {
+		return newSender(path, math.MaxInt)
+	}
+	all, unread := &sender{}, 0
+	for _, file := range files {
+		if s, err := newSender(file, math.MaxInt); err != nil {
+			unread++
+		} else {
+			all.frames, all.mtu = append(all.frames, s.frames...), max(all.mtu, s.mtu)
+		}
+	}
+	if len(all.frames) == 0 {
+		return nil, fmt.Errorf("%s has no little-endian pcap of Ethernet", path)
+	}
+	progress("soak: %d packets of %d captures; %d more are no whole little-endian pcap of Ethernet, and are left out", len(all.frames), len(files)-unread, unread)
+	return all, nil
+}
+
+// feed sends packets and logs, and takes samples meanwhile.
+func (b *bench) feed(ctx context.Context, n *node, s *sender, packets int) (rate sent, samples []sample, err error) {
+	group, ctx := errgroup.WithContext(ctx)
+	sending, done := context.WithCancel(ctx)
+	defer done()
+	group.Go(func() (err error) {
+		defer done()
+		rate, err = s.send(ctx, soakOut, packets, b.soak.rate)
+		return err
+	})
+	group.Go(func() error { return sendLogs(sending, time.Duration(packetsALine/b.soak.rate*float64(time.Second))) })
+	group.Go(func() error {
+		for began := time.Now(); task.Sleep(sending, b.soak.length/soakSamples); {
+			select {
+			case <-n.ended:
+				return n.failure(errors.New("the node has ended"))
+			default:
+			}
+			now := n.sample()
+			if samples = append(samples, now); len(samples)%(soakSamples/12) == 0 {
+				progress("soak, %s: node %d MiB, children %d MiB", time.Since(began).Round(time.Second), now[nodeMemory]/mib, now[childMemory]/mib)
+			}
+		}
+		return nil
+	})
+	err = group.Wait()
+	return rate, samples, err
+}
+
+// sendLogs sends lines of SSH and web servers, each from an address of its own.
+func sendLogs(ctx context.Context, every time.Duration) error {
+	conn, err := (&net.Dialer{}).DialContext(ctx, "udp", soakSyslog)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	for i := 0; task.Sleep(ctx, every); i++ {
+		now, from := time.Now(), netip.AddrFrom4([4]byte{[2]byte{10, 36}[i/3%2], byte(i >> 16), byte(i >> 8), byte(i)})
+		line := [...]string{
+			fmt.Sprintf("sshd 812 - - Failed password for invalid user u%d from %s port 40022 ssh2", i, from),
+			fmt.Sprintf("sshd 812 - - Accepted password for clerk%d from %s port 40022 ssh2", i%500, from),
+			fmt.Sprintf(`nginx - - - %s - - [%s] "GET /notice/%d HTTP/1.1" 200 512 "-" "Mozilla/5.0"`, from, now.Format("02/Jan/2006:15:04:05 -0700"), i),
+		}[i%3]
+		if _, err := fmt.Fprintf(conn, "<38>1 %s host%d %s", now.Format(time.RFC3339), i%20, line); err != nil {
+			return fmt.Errorf("send a line of logs: %w", err)
+		}
+	}
+	return nil
+}
+
+// checkAccount wants every packet that was sent to be read or dropped, and the node to have done the work.
+func (n *node) checkAccount(ctx context.Context, packets uint64) error {
+	var s nodeStatus
+	var err error
+	began := time.Now()
+	waitErr := n.until(ctx, "it had counted the packets", time.Second, func() bool {
+		s, err = n.status(ctx)
+		return err == nil && len(s.Capture) == 1 && s.Capture[0].Packets+s.Capture[0].Dropped >= packets || time.Since(began) > accountWithin
+	})
+	if err := cmp.Or(waitErr, err); err != nil {
+		return err
+	}
+	if len(s.Capture) != 1 || len(s.Inputs) != 1 {
+		return fmt.Errorf("the node has %d sources and %d inputs, not one of each", len(s.Capture), len(s.Inputs))
+	}
+	read, dropped, lines := s.Capture[0].Packets, s.Capture[0].Dropped, s.Inputs[0].Lines
+	fmt.Printf("Packets: %d sent, %d read, %d dropped. Lines of logs: %d. Alerts: %d. Events: %d. Alerts and events shed: %d.\n",
+		packets, read, dropped, lines, s.Pipeline.Alerts, s.Events.Taken, s.shed())
+	switch {
+	case read+dropped != packets:
+		return fmt.Errorf("%d packets were sent, but %d read or dropped", packets, read+dropped)
+	case read < dropped || lines == 0:
+		return errors.New("the node has read less than half of the packets, or no logs: lower the rate")
+	}
+	return nil
+}
+
+// checkEvidence exports the packets of the first critical alert of a flow.
+func (n *node) checkEvidence(ctx context.Context) error {
+	alerts, err := n.alerts(ctx, "event.severity:>=critical")
+	if err != nil {
+		return err
+	}
+	for _, a := range alerts {
+		if a.FlowID == 0 { // of logs or of the node itself
+			continue
+		}
+		if len(a.Metadata.Evidence) == 0 {
+			return fmt.Errorf("the first critical alert, %s, never had packets", a.ID)
+		}
+		file := filepath.Join(filepath.Dir(n.log), "first.pcapng")
+		if err := n.call(ctx, nil, "alert", "packets", a.Metadata.Evidence[0], "--reason", "soak", "--out", file); err != nil {
+			return fmt.Errorf("the first critical alert, %s, has lost its packets: %w", a.ID, err)
+		}
+		data, err := os.ReadFile(file)
+		count := pcapngPackets(data)
+		if err != nil || count == 0 {
+			return errors.Join(fmt.Errorf("the export of the first critical alert, %s, has no packets", a.ID), err)
+		}
+		fmt.Printf("The first critical alert (%s, %s ago) has its %d packets.\n", a.Msg, time.Since(a.Detected).Round(time.Second), count)
+		return nil
+	}
+	return errors.New("the traffic has raised no critical alert")
+}
+
+// pcapngPackets counts the enhanced packet blocks of a little-endian file.
+func pcapngPackets(data []byte) (n int) {
+	for le := binary.LittleEndian; len(data) >= 12; {
+		size := int64(le.Uint32(data[4:]))
+		if size < 12 || size > int64(len(data)) {
+			break
+		}
+		if le.Uint32(data) == 6 {
+			n++
+		}
+		data = data[size:]
+	}
+	return n
+}
