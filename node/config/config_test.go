@@ -2,6 +2,7 @@ package config
 
 import (
 	"errors"
+	"fmt"
 	"net/netip"
 	"os"
 	"path/filepath"
@@ -59,6 +60,17 @@ func TestExampleLoadsAndShowsEveryKey(t *testing.T) {
 		if k.Doc == "" {
 			t.Errorf("%s has no explanation", k.Path)
 		}
+	}
+}
+
+func TestExampleWithManyZonesLoads(t *testing.T) {
+	var zones strings.Builder
+	for i := range 1000 {
+		fmt.Fprintf(&zones, "  - name: unit-%d\n    kind: in-vpc\n    members: [10.%d.%d.0/24]\n", i, 100+i/256, i%256)
+	}
+	c, err := Parse("f.yaml", "/", []byte(strings.Replace(Example(), "\nzones:\n", "\nzones:\n"+zones.String(), 1)))
+	if err != nil || len(c.Zones) != 1003 {
+		t.Fatalf("%v", err)
 	}
 }
 
@@ -146,7 +158,7 @@ func TestProblemsOfOneKey(t *testing.T) {
 		"f.yaml: data: is not given; add the data directory, such as `data: /var/lib/fengsui`\n"+
 		"f.yaml: advertise: is not given although listen is 0.0.0.0:7400; add the one address other nodes reach, such as `advertise: 10.20.0.11:7400`")
 	f("\x00\x01", "f.yaml: is not text; is this the right file?")
-	f(strings.Repeat("#", fileBytesMax+1), "f.yaml: is larger than 32 KiB; a configuration is a short text; is this the right file?")
+	f(strings.Repeat("#", fileBytesMax+1), "f.yaml: is larger than 256 KiB; a configuration is a short text; is this the right file?")
 }
 
 func TestNotYAMLTellsTheLine(t *testing.T) {

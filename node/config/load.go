@@ -16,9 +16,9 @@ import (
 	"fengsui/capture/yamltext"
 )
 
-// fileBytesMax bounds a configuration file. The example is under 8 KiB; the YAML parser recurses, and its time grows with the
-// square of a hostile text (1.2 s for the worst one of this size).
-const fileBytesMax = 32 << 10
+// fileBytesMax bounds a configuration file. All that `fengsui help config` prints must fit, with the operator's zones and inputs added.
+// What would make the parser slow is refused by yamltext, whatever the size.
+const fileBytesMax = 256 << 10
 
 // Overrides are the settings that come from outside the file.
 type Overrides struct {
