@@ -67,7 +67,11 @@ func (s *Collection[T]) PutAll(values map[string]T) error {
 		}
 		list = append(list, s.own(key, s2.Encode(nil, text)))
 	}
-	return s.store.write(list, nil)
+	err := s.store.write(list, nil)
+	if v := s.store.evictor(s.kind.Name); v != nil && len(list) > 0 {
+		err = errors.Join(err, s.store.evict(v, time.Now()))
+	}
+	return err
 }
 
 // Delete removes values of this site, here and wherever they were copied.

@@ -35,6 +35,8 @@ const (
 type file struct {
 	db *guardedDB
 	id [16]byte // a peer's mark is void when the file is another
+
+	totals totals
 }
 
 // mark says how far a peer's changes have been taken.
@@ -110,6 +112,7 @@ func (s *Store) create() error {
 	err = db.View(func(tx *bbolt.Tx) error { // a node must start on a full disk, too
 		if peers := tx.Bucket([]byte(bucketPeers)); peers != nil {
 			known = copy(f.id[:], peers.Get([]byte("self"))) > 0
+			s.count(tablesOf(tx), &f.totals)
 		}
 		return nil
 	})
@@ -142,11 +145,21 @@ func (s *Store) Close() error {
 	return nil
 }
 
-type tables struct{ items, log, sums, peers *bbolt.Bucket }
+// tables is one transaction.
+type tables struct {
+	items, log, sums, peers *bbolt.Bucket
+
+	cutoffs map[place]int64 // those that were read
+	grown   *[2]int64       // what it adds to the totals
+}
 
 func tablesOf(tx *bbolt.Tx) tables {
-	return tables{tx.Bucket([]byte(bucketItems)), tx.Bucket([]byte(bucketLog)), tx.Bucket([]byte(bucketSums)), tx.Bucket([]byte(bucketPeers))}
+	bucket := func(name string) *bbolt.Bucket { return tx.Bucket([]byte(name)) }
+	return tables{bucket(bucketItems), bucket(bucketLog), bucket(bucketSums), bucket(bucketPeers), map[place]int64{}, new([2]int64)}
 }
+
+// next numbers a change. Numbers follow the clock, so that a disk which is set back to a snapshot does not use one twice.
+func (t tables) next(now time.Time) uint64 { return max(t.log.Sequence()+1, uint64(now.UnixNano())) }
 
 func (s *Store) view(read func(tables)) error {
 	f := s.file.Load()
@@ -169,8 +182,12 @@ func (s *Store) update(change func(tables) ([]entry, error)) error {
 		}
 	}
 	var done []entry
-	if err := s.file.Load().db.Update(func(tx *bbolt.Tx) (err error) { done, err = change(tablesOf(tx)); return err }); err != nil {
+	var t tables
+	if err := s.file.Load().db.Update(func(tx *bbolt.Tx) (err error) { t = tablesOf(tx); done, err = change(t); return err }); err != nil {
 		return fmt.Errorf("write to %s: %w", s.cfg.Path, err)
+	}
+	for side, n := range t.grown {
+		s.file.Load().totals[side].Add(n)
 	}
 	s.tell(done)
 	return nil
@@ -182,10 +199,14 @@ func (s *Store) apply(list []entry, from *mark, now time.Time) (left int, err er
 		for _, e := range list {
 			k := s.hide(e.place)
 			old := row(t.items.Get(k))
-			if from == nil || from.child && e.at > now.Add(aheadMax).UnixNano() {
-				if e.at = now.UnixNano(); old != nil {
-					e.at = max(e.at, old.at()+1)
-				}
+			ahead := from != nil && from.child && e.at > now.Add(aheadMax).UnixNano()
+			switch {
+			case e.shelf == cutoffs && ahead: // dated on arrival, it would evict everything
+				continue
+			case e.shelf != cutoffs && (from == nil || ahead):
+				e.at = s.date(t, e.place, old, now)
+			case s.cutOff(t, e.place, e.at) || !e.gone() && s.expired(e.place, e.at, now):
+				continue
 			}
 			arrived := now
 			if e.unchanged = old != nil && s.gainsProof(t, e, k, old); e.unchanged {
@@ -193,11 +214,10 @@ func (s *Store) apply(list []entry, from *mark, now time.Time) (left int, err er
 			} else if from == nil && e.gone() && !old.live() || old != nil && !s.newer(e, k, old) {
 				continue
 			}
-			// Numbers follow the clock, so that a disk which is set back to a snapshot does not use one twice.
-			next := max(t.log.Sequence()+1, uint64(now.UnixNano()))
+			next := t.next(now)
 			r := s.seal(e, k, next, arrived)
 			n, room := s.noteOf(t, e, k, r)
-			if !room || !s.fits(t, e.place, old, r) {
+			if !room || !s.fits(t, e.place, old, r) || !s.withinLimit(t, e.place, old, r, from) {
 				s.refuse(e.place, "has no more room")
 				left++
 				continue
@@ -205,6 +225,7 @@ func (s *Store) apply(list []entry, from *mark, now time.Time) (left int, err er
 			if err := errors.Join(s.replace(t, e.place, old, r), t.putNote(k, n), t.log.SetSequence(next)); err != nil {
 				return nil, err
 			}
+			delete(t.cutoffs, e.place)
 			done = append(done, e)
 		}
 		if from == nil {
@@ -213,6 +234,22 @@ func (s *Store) apply(list []entry, from *mark, now time.Time) (left int, err er
 		return done, t.peers.Put([]byte(from.peer), append(from.file[:], number(from.number)...))
 	})
 	return left, err
+}
+
+// date gives a write its time: after the row that it replaces, and after the cutoff. In an evicting collection no two get the same, so that a cutoff
+// can fall between any.
+func (s *Store) date(t tables, p place, old row, now time.Time) int64 {
+	at := max(now.UnixNano(), s.cutoff(t, p)+1)
+	if s.evictor(p.shelf) != nil {
+		if at <= s.dated && s.dated-at < int64(time.Second) { // more: the clock was set back
+			at = s.dated + 1
+		}
+		s.dated = at
+	}
+	if old != nil {
+		at = max(at, old.at()+1)
+	}
+	return at
 }
 
 // newer orders two writes of a key: by time, and those of one moment by their bytes.
@@ -254,6 +291,7 @@ func (t tables) add(name []byte, n int64) error {
 }
 
 func (s *Store) replace(t tables, p place, old, r row) (err error) {
+	t.grown[s.side(p.origin)] += usageOf(p, r).minus(usageOf(p, old)).Bytes
 	for _, c := range s.charges(p, old, r) {
 		err = errors.Join(err, t.add([]byte(c.sum), c.amount))
 	}
@@ -279,6 +317,10 @@ func (s *Store) get(p place) (e entry, err error) {
 
 // walk shows the rows below a prefix to look. After each page, outside the transaction, turn says whether to go on.
 func (s *Store) walk(prefix []byte, look func(k []byte, r row), turn func() bool) error {
+	return s.walkTables(prefix, func(_ tables, k []byte, r row) { look(k, r) }, turn)
+}
+
+func (s *Store) walkTables(prefix []byte, look func(t tables, k []byte, r row), turn func() bool) error {
 	for from, more := prefix, true; more; more = turn() && more {
 		more = false
 		err := s.view(func(t tables) {
@@ -288,7 +330,7 @@ func (s *Store) walk(prefix []byte, look func(k []byte, r row), turn func() bool
 					from, more = bytes.Clone(k), true
 					return
 				}
-				look(k, r)
+				look(t, k, r)
 			}
 		})
 		if err != nil {
@@ -319,41 +361,6 @@ func (s *Store) each(p place, yield func(entry) bool) error {
 		}
 	}
 	return err
-}
-
-// sweep forgets what has had its time, by this node's own clock, and what belongs to sites that stand below this one no more.
-func (s *Store) sweep(now time.Time) (err error) {
-	over := func(p place, r row) bool {
-		keep := s.kind(p.shelf).Keep
-		if !r.live() || !s.cfg.Tree.Carries(s.cfg.Site, p.origin) {
-			keep = forgotten
-		}
-		return r != nil && keep > 0 && now.Sub(r.arrived()) > keep
-	}
-	var page []place
-	forget := func(t tables) (done []entry, err error) {
-		for _, p := range page {
-			if r := row(t.items.Get(s.hide(p))); over(p, r) { // unless it was written meanwhile
-				if r.live() {
-					done = append(done, entry{place: p, at: r.at()})
-				}
-				err = errors.Join(err, s.replace(t, p, r, nil))
-			}
-		}
-		return done, err
-	}
-	walked := s.walk(nil, func(k []byte, r row) {
-		if p := s.unhide(k); over(p, r) {
-			page = append(page, p)
-		}
-	}, func() bool {
-		if len(page) > 0 {
-			err = s.update(forget)
-			page = nil
-		}
-		return err == nil
-	})
-	return errors.Join(walked, err)
 }
 
 // since reads a page of the changes after a number, and says how far it has looked.

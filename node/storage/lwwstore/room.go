@@ -22,16 +22,17 @@ type charge struct {
 	amount, most int64
 }
 
+func charged(p place, r row) int64 {
+	if r == nil {
+		return 0
+	}
+	return int64(max(len(r), r.weight()) + 2*len(p.bytes()))
+}
+
 // charges are those for a row that takes another's place. Either may be nil.
 func (s *Store) charges(p place, old, r row) []charge {
-	weight := func(r row) int64 {
-		if r == nil {
-			return 0
-		}
-		return int64(max(len(r), r.weight()) + 2*len(p.bytes()))
-	}
 	origin, here, shelf := string(p.origin), string(s.cfg.Site), string(place{p.shelf, p.origin, ""}.bytes())
-	size, room, digits := weight(r)-weight(old), int64(roomBelow), countyDigits
+	size, room, digits := charged(p, r)-charged(p, old), int64(roomBelow), countyDigits
 	if origin == here {
 		room = roomOwn
 	}

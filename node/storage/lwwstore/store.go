@@ -29,6 +29,9 @@ type Config struct {
 	Tree   *topology.Lineage // nil: by the codes
 	Logger *slog.Logger      // nil: discard
 
+	// Limits of this site's items and of all others, as Own and Below count them. 0: only the fixed bounds of each site hold.
+	Bytes, BytesBelow int64
+
 	Damaged func() error // moves the damaged file away; nil: it is renamed
 }
 
@@ -37,17 +40,20 @@ type Store struct {
 	// Signatures signs what climbs and verifies what children bring; nil does neither. Set it before the store runs.
 	Signatures *attest.Service
 
-	shrink uint // tests halve the room of a child so often
-	cfg    Config
-	kinds  sync.Map             // of Kind, by name
-	file   atomic.Pointer[file] // nil until something is written
+	shrink   uint // tests halve the room of a child so often
+	cfg      Config
+	kinds    sync.Map             // of Kind, by name
+	evictors sync.Map             // of *evictor, by name
+	file     atomic.Pointer[file] // nil until something is written
 
 	writing  sync.Mutex // held until watchers have been told
 	watchers map[string][]func(entry)
 	closed   bool
+	dated    int64 // the last write to an evicting collection
 	changed  atomic.Pointer[chan struct{}]
 
 	refused, unread atomic.Uint64
+	overLimit       [2]atomic.Uint64 // those of refused that Config.Bytes and BytesBelow have cost
 	lastRefusal     atomic.Pointer[refusal]
 
 	senders senders
@@ -74,7 +80,7 @@ type entry struct {
 
 	proof     []byte // its origin's signature; nil: none
 	signedAt  int64  // the time that was signed, if at is earlier
-	unchanged bool   // only the proof is new
+	unchanged bool   // only the proof or the time is new
 }
 
 func (e entry) gone() bool { return len(e.packed) == 0 }
@@ -83,6 +89,7 @@ func (e entry) gone() bool { return len(e.packed) == 0 }
 func Open(cfg Config) (*Store, error) {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	s := &Store{cfg: cfg, watchers: map[string][]func(entry){}}
+	s.kinds.Store(cutoffs, Kind{Name: cutoffs, Climbs: true})
 	s.changed.Store(new(make(chan struct{})))
 	return s, s.reopen()
 }
@@ -147,6 +154,9 @@ func (s *Store) write(list []entry, from *mark) error {
 		return nil
 	}
 	left, err := s.apply(list, from, time.Now())
+	if err == nil {
+		err = s.enforce(list)
+	}
 	if err == nil && left > 0 && from == nil {
 		err = fmt.Errorf("shelve %d of %d %s: %w", left, len(list), list[0].shelf, ErrFull)
 	}

@@ -23,11 +23,18 @@ func New(t testing.TB, site identity.Site) *lwwstore.Store {
 // At is the store in a file, which may be opened again after Close.
 func At(t testing.TB, site identity.Site, path string) *lwwstore.Store {
 	t.Helper()
+	return Open(t, lwwstore.Config{Site: site, Path: path})
+}
+
+// Open is At with further settings.
+func Open(t testing.TB, cfg lwwstore.Config) *lwwstore.Store {
+	t.Helper()
 	sealer, err := gmcrypto.NewSealer(make([]byte, 16))
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := lwwstore.Open(lwwstore.Config{Site: site, Path: path, Sealer: sealer})
+	cfg.Sealer = sealer
+	s, err := lwwstore.Open(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}

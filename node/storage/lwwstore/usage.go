@@ -1,0 +1,108 @@
+package lwwstore
+
+import (
+	"encoding/binary"
+	"strings"
+	"sync/atomic"
+
+	"fengsui/gmcrypto/identity"
+)
+
+// rowOverhead is what a row takes in the file beyond what it is charged: its encrypted key twice, headers, and pages that are half empty.
+const rowOverhead = 500
+
+// Usage is how much room items take. Bytes estimates their part of the file.
+type Usage struct{ Items, Bytes int64 }
+
+func fileBytes(charged, items int64) int64 { return charged*2 + items*rowOverhead }
+
+func usageOf(p place, r row) Usage {
+	items := int64(flag(r.live()))
+	return Usage{items, fileBytes(charged(p, r), items)}
+}
+
+func (u Usage) minus(v Usage) Usage { return Usage{u.Items - v.Items, u.Bytes - v.Bytes} }
+
+// within tells whether u is at most so many eighths of a limit.
+func (u Usage) within(limit Usage, eighths int64) bool {
+	return u.Items*8 <= limit.Items*eighths && u.Bytes*8 <= limit.Bytes*eighths
+}
+
+// Indexes of totals.
+const (
+	ownSite = iota
+	sitesBelow
+)
+
+// totals are the bytes of a file's rows. They are summed when it is opened, because an earlier release would not keep them up.
+type totals [2]atomic.Int64
+
+func (s *Store) side(origin identity.Site) int {
+	if origin == s.cfg.Site {
+		return ownSite
+	}
+	return sitesBelow
+}
+
+func (s *Store) count(t tables, into *totals) {
+	c := t.sums.Cursor()
+	for k, v := c.First(); k != nil; k, v = c.Next() {
+		if strings.Count(string(k), "\x00") < 2 { // not the sum of one collection
+			continue
+		}
+		n, _ := binary.Varint(v)
+		if p := placeOf(k); p.key == "" {
+			into[s.side(p.origin)].Add(fileBytes(0, n))
+		} else {
+			into[s.side(p.origin)].Add(fileBytes(n, 0))
+		}
+	}
+}
+
+// Own estimates how much of the file this site's items take, and counts those that Config.Bytes has refused.
+func (s *Store) Own() (bytes int64, refused uint64) { return s.total(ownSite) }
+
+// Below tells the same of the sites below.
+func (s *Store) Below() (bytes int64, refused uint64) { return s.total(sitesBelow) }
+
+func (s *Store) total(side int) (bytes int64, refused uint64) {
+	if f := s.file.Load(); f != nil {
+		bytes = f.totals[side].Load()
+	}
+	return bytes, s.overLimit[side].Load()
+}
+
+// withinLimit tells whether the configured limit has room for r in place of old. What another node of the site has accepted is not asked: nodes with
+// different limits would diverge.
+func (s *Store) withinLimit(t tables, p place, old, r row, from *mark) bool {
+	side, more := s.side(p.origin), usageOf(p, r).minus(usageOf(p, old)).Bytes
+	limit := [...]int64{ownSite: s.cfg.Bytes, sitesBelow: s.cfg.BytesBelow}[side]
+	exempt := from != nil && !from.child || p.shelf == cutoffs && side == ownSite
+	if exempt || limit == 0 || more <= 0 || s.file.Load().totals[side].Load()+t.grown[side]+more <= limit {
+		return true
+	}
+	s.overLimit[side].Add(1)
+	return false
+}
+
+func (s *Store) usage(shelf string) (u Usage) {
+	name := place{shelf, s.cfg.Site, ""}.bytes()
+	_ = s.view(func(t tables) { // a closed store holds nothing
+		u.Items = t.sum(name)
+		u.Bytes = fileBytes(t.sum(append(name, "bytes"...)), u.Items)
+	})
+	return u
+}
+
+// Len is the number of this site's items.
+func (s *Collection[T]) Len() int64 { return s.store.usage(s.kind.Name).Items }
+
+// Collections returns the usage of this site's part of each collection, by name.
+func (s *Store) Collections() map[string]Usage {
+	all := map[string]Usage{}
+	s.kinds.Range(func(name, _ any) bool {
+		all[name.(string)] = s.usage(name.(string))
+		return true
+	})
+	return all
+}
