@@ -98,6 +98,7 @@ func TestPagesCannotBeDisguised(t *testing.T) {
 
 func TestAWrongDescriptionRaisesFewAlertsAndHidesNothing(t *testing.T) {
 	o := new(office).open(t, described+"hours: 03:00-03:01", Site{})
+	const systemActorsMax = actorsMax / systemShare
 	const people = systemActorsMax + 100
 	for i := range people {
 		o.line(fmt.Sprint("clerk", i), "path", "/")
@@ -105,6 +106,9 @@ func TestAWrongDescriptionRaisesFewAlertsAndHidesNothing(t *testing.T) {
 	o.line("clerk1", "path", "/export", "rows", "5000")
 	if got := o.raised(); got != strings.Repeat("odd-hours ", alertsMax)+"too-many-alerts bulk-export" {
 		t.Errorf("%.400s", got)
+	}
+	if o.Actors() != len(o.systems["shop"].actors) {
+		t.Errorf("%d actors are counted", o.Actors())
 	}
 	if o.Withheld.Load() < people-alertsMax || o.Crowded.Load() == 0 || len(o.systems["shop"].actors) > systemActorsMax {
 		t.Errorf("%d withheld, %d crowded out", o.Withheld.Load(), o.Crowded.Load())

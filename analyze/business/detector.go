@@ -69,7 +69,7 @@ func NewDetector(systems []*System, site Site, m *Memory) *Detector {
 	d, records := &Detector{servers: map[netip.Addr][]*post{}}, map[string]*record{}
 	for _, s := range systems {
 		records[s.Name] = cmp.Or(m.systems[s.Name], newRecord())
-		p := &post{s, records[s.Name], &site, m, min(systemActorsMax, actorsMax/len(systems))}
+		p := &post{s, records[s.Name], &site, m, max(cmp.Or(m.ActorsMax, actorsMax)/max(len(systems), systemShare), 1)}
 		for _, server := range s.Servers {
 			if a := server.Addr(); !slices.Contains(d.servers[a], p) {
 				d.servers[a] = append(d.servers[a], p)

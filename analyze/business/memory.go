@@ -15,21 +15,35 @@ import (
 )
 
 const (
-	actorsMax       = 100_000 // of all systems
-	systemActorsMax = 20_000
-	recentMax       = 16 // addresses and resources of one actor
-	hoursKept       = 40 // of one actor's views: a working week
-	hoursLeast      = 4  // that tell his pace
-	peersLeast      = 3  // with the actor himself
+	actorsMax   = 100_000 // of all systems
+	systemShare = 5       // one system has at most this part of them
+	recentMax   = 16      // addresses and resources of one actor
+	hoursKept   = 40      // of one actor's views: a working week
+	hoursLeast  = 4       // that tell his pace
+	peersLeast  = 3       // with the actor himself
 )
 
 // Memory is what a node knows of the actors of all systems. The zero value is ready.
 type Memory struct {
+	ActorsMax int // of all systems, for detectors made from now on; 0: 100 000
+
 	Crowded  atomic.Uint64 // actors, and days of use, that were forgotten for want of room
 	Withheld atomic.Uint64 // alerts beyond what one check may raise in an hour
 
 	mu      sync.Mutex
 	systems map[string]*record
+}
+
+// Actors is how many actors all systems hold.
+func (m *Memory) Actors() (n int) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, r := range m.systems {
+		r.mu.Lock()
+		n += len(r.actors)
+		r.mu.Unlock()
+	}
+	return n
 }
 
 // record is what is known of one system.

@@ -53,7 +53,7 @@ func NewDetector(scenarios []*Scenario, site Site, model *dnswatch.Model, m *Mem
 	slices.Reverse(d.posts) // later steps first, so that one event never takes two
 	var matches []*rule.Expr
 	for _, p := range d.posts {
-		p.room, matches = min(stepKeysMax, keysMax/len(d.posts)), append(matches, p.step.match)
+		p.room, matches = max(cmp.Or(m.KeysMax, keysMax)/max(len(d.posts), stepShare), 1), append(matches, p.step.match)
 	}
 	m.tables, d.set = tables, sigma.SetOf(matches)
 	return d

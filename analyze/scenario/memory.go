@@ -9,14 +9,16 @@ import (
 	"time"
 )
 
-// Keys of one step, and of all together. Each takes some 300 bytes, and a few thousand at worst.
+// Keys of all steps together. Each takes some 300 bytes, and a few thousand at worst.
 const (
-	stepKeysMax = 1 << 15
-	keysMax     = 1 << 19
+	keysMax   = 1 << 19
+	stepShare = 16 // one step has at most this part of them
 )
 
 // Memory holds the gauges of a node. The zero value is ready.
 type Memory struct {
+	KeysMax int // of all steps, for detectors made from now on; 0: 524 288
+
 	crowded, backdated atomic.Uint64
 
 	mu     sync.Mutex
@@ -25,6 +27,18 @@ type Memory struct {
 
 // Crowded counts the keys that were given up for want of room.
 func (m *Memory) Crowded() uint64 { return m.crowded.Load() }
+
+// Keys is how many keys all steps hold.
+func (m *Memory) Keys() (n int) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, t := range m.tables {
+		t.mu.Lock()
+		n += len(t.keys)
+		t.mu.Unlock()
+	}
+	return n
+}
 
 // Backdated counts, once for each step, the log events that were counted apart because they were dated long before the newest of their key.
 func (m *Memory) Backdated() uint64 { return m.backdated.Load() }

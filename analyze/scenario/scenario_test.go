@@ -197,3 +197,11 @@ func BenchmarkHundredScenarios(b *testing.B) {
 	}
 	b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "events/s")
 }
+
+func TestTheLimitOfKeysIsSharedOut(t *testing.T) {
+	m := &Memory{KeysMax: 1600}
+	play(detector(t, read(t, five), m), series(150, 0, "user.name=u#")...)
+	if m.Keys() != 100 || m.Crowded() != 50 {
+		t.Errorf("%d keys, %d given up", m.Keys(), m.Crowded())
+	}
+}

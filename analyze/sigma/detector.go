@@ -23,6 +23,25 @@ func NewDetector(s *Set) *Detector { return &Detector{set: s, counter: s.NewCoun
 // Crowded counts events from more log sources than the set has room for: every rule looked at them.
 func (d *Detector) Crowded() uint64 { return d.set.Crowded() }
 
+// Limit sets how many groups each correlation holds.
+func (d *Detector) Limit(groups int) {
+	d.counter.mu.Lock()
+	defer d.counter.mu.Unlock()
+	for _, w := range d.counter.windows {
+		w.Limit(groups)
+	}
+}
+
+// Groups tells how many groups the fullest correlation holds, and how many all have evicted.
+func (d *Detector) Groups() (most int, evicted uint64) {
+	d.counter.mu.Lock()
+	defer d.counter.mu.Unlock()
+	for _, w := range d.counter.windows {
+		most, evicted = max(most, w.Groups()), evicted+w.Evicted
+	}
+	return most, evicted
+}
+
 // Name implements engine.Detector.
 func (d *Detector) Name() string { return alert.Sigma }
 

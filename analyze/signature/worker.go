@@ -31,6 +31,16 @@ func (s *Shared) Cut() uint64 { return s.cut.Load() }
 // Lost is how many counts and bits of hosts were forgotten before their time because there were too many.
 func (s *Shared) Lost() uint64 { return s.thresholds.Lost() + s.rates.Lost() + s.bits.Lost() }
 
+// Limit sets how many thresholds, rate filters and bits are held, each. Call it before the first worker runs.
+func (s *Shared) Limit(entries int) {
+	s.thresholds.Limit(entries)
+	s.rates.Limit(entries)
+	s.bits.Limit(entries)
+}
+
+// Held is how many entries the fullest of the three holds.
+func (s *Shared) Held() int { return max(s.thresholds.Len(), s.rates.Len(), s.bits.Len()) }
+
 // Stats counts a worker's work.
 type Stats struct {
 	Packets    uint64 // packets judged

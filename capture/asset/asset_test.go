@@ -100,3 +100,15 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+func TestSeenKeepsItsLimit(t *testing.T) {
+	now := time.Unix(1e9, 0)
+	s := NewSeen(now)
+	s.Limit(10)
+	for i := range byte(15) {
+		s.First(netip.AddrFrom4([4]byte{10, 0, 0, i}), now)
+	}
+	if known, full := s.Stats(); known != 10 || full != 5 {
+		t.Errorf("%d known, %d without room", known, full)
+	}
+}

@@ -25,13 +25,21 @@ type Seen struct {
 	places map[netip.Addr]*sight
 	full   uint64 // addresses there was no room for
 	swept  time.Time
+	limit  int
 }
 
 type sight struct{ first, last int64 }
 
 // NewSeen begins to learn.
 func NewSeen(now time.Time) *Seen {
-	return &Seen{began: now.UnixNano(), places: map[netip.Addr]*sight{}}
+	return &Seen{began: now.UnixNano(), places: map[netip.Addr]*sight{}, limit: seenMax}
+}
+
+// Limit lowers how many addresses are remembered. Those beyond it that are known already stay until they are forgotten.
+func (s *Seen) Limit(addresses int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.limit = min(addresses, seenMax)
 }
 
 // First returns since when an address has been seen if that is news: not longer ago than Young, and not while everything is new. Else it is zero.
@@ -61,7 +69,7 @@ func (s *Seen) learn(a netip.Addr, now int64) int64 {
 		known.last = max(known.last, now)
 		return known.first
 	}
-	if len(s.places) >= seenMax && !s.makeRoomLocked(now) {
+	if len(s.places) >= s.limit && !s.makeRoomLocked(now) {
 		s.full++
 		return 0
 	}
@@ -80,7 +88,7 @@ func (s *Seen) makeRoomLocked(now int64) bool {
 			delete(s.places, a)
 		}
 	}
-	return len(s.places) < seenMax
+	return len(s.places) < s.limit
 }
 
 // Stats tells how many addresses are remembered, and for how many there was no room.

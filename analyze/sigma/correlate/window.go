@@ -61,13 +61,23 @@ type Window struct {
 	order  []*group // as they came: the oldest first
 	held   int
 
+	groupsMax, hitsMax int
+
 	Evicted uint64 // groups that made room for others
 }
 
 // New makes the window of a correlation.
 func New(c *rule.Correlation) *Window {
-	return &Window{rule: c, span: int64(c.Timespan), need: min(c.Reached(), hitsMax), groups: map[string]*group{}}
+	return &Window{rule: c, span: int64(c.Timespan), need: min(c.Reached(), hitsMax), groups: map[string]*group{}, groupsMax: groupsMax, hitsMax: hitsMax}
 }
+
+// Limit sets how many groups the window holds. The number of hits follows, but always lets one group reach the rule's count.
+func (w *Window) Limit(groups int) {
+	w.groupsMax, w.hitsMax = groups, max(groups*(hitsMax/groupsMax), w.need)
+}
+
+// Groups is how many groups the window holds.
+func (w *Window) Groups() int { return len(w.groups) }
 
 // Add counts a hit and calls match for each group that this brings to an end: its own, or others whose time is over.
 func (w *Window) Add(h Hit, match func(Match)) {
@@ -98,7 +108,7 @@ func (w *Window) Add(h Hit, match func(Match)) {
 			w.fire(g, first, last, float64(w.need), match)
 		}
 	}
-	for len(w.groups) > groupsMax || w.held > hitsMax {
+	for len(w.groups) > w.groupsMax || w.held > w.hitsMax {
 		w.evict()
 	}
 }

@@ -109,3 +109,18 @@ func TestBounds(t *testing.T) {
 		t.Errorf("%d groups made room, want 10", w.Evicted)
 	}
 }
+
+func TestALowLimitStillLetsARuleFire(t *testing.T) {
+	w := correlate.New(&rule.Correlation{Type: rule.EventCount, Timespan: time.Hour, Bounds: []rule.Bound{{Order: rule.GreaterEqual, Value: 500}}})
+	w.Limit(10)
+	fired := 0
+	for i := range 15 {
+		w.Add(correlate.Hit{Time: 1, Group: fmt.Sprint(i)}, func(correlate.Match) { fired++ })
+	}
+	if w.Groups() != 10 || w.Evicted != 5 {
+		t.Errorf("%d groups, %d evicted", w.Groups(), w.Evicted)
+	}
+	if w.AddTimes(correlate.Hit{Time: 1, Group: "busy"}, 500, func(correlate.Match) { fired++ }); fired != 1 {
+		t.Errorf("fired %d times", fired)
+	}
+}

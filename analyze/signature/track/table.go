@@ -1,14 +1,18 @@
 package track
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
-// entriesMax bounds each table.
+// entriesMax bounds each table by default.
 const entriesMax = 1 << 18
 
 // table is a bounded map in two halves. What is written goes into the young half; when that is full the old one is emptied and they change
 // places. So no write walks the table, and what has not been written for longest goes first.
 type table[K comparable, V ending] struct {
 	young, old map[K]V
+	limit      int    // 0: entriesMax
 	lost       uint64 // entries that went before their time
 }
 
@@ -24,7 +28,7 @@ func (t *table[K, V]) get(key K) (V, bool) {
 }
 
 func (t *table[K, V]) put(key K, value V, now time.Time) {
-	if len(t.young) >= entriesMax/2 {
+	if len(t.young) >= cmp.Or(t.limit, entriesMax)/2 {
 		if _, ok := t.young[key]; !ok {
 			t.turn(now)
 		}

@@ -146,3 +146,15 @@ func BenchmarkSetOnFullTable(b *testing.B) {
 		set()
 	}
 }
+
+func TestLimit(t *testing.T) {
+	var th Thresholds
+	th.Limit(100)
+	spec := &Spec{Kind: Filter, Count: 5, Window: time.Hour}
+	for sid := range uint32(200) {
+		th.Pass(spec, Key{SID: sid}, time.Unix(1000, 0))
+	}
+	if th.Len() != 100 || th.Lost() != 100 {
+		t.Errorf("%d held, %d lost", th.Len(), th.Lost())
+	}
+}
