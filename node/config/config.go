@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"fengsui/capture/zone"
+	"fengsui/node/infra/limits"
 )
 
 // Config is everything a node is told from outside. The zero value is not usable; Load and Default make one.
@@ -217,6 +218,8 @@ type Log struct {
 
 // Limits are upper bounds; 0 means the default of the part that enforces it, where what happens beyond it is said.
 type Limits struct {
+	Settable limits.Values // 0 = by the machine
+
 	Workers    int   // goroutines that inspect packets
 	AlertQueue int   // alerts waiting to be committed
 	SpoolBytes int64 // limits.spool: disk for alerts that wait for a quorum

@@ -98,6 +98,8 @@ func dumpValue(p any) string {
 		return fmt.Sprintf("%q", *v)
 	case autoBool:
 		return v.String()
+	case limitValue:
+		return v.String()
 	case *bool:
 		return fmt.Sprint(*v)
 	case *int:

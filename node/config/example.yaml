@@ -402,6 +402,26 @@ limits:
   free_disk: 0
   # Disk for events on their way to the store: flows, transactions, files, lines of logs. At least 256MiB.
   events: 0
+  # Disk for this site's observations. Here and below, 0 follows the machine; docs/reference/limits.md says what is lost at each limit.
+  observations: 0
+  # Disk for the observations of all sites below.
+  observations_below: 0
+  # Discovered machines.
+  machines: 0
+  # External addresses with their first and last contact.
+  external_addresses: 0
+  # Internal addresses with the time they were first seen.
+  first_seen: 0
+  # Addresses, accounts and names that scenarios count.
+  scenario_keys: 0
+  # Groups of each Sigma correlation.
+  sigma_groups: 0
+  # Thresholds, rate filters and host bits of signatures, each.
+  rule_counters: 0
+  # Accounts and clients of business systems.
+  business_actors: 0
+  # Alert groups of the last seven days in memory.
+  alert_groups: 0
 
 # Other systems that alerts and events are forwarded to, besides the parent. What a target cannot accept now is queued; only alerts wait without limit. Set a target on one
 # node of a site: it gets the alerts of the whole site and of all below it. Left out: none.

@@ -10,7 +10,7 @@ import (
 
 // key describes one setting: where it stands in the file, what it means, where its value goes, and what values are good.
 // ptr returns a pointer whose type decides the form: *string, *bool, *int, *int64 (a size), *float64, *time.Duration,
-// *[]string, *map[string]string, autoBool.
+// *[]string, *map[string]string, autoBool, limitValue.
 type key[T any] struct {
 	path  string
 	doc   string
@@ -19,7 +19,7 @@ type key[T any] struct {
 	file  bool                     // the value names a file: relative names are relative to the configuration file
 }
 
-func keys() []key[Config] {
+func namedKeys() []key[Config] {
 	return []key[Config]{
 		{path: "site", doc: "GB/T 2260 code of the site this node serves", ptr: func(c *Config) any { return &c.Site }, check: checkSite},
 		{path: "name", doc: "display name of the site", ptr: func(c *Config) any { return &c.Name }, check: checkName},

@@ -89,7 +89,12 @@ func setField[T any](r *reader, k key[T], path string, into *T, n ast.Node) {
 }
 
 func wanted(p any) string {
-	switch p.(type) {
+	switch p := p.(type) {
+	case limitValue:
+		if p.limit.Bytes {
+			return wanted(p.value)
+		}
+		return "a number"
 	case autoBool:
 		return "true, false or auto"
 	case *int, *float64:
@@ -118,6 +123,8 @@ func setText[T any](k key[T], into *T, dir, text string) string {
 		}
 		*p = text
 	case autoBool:
+		return p.set(text)
+	case limitValue:
 		return p.set(text)
 	case *bool:
 		b, err := strconv.ParseBool(text)

@@ -397,6 +397,26 @@ limits:
   free_disk: 0
   # 等待写入事件存储的流、事务、文件和日志所用的磁盘空间，至少 256MiB。
   events: 0
+  # 本站点观测数据所用的磁盘空间。此项及以下各项为 0 时按机器配置确定；超限的后果见 docs/reference/limits.zh-CN.md。
+  observations: 0
+  # 全部下级站点的观测数据所用的磁盘空间。
+  observations_below: 0
+  # 发现的主机数。
+  machines: 0
+  # 记有首次和最近通信时间的外部地址数。
+  external_addresses: 0
+  # 记有首次出现时间的内部地址数。
+  first_seen: 0
+  # 场景计数的地址、账号和名称数。
+  scenario_keys: 0
+  # 每条 Sigma 关联规则的分组数。
+  sigma_groups: 0
+  # 特征规则的阈值、速率过滤和主机标志位数（分别计）。
+  rule_counters: 0
+  # 业务系统的账号和客户端数。
+  business_actors: 0
+  # 内存中最近七天的告警分组数。
+  alert_groups: 0
 
 # 除上级之外，还向哪些系统转发告警和事件。目标暂时无法接收的内容会排队，只有告警的排队不设上限。
 # 一个目标只在站点的一个节点上设置，即可收到本站点及全部下级的告警。省略则不转发。

@@ -1,0 +1,48 @@
+package config
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"fengsui/node/infra/limits"
+)
+
+// limitValue is the value of one of limits.Settable.
+type limitValue struct {
+	limit limits.Limit
+	value *int64
+}
+
+func limitKeys() (list []key[Config]) {
+	for id, l := range limits.Settable() {
+		list = append(list, key[Config]{path: l.Key, doc: l.What.EN + "; 0 = by the machine", ptr: func(c *Config) any { return limitValue{l, &c.Limits.Settable[id]} }})
+	}
+	return list
+}
+
+func keys() []key[Config] { return slices.Concat(namedKeys(), limitKeys()) }
+
+func (v limitValue) format(n int64) string {
+	if v.limit.Bytes {
+		return formatSize(n)
+	}
+	return strconv.FormatInt(n, 10)
+}
+
+func (v limitValue) String() string { return v.format(*v.value) }
+
+func (v limitValue) set(text string) (complaint string) {
+	n, ok := parseSize(text)
+	switch {
+	case v.limit.Bytes && !ok:
+		return "is not a size; write such as 256MiB or 1GiB"
+	case !v.limit.Bytes && (!ok || strings.HasSuffix(text, "B")):
+		return "is not a whole number"
+	case n != 0 && (n < v.limit.Min || n > v.limit.Max):
+		return fmt.Sprintf("is outside %s to %s", v.format(v.limit.Min), v.format(v.limit.Max))
+	}
+	*v.value = n
+	return ""
+}

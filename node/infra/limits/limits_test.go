@@ -1,0 +1,90 @@
+package limits
+
+import (
+	"go/ast"
+	"go/constant"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+const root = "../../.."
+
+func all() []Limit {
+	settable := Settable()
+	return slices.Concat(settable[:], Others())
+}
+
+// constantOf evaluates a constant of the module, named folder.name, that refers to no other.
+func constantOf(t *testing.T, source string) (value int64, found bool) {
+	dir, name, _ := strings.Cut(source, ".")
+	files, _ := filepath.Glob(filepath.Join(root, dir, "*.go"))
+	for _, path := range files {
+		if strings.HasSuffix(path, "_test.go") {
+			continue
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
+		if err != nil {
+			t.Fatal(err)
+		}
+		ast.Inspect(file, func(n ast.Node) bool {
+			if spec, ok := n.(*ast.ValueSpec); ok && spec.Names[0].Name == name && len(spec.Values) == 1 {
+				if v, err := types.Eval(token.NewFileSet(), nil, token.NoPos, types.ExprString(spec.Values[0])); err == nil {
+					value, found = constant.Int64Val(v.Value)
+				}
+			}
+			_, function := n.(*ast.FuncDecl)
+			return !function
+		})
+	}
+	return value, found
+}
+
+func TestRowsAgreeWithTheCode(t *testing.T) {
+	metrics, err := os.ReadFile(filepath.Join(root, "deploy/surface/metrics.txt"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, l := range all() {
+		if slices.Contains([]string{l.What.EN, l.What.ZH, l.Lost.EN, l.Lost.ZH}, "") || l.Value == 0 && (l.Default.EN == "" || l.Default.ZH == "") {
+			t.Errorf("%+v is incomplete", l)
+		}
+		if l.Metric != "" && !slices.Contains(strings.Fields(string(metrics)), l.Metric) {
+			t.Errorf("%s: there is no metric %s", l.What.EN, l.Metric)
+		}
+		if l.Source == "" {
+			continue
+		}
+		if value, found := constantOf(t, l.Source); !found || value != l.Value {
+			t.Errorf("%s is %d (found: %t), and its row says %d", l.Source, value, found, l.Value)
+		}
+	}
+}
+
+func TestDefaultsFitTheMachine(t *testing.T) {
+	for _, c := range []struct {
+		machine               Machine
+		observations, sigmaOf int
+	}{
+		{Machine{}, 4 << 30, 65536},
+		{Machine{Memory: 64 << 30, Volume: 1 << 40}, 4 << 30, 65536},
+		{Machine{Memory: 7800 << 20, Volume: 40 << 30}, 2 << 30, 65536},
+		{Machine{Memory: 4 << 30, Volume: 20 << 30}, 1 << 30, 32768},
+		{Machine{Memory: 512 << 20, Volume: 1 << 30}, 256 << 20, 16384},
+	} {
+		s := NewSet(Values{Machines: 500}, c.machine)
+		if s.Of(Observations) != c.observations || s.Of(SigmaGroups) != c.sigmaOf || s.Of(Machines) != 500 {
+			t.Errorf("%+v: %v", c.machine, s.values)
+		}
+		for _, l := range Settable() {
+			if n := l.DefaultFor(c.machine); n < l.Min || n > l.Max {
+				t.Errorf("%+v: %s is %d by default, which cannot be set", c.machine, l.Key, n)
+			}
+		}
+	}
+}

@@ -1,0 +1,195 @@
+package limits
+
+import "slices"
+
+// Others returns the limits that have keys of their own, and the constants.
+func Others() []Limit { return slices.Concat(keyed(), fixedFiles(), fixedTables(), replicated()) }
+
+func keyed() []Limit {
+	return []Limit{{
+		Key: "limits.free_disk", Bytes: true, Value: 256 << 20, Source: "node.diskFailBytes", Metric: "fengsui_disk_free_bytes",
+		Files: []string{"state", "raft", "cases.db"},
+		What:  Text{"free disk that the ledger needs", "记录库所需的磁盘剩余空间"},
+		Lost:  Text{"The ledger accepts nothing new, and alerts wait on disk. Nothing is deleted.", "记录库不再接受新内容，告警在磁盘上等待。不删除任何数据。"},
+	}, {
+		Key: "history.quota", Default: Text{"70 % of the volume", "卷容量的 70%"}, Metric: "fengsui_history_bytes", Files: []string{"archive"},
+		What: Text{"disk for archived records", "归档记录所用的磁盘空间"},
+		Lost: Text{"Health warns from 80 %. From 95 % the least urgent records are deleted.", "用到 80% 时健康检查告警，95% 起删除最不紧要的记录。"},
+	}, {
+		Key: "store.quota", Default: Text{"the volume, less 1 GiB", "卷容量减 1 GiB"}, Metric: "fengsui_events_waiting", Files: []string{"store"},
+		What: Text{"disk for the event store", "事件存储所用的磁盘空间"},
+		Lost: Text{"Health warns from 80 %. Nothing is deleted early; new events wait in the journal.", "用到 80% 时健康检查告警。不提前删除数据，新事件在事件日志中等待。"},
+	}, {
+		Key: "limits.events", Bytes: true, Value: 4 << 30, Source: "node/storage/eventstore/wal.BytesDefault", Metric: "fengsui_event_journal_bytes",
+		Files: []string{"events"},
+		What:  Text{"disk for events that wait for the store", "等待写入事件存储的事件所用的磁盘空间"},
+		Lost:  Text{"Senders that can wait do so. Other events are dropped and counted.", "能等待的发送方会等待，其余事件被丢弃并计数。"},
+	}, {
+		Key: "limits.alert_queue", Value: 8192, Source: "node/storage/ingest.QueueDefault", Metric: "fengsui_intake_queued",
+		What: Text{"alerts in memory that wait to be committed", "内存中等待提交的告警"},
+		Lost: Text{"Alerts that reach neither the ledger nor the disk in time are dropped and counted.", "来不及提交或写入磁盘的告警被丢弃并计数。"},
+	}, {
+		Key: "limits.spool", Bytes: true, Value: 1 << 30, Source: "node/storage/ingest.SpoolBytesDefault", Metric: "fengsui_intake_spooled",
+		Files: []string{"spool", "spool-format1"},
+		What:  Text{"disk for alerts that wait for a quorum", "多数节点不可用时暂存告警的磁盘空间"},
+		Lost:  Text{"Alerts are dropped and counted.", "告警被丢弃并计数。"},
+	}, {
+		Key: "limits.workers", Default: Text{"by the cores", "按处理器核数"}, Metric: "fengsui_capture_dropped_total",
+		What: Text{"goroutines that inspect packets", "检测报文的工作协程"},
+		Lost: Text{"Packets that they cannot keep up with are dropped and counted.", "来不及处理的报文被丢弃并计数。"},
+	}, {
+		Key: "evidence.bytes", Bytes: true, Value: 1 << 30, Metric: "fengsui_evidence_bytes", Files: []string{"evidence"},
+		What: Text{"disk for the packets of alerts", "告警报文所用的磁盘空间"},
+		Lost: Text{"The oldest files are deleted.", "删除最旧的文件。"},
+	}, {
+		Key: "evidence.files", Value: 10_000, Metric: "fengsui_evidence_files",
+		What: Text{"files with the packets of alerts", "告警报文的文件数"},
+		Lost: Text{"The oldest files are deleted.", "删除最旧的文件。"},
+	}, {
+		Key: "files.store_bytes", Bytes: true, Value: 2 << 30,
+		What: Text{"disk for files extracted from traffic", "从流量中还原的文件所用的磁盘空间"},
+		Lost: Text{"The oldest files are deleted, also beyond `files.store_files`.", "删除最旧的文件，超过 `files.store_files` 时同样如此。"},
+	}, {
+		Key: "backup.quota", Bytes: true, Value: 10 << 30, Files: []string{"backups"},
+		What: Text{"disk for the last three backups of each child", "每个下级最近三份备份所用的磁盘空间"},
+		Lost: Text{"A backup that does not fit is refused, and the child's health warns.", "放不下的备份被拒绝，该下级的健康检查告警。"},
+	}}
+}
+
+func fixedFiles() []Limit {
+	return []Limit{{
+		Default: Text{"until 1.5 GiB of the volume is free", "至卷剩余 1.5 GiB"}, Metric: "fengsui_log_copy_bytes", Files: []string{"copies"},
+		What: Text{"copies of logs", "日志副本"},
+		Lost: Text{"New logs have one copy, and health warns.", "新日志只有一份，健康检查告警。"},
+	}, {
+		Bytes: true, Value: 2 << 30, Source: "cascade/blob.bytesDefault", Files: []string{"blobs"},
+		What: Text{"cache of large files from other nodes", "来自其他节点的大文件缓存"},
+		Lost: Text{"Those unused for longest are deleted, and fetched again when needed.", "删除最久未用的文件，需要时重新获取。"},
+	}, {
+		Bytes: true, Value: 800 << 20, Source: "node/feature/threatintel.bytesMax", Metric: "fengsui_intel_bytes", Files: []string{"intel"},
+		What: Text{"threat intelligence in memory", "内存中的威胁情报"},
+		Lost: Text{"A source that does not fit shows the error, and keeps its earlier content if that fits.", "放不下的情报源显示错误；其原有内容放得下时继续使用。"},
+	}, {
+		Value: 64, Source: "node/storage/datadir.asideMax", Metric: "fengsui_damaged_files", Files: []string{"damaged"},
+		What: Text{"damaged files that were put aside", "已隔离的损坏文件"},
+		Lost: Text{"The oldest are deleted.", "删除最旧的文件。"},
+	}, {
+		Value: 2, Files: []string{"releases"},
+		What: Text{"programs from upgrade bundles", "升级包中的程序"},
+		Lost: Text{"An upgrade deletes all but the running one.", "升级时删除正在运行的程序以外的版本。"},
+	}, {
+		Default: Text{"none", "无"}, Files: []string{"positions"},
+		What: Text{"read positions of inputs", "日志输入的读取位置"},
+		Lost: Text{"The files are small. Those of a removed input stay.", "文件很小。已删除的输入的位置文件仍会保留。"},
+	}, {
+		Default: Text{"none", "无"},
+		Files: []string{
+			"fengsui.yaml", "settings.json", "settings.d", "node.key", "node.crt", "trust.pem", "data.key", "site.key.sealed", "recovery.pub", "member.json",
+			"nodes.json", "known-addresses", "backups.json", "new-site", "format", "starts", "lock", "inventory", "spare", "fengsui.sock",
+		},
+		What: Text{"configuration, keys and bookkeeping", "配置、密钥和管理信息"},
+		Lost: Text{"They are rewritten in place, and do not accumulate.", "原地重写，不会累积。"},
+	}}
+}
+
+func fixedTables() []Limit {
+	return []Limit{{
+		Value: 200_000, Source: "capture/flow.FlowsMax",
+		What: Text{"open flows", "未结束的流"},
+		Lost: Text{"An idle flow is ended, unestablished ones first. Its later packets count as a new flow.", "结束一条空闲的流，先结束未建立连接的。其后续报文算作新的流。"},
+	}, {
+		Value: 1 << 16, Source: "analyze/alert.foldsMax",
+		What: Text{"alerts whose repeats are being counted", "正在合并重复的告警"},
+		Lost: Text{"Each repeat becomes an alert of its own.", "每次重复都单独成为一条告警。"},
+	}, {
+		Value: 1 << 16, Source: "analyze/signature.hostsTaggedMax",
+		What: Text{"hosts tagged by signatures", "被特征规则标记的主机"},
+		Lost: Text{"Further hosts are not tagged.", "不再标记更多主机。"},
+	}, {
+		Value: 4096, Source: "analyze/webattack.waitingMax", Metric: "fengsui_web_attacks_unawaited_total",
+		What: Text{"web attacks that wait for their response", "等待响应的 Web 攻击"},
+		Lost: Text{"They are reported without an outcome.", "告警中没有攻击结果。"},
+	}, {
+		Value: 20_000, Source: "analyze/asset.waitingMax", Metric: "fengsui_asset_sightings_refused_total",
+		What: Text{"sightings of machines that wait to be stored", "等待保存的主机发现记录"},
+		Lost: Text{"A machine is found only with its next traffic.", "该主机要到下次通信时才被发现。"},
+	}, {
+		Value: 20_000, Source: "analyze/asset.UDPOnlyMax", Metric: "fengsui_asset_sightings_refused_total",
+		What: Text{"machines known from UDP alone", "仅凭 UDP 发现的主机"},
+		Lost: Text{"Further ones are not recorded until they use TCP.", "更多主机在使用 TCP 之前不被记录。"},
+	}, {
+		Value: 20_000, Source: "analyze/vuln/traffic.toldMax", Metric: "fengsui_weaknesses_dropped_total",
+		What: Text{"vulnerabilities seen in traffic in an hour", "一小时内从流量中发现的漏洞"},
+		Lost: Text{"Further ones are not recorded.", "不再记录更多漏洞。"},
+	}, {
+		Value: 5000, Source: "node/feature/datasec.endpointsMax", Metric: "fengsui_data_calls_unlisted_total",
+		What: Text{"API endpoints, and as many again that are weak or carry sensitive data", "API 接口；有弱点或含敏感数据的另有同样数量"},
+		Lost: Text{"Further ones are not listed.", "不再列出更多接口。"},
+	}, {
+		Value: 16384, Source: "node/siem/collector.sendersMax",
+		What: Text{"senders in the statistics of one input", "一个日志输入分别统计的发送方"},
+		Lost: Text{"Further ones are counted together. Their logs are kept.", "其余发送方合并统计，其日志照常保存。"},
+	}, {
+		Value: 4096, Source: "capture/logread.pendingMax",
+		What: Text{"log records that wait for their further lines", "等待后续行的多行日志"},
+		Lost: Text{"Lines are stored without being joined.", "各行分别保存，不再合并。"},
+	}, {
+		Value: 300_000, Source: "node/soc/triage/feed.backlogMax",
+		What: Text{"alerts that are grouped at once after a flood", "告警激增后一次分组的告警"},
+		Lost: Text{"Older ones are read from the event store.", "较早的告警从事件存储读取。"},
+	}}
+}
+
+func replicated() []Limit {
+	const rows = "fengsui_observation_items"
+	refused := Text{"Further ones are refused.", "拒绝新增。"}
+	oldest := Text{"The oldest are deleted.", "删除最旧的记录。"}
+	list := []Limit{{
+		Bytes: true, Value: 256 << 20, Source: "node/storage/lwwstore.roomBelow", Metric: "fengsui_shelf_refused_total",
+		What: Text{"observations of one site below", "一个下级站点的观测数据"},
+		Lost: Text{"Further ones are refused, and health warns.", "拒绝新增，健康检查告警。"},
+	}, {
+		Value: 200_000, Source: "node/feature/vulnmgmt.hostsMax", Metric: rows,
+		What: Text{"hosts with known software or vulnerabilities", "已知软件或漏洞的主机"},
+		Lost: Text{
+			"Further ones are refused. From half of it, dropped machines without findings are deleted. Vulnerabilities never expire.",
+			"拒绝新增。达到一半起，删除已不在主机列表中且没有漏洞的主机。漏洞记录不会过期。",
+		},
+	}, {
+		Value: 2_000_000, Source: "node/feature/vulnmgmt.weaknessesMax", Metric: "fengsui_weaknesses_dropped_total",
+		What: Text{"vulnerabilities", "漏洞"}, Lost: refused,
+	}, {
+		Value: 50_000, Source: "node/feature/datasec.assetsMax", Metric: rows,
+		What: Text{"data assets", "数据资产"}, Lost: refused,
+	}, {
+		Value: 20_000, Source: "node/feature/hosts.hostsMax", Metric: rows,
+		What: Text{"hosts with an agent", "装有代理的主机"}, Lost: refused,
+	}, {
+		Value: 10_000, Source: "node/feature/website.websitesMax", Metric: rows,
+		What: Text{"monitored websites", "监测的网站"}, Lost: refused,
+	}, {
+		Value: 20_000, Source: "node/feature/threatintel.sightingsMax", Metric: rows,
+		What: Text{"indicators with hits in 180 days", "180 天内有命中的情报指标"},
+		Lost: Text{"Those without a hit for longest lose their count.", "最久没有命中的指标丢失计数。"},
+	}, {
+		Value: 10_000, Source: "node/feature/decoy.touchesMax", Metric: rows,
+		What: Text{"honeypot visits in 190 days", "190 天内的蜜罐访问记录"}, Lost: oldest,
+	}, {
+		Value: 20_000, Source: "node/feature/filescan.filesMax", Metric: rows,
+		What: Text{"reports on files in 180 days", "180 天内的文件分析报告"},
+		Lost: Text{"Those with the lowest score are deleted, oldest first.", "删除评分最低的报告，先删最旧的。"},
+	}, {
+		Value: 50_000, Source: "node/soc/directory.assetsMax",
+		What: Text{"registered assets", "已登记的资产"}, Lost: refused,
+	}, {
+		Value: 10_000, Source: "node/auth/user.accountsMax",
+		What: Text{"user accounts", "用户账号"}, Lost: refused,
+	}, {
+		Value: 20_000, Source: "node/soc/notify.noticesMax",
+		What: Text{"notifications", "通知"}, Lost: oldest,
+	}}
+	for i := range list {
+		list[i].Shared = true
+	}
+	return list
+}
