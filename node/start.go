@@ -53,6 +53,7 @@ func open(cfg *config.Config, opt Options) (*Node, error) {
 		{"check the data directory", func() error { return damagemod.Inspect(n.Inventory) }},
 		{"open the data directory", n.migrate},
 		{"open the node's credentials", n.takeCredentials},
+		{"fit the limits to the machine", n.fitLimits},
 		{"watch the node", n.openMonitor},
 	}
 	var ready []step

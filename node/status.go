@@ -50,7 +50,7 @@ func (n status) Status(ctx context.Context) (api.Status, error) {
 	if why := storagemod.ReadOnly(n.storage.Refusal(), in); why != "" {
 		out.State, out.ReadOnly = "read-only", why
 	}
-	out.Restarts = n.restarts()
+	out.Restarts, out.Limits = n.restarts(), n.limitsStatus()
 	out.Damage = n.damage.Losses()
 	out.Keys, out.Halted = n.tree.Keys.Fault(), n.mesh.Halted()
 	if r := n.mesh.Link.Revoked(); r != nil && (r.By == n.Site || r.By.String() == n.Parent().GetSite()) {

@@ -43,6 +43,7 @@ type Status struct {
 	Events      EventsStatus    `json:"events"`
 	Share       []ShareStatus   `json:"share"`
 	Damage      []FileLoss      `json:"damage,omitempty"` // files of the data directory, also those refilled within a week
+	Limits      []LimitStatus   `json:"limits,omitempty"`
 
 	BlindSpots []BlindSpot `json:"blind_spots" doc:"why this node may miss attacks, the worst first"`
 }
@@ -82,14 +83,6 @@ type EventAccount struct {
 	Days     int    `json:"days"`            // they are kept
 	Starts   uint64 `json:"starts"`          // of the store's engine
 	Error    string `json:"error,omitempty"` // why they wait
-}
-
-// Restart is a part of the node that panicked since the node's start. It costs what the part was doing; the others go on.
-type Restart struct {
-	Part  string    `json:"part"`
-	Times uint64    `json:"times"`
-	Last  time.Time `json:"last"`
-	Why   string    `json:"why"`
 }
 
 // LoadStatus tells what the process uses of its machine, and what was not inspected because of that.

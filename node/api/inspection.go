@@ -170,3 +170,20 @@ type FeedSample struct {
 	Unread uint64    `json:"unread" doc:"kept, but no mapping pack knew them"`
 	Lost   uint64    `json:"lost"`
 }
+
+// LimitStatus tells how much of a limit is used.
+type LimitStatus struct {
+	Key   string `json:"key" doc:"in the configuration"`
+	Bytes bool   `json:"bytes,omitempty" doc:"used and max are bytes, not items"`
+	Used  int64  `json:"used"`
+	Max   int64  `json:"max"`
+	Lost  uint64 `json:"lost" doc:"items that were dropped or refused since the node started"`
+}
+
+// Restart is a part of the node that panicked since the node's start. It costs what the part was doing; the others go on.
+type Restart struct {
+	Part  string    `json:"part"`
+	Times uint64    `json:"times"`
+	Last  time.Time `json:"last"`
+	Why   string    `json:"why"`
+}

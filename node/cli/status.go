@@ -111,6 +111,7 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 	lines = append(lines, damagemod.StatusLines(e, s.Damage)...)
 	lines = append(lines, "history", historyLine(e, s.History))
 	lines = append(lines, eventLines(e, s.Events)...)
+	lines = append(lines, limitLines(e, s.Limits)...)
 	for _, t := range s.Share {
 		lines = append(lines, "shared", e.Sprintf("%s (%s): %d sent, %d refused, %d missed", t.Name, t.Type, t.Sent, t.Refused, t.Missed)+andWhy(e, t.Error))
 	}

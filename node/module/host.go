@@ -23,6 +23,7 @@ import (
 	"fengsui/node/auth/user"
 	"fengsui/node/config"
 	"fengsui/node/infra/lifecycle"
+	"fengsui/node/infra/limits"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/storage/archiver"
 	"fengsui/node/storage/datadir"
@@ -43,6 +44,7 @@ type Host struct {
 	Engine     []string // starts this program as the engine of an event store; nil = the node keeps no events
 	Standalone bool     // the node has its process to itself
 	Cred       *enrol.Credentials
+	Limits     *limits.Set
 	Metrics    *telemetry.Registry
 	Health     *telemetry.Health
 	Lifecycle  *lifecycle.Runner

@@ -47,6 +47,8 @@ type Config struct {
 	Leads        func() bool
 	Logger       *slog.Logger
 
+	MachinesMax, OutsidersMax int // 0: the most that a site can have
+
 	Raise  func(*alert.Alert)
 	Record func(*event.Batch) bool // counts what it does not take
 	Alerts func(context.Context, triage.Filter) (triage.Listing, error)
@@ -86,11 +88,12 @@ type Service struct {
 func New(cfg Config) *Service {
 	b := &Service{
 		cfg: cfg, Listener: asset.NewListener(cfg.Inside), Permits: scanpermit.New(cfg.Docs), sites: map[identity.Site]*asset.Index{cfg.Site: asset.NewIndex()},
-		own:       lwwstore.Of[*asset.Machine](cfg.Observations, lwwstore.Kind{Name: "machines", Most: asset.MachinesMax, Keep: machinesKept}),
-		filed:     lwwstore.Of[*asset.Machine](cfg.Observations, lwwstore.Kind{Name: "filed machines", Climbs: true, Most: asset.MachinesMax, Keep: machinesKept}),
-		outsiders: lwwstore.Of[Acquaintance](cfg.Observations, lwwstore.Kind{Name: "outsiders", Most: outsidersMax, Keep: outsidersKept}),
+		own:       lwwstore.Of[*asset.Machine](cfg.Observations, lwwstore.Kind{Name: "machines", Most: 2 * asset.MachinesMax, Keep: machinesKept}),
+		filed:     lwwstore.Of[*asset.Machine](cfg.Observations, lwwstore.Kind{Name: "filed machines", Climbs: true, Most: 2 * asset.MachinesMax, Keep: machinesKept}),
+		outsiders: lwwstore.Of[Acquaintance](cfg.Observations, lwwstore.Kind{Name: "outsiders", Most: 2 * outsidersMax, Keep: outsidersKept}),
 	}
 	b.Scans = newScans(b)
+	b.evictAtLimits()
 	b.load = sync.OnceValue(func() error { return errors.Join(b.own.Watch(b.mirror(true)), b.filed.Watch(b.mirror(false))) })
 	return b
 }

@@ -21,6 +21,7 @@ import (
 const (
 	hostsMax      = 200_000   // of one site
 	weaknessesMax = 2_000_000 // of this site; those below have as many again together
+	statementsMax = 5 * hostsMax
 	perHostMax    = 5000
 	decisionsMax  = 50_000
 	mendedFor     = 90 * 24 * time.Hour // how long what was mended is still listed
@@ -64,11 +65,12 @@ type Service struct {
 func New(cfg Config) *Service {
 	r := &Service{
 		cfg: cfg, wake: make(chan struct{}, 1), index: index{site: cfg.Site, bySite: map[identity.Site]int{}},
-		statements: lwwstore.Of[statement](cfg.Observations, lwwstore.Kind{Name: "surveys", Most: 5 * hostsMax}),
+		statements: lwwstore.Of[statement](cfg.Observations, lwwstore.Kind{Name: "surveys", Most: statementsMax}),
 		sheets:     lwwstore.Of[sheet](cfg.Observations, lwwstore.Kind{Name: "weaknesses", Climbs: true, Most: hostsMax}),
 		reviews:    lwwstore.Of[review](cfg.Observations, lwwstore.Kind{Name: "weakness-review", Most: 1}),
 		decisions:  docstore.Open[*Decision](cfg.Docs, "decisions on weaknesses", decisionsMax),
 	}
+	r.evictVanished()
 	r.Traffic = traffic.New(cfg.Inside, r.rouse)
 	r.known.Store(&knowledge{Catalog: catalog.New()})
 	r.load = sync.OnceValue(func() error {

@@ -236,3 +236,9 @@ func (b *Service) Run(ctx context.Context) error {
 	}
 	return nil
 }
+
+// Limit sets how many keys all scenarios hold. Call it before the first is built.
+func (b *Service) Limit(keys int) { b.memory.KeysMax = keys }
+
+// Keys tells how many they hold, and how many they gave up.
+func (b *Service) Keys() (held int64, crowded uint64) { return int64(b.memory.Keys()), b.Crowded() }

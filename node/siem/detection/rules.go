@@ -33,6 +33,8 @@ type Rules struct {
 	Shared *signature.Shared   // what rules remember of hosts; outlives swaps
 	Values map[string][]string // of placeholders in Sigma rules
 
+	SigmaGroupsMax int // of each correlation; 0: the default. Set it before rules are installed
+
 	marks   atomic.Pointer[intel.Set] // the indicators in force, for events
 	HomeNet atomic.Pointer[string]    // HOME_NET once it has changed
 
@@ -42,6 +44,7 @@ type Rules struct {
 	sigma *sigma.Detector // kept as a whole over swaps of the others: it counts over time
 
 	sigmaRuleCount int
+	sigmaEvicted   uint64 // groups that earlier detectors lost
 
 	others map[string]engine.Detector // of the parts that keep their own knowledge
 
@@ -228,11 +231,29 @@ func (r *Rules) compileSigma(files []sigma.File, overrides []override.Change) (*
 func (r *Rules) installSigma(set *sigma.Set) int {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
+	_, r.sigmaEvicted = r.sigmaGroupsLocked()
 	if r.sigma, r.sigmaRuleCount = nil, len(set.Rules()); r.sigmaRuleCount > 0 {
-		r.sigma = sigma.NewDetector(set)
+		if r.sigma = sigma.NewDetector(set); r.SigmaGroupsMax > 0 {
+			r.sigma.Limit(r.SigmaGroupsMax)
+		}
 	}
 	r.swapLocked()
 	return r.sigmaRuleCount
+}
+
+// SigmaGroups tells how many groups the fullest correlation holds, and how many were evicted since the start.
+func (r *Rules) SigmaGroups() (most int64, evicted uint64) {
+	r.Mu.Lock()
+	defer r.Mu.Unlock()
+	return r.sigmaGroupsLocked()
+}
+
+func (r *Rules) sigmaGroupsLocked() (int64, uint64) {
+	if r.sigma == nil {
+		return 0, r.sigmaEvicted
+	}
+	most, evicted := r.sigma.Groups()
+	return int64(most), r.sigmaEvicted + evicted
 }
 
 // CheckSigma says why a document of Sigma rules should not be signed. It may name rules of others, so only what is wrong in itself counts.

@@ -113,6 +113,9 @@ func (k *Addresses) Inside(a netip.Addr) bool {
 	return registered
 }
 
+// Seen is since when addresses have been seen.
+func (k *Addresses) Seen() *asset.Seen { return k.seen }
+
 // Tag adds what is known of an event's addresses.
 func (k *Addresses) Tag(e *event.Event) { asset.Tag(e, k.Assets, k.seen) }
 

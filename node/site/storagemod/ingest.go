@@ -3,10 +3,12 @@ package storagemod
 import (
 	"context"
 	"errors"
+	"fmt"
 	"path/filepath"
 
 	"fengsui/cascade/wire"
 	"fengsui/federation/ledger"
+	"fengsui/node/infra/limits"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/site/migrate"
 	"fengsui/node/storage/format"
@@ -46,6 +48,7 @@ func (m *Module) openOldSpool() error {
 func (m *Module) openShelves() (err error) {
 	m.Observations, err = lwwstore.Open(lwwstore.Config{
 		Site: m.Site, Path: filepath.Join(m.Config.Data, "shelves.db"), Sealer: m.Cred.Sealer, Tree: &m.Lineage, Logger: m.Log.With("part", "shelves"),
+		Bytes: int64(m.Limits.Of(limits.Observations)), BytesBelow: int64(m.Limits.Of(limits.ObservationsBelow)),
 		Damaged: func() error { return m.Inventory.PutAside("shelves.db") },
 	})
 	if err != nil {
@@ -54,11 +57,28 @@ func (m *Module) openShelves() (err error) {
 	m.Lifecycle.OnClose(m.Observations.Close)
 	m.Counter("fengsui_shelf_refused_total", "Observations that found no room, or came from a site that may not speak for them.", m.Observations.Refused)
 	m.Counter("fengsui_shelf_unread_total", "Times a kept observation could not be read.", m.Observations.Unread)
-	m.Health.Add("shelves", func(context.Context) (telemetry.State, string) {
-		if what := m.Observations.Trouble(); what != "" {
-			return telemetry.Degraded, "observations were left out: the shelf " + what
-		}
-		return telemetry.OK, ""
+	m.AddFamily(telemetry.Family{
+		Name: "fengsui_observation_items", Help: "This site's items in a collection of the observation store.", Kind: telemetry.Gauge, Labels: []string{"collection"},
+		Read: func(emit func(float64, ...string)) {
+			for name, u := range m.Observations.Collections() {
+				emit(float64(u.Items), name)
+			}
+		},
 	})
+	m.Limits.Watch(limits.Observations, m.Observations.Own)
+	m.Limits.Watch(limits.ObservationsBelow, m.Observations.Below)
+	m.Health.Add("shelves", m.checkObservations)
 	return nil
+}
+
+func (m *Module) checkObservations(context.Context) (telemetry.State, string) {
+	for _, id := range []limits.ID{limits.Observations, limits.ObservationsBelow} {
+		if u := m.Limits.Use(id); limits.NearlyFull(u.Used, u.InForce) {
+			return telemetry.Degraded, fmt.Sprintf("the observation store uses %d of %d MB and refuses new items when it is full: raise %s", u.Used>>20, u.InForce>>20, u.Key)
+		}
+	}
+	if what := m.Observations.Trouble(); what != "" {
+		return telemetry.Degraded, "observations were left out: the shelf " + what
+	}
+	return telemetry.OK, ""
 }

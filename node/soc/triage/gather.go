@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 	"unique"
 
@@ -56,6 +57,9 @@ type recent struct {
 	alerts Alerts
 	most   int
 
+	held    atomic.Int64 // len(groups), for those who must not wait for mu
+	evicted atomic.Uint64
+
 	mu     sync.Mutex
 	groups map[ID]*Group
 	list   []*Group  // the same as they came, which is how they lie in memory: walking them in a map's order is several times slower
@@ -89,6 +93,7 @@ func (r *recent) catchUp(ctx context.Context) (time.Time, error) {
 			r.relist()
 		}
 	})
+	r.held.Store(int64(len(r.groups)))
 	r.missed = later(r.missed, missed)
 	return later(r.since, r.missed), err
 }
@@ -127,8 +132,14 @@ func (r *recent) makeRoom() {
 	}
 	for _, g := range slices.Concat(ranks...)[r.most*9/10:] {
 		delete(r.groups, g.ID)
+		r.evicted.Add(1)
 		r.missed = later(r.missed, g.Received)
 	}
+}
+
+// Held tells how many groups are in memory, and how many had to leave it.
+func (d *Service) Held() (groups int64, evicted uint64) {
+	return d.recent.held.Load(), d.recent.evicted.Load()
 }
 
 func (r *recent) all(ctx context.Context) (groups []*Group, horizon time.Time, err error) {

@@ -1,6 +1,7 @@
 package triage
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/netip"
@@ -34,6 +35,8 @@ type Config struct {
 	Clocks    func() Clocks                                                   // nil: all are right
 
 	Systems func(at identity.Site) func(netip.Addr) string // the business systems of a site's addresses; nil: none is known
+
+	GroupsMax int // of the last days, in memory; 0: 120 000
 }
 
 // Service shows groups and takes decisions. Any goroutine may use it.
@@ -55,7 +58,7 @@ type knownStanding struct {
 
 // New returns a Service. It reads nothing before it is asked.
 func New(cfg Config) *Service {
-	return &Service{cfg: cfg, recent: recent{alerts: cfg.Alerts, most: groupsMax, groups: map[ID]*Group{}}, older: older{alerts: cfg.Alerts}}
+	return &Service{cfg: cfg, recent: recent{alerts: cfg.Alerts, most: cmp.Or(cfg.GroupsMax, groupsMax), groups: map[ID]*Group{}}, older: older{alerts: cfg.Alerts}}
 }
 
 // People lists who at this site may be handed a group.
@@ -146,7 +149,7 @@ func (d *Service) remember(g *Group, s *Standing) *Standing {
 
 // forgetChanged drops the standings of groups that have got an act since it was last called.
 func (d *Service) forgetChanged() (err error) {
-	if len(d.standings) == 0 || len(d.standings) > 3*groupsMax {
+	if len(d.standings) == 0 || len(d.standings) > 3*cmp.Or(d.cfg.GroupsMax, groupsMax) {
 		d.standings, d.byPlace = map[ID]*Standing{}, nil
 		d.read, err = d.cfg.Log.End()
 		return err

@@ -21,6 +21,7 @@ import (
 	"fengsui/node/auth/user"
 	"fengsui/node/feature/appaudit"
 	"fengsui/node/feature/appaudit/trace"
+	"fengsui/node/infra/limits"
 	"fengsui/node/infra/privacy"
 	"fengsui/node/siem/masking"
 	"fengsui/node/siem/search"
@@ -40,6 +41,9 @@ func (m *Module) openBusiness() {
 		Damaged: func() { _ = m.Inventory.PutAside("business") }, // else it is overwritten
 		Use:     func(d engine.Detector) { m.detection.Rules.Use(business.Name, d) },
 	})
+	memory := &m.svc.Memory
+	memory.ActorsMax = m.Limits.Of(limits.BusinessActors)
+	m.Limits.Watch(limits.BusinessActors, func() (int64, uint64) { return int64(memory.Actors()), memory.Crowded.Load() })
 	m.BackupFiles = append(m.BackupFiles, m.svc.BackupFiles)
 	m.Counter("fengsui_business_crowded_total", "Accounts and days of business systems that were forgotten for want of room.", m.svc.Memory.Crowded.Load)
 	m.Counter("fengsui_business_withheld_total", "Alerts beyond what one check raises for one system in an hour.", m.svc.Memory.Withheld.Load)

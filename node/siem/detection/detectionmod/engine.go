@@ -39,6 +39,7 @@ func (m *Module) openEngine() error {
 		HomeNet: m.Config.HomeNet, Vars: m.Config.Vars, Values: m.Rules.Values, Places: m.enrich.Places,
 		File: filepath.Join(m.Config.Data, "baselines"), Sealer: m.Cred.Sealer, Use: func(scenarios engine.Detector) { m.Rules.Use("scenarios", scenarios) },
 	}
+	m.applyLimits()
 	if err := m.Watch.Restore(); err != nil {
 		m.Log.Warn("baselines have to be learnt again", "error", errors.Join(err, m.Inventory.PutAside("baselines")))
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"fengsui/node/infra/limits"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/siem/enforce"
 	"fengsui/node/site/policy"
@@ -24,6 +25,17 @@ func (m *Module) checkBlockLists(context.Context) (telemetry.State, string) {
 		}
 	}
 	return telemetry.OK, ""
+}
+
+// applyLimits bounds what detectors remember, before any is built.
+func (m *Module) applyLimits() {
+	m.Watch.Limit(m.Limits.Of(limits.ScenarioKeys))
+	m.Limits.Watch(limits.ScenarioKeys, m.Watch.Keys)
+	m.Rules.SigmaGroupsMax = m.Limits.Of(limits.SigmaGroups)
+	m.Limits.Watch(limits.SigmaGroups, m.Rules.SigmaGroups)
+	shared := m.Rules.Shared
+	shared.Limit(m.Limits.Of(limits.RuleCounters))
+	m.Limits.Watch(limits.RuleCounters, func() (int64, uint64) { return int64(shared.Held()), shared.Lost() })
 }
 
 func (m *Module) countDetection() {

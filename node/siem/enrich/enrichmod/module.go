@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"fengsui/node/infra/lifecycle"
+	"fengsui/node/infra/limits"
 	"fengsui/node/module"
 	"fengsui/node/siem/enrich"
 )
@@ -26,6 +27,11 @@ func (m *Module) open(h *module.Host) (err error) {
 	if m.Addresses, err = enrich.Open(m.Config, m.Log); err != nil {
 		return err
 	}
+	m.Seen().Limit(m.Limits.Of(limits.FirstSeen))
+	m.Limits.Watch(limits.FirstSeen, func() (int64, uint64) {
+		known, full := m.Seen().Stats()
+		return int64(known), full
+	})
 	h.BackupFiles = append(h.BackupFiles, m.Addresses.BackupFiles)
 	m.Lifecycle.Add(lifecycle.Service{Name: "addresses", Order: 450, Budget: time.Second, Run: m.Run, Restart: true, Why: "no more addresses are seen"})
 	return nil

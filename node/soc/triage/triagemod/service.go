@@ -12,6 +12,7 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
+	"fengsui/node/infra/limits"
 	"fengsui/node/siem/forensics"
 	"fengsui/node/site/policy"
 	"fengsui/node/site/reparent"
@@ -50,7 +51,11 @@ func (m *Module) openTriage() error {
 	p := &Adapter{m: m, rules: &forensics.Rules{Heads: func() ([]policy.Head, error) { return m.policy.Reconciler.Heads() }, Options: m.detection.Rules.Options}}
 	p.acts = &acts.Log{Site: m.Site, Tree: &m.Lineage, Ledger: m.Table(schema.TableActs), Sealer: m.Cred.Sealer, Logger: m.Log.With("part", "triage")}
 	p.acts.Signatures = m.tree.Signatures
-	p.Service = triage.New(triage.Config{Log: p.acts, Alerts: m.AlertFeed(), Settle: m.Settle, Blockable: p.blockable, Owner: p.owner, People: p.people, Clocks: m.clocks, Systems: m.systemsAt})
+	p.Service = triage.New(triage.Config{
+		Log: p.acts, Alerts: m.AlertFeed(), Settle: m.Settle, Blockable: p.blockable, Owner: p.owner, People: p.people, Clocks: m.clocks, Systems: m.systemsAt,
+		GroupsMax: m.Limits.Of(limits.AlertGroups),
+	})
+	m.Limits.Watch(limits.AlertGroups, p.Service.Held)
 	m.Service = p
 	m.Counter("fengsui_alerts_suppressed_total", "Alerts that a suppression has held back.", m.detection.Suppressions.Held)
 	m.Counter("fengsui_acts_refused_total", "Acts and sessions of other sites that were not believed.", p.acts.Refused)

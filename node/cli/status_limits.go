@@ -1,0 +1,29 @@
+package cli
+
+import (
+	"fengsui/node/api"
+	"fengsui/node/infra/limits"
+	"fengsui/node/module/command"
+)
+
+// limitLines show the size of the observation store, and other limits once they are nearly reached or have cost something.
+func limitLines(e command.Env, list []api.LimitStatus) (out []any) {
+	settable := limits.Settable()
+	for _, l := range list {
+		name := "limit"
+		if l.Key == settable[limits.Observations].Key || l.Key == settable[limits.ObservationsBelow].Key && l.Used > 0 {
+			name = "observed"
+		} else if l.Lost == 0 && !limits.NearlyFull(l.Used, l.Max) {
+			continue
+		}
+		line := e.Sprintf("%d of %d (%s)", l.Used, l.Max, l.Key)
+		if l.Bytes {
+			line = e.Sprintf("%d of %d MB (%s)", l.Used>>20, l.Max>>20, l.Key)
+		}
+		if l.Lost > 0 {
+			line += e.Sprintf(", %d items dropped", l.Lost)
+		}
+		out = append(out, name, line)
+	}
+	return out
+}

@@ -1,0 +1,51 @@
+package assets
+
+import (
+	"net/netip"
+	"testing"
+	"time"
+
+	"fengsui/analyze/asset"
+	"fengsui/node/storage/lwwstore/lwwstoretest"
+)
+
+func TestAFloodOfAddressesDisplacesOnlyItsOwnKind(t *testing.T) {
+	s := newSite(t, lwwstoretest.New(t, county))
+	s.cfg.MachinesMax, s.cfg.OutsidersMax = 100, 100
+	s.evictAtLimits()
+	registered, scanned, regular, partner := addr("10.0.0.1"), addr("10.0.0.2"), addr("10.0.0.3"), addr("203.0.113.9")
+	s.register(registered.String())
+	before := time.Now().Add(-3 * day)
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	check(s.Take(server(registered, asset.Traffic), server(scanned, asset.Scan), asset.Sighting{Addr: regular, Source: asset.Traffic, At: before}))
+	check(s.Take(server(regular, asset.Traffic)))
+	check(s.meet(map[netip.Addr]time.Time{partner: before}))
+	check(s.meet(map[netip.Addr]time.Time{partner: time.Now()}))
+	for round := range byte(10) {
+		var flood []asset.Sighting
+		outside := map[netip.Addr]time.Time{}
+		for i := range byte(60) {
+			flood = append(flood, server(netip.AddrFrom4([4]byte{10, 9, round, i + 1}), asset.Traffic))
+			outside[netip.AddrFrom4([4]byte{198, 18, round, i})] = time.Now()
+		}
+		check(s.Take(flood...))
+		check(s.meet(outside))
+	}
+	for _, a := range []netip.Addr{registered, scanned, regular, addr("10.9.9.60")} {
+		if _, filed, _ := s.filed.Get(county, a.String()); s.At(county, a) == nil || !filed {
+			t.Errorf("%s is gone", a)
+		}
+	}
+	if held, evicted := s.MachinesHeld(); held >= 100 || held+int64(evicted) != 603 || len(s.Machines(county)) != int(held) || s.filed.Len() != held {
+		t.Errorf("%d machines, %d evicted, %d listed, %d for the parent", held, evicted, len(s.Machines(county)), s.filed.Len())
+	}
+	met, _, _ := s.outsiders.Get(county, partner.String())
+	if held, evicted := s.OutsidersHeld(); held >= 100 || held+int64(evicted) != 601 || !met.First.Equal(before) {
+		t.Errorf("%d external addresses, %d evicted, the partner %+v", held, evicted, met)
+	}
+}
