@@ -34,6 +34,13 @@ func keyed() []Limit {
 		What:  Text{"disk for alerts that wait for a quorum", "多数节点不可用时暂存告警的磁盘空间"},
 		Lost:  Text{"Alerts are dropped and counted.", "告警被丢弃并计数。"},
 	}, {
+		Key: "limits.traffic_memory", Default: Text{"1/32 of the memory, 128 MiB to 4 GiB", "内存的 1/32，128 MiB 至 4 GiB"}, Metric: "fengsui_traffic_memory_bytes",
+		What: Text{"memory for the traffic being read", "流量检测所用的内存"},
+		Lost: Text{
+			"The largest flows lose their unfinished transactions, then the inspection of their remaining payload. Health warns.",
+			"占用最多的会话先放弃未完成的事务，仍不够则不再检测其后续载荷。健康检查告警。",
+		},
+	}, {
 		Key: "limits.workers", Default: Text{"by the cores", "按处理器核数"}, Metric: "fengsui_capture_dropped_total",
 		What: Text{"goroutines that inspect packets", "检测报文的工作协程"},
 		Lost: Text{"Packets that they cannot keep up with are dropped and counted.", "来不及处理的报文被丢弃并计数。"},
