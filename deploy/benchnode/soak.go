@@ -39,16 +39,19 @@ type soakOptions struct {
 var soakLimits = []string{
 	"limits.traffic_memory=16MiB", "limits.events=256MiB", "limits.free_disk=64MiB", "store.quota=128MiB", "history.quota=64MiB",
 	"evidence.dir=DATA/evidence", "evidence.bytes=32MiB", "evidence.files=500", "evidence.ring=8MiB",
+	"limits.observations=16MiB", "limits.observations_below=16MiB", "limits.machines=1000", "limits.external_addresses=2000", "limits.first_seen=2000",
+	"limits.scenario_keys=2000", "limits.sigma_groups=500", "limits.rule_counters=2000", "limits.business_actors=1000", "limits.alert_groups=2000",
 }
 
 // soakBounds are of what grows by design until it reaches a limit. Everything else must be flat.
 var soakBounds = map[string]int64{
-	"events":   256 * mib,
-	"evidence": 32 * mib,
-	"archive":  64 * mib,
-	"store":    128 * mib,
-	"state":    96 * mib,                     // records that are not yet archived
-	"raft":     (128 + 64 + 32 + 2*96) * mib, // the log before and after a snapshot, the reserve, and two snapshots
+	"events":     256 * mib,
+	"evidence":   32 * mib,
+	"shelves.db": (16 + 16) * mib,
+	"archive":    64 * mib,
+	"store":      128 * mib,
+	"state":      96 * mib,                     // records that are not yet archived
+	"raft":       (128 + 64 + 32 + 2*96) * mib, // the log before and after a snapshot, the reserve, and two snapshots
 }
 
 // runSoak sends traffic and logs to a whole node, and judges how it has grown.
