@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"fengsui/capture/zone"
+	"fengsui/node/infra/limits"
 )
 
 // Config is everything a node is told from outside. The zero value is not usable; Load and Default make one.
@@ -217,11 +218,15 @@ type Log struct {
 
 // Limits are upper bounds; 0 means the default of the part that enforces it, where what happens beyond it is said.
 type Limits struct {
+	Settable limits.Values // 0 = by the machine
+
 	Workers    int   // goroutines that inspect packets
 	AlertQueue int   // alerts waiting to be committed
 	SpoolBytes int64 // limits.spool: disk for alerts that wait for a quorum
 	FreeBytes  int64 // limits.free_disk: below it the ledger takes only what makes room; half as much is held in reserve
 	EventBytes int64 // limits.events: disk for events on their way to the store
+
+	TrafficBytes int64 // limits.traffic_memory: memory for streams, fragments, transactions and files being read
 }
 
 // FileName is what a node's configuration is called inside its data directory.

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"fengsui/analyze/alert"
+	"fengsui/capture/budget"
 	"fengsui/capture/file"
 	"fengsui/capture/flow"
 	"fengsui/capture/pipeline"
@@ -67,7 +68,10 @@ func (m *Module) openSensor() error {
 	})
 	cfg := sensor.Config{
 		Site: m.Site, Node: m.Config.Node, Intake: m.Intake, FoldWindow: m.Config.FoldWindow, Logger: log,
-		Pipeline:  pipeline.Config{IgnoreChecksums: !m.Config.ChecksumValidation, Repairs: repairs(m.Config.Mirror), Files: files, Frames: func(app flow.App) []string { return m.detection.Rules.Engine.Frames(app) }},
+		Pipeline: pipeline.Config{
+			IgnoreChecksums: !m.Config.ChecksumValidation, Repairs: repairs(m.Config.Mirror), Files: files, Budget: m.trafficMemory(),
+			Frames: func(app flow.App) []string { return m.detection.Rules.Engine.Frames(app) },
+		},
 		Inspector: func(emit func(*alert.Alert)) pipeline.Inspector { return m.detection.Worker(emit) },
 		Judge: func(emit func(*alert.Alert)) sensor.Judge {
 			j := m.detection.Rules.Engine.NewJudge(m.detection.Suppressions.Gate(emit))
@@ -85,6 +89,15 @@ func (m *Module) openSensor() error {
 	cfg.Evidence, cfg.EvidenceOff = m.Evidence, !m.settings.Manager.Evidence()
 	m.Service, err = sensor.New(cfg)
 	return err
+}
+
+// trafficMemory is one budget for all sources and replays.
+func (m *Module) trafficMemory() *budget.Budget {
+	machine, _ := governor.Self()() // unknown is 0, which gives the smallest default
+	if percent := m.Config.Governor.Memory; percent > 0 {
+		machine.Memory = uint64(float64(machine.Memory) * percent / 100)
+	}
+	return budget.New(budget.Size(m.Config.Limits.TrafficBytes, machine.Memory))
 }
 
 func repairs(m config.Mirror) pipeline.Repairs {
@@ -140,6 +153,10 @@ func (m *Module) openFiles() (*file.Config, []sensor.Task, error) {
 	return out, []sensor.Task{store.Run}, nil
 }
 
+// blockTimeout is how long packets may wait for a worker. The kernel closes a block after it however empty it is, so the 32 blocks of a ring bridge a stall
+// of 1.6 s; with the default it would be 0.3 s, at any rate.
+const blockTimeout = 50 * time.Millisecond
+
 // openInterface opens the rings of an interface: as many as the source says, else as limits.workers says, else one a core.
 func openInterface(workers int) func(c sensor.Source, notice func(error)) ([]source.Source, error) {
 	return func(c sensor.Source, notice func(error)) ([]source.Source, error) {
@@ -154,7 +171,7 @@ func openInterface(workers int) func(c sensor.Source, notice func(error)) ([]sou
 			rings = runtime.NumCPU()
 		}
 		return source.Live(c.Interface, rings, source.LiveOptions{
-			SnapLen: c.SnapLen, RingBytes: int(c.RingBytes), NoPromisc: !c.Promiscuous, Filter: c.Filter, Notice: notice,
+			SnapLen: c.SnapLen, RingBytes: int(c.RingBytes), NoPromisc: !c.Promiscuous, Filter: c.Filter, Notice: notice, BlockTimeout: blockTimeout,
 		}), nil
 	}
 }
