@@ -91,7 +91,7 @@ const accept = (counted: number) => run(() => take(client.POST('/api/v1/hosts/{h
         <summary>
           {{ c.path }}
           <span class="note">{{ minute(c.at) }} · {{ c.package ? t('hosts.by_package', { name: c.package }) : word('hosts.change', c.what) }}</span>
-          <span v-if="accepted.includes(c)" class="note"> · {{ t('hosts.change_accepted') }}</span>
+          <span v-if="accepted.includes(c)" class="note">{{ ' · ' + t('hosts.change_accepted') }}</span>
         </summary>
         <p class="note mono">{{ c.before }} → {{ c.after }}</p>
       </details>
