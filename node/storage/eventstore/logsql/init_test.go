@@ -5,6 +5,8 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	_ "github.com/hashicorp/raft-wal" // it brings capnslog into the program
 )
 
 func TestTheLibraryIsQuietedBeforeItStarts(t *testing.T) {
@@ -12,7 +14,7 @@ func TestTheLibraryIsQuietedBeforeItStarts(t *testing.T) {
 	self.Env = append(os.Environ(), "GODEBUG=inittrace=1")
 	out, err := self.CombinedOutput()
 	quiet, library := strings.Index(string(out), "/quietinit @"), strings.Index(string(out), "VictoriaMetrics/metrics @")
-	if err != nil || quiet < 0 || library < quiet {
-		t.Errorf("quietinit at %d, the library at %d: %v", quiet, library, err)
+	if other := strings.Index(string(out), "/capnslog @"); err != nil || quiet <= other || library < quiet {
+		t.Errorf("capnslog at %d, quietinit at %d, the library at %d: %v", other, quiet, library, err)
 	}
 }

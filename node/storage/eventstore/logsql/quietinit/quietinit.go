@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"io"
 	"log"
+	_ "net/http" // the library's last import: waiting for it puts this package after capnslog, which replaces the log's writer
 )
 
 var _ = install()
