@@ -18,7 +18,7 @@ func keyed() []Limit {
 	}, {
 		Key: "store.quota", Default: Text{"the volume, less 1 GiB", "卷容量减 1 GiB"}, Metric: "fengsui_events_waiting", Files: []string{"store"},
 		What: Text{"disk for the event store", "事件存储所用的磁盘空间"},
-		Lost: Text{"Health warns from 80 %. Nothing is deleted early; new events wait in the journal.", "用到 80% 时健康检查告警。不提前删除数据，新事件在事件日志中等待。"},
+		Lost: Text{"Health warns from 80 %. Nothing is deleted early; new events wait in the journal.", "用到 80% 时健康检查告警。不提前删除数据，新事件暂存在事件缓冲中。"},
 	}, {
 		Key: "limits.events", Bytes: true, Value: 4 << 30, Source: "node/storage/eventstore/wal.BytesDefault", Metric: "fengsui_event_journal_bytes",
 		Files: []string{"events"},

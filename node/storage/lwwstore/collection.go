@@ -54,7 +54,7 @@ func Of[T any](s *Store, k Kind) *Collection[T] {
 // Put writes one value of this site.
 func (s *Collection[T]) Put(key string, v T) error { return s.PutAll(map[string]T{key: v}) }
 
-// PutAll writes values of this site, with one flush of the disk.
+// PutAll writes values of this site, with one flush of the disk; in an evicting collection, one for every 512.
 func (s *Collection[T]) PutAll(values map[string]T) error {
 	list := make([]entry, 0, len(values))
 	for _, key := range slices.Sorted(maps.Keys(values)) {
@@ -67,11 +67,10 @@ func (s *Collection[T]) PutAll(values map[string]T) error {
 		}
 		list = append(list, s.own(key, s2.Encode(nil, text)))
 	}
-	err := s.store.write(list, nil)
-	if v := s.store.evictor(s.kind.Name); v != nil && len(list) > 0 {
-		err = errors.Join(err, s.store.evict(v, time.Now()))
+	if v := s.store.evictor(s.kind.Name); v != nil {
+		return s.store.writeEvicting(v, list)
 	}
-	return err
+	return s.store.write(list, nil)
 }
 
 // Delete removes values of this site, here and wherever they were copied.

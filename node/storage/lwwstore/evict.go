@@ -28,8 +28,8 @@ const (
 const cutoffs = "cutoffs"
 
 const (
-	evictingShare = 6                // one evicting collection may fill this part of Config.Bytes
-	evictPause    = 10 * time.Minute // after an eviction that could not free enough
+	evictingShare = 6   // one evicting collection may fill this part of Config.Bytes
+	evictEvery    = 512 // items of one write, which therefore never needs much room at once
 )
 
 // evictor keeps this site's part of one collection within its limit.
@@ -39,8 +39,8 @@ type evictor struct {
 	worth   func(entry) Worth
 	evicted atomic.Uint64
 
-	mu     sync.Mutex
-	paused time.Time // until
+	mu    sync.Mutex
+	stuck Usage // when nothing could be evicted; it is tried again an eighth of the limit later
 }
 
 // Evict makes the collection drop its oldest items, on all nodes and at the sites above, when this site has limit of them or they fill their share of
@@ -120,6 +120,21 @@ func (s *Store) worthOf(v *evictor, c *candidate) Worth {
 	return c.worth
 }
 
+// writeEvicting writes in parts, and evicts between them.
+func (s *Store) writeEvicting(v *evictor, list []entry) (full error) {
+	for part := range slices.Chunk(list, evictEvery) {
+		if err := s.write(part, nil); errors.Is(err, ErrFull) {
+			full = err
+		} else if err != nil {
+			return err
+		}
+		if err := s.evict(v, time.Now()); err != nil {
+			return err
+		}
+	}
+	return full
+}
+
 // evict brings a collection back to three quarters of its limit, if it has reached that.
 func (s *Store) evict(v *evictor, now time.Time) error {
 	if !v.mu.TryLock() { // another writer does it
@@ -127,7 +142,11 @@ func (s *Store) evict(v *evictor, now time.Time) error {
 	}
 	defer v.mu.Unlock()
 	have, limit := s.usage(v.kind.Name), Usage{Items: v.limit, Bytes: cmp.Or(s.cfg.Bytes, roomOwn) / evictingShare}
-	if have.Items < limit.Items && have.Bytes < limit.Bytes || now.Before(v.paused) {
+	if have.Items < limit.Items && have.Bytes < limit.Bytes {
+		v.stuck = Usage{}
+		return nil
+	}
+	if have.minus(v.stuck).within(limit, 1) {
 		return nil
 	}
 	list, err := s.oldestFirst(v.kind.Name)
@@ -154,10 +173,11 @@ func (s *Store) evict(v *evictor, now time.Time) error {
 		if err := s.redate(kept, cutoff+1, now); err != nil {
 			return err
 		}
+		v.stuck = Usage{}
 		v.evicted.Add(uint64(freed.Items))
 		return s.write([]entry{{place: place{cutoffs, s.cfg.Site, v.kind.Name}, at: cutoff, climbs: v.kind.Climbs, packed: s2.Encode(nil, []byte("true"))}}, nil)
 	}
-	v.paused = now.Add(evictPause)
+	v.stuck = have
 	return nil
 }
 

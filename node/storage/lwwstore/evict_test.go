@@ -71,6 +71,10 @@ func TestEvictionTakesTheLeastWorthFirst(t *testing.T) {
 	if c.Len() != 211 {
 		t.Errorf("%d items, want the 211 referenced", c.Len())
 	}
+	must(t, fill(t, c, "u", 20, "transient"))
+	if c.Len() != 211 {
+		t.Errorf("%d items after another flood, want 211", c.Len())
+	}
 }
 
 // Nodes write, lose their links and have different limits. A store without Evict stands for one that only follows.
@@ -179,6 +183,15 @@ func TestTheFileStaysFlat(t *testing.T) {
 	}
 	if c.Evicted() < 3500 || sizes[44] != sizes[20] || sizes[44] > limit {
 		t.Errorf("%d evicted; sizes %v", c.Evicted(), sizes)
+	}
+}
+
+func TestOneLargeWriteDoesNotFillTheStore(t *testing.T) {
+	store, _ := limited(t, "440106", 1<<20, 0)
+	c := seen(store, 100_000)
+	must(t, fill(t, c, "a", 3000, "transient"))
+	if _, refused := store.Own(); refused > 0 || c.Len()+int64(c.Evicted()) != 3000 {
+		t.Errorf("%d refused, %d held, %d evicted", refused, c.Len(), c.Evicted())
 	}
 }
 
