@@ -38,13 +38,16 @@ func keyed() []Limit {
 		What: Text{"goroutines that inspect packets", "检测报文的工作协程"},
 		Lost: Text{"Packets that they cannot keep up with are dropped and counted.", "来不及处理的报文被丢弃并计数。"},
 	}, {
-		Key: "evidence.bytes", Bytes: true, Value: 1 << 30, Metric: "fengsui_evidence_bytes", Files: []string{"evidence"},
+		Key: "evidence.bytes", Default: Text{"5 % of the volume, 1 to 4 GiB", "卷容量的 5%，1 至 4 GiB"}, Metric: "fengsui_evidence_bytes", Files: []string{"evidence"},
 		What: Text{"disk for the packets of alerts", "告警报文所用的磁盘空间"},
-		Lost: Text{"The oldest files are deleted.", "删除最旧的文件。"},
+		Lost: Text{
+			"Files of floods and closed groups are deleted first, then those of open groups, then of incidents; each from the lowest level.",
+			"先删除激增告警和已关闭分组的文件，再删除未关闭分组的，最后删除事件的；每一步从最低级别开始。",
+		},
 	}, {
-		Key: "evidence.files", Value: 10_000, Metric: "fengsui_evidence_files",
+		Key: "evidence.files", Default: Text{"as many as fit", "按空间大小"}, Metric: "fengsui_evidence_files",
 		What: Text{"files with the packets of alerts", "告警报文的文件数"},
-		Lost: Text{"The oldest files are deleted.", "删除最旧的文件。"},
+		Lost: Text{"As for `evidence.bytes`.", "同 `evidence.bytes`。"},
 	}, {
 		Key: "files.store_bytes", Bytes: true, Value: 2 << 30,
 		What: Text{"disk for files extracted from traffic", "从流量中还原的文件所用的磁盘空间"},
