@@ -1,4 +1,4 @@
-// Command reference writes the pages of docs/reference from the program's help, in English and in Chinese.
+// Command reference writes the pages of docs/reference from the program's help and its list of limits, in English and in Chinese.
 package main
 
 import (
@@ -52,7 +52,7 @@ func main() {
 
 func write(ctx context.Context, dir string) error {
 	for _, l := range languages() {
-		for name, page := range map[string]string{"commands": commandsPage(ctx, l), "configuration": configurationPage(l)} {
+		for name, page := range map[string]string{"commands": commandsPage(ctx, l), "configuration": configurationPage(l), "limits": limitsPage(l)} {
 			if err := os.WriteFile(filepath.Join(dir, name+l.suffix), []byte(page), 0o644); err != nil {
 				return err
 			}

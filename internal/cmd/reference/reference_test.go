@@ -8,6 +8,7 @@ import (
 	"fengsui/node/cli"
 	"fengsui/node/cli/helpzh"
 	"fengsui/node/config"
+	"fengsui/node/infra/limits"
 )
 
 func TestEveryCommandAndVariableIsListed(t *testing.T) {
@@ -49,5 +50,21 @@ func TestChineseExampleHasTheSameKeys(t *testing.T) {
 	}
 	if len(zh) > len(en) {
 		t.Errorf("only the Chinese example has %q", zh[len(en):])
+	}
+}
+
+func TestEveryLimitIsListed(t *testing.T) {
+	settable := limits.Settable()
+	for _, l := range languages() {
+		page := limitsPage(l)
+		for _, one := range append(limits.Others(), settable[:]...) {
+			what := map[string]string{"en": one.What.EN, "zh": one.What.ZH}[l.code]
+			if !strings.Contains(page, "\n| "+what) || one.Key != "" && !strings.Contains(page, "| `"+one.Key+"` |") {
+				t.Errorf("%s: %s is missing", l.code, one.What.EN)
+			}
+		}
+		if !strings.Contains(page, " | 2,000,000 | ") || !strings.Contains(page, " | 800 MiB | ") {
+			t.Errorf("%s: amounts are not written as expected", l.code)
+		}
 	}
 }
