@@ -132,18 +132,18 @@ func findWraps(lines [][]*word) (wraps []wrap) {
 				continue
 			}
 			var best wrap
+			filled := true // all lines but the last fill the cell; an identity card may also be broken by hand
 			for next, at, parts := w, i, []*word{w}; len(parts) < linesMax; {
 				if next, at = below(lines, next, at); next == nil || used[next] || leadingDigits(next.text) == "" {
 					break
 				}
 				more := leadingDigits(next.text)
-				if number, parts = number+more, append(parts, next); len(more) > len(w.text)+1 { // the first line fills the cell
-					break
-				}
-				if isNumber(number) || len(number)%2 == 0 && resemblesIdentity(number) {
+				number, parts = number+more, append(parts, next)
+				filled = filled && len(more) <= len(w.text)+1
+				if filled && (isNumber(number) || len(number)%2 == 0 && resemblesIdentity(number)) || isWhole(number) {
 					best = wrap{slices.Clone(parts), i, at, number}
 				}
-				if more != next.text || len(more) < len(trailingDigits(w.text))-1 {
+				if filled = filled && len(more) >= len(trailingDigits(w.text))-1; more != next.text {
 					break
 				}
 			}

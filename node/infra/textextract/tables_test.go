@@ -134,6 +134,12 @@ func TestLongAndOldCardsWrapToo(t *testing.T) {
 	}
 }
 
+func TestAnIdentityCardBrokenByHand(t *testing.T) {
+	if text, _ := pageText([]word{{identity[:6], 5, 0, 35, 10}, {identity[6:14], 0, 12, 40, 22}, {identity[14:], 10, 24, 30, 34}}); text != identity+"\n" {
+		t.Error(text)
+	}
+}
+
 func TestTwoNumbersInACellStayApart(t *testing.T) {
 	if got := cellText(order + "\n" + order); got != order+" "+order {
 		t.Error(got)
