@@ -112,16 +112,20 @@ func (n *Node) fitLimits() error {
 	self, _ := governor.Self()() // what cannot be read is 0, and gives the largest defaults
 	volume, _ := durable.VolumeSize(n.Config.Data)
 	n.Limits = limits.NewSet(n.Config.Limits.Settable, limits.Machine{Memory: int64(self.Memory), Volume: int64(volume)})
-	publish := func(name, help string, kind telemetry.Kind, value func(limits.Use) float64) {
-		n.AddFamily(telemetry.Family{Name: name, Help: help, Kind: kind, Labels: []string{"limit"}, Read: func(emit func(float64, ...string)) {
+	publish := func(f telemetry.Family, value func(limits.Use) float64) {
+		f.Read = func(emit func(float64, ...string)) {
 			for _, u := range n.Limits.Uses() {
 				emit(value(u), u.Name())
 			}
-		}})
+		}
+		n.AddFamily(f)
 	}
-	publish("fengsui_limit_used", "Items or bytes that count toward a key of limits.", telemetry.Gauge, func(u limits.Use) float64 { return float64(u.Used) })
-	publish("fengsui_limit_max", "The value of that key in force.", telemetry.Gauge, func(u limits.Use) float64 { return float64(u.InForce) })
-	publish("fengsui_limit_lost_total", "Items that were dropped or refused at that limit.", telemetry.Counter, func(u limits.Use) float64 { return float64(u.LostItems) })
+	publish(telemetry.Family{Name: "fengsui_limit_used", Help: "Items or bytes that count toward a key of limits.", Kind: telemetry.Gauge, Labels: []string{"limit"}},
+		func(u limits.Use) float64 { return float64(u.Used) })
+	publish(telemetry.Family{Name: "fengsui_limit_max", Help: "The value of that key in force.", Kind: telemetry.Gauge, Labels: []string{"limit"}},
+		func(u limits.Use) float64 { return float64(u.InForce) })
+	publish(telemetry.Family{Name: "fengsui_limit_lost_total", Help: "Items that were dropped or refused at that limit.", Kind: telemetry.Counter, Labels: []string{"limit"}},
+		func(u limits.Use) float64 { return float64(u.LostItems) })
 	return nil
 }
 
