@@ -44,8 +44,7 @@ func vault(t testing.TB) Vault {
 func newBench(t *testing.T, cfg StoreConfig) *bench {
 	b := &bench{t: t, cfg: cfg, now: start, decided: Decisions{Closed: map[string]time.Time{}}}
 	b.cfg.Dir, b.cfg.Limits.RingBytes = t.TempDir(), 1<<16
-	b.cfg.Now = func() time.Time { return start }
-	b.cfg.Decisions = func() (Decisions, error) { return b.decided, nil }
+	b.cfg.Hooks = &Hooks{Now: func() time.Time { return start }, Decisions: func() (Decisions, error) { return b.decided, nil }}
 	b.restart()
 	t.Cleanup(b.stop)
 	return b

@@ -83,7 +83,7 @@ func (s *Store) missing(id [16]byte) *MissingError {
 
 // lose notes that an alert's packets were not kept; called with mu held.
 func (s *Store) lose(id [16]byte, cause Cause) {
-	s.stats.LastNotKept = s.cfg.Now()
+	s.stats.LastNotKept = s.cfg.Hooks.Now()
 	s.notKept.add(id, cause, s.stats.LastNotKept)
 	delete(s.begun, id)
 }

@@ -256,7 +256,7 @@ func (r *Recorder) admit(q *Request) (long, ok bool) {
 // start returns a draft with the packets up to the alert's. Unless it is full, it is listed under its flow.
 func (r *Recorder) start(q *Request) *cut {
 	c := &cut{
-		file: stored{id: q.ID, at: r.store.cfg.Now().UnixNano(), origin: q.origin()}, rule: q.Rule, limits: &r.limits,
+		file: stored{id: q.ID, at: r.store.cfg.Hooks.Now().UnixNano(), origin: q.origin()}, rule: q.Rule, limits: &r.limits,
 		end: q.Time.Add(r.limits.After), mark: r.ring.seq, draft: true,
 	}
 	c.comment(q.Comment)

@@ -2,6 +2,7 @@ package evidence
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -30,7 +31,11 @@ type StoreConfig struct {
 	QueueBytes int64  // and their bytes, 64 MiB
 	Limits     Limits
 	Vault      Vault // nil: the files lie in clear, for whoever may read the directory, and their ranks are not stored
+	Hooks      *Hooks
+}
 
+// Hooks are what a store calls. They stand apart so that a StoreConfig stays comparable.
+type Hooks struct {
 	// Decisions is asked before files give way, never by two goroutines at once and not by NewStore; see Review. nil: all groups are open.
 	Decisions func() (Decisions, error)
 	Now       func() time.Time // time.Now
@@ -142,8 +147,9 @@ func NewStore(cfg StoreConfig) (*Store, error) {
 	if cfg.QueueBytes <= 0 {
 		cfg.QueueBytes = 64 << 20
 	}
-	if cfg.Now == nil {
-		cfg.Now = time.Now
+	hooks := *cmp.Or(cfg.Hooks, &Hooks{})
+	if cfg.Hooks = &hooks; hooks.Now == nil {
+		hooks.Now = time.Now
 	}
 	cfg.Limits.fill()
 	if err := os.MkdirAll(cfg.Dir, 0o700); err != nil {
@@ -154,7 +160,7 @@ func NewStore(cfg StoreConfig) (*Store, error) {
 	if err := s.scan(); err != nil {
 		return nil, fmt.Errorf("evidence: %w", err)
 	}
-	if cfg.Decisions == nil {
+	if cfg.Hooks.Decisions == nil {
 		s.trim()
 	}
 	go s.run()
@@ -333,7 +339,7 @@ func (s *Store) fault(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.stats.Failed++
-	s.stats.Error, s.stats.LastNotKept = err.Error(), s.cfg.Now()
+	s.stats.Error, s.stats.LastNotKept = err.Error(), s.cfg.Hooks.Now()
 }
 
 func (s *Store) find(id [16]byte) (int, bool) {

@@ -17,7 +17,7 @@ const (
 	forgottenAfter = 30 * 24 * time.Hour
 )
 
-// Review asks for the decisions, marks the files of incidents so that they stay protected, and enforces the limits. With StoreConfig.Decisions, call it at the
+// Review asks for the decisions, marks the files of incidents so that they stay protected, and enforces the limits. With Hooks.Decisions, call it at the
 // start and now and then. The limits are enforced also when it returns an error, by the decisions last known.
 func (s *Store) Review() error {
 	s.work.Lock()
@@ -29,10 +29,10 @@ func (s *Store) Review() error {
 
 // ask is called with work held.
 func (s *Store) ask() error {
-	if s.cfg.Decisions == nil {
+	if s.cfg.Hooks.Decisions == nil {
 		return nil
 	}
-	d, err := s.cfg.Decisions()
+	d, err := s.cfg.Hooks.Decisions()
 	if err != nil {
 		return err
 	}
@@ -60,7 +60,7 @@ func (s *Store) trim() {
 	if !s.over() {
 		return
 	}
-	now := s.cfg.Now()
+	now := s.cfg.Hooks.Now()
 	r := rank(s.files, s.cfg.BytesMax, s.cfg.FilesMax, s.decided, now)
 	files, bytes := len(s.files)-s.cfg.FilesMax+s.cfg.FilesMax/slackParts, s.bytes-s.cfg.BytesMax+s.cfg.BytesMax/slackParts
 	gone, faults := map[[16]byte]bool{}, 0
