@@ -11,6 +11,7 @@ import (
 	"fengsui/capture/evidence"
 	"fengsui/cascade/journal"
 	"fengsui/node/api"
+	"fengsui/node/infra/beijing"
 )
 
 // digestDigits is how long the name of a kept file is.
@@ -67,9 +68,6 @@ func (m *Module) openPackets(ctx context.Context, name string) (io.ReadCloser, s
 	return nil, "", m.explainAlert(id, name, a)
 }
 
-// shownTime names its zone: the reader may be elsewhere.
-func shownTime(t time.Time) string { return t.Local().Format("2006-01-02 15:04:05 -07:00") }
-
 const (
 	hintFlood = "another alert of its group may have packets; suppress noisy rules"
 	hintFull  = "the first and the newest alert of a group keep theirs longest; to keep more, raise evidence.bytes"
@@ -87,10 +85,10 @@ func explainLoss(id string, e *evidence.MissingError) *api.Problem {
 	case evidence.DiskError:
 		return api.Problemf(api.CodeNotFound, "`fengsui node status` shows the disk's error", "the packets of %s were not kept: the disk refused them", id)
 	case evidence.GaveWay:
-		return api.Problemf(api.CodeNotFound, hintFull, "the packets of %s were deleted at %s: evidence was full", id, shownTime(e.At))
+		return api.Problemf(api.CodeNotFound, hintFull, "the packets of %s were deleted at %s: evidence was full", id, beijing.Stamp(e.At))
 	case evidence.Flooded:
 		return api.Problemf(api.CodeNotFound, hintFlood,
-			"the packets of %s were deleted at %s: evidence was full, and their rule or source held more than its share", id, shownTime(e.At))
+			"the packets of %s were deleted at %s: evidence was full, and their rule or source held more than its share", id, beijing.Stamp(e.At))
 	case evidence.Vanished:
 		return api.Problemf(api.CodeNotFound, "", "the packets of %s were written, but something other than this node has deleted the file", id)
 	default:
@@ -109,7 +107,7 @@ func (m *Module) explainAlert(id, name string, a *api.PlacedAlert) *api.Problem 
 		// A file is begun a moment before its first alert is recorded, and a window before the count of its repeats is.
 		upTo := m.Evidence.Stats().Levels[min(max(a.Level, 1), 4)-1].RemovedUpTo
 		if !a.Detected.After(upTo.Add(m.Config.FoldWindow + time.Minute)) {
-			return api.Problemf(api.CodeNotFound, hintFull, "the packets of %s are gone: evidence was full, and files of its level were deleted up to %s", id, shownTime(upTo))
+			return api.Problemf(api.CodeNotFound, hintFull, "the packets of %s are gone: evidence was full, and files of its level were deleted up to %s", id, beijing.Stamp(upTo))
 		}
 		return api.Problemf(api.CodeNotFound, "see this node's log at the time of the alert",
 			"the packets of %s are not on the disk, and did not give way to others: their write failed or was interrupted, or the file was removed", id)
