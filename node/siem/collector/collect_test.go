@@ -298,8 +298,9 @@ func TestAPanicOfDetectionCostsOneEvent(t *testing.T) {
 
 func TestAPanicOfAPackCostsNoLine(t *testing.T) {
 	m := &memory{}
-	c := collector(m, nil)
-	c.cfg.Packs = nil // breaks whoever reads by it
+	cfg := collector(m, nil).cfg
+	cfg.Packs = nil // breaks whoever reads by it
+	c := New(cfg)
 	from, o := c.inputs[0].Sender("10.0.0.9", netip.Addr{}), c.open(logs.Wait, 0)
 	if err := errors.Join(o.Line(from, []byte("a")), o.Line(from, []byte("b")), o.Commit(t.Context())); err != nil {
 		t.Fatal(err)

@@ -315,7 +315,7 @@ func dataFindCommand() command.Command {
 				}
 			}
 			if progress.Done(); skipped > 0 {
-				f.Notef("not searched: %d files that are no documents, such as programs, video and links\n", skipped)
+				f.Notef("%s\n", f.Sprintf("not searched: %d files that are no documents, such as programs, video and links", skipped))
 			}
 			if len(found) == 0 {
 				return nil

@@ -26,7 +26,7 @@ func OpenPacks(cfg *config.Config) (*MappingPacks, error) {
 		}
 		b.own = more
 	}
-	if len(b.own) == 0 { // the built-in ones are compiled for the first line
+	if len(b.own) == 0 { // the built-in ones are compiled for the first input
 		return b, nil
 	}
 	set, err := normalize.CompileOverBuiltin(b.own)

@@ -74,6 +74,7 @@ func (m *Module) addInput(ctx context.Context, in config.Input) error {
 	if in.Failover {
 		in.Run = m.failover.Share(in.Name, in.Run)
 	}
+	m.Packs.Packs.Has(in.Pack)                     // compiles the built-in packs now, so that the first lines do not wait for it
 	zone, _ := inputZone(in.Zone)                  // checkInput has seen it
 	encoding, _ := logs.ParseEncoding(in.Encoding) // the configuration has checked it
 	return m.svc.Add(ctx, collector.Input{Name: in.Name, Kind: in.Type, Unit: in.Unit, Pack: in.Pack, Zone: zone, Encoding: encoding, Run: in.Run})
