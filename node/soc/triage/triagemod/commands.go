@@ -59,8 +59,6 @@ NET is an address or a network. --system takes a business system of the director
 				return err
 			}
 			defer e.Notef("%d of %d groups\n", len(list.Groups), list.Total)
-			if !*f.JSON {
-			}
 			if !list.Partial.IsZero() {
 				e.Notef("groups before %s are missing: they are too many, or the event store does not answer\n", command.When(list.Partial))
 			}
