@@ -9,22 +9,22 @@ import { count } from '../../words/say'
 const { risk } = defineProps<{ risk: Schemas['StatsRisk'] }>()
 const { t } = useI18n()
 const tables = computed(() => [
-  { of: 'regions', rows: [...risk.regions, { ...risk.total, name: t('periodic.total') }] },
-  { of: 'units', rows: risk.units ?? [] },
+  { scope: 'regions', rows: [...risk.regions, { ...risk.total, name: t('periodic.total') }] },
+  { scope: 'units', rows: risk.units ?? [] },
 ])
-const columns = (of: string) => [
-  t(`periodic.${of}`),
+const columns = (scope: string) => [
+  t(`periodic.${scope}`),
   ...['measure.findings', 'risk.critical', 'risk.high'].map((m) => ({ label: t(`periodic.${m}`), number: true })),
-  of === 'regions' && { label: t('periodic.risk.score'), number: true },
+  scope === 'regions' && { label: t('periodic.risk.score'), number: true },
 ]
 </script>
 
 <template>
-  <template v-for="{ of, rows } in tables" :key="of">
-    <DataTable v-if="rows.length" v-slot="{ row: r }" class="report-table" :columns="columns(of)" :rows>
+  <template v-for="{ scope, rows } in tables" :key="scope">
+    <DataTable v-if="rows.length" v-slot="{ row: r }" class="report-table" :columns="columns(scope)" :rows>
       <td class="words">{{ r.name || t('periodic.unlisted') }}</td>
       <td v-for="(n, i) in [r.open, r.levels[0], r.levels[1]]" :key="i" class="number">{{ count(n) }}</td>
-      <td v-if="of === 'regions'" class="number">{{ r.score ?? '–' }}</td>
+      <td v-if="scope === 'regions'" class="number">{{ r.score ?? '–' }}</td>
     </DataTable>
   </template>
 </template>
