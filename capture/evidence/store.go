@@ -314,7 +314,7 @@ func (s *Store) run() {
 	}
 }
 
-// store writes a file and keeps the books about it; called with work held.
+// store writes a file and counts it; called with work held.
 func (s *Store) store(j job, flush bool) {
 	err := s.write(&j, flush)
 	s.mu.Lock()

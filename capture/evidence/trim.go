@@ -70,7 +70,7 @@ func (s *Store) trim() {
 		}
 		f := &s.files[i]
 		if err := os.Remove(s.file(Name(f.id))); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			s.fault(err) // it stays in the books, and is tried again
+			s.fault(err) // it stays listed, and is tried again
 			if faults++; faults == faultsMax {
 				break
 			}
