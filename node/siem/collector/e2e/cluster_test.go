@@ -302,6 +302,28 @@ func TestPullingInputMovesWhenItsNodeIsKilled(t *testing.T) {
 	}
 	add("first")
 	read(0, "first")
+	observed := func(i int) int64 {
+		out, _ := nodes[i].cli("node", "status", "--json")
+		var s struct {
+			Limits []struct {
+				Key  string
+				Used int64
+			}
+		}
+		_ = json.Unmarshal(out, &s) // asked again
+		for _, l := range s.Limits {
+			if l.Key == "limits.observations" {
+				return l.Used
+			}
+		}
+		return 0
+	}
+	wait(t, "n1 gets positions", func() error { // copying to a node begins up to five seconds after it has joined
+		if owner, standby := observed(0), observed(1); owner == 0 || standby != owner {
+			return fmt.Errorf("it has %d of %d bytes of observations", standby, owner)
+		}
+		return nil
+	})
 	add("second") // a later look, so the position behind the first lines is old
 	read(0, "second")
 	kill()
