@@ -105,6 +105,7 @@ func TestMonitoredMetricsExist(t *testing.T) {
 	if out, err := r.machine("a")(`apt-get install; fengsui node init --site 440000 --node n1 --listen 10.20.0.1:7400
 		echo 'capture: {sources: [{pcap: /usr/share/fengsui/sample/county.pcap.gz}]}' >>/var/lib/fengsui/fengsui.yaml
 		echo 'inputs: [{type: syslog, listen: "10.20.0.1:7514"}]' >>/var/lib/fengsui/fengsui.yaml
+		echo 'evidence: {dir: /var/lib/fengsui/evidence}' >>/var/lib/fengsui/fengsui.yaml
 		systemctl start fengsui`); err != nil {
 		t.Fatal(out, err)
 	}
