@@ -99,7 +99,8 @@ func (t *tap) rebind(i int) (*ring, error) {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if i > 0 && t.bound[i-1] != ifc.Index {
+	// The same interface may have come up since the caller looked. A new ring would be in another group than the rest, and all would get every packet.
+	if t.bound[i] == ifc.Index || i > 0 && t.bound[i-1] != ifc.Index {
 		return nil, nil //nolint:nilnil // not yet
 	}
 	if link, err := interfaceLink(t.iface); err != nil || link != t.link {
