@@ -104,7 +104,7 @@ func BenchmarkClocks(b *testing.B) {
 // BenchmarkWarning runs from the issue at a city until it shows that all 1 000 units of its ten counties have confirmed.
 func BenchmarkWarning(b *testing.B) {
 	issuer := newSite(b, city, defaultPlans())
-	issuer.units = nil
+	issuer.set(func() { issuer.units = nil })
 	var counties []*site
 	for i := range 10 {
 		s := newSite(b, identity.Site(strconv.Itoa(440101+i)), defaultPlans(), issuer)

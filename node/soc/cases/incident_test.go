@@ -111,7 +111,7 @@ func TestACountyIsCutOffForThreeDays(t *testing.T) {
 func TestNobodyActsInARoleThatIsNotTheirs(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		other := newSite(t, sibling, defaultPlans(), above)
-		home.holders = []string{government}
+		home.set(func() { home.holders = []string{government} })
 		n := home.incident()
 		call, holder := entry(reported, "via", byPhone).by(government), analyst
 		holder.Roles = []string{government}

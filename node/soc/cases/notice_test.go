@@ -15,7 +15,7 @@ func (v View) offered(what string) Offer {
 func TestEachPersonConfirmsAWarningAndItsClearing(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		colleague := Caller{Person: Person{"he", "何俊杰"}, Units: archives.Units}
-		home.people = []Addressee{{"p1", "li", "李敏", "档案馆"}, {"p2", "he", "何俊杰", "档案馆"}, {"p3", "", "温国辉", "档案馆"}}
+		home.set(func() { home.people = []Addressee{{"p1", "li", "李敏", "档案馆"}, {"p2", "he", "何俊杰", "档案馆"}, {"p3", "", "温国辉", "档案馆"}} })
 		n := above.open(Opening{Kind: KindWarning, Title: "Log4j", Text: "出现扫描", Colour: "蓝"})
 		above.finish(n, "warning")
 		silent := func() (names []string) {
@@ -65,9 +65,7 @@ func TestANoticeHasSevenFieldsAndItsApprover(t *testing.T) {
 		before := home.open(ticket())
 		approver := analyst
 		approver.Roles = []string{plan.NoticeApprover}
-		home.mu.Lock()
-		home.holders = approver.Roles
-		home.mu.Unlock()
+		home.set(func() { home.holders = approver.Roles })
 		n := home.open(ticket())
 		home.refuses(officer, n, entry(noticeSent), "not approved")
 		approve := home.view(n).Forms[0].Approvals[0].Offer.Entry
@@ -138,7 +136,8 @@ func TestAlertsThatNobodyTakesBecomeATicket(t *testing.T) {
 
 func TestASpecialCheckLeadsFromTheNoticeToItsSummary(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
-		above.units, home.units = nil, nil
+		above.set(func() { above.units = nil })
+		home.set(func() { home.units = nil })
 		in := Opening{Kind: KindPeriod, Mode: "专项检查", Title: "弱口令专项检查", Until: time.Now().Add(day)}
 		_, err := above.Open(t.Context(), officer, in)
 		is(t, "invalid: a special check wants the notice that has caused it as its text", err)

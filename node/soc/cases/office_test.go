@@ -56,9 +56,9 @@ func TestARegisterOwesNothingFromBeforeTheInstallation(t *testing.T) {
 		pass(345 * day) // it was due on 30 November
 		is(t, "[2001 running 2001 running]", owed(time.Now()))
 		is(t, "[2000 overdue 2000 overdue]", owed(january))
-		above := newSite(t, city, defaultPlans())
-		above.Config.Installed = january
-		is(t, Overdue, must(New(above.Config).Register(t.Context(), officer, county, "drill-report")).Clocks[0].State)
+		above := newSite(t, city, defaultPlans()).Config
+		above.Installed = january
+		is(t, Overdue, must(New(above).Register(t.Context(), officer, county, "drill-report")).Clocks[0].State)
 		cycle := func(id string) Word { return must(s.Register(t.Context(), officer, "", id)).Cycle }
 		is(t, "{每年 every year} {每月 every month} {每 6 个月 every 6 months}", cycle("drill"), cycle("library"), cycle("equipment"))
 	})

@@ -73,7 +73,7 @@ func TestARaisedLevelSwapsStepsClocksAndHandlers(t *testing.T) {
 
 func TestOneReportReachesTheSuperiorAndTheCityOffice(t *testing.T) {
 	underPlan(t, "j1", func(t *testing.T, s *site) {
-		s.roles = map[string][]Unit{"superior department": {{"school", "教育局"}}}
+		s.set(func() { s.roles = map[string][]Unit{"superior department": {{"school", "教育局"}}} })
 		n := s.open(Opening{Kind: KindIncident, Title: "网站被篡改", Unit: "档案馆"})
 		s.enter(archives, n, entry(reported, "via", inWriting).by("事发单位").to("重点单位"))
 		is(t, "0", len(s.told("forward/")))
@@ -97,7 +97,7 @@ func TestOneReportReachesTheSuperiorAndTheCityOffice(t *testing.T) {
 
 func TestABulletinGoesToAllUnitsAndANoticeToKeyUnitsAfterApproval(t *testing.T) {
 	underPlan(t, "j1", func(t *testing.T, s *site) {
-		s.roles = map[string][]Unit{"key units": {{"school", "教育局"}}}
+		s.set(func() { s.roles = map[string][]Unit{"key units": {{"school", "教育局"}}} })
 		n := s.open(Opening{Kind: KindIncident, Title: "蠕虫"})
 		offerTo := func(role string) Entry {
 			return find(s.view(n).Offers, func(o Offer) bool { return o.Entry.What == released && slices.Equal(o.Entry.To, []string{role}) }).Entry

@@ -73,6 +73,12 @@ func (s *site) locked() func() {
 	return s.mu.Unlock
 }
 
+// set changes what the running engine reads.
+func (s *site) set(change func()) {
+	defer s.locked()()
+	change()
+}
+
 func (s *site) Units(_ identity.Site, roles ...string) []Unit {
 	defer s.locked()()
 	if s.roles != nil && len(roles) > 0 {

@@ -25,7 +25,8 @@ func TestAWarningIsIssuedRaisedAndCleared(t *testing.T) {
 		top := newSite(t, province, defaultPlans())
 		issuer := newSite(t, city, defaultPlans(), top)
 		near, far := newSite(t, county, defaultPlans(), issuer, top), newSite(t, sibling, defaultPlans(), issuer, top)
-		issuer.units, far.units = nil, nil
+		issuer.set(func() { issuer.units = nil })
+		far.set(func() { far.units = nil })
 		far.line.Cut()
 		n := issuer.open(Opening{Kind: KindWarning, Title: "Log4j", Text: "出现扫描", Colour: "蓝"})
 		issuer.finish(n, "warning")
