@@ -183,8 +183,8 @@ func TestRestartedPeerDialsIn(t *testing.T) {
 	}
 	relay.SetCut(true)
 	_ = b.Close()
-	linktest.Eventually(t, 5*time.Second, "the goodbye is lost", func() bool { return relay.Lost() > 0 })
-	relay.SetCut(false)
+	// The relay stays cut: the goodbye may still wait in its socket.
+	target.Addr = a.Addr().String()
 	again := start(t, id, linktest.Verify(ca))
 	if err := callEcho(timeout(t, 5*time.Second), again.Transport, target, []byte("back")); err != nil {
 		t.Fatal(err)
