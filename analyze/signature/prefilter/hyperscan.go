@@ -47,6 +47,7 @@ import "C"
 
 import (
 	"runtime"
+	"slices"
 	"unsafe"
 )
 
@@ -65,6 +66,21 @@ type accelerator struct {
 type workspace struct {
 	scratch  **C.hs_scratch_t // in C memory: the library puts a larger one in its place
 	searches map[*accelerator]*C.search
+	padded   []byte
+}
+
+// overread is the widest vector. Hyperscan 5.4.0 reads past the end of some buffers, which is a crash where the next page is not mapped.
+const overread = 64
+
+// readable returns data, or a copy with room behind it if data ends near the end of a page.
+func (w *workspace) readable(data []byte) []byte {
+	const smallestPage = 4096
+	end := uintptr(unsafe.Pointer(unsafe.SliceData(data))) + uintptr(len(data))
+	if cap(data)-len(data) >= overread || -end%smallestPage >= overread {
+		return data
+	}
+	w.padded = append(slices.Grow(w.padded[:0], len(data)+overread), data...)
+	return w.padded
 }
 
 // acceleratedMin is how short a buffer may be before a call into C costs more than it saves.
@@ -119,6 +135,7 @@ func (a *accelerator) scan(data []byte, anchor, seen int, h *Hits) bool {
 			return false
 		}
 	}
+	data = h.space.readable(data)
 	code := C.run(a.db, (*C.char)(unsafe.Pointer(unsafe.SliceData(data))), C.uint(len(data)), *h.space.scratch, s, C.longlong(anchor), C.longlong(seen))
 	runtime.KeepAlive(a)
 	if code != C.HS_SUCCESS {
