@@ -82,7 +82,12 @@ func TestShop(t *testing.T) {
 			raised := func() string {
 				by := make([]string, 3)
 				for i, path := range s.files() {
-					for _, f := range must(Try(t.Context(), list, business.Site{}, []string{path}, nil)).Findings {
+					// A statement sent straight to the database leaves the shop's log empty, and Try refuses a file without acts.
+					result, err := Try(t.Context(), list, business.Site{}, []string{path}, nil)
+					if err != nil && !strings.Contains(err.Error(), "events is an act of a described system") {
+						t.Fatal(err)
+					}
+					for _, f := range result.Findings {
 						by[i] += f.Scenario
 					}
 				}
