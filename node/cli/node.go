@@ -133,9 +133,12 @@ func readToken(e command.Env, path string) (token string, known map[string]strin
 // initConfig loads the configuration in dir, after writing it where there is none: from the given values, and for the rest from what is known.
 // Where there is one, the values must agree with it: settings given twice and differently are a mistake somebody should see.
 func initConfig(e command.Env, dir string, values, known map[string]string) (*config.Config, error) {
+	values, err := withAbsoluteNames(values)
+	if err != nil {
+		return nil, err
+	}
 	path := filepath.Join(dir, config.FileName)
-	_, err := os.Stat(path)
-	if errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
 		all := maps.Clone(known)
 		if all == nil {
 			all = map[string]string{}
@@ -168,6 +171,22 @@ func initConfig(e command.Env, dir string, values, known map[string]string) (*co
 		return nil, command.Usagef("%s is there already and says otherwise; edit it, or leave the settings out", path)
 	}
 	return plain, nil
+}
+
+// withAbsoluteNames keeps the meaning of file names: on a command line they start at the working directory, in the configuration at its own.
+func withAbsoluteNames(values map[string]string) (map[string]string, error) {
+	values = maps.Clone(values)
+	for key, name := range values {
+		if name == "" || !config.NamesFile(key) {
+			continue
+		}
+		abs, err := filepath.Abs(name)
+		if err != nil {
+			return nil, fmt.Errorf("find %s: %w", name, err)
+		}
+		values[key] = abs
+	}
+	return values, nil
 }
 
 // writeConfig makes the first configuration of a node.

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -213,6 +214,11 @@ type Key struct {
 	Path string // such as log.level
 	Env  string // such as FENGSUI_LOG_LEVEL; "" for settings only a file can hold
 	Doc  string
+}
+
+// NamesFile reports whether the value of a key is the name of a file or directory.
+func NamesFile(path string) bool {
+	return slices.ContainsFunc(keys(), func(k key[Config]) bool { return k.path == path && k.file })
 }
 
 // Keys lists every key a file may hold, in the order of the example.
