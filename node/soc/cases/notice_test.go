@@ -15,7 +15,9 @@ func (v View) offered(what string) Offer {
 func TestEachPersonConfirmsAWarningAndItsClearing(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		colleague := Caller{Person: Person{"he", "何俊杰"}, Units: archives.Units}
-		home.set(func() { home.people = []Addressee{{"p1", "li", "李敏", "档案馆"}, {"p2", "he", "何俊杰", "档案馆"}, {"p3", "", "温国辉", "档案馆"}} })
+		home.set(func() {
+			home.people = []Addressee{{"p1", "li", "李敏", "档案馆"}, {"p2", "he", "何俊杰", "档案馆"}, {"p3", "", "温国辉", "档案馆"}}
+		})
 		n := above.open(Opening{Kind: KindWarning, Title: "Log4j", Text: "出现扫描", Colour: "蓝"})
 		above.finish(n, "warning")
 		silent := func() (names []string) {
