@@ -47,7 +47,7 @@ func (n *node) unhealthyCapture(ctx context.Context) bool {
 	var report struct{ Findings []finding }
 	out, _ := exec.CommandContext(ctx, n.program, "--data", n.data, "node", "doctor", "--json").Output() // it fails whenever something is missing
 	return json.Unmarshal(out, &report) == nil && slices.ContainsFunc(report.Findings, func(f finding) bool {
-		return strings.HasPrefix(f.Evidence.EN, "capture: ") && strings.Contains(f.Evidence.EN, "no carrier")
+		return strings.Contains(f.Evidence.EN, "capture: "+soakIn) && strings.Contains(f.Evidence.EN, "no carrier")
 	})
 }
 

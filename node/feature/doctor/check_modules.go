@@ -2,7 +2,6 @@ package doctor
 
 import (
 	"cmp"
-	"errors"
 	"slices"
 	"strings"
 
@@ -34,14 +33,11 @@ func moduleOf(id string) string {
 	return "management"
 }
 
-// judged lets the first fault of a module overrule the finding that it works.
+// judged lets the faults of a module overrule the finding that it works.
 func (f *facts) judged(module string, c finding) finding {
 	c.ID = "module-" + module
-	for _, h := range f.Health.Checks {
-		if h.Status != "ok" && moduleOf(h.Name) == module {
-			return c.lacks("%[1]s：%[3]s", "%[2]s: %[3]s", sitehealth.Title(h.Name).ZH, h.Name, errors.New(h.Detail)).
-				otherwise("查看 fengsui node status 和节点日志", "see fengsui node status and the node's log")
-		}
+	if unhealthy, some := f.unhealthy(c, func(name string) bool { return moduleOf(name) == module }); some {
+		return unhealthy
 	}
 	for _, s := range f.Status.BlindSpots {
 		of := moduleOf(s.ID)

@@ -162,13 +162,24 @@ func quorum(f *facts) finding {
 	return c.otherwise("启动离线节点；无法恢复的用 fengsui node replace 替换", "start those that are missing; for one that is lost: fengsui node replace")
 }
 
+// unhealthy makes c name every chosen health check that is not ok, so that one fault does not hide another.
+func (f *facts) unhealthy(c finding, chosen func(name string) bool) (_ finding, some bool) {
+	var zh, en []string
+	for _, h := range f.Health.Checks {
+		if h.Status != "ok" && chosen(h.Name) {
+			fault := say("%[1]s：%[3]s", "%[2]s: %[3]s", sitehealth.Title(h.Name).ZH, h.Name, errors.New(h.Detail))
+			zh, en = append(zh, fault.ZH), append(en, fault.EN)
+		}
+	}
+	c.State, c.Evidence = api.Missing, api.Wording{ZH: strings.Join(zh, "；"), EN: strings.Join(en, "; ")}
+	return c.otherwise("查看 fengsui node status 和节点日志", "see fengsui node status and the node's log"), len(en) > 0
+}
+
 func parts(f *facts) finding {
 	c := about("parts", "运行自检", "Self-monitoring")
-	for _, h := range f.Health.Checks {
-		if h.Status != "ok" && !slices.Contains([]string{"parent", "disk", "clock", "certificate", "sites", "damage"}, h.Name) { // those have findings of their own
-			name := sitehealth.Title(h.Name).ZH
-			return c.lacks("%[1]s：%[3]s", "%[2]s: %[3]s", name, h.Name, errors.New(h.Detail)).otherwise("查看 fengsui node status 和节点日志", "see fengsui node status and the node's log")
-		}
+	ownFindings := []string{"parent", "disk", "clock", "certificate", "sites", "damage"}
+	if unhealthy, some := f.unhealthy(c, func(name string) bool { return !slices.Contains(ownFindings, name) }); some {
+		return unhealthy
 	}
 	return c.holds(true, "%d 项自检在运行；处理器 %.0f%%，内存 %.0f%%", "%d checks run; processors %.0f%%, memory %.0f%%", len(f.Health.Checks), f.nodes[0].CPU, f.nodes[0].Memory)
 }

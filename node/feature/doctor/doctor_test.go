@@ -126,6 +126,24 @@ func TestEveryFindingFollowsItsFacts(t *testing.T) {
 	}
 }
 
+func TestOneUnhealthyCheckHidesNoOther(t *testing.T) {
+	f := sound()
+	f.Health.Checks = []api.HealthCheck{
+		{Name: "shelves", Status: "degraded", Detail: "nearly full"},
+		{Name: "ledger", Status: "ok"},
+		{Name: "capture", Status: "degraded", Detail: "no carrier"},
+		{Name: "evidence", Status: "degraded", Detail: "full"},
+	}
+	for want, found := range map[string]finding{
+		"shelves: nearly full; capture: no carrier; evidence: full": parts(f),
+		"shelves: nearly full; evidence: full":                      storageModule(f),
+	} {
+		if found.State != api.Missing || found.Evidence.EN != want {
+			t.Errorf("%s is %s with %q, want %q", found.ID, found.State, found.Evidence.EN, want)
+		}
+	}
+}
+
 func TestOnlyWhatTheProductLacksIsCalledAbsent(t *testing.T) {
 	var numbers []string
 	for _, s := range sound().compliance().Standards {
