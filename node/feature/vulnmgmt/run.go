@@ -14,6 +14,8 @@ const (
 	breath = 500 * time.Millisecond
 	// leaderPoll is how soon a node with vulnerabilities notices that it has come to lead.
 	leaderPoll = time.Minute
+	// expireEvery is how often the leader looks for vulnerabilities that have expired.
+	expireEvery = 6 * time.Hour
 )
 
 // Cycle says how often sheets are reviewed and the posture is written down.
@@ -41,6 +43,7 @@ func (r *Service) Run(ctx context.Context) error {
 		r.cfg.Logger.Error("the vulnerabilities of this node cannot be read", "error", err)
 	}
 	tickets := map[string]*followed{}
+	expired := time.Now() // not at once: the machines may not have been read yet
 	for {
 		var faults []error
 		if s := r.Traffic.Collect(); len(s.Findings) > 0 {
@@ -53,6 +56,9 @@ func (r *Service) Run(ctx context.Context) error {
 			changed, poll = r.cfg.Cases.Log.Ledger.Watch(), time.After(leaderPoll)
 			if faults = append(faults, r.review(ctx)); r.cfg.Leads() {
 				faults = append(faults, r.followTickets(ctx, tickets))
+				if now := time.Now(); now.Sub(expired) > expireEvery {
+					expired, faults = now, append(faults, r.expireVanished(now))
+				}
 			}
 		}
 		if err := errors.Join(faults...); err != nil && ctx.Err() == nil {

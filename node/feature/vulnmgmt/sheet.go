@@ -11,7 +11,6 @@ import (
 
 	"fengsui/analyze/vuln"
 	"fengsui/analyze/vuln/catalog"
-	"fengsui/analyze/vuln/traffic"
 	"fengsui/gmcrypto"
 	"fengsui/node/storage/lwwstore"
 )
@@ -93,6 +92,7 @@ type reading struct {
 	findings []vuln.Finding
 	members  [][]int // the findings of each line
 	products []vuln.Product
+	sources  map[string]bool
 }
 
 func basisOf(p vuln.Product) string {
@@ -104,13 +104,13 @@ func (r *Service) read(host string, k *knowledge) (*reading, error) {
 	if err != nil || len(statements) == 0 {
 		return nil, err
 	}
-	all := &reading{}
+	all := &reading{sources: map[string]bool{}}
 	if addr, err := netip.ParseAddr(host); err == nil {
 		all.Zone = r.cfg.Zone(addr)
 	}
 	for _, it := range statements {
 		st := it.Value
-		if st.Source != traffic.Source && st.Source != sourceAssets {
+		if all.sources[st.Source] = true; !passive(st.Source) {
 			all.Surveyed = max(all.Surveyed, st.At.UnixMilli())
 		}
 		all.Name, all.findings, all.products = cmp.Or(all.Name, st.Name), append(all.findings, st.Findings...), append(all.products, st.Products...)
@@ -218,6 +218,8 @@ func (all *reading) continues(old []line, k *knowledge, now time.Time, out *Outc
 			continue
 		case o.Mended != 0:
 			o.Seen = 0
+		case all.evicted(o):
+			continue
 		case k.edition == 0 && runs[o.Basis]:
 		case runs[o.Basis], k.Canonical(o.Number) != o.Number: // the catalogue has changed its mind, or its name for it: nobody has mended anything
 			continue
