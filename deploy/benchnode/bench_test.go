@@ -89,7 +89,9 @@ func TestJudgeGrowth(t *testing.T) {
 		{"appears late", func(i int64) int64 { return i / 95 * 5 }, 1, "GROWS"},
 		{nodeMemory, func(i int64) int64 { return 800 + i }, 1, "flat"},
 		{childMemory, func(i int64) int64 { return 800 + 4*i }, 1, "GROWS"},
-		{"store", func(i int64) int64 { return i / 2 }, 1, "bound of 64 kept"},
+		{"store", func(i int64) int64 { return i / 2 }, 8, "bound of 64 kept"},
+		{"store", func(i int64) int64 { return i / 2 }, 1, "GROWS"},
+		{"store", func(i int64) int64 { return i % 40 }, 1, "flat, bound of 64 kept"},
 		{"store", func(i int64) int64 { return min(5*i, 100) }, 1, "BEYOND its bound of 64"},
 	} {
 		var samples []sample

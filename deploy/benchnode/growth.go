@@ -43,8 +43,9 @@ func (n *node) sample() sample {
 	return s
 }
 
-// judgeGrowth makes a table of the samples. Each thing must be flat in the second half, or have a bound; and what has a bound must keep it. Medians are
-// compared, because memory and journals rise and fall. A bound may be passed by a quarter: quotas are enforced between writes, and files grow in steps.
+// judgeGrowth makes a table of the samples. Each thing must be flat in the second half, and what has a bound must keep it. Medians are compared, because
+// memory and journals rise and fall. A bound may be passed by a quarter: quotas are enforced between writes, and files grow in steps. A run with
+// slack is too short to reach the bounds, so what has one may still grow.
 func judgeGrowth(samples []sample, bounds map[string]int64, slack int64) (string, error) {
 	if len(samples) < 8 {
 		return "", fmt.Errorf("%d samples are too few to judge", len(samples))
@@ -68,8 +69,10 @@ func judgeGrowth(samples []sample, bounds map[string]int64, slack int64) (string
 		case bound > 0 && peak > bound+bound/4:
 			verdict = fmt.Sprintf("BEYOND its bound of %d", bound/mib)
 			faults = append(faults, fmt.Errorf("%s has reached %d MiB, beyond its bound of %d", name, peak/mib, bound/mib))
-		case bound > 0:
+		case bound > 0 && slack > 1:
 			verdict = fmt.Sprintf("bound of %d kept", bound/mib)
+		case bound > 0 && (flat || noNewPeak(samples, name, allowed)):
+			verdict = fmt.Sprintf("flat, bound of %d kept", bound/mib)
 		case !flat:
 			verdict = "GROWS"
 			faults = append(faults, fmt.Errorf("%s grows in the second half, from %.1f to %.1f MiB", name, inMiB(q[2]), inMiB(q[3])))
@@ -82,6 +85,18 @@ func judgeGrowth(samples []sample, bounds map[string]int64, slack int64) (string
 	table += fmt.Sprintf("\n%d more files stay below 0.1 MiB. Flat: the last quarter exceeds the third by at most 5 %% and %d MiB (memory: %d MiB).",
 		small, slack*fileSlack/mib, slack*memorySlack/mib)
 	return table, errors.Join(faults...)
+}
+
+// noNewPeak tells that a thing which fills and empties gets no larger in the last quarter than in the two before.
+func noNewPeak(samples []sample, name string, allowed int64) bool {
+	peak := func(part []sample) (most int64) {
+		for _, s := range part {
+			most = max(most, s[name])
+		}
+		return most
+	}
+	before := peak(samples[len(samples)/4 : len(samples)*3/4])
+	return peak(samples[len(samples)*3/4:]) <= before+before/20+allowed
 }
 
 // quarters returns the median of each quarter of the samples.

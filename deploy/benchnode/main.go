@@ -104,7 +104,7 @@ func readFlags() (*bench, error) {
 	flag.IntVar(&b.rounds, "rounds", 5, "how often each contestant is measured")
 	flag.IntVar(&b.livePackets, "live-packets", 300_000, "packets in one live trial")
 	flag.DurationVar(&b.soak.length, "soak", 2*time.Hour, "length of the soak")
-	flag.Float64Var(&b.soak.rate, "rate", 2000, "packets a second in the soak")
+	flag.Float64Var(&b.soak.rate, "rate", 4000, "packets a second in the soak")
 	flag.Int64Var(&b.soak.slack, "slack", 1, "multiplies the growth that counts as flat, for a soak too short to fill the node's tables")
 	parts := flag.String("parts", "replay,live", "what is measured; or soak alone")
 	contestants := flag.String("contestants", strings.Join(all, ","), "who is measured; Suricata only if SURICATA names it or it is on PATH")

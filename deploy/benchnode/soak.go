@@ -37,21 +37,21 @@ type soakOptions struct {
 
 // soakLimits are small, so that the node reaches them early.
 var soakLimits = []string{
-	"limits.traffic_memory=16MiB", "limits.events=256MiB", "limits.free_disk=64MiB", "store.quota=128MiB", "history.quota=64MiB",
+	"limits.traffic_memory=16MiB", "limits.events=256MiB", "limits.free_disk=64MiB", "limits.raft_log=48MiB", "store.quota=128MiB", "history.quota=32MiB",
 	"evidence.dir=DATA/evidence", "evidence.bytes=32MiB", "evidence.files=500", "evidence.ring=8MiB",
 	"limits.observations=16MiB", "limits.observations_below=16MiB", "limits.machines=1000", "limits.external_addresses=2000", "limits.first_seen=2000",
 	"limits.scenario_keys=2000", "limits.sigma_groups=500", "limits.rule_counters=2000", "limits.business_actors=1000", "limits.alert_groups=2000",
 }
 
-// soakBounds are of what grows by design until it reaches a limit. Everything else must be flat.
+// soakBounds are of what grows by design until it reaches a limit, which takes about an hour.
 var soakBounds = map[string]int64{
 	"events":     256 * mib,
 	"evidence":   32 * mib,
 	"shelves.db": (16 + 16) * mib,
-	"archive":    64 * mib,
+	"archive":    32 * mib,
 	"store":      128 * mib,
 	"state":      96 * mib,                     // records that are not yet archived
-	"raft":       (128 + 64 + 32 + 2*96) * mib, // the log before and after a snapshot, the reserve, and two snapshots
+	"raft":       (48 + 32 + 2*96) * mib, // the log, the reserve, and two snapshots
 }
 
 // runSoak sends traffic and logs to a whole node, and judges how it has grown.

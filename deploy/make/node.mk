@@ -19,7 +19,7 @@ SOAK_NODE = CGO_ENABLED=0 go build -trimpath -o .cache/soaknode ./deploy/benchno
 	.cache/soaknode -parts soak -program $(or $(BENCH_PROGRAM),bin/fengsui) -pcap $(SOAK_PCAP) -rules $(BENCH_RULES)
 
 .PHONY: soak-node soak-node-short
-soak-node: $(if $(BENCH_PROGRAM),,build) ## a whole node on live traffic and logs (as root): memory and files must stop growing; SOAK=2h, RATE=2000 packets/s, SOAK_PCAP
+soak-node: $(if $(BENCH_PROGRAM),,build) ## a whole node on live traffic and logs (as root): memory and files must stop growing; SOAK=2h, RATE=4000 packets/s, SOAK_PCAP
 	$(SOAK_NODE) $(if $(filter file,$(origin SOAK)),,-soak $(SOAK)) $(addprefix -rate ,$(RATE))
 # Five minutes do not fill the node's tables, so only fast growth fails.
 soak-node-short: $(if $(BENCH_PROGRAM),,build) ## five minutes of soak-node
