@@ -226,6 +226,7 @@ type Limits struct {
 	FreeBytes  int64 // limits.free_disk: below it the ledger takes only what makes room; half as much is held in reserve
 	EventBytes int64 // limits.events: disk for events on their way to the store
 
+	RaftLogBytes int64 // limits.raft_log: disk for the Raft log, without its snapshots
 	TrafficBytes int64 // limits.traffic_memory: memory for streams, fragments, transactions and files being read
 }
 

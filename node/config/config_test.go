@@ -141,6 +141,7 @@ func TestProblemsOfOneKey(t *testing.T) {
 	f(minimal+"evidence: {cut: 1MiB}\n", `f.yaml: evidence.dir: is not given although limits of evidence are; add the directory, or remove the limits`)
 	f(minimal+"governor: {upward: 10}\n", `f.yaml: governor.upward: is a share of a link whose bandwidth is not given; add governor.link in Mbit/s, such as `+"`link: 100`")
 	f(minimal+"governor: {cpu: 150}\n", `f.yaml:5:17: governor.cpu: "150" is outside 0 to 100`)
+	f(minimal+"limits: {raft_log: 1MiB}\n", `f.yaml: limits.raft_log: is 1MiB; write 24MiB or more`)
 	f(minimal+"limits: {spool: 3 apples}\n", `f.yaml:5:17: limits.spool: "3 apples" is not a size; write such as 256MiB or 1GiB`)
 	f(minimal+"enforce: {namespace: private}\n", `f.yaml: enforce.namespace: is private, which has no meaning while enforce.mode is off; set enforce.mode to nftables or remove enforce.namespace`)
 	f(minimal+"name: &a x\n", `f.yaml:5:7: name: is a YAML reference or tag, which this file does not use, want text (put it in quotes)`)

@@ -402,6 +402,8 @@ limits:
   spool: 0
   # Free disk below which the ledger accepts nothing new. Half as much is held in reserve.
   free_disk: 0
+  # Disk for the Raft log, without its two snapshots. At least 24MiB. With less, snapshots are written more often.
+  raft_log: 0
   # Disk for events on their way to the store: flows, transactions, files, lines of logs. At least 256MiB.
   events: 0
   # Disk for this site's observations. Here and below, 0 follows the machine; docs/reference/limits.md says what is lost at each limit.

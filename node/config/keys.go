@@ -114,6 +114,7 @@ func namedKeys() []key[Config] {
 		{path: "limits.alert_queue", doc: "alerts waiting to be committed; 0 = default", ptr: func(c *Config) any { return &c.Limits.AlertQueue }},
 		{path: "limits.spool", doc: "disk for alerts that wait for a quorum; 0 = default", ptr: func(c *Config) any { return &c.Limits.SpoolBytes }},
 		{path: "limits.free_disk", doc: "free disk below which the ledger takes nothing new; half as much is held in reserve; 0 = default, 256MiB", ptr: func(c *Config) any { return &c.Limits.FreeBytes }},
+		{path: "limits.raft_log", doc: "disk for the Raft log; 0 = default, 192MiB", ptr: func(c *Config) any { return &c.Limits.RaftLogBytes }},
 		{path: "limits.events", doc: "disk for events on their way to the store, at least 256MiB; 0 = default, 4GiB", ptr: func(c *Config) any { return &c.Limits.EventBytes }},
 	}
 }
@@ -188,7 +189,7 @@ func bounds(path string) (bound, bool) {
 		return bound{0, 10_000_000}, true
 	case "history.days", "store.events", "store.logs", "store.alerts":
 		return bound{0, 36500}, true
-	case "limits.spool", "limits.free_disk", "limits.events", "history.quota", "backup.quota":
+	case "limits.spool", "limits.free_disk", "limits.raft_log", "limits.events", "history.quota", "backup.quota":
 		return bound{0, 1 << 50}, true
 	case "store.copy_wait":
 		return bound{0, float64(time.Minute)}, true

@@ -25,6 +25,9 @@ func required(c *Config, name string, already []Problem) []Problem {
 	return out
 }
 
+// raftLogBytesMin keeps a busy node from writing snapshots all the time.
+const raftLogBytesMin = 24 << 20
+
 // relate checks settings against each other.
 func relate(c *Config, name string) []Problem {
 	out := required(c, name, nil)
@@ -53,6 +56,9 @@ func relate(c *Config, name string) []Problem {
 	}
 	if c.Governor.Upward > 0 && c.Governor.Link == 0 {
 		add("governor.upward", "is a share of a link whose bandwidth is not given", "add governor.link in Mbit/s, such as `link: 100`")
+	}
+	if size := c.Limits.RaftLogBytes; size != 0 && size < raftLogBytesMin {
+		add("limits.raft_log", "is "+formatSize(size), "write "+formatSize(raftLogBytesMin)+" or more")
 	}
 	pkcs12 := slices.Contains([]string{".p12", ".pfx"}, strings.ToLower(filepath.Ext(c.Console.Certificate)))
 	if pkcs12 && c.Console.Key != "" {

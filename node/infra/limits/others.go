@@ -8,9 +8,16 @@ func Others() []Limit { return slices.Concat(keyed(), fixedFiles(), fixedTables(
 func keyed() []Limit {
 	return []Limit{{
 		Key: "limits.free_disk", Bytes: true, Value: 256 << 20, Source: "node.diskFailBytes", Metric: "fengsui_disk_free_bytes",
-		Files: []string{"state", "raft", "cases.db"},
+		Files: []string{"state", "cases.db"},
 		What:  Text{"free disk that the ledger needs", "记录库所需的磁盘剩余空间"},
 		Lost:  Text{"The ledger accepts nothing new, and alerts wait on disk. Nothing is deleted.", "记录库不再接受新内容，告警在磁盘上等待。不删除任何数据。"},
+	}, {
+		Key: "limits.raft_log", Bytes: true, Value: 192 << 20, Metric: "fengsui_ledger_log_bytes", Files: []string{"raft"},
+		What: Text{"disk for the Raft log, without its two snapshots", "Raft 日志所用的磁盘空间，不含两份快照"},
+		Lost: Text{
+			"A snapshot replaces the older two thirds. Nothing is lost; a node that is further behind gets the snapshot.",
+			"较旧的三分之二由快照代替。不丢失数据；落后更多的节点改为接收快照。",
+		},
 	}, {
 		Key: "history.quota", Default: Text{"70 % of the volume", "卷容量的 70%"}, Metric: "fengsui_history_bytes", Files: []string{"archive"},
 		What: Text{"disk for archived records", "归档记录所用的磁盘空间"},
@@ -162,8 +169,9 @@ func replicated() []Limit {
 		Value: 200_000, Source: "node/feature/vulnmgmt.hostsMax", Metric: rows,
 		What: Text{"hosts with known software or vulnerabilities", "已知软件或漏洞的主机"},
 		Lost: Text{
-			"Further ones are refused. From half of it, dropped machines without findings are deleted. Vulnerabilities never expire.",
-			"拒绝新增。达到一半起，删除已不在主机列表中且没有漏洞的主机。漏洞记录不会过期。",
+			"Further ones are refused. From half of it, or after 90 days, what only traffic and banners showed of a dropped machine is deleted. " +
+				"Results of scanners and agents stay, and so does what has a ticket or a decision.",
+			"拒绝新增。对已不在主机列表中的主机，仅从流量和服务标识得到的记录在达到一半起或 90 天后删除。扫描器和主机代理的结果，以及有工单或处理决定的漏洞始终保留。",
 		},
 	}, {
 		Value: 2_000_000, Source: "node/feature/vulnmgmt.weaknessesMax", Metric: "fengsui_weaknesses_dropped_total",

@@ -79,6 +79,9 @@ func (m *Mesh) openCluster() (*cluster.Cluster, error) {
 		Node: m.Cred.Member.Node, Dir: filepath.Join(m.Config.Data, format.RaftDir), Advertise: m.Link.Advertise(), FSM: m.State,
 		Layer: layer, Forward: m.forward, Confirm: m.confirmDisk, FreeBytesMin: uint64(m.Config.Limits.FreeBytes), Logger: m.Log.With("part", "raft"),
 	}
+	if size := uint64(m.Config.Limits.RaftLogBytes); size != 0 {
+		cfg.SnapshotBytes, cfg.TrailingBytes, cfg.SegmentBytes = size/3*2, size/3, min(size/12, 16<<20)
+	}
 	if m.opt.Raft != nil {
 		m.opt.Raft(&cfg)
 	}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io/fs"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -91,9 +93,23 @@ func (m *Mesh) countMesh() {
 	m.Counter("fengsui_ledger_failures_total", "Times this node's part in the site's agreement has failed.", m.Cluster.Failures)
 	m.Gauge("fengsui_ledger_read_only", "Whether the ledger takes no commands from this node.", func() uint64 { return module.Bool(m.Cluster.ReadOnly() != nil) })
 	m.Gauge("fengsui_ledger_applied_index", "Position of the state in the log.", func() uint64 { i, _ := m.State.Applied(); return i })
+	m.Gauge("fengsui_ledger_log_bytes", "Disk that the Raft log takes, with its snapshots and its reserve.", m.raftBytes)
 	m.Gauge("fengsui_ledger_leader", "Whether this node leads its site.", func() uint64 { return module.Bool(m.Cluster.IsLeader()) })
 	m.Gauge("fengsui_link_connections", "Standing authenticated connections.", func() uint64 { return uint64(m.Link.Stats().Connections) })
 	m.Counter("fengsui_link_sent_bytes_total", "Plaintext bytes sent to other nodes.", func() uint64 { return m.Link.Stats().BytesSent })
 	m.Counter("fengsui_link_received_bytes_total", "Plaintext bytes received from other nodes.", func() uint64 { return m.Link.Stats().BytesReceived })
 	m.Counter("fengsui_link_streams_refused_total", "Streams of peers refused.", func() uint64 { return m.Link.Stats().StreamsRefused })
+}
+
+func (m *Mesh) raftBytes() (total uint64) {
+	_ = filepath.WalkDir(m.raftDir(), func(_ string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() {
+			return nil //nolint:nilerr // files come and go
+		}
+		if info, err := d.Info(); err == nil {
+			total += uint64(info.Size())
+		}
+		return nil
+	})
+	return total
 }
