@@ -58,16 +58,9 @@ type LedgerFigures struct {
 type bench struct {
 	LedgerBenchmark
 	ctx       context.Context
-	templates []template
+	templates []journal.Record // still encoded: decoded, they would take more memory than the node that is measured
 	n         *Node
 	out       LedgerFigures
-}
-
-// template is an alert as the sensor made it.
-type template struct {
-	class     wire.Class
-	record    journal.Record
-	what, who *wire.Alert
 }
 
 // BenchLedger fills a site of one node with alerts, no two alike, and measures it: a real node, on a real disk, over the real way into the ledger.
@@ -188,19 +181,10 @@ func (m *bench) makeTemplates() (err error) {
 			if err != nil {
 				return err
 			}
-			for _, r := range records {
-				t := template{class: class, record: r}
-				if t.what, err = alertcodec.DecodeAlert(r.Type, r.Parts[0].Data); err == nil {
-					t.who, err = alertcodec.DecodeAlert(r.Type, r.Parts[1].Data)
-				}
-				if err != nil {
-					return err
-				}
-				m.templates = append(m.templates, t)
-			}
+			m.templates = append(m.templates, records...)
 		}
 	}
-	m.out.Templates = len(m.templates)
+	m.out.Templates, m.Rules = len(m.templates), nil
 	if len(m.templates) == 0 {
 		return errors.New("the rules find nothing in the capture")
 	}
@@ -224,14 +208,18 @@ func (m *bench) producer(seed uint64) *producer {
 }
 
 // record varies an alert of the sensor: another time, other hosts, ports and flow.
-func (p *producer) record(t *template) (journal.Record, error) {
+func (p *producer) record(t *journal.Record) (journal.Record, error) {
+	what, errWhat := alertcodec.DecodeAlert(t.Type, t.Parts[0].Data)
+	who, errWho := alertcodec.DecodeAlert(t.Type, t.Parts[1].Data)
+	if err := errors.Join(errWhat, errWho); err != nil {
+		return journal.Record{}, err
+	}
 	now := time.Now().UnixNano()
 	id := p.ids.Next()
-	what, who := t.what, t.who
 	what.Id, what.Detected, what.Timestamp, what.First, what.Last = id[:], now, now-int64(p.random.IntN(1e9)), 0, 0
 	who.FlowId, who.SrcPort = p.random.Uint64(), uint32(1024+p.random.IntN(64000))
 	who.SrcIp, who.DestIp = []byte{10, byte(p.random.IntN(4)), byte(p.random.IntN(256)), byte(p.random.IntN(256))}, []byte{198, 51, 100, byte(p.random.IntN(256))}
-	r := journal.Record{ID: id, At: what.Timestamp, Level: t.record.Level, Type: t.record.Type}
+	r := journal.Record{ID: id, At: what.Timestamp, Level: t.Level, Type: t.Type}
 	for _, part := range []struct {
 		tag   journal.Tag
 		alert *wire.Alert
@@ -249,9 +237,7 @@ func (p *producer) record(t *template) (journal.Record, error) {
 func (p *producer) batch(class wire.Class, size int) ([]byte, error) {
 	list := make([]journal.Record, 0, size)
 	for len(list) < size {
-		t := p.m.templates[p.random.IntN(len(p.m.templates))]
-		t.what, t.who = alertcodec.CopyAlert(t.what), alertcodec.CopyAlert(t.who)
-		r, err := p.record(&t)
+		r, err := p.record(&p.m.templates[p.random.IntN(len(p.m.templates))])
 		if err != nil {
 			return nil, err
 		}

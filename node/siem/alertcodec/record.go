@@ -30,9 +30,6 @@ func DecodeAlert(recordType string, payload []byte) (*wire.Alert, error) {
 	return a, nil
 }
 
-// CopyAlert copies an alert, so that one of them can be changed.
-func CopyAlert(a *wire.Alert) *wire.Alert { return proto.CloneOf(a) }
-
 // EncodeAlert is the other direction.
 func EncodeAlert(a *wire.Alert) ([]byte, error) {
 	b, err := proto.Marshal(a)
