@@ -138,7 +138,7 @@ func (p *wholeProvince) idle(ctx context.Context) error {
 		now := usedBy(nodes[i])
 		share := float64(10_000*(now.cpu-before[i].cpu)/idleFor) / 100
 		p.out.fact(named(nodes[i].Site), fmt.Sprintf("%d MB resident, and of a core", now.resident>>20), fmt.Sprintf("%.1f %%", share))
-		fields[name+"_cpu_percent"], fields[name+"_resident_mb"] = share, now.resident>>20
+		fields[name+"_cpu_percent"], fields[name+"_resident_mb"], fields[name+"_private_mb"] = share, now.resident>>20, now.private>>20
 	}
 	p.out.end(fields)
 	return nil

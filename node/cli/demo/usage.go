@@ -14,6 +14,7 @@ type usage struct {
 	cpu      time.Duration
 	resident uint64 // bytes
 	shared   uint64 // the same, with pages that processes share counted once
+	private  uint64 // without the pages of files, which are mostly those of the program
 }
 
 func usedBy(nodes ...*Node) (sum usage) {
@@ -23,6 +24,7 @@ func usedBy(nodes ...*Node) (sum usage) {
 			memory := proc(pid, "smaps_rollup")
 			sum.cpu += time.Duration(numbersAfter("", proc(pid, "task/*/schedstat")))
 			sum.resident += numbersAfter("Rss:", memory) << 10
+			sum.private += numbersAfter("Anonymous:", memory) << 10
 			sum.shared += numbersAfter("Pss:", memory) << 10
 		}
 	}
