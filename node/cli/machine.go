@@ -39,6 +39,9 @@ func supervise(ctx context.Context, f *command.Flags, s command.ConfigFlags, arg
 	if cfg.Data == "" || e.Getenv(upgrade.EnvRelease) != "" {
 		return upgrade.ErrSwitch
 	}
+	if err := checkNotPackaged("/", cfg.Data); err != nil {
+		return err
+	}
 	if err := damagemod.CheckRelease(cfg.Data); err != nil {
 		return err
 	}

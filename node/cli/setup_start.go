@@ -166,6 +166,19 @@ func (s *setup) checkOwner() error {
 	return fmt.Errorf("the node in %s belongs to the user with id %d: run this as that user", s.data, st.Uid)
 }
 
+// checkNotPackaged keeps root from running the node of the package's service by hand: the service could not open the files afterwards.
+func checkNotPackaged(root, data string) error {
+	data, err := filepath.Abs(data)
+	if err != nil {
+		return fmt.Errorf("find the data directory: %w", err)
+	}
+	var st syscall.Stat_t
+	if unit := unitFor(root, data); unit != "" && os.Geteuid() == 0 && syscall.Stat(filepath.Join(root, data), &st) == nil && st.Uid != 0 {
+		return fmt.Errorf("the node in %s belongs to a service, which could not read what root writes there: start it with: systemctl start %s", data, unit)
+	}
+	return nil
+}
+
 // started is a node that this command has started.
 type started struct {
 	ended chan struct{}

@@ -4,11 +4,14 @@ import (
 	"bufio"
 	"bytes"
 	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 
+	"fengsui/internal/testenv"
 	"fengsui/node/module/command"
 )
 
@@ -48,4 +51,61 @@ func TestSetupUsesTheUnitOnlyWhereItRuns(t *testing.T) {
 			t.Errorf("%s: %q, want %q", data, unit, want)
 		}
 	}
+}
+
+const serviceUser = 997
+
+func TestRootIsSentToTheServiceThatOwnsTheNode(t *testing.T) {
+	testenv.Root(t)
+	root := t.TempDir()
+	for _, dir := range []string{"lib/systemd/system/fengsui.service", "run/systemd/system", command.DataDefault, "srv/fengsui"} {
+		if err := os.MkdirAll(filepath.Join(root, dir), 0o700); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := checkNotPackaged(root, command.DataDefault); err != nil {
+		t.Errorf("root's own directory: %v", err)
+	}
+	if err := errors.Join(os.Chown(root+command.DataDefault, serviceUser, serviceUser), os.Chown(root+"/srv/fengsui", serviceUser, serviceUser)); err != nil {
+		t.Fatal(err)
+	}
+	if err := checkNotPackaged(root, command.DataDefault+"/"); err == nil || !strings.HasSuffix(err.Error(), "systemctl start fengsui") {
+		t.Errorf("the service's directory: %v", err)
+	}
+	if err := checkNotPackaged(root, "/srv/fengsui"); err != nil {
+		t.Errorf("a directory without a unit: %v", err)
+	}
+}
+
+// setup repeats node init on a stopped node, as root, and so does the operator who has lost the recovery key.
+func TestInitByRootLeavesTheFilesToTheirOwner(t *testing.T) {
+	testenv.Root(t)
+	data := t.TempDir()
+	initThen := func(each func(path string, owner uint32) error) {
+		t.Helper()
+		var out bytes.Buffer
+		args := []string{"node", "init", "--data", data, "--site", "440106", "--node", "n1", "--listen", "127.0.0.1:7400"}
+		if code := run(t.Context(), args, command.Env{Stdout: &out, Stderr: &out}); code != command.ExitDone || !strings.Contains(out.String(), "recovery key: ") {
+			t.Fatalf("exit code %d: %s", code, &out)
+		}
+		if err := filepath.WalkDir(data, func(path string, _ fs.DirEntry, err error) error {
+			var st syscall.Stat_t
+			if err := errors.Join(err, syscall.Lstat(path, &st)); err != nil {
+				return err
+			}
+			return each(path, st.Uid)
+		}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	initThen(func(path string, _ uint32) error { return os.Lchown(path, serviceUser, serviceUser) })
+	if err := os.Remove(filepath.Join(data, "recovery.pub")); err != nil {
+		t.Fatal(err)
+	}
+	initThen(func(path string, owner uint32) error {
+		if owner != serviceUser {
+			t.Errorf("%s belongs to user %d", path, owner)
+		}
+		return nil
+	})
 }

@@ -73,7 +73,7 @@ func (s store) recovery(cfg *Config) error {
 		return err
 	}
 	cfg.Recovery(text) // before it counts: a crash here shows another one next time
-	return s.write(recoveryFile, pub.Bytes())
+	return s.writeOwned(recoveryFile, pub.Bytes())
 }
 
 func (s store) recoveryKey() (*gmcrypto.PublicKey, error) {

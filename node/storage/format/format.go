@@ -73,7 +73,11 @@ func Check(dir string) error {
 	return err
 }
 
-// Mark declares that a data directory has the current format.
+// Mark declares that a data directory has the current format. A file that says so already is left alone: written again by root, it would be
+// unreadable to the node's user.
 func Mark(dir string) error {
+	if n, err := Of(dir); err == nil && n == Current {
+		return nil
+	}
 	return durable.WriteFile(filepath.Join(dir, File), []byte(strconv.Itoa(Current)+"\n"), 0o600)
 }
