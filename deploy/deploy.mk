@@ -17,8 +17,8 @@ dist: build packers ## dist/: Debian package, RPM, image and bundle for ARCHES (
 	bin/fengsui bundle key "$(RELEASE_KEY)" --passphrase-file "$(RELEASE_PASSPHRASE)" > dist/release.fingerprint
 	cd dist && { cksum -a sm3 fengsui*; cksum -a sha256 fengsui*; } > CHECKSUMS
 
-e2e-operate: build packers $(TREE) ## docs/en/operate.md as printed, on two Debian machines booted by systemd-nspawn (root)
-	E2E_TREE=$(TREE) $(ON_MACHINES) -v -run Operating
+e2e-operate: build packers $(TREE) ## docs/en/operate.md, docs/zh/setup.md and backup.md as printed, on Debian machines booted by systemd-nspawn (root)
+	E2E_TREE=$(TREE) $(ON_MACHINES) -v -run 'Operating|FirstSteps'
 
 e2e-packages: build packers $(TREE) ## docs/en/packages.md on such a machine; RPM, image and bundle into empty roots (root)
 	$(call RELEASE_BUILD,1.1.0,.cache/fengsui-next)
@@ -27,7 +27,8 @@ e2e-packages: build packers $(TREE) ## docs/en/packages.md on such a machine; RP
 e2e-upgrade: build packers $(PREVIOUS_BINARY) ## docs/en/upgrade.md: the previous release as relay, and upgrades that fail
 	E2E_PREVIOUS=$(abspath $(PREVIOUS_BINARY)) $(ON_MACHINES) -v -run Upgrades
 
-e2e-machines-short: build packers ## docs/en/operate.md with plain processes, and every format unpacked
+e2e-machines-short: build packers ## the pages of e2e-operate with plain processes, and every format unpacked
+	@$(MAKE) --no-print-directory debian DEBIAN="curl iproute2"
 	$(ON_MACHINES)
 
 packers: $(NODE_MODULES)
@@ -36,7 +37,7 @@ packers: $(NODE_MODULES)
 
 $(TREE):
 	@$(MAKE) --no-print-directory debian DEBIAN="systemd-container mmdebstrap iproute2 procps"
-	rm -rf $@.new && mkdir -p $(@D) && mmdebstrap --variant=apt --include=systemd,systemd-sysv,dbus,procps bookworm $@.new && mv $@.new $@
+	rm -rf $@.new && mkdir -p $(@D) && mmdebstrap --variant=apt --include=systemd,systemd-sysv,dbus,procps,curl bookworm $@.new && mv $@.new $@
 
 $(CURDIR)/.cache/previous-$(PREVIOUS):
 	@git cat-file -e $(PREVIOUS) || { echo "this clone lacks the previous release, commit $(PREVIOUS):" \

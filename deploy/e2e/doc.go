@@ -1,4 +1,5 @@
-// Package e2e types the commands of docs/en/operate.md, docs/en/storage-nodes.md, docs/en/packages.md and docs/en/upgrade.md as they are printed, and compares what comes back.
+// Package e2e types the commands of docs/en/operate.md, docs/en/storage-nodes.md, docs/en/packages.md, docs/en/upgrade.md, docs/zh/setup.md
+// and docs/zh/backup.md as they are printed, and compares what comes back.
 //
 // A line "a# …" in a console block is a command on machine a. With E2E_TREE a machine is a copy of that Debian tree, booted by systemd-nspawn in a network
 // namespace. Without, it is a directory: paths and addresses are moved there, and testdata/bin stands in for systemctl and apt-get.

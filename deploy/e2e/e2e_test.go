@@ -26,7 +26,7 @@ func TestOperatingAsPrinted(t *testing.T) {
 		r.pack("$E2E_BINARY", "0.2.0", "deb")
 	}
 	r.pack("$E2E_BINARY", "1.0.0", "bundle")
-	r.play("operate.md")
+	r.play("en/operate.md")
 }
 
 func TestStorageNodesAsPrinted(t *testing.T) {
@@ -34,7 +34,7 @@ func TestStorageNodesAsPrinted(t *testing.T) {
 	if r.tree != "" {
 		r.pack("$E2E_BINARY", "0.2.0", "deb")
 	}
-	r.play("storage-nodes.md")
+	r.play("en/storage-nodes.md")
 }
 
 func TestDebianPackageAsPrinted(t *testing.T) {
@@ -42,7 +42,7 @@ func TestDebianPackageAsPrinted(t *testing.T) {
 	r.pack("$E2E_BINARY", "0.2.0", "deb")
 	r.pack("$E2E_BINARY", "1.0.0", "bundle")
 	r.pack(needs(t, "E2E_NEXT"), "1.1.0", "deb")
-	r.play("packages.md")
+	r.play("en/packages.md")
 }
 
 // The service's own hardening must leave room for that of its children: for the judge of files as it is, for cells with the drop-in.
@@ -67,7 +67,7 @@ func TestUpgradesAsPrinted(t *testing.T) {
 	r.pack("$E2E_BINARY", "1.0.0", "bundle")
 	r.pack("/bin/false", "1.0.1", "bundle")
 	r.host(`install -D "$E2E_PREVIOUS" "$USB/previous/fengsui"`)
-	r.play("upgrade.md")
+	r.play("en/upgrade.md")
 }
 
 func TestOtherFormatsUnpackAndRun(t *testing.T) {

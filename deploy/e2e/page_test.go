@@ -27,7 +27,7 @@ var (
 
 func read(t *testing.T, page string) (steps []step) {
 	t.Helper()
-	text, err := os.ReadFile("../../docs/en/" + page)
+	text, err := os.ReadFile("../../docs/" + page)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -67,14 +67,17 @@ func missing(printed []string, output string) string {
 	return ""
 }
 
-func (r *room) play(page string) {
+// play types the commands of a page below docs/, and returns all that they printed. fill holds pairs of a placeholder and its value.
+func (r *room) play(page string, fill ...string) string {
+	var all strings.Builder
 	for _, s := range read(r.t, page) {
 		refused := slices.ContainsFunc(s.printed, func(line string) bool { return strings.HasPrefix(line, "fengsui: ") })
 		for began := time.Now(); ; <-time.After(300*time.Millisecond + time.Since(began)/20) {
-			out, err := r.machine(s.machine)(s.command)
+			out, err := r.machine(s.machine)(strings.NewReplacer(fill...).Replace(s.command))
 			lacks := missing(s.printed, out)
 			if lacks == "" && (err != nil) == refused {
 				r.t.Logf("%.1fs %s# %s\n%s", time.Since(began).Seconds(), s.machine, s.command, out)
+				all.WriteString(out)
 				break
 			}
 			if !repeatable.MatchString(s.command) || time.Since(began) > patience/2 {
@@ -82,6 +85,7 @@ func (r *room) play(page string) {
 			}
 		}
 	}
+	return all.String()
 }
 
 func TestOutputIsCompared(t *testing.T) {

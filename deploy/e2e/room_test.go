@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -22,6 +23,7 @@ type room struct {
 	tree     string // "" = machines are directories
 	network  string // its namespace, or its addresses on loopback
 	machines map[string]machine
+	cabled   bool // each machine has a namespace of its own: see cable
 }
 
 func needs(t *testing.T, variable string) string {
@@ -39,12 +41,19 @@ func newRoom(t *testing.T, tree string) *room {
 	r := &room{t: t, dir: t.TempDir(), usb: t.TempDir(), tree: tree, machines: map[string]machine{}}
 	r.network = fmt.Sprintf("127.%d.%d.", 1+rand.IntN(250), rand.IntN(250))
 	if tree != "" {
-		r.network = fmt.Sprint("fengsui-e2e-", rand.Uint32())
-		r.host(fmt.Sprintf("ip netns add %[1]s; ip -n %[1]s link set lo up; ip -n %[1]s address add 10.20.0.1/24 dev lo", r.network))
-		t.Cleanup(func() { r.host("ip netns delete " + r.network) })
+		r.network = r.namespace()
+		r.host("ip -n " + r.network + " address add 10.20.0.1/24 dev lo")
 	}
 	r.host(`"$E2E_BINARY" bundle key "$RELEASE_KEY" >"$USB/release.fingerprint"`)
 	return r
+}
+
+// namespace makes a network namespace, and returns its name.
+func (r *room) namespace() string {
+	name := fmt.Sprint("fengsui-e2e-", rand.Uint32())
+	r.host(fmt.Sprintf("ip netns add %[1]s; ip -n %[1]s link set lo up", name))
+	r.t.Cleanup(func() { r.host("ip netns delete " + name) })
+	return name
 }
 
 // host runs commands in the repository's root.
@@ -66,7 +75,11 @@ func (r *room) machine(name string) machine {
 			start = r.directory
 		}
 		r.host("mkdir " + root)
-		r.machines[name] = start(root)
+		network := r.network
+		if r.cabled {
+			network = r.plug(name)
+		}
+		r.machines[name] = start(root, network)
 	}
 	return r.machines[name]
 }
@@ -80,8 +93,8 @@ func run(line ...string) (string, error) {
 	return string(out), err
 }
 
-func (r *room) boot(root string) machine {
-	cmd := exec.Command("testdata/boot", r.tree, root, r.usb, r.network)
+func (r *room) boot(root, network string) machine {
+	cmd := exec.Command("testdata/boot", r.tree, root, r.usb, network)
 	var console strings.Builder
 	cmd.Stderr = &console
 	power, _ := cmd.StdinPipe() // fails only on a command that has started
@@ -101,18 +114,21 @@ func (r *room) boot(root string) machine {
 	return m
 }
 
-func (r *room) directory(root string) machine {
+func (r *room) directory(root, network string) machine {
 	repository := strings.TrimSpace(r.host("pwd"))
 	path := strings.Join([]string{repository + "/deploy/e2e/testdata/bin", root + "/usr/bin", os.Getenv("PATH")}, ":")
-	there := strings.NewReplacer("/var/", root+"/var/", "/usr/", root+"/usr/", "/mnt/usb", r.usb, "10.20.0.", r.network)
-	back := strings.NewReplacer(r.dir+"/a", "", r.dir+"/b", "", r.usb, "/mnt/usb", r.network, "10.20.0.")
+	shell := []string{"env", "-iC", root, "PATH=" + path, "ROOT=" + root, "E2E_BINARY=" + os.Getenv("E2E_BINARY"), "FENGSUI_DATA=" + root + "/var/lib/fengsui"}
+	if r.cabled {
+		shell, network = append(shell, "nsenter", "--net=/run/netns/"+network), "10.20.0."
+	}
+	there := strings.NewReplacer("/var/", root+"/var/", "/usr/", root+"/usr/", "/mnt/usb", r.usb, "10.20.0.", network)
+	back := strings.NewReplacer(r.dir+"/a", "", r.dir+"/b", "", r.dir+"/c", "", r.usb, "/mnt/usb", network, "10.20.0.")
 	m := func(command string) (string, error) {
-		out, err := run("env", "-iC", root, "PATH="+path, "ROOT="+root, "E2E_BINARY="+os.Getenv("E2E_BINARY"), "FENGSUI_DATA="+root+"/var/lib/fengsui",
-			"bash", "-ec", there.Replace(command))
+		out, err := run(slices.Concat(shell, []string{"bash", "-ec", there.Replace(command)})...)
 		return back.Replace(out), err
 	}
-	r.t.Cleanup(func() { _, _ = m(`for f in *.pid; do systemctl stop "${f%.pid}" & done; wait`) })
-	r.onFailure(m, "tail -n 25 *.log")
+	r.t.Cleanup(func() { _, _ = m(`for f in *.pid; do systemctl stop "${f%.pid}" & done; wait; systemctl stop fengsui`) })
+	r.onFailure(m, "shopt -s nullglob; tail -n 25 /dev/null *.log var/lib/*/fengsui.log")
 	return m
 }
 
@@ -122,4 +138,12 @@ func (r *room) onFailure(m machine, command string) {
 			r.t.Log(m(command))
 		}
 	})
+}
+
+// plug makes the namespace of a machine, whose eth0 is on the switch: a has 10.20.0.1, b has 10.20.0.2, and so on.
+func (r *room) plug(name string) string {
+	own := r.namespace()
+	r.host(fmt.Sprintf(`ip -n %[1]s link add to-%[3]s up master switch type veth peer name eth0 netns %[2]s
+		ip -n %[2]s address add 10.20.0.%[4]d/24 dev eth0; ip -n %[2]s link set eth0 up`, r.network, own, name, name[0]-'a'+1))
+	return own
 }
