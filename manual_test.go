@@ -30,7 +30,8 @@ var (
 	shellFlag   = regexp.MustCompile(`^\[?--?([a-z][a-z0-9-]*)(=?)`)
 
 	// olderWords have no ordinary sense in the manual. The glossary's table gives the usual ones.
-	olderWords = regexp.MustCompile(`(?i)\b(weakness(es)?|(decoy|specimen|vantage|cabinet|drawer|lane|strand|stranger)s?|shelf|shelves|(climb|mend)(s|ed|ing)?|` +
+	olderWords = regexp.MustCompile(`(?i)\b(weakness(es)?|(decoy|specimen|vantage|cabinet|drawer|lane|strand|stranger|door|exhibit|fleet|linkage)s?|shelf|shelves|` +
+		`(climb|mend|seal)(s|ed|ing)?|(believ|judg)(e|es|ed|ing)|` +
 		`second\s+person|the\s+books|(other\s+maker|another\s+maker|foreign\s+platform|played\s+service)s?)\b`)
 )
 
@@ -106,12 +107,15 @@ func shellWords(line string) []string {
 // and may add --lang zh to a command, whose output then differs. Everything else is the same.
 func unequalTwins(tree fs.FS, p manualPage) (problems []string) {
 	other := map[string]string{"docs/en": "docs/zh", "docs/zh": "docs/en"}[path.Dir(p.name)]
-	if other == "" {
+	name := path.Join(other, path.Base(p.name))
+	if p.name == "README.zh-CN.md" {
+		name = "README.md"
+	} else if other == "" {
 		return nil
 	}
-	twin, err := fs.ReadFile(tree, path.Join(other, path.Base(p.name)))
+	twin, err := fs.ReadFile(tree, name)
 	if err != nil {
-		return []string{p.name + " has no twin in " + other}
+		return []string{p.name + " has no twin " + name}
 	} else if other == "docs/zh" {
 		return nil // each pair is compared once
 	}
@@ -256,10 +260,29 @@ func TestManualPagesHaveTwins(t *testing.T) { checkManual(t, unequalTwins) }
 func TestManualCommandsExist(t *testing.T)  { checkManual(t, unknownCommands) }
 func TestManualUsesUsualWords(t *testing.T) { checkManual(t, olderWordsInProse) }
 
+// A word that is added to the glossary's table must be looked for, unless it is also ordinary English.
+func TestEveryOlderWordIsLookedFor(t *testing.T) {
+	ordinary := strings.Fields("books cell chart cut document flaw letters life line matter paper part question touch visit")
+	text, err := os.ReadFile("docs/en/glossary.md")
+	_, table, _ := strings.Cut(string(text), "\n| word | means |")
+	rows := regexp.MustCompile(`(?m)^\| ([^|]+) \|`).FindAllStringSubmatch(table, -1)
+	if len(rows) == 0 {
+		t.Fatal("the glossary has no table of older words:", err)
+	}
+	for _, row := range rows {
+		for word := range strings.SplitSeq(row[1], ", ") {
+			if olderWords.MatchString(word) == slices.Contains(ordinary, word) {
+				t.Errorf("%q must be either ordinary, or in olderWords here and in node/cli/help_words_test.go", word)
+			}
+		}
+	}
+}
+
 func TestManualCheckersFindMistakes(t *testing.T) {
 	block := func(s string) string { return "```\n" + s + "\n```\n" }
 	tree := fstest.MapFS{
 		"docs/en/a.md":                {Data: []byte("# A `b`, c\n## 备份（可选）\n## 备份（可选）\n" + block("$ fengsui node run --data DIR # start\n# Note"))},
+		"README.md":                   {Data: []byte(block("make build"))},
 		"deploy/surface/commands.txt": {Data: []byte("#\nhelp\nnode run\nnode run --data VALUE\nnode run --json\n")},
 	}
 	for title, c := range map[string]struct {
@@ -273,6 +296,7 @@ func TestManualCheckersFindMistakes(t *testing.T) {
 		"code blocks": {unequalTwins, "docs/zh/a.md", block("$ fengsui node run --data 目录 # 启动\n# 说明"), []string{
 			"", block("$ fengsui node run --json 目录\n# Note"), block("$ fengsui node 运行 --data DIR\n# Note"), block("$ fengsui node run --data DIR # start"),
 		}},
+		"README":       {unequalTwins, "README.zh-CN.md", block("make build"), []string{block("make all")}},
 		"missing twin": {unequalTwins, "docs/en/a.md", "", nil},
 		"commands": {unknownCommands, "x.md", "`fengsui node` `fengsui help config` `fengsui export v1`\n" + block("a# fengsui node run --data -x '--y' | grep --z # --w\nfengsui went well"), []string{
 			"`fengsui node\nwalk`", "`fengsui help nothing`", block("fengsui node"), block("sudo fengsui node run \\\n  --fast"), block("# fengsui stop"),

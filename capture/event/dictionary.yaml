@@ -773,7 +773,7 @@ fengsui.tftp.error_code: {type: uint}
 fengsui.tftp.error_message: {type: text}
 fengsui.tftp.blocks: {type: uint}
 
-fengsui.time.claimed: {type: text, means: "the time a sender gave, where it was not to be believed"}
+fengsui.time.claimed: {type: text, means: "the time a sender gave, where it was not trusted"}
 
 fengsui.tlcp.client.supported_ciphers: {type: text, list: true}
 fengsui.tlcp.cipher: {type: text}
