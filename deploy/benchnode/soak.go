@@ -50,7 +50,7 @@ var soakBounds = map[string]int64{
 	"shelves.db": (16 + 16) * mib,
 	"archive":    32 * mib,
 	"store":      128 * mib,
-	"state":      96 * mib,                     // records that are not yet archived
+	"state":      96 * mib,               // records that are not yet archived
 	"raft":       (48 + 32 + 2*96) * mib, // the log, the reserve, and two snapshots
 }
 

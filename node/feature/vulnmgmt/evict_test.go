@@ -60,7 +60,9 @@ func TestVulnerabilitiesOfPassingAddressesDoNotFillTheStore(t *testing.T) {
 	cfg := vulnmgmttest.Config(t, county)
 	cfg.Observations = lwwstoretest.Open(t, lwwstore.Config{Site: county, Path: filepath.Join(t.TempDir(), "shelves.db"), Bytes: 600_000})
 	r := vulnmgmt.New(cfg)
-	rows := func() []vulnmgmt.Row { return vulnmgmttest.Must(r.List(vulnmgmt.Filter{State: "all", Limit: 1000})).Rows }
+	rows := func() []vulnmgmt.Row {
+		return vulnmgmttest.Must(r.List(vulnmgmt.Filter{State: "all", Limit: 1000})).Rows
+	}
 	vulnmgmttest.Must(r.Take(t.Context(), noticed("10.8.0.1")))
 	vulnmgmttest.Must(r.Decide(t.Context(), "huang", rows()[0].ID, vulnmgmt.Verdict{State: vulnmgmt.False, Reason: "a test port"}))
 	vulnmgmttest.Must(r.Take(t.Context(), noticed(vulnmgmttest.Portal, "10.8.0.2")))
