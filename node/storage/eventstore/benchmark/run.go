@@ -92,41 +92,31 @@ type measurement struct {
 	result Result
 }
 
-// insert sends all rows; every tenth batch goes a second time, prepared, to the spare storage.
+// insert sends all rows, and then the same rows as prepared requests to the spare storage. With fewer rows that one would merge less, and
+// write shorter blocks.
 func (m *measurement) insert(ctx context.Context) error {
-	g := newGenerator(m.Rows, m.end, m.CommunityID)
-	var took, encoding time.Duration
-	var twice int
-	var b event.Batch
-	cpu := processorTime()
-	for n := 0; g.made < m.Rows; n++ {
-		began := time.Now()
-		g.fill(&b, min(batchRows, m.Rows-g.made))
-		if err := m.store.Insert(ctx, event.ClassTraffic, &b); err != nil {
-			return err
-		}
-		took += time.Since(began)
-		if n%10 == 0 {
-			before := processorTime()
-			body := m.store.Prepare(spare, &b)
-			encoding += processorTime() - before
-			if err := m.store.Bare(ctx, spare, "/internal/insert", nil, body); err != nil {
-				return err
-			}
-			twice += b.Len()
-		}
-		if n%256 == 255 {
-			m.Progress(fmt.Sprintf("%d rows", g.made))
-		}
+	r, began, cpu := &m.result, time.Now(), processorTime()
+	if err := m.batches(func(b *event.Batch) error { return m.store.Insert(ctx, event.ClassTraffic, b) }); err != nil {
+		return err
 	}
-	r := &m.result
-	r.PerSecond = float64(m.Rows) / took.Seconds()
-	r.SenderMicros = (processorTime() - cpu - encoding).Seconds() * 1e6 / float64(m.Rows)
+	r.PerSecond = float64(m.Rows) / time.Since(began).Seconds()
+	r.SenderMicros = (processorTime() - cpu).Seconds() * 1e6 / float64(m.Rows)
 	m.Progress("merging")
-	for _, c := range []event.Class{event.ClassTraffic, spare} {
-		if err := m.settle(ctx, c); err != nil {
-			return err
-		}
+	if err := m.settle(ctx, event.ClassTraffic); err != nil {
+		return err
+	}
+	var encoding time.Duration
+	if err := m.batches(func(b *event.Batch) error {
+		before := processorTime()
+		body := m.store.Prepare(spare, b)
+		encoding += processorTime() - before
+		return m.store.Bare(ctx, spare, "/internal/insert", nil, body)
+	}); err != nil {
+		return err
+	}
+	m.Progress("merging")
+	if err := m.settle(ctx, spare); err != nil {
+		return err
 	}
 	used, err := m.store.Metric(ctx, event.ClassTraffic, engineCPU)
 	if err != nil {
@@ -134,8 +124,24 @@ func (m *measurement) insert(ctx context.Context) error {
 	}
 	alone, err := m.store.Metric(ctx, spare, engineCPU)
 	r.EngineMicros = used * 1e6 / float64(m.Rows)
-	r.InsertRatio = (r.EngineMicros + encoding.Seconds()*1e6/float64(twice)) / (alone * 1e6 / float64(twice))
+	r.InsertRatio = (used + encoding.Seconds()) / alone
 	return err
+}
+
+// batches makes all rows, the same ones at each call.
+func (m *measurement) batches(send func(*event.Batch) error) error {
+	g := newGenerator(m.Rows, m.end, m.CommunityID)
+	var b event.Batch
+	for n := 0; g.made < m.Rows; n++ {
+		g.fill(&b, min(batchRows, m.Rows-g.made))
+		if err := send(&b); err != nil {
+			return err
+		}
+		if n%256 == 255 {
+			m.Progress(fmt.Sprintf("%d rows", g.made))
+		}
+	}
+	return nil
 }
 
 func processorTime() time.Duration {
