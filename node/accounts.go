@@ -64,6 +64,7 @@ func (n *Node) openAccounts(*module.Host) error {
 		Ledger: n.Table(schema.TableUsers), Sealer: n.Cred.Sealer, Issuer: n.SiteName(), Rules: user.DefaultRules(), Settle: n.Settle, Logger: log, KiB: n.opt.hashKiB,
 		Documents: n.Documents(), Site: n.Site, Signer: n.Signer(), Trust: n.Cred.Trust, Tree: &n.Lineage, Audit: n.Recorder, ReadOnly: n.Cluster.ReadOnly,
 	})
+	n.Gauge("fengsui_account_numbers_used", "Account numbers of this site that are taken, or were skipped after a restore.", n.People.NumbersUsed)
 	c := n.Config.Console
 	n.CA = ca.New(ca.Config{
 		Ledger: n.Table(schema.TableRoot), Sealer: n.Cred.Sealer, Site: n.SiteName(), Names: c.Names, Settle: n.Settle, Own: ownCertificates(c),

@@ -9,7 +9,7 @@ import (
 	"fengsui/capture/zone"
 )
 
-// foldsMax bounds the repeats remembered at once; beyond it alerts pass through unfolded.
+// foldsMax is the default bound of the repeats remembered at once; beyond it alerts pass through unfolded.
 const foldsMax = 1 << 16
 
 // foldKey is what makes two alerts repeats of each other.
@@ -39,6 +39,7 @@ type Fold struct {
 	// Passed counts alerts let through unfolded because the table was full.
 	Passed uint64
 
+	most   int
 	window time.Duration
 	id     func() [16]byte
 	emit   func(*Alert)
@@ -48,8 +49,14 @@ type Fold struct {
 
 // NewFold makes a Fold; id names its tallies. A window of 0 folds nothing.
 func NewFold(window time.Duration, id func() [16]byte, emit func(*Alert)) *Fold {
-	return &Fold{window: window, id: id, emit: emit, live: map[foldKey]*fold{}}
+	return &Fold{most: foldsMax, window: window, id: id, emit: emit, live: map[foldKey]*fold{}}
 }
+
+// Limit sets how many alerts have their repeats counted at once; 0 is the default.
+func (f *Fold) Limit(alerts int) { f.most = cmp.Or(alerts, foldsMax) }
+
+// Len is how many windows are open.
+func (f *Fold) Len() int { return len(f.live) }
 
 // Add takes an alert. Time moves with the alerts: windows that ended before a.Time are closed first.
 func (f *Fold) Add(a *Alert) {
@@ -67,7 +74,7 @@ func (f *Fold) Add(a *Alert) {
 		have.count += a.Count
 		return
 	}
-	if len(f.live) >= foldsMax {
+	if len(f.live) >= f.most {
 		f.Passed++
 		f.emit(a)
 		return

@@ -7,7 +7,7 @@ import (
 
 // Anybody inside the network can send DHCP and UDP in another's name. These limit what that does to the records.
 const (
-	// UDPOnlyMax is how many of the MachinesMax machines may be known from datagrams alone.
+	// UDPOnlyMax is how many of the MachinesMax machines may be known from datagrams alone, by default.
 	UDPOnlyMax = 20_000
 	// udpServicesMax leaves the rest of a machine's services to TCP.
 	udpServicesMax = ServicesMax / 4

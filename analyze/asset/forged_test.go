@@ -120,3 +120,22 @@ func TestDatagramsLeaveRoomForMachinesThatConnect(t *testing.T) {
 		t.Errorf("%d services, the first %s", len(got), got[0].Name())
 	}
 }
+
+func TestSightingsBeyondTheLimitAreShed(t *testing.T) {
+	n, a := newNetwork(), addr("10.1.0.0")
+	n.Limit(4)
+	for range 6 {
+		a = a.Next()
+		n.flow("tcp", a, addr("203.0.113.9"), 443)
+	}
+	if waiting, shed := n.Held(); waiting != 4 || shed != 2 {
+		t.Errorf("%d wait, %d were shed", waiting, shed)
+	}
+	if n.enter(); n.At(a) != nil {
+		t.Error("the last machine was found")
+	}
+	n.flow("tcp", a, addr("203.0.113.9"), 443)
+	if n.enter(); n.At(a) == nil {
+		t.Error("the last machine was not found with its next traffic")
+	}
+}

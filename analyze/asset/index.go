@@ -1,6 +1,7 @@
 package asset
 
 import (
+	"cmp"
 	"iter"
 	"maps"
 	"net/netip"
@@ -17,13 +18,20 @@ type Index struct {
 	at     map[netip.Addr]*Machine
 	marked map[string]*Machine
 
-	udpOnly int // of listed
+	udpOnly    int // of listed
+	udpOnlyMax int // 0: UDPOnlyMax
 }
 
 // NewIndex returns an empty Index.
 func NewIndex() *Index {
 	return &Index{listed: map[netip.Addr]*Machine{}, at: map[netip.Addr]*Machine{}, marked: map[string]*Machine{}}
 }
+
+// LimitUDPOnly sets how many machines See takes from datagrams alone; 0 is UDPOnlyMax.
+func (x *Index) LimitUDPOnly(n int) { x.udpOnlyMax = n }
+
+// UDPOnly is how many machines are known from datagrams alone.
+func (x *Index) UDPOnly() int { return x.udpOnly }
 
 // All yields each machine once, in no order.
 func (x *Index) All() iter.Seq[*Machine] { return maps.Values(x.listed) }
@@ -82,7 +90,7 @@ func (x *Index) See(s Sighting) Effect {
 	switch {
 	case !s.Addr.IsValid() || s.Addr.IsUnspecified() || s.Addr.IsMulticast() || s.Silent && holder == nil:
 		return Effect{}
-	case holder == nil && known == nil && (len(x.listed) >= MachinesMax || s.UDPOnly && x.udpOnly >= UDPOnlyMax):
+	case holder == nil && known == nil && (len(x.listed) >= MachinesMax || s.UDPOnly && x.udpOnly >= cmp.Or(x.udpOnlyMax, UDPOnlyMax)):
 		return Effect{Full: true}
 	}
 	if server := contested(&s, holder, known); server != nil {

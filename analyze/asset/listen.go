@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	waitingMax = 20_000           // sightings between two calls of Drain, and as many outsiders
+	waitingMax = 20_000           // by default: sightings between two calls of Drain, and as many outsiders
 	slots      = 1 << 17          // of what was heard lately
 	again      = 20 * time.Minute // the same thing is worth a sighting once in this time
 )
@@ -29,6 +29,7 @@ type Listener struct {
 	shed   atomic.Uint64
 
 	mu        sync.Mutex
+	most      int
 	sightings []Sighting
 	outsiders map[netip.Addr]time.Time
 }
@@ -36,7 +37,7 @@ type Listener struct {
 // NewListener returns a Listener. Besides what inside says, addresses in a zone are the site's.
 func NewListener(inside func(netip.Addr) bool) *Listener {
 	return &Listener{
-		inside: inside, seed: maphash.MakeSeed(), wake: make(chan struct{}, 1), outsiders: map[netip.Addr]time.Time{},
+		inside: inside, most: waitingMax, seed: maphash.MakeSeed(), wake: make(chan struct{}, 1), outsiders: map[netip.Addr]time.Time{},
 		heard: sync.OnceValue(func() *[slots]atomic.Uint64 { return new([slots]atomic.Uint64) }),
 	}
 }
@@ -46,6 +47,20 @@ func (l *Listener) Waiting() <-chan struct{} { return l.wake }
 
 // Shed counts what found no room. It is heard again when it happens again.
 func (l *Listener) Shed() uint64 { return l.shed.Load() }
+
+// Limit sets how many sightings, and how many outsiders, may wait for Drain; 0 is the default.
+func (l *Listener) Limit(n int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.most = cmp.Or(n, waitingMax)
+}
+
+// Held tells how many sightings or outsiders wait, whichever are more, and what Shed does.
+func (l *Listener) Held() (waiting int64, shed uint64) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return int64(max(len(l.sightings), len(l.outsiders))), l.Shed()
+}
 
 // Drain hands out what has gathered: sightings, and when addresses outside had to do with the site.
 func (l *Listener) Drain() (sightings []Sighting, outsiders map[netip.Addr]time.Time) {
@@ -151,7 +166,7 @@ func (l *Listener) once(e *event.Event, f fact, keep func() bool) {
 func (l *Listener) sight(e *event.Event, a netip.Addr, f fact, read func() Sighting) {
 	f.of = a.As16()
 	l.once(e, f, func() bool {
-		if len(l.sightings) >= waitingMax || !f.tcp && len(l.sightings) >= waitingMax/2 { // forged datagrams leave room
+		if len(l.sightings) >= l.most || !f.tcp && len(l.sightings) >= l.most/2 { // forged datagrams leave room
 			return false
 		}
 		s := read()
@@ -164,7 +179,7 @@ func (l *Listener) sight(e *event.Event, a netip.Addr, f fact, read func() Sight
 func (l *Listener) outsider(e *event.Event, a netip.Addr) {
 	l.once(e, fact{with: a.As16()}, func() bool {
 		first, known := l.outsiders[a]
-		room := known || len(l.outsiders) < waitingMax
+		room := known || len(l.outsiders) < l.most
 		if room && (!known || e.When().Before(first)) {
 			l.outsiders[a] = e.When()
 		}

@@ -11,7 +11,9 @@
 package webattack
 
 import (
+	"sync"
 	"sync/atomic"
+	"weak"
 
 	"fengsui/analyze/engine"
 	"fengsui/analyze/webattack/syntax"
@@ -24,6 +26,10 @@ const Name = "web"
 type Detector struct {
 	on              syntax.Set
 	partly, hurried atomic.Uint64
+
+	mu         sync.Mutex
+	waitingMax int
+	inspectors []weak.Pointer[inspector] // a worker that ends does not say so
 }
 
 var (
@@ -44,6 +50,25 @@ func New(off func(id string) bool) *Detector {
 
 // Name implements engine.Detector.
 func (*Detector) Name() string { return Name }
+
+// Limit sets how many attacks may wait for their response in each inspector made from now on; 0 is the default.
+func (d *Detector) Limit(attacks int) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.waitingMax = attacks
+}
+
+// Waiting is how many attacks wait in the fullest inspector.
+func (d *Detector) Waiting() (most int) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, p := range d.inspectors {
+		if in := p.Value(); in != nil {
+			most = max(most, int(in.held.Load()))
+		}
+	}
+	return most
+}
 
 // Stats counts where a limit was reached.
 type Stats struct {

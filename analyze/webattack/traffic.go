@@ -2,9 +2,12 @@ package webattack
 
 import (
 	"bytes"
+	"cmp"
 	"net/netip"
 	"slices"
+	"sync/atomic"
 	"time"
+	"weak"
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/engine"
@@ -19,9 +22,9 @@ import (
 
 const (
 	patience   = 15 * time.Second // for a response
-	waitingMax = 4096
-	aheadMax   = 16  // transactions of a flow that are read ahead
-	overlap    = 128 // bytes of a response that are read again, for a proof that two packets share
+	waitingMax = 4096             // by default
+	aheadMax   = 16               // transactions of a flow that are read ahead
+	overlap    = 128              // bytes of a response that are read again, for a proof that two packets share
 )
 
 type exchange struct{ flow, tx uint64 }
@@ -55,12 +58,19 @@ type inspector struct {
 	judged  [512]exchange        // lately: an HTTP/2 stream is shown again for every frame
 	waiting map[uint64][]*attack // by flow
 	count   int                  // of those in waiting
+	most    int                  // of count
+	held    atomic.Int64         // count, for other goroutines
 	queue   []*attack            // oldest first; reported ones leave it late
 }
 
 // NewInspector implements engine.TrafficDetector.
 func (d *Detector) NewInspector(emit func(*alert.Alert)) engine.Inspector {
-	return &inspector{scanner: newScanner(d), emit: emit, waiting: map[uint64][]*attack{}}
+	in := &inspector{scanner: newScanner(d), emit: emit, waiting: map[uint64][]*attack{}}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	in.most = cmp.Or(d.waitingMax, waitingMax)
+	d.inspectors = append(slices.DeleteFunc(d.inspectors, func(p weak.Pointer[inspector]) bool { return p.Value() == nil }), weak.Make(in))
+	return in
 }
 
 // Stream implements engine.Inspector.
@@ -99,7 +109,7 @@ func (in *inspector) look(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx
 	}
 	id := exchange{f.ID, t.TxID + 1}
 	a, slot := in.find(id), &in.judged[(id.flow*31+id.tx)%uint64(len(in.judged))]
-	if a == nil && dir == flow.ToServer && *slot != id && (!ahead || in.count < waitingMax) {
+	if a == nil && dir == flow.ToServer && *slot != id && (!ahead || in.count < in.most) {
 		*slot = id
 		if found := in.request(t); len(found) > 0 {
 			a = &attack{
@@ -138,15 +148,16 @@ func (in *inspector) find(id exchange) *attack {
 // wait tells whether there is room for one more attack.
 func (in *inspector) wait(a *attack) bool {
 	a.verdicts = slices.Repeat([]verdict{{outcome: alert.OutcomeAttempt}}, len(a.findings))
-	if in.count >= waitingMax {
+	if in.count >= in.most {
 		in.detector.hurried.Add(1)
 		return false
 	}
-	if len(in.queue) >= 2*waitingMax {
+	if len(in.queue) >= 2*in.most {
 		in.queue = slices.DeleteFunc(in.queue, func(a *attack) bool { return a.reported })
 	}
 	in.waiting[a.flow], in.queue = append(in.waiting[a.flow], a), append(in.queue, a)
 	in.count++
+	in.held.Store(int64(in.count))
 	return true
 }
 
@@ -214,6 +225,7 @@ func (in *inspector) Retire() {
 			in.report(a)
 		}
 	}
+	in.held.Store(0)
 }
 
 // report raises an attack's alerts, once. It is remembered until the pipeline has shown its request, so as not to be found again.
@@ -230,6 +242,7 @@ func (in *inspector) report(a *attack) {
 		delete(in.waiting, a.flow)
 	}
 	in.count--
+	in.held.Store(int64(in.count))
 }
 
 func (in *inspector) raise(a *attack) {

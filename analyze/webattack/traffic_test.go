@@ -193,6 +193,29 @@ func TestFloodLosesNoAlert(t *testing.T) {
 	}
 }
 
+func TestAttacksBeyondTheLimitDoNotWait(t *testing.T) {
+	c, d := packettest.NewCapture(), New(nil)
+	d.Limit(3)
+	for port := range uint16(5) {
+		v := c.TCP(netip.AddrPortFrom(packettest.Client.Addr(), 10000+port), packettest.Server).Handshake()
+		webtest.Send(v, flow.ToServer, "GET /?a=;whoami HTTP/1.1\r\nHost: a\r\n\r\n")
+		v.Ack(flow.ToServer)
+		webtest.Send(v, flow.ToClient, "HTTP/1.1 ") // the pipeline now shows the request
+		v.Ack(flow.ToClient)
+	}
+	alerts := 0
+	pipe := pipeline.New(pipeline.Config{}, []pipeline.Inspector{d.NewInspector(func(*alert.Alert) { alerts++ })}, nil)
+	for i := range c.Frames {
+		pipe.Frame(&c.Frames[i])
+	}
+	if d.Waiting() != 3 || d.Stats().Hurried != 2 || alerts != 2 {
+		t.Errorf("%d wait, %d alerts, %+v", d.Waiting(), alerts, d.Stats())
+	}
+	if pipe.Flush(); d.Waiting() != 0 || alerts != 5 {
+		t.Errorf("at the end %d wait, %d alerts", d.Waiting(), alerts)
+	}
+}
+
 func TestHTTP2(t *testing.T) {
 	side := func(start string, fields ...string) string {
 		var out, block bytes.Buffer

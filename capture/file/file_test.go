@@ -196,8 +196,8 @@ func TestStoreIsBounded(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(again.entries) != 3 || again.total != s.total {
-		t.Errorf("%d files of %d bytes, want 3 of %d", len(again.entries), again.total, s.total)
+	if len(again.entries) != 3 || again.Size() != s.Size() || s.Size() == 0 {
+		t.Errorf("%d files of %d bytes, want 3 of %d", len(again.entries), again.Size(), s.Size())
 	}
 	if _, err := os.Stat(half); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("half a file is still there: %v", err)

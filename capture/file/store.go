@@ -83,13 +83,13 @@ type Store struct {
 	cfg    StoreConfig
 	queue  chan *stored
 	memory atomic.Int64
+	total  atomic.Int64 // bytes on disk
 
 	written, bytes, known, refused, removed, failed atomic.Uint64
 
 	// Owned by Run.
 	entries map[string]*entry
 	order   []*entry // oldest first
-	total   int64
 }
 
 // stored is a file on its way to the disk.
@@ -165,7 +165,7 @@ func (s *Store) scan() error {
 			s.order = append(s.order, e)
 		}
 		e.size += info.Size()
-		s.total += info.Size()
+		s.total.Add(info.Size())
 		return nil
 	})
 	if err != nil {
@@ -221,6 +221,9 @@ func (s *Store) Stats() StoreStats {
 		Removed: s.removed.Load(), Failed: s.failed.Load(),
 	}
 }
+
+// Size is how many bytes the files take on disk. Any goroutine may call it.
+func (s *Store) Size() int64 { return s.total.Load() }
 
 // reserve takes n bytes of the memory all files may hold together.
 func (s *Store) reserve(n int) bool {
@@ -295,7 +298,7 @@ func (s *Store) save(q *stored) {
 	e := &entry{name: name, size: size, at: time.Now()}
 	s.entries[name] = e
 	s.order = append(s.order, e)
-	s.total += size
+	s.total.Add(size)
 	s.written.Add(1)
 	s.bytes.Add(uint64(len(q.head) + len(q.tail)))
 	s.trim()
@@ -381,11 +384,11 @@ func (s *Store) place(path string, fill func(io.Writer) error) (int64, error) {
 // trim removes the oldest files until the limits hold.
 func (s *Store) trim() {
 	n := 0
-	for len(s.order)-n > 1 && (s.total > s.cfg.BytesMax || len(s.order)-n > s.cfg.FilesMax) {
+	for len(s.order)-n > 1 && (s.total.Load() > s.cfg.BytesMax || len(s.order)-n > s.cfg.FilesMax) {
 		e := s.order[n]
 		n++
 		delete(s.entries, e.name)
-		s.total -= e.size
+		s.total.Add(-e.size)
 		s.removed.Add(1)
 		dir := filepath.Join(s.cfg.Dir, e.name[:2])
 		for _, suffix := range [...]string{"", gzipSuffix, sidecarSuffix} {

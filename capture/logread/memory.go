@@ -1,6 +1,7 @@
 package logread
 
 import (
+	"cmp"
 	"container/list"
 	"sync"
 	"sync/atomic"
@@ -14,7 +15,7 @@ import (
 const (
 	gbkMax       = 16384
 	layoutsMax   = 4096
-	pendingMax   = 4096
+	pendingMax   = 4096 // by default
 	pendingBytes = 32 << 20
 )
 
@@ -42,6 +43,7 @@ func tail(s string) string { return s[max(0, len(s)-partMax):] }
 type Memory struct {
 	anyGBK, anyLayout atomic.Bool // ordinary lines ask these, and take no lock
 	waiting           atomic.Int32
+	unjoined          atomic.Uint64
 
 	mu      sync.RWMutex
 	gbk     map[stream]bool
@@ -54,6 +56,7 @@ type Memory struct {
 	pending map[stream]*list.Element // of *pending
 	order   list.List                // the oldest first
 	bytes   int
+	most    int // of pending; 0: pendingMax
 }
 
 // put adds to a map of limited size.
@@ -107,7 +110,8 @@ type pending struct {
 // wait finds what is pending under a key and charges it size more bytes; nil when there is no room. joining is held.
 func (r *Reader) wait(key stream, size int) *pending {
 	m := r.memory
-	if m.bytes+size > pendingBytes || m.pending[key] == nil && len(m.pending) >= pendingMax {
+	if m.bytes+size > pendingBytes || m.pending[key] == nil && len(m.pending) >= cmp.Or(m.most, pendingMax) {
+		m.unjoined.Add(1)
 		return nil
 	}
 	if m.pending[key] == nil {
@@ -140,14 +144,29 @@ func (m *Memory) remove(p *pending) {
 // Waiting tells that there is something for Reader.Flush.
 func (m *Memory) Waiting() bool { return m.waiting.Load() > 0 }
 
+// Limit sets how many records may wait for their further lines; 0 is the default.
+func (m *Memory) Limit(records int) {
+	m.joining.Lock()
+	defer m.joining.Unlock()
+	m.most = records
+}
+
+// Held tells how many records wait, and how many lines and records could not for want of room.
+func (m *Memory) Held() (waiting int64, unjoined uint64) {
+	return int64(m.waiting.Load()), m.unjoined.Load()
+}
+
 // due takes out what has waited since before then, and the oldest while more than half of the room is used.
 func (m *Memory) due(then time.Time) (all []*pending) {
 	m.joining.Lock()
 	defer m.joining.Unlock()
 	for m.order.Len() > 0 {
 		p, _ := m.order.Front().Value.(*pending)
-		if p.since.After(then) && len(m.pending) <= pendingMax/2 && m.bytes <= pendingBytes/2 {
-			break
+		if p.since.After(then) {
+			if len(m.pending) <= cmp.Or(m.most, pendingMax)/2 && m.bytes <= pendingBytes/2 {
+				break
+			}
+			m.unjoined.Add(1)
 		}
 		m.remove(p)
 		all = append(all, p)

@@ -124,6 +124,9 @@ func TestTheLongestUnusedGivesWay(t *testing.T) {
 		if !s.touch(refs["a"]) || s.touch(refs["b"]) || !s.touch(refs["c"]) {
 			t.Errorf("left: %v", sure(os.ReadDir(s.cfg.Dir)))
 		}
+		if size, evicted := s.Use(); size != s.cfg.BytesMax || evicted != 1 {
+			t.Errorf("%d bytes are used, and %d blobs gave way", size, evicted)
+		}
 	})
 }
 

@@ -41,9 +41,9 @@ type Config struct {
 
 // Store holds the blobs of one node.
 type Store struct {
-	cfg               Config
-	ends              wire.Endings
-	received, damaged atomic.Uint64
+	cfg                        Config
+	ends                       wire.Endings
+	received, damaged, evicted atomic.Uint64
 
 	mu       sync.Mutex
 	fetching map[Ref]chan struct{}           // closed when that attempt is over
@@ -64,6 +64,17 @@ func (s *Store) Received() uint64 { return s.received.Load() }
 
 // Damaged counts the blobs that were thrown away because they were not what their name said.
 func (s *Store) Damaged() uint64 { return s.damaged.Load() }
+
+// Use tells how much of BytesMax the files take, and how many have given way since the start.
+func (s *Store) Use() (size int64, evicted uint64) {
+	files, _ := s.files() // Put and Fetch report a folder that cannot be read
+	for _, f := range files {
+		size += weight(f)
+	}
+	return size, s.evicted.Load()
+}
+
+func weight(f fs.FileInfo) int64 { return max(f.Size(), weightMin) }
 
 func (s *Store) path(ref Ref) string { return filepath.Join(s.cfg.Dir, ref.String()) }
 
@@ -107,11 +118,10 @@ func (s *Store) keep(w *writer) error {
 // touch notes that a blob is in use, and tells whether it is here.
 func (s *Store) touch(ref Ref) bool { return os.Chtimes(s.path(ref), time.Time{}, time.Now()) == nil }
 
-// trim removes the files unused for longest, whole or not, until the rest is within the bound.
-func (s *Store) trim() error {
+func (s *Store) files() ([]fs.FileInfo, error) {
 	entries, err := os.ReadDir(s.cfg.Dir)
 	if err != nil {
-		return fmt.Errorf("list blobs: %w", err)
+		return nil, fmt.Errorf("list blobs: %w", err)
 	}
 	var files []fs.FileInfo
 	for _, e := range entries {
@@ -119,10 +129,20 @@ func (s *Store) trim() error {
 			files = append(files, info)
 		}
 	}
+	return files, nil
+}
+
+// trim removes the files unused for longest, whole or not, until the rest is within the bound.
+func (s *Store) trim() error {
+	files, err := s.files()
+	if err != nil {
+		return err
+	}
 	slices.SortFunc(files, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
 	total := int64(0)
 	for _, f := range files {
-		if total += max(f.Size(), weightMin); total > s.cfg.BytesMax {
+		if total += weight(f); total > s.cfg.BytesMax {
+			s.evicted.Add(1)
 			s.cfg.Logger.Info("a blob gives way to newer ones", "blob", f.Name())
 			err = errors.Join(err, os.RemoveAll(filepath.Join(s.cfg.Dir, f.Name())))
 		}

@@ -1,15 +1,20 @@
 package cli
 
 import (
+	"slices"
+
 	"fengsui/node/api"
 	"fengsui/node/infra/limits"
 	"fengsui/node/module/command"
 )
 
-// limitLines show the size of the observation store, and other limits once they are nearly reached or have cost something.
+// limitLines show the size of the observation store, and other limits once they are nearly reached or have cost something. A cache is full by design.
 func limitLines(e command.Env, list []api.LimitStatus) (out []any) {
 	settable := limits.Settable()
 	for _, l := range list {
+		if slices.ContainsFunc(settable[:], func(row limits.Limit) bool { return row.Key == l.Key && row.Cache }) {
+			continue
+		}
 		name := "limit"
 		if l.Key == settable[limits.Observations].Key || l.Key == settable[limits.ObservationsBelow].Key && l.Used > 0 {
 			name = "observed"

@@ -406,7 +406,7 @@ limits:
   raft_log: 0
   # Disk for events on their way to the store: flows, transactions, files, lines of logs. At least 256MiB.
   events: 0
-  # Disk for this site's observations. Here and below, 0 follows the machine; docs/reference/limits.md says what is lost at each limit.
+  # Disk for this site's observations. Here and below, 0 is the default; docs/reference/limits.md gives it, and what is lost at each limit.
   observations: 0
   # Disk for the observations of all sites below.
   observations_below: 0
@@ -426,6 +426,30 @@ limits:
   business_actors: 0
   # Alert groups of the last seven days in memory.
   alert_groups: 0
+  # Open flows of all workers together.
+  flows: 0
+  # Disk for the cache of large files from other nodes, at least 1GiB.
+  blob_cache: 0
+  # Memory for threat intelligence, at most 800MiB.
+  intel_memory: 0
+  # API endpoints of the site. Those that are weak or carry sensitive data are listed up to twice as many.
+  api_endpoints: 0
+  # Alerts whose repeats are being counted, for each source.
+  folded_alerts: 0
+  # Senders in the statistics of one input.
+  input_senders: 0
+  # Vulnerabilities seen in traffic in an hour.
+  traffic_vulnerabilities: 0
+  # Sightings of machines that wait to be stored, and as many external addresses.
+  pending_sightings: 0
+  # Discovered machines that are known from UDP alone.
+  udp_only_machines: 0
+  # Web attacks that wait for their response, for each worker.
+  pending_web_attacks: 0
+  # Log records that wait for their further lines.
+  multiline_logs: 0
+  # Alerts that are grouped at once after a flood.
+  triage_backlog: 0
 
 # Other systems that alerts and events are forwarded to, besides the parent. What a target cannot accept now is queued; only alerts wait without limit. Set a target on one
 # node of a site: it gets the alerts of the whole site and of all below it. Left out: none.

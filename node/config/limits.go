@@ -17,7 +17,11 @@ type limitValue struct {
 
 func limitKeys() (list []key[Config]) {
 	for id, l := range limits.Settable() {
-		list = append(list, key[Config]{path: l.Key, doc: l.What.EN + "; 0 = by the machine", ptr: func(c *Config) any { return limitValue{l, &c.Limits.Settable[id]} }})
+		doc := l.What.EN + "; 0 = by the machine"
+		if l.Constant {
+			doc = l.What.EN + "; 0 = " + limitValue{limit: l}.format(l.Value)
+		}
+		list = append(list, key[Config]{path: l.Key, doc: doc, ptr: func(c *Config) any { return limitValue{l, &c.Limits.Settable[id]} }})
 	}
 	return list
 }

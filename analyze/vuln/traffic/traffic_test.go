@@ -4,6 +4,7 @@ import (
 	"net/netip"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"fengsui/capture/event"
@@ -81,4 +82,28 @@ func TestASoundHandshakeCostsNoAllocation(t *testing.T) {
 	if w.Event(&e); names(w) != "expired-certificate" {
 		t.Error("two hours later the certificate has expired")
 	}
+}
+
+func TestVulnerabilitiesBeyondTheLimitWaitForTheNextHour(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := New(netip.Addr.IsPrivate, func() {})
+		w.Limit(2)
+		see := func(port uint16) {
+			w.note(sighting{netip.AddrPortFrom(packettest.Server.Addr(), port), &checks[0]}, &event.Event{})
+		}
+		for port := range uint16(3) {
+			see(port)
+		}
+		found := len(w.Collect().Findings)
+		if used, missed := w.Held(); found != 2 || used != 2 || missed != 1 {
+			t.Errorf("%d found, %d held, %d missed", found, used, missed)
+		}
+		<-time.After(again + time.Second)
+		if used, _ := w.Held(); used != 0 {
+			t.Errorf("%d are held after the hour", used)
+		}
+		if see(2); len(w.Collect().Findings) != 1 {
+			t.Error("the next hour has no room")
+		}
+	})
 }

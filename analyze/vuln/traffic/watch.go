@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"strings"
@@ -18,7 +19,7 @@ const Source = "traffic"
 const (
 	// again is how often the same weakness is told while it goes on.
 	again   = time.Hour
-	toldMax = 20_000
+	toldMax = 20_000 // by default
 )
 
 // Watch gathers what events show about the servers inside.
@@ -30,6 +31,7 @@ type Watch struct {
 	byKind map[string][]*check
 
 	mu       sync.Mutex
+	most     int
 	told     map[sighting]bool
 	since    time.Time
 	findings []vuln.Finding
@@ -42,13 +44,31 @@ type sighting struct {
 
 // New returns a Watch that calls found, which must not wait, when there is something to Collect.
 func New(inside func(netip.Addr) bool, found func()) *Watch {
-	w := &Watch{inside: inside, found: found, byKind: map[string][]*check{}}
+	w := &Watch{inside: inside, found: found, most: toldMax, byKind: map[string][]*check{}}
 	for i := range checks {
 		for kind := range strings.FieldsSeq(checks[i].kinds) {
 			w.byKind[kind] = append(w.byKind[kind], &checks[i])
 		}
 	}
 	return w
+}
+
+// Limit sets how many vulnerabilities are told in an hour; 0 is the default.
+func (w *Watch) Limit(n int) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.most = cmp.Or(n, toldMax)
+}
+
+// Held tells how much of the limit is used, and how many sightings found no room.
+func (w *Watch) Held() (used int64, missed uint64) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	n := len(w.findings)
+	if time.Since(w.since) <= again {
+		n = max(n, len(w.told))
+	}
+	return int64(n), w.Missed.Load()
 }
 
 // Event looks at one, and keeps nothing of it.
@@ -72,7 +92,7 @@ func (w *Watch) note(s sighting, e *event.Event) {
 	if w.told[s] {
 		return
 	}
-	if max(len(w.told), len(w.findings)) >= toldMax {
+	if max(len(w.told), len(w.findings)) >= w.most {
 		w.Missed.Add(1)
 		return
 	}

@@ -12,34 +12,38 @@ import (
 type limitWords struct {
 	page, settable, keyed, fixed, shared string
 	what, value, key, metric, lost       string
-	byVolume, colon, comma               string
+	byVolume, byMemory, colon, comma     string
 }
 
 func limitWordsIn(code string) limitWords {
 	if code == "zh" {
 		return limitWords{
 			page: "# 容量上限\n\n[English](limits.md)\n\n本页由 `make generate` 生成，列出随流量、日志或其他站点增长的存储和表，以及达到上限后的后果。\n",
-			settable: "## 按机器配置确定的上限\n\n配置项为 0 或省略时取默认值，修改后需重启。表中的数量适用于内存不少于 8 GiB 的机器；内存较少时按比例减少，最少为四分之一。\n\n" +
+			settable: "## 统一监测的上限\n\n配置项为 0 或省略时取默认值，修改后需重启。按内存确定的默认值在内存不少于 8 GiB 时取最大值，内存较少时按比例减少。只有一个数值的默认值与机器无关，因为调低会影响检测或丢失数据。\n\n" +
 				"各项的指标为 `fengsui_limit_used`、`fengsui_limit_max` 和 `fengsui_limit_lost_total`，标签 `limit` 为配置项去掉 `limits.` 后的名称。" +
-				"`fengsui node status` 列出已用九成或已有丢弃的项。\n\n" +
+				"按流量来源、输入或工作协程分别计的上限，以用量最大者为准。`fengsui node status` 列出已用九成或已有丢弃的项，缓存除外。\n\n" +
 				"主机和外部地址的删除会同步到本站点其他节点，主机的删除还会同步到上级，因此以写入节点中最小的上限为准。观测数据的大小为估算值；`shelves.db` 会重用空闲页，但不会缩小。\n",
 			keyed: "## 其他可配置的上限\n", fixed: "## 固定的上限\n\n按节点计。\n",
 			shared: "## 复制状态的上限\n\n按站点计。所有节点必须一致，因此不可配置。\n",
-			what:   "对象", value: "默认值", key: "配置项", metric: "指标", lost: "达到上限后", byVolume: "卷容量的 1/%d，%s 至 %s", colon: "：", comma: "、",
+			what:   "对象", value: "默认值", key: "配置项", metric: "指标", lost: "达到上限后", byVolume: "卷容量的 1/%d，%s 至 %s", byMemory: "按内存，%s 至 %s",
+			colon: "：", comma: "、",
 		}
 	}
 	return limitWords{
 		page: "# Limits\n\n[中文](limits.zh-CN.md)\n\n`make generate` writes this page. It lists the stores and tables that traffic, logs or other sites can grow, " +
 			"and what happens at their limits.\n",
-		settable: "## Limits that follow the machine\n\nA key that is 0 or left out has its default, and a change needs a restart. The counts hold from 8 GiB of memory. " +
-			"With less they shrink in proportion, down to a quarter.\n\n" +
+		settable: "## Limits with common metrics\n\nA key that is 0 or left out has its default, and a change needs a restart. " +
+			"A default by memory is largest from 8 GiB, and shrinks in proportion with less. " +
+			"A single number is the default on every machine, because less would cost detections or data.\n\n" +
 			"Each has the metrics `fengsui_limit_used`, `fengsui_limit_max` and `fengsui_limit_lost_total`, whose label `limit` is the key without `limits.`. " +
-			"`fengsui node status` lists those that are 90 % used or have dropped something.\n\n" +
+			"Where a limit holds for each source, input or worker, the fullest counts as used. " +
+			"`fengsui node status` lists those that are 90 % used or have dropped something, except caches.\n\n" +
 			"Dropped machines and external addresses also leave the site's other nodes, and machines the sites above, so the lowest limit of the nodes that record them counts. " +
 			"The size of observations is an estimate. `shelves.db` reuses its free pages, and never shrinks.\n",
 		keyed: "## Other limits with a key\n", fixed: "## Fixed limits\n\nThese count for each node.\n",
 		shared: "## Limits of replicated state\n\nThese count for each site. All nodes must agree on them, so they have no key.\n",
-		what:   "what", value: "default", key: "key", metric: "metric", lost: "at the limit", byVolume: "1/%d of the volume, %s to %s", colon: ": ", comma: ", ",
+		what:   "what", value: "default", key: "key", metric: "metric", lost: "at the limit", byVolume: "1/%d of the volume, %s to %s", byMemory: "by memory, %s to %s",
+		colon: ": ", comma: ", ",
 	}
 }
 
@@ -86,6 +90,8 @@ func limitsPage(l language) string {
 			}
 			if one.VolumePart > 0 {
 				value = fmt.Sprintf(w.byVolume, one.VolumePart, amount(one, one.Value/limits.VolumeFloor), amount(one, one.Value))
+			} else if one.Max > 0 && !one.Constant {
+				value = fmt.Sprintf(w.byMemory, amount(one, one.Value/limits.MemoryFloor), amount(one, one.Value))
 			} else if value == "" {
 				value = amount(one, one.Value)
 			}

@@ -57,6 +57,15 @@ func (b *Service) everybody(now time.Time) (list []*stored, sessions map[uint32]
 	return list, sessions, err
 }
 
+// NumbersUsed is how many of the site's account numbers are taken or were skipped. It is 0 while the ledger cannot be read.
+func (b *Service) NumbersUsed() (n uint64) {
+	_ = b.view(func(t *bbolt.Bucket) error { // whoever reads the accounts gets the error
+		n = uint64(number(t.Get(keyLast)))
+		return nil
+	})
+	return n
+}
+
 // holder returns a session or token by its digest, and whose it is. known is one that lies nowhere but in memory.
 func holder[T any](b *Service, prefix byte, digest [32]byte, known *T, user func(*T) uint32) (r T, a *stored, err error) {
 	err = b.view(func(t *bbolt.Bucket) (err error) {

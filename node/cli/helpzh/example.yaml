@@ -401,7 +401,7 @@ limits:
   raft_log: 0
   # 等待写入事件存储的流、事务、文件和日志所用的磁盘空间，至少 256MiB。
   events: 0
-  # 本站点观测数据所用的磁盘空间。此项及以下各项为 0 时按机器配置确定；超限的后果见 docs/reference/limits.zh-CN.md。
+  # 本站点观测数据所用的磁盘空间。此项及以下各项为 0 时取默认值；默认值和超限的后果见 docs/reference/limits.zh-CN.md。
   observations: 0
   # 全部下级站点的观测数据所用的磁盘空间。
   observations_below: 0
@@ -421,6 +421,30 @@ limits:
   business_actors: 0
   # 内存中最近七天的告警分组数。
   alert_groups: 0
+  # 全部工作协程中未结束的流数。
+  flows: 0
+  # 来自其他节点的大文件缓存所用的磁盘空间，至少 1GiB。
+  blob_cache: 0
+  # 威胁情报所用的内存，最多 800MiB。
+  intel_memory: 0
+  # 本站点的 API 接口数。有弱点或含敏感数据的接口最多可列到此值的两倍。
+  api_endpoints: 0
+  # 每个流量来源中正在合并重复的告警数。
+  folded_alerts: 0
+  # 一个日志输入分别统计的发送方数。
+  input_senders: 0
+  # 一小时内从流量中发现的漏洞数。
+  traffic_vulnerabilities: 0
+  # 等待保存的主机发现记录数，外部地址另有同样数量。
+  pending_sightings: 0
+  # 仅凭 UDP 发现的主机数。
+  udp_only_machines: 0
+  # 每个工作协程中等待响应的 Web 攻击数。
+  pending_web_attacks: 0
+  # 等待后续行的多行日志数。
+  multiline_logs: 0
+  # 告警激增后一次分组的告警数。
+  triage_backlog: 0
 
 # 除上级之外，还向哪些系统转发告警和事件。目标暂时无法接收的内容会排队，只有告警的排队不设上限。
 # 一个目标只在站点的一个节点上设置，即可收到本站点及全部下级的告警。省略则不转发。

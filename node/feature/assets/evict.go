@@ -48,3 +48,14 @@ func (b *Service) MachinesHeld() (held int64, evicted uint64) { return b.own.Len
 func (b *Service) OutsidersHeld() (held int64, evicted uint64) {
 	return b.outsiders.Len(), b.outsiders.Evicted()
 }
+
+func (b *Service) limitSightings() {
+	b.Listener.Limit(b.cfg.SightingsMax)
+	b.sites[b.cfg.Site].LimitUDPOnly(b.cfg.UDPOnlyMax)
+}
+
+// UDPOnlyHeld tells how many of this site's machines are known from UDP alone, and how many sightings of further ones were refused.
+func (b *Service) UDPOnlyHeld() (held int64, refused uint64) {
+	b.read(b.cfg.Site, func(x *asset.Index) { held = int64(x.UDPOnly()) })
+	return held, b.refusedUDP.Load()
+}

@@ -1,11 +1,13 @@
 package assets
 
 import (
+	"errors"
 	"net/netip"
 	"testing"
 	"time"
 
 	"fengsui/analyze/asset"
+	"fengsui/node/storage/lwwstore"
 	"fengsui/node/storage/lwwstore/lwwstoretest"
 )
 
@@ -47,5 +49,21 @@ func TestAFloodOfAddressesDisplacesOnlyItsOwnKind(t *testing.T) {
 	met, _, _ := s.outsiders.Get(county, partner.String())
 	if held, evicted := s.OutsidersHeld(); held >= 100 || held+int64(evicted) != 601 || !met.First.Equal(before) {
 		t.Errorf("%d external addresses, %d evicted, the partner %+v", held, evicted, met)
+	}
+}
+
+func TestMachinesKnownFromUDPAloneHaveTheirOwnLimit(t *testing.T) {
+	s := newSite(t, lwwstoretest.New(t, county))
+	s.cfg.UDPOnlyMax = 2
+	s.limitSightings()
+	udp := func(ip string) asset.Sighting {
+		return asset.Sighting{Addr: addr(ip), Source: asset.Traffic, UDPOnly: true}
+	}
+	err := s.Take(udp("10.0.0.1"), udp("10.0.0.2"), udp("10.0.0.3"))
+	if held, refused := s.UDPOnlyHeld(); !errors.Is(err, lwwstore.ErrFull) || held != 2 || refused != 1 || s.At(county, addr("10.0.0.3")) != nil {
+		t.Errorf("%d are held, %d were refused: %v", held, refused, err)
+	}
+	if err := s.Take(asset.Sighting{Addr: addr("10.0.0.3"), Source: asset.Traffic}); err != nil || s.At(county, addr("10.0.0.3")) == nil {
+		t.Errorf("a machine that uses TCP was not recorded: %v", err)
 	}
 }

@@ -48,6 +48,7 @@ type Config struct {
 	Logger       *slog.Logger
 
 	MachinesMax, OutsidersMax int // 0: the most that a site can have
+	SightingsMax, UDPOnlyMax  int // 0: the default
 
 	Raise  func(*alert.Alert)
 	Record func(*event.Batch) bool // counts what it does not take
@@ -67,13 +68,14 @@ type Service struct {
 	Permits  *scanpermit.Service
 	Scans    *Scans
 
-	cfg       Config
-	own       *lwwstore.Collection[*asset.Machine]
-	filed     *lwwstore.Collection[*asset.Machine]
-	outsiders *lwwstore.Collection[Acquaintance]
-	load      func() error
-	refused   atomic.Uint64
-	ignored   atomic.Uint64
+	cfg        Config
+	own        *lwwstore.Collection[*asset.Machine]
+	filed      *lwwstore.Collection[*asset.Machine]
+	outsiders  *lwwstore.Collection[Acquaintance]
+	load       func() error
+	refused    atomic.Uint64
+	refusedUDP atomic.Uint64 // of those refused
+	ignored    atomic.Uint64
 
 	writing     sync.Mutex // held from judging sightings until they are shelved
 	herald      herald
@@ -94,6 +96,7 @@ func New(cfg Config) *Service {
 	}
 	b.Scans = newScans(b)
 	b.evictAtLimits()
+	b.limitSightings()
 	b.load = sync.OnceValue(func() error { return errors.Join(b.own.Watch(b.mirror(true)), b.filed.Watch(b.mirror(false))) })
 	return b
 }
@@ -169,7 +172,9 @@ func (b *Service) Take(sightings ...asset.Sighting) error {
 			contests = append(contests, contest{e.Contested, s})
 		case e.Full && s.UDPOnly:
 			b.refused.Add(1)
-			full = fmt.Errorf("%w: a site keeps %d machines, %d of them known from UDP alone: is it forged?", lwwstore.ErrFull, asset.MachinesMax, asset.UDPOnlyMax)
+			b.refusedUDP.Add(1)
+			most := cmp.Or(b.cfg.UDPOnlyMax, asset.UDPOnlyMax)
+			full = fmt.Errorf("%w: a site keeps %d machines, %d of them known from UDP alone: is it forged?", lwwstore.ErrFull, asset.MachinesMax, most)
 		case e.Full:
 			b.refused.Add(1)
 			full = fmt.Errorf("%w: %d machines are known: is capture.home_net too wide?", lwwstore.ErrFull, asset.MachinesMax)

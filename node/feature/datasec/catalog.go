@@ -40,6 +40,7 @@ type Config struct {
 	Use          func(engine.Detector) // puts the tap into the engine; nil takes it out
 	Raise        func(*alert.Alert)
 	Survey       vuln.Intake
+	EndpointsMax int // of APIs; 0: the default
 	Logger       *slog.Logger
 }
 
@@ -56,6 +57,8 @@ type Catalog struct {
 	assets      *lwwstore.Collection[Asset]
 	rounds      *lwwstore.Collection[Round]
 	summaries   *lwwstore.Collection[Summary]
+
+	endpoints atomic.Int64 // stored or pending; written by the listener
 
 	issued  atomic.Pointer[dataclass.Scheme]
 	latest  atomic.Pointer[view]

@@ -61,10 +61,9 @@ func until(t *testing.T, what string, done func() bool) {
 	}
 }
 
-func start(t *testing.T, code identity.Site) *site {
+func start(t *testing.T, code identity.Site, changes ...func(*Config)) *site {
 	s := new(site)
-	var err error
-	s.Catalog, err = New(Config{
+	cfg := Config{
 		Docs: docstoretest.New(t), Observations: lwwstoretest.New(t, code), Tree: new(topology.Lineage), Mounts: []string{t.TempDir()}, Leads: func() bool { return true },
 		Logger: slog.New(slog.NewTextHandler(t.Output(), nil)),
 		Use:    func(d engine.Detector) { s.locked(func() { s.tap = d }) },
@@ -73,7 +72,12 @@ func start(t *testing.T, code identity.Site) *site {
 			s.locked(func() { s.findings = append(s.findings, v.Findings...) })
 			return nil
 		},
-	})
+	}
+	for _, change := range changes {
+		change(&cfg)
+	}
+	var err error
+	s.Catalog, err = New(cfg)
 	check(t, err)
 	var running sync.WaitGroup
 	running.Go(func() { _ = s.Run(t.Context()) })

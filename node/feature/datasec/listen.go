@@ -1,6 +1,7 @@
 package datasec
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -12,7 +13,7 @@ import (
 )
 
 const (
-	endpointsMax      = 5000 // and as many again that are weak or classed
+	endpointsMax      = 5000 // by default; and as many again that are weak or classed
 	endpointFieldsMax = 100
 	seenEvery         = time.Hour // an endpoint of which nothing is new is written so often
 	flawKeep          = 30 * day  // a vulnerability that an endpoint in use has not shown for so long is mended
@@ -27,9 +28,8 @@ type listener struct {
 	targets []apiwatch.Target
 	watched map[string]*Source
 
-	pending   map[string]Asset
-	findings  []vuln.Finding
-	endpoints int
+	pending  map[string]Asset
+	findings []vuln.Finding
 }
 
 func (l *listener) run(ctx context.Context) {
@@ -83,8 +83,13 @@ func (l *listener) aim(ctx context.Context) <-chan struct{} {
 	return changed
 }
 
+// Endpoints tells how many are listed, and how many calls went to those that found no room.
+func (c *Catalog) Endpoints() (listed int64, unlisted uint64) {
+	return c.endpoints.Load(), c.Unlisted.Load()
+}
+
 func (l *listener) count() {
-	l.endpoints = len(l.storedWhere(func(a *Asset) bool { return a.Kind == Endpoint }))
+	l.endpoints.Store(int64(len(l.storedWhere(func(a *Asset) bool { return a.Kind == Endpoint }))))
 }
 
 func (l *listener) flush(ctx context.Context) error {
@@ -115,11 +120,11 @@ func (l *listener) take(call *apiwatch.Call) {
 	after, changed := before.learn(v, time.Now())
 	l.alarm(call, v, &before, &after)
 	if !known {
-		if l.endpoints >= 2*endpointsMax || l.endpoints >= endpointsMax && !notable {
+		if n, most := int(l.endpoints.Load()), cmp.Or(l.cfg.EndpointsMax, endpointsMax); n >= 2*most || n >= most && !notable {
 			l.Unlisted.Add(1)
 			return
 		}
-		l.endpoints++
+		l.endpoints.Add(1)
 	}
 	if changed {
 		l.pending[id], l.findings = after, append(l.findings, findings(&before, &after)...)

@@ -178,3 +178,28 @@ func TestWeaknessesAndLeaksOfAnAPIAreSeenInItsTraffic(t *testing.T) {
 	same(t, s.listed(t, "/open/person"), "GET 10.1.2.3:80/open/person/{id} 3 [identity phone name]")
 	same(t, fmt.Sprint(s.posture(t).Flaws), "map[enumerable:2 no-login:6 plain-password:5 unmasked:1 weak-password:3]")
 }
+
+func TestEndpointsBeyondTheLimitAreCountedAndNotListed(t *testing.T) {
+	t.Parallel()
+	s, server := start(t, "440106", func(c *Config) { c.EndpointsMax = 2 }), httptest.NewServer(office())
+	defer server.Close()
+	check(t, s.Save(t.Context(), Source{Head: docstore.Head{ID: "office"}, Kind: API, Address: "10.1.2.0/24"}))
+	var tap engine.TrafficDetector
+	until(t, "the tap", func() bool { s.locked(func() { tap, _ = s.tap.(engine.TrafficDetector) }); return tap != nil })
+	sensor := pipeline.New(pipeline.Config{}, []pipeline.Inspector{tap.NewInspector(nil)}, nil)
+	defer sensor.Close()
+	sent := uint64(0)
+	expect := func(rest string, wantListed int64, wantUnlisted uint64) {
+		t.Helper()
+		for _, first := range []string{"/north", "/south", "/east"} {
+			s.call(t, server, sensor, "GET "+first+rest, "", "")
+			sent++
+			until(t, "the call", func() bool { return s.Judged.Load() == sent })
+		}
+		if listed, unlisted := s.Endpoints(); listed != wantListed || unlisted != wantUnlisted {
+			t.Errorf("%s: %d are listed, %d not", rest, listed, unlisted)
+		}
+	}
+	expect("/news/7", 2, 1)
+	expect("/person/7", 4, 2) // weak ones have as much room again
+}

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"fengsui/analyze/intel/claim"
+	"fengsui/node/storage/docstore"
 )
 
 func numbered(format string, from, to int) string {
@@ -89,5 +90,22 @@ func TestASiteBelowExemptsNoHost(t *testing.T) {
 	s.is("203.0.113.7", claim.Active)
 	if _, err := s.Ask(t.Context(), "bad.example"); err == nil || !strings.Contains(err.Error(), "nobody outside is asked") {
 		t.Errorf("a cloud service would be asked about it: %v", err)
+	}
+}
+
+func TestWhatDoesNotFitTheMemoryIsRefusedAndCounted(t *testing.T) {
+	s := newSite(t)
+	s.take("small", names(0, 10), false)
+	s.take("vast", names(1000, 6000), false)
+	cfg := s.cfg
+	cfg.BytesMax = int(s.Bytes()) / 2
+	s.Service = must(Open(cfg))
+	s.take("other", names(20, 30), false) // makes another view
+	if used, unfit := s.Memory(); used == 0 || used > int64(cfg.BytesMax) || unfit != 1 || len(s.Lookup("n1.example")) == 0 || len(s.Lookup("n1000.example")) > 0 {
+		t.Errorf("%d of %d bytes are used, and %d sources did not fit", used, cfg.BytesMax, unfit)
+	}
+	_, err := s.Import(t.Context(), Import{Source: "more", Content: []byte(names(10_000, 15_000))})
+	if _, unfit := s.Memory(); !errors.Is(err, docstore.ErrFull) || unfit != 2 {
+		t.Errorf("%d did not fit: %v", unfit, err)
 	}
 }

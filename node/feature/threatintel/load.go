@@ -16,9 +16,10 @@ import (
 	"fengsui/cascade/issue"
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/storage/docstore"
 )
 
-// bytesMax bounds the memory of all claims. At 27 bytes a claim or more, that also keeps them within index.ClaimsMax.
+// bytesMax is the default and the largest bound of the memory of all claims. At 27 bytes a claim or more, that also keeps them within index.ClaimsMax.
 const bytesMax = 800 << 20
 
 // refresh makes the next view, if cards, catalogues or parts have changed.
@@ -106,15 +107,18 @@ func (l *Service) loadCatalogue(old, v *view, d issue.Standing) issue.Report {
 func (l *Service) load(old, v *view, site identity.Site, next stock) *source {
 	s := &source{stock: next, site: site, wanted: next.Parts}
 	_, before := old.source(site, next.Name)
-	err := l.read(s, before, bytesMax-v.bytes)
+	err := l.read(s, before, l.cfg.BytesMax-v.bytes)
 	if err == nil {
 		return s
+	}
+	if errors.Is(err, docstore.ErrFull) && before.fault != err.Error() { // once, not with every view
+		l.unfit.Add(1)
 	}
 	if s.fault, s.waiting = err.Error(), slices.ContainsFunc(s.wanted, l.parts.lacks); s.waiting {
 		s.fault = "its parts have not all come yet"
 	}
 	s.Parts, s.Notes = before.Parts, before.Notes
-	if s.Kind != before.Kind || l.read(s, before, bytesMax-v.bytes) != nil {
+	if s.Kind != before.Kind || l.read(s, before, l.cfg.BytesMax-v.bytes) != nil {
 		s.Parts, s.Notes, s.tables = nil, nil, nil
 	}
 	return s
@@ -150,7 +154,7 @@ func (l *Service) read(s, before *source, room int) error {
 			}
 		}
 		if s.tables, room = append(s.tables, t), room-t.Bytes; room < 0 {
-			return errNoRoom
+			return l.noRoom()
 		}
 	}
 	return nil

@@ -1,6 +1,7 @@
 package threatintel
 
 import (
+	"cmp"
 	"context"
 	"hash/maphash"
 	"log/slog"
@@ -35,6 +36,7 @@ type Config struct {
 	Documents    issue.Store
 	Events       hunt.Store // nil: this node keeps none
 	Adoptions    Adoptions  // nil: there are none
+	BytesMax     int        // of all claims in memory; 0: 800 MiB, which is also the most
 	Logger       *slog.Logger
 
 	Leads       func() bool
@@ -64,13 +66,15 @@ type Service struct {
 
 	view    atomic.Pointer[view]
 	census  atomic.Pointer[Census]
-	loading sync.Mutex // of the next view
-	writing sync.Mutex // one import at a time: each may take a gigabyte
-	pulling sync.Mutex // likewise; taken before writing
+	unfit   atomic.Uint64 // updates and sources that found no room
+	loading sync.Mutex    // of the next view
+	writing sync.Mutex    // one import at a time: each may take a gigabyte
+	pulling sync.Mutex    // likewise; taken before writing
 }
 
 // Open puts into force what this node has, so that the first packet meets it.
 func Open(cfg Config) (l *Service, err error) {
+	cfg.BytesMax = min(cmp.Or(cfg.BytesMax, bytesMax), bytesMax)
 	l = &Service{
 		cfg: cfg, seed: maphash.MakeSeed(), parts: folder{cfg.Dir, cfg.Docs.Sealer},
 		sources: docstore.Open[*sourceCard](cfg.Docs, "sources of intelligence", sourcesMax),
@@ -167,6 +171,9 @@ func (l *Service) commit(ctx context.Context, object, what string, changes ...do
 
 // Bytes is about how much memory the claims take.
 func (l *Service) Bytes() uint64 { return uint64(l.view.Load().bytes) }
+
+// Memory tells how many bytes the claims take, and how many updates and sources did not fit.
+func (l *Service) Memory() (used int64, unfit uint64) { return int64(l.Bytes()), l.unfit.Load() }
 
 // Claims is how many are in memory, in force or not.
 func (l *Service) Claims() uint64 { return uint64(l.view.Load().rows) }

@@ -26,7 +26,9 @@ const (
 	lossesKept = 20   // on its document
 )
 
-var errNoRoom = fmt.Errorf("%w: a library has %d MiB of memory, and a source %d parts; remove a source", docstore.ErrFull, bytesMax>>20, partsMax)
+func (l *Service) noRoom() error {
+	return fmt.Errorf("%w: a library has %d MiB of memory, and a source %d parts; remove a source", docstore.ErrFull, l.cfg.BytesMax>>20, partsMax)
+}
 
 // Import is a file for a source, which is made if it is not there.
 type Import struct {
@@ -140,7 +142,7 @@ func (l *Service) update(ctx context.Context, c sourceCard, d *delivery) (Update
 	d.incomplete = d.incomplete || c.More // the rest comes with the next pull
 	w := &writer{l: l, reader: l.reader(l.view.Load()), delivery: d, update: d.account(), now: time.Now().UTC().Truncate(time.Microsecond)}
 	w.at, w.old = w.source(l.cfg.Site, c.Name)
-	w.room, w.next = bytesMax-w.bytes, slices.MaxFunc([]time.Time{w.now, w.old.newest().Add(time.Microsecond)}, time.Time.Compare)
+	w.room, w.next = l.cfg.BytesMax-w.bytes, slices.MaxFunc([]time.Time{w.now, w.old.newest().Add(time.Microsecond)}, time.Time.Compare)
 	var err error
 	switch {
 	case c.Kind == KindWarnings:
@@ -374,7 +376,10 @@ func (w *writer) pack(claims []claim.Claim) error {
 			return err
 		}
 		if w.room -= t.Bytes; w.room < 0 || len(w.written) == partsMax {
-			return errNoRoom
+			if w.room < 0 {
+				w.l.unfit.Add(1)
+			}
+			return w.l.noRoom()
 		}
 		if err := w.put(body); err != nil {
 			return err

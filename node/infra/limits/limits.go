@@ -31,6 +31,8 @@ type Limit struct {
 	// Of settable limits.
 	Min, Max   int64
 	VolumePart int64 // the default is 1/VolumePart of the data directory's volume; 0: it follows the memory
+	Constant   bool  // the default is Value on every machine, because less would cost detections or data
+	Cache      bool  // full by design: neither that nor its evictions are a fault
 }
 
 // Name is the value of the metrics' label.
@@ -49,6 +51,7 @@ const (
 // DefaultFor returns the default of a settable limit on a machine.
 func (l Limit) DefaultFor(m Machine) int64 {
 	switch {
+	case l.Constant:
 	case l.VolumePart > 0 && m.Volume > 0:
 		return min(max(m.Volume/l.VolumePart>>20<<20, l.Value/VolumeFloor), l.Value)
 	case l.VolumePart == 0 && m.Memory > 0:

@@ -63,11 +63,11 @@ func keyed() []Limit {
 		What: Text{"files with the packets of alerts", "告警报文的文件数"},
 		Lost: Text{"As for `evidence.bytes`.", "同 `evidence.bytes`。"},
 	}, {
-		Key: "files.store_bytes", Bytes: true, Value: 2 << 30,
+		Key: "files.store_bytes", Bytes: true, Value: 2 << 30, Metric: "fengsui_file_store_bytes",
 		What: Text{"disk for files extracted from traffic", "从流量中还原的文件所用的磁盘空间"},
 		Lost: Text{"The oldest files are deleted, also beyond `files.store_files`.", "删除最旧的文件，超过 `files.store_files` 时同样如此。"},
 	}, {
-		Key: "backup.quota", Bytes: true, Value: 10 << 30, Files: []string{"backups"},
+		Key: "backup.quota", Bytes: true, Value: 10 << 30, Metric: "fengsui_child_backup_bytes", Files: []string{"backups"},
 		What: Text{"disk for the last three backups of each child", "每个下级最近三份备份所用的磁盘空间"},
 		Lost: Text{"A backup that does not fit is refused, and the child's health warns.", "放不下的备份被拒绝，该下级的健康检查告警。"},
 	}}
@@ -79,14 +79,6 @@ func fixedFiles() []Limit {
 		What: Text{"copies of logs", "日志副本"},
 		Lost: Text{"New logs have one copy, and health warns.", "新日志只有一份，健康检查告警。"},
 	}, {
-		Bytes: true, Value: 2 << 30, Source: "cascade/blob.bytesDefault", Files: []string{"blobs"},
-		What: Text{"cache of large files from other nodes", "来自其他节点的大文件缓存"},
-		Lost: Text{"Those unused for longest are deleted, and fetched again when needed.", "删除最久未用的文件，需要时重新获取。"},
-	}, {
-		Bytes: true, Value: 800 << 20, Source: "node/feature/threatintel.bytesMax", Metric: "fengsui_intel_bytes", Files: []string{"intel"},
-		What: Text{"threat intelligence in memory", "内存中的威胁情报"},
-		Lost: Text{"A source that does not fit shows the error, and keeps its earlier content if that fits.", "放不下的情报源显示错误；其原有内容放得下时继续使用。"},
-	}, {
 		Value: 64, Source: "node/storage/datadir.asideMax", Metric: "fengsui_damaged_files", Files: []string{"damaged"},
 		What: Text{"damaged files that were put aside", "已隔离的损坏文件"},
 		Lost: Text{"The oldest are deleted.", "删除最旧的文件。"},
@@ -95,9 +87,14 @@ func fixedFiles() []Limit {
 		What: Text{"programs from upgrade bundles", "升级包中的程序"},
 		Lost: Text{"An upgrade deletes all but the running one.", "升级时删除正在运行的程序以外的版本。"},
 	}, {
-		Default: Text{"none", "无"}, Files: []string{"positions"},
-		What: Text{"read positions of inputs", "日志输入的读取位置"},
-		Lost: Text{"The files are small. Those of a removed input stay.", "文件很小。已删除的输入的位置文件仍会保留。"},
+		Default: Text{"the longer of `history.days` and `store.logs`", "`history.days` 和 `store.logs` 中较长者"}, Metric: "fengsui_input_positions",
+		Files: []string{"positions"},
+		What:  Text{"read positions of inputs", "日志输入的读取位置"},
+		Lost: Text{
+			"Those of a removed input are deleted once the node has run for so long without it. Added again after that, it begins anew. " +
+				"Those of a configured input always stay, and so do those that no input has used since an upgrade from a release without this limit.",
+			"输入删除后，节点累计运行满此时长即删除其位置文件；此后再添加该输入会重新开始读取。已配置的输入的位置始终保留；从没有此上限的版本升级后未被任何输入用过的文件也会保留。",
+		},
 	}, {
 		Default: Text{"none", "无"},
 		Files: []string{
@@ -111,49 +108,12 @@ func fixedFiles() []Limit {
 
 func fixedTables() []Limit {
 	return []Limit{{
-		Value: 200_000, Source: "capture/flow.FlowsMax",
-		What: Text{"open flows", "未结束的流"},
-		Lost: Text{"An idle flow is ended, unestablished ones first. Its later packets count as a new flow.", "结束一条空闲的流，先结束未建立连接的。其后续报文算作新的流。"},
-	}, {
-		Value: 1 << 16, Source: "analyze/alert.foldsMax",
-		What: Text{"alerts whose repeats are being counted", "正在合并重复的告警"},
-		Lost: Text{"Each repeat becomes an alert of its own.", "每次重复都单独成为一条告警。"},
-	}, {
 		Value: 1 << 16, Source: "analyze/signature.hostsTaggedMax",
 		What: Text{"hosts tagged by signatures", "被特征规则标记的主机"},
-		Lost: Text{"Further hosts are not tagged.", "不再标记更多主机。"},
-	}, {
-		Value: 4096, Source: "analyze/webattack.waitingMax", Metric: "fengsui_web_attacks_unawaited_total",
-		What: Text{"web attacks that wait for their response", "等待响应的 Web 攻击"},
-		Lost: Text{"They are reported without an outcome.", "告警中没有攻击结果。"},
-	}, {
-		Value: 20_000, Source: "analyze/asset.waitingMax", Metric: "fengsui_asset_sightings_refused_total",
-		What: Text{"sightings of machines that wait to be stored", "等待保存的主机发现记录"},
-		Lost: Text{"A machine is found only with its next traffic.", "该主机要到下次通信时才被发现。"},
-	}, {
-		Value: 20_000, Source: "analyze/asset.UDPOnlyMax", Metric: "fengsui_asset_sightings_refused_total",
-		What: Text{"machines known from UDP alone", "仅凭 UDP 发现的主机"},
-		Lost: Text{"Further ones are not recorded until they use TCP.", "更多主机在使用 TCP 之前不被记录。"},
-	}, {
-		Value: 20_000, Source: "analyze/vuln/traffic.toldMax", Metric: "fengsui_weaknesses_dropped_total",
-		What: Text{"vulnerabilities seen in traffic in an hour", "一小时内从流量中发现的漏洞"},
-		Lost: Text{"Further ones are not recorded.", "不再记录更多漏洞。"},
-	}, {
-		Value: 5000, Source: "node/feature/datasec.endpointsMax", Metric: "fengsui_data_calls_unlisted_total",
-		What: Text{"API endpoints, and as many again that are weak or carry sensitive data", "API 接口；有弱点或含敏感数据的另有同样数量"},
-		Lost: Text{"Further ones are not listed.", "不再列出更多接口。"},
-	}, {
-		Value: 16384, Source: "node/siem/collector.sendersMax",
-		What: Text{"senders in the statistics of one input", "一个日志输入分别统计的发送方"},
-		Lost: Text{"Further ones are counted together. Their logs are kept.", "其余发送方合并统计，其日志照常保存。"},
-	}, {
-		Value: 4096, Source: "capture/logread.pendingMax",
-		What: Text{"log records that wait for their further lines", "等待后续行的多行日志"},
-		Lost: Text{"Lines are stored without being joined.", "各行分别保存，不再合并。"},
-	}, {
-		Value: 300_000, Source: "node/soc/triage/feed.backlogMax",
-		What: Text{"alerts that are grouped at once after a flood", "告警激增后一次分组的告警"},
-		Lost: Text{"Older ones are read from the event store.", "较早的告警从事件存储读取。"},
+		Lost: Text{
+			"Further hosts are not tagged. Only programs that use `analyze/signature` fill this table: a node does not act on `tag`, so it has no key or metric for it.",
+			"不再标记更多主机。只有使用 `analyze/signature` 的程序会用到此表；节点不执行 `tag`，因此没有相应的配置项和指标。",
+		},
 	}}
 }
 
@@ -197,13 +157,14 @@ func replicated() []Limit {
 		What: Text{"reports on files in 180 days", "180 天内的文件分析报告"},
 		Lost: Text{"Those with the lowest score are deleted, oldest first.", "删除评分最低的报告，先删最旧的。"},
 	}, {
-		Value: 50_000, Source: "node/soc/directory.assetsMax",
+		Value: 50_000, Source: "node/soc/directory.assetsMax", Metric: "fengsui_registered_assets",
 		What: Text{"registered assets", "已登记的资产"}, Lost: refused,
 	}, {
-		Value: 10_000, Source: "node/auth/user.accountsMax",
-		What: Text{"user accounts", "用户账号"}, Lost: refused,
+		Value: 10_000, Source: "node/auth/user.accountsMax", Metric: "fengsui_account_numbers_used",
+		What: Text{"user accounts", "用户账号"},
+		Lost: Text{"Further ones are refused. Numbers are never reused, and a restore skips some.", "拒绝新增。账号编号不会重用，从备份恢复时会跳过一部分编号。"},
 	}, {
-		Value: 20_000, Source: "node/soc/notify.noticesMax",
+		Value: 20_000, Source: "node/soc/notify.noticesMax", Metric: "fengsui_notices",
 		What: Text{"notifications", "通知"}, Lost: oldest,
 	}}
 	for i := range list {

@@ -87,6 +87,7 @@ func (c *Collector) startLocked(in *input) {
 // any that fails.
 func (c *Collector) Add(ctx context.Context, given Input) error {
 	in := c.newInput(given)
+	c.renewPositions(in.Name)
 	c.mu.Lock()
 	c.inputs = append(slices.Clip(c.inputs), in)
 	started := c.running != nil
@@ -111,7 +112,7 @@ func (c *Collector) Add(ctx context.Context, given Input) error {
 	}
 }
 
-// Remove ends an input. What it has taken is kept, and so is its position in files.
+// Remove ends an input. What it has taken is kept, and so is its position, for Config.PositionsKept.
 func (c *Collector) Remove(name string) {
 	in := c.named(name)
 	if in == nil {

@@ -46,6 +46,12 @@ type Config struct {
 	Kept    time.Duration               // how long logs are kept: older times are not believed
 	Logger  *slog.Logger
 	Forward bool // lines are not read: an agent leaves that to its node
+
+	SendersMax, MultilineMax int // senders of one input, and records that wait for further lines; 0: the default
+
+	PositionsKept time.Duration           // how long those of a removed input stay; 0: for ever
+	Configured    func(input string) bool // tells of inputs that are configured but cannot be added; nil: there are none
+	RemoveFile    func(path string) error // deletes a position; nil: durable.Remove
 }
 
 // Silence is a sender that has stopped sending, perhaps with others of its input.
@@ -74,9 +80,11 @@ type Collector struct {
 	patient, hasty []*desk
 	memory         logread.Memory
 	layouts        layoutSaver
+	owners         owners
 	waiting        atomic.Int32    // desks that wait for the journal
 	broken         atomic.Bool     // the journal has refused what could wait
 	told           atomic.Int64    // when a panic of detection was last written to the log
+	unnamed        atomic.Uint64   // times that a sender was counted among the others
 	ctx            context.Context // ends when nothing may wait any longer
 	ended          context.Context
 
@@ -93,7 +101,9 @@ func New(cfg Config) *Collector {
 	ended, end := context.WithCancel(context.Background())
 	end()
 	c := &Collector{cfg: cfg, ctx: context.Background(), ended: ended}
+	c.memory.Limit(cfg.MultilineMax)
 	c.loadLayouts()
+	c.loadOwners()
 	for range desksPerCore * runtime.GOMAXPROCS(0) {
 		c.patient = append(c.patient, newDesk(c, true))
 		c.hasty = append(c.hasty, newDesk(c, false))
@@ -121,12 +131,16 @@ func (c *Collector) Run(ctx context.Context) error {
 	c.ctx = last
 	all := task.Group{Stop: cancel}
 	c.setRunning(&running{ctx: ctx, all: &all})
+	if c.positionsExpire() {
+		all.Go(func() { c.agePositions(ctx) })
+	}
 	<-ctx.Done()
 	c.setRunning(nil)
 	timer := time.AfterFunc(stopPatience, stop)
 	defer timer.Stop()
 	all.Wait()
 	c.saveLayouts()
+	c.saveOwners()
 	faults := []error{c.flush(time.Now()), c.handOver(0)}
 	return errors.Join(append(faults, c.cfg.Journal.Commit(last))...)
 }
@@ -152,6 +166,7 @@ func (c *Collector) tidy(ctx context.Context) {
 		case now := <-silence.C:
 			c.listen(now)
 			c.saveLayouts() // of senders that are not acknowledged
+			c.saveOwners()
 		case <-forget.C:
 			c.each(func(s *logs.Sender) { s.Forget() })
 		}
@@ -223,3 +238,20 @@ func (c *Collector) each(f func(*logs.Sender)) {
 		}
 	}
 }
+
+// Senders tells how many senders the fullest input has, and how often one was counted among the others.
+func (c *Collector) Senders() (most int64, unnamed uint64) {
+	for _, in := range c.list() {
+		in.mu.Lock()
+		n := len(in.senders)
+		if in.senders[others] != nil {
+			n--
+		}
+		in.mu.Unlock()
+		most = max(most, int64(n))
+	}
+	return most, c.unnamed.Load()
+}
+
+// Multiline tells how many records wait for further lines, and how many could not.
+func (c *Collector) Multiline() (waiting int64, unjoined uint64) { return c.memory.Held() }

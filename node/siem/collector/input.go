@@ -57,7 +57,7 @@ const (
 )
 
 const (
-	sendersMax = 16384 // of one input; the others share one name
+	sendersMax = 16384 // of one input, by default; the others share one name
 	others     = "(others)"
 	silentMax  = 100                // of one input that are still named
 	silentFor  = 7 * 24 * time.Hour // after which a device is taken to be out of service
@@ -145,7 +145,8 @@ func (in *input) Sender(name string, addr netip.Addr) *logs.Sender {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	s := in.senders[name]
-	if s == nil && len(in.senders) >= sendersMax {
+	if s == nil && len(in.senders) >= cmp.Or(in.c.cfg.SendersMax, sendersMax) {
+		in.c.unnamed.Add(1)
 		name, addr = others, netip.Addr{}
 		s = in.senders[name]
 	}
@@ -222,6 +223,7 @@ func (in *input) Position(key string) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the position of %s: %w", key, err)
 	}
+	in.c.claim(in.Name, in.file(key))
 	return b, nil
 }
 
@@ -233,6 +235,7 @@ func (in *input) Keep(key string, position []byte) error {
 	if err := durable.WriteFile(in.file(key), position, 0o600); err != nil {
 		return fmt.Errorf("keep the position of %s: %w", key, err)
 	}
+	in.c.claim(in.Name, in.file(key))
 	return nil
 }
 

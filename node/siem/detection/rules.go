@@ -34,6 +34,7 @@ type Rules struct {
 	Values map[string][]string // of placeholders in Sigma rules
 
 	SigmaGroupsMax int // of each correlation; 0: the default. Set it before rules are installed
+	WebAttacksMax  int // that wait for their response in each worker; likewise
 
 	marks   atomic.Pointer[intel.Set] // the indicators in force, for events
 	HomeNet atomic.Pointer[string]    // HOME_NET once it has changed
@@ -45,6 +46,7 @@ type Rules struct {
 
 	sigmaRuleCount int
 	sigmaEvicted   uint64 // groups that earlier detectors lost
+	webHurried     uint64 // attacks that earlier detectors did not let wait
 
 	others map[string]engine.Detector // of the parts that keep their own knowledge
 
@@ -94,7 +96,20 @@ func (r *Rules) SetBuiltin(set catalog.Set) {
 	}
 	r.SignatureSet.SetBuiltin(sources)
 	r.SigmaSet.SetBuiltin(set.Sigma)
+	if d, ok := set.Web.(*webattack.Detector); ok {
+		d.Limit(r.WebAttacksMax)
+	}
 	r.Use(webDetector, set.Web)
+}
+
+// WebAttacks tells how many attacks wait for their response in the fullest worker, and how many could not since the start.
+func (r *Rules) WebAttacks() (waiting int64, hurried uint64) {
+	r.Mu.Lock()
+	defer r.Mu.Unlock()
+	if d, ok := r.others[webDetector].(*webattack.Detector); ok {
+		waiting, hurried = int64(d.Waiting()), d.Stats().Hurried
+	}
+	return waiting, r.webHurried + hurried
 }
 
 func (r *Rules) Worker(emit func(*alert.Alert)) pipeline.Inspector {
@@ -146,6 +161,9 @@ func (r *Rules) Use(name string, d engine.Detector) {
 	defer r.Mu.Unlock()
 	if d == nil && r.others[name] == nil {
 		return
+	}
+	if old, ok := r.others[name].(*webattack.Detector); ok && r.others[name] != d {
+		r.webHurried += old.Stats().Hurried
 	}
 	if r.others[name] = d; d == nil {
 		delete(r.others, name)

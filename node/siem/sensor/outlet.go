@@ -38,6 +38,7 @@ type outlet struct {
 
 	raised  atomic.Uint64
 	emitted atomic.Uint64
+	folding atomic.Int64 // open windows; a replay may hold mu for long
 	total   *totals
 
 	mu    sync.Mutex // guards what follows: workers of one source share it
@@ -47,12 +48,13 @@ type outlet struct {
 }
 
 // totals count over all sources and replays since the start.
-type totals struct{ raised, emitted atomic.Uint64 }
+type totals struct{ raised, emitted, unfolded atomic.Uint64 }
 
 func newOutlet(ctx context.Context, s *Sensor, job *ingest.Job) *outlet {
 	o := &outlet{site: s.cfg.Site, node: s.cfg.Node, in: s.cfg.Intake, job: job, ctx: ctx, log: s.cfg.Logger, total: &s.total, groupOf: s.cfg.Group}
 	o.known = alertcodec.Known{Assets: s.cfg.Assets, Zones: s.cfg.Zones, Home: s.cfg.Home}
 	o.fold = alert.NewFold(s.cfg.FoldWindow, func() [16]byte { return s.cfg.Intake.NewID() }, o.emit)
+	o.fold.Limit(s.cfg.FoldsMax)
 	return o
 }
 
@@ -74,7 +76,11 @@ func (o *outlet) take(a raised) {
 	}
 	o.raised.Add(1)
 	o.total.raised.Add(1)
-	o.fold.Add(a.Alert)
+	passed := o.fold.Passed
+	if o.fold.Add(a.Alert); o.fold.Passed > passed {
+		o.total.unfolded.Add(1)
+	}
+	o.folding.Store(int64(o.fold.Len()))
 }
 
 // advance closes windows while nothing arrives.
@@ -82,6 +88,7 @@ func (o *outlet) advance(now time.Time) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.fold.Advance(now)
+	o.folding.Store(int64(o.fold.Len()))
 }
 
 // flush closes every window; the source has ended.
@@ -89,6 +96,7 @@ func (o *outlet) flush() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.fold.Flush()
+	o.folding.Store(0)
 	o.putGroup()
 	if o.timer != nil {
 		o.timer.Stop()

@@ -56,6 +56,7 @@ type Config struct {
 	Node       string
 	Intake     *ingest.Intake
 	FoldWindow time.Duration
+	FoldsMax   int // alerts of one source whose repeats are counted at once; 0: the default
 	Pipeline   pipeline.Config
 	Sources    []Source
 	// Inspector makes the judge of one pipeline; it calls emit from the pipeline's goroutine.
@@ -100,6 +101,7 @@ type Sensor struct {
 	workersMu sync.Mutex
 	workers   map[*worker]bool   // that have not ended
 	shed      pipeline.ShedStats // by those that have
+	evicted   uint64             // flows, by those too
 
 	mu        sync.Mutex
 	base      context.Context // of Run; nil before it and after it has ended

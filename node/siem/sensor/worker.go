@@ -82,10 +82,34 @@ func (s *Sensor) retire(w *worker) {
 		delete(s.workers, w)
 		w.pipe.Close()
 		s.health.keep(w)
+		s.evicted += w.pipe.Stats().Flows.Evicted
 		st := w.pipe.Stats().Shed
 		st.Level, st.Budget.Most, st.Budget.Held = 0, 0, [budget.Uses]int64{}
 		s.shed = addShed(s.shed, st)
 	}
+}
+
+// Flows tells how many flows are open, and how many were ended to make room since the start.
+func (s *Sensor) Flows() (open int64, evicted uint64) {
+	s.workersMu.Lock()
+	defer s.workersMu.Unlock()
+	evicted = s.evicted
+	for w := range s.workers {
+		flows := w.pipe.Stats().Flows
+		open, evicted = open+int64(flows.Now), evicted+flows.Evicted
+	}
+	return open, evicted
+}
+
+// Folds tells how many alerts the fullest source is folding, and how many passed unfolded for want of room since the start.
+func (s *Sensor) Folds() (most int64, unfolded uint64) {
+	s.workersMu.Lock()
+	defer s.workersMu.Unlock()
+	most = s.logs.folding.Load()
+	for w := range s.workers {
+		most = max(most, w.guard.out.folding.Load())
+	}
+	return most, s.total.unfolded.Load()
 }
 
 // Recent is a sample of the latest traffic.

@@ -69,6 +69,11 @@ func (m *Manager) Attach(parts Hooks) error {
 	return nil
 }
 
+// HasInput tells whether an input of that name is configured, also one that cannot run.
+func (m *Manager) HasInput(name string) bool {
+	return slices.ContainsFunc(m.now.Load().inputs, func(it item) bool { return it.name == name })
+}
+
 func (m *Manager) check(file *config.Config) error {
 	for _, in := range file.Inputs {
 		if err := m.parts.CheckInput(in); err != nil {

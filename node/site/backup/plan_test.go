@@ -74,6 +74,11 @@ func TestPlannedBackupsGoToTheParent(t *testing.T) {
 		if names, _ := notes(kept); len(made) != 4 || made[2].Copied != 1 || made[0].Copied != 0 || len(names) != depositsMax {
 			t.Fatalf("made %+v, kept %v", made, names)
 		}
+		used, err := tidy(kept)
+		check(t, err)
+		if got := (&Store{Dir: filepath.Dir(kept)}).Used(); used == 0 || len(got) != 1 || got["440000"] != used {
+			t.Errorf("%d bytes count toward the quota, and after a restart %v", used, got)
+		}
 		c, err := Open(kept)
 		check(t, err)
 		sealer, err := c.Verify(key)

@@ -46,6 +46,38 @@ type Store struct {
 
 	Handlers map[string]Handler // by what children ask for; set before Serve
 	asking   sync.Map           // of the children that are being answered
+	used     sync.Map           // bytes by a child's directory, so that Used walks each only once
+}
+
+// Used returns how much of its quota each child takes, by its code.
+func (d *Store) Used() map[string]int64 {
+	out := map[string]int64{}
+	children, _ := os.ReadDir(d.Dir) // there is none before the first backup
+	for _, child := range children {
+		if !child.IsDir() {
+			continue
+		}
+		dir := filepath.Join(d.Dir, child.Name())
+		used, known := d.used.Load(dir)
+		if !known {
+			used, _ = d.used.LoadOrStore(dir, measure(dir))
+		}
+		out[child.Name()], _ = used.(int64)
+	}
+	return out
+}
+
+// measure counts as tidy does, and removes nothing.
+func measure(dir string) (used int64) {
+	_ = filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error { // the next backup reports what cannot be read
+		if err == nil && !e.IsDir() {
+			if info, err := e.Info(); err == nil {
+				used += max(info.Size(), fileBytesMin)
+			}
+		}
+		return nil
+	})
+	return used
 }
 
 // Serve takes one backup of a child, or answers one request, and closes conn.
@@ -71,6 +103,7 @@ func (d *Store) serve(s session, dir string) error {
 		return err
 	}
 	defer func() { _ = unlock() }() // the lock ends with the process at the latest
+	defer func() { d.used.Store(dir, measure(dir)) }()
 	used, err := tidy(dir)
 	if err != nil {
 		return err

@@ -7,6 +7,7 @@ import (
 
 	"fengsui/cascade/blob"
 	"fengsui/federation/link"
+	"fengsui/node/infra/limits"
 )
 
 // keptBlob is a blob that lies in the library or the ledger; nil for any other.
@@ -20,10 +21,11 @@ func (t *Tree) keptBlob(ref blob.Ref) []byte {
 func (t *Tree) openBlobs() (err error) {
 	t.Blobs, err = blob.NewStore(blob.Config{
 		Site: t.Site, Dir: filepath.Join(t.Config.Data, "blobs"), Sealer: t.Cred.Sealer, Leads: t.Cluster.IsLeader, Sources: t.blobSources,
-		Kept: t.keptBlob, Logger: t.Log.With("part", "blobs"),
+		Kept: t.keptBlob, BytesMax: int64(t.Limits.Of(limits.BlobCache)), Logger: t.Log.With("part", "blobs"),
 	})
 	if err == nil {
 		t.Serve(link.KindBlob, t.Blobs.Serve)
+		t.Limits.Watch(limits.BlobCache, t.Blobs.Use)
 	}
 	return err
 }

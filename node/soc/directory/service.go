@@ -65,6 +65,9 @@ func New(cfg Config) *Service {
 	return b
 }
 
+// AssetCount is how many assets this site has registered.
+func (b *Service) AssetCount() uint64 { return b.Assets.drawer.Len() }
+
 func listed[T any](m map[string]T) []T { return slices.AppendSeq(make([]T, 0, len(m)), maps.Values(m)) }
 
 // View returns the site's own directory: the same View until something changes.

@@ -70,6 +70,9 @@ func New(cfg Config) *Notifier {
 	}
 }
 
+// Len is how many notices the site keeps.
+func (n *Notifier) Len() uint64 { return n.notices.Len() }
+
 func (n *Notifier) sortedChannels() ([]*Channel, error) {
 	all, err := n.channels.All()
 	return slices.SortedFunc(maps.Values(all), func(a, b *Channel) int { return cmp.Compare(a.ID, b.ID) }), err

@@ -48,7 +48,7 @@ type Kind struct {
 	Form     Form
 	Most     int // only so many are watched, the last by name; 0: all
 
-	Permanent bool // no release removes it
+	Permanent bool // no release removes it, except through Inventory.Remove
 	Queue     bool // removed in the order of the names
 	Bulk      bool // many or busy: looked at once a minute
 	Essential bool // the node cannot start without it

@@ -74,3 +74,14 @@ func TestAReaderWhoMissedMoreRemovalsThanAreRememberedBeginsAnew(t *testing.T) {
 		}
 	}
 }
+
+func TestLenFollowsPutsAndRemovals(t *testing.T) {
+	s := docstoretest.New(t)
+	cards := docstore.Open[*card](s, "cards", 10)
+	if err := s.Commit(t.Context(), "", "", cards.Put(version("a", 0)), cards.Put(version("b", 0))); err != nil || cards.Len() != 2 {
+		t.Fatalf("%d documents: %v", cards.Len(), err)
+	}
+	if err := s.Commit(t.Context(), "", "", cards.Put(version("a", 1)), cards.Remove(version("b", 1))); err != nil || cards.Len() != 1 {
+		t.Errorf("%d documents: %v", cards.Len(), err)
+	}
+}

@@ -91,6 +91,16 @@ func (d *Collection[T]) Read() (map[string]T, uint64, error) {
 	return cards, d.change, nil
 }
 
+// Len counts the documents without opening any. It is 0 while the ledger cannot be read.
+func (d *Collection[T]) Len() (n uint64) {
+	_ = d.cabinet.Ledger.View(func(b *bbolt.Bucket) error { // whoever reads the documents gets the error
+		t, _ := decode[tally](b.Get([]byte(d.name + keyTally)))
+		n = t.Cards
+		return nil
+	})
+	return n
+}
+
 // All is Read for who does not count changes.
 func (d *Collection[T]) All() (map[string]T, error) {
 	cards, _, err := d.Read()

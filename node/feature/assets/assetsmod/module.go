@@ -72,6 +72,7 @@ func (m *Module) open(h *module.Host) error {
 		Site: m.Site, Tree: &m.Lineage, Observations: m.Observations, Directory: m.dispatch.Service.Directory, Leads: m.Cluster.IsLeader, Logger: m.Log.With("part", "assets"),
 		Docs: m.Documents(), Registers: m.cases.Engine, Node: m.Config.Node, Zones: zones,
 		Inside: m.enrich.Inside, MachinesMax: m.Limits.Of(limits.Machines), OutsidersMax: m.Limits.Of(limits.ExternalAddresses),
+		SightingsMax: m.Limits.Of(limits.PendingSightings), UDPOnlyMax: m.Limits.Of(limits.UDPOnlyMachines),
 		Raise: m.sensor.Raise, System: m.SystemAt, Record: m.events.Journal.Offer, Survey: m.Survey, KeyPeriod: m.KeyPeriod, Weaknesses: m.Worst,
 		Alerts: func(ctx context.Context, f triage.Filter) (triage.Listing, error) {
 			return m.triage.Service.List(ctx, triage.Person{}, f)
@@ -80,6 +81,8 @@ func (m *Module) open(h *module.Host) error {
 	m.detection.Rules.Use("assets", engine.Tap(m.Service.Listener.Event))
 	m.Limits.Watch(limits.Machines, m.Service.MachinesHeld)
 	m.Limits.Watch(limits.ExternalAddresses, m.Service.OutsidersHeld)
+	m.Limits.Watch(limits.PendingSightings, m.Service.Listener.Held)
+	m.Limits.Watch(limits.UDPOnlyMachines, m.Service.UDPOnlyHeld)
 	m.Counter("fengsui_asset_sightings_refused_total", "Sightings of machines that found no room, or came from below and made no sense.", m.Service.Refused)
 	m.Counter("fengsui_asset_leases_ignored_total", "DHCP leases that would have taken an address from a server.", m.Service.LeasesIgnored)
 	m.Lifecycle.Add(lifecycle.Service{Name: "assets", Order: 330, Budget: 4 * time.Second, Run: m.Service.Run, Restart: true, Why: "what the last flows showed is still entered"})

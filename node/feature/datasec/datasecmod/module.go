@@ -9,6 +9,7 @@ import (
 	"fengsui/node/feature/datasec"
 	"fengsui/node/feature/vulnmgmt/vulnmgmtmod"
 	"fengsui/node/infra/lifecycle"
+	"fengsui/node/infra/limits"
 	"fengsui/node/infra/textextract"
 	"fengsui/node/module"
 	"fengsui/node/module/command"
@@ -50,10 +51,12 @@ func (m *Module) open(h *module.Host) (err error) {
 		Docs:         m.Documents(),
 		Observations: m.Observations, Tree: &m.Lineage, Mounts: []string{"/mnt", "/media"}, Leads: m.Cluster.IsLeader, Logger: m.Log.With("part", "data"),
 		Use: func(tap engine.Detector) { m.detection.Rules.Use(datasec.Detector, tap) }, Raise: m.sensor.Raise, Survey: m.vulns.Survey,
+		EndpointsMax: m.Limits.Of(limits.APIEndpoints),
 	})
 	if err != nil {
 		return err
 	}
+	m.Limits.Watch(limits.APIEndpoints, m.Catalog.Endpoints)
 	m.Counter("fengsui_data_calls_judged_total", "Calls to watched APIs that were judged.", m.Catalog.Judged.Load)
 	m.Counter("fengsui_data_calls_missed_total", "Calls to watched APIs that came faster than they could be judged.", m.Catalog.Missed.Load)
 	m.Counter("fengsui_data_calls_unlisted_total", "Calls to endpoints for which the catalogue had no room.", m.Catalog.Unlisted.Load)

@@ -14,6 +14,7 @@ import (
 	"fengsui/node/feature/threatintel"
 	"fengsui/node/feature/threatintel/sharing"
 	"fengsui/node/infra/lifecycle"
+	"fengsui/node/infra/limits"
 	"fengsui/node/module"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/detection/detectionmod"
@@ -69,7 +70,7 @@ func (m *Module) open(h *module.Host) (err error) {
 	rules, decisions := m.detection.Rules, sharing.OpenDecisions(m.Documents())
 	cfg := threatintel.Config{
 		Site: m.Site, Node: m.Config.Node, Tree: &m.Lineage, Dir: filepath.Join(m.Config.Data, "intel"), Observations: m.Observations, Documents: m.PolicyStore(),
-		Docs: m.Documents(), Adoptions: decisions, Logger: m.Log.With("part", "intel"),
+		Docs: m.Documents(), Adoptions: decisions, BytesMax: m.Limits.Of(limits.IntelMemory), Logger: m.Log.With("part", "intel"),
 		Leads: m.Cluster.IsLeader, LeadChanged: m.Cluster.LeaderWatch, Report: m.policy.Reporter.Report, Fetch: m.takeBlob,
 		Issue: func(ctx context.Context, d issue.Draft) (*wire.Document, error) {
 			return m.tree.Publisher.Issue(ctx, d)
@@ -85,6 +86,7 @@ func (m *Module) open(h *module.Host) (err error) {
 		return err
 	}
 	m.openSharing(cfg, decisions)
+	m.Limits.Watch(limits.IntelMemory, m.Service.Memory)
 	m.Gauge("fengsui_intel_claims", "Claims of the library that are in memory.", m.Service.Claims)
 	m.Gauge("fengsui_intel_bytes", "Memory that they take.", m.Service.Bytes)
 	m.Counter("fengsui_intel_sightings_lost_total", "Sightings of indicators that found no room.", m.Service.Unrecorded)

@@ -19,6 +19,7 @@ import (
 	"fengsui/node/feature/vulnmgmt"
 	"fengsui/node/feature/vulnmgmt/posture"
 	"fengsui/node/infra/lifecycle"
+	"fengsui/node/infra/limits"
 	"fengsui/node/module"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/detection/detectionmod"
@@ -84,6 +85,8 @@ func (m *Module) open(h *module.Host) error {
 	})
 	m.Counter("fengsui_weaknesses_dropped_total", "Findings and weaknesses that found no room, or came from below and made no sense.", weaknesses.Dropped)
 	m.policy.Handle(policy.KindCatalog, m.svc)
+	m.svc.Traffic.Limit(m.Limits.Of(limits.TrafficVulnerabilities))
+	m.Limits.Watch(limits.TrafficVulnerabilities, m.svc.Traffic.Held)
 	m.detection.Rules.Use("weaknesses", engine.Tap(m.svc.Traffic.Event))
 	m.Lifecycle.Add(
 		lifecycle.Service{Name: "weaknesses", Order: 190, Budget: 10 * time.Second, Run: m.svc.Run, Restart: true, Why: "it enters retests into tickets"},

@@ -16,6 +16,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/config"
 	"fengsui/node/infra/beijing"
+	"fengsui/node/infra/limits"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/siem/alertcodec"
 	"fengsui/node/siem/collector"
@@ -23,8 +24,9 @@ import (
 )
 
 const (
-	positionsDir = "positions"
-	sendersShown = 100 // of an input, in its status
+	positionsDir    = "positions"
+	sendersShown    = 100   // of an input, in its status
+	positionDaysMax = 36500 // more would overflow a duration
 )
 
 // inputZone is the zone of an input, nil when it says none.
@@ -40,6 +42,9 @@ func (m *Module) openLogs() error {
 	cfg := collector.Config{
 		Journal: m.events.Logs(), Packs: m.Packs.Packs, Dir: filepath.Join(m.Config.Data, positionsDir),
 		Kept: time.Duration(m.Config.History.Days) * 24 * time.Hour, Silent: m.senderSilent, Judge: m.JudgeLogs, Logger: m.Log.With("part", "logs"),
+		SendersMax: m.Limits.Of(limits.InputSenders), MultilineMax: m.Limits.Of(limits.MultilineLogs),
+		PositionsKept: time.Duration(min(max(m.Config.History.Days, m.Config.Store.LogDays), positionDaysMax)) * 24 * time.Hour,
+		Configured:    m.settings.Manager.HasInput, RemoveFile: m.Inventory.Remove,
 	}
 	cfg.History = m.events.Journal
 	cfg.TLS = func() (*tls.Config, error) { return m.CA.TLS() } // it needs the ledger, which has no leader yet
@@ -55,6 +60,8 @@ func (m *Module) openLogs() error {
 		}
 	})
 	m.svc = collector.New(cfg)
+	m.Limits.Watch(limits.InputSenders, m.svc.Senders)
+	m.Limits.Watch(limits.MultilineLogs, m.svc.Multiline)
 	return nil
 }
 
@@ -135,6 +142,7 @@ func (m *Module) InputsStatus() []api.InputStatus {
 
 // countInputs publishes what every input has taken and given up.
 func (m *Module) countInputs() {
+	m.Gauge("fengsui_input_positions", "Files with read positions, also of removed inputs.", m.svc.Positions)
 	for _, c := range []struct {
 		name, help string
 		read       func(api.InputStatus) uint64

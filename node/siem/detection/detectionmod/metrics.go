@@ -33,6 +33,8 @@ func (m *Module) applyLimits() {
 	m.Limits.Watch(limits.ScenarioKeys, m.Watch.Keys)
 	m.Rules.SigmaGroupsMax = m.Limits.Of(limits.SigmaGroups)
 	m.Limits.Watch(limits.SigmaGroups, m.Rules.SigmaGroups)
+	m.Rules.WebAttacksMax = m.Limits.Of(limits.PendingWebAttacks)
+	m.Limits.Watch(limits.PendingWebAttacks, m.Rules.WebAttacks)
 	shared := m.Rules.Shared
 	shared.Limit(m.Limits.Of(limits.RuleCounters))
 	m.Limits.Watch(limits.RuleCounters, func() (int64, uint64) { return int64(shared.Held()), shared.Lost() })

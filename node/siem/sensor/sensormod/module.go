@@ -14,6 +14,7 @@ import (
 	"fengsui/cascade/journal"
 	"fengsui/node/api"
 	"fengsui/node/infra/lifecycle"
+	"fengsui/node/infra/limits"
 	"fengsui/node/module"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/detection/detectionmod"
@@ -94,6 +95,14 @@ func (m *Module) open(h *module.Host) error {
 	m.Health.Add("evidence", m.checkEvidence)
 	m.countAlerts()
 	m.countLoad()
+	m.Limits.Watch(limits.Flows, m.Service.Flows)
+	m.Limits.Watch(limits.FoldedAlerts, m.Service.Folds)
+	m.Gauge("fengsui_file_store_bytes", "Disk that the files extracted from traffic take.", func() uint64 {
+		if m.Kept == nil {
+			return 0
+		}
+		return uint64(m.Kept.Size())
+	})
 	m.Health.Add("capture", m.checkCapture)
 	return nil
 }

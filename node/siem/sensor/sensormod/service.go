@@ -22,6 +22,7 @@ import (
 	"fengsui/gmcrypto/sealfile"
 	"fengsui/node/api"
 	"fengsui/node/config"
+	"fengsui/node/infra/limits"
 	"fengsui/node/siem/sensor"
 	"fengsui/node/siem/sensor/governor"
 	"fengsui/node/site/policy/reconciler"
@@ -67,9 +68,10 @@ func (m *Module) openSensor() error {
 		Alarm: m.overloaded,
 	})
 	cfg := sensor.Config{
-		Site: m.Site, Node: m.Config.Node, Intake: m.Intake, FoldWindow: m.Config.FoldWindow, Logger: log,
+		Site: m.Site, Node: m.Config.Node, Intake: m.Intake, FoldWindow: m.Config.FoldWindow, FoldsMax: m.Limits.Of(limits.FoldedAlerts), Logger: log,
 		Pipeline: pipeline.Config{
 			IgnoreChecksums: !m.Config.ChecksumValidation, Repairs: repairs(m.Config.Mirror), Files: files, Budget: m.trafficMemory(),
+			Flow:   flow.Config{FlowsMax: m.Limits.Of(limits.Flows)},
 			Frames: func(app flow.App) []string { return m.detection.Rules.Engine.Frames(app) },
 		},
 		Inspector: func(emit func(*alert.Alert)) pipeline.Inspector { return m.detection.Worker(emit) },

@@ -2,6 +2,7 @@ package backupmod
 
 import (
 	"context"
+	"maps"
 	"net"
 	"path/filepath"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"fengsui/federation/link"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
+	"fengsui/node/infra/telemetry"
 	"fengsui/node/site/backup"
 	"fengsui/node/site/backup/nodefiles"
 	"fengsui/node/storage/format"
@@ -95,6 +97,15 @@ func (m *Module) backupPlan() backup.Plan {
 }
 
 func (m *Module) countBackups() {
+	m.AddFamily(telemetry.Family{
+		Name: "fengsui_child_backup_bytes", Help: "Disk that the backups of a child take of backup.quota.", Kind: telemetry.Gauge, Labels: []string{"site"},
+		Read: func(emit func(float64, ...string)) {
+			used := m.store.Used()
+			for _, site := range slices.Sorted(maps.Keys(used)) {
+				emit(float64(used[site]), site)
+			}
+		},
+	})
 	m.Gauge("fengsui_backup_timestamp_seconds", "When this node last made a backup; 0 = never.", func() uint64 {
 		if made := backup.Made(m.Config.Data); len(made) > 0 {
 			return uint64(made[0].At.Unix())

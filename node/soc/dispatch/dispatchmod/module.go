@@ -70,6 +70,8 @@ func (m *Module) open(h *module.Host) error {
 	m.Counter("fengsui_deliveries_accepted_total", "Messages to people that a gateway has taken.", tell.Accepted.Load)
 	m.Counter("fengsui_deliveries_failed_total", "Messages to people that were given up on one channel.", tell.Failed.Load)
 	m.Counter("fengsui_notices_unreached_total", "Notices that nobody confirmed, or for which the directory knows nobody.", tell.Unreached.Load)
+	m.Gauge("fengsui_notices", "Notices that this site keeps.", tell.Len)
+	m.Gauge("fengsui_registered_assets", "Assets in this site's directory.", m.Service.Directory.AssetCount)
 	m.Counter("fengsui_filings_refused_total", "Entries of directories below that were left out.", m.Service.Directory.Refused)
 	m.Lifecycle.Add(lifecycle.Service{Name: "office", Order: 230, Budget: 3 * time.Second, Run: m.Service.Run, Restart: true, Why: "it proposes, and files through the intake"})
 	return nil

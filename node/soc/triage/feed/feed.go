@@ -1,6 +1,7 @@
 package feed
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"fengsui/analyze/alert"
@@ -28,7 +30,7 @@ import (
 )
 
 const (
-	// backlogMax is how many alerts are read at once: whoever looks first after a flood waits seconds, not minutes.
+	// backlogMax is how many alerts are read at once by default: whoever looks first after a flood waits seconds, not minutes.
 	backlogMax = 300_000
 	// countedMax is among how many of each journal those are chosen.
 	countedMax = 3_000_000
@@ -44,8 +46,13 @@ type Feed struct {
 	Node    string              // site/node, as the store names this one
 	Unseal  func(string) string // opens what the store keeps sealed
 
+	BacklogMax int // alerts that Fresh reads at once; 0: the default
+
 	next  records.Place
 	since time.Time
+
+	reading atomic.Int64
+	skipped atomic.Uint64
 }
 
 // Part makes a group of one alert.
@@ -140,15 +147,24 @@ func (f *Feed) Fresh(ctx context.Context, since time.Time, show func(*triage.Gro
 	}, nil); err != nil {
 		return missed, err
 	}
-	share := fairShare(waiting, backlogMax)
+	most, all := cmp.Or(f.BacklogMax, backlogMax), 0
+	for _, n := range waiting {
+		all += n
+	}
+	f.reading.Store(int64(min(all, most)))
+	defer f.reading.Store(0)
+	share := fairShare(waiting, most)
 	wanted := func(e *journal.Entry) bool {
 		if e.Received < since.UnixNano() {
 			return false
 		}
 		waiting[senderOf(e)] -= e.Records
 		over := waiting[senderOf(e)] >= share
-		if over && e.ReceivedTime().After(missed) {
-			missed = e.ReceivedTime().UTC()
+		if over {
+			f.skipped.Add(uint64(e.Records))
+			if e.ReceivedTime().After(missed) {
+				missed = e.ReceivedTime().UTC()
+			}
 		}
 		return !over
 	}
@@ -163,6 +179,9 @@ func (f *Feed) Fresh(ctx context.Context, since time.Time, show func(*triage.Gro
 	})
 	return missed, err
 }
+
+// Backlog tells how many alerts Fresh is reading now, and how many it has left to the event store. Any goroutine may call it.
+func (f *Feed) Backlog() (reading int64, skipped uint64) { return f.reading.Load(), f.skipped.Load() }
 
 // gathering adds up by likeness, outcome and day, and keeps of each group what its newest alert says.
 const gathering = `| math floor((_time + %s) / 1d) as day

@@ -51,8 +51,11 @@ func (m *Module) openTriage() error {
 	p := &Adapter{m: m, rules: &forensics.Rules{Heads: func() ([]policy.Head, error) { return m.policy.Reconciler.Heads() }, Options: m.detection.Rules.Options}}
 	p.acts = &acts.Log{Site: m.Site, Tree: &m.Lineage, Ledger: m.Table(schema.TableActs), Sealer: m.Cred.Sealer, Logger: m.Log.With("part", "triage")}
 	p.acts.Signatures = m.tree.Signatures
+	alerts := m.AlertFeed()
+	alerts.BacklogMax = m.Limits.Of(limits.TriageBacklog)
+	m.Limits.Watch(limits.TriageBacklog, alerts.Backlog)
 	p.Service = triage.New(triage.Config{
-		Log: p.acts, Alerts: m.AlertFeed(), Settle: m.Settle, Blockable: p.blockable, Owner: p.owner, People: p.people, Clocks: m.clocks, Systems: m.systemsAt,
+		Log: p.acts, Alerts: alerts, Settle: m.Settle, Blockable: p.blockable, Owner: p.owner, People: p.people, Clocks: m.clocks, Systems: m.systemsAt,
 		GroupsMax: m.Limits.Of(limits.AlertGroups),
 	})
 	m.Limits.Watch(limits.AlertGroups, p.Service.Held)

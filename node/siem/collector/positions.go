@@ -1,0 +1,166 @@
+package collector
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"sync"
+	"time"
+
+	"fengsui/federation/durable"
+	"fengsui/federation/task"
+)
+
+// ownersFile lies among the positions, whose names are digests and do not tell their input. A position that it does not list is never deleted.
+const ownersFile = "owners.json"
+
+var positionName = regexp.MustCompile(`^[0-9a-f]{32}$`)
+
+// owner is the positions of one input, and how long it has been removed.
+type owner struct {
+	Files   map[string]bool `json:"files"`
+	Removed time.Duration   `json:"removed,omitempty"`
+	Checked time.Time       `json:"checked,omitzero"` // when Removed was last added to; zero while the input is configured
+}
+
+// owners knows which input has which positions.
+type owners struct {
+	mu      sync.Mutex // taken before the collector's
+	byInput map[string]*owner
+	changed bool // since it was saved
+}
+
+func (c *Collector) positionsExpire() bool { return c.cfg.Dir != "" && c.cfg.PositionsKept > 0 }
+
+func (c *Collector) loadOwners() {
+	c.owners.byInput = map[string]*owner{}
+	if !c.positionsExpire() {
+		return
+	}
+	var stored map[string]*owner
+	text, err := os.ReadFile(filepath.Join(c.cfg.Dir, ownersFile))
+	if err == nil {
+		err = json.Unmarshal(text, &stored)
+	}
+	if err != nil {
+		if !errors.Is(err, fs.ErrNotExist) {
+			c.cfg.Logger.Error("the positions of removed inputs will not expire", "file", ownersFile, "error", err)
+		}
+		return
+	}
+	for name, o := range stored {
+		if o != nil && len(o.Files) > 0 {
+			c.owners.byInput[name] = o
+		}
+	}
+}
+
+// claim notes whose a position is. It is saved later, with others: a claim that a crash loses only lets the file stay.
+func (c *Collector) claim(input, path string) {
+	if !c.positionsExpire() {
+		return
+	}
+	c.owners.mu.Lock()
+	defer c.owners.mu.Unlock()
+	o := c.owners.byInput[input]
+	if o == nil {
+		o = &owner{Files: map[string]bool{}}
+		c.owners.byInput[input] = o
+	}
+	if file := filepath.Base(path); !o.Files[file] {
+		o.Files[file], c.owners.changed = true, true
+	}
+}
+
+// renewPositions begins their time anew for an input that is back, however briefly.
+func (c *Collector) renewPositions(input string) {
+	c.owners.mu.Lock()
+	defer c.owners.mu.Unlock()
+	if o := c.owners.byInput[input]; o != nil && !o.Checked.IsZero() {
+		o.Removed, o.Checked, c.owners.changed = 0, time.Time{}, true
+		c.saveOwnersLocked()
+	}
+}
+
+func (c *Collector) saveOwners() {
+	c.owners.mu.Lock()
+	defer c.owners.mu.Unlock()
+	c.saveOwnersLocked()
+}
+
+func (c *Collector) saveOwnersLocked() {
+	if !c.owners.changed {
+		return
+	}
+	text, err := json.Marshal(c.owners.byInput)
+	if err == nil {
+		err = durable.WriteFile(filepath.Join(c.cfg.Dir, ownersFile), text, 0o600)
+	}
+	if c.owners.changed = err != nil; err != nil {
+		c.cfg.Logger.Error("the owners of positions cannot be saved", "error", err)
+	}
+}
+
+// agePositions expires positions now and then daily, until ctx ends.
+func (c *Collector) agePositions(ctx context.Context) {
+	for ok := true; ok; ok = task.Sleep(ctx, day) {
+		c.expirePositions(time.Now())
+	}
+}
+
+// expirePositions deletes the positions of inputs that have been removed for PositionsKept.
+func (c *Collector) expirePositions(now time.Time) {
+	c.owners.mu.Lock()
+	defer c.owners.mu.Unlock()
+	for name, o := range c.owners.byInput {
+		if c.named(name) != nil || c.cfg.Configured != nil && c.cfg.Configured(name) {
+			c.owners.changed = c.owners.changed || !o.Checked.IsZero()
+			o.Removed, o.Checked = 0, time.Time{}
+			continue
+		}
+		if !o.Checked.IsZero() {
+			o.Removed += min(max(now.Sub(o.Checked), 0), day) // a clock that jumps, or a node that was off, costs a day at most
+		}
+		if o.Checked, c.owners.changed = now, true; o.Removed < c.cfg.PositionsKept {
+			continue
+		}
+		if err := c.deletePositions(o); err != nil {
+			c.cfg.Logger.Error("the positions of a removed input cannot be deleted", "input", name, "error", err)
+			continue
+		}
+		delete(c.owners.byInput, name)
+		c.cfg.Logger.Info("the positions of a removed input have expired", "input", name)
+	}
+	c.saveOwnersLocked()
+}
+
+func (c *Collector) deletePositions(o *owner) error {
+	remove := c.cfg.RemoveFile
+	if remove == nil {
+		remove = durable.Remove
+	}
+	for file := range o.Files {
+		if !positionName.MatchString(file) {
+			continue
+		}
+		if err := remove(filepath.Join(c.cfg.Dir, file)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	return nil
+}
+
+// Positions counts the files of positions.
+func (c *Collector) Positions() (n uint64) {
+	files, _ := os.ReadDir(c.cfg.Dir) // there is none before the first position
+	for _, f := range files {
+		if positionName.MatchString(f.Name()) {
+			n++
+		}
+	}
+	return n
+}
