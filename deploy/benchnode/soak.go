@@ -37,7 +37,7 @@ type soakOptions struct {
 
 // soakLimits are small, so that the node reaches them early.
 var soakLimits = []string{
-	"limits.traffic_memory=16MiB", "limits.events=256MiB", "limits.free_disk=64MiB", "limits.raft_log=48MiB", "store.quota=128MiB", "history.quota=32MiB",
+	"limits.traffic_memory=16MiB", "limits.events=256MiB", "limits.free_disk=64MiB", "limits.raft_log=48MiB", "store.quota=128MiB", "history.quota=6MiB",
 	"evidence.dir=DATA/evidence", "evidence.bytes=32MiB", "evidence.files=500", "evidence.ring=8MiB",
 	"limits.observations=16MiB", "limits.observations_below=16MiB", "limits.machines=1000", "limits.external_addresses=2000", "limits.first_seen=2000",
 	"limits.scenario_keys=2000", "limits.sigma_groups=500", "limits.rule_counters=2000", "limits.business_actors=1000", "limits.alert_groups=2000",
@@ -48,7 +48,7 @@ var soakBounds = map[string]int64{
 	"events":     256 * mib,
 	"evidence":   32 * mib,
 	"shelves.db": (16 + 16) * mib,
-	"archive":    32 * mib,
+	"archive":    (6 + 6) * mib, // the quota, and a new segment until the oldest has gone
 	"store":      128 * mib,
 	"state":      96 * mib,               // records that are not yet archived
 	"raft":       (48 + 32 + 2*96) * mib, // the log, the reserve, and two snapshots
@@ -77,14 +77,19 @@ func (b *bench) runSoak(ctx context.Context) error {
 		return err
 	}
 	packets := int(b.soak.rate * b.soak.length.Seconds())
-	rate, samples, err := b.feed(ctx, n, s, packets)
+	var first *nodeAlert
+	rate, samples, err := b.feed(ctx, n, s, packets, func() {
+		if first == nil { // at once: the archive's small quota soon deletes it from the ledger
+			first = n.firstCritical(ctx)
+		}
+	})
 	if err != nil {
 		return err
 	}
 	fmt.Printf("%s at %.0f packets/s (%.1f Mbit/s) on %d cores, %d passes with new addresses.\n\n", b.soak.length, rate.packets, rate.mbits, runtime.NumCPU(), s.pass)
 	table, growing := judgeGrowth(samples, soakBounds, b.soak.slack)
 	fmt.Println(table)
-	return errors.Join(growing, n.checkAccount(ctx, uint64(packets)), n.checkEvidence(ctx), n.checkCable(ctx))
+	return errors.Join(growing, n.checkAccount(ctx, uint64(packets)), n.checkEvidence(ctx, first), n.checkCable(ctx))
 }
 
 // soakSender reads a capture, or those of a directory one after the other.
@@ -108,8 +113,8 @@ func soakSender(path string) (*sender, error) {
 	return all, nil
 }
 
-// feed sends packets and logs, and takes samples meanwhile.
-func (b *bench) feed(ctx context.Context, n *node, s *sender, packets int) (rate sent, samples []sample, err error) {
+// feed sends packets and logs. Meanwhile it takes samples, and calls sampled after each.
+func (b *bench) feed(ctx context.Context, n *node, s *sender, packets int, sampled func()) (rate sent, samples []sample, err error) {
 	group, ctx := errgroup.WithContext(ctx)
 	sending, done := context.WithCancel(ctx)
 	defer done()
@@ -127,6 +132,7 @@ func (b *bench) feed(ctx context.Context, n *node, s *sender, packets int) (rate
 			default:
 			}
 			now := n.sample()
+			sampled()
 			if samples = append(samples, now); len(samples)%(soakSamples/12) == 0 {
 				progress("soak, %s: node %d MiB, children %d MiB", time.Since(began).Round(time.Second), now[nodeMemory]/mib, now[childMemory]/mib)
 			}
@@ -185,32 +191,36 @@ func (n *node) checkAccount(ctx context.Context, packets uint64) error {
 	return nil
 }
 
-// checkEvidence exports the packets of the first critical alert of a flow.
-func (n *node) checkEvidence(ctx context.Context) error {
-	alerts, err := n.alerts(ctx, "event.severity:>=critical")
-	if err != nil {
-		return err
-	}
+// firstCritical returns the first critical alert of a flow; nil if there is none yet, or no answer.
+func (n *node) firstCritical(ctx context.Context) *nodeAlert {
+	alerts, _ := n.alerts(ctx, "event.severity:>=critical") // asked again
 	for _, a := range alerts {
-		if a.FlowID == 0 { // of logs or of the node itself
-			continue
+		if a.FlowID != 0 { // not of logs, nor of the node itself
+			return &a
 		}
-		if len(a.Metadata.Evidence) == 0 {
-			return fmt.Errorf("the first critical alert, %s, never had packets", a.ID)
-		}
-		file := filepath.Join(filepath.Dir(n.log), "first.pcapng")
-		if err := n.call(ctx, nil, "alert", "packets", a.Metadata.Evidence[0], "--reason", "soak", "--out", file); err != nil {
-			return fmt.Errorf("the first critical alert, %s, has lost its packets: %w", a.ID, err)
-		}
-		data, err := os.ReadFile(file)
-		count := pcapngPackets(data)
-		if err != nil || count == 0 {
-			return errors.Join(fmt.Errorf("the export of the first critical alert, %s, has no packets", a.ID), err)
-		}
-		fmt.Printf("The first critical alert (%s, %s ago) has its %d packets.\n", a.Msg, time.Since(a.Detected).Round(time.Second), count)
-		return nil
 	}
-	return errors.New("the traffic has raised no critical alert")
+	return nil
+}
+
+// checkEvidence exports the packets of the first critical alert.
+func (n *node) checkEvidence(ctx context.Context, a *nodeAlert) error {
+	switch {
+	case a == nil:
+		return errors.New("the node has listed no critical alert of the traffic")
+	case len(a.Metadata.Evidence) == 0:
+		return fmt.Errorf("the first critical alert, %s, never had packets", a.ID)
+	}
+	file := filepath.Join(filepath.Dir(n.log), "first.pcapng")
+	if err := n.call(ctx, nil, "alert", "packets", a.Metadata.Evidence[0], "--reason", "soak", "--out", file); err != nil {
+		return fmt.Errorf("the first critical alert, %s, has lost its packets: %w", a.ID, err)
+	}
+	data, err := os.ReadFile(file)
+	count := pcapngPackets(data)
+	if err != nil || count == 0 {
+		return errors.Join(fmt.Errorf("the export of the first critical alert, %s, has no packets", a.ID), err)
+	}
+	fmt.Printf("The first critical alert (%s, %s ago) has its %d packets.\n", a.Msg, time.Since(a.Detected).Round(time.Second), count)
+	return nil
 }
 
 // pcapngPackets counts the enhanced packet blocks of a little-endian file.
