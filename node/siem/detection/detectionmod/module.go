@@ -82,7 +82,7 @@ func (m *Module) open(h *module.Host) error {
 	m.Lifecycle.Add(
 		lifecycle.Service{Name: "firewall", Order: 275, Budget: time.Second, Close: m.close, Why: "policies write to it"},
 		lifecycle.Service{Name: "built-in detection", Order: 290, Budget: time.Second, Run: m.Builtin.Run, Restart: true, Why: "it issues a policy"},
-		lifecycle.Service{Name: "baselines", Order: 440, Budget: time.Second, Run: m.Watch.Run, Restart: true, Why: "nothing more is learnt"},
+		lifecycle.Service{Name: "baselines", Order: 440, Budget: 4 * time.Second, Run: m.Watch.Run, Restart: true, Why: "nothing more is learnt"},
 	)
 	m.countDetection()
 	m.Health.Add(sitehealth.Firewall, m.checkEnforcement)

@@ -39,7 +39,7 @@ func (m *Module) open(h *module.Host) error {
 		Site: m.Site, Node: m.Config.Node, Docs: m.Documents(), Observations: m.Observations, Logger: m.Log.With("part", "availability"),
 		Serving: func(ctx context.Context) bool { return m.Cluster.Catchup(ctx) == nil && m.Cluster.ReadOnly() == nil },
 	})
-	m.Lifecycle.Add(lifecycle.Service{Name: "availability", Order: 411, Budget: time.Second, Run: m.svc.Run, Restart: true, Why: "it notes until when the node was in service"})
+	m.Lifecycle.Add(lifecycle.Service{Name: "availability", Order: 411, Budget: 4 * time.Second, Run: m.svc.Run, Restart: true, Why: "it notes until when the node was in service"})
 	return nil
 }
 
