@@ -76,7 +76,7 @@ func (r *Service) expireVanished(now time.Time) error {
 	return nil
 }
 
-// evicted tells that a line is no longer named only because the statement behind it was evicted, so that it must not count as mended.
+// evicted tells that a vulnerability is missing only because the report of its source was evicted, so it must not count as fixed.
 func (all *reading) evicted(l line) bool {
 	if l.Basis != "" {
 		return all.Surveyed == 0 && !all.sources[sourceAssets]
