@@ -3,7 +3,9 @@ package gmcrypto
 import (
 	"crypto/cipher"
 	"crypto/subtle"
+	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"github.com/emmansun/gmsm/sm4"
 )
@@ -15,7 +17,7 @@ const AlikeOverhead = 1 + alikeMACSize
 
 // alikeKey is what SealAlike needs of one data key.
 type alikeKey struct {
-	mac   []byte
+	mac   *keyedMAC
 	block cipher.Block
 }
 
@@ -24,16 +26,38 @@ func newAlikeKey(key []byte) (alikeKey, error) {
 	if err != nil {
 		return alikeKey{}, fmt.Errorf("derive a key for equal values: %w", err)
 	}
-	return alikeKey{HKDFSM3(key, nil, "fengsui alike mac v1", 32), block}, nil
+	return alikeKey{newKeyedMAC(HKDFSM3(key, nil, "fengsui alike mac v1", 32)), block}, nil
 }
 
 // seal is the construction SIV: the MAC of the value is where SM4-CTR begins, and proves on opening that nothing was changed.
 func (k alikeKey) seal(dst []byte, number byte, plaintext []byte) []byte {
-	mac := HMACSM3(k.mac, plaintext)
+	mac := k.mac.sum(plaintext)
 	at := len(dst) + AlikeOverhead
 	dst = append(append(append(dst, number), mac[:alikeMACSize]...), plaintext...)
-	cipher.NewCTR(k.block, mac[:alikeMACSize]).XORKeyStream(dst[at:], dst[at:])
+	k.xorKeyStream(dst[at:], mac[:alikeMACSize])
 	return dst
+}
+
+// shortMax is the length up to which single blocks are faster than the library's CTR, which always makes 512 bytes of key stream.
+const shortMax = 4 * sm4.BlockSize
+
+// xorKeyStream applies SM4-CTR to b in place.
+func (k alikeKey) xorKeyStream(b, iv []byte) {
+	if len(b) > shortMax {
+		cipher.NewCTR(k.block, slices.Clone(iv)).XORKeyStream(b, b)
+		return
+	}
+	high, low := binary.BigEndian.Uint64(iv), binary.BigEndian.Uint64(iv[8:])
+	stream := make([]byte, sm4.BlockSize)
+	for len(b) > 0 {
+		binary.BigEndian.PutUint64(stream, high)
+		binary.BigEndian.PutUint64(stream[8:], low)
+		k.block.Encrypt(stream, stream)
+		b = b[subtle.XORBytes(b, b, stream):]
+		if low++; low == 0 {
+			high++
+		}
+	}
 }
 
 // SealAlike appends the sealed form of plaintext to dst. Unlike with Seal, equal values look alike, as long as the ring's newest key is the same: so they
@@ -69,8 +93,8 @@ func (s *Sealer) OpenAlike(dst, sealed []byte) ([]byte, error) {
 	}
 	key, said, at := keys[number-1], sealed[1:AlikeOverhead], len(dst)
 	dst = append(dst, sealed[AlikeOverhead:]...)
-	cipher.NewCTR(key.block, said).XORKeyStream(dst[at:], dst[at:])
-	if mac := HMACSM3(key.mac, dst[at:]); subtle.ConstantTimeCompare(mac[:alikeMACSize], said) != 1 {
+	key.xorKeyStream(dst[at:], said)
+	if mac := key.mac.sum(dst[at:]); subtle.ConstantTimeCompare(mac[:alikeMACSize], said) != 1 {
 		clear(dst[at:])
 		return nil, ErrDecrypt
 	}

@@ -58,6 +58,7 @@ const (
 // Safe for concurrent use. Seal allocates only to grow dst.
 type Sealer struct {
 	indexKey []byte
+	index    *keyedMAC // with indexKey
 	limit    sealLimit
 	current  atomic.Pointer[sealState]
 
@@ -114,6 +115,7 @@ func (s *Sealer) Add(key []byte) error {
 	}
 	if len(s.keys) == 0 {
 		s.indexKey = HKDFSM3(key, nil, "fengsui blind index v1", 32)
+		s.index = newKeyedMAC(s.indexKey)
 	}
 	alike, err := newAlikeKey(key)
 	if err != nil {
@@ -271,7 +273,7 @@ func (s *Sealer) Open(dst, sealed, aad []byte) ([]byte, error) {
 func (s *Sealer) BlindIndex(field string, value []byte) []byte {
 	var size [4]byte
 	binary.BigEndian.PutUint32(size[:], uint32(len(field)))
-	mac := HMACSM3(s.indexKey, size[:], []byte(field), value)
+	mac := s.index.sum(size[:], []byte(field), value)
 	return mac[:BlindIndexSize:BlindIndexSize]
 }
 

@@ -1,0 +1,26 @@
+package gmcrypto
+
+import (
+	"bytes"
+	"crypto/cipher"
+	"slices"
+	"testing"
+)
+
+func TestAlikeKeyStreamEqualsCTR(t *testing.T) {
+	key, err := newAlikeKey(random(DataKeySize))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for carried := range 17 { // bytes at the end of the counter that overflow
+		iv := slices.Concat(random(16-carried), bytes.Repeat([]byte{0xff}, carried))
+		for n := range shortMax + 20 {
+			got := random(n)
+			want := make([]byte, n)
+			cipher.NewCTR(key.block, iv).XORKeyStream(want, got)
+			if key.xorKeyStream(got, iv); !bytes.Equal(got, want) {
+				t.Fatalf("%d bytes from counter %x: got %x, want %x", n, iv, got, want)
+			}
+		}
+	}
+}
