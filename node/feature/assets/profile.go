@@ -28,17 +28,23 @@ type Acquaintance struct {
 }
 
 func (b *Service) meet(outsiders map[netip.Addr]time.Time) error {
-	news := map[string]Acquaintance{}
+	seen := make(map[string]time.Time, len(outsiders))
 	for a, at := range outsiders {
-		switch was, known, err := b.outsiders.Get(b.cfg.Site, a.String()); {
-		case err != nil:
-			return err
+		seen[a.String()] = at
+	}
+	stored, err := b.outsiders.GetAll(b.cfg.Site, slices.Collect(maps.Keys(seen)))
+	if err != nil {
+		return err
+	}
+	news := map[string]Acquaintance{}
+	for key, at := range seen {
+		switch was, known := stored[key]; {
 		case !known:
-			news[a.String()] = Acquaintance{at, at}
+			news[key] = Acquaintance{at, at}
 		case at.Before(was.First):
-			news[a.String()] = Acquaintance{at, was.Last}
+			news[key] = Acquaintance{at, was.Last}
 		case at.Sub(was.Last) > day:
-			news[a.String()] = Acquaintance{was.First, at}
+			news[key] = Acquaintance{was.First, at}
 		}
 	}
 	return b.outsiders.PutAll(news)

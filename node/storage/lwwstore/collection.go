@@ -99,6 +99,31 @@ func (s *Collection[T]) Get(origin identity.Site, key string) (T, bool, error) {
 	return it.Value, !it.Gone, err
 }
 
+// GetAll is Get for many keys, in few transactions. Keys without a value are left out.
+func (s *Collection[T]) GetAll(origin identity.Site, keys []string) (map[string]T, error) {
+	values := map[string]T{}
+	for page := range slices.Chunk(keys, pageRows) {
+		var found []entry
+		err := s.store.view(func(t tables) {
+			for _, key := range page {
+				k := s.store.hide(place{s.kind.Name, origin, key})
+				if r := t.items.Get(k); r != nil {
+					found = append(found, s.store.open(k, r))
+				}
+			}
+		})
+		if err != nil {
+			return nil, err
+		}
+		for _, e := range found {
+			if it := s.item(e); !it.Gone {
+				values[it.Key] = it.Value
+			}
+		}
+	}
+	return values, nil
+}
+
 // Each shows the items whose keys begin with prefix, by origin and key, until yield says false. The origin "" is all of them. yield may write.
 func (s *Collection[T]) Each(origin identity.Site, prefix string, yield func(Item[T]) bool) error {
 	return s.store.each(place{s.kind.Name, origin, prefix}, func(e entry) bool {
