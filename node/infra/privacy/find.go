@@ -31,15 +31,13 @@ const numberMin = 11 // digits of the shortest number that is looked at
 
 // find appends what a text holds by its form, in order.
 func find(list []found, text []byte) []found {
-	for i := 0; i < len(text); {
+	for i := nextMark(text, 0); i < len(text); i = nextMark(text, i) {
 		switch marks[text[i]] {
 		case '0':
 			from := i
-			for i++; i < len(text) && marks[text[i]] == '0'; i++ {
+			for i += numberMin; i < len(text) && marks[text[i]] == '0'; i++ {
 			}
-			if i-from >= numberMin {
-				list = number(list, text, from, i)
-			}
+			list = number(list, text, from, i)
 		case '@':
 			list = mail(list, text, i)
 			i++
@@ -52,11 +50,27 @@ func find(list []found, text []byte) []found {
 				list = append(list, found{None, i, i + len(opening)}) // see Ways.forged
 			}
 			i++
-		default:
-			i++
 		}
 	}
 	return list
+}
+
+// nextMark returns where the next sign or run of numberMin digits begins, or the length of text. Digits are counted without a branch, which would be
+// mispredicted all through a hash or an address.
+func nextMark(text []byte, i int) int {
+	for digits := 0; i < len(text); i++ {
+		mark := marks[text[i]]
+		if digits++; mark != '0' {
+			digits = 0
+		}
+		if mark > '0' {
+			return i
+		}
+		if digits == numberMin {
+			return i + 1 - numberMin
+		}
+	}
+	return len(text)
 }
 
 func digit(c byte) bool  { return c >= '0' && c <= '9' }

@@ -24,8 +24,10 @@ type Ways struct {
 
 // of returns what becomes of a whole field.
 func (w *Ways) of(n event.Name) Way {
-	if way, named := w.fields[n]; named {
-		return way
+	if len(w.fields) > 0 {
+		if way, named := w.fields[n]; named {
+			return way
+		}
 	}
 	return w.kinds[kindOf(n)]
 }
@@ -113,7 +115,11 @@ func (c *Masker) Start(e *event.Event) {
 	fields := e.Fields()
 	for i := range fields {
 		f := &fields[i]
-		if way := c.wayOf(f.Name(), e.NameOf(f)); way != nil {
+		way := c.ways.of(f.Name())
+		if !f.Name().Known() {
+			way = c.wayOf(f.Name(), e.NameOf(f))
+		}
+		if way != nil {
 			c.value = e.AppendValue(c.value[:0], f)
 			c.field(f.Name(), c.value, way)
 		}

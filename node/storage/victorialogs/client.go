@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -32,6 +33,9 @@ func (r *Refusal) Error() string { return r.Text }
 
 // answerMax bounds one answer where none is streamed.
 const answerMax = 64 << 20
+
+// bodyBytesUsual is the most that is reserved for the rows of a batch.
+const bodyBytesUsual = 16 << 20
 
 // client speaks to the engine of one class.
 type client struct {
@@ -133,6 +137,7 @@ func (c *client) insertPath() string {
 func (c *client) encode(b *event.Batch) *rows {
 	r := c.pool.Get().(*rows)
 	r.reset(time.Now(), c.class.kept)
+	r.bytes = slices.Grow(r.bytes, min(2*b.Size(), bodyBytesUsual)) // the pool forgets its buffers, and growing one by steps copies it five times
 	var e event.Event
 	for i := range b.Len() {
 		b.Event(i, &e)

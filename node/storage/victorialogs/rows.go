@@ -56,6 +56,7 @@ type rows struct {
 	present []uint64    // a bit for each rank among them
 	spanOf  []uint16    // by rank
 	scratch []byte
+	times   timeText
 	cut     bool // something of this row was left out
 	oldest  int64
 	newest  int64
@@ -242,7 +243,7 @@ func (r *rows) wordless(add func([]byte) []byte) {
 
 func (r *rows) time(c rankedName, nanos int64) {
 	r.name(c)
-	r.wordless(func(b []byte) []byte { return time.Unix(0, nanos).UTC().AppendFormat(b, time.RFC3339Nano) })
+	r.wordless(func(b []byte) []byte { return r.times.append(b, nanos) })
 }
 
 func (r *rows) text(c rankedName, v string) {

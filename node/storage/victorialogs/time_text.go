@@ -1,0 +1,29 @@
+package victorialogs
+
+import "time"
+
+// timeText writes times in UTC as time.RFC3339Nano does. Neighbouring events mostly share their second, so its text is kept.
+type timeText struct {
+	second int64
+	text   []byte // of that second; empty before the first time
+}
+
+func (t *timeText) append(b []byte, nanos int64) []byte {
+	at := time.Unix(0, nanos).UTC()
+	if len(t.text) == 0 || at.Unix() != t.second {
+		t.second, t.text = at.Unix(), at.AppendFormat(t.text[:0], "2006-01-02T15:04:05")
+	}
+	b = append(b, t.text...)
+	if fraction := uint32(at.Nanosecond()); fraction != 0 {
+		digits, end := [10]byte{'.'}, 0
+		for i := len(digits) - 1; i > 0; i-- {
+			digits[i] = byte('0' + fraction%10)
+			if end == 0 && digits[i] != '0' {
+				end = i + 1
+			}
+			fraction /= 10
+		}
+		b = append(b, digits[:end]...)
+	}
+	return append(b, 'Z')
+}
