@@ -25,6 +25,7 @@ import (
 // The contestants, as -contestants names them.
 const (
 	withDetect   = "detect"
+	withSM3      = "sm3" // detect that also hashes files with SM3, as a node does; replay only
 	withNode     = "node"
 	withBuiltin  = "builtin"
 	withSuricata = "suricata"
@@ -97,7 +98,7 @@ func run(ctx context.Context) error {
 
 func readFlags() (*bench, error) {
 	b := &bench{}
-	all := []string{withNode, withBuiltin, withDetect, withSuricata}
+	all := []string{withNode, withBuiltin, withDetect, withSM3, withSuricata}
 	flag.StringVar(&b.program, "program", "bin/fengsui", "the built program")
 	flag.StringVar(&b.pcap, "pcap", "", "the capture: classic pcap, Ethernet; for soak also a directory of them")
 	flag.StringVar(&b.rules, "rules", "", "a rule file, or a .tar.gz of them")
@@ -147,6 +148,8 @@ func (b *bench) label(contestant string) string {
 	switch contestant {
 	case withDetect:
 		return "`fengsui detect`, full EVE"
+	case withSM3:
+		return "`fengsui detect`, full EVE and SM3 of files"
 	case withNode:
 		return "node with its event store"
 	case withBuiltin:

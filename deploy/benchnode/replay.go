@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -30,7 +31,7 @@ type cost struct {
 
 // replay measures the CPU time for the capture. Every contestant is started anew in every round.
 func (b *bench) replay(ctx context.Context) error {
-	order := slices.DeleteFunc([]string{withNode, withBuiltin, withDetect, withSuricata}, func(c string) bool {
+	order := slices.DeleteFunc([]string{withNode, withBuiltin, withDetect, withSM3, withSuricata}, func(c string) bool {
 		return !b.has(c) || c == withSuricata && b.suricata == nil
 	})
 	costs := map[string][]cost{}
@@ -55,6 +56,13 @@ func (b *bench) replay(ctx context.Context) error {
 		}
 		fmt.Printf("| %s | %s | %s | %s | %s | %s |\n", b.label(c), spread("%.2f", cpu), spread("%.2f", engines), spread("%.2f", ratio), spread("%.0f", alerts), spread("%.0f", events))
 	}
+	if b.has(withNode) && b.has(withDetect) && b.has(withSM3) {
+		var floor []float64
+		for round, one := range costs[withNode] {
+			floor = append(floor, (costs[withSM3][round].cpu+one.engines)/costs[withDetect][round].cpu)
+		}
+		fmt.Printf("\nFloor for the node, (`detect` with SM3 + the store's engines) ÷ `detect`: %s\n", spread("%.2f", floor))
+	}
 	return nil
 }
 
@@ -72,8 +80,8 @@ func (b *bench) replayRounds(ctx context.Context, order []string, costs map[stri
 			into := &costs[c][round]
 			var err error
 			switch c {
-			case withDetect:
-				*into, err = b.replayDetect(ctx)
+			case withDetect, withSM3:
+				*into, err = b.replayDetect(ctx, c == withSM3)
 			case withSuricata:
 				*into, err = b.replaySuricata(ctx)
 			default:
@@ -149,13 +157,21 @@ func (b *bench) detect(ctx context.Context, dir string, args ...string) (*exec.C
 }
 
 // replayDetect gives detect an empty capture on a pipe before the real one: when it has read that, its rules are loaded.
-func (b *bench) replayDetect(ctx context.Context) (cost, error) {
+func (b *bench) replayDetect(ctx context.Context, sm3 bool) (cost, error) {
 	dir, err := os.MkdirTemp(b.dir, withDetect)
 	if err != nil {
 		return cost{}, err
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
-	cmd, eve, err := b.detect(ctx, dir, "--pcap", "-", "--pcap", b.pcap)
+	args := []string{"--pcap", "-", "--pcap", b.pcap}
+	if sm3 { // detect computes it only for an indicator
+		list := filepath.Join(dir, "indicators")
+		if err := os.WriteFile(list, []byte("sm3 "+strings.Repeat("5a", 32)+"\n"), 0o600); err != nil {
+			return cost{}, err
+		}
+		args = append(args, "--indicators", list)
+	}
+	cmd, eve, err := b.detect(ctx, dir, args...)
 	if err != nil {
 		return cost{}, err
 	}

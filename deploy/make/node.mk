@@ -8,7 +8,7 @@ $(LINK_PCAP): $(wildcard capture/packettest/linkpcap/*.go)
 
 # BENCH_PROGRAM names a program that is built already.
 .PHONY: bench-node
-bench-node: $(if $(BENCH_PROGRAM),,build) $(filter $(LINK_PCAP),$(abspath $(BENCH_PCAP))) ## a whole node beside detect and Suricata (SURICATA) on BENCH_PCAP; BENCH_PARTS=replay,live (as root), BENCH_CONTESTANTS=node,builtin,detect,suricata, ROUNDS=5, LIVE_PACKETS=300000
+bench-node: $(if $(BENCH_PROGRAM),,build) $(filter $(LINK_PCAP),$(abspath $(BENCH_PCAP))) ## a whole node beside detect and Suricata (SURICATA) on BENCH_PCAP; BENCH_PARTS=replay,live (as root), BENCH_CONTESTANTS=node,builtin,detect,sm3,suricata, ROUNDS=5, LIVE_PACKETS=300000
 	[ -f $(BENCH_PCAP) ] || ../shared/tools/make-bench-pcap.sh $(BENCH_PCAP)
 	CGO_ENABLED=0 go build -trimpath -o .cache/benchnode ./deploy/benchnode
 	.cache/benchnode -program $(or $(BENCH_PROGRAM),bin/fengsui) -pcap $(BENCH_PCAP) -rules $(BENCH_RULES) $(addprefix -parts ,$(BENCH_PARTS)) \
