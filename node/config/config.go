@@ -110,7 +110,7 @@ type Websites struct {
 
 // Evidence says what packets are kept for each alert. A zero field takes the default of capture/evidence.
 type Evidence struct {
-	Dir       string        // evidence.dir: directory of the pcapng files; "" = none are kept
+	Dir       string        // evidence.dir: directory of the pcapng files; "" = in the data directory, when switched on
 	Bytes     int64         // evidence.bytes: of that directory
 	Files     int           // evidence.files: in that directory
 	RingBytes int64         // evidence.ring: recent packets in memory, for each worker

@@ -138,7 +138,6 @@ func TestProblemsOfOneKey(t *testing.T) {
 	f(minimal+"zones:\n  - kind: in-vpc\n    members: ['vlan:5']\n", `f.yaml:6:5: zones[0]: name is not given`)
 	f(minimal+"files: {digests: [md4]}\n", `f.yaml:5:19: files.digests[0]: "md4" is not one of md5, sha1, sha256, sm3`)
 	f(minimal+"files: {store_bytes: 1GiB}\n", `f.yaml: files.store: is not given although its size is; add the directory, or remove the sizes`)
-	f(minimal+"evidence: {cut: 1MiB}\n", `f.yaml: evidence.dir: is not given although limits of evidence are; add the directory, or remove the limits`)
 	f(minimal+"governor: {upward: 10}\n", `f.yaml: governor.upward: is a share of a link whose bandwidth is not given; add governor.link in Mbit/s, such as `+"`link: 100`")
 	f(minimal+"governor: {cpu: 150}\n", `f.yaml:5:17: governor.cpu: "150" is outside 0 to 100`)
 	f(minimal+"limits: {raft_log: 1MiB}\n", `f.yaml: limits.raft_log: is 1MiB; write 24MiB or more`)

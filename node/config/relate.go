@@ -83,9 +83,6 @@ func relate(c *Config, name string) []Problem {
 	if c.Files.Store == "" && c.Files.Judge {
 		add("files.store", "is not given although files are to be judged: they wait there", "add the directory, or remove files.judge")
 	}
-	if e := c.Evidence; e.Dir == "" && e != (Evidence{}) {
-		add("evidence.dir", "is not given although limits of evidence are", "add the directory, or remove the limits")
-	}
 	seen := map[string]int{}
 	for i, s := range c.Capture {
 		if s.Interface == "" {
