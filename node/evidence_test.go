@@ -71,6 +71,32 @@ func TestPacketsAreForWhoSaysWhy(t *testing.T) {
 	}
 }
 
+func TestAnAlertWithoutRoomSaysWhy(t *testing.T) {
+	t.Parallel()
+	w, ctx := newWorld(t), t.Context()
+	n := w.add("440100", "n1", "")
+	n.cfg.Evidence.Dir, n.cfg.Evidence.Files = filepath.Join(w.dir, "evidence"), 1
+	n.start()
+	sure(n.IssuePolicy(ctx, api.PolicyRequest{Kind: "ruleset", Name: "base", Body: sampledata.Rules()}))
+	n.applied("ruleset", "base", 1, "applied", "440100/n1")
+	n.replay()
+	w.until("an alert without packets", func() error {
+		for _, a := range sure(n.Alerts(ctx, api.AlertFilter{Limit: 1000})).Alerts {
+			err := sensormod.Evidence(ctx, n.Client, sensormod.EvidenceRequest{Name: a.ID + ".pcapng", Why: "incident 7"}, io.Discard)
+			if err != nil && strings.Contains(err.Error(), "open alert groups and incidents hold the room") {
+				return nil
+			}
+		}
+		return os.ErrNotExist
+	})
+	if st := sure(n.Status(ctx)).Evidence; st.Files > 1 || st.Displaced > 0 || st.NotKept == 0 || !strings.Contains(st.Error, "close alert groups") {
+		t.Errorf("%+v", st)
+	}
+	if !slices.ContainsFunc(sure(n.Health(ctx)).Checks, func(c api.HealthCheck) bool { return c.Name == "evidence" && c.Status == "degraded" }) {
+		t.Error("health does not tell")
+	}
+}
+
 // The node is restarted with room for two files: the least severe group keeps its packets, because it is an incident's.
 func TestAnIncidentKeepsItsPackets(t *testing.T) {
 	t.Parallel()

@@ -15,14 +15,14 @@
 //
 // # What gives way
 //
-// A file has a level, an alert group, a rule and a source. The ends of a group are its first and its newest file. A full store deletes:
+// A file has a level, an alert group, a rule and a source. The files of incidents are protected, and for 30 days an open group's first of each level.
+// The others may fill seven eighths of the store, and then go:
 //
-//  1. level by level from Low: what a source or rule holds beyond its share, then files of closed groups, then those between the ends of open groups;
-//  2. the ends of open groups, from Low, the first four of each rule last;
-//  3. the files of incidents.
+//  1. level by level from Low: what a source or rule holds beyond its share, then files of closed or older groups, then the middles of open groups;
+//  2. the newest files of open groups, from Low. Files without a group, as of earlier releases, count as those of Medium groups.
 //
-// Low and medium ends, and incidents, are each protected up to half the store. The newest Critical file goes last of all. The limits always hold;
-// Stats.Displaced counts the protected files that this has cost. Files without a rank, as of earlier releases, count as ends of Medium groups.
+// Protected files never make room; the new file is refused instead (Stats.NoRoom). Low ones are admitted until half of the store is protected, Medium
+// 3/4, High 15/16. A rule may hold half as much as is left free of that, a source a quarter. Only lowered limits delete protected files (Stats.Displaced).
 //
 // # Limits
 //

@@ -27,6 +27,7 @@ type bench struct {
 	store   *Store
 	rec     *Recorder
 	now     time.Time
+	clock   time.Time // the store's
 	n       uint64
 	decided Decisions
 	open    bool // flows do not end
@@ -42,9 +43,9 @@ func vault(t testing.TB) Vault {
 }
 
 func newBench(t *testing.T, cfg StoreConfig) *bench {
-	b := &bench{t: t, cfg: cfg, now: start, decided: Decisions{Closed: map[string]time.Time{}}}
+	b := &bench{t: t, cfg: cfg, now: start, clock: start, decided: Decisions{Closed: map[string]time.Time{}}}
 	b.cfg.Dir, b.cfg.Limits.RingBytes = t.TempDir(), 1<<16
-	b.cfg.Hooks = &Hooks{Now: func() time.Time { return start }, Decisions: func() (Decisions, error) { return b.decided, nil }}
+	b.cfg.Hooks = &Hooks{Now: func() time.Time { return b.clock }, Decisions: func() (Decisions, error) { return b.decided, nil }}
 	b.restart()
 	t.Cleanup(b.stop)
 	return b
@@ -154,7 +155,7 @@ func TestAFloodDisplacesNobodyElse(t *testing.T) {
 					}
 				}
 				b.has("of the others", others...)
-				if st := b.bounded(); st.Removed < 500 || st.Files < 120 || st.Refused+st.Lost > 0 {
+				if st := b.bounded(); st.Removed+st.NoRoom < 500 || st.Displaced > 0 || st.Refused+st.Lost > 0 {
 					t.Errorf("%+v", st)
 				}
 			})
@@ -166,44 +167,48 @@ func TestAFloodDisplacesNobodyElse(t *testing.T) {
 func TestTheLimitHoldsWhenAllIsProtected(t *testing.T) {
 	b, random := newBench(t, StoreConfig{BytesMax: small}), rand.New(rand.NewPCG(29, 4))
 	first := b.alert(Critical, "ETERNALBLUE", "attacker")
+	kept := []string{first}
 	for i := range 2100 {
-		if level := Level(1 + random.IntN(4)); level == Critical {
-			b.has("the newest critical alert", b.alert(level, "ETERNALBLUE", fmt.Sprint(i)))
-		} else {
-			b.alert(level, fmt.Sprint(level, random.IntN(20)), fmt.Sprint(i))
+		level := Level(1 + random.IntN(4))
+		name := b.alert(level, fmt.Sprint(level, random.IntN(20)), fmt.Sprint(i))
+		if _, err := b.read(name); err == nil {
+			kept = append(kept, name)
 		}
 	}
-	b.has("the first critical alert", first)
-	if st := b.bounded(); st.Displaced != st.Removed || st.Displaced < 1900 || st.LastDisplaced.IsZero() || st.Levels[0].Files < 60 || st.Levels[3].Files > 2 {
+	b.has("of an open group", kept...)
+	if st := b.bounded(); st.Removed > 0 || st.NoRoom < 1900 || st.Files < 120 || st.Levels[0].Files <= st.Levels[3].Files {
 		t.Errorf("%+v", st)
 	}
 }
 
 func TestTheOrderOfGivingWay(t *testing.T) {
-	b := newBench(t, StoreConfig{FilesMax: 8})
+	b := newBench(t, StoreConfig{FilesMax: 16})
 	incident := b.alert(Low, "incident", "a")
-	first, middle, newest := b.alert(High, "open", "b"), b.alert(High, "open", "b"), b.alert(High, "open", "b")
 	closedCritical, closedLow := b.alert(Critical, "closed", "c"), b.alert(Low, "closed", "d")
 	reopened, low := b.alert(Medium, "reopened", "e"), b.alert(Low, "open", "f")
+	first, middle, newest := b.alert(High, "open", "b"), b.alert(High, "open", "b"), b.alert(High, "open", "b")
 	b.decided = Decisions{Incidents: []string{"incident a"}, Closed: map[string]time.Time{
 		"incident a": start, "closed c": start, "closed d": start, "reopened e": start.Add(-time.Second),
 	}}
-	for i, name := range []string{closedLow, middle, closedCritical, low, reopened, first, newest} {
+	b.crowd(Critical, 6)
+	for _, name := range []string{closedLow, middle, closedCritical, newest} {
 		b.has("before its turn", name)
-		b.alert(Critical, fmt.Sprint(i), fmt.Sprint(i))
+		b.crowd(Critical, 1)
 		b.lacks(name, GaveWay)
-		if st := b.bounded(); st.Displaced != uint64(max(i-2, 0)) {
-			t.Errorf("after %d files gave way: %+v", i+1, st)
-		}
 	}
-	b.alert(Critical, "one more", "g")
-	b.has("the incident", incident)
+	b.crowd(Critical, 10)
+	if b.has("protected", incident, low, reopened, first); b.bounded().Displaced > 0 {
+		t.Errorf("%+v", b.store.Stats())
+	}
 }
 
 func TestAnIncidentAboutAFloodLeavesRoom(t *testing.T) {
 	b := newBench(t, StoreConfig{BytesMax: small})
 	b.decided.Incidents = []string{"scan scanner", "shell attacker"}
 	kept := []string{b.alert(Low, "policy", "pc1"), b.alert(Low, "scan", "scanner")}
+	if err := b.store.Review(); err != nil {
+		t.Fatal(err)
+	}
 	for range 10 {
 		kept = append(kept, b.alert(Low, "shell", "attacker"))
 	}
@@ -211,13 +216,13 @@ func TestAnIncidentAboutAFloodLeavesRoom(t *testing.T) {
 		b.alert(Low, "scan", "scanner")
 	}
 	b.has("beside the flood", append(kept, b.alert(Medium, "login", "pc2"))...)
-	if st := b.bounded(); st.Displaced == 0 {
+	if st := b.bounded(); st.NoRoom == 0 || st.Removed > 0 {
 		t.Errorf("no warning: %+v", st)
 	}
 }
 
 func TestRanksSurviveARestart(t *testing.T) {
-	b := newBench(t, StoreConfig{FilesMax: 8, Vault: vault(t)})
+	b := newBench(t, StoreConfig{FilesMax: 16, Vault: vault(t)})
 	old := b.alert(Critical, "of an earlier release", "a")
 	if err := os.Remove(filepath.Join(b.cfg.Dir, IndexFile)); err != nil {
 		t.Fatal(err)
@@ -229,12 +234,13 @@ func TestRanksSurviveARestart(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.decided.Incidents = nil // closed and archived
+	b.alert(Low, "first", "c")
 	lost := b.alert(Low, "first", "c")
-	for i := range 20 {
-		b.alert(Low, fmt.Sprint(i), fmt.Sprint(i))
+	for range 20 {
+		b.alert(Low, "first", "c")
 	}
 	b.has("a file without a rank outlasts low ones", old)
-	b.lacks(lost, GaveWay)
+	b.lacks(lost, Flooded)
 	before := b.store.Stats().Levels
 
 	// The power goes in the middle of a frame.
@@ -250,17 +256,15 @@ func TestRanksSurviveARestart(t *testing.T) {
 		t.Errorf("levels %+v, before %+v", after, before)
 	}
 	b.lacks(lost, Unknown)
-	for i := range 8 {
-		b.alert(High, fmt.Sprint(i), fmt.Sprint(i))
-	}
+	b.crowd(High, 16)
 	b.lacks(old, GaveWay)
 
 	// With a lower limit nothing goes before the decisions are known.
 	b.cfg.FilesMax = 2
-	if b.restart(); b.store.Stats().Levels[1].Files != 6 {
+	if b.restart(); b.store.Stats().Levels[1].Files != 12 {
 		t.Errorf("%+v", b.store.Stats())
 	}
-	if err := b.store.Review(); err != nil || b.bounded().Files != 2 {
+	if err := b.store.Review(); err != nil || b.bounded().Files != 2 || b.store.Stats().Displaced != 13 {
 		t.Errorf("%v, %+v", err, b.store.Stats())
 	}
 	b.has("after restarts", critical, incident)
@@ -300,7 +304,7 @@ func FuzzIndex(f *testing.F) {
 		if err := x.read(func(f stored) { files = append(files, f) }); err != nil {
 			t.Fatal(err)
 		}
-		if r := rank(files, small, 8, Decisions{}, start); len(r.order) != len(files) || len(files) > len(data)/recordBytes {
+		if r := newRanking(files, small, 8, Decisions{}, start).arrange(); len(r.order) != len(files) || len(files) > len(data)/recordBytes {
 			t.Errorf("%d of %d files are ranked", len(r.order), len(files))
 		}
 	})
@@ -421,6 +425,6 @@ func BenchmarkRank(b *testing.B) {
 	}
 	b.ReportAllocs()
 	for b.Loop() {
-		rank(files, 4<<30, len(files), Decisions{}, start)
+		newRanking(files, 4<<30, len(files), Decisions{}, start).arrange()
 	}
 }

@@ -19,6 +19,7 @@ const (
 	GaveWay         // it was deleted to make room
 	Flooded         // the same, because its rule or source held more than its share
 	Vanished        // something else has deleted it
+	NoRoom          // protected files left no room for its level, rule or source
 )
 
 // MissingError is what Open returns for a file that is not there. It wraps fs.ErrNotExist.

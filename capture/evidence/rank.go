@@ -1,9 +1,7 @@
 package evidence
 
 import (
-	"cmp"
 	"hash/fnv"
-	"slices"
 	"time"
 )
 
@@ -83,36 +81,34 @@ func (f *stored) bytes() int64 { return int64(f.blocks) * blockBytes }
 const (
 	// incidentKept is how long a file stays protected when its incident is no longer listed: the six months for which logs must be kept.
 	incidentKept = 184 * 24 * time.Hour
-	// earlyFiles of each rule go last within their level: they show how it began.
-	earlyFiles = 4
 	// floodFiles is what a rule or source may always hold, however large they are.
-	floodFiles = 2 * earlyFiles
+	floodFiles = 8
 )
 
-// role is what a file is to its group. Ends are the first and the newest file, which is the one the console opens.
+// role is what a file is to its group.
 type role uint8
 
 const (
 	ofClosed role = iota
 	middleOfOpen
-	endOfOpen
-	earlyOfRule // and an end
+	newestOfOpen // which the console opens
+	firstOfOpen  // at its level
 	middleOfIncident
 	endOfIncident
 )
 
-// Ranks: the lowest gives way first. Each level, from Low upward, has the first four, and the two of rankEnds.
+func (r role) protected() bool { return r >= firstOfOpen }
+
+// Ranks: the lowest gives way first. Each level, from Low upward, has the first three, and one each of rankNewest and rankFirst.
 const (
 	rankFlood   = iota // beyond the share of its rule or source
 	rankClosed         // its group is closed
-	rankCrowd          // an end of the level below, while low and medium ends hold more than half the store
 	rankMiddle         // of an open group
 	ranksALevel        // how many those are
 
-	rankIncidentExcess = 4 * ranksALevel // while incidents hold more than half the store
-	rankEnds           = rankIncidentExcess + 1
-	rankIncident       = rankEnds + 4*2
-	rankNewestCritical = rankIncident + 2
+	rankNewest   = 4 * ranksALevel
+	rankFirst    = rankNewest + 4 // from here on, only when the limits have been lowered
+	rankIncident = rankFirst + 4
 )
 
 // ranking orders the files of a store.
@@ -127,25 +123,22 @@ type ranking struct {
 }
 
 // span is the files of a group.
-type span struct{ first, last, count int32 }
+type span struct{ first, last int32 }
 
-func rank(files []stored, bytesMax int64, filesMax int, d Decisions, now time.Time) *ranking {
+// newRanking gives each file its role; arrange orders them.
+func newRanking(files []stored, bytesMax int64, filesMax int, d Decisions, now time.Time) *ranking {
 	r := &ranking{
 		files: files, total: bytesMax, least: bytesMax / int64(filesMax),
 		roles: make([]role, len(files)), ranks: make([]uint8, len(files)), groups: map[uint64]span{},
 	}
 	r.assignRoles(d, now)
+	return r
+}
+
+func (r *ranking) arrange() *ranking {
 	r.sort()
 	r.markFloods(origin.sourceHolder, 16) // the smaller share, so that one source does not use up the share of a rule
 	r.markFloods(origin.ruleHolder, 8)
-	r.markCrowd()
-	r.markIncidentExcess()
-	for i, f := range slices.Backward(files) {
-		if f.level == Critical && r.roles[i] != ofClosed {
-			r.ranks[i] = rankNewestCritical
-			break
-		}
-	}
 	r.sort()
 	return r
 }
@@ -161,7 +154,7 @@ func (r *ranking) assignRoles(d Decisions, now time.Time) {
 		if !seen {
 			s.first = int32(i)
 		}
-		r.groups[f.group] = span{s.first, int32(i), s.count + 1}
+		r.groups[f.group] = span{s.first, int32(i)}
 	}
 	closed, incidents := map[uint64]bool{}, hashes(d.Incidents)
 	for name, upTo := range d.Closed {
@@ -169,24 +162,25 @@ func (r *ranking) assignRoles(d Decisions, now time.Time) {
 			closed[hash(name)] = true
 		}
 	}
-	early := map[holder]int{}
+	begun := map[groupLevel]bool{}
 	for n, f := range r.files {
 		i, s := int32(n), r.groups[f.group]
 		end := f.group == 0 || i == s.first || i == s.last // a file of no known group may be the only one of an open one
-		switch incident := incidents[f.group] || f.incident && now.Sub(time.Unix(0, f.at)) < incidentKept; {
+		age := now.Sub(time.Unix(0, f.at))
+		switch incident := incidents[f.group] || f.incident && age < incidentKept; {
 		case incident && end:
 			r.roles[i], r.ranks[i] = endOfIncident, rankIncident+1
 		case incident:
 			r.roles[i], r.ranks[i] = middleOfIncident, rankIncident
-		case closed[f.group]:
+		case closed[f.group] || age >= openFor:
 			r.roles[i], r.ranks[i] = ofClosed, r.step(i)*ranksALevel+rankClosed
+		case f.group != 0 && !begun[f.groupLevel()]:
+			begun[f.groupLevel()] = true
+			r.roles[i], r.ranks[i] = firstOfOpen, rankFirst+r.step(i)
 		case !end:
 			r.roles[i], r.ranks[i] = middleOfOpen, r.step(i)*ranksALevel+rankMiddle
-		case f.rule != 0 && early[f.ruleHolder()] < earlyFiles:
-			early[f.ruleHolder()]++
-			r.roles[i], r.ranks[i] = earlyOfRule, rankEnds+2*r.step(i)+1
 		default:
-			r.roles[i], r.ranks[i] = endOfOpen, rankEnds+2*r.step(i)
+			r.roles[i], r.ranks[i] = newestOfOpen, rankNewest+r.step(i)
 		}
 	}
 }
@@ -201,7 +195,7 @@ func hashes(groups []string) map[uint64]bool {
 
 // sort orders by rank, then by age. There are few ranks and may be a million files, so it counts.
 func (r *ranking) sort() {
-	var next [rankNewestCritical + 2]int32
+	var next [rankIncident + 3]int32
 	for _, rank := range r.ranks {
 		next[rank+1]++
 	}
@@ -220,7 +214,7 @@ func (r *ranking) markFloods(of func(origin) holder, parts int64) {
 	type use struct{ cost, files int64 }
 	uses := map[holder]use{}
 	counts := func(i int32) bool {
-		return r.roles[i] < middleOfIncident && r.ranks[i] != r.step(i)*ranksALevel+rankFlood
+		return !r.roles[i].protected() && r.ranks[i] != r.step(i)*ranksALevel+rankFlood
 	}
 	for _, i := range r.order {
 		if h := of(r.files[i].origin); h.hash != 0 && counts(i) {
@@ -234,51 +228,4 @@ func (r *ranking) markFloods(of func(origin) holder, parts int64) {
 			r.ranks[i] = r.step(i)*ranksALevel + rankFlood
 		}
 	}
-}
-
-// markCrowd keeps a flood of many rules and sources, whose every group is open, from taking the middles of more severe groups.
-func (r *ranking) markCrowd() {
-	var crowd []int32
-	for _, i := range r.order {
-		if r.ranks[i] >= rankEnds && r.ranks[i] < rankEnds+2*2 {
-			crowd = append(crowd, i)
-		}
-	}
-	for _, i := range r.beyondHalf(crowd, 0) {
-		if r.roles[i] != earlyOfRule {
-			r.ranks[i] = (r.step(i)+1)*ranksALevel + rankCrowd
-		}
-	}
-}
-
-// markIncidentExcess keeps an incident about a flood from taking the whole store: the largest groups lose their latest middles.
-func (r *ranking) markIncidentExcess() {
-	var middles []int32
-	var ends int64
-	for _, i := range r.order {
-		switch r.roles[i] {
-		case middleOfIncident:
-			middles = append(middles, i)
-		case endOfIncident:
-			ends += r.cost(i)
-		default:
-		}
-	}
-	size := func(i int32) int32 { return r.groups[r.files[i].group].count }
-	slices.SortFunc(middles, func(a, b int32) int { return cmp.Or(cmp.Compare(size(b), size(a)), cmp.Compare(b, a)) })
-	for _, i := range r.beyondHalf(middles, ends) {
-		r.ranks[i] = rankIncidentExcess
-	}
-}
-
-// beyondHalf returns the first files of a list without which the rest, and what is used besides, fit into half the store.
-func (r *ranking) beyondHalf(list []int32, used int64) []int32 {
-	for _, i := range list {
-		used += r.cost(i)
-	}
-	n := 0
-	for ; n < len(list) && used > r.total/2; n++ {
-		used -= r.cost(list[n])
-	}
-	return list[:n]
 }

@@ -48,6 +48,7 @@ type Stats struct {
 	Joined  uint64 // alerts that share another's file
 	Refused uint64 // alerts without a file: too many cuts were open
 	Lost    uint64 // files not written: the disk was too slow
+	NoRoom  uint64 // files not written: protected ones left no room
 	Failed  uint64 // files the disk refused
 	Written uint64 // files
 	Removed uint64 // files that gave way
@@ -55,10 +56,10 @@ type Stats struct {
 	Bytes   uint64 // now there, in whole blocks of 4 KiB
 	Error   string // of the last write that failed
 
-	Displaced                  uint64 // of Removed, the protected: an incident's, and an open group's first or newest file of the last 30 days
-	LastNotKept, LastDisplaced time.Time
-	FilesMax, BytesMax         uint64
-	Levels                     [4]Reach // from Critical to Low
+	Displaced                              uint64 // of Removed, the protected, which did not fit into lowered limits
+	LastNotKept, LastNoRoom, LastDisplaced time.Time
+	FilesMax, BytesMax                     uint64
+	Levels                                 [4]Reach // from Critical to Low
 }
 
 // Reach is how far back the files of a level go.
@@ -108,6 +109,7 @@ type Store struct {
 	work    sync.Mutex // held while the directory is changed; taken before mu
 	index   index
 	decided Decisions
+	room    room
 
 	mu        sync.Mutex
 	changed   sync.Cond // of queue, writing and closed
@@ -160,7 +162,7 @@ func NewStore(cfg StoreConfig) (*Store, error) {
 	if err := s.scan(); err != nil {
 		return nil, fmt.Errorf("evidence: %w", err)
 	}
-	if cfg.Hooks.Decisions == nil {
+	if s.account(); cfg.Hooks.Decisions == nil {
 		s.trim()
 	}
 	go s.run()
@@ -305,9 +307,8 @@ func (s *Store) run() {
 	defer close(s.done)
 	for j, idle, ok := s.next(); ok; j, idle, ok = s.next() {
 		s.work.Lock()
-		s.store(j, idle)
-		if s.over() {
-			_ = s.ask() // the decisions last known hold, and Review reports the error
+		if s.admit(&j) {
+			s.store(j, idle)
 			s.trim()
 		}
 		s.work.Unlock()
@@ -326,9 +327,16 @@ func (s *Store) store(j job, flush bool) {
 		s.stats.Error = err.Error()
 		s.lose(j.id, DiskError)
 	case again:
+		if s.room.protects(&j.stored) {
+			s.room.add(&j.stored, s.room.cost(j.blocks)-s.room.cost(s.files[at].blocks))
+		}
 		s.bytes += j.bytes() - s.files[at].bytes()
 		s.files[at].blocks = j.blocks
 	default:
+		if s.room.protects(&j.stored) {
+			s.room.add(&j.stored, s.room.cost(j.blocks))
+			s.room.files++
+		}
 		s.files = slices.Insert(s.files, at, j.stored)
 		s.count(&j.stored)
 		s.stats.Written++

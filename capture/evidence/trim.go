@@ -13,8 +13,6 @@ const (
 	slackParts = 64
 	// faultsMax files that cannot be removed end a round: one must not keep all others, and a read-only disk refuses all.
 	faultsMax = 8
-	// forgottenAfter is the age from which the loss of an open group's end is no longer Displaced: nobody is going to triage it.
-	forgottenAfter = 30 * 24 * time.Hour
 )
 
 // Review asks for the decisions, marks the files of incidents so that they stay protected, and enforces the limits. With Hooks.Decisions, call it at the
@@ -23,6 +21,7 @@ func (s *Store) Review() error {
 	s.work.Lock()
 	defer s.work.Unlock()
 	err := s.ask()
+	s.account()
 	s.trim()
 	return err
 }
@@ -53,19 +52,38 @@ func (s *Store) ask() error {
 	return nil
 }
 
-func (s *Store) over() bool { return len(s.files) > s.cfg.FilesMax || s.bytes > s.cfg.BytesMax }
+// excess is by how much the store is beyond its limits; with reserve, beyond what unprotected files may fill.
+func (s *Store) excess(reserve bool) (files int, bytes int64) {
+	files, bytes = len(s.files)-s.cfg.FilesMax, s.bytes-s.cfg.BytesMax
+	if reserve && s.cfg.Hooks.Decisions != nil {
+		return files + s.cfg.FilesMax/reserveParts, bytes + s.cfg.BytesMax/reserveParts
+	}
+	return files, bytes
+}
+
+// crowded tells whether files must give way once so many more are there.
+func (s *Store) crowded(moreFiles int, moreBytes int64) bool {
+	files, bytes := s.excess(len(s.files) > s.room.files)
+	return files+moreFiles > 0 || bytes+moreBytes > 0 || s.room.surplus > 0
+}
 
 // trim removes files in the order of their ranks until the limits hold; called with work held.
 func (s *Store) trim() {
-	if !s.over() {
+	if !s.crowded(0, 0) {
 		return
 	}
-	now := s.cfg.Hooks.Now()
-	r := rank(s.files, s.cfg.BytesMax, s.cfg.FilesMax, s.decided, now)
-	files, bytes := len(s.files)-s.cfg.FilesMax+s.cfg.FilesMax/slackParts, s.bytes-s.cfg.BytesMax+s.cfg.BytesMax/slackParts
+	now, r := s.cfg.Hooks.Now(), s.account().arrange()
+	files, bytes := s.excess(true)
+	files, bytes = files+s.cfg.FilesMax/slackParts, bytes+s.cfg.BytesMax/slackParts
+	overFiles, overBytes := s.excess(false)
 	gone, faults := map[[16]byte]bool{}, 0
 	for _, i := range r.order {
-		if files <= 0 && bytes <= 0 {
+		if r.roles[i].protected() {
+			if faults > 0 || overFiles <= 0 && overBytes <= 0 && s.room.surplus <= 0 {
+				break
+			}
+			s.room.surplus -= r.cost(i)
+		} else if files <= 0 && bytes <= 0 {
 			break
 		}
 		f := &s.files[i]
@@ -77,12 +95,16 @@ func (s *Store) trim() {
 			continue
 		}
 		files, bytes, gone[f.id] = files-1, bytes-f.bytes(), true
+		overFiles, overBytes = overFiles-1, overBytes-f.bytes()
 		s.noteRemoved(f, r.roles[i], r.ranks[i] == r.step(i)*ranksALevel+rankFlood, now)
 	}
 	s.mu.Lock()
 	s.files = slices.DeleteFunc(s.files, func(f stored) bool { return gone[f.id] })
 	s.recount()
 	s.mu.Unlock()
+	if len(s.files) < s.room.files {
+		s.account()
+	}
 	s.record(false, s.horizons()...)
 }
 
@@ -97,7 +119,7 @@ func (s *Store) noteRemoved(f *stored, as role, flood bool, now time.Time) {
 	s.stats.Removed++
 	upTo := &s.removedUpTo[f.level.known()-1]
 	*upTo = max(*upTo, f.at)
-	if as >= middleOfIncident || as >= endOfOpen && now.Sub(time.Unix(0, f.at)) < forgottenAfter {
+	if as.protected() {
 		s.stats.Displaced++
 		s.stats.LastDisplaced = now
 	}

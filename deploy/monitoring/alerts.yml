@@ -50,7 +50,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} does not keep the packets of some alerts"
-          description: Alerts come too fast, or the disk is slow or failing. Its log says which.
+          description: Open alert groups fill evidence.bytes, alerts come too fast, or the disk is slow or failing. Its log says which.
       - alert: FengsuiEvidenceFull
         expr: increase(fengsui_evidence_displaced_total[10m]) > 0
         for: 0m

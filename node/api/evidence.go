@@ -39,7 +39,7 @@ type EvidenceStatus struct {
 	Bytes   uint64 `json:"bytes"`
 	Written uint64 `json:"written"`
 	Removed uint64 `json:"removed"`  // to make room
-	NotKept uint64 `json:"not_kept"` // too many at once, or the disk
+	NotKept uint64 `json:"not_kept"` // no room, too many at once, or the disk
 	Error   string `json:"error,omitempty"`
 
 	FilesMax  uint64          `json:"files_max,omitempty"`

@@ -55,8 +55,8 @@ func keyed() []Limit {
 		Key: "evidence.bytes", Default: Text{"5 % of the volume, 1 to 4 GiB", "卷容量的 5%，1 至 4 GiB"}, Metric: "fengsui_evidence_bytes", Files: []string{"evidence"},
 		What: Text{"disk for the packets of alerts", "告警报文所用的磁盘空间"},
 		Lost: Text{
-			"Files of floods and closed groups are deleted first, then those of open groups, then of incidents; each from the lowest level.",
-			"先删除激增告警和已关闭分组的文件，再删除未关闭分组的，最后删除事件的；每一步从最低级别开始。",
+			"Files are deleted from the lowest level, but no incident's and no open group's first. Then new alerts get none.",
+			"从最低级别开始删除文件，但不删除事件的文件和未办结告警组的首个文件；此后新告警不再留存报文。",
 		},
 	}, {
 		Key: "evidence.files", Default: Text{"as many as fit", "按空间大小"}, Metric: "fengsui_evidence_files",

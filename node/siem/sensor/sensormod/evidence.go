@@ -70,7 +70,8 @@ func (m *Module) openPackets(ctx context.Context, name string) (io.ReadCloser, s
 
 const (
 	hintFlood = "another alert of its group may have packets; suppress noisy rules"
-	hintFull  = "the first and the newest alert of a group keep theirs longest; to keep more, raise evidence.bytes"
+	hintRoom  = "close alert groups that are dealt with (`fengsui triage act`), suppress noisy rules, or raise evidence.bytes"
+	hintFull  = "the first alert of an open group keeps its packets for 30 days; to keep more, raise evidence.bytes"
 )
 
 // explainLoss returns nil when the store does not know the cause.
@@ -84,6 +85,8 @@ func explainLoss(id string, e *evidence.MissingError) *api.Problem {
 		return api.Problemf(api.CodeNotFound, hintFlood, "the packets of %s were not kept: the disk was too slow", id)
 	case evidence.DiskError:
 		return api.Problemf(api.CodeNotFound, "`fengsui node status` shows the disk's error", "the packets of %s were not kept: the disk refused them", id)
+	case evidence.NoRoom:
+		return api.Problemf(api.CodeNotFound, hintRoom, "the packets of %s were not kept: open alert groups and incidents hold the room that its level, rule or source may use", id)
 	case evidence.GaveWay:
 		return api.Problemf(api.CodeNotFound, hintFull, "the packets of %s were deleted at %s: evidence was full", id, beijing.Stamp(e.At))
 	case evidence.Flooded:
@@ -110,7 +113,7 @@ func (m *Module) explainAlert(id, name string, a *api.PlacedAlert) *api.Problem 
 			return api.Problemf(api.CodeNotFound, hintFull, "the packets of %s are gone: evidence was full, and files of its level were deleted up to %s", id, beijing.Stamp(upTo))
 		}
 		return api.Problemf(api.CodeNotFound, "see this node's log at the time of the alert",
-			"the packets of %s are not on the disk, and did not give way to others: their write failed or was interrupted, or the file was removed", id)
+			"the packets of %s are not on the disk, and did not give way to others: evidence had no room, their write failed or was interrupted, or the file was removed", id)
 	case !m.settings.Manager.Evidence() && (a == nil || a.Origin == m.Site.String() && a.Sensor == m.Config.Node):
 		return api.Problemf(api.CodeNotFound, "to keep them from now on: fengsui capture evidence on", "this node keeps no packets")
 	case a != nil:

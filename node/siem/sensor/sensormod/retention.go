@@ -25,6 +25,8 @@ const (
 	warnFor     = 20 * time.Minute // after a loss; longer than monitoring waits before it reports a degraded check
 )
 
+const noRoom = "evidence has no room: close alert groups, or raise evidence.bytes"
+
 func (m *Module) openEvidence() (err error) {
 	e := m.Config.Evidence
 	if e.Dir = cmp.Or(e.Dir, filepath.Join(m.Config.Data, EvidenceDir)); e.Bytes == 0 && os.MkdirAll(e.Dir, 0o700) == nil { // else the store says why
@@ -80,17 +82,21 @@ func (m *Module) watchEvidence(ctx context.Context) error {
 }
 
 func (m *Module) logLosses(was, st evidence.Stats) {
-	if notKept(st) > notKept(was) {
+	if st.NoRoom > was.NoRoom {
+		m.Log.Warn(noRoom, "alerts", st.NoRoom-was.NoRoom, "bytes_max", st.BytesMax, "files_max", st.FilesMax)
+	}
+	if missed(st) > missed(was) {
 		m.Log.Warn("the packets of some alerts were not kept",
 			"too_many", st.Refused-was.Refused, "disk_slow", st.Lost-was.Lost, "disk_errors", st.Failed-was.Failed, "error", st.Error)
 	}
 	if st.Displaced > was.Displaced {
-		m.Log.Warn("evidence of open alert groups or incidents was deleted to make room: raise evidence.bytes, or suppress noisy rules",
+		m.Log.Warn("evidence of open alert groups or incidents was deleted: it exceeded evidence.bytes or evidence.files",
 			"files", st.Displaced-was.Displaced, "bytes_max", st.BytesMax, "files_max", st.FilesMax)
 	}
 }
 
-func notKept(st evidence.Stats) uint64 { return st.Refused + st.Lost + st.Failed }
+// missed counts the alerts whose packets were not kept although there was room.
+func missed(st evidence.Stats) uint64 { return st.Refused + st.Lost + st.Failed }
 
 func (m *Module) checkEvidence(context.Context) (telemetry.State, string) {
 	return judgeEvidence(m.Evidence.Stats(), time.Now())
@@ -98,8 +104,10 @@ func (m *Module) checkEvidence(context.Context) (telemetry.State, string) {
 
 func judgeEvidence(st evidence.Stats, now time.Time) (telemetry.State, string) {
 	switch {
+	case now.Sub(st.LastNoRoom) < warnFor && !st.LastNotKept.After(st.LastNoRoom):
+		return telemetry.Degraded, fmt.Sprintf("evidence has no room: the packets of %d alerts were not kept; close alert groups, or raise evidence.bytes", st.NoRoom)
 	case now.Sub(st.LastNotKept) < warnFor:
-		return telemetry.Degraded, fmt.Sprintf("the packets of %d alerts were not kept: %d came too fast, %d met a slow disk, %d a disk error", notKept(st), st.Refused, st.Lost, st.Failed)
+		return telemetry.Degraded, fmt.Sprintf("the packets of %d alerts were not kept: %d came too fast, %d met a slow disk, %d a disk error", missed(st), st.Refused, st.Lost, st.Failed)
 	case now.Sub(st.LastDisplaced) < warnFor:
 		return telemetry.Degraded, fmt.Sprintf("evidence is full: %d files of open alert groups or incidents were deleted; raise evidence.bytes, or suppress noisy rules", st.Displaced)
 	}
@@ -113,8 +121,11 @@ func (m *Module) EvidenceStatus() *api.EvidenceStatus {
 		return nil
 	}
 	out := &api.EvidenceStatus{
-		Files: st.Files, Bytes: st.Bytes, Written: st.Written, Removed: st.Removed, NotKept: notKept(st), Error: st.Error,
+		Files: st.Files, Bytes: st.Bytes, Written: st.Written, Removed: st.Removed, NotKept: missed(st) + st.NoRoom, Error: st.Error,
 		FilesMax: st.FilesMax, BytesMax: st.BytesMax, Displaced: st.Displaced,
+	}
+	if out.Error == "" && time.Since(st.LastNoRoom) < warnFor {
+		out.Error = noRoom
 	}
 	for i, l := range st.Levels {
 		out.Levels = append(out.Levels, api.EvidenceReach{Level: alert.Level(i + 1).String(), Files: l.Files, Oldest: l.Oldest, RemovedUpTo: l.RemovedUpTo})

@@ -20,8 +20,9 @@ func TestTheDefaultSizeFitsTheVolume(t *testing.T) {
 func TestALossDegradesHealthForAWhile(t *testing.T) {
 	now := time.Now()
 	for want, st := range map[string]evidence.Stats{
-		"3 alerts were not kept": {Refused: 2, Lost: 1, LastNotKept: now},
-		"5 files of open":        {Removed: 9, Displaced: 5, LastDisplaced: now},
+		"3 alerts were not kept":                     {Refused: 2, Lost: 1, LastNotKept: now},
+		"7 alerts were not kept; close alert groups": {NoRoom: 7, LastNoRoom: now, LastNotKept: now},
+		"5 files of open":                            {Removed: 9, Displaced: 5, LastDisplaced: now},
 	} {
 		if state, detail := judgeEvidence(st, now); state != telemetry.Degraded || !strings.Contains(detail, want) {
 			t.Errorf("%v %q, want %q", state, detail, want)
