@@ -143,6 +143,7 @@ func within(u *url.URL, signs []webpage.Sign) []webpage.Sign {
 func (l Looker) Links(ctx context.Context, p *webpage.Page, known *Surroundings) (signs []webpage.Sign) {
 	const atOnce, remembered = 8, 500
 	key := func(u *url.URL) uint32 { return crc32.ChecksumIEEE([]byte(u.RequestURI())) }
+	p, signs = l.withFrames(ctx, p)
 	links, pages := own(p, webpage.Link, remembered), map[string]bool{l.Client.Site.String(): true}
 	for _, u := range links {
 		pages[u.String()] = true
@@ -167,7 +168,7 @@ func (l Looker) Links(ctx context.Context, p *webpage.Page, known *Surroundings)
 	known.Bad = nil
 	for _, u := range links {
 		known.Read = append(slices.DeleteFunc(known.Read[max(0, len(known.Read)-remembered):], func(k uint32) bool { return k == key(u) }), key(u))
-		found := slices.DeleteFunc(l.linked(ctx, u, pages, known), func(s webpage.Sign) bool { return s.Weight < webpage.Sure })
+		found := sure(l.linked(ctx, u, pages, known))
 		if signs = append(signs, within(u, found)...); len(found) > 0 && len(known.Bad) < atOnce {
 			known.Bad = append(known.Bad, u.String())
 		}
@@ -191,8 +192,10 @@ func (l Looker) linked(ctx context.Context, u *url.URL, front map[string]bool, k
 		return nil
 	}
 	v := l.Read(ctx, a)
-	if v.Outline != nil {
-		l.discover(u.String(), v.Page, front, known)
+	if v.Outline == nil {
+		return v.Signs
 	}
-	return v.Signs
+	whole, framed := l.withFrames(ctx, v.Page)
+	l.discover(u.String(), whole, front, known)
+	return append(v.Signs, framed...)
 }
