@@ -45,11 +45,7 @@ func (w *Worker) firstOfSide() bool {
 // gather collects the rules worth trying on the packet's own bytes and its stream chunks.
 func (w *Worker) gather(g *group) {
 	w.found.Reset(len(w.set.sigs))
-	for _, num := range g.bare {
-		if w.quick(w.set.sigs[num]) {
-			w.found.Add(num)
-		}
-	}
+	w.gatherList(&g.bare)
 	payload := w.payload()
 	if len(payload) > 0 {
 		w.scan(g.packet, payload)
@@ -66,11 +62,7 @@ func (w *Worker) gather(g *group) {
 		}
 	}
 	if len(payload) > 0 || len(w.chunks) > 0 {
-		for _, num := range g.chunked {
-			if w.quick(w.set.sigs[num]) {
-				w.found.Add(num)
-			}
-		}
+		w.gatherList(&g.chunked)
 	}
 }
 

@@ -89,6 +89,9 @@ func optDsize(b *builder, o rule.Option) error {
 		return err
 	}
 	b.addPacketCheck(func(p *packet.Packet) bool { return p.IPVersion != 0 && cond.Match(uint64(len(p.Payload))) })
+	if most, ok := cond.Max(); ok {
+		b.out.dsizeMax = int(most)
+	}
 	if cond.Unlike() || !cond.Match(0) { // asks for bytes, so for some that may be looked at
 		b.out.checks = append(b.out.checks, func(w *Worker) bool { return len(w.payload()) > 0 })
 	}

@@ -176,6 +176,7 @@ type sig struct {
 	payload  *inspect.Program // on packet or stream bytes
 	anchored bool             // payload has depth or offset
 	placed   bool             // some keyword on payload counts from its start
+	dsizeMax int              // the longest packet payload that dsize allows; 0: no bound
 	headers  []part           // packet header buffers
 	parts    []part           // transaction buffers
 	txs      []txCheck

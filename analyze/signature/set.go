@@ -90,11 +90,11 @@ func (g *txGroup) grow(t table) {
 // group is what packets of one kind and direction are tried against.
 type group struct {
 	address []uint32 // judged once per flow
-	bare    []uint32 // judged on every packet
+	bare    ruleList // judged on every packet
 	packet  *slot    // payload of single packets
 	loose   *slot    // payload of packets that are in no stream, by rules that prefer streams
 	stream  *slot    // stream chunks
-	chunked []uint32 // rules without a pattern that look at stream chunks or payload
+	chunked ruleList // rules without a pattern that look at stream chunks or payload
 	beside  bool     // a rule found by its transaction looks at stream chunks too
 }
 
@@ -148,9 +148,9 @@ func (c *compiler) assemble(sigs []*sig, loaded int) *Set {
 		case s.phase == phasePacket:
 			a.eachGroup(s, func(g *group, kind packetKind, _ int) {
 				if s.payload != nil && kind == kindTCP {
-					g.chunked = append(g.chunked, s.num)
+					g.chunked.add(s)
 				} else {
-					g.bare = append(g.bare, s.num)
+					g.bare.add(s)
 				}
 			})
 		case choice.part >= 0:
@@ -199,10 +199,14 @@ func (a *assembler) keepChunks(s *sig) {
 }
 
 func (a *assembler) addPayload(s *sig, c choice) {
+	inPacket := c
+	if s.phase == phasePacket && s.dsizeMax > 0 && (c.to == 0 || s.dsizeMax < c.to) {
+		inPacket.to = s.dsizeMax
+	}
 	a.eachGroup(s, func(_ *group, kind packetKind, dir int) {
 		b := &a.packets[kind][dir]
 		if kind != kindTCP {
-			b[0].add(s, c)
+			b[0].add(s, inPacket)
 			return
 		}
 		if s.phase == phaseTx {
@@ -210,7 +214,7 @@ func (a *assembler) addPayload(s *sig, c choice) {
 			return
 		}
 		if s.wantsPacket {
-			b[0].add(s, c)
+			b[0].add(s, inPacket)
 		} else {
 			b[1].add(s, c)
 		}
@@ -260,7 +264,7 @@ func (a *assembler) finish() {
 			g := &a.set.groups[kind][dir]
 			for i, to := range []**slot{&g.packet, &g.loose, &g.stream} {
 				if s := a.packets[kind][dir][i]; len(s.entries) > 0 {
-					s.number = slots
+					s.number, s.tcp = slots, packetKind(kind) == kindTCP
 					s.finish()
 					slots++
 					*to = &s

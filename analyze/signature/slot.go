@@ -18,6 +18,7 @@ type slot struct {
 	apps     appSet           // protocols that its rules tell apart
 	dst, src portClasses
 	number   uint8 // among the slots of its set
+	tcp      bool  // it tells established flows from others, as nearly all rules on TCP do
 }
 
 // slotEntry is a rule's pattern.
@@ -28,6 +29,9 @@ type slotEntry struct {
 
 // classKey names a table of a slot: its number, the protocol, and the classes of both ports.
 type classKey uint64
+
+// notEstablished marks the key of packets outside established flows.
+const notEstablished classKey = 1 << 48
 
 // key names the table for a protocol, AppUnknown for one that no rule of the slot asks for, and classes of ports.
 func (s *slot) key(app flow.App, dst, src uint16) classKey {
@@ -169,6 +173,9 @@ func (t *tables) make(s *slot, k classKey) *prefilter.Table {
 	in := make([]byte, (len(s.entries)+7)/8)
 	for i := range s.entries {
 		x := s.entries[i].sig
+		if k&notEstablished != 0 && x.established && x.phase == phasePacket { // a rule on transactions is held to its flow keyword later
+			continue
+		}
 		if (x.apps == 0 || app != flow.AppUnknown && x.apps&appBit(app) != 0) && x.dstPort.Contains(dst) && x.srcPort.Contains(src) {
 			in[i/8] |= 1 << (i % 8)
 		}
@@ -184,6 +191,17 @@ func (t *tables) make(s *slot, k classKey) *prefilter.Table {
 	return found
 }
 
+// recentTable is an entry of a direct-mapped cache. Its key has the packet's own ports where a classKey has their classes, and the bit recentUsed.
+type recentTable struct {
+	key   classKey
+	table *prefilter.Table
+}
+
+const (
+	recentBits          = 8
+	recentUsed classKey = 1 << 49
+)
+
 // tableFor gives the table for the packet being judged, nil when no rule of the slot can match on it.
 func (w *Worker) tableFor(s *slot) *prefilter.Table {
 	if !prefilter.Parted {
@@ -193,7 +211,20 @@ func (w *Worker) tableFor(s *slot) *prefilter.Table {
 	if w.f != nil && s.apps&appBit(w.f.App) != 0 {
 		app = w.f.App
 	}
-	k := s.key(app, s.dst.class(w.p.DstPort), s.src.class(w.p.SrcPort))
+	var state classKey
+	if s.tcp && !w.establishedNow() {
+		state = notEstablished
+	}
+	k := s.key(app, w.p.DstPort, w.p.SrcPort) | state | recentUsed
+	r := &w.recent[k*0x9E3779B97F4A7C15>>(64-recentBits)]
+	if r.key != k {
+		*r = recentTable{k, w.classTable(s, s.key(app, s.dst.class(w.p.DstPort), s.src.class(w.p.SrcPort))|state)}
+	}
+	return r.table
+}
+
+// classTable gives the table of a class, without the set's lock if the worker has asked before.
+func (w *Worker) classTable(s *slot, k classKey) *prefilter.Table {
 	t, ok := w.tables[k]
 	if ok {
 		return t
@@ -204,4 +235,53 @@ func (w *Worker) tableFor(s *slot) *prefilter.Table {
 	t = w.set.tables.get(s, k)
 	w.tables[k] = t
 	return t
+}
+
+// ruleList is rules without a pattern. Most name a port, so a bitmap of ports spares most packets a look at them.
+type ruleList struct {
+	anyPort  []uint32
+	ported   []uint32
+	src, dst *portBitmap // a ported rule is in dst, or in src if it takes any destination port
+}
+
+type portBitmap [1 << 16 / 64]uint64
+
+func (b *portBitmap) has(port uint16) bool { return b[port/64]>>(port%64)&1 != 0 }
+
+func (b *portBitmap) add(ports *address.Ports) {
+	ports.Each(func(port uint16) { b[port/64] |= 1 << (port % 64) })
+}
+
+func (l *ruleList) empty() bool { return len(l.anyPort) == 0 && len(l.ported) == 0 }
+
+func (l *ruleList) add(s *sig) {
+	if s.srcPort.IsAny() && s.dstPort.IsAny() {
+		l.anyPort = append(l.anyPort, s.num)
+		return
+	}
+	if l.ported == nil {
+		l.src, l.dst = new(portBitmap), new(portBitmap)
+	}
+	l.ported = append(l.ported, s.num)
+	if s.dstPort.IsAny() {
+		l.src.add(s.srcPort)
+	} else {
+		l.dst.add(s.dstPort)
+	}
+}
+
+// gatherList makes candidates of the rules whose protocol and ports fit the packet.
+func (w *Worker) gatherList(l *ruleList) {
+	w.gatherQuick(l.anyPort)
+	if l.ported != nil && (l.dst.has(w.p.DstPort) || l.src.has(w.p.SrcPort)) {
+		w.gatherQuick(l.ported)
+	}
+}
+
+func (w *Worker) gatherQuick(nums []uint32) {
+	for _, num := range nums {
+		if w.quick(w.set.sigs[num]) {
+			w.found.Add(num)
+		}
+	}
 }

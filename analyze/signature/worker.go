@@ -85,6 +85,7 @@ type Worker struct {
 	judged  *txState                      // of the transaction being judged
 	spare   []*txState                    // to be used again
 	tables  map[classKey]*prefilter.Table // those of the set it has asked for
+	recent  [1 << recentBits]recentTable  // the latest of them, by ports
 	cut     uint64                        // searches of scratch that were cut short, as far as shared knows
 	tagged  TaggedPacket
 	costs   []Cost // by rule number of the set; nil unless Profile is on
@@ -136,6 +137,7 @@ func (w *Worker) Swap(set *Set) {
 	}
 	w.found, w.txFound = prefilter.Hits{Tried: w.found.Tried}, prefilter.Hits{Tried: w.txFound.Tried}
 	w.tables = map[classKey]*prefilter.Table{}
+	clear(w.recent[:])
 	w.chunks, w.views, w.bytes = w.chunks[:0], w.views[:0], w.bytes[:0]
 }
 
@@ -173,7 +175,7 @@ func (w *Worker) Stream(_ *packet.Packet, f *flow.Flow, dir flow.Direction, c *s
 		return // a session that never was has no stream: its packets have been judged by themselves
 	}
 	g := &w.set.groups[kindTCP][dir]
-	if len(g.chunked) == 0 && g.stream == nil && !g.beside {
+	if g.chunked.empty() && g.stream == nil && !g.beside {
 		return
 	}
 	from := len(w.bytes)

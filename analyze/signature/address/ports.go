@@ -32,6 +32,19 @@ func (p *Ports) Edges(visit func(port int)) {
 	}
 }
 
+// Each calls visit for each port in p, in order.
+func (p *Ports) Each(visit func(port uint16)) {
+	spans := p.spans
+	if p.any {
+		spans = []portSpan{{0, 65535}}
+	}
+	for _, s := range spans {
+		for port := int(s.lo); port <= int(s.hi); port++ {
+			visit(uint16(port))
+		}
+	}
+}
+
 // Contains tells whether port is in p.
 func (p *Ports) Contains(port uint16) bool {
 	if p.any {

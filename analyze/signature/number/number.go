@@ -199,5 +199,16 @@ func (c Condition) Unlike() bool { return c.mode == notEqual }
 // Number is the value that is compared with.
 func (c Condition) Number() uint64 { return c.lo }
 
+// Max is a bound that no number which meets the condition exceeds; ok is false when there is none.
+func (c Condition) Max() (n uint64, ok bool) {
+	switch c.mode {
+	case equal, less, lessEqual:
+		return c.lo, true
+	case between:
+		return c.hi, true
+	}
+	return 0, false
+}
+
 // Rising tells that a number which meets the condition still does when it has grown.
 func (c Condition) Rising() bool { return c.mode == greater || c.mode == greaterEqual }
