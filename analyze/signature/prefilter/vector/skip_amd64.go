@@ -16,6 +16,7 @@ func lookAVX2(data *byte, blocks int, table *uint32, mask, shift uint32, stride 
 // Look looks at 1 to BlocksMax blocks of 32 bytes, which with two bytes more must be Readable. It sets a bit of some for each block that has windows whose two
 // bits are set in table, the highest for the first block, and writes that block's hits.
 func Look(data []byte, blocks int, table []uint32, mask, shift uint32, stride int, hits *[BlocksMax]uint16) (some uint64) {
+	_ = hits[blocks-1] // the assembly has stack for no more
 	return lookAVX2(unsafe.SliceData(data), blocks, unsafe.SliceData(table), mask, shift, stride, hits) << ((BlocksMax - blocks) & 63)
 }
 

@@ -27,25 +27,27 @@
 	VPBLENDD     $0x80, T, Y13, Y13  \
 	VPBLENDD     $0xf0, Y13, W, W
 
-// HASH folds, masks and multiplies the eight windows in IN, and shifts them to the numbers of a word and two of its bits. The words' numbers go to AT(R15).
-// Y0 fold, Y1 mask, Y2 factor, Y3 shift.
-#define HASH(IN, T, AT) \
-	VPOR    Y0, IN, IN \
-	VPAND   Y1, IN, IN \
-	VPMULLD Y2, IN, IN \
-	VPSRLVD Y3, IN, IN \
-	VPSRLD  $10, IN, T \
-	VMOVDQU T, (AT)(R15)
+// HASH folds, masks and multiplies the eight windows at FROM(SI), and shifts them to the numbers of a word and two of its bits. The words' numbers go to
+// AT(R15) and the hashes behind them. Y0 fold, Y1 mask, Y2 factor, Y3 shift.
+#define HASH(FROM, AT) \
+	VPOR    FROM(SI), Y0, Y5 \
+	VPAND   Y1, Y5, Y5       \
+	VPMULLD Y2, Y5, Y5       \
+	VPSRLVD Y3, Y5, Y5       \
+	VPSRLD  $10, Y5, Y6      \
+	VMOVDQA Y6, (AT)(R15)    \
+	VMOVDQA Y5, (AT+32)(R15)
 
-// LOOK fetches the word of each hash in IN and shifts both its bits to the top. The answer is a bit a window in OUT. Y4 is 31.
+// LOOK fetches the word of each hash that HASH has left at AT(R15) and shifts both its bits to the top. The answer is a bit a window in OUT. Y4 is 31.
 #define LOOK(IN, T, W, AT, OUT) \
-	FETCH(AT, T, W)      \
-	VPSRLD    $5, IN, T  \
-	VPANDN    Y4, IN, IN \
-	VPANDN    Y4, T, T   \
-	VPSLLVD   IN, W, IN  \
-	VPSLLVD   T, W, W    \
-	VPAND     IN, W, W   \
+	FETCH(AT, T, W)            \
+	VMOVDQA   (AT+32)(R15), IN \
+	VPSRLD    $5, IN, T        \
+	VPANDN    Y4, IN, IN       \
+	VPANDN    Y4, T, T         \
+	VPSLLVD   IN, W, IN        \
+	VPSLLVD   T, W, W          \
+	VPAND     IN, W, W         \
 	VMOVMSKPS W, OUT
 
 // NOTE stores the hits of block DX, and shifts a bit into R9 that says whether there are any. Nothing branches on them, so the fetches of many blocks overlap.
@@ -53,11 +55,12 @@
 	MOVW AX, (R8)(DX*2) \
 	NEGL AX             \
 	ADCQ R9, R9         \
-	ADDQ $32, SI        \
 	INCQ DX
 
+// All windows are hashed before any is looked up: in one loop, the chain from load to result is too long for the processor to overlap many blocks.
+//
 // func lookAVX2(data *byte, blocks int, table *uint32, mask, shift uint32, stride int, hits *[BlocksMax]uint16) (some uint64)
-TEXT ·lookAVX2(SB), NOSPLIT, $96-56
+TEXT ·lookAVX2(SB), 0, $8224-56
 	MOVQ         data+0(FP), SI
 	MOVQ         blocks+8(FP), CX
 	MOVQ         table+16(FP), DI
@@ -81,30 +84,45 @@ TEXT ·lookAVX2(SB), NOSPLIT, $96-56
 	XORQ         R9, R9
 	LEAQ         31(SP), R15 // aligned, or the loads would wait for a store across two cache lines
 	ANDQ         $-32, R15
+	MOVQ         R15, BX
+	MOVQ         CX, AX
 	CMPQ         stride+32(FP), $4
-	JNE          two
+	JNE          hashTwo
+
+hashFour:
+	HASH(0, 0)
+	ADDQ $32, SI
+	ADDQ $64, R15
+	DECQ AX
+	JGT  hashFour
+	MOVQ BX, R15
 
 four:
-	VMOVDQU (SI), Y5
-	HASH(Y5, Y6, 0)
 	LOOK(Y5, Y6, Y7, 0, AX)
 	NOTE
-	CMPQ    DX, CX
-	JLT     four
-	JMP     done
+	ADDQ $64, R15
+	CMPQ DX, CX
+	JLT  four
+	JMP  done
+
+hashTwo:
+	HASH(0, 0)
+	HASH(2, 64)
+	ADDQ $32, SI
+	ADDQ $128, R15
+	DECQ AX
+	JGT  hashTwo
+	MOVQ BX, R15
 
 two:
-	VMOVDQU (SI), Y5
-	VMOVDQU 2(SI), Y9
-	HASH(Y5, Y6, 0)
-	HASH(Y9, Y10, 32)
 	LOOK(Y5, Y6, Y7, 0, AX)
-	LOOK(Y9, Y10, Y11, 32, BX)
-	SHLL    $8, BX
-	ORL     BX, AX
+	LOOK(Y9, Y10, Y11, 64, BX)
+	SHLL $8, BX
+	ORL  BX, AX
 	NOTE
-	CMPQ    DX, CX
-	JLT     two
+	ADDQ $128, R15
+	CMPQ DX, CX
+	JLT  two
 
 done:
 	VZEROUPPER
