@@ -122,12 +122,13 @@ func (s *slot) finish() {
 		}
 	}
 	s.dst, s.src = classify(dst), classify(src)
-	s.whole = s.build(func(*sig) bool { return true })
+	s.whole = s.build(len(s.entries), func(*sig) bool { return true })
 }
 
-// build makes a table of some entries, nil when there are none.
-func (s *slot) build(fits func(x *sig) bool) *prefilter.Table {
+// build makes a table of the n entries that fit, nil when there are none.
+func (s *slot) build(n int, fits func(x *sig) bool) *prefilter.Table {
 	var b prefilter.Builder
+	b.Grow(n)
 	for i := range s.entries {
 		if e := &s.entries[i]; fits(e.sig) {
 			b.AddPrepared(e.pattern)
@@ -170,7 +171,7 @@ func (t *tables) get(s *slot, k classKey) *prefilter.Table {
 // make makes the table of a class; called with mu held.
 func (t *tables) make(s *slot, k classKey) *prefilter.Table {
 	app, dst, src := flow.App(k>>32), s.dst.port(uint16(k>>16)), s.src.port(uint16(k))
-	in := make([]byte, (len(s.entries)+7)/8)
+	in, n := make([]byte, (len(s.entries)+7)/8), 0
 	for i := range s.entries {
 		x := s.entries[i].sig
 		if k&notEstablished != 0 && x.established && x.phase == phasePacket { // a rule on transactions is held to its flow keyword later
@@ -178,13 +179,14 @@ func (t *tables) make(s *slot, k classKey) *prefilter.Table {
 		}
 		if (x.apps == 0 || app != flow.AppUnknown && x.apps&appBit(app) != 0) && x.dstPort.Contains(dst) && x.srcPort.Contains(src) {
 			in[i/8] |= 1 << (i % 8)
+			n++
 		}
 	}
 	mk := membersKey{s, string(in)}
 	found, ok := t.members[mk]
 	if !ok {
 		i := -1
-		found = s.build(func(*sig) bool { i++; return in[i/8]>>(i%8)&1 != 0 })
+		found = s.build(n, func(*sig) bool { i++; return in[i/8]>>(i%8)&1 != 0 })
 		t.members[mk] = found
 	}
 	t.classes[k] = found

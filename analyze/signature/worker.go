@@ -48,7 +48,7 @@ type Stats struct {
 	Matches    uint64 // rules that matched
 	Alerts     uint64 // alerts emitted
 	Overflow   uint64 // alerts beyond alertsPerPacketMax
-	Steps      uint64 // that took: patterns compared, keywords tried, turns of expressions; the same on every machine
+	Steps      uint64 // that took: patterns compared, keywords tried, turns of expressions; the same in every run
 	GivenUp    uint64 // regular expressions that had used up their steps
 	Exceeds    uint64 // searches cut off
 }

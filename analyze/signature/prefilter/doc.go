@@ -14,6 +14,8 @@
 // is a multiple of the stride, wherever the pattern lies. So tables of long patterns look at every fourth position, those with patterns of five bytes at every
 // second. Build plans the passes (plan.go): seldom more than two, with patterns of one byte found by the library's vectorised search.
 //
+// With AVX2, a few dozen patterns are found faster by shuffles (teddy.go). That takes a small table whole, and the short patterns of a larger one.
+//
 // Many patterns can only lie near the start (depth). They stand apart, in zones by where they must have ended, and only that far the
 // buffer is scanned for them (AddWithin).
 //

@@ -19,9 +19,14 @@ type pass struct {
 	slots          []slot // open addressing by folded window
 	slotMask       uint32
 	windows        []window // grouped by slot
-	needles        []packed // that windows belong to
-	text           string   // of all of them
-	ids            []uint32 // of the patterns that ask for each
+	literals
+}
+
+// literals are the needles that windows belong to.
+type literals struct {
+	needles []packed
+	text    string   // of all of them
+	ids     []uint32 // of the patterns that ask for each
 }
 
 type slot struct {
@@ -52,11 +57,11 @@ func newWindow(needle uint32, lower string, offset int) window {
 	return w
 }
 
-// packed is a needle as a pass keeps it.
+// packed is a needle as literals keep it.
 type packed struct {
-	text, size uint32 // in pass.text
+	text, size uint32 // in literals.text
 	from, to   int32
-	ids, count uint32 // in pass.ids
+	ids, count uint32 // in literals.ids
 }
 
 func buildPass(s step) pass {
@@ -93,9 +98,10 @@ func buildPass(s step) pass {
 }
 
 // merge fills needles, text and ids: patterns that ask for the same become one.
-func (p *pass) merge(patterns []pattern) (needles []needle) {
+func (p *literals) merge(patterns []pattern) (needles []needle) {
 	number := make(map[needle]uint32, len(patterns))
 	of := make([]uint32, len(patterns))
+	needles = make([]needle, 0, len(patterns))
 	size := 0
 	for i := range patterns {
 		n, ok := number[patterns[i].needle]

@@ -12,31 +12,23 @@ type step struct {
 // always has a window at a position that is looked at. One that is one or two bytes shorter has windows that reach beyond it by a byte, which may be
 // any: they set bits for each value of that byte.
 func plan(patterns []pattern) []step {
-	var count [longMin + 1]int        // by length, longMin for all that are longer
-	var short, long, common []pattern // those that have four windows of four bytes in a row are long, or common
+	var count [longMin + 1]int // by length, longMin for all that are longer
 	for _, p := range patterns {
 		count[min(len(p.lower), longMin)]++
-		switch {
-		case len(p.lower) < longMin:
-			short = append(short, p)
-		case p.common:
-			common = append(common, p)
-		default:
-			long = append(long, p)
-		}
 	}
+	allLong := count[longMin] == len(patterns)
 	middle := 2 * (count[5] + count[6])
 	windows := (anyByte+1)*count[4] + 2*anyByte*count[3] + middle + 2*count[longMin]
 	switch {
 	case len(patterns) == 0:
 		return nil
-	case count[2] == 0 && len(short) > 0 && windows <= middleMax:
+	case count[2] == 0 && !allLong && windows <= middleMax:
 		return []step{{4, 2, patterns}} // looks at half as many places as there are bytes
-	case len(short) == 0:
-		return []step{{4, 4, append(long, common...)}}
+	case allLong:
+		return []step{{4, 4, patterns}}
 	}
-	steps := []step{{3, 2, append(short, common...)}}
-	if len(long) > 0 {
+	steps := []step{{3, 2, filter(patterns, isShort)}}
+	if long := filter(patterns, func(p pattern) bool { return !isShort(p) }); len(long) > 0 {
 		steps = append(steps, step{4, 4, long}) // both together: at three quarters as many
 	}
 	return steps

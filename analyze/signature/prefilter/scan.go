@@ -153,7 +153,7 @@ func (w *window) refuted(data []byte, at int) bool {
 }
 
 // try compares the needle of a window at data[at], and tells whether its patterns are among the hits now.
-func (p *pass) try(w *window, data []byte, at, anchor, seen int, h *Hits) bool {
+func (p *literals) try(w *window, data []byte, at, anchor, seen int, h *Hits) bool {
 	n := &p.needles[w.needle&^lastWindow]
 	ids := p.ids[n.ids : n.ids+n.count]
 	if len(ids) == 1 && h.Has(ids[0]) {
@@ -170,7 +170,7 @@ func (p *pass) try(w *window, data []byte, at, anchor, seen int, h *Hits) bool {
 }
 
 // in tells whether a needle lies at from.
-func (p *pass) in(n *packed, data []byte, from, anchor, seen int) bool {
+func (p *literals) in(n *packed, data []byte, from, anchor, seen int) bool {
 	to := from + int(n.size)
 	if from < 0 || to > len(data) || to <= seen || from-anchor < int(n.from) && (n.from > 0 || n.to != noBound) || to-anchor > int(n.to) {
 		return false

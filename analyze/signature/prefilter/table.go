@@ -3,6 +3,9 @@ package prefilter
 import (
 	"bytes"
 	"math"
+	"slices"
+
+	"fengsui/analyze/signature/prefilter/vector"
 )
 
 // Builder gathers patterns.
@@ -60,12 +63,15 @@ func Prepare(text []byte, id uint32, from, to int) (p Pattern, ok bool) {
 // AddPrepared registers a prepared pattern.
 func (b *Builder) AddPrepared(p Pattern) { b.patterns = append(b.patterns, p.p) }
 
+// Grow makes room for n more patterns.
+func (b *Builder) Grow(n int) { b.patterns = slices.Grow(b.patterns, n) }
+
 // Len is the number of patterns.
 func (b *Builder) Len() int { return len(b.patterns) }
 
 // Table is a compiled set of patterns.
 type Table struct {
-	zones   []zone // by where their patterns must have ended, nearest first
+	zones   []zone // by where their patterns must have ended, farthest first
 	size    int
 	longest int // pattern
 }
@@ -75,8 +81,9 @@ type zone struct {
 	limit   int
 	bounded bool
 	singles []single
+	few     *teddy
 	passes  []pass
-	accel   *accelerator // does the work of both where it is there
+	accel   *accelerator // does the work of all three where it is there
 }
 
 // single is a pattern of one byte.
@@ -95,41 +102,99 @@ var zoneLimits = [...]int32{24, 96, 512, noBound}
 // Build compiles the patterns.
 func (b *Builder) Build() *Table {
 	t := &Table{size: len(b.patterns)}
+	var ends [len(zoneLimits) + 1]int // of each zone's patterns in sorted, behind a zero
+	sorted := make([]pattern, 0, len(b.patterns))
 	low := int32(0)
-	for _, limit := range zoneLimits {
-		var group []pattern
+	for i, limit := range zoneLimits {
 		for _, p := range b.patterns {
-			if to := p.to; to > low && (to <= limit || limit == noBound) {
-				group = append(group, p)
+			if p.to > low && p.to <= limit {
+				sorted = append(sorted, p)
 				t.longest = max(t.longest, len(p.lower))
 			}
 		}
-		low = limit
-		if len(group) > 0 {
-			t.zones = append(t.zones, buildZone(group))
+		low, ends[i+1] = limit, len(sorted)
+	}
+	for far := len(zoneLimits); far > 0; {
+		near := far - 1
+		if ends[near] == ends[far] {
+			far--
+			continue
 		}
+		few := fastTeddy(sorted[ends[near]:ends[far]])
+		// Teddy costs the same for any patterns that suit it, so it takes those of nearer zones too.
+		for ; few != nil && near > 0; near-- {
+			if ends[near-1] == ends[near] {
+				continue
+			}
+			joined := fastTeddy(sorted[ends[near-1]:ends[far]])
+			if joined == nil {
+				break
+			}
+			few = joined
+		}
+		t.zones = append(t.zones, buildZone(sorted[ends[near]:ends[far]], few))
+		far = near
 	}
 	return t
 }
 
-func buildZone(group []pattern) zone {
-	var z zone
-	var rest []pattern
+// fastTeddy makes a teddy of the patterns that are longer than a byte, or nil if it would not be the fastest way.
+func fastTeddy(patterns []pattern) *teddy {
+	if !vector.FastTeddy || len(patterns) > teddyMax {
+		return nil
+	}
+	return newTeddy(slices.DeleteFunc(slices.Clone(patterns), isSingle))
+}
+
+func isSingle(p pattern) bool { return len(p.lower) == 1 }
+
+// isShort tells that a pattern does not suit a stride of four.
+func isShort(p pattern) bool { return len(p.lower) < longMin || p.common }
+
+// filter copies the patterns for which keep holds.
+func filter(patterns []pattern, keep func(pattern) bool) []pattern {
+	n := 0
+	for _, p := range patterns {
+		if keep(p) {
+			n++
+		}
+	}
+	list := make([]pattern, 0, n)
+	for _, p := range patterns {
+		if keep(p) {
+			list = append(list, p)
+		}
+	}
+	return list
+}
+
+// buildZone overwrites group. few, unless nil, finds all its patterns that are longer than a byte.
+func buildZone(group []pattern, few *teddy) zone {
+	z := zone{few: few, accel: newAccelerator(group)}
 	for _, p := range group {
 		z.limit = max(z.limit, int(p.to))
-		if len(p.lower) == 1 {
+		if isSingle(p) {
 			z.singles = append(z.singles, single{lower: p.lower[0], id: p.id, from: p.from, to: p.to})
-		} else {
-			rest = append(rest, p)
 		}
 	}
 	z.bounded = z.limit < noBound
-	z.accel = newAccelerator(group)
+	if few != nil {
+		return z
+	}
+	rest := slices.DeleteFunc(group, isSingle)
+	if z.limit > splitMin { // without its short patterns, the rest is found at every fourth position
+		if z.few = fastTeddy(filter(rest, isShort)); z.few != nil {
+			rest = slices.DeleteFunc(rest, isShort)
+		}
+	}
 	for _, s := range plan(rest) {
 		z.passes = append(z.passes, buildPass(s))
 	}
 	return z
 }
+
+// splitMin is how far a zone must reach for a second, cheaper pass to pay for its call.
+const splitMin = 100
 
 // Scan adds the identifiers of all patterns that occur in data.
 func (t *Table) Scan(data []byte, h *Hits) { t.scan(data, 0, 0, h) }
@@ -170,6 +235,9 @@ func (z *zone) scan(data []byte, anchor, seen int, h *Hits) {
 		if s := &z.singles[i]; !h.Has(s.id) && s.in(data, anchor, seen) {
 			h.Add(s.id)
 		}
+	}
+	if z.few != nil {
+		z.few.scan(data, anchor, seen, h)
 	}
 	for i := range z.passes {
 		z.passes[i].scan(data, anchor, seen, h)

@@ -1,0 +1,162 @@
+package prefilter
+
+import (
+	"math/bits"
+	"slices"
+
+	"fengsui/analyze/signature/prefilter/vector"
+)
+
+// teddy finds a few patterns by Hyperscan's Teddy method: shuffles look the nibbles of four bytes up in registers, at 32 positions at once. The needles
+// share eight buckets, and a bucket admits any mix of its needles' nibbles, so the method fails as the needles grow in number.
+type teddy struct {
+	masks   vector.Masks
+	members [teddyBuckets]uint64 // a bit for each needle
+	windows []window             // by needle
+	literals
+}
+
+const (
+	teddyBuckets = 8
+	teddyWindow  = 4
+	// teddyMax is how many patterns are worth a try; at most 64.
+	teddyMax = 48
+	// teddyShareMax is the estimated share of positions admitted beyond which hashed windows are faster.
+	teddyShareMax = 2e-3
+)
+
+// nibbles are the values that a bucket admits of each byte's low and high nibble, a bit each.
+type nibbles [teddyWindow]struct{ low, high uint16 }
+
+// with adds a needle's window. Behind a short needle any byte is admitted.
+func (n nibbles) with(window string) nibbles {
+	for i := range n {
+		if i >= len(window) {
+			n[i].low, n[i].high = 0xffff, 0xffff
+			continue
+		}
+		c := window[i]
+		n[i].low |= 1 << (c & 15)
+		n[i].high |= 1 << (c >> 4)
+		if c >= 'a' && c <= 'z' {
+			n[i].high |= 1 << ((c - 0x20) >> 4)
+		}
+	}
+	return n
+}
+
+// runShare is what it costs to admit a run of zeros, which traffic has far more of than the rarity of single bytes says.
+const runShare = 1e-3
+
+// share estimates the share of positions that are admitted.
+func (n *nibbles) share() float64 {
+	all, zeros := 1.0, uint16(1)
+	for _, b := range n {
+		zeros &= b.low & b.high
+		if b.low&b.high == 0xffff {
+			continue
+		}
+		sum := 0.0
+		for high := b.high; high != 0; high &= high - 1 {
+			for low := b.low; low != 0; low &= low - 1 {
+				sum += shares[rarity[byte(bits.TrailingZeros16(high)<<4|bits.TrailingZeros16(low))]]
+			}
+		}
+		all *= min(sum, 1)
+	}
+	return all + float64(zeros)*runShare
+}
+
+// rarestWindow is where the four bytes of a needle begin that traffic shows least.
+func rarestWindow(lower string) (at int) {
+	best := 2.0
+	for i := 0; i+teddyWindow <= len(lower); i++ {
+		if s := share(key(lower, i, teddyWindow)); s < best {
+			best, at = s, i
+		}
+	}
+	return at
+}
+
+// newTeddy returns nil if the patterns are none, too many or too common.
+func newTeddy(patterns []pattern) *teddy {
+	if len(patterns) == 0 || len(patterns) > teddyMax {
+		return nil
+	}
+	t := &teddy{}
+	needles := t.merge(patterns)
+	t.windows = make([]window, len(needles))
+	var buckets [teddyBuckets]nibbles
+	var admitted [teddyBuckets]float64
+	total := 0.0
+	for _, n := range byLength(needles) { // the short ones need buckets of their own
+		lower := needles[n].lower
+		at := rarestWindow(lower)
+		t.windows[n] = newWindow(n, lower, at)
+		var added [teddyBuckets]float64
+		for b := range buckets {
+			joined := buckets[b].with(lower[at:])
+			added[b] = joined.share() - admitted[b]
+		}
+		b := slices.Index(added[:], slices.Min(added[:]))
+		buckets[b] = buckets[b].with(lower[at:])
+		admitted[b] += added[b]
+		t.members[b] |= 1 << n
+		if total += added[b]; total > teddyShareMax {
+			return nil
+		}
+	}
+	for b := range buckets {
+		for i, n := range buckets[b] {
+			for v := range 16 {
+				t.masks[i].Low[v] |= byte(n.low>>v&1) << b
+				t.masks[i].High[v] |= byte(n.high>>v&1) << b
+			}
+		}
+	}
+	return t
+}
+
+// scan looks at every position of data. If the last block cannot be read where it is, it is looked at in a copy.
+func (t *teddy) scan(data []byte, anchor, seen int, h *Hits) {
+	if len(data) == 0 {
+		return
+	}
+	const more = teddyWindow - 1
+	blocks := (len(data)-1)/blockSize + 1
+	if vector.FastTeddy && vector.Readable(data, blocks*blockSize+more) {
+		t.scanBlocks(data, 0, blocks, data, anchor, seen, 0, h)
+		return
+	}
+	whole := max(len(data)-more, 0) / blockSize
+	found := t.scanBlocks(data, 0, whole, data, anchor, seen, 0, h)
+	var tail [2*blockSize + more]byte
+	copy(tail[:], data[whole*blockSize:])
+	t.scanBlocks(tail[:], whole*blockSize, blocks-whole, data, anchor, seen, found, h)
+}
+
+// scanBlocks looks at blocks of view, which shows data from at on. found has a bit for each needle that need not be compared again.
+func (t *teddy) scanBlocks(view []byte, at, blocks int, data []byte, anchor, seen int, found uint64, h *Hits) uint64 {
+	var buckets [blockSize]byte
+	for block := 0; block < blocks; block++ {
+		skipped, hits := vector.Teddy(view[block*blockSize:], blocks-block, &t.masks, &buckets)
+		for block += skipped; hits != 0; hits &= hits - 1 {
+			i := bits.TrailingZeros32(hits)
+			from := at + block*blockSize + i
+			var needles uint64
+			for b := buckets[i]; b != 0; b &= b - 1 {
+				needles |= t.members[bits.TrailingZeros8(b)]
+			}
+			for needles &^= found; needles != 0; needles &= needles - 1 {
+				n := bits.TrailingZeros64(needles)
+				if from+teddyWindow <= len(data) { // what lies beyond data must not change the count
+					h.Tried++
+				}
+				if w := &t.windows[n]; !w.refuted(data, from) && t.try(w, data, from, anchor, seen, h) {
+					found |= 1 << n
+				}
+			}
+		}
+	}
+	return found
+}

@@ -1,0 +1,11 @@
+//go:build !amd64
+
+package vector
+
+// FastTeddy tells whether Teddy uses vectors on this machine.
+const FastTeddy = false
+
+// Teddy is TeddyPlain.
+func Teddy(data []byte, blocks int, masks *Masks, buckets *[32]byte) (skipped int, hits uint32) {
+	return TeddyPlain(data, blocks, masks, buckets)
+}
