@@ -31,6 +31,7 @@ type File struct {
 
 	cfg     *Config
 	keep    int
+	expect  int // bytes of Data that are said to come
 	account *budget.Account
 	charged int // bytes of the account
 	hashes  []hash.Hash
@@ -78,7 +79,8 @@ const hintMax = 32 << 10
 // Expect tells how many bytes are said to come, so that room for the first of them is made once.
 func (f *File) Expect(n int64) {
 	if n > 0 && f.Data == nil {
-		f.Data = make([]byte, 0, min(n, int64(f.keep), hintMax))
+		f.expect = int(min(n, int64(f.keep)))
+		f.Data = make([]byte, 0, min(f.expect, hintMax))
 		f.note(cap(f.Data))
 	}
 }
@@ -98,7 +100,7 @@ func (f *File) Write(b []byte) {
 	if room := f.keep - len(f.Data); room > 0 {
 		n, had := min(room, len(b)), cap(f.Data)
 		if need := len(f.Data) + n; need > had { // append grows large slices by a quarter, which copies a file five times
-			f.Data = append(make([]byte, 0, min(max(need, 2*had), f.keep)), f.Data...)
+			f.Data = append(make([]byte, 0, f.grown(need)), f.Data...)
 		}
 		f.Data = append(f.Data, b[:n]...)
 		f.note(cap(f.Data) - had)
@@ -107,6 +109,14 @@ func (f *File) Write(b []byte) {
 	if len(b) > 0 && f.cfg != nil && f.cfg.Store != nil {
 		f.hold(b)
 	}
+}
+
+// grown is the capacity that Data gets to hold need bytes. Towards a declared size it grows faster, and not beyond it.
+func (f *File) grown(need int) int {
+	if need <= f.expect {
+		return min(max(need, 4*cap(f.Data)), f.expect)
+	}
+	return min(max(need, 2*cap(f.Data)), f.keep)
 }
 
 // Wants tells how many of n bytes at an offset would be kept or go into a digest. Who holds bytes until their turn has come may let go of the others, and
