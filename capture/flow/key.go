@@ -10,15 +10,21 @@ import (
 
 // Key names a flow: addresses and ports in a canonical order, so that both directions have the same key.
 type Key struct {
-	a, b [2]uint64 // addresses, big-endian; the smaller (address, port) pair is a
-	rest uint64    // ports, protocol, IP version, tunnel depth
+	a, b address // the smaller (address, port) pair is a
+	rest uint64  // ports, protocol, IP version, tunnel depth
 	vlan uint64
 }
 
 // MakeKey returns the key of a packet, whether the packet's source is the pair that stands first in it (swapped =
 // false), and whether the packet belongs to a flow at all.
 func MakeKey(p *packet.Packet) (k Key, swapped, ok bool) {
-	src, dst := words(p.Src.As16()), words(p.Dst.As16())
+	swapped, ok = k.set(p)
+	return k, swapped, ok
+}
+
+// set is MakeKey in place. It keeps to single words: a copy of an array that has just been written word by word stalls the processor.
+func (k *Key) set(p *packet.Packet) (swapped, ok bool) {
+	src, dst := words(p.Src), words(p.Dst)
 	sport, dport := p.SrcPort, p.DstPort
 	proto := p.Proto
 	switch p.Kind {
@@ -31,36 +37,47 @@ func MakeKey(p *packet.Packet) (k Key, swapped, ok bool) {
 		}
 	case packet.KindIP:
 		if p.Fragment {
-			return k, false, false
+			return false, false
 		}
 		switch proto {
 		case packet.ProtoSCTP, packet.ProtoESP, packet.ProtoIPIP, packet.ProtoIPv6:
 		default:
-			return k, false, false
+			return false, false
 		}
 	default:
-		return k, false, false
+		return false, false
 	}
-	swapped = dst[0] < src[0] || dst[0] == src[0] && (dst[1] < src[1] || dst[1] == src[1] && dport < sport)
+	swapped = dst.hi < src.hi || dst.hi == src.hi && (dst.lo < src.lo || dst.lo == src.lo && dport < sport)
 	if swapped {
 		src, dst, sport, dport = dst, src, dport, sport
 	}
 	k.a, k.b = src, dst
 	k.rest = uint64(sport)<<48 | uint64(dport)<<32 | uint64(proto)<<16 | uint64(p.IPVersion)<<8 | uint64(p.Depth)
 	k.vlan = uint64(p.VLAN[0])<<32 | uint64(p.VLAN[1])<<16 | uint64(p.VLAN[2])
-	return k, swapped, true
+	return swapped, true
 }
 
-func words(b [16]byte) [2]uint64 {
-	return [2]uint64{binary.BigEndian.Uint64(b[:8]), binary.BigEndian.Uint64(b[8:])}
+// address is an IP address in the form of netip.Addr.As16, big-endian.
+type address struct{ hi, lo uint64 }
+
+func words(a netip.Addr) address {
+	if a.Is4() {
+		b := a.As4()
+		return v4words(b[:])
+	}
+	b := a.As16()
+	return address{binary.BigEndian.Uint64(b[:8]), binary.BigEndian.Uint64(b[8:])}
 }
 
 // Hash mixes the key with a seed. The same seed spreads flows over workers; it should be secret where senders may be
 // hostile, so that they cannot aim at one chain.
-func (k *Key) Hash(seed uint64) uint64 {
-	h := mul(k.a[0]^seed, k.a[1]^0xa0761d6478bd642f)
-	h = mul(h^k.b[0], k.b[1]^0xe7037ed1a0b428db)
-	return mul(h^k.rest, k.vlan^seed^0x8ebc6af09c88c6e3)
+func (k *Key) Hash(seed uint64) uint64 { return k.hash(seed, k.vlan) }
+
+// hash is Hash of the key with other VLAN tags.
+func (k *Key) hash(seed, vlan uint64) uint64 {
+	h := mul(k.a.hi^seed, k.a.lo^0xa0761d6478bd642f)
+	h = mul(h^k.b.hi, k.b.lo^0xe7037ed1a0b428db)
+	return mul(h^k.rest, vlan^seed^0x8ebc6af09c88c6e3)
 }
 
 func mul(a, b uint64) uint64 {
@@ -130,7 +147,7 @@ func counterpart(p *packet.Packet) (uint8, bool) {
 }
 
 type quoted struct {
-	src, dst     [2]uint64
+	src, dst     address
 	sport, dport uint16
 	proto        packet.Proto
 }
@@ -168,6 +185,6 @@ func Quoted(p *packet.Packet) (src, dst netip.Addr, ok bool) {
 }
 
 // v4words gives an IPv4 address the form netip.Addr.As16 gives it.
-func v4words(b []byte) [2]uint64 {
-	return [2]uint64{0, 0xffff<<32 | uint64(binary.BigEndian.Uint32(b))}
+func v4words(b []byte) address {
+	return address{0, 0xffff<<32 | uint64(binary.BigEndian.Uint32(b))}
 }

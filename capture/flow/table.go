@@ -120,7 +120,8 @@ func (t *Table) Limit(flows int) { t.cfg.FlowsMax = flows }
 // Packet finds or makes the flow of a packet and counts the packet. It returns nil for packets without a flow. fresh
 // tells that the flow is new: the caller attaches what it needs.
 func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, fresh bool) {
-	key, swapped, ok := MakeKey(p)
+	var key Key
+	swapped, ok := key.set(p)
 	if !ok {
 		return nil, ToServer, false
 	}

@@ -16,9 +16,7 @@ const siblingsMax = 8
 
 // find returns the flow of a packet's key. Without one, hash and spilled say where a new flow belongs. join lets a first answer with other tags count.
 func (t *Table) find(key *Key, swapped, join bool) (f *Flow, hash uint64, spilled bool) {
-	bare := *key
-	bare.vlan = 0
-	hash = bare.Hash(t.seed)
+	hash = key.hash(t.seed, 0)
 	var answered, unanswered *Flow
 	siblings := 0
 	for f = t.buckets[hash&t.mask]; f != nil; f = f.link.chain {

@@ -115,7 +115,7 @@ func (w *Pipeline) handle(p *packet.Packet) {
 		}
 	}
 	l := f.Layer.(*layer)
-	w.ctx = proto.NewContext(f, p.Time, &l.live)
+	w.ctx.Reset(f, p.Time, &l.live)
 	w.ctx.Files = w.cfg.Files
 	if w.cfg.Load != nil {
 		w.look()

@@ -133,3 +133,9 @@ func (l *Live) Overflow() []Transaction {
 func NewContext(f *flow.Flow, now time.Time, live *Live) Context {
 	return Context{Now: now, Flow: f, live: live}
 }
+
+// Reset is NewContext in place, which spares each packet a copy.
+func (c *Context) Reset(f *flow.Flow, now time.Time, live *Live) {
+	*c = Context{}
+	c.Now, c.Flow, c.live = now, f, live
+}
