@@ -202,10 +202,10 @@ func (a *Account) leave() {
 // Settle brings the worker back within its share. It is called between packets, when nobody is at work on what is held.
 func (s *Share) Settle() {
 	s.stats.Peak = max(s.stats.Peak, s.held)
-	most := s.most()
-	if s.held <= most {
+	if s.held*max(s.budget.members.Load(), 1) <= s.budget.total { // spares each packet the division in most
 		return
 	}
+	most := s.most()
 	for s.held > most-most/8 {
 		a := s.greatest()
 		if a == nil {
