@@ -122,11 +122,11 @@ func (s *slot) finish() {
 		}
 	}
 	s.dst, s.src = classify(dst), classify(src)
-	s.whole = s.build(len(s.entries), func(*sig) bool { return true })
+	s.whole = s.build(nil, len(s.entries), func(*sig) bool { return true })
 }
 
 // build makes a table of the n entries that fit, nil when there are none.
-func (s *slot) build(n int, fits func(x *sig) bool) *prefilter.Table {
+func (s *slot) build(cache *prefilter.Cache, n int, fits func(x *sig) bool) *prefilter.Table {
 	var b prefilter.Builder
 	b.Grow(n)
 	for i := range s.entries {
@@ -137,7 +137,7 @@ func (s *slot) build(n int, fits func(x *sig) bool) *prefilter.Table {
 	if b.Len() == 0 {
 		return nil
 	}
-	return b.Build()
+	return b.BuildShared(cache)
 }
 
 // tables are those of a set that have been made. Workers share them and remember for themselves which they have asked for.
@@ -145,6 +145,7 @@ type tables struct {
 	mu      sync.Mutex
 	classes map[classKey]*prefilter.Table
 	members map[membersKey]*prefilter.Table // by the rules that are in: many classes have the same
+	cache   prefilter.Cache
 }
 
 type membersKey struct {
@@ -186,7 +187,7 @@ func (t *tables) make(s *slot, k classKey) *prefilter.Table {
 	found, ok := t.members[mk]
 	if !ok {
 		i := -1
-		found = s.build(n, func(*sig) bool { i++; return in[i/8]>>(i%8)&1 != 0 })
+		found = s.build(&t.cache, n, func(*sig) bool { i++; return in[i/8]>>(i%8)&1 != 0 })
 		t.members[mk] = found
 	}
 	t.classes[k] = found

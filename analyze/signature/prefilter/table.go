@@ -100,7 +100,10 @@ func (t *Table) Len() int { return t.size }
 var zoneLimits = [...]int32{24, 96, 512, noBound}
 
 // Build compiles the patterns.
-func (b *Builder) Build() *Table {
+func (b *Builder) Build() *Table { return b.BuildShared(nil) }
+
+// BuildShared is Build with the parts that a cache has already.
+func (b *Builder) BuildShared(c *Cache) *Table {
 	t := &Table{size: len(b.patterns)}
 	var ends [len(zoneLimits) + 1]int // of each zone's patterns in sorted, behind a zero
 	sorted := make([]pattern, 0, len(b.patterns))
@@ -132,7 +135,7 @@ func (b *Builder) Build() *Table {
 			}
 			few = joined
 		}
-		t.zones = append(t.zones, buildZone(sorted[ends[near]:ends[far]], few))
+		t.zones = append(t.zones, buildZone(sorted[ends[near]:ends[far]], few, c))
 		far = near
 	}
 	return t
@@ -169,7 +172,7 @@ func filter(patterns []pattern, keep func(pattern) bool) []pattern {
 }
 
 // buildZone overwrites group. few, unless nil, finds all its patterns that are longer than a byte.
-func buildZone(group []pattern, few *teddy) zone {
+func buildZone(group []pattern, few *teddy, c *Cache) zone {
 	z := zone{few: few, accel: newAccelerator(group)}
 	for _, p := range group {
 		z.limit = max(z.limit, int(p.to))
@@ -188,7 +191,7 @@ func buildZone(group []pattern, few *teddy) zone {
 		}
 	}
 	for _, s := range plan(rest) {
-		z.passes = append(z.passes, buildPass(s))
+		z.passes = append(z.passes, c.pass(s))
 	}
 	return z
 }
