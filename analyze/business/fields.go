@@ -51,21 +51,21 @@ var vocabulary = [slotCount]struct{ key, fields, headings string }{
 	slotRole:    {"role", "user.roles user.group.name role", "角色 角色名称 用户角色 操作人角色 所属角色 岗位 role rolename roles userrole operatorrole actorrole rolecode"},
 	slotSession: {"session", "session session_id session.id sessionId sid", "会话id 会话 会话标识 会话编号 sessionid session jsessionid"},
 	slotAddress: {"address", "client.ip source.ip", `客户端ip 操作ip 来源ip 源ip 登录ip 访问ip 用户ip 终端ip 请求ip ip地址 ip 客户端ip地址 操作ip地址 源ip地址 客户端地址 操作地址 来源地址 源地址
-		登录地址 主机ip clientip operip operatorip sourceip srcip remoteip remoteaddr remoteaddress userip loginip requestip actorip ipaddress ipaddr clientaddress clientaddr`},
+		登录地址 终端地址 终端ip地址 主机ip clientip operip operatorip sourceip srcip remoteip remoteaddr remoteaddress userip loginip requestip actorip ipaddress ipaddr clientaddress clientaddr`},
 	slotMethod: {"method", "http.request.method", "请求方式 请求方法 httpmethod requestmethod reqmethod requesttype method"},
 	slotPath: {"path", "url.original url.path path request_uri", `请求地址 请求路径 请求url 请求uri 访问地址 访问路径 访问url 操作url 接口地址 接口路径 url地址
 		requesturi requesturl requestpath requrl requri operurl httppath apipath url uri path endpoint`},
 	slotModule: {"module", "", "功能模块 操作模块 业务模块 系统模块 所属模块 模块名称 模块 菜单名称 菜单 module modulename opermodule menuname resourcetype"},
-	slotAction: {"action", "event.action", `操作名称 功能名称 操作类型 操作行为 操作动作 操作事项 操作 动作 行为 操作内容 操作描述 操作说明 事件名称 事件类型 业务类型 操作类别 功能 日志内容 操作详情 事件 内容 描述
+	slotAction: {"action", "event.action", `操作名称 功能名称 操作类型 操作行为 操作动作 操作事项 业务操作 办理事项 操作 动作 行为 操作内容 操作描述 操作说明 事件名称 事件类型 业务类型 操作类别 功能 日志内容 操作详情 事件 内容 描述
 		action actionname operation operationname actiontype operationtype operatetype opertype optype eventname activity eventtype event
-		opercontent operatecontent operationcontent operdesc operationdesc logcontent content description`},
+		opercontent operatecontent operationcontent operdesc opdesc operatedesc operationdesc logcontent content description`},
 	slotStatus: {"status", "http.response.status_code event.outcome status", `操作结果 执行结果 结果 是否成功 操作状态 状态码 响应码 状态
 		statuscode httpstatus responsecode responsestatus outcome status result operresult success issuccess`},
 	slotRows: {"rows", "fengsui.db.rows rows records count", `返回条数 记录条数 数据条数 导出条数 记录数 返回记录数 条数 行数 返回行数 影响行数 数据量
 		rows records rowcount recordcount resultcount affectedrows count`},
 	slotBytes: {"bytes", "http.response.body.bytes http.response.bytes bytes body_bytes_sent", "字节数 响应字节数 bytes responsebytes responsesize bytessent"},
 	slotDate:  {"date", "", "操作日期 访问日期 日期 operdate operatedate logdate date"},
-	slotTime: {"time", "", `操作时间 访问时间 请求时间 发生时间 日志时间 记录时间 事件时间 审计时间 查询时间 时间 日期时间 时间戳 创建时间 登录时间
+	slotTime: {"time", "", `操作时间 访问时间 请求时间 发生时间 日志时间 记录时间 事件时间 审计时间 查询时间 办理时间 经办时间 时间 日期时间 时间戳 创建时间 登录时间
 		opertime operatetime operationtime optime eventtime logtime audittime accesstime actiontime occurredat timestamp @timestamp datetime time ts requesttime
 		createtime createdtime createdat createdate gmtcreate`},
 }
