@@ -28,7 +28,7 @@ const (
 	noTime = math.MinInt64
 )
 
-func castagnoli(b []byte) uint32 { return crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli)) }
+func castagnoli(b []byte) uint32 { return crc32.Checksum(b, castagnoliTable) }
 
 // EncodedLen is the number of bytes a command takes in an entry.
 func EncodedLen(c *ledger.Command) int {

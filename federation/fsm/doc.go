@@ -17,6 +17,6 @@
 // View or Close from inside View. No lock is held while a table runs. The one mutex
 // (FSM.mu) guards pointers and positions only.
 //
-// On disk: <dir>/state.db (bbolt, pages of 4096 bytes, mode 0600), and while a
-// snapshot is being restored <dir>/state.db.tmp.
+// On disk: <dir>/state.db (bbolt, pages of 4096 bytes, mode 0600); until it is closed
+// <dir>/state.db.redo; and while a snapshot is being restored <dir>/state.db.tmp.
 package fsm

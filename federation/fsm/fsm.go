@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"runtime/debug"
 	"sync"
+	"sync/atomic"
 
 	"fengsui/federation/durable"
 	"fengsui/federation/ledger"
@@ -22,6 +23,8 @@ const stateFile = "state.db"
 type FSM struct {
 	path string
 	reg  *registry
+
+	avoidRedo atomic.Bool
 
 	mu       sync.Mutex
 	failed   chan struct{} // closed when the state machine has stopped; a new one after Reopen
@@ -64,7 +67,7 @@ func Open(dir string, specs []Spec) (*FSM, error) {
 		return nil, fmt.Errorf("opening the state: %w", err)
 	}
 	path := filepath.Join(dir, stateFile)
-	s, aside, err := openReadable(path, reg.names)
+	s, aside, err := openRecovered(path, reg)
 	if err != nil {
 		return nil, err
 	}
@@ -138,7 +141,7 @@ func (f *FSM) Reopen() error {
 			return fmt.Errorf("closing the state: %w", err)
 		}
 	}
-	s, aside, err := openReadable(f.path, f.reg.names)
+	s, aside, err := openRecovered(f.path, f.reg)
 	if err != nil {
 		return err
 	}
@@ -245,7 +248,7 @@ func (f *FSM) applyBatch(logs []*raft.Log) (out *batch, err error) {
 func (f *FSM) commit(s *store, at position, logs []*raft.Log) (*batch, error) {
 	known := map[place]verdict{}
 	for {
-		out, err := transact(s, f.reg, at, logs, known)
+		out, err := f.transact(s, at, logs, known)
 		var again *undo
 		if !errors.As(err, &again) {
 			return out, err
@@ -262,7 +265,7 @@ func (f *FSM) commit(s *store, at position, logs []*raft.Log) (*batch, error) {
 
 // transact runs applyLogs in one transaction. Faults of the mapped file and panics inside
 // bbolt become errors: see applyCommand.
-func transact(s *store, reg *registry, at position, logs []*raft.Log, known map[place]verdict) (out *batch, err error) {
+func (f *FSM) transact(s *store, at position, logs []*raft.Log, known map[place]verdict) (out *batch, err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {
 		if p := recover(); p != nil {
@@ -270,9 +273,13 @@ func transact(s *store, reg *registry, at position, logs []*raft.Log, known map[
 		}
 	}()
 	err = s.db.Update(func(tx *bbolt.Tx) error {
-		s.prefill.Advance(s.file, tx.Size()) // no page from there on has ever been committed
-		out, err = applyLogs(tx, reg, at, logs, known)
-		return err
+		if !s.db.NoSync {
+			s.prefill.Advance(s.file, tx.Size()) // no page from there on has ever been committed
+		}
+		if out, err = applyLogs(tx, f.reg, at, logs, known); err != nil {
+			return err
+		}
+		return s.redo.prepare(f.path, tx, logs[:len(out.responses)], f.avoidRedo.Load())
 	})
 	var fatal *FatalError
 	var again *undo

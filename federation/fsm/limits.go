@@ -34,6 +34,13 @@ const (
 	topicsMax = 4096
 )
 
+// Limits of the redo file.
+const (
+	redoBytes          = 1 << 20   // its size; a transaction takes at least a page of it
+	redoRecordBytesMax = 128 << 10 // writing more a second time costs more than bbolt's own flushes
+	redoGrowthBytesMax = 128 << 10 // of the state since the checkpoint: bbolt reuses new pages only after the next one
+)
+
 // Limits of the snapshot stream.
 const (
 	frameBytesMax    = 256 << 10 // one frame of the stream; the digest advances frame by frame

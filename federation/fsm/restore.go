@@ -23,8 +23,14 @@ func (f *FSM) Restore(source io.ReadCloser) (err error) {
 	if err := f.Err(); err != nil {
 		return err
 	}
-	if _, err := f.ownFile(); err != nil {
+	old, err := f.hold() // only an open FSM may touch the files
+	if err != nil {
 		return err
+	}
+	defer old.release()
+	if err := old.redo.close(); err != nil {
+		index, _ := f.Applied()
+		return f.stop(&FatalError{Step: "flushing", Index: index, Err: err})
 	}
 	s, at, err := f.unpack(source)
 	if err != nil {
@@ -35,16 +41,6 @@ func (f *FSM) Restore(source io.ReadCloser) (err error) {
 		return f.stop(&FatalError{Step: "restoring a snapshot up to", Index: at.index, Err: errors.Join(err, s.close())})
 	}
 	return f.swap(s, at)
-}
-
-// ownFile makes sure that the FSM is open: only then may it touch the files.
-func (f *FSM) ownFile() (string, error) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if f.cur == nil {
-		return "", ErrClosed
-	}
-	return f.path, nil
 }
 
 // unpack writes the snapshot into a new file and verifies it. The returned store is open

@@ -20,6 +20,7 @@ type store struct {
 	db      *bbolt.DB
 	file    *os.File        // db's own
 	prefill durable.Prefill // used inside write transactions only
+	redo    redo
 
 	mu     sync.Mutex
 	refs   int // the FSM's own plus one per transaction
@@ -30,9 +31,11 @@ type store struct {
 // lockWait is how long opening waits for another process to let go of the file.
 const lockWait = 300 * time.Millisecond
 
+var errInUse = errors.New("in use by another process: stop it first")
+
 // openStore opens or creates the file and its buckets, with these options:
-//   - every commit is flushed (no NoSync): bbolt pages carry no checksums, so damage from
-//     an unflushed, half-written file could not be noticed;
+//   - every commit is flushed, unless the redo file covers it: bbolt pages carry no
+//     checksums, so damage from an unflushed, half-written file could not be noticed;
 //   - the free list is not written (NoFreelistSync): after a backlog has drained it would
 //     cost megabytes in every commit; it is rebuilt at open;
 //   - the address space is reserved at once (InitialMmapSize): growing the map has to wait
@@ -51,12 +54,12 @@ func openStore(path string, names []string) (*store, error) {
 		PageSize:        storePageBytes,
 	})
 	if errors.Is(err, berrors.ErrTimeout) {
-		return nil, fmt.Errorf("opening the state %s: in use by another process: stop it first", path)
+		return nil, fmt.Errorf("opening the state %s: %w", path, errInUse)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("opening the state %s: %w", path, err)
 	}
-	s := &store{db: db, file: file, refs: 1, closed: make(chan struct{})}
+	s := &store{db: db, file: file, redo: redo{db: db, state: file}, refs: 1, closed: make(chan struct{})}
 	if err := s.ensureBuckets(names); err != nil {
 		return nil, fmt.Errorf("opening the state %s: %w", path, errors.Join(err, s.close()))
 	}
@@ -80,14 +83,16 @@ func (s *store) ensureBuckets(names []string) error {
 	if err != nil || !missing {
 		return err
 	}
-	return s.db.Update(func(tx *bbolt.Tx) error {
-		for _, n := range append([]string{metaBucket}, names...) {
-			if _, err := tx.CreateBucketIfNotExists([]byte(n)); err != nil {
-				return fmt.Errorf("creating bucket %q: %w", n, err)
-			}
+	return s.db.Update(func(tx *bbolt.Tx) error { return createBuckets(tx, names) })
+}
+
+func createBuckets(tx *bbolt.Tx, names []string) error {
+	for _, n := range append([]string{metaBucket}, names...) {
+		if _, err := tx.CreateBucketIfNotExists([]byte(n)); err != nil {
+			return fmt.Errorf("creating bucket %q: %w", n, err)
 		}
-		return nil
-	})
+	}
+	return nil
 }
 
 func (s *store) position() (at position, err error) {
@@ -112,7 +117,7 @@ func (s *store) release() {
 	last := s.refs == 0
 	s.mu.Unlock()
 	if last {
-		s.err = s.db.Close()
+		s.err = errors.Join(s.redo.close(), s.db.Close())
 		close(s.closed)
 	}
 }

@@ -42,6 +42,7 @@ type Follower struct {
 	Dir           upgrade.Dir
 	Site          Site
 	Health        func(context.Context) []telemetry.Finding
+	Confirmed     func() // the trial has ended well
 	Logger        *slog.Logger
 
 	staged    upgrade.Release
@@ -197,7 +198,11 @@ func (f *Follower) judge(ctx context.Context, t *upgrade.Trial) error {
 		}
 		if time.Since(wellSince) >= t.Settle {
 			f.Logger.Info("the new version is healthy and stays", "version", t.Version)
-			return f.Dir.Confirm()
+			err := f.Dir.Confirm()
+			if err == nil {
+				f.Confirmed()
+			}
+			return err
 		}
 		select {
 		case <-ctx.Done():

@@ -86,6 +86,11 @@ func (m member) live(ctx context.Context, dir upgrade.Dir) error {
 			return err
 		}
 		f := Follower{Node: m.name, Version: "1.0.0", Dir: dir, Site: m, Logger: slog.New(slog.DiscardHandler)}
+		f.Confirmed = func() {
+			if now, err := dir.State(); err != nil || now.Trial != nil {
+				panic("confirmed during the trial")
+			}
+		}
 		if r := s.Running(); r != nil {
 			f.Version = r.Version
 		}

@@ -72,12 +72,13 @@ func (k *Kind) valid(b []byte) bool {
 	return len(b) > 0 && !bytes.Contains(b, make([]byte, 16))
 }
 
-// Scratch tells the files whose loss costs nothing: locks, unfinished writes, reserved space, and what was put aside.
+// Scratch tells the files that are not watched: locks, unfinished writes, reserved space, what was put aside, and the redo file, which no
+// orderly stop leaves behind.
 func Scratch(name string) bool {
 	for part := range strings.SplitSeq(name, "/") {
 		switch ext := path.Ext(part); {
 		case part == lockFile, part == asideDir, part == "quarantine", part == "reserve", strings.HasPrefix(part, "."),
-			ext == ".tmp", ext == ".part", ext == ".aside", ext == ".damaged":
+			ext == ".tmp", ext == ".part", ext == ".aside", ext == ".damaged", ext == ".redo":
 			return true
 		}
 	}

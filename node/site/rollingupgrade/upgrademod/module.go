@@ -42,7 +42,12 @@ func (m *Module) open(h *module.Host) error {
 	if err := m.openReleases(); err != nil || !m.Standalone {
 		return err
 	}
-	follower := &rollingupgrade.Follower{Node: m.Config.Node, Version: m.Version, Dir: m.svc.Dir, Site: m.svc, Health: m.trialHealth, Logger: m.Log.With("part", "upgrade")}
+	releases, err := m.svc.Dir.State()
+	m.mesh.State.AvoidRedo(err != nil || releases.Trial != nil) // the follower reports the error
+	follower := &rollingupgrade.Follower{
+		Node: m.Config.Node, Version: m.Version, Dir: m.svc.Dir, Site: m.svc, Health: m.trialHealth, Logger: m.Log.With("part", "upgrade"),
+		Confirmed: func() { m.mesh.State.AvoidRedo(false) },
+	}
 	m.Lifecycle.Add(lifecycle.Service{Name: "upgrade", Order: 470, Budget: 10 * time.Second, Run: follower.Run, Restart: true, Why: "a node that stops would look unhealthy to it"})
 	return nil
 }

@@ -1,0 +1,132 @@
+package fsm
+
+import (
+	"encoding/binary"
+	"fmt"
+	"hash/crc32"
+	"io"
+
+	"github.com/hashicorp/raft"
+)
+
+// Layout of the redo file, big-endian. The header and each record start on a page of their own.
+//
+//	header  "FSUIREDO", u16 format, 8 random bytes, u64 bbolt's transaction number, its two meta pages, u32 CRC-32C of all that
+//	record  u32 length of the body, u32 CRC-32C of the body, continued from the header's
+//	body    2 × u32 CRC-32C of the meta pages before the transaction; for each entry u64 index, u64 term, u8 type, u32 length, data
+const (
+	redoMagic       = "FSUIREDO"
+	redoFormat      = 1
+	redoSaltBytes   = 8
+	redoHeaderBytes = len(redoMagic) + 2 + redoSaltBytes + 8 + len(metaPages{})
+	redoFrameBytes  = 4 + 4
+	redoSumsBytes   = 2 * 4
+	redoEntryBytes  = 8 + 8 + 1 + 4
+)
+
+var castagnoliTable = crc32.MakeTable(crc32.Castagnoli)
+
+// metaPages are the first two pages of a bbolt file. Commits write them in turn, and the newer one names the root of the state.
+type metaPages [2 * storePageBytes]byte
+
+func (m *metaPages) read(state io.ReaderAt) error {
+	_, err := state.ReadAt(m[:], 0)
+	return err
+}
+
+func (m *metaPages) sums() [2]uint32 {
+	return [2]uint32{castagnoli(m[:storePageBytes]), castagnoli(m[storePageBytes:])}
+}
+
+func wholePages(n int64) int64 { return (n + storePageBytes - 1) / storePageBytes * storePageBytes }
+
+// appendRedoHeader appends the header to an empty b. The salt keeps records of earlier checkpoints from matching.
+func appendRedoHeader(b []byte, salt [redoSaltBytes]byte, tx uint64, metas *metaPages) (_ []byte, seed uint32) {
+	b = append(b, redoMagic...)
+	b = binary.BigEndian.AppendUint16(b, redoFormat)
+	b = append(b, salt[:]...)
+	b = binary.BigEndian.AppendUint64(b, tx)
+	b = append(b, metas[:]...)
+	seed = castagnoli(b)
+	b = binary.BigEndian.AppendUint32(b, seed)
+	return append(b, make([]byte, wholePages(int64(len(b)))-int64(len(b)))...), seed
+}
+
+func redoRecordLen(logs []*raft.Log) int64 {
+	n := int64(redoFrameBytes + redoSumsBytes)
+	for _, l := range logs {
+		n += redoEntryBytes + int64(len(l.Data))
+	}
+	return n
+}
+
+func appendRedoRecord(b []byte, seed uint32, sums [2]uint32, logs []*raft.Log) []byte {
+	start := len(b)
+	b = append(b, make([]byte, redoFrameBytes)...)
+	b = binary.BigEndian.AppendUint32(b, sums[0])
+	b = binary.BigEndian.AppendUint32(b, sums[1])
+	for _, l := range logs {
+		b = binary.BigEndian.AppendUint64(b, l.Index)
+		b = binary.BigEndian.AppendUint64(b, l.Term)
+		b = append(b, byte(l.Type))
+		b = binary.BigEndian.AppendUint32(b, uint32(len(l.Data)))
+		b = append(b, l.Data...)
+	}
+	body := b[start+redoFrameBytes:]
+	binary.BigEndian.PutUint32(b[start:], uint32(len(body)))
+	binary.BigEndian.PutUint32(b[start+4:], crc32.Update(seed, castagnoliTable, body))
+	return b
+}
+
+// redoContent is a decoded redo file.
+type redoContent struct {
+	tx    uint64      // bbolt's number of the checkpoint
+	metas metaPages   // as they were at the checkpoint
+	sums  [][2]uint32 // of the meta pages then and later
+	logs  []*raft.Log // applied since
+}
+
+// decodeRedo reads up to the first record that is not whole. It returns nil when there is no checkpoint.
+func decodeRedo(b []byte) (*redoContent, error) {
+	if len(b) < redoHeaderBytes+4 || string(b[:len(redoMagic)]) != redoMagic {
+		return nil, nil
+	}
+	seed := castagnoli(b[:redoHeaderBytes])
+	if seed != binary.BigEndian.Uint32(b[redoHeaderBytes:]) {
+		return nil, nil // torn, so nothing had been committed after it
+	}
+	head := b[len(redoMagic):]
+	if f := binary.BigEndian.Uint16(head); f != redoFormat {
+		return nil, fmt.Errorf("it has format %d, this version reads %d: %w", f, redoFormat, ErrTooNew)
+	}
+	c := &redoContent{tx: binary.BigEndian.Uint64(head[2+redoSaltBytes:])}
+	copy(c.metas[:], head[2+redoSaltBytes+8:])
+	c.sums = append(c.sums, c.metas.sums())
+	for at := wholePages(int64(redoHeaderBytes)); at+redoFrameBytes <= int64(len(b)); {
+		size, rest := int64(binary.BigEndian.Uint32(b[at:])), b[at+redoFrameBytes:]
+		if size < redoSumsBytes || size > int64(len(rest)) || crc32.Update(seed, castagnoliTable, rest[:size]) != binary.BigEndian.Uint32(b[at+4:]) {
+			break
+		}
+		if !c.add(rest[:size]) {
+			return nil, fmt.Errorf("the record at byte %d: %w", at, ErrCorrupt)
+		}
+		at = wholePages(at + redoFrameBytes + size)
+	}
+	return c, nil
+}
+
+// add decodes the body of a record.
+func (c *redoContent) add(body []byte) bool {
+	c.sums = append(c.sums, [2]uint32{binary.BigEndian.Uint32(body), binary.BigEndian.Uint32(body[4:])})
+	for body = body[redoSumsBytes:]; len(body) >= redoEntryBytes; {
+		size, rest := int64(binary.BigEndian.Uint32(body[17:])), body[redoEntryBytes:]
+		if size > int64(len(rest)) {
+			return false
+		}
+		c.logs = append(c.logs, &raft.Log{
+			Index: binary.BigEndian.Uint64(body), Term: binary.BigEndian.Uint64(body[8:]), Type: raft.LogType(body[16]), Data: rest[:size],
+		})
+		body = rest[size:]
+	}
+	return len(body) == 0
+}
