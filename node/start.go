@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -13,12 +14,14 @@ import (
 	"time"
 
 	"fengsui/federation/durable"
+	"fengsui/federation/task"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/auth/enrol"
 	"fengsui/node/config"
 	"fengsui/node/infra/lifecycle"
+	"fengsui/node/infra/resident"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/module"
 	"fengsui/node/site/damagemod"
@@ -99,6 +102,7 @@ func (n *Node) openMonitor() error {
 	n.Lifecycle.Add(lifecycle.Service{Name: "certificate", Order: 60, Budget: time.Second, Run: n.renewLoop, Restart: true, Why: "handshakes use the newest certificate until the end"})
 	if n.Standalone {
 		n.Lifecycle.Add(lifecycle.Service{Name: "reload", Order: 480, Budget: time.Second, Run: n.reloadOnHangup, Restart: true, Why: "nothing is to change any more"})
+		n.Lifecycle.Add(lifecycle.Service{Name: "memory", Order: 485, Budget: 5 * time.Second, Run: shrinkAfterStart, Why: "the other services have started"})
 	}
 	if n.Config.Metrics.Listen == "" {
 		return nil
@@ -108,6 +112,15 @@ func (n *Node) openMonitor() error {
 		n.Lifecycle.Add(lifecycle.Service{Name: "metrics page", Order: 490, Budget: 2 * time.Second, Run: page.Run, Close: page.Close, Why: "nobody should read half a node"})
 	}
 	return err
+}
+
+// shrinkAfterStart gives back the memory that only the start has needed. The first election and the replay of the log are part of that.
+func shrinkAfterStart(ctx context.Context) error {
+	if task.Sleep(ctx, 5*time.Second) {
+		resident.Shrink()
+	}
+	<-ctx.Done()
+	return nil
 }
 
 // handler is the API with the routes of all modules. The socket and the console each get their own. It is built for the first request: its schemas

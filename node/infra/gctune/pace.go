@@ -4,6 +4,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
+	"time"
 )
 
 // Pace is how much garbage may gather: Percent of what lives, but at least Bytes.
@@ -12,18 +13,32 @@ type Pace struct {
 	Bytes   uint64
 }
 
+// Adaptive lets as much garbage gather as the process makes in a few seconds, but no less than Quiet and no more than Busy.
+type Adaptive struct{ Quiet, Busy Pace }
+
+// interval is the time between collections that Adaptive aims at.
+const interval = 4 * time.Second
+
 // cycle is garbage from the start: its finalizer runs after each collection.
-type cycle struct{ pace Pace }
+type cycle struct {
+	pace      Adaptive
+	began     time.Time
+	allocated uint64 // by the process until then
+}
 
 // Keep sets the pace of the process.
-func (p Pace) Keep() { (&cycle{p}).ended() }
+func (p Pace) Keep() { Adaptive{p, p}.Keep() }
+
+// Keep sets the pace of the process.
+func (a Adaptive) Keep() { (&cycle{pace: a}).ended() }
 
 // ended sets the per cent for the next collection.
 func (c *cycle) ended() {
-	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-	metrics.Read(live)
-	debug.SetGCPercent(c.pace.percent(live[0].Value.Uint64()))
-	runtime.SetFinalizer(&cycle{c.pace}, (*cycle).ended)
+	heap := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"}}
+	metrics.Read(heap)
+	next := &cycle{c.pace, time.Now(), heap[1].Value.Uint64()}
+	debug.SetGCPercent(c.pace.percent(heap[0].Value.Uint64(), next.allocated-c.allocated, next.began.Sub(c.began)))
+	runtime.SetFinalizer(next, (*cycle).ended)
 }
 
 // least is what Go takes to live when less does.
@@ -32,4 +47,10 @@ const least = 4 << 20
 // percent is the pace in Go's terms when so many bytes live.
 func (p Pace) percent(live uint64) int {
 	return int(max(uint64(p.Percent), p.Bytes*100/max(live, least)))
+}
+
+// percent is the pace after a cycle that took so long and allocated so many bytes.
+func (a Adaptive) percent(live, allocated uint64, took time.Duration) int {
+	wanted := Pace{Bytes: uint64(float64(allocated) * float64(interval) / float64(max(took, time.Millisecond)))}
+	return min(max(wanted.percent(live), a.Quiet.percent(live)), a.Busy.percent(live))
 }

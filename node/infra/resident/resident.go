@@ -1,4 +1,4 @@
-// Package resident measures the memory of this process that is in RAM.
+// Package resident measures and reduces the memory of this process that is in RAM.
 package resident
 
 import (

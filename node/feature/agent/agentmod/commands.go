@@ -19,6 +19,7 @@ import (
 	"fengsui/node/feature/agent/activity"
 	"fengsui/node/feature/agent/integrity"
 	"fengsui/node/feature/agent/protocol"
+	"fengsui/node/infra/resident"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/collector"
@@ -190,7 +191,7 @@ func enrolAgent(ctx context.Context, e command.Env, args []string) error {
 
 func guardHost(ctx context.Context, e command.Env, args []string) (err error) {
 	f := command.NewFlags(e)
-	t := agent.Terms{Watch: integrity.Watched(), Version: e.Version, Dial: agent.OverLink, Firewall: enforce.Isolator{}, Looked: agent.Shrink}
+	t := agent.Terms{Watch: integrity.Watched(), Version: e.Version, Dial: agent.OverLink, Firewall: enforce.Isolator{}, Looked: resident.Shrink}
 	f.StringVar(&t.Data, "data", agentData, "")
 	f.StringVar(&t.System, "system", "/", "")
 	f.StringVar(&t.Libraries, "libraries", "", "")

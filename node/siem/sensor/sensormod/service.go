@@ -9,7 +9,7 @@ import (
 	"fmt"
 	"os"
 	"runtime"
-	"runtime/debug"
+	"sync"
 	"time"
 
 	"fengsui/analyze/alert"
@@ -22,6 +22,7 @@ import (
 	"fengsui/gmcrypto/sealfile"
 	"fengsui/node/api"
 	"fengsui/node/config"
+	"fengsui/node/infra/gctune"
 	"fengsui/node/infra/limits"
 	"fengsui/node/siem/sensor"
 	"fengsui/node/siem/sensor/governor"
@@ -48,9 +49,8 @@ func (m *Module) SetUpward(_ context.Context, u api.Upward) (api.Upward, error) 
 	return u, nil
 }
 
-// gcPercent is how much garbage may gather before it is collected, in per cent of what lives: this keeps the large capture with
-// 23 000 rules below 450 MB; more would be a little faster.
-const gcPercent = 60
+// keepPace sets how much garbage may gather, once for the process. A quiet node stays small; a busy one trades memory for CPU.
+var keepPace = sync.OnceFunc(gctune.Adaptive{Quiet: gctune.Pace{Percent: 60}, Busy: gctune.Pace{Percent: 150, Bytes: 64 << 20}}.Keep)
 
 // openSensor joins sources and replays with detection and the way into the ledger.
 func (m *Module) openSensor() error {
@@ -61,7 +61,7 @@ func (m *Module) openSensor() error {
 	}
 	g := m.Config.Governor
 	if g.Memory == 0 && os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(gcPercent)
+		keepPace()
 	}
 	m.Governor = governor.New(governor.Config{
 		Limits: governor.Limits{CPU: g.CPU, Memory: g.Memory, Link: g.Link, Upward: g.Upward}, Logger: m.Log.With("part", "governor"),

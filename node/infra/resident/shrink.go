@@ -1,4 +1,4 @@
-package agent
+package resident
 
 import (
 	"fmt"
@@ -9,8 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Shrink gives back what the process does not need now. Most of that is the program itself: starting it touches the pages of a whole node, of which an agent
-// runs a small part. Pages of its file that were never written come back by themselves when they are used.
+// Shrink gives back what the process does not need now: garbage, and the pages of the program. Starting touches those of every package, of which an agent
+// or a quiet node runs a small part. They stay in the kernel's cache while there is room, and come back by themselves when they are used.
 func Shrink() {
 	debug.FreeOSMemory()
 	self, err := os.Executable()
