@@ -78,11 +78,12 @@ func (b *bench) replayRounds(ctx context.Context, order []string, costs map[stri
 			}
 			progress("replay, round %d: %s", round+1, c)
 			into := &costs[c][round]
-			var err error
-			switch c {
-			case withDetect, withSM3:
+			err := readThrough(b.pcap)
+			switch {
+			case err != nil:
+			case c == withDetect, c == withSM3:
 				*into, err = b.replayDetect(ctx, c == withSM3)
-			case withSuricata:
+			case c == withSuricata:
 				*into, err = b.replaySuricata(ctx)
 			default:
 				var finish func() (cost, error)
@@ -102,6 +103,17 @@ func (b *bench) replayRounds(ctx context.Context, order []string, costs map[stri
 	}
 	storing.Wait()
 	return context.Cause(ctx)
+}
+
+// readThrough brings a file into the kernel's cache, or the contestant that reads it first would pay for the disk.
+func readThrough(path string) error {
+	f, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	_, err = io.Copy(io.Discard, f)
+	return err
 }
 
 // replayNode replays the capture in a new node. finish waits until the events are stored, and ends the node.
