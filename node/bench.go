@@ -10,6 +10,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime"
 	"runtime/debug"
 	"slices"
 	"sync"
@@ -189,6 +190,7 @@ func (m *bench) makeTemplates() (err error) {
 		return errors.New("the rules find nothing in the capture")
 	}
 	err = m.stop()
+	runtime.GC() // what the sensor has put into pools outlives one collection
 	debug.FreeOSMemory()
 	return err
 }

@@ -49,8 +49,9 @@ func (m *Module) SetUpward(_ context.Context, u api.Upward) (api.Upward, error) 
 	return u, nil
 }
 
-// keepPace sets how much garbage may gather, once for the process. A quiet node stays small; a busy one trades memory for CPU.
-var keepPace = sync.OnceFunc(gctune.Adaptive{Quiet: gctune.Pace{Percent: 60}, Busy: gctune.Pace{Percent: 150, Bytes: 64 << 20}}.Keep)
+// keepPace sets how much garbage may gather, once for the process. A busy node with a small heap would otherwise collect ten times a second.
+// A larger share than 60 % saves 4 % of the CPU for the packet benchmark, but lets its heap grow by hundreds of MB.
+var keepPace = sync.OnceFunc(gctune.Adaptive{Quiet: gctune.Pace{Percent: 60}, Busy: gctune.Pace{Percent: 60, Bytes: 48 << 20}}.Keep)
 
 // openSensor joins sources and replays with detection and the way into the ledger.
 func (m *Module) openSensor() error {
