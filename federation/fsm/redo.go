@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"os"
@@ -90,9 +89,7 @@ func (r *redo) append(logs []*raft.Log) (err error) {
 		if r.checkpoint, err = r.db.Begin(false); err != nil {
 			return err
 		}
-		var salt [redoSaltBytes]byte
-		_, _ = rand.Read(salt[:]) // never fails
-		b, r.seed = appendRedoHeader(b, salt, uint64(r.checkpoint.ID()), &r.metas)
+		b, r.seed = appendRedoHeader(b, uint64(r.checkpoint.ID()), &r.metas)
 		r.db.NoSync = true
 	}
 	r.buffer = appendRedoRecord(b, r.seed, r.metas.sums(), logs)

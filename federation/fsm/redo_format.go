@@ -11,14 +11,13 @@ import (
 
 // Layout of the redo file, big-endian. The header and each record start on a page of their own.
 //
-//	header  "FSUIREDO", u16 format, 8 random bytes, u64 bbolt's transaction number, its two meta pages, u32 CRC-32C of all that
+//	header  "FSUIREDO", u16 format, u64 bbolt's transaction number, its two meta pages, u32 CRC-32C of all that
 //	record  u32 length of the body, u32 CRC-32C of the body, continued from the header's
 //	body    2 × u32 CRC-32C of the meta pages before the transaction; for each entry u64 index, u64 term, u8 type, u32 length, data
 const (
 	redoMagic       = "FSUIREDO"
 	redoFormat      = 1
-	redoSaltBytes   = 8
-	redoHeaderBytes = len(redoMagic) + 2 + redoSaltBytes + 8 + len(metaPages{})
+	redoHeaderBytes = len(redoMagic) + 2 + 8 + len(metaPages{})
 	redoFrameBytes  = 4 + 4
 	redoSumsBytes   = 2 * 4
 	redoEntryBytes  = 8 + 8 + 1 + 4
@@ -40,11 +39,10 @@ func (m *metaPages) sums() [2]uint32 {
 
 func wholePages(n int64) int64 { return (n + storePageBytes - 1) / storePageBytes * storePageBytes }
 
-// appendRedoHeader appends the header to an empty b. The salt keeps records of earlier checkpoints from matching.
-func appendRedoHeader(b []byte, salt [redoSaltBytes]byte, tx uint64, metas *metaPages) (_ []byte, seed uint32) {
+// appendRedoHeader appends the header to an empty b. Each checkpoint of a file has another tx, so the records of earlier ones do not match.
+func appendRedoHeader(b []byte, tx uint64, metas *metaPages) (_ []byte, seed uint32) {
 	b = append(b, redoMagic...)
 	b = binary.BigEndian.AppendUint16(b, redoFormat)
-	b = append(b, salt[:]...)
 	b = binary.BigEndian.AppendUint64(b, tx)
 	b = append(b, metas[:]...)
 	seed = castagnoli(b)
@@ -99,8 +97,8 @@ func decodeRedo(b []byte) (*redoContent, error) {
 	if f := binary.BigEndian.Uint16(head); f != redoFormat {
 		return nil, fmt.Errorf("it has format %d, this version reads %d: %w", f, redoFormat, ErrTooNew)
 	}
-	c := &redoContent{tx: binary.BigEndian.Uint64(head[2+redoSaltBytes:])}
-	copy(c.metas[:], head[2+redoSaltBytes+8:])
+	c := &redoContent{tx: binary.BigEndian.Uint64(head[2:])}
+	copy(c.metas[:], head[2+8:])
 	c.sums = append(c.sums, c.metas.sums())
 	for at := wholePages(int64(redoHeaderBytes)); at+redoFrameBytes <= int64(len(b)); {
 		size, rest := int64(binary.BigEndian.Uint32(b[at:])), b[at+redoFrameBytes:]

@@ -10,18 +10,18 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-func sampleRedo(salt byte, logs ...*raft.Log) []byte {
-	b, seed := appendRedoHeader(nil, [redoSaltBytes]byte{salt}, 7, &metaPages{1, 2, 3})
+func sampleRedo(tx uint64, logs ...*raft.Log) []byte {
+	b, seed := appendRedoHeader(nil, tx, &metaPages{1, 2, 3})
 	return appendRedoRecord(b, seed, [2]uint32{4, 5}, logs)
 }
 
 func TestRedoRecordsBelongToOneCheckpoint(t *testing.T) {
 	logs := []*raft.Log{{Index: 8, Term: 2, Type: raft.LogCommand, Data: []byte("entry")}, {Index: 9, Term: 3, Type: raft.LogConfiguration, Data: []byte{}}}
-	file := sampleRedo(1, logs...)
+	file := sampleRedo(7, logs...)
 	if c, err := decodeRedo(file); err != nil || c.tx != 7 || !reflect.DeepEqual(c.logs, logs) || c.sums[1] != [2]uint32{4, 5} {
 		t.Fatalf("%+v, %v", c, err)
 	}
-	copy(file, sampleRedo(2)[:redoHeaderBytes+4])
+	copy(file, sampleRedo(8)[:redoHeaderBytes+4])
 	if c, err := decodeRedo(file); err != nil || len(c.logs) > 0 {
 		t.Fatalf("under the next header: %+v, %v", c.logs, err)
 	}
