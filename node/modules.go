@@ -33,6 +33,7 @@ import (
 	"fengsui/node/siem/settings/settingsmod"
 	"fengsui/node/site/availability/availabilitymod"
 	"fengsui/node/site/backup/backupmod"
+	"fengsui/node/site/clockmod"
 	"fengsui/node/site/damagemod"
 	"fengsui/node/site/mesh"
 	"fengsui/node/site/policy/policymod"
@@ -56,6 +57,7 @@ func assemble(opt Options) *Node {
 	n.mesh = add(n, mesh.New(tables, mesh.Options{Raft: n.opt.raft, Retry: n.opt.retry, Socket: n.opt.socket}))
 	n.storage = add(n, storagemod.New(n.mesh))
 	n.damage = add(n, damagemod.New(n.mesh, n.storage))
+	add(n, clockmod.New(n.mesh))
 	n.tree = add(n, tree.New(n.mesh))
 	add(n, treemod.New(n.tree))
 	n.platforms = add(n, thirdpartymod.New(n.mesh, n.tree))

@@ -20,6 +20,7 @@ import (
 	"fengsui/node/auth/user"
 	"fengsui/node/config"
 	"fengsui/node/infra/beijing"
+	"fengsui/node/infra/clockguard"
 	"fengsui/node/module"
 	"fengsui/node/site/backup"
 	"fengsui/node/site/backup/nodefiles"
@@ -126,6 +127,9 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Refou
 		return nil, err
 	}
 	if err := enrol.Restore(enrol.Config{Dir: cfg.Data, Site: out.Site, Node: cfg.Node, Passphrase: pass, Logger: opt.Logger, Progress: opt.Progress}, copied.NewestKeys(key), key); err != nil {
+		return nil, err
+	}
+	if err := clockguard.SetLastKnownTime(cfg.Data, copied.At); err != nil {
 		return nil, err
 	}
 	if err := format.Mark(cfg.Data); err != nil {

@@ -20,17 +20,19 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/auth/enrol"
 	"fengsui/node/config"
+	"fengsui/node/infra/clockguard"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/infra/resident"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/module"
 	"fengsui/node/site/damagemod"
+	"fengsui/node/storage/format"
 )
 
 // healthOrder is the order of the checks in a health report. Checks that it does not name come last.
 var healthOrder = []string{
 	"shelves", "topology", "backup", "ledger", "state machine", "parts", "lanes", "history", "intake", "events", "share", "parent", "capture", "enforcement",
-	"certificate", "disk", "clock",
+	"certificate", "disk", "clock", "clock jump",
 }
 
 // open takes everything a node needs, in the order in which a mistake is cheapest to find. Nothing is accepted, sent or changed before start.
@@ -54,6 +56,7 @@ func open(cfg *config.Config, opt Options) (*Node, error) {
 		{"read the data's format", n.checkFormat},     // a newer release's directory is not touched, not even its lock
 		{"lock the data directory", n.takeDirectory},  // a second start must not touch a file
 		{"check the data directory", func() error { return damagemod.Inspect(n.Inventory) }},
+		{"check the clock", n.openClockGuard}, // before a migration changes the dates of the files
 		{"open the data directory", n.migrate},
 		{"open the node's credentials", n.takeCredentials},
 		{"fit the limits to the machine", n.fitLimits},
@@ -91,6 +94,16 @@ func (n *Node) takeDirectory() error {
 		n.Lifecycle.OnClose(inventory.Close)
 	}
 	return err
+}
+
+func (n *Node) openClockGuard() error {
+	n.Clock = clockguard.Open(clockguard.Config{
+		Dir:       n.Config.Data,
+		DataFiles: []string{format.StateDir + "/*", format.RaftDir + "/log/*", "shelves.db"},
+		Embedded:  !n.Standalone,
+		Logger:    n.Log.With("part", "clock"),
+	})
+	return nil
 }
 
 func (n *Node) openMonitor() error {

@@ -59,7 +59,7 @@ func (r *room) admits(f *stored, cost int64) bool {
 
 // account counts the protected files anew, as groups are closed, reopened or grow old; called with work held.
 func (s *Store) account() *ranking {
-	r := newRanking(s.files, s.cfg.BytesMax, s.cfg.FilesMax, s.decided, s.cfg.Hooks.Now())
+	r := newRanking(s.files, s.cfg.BytesMax, s.cfg.FilesMax, s.decided, s.cfg.Hooks.ExpiryNow())
 	s.room = room{total: r.total, least: r.least, held: map[holder]int64{}, firsts: map[groupLevel][16]byte{}, incidents: hashes(s.decided.Incidents)}
 	if r.least > blockBytes {
 		s.room.total = r.least * int64(s.cfg.FilesMax) // least is rounded down

@@ -39,6 +39,8 @@ type Hooks struct {
 	// Decisions is asked before files give way, never by two goroutines at once and not by NewStore; see Review. nil: all groups are open.
 	Decisions func() (Decisions, error)
 	Now       func() time.Time // time.Now
+	// ExpiryNow is the clock by which the protection of an open group ends. Nil means Now.
+	ExpiryNow func() time.Time
 }
 
 // Stats count since the store was opened.
@@ -152,6 +154,9 @@ func NewStore(cfg StoreConfig) (*Store, error) {
 	hooks := *cmp.Or(cfg.Hooks, &Hooks{})
 	if cfg.Hooks = &hooks; hooks.Now == nil {
 		hooks.Now = time.Now
+	}
+	if hooks.ExpiryNow == nil {
+		hooks.ExpiryNow = hooks.Now
 	}
 	cfg.Limits.fill()
 	if err := os.MkdirAll(cfg.Dir, 0o700); err != nil {

@@ -176,9 +176,9 @@ func (s store) applyAppend(c *ledger.Command) ([]byte, error) {
 	case verdict == Early:
 		return Answer{Verdict: verdict, First: uint64(mark) + 1}.encode(), nil
 	case verdict == Taken && f.Lost > 0:
-		return Answer{Verdict: verdict}.encode(), errors.Join(s.appendLost(o, f, c), s.putMark(key, next, c.At.UnixNano()))
+		return Answer{Verdict: verdict}.encode(), errors.Join(s.appendLost(o, f, c), s.putMark(key, next, c))
 	case verdict == Taken && f.Records == 0:
-		return Answer{Verdict: verdict}.encode(), s.putMark(key, next, c.At.UnixNano())
+		return Answer{Verdict: verdict}.encode(), s.putMark(key, next, c)
 	case verdict != Taken:
 		return Answer{Verdict: verdict}.encode(), nil
 	}
@@ -191,7 +191,7 @@ func (s store) applyAppend(c *ledger.Command) ([]byte, error) {
 	if err := s.appendOwn(o, f.Class, e, c.At.UnixNano()); err != nil {
 		return nil, err
 	}
-	if err := errors.Join(s.putMark(key, next, c.At.UnixNano()), s.closeLargest()); err != nil {
+	if err := errors.Join(s.putMark(key, next, c), s.closeLargest()); err != nil {
 		return nil, err
 	}
 	return Answer{Taken, o.epoch, e.First}.encode(), nil
@@ -240,11 +240,12 @@ func (s store) appendOwn(o own, class wire.Class, e *Entry, at int64) error {
 
 // putMark moves a process's mark. When a process is new, those that have been silent for very long are forgotten: names begin with the time of
 // the start, so they come first.
-func (s store) putMark(key []byte, mark Mark, at int64) error {
+func (s store) putMark(key []byte, mark Mark, c *ledger.Command) error {
+	at := c.At.UnixNano()
 	if mark == 1 {
 		var old [][]byte
 		err := s.each(inMarks, key[:1], func(k, v []byte) (bool, error) {
-			if at-int64(binary.BigEndian.Uint64(v[8:])) > int64(marksKept) {
+			if c.ExpiryTime().UnixNano()-int64(binary.BigEndian.Uint64(v[8:])) > int64(marksKept) {
 				old = append(old, append([]byte(nil), k...))
 			}
 			return len(old) < 4, nil

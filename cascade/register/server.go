@@ -52,6 +52,9 @@ type ServerConfig struct {
 	Now    func() time.Time // default time.Now
 	Logger *slog.Logger
 
+	// ClockTrusted reports whether children may check their clocks against this node's. Nil means no.
+	ClockTrusted func() bool
+
 	// Release is the version of this program, which a newcomer that is too old is told. Empty: nobody is checked.
 	Release string
 

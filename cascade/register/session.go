@@ -76,6 +76,7 @@ func (s *Server) heartbeats(ctx context.Context, c *wire.Conn, peer identity.Pee
 // beat answers at once, and then commits what is new.
 func (v *session) beat(ctx context.Context, c *wire.Conn, h *wire.Heartbeat) error {
 	reply := &wire.HeartbeatReply{Number: h.GetNumber(), SentAt: h.GetSentAt(), Time: v.cfg.Now().UnixNano(), Nodes: v.cfg.Nodes()}
+	reply.ClockTrusted = v.cfg.ClockTrusted != nil && v.cfg.ClockTrusted()
 	if s := h.GetSummary(); s != nil {
 		if identity.Site(s.Site) != v.peer.Site {
 			return wire.Refuse(wire.CodeOutOfScope, "heartbeat.summary.site: %s, from %s", s.Site, v.peer.Site)

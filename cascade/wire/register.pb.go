@@ -1042,9 +1042,10 @@ func (x *Heartbeat) GetSummary() *Summary {
 type HeartbeatReply struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Number        uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
-	SentAt        int64                  `protobuf:"varint,2,opt,name=sent_at,json=sentAt,proto3" json:"sent_at,omitempty"` // echoed
-	Time          int64                  `protobuf:"varint,3,opt,name=time,proto3" json:"time,omitempty"`                   // parent's clock, ns
-	Nodes         []*NodeAddress         `protobuf:"bytes,4,rep,name=nodes,proto3" json:"nodes,omitempty"`                  // of the parent site, now
+	SentAt        int64                  `protobuf:"varint,2,opt,name=sent_at,json=sentAt,proto3" json:"sent_at,omitempty"`                   // echoed
+	Time          int64                  `protobuf:"varint,3,opt,name=time,proto3" json:"time,omitempty"`                                     // parent's clock, ns
+	Nodes         []*NodeAddress         `protobuf:"bytes,4,rep,name=nodes,proto3" json:"nodes,omitempty"`                                    // of the parent site, now
+	ClockTrusted  bool                   `protobuf:"varint,5,opt,name=clock_trusted,json=clockTrusted,proto3" json:"clock_trusted,omitempty"` // the parent has seen no unconfirmed jump of its clock
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1105,6 +1106,13 @@ func (x *HeartbeatReply) GetNodes() []*NodeAddress {
 		return x.Nodes
 	}
 	return nil
+}
+
+func (x *HeartbeatReply) GetClockTrusted() bool {
+	if x != nil {
+		return x.ClockTrusted
+	}
+	return false
 }
 
 type NodeAddress struct {
@@ -1778,12 +1786,13 @@ const file_register_proto_rawDesc = "" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x17\n" +
 	"\asent_at\x18\x03 \x01(\x03R\x06sentAt\x125\n" +
-	"\asummary\x18\x04 \x01(\v2\x1b.fengsui.cascade.v1.SummaryR\asummary\"\x8c\x01\n" +
+	"\asummary\x18\x04 \x01(\v2\x1b.fengsui.cascade.v1.SummaryR\asummary\"\xb1\x01\n" +
 	"\x0eHeartbeatReply\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x17\n" +
 	"\asent_at\x18\x02 \x01(\x03R\x06sentAt\x12\x12\n" +
 	"\x04time\x18\x03 \x01(\x03R\x04time\x125\n" +
-	"\x05nodes\x18\x04 \x03(\v2\x1f.fengsui.cascade.v1.NodeAddressR\x05nodes\";\n" +
+	"\x05nodes\x18\x04 \x03(\v2\x1f.fengsui.cascade.v1.NodeAddressR\x05nodes\x12#\n" +
+	"\rclock_trusted\x18\x05 \x01(\bR\fclockTrusted\";\n" +
 	"\vNodeAddress\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x18\n" +
 	"\aaddress\x18\x02 \x01(\tR\aaddress\"R\n" +

@@ -197,8 +197,12 @@ func (a *Archive) Files(fn func(File) error) error {
 
 // Touch notes that a segment is still named, for Sweep.
 func (a *Archive) Touch(d Digest) error {
-	now := time.Now()
-	return os.Chtimes(a.path(d), now, now)
+	return a.TouchAt(d, time.Now())
+}
+
+// TouchAt is Touch with a time of the caller's choice.
+func (a *Archive) TouchAt(d Digest, at time.Time) error {
+	return os.Chtimes(a.path(d), at, at)
 }
 
 // Remove deletes a segment. One that is not here is no error.

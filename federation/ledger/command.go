@@ -13,18 +13,29 @@ const FlagIgnoreUnknown uint8 = 1 << 0
 // frees space or must not wait. Applying it is no different.
 const FlagReserve uint8 = 1 << 1
 
+// FlagKeepExpired marks a command whose proposer does not trust its own clock. A table then deletes nothing because of the command's time.
+const FlagKeepExpired uint8 = 1 << 2
+
 // Command is one change of the replicated state, complete in itself: applying it needs
 // no clock, no randomness and no configuration. Kinds are numbers that never change
 // meaning; node/storage/schema lists them all.
 type Command struct {
 	Kind    uint16
 	Version uint8     // of the body's layout, chosen by the owner of the kind; a proposer's 0 means 1
-	Flags   uint8     // FlagIgnoreUnknown, FlagReserve; other bits are kept and mean nothing
+	Flags   uint8     // FlagIgnoreUnknown, FlagReserve, FlagKeepExpired; other bits are kept and mean nothing
 	At      time.Time // stamped by the proposer, nanosecond precision, UTC after decoding
 	ID      [16]byte  // stamped by the proposer; a retry carries the same one
 	Actor   Actor     // who asked for it
 	Detail  []byte    // more about the actor, sealed by the proposer, at most DetailBytesMax
 	Body    []byte    // opaque here, at most fsm.BodyBytesMax
+}
+
+// ExpiryTime returns the time by which a table may delete expired entries. With FlagKeepExpired it is so early that none has expired.
+func (c *Command) ExpiryTime() time.Time {
+	if c.Flags&FlagKeepExpired != 0 {
+		return time.Unix(0, 0)
+	}
+	return c.At
 }
 
 // DetailBytesMax bounds what a command says of its actor beyond the Actor.

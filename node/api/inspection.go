@@ -67,6 +67,7 @@ type Vitals struct {
 	Certificate time.Time     `json:"certificate" doc:"ends"`
 	Backup      time.Time     `json:"backup,omitzero" doc:"the last that it made"`
 
+	ClockTrusted  bool          `json:"clock_trusted,omitempty" doc:"it has seen no unconfirmed jump of its clock; older releases do not say"`
 	Captures      []CaptureLink `json:"captures,omitempty" doc:"its first 32 interfaces; older releases tell none"`
 	EvidenceFiles uint64        `json:"evidence_files,omitempty" doc:"captures of alerts that it keeps"`
 }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"fengsui/internal/testenv/shiftclock"
 	"fengsui/node/config"
 	"fengsui/node/console"
 	"fengsui/node/module/command"
@@ -27,6 +28,9 @@ func TestMain(m *testing.M) {
 		"fengsui": func() {
 			if name := os.Getenv("CONSOLE_FILE"); name != "" { // the one file of this build's console
 				console.Files = fstest.MapFS{"dist/" + name: {}}
+			}
+			if err := shiftclock.Install(); err != nil {
+				panic(err)
 			}
 			os.Exit(Main(os.Args[1:], SystemEnv()))
 		},

@@ -22,6 +22,7 @@ import (
 	"fengsui/node/auth/enrol"
 	"fengsui/node/auth/user"
 	"fengsui/node/config"
+	"fengsui/node/infra/clockguard"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/infra/limits"
 	"fengsui/node/infra/telemetry"
@@ -41,8 +42,9 @@ type Host struct {
 	Site       identity.Site
 	Version    string
 	Started    time.Time
-	Engine     []string // starts this program as the engine of an event store; nil = the node keeps no events
-	Standalone bool     // the node has its process to itself
+	Clock      *clockguard.Guard // decides what has expired; timestamps come from time.Now
+	Engine     []string          // starts this program as the engine of an event store; nil = the node keeps no events
+	Standalone bool              // the node has its process to itself
 	Cred       *enrol.Credentials
 	Limits     *limits.Set
 	Metrics    *telemetry.Registry
@@ -130,7 +132,7 @@ func (h *Host) Signer() SiteSigner { return SiteSigner{h.Cred} }
 
 // Documents is where the parts keep what people decide.
 func (h *Host) Documents() *docstore.Store {
-	return &docstore.Store{Ledger: h.Table(schema.TableCabinet), Sealer: h.Cred.Sealer, Settle: h.Settle}
+	return &docstore.Store{Ledger: h.Table(schema.TableCabinet), Sealer: h.Cred.Sealer, Settle: h.Settle, Clock: h.Clock}
 }
 
 // NewID makes an identifier.

@@ -37,6 +37,8 @@ type Book struct {
 	Leads       func() bool
 	LeadChanged func() <-chan struct{}
 	Logger      *slog.Logger
+	// Age returns how long ago a time was, for deleting old queries. Nil means time.Since.
+	Age func(time.Time) time.Duration
 }
 
 // Question is one with its answer so far.
@@ -125,9 +127,13 @@ func (b *Book) Run(ctx context.Context) error {
 // round asks who has come back, forgets what is too old, and says when to look again.
 func (b *Book) round(ctx context.Context, tried map[string]time.Time) (wait time.Duration, err error) {
 	now, open := time.Now(), false
+	age := b.Age
+	if age == nil {
+		age = time.Since
+	}
 	old, err := b.List(func(h Head) bool {
 		open = open || h.Open(now)
-		return now.Sub(h.Until) > keptFor
+		return age(h.Until) > keptFor
 	})
 	for _, q := range old {
 		err = errors.Join(err, b.Forget(ctx, q.ID))

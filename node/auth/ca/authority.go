@@ -20,6 +20,7 @@ import (
 	"fengsui/federation/ledger"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/tlcp"
+	"fengsui/node/infra/clockguard"
 )
 
 var errNone = errors.New("the site has no root for browsers yet")
@@ -35,7 +36,8 @@ type Config struct {
 
 	Settle func(ctx context.Context) // waits until this node holds what was committed; nil = it always does
 
-	Own Own
+	Own   Own
+	Clock *clockguard.Guard
 }
 
 // Authority proves a node to browsers and senders of logs.
@@ -105,7 +107,7 @@ func (a *Authority) certificate(now time.Time) (*tls.Certificate, error) {
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.leaf != nil && now.Before(a.leaf.Leaf.NotAfter.Add(-leafLife/3)) {
+	if a.leaf != nil && !now.Before(a.leaf.Leaf.NotBefore) && now.Before(a.leaf.Leaf.NotAfter.Add(-leafLife/3)) {
 		return a.leaf, nil
 	}
 	root, key, err := a.root(now)
@@ -149,6 +151,10 @@ type drawer func(now time.Time) (der, key []byte, err error)
 
 // ensure returns the site's root of a kind and its key, and draws one when there is none, or when it ends soon.
 func (a *Authority) ensure(kind uint16, sealedAs string, now time.Time, draw drawer) (der, key []byte, err error) {
+	if !a.cfg.Clock.Trusted() {
+		// People have installed the root, so a jump of the clock must not replace it, nor make one that begins in the future.
+		now = a.cfg.Clock.Now()
+	}
 	r, err := a.stored(kind)
 	if errors.Is(err, errNone) || err == nil && !r.lasts(now) {
 		if err := a.replace(kind, sealedAs, now, draw); err != nil && r == nil { // an old one is good for a while yet

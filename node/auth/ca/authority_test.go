@@ -146,3 +146,19 @@ func TestTable(t *testing.T) {
 		}
 	}
 }
+
+func TestCertificatesFollowACorrectedClock(t *testing.T) {
+	a := open(t, fsmtest.NewLedger(t, spec()), "")
+	today := time.Now()
+	nextYear := today.AddDate(1, 0, 0)
+	must(a.certificate(today))
+	must(a.certificate(nextYear))
+	if leaf := must(a.certificate(today)).Leaf; leaf.NotBefore.After(today) {
+		t.Errorf("the certificate is valid only from %s", leaf.NotBefore)
+	}
+
+	must(a.identityAt(today))
+	if must(a.identityAt(nextYear)) == must(a.identityAt(today)) {
+		t.Error("the SM2 certificates of the wrong time are still in use")
+	}
+}

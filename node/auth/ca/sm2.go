@@ -21,7 +21,9 @@ func (a *Authority) identityAt(now time.Time) (*tlcp.Identity, error) {
 	}
 	a.sm2.Lock()
 	defer a.sm2.Unlock()
-	if a.sm2.identity != nil && now.Sub(a.sm2.drawn) < identityUse {
+	// Clients go by the wall clock, so the age is taken without the monotonic reading.
+	age := now.Round(0).Sub(a.sm2.drawn)
+	if a.sm2.identity != nil && age >= 0 && age < identityUse {
 		return a.sm2.identity, nil
 	}
 	root, err := a.sm2Root(now)

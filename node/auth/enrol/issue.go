@@ -7,18 +7,21 @@ import (
 
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/clockguard"
 )
 
 // Authority certifies newcomers with a site's key. It satisfies register.Issuer and register.Secrets.
 type Authority struct {
 	Credentials *Credentials
 	Roll        func() (Roll, error) // the site's nodes now, this one included
+	// Clock keeps a jump of this node's clock from giving a child a certificate that begins in the future.
+	Clock *clockguard.Guard
 }
 
 // IssueSite certifies the key of a child's authority.
 func (a Authority) IssueSite(_ context.Context, r identity.Request, name string) ([]*identity.Certificate, error) {
 	key, above := a.Credentials.authority()
-	crt, err := identity.IssueSite(key, above[0], r.Site, name, r.Key, time.Now().Add(-backdating), SiteValid)
+	crt, err := identity.IssueSite(key, above[0], r.Site, name, r.Key, a.Clock.Now().Add(-backdating), SiteValid)
 	if err != nil {
 		return nil, fmt.Errorf("issue the certificate of site %s: %w", r.Site, err)
 	}

@@ -15,6 +15,7 @@ import (
 
 	"fengsui/federation/ledger"
 	"fengsui/gmcrypto"
+	"fengsui/node/infra/clockguard"
 )
 
 // What a session has to do before anything else.
@@ -182,6 +183,10 @@ func (b *Service) Session(token string, awake bool) (*Session, error) {
 		return nil, err
 	}
 	if s.Epoch != a.Epoch || s.Until <= now.UnixNano() || over(a, now) != nil || b.debts.has(idOf(digest)) {
+		return nil, ErrNoSession
+	}
+	if moment(s.Began).Sub(now) > clockguard.Tolerance {
+		// It began while the clock was ahead, and would outlast its hours by that much.
 		return nil, ErrNoSession
 	}
 	out, err := b.session(digest, &s, a, now)

@@ -224,17 +224,17 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	case KindProof:
 		return apply(b, c, applyProof)
 	case KindSession:
-		return apply(b, c, applySession)
+		return applyExpiring(b, c, applySession)
 	case KindLock:
 		return apply(b, c, applyLock)
 	case KindToken:
-		return apply(b, c, applyToken)
+		return applyExpiring(b, c, applyToken)
 	case KindRules:
 		return apply(b, c, applySetting(keyRules))
 	case KindGroup:
 		return apply(b, c, applyGroup)
 	case KindAdmission:
-		return apply(b, c, applyAdmission)
+		return applyExpiring(b, c, applyAdmission)
 	case KindDirectories:
 		return apply(b, c, applySetting(keyDirectories))
 	}
@@ -248,6 +248,13 @@ func apply[T any](b *bbolt.Bucket, c *ledger.Command, f func(*bbolt.Bucket, time
 	}
 	n, err := f(b, c.At, &body)
 	return binary.BigEndian.AppendUint32(nil, n), err
+}
+
+// applyExpiring is apply for a command that also deletes the entries which have expired by the command's expiry time.
+func applyExpiring[T any](b *bbolt.Bucket, c *ledger.Command, f func(b *bbolt.Bucket, at, expiry time.Time, body *T) (uint32, error)) ([]byte, error) {
+	return apply(b, c, func(b *bbolt.Bucket, at time.Time, body *T) (uint32, error) {
+		return f(b, at, c.ExpiryTime(), body)
+	})
 }
 
 func applyAccount(b *bbolt.Bucket, at time.Time, c *accountCommand) (uint32, error) {

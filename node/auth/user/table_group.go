@@ -117,14 +117,14 @@ func applyGroup(b *bbolt.Bucket, _ time.Time, c *groupCommand) (uint32, error) {
 	return 0, store(b, textKey(prefixGroup, name), c.Group)
 }
 
-func applyAdmission(b *bbolt.Bucket, at time.Time, c *admissionCommand) (uint32, error) {
+func applyAdmission(b *bbolt.Bucket, at, expiry time.Time, c *admissionCommand) (uint32, error) {
 	if c.End {
 		return 0, endAdmission(b, at, c.Admission.ID)
 	}
 	var lapsed []string
 	standing := 0
 	records(b, prefixAdmission, func(_ []byte, r *admissionRecord) {
-		if r.Until <= at.UnixNano() {
+		if r.Until <= expiry.UnixNano() {
 			lapsed = append(lapsed, r.ID)
 		} else {
 			standing++

@@ -12,7 +12,7 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-func applySession(b *bbolt.Bucket, at time.Time, c *sessionCommand) (uint32, error) {
+func applySession(b *bbolt.Bucket, at, expiry time.Time, c *sessionCommand) (uint32, error) {
 	if c.Begin == nil {
 		if c.User != 0 {
 			a, err := read(b, c.User)
@@ -32,14 +32,14 @@ func applySession(b *bbolt.Bucket, at time.Time, c *sessionCommand) (uint32, err
 	if c.Begin.Epoch != a.Epoch {
 		return 0, refuse(codeStale, "the account was changed meanwhile")
 	}
-	if err := forget(b, prefixSession, at, sessionsMax-1, func(s *sessionRecord) (uint32, uint32, int64, int64) { return s.User, s.Epoch, s.Began, s.Until }, a); err != nil {
+	if err := forget(b, prefixSession, expiry, sessionsMax-1, func(s *sessionRecord) (uint32, uint32, int64, int64) { return s.User, s.Epoch, s.Began, s.Until }, a); err != nil {
 		return 0, err
 	}
 	a.Seen, a.From = at.UnixNano(), c.Begin.From
 	return a.Number, errors.Join(write(b, a), put(b, prefixSession, c.Digest, c.Begin))
 }
 
-func applyToken(b *bbolt.Bucket, at time.Time, c *tokenCommand) (uint32, error) {
+func applyToken(b *bbolt.Bucket, _, expiry time.Time, c *tokenCommand) (uint32, error) {
 	if c.Make == nil {
 		t, _ := record[tokenRecord](b, prefixToken, c.Digest)
 		return t.User, b.Delete(digestKey(prefixToken, c.Digest))
@@ -48,7 +48,7 @@ func applyToken(b *bbolt.Bucket, at time.Time, c *tokenCommand) (uint32, error) 
 	if err != nil {
 		return 0, err
 	}
-	if err := forget(b, prefixToken, at, tokensMax-1, func(t *tokenRecord) (uint32, uint32, int64, int64) { return t.User, t.Epoch, t.Made, t.Until }, a); err != nil {
+	if err := forget(b, prefixToken, expiry, tokensMax-1, func(t *tokenRecord) (uint32, uint32, int64, int64) { return t.User, t.Epoch, t.Made, t.Until }, a); err != nil {
 		return 0, err
 	}
 	return a.Number, put(b, prefixToken, c.Digest, c.Make)

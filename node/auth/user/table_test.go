@@ -124,3 +124,38 @@ func TestOnlyTheNewestSessionsStand(t *testing.T) {
 		t.Errorf("%d sessions, the oldest is %d, %v", n, oldest, err)
 	}
 }
+
+func TestLoginAtAnUntrustedClockEndsNoOtherSession(t *testing.T) {
+	f := fsmtest.Open(t, spec())
+	apply := func(kind uint16, at time.Time, flags uint8, body any) {
+		encoded, err := json.Marshal(body)
+		if err != nil {
+			t.Fatal(err)
+		}
+		results := fsmtest.Apply(t, f, ledger.Command{Kind: kind, Version: 1, Flags: flags, At: at, Body: encoded})
+		if results[0].Err != nil {
+			t.Fatal(results[0].Err)
+		}
+	}
+	var logins byte
+	logIn := func(at time.Time, flags uint8) (sessions int) {
+		logins++
+		session := &sessionRecord{User: 1, Epoch: 1, Began: at.UnixNano(), Until: at.Add(time.Hour).UnixNano()}
+		apply(KindSession, at, flags, sessionCommand{Digest: append(make([]byte, 31), logins), Begin: session})
+		err := ledger.New(f, nil).Table("users").View(viewed(func([]byte, *sessionRecord) { sessions++ }))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return sessions
+	}
+	today := time.Unix(1_800_000_000, 0).UTC()
+	nextYear := today.AddDate(1, 0, 0)
+	apply(KindAccount, today, 0, accountCommand{Index: []byte("x"), Profile: []byte("p"), Roles: []Role{RoleDuty}})
+	logIn(today, 0)
+	if sessions := logIn(nextYear, ledger.FlagKeepExpired); sessions != 2 {
+		t.Errorf("%d sessions after a login at an untrusted clock, want 2", sessions)
+	}
+	if sessions := logIn(nextYear, 0); sessions != 2 {
+		t.Errorf("%d sessions after a login at a trusted clock, want the 2 of that day", sessions)
+	}
+}

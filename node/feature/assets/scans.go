@@ -151,7 +151,7 @@ func (s *Scans) List() ([]Progress, error) {
 			return nil, err
 		}
 		switch {
-		case r.Of == 0 && scan.Every == 0 && time.Since(scan.Changed) > day: // backups hold orders and no rounds, and nobody expects old ones to probe again
+		case r.Of == 0 && scan.Every == 0 && s.book.cfg.Docs.Clock.Age(scan.Changed) > day: // backups hold orders and no rounds, and nobody expects old ones to probe again
 			r = Round{Of: scan.Version, State: Failed, Ended: scan.Changed, Why: "nothing is known of its round, as after a restore: order it again if it is still wanted"}
 		case r.Of != scan.Version:
 			r = Round{Of: scan.Version, State: Queued}
@@ -162,6 +162,10 @@ func (s *Scans) List() ([]Progress, error) {
 				every = max(every/7, time.Hour)
 			}
 			p.Next = r.Began.Add(every)
+			if time.Until(r.Began) > every {
+				// The last round ran while the clock was ahead.
+				p.Next = time.Now().Add(-time.Second)
+			}
 		}
 		list = append(list, p)
 	}

@@ -53,7 +53,7 @@ func (b *Service) readAll(ctx context.Context) {
 		var all errgroup.Group
 		all.SetLimit(abreast)
 		for _, t := range tenants {
-			all.Go(func() error { return task.Catch(func() error { return b.read(ctx, t, time.Now()) }) })
+			all.Go(func() error { return task.Catch(func() error { return b.read(ctx, t, b.cfg.Docs.Clock.Now()) }) })
 		}
 		if err := all.Wait(); err != nil && ctx.Err() == nil {
 			b.cfg.Logger.Error("what a cloud has said cannot be kept", "error", err)

@@ -117,7 +117,7 @@ func (l *listener) take(call *apiwatch.Call) {
 		}
 		before = Asset{ID: id, Source: source.ID, Kind: Endpoint, Name: v.Endpoint, Server: call.Server.String()}
 	}
-	after, changed := before.learn(v, time.Now())
+	after, changed := before.learn(v, l.cfg.Docs.Clock.Now())
 	l.alarm(call, v, &before, &after)
 	if !known {
 		if n, most := int(l.endpoints.Load()), cmp.Or(l.cfg.EndpointsMax, endpointsMax); n >= 2*most || n >= most && !notable {

@@ -60,13 +60,15 @@ func (c *Catalog) round(s *Source) (Round, error) {
 }
 
 func (r Round) due(s *Source) bool {
+	// Abs keeps a round at a clock that was ahead from holding up the next one.
+	age := time.Since(r.Ended).Abs()
 	switch r.State {
 	case Listening:
 		return false
 	case Searched:
-		return time.Since(r.Ended) >= time.Duration(s.Days)*day
+		return age >= time.Duration(s.Days)*day
 	case Failed:
-		return time.Since(r.Ended) >= retryAfter
+		return age >= retryAfter
 	}
 	return true
 }

@@ -130,7 +130,7 @@ func (f *Service) writeReports(ctx context.Context) {
 
 func (f *Service) writeReport(ctx context.Context) error {
 	r, written, err := f.hunt()
-	if err != nil || time.Since(r.To) < visitMost { // the last visitor may still be there
+	if err != nil || f.cfg.Docs.Clock.Age(r.To) < visitMost { // the last visitor may still be there
 		return err
 	}
 	if err := f.count(r); err != nil {

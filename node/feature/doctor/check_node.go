@@ -46,6 +46,9 @@ func ntp(f *facts) finding {
 
 func clock(f *facts) finding {
 	c := about("clock", "时钟偏差", "Clock offset")
+	if jumped, some := f.unhealthy(c, func(name string) bool { return name == "clock jump" }); some {
+		return jumped.otherwise("校正时钟；如果时钟无误，运行 fengsui clock confirm", "correct the clock; if it is right, run fengsui clock confirm")
+	}
 	var offsets []time.Duration
 	for _, n := range f.nodes[1:] {
 		offsets = append(offsets, n.Offset.Abs())
@@ -177,7 +180,7 @@ func (f *facts) unhealthy(c finding, chosen func(name string) bool) (_ finding, 
 
 func parts(f *facts) finding {
 	c := about("parts", "运行自检", "Self-monitoring")
-	ownFindings := []string{"parent", "disk", "clock", "certificate", "sites", "damage"}
+	ownFindings := []string{"parent", "disk", "clock", "clock jump", "certificate", "sites", "damage"}
 	if unhealthy, some := f.unhealthy(c, func(name string) bool { return !slices.Contains(ownFindings, name) }); some {
 		return unhealthy
 	}

@@ -13,6 +13,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/config"
+	"fengsui/node/infra/clockguard"
 	"fengsui/node/site/backup"
 )
 
@@ -71,6 +72,7 @@ type DataLocation struct {
 
 // Doctor inspects one node. All exported fields are required.
 type Doctor struct {
+	Clock       *clockguard.Guard
 	Config      *config.Config
 	Version     string
 	Shelves     []DataLocation
@@ -118,6 +120,7 @@ func (d *Doctor) Vitals() api.Vitals {
 	if made := backup.Made(d.Config.Data); len(made) > 0 {
 		v.Backup = made[0].At
 	}
+	v.ClockTrusted = d.Clock.Trusted()
 	d.AddSensor(&v)
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -9,6 +9,7 @@ import (
 
 	"fengsui/node/feature/agent/baseline"
 	"fengsui/node/feature/agent/protocol"
+	"fengsui/node/infra/clockguard"
 	"fengsui/node/storage/docstore"
 )
 
@@ -31,6 +32,7 @@ func (f *Service) SetBaseline(ctx context.Context, own OwnChecks) error {
 
 // decisions is what people have decided, at one moment.
 type decisions struct {
+	clock   *clockguard.Guard
 	members map[string]*Member
 	updates map[string]*Update
 	own     *OwnChecks
@@ -57,6 +59,7 @@ func (f *Service) decisions() (*decisions, error) {
 		f.compiled, f.compiles = checks, d.own.Text
 	}
 	d.checks = f.compiled
+	d.clock = f.cfg.Docs.Clock
 	return d, nil
 }
 
@@ -66,6 +69,10 @@ func (d *decisions) orderFor(m *Member, s *Status) *protocol.Order {
 	case Isolating:
 		return &protocol.Order{ID: i.order(), Do: protocol.DoIsolate, Decided: i.Since, For: time.Until(i.Until), Allow: i.Allow}
 	case Releasing:
+		if !d.clock.HasPassed(i.Since, i.Until) {
+			// Only a jump of this node's clock has ended the isolation.
+			return nil
+		}
 		return &protocol.Order{ID: i.order(), Do: protocol.DoRelease, Decided: i.Since}
 	}
 	for _, gap := range s.Gaps {

@@ -62,7 +62,7 @@ func (f *Service) Invite(ctx context.Context, group string, hosts int, valid tim
 		}
 		var changes []docstore.Change
 		for _, old := range all {
-			if old.spent() {
+			if old.Left <= 0 || f.cfg.Docs.Clock.Age(old.Until) > 0 {
 				changes = append(changes, f.invitations.Remove(old))
 			}
 		}
@@ -108,7 +108,7 @@ func (f *Service) enrol(ctx context.Context, hello protocol.Hello, key gmcrypto.
 	defer f.enrolling.Unlock()
 	return docstore.Retry(func() error {
 		known, err := f.members.Get(hello.Host)
-		if err == nil && known.Key == key && known.Revoked == "" && time.Since(known.KeySince) < deadAfter {
+		if err == nil && known.Key == key && known.Revoked == "" && f.cfg.Docs.Clock.Age(known.KeySince) < deadAfter {
 			return nil
 		}
 		in, err := f.invitations.Get(invitationID(hello.Invitation))
@@ -137,7 +137,7 @@ func (f *Service) recognise(ctx context.Context, host string, key gmcrypto.Finge
 		return nil, err
 	case m.Revoked != "":
 		return nil, refusal("the site has revoked this host")
-	case time.Since(m.KeySince) > deadAfter:
+	case f.cfg.Docs.Clock.Age(m.KeySince) > deadAfter:
 		return nil, refusal("the key has lapsed more than a year ago: have the site remove the host, and enrol it again")
 	case key == m.Key:
 		return m, nil

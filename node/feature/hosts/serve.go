@@ -128,7 +128,7 @@ func Pace(hosts int) time.Duration {
 }
 
 func (f *Service) talk(ctx context.Context, conn net.Conn, m *Member, from netip.Addr) error {
-	due := time.Since(m.KeySince) > renewAfter
+	due := f.cfg.Docs.Clock.Age(m.KeySince) > renewAfter
 	if err := protocol.Write(conn, protocol.Welcome{Findings: f.statusOf(m).Findings, Renew: due, Events: f.takesEvents()}); err != nil {
 		return err
 	}
@@ -144,7 +144,7 @@ func (f *Service) talk(ctx context.Context, conn net.Conn, m *Member, from netip
 	if m = d.members[m.ID]; m == nil || m.Revoked != "" {
 		return errors.New("the host was revoked while it spoke")
 	}
-	answer := protocol.Answer{Taken: time.Since(m.KeySince) <= lapseAfter, Next: Pace(len(d.members)), Root: f.cfg.Authority.Root().Fingerprint(), Nodes: f.cfg.Nodes()}
+	answer := protocol.Answer{Taken: f.cfg.Docs.Clock.Age(m.KeySince) <= lapseAfter, Next: Pace(len(d.members)), Root: f.cfg.Authority.Root().Fingerprint(), Nodes: f.cfg.Nodes()}
 	if due && r.NextKey != (gmcrypto.Fingerprint{}) && r.NextKey != m.Key {
 		answer.Renewed = f.expectKey(ctx, *m, r.NextKey)
 	}

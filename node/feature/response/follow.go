@@ -143,7 +143,7 @@ func (f *follower) targets(a plan.Act, v *cases.View) (list []string) {
 }
 
 func (f *follower) liftAll(ctx context.Context, reason string, fits func(*Order) bool) error {
-	open, err := f.openOrders(func(o *Order) bool { return !o.due() && fits(o) })
+	open, err := f.openOrders(func(o *Order) bool { return !f.isDue(o) && fits(o) })
 	for _, o := range open {
 		_, wrong := f.Lift(ctx, o.ID, Lifting{Reason: reason})
 		err = errors.Join(err, wrong)

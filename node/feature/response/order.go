@@ -82,7 +82,17 @@ type Lifting struct {
 
 func (o *Order) open() bool { return o.Ended.IsZero() }
 
-func (o *Order) due() bool { return !time.Now().Before(o.Until) }
+// isDue reports whether an order has run out or was lifted. A jump of the clock does not end an earlier order.
+func (d *Service) isDue(o *Order) bool {
+	if o.Lifted != nil {
+		return true
+	}
+	begun := o.Decided
+	if begun.IsZero() {
+		begun = o.Asked
+	}
+	return d.cfg.Docs.Clock.HasPassed(begun, o.Until)
+}
 
 func (o *Order) end(s State) { o.State, o.Ended = s, time.Now() }
 
@@ -259,7 +269,7 @@ func (d *Service) amend(ctx context.Context, id, what string, change func(*Order
 
 // decides refuses whoever is not next to agree. As in cases, any of the staff stands in for a role that nobody holds.
 func (d *Service) decides(who cases.Caller, o *Order) error {
-	if o.State != Waiting || o.due() {
+	if o.State != Waiting || d.isDue(o) {
 		return docstore.Invalidf("the order waits for nobody")
 	}
 	if role := o.awaited().Role; !slices.Contains(who.Roles, role.EN) && (d.cfg.Held(role.EN) || !who.Staff) {
@@ -312,7 +322,7 @@ func (d *Service) Lift(ctx context.Context, id string, l Lifting) (*Order, error
 			o.end(Failed)
 		case o.State == Waiting:
 			o.end(Declined)
-		case !o.due():
+		case time.Now().Before(o.Until):
 			o.Until = time.Now()
 		}
 		return nil
@@ -328,7 +338,7 @@ func (d *Service) prune(ctx context.Context) error {
 	}
 	var gone []docstore.Change
 	for _, o := range byAge(all) {
-		if !o.open() && len(gone) < atOnce && (cmp.Or(o.Case, o.Group) == "" || time.Since(o.Asked) > o.For+time.Hour) {
+		if !o.open() && len(gone) < atOnce && (cmp.Or(o.Case, o.Group) == "" || d.cfg.Docs.Clock.Age(o.Asked) > o.For+time.Hour) {
 			gone = append(gone, d.orders.Remove(o))
 		}
 	}

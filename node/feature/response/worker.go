@@ -66,7 +66,7 @@ func (w *worker) work(ctx context.Context) {
 			return
 		}
 		v := w.turns[o.ID]
-		v.due, w.said = o.due(), nil
+		v.due, w.said = w.isDue(o), nil
 		switch err := w.serve(ctx, o); {
 		case err != nil:
 			w.hangUp(ctx)
@@ -86,8 +86,8 @@ func (w *worker) mostUrgent() *Order {
 	for _, o := range open {
 		v := w.turns[o.ID]
 		switch turns[o.ID] = v; {
-		case v.due == o.due() && time.Now().Before(v.next):
-		case o.due() || o.State == Undoing:
+		case v.due == w.isDue(o) && time.Now().Before(v.next):
+		case w.isDue(o) || o.State == Undoing:
 			ending = cmp.Or(ending, o)
 		case o.State == Active:
 			routine = cmp.Or(routine, o)
@@ -101,11 +101,11 @@ func (w *worker) mostUrgent() *Order {
 
 func (w *worker) serve(ctx context.Context, o *Order) error {
 	switch {
-	case o.due() && o.State == Ordered && o.Lifted == nil:
+	case w.isDue(o) && o.State == Ordered && o.Lifted == nil:
 		return w.fail(ctx, o, errors.New(cmp.Or(o.Trouble, "its time was over before it could be carried out")))
-	case o.due() && (o.State == Waiting || o.State == Ordered):
+	case w.isDue(o) && (o.State == Waiting || o.State == Ordered):
 		return w.save(ctx, o, func(o *Order) { o.end(Declined) })
-	case o.due() || o.State == Undoing:
+	case w.isDue(o) || o.State == Undoing:
 		return w.undo(ctx, o)
 	case o.State == Active:
 		return w.keepUp(ctx, o)
@@ -310,7 +310,7 @@ func (w *worker) complain(ctx context.Context, id string, why error) {
 		return
 	}
 	state := o.State
-	if o.due() && (state == Doing || state == Active) {
+	if w.isDue(o) && (state == Doing || state == Active) {
 		state = Undoing
 	}
 	if o.Trouble != "" && state == o.State {
@@ -341,7 +341,7 @@ func (w *worker) save(ctx context.Context, o *Order, change func(*Order)) error 
 	}
 	if o.Trouble != "" && !o.Dry && (was.Trouble == "" || o.State == Undoing && was.State != Undoing) {
 		rule, title := "not-done", notify.Text{ZH: "联动未生效：" + o.chinese(), EN: "Not carried out: " + o.String()}
-		if o.State == Undoing && o.due() {
+		if o.State == Undoing && w.isDue(o) {
 			rule, title = "not-undone", notify.Text{ZH: "联动撤销失败：" + o.chinese(), EN: "Not undone: " + o.String()}
 		}
 		w.alarm(rule, "device:"+o.Device, title, o.Trouble)

@@ -117,7 +117,7 @@ func (e *Entry) weighUnconfirmed(now time.Time) {
 func (l *Service) Guards() func(*claim.Claim) string {
 	v, own := l.view.Load(), sync.OnceValue(l.own)
 	return func(c *claim.Claim) string {
-		if e := v.byKey(c.Key(), time.Now()); e != nil && e.State == claim.Dismissed {
+		if e := v.byKey(c.Key(), l.cfg.Docs.Clock.Now()); e != nil && e.State == claim.Dismissed {
 			return "dismissed as harmless"
 		}
 		return cmp.Or(objection(&v.guard, c), objection(own(), c))

@@ -71,7 +71,7 @@ func (l *Service) text(d *wire.StoredDocument) (string, error) {
 }
 
 func (l *Service) standings(kind string) ([]issue.Standing, error) {
-	here := issue.Place{Site: l.cfg.Site, Tree: l.cfg.Tree, Now: time.Now(), Runs: func(issue.Key) uint64 { return 0 }}
+	here := issue.Place{Site: l.cfg.Site, Tree: l.cfg.Tree, Now: l.cfg.Docs.Clock.Now(), Runs: func(issue.Key) uint64 { return 0 }}
 	return l.cfg.Documents.Standings(here, func(other string) bool { return other == kind })
 }
 

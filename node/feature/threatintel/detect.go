@@ -3,7 +3,6 @@ package threatintel
 import (
 	"cmp"
 	"strconv"
-	"time"
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/engine"
@@ -33,7 +32,7 @@ func (d detector) finder() finder { return finder{d.l.view.Load, (*Entry).indica
 // sighted counts every hit, and passes on those that are worth an alert.
 func (d detector) sighted(emit func(*alert.Alert)) func(*alert.Alert) {
 	return func(a *alert.Alert) {
-		if e := d.l.view.Load().byKey(a.Indicator, time.Now()); e != nil {
+		if e := d.l.view.Load().byKey(a.Indicator, d.l.cfg.Docs.Clock.Now()); e != nil {
 			if d.l.sightings.hit(e, a.Time); e.State == claim.Active {
 				emit(e.explain(a))
 			}

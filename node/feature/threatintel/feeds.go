@@ -15,6 +15,7 @@ import (
 	"fengsui/analyze/intel/feed"
 	"fengsui/analyze/intel/threat"
 	"fengsui/node/feature/threatintel/taxii"
+	"fengsui/node/infra/clockguard"
 	"fengsui/node/storage/docstore"
 )
 
@@ -29,8 +30,8 @@ const (
 var ErrFeed = errors.New("the feed has not delivered")
 
 // silent tells a feed that has not delivered for a day (T/DSAG 003 §6.6.2), and a file that nobody has renewed for a month (LD/T 04 §10).
-func (c *sourceCard) silent() bool {
-	quiet := time.Since(cmp.Or(c.Heard, c.Since))
+func (c *sourceCard) silent(clock *clockguard.Guard) bool {
+	quiet := clock.Age(cmp.Or(c.Heard, c.Since))
 	return quiet >= claim.Day && (c.pulled() || slices.Contains([]string{KindURL, KindTAXII, KindMISP}, c.Kind)) || quiet >= month && c.Kind == KindFile
 }
 
@@ -47,12 +48,13 @@ func (l *Service) pullDue(ctx context.Context, _ *view) (time.Duration, error) {
 		if c.Error != "" || c.More || lost {
 			pause = pullAgain
 		}
+		// Abs keeps an attempt at a clock that was ahead from holding up the next one.
 		switch {
-		case c.pulled() && time.Since(c.Tried) >= pause:
+		case c.pulled() && time.Since(c.Tried).Abs() >= pause:
 			if _, err := l.Pull(ctx, name); !errors.Is(err, ErrFeed) {
 				failed = errors.Join(failed, err)
 			}
-		case (c.silent() || lost && !c.pulled()) && (!c.Alarmed.After(c.Heard) || c.pulled() && time.Since(c.Alarmed) >= claim.Day):
+		case (c.silent(l.cfg.Docs.Clock) || lost && !c.pulled()) && (!c.Alarmed.After(c.Heard) || c.pulled() && time.Since(c.Alarmed).Abs() >= claim.Day):
 			failed = errors.Join(failed, l.alarm(ctx, *c, lost))
 		}
 	}

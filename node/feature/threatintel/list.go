@@ -64,10 +64,11 @@ func (l *Service) recount(_ context.Context, v *view) (time.Duration, error) {
 func (v *view) count() *Census {
 	v.counting.Lock()
 	defer v.counting.Unlock()
-	if v.census != nil && time.Since(v.census.at) < censusGood {
+	now := v.clock.Now()
+	if v.census != nil && now.Sub(v.census.at).Abs() < censusGood {
 		return v.census
 	}
-	c, types := &Census{at: time.Now(), Unevaluated: v.unevaluated, bySource: map[string]int{}}, claim.Types()
+	c, types := &Census{at: now, Unevaluated: v.unevaluated, bySource: map[string]int{}}, claim.Types()
 	living := make([]int, len(v.sources))
 	for _, name := range types {
 		c.Types = append(c.Types, TypeCount{Type: name})
@@ -137,7 +138,7 @@ type Page struct {
 
 // met lists what the sites of a scope have met, the surest first.
 func (l *Service) met(v *view, scope string) (rows []Row) {
-	sums, now := l.sightings.sums(l.within(scope)), time.Now()
+	sums, now := l.sightings.sums(l.within(scope)), l.cfg.Docs.Clock.Now()
 	keys := slices.SortedFunc(maps.Keys(sums), func(a, b string) int { return sums[b].Last.Compare(sums[a].Last) })
 	for _, key := range keys[:min(len(keys), metMax)] {
 		if e := v.byKey(key, now); e != nil {
@@ -154,7 +155,7 @@ func (l *Service) List(ctx context.Context, f Filter) (Page, error) {
 	if err != nil {
 		return Page{}, err
 	}
-	v, now := l.view.Load(), time.Now()
+	v, now := l.view.Load(), l.cfg.Docs.Clock.Now()
 	p, known, listed := Page{Census: *l.count(v), Rows: []Row{}}, l.met(v, f.Scope), map[string]bool{}
 	p.Met = len(known)
 	for _, n := range slices.SortedFunc(maps.Keys(blocked), netip.Prefix.Compare) {

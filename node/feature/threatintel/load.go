@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	match "fengsui/analyze/intel"
 	"fengsui/analyze/intel/claim"
@@ -35,6 +34,7 @@ func (l *Service) refresh() error {
 	}
 	old := l.view.Load()
 	v := &view{mark: fmt.Sprint(sourcesChange, notesChange, adoptedChange, markOf(documents)), replaced: make(chan struct{}), handGuard: guard.Guard{Private: true}}
+	v.clock = l.cfg.Docs.Clock
 	if v.mark == old.mark && !slices.ContainsFunc(old.sources, func(s *source) bool { return s.waiting && !slices.ContainsFunc(s.wanted, l.parts.lacks) }) {
 		return nil
 	}
@@ -191,7 +191,7 @@ func (v *view) add(s *source) {
 
 // patternsInForce lists what people have entered first, and of the rest the newest.
 func (v *view) patternsInForce() (texts []string) {
-	listed, now := map[string]bool{}, time.Now()
+	listed, now := map[string]bool{}, v.clock.Now()
 	for _, hand := range []bool{true, false} {
 		for _, s := range v.sources {
 			for _, t := range slices.Backward(s.tables) {

@@ -10,7 +10,6 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
-	"time"
 
 	match "fengsui/analyze/intel"
 	"fengsui/analyze/intel/claim"
@@ -97,7 +96,7 @@ func (l *Service) Dossier(key, scope string) (d Details, err error) {
 	if err != nil {
 		return d, docstore.Invalidf("%v", err)
 	}
-	v, now, within := l.view.Load(), time.Now(), l.within(scope)
+	v, now, within := l.view.Load(), l.cfg.Docs.Clock.Now(), l.within(scope)
 	e := v.byKey(about.Key(), now)
 	if e == nil {
 		return d, fmt.Errorf("%w: the library does not have %.200s", docstore.ErrUnknown, about.Key())

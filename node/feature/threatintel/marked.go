@@ -118,7 +118,7 @@ func (l *Service) Marked() (list []Marked, unread []string, err error) {
 	if err = errors.Join(err, badNotes, badSources); err != nil {
 		return nil, nil, err
 	}
-	v, now, listed := l.view.Load(), time.Now(), map[string]bool{}
+	v, now, listed := l.view.Load(), l.cfg.Docs.Clock.Now(), map[string]bool{}
 	add := func(m Marked) bool {
 		if key := m.Key(); len(list) <= MarkedMax && !listed[key] && Shareable(&m.Claim) == nil && m.Freshness(now) > 0 {
 			listed[key], list = true, append(list, m)
@@ -152,7 +152,7 @@ func (l *Service) Marked() (list []Marked, unread []string, err error) {
 // Stays tells whether a value is TLP:RED here, or is listed by a private source.
 func (l *Service) Stays(key string) bool {
 	v := l.view.Load()
-	return l.stays(v, v.byKey(key, time.Now()))
+	return l.stays(v, v.byKey(key, l.cfg.Docs.Clock.Now()))
 }
 
 func (l *Service) stays(v *view, e *Entry) bool {

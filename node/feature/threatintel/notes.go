@@ -79,7 +79,7 @@ func (l *Service) Decide(ctx context.Context, d Decision) (string, error) {
 			if !other.Said.Added.Before(n.Said.Added) {
 				n.Said.Added = other.Said.Added.Add(time.Microsecond)
 			}
-			if other.Said.Freshness(d.Seen) == 0 && (spent == nil || other.Said.Added.Before(spent.Said.Added)) {
+			if other.Said.Freshness(l.cfg.Docs.Clock.Now()) == 0 && (spent == nil || other.Said.Added.Before(spent.Said.Added)) {
 				spent = other
 			}
 		}

@@ -31,7 +31,7 @@ func (l *Service) Collections() (list []taxii.Collection) {
 
 // Objects implements taxii.Store. It leaves out what must stay in the tree, and what the site itself holds back or has dismissed.
 func (l *Service) Objects(ctx context.Context, collection string, after time.Time, show func(o threat.Object, added time.Time) bool) error {
-	v, now := l.view.Load(), time.Now()
+	v, now := l.view.Load(), l.cfg.Docs.Clock.Now()
 	i := slices.IndexFunc(v.sources, func(s *source) bool { return s.collection() == collection })
 	return cmp.Or(l.reader(v).since(i, after, func(d dated) bool {
 		e := v.byKey(d.Key(), now)

@@ -169,7 +169,7 @@ func (l *Service) Sources() ([]SourceState, error) {
 		}
 		state := SourceState{
 			Source: c.Source, Site: s.site.String(), Mine: s.site == l.cfg.Site, Claims: l.count(v).bySource[s.id()], Parts: len(s.wanted),
-			Heard: cmp.Or(c.Heard, s.newest()), Silent: c.silent(), Error: cmp.Or(s.fault, c.Error), Last: c.Last, Shared: c.Shared && !c.Private,
+			Heard: cmp.Or(c.Heard, s.newest()), Silent: c.silent(l.cfg.Docs.Clock), Error: cmp.Or(s.fault, c.Error), Last: c.Last, Shared: c.Shared && !c.Private,
 		}
 		state.Endpoint = c.Shown()
 		for _, p := range s.wanted {

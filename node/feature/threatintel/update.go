@@ -300,7 +300,7 @@ func objection(g *guard.Guard, c *claim.Claim) string {
 
 func (w *writer) sureness(c claim.Claim) float64 {
 	c.Seen = cmp.Or(c.Seen, w.now)
-	return float64(c.Confidence+1) * c.Freshness(w.now)
+	return float64(c.Confidence+1) * c.Freshness(w.l.cfg.Docs.Clock.Now())
 }
 
 // differs counts a claim, and tells whether it has to be written. It gives a time to one that needs it.

@@ -13,6 +13,7 @@ import (
 	"fengsui/analyze/intel/index"
 	"fengsui/cascade/issue"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/clockguard"
 )
 
 // Entry is all that the library says of one value.
@@ -31,6 +32,7 @@ func (e *Entry) inForce() bool { return e != nil && e.InForce() }
 
 // view is the library at one moment.
 type view struct {
+	clock    *clockguard.Guard
 	mark     string        // of what it was made from
 	replaced chan struct{} // closed when there is a newer one
 	sources  []*source     // the site's own first
@@ -150,7 +152,7 @@ func (f finder) Count(k match.Kind) int { return f.view().index.Count(k) }
 func (f finder) Find(k match.Kind, value []byte) *match.Indicator {
 	v := f.view()
 	if places := v.index.Find(nil, k, value); places != nil {
-		if e := v.entry(k.String()+":"+string(value), places, time.Now()); e != nil {
+		if e := v.entry(k.String()+":"+string(value), places, v.clock.Now()); e != nil {
 			return f.found(e)
 		}
 	}

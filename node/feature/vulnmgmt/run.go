@@ -57,7 +57,7 @@ func (r *Service) Run(ctx context.Context) error {
 			if faults = append(faults, r.review(ctx)); r.cfg.Leads() {
 				faults = append(faults, r.followTickets(ctx, tickets))
 				if now := time.Now(); now.Sub(expired) > expireEvery {
-					expired, faults = now, append(faults, r.expireVanished(now))
+					expired, faults = now, append(faults, r.expireVanished(r.cfg.Docs.Clock.Now()))
 				}
 			}
 		}

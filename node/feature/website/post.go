@@ -304,7 +304,7 @@ func (p *post) checkup(ctx context.Context) error {
 	if p.w.KeyPeriod() {
 		period = day
 	}
-	if p.considered = now; now.Before(p.Next) && now.Before(p.Checkups[0].At.Add(period)) {
+	if p.considered = now; now.Before(p.Next) && now.Sub(p.Checkups[0].At).Abs() < period {
 		return nil
 	}
 	client := p.looker().Client

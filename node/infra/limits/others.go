@@ -99,7 +99,7 @@ func fixedFiles() []Limit {
 		Default: Text{"none", "无"},
 		Files: []string{
 			"fengsui.yaml", "settings.json", "settings.d", "node.key", "node.crt", "trust.pem", "data.key", "site.key.sealed", "recovery.pub", "member.json",
-			"nodes.json", "known-addresses", "backups.json", "new-site", "format", "starts", "lock", "inventory", "spare", "fengsui.sock",
+			"nodes.json", "known-addresses", "backups.json", "clock.json", "new-site", "format", "starts", "lock", "inventory", "spare", "fengsui.sock",
 		},
 		What: Text{"configuration, keys and bookkeeping", "配置、密钥和管理信息"},
 		Lost: Text{"They are rewritten in place, and do not accumulate.", "原地重写，不会累积。"},

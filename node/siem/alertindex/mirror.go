@@ -11,6 +11,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/federation/task"
+	"fengsui/node/infra/clockguard"
 	"fengsui/node/siem/alertcodec"
 	"fengsui/node/siem/records"
 	"fengsui/node/storage/victorialogs"
@@ -45,6 +46,9 @@ type Store interface {
 
 // Mirror copies alerts.
 type Mirror struct {
+	// Clock decides which alerts are too old for the store. Set it before Run.
+	Clock *clockguard.Guard
+
 	ledger Ledger
 	store  Store
 	node   string        // site/node whose rows are its own
@@ -184,7 +188,7 @@ func (m *Mirror) lacks(ctx context.Context, b, missing *event.Batch) error {
 			return err
 		}
 	}
-	oldest := time.Now().Add(-m.kept).UnixNano()
+	oldest := m.Clock.Now().Add(-m.kept).UnixNano()
 	for i := range b.Len() {
 		if b.Event(i, &e); !has[ids[i]] && max(e.Time, e.Ingest) > oldest {
 			missing.Add(&e)

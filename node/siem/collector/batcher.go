@@ -123,13 +123,25 @@ func (d *desk) take(from *logs.Sender, size int, now time.Time) error {
 	return d.add(from, now)
 }
 
+// isPlausible reports whether a sender's time can be kept. After a jump of this node's clock, the time that the node expected counts too.
+func (c *Collector) isPlausible(claimed, now time.Time) bool {
+	if logs.Plausible(claimed, now.Add(day-c.cfg.Kept), now) {
+		return true
+	}
+	if c.cfg.Clock.Trusted() {
+		return false
+	}
+	expected := c.cfg.Clock.Status().Expected
+	return logs.Plausible(claimed, expected.Add(day-c.cfg.Kept), expected)
+}
+
 // add finishes an event and puts it into the batch.
 func (d *desk) add(from *logs.Sender, now time.Time) error {
 	e := &d.event
 	e.Ingest = now.UnixNano()
 	if claimed := time.Unix(0, e.Time); e.Time == 0 {
 		e.Time = e.Ingest
-	} else if !logs.Plausible(claimed, now.Add(day-d.c.cfg.Kept), now) {
+	} else if !d.c.isPlausible(claimed, now) {
 		e.At(event.TimeClaimed, claimed)
 		e.Time = e.Ingest
 	}

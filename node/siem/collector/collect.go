@@ -15,6 +15,7 @@ import (
 	"fengsui/capture/logs"
 	"fengsui/capture/normalize"
 	"fengsui/federation/task"
+	"fengsui/node/infra/clockguard"
 )
 
 // Journal takes batches; a batch may be reused when a call returns. It numbers the events it takes.
@@ -44,6 +45,7 @@ type Config struct {
 	TLS     func() (*tls.Config, error) // how the site proves itself
 	Dir     string                      // of positions
 	Kept    time.Duration               // how long logs are kept: older times are not believed
+	Clock   *clockguard.Guard           // optional
 	Logger  *slog.Logger
 	Forward bool // lines are not read: an agent leaves that to its node
 

@@ -36,12 +36,14 @@ func (m *Module) openEvents() (err error) {
 	if cfg.URL == "" {
 		cfg.Dir, cfg.Command = filepath.Join(m.Config.Data, format.StoreDir), m.Engine
 		cfg.Repair = m.repairStore
+		cfg.Clock = m.Clock
 	}
 	m.useStorageNodes(&cfg)
 	if m.Store, err = victorialogs.New(cfg); err != nil {
 		return err
 	}
 	m.Index = alertindex.New(m.records.Reader, m.Store, cfg.Node, m.Store.Kept(event.ClassAlert), log)
+	m.Index.Clock = m.Clock
 	var refusal *victorialogs.Refusal
 	m.Pump, err = eventstore.New(eventstore.Config{
 		Journal: m.Journal, Engine: &victorialogs.Ordered{Store: m.Store}, Refused: func(err error) bool { return errors.As(err, &refusal) }, Hold: victorialogs.Hold, Logger: log,
@@ -74,7 +76,7 @@ func (m *Module) attestStore(ctx context.Context) error {
 		case <-time.After(attestEvery):
 		}
 		for _, s := range m.Store.States() {
-			if err := maintenance.Attest(ctx, filepath.Join(m.Config.Data, format.StoreDir, s.Class), time.Now(), sign, signed); err != nil && ctx.Err() == nil {
+			if err := maintenance.Attest(ctx, filepath.Join(m.Config.Data, format.StoreDir, s.Class), m.Clock.Now(), sign, signed); err != nil && ctx.Err() == nil {
 				m.Log.Error("events could not be signed", "class", s.Class, "error", err)
 			}
 		}

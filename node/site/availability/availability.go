@@ -212,7 +212,7 @@ func (s *Service) Announce(ctx context.Context, w MaintenanceWindow) (Maintenanc
 	w.Head = docstore.Head{ID: docstore.NewID()}
 	changes := []docstore.Change{s.windows.Put(&w)}
 	for _, old := range all {
-		if old.To.Before(monthOf(now).AddDate(0, -monthsMax, 0)) && len(changes) < 10 {
+		if old.To.Before(monthOf(s.cfg.Docs.Clock.Now()).AddDate(0, -monthsMax, 0)) && len(changes) < 10 {
 			changes = append(changes, s.windows.Remove(old))
 		}
 	}

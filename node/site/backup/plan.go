@@ -97,6 +97,7 @@ func (k *Manager) deposit(ctx context.Context, parent string) (made api.Backup, 
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	site := k.Site
 	site.Pieces = nil
+	site.previous = lastBackupName(Made(k.Data))
 	made, names, err := k.take(ctx, site, dir)
 	if err != nil {
 		return made, err

@@ -129,7 +129,7 @@ func TestACutFileGoesOnWhereItWas(t *testing.T) {
 	for rest, whole := range map[string]bool{"ment": true, "MENT": false} {
 		path := filepath.Join(t.TempDir(), "file")
 		for _, sent := range []string{"seg", rest + string(sum[:])} {
-			_ = session{bufio.NewReader(strings.NewReader(sent)), io.Discard}.receive(path, 7) // the file tells
+			_ = session{bufio.NewReader(strings.NewReader(sent)), io.Discard}.receive(path, 7, time.Now()) // the file tells
 		}
 		if got, err := os.ReadFile(path); (err == nil) != whole || whole && string(got) != "segment" {
 			t.Errorf("with %s: %q, %v", rest, got, err)

@@ -108,6 +108,10 @@ func (d *Store) serve(s session, dir string) error {
 	if err != nil {
 		return err
 	}
+	arrival, err := chooseArrivalTime(dir)
+	if err != nil {
+		return err
+	}
 	for {
 		var o offer
 		if err := s.hear(&o); err != nil {
@@ -122,13 +126,13 @@ func (d *Store) serve(s session, dir string) error {
 		} else if segment {
 			path = segmentPath(filepath.Join(dir, segmentsDir), o.Name)
 		}
-		if held := segment && touch(path) == nil; !held {
+		if held := segment && touch(path, arrival) == nil; !held {
 			size := max(o.Bytes, fileBytesMin)
 			if free := d.Quota() - used; size > free {
 				return fmt.Errorf("backup.quota of %s is too small by at least %d MiB", d.Name, uint64(size-free-1)>>20+1)
 			}
 			used += size
-			if err := s.receive(path, o.Bytes); err != nil {
+			if err := s.receive(path, o.Bytes, arrival); err != nil {
 				return err
 			}
 		}
@@ -145,10 +149,10 @@ func (d *Store) serve(s session, dir string) error {
 }
 
 // touch marks a file as needed by the backup that is coming in.
-func touch(path string) error { return os.Chtimes(path, time.Time{}, time.Now()) }
+func touch(path string, arrival time.Time) error { return os.Chtimes(path, time.Time{}, arrival) }
 
 // receive goes on where an earlier session was cut.
-func (s session) receive(path string, size int64) error {
+func (s session) receive(path string, size int64, arrival time.Time) error {
 	if err := durable.EnsureDir(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
@@ -178,7 +182,7 @@ func (s session) receive(path string, size int64) error {
 	if !bytes.Equal(want, sum.Sum(nil)) {
 		return errors.Join(errors.New("what has arrived has another digest"), durable.Remove(f.Name()))
 	}
-	if err := errors.Join(f.Truncate(size), touch(f.Name()), f.Sync()); err != nil {
+	if err := errors.Join(f.Truncate(size), touch(f.Name(), arrival), f.Sync()); err != nil {
 		return err
 	}
 	return durable.Replace(f.Name(), path)

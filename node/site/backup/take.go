@@ -33,6 +33,8 @@ type Site struct {
 	// Scratch is a directory in which the state, which has these Tables, is restored on trial; "" = it is not.
 	Scratch string
 	Tables  func() []fsm.Spec
+
+	previous string // the name of the last backup, if that lies in another directory
 }
 
 // Taken tells what a backup did.
@@ -67,11 +69,15 @@ func Take(ctx context.Context, s Site, dir string) (*Taken, error) {
 		return nil, err
 	}
 	at := time.Now().UTC().Truncate(time.Second)
-	note := Note{Format: noteFormat, Data: format.Current, At: at, Node: s.Node, Version: s.Version, State: at.Format(nameForm) + stateSuffix, Keys: keys}
+	nameTime, err := chooseNameTime(dir, s.previous, at)
+	if err != nil {
+		return nil, err
+	}
+	note := Note{Format: noteFormat, Data: format.Current, At: at, Node: s.Node, Version: s.Version, State: nameTime.Format(nameForm) + stateSuffix, Keys: keys}
 	if err := s.writeState(filepath.Join(dir, note.State), &note); err != nil {
 		return nil, fmt.Errorf("copying the state: %w", err)
 	}
-	copied, err := s.copySegments(ctx, dir, &note)
+	copied, err := s.copySegments(ctx, dir, &note, nameTime)
 	if err != nil {
 		return nil, err
 	}
@@ -79,7 +85,7 @@ func Take(ctx context.Context, s Site, dir string) (*Taken, error) {
 	if err != nil {
 		return nil, errors.Join(err, durable.Remove(filepath.Join(dir, note.State)))
 	}
-	path := filepath.Join(dir, at.Format(nameForm)+noteSuffix)
+	path := filepath.Join(dir, nameTime.Format(nameForm)+noteSuffix)
 	if err := s.writeNote(path, &note); err != nil {
 		return nil, err
 	}
@@ -135,7 +141,7 @@ func (c *counter) Write(p []byte) (int, error) {
 
 // copySegments brings the directory's archive up to what the state names. The list is read after the state, so it has at least
 // what the copied state needs.
-func (s *Site) copySegments(ctx context.Context, dir string, note *Note) (copied int, err error) {
+func (s *Site) copySegments(ctx context.Context, dir string, note *Note, nameTime time.Time) (copied int, err error) {
 	if s.Named == nil {
 		return 0, nil
 	}
@@ -151,16 +157,15 @@ func (s *Site) copySegments(ctx context.Context, dir string, note *Note) (copied
 		return 0, fmt.Errorf("opening the backup's segments: %w", err)
 	}
 	for _, d := range named {
-		if target.Has(d) {
-			if err := target.Touch(d); err != nil {
-				return copied, fmt.Errorf("going through the backup's segments: %w", err)
+		if !target.Has(d) {
+			if err := target.Ensure(ctx, d); err != nil {
+				return copied, fmt.Errorf("copying a segment (run the same command again to go on): %w", err)
 			}
-			continue
+			copied++
 		}
-		if err := target.Ensure(ctx, d); err != nil {
-			return copied, fmt.Errorf("copying a segment (run the same command again to go on): %w", err)
+		if err := target.TouchAt(d, nameTime); err != nil {
+			return copied, fmt.Errorf("going through the backup's segments: %w", err)
 		}
-		copied++
 	}
 	return copied, sweep(dir, target)
 }

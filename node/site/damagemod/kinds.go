@@ -14,6 +14,7 @@ import (
 	"fengsui/capture/asset"
 	"fengsui/federation/cluster"
 	"fengsui/node/config"
+	"fengsui/node/infra/clockguard"
 	"fengsui/node/site/mesh"
 	"fengsui/node/storage/datadir"
 	"fengsui/node/storage/format"
@@ -98,7 +99,7 @@ func kinds(cfg *config.Config) []datadir.Kind {
 		{Name: kindCache, Patterns: in("blobs/*"), Form: immutable, Bulk: true, Harmless: true},
 		{Name: kindCache, Patterns: in("copies/*/*"), Bulk: true, Harmless: true, Stays: true}, // the nodes compare these files themselves
 		{Name: kindCache, Patterns: in("known-addresses"), Harmless: true, Valid: text},
-		{Name: kindCache, Patterns: in("backups.json"), Harmless: true, Valid: json.Valid},
+		{Name: kindCache, Patterns: in("backups.json", clockguard.FileName), Harmless: true, Valid: json.Valid},
 		{Name: kindCache, Patterns: in("store/*/counts/*.json"), Harmless: true, Valid: json.Valid},
 		{Name: kindCache, Patterns: in("spool/exposed"), Harmless: true},
 	}

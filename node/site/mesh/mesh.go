@@ -44,7 +44,10 @@ func (m *Mesh) connect() error {
 		State: m.State, Open: m.openRepaired, Fetch: m.refill,
 		Logger: m.Log.With("part", "raft"), Final: ErrOldCopy, RetryFirst: m.opt.Retry,
 	})
-	m.Ledger = ledger.New(m.State, idempotency.Proposer{Site: m.Cluster, Preparing: preparing()})
+	m.Ledger = ledger.New(m.State, clockCheckingProposer{
+		next:  idempotency.Proposer{Site: m.Cluster, Preparing: preparing()},
+		clock: m.Clock,
+	})
 	m.backlog = backlog.NewLimiter(m.Ledger.Table(schema.TableJournal))
 	if err := m.mendStarts(); err != nil {
 		return err
@@ -286,7 +289,7 @@ func (m *Mesh) AppendOwn(ctx context.Context, batches [][]byte) ([]journal.Answe
 	for i, b := range batches {
 		list[i] = ledger.Command{Kind: journal.KindAppend, Body: b}
 	}
-	results, err := m.Cluster.Propose(ctx, list...)
+	results, err := clockCheckingProposer{next: m.Cluster, clock: m.Clock}.Propose(ctx, list...)
 	if err != nil {
 		return nil, err
 	}

@@ -19,6 +19,7 @@ var titles = map[string]api.Wording{
 	KeyRefused:         {ZH: "使用已更换的密钥连接，已被拒绝", EN: "connects with a replaced key"},
 	NodeDown:           {ZH: "节点停机", EN: "node down"},
 	NodeSilent:         {ZH: "节点未上报健康状况", EN: "node reports no health"},
+	"clock jump":       {ZH: "时钟跳变", EN: "clock jump"},
 	"state machine":    {ZH: "记录库状态", EN: "ledger state"},
 	"intake":           {ZH: "告警入库", EN: "alert intake"},
 	"disk":             {ZH: "磁盘", EN: "disk"},

@@ -19,7 +19,7 @@ import (
 
 func (m *Module) openIntake() (err error) {
 	log := m.Log.With("part", "intake")
-	if m.spool, err = ingest.OpenSpool(filepath.Join(m.Config.Data, format.SpoolDir), m.Config.Limits.SpoolBytes, log); err != nil {
+	if m.spool, err = ingest.OpenSpool(filepath.Join(m.Config.Data, format.SpoolDir), m.Config.Limits.SpoolBytes, m.Clock, log); err != nil {
 		return err
 	}
 	m.Lifecycle.OnClose(m.spool.Close)
@@ -50,6 +50,7 @@ func (m *Module) openShelves() (err error) {
 		Site: m.Site, Path: filepath.Join(m.Config.Data, "shelves.db"), Sealer: m.Cred.Sealer, Tree: &m.Lineage, Logger: m.Log.With("part", "shelves"),
 		Bytes: int64(m.Limits.Of(limits.Observations)), BytesBelow: int64(m.Limits.Of(limits.ObservationsBelow)),
 		Damaged: func() error { return m.Inventory.PutAside("shelves.db") },
+		Clock:   m.Clock,
 	})
 	if err != nil {
 		return err

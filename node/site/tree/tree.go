@@ -29,11 +29,11 @@ import (
 func (t *Tree) openServers() error {
 	log := t.Log.With("part", "cascade")
 	sealer := t.Cred.Sealer
-	authority := enrol.Authority{Credentials: t.Cred, Roll: t.mesh.Roll}
+	authority := enrol.Authority{Credentials: t.Cred, Roll: t.mesh.Roll, Clock: t.Clock}
 	var err error
 	if t.Register, err = register.NewServer(register.ServerConfig{
 		Site: t.Site, Node: t.Config.Node, Ledger: t.Table(schema.TableRegister), Issuer: authority, Secrets: authority,
-		Tree: &t.Lineage, Trust: enrol.Signatures{Credentials: t.Cred}, Above: t.AskAbove,
+		Tree: &t.Lineage, Trust: enrol.Signatures{Credentials: t.Cred}, Above: t.AskAbove, ClockTrusted: t.Clock.Trusted,
 		Root: func() gmcrypto.Fingerprint { return t.Cred.Root().Fingerprint() }, Nodes: t.mesh.Addrs, Leads: t.Cluster.IsLeader, Alive: t.mesh.Alive, Logger: log,
 		Release: t.Version,
 	}); err != nil {

@@ -226,6 +226,9 @@ func (t *Tree) loops(way topology.Way, leave func()) ([]func(context.Context) er
 	}
 	news := make(chan *wire.HeartbeatReply, 1)
 	beat, err := register.NewHeartbeat(register.HeartbeatConfig{Open: open(link.KindHeartbeat), Summary: t.Subtree, Logger: log, OnReply: func(r *wire.HeartbeatReply) {
+		if r.GetClockTrusted() {
+			t.Clock.CompareWithParent(time.Unix(0, r.GetTime()))
+		}
 		select {
 		case news <- r:
 		default: // the last one is still being written down

@@ -21,6 +21,19 @@ type chore struct {
 	notice  *Notice // or to be told; with none, the case is to be archived
 }
 
+// isDue reports whether the time of a chore has come. A jump of the clock alone makes nobody overdue, but a case that has changed since the jump
+// follows the new time.
+func (c *course) isDue(at time.Time) bool {
+	if at.After(c.now) {
+		return false
+	}
+	var changed time.Time
+	for _, e := range c.held {
+		changed = latest(changed, e.act.At)
+	}
+	return c.guard.HasPassed(changed, at)
+}
+
 // agenda returns the chores that are due, and the next moment at which the case changes by itself.
 func (c *course) agenda(clocks []clock) (due []chore, next time.Time) {
 	later := func(t time.Time) {
@@ -52,7 +65,8 @@ func (c *course) agenda(clocks []clock) (due []chore, next time.Time) {
 		if done[ch.key] {
 			continue
 		}
-		if later(ch.at); !ch.at.After(c.now) {
+		later(ch.at)
+		if c.isDue(ch.at) {
 			due = append(due, ch)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/clockguard"
 	"fengsui/node/soc/cases/activeplan"
 	"fengsui/node/soc/plan"
 	"fengsui/node/soc/plan/eval"
@@ -21,6 +22,7 @@ type course struct {
 	here      identity.Site
 	tree      *topology.Lineage
 	now       time.Time
+	guard     *clockguard.Guard
 	edition   *activeplan.Edition
 	plan      *plan.Plan // the edition's, with the registers that concern this case
 	calendar  *plan.Calendar
@@ -97,7 +99,7 @@ func (e *Engine) newCourse(number string, h *head, edition *activeplan.Edition, 
 	c := &course{
 		head: h, number: number, here: e.Log.Site, now: time.Now().In(edition.Zone), edition: edition, plan: h.planOf(edition), calendar: e.Plans.Calendar(),
 		tree: e.Lineage, directory: e.Directory, mask: e.Mask, verify: e.Verify, held: slices.Clone(events),
-		messenger: e.Messenger, notified: e.Notified, siteName: e.SiteName, installed: e.Installed,
+		messenger: e.Messenger, notified: e.Notified, siteName: e.SiteName, installed: e.Installed, guard: e.Clock,
 	}
 	c.play()
 	return c

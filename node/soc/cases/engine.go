@@ -13,6 +13,7 @@ import (
 	"fengsui/cascade/acts"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/clockguard"
 	"fengsui/node/soc/cases/activeplan"
 	"fengsui/node/soc/cases/archive"
 )
@@ -52,9 +53,10 @@ type Notice struct {
 	Left     string      // of a deadline: plan.HalfLeft or plan.NoneLeft
 }
 
-// Config is what an Engine needs. All but Lineage, Restored, Messenger, Notified, Groups, SiteName, Installed, Sign, Verify and Vouch is required.
+// Config is what an Engine needs. All but Clock, Lineage, Restored, Messenger, Notified, Groups, SiteName, Installed, Sign, Verify and Vouch is required.
 type Config struct {
 	Log       *acts.Log // a lasting one
+	Clock     *clockguard.Guard
 	Plans     *activeplan.Service
 	Vault     *archive.Vault
 	Directory Directory
@@ -297,4 +299,24 @@ func (e *Engine) loadOrBlank(ctx context.Context, who Caller, number string) (*c
 		return e.newCourse("", &head{Kind: KindIncident, Site: e.Log.Site}, e.Plans.InForce(), nil), nil
 	}
 	return e.load(ctx, who, number)
+}
+
+// clockWatch notices when the rows of cases were computed by a time that does not hold any more.
+type clockWatch struct {
+	untrusted bool
+	// refreshed is when all rows were last computed because of the clock.
+	refreshed time.Time
+}
+
+// outdatesRows reports whether all rows must be computed again. That is so after a jump, after its correction or confirmation, and every minute
+// in between, because the deadlines that the guard holds back are on no schedule.
+func (w *clockWatch) outdatesRows(guard *clockguard.Guard) bool {
+	untrusted := !guard.Trusted()
+	changed := untrusted != w.untrusted
+	w.untrusted = untrusted
+	if changed || untrusted && time.Since(w.refreshed) >= idlePoll {
+		w.refreshed = time.Now()
+		return true
+	}
+	return false
 }

@@ -28,6 +28,7 @@ type index struct {
 	turn            turn
 	after, released uint64 // how far the log is read
 	calendar        *plan.Calendar
+	clock           clockWatch
 	folders         map[string]*folder
 	stale           map[*folder]bool // their rows are to be made anew
 	owing           map[*folder]bool // the leader has something to do for them
@@ -67,6 +68,11 @@ func (e *Engine) current(ctx context.Context, look func(*index)) error {
 			x.calendar = calendar
 			for _, f := range x.folders {
 				x.stale[f] = true
+			}
+		}
+		if x.clock.outdatesRows(e.Clock) {
+			for _, f := range x.folders {
+				f.rest, x.stale[f] = time.Time{}, true
 			}
 		}
 		for now := time.Now(); len(x.moments) > 0 && !x.moments[0].next.After(now); {

@@ -151,7 +151,7 @@ func (b *Service) SetRoster(ctx context.Context, r Roster) error {
 		r.Head = docstore.Head{ID: r.From, Version: cmp.Or(all[r.From], &Roster{}).Version}
 	}
 	var changes []docstore.Change
-	oldest := inForce(all, date(time.Now().Add(-kept)))
+	oldest := inForce(all, date(b.cabinet.Clock.Now().Add(-kept)))
 	for from, other := range all {
 		if from > r.From || oldest != nil && from < oldest.From {
 			changes = append(changes, b.rosters.Remove(other))
@@ -213,7 +213,7 @@ func (b *Service) Swap(ctx context.Context, s Swap) error {
 	}
 	var changes []docstore.Change
 	for _, old := range all {
-		if time.Since(old.Start) > kept {
+		if b.cabinet.Clock.Age(old.Start) > kept {
 			changes = append(changes, b.swaps.Remove(old))
 		}
 	}

@@ -82,7 +82,7 @@ func (d *Service) tidy(ctx context.Context) error {
 	const atOnce = 1000
 	var old []acts.Act
 	_, err := d.Post.Follow(0, func(topic string) bool { return topic == topicEdition && len(old) < atOnce }, func(a acts.Act) {
-		if a.Body = nil; time.Since(a.At) > postLife {
+		if a.Body = nil; d.Clock.Age(a.At) > postLife {
 			old = append(old, a)
 		}
 	})

@@ -14,6 +14,7 @@ import (
 	"fengsui/gmcrypto"
 	"fengsui/node/auth/user/assertion"
 	"fengsui/node/auth/user/signature"
+	"fengsui/node/infra/clockguard"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/directory"
 	"fengsui/node/soc/stats"
@@ -27,6 +28,7 @@ type Service struct {
 	Sealer *gmcrypto.Sealer
 	Settle func(context.Context) // waits until this node holds what was committed
 	Post   *acts.Log
+	Clock  *clockguard.Guard
 	Trust  assertion.Trust
 	Mask   func(string) string // by the site's policy for what leaves it
 	Units  func() []cases.Unit

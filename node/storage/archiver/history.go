@@ -15,6 +15,7 @@ import (
 	"fengsui/federation/ledger"
 	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/clockguard"
 )
 
 // Config is what a Manager works with. All is required.
@@ -31,6 +32,7 @@ type Config struct {
 	Child   func(identity.Site) identity.Site // whose an origin's records are: of the child it lies below, or of this site
 	Fresh   func(context.Context) error       // returns when the state has everything that was committed before
 	Keep    Keep
+	Clock   *clockguard.Guard
 	Logger  *slog.Logger
 }
 

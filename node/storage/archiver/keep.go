@@ -76,7 +76,7 @@ func (k *Manager) survey(now time.Time) (*survey, error) {
 		s.above[class] = state.Above
 		for _, r := range runs {
 			newest, opened := time.Unix(0, r.Newest), time.Unix(0, r.Opened)
-			if now.Sub(newest) < k.cfg.Keep.of(class) {
+			if k.cfg.Clock.Age(newest) < k.cfg.Keep.of(class) {
 				if s.room.Shed += r.Given; r.Expired {
 					s.room.Shed += r.Records - r.Given
 				}
@@ -114,11 +114,11 @@ func (k *Manager) survey(now time.Time) (*survey, error) {
 	return s, nil
 }
 
-// expire lets go what has been kept long enough. Apply refuses what must stay, so a wrong clock here does no harm.
-func (k *Manager) expire(ctx context.Context, s *survey, now time.Time) error {
+// expire lets go what has been kept long enough. Apply also refuses what the law protects.
+func (k *Manager) expire(ctx context.Context, s *survey) error {
 	for class, runs := range s.runs {
 		for _, r := range runs {
-			if now.Sub(time.Unix(0, r.Newest)) < k.cfg.Keep.of(class) {
+			if k.cfg.Clock.Age(time.Unix(0, r.Newest)) < k.cfg.Keep.of(class) {
 				break // the following ones are younger
 			}
 			if !r.Dropped || r.Held {
@@ -204,11 +204,11 @@ func (k *Manager) tend(ctx context.Context) error {
 	}
 	k.chores.surveyed = now
 	if k.cfg.Leads() {
-		faults = append(faults, k.expire(ctx, s, now))
+		faults = append(faults, k.expire(ctx, s))
 	}
 	faults = append(faults, k.divide(ctx, s), k.replace(ctx, s))
 	s.room.Parts = k.table(s)
-	faults = append(faults, k.makeRoom(ctx, s, now))
+	faults = append(faults, k.makeRoom(ctx, s, k.cfg.Clock.Now()))
 	for i := range s.room.Parts {
 		s.room.Parts[i].Waits = k.chores.told[s.room.Parts[i].Site]
 	}
@@ -243,7 +243,7 @@ func (k *Manager) sweep(ctx context.Context, now time.Time) error {
 		}
 	}
 	k.chores.swept = now
-	n, err := k.cfg.Archive.Sweep(now.Add(-sweepAge), func(d archive.Digest) bool { return named[d] })
+	n, err := k.cfg.Archive.Sweep(k.cfg.Clock.Now().Add(-sweepAge), func(d archive.Digest) bool { return named[d] })
 	if n > 0 {
 		k.cfg.Logger.Info("history: files that nobody names were removed", "count", n)
 	}

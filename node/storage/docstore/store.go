@@ -12,6 +12,7 @@ import (
 
 	"fengsui/federation/ledger"
 	"fengsui/gmcrypto"
+	"fengsui/node/infra/clockguard"
 )
 
 // Errors after which nothing was changed. Those who keep documents wrap them.
@@ -48,6 +49,8 @@ type Store struct {
 	Ledger *ledger.Handle
 	Sealer *gmcrypto.Sealer
 	Settle func(context.Context) // waits until this node holds what was committed
+	// Clock decides when documents expire. The store itself expires none.
+	Clock *clockguard.Guard
 }
 
 // Collection holds the documents of one type.

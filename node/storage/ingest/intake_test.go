@@ -116,7 +116,7 @@ func (s *site) check(n int) {
 
 func spool(t testing.TB, dir string, most int64) *Spool {
 	t.Helper()
-	sp, err := OpenSpool(dir, most, nil)
+	sp, err := OpenSpool(dir, most, nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,6 +18,7 @@ import (
 
 	"fengsui/cascade/journal"
 	"fengsui/federation/durable"
+	"fengsui/node/infra/clockguard"
 )
 
 // Limits of the spool.
@@ -72,7 +73,7 @@ type Spool struct {
 }
 
 // OpenSpool opens or creates the spool in dir and lists what is in it. bytesMax 0 means SpoolBytesDefault.
-func OpenSpool(dir string, bytesMax int64, log *slog.Logger) (*Spool, error) {
+func OpenSpool(dir string, bytesMax int64, clock *clockguard.Guard, log *slog.Logger) (*Spool, error) {
 	if bytesMax == 0 {
 		bytesMax = SpoolBytesDefault
 	}
@@ -97,7 +98,7 @@ func OpenSpool(dir string, bytesMax int64, log *slog.Logger) (*Spool, error) {
 	}
 	slices.Sort(numbers)
 	for _, n := range numbers {
-		if err := s.load(n); err != nil {
+		if err := s.load(n, clock); err != nil {
 			return nil, fmt.Errorf("open spool: %w", err)
 		}
 		s.number = n
@@ -111,12 +112,12 @@ func OpenSpool(dir string, bytesMax int64, log *slog.Logger) (*Spool, error) {
 func (s *Spool) path(n uint64) string { return filepath.Join(s.dir, fmt.Sprintf("%08d.seg", n)) }
 
 // load lists the batches of a segment. One that cannot be believed is set aside for a person; what can be read of a damaged one stays in use.
-func (s *Spool) load(n uint64) error {
+func (s *Spool) load(n uint64, clock *clockguard.Guard) error {
 	fi, err := os.Stat(s.path(n))
 	if err != nil {
 		return err
 	}
-	if time.Since(fi.ModTime()) > believed {
+	if clock.Age(fi.ModTime()) > believed {
 		return s.aside(n, errors.New("it is older than the ledger's memory of its numbers"))
 	}
 	seg := &segment{size: fi.Size()}

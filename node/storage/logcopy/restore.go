@@ -290,7 +290,7 @@ func (s *Service) storeFile(ctx context.Context, name string, size int64) error 
 
 // storeClass relies on numbers that only rise within a file.
 func (s *Service) storeClass(ctx context.Context, store Store, class event.Class, bodies [][]byte) (err error) {
-	oldest := time.Now().Add(fileAge - s.cfg.Keep).UnixNano() // the store would file older ones under today
+	oldest := s.cfg.Clock.Now().Add(fileAge - s.cfg.Keep).UnixNano() // the store would file older ones under today
 	var all, missing event.Batch
 	var e event.Event
 	var held []uint64

@@ -13,6 +13,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/federation/task"
+	"fengsui/node/infra/clockguard"
 	"fengsui/node/storage/eventstore/wal"
 )
 
@@ -39,6 +40,7 @@ type Config struct {
 	Dir     string
 	Node    string
 	Journal *wal.Journal
+	Clock   *clockguard.Guard
 	Sealer  wal.Sealer
 	Peers   func() []string // the site's other nodes, also those that are down
 	Dial    func(ctx context.Context, node string) (net.Conn, error)
@@ -241,5 +243,5 @@ func pause(ctx context.Context, wake <-chan struct{}, d time.Duration) bool {
 // expired says whether every log of a file is past its retention.
 func (s *Service) expired(name string) bool {
 	begun, _, _ := parseName(name)
-	return time.Since(begun) > s.cfg.Keep+fileAge
+	return s.cfg.Clock.Age(begun) > s.cfg.Keep+fileAge
 }

@@ -69,8 +69,8 @@ func (s *Store) Run(ctx context.Context, fellows func() []string, dial func(ctx 
 		case <-ctx.Done():
 			return nil
 		case <-time.After(fellowsEach):
-		case now := <-sweep:
-			if err := s.sweep(now); err != nil {
+		case <-sweep:
+			if err := s.sweep(); err != nil {
 				s.cfg.Logger.Error("old items could not be forgotten", "error", err)
 			}
 		}

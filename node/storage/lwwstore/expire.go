@@ -8,14 +8,14 @@ import (
 
 // expired tells whether an item of this site has had its time. That counts from when it was written, which is the same on all nodes however late each
 // got it. Sites below may have wrong clocks, so their items count from their arrival.
-func (s *Store) expired(p place, at int64, now time.Time) bool {
+func (s *Store) expired(p place, at int64) bool {
 	k, known := s.kinds.Load(p.shelf)
-	return known && p.origin == s.cfg.Site && k.(Kind).Keep > 0 && at < now.Add(-k.(Kind).Keep).UnixNano()
+	return known && p.origin == s.cfg.Site && k.(Kind).Keep > 0 && s.cfg.Clock.Age(time.Unix(0, at)) > k.(Kind).Keep
 }
 
 // sweep forgets what has had its time or is evicted, and what belongs to sites that stand below this one no more.
-func (s *Store) sweep(now time.Time) error {
-	if err := s.renew(now); err != nil {
+func (s *Store) sweep() error {
+	if err := s.renew(s.cfg.Clock.Now()); err != nil {
 		return err
 	}
 	return s.forget(nil, func(t tables, p place, r row) bool {
@@ -23,7 +23,7 @@ func (s *Store) sweep(now time.Time) error {
 		if !r.live() || !s.cfg.Tree.Carries(s.cfg.Site, p.origin) {
 			keep = forgotten
 		}
-		return keep > 0 && now.Sub(r.arrived()) > keep || r.live() && s.expired(p, r.at(), now) || s.cutOff(t, p, r.at())
+		return keep > 0 && s.cfg.Clock.Age(r.arrived()) > keep || r.live() && s.expired(p, r.at()) || s.cutOff(t, p, r.at())
 	})
 }
 

@@ -212,7 +212,7 @@ func (s *Store) apply(list []entry, from *mark, now time.Time) (left int, err er
 				continue
 			case e.shelf != cutoffs && (from == nil || ahead):
 				e.at = s.date(t, e.place, old, now)
-			case s.cutOff(t, e.place, e.at) || !e.gone() && s.expired(e.place, e.at, now):
+			case s.cutOff(t, e.place, e.at) || !e.gone() && s.expired(e.place, e.at):
 				continue
 			}
 			arrived := now

@@ -138,5 +138,5 @@ func (s *Store) takesBack(e entry) bool {
 		s.refuse(e.place, "is not for the parent to hand back")
 		return false
 	}
-	return kind.Keep == 0 || age < kind.Keep
+	return kind.Keep == 0 || s.cfg.Clock.Age(time.Unix(0, e.at)) < kind.Keep
 }

@@ -13,6 +13,7 @@ import (
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/clockguard"
 )
 
 const (
@@ -26,6 +27,7 @@ type Config struct {
 	Site   identity.Site
 	Path   string
 	Sealer *gmcrypto.Sealer
+	Clock  *clockguard.Guard
 	Tree   *topology.Lineage // nil: by the codes
 	Logger *slog.Logger      // nil: discard
 

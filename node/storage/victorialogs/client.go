@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"fengsui/capture/event"
+	"fengsui/node/infra/clockguard"
 )
 
 // Errors a caller may act on.
@@ -44,6 +45,7 @@ type client struct {
 	node    string
 	account uint32 // tenant in a cluster
 	proc    *process
+	clock   *clockguard.Guard // nil for a cluster at a URL, which drops rows by its own clock
 	http    *http.Client
 	pool    sync.Pool // *rows
 	streams *streams
@@ -52,6 +54,9 @@ type client struct {
 
 func newClient(base, node string, account uint32, of class, p *process, seal func() Sealing) *client {
 	c := &client{url: strings.TrimSuffix(base, "/"), class: of, node: node, account: account, proc: p, streams: newStreams()}
+	if p != nil {
+		c.clock = p.cfg.Clock
+	}
 	c.pool.New = func() any {
 		r := &rows{node: node, account: account, streams: c.streams}
 		if seal != nil {
@@ -137,6 +142,9 @@ func (c *client) insertPath() string {
 func (c *client) encode(b *event.Batch) *rows {
 	r := c.pool.Get().(*rows)
 	r.reset(time.Now(), c.class.kept)
+	if !c.clock.Trusted() {
+		r.acceptTimesNear(c.clock.Status().Expected, c.class.kept)
+	}
 	r.bytes = slices.Grow(r.bytes, min(2*b.Size(), bodyBytesUsual)) // the pool forgets its buffers, and growing one by steps copies it five times
 	var e event.Event
 	for i := range b.Len() {

@@ -94,6 +94,7 @@ func (p *process) watchDisk(ctx context.Context) {
 		if err := syscall.Statfs(p.cfg.Dir, &volume); err == nil {
 			p.mu.Lock()
 			free := int64(volume.Bavail) * volume.Bsize // what is kept for root counts neither as free nor as there, as df has it
+			p.volumeFree = max(free, 1)
 			changed, now := p.disk.look(p.quota.within(int64(volume.Blocks-volume.Bfree)*volume.Bsize+free, free)), p.disk
 			p.mu.Unlock()
 			if changed && now.alarm {

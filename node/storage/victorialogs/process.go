@@ -53,7 +53,9 @@ type process struct {
 	socket string        // how this process reaches it
 	handle *os.File
 
-	dropped atomic.Uint64
+	// volumeFree is the free space of the volume in bytes, whatever the quota; 0 before it is first measured.
+	volumeFree int64
+	dropped    atomic.Uint64
 }
 
 func newProcess(cfg Config, of class, dir string) *process {
@@ -123,6 +125,7 @@ func (p *process) run(ctx context.Context) {
 	defer wg.Wait()
 	defer cancel()
 	wg.Go(func() { p.watchDisk(ctx) })
+	wg.Go(func() { p.runExpiry(ctx) })
 	retry := task.Backoff{First: pauseMin, Max: pauseMax}
 	for lastWords := ""; ; {
 		if p.cfg.Repair != nil {
@@ -153,8 +156,8 @@ func (p *process) once(ctx context.Context) error {
 	}
 	args := append(append([]string(nil), p.cfg.Command[1:]...), filepath.Join(p.dir, socketName),
 		"-storageDataPath=data",
-		"-retentionPeriod="+strconv.Itoa(int(p.class.kept/time.Hour))+"h",
-		"-futureRetention=2d",
+		"-retentionPeriod="+engineRetention,
+		"-futureRetention="+engineRetention,
 		"-memory.allowedBytes="+strconv.FormatInt(p.class.memory, 10),
 		"-inmemoryDataFlushInterval="+p.flush.String(),
 		"-storage.minFreeDiskSpaceBytes="+strconv.FormatInt(p.cfg.MinFree, 10),

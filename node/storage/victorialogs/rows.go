@@ -63,7 +63,7 @@ type rows struct {
 	now     int64
 }
 
-// reset begins a body. Times outside (now-kept, now+1h] would be left out by the engine.
+// reset begins a body. Times outside (now-kept, now+1h] are replaced: such rows would expire at once, or lie where nobody searches.
 func (r *rows) reset(now time.Time, kept time.Duration) {
 	r.bytes, r.now = r.bytes[:0], now.UnixNano()
 	r.oldest, r.newest = now.Add(24*time.Hour-kept).UnixNano(), now.Add(time.Hour).UnixNano()
@@ -71,6 +71,12 @@ func (r *rows) reset(now time.Time, kept time.Duration) {
 		r.seen = make([]uint32, event.Names())
 		r.present, r.spanOf = make([]uint64, knownColumns.ranks/64+1), make([]uint16, knownColumns.ranks)
 	}
+}
+
+// acceptTimesNear widens the range of times for a second opinion on what time it is, so that logs keep their true dates while the clock is wrong.
+func (r *rows) acceptTimesNear(expected time.Time, kept time.Duration) {
+	r.oldest = min(r.oldest, expected.Add(24*time.Hour-kept).UnixNano())
+	r.newest = max(r.newest, expected.Add(time.Hour).UnixNano())
 }
 
 // add appends an event as a row.

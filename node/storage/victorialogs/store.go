@@ -10,6 +10,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/federation/task"
+	"fengsui/node/infra/clockguard"
 	"fengsui/node/storage/victorialogs/cluster"
 )
 
@@ -54,6 +55,8 @@ type Config struct {
 	Quota  int64
 	Seal   func() Sealing // one for each goroutine that writes; nil = everything is stored in clear
 	Logger *slog.Logger
+	// Clock decides which days have expired. Without one, as in commands that only open a store, no day is deleted.
+	Clock *clockguard.Guard
 	// Repair is called before each start of an embedded engine, with its storage and with why it has ended, if it has; optional.
 	Repair func(ctx context.Context, dir, lastWords string)
 }

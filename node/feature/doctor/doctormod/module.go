@@ -87,6 +87,7 @@ func (m *Module) open(h *module.Host) error {
 	in := func(dir string) string { return filepath.Join(c.Data, dir) }
 	m.Service = &doctor.Doctor{
 		Config: c, Version: m.Version, Signer: m.Signer(), Node: m.tellDoctor, Peer: m.askVitals, VerifyAudit: m.records.VerifyAudit, AddSensor: m.addSensor,
+		Clock:   m.Clock,
 		Expires: func() time.Time { return m.Cred.Certificate().NotAfter() },
 		Shelves: []doctor.DataLocation{
 			{Kind: "store", Days: min(c.Store.EventDays, c.Store.LogDays), Dirs: []string{in(format.StoreDir)}},

@@ -78,7 +78,7 @@ type survey struct {
 }
 
 func (s *Service) survey() (v *survey, err error) {
-	v = &survey{s: s, now: time.Now().UTC(), guard: s.cfg.Intel.Guards()}
+	v = &survey{s: s, now: s.cfg.Docs.Clock.Now().UTC(), guard: s.cfg.Intel.Guards()}
 	if v.decisions, v.decided, err = s.decisions.Read(); err != nil { // before the reports, or a fresh adoption would seem to have none
 		return nil, err
 	}

@@ -206,7 +206,7 @@ func (in *intake) survey() {
 		county, child := in.accounts(r.Origin)
 		in.used[county]++
 		in.used[child]++
-		if !r.Item.live(in.now) {
+		if !r.Item.live(in.s.cfg.Docs.Clock.Now()) {
 			in.dead[county], in.dead[child] = append(in.dead[county], r), append(in.dead[child], r)
 		}
 	}

@@ -135,7 +135,7 @@ func (l *leader) gatherFindings(ctx context.Context) error {
 		}
 		next, err := l.cfg.Ledger.Findings(ctx, from, most, func(f Finding) {
 			basis := BasisOf(f.Detector)
-			if failed != nil || slices.Contains(rules.Withhold, basis) || time.Since(f.Last) > findingAge {
+			if failed != nil || slices.Contains(rules.Withhold, basis) || l.cfg.Docs.Clock.Age(f.Last) > findingAge {
 				return
 			}
 			if o, stays := l.outgoing(&f, basis, guard); stays == nil {
@@ -157,7 +157,7 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 	}
 	return l.follow(ctx, "verdicts", func(from uint64, outbox func() (*edit, error)) (uint64, error) {
 		verdicts, next, err := l.cfg.Triage.Verdicts(from)
-		verdicts = slices.DeleteFunc(verdicts, func(v triage.Verdict) bool { return time.Since(v.At) > findingAge })
+		verdicts = slices.DeleteFunc(verdicts, func(v triage.Verdict) bool { return l.cfg.Docs.Clock.Age(v.At) > findingAge })
 		if err != nil || len(verdicts) == 0 {
 			return next, err
 		}

@@ -140,7 +140,7 @@ func (s *Service) allLessons() (map[string]LessonEntry, error) {
 
 // fromAbove reads the documents that are meant for this site, its own among them, the nearest issuer last.
 func (s *Service) fromAbove() (list []*lessonDocument, err error) {
-	here := issue.Place{Site: s.cfg.Site, Tree: s.cfg.Tree, Now: time.Now(), Runs: func(issue.Key) uint64 { return 0 }}
+	here := issue.Place{Site: s.cfg.Site, Tree: s.cfg.Tree, Now: s.cfg.Docs.Clock.Now(), Runs: func(issue.Key) uint64 { return 0 }}
 	standings, err := s.cfg.Documents.Standings(here, func(kind string) bool { return kind == DocumentKind })
 	if err != nil {
 		return nil, err

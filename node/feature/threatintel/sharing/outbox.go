@@ -39,7 +39,7 @@ type edit struct {
 
 func (s *Service) edit() (*edit, error) {
 	present, err := s.outbox.All()
-	e := &edit{s: s, now: time.Now().UTC(), present: present, next: map[string]*outgoing{}, live: map[string]int{}}
+	e := &edit{s: s, now: s.cfg.Docs.Clock.Now().UTC(), present: present, next: map[string]*outgoing{}, live: map[string]int{}}
 	for _, o := range present {
 		e.count(o, 1)
 	}

@@ -40,6 +40,7 @@ func inputZone(s string) (*time.Location, error) {
 // openLogs joins inputs with mapping packs, the event journal and the ledger.
 func (m *Module) openLogs() error {
 	cfg := collector.Config{
+		Clock:   m.Clock,
 		Journal: m.events.Logs(), Packs: m.Packs.Packs, Dir: filepath.Join(m.Config.Data, positionsDir),
 		Kept: time.Duration(m.Config.History.Days) * 24 * time.Hour, Silent: m.senderSilent, Judge: m.JudgeLogs, Logger: m.Log.With("part", "logs"),
 		SendersMax: m.Limits.Of(limits.InputSenders), MultilineMax: m.Limits.Of(limits.MultilineLogs),

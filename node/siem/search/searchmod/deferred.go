@@ -18,7 +18,7 @@ import (
 func (m *Module) deferredQueries() *deferred.Book {
 	return &deferred.Book{
 		Ledger: m.Table(schema.TableDeferred), Sealer: m.Cred.Sealer, Hub: m.tree.Hub, Online: m.policy.Rollouts().Online,
-		Leads: m.Cluster.IsLeader, LeadChanged: m.Cluster.LeaderWatch, Logger: m.Log.With("part", "questions"),
+		Leads: m.Cluster.IsLeader, LeadChanged: m.Cluster.LeaderWatch, Logger: m.Log.With("part", "questions"), Age: m.Clock.Age,
 	}
 }
 

@@ -35,7 +35,7 @@ func (m *Module) openEvidence() (err error) {
 		}
 	}
 	m.Evidence, err = evidence.NewStore(evidence.StoreConfig{
-		Vault: sealfile.Vault{Sealer: m.Cred.Sealer}, Dir: e.Dir, FilesMax: e.Files, BytesMax: e.Bytes, Hooks: &evidence.Hooks{Decisions: m.decisions},
+		Vault: sealfile.Vault{Sealer: m.Cred.Sealer}, Dir: e.Dir, FilesMax: e.Files, BytesMax: e.Bytes, Hooks: &evidence.Hooks{Decisions: m.decisions, ExpiryNow: m.Clock.Now},
 		Limits: evidence.Limits{RingBytes: int(e.RingBytes), Before: e.Before, After: e.After, Bytes: int(e.CutBytes)},
 	})
 	return err

@@ -83,7 +83,7 @@ func (m *Module) ready() error {
 	m.Reconciler = reconciler.New(context.Background(), reconciler.Config{ // applies what the ledger holds, before the first packet is read
 		Site: m.Site, Node: m.Config.Node, Tree: &m.Lineage, Shelf: m.PolicyStore(), Applier: m.Applier, Reporter: m.Reporter, Logger: log,
 		Counters: m.Counters, Fault: m.Fault, Bench: m.Runner, Traffic: m.Traffic, Blob: m.tree.Blobs.Bytes,
-		Mask: m.MaskTraffic, Disclose: m.Disclose,
+		Mask: m.MaskTraffic, Disclose: m.Disclose, Clock: m.Clock,
 		Failing: func(ctx context.Context) bool { return m.Health.Report(ctx).State == telemetry.Failing },
 	})
 	m.tree.Searcher = reconciler.Searcher{Keeper: m.Reconciler, Next: m.tree.Searcher}
@@ -113,13 +113,15 @@ func (m *Module) Coverage() (*coverage.Index, error) {
 	return coverage.New(cfg), nil
 }
 
-// expiryClock is the earlier of this node's clock and its parent's, as last measured: a clock that is hours ahead must not void new blocks.
+// expiryClock is the earlier of this node's guarded clock and its parent's, as last measured: a clock that is hours ahead must not void new blocks.
 func (m *Module) expiryClock() time.Time {
 	offset, _ := m.tree.Up.Offset() // the last measurement stands while the link is down
-	if offset < -reparent.OffsetMax {
-		return time.Now().Add(offset)
+	now := m.Clock.Now()
+	parentTime := time.Now().Add(offset)
+	if offset < -reparent.OffsetMax && parentTime.Before(now) {
+		return parentTime
 	}
-	return time.Now()
+	return now
 }
 
 func (m *Module) routes(r *api.Router) {

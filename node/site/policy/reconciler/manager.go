@@ -15,6 +15,7 @@ import (
 	"fengsui/federation/task"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/clockguard"
 	"fengsui/node/site/policy"
 )
 
@@ -28,6 +29,7 @@ type Config struct {
 	Site     identity.Site
 	Node     string
 	Tree     *topology.Lineage
+	Clock    *clockguard.Guard
 	Shelf    issue.Store
 	Applier  *policy.Applier
 	Reporter *issue.Reporter
@@ -126,7 +128,7 @@ func (k *Manager) keep(ctx context.Context, kind string) {
 		wait := clockLook
 		for _, o := range outcomes {
 			if !o.Next.IsZero() {
-				wait = min(wait, time.Until(o.Next))
+				wait = min(wait, o.Next.Sub(k.cfg.Clock.Now()))
 				later = time.After(wait)
 			}
 		}
@@ -189,7 +191,7 @@ func keyOf(k issue.Key) policy.Key {
 }
 
 func (k *Manager) standings(wanted func(kind string) bool) ([]issue.Standing, error) {
-	return k.cfg.Shelf.Standings(issue.Place{Site: k.cfg.Site, Tree: k.cfg.Tree, Now: time.Now(), Runs: func(key issue.Key) uint64 {
+	return k.cfg.Shelf.Standings(issue.Place{Site: k.cfg.Site, Tree: k.cfg.Tree, Now: k.cfg.Clock.Now(), Runs: func(key issue.Key) uint64 {
 		k.mu.Lock()
 		defer k.mu.Unlock()
 		return k.met[key]

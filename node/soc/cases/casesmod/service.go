@@ -39,6 +39,7 @@ func (m *Module) openCases() error {
 	m.Engine = cases.New(cases.Config{
 		Log:   &acts.Log{Site: m.Site, Tree: &m.Lineage, Ledger: m.Table(schema.TableCases), Sealer: m.Cred.Sealer, Logger: m.Log.With("part", "cases"), Lasting: true},
 		Vault: vault,
+		Clock: m.Clock,
 		Plans: library, Lineage: &m.Lineage, Tree: m.caseTree, Leads: m.Cluster.IsLeader, Settle: m.Settle, Alerts: m.hopOf,
 		Directory: m.dispatch.Service, Notify: m.dispatch.Service.Notify, Messenger: m.dispatch.Service, Notified: m.dispatch.Service.Notified,
 		Groups:   m.groups,

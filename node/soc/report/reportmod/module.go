@@ -87,6 +87,7 @@ func (m *Module) newService() *report.Service {
 				return m.tree.Hub.Ask(ctx, q)
 			},
 		},
+		Clock:    m.Clock,
 		Restored: restores.Open(m.Documents()).Last,
 		Name:     m.SiteName(), Ledger: m.Table(schema.TableReports), Sealer: m.Cred.Sealer, Settle: m.Settle, Post: m.cases.Engine.Log, Trust: m.Cred.Trust,
 		Mask: m.cases.Engine.Mask, Units: func() []cases.Unit { return m.cases.Engine.Directory.Units(m.Site) }, Sign: m.cases.Sign, Issued: m.register,

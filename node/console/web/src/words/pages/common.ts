@@ -82,6 +82,7 @@ export default {
   },
   check: {
     ledger: ['记录库', 'Ledger'],
+    'clock jump': ['时钟跳变', 'Clock jump'],
     'state machine': ['记录库内容', 'Ledger content'],
     parts: ['程序', 'Program'],
     lanes: ['下级上报', 'Reports from below'],

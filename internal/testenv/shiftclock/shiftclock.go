@@ -1,0 +1,82 @@
+// Package shiftclock gives child processes of a test a wrong system clock, without touching the machine's.
+//
+// A test makes a [Clock] and passes its environment entry to the children, which call [Install] first thing. All of them then read their offsets
+// from one shared file, so a change reaches a running process at once, as a real jump does. The dates that the kernel gives to files stay true.
+package shiftclock
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+	"unsafe"
+)
+
+const variable = "SHIFTED_CLOCK_FILE"
+
+// offsets is the layout of the shared file: seconds to add, indexed by the kernel's clock ID.
+type offsets struct {
+	realtime  atomic.Int64
+	monotonic atomic.Int64
+}
+
+// Clock controls the clocks of the processes that were started with its Env.
+type Clock struct {
+	file    string
+	offsets *offsets
+}
+
+// New returns a clock that shows the true time. It skips the test where clocks cannot be shifted.
+func New(t testing.TB) *Clock {
+	t.Helper()
+	if !supported {
+		t.Skip("needs linux/amd64")
+	}
+	file := filepath.Join(t.TempDir(), "clock")
+	if err := os.WriteFile(file, make([]byte, unsafe.Sizeof(offsets{})), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	shared, err := mapOffsets(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &Clock{file: file, offsets: shared}
+}
+
+// Env returns the environment entry for a child process.
+func (c *Clock) Env() string { return variable + "=" + c.file }
+
+// Set makes the system clock wrong by offset.
+func (c *Clock) Set(offset time.Duration) { c.offsets.realtime.Store(int64(offset / time.Second)) }
+
+// FireTimers moves Go's monotonic clock ahead, so that periodic work that is due within d runs now. The system clock and the uptime stay.
+func (c *Clock) FireTimers(d time.Duration) { c.offsets.monotonic.Add(int64(d / time.Second)) }
+
+// Install shifts this process's clocks if it was started with a Clock's Env.
+func Install() error {
+	file := os.Getenv(variable)
+	if file == "" {
+		return nil
+	}
+	shared, err := mapOffsets(file)
+	if err != nil {
+		return err
+	}
+	return hookRuntime(shared)
+}
+
+func mapOffsets(file string) (*offsets, error) {
+	f, err := os.OpenFile(file, os.O_RDWR, 0)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	memory, err := syscall.Mmap(int(f.Fd()), 0, int(unsafe.Sizeof(offsets{})), syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED)
+	if err != nil {
+		return nil, fmt.Errorf("map %s: %w", file, err)
+	}
+	return (*offsets)(unsafe.Pointer(&memory[0])), nil
+}

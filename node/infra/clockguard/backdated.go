@@ -1,0 +1,53 @@
+package clockguard
+
+import "time"
+
+const maxBackdatedPeriods = 16
+
+// backdatedPeriod is a range of timestamps that were written while the system clock was behind. Once the clock is corrected they look older than
+// they are, and would expire early.
+type backdatedPeriod struct {
+	First time.Time `json:"first"`
+	Last  time.Time `json:"last"`
+	// TrueTime is the expected time at the end of the period.
+	TrueTime time.Time `json:"true_time"`
+}
+
+// noteBackdated extends the current period to the system time, or begins a new period there.
+func (s *state) noteBackdated(system, expected time.Time, isNew bool) {
+	if isNew || len(s.Backdated) == 0 {
+		s.Backdated = append(s.Backdated, backdatedPeriod{First: system, Last: system})
+	}
+	s.Backdated[len(s.Backdated)-1].extend(backdatedPeriod{First: system, Last: system, TrueTime: expected})
+	if len(s.Backdated) > maxBackdatedPeriods {
+		// Merging keeps some data longer than needed, and none shorter.
+		s.Backdated[1].extend(s.Backdated[0])
+		s.Backdated = s.Backdated[1:]
+	}
+}
+
+func (p *backdatedPeriod) extend(other backdatedPeriod) {
+	if other.First.Before(p.First) {
+		p.First = other.First
+	}
+	if other.Last.After(p.Last) {
+		p.Last = other.Last
+	}
+	if other.TrueTime.After(p.TrueTime) {
+		p.TrueTime = other.TrueTime
+	}
+}
+
+// latestTrueTime returns the latest time at which a timestamp between first and last may really have been written.
+func (s *state) latestTrueTime(first, last time.Time) time.Time {
+	// The margin covers what was written after the last save, if the process was killed.
+	const margin = saveInterval + checkInterval
+	latest := last
+	for _, p := range s.Backdated {
+		overlaps := !last.Before(p.First.Add(-margin)) && !first.After(p.Last.Add(margin))
+		if overlaps && p.TrueTime.After(latest) {
+			latest = p.TrueTime
+		}
+	}
+	return latest
+}

@@ -1,0 +1,128 @@
+package clockguard
+
+import (
+	"fmt"
+	"time"
+
+	"fengsui/node/infra/beijing"
+)
+
+// Reasons for which a clock is not trusted.
+const (
+	ReasonJumpedAhead   = "jumped_ahead"
+	ReasonJumpedBack    = "jumped_back"
+	ReasonLongDowntime  = "long_downtime"
+	ReasonAheadOfParent = "ahead_of_parent"
+)
+
+// ClockStatus compares the system clock with the time that was expected.
+type ClockStatus struct {
+	Trusted  bool      `json:"trusted" doc:"false while deletion by age is paused"`
+	Reason   string    `json:"reason,omitempty" enum:"jumped_ahead,jumped_back,long_downtime,ahead_of_parent"`
+	System   time.Time `json:"system_time"`
+	Expected time.Time `json:"expected_time"`
+	Parent   time.Time `json:"parent_time,omitzero" doc:"known only at the site's leader"`
+}
+
+// Problem says in one sentence why the clock is not trusted, or returns "".
+func (s ClockStatus) Problem() string {
+	system := beijing.Format(s.System, time.DateTime)
+	expected := beijing.Format(s.Expected, time.DateTime)
+	switch s.Reason {
+	case ReasonJumpedAhead, ReasonJumpedBack:
+		return fmt.Sprintf("deletion by age is paused: the clock has jumped to %s, and %s was expected; correct the clock, or run: fengsui clock confirm", system, expected)
+	case ReasonLongDowntime:
+		return fmt.Sprintf("deletion by age is paused: the clock says %s, and would say %s if the machine had not been off; correct the clock, or run: fengsui clock confirm", system, expected)
+	case ReasonAheadOfParent:
+		return fmt.Sprintf("deletion by age is paused: the clock says %s, and the parent's says %s; correct the clock, or run: fengsui clock confirm", system, expected)
+	}
+	return ""
+}
+
+// Status returns the present state of the clock.
+func (g *Guard) Status() ClockStatus {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	now := g.observe()
+	status := ClockStatus{System: now.Time, Expected: g.state.Anchor.advanceTo(now.Uptime)}
+	if !g.parent.Time.IsZero() {
+		status.Parent = g.parent.advanceTo(now.Uptime)
+	}
+	switch jump := g.state.Jump; {
+	case jump != nil && jump.Offset < 0:
+		status.Reason = ReasonJumpedBack
+	case jump != nil && g.state.DowntimeUnknown:
+		status.Reason = ReasonLongDowntime
+	case jump != nil:
+		status.Reason = ReasonJumpedAhead
+	case g.isAheadOfParent(now):
+		status.Reason = ReasonAheadOfParent
+		status.Expected = status.Parent
+	default:
+		status.Trusted = true
+	}
+	return status
+}
+
+// Confirm accepts the system clock on an operator's word. It refuses if the clock no longer shows the time that the operator saw.
+func (g *Guard) Confirm(shown time.Time) error {
+	g.mu.Lock()
+	now := g.observe()
+	if now.Time.Sub(shown).Abs() > Tolerance {
+		g.mu.Unlock()
+		return &MismatchError{System: now.Time, Given: shown}
+	}
+	g.confirmJump(now, "an operator")
+	if !g.parent.Time.IsZero() {
+		g.state.AcceptedParentLead = now.Time.Sub(g.parent.advanceTo(now.Uptime))
+	}
+	g.mu.Unlock()
+	return g.Save()
+}
+
+// MismatchError is the error of Confirm for a time that is not the system clock's.
+type MismatchError struct {
+	System, Given time.Time
+}
+
+func (e *MismatchError) Error() string {
+	return fmt.Sprintf("this node's clock says %s, not %s", beijing.Format(e.System, time.DateTime), beijing.Format(e.Given, time.DateTime))
+}
+
+// CompareWithPeer confirms a jump if another machine's trusted clock shows the same time.
+func (g *Guard) CompareWithPeer(name string, peerTime time.Time) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	now := g.observe()
+	if now.Time.Sub(peerTime).Abs() <= Tolerance {
+		g.confirmJump(now, name)
+	}
+}
+
+// CompareWithParent is CompareWithPeer for the parent site. In addition, nothing is deleted earlier than the parent's clock allows.
+func (g *Guard) CompareWithParent(parentTime time.Time) {
+	g.CompareWithPeer("the parent site", parentTime)
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	now := g.observe()
+	g.parent = reading{Time: parentTime, Uptime: now.Uptime}
+	if now.Time.Sub(parentTime).Abs() <= Tolerance {
+		g.state.AcceptedParentLead = 0
+	}
+}
+
+func (g *Guard) confirmJump(now reading, by string) {
+	if g.state.Jump == nil {
+		return
+	}
+	g.log.Warn("the jump of the system clock is confirmed, and deletion by age goes on", "by", by, "system_time", now.Time)
+	g.accept(now)
+}
+
+func (g *Guard) isAheadOfParent(now reading) bool {
+	if g.parent.Time.IsZero() {
+		return false
+	}
+	lead := now.Time.Sub(g.parent.advanceTo(now.Uptime))
+	return lead > max(g.state.AcceptedParentLead, 0)+Tolerance
+}

@@ -1,0 +1,161 @@
+package clockguard
+
+import (
+	"log/slog"
+	"sync"
+	"time"
+)
+
+const (
+	// Tolerance is the largest difference between two clocks that counts as agreement.
+	Tolerance = time.Hour
+	// MaxDowntime is the longest gap after a reboot that is accepted without confirmation. The length of a shutdown cannot be measured.
+	MaxDowntime = 12 * time.Hour
+	// anchorLifetime keeps many small steps of the clock from adding up to a jump unnoticed, and still follows its ordinary drift.
+	anchorLifetime = 24 * time.Hour
+)
+
+// reading is a time together with the value of the monotonic clock at that moment.
+type reading struct {
+	Time   time.Time     `json:"time"`
+	Uptime time.Duration `json:"uptime"`
+}
+
+// advanceTo returns the time that the reading leads one to expect at a later uptime.
+func (r reading) advanceTo(uptime time.Duration) time.Time {
+	return r.Time.Add(uptime - r.Uptime)
+}
+
+// jump is a step of the system clock that is neither corrected nor confirmed.
+type jump struct {
+	// Found is what the system clock showed when the jump was noticed.
+	Found  time.Time     `json:"found"`
+	Offset time.Duration `json:"offset"`
+}
+
+// Guard watches the system clock of one process. It is safe for concurrent use.
+type Guard struct {
+	file   string
+	log    *slog.Logger
+	source source
+	saving sync.Mutex // keeps an older state from overwriting a newer one
+
+	mu      sync.Mutex
+	state   state
+	unsaved bool
+	parent  reading // the parent site's clock, as last heard; zero if never
+}
+
+// Now returns the time by which deadlines pass: the system clock, unless that has jumped ahead.
+func (g *Guard) Now() time.Time {
+	if g == nil {
+		return time.Now()
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.deadlineTime(g.observe())
+}
+
+// HasPassed reports whether a deadline that was set at the time created is over. A deadline that was set after a jump follows the clock that set it.
+func (g *Guard) HasPassed(created, deadline time.Time) bool {
+	if g == nil {
+		return !time.Now().Before(deadline)
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	now := g.observe()
+	if g.state.Jump != nil && !created.Before(g.state.Jump.Found.Add(-Tolerance)) {
+		return !now.Time.Before(deadline)
+	}
+	return !g.deadlineTime(now).Before(deadline)
+}
+
+// Age returns how old something with this timestamp is at least.
+func (g *Guard) Age(stamp time.Time) time.Duration {
+	return g.SpanAge(stamp, stamp)
+}
+
+// SpanAge returns how old everything with a timestamp between first and last is at least.
+func (g *Guard) SpanAge(first, last time.Time) time.Duration {
+	if g == nil {
+		return time.Since(last)
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.deletionTime(g.observe()).Sub(g.state.latestTrueTime(first, last))
+}
+
+// UnconfirmedSpanAge returns what SpanAge would after a confirmation of the system clock.
+func (g *Guard) UnconfirmedSpanAge(first, last time.Time) time.Duration {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.observe().Time.Sub(g.state.latestTrueTime(first, last))
+}
+
+// Trusted reports whether nothing speaks against the system clock.
+func (g *Guard) Trusted() bool {
+	return g == nil || g.Status().Trusted
+}
+
+func (g *Guard) deadlineTime(now reading) time.Time {
+	if g.state.Jump != nil && g.state.Jump.Offset > 0 {
+		return g.state.Anchor.advanceTo(now.Uptime)
+	}
+	return now.Time
+}
+
+func (g *Guard) deletionTime(now reading) time.Time {
+	latest := g.deadlineTime(now)
+	if !g.isAheadOfParent(now) {
+		return latest
+	}
+	if parentTime := g.parent.advanceTo(now.Uptime); parentTime.Before(latest) {
+		return parentTime
+	}
+	return latest
+}
+
+// observe reads the clocks and updates the state. Every method calls it first, so no caller can act on a jump that is not yet noticed.
+func (g *Guard) observe() reading {
+	now := g.source.read()
+	expected := g.state.Anchor.advanceTo(now.Uptime)
+	offset := now.Time.Sub(expected)
+	maxOffset := Tolerance
+	if g.state.DowntimeUnknown {
+		maxOffset = MaxDowntime
+	}
+
+	if offset < -Tolerance || offset > maxOffset {
+		g.noteJump(now.Time, expected)
+		return now
+	}
+	if g.state.Jump != nil {
+		g.log.Info("the system clock is right again, and deletion by age goes on")
+		g.accept(now)
+	} else if g.state.DowntimeUnknown || now.Uptime-g.state.Anchor.Uptime > anchorLifetime {
+		g.accept(now)
+	}
+	return now
+}
+
+func (g *Guard) noteJump(system, expected time.Time) {
+	offset := system.Sub(expected)
+	isNew := g.state.Jump == nil || (offset-g.state.Jump.Offset).Abs() > Tolerance
+	if isNew {
+		g.log.Warn("the system clock has jumped, and nothing is deleted because of that; correct the clock, or run: fengsui clock confirm",
+			"system_time", system, "expected_time", expected)
+		g.state.Jump = &jump{Found: system, Offset: offset}
+		g.unsaved = true
+	}
+	if offset < 0 {
+		g.state.noteBackdated(system, expected, isNew)
+	}
+}
+
+// accept makes the system clock the expected time.
+func (g *Guard) accept(now reading) {
+	g.unsaved = g.unsaved || g.state.Jump != nil
+	g.state.Anchor = now
+	g.state.Jump = nil
+	g.state.DowntimeUnknown = false
+}

@@ -1,0 +1,5 @@
+//go:build !linux
+
+package clockguard
+
+func newKernelSource() source { return newProcessSource() }

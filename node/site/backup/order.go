@@ -1,0 +1,53 @@
+package backup
+
+import (
+	"os"
+	"path/filepath"
+	"time"
+
+	"fengsui/node/api"
+)
+
+// Backups are deleted and restored in the order of their names, and at the parent in the order of their arrival. Both are times, so they are kept
+// rising here: after a clock was set back, the new backup would otherwise count as the oldest and be deleted first.
+
+// chooseNameTime returns the time in a new backup's name: now, unless previous or a backup in dir has a later name.
+func chooseNameTime(dir, previous string, now time.Time) (time.Time, error) {
+	names, err := notes(dir)
+	if err != nil {
+		return time.Time{}, err
+	}
+	chosen := now
+	for _, name := range append(names, previous) {
+		taken, err := time.Parse(nameForm+noteSuffix, name)
+		if err == nil && taken.After(now) && !taken.Before(chosen) {
+			chosen = taken.Add(time.Second)
+		}
+	}
+	return chosen, nil
+}
+
+// lastBackupName returns the latest name among the backups that a node remembers.
+func lastBackupName(made []api.Backup) string {
+	var last string
+	for _, b := range made {
+		last = max(last, filepath.Base(b.Note))
+	}
+	return last
+}
+
+// chooseArrivalTime returns the modification time for the files of an incoming backup, which is later than that of every backup in dir.
+func chooseArrivalTime(dir string) (time.Time, error) {
+	names, err := notes(dir)
+	if err != nil {
+		return time.Time{}, err
+	}
+	arrival := time.Now()
+	for _, name := range names {
+		info, err := os.Stat(filepath.Join(dir, stateOf(name)))
+		if err == nil && !info.ModTime().Before(arrival) {
+			arrival = info.ModTime().Add(time.Second)
+		}
+	}
+	return arrival, nil
+}

@@ -1,0 +1,59 @@
+package backup
+
+import (
+	"path/filepath"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// TestBackupsAfterTheClockIsSetBackStayWholeAndNewest uses two simulated clocks, of which the first is a year ahead.
+func TestBackupsAfterTheClockIsSetBackStayWholeAndNewest(t *testing.T) {
+	for _, place := range []string{"directory", "parent"} {
+		t.Run(place, func(t *testing.T) {
+			k, segments, kept, key := county(t, 1<<30)
+			to := ""
+			if place == "directory" {
+				to = t.TempDir()
+				kept = to
+			}
+			takeDaily := func(t *testing.T, count int) (last string) {
+				for range count {
+					<-time.After(24 * time.Hour)
+					made, err := k.Take(t.Context(), to)
+					check(t, err)
+					last = filepath.Base(made.Note)
+				}
+				return last
+			}
+			// The site's certificates are issued by the real clock.
+			untilToday := time.Since(time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC))
+
+			segment(t, segments, 1)
+			synctest.Test(t, func(t *testing.T) {
+				<-time.After(untilToday + 365*24*time.Hour)
+				takeDaily(t, keptMax)
+			})
+			segment(t, segments, 2)
+			var last string
+			synctest.Test(t, func(t *testing.T) {
+				<-time.After(untilToday)
+				last = takeDaily(t, 2)
+			})
+
+			names, err := notes(kept)
+			check(t, err)
+			if names[len(names)-1] != last {
+				t.Fatalf("the last backup is %s, and these are kept: %v", last, names)
+			}
+			newest, err := Open(kept)
+			check(t, err)
+			sealer, err := newest.Verify(key)
+			check(t, err)
+			n, damaged, err := newest.CopySegments(t.Context(), t.TempDir(), sealer)
+			if n != 2 || len(damaged) > 0 || err != nil {
+				t.Errorf("%d of 2 segments came back, %d damaged: %v", n, len(damaged), err)
+			}
+		})
+	}
+}

@@ -1,0 +1,90 @@
+// Package clockmod reports jumps of the system clock, and lets an operator or another node of the site confirm them. Package clockguard detects them.
+package clockmod
+
+import (
+	"context"
+	"time"
+
+	"fengsui/federation/link"
+	"fengsui/federation/task"
+	"fengsui/node/api"
+	"fengsui/node/infra/lifecycle"
+	"fengsui/node/infra/telemetry"
+	"fengsui/node/module"
+	"fengsui/node/site/membership"
+	"fengsui/node/site/mesh"
+)
+
+const (
+	peerInterval = 5 * time.Second
+	peerTimeout  = 3 * time.Second
+)
+
+// Module implements module.Module.
+type Module struct {
+	*module.Host
+	mesh *mesh.Mesh
+}
+
+// New returns the module, not yet open.
+func New(mesh *mesh.Mesh) *Module { return &Module{mesh: mesh} }
+
+// Spec implements module.Module.
+func (m *Module) Spec() module.Spec {
+	return module.Spec{Name: "clock", Routes: m.addRoutes, Commands: listCommands, Open: m.open}
+}
+
+func (m *Module) open(h *module.Host) error {
+	m.Host = h
+	m.Health.Add("clock jump", m.checkHealth)
+	m.Gauge("fengsui_clock_unconfirmed", "1 while deletion by age is paused because the clock is not trusted.", func() uint64 {
+		if m.Clock.Trusted() {
+			return 0
+		}
+		return 1
+	})
+	m.Lifecycle.Add(lifecycle.Service{Name: "clock", Order: 65, Budget: 4 * time.Second, Run: m.run, Restart: true, Why: "it asks other nodes, and saves the last known time"})
+	return nil
+}
+
+func (m *Module) checkHealth(context.Context) (telemetry.State, string) {
+	status := m.Clock.Status()
+	if status.Trusted {
+		return telemetry.OK, ""
+	}
+	return telemetry.Degraded, status.Problem()
+}
+
+func (m *Module) run(ctx context.Context) error {
+	ctx, cancel := context.WithCancel(ctx)
+	group := task.Group{Stop: cancel}
+	defer group.Wait()
+	defer cancel()
+	group.Go(func() { m.compareWithPeers(ctx) })
+	return m.Clock.Run(ctx)
+}
+
+// compareWithPeers spreads a confirmation through the site. It also serves a node that was off while the others ran.
+func (m *Module) compareWithPeers(ctx context.Context) {
+	for task.Sleep(ctx, peerInterval) {
+		if m.Clock.Trusted() {
+			continue
+		}
+		for _, node := range m.mesh.Helpers() {
+			vitals, err := m.askVitals(ctx, node)
+			if err == nil && vitals.ClockTrusted {
+				m.Clock.CompareWithPeer("node "+node, vitals.Clock)
+			}
+		}
+	}
+}
+
+func (m *Module) askVitals(ctx context.Context, node string) (api.Vitals, error) {
+	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
+	defer cancel()
+	conn, err := m.mesh.OpenNode(ctx, node, link.KindMember)
+	if err != nil {
+		return api.Vitals{}, err
+	}
+	return membership.AskVitals(ctx, conn)
+}

@@ -1,0 +1,49 @@
+package clockmod
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"fengsui/node/api"
+	"fengsui/node/auth/user"
+	"fengsui/node/infra/beijing"
+	"fengsui/node/infra/clockguard"
+)
+
+// Routes of the clock.
+const (
+	RouteClock         = api.Prefix + "/clock"
+	RouteConfirmations = RouteClock + "/confirmations"
+)
+
+// ClockConfirmation says that a node's clock is right.
+type ClockConfirmation struct {
+	Time time.Time `json:"time" doc:"the right time; the call is refused if the node's clock is over an hour from it"`
+}
+
+func (m *Module) addRoutes(r *api.Router) {
+	const tag = "node"
+	show := api.Operation{Method: "GET", Path: RouteClock, ID: "clock", Need: user.RightLook, Summary: "Whether this node trusts its clock"}
+	api.HandleStored(r, tag, show, func(context.Context, *api.NoInput) (clockguard.ClockStatus, error) {
+		return m.Clock.Status(), nil
+	})
+
+	confirm := api.Operation{
+		Method: "POST", Path: RouteConfirmations, ID: "confirm-clock", Need: user.RightSystem,
+		Summary: "Confirm this node's clock after a jump, so that what has expired is deleted",
+	}
+	api.HandleStored(r, tag, confirm, m.confirmClock)
+}
+
+func (m *Module) confirmClock(ctx context.Context, in *api.Body[ClockConfirmation]) (clockguard.ClockStatus, error) {
+	err := m.Clock.Confirm(in.Body.Time)
+	if mismatch, ok := errors.AsType[*clockguard.MismatchError](err); ok {
+		return clockguard.ClockStatus{}, api.Problemf(api.CodeBadRequest, "correct the machine's clock", "%v", mismatch)
+	}
+	if err != nil {
+		return clockguard.ClockStatus{}, err
+	}
+	m.Recorder.Happened(ctx, "node "+m.Config.Node, "confirmed the clock at "+beijing.Stamp(in.Body.Time))
+	return m.Clock.Status(), nil
+}

@@ -1,0 +1,135 @@
+package victorialogs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"fengsui/federation/task"
+)
+
+const (
+	// engineRetention is the longest that VictoriaLogs accepts. The engine deletes by the system clock alone, in both directions, so expiry is done here.
+	engineRetention = "36500d"
+
+	expiryInterval = 5 * time.Second
+	// emergencyInterval limits how fast a full store deletes days by an unconfirmed clock. One day in this time makes more room than new events take.
+	emergencyInterval = 6 * time.Hour
+	// emergencyQuotaPercent is the use of the quota from which a store is about to refuse events.
+	emergencyQuotaPercent = 98
+
+	dayNameLayout = "20060102"
+	// expiredDir holds a day while its files are removed, so that the engine never opens half a day after a crash.
+	expiredDir = "expired"
+)
+
+// storedDay is one of the engine's partitions.
+type storedDay struct {
+	name       string
+	start, end time.Time
+}
+
+// runExpiry deletes expired days until ctx ends.
+func (p *process) runExpiry(ctx context.Context) {
+	if p.cfg.Clock == nil {
+		return
+	}
+	var lastEmergency time.Time
+	var lastError string
+	for p.ready(ctx) == nil {
+		err := p.deleteExpiredDays(ctx, &lastEmergency)
+		if err != nil && ctx.Err() == nil && err.Error() != lastError {
+			lastError = err.Error()
+			p.log.Error("an expired day of the event store could not be deleted", "error", err)
+		}
+		if !task.Sleep(ctx, expiryInterval) {
+			return
+		}
+	}
+}
+
+func (p *process) deleteExpiredDays(ctx context.Context, lastEmergency *time.Time) error {
+	if err := os.RemoveAll(filepath.Join(p.dir, expiredDir)); err != nil {
+		return err
+	}
+	stored, err := listStoredDays(p.dir)
+	if err != nil {
+		return err
+	}
+	for _, day := range stored {
+		if p.cfg.Clock.UnconfirmedSpanAge(day.start, day.end) < p.class.kept {
+			continue
+		}
+		if p.cfg.Clock.SpanAge(day.start, day.end) < p.class.kept {
+			if !p.isAboutToRefuse() || time.Since(*lastEmergency) < emergencyInterval {
+				return nil
+			}
+			*lastEmergency = time.Now()
+			p.log.Warn("the event store is full, so its oldest day is deleted although the clock is not confirmed", "day", day.name)
+		}
+		if err := p.deleteDay(ctx, day.name); err != nil {
+			return fmt.Errorf("%s: %w", day.name, err)
+		}
+		p.log.Info("an expired day of the event store was deleted", "day", day.name)
+	}
+	return nil
+}
+
+// isAboutToRefuse reports whether the store is so full that it will soon take no more events.
+func (p *process) isAboutToRefuse() bool {
+	if p.quota != nil && p.quota.most > 0 && p.quota.sum() >= p.quota.most/100*emergencyQuotaPercent {
+		return true
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.volumeFree > 0 && p.volumeFree < 2*p.cfg.MinFree
+}
+
+func (p *process) deleteDay(ctx context.Context, name string) error {
+	engine, err := OpenDays(p.dir)
+	if err != nil {
+		return err
+	}
+	if engine == nil {
+		return errors.New("the engine has ended")
+	}
+	defer func() { _ = engine.Close() }() // nothing was written through it
+
+	// A day is already detached if an earlier attempt failed after this step. The engine has no error code for that.
+	if err := engine.Detach(ctx, name); err != nil && !strings.Contains(err.Error(), "isn't attached") {
+		return err
+	}
+	expired := filepath.Join(p.dir, expiredDir)
+	if err := os.Rename(filepath.Join(partitionsPath(p.dir), name), expired); err != nil {
+		return err
+	}
+	return os.RemoveAll(expired)
+}
+
+func partitionsPath(dir string) string {
+	return filepath.Join(dir, "data", "partitions")
+}
+
+// listStoredDays returns the days of the storage in dir, oldest first.
+func listStoredDays(dir string) ([]storedDay, error) {
+	entries, err := os.ReadDir(partitionsPath(dir))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	var stored []storedDay
+	for _, entry := range entries {
+		start, err := time.Parse(dayNameLayout, entry.Name())
+		if err == nil {
+			stored = append(stored, storedDay{name: entry.Name(), start: start, end: start.Add(24 * time.Hour)})
+		}
+	}
+	return stored, nil
+}
