@@ -4,7 +4,9 @@ import (
 	"bufio"
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
+	"syscall"
 
 	"fengsui/capture/event"
 )
@@ -132,6 +134,9 @@ func (f *Frames) counted() (line []byte, cut bool, err error) {
 func unexpected(err error) error {
 	if errors.Is(err, io.EOF) {
 		return io.ErrUnexpectedEOF
+	}
+	if errors.Is(err, syscall.ECONNRESET) {
+		return fmt.Errorf("%w: %w", io.ErrUnexpectedEOF, err)
 	}
 	return err
 }

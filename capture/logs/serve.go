@@ -75,14 +75,20 @@ func Secure(ctx context.Context, conn net.Conn, config *tls.Config, from *Sender
 // ServerTLS is the site's proof to senders; with clients, a file of PEM certificates, senders must prove themselves to one of those as well.
 func ServerTLS(in Intake, clients string) (*tls.Config, error) {
 	config, err := in.TLS()
-	if err != nil || clients == "" {
-		return config, err
+	if err != nil {
+		return nil, err
+	}
+	// TLS 1.3 sends session tickets after the handshake. A sender that never reads would close its socket with them unread, which resets the
+	// connection and discards the lines that have not left it yet.
+	config = config.Clone()
+	config.SessionTicketsDisabled = true
+	if clients == "" {
+		return config, nil
 	}
 	text, err := os.ReadFile(clients)
 	if err != nil {
 		return nil, fmt.Errorf("read the senders' authority: %w", err)
 	}
-	config = config.Clone()
 	config.ClientAuth, config.ClientCAs = tls.RequireAndVerifyClientCert, x509.NewCertPool()
 	if !config.ClientCAs.AppendCertsFromPEM(text) {
 		return nil, fmt.Errorf("%s holds no certificate in PEM form", clients)

@@ -21,8 +21,10 @@ func lines(_ context.Context, in logs.Intake, conn net.Conn, from *logs.Sender) 
 			continue
 		case errors.Is(err, io.EOF):
 			return nil
-		case err != nil:
+		case errors.Is(err, net.ErrClosed):
 			return err
+		case err != nil:
+			return errors.Join(err, keepUnfinished(out, from, line, err))
 		}
 		if cut {
 			from.Cut()
@@ -31,6 +33,19 @@ func lines(_ context.Context, in logs.Intake, conn net.Conn, from *logs.Sender) 
 			return err
 		}
 	}
+}
+
+// keepUnfinished accounts for the message that was being read when the connection broke with cause. A line that lacks its end is stored and counted
+// as cut. A message that is shorter than its stated length is counted as malformed.
+func keepUnfinished(out logs.Out, from *logs.Sender, line []byte, cause error) error {
+	if len(line) > 0 {
+		from.Cut()
+		return out.Line(from, line)
+	}
+	if errors.Is(cause, io.ErrUnexpectedEOF) {
+		from.Malformed("frame", []byte(cause.Error()), time.Now())
+	}
+	return nil
 }
 
 // answersMax bounds the lines that wait for one commit.
