@@ -27,6 +27,7 @@ const (
 	metaBytes    = 64
 	branchPage   = 0x01
 	leafPage     = 0x02
+	metaPage     = 0x04
 	freelistPage = 0x10
 	bucketLeaf   = 0x01
 	noFreelist   = 1<<64 - 1
@@ -125,6 +126,20 @@ func readMeta(f io.ReaderAt, at int64) (m meta, ok bool, err error) {
 	_, _ = h.Write(b[:56]) // never fails
 	m = meta{pageBytes: u32(b[8:]), root: u64(b[16:]), freelist: u64(b[32:]), end: u64(b[40:]), tx: u64(b[48:])}
 	return m, u32(b) == magic && u32(b[4:]) == 2 && u64(b[56:]) == h.Sum64() && m.pageBytes >= 1<<10, nil
+}
+
+// ParseMetaPage reads meta page 0 or 1 of a file. It returns the page's transaction number, and the page as bbolt wrote it: the checksum covers
+// neither its header nor its padding. ok is false when the checksum does not match.
+func ParseMetaPage(page []byte, id int) (tx uint64, original []byte, ok bool) {
+	m, ok, err := readMeta(bytes.NewReader(page), 0)
+	if err != nil || !ok {
+		return 0, nil, false
+	}
+	original = make([]byte, len(page))
+	binary.NativeEndian.PutUint64(original, uint64(id))
+	binary.NativeEndian.PutUint16(original[8:], metaPage)
+	copy(original[headBytes:], page[headBytes:headBytes+metaBytes])
+	return m.tx, original, true
 }
 
 func u16(b []byte) uint64 { return uint64(binary.NativeEndian.Uint16(b)) }

@@ -77,3 +77,12 @@ func holder(f *os.File) int {
 
 // errLocked is what flock returns when somebody else holds the lock.
 var errLocked = errors.New("locked by another holder")
+
+// TryLock takes an exclusive lock on an open file until it is closed. It reports false when another holder has a lock on it.
+func TryLock(f *os.File) (bool, error) {
+	err := flock(f)
+	if errors.Is(err, errLocked) {
+		return false, nil
+	}
+	return err == nil, err
+}

@@ -108,6 +108,13 @@ func (f *FSM) noteAside(why error) {
 	}
 }
 
+// countIgnoredCheckpoint counts a redo file that was not applied to the state just opened.
+func (f *FSM) countIgnoredCheckpoint(s *store) {
+	if s.ignoredCheckpoint {
+		f.stats.IgnoredCheckpoints++
+	}
+}
+
 // Aside says why the state that was found last could not be used and has been set aside; nil when it could.
 func (f *FSM) Aside() error {
 	f.mu.Lock()

@@ -79,6 +79,9 @@ func onTinyDisk(t *testing.T, dir string) {
 	if fsmtest.Hash(t, f) != fsmtest.Hash(t, reference) {
 		t.Fatal("the state is not what had been applied")
 	}
+	if err := f.Reopen(); err != nil || fsmtest.Hash(t, f) != fsmtest.Hash(t, reference) {
+		t.Fatalf("reopening on the full disk: %v", err)
+	}
 	if err := f.Close(); err != nil {
 		t.Fatal(err)
 	}

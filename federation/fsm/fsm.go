@@ -53,7 +53,8 @@ type Stats struct {
 	Snapshots uint64 // snapshots begun
 	Restores  uint64 // snapshots restored
 
-	Unreadable uint64 // states found that could not be read and were set aside
+	Unreadable         uint64 // states found that could not be read and were set aside
+	IgnoredCheckpoints uint64 // redo files found that belonged to another state
 }
 
 // Open opens or creates the state in dir (which it creates, mode 0700). The specs list
@@ -82,6 +83,7 @@ func Open(dir string, specs []Spec) (*FSM, error) {
 	f := &FSM{path: path, reg: reg, failed: make(chan struct{}), cur: s, at: at, marks: make(chan *Mark, 1)}
 	f.watch.init()
 	f.noteAside(aside)
+	f.countIgnoredCheckpoint(s)
 	return f, nil
 }
 
@@ -156,6 +158,7 @@ func (f *FSM) Reopen() error {
 	}
 	f.cur, f.at, f.replayed = s, at, 0
 	f.noteAside(aside)
+	f.countIgnoredCheckpoint(s)
 	if f.fatal != nil {
 		f.fatal, f.failed = nil, make(chan struct{})
 	}
@@ -267,9 +270,13 @@ func (f *FSM) commit(s *store, at position, logs []*raft.Log) (*batch, error) {
 // bbolt become errors: see applyCommand.
 func (f *FSM) transact(s *store, at position, logs []*raft.Log, known map[place]verdict) (out *batch, err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
+	committing := false
 	defer func() {
 		if p := recover(); p != nil {
 			err = &FatalError{Step: "committing", Index: logs[0].Index, Err: fmt.Errorf("panic: %v\n%s", p, debug.Stack())}
+		}
+		if committing && err != nil {
+			s.redo.abandonCommit(err)
 		}
 	}()
 	err = s.db.Update(func(tx *bbolt.Tx) error {
@@ -279,7 +286,9 @@ func (f *FSM) transact(s *store, at position, logs []*raft.Log, known map[place]
 		if out, err = applyLogs(tx, f.reg, at, logs, known); err != nil {
 			return err
 		}
-		return s.redo.prepare(f.path, tx, logs[:len(out.responses)], f.avoidRedo.Load())
+		err = s.redo.prepare(f.path, tx, logs[:len(out.responses)], f.avoidRedo.Load())
+		committing = err == nil
+		return err
 	})
 	var fatal *FatalError
 	var again *undo

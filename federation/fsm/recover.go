@@ -3,16 +3,18 @@ package fsm
 import (
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
+	"fengsui/federation/boltfile"
 	"fengsui/federation/durable"
 
 	"github.com/hashicorp/raft"
 	"go.etcd.io/bbolt"
-	berrors "go.etcd.io/bbolt/errors"
 )
 
 // openRecovered is openReadable for a state that may not have been closed: it goes back to the checkpoint of the redo file and applies the
@@ -26,13 +28,15 @@ func openRecovered(path string, reg *registry) (s *store, aside, err error) {
 	if err == nil {
 		logs, err = rollBack(path, saved)
 	}
-	if err != nil {
+	ignored := errors.Is(err, errForeignCheckpoint)
+	if err != nil && !ignored {
 		return nil, nil, fmt.Errorf("recovering the state %s: %w", path, err)
 	}
 	// No buckets are created yet: a second transaction could overwrite pages of the checkpoint.
 	if s, aside, err = openReadable(path, nil); err != nil {
 		return nil, nil, err
 	}
+	s.ignoredCheckpoint = ignored
 	if aside == nil && len(logs) > 0 {
 		err = reapply(s, reg, logs)
 	}
@@ -51,43 +55,90 @@ func openRecovered(path string, reg *registry) (s *store, aside, err error) {
 	return s, aside, nil
 }
 
+// errForeignCheckpoint says that the redo file holds a checkpoint of another state than the one beside it.
+var errForeignCheckpoint = errors.New("the checkpoint belongs to another state")
+
 // rollBack puts the meta pages of the checkpoint back, and returns the entries after it. It changes nothing when the redo file has no
 // checkpoint, or one of another state.
 func rollBack(path string, saved []byte) (logs []*raft.Log, err error) {
+	c, err := decodeRedo(saved)
+	if c == nil {
+		return nil, err
+	}
 	file, err := os.OpenFile(path, os.O_RDWR, 0)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
+		return nil, errForeignCheckpoint
 	}
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, file.Close()) }()
-	c, err := decodeRedo(saved)
-	if c == nil {
+	if err := lockState(file); err != nil {
 		return nil, err
 	}
+	// The pages are read without bbolt, which hides one damaged meta page and refuses a file with two.
 	var metas metaPages
-	db, err := bbolt.Open(path, 0o600, &bbolt.Options{ReadOnly: true, Timeout: lockWait, PageSize: storePageBytes})
-	if errors.Is(err, berrors.ErrTimeout) {
-		return nil, errInUse
+	err = metas.read(file)
+	if errors.Is(err, io.EOF) {
+		return nil, errForeignCheckpoint
 	}
 	if err != nil {
-		return nil, nil // openReadable says what is wrong with it
-	}
-	defer func() { err = errors.Join(err, db.Close()) }() // its lock keeps writers out
-	var newest uint64
-	if err := errors.Join(metas.read(file), db.View(func(tx *bbolt.Tx) error { newest = uint64(tx.ID()); return nil })); err != nil {
 		return nil, err
 	}
-	// Only the last commit's meta page is in no record. With both unknown, the file was replaced or written by an earlier release.
-	found := metas.sums()
-	if newest < c.tx || !slices.ContainsFunc(c.sums, func(known [2]uint32) bool { return known[0] == found[0] || known[1] == found[1] }) {
-		return nil, nil
+	if !c.belongsTo(&metas) {
+		return nil, errForeignCheckpoint
 	}
 	if _, err := file.WriteAt(c.metas[:], 0); err != nil {
 		return nil, err
 	}
 	return c.logs, durable.SyncData(file)
+}
+
+// lockState takes the lock that bbolt takes, and waits for it as long.
+func lockState(file *os.File) error {
+	const attempts = 6
+	for range attempts {
+		locked, err := durable.TryLock(file)
+		if locked || err != nil {
+			return err
+		}
+		time.Sleep(lockWait / attempts)
+	}
+	return errInUse
+}
+
+// belongsTo reports whether the checkpoint was taken of the state that has these meta pages. A damaged page may be any of ours, so only a page
+// with a good checksum can show that the file was replaced, or written by an earlier release.
+func (c *redoContent) belongsTo(metas *metaPages) bool {
+	var valid, recorded int
+	var newest uint64
+	for id := range 2 {
+		page := metas[id*storePageBytes : (id+1)*storePageBytes]
+		tx, original, ok := boltfile.ParseMetaPage(page, id)
+		if !ok {
+			continue
+		}
+		valid++
+		newest = max(newest, tx)
+		if c.hasSum(id, castagnoli(page)) || c.hasSum(id, castagnoli(original)) {
+			recorded++
+		}
+	}
+	switch valid {
+	case 0:
+		return true
+	case 1:
+		// Each record stands for one commit, and only the meta page of the last commit is in no record.
+		lastCommit := c.tx + uint64(len(c.sums)-1)
+		return recorded == 1 || newest == lastCommit
+	default:
+		return recorded > 0 && newest >= c.tx
+	}
+}
+
+// hasSum reports whether meta page id has had this checksum since the checkpoint.
+func (c *redoContent) hasSum(id int, sum uint32) bool {
+	return slices.ContainsFunc(c.sums, func(known [2]uint32) bool { return known[id] == sum })
 }
 
 // reapply applies all entries in one flushed transaction.

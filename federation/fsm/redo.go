@@ -23,6 +23,7 @@ type redo struct {
 
 	file       *os.File  // nil until the first small transaction
 	checkpoint *bbolt.Tx // keeps its pages from being reused; nil while the state is flushed at every commit
+	last       int64     // where the newest record is
 	end        int64     // where the next record goes
 	seed       uint32    // the header's checksum, from which those of its records start
 
@@ -31,7 +32,7 @@ type redo struct {
 	buffer []byte
 
 	noRoom bool  // the file could not be made
-	failed error // a flush has failed, and a second one would falsely succeed
+	failed error // a flush or a commit has failed, and another flush would falsely succeed
 }
 
 // AvoidRedo leaves all flushing to bbolt from the next transaction on, or ends that. It is for the time in which the program that follows a
@@ -92,12 +93,25 @@ func (r *redo) append(logs []*raft.Log) (err error) {
 		b, r.seed = appendRedoHeader(b, uint64(r.checkpoint.ID()), &r.metas)
 		r.db.NoSync = true
 	}
+	r.last = r.end + int64(len(b))
 	r.buffer = appendRedoRecord(b, r.seed, r.metas.sums(), logs)
 	if _, err := r.file.WriteAt(r.buffer, r.end); err != nil {
 		return err
 	}
 	r.end = wholePages(r.end + int64(len(r.buffer)))
 	return durable.SyncData(r.file)
+}
+
+// abandonCommit is called when bbolt could not commit the transaction that was prepared. bbolt flushes when it grows the file, so the error may be
+// that of an earlier write-back, which no later flush reports again. The redo file is therefore kept, and the next opening recovers from it.
+func (r *redo) abandonCommit(cause error) {
+	if r.checkpoint == nil {
+		return
+	}
+	r.failed = cause
+	// Nobody has seen these entries, and raft applies them again. Without them recovery needs no more room than the state had, so it also works
+	// on a full disk. If this write fails, recovery applies them, which is correct too.
+	_, _ = r.file.WriteAt(appendRedoRecord(nil, r.seed, r.metas.sums(), nil), r.last)
 }
 
 // flushState makes the state's file complete without the redo file, and withdraws the checkpoint.

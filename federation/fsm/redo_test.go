@@ -2,6 +2,7 @@ package fsm_test
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -65,6 +66,28 @@ func writtenBack(rng *rand.Rand, versions [][]byte) []byte {
 		}
 	}
 	return out
+}
+
+// metaDamages are ways in which a meta page may be found after a power cut.
+var metaDamages = []struct {
+	name   string
+	damage func(rng *rand.Rand, page []byte)
+}{
+	{"a changed bit in its record", func(rng *rand.Rand, page []byte) { page[16+rng.IntN(64)] ^= 1 << rng.IntN(8) }},
+	{"a changed bit in its header", func(rng *rand.Rand, page []byte) { page[rng.IntN(16)] ^= 1 << rng.IntN(8) }},
+	{"a changed bit in its padding", func(rng *rand.Rand, page []byte) { page[80+rng.IntN(pageBytes-80)] ^= 1 }},
+	{"a torn record", func(rng *rand.Rand, page []byte) { clear(page[24+rng.IntN(48):]) }},
+	{"zeros", func(_ *rand.Rand, page []byte) { clear(page) }},
+}
+
+// damageMetas damages the first, the second or both meta pages. Consecutive turns go through all combinations.
+func damageMetas(rng *rand.Rand, state []byte, turn int) (what string) {
+	pages := [][]int{{0}, {1}, {0, 1}}[turn%3]
+	kind := metaDamages[turn%len(metaDamages)]
+	for _, id := range pages {
+		kind.damage(rng, state[id*pageBytes:(id+1)*pageBytes])
+	}
+	return fmt.Sprintf("meta pages %v with %s", pages, kind.name)
 }
 
 func openIn(t *testing.T, dir string, specs ...fsm.Spec) *fsm.FSM {
@@ -134,6 +157,11 @@ func TestAPowerCutLosesNoEntryThatWasApplied(t *testing.T) {
 		}
 		versions = append(versions, now.state)
 		opensAs(t, fmt.Sprint("after step ", step), disk{writtenBack(rng, versions), now.redo}.write(t, after), want, twoTables()...)
+		if now.checkpoint() != nil {
+			cut := disk{writtenBack(rng, versions), now.redo}
+			what := damageMetas(rng, cut.state, step)
+			opensAs(t, fmt.Sprint(what, " after step ", step), cut.write(t, after), want, twoTables()...)
+		}
 		last, before = now, want
 	}
 	if checkpoints < 5 || large != 2 || torn < 100 {
@@ -178,7 +206,19 @@ func TestARedoFileThatTheStateHasOutlivedIsIgnored(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := fsmtest.Hash(t, openIn(t, disk{state: readDisk(t, dir).state}.write(t, t.TempDir()), kvSpec()))
+	outlived := readDisk(t, dir)
 	opensAs(t, "written by an earlier release", dir, want, kvSpec())
+
+	// The valid page is later than any commit of the redo file, so damage to the other does not make the state ours.
+	older := 0
+	if binary.NativeEndian.Uint64(outlived.state[64:]) > binary.NativeEndian.Uint64(outlived.state[pageBytes+64:]) {
+		older = pageBytes
+	}
+	clear(outlived.state[older : older+pageBytes])
+	f := openIn(t, outlived.write(t, t.TempDir()), kvSpec())
+	if fsmtest.Hash(t, f) != want || f.Stats().IgnoredCheckpoints != 1 {
+		t.Errorf("with a damaged meta page: %+v", f.Stats())
+	}
 }
 
 func TestARedoFileIsNotAppliedToAnOlderCopy(t *testing.T) {

@@ -22,6 +22,8 @@ type store struct {
 	prefill durable.Prefill // used inside write transactions only
 	redo    redo
 
+	ignoredCheckpoint bool // the redo file found at opening belonged to another state
+
 	mu     sync.Mutex
 	refs   int // the FSM's own plus one per transaction
 	closed chan struct{}

@@ -43,9 +43,10 @@ type Replica struct {
 	cfg Config
 
 	// What Run must do before it opens the next cluster.
-	reopen bool   // read the state again
-	fetch  bool   // take that of another node
-	told   uint64 // states found unreadable that have been logged
+	reopen             bool   // read the state again
+	fetch              bool   // take that of another node
+	told               uint64 // states found unreadable that have been logged
+	ignoredCheckpoints uint64 // redo files of another state that have been logged
 
 	mu      sync.Mutex
 	cluster *cluster.Cluster // nil while there is none
@@ -88,6 +89,11 @@ func (r *Replica) settle(ctx context.Context) error {
 	if n := r.cfg.State.Stats().Unreadable; n > r.told {
 		r.told = n
 		r.cfg.Logger.Error("the state could not be read and has been set aside: it is made anew from log and snapshots", "error", r.cfg.State.Aside())
+	}
+	ignored := r.cfg.State.Stats().IgnoredCheckpoints
+	if ignored > r.ignoredCheckpoints {
+		r.ignoredCheckpoints = ignored
+		r.cfg.Logger.Warn("state.db.redo was ignored and removed: state.db was replaced, or written by an earlier release, after the node last ran")
 	}
 	if r.fetch {
 		if err := r.cfg.Fetch(ctx); err != nil {
