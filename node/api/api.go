@@ -458,6 +458,15 @@ type Enforcement struct {
 	Packets uint64    `json:"packets"` // dropped by them, where the kernel counts
 	Bytes   uint64    `json:"bytes"`
 	Since   time.Time `json:"since"`
+
+	Gaps []EnforcementGap `json:"gaps,omitempty" doc:"the last 20 since the node started, oldest first"`
+}
+
+// EnforcementGap is a time in which the kernel did not hold the blocks.
+type EnforcementGap struct {
+	From   time.Time `json:"from" doc:"when the blocks were last seen in force"`
+	Until  time.Time `json:"until,omitzero" doc:"when they were back; absent while they are not"`
+	Reason string    `json:"reason"`
 }
 
 // SiteRoot is a root of trust for browsers, as PEM.
