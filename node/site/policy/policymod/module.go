@@ -79,7 +79,7 @@ func (m *Module) open(h *module.Host) (err error) {
 func (m *Module) ready() error {
 	log := m.Log.With("part", "documents")
 	m.Applier = policy.New(m.builders, log)
-	m.Applier.Now = m.expiryClock
+	m.Applier.Now = m.ExpiryClock
 	m.Reconciler = reconciler.New(context.Background(), reconciler.Config{ // applies what the ledger holds, before the first packet is read
 		Site: m.Site, Node: m.Config.Node, Tree: &m.Lineage, Shelf: m.PolicyStore(), Applier: m.Applier, Reporter: m.Reporter, Logger: log,
 		Counters: m.Counters, Fault: m.Fault, Bench: m.Runner, Traffic: m.Traffic, Blob: m.tree.Blobs.Bytes,
@@ -113,8 +113,8 @@ func (m *Module) Coverage() (*coverage.Index, error) {
 	return coverage.New(cfg), nil
 }
 
-// expiryClock is the earlier of this node's guarded clock and its parent's, as last measured: a clock that is hours ahead must not void new blocks.
-func (m *Module) expiryClock() time.Time {
+// ExpiryClock is the earlier of this node's guarded clock and its parent's, as last measured: a clock that is hours ahead must not void new blocks.
+func (m *Module) ExpiryClock() time.Time {
 	offset, _ := m.tree.Up.Offset() // the last measurement stands while the link is down
 	now := m.Clock.Now()
 	parentTime := time.Now().Add(offset)
