@@ -7,11 +7,11 @@ import (
 	"io"
 	"log/slog"
 	"net/netip"
-	"slices"
 	"sync"
 	"time"
 
 	"fengsui/node/config"
+	"fengsui/node/site/policy"
 )
 
 // TableName is the nftables table (family inet) that belongs to Fengsui.
@@ -51,8 +51,18 @@ type Config struct {
 	Mode       string // config.EnforceOff or config.EnforceNftables
 	Namespace  string // config.NamespaceHost or config.NamespacePrivate
 	Site, Node string // who enforces, for the reasons
-	MeshPort   uint16 // UDP port of the node, let through whatever the list says; 0 = none
 	Logger     *slog.Logger
+
+	// Mesh is the address of the node's own UDP socket, which is let through whatever the list says. Zero exempts nothing.
+	Mesh netip.AddrPort
+	// Now is the clock by which blocks end, and time.Now when nil. The timeouts in the kernel follow it, so it should be the clock by which
+	// policies expire, and must not follow a jump of the system clock that nobody has confirmed.
+	Now func() time.Time
+	// OnGap is called by Run when blocks are back after a gap, and once before that if they cannot be put back at the first attempt.
+	OnGap func(Gap)
+	// Reapply is called by Run when the result of the last Apply is out of date: blocks cannot be put back, they are back after that, or the
+	// clock was set.
+	Reapply func()
 }
 
 // Status is what is in force now, as the kernel tells it.
@@ -64,23 +74,31 @@ type Status struct {
 	Packets uint64         // dropped since the Enforcer was made
 	Bytes   uint64
 	Since   time.Time // of the state
+	Gaps    []Gap     // the latest since the Enforcer was made, oldest first
+}
+
+// layout is all that decides the table's chains and the kind of its sets.
+type layout struct {
+	mesh     netip.AddrPort
+	timeouts bool
 }
 
 // kernel is the part that differs between systems: one table in one namespace.
 type kernel interface {
 	// replace puts exactly these ranges into force in one transaction; build says that the table is not there or not as it
 	// should be and must be made anew, which sets its counters to 0.
-	replace(ranges []addrRange, meshPort uint16, build bool) error
-	read() (tableState, error) // errNoTable when it is not there
-	remove() error             // nil when it is not there
+	replace(ranges []addrRange, l layout, build bool) error
+	read() (tableState, error)   // errNoTable when it is not there
+	generation() (uint32, error) // changes with every transaction on any table, but not when an element times out
+	remove() error               // nil when it is not there
 	close() error
 }
 
 // tableState is the table as read back.
 type tableState struct {
-	ranges         []addrRange
-	rules          int
-	mark           string // which rules it was built with, see ruleMark
+	ranges         []addrRange // with the time that each has left
+	fingerprint    string      // of its chains and rules
+	dormant        bool
 	packets, bytes uint64 // of the drop rules since the table was built
 }
 
@@ -92,14 +110,23 @@ type Enforcer struct {
 	cfg  Config
 	open func(namespace string) (kernel, error)
 
-	mu             sync.Mutex
-	kernel         kernel // nil until it could be opened
-	want           []addrRange
-	applied        bool
-	refusal        error
-	since          time.Time
-	packets, bytes uint64 // of tables replaced since
-	closed         bool
+	mu      sync.Mutex
+	kernel  kernel // nil until it could be opened
+	layout  layout
+	written *write          // nil before the first list
+	pending *[]policy.Block // a newer list that the kernel has not taken; Run tries it again
+	refusal error           // of the last Apply
+	since   time.Time
+	closed  bool
+
+	generation uint32 // of the firewall when the table was last found intact
+	lastIntact time.Time
+	outage     *outage // nil while the table is intact
+	gaps       []Gap
+	unreported []Gap // for OnGap
+
+	packets, bytes           uint64 // dropped by all tables so far
+	tablePackets, tableBytes uint64 // the counters of the present table when it was last read
 }
 
 // New returns an Enforcer. Missing rights are no error here: they are told by Status and by every Apply.
@@ -118,7 +145,16 @@ func newEnforcer(cfg Config, open func(string) (kernel, error)) (*Enforcer, erro
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.NewTextHandler(io.Discard, nil))
 	}
-	e := &Enforcer{cfg: cfg, open: open, since: time.Now()}
+	if cfg.Now == nil {
+		cfg.Now = time.Now
+	}
+	if cfg.OnGap == nil {
+		cfg.OnGap = func(Gap) {}
+	}
+	if cfg.Reapply == nil {
+		cfg.Reapply = func() {}
+	}
+	e := &Enforcer{cfg: cfg, open: open, layout: layout{mesh: cfg.Mesh, timeouts: true}, since: cfg.Now()}
 	if err := e.readyLocked(); err != nil {
 		e.refusal = err
 		if cfg.Mode != config.EnforceOff {
@@ -163,94 +199,97 @@ func (e *Enforcer) explain(err error) error {
 	return fmt.Errorf("nftables at %s: %w", e.name(), err)
 }
 
-// Apply replaces the list in force by prefixes; an empty list blocks nothing. It returns nil only when the kernel, asked
+// outageError says that the blocks are gone from the kernel and cannot be put back.
+type outageError struct{ error }
+
+// Unwrap returns the cause, and the mark by which policies learn that no version is in force.
+func (e outageError) Unwrap() []error { return []error{e.error, policy.ErrNoneInForce} }
+
+func notRestored(damage, repair error) error {
+	return outageError{fmt.Errorf("%w; it cannot be restored: %w", damage, repair)}
+}
+
+// Apply replaces the list in force by blocks; an empty list blocks nothing. It returns nil only when the kernel, asked
 // afterwards, holds exactly this list. Otherwise the error's text says why not, and what was in force before still is, unless
-// the error says that reading back failed.
-func (e *Enforcer) Apply(ctx context.Context, prefixes []netip.Prefix) error {
+// the error is [policy.ErrNoneInForce].
+func (e *Enforcer) Apply(ctx context.Context, blocks []policy.Block) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	err := e.applyLocked(prefixes)
-	if (err == nil) != (e.refusal == nil) || err == nil {
-		e.since = time.Now()
+	err := e.applyLocked(blocks)
+	if e.outage == nil && (err == nil || e.refusal == nil) {
+		e.since = e.cfg.Now()
 	}
 	e.refusal = err
 	return err
 }
 
-func (e *Enforcer) applyLocked(prefixes []netip.Prefix) error {
+func (e *Enforcer) applyLocked(blocks []policy.Block) error {
 	if err := e.readyLocked(); err != nil {
 		return err
+	}
+	e.pending = nil
+	prefixes := make([]netip.Prefix, len(blocks))
+	for i, b := range blocks {
+		prefixes[i] = b.Prefix
 	}
 	if err := guard(prefixes, e.cfg.Namespace == config.NamespaceHost); err != nil {
 		return err
 	}
-	want := merge(prefixes)
-	before, err := e.kernel.read()
-	build := err != nil || !e.intact(before)
-	if err := e.kernel.replace(want, e.cfg.MeshPort, build); err != nil {
-		return e.explain(err)
+	if e.written != nil && e.firewallChangedLocked() {
+		e.inspectLocked() // a gap is recorded also when a new list ends it
 	}
-	if build {
-		e.packets, e.bytes = e.packets+before.packets, e.bytes+before.bytes
+	err := e.writeLocked(blocks)
+	if err == nil {
+		return nil
 	}
-	e.want, e.applied = want, true
-	if _, err := e.verifyLocked(); err != nil {
-		return e.explain(err)
+	e.pending = &blocks
+	if e.written != nil {
+		e.inspectLocked()
 	}
-	return nil
-}
-
-// ruleMark is written into the table, so that one built by another version or for another port is recognized.
-func ruleMark(meshPort uint16) string { return fmt.Sprintf("fengsui 1, mesh port %d", meshPort) }
-
-// intact tells whether the table has the rules this Enforcer would build.
-func (e *Enforcer) intact(s tableState) bool {
-	return s.rules == rulesWanted(e.cfg.MeshPort) && s.mark == ruleMark(e.cfg.MeshPort)
-}
-
-// verifyLocked reads the table back and compares it with what it should be.
-func (e *Enforcer) verifyLocked() (tableState, error) {
-	got, err := e.kernel.read()
-	if err != nil {
-		return got, err
+	if e.outage == nil {
+		return err
 	}
-	if !e.intact(got) {
-		return got, fmt.Errorf("table inet %s holds other rules (%d instead of %d): something else changed it", TableName, got.rules, rulesWanted(e.cfg.MeshPort))
-	}
-	if !slices.Equal(got.ranges, e.want) {
-		return got, fmt.Errorf("table inet %s holds other addresses than the list (%d ranges instead of %d): something else changed it", TableName, len(got.ranges), len(e.want))
-	}
-	return got, nil
+	e.noteFailedRepairLocked(err)
+	return e.outage.cause()
 }
 
 // Status asks the kernel what is in force.
 func (e *Enforcer) Status() Status {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	s := Status{Mode: e.cfg.Mode, State: StateIdle, Since: e.since, Packets: e.packets, Bytes: e.bytes}
-	if e.cfg.Mode == config.EnforceOff {
-		s.State, s.Reason = StateOff, e.refusal.Error()
-		return s
-	}
-	if e.kernel != nil && e.applied {
-		got, err := e.verifyLocked()
+	s := Status{Mode: e.cfg.Mode, State: StateIdle}
+	if e.kernel != nil && e.written != nil {
 		s.State = StateInForce
-		s.Packets, s.Bytes = s.Packets+got.packets, s.Bytes+got.bytes
-		for _, r := range got.ranges {
-			s.Entries = append(s.Entries, r.prefixes()...)
-		}
-		if err != nil {
-			s.State, s.Reason = StateFailed, e.explain(err).Error()
-			return s
-		}
+		s.Entries = e.entriesLocked(e.inspectLocked())
 	}
-	if e.refusal != nil {
+	switch {
+	case e.cfg.Mode == config.EnforceOff:
+		s.State, s.Reason = StateOff, e.refusal.Error()
+	case e.outage != nil:
+		s.State, s.Reason = StateFailed, e.outage.cause().Error()
+	case e.refusal != nil:
 		s.State, s.Reason = StateRefused, e.refusal.Error()
 	}
+	s.Since, s.Packets, s.Bytes, s.Gaps = e.since, e.packets, e.bytes, e.gapsLocked()
 	return s
+}
+
+// entriesLocked lists the prefixes that a table blocks. Its sets count for nothing without the rules that use them.
+func (e *Enforcer) entriesLocked(got tableState) (entries []netip.Prefix) {
+	if e.compareRules(got) != nil {
+		return nil
+	}
+	var joined []addrRange
+	for _, r := range got.ranges {
+		joined = appendRange(joined, addrRange{r.from, r.to, forever})
+	}
+	for _, r := range joined {
+		entries = append(entries, r.prefixes()...)
+	}
+	return entries
 }
 
 // Remove takes the table out of the kernel.
@@ -264,12 +303,13 @@ func (e *Enforcer) Remove(ctx context.Context) error {
 		return err
 	}
 	if before, err := e.kernel.read(); err == nil {
-		e.packets, e.bytes = e.packets+before.packets, e.bytes+before.bytes
+		e.countLocked(before)
 	}
 	if err := e.kernel.remove(); err != nil {
 		return e.explain(err)
 	}
-	e.want, e.applied, e.refusal, e.since = nil, false, nil, time.Now()
+	e.written, e.pending, e.outage, e.refusal = nil, nil, nil, nil
+	e.since = e.cfg.Now()
 	return nil
 }
 
@@ -280,7 +320,7 @@ func (e *Enforcer) Close() error {
 	if e.closed {
 		return nil
 	}
-	e.closed, e.applied = true, false
+	e.closed = true
 	if e.kernel == nil {
 		return nil
 	}

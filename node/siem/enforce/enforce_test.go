@@ -7,8 +7,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"fengsui/node/config"
+	"fengsui/node/site/policy"
 )
 
 func prefixes(t *testing.T, texts ...string) []netip.Prefix {
@@ -20,11 +22,23 @@ func prefixes(t *testing.T, texts ...string) []netip.Prefix {
 	return out
 }
 
+func permanent(list []netip.Prefix) (out []policy.Block) {
+	for _, p := range list {
+		out = append(out, policy.Block{Prefix: p})
+	}
+	return out
+}
+
+func blocks(t *testing.T, texts ...string) []policy.Block {
+	t.Helper()
+	return permanent(prefixes(t, texts...))
+}
+
 func TestMergeLeavesNoOverlaps(t *testing.T) {
 	f := func(in []string, want ...string) {
 		t.Helper()
 		var got []string
-		for _, r := range merge(prefixes(t, in...)) {
+		for _, r := range rangesAt(blocks(t, in...), time.Time{}, true) {
 			for _, p := range r.prefixes() {
 				got = append(got, p.String())
 			}
@@ -82,7 +96,7 @@ func TestOffRefusesWithTheReason(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	err = e.Apply(t.Context(), prefixes(t, "203.0.113.9/32"))
+	err = e.Apply(t.Context(), blocks(t, "203.0.113.9/32"))
 	var r *Refusal
 	if !errors.As(err, &r) || !errors.Is(err, ErrOff) || err.Error() != "enforcement is off at 440111/n1; set enforce.mode to nftables" {
 		t.Errorf("%v", err)
@@ -106,17 +120,23 @@ type fakeKernel struct {
 	fail     error
 	tamper   func(*tableState)
 	replaced int
+
+	noTimeouts bool
+	reads      uint32
 }
 
-func (k *fakeKernel) replace(r []addrRange, port uint16, build bool) error {
+func (k *fakeKernel) replace(r []addrRange, l layout, build bool) error {
 	if k.fail != nil {
 		return k.fail
 	}
+	if l.timeouts && k.noTimeouts {
+		return &Refusal{ErrUnsupported, "no timeouts"}
+	}
 	k.replaced++
-	if build != (k.state == nil || k.state.rules != rulesWanted(port)) {
+	if build != (k.state == nil || k.state.fingerprint != l.fingerprint()) {
 		return errors.New("build asked for at the wrong time")
 	}
-	k.state = &tableState{ranges: slices.Clone(r), rules: rulesWanted(port), mark: ruleMark(port), packets: 5, bytes: 500}
+	k.state = &tableState{ranges: slices.Clone(r), fingerprint: l.fingerprint(), packets: 5, bytes: 500}
 	if k.tamper != nil {
 		k.tamper(k.state)
 	}
@@ -129,6 +149,13 @@ func (k *fakeKernel) read() (tableState, error) {
 	}
 	return *k.state, nil
 }
+
+// generation is never the same twice, so that every check reads the table.
+func (k *fakeKernel) generation() (uint32, error) {
+	k.reads++
+	return k.reads, nil
+}
+
 func (k *fakeKernel) remove() error { k.state = nil; return k.fail }
 func (k *fakeKernel) close() error  { return nil }
 
@@ -154,13 +181,13 @@ func TestStatusFollowsTheKernel(t *testing.T) {
 		return s
 	}
 	state(StateIdle)
-	if err := e.Apply(t.Context(), prefixes(t, "203.0.113.9/32")); err != nil {
+	if err := e.Apply(t.Context(), blocks(t, "203.0.113.9/32")); err != nil {
 		t.Fatal(err)
 	}
 	state(StateInForce, "203.0.113.9/32")
 
 	// A refused list leaves the one before in force.
-	if err := e.Apply(t.Context(), prefixes(t, "198.51.100.1/32", "127.0.0.1/32")); !errors.Is(err, ErrGuard) {
+	if err := e.Apply(t.Context(), blocks(t, "198.51.100.1/32", "127.0.0.1/32")); !errors.Is(err, ErrGuard) {
 		t.Errorf("%v", err)
 	}
 	state(StateRefused, "203.0.113.9/32")
@@ -172,7 +199,7 @@ func TestStatusFollowsTheKernel(t *testing.T) {
 	state(StateRefused, "203.0.113.9/32")
 
 	k.fail = nil
-	if err := e.Apply(t.Context(), prefixes(t, "198.51.100.1/32")); err != nil {
+	if err := e.Apply(t.Context(), blocks(t, "198.51.100.1/32")); err != nil {
 		t.Fatal(err)
 	}
 	if s := state(StateInForce, "198.51.100.1/32"); s.Packets != 5 {
@@ -180,11 +207,11 @@ func TestStatusFollowsTheKernel(t *testing.T) {
 	}
 
 	// Somebody else changes the firewall.
-	k.state.rules--
-	if s := state(StateFailed, "198.51.100.1/32"); !strings.Contains(s.Reason, "something else changed it") {
+	k.state.fingerprint = "changed"
+	if s := state(StateFailed); !strings.Contains(s.Reason, "something else changed it") {
 		t.Errorf("%+v", s)
 	}
-	if err := e.Apply(t.Context(), prefixes(t, "198.51.100.1/32")); err != nil {
+	if err := e.Apply(t.Context(), blocks(t, "198.51.100.1/32")); err != nil {
 		t.Fatal(err)
 	}
 	if s := state(StateInForce, "198.51.100.1/32"); s.Packets != 5+5 {
@@ -203,7 +230,7 @@ func TestStatusFollowsTheKernel(t *testing.T) {
 func TestAListCountsOnlyWhenReadBack(t *testing.T) {
 	k := &fakeKernel{tamper: func(s *tableState) { s.ranges = s.ranges[1:] }}
 	e := withFake(t, k)
-	err := e.Apply(t.Context(), prefixes(t, "203.0.113.9/32", "198.51.100.1/32"))
+	err := e.Apply(t.Context(), blocks(t, "203.0.113.9/32", "198.51.100.1/32"))
 	if err == nil || !strings.Contains(err.Error(), "1 ranges instead of 2") {
 		t.Errorf("%v", err)
 	}
@@ -250,7 +277,7 @@ func FuzzMerge(f *testing.F) {
 			a, _ := netip.AddrFromSlice(raw[:4])
 			list = append(list, netip.PrefixFrom(a, int(raw[4]%33)))
 		}
-		ranges := merge(list)
+		ranges := rangesAt(permanent(list), time.Time{}, true)
 		for i, r := range ranges {
 			if r.from.Compare(r.to) > 0 || i > 0 && ranges[i-1].to.Next().Compare(r.from) >= 0 {
 				t.Fatalf("%v are not ascending and apart", ranges)

@@ -1,6 +1,7 @@
 package enforce
 
 import (
+	"errors"
 	"fmt"
 	"net"
 	"net/netip"
@@ -16,6 +17,10 @@ import (
 const (
 	isolationTable = "fengsui_isolation"
 	isolationSet   = "isolated"
+
+	// callersSet holds the host's ports that have sent to a node within callerTimeout. Only those may be answered.
+	callersSet    = "callers"
+	callerTimeout = 5 * time.Minute
 )
 
 // Isolator cuts the host off its network, in a table of its own, `inet fengsui_isolation`.
@@ -24,62 +29,77 @@ const (
 // of ours runs any more.
 type Isolator struct{}
 
-func (Isolator) table() *nftables.Table {
-	return &nftables.Table{Name: isolationTable, Family: nftables.TableFamilyINet}
-}
-
-// Isolate drops everything for a time, standing connections too, except: loopback, what keeps an address (DHCP, neighbour discovery), UDP with the nodes,
-// and anything with the allowed networks.
-func (i Isolator) Isolate(nodes []netip.AddrPort, allow []netip.Prefix, lasts time.Duration) error {
-	conn, t := &nftables.Conn{}, i.table()
-	conn.DelTable(conn.AddTable(t)) // whether or not it is there
-	conn.AddTable(t)
-	lasts = max(lasts, time.Millisecond) // zero would be for ever
-	set := &nftables.Set{Table: t, Name: isolationSet, KeyType: nftables.TypeNFProto, HasTimeout: true}
-	if err := conn.AddSet(set, []nftables.SetElement{{Key: []byte{unix.NFPROTO_IPV4}, Timeout: lasts}, {Key: []byte{unix.NFPROTO_IPV6}, Timeout: lasts}}); err != nil {
+// Isolate drops everything for a time, standing connections too, except: loopback, what keeps an address (DHCP, neighbour discovery), UDP to the nodes
+// and their answers, and anything with the allowed networks.
+func (Isolator) Isolate(nodes []netip.AddrPort, allow []netip.Prefix, lasts time.Duration) error {
+	conn := &nftables.Conn{}
+	if err := queueDeleteTable(conn, isolationTable); err != nil {
 		return fmt.Errorf("isolate the host: %w", err)
 	}
-	for _, c := range []struct {
-		name   string
-		hook   *nftables.ChainHook
-		passes [][]expr.Any
-	}{
-		{"input", nftables.ChainHookInput, passes(source, nodes, allow)},
-		{"output", nftables.ChainHookOutput, passes(destination, nodes, allow)},
-		{"forward", nftables.ChainHookForward, nil},
-	} {
-		chain := conn.AddChain(&nftables.Chain{Table: t, Name: c.name, Type: nftables.ChainTypeFilter, Hooknum: c.hook, Priority: nftables.ChainPriorityRef(chainPriority)})
-		for _, match := range c.passes {
-			conn.AddRule(&nftables.Rule{Table: t, Chain: chain, Exprs: append(match, &expr.Verdict{Kind: expr.VerdictAccept})})
-		}
-		conn.AddRule(&nftables.Rule{Table: t, Chain: chain, Exprs: []expr.Any{
-			&expr.Meta{Key: expr.MetaKeyNFPROTO, Register: 1}, &expr.Lookup{SourceRegister: 1, SetName: set.Name, SetID: set.ID}, &expr.Counter{}, &expr.Verdict{Kind: expr.VerdictDrop},
-		}})
+	t := conn.AddTable(inetTable(isolationTable))
+	lasts = max(lasts, minTimeout)
+	families := &nftables.Set{Table: t, Name: isolationSet, KeyType: nftables.TypeNFProto, HasTimeout: true}
+	callers := &nftables.Set{Table: t, Name: callersSet, KeyType: nftables.TypeInetService, HasTimeout: true}
+	members := []nftables.SetElement{{Key: []byte{unix.NFPROTO_IPV4}, Timeout: lasts}, {Key: []byte{unix.NFPROTO_IPV6}, Timeout: lasts}}
+	if err := errors.Join(conn.AddSet(families, members), conn.AddSet(callers, nil)); err != nil {
+		return fmt.Errorf("isolate the host: %w", err)
 	}
+	queueChains(conn, t, []chain{
+		newChain("input", nftables.ChainHookInput, isolationRules(passes(source, nodes, allow, callers), families)),
+		newChain("output", nftables.ChainHookOutput, isolationRules(passes(destination, nodes, allow, callers), families)),
+		newChain("forward", nftables.ChainHookForward, isolationRules(nil, families)),
+	})
 	if err := conn.Flush(); err != nil {
 		return fmt.Errorf("isolate the host: %w", translate(err))
 	}
 	return nil
 }
 
-// Isolated asks the kernel. One that cannot be asked isolates nothing.
-func (i Isolator) Isolated() bool {
-	conn, t := &nftables.Conn{}, i.table()
-	if members, err := conn.GetSetElements(&nftables.Set{Table: t, Name: isolationSet}); err != nil || len(members) != 2 {
-		return false
+// isolationRules accepts the packets that match an exception, and drops the others while their family is in the set.
+func isolationRules(exceptions [][]expr.Any, families *nftables.Set) (rules [][]expr.Any) {
+	for _, match := range exceptions {
+		rules = append(rules, append(match, &expr.Verdict{Kind: expr.VerdictAccept}))
 	}
-	return !slices.ContainsFunc([]string{"input", "output", "forward"}, func(chain string) bool {
-		rules, err := conn.GetRules(t, &nftables.Chain{Name: chain})
-		return err != nil || len(rules) == 0
+	return append(rules, []expr.Any{
+		&expr.Meta{Key: expr.MetaKeyNFPROTO, Register: 1},
+		&expr.Lookup{SourceRegister: 1, SetName: families.Name, SetID: families.ID},
+		&expr.Counter{},
+		&expr.Verdict{Kind: expr.VerdictDrop},
 	})
 }
 
-// Release removes the table, if there is one.
-func (i Isolator) Release() error {
+// Isolated asks the kernel whether the table is as Isolate wrote it, and has not timed out. One that cannot be asked isolates nothing.
+func (Isolator) Isolated() bool {
 	conn := &nftables.Conn{}
-	conn.DelTable(conn.AddTable(i.table()))
-	if err := conn.Flush(); err != nil {
-		return fmt.Errorf("end the isolation: %w", translate(err))
+	state, err := readChains(conn, isolationTable)
+	if err != nil || state.dormant || state.fingerprint == "" {
+		return false
+	}
+	return len(isolatedFamilies(conn)) == 2
+}
+
+// Remaining returns the time until the kernel ends the isolation, or zero if it has no such timeout.
+func (Isolator) Remaining() time.Duration {
+	var left time.Duration
+	for _, family := range isolatedFamilies(&nftables.Conn{}) {
+		left = max(left, family.Expires)
+	}
+	return left
+}
+
+// isolatedFamilies returns the members of the set that have not timed out, and none if the set cannot be read.
+func isolatedFamilies(conn *nftables.Conn) []nftables.SetElement {
+	members, err := conn.GetSetElements(&nftables.Set{Table: inetTable(isolationTable), Name: isolationSet})
+	if err != nil {
+		return nil
+	}
+	return members
+}
+
+// Release removes the table, if there is one.
+func (Isolator) Release() error {
+	if err := deleteTable(&nftables.Conn{}, isolationTable); err != nil {
+		return fmt.Errorf("end the isolation: %w", err)
 	}
 	return nil
 }
@@ -93,8 +113,8 @@ const (
 )
 
 // passes lists what an isolation lets through, where the other machine is at the far side.
-func passes(far side, nodes []netip.AddrPort, allow []netip.Prefix) [][]expr.Any {
-	const loopback, routerSolicitation, neighbourAdvertisement = 1, 133, 136
+func passes(far side, nodes []netip.AddrPort, allow []netip.Prefix, callers *nftables.Set) [][]expr.Any {
+	const loopback = 1
 	near, device, udp := destination-far, expr.MetaKeyIIF, metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_UDP)
 	if far == destination {
 		device = expr.MetaKeyOIF
@@ -103,12 +123,15 @@ func passes(far side, nodes []netip.AddrPort, allow []netip.Prefix) [][]expr.Any
 		metaIs(device, binaryutil.NativeEndian.PutUint32(loopback)...),
 		slices.Concat(udp, near.port(68), far.port(67)),
 		slices.Concat(udp, near.port(546), far.port(547)),
-		append(metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_ICMPV6),
-			&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Len: 1},
-			&expr.Cmp{Op: expr.CmpOpGte, Register: 1, Data: []byte{routerSolicitation}}, &expr.Cmp{Op: expr.CmpOpLte, Register: 1, Data: []byte{neighbourAdvertisement}}),
+		icmpv6Types(routerSolicitation, neighbourAdvertisement),
+	}
+	// A node's address and port alone, which are easily forged, must not open the host's other services.
+	caller := []expr.Any{near.loadPort(), &expr.Lookup{SourceRegister: 1, SetName: callers.Name, SetID: callers.ID}}
+	if far == destination {
+		caller[1] = &expr.Dynset{SrcRegKey: 1, SetName: callers.Name, SetID: callers.ID, Operation: unix.NFT_DYNSET_OP_UPDATE, Timeout: callerTimeout}
 	}
 	for _, n := range nodes {
-		list = append(list, slices.Concat(far.within(netip.PrefixFrom(n.Addr(), n.Addr().BitLen())), udp, far.port(n.Port())))
+		list = append(list, slices.Concat(far.within(netip.PrefixFrom(n.Addr(), n.Addr().BitLen())), udp, far.port(n.Port()), caller))
 	}
 	for _, p := range allow {
 		list = append(list, far.within(p.Masked()))
@@ -116,13 +139,32 @@ func passes(far side, nodes []netip.AddrPort, allow []netip.Prefix) [][]expr.Any
 	return list
 }
 
+// Types of ICMPv6 messages.
+const (
+	routerSolicitation     = 133
+	neighbourSolicitation  = 135
+	neighbourAdvertisement = 136
+)
+
+// icmpv6Types matches the ICMPv6 messages of the types from first to last.
+func icmpv6Types(first, last byte) []expr.Any {
+	return append(metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_ICMPV6),
+		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Len: 1},
+		&expr.Cmp{Op: expr.CmpOpGte, Register: 1, Data: []byte{first}},
+		&expr.Cmp{Op: expr.CmpOpLte, Register: 1, Data: []byte{last}})
+}
+
 func metaIs(key expr.MetaKey, value ...byte) []expr.Any {
 	return []expr.Any{&expr.Meta{Key: key, Register: 1}, &expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: value}}
 }
 
+func (s side) loadPort() expr.Any {
+	return &expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: 2 * uint32(s), Len: 2}
+}
+
 func (s side) port(number uint16) []expr.Any {
 	return []expr.Any{
-		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: 2 * uint32(s), Len: 2},
+		s.loadPort(),
 		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: binaryutil.BigEndian.PutUint16(number)},
 	}
 }

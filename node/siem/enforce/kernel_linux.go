@@ -1,30 +1,31 @@
 package enforce
 
 import (
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
+	"time"
 
 	"fengsui/node/config"
 
 	"github.com/google/nftables"
-	"github.com/google/nftables/binaryutil"
 	"github.com/google/nftables/expr"
-	"github.com/google/nftables/userdata"
 	"github.com/mdlayher/netlink"
 	"golang.org/x/sys/unix"
 )
 
 const (
-	rangesPerMessage = 400     // an attribute holds 64 KiB, a range of IPv6 takes under 100 bytes
-	socketBytes      = 8 << 20 // a whole table is one send
-	chainPriority    = -10     // before the filter chains of the system: what we drop, nobody else needs to judge
+	rangesPerMessage = 400             // an attribute holds 64 KiB, a range of IPv6 takes under 100 bytes
+	socketBytes      = 8 << 20         // a whole table is one send
+	requestTimeout   = 2 * time.Minute // an answer that never comes must not hold the lock for ever
 )
 
 // netfilter is the kernel's table over netlink. The socket belongs to the namespace it was opened in, whoever uses it.
 type netfilter struct {
-	conn *nftables.Conn
+	conn   *nftables.Conn
+	socket *netlink.Conn // conn's own
 }
 
 func openKernel(namespace string) (kernel, error) {
@@ -41,6 +42,7 @@ func openKernel(namespace string) (kernel, error) {
 
 func (k *netfilter) open() error {
 	conn, err := nftables.New(nftables.AsLasting(), nftables.WithSockOptions(func(c *netlink.Conn) error {
+		k.socket = c
 		// Less than asked for is enough for short lists, and long ones then fail with an error that is told.
 		_ = c.SetWriteBuffer(socketBytes)
 		_ = c.SetReadBuffer(socketBytes)
@@ -51,7 +53,7 @@ func (k *netfilter) open() error {
 	}
 	k.conn = conn
 	// Listing tables takes the same right as changing them: it tells now whether lists can be enforced at all.
-	if _, err := k.table(); err != nil && !errors.Is(err, errNoTable) {
+	if _, err := findTable(conn, TableName); err != nil && !errors.Is(err, errNoTable) {
 		return translate(err)
 	}
 	return nil
@@ -70,17 +72,50 @@ func translate(err error) error {
 	return err
 }
 
-func (k *netfilter) table() (*nftables.Table, error) {
-	tables, err := k.conn.ListTablesOfFamily(nftables.TableFamilyINet)
+// resetSocket prepares the socket for a request. After some errors the library leaves answers unread, which would be taken for those of the next.
+func (k *netfilter) resetSocket() error {
+	raw, err := k.socket.SyscallConn()
 	if err != nil {
-		return nil, fmt.Errorf("list tables: %w", err)
+		return err
 	}
-	for _, t := range tables {
-		if t.Name == TableName {
-			return t, nil
+	err = raw.Control(func(fd uintptr) {
+		var discard [1]byte
+		for {
+			_, _, err := unix.Recvfrom(int(fd), discard[:], unix.MSG_DONTWAIT)
+			if err != nil && !errors.Is(err, unix.ENOBUFS) {
+				return
+			}
+		}
+	})
+	return errors.Join(err, k.socket.SetDeadline(time.Now().Add(requestTimeout)))
+}
+
+func (k *netfilter) generation() (uint32, error) {
+	if err := k.resetSocket(); err != nil {
+		return 0, err
+	}
+	header := []byte{unix.NFPROTO_UNSPEC, unix.NFNETLINK_V0, 0, 0}
+	answers, err := k.socket.Execute(netlink.Message{
+		Header: netlink.Header{Type: unix.NFNL_SUBSYS_NFTABLES<<8 | unix.NFT_MSG_GETGEN, Flags: netlink.Request},
+		Data:   header,
+	})
+	if err != nil {
+		return 0, err
+	}
+	if len(answers) == 0 || len(answers[0].Data) < len(header) {
+		return 0, unix.EBADMSG
+	}
+	attributes, err := netlink.NewAttributeDecoder(answers[0].Data[len(header):])
+	if err != nil {
+		return 0, err
+	}
+	attributes.ByteOrder = binary.BigEndian
+	for attributes.Next() {
+		if attributes.Type() == unix.NFTA_GEN_ID {
+			return attributes.Uint32(), attributes.Err()
 		}
 	}
-	return nil, errNoTable
+	return 0, unix.EBADMSG
 }
 
 func (k *netfilter) close() error {
@@ -91,25 +126,29 @@ func (k *netfilter) close() error {
 }
 
 func (k *netfilter) remove() error {
-	if _, err := k.table(); err != nil {
-		if errors.Is(err, errNoTable) {
-			return nil
-		}
-		return translate(err)
+	if err := k.resetSocket(); err != nil {
+		return err
 	}
-	k.conn.DelTable(&nftables.Table{Family: nftables.TableFamilyINet, Name: TableName})
-	return translate(k.conn.Flush())
+	return deleteTable(k.conn, TableName)
+}
+
+// sets returns the set of IPv4 ranges and that of IPv6 ranges.
+func (l layout) sets() []*nftables.Set {
+	t := inetTable(TableName)
+	return []*nftables.Set{
+		{Table: t, Name: "v4", KeyType: nftables.TypeIPAddr, Interval: true, HasTimeout: l.timeouts, Comment: "blocked by policy"},
+		{Table: t, Name: "v6", KeyType: nftables.TypeIP6Addr, Interval: true, HasTimeout: l.timeouts, Comment: "blocked by policy"},
+	}
 }
 
 // replace queues everything and sends it as one transaction.
-func (k *netfilter) replace(ranges []addrRange, meshPort uint16, build bool) error {
-	t := &nftables.Table{Family: nftables.TableFamilyINet, Name: TableName}
-	sets := []*nftables.Set{
-		{Table: t, Name: "v4", KeyType: nftables.TypeIPAddr, Interval: true, Comment: "blocked by policy"},
-		{Table: t, Name: "v6", KeyType: nftables.TypeIP6Addr, Interval: true, Comment: "blocked by policy"},
+func (k *netfilter) replace(ranges []addrRange, l layout, build bool) error {
+	if err := k.resetSocket(); err != nil {
+		return err
 	}
+	sets := l.sets()
 	if build {
-		if err := k.build(t, sets, meshPort); err != nil {
+		if err := k.build(sets, l); err != nil {
 			return err
 		}
 	}
@@ -124,24 +163,18 @@ func (k *netfilter) replace(ranges []addrRange, meshPort uint16, build bool) err
 	return translate(k.conn.Flush())
 }
 
-// build queues the making of the table. Adding before deleting lets the deletion succeed when there was none.
-func (k *netfilter) build(t *nftables.Table, sets []*nftables.Set, meshPort uint16) error {
-	k.conn.AddTable(t)
-	k.conn.DelTable(t)
-	k.conn.AddTable(t)
+// build queues the making of the table.
+func (k *netfilter) build(sets []*nftables.Set, l layout) error {
+	if err := queueDeleteTable(k.conn, TableName); err != nil {
+		return err
+	}
+	t := k.conn.AddTable(inetTable(TableName))
 	for _, s := range sets {
 		if err := k.conn.AddSet(s, nil); err != nil {
 			return fmt.Errorf("build set %s: %w", s.Name, err)
 		}
 	}
-	for _, c := range chains {
-		priority := nftables.ChainPriority(chainPriority)
-		accept := nftables.ChainPolicyAccept
-		chain := k.conn.AddChain(&nftables.Chain{Table: t, Name: c.name, Type: nftables.ChainTypeFilter, Hooknum: c.hook, Priority: &priority, Policy: &accept})
-		for _, exprs := range chainRules(c, sets[0], sets[1], meshPort) {
-			k.conn.AddRule(&nftables.Rule{Table: t, Chain: chain, Exprs: exprs, UserData: userdata.AppendString(nil, userdata.TypeComment, ruleMark(meshPort))})
-		}
-	}
+	queueChains(k.conn, t, l.chains(sets))
 	return nil
 }
 
@@ -162,7 +195,11 @@ func (k *netfilter) addElements(s *nftables.Set, ranges []addrRange) error {
 		if r.from.BitLen() != bitLen {
 			continue
 		}
-		batch = append(batch, nftables.SetElement{Key: r.from.AsSlice()})
+		start := nftables.SetElement{Key: r.from.AsSlice()}
+		if r.timeout != forever {
+			start.Timeout = r.timeout
+		}
+		batch = append(batch, start)
 		if end := r.to.Next(); end.IsValid() {
 			batch = append(batch, nftables.SetElement{Key: end.AsSlice(), IntervalEnd: true})
 		}
@@ -175,46 +212,47 @@ func (k *netfilter) addElements(s *nftables.Set, ranges []addrRange) error {
 	return add()
 }
 
-// chainSpec is one base chain of the table and which ends of a packet it looks at.
-type chainSpec struct {
-	name                string
-	hook                *nftables.ChainHook
-	source, destination bool
-}
-
-var chains = []chainSpec{
-	{"input", nftables.ChainHookInput, true, true},
-	{"forward", nftables.ChainHookForward, true, true},
-	{"output", nftables.ChainHookOutput, false, true},
-}
-
-// rulesWanted counts the rules chainRules makes, all chains together.
-func rulesWanted(meshPort uint16) int {
-	n := 0
-	for _, c := range chains {
-		n += len(chainRules(c, &nftables.Set{}, &nftables.Set{}, meshPort))
-	}
-	return n
-}
-
 // Offsets in the network header, and the bytes nft calls "ip saddr" and so on.
 const (
 	offsetSaddr4, offsetDaddr4, sizeAddr4 = 12, 16, 4
 	offsetSaddr6, offsetDaddr6, sizeAddr6 = 8, 24, 16
 )
 
-func chainRules(c chainSpec, v4, v6 *nftables.Set, meshPort uint16) [][]expr.Any {
-	var out [][]expr.Any
-	if meshPort != 0 {
-		out = append(out, acceptPort(0, meshPort), acceptPort(2, meshPort))
+// chains returns the chains of the table. Only the node's own end of a packet exempts it: the other end's port is chosen by whoever is blocked, and a
+// forwarded packet is never the node's.
+func (l layout) chains(sets []*nftables.Set) []chain {
+	v4, v6 := sets[0], sets[1]
+	dropFrom := [][]expr.Any{drop(v4, unix.NFPROTO_IPV4, offsetSaddr4, sizeAddr4), drop(v6, unix.NFPROTO_IPV6, offsetSaddr6, sizeAddr6)}
+	dropTo := [][]expr.Any{drop(v4, unix.NFPROTO_IPV4, offsetDaddr4, sizeAddr4), drop(v6, unix.NFPROTO_IPV6, offsetDaddr6, sizeAddr6)}
+	return []chain{
+		newChain("input", nftables.ChainHookInput, slices.Concat(l.acceptMesh(destination), dropFrom, dropTo)),
+		newChain("forward", nftables.ChainHookForward, slices.Concat(dropFrom, dropTo)),
+		newChain("output", nftables.ChainHookOutput, slices.Concat(l.acceptMesh(source), dropTo)),
 	}
-	if c.source {
-		out = append(out, drop(v4, unix.NFPROTO_IPV4, offsetSaddr4, sizeAddr4), drop(v6, unix.NFPROTO_IPV6, offsetSaddr6, sizeAddr6))
+}
+
+func (l layout) fingerprint() string { return fingerprint(l.chains(l.sets())) }
+
+// acceptMesh returns the rules, if any, that accept packets which have the node's socket at the given end.
+func (l layout) acceptMesh(own side) [][]expr.Any {
+	if l.mesh.Port() == 0 {
+		return nil
 	}
-	if c.destination {
-		out = append(out, drop(v4, unix.NFPROTO_IPV4, offsetDaddr4, sizeAddr4), drop(v6, unix.NFPROTO_IPV6, offsetDaddr6, sizeAddr6))
+	var address []expr.Any
+	addr := l.mesh.Addr().Unmap().WithZone("")
+	switch {
+	case !addr.IsUnspecified(): // another program may have the same port on another address
+		address = own.within(netip.PrefixFrom(addr, addr.BitLen()))
+	case addr.Is4(): // a socket at [::] takes both families
+		address = metaIs(expr.MetaKeyNFPROTO, unix.NFPROTO_IPV4)
 	}
-	return out
+	rule := slices.Concat(address, metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_UDP), own.port(l.mesh.Port()))
+	accept := &expr.Verdict{Kind: expr.VerdictAccept}
+	rules := [][]expr.Any{append(rule, accept)}
+	if addr.Is6() { // unlike ARP, neighbour discovery passes these chains, and no peer on the link is reached without it
+		rules = append(rules, append(icmpv6Types(neighbourSolicitation, neighbourAdvertisement), accept))
+	}
+	return rules
 }
 
 // drop is: meta nfproto FAMILY, ADDRESS @set counter drop.
@@ -229,29 +267,17 @@ func drop(s *nftables.Set, family byte, offset, size uint32) []expr.Any {
 	}
 }
 
-// acceptPort is: meta l4proto udp, udp sport or dport PORT accept. offset 0 is the source port, 2 the destination.
-func acceptPort(offset uint32, port uint16) []expr.Any {
-	return []expr.Any{
-		&expr.Meta{Key: expr.MetaKeyL4PROTO, Register: 1},
-		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: []byte{unix.IPPROTO_UDP}},
-		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: offset, Len: 2},
-		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: binaryutil.BigEndian.PutUint16(port)},
-		&expr.Verdict{Kind: expr.VerdictAccept},
-	}
-}
-
 // read asks the kernel for the table's addresses, rules and counters.
 func (k *netfilter) read() (tableState, error) {
-	var out tableState
-	t, err := k.table()
-	if err != nil {
-		return out, err
+	if err := k.resetSocket(); err != nil {
+		return tableState{}, err
 	}
-	for _, name := range []string{"v4", "v6"} {
-		s, err := k.conn.GetSetByName(t, name)
-		if err != nil {
-			return out, fmt.Errorf("read set %s: %w", name, err)
-		}
+	out, err := readChains(k.conn, TableName)
+	if err != nil || out.fingerprint == "" {
+		return out, err // a table with other rules may lack the sets
+	}
+	for _, s := range (layout{}).sets() {
+		name := s.Name
 		elements, err := k.conn.GetSetElements(s)
 		if err != nil {
 			return out, fmt.Errorf("read set %s: %w", name, err)
@@ -262,63 +288,42 @@ func (k *netfilter) read() (tableState, error) {
 		}
 		out.ranges = append(out.ranges, ranges...)
 	}
-	for _, c := range chains {
-		rules, err := k.conn.GetRules(t, &nftables.Chain{Table: t, Name: c.name})
-		if err != nil {
-			return out, fmt.Errorf("read chain %s: %w", c.name, err)
-		}
-		out.rules += len(rules)
-		for _, r := range rules {
-			mark, _ := userdata.GetString(r.UserData, userdata.TypeComment)
-			if out.mark == "" {
-				out.mark = mark
-			}
-			if out.mark != mark {
-				out.mark = "mixed"
-			}
-			for _, e := range r.Exprs {
-				if n, ok := e.(*expr.Counter); ok {
-					out.packets, out.bytes = out.packets+n.Packets, out.bytes+n.Bytes
-				}
-			}
-		}
-	}
 	return out, nil
 }
 
-// pair turns starts and ends, in whatever order the kernel keeps them, back into ascending ranges.
+// pair turns starts and ends, in whatever order the kernel keeps them, back into ascending ranges. The end of a range that has timed out stays in
+// the set for a while, without its start.
 func pair(elements []nftables.SetElement) ([]addrRange, error) {
-	type mark struct {
-		at  netip.Addr
-		end bool
-	}
-	marks := make([]mark, 0, len(elements))
+	starts := make([]addrRange, 0, len(elements)/2)
+	ends := make([]netip.Addr, 0, len(elements)/2)
 	for _, e := range elements {
 		a, ok := netip.AddrFromSlice(e.Key)
-		if !ok {
+		switch {
+		case !ok:
 			return nil, fmt.Errorf("element of %d bytes", len(e.Key))
+		case e.IntervalEnd:
+			ends = append(ends, a)
+		case e.Timeout == 0:
+			starts = append(starts, addrRange{a, highest(a), forever})
+		case e.Expires > 0:
+			starts = append(starts, addrRange{a, highest(a), e.Expires})
 		}
-		if e.IntervalEnd && a.IsUnspecified() {
-			continue // the kernel closes the space below the first interval
-		}
-		marks = append(marks, mark{a, e.IntervalEnd})
 	}
-	slices.SortFunc(marks, func(a, b mark) int { return a.at.Compare(b.at) })
-	var out []addrRange
-	for i, m := range marks {
-		if m.end {
-			continue
+	slices.SortFunc(starts, func(a, b addrRange) int { return a.from.Compare(b.from) })
+	slices.SortFunc(ends, netip.Addr.Compare)
+	for i := range starts {
+		r := &starts[i]
+		for len(ends) > 0 && !r.from.Less(ends[0]) {
+			ends = ends[1:]
 		}
-		r := addrRange{from: m.at, to: highest(m.at)}
-		if i+1 < len(marks) {
-			if !marks[i+1].end {
-				return nil, fmt.Errorf("interval from %s has no end", m.at)
-			}
-			r.to = marks[i+1].at.Prev()
+		if len(ends) > 0 {
+			r.to = ends[0].Prev()
 		}
-		out = append(out, r)
+		if i+1 < len(starts) && !r.to.Less(starts[i+1].from) {
+			return nil, fmt.Errorf("interval from %s has no end", r.from)
+		}
 	}
-	return out, nil
+	return starts, nil
 }
 
 func highest(a netip.Addr) netip.Addr { return lastOf(netip.PrefixFrom(a, 0)) }

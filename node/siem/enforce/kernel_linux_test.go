@@ -33,7 +33,7 @@ func TestMain(m *testing.M) {
 	if ns := os.Getenv(helperEnv); ns != "" {
 		e, err := New(Config{Mode: config.EnforceNftables, Namespace: ns, Site: "440106", Node: "n1"})
 		if err == nil {
-			err = e.Apply(context.Background(), []netip.Prefix{netip.MustParsePrefix("203.0.113.9/32")})
+			err = e.Apply(context.Background(), permanent([]netip.Prefix{netip.MustParsePrefix("203.0.113.9/32")}))
 		}
 		_ = json.NewEncoder(os.Stdout).Encode(map[string]any{"capability": errors.Is(err, ErrCapability), "text": fmt.Sprint(err), "state": e.Status().State})
 		return
@@ -168,7 +168,7 @@ func TestPacketsAreDroppedAndPassAgain(t *testing.T) {
 	beyond := r.socket(r.right, "10.10.0.2:0")
 	f := func(list []string, wantTwo, wantThree, wantSix bool) {
 		t.Helper()
-		r.must(e.Apply(t.Context(), prefixes(t, list...)))
+		r.must(e.Apply(t.Context(), blocks(t, list...)))
 		for _, w := range []struct {
 			name     string
 			from, to *net.UDPConn
@@ -202,12 +202,12 @@ func TestPacketsAreDroppedAndPassAgain(t *testing.T) {
 		t.Errorf("counted %d packets", s.Packets)
 	}
 	f(nil, true, true, true)
-	r.must(e.Apply(t.Context(), prefixes(t, "10.9.0.2/31")))
+	r.must(e.Apply(t.Context(), blocks(t, "10.9.0.2/31")))
 	r.must(e.Remove(t.Context()))
 	if !r.passes(two, here) || e.Status().State != StateIdle {
 		t.Errorf("after removal: %+v", e.Status())
 	}
-	if err := e.Apply(t.Context(), prefixes(t, "10.9.0.0/24")); !errors.Is(err, ErrGuard) || !strings.Contains(err.Error(), "this machine's own address 10.9.0.1") {
+	if err := e.Apply(t.Context(), blocks(t, "10.9.0.0/24")); !errors.Is(err, ErrGuard) || !strings.Contains(err.Error(), "this machine's own address 10.9.0.1") {
 		t.Errorf("own address: %v", err)
 	}
 }
@@ -216,8 +216,8 @@ func TestMeshPortPassesWhateverTheListSays(t *testing.T) {
 	r := newRig(t)
 	mesh := r.socket(r.router, "10.9.0.1:7400")
 	other, two := r.socket(r.router, "10.9.0.1:0"), r.socket(r.left, "10.9.0.2:0")
-	e := r.enforcer(Config{MeshPort: 7400})
-	r.must(e.Apply(t.Context(), prefixes(t, "10.9.0.2/32")))
+	e := r.enforcer(Config{Mesh: netip.MustParseAddrPort("10.9.0.1:7400")})
+	r.must(e.Apply(t.Context(), blocks(t, "10.9.0.2/32")))
 	if !r.passes(two, mesh) || !r.passes(mesh, two) || r.passes(two, other) || r.passes(other, two) {
 		t.Error("the mesh port does not pass, or others do")
 	}
@@ -228,7 +228,7 @@ func TestReplacementIsNeverHalfAList(t *testing.T) {
 	here, two := r.socket(r.router, "10.9.0.1:0"), r.socket(r.left, "10.9.0.2:0")
 	e := r.enforcer(Config{})
 	lists := [][]netip.Prefix{prefixes(t, "10.9.0.2/32", "10.9.0.3/32"), prefixes(t, "198.51.100.0/24", "10.9.0.2/32")}
-	r.must(e.Apply(t.Context(), lists[0]))
+	r.must(e.Apply(t.Context(), permanent(lists[0])))
 	stop := make(chan struct{})
 	var wg sync.WaitGroup
 	sent := 0
@@ -247,7 +247,7 @@ func TestReplacementIsNeverHalfAList(t *testing.T) {
 		}
 	})
 	for i := range 100 {
-		r.must(e.Apply(t.Context(), lists[i%2]))
+		r.must(e.Apply(t.Context(), permanent(lists[i%2])))
 	}
 	close(stop)
 	wg.Wait()
@@ -272,7 +272,7 @@ func TestLongListGoesInWhole(t *testing.T) {
 		list = append(list, netip.PrefixFrom(netip.AddrFrom4([4]byte{100, byte(i >> 15), byte(i >> 7), byte(i<<1) & 0xfe}), 32))
 	}
 	began := time.Now()
-	r.must(e.Apply(t.Context(), list))
+	r.must(e.Apply(t.Context(), permanent(list)))
 	t.Logf("%d entries in %s", len(list), time.Since(began))
 	if s := e.Status(); s.State != StateInForce || len(s.Entries) != entriesMax {
 		t.Errorf("%s %s, %d entries", s.State, s.Reason, len(s.Entries))
@@ -282,7 +282,7 @@ func TestLongListGoesInWhole(t *testing.T) {
 func TestPrivateNamespaceTouchesNothingElse(t *testing.T) {
 	r := newRig(t)
 	e := r.enforcer(Config{Namespace: config.NamespacePrivate})
-	r.must(e.Apply(t.Context(), prefixes(t, "10.9.0.2/32")))
+	r.must(e.Apply(t.Context(), blocks(t, "10.9.0.2/32")))
 	if s := e.Status(); s.State != StateInForce || !slices.Equal(s.Entries, prefixes(t, "10.9.0.2/32")) {
 		t.Errorf("%+v", s)
 	}
@@ -298,13 +298,13 @@ func TestPrivateNamespaceTouchesNothingElse(t *testing.T) {
 func TestSomebodyElseFlushesTheTable(t *testing.T) {
 	r := newRig(t)
 	e := r.enforcer(Config{})
-	r.must(e.Apply(t.Context(), prefixes(t, "10.9.0.2/32")))
+	r.must(e.Apply(t.Context(), blocks(t, "10.9.0.2/32")))
 	other := r.enforcer(Config{})
 	r.must(other.Remove(t.Context()))
 	if s := e.Status(); s.State != StateFailed || !strings.Contains(s.Reason, "is not there") {
 		t.Errorf("%+v", s)
 	}
-	r.must(e.Apply(t.Context(), prefixes(t, "10.9.0.2/32")))
+	r.must(e.Apply(t.Context(), blocks(t, "10.9.0.2/32")))
 	if s := e.Status(); s.State != StateInForce {
 		t.Errorf("%+v", s)
 	}

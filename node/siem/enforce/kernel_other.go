@@ -4,7 +4,10 @@ package enforce
 
 import "runtime"
 
-func rulesWanted(uint16) int { return 0 }
+func (layout) fingerprint() string { return "" }
+
+// RemoveTables does nothing: only Linux has nftables.
+func RemoveTables() error { return nil }
 
 func openKernel(string) (kernel, error) {
 	return nil, &Refusal{ErrUnsupported, "nftables is a part of Linux and this is " + runtime.GOOS}

@@ -1,11 +1,16 @@
 package enforce
 
 import (
+	"cmp"
 	"fmt"
+	"math"
 	"math/bits"
 	"net"
 	"net/netip"
 	"slices"
+	"time"
+
+	"fengsui/node/site/policy"
 )
 
 // Guards: what no list may contain, because it would block the node or half the world.
@@ -87,42 +92,84 @@ func ownAddresses() []netip.Addr {
 	return out
 }
 
-// addrRange is a run of addresses of one family, both ends included.
-type addrRange struct{ from, to netip.Addr }
+// Timeouts of ranges.
+const (
+	forever time.Duration = math.MaxInt64
 
-// merge turns prefixes into the fewest ranges, IPv4 first, ascending: interval sets take no overlaps.
-func merge(prefixes []netip.Prefix) []addrRange {
-	all := make([]addrRange, 0, len(prefixes))
-	for _, p := range prefixes {
-		p = netip.PrefixFrom(p.Addr().Unmap(), unmappedBits(p)).Masked()
-		all = append(all, addrRange{p.Addr(), lastOf(p)})
-	}
-	slices.SortFunc(all, func(a, b addrRange) int {
-		if c := a.from.Compare(b.from); c != 0 {
-			return c
-		}
-		return a.to.Compare(b.to)
-	})
-	out := all[:0]
-	for _, r := range all {
-		if n := len(out); n > 0 && joins(out[n-1], r) {
-			if r.to.Compare(out[n-1].to) > 0 {
-				out[n-1].to = r.to
-			}
-			continue
-		}
-		out = append(out, r)
-	}
-	return slices.Clip(out)
+	minTimeout = 20 * time.Millisecond     // the kernel rounds down to its ticks, and takes zero for no timeout
+	maxTimeout = 10 * 365 * 24 * time.Hour // some kernels overflow on much longer ones, so those are left to the node
+)
+
+// addrRange is a run of addresses of one family, both ends included, and how long it is blocked.
+type addrRange struct {
+	from, to netip.Addr
+	timeout  time.Duration
 }
 
-// joins tells whether b, which does not start before a, overlaps or adjoins it.
-func joins(a, b addrRange) bool {
-	if a.from.BitLen() != b.from.BitLen() {
-		return false
+// rangesAt turns the blocks that have not ended at now into the fewest ranges, IPv4 first, ascending. Interval sets take no overlaps, so each
+// address gets the longest timeout of the blocks that contain it.
+func rangesAt(blocks []policy.Block, now time.Time, timeouts bool) []addrRange {
+	all := make([]addrRange, 0, len(blocks))
+	for _, b := range blocks {
+		timeout := forever
+		if !b.Until.IsZero() {
+			timeout = b.Until.Sub(now)
+		}
+		if timeout <= 0 {
+			continue
+		}
+		if !timeouts || timeout > maxTimeout {
+			timeout = forever
+		}
+		p := netip.PrefixFrom(b.Prefix.Addr().Unmap(), unmappedBits(b.Prefix)).Masked()
+		all = append(all, addrRange{p.Addr(), lastOf(p), max(timeout, minTimeout)})
 	}
-	next := a.to.Next()
-	return !next.IsValid() || b.from.Compare(next) <= 0
+	slices.SortFunc(all, func(a, b addrRange) int { return cmp.Or(a.from.Compare(b.from), b.to.Compare(a.to)) })
+	return flatten(all)
+}
+
+// flatten removes the overlaps of sorted prefixes. Two prefixes are either apart, or the first contains the second.
+func flatten(sorted []addrRange) []addrRange {
+	var out []addrRange
+	var open []addrRange // each contains the next, and begins at its first address that is not in out yet
+	closeInnermost := func() {
+		inner := open[len(open)-1]
+		open = open[:len(open)-1]
+		out = appendRange(out, inner)
+		if len(open) > 0 {
+			open[len(open)-1].from = inner.to.Next()
+		}
+	}
+	for _, r := range sorted {
+		for len(open) > 0 && open[len(open)-1].to.Less(r.from) {
+			closeInnermost()
+		}
+		if len(open) > 0 {
+			outer := open[len(open)-1]
+			if r.timeout <= outer.timeout {
+				continue
+			}
+			out = appendRange(out, addrRange{outer.from, r.from.Prev(), outer.timeout})
+		}
+		open = append(open, r)
+	}
+	for len(open) > 0 {
+		closeInnermost()
+	}
+	return out
+}
+
+// appendRange appends r unless it is empty. It extends the last range instead if r adjoins it and has the same timeout.
+func appendRange(list []addrRange, r addrRange) []addrRange {
+	if !r.from.IsValid() || r.to.Less(r.from) {
+		return list
+	}
+	last := len(list) - 1
+	if last >= 0 && list[last].to.Next() == r.from && list[last].timeout == r.timeout {
+		list[last].to = r.to
+		return list
+	}
+	return append(list, r)
 }
 
 // lastOf is the highest address of a masked prefix.

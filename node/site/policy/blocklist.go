@@ -2,6 +2,7 @@ package policy
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+	"time"
 	"unicode"
 
 	"fengsui/gmcrypto/identity"
@@ -22,9 +24,15 @@ const (
 	PrefixesMax = 1 << 20
 )
 
+// Block is one entry of a block list.
+type Block struct {
+	Prefix netip.Prefix
+	Until  time.Time // zero: until it is withdrawn
+}
+
 // Enforcer drops traffic of prefixes. Apply replaces everything it enforced before.
 type Enforcer interface {
-	Apply(ctx context.Context, prefixes []netip.Prefix) error
+	Apply(ctx context.Context, blocks []Block) error
 }
 
 // Blocklists builds block lists.
@@ -43,7 +51,7 @@ func (b *Blocklists) Wanted() int { return int(b.wanted.Load()) }
 // Build joins all lists.
 func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error), map[Key]string) {
 	refused := map[Key]string{}
-	var all []netip.Prefix
+	var all []Block
 	protected := b.Protected()
 	for _, d := range docs {
 		list, spared, problems := parseBlocklist(d.Body, b.Site, protected)
@@ -54,10 +62,15 @@ func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error),
 			refused[d.Key] = Reasons(problems)
 			continue
 		}
-		all = append(all, list...)
+		for _, block := range list {
+			if !d.timed() {
+				block.Until = time.Time{} // in a list that a person wrote, a comment is only a comment
+			}
+			block.Until = EarlierEnd(block.Until, d.Until)
+			all = append(all, block)
+		}
 	}
-	slices.SortFunc(all, netip.Prefix.Compare)
-	all = slices.Compact(all)
+	all = keepLongest(all)
 	return func(ctx context.Context) (int, error) {
 		b.wanted.Store(int64(len(all)))
 		if len(docs) == 0 && len(all) == 0 {
@@ -74,8 +87,14 @@ func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error),
 	}, refused
 }
 
+// keepLongest sorts blocks by prefix, and keeps of each prefix the block that ends last.
+func keepLongest(blocks []Block) []Block {
+	slices.SortFunc(blocks, func(a, b Block) int { return cmp.Or(a.Prefix.Compare(b.Prefix), compareEnds(b.Until, a.Until)) })
+	return slices.CompactFunc(blocks, func(a, b Block) bool { return a.Prefix == b.Prefix })
+}
+
 // parseBlocklist reads one address or prefix a line and says what is wrong with which line.
-func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []netip.Prefix, spared, problems []string) {
+func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []Block, spared, problems []string) {
 	number := 0
 	for line := range bytes.Lines(body) {
 		number++
@@ -102,7 +121,8 @@ func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []ne
 			problems = append(problems, fmt.Sprintf("line %d: %s", number, problem))
 			continue
 		}
-		if list = append(list, p); len(list) > PrefixesMax {
+		list = append(list, Block{Prefix: p, Until: lineEnd(line)})
+		if len(list) > PrefixesMax {
 			return nil, nil, []string{fmt.Sprintf("line %d: more than %d entries", number, PrefixesMax)}
 		}
 	}

@@ -15,6 +15,36 @@ const untilMark = " until="
 // Until is what to append to the comment of a line of a triage block list, so that nodes lift the block by themselves.
 func Until(end time.Time) string { return untilMark + end.UTC().Format(time.RFC3339) }
 
+// lineEnd returns the end that [Until] wrote into a line, or zero.
+func lineEnd(line []byte) time.Time {
+	_, comment, _ := bytes.Cut(line, []byte("#"))
+	_, stamp, found := bytes.Cut(comment, []byte(untilMark))
+	if !found {
+		return time.Time{}
+	}
+	end, err := time.Parse(time.RFC3339, string(bytes.TrimSpace(stamp)))
+	if err != nil {
+		return time.Time{}
+	}
+	return end
+}
+
+// compareEnds orders two ends. A zero end is never reached, so it comes last.
+func compareEnds(a, b time.Time) int {
+	if a.IsZero() || b.IsZero() {
+		return b.Compare(a)
+	}
+	return a.Compare(b)
+}
+
+// EarlierEnd returns the end that comes first. A zero end is never reached.
+func EarlierEnd(a, b time.Time) time.Time {
+	if compareEnds(a, b) <= 0 {
+		return a
+	}
+	return b
+}
+
 // window is the time in which the same lines have run out. A zero bound is open.
 type window struct{ from, until time.Time }
 
@@ -26,10 +56,9 @@ func (w window) holds(now time.Time) bool {
 func (w *window) dropExpired(body []byte, now time.Time) []byte {
 	kept := make([]byte, 0, len(body))
 	for line := range bytes.Lines(body) {
-		_, comment, _ := bytes.Cut(line, []byte("#"))
-		_, stamp, _ := bytes.Cut(comment, []byte(untilMark))
-		switch end, err := time.Parse(time.RFC3339, string(bytes.TrimSpace(stamp))); {
-		case err != nil: // no end: it stands until it is withdrawn
+		end := lineEnd(line)
+		switch {
+		case end.IsZero(): // no end: it stands until it is withdrawn
 		case !now.Before(end):
 			if line = []byte("\n"); end.After(w.from) {
 				w.from = end

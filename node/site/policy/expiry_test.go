@@ -2,17 +2,26 @@ package policy
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/netip"
+	"slices"
 	"testing"
 	"time"
 )
 
 type heldPrefixes []netip.Prefix
 
-func (h *heldPrefixes) Apply(_ context.Context, list []netip.Prefix) error {
-	*h = list
+func (h *heldPrefixes) Apply(_ context.Context, list []Block) error {
+	*h = prefixesOf(list)
 	return nil
+}
+
+func prefixesOf(blocks []Block) (list []netip.Prefix) {
+	for _, b := range blocks {
+		list = append(list, b.Prefix)
+	}
+	return list
 }
 
 func TestTriageBlocksEndByTheNodesOwnClock(t *testing.T) {
@@ -44,5 +53,57 @@ func TestTriageBlocksEndByTheNodesOwnClock(t *testing.T) {
 	}
 	if list, _, problems := parseBlocklist([]byte(triage), "440106", nil); len(list) != 4 || len(problems) > 0 {
 		t.Errorf("a reader that knows no ends takes %v: %v", list, problems)
+	}
+}
+
+type enforcerFunc func([]Block) error
+
+func (f enforcerFunc) Apply(_ context.Context, list []Block) error { return f(list) }
+
+func applierWith(enforcer enforcerFunc) *Applier {
+	return New(map[string]Builder{KindBlocklist: &Blocklists{Site: "440106", Enforcer: enforcer, Protected: func() []netip.Addr { return nil }}}, nil)
+}
+
+func TestBlocksCarryTheirEnds(t *testing.T) {
+	start := time.Date(2027, 3, 1, 8, 0, 0, 0, time.UTC)
+	after := func(hours time.Duration) time.Time { return start.Add(hours * time.Hour) }
+	triage := head(KindBlocklist, "triage-440106", "192.0.2.1 #"+Until(after(1))+"\n192.0.2.2 #"+Until(after(3))+"\n192.0.2.3 #"+Until(after(1))+"\n")
+	timed := head(KindBlocklist, "timed", "192.0.2.1\n192.0.2.2\n192.0.2.4\n")
+	timed.Until = map[uint64]time.Time{timed.Versions[0]: after(2)}
+	permanent := head(KindBlocklist, "permanent", "192.0.2.3\n192.0.2.4 #"+Until(after(1))+"\n")
+	var got []Block
+	a := applierWith(func(list []Block) error {
+		got = list
+		return nil
+	})
+	a.Now = func() time.Time { return start }
+	if _, err := a.ApplyKind(t.Context(), KindBlocklist, []Head{triage, timed, permanent}); err != nil {
+		t.Fatal(err)
+	}
+	want := []Block{
+		{netip.MustParsePrefix("192.0.2.1/32"), after(2)},
+		{netip.MustParsePrefix("192.0.2.2/32"), after(3)},
+		{netip.MustParsePrefix("192.0.2.3/32"), time.Time{}},
+		{netip.MustParsePrefix("192.0.2.4/32"), time.Time{}},
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestNoVersionIsInForceWhileTheFirewallHasLostIt(t *testing.T) {
+	var failure error
+	a := applierWith(func([]Block) error { return failure })
+	heads := []Head{head(KindBlocklist, "scanners", "192.0.2.1\n")}
+	for _, step := range []struct {
+		failure error
+		inForce bool
+	}{{nil, true}, {errors.New("the new list is refused"), true}, {ErrNoneInForce, false}, {nil, true}} {
+		failure = step.failure
+		a.Forget(KindBlocklist)
+		verdicts, err := a.ApplyKind(t.Context(), KindBlocklist, heads)
+		if err != nil || verdicts[0].Applied != (failure == nil) || (verdicts[0].InForce != 0) != step.inForce {
+			t.Errorf("after %v: %+v, %v", failure, verdicts, err)
+		}
 	}
 }

@@ -62,13 +62,15 @@ func (k Key) String() string { return k.Issuer + "/" + k.Kind + "/" + k.Name }
 type Document struct {
 	Key
 	Version uint64
-	Body    []byte // plain text
+	Body    []byte    // plain text
+	Until   time.Time // when it expires; zero: never
 }
 
 // Head is a document with the versions that are there, newest first.
 type Head struct {
 	Key
 	Versions []uint64
+	Until    map[uint64]time.Time // when each version expires; zero: never
 	Load     func(ctx context.Context, version uint64) ([]byte, error)
 }
 
@@ -89,6 +91,9 @@ func VerdictOn(list []Verdict, key Key) Verdict {
 	return Verdict{}
 }
 
+// ErrNoneInForce marks an error of install after which the set that was installed before is not in force either.
+var ErrNoneInForce = errors.New("no version is in force")
+
 // Builder makes what one kind of documents stands for together.
 type Builder interface {
 	// Build makes one set of all documents without putting it into force. refused names every document that cannot be part of it, with the
@@ -98,7 +103,7 @@ type Builder interface {
 
 // Applier decides which versions are in force.
 type Applier struct {
-	// Now is the clock by which timed lines run out. It may be replaced before the first use.
+	// Now is the clock by which documents and timed lines run out. It may be replaced before the first use.
 	Now func() time.Time
 
 	builders map[string]Builder
@@ -114,6 +119,7 @@ type result struct {
 	verdicts    []Verdict
 	size        int
 	failed      bool // install failed: try again next time
+	noneInForce bool // see ErrNoneInForce
 	window      window
 }
 
@@ -232,7 +238,7 @@ func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (res
 			if err != nil {
 				return result{}, fmt.Errorf("open %s version %d: %w", h.Key, version, err)
 			}
-			docs = append(docs, Document{h.Key, version, body})
+			docs = append(docs, Document{Key: h.Key, Version: version, Body: body, Until: h.Until[version]})
 		}
 		refused := map[Key]string{}
 		var timed window
@@ -253,6 +259,9 @@ func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (res
 			res.window = timed
 			before := a.Summary().Verdicts
 			for i, v := range res.verdicts {
+				if res.noneInForce {
+					break
+				}
 				if res.failed {
 					res.verdicts[i].InForce = VerdictOn(before, v.Key).InForce
 				} else if tried := at[v.Key]; tried < len(heads[i].Versions) {
@@ -285,7 +294,7 @@ func (a *Applier) install(ctx context.Context, heads []Head, reasons map[Key]str
 			}
 		}
 		a.log.Warn("documents could not be put into force: the reason is in their status", "documents", len(heads))
-		return result{verdicts: verdicts(heads, reasons), failed: true}, nil
+		return result{verdicts: verdicts(heads, reasons), failed: true, noneInForce: errors.Is(err, ErrNoneInForce)}, nil
 	}
 	return result{verdicts: verdicts(heads, reasons), size: size}, nil
 }

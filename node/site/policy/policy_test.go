@@ -167,9 +167,9 @@ type firewall struct {
 	fail error
 }
 
-func (f *firewall) Apply(_ context.Context, p []netip.Prefix) error {
+func (f *firewall) Apply(_ context.Context, p []Block) error {
 	if f.fail == nil {
-		f.now = p
+		f.now = prefixesOf(p)
 	}
 	return f.fail
 }
@@ -222,7 +222,7 @@ func FuzzBlocklist(f *testing.F) {
 	f.Add([]byte("203.0.113.7\n198.51.100.0/24 # why\n\n2001:db8::/32"))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		list, _, problems := parseBlocklist(b, "440106", nil)
-		for _, p := range list {
+		for _, p := range prefixesOf(list) {
 			if !p.IsValid() || p.Masked() != p {
 				t.Fatalf("%v", p)
 			}
@@ -238,7 +238,7 @@ func FuzzBlocklist(f *testing.F) {
 // Rules over what a node compiles are refused before anything is compiled, and the smaller documents stand.
 func TestTooManyRules(t *testing.T) {
 	doc := func(name string, rules int) Document {
-		return Document{Key{"440000", KindRuleset, name}, 1, []byte("# a comment\n\n" + strings.Repeat("alert ip any any -> any any (sid:1;)\n", rules))}
+		return Document{Key: Key{"440000", KindRuleset, name}, Version: 1, Body: []byte("# a comment\n\n" + strings.Repeat("alert ip any any -> any any (sid:1;)\n", rules))}
 	}
 	got := TooMany([]Document{doc("base", 40_000), doc("flood", 400_000), doc("own", 60_000)})
 	if len(got) != 1 || got[Key{"440000", KindRuleset, "flood"}] != "400000 rules, 500000 in all documents together: a node takes 100000" {

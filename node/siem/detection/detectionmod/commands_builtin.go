@@ -154,6 +154,7 @@ func enforceShowCommand() command.Command {
 	return command.Command{
 		Name: "enforce show", Args: "[--json]", Summary: "show what this node blocks in the kernel",
 		Help: `Entries are read back from nftables, so they show what is really enforced.
+A gap is a time in which another program had removed or changed the blocks. The last 20 since the node started are listed.
 
     fengsui enforce show` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -173,6 +174,7 @@ func enforceShowCommand() command.Command {
 			if s.Reason != "" {
 				e.Notef("%s\n", terminal.Clean(e.Message(s.Reason)))
 			}
+			printGaps(e, s.Gaps)
 			for _, entry := range s.Entries {
 				if _, err := fmt.Fprintln(e.Stdout, terminal.Clean(entry)); err != nil {
 					return err

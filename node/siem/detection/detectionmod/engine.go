@@ -25,10 +25,7 @@ func (m *Module) openEngine() error {
 	m.Rules, m.Suppressions = detection.NewRules(m.Config), &policy.Suppressions{Site: m.Config.Site}
 	m.bench = &dryrun.Runner{Options: m.Rules.Opt, HomeNet: m.settings.Manager.HomeNet}
 	m.bench.Options.Names = nil
-	port := uint16(0)
-	if ap, err := netip.ParseAddrPort(m.mesh.Link.Addr().String()); err == nil {
-		port = ap.Port()
-	}
+	mesh, _ := netip.ParseAddrPort(m.mesh.Link.Addr().String()) // a socket that is not UDP needs no exemption
 	var err error
 	if file := m.Config.SigmaValuesFile; file != "" {
 		if m.Rules.Values, err = sigma.ReadValues(file); err != nil {
@@ -45,7 +42,8 @@ func (m *Module) openEngine() error {
 	}
 	m.BackupFiles = append(m.BackupFiles, m.Watch.BackupFiles)
 	if m.enforcer, err = enforce.New(enforce.Config{
-		Mode: m.Config.Enforce.Mode, Namespace: m.Config.Enforce.Namespace, Site: m.Config.Site, Node: m.Config.Node, MeshPort: port, Logger: m.Log.With("part", "enforce"),
+		Mode: m.Config.Enforce.Mode, Namespace: m.Config.Enforce.Namespace, Site: m.Config.Site, Node: m.Config.Node, Mesh: mesh, Logger: m.Log.With("part", "enforce"),
+		Now: m.policy.ExpiryClock, OnGap: m.raiseGap, Reapply: func() { m.policy.Reconciler.Rebuild(policy.KindBlocklist) },
 	}); err != nil {
 		return err
 	}
@@ -94,6 +92,9 @@ func (m *Module) enforcementStatus() api.Enforcement {
 	out := api.Enforcement{Mode: st.Mode, State: st.State, Reason: st.Reason, Entries: []string{}, Packets: st.Packets, Bytes: st.Bytes, Since: st.Since}
 	for _, p := range st.Entries {
 		out.Entries = append(out.Entries, p.String())
+	}
+	for _, gap := range st.Gaps {
+		out.Gaps = append(out.Gaps, api.EnforcementGap{From: gap.From, Until: gap.Until, Reason: gap.Reason})
 	}
 	return out
 }

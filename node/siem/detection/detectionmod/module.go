@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"fengsui/analyze/alert"
 	"fengsui/node/api"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
@@ -37,6 +38,9 @@ type Module struct {
 	Suppressions *policy.Suppressions
 	Watch        *behavior.Service
 	Builtin      *builtin.Service
+
+	// Raise is set by the sensor.
+	Raise func(*alert.Alert)
 
 	enforcer  *enforce.Enforcer
 	lists     *policy.Blocklists
@@ -80,7 +84,7 @@ func (m *Module) open(h *module.Host) error {
 	m.policy.Check(policy.KindBuiltin, func(_ string, body []byte) error { return builtin.Check(body) })
 	m.policy.Trials, m.policy.BuiltinRules, m.policy.SigmaValues = m.bench, m.Rules.BuiltinRules, m.Rules.Values
 	m.Lifecycle.Add(
-		lifecycle.Service{Name: "firewall", Order: 275, Budget: time.Second, Close: m.close, Why: "policies write to it"},
+		lifecycle.Service{Name: "firewall", Order: 275, Budget: time.Second, Run: m.enforcer.Run, Restart: true, Close: m.close, Why: "policies write to it"},
 		lifecycle.Service{Name: "built-in detection", Order: 290, Budget: time.Second, Run: m.Builtin.Run, Restart: true, Why: "it issues a policy"},
 		lifecycle.Service{Name: "baselines", Order: 440, Budget: 4 * time.Second, Run: m.Watch.Run, Restart: true, Why: "nothing more is learnt"},
 	)
@@ -97,7 +101,7 @@ func (m *Module) routes(r *api.Router) {
 
 func commands() []command.Command {
 	return slices.Concat(
-		command.At(420, enforceShowCommand()),
+		command.At(420, enforceShowCommand(), enforceRemoveCommand()),
 		command.At(450, builtinListCommand(), builtinShowCommand(), builtinSwitchCommand(true), builtinSwitchCommand(false), detectCommand(), sigmaCommand(),
 			scenarioShippedCommand(), scenarioTryCommand(), dnsNamesCommand()),
 		command.At(480, rulesCheckCommand(), rulesExplainCommand(), rulesProfileCommand()),

@@ -63,6 +63,7 @@ func New(
 ) *Module {
 	m := &Module{tree: tree, policy: policy, masking: masking, settings: settings, enrich: enrich, events: events, detection: detection}
 	m.tree.Throttle = func(ctx context.Context, c net.Conn) net.Conn { return m.Governor.Bucket().Conn(ctx, c) }
+	m.detection.Raise = m.Raise
 	m.policy.Counters = m.counters
 	m.policy.Traffic = func() recent.Traffic { return m.Service.Recent() }
 	return m

@@ -16,6 +16,7 @@ import (
 	"fengsui/capture/source"
 	"fengsui/capture/stream"
 	"fengsui/node/infra/sampledata"
+	"fengsui/node/site/policy"
 )
 
 // CostMax is what the rule sets of a node may cost together: see docs/en/rollout.md for what known sets do.
@@ -65,9 +66,10 @@ type Firewall struct {
 }
 
 // Apply implements policy.Enforcer.
-func (f *Firewall) Apply(_ context.Context, prefixes []netip.Prefix) error {
+func (f *Firewall) Apply(_ context.Context, blocks []policy.Block) error {
 	f.blocked, f.lengths = map[netip.Prefix]bool{}, nil
-	for _, p := range prefixes {
+	for _, block := range blocks {
+		p := block.Prefix
 		if f.blocked[p] = true; !slices.Contains(f.lengths, p.Bits()) {
 			f.lengths = append(f.lengths, p.Bits())
 		}

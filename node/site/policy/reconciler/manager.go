@@ -210,8 +210,16 @@ func (k *Manager) heads(all []issue.Standing) (heads []policy.Head) {
 		h := policy.Head{Key: keyOf(s.Key), Load: func(_ context.Context, version uint64) ([]byte, error) {
 			return k.cfg.Shelf.Body(kept.Version(version))
 		}}
+		h.Until = map[uint64]time.Time{}
+		var until time.Time
 		for _, v := range s.Versions {
-			h.Versions = append(h.Versions, v.GetHeader().GetVersion())
+			version := v.GetHeader().GetVersion()
+			notAfter := issue.TermsOf(v.GetHeader()).NotAfter
+			if notAfter != 0 {
+				until = policy.EarlierEnd(until, time.Unix(0, notAfter)) // the end of a version also ends those before it
+			}
+			h.Versions = append(h.Versions, version)
+			h.Until[version] = until
 		}
 		if len(h.Versions) > 0 {
 			heads = append(heads, h)

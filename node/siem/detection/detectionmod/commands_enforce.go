@@ -1,0 +1,42 @@
+package detectionmod
+
+import (
+	"context"
+	"fmt"
+
+	"fengsui/node/api"
+	"fengsui/node/infra/terminal"
+	"fengsui/node/module/command"
+	"fengsui/node/siem/enforce"
+)
+
+func printGaps(e command.Env, gaps []api.EnforcementGap) {
+	for _, gap := range gaps {
+		reason := terminal.Clean(e.Message(gap.Reason))
+		if gap.Until.IsZero() {
+			e.Notef("gap since %s: %s\n", command.When(gap.From), reason)
+		} else {
+			e.Notef("gap from %s to %s: %s\n", command.When(gap.From), command.When(gap.Until), reason)
+		}
+	}
+}
+
+func enforceRemoveCommand() command.Command {
+	return command.Command{
+		Name: "enforce remove", Summary: "remove Fengsui's tables from this machine's firewall",
+		Help: `It removes the blocks of a node and the isolation of a host agent from the kernel, and needs root.
+Stop the node and the agent first: while they run, they put their tables back. Removing the package runs this command.
+
+    fengsui enforce remove`,
+		Run: func(_ context.Context, e command.Env, args []string) error {
+			if err := command.NewFlags(e).ParseArgs(args, 0, 0, ""); err != nil {
+				return err
+			}
+			if err := enforce.RemoveTables(); err != nil {
+				return fmt.Errorf("remove the firewall tables: %w", err)
+			}
+			e.Printf("the firewall holds no blocks or isolation of Fengsui now\n")
+			return nil
+		},
+	}
+}

@@ -1,0 +1,33 @@
+package detectionmod
+
+import (
+	"fmt"
+	"time"
+
+	"fengsui/analyze/alert"
+	"fengsui/node/siem/enforce"
+)
+
+// raiseGap raises the alert that keeps the record of a gap in the blocks.
+func (m *Module) raiseGap(gap enforce.Gap) {
+	m.Raise(gapAlert(m.Config.Node, gap))
+}
+
+func gapAlert(node string, gap enforce.Gap) *alert.Alert {
+	from := gap.From.Format(time.RFC3339)
+	a := &alert.Alert{Detector: alert.Collection, Class: "Blocks not in force", Entity: "firewall:" + node}
+	var chinese string
+	if gap.Until.IsZero() {
+		a.Rule, a.Grade = "blocks-lost", alert.High
+		a.Msg = fmt.Sprintf("the blocks of %s have not been in force since %s: %s", node, from, gap.Reason)
+		chinese = fmt.Sprintf("节点 %s 的封禁自 %s 起失效，且无法恢复", node, from)
+	} else {
+		until := gap.Until.Format(time.RFC3339)
+		a.Rule, a.Grade = "blocks-restored", alert.Medium
+		a.Msg = fmt.Sprintf("the blocks of %s were interrupted between %s and %s, and have been restored: %s", node, from, until, gap.Reason)
+		chinese = fmt.Sprintf("节点 %s 的封禁在 %s 至 %s 之间曾中断，现已恢复", node, from, until)
+	}
+	a.Severity = int(a.Grade)
+	a.Metadata = map[string][]string{"title_zh": {chinese}}
+	return a
+}

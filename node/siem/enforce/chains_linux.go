@@ -1,0 +1,186 @@
+package enforce
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"math/bits"
+	"slices"
+	"strings"
+
+	"github.com/google/nftables"
+	"github.com/google/nftables/expr"
+	"github.com/google/nftables/userdata"
+	"golang.org/x/sys/unix"
+)
+
+const (
+	chainPriority = -10 // before the filter chains of the system: what we drop, nobody else needs to judge
+	tableOwned    = 0x2 // NFT_TABLE_F_OWNER: only the process that made the table may change it
+)
+
+// chain is a base chain with its rules.
+type chain struct {
+	*nftables.Chain
+	rules [][]expr.Any
+}
+
+func newChain(name string, hook *nftables.ChainHook, rules [][]expr.Any) chain {
+	accept := nftables.ChainPolicyAccept
+	header := &nftables.Chain{Name: name, Type: nftables.ChainTypeFilter, Hooknum: hook, Priority: nftables.ChainPriorityRef(chainPriority), Policy: &accept}
+	return chain{header, rules}
+}
+
+func inetTable(name string) *nftables.Table {
+	return &nftables.Table{Family: nftables.TableFamilyINet, Name: name}
+}
+
+// findTable returns the table as the kernel has it, or errNoTable.
+func findTable(conn *nftables.Conn, name string) (*nftables.Table, error) {
+	tables, err := conn.ListTablesOfFamily(nftables.TableFamilyINet)
+	if err != nil {
+		return nil, fmt.Errorf("list tables: %w", err)
+	}
+	for _, t := range tables {
+		if t.Name == name {
+			return t, nil
+		}
+	}
+	return nil, errNoTable
+}
+
+// hasFlag accepts either byte order, because the library does not convert the flags of a table from the kernel's.
+func hasFlag(t *nftables.Table, flag uint32) bool {
+	return (t.Flags|bits.ReverseBytes32(t.Flags))&flag != 0
+}
+
+// queueDeleteTable queues the deletion of a table, if the kernel has it.
+func queueDeleteTable(conn *nftables.Conn, name string) error {
+	t, err := findTable(conn, name)
+	switch {
+	case errors.Is(err, errNoTable):
+		return nil
+	case err != nil:
+		return translate(err)
+	case hasFlag(t, tableOwned):
+		return fmt.Errorf("another program owns table inet %s: stop that program", name)
+	}
+	conn.DelTable(t)
+	return nil
+}
+
+// deleteTable removes a table, if the kernel has it.
+func deleteTable(conn *nftables.Conn, name string) error {
+	if err := queueDeleteTable(conn, name); err != nil {
+		return err
+	}
+	return translate(conn.Flush())
+}
+
+// queueChains queues chains and their rules. Each rule's comment is the fingerprint of all chains, so that a process which did not write them can
+// tell whether they were changed.
+func queueChains(conn *nftables.Conn, t *nftables.Table, chains []chain) {
+	comment := userdata.AppendString(nil, userdata.TypeComment, fingerprint(chains))
+	for _, c := range chains {
+		c.Table = t
+		conn.AddChain(c.Chain)
+		for _, rule := range c.rules {
+			conn.AddRule(&nftables.Rule{Table: t, Chain: c.Chain, Exprs: rule, UserData: comment})
+		}
+	}
+}
+
+// readChains reads all of a table but its sets. Its fingerprint is empty when the chains are not those that queueChains wrote.
+func readChains(conn *nftables.Conn, name string) (tableState, error) {
+	var state tableState
+	t, err := findTable(conn, name)
+	if err != nil {
+		return state, err
+	}
+	state.dormant = hasFlag(t, unix.NFT_TABLE_F_DORMANT)
+	headers, err := conn.ListChainsOfTableFamily(t.Family)
+	if err != nil {
+		return state, fmt.Errorf("list chains: %w", err)
+	}
+	var chains []chain
+	var comment string
+	for _, header := range headers {
+		if header.Table.Name != name {
+			continue
+		}
+		rules, err := conn.GetRules(t, header)
+		if err != nil {
+			return state, fmt.Errorf("read chain %s: %w", header.Name, err)
+		}
+		c := chain{Chain: header}
+		for _, rule := range rules {
+			c.rules = append(c.rules, rule.Exprs)
+			comment, _ = userdata.GetString(rule.UserData, userdata.TypeComment)
+			state.addCounters(rule.Exprs)
+		}
+		chains = append(chains, c)
+	}
+	if comment == fingerprint(chains) {
+		state.fingerprint = comment
+	}
+	return state, nil
+}
+
+func (s *tableState) addCounters(rule []expr.Any) {
+	for _, e := range rule {
+		if counter, ok := e.(*expr.Counter); ok {
+			s.packets += counter.Packets
+			s.bytes += counter.Bytes
+		}
+	}
+}
+
+// fingerprint is equal for chains as they are written and as they are read back.
+func fingerprint(chains []chain) string {
+	var described []string
+	for _, c := range chains {
+		described = append(described, describeChain(c))
+	}
+	slices.Sort(described)
+	sum := sha256.Sum256([]byte(strings.Join(described, "\n")))
+	return fmt.Sprintf("fengsui %x", sum[:8])
+}
+
+func describeChain(c chain) string {
+	var text strings.Builder
+	text.WriteString(c.Name)
+	if c.Hooknum != nil && c.Priority != nil && c.Policy != nil {
+		fmt.Fprintf(&text, " %s %d %d %d", c.Type, *c.Hooknum, *c.Priority, *c.Policy)
+	}
+	for _, rule := range c.rules {
+		text.WriteString(";")
+		for _, e := range rule {
+			text.WriteString(describeExpr(e))
+		}
+	}
+	return text.String()
+}
+
+// describeExpr leaves out the fields that the kernel changes or does not return.
+func describeExpr(e expr.Any) string {
+	switch e := e.(type) {
+	case *expr.Counter:
+		return " counter"
+	case *expr.Lookup:
+		return fmt.Sprintf(" lookup %s %t", e.SetName, e.Invert)
+	case *expr.Dynset:
+		return " update " + e.SetName
+	default:
+		return fmt.Sprintf(" %T%v", e, e)
+	}
+}
+
+// RemoveTables takes the block lists and the isolation of this machine out of the kernel. A node or agent that still runs puts its table back.
+func RemoveTables() error {
+	conn := &nftables.Conn{}
+	err := errors.Join(deleteTable(conn, TableName), deleteTable(conn, isolationTable))
+	if errors.Is(err, ErrUnsupported) {
+		return nil // a kernel without nftables has no tables
+	}
+	return err
+}

@@ -1,0 +1,214 @@
+package enforce
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"fengsui/federation/task"
+	"fengsui/node/site/policy"
+)
+
+const (
+	checkInterval = time.Second
+	restFactor    = 4               // after a slow check, Run rests this many times as long
+	maxClockDrift = 2 * time.Second // beyond it, the timeouts in the kernel are computed again
+	maxGaps       = 20              // that are remembered
+)
+
+// Gap is a time in which the kernel did not hold the blocks as they were applied.
+type Gap struct {
+	From   time.Time // the last moment at which they were seen in force
+	Until  time.Time // when they were back; zero while they are not
+	Reason string
+}
+
+// outage is damage to the table that has not been repaired yet.
+type outage struct {
+	Gap
+	damage    error
+	repair    error // why the last attempt failed; nil before the first
+	hadBlocks bool  // a table without blocks protected nothing, so its loss is no gap
+}
+
+func (o *outage) cause() error {
+	if o.repair != nil {
+		return notRestored(o.damage, o.repair)
+	}
+	return o.damage
+}
+
+// Run keeps the blocks in the kernel until ctx ends.
+func (e *Enforcer) Run(ctx context.Context) error {
+	pause := checkInterval
+	for task.Sleep(ctx, pause) {
+		began := time.Now()
+		e.check()
+		pause = max(checkInterval, restFactor*time.Since(began))
+	}
+	return nil
+}
+
+// check repairs the table if necessary, and then calls the callbacks without the lock.
+func (e *Enforcer) check() {
+	e.mu.Lock()
+	stale := e.repairLocked()
+	gaps := e.unreported
+	e.unreported = nil
+	e.mu.Unlock()
+	for _, gap := range gaps {
+		e.cfg.OnGap(gap)
+	}
+	if stale {
+		e.cfg.Reapply()
+	}
+}
+
+// repairLocked reports whether the result of the last Apply has stopped being true.
+func (e *Enforcer) repairLocked() (stale bool) {
+	if e.kernel == nil {
+		return false
+	}
+	if e.outage == nil && e.written != nil && e.firewallChangedLocked() {
+		e.inspectLocked()
+	}
+	if e.pending != nil && e.writeLocked(*e.pending) == nil {
+		e.pending, e.refusal, e.since = nil, nil, e.cfg.Now()
+		return true
+	}
+	if e.written == nil {
+		return false
+	}
+	if e.outage != nil {
+		failedBefore := e.outage.repair != nil
+		err := e.writeLocked(e.written.blocks)
+		e.noteFailedRepairLocked(err)
+		return failedBefore != (err != nil)
+	}
+	drift := e.written.clockDrift(e.cfg.Now())
+	if drift.Abs() <= maxClockDrift {
+		return false
+	}
+	e.cfg.Logger.Info("the clock was set, so the ends of blocks are computed again", "by", drift.Round(time.Second))
+	e.noteFailedRepairLocked(e.writeLocked(e.written.blocks))
+	return true // lists that had expired by the wrong clock may be valid again
+}
+
+// firewallChangedLocked reports whether any table has changed since ours was last found intact. Asking costs one message, however long the list is.
+func (e *Enforcer) firewallChangedLocked() bool {
+	now := e.cfg.Now()
+	generation, err := e.kernel.generation()
+	if err != nil || generation != e.generation {
+		return true
+	}
+	e.lastIntact = now
+	return false
+}
+
+// inspectLocked reads the table back, and begins an outage if it is not as it was written.
+func (e *Enforcer) inspectLocked() tableState {
+	got, err := e.verifyLocked()
+	if err == nil || e.outage != nil {
+		return got
+	}
+	damage := e.explain(err)
+	e.outage = &outage{Gap: Gap{From: e.lastIntact, Reason: damage.Error()}, damage: damage, hadBlocks: e.written.hasBlocks()}
+	e.since = e.cfg.Now()
+	if e.outage.hadBlocks {
+		e.cfg.Logger.Warn("the blocks in the kernel were changed from outside", "error", damage)
+	}
+	return got
+}
+
+// noteFailedRepairLocked records why an outage goes on. Only its first failure is reported.
+func (e *Enforcer) noteFailedRepairLocked(err error) {
+	if err == nil || e.outage == nil {
+		return
+	}
+	first := e.outage.repair == nil
+	e.outage.repair = err
+	if first && e.outage.hadBlocks {
+		gap := Gap{From: e.outage.From, Reason: e.outage.cause().Error()}
+		e.cfg.Logger.Error("blocks are not in force and cannot be restored; the node keeps trying", "since", gap.From, "error", gap.Reason)
+		e.unreported = appendGap(e.unreported, gap)
+	}
+}
+
+// endOutageLocked records the gap after the table has been written and read back.
+func (e *Enforcer) endOutageLocked() {
+	if e.outage == nil {
+		return
+	}
+	gap, hadBlocks := e.outage.Gap, e.outage.hadBlocks
+	gap.Until = e.cfg.Now()
+	e.outage, e.since = nil, gap.Until
+	if !hadBlocks {
+		return
+	}
+	e.cfg.Logger.Warn("blocks were restored after a gap", "from", gap.From, "until", gap.Until, "reason", gap.Reason)
+	e.gaps = appendGap(e.gaps, gap)
+	e.unreported = appendGap(e.unreported, gap)
+}
+
+// gapsLocked lists the remembered gaps, and last the one that is still open.
+func (e *Enforcer) gapsLocked() []Gap {
+	gaps := slices.Clone(e.gaps)
+	if e.outage != nil && e.outage.hadBlocks {
+		gaps = appendGap(gaps, e.outage.Gap)
+	}
+	return gaps
+}
+
+func appendGap(gaps []Gap, gap Gap) []Gap {
+	gaps = append(gaps, gap)
+	return gaps[max(0, len(gaps)-maxGaps):]
+}
+
+// writeLocked puts blocks into the kernel and reads them back.
+func (e *Enforcer) writeLocked(blocks []policy.Block) error {
+	before, err := e.kernel.read()
+	if err == nil {
+		e.countLocked(before)
+	}
+	rebuild := err != nil || e.compareRules(before) != nil
+	err = e.replaceLocked(blocks, rebuild)
+	if err != nil && !rebuild {
+		err = e.replaceLocked(blocks, true) // the sets may have been replaced by sets of another kind
+	}
+	if errors.Is(err, ErrUnsupported) && e.layout.timeouts {
+		err = e.replaceWithoutTimeoutsLocked(blocks)
+	}
+	if err != nil {
+		return e.explain(err)
+	}
+	if _, err := e.verifyLocked(); err != nil {
+		return e.explain(err)
+	}
+	e.endOutageLocked()
+	return nil
+}
+
+// replaceWithoutTimeoutsLocked is for kernels before 4.18, which have no timeouts in sets of ranges.
+func (e *Enforcer) replaceWithoutTimeoutsLocked(blocks []policy.Block) error {
+	e.layout.timeouts = false
+	if err := e.replaceLocked(blocks, true); err != nil {
+		e.layout.timeouts = true
+		return err
+	}
+	e.cfg.Logger.Warn("this kernel cannot end timed blocks, so they end only while the node runs; Linux 4.18 or later can")
+	return nil
+}
+
+func (e *Enforcer) replaceLocked(blocks []policy.Block, rebuild bool) error {
+	w := newWrite(blocks, e.cfg.Now(), e.layout.timeouts)
+	if err := e.kernel.replace(w.ranges, e.layout, rebuild); err != nil {
+		return err
+	}
+	w.ended = time.Now()
+	e.written, e.lastIntact = w, e.cfg.Now()
+	if rebuild {
+		e.tablePackets, e.tableBytes = 0, 0
+	}
+	return nil
+}

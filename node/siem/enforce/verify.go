@@ -1,0 +1,114 @@
+package enforce
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"fengsui/node/site/policy"
+)
+
+const (
+	// timeoutSlack covers the kernel's rounding of timeouts.
+	timeoutSlack = time.Second
+	// readAttempts is above one because the kernel lists a long set in parts, and may skip an element when another times out between two parts.
+	readAttempts = 3
+)
+
+// write is what was last put into the kernel.
+type write struct {
+	blocks       []policy.Block
+	ranges       []addrRange
+	clock        time.Time // the time of day from which the timeouts were computed
+	began, ended time.Time // monotonic, like the kernel's timeouts, which started between the two
+}
+
+func newWrite(blocks []policy.Block, now time.Time, timeouts bool) *write {
+	w := &write{blocks: blocks, clock: now.Round(0), began: time.Now()}
+	w.ranges = rangesAt(blocks, w.clock, timeouts)
+	return w
+}
+
+// clockDrift returns by how much the clock has been set since the write.
+func (w *write) clockDrift(now time.Time) time.Duration {
+	return now.Round(0).Sub(w.clock.Add(time.Since(w.began)))
+}
+
+// hasBlocks reports whether any range has not timed out yet.
+func (w *write) hasBlocks() bool {
+	age := time.Since(w.began)
+	return slices.ContainsFunc(w.ranges, func(r addrRange) bool { return r.timeout > age })
+}
+
+// matches reports whether got is what remains of the ranges at an age between minAge and maxAge.
+func (w *write) matches(got []addrRange, minAge, maxAge time.Duration) bool {
+	for _, want := range w.ranges {
+		if len(got) == 0 || got[0].from != want.from || got[0].to != want.to {
+			if want.timeout > maxAge {
+				return false
+			}
+			continue // it has timed out
+		}
+		left := got[0].timeout
+		got = got[1:]
+		if want.timeout == forever && left == forever {
+			continue
+		}
+		age := want.timeout - left
+		if want.timeout == forever || left == forever || age < minAge || age > maxAge {
+			return false
+		}
+	}
+	return len(got) == 0
+}
+
+// verifyLocked reads the table back and compares it with the last write.
+func (e *Enforcer) verifyLocked() (got tableState, err error) {
+	for range readAttempts {
+		now := e.cfg.Now()
+		// It is read first, so that a change during the reading is seen at the next check. If this fails, every check reads the table.
+		generation, _ := e.kernel.generation()
+		got, err = e.compareLocked()
+		if err == nil {
+			e.generation, e.lastIntact = generation, now
+			return got, nil
+		}
+	}
+	return got, err
+}
+
+func (e *Enforcer) compareLocked() (tableState, error) {
+	minAge := time.Since(e.written.ended) - timeoutSlack
+	got, err := e.kernel.read()
+	if err != nil {
+		return got, err
+	}
+	maxAge := time.Since(e.written.began) + timeoutSlack
+	e.countLocked(got)
+	if err := e.compareRules(got); err != nil {
+		return got, err
+	}
+	if !e.written.matches(got.ranges, minAge, maxAge) {
+		return got, fmt.Errorf("table inet %s holds other addresses or ends than the list (%d ranges instead of %d): something else changed it",
+			TableName, len(got.ranges), len(e.written.ranges))
+	}
+	return got, nil
+}
+
+// compareRules checks all of the table but the members of its sets.
+func (e *Enforcer) compareRules(got tableState) error {
+	if got.dormant {
+		return fmt.Errorf("table inet %s is dormant: something else switched it off", TableName)
+	}
+	if got.fingerprint != e.layout.fingerprint() {
+		return fmt.Errorf("table inet %s holds other chains or rules: something else changed it", TableName)
+	}
+	return nil
+}
+
+// countLocked adds what the table has dropped since it was last read. Its counters fall when rules are removed.
+func (e *Enforcer) countLocked(got tableState) {
+	e.packets += got.packets - min(got.packets, e.tablePackets)
+	e.bytes += got.bytes - min(got.bytes, e.tableBytes)
+	e.tablePackets, e.tableBytes = got.packets, got.bytes
+}
