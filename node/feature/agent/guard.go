@@ -81,7 +81,7 @@ const (
 	pauseLongest = 5 * time.Minute
 )
 
-// guard is an enrolled agent. One goroutine looks, visits and obeys in turn; others only fill the spool.
+// guard is an enrolled agent. One goroutine looks, visits and obeys in turn; others only fill the spool and keep the isolation.
 type guard struct {
 	Terms
 	state   state
@@ -91,7 +91,7 @@ type guard struct {
 	faults  map[string]string
 	turn    int // which node is asked
 	limiter *rate.Limiter
-	hold    isolation
+	keeper  *isolationKeeper
 	outcome *protocol.Outcome // that the site has not heard of
 
 	taker    inventory.Taker
@@ -104,6 +104,7 @@ type guard struct {
 // Guard watches the host and visits its site until ctx ends.
 func Guard(ctx context.Context, terms Terms) error {
 	g := &guard{Terms: terms, faults: map[string]string{}, limiter: newLimiter(terms.Rate), taker: inventory.Taker{Root: terms.System, Proc: "/proc"}}
+	g.keeper = newIsolationKeeper(terms)
 	g.state.Libraries = map[string]string{}
 	if err := load(g.path(stateFile), &g.state); errors.Is(err, os.ErrNotExist) || err == nil && len(g.state.Nodes) == 0 {
 		return fmt.Errorf("%s belongs to no site: run `fengsui agent enrol` first", g.Data)
@@ -129,6 +130,10 @@ func Guard(ctx context.Context, terms Terms) error {
 		g.note("hear the kernel", err)
 	}
 	parts, ctx := errgroup.WithContext(ctx)
+	parts.Go(func() error {
+		g.keeper.run(ctx)
+		return nil
+	})
 	if g.kernel != nil {
 		var e event.Event
 		parts.Go(func() error {
@@ -164,7 +169,7 @@ func (g *guard) note(what string, err error) {
 func (g *guard) rounds(ctx context.Context) {
 	retry := task.Backoff{First: retryFirst, Max: retryMost}
 	for ctx.Err() == nil {
-		g.note("keep the isolation", g.keepIsolation())
+		g.note("keep the isolation", g.keeper.keep())
 		if time.Since(g.looked) >= g.Every {
 			g.note("look at the host", g.look(ctx))
 		}
@@ -184,7 +189,7 @@ func (g *guard) rounds(ctx context.Context) {
 func (g *guard) call(ctx context.Context, hello protocol.Hello, talk func(net.Conn, protocol.Welcome) error) error {
 	nodes := slices.Concat(g.state.Nodes, g.state.Sisters)
 	addr := nodes[g.turn%len(nodes)]
-	if open := g.hold.Nodes; len(open) > 0 { // names cannot be looked up now
+	if open := g.keeper.current().Nodes; len(open) > 0 { // names cannot be looked up now
 		addr = open[g.turn%len(open)].String()
 	}
 	hello.Host = g.state.Name
@@ -223,7 +228,11 @@ func (g *guard) round(ctx context.Context) (time.Duration, error) {
 func (g *guard) condition() protocol.Condition {
 	c := protocol.Condition{
 		Version: g.Version, Allows: g.Allow, Hears: activity.Off, Watched: len(g.files.Index.Files), Unwatched: g.files.Index.Left, Dropped: g.spool.Dropped(),
-		Faults: slices.Sorted(maps.Values(g.faults)), Isolated: len(g.hold.Nodes) > 0 && g.Firewall.Isolated(),
+		Faults: slices.Sorted(maps.Values(g.faults)), Isolated: len(g.keeper.current().Nodes) > 0 && g.Firewall.Isolated(),
+	}
+	gap := g.keeper.describeLastGap()
+	if gap != "" {
+		c.Faults = append(c.Faults, gap)
 	}
 	if g.kernel != nil {
 		c.Hears, c.Dropped = g.kernel.Name(), c.Dropped+g.kernel.Lost()

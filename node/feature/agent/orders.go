@@ -36,11 +36,11 @@ func (g *guard) obey(ctx context.Context, signed *protocol.Signed, nonce string)
 		return fmt.Errorf("it is not believed: %w", err)
 	}
 	if o.Do == protocol.DoRelease {
-		if o.Decided.Before(g.hold.Decided) { // from a node that is behind its site
+		if o.Decided.Before(g.keeper.current().Decided) { // from a node that is behind its site
 			return nil
 		}
 		g.Logger.Info("the site lets the host back")
-		return Release(g.Data, g.Firewall)
+		return g.keeper.release()
 	}
 	if i := slices.IndexFunc(g.state.Done, func(c carried) bool { return c.Order == o.ID }); i >= 0 {
 		g.outcome = new(g.state.Done[i].Outcome)

@@ -255,6 +255,20 @@ func TestIsolationAndTheWaysBack(t *testing.T) {
 	})
 }
 
+func TestTheSiteHearsOfAGapInAnIsolation(t *testing.T) {
+	play(t, func(t *testing.T, s *site) {
+		m := s.machine("web", "isolate")
+		s.ok(s.Isolate(t.Context(), "web", Isolation{Until: time.Now().Add(time.Hour), Reason: "web shell"}))
+		pass(10 * time.Second)
+		s.ok(m.Firewall.Release()) // a firewall reload
+		pass(10 * time.Second)
+		faults := s.is("web", Isolated).Agent.Faults
+		if len(faults) != 1 || !strings.HasPrefix(faults[0], "keep the isolation: it was interrupted between") {
+			t.Errorf("faults: %q", faults)
+		}
+	})
+}
+
 func TestAMonthWithoutALine(t *testing.T) {
 	play(t, func(t *testing.T, s *site) {
 		m := s.machine("web", "isolate")

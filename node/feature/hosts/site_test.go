@@ -144,6 +144,8 @@ func (w *wall) Isolate(_ []netip.AddrPort, _ []netip.Prefix, lasts time.Duration
 func (w *wall) Isolated() bool { return time.Now().UnixNano() < w.until.Load() }
 func (w *wall) Release() error { w.until.Store(0); return nil }
 
+func (w *wall) Remaining() time.Duration { return max(0, time.Until(time.Unix(0, w.until.Load()))) }
+
 // machine is the real agent on a system of its own, which has portal 1.0.
 type machine struct {
 	agent.Terms
