@@ -24,8 +24,16 @@ if posix.access("/run/systemd/system") then
 end
 
 %preun -p <lua>
-if tonumber(arg[2]) == 0 and posix.access("/run/systemd/system") then
-  os.execute("systemctl stop fengsui.service fengsui-store.service 'fengsui@*.service'; systemctl disable fengsui.service fengsui-store.service fengsui@.service")
+-- Debian's script stops the services and removes the firewall tables. A root without a shell has neither.
+if tonumber(arg[2]) == 0 then
+  if posix.access("/bin/sh") then
+    os.execute([==[set -- remove
+%(cat deploy/package/debian/prerm)
+]==])
+  end
+  if posix.access("/run/systemd/system") then
+    os.execute("systemctl disable fengsui.service fengsui-store.service fengsui@.service")
+  end
 end
 
 %files
