@@ -3,7 +3,11 @@ SHELL := /bin/bash
 .SHELLFLAGS := -eu -o pipefail -c
 .DEFAULT_GOAL := help
 
-VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
+# A development build is named by the number in the source and the time of its commit, as deploy/release does it for go build.
+SOURCE_VERSION := $(file < deploy/release/VERSION)
+COMMIT := $(shell git rev-parse HEAD 2>/dev/null)
+COMMIT_STAMP = $(shell TZ=UTC git log -1 --format=.%cd --date=format-local:%Y%m%d%H%M%S)$(if $(shell git status --porcelain),.dirty)
+VERSION ?= $(SOURCE_VERSION)$(and $(filter %-dev,$(SOURCE_VERSION)),$(COMMIT),$(COMMIT_STAMP))
 TOOLS := $(CURDIR)/.cache/tools
 export PATH := $(TOOLS):$(PATH)
 export GOFLAGS ?= -buildvcs=false
@@ -33,7 +37,7 @@ run: build ## build, then tell the whole story: three tiers on this machine
 	bin/fengsui demo
 
 build: console ## bin/fengsui, one static binary with the console in it
-	CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X fengsui/node/cli.version=$(VERSION)" -o bin/fengsui .
+	CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X fengsui/node/cli.version=$(VERSION) -X fengsui/node/cli.commit=$(COMMIT)" -o bin/fengsui .
 
 PREFIX ?= /usr/local
 install: ## copy the program that make build made, its man pages and its completion to PREFIX (/usr/local); sets up no service

@@ -2,7 +2,7 @@
 .PHONY: dist packers e2e-operate e2e-packages e2e-upgrade e2e-machines-short
 
 ARCHES ?= amd64 arm64 loong64 riscv64
-RELEASE_BUILD = CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X fengsui/node/cli.version=$(1)" -o $(2) .
+RELEASE_BUILD = CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X fengsui/node/cli.version=$(1) -X fengsui/node/cli.commit=$(COMMIT)" -o $(2) .
 ON_MACHINES = E2E_BINARY=$(CURDIR)/bin/fengsui $(AS_SHIPPED) ./deploy/e2e -count 1 -timeout 30m
 TREE := $(CURDIR)/.cache/debian
 PREVIOUS := $(file < deploy/upgrade/PREVIOUS)

@@ -11,8 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/mod/semver"
-
 	"fengsui/deploy/bundle"
 	"fengsui/federation/durable"
 )
@@ -23,7 +21,7 @@ const (
 	spareBytes = 512 << 20 // that a program leaves to the ledger
 )
 
-// Dir is the directory of a node's programs. It is made with the first one.
+// Dir is the directory of a node's programs. It is made when it is first needed.
 type Dir string
 
 // In returns the directory that belongs to a node's data.
@@ -43,6 +41,8 @@ type Trial struct {
 	Within time.Duration  `json:"within"` // of its start
 	Before map[string]int `json:"before"` // how bad each health check was under the program before
 	Starts int            `json:"starts"`
+
+	Coverage *Coverage `json:"coverage,omitempty"` // of the program before; nil if that was a release which does not record it
 }
 
 // State is a file format between versions: the installed program may be years older than the one it runs.
@@ -60,13 +60,6 @@ func (s State) Running() *Release {
 		return &s.Trial.Release
 	}
 	return s.Current
-}
-
-// Older tells whether version a comes before b. Builds that are named by a commit have no order.
-func Older(a, b string) bool {
-	a, b = "v"+strings.TrimPrefix(a, "v"), "v"+strings.TrimPrefix(b, "v")
-	ordered := func(v string) bool { return semver.IsValid(v) && strings.Contains(v, ".") }
-	return ordered(a) && ordered(b) && semver.Compare(a, b) < 0
 }
 
 // Path is where a file of the directory lies.

@@ -6,11 +6,13 @@
 //	Stage     the program is unpacked; nothing refers to it yet
 //	Begin     it is on trial; the node ends, and [Dir.Supervise] starts the new program as a child of the installed one
 //	Confirm   the new program has found itself healthy, and is current
-//	Fail      it has not, or ended, hung, or was interrupted too often: the one before runs again
+//	Fail      it has not, or ended, hung, or was interrupted too often, or lacks sources or rules: the one before runs again
 //
-// The way back lies in the installed program, so it also works for one that never reaches its first line.
+// The way back lies in the installed program, so it also works for one that never reaches its first line. For the same reason the supervisor,
+// and not the program on trial, compares the [Coverage] before and after.
 //
-// Whose turn it is and what healthy means is the business of node/site/rollingupgrade. The file PREVIOUS names the commit that tests take for the previous release.
+// Whose turn it is and what healthy means is the business of node/site/rollingupgrade. The file PREVIOUS names the commit that the manual's example of
+// mixed versions runs. It is no release: it is the same data format as 0.2.0, and knows neither bundles nor platforms.
 //
 // Concurrency: the supervisor writes only while no node runs, and a node from one goroutine. State may be read at any time.
 package upgrade

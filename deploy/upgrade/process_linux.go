@@ -26,3 +26,15 @@ func owned(dir string) error {
 	}
 	return nil
 }
+
+// ExecTied replaces this supervised process with a program that still dies with the supervisor. The kernel keeps that
+// setting for each thread, and only the thread that calls exec remains.
+func ExecTied(program string, args, environ []string) error {
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	_, _, errno := syscall.RawSyscall(syscall.SYS_PRCTL, syscall.PR_SET_PDEATHSIG, uintptr(syscall.SIGKILL), 0)
+	if errno != 0 {
+		return errno
+	}
+	return syscall.Exec(program, args, environ)
+}

@@ -9,9 +9,11 @@ import (
 	"os"
 	"os/exec"
 	"slices"
+	"sync"
 	"syscall"
 	"time"
 
+	"fengsui/deploy/release"
 	"fengsui/federation/durable"
 )
 
@@ -19,6 +21,8 @@ import (
 const (
 	// EnvRelease tells a program that it is supervised, and the version of its bundle.
 	EnvRelease = "SUPERVISED_RELEASE"
+	// EnvChecksCoverage tells a program that its supervisor compares sources and rules during a trial.
+	EnvChecksCoverage = "SUPERVISOR_CHECKS_COVERAGE"
 	// ExitSwitch is the exit code for ErrSwitch.
 	ExitSwitch = 75
 )
@@ -39,6 +43,7 @@ type Supervisor struct {
 	Stdout, Stderr io.Writer
 	Signals        <-chan os.Signal // are passed on
 	Logger         *slog.Logger
+	Inspector      Inspector // needed for a trial that has a Coverage
 }
 
 // Supervise runs releases until ctx ends or the current one does. ErrSwitch says that the caller is to be the node itself, which is the answer at once
@@ -66,24 +71,63 @@ func (d Dir) Supervise(ctx context.Context, by Supervisor) error {
 		if s.Running() == nil {
 			return ErrSwitch
 		}
-		ended := d.run(ctx, by, s)
-		var exit *exec.ExitError
-		switch {
-		case errors.As(ended, &exit) && exit.ExitCode() == ExitSwitch, errors.Is(ended, context.Canceled):
-		case ctx.Err() != nil || !d.onTrial(s):
-			return ended
-		default:
-			why := "ended by itself"
-			if ended != nil {
-				why = "did not run: " + ended.Error()
-			}
-			by.Logger.Error("the new version has failed: going back", "version", s.Trial.Version, "why", why)
-			if err := d.Fail(why); err != nil {
-				return err
-			}
+		if err := d.runAndJudge(ctx, by, s); !errors.Is(err, ErrSwitch) {
+			return err
 		}
 	}
 	return nil
+}
+
+// HasUnstartedTrial reports whether a trial has begun that no supervisor has started yet.
+func (d Dir) HasUnstartedTrial() bool {
+	s, err := d.State()
+	return err == nil && s.Trial != nil && s.Trial.Starts == 0
+}
+
+// SuperviseTrial runs the release on trial as a child of the current one. It is for a machine whose installed program
+// does not check coverage. That program holds the lock, and chooses what runs after ErrSwitch.
+func (d Dir) SuperviseTrial(ctx context.Context, by Supervisor) error {
+	var started State
+	err := d.change(func(s *State) {
+		if s.Trial != nil {
+			s.Trial.Starts++
+		}
+		started = *s
+	})
+	switch {
+	case err != nil:
+		return err
+	case started.Trial == nil:
+		return ErrSwitch
+	}
+	return d.runAndJudge(ctx, by, started)
+}
+
+// runAndJudge runs a release until it ends, and records a failed trial. ErrSwitch asks for a new choice of program.
+func (d Dir) runAndJudge(ctx context.Context, by Supervisor, s State) error {
+	ended := d.run(ctx, by, s)
+	var exit *exec.ExitError
+	var lost *coverageError
+	var why string
+	switch {
+	case errors.As(ended, &lost):
+		why = lost.Error()
+	case errors.Is(ended, context.Canceled):
+		return nil
+	case errors.As(ended, &exit) && exit.ExitCode() == ExitSwitch:
+		return ErrSwitch
+	case ctx.Err() != nil || !d.onTrial(s):
+		return ended
+	case ended != nil:
+		why = "did not run: " + ended.Error()
+	default:
+		why = "ended by itself"
+	}
+	by.Logger.Error("the new version has failed: going back", "version", s.Trial.Version, "why", why)
+	if err := d.reject(s, why); err != nil {
+		return err
+	}
+	return ErrSwitch
 }
 
 // choose settles what runs next. It writes nothing for a release that is current already: that must start on a full disk too.
@@ -98,8 +142,14 @@ func (d Dir) choose(installed string) (State, error) {
 		}
 	}
 	err = d.change(func(next *State) {
-		if next.Current != nil && next.Installed != installed && !Older(installed, next.Current.Version) {
+		reinstalled := next.Installed != installed
+		if reinstalled && next.Current != nil && release.Compare(installed, next.Current.Version) != release.Older {
 			next.Current = nil // a package has caught up
+		}
+		if reinstalled && next.Trial != nil && next.Trial.Starts > 0 { // a package has overtaken the order
+			next.Order = next.Trial.Order
+			next.Trial = nil
+			next.Failure = ""
 		}
 		if next.Trial != nil {
 			next.Trial.Starts++
@@ -118,8 +168,13 @@ func (d Dir) onTrial(started State) bool {
 
 func (d Dir) run(ctx context.Context, by Supervisor, s State) error {
 	r := s.Running()
+	var watcher sync.WaitGroup
+	defer watcher.Wait()
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
 	cmd := exec.CommandContext(ctx, d.Path(r.File), by.Args...)
-	cmd.Env, cmd.Stdout, cmd.Stderr = append(slices.Clone(by.Environ), EnvRelease+"="+r.Version), by.Stdout, by.Stderr
+	cmd.Env = append(slices.Clone(by.Environ), EnvRelease+"="+r.Version, EnvChecksCoverage+"=1")
+	cmd.Stdout, cmd.Stderr = by.Stdout, by.Stderr
 	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(syscall.SIGTERM) }, StopBudget
 	defer tie(cmd)()
 	if err := cmd.Start(); err != nil {
@@ -131,9 +186,20 @@ func (d Dir) run(ctx context.Context, by Supervisor, s State) error {
 	if s.Trial != nil {
 		late = time.After(2 * s.Trial.Within) // a program that works at all has judged itself by then, and can say why
 	}
+	if s.Trial != nil && s.Trial.Coverage != nil {
+		watcher.Go(func() {
+			if err := d.watchCoverage(ctx, by.Inspector, s); err != nil {
+				stop(err)
+			}
+		})
+	}
 	for {
 		select {
 		case err := <-ended:
+			var lost *coverageError
+			if errors.As(context.Cause(ctx), &lost) {
+				return lost
+			}
 			return err
 		case sig := <-by.Signals:
 			_ = cmd.Process.Signal(sig) // it has just ended

@@ -195,7 +195,7 @@ func printConfigHelp(e command.Env) error {
 func versionCommand() command.Command {
 	return command.Command{
 		Name: "version", Summary: "print the version of this binary",
-		Help: `Prints the version, the Go release it was built with, and the system it was built for.
+		Help: `Prints the version, the Go release it was built with, the system it was built for, and the commit it was built from.
 
     fengsui version --json`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
@@ -204,9 +204,15 @@ func versionCommand() command.Command {
 				return err
 			}
 			if *f.JSON {
-				return command.PrintJSON(e.Stdout, map[string]string{"version": version, "go": runtime.Version(), "os": runtime.GOOS, "arch": runtime.GOARCH})
+				return command.PrintJSON(e.Stdout, map[string]string{
+					"version": version, "commit": commit, "go": runtime.Version(), "os": runtime.GOOS, "arch": runtime.GOARCH,
+				})
 			}
-			_, err := fmt.Fprintf(e.Stdout, "fengsui %s %s %s/%s\n", version, runtime.Version(), runtime.GOOS, runtime.GOARCH)
+			line := fmt.Sprintf("fengsui %s %s %s/%s", version, runtime.Version(), runtime.GOOS, runtime.GOARCH)
+			if commit != "" {
+				line += fmt.Sprintf(" commit %.12s", commit)
+			}
+			_, err := fmt.Fprintln(e.Stdout, line)
 			return err
 		},
 	}

@@ -35,8 +35,12 @@ func supervise(ctx context.Context, f *command.Flags, s command.ConfigFlags, arg
 	if err := damagemod.RestoreConfig(path); err != nil {
 		return err
 	}
-	cfg := config.Peek(path, config.Overrides{Environ: command.ConfigEnviron(e), Flags: s.Values})
-	if cfg.Data == "" || e.Getenv(upgrade.EnvRelease) != "" {
+	readConfig := func() *config.Config {
+		return config.Peek(path, config.Overrides{Environ: command.ConfigEnviron(e), Flags: s.Values})
+	}
+	cfg := readConfig()
+	supervised := e.Getenv(upgrade.EnvRelease) != ""
+	if cfg.Data == "" || supervised && !mustSuperviseTrial(e, cfg.Data) {
 		return upgrade.ErrSwitch
 	}
 	if err := checkNotPackaged("/", cfg.Data); err != nil {
@@ -49,14 +53,29 @@ func supervise(ctx context.Context, f *command.Flags, s command.ConfigFlags, arg
 	if err != nil {
 		return err
 	}
-	err = upgrade.In(cfg.Data).Supervise(ctx, upgrade.Supervisor{
+	supervisor := upgrade.Supervisor{
 		Version: version, Args: args, Environ: e.Environ, Stdout: terminal.Unwrap(e.Stdout), Stderr: terminal.Unwrap(e.Stderr), Signals: hangup, Logger: logger,
-	})
+		Inspector: nodeInspector{socket: cfg.Socket(), readConfig: readConfig},
+	}
+	if supervised {
+		err = upgrade.In(cfg.Data).SuperviseTrial(ctx, supervisor)
+	} else {
+		err = upgrade.In(cfg.Data).Supervise(ctx, supervisor)
+	}
+	if supervised && errors.Is(err, upgrade.ErrSwitch) {
+		return command.Exit(upgrade.ExitSwitch)
+	}
 	var exit interface{ ExitCode() int }
 	if errors.As(err, &exit) && exit.ExitCode() > 0 { // it has said why
 		return command.Exit(exit.ExitCode())
 	}
 	return err
+}
+
+// mustSuperviseTrial reports whether this program, which came in a bundle, has to run the next trial itself because
+// the installed program is too old to notice lost sources and rules.
+func mustSuperviseTrial(e command.Env, data string) bool {
+	return e.Getenv(upgrade.EnvChecksCoverage) == "" && upgrade.In(data).HasUnstartedTrial()
 }
 
 func runNodeRun(ctx context.Context, e command.Env, args []string) error {
@@ -78,36 +97,42 @@ func runNodeRun(ctx context.Context, e command.Env, args []string) error {
 	if err := supervise(ctx, f, s, line[1:], hangup); !errors.Is(err, upgrade.ErrSwitch) {
 		return err
 	}
-	switch err := beNode(ctx, f, s, self, hangup); {
+	data, err := beNode(ctx, f, s, self, hangup)
+	execProgram := syscall.Exec
+	switch {
 	case !errors.Is(err, upgrade.ErrSwitch):
 		return err
 	case ctx.Err() != nil:
 		return nil
-	case e.Getenv(upgrade.EnvRelease) != "":
+	case e.Getenv(upgrade.EnvRelease) == "":
+	case mustSuperviseTrial(e, data):
+		execProgram = upgrade.ExecTied
+	default:
 		return command.Exit(upgrade.ExitSwitch)
 	}
 	signal.Ignore(syscall.SIGHUP) // until the next program listens for it
 	// The same process begins again as the supervisor, without the node's memory.
-	return fmt.Errorf("start %s again: %w", self, syscall.Exec(self, line, e.Environ))
+	return fmt.Errorf("start %s again: %w", self, execProgram(self, line, e.Environ))
 }
 
-func beNode(ctx context.Context, f *command.Flags, s command.ConfigFlags, self string, hangup <-chan os.Signal) error {
+// beNode runs the node in this process. It returns the data directory, and why the node has ended.
+func beNode(ctx context.Context, f *command.Flags, s command.ConfigFlags, self string, hangup <-chan os.Signal) (string, error) {
 	e := f.Env
 	process := &node.Process{Load: func() (*config.Config, error) { return f.LoadConfig(s) }, Level: &slog.LevelVar{}, Hangup: hangup}
 	cfg, err := process.Load()
 	if err != nil {
-		return err
+		return "", err
 	}
 	stderr := boundLog(e.Stderr, cfg.Data, logBytesMax)
 	logger, err := telemetry.NewLoggerAt(systemd.Journal(terminal.Unwrap(stderr), e.Getenv("JOURNAL_STREAM")), process.Level, cfg.Log.Level, cfg.Log.Format)
 	if err != nil {
-		return err
+		return "", err
 	}
 	if !console.Built() {
 		logger.Warn(console.NotBuilt)
 	}
 	running := cmp.Or(e.Getenv(upgrade.EnvRelease), version)
-	return node.Run(ctx, *cfg, node.Options{Logger: logger, Version: running, Engine: []string{self, eventsmod.EngineWord}, Process: process, Ready: func() {
+	return cfg.Data, node.Run(ctx, *cfg, node.Options{Logger: logger, Version: running, Engine: []string{self, eventsmod.EngineWord}, Process: process, Ready: func() {
 		if err := systemd.Ready(e.Getenv("NOTIFY_SOCKET"), fmt.Sprintf("%s/%s, version %s", cfg.Site, cfg.Node, running)); err != nil {
 			logger.Warn("systemd has not heard that the node is ready", "error", err)
 		}

@@ -8,13 +8,20 @@ import (
 	"slices"
 	"syscall"
 
+	"fengsui/deploy/release"
 	"fengsui/node"
 	"fengsui/node/infra/sandbox"
 	"fengsui/node/module/command"
 )
 
-// version is set by the linker: see Makefile.
-var version = "dev"
+// The linker may set these: see the Makefile.
+var version, commit string
+
+func init() {
+	build := release.ThisBuild()
+	version = cmp.Or(version, build.Version)
+	commit = cmp.Or(commit, build.Commit)
+}
 
 // Main runs one command and returns its exit code. args is without the program's name.
 func Main(args []string, e command.Env) int {

@@ -93,6 +93,7 @@ func kinds(cfg *config.Config) []datadir.Kind {
 		{Name: kindRanks, Patterns: in("evidence/index"), Bulk: true, Stays: true},
 		{Name: kindBackups, Patterns: in("backups/*/*.backup", "backups/*/*.state", "backups/*/segments/??/*"), Form: immutable, Bulk: true},
 		{Name: kindRelease, Patterns: in(releasesFile), Unlocked: true, Valid: json.Valid},
+		{Name: kindCache, Patterns: in("releases/installation.json"), Harmless: true, Unlocked: true, Valid: json.Valid},
 		{Name: kindRelease, Patterns: in("releases/fengsui-*"), Form: immutable, Bulk: true, Open: true},
 
 		{Name: kindCache, Patterns: in("cases.db"), Form: database, Harmless: true, Open: true},

@@ -11,6 +11,7 @@ import (
 
 	"fengsui/cascade/blob"
 	"fengsui/deploy/bundle"
+	"fengsui/deploy/release"
 	"fengsui/deploy/upgrade"
 	"fengsui/node/infra/telemetry"
 )
@@ -26,6 +27,8 @@ const (
 type Site interface {
 	// Standing is the order that counts; nil = none.
 	Standing() (*Standing, error)
+	// OrderIDs returns the ID of each order in the ledger, by issuer.
+	OrderIDs() (map[string]int64, error)
 	// Changed is closed when Standing may answer otherwise.
 	Changed() <-chan struct{}
 	// Nodes tells how far the site's own nodes are, by the word of its majority.
@@ -42,8 +45,15 @@ type Follower struct {
 	Dir           upgrade.Dir
 	Site          Site
 	Health        func(context.Context) []telemetry.Finding
+	Coverage      func(context.Context) (upgrade.Coverage, error)
 	Confirmed     func() // the trial has ended well
 	Logger        *slog.Logger
+
+	Started  time.Time // of this process
+	Joined   bool      // this is the first start of a new node
+	Restored bool      // this is the first start after a restore
+
+	installation *upgrade.Installation // nil until it is loaded
 
 	staged    upgrade.Release
 	stagedFor int64 // order
@@ -66,7 +76,7 @@ func (f *Follower) Run(ctx context.Context) error {
 			return err
 		}
 		if err != nil {
-			f.Logger.Debug("the upgrade waits for the ledger", "error", err)
+			f.Logger.Debug("the upgrade waits", "error", err)
 			pause = lookAgain
 		}
 		var again <-chan time.Time
@@ -84,13 +94,23 @@ func (f *Follower) Run(ctx context.Context) error {
 
 // step does the next thing, and says when to look again; 0 = with the next order.
 func (f *Follower) step(ctx context.Context) (time.Duration, error) {
+	s, err := f.Dir.State()
+	if err != nil {
+		return 0, err
+	}
+	if err := f.refreshInstallation(s); err != nil {
+		return 0, err
+	}
 	o, err := f.Site.Standing()
 	if err != nil || o == nil {
 		return 0, err
 	}
-	s, err := f.Dir.State()
+	overtaken, err := f.isOrderOvertaken(ctx, o)
 	if err != nil {
 		return 0, err
+	}
+	if overtaken {
+		return 0, f.Site.Tell(ctx, o, Done, overtakenDetail(f.Version))
 	}
 	if stage, detail := f.outcome(o, s); stage != "" {
 		return 0, f.Site.Tell(ctx, o, stage, detail)
@@ -108,7 +128,15 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	if why := waits(f.Node, nodes); why != "" {
 		return min(max(time.Since(f.stagedAt)/50, lookAgain), lookMost), f.Site.Tell(ctx, o, Ready, why)
 	}
-	trial := upgrade.Trial{Release: f.staged, Order: o.ID, Settle: o.Settle, Within: o.Within, Before: map[string]int{}}
+	coverage, err := f.Coverage(ctx)
+	if err != nil {
+		return fetchAgain, f.Site.Tell(ctx, o, Ready, "tries again after: "+err.Error())
+	}
+	extension := max(upgrade.MinSettle-o.Settle, 0)
+	trial := upgrade.Trial{
+		Release: f.staged, Order: o.ID, Settle: o.Settle + extension, Within: o.Within + extension,
+		Before: map[string]int{}, Coverage: &coverage,
+	}
 	if err := f.Site.Tell(ctx, o, Trying, ""); err != nil {
 		return 0, err
 	}
@@ -125,21 +153,23 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 // outcome is what has become of an order that needs no more work; "" = it does.
 func (f *Follower) outcome(o *Standing, s upgrade.State) (stage, detail string) {
 	_, fits := o.Bundles[runtime.GOARCH]
-	installed := f.Version
-	if s.Running() != nil {
-		installed = s.Installed
-	}
+	installed := f.installedVersion(s)
+	direction := release.Compare(o.Version, f.Version)
 	switch {
-	case len(o.Bundles) == 0, o.Version == f.Version, o.ID == s.Order && s.Failure == "":
-		return Done, "runs " + f.Version
+	case len(o.Bundles) == 0, direction == release.Same:
+		return Done, runsPrefix + f.Version
+	case o.ID == s.Order && s.Failure == "":
+		return Done, overtakenDetail(f.Version)
 	case o.ID == s.Order:
 		return Failed, fmt.Sprintf("back on %s: %s", f.Version, s.Failure)
 	case o.ID < s.Order && s.Order > o.outranked && time.Until(time.Unix(0, s.Order)) < aheadMax:
 		return Failed, "a later order has been carried out here"
-	case !o.Older && upgrade.Older(o.Version, f.Version):
-		return Done, "runs " + f.Version + ", which is newer"
-	case !o.own && upgrade.Older(o.Version, installed): // or a city that was taken could bring back every hole that was ever signed
-		return Failed, fmt.Sprintf("%s is older than the installed %s: only this site itself can order that", o.Version, installed)
+	case !o.Older && direction == release.Older:
+		return Done, runsPrefix + f.Version + newerSuffix
+	case !o.Older && direction == release.Unknown:
+		return Failed, unknownOrderError(o.Version, f.Version, f.Node).Error()
+	case !o.own && release.Compare(o.Version, installed) == release.Older: // or a city that was taken could bring back every hole that was ever signed
+		return Failed, fmt.Sprintf("%s is older than the installed %s: only this site itself can order that", release.Describe(o.Version), release.Describe(installed))
 	case !fits:
 		return Failed, "no bundle for " + runtime.GOARCH + " was given"
 	}

@@ -34,7 +34,7 @@ func refusef(format string, args ...any) error {
 // Terms say where and how an upgrade is carried out.
 type Terms struct {
 	Below  bool          `json:"below,omitempty" doc:"also the sites below"`
-	Older  bool          `json:"older,omitempty" doc:"also on nodes that run a newer version"`
+	Older  bool          `json:"older,omitempty" doc:"also on nodes that run a newer version, or one that cannot be compared"`
 	Settle time.Duration `json:"settle_ns" doc:"how long a node must be healthy without a break"`
 	Within time.Duration `json:"within_ns" doc:"after this it goes back"`
 }
@@ -62,6 +62,9 @@ type Progress struct {
 	Stage  string `json:"stage" enum:"unknown,fetching,ready,trying,done,failed"`
 	Detail string `json:"detail,omitempty"`
 	Alive  bool   `json:"alive"`
+
+	Version   string `json:"version,omitempty" doc:"of the program that the node was last known to run"`
+	Overtaken bool   `json:"overtaken,omitempty" doc:"with the stage done: the node keeps a program that was installed after the order"`
 }
 
 // waits says why it is not a node's turn among those of its site; "" = it is. Nobody goes before all have spoken of this order, so none of them is still

@@ -149,8 +149,13 @@ func (d *Service) Order(ctx context.Context, r Request) (Status, error) {
 		o.Below = true
 	case !fits:
 		return Status{}, refusef("the bundle is for %s, this machine is %s", strings.Join(slices.Sorted(maps.Keys(o.Bundles)), ", "), runtime.GOARCH)
-	case !o.Older && upgrade.Older(o.Version, d.Version):
-		return Status{}, refusef("%s is older than %s, which runs here; to go back on purpose add --older", o.Version, d.Version)
+	}
+	subtree, err := d.Subtree(ctx)
+	if err != nil {
+		return Status{}, err
+	}
+	if err := d.checkDirection(o, r.Targets, subtree); err != nil {
+		return Status{}, err
 	}
 	return d.publish(ctx, o, r.Targets)
 }

@@ -75,6 +75,16 @@ func (d *Service) Standing() (*Standing, error) {
 	return d.newest(func(o *Standing) bool { return d.concerns(o, d.Site) })
 }
 
+// OrderIDs returns the ID of each order in the ledger, by issuer.
+func (d *Service) OrderIDs() (map[string]int64, error) {
+	orders, err := d.orders(func(*Standing) bool { return true })
+	ids := map[string]int64{}
+	for _, o := range orders {
+		ids[o.Issuer] = o.ID
+	}
+	return ids, err
+}
+
 // Changed is closed with the next document.
 func (d *Service) Changed() <-chan struct{} { return d.Ledger.WatchTopic(issue.TopicDocuments) }
 
@@ -94,6 +104,7 @@ func (d *Service) progress(o *Standing, nodes []Progress) error {
 			if !slices.Contains([]string{Fetching, Ready, Trying, Done, Failed}, p.Stage) {
 				p.Stage = Unknown
 			}
+			p.Overtaken = isOvertaken(o, *p)
 		}
 		return err
 	})

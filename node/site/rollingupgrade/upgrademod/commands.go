@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"fengsui/deploy/bundle"
+	"fengsui/deploy/release"
 	"fengsui/federation/durable"
 	"fengsui/gmcrypto"
 	"fengsui/node/api"
@@ -26,10 +27,11 @@ func upgradeCommand() command.Command {
 		Summary: "upgrade to another version, one node of a site at a time",
 		Help: `Give one bundle for each processor architecture. Each node checks it against upgrade.keys of its own configuration, waits for its turn, and starts the
 new program. The upgrade is kept when no health check is worse than before for --settle. If that is not reached --within the time, or the program
-exits, the node rolls back by itself and the rest of its site is not upgraded.
+exits, or sources or rules are gone, the node rolls back by itself and the rest of its site is not upgraded.
 
---scope subtree sends it down the tree; --site only to those sites and all below them. --older allows an earlier version. --wait follows it
-for at most --timeout; the exit code is then 1 unless every node is done. Offline sites catch up when they reconnect.
+--scope subtree sends it down the tree; --site only to those sites and all below them. --older allows an earlier version, or one
+whose order is unknown. --wait follows it for at most --timeout; the exit code is then 1 unless every node is done. Offline sites catch up when
+they reconnect.
 
     fengsui upgrade fengsui-0.3.0-amd64.tar.zst --site 440106 --wait` + command.NodeFlagsHelp,
 		Run: runUpgrade,
@@ -39,12 +41,12 @@ for at most --timeout; the exit code is then 1 unless every node is done. Offlin
 func runUpgrade(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
 	var r rollingupgrade.Request
-	scope, show := f.String("scope", "site", "site or subtree"), upgradePrinter(f)
+	scope, show := f.String("scope", "site", "site or subtree"), upgradePrinter(f, true)
 	f.Var((*command.List)(&r.Targets), "target", "only this site and those below it")
 	f.Alias("site", "target")
 	f.DurationVar(&r.Settle, "settle", 30*time.Second, "how long a node must be healthy")
 	f.DurationVar(&r.Within, "within", 5*time.Minute, "after this it goes back")
-	f.BoolVar(&r.Older, "older", false, "allow an earlier version")
+	f.BoolVar(&r.Older, "older", false, "allow an earlier version, or one whose order is unknown")
 	if err := f.ParseArgs(args, 1, -1, "a bundle, or status, or cancel"); err != nil {
 		return err
 	}
@@ -94,6 +96,7 @@ func upgradeStatusCommand() command.Command {
 	return command.Command{
 		Name: "upgrade status", Args: "[--wait] [--timeout 1h] [--json]", Summary: "show each node's progress with the newest upgrade",
 		Help: `A node is fetching, ready, trying, done, or has failed, which makes the exit code 1; unknown is one that has not answered.
+An order is overtaken on a node that was restored or reinstalled after it was given; that node stays as it is.
 
     fengsui upgrade status --wait` + command.NodeFlagsHelp,
 		Run: askUpgrade(UpgradeStatus),
@@ -113,7 +116,7 @@ func upgradeCancelCommand() command.Command {
 func askUpgrade(ask func(context.Context, *api.Client) (rollingupgrade.Status, error)) func(context.Context, command.Env, []string) error {
 	return func(ctx context.Context, e command.Env, args []string) error {
 		f := command.NewFlags(e).ForNode()
-		show := upgradePrinter(f)
+		show := upgradePrinter(f, false)
 		c, err := f.ParseAndDial(args, 0, 0, "")
 		if err != nil {
 			return err
@@ -126,8 +129,9 @@ func askUpgrade(ask func(context.Context, *api.Client) (rollingupgrade.Status, e
 	}
 }
 
-// upgradePrinter adds the flags of waiting, and returns what waits by them and prints the outcome.
-func upgradePrinter(f *command.Flags) func(context.Context, *api.Client, rollingupgrade.Status) error {
+// upgradePrinter adds the flags of waiting, and returns what waits by them and prints the outcome. A new order that is overtaken has not done
+// what was asked for, which is an error.
+func upgradePrinter(f *command.Flags, isNewOrder bool) func(context.Context, *api.Client, rollingupgrade.Status) error {
 	wait, timeout := f.Bool("wait", false, "follow it to its end"), f.Duration("timeout", time.Hour, "of waiting")
 	return func(ctx context.Context, c *api.Client, s rollingupgrade.Status) error {
 		if *wait {
@@ -140,6 +144,8 @@ func upgradePrinter(f *command.Flags) func(context.Context, *api.Client, rolling
 			return err
 		case slices.ContainsFunc(s.Nodes, func(p rollingupgrade.Progress) bool { return p.Stage == rollingupgrade.Failed }):
 			return errors.New("it has failed on some nodes; fix the cause and order it again")
+		case isNewOrder && slices.ContainsFunc(s.Nodes, func(p rollingupgrade.Progress) bool { return p.Overtaken }):
+			return errors.New("some nodes take the order for older than their installation; check the clocks and order it again")
 		case *wait && !s.Ended():
 			return errors.New("it has not ended, and goes on; see `fengsui upgrade status`")
 		}
@@ -160,7 +166,7 @@ func followUpgrade(ctx context.Context, e command.Env, c *api.Client, s rollingu
 		}
 		for i, p := range next.Nodes {
 			if i >= len(s.Nodes) || p.Stage != s.Nodes[i].Stage || p.Detail != s.Nodes[i].Detail {
-				fmt.Fprintln(e.Stderr, terminal.Clean(strings.TrimSuffix(e.Sprintf("%s/%s %s: %s", p.Site, p.Node, command.Word(p.Stage), e.Message(p.Detail)), ": ")))
+				fmt.Fprintln(e.Stderr, terminal.Clean(strings.TrimSuffix(e.Sprintf("%s/%s %s: %s", p.Site, p.Node, stageWord(p), e.Message(p.Detail)), ": ")))
 			}
 		}
 		s = next
@@ -179,11 +185,18 @@ func printUpgrade(f *command.Flags, s rollingupgrade.Status) error {
 	case s.Version == "":
 		f.Printf("called off by %s at %s\n", s.Issuer, command.When(s.Ordered))
 	default:
-		f.Printf("version %s, ordered by %s at %s\n", terminal.Clean(s.Version), s.Issuer, command.When(s.Ordered))
+		f.Printf("version %s, ordered by %s at %s\n", terminal.Clean(release.Describe(s.Version)), s.Issuer, command.When(s.Ordered))
 	}
 	return command.PrintAll(f, s.Nodes, []string{"site", "node", "reached", "stage", "detail"}, func(p rollingupgrade.Progress) []any {
-		return []any{p.Site, p.Node, command.YesNo(p.Alive), command.Word(p.Stage), f.Env.Message(p.Detail)}
+		return []any{p.Site, p.Node, command.YesNo(p.Alive), stageWord(p), f.Env.Message(p.Detail)}
 	})
+}
+
+func stageWord(p rollingupgrade.Progress) command.Word {
+	if p.Overtaken {
+		return "overtaken"
+	}
+	return command.Word(p.Stage)
 }
 
 func bundleKeyCommand() command.Command {
@@ -301,6 +314,6 @@ func printBundle(f *command.Flags, name string, data []byte, signer string) erro
 	if *f.JSON {
 		return command.PrintJSON(f.Env.Stdout, b)
 	}
-	f.Printf("version %s for %s, signed by %s\n", b.Version, b.Arch, b.Signer)
+	f.Printf("version %s for %s, signed by %s\n", release.Describe(b.Version), b.Arch, b.Signer)
 	return nil
 }

@@ -17,6 +17,7 @@ import (
 	"fengsui/node/site/mesh"
 	"fengsui/node/site/rollingupgrade"
 	"fengsui/node/site/tree"
+	"fengsui/node/storage/restores"
 	"fengsui/node/storage/schema"
 )
 
@@ -47,8 +48,28 @@ func (m *Module) open(h *module.Host) error {
 	follower := &rollingupgrade.Follower{
 		Node: m.Config.Node, Version: m.Version, Dir: m.svc.Dir, Site: m.svc, Health: m.trialHealth, Logger: m.Log.With("part", "upgrade"),
 		Confirmed: func() { m.mesh.State.AvoidRedo(false) },
+		Coverage:  func(ctx context.Context) (upgrade.Coverage, error) { return ReadCoverage(ctx, m.Config.Socket()) },
+		Started:   m.Started,
+	}
+	if err := m.noteFirstStart(follower); err != nil {
+		return err
 	}
 	m.Lifecycle.Add(lifecycle.Service{Name: "upgrade", Order: 470, Budget: 10 * time.Second, Run: follower.Run, Restart: true, Why: "a node that stops would look unhealthy to it"})
+	return nil
+}
+
+// noteFirstStart tells the follower whether the node runs for the first time, and whether it came from a backup.
+func (m *Module) noteFirstStart(follower *rollingupgrade.Follower) error {
+	starts, err := m.Cred.Starts() // this start is counted later, when the node has joined its cluster
+	if err != nil || starts > 0 {
+		return err
+	}
+	records, err := restores.Open(m.Documents()).List()
+	if err != nil {
+		return err
+	}
+	follower.Restored = len(records) > 0 && records[len(records)-1].Node == m.Config.Node
+	follower.Joined = !follower.Restored
 	return nil
 }
 
@@ -86,7 +107,8 @@ func nodesToUpgrade(s api.TopologySite) (list []rollingupgrade.Progress) {
 		return nil
 	}
 	for _, m := range s.Nodes {
-		list = append(list, rollingupgrade.Progress{Site: s.Site, Node: m.Name, Alive: m.Alive && (s.Link == "self" || s.Link == "online")})
+		version, _, _ := strings.Cut(m.Version, " ") // the first release is shown with a remark
+		list = append(list, rollingupgrade.Progress{Site: s.Site, Node: m.Name, Alive: m.Alive && s.Reached(), Version: version})
 	}
 	slices.SortFunc(list, func(a, b rollingupgrade.Progress) int { return strings.Compare(a.Node, b.Node) })
 	for _, child := range s.Children {

@@ -1,0 +1,118 @@
+// Package release names builds and puts versions in order.
+//
+// The file VERSION holds the number of this source tree. Between releases it ends in "-dev", and a build adds the time
+// of its commit, so that development builds are ordered among themselves and before the release they lead to.
+// The file commits.txt gives numbers to the releases that call themselves by their commit.
+package release
+
+import (
+	_ "embed"
+	"runtime/debug"
+	"strings"
+	"time"
+
+	"golang.org/x/mod/semver"
+)
+
+// minCommitDigits is the shortest abbreviation that git prints.
+const minCommitDigits = 7
+
+var (
+	//go:embed VERSION
+	sourceVersion string
+	//go:embed commits.txt
+	commitTable string
+)
+
+// Order says how one version stands to another.
+type Order int
+
+// Results of [Compare].
+const (
+	Unknown Order = iota // at least one has no number, or two different builds have the same number
+	Older
+	Same
+	Newer
+)
+
+// Compare reports how version a stands to version b.
+func Compare(a, b string) Order {
+	numberA, numberB := Number(a), Number(b)
+	switch {
+	case a == b, numberA != "" && numberA == numberB:
+		return Same
+	case numberA == "" || numberB == "":
+		return Unknown
+	}
+	switch semver.Compare("v"+numberA, "v"+numberB) {
+	case -1:
+		return Older
+	case 1:
+		return Newer
+	}
+	return Unknown
+}
+
+// Number returns the semantic version that a name stands for, without a leading "v", or "" if there is none.
+func Number(name string) string {
+	if IsNumber(name) {
+		return strings.TrimPrefix(name, "v")
+	}
+	if len(name) < minCommitDigits {
+		return ""
+	}
+	for line := range strings.Lines(commitTable) {
+		number, commit, _ := strings.Cut(strings.TrimSpace(line), " ")
+		if number != "#" && strings.HasPrefix(commit, strings.ToLower(name)) {
+			return number
+		}
+	}
+	return ""
+}
+
+// IsNumber reports whether a name is itself a semantic version. It needs a dot, because a commit may be all digits.
+func IsNumber(name string) bool {
+	return strings.Contains(name, ".") && semver.IsValid("v"+strings.TrimPrefix(name, "v"))
+}
+
+// Describe returns a name for people: a release that is named by its commit reads "0.2.0 (e345e9c0)".
+func Describe(name string) string {
+	number := Number(name)
+	if number == "" || IsNumber(name) {
+		return name
+	}
+	return number + " (" + name + ")"
+}
+
+// Build identifies a program.
+type Build struct {
+	Version string
+	Commit  string // empty if the build did not record it
+}
+
+// ThisBuild returns what the source tree and the Go toolchain say about the running program.
+func ThisBuild() Build {
+	var settings []debug.BuildSetting
+	if info, ok := debug.ReadBuildInfo(); ok {
+		settings = info.Settings
+	}
+	return identifyBuild(strings.TrimSpace(sourceVersion), settings)
+}
+
+// identifyBuild names a build in the same way as the Makefile does.
+func identifyBuild(version string, settings []debug.BuildSetting) Build {
+	values := map[string]string{}
+	for _, setting := range settings {
+		values[setting.Key] = setting.Value
+	}
+	build := Build{Version: version, Commit: values["vcs.revision"]}
+	committed, err := time.Parse(time.RFC3339, values["vcs.time"])
+	if err != nil || !strings.HasSuffix(version, "-dev") {
+		return build
+	}
+	build.Version += "." + committed.UTC().Format("20060102150405")
+	if values["vcs.modified"] == "true" {
+		build.Version += ".dirty"
+	}
+	return build
+}

@@ -1,0 +1,133 @@
+package upgrade
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+)
+
+const (
+	// MinSettle is the shortest trial of a node that has sources or rules. The supervisor needs it to stop a program
+	// that lacks them before that program declares itself healthy.
+	MinSettle = 4 * time.Second
+
+	coveragePollInterval = 500 * time.Millisecond
+)
+
+// Coverage is what a running node watches, and with which rules.
+type Coverage struct {
+	Sources  []string          `json:"sources,omitempty"`  // capture interfaces and log inputs that have not failed
+	Rules    map[string]int    `json:"rules,omitempty"`    // number of rules in force, by kind
+	Applied  []string          `json:"applied,omitempty"`  // policies whose rules are in force
+	Versions map[string]uint64 `json:"versions,omitempty"` // newest issued version of each policy that affects rules
+}
+
+// Inspector lets a supervisor look at the node that it runs.
+type Inspector interface {
+	// ReadCoverage asks the running node.
+	ReadCoverage(ctx context.Context) (Coverage, error)
+	// IsConfigured reports whether the node's settings still name a source.
+	IsConfigured(source string) bool
+}
+
+// lostSources lists the sources of c that are missing now, except those that the operator has removed.
+func (c *Coverage) lostSources(now Coverage, isConfigured func(string) bool) []string {
+	var lost []string
+	for _, source := range c.Sources {
+		if !slices.Contains(now.Sources, source) && isConfigured(source) {
+			lost = append(lost, source)
+		}
+	}
+	return lost
+}
+
+// lostRules lists the rules of c that are missing now, except where the operator has changed a policy.
+// A release may retire some built-in rules, so a count matters only when more than half are gone.
+func (c *Coverage) lostRules(now Coverage) []string {
+	var lost []string
+	isChanged := func(policy string) bool { return now.Versions[policy] > c.Versions[policy] }
+	if !slices.ContainsFunc(slices.Collect(maps.Keys(now.Versions)), isChanged) {
+		for _, kind := range slices.Sorted(maps.Keys(c.Rules)) {
+			if 2*now.Rules[kind] < c.Rules[kind] {
+				lost = append(lost, fmt.Sprintf("%s %d → %d", kind, c.Rules[kind], now.Rules[kind]))
+			}
+		}
+	}
+	for _, policy := range c.Applied {
+		if !slices.Contains(now.Applied, policy) && !isChanged(policy) {
+			lost = append(lost, policy)
+		}
+	}
+	return lost
+}
+
+// coverageError says why the supervisor has rejected a program that was otherwise running.
+type coverageError struct{ reason error }
+
+func (e *coverageError) Error() string { return e.reason.Error() }
+
+// watchCoverage compares the program on trial with its predecessor. The program may be an earlier release that makes no
+// such check, so its own confirmation is not enough. It returns nil when the trial has passed or ctx has ended.
+func (d Dir) watchCoverage(ctx context.Context, inspector Inspector, started State) error {
+	trial := started.Trial
+	ticker := time.NewTicker(coveragePollInterval)
+	defer ticker.Stop()
+	var lostSince, silentSince time.Time
+	rulesSeen := false
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-ticker.C:
+		}
+		ended := !d.onTrial(started)
+		now, err := readCoverageWithin(ctx, inspector, trial.Within)
+		if err != nil {
+			if !ended {
+				continue // it is still starting
+			}
+			if silentSince.IsZero() {
+				silentSince = time.Now()
+			}
+			if ctx.Err() == nil && time.Since(silentSince) >= trial.Within {
+				return &coverageError{fmt.Errorf("did not tell its sources and rules: %w", err)}
+			}
+			continue
+		}
+		lost := trial.Coverage.lostSources(now, inspector.IsConfigured)
+		if !rulesSeen { // once the rules were in force, only a policy can take them away
+			lostRules := trial.Coverage.lostRules(now)
+			rulesSeen = len(lostRules) == 0
+			lost = append(lost, lostRules...)
+		}
+		switch {
+		case len(lost) == 0 && ended:
+			return nil
+		case len(lost) == 0:
+			lostSince = time.Time{}
+		case lostSince.IsZero():
+			lostSince = time.Now()
+		case time.Since(lostSince) >= trial.Settle/2:
+			return &coverageError{fmt.Errorf("lost sources or rules: %s", strings.Join(lost, ", "))}
+		}
+	}
+}
+
+func readCoverageWithin(ctx context.Context, inspector Inspector, timeout time.Duration) (Coverage, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	return inspector.ReadCoverage(ctx)
+}
+
+// reject returns to the program before a trial, even if the program on trial has confirmed itself meanwhile.
+func (d Dir) reject(started State, why string) error {
+	return d.change(func(s *State) {
+		s.Current = started.Current
+		s.Trial = nil
+		s.Order = started.Trial.Order
+		s.Failure = started.Trial.Version + " " + why
+	})
+}

@@ -1,0 +1,70 @@
+package rollingupgrade
+
+import (
+	"fmt"
+	"slices"
+
+	"fengsui/deploy/release"
+	"fengsui/gmcrypto/identity"
+)
+
+// checkDirection refuses an order without Older that would, or might, take a node back.
+//
+// Each node checks for itself too, but releases that are named by a commit cannot. A node that can, and runs a newer
+// version, is simply left out as long as there is another one to upgrade: a pilot site must not hold up the tree.
+func (d *Service) checkDirection(o Order, targets []string, subtree []Progress) error {
+	if o.Older {
+		return nil
+	}
+	if len(targets) == 0 {
+		switch release.Compare(o.Version, d.Version) {
+		case release.Older:
+			return refusef("%s is older than %s, which runs here; to go back on purpose add --older",
+				release.Describe(o.Version), release.Describe(d.Version))
+		case release.Unknown:
+			return refusef("%w", unknownOrderError(o.Version, d.Version, d.Site.String()+"/"+d.Node))
+		}
+	}
+	var firstNewer error
+	hasOtherNodes := false
+	for _, p := range subtree {
+		if p.Version == "" || !d.isAddressed(o, targets, identity.Site(p.Site)) {
+			continue
+		}
+		node := p.Site + "/" + p.Node
+		switch release.Compare(o.Version, p.Version) {
+		case release.Unknown:
+			return refusef("%w", unknownOrderError(o.Version, p.Version, node))
+		case release.Older:
+			err := refusef("%s is older than %s, which runs on %s; to go back on purpose add --older",
+				release.Describe(o.Version), release.Describe(p.Version), node)
+			if !release.IsNumber(o.Version) || !release.IsNumber(p.Version) {
+				return err
+			}
+			if firstNewer == nil {
+				firstNewer = err
+			}
+		default:
+			hasOtherNodes = true
+		}
+	}
+	if hasOtherNodes {
+		return nil
+	}
+	return firstNewer
+}
+
+// isAddressed reports whether an order that is about to be issued concerns a site at or below this one.
+func (d *Service) isAddressed(o Order, targets []string, site identity.Site) bool {
+	if len(targets) == 0 {
+		return o.Below || site == d.Site
+	}
+	return slices.ContainsFunc(targets, func(target string) bool {
+		return d.Tree.Contains(identity.Site(target), site)
+	})
+}
+
+func unknownOrderError(ordered, running, node string) error {
+	return fmt.Errorf("cannot tell whether %s is newer than %s, which runs on %s; to install it anyway add --older",
+		release.Describe(ordered), release.Describe(running), node)
+}

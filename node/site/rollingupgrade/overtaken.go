@@ -1,0 +1,145 @@
+package rollingupgrade
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"fengsui/deploy/release"
+	"fengsui/deploy/upgrade"
+)
+
+// A node reports an overtaken order as done, because earlier releases would wait for ever at a stage they do not know.
+// Its detail begins with the version that runs, as in every release.
+const (
+	runsPrefix  = "runs "
+	newerSuffix = ", which is newer"
+)
+
+func overtakenDetail(version string) string {
+	return runsPrefix + version + ", installed after this order was given"
+}
+
+// isOvertaken reports whether a node has finished with an order and yet runs another version than the ordered one.
+// It also reads the reports of earlier releases.
+func isOvertaken(o *Standing, p Progress) bool {
+	running, ok := strings.CutPrefix(p.Detail, runsPrefix)
+	if !ok || p.Stage != Done || len(o.Bundles) == 0 || strings.HasSuffix(running, newerSuffix) {
+		return false
+	}
+	running, _, _ = strings.Cut(running, ",")
+	return release.Compare(running, o.Version) != release.Same
+}
+
+// installedVersion returns the version of the machine's own program, which may be the supervisor of this one.
+func (f *Follower) installedVersion(s upgrade.State) string {
+	if s.Running() != nil {
+		return s.Installed
+	}
+	return f.Version
+}
+
+// refreshInstallation makes sure that the machine's record is loaded and plausible.
+func (f *Follower) refreshInstallation(s upgrade.State) error {
+	if f.installation == nil {
+		if err := f.loadInstallation(s); err != nil {
+			return err
+		}
+	}
+	return f.correctInstallationTime()
+}
+
+// loadInstallation reads the machine's record, and begins a new one if the installed program is not the recorded one.
+func (f *Follower) loadInstallation(s upgrade.State) error {
+	record, err := f.Dir.Installation()
+	if err != nil {
+		return err
+	}
+	installed := f.installedVersion(s)
+	switch {
+	case record.Program != "" && record.Program == installed && !f.Restored:
+		f.installation = &record
+		return nil
+	case record.Program == "" && s.Running() != nil:
+		// A bundle has brought the first release that keeps a record. Nobody has touched the machine.
+		return f.saveInstallation(upgrade.Installation{Program: installed})
+	}
+	known, err := f.Site.OrderIDs()
+	if err != nil {
+		return err
+	}
+	return f.saveInstallation(upgrade.Installation{
+		Program: installed, Since: f.Started, Joined: f.Joined, OldOrders: known,
+	})
+}
+
+func (f *Follower) saveInstallation(record upgrade.Installation) error {
+	if err := f.Dir.SaveInstallation(record); err != nil {
+		return err
+	}
+	f.installation = &record
+	return nil
+}
+
+// predatesInstallation reports whether an order was given before this machine got its program. A yes is remembered,
+// so that it outlasts a change of the clock.
+func (f *Follower) predatesInstallation(o *Standing) (bool, error) {
+	record := *f.installation
+	if id, ok := record.OldOrders[o.Issuer]; ok && id == o.ID {
+		return true, nil
+	}
+	if !o.givenAt().Before(record.Since) {
+		return false, nil
+	}
+	oldOrders := map[string]int64{}
+	maps.Copy(oldOrders, record.OldOrders)
+	oldOrders[o.Issuer] = o.ID
+	record.OldOrders = oldOrders
+	return true, f.saveInstallation(record)
+}
+
+// correctInstallationTime moves a time of installation that lies in the future to the present. Otherwise a machine
+// that was set up with its clock a year ahead would take no order for a year.
+func (f *Follower) correctInstallationTime() error {
+	record := *f.installation
+	now := time.Now()
+	if !record.Since.After(now) {
+		return nil
+	}
+	record.Since = now
+	if f.Started.Before(now) {
+		record.Since = f.Started
+	}
+	return f.saveInstallation(record)
+}
+
+// givenAt returns the earliest time that speaks for an order: its ID may have been raised above that of a misdated one.
+func (o *Standing) givenAt() time.Time {
+	given := o.ID
+	for _, other := range []int64{o.header.GetCreated(), o.received} {
+		if other != 0 {
+			given = min(given, other)
+		}
+	}
+	return time.Unix(0, given)
+}
+
+// isOrderOvertaken reports whether this node must leave an order alone because its program was installed later.
+// Only a node that has newly joined follows such an order, and only to a newer version.
+func (f *Follower) isOrderOvertaken(ctx context.Context, o *Standing) (bool, error) {
+	if len(o.Bundles) == 0 || release.Compare(o.Version, f.Version) == release.Same {
+		return false, nil
+	}
+	old, err := f.predatesInstallation(o)
+	if err != nil || !old {
+		return false, err
+	}
+	if !f.installation.Joined || release.Compare(o.Version, f.Version) != release.Newer {
+		return true, nil
+	}
+	// If a node of this name has already finished with the order, the machine was wiped and enrolled again.
+	nodes, err := f.Site.Nodes(ctx, o)
+	return slices.ContainsFunc(nodes, func(p Progress) bool { return p.Node == f.Node && p.Stage == Done }), err
+}

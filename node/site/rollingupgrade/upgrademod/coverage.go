@@ -1,0 +1,96 @@
+package upgrademod
+
+import (
+	"context"
+	"slices"
+
+	"fengsui/deploy/upgrade"
+	"fengsui/node/api"
+	"fengsui/node/site/policy"
+)
+
+// ruleKinds are the kinds of policy that decide which rules are in force.
+var ruleKinds = []string{
+	policy.KindRuleset, policy.KindSigma, policy.KindScenario, policy.KindOverrides, policy.KindBuiltin,
+}
+
+// The node that is asked may be of any release, so these types hold only the fields that are needed.
+type (
+	sourceStatus struct {
+		Name  string `json:"name"`
+		Kind  string `json:"kind"`
+		State string `json:"state"`
+	}
+	policyStatus struct {
+		Issuer  string `json:"issuer"`
+		Kind    string `json:"kind"`
+		Name    string `json:"name"`
+		Version uint64 `json:"version"`
+		State   string `json:"state"`
+	}
+	nodeStatus struct {
+		Capture   []sourceStatus `json:"capture"`
+		Inputs    []sourceStatus `json:"inputs"`
+		Detection struct {
+			Signatures int            `json:"signatures"`
+			Sigma      int            `json:"sigma"`
+			Scenarios  int            `json:"scenarios"`
+			Builtin    string         `json:"builtin"`
+			Documents  []policyStatus `json:"documents"`
+		} `json:"detection"`
+	}
+)
+
+func (s sourceStatus) hasFailed() bool { return s.State == "failed" || s.State == "retrying" }
+
+func (p policyStatus) key() string { return p.Issuer + "/" + p.Kind + "/" + p.Name }
+
+// ReadCoverage asks the node at a local socket for its sources and rules. Sources are named "source NAME" and
+// "input NAME", as the settings call them.
+func ReadCoverage(ctx context.Context, socket string) (upgrade.Coverage, error) {
+	client := api.NewClient(socket)
+	defer func() { _ = client.Close() }() // it only drops idle connections
+	status, err := api.Get[nodeStatus](ctx, client, api.RouteStatus, nil)
+	if err != nil {
+		return upgrade.Coverage{}, err
+	}
+	issued, err := api.Get[[]policyStatus](ctx, client, api.RoutePolicies, nil)
+	if err != nil {
+		return upgrade.Coverage{}, err
+	}
+	return summarizeCoverage(status, issued), nil
+}
+
+func summarizeCoverage(status nodeStatus, issued []policyStatus) upgrade.Coverage {
+	detection := status.Detection
+	coverage := upgrade.Coverage{
+		Rules: map[string]int{
+			"signatures": detection.Signatures, "sigma": detection.Sigma, "scenarios": detection.Scenarios,
+		},
+		Versions: map[string]uint64{},
+	}
+	for _, source := range status.Capture {
+		if source.Kind == "interface" && !source.hasFailed() {
+			coverage.Sources = append(coverage.Sources, "source "+source.Name)
+		}
+	}
+	for _, input := range status.Inputs {
+		if !input.hasFailed() {
+			coverage.Sources = append(coverage.Sources, "input "+input.Name)
+		}
+	}
+	for _, document := range detection.Documents {
+		switch {
+		case document.State != "applied", !slices.Contains(ruleKinds, document.Kind):
+		case document.Kind == policy.KindBuiltin && detection.Builtin != api.BuiltinOn: // it brings no rules
+		default:
+			coverage.Applied = append(coverage.Applied, document.key())
+		}
+	}
+	for _, document := range issued {
+		if slices.Contains(ruleKinds, document.Kind) {
+			coverage.Versions[document.key()] = document.Version
+		}
+	}
+	return coverage
+}
