@@ -3,11 +3,10 @@ SHELL := /bin/bash
 .SHELLFLAGS := -eu -o pipefail -c
 .DEFAULT_GOAL := help
 
-# A development build is named by the number in the source and the time of its commit, as deploy/release does it for go build.
-SOURCE_VERSION := $(file < deploy/release/VERSION)
-COMMIT := $(shell git rev-parse HEAD 2>/dev/null)
-COMMIT_STAMP = $(shell TZ=UTC git log -1 --format=.%cd --date=format-local:%Y%m%d%H%M%S)$(if $(shell git status --porcelain),.dirty)
-VERSION ?= $(SOURCE_VERSION)$(and $(filter %-dev,$(SOURCE_VERSION)),$(COMMIT),$(COMMIT_STAMP))
+# The version and the commit of this source tree: see deploy/release.
+BUILD := $(shell deploy/release/describe)
+VERSION ?= $(word 1,$(BUILD))
+COMMIT := $(word 2,$(BUILD))
 TOOLS := $(CURDIR)/.cache/tools
 export PATH := $(TOOLS):$(PATH)
 export GOFLAGS ?= -buildvcs=false

@@ -78,11 +78,12 @@ func keepsAlerts(t *testing.T, n *Node, listed string) {
 }
 
 func TestDataOfEarlierReleasesOpens(t *testing.T) {
-	for name, number := range map[string]int{"province": 1, "city1": 1, "city3": 1, "site": 2} {
-		t.Run(name, func(t *testing.T) {
-			dir := filepath.Join(migratetest.Unpack(t, number, name), name)
+	for _, fixture := range []string{"0.1.0 province", "0.1.0 city1", "0.1.0 city3", "0.2.0 site", "0.3.0 site"} {
+		t.Run(fixture, func(t *testing.T) {
+			release, name, _ := strings.Cut(fixture, " ")
+			dir := filepath.Join(migratetest.Unpack(t, release, name), name)
 			cfg := earlier(t, dir)
-			if err := CheckConfig(cfg); err != nil || migrate.Due(cfg) != (number == 1) {
+			if err := CheckConfig(cfg); err != nil || migrate.Due(cfg) != (release == "0.1.0") {
 				t.Errorf("config check: %v; a migration is due: %v", err, migrate.Due(cfg))
 			}
 			n := openEarlier(t, cfg)
@@ -112,7 +113,7 @@ func TestDataOfEarlierReleasesOpens(t *testing.T) {
 }
 
 func TestSpoolOfTheFirstReleaseReachesTheLedger(t *testing.T) {
-	dir := filepath.Join(migratetest.Unpack(t, 1, "county1"), "county1")
+	dir := filepath.Join(migratetest.Unpack(t, "0.1.0", "county1"), "county1")
 	cfg := earlier(t, dir)
 	if _, err := RecoverQuorum(*cfg, slog.New(slog.DiscardHandler), true); err != nil {
 		t.Fatal(err)
@@ -138,8 +139,14 @@ func TestSpoolOfTheFirstReleaseReachesTheLedger(t *testing.T) {
 	}
 }
 
-func TestBackupAndExportOfTheSecondRelease(t *testing.T) {
-	dir := migratetest.Unpack(t, 2, "site", "backup", "recovery.txt", "ledger.export")
+func TestBackupsAndExportsOfEarlierReleases(t *testing.T) {
+	for _, release := range []string{"0.2.0", "0.3.0"} {
+		t.Run(release, func(t *testing.T) { testBackupAndExport(t, release) })
+	}
+}
+
+func testBackupAndExport(t *testing.T, release string) {
+	dir := migratetest.Unpack(t, release, "site", "backup", "recovery.txt", "ledger.export")
 	read := func(name string) []byte {
 		b, err := os.ReadFile(name)
 		if err != nil {

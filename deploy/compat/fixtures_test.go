@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"syscall"
 	"testing"
 
 	"github.com/klauspost/compress/zstd"
@@ -19,8 +20,13 @@ func TestWriteFixtures(t *testing.T) {
 	if to == "" {
 		t.Skip("writes into the checkout: make compat-fixtures")
 	}
-	t.Run("format1", func(t *testing.T) { writeFormat1(t, to) })
-	t.Run("format2", func(t *testing.T) { writeFormat2(t, to) })
+	t.Run("0.1.0", func(t *testing.T) { writeFormat1(t, filepath.Join(to, "0.1.0.tar.zst")) })
+	t.Run("0.2.0", func(t *testing.T) {
+		writeFormat2(t, program(t, "COMPAT_SECOND"), syscall.SIGTERM, filepath.Join(to, "0.2.0.tar.zst"))
+	})
+	t.Run("0.3.0", func(t *testing.T) { // killed, so that its log has to be replayed
+		writeFormat2(t, program(t, "COMPAT_THIRD"), syscall.SIGKILL, filepath.Join(to, "0.3.0.tar.zst"))
+	})
 }
 
 func writeFormat1(t *testing.T, to string) {
@@ -29,14 +35,14 @@ func writeFormat1(t *testing.T, to string) {
 	for _, n := range []*node{f.province, f.city[0], f.city[2], f.county, f.county2} {
 		names = append(names, n.name, f.list(n, f.before[n]))
 	}
-	f.pack(filepath.Join(to, "format1.tar.zst"), names)
+	f.pack(to, names)
 }
 
-func writeFormat2(t *testing.T, to string) {
-	n := buildSite(t, program(t, "COMPAT_SECOND"))
+func writeFormat2(t *testing.T, program string, end syscall.Signal, to string) {
+	n := buildSite(t, program)
 	listed := n.list(n, n.start().alerts())
-	stop(n)
-	n.pack(filepath.Join(to, "format2.tar.zst"), []string{"site", listed, "backup", "recovery.txt", "ledger.export"})
+	n.signal(end)
+	n.pack(to, []string{"site", listed, "backup", "recovery.txt", "ledger.export"})
 }
 
 func (t *tree) list(n *node, alerts []object) string {

@@ -2,24 +2,31 @@
 //
 // The file VERSION holds the number of this source tree. Between releases it ends in "-dev", and a build adds the time
 // of its commit, so that development builds are ordered among themselves and before the release they lead to.
+// In an export without a repository, the commit and its time come from the file COMMIT, which git archive fills in.
+// The script describe prints the same name for the Makefile.
 // The file commits.txt gives numbers to the releases that call themselves by their commit.
 package release
 
 import (
 	_ "embed"
 	"runtime/debug"
+	"strconv"
 	"strings"
 	"time"
 
 	"golang.org/x/mod/semver"
 )
 
-// minCommitDigits is the shortest abbreviation that git prints.
-const minCommitDigits = 7
+const (
+	minCommitDigits = 7 // the shortest abbreviation that git prints
+	devSuffix       = "-dev"
+)
 
 var (
 	//go:embed VERSION
 	sourceVersion string
+	//go:embed COMMIT
+	exportedCommit string
 	//go:embed commits.txt
 	commitTable string
 )
@@ -29,7 +36,7 @@ type Order int
 
 // Results of [Compare].
 const (
-	Unknown Order = iota // at least one has no number, or two different builds have the same number
+	Unknown Order = iota // one has no number, or the numbers do not tell which build came first
 	Older
 	Same
 	Newer
@@ -43,6 +50,8 @@ func Compare(a, b string) Order {
 		return Same
 	case numberA == "" || numberB == "":
 		return Unknown
+	case isUndated(numberA, numberB) || isUndated(numberB, numberA):
+		return Unknown
 	}
 	switch semver.Compare("v"+numberA, "v"+numberB) {
 	case -1:
@@ -51,6 +60,11 @@ func Compare(a, b string) Order {
 		return Newer
 	}
 	return Unknown
+}
+
+// isUndated reports whether two development builds lead to the same release, and the first lacks the time of its commit.
+func isUndated(number, other string) bool {
+	return strings.HasSuffix(number, devSuffix) && strings.HasPrefix(other, number+".")
 }
 
 // Number returns the semantic version that a name stands for, without a leading "v", or "" if there is none.
@@ -96,23 +110,49 @@ func ThisBuild() Build {
 	if info, ok := debug.ReadBuildInfo(); ok {
 		settings = info.Settings
 	}
-	return identifyBuild(strings.TrimSpace(sourceVersion), settings)
+	return identifyBuild(strings.TrimSpace(sourceVersion), exportedCommit, settings)
 }
 
-// identifyBuild names a build in the same way as the Makefile does.
-func identifyBuild(version string, settings []debug.BuildSetting) Build {
+// identifyBuild names a build in the same way as the script describe does.
+func identifyBuild(version, exported string, settings []debug.BuildSetting) Build {
+	source, ok := readRepositorySource(settings)
+	if !ok {
+		source, ok = readExportedSource(exported)
+	}
+	if ok && strings.HasSuffix(version, devSuffix) {
+		version += "." + source.committed.UTC().Format("20060102150405")
+		if source.modified {
+			version += ".dirty"
+		}
+	}
+	return Build{Version: version, Commit: source.commit}
+}
+
+// source is the commit that a program was built from.
+type source struct {
+	commit    string
+	committed time.Time
+	modified  bool
+}
+
+func readRepositorySource(settings []debug.BuildSetting) (source, bool) {
 	values := map[string]string{}
 	for _, setting := range settings {
 		values[setting.Key] = setting.Value
 	}
-	build := Build{Version: version, Commit: values["vcs.revision"]}
 	committed, err := time.Parse(time.RFC3339, values["vcs.time"])
-	if err != nil || !strings.HasSuffix(version, "-dev") {
-		return build
+	if err != nil {
+		return source{}, false
 	}
-	build.Version += "." + committed.UTC().Format("20060102150405")
-	if values["vcs.modified"] == "true" {
-		build.Version += ".dirty"
+	return source{commit: values["vcs.revision"], committed: committed, modified: values["vcs.modified"] == "true"}, true
+}
+
+// readExportedSource reads the file COMMIT. Outside an export, that holds a placeholder.
+func readExportedSource(text string) (source, bool) {
+	commit, unixTime, _ := strings.Cut(strings.TrimSpace(text), " ")
+	seconds, err := strconv.ParseInt(unixTime, 10, 64)
+	if err != nil {
+		return source{}, false
 	}
-	return build
+	return source{commit: commit, committed: time.Unix(seconds, 0)}, true
 }

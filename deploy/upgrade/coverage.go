@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	// MinSettle is the shortest trial of a node that has sources or rules. The supervisor needs it to stop a program
-	// that lacks them before that program declares itself healthy.
+	// MinSettle is the shortest trial. The supervisor needs it to stop a program that lacks sources or rules
+	// before that program declares itself healthy.
 	MinSettle = 4 * time.Second
 
 	coveragePollInterval = 500 * time.Millisecond
@@ -93,7 +93,7 @@ func (d Dir) watchCoverage(ctx context.Context, inspector Inspector, started Sta
 				silentSince = time.Now()
 			}
 			if ctx.Err() == nil && time.Since(silentSince) >= trial.Within {
-				return &coverageError{fmt.Errorf("did not tell its sources and rules: %w", err)}
+				return &coverageError{fmt.Errorf("did not report its sources and rules: %w", err)}
 			}
 			continue
 		}

@@ -12,7 +12,7 @@
 // and not the program on trial, compares the [Coverage] before and after.
 //
 // Whose turn it is and what healthy means is the business of node/site/rollingupgrade. The file PREVIOUS names the commit that the manual's example of
-// mixed versions runs. It is no release: it is the same data format as 0.2.0, and knows neither bundles nor platforms.
+// mixed versions runs. It is not a release.
 //
 // Concurrency: the supervisor writes only while no node runs, and a node from one goroutine. State may be read at any time.
 package upgrade

@@ -16,9 +16,8 @@ const installationFile = "installation.json"
 
 // Installation records when a machine got its installed program, so that orders from before then can be told apart.
 type Installation struct {
-	Program string    `json:"program"`          // version of the installed program
-	Since   time.Time `json:"since,omitzero"`   // its first start on this data; zero if that is not known
-	Joined  bool      `json:"joined,omitempty"` // the node was new then, not restored or reinstalled
+	Program string    `json:"program"`        // version of the installed program
+	Since   time.Time `json:"since,omitzero"` // its first start on this data; zero if that is not known
 	// OldOrders has, for each issuing site, the order that is known to be from before Since, whatever the clocks say.
 	OldOrders map[string]int64 `json:"old_orders,omitempty"`
 }
@@ -31,8 +30,8 @@ func (d Dir) Installation() (Installation, error) {
 		return Installation{}, fmt.Errorf("read when the program was installed: %w", err)
 	}
 	var record Installation
-	if valid := json.Unmarshal(data, &record) == nil; !valid {
-		return Installation{}, nil
+	if json.Unmarshal(data, &record) != nil {
+		record = Installation{}
 	}
 	return record, nil
 }

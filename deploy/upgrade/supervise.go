@@ -84,23 +84,27 @@ func (d Dir) HasUnstartedTrial() bool {
 	return err == nil && s.Trial != nil && s.Trial.Starts == 0
 }
 
-// SuperviseTrial runs the release on trial as a child of the current one. It is for a machine whose installed program
-// does not check coverage. That program holds the lock, and chooses what runs after ErrSwitch.
+// SuperviseTrial runs the release on trial as a child of the current one, and so every trial that follows it. It is for
+// a machine whose installed program does not check coverage. That program holds the lock, and chooses what runs after
+// ErrSwitch.
 func (d Dir) SuperviseTrial(ctx context.Context, by Supervisor) error {
-	var started State
-	err := d.change(func(s *State) {
-		if s.Trial != nil {
+	for d.HasUnstartedTrial() {
+		var started State
+		err := d.change(func(s *State) {
 			s.Trial.Starts++
+			started = *s
+		})
+		if err != nil {
+			return err
 		}
-		started = *s
-	})
-	switch {
-	case err != nil:
-		return err
-	case started.Trial == nil:
-		return ErrSwitch
+		if err := d.runAndJudge(ctx, by, started); !errors.Is(err, ErrSwitch) {
+			return err
+		}
+		if ctx.Err() != nil {
+			return nil
+		}
 	}
-	return d.runAndJudge(ctx, by, started)
+	return ErrSwitch
 }
 
 // runAndJudge runs a release until it ends, and records a failed trial. ErrSwitch asks for a new choice of program.

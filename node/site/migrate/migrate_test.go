@@ -42,7 +42,7 @@ func check(t testing.TB, err error) {
 }
 
 func fixture(t *testing.T, name string) Config {
-	cfg := Config{Dir: filepath.Join(migratetest.Unpack(t, 1, name), name), Tables: tables}
+	cfg := Config{Dir: filepath.Join(migratetest.Unpack(t, "0.1.0", name), name), Tables: tables}
 	if phrase, err := os.ReadFile(filepath.Join(cfg.Dir, "passphrase")); err == nil {
 		cfg.Passphrase = bytes.TrimSpace(phrase)
 	}

@@ -9,7 +9,7 @@
 //	done       no health check was worse than before, for long enough
 //	failed     the bundle was refused, or the node went back; the rest of the site stays as it is
 //
-// An order is overtaken on a machine that was restored or reinstalled after it was given: the node stays as it is and reports done.
+// An order is overtaken on a machine that was installed, reinstalled or restored after it was given: the node stays as it is and reports done.
 //
 // Whoever orders it, a node runs only what a key of its own configuration has signed. Files and processes are deploy/upgrade's.
 //

@@ -49,9 +49,8 @@ type Follower struct {
 	Confirmed     func() // the trial has ended well
 	Logger        *slog.Logger
 
-	Started  time.Time // of this process
-	Joined   bool      // this is the first start of a new node
-	Restored bool      // this is the first start after a restore
+	Started    time.Time // of this process
+	FirstStart bool      // the node was just created or restored
 
 	installation *upgrade.Installation // nil until it is loaded
 
@@ -105,7 +104,7 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	if err != nil || o == nil {
 		return 0, err
 	}
-	overtaken, err := f.isOrderOvertaken(ctx, o)
+	overtaken, err := f.isOrderOvertaken(o)
 	if err != nil {
 		return 0, err
 	}
@@ -132,7 +131,7 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	if err != nil {
 		return fetchAgain, f.Site.Tell(ctx, o, Ready, "tries again after: "+err.Error())
 	}
-	extension := max(upgrade.MinSettle-o.Settle, 0)
+	extension := max(upgrade.MinSettle-o.Settle, 0) // gives the supervisor time to compare
 	trial := upgrade.Trial{
 		Release: f.staged, Order: o.ID, Settle: o.Settle + extension, Within: o.Within + extension,
 		Before: map[string]int{}, Coverage: &coverage,

@@ -28,6 +28,7 @@ type site struct {
 	signer         string
 	ill, distrusts string // a node each
 	cutFor         time.Duration
+	knownOrders    map[string]int64
 
 	mu    sync.Mutex
 	nodes []Progress
@@ -41,8 +42,9 @@ type member struct {
 	began time.Time
 }
 
-func (s *site) Standing() (*Standing, error) { return &s.order, nil }
-func (*site) Changed() <-chan struct{}       { return nil }
+func (s *site) Standing() (*Standing, error)        { return &s.order, nil }
+func (s *site) OrderIDs() (map[string]int64, error) { return s.knownOrders, nil }
+func (*site) Changed() <-chan struct{}              { return nil }
 
 func (s *site) Nodes(context.Context, *Standing) ([]Progress, error) {
 	s.mu.Lock()
@@ -86,6 +88,7 @@ func (m member) live(ctx context.Context, dir upgrade.Dir) error {
 			return err
 		}
 		f := Follower{Node: m.name, Version: "1.0.0", Dir: dir, Site: m, Logger: slog.New(slog.DiscardHandler)}
+		f.Coverage = func(context.Context) (upgrade.Coverage, error) { return upgrade.Coverage{}, nil }
 		f.Confirmed = func() {
 			if now, err := dir.State(); err != nil || now.Trial != nil {
 				panic("confirmed during the trial")
@@ -127,6 +130,8 @@ func TestASiteIsUpgradedOneNodeAtATime(t *testing.T) {
 		"a node is down":    {func(s *site) { s.nodes[0].Alive = false }, "", "waits for n1, which is down"},
 		"the last refuses":  {func(s *site) { s.distrusts = "n3" }, "", "stays as it is, since n3 has failed"},
 		"an older version":  {func(s *site) { s.order.Version = "0.9.0" }, "", "runs 1.0.0, which is newer"},
+		"an older commit":   {func(s *site) { s.order.Version = "e345e9c0" }, "", "runs 1.0.0, which is newer"},
+		"an unknown commit": {func(s *site) { s.order.Version = "9a456dfa" }, "", unknownOrderError("9a456dfa", "1.0.0", "n2").Error()},
 		"the order lies":    {func(s *site) { s.order.Version = "3.0.0" }, "", "the bundle holds 2.0.0, not 3.0.0"},
 		"another processor": {func(s *site) { s.order.Bundles = map[string]blob.Ref{"vax": {}} }, "", "no bundle for " + runtime.GOARCH + " was given"},
 		"called off":        {func(s *site) { s.order.Bundles = nil }, "", "runs 1.0.0"},

@@ -1,9 +1,7 @@
 package rollingupgrade
 
 import (
-	"context"
 	"maps"
-	"slices"
 	"strings"
 	"time"
 
@@ -59,7 +57,7 @@ func (f *Follower) loadInstallation(s upgrade.State) error {
 	}
 	installed := f.installedVersion(s)
 	switch {
-	case record.Program != "" && record.Program == installed && !f.Restored:
+	case record.Program != "" && record.Program == installed && !f.FirstStart:
 		f.installation = &record
 		return nil
 	case record.Program == "" && s.Running() != nil:
@@ -70,9 +68,7 @@ func (f *Follower) loadInstallation(s upgrade.State) error {
 	if err != nil {
 		return err
 	}
-	return f.saveInstallation(upgrade.Installation{
-		Program: installed, Since: f.Started, Joined: f.Joined, OldOrders: known,
-	})
+	return f.saveInstallation(upgrade.Installation{Program: installed, Since: f.Started, OldOrders: known})
 }
 
 func (f *Follower) saveInstallation(record upgrade.Installation) error {
@@ -127,19 +123,10 @@ func (o *Standing) givenAt() time.Time {
 }
 
 // isOrderOvertaken reports whether this node must leave an order alone because its program was installed later.
-// Only a node that has newly joined follows such an order, and only to a newer version.
-func (f *Follower) isOrderOvertaken(ctx context.Context, o *Standing) (bool, error) {
+// That holds for a new node too, since it cannot be told from a machine that was wiped and enrolled again.
+func (f *Follower) isOrderOvertaken(o *Standing) (bool, error) {
 	if len(o.Bundles) == 0 || release.Compare(o.Version, f.Version) == release.Same {
 		return false, nil
 	}
-	old, err := f.predatesInstallation(o)
-	if err != nil || !old {
-		return false, err
-	}
-	if !f.installation.Joined || release.Compare(o.Version, f.Version) != release.Newer {
-		return true, nil
-	}
-	// If a node of this name has already finished with the order, the machine was wiped and enrolled again.
-	nodes, err := f.Site.Nodes(ctx, o)
-	return slices.ContainsFunc(nodes, func(p Progress) bool { return p.Node == f.Node && p.Stage == Done }), err
+	return f.predatesInstallation(o)
 }

@@ -1,17 +1,19 @@
 // Package migratetest unpacks what earlier releases wrote, for tests.
 //
-// `make compat-fixtures` made the two archives, by running those releases (deploy/compat). Their keys and passphrase protect nothing. The
+// `make compat-fixtures` made the archives, by running those releases (deploy/compat). Their keys and passphrase protect nothing. The
 // certificates of their nodes last 90 days and are renewed at a start; those of their sites last until 2036, after which the sites still open and no longer
 // connect. Their policies do not expire.
 //
-// format1.tar.zst, by 7c67176, has stopped nodes of a tree with six bursts of [Burst] alerts:
+// 0.1.0.tar.zst, by 7c67176, has stopped nodes of a tree with six bursts of [Burst] alerts:
 //
 //	province          440000: one burst
 //	city1, city3      two of the three nodes of 440100, both killed: four bursts and three; a revoked and a pending child
 //	county1, county2  440106: four bursts in the ledger, three of them delivered, and one in the spool of county1, whose key has a passphrase
 //	waiting           440113, which has keys and waits for approval
 //
-// format2.tar.zst, by e345e9c0, has site (440100, one burst), backup with recovery.txt, and ledger.export.
+// 0.2.0.tar.zst, by e345e9c0, has site (440100, one burst), backup with recovery.txt, and ledger.export.
+//
+// 0.3.0.tar.zst, by 251b8763, has the same. Its node was killed.
 //
 // NAME.alerts.json is what `alert list --json` printed at a node before it was stopped.
 package migratetest
@@ -21,7 +23,6 @@ import (
 	"bytes"
 	"embed"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -38,13 +39,13 @@ const Burst = 10
 //go:embed *.tar.zst
 var archives embed.FS
 
-// Unpack writes the named files and directories of a format's archive into a new directory, and returns that.
-func Unpack(t testing.TB, format int, names ...string) string {
+// Unpack writes the named files and directories of a release's archive into a new directory, and returns that.
+func Unpack(t testing.TB, release string, names ...string) string {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "fs-old") // short: the path of a socket is limited
 	if err == nil {
 		t.Cleanup(func() { _ = os.RemoveAll(dir) }) // a temporary directory
-		err = unpack(dir, format, names)
+		err = unpack(dir, release, names)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -52,8 +53,8 @@ func Unpack(t testing.TB, format int, names ...string) string {
 	return dir
 }
 
-func unpack(dir string, format int, names []string) error {
-	packed, err := archives.ReadFile(fmt.Sprintf("format%d.tar.zst", format))
+func unpack(dir string, release string, names []string) error {
+	packed, err := archives.ReadFile(release + ".tar.zst")
 	if err != nil {
 		return err
 	}

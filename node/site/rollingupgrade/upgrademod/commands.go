@@ -96,7 +96,7 @@ func upgradeStatusCommand() command.Command {
 	return command.Command{
 		Name: "upgrade status", Args: "[--wait] [--timeout 1h] [--json]", Summary: "show each node's progress with the newest upgrade",
 		Help: `A node is fetching, ready, trying, done, or has failed, which makes the exit code 1; unknown is one that has not answered.
-An order is overtaken on a node that was restored or reinstalled after it was given; that node stays as it is.
+An order is overtaken on a node that was installed, reinstalled or restored after it was given; that node stays as it is.
 
     fengsui upgrade status --wait` + command.NodeFlagsHelp,
 		Run: askUpgrade(UpgradeStatus),
@@ -145,7 +145,7 @@ func upgradePrinter(f *command.Flags, isNewOrder bool) func(context.Context, *ap
 		case slices.ContainsFunc(s.Nodes, func(p rollingupgrade.Progress) bool { return p.Stage == rollingupgrade.Failed }):
 			return errors.New("it has failed on some nodes; fix the cause and order it again")
 		case isNewOrder && slices.ContainsFunc(s.Nodes, func(p rollingupgrade.Progress) bool { return p.Overtaken }):
-			return errors.New("some nodes take the order for older than their installation; check the clocks and order it again")
+			return errors.New("some nodes were installed after this order, or their clocks are ahead; check the clocks and order it again")
 		case *wait && !s.Ended():
 			return errors.New("it has not ended, and goes on; see `fengsui upgrade status`")
 		}

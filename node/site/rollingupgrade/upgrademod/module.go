@@ -17,7 +17,6 @@ import (
 	"fengsui/node/site/mesh"
 	"fengsui/node/site/rollingupgrade"
 	"fengsui/node/site/tree"
-	"fengsui/node/storage/restores"
 	"fengsui/node/storage/schema"
 )
 
@@ -45,31 +44,17 @@ func (m *Module) open(h *module.Host) error {
 	}
 	releases, err := m.svc.Dir.State()
 	m.mesh.State.AvoidRedo(err != nil || releases.Trial != nil) // the follower reports the error
+	starts, err := m.Cred.Starts()                              // this start is counted later, when the node has joined its cluster
+	if err != nil {
+		return err
+	}
 	follower := &rollingupgrade.Follower{
 		Node: m.Config.Node, Version: m.Version, Dir: m.svc.Dir, Site: m.svc, Health: m.trialHealth, Logger: m.Log.With("part", "upgrade"),
 		Confirmed: func() { m.mesh.State.AvoidRedo(false) },
 		Coverage:  func(ctx context.Context) (upgrade.Coverage, error) { return ReadCoverage(ctx, m.Config.Socket()) },
-		Started:   m.Started,
-	}
-	if err := m.noteFirstStart(follower); err != nil {
-		return err
+		Started:   m.Started, FirstStart: starts == 0,
 	}
 	m.Lifecycle.Add(lifecycle.Service{Name: "upgrade", Order: 470, Budget: 10 * time.Second, Run: follower.Run, Restart: true, Why: "a node that stops would look unhealthy to it"})
-	return nil
-}
-
-// noteFirstStart tells the follower whether the node runs for the first time, and whether it came from a backup.
-func (m *Module) noteFirstStart(follower *rollingupgrade.Follower) error {
-	starts, err := m.Cred.Starts() // this start is counted later, when the node has joined its cluster
-	if err != nil || starts > 0 {
-		return err
-	}
-	records, err := restores.Open(m.Documents()).List()
-	if err != nil {
-		return err
-	}
-	follower.Restored = len(records) > 0 && records[len(records)-1].Node == m.Config.Node
-	follower.Joined = !follower.Restored
 	return nil
 }
 

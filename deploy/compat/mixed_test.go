@@ -5,9 +5,24 @@ import (
 	"testing"
 )
 
-func TestSecondReleaseWorksBesideThisOne(t *testing.T) {
-	second, current := program(t, "COMPAT_SECOND"), program(t, "COMPAT_CURRENT")
-	for name, programs := range map[string][2]string{"old province": {second, current}, "new province": {current, second}} {
+// runWithFormat2Releases runs a test with each release that has today's data format. The runs mostly wait, so they go
+// side by side.
+func runWithFormat2Releases(t *testing.T, test func(t *testing.T, earlier, current string)) {
+	current := program(t, "COMPAT_CURRENT")
+	for number, variable := range map[string]string{"0.2.0": "COMPAT_SECOND", "0.3.0": "COMPAT_THIRD"} {
+		t.Run(number, func(t *testing.T) {
+			t.Parallel()
+			test(t, program(t, variable), current)
+		})
+	}
+}
+
+func TestEarlierReleasesWorkBesideThisOne(t *testing.T) {
+	runWithFormat2Releases(t, testMixedTree)
+}
+
+func testMixedTree(t *testing.T, earlier, current string) {
+	for name, programs := range map[string][2]string{"old province": {earlier, current}, "new province": {current, earlier}} {
 		t.Run(name, func(t *testing.T) {
 			a, b := programs[0], programs[1]
 			province := newTree(t).top(a, "province", "440000")
@@ -37,8 +52,11 @@ func TestSecondReleaseWorksBesideThisOne(t *testing.T) {
 }
 
 func TestBackupsAndExportsOpenInBothDirections(t *testing.T) {
-	second, current := program(t, "COMPAT_SECOND"), program(t, "COMPAT_CURRENT")
-	for _, programs := range [][2]string{{second, current}, {current, second}} {
+	runWithFormat2Releases(t, testBackupsAndExports)
+}
+
+func testBackupsAndExports(t *testing.T, earlier, current string) {
+	for _, programs := range [][2]string{{earlier, current}, {current, earlier}} {
 		n := buildSite(t, programs[0])
 		restored := n.node(programs[1], "restored")
 		restored.run("ledger", "verify", "ledger.export")
@@ -65,8 +83,12 @@ func buildSite(t *testing.T, program string) *node {
 }
 
 func TestBackupsAtAParentOfTheOtherRelease(t *testing.T) {
-	second, current := program(t, "COMPAT_SECOND"), program(t, "COMPAT_CURRENT")
-	for _, programs := range [][2]string{{second, current}, {current, second}} {
+	runWithFormat2Releases(t, testBackupsAtParent)
+}
+
+func testBackupsAtParent(t *testing.T, earlier, current string) {
+	second := program(t, "COMPAT_SECOND") // its backups have no files, and only later releases say so
+	for _, programs := range [][2]string{{earlier, current}, {current, earlier}} {
 		city := newTree(t).top(programs[0], "city", "440100")
 		city.write("token", city.run("site", "invite", "440106", "--approve"))
 		county := city.node(programs[1], "county")
@@ -75,11 +97,11 @@ func TestBackupsAtAParentOfTheOtherRelease(t *testing.T) {
 		county.start().run("user", "add", "duty1", "--role", "duty")
 		county.run("node", "backup")
 		stop(county, city)
-		for name, program := range map[string]string{"by-second": second, "by-current": current} {
+		for name, program := range map[string]string{"by-earlier": earlier, "by-current": current} {
 			restored := city.node(program, name)
 			args := restored.initArgs("--from", "city/backups/440106", "--key", "recovery.txt", "--site", "440106", "--node", "n2")
 			args[1] = "restore"
-			if out := restored.run(args...); strings.Contains(out, "- files:") != (program == current && programs[1] == second) {
+			if out := restored.run(args...); strings.Contains(out, "- files:") != (program != second && programs[1] == second) {
 				t.Errorf("%s: %s", name, out)
 			}
 			if out := restored.start().run("user", "list"); !strings.Contains(out, "duty1") {
