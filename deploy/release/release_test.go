@@ -126,7 +126,7 @@ func TestShallowCloneAndExportKnowTheirCommit(t *testing.T) {
 	commit := runShell(t, dir, `echo 0.4.0-dev >deploy/release/VERSION; echo '$Format:%H %ct$' >deploy/release/COMMIT
 		git init -q -b main; git add .; git -c user.name=test -c user.email=test@example.org commit -qm first
 		git clone -q --depth 1 "file://$PWD" shallow
-		git archive --prefix=export/ HEAD | tar -x
+		git archive --prefix=export/ HEAD | tar -xm
 		mkdir copy; cp -r deploy copy
 		git rev-parse HEAD`)
 	const version = "0.4.0-dev.20270102030405"

@@ -192,6 +192,15 @@ func printConfigHelp(e command.Env) error {
 	return t.Print(e.Stdout)
 }
 
+// versionInfo is the output of the version command. New fields go last, because scripts count the columns of CSV.
+type versionInfo struct {
+	Arch    string `json:"arch"`
+	Go      string `json:"go"`
+	OS      string `json:"os"`
+	Version string `json:"version"`
+	Commit  string `json:"commit"`
+}
+
 func versionCommand() command.Command {
 	return command.Command{
 		Name: "version", Summary: "print the version of this binary",
@@ -203,14 +212,15 @@ func versionCommand() command.Command {
 			if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 				return err
 			}
+			build := thisBuild()
 			if *f.JSON {
-				return command.PrintJSON(e.Stdout, map[string]string{
-					"version": version, "commit": commit, "go": runtime.Version(), "os": runtime.GOOS, "arch": runtime.GOARCH,
+				return command.PrintJSON(e.Stdout, versionInfo{
+					Arch: runtime.GOARCH, Go: runtime.Version(), OS: runtime.GOOS, Version: build.Version, Commit: build.Commit,
 				})
 			}
-			line := fmt.Sprintf("fengsui %s %s %s/%s", version, runtime.Version(), runtime.GOOS, runtime.GOARCH)
-			if commit != "" {
-				line += fmt.Sprintf(" commit %.12s", commit)
+			line := fmt.Sprintf("fengsui %s %s %s/%s", build.Version, runtime.Version(), runtime.GOOS, runtime.GOARCH)
+			if build.Commit != "" {
+				line += fmt.Sprintf(" commit %.12s", build.Commit)
 			}
 			_, err := fmt.Fprintln(e.Stdout, line)
 			return err

@@ -54,7 +54,7 @@ func supervise(ctx context.Context, f *command.Flags, s command.ConfigFlags, arg
 		return err
 	}
 	supervisor := upgrade.Supervisor{
-		Version: version, Args: args, Environ: e.Environ, Stdout: terminal.Unwrap(e.Stdout), Stderr: terminal.Unwrap(e.Stderr), Signals: hangup, Logger: logger,
+		Version: thisBuild().Version, Args: args, Environ: e.Environ, Stdout: terminal.Unwrap(e.Stdout), Stderr: terminal.Unwrap(e.Stderr), Signals: hangup, Logger: logger,
 		Inspector: nodeInspector{socket: cfg.Socket(), readConfig: readConfig},
 	}
 	if supervised {
@@ -131,7 +131,7 @@ func beNode(ctx context.Context, f *command.Flags, s command.ConfigFlags, self s
 	if !console.Built() {
 		logger.Warn(console.NotBuilt)
 	}
-	running := cmp.Or(e.Getenv(upgrade.EnvRelease), version)
+	running := cmp.Or(e.Getenv(upgrade.EnvRelease), thisBuild().Version)
 	return cfg.Data, node.Run(ctx, *cfg, node.Options{Logger: logger, Version: running, Engine: []string{self, eventsmod.EngineWord}, Process: process, Ready: func() {
 		if err := systemd.Ready(e.Getenv("NOTIFY_SOCKET"), fmt.Sprintf("%s/%s, version %s", cfg.Site, cfg.Node, running)); err != nil {
 			logger.Warn("systemd has not heard that the node is ready", "error", err)

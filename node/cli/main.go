@@ -14,13 +14,13 @@ import (
 	"fengsui/node/module/command"
 )
 
-// The linker may set these: see the Makefile.
+// The linker may set these: see the Makefile. Read them through thisBuild.
 var version, commit string
 
-func init() {
+// thisBuild returns the version and the commit of this program.
+func thisBuild() release.Build {
 	build := release.ThisBuild()
-	version = cmp.Or(version, build.Version)
-	commit = cmp.Or(commit, build.Commit)
+	return release.Build{Version: cmp.Or(version, build.Version), Commit: cmp.Or(commit, build.Commit)}
 }
 
 // Main runs one command and returns its exit code. args is without the program's name.
@@ -33,7 +33,7 @@ func Main(args []string, e command.Env) int {
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	e.Version = version
+	e.Version = thisBuild().Version
 	return run(ctx, args, e)
 }
 

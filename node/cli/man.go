@@ -32,7 +32,7 @@ func manCommand() command.Command {
 					return err
 				}
 			}
-			return writePages(filepath.Join(f.Args[0], "man5"), map[string]string{"fengsui.yaml.5": manual.Configuration(version, config.Example())})
+			return writePages(filepath.Join(f.Args[0], "man5"), map[string]string{"fengsui.yaml.5": manual.Configuration(thisBuild().Version, config.Example())})
 		},
 	}
 }
@@ -50,7 +50,7 @@ func manPages(e command.Env) (map[string]string, error) {
 			node.Long += commandList(e.Lang(), commandsOf(node.Name()))
 		}
 	}
-	return manual.Pages(version, t.root, e.Lang() == "zh")
+	return manual.Pages(thisBuild().Version, t.root, e.Lang() == "zh")
 }
 
 func writePages(dir string, pages map[string]string) error {

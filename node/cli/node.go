@@ -81,7 +81,7 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 		waiting, cancel = context.WithTimeout(ctx, *wait)
 	}
 	defer cancel()
-	err = node.Init(waiting, *cfg, node.InitOptions{Token: token, Version: version, NoBuiltin: !*builtin, Logger: logger, Progress: func(step string) {
+	err = node.Init(waiting, *cfg, node.InitOptions{Token: token, Version: thisBuild().Version, NoBuiltin: !*builtin, Logger: logger, Progress: func(step string) {
 		if last != step { // a step may be tried many times
 			fmt.Fprintln(e.Stderr, terminal.Clean(localize.Message(e.Stderr, step)))
 		}
