@@ -170,7 +170,7 @@ func testBackupAndExport(t *testing.T, release string) {
 		t.Errorf("a newer export: %v", err)
 	}
 	notes, _ := filepath.Glob(filepath.Join(opt.From, "*.backup"))
-	note := read(notes[0])
+	note := bytes.Replace(read(notes[0]), []byte(`"data_format":2,`), nil, 1)
 	cfg.Data = filepath.Join(dir, "never")
 	for _, newer := range []string{`"format":2,"at":7`, `"format":1,"data_format":3`} {
 		if err := os.WriteFile(notes[0], bytes.Replace(note, []byte(`"format":1`), []byte(newer), 1), 0o600); err != nil {
