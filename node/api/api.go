@@ -77,8 +77,10 @@ type EventAccount struct {
 	Taken    uint64 `json:"taken"`
 	Stored   uint64 `json:"stored"`
 	Waiting  uint64 `json:"waiting"`
-	Refused  uint64 `json:"refused"` // by the store, for good
-	Missed   uint64 `json:"missed"`  // lost in the journal by a damaged disk
+	Refused  uint64 `json:"refused"`        // by the store, for good
+	Missed   uint64 `json:"missed"`         // lost in the journal by a damaged disk
+	Lost     uint64 `json:"lost,omitempty"` // by the store, after it had them
+	Loss     string `json:"loss,omitempty"` // when, unless an operator has accepted it
 	Balanced bool   `json:"balanced"`
 	Days     int    `json:"days"`            // they are kept
 	Starts   uint64 `json:"starts"`          // of the store's engine

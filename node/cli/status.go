@@ -211,7 +211,11 @@ func eventLines(e command.Env, s api.EventsStatus) (out []any) {
 	out = append(out, "events", line+andWhy(e, s.Error))
 	for _, a := range s.Classes {
 		line := e.Sprintf("%s: %d taken = %d stored + %d waiting + %d refused + %d missed, kept for %d days", a.Class, a.Taken, a.Stored, a.Waiting, a.Refused, a.Missed, a.Days)
-		out = append(out, "stored", line+andWhy(e, a.Error))
+		if a.Lost > 0 {
+			line = e.Sprintf("%s: %d taken = %d stored + %d waiting + %d refused + %d missed + %d lost, kept for %d days",
+				a.Class, a.Taken, a.Stored, a.Waiting, a.Refused, a.Missed, a.Lost, a.Days)
+		}
+		out = append(out, "stored", line+andWhy(e, a.Error)+andWhy(e, a.Loss))
 	}
 	if c := s.Copies; c != nil {
 		line := e.Sprintf("%d logs wait for a second node, %d were never copied, %d MB here", c.Waiting, c.Uncopied, c.Bytes>>20)

@@ -137,8 +137,9 @@ type Store struct {
 	Quota     int64    // store.quota: of this node's own; 0 = the volume
 	Seal      []string // store.seal: kinds of node/infra/privacy
 
-	Nodes   []string // store.nodes: storage nodes that keep the events, as host:port
-	KeyFile string   // store.key_file: their key
+	Nodes       []string // store.nodes: storage nodes that keep the events, as host:port
+	MirrorNodes []string // store.mirror_nodes: other storage nodes, which keep a second copy
+	KeyFile     string   // store.key_file: their key
 
 	CopyOff  bool          // store.copy_off: this node's logs get no copy on another node
 	CopyWait time.Duration // store.copy_wait: how long an acknowledgement waits for that copy

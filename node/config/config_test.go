@@ -46,6 +46,7 @@ func TestExampleLoadsAndShowsEveryKey(t *testing.T) {
 	want.HomeNet = "[10.0.0.0/8,172.16.0.0/12,192.168.0.0/16]"
 	want.Vars = map[string]string{"HTTP_PORTS": "[80,8080]"}
 	want.Parent.Others, want.Store.Adopt, want.Store.Nodes = []string{}, []string{}, []string{}
+	want.Store.MirrorNodes = []string{}
 	want.Enforce.Mode, want.Metrics.Listen, want.Parent.Via = EnforceNftables, "127.0.0.1:9440", []string{}
 	want.Console = Console{Listen: "127.0.0.1:8443", Clients: []string{"127.0.0.0/8", "10.101.0.0/16"}, Names: []string{"soc.example.gov.cn"}, Directories: []string{"/var/backups/fengsui"}, LogDirectories: []string{"/var/log"}}
 	want.given, want.Inputs, want.Share = c.given, c.Inputs, c.Share // TestExampleShowsEveryInput

@@ -368,6 +368,8 @@ store:
   off: false
   # url: http://10.20.0.30:9428
   nodes: []
+  # Other storage nodes, which keep a second copy of all events.
+  mirror_nodes: []
   # key_file: store.key
   events: 184
   logs: 184

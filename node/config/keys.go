@@ -79,6 +79,7 @@ func namedKeys() []key[Config] {
 		{path: "store.off", doc: "keep no events, only the alerts of the ledger: for a very small machine", ptr: func(c *Config) any { return &c.Store.Off }},
 		{path: "store.url", doc: "VictoriaLogs cluster that keeps events; empty = this node does", ptr: func(c *Config) any { return &c.Store.URL }, check: checkStore},
 		{path: "store.nodes", doc: "storage nodes that keep events, each as host:port; empty = this node does", ptr: func(c *Config) any { return &c.Store.Nodes }, check: checkStorageNode},
+		{path: "store.mirror_nodes", doc: "other storage nodes, which keep a second copy of all events; empty = one copy", ptr: func(c *Config) any { return &c.Store.MirrorNodes }, check: checkStorageNode},
 		{path: "store.key_file", doc: "file with their key, from `fengsui store key`", ptr: func(c *Config) any { return &c.Store.KeyFile }, check: checkNotEmpty, file: true},
 		{path: "store.events", doc: "days that flows, transactions and files are kept, at least 184", ptr: func(c *Config) any { return &c.Store.EventDays }},
 		{path: "store.logs", doc: "days that lines of logs are kept, at least 184", ptr: func(c *Config) any { return &c.Store.LogDays }},

@@ -101,6 +101,8 @@ const storageNodesMax = 64
 
 func (c *Config) relateNodes(add func(key, text, hint string)) {
 	switch s := c.Store; {
+	case len(s.Nodes) == 0 && len(s.MirrorNodes) > 0:
+		add("store.mirror_nodes", "is given without store.nodes", "list the storage nodes of the first copy in store.nodes")
 	case len(s.Nodes) == 0:
 	case s.Off || s.URL != "":
 		add("store.nodes", "goes with neither store.off nor store.url", "remove one of them")
@@ -110,6 +112,12 @@ func (c *Config) relateNodes(add func(key, text, hint string)) {
 		add("store.nodes", fmt.Sprintf("lists more than %d storage nodes", storageNodesMax), "give them larger disks")
 	case len(slices.Compact(slices.Sorted(slices.Values(s.Nodes)))) < len(s.Nodes):
 		add("store.nodes", "lists an address twice", "remove one of them")
+	case len(s.MirrorNodes) > storageNodesMax:
+		add("store.mirror_nodes", fmt.Sprintf("lists more than %d storage nodes", storageNodesMax), "give them larger disks")
+	case len(slices.Compact(slices.Sorted(slices.Values(s.MirrorNodes)))) < len(s.MirrorNodes):
+		add("store.mirror_nodes", "lists an address twice", "remove one of them")
+	case sharesAddress(s.Nodes, s.MirrorNodes):
+		add("store.mirror_nodes", "lists an address that is in store.nodes too", "give each copy storage nodes of its own")
 	}
 }
 

@@ -11,10 +11,22 @@ import (
 // live lists the keys that a running node takes over.
 var live = []string{
 	"parent.via", "parent.others", "governor.link", "governor.upward", "backup.every", "backup.dir", "backup.parent", "backup.quota", "upgrade.keys", "log.level",
-	"capture.home_net", "console.log_directories", "store.nodes",
+	"capture.home_net", "console.log_directories", "store.nodes", "store.mirror_nodes",
 }
 
 func isLive(path string) bool { return slices.Contains(live, path) }
+
+// changesCopies reports whether next has another number of copies on storage nodes, or moves a storage node from one copy to the other.
+func (s Store) changesCopies(next Store) bool {
+	if (len(s.Nodes) == 0) != (len(next.Nodes) == 0) || (len(s.MirrorNodes) == 0) != (len(next.MirrorNodes) == 0) {
+		return true
+	}
+	return sharesAddress(s.Nodes, next.MirrorNodes) || sharesAddress(s.MirrorNodes, next.Nodes)
+}
+
+func sharesAddress(a, b []string) bool {
+	return slices.ContainsFunc(a, func(address string) bool { return slices.Contains(b, address) })
+}
 
 // Reloaded tells what became of the keys that have changed.
 type Reloaded struct {
@@ -30,7 +42,7 @@ func (c *Config) Reload(next *Config, started time.Time) (*Config, Reloaded) {
 	for _, k := range keys() {
 		same := dumpValue(k.ptr(c)) == dumpValue(k.ptr(next))
 		switch {
-		case k.path == "store.nodes" && (len(c.Store.Nodes) == 0) != (len(next.Store.Nodes) == 0): // another kind of store
+		case !same && (k.path == "store.nodes" || k.path == "store.mirror_nodes") && c.Store.changesCopies(next.Store):
 			r.Restart = append(r.Restart, k.path)
 		case !same && isLive(k.path):
 			reflect.ValueOf(k.ptr(&merged)).Elem().Set(reflect.ValueOf(k.ptr(next)).Elem())

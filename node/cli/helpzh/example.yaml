@@ -364,6 +364,8 @@ store:
   off: false
   # url: http://10.20.0.30:9428
   nodes: []
+  # 另一组存储节点，保存全部事件的第二份副本。
+  mirror_nodes: []
   # key_file: store.key
   events: 184
   logs: 184

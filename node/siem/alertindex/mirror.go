@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"fengsui/capture/event"
@@ -56,6 +57,9 @@ type Mirror struct {
 	log    *slog.Logger
 	asked  chan struct{} // Current waits: do not gather
 
+	rechecks atomic.Uint64 // calls of Recheck
+	checked  atomic.Uint64 // how many of them have been served
+
 	mu     sync.Mutex
 	at     records.Place // everything before is in the store
 	life   uint64        // of the engine that has it
@@ -89,12 +93,16 @@ func (m *Mirror) Run(ctx context.Context) error {
 
 // follow copies as long as one engine lives.
 func (m *Mirror) follow(ctx context.Context, life uint64) error {
+	rechecks := m.rechecks.Load()
 	from, known, err := m.start(ctx)
 	if err != nil {
 		return err
 	}
+	if rechecks != m.checked.Load() {
+		from = records.Place{1, 1}
+	}
 	var b, missing event.Batch
-	for m.store.Life(event.ClassAlert) == life && ctx.Err() == nil {
+	for m.store.Life(event.ClassAlert) == life && m.rechecks.Load() == rechecks && ctx.Err() == nil {
 		changed := m.ledger.Watch()
 		next, end, err := m.ledger.Numbered(ctx, from, &b, batchAlerts)
 		if err != nil {
@@ -115,7 +123,19 @@ func (m *Mirror) follow(ctx context.Context, life uint64) error {
 		from = next
 		m.reached(from, life)
 		if end {
+			m.checked.Store(rechecks)
 			m.wait(ctx, changed)
+		}
+	}
+	return nil
+}
+
+// Recheck compares every alert of the ledger with a store that may have lost some, and returns when the store has got those.
+func (m *Mirror) Recheck(ctx context.Context) error {
+	wanted := m.rechecks.Add(1)
+	for m.checked.Load() < wanted {
+		if !task.Sleep(ctx, gather) {
+			return context.Cause(ctx)
 		}
 	}
 	return nil

@@ -10,8 +10,10 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/capture/event"
 	"fengsui/deploy/systemd"
 	"fengsui/federation/durable"
+	"fengsui/federation/task"
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/infra/telemetry"
@@ -30,30 +32,37 @@ type StorageNode struct {
 	Error   string `json:"error,omitempty"`
 	Size    uint64 `json:"size_bytes" doc:"of its volume, when it last answered"`
 	Free    uint64 `json:"free_bytes"`
-}
 
-// useStorageNodes has the store follow store.nodes, if the node started with any.
-func (m *Module) useStorageNodes(cfg *victorialogs.Config) {
-	if len(m.Config.Store.Nodes) == 0 {
-		return
-	}
-	cfg.KeyFile, cfg.Nodes = m.Config.Store.KeyFile, func() []string { return m.Live.Load().Store.Nodes }
-	m.Health.Add("storage", m.checkStorageNodes)
+	Copy     int  `json:"copy" doc:"1 for store.nodes, 2 for store.mirror_nodes"`
+	Complete bool `json:"complete" doc:"its copy gives complete answers"`
 }
 
 func (m *Module) storageNodes() []StorageNode {
 	list := []StorageNode{}
-	if m.Store == nil {
+	if m.nodes == nil {
 		return list
 	}
 	for _, n := range m.Store.Nodes() {
-		one := StorageNode{Address: n.Address, Up: n.Fault == nil, Size: n.Size, Free: n.Free}
+		one := StorageNode{Address: n.Address, Up: n.Fault == nil, Size: n.Size, Free: n.Free, Copy: 1}
+		if n.Second {
+			one.Copy = 2
+		}
+		one.Complete = m.isCopyComplete(one.Copy - 1)
 		if !one.Up {
 			one.Error = n.Fault.Error()
 		}
 		list = append(list, one)
 	}
 	return list
+}
+
+func (m *Module) isCopyComplete(copyIndex int) bool {
+	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
+		if m.nodes.Pool(copyIndex, class).Unreachable() != nil || m.nodes.Router(class).Lacking(copyIndex) != nil {
+			return false
+		}
+	}
+	return true
 }
 
 func (n StorageNode) used() float64 { return float64(n.Size-n.Free) / float64(max(n.Size, 1)) }
@@ -67,6 +76,12 @@ func (m *Module) checkStorageNodes(context.Context) (telemetry.State, string) {
 			problems = append(problems, fmt.Sprintf("storage node %s is %.0f %% full: add another", n.Address, 100*n.used()))
 		}
 	}
+	problems = append(problems, m.copyProblems()...)
+	for _, check := range m.storageChecks() {
+		if check.Error != "" && len(problems) == 0 { // a storage node that is down fails the count too
+			problems = append(problems, fmt.Sprintf("the stored %s could not be counted: %v", check.Class, check.Error))
+		}
+	}
 	if len(problems) > 0 {
 		return telemetry.Degraded, strings.Join(problems, "; ")
 	}
@@ -76,6 +91,7 @@ func (m *Module) checkStorageNodes(context.Context) (telemetry.State, string) {
 func (m *Module) clusterRoutes(r *api.Router) {
 	api.Handle(r, "node", api.Operation{Method: "GET", Path: RouteStorageNodes, ID: "storage-nodes", Need: user.RightSystem, Summary: "The storage nodes, as this node sees them"},
 		func(context.Context, *api.NoInput) ([]StorageNode, error) { return m.storageNodes(), nil })
+	m.storageCheckRoutes(r)
 }
 
 func clusterCommands() []command.Command {
@@ -83,7 +99,8 @@ func clusterCommands() []command.Command {
 }
 
 func storeNodesCommand() command.Command {
-	return command.ForNode("store nodes", "", 0, 0, "list the storage nodes", `Shows each address of store.nodes as this node sees it.
+	return command.ForNode("store nodes", "", 0, 0, "list the storage nodes", `Shows each address of store.nodes (copy 1) and store.mirror_nodes (copy 2) as this node sees it. A copy is complete when all its storage nodes are up
+and it has no events to catch up on.
 
     fengsui store nodes`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
@@ -91,8 +108,8 @@ func storeNodesCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, all, []string{"address", "answers", "disk used", "error…"}, func(n StorageNode) []any {
-				return []any{n.Address, command.YesNo(n.Up), fmt.Sprintf("%.0f %%", 100*n.used()), f.Env.Message(n.Error)}
+			return command.PrintAll(f, all, []string{"address", "answers", "disk used", "copy", "complete", "error…"}, func(n StorageNode) []any {
+				return []any{n.Address, command.YesNo(n.Up), fmt.Sprintf("%.0f %%", 100*n.used()), n.Copy, command.YesNo(n.Complete), f.Env.Message(n.Error)}
 			})
 		}
 	})
@@ -182,7 +199,17 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 	if err != nil {
 		return err
 	}
-	return store.Serve(ctx, listener, key)
+	ctx, cancel := context.WithCancel(ctx)
+	watching := task.Group{Stop: cancel}
+	var gone error
+	watching.Go(func() {
+		defer cancel()
+		gone = watchStorageDirectory(ctx, *dir)
+	})
+	err = store.Serve(ctx, listener, key)
+	cancel()
+	watching.Wait()
+	return errors.Join(err, gone)
 }
 
 // FullVolumes returns the share in use of each volume above the threshold, by this node's name or a storage node's address.

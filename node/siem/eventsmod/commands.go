@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -103,11 +104,13 @@ func appendEvent(dst []byte, e *event.Event) []byte {
 
 func storeVerifyCommand() command.Command {
 	return command.Command{
-		Name: "store verify", Args: "[--mend] [--yes] [--json]", Summary: "check this node's stored events for damage",
+		Name: "store verify", Args: "[--mend] [--local] [--yes] [--json]", Summary: "check this node's stored events for damage",
 		Help: `Verifies the checksum of every batch in the journal, and each finished file of journal and store against the SM3 that the node signed (in the store,
 when the day is over). The node may be running. Exit code 1 when something is damaged or was changed. --mend sets damaged parts of the store aside, so
 that the rest of their day can be searched; fengsui store restore restores a whole day from a backup.
 It also compares the stored events of each day with those acknowledged. Missing ones give exit code 1, until they are restored or --mend accepts the loss.
+On storage nodes the running node counts its events by the hour, and first sends missing ones again. Exit code 1 also when they cannot be counted, and
+always with store.url. --local checks only this node's own files.
 
     fengsui store verify` + command.NodeFlagsHelp,
 		Run: runStoreVerify,
@@ -117,6 +120,7 @@ It also compares the stored events of each day with those acknowledged. Missing 
 func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
 	mend := f.Bool("mend", false, "set damaged parts of the store aside")
+	local := f.Bool("local", false, "leave out storage nodes and store.url")
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
@@ -155,14 +159,25 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
+	var external externalFindings
+	if !*local {
+		external, err = verifyExternal(ctx, e, dir, *mend)
+		if err != nil {
+			return err
+		}
+	}
+	for class, gaps := range external.missing {
+		missing[class] = append(missing[class], gaps...)
+	}
 	progress.Done()
-	about = append(about, counted...)
+	about = slices.Concat(about, counted, external.lines)
 	if *f.JSON {
 		err = command.PrintJSON(e.Stdout, struct {
 			wal.Findings
-			Store   map[string]maintenance.Findings `json:"store"`
-			Missing map[string][]counts.Gap         `json:"missing,omitempty"`
-		}{found, store, missing})
+			Store     map[string]maintenance.Findings `json:"store"`
+			Missing   map[string][]counts.Gap         `json:"missing,omitempty"`
+			Unchecked []string                        `json:"unchecked,omitempty"`
+		}{found, store, missing, external.unchecked})
 	} else {
 		lines := []any{"journal", e.Sprintf("%d events in %d batches, %d files, %d MB; %d files are as they were signed", found.Events, found.Batches, found.Files, found.Bytes>>20, found.Signed)}
 		for _, d := range found.Damaged {
@@ -173,7 +188,7 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 		}
 		err = command.Pairs(e.Stdout, append(lines, about...)...)
 	}
-	bad := len(found.Damaged) + len(found.Changed) + len(missing)
+	bad := len(found.Damaged) + len(found.Changed) + len(missing) + len(external.unchecked)
 	for _, s := range store {
 		bad += len(s.Damaged) + len(s.Changed)
 	}

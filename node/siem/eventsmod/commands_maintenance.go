@@ -115,6 +115,7 @@ func storeBackupCommand() command.Command {
 		Name: "store backup", Args: "--to DIR [--json]", Summary: "back up this node's events to a directory, encrypted",
 		Help: `Copies flows, transactions, files, logs and alerts, day by day, whether or not the node runs. A second backup into the same directory copies only what is new.
 It is encrypted with the site's data key, which is in the site's own backup: take that too (fengsui node backup). DIR should be on another machine's disk.
+Events on storage nodes or at store.url are not copied: the exit code is then 1.
 
     fengsui store backup --to /mnt/backup/440106-n1` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -159,7 +160,7 @@ func copyStore(_ context.Context, e command.Env, args []string, way string, f fu
 	if _, err := os.Stat(*other); err != nil {
 		return fmt.Errorf("find the backup: %w", err)
 	}
-	dir, _, cred, err := dataOwner(fl)
+	dir, cfg, cred, err := dataOwner(fl)
 	if err != nil {
 		return err
 	}
@@ -186,6 +187,11 @@ func copyStore(_ context.Context, e command.Env, args []string, way string, f fu
 	})
 	if err != nil {
 		return err
+	}
+	if way == "to" {
+		damage = errors.Join(damage, checkBackupCoverage(cfg.Store))
+	} else if cfg.Store.External() {
+		e.Notef("the restored events are in this node's own directory, which is not searched: run fengsui store move\n")
 	}
 	if *fl.JSON {
 		return errors.Join(command.PrintJSON(e.Stdout, all), damage)
@@ -259,6 +265,12 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 	}()
 	if err := errors.Join(to.CheckCluster(ctx), from.Ready(ctx), to.Ready(ctx)); err != nil {
 		return err
+	}
+	if len(cfg.Store.MirrorNodes) > 0 { // the events go to the first copy, and the node fills the second from there
+		if err := victorialogs.SuspectMirror(own.Dir); err != nil {
+			return err
+		}
+		defer func(dir string) { err = errors.Join(err, victorialogs.SuspectMirror(dir)) }(own.Dir)
 	}
 	m := maintenance.Move{Dir: own.Dir, Node: own.Node, From: from, To: to, Tell: func(class string, day time.Time, rows uint64) {
 		e.Notef("%s  %s  %d\n", day.Format(time.DateOnly), command.Word(class), rows)

@@ -2,7 +2,6 @@ package eventsmod
 
 import (
 	"context"
-	"errors"
 	"net"
 	"path/filepath"
 	"time"
@@ -59,10 +58,7 @@ func (m *Module) openCopies() (err error) {
 			}
 			return m.Store.For(m.Site.String() + "/" + origin)
 		},
-		Refused: func(err error) bool {
-			var refusal *victorialogs.Refusal
-			return errors.As(err, &refusal)
-		},
+		Refused: isRefusal,
 		Stored: func() uint64 {
 			accounts := m.Pump.Accounts()
 			logs, alerts := accounts[event.ClassLog], accounts[event.ClassAlert]

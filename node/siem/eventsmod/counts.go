@@ -87,6 +87,9 @@ func (m *Module) watchStore(ctx context.Context) error {
 	defer all.Wait()
 	defer cancel()
 	all.Go(func() { m.watchCounts(ctx, m.Store.States, m.mark) })
+	if m.refill != nil {
+		all.Go(func() { m.refill.Run(ctx) })
+	}
 	return m.attestStore(ctx)
 }
 
@@ -156,16 +159,21 @@ func (c *counted) count(ctx context.Context, to counts.Mark) (missing uint64, er
 	return missing, errors.Join(err, r.Save(c.dir))
 }
 
-func (m *Module) raiseLoss(c *counted, rule string, n uint64) {
+// raiseLoss raises an alert. Each of hours, where they are known, is the start of an hour and how many events it has lost.
+func (m *Module) raiseLoss(c *counted, rule string, n uint64, hours ...string) {
 	m.Log.Error("the event store has lost events: run fengsui store verify", "class", c.name, "events", n)
 	if m.Raise == nil {
 		return
 	}
 	chinese := [...]string{event.ClassTraffic: "流量事件", event.ClassLog: "日志", event.ClassAlert: "告警"}[c.class]
+	metadata := map[string][]string{"title_zh": {fmt.Sprintf("节点 %s 的事件存储丢失了 %d 条%s", c.record.Node, n, chinese)}}
+	if len(hours) > 0 {
+		metadata["lost_hours"] = hours
+	}
 	m.Raise(&alert.Alert{
 		Detector: alert.Collection, Rule: rule, Class: "Stored events lost", Grade: alert.High, Severity: int(alert.High), Entity: "store:" + c.record.Node + "/" + c.name,
 		Msg:      fmt.Sprintf("the event store of %s has lost %d %s", c.record.Node, n, c.name),
-		Metadata: map[string][]string{"title_zh": {fmt.Sprintf("节点 %s 的事件存储丢失了 %d 条%s", c.record.Node, n, chinese)}},
+		Metadata: metadata,
 	})
 }
 
@@ -176,10 +184,7 @@ func (m *Module) checkCounts() (telemetry.State, string) {
 		r, dropped, droppedAt, fault := c.record, c.dropped, c.droppedAt, c.fault
 		c.mu.Unlock()
 		gaps, err := r.Gaps(c.dir, time.Now())
-		var missing uint64
-		for _, g := range gaps {
-			missing += g.Acknowledged - g.Found
-		}
+		missing := sumMissing(gaps)
 		switch err = errors.Join(fault, err); {
 		case missing > 0:
 			return telemetry.Degraded, fmt.Sprintf("%d acknowledged %s are missing from the store: run fengsui store verify", missing, c.name)

@@ -9,11 +9,11 @@ import (
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
 	"fengsui/node/module/command"
-	"fengsui/node/siem/alertindex"
 	"fengsui/node/siem/masking/maskingmod"
 	"fengsui/node/siem/records/recordsmod"
 	"fengsui/node/site/mesh"
 	"fengsui/node/storage/eventstore"
+	"fengsui/node/storage/eventstore/refill"
 	"fengsui/node/storage/eventstore/wal"
 	"fengsui/node/storage/logcopy"
 	"fengsui/node/storage/victorialogs"
@@ -30,7 +30,10 @@ type Module struct {
 	Journal *wal.Journal
 	Store   *victorialogs.Store // nil = this node keeps no events
 	Pump    *eventstore.Pump
-	Index   *alertindex.Mirror
+	Index   *AlertIndex
+
+	nodes  *victorialogs.Replicated // nil without storage nodes
+	refill *refill.Service          // likewise
 
 	Raise   func(*alert.Alert) // set by the node: the sensor opens later
 	counted []*counted

@@ -38,17 +38,30 @@ func (m *Module) openEvents() (err error) {
 		cfg.Repair = m.repairStore
 		cfg.Clock = m.Clock
 	}
-	m.useStorageNodes(&cfg)
-	if m.Store, err = victorialogs.New(cfg); err != nil {
+	copies, err := m.openStore(cfg)
+	if err != nil {
 		return err
 	}
-	m.Index = alertindex.New(m.records.Reader, m.Store, cfg.Node, m.Store.Kept(event.ClassAlert), log)
-	m.Index.Clock = m.Clock
+	m.Index = &AlertIndex{nodes: m.nodes}
+	for _, store := range copies {
+		mirror := alertindex.New(m.records.Reader, store, cfg.Node, m.Store.Kept(event.ClassAlert), log)
+		mirror.Clock = m.Clock
+		m.Index.mirrors = append(m.Index.mirrors, mirror)
+	}
+	pump := eventstore.Config{Journal: m.Journal, Engine: &victorialogs.Ordered{Store: copies[0]}, Refused: isRefusal, Hold: victorialogs.Hold, Logger: log}
+	if m.nodes != nil {
+		m.pumpToStorageNodes(&pump)
+	}
+	m.Pump, err = eventstore.New(pump)
+	if err != nil || m.nodes == nil {
+		return err
+	}
+	return m.openRefill(cfg.Node)
+}
+
+func isRefusal(err error) bool {
 	var refusal *victorialogs.Refusal
-	m.Pump, err = eventstore.New(eventstore.Config{
-		Journal: m.Journal, Engine: &victorialogs.Ordered{Store: m.Store}, Refused: func(err error) bool { return errors.As(err, &refusal) }, Hold: victorialogs.Hold, Logger: log,
-	})
-	return err
+	return errors.As(err, &refusal)
 }
 
 // signEvents signs what the journal says of its finished files.
@@ -94,8 +107,11 @@ func (m *Module) EventsStatus() api.EventsStatus {
 	}
 	out.Copies = m.copyStatus()
 	states := m.Store.States()
-	for _, a := range m.Pump.Accounts() {
+	for class, a := range m.Pump.Accounts() {
 		row := api.EventAccount{Class: a.Class, Taken: a.Taken, Stored: a.Kept, Waiting: a.Waiting, Refused: a.Refused, Missed: a.Missed, Balanced: a.Balanced()}
+		row.Lost, row.Loss = m.lostEvents(event.Class(class))
+		row.Lost = min(row.Lost, row.Stored) // the store may have had events that did not come through this journal
+		row.Stored -= row.Lost
 		if a.Fault != nil {
 			row.Error = a.Fault.Error()
 		}
@@ -129,7 +145,8 @@ func (m *Module) countEvents() {
 		})
 	}
 	account(telemetry.Counter, "fengsui_events_taken_total", "Events taken into the journal since it began.", func(a api.EventAccount) uint64 { return a.Taken })
-	account(telemetry.Counter, "fengsui_events_stored_total", "Events that are safe in the store.", func(a api.EventAccount) uint64 { return a.Stored })
+	account(telemetry.Counter, "fengsui_events_stored_total", "Events that are safe in the store.", func(a api.EventAccount) uint64 { return a.Stored + a.Lost })
+	account(telemetry.Gauge, "fengsui_events_lost", "Events that were counted as stored, and that the store has lost since.", func(a api.EventAccount) uint64 { return a.Lost })
 	account(telemetry.Gauge, "fengsui_events_waiting", "Events in the journal that are not safe in the store yet.", func(a api.EventAccount) uint64 { return a.Waiting })
 	account(telemetry.Counter, "fengsui_events_refused_total", "Events the store refused for good.", func(a api.EventAccount) uint64 { return a.Refused })
 	account(telemetry.Counter, "fengsui_events_missed_total", "Events lost in the journal by a damaged disk.", func(a api.EventAccount) uint64 { return a.Missed })
@@ -145,6 +162,8 @@ func (m *Module) checkEvents(context.Context) (telemetry.State, string) {
 		switch {
 		case !a.Balanced:
 			return telemetry.Degraded, fmt.Sprintf("the counts of %s do not add up: %+v: please report it", a.Class, a)
+		case a.Loss != "":
+			return telemetry.Degraded, a.Loss
 		case a.Error != "":
 			return telemetry.Degraded, fmt.Sprintf("%d %s wait for the store: %s", a.Waiting, a.Class, a.Error)
 		}

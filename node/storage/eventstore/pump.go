@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"fengsui/capture/event"
@@ -43,12 +45,20 @@ type Config struct {
 	Refused func(error) bool // the engine will never take that batch, whoever asks; nil = it takes everything in the end
 	Hold    time.Duration    // 0 = HoldDefault
 	Logger  *slog.Logger
+
+	// Mirror is an optional second copy. It reads the journal at its own pace, so neither copy waits for the other.
+	Mirror Engine
+	// Skipping is called before one of two copies skips events that the other has. It is required with a Mirror.
+	Skipping func(copyIndex int, c event.Class) error
+	// Shared says that an engine may have got events by another way, such as having been the Mirror before. It is then asked about all of the backlog.
+	Shared bool
 }
 
 // Pump brings events to the store.
 type Pump struct {
 	cfg   Config
-	lanes []*lane
+	lanes []*lane // of Config.Engine, by class
+	all   []*lane // with those of Config.Mirror
 }
 
 // New prepares a pump. From here on the journal keeps what the store has not got.
@@ -64,14 +74,37 @@ func New(cfg Config) (*Pump, error) {
 	}
 	p := &Pump{cfg: cfg}
 	for class, name := range classNames() {
-		c := event.Class(class)
-		r, err := cfg.Journal.Reader(wal.ReaderConfig{Name: "store-" + name, Class: &c, Holds: true})
+		first, err := p.addLane(cfg.Engine, event.Class(class), "store-"+name)
 		if err != nil {
 			return nil, errors.Join(err, p.Close())
 		}
-		p.lanes = append(p.lanes, &lane{Config: cfg, class: c, name: name, from: r, doubt: r.Reached()})
+		p.lanes = append(p.lanes, first)
+		if cfg.Mirror == nil {
+			continue
+		}
+		second, err := p.addLane(cfg.Mirror, event.Class(class), "mirror-"+name)
+		if err != nil {
+			return nil, errors.Join(err, p.Close())
+		}
+		first.peer, second.peer, second.copyIndex = second, first, 1
 	}
 	return p, nil
+}
+
+func (p *Pump) addLane(engine Engine, c event.Class, reader string) (*lane, error) {
+	r, err := p.cfg.Journal.Reader(wal.ReaderConfig{Name: reader, Class: &c, Holds: true})
+	if err != nil {
+		return nil, err
+	}
+	l := &lane{Config: p.cfg, class: c, name: classNames()[c], from: r, doubt: r.Reached()}
+	l.Engine = engine
+	if p.cfg.Shared {
+		l.doubt = max(l.doubt, p.cfg.Journal.Next())
+	}
+	l.delivered.Store(r.SettledAt().Before[c])
+	l.catchUpTo.Store(noGoalYet)
+	p.all = append(p.all, l)
+	return l, nil
 }
 
 // classNames are what operators call the classes.
@@ -84,7 +117,7 @@ func (p *Pump) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	all := task.Group{Stop: cancel}
-	for _, l := range p.lanes {
+	for _, l := range p.all {
 		all.Go(func() { l.run(ctx) })
 	}
 	all.Wait()
@@ -94,7 +127,7 @@ func (p *Pump) Run(ctx context.Context) error {
 // Close writes down how far the store is.
 func (p *Pump) Close() error {
 	var err error
-	for _, l := range p.lanes {
+	for _, l := range p.all {
 		err = errors.Join(err, l.from.Close())
 	}
 	return err
@@ -114,9 +147,17 @@ type lane struct {
 	asked   [2]uint64 // … from the first number to the second
 	missing event.Batch
 
+	peer      *lane // of the other copy; nil if there is one copy
+	copyIndex int
+	delivered atomic.Uint64 // see Progress
+	catchUpTo atomic.Uint64 // what the peer had delivered when this lane's last fault ended
+
 	mu    sync.Mutex
 	fault error // why nothing moves; nil when it does
 }
+
+// noGoalYet is the value of lane.catchUpTo from a start or a fault until the next delivery.
+const noGoalYet = math.MaxUint64
 
 // stretch is some batches that went one after the other.
 type stretch struct {
@@ -142,7 +183,11 @@ func (l *lane) run(ctx context.Context) {
 			}
 			l.tell(nil)
 		}
-		if err := l.settle(); err != nil {
+		err := l.settle()
+		if err == nil && l.mustSkip() {
+			err = l.skip()
+		}
+		if err != nil {
 			l.tell(err)
 			task.Sleep(ctx, retryMost)
 			continue
@@ -157,10 +202,14 @@ func (l *lane) run(ctx context.Context) {
 		}
 		kept, refused, err := l.bring(ctx, &b)
 		if err != nil {
+			if errors.Is(err, errSkip) { // if the skip does not happen after all, the batch must be read again
+				l.restart(l.life)
+			}
 			continue // ctx has ended, or the engine has: then all that is under way is brought again
 		}
 		l.tell(nil)
 		l.add(at, kept, refused)
+		l.noteDelivery(at)
 	}
 }
 
@@ -233,6 +282,9 @@ func (l *lane) bring(ctx context.Context, b *event.Batch) (kept, refused uint64,
 		}
 		l.unsure(last + 1)
 		l.tell(err)
+		if l.mustSkip() {
+			return 0, 0, errSkip
+		}
 		if !retry.Wait(ctx) {
 			return 0, 0, ctx.Err()
 		}
@@ -307,6 +359,9 @@ func (l *lane) tell(err error) {
 	defer l.mu.Unlock()
 	if err != nil && l.fault == nil && !errors.Is(err, errDied) { // that is told where something was under way
 		l.Logger.Warn("events wait for the store", "class", l.name, "error", err)
+	}
+	if err != nil {
+		l.catchUpTo.Store(noGoalYet)
 	}
 	l.fault = err
 }

@@ -16,15 +16,13 @@ type Account struct {
 // Balanced tells whether every event is accounted for.
 func (a Account) Balanced() bool { return a.Taken == a.Kept+a.Waiting+a.Refused+a.Missed }
 
-// Accounts returns the books of all classes.
+// Accounts returns the books of all classes. An event counts as kept when one copy has it.
 func (p *Pump) Accounts() []Account {
 	list := make([]Account, 0, len(p.lanes))
 	for _, l := range p.lanes {
 		a := Account{Class: l.name}
-		a.Taken, a.Reconciliation = l.from.Account()
-		l.mu.Lock()
-		a.Fault = l.fault
-		l.mu.Unlock()
+		a.Taken, a.Reconciliation = l.leader().from.Account()
+		a.Fault = l.stall()
 		list = append(list, a)
 	}
 	return list
@@ -40,6 +38,6 @@ func (p *Pump) Stuck(c event.Class) uint64 {
 
 // Settled tells how many events of a class the store has acknowledged of those before the sequence number next.
 func (p *Pump) Settled(c event.Class) (next, kept uint64) {
-	at := p.lanes[c].from.SettledAt()
+	at := p.lanes[c].leader().from.SettledAt()
 	return at.Next, at.Kept
 }

@@ -31,15 +31,16 @@ func (s *Store) useNodes(of class) (*client, error) {
 	}
 	cfg := s.cfg
 	cfg.Repair = nil
-	p := newProcess(cfg, of, filepath.Join(cfg.Dir, clusterDir, of.name))
+	p := newProcess(cfg, of, ClusterDir(cfg.Dir, of.name))
 	p.quota, p.flags = &quota{}, []string{"-storageNode.tls", "-storageNode.tlsServerName=" + cluster.ServerName}
 	for _, use := range []string{"CA", "Cert", "Key"} {
 		p.flags = append(p.flags, "-storageNode.tls"+use+"File="+strconv.Quote(file))
 	}
 	c := newClient("http://"+of.name, cfg.Node, 0, of, p, cfg.Seal)
 	pool, err := cluster.New(cluster.Config{
-		Class: of.name, Sender: cfg.Node + cfg.Purpose, Nodes: cfg.Nodes, Dir: filepath.Join(p.dir, "outbox"), TLS: key, Days: days(of.kept),
+		Class: of.name, Sender: cfg.Node + cfg.Purpose, Nodes: cfg.Nodes, Dir: outboxDir(cfg.Dir, of.name), TLS: key, Days: days(of.kept),
 		Hold: Hold, Version: protocol, Merger: whenReady{c.http.Transport, p}, Logger: p.log,
+		Second: cfg.Purpose == mirrorPurpose, OtherDir: otherOutboxDir(cfg, of.name),
 	})
 	if err != nil {
 		return nil, err

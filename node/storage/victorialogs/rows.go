@@ -65,8 +65,8 @@ type rows struct {
 
 // reset begins a body. Times outside (now-kept, now+1h] are replaced: such rows would expire at once, or lie where nobody searches.
 func (r *rows) reset(now time.Time, kept time.Duration) {
-	r.bytes, r.now = r.bytes[:0], now.UnixNano()
-	r.oldest, r.newest = now.Add(24*time.Hour-kept).UnixNano(), now.Add(time.Hour).UnixNano()
+	r.bytes = r.bytes[:0]
+	r.setClock(now, kept)
 	if r.seen == nil {
 		r.seen = make([]uint32, event.Names())
 		r.present, r.spanOf = make([]uint64, knownColumns.ranks/64+1), make([]uint16, knownColumns.ranks)
@@ -77,6 +77,25 @@ func (r *rows) reset(now time.Time, kept time.Duration) {
 func (r *rows) acceptTimesNear(expected time.Time, kept time.Duration) {
 	r.oldest = min(r.oldest, expected.Add(24*time.Hour-kept).UnixNano())
 	r.newest = max(r.newest, expected.Add(time.Hour).UnixNano())
+}
+
+func (r *rows) setClock(now time.Time, kept time.Duration) {
+	r.now = now.UnixNano()
+	r.oldest, r.newest = now.Add(24*time.Hour-kept).UnixNano(), now.Add(time.Hour).UnixNano()
+}
+
+// timeOf returns the time of an event's row, and whether that differs from the time which the event claims.
+func (r *rows) timeOf(e *event.Event) (at int64, claimed bool) {
+	replayed := e.Ingest != 0 && e.Ingest != e.Time && e.Find(event.TimeClaimed) != nil // detection needed the capture's time
+	// This is measured from the arrival, so that every copy of the event gets the same time, however late it is written.
+	early := e.Ingest != 0 && e.Time > e.Ingest+int64(time.Hour)
+	switch {
+	case !replayed && !early && e.Time > r.oldest && e.Time <= r.newest:
+		return e.Time, false
+	case e.Ingest > r.oldest && e.Ingest <= r.newest:
+		return e.Ingest, true
+	}
+	return r.now, true
 }
 
 // add appends an event as a row.
@@ -91,13 +110,7 @@ func (r *rows) add(e *event.Event) {
 	b = streamTags(b, partKnown, e.Kind, r.node)
 	size := len(b) - stream
 	b[stream-2], b[stream-1] = byte(size)|0x80, byte(size>>7)
-	at, claimed := e.Time, false
-	replayed := e.Ingest != 0 && e.Ingest != at && e.Find(event.TimeClaimed) != nil // detection needed the capture's time
-	if replayed || at <= r.oldest || at > r.newest {
-		if at, claimed = e.Ingest, true; at <= r.oldest || at > r.newest {
-			at = r.now
-		}
-	}
+	at, claimed := r.timeOf(e)
 	b = binary.BigEndian.AppendUint64(b, uint64(at))
 	count := len(b)
 	b = append(b, 0, 0) // the number of fields, below 2^14

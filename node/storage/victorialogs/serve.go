@@ -62,5 +62,7 @@ func (e *served) Status() (cluster.Status, error) {
 	}
 	size, sizeErr := durable.VolumeSize(p.dir)
 	free, freeErr := durable.FreeSpace(p.dir)
-	return cluster.Status{ID: string(id), Days: days(p.class.kept), Size: size, Free: free, Full: free < uint64(p.cfg.MinFree)}, errors.Join(err, sizeErr, freeErr)
+	expiredBefore, expiryErr := readExpiry(p.dir)
+	status := cluster.Status{ID: string(id), Days: days(p.class.kept), Size: size, Free: free, Full: free < uint64(p.cfg.MinFree), ExpiredBefore: expiredBefore}
+	return status, errors.Join(err, sizeErr, freeErr, expiryErr)
 }

@@ -22,6 +22,7 @@ import (
 const (
 	day        = 24 * time.Hour
 	dayLayout  = "20060102"
+	hourLayout = "2006010215"
 	recordFile = "counts/days.json"     // written by the node
 	acceptFile = "counts/accepted.json" // written by store verify --mend
 )
@@ -51,6 +52,22 @@ type Record struct {
 	Mark      Mark           `json:"mark"`
 	Recounted time.Time      `json:"recounted"`
 	Days      map[string]Day `json:"days"` // nil before the first count
+
+	// Hourly says that the keys of Days, and of the Counter's results, are hours (2006010215).
+	Hourly bool `json:"hourly,omitempty"`
+	// ExpiredBefore is a day before which the store has deleted on purpose, whatever this machine's clock says.
+	ExpiredBefore string `json:"expired_before,omitempty"`
+	// LostEarlier counts the events that were missing from days which have since expired.
+	LostEarlier uint64 `json:"lost_earlier,omitempty"`
+}
+
+// Lost returns how many acknowledged events have gone missing since the record began, whether or not the loss was accepted.
+func (r *Record) Lost() uint64 {
+	lost := r.LostEarlier
+	for _, d := range r.Days {
+		lost += d.Acknowledged - d.Found
+	}
+	return lost
 }
 
 // Gap is a day that lacks events. Events that were gone before their first count belong to the day of that count.
@@ -92,10 +109,18 @@ func (r *Record) Advance(ctx context.Context, c Counter, to Mark) error {
 	// An event with an old time may expire a day after it was stored, so an older stretch can be short without a loss if it has events of that age.
 	if want := to.Stored - from.Stored; found < want && to.At.Sub(from.At) < day {
 		today := to.At.UTC().Format(dayLayout)
+		if r.Hourly {
+			today = to.At.UTC().Format(hourLayout)
+		}
 		days[today] = Day{days[today].Acknowledged + want - found, days[today].Found}
 	}
 	r.Mark, r.Days = to, days
-	maps.DeleteFunc(r.Days, func(name string, _ Day) bool { return r.expired(name, to.At) })
+	for name, d := range r.Days {
+		if r.Expired(name, to.At) {
+			r.LostEarlier += d.Acknowledged - d.Found
+			delete(r.Days, name)
+		}
+	}
 	return nil
 }
 
@@ -111,9 +136,9 @@ func (r *Record) add(ctx context.Context, c Counter, days map[string]Day, first,
 	return sum, nil
 }
 
-// expired tells whether the engine may delete a day within the next hour, or has.
-func (r *Record) expired(name string, now time.Time) bool {
-	return name < now.Add(time.Hour-r.Retention).UTC().Format(dayLayout)
+// Expired tells whether the engine may delete a day within the next hour, or has.
+func (r *Record) Expired(name string, now time.Time) bool {
+	return name < r.ExpiredBefore || name < now.Add(time.Hour-r.Retention).UTC().Format(dayLayout)
 }
 
 // Recount counts all days again, up to the mark.
@@ -126,7 +151,9 @@ func (r *Record) Recount(ctx context.Context, c Counter, now time.Time) error {
 		return fmt.Errorf("count stored events: %w", err)
 	}
 	for name, d := range r.Days {
-		r.Days[name] = Day{d.Acknowledged, found[name]}
+		if !r.Expired(name, now) {
+			r.Days[name] = Day{d.Acknowledged, found[name]}
+		}
 	}
 	for name, n := range found {
 		if n > r.Days[name].Acknowledged {
@@ -143,7 +170,7 @@ func (r *Record) Gaps(dir string, now time.Time) ([]Gap, error) {
 	err := read(filepath.Join(dir, acceptFile), &accepted)
 	var gaps []Gap
 	for _, name := range slices.Sorted(maps.Keys(r.Days)) {
-		if d := r.Days[name]; d.Found+accepted[name] < d.Acknowledged && !r.expired(name, now) {
+		if d := r.Days[name]; d.Found+accepted[name] < d.Acknowledged && !r.Expired(name, now) {
 			gaps = append(gaps, Gap{name, d.Acknowledged - accepted[name], d.Found})
 		}
 	}

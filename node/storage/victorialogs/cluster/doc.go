@@ -8,7 +8,11 @@
 // which ends the requests of the old one, asks which rows of the outbox it has, and sends the rest. Only then is it searched again. Rows go to another
 // storage node only when theirs is removed from the list, so none is found twice.
 //
-// A search fails while a storage node is missing, unless its context is from AllowPartial.
+// A Pool is one full copy of the events, and a site has one or two. It becomes suspect when a storage node leaves the list, comes back with another
+// directory, or lacks the last row that it had written. Package refill then checks and refills it. Copies sends each search to a pool that is up, not suspect
+// and not behind.
+//
+// A search fails while no copy is complete, unless its context is from AllowPartial.
 //
 // Concurrency: everything may be used by any number of goroutines. Run blocks, and is called once at a time.
 package cluster

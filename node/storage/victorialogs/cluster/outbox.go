@@ -113,13 +113,19 @@ func (o *outbox) taken() {
 	}
 }
 
-// release removes what the storage node had before a moment.
-func (o *outbox) release(before time.Time) (err error) {
+// release removes what the storage node had before a moment. It first shows remember the newest of those segments.
+func (o *outbox) release(before time.Time, remember func(path string) error) (err error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	written := func(s *segment) bool { return !s.taken.IsZero() && s.taken.Before(before) }
 	if n := len(o.segments); n > 0 && written(o.segments[n-1]) {
 		err = o.endLocked()
+	}
+	for _, s := range slices.Backward(o.segments) {
+		if written(s) {
+			err = errors.Join(err, remember(s.path))
+			break
+		}
 	}
 	o.segments = slices.DeleteFunc(o.segments, func(s *segment) bool { return written(s) && os.Remove(s.path) == nil })
 	return err

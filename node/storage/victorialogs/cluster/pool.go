@@ -43,6 +43,9 @@ type Config struct {
 	Version string            // of the engine's protocol for inserts
 	Merger  http.RoundTripper // the local engine that merges answers
 	Logger  *slog.Logger
+
+	Second   bool   // this pool is the second of two copies
+	OtherDir string // Dir of the other copy, even if that is not in use now
 }
 
 // Pool is the storage nodes of one class.
@@ -55,10 +58,14 @@ type Pool struct {
 	checks  chan chan struct{} // asks for a check, and is told of its end
 	checked chan struct{}      // closed after the first
 	once    sync.Once
+	lacking func() uint8 // see Copies.lackingMask
 
 	mu      sync.Mutex
 	members []*member
 	orphans []string // outboxes of storage nodes that are no longer listed
+
+	suspicion string // see Suspicion
+	history   history
 }
 
 // member is a listed storage node.
@@ -82,6 +89,10 @@ func New(cfg Config) (*Pool, error) {
 	p := &Pool{cfg: cfg, checks: make(chan chan struct{}), checked: make(chan struct{})}
 	p.http = &http.Transport{TLSClientConfig: cfg.TLS, TLSHandshakeTimeout: checkTimeout, MaxIdleConnsPerHost: 4, IdleConnTimeout: 30 * time.Second, DisableCompression: true}
 	p.life.Store(1)
+	p.lacking = func() uint8 { return 0 }
+	if err := p.loadHistory(); err != nil {
+		return nil, err
+	}
 	var err error
 	if p.pack, err = zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(1<<20)); err != nil {
 		return nil, err
@@ -171,7 +182,7 @@ func (p *Pool) fail(m *member, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if (m.token != "" || errors.Is(m.fault, errNotAsked)) && !errors.Is(err, context.Canceled) && !errors.Is(err, errResending) {
-		p.cfg.Logger.Warn("a storage node is down: the others take its events, and searches are partial", "address", m.address, "error", err)
+		p.cfg.Logger.Warn("a storage node is down: the others take its events, and its copy is not complete", "address", m.address, "error", err)
 	}
 	m.token, m.fault = "", err
 }
@@ -193,6 +204,9 @@ func (p *Pool) retire(m *member) {
 
 func (p *Pool) check(ctx context.Context) error {
 	if err := p.follow(p.cfg.Nodes()); err != nil {
+		return err
+	}
+	if err := p.readSuspicion(); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancel(ctx)
@@ -238,7 +252,11 @@ func (p *Pool) follow(addresses []string) error {
 		dir := filepath.Join(p.cfg.Dir, e.Name())
 		address, err := os.ReadFile(filepath.Join(dir, addressFile))
 		if i := slices.Index(addresses, string(address)); i < 0 {
-			if orphans = append(orphans, dir); err == nil {
+			orphans = append(orphans, dir)
+			if err == nil {
+				err = p.noteRemoval(dir)
+			}
+			if err == nil {
 				err = durable.Remove(filepath.Join(dir, addressFile))
 			}
 		} else if !slices.Contains(old, members[i]) {
@@ -257,12 +275,15 @@ func (p *Pool) follow(addresses []string) error {
 func (p *Pool) checkMember(ctx context.Context, m *member) {
 	if box, at := p.state(m); at.token != "" {
 		asked := time.Now()
-		status, err := p.askStatus(ctx, at, pathStatus)
+		status, err := p.askStatus(ctx, at, fmt.Sprintf("%s?lacking=%d", pathStatus, p.lacking()))
+		if err == nil && status.ID != filepath.Base(box.dir) {
+			err = errors.New("its directory was replaced")
+		}
 		if err == nil {
 			p.mu.Lock()
 			m.status = status
 			p.mu.Unlock()
-			err = p.onDisk(box.release(asked.Add(-p.cfg.Hold)))
+			err = p.onDisk(box.release(asked.Add(-p.cfg.Hold), p.rememberNewest))
 		}
 		if err == nil {
 			return
@@ -280,7 +301,8 @@ func (p *Pool) checkMember(ctx context.Context, m *member) {
 func (p *Pool) connect(ctx context.Context, m *member) error {
 	m.writing.Lock()
 	defer m.writing.Unlock()
-	status, err := p.askStatus(ctx, session{address: m.address}, pathOpen+"?sender="+url.QueryEscape(p.cfg.Sender))
+	open := fmt.Sprintf("%s?sender=%s&lacking=%d", pathOpen, url.QueryEscape(p.cfg.Sender), p.lacking())
+	status, err := p.askStatus(ctx, session{address: m.address}, open)
 	if err != nil {
 		return err
 	}
@@ -291,7 +313,11 @@ func (p *Pool) connect(ctx context.Context, m *member) error {
 	if err != nil {
 		return err
 	}
-	sent, err := p.resend(ctx, session{m.address, status.Session}, box)
+	at := session{m.address, status.Session}
+	if err := p.detectRollback(ctx, m, at, box); err != nil {
+		return err
+	}
+	sent, err := p.resend(ctx, at, box)
 	if err != nil {
 		return err
 	}
@@ -307,18 +333,18 @@ func (p *Pool) connect(ctx context.Context, m *member) error {
 
 var validID = regexp.MustCompile(`^[A-Z2-7]{26}$`)
 
-// identify returns the outbox of a storage node, unless it has lost its data or is listed twice.
+// identify returns the outbox of a storage node, unless it is listed twice or its events would be found twice.
 func (p *Pool) identify(m *member, id string) (*outbox, error) {
 	if !validID.MatchString(id) {
 		return nil, errors.New("it is no storage node")
 	}
+	if err := p.checkNotInFirstCopy(id); err != nil {
+		return nil, err
+	}
 	dir := filepath.Join(p.cfg.Dir, id)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if m.box != nil {
-		if m.box.dir != dir {
-			return nil, errors.New("it no longer has its data: restore its directory, or accept the loss by taking it out of store.nodes for one reload")
-		}
+	if m.box != nil && m.box.dir == dir {
 		return m.box, nil
 	}
 	for _, other := range p.members {
@@ -326,8 +352,18 @@ func (p *Pool) identify(m *member, id string) (*outbox, error) {
 			return nil, fmt.Errorf("it is the same storage node as %s: list it once", other.address)
 		}
 	}
+	if m.box == nil {
+		if err := p.admitLocked(id); err != nil {
+			return nil, err
+		}
+	}
 	if err := durable.EnsureDir(dir, 0o700); err != nil {
 		return nil, err
+	}
+	if m.box != nil {
+		if err := p.replaceOutboxLocked(m, dir); err != nil {
+			return nil, err
+		}
 	}
 	if err := durable.WriteFile(filepath.Join(dir, addressFile), []byte(m.address), 0o600); err != nil {
 		return nil, err
@@ -390,6 +426,7 @@ func (p *Pool) Drained() bool {
 // Node is the state of a storage node.
 type Node struct {
 	Address    string
+	Second     bool  // it belongs to the second copy
 	Fault      error // nil while it is up
 	Size, Free uint64
 }
@@ -399,7 +436,7 @@ func (p *Pool) Nodes() (list []Node) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, m := range p.members {
-		list = append(list, Node{Address: m.address, Fault: m.fault, Size: m.status.Size, Free: m.status.Free})
+		list = append(list, Node{Address: m.address, Second: p.cfg.Second, Fault: m.fault, Size: m.status.Size, Free: m.status.Free})
 	}
 	return list
 }

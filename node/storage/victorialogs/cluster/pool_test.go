@@ -349,15 +349,10 @@ func TestUnfitStorageNodesAreDown(t *testing.T) {
 			t.Errorf("%v, want %q", err, want)
 		}
 	}
-	e, address := s.add(1)
+	e, _ := s.add(1)
 	fault(s.serve(e, s.cfg.TLS), "same storage node")
 	fault(s.serve(&fakeEngine{life: 1, status: Status{ID: rand.Text(), Days: 30}}, s.cfg.TLS), "30 days")
 	fault(s.serve(&fakeEngine{life: 1}, testKey(t)), "certificate")
-	e.with(func() { e.life, e.status.ID = 2, rand.Text() })
-	fault(address, "no longer has its data")
-	s.stop()
-	s.start()
-	fault(address, "no longer has its data")
 }
 
 func TestStorageNodeServesOnlyHoldersOfItsKey(t *testing.T) {

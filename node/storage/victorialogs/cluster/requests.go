@@ -15,6 +15,9 @@ import (
 // NodesHeader tells the merging engine whom to ask: HOST:PORT/CLASS=SESSION, separated by commas.
 const NodesHeader = "Storage-Nodes"
 
+// maxStatusBytes bounds a Status, which may name every sender.
+const maxStatusBytes = 1 << 20
+
 var errNoNode = errors.New("no storage node is up")
 
 // statusError is an answer other than 2xx.
@@ -77,7 +80,7 @@ func (p *Pool) askStatus(ctx context.Context, to session, path string) (status S
 		return status, err
 	}
 	defer answer.Close()
-	text, err := io.ReadAll(io.LimitReader(answer, 4096))
+	text, err := io.ReadAll(io.LimitReader(answer, maxStatusBytes))
 	if err == nil {
 		err = json.Unmarshal(text, &status)
 	}
@@ -117,15 +120,29 @@ func (p *Pool) pickLocked() (best *member) {
 	return best
 }
 
+// assign chooses the storage node for a batch of this size, and adds the batch to its load. It returns nil if none takes events.
+func (p *Pool) assign(ctx context.Context, size int) (*member, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if ctx.Value(refillKey{}) != nil {
+		if to, err := p.pickForRefillLocked(); to != nil || err != nil {
+			return to, err
+		}
+	}
+	to := p.pickLocked()
+	if to != nil {
+		to.load += float64(size) / float64(max(to.status.Free, 1))
+	}
+	return to, nil
+}
+
 // insert returns nil once a batch is in an outbox. After an error it is in none.
 func (p *Pool) insert(ctx context.Context, body []byte) error {
 	for ctx.Err() == nil {
-		p.mu.Lock()
-		to := p.pickLocked()
-		if to != nil {
-			to.load += float64(len(body)) / float64(max(to.status.Free, 1))
+		to, err := p.assign(ctx, len(body))
+		if err != nil {
+			return err
 		}
-		p.mu.Unlock()
 		if to == nil {
 			if up, _ := p.sessions(); len(up) > 0 {
 				return &statusError{http.StatusTooManyRequests, ""}

@@ -126,6 +126,17 @@ func (p *Pool) resendRows(ctx context.Context, to session, rows []row) (sent int
 	if err != nil {
 		return 0, err
 	}
+	// The rows may come from the outbox of a storage node that has left, and any of the others may have them.
+	others, _ := p.sessions()
+	for _, other := range others {
+		more, err := p.held(ctx, other, rows)
+		if err != nil {
+			return 0, err
+		}
+		for key, n := range more {
+			held[key] += n
+		}
+	}
 	var body []byte
 	for _, r := range rows {
 		if held[r.rowKey] > 0 {

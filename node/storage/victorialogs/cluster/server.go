@@ -8,6 +8,7 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"strconv"
 	"strings"
 	"sync"
 )
@@ -35,6 +36,10 @@ type Status struct {
 	Free    uint64 `json:"free"`
 	Full    bool   `json:"full"`
 	Session string `json:"session,omitempty"`
+	// ExpiredBefore is the first day (20060102, UTC) that it has not deleted on purpose. Earlier days are not missed.
+	ExpiredBefore string `json:"expired_before,omitempty"`
+	// Lacking has, by sender, a bit for each copy of which that sender last said that it may lack events.
+	Lacking map[string]uint8 `json:"lacking,omitempty"`
 }
 
 // Engine is one class of a storage node.
@@ -59,6 +64,8 @@ type sender struct {
 	turn  chan struct{} // held during an insert, so that none takes effect after its session
 	token string
 	life  uint64
+
+	lacking uint8 // see Status.Lacking
 }
 
 // NewServer returns the handler of an engine.
@@ -78,7 +85,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case from == nil:
 		http.Error(w, errRestarted.Error(), http.StatusConflict)
 	case r.URL.Path == pathStatus:
-		s.status(w, "")
+		s.status(w, r, from, "")
 	case r.URL.Path == pathInsert:
 		s.insert(w, r, from, token)
 	case r.URL.Path == pathFlush, r.URL.Path == pathQuery, r.URL.Path == pathSelect:
@@ -128,7 +135,7 @@ func (s *Server) open(w http.ResponseWriter, r *http.Request) {
 	delete(s.sessions, from.token)
 	from.token, from.life, s.sessions[token] = token, life, from
 	s.mu.Unlock()
-	s.status(w, token)
+	s.status(w, r, from, token)
 }
 
 func (s *sender) enter(ctx context.Context) bool {
@@ -142,13 +149,29 @@ func (s *sender) enter(ctx context.Context) bool {
 
 func (s *sender) leave() { <-s.turn }
 
-func (s *Server) status(w http.ResponseWriter, session string) {
+// exchangeReports notes which copies a sender says are lacking, and returns what all senders have said.
+func (s *Server) exchangeReports(r *http.Request, from *sender) map[string]uint8 {
+	mask, _ := strconv.ParseUint(r.URL.Query().Get("lacking"), 10, 8) // earlier releases send none
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	from.lacking = uint8(mask)
+	all := map[string]uint8{}
+	for name, other := range s.senders {
+		if other.lacking != 0 {
+			all[name] = other.lacking
+		}
+	}
+	return all
+}
+
+func (s *Server) status(w http.ResponseWriter, r *http.Request, from *sender, session string) {
 	status, err := s.engine.Status()
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		return
 	}
 	status.Session = session
+	status.Lacking = s.exchangeReports(r, from)
 	_ = json.NewEncoder(w).Encode(status) // the sender notices
 }
 

@@ -1,0 +1,189 @@
+package eventsmod
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"fengsui/capture/event"
+	"fengsui/federation/task"
+	"fengsui/node/infra/beijing"
+	"fengsui/node/siem/alertindex"
+	"fengsui/node/storage/eventstore"
+	"fengsui/node/storage/eventstore/counts"
+	"fengsui/node/storage/eventstore/refill"
+	"fengsui/node/storage/format"
+	"fengsui/node/storage/victorialogs"
+)
+
+// maxAlertHours is how many hours an alert about lost events lists. store verify lists all.
+const maxAlertHours = 48
+
+// AlertIndex keeps the ledger's alerts in every copy of the store.
+type AlertIndex struct {
+	mirrors []*alertindex.Mirror     // one for each copy
+	nodes   *victorialogs.Replicated // nil without storage nodes
+}
+
+// Run copies alerts until ctx ends.
+func (x *AlertIndex) Run(ctx context.Context) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	all := task.Group{Stop: cancel}
+	for _, mirror := range x.mirrors {
+		all.Go(func() { _ = mirror.Run(ctx) }) // it ends only with ctx
+	}
+	all.Wait()
+	return nil
+}
+
+// Current reports whether the store has every alert, whichever copy answers. If not, a search reads the ledger.
+func (x *AlertIndex) Current(ctx context.Context) bool {
+	for i, mirror := range x.mirrors {
+		if x.nodes != nil && x.nodes.Router(event.ClassAlert).Lacking(i) != nil {
+			return false
+		}
+		if !mirror.Current(ctx) {
+			return false
+		}
+	}
+	return true
+}
+
+// openStore opens the store that the configuration names, and returns its copies.
+func (m *Module) openStore(cfg victorialogs.Config) (copies []*victorialogs.Store, err error) {
+	if len(m.Config.Store.Nodes) == 0 {
+		m.Store, err = victorialogs.New(cfg)
+		if err != nil {
+			return nil, err
+		}
+		return []*victorialogs.Store{m.Store}, m.forgetStorageNodeCounts()
+	}
+	cfg.KeyFile = m.Config.Store.KeyFile
+	cfg.Nodes = func() []string { return m.Live.Load().Store.Nodes }
+	var mirror func() []string
+	if len(m.Config.Store.MirrorNodes) > 0 {
+		mirror = func() []string { return m.Live.Load().Store.MirrorNodes }
+	}
+	m.nodes, err = victorialogs.NewReplicated(cfg, mirror)
+	if err != nil {
+		return nil, err
+	}
+	m.Store = m.nodes.Store
+	m.Health.Add("storage", m.checkStorageNodes)
+	return m.nodes.Copies, nil
+}
+
+// forgetStorageNodeCounts keeps events that now go to another store from being missed if the node returns to storage nodes.
+func (m *Module) forgetStorageNodeCounts() error {
+	for _, class := range storeClasses() {
+		dir := victorialogs.ClusterDir(filepath.Join(m.Config.Data, format.StoreDir), class)
+		if err := os.RemoveAll(filepath.Join(dir, "counts")); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// pumpToStorageNodes completes the settings of a pump for one or two copies.
+func (m *Module) pumpToStorageNodes(cfg *eventstore.Config) {
+	cfg.Shared = true
+	cfg.Skipping = func(copyIndex int, c event.Class) error { return m.nodes.Pool(copyIndex, c).Suspect() }
+	if len(m.nodes.Copies) > 1 {
+		cfg.Mirror = &victorialogs.Ordered{Store: m.nodes.Copies[1]}
+	}
+}
+
+func (m *Module) openRefill(node string) (err error) {
+	m.refill, err = refill.New(refill.Config{
+		Node:    node,
+		Dir:     filepath.Join(m.Config.Data, format.StoreDir),
+		Store:   m.nodes,
+		Pump:    m.Pump,
+		Journal: m.Journal,
+		Members: func() []string {
+			members := []string{node}
+			for _, other := range m.otherNodes() {
+				members = append(members, m.Site.String()+"/"+other)
+			}
+			return members
+		},
+		RefillAlerts: func(ctx context.Context, copyIndex int) error {
+			ctx, cancel := context.WithTimeout(ctx, time.Hour)
+			defer cancel()
+			return m.Index.mirrors[copyIndex].Recheck(ctx)
+		},
+		Lost:   func(c event.Class, gaps []counts.Gap) { m.raiseLostHours(node, c, gaps) },
+		Logger: m.Log.With("part", "storage nodes"),
+	})
+	return err
+}
+
+func (m *Module) raiseLostHours(node string, class event.Class, gaps []counts.Gap) {
+	var hours []string
+	for _, g := range gaps[:min(len(gaps), maxAlertHours)] {
+		hours = append(hours, fmt.Sprintf("%s %d", beijing.Stamp(startOfHour(g)), g.Acknowledged-g.Found))
+	}
+	lost := &counted{class: class, name: storeClasses()[class], record: counts.Record{Node: node}}
+	m.raiseLoss(lost, "store-lost-events", sumMissing(gaps), hours...)
+}
+
+func startOfHour(g counts.Gap) time.Time {
+	start, _ := time.Parse(victorialogs.HourLayout, g.Day) // the node wrote it
+	return start
+}
+
+func sumMissing(gaps []counts.Gap) (missing uint64) {
+	for _, g := range gaps {
+		missing += g.Acknowledged - g.Found
+	}
+	return missing
+}
+
+// hourRange returns the start of the first hour and the end of the last, in Beijing time.
+func hourRange(gaps ...counts.Gap) (from, to string) {
+	const layout = "2006-01-02 15:04"
+	return beijing.Format(startOfHour(gaps[0]), layout), beijing.Format(startOfHour(gaps[len(gaps)-1]).Add(time.Hour), layout)
+}
+
+// lostEvents returns how many acknowledged events of a class the store has lost. It also describes the losses that no operator has accepted.
+func (m *Module) lostEvents(class event.Class) (lost uint64, problem string) {
+	for _, c := range m.counted {
+		if c.class == class {
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			return c.record.Lost(), ""
+		}
+	}
+	if m.refill == nil {
+		return 0, ""
+	}
+	state := m.refill.States()[class]
+	gaps, _ := state.Record.Gaps(state.Dir, time.Now()) // without the list of accepted losses, all are reported
+	if len(gaps) > 0 {
+		from, to := hourRange(gaps...)
+		problem = fmt.Sprintf("the storage nodes have lost %d %s between %s and %s: run fengsui store verify", sumMissing(gaps), state.Class, from, to)
+	}
+	return state.Record.Lost(), problem
+}
+
+// copyProblems says which copies would not give a complete answer although their storage nodes are up.
+func (m *Module) copyProblems() (problems []string) {
+	for i, key := range []string{"store.nodes", "store.mirror_nodes"}[:len(m.nodes.Copies)] {
+		var classes []string
+		var cause error
+		for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
+			err := m.nodes.Router(class).Lacking(i)
+			if err != nil && m.nodes.Pool(i, class).Unreachable() == nil {
+				classes, cause = append(classes, storeClasses()[class]), err
+			}
+		}
+		if cause != nil {
+			problems = append(problems, fmt.Sprintf("the copy on %s is not complete (%s): %v", key, strings.Join(classes, ", "), cause))
+		}
+	}
+	return problems
+}

@@ -1,0 +1,35 @@
+package eventsmod
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"time"
+
+	"fengsui/federation/task"
+)
+
+// watchStorageDirectory returns an error once the files of a running storage node are deleted or replaced, and nil when ctx ends. Its engines would otherwise
+// go on answering from files that are gone.
+func watchStorageDirectory(ctx context.Context, dir string) error {
+	known := map[string]fs.FileInfo{}
+	for {
+		for _, class := range storeClasses() {
+			path := filepath.Join(dir, class, "data", "partitions")
+			now, err := os.Stat(path)
+			before := known[class]
+			if before != nil && (errors.Is(err, fs.ErrNotExist) || err == nil && !os.SameFile(before, now)) {
+				return fmt.Errorf("%s was deleted or replaced: start the storage node again, and the site refills it", path)
+			}
+			if err == nil {
+				known[class] = now
+			}
+		}
+		if !task.Sleep(ctx, 250*time.Millisecond) {
+			return nil
+		}
+	}
+}

@@ -1,0 +1,166 @@
+package eventsmod
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"time"
+
+	"fengsui/capture/event"
+	"fengsui/federation/task"
+	"fengsui/node/api"
+	"fengsui/node/auth/user"
+	"fengsui/node/config"
+	"fengsui/node/module/command"
+	"fengsui/node/storage/eventstore/counts"
+	"fengsui/node/storage/format"
+	"fengsui/node/storage/victorialogs"
+)
+
+// RouteStorageCheck starts and shows a count of this node's events on the storage nodes.
+const RouteStorageCheck = RouteStorageNodes + "/check"
+
+// StorageCheck is the state of that count for one class of events.
+type StorageCheck struct {
+	Class   string `json:"class"`
+	Pending bool   `json:"pending" doc:"a count that was asked for has not ended"`
+	Lost    uint64 `json:"lost" doc:"acknowledged events that no copy has"`
+	Error   string `json:"error,omitempty" doc:"why the last count was not complete"`
+}
+
+func (m *Module) storageChecks() []StorageCheck {
+	list := []StorageCheck{}
+	if m.refill == nil {
+		return list
+	}
+	for _, state := range m.refill.States() {
+		one := StorageCheck{Class: state.Class, Pending: state.Pending, Lost: state.Record.Lost()}
+		if state.Fault != nil {
+			one.Error = state.Fault.Error()
+		}
+		list = append(list, one)
+	}
+	return list
+}
+
+func (m *Module) storageCheckRoutes(r *api.Router) {
+	show := api.Operation{Method: "GET", Path: RouteStorageCheck, ID: "storage-check", Need: user.RightSystem, Summary: "The last count of this node's events on the storage nodes"}
+	api.Handle(r, "node", show, func(context.Context, *api.NoInput) ([]StorageCheck, error) { return m.storageChecks(), nil })
+
+	start := api.Operation{Method: "POST", Path: RouteStorageCheck, ID: "start-storage-check", Need: user.RightSystem, Summary: "Count this node's events on the storage nodes, and send missing ones again"}
+	start.Reads = true
+	api.Handle(r, "node", start, func(context.Context, *api.NoInput) ([]StorageCheck, error) {
+		if m.refill != nil {
+			m.refill.Request()
+		}
+		return m.storageChecks(), nil
+	})
+}
+
+// storeSettings reads where the node in dir keeps its events. It does not insist on a valid file, so that a damaged node can be verified.
+func storeSettings(dir string) config.Store {
+	return config.Peek(filepath.Join(dir, config.FileName), config.Overrides{}).Store
+}
+
+// externalFindings is what store verify learns about events that are kept on other machines.
+type externalFindings struct {
+	missing   map[string][]counts.Gap // by class; each gap is an hour
+	unchecked []string                // why some events could not be checked
+	lines     []any                   // for people
+}
+
+// verifyExternal has the running node count its events on the storage nodes. With accept, what is missing is not reported again.
+func verifyExternal(ctx context.Context, e command.Env, dir string, accept bool) (externalFindings, error) {
+	found := externalFindings{missing: map[string][]counts.Gap{}}
+	skip := func(why string) {
+		found.unchecked = append(found.unchecked, why)
+		found.lines = append(found.lines, "not counted", e.Message(why))
+	}
+	settings := storeSettings(dir)
+	if settings.URL != "" {
+		skip(errExternalUnchecked.Error())
+	}
+	if len(settings.Nodes) == 0 {
+		return found, nil
+	}
+	checks, err := runStorageCheck(ctx, dir)
+	if err != nil {
+		skip(fmt.Sprintf("the storage nodes were not checked: %v", err))
+		return found, ctx.Err()
+	}
+	for _, check := range checks {
+		if check.Error != "" {
+			skip(fmt.Sprintf("the stored %s could not be counted: %v", check.Class, check.Error))
+		}
+		if err := found.addRecord(e, dir, check, accept); err != nil {
+			return found, err
+		}
+	}
+	return found, nil
+}
+
+var errExternalUnchecked = errors.New("the events at store.url are not checked: use that cluster's own tools, and --local to check only this node's files")
+
+func runStorageCheck(ctx context.Context, dir string) (checks []StorageCheck, err error) {
+	client := api.NewClient(filepath.Join(dir, api.SocketName))
+	defer func() { _ = client.Close() }() // nothing is buffered
+	checks, err = api.Post[[]StorageCheck](ctx, client, RouteStorageCheck, nil)
+	if err == nil && len(checks) == 0 {
+		return nil, errors.New("the node does not use store.nodes yet: restart it")
+	}
+	for class := event.ClassTraffic; err == nil && int(class) < len(checks); {
+		if !checks[class].Pending {
+			class++
+			continue
+		}
+		if !task.Sleep(ctx, 250*time.Millisecond) {
+			return nil, context.Cause(ctx)
+		}
+		checks, err = api.Get[[]StorageCheck](ctx, client, RouteStorageCheck, nil)
+	}
+	return checks, err
+}
+
+// addRecord reads the counts of a class as the node has just written them.
+func (f *externalFindings) addRecord(e command.Env, data string, check StorageCheck, accept bool) error {
+	dir := victorialogs.ClusterDir(filepath.Join(data, format.StoreDir), check.Class)
+	record, err := counts.Load(dir)
+	if err != nil {
+		return err
+	}
+	class := command.Word(check.Class)
+	if check.Error == "" {
+		var stored, acknowledged uint64
+		for _, hour := range record.Days {
+			stored += hour.Found
+			acknowledged += hour.Acknowledged
+		}
+		f.lines = append(f.lines, "counts", e.Sprintf("%d of %d %s are on the storage nodes", stored, acknowledged, class))
+	}
+	gaps, unreadable := record.Gaps(dir, time.Now())
+	for _, g := range gaps {
+		from, to := hourRange(g)
+		f.missing[check.Class] = append(f.missing[check.Class], g)
+		f.lines = append(f.lines, "missing", e.Sprintf("%d of %d %s between %s and %s", g.Acknowledged-g.Found, g.Acknowledged, class, from, to))
+	}
+	if accept && (len(gaps) > 0 || unreadable != nil) {
+		f.lines = append(f.lines, "accepted", e.Sprintf("the missing %s are not reported again", class))
+		return record.Accept(dir)
+	}
+	if unreadable != nil {
+		return fmt.Errorf("%w; --mend writes it anew", unreadable)
+	}
+	return nil
+}
+
+// checkBackupCoverage fails for a node whose events are kept on other machines, because store backup copies only this node's files.
+func checkBackupCoverage(settings config.Store) error {
+	switch {
+	case len(settings.Nodes) > 0:
+		return errors.New("the events on the storage nodes are not backed up: take snapshots of their volumes, or keep a second copy with store.mirror_nodes")
+	case settings.URL != "":
+		return errors.New("the events at store.url are not backed up: use that cluster's own tools")
+	}
+	return nil
+}

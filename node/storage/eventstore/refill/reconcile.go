@@ -1,0 +1,261 @@
+package refill
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"fengsui/federation/task"
+	"fengsui/node/storage/eventstore/counts"
+	"fengsui/node/storage/victorialogs"
+)
+
+const (
+	// maxCopyPasses allows for two copies that each have events which the other lacks, and for a last pass that finds nothing to do.
+	maxCopyPasses = 3
+	// deliveryGrace is how long another node gets to deliver to one copy what it has delivered to the other.
+	deliveryGrace = 3 * time.Second
+)
+
+// hourCounts is a number of events for each hour.
+type hourCounts map[string]uint64
+
+func (h hourCounts) sum() (total uint64) {
+	for _, n := range h {
+		total += n
+	}
+	return total
+}
+
+// expectation is what a span should hold: a total if it was never counted, and otherwise a number for each hour.
+type expectation struct {
+	total uint64
+	hours map[string]counts.Day
+}
+
+// lacks reports whether an hour may lack acknowledged events.
+func (e expectation) lacks(found hourCounts, total uint64, hour string) bool {
+	return total < e.total || found[hour] < e.hours[hour].Acknowledged
+}
+
+// isKept reports whether an hour is young enough to be missed.
+func (r *round) isKept(hour string) bool {
+	for _, one := range r.all {
+		if hour < one.pool.ExpiredBefore() {
+			return false
+		}
+	}
+	return !r.state.Record.Expired(hour, time.Now())
+}
+
+// count makes a copy's newest rows visible, and counts a span there.
+func (r *round) count(ctx context.Context, one *replica, span victorialogs.Span) (hourCounts, error) {
+	if err := one.store.Flush(ctx, r.class); err != nil {
+		return nil, err
+	}
+	return one.store.CountByHour(ctx, span)
+}
+
+func (r *round) countSources(ctx context.Context, span victorialogs.Span) (map[*replica]hourCounts, error) {
+	found := map[*replica]hourCounts{}
+	for _, source := range r.sources {
+		hours, err := r.count(ctx, source, span)
+		if err != nil {
+			return nil, err
+		}
+		found[source] = hours
+	}
+	return found, nil
+}
+
+// mostOf returns the highest count of each hour.
+func mostOf(found map[*replica]hourCounts) hourCounts {
+	most := hourCounts{}
+	for _, hours := range found {
+		for hour, n := range hours {
+			most[hour] = max(most[hour], n)
+		}
+	}
+	return most
+}
+
+// reconcile refills a span in the suspect targets, and returns what the best copy then holds.
+func (r *round) reconcile(ctx context.Context, span victorialogs.Span, want expectation) (hourCounts, error) {
+	found, err := r.countSources(ctx, span)
+	if err != nil {
+		return nil, err
+	}
+	for _, target := range r.targets {
+		if target.suspicion == "" {
+			continue
+		}
+		if err := r.refill(ctx, target, span, want, found); err != nil {
+			return nil, err
+		}
+	}
+	// A copy that was refilled first may lack what the other has got since.
+	for pass := 1; ; pass++ {
+		copied, err := r.levelCopies(ctx, span, found)
+		if err != nil {
+			return nil, err
+		}
+		if copied == 0 {
+			break
+		}
+		if pass == maxCopyPasses {
+			return nil, errors.New("the storage nodes do not keep the events that are sent again")
+		}
+	}
+	return mostOf(found), r.suspectShortCopies(want, found)
+}
+
+// refill gives a target what it lacks of the acknowledged events: from the other copy, and then from the journal.
+func (r *round) refill(ctx context.Context, target *replica, span victorialogs.Span, want expectation, found map[*replica]hourCounts) error {
+	total := found[target].sum()
+	isShort := func(hour string) bool { return want.lacks(found[target], total, hour) && r.isKept(hour) }
+	if _, err := r.copyHours(ctx, target, span, found, func(_ *replica, hour string) bool { return isShort(hour) }); err != nil {
+		return err
+	}
+	total = found[target].sum()
+	if total >= want.total && !slices.ContainsFunc(slices.Collect(maps.Keys(want.hours)), isShort) {
+		return nil
+	}
+	sent, err := r.resendFromJournal(ctx, target, span, isShort)
+	if err != nil || sent == 0 {
+		return err
+	}
+	r.Logger.Info("events were sent again from the journal", "class", r.state.Class, "copy", target.index+1, "events", sent)
+	found[target], err = r.count(ctx, target, span)
+	return err
+}
+
+// levelCopies fills each hour of a suspect target in which the other copy has more.
+func (r *round) levelCopies(ctx context.Context, span victorialogs.Span, found map[*replica]hourCounts) (copied uint64, err error) {
+	for _, target := range r.targets {
+		if target.suspicion == "" {
+			continue
+		}
+		n, err := r.copyHours(ctx, target, span, found, func(source *replica, hour string) bool {
+			return found[target][hour] < found[source][hour] && r.isKept(hour)
+		})
+		if err != nil {
+			return 0, err
+		}
+		copied += n
+	}
+	return copied, nil
+}
+
+// copyHours copies what a target lacks in the wanted hours, the newest first, and updates its counts.
+func (r *round) copyHours(ctx context.Context, target *replica, span victorialogs.Span, found map[*replica]hourCounts, wanted func(*replica, string) bool) (copied uint64, err error) {
+	for _, source := range r.sources {
+		for _, hour := range slices.Backward(slices.Sorted(maps.Keys(found[source]))) {
+			if source == target || !wanted(source, hour) {
+				continue
+			}
+			n, err := source.store.CopyMissing(ctx, target.store, span.InHour(hour))
+			if err != nil {
+				return 0, fmt.Errorf("copy events from the other copy: %w", err)
+			}
+			copied += n
+		}
+	}
+	if copied == 0 {
+		return 0, nil
+	}
+	r.Logger.Info("events were copied from the other copy", "class", r.state.Class, "copy", target.index+1, "node", span.Node, "events", copied)
+	found[target], err = r.count(ctx, target, span)
+	return copied, err
+}
+
+// suspectShortCopies marks each trusted target that has fewer events than it had, or than the other copy has. The next round refills it.
+func (r *round) suspectShortCopies(want expectation, found map[*replica]hourCounts) error {
+	known := mostOf(found)
+	for hour, counted := range want.hours {
+		known[hour] = max(known[hour], counted.Found)
+	}
+	var result error
+	for _, target := range r.targets {
+		short := found[target].sum() < want.total
+		for hour, n := range known {
+			short = short || found[target][hour] < n && r.isKept(hour)
+		}
+		if !short || target.suspicion != "" {
+			continue
+		}
+		if err := target.pool.Suspect(); err != nil {
+			return err
+		}
+		result = errStartOver
+	}
+	return result
+}
+
+// otherNodes is how far the events of the site's other nodes reached at some moment.
+type otherNodes struct {
+	next map[string]uint64 // by site/node
+	seen time.Time
+}
+
+func (r *round) findOtherNodes(ctx context.Context) (otherNodes, error) {
+	others := otherNodes{next: map[string]uint64{}}
+	if !r.full || len(r.sources) < 2 {
+		return others, nil
+	}
+	for _, source := range r.sources {
+		nodes, err := source.store.OtherNodes(ctx, r.class)
+		if err != nil {
+			return others, err
+		}
+		for node, next := range nodes {
+			others.next[node] = max(others.next[node], next)
+		}
+	}
+	others.seen = time.Now()
+	return others, nil
+}
+
+// compareOtherNodes fails if a target lacks events of another node that the other copy has. Searches at this node cover those events too.
+func (r *round) compareOtherNodes(ctx context.Context, others otherNodes) error {
+	if len(others.next) > 0 && !task.Sleep(ctx, max(0, deliveryGrace-time.Since(others.seen))) {
+		return context.Cause(ctx)
+	}
+	var result error
+	for node, next := range others.next {
+		span := victorialogs.Span{Class: r.class, Node: node, Next: next}
+		var err error
+		if r.ownsFormerNodes() && !slices.Contains(r.Members(), node) {
+			_, err = r.reconcile(ctx, span, expectation{})
+		} else {
+			err = r.compareOnly(ctx, span)
+		}
+		result = errors.Join(result, err)
+	}
+	return result
+}
+
+// compareOnly checks a span that another node has to refill.
+func (r *round) compareOnly(ctx context.Context, span victorialogs.Span) error {
+	found, err := r.countSources(ctx, span)
+	if err != nil {
+		return err
+	}
+	for _, target := range r.targets {
+		source := r.all[1-target.index]
+		for hour, n := range found[source] {
+			if target.suspicion == "" || found[target][hour] >= n || !r.isKept(hour) {
+				continue
+			}
+			err := source.store.FindMissing(ctx, target.store, span.InHour(hour), func(victorialogs.Span, map[uint64]bool) error {
+				return fmt.Errorf("the storage nodes do not have all events of node %s yet", span.Node)
+			})
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return r.suspectShortCopies(expectation{}, found)
+}

@@ -1,0 +1,235 @@
+package refill
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"fengsui/capture/event"
+	"fengsui/federation/task"
+	"fengsui/node/storage/eventstore/counts"
+	"fengsui/node/storage/eventstore/wal"
+	"fengsui/node/storage/victorialogs"
+	"fengsui/node/storage/victorialogs/cluster"
+)
+
+// settleTimeout is how long a round waits for the pump to settle the events that a suspect copy has taken.
+const settleTimeout = 2 * time.Minute
+
+var (
+	// errStartOver means that a copy became suspect during a round, so the round's counts prove nothing.
+	errStartOver = errors.New("a copy has become suspect")
+	errUnsettled = errors.New("the storage nodes are catching up with the journal")
+)
+
+// replica is one copy as a round sees it.
+type replica struct {
+	index     int
+	store     *victorialogs.Store
+	pool      *cluster.Pool
+	suspicion string // at the start of the round
+}
+
+// round is one check of one class.
+type round struct {
+	*checker
+	full bool // all events are counted, not only new ones
+
+	all     []*replica
+	sources []*replica // all their storage nodes are up
+	targets []*replica // sources that are not behind the journal
+	// excluded says why a copy is no target.
+	excluded error
+}
+
+func (c *checker) newRound() *round {
+	r := &round{checker: c}
+	for i, store := range c.Store.Copies {
+		one := &replica{index: i, store: store, pool: c.Store.Pool(i, c.class)}
+		one.suspicion = one.pool.Suspicion()
+		r.all = append(r.all, one)
+		if err := one.pool.Unreachable(); err != nil {
+			r.excluded = err
+			continue
+		}
+		r.sources = append(r.sources, one)
+		if c.Pump.Progress(i, c.class).Behind {
+			r.excluded = errUnsettled
+			continue
+		}
+		r.targets = append(r.targets, one)
+	}
+	return r
+}
+
+// situation changes when a round that failed is worth another try.
+func (r *round) situation() string {
+	text := fmt.Sprint(len(r.sources), len(r.targets), r.Members())
+	for _, one := range r.targets {
+		text += one.suspicion + r.Store.Router(r.class).ReportedBy(one.index)
+	}
+	return text
+}
+
+func (r *round) hasSuspect() bool {
+	return slices.ContainsFunc(r.targets, func(one *replica) bool { return one.suspicion != "" })
+}
+
+// run counts, refills suspect copies, and records the result.
+func (r *round) run(ctx context.Context) error {
+	if len(r.targets) == 0 {
+		return r.excluded
+	}
+	r.full = r.full || r.hasSuspect()
+	ctx = cluster.Refilling(ctx)
+	others, err := r.findOtherNodes(ctx)
+	if err != nil {
+		return err
+	}
+	mark, err := r.awaitSettled(ctx)
+	if err != nil {
+		return err
+	}
+	for _, source := range r.sources {
+		if err := source.store.Flush(ctx, r.class); err != nil {
+			return err
+		}
+	}
+	record, err := r.countOwnEvents(ctx, mark)
+	if err != nil {
+		return err
+	}
+	for _, one := range r.sources {
+		if one.pool.Suspicion() != one.suspicion {
+			return errStartOver
+		}
+	}
+	if err := r.commit(record); err != nil {
+		return err
+	}
+	if err := r.compareOtherNodes(ctx, others); err != nil {
+		return err
+	}
+	if err := r.clearSuspects(ctx); err != nil {
+		return err
+	}
+	return r.excluded
+}
+
+// awaitSettled returns a mark before which the pump sends nothing more to any target. The mark covers all that a suspect copy has taken, and may have lost.
+func (r *round) awaitSettled(ctx context.Context) (counts.Mark, error) {
+	var taken uint64
+	for _, target := range r.targets {
+		if target.suspicion != "" {
+			taken = max(taken, r.Pump.Progress(target.index, r.class).Delivered)
+		}
+	}
+	last := r.state.Record.Mark
+	_, stored := r.Pump.Settled(r.class)
+	newJournal := stored < last.Stored
+	ctx, cancel := context.WithTimeoutCause(ctx, settleTimeout, errUnsettled)
+	defer cancel()
+	for {
+		at := r.leastSettled()
+		if newJournal {
+			return counts.Mark{Next: at.Next, Stored: at.Kept, At: time.Now()}, nil
+		}
+		if at.Before[r.class] >= taken && at.Kept >= last.Stored {
+			return counts.Mark{Next: max(at.Next, last.Next), Stored: at.Kept, At: time.Now()}, nil
+		}
+		if !task.Sleep(ctx, pollInterval) {
+			return counts.Mark{}, context.Cause(ctx)
+		}
+	}
+}
+
+func (r *round) leastSettled() wal.Position {
+	least := r.Pump.Progress(r.targets[0].index, r.class).Settled
+	for _, target := range r.targets[1:] {
+		if at := r.Pump.Progress(target.index, r.class).Settled; at.Next < least.Next {
+			least = at
+		}
+	}
+	return least
+}
+
+// counter adapts a function to counts.Counter.
+type counter func(first, next uint64) (map[string]uint64, error)
+
+// Count implements counts.Counter.
+func (f counter) Count(_ context.Context, _ string, first, next uint64) (map[string]uint64, error) {
+	return f(first, next)
+}
+
+// countOwnEvents returns the record as it is after the refill.
+func (r *round) countOwnEvents(ctx context.Context, mark counts.Mark) (counts.Record, error) {
+	record := r.state.Record
+	last := record.Mark
+	for _, one := range r.all {
+		record.ExpiredBefore = max(record.ExpiredBefore, one.pool.ExpiredBefore())
+	}
+	span := func(first, next uint64) victorialogs.Span {
+		return victorialogs.Span{Class: r.class, Node: r.Node, First: first, Next: next}
+	}
+	err := record.Advance(ctx, counter(func(first, next uint64) (map[string]uint64, error) {
+		var want expectation
+		if first == last.Next && next == mark.Next && mark.Stored > last.Stored {
+			want.total = mark.Stored - last.Stored
+		}
+		return r.reconcile(ctx, span(first, next), want)
+	}), mark)
+	if err != nil || !r.full {
+		return record, err
+	}
+	err = record.Recount(ctx, counter(func(first, next uint64) (map[string]uint64, error) {
+		return r.reconcile(ctx, span(first, next), expectation{hours: record.Days})
+	}), mark.At)
+	return record, err
+}
+
+// commit reports new losses and saves the record. While a copy cannot be read, nothing counts as lost: that copy may have it.
+func (r *round) commit(record counts.Record) error {
+	var lost []counts.Gap
+	for _, hour := range slices.Sorted(maps.Keys(record.Days)) {
+		was, is := r.state.Record.Days[hour], record.Days[hour]
+		lacked, lacks := was.Acknowledged-was.Found, is.Acknowledged-is.Found
+		if lacks > lacked && !record.Expired(hour, record.Mark.At) {
+			lost = append(lost, counts.Gap{Day: hour, Acknowledged: is.Acknowledged - lacked, Found: is.Found})
+		}
+	}
+	if len(lost) > 0 {
+		if len(r.sources) < len(r.all) {
+			return r.excluded
+		}
+		r.Lost(r.class, lost)
+	}
+	r.mu.Lock()
+	r.state.Record = record
+	r.mu.Unlock()
+	return record.Save(r.state.Dir)
+}
+
+// clearSuspects lets the refilled copies answer as complete again.
+func (r *round) clearSuspects(ctx context.Context) error {
+	if len(r.sources) < len(r.all) && len(r.Members()) > 1 { // the events of the other nodes could not be compared
+		return r.excluded
+	}
+	for _, target := range r.targets {
+		if target.suspicion == "" {
+			continue
+		}
+		if r.class == event.ClassAlert {
+			if err := r.RefillAlerts(ctx, target.index); err != nil {
+				return err
+			}
+		}
+		if err := target.pool.Clear(target.suspicion); err != nil {
+			return err
+		}
+		r.Logger.Info("the storage nodes have been checked", "class", r.state.Class, "copy", target.index+1)
+	}
+	return nil
+}

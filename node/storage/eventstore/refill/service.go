@@ -1,0 +1,192 @@
+package refill
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"fengsui/capture/event"
+	"fengsui/federation/task"
+	"fengsui/node/storage/eventstore"
+	"fengsui/node/storage/eventstore/counts"
+	"fengsui/node/storage/eventstore/wal"
+	"fengsui/node/storage/victorialogs"
+)
+
+const (
+	pollInterval    = 250 * time.Millisecond
+	countInterval   = time.Hour      // for new events
+	recountInterval = 24 * time.Hour // for all events
+	// minCountInterval limits the counts that a journal which turns over quickly asks for.
+	minCountInterval = 10 * time.Second
+	// reportedInterval is how often the events of former nodes are compared while another node says that a copy is lacking.
+	reportedInterval = 5 * time.Minute
+	maxRetryDelay    = 5 * time.Minute
+)
+
+// Config is what a Service needs.
+type Config struct {
+	Node    string // site/node
+	Dir     string // the node's store directory
+	Store   *victorialogs.Replicated
+	Pump    *eventstore.Pump
+	Journal *wal.Journal
+	// Members lists the nodes of the site as site/node, including this one.
+	Members func() []string
+	// RefillAlerts returns when a copy has all alerts of the ledger.
+	RefillAlerts func(ctx context.Context, copyIndex int) error
+	// Lost is called with the hours that lack more events than before. Each gap holds only that increase.
+	Lost   func(c event.Class, gaps []counts.Gap)
+	Logger *slog.Logger
+}
+
+// Service checks and refills the copies of all classes.
+type Service struct{ classes []*checker }
+
+// State is the result of the checks of one class.
+type State struct {
+	Class   string
+	Dir     string // of the record
+	Record  counts.Record
+	Pending bool  // a check that was asked for has not ended
+	Fault   error // why the last check was not complete
+}
+
+// checker looks after one class.
+type checker struct {
+	Config
+	class event.Class
+
+	mu        sync.Mutex
+	state     State // only run changes its Record
+	requested bool
+}
+
+// New reads the records. It is called before the pump and the store run.
+func New(cfg Config) (*Service, error) {
+	s := &Service{}
+	for i, storage := range cfg.Store.States() {
+		c := &checker{Config: cfg, class: event.Class(i)}
+		c.state = State{Class: storage.Class, Dir: victorialogs.ClusterDir(cfg.Dir, storage.Class)}
+		record, err := counts.Load(c.state.Dir)
+		if err != nil {
+			cfg.Logger.Error("the counts of stored events are damaged and begin anew", "error", err)
+		}
+		if record.Node != cfg.Node {
+			next, stored := cfg.Pump.Settled(c.class)
+			record = counts.Record{Node: cfg.Node, Hourly: true, Mark: counts.Mark{Next: next, Stored: stored, At: time.Now()}}
+		}
+		record.Retention = storage.Kept
+		if err := record.Save(c.state.Dir); err != nil {
+			return nil, err
+		}
+		c.state.Record = record
+		router := cfg.Store.Router(c.class)
+		router.Behind = func(copyIndex int) bool { return cfg.Pump.Progress(copyIndex, c.class).Behind }
+		router.IsMember = func(node string) bool { return slices.Contains(cfg.Members(), node) }
+		s.classes = append(s.classes, c)
+	}
+	return s, nil
+}
+
+// Run checks and refills until ctx ends.
+func (s *Service) Run(ctx context.Context) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	all := task.Group{Stop: cancel}
+	for _, c := range s.classes {
+		all.Go(func() { c.run(ctx) })
+	}
+	all.Wait()
+}
+
+// Request asks for a check of all events. States tells when it has ended.
+func (s *Service) Request() {
+	for _, c := range s.classes {
+		c.mu.Lock()
+		c.requested, c.state.Pending = true, true
+		c.mu.Unlock()
+	}
+}
+
+// States returns the state of each class, in the order of event.Class.
+func (s *Service) States() []State {
+	states := make([]State, len(s.classes))
+	for i, c := range s.classes {
+		c.mu.Lock()
+		states[i] = c.state
+		c.mu.Unlock()
+	}
+	return states
+}
+
+func (c *checker) run(ctx context.Context) {
+	retry := task.Backoff{First: 2 * time.Second, Max: maxRetryDelay}
+	var retryAt time.Time
+	var lastSituation string
+	for task.Sleep(ctx, pollInterval) {
+		c.mu.Lock()
+		requested, failed := c.requested, c.state.Fault != nil
+		c.requested = false
+		c.mu.Unlock()
+
+		r := c.newRound()
+		if situation := r.situation(); situation != lastSituation {
+			lastSituation, retryAt = situation, time.Time{}
+			retry.Reset()
+		}
+		r.full = requested || c.isRecountDue()
+		if !requested && (time.Now().Before(retryAt) || !r.full && !failed && !r.hasSuspect() && !c.isCountDue()) {
+			continue
+		}
+		err := r.run(ctx)
+		for errors.Is(err, errStartOver) {
+			r = c.newRound()
+			r.full = true
+			err = r.run(ctx)
+		}
+		if ctx.Err() != nil {
+			return
+		}
+		if err != nil {
+			retryAt = time.Now().Add(retry.Next())
+			c.Logger.Debug("the check of the storage nodes is not complete", "class", c.state.Class, "error", err)
+		}
+		c.mu.Lock()
+		c.state.Fault, c.state.Pending = err, c.requested
+		c.mu.Unlock()
+	}
+}
+
+func (c *checker) isCountDue() bool {
+	mark := c.state.Record.Mark
+	age := time.Since(mark.At).Abs() // a clock that was set back must not suspend the checks
+	// Events are counted while the journal has them, so that a later loss is known with its hours.
+	return age >= countInterval || age >= minCountInterval && c.Journal.HalfwayOut(mark.Next) && c.hasUncounted()
+}
+
+func (c *checker) hasUncounted() bool {
+	_, stored := c.Pump.Settled(c.class)
+	return stored > c.state.Record.Mark.Stored
+}
+
+func (c *checker) isRecountDue() bool {
+	age := time.Since(c.state.Record.Recounted).Abs()
+	if age >= recountInterval {
+		return true
+	}
+	if age < reportedInterval || len(c.Store.Copies) == 1 || !c.ownsFormerNodes() {
+		return false
+	}
+	router := c.Store.Router(c.class)
+	return router.ReportedBy(0) != "" || router.ReportedBy(1) != ""
+}
+
+// ownsFormerNodes reports whether this node refills the events of nodes that have left the site.
+func (c *checker) ownsFormerNodes() bool {
+	members := c.Members()
+	return len(members) > 0 && slices.Min(members) == c.Node
+}

@@ -1,0 +1,288 @@
+package cluster
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"fengsui/federation/durable"
+)
+
+// Files in Config.Dir, and in each outbox.
+const (
+	suspectFile = "suspect"      // exists while the pool may lack events; holds a random token
+	historyFile = "history.json" // see history
+	newestFile  = "newest.json"  // in an outbox: the last row that the storage node has written
+)
+
+// maxFormerNodes bounds each list of a history.
+const maxFormerNodes = 256
+
+// history keeps events from being stored twice when a storage node comes back with data that was sent again meanwhile.
+type history struct {
+	// RefillTo is the storage node that last lost data. Events that are sent again go there, so a later restore of its directory replaces them.
+	RefillTo string `json:"refill_to,omitempty"`
+	// Removed lists storage nodes that were taken out of the list.
+	Removed []string `json:"removed,omitempty"`
+	// Superseded lists removed storage nodes whose events were then stored on others.
+	Superseded []string `json:"superseded,omitempty"`
+}
+
+// loadHistory reads what earlier runs have noted. A second copy that has never been used starts as suspect, because the first may have events.
+func (p *Pool) loadHistory() error {
+	entries, _ := os.ReadDir(p.cfg.Dir) // a missing directory is an unused one
+	if p.cfg.Second && len(entries) == 0 {
+		return p.Suspect()
+	}
+	text, err := os.ReadFile(filepath.Join(p.cfg.Dir, historyFile))
+	if err == nil {
+		err = json.Unmarshal(text, &p.history)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		p.cfg.Logger.Error("the list of removed storage nodes is damaged and begins anew", "error", err)
+	}
+	return p.readSuspicion()
+}
+
+// changeHistoryLocked applies a change and writes the result.
+func (p *Pool) changeHistoryLocked(change func(*history)) error {
+	next := history{p.history.RefillTo, slices.Clone(p.history.Removed), slices.Clone(p.history.Superseded)}
+	change(&next)
+	next.Removed = next.Removed[max(0, len(next.Removed)-maxFormerNodes):]
+	next.Superseded = next.Superseded[max(0, len(next.Superseded)-maxFormerNodes):]
+	text, err := json.Marshal(next)
+	if err != nil {
+		return err
+	}
+	if err := durable.WriteFile(filepath.Join(p.cfg.Dir, historyFile), text, 0o600); err != nil {
+		return err
+	}
+	p.history = next
+	return nil
+}
+
+// MarkSuspect is Pool.Suspect for another process than the one that runs the pool in dir.
+func MarkSuspect(dir string) error {
+	if err := durable.EnsureDir(dir, 0o700); err != nil {
+		return err
+	}
+	return durable.WriteFile(filepath.Join(dir, suspectFile), []byte(rand.Text()), 0o600)
+}
+
+// Suspect notes that the storage nodes may lack events. Their answers count as partial until Clear, also after a restart.
+func (p *Pool) Suspect() error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.suspectLocked()
+}
+
+func (p *Pool) suspectLocked() error {
+	if err := MarkSuspect(p.cfg.Dir); err != nil {
+		return err
+	}
+	return p.readSuspicionLocked()
+}
+
+func (p *Pool) readSuspicion() error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.readSuspicionLocked()
+}
+
+func (p *Pool) readSuspicionLocked() error {
+	token, err := os.ReadFile(filepath.Join(p.cfg.Dir, suspectFile))
+	switch {
+	case err == nil:
+		p.suspicion = "token " + string(token)
+	case errors.Is(err, fs.ErrNotExist):
+		p.suspicion = ""
+	default:
+		return err
+	}
+	return nil
+}
+
+// Suspicion returns a token that changes with each call of Suspect, or "" if the pool is not suspect.
+func (p *Pool) Suspicion() string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.suspicion
+}
+
+// Clear ends the suspicion that had this token. A later one stays.
+func (p *Pool) Clear(token string) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if err := p.readSuspicionLocked(); err != nil {
+		return err
+	}
+	if token == "" || token != p.suspicion {
+		return nil
+	}
+	if err := durable.Remove(filepath.Join(p.cfg.Dir, suspectFile)); err != nil {
+		return err
+	}
+	p.suspicion = ""
+	return nil
+}
+
+// noteLossLocked makes the pool suspect because of one storage node.
+func (p *Pool) noteLossLocked(m *member, id string) error {
+	p.cfg.Logger.Warn("a storage node has lost data: its events are sent again", "address", m.address)
+	if err := p.suspectLocked(); err != nil {
+		return err
+	}
+	return p.changeHistoryLocked(func(h *history) { h.RefillTo = id })
+}
+
+// noteRemoval makes the pool suspect because the storage node of an outbox has left the list.
+func (p *Pool) noteRemoval(outboxDir string) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if err := p.suspectLocked(); err != nil {
+		return err
+	}
+	return p.changeHistoryLocked(func(h *history) { h.Removed = append(h.Removed, filepath.Base(outboxDir)) })
+}
+
+// newestRow is the stored form of a rowKey.
+type newestRow struct {
+	At       int64  `json:"at"`
+	Node     string `json:"node"`
+	Sequence string `json:"sequence"`
+}
+
+// rememberNewest notes the last row of a segment that is about to leave its outbox.
+func (p *Pool) rememberNewest(segmentPath string) error {
+	bodies, err := readSegment(segmentPath)
+	if err != nil || len(bodies) == 0 {
+		return err
+	}
+	plain, err := p.unpack.DecodeAll(bodies[len(bodies)-1], nil)
+	if err != nil {
+		return errRow
+	}
+	rows, err := splitRows(plain)
+	if err != nil || len(rows) == 0 {
+		return err
+	}
+	last := rows[len(rows)-1]
+	text, err := json.Marshal(newestRow{last.at, last.node, last.sequence})
+	if err != nil {
+		return err
+	}
+	return durable.WriteFile(filepath.Join(filepath.Dir(segmentPath), newestFile), text, 0o600)
+}
+
+// detectRollback asks a storage node for the last row that it has written. A directory that was restored from an older copy lacks that row.
+func (p *Pool) detectRollback(ctx context.Context, m *member, at session, box *outbox) error {
+	file := filepath.Join(box.dir, newestFile)
+	text, err := os.ReadFile(file)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	var newest newestRow
+	if err == nil && json.Unmarshal(text, &newest) == nil {
+		ctx, cancel := context.WithTimeout(ctx, resendTimeout)
+		defer cancel()
+		key := rowKey{newest.At, newest.Node, newest.Sequence}
+		held, err := p.held(ctx, at, []row{{rowKey: key}})
+		if err != nil || held[key] > 0 {
+			return err
+		}
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if err := p.noteLossLocked(m, filepath.Base(box.dir)); err != nil {
+		return err
+	}
+	return durable.Remove(file)
+}
+
+// replaceOutboxLocked accepts a storage node that has another directory than before. It gets the batches that were on their way to the old one.
+func (p *Pool) replaceOutboxLocked(m *member, dir string) error {
+	if err := p.noteLossLocked(m, filepath.Base(dir)); err != nil {
+		return err
+	}
+	if err := m.box.close(); err != nil {
+		return err
+	}
+	// Without its address the old outbox is adopted after a crash.
+	if err := durable.Remove(filepath.Join(m.box.dir, addressFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return moveSegments(m.box.dir, dir)
+}
+
+// admitLocked refuses a newly listed storage node whose events the pool's other storage nodes have too.
+func (p *Pool) admitLocked(id string) error {
+	inOtherCopy := func(id string) bool {
+		_, err := os.Stat(filepath.Join(p.cfg.OtherDir, id))
+		return p.cfg.OtherDir != "" && err == nil
+	}
+	superseded := slices.Contains(p.history.Superseded, id)
+	for _, other := range p.members {
+		if other.box == nil {
+			continue
+		}
+		otherID := filepath.Base(other.box.dir)
+		if superseded && !slices.Contains(p.history.Superseded, otherID) {
+			return errors.New("its events were stored again after it was taken out, and would be found twice: empty its directory")
+		}
+		if inOtherCopy(id) && !inOtherCopy(otherID) {
+			return errors.New("it holds events of the other copy, which would be found twice: empty its directory")
+		}
+	}
+	if !slices.Contains(p.history.Removed, id) {
+		return nil
+	}
+	return p.changeHistoryLocked(func(h *history) {
+		h.Removed = slices.DeleteFunc(h.Removed, func(removed string) bool { return removed == id })
+	})
+}
+
+// checkNotInFirstCopy refuses a storage node that the first copy lists under another address.
+func (p *Pool) checkNotInFirstCopy(id string) error {
+	if !p.cfg.Second {
+		return nil
+	}
+	if address, err := os.ReadFile(filepath.Join(p.cfg.OtherDir, id, addressFile)); err == nil {
+		return fmt.Errorf("it is the same storage node as %s: list it once", address)
+	}
+	return nil
+}
+
+type refillKey struct{}
+
+// Refilling returns a context whose inserts replace events that were lost.
+func Refilling(ctx context.Context) context.Context {
+	return context.WithValue(ctx, refillKey{}, true)
+}
+
+// pickForRefillLocked returns the storage node that lost data, or nil if any will do.
+func (p *Pool) pickForRefillLocked() (*member, error) {
+	if len(p.history.Removed) > 0 {
+		err := p.changeHistoryLocked(func(h *history) {
+			*h = history{Superseded: append(h.Superseded, h.Removed...)}
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	for _, m := range p.members {
+		if m.box == nil || filepath.Base(m.box.dir) != p.history.RefillTo || m.status.Full {
+			continue
+		}
+		if m.token == "" {
+			return nil, fmt.Errorf("storage node %s is down: %w", m.address, m.fault)
+		}
+		return m, nil
+	}
+	return nil, nil
+}

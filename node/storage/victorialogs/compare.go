@@ -1,0 +1,189 @@
+package victorialogs
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"strconv"
+	"time"
+
+	"fengsui/capture/event"
+)
+
+// HourLayout names an hour in UTC.
+const HourLayout = "2006010215"
+
+const (
+	// maxComparedRows is how many sequence numbers of a copy are held in memory at once.
+	maxComparedRows = 200_000
+	// Rows are copied in batches of at most these sizes.
+	copyBatchRows  = 5000
+	copyBatchBytes = 2 << 20
+)
+
+// Span selects events that came through the journal of one node.
+type Span struct {
+	Class       event.Class
+	Node        string    // site/node
+	First, Next uint64    // sequence numbers from First to before Next
+	Start, End  time.Time // as in Query
+}
+
+// InHour narrows the span to an hour in HourLayout.
+func (s Span) InHour(hour string) Span {
+	s.Start, _ = time.Parse(HourLayout, hour) // from CountByHour
+	s.End = s.Start.Add(time.Hour)
+	return s
+}
+
+// journalFilter leaves out the ledger's alerts, which have small numbers of their own. Those of the journal begin at the clock in microseconds.
+func journalFilter(c event.Class) string {
+	if c == event.ClassAlert {
+		return fmt.Sprintf(`!(%s:="alert" %s:range[0,%d))`, columnDataset, columnSequence, uint64(1)<<40)
+	}
+	return "*"
+}
+
+// query uses no stream filter, because a killed engine may have rows whose stream it has not written.
+func (s Span) query(pipes string) Query {
+	text := fmt.Sprintf("%s %s:=%q %s:range[%d,%d) | %s", journalFilter(s.Class), event.Node, s.Node, columnSequence, s.First, s.Next, pipes)
+	return Query{Query: text, Start: s.Start, End: s.End}
+}
+
+// CountByHour returns how many events of a span each hour holds.
+func (s *Store) CountByHour(ctx context.Context, span Span) (map[string]uint64, error) {
+	hours := map[string]uint64{}
+	if span.Next <= span.First {
+		return hours, nil
+	}
+	err := s.Query(ctx, span.Class, span.query("stats by (_time:1h) count() n"), func(r Row) error {
+		at, err := time.Parse(time.RFC3339Nano, r.Get("_time"))
+		if err != nil {
+			return err
+		}
+		hours[at.UTC().Format(HourLayout)], err = strconv.ParseUint(r.Get("n"), 10, 64)
+		return err
+	})
+	return hours, err
+}
+
+// OtherNodes returns, for each other node of which the store has events, the sequence number after its last.
+func (s *Store) OtherNodes(ctx context.Context, c event.Class) (map[string]uint64, error) {
+	text := fmt.Sprintf("%s !%s:=%q %s:* | stats by (%[2]s) max(%[4]s) last", journalFilter(c), event.Node, s.cfg.Node, columnSequence)
+	nodes := map[string]uint64{}
+	err := s.Query(ctx, c, Query{Query: text}, func(r Row) error {
+		last, err := strconv.ParseUint(r.Get("last"), 10, 64)
+		nodes[r.Get(event.Node.String())] = last + 1
+		return err
+	})
+	return nodes, err
+}
+
+// Sequences returns the numbers of the events in a span.
+func (s *Store) Sequences(ctx context.Context, span Span) (map[uint64]bool, error) {
+	held := map[uint64]bool{}
+	err := s.Query(ctx, span.Class, span.query("fields "+columnSequence), func(r Row) error {
+		n, err := strconv.ParseUint(r.Get(columnSequence), 10, 64)
+		held[n] = true
+		return err
+	})
+	return held, err
+}
+
+// narrow returns the smallest span with the same events, and their number.
+func (s *Store) narrow(ctx context.Context, span Span) (Span, uint64, error) {
+	var count uint64
+	q := span.query(fmt.Sprintf("stats count() n, min(%[1]s) low, max(%[1]s) high", columnSequence))
+	err := s.Query(ctx, span.Class, q, func(r Row) error {
+		if r.Get("n") == "0" {
+			return nil
+		}
+		var last uint64
+		_, err := fmt.Sscan(r.Get("n")+" "+r.Get("low")+" "+r.Get("high"), &count, &span.First, &last)
+		span.Next = last + 1
+		return err
+	})
+	return span, count, err
+}
+
+// FindMissing calls found for each piece of a span in which target lacks events that s has, with their numbers.
+func (s *Store) FindMissing(ctx context.Context, target *Store, span Span, found func(piece Span, missing map[uint64]bool) error) error {
+	span, count, err := s.narrow(ctx, span)
+	if err != nil || count == 0 {
+		return err
+	}
+	if width := span.Next - span.First; count > maxComparedRows && width > 1 {
+		lower, upper := span, span
+		lower.Next = span.First + width/2
+		upper.First = lower.Next
+		if err := s.FindMissing(ctx, target, lower, found); err != nil {
+			return err
+		}
+		return s.FindMissing(ctx, target, upper, found)
+	}
+	missing, err := s.Sequences(ctx, span)
+	if err != nil {
+		return err
+	}
+	err = target.Query(ctx, span.Class, span.query("fields "+columnSequence), func(r Row) error {
+		n, err := strconv.ParseUint(r.Get(columnSequence), 10, 64)
+		delete(missing, n)
+		return err
+	})
+	if err != nil || len(missing) == 0 {
+		return err
+	}
+	span.First, span.Next = math.MaxUint64, 0
+	for n := range missing {
+		span.First, span.Next = min(span.First, n), max(span.Next, n+1)
+	}
+	return found(span, missing)
+}
+
+// CopyMissing gives target the events of a span that s has and it lacks, and returns how many. Nobody else may write that span to target meanwhile.
+func (s *Store) CopyMissing(ctx context.Context, target *Store, span Span) (copied uint64, err error) {
+	var batch []Row
+	size := 0
+	send := func() error {
+		if err := target.Copy(ctx, span.Class, batch); err != nil {
+			return err
+		}
+		copied += uint64(len(batch))
+		batch, size = batch[:0], 0
+		return nil
+	}
+	err = s.FindMissing(ctx, target, span, func(piece Span, missing map[uint64]bool) error {
+		return s.Query(ctx, span.Class, piece.query("delete _stream, _stream_id"), func(r Row) error {
+			n, err := strconv.ParseUint(r.Get(columnSequence), 10, 64)
+			if err != nil || !missing[n] {
+				return err
+			}
+			delete(missing, n)
+			batch = append(batch, r)
+			for _, v := range r {
+				size += len(v.Name) + len(v.Text)
+			}
+			if len(batch) < copyBatchRows && size < copyBatchBytes {
+				return nil
+			}
+			return send()
+		})
+	})
+	if err == nil {
+		err = send()
+	}
+	return copied, err
+}
+
+// StoredTime returns the time under which an event of the journal was stored. It reports false if the event is too old to be stored under that time again.
+func (s *Store) StoredTime(c event.Class, e *event.Event, now time.Time) (time.Time, bool) {
+	var clock rows
+	at := e.Time
+	if e.Ingest != 0 {
+		clock.setClock(time.Unix(0, e.Ingest), s.Kept(c))
+		at, _ = clock.timeOf(e)
+	}
+	clock.setClock(now, s.Kept(c))
+	atNow, _ := clock.timeOf(e)
+	return time.Unix(0, at), at == atNow
+}
