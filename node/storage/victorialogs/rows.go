@@ -88,7 +88,7 @@ func (r *rows) setClock(now time.Time, kept time.Duration) {
 func (r *rows) timeOf(e *event.Event) (at int64, claimed bool) {
 	replayed := e.Ingest != 0 && e.Ingest != e.Time && e.Find(event.TimeClaimed) != nil // detection needed the capture's time
 	// This is measured from the arrival, so that every copy of the event gets the same time, however late it is written.
-	early := e.Ingest != 0 && e.Time > e.Ingest+int64(time.Hour)
+	early := e.Ingest != 0 && e.Time > e.Ingest+(r.newest-r.now)
 	switch {
 	case !replayed && !early && e.Time > r.oldest && e.Time <= r.newest:
 		return e.Time, false

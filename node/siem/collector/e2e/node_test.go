@@ -142,7 +142,13 @@ func run(t *testing.T, name string, cmd *exec.Cmd) {
 // wait returns when ready does without an error.
 func wait(t *testing.T, what string, ready func() error) {
 	t.Helper()
-	limit := time.After(patience)
+	waitUpTo(t, patience, 100*time.Millisecond, what, ready)
+}
+
+// waitUpTo is wait with a time limit and an interval of its own.
+func waitUpTo(t *testing.T, timeout, interval time.Duration, what string, ready func() error) {
+	t.Helper()
+	limit := time.After(timeout)
 	for {
 		err := ready()
 		if err == nil {
@@ -150,8 +156,8 @@ func wait(t *testing.T, what string, ready func() error) {
 		}
 		select {
 		case <-limit:
-			t.Fatalf("no %s in %v: %v", what, patience, err)
-		case <-time.After(100 * time.Millisecond):
+			t.Fatalf("no %s in %v: %v", what, timeout, err)
+		case <-time.After(interval):
 		}
 	}
 }

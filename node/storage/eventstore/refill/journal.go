@@ -78,13 +78,21 @@ func (s *resender) add(e *event.Event, storedAt time.Time) {
 		s.span = victorialogs.Span{Class: s.class, Node: s.Node, First: e.Sequence, Start: storedAt}
 	}
 	s.span.Next = e.Sequence + 1
-	if storedAt.Before(s.span.Start) {
-		s.span.Start = storedAt
-	}
-	if !storedAt.Before(s.span.End) {
-		s.span.End = storedAt.Add(time.Nanosecond)
+	s.include(storedAt)
+	if e.Time > 0 { // an event that was stored while the clock was wrong may lie at its own time
+		s.include(time.Unix(0, e.Time))
 	}
 	s.batch.Add(e)
+}
+
+// include widens the time range in which the batch is looked up.
+func (s *resender) include(at time.Time) {
+	if at.Before(s.span.Start) {
+		s.span.Start = at
+	}
+	if !at.Before(s.span.End) {
+		s.span.End = at.Add(time.Nanosecond)
+	}
 }
 
 func (s *resender) send(ctx context.Context) error {
