@@ -30,11 +30,11 @@ const tokenBytesMax = 64 << 10
 
 func nodeInitCommand() command.Command {
 	return command.Command{
-		Name: "node init", Args: "--data DIR [--site CODE --node NAME …] [--invite FILE] [--timeout 10m] [--json]", Summary: "create a node's configuration and keys, and enrol it",
+		Name: "node init", Args: "[--data DIR] [--site CODE --node NAME …] [--invite FILE] [--timeout 10m] [--json]", Summary: "create a node's configuration and keys, and enrol it",
 		Help: `Writes DIR/fengsui.yaml from the flags (and the invite) where there is none, makes the keys, and enrols. Without --invite the node is the first of
 a new root site (a province). With the token of ` + "`fengsui site invite`" + ` it becomes the first node of a site below; with that of
 ` + "`fengsui node invite`" + ` a further node of the same site. FILE "-" is standard input. Waits until the site is approved
-(--timeout sets a limit). It is safe to run again at any point.
+(--timeout sets a limit). It is safe to run again at any point. DIR is $FENGSUI_DATA by default, or else /var/lib/fengsui.
 
 An existing site joins the inviting parent and keeps its data: stop each of its nodes, run this with the token, and start it.
 
@@ -51,7 +51,7 @@ other key (` + "`fengsui help config`" + `).
 
 func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
-	data := f.String("data", e.Getenv("FENGSUI_DATA"), "data directory")
+	data := f.String("data", cmp.Or(e.Getenv("FENGSUI_DATA"), command.DataDefault), "data directory")
 	invite := f.String("invite", "", "file with the token")
 	wait := f.WaitFor(0, 0)
 	builtin := f.Bool("builtin", true, "a new site has built-in detection on")
