@@ -74,7 +74,14 @@ func (l *lane) noteDelivery(at wal.Position) {
 // mustSkip reports whether the lane should leave its backlog to be filled from the other copy. It does so when it is new, when the journal has dropped its
 // backlog, and before that backlog fills the journal and holds up new events.
 func (l *lane) mustSkip() bool {
-	if l.peer == nil || l.peer.from.SettledAt().Before[l.class] <= l.delivered.Load() {
+	if l.peer == nil {
+		return false
+	}
+	other, delivered := l.peer.from.SettledAt(), l.delivered.Load()
+	if other.Before[l.class] >= delivered && l.from.SettledAt().Missed > other.Missed {
+		return true // the other copy has events that the journal could not give to this one
+	}
+	if other.Before[l.class] <= delivered {
 		return false
 	}
 	if l.from.Reached() == 0 || l.from.Overrun() {

@@ -88,6 +88,15 @@ func New(cfg Config) (*Pump, error) {
 		}
 		first.peer, second.peer, second.copyIndex = second, first, 1
 	}
+	// A new copy takes over the counts of the other before anybody reads them.
+	for _, l := range p.all {
+		if !l.mustSkip() {
+			continue
+		}
+		if err := l.skip(); err != nil {
+			return nil, errors.Join(err, p.Close())
+		}
+	}
 	return p, nil
 }
 

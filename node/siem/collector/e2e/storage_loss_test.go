@@ -214,3 +214,57 @@ func TestStorageNodeLossIsCoveredByACopyThatWasAddedLater(t *testing.T) {
 	s.checkEachOnce("before", 2000)
 	s.checkEachOnce("during", 1000)
 }
+
+func TestStorageNodeLossOfTheWholeFirstCopy(t *testing.T) {
+	s := newStorageSite(t, 2)
+	t.Parallel() // it mostly waits
+	s.useStorage(s.addresses[:1], s.addresses[1:])
+	s.startNode()
+	s.awaitComplete(2)
+	s.post("before", 1000)
+	s.awaitStored(1000)
+	s.stop(storageName(0), syscall.SIGKILL)
+	s.post("during", 1000)
+	s.awaitStored(2000)
+
+	s.stop("node", syscall.SIGTERM)
+	s.useStorage(s.addresses[1:], nil)
+	s.startNode()
+	s.awaitComplete(1)
+	s.post("after", 1000)
+	s.awaitStored(3000)
+	for _, word := range []string{"before", "during", "after"} {
+		s.checkEachOnce(word, 1000)
+	}
+	s.checkVerified(3000)
+}
+
+// Each node refills only its own events, but searches at any node cover those of all.
+func TestStorageNodeLossInASiteOfTwoNodes(t *testing.T) {
+	s := newStorageSite(t, 2)
+	t.Parallel() // it mostly waits
+	s.useStorage(s.addresses[:1], s.addresses[1:])
+	s.startNode()
+	s.awaitComplete(2)
+
+	other := &storageSite{node: &node{t: t, binary: s.binary, data: filepath.Join(t.TempDir(), "node")}, running: map[string]*exec.Cmd{}}
+	other.dir, other.input, other.metrics = s.dir, free(t), free(t)
+	other.writeConfig = other.configure("--invite", write(t, "token", string(s.must("node", "invite", "n2")), 0o600))
+	other.useStorage(s.addresses[:1], s.addresses[1:])
+	other.startNode()
+	other.awaitComplete(2)
+	s.post("first", 1000)
+	other.post("second", 1500)
+	s.awaitStored(1000)
+	other.awaitStored(1500)
+
+	s.stop(storageName(0), syscall.SIGKILL)
+	s.deleteDir(s.storageDir(0))
+	s.checkEachOnce("second", 1500)
+	s.startStorage(0)
+	s.awaitComplete(2)
+	other.awaitComplete(2)
+	s.stop(storageName(1), syscall.SIGKILL)
+	s.checkEachOnce("second", 1500)
+	other.checkEachOnce("first", 1000)
+}

@@ -214,7 +214,7 @@ func (r *round) commit(record counts.Record) error {
 
 // clearSuspects lets the refilled copies answer as complete again.
 func (r *round) clearSuspects(ctx context.Context) error {
-	if len(r.sources) < len(r.all) && len(r.Members()) > 1 { // the events of the other nodes could not be compared
+	if len(r.sources) < len(r.all) { // the other copy may have events that this node has never counted
 		return r.excluded
 	}
 	for _, target := range r.targets {
