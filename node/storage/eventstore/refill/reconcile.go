@@ -71,15 +71,15 @@ func (r *round) countSources(ctx context.Context, span victorialogs.Span) (map[*
 	return found, nil
 }
 
-// mostOf returns the highest count of each hour.
-func mostOf(found map[*replica]hourCounts) hourCounts {
-	most := hourCounts{}
+// highestCounts returns the highest count of each hour.
+func highestCounts(found map[*replica]hourCounts) hourCounts {
+	highest := hourCounts{}
 	for _, hours := range found {
 		for hour, n := range hours {
-			most[hour] = max(most[hour], n)
+			highest[hour] = max(highest[hour], n)
 		}
 	}
-	return most
+	return highest
 }
 
 // reconcile refills a span in the suspect targets, and returns what the best copy then holds.
@@ -109,7 +109,7 @@ func (r *round) reconcile(ctx context.Context, span victorialogs.Span, want expe
 			return nil, errors.New("the storage nodes do not keep the events that are sent again")
 		}
 	}
-	return mostOf(found), r.suspectShortCopies(want, found)
+	return highestCounts(found), r.suspectShortCopies(want, found)
 }
 
 // refill gives a target what it lacks of the acknowledged events: from the other copy, and then from the journal.
@@ -173,7 +173,7 @@ func (r *round) copyHours(ctx context.Context, target *replica, span victorialog
 
 // suspectShortCopies marks each trusted target that has fewer events than it had, or than the other copy has. The next round refills it.
 func (r *round) suspectShortCopies(want expectation, found map[*replica]hourCounts) error {
-	known := mostOf(found)
+	known := highestCounts(found)
 	for hour, counted := range want.hours {
 		known[hour] = max(known[hour], counted.Found)
 	}

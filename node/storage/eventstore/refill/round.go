@@ -133,7 +133,7 @@ func (r *round) awaitSettled(ctx context.Context) (counts.Mark, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, settleTimeout, errUnsettled)
 	defer cancel()
 	for {
-		at := r.leastSettled()
+		at := r.oldestSettled()
 		if newJournal {
 			return counts.Mark{Next: at.Next, Stored: at.Kept, At: time.Now()}, nil
 		}
@@ -146,14 +146,14 @@ func (r *round) awaitSettled(ctx context.Context) (counts.Mark, error) {
 	}
 }
 
-func (r *round) leastSettled() wal.Position {
-	least := r.Pump.Progress(r.targets[0].index, r.class).Settled
+func (r *round) oldestSettled() wal.Position {
+	oldest := r.Pump.Progress(r.targets[0].index, r.class).Settled
 	for _, target := range r.targets[1:] {
-		if at := r.Pump.Progress(target.index, r.class).Settled; at.Next < least.Next {
-			least = at
+		if at := r.Pump.Progress(target.index, r.class).Settled; at.Next < oldest.Next {
+			oldest = at
 		}
 	}
-	return least
+	return oldest
 }
 
 // counter adapts a function to counts.Counter.

@@ -94,7 +94,7 @@ func (c *Copies) gapOfAll() error {
 	for i := range gaps {
 		gaps[i] = c.gap(i)
 		if gaps[i] == nil {
-			gaps[i] = errors.New("the storage nodes did not answer")
+			gaps[i] = errSilent
 		}
 	}
 	if len(gaps) == 1 {
@@ -121,7 +121,7 @@ func (c *Copies) RoundTrip(r *http.Request) (*http.Response, error) {
 		if c.gap(i) != nil {
 			continue
 		}
-		answer, err := p.RoundTrip(withBody(strict, r, body))
+		answer, err := c.askCopy(strict, i, r, body)
 		if err != nil {
 			failure = err
 			continue

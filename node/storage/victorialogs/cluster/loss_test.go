@@ -134,3 +134,28 @@ func TestSearchGoesToACompleteCopy(t *testing.T) {
 		t.Errorf("a search that may be partial lacks %q: %v", gap(), err)
 	}
 }
+
+// hangingMerger waits for a storage node that never answers.
+type hangingMerger struct{}
+
+func (hangingMerger) RoundTrip(r *http.Request) (*http.Response, error) {
+	<-r.Context().Done()
+	return nil, r.Context().Err()
+}
+
+func TestSearchLeavesACopyThatFallsSilent(t *testing.T) {
+	first, second := newSite(t, time.Hour), newSite(t, time.Hour)
+	first.stop()
+	first.cfg.Merger = hangingMerger{}
+	first.start()
+	engine, _ := first.add(1)
+	_, secondAddress := second.add(1)
+	copies := &Copies{pools: []*Pool{first.Pool, second.Pool}, Behind: func(int) bool { return false }}
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	engine.with(func() { // it answers nothing while it is locked
+		if asked, err := searchCopies(ctx, copies); err != nil || !strings.HasPrefix(asked, secondAddress+"/") {
+			t.Errorf("asked %q: %v", asked, err)
+		}
+	})
+}

@@ -78,7 +78,8 @@ type member struct {
 	token  string  // of the session; "" while it is down
 	fault  error   // why it is
 	status Status
-	load   float64 // bytes sent for each byte that is free there
+	load   float64   // bytes sent for each byte that is free there
+	asked  time.Time // see setAsked
 }
 
 // session is a storage node as it was when it had all of its outbox.
@@ -275,7 +276,9 @@ func (p *Pool) follow(addresses []string) error {
 func (p *Pool) checkMember(ctx context.Context, m *member) {
 	if box, at := p.state(m); at.token != "" {
 		asked := time.Now()
+		p.setAsked(m, asked)
 		status, err := p.askStatus(ctx, at, fmt.Sprintf("%s?lacking=%d", pathStatus, p.lacking()))
+		p.setAsked(m, time.Time{})
 		if err == nil && status.ID != filepath.Base(box.dir) {
 			err = errors.New("its directory was replaced")
 		}

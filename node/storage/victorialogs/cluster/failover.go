@@ -1,0 +1,89 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"time"
+
+	"fengsui/federation/task"
+)
+
+const (
+	// silenceLimit is how long a storage node may take to tell its status before searches prefer the other copy. A machine without power refuses no
+	// connection, and a search would use up its time before checkTimeout has passed.
+	silenceLimit = time.Second
+	silencePoll  = 100 * time.Millisecond
+)
+
+var errSilent = errors.New("the storage nodes did not answer")
+
+// setAsked notes since when a storage node owes its status. The zero time means that it owes none.
+func (p *Pool) setAsked(m *member, at time.Time) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	m.asked = at
+}
+
+// isSilent reports whether a storage node of the pool is down, or late with its status.
+func (p *Pool) isSilent() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, m := range p.members {
+		if m.token == "" || !m.asked.IsZero() && time.Since(m.asked) > silenceLimit {
+			return true
+		}
+	}
+	return false
+}
+
+// shouldFailOver reports whether the first copy is silent while the second could answer.
+func (c *Copies) shouldFailOver() bool {
+	return c.pools[0].isSilent() && !c.pools[1].isSilent() && c.gap(1) == nil
+}
+
+// askCopy sends a request to one copy. It stops waiting for the first of two copies when that falls silent.
+func (c *Copies) askCopy(ctx context.Context, copyIndex int, r *http.Request, body []byte) (*http.Response, error) {
+	pool := c.pools[copyIndex]
+	if copyIndex == len(c.pools)-1 {
+		return pool.RoundTrip(withBody(ctx, r, body))
+	}
+	if c.shouldFailOver() {
+		return nil, errSilent
+	}
+	ctx, abandon := context.WithCancelCause(ctx)
+	waiting, stopWaiting := context.WithCancel(ctx)
+	watcher := task.Group{Stop: stopWaiting}
+	watcher.Go(func() {
+		for task.Sleep(waiting, silencePoll) {
+			if c.shouldFailOver() {
+				abandon(errSilent)
+			}
+		}
+	})
+	answer, err := pool.RoundTrip(withBody(ctx, r, body))
+	stopWaiting()
+	watcher.Wait()
+	if err == nil && ctx.Err() != nil {
+		err = errors.Join(context.Cause(ctx), answer.Body.Close())
+	}
+	if err != nil {
+		abandon(err)
+		return nil, err
+	}
+	answer.Body = cancelOnClose{answer.Body, abandon}
+	return answer, nil
+}
+
+// cancelOnClose keeps the context of a request alive until its answer has been read.
+type cancelOnClose struct {
+	io.ReadCloser
+	cancel context.CancelCauseFunc
+}
+
+// Close implements io.Closer.
+func (c cancelOnClose) Close() error {
+	defer c.cancel(nil)
+	return c.ReadCloser.Close()
+}
