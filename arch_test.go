@@ -27,10 +27,11 @@ type room struct {
 	why  string
 }
 
-// rooms are matched by longest path first; a package may always import below its own room.
+// rooms are matched by longest path first; a package may always import below its own room, and internal/chinatime.
 var rooms = []room{
 	{"federation/task", nil, "every room has goroutines that somebody waits for"},
 	{"internal/testenv", nil, "tests of every level say with it what they need of the machine"},
+	{"internal/chinatime", nil, "every level reads and writes times in China's zone"},
 	{"internal/cmd", []string{"internal/testenv", "node"}, "the tools of the Makefile look at the program, and are no part of it"},
 	{"gmcrypto", nil, "gmcrypto is the leaf: every room may use it, so it may use none"},
 	{"federation/ledger", nil, "the words in which the site's state is read and changed: tables of every level need them, so they need nobody"},
@@ -170,7 +171,7 @@ func TestImportsPointDownward(t *testing.T) {
 		}
 		for _, imp := range p.Imports {
 			target, ours := strings.CutPrefix(imp, module+"/")
-			if !ours || r.path != "" && within(target, r.path) {
+			if !ours || target == "internal/chinatime" || r.path != "" && within(target, r.path) {
 				continue
 			}
 			if !slices.ContainsFunc(r.may, func(dir string) bool { return within(target, dir) }) {

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"fengsui/internal/chinatime"
 )
 
 // System describes one business system.
@@ -107,7 +109,7 @@ func (s *System) roleOf(account, logged string) *Role {
 }
 
 // Beijing is the zone of hours and days.
-func Beijing(t time.Time) time.Time { return t.In(time.FixedZone("", 8*3600)) }
+func Beijing(t time.Time) time.Time { return t.In(chinatime.Zone()) }
 
 // Hours are a part of each day, in minutes. They may run over midnight; the zero value is always.
 type Hours struct{ From, To int }

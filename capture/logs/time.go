@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"math"
 	"time"
+
+	"fengsui/internal/chinatime"
 )
 
 // ReadTime reads the time at the beginning of b, in any of the forms that headers have: RFC 3339 and its relatives, "Dec  7 10:13:06" with a
@@ -316,7 +318,7 @@ func (s *scan) zone() (offset int, ok bool) {
 		case "UTC", "GMT":
 			return 0, true
 		case "CST":
-			return 8 * 3600, true
+			return chinatime.OffsetSeconds, true
 		}
 	}
 	s.at = before
@@ -343,7 +345,7 @@ var zones = func() (out [29]*time.Location) {
 }()
 
 // China is the zone of times that name none, unless the sender's setting says otherwise.
-func China() *time.Location { return zones[8+14] }
+func China() *time.Location { return fixed(chinatime.OffsetSeconds) }
 
 // aheadMax is how far clocks of senders may be ahead. What they claim beyond it would end windows in which others are counted.
 const aheadMax = time.Minute

@@ -7,6 +7,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/capture/logs"
+	"fengsui/internal/chinatime"
 )
 
 // Hints are what is known of a line from elsewhere. The zero value knows nothing.
@@ -25,7 +26,7 @@ func (h *Hints) zone() *time.Location {
 }
 
 // unnamed is +08:00 as the zone of times that name none: by it they are told from those that say +08:00. Never written.
-var unnamed = time.FixedZone("", 8*3600)
+var unnamed = time.FixedZone("", chinatime.OffsetSeconds)
 
 func (h *Hints) now() time.Time {
 	if h.Received.IsZero() {

@@ -16,6 +16,7 @@ import (
 	"fengsui/analyze/intel"
 	"fengsui/analyze/intel/guard"
 	"fengsui/analyze/intel/threat"
+	"fengsui/internal/chinatime"
 )
 
 // WriteCSV writes a row for each value of each indicator, behind the mark by which spreadsheets know UTF-8.
@@ -37,7 +38,7 @@ func WriteCSV(to io.Writer, c *threat.Collection) error {
 		for _, x := range values {
 			row := append([]string{x.Kind, x.Value}, rest...)
 			for i, text := range row {
-				row[i] = document.EscapeFormula(text)
+				row[i] = document.EscapeCell(text)
 			}
 			if err := w.Write(row); err != nil {
 				return err
@@ -48,12 +49,10 @@ func WriteCSV(to io.Writer, c *threat.Collection) error {
 	return w.Error()
 }
 
-var exportZone = time.FixedZone("+08:00", 8*60*60)
-
 // localTime writes a time of an object as RFC 3339 in Beijing time, so that people read the right day.
 func localTime(o threat.Object, key string) string {
 	t, err := time.Parse(time.RFC3339, o.Text(key))
-	if t = t.In(exportZone); err != nil || t.Year() > 9999 { // "never" is often the last second of 9999
+	if t = t.In(chinatime.Zone()); err != nil || t.Year() > 9999 { // "never" is often the last second of 9999
 		return o.Text(key)
 	}
 	return t.Format(time.RFC3339Nano)

@@ -13,6 +13,7 @@ import (
 	"fengsui/analyze/document"
 	"fengsui/analyze/document/table"
 	"fengsui/analyze/vuln"
+	"fengsui/internal/chinatime"
 )
 
 // ToolTable is the tool of a plain table whose source is not named.
@@ -28,9 +29,6 @@ const fixedQuestions = "是否修复|是否已修复|是否整改|是否已整�
 
 // noteSheets are the sheets of a form that hold no findings.
 const noteSheets = "填表说明|填写说明|填报说明|封面|目录|instructions"
-
-// china is the zone of a table's times.
-var china = time.FixedZone("+08:00", 8*60*60)
 
 // TableFields are the columns of a plain table of vulnerabilities. hostname or url may stand in for host, and a number for title.
 func TableFields() []table.Field {
@@ -198,7 +196,7 @@ func plainTitle(s string) string {
 }
 
 func plainTime(s string) (time.Time, bool) {
-	d, err := document.ParseDate(s, china)
+	d, err := document.ParseDate(s, chinatime.Zone())
 	return d.UTC(), err == nil
 }
 

@@ -10,6 +10,7 @@ import (
 	"fengsui/analyze/document"
 	"fengsui/analyze/document/table"
 	"fengsui/analyze/document/table/tabletest"
+	"fengsui/internal/chinatime"
 )
 
 func brief(r *Report) string {
@@ -135,7 +136,7 @@ func TestFilesAsOfficesSaveThem(t *testing.T) {
 			}
 			result := brief(r)
 			for _, f := range r.Findings {
-				result += f.FirstSeen.In(china).Format(" 2006-01-02")
+				result += f.FirstSeen.In(chinatime.Zone()).Format(" 2006-01-02")
 			}
 			if len(r.Findings) < 2 {
 				t.Errorf("%s, %s: %s", name, form, result)

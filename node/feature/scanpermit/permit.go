@@ -13,6 +13,7 @@ import (
 	"golang.org/x/net/idna"
 	"golang.org/x/net/publicsuffix"
 
+	"fengsui/internal/chinatime"
 	"fengsui/node/storage/docstore"
 )
 
@@ -100,9 +101,8 @@ func (p *Permit) window() (from, to int, ok bool) {
 func minute(t time.Time) int { return t.Hour()*60 + t.Minute() }
 
 func (p *Permit) inHours(at time.Time) bool {
-	const beijing = 8 * time.Hour
 	from, to, _ := p.window()
-	now := minute(at.UTC().Add(beijing))
+	now := minute(at.In(chinatime.Zone()))
 	if from < to {
 		return from <= now && now < to
 	}

@@ -12,6 +12,7 @@ import (
 
 	"fengsui/analyze/intel/claim"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/chinatime"
 	"fengsui/node/storage/lwwstore"
 )
 
@@ -49,7 +50,7 @@ type tally struct {
 	private bool
 }
 
-func today() int64 { return time.Now().Add(8*time.Hour).Unix() / int64(claim.Day.Seconds()) }
+func today() int64 { return time.Now().Add(chinatime.Offset).Unix() / int64(claim.Day.Seconds()) }
 
 func (t tally) now() Sighting {
 	if t.Day != today() {

@@ -3,17 +3,17 @@
 // Concurrency: every function is safe for concurrent use.
 package beijing
 
-import "time"
+import (
+	"time"
 
-const offset = 8 * 60 * 60
-
-var zone = time.FixedZone("+08:00", offset)
+	"fengsui/internal/chinatime"
+)
 
 // Zone is also that of times which people type without one.
-func Zone() *time.Location { return zone }
+func Zone() *time.Location { return chinatime.Zone() }
 
 // Format writes a time for a command's tables and text.
-func Format(t time.Time, layout string) string { return t.In(zone).Format(layout) }
+func Format(t time.Time, layout string) string { return t.In(Zone()).Format(layout) }
 
 // Stamp writes a time with its offset, for a message that may be read anywhere.
 func Stamp(t time.Time) string { return Format(t, time.RFC3339) }
@@ -21,5 +21,5 @@ func Stamp(t time.Time) string { return Format(t, time.RFC3339) }
 // Mistakable tells that a clock in the zone of here shows another time, so that its reader must be told the zone.
 func Mistakable(here time.Time) bool {
 	_, own := here.Zone()
-	return own != offset
+	return own != chinatime.OffsetSeconds
 }

@@ -7,12 +7,13 @@ import (
 	"time"
 
 	"fengsui/analyze/document"
+	"fengsui/internal/chinatime"
 )
 
 // byteOrderMark keeps a Chinese Excel from reading UTF-8 as GBK.
 const byteOrderMark = "\uFEFF"
 
-// CSVWriter writes rows for a spreadsheet to open: behind a byte order mark, and with no cell that runs as a formula.
+// CSVWriter writes rows for a spreadsheet to open: behind a byte order mark, and with no cell that runs as a formula or drives a terminal.
 type CSVWriter struct {
 	out   *csv.Writer
 	cells []string
@@ -30,7 +31,7 @@ func NewCSVWriter(w io.Writer) (*CSVWriter, error) {
 func (w *CSVWriter) Write(row []string) error {
 	w.cells = w.cells[:0]
 	for _, cell := range row {
-		w.cells = append(w.cells, document.EscapeFormula(cell))
+		w.cells = append(w.cells, document.EscapeCell(cell))
 	}
 	return w.out.Write(w.cells)
 }
@@ -41,10 +42,8 @@ func (w *CSVWriter) Flush() error {
 	return w.out.Error()
 }
 
-var beijing = time.FixedZone("+08:00", 8*60*60)
-
 // Timestamp writes a time for a table that both people and programs read: RFC 3339 in Beijing time, whatever the machine's zone.
-func Timestamp(t time.Time) string { return t.In(beijing).Format(time.RFC3339Nano) }
+func Timestamp(t time.Time) string { return t.In(chinatime.Zone()).Format(time.RFC3339Nano) }
 
 func writeCSV(w io.Writer, t *Table) error {
 	out, err := NewCSVWriter(w)

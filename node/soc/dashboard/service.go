@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"fengsui/internal/chinatime"
 	"fengsui/node/api"
 )
 
@@ -75,8 +76,7 @@ func (b *Service) Situation(ctx context.Context, now time.Time, within func(orig
 type window struct{ now, hour, day, month time.Time }
 
 func windowAt(now time.Time) window {
-	const beijing = 8 * time.Hour
-	midnight := now.Add(beijing).Truncate(24 * time.Hour).Add(-beijing)
+	midnight := now.Add(chinatime.Offset).Truncate(24 * time.Hour).Add(-chinatime.Offset)
 	return window{
 		now:   now,
 		hour:  now.Truncate(time.Minute).Add(-time.Hour),

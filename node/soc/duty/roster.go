@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"fengsui/analyze/document"
+	"fengsui/internal/chinatime"
 	"fengsui/node/soc/directory"
 	"fengsui/node/storage/docstore"
 )
@@ -26,7 +27,7 @@ const (
 func Posts() []string { return []string{Leader, Officer, Analyst, Backup} }
 
 // Zone is where the days of rosters are cut: Beijing time, whatever a node's own.
-var Zone = time.FixedZone("+08:00", 8*60*60)
+var Zone = chinatime.Zone()
 
 const (
 	day        = 24 * time.Hour

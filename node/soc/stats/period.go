@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"fengsui/internal/chinatime"
 )
 
 // Kinds of periods.
@@ -35,7 +37,7 @@ type Period struct {
 }
 
 // Beijing is the time in which days are counted, so that three tiers mean the same by a month.
-func Beijing() *time.Location { return time.FixedZone("+08:00", 8*60*60) }
+func Beijing() *time.Location { return chinatime.Zone() }
 
 const day = 24 * time.Hour
 

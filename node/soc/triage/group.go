@@ -12,13 +12,14 @@ import (
 	"fengsui/cascade/acts"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/chinatime"
 )
 
 const (
 	topic = "triage"
 	day   = 24 * time.Hour
 	// DayOffset is how far the days of groups are ahead of UTC. It is Beijing's and no setting, for all sites must cut days alike.
-	DayOffset = 8 * time.Hour
+	DayOffset = chinatime.Offset
 	dayLayout = "20060102"
 	// kept is how long after its day the acts of a group are held: a year's inspection finds them.
 	kept = 400 * day

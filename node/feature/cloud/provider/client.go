@@ -14,6 +14,7 @@ import (
 	"time"
 	"unicode"
 
+	"fengsui/internal/chinatime"
 	"fengsui/node/infra/cloudsign"
 	"fengsui/node/infra/egress"
 )
@@ -23,7 +24,6 @@ const (
 	itemsMax  = 10_000
 	answerMax = 8 << 20
 	textMax   = 128
-	beijing   = 8 * time.Hour // times without a zone are there
 )
 
 // ErrTooMany comes with the first items of a list that does not end.
@@ -195,11 +195,11 @@ func (v value) time(paths ...string) time.Time {
 	} else if err == nil {
 		return time.Unix(n, 0).UTC()
 	}
-	if t, err := time.Parse(time.DateTime, text); err == nil {
-		return t.Add(-beijing)
+	if t, err := time.ParseInLocation(time.DateTime, text, chinatime.Zone()); err == nil {
+		return t.UTC()
 	}
 	t, _ := time.Parse(time.RFC3339, text) // else there is none
 	return t.UTC()
 }
 
-func local(t time.Time) string { return t.UTC().Add(beijing).Format(time.DateTime) }
+func local(t time.Time) string { return t.In(chinatime.Zone()).Format(time.DateTime) }

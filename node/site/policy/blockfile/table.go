@@ -12,6 +12,7 @@ import (
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/document/table"
+	"fengsui/internal/chinatime"
 	"fengsui/node/site/policy/listfile"
 )
 
@@ -206,7 +207,7 @@ func (l *list) leftOut(row table.Row, field string) string {
 	case slices.Contains([]string{"否", "no", "n", "false", "0", "×"}, blocked):
 		return fmt.Sprintf("it is marked %q for blocking", blocked)
 	}
-	if until, err := document.ParseDate(listfile.Cell(row, "until"), time.FixedZone("", 8*3600)); err == nil && until.Year() >= 2000 {
+	if until, err := document.ParseDate(listfile.Cell(row, "until"), chinatime.Zone()); err == nil && until.Year() >= 2000 {
 		end := until.Time
 		if !until.HasClock {
 			end = end.AddDate(0, 0, 1)

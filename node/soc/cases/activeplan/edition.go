@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"time"
 
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto"
+	"fengsui/internal/chinatime"
 	"fengsui/node/site/policy"
 	"fengsui/node/soc/plan"
 )
@@ -51,7 +51,7 @@ func read(file string, text []byte, base func(id string) (*Edition, error)) (*Ed
 		return nil, fmt.Errorf("%s cannot travel with a case: it may stand on %d plans, and take %d KiB with them when compressed", file, textsMax-1, wire.ActBodyBytesMax>>10)
 	}
 	if e.Digest = digest(all); e.Zone == nil {
-		e.Zone = time.FixedZone("+08:00", 8*60*60)
+		e.Zone = chinatime.Zone()
 	}
 	return e, nil
 }

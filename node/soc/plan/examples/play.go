@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"fengsui/internal/chinatime"
 	"fengsui/node/soc/plan"
 	"fengsui/node/soc/plan/eval"
 )
@@ -29,7 +30,7 @@ func Play(p *plan.Plan, c *plan.Calendar, s *Story) (*Course, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: facts: %w", s.File, err)
 	}
-	course := &Course{Case: k, Refused: map[string]*eval.Refusal{}, Now: time.Date(2026, 1, 1, 0, 0, 0, 0, beijing)}
+	course := &Course{Case: k, Refused: map[string]*eval.Refusal{}, Now: time.Date(2026, 1, 1, 0, 0, 0, 0, chinatime.Zone())}
 	for n, said := range s.Events {
 		e, err := event(p, said, n+1)
 		if err != nil {

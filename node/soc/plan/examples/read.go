@@ -11,6 +11,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"fengsui/capture/yamltext"
+	"fengsui/internal/chinatime"
 	"fengsui/node/soc/plan"
 	"fengsui/node/soc/plan/eval"
 )
@@ -218,12 +219,9 @@ func readSpan(from, until string) (eval.Span, error) {
 	return eval.Span{From: a, Until: b}, errors.Join(err, e)
 }
 
-// beijing is the time in which examples are written.
-var beijing = time.FixedZone("+08:00", 8*60*60)
-
 func moment(text string) (time.Time, error) {
 	for _, form := range []string{"2006-01-02 15:04", "2006-01-02 15:04:05", "2006-01-02"} {
-		if t, err := time.ParseInLocation(form, text, beijing); err == nil {
+		if t, err := time.ParseInLocation(form, text, chinatime.Zone()); err == nil {
 			return t, nil
 		}
 	}
