@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"fengsui/internal/chinatime"
 )
 
 // Date is a day, or a time of a day.
@@ -32,7 +34,7 @@ var (
 	serial     = regexp.MustCompile(`^\d{5}(\.\d+)?$`)
 	sixDigits  = regexp.MustCompile(`^(\d\d)(\d\d)(\d\d)\b`)
 	clockShape = regexp.MustCompile(`(?i)^(上午|凌晨|中午|下午|晚上)? ?(\d{1,2})(?::(\d\d)(?::(\d\d)(\.\d+)?)?|[时点](?:(\d{1,2})分?(?:(\d{1,2})秒)?)?) ?([ap]m)? ?` +
-		`(z|utc|gmt)?(?:([+-])(\d{1,2}):?(\d\d)?)?$`)
+		`(z|utc|gmt|cst)?(?:([+-])(\d{1,2}):?(\d\d)?)?$`)
 )
 
 // ParseDate reads a date as people and spreadsheets write it, such as 2026/1/5, 2026.1.5, 2026年1月5日, 20260105, 5-Jan-26 or the serial number 46027, with
@@ -109,7 +111,9 @@ func parseClock(s string, zone *time.Location) (time.Duration, *time.Location, b
 	}
 	fraction, _ := strconv.ParseFloat("0"+m[5], 64) // the pattern has checked it
 	since := time.Duration(hour*3600+minute*60+second)*time.Second + time.Duration(math.Round(fraction*1e9))
-	if m[9]+m[10] != "" {
+	if strings.EqualFold(m[9], "CST") && m[10] == "" {
+		zone = chinatime.Zone()
+	} else if m[9]+m[10] != "" {
 		zone = time.FixedZone("", number(m[10]+"1")*(number(m[11])*3600+number(m[12])*60))
 	}
 	return since, zone, minute < 60 && second < 60 && since <= 24*time.Hour && number(m[11]) <= 14

@@ -2,7 +2,6 @@ package document
 
 import (
 	"encoding/json"
-	"strconv"
 	"strings"
 	"time"
 )
@@ -226,25 +225,4 @@ func nextLetter(s string) (letter byte, rest string) {
 		}
 	}
 	return 0, ""
-}
-
-var timeLayouts = []string{
-	time.RFC3339, "2006-01-02T15:04:05Z0700", "2006-01-02T15:04:05", time.DateTime, "2006-01-02 15:04:05Z07:00", "2006-01-02 15:04:05 -0700",
-	"2006-01-02 15:04:05 MST", time.DateOnly, "2006/1/2 15:04:05", "2006/1/2 15:04", "2006/1/2", "2006年1月2日", "20060102", time.ANSIC,
-	"Mon, 2 Jan 2006 15:04:05", "Jan 2, 2006 15:04:05 MST",
-}
-
-// ParseTime reads Unix time and the ways to write a time in which day and month cannot be confused. A time without an offset is taken as UTC.
-func ParseTime(s string) (time.Time, bool) {
-	if n, err := strconv.ParseInt(s, 10, 64); err == nil && (len(s) == 9 || len(s) == 10) {
-		return time.Unix(n, 0).UTC(), true
-	} else if err == nil && len(s) == 13 {
-		return time.UnixMilli(n).UTC(), true
-	}
-	for _, layout := range timeLayouts {
-		if t, err := time.ParseInLocation(layout, s, time.UTC); err == nil && t.UTC().Year() > 0 && t.UTC().Year() < 10000 {
-			return t.UTC(), true
-		}
-	}
-	return time.Time{}, false
 }

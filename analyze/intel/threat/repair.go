@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"fengsui/analyze/document"
+	"fengsui/internal/chinatime"
 )
 
 var defanged = regexp.MustCompile(`(?i)[\[(【{〔（［] ?(\.|。|．|dot|点|:|：|://|@|at) ?[\])】}〕）］]`)
@@ -90,21 +91,18 @@ func isPunctuation(r rune) bool {
 }
 
 // China is the zone of times that are written without one in tables and notices.
-var China = time.FixedZone("UTC+8", 8*60*60)
+var China = chinatime.Zone()
 
 var statesZone = regexp.MustCompile(`^\d{9,13}$|:\d\d(\.\d+)? ?(Z|[+-]\d\d:?\d\d|UTC|GMT)$`)
 
 // ParseTime reads a time as people, spreadsheets and feeds write it. One that names no zone is in the given one.
 func ParseTime(s string, zone *time.Location) (time.Time, bool) {
-	t, ok := document.ParseTime(s)
+	t, ok := document.ParseTimeIn(s, zone)
 	if ok && statesZone.MatchString(s) {
 		return t, true
 	}
 	if date, err := document.ParseDate(s, zone); err == nil {
 		return date.UTC(), true
 	}
-	if !ok {
-		return time.Time{}, false
-	}
-	return time.Date(t.Year(), t.Month(), t.Day(), t.Hour(), t.Minute(), t.Second(), t.Nanosecond(), zone).UTC(), true
+	return t, ok
 }

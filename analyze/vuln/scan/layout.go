@@ -10,6 +10,7 @@ import (
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/vuln"
+	"fengsui/internal/chinatime"
 )
 
 // layout says at which paths the parts of a finding stand. Of single values the first that is understood wins; lists and prose take all.
@@ -23,6 +24,7 @@ type layout struct {
 
 	levels []vuln.Severity // what severities mean that are numbers, from 0
 	times  []string        // the tool's own ways to write a time
+	utc    bool            // times without a zone are in UTC; otherwise they are the scanner's local time, which is taken to be China's
 }
 
 // fill adds what n says to a copy of f.
@@ -223,10 +225,14 @@ func (l *layout) parseTime(s string) (time.Time, bool) {
 	if len(s) == len("20060102T150405000") && s[8] == 'T' { // Nexpose's milliseconds, for which package time has no layout
 		s = s[:15] + "." + s[15:]
 	}
+	zone := chinatime.Zone()
+	if l.utc {
+		zone = time.UTC
+	}
 	for _, own := range l.times {
-		if t, err := time.Parse(own, s); err == nil {
-			return t, true
+		if t, err := time.ParseInLocation(own, s, zone); err == nil {
+			return t.UTC(), true
 		}
 	}
-	return document.ParseTime(s)
+	return document.ParseTimeIn(s, zone)
 }

@@ -8,6 +8,7 @@ import (
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/vuln"
+	"fengsui/internal/chinatime"
 )
 
 // lineFormats are the reports with neither a tree nor a header.
@@ -88,7 +89,7 @@ func (r *reader) line(line string) bool {
 
 // seenAt begins a finding.
 func seenAt(when, port string, hosts ...string) (f vuln.Finding) {
-	f.Seen, _ = document.ParseTime(when)
+	f.Seen, _ = document.ParseTimeIn(when, chinatime.Zone()) // nuclei prints local time, masscan Unix time
 	f.Port, _ = parsePort(port)
 	for _, host := range hosts {
 		locate(&f, host)

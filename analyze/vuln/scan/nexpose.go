@@ -14,9 +14,10 @@ var nexposeDefinition = layout{
 	description: "description", solution: "solution", references: "references/reference|exploits/exploit/link", tags: "tags/tag",
 }
 
+// nexposeTimes are in UTC, as Rapid7's own client library reads them.
 var nexposeTimes = []string{"20060102T150405"}
 
-var nexposeTest = layout{check: "id", status: "status", component: "key", evidence: ".", firstSeen: "vulnerable-since", times: nexposeTimes}
+var nexposeTest = layout{check: "id", status: "status", component: "key", evidence: ".", firstSeen: "vulnerable-since", times: nexposeTimes, utc: true}
 
 func nexposeXML(r *reader, top *node) {
 	nodes := top.All("*/VulnerabilityDefinitions/vulnerability")
@@ -43,7 +44,7 @@ func nexposeXML(r *reader, top *node) {
 	for _, state := range top.Texts("*/scans/scan/status") {
 		r.ended(state, "finished")
 	}
-	run := r.fill(vuln.Finding{}, top, layout{seen: "*/scans/scan/endTime", times: nexposeTimes})
+	run := r.fill(vuln.Finding{}, top, layout{seen: "*/scans/scan/endTime", times: nexposeTimes, utc: true})
 	for _, n := range top.All("*/nodes/node") {
 		host := r.fill(run, n, layout{host: "address|names/name", mac: "hardware-address"})
 		host.Host.OS = strings.Join(n.First("fingerprints/os").Texts("product|version"), " ")
@@ -75,7 +76,7 @@ func nexposeSimple(r *reader, top *node) {
 			nexposeCoded(r, r.fill(at, n, layout{check: "id", ids: "id"}), n.Text("resultCode"))
 		}
 	}
-	run := r.fill(vuln.Finding{}, top, layout{seen: "*/generated", times: nexposeTimes})
+	run := r.fill(vuln.Finding{}, top, layout{seen: "*/generated", times: nexposeTimes, utc: true})
 	for _, device := range top.All("*/devices/device") {
 		host := r.fill(run, device, layout{host: "address", os: "fingerprint/description"})
 		r.addHost(host.Host)

@@ -89,7 +89,7 @@ var sslyzeSuites = []struct {
 }
 
 func sslyzeJSON(r *reader, top *node) {
-	run := r.fill(vuln.Finding{}, top, layout{seen: "date_scans_completed"})
+	run := r.fill(vuln.Finding{}, top, layout{seen: "date_scans_completed", utc: true}) // SSLyze writes datetime.utcnow()
 	r.failed(top.Prose("server_connectivity_errors|invalid_server_strings|invalid_targets"))
 	for _, server := range top.All("server_scan_results|accepted_targets") {
 		r.failed(server.Prose("connectivity_error_trace|scan_commands_errors|scan_result/*/error_reason"))
