@@ -13,6 +13,7 @@ import (
 
 	"fengsui/analyze/asset"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/paging"
 	"fengsui/node/soc/directory"
 	"fengsui/node/soc/triage"
 )
@@ -229,8 +230,7 @@ type sieve struct {
 }
 
 func newSieve(f Filter) *sieve {
-	const rowsMax = 1 << 24
-	f.Offset, f.Limit = min(f.Offset, rowsMax), max(f.Limit, 1)
+	f.Limit = max(f.Limit, 1)
 	s := &sieve{Filter: f, only: max(slices.Index(selections[:], f.Only), 0), words: strings.Fields(strings.ToLower(f.Text))}
 	for i := range s.groups {
 		s.groups[i] = map[string]int{}
@@ -273,7 +273,8 @@ func (s *sieve) offer(r *Row) {
 		s.groups[len(values)][tag]++
 	}
 	if s.last == nil || byUrgency(r, s.last) < 0 {
-		if s.kept = append(s.kept, *r); len(s.kept) > 2*(s.Offset+s.Limit) {
+		s.kept = append(s.kept, *r)
+		if len(s.kept)/2 > paging.End(s.Offset, s.Limit) {
 			s.cut()
 		}
 	}
@@ -330,14 +331,15 @@ func byUrgency(a, b *Row) int {
 
 func (s *sieve) cut() {
 	slices.SortFunc(s.kept, func(a, b Row) int { return byUrgency(&a, &b) })
-	if end := s.Offset + s.Limit; len(s.kept) > end {
+	if end := paging.End(s.Offset, s.Limit); len(s.kept) > end {
 		s.kept, s.last = s.kept[:end], new(s.kept[end-1])
 	}
 }
 
 func (s *sieve) listing() Listing {
 	s.cut()
-	out := Listing{Rows: append([]Row{}, s.kept[min(s.Offset, len(s.kept)):]...), Total: s.counts[s.only], Counts: map[string]int{}, Groups: map[string][]directory.Group{}}
+	page, _ := paging.Slice(s.kept, s.Offset, s.Limit)
+	out := Listing{Rows: append([]Row{}, page...), Total: s.counts[s.only], Counts: map[string]int{}, Groups: map[string][]directory.Group{}}
 	for i, name := range selections {
 		out.Counts[name] = s.counts[i]
 	}

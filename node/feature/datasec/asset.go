@@ -9,6 +9,7 @@ import (
 
 	"fengsui/analyze/dataclass"
 	"fengsui/gmcrypto"
+	"fengsui/node/infra/paging"
 	"fengsui/node/storage/docstore"
 )
 
@@ -163,9 +164,10 @@ func (c *Catalog) Assets(f Filter) (Listing, error) {
 		if !f.takes(a) {
 			continue
 		}
-		if out.Total++; out.Total > f.Offset && len(out.Assets) < f.Limit {
+		if paging.Contains(out.Total, f.Offset, f.Limit) {
 			out.Assets = append(out.Assets, *a)
 		}
+		out.Total++
 	}
 	return out, nil
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"fengsui/analyze/specimen"
+	"fengsui/node/infra/paging"
 	"fengsui/node/storage/lwwstore"
 )
 
@@ -114,8 +115,7 @@ func (b *Service) List(f Filter) Page {
 		page.Verdicts[s.Verdict]++
 		return cmp.Or(f.Verdict, s.Verdict) == s.Verdict && (text == "" || strings.Contains(strings.ToLower(s.Last.Name+" "+s.Last.Where+" "+s.Family+" "+s.SHA256), text))
 	})
-	page.Total, list = len(list), list[min(f.Offset, len(list)):]
-	page.Files = list[:min(cmp.Or(f.Limit, 100), len(list))]
+	page.Files, page.Total = paging.Slice(list, f.Offset, cmp.Or(f.Limit, paging.DefaultLimit))
 	return page
 }
 

@@ -11,6 +11,7 @@ import (
 	"fengsui/node/feature/agent/integrity"
 	"fengsui/node/feature/agent/inventory"
 	"fengsui/node/feature/agent/protocol"
+	"fengsui/node/infra/paging"
 )
 
 // Row is a host in a list.
@@ -84,8 +85,8 @@ func (f *Service) Hosts(q Filter) (Page, error) {
 		return r.Score
 	}
 	slices.SortFunc(rows, func(a, b Row) int { return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.Name, b.Name)) })
-	rest := rows[min(q.Offset, len(rows)):]
-	return Page{len(rows), rest[:min(cmp.Or(q.Limit, 100), len(rest))]}, err
+	page, total := paging.Slice(rows, q.Offset, cmp.Or(q.Limit, paging.DefaultLimit))
+	return Page{total, page}, err
 }
 
 // Host is all that is known of one.

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"fengsui/cascade/issue"
+	"fengsui/node/infra/paging"
 	"fengsui/node/site/policy"
 )
 
@@ -100,7 +101,7 @@ func (l *Service) Issued(ctx context.Context, f IssuedFilter) (IssuedPage, error
 	if err != nil {
 		return IssuedPage{}, err
 	}
-	p, sought, limit := IssuedPage{Rows: []IssuedIndicator{}}, strings.ToLower(strings.TrimSpace(f.Text)), cmp.Or(f.Limit, 100)
+	p, sought, limit := IssuedPage{Rows: []IssuedIndicator{}}, strings.ToLower(strings.TrimSpace(f.Text)), cmp.Or(f.Limit, paging.DefaultLimit)
 	for _, list := range lists {
 		p.Total += list.total
 		number := 0
@@ -111,7 +112,8 @@ func (l *Service) Issued(ctx context.Context, f IssuedFilter) (IssuedPage, error
 			if number++; !isEntry(line) || !strings.Contains(strings.ToLower(line), sought) {
 				continue
 			}
-			if p.Matched++; p.Matched > f.Skip && len(p.Rows) < limit {
+			p.Matched++
+			if paging.Contains(p.Matched-1, f.Skip, limit) {
 				words := append(strings.Fields(line), "")
 				row := IssuedIndicator{Issuer: list.issuer, Policy: list.name, Line: number, Kind: strings.ToLower(words[0]), Value: words[1]}
 				if m := indicatorName.FindStringSubmatch(line); m != nil {

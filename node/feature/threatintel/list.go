@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"fengsui/analyze/intel/claim"
+	"fengsui/node/infra/paging"
 )
 
 const (
@@ -134,6 +135,8 @@ type Page struct {
 	Rows    []Row `json:"rows"`
 	More    bool  `json:"more,omitempty"`
 	Cut     bool  `json:"cut,omitempty" doc:"the time was over before the whole library was searched"`
+
+	matched int // rows that passed the filter so far
 }
 
 // met lists what the sites of a scope have met, the surest first.
@@ -208,14 +211,12 @@ func (l *Service) List(ctx context.Context, f Filter) (Page, error) {
 }
 
 func (p *Page) add(f *Filter, r Row) {
-	switch {
-	case f.Skip > 0:
-		f.Skip--
-	case len(p.Rows) == cmp.Or(f.Limit, 100):
-		p.More = true
-	default:
+	if paging.Contains(p.matched, f.Skip, cmp.Or(f.Limit, paging.DefaultLimit)) {
 		p.Rows = append(p.Rows, r)
+	} else if p.matched >= f.Skip {
+		p.More = true
 	}
+	p.matched++
 }
 
 // admits judges what can be judged without the value.

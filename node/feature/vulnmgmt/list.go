@@ -9,6 +9,7 @@ import (
 	"fengsui/analyze/vuln"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/assets/lookup"
+	"fengsui/node/infra/paging"
 )
 
 // None stands for the zone or system of hosts that have none.
@@ -122,7 +123,7 @@ func (r *Service) List(f Filter) (Listing, error) {
 		return Listing{}, err
 	}
 	out := Listing{Rows: []Row{}, Catalog: g.known.flaws > 0}
-	s, first, byTraits, groups := newSearch(f), foremost{want: f.Offset + f.Limit}, make([]int, 1<<len(facets)), pivot{by: f.By, named: map[string]int{}}
+	s, first, byTraits, groups := newSearch(f), foremost{want: paging.End(f.Offset, f.Limit)}, make([]int, 1<<len(facets)), pivot{by: f.By, named: map[string]int{}}
 	var a lookup.Asset
 	for _, h := range g.Hosts {
 		if len(h.items) == 0 || s.Host != "" && s.Host != h.Host && s.Host != h.name && !s.network.Contains(h.Addr) {
@@ -152,7 +153,7 @@ func (r *Service) List(f Filter) (Listing, error) {
 		out.Hosts += mine.Hosts
 		groups.add(mine, zone, system)
 	}
-	for _, w := range first.from(f.Offset) {
+	for _, w := range first.page(f.Offset, f.Limit) {
 		out.Rows = append(out.Rows, g.Row(w))
 	}
 	out.Counts, out.Groups = s.count(byTraits), groups.gravest()
@@ -193,13 +194,14 @@ func (f *foremost) offer(w *Ranked) {
 	}
 }
 
-func (f *foremost) from(offset int) (page []Ranked) {
+func (f *foremost) page(offset, limit int) (page []Ranked) {
 	place := 0
 	for _, equals := range slices.Backward(f.byPriority[:]) {
 		for i := range equals {
-			if place++; place > offset && place <= f.want {
+			if paging.Contains(place, offset, limit) {
 				page = append(page, equals[i])
 			}
+			place++
 		}
 	}
 	return page

@@ -13,6 +13,7 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/website/checks"
 	"fengsui/node/feature/website/fetch"
+	"fengsui/node/infra/paging"
 	"fengsui/node/storage/docstore"
 	"fengsui/node/storage/lwwstore"
 )
@@ -242,8 +243,7 @@ func (w *Watcher) Board(f Filter) Overview {
 	slices.SortFunc(b.Rows, func(x, y Row) int {
 		return cmp.Or(cmp.Or(x.Level, well)-cmp.Or(y.Level, well), cmp.Compare(x.ID, y.ID), cmp.Compare(x.Owner, y.Owner))
 	})
-	b.Matching, b.Rows = len(b.Rows), b.Rows[min(len(b.Rows), f.Offset):]
-	b.Rows = b.Rows[:min(len(b.Rows), cmp.Or(f.Limit, 100))]
+	b.Rows, b.Matching = paging.Slice(b.Rows, f.Offset, cmp.Or(f.Limit, paging.DefaultLimit))
 	return b
 }
 

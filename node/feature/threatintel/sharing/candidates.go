@@ -13,6 +13,7 @@ import (
 	"fengsui/analyze/intel/threat"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/threatintel"
+	"fengsui/node/infra/paging"
 )
 
 // States of a candidate or a lesson.
@@ -142,11 +143,6 @@ func matches(query string, texts ...string) bool {
 	return !slices.ContainsFunc(strings.Fields(strings.ToLower(query)), func(word string) bool { return !strings.Contains(all, word) })
 }
 
-func page[T any](list []T, skip, limit int) []T {
-	list = list[min(skip, len(list)):]
-	return list[:min(cmp.Or(limit, 100), len(list))]
-}
-
 // CandidatePage is some candidates: those with the most independent reports first, then the newest of each origin by turns.
 type CandidatePage struct {
 	Rows    []threatintel.Candidate `json:"rows"`
@@ -177,7 +173,7 @@ func (s *Service) Candidates(f CandidateFilter) (CandidatePage, error) {
 		}
 	}
 	sortFairly(p.Rows)
-	p.Total, p.Rows = len(p.Rows), page(p.Rows, f.Skip, f.Limit)
+	p.Rows, p.Total = paging.Slice(p.Rows, f.Skip, cmp.Or(f.Limit, paging.DefaultLimit))
 	for i := range p.Rows {
 		p.Rows[i].Sightings = s.cfg.Intel.Sightings(p.Rows[i].Key)
 	}

@@ -16,6 +16,7 @@ import (
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/threatintel"
+	"fengsui/node/infra/paging"
 	"fengsui/node/site/policy"
 	"fengsui/node/storage/docstore"
 )
@@ -90,7 +91,7 @@ func (s *Service) Lessons(f CandidateFilter) (LessonPage, error) {
 		}
 	}
 	slices.SortFunc(p.Rows, func(a, b LessonEntry) int { return cmp.Or(b.Added.Compare(a.Added), cmp.Compare(a.Case, b.Case)) })
-	p.Total, p.Rows = len(p.Rows), page(p.Rows, f.Skip, f.Limit)
+	p.Rows, p.Total = paging.Slice(p.Rows, f.Skip, cmp.Or(f.Limit, paging.DefaultLimit))
 	return p, err
 }
 

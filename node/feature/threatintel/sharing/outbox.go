@@ -13,6 +13,7 @@ import (
 	"fengsui/analyze/intel/threat"
 	"fengsui/gmcrypto"
 	"fengsui/node/feature/threatintel"
+	"fengsui/node/infra/paging"
 	"fengsui/node/storage/docstore"
 )
 
@@ -273,6 +274,6 @@ func (s *Service) Shared(f CandidateFilter) (SharedPage, error) {
 	slices.SortFunc(p.Rows, func(a, b SharedIndicator) int {
 		return cmp.Or(b.Evidence.Last.Compare(a.Evidence.Last), cmp.Compare(a.Key, b.Key))
 	})
-	p.Total, p.Rows = len(p.Rows), page(p.Rows, f.Skip, f.Limit)
+	p.Rows, p.Total = paging.Slice(p.Rows, f.Skip, cmp.Or(f.Limit, paging.DefaultLimit))
 	return p, errors.Join(err, failed)
 }

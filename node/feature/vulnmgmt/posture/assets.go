@@ -11,6 +11,7 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/assets/lookup"
 	"fengsui/node/feature/vulnmgmt"
+	"fengsui/node/infra/paging"
 	"fengsui/node/storage/docstore"
 )
 
@@ -77,9 +78,10 @@ func (d *Service) Assets(ctx context.Context, f Filter) (Assets, error) {
 		if grade := s.rating.Risk.Grade; grade > 0 {
 			out.Grades[grade-1]++
 		}
-		if out.Total++; out.Total > f.Offset && len(out.Rows) < f.Limit {
+		if paging.Contains(out.Total, f.Offset, f.Limit) {
 			out.Rows = append(out.Rows, p.asset(s))
 		}
+		out.Total++
 	}
 	return out, nil
 }
