@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/paging"
 )
 
 // Filter chooses assets. What is empty does not filter.
@@ -70,9 +71,10 @@ func (b *Service) Search(f Filter, now time.Time) (Inventory, error) {
 			if !f.takes(a) || !found.says(words) || !found.count(out.Counts, cmp.Or(f.Only, "all")) {
 				continue
 			}
-			if out.Total++; out.Total > f.Offset && len(out.Assets) < f.Limit {
+			if paging.Contains(out.Total, f.Offset, f.Limit) {
 				out.Assets = append(out.Assets, found)
 			}
+			out.Total++
 			groups["type"][a.Type]++
 			groups["place"][a.Place]++
 			groups["system"][a.System]++

@@ -12,6 +12,7 @@ import (
 
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/auth/user"
+	"fengsui/node/infra/paging"
 	"fengsui/node/soc/directory"
 	"fengsui/node/soc/duty"
 	"fengsui/node/soc/notify"
@@ -209,6 +210,6 @@ func (o *Service) Receipts(f Filter, privy bool) (Receipts, error) {
 		}
 		return f.Only == "" || strings.HasPrefix(n.Key, testKey)
 	})
-	page := list[min(f.Offset, len(list)):]
-	return Receipts{page[:min(f.Limit, len(page))], len(list)}, err
+	page, total := paging.Slice(list, f.Offset, f.Limit)
+	return Receipts{page, total}, err
 }
