@@ -31,7 +31,7 @@ const (
 )
 
 func newPrinter(w io.Writer, asJSON bool, getenv func(string) string) *printer {
-	return &printer{w: w, json: asJSON, style: terminal.NewStyle(w, getenv), columns: max(columnsLeast, min(columnsMost, terminal.Columns(w, columnsNone)))}
+	return &printer{w: terminal.Unwrap(w), json: asJSON, style: terminal.NewStyle(w, getenv), columns: max(columnsLeast, min(columnsMost, terminal.Columns(w, columnsNone)))}
 }
 
 func (p *printer) write(line string) {

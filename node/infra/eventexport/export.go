@@ -66,7 +66,7 @@ func (l *lines) Write(page []map[string]string) error {
 			}
 			l.line = jsontext.Text(append(jsontext.Text(l.line, name), ':'), e[name])
 		}
-		if _, err := l.w.Write(append(l.line, '}', '\n')); err != nil {
+		if _, err := l.w.WriteString(document.EscapeControls(string(l.line)) + "}\n"); err != nil {
 			return fmt.Errorf("write events: %w", err)
 		}
 	}
@@ -146,11 +146,11 @@ func (c *csvRows) begin(columns []string) error { return c.row(slices.Clone(colu
 
 func (c *csvRows) row(cells []string) error { return c.w.Write(Defuse(cells)) }
 
-// Defuse puts an apostrophe before each cell that a spreadsheet would run as a formula.
+// Defuse puts an apostrophe before each cell that a spreadsheet would run as a formula, and escapes control characters.
 func Defuse(cells []string) []string {
 	for i, s := range cells {
 		if s != timestamp {
-			cells[i] = document.EscapeFormula(s)
+			cells[i] = document.EscapeCell(s)
 		}
 	}
 	return cells

@@ -23,7 +23,7 @@ func (p *Progress) Show(format string, args ...any) {
 		return
 	}
 	p.shown = true
-	_, _ = fmt.Fprint(p.w, "\r\x1b[K"+Cut(Clean(PrinterOf(p.w).Sprintf(format, args...)), Columns(p.w, 80)-1)) // nobody to tell when a terminal is gone
+	_, _ = fmt.Fprint(Unwrap(p.w), "\r\x1b[K"+Cut(Clean(PrinterOf(p.w).Sprintf(format, args...)), Columns(p.w, 80)-1)) // nobody to tell when a terminal is gone
 }
 
 const redrawEvery = 100 * time.Millisecond
@@ -44,7 +44,7 @@ func (p *Progress) Count(what string, done, total int64) {
 // Done removes the line.
 func (p *Progress) Done() {
 	if p.shown {
-		_, _ = fmt.Fprint(p.w, "\r\x1b[K")
+		_, _ = fmt.Fprint(Unwrap(p.w), "\r\x1b[K")
 		p.shown = false
 	}
 }

@@ -29,7 +29,7 @@ func PrinterOf(w io.Writer) i18n.Printer {
 	return i18n.Printer{}
 }
 
-// Unwrap returns what a Stream writes to, for a child process to inherit.
+// Unwrap returns what a Stream writes to, for a child process to inherit, and for colours and cursor movements, which a Stream escapes.
 func Unwrap(w io.Writer) io.Writer {
 	if s, ok := w.(Stream); ok {
 		return Unwrap(s.Unwrap())

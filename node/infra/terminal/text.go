@@ -90,7 +90,7 @@ func Clean(s string) string {
 	}, s)
 }
 
-// Style colours text, or leaves it alone.
+// Style colours text, or leaves it alone. Write coloured text to the result of [Unwrap].
 type Style struct{ on bool }
 
 // NewStyle returns the style for w: coloured on a terminal, unless NO_COLOR is set (https://no-color.org) or TERM is dumb.

@@ -23,7 +23,7 @@ func writeCSV(w io.Writer, rows []json.RawMessage, onTerminal bool) error {
 		if onTerminal {
 			return terminal.Clean(cell)
 		}
-		return cell
+		return document.EscapeControls(cell)
 	}
 	for i, row := range rows {
 		err := flatten("", row, func(name, cell string) {

@@ -26,14 +26,14 @@ func Present[T any](f *Flags, answer T, err error, forPeople func(T) string) err
 	case *f.JSON:
 		err = PrintJSON(f.Env.Stdout, answer)
 	default:
-		_, err = fmt.Fprint(f.Env.Stdout, forPeople(answer))
+		_, err = fmt.Fprint(f.Env.Stdout, document.EscapeControls(forPeople(answer)))
 	}
 	return err
 }
 
 // PrintJSON writes one JSON object and a newline.
 func PrintJSON(w io.Writer, v any) error {
-	enc := json.NewEncoder(w)
+	enc := json.NewEncoder(&escapingWriter{out: w}) // encoding/json leaves DEL, C1 and direction controls raw
 	enc.SetEscapeHTML(false)
 	if err := enc.Encode(v); err != nil {
 		return fmt.Errorf("write result: %w", err)

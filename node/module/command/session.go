@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"fengsui/analyze/document"
 	"fengsui/node/config"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/i18n"
@@ -30,6 +31,8 @@ type session struct {
 	ownZone   atomic.Bool // the user chose another
 	empty     atomic.Bool // a table had no rows
 	unwritten error       // of Printf
+
+	stdout, stderr *escapingWriter // stdout is nil unless it is a terminal: a pipe may carry a binary file
 }
 
 // Begin returns the Env in which a command runs under its listed name. End must follow.
@@ -37,8 +40,13 @@ func (e Env) Begin(ctx context.Context, name string) Env {
 	noun, verb, _ := strings.Cut(name, " ")
 	s := &session{done: ctx.Done(), noun: noun, language: e.defaultLanguage(), shape: shape{list: verb == "list", stream: verb == "tail"}}
 	e.session = s
-	e.Stdout = &stream{w: e.Stdout, s: s, terminal: e.Terminal || terminal.IsTerminal(e.Stdout), results: true}
-	e.Stderr = &stream{w: e.Stderr, s: s, terminal: e.Terminal || terminal.IsTerminal(e.Stderr)}
+	onTerminal := e.Terminal || terminal.IsTerminal(e.Stdout)
+	if onTerminal {
+		s.stdout = &escapingWriter{out: e.Stdout}
+	}
+	s.stderr = &escapingWriter{out: e.Stderr}
+	e.Stdout = &stream{w: e.Stdout, escaped: s.stdout, s: s, terminal: onTerminal, results: true}
+	e.Stderr = &stream{w: e.Stderr, escaped: s.stderr, s: s, terminal: e.Terminal || terminal.IsTerminal(e.Stderr)}
 	return e
 }
 
@@ -54,7 +62,8 @@ func (e Env) End(err error) error {
 	if err == nil && s.showsTime.Load() && !s.ownZone.Load() && (e.Terminal || terminal.IsTerminal(e.Stderr)) && beijing.Mistakable(time.Now()) {
 		e.Notef("times are Beijing time (UTC+8), not this machine's\n")
 	}
-	return cmp.Or(err, s.unwritten)
+	_ = s.stderr.flush() // nobody to tell
+	return cmp.Or(err, s.unwritten, s.stdout.flush())
 }
 
 // bareTime is looked for at the start of each write, where a table has its first rows.
@@ -109,7 +118,8 @@ func (e Env) Sprintf(format string, args ...any) string {
 
 // Printf is Sprintf to standard output. A failed write fails the command when it ends.
 func (e Env) Printf(format string, args ...any) {
-	if _, err := io.WriteString(e.Stdout, e.Sprintf(format, args...)); err != nil && e.session != nil {
+	text := document.EscapeControls(e.Sprintf(format, args...))
+	if _, err := io.WriteString(e.Stdout, text); err != nil && e.session != nil {
 		e.session.unwritten = fmt.Errorf("write result: %w", err)
 	}
 }
@@ -154,6 +164,7 @@ type Word = terminal.Word
 // stream is a terminal.Stream.
 type stream struct {
 	w        io.Writer
+	escaped  *escapingWriter // writes to w; nil if bytes pass unchanged
 	s        *session
 	terminal bool
 	results  bool // it is standard output
@@ -167,6 +178,9 @@ func (o *stream) Write(p []byte) (int, error) {
 		if !o.s.json && !o.s.showsTime.Load() && bareTime.Match(p[:min(len(p), 1024)]) {
 			o.s.showsTime.Store(true)
 		}
+	}
+	if o.escaped != nil {
+		return o.escaped.Write(p)
 	}
 	return o.w.Write(p)
 }

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"sync"
+
+	"fengsui/analyze/document"
 )
 
 // The formats of -o.
@@ -149,11 +151,14 @@ func (s *shaper) row(v json.RawMessage) error {
 		return err
 	}
 	s.rows++
+	compact := []byte(document.EscapeControls(line.String()))
 	if s.format == FormatJSONL || s.shape.stream {
-		_, err := s.out.Write(append(line.Bytes(), '\n'))
+		_, err := s.out.Write(append(compact, '\n'))
 		return err
 	}
-	if s.held, s.size = append(s.held, line.Bytes()), s.size+line.Len(); s.size > heldBytesMax {
+	s.held = append(s.held, compact)
+	s.size += len(compact)
+	if s.size > heldBytesMax {
 		return errTooLarge
 	}
 	if s.format == FormatJSON && s.rows > 1 {

@@ -55,6 +55,9 @@ func (f *Flags) applyFormat() {
 	}
 	if s.json, s.shaper = *f.JSON, nil; s.json && f.format != "" {
 		s.shaper = &shaper{out: terminal.Unwrap(f.Env.Stdout), format: f.format, shape: &s.shape, terminal: terminal.IsTerminal(f.Env.Stdout)}
+		if s.stdout != nil {
+			s.shaper.out = s.stdout
+		}
 	}
 }
 

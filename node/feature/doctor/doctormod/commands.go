@@ -135,10 +135,12 @@ func (v visit) compliance(ctx context.Context, c *api.Client) error {
 
 func (v visit) line(state, name string, w api.Wording) {
 	verdict := terminal.Pad(doctor.Verdict(state).In(v.lang), max(8, terminal.Width(doctor.Verdict(api.Unknown).In(v.lang))))
+	out := v.Stdout
 	if state == api.Missing {
-		verdict = terminal.NewStyle(v.Stdout, v.Getenv).Bad(verdict)
+		verdict = terminal.NewStyle(out, v.Getenv).Bad(verdict)
+		out = terminal.Unwrap(out)
 	}
-	fmt.Fprintln(v.Stdout, verdict, terminal.Pad(name, 13), terminal.Clean(w.In(v.lang)))
+	fmt.Fprintln(out, verdict, terminal.Pad(terminal.Clean(name), 13), terminal.Clean(w.In(v.lang)))
 }
 
 func (v visit) advice(f api.Finding) {

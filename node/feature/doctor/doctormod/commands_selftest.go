@@ -68,10 +68,12 @@ func printSelfTest(e command.Env, r api.SelfTest, lang string) {
 	}
 	for _, s := range r.Stages {
 		state := terminal.Pad(states[s.State].In(lang), 11)
+		out := e.Stdout
 		if s.State == api.StageFailed {
-			state = terminal.NewStyle(e.Stdout, e.Getenv).Bad(state)
+			state = terminal.NewStyle(out, e.Getenv).Bad(state)
+			out = terminal.Unwrap(out)
 		}
-		fmt.Fprintln(e.Stdout, state, terminal.Pad(s.Title.In(lang), 13), terminal.Clean(s.Detail.In(lang)))
+		fmt.Fprintln(out, state, terminal.Pad(s.Title.In(lang), 13), terminal.Clean(s.Detail.In(lang)))
 		if advice := s.Advice.In(lang); advice != "" {
 			fmt.Fprintln(e.Stdout, terminal.Pad("", 25), "→", terminal.Clean(advice))
 		}

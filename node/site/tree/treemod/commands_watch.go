@@ -29,7 +29,10 @@ func Watch(ctx context.Context, f *command.Flags, every time.Duration, show func
 		}
 		if page.String() != last && ctx.Err() == nil {
 			last = page.String()
-			if _, err := io.WriteString(to, wipe+last); err != nil {
+			if _, err := io.WriteString(terminal.Unwrap(to), wipe); err != nil {
+				return err
+			}
+			if _, err := io.WriteString(to, last); err != nil {
 				return err
 			}
 		}
