@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/document"
 	"fengsui/federation/durable"
 	"fengsui/node/infra/egress"
 )
@@ -111,6 +112,8 @@ func (g *Gateway) Check() error {
 func (g *Gateway) Send(ctx context.Context, l Message) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
+	l.Title = document.EscapeControls(l.Title)
+	l.Text = document.EscapeControls(strings.NewReplacer("\r\n", "\r\n", "\r", "\n").Replace(l.Text)) // A lone CR is a line end too.
 	switch g.Kind {
 	case Mail:
 		return g.mail(ctx, l)

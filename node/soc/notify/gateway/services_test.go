@@ -113,7 +113,7 @@ func TestMailKeepsToItsRFCs(t *testing.T) {
 		}
 		m := sure(mail.ReadMessage(strings.NewReader(raw)))
 		subject, text := sure(new(mime.WordDecoder).DecodeHeader(m.Header.Get("Subject"))), sure(io.ReadAll(base64.NewDecoder(base64.StdEncoding, m.Body)))
-		if subject != title || string(text) != strings.Repeat("一行\r\n二行\r\n", 40) || !sure(m.Header.Date()).Equal(l.At) || m.Header.Get("Message-ID") != "<n-1@example.cn>" {
+		if subject != strings.ReplaceAll(title, "\a", `\u0007`) || string(text) != strings.Repeat("一行\r\n二行\r\n", 40) || !sure(m.Header.Date()).Equal(l.At) || m.Header.Get("Message-ID") != "<n-1@example.cn>" {
 			t.Errorf("%q:\n%s", title, raw)
 		}
 	}
