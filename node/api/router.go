@@ -46,7 +46,7 @@ func Document(routes ...func(*Router)) ([]byte, error) {
 func build(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*Router)) *Router {
 	exactNames()
 	s := &Router{Huma: humago.New(mux, description()), Mux: mux, Core: core, Log: log, attempts: attempts{byKey: map[string]*attempt{}}}
-	s.Huma.UseMiddleware(s.audited, s.allowed, s.confirmed, wellFormed, tagged, s.idempotent, s.within, s.seconded)
+	s.Huma.UseMiddleware(s.audited, s.allowed, s.confirmed, wellFormed, s.checkFields, tagged, s.idempotent, s.within, s.seconded)
 	for _, group := range append([]func(*Router){nodeRoutes, languageRoutes, loginRoutes, selfRoutes, userRoutes}, routes...) {
 		group(s)
 	}
@@ -145,6 +145,7 @@ type Operation struct {
 	Waits        bool   // as long as the caller stays: replays run for hours when paced, a first backup copies all history
 	Reads        bool   // changes nothing though it is no GET: it takes no Idempotency-Key, and ends when its caller goes
 	Streams      bool   // reads its body itself, while it arrives: it cannot be sent again under an Idempotency-Key
+	AnyNames     bool   // takes names with control characters, such as that of a malware sample
 	BodyMax      int64  // most bytes; 0 = 1 MiB
 	Status       int    // of success; 0 = 200
 }

@@ -1,0 +1,138 @@
+package api
+
+import (
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+	"github.com/danielgtaylor/huma/v2/adapters/humago"
+	"github.com/valyala/fastjson"
+
+	textformat "fengsui/analyze/document"
+)
+
+// timeRanges are the names under which routes take the start and the end of a time range.
+var timeRanges = [][2]string{{"since", "until"}, {"from", "until"}, {"from", "to"}}
+
+// singleLineFields are the body fields that hold a name of one line.
+var singleLineFields = []string{"title", "name", "label", "unit", "reference"}
+
+// checkFields is middleware for the rules that hold on every route and that a schema cannot express: a time range does not end before
+// it begins, and a name has no control characters. It runs after wellFormed, which has read the body and limited its depth.
+func (s *Router) checkFields(ctx huma.Context, next func(huma.Context)) {
+	r, w := humago.Unwrap(ctx)
+	problem := checkQueryRanges(ctx.Operation(), r.URL.Query())
+	if problem == nil {
+		problem = s.checkBodyFields(ctx, r)
+	}
+	if problem != nil {
+		Refuse(w, problem)
+		return
+	}
+	next(ctx)
+}
+
+func checkQueryRanges(o *huma.Operation, query url.Values) *Problem {
+	return checkTimeRanges(func(name string) string {
+		for _, p := range o.Parameters {
+			if p.In == "query" && p.Name == name && isTimeSchema(p.Schema) {
+				return query.Get(name)
+			}
+		}
+		return ""
+	})
+}
+
+func isTimeSchema(s *huma.Schema) bool { return s != nil && s.Format == "date-time" }
+
+// checkTimeRanges refuses a reversed range. A time that is missing or zero leaves the range open; a malformed one is refused by the schema.
+func checkTimeRanges(timeText func(name string) string) *Problem {
+	for _, names := range timeRanges {
+		startText, endText := timeText(names[0]), timeText(names[1])
+		start, startErr := time.Parse(time.RFC3339, startText)
+		end, endErr := time.Parse(time.RFC3339, endText)
+		if startErr != nil || endErr != nil || end.IsZero() {
+			continue
+		}
+		if start.After(end) {
+			return Problemf(CodeBadRequest, "give the earlier time as the start",
+				"the time range is reversed: it starts at %s and ends at %s", startText, endText)
+		}
+	}
+	return nil
+}
+
+func (s *Router) checkBodyFields(ctx huma.Context, r *http.Request) *Problem {
+	body, held := r.Body.(heldBody)
+	declared := ctx.Operation().RequestBody
+	if !held || declared == nil || declared.Content[jsonType] == nil {
+		return nil
+	}
+	value, err := fastjson.ParseBytes(body.content)
+	if err != nil {
+		return Problemf(CodeBadRequest, "", "read the body as JSON: %v", err)
+	}
+	o := OperationOf(ctx)
+	// A failed login must reach the audit whatever its name is, and another platform's report must not be lost over its title.
+	anyNames := o.Open || o.Platform || o.AnyNames
+	checker := bodyChecker{schemas: s.Huma.OpenAPI().Components.Schemas, checkNames: !anyNames}
+	return checker.checkValue(declared.Content[jsonType].Schema, value)
+}
+
+// bodyChecker follows a body's schema, so that it leaves free-form maps alone: their keys are data.
+type bodyChecker struct {
+	schemas    huma.Registry
+	checkNames bool
+}
+
+func (c bodyChecker) checkValue(schema *huma.Schema, value *fastjson.Value) *Problem {
+	if schema != nil && schema.Ref != "" {
+		schema = c.schemas.SchemaFromRef(schema.Ref)
+	}
+	if schema == nil || value == nil {
+		return nil
+	}
+	if value.Type() == fastjson.TypeObject {
+		return c.checkObject(schema, value)
+	}
+	for _, item := range value.GetArray() {
+		if problem := c.checkValue(schema.Items, item); problem != nil {
+			return problem
+		}
+	}
+	return nil
+}
+
+func (c bodyChecker) checkObject(schema *huma.Schema, object *fastjson.Value) *Problem {
+	problem := checkTimeRanges(func(name string) string {
+		if !isTimeSchema(schema.Properties[name]) {
+			return ""
+		}
+		return string(object.GetStringBytes(name))
+	})
+	object.GetObject().Visit(func(key []byte, member *fastjson.Value) {
+		name := string(key)
+		if problem != nil || schema.Properties[name] == nil {
+			return
+		}
+		if c.checkNames && slices.Contains(singleLineFields, name) {
+			problem = checkSingleLine(name, string(member.GetStringBytes()))
+		}
+		if problem == nil {
+			problem = c.checkValue(schema.Properties[name], member)
+		}
+	})
+	return problem
+}
+
+// checkSingleLine tolerates white space around the text, which pasting often brings along.
+func checkSingleLine(field, text string) *Problem {
+	if !strings.ContainsFunc(strings.TrimSpace(text), textformat.IsControl) {
+		return nil
+	}
+	return Problemf(CodeBadRequest, "remove line breaks, tabs and other control characters",
+		"the field %s must be one line of text, and %.80q is not", field, text)
+}
