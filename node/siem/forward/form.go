@@ -1,6 +1,7 @@
 package forward
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 	"time"
@@ -80,13 +81,8 @@ func cefKeys() []struct {
 func CEF(version string) Form {
 	keys := cefKeys()
 	return func(dst []byte, e *event.Event) []byte {
-		id, name := e.Text(event.RuleID), e.Text(event.Message)
-		if id == "" {
-			id = e.Kind
-		}
-		if name == "" {
-			name = e.Kind
-		}
+		id := cmp.Or(e.Text(event.RuleID), e.Kind)
+		name := cefName(e)
 		dst = append(dst, "CEF:0|Fengsui|fengsui"...)
 		for _, s := range []string{version, id, name} {
 			dst = appendEscaped(append(dst, '|'), s, '|')
@@ -103,9 +99,22 @@ func CEF(version string) Form {
 			pair(k.key, e.Text(k.name))
 		}
 		pair("dvchost", e.Text(event.Node))
-		pair("msg", e.Text(event.EventOriginal))
+		message := e.Text(event.EventOriginal)
+		if message == "" && name != e.Text(event.Message) {
+			message = e.Text(event.Message)
+		}
+		pair("msg", message)
 		return dst
 	}
+}
+
+// cefName returns the name field of the header. Only an alert is named after its rule: in other events the rule is an access policy,
+// which does not say what happened.
+func cefName(e *event.Event) string {
+	if rule := e.Text(event.RuleName); rule != "" && e.Text(event.EventKind) == "alert" {
+		return rule
+	}
+	return cmp.Or(e.Text(event.Message), e.Kind)
 }
 
 // appendEscaped writes a value of CEF: a backslash before itself and before what would end the value, and no line ends.
