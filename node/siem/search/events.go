@@ -136,7 +136,7 @@ func (a *asked) newest() ([]*wire.Row, error) {
 	}
 	question.Limit = left
 	p := page{limit: left}
-	err := a.site.Store.Query(a.ctx, a.class, question, func(r victorialogs.Row) error {
+	err := a.site.Store.Newest(a.ctx, a.class, question, func(r victorialogs.Row) error {
 		row, err := a.row(r)
 		if err == nil {
 			p.add(row)

@@ -155,7 +155,7 @@ func BenchmarkSearch(b *testing.B) {
 		q.Limit = 100
 		b.Run(typed+"/newest", func(b *testing.B) {
 			for b.Loop() {
-				if err := s.Query(b.Context(), event.ClassLog, q, func(victorialogs.Row) error { return nil }); err != nil {
+				if err := s.Newest(b.Context(), event.ClassLog, q, func(victorialogs.Row) error { return nil }); err != nil {
 					b.Fatal(err)
 				}
 			}

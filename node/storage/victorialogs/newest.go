@@ -1,0 +1,68 @@
+package victorialogs
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"fengsui/capture/event"
+)
+
+// samplePages is how many pages of matches are sampled for their times. With more matches than that, each step of the engine's own
+// search stops after a small part of them.
+const samplePages = 100
+
+// Newest shows the newest q.Limit rows, in any order. The query must be a filter, followed at most by pipes that delete fields.
+//
+// The engine finds the newest rows by halving the time range, which without bounds takes over 30 steps. Each step reads rows until it
+// has two pages of matches, so a word with a few hundred matches makes many steps read most of the store. Newest first finds a time
+// from which on there is a full page, and lets the engine search only from there.
+func (s *Store) Newest(ctx context.Context, c event.Class, q Query, show func(Row) error) error {
+	rows, err := s.readFirstRows(ctx, c, q, q.Limit+1)
+	if err != nil {
+		return err
+	}
+	if len(rows) <= q.Limit { // These are all matches, and one pass has found them.
+		for _, row := range rows {
+			if err := show(row); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	start, err := s.findPageStart(ctx, c, q)
+	if err != nil {
+		return err
+	}
+	if start.After(q.Start) {
+		q.Start = start
+	}
+	return s.Query(ctx, c, q, show)
+}
+
+// readFirstRows returns the first matches that the engine meets, up to limit.
+func (s *Store) readFirstRows(ctx context.Context, c event.Class, q Query, limit int) ([]Row, error) {
+	q.Query += fmt.Sprintf("\n| limit %d", limit)
+	q.Limit = 0
+	var rows []Row
+	err := s.Query(ctx, c, q, func(row Row) error {
+		rows = append(rows, row)
+		return nil
+	})
+	return rows, err
+}
+
+// findPageStart returns a time at or after which at least q.Limit rows match, or the zero time if fewer rows match. It is the time of
+// the page's oldest row if the sample holds all matches, and may be earlier otherwise.
+func (s *Store) findPageStart(ctx context.Context, c event.Class, q Query) (time.Time, error) {
+	q.Query += fmt.Sprintf("\n| fields _time | limit %d | sort by (_time desc) offset %d limit 1", samplePages*q.Limit, q.Limit-1)
+	rows, err := s.readFirstRows(ctx, c, q, 1)
+	if err != nil || len(rows) == 0 {
+		return time.Time{}, err
+	}
+	start, err := time.Parse(time.RFC3339Nano, rows[0].Get("_time"))
+	if err != nil {
+		return time.Time{}, fmt.Errorf("read the time of an event: %w", err)
+	}
+	return start, nil
+}
