@@ -70,6 +70,8 @@ type SiteAnswer struct {
 	Elapsed time.Duration `json:"elapsed_ns"`
 	Reason  string        `json:"reason,omitempty"`
 
+	TimedOut bool `json:"timed_out,omitempty" doc:"the deadline ended its search"`
+
 	FromCopy bool   `json:"from_copy,omitempty" doc:"the answering site's copy of its alerts stood in: it is offline or late, or lost them in a restore"`
 	CopyRows uint64 `json:"copy_rows,omitempty" doc:"those of rows that came from the copy"`
 }

@@ -68,7 +68,7 @@ func newQueryFlags(e command.Env) *queryFlags {
 	f.strict = f.Bool("strict", false, "fail unless every site answers in full")
 	f.top = f.String("top", "", "the most frequent values of this field")
 	f.each = f.Duration("each", 0, "how many match in each step of time")
-	f.zone = f.String("zone", "", "time zone to show, such as Asia/Shanghai; default: this machine's")
+	f.zone = f.String("zone", "", "time zone to show, such as Asia/Shanghai; default: Beijing time")
 	f.format = f.String("format", "", "write rows as csv, jsonl or parquet")
 	f.all = f.Bool("all", false, "with --format: all rows, not the newest only")
 	f.excel = f.Bool("excel", false, "with --format csv: a byte order mark and Beijing time, for a spreadsheet")
@@ -266,7 +266,11 @@ func showSites(e command.Env, request *api.QueryRequest, r *api.QueryResult) err
 	for _, s := range r.Sites {
 		t.Row(s.Site, command.Word(s.Status), s.Rows, s.Elapsed.Round(time.Millisecond), e.Message(s.Reason))
 	}
-	return t.Print(e.Stderr)
+	err := t.Print(e.Stderr)
+	if timedOut(r) {
+		e.Notef("%s\n", e.T(deadlineAdvice))
+	}
+	return err
 }
 
 // export writes rows for other programs. A site that did not answer is an error: nobody reads the list of sites then.

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -66,6 +67,13 @@ func (m *Module) ask(ctx context.Context, r api.QueryRequest) (api.QueryResult, 
 	return out, err
 }
 
+const deadlineAdvice = "the search ran out of time: narrow the time range, or raise --deadline (deadline_ns in the API; up to 30s for users and 5s for API tokens)"
+
+// timedOut reports whether the deadline cut any site's answer short.
+func timedOut(r *api.QueryResult) bool {
+	return slices.ContainsFunc(r.Sites, func(s api.SiteAnswer) bool { return s.TimedOut })
+}
+
 // incomplete names the first sites that have not answered in full; nil when all have.
 func incomplete(r *api.QueryResult) error {
 	const namedMax = 5
@@ -78,7 +86,11 @@ func incomplete(r *api.QueryResult) error {
 	if len(missing) == 0 {
 		return nil
 	}
-	return api.Problemf(api.CodeIncomplete, "ask again later, or defer the query", "the answer is partial: %d of %d sites did not answer in full (%s)",
+	hint := "ask again later, or defer the query"
+	if timedOut(r) {
+		hint = deadlineAdvice
+	}
+	return api.Problemf(api.CodeIncomplete, hint, "the answer is partial: %d of %d sites did not answer in full (%s)",
 		len(missing), len(r.Sites), strings.Join(missing[:min(len(missing), namedMax)], ", "))
 }
 
@@ -211,7 +223,7 @@ func resultOf(a *query.Answer, q *wire.Query) api.QueryResult {
 		copied, fromCopy := a.Copied[identity.Site(s.GetSite())]
 		out.Sites = append(out.Sites, api.SiteAnswer{
 			Site: s.GetSite(), Status: words[s.GetCompleteness()], Rows: s.GetMatched(), Elapsed: time.Duration(s.GetTookMs()) * time.Millisecond, Reason: s.GetText(),
-			FromCopy: fromCopy, CopyRows: copied,
+			FromCopy: fromCopy, CopyRows: copied, TimedOut: s.GetCode() == wire.CodeDeadline,
 		})
 	}
 	return out
