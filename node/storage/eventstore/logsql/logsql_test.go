@@ -36,7 +36,7 @@ func TestQueriesBecomeTheEngines(t *testing.T) {
 	f("a:b c:(d or e) f:in(g, h) i", "a:b c:(d or e) f:in(g, h) *:i")
 	f("a:in(b | fields c) d", "a:in(b | fields c) *:d")
 	f("_time:5m offset 1h x", "_time:5m offset 1h *:x")
-	f("_time:[2026-03-12, 2026-03-13) x", "_time:[2026-03-12, 2026-03-13) *:x")
+	f("_time:[2026-03-12, 2026-03-13) x", "_time:[2026-03-12+08:00, 2026-03-13+08:00) *:x")
 	f("_time:>1h {event.dataset=\"flow\"} *:y", "_time:>1h {event.dataset=\"flow\"} *:y")
 	f("source.port:>1024 source.port:range[1, 5) a", "source.port:>1024 source.port:range[1, 5) *:a")
 	f("word | stats by (word) count() | filter word", "*:word | stats by (word) count() | filter word")
@@ -110,7 +110,7 @@ func TestRewritingChangesNothingElse(t *testing.T) {
 		name := pick("a", "source.ip", `"odd name"`, "x*", "_stream_id", "_msg")
 		value := pick("b", `"c d"`, "'e'", "=f", `="g"`, ">5", "<=7", "~h", `!~"i.*"`, "j*", "*k*", "in(l, m)", "range(1, 5]", "i(n)", "len_range(1, 2)", "(o or p)", "!q", "10.0.0.1:80", "*", `""`, "eq_field(r)")
 		if name == "_stream_id" {
-			return pick("_time:5m", "_time:[2026-01-01,2026-01-02)", "_time:2026-01-01T01:02:03Z offset 5h", `{s="t"}`, "_time:day_range[08:00, 18:00]")
+			return pick("_time:5m", "_time:[2026-01-01Z,2026-01-02Z)", "_time:2026-01-01T01:02:03Z offset 5h", `{s="t"}`, "_time:day_range[08:00, 18:00] offset 2h")
 		}
 		return name + ":" + value
 	}
@@ -145,6 +145,9 @@ func FuzzParse(f *testing.F) {
 		var e *Error
 		if err != nil && (!errors.As(err, &e) || e.Column < 1 || e.Column > len([]rune(s))+2) {
 			t.Fatalf("%q: %v", s, err)
+		}
+		if e != nil && strings.HasPrefix(e.Reason, "the time range is reversed") {
+			return // The engine accepts such a range, and finds nothing.
 		}
 		if plain == nil && err != nil && utf8.ValidString(s) && !strings.Contains(s, "event.") && len(s) < depthMax {
 			t.Fatalf("%q is a query, but not when rewritten: %v", s, err)

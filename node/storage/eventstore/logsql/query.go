@@ -45,11 +45,14 @@ func Parse(text string, now time.Time, sealed Sealed) (*Query, error) {
 	if err != nil {
 		return nil, err
 	}
-	q := &Query{Text: w.out.String(), Piped: w.next().is("|"), Selective: w.selective, Names: w.names, Parts: w.parts}
+	q := &Query{Text: addChinaZone(w.out.String()), Piped: w.next().is("|"), Selective: w.selective, Names: w.names, Parts: w.parts}
 	q.Anywhere = w.anywhere || slices.ContainsFunc(w.tok, func(t token) bool { return t.is("|", "options", "eq_field", "le_field", "lt_field") })
 	parsed, err := logstorage.ParseQueryAtTimestamp(q.Text, now.UnixNano())
 	if err != nil {
 		return nil, w.explain(q.Text, err)
+	}
+	if err := checkTimeRanges(w.src, now); err != nil {
+		return nil, err
 	}
 	q.From, q.To = parsed.GetFilterTimeRange()
 	return q, nil
@@ -126,15 +129,18 @@ func ParseFilter(text string, now time.Time) (*Filter, error) {
 	if pipe := w.next(); pipe.is("|") {
 		return nil, &Error{column(w.src, pipe.start), errPiped.Error()}
 	}
-	f, err := logstorage.ParseFilterAtTimestamp(w.out.String(), now.UnixNano())
+	f, err := logstorage.ParseFilterAtTimestamp(addChinaZone(w.out.String()), now.UnixNano())
 	if err != nil {
 		return nil, w.explain(w.out.String(), err)
+	}
+	if err := checkTimeRanges(w.src, now); err != nil {
+		return nil, err
 	}
 	out := &Filter{source: text, filter: f, timed: w.timed, id: w.id()}
 	if split := rewrite(w.src, true, nil); !w.either && split.times != "" {
 		// The engine finds no words in a time, which is no column there. In memory it is, so it is judged apart.
-		if out.filter, err = logstorage.ParseFilterAtTimestamp(split.out.String(), now.UnixNano()); err == nil {
-			out.time, err = logstorage.ParseFilterAtTimestamp(split.times, now.UnixNano())
+		if out.filter, err = logstorage.ParseFilterAtTimestamp(addChinaZone(split.out.String()), now.UnixNano()); err == nil {
+			out.time, err = logstorage.ParseFilterAtTimestamp(addChinaZone(split.times), now.UnixNano())
 		}
 	}
 	return out, err

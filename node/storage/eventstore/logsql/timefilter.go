@@ -1,0 +1,127 @@
+package logsql
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/VictoriaMetrics/VictoriaLogs/lib/logstorage"
+
+	"fengsui/internal/chinatime"
+)
+
+// timeWithoutZone matches a year, a month, a day or a time of day that names no zone.
+var timeWithoutZone = regexp.MustCompile(`^(19|2\d)\d\d(-\d\d(-\d\d(T\d\d(:\d\d(:\d\d(\.\d+)?)?)?)?)?)?$`)
+
+// span is a part of a query, in bytes.
+type span struct{ start, end int }
+
+// timeFilter is a filter on _time, before or after a pipe.
+type timeFilter struct {
+	start     int
+	values    []span // one time or duration, or the two ends of a range
+	repeats   bool   // it is a day_range or a week_range
+	end       int
+	hasOffset bool
+}
+
+// findTimeFilters returns the filters on _time in a query. It passes over malformed ones, which the engine's parser reports.
+func findTimeFilters(query string) []timeFilter {
+	if !strings.Contains(query, "_time") {
+		return nil
+	}
+	var filters []timeFilter
+	w := &rewriter{src: query, tok: tokens(query)}
+	for w.at < len(w.tok) {
+		name := w.next()
+		startsFilter := w.at == 0 || name.space || w.look(-1).is("(", ")", "!", "-", "|")
+		w.at++
+		if name.value() != "_time" || !startsFilter || !w.next().is(":") {
+			continue
+		}
+		w.at++
+		if filter, ok := w.readTimeFilter(name.start); ok {
+			filters = append(filters, filter)
+		}
+	}
+	return filters
+}
+
+// readTimeFilter reads the part of a filter that follows "_time:".
+func (w *rewriter) readTimeFilter(start int) (timeFilter, bool) {
+	filter := timeFilter{start: start, repeats: w.next().is("day_range", "week_range")}
+	if filter.repeats {
+		w.at++
+	}
+	for w.next().is(">", "<", "=") {
+		w.at++
+	}
+	if !w.next().is("[", "(") {
+		filter.values = []span{w.readTimeValue()}
+		return filter, !filter.repeats
+	}
+	for _, separators := range [][]string{{","}, {"]", ")"}} {
+		w.at++
+		filter.values = append(filter.values, w.readTimeValue())
+		if !w.next().is(separators...) {
+			return filter, false
+		}
+	}
+	filter.end = w.next().end
+	filter.hasOffset = w.look(1).is("offset")
+	return filter, true
+}
+
+// readTimeValue returns the place of the next value, without its quotes.
+func (w *rewriter) readTimeValue() span {
+	first := w.next()
+	text := w.compound(false)
+	if first.quoted() && len(first.text) > 1 {
+		return span{first.start + 1, first.end - 1}
+	}
+	return span{first.start, first.start + len(text)}
+}
+
+// addChinaZone adds UTC+8 to each time filter that names no zone. The engine would use the zone of its machine, so that the nodes of
+// one search could mean different days.
+func addChinaZone(query string) string {
+	var out strings.Builder
+	copied := 0
+	insert := func(at int, text string) {
+		out.WriteString(query[copied:at])
+		out.WriteString(text)
+		copied = at
+	}
+	for _, filter := range findTimeFilters(query) {
+		if filter.repeats && !filter.hasOffset {
+			insert(filter.end, fmt.Sprintf(" offset %ds ", chinatime.OffsetSeconds))
+		}
+		for _, value := range filter.values {
+			if !filter.repeats && timeWithoutZone.MatchString(query[value.start:value.end]) {
+				insert(value.end, time.Time{}.In(chinatime.Zone()).Format("-07:00"))
+			}
+		}
+	}
+	return out.String() + query[copied:]
+}
+
+// checkTimeRanges refuses a range that ends before it begins, because its empty answer would read as "nothing happened".
+func checkTimeRanges(query string, now time.Time) error {
+	for _, filter := range findTimeFilters(query) {
+		if filter.repeats || len(filter.values) != 2 {
+			continue
+		}
+		start := query[filter.values[0].start:filter.values[0].end]
+		end := query[filter.values[1].start:filter.values[1].end]
+		closedRange := addChinaZone(fmt.Sprintf("_time:[%q, %q]", start, end))
+		parsed, err := logstorage.ParseQueryAtTimestamp(closedRange, now.UnixNano())
+		if err != nil {
+			continue // It only looks like a range, as in the arguments of a pipe.
+		}
+		if from, to := parsed.GetFilterTimeRange(); from > to {
+			return &Error{column(query, filter.start), fmt.Sprintf("the time range is reversed: it starts at %s and ends at %s", start, end)}
+		}
+	}
+	return nil
+}
