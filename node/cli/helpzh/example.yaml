@@ -119,7 +119,7 @@ inputs:
   - type: syslog
     name: devices
     unit: 信息中心
-    pack: huawei-usg
+    pack: huawei-vrp
     time_zone: +08:00
     encoding: gb18030
     listen: 0.0.0.0:6514
