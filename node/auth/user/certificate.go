@@ -9,6 +9,7 @@ import (
 
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/tlcp"
+	"fengsui/node/infra/beijing"
 )
 
 // FactorCertificate is an SM2 certificate, as a rule on a USB key, whose key a browser has proved to hold in the TLCP handshake.
@@ -20,7 +21,7 @@ const FactorCertificate = "certificate"
 // BindCertificate makes the certificate that somebody's connection shows one of their second factors.
 func (b *Service) BindCertificate(ctx context.Context, s *Session, name string, shown *tlcp.Certificate) (recovery []string, err error) {
 	if !shown.ValidAt(time.Now()) {
-		return nil, invalidf("the certificate is not valid now: its end is %s", shown.NotAfter().Format(time.DateOnly))
+		return nil, invalidf("the certificate is not valid now: its end is %s", beijing.Format(shown.NotAfter(), time.DateOnly))
 	}
 	digest := certificateDigest(shown)
 	return b.bind(ctx, s, FactorCertificate, name, digest[:], 0)
