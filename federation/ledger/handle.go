@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"go.etcd.io/bbolt"
+
+	"fengsui/internal/chinatime"
 )
 
 // ErrInvalid says that a proposal was refused as wrong in itself, without effect: it will
@@ -27,7 +29,7 @@ type ReadOnly struct {
 
 // Error says why and since when.
 func (r *ReadOnly) Error() string {
-	return fmt.Sprintf("the ledger is read-only since %s: %s", r.Since.Format(time.DateTime), r.Why)
+	return fmt.Sprintf("the ledger is read-only since %s: %s", r.Since.In(chinatime.Zone()).Format(time.DateTime), r.Why)
 }
 
 // Unwrap returns the cause.

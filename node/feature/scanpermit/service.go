@@ -50,7 +50,7 @@ func (b *Service) Save(ctx context.Context, p Permit) (*Permit, error) {
 		return nil, err
 	}
 	p.ID = cmp.Or(p.ID, docstore.NewID())
-	what := fmt.Sprintf("filed for %s until %s: %.300s", strings.Join(p.Purposes, ", "), p.Until.Format(time.DateOnly), strings.Join(p.Targets, " "))
+	what := fmt.Sprintf("filed for %s until %s: %.300s", strings.Join(p.Purposes, ", "), beijing.Format(p.Until, time.DateOnly), strings.Join(p.Targets, " "))
 	if err := b.cabinet.Commit(ctx, "authorisation "+p.ID, what, b.drawer.Put(&p)); err != nil {
 		return nil, err
 	}

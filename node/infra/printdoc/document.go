@@ -19,6 +19,7 @@ import (
 	"unicode"
 
 	"fengsui/gmcrypto"
+	"fengsui/node/infra/beijing"
 )
 
 // Document is what is printed. Digest is taken of its JSON, so fields are only ever added, and left out when they are empty.
@@ -107,8 +108,8 @@ func (d *Document) Digest() gmcrypto.Fingerprint {
 	return gmcrypto.SM3([]byte("fengsui paper v1\n"), content)
 }
 
-// Date writes a day as documents do.
-func Date(t time.Time) string { return t.Format("2006 年 1 月 2 日") }
+// Date writes the day in Beijing as documents do.
+func Date(t time.Time) string { return beijing.Format(t, "2006 年 1 月 2 日") }
 
 // Count writes a number with commas between its thousands.
 func Count(n int64) string {

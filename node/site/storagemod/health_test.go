@@ -15,7 +15,7 @@ import (
 func TestReadOnlySaysWhy(t *testing.T) {
 	at := time.Date(2027, 1, 2, 3, 4, 5, 0, time.UTC)
 	full := &ingest.Stall{Since: at, Err: fmt.Errorf("proposing: %w", cluster.ErrLowSpace)}
-	const said = "the ledger is read-only since 2027-01-02 03:04:05: "
+	const said = "the ledger is read-only since 2027-01-02 11:04:05: "
 	for _, c := range []struct {
 		ro   *ledger.ReadOnly
 		in   ingest.Stats

@@ -23,7 +23,7 @@ func (r *report) document(now time.Time) *printdoc.Document {
 	}
 	c, f := &r.Course, &r.Matter.Figures
 	_, masthead := naming(c.Period)
-	d := &printdoc.Document{Marking: "内部资料", Masthead: masthead, Issuer: c.Issuer, Date: printdoc.Date(now.In(stats.Beijing())), Title: c.Title.ZH}
+	d := &printdoc.Document{Marking: "内部资料", Masthead: masthead, Issuer: c.Issuer, Date: printdoc.Date(now), Title: c.Title.ZH}
 	d.Number = when(int64(c.Period.Number), fmt.Sprintf("第 %d 期", c.Period.Number)) + when(int64(c.Version-1), fmt.Sprintf("（更正，第 %d 版）", c.Version))
 	tables := 0
 	for i, s := range r.sections() {

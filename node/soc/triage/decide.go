@@ -12,6 +12,7 @@ import (
 
 	"fengsui/cascade/acts"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/beijing"
 )
 
 // ErrInvalid is wrapped by errors that say what is wrong with a request as a whole.
@@ -235,7 +236,7 @@ func (d *Service) draft(ids []ID, judge func(i int, c course) (*Deed, *Refusal))
 		began, _ := id.day()
 		expires := began.Add(kept)
 		if deed != nil && !expires.After(deed.Order.outlasts(time.Now())) {
-			refusal = refuse("old", "what is decided about it is kept until %s only", expires.Format(time.DateOnly))
+			refusal = refuse("old", "what is decided about it is kept until %s only", beijing.Format(expires, time.DateOnly))
 		}
 		switch {
 		case refusal != nil:

@@ -15,6 +15,7 @@ import (
 
 	"fengsui/analyze/intel/threat"
 	"fengsui/node/feature/threatintel/client"
+	"fengsui/node/infra/beijing"
 )
 
 const (
@@ -105,7 +106,7 @@ func (a adapter) read(c call, body []byte, said map[string][]string) error {
 		for path := range strings.FieldsSeq(paths) {
 			for _, text := range leaves(tree, c.root+"."+path) {
 				if seconds, err := strconv.ParseInt(text, 10, 64); err == nil && strings.HasSuffix(path, "_date") {
-					text = time.Unix(seconds, 0).UTC().Format(time.DateOnly)
+					text = beijing.Format(time.Unix(seconds, 0), time.DateOnly)
 				}
 				if text != "" && text != "-1" && len(said[topic]) < valuesMax && !slices.Contains(said[topic], text) { // -1: it has no rank
 					said[topic] = append(said[topic], text)

@@ -13,7 +13,6 @@ import (
 	"fengsui/analyze/risk"
 	"fengsui/node/feature/vulnmgmt"
 	"fengsui/node/infra/printdoc"
-	"fengsui/node/soc/triage"
 	"fengsui/node/storage/docstore"
 )
 
@@ -134,7 +133,7 @@ func (d *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, err
 		grades = append(grades, fmt.Sprintf("%s %d 项", gradesZH[i], n))
 	}
 	scope := strings.Join(strings.Fields(cmp.Or(strings.Replace(f.Scope, "!", " 本级", 1), d.cfg.Name)+" "+f.Text+" "+f.Only), "，")
-	return &printdoc.Document{Marking: "内部资料", Issuer: d.cfg.Name, Date: printdoc.Date(assets.At.Add(triage.DayOffset)), Title: "信息安全风险评估报告", Blocks: []printdoc.Block{
+	return &printdoc.Document{Marking: "内部资料", Issuer: d.cfg.Name, Date: printdoc.Date(assets.At), Title: "信息安全风险评估报告", Blocks: []printdoc.Block{
 		{Heading: "一、评估范围"},
 		{Text: fmt.Sprintf("%s：资产 %d 项，另有评估人员登记的风险 %d 项。", scope, assets.Total, len(risks.Rows)-computed)},
 		{Heading: "二、评估方法"},
@@ -157,7 +156,7 @@ func (a *Asset) treatment() (what, treatment, measure string) {
 	}
 	what, measure = cmp.Or(w.Number, w.TitleZH, w.Title), cmp.Or(w.Advice(""), "修复后复测")
 	if w.State == vulnmgmt.Accepted {
-		return what, "accept", "接受至 " + printdoc.Date(w.Until.Add(triage.DayOffset))
+		return what, "accept", "接受至 " + printdoc.Date(w.Until)
 	}
 	if w.Ticket != "" {
 		measure += "，工单 " + w.Ticket

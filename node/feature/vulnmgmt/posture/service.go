@@ -10,6 +10,7 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/assets/lookup"
 	"fengsui/node/feature/vulnmgmt"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/triage"
 	"fengsui/node/storage/docstore"
@@ -92,4 +93,4 @@ func (d *Service) record(ctx context.Context) error {
 	return d.days.Put(dayOf(now), p.censuses)
 }
 
-func dayOf(t time.Time) string { return t.UTC().Add(triage.DayOffset).Format(time.DateOnly) }
+func dayOf(t time.Time) string { return beijing.Format(t, time.DateOnly) }

@@ -13,6 +13,7 @@ import (
 
 	"fengsui/analyze/webpage"
 	"fengsui/node/feature/website/fetch"
+	"fengsui/node/infra/beijing"
 )
 
 // Kinds of signs beside those of a page.
@@ -52,7 +53,7 @@ func Reach(a *fetch.Answer, now time.Time) (signs []webpage.Sign) {
 	case c.Fault != "":
 		add(Certificate, "the certificate is not valid", "证书无效", c.Fault)
 	case c.Until.Sub(now) < notice:
-		add(Certificate, "the certificate ends soon", "证书即将到期", c.Until.Format(time.DateOnly))
+		add(Certificate, "the certificate ends soon", "证书即将到期", beijing.Format(c.Until, time.DateOnly))
 	}
 	return signs
 }

@@ -82,7 +82,7 @@ func (o Sender) named(role string) string {
 func Document(p *cases.Document, from Sender, trust assertion.Trust) *printdoc.Document {
 	d := &printdoc.Document{
 		Title: p.Form.ZH, Number: p.Case.Number, Drill: p.Case.Drill, Draft: p.Draft, Signed: digest(p),
-		Issuer: from.named(p.By.ZH), Date: printdoc.Date(p.At.In(stats.Beijing())),
+		Issuer: from.named(p.By.ZH), Date: printdoc.Date(p.At),
 	}
 	if p.Version > 1 {
 		d.Number += fmt.Sprintf("（第 %d 版，改动：%s）", p.Version, strings.Join(p.Changed, "、"))

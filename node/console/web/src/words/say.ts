@@ -42,8 +42,11 @@ export function why(e: unknown): string {
   return e.message ? `${head}${i18n.global.locale.value === 'zh' ? '：' : ': '}${detailOf(e)}` : head
 }
 
+/** How far Beijing time is ahead of UTC. */
+export const beijingOffsetMs = 8 * 3_600_000
+
 /** 2026-12-17T14:32:06.000 in Beijing, wherever the desk stands: three tiers must mean the same by 14:32. */
-export const beijing = (at: string | number | Date) => new Date(new Date(at).getTime() + 8 * 3_600_000).toJSON()?.slice(0, -1) ?? ''
+export const beijing = (at: string | number | Date) => new Date(new Date(at).getTime() + beijingOffsetMs).toJSON()?.slice(0, -1) ?? ''
 
 /** The time of day; of another day with its date. */
 export function clock(at: string | number | Date, millis = false): string {

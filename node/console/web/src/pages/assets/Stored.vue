@@ -10,7 +10,7 @@ import { useLoad, type CallOptions } from '../../load'
 import Topic from '../../parts/Topic.vue'
 import Trouble from '../../parts/Trouble.vue'
 import { nameOf } from '../../tree'
-import { clock, count, some } from '../../words/say'
+import { beijingOffsetMs, clock, count, some } from '../../words/say'
 import { dated } from '../../words/time'
 
 /** What stored events say of an address. It is asked once, for every search stands in the audit. */
@@ -36,7 +36,7 @@ async function search(o: CallOptions) {
     const habits = before.length > 0 && before.length < peersMost // without a whole past nothing is new
     return today.map((p) => ({ ...p, fresh: habits && !before.some((b) => b.value === p.value) })).sort((a, b) => Number(b.fresh) - Number(a.fresh))
   }
-  const days = async () => (await find(traffic, { since: daysAgo(180), until: daysAgo(0), step_ns: dayMs * 1e6, offset_ns: -8 * 3600e9 })).steps ?? []
+  const days = async () => (await find(traffic, { since: daysAgo(180), until: daysAgo(0), step_ns: dayMs * 1e6, offset_ns: -beijingOffsetMs * 1e6 })).steps ?? []
   const logged = await find(logins, { store: 'logs', limit: shown })
   const seen = await find(logins, { limit: shown })
   return {
