@@ -57,7 +57,10 @@ func TestScripts(t *testing.T) {
 			env.Setenv("CAPTURES", captures)
 			return c.Close()
 		},
-		Cmds: map[string]func(ts *testscript.TestScript, neg bool, args []string){"waitfor": waitFor, "exitcode": exitCode, "prints": printsInTheEnd, "tamper": tamper, "remember": remember, "spreadsheet": checkSpreadsheet},
+		Cmds: map[string]func(ts *testscript.TestScript, neg bool, args []string){
+			"waitfor": waitFor, "exitcode": exitCode, "prints": printsInTheEnd, "tamper": tamper, "remember": remember, "spreadsheet": checkSpreadsheet,
+			"largestpages": func(ts *testscript.TestScript, _ bool, args []string) { checkLargestPages(t, ts, args) },
+		},
 		Condition: func(cond string) (bool, error) {
 			switch cond {
 			case "root":
