@@ -18,7 +18,7 @@ import (
 type listParameter struct {
 	Name   string
 	Schema struct {
-		Type    string
+		Type    any // a name, or a list of names
 		Maximum *int
 	}
 }

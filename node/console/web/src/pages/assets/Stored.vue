@@ -36,7 +36,8 @@ async function search(o: CallOptions) {
     const habits = before.length > 0 && before.length < peersMost // without a whole past nothing is new
     return today.map((p) => ({ ...p, fresh: habits && !before.some((b) => b.value === p.value) })).sort((a, b) => Number(b.fresh) - Number(a.fresh))
   }
-  const days = async () => (await find(traffic, { since: daysAgo(180), until: daysAgo(0), step_ns: dayMs * 1e6, offset_ns: -beijingOffsetMs * 1e6 })).steps ?? []
+  const days = async () =>
+    (await find(traffic, { since: daysAgo(180), until: daysAgo(0), step_ns: dayMs * 1e6, offset_ns: -beijingOffsetMs * 1e6 })).steps ?? []
   const logged = await find(logins, { store: 'logs', limit: shown })
   const seen = await find(logins, { limit: shown })
   return {
