@@ -37,6 +37,7 @@ func TestEveryCallAsEveryRole(t *testing.T) {
 		Paths map[string]map[string]struct {
 			ID       string            `json:"operationId"`
 			Right    user.Right        `json:"x-right"`
+			OrRight  user.Right        `json:"x-alternative-right"`
 			Security []json.RawMessage `json:"security"`
 		} `json:"paths"`
 	}
@@ -80,7 +81,8 @@ func TestEveryCallAsEveryRole(t *testing.T) {
 				continue
 			}
 			for _, role := range user.Roles() {
-				check(string(role), session(role), user.May([]user.Role{role}, call.Right))
+				roles := []user.Role{role}
+				check(string(role), session(role), user.May(roles, call.Right) || user.May(roles, call.OrRight))
 			}
 			fresh := session(user.Roles()...)
 			fresh.Session.Todo = []string{user.TodoPassword}

@@ -197,6 +197,9 @@ func (c *Client) TailAlerts(ctx context.Context, r TailRequest, ready func(), fn
 	if err := lines.Err(); err != nil {
 		return Problemf(CodeInterrupted, "tail again from the last position", "alert tail broke: %v", err)
 	}
+	if reason := res.Trailer.Get(trailerEnd); reason != "" {
+		return Problemf(CodeInterrupted, "", "the node ended the alert tail: %v", reason)
+	}
 	return Problemf(CodeInterrupted, "tail again from the last position", "the node closed the alert tail")
 }
 

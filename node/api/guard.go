@@ -225,6 +225,8 @@ type Caller struct {
 	Nobody  bool          // has not logged in
 
 	Certificate *tlcp.Certificate // whose key the caller has proved to hold in the handshake; nil: none
+
+	usedRights *rightSet // the rights that May has confirmed during this call
 }
 
 // Local tells the operator at the socket from whoever came over the network.
@@ -232,6 +234,23 @@ func (c *Caller) Local() bool { return c != nil && c.Session == nil && !c.Nobody
 
 // Refusal says why the caller may not do what a call takes, nil when it may. Here every right is asked for.
 func (c *Caller) Refusal(o *Operation) *Problem {
+	p := c.refusalFor(o)
+	if p == nil || o.OrNeed == "" {
+		return p
+	}
+	alternative := *o
+	alternative.Need = o.OrNeed
+	if c.refusalFor(&alternative) == nil {
+		return nil
+	}
+	if p.Code == CodeNotAllowed && p.Hint == "" {
+		p.Hint = fmt.Sprintf("the right %q would also do", o.OrNeed)
+	}
+	return p
+}
+
+// refusalFor is Refusal without regard to o.OrNeed.
+func (c *Caller) refusalFor(o *Operation) *Problem {
 	switch {
 	case o.Open:
 		return nil
@@ -257,7 +276,14 @@ func (c *Caller) Refusal(o *Operation) *Problem {
 }
 
 // May tells whether the caller has a right, for what a call does beyond its own. A part of the program has none.
-func (c *Caller) May(right user.Right) bool { return c.Refusal(&Operation{Need: right}) == nil }
+// A stream or long call that has been told yes ends when the caller loses that right.
+func (c *Caller) May(right user.Right) bool {
+	if c.Refusal(&Operation{Need: right}) != nil {
+		return false
+	}
+	c.usedRights.add(right)
+	return true
+}
 
 type callerKey struct{}
 

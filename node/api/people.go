@@ -90,10 +90,17 @@ type PasskeyAnswer struct {
 	Name       string `json:"name,omitempty" maxLength:"64" doc:"of a new key"`
 }
 
-// OwnAlerts are the newest alerts about a unit's networks.
+// OwnAlerts is one page of the alerts about a unit's networks and assets, the newest first.
 type OwnAlerts struct {
 	Networks []string   `json:"networks"`
 	Alerts   []OwnAlert `json:"alerts"`
+
+	Total     int       `json:"total" doc:"alerts that match, on all pages"`
+	Next      string    `json:"next,omitempty" doc:"send it as after to get the next page"`
+	Days      int       `json:"days" doc:"older alerts are not listed"`
+	Since     time.Time `json:"since" doc:"the list is complete from this time on, unless it is partial"`
+	Truncated bool      `json:"truncated,omitempty" doc:"the unit has more alerts than the node can list, so since is later than days would give"`
+	Partial   bool      `json:"partial,omitempty" doc:"alerts may be missing, because the node is still reading them or a file is damaged"`
 }
 
 // OwnAlert is an alert without what it carried.
@@ -101,6 +108,7 @@ type OwnAlert struct {
 	ID     string    `json:"id"`
 	Time   time.Time `json:"time"`
 	Msg    string    `json:"msg"`
+	MsgZH  string    `json:"msg_zh,omitempty"`
 	Source string    `json:"source"`
 	Target string    `json:"target"`
 }

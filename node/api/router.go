@@ -46,7 +46,7 @@ func Document(routes ...func(*Router)) ([]byte, error) {
 func build(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*Router)) *Router {
 	exactNames()
 	s := &Router{Huma: humago.New(mux, description()), Mux: mux, Core: core, Log: log, attempts: attempts{byKey: map[string]*attempt{}}}
-	s.Huma.UseMiddleware(s.audited, s.allowed, s.confirmed, wellFormed, s.checkFields, tagged, s.idempotent, s.within, s.seconded)
+	s.Huma.UseMiddleware(s.audited, s.allowed, s.confirmed, wellFormed, s.checkFields, s.recheckRights, tagged, s.idempotent, s.within, s.seconded)
 	for _, group := range append([]func(*Router){nodeRoutes, languageRoutes, loginRoutes, selfRoutes, userRoutes}, routes...) {
 		group(s)
 	}
@@ -131,6 +131,7 @@ type Operation struct {
 	Method, Path string
 	ID           string             // names it in the document, and in the clients made from that
 	Need         user.Right         // "": whoever is logged in
+	OrNeed       user.Right         // a right that will do instead of Need
 	Open         bool               // also who has not logged in
 	Platform     bool               // for foreign platforms, and nobody else
 	Person       bool               // is about the caller's own account
@@ -169,6 +170,9 @@ func (o Operation) Describe(tag string) huma.Operation {
 	}
 	if o.Need != "" {
 		out.Extensions = map[string]any{"x-right": string(o.Need)}
+		if o.OrNeed != "" {
+			out.Extensions["x-alternative-right"] = string(o.OrNeed)
+		}
 		if o.Approval != "" {
 			out.Extensions["x-second-person"] = string(o.Approval)
 		}

@@ -56,16 +56,19 @@ func (b *Service) RemoveGroup(ctx context.Context, name string) error {
 // Groups lists them by name.
 func (b *Service) Groups() ([]Group, error) { return listed[Group](b, prefixGroup) }
 
-// Networks returns the networks of somebody's groups.
-func (b *Service) Networks(a *Account) ([]netip.Prefix, error) {
-	all, err := b.Groups()
-	var own []netip.Prefix
-	for _, g := range all {
+// GroupNetworks returns the networks of each group that has some, by its name.
+func (b *Service) GroupNetworks() (map[string][]netip.Prefix, error) {
+	groups, err := b.Groups()
+	if err != nil {
+		return nil, err
+	}
+	networks := map[string][]netip.Prefix{}
+	for _, g := range groups {
 		for _, text := range g.Networks {
-			if p, err := netip.ParsePrefix(text); err == nil && slices.Contains(a.Groups, g.Name) {
-				own = append(own, p.Masked())
+			if p, err := netip.ParsePrefix(text); err == nil {
+				networks[g.Name] = append(networks[g.Name], p.Masked())
 			}
 		}
 	}
-	return own, err
+	return networks, nil
 }

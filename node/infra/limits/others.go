@@ -114,6 +114,13 @@ func fixedTables() []Limit {
 			"Further hosts are not tagged. Only programs that use `analyze/signature` fill this table: a node does not act on `tag`, so it has no key or metric for it.",
 			"不再标记更多主机。只有使用 `analyze/signature` 的程序会用到此表；节点不执行 `tag`，因此没有相应的配置项和指标。",
 		},
+	}, {
+		Value: 64 << 20, Bytes: true, Source: "node/soc/unitalerts.defaultMaxBytes", Metric: "fengsui_unit_alerts_bytes",
+		What: Text{"memory for the alert lists of units", "各单位告警列表所用的内存"},
+		Lost: Text{
+			"The unit with the most alerts does not see its oldest, and its page says so. They stay in the ledger.",
+			"告警最多的单位看不到其最早的告警，页面会给出提示。这些告警仍保存在记录库中。",
+		},
 	}}
 }
 

@@ -1,6 +1,7 @@
 package records
 
 import (
+	"bufio"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -50,8 +51,14 @@ func (lines AuditLines) Count() (api.AuditSummary, error) {
 
 // WriteJSON writes them one a line.
 func (lines AuditLines) WriteJSON(w io.Writer) error {
-	out := json.NewEncoder(w)
-	return lines(func(l *api.AuditLine) error { return out.Encode(l) })
+	// The API checks the caller's rights before each write, so lines are written together.
+	buffered := bufio.NewWriter(w)
+	out := json.NewEncoder(buffered)
+	if err := lines(func(l *api.AuditLine) error { return out.Encode(l) }); err != nil {
+		_ = buffered.Flush() // the first error is the one to report
+		return err
+	}
+	return buffered.Flush()
 }
 
 // WriteCSV writes them as a table, with Beijing time.

@@ -25,10 +25,11 @@ const (
 // Open opens a case under the plan in force. A unit's user may tell of an incident of its own.
 func (e *Engine) Open(ctx context.Context, who Caller, in Opening) (View, error) {
 	if !who.Staff {
-		if in.Kind != KindIncident || len(who.Units) == 0 {
-			return View{}, staffOnly()
+		report, err := e.unitReport(who, in)
+		if err != nil {
+			return View{}, err
 		}
-		in = Opening{Kind: in.Kind, Title: in.Title, Text: in.Text, Occurred: in.Occurred, Unit: who.Units[0], Source: "unit"}
+		in = report
 	}
 	hops, site, err := e.hops(ctx, cmp.Or(in.Site, e.Log.Site), in.Groups)
 	if err != nil {
@@ -234,4 +235,19 @@ func (ch *change) begin(who Caller, in Opening, hops []Hop) error {
 		ch.add(e)
 	}
 	return nil
+}
+
+// numberFloor is the number above which cases opened at a time are numbered. A site that was restored in that year does not know which numbers it gave
+// after its backup, so it goes on from one that follows from the time of the restore: no site opens fifty cases a second, so a later restore begins
+// above all that an earlier one has given.
+func (e *Engine) numberFloor(opened time.Time) (int, error) {
+	if e.Restored == nil {
+		return 0, nil
+	}
+	at, err := e.Restored()
+	if at = at.In(opened.Location()); err != nil || at.Year() != opened.Year() {
+		return 0, err
+	}
+	const above, step = 1_000_000, time.Second / 50
+	return above + int(at.Sub(time.Date(at.Year(), 1, 1, 0, 0, 0, 0, at.Location()))/step), nil
 }

@@ -3,6 +3,7 @@ package cases
 import (
 	"errors"
 	"fmt"
+	"net/netip"
 	"strings"
 	"time"
 
@@ -42,6 +43,9 @@ type Caller struct {
 	Signs bool     // in person, with a key of their own: what others approve is owed a signature
 	Units []string // by ID
 	Roles []string // of the plan, as the directory has them now
+
+	// OwnsAddress reports whether an address is the caller's own. If it is nil, none is.
+	OwnsAddress func(netip.Addr) (bool, error)
 }
 
 // Unit is an organisation that a site looks after.

@@ -93,7 +93,7 @@ func TestAnExportImportsAsNoChange(t *testing.T) {
 	v := sure(b.View())
 	same(t, v.Addresses()[netip.MustParsePrefix("10.2.0.1/32")], "{=主机1 教育局 林楚珊}")
 	same(t, v.UnitAt(netip.MustParseAddr("10.1.2.3")), "school")
-	same(t, v.Owned("school"), "[10.1.0.0/16 10.2.0.0/32 10.2.0.1/32 10.2.0.2/32]")
+	same(t, v.Ownership(nil).Claims(directory.Owner{Unit: "school"}), "[10.1.0.0/16 10.2.0.0/32 10.2.0.1/32 10.2.0.2/32]")
 }
 
 func TestEntriesMustFitEachOther(t *testing.T) {

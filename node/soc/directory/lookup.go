@@ -22,6 +22,8 @@ type View struct {
 	staff    map[string][]*Person // by unit
 	held     map[string]bool      // by role
 	assets   map[netip.Addr]*Asset
+
+	ownership *Ownership // of the units alone, without groups of accounts
 }
 
 // index sorts the lists and fills the maps.
@@ -46,6 +48,7 @@ func (v *View) index() *View {
 		v.assets[at[a]] = a
 	}
 	slices.SortFunc(v.Assets, func(a, b *Asset) int { return at[a].Compare(at[b]) })
+	v.ownership = v.Ownership(nil)
 	return v
 }
 
@@ -216,34 +219,13 @@ func (v *View) Holdings(p *plan.Plan, tiers ...string) []Holding {
 	return list
 }
 
-// UnitAt returns the ID of the unit with the narrowest network around an address; "" when there is none.
-func (v *View) UnitAt(a netip.Addr) (id string) {
-	bits := -1
-	for _, u := range v.Units {
-		for _, p := range v.networks(u.ID) {
-			if p.Contains(a.Unmap()) && p.Bits() > bits {
-				id, bits = u.ID, p.Bits()
-			}
-		}
+// UnitAt returns the ID of the unit that owns an address, or "" if none does. Of units that claim the same network, it is the first by name.
+func (v *View) UnitAt(a netip.Addr) string {
+	owners := v.ownership.OwnersOf(a)
+	if len(owners) == 0 {
+		return ""
 	}
-	return id
-}
-
-// ownedMax is how many addresses one question about a unit's alerts names. A unit with more has networks.
-const ownedMax = 100
-
-// Owned lists a unit's networks, and the first of its assets that lie outside them.
-func (v *View) Owned(unit string) []netip.Prefix {
-	list := v.networks(unit)
-	for _, a := range v.Assets {
-		if a.Unit != unit || unit == "" || len(list) == ownedMax {
-			continue
-		}
-		if at, err := netip.ParseAddr(a.IP); err == nil && !slices.ContainsFunc(list, func(p netip.Prefix) bool { return p.Contains(at) }) {
-			list = append(list, netip.PrefixFrom(at, at.BitLen()))
-		}
-	}
-	return list
+	return owners[0].Unit
 }
 
 func (v *View) networks(unit string) (list []netip.Prefix) {
@@ -260,13 +242,13 @@ func (v *View) networks(unit string) (list []netip.Prefix) {
 // Addresses says whose addresses are, for events and alerts.
 func (v *View) Addresses() map[netip.Prefix]asset.Asset {
 	all := make(map[netip.Prefix]asset.Asset, len(v.assets))
-	for _, u := range v.Units {
-		for _, p := range v.networks(u.ID) {
-			all[p] = asset.Asset{Unit: u.Name}
+	if v.ownership != nil {
+		for network, owners := range v.ownership.networks {
+			all[network] = asset.Asset{Unit: v.UnitName(owners[0].Unit)}
 		}
 	}
 	for at, a := range v.assets {
-		all[netip.PrefixFrom(at, at.BitLen())] = asset.Asset{Name: a.Name, Unit: v.UnitName(a.Unit), Owner: a.Owner}
+		all[netip.PrefixFrom(at, at.BitLen())] = asset.Asset{Name: a.Name, Unit: v.UnitName(v.UnitAt(at)), Owner: a.Owner}
 	}
 	return all
 }

@@ -36,11 +36,8 @@ func (o *Service) Asset(site identity.Site, address string) cases.Asset {
 	v := o.viewOf(site)
 	at, _ := netip.ParseAddr(address) // what is none is not found
 	a := cmp.Or(v.AssetAt(at), &directory.Asset{})
-	known := cases.Asset{Name: a.Name, System: a.System, Place: a.Place, Unit: a.Unit, CII: a.CII, Vital: a.Importance == directory.EspeciallyImportant}
+	known := cases.Asset{Name: a.Name, System: a.System, Place: a.Place, Unit: v.UnitAt(at), CII: a.CII, Vital: a.Importance == directory.EspeciallyImportant}
 	known.Important = known.Vital || a.Importance == directory.Important
-	if known.Unit == "" {
-		known.Unit = v.UnitAt(at)
-	}
 	for _, mark := range [][2]string{{"state_secret", "state secret"}, {"sensitive", "important sensitive information"}, {"key_data", "key data"}} {
 		if slices.Contains(a.Data, mark[0]) {
 			known.Data = cmp.Or(known.Data, mark[1])

@@ -2,6 +2,7 @@ package dispatch
 
 import (
 	"errors"
+	"fmt"
 	"log/slog"
 	"sync"
 	"sync/atomic"
@@ -16,14 +17,22 @@ import (
 
 func TestTestsThatStartTogetherKeepToTheLimit(t *testing.T) {
 	docs := docstoretest.New(t)
-	people := directorytest.County(t, docs).View
+	county := directorytest.County(t, docs)
+	rows := []string{"id,name"}
+	for i := range 2 * testsMax {
+		rows = append(rows, fmt.Sprintf("p%d,联络员%d", i, i))
+	}
+	if done, err := county.Persons.Import(t.Context(), directorytest.Rows(rows...), false); err != nil || done.Bad > 0 {
+		t.Fatal(done.Faults, err)
+	}
+	people := county.View
 	o := &Service{Duty: duty.New(docs, people)}
 	o.Notifier = notify.New(notify.Config{Docs: docs, People: people, Duty: o.Duty, Members: func() map[string][]string { return nil }, Logger: slog.New(slog.DiscardHandler)})
 	var sent atomic.Int32
 	var callers sync.WaitGroup
-	for range 2 * testsMax {
+	for i := range 2 * testsMax {
 		callers.Go(func() {
-			if _, err := o.Test(t.Context(), "admin", Test{To: []notify.Address{{Person: "chen"}}}); err == nil {
+			if _, err := o.Test(t.Context(), "admin", Test{To: []notify.Address{{Person: fmt.Sprint("p", i)}}}); err == nil {
 				sent.Add(1)
 			} else if !errors.Is(err, docstore.ErrFull) {
 				t.Error(err)

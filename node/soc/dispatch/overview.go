@@ -177,6 +177,9 @@ func (o *Service) Test(ctx context.Context, by string, t Test) ([]*notify.Notice
 			}
 		}
 	}
+	if err := o.checkTestRepeats(m, channels); err != nil {
+		return nil, err
+	}
 	if err := o.Notifier.Send(ctx, m); err != nil {
 		return nil, err
 	}

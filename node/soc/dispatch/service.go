@@ -31,6 +31,8 @@ type Config struct {
 	Accounts func() ([]user.Account, error)
 	Logger   *slog.Logger
 
+	GroupNetworks func() (map[string][]netip.Prefix, error) // by the name of a group of accounts
+
 	Alerts    func() *triage.Service
 	Alarms    func() uint64 // grows with every high or critical alert
 	Addresses func(map[netip.Prefix]asset.Asset)
@@ -49,6 +51,8 @@ type Service struct {
 
 	cfg     Config
 	testing sync.Mutex // from counting the recent tests to sending one
+
+	ownership ownershipCache
 }
 
 // New returns an Service. It reads nothing before it is asked.

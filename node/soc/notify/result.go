@@ -95,3 +95,16 @@ func (a *Addressee) add(d Delivery) {
 		*list = append(*list, d.Kind)
 	}
 }
+
+// Recipients returns the people to whom a message would go first, and sends nothing.
+func (n *Notifier) Recipients(m Message) ([]Recipient, error) {
+	s, err := n.scene()
+	if err != nil {
+		return nil, err
+	}
+	var people []Recipient
+	for _, notice := range s.notices(m) {
+		people = append(people, notice.Rounds[0].People...)
+	}
+	return people, nil
+}

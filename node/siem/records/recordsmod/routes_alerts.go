@@ -83,7 +83,7 @@ func tailRoute(s *api.Router, alerts AlertService, tag string) {
 			if in.Last != "" {
 				in.After = in.Last
 			}
-			out := stream{w: w, events: in.Accept == eventStream, still: still(s, api.CallerOf(ctx.Context()))}
+			out := stream{w: w, events: in.Accept == eventStream}
 			err := alerts.Tail(ctx.Context(), api.TailRequest{After: in.After, Origin: in.Origin, Expr: in.Expr}, out.send)
 			switch {
 			case err != nil && !out.stands:
@@ -97,37 +97,14 @@ func tailRoute(s *api.Router, alerts AlertService, tag string) {
 
 const eventStream = "text/event-stream"
 
-// stillEvery is how often a stream asks whether its listener may still listen.
-const stillEvery = 5 * time.Second
-
-// still tells, every now and then, that somebody who listens is no longer let in: a stopped account hears nothing more.
-func still(s *api.Router, who *api.Caller) func() error {
-	if who.Session == nil {
-		return func() error { return nil }
-	}
-	asked := time.Now()
-	return func() error {
-		if time.Since(asked) < stillEvery {
-			return nil
-		}
-		asked = time.Now()
-		_, err := who.SessionIn(s.Core.People, false)
-		return err
-	}
-}
-
 // stream writes alerts to somebody who goes on listening.
 type stream struct {
 	w      http.ResponseWriter
 	events bool
 	stands bool
-	still  func() error // an error when the listener may listen no longer
 }
 
 func (s *stream) send(list []api.Alert) error {
-	if err := s.still(); err != nil {
-		return err
-	}
 	if !s.stands {
 		s.stands = true
 		kind := "application/x-ndjson"
@@ -138,6 +115,8 @@ func (s *stream) send(list []api.Alert) error {
 		s.w.Header().Set("Cache-Control", "no-store")
 		s.w.WriteHeader(http.StatusOK)
 	}
+	// The alerts go out in one write, because the router checks the caller's rights before each.
+	var batch []byte
 	for i := range list {
 		b, err := json.Marshal(&list[i])
 		if err != nil {
@@ -147,14 +126,14 @@ func (s *stream) send(list []api.Alert) error {
 			b = append([]byte("id: "+list[i].Position+"\ndata: "), b...)
 			b = append(b, '\n')
 		}
-		if _, err := s.w.Write(append(b, '\n')); err != nil {
-			return err
-		}
+		batch = append(batch, b...)
+		batch = append(batch, '\n')
 	}
 	if len(list) == 0 && s.events { // a browser sees at once that the stream stands
-		if _, err := s.w.Write([]byte(":\n\n")); err != nil {
-			return err
-		}
+		batch = []byte(":\n\n")
+	}
+	if _, err := s.w.Write(batch); err != nil {
+		return err
 	}
 	return http.NewResponseController(s.w).Flush()
 }

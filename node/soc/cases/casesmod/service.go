@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"path/filepath"
 	"strconv"
 	"time"
@@ -68,7 +69,10 @@ func (m *Module) caseCaller(ctx context.Context) (cases.Caller, error) {
 	}
 	a := c.Session.Account
 	units, roles, err := m.dispatch.Service.Place(&a)
-	return cases.Caller{Person: cases.Person{Name: a.Name, Full: a.Full}, Staff: a.May(user.RightAlerts), Signs: c.Session.Token == "", Units: units, Roles: roles}, err
+	return cases.Caller{
+		Person: cases.Person{Name: a.Name, Full: a.Full}, Staff: a.May(user.RightAlerts), Signs: c.Session.Token == "", Units: units, Roles: roles,
+		OwnsAddress: func(addr netip.Addr) (bool, error) { return m.dispatch.Service.OwnsAddress(&a, addr) },
+	}, err
 }
 
 // caseTree leaves out the platforms of other makers, which keep no cases.

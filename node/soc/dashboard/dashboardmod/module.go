@@ -2,13 +2,18 @@
 package dashboardmod
 
 import (
+	"time"
+
 	"fengsui/node/api"
+	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
 	"fengsui/node/siem/records/recordsmod"
+	"fengsui/node/siem/search"
 	"fengsui/node/site/policy/policymod"
 	"fengsui/node/site/tree"
 	"fengsui/node/soc/dashboard"
 	"fengsui/node/soc/dispatch/dispatchmod"
+	"fengsui/node/soc/unitalerts"
 )
 
 // Module implements module.Module.
@@ -19,7 +24,9 @@ type Module struct {
 	records  *recordsmod.Module
 	dispatch *dispatchmod.Module
 
-	svc *dashboard.Service
+	svc           *dashboard.Service
+	unitAlerts    *unitalerts.Index
+	ownAlertCalls search.ConcurrencyLimit
 }
 
 // New returns the module, not yet open.
@@ -35,10 +42,23 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.svc = dashboard.New(m.records.Reader.Sweep().Next)
+	m.unitAlerts = unitalerts.New(unitalerts.Config{
+		// Private addresses repeat from site to site, so only this site's alerts can be a unit's.
+		NewSource: func() unitalerts.Source { return m.records.Reader.SweepOwn() },
+		Watch:     m.records.Reader.Watch,
+		Ownership: m.dispatch.Service.Ownership,
+		Logger:    m.Log.With("part", "unit alerts"),
+	})
+	m.Gauge("fengsui_unit_alerts_bytes", "Memory of the index from which units' alerts are listed.", m.unitAlerts.Bytes)
+	m.Lifecycle.Add(lifecycle.Service{
+		Name: "unit alerts", Order: 235, Budget: 3 * time.Second, Run: m.unitAlerts.Run, Restart: true,
+		Why: "it reads the ledger and its archive",
+	})
 	return nil
 }
 
 func (m *Module) routes(r *api.Router) {
 	situationRoutes(r, m.svc)
-	ownRoutes(r, m.records.Reader, m.records.Balance, m.dispatch.Service, m.policy, m.tree.Topology)
+	ownRoutes(r, m.records.Reader, m.records.Balance, m.policy, m.tree.Topology)
+	m.ownAlertRoutes(r)
 }

@@ -3,55 +3,48 @@ package dashboardmod
 import (
 	"context"
 	"errors"
-	"fmt"
-	"net/netip"
 	"slices"
-	"strings"
 	"time"
 
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/siem/records/recordsmod"
+	"fengsui/node/siem/search"
 	"fengsui/node/site/policy/policymod"
-	"fengsui/node/soc/dispatch"
+	"fengsui/node/soc/unitalerts"
 )
 
-// ownNetworks lists the addresses that are somebody's own: those of their groups, and those of their unit.
-func ownNetworks(s *api.Router, disp *dispatch.Service, a *user.Account) ([]netip.Prefix, error) {
-	networks, err := s.Core.People.Networks(a)
-	if err != nil {
-		return networks, err
-	}
-	v, err := disp.Directory.View()
-	if err != nil {
-		return nil, err
-	}
-	return append(networks, v.Owned(v.Member(a.Name, a.Groups, time.Now()).Unit)...), nil
+// ownAlertParams can only narrow the list. Whose alerts it holds follows from the caller's account.
+type ownAlertParams struct {
+	Search string `query:"q" maxLength:"200" doc:"words of the message, addresses or networks, which must all match"`
+	After  string `query:"after" maxLength:"64" doc:"the next of the page before"`
+	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"1000"`
 }
 
-// ownAlerts takes nothing from its caller, who so has no way to widen the question. Private addresses repeat from site to site: only this one's count.
-func ownAlerts(ctx context.Context, s *api.Router, alerts recordsmod.AlertService, disp *dispatch.Service, _ *api.NoInput) (api.OwnAlerts, error) {
-	out := api.OwnAlerts{Networks: []string{}, Alerts: []api.OwnAlert{}}
-	networks, err := ownNetworks(s, disp, &api.CallerOf(ctx).Session.Account)
-	if err != nil || len(networks) == 0 {
-		return out, err
+// ownAlerts returns a page of the caller's own alerts, within the limits of a search.
+func (m *Module) ownAlerts(ctx context.Context, in *ownAlertParams) (api.OwnAlerts, error) {
+	account := &api.CallerOf(ctx).Session.Account
+	limits := search.Person()
+	done, ok := m.ownAlertCalls.Take(account.Name, limits.AtOnce)
+	if !ok {
+		return api.OwnAlerts{}, api.Problemf(api.CodeBusy, "wait for their answers", "%d questions are under way already", limits.AtOnce)
 	}
-	var either []string
-	for _, n := range networks {
-		family := 6
-		if n.Addr().Is4() {
-			family = 4
-		}
-		out.Networks = append(out.Networks, n.String())
-		either = append(either, fmt.Sprintf(`source.ip:ipv%[1]d_range(%[2]q) OR destination.ip:ipv%[1]d_range(%[2]q)`, family, n))
+	defer done()
+	ctx, cancel := context.WithTimeout(ctx, limits.Deadline)
+	defer cancel()
+
+	owners, err := m.dispatch.Service.OwnersFor(account)
+	if err != nil {
+		return api.OwnAlerts{}, err
 	}
-	page, err := alerts.Alerts(ctx, api.AlertFilter{
-		Newest: true, Origin: s.Core.People.Site().String(), Expr: strings.Join(either, " OR "), Since: time.Now().Add(-api.Days(30)), Limit: api.PageDefault,
-	})
-	for _, a := range page.Alerts {
-		out.Alerts = append(out.Alerts, api.OwnAlert{ID: a.ID, Time: a.Time, Msg: a.Msg, Source: a.SrcIP, Target: a.DestIP})
-	}
-	return out, err
+	return m.unitAlerts.Page(ctx, unitalerts.Query{Owners: owners, Search: in.Search, After: in.After, Limit: in.Limit})
+}
+
+func (m *Module) ownAlertRoutes(s *api.Router) {
+	api.Handle(s, "me", api.Operation{
+		Method: "GET", Path: api.RouteMyAlerts, ID: "my-alerts", Person: true, Need: user.RightOwn,
+		Summary: "One page of the alerts about the networks and assets of one's unit",
+	}, m.ownAlerts)
 }
 
 func glimpse(ctx context.Context, s *api.Router, alerts recordsmod.AlertService, balance func(context.Context) (api.Balances, error), policies policymod.PolicyService, topologyOf func(context.Context) (api.TopologySite, error), _ *api.NoInput) (api.Glimpse, error) {
@@ -87,11 +80,8 @@ func glimpse(ctx context.Context, s *api.Router, alerts recordsmod.AlertService,
 	return out, errors.Join(noTree, noBooks, noAlerts, noPolicies)
 }
 
-func ownRoutes(s *api.Router, alerts recordsmod.AlertService, balance func(context.Context) (api.Balances, error), disp *dispatch.Service, policies policymod.PolicyService, topologyOf func(context.Context) (api.TopologySite, error)) {
+func ownRoutes(s *api.Router, alerts recordsmod.AlertService, balance func(context.Context) (api.Balances, error), policies policymod.PolicyService, topologyOf func(context.Context) (api.TopologySite, error)) {
 	api.Handle(s, "me", api.Operation{Method: "GET", Path: api.RouteGlimpse, ID: "glimpse", Person: true, Summary: "The tree at work, for who came by a link and will have the right to look"}, func(ctx context.Context, in *api.NoInput) (api.Glimpse, error) {
 		return glimpse(ctx, s, alerts, balance, policies, topologyOf, in)
-	})
-	api.Handle(s, "me", api.Operation{Method: "GET", Path: api.RouteMyAlerts, ID: "my-alerts", Person: true, Need: user.RightOwn, Summary: "The newest alerts about the networks of one's groups"}, func(ctx context.Context, in *api.NoInput) (api.OwnAlerts, error) {
-		return ownAlerts(ctx, s, alerts, disp, in)
 	})
 }

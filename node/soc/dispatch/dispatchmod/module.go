@@ -56,10 +56,11 @@ func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.Service = dispatch.New(dispatch.Config{
 		Site: m.Site, Name: m.SiteName(), Tree: &m.Lineage, Leads: m.Cluster.IsLeader, Logger: m.Log.With("part", "office"),
-		Docs:     m.Documents(),
-		Plan:     func() (*plan.Plan, error) { return m.Plan(), nil },
-		Accounts: func() ([]user.Account, error) { return m.People.Accounts() },
-		Alerts:   m.Alerts, Alarms: m.records.Reader.Alarms, Addresses: m.enrich.Assets.Set,
+		Docs:          m.Documents(),
+		Plan:          func() (*plan.Plan, error) { return m.Plan(), nil },
+		Accounts:      func() ([]user.Account, error) { return m.People.Accounts() },
+		GroupNetworks: func() (map[string][]netip.Prefix, error) { return m.People.GroupNetworks() },
+		Alerts:        m.Alerts, Alarms: m.records.Reader.Alarms, Addresses: m.enrich.Assets.Set,
 		Parent: func() string { return m.Parent().GetSite() },
 		Mask: func(name string) string {
 			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, event.DestinationOwner, []byte(name)))

@@ -117,7 +117,7 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 		func(ctx context.Context, o *dispatch.Service, in *api.Body[notify.Rules]) error {
 			return o.Notifier.SetRules(ctx, in.Body)
 		})
-	HandleWithService(s, disp, tag, api.Operation{Method: "POST", Path: RouteNotifyTests, ID: "test-call", Need: user.RightLook, Summary: "Try whether people can be reached, or a channel"},
+	HandleWithService(s, disp, tag, api.Operation{Method: "POST", Path: RouteNotifyTests, ID: "test-call", Need: user.RightTriage, OrNeed: user.RightSystem, Summary: "Try whether people can be reached, or a channel"},
 		func(ctx context.Context, o *dispatch.Service, in *api.Body[dispatch.Test]) ([]*notify.Notice, error) {
 			return o.Test(ctx, writerOf(ctx), in.Body)
 		})

@@ -175,6 +175,10 @@ const submit = () =>
           </label>
         </template>
       </div>
+      <label v-else class="labelled">
+        {{ t('cases.ask.address') }}
+        <input v-model.trim="o.address" name="address" maxlength="64" />
+      </label>
       <p v-if="kind === 'ticket' && noUnits" class="warn">
         {{ t('tickets.no_units') }}
         <RouterLink to="/assets/contacts" @click="emit('close')">{{ t('cases.to_directory') }}</RouterLink>

@@ -68,7 +68,7 @@ const sendTest = () => take(client.POST('/api/v1/notify/tests', { body: {} }))
     </dl>
   </Topic>
   <Topic class="test" :title="t('notices.last_test')" :note="test[0] && minute(test[0].at)">
-    <template #end>
+    <template v-if="may('triage') || may('system')" #end>
       <button class="note link" @click="testing = true">{{ t('notices.test') }}…</button>
     </template>
     <p class="second">

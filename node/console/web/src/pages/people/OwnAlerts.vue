@@ -1,27 +1,59 @@
 <script setup lang="ts">
+import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take } from '../../api/client'
-import { useLoad } from '../../load'
+import { useOwnAlerts } from './own-alerts'
 import DataTable from '../../parts/DataTable.vue'
 import Trouble from '../../parts/Trouble.vue'
-import { clock } from '../../words/say'
-import { listOf } from './people'
+import { clock, count, some } from '../../words/say'
 
-/** All that a unit's people see: the alerts about their own networks. */
-const { t } = useI18n()
-const { data: own, wrong } = useLoad((o) => take(client.GET('/api/v1/me/alerts', o)), { every: 60_000 })
+/** The alerts about the networks and assets of the user's unit, a page at a time. */
+const { t, locale } = useI18n()
+const { own, wrong, busy, search, pageNumber, showNextPage, showPreviousPage } = useOwnAlerts()
+
+const networks = computed(() => own.value?.networks.map((n) => n.replace(/^([\d.]+)\/32$|\/128$/, '$1')) ?? [])
+const emptyText = computed(() => {
+  if (!networks.value.length) return t('me.no_networks')
+  return t(search.value ? 'me.no_match' : 'me.no_alerts')
+})
 </script>
 
 <template>
   <header class="head">
     <h2 class="region">{{ t('me.alerts') }}</h2>
-    <span class="note clip">{{ listOf(own?.networks ?? []) }}</span>
+    <span class="note clip">{{ some(networks) }}</span>
+    <input
+      v-if="networks.length"
+      v-model.lazy.trim="search"
+      class="end"
+      type="search"
+      maxlength="200"
+      :placeholder="t('me.find_alerts')"
+      :aria-label="t('me.find_alerts')"
+    />
   </header>
   <Trouble :text="wrong" />
+  <p v-if="own?.partial" class="notice warn">{{ t('me.alerts_partial') }}</p>
+  <p v-if="own?.truncated" class="notice warn">{{ t('me.alerts_truncated', { at: clock(own.since) }) }}</p>
   <DataTable v-if="own?.alerts.length" v-slot="{ row: a }" :rows="own.alerts" row-key="id">
     <td class="second">{{ clock(a.time) }}</td>
-    <td colspan="3">{{ a.msg }}</td>
+    <td colspan="3">{{ (locale === 'zh' && a.msg_zh) || a.msg }}</td>
     <td colspan="2" class="second number">{{ a.source }} → {{ a.target }}</td>
   </DataTable>
-  <p v-else-if="own" class="nothing">{{ t(own.networks.length ? 'me.no_alerts' : 'me.no_networks') }}</p>
+  <p v-else-if="own && !own.partial" class="nothing">{{ emptyText }}</p>
+  <p v-if="own && (own.next || pageNumber > 1)" class="pages inline second">
+    <button class="button small" :disabled="busy || pageNumber === 1" @click="showPreviousPage">{{ t('office.previous') }}</button>
+    <button class="button small" :disabled="busy || !own.next" @click="showNextPage">{{ t('office.next') }}</button>
+    {{ t('me.alerts_page', { page: pageNumber, n: count(own.total) }) }}
+  </p>
 </template>
+
+<style scoped>
+input {
+  width: min(200px, 40%);
+  height: 28px;
+}
+.notice,
+.pages {
+  padding: 6px 20px;
+}
+</style>

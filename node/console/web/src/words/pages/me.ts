@@ -44,6 +44,14 @@ export default {
     pass_made: ['5 分钟内贴到下级的登录页，只能用一次。', 'Paste it into that login page within 5 minutes. It is good once.'],
     alerts: ['本单位最近的告警', 'Recent alerts about my unit'],
     no_alerts: ['近 30 天没有告警涉及这些网段。', 'No alert of the last 30 days is about these networks.'],
+    find_alerts: ['告警名称、地址或网段', 'Name, address or network'],
+    no_match: ['没有符合条件的告警。', 'No alert matches.'],
+    alerts_page: ['第 {page} 页，共 {n} 条', 'Page {page}, {n} alerts in all'],
+    alerts_partial: ['列表可能不全：节点仍在读取告警，或有文件损坏。', 'The list may be incomplete: the node is still reading alerts, or a file is damaged.'],
+    alerts_truncated: [
+      '告警过多，{at} 之前的未全部列出。如需查询，请联系值班员。',
+      'There are too many alerts to list all before {at}. Ask the duty staff for those.',
+    ],
     no_networks: [
       '尚未登记本单位的网段，联系系统管理员把你加进单位的用户组。',
       'No network is yours yet: ask a system administrator to put you into the group of your unit.',

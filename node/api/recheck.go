@@ -1,0 +1,230 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+	"github.com/danielgtaylor/huma/v2/adapters/humago"
+
+	"fengsui/node/auth/user"
+)
+
+const (
+	// recheckInterval is how often the rights of a long call are checked while it sends nothing.
+	recheckInterval = time.Second
+	// recheckBytes is the most that a stream sends on the strength of one check.
+	recheckBytes = 64 << 10
+)
+
+// recheckRights ends a call when its caller loses the session, or a right on which the call relies.
+func (s *Router) recheckRights(ctx huma.Context, next func(huma.Context)) {
+	o, who := OperationOf(ctx), CallerOf(ctx.Context())
+	// Routes that need no right include those that end or renew the caller's own session.
+	if o.Need == "" || !s.canRecheck(who) {
+		next(ctx)
+		return
+	}
+	tracked := *who
+	tracked.usedRights = &rightSet{}
+	check := func() *Problem { return s.currentRefusal(&tracked, o) }
+
+	// A request body may have taken many seconds to arrive.
+	r, w := humago.Unwrap(ctx)
+	if r.ContentLength != 0 {
+		if p := check(); p != nil {
+			Refuse(w, p)
+			return
+		}
+	}
+	// A short change was allowed when it began, and its caller must learn the outcome.
+	if r.Method != http.MethodGet && !o.Reads && !o.Waits && answersJSON(ctx.Operation()) {
+		next(ctx)
+		return
+	}
+	ServeWhileAllowed(huma.WithContext(ctx, WithCaller(ctx.Context(), &tracked)), check, next)
+}
+
+// canRecheck reports whether the caller has shown a credential that can be looked up again.
+// The local operator has none, nor has an approved request that the node carries out.
+func (s *Router) canRecheck(who *Caller) bool {
+	if s.Core.People == nil || who == nil || who.Session == nil {
+		return false
+	}
+	return who.Secret != "" || who.Certificate != nil
+}
+
+// currentRefusal looks the caller's session up again, and returns why a running call may not go on, or nil.
+// It uses no cache, so a change that this node has applied always counts.
+func (s *Router) currentRefusal(who *Caller, o *Operation) *Problem {
+	session, err := who.SessionIn(s.Core.People, false)
+	if err != nil {
+		return (&Caller{Nobody: true}).Refusal(o)
+	}
+	// A locked session keeps its open streams, so that alerts still sound in the duty room.
+	session.Locked = false
+	current := &Caller{Session: session}
+	if p := current.Refusal(o); p != nil {
+		return p
+	}
+	for _, right := range who.usedRights.list() {
+		if p := current.Refusal(&Operation{Need: right}); p != nil {
+			return p
+		}
+	}
+	return nil
+}
+
+// rightSet collects the rights that a call has relied on besides that of its route. A nil set collects nothing.
+type rightSet struct {
+	mu     sync.Mutex
+	rights []user.Right
+}
+
+func (s *rightSet) add(right user.Right) {
+	if s == nil {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !slices.Contains(s.rights, right) {
+		s.rights = append(s.rights, right)
+	}
+}
+
+func (s *rightSet) list() []user.Right {
+	if s == nil {
+		return nil
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Clone(s.rights)
+}
+
+// ServeWhileAllowed runs next, and calls check before anything is sent. Once check returns a problem, nothing more is sent and the call's
+// context ends. The caller gets the problem as the answer or, if the answer has begun, in the trailer Fengsui-End.
+func ServeWhileAllowed(ctx huma.Context, check func() *Problem, next func(huma.Context)) {
+	r, w := humago.Unwrap(ctx)
+	callCtx, cancel := context.WithCancel(ctx.Context())
+	out := &checkedWriter{ResponseWriter: w, check: check, cancel: cancel}
+
+	var watcher sync.WaitGroup
+	defer watcher.Wait()
+	defer cancel()
+	if OperationOf(ctx).Waits {
+		watcher.Go(func() { out.checkPeriodically(callCtx) })
+	}
+	next(humago.NewContext(ctx.Operation(), r.WithContext(callCtx), out))
+	out.finish()
+}
+
+// checkedWriter passes an answer on for as long as its caller is allowed to have it.
+type checkedWriter struct {
+	http.ResponseWriter
+	check  func() *Problem
+	cancel context.CancelFunc
+
+	started bool // the status has been sent
+	// bodyChecked is set between the status and the body of an answer that is not a stream.
+	// One check covers both, because a status of 200 without its body would look like an empty result.
+	bodyChecked bool
+
+	mu      sync.Mutex
+	refusal *Problem // final once it is set
+}
+
+// recheck returns why the call may not go on, or nil.
+func (w *checkedWriter) recheck() *Problem {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.refusal == nil {
+		w.refusal = w.check()
+	}
+	if w.refusal != nil {
+		w.cancel()
+	}
+	return w.refusal
+}
+
+func (w *checkedWriter) checkPeriodically(ctx context.Context) {
+	ticker := time.NewTicker(recheckInterval)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-ticker.C:
+			if w.recheck() != nil {
+				return
+			}
+		}
+	}
+}
+
+func (w *checkedWriter) declaresTrailer() bool { return w.Header().Get("Trailer") == trailerEnd }
+
+// WriteHeader implements http.ResponseWriter.
+func (w *checkedWriter) WriteHeader(status int) {
+	if w.started || w.recheck() != nil {
+		return
+	}
+	w.started = true
+	w.bodyChecked = !w.declaresTrailer()
+	w.ResponseWriter.WriteHeader(status)
+}
+
+// Write implements http.ResponseWriter.
+func (w *checkedWriter) Write(b []byte) (int, error) {
+	w.WriteHeader(http.StatusOK)
+	if w.bodyChecked {
+		w.bodyChecked = false
+		return w.ResponseWriter.Write(b)
+	}
+	written := 0
+	for piece := range slices.Chunk(b, recheckBytes) {
+		if p := w.recheck(); p != nil {
+			return written, p
+		}
+		n, err := w.ResponseWriter.Write(piece)
+		written += n
+		if err != nil {
+			return written, err
+		}
+	}
+	return written, nil
+}
+
+// FlushError is what http.ResponseController flushes with.
+func (w *checkedWriter) FlushError() error {
+	w.WriteHeader(http.StatusOK)
+	if !w.started {
+		return w.recheck()
+	}
+	w.bodyChecked = false
+	return http.NewResponseController(w.ResponseWriter).Flush()
+}
+
+// Unwrap lets http.ResponseController reach the connection.
+func (w *checkedWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
+// finish tells the caller why the call was ended, if it was.
+func (w *checkedWriter) finish() {
+	w.mu.Lock()
+	refusal := w.refusal
+	w.mu.Unlock()
+	switch {
+	case refusal == nil:
+	case !w.started:
+		for _, name := range []string{"Content-Disposition", "Content-Length", "ETag", "Trailer", trailerEnd} {
+			w.Header().Del(name)
+		}
+		Refuse(w.ResponseWriter, refusal)
+	case w.declaresTrailer():
+		w.Header().Set(trailerEnd, refusal.Message)
+	default:
+		w.Header().Set(http.TrailerPrefix+trailerEnd, refusal.Message)
+	}
+}

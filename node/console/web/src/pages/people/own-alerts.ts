@@ -1,0 +1,32 @@
+import { computed, ref, watch } from 'vue'
+import { client, take } from '../../api/client'
+import { useLoad } from '../../load'
+
+const pageSize = 20
+
+/** Loads the alerts of the user's unit a page at a time. A new search starts at the first page. */
+export function useOwnAlerts() {
+  const search = ref('')
+  /** The `after` of each page from the second to the one that is shown. */
+  const cursors = ref<string[]>([])
+  watch(search, () => (cursors.value = []), { flush: 'sync' })
+
+  const query = computed(() => ({ q: search.value || undefined, after: cursors.value.at(-1), limit: pageSize }))
+  const schedule = { every: 60_000, watch: () => query.value }
+  const { data, wrong, busy } = useLoad(async (o) => {
+    const page = await take(client.GET('/api/v1/me/alerts', { ...o, params: { query: query.value } }))
+    // The node usually completes a partial list within seconds.
+    schedule.every = page.partial ? 5000 : 60_000
+    return page
+  }, schedule)
+
+  function showNextPage() {
+    const next = data.value?.next
+    // If a page fails to load, the one before it is still shown.
+    if (next && next !== cursors.value.at(-1)) cursors.value.push(next)
+  }
+  function showPreviousPage() {
+    cursors.value.pop()
+  }
+  return { own: data, wrong, busy, search, pageNumber: computed(() => cursors.value.length + 1), showNextPage, showPreviousPage }
+}

@@ -1,0 +1,90 @@
+package cases
+
+import (
+	"net/netip"
+	"strings"
+)
+
+// unitReport checks the incident that a unit's user reports, and returns it as it is opened. What cannot be kept is refused.
+func (e *Engine) unitReport(who Caller, in Opening) (Opening, error) {
+	if in.Kind != KindIncident || len(who.Units) == 0 {
+		return Opening{}, staffOnly()
+	}
+	fields := e.staffOnlyFields(in)
+	if len(fields) > 0 {
+		r := refusal("单位上报事件时不能填写这些字段", "a unit's report cannot set these fields")
+		r.Missing = fields
+		return Opening{}, r
+	}
+	unit := who.Units[0]
+	if in.Unit != "" {
+		named, _ := findUnit(e.Directory.Units(e.Log.Site), in.Unit)
+		if !oneOf(named.ID, who.Units...) {
+			return Opening{}, refusal("只能上报本单位的事件", "a unit reports only its own incidents")
+		}
+		unit = named.ID
+	}
+	address, err := parseOwnAddress(who, in.Address)
+	if err != nil {
+		return Opening{}, err
+	}
+	return Opening{
+		Kind: in.Kind, Title: in.Title, Text: in.Text, Occurred: in.Occurred, Informant: in.Informant,
+		Unit: unit, Address: address, Source: "unit",
+	}, nil
+}
+
+// staffOnlyFields returns the JSON names of the fields that are set although only staff may set them.
+func (e *Engine) staffOnlyFields(in Opening) []string {
+	var names []string
+	for _, field := range []struct {
+		name  string
+		isSet bool
+	}{
+		{"site", in.Site != "" && in.Site != e.Log.Site},
+		{"source", !oneOf(in.Source, "", "unit", "hand")}, // "hand" is the default of a form
+		{"groups", len(in.Groups) > 0},
+		{"class", in.Class != ""},
+		{"facts", len(in.Facts) > 0},
+		{"severity", in.Severity != 0},
+		{"colour", in.Colour != ""},
+		{"targets", len(in.Targets) > 0},
+		{"indicators", in.Indicators != ""},
+		{"mode", in.Mode != ""},
+		{"from", !in.From.IsZero()},
+		{"until", !in.Until.IsZero()},
+		{"tasks", len(in.Tasks) > 0},
+		{"fields", len(in.Fields) > 0},
+		{"drill", in.Drill},
+		{"unverified", in.Unverified},
+	} {
+		if field.isSet {
+			names = append(names, field.name)
+		}
+	}
+	return names
+}
+
+// parseOwnAddress returns the usual spelling of an address that is the caller's own. An empty text stays empty.
+// The refusal is the same for another unit's address and for an unknown one, so it tells nothing about the directory.
+func parseOwnAddress(who Caller, text string) (string, error) {
+	text = strings.TrimSpace(text)
+	if text == "" {
+		return "", nil
+	}
+	addr, err := netip.ParseAddr(text)
+	if err != nil || addr.Zone() != "" {
+		return "", invalidf("%.64q is not an IP address", text)
+	}
+	owned := false
+	if who.OwnsAddress != nil {
+		owned, err = who.OwnsAddress(addr)
+		if err != nil {
+			return "", err
+		}
+	}
+	if !owned {
+		return "", refusal("该地址不属于本单位，请留空并写在情况说明中", "the address is not the unit's own: leave it out, and name it in the text")
+	}
+	return addr.Unmap().String(), nil
+}

@@ -1,0 +1,125 @@
+package directory
+
+import (
+	"maps"
+	"net/netip"
+	"slices"
+)
+
+// Owner is a unit, by its ID, or a group of accounts, by its name. One of the two is set.
+type Owner struct{ Unit, Group string }
+
+// Ownership says whose each address is. The most specific claim wins: a registered asset beats any network, and a longer prefix beats a shorter
+// one. Owners that claim the same network share it. An Ownership never changes, and a nil one has no claims.
+type Ownership struct {
+	assets   map[netip.Addr][]Owner
+	networks map[netip.Prefix][]Owner
+	lengths4 []int // of the IPv4 networks, ascending
+	lengths6 []int
+	claims   map[Owner][]netip.Prefix // networks first, then assets by address
+}
+
+// Ownership combines the directory's units with the networks of groups of accounts. The networks of a unit's group are also the unit's.
+func (v *View) Ownership(groupNetworks map[string][]netip.Prefix) *Ownership {
+	o := &Ownership{assets: map[netip.Addr][]Owner{}, networks: map[netip.Prefix][]Owner{}, claims: map[Owner][]netip.Prefix{}}
+	for _, u := range v.Units {
+		for _, network := range slices.Concat(v.networks(u.ID), groupNetworks[u.Group]) {
+			o.addNetwork(Owner{Unit: u.ID}, network)
+		}
+	}
+	for _, group := range slices.Sorted(maps.Keys(groupNetworks)) {
+		for _, network := range groupNetworks[group] {
+			o.addNetwork(Owner{Group: group}, network)
+		}
+	}
+	for _, a := range v.Assets {
+		addr, err := netip.ParseAddr(a.IP)
+		// An asset without a unit belongs to the owner of its network.
+		if err == nil && a.Unit != "" {
+			o.addAsset(Owner{Unit: a.Unit}, addr.Unmap())
+		}
+	}
+	return o
+}
+
+func (o *Ownership) addNetwork(owner Owner, network netip.Prefix) {
+	const mappedBits = 96 // of ::ffff:0:0/96, in which IPv6 writes IPv4 addresses
+	network = network.Masked()
+	if network.Addr().Is4In6() {
+		network = netip.PrefixFrom(network.Addr().Unmap(), network.Bits()-mappedBits)
+	}
+	if slices.Contains(o.networks[network], owner) {
+		return
+	}
+	o.networks[network] = append(o.networks[network], owner)
+	o.claims[owner] = append(o.claims[owner], network)
+
+	lengths := &o.lengths6
+	if network.Addr().Is4() {
+		lengths = &o.lengths4
+	}
+	i, found := slices.BinarySearch(*lengths, network.Bits())
+	if !found {
+		*lengths = slices.Insert(*lengths, i, network.Bits())
+	}
+}
+
+// addAsset is called after all networks have been added. It leaves out an asset whose network has the same owner, since that changes nothing.
+func (o *Ownership) addAsset(owner Owner, addr netip.Addr) {
+	before := o.OwnersOf(addr)
+	if len(before) == 1 && before[0] == owner {
+		return
+	}
+	o.assets[addr] = []Owner{owner}
+	if !slices.Contains(before, owner) {
+		o.claims[owner] = append(o.claims[owner], netip.PrefixFrom(addr, addr.BitLen()))
+	}
+}
+
+// OwnersOf returns the owners of an address, units first and by name. The caller must not change the result.
+func (o *Ownership) OwnersOf(addr netip.Addr) []Owner {
+	if o == nil || !addr.IsValid() {
+		return nil
+	}
+	addr = addr.Unmap().WithZone("")
+	if owners, ok := o.assets[addr]; ok {
+		return owners
+	}
+	lengths := o.lengths6
+	if addr.Is4() {
+		lengths = o.lengths4
+	}
+	for _, bits := range slices.Backward(lengths) {
+		if owners, ok := o.networks[netip.PrefixFrom(addr, bits).Masked()]; ok {
+			return owners
+		}
+	}
+	return nil
+}
+
+// BelongsToAny reports whether one of the owners owns an address.
+func (o *Ownership) BelongsToAny(addr netip.Addr, owners []Owner) bool {
+	return slices.ContainsFunc(o.OwnersOf(addr), func(owner Owner) bool { return slices.Contains(owners, owner) })
+}
+
+// Claims lists an owner's networks, and then those of its assets that the networks do not give it.
+func (o *Ownership) Claims(owner Owner) []netip.Prefix {
+	if o == nil {
+		return nil
+	}
+	return slices.Clone(o.claims[owner])
+}
+
+// IsEmpty reports whether no address has an owner.
+func (o *Ownership) IsEmpty() bool { return o == nil || len(o.claims) == 0 }
+
+// Equal reports whether both hold the same claims, and so give every address the same owners.
+func (o *Ownership) Equal(other *Ownership) bool {
+	if o == other {
+		return true
+	}
+	if o.IsEmpty() || other.IsEmpty() {
+		return o.IsEmpty() && other.IsEmpty()
+	}
+	return maps.EqualFunc(o.networks, other.networks, slices.Equal) && maps.EqualFunc(o.assets, other.assets, slices.Equal)
+}

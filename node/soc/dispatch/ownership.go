@@ -1,0 +1,71 @@
+package dispatch
+
+import (
+	"maps"
+	"net/netip"
+	"slices"
+	"sync"
+	"time"
+
+	"fengsui/node/auth/user"
+	"fengsui/node/soc/directory"
+)
+
+// ownershipCache holds the latest Ownership and the inputs from which it was made.
+type ownershipCache struct {
+	mu            sync.Mutex
+	view          *directory.View
+	groupNetworks map[string][]netip.Prefix
+	ownership     *directory.Ownership
+}
+
+// Ownership says whose this site's addresses are now. It returns the same value until the directory or the networks of a group change.
+func (o *Service) Ownership() (*directory.Ownership, error) {
+	cache := &o.ownership
+	cache.mu.Lock()
+	defer cache.mu.Unlock()
+	view, err := o.Directory.View()
+	if err != nil {
+		return nil, err
+	}
+	groupNetworks, err := o.cfg.GroupNetworks()
+	if err != nil {
+		return nil, err
+	}
+	if view != cache.view || !maps.EqualFunc(groupNetworks, cache.groupNetworks, slices.Equal) {
+		cache.view = view
+		cache.groupNetworks = groupNetworks
+		cache.ownership = view.Ownership(groupNetworks)
+	}
+	return cache.ownership, nil
+}
+
+// OwnersFor returns the owners whose addresses are an account's own: its unit and its groups.
+func (o *Service) OwnersFor(a *user.Account) ([]directory.Owner, error) {
+	view, err := o.Directory.View()
+	if err != nil {
+		return nil, err
+	}
+	var owners []directory.Owner
+	unit := view.Member(a.Name, a.Groups, time.Now()).Unit
+	if unit != "" {
+		owners = append(owners, directory.Owner{Unit: unit})
+	}
+	for _, group := range a.Groups {
+		owners = append(owners, directory.Owner{Group: group})
+	}
+	return owners, nil
+}
+
+// OwnsAddress reports whether an address belongs to an account's unit or to one of its groups.
+func (o *Service) OwnsAddress(a *user.Account, addr netip.Addr) (bool, error) {
+	ownership, err := o.Ownership()
+	if err != nil {
+		return false, err
+	}
+	owners, err := o.OwnersFor(a)
+	if err != nil {
+		return false, err
+	}
+	return ownership.BelongsToAny(addr, owners), nil
+}

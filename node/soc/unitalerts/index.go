@@ -1,0 +1,201 @@
+package unitalerts
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"sync"
+	"time"
+
+	"fengsui/node/api"
+	"fengsui/node/soc/directory"
+)
+
+// Days is how far back a unit's alerts are listed.
+const Days = 30
+
+const (
+	defaultMaxBytes = 64 << 20
+
+	window = Days * 24 * time.Hour
+	// windowMargin is kept beyond the window, so that a small step back of the clock needs no rebuild.
+	windowMargin = time.Hour
+
+	alertsPerRead = 4096
+	// gatherDelay lets alerts gather between two updates that no query waits for.
+	gatherDelay = 100 * time.Millisecond
+	// pollInterval is how soon a change of the directory is noticed without a query or an alert.
+	pollInterval = 2 * time.Second
+	// maxUpdateWait is how long a query waits for the index to catch up before it answers with what there is.
+	// It is short, because the backlog may be a flood against other units.
+	maxUpdateWait = 150 * time.Millisecond
+)
+
+// Source reads each of this site's alerts once: first those that are new, then the past from the newest back.
+type Source interface {
+	// Next hands over about most alerts that were received after since. whole reports that there are no more now.
+	Next(ctx context.Context, since time.Time, most int, take func(*api.Alert)) (whole bool, err error)
+	// Unread is the number of records that were skipped because their files are damaged.
+	Unread() uint64
+}
+
+// Config is what an Index needs. All but MaxBytes is required.
+type Config struct {
+	NewSource func() Source
+	Watch     func() <-chan struct{} // the channel is closed when the ledger has changed
+	Ownership func() (*directory.Ownership, error)
+	Logger    *slog.Logger
+	MaxBytes  int // 0 means 64 MiB
+}
+
+// Index lists alerts by the owners of their addresses.
+type Index struct {
+	cfg    Config
+	source Source        // used by Run alone; nil until the first update
+	wake   chan struct{} // a query waits for an update
+
+	updateMu   sync.Mutex
+	nextUpdate chan struct{} // closed at the end of the first update that begins from now on
+
+	// Only Run changes these, and it may read them without the lock.
+	mu      sync.RWMutex
+	store   *store
+	missing bool // the last update could not read everything
+}
+
+// New returns an empty Index, which Run fills.
+func New(cfg Config) *Index {
+	cfg.MaxBytes = cmp.Or(cfg.MaxBytes, defaultMaxBytes)
+	return &Index{cfg: cfg, wake: make(chan struct{}, 1), nextUpdate: make(chan struct{}), store: newStore(cfg.MaxBytes, nil, 0)}
+}
+
+// Bytes is about how much memory the index takes.
+func (x *Index) Bytes() uint64 {
+	x.mu.RLock()
+	defer x.mu.RUnlock()
+	return uint64(x.store.bytes)
+}
+
+// Run keeps the index up to date until ctx ends.
+func (x *Index) Run(ctx context.Context) error {
+	x.source = nil // after a panic, nothing that was read is trusted
+	failing := false
+	for ctx.Err() == nil {
+		changed := x.cfg.Watch()
+		done := x.beginUpdate()
+		err := x.update(ctx)
+		if err != nil && !failing && ctx.Err() == nil {
+			x.cfg.Logger.Warn("the alerts of units cannot be read, and their pages are incomplete", "error", err)
+		}
+		failing = err != nil
+
+		x.mu.Lock()
+		x.missing = failing || x.source.Unread() > 0
+		x.mu.Unlock()
+		close(done)
+		x.awaitWork(ctx, changed)
+	}
+	return nil
+}
+
+// beginUpdate returns the channel on which the queries so far wait.
+func (x *Index) beginUpdate() chan struct{} {
+	x.updateMu.Lock()
+	defer x.updateMu.Unlock()
+	done := x.nextUpdate
+	x.nextUpdate = make(chan struct{})
+	return done
+}
+
+func (x *Index) awaitWork(ctx context.Context, ledgerChanged <-chan struct{}) {
+	timer := time.NewTimer(pollInterval)
+	defer timer.Stop()
+	for {
+		select {
+		case <-ledgerChanged:
+			ledgerChanged = nil
+			timer.Reset(gatherDelay)
+		case <-timer.C:
+			return
+		case <-x.wake:
+			return
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// awaitUpdate reports whether the index has caught up with everything that was committed before the call.
+func (x *Index) awaitUpdate(ctx context.Context) bool {
+	x.updateMu.Lock()
+	done := x.nextUpdate
+	x.updateMu.Unlock()
+	select {
+	case x.wake <- struct{}{}:
+	default:
+	}
+	ctx, cancel := context.WithTimeout(ctx, maxUpdateWait)
+	defer cancel()
+	select {
+	case <-done:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
+// update reads the ledger up to its end.
+func (x *Index) update(ctx context.Context) error {
+	for {
+		ownership, err := x.cfg.Ownership()
+		if err != nil {
+			return err
+		}
+		x.adjustStore(ownership, time.Now())
+		// A site without units spends neither time nor memory on their alerts.
+		if ownership.IsEmpty() {
+			return nil
+		}
+		var entries []entry
+		whole, err := x.source.Next(ctx, time.Unix(0, x.store.since), alertsPerRead, func(a *api.Alert) {
+			entries = append(entries, summarize(a))
+		})
+		x.addEntries(entries)
+		if whole || err != nil {
+			return err
+		}
+	}
+}
+
+func (x *Index) addEntries(entries []entry) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	for _, e := range entries {
+		x.store.add(e)
+	}
+}
+
+// adjustStore brings the store into line with the directory and the clock. If the store lacks alerts that are needed now, the ledger is read again.
+func (x *Index) adjustStore(ownership *directory.Ownership, now time.Time) {
+	windowStart := now.Add(-window).UnixNano()
+	keepSince := windowStart - int64(windowMargin)
+	ownersChanged := !ownership.Equal(x.store.ownership)
+	clockWentBack := windowStart < x.store.since
+
+	next := x.store
+	switch {
+	case x.source == nil, clockWentBack, ownersChanged && (x.store.lossy || ownership.IsEmpty()):
+		x.source = x.cfg.NewSource()
+		next = newStore(x.cfg.MaxBytes, ownership, keepSince)
+	case ownersChanged:
+		next = x.store.redistribute(ownership)
+	}
+
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.store = next
+	x.store.ownership = ownership
+	if keepSince-x.store.since > int64(windowMargin) {
+		x.store.expire(keepSince)
+	}
+}

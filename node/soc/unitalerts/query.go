@@ -1,0 +1,166 @@
+package unitalerts
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"fengsui/cascade/journal"
+	"fengsui/node/api"
+	"fengsui/node/soc/directory"
+)
+
+// entriesPerDeadlineCheck is how many entries a query reads between two looks at its context.
+const entriesPerDeadlineCheck = 4096
+
+// Query asks for one page of alerts, the newest first.
+type Query struct {
+	Owners []directory.Owner
+	Search string // words, addresses and networks, which must all match
+	After  string // the Next of the page before
+	Limit  int    // at least 1
+}
+
+// Page returns the alerts of the last Days days whose source or target belongs to one of the owners.
+func (x *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
+	after, err := parsePosition(q.After)
+	if err != nil {
+		return api.OwnAlerts{}, err
+	}
+	upToDate := x.awaitUpdate(ctx)
+	ownership, err := x.cfg.Ownership()
+	if err != nil {
+		return api.OwnAlerts{}, err
+	}
+	since := time.Now().Add(-window).UTC()
+	page := api.OwnAlerts{Networks: listClaims(ownership, q.Owners), Alerts: []api.OwnAlert{}, Days: Days, Since: since}
+	if len(page.Networks) == 0 {
+		return page, nil
+	}
+
+	x.mu.RLock()
+	defer x.mu.RUnlock()
+	// If the store has yet to follow a change of the directory, its lists may hold alerts that now belong to others.
+	outdated := !ownership.Equal(x.store.ownership)
+	page.Partial = !upToDate || outdated || x.missing
+
+	search := parseSearch(q.Search)
+	newest := selection{limit: q.Limit + 1} // one more shows whether a page follows
+	for i, owner := range q.Owners {
+		l := x.store.lists[owner]
+		if l == nil {
+			continue
+		}
+		if l.dropped != nil && l.dropped.nanos >= page.Since.UnixNano() {
+			page.Truncated = true
+			page.Since = time.Unix(0, l.dropped.nanos+1).UTC()
+		}
+		for n := range l.entries {
+			if n%entriesPerDeadlineCheck == 0 && ctx.Err() != nil {
+				return api.OwnAlerts{}, ctx.Err()
+			}
+			e := &l.entries[n]
+			switch {
+			case e.nanos < since.UnixNano():
+			case outdated && !e.belongsToAny(ownership, q.Owners[i:i+1]):
+			case i > 0 && e.belongsToAny(ownership, q.Owners[:i]): // it was counted in an earlier list
+			case search.matches(e):
+				page.Total++
+				if after == nil || e.compare(*after) < 0 {
+					newest.offer(e)
+				}
+			}
+		}
+	}
+	page.Alerts, page.Next = formatPage(newest.sorted(), q.Limit)
+	return page, nil
+}
+
+func (e *entry) belongsToAny(ownership *directory.Ownership, owners []directory.Owner) bool {
+	return ownership.BelongsToAny(e.source, owners) || ownership.BelongsToAny(e.target, owners)
+}
+
+func listClaims(ownership *directory.Ownership, owners []directory.Owner) []string {
+	texts := []string{}
+	seen := map[netip.Prefix]bool{}
+	for _, owner := range owners {
+		for _, network := range ownership.Claims(owner) {
+			if !seen[network] {
+				seen[network] = true
+				texts = append(texts, network.String())
+			}
+		}
+	}
+	return texts
+}
+
+// formatPage returns the first entries as alerts, and the position after them if more follow.
+func formatPage(entries []*entry, limit int) (alerts []api.OwnAlert, next string) {
+	if len(entries) > limit {
+		entries = entries[:limit]
+		next = formatPosition(entries[limit-1].position)
+	}
+	alerts = make([]api.OwnAlert, len(entries))
+	for i, e := range entries {
+		alerts[i] = api.OwnAlert{
+			ID:     e.id.String(),
+			Time:   time.Unix(0, e.nanos).UTC(),
+			Msg:    e.title.msg,
+			MsgZH:  e.title.msgZH,
+			Source: formatAddress(e.source),
+			Target: formatAddress(e.target),
+		}
+	}
+	return alerts, next
+}
+
+func formatAddress(addr netip.Addr) string {
+	if !addr.IsValid() {
+		return ""
+	}
+	return addr.String()
+}
+
+func formatPosition(p position) string { return fmt.Sprintf("%d.%s", p.nanos, p.id) }
+
+// parsePosition reads what formatPosition wrote. It returns nil for an empty text.
+func parsePosition(text string) (*position, error) {
+	if text == "" {
+		return nil, nil
+	}
+	nanosText, idText, _ := strings.Cut(text, ".")
+	nanos, errNanos := strconv.ParseInt(nanosText, 10, 64)
+	id, errID := journal.ParseID(idText)
+	if errNanos != nil || errID != nil {
+		return nil, api.Problemf(api.CodeBadRequest, "", "after is not the next of an earlier page: %.80q", text)
+	}
+	return &position{nanos, id}, nil
+}
+
+// selection keeps the newest of the entries that it is offered, without sorting them all.
+type selection struct {
+	limit   int
+	entries []*entry
+	cutoff  *entry // an entry older than this one cannot be among the newest
+}
+
+func (s *selection) offer(e *entry) {
+	if s.cutoff != nil && e.compare(s.cutoff.position) < 0 {
+		return
+	}
+	s.entries = append(s.entries, e)
+	if len(s.entries) == 2*s.limit {
+		s.entries = s.sorted()
+		s.cutoff = s.entries[s.limit-1]
+	}
+}
+
+// sorted returns the newest entries, the newest first.
+func (s *selection) sorted() []*entry {
+	slices.SortFunc(s.entries, func(a, b *entry) int { return b.compare(a.position) })
+	return s.entries[:min(len(s.entries), s.limit)]
+}

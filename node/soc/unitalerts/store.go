@@ -1,0 +1,205 @@
+package unitalerts
+
+import (
+	"bytes"
+	"cmp"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"fengsui/cascade/journal"
+	"fengsui/node/api"
+	"fengsui/node/soc/directory"
+)
+
+// Approximate sizes in memory, with the spare room of slices and maps.
+const (
+	entryBytes = 100
+	titleBytes = 160 // without its texts
+)
+
+// position orders alerts by time. It is the same on every node of a site.
+type position struct {
+	nanos int64
+	id    journal.ID
+}
+
+func (p position) compare(other position) int {
+	if p.nanos != other.nanos {
+		return cmp.Compare(p.nanos, other.nanos)
+	}
+	return bytes.Compare(p.id[:], other.id[:])
+}
+
+// entry is the summary of one alert.
+type entry struct {
+	position
+	source, target netip.Addr
+	title          *title
+	duplicate      bool // the alert has several owners, and this is not its first entry
+}
+
+type titleKey struct{ msg, msgZH string }
+
+// title is shared by all entries with the same message.
+type title struct {
+	titleKey
+	lowercase string // both messages, for searching
+	entries   int
+}
+
+func (t *title) size() int { return titleBytes + len(t.msg) + len(t.msgZH) + len(t.lowercase) }
+
+// list holds the entries of one owner, in no order.
+type list struct {
+	entries []entry
+	dropped *position // the newest entry that was dropped for lack of room; nil if there is none
+}
+
+// nobody is the owner of alerts whose addresses have none. They are kept in case the directory changes.
+var nobody = directory.Owner{}
+
+// store holds the entries. It is not safe for concurrent use.
+type store struct {
+	maxBytes  int
+	ownership *directory.Ownership // by which the entries were distributed
+	since     int64                // older alerts are not kept
+
+	lists  map[directory.Owner]*list
+	titles map[titleKey]*title
+	bytes  int
+	lossy  bool // entries were dropped for lack of room
+}
+
+func newStore(maxBytes int, ownership *directory.Ownership, since int64) *store {
+	return &store{maxBytes: maxBytes, ownership: ownership, since: since, lists: map[directory.Owner]*list{}, titles: map[titleKey]*title{}}
+}
+
+// summarize makes the entry of an alert, with a title that is not shared yet.
+func summarize(a *api.Alert) entry {
+	// The ledger's reader has written these texts. An alert may lack either address.
+	id, _ := journal.ParseID(a.ID)
+	source, _ := netip.ParseAddr(a.SrcIP)
+	target, _ := netip.ParseAddr(a.DestIP)
+	key := titleKey{msg: a.Msg, msgZH: strings.Join(a.Metadata["title_zh"], " ")}
+	return entry{position: position{a.When().UnixNano(), id}, source: source, target: target, title: &title{titleKey: key}}
+}
+
+// add puts an alert into the list of each owner of its addresses.
+func (s *store) add(e entry) {
+	if e.nanos < s.since || !e.source.IsValid() && !e.target.IsValid() {
+		return
+	}
+	sourceOwners := s.ownership.OwnersOf(e.source)
+	targetOwners := s.ownership.OwnersOf(e.target)
+	if len(sourceOwners)+len(targetOwners) == 0 && !s.lossy {
+		s.addToList(nobody, e)
+	}
+	for _, owner := range targetOwners {
+		s.addToList(owner, e)
+		e.duplicate = true
+	}
+	for _, owner := range sourceOwners {
+		if !slices.Contains(targetOwners, owner) {
+			s.addToList(owner, e)
+			e.duplicate = true
+		}
+	}
+	for s.bytes > s.maxBytes {
+		s.evict()
+	}
+}
+
+func (s *store) addToList(owner directory.Owner, e entry) {
+	l := s.lists[owner]
+	if l == nil {
+		l = &list{}
+		s.lists[owner] = l
+	}
+	// A list has no holes: it is complete after its newest dropped entry.
+	if l.dropped != nil && e.compare(*l.dropped) <= 0 {
+		return
+	}
+	e.title = s.shareTitle(e.title.titleKey)
+	l.entries = append(l.entries, e)
+	s.bytes += entryBytes
+}
+
+func (s *store) shareTitle(key titleKey) *title {
+	t := s.titles[key]
+	if t == nil {
+		t = &title{titleKey: key, lowercase: strings.ToLower(key.msg + "\n" + key.msgZH)}
+		s.titles[key] = t
+		s.bytes += t.size()
+	}
+	t.entries++
+	return t
+}
+
+// removeThrough removes the entries of a list up to and including a position.
+func (s *store) removeThrough(l *list, last position) {
+	before := len(l.entries)
+	l.entries = slices.DeleteFunc(l.entries, func(e entry) bool {
+		if e.compare(last) > 0 {
+			return false
+		}
+		s.bytes -= entryBytes
+		e.title.entries--
+		if e.title.entries == 0 {
+			delete(s.titles, e.title.titleKey)
+			s.bytes -= e.title.size()
+		}
+		return true
+	})
+	if len(l.entries) < before {
+		l.entries = append([]entry(nil), l.entries...) // frees the spare room
+	}
+}
+
+// evict drops all alerts of nobody or, if there are none, the oldest eighth of the longest list.
+func (s *store) evict() {
+	s.lossy = true
+	victim := s.lists[nobody]
+	count := 0
+	if victim != nil && len(victim.entries) > 0 {
+		count = len(victim.entries)
+	} else {
+		victim = s.longestList()
+		count = max(len(victim.entries)/8, 1)
+	}
+	slices.SortFunc(victim.entries, func(a, b entry) int { return a.compare(b.position) })
+	last := victim.entries[count-1].position
+	victim.dropped = &last
+	s.removeThrough(victim, last)
+}
+
+func (s *store) longestList() *list {
+	longest := &list{}
+	for _, l := range s.lists {
+		if len(l.entries) > len(longest.entries) {
+			longest = l
+		}
+	}
+	return longest
+}
+
+// expire removes the entries before a time.
+func (s *store) expire(since int64) {
+	s.since = since
+	for _, l := range s.lists {
+		s.removeThrough(l, position{nanos: since})
+	}
+}
+
+// redistribute returns a store with the same alerts under another ownership. That takes a store which is not lossy.
+func (s *store) redistribute(ownership *directory.Ownership) *store {
+	next := newStore(s.maxBytes, ownership, s.since)
+	for _, l := range s.lists {
+		for _, e := range l.entries {
+			if !e.duplicate {
+				next.add(e)
+			}
+		}
+	}
+	return next
+}
