@@ -214,7 +214,7 @@ func writeConfig(e command.Env, dir, path string, values map[string]string) erro
 			}
 			section, name = s, "  "+rest
 		}
-		if k.Path == "parent.via" || k.Path == "parent.others" || k.Path == "upgrade.keys" || k.Path == "console.log_directories" {
+		if config.IsList(k.Path) {
 			var items []string
 			for _, item := range strings.Split(v, ",") {
 				items = append(items, strconv.Quote(strings.TrimSpace(item)))

@@ -223,6 +223,14 @@ func NamesFile(path string) bool {
 	return slices.ContainsFunc(keys(), func(k key[Config]) bool { return k.path == path && k.file })
 }
 
+// IsList reports whether the value of a key is a list of texts, which a command line separates by commas.
+func IsList(path string) bool {
+	return slices.ContainsFunc(keys(), func(k key[Config]) bool {
+		_, isList := k.ptr(&Config{}).(*[]string)
+		return k.path == path && isList
+	})
+}
+
 // Keys lists every key a file may hold, in the order of the example.
 func Keys() []Key {
 	var out []Key
