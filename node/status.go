@@ -56,6 +56,7 @@ func (n status) Status(ctx context.Context) (api.Status, error) {
 	if r := n.mesh.Link.Revoked(); r != nil && (r.By == n.Site || r.By.String() == n.Parent().GetSite()) {
 		out.Revoked = fmt.Sprintf("%s does not let this node in since %s", r.By, beijing.Stamp(r.At))
 	}
+	out.Clock = n.Clock.Status().Problem()
 	return out, nil
 }
 

@@ -29,6 +29,7 @@ type Status struct {
 	ReadOnly    string          `json:"read_only,omitempty"`    // why the ledger takes no commands, and since when
 	Keys        string          `json:"keys,omitempty"`         // why the site's keys are not as they should be yet
 	Revoked     string          `json:"revoked,omitempty"`      // which site no longer lets this node in, and since when
+	Clock       string          `json:"clock,omitempty"`        // why deletion by age is paused
 	Cluster     ClusterStatus   `json:"cluster"`
 	Parent      *ParentStatus   `json:"parent,omitempty"` // nil at the root of the tree
 	Capture     []CaptureStatus `json:"capture"`
@@ -48,18 +49,6 @@ type Status struct {
 	BlindSpots []BlindSpot `json:"blind_spots" doc:"why this node may miss attacks, the worst first"`
 }
 
-// EventsStatus tells how events come from where they are taken to the store.
-type EventsStatus struct {
-	Taken     uint64            `json:"taken"`         // into the journal, since it began
-	Bytes     int64             `json:"journal_bytes"` // that the store still needs
-	BytesMost int64             `json:"journal_bytes_max"`
-	Shed      map[string]uint64 `json:"shed,omitempty"`  // given up since the start, by kind: there was no room
-	Error     string            `json:"error,omitempty"` // why the journal takes nothing now
-	Classes   []EventAccount    `json:"classes"`         // empty when this node has no store
-
-	Copies *LogCopyStatus `json:"log_copies,omitempty"` // in a site of several nodes
-}
-
 // ShareStatus counts what a system of others was told since the start.
 type ShareStatus struct {
 	Name    string `json:"name"`
@@ -69,22 +58,6 @@ type ShareStatus struct {
 	Refused uint64 `json:"refused"` // by the target, for good
 	Missed  uint64 `json:"missed"`  // gone before it was there to take them
 	Error   string `json:"error,omitempty"`
-}
-
-// EventAccount says what became of the events of one class: taken = stored + waiting + refused + missed.
-type EventAccount struct {
-	Class    string `json:"class"` // events, logs, alerts
-	Taken    uint64 `json:"taken"`
-	Stored   uint64 `json:"stored"`
-	Waiting  uint64 `json:"waiting"`
-	Refused  uint64 `json:"refused"`        // by the store, for good
-	Missed   uint64 `json:"missed"`         // lost in the journal by a damaged disk
-	Lost     uint64 `json:"lost,omitempty"` // by the store, after it had them
-	Loss     string `json:"loss,omitempty"` // when, unless an operator has accepted it
-	Balanced bool   `json:"balanced"`
-	Days     int    `json:"days"`            // they are kept
-	Starts   uint64 `json:"starts"`          // of the store's engine
-	Error    string `json:"error,omitempty"` // why they wait
 }
 
 // LoadStatus tells what the process uses of its machine, and what was not inspected because of that.

@@ -55,12 +55,17 @@ func (l clockLab) clock(node string) *shiftclock.Clock {
 	return l.clocks[node]
 }
 
-// process prepares a command that runs by the node's clock.
-func (l clockLab) process(node, line string) *exec.Cmd {
+// rawProcess prepares a command that runs by the machine's clock.
+func (l clockLab) rawProcess(machine, line string) *exec.Cmd {
 	args := strings.Fields(strings.NewReplacer("@", l.dir+"/", "{P}", l.port).Replace(line))
-	cmd := exec.Command("fengsui", append(args, "--data", filepath.Join(l.dir, node))...)
-	cmd.Env = append(os.Environ(), l.clock(node).Env())
+	cmd := exec.Command("fengsui", args...)
+	cmd.Env = append(os.Environ(), l.clock(machine).Env())
 	return cmd
+}
+
+// process prepares a command that runs by the node's clock, on its data directory.
+func (l clockLab) process(node, line string) *exec.Cmd {
+	return l.rawProcess(node, line+" --data @"+node)
 }
 
 // createOldSite creates a site two years ago, since a node does not start with a clock that is earlier than its site's certificate.
@@ -72,8 +77,7 @@ func (l clockLab) createOldSite(node, flags string) {
 	l.clock(node).Set(0)
 }
 
-func (l clockLab) spawn(node, line string) (stop func()) {
-	cmd := l.process(node, line)
+func (l clockLab) start(node string, cmd *exec.Cmd) (stop func()) {
 	var log bytes.Buffer
 	cmd.Stderr = &log
 	if err := cmd.Start(); err != nil {
@@ -94,7 +98,7 @@ func (l clockLab) spawn(node, line string) (stop func()) {
 
 func (l clockLab) startNode(node string) (stop func()) {
 	l.Helper()
-	stop = l.spawn(node, "node run")
+	stop = l.start(node, l.process(node, "node run"))
 	l.prints(node, "node status --json", `"leader":"n`)
 	if l.Failed() {
 		l.FailNow()
@@ -191,7 +195,7 @@ func TestWrongClockLosesNothing(t *testing.T) {
 	clock, sent := l.clock("county"), 0
 	// work makes the node write and expire while its clock is wrong.
 	work := func() {
-		l.prints("county", "clock show", "deletion by age is paused")
+		l.prints("county", "node status", "deletion by age is paused")
 		clock.FireTimers(25 * time.Hour)
 		// The jobs that the timers have started run beside these steps. Some lists also expire their entries when they are read.
 		l.sendLogs("127.6.0.4", "meanwhile", 3)
@@ -263,4 +267,43 @@ func TestConfirmationSpreadsOnlyFromATrustedClock(t *testing.T) {
 	for _, node := range nodes {
 		l.prints(node, "clock show --json", `"trusted":true`)
 	}
+}
+
+func TestWrongClockOfAStorageNodeLosesNothing(t *testing.T) {
+	l := newClockLab(t)
+	keyFile := filepath.Join(l.dir, "store.key")
+	if out, err := l.rawProcess("county", "store key "+keyFile).CombinedOutput(); err != nil {
+		t.Fatalf("store key: %v: %s", err, out)
+	}
+	l.createOldSite("county", "--site 440106 --node n1 --listen 127.8.0.2:{P} --builtin=false --set store.nodes=127.8.0.3:{P} --set store.key_file="+keyFile)
+	startStorage := func() (stop func()) {
+		return l.start("storage", l.rawProcess("storage", "store serve --dir @storage --listen 127.8.0.3:{P} --key "+keyFile))
+	}
+	stop := startStorage()
+	l.startNode("county")
+	l.must("county", "input add syslog name=devices protocol=tcp listen=127.8.0.4:{P}")
+	l.sendLogs("127.8.0.4", "earlier", 0, 2, 5, 10, 100, 170, 182)
+	l.awaitLogs("county", "earlier", 7)
+
+	clock := l.clock("storage")
+	const paused = `storage node \S+ has paused deletion by age`
+	for _, offset := range []time.Duration{oneYear, -oneYear} {
+		clock.Set(offset)
+		l.prints("county", "node doctor --json", paused)
+		clock.FireTimers(25 * time.Hour)
+		stop()
+		stop = startStorage()
+		l.awaitLogs("county", "earlier", 7)
+		clock.Set(0)
+		l.prints("county", "store verify", "7 of 7 logs are on the storage nodes")
+	}
+
+	// A month really passes. The site's confirmation reaches the storage node, and the expired days are no loss.
+	l.clock("county").Set(oneMonth)
+	clock.Set(oneMonth)
+	l.prints("county", "clock show", "deletion by age is paused")
+	l.awaitLogs("county", "earlier", 7)
+	l.must("county", "clock confirm")
+	l.awaitLogs("county", "earlier", 5)
+	l.prints("county", "store verify", "5 of 5 logs are on the storage nodes")
 }

@@ -91,6 +91,9 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 	if s.Keys != "" {
 		lines = append(lines, "site keys", e.Message(s.Keys))
 	}
+	if s.Clock != "" {
+		lines = append(lines, "clock", e.Message(s.Clock))
+	}
 	if s.Revoked != "" {
 		lines = append(lines, "revoked", e.Message(s.Revoked))
 	}

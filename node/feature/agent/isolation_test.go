@@ -78,7 +78,7 @@ func (h *fakeHost) startAgent() {
 // wantLeft lets a minute of the bubble's time pass, and then compares the kernel's timeout.
 func (h *fakeHost) wantLeft(when string, minutes time.Duration) {
 	h.t.Helper()
-	time.Sleep(time.Minute)
+	<-time.After(time.Minute)
 	synctest.Wait()
 	left := h.Remaining()
 	if left != minutes*time.Minute {
@@ -118,7 +118,7 @@ func TestAClockJumpDoesNotChangeTheLengthOfAnIsolation(t *testing.T) {
 				h.startAgent()
 				h.wantLeft("after a reboot", 6)
 
-				time.Sleep(6 * time.Minute)
+				<-time.After(6 * time.Minute)
 				h.wantLeft("after its end", 0)
 				if _, err := os.Stat(h.keeper.path()); err == nil {
 					t.Error("the file is left")

@@ -16,6 +16,8 @@ import (
 	"fengsui/federation/task"
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
+	"fengsui/node/infra/beijing"
+	"fengsui/node/infra/clockguard"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/module/command"
 	"fengsui/node/storage/victorialogs"
@@ -77,6 +79,7 @@ func (m *Module) checkStorageNodes(context.Context) (telemetry.State, string) {
 		}
 	}
 	problems = append(problems, m.copyProblems()...)
+	problems = append(problems, m.listClockProblems()...)
 	for _, check := range m.storageChecks() {
 		if check.Error != "" && len(problems) == 0 { // a storage node that is down fails the count too
 			problems = append(problems, fmt.Sprintf("the stored %s could not be counted: %v", check.Class, check.Error))
@@ -86,6 +89,20 @@ func (m *Module) checkStorageNodes(context.Context) (telemetry.State, string) {
 		return telemetry.Degraded, strings.Join(problems, "; ")
 	}
 	return telemetry.OK, ""
+}
+
+// listClockProblems names the storage nodes whose clocks disagree with this node's. While this node doubts its own clock, it cannot tell which is wrong.
+func (m *Module) listClockProblems() (problems []string) {
+	if !m.Clock.Trusted() {
+		return nil
+	}
+	for _, n := range m.Store.Nodes() {
+		if n.Fault == nil && !n.UntrustedTime.IsZero() {
+			shown := beijing.Format(n.UntrustedTime, time.DateTime)
+			problems = append(problems, fmt.Sprintf("storage node %s has paused deletion by age, because its clock says %s: correct that clock", n.Address, shown))
+		}
+	}
+	return problems
 }
 
 func (m *Module) clusterRoutes(r *api.Router) {
@@ -175,6 +192,7 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 		return err
 	}
 	cfg.Dir, cfg.Command = *dir, []string{self, EngineWord}
+	cfg.Clock = clockguard.Open(clockguard.Config{Dir: *dir, DataFiles: []string{"*/data/partitions/*/datadb"}, Logger: cfg.Logger})
 	store, err := victorialogs.New(cfg)
 	if err == nil {
 		err = durable.EnsureDir(*dir, 0o700)
@@ -206,6 +224,7 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 		defer cancel()
 		gone = watchStorageDirectory(ctx, *dir)
 	})
+	watching.Go(func() { _ = cfg.Clock.Run(ctx) }) // it ends only with ctx
 	err = store.Serve(ctx, listener, key)
 	cancel()
 	watching.Wait()

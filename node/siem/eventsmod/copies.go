@@ -49,6 +49,7 @@ func (m *Module) MissingLogs() string {
 func (m *Module) openCopies() (err error) {
 	cfg := logcopy.Config{
 		Dir: filepath.Join(m.Config.Data, format.CopiesDir), Node: m.Config.Node, Journal: m.Journal, Sealer: m.Cred.Sealer, Peers: m.otherNodes,
+		Clock: m.Clock,
 		Dial: func(ctx context.Context, node string) (net.Conn, error) {
 			return m.mesh.OpenNode(ctx, node, link.KindLogCopy)
 		},

@@ -77,7 +77,7 @@ func (dir embedded) Count(ctx context.Context, node string, first, next uint64) 
 
 func (m *Module) mark(class event.Class) counts.Mark {
 	next, stored := m.Pump.Settled(class)
-	return counts.Mark{Next: next, Stored: stored, At: time.Now()}
+	return counts.Mark{Next: next, Stored: stored, At: m.Clock.Now()}
 }
 
 // watchStore signs and counts what the store holds.
@@ -105,7 +105,7 @@ func (m *Module) watchCounts(ctx context.Context, storages func() []victorialogs
 				c.mu.Unlock()
 			}
 			// Alerts come from the ledger, which keeps them, and not through the journal.
-			if c.class == event.ClassAlert || !c.due(time.Now()) || !states[c.class].Up {
+			if c.class == event.ClassAlert || !c.due(m.Clock.Now()) || !states[c.class].Up {
 				continue
 			}
 			missing, err := c.count(ctx, mark(c.class))
@@ -116,7 +116,7 @@ func (m *Module) watchCounts(ctx context.Context, storages func() []victorialogs
 				return
 			}
 			c.mu.Lock()
-			c.fault, c.tried = err, time.Now()
+			c.fault, c.tried = err, m.Clock.Now()
 			c.mu.Unlock()
 		}
 	}
@@ -183,7 +183,7 @@ func (m *Module) checkCounts() (telemetry.State, string) {
 		c.mu.Lock()
 		r, dropped, droppedAt, fault := c.record, c.dropped, c.droppedAt, c.fault
 		c.mu.Unlock()
-		gaps, err := r.Gaps(c.dir, time.Now())
+		gaps, err := r.Gaps(c.dir, m.Clock.Now())
 		missing := sumMissing(gaps)
 		switch err = errors.Join(fault, err); {
 		case missing > 0:

@@ -104,6 +104,7 @@ func (m *Module) openRefill(node string) (err error) {
 		Store:   m.nodes,
 		Pump:    m.Pump,
 		Journal: m.Journal,
+		Clock:   m.Clock,
 		Members: func() []string {
 			members := []string{node}
 			for _, other := range m.otherNodes() {
@@ -162,7 +163,7 @@ func (m *Module) lostEvents(class event.Class) (lost uint64, problem string) {
 		return 0, ""
 	}
 	state := m.refill.States()[class]
-	gaps, _ := state.Record.Gaps(state.Dir, time.Now()) // without the list of accepted losses, all are reported
+	gaps, _ := state.Record.Gaps(state.Dir, m.Clock.Now()) // without the list of accepted losses, all are reported
 	if len(gaps) > 0 {
 		from, to := hourRange(gaps...)
 		problem = fmt.Sprintf("the storage nodes have lost %d %s between %s and %s: run fengsui store verify", sumMissing(gaps), state.Class, from, to)

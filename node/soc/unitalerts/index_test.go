@@ -176,9 +176,9 @@ func TestOldAlertsExpire(t *testing.T) {
 	withSite(t, 0, func(s *site) {
 		s.raiseAt(time.Now().Add(time.Minute-window), 5, "", "10.1.0.1")
 		s.wantTotal(5, "a")
-		time.Sleep(2 * time.Minute) // on synctest's clock
+		<-time.After(2 * time.Minute) // on synctest's clock
 		s.wantTotal(0, "a")
-		time.Sleep(3 * windowMargin)
+		<-time.After(3 * windowMargin)
 		if s.index.Bytes() != 0 {
 			s.t.Errorf("%d bytes are left", s.index.Bytes())
 		}
@@ -229,7 +229,7 @@ type stalledSource struct{ Source }
 
 func (s stalledSource) Next(ctx context.Context, since time.Time, most int, take func(*api.Alert)) (bool, error) {
 	_, err := s.Source.Next(ctx, since, most, take)
-	time.Sleep(time.Millisecond) // on synctest's clock
+	<-time.After(time.Millisecond) // on synctest's clock
 	return false, errors.Join(err, ctx.Err())
 }
 

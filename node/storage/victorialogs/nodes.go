@@ -39,7 +39,7 @@ func (s *Store) useNodes(of class) (*client, error) {
 	c := newClient("http://"+of.name, cfg.Node, 0, of, p, cfg.Seal)
 	pool, err := cluster.New(cluster.Config{
 		Class: of.name, Sender: cfg.Node + cfg.Purpose, Nodes: cfg.Nodes, Dir: outboxDir(cfg.Dir, of.name), TLS: key, Days: days(of.kept),
-		Hold: Hold, Version: protocol, Merger: whenReady{c.http.Transport, p}, Logger: p.log,
+		Hold: Hold, Version: protocol, Merger: whenReady{c.http.Transport, p}, Logger: p.log, Clock: cfg.Clock,
 		Second: cfg.Purpose == mirrorPurpose, OtherDir: otherOutboxDir(cfg, of.name),
 	})
 	if err != nil {

@@ -24,7 +24,9 @@ func (s *Store) Serve(ctx context.Context, listener net.Listener, key *tls.Confi
 	for _, c := range s.clients {
 		c.proc.flush = servedFlushInterval
 		prefix := "/" + c.class.name
-		mux.Handle(prefix+"/", http.StripPrefix(prefix, cluster.NewServer(&served{RoundTripper: c.http.Transport, process: c.proc})))
+		handler := cluster.NewServer(&served{RoundTripper: c.http.Transport, process: c.proc})
+		handler.Clock = s.cfg.Clock
+		mux.Handle(prefix+"/", http.StripPrefix(prefix, handler))
 	}
 	server := &http.Server{Handler: mux, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute, ErrorLog: slog.NewLogLogger(s.cfg.Logger.Handler(), slog.LevelDebug)}
 	ctx, cancel := context.WithCancel(ctx)

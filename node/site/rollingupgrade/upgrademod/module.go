@@ -105,7 +105,7 @@ func nodesToUpgrade(s api.TopologySite) (list []rollingupgrade.Progress) {
 // trialHealth is what a new version is judged by: it keeps up with its site, and passes the checks that depend on the program.
 func (m *Module) trialHealth(ctx context.Context) []telemetry.Finding {
 	checks := slices.DeleteFunc(m.Health.Report(ctx).Findings, func(f telemetry.Finding) bool {
-		return slices.Contains([]string{"backup", "clock", "topology", "sites", "keys", "block lists", "signatures", "copies", "evidence"}, f.Name)
+		return slices.Contains([]string{"backup", "clock", "clock jump", "topology", "sites", "keys", "block lists", "signatures", "copies", "evidence"}, f.Name)
 	})
 	ctx, cancel := context.WithTimeout(ctx, module.SettleBudget)
 	defer cancel()

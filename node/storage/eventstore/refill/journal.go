@@ -48,7 +48,7 @@ func (r *round) resendFromJournal(ctx context.Context, target *replica, span vic
 		if err != nil {
 			return s.sent, err
 		}
-		now := time.Now()
+		now := r.Clock.Now()
 		for i := range read.Len() {
 			read.Event(i, &e)
 			at, storable := target.store.StoredTime(r.class, &e, now)

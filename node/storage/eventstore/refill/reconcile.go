@@ -48,7 +48,7 @@ func (r *round) isKept(hour string) bool {
 			return false
 		}
 	}
-	return !r.state.Record.Expired(hour, time.Now())
+	return !r.state.Record.Expired(hour, r.Clock.Now())
 }
 
 // count makes a copy's newest rows visible, and counts a span there.

@@ -10,6 +10,7 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/federation/task"
+	"fengsui/node/infra/clockguard"
 	"fengsui/node/storage/eventstore"
 	"fengsui/node/storage/eventstore/counts"
 	"fengsui/node/storage/eventstore/wal"
@@ -34,6 +35,7 @@ type Config struct {
 	Store   *victorialogs.Replicated
 	Pump    *eventstore.Pump
 	Journal *wal.Journal
+	Clock   *clockguard.Guard // decides which hours have expired
 	// Members lists the nodes of the site as site/node, including this one.
 	Members func() []string
 	// RefillAlerts returns when a copy has all alerts of the ledger.
@@ -77,7 +79,7 @@ func New(cfg Config) (*Service, error) {
 		}
 		if record.Node != cfg.Node {
 			next, stored := cfg.Pump.Settled(c.class)
-			record = counts.Record{Node: cfg.Node, Hourly: true, Mark: counts.Mark{Next: next, Stored: stored, At: time.Now()}}
+			record = counts.Record{Node: cfg.Node, Hourly: true, Mark: counts.Mark{Next: next, Stored: stored, At: cfg.Clock.Now()}}
 		}
 		record.Retention = storage.Kept
 		if err := record.Save(c.state.Dir); err != nil {
@@ -163,7 +165,7 @@ func (c *checker) run(ctx context.Context) {
 
 func (c *checker) isCountDue() bool {
 	mark := c.state.Record.Mark
-	age := time.Since(mark.At).Abs() // a clock that was set back must not suspend the checks
+	age := c.Clock.Now().Sub(mark.At).Abs() // a clock that was set back must not suspend the checks
 	// Events are counted while the journal has them, so that a later loss is known with its hours.
 	return age >= countInterval || age >= minCountInterval && c.Journal.HalfwayOut(mark.Next) && c.hasUncounted()
 }
@@ -174,7 +176,7 @@ func (c *checker) hasUncounted() bool {
 }
 
 func (c *checker) isRecountDue() bool {
-	age := time.Since(c.state.Record.Recounted).Abs()
+	age := c.Clock.Now().Sub(c.state.Record.Recounted).Abs()
 	if age >= recountInterval {
 		return true
 	}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
-	"net/url"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -20,6 +19,7 @@ import (
 
 	"fengsui/federation/durable"
 	"fengsui/federation/task"
+	"fengsui/node/infra/clockguard"
 )
 
 const (
@@ -43,6 +43,7 @@ type Config struct {
 	Version string            // of the engine's protocol for inserts
 	Merger  http.RoundTripper // the local engine that merges answers
 	Logger  *slog.Logger
+	Clock   *clockguard.Guard // while it is trusted, the storage nodes are told the time; nil tells them none
 
 	Second   bool   // this pool is the second of two copies
 	OtherDir string // Dir of the other copy, even if that is not in use now
@@ -277,7 +278,7 @@ func (p *Pool) checkMember(ctx context.Context, m *member) {
 	if box, at := p.state(m); at.token != "" {
 		asked := time.Now()
 		p.setAsked(m, asked)
-		status, err := p.askStatus(ctx, at, fmt.Sprintf("%s?lacking=%d", pathStatus, p.lacking()))
+		status, err := p.askStatus(ctx, at, pathStatus+"?"+p.describeSender().Encode())
 		p.setAsked(m, time.Time{})
 		if err == nil && status.ID != filepath.Base(box.dir) {
 			err = errors.New("its directory was replaced")
@@ -304,8 +305,9 @@ func (p *Pool) checkMember(ctx context.Context, m *member) {
 func (p *Pool) connect(ctx context.Context, m *member) error {
 	m.writing.Lock()
 	defer m.writing.Unlock()
-	open := fmt.Sprintf("%s?sender=%s&lacking=%d", pathOpen, url.QueryEscape(p.cfg.Sender), p.lacking())
-	status, err := p.askStatus(ctx, session{address: m.address}, open)
+	query := p.describeSender()
+	query.Set("sender", p.cfg.Sender)
+	status, err := p.askStatus(ctx, session{address: m.address}, pathOpen+"?"+query.Encode())
 	if err != nil {
 		return err
 	}
@@ -432,6 +434,8 @@ type Node struct {
 	Second     bool  // it belongs to the second copy
 	Fault      error // nil while it is up
 	Size, Free uint64
+	// UntrustedTime is as in Status.
+	UntrustedTime time.Time
 }
 
 // Nodes lists the storage nodes.
@@ -439,7 +443,10 @@ func (p *Pool) Nodes() (list []Node) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, m := range p.members {
-		list = append(list, Node{Address: m.address, Second: p.cfg.Second, Fault: m.fault, Size: m.status.Size, Free: m.status.Free})
+		list = append(list, Node{
+			Address: m.address, Second: p.cfg.Second, Fault: m.fault,
+			Size: m.status.Size, Free: m.status.Free, UntrustedTime: m.status.UntrustedTime,
+		})
 	}
 	return list
 }

@@ -8,8 +8,11 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
+	"strconv"
 	"strings"
 	"sync/atomic"
+	"time"
 )
 
 // NodesHeader tells the merging engine whom to ask: HOST:PORT/CLASS=SESSION, separated by commas.
@@ -70,6 +73,15 @@ func (p *Pool) call(ctx context.Context, to session, path string, body []byte) e
 
 func (p *Pool) insertAt(ctx context.Context, to session, body []byte) error {
 	return p.call(ctx, to, pathInsert+"?version="+p.cfg.Version, body)
+}
+
+// describeSender returns what this node tells a storage node with each request for its status.
+func (p *Pool) describeSender() url.Values {
+	query := url.Values{"lacking": {strconv.Itoa(int(p.lacking()))}}
+	if p.cfg.Clock != nil && p.cfg.Clock.Trusted() {
+		query.Set("time", strconv.FormatInt(time.Now().Unix(), 10))
+	}
+	return query
 }
 
 func (p *Pool) askStatus(ctx context.Context, to session, path string) (status Status, err error) {

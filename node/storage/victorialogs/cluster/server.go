@@ -11,6 +11,9 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"time"
+
+	"fengsui/node/infra/clockguard"
 )
 
 // Paths below /CLASS. All but pathOpen take a session as their bearer token.
@@ -40,6 +43,8 @@ type Status struct {
 	ExpiredBefore string `json:"expired_before,omitempty"`
 	// Lacking has, by sender, a bit for each copy of which that sender last said that it may lack events.
 	Lacking map[string]uint8 `json:"lacking,omitempty"`
+	// UntrustedTime is what its clock says while deletion by age is paused, and zero otherwise.
+	UntrustedTime time.Time `json:"untrusted_time,omitzero"`
 }
 
 // Engine is one class of a storage node.
@@ -52,6 +57,9 @@ type Engine interface {
 
 // Server serves one class of a storage node.
 type Server struct {
+	// Clock, if it is set, is compared with the trusted clocks of the senders.
+	Clock *clockguard.Guard
+
 	engine Engine
 
 	mu       sync.Mutex
@@ -164,6 +172,22 @@ func (s *Server) exchangeReports(r *http.Request, from *sender) map[string]uint8
 	return all
 }
 
+// compareClocks lets a sender's trusted time confirm this machine's. It returns the system time if that is still not trusted.
+func (s *Server) compareClocks(r *http.Request) time.Time {
+	if s.Clock == nil {
+		return time.Time{}
+	}
+	seconds, err := strconv.ParseInt(r.URL.Query().Get("time"), 10, 64)
+	if err == nil {
+		s.Clock.CompareWithParent(time.Unix(seconds, 0))
+	}
+	status := s.Clock.Status()
+	if status.Trusted {
+		return time.Time{}
+	}
+	return status.System
+}
+
 func (s *Server) status(w http.ResponseWriter, r *http.Request, from *sender, session string) {
 	status, err := s.engine.Status()
 	if err != nil {
@@ -172,6 +196,7 @@ func (s *Server) status(w http.ResponseWriter, r *http.Request, from *sender, se
 	}
 	status.Session = session
 	status.Lacking = s.exchangeReports(r, from)
+	status.UntrustedTime = s.compareClocks(r)
 	_ = json.NewEncoder(w).Encode(status) // the sender notices
 }
 
