@@ -153,6 +153,9 @@ func TestAClosedCaseIsReadFromTheJournal(t *testing.T) {
 		county.off()
 		s.pass(8 * 24 * time.Hour)
 		county.on()
+		if err := county.node.Clock.Confirm(time.Now()); err != nil {
+			t.Fatal(err)
+		}
 		s.until("the case to leave the ledger", func() error {
 			if sure(county.node.cases().Engine.Log.Holds(acts.Case{Topic: "case", Home: "440106", Key: number})) {
 				return errors.New("it is there")

@@ -18,7 +18,7 @@ var nounGroups = []struct {
 		{"node", "run and maintain a node", "运行和维护节点"},
 		{"config", "check the configuration", "检查配置文件"},
 		{"selftest", "test the alert pipeline", "自检告警链路"},
-		{"clock", "check and confirm the clock", "检查和确认时钟"},
+		{"clock", "check and confirm time", "检查和确认时钟"},
 		{"availability", "uptime and maintenance", "可用性与计划维护"},
 		{"upgrade", "upgrade the program", "升级程序"},
 		{"bundle", "signed release bundles", "经签名的版本包"},

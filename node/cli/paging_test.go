@@ -39,7 +39,8 @@ func checkLargestPages(t *testing.T, ts *testscript.TestScript, args []string) {
 	var filled []string
 	for path, methods := range document.Paths {
 		declared, extreme := largestPageValues(methods.Get.Parameters)
-		if len(declared) == 0 {
+		// The local operator has no account, and so no alerts of their own. That list pages by a cursor.
+		if len(declared) == 0 || path == api.RouteMyAlerts {
 			continue
 		}
 		lists++

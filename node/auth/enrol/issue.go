@@ -21,7 +21,10 @@ type Authority struct {
 // IssueSite certifies the key of a child's authority.
 func (a Authority) IssueSite(_ context.Context, r identity.Request, name string) ([]*identity.Certificate, error) {
 	key, above := a.Credentials.authority()
-	crt, err := identity.IssueSite(key, above[0], r.Site, name, r.Key, a.Clock.Now().Add(-backdating), SiteValid)
+	// After an unconfirmed jump either time may be the true one, so the certificate has to be valid at both.
+	start := a.Clock.Now()
+	validity := SiteValid + time.Since(start.Round(0)).Truncate(time.Minute)
+	crt, err := identity.IssueSite(key, above[0], r.Site, name, r.Key, start.Add(-backdating), validity)
 	if err != nil {
 		return nil, fmt.Errorf("issue the certificate of site %s: %w", r.Site, err)
 	}

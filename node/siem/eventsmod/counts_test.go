@@ -11,6 +11,7 @@ import (
 	"fengsui/capture/event"
 	"fengsui/federation/task"
 	"fengsui/node/infra/telemetry"
+	"fengsui/node/module"
 	"fengsui/node/module/command"
 	"fengsui/node/storage/eventstore"
 	"fengsui/node/storage/eventstore/counts"
@@ -38,7 +39,7 @@ func TestMissingLogsDegradeHealthAndFailVerify(t *testing.T) {
 		}
 	}
 	const node = "440106/n1"
-	data, log, m := t.TempDir(), slog.New(slog.DiscardHandler), &Module{}
+	data, log, m := t.TempDir(), slog.New(slog.DiscardHandler), &Module{Host: &module.Host{}}
 	self, err := os.Executable()
 	must(err)
 	m.Store, err = victorialogs.New(victorialogs.Config{Node: node, Dir: filepath.Join(data, format.StoreDir), Command: []string{self, EngineWord}, MinFree: 1 << 20, Logger: log})

@@ -2,9 +2,9 @@ package detectionmod
 
 import (
 	"fmt"
-	"time"
 
 	"fengsui/analyze/alert"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/siem/enforce"
 )
 
@@ -14,7 +14,7 @@ func (m *Module) raiseGap(gap enforce.Gap) {
 }
 
 func gapAlert(node string, gap enforce.Gap) *alert.Alert {
-	from := gap.From.Format(time.RFC3339)
+	from := beijing.Stamp(gap.From)
 	a := &alert.Alert{Detector: alert.Collection, Class: "Blocks not in force", Entity: "firewall:" + node}
 	var chinese string
 	if gap.Until.IsZero() {
@@ -22,7 +22,7 @@ func gapAlert(node string, gap enforce.Gap) *alert.Alert {
 		a.Msg = fmt.Sprintf("the blocks of %s have not been in force since %s: %s", node, from, gap.Reason)
 		chinese = fmt.Sprintf("节点 %s 的封禁自 %s 起失效，且无法恢复", node, from)
 	} else {
-		until := gap.Until.Format(time.RFC3339)
+		until := beijing.Stamp(gap.Until)
 		a.Rule, a.Grade = "blocks-restored", alert.Medium
 		a.Msg = fmt.Sprintf("the blocks of %s were interrupted between %s and %s, and have been restored: %s", node, from, until, gap.Reason)
 		chinese = fmt.Sprintf("节点 %s 的封禁在 %s 至 %s 之间曾中断，现已恢复", node, from, until)
