@@ -112,6 +112,12 @@ func (p *Pool) resend(ctx context.Context, to session, box *outbox) (sent int, e
 			rows, size = nil, 0
 		}
 	}
+	// Searches count as complete from now on, so they must see these rows.
+	if sent > 0 {
+		if err := p.call(ctx, to, pathFlush, nil); err != nil {
+			return sent, err
+		}
+	}
 	box.taken()
 	return sent, nil
 }
