@@ -143,11 +143,20 @@ func (w *rewriter) filter(named bool) {
 			}
 		}
 		w.at++
-	case named:
+	case named && (w.name != "" || !w.atFieldName()): // after an empty name, the engine accepts another
 		w.value()
 	default:
 		w.unnamed(first)
 	}
+}
+
+// atFieldName reports whether a name and a colon come next.
+func (w *rewriter) atFieldName() bool {
+	start := w.at
+	w.compound(true)
+	found := w.at > start && w.next().is(":")
+	w.at = start
+	return found
 }
 
 // unnamed is a filter without a field so far: it names one, or is a lone word.
