@@ -75,3 +75,7 @@ func NewID(at time.Time) (id [16]byte) {
 	id[8] = id[8]&0x3f | 0x80
 	return id
 }
+
+// PayloadPrefix begins the entry of an alert's "why" metadata that quotes the attacker's payload. Stored alerts have it,
+// so it must not change.
+const PayloadPrefix = "Payload: "

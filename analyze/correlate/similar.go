@@ -19,8 +19,7 @@ const (
 	trigramsMin = 6
 	sketchBits  = 12
 
-	labelWhy      = "why"
-	payloadPrefix = "Payload: "
+	labelWhy = "why"
 )
 
 // PayloadOf returns the beginning of what an attacker sent, as far as an alert quotes it: a web attack's payload, or the request in the line that a
@@ -28,7 +27,7 @@ const (
 func PayloadOf(detector string, metadata map[string][]string, line string) string {
 	payload := ""
 	for _, why := range metadata[labelWhy] {
-		if quoted, ok := strings.CutPrefix(why, payloadPrefix); ok {
+		if quoted, ok := strings.CutPrefix(why, alert.PayloadPrefix); ok {
 			payload = quoted
 		}
 	}

@@ -84,7 +84,11 @@ func (f *File) addRow(root *Node, r table.Row) error {
 func (f *File) lose(what, why, example string) {
 	f.incomplete = true
 	f.Losses.Add(what, why, example)
+	f.unreadParts.Add(what, why, example)
 }
+
+// UnreadParts returns the losses for which the file is not complete: rows, sheets and characters that could not be read.
+func (f *File) UnreadParts() []Loss { return f.unreadParts.List() }
 
 // Complete reports that no row, sheet or character of the file was lost or may be misread. What a caller could not understand is for the caller to add.
 func (f *File) Complete() bool { return !f.incomplete }

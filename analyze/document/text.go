@@ -42,10 +42,11 @@ type File struct {
 	RowsMax int
 	Summary *table.Summary // set by Table; if that found no header, it has the columns of the likeliest row
 
-	limits     Limits
-	values     int
-	workbook   *table.Source
-	incomplete bool
+	limits      Limits
+	values      int
+	workbook    *table.Source
+	incomplete  bool
+	unreadParts Losses
 }
 
 // Syntax is how a file is written.
@@ -156,7 +157,9 @@ func (f *File) decode(raw []byte) (err error) {
 	var bad int
 	if f.Text, f.Encoding, bad = text.Convert(raw); bad > 0 {
 		f.incomplete = true
-		f.Losses.add(Loss{What: "characters", Why: "not valid " + f.Encoding, Count: bad})
+		loss := Loss{What: "characters", Why: "not valid " + f.Encoding, Count: bad}
+		f.Losses.add(loss)
+		f.unreadParts.add(loss)
 	}
 	if start := bytes.TrimSpace(f.Text); !opensJSON.Match(start) && !bytes.HasPrefix(start, []byte("<")) {
 		f.Text = text.LineEnds(f.Text)

@@ -132,7 +132,7 @@ func (f *finding) alert(at time.Time, request string, status int, v verdict) *al
 	why := f.why(request)
 	zh, en := []string{why.ZH}, []string{why.EN}
 	if f.excerpt != "" && f.Class != syntax.Smuggling {
-		zh, en = append(zh, "攻击内容："+f.excerpt), append(en, "Payload: "+f.excerpt)
+		zh, en = append(zh, "攻击内容："+f.excerpt), append(en, alert.PayloadPrefix+f.excerpt)
 	}
 	switch {
 	case status == 0:

@@ -96,10 +96,22 @@ func (g *Guard) Check(x threat.Observable) string {
 	}
 	for _, l := range g.lists {
 		if l.has(x) {
-			return "on the warning list " + strconv.Quote(l.name)
+			return describeList(l.name)
 		}
 	}
 	return ""
+}
+
+func describeList(name string) string { return "on the warning list " + strconv.Quote(name) }
+
+// FindList returns the name of the warning list for which Check or CheckPattern gave this reason.
+func (g *Guard) FindList(reason string) (name string, ok bool) {
+	for _, l := range g.lists {
+		if reason == describeList(l.name) {
+			return l.name, true
+		}
+	}
+	return "", false
 }
 
 // CheckPattern says why a pattern must be held back: values that Check refuses are enough to fulfil it.

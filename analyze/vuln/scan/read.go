@@ -52,13 +52,8 @@ func ReadWith(from io.Reader, o Options) (*Report, error) {
 	if r.err != nil {
 		return nil, r.err
 	}
-	var known []document.Loss // these are in the file's losses already
-	for _, l := range file.Losses.List() {
-		if !file.Complete() && (l.What == "rows" || l.What == "sheet" || strings.HasPrefix(l.Why, "not valid ")) {
-			known = append(known, l)
-		}
-	}
-	if !file.Complete() && known == nil {
+	known := file.UnreadParts() // these are in the file's losses already
+	if !file.Complete() && len(known) == 0 {
 		r.gap("file", "a part of it could not be read", "")
 	}
 	file.Losses.Merge(r.Gaps)

@@ -1,11 +1,10 @@
 package threatintel
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"net/netip"
-	"strings"
+	"strconv"
 
 	"fengsui/analyze/alert"
 	match "fengsui/analyze/intel"
@@ -164,18 +163,12 @@ func (w *writer) sample(source int, g *guard.Guard) (sampled, held int) {
 // alarmSuppressed raises an alert when warning lists hold back most of an update. That finds what checkList cannot: several lists together, a list that
 // grows in steps, and one that was there before the source.
 func (w *writer) alarmSuppressed(source string) {
-	held, list := 0, ""
-	for _, loss := range w.losses.List() {
-		if name, ok := strings.CutPrefix(loss.Why, "held back: on the warning list "); ok {
-			held, list = held+loss.Count, cmp.Or(list, name)
-		}
-	}
-	if w.trial || len(w.claims) < valuesLeast || held <= len(w.claims)/2 {
+	if w.trial || len(w.claims) < valuesLeast || w.suppressed <= len(w.claims)/2 {
 		return
 	}
 	w.l.cfg.Raise(&alert.Alert{
 		Detector: alert.Collection, Rule: "intel-source-suppressed", Class: "Intelligence source suppressed", Severity: 2, Entity: "source:" + source,
-		Msg:      fmt.Sprintf("warning lists such as %s hold back %d of %d indicators from %s", list, held, len(w.claims), source),
+		Msg:      fmt.Sprintf("warning lists such as %s hold back %d of %d indicators from %s", strconv.Quote(w.suppressingList), w.suppressed, len(w.claims), source),
 		Metadata: map[string][]string{"title_zh": {"情报来源 " + source + " 的大部分内容被防误报名单排除"}},
 	})
 }

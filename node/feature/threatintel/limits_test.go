@@ -77,7 +77,8 @@ func TestAWarningListSilencesNoFeed(t *testing.T) {
 	}
 
 	must(s.Import(t.Context(), Import{Source: "second", As: KindWarnings, Content: []byte(names(90, 180))}))
-	if s.take("cert", names(0, 200), false); len(s.alerts) != 1 || !strings.Contains(s.alerts[0].Msg, "180 of 200 indicators from cert") {
+	if s.take("cert", names(0, 200), false); len(s.alerts) != 1 || s.alerts[0].Rule != "intel-source-suppressed" ||
+		!strings.Contains(s.alerts[0].Msg, "180 of 200 indicators from cert") {
 		t.Errorf("two lists together: %+v", s.alerts)
 	}
 }

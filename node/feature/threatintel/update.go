@@ -183,6 +183,9 @@ type writer struct {
 	room    int
 	written []part
 	update  Update
+
+	suppressed      int    // claims that warning lists have held back
+	suppressingList string // one of those lists
 }
 
 func (w *writer) writeList(name string) error {
@@ -275,6 +278,10 @@ func (w *writer) screen() map[string]*claim.Claim {
 		c := &w.claims[i]
 		if why := cmp.Or(objection(own, c), objection(&w.guard, c)); why != "" && !c.Benign && !c.Revoked {
 			w.losses.Add(c.Kind, "held back: "+why, c.Value)
+			if list, ok := w.guard.FindList(why); ok {
+				w.suppressed++
+				w.suppressingList = cmp.Or(w.suppressingList, list)
+			}
 			continue
 		}
 		other := latest[c.Key()]

@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"strings"
 
+	"fengsui/analyze/alert"
 	"fengsui/analyze/webattack"
 	"fengsui/gmcrypto"
 	"fengsui/node/api"
@@ -43,7 +44,7 @@ func Read(ctx context.Context, a *api.Alert, kept api.AlertEvidence) (e Evidence
 // quoted is the payload that the detector of web attacks quotes in place of a match, up to where it may have been masked or cut.
 func quoted(a *api.Alert) string {
 	for _, why := range a.Metadata["why"] {
-		if payload, found := strings.CutPrefix(why, "Payload: "); found && a.Detector == webattack.Name {
+		if payload, found := strings.CutPrefix(why, alert.PayloadPrefix); found && a.Detector == webattack.Name {
 			for _, changed := range [...]string{"…", "**", "·"} {
 				payload, _, _ = strings.Cut(payload, changed)
 			}
