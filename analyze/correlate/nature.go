@@ -119,24 +119,8 @@ func (n *nature) readMessage(a *alert.Alert) {
 		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(msg, w) })
 	}
 	answer := cmp.Or(a.Client, clientOf(a)) == alert.SideDestination
-	classed := byClass[a.Class] != unclear || signs[a.Class] != "" || len(a.Metadata[LabelStage]) > 0 // not by its techniques alone
 	named := byFamily[family]
-	switch {
-	case named == harmless, family == "HUNTING": // they also hold rules for an intruder's tools, and for what comes in
-		if incoming := a.Home == alert.SideDestination && !answer; !incoming && (!classed || n.activity == attacking && !answer) {
-			n.activity = harmless
-		}
-	case named == unclear:
-	case named == attacking && (n.activity == intruding && classed || n.activity == luring):
-	case named == attacking && n.activity == controlling && says("webshell", "web shell", "backdoor"):
-	case family == "WEB_SERVER" && n.activity == controlling && a.Home == alert.SideSource && !answer: // a server that calls out
-	case (family == "USER_AGENTS" || family == "JA3") && n.activity != controlling:
-		if a.Home == alert.SideSource {
-			n.activity = unclear
-		}
-	default:
-		n.activity = named
-	}
+	n.adjustActivity(a, family, answer, says("webshell", "web shell", "backdoor"))
 	if n.aim = aimOf(family, a.Metadata[LabelTarget]); says("webshell", "web shell") && n.aim == atEither {
 		n.aim = atServer
 	}
@@ -149,6 +133,28 @@ func (n *nature) readMessage(a *alert.Alert) {
 	n.vague = named == harmless || family == "HUNTING" || family == "JA3" || family == "USER_AGENTS" || says("vulnerable")
 	n.blind = says("log4j", "log4shell", "jndi")
 	n.reaction = answer && family == "EXPLOIT" && a.Home == alert.SideSource
+}
+
+// adjustActivity weighs the activity that the rule's family implies against the one that its class gave.
+func (n *nature) adjustActivity(a *alert.Alert, family string, answer, namesBackdoor bool) {
+	classed := byClass[a.Class] != unclear || signs[a.Class] != "" || len(a.Metadata[LabelStage]) > 0 // not by its techniques alone
+	named := byFamily[family]
+	switch {
+	case named == harmless, family == "HUNTING": // they also hold rules for an intruder's tools, and for what comes in
+		if incoming := a.Home == alert.SideDestination && !answer; !incoming && (!classed || n.activity == attacking && !answer) {
+			n.activity = harmless
+		}
+	case named == unclear:
+	case named == attacking && (n.activity == intruding && classed || n.activity == luring):
+	case named == attacking && n.activity == controlling && namesBackdoor:
+	case family == "WEB_SERVER" && n.activity == controlling && a.Home == alert.SideSource && !answer: // a server that calls out
+	case (family == "USER_AGENTS" || family == "JA3") && n.activity != controlling:
+		if a.Home == alert.SideSource {
+			n.activity = unclear
+		}
+	default:
+		n.activity = named
+	}
 }
 
 const mining = "T1496"

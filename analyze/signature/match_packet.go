@@ -114,6 +114,12 @@ func (w *Worker) fits(s *sig) bool {
 	if !s.srcPort.Contains(srcPort) || !s.dstPort.Contains(dstPort) || !s.src.Contains(src) || !s.dst.Contains(dst) {
 		return false
 	}
+	return w.meetsConditions(s)
+}
+
+// meetsConditions reports whether the rule's flow keywords and packet checks hold.
+func (w *Worker) meetsConditions(s *sig) bool {
+	p := w.p
 	if s.established && !w.establishedNow() || s.notEstablished && (w.f == nil || w.establishedNow()) {
 		return false
 	}

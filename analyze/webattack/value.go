@@ -169,6 +169,11 @@ func (s *scanner) value(text string) {
 			return
 		}
 	}
+	s.scanUnescaped(text, marks)
+}
+
+// scanUnescaped scans a value again after undoing the first kind of escaping that applies to it.
+func (s *scanner) scanUnescaped(text string, marks syntax.Marks) {
 	decode := decodeForm
 	if s.part == partPath || marks&syntax.Space != 0 {
 		decode = decodePath

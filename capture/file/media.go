@@ -110,9 +110,9 @@ func media(b []byte) (Type, bool) {
 		return isoMedia(w), true
 	case prefix(b, "ID3"):
 		return Type{"audio/mpeg", fmt.Sprintf("Audio file with ID3 version 2.%d.%d", w.u8(3), w.u8(4))}, true
-	case w.be16(0)&0xfffe == 0xfffa && w.u8(2)>>4 != 0 && w.u8(2)>>4 != 15 && w.u8(2)>>2&3 != 3:
+	case w.be16(0)&0xfffe == 0xfffa && hasMP3Rates(w.u8(2)):
 		return Type{"audio/mpeg", "MPEG ADTS, layer III, v1"}, true
-	case w.be16(0)&0xfffe == 0xfff2 && w.u8(2)>>4 != 0 && w.u8(2)>>4 != 15 && w.u8(2)>>2&3 != 3:
+	case w.be16(0)&0xfffe == 0xfff2 && hasMP3Rates(w.u8(2)):
 		return Type{"audio/mpeg", "MPEG ADTS, layer III, v2"}, true
 	case w.be16(0)&0xfff6 == 0xfff0 && w.u8(2)>>2&15 < 13:
 		return Type{"audio/x-hx-aac-adts", "MPEG ADTS, AAC"}, true
@@ -149,6 +149,13 @@ func media(b []byte) (Type, bool) {
 		return Type{"audio/AMR", "Adaptive Multi-Rate Codec (GSM telephony)"}, true
 	}
 	return Type{}, false
+}
+
+// hasMP3Rates reports whether the third byte of an MP3 frame names a bit rate and a sample rate that exist.
+func hasMP3Rates(b int) bool {
+	bitRate := b >> 4
+	sampleRate := b >> 2 & 3
+	return bitRate != 0 && bitRate != 15 && sampleRate != 3
 }
 
 func riff(w window) Type {

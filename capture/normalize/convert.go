@@ -117,33 +117,11 @@ func (m *emit) put(w *work, name event.Name, v []byte) bool {
 		}
 		e.MAC(name, mac[:])
 	case asCVE:
-		found := 0
-		for {
-			start := len(w.spare)
-			rest := appendCVE(w, v)
-			if rest == nil {
-				break
-			}
-			if id := viewOf(w.spare[start:]); found == 0 {
-				e.Strs(name, []string{id})
-			} else {
-				e.Further(id)
-			}
-			found, v = found+1, rest
-		}
-		return found > 0
+		return putCVEs(w, name, v)
 	case asHash:
 		e.Bytes(name, lower(w, v))
 	case asDomain:
-		if i := bytes.LastIndexByte(v, ':'); i > 0 && bytes.IndexByte(v[:i], ':') < 0 {
-			if n, rest, ok := number(v[i+1:]); ok && n > 0 && len(rest) == 0 {
-				v = v[:i]
-			}
-		}
-		if len(v) > 1 && v[len(v)-1] == '.' {
-			v = v[:len(v)-1]
-		}
-		e.Bytes(name, v)
+		e.Bytes(name, trimDomain(v))
 	case asName:
 		if _, ok := parseAddr(v); ok {
 			return false
@@ -153,6 +131,39 @@ func (m *emit) put(w *work, name event.Name, v []byte) bool {
 		e.Bytes(name, v)
 	}
 	return true
+}
+
+// putCVEs writes all CVE numbers in v as a list, and reports whether there were any.
+func putCVEs(w *work, name event.Name, v []byte) bool {
+	e := w.event
+	found := 0
+	for {
+		start := len(w.spare)
+		rest := appendCVE(w, v)
+		if rest == nil {
+			break
+		}
+		if id := viewOf(w.spare[start:]); found == 0 {
+			e.Strs(name, []string{id})
+		} else {
+			e.Further(id)
+		}
+		found, v = found+1, rest
+	}
+	return found > 0
+}
+
+// trimDomain removes a port and a final dot from a domain name.
+func trimDomain(v []byte) []byte {
+	if i := bytes.LastIndexByte(v, ':'); i > 0 && bytes.IndexByte(v[:i], ':') < 0 {
+		if n, rest, ok := number(v[i+1:]); ok && n > 0 && len(rest) == 0 {
+			v = v[:i]
+		}
+	}
+	if len(v) > 1 && v[len(v)-1] == '.' {
+		v = v[:len(v)-1]
+	}
+	return v
 }
 
 // port reads a port, alone or behind an address: 192.0.2.1:80(ge0/1), 192.0.2.1/80, 192.0.2.1(80).

@@ -36,9 +36,8 @@ func (a *Assembler) data(s *Session, p *packet.Packet, dir Direction) bool {
 		if s.State == StateCloseWait {
 			Note(p, EventCloseWaitBeforeLastAck)
 			return false
-		} else {
-			Note(p, EventEstBeforeLastAck)
 		}
+		Note(p, EventEstBeforeLastAck)
 	}
 	lost := s.lost(x, y, p)
 	// Hosts drop what acknowledges bytes that were never sent. So may the capture have been late: then nothing contradicts the segment.
@@ -70,13 +69,18 @@ func (a *Assembler) data(s *Session, p *packet.Packet, dir Direction) bool {
 		return true
 	}
 	if t.Flags&packet.FIN != 0 {
-		if x.fin < 0 || off+n < x.fin {
-			x.fin = off + n
-		}
-		x.next = max(x.next, off+n+1)
+		x.recordFIN(off + n)
 	}
 	s.advance(p, dir, ack)
 	return true
+}
+
+// recordFIN notes a FIN at this offset of the stream. The earliest FIN counts.
+func (x *side) recordFIN(offset int64) {
+	if x.fin < 0 || offset < x.fin {
+		x.fin = offset
+	}
+	x.next = max(x.next, offset+1)
 }
 
 // stampOld tells whether a segment is older than the time stamp last, and so refused (PAWS, RFC 7323 5), where both sides agreed on them. One tick back is

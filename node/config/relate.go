@@ -60,19 +60,7 @@ func relate(c *Config, name string) []Problem {
 	if size := c.Limits.RaftLogBytes; size != 0 && size < raftLogBytesMin {
 		add("limits.raft_log", "is "+formatSize(size), "write "+formatSize(raftLogBytesMin)+" or more")
 	}
-	pkcs12 := slices.Contains([]string{".p12", ".pfx"}, strings.ToLower(filepath.Ext(c.Console.Certificate)))
-	if pkcs12 && c.Console.Key != "" {
-		add("console.key", "is given, but a PKCS#12 file holds its own key", "remove console.key")
-	}
-	if !pkcs12 && (c.Console.Certificate == "") != (c.Console.Key == "") {
-		add("console.certificate", "and console.key go together, and one of them is missing", "give both files, or one .p12, or neither for a certificate of the site's own authority")
-	}
-	if t := c.Console.TLCP; t != (TLCP{}) && slices.Contains([]string{t.SigningCertificate, t.SigningKey, t.EncryptionCertificate, t.EncryptionKey}, "") {
-		add("console.tlcp_signing_certificate", "and the three other tlcp_ files go together, and one is missing", "give all four files, or none for certificates of the site's own authority")
-	}
-	if host, _, err := net.SplitHostPort(c.Console.Listen); c.Console.Plain && (err != nil || !net.ParseIP(host).IsLoopback()) {
-		add("console.plain", "would send passwords in clear over the network", "listen on 127.0.0.1, or remove console.plain")
-	}
+	c.relateConsole(add)
 	if c.Store.Off && (c.Store.URL != "" || len(c.Inputs) > 0) {
 		add("store.off", "goes with neither store.url nor inputs: logs would be acknowledged and never kept", "remove store.off, or those")
 	}
@@ -94,6 +82,23 @@ func relate(c *Config, name string) []Problem {
 		seen[s.Interface] = i
 	}
 	return out
+}
+
+// relateConsole checks the console's certificates and address against each other.
+func (c *Config) relateConsole(add func(key, text, hint string)) {
+	pkcs12 := slices.Contains([]string{".p12", ".pfx"}, strings.ToLower(filepath.Ext(c.Console.Certificate)))
+	if pkcs12 && c.Console.Key != "" {
+		add("console.key", "is given, but a PKCS#12 file holds its own key", "remove console.key")
+	}
+	if !pkcs12 && (c.Console.Certificate == "") != (c.Console.Key == "") {
+		add("console.certificate", "and console.key go together, and one of them is missing", "give both files, or one .p12, or neither for a certificate of the site's own authority")
+	}
+	if t := c.Console.TLCP; t != (TLCP{}) && slices.Contains([]string{t.SigningCertificate, t.SigningKey, t.EncryptionCertificate, t.EncryptionKey}, "") {
+		add("console.tlcp_signing_certificate", "and the three other tlcp_ files go together, and one is missing", "give all four files, or none for certificates of the site's own authority")
+	}
+	if host, _, err := net.SplitHostPort(c.Console.Listen); c.Console.Plain && (err != nil || !net.ParseIP(host).IsLoopback()) {
+		add("console.plain", "would send passwords in clear over the network", "listen on 127.0.0.1, or remove console.plain")
+	}
 }
 
 // storageNodesMax is how many storage nodes a site may have.

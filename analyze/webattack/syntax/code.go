@@ -48,6 +48,12 @@ func (c *Checker) code() Hit {
 	if i := strings.Index(s, "$_"); i > 0 && c.Marks&Paren != 0 && len(s) < 400 && strings.HasSuffix(s, ";") && indexAny(s[:i], shellSinks) >= 0 && webShell(s) {
 		return Hit{Form: formCall, At: indexAny(s[:i], shellSinks)}
 	}
+	return c.findDangerousCall()
+}
+
+// findDangerousCall looks for a call of a function that runs code or commands.
+func (c *Checker) findDangerousCall() Hit {
+	s := c.low
 	for i := 1; i < len(s); i++ {
 		n := strings.IndexByte(s[i:], '(')
 		if n < 0 {

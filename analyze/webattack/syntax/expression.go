@@ -49,6 +49,12 @@ func (c *Checker) expression() Hit {
 	if c.Marks&(Brace|Angle|Sigil) == 0 {
 		return Hit{}
 	}
+	return c.findTemplateExpression()
+}
+
+// findTemplateExpression looks between the delimiters of template languages for arithmetic, or for access to the runtime.
+func (c *Checker) findTemplateExpression() Hit {
+	s := c.low
 	read := 0 // what an earlier expression covered is not searched again
 	for i := 0; i < len(s); i++ {
 		if !oneOf(s[i], "$#%*{<[@") {

@@ -87,6 +87,13 @@ func (c *Checker) command() Hit {
 	if c.Marks&(Separator|Paren) == 0 {
 		return Hit{}
 	}
+	return c.findChainedCommand()
+}
+
+// findChainedCommand looks for a command after a shell separator or inside a substitution. A sure hit wins over a
+// doubtful one.
+func (c *Checker) findChainedCommand() Hit {
+	s := c.low
 	var doubtful Hit
 	for i := 0; i < len(s); i++ {
 		from := i
@@ -230,7 +237,7 @@ scan:
 		switch b := s[i]; {
 		case oneOf(b, `'"\^`):
 			k.disguised = k.disguised || n > 0 && letter(at(s, skip(s, i, func(c byte) bool { return oneOf(c, `'"\^`) })))
-		case b == '$' && gap(s[i:]) == 0 && (oneOf(at(s, i+1), "@*") || digit(at(s, i+1))):
+		case b == '$' && isPositionalParameter(s, i):
 			i, k.disguised = i+1, true
 		case b == '$' && gap(s[i:]) == 0 && oneOf(at(s, i+1), "{(") && strings.ContainsAny(window(s, i, 8), "})"):
 			i, k.disguised = i+strings.IndexAny(s[i:], "})"), true
@@ -260,6 +267,12 @@ scan:
 		k.argued = k.arguments(braces)
 	}
 	return k
+}
+
+// isPositionalParameter reports whether the dollar sign at i begins $1, $@ or $*, which expand to nothing inside a name.
+func isPositionalParameter(s string, i int) bool {
+	next := at(s, i+1)
+	return gap(s[i:]) == 0 && (oneOf(next, "@*") || digit(next))
 }
 
 // arguments tells whether the first argument is one that a command has and a sentence has not.

@@ -84,6 +84,12 @@ func (c *Checker) sqlBare() Hit {
 	if !p.tail() {
 		return c.sqlBroken(&p, 0)
 	}
+	return c.classifyBare(&p, first, word, lone)
+}
+
+// classifyBare names the injection in an unquoted value that has parsed as SQL. first and word are the kind and the text
+// of its first token, and lone means that it is a single operand.
+func (c *Checker) classifyBare(p *sqlParser, first byte, word string, lone bool) Hit {
 	s, number := p.signs, first == tokenNumber || word == "-" || p.signs&signClosed != 0
 	h := Hit{Form: strongForm(s), Delay: p.delay}
 	switch {
@@ -113,6 +119,11 @@ func (c *Checker) sqlQuoted(quote int) Hit {
 	if !p.tail() {
 		return c.sqlBroken(&p, quote)
 	}
+	return c.classifyQuoted(&p, quote)
+}
+
+// classifyQuoted names the injection in a value whose text after the quote at this index has parsed as SQL.
+func (c *Checker) classifyQuoted(p *sqlParser, quote int) Hit {
 	s, lead, rest := p.signs, c.low[:quote], c.low[quote+1:]
 	cut := p.comment > 0 && tidy(c.low[p.comment:])
 	h := Hit{Form: strongForm(s), At: quote, Delay: p.delay}

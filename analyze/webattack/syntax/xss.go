@@ -111,17 +111,14 @@ func (c *Checker) elements(s string, need interest) Hit {
 		case form.EN != "":
 		case name == "script":
 			body, _, _ := strings.Cut(window(s, next, 1000), "</script")
-			source := strings.Contains(s[end:next], "src") || strings.Contains(s[end:next], "href")
-			inert := hasAny(s[end:next], "json", "template") || !source && !hasAny(body, "(", "=", "`") && !leaves(s[:i])
-			if !inert && need.met(body) {
+			if !isInertScript(s[:i], s[end:next], body) && need.met(body) {
 				form = formScript
 			}
 		case need == anyScript && loaders[name] && attributes > 0 && (c.Place != Body && name != "svg" && name != "math" || leaves(s[:i])):
 			if is := libinjection.IsXSS(s[i:next]); is || name == "form" {
 				form = formElement
 			}
-		case need == anyScript && (name == "meta" && strings.Contains(s[end:next], "refresh") || (name == "base" || name == "applet") && attributes > 0 ||
-			name == "style" && strings.HasPrefix(s[next:], "@import")) && i == 0:
+		case need == anyScript && i == 0 && redirectsOrImports(name, s[end:next], s[next:], attributes):
 			form = formElement
 		}
 		if form.EN != "" {
@@ -133,6 +130,28 @@ func (c *Checker) elements(s string, need interest) Hit {
 		}
 	}
 	return Hit{}
+}
+
+// isInertScript reports whether a script element holds data, or nothing that would run. before is the text before it.
+func isInertScript(before, attributes, body string) bool {
+	if hasAny(attributes, "json", "template") {
+		return true
+	}
+	hasSource := strings.Contains(attributes, "src") || strings.Contains(attributes, "href")
+	return !hasSource && !hasAny(body, "(", "=", "`") && !leaves(before)
+}
+
+// redirectsOrImports reports whether an element redirects the page or loads foreign content without a script.
+func redirectsOrImports(name, attributes, content string, attributeCount int) bool {
+	switch name {
+	case "meta":
+		return strings.Contains(attributes, "refresh")
+	case "base", "applet":
+		return attributeCount > 0
+	case "style":
+		return strings.HasPrefix(content, "@import")
+	}
+	return false
 }
 
 // leaves tells whether a value begins by closing the tag that it is put into.

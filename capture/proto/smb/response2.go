@@ -33,13 +33,7 @@ func (p *Parser) response2(c *proto.Context, m *header2, b []byte) {
 	body := b[header2Bytes:]
 	t := r.tx
 	if t != nil {
-		t.Status, t.Answered = m.status, true
-		if m.session != 0 {
-			t.Session = m.session
-		}
-		if m.tree != 0 && m.flags&flag2Async == 0 && m.tree != 0xffffffff {
-			t.Tree = m.tree
-		}
+		recordResponse2(t, m)
 	}
 	switch m.command {
 	case cmd2Negotiate:
@@ -69,6 +63,17 @@ func (p *Parser) response2(c *proto.Context, m *header2, b []byte) {
 		}
 	}
 	p.answer(r, m.status)
+}
+
+// recordResponse2 copies the status, session and tree of an SMB 2 response into its transaction.
+func recordResponse2(t *Transaction, m *header2) {
+	t.Status, t.Answered = m.status, true
+	if m.session != 0 {
+		t.Session = m.session
+	}
+	if m.tree != 0 && m.flags&flag2Async == 0 && m.tree != 0xffffffff {
+		t.Tree = m.tree
+	}
 }
 
 // answer ends the response side of a request's transaction where that is what the transaction is about.

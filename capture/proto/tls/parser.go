@@ -124,8 +124,9 @@ func (p *Parser) record(c *proto.Context, dir flow.Direction, b []byte) (int, pr
 		return 0, proto.Continue
 	}
 	kind, version, n := b[0], binary.BigEndian.Uint16(b[1:]), int(binary.BigEndian.Uint16(b[3:]))
+	malformed := kind < recordCCS || kind > recordHeartbeat || !p.goodVersion(version) || n > recordBytesMax
 	if h.lost {
-		if kind < recordCCS || kind > recordHeartbeat || !p.goodVersion(version) || n > recordBytesMax {
+		if malformed {
 			return len(b), proto.Continue
 		}
 		h.lost = false
@@ -138,7 +139,7 @@ func (p *Parser) record(c *proto.Context, dir flow.Direction, b []byte) (int, pr
 	case n > recordBytesMax:
 		p.tx.Anomaly("invalid_record_length")
 	}
-	if kind < recordCCS || kind > recordHeartbeat || !p.goodVersion(version) || n > recordBytesMax {
+	if malformed {
 		p.tx.Anomaly("invalid_ssl_record")
 		p.tx.Touch(dir)
 		p.end(dir)

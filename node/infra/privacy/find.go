@@ -176,6 +176,12 @@ func assigned(list []found, text []byte, at int) ([]found, int) {
 	if from < len(text) && text[from] == ' ' {
 		from++
 	}
+	return appendSecretValue(list, text, from, key)
+}
+
+// appendSecretValue appends the value of key that starts at from, if it may be a secret. It returns the end of the
+// value, or 0.
+func appendSecretValue(list []found, text []byte, from int, key string) ([]found, int) {
 	ends := " \t\r\n&;,\"'<>)]}|"
 	switch {
 	case bytes.HasPrefix(text[from:], []byte(`\"`)): // JSON within JSON

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -64,11 +65,11 @@ func (d *Authorizer) isReady() bool {
 func (d *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 	node := p.Role == identity.RoleNode
 	own, below := node && p.Site == d.site, node && p.Site != d.site && d.tree.Carried(d.site, p.Site)
-	if p.Lapsed && !own && k != link.KindLink && k != link.KindRenew && k != link.KindChart {
+	forRenewal := slices.Contains([]link.Kind{link.KindLink, link.KindRenew, link.KindChart}, k)
+	if p.Lapsed && !own && !forRenewal {
 		return fmt.Errorf("%s has a certificate that has expired: it may ask for renewal only", p)
 	}
-	early := own && k != link.KindSegment && k != link.KindLogCopy && k != link.KindQuery && k != link.KindBlob && k != link.KindShelf || !own && !below || k == link.KindEnrol || k == link.KindAgent
-	if !early && !d.isReady() {
+	if needsReadyNode(k, own, below) && !d.isReady() {
 		return fmt.Errorf("%s: %w", p, link.ErrNotReady)
 	}
 	switch k {
@@ -101,11 +102,7 @@ func (d *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 		if below {
 			return d.noteKey(p, register.Child(d.register, p))
 		}
-	case link.KindUpload, link.KindIssue, link.KindBackup, link.KindActs, link.KindCases:
-		if below {
-			return register.Child(d.register, p)
-		}
-	case link.KindFormer:
+	case link.KindUpload, link.KindIssue, link.KindBackup, link.KindActs, link.KindCases, link.KindFormer:
 		if below {
 			return register.Child(d.register, p)
 		}
@@ -118,6 +115,18 @@ func (d *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 		}
 	}
 	return fmt.Errorf("%s has no business with %s streams of %s", p, k, d.site)
+}
+
+// needsReadyNode reports whether a stream must wait until this node is ready. The peer is a node of this site (own), a
+// node of a site below, or neither.
+func needsReadyNode(k link.Kind, own, below bool) bool {
+	switch k {
+	case link.KindEnrol, link.KindAgent:
+		return false
+	case link.KindSegment, link.KindLogCopy, link.KindQuery, link.KindBlob, link.KindShelf:
+		return own || below
+	}
+	return below
 }
 
 // noteKey passes a refusal on, and remembers it if the key was its reason. The register bounds how many are remembered.

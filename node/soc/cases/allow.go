@@ -77,6 +77,13 @@ func (c *course) refuseTurn(e *event) *Refusal {
 		return c.notBefore(responseStarted)
 	case oneOf(e.What, closed, Dismissed) && responding:
 		return c.notBefore(responseEnded)
+	}
+	return c.checkPreconditions(e)
+}
+
+// checkPreconditions refuses an event whose own conditions are not met, apart from the order of grading and response.
+func (c *course) checkPreconditions(e *event) *Refusal {
+	switch {
 	case e.What == Dismissed && c.first(responseStarted) != nil:
 		return refusal("启动过响应的事件只能结案", "an incident that had a response is closed, not dismissed")
 	case e.What == Dismissed && e.Said["outcome"] == "handed over" && e.Said["receiver"] == "":

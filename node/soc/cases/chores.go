@@ -164,6 +164,12 @@ func (c *course) news() (list []chore) {
 	if !open || !c.tree.Contains(c.here, c.Site) {
 		return list
 	}
+	return append(list, c.listReminders()...)
+}
+
+// listReminders returns the notifications for people at this site whose step is next, or whose task is due.
+func (c *course) listReminders() (list []chore) {
+	home := c.here == c.Site
 	for _, ch := range c.chains() {
 		if i := ch.next(); i > 0 && i < len(ch.steps) && ch.taken[0] != nil && c.sitsAt(ch.steps[i].Who, c.here) {
 			s := ch.steps[i]

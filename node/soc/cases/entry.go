@@ -274,17 +274,26 @@ func (c *course) checkNamed(e *event) error {
 		ok = other != nil && other == c.last(PublicDrafted)
 	case Corrected:
 		ok = other != nil && other.origin() == c.here
-		for key := range e.Said {
-			if ok && !oneOf(key, "event", "reason") && !c.correctable(other, key) {
-				return invalidf("the %.60s of %q cannot be corrected: enter it anew, or send a new version", key, other.What)
-			}
-		}
-		if at, given := parseMoment(e.Said["at"], c.plan.Zone); given && at.At.After(c.now) {
-			return invalidf("it cannot have happened at %s", e.Said["at"])
+		if err := c.checkCorrection(e, other, ok); err != nil {
+			return err
 		}
 	}
 	if !ok {
 		return invalidf("%q names nothing of this case that it can be about", e.What)
+	}
+	return nil
+}
+
+// checkCorrection checks the fields and the time of a correction. The fields are checked only if the corrected event,
+// other, is one of this site's.
+func (c *course) checkCorrection(e, other *event, isOwn bool) error {
+	for key := range e.Said {
+		if isOwn && !oneOf(key, "event", "reason") && !c.correctable(other, key) {
+			return invalidf("the %.60s of %q cannot be corrected: enter it anew, or send a new version", key, other.What)
+		}
+	}
+	if at, given := parseMoment(e.Said["at"], c.plan.Zone); given && at.At.After(c.now) {
+		return invalidf("it cannot have happened at %s", e.Said["at"])
 	}
 	return nil
 }

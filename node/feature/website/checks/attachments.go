@@ -138,9 +138,8 @@ func (l Looker) discover(address string, p *webpage.Page, front map[string]bool,
 		if len(at) >= 1000 || at == address || linked[at] || !readable(r.URL) || !strings.HasPrefix(r.URL.Scheme, "http") {
 			continue
 		}
-		offered := (r.Use == webpage.Link || r.Use == webpage.Frame) && mayBeFile(r) && (own || documentName(r) != "")
 		scan := r.Use == webpage.Image && own && (lists || roster.MatchString(r.Text)) // OCR of every photograph of the news would cost too much
-		guess := !offered && !scan
+		guess := !isOfferedFile(r, own) && !scan
 		if guess && (r.Use != webpage.Link || !inner || r.URL.Host != p.URL.Host || namesPage(r.URL) || front[at] || guesses == guessesMax) {
 			continue
 		}
@@ -157,6 +156,12 @@ func (l Looker) discover(address string, p *webpage.Page, front map[string]bool,
 		}
 	}
 	known.forget(func(a Attachment) bool { return a.Page == address && a.URL != address && !linked[a.URL] })
+}
+
+// isOfferedFile reports whether a link or frame seems to lead to a file. At another owner, it must name a document.
+func isOfferedFile(r webpage.Ref, sameOwner bool) bool {
+	isLink := r.Use == webpage.Link || r.Use == webpage.Frame
+	return isLink && mayBeFile(r) && (sameOwner || documentName(r) != "")
 }
 
 func (s *Surroundings) forget(gone func(Attachment) bool) {
