@@ -29,7 +29,7 @@ linters:
         - fmt.Fprintf
         - fmt.Fprintln
     staticcheck:
-      # Package comments are arch_test.go's; names follow the field's acronyms; the rest are tastes.
+      # Package comments are checked in internal/archtest; names follow the field's acronyms; the rest are tastes.
       checks: ["all", "-ST1000", "-ST1003", "-ST1005", "-ST1016", "-ST1020", "-ST1021", "-ST1022", "-QF*"]
   exclusions:
     generated: strict

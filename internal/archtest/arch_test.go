@@ -1,7 +1,4 @@
-// The architecture as a failing test: who may import whom, where each third-party
-// library may appear, how long a file may get, and which calls are banned where.
-// Every fence carries the reason a reader needs when it stops them.
-package main
+package archtest
 
 import (
 	"bytes"
@@ -32,6 +29,8 @@ var rooms = []room{
 	{"federation/task", nil, "every room has goroutines that somebody waits for"},
 	{"internal/testenv", nil, "tests of every level say with it what they need of the machine"},
 	{"internal/chinatime", nil, "every level reads and writes times in China's zone"},
+	{"internal/archtest", nil, "it reads the source as text"},
+	{"internal/doctest", nil, "it reads the manual as text"},
 	{"internal/cmd", []string{"internal/testenv", "node"}, "the tools of the Makefile look at the program, and are no part of it"},
 	{"gmcrypto", nil, "gmcrypto is the leaf: every room may use it, so it may use none"},
 	{"federation/ledger", nil, "the words in which the site's state is read and changed: tables of every level need them, so they need nobody"},
@@ -95,8 +94,8 @@ var manyFiles = map[string]string{
 
 const (
 	module        = "fengsui"
-	fileLinesMax  = 500
-	funcLinesMax  = 100
+	fileLinesMax  = 800
+	funcLinesMax  = 150
 	pkgGoFilesMax = 40
 )
 

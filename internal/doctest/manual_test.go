@@ -1,6 +1,6 @@
 // The manual as a failing test: links resolve, both languages have the same pages and examples,
 // documented commands exist, and the prose uses the field's words.
-package main
+package doctest
 
 import (
 	"fmt"
