@@ -191,7 +191,7 @@ soak: ## replay at full speed for SOAK (10m) and hold memory flat
 SEEDS ?= 200
 SEED ?= 1
 simulate: ## play SEEDS (200) whole trees of sites from SEED (1) on, on a simulated network and clock; with TREES=FILE it can be stopped and go on
-	FENGSUI_SEEDS=$(SEEDS) FENGSUI_SEED=$(SEED) FENGSUI_TREES=$(abspath $(TREES)) $(AS_SHIPPED) ./node -count 1 -timeout 24h -run '^TestForest$$' -v
+	FENGSUI_SEEDS=$(SEEDS) FENGSUI_SEED=$(SEED) FENGSUI_TREES=$(abspath $(TREES)) $(AS_SHIPPED) ./node/internal/integration -count 1 -timeout 24h -run '^TestForest$$' -v
 
 SCENES ?= 12
 lab: SEED = 36
@@ -211,7 +211,7 @@ bench-hosts: build ## what an agent costs its host, and 5 000 of them their node
 
 bench-peers: ## the cascade beside NATS JetStream and Raft beside etcd, by turns: the table of docs/benchmarks.md
 	deploy/unpack etcd
-	$(AS_SHIPPED) -c -o .cache/node.test ./node
+	$(AS_SHIPPED) -c -o .cache/node.test ./node/internal/integration
 	@go version; grep -m1 'model name' /proc/cpuinfo || true
 	cd deploy/bench && CGO_ENABLED=0 $(CURDIR)/.cache/servers/etcd/run go run -trimpath . -nodes $(CURDIR)/.cache/node.test
 

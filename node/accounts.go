@@ -24,8 +24,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// acting puts the name of whoever holds the local socket on what is proposed in ctx.
-func (n *Node) acting(ctx context.Context, uid int) context.Context {
+// WithOperator returns a context whose proposals are audited under the name of the local user with this ID.
+func (n *Node) WithOperator(ctx context.Context, uid int) context.Context {
 	name := "uid " + strconv.Itoa(uid)
 	if u, err := osuser.LookupId(strconv.Itoa(uid)); err == nil {
 		name = u.Username
@@ -61,7 +61,7 @@ func (n *Node) openAccounts(*module.Host) error {
 		Spool: func(r journal.Record) bool { return n.Intake.Offer(ingest.Record{Class: wire.ClassAudit, Record: r}) },
 	})
 	n.People = user.New(user.Config{
-		Ledger: n.Table(schema.TableUsers), Sealer: n.Cred.Sealer, Issuer: n.SiteName(), Rules: user.DefaultRules(), Settle: n.Settle, Logger: log, KiB: n.opt.hashKiB,
+		Ledger: n.Table(schema.TableUsers), Sealer: n.Cred.Sealer, Issuer: n.SiteName(), Rules: user.DefaultRules(), Settle: n.Settle, Logger: log, KiB: n.opt.PasswordHashKiB,
 		Documents: n.Documents(), Site: n.Site, Signer: n.Signer(), Trust: n.Cred.Trust, Tree: &n.Lineage, Audit: n.Recorder, ReadOnly: n.Cluster.ReadOnly,
 	})
 	n.Gauge("fengsui_account_numbers_used", "Account numbers of this site that are taken, or were skipped after a restore.", n.People.NumbersUsed)
@@ -82,8 +82,8 @@ func (n *Node) openAccounts(*module.Host) error {
 	return nil
 }
 
-// actingPerson puts the name of somebody who has logged in on what is proposed in ctx.
-func (n *Node) actingPerson(ctx context.Context, s *user.Session) context.Context {
+// WithUser returns a context whose proposals are audited under the name of the session's user.
+func (n *Node) WithUser(ctx context.Context, s *user.Session) context.Context {
 	now := *s
 	if c := api.CallerOf(ctx); c != nil && c.From.IsValid() { // where this call comes from, not where the session began
 		now.From = c.From.String()

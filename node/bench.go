@@ -116,11 +116,11 @@ func (m *bench) begin(dir, name, token string) (*Node, error) {
 }
 
 func run(cfg config.Config) (*Node, error) {
-	n, err := open(&cfg, Options{Logger: slog.New(slog.DiscardHandler), Version: "bench"})
+	n, err := Open(&cfg, Options{Logger: slog.New(slog.DiscardHandler), Version: "bench"})
 	if err != nil {
-		return nil, errors.Join(err, n.stop())
+		return nil, errors.Join(err, n.Stop())
 	}
-	n.start()
+	n.Start()
 	return n, nil
 }
 
@@ -130,7 +130,7 @@ func (m *bench) stop() error {
 	}
 	n := m.n
 	m.n = nil
-	return n.stop()
+	return n.Stop()
 }
 
 // until asks again and again.
@@ -173,7 +173,7 @@ func (m *bench) makeTemplates() (err error) {
 		return fmt.Errorf("the replay is %s: %s", job.State, job.Error)
 	}
 	for _, class := range []wire.Class{wire.ClassAlert, wire.ClassAlarm} {
-		entries, err := n.entries(class)
+		entries, err := n.Entries(class)
 		if err != nil {
 			return err
 		}
@@ -326,7 +326,7 @@ func (m *bench) fill() (err error) {
 func (m *bench) settle() error {
 	return m.until(func() (bool, error) {
 		s := m.n.History.Stats()
-		return s.Waiting == 0 && m.n.closedRuns() == 0, nil
+		return s.Waiting == 0 && m.n.ClosedRuns() == 0, nil
 	})
 }
 
@@ -363,7 +363,7 @@ func (m *bench) commits() error {
 		if err := m.pour(journal.RunRecordsMax, uint64(1<<41+round)); err != nil { // closes one run
 			return err
 		}
-		s, err := probe(func(i int) bool { return i == 0 || m.n.closedRuns() > 0 })
+		s, err := probe(func(i int) bool { return i == 0 || m.n.ClosedRuns() > 0 })
 		if err != nil {
 			return err
 		}
@@ -462,5 +462,33 @@ func (m *bench) join() error {
 		})
 		m.out.NewNodeWhole = time.Since(start).Seconds()
 	}
-	return errors.Join(err, second.stop())
+	return errors.Join(err, second.Stop())
+}
+
+// AlertSource produces any number of distinct alerts, modelled on those that the sensor raises for a capture.
+type AlertSource struct{ bench bench }
+
+// NewAlertSource runs the sensor over the benchmark's capture.
+func NewAlertSource(ctx context.Context, b LedgerBenchmark) (*AlertSource, error) {
+	source := &AlertSource{bench{LedgerBenchmark: b, ctx: ctx}}
+	return source, source.bench.makeTemplates()
+}
+
+// Fill commits this many alerts to a node's ledger. Each seed gives other alerts.
+func (s *AlertSource) Fill(n *Node, records int, seed uint64) error {
+	s.bench.n = n
+	return s.bench.pour(records, seed)
+}
+
+// NewGenerator returns a function that makes the next alert record for a node.
+func (s *AlertSource) NewGenerator(n *Node, seed uint64) func() (journal.Record, error) {
+	s.bench.n = n
+	maker := s.bench.producer(seed)
+	templates := s.bench.templates
+	next := 0
+	return func() (journal.Record, error) {
+		template := &templates[next%len(templates)]
+		next++
+		return maker.record(template)
+	}
 }

@@ -29,7 +29,7 @@ type InitOptions struct {
 
 	NoBuiltin bool // a new site is only offered built-in detection
 
-	socket net.PacketConn // to ask the parent with, instead of a UDP socket: see Options
+	Socket net.PacketConn // as in Options; used to contact the parent
 }
 
 // Init sets up cfg.Data: keys, certificates, and the place in the tree. With a token it waits for the inviting site's decision until ctx ends. It
@@ -47,7 +47,7 @@ func Init(ctx context.Context, cfg config.Config, opt InitOptions) error {
 	}
 	c := enrol.Config{
 		Dir: cfg.Data, Site: identity.Site(cfg.Site), Name: cfg.Name, Node: cfg.Node, Passphrase: pass, Logger: opt.Logger, Progress: opt.Progress,
-		Socket: opt.socket, Recovery: opt.Recovery, Release: opt.Version, Existing: func() (enrol.Existing, error) { return existingSite(&cfg) },
+		Socket: opt.Socket, Recovery: opt.Recovery, Release: opt.Version, Existing: func() (enrol.Existing, error) { return existingSite(&cfg) },
 	}
 	if cfg.Advertise != "" {
 		c.Advertise = []string{cfg.Advertise}

@@ -54,7 +54,7 @@ import (
 // assemble makes a node's modules, in the order in which they open: site, siem, soc, features.
 func assemble(opt Options) *Node {
 	n := &Node{opt: opt}
-	n.mesh = add(n, mesh.New(tables, mesh.Options{Raft: n.opt.raft, Retry: n.opt.retry, Socket: n.opt.socket}))
+	n.mesh = add(n, mesh.New(tables, mesh.Options{Raft: n.opt.Raft, Retry: n.opt.LedgerRetry, Socket: n.opt.Socket}))
 	n.storage = add(n, storagemod.New(n.mesh))
 	n.damage = add(n, damagemod.New(n.mesh, n.storage))
 	add(n, clockmod.New(n.mesh))

@@ -17,6 +17,7 @@ import (
 
 	"fengsui/deploy/upgrade"
 	"fengsui/federation/cluster"
+	"fengsui/node/api"
 	"fengsui/node/config"
 	"fengsui/node/console"
 	"fengsui/node/feature/doctor/doctormod"
@@ -44,10 +45,12 @@ type Options struct {
 	Ready   func()       // called once everything has started; nil = nobody waits
 	Process *Process     // nil = the node is a part of another program
 
-	raft    func(*cluster.Config) // changes how the site agrees; nil = the defaults. Tests make elections shorter and files smaller
-	retry   time.Duration         // first pause before a failed ledger is taken up again; zero = the default
-	hashKiB uint32                // memory that checking a password takes; zero = the default
-	socket  net.PacketConn        // instead of a UDP socket: a node of a simulated network, which has no local API either
+	// The remaining options are for tests, which leave the defaults when they are zero.
+
+	Raft            func(*cluster.Config) // changes Raft's settings, for shorter elections and smaller files
+	LedgerRetry     time.Duration         // first delay before a failed ledger is opened again
+	PasswordHashKiB uint32                // memory for hashing a password
+	Socket          net.PacketConn        // a simulated network in place of the UDP socket; the node then has no local API
 }
 
 // Node is one process of one site. Every node of a site runs all modules; only the uplink to the parent runs on the leader alone.
@@ -78,11 +81,11 @@ type Node struct {
 // Run runs the node that cfg.Data holds until ctx ends, then stops it in order and returns nil, or what went wrong while stopping. An error before
 // that is why the node could not start, or could not go on; nothing accepted is lost by it.
 func Run(ctx context.Context, cfg config.Config, opt Options) error {
-	n, err := open(&cfg, opt)
+	n, err := Open(&cfg, opt)
 	if err != nil {
-		return explain(&cfg, errors.Join(err, n.stop()))
+		return explain(&cfg, errors.Join(err, n.Stop()))
 	}
-	n.start()
+	n.Start()
 	n.Log.Info("the node has started", "node", cfg.Site+"/"+cfg.Node, "version", opt.Version, "pid", os.Getpid())
 	defer n.Log.Info("the node has stopped", "node", cfg.Site+"/"+cfg.Node, "version", opt.Version)
 	if opt.Ready != nil {
@@ -96,5 +99,11 @@ func Run(ctx context.Context, cfg config.Config, opt Options) error {
 			n.Log.Error("a part of the node cannot go on: stopping", "error", err)
 		}
 	}
-	return explain(&cfg, errors.Join(err, n.stop()))
+	return explain(&cfg, errors.Join(err, n.Stop()))
 }
+
+// Modules returns the node's modules, in the order in which they were opened.
+func (n *Node) Modules() []module.Module { return n.modules }
+
+// StatusSource returns the source of the node's status and health, as the API sees it.
+func (n *Node) StatusSource() api.Node { return status{n} }

@@ -35,9 +35,9 @@ var healthOrder = []string{
 	"certificate", "disk", "clock", "clock jump",
 }
 
-// open takes everything a node needs, in the order in which a mistake is cheapest to find. Nothing is accepted, sent or changed before start.
-// On an error the caller stops the returned node, which frees what it holds.
-func open(cfg *config.Config, opt Options) (*Node, error) {
+// Open acquires everything that a node needs, cheapest checks first. Nothing is accepted, sent or changed before
+// [Node.Start]. On an error, the caller must stop the returned node to release its resources.
+func Open(cfg *config.Config, opt Options) (*Node, error) {
 	if opt.Logger == nil {
 		opt.Logger = slog.New(slog.DiscardHandler)
 	}
@@ -79,10 +79,11 @@ func open(cfg *config.Config, opt Options) (*Node, error) {
 	return n, nil
 }
 
-func (n *Node) start() { n.Lifecycle.StartAll() }
+// Start starts the services of an open node.
+func (n *Node) Start() { n.Lifecycle.StartAll() }
 
-// stop ends a node, started or not. A second call returns nil.
-func (n *Node) stop() error { return n.Lifecycle.Stop() }
+// Stop stops a node, whether or not it was started. A second call returns nil.
+func (n *Node) Stop() error { return n.Lifecycle.Stop() }
 
 func (n *Node) takeDirectory() error {
 	inventory, err := damagemod.Lock(n.Config, n.Log)
@@ -136,9 +137,9 @@ func shrinkAfterStart(ctx context.Context) error {
 	return nil
 }
 
-// handler is the API with the routes of all modules. The socket and the console each get their own. It is built for the first request: its schemas
-// are more than half of the heap of an idle node.
-func (n *Node) handler(log *slog.Logger) http.Handler {
+// Handler returns the API with the routes of all modules. The local socket and the console each get their own. It is
+// built at the first request, because its schemas are more than half of an idle node's heap.
+func (n *Node) Handler(log *slog.Logger) http.Handler {
 	core := api.Core{
 		Node: status{n}, Site: n.SiteName(), People: n.People, Requests: n.requests(), Recorder: n.Recorder, Rescued: n.rescued,
 		Root: n.CA.Root, SM2: n.CA, Metrics: n.Metrics.Handler(), Reload: n.reload, Directories: n.Config.Console.Directories,
@@ -148,11 +149,11 @@ func (n *Node) handler(log *slog.Logger) http.Handler {
 }
 
 func (n *Node) openAPI() error {
-	if n.opt.socket != nil {
+	if n.opt.Socket != nil {
 		return nil
 	}
 	log := n.Log.With("part", "api")
-	server, err := api.Open(api.Config{Socket: n.Config.Socket(), Handler: n.handler(log), Logger: log, Owner: os.Geteuid(), Acting: n.acting})
+	server, err := api.Open(api.Config{Socket: n.Config.Socket(), Handler: n.Handler(log), Logger: log, Owner: os.Geteuid(), Acting: n.WithOperator})
 	if err == nil {
 		n.Lifecycle.Add(lifecycle.Service{Name: "api", Order: 520, Budget: 4 * time.Second, Run: server.Run, Close: server.Close, Why: "first of all, no new requests"})
 	}

@@ -92,8 +92,8 @@ func newName(f *fsm.FSM, site identity.Site, node string) error {
 	})
 }
 
-// entries reads a whole journal that is still in the state.
-func (n *Node) entries(class wire.Class) (all []*journal.Entry, err error) {
+// Entries returns all batches of a class that are still in the state, and not yet archived.
+func (n *Node) Entries(class wire.Class) (all []*journal.Entry, err error) {
 	err = n.Table(schema.TableJournal).View(func(b *bbolt.Bucket) error {
 		for from := uint64(1); ; {
 			page, err := journal.Read(b, class, from, 1<<20)
@@ -109,8 +109,8 @@ func (n *Node) entries(class wire.Class) (all []*journal.Entry, err error) {
 	return all, err
 }
 
-// closedRuns counts the closed runs whose records are still in the state.
-func (n *Node) closedRuns() (count int) {
+// ClosedRuns returns the number of runs that are closed and wait to be archived.
+func (n *Node) ClosedRuns() (count int) {
 	runs, _ := n.mesh.Runs() // a state that cannot be read will be told by the next commit
 	for _, r := range runs {
 		if r.Closed && !r.Dropped {

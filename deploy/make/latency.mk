@@ -2,7 +2,7 @@ ROUNDS ?= 5
 
 .PHONY: bench-two-hops bench-demo
 bench-two-hops: ## the two-hop rows of bench-peers against JetStream, default and tuned; ROUNDS (5) take two minutes
-	$(AS_SHIPPED) -c -o .cache/node.test ./node
+	$(AS_SHIPPED) -c -o .cache/node.test ./node/internal/integration
 	@go version; grep -m1 'model name' /proc/cpuinfo || true
 	cd deploy/bench && CGO_ENABLED=0 go run -trimpath . -nodes $(CURDIR)/.cache/node.test -two-hops -rounds $(ROUNDS)
 

@@ -1,7 +1,7 @@
 // Package workload is the course that Fengsui and its peers run for `make bench-peers`: the same records, pace and stopwatch for each.
 //
 // A contestant runs one [Heat] in a process of its own, with all its servers, its sender and its receiver, so that processor time and memory are its alone.
-// The peers stand in deploy/bench, a module of its own; Fengsui stands in node/peers_test.go.
+// The peers stand in deploy/bench, a module of its own; Fengsui stands in node/internal/integration/peers_test.go.
 package workload
 
 import (

@@ -78,7 +78,7 @@ func TestNodeHoldsLayersAndFewFiles(t *testing.T) {
 	}
 	files := 0
 	for _, e := range entries {
-		if e.IsDir() && !slices.Contains(layers, e.Name()) {
+		if e.IsDir() && !slices.Contains(layers, e.Name()) && e.Name() != "internal" { // that holds only tests
 			t.Errorf("node/%s is no layer", e.Name())
 		} else if strings.HasSuffix(e.Name(), ".go") && !strings.HasSuffix(e.Name(), "_test.go") {
 			files++

@@ -1,0 +1,30 @@
+package integration
+
+import (
+	"fmt"
+	"os"
+	"testing"
+
+	"fengsui/node/feature/filescan"
+	"fengsui/node/infra/sandbox"
+	"fengsui/node/storage/victorialogs/child"
+)
+
+// engineWord makes this test's binary the engine of an event store.
+const engineWord = "be-an-engine"
+
+func TestMain(m *testing.M) {
+	sandbox.Enter()
+	if len(os.Args) > 1 && os.Args[1] == engineWord {
+		if err := child.Serve(os.Args[2:], os.Stdin, os.Stdout); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
+		}
+		os.Exit(0)
+	}
+	if len(os.Args) > 1 && os.Args[1] == filescan.Word {
+		fmt.Fprintln(os.Stderr, filescan.Serve(os.Stdin, os.Stdout))
+		os.Exit(0)
+	}
+	os.Exit(m.Run())
+}

@@ -1,0 +1,148 @@
+package integration
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"strconv"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"fengsui/deploy/faultnet"
+	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/api"
+)
+
+// trees is how many seeds an ordinary run plays. FENGSUI_SEED=17 plays one of them again; make simulate plays many: see TestForest.
+const trees = 5
+
+// TestTrees plays whole trees of sites under cut, slow, lossy and disordered lines, machines that stop, die and come back, some without their state, and
+// leaders that change, while counties share indicators, observe, are restored and join late: nothing is lost, nothing comes twice.
+func TestTrees(t *testing.T) {
+	if err := gmcrypto.SelfTest(); err != nil { // also makes what the library makes once, outside every bubble
+		t.Fatal(err)
+	}
+	first, one := number(t, "FENGSUI_SEED")
+	count, many := number(t, "FENGSUI_SEEDS")
+	switch {
+	case !one && !many:
+		first, count = 1, trees
+	case !many:
+		count = 1
+	}
+	for seed := first; seed < first+count; seed++ {
+		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
+			began := processorTime(t)
+			did := outcome{Seed: seed, Fault: "see the output"}
+			defer func() {
+				did.CPU = processorTime(t) - began
+				did.append(t, os.Getenv("FENGSUI_TREES"))
+			}()
+			synctest.Test(t, func(t *testing.T) { playTree(t, &did) })
+		})
+	}
+}
+
+// number reads an environment variable.
+func number(t *testing.T, name string) (n uint64, given bool) {
+	t.Helper()
+	v := os.Getenv(name)
+	n, err := strconv.ParseUint(cmp.Or(v, "0"), 10, 64)
+	if err != nil {
+		t.Fatalf("%s=%s: %v", name, v, err)
+	}
+	return n, v != ""
+}
+
+func playTree(t *testing.T, did *outcome) {
+	s := newSim(t, did.Seed)
+	began := time.Now()
+	defer func() {
+		did.Simulated = time.Since(began)
+		s.end()
+	}()
+	province := s.add("440000", "n1", "")
+	province.peer("n2")
+	province.peer("n3")
+	city := province.child("440100")
+	const scenes = 12
+	events := newCountyEvents(s, did, scenes, city, city.child("440106"), city.child("440111"), s.joinLone("440115"))
+	story := faultnet.Story{Stage: simStage{s}, Chance: s.rng}
+	for scene := range scenes {
+		events.play(scene)
+		story.Play(1)
+	}
+	did.Tally = story.Tally
+	s.heal()
+	events.finish()
+	did.Detected = s.raised
+	defer func() { did.count(s, province) }()
+	s.settled()
+	events.check()
+	s.until("books that balance", s.balanced)
+	did.Fault = ""
+}
+
+// balanced compares the accounts of all nodes: nothing is pending, given up or in pieces, what the origins have signed for is there, and every site says the same.
+func (s *sim) balanced() error {
+	books := map[string]api.Balance{}
+	for _, n := range s.nodes {
+		top := n.cfg.Site == s.nodes[0].cfg.Site
+		b, err := n.node.records.Reader.Balance(top)
+		if err != nil {
+			return err
+		}
+		produced := map[string]int{}
+		for _, l := range b.Lanes {
+			if l.Class == "audit" { // goes on growing
+				continue
+			}
+			if l.Delivered != l.Produced || l.Shed+l.Pending > 0 || l.Strands != 1 || l.Signed != l.Produced {
+				return fmt.Errorf("%s/%s: %+v", n.cfg.Site, n.cfg.Node, l)
+			}
+			if l.Class != "intel" {
+				produced[l.Origin] += int(l.Produced)
+			}
+			lane := fmt.Sprint(l.Origin, l.Epoch, l.Class)
+			if other, seen := books[lane]; seen && other != l {
+				return fmt.Errorf("%s/%s says %+v, another %+v", n.cfg.Site, n.cfg.Node, l, other)
+			}
+			books[lane] = l
+		}
+		for origin, raised := range s.expect {
+			if count := produced[origin]; count != len(raised) && n.node.Site.Contains(identity.Site(origin)) {
+				return fmt.Errorf("%s/%s accounts for %d alerts of %s, %d were raised", n.cfg.Site, n.cfg.Node, count, origin, len(raised))
+			}
+		}
+	}
+	return nil
+}
+
+// simStage lets a story play with simulated machines.
+type simStage struct{ *sim }
+
+func (s simStage) Machines() int            { return len(s.nodes) }
+func (s simStage) Running(m int) bool       { return s.nodes[m].node != nil }
+func (s simStage) Detect(m, alerts int)     { s.nodes[m].detect(alerts) }
+func (s simStage) Pass(d time.Duration)     { s.pass(d) }
+func (s simStage) Cut(a, b int)             { s.net.SetCut(s.nodes[a].cfg.Listen, s.nodes[b].cfg.Listen, true) }
+func (s simStage) Mend()                    { s.lines() }
+func (s simStage) Impair(f faultnet.Faults) { s.net.Impair(f.Loss, f.Delay); s.net.Spread(f.Jitter) }
+func (s simStage) Stop(m int)               { s.nodes[m].off() }
+func (s simStage) Kill(m int)               { s.nodes[m].crash() }
+func (s simStage) Wipe(m int)               { s.nodes[m].wipe() }
+func (s simStage) Start(m int)              { s.nodes[m].on() }
+
+// lines mends every cut line.
+func (s *sim) lines() {
+	for i, a := range s.nodes {
+		for _, b := range s.nodes[:i] {
+			s.net.SetCut(a.cfg.Listen, b.cfg.Listen, false)
+		}
+	}
+}
+
+// heal mends everything.
+func (s *sim) heal() { faultnet.Heal(simStage{s}) }
