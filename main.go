@@ -1,5 +1,5 @@
-// Command fengsui is security monitoring for government networks, one binary at province, city and county. This is the door;
-// node/cli is behind it.
+// Command fengsui is a security monitoring platform for government networks, with one binary for province, city and
+// county. The command line is implemented in node/cli.
 package main
 
 import (
