@@ -90,17 +90,17 @@ func ParseEVE(line []byte) (*Alert, error) {
 		a.TxID, a.HasTx = *e.TxID, true
 	}
 	a.First, a.Last = a.Time, a.Time
-	a.sides(&e)
+	a.setSides(&e)
 	if x := e.Fengsui; x != nil {
-		if err := a.extra(x); err != nil {
+		if err := a.setExtra(x); err != nil {
 			return nil, err
 		}
 	}
 	return a, nil
 }
 
-// sides takes what a line says of the roles of its ends.
-func (a *Alert) sides(e *eve) {
+// setSides takes what a line says of the roles of its ends.
+func (a *Alert) setSides(e *eve) {
 	switch e.Direction {
 	case "to_server":
 		a.Client = SideSource
@@ -119,7 +119,7 @@ func (a *Alert) sides(e *eve) {
 	}
 }
 
-func (a *Alert) extra(x *eveExtra) error {
+func (a *Alert) setExtra(x *eveExtra) error {
 	a.Detector, a.Indicator, a.Outcome = x.Detector, x.Indicator, ParseOutcome(x.Outcome)
 	if raw, err := hex.DecodeString(x.ID); err != nil || len(raw) != len(a.ID) && x.ID != "" {
 		return fmt.Errorf("decode alert: id %q is not 16 bytes in hexadecimal", x.ID)

@@ -19,8 +19,8 @@ func (a *Alert) AppendEVE(dst []byte) ([]byte, error) {
 	if a.PacketNumber != 0 {
 		dst = appendNumber(dst, `,"pcap_cnt":`, a.PacketNumber)
 	}
-	dst = appendEnd(dst, `,"event_type":"alert","src_ip":`, `,"src_port":`, a.Src, ports)
-	dst = appendEnd(dst, `,"dest_ip":`, `,"dest_port":`, a.Dst, ports)
+	dst = appendEndpoint(dst, `,"event_type":"alert","src_ip":`, `,"src_port":`, a.Src, ports)
+	dst = appendEndpoint(dst, `,"dest_ip":`, `,"dest_port":`, a.Dst, ports)
 	dst = appendText(dst, `,"proto":`, a.Proto)
 	if a.HasTx {
 		dst = appendNumber(dst, `,"tx_id":`, a.TxID)
@@ -31,8 +31,8 @@ func (a *Alert) AppendEVE(dst []byte) ([]byte, error) {
 		if a.Target == SideSource {
 			source, target = target, source
 		}
-		dst = appendEnd(dst, `,"source":{"ip":`, `,"port":`, source, ports)
-		dst = append(appendEnd(dst, `},"target":{"ip":`, `,"port":`, target, ports), '}')
+		dst = appendEndpoint(dst, `,"source":{"ip":`, `,"port":`, source, ports)
+		dst = append(appendEndpoint(dst, `},"target":{"ip":`, `,"port":`, target, ports), '}')
 	}
 	dst = append(dst, '}')
 	if a.AppProto != "" {
@@ -58,10 +58,10 @@ func (a *Alert) appendRule(dst []byte) []byte {
 		keys = append(keys, key)
 	}
 	slices.Sort(keys)
-	before := `,"metadata":{`
+	prefix := `,"metadata":{`
 	for _, key := range keys {
-		dst = appendList(append(appendText(dst, before, key), ':'), a.Metadata[key])
-		before = ","
+		dst = appendList(append(appendText(dst, prefix, key), ':'), a.Metadata[key])
+		prefix = ","
 	}
 	return append(dst, '}')
 }
@@ -88,14 +88,14 @@ func appendList(dst []byte, values []string) []byte {
 		return append(dst, "null"...)
 	}
 	dst = append(dst, '[')
-	before := ""
+	prefix := ""
 	for _, v := range values {
-		dst, before = appendText(dst, before, v), ","
+		dst, prefix = appendText(dst, prefix, v), ","
 	}
 	return append(dst, ']')
 }
 
-func appendEnd(dst []byte, beforeAddr, beforePort string, end netip.AddrPort, port bool) []byte {
+func appendEndpoint(dst []byte, beforeAddr, beforePort string, end netip.AddrPort, port bool) []byte {
 	if addr := end.Addr(); addr.Zone() != "" {
 		dst = appendText(dst, beforeAddr, addr.String())
 	} else {
@@ -107,16 +107,16 @@ func appendEnd(dst []byte, beforeAddr, beforePort string, end netip.AddrPort, po
 	return dst
 }
 
-func appendNumber(dst []byte, before string, n uint64) []byte {
-	return strconv.AppendUint(append(dst, before...), n, 10)
+func appendNumber(dst []byte, prefix string, n uint64) []byte {
+	return strconv.AppendUint(append(dst, prefix...), n, 10)
 }
 
-func appendTime(dst []byte, before string, t time.Time) []byte {
-	return append(t.AppendFormat(append(append(dst, before...), '"'), timestampLayout), '"')
+func appendTime(dst []byte, prefix string, t time.Time) []byte {
+	return append(t.AppendFormat(append(append(dst, prefix...), '"'), timestampLayout), '"')
 }
 
-func appendText(dst []byte, before, text string) []byte {
-	dst = append(dst, before...)
+func appendText(dst []byte, prefix, text string) []byte {
+	dst = append(dst, prefix...)
 	for i := range len(text) {
 		if c := text[i]; c < ' ' || c > '~' || c == '"' || c == '\\' || c == '<' || c == '>' || c == '&' {
 			quoted, _ := json.Marshal(text) // a string always encodes

@@ -9,8 +9,8 @@ import (
 	"fengsui/capture/zone"
 )
 
-// foldsMax is the default bound of the repeats remembered at once; beyond it alerts pass through unfolded.
-const foldsMax = 1 << 16
+// defaultMaxWindows is the default bound of the repeats remembered at once; beyond it alerts pass through unfolded.
+const defaultMaxWindows = 1 << 16
 
 // foldKey is what makes two alerts repeats of each other.
 type foldKey struct {
@@ -39,21 +39,21 @@ type Fold struct {
 	// Passed counts alerts let through unfolded because the table was full.
 	Passed uint64
 
-	most   int
-	window time.Duration
-	id     func() [16]byte
-	emit   func(*Alert)
-	live   map[foldKey]*fold
-	order  []foldKey // by end of window
+	maxWindows int
+	window     time.Duration
+	id         func() [16]byte
+	emit       func(*Alert)
+	live       map[foldKey]*fold
+	order      []foldKey // by end of window
 }
 
 // NewFold makes a Fold; id names its tallies. A window of 0 folds nothing.
 func NewFold(window time.Duration, id func() [16]byte, emit func(*Alert)) *Fold {
-	return &Fold{most: foldsMax, window: window, id: id, emit: emit, live: map[foldKey]*fold{}}
+	return &Fold{maxWindows: defaultMaxWindows, window: window, id: id, emit: emit, live: map[foldKey]*fold{}}
 }
 
 // Limit sets how many alerts have their repeats counted at once; 0 is the default.
-func (f *Fold) Limit(alerts int) { f.most = cmp.Or(alerts, foldsMax) }
+func (f *Fold) Limit(alerts int) { f.maxWindows = cmp.Or(alerts, defaultMaxWindows) }
 
 // Len is how many windows are open.
 func (f *Fold) Len() int { return len(f.live) }
@@ -69,12 +69,12 @@ func (f *Fold) Add(a *Alert) {
 	}
 	f.Advance(a.Time)
 	key := keyOf(a)
-	if have := f.live[key]; have != nil {
-		have.last = a
-		have.count += a.Count
+	if open := f.live[key]; open != nil {
+		open.last = a
+		open.count += a.Count
 		return
 	}
-	if len(f.live) >= f.most {
+	if len(f.live) >= f.maxWindows {
 		f.Passed++
 		f.emit(a)
 		return
@@ -95,11 +95,11 @@ func keyOf(a *Alert) foldKey {
 // Previous returns the newest alert of the window in which Add would count a as a repeat, nil when Add would emit it.
 func (f *Fold) Previous(a *Alert) *Alert {
 	f.Advance(a.Time)
-	have := f.live[keyOf(a)]
-	if have == nil {
+	open := f.live[keyOf(a)]
+	if open == nil {
 		return nil
 	}
-	return cmp.Or(have.last, have.first)
+	return cmp.Or(open.last, open.first)
 }
 
 // Advance closes the windows that ended before now.
@@ -122,15 +122,15 @@ func (f *Fold) Flush() {
 
 // close emits the tally of a window, if anything repeated in it.
 func (f *Fold) close(key foldKey) {
-	have := f.live[key]
+	open := f.live[key]
 	delete(f.live, key)
-	if have.count == 0 {
+	if open.count == 0 {
 		return
 	}
-	tally := *have.last
-	tally.ID = f.id()
-	tally.Count = have.count
-	tally.First = have.first.Time
-	tally.Last = have.last.Time
-	f.emit(&tally)
+	summary := *open.last
+	summary.ID = f.id()
+	summary.Count = open.count
+	summary.First = open.first.Time
+	summary.Last = open.last.Time
+	f.emit(&summary)
 }

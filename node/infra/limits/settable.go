@@ -153,7 +153,7 @@ var settable = [Count]Limit{
 		},
 	},
 	FoldedAlerts: {
-		Key: "limits.folded_alerts", Value: 1 << 16, Constant: true, Source: "analyze/alert.foldsMax", Min: 100, Max: 1 << 22,
+		Key: "limits.folded_alerts", Value: 1 << 16, Constant: true, Source: "analyze/alert.defaultMaxWindows", Min: 100, Max: 1 << 22,
 		What: Text{"alerts whose repeats are being counted, for each source", "每个流量来源中正在合并重复的告警"},
 		Lost: Text{"Each repeat of a further alert becomes an alert of its own. Logs count as one source.", "更多告警的每次重复都单独成为一条告警。全部日志算作一个来源。"},
 	},
