@@ -7,17 +7,17 @@ import (
 	"time"
 )
 
-// The detectors.
+// Detector names.
 const (
 	Signature = "signature"
 	Intel     = "intel"
 	YARA      = "yara"
 	Sigma     = "sigma"
 
-	Collection = "collection" // no detector: a source of logs has fallen silent
+	Collection = "collection" // not a detector: a log source has stopped sending
 )
 
-// EventsMax is how many events an alert names.
+// EventsMax is the maximum number of events that an alert references.
 const EventsMax = 16
 
 // Alert is one finding.
@@ -31,23 +31,24 @@ type Alert struct {
 	Msg      string
 	Class    string // classtype as text ("Web Application Attack"), "" when the rule has none
 	Severity int    // 1 (worst) to 4, as Suricata counts; the rule's priority, at most 255
-	Action   string // "allowed" or "blocked", as EVE says
+	Action   string // "allowed" or "blocked", as in EVE
 	Proto    string // "TCP", "UDP", "ICMP", "IPv6-ICMP", or the protocol number
-	AppProto string // in the words of the rule language, "" when not known
+	AppProto string // as named in the rule language, "" when not known
 	Src, Dst netip.AddrPort
 	FlowID   uint64
-	// TxID is the transaction the match belongs to; HasTx tells whether there is one.
+	// TxID is the transaction that the match belongs to. It is valid only if HasTx is set.
 	TxID     uint64
 	HasTx    bool
 	Metadata map[string][]string
-	// Rule names the rule of detectors that do not number theirs: the id of a Sigma rule.
+	// Rule identifies the rule for detectors without numeric ids, such as the id of a Sigma rule.
 	Rule string
-	// Entity is whom it is about where that is no address: host:pc1, user:root.
+	// Entity is the subject of the alert if that is not an address, such as host:pc1 or user:root.
 	Entity string
-	// Events are the stored events it rests on by their sequence on this node, at most EventsMax; Line is what the last of them said.
+	// Events are the sequence numbers, on this node, of the stored events behind the alert, at most EventsMax. Line is
+	// the text of the last of them.
 	Events []uint64
 	Line   string
-	// Grade is the level a detector gives itself; 0 leaves it to Severity.
+	// Grade is the level assigned by the detector. If it is 0, the level is derived from Severity.
 	Grade Level
 	// Indicator is the list entry that matched, for Intel; yara:rule for YARA.
 	Indicator string

@@ -1,5 +1,7 @@
-// Package alert is what a detector says: the Alert, its severity, its EVE JSON line, and the folding of repeats.
+// Package alert defines the output of detectors: the Alert, its severity, its EVE JSON encoding, and the aggregation
+// (folding) of repeats.
 //
-// It does not know how an alert came about, nor where it goes. An Alert is a plain value; once emitted it is not changed any more, so it may be shared.
-// A Fold belongs to one goroutine and is driven by packet time: it has no clock and no goroutine of its own.
+// It does not know how an alert was produced or where it is sent. An Alert is a plain value that is immutable once
+// emitted, so it may be shared. A Fold is not safe for concurrent use. It is driven by packet time, and has no clock or
+// goroutine of its own.
 package alert

@@ -11,7 +11,8 @@ import (
 // timestampLayout is how Suricata writes times.
 const timestampLayout = "2006-01-02T15:04:05.000000-0700"
 
-// eve is the line's form. Names are those of Suricata's eve.json; fengsui holds what Suricata has no name for.
+// eve is the JSON form of an alert. Its names are those of Suricata's eve.json, and the "fengsui" object holds the
+// fields that Suricata lacks.
 type eve struct {
 	Timestamp string    `json:"timestamp"`
 	FlowID    uint64    `json:"flow_id,omitempty"`
@@ -62,7 +63,7 @@ type eveExtra struct {
 	Last      string `json:"last,omitempty"`
 }
 
-// ParseEVE reads a line AppendEVE wrote, or Suricata did.
+// ParseEVE parses a line written by AppendEVE or by Suricata.
 func ParseEVE(line []byte) (*Alert, error) {
 	var e eve
 	if err := json.Unmarshal(line, &e); err != nil {
@@ -99,7 +100,7 @@ func ParseEVE(line []byte) (*Alert, error) {
 	return a, nil
 }
 
-// setSides takes what a line says of the roles of its ends.
+// setSides sets Client, Target and Status from an EVE record.
 func (a *Alert) setSides(e *eve) {
 	switch e.Direction {
 	case "to_server":

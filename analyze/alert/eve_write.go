@@ -9,7 +9,8 @@ import (
 	"time"
 )
 
-// AppendEVE appends the alert as one JSON line without the line end. It writes what encoding/json makes of type eve, without its reflection.
+// AppendEVE appends the alert as one JSON line without the line end. The output equals that of encoding/json for type
+// eve, but uses no reflection.
 func (a *Alert) AppendEVE(dst []byte) ([]byte, error) {
 	ports := a.Proto == "TCP" || a.Proto == "UDP" || a.Proto == "SCTP"
 	dst = appendTime(dst, `{"timestamp":`, a.Time)
@@ -41,7 +42,7 @@ func (a *Alert) AppendEVE(dst []byte) ([]byte, error) {
 	return append(a.appendExtra(dst), '}'), nil
 }
 
-// appendRule opens the object "alert".
+// appendRule appends the "alert" object without its closing brace.
 func (a *Alert) appendRule(dst []byte) []byte {
 	dst = appendText(dst, `,"alert":{"action":`, a.Action)
 	dst = appendNumber(dst, `,"gid":`, uint64(a.GID))

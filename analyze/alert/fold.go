@@ -9,10 +9,10 @@ import (
 	"fengsui/capture/zone"
 )
 
-// defaultMaxWindows is the default bound of the repeats remembered at once; beyond it alerts pass through unfolded.
+// defaultMaxWindows is the default limit on open windows. Beyond it, alerts pass through without aggregation.
 const defaultMaxWindows = 1 << 16
 
-// foldKey is what makes two alerts repeats of each other.
+// foldKey holds the fields in which an alert and its repeats are equal.
 type foldKey struct {
 	detector  string
 	gid, sid  uint32
@@ -23,7 +23,7 @@ type foldKey struct {
 	dport     uint16
 	from, to  string // zones: tenants of a cloud may have the same addresses
 	outcome   Outcome
-	refused   bool // a request that got through must not hide among those that were turned down
+	refused   bool // keeps an accepted request from being counted among rejected ones
 }
 
 type fold struct {
@@ -33,10 +33,11 @@ type fold struct {
 	end   time.Time
 }
 
-// Fold turns repeats into a count: of the alerts that agree in detector, rule, indicator, entity, zones, addresses, destination port and outcome within a window,
-// the first is emitted at once and the others as one tally when the window closes.
+// Fold aggregates repeated alerts. Of the alerts that agree in detector, rule, indicator, entity, zones, addresses,
+// destination port and outcome within a window, the first is emitted at once. The others are emitted as one summary
+// alert with a count when the window closes.
 type Fold struct {
-	// Passed counts alerts let through unfolded because the table was full.
+	// Passed counts the alerts emitted without aggregation because the table was full.
 	Passed uint64
 
 	maxWindows int
@@ -47,18 +48,18 @@ type Fold struct {
 	order      []foldKey // by end of window
 }
 
-// NewFold makes a Fold; id names its tallies. A window of 0 folds nothing.
+// NewFold returns a Fold. id generates the IDs of its summary alerts. A window of 0 disables aggregation.
 func NewFold(window time.Duration, id func() [16]byte, emit func(*Alert)) *Fold {
 	return &Fold{maxWindows: defaultMaxWindows, window: window, id: id, emit: emit, live: map[foldKey]*fold{}}
 }
 
-// Limit sets how many alerts have their repeats counted at once; 0 is the default.
+// Limit sets the maximum number of open windows; 0 selects the default.
 func (f *Fold) Limit(alerts int) { f.maxWindows = cmp.Or(alerts, defaultMaxWindows) }
 
 // Len is how many windows are open.
 func (f *Fold) Len() int { return len(f.live) }
 
-// Add takes an alert. Time moves with the alerts: windows that ended before a.Time are closed first.
+// Add processes an alert. The alerts drive the time: windows that ended before a.Time are closed first.
 func (f *Fold) Add(a *Alert) {
 	if a.Count == 0 {
 		a.Count, a.First, a.Last = 1, a.Time, a.Time
@@ -109,7 +110,7 @@ func (f *Fold) Advance(now time.Time) {
 		f.close(f.order[n])
 		n++
 	}
-	f.order = f.order[n:] // not moved: in a flood that would copy the whole table for each alert
+	f.order = f.order[n:] // reslice rather than shift, which in a flood would copy the whole table for each alert
 }
 
 // Flush closes every window.
@@ -120,7 +121,7 @@ func (f *Fold) Flush() {
 	f.order = f.order[:0]
 }
 
-// close emits the tally of a window, if anything repeated in it.
+// close removes a window, and emits its summary alert if it had repeats.
 func (f *Fold) close(key foldKey) {
 	open := f.live[key]
 	delete(f.live, key)

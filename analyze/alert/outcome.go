@@ -18,14 +18,14 @@ const (
 // Outcome is how an attack ended, as far as traffic or logs show. It is "" when nothing is known.
 type Outcome string
 
-// Outcomes. The words are written to records: do not change them.
+// Outcomes. The values are written to records: do not change them.
 const (
 	OutcomeAttempt   Outcome = "attempt"
 	OutcomeFailed    Outcome = "failed"
 	OutcomeSucceeded Outcome = "likely_succeeded"
 )
 
-// LabelOutcome is the key under which a rule's metadata says what its match means.
+// LabelOutcome is the metadata key in which a rule declares the outcome that its match implies.
 const LabelOutcome = "outcome"
 
 // Other is the opposite end.
@@ -39,7 +39,7 @@ func (s Side) Other() Side {
 	return SideUnknown
 }
 
-// String is the word of the rule keyword target: src_ip, dest_ip, or "".
+// String returns the value of the rule keyword target: src_ip, dest_ip, or "".
 func (s Side) String() string {
 	switch s {
 	case SideSource:
@@ -50,7 +50,7 @@ func (s Side) String() string {
 	return ""
 }
 
-// ParseSide is the other direction; any other word is SideUnknown.
+// ParseSide is the inverse of String. Any other word gives SideUnknown.
 func ParseSide(word string) Side {
 	switch word {
 	case "src_ip":
@@ -72,7 +72,7 @@ func (a *Alert) End(s Side) netip.AddrPort {
 	return netip.AddrPort{}
 }
 
-// outcomes lists them, the least grave first.
+// outcomes lists all outcomes, least severe first.
 var outcomes = []Outcome{OutcomeFailed, OutcomeAttempt, OutcomeSucceeded}
 
 // ParseOutcome returns the first of the words that is an outcome, or "".
@@ -85,7 +85,7 @@ func ParseOutcome(words ...string) Outcome {
 	return ""
 }
 
-// Graver returns the outcome of two alerts together: one success among failures is a success.
+// Graver returns the more severe of two outcomes, so that one success among failures counts as a success.
 func (o Outcome) Graver(other Outcome) Outcome {
 	if slices.Index(outcomes, other) > slices.Index(outcomes, o) {
 		return other
@@ -93,5 +93,6 @@ func (o Outcome) Graver(other Outcome) Outcome {
 	return o
 }
 
-// Refused tells whether the HTTP server turned the request down. A 5xx says that the request has reached the application, so it is no refusal.
+// Refused reports whether the HTTP server rejected the request. A 5xx other than 501 means that the request reached the
+// application, so it is not a rejection.
 func (a *Alert) Refused() bool { return a.Status >= 400 && a.Status < 500 || a.Status == 501 }

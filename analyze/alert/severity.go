@@ -11,7 +11,7 @@ const (
 	Low      Level = 4
 )
 
-// String is the level's word.
+// String returns the level's name.
 func (l Level) String() string {
 	switch l {
 	case Critical:
@@ -24,8 +24,8 @@ func (l Level) String() string {
 	return "low"
 }
 
-// Level maps the alert to the product's severity. A rule may say more than its priority does: ET rules carry signature_severity
-// (Critical, Major, Minor, Informational), which wins when it is there.
+// Level maps the alert to the product's severity. ET rules carry the metadata signature_severity (Critical, Major,
+// Minor, Informational), which takes precedence over the rule's priority.
 func (a *Alert) Level() Level {
 	if a.Grade != 0 {
 		return a.Grade
