@@ -36,7 +36,7 @@ func TestALoginFormCountsOnlyWhenItLetsIn(t *testing.T) {
 		{200, "", "<script>alert('密码错误')</script>", 0},
 		{404, "", "", 0},
 	} {
-		v := new(Judge).Call(dataclass.Builtin(), &Call{
+		v := new(Evaluator).Call(dataclass.Builtin(), &Call{
 			method: "POST", uri: "/login", status: c.status,
 			request:  message{map[string]string{"content-type": "multipart/form-data; boundary=b"}, []byte(form)},
 			response: message{map[string]string{"location": c.location, "set-cookie": "s=1"}, []byte(c.page)},
@@ -53,10 +53,10 @@ func TestAFullQueueCountsAndDoesNotWait(t *testing.T) {
 	var missed atomic.Uint64
 	tap, call := NewTap(nil, &missed), &Call{response: message{body: make([]byte, bodyMax)}}
 	for range queueBytesMax/bodyMax + 3 {
-		tap.offer(call)
+		tap.enqueue(call)
 	}
 	tap.Done(<-tap.Calls())
-	if tap.offer(call); missed.Load() != 3 {
+	if tap.enqueue(call); missed.Load() != 3 {
 		t.Errorf("missed %d", missed.Load())
 	}
 }
@@ -68,7 +68,7 @@ func FuzzCall(f *testing.F) {
 	f.Fuzz(func(t *testing.T, uri, header, body string) {
 		m := message{map[string]string{"content-type": header, "authorization": header, "cookie": header}, []byte(body)}
 		for _, request := range []message{m, {}} {
-			if v := new(Judge).Call(dataclass.Builtin(), &Call{method: "PUT", uri: uri, status: 200, request: request, response: m}); len(v.Endpoint) > 512 {
+			if v := new(Evaluator).Call(dataclass.Builtin(), &Call{method: "PUT", uri: uri, status: 200, request: request, response: m}); len(v.Endpoint) > 512 {
 				t.Errorf("an endpoint of %d bytes", len(v.Endpoint))
 			}
 		}

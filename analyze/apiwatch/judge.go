@@ -20,12 +20,12 @@ const (
 )
 
 const (
-	listMin     = 5   // people who make a list
-	bulkMin     = 100 // people in one response, which is a leak whoever has asked
-	studyFirst  = 8   // responses of an endpoint whose members are classed …
-	studyEvery  = 64  // … and of the later ones, one in so many
-	columnsMax  = 200
-	glanceAtMax = 32 // members that are read of the others
+	minListPeople   = 5   // people who make a list
+	minBulkPeople   = 100 // people in one response, which is a leak whoever has asked
+	classifyFirst   = 8   // responses of an endpoint whose members are classed …
+	classifyEvery   = 64  // … and of the later ones, one in so many
+	columnsMax      = 200
+	maxQuickMembers = 32 // members that are read of the others
 )
 
 // Verdict is what one call tells.
@@ -41,28 +41,28 @@ type Verdict struct {
 	Leaked    personal.Tally // nil: it is no leak
 }
 
-func (v *Verdict) flaw(weakness, parameter string) {
+func (v *Verdict) addVulnerability(kind, parameter string) {
 	if v.Flaws == nil {
 		v.Flaws = map[string]string{}
 	}
-	v.Flaws[weakness] = personal.Redact(strings.ToValidUTF8(parameter, "?"))
+	v.Flaws[kind] = personal.Redact(strings.ToValidUTF8(parameter, "?"))
 }
 
-// Judge remembers as much of earlier calls as it takes to judge the next. The zero value is ready.
-type Judge struct {
-	endpoints recent[history]
-	walks     recent[walk]
+// Evaluator remembers as much of earlier calls as it takes to judge the next. The zero value is ready.
+type Evaluator struct {
+	endpoints recentMap[endpointHistory]
+	walks     recentMap[accessSequence]
 }
 
-type history struct {
-	answers int
-	grade   int // the highest of its members
+type endpointHistory struct {
+	responses int
+	grade     int // the highest of its members
 }
 
-// reading is a call taken apart.
-type reading struct {
+// parsedCall is a call taken apart.
+type parsedCall struct {
 	*Call
-	words               *dataclass.Vocabulary
+	vocabulary          *dataclass.Vocabulary
 	parameters, members fields
 }
 
@@ -74,70 +74,70 @@ func hash(parts ...string) uint64 {
 	return h.Sum64()
 }
 
-func decoded(body []byte) []byte {
+func decodeBody(body []byte) []byte {
 	text, _ := personal.Encoding(body).NewDecoder().Bytes(body) // decoders replace what they cannot read
 	return text
 }
 
 // Call judges one.
-func (j *Judge) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
-	r := reading{Call: c, words: &scheme.APIs, members: c.response.fields(glanceAtMax)}
+func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
+	r := parsedCall{Call: c, vocabulary: &scheme.APIs, members: c.response.fields(maxQuickMembers)}
 	v.Path, r.parameters = c.route()
-	proofs := r.proofs()
-	v.Endpoint, v.Anonymous = c.endpoint(v.Path), proofs == ""
-	hits := r.disclosed()
+	credentials := r.credentials()
+	v.Endpoint, v.Anonymous = c.endpoint(v.Path), credentials == ""
+	hits := r.disclosedPersonalData()
 	tally, served := personal.Count(hits), len(hits) > 0 || c.status < 300 && !r.failed()
 	v.IsAPI, v.Guarded = served && len(r.members) > 0, v.Anonymous && !served && c.status == 401
-	r.passwords(&v)
+	r.checkPasswords(&v)
 	if !served {
 		return v
 	}
-	known, grade := j.study(scheme, &r, &v, tally)
-	if name := r.returnsPassword(); name != "" {
-		v.flaw(PlainPassword, name)
+	known, grade := e.classifyResponse(scheme, &r, &v, tally)
+	if name := r.passwordMember(); name != "" {
+		v.addVulnerability(PlainPassword, name)
 	}
 	changes := slices.Contains([]string{"PUT", "PATCH", "DELETE"}, c.method) && (v.IsAPI || c.status == 204)
-	guarded := len(r.members) > 3 && r.words.Guarded.In(dataclass.NameOf(v.Path)) && !containsAny(strings.ToLower(v.Path), "login", "captcha")
+	guarded := len(r.members) > 3 && r.vocabulary.Guarded.In(dataclass.NameOf(v.Path)) && !containsAny(strings.ToLower(v.Path), "login", "captcha")
 	if v.Anonymous && (len(hits) > 0 || grade >= dataclass.Sensitive || changes || guarded) {
-		v.flaw(NoLogin, "")
+		v.addVulnerability(NoLogin, "")
 	}
 	if known > dataclass.Public || len(hits) > 0 {
-		j.follow(&r, &v, proofs, hits)
+		e.trackEnumeration(&r, &v, credentials, hits)
 	}
-	if _, walked := v.Flaws[Enumerable]; v.Anonymous || walked || c.status >= 500 || tally.People() >= bulkMin {
+	if _, walked := v.Flaws[Enumerable]; v.Anonymous || walked || c.status >= 500 || tally.People() >= minBulkPeople {
 		v.Leaked = tally
-	} else if tally.People() >= listMin {
-		v.flaw(Unmasked, "")
+	} else if tally.People() >= minListPeople {
+		v.addVulnerability(Unmasked, "")
 	}
 	return v
 }
 
-// disclosed returns the numbers of people in the response, without those that the caller sent, and without the phones of a few contacts in a notice.
-func (r *reading) disclosed() []personal.Hit {
-	text := personal.Plain(r.response.body)
+// disclosedPersonalData returns the numbers of people in the response, without those that the caller sent, and without the phones of a few contacts in a notice.
+func (pc *parsedCall) disclosedPersonalData() []personal.Hit {
+	text := personal.Plain(pc.response.body)
 	hits := slices.DeleteFunc(personal.Find(text), func(h personal.Hit) bool {
-		return slices.ContainsFunc(r.parameters, func(p field) bool { return strings.EqualFold(p.value, h.Value) })
+		return slices.ContainsFunc(pc.parameters, func(p field) bool { return strings.EqualFold(p.value, h.Value) })
 	})
 	member := func(h personal.Hit) bool {
 		before := bytes.TrimRight(text[:h.From], " +")
 		return bytes.HasSuffix(before, []byte(`"`)) || bytes.HasSuffix(before, []byte(`":`)) || bytes.HasSuffix(before, []byte(">"))
 	}
-	if personal.Count(hits).Serious() || len(r.members) > 0 && slices.ContainsFunc(hits, member) {
+	if personal.Count(hits).Serious() || len(pc.members) > 0 && slices.ContainsFunc(hits, member) {
 		return hits
 	}
 	return nil
 }
 
-// study labels the members of some responses. It returns the highest grade that the endpoint is known to give out, and the highest that this response tells
+// classifyResponse labels the members of some responses. It returns the highest grade that the endpoint is known to give out, and the highest that this response tells
 // in clear of somebody whom it names.
-func (j *Judge) study(scheme *dataclass.Scheme, r *reading, v *Verdict, tally personal.Tally) (known, told int) {
+func (e *Evaluator) classifyResponse(scheme *dataclass.Scheme, r *parsedCall, v *Verdict, tally personal.Tally) (known, disclosed int) {
 	if !v.IsAPI {
 		v.Labels = scheme.LabelsOf(tally)
 		return 0, 0
 	}
 	key := hash(v.Endpoint)
-	h, named := j.endpoints.get(key), false
-	if h.answers++; h.answers <= studyFirst || h.answers%studyEvery == 0 || tally != nil && h.grade == 0 {
+	h, named := e.endpoints.get(key), false
+	if h.responses++; h.responses <= classifyFirst || h.responses%classifyEvery == 0 || tally != nil && h.grade == 0 {
 		r.members = r.response.fields(fieldsMax)
 		for _, column := range columnsOf(r.members) {
 			label := scheme.Judge(column)
@@ -148,14 +148,14 @@ func (j *Judge) study(scheme *dataclass.Scheme, r *reading, v *Verdict, tally pe
 			v.Labels, h.grade = append(v.Labels, label), max(h.grade, class.Grade)
 			named = named || class.Form == "name" && !strings.Contains(column.Values[0], "*")
 			if class.Form == "" && class.Category == dataclass.Personal && label.Basis != dataclass.Protected {
-				told = max(told, class.Grade)
+				disclosed = max(disclosed, class.Grade)
 			}
 		}
 	}
-	if j.endpoints.put(key, h); !named {
-		told = 0
+	if e.endpoints.put(key, h); !named {
+		disclosed = 0
 	}
-	return h.grade, told
+	return h.grade, disclosed
 }
 
 func columnsOf(members fields) (columns []dataclass.Column) {
@@ -173,22 +173,22 @@ func columnsOf(members fields) (columns []dataclass.Column) {
 	return columns
 }
 
-// follow notes by which numbers a caller has got a record. Behind a proxy callers differ only by their proofs.
-func (j *Judge) follow(r *reading, v *Verdict, proofs string, hits []personal.Hit) {
-	answer, followed := hash(string(r.response.body)), 0
+// trackEnumeration notes by which numbers a caller has got a record. Behind a proxy callers differ only by their proofs.
+func (e *Evaluator) trackEnumeration(r *parsedCall, v *Verdict, credentials string, hits []personal.Hit) {
+	responseHash, followed := hash(string(r.response.body)), 0
 	if len(hits) > 0 {
-		answer = hash(hits[0].Value, hits[len(hits)-1].Value)
+		responseHash = hash(hits[0].Value, hits[len(hits)-1].Value)
 	}
 	for _, p := range r.parameters {
-		stem, number, ok := counted(p.value)
-		if !ok || p.words == "" || r.words.Paging.In(p.words) || followed == walkedFields {
+		stem, number, ok := splitCounter(p.value)
+		if !ok || p.words == "" || r.vocabulary.Paging.In(p.words) || followed == maxTrackedParameters {
 			continue
 		}
 		followed++
-		key := hash(v.Endpoint, r.Client.Addr().String(), proofs, p.name, stem)
-		w := j.walks.get(key).with(step{number, answer, r.Time})
-		if j.walks.put(key, w); w.dense() {
-			v.flaw(Enumerable, p.name)
+		key := hash(v.Endpoint, r.Client.Addr().String(), credentials, p.name, stem)
+		w := e.walks.get(key).with(access{number, responseHash, r.Time})
+		if e.walks.put(key, w); w.isEnumeration() {
+			v.addVulnerability(Enumerable, p.name)
 		}
 	}
 }

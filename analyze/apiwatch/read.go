@@ -35,17 +35,17 @@ type field struct {
 
 type fields []field
 
-func (l *fields) add(f field) {
-	if len(*l) < fieldsMax && len(f.name) <= nameMax {
+func (fi *fields) add(f field) {
+	if len(*fi) < fieldsMax && len(f.name) <= nameMax {
 		f.value, f.words = f.value[:min(len(f.value), valueMax)], dataclass.NameOf(f.name)
-		*l = append(*l, f)
+		*fi = append(*fi, f)
 	}
 }
 
-func (l *fields) addQuery(query string, inURL bool) {
+func (fi *fields) addQuery(query string, inURL bool) {
 	for pair := range strings.SplitSeq(query, "&") {
 		if name, value, ok := strings.Cut(pair, "="); ok {
-			l.add(field{name: unescape(name), value: unescape(value), inURL: inURL})
+			fi.add(field{name: unescape(name), value: unescape(value), inURL: inURL})
 		}
 	}
 }
@@ -58,14 +58,14 @@ func unescape(s string) string {
 }
 
 // addJSON reads as far as it can: sensors keep only the beginning of a long body.
-func (l *fields) addJSON(body []byte, most int) {
+func (fi *fields) addJSON(body []byte, limit int) {
 	type level struct {
 		name          string
 		object, named bool
 	}
 	in, open := json.NewDecoder(bytes.NewReader(body)), []level{{}}
 	in.UseNumber()
-	for token, err := in.Token(); err == nil && len(*l) < most && len(open) < 64; token, err = in.Token() {
+	for token, err := in.Token(); err == nil && len(*fi) < limit && len(open) < 64; token, err = in.Token() {
 		top := &open[len(open)-1]
 		switch delim, _ := token.(json.Delim); {
 		case delim == '}' || delim == ']':
@@ -77,45 +77,45 @@ func (l *fields) addJSON(body []byte, most int) {
 			open = append(open, level{name: top.name, object: delim == '{'})
 		default:
 			if top.named = false; token != nil {
-				l.add(field{name: top.name, value: fmt.Sprint(token), depth: len(open) - 1})
+				fi.add(field{name: top.name, value: fmt.Sprint(token), depth: len(open) - 1})
 			}
 		}
 	}
 }
 
-func (l *fields) addXML(body []byte, most int) {
+func (fi *fields) addXML(body []byte, limit int) {
 	in, name := xml.NewDecoder(bytes.NewReader(body)), ""
 	in.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // it has been decoded
-	for token, err := in.RawToken(); err == nil && len(*l) < most; token, err = in.RawToken() {
+	for token, err := in.RawToken(); err == nil && len(*fi) < limit; token, err = in.RawToken() {
 		switch t := token.(type) {
 		case xml.StartElement:
 			name = t.Name.Local
 		case xml.CharData:
 			if value := bytes.TrimSpace(t); len(value) > 0 {
-				l.add(field{name: name, value: string(value)})
+				fi.add(field{name: name, value: string(value)})
 			}
 		}
 	}
 }
 
-func (l *fields) addParts(body []byte, boundary string) {
+func (fi *fields) addParts(body []byte, boundary string) {
 	in := multipart.NewReader(bytes.NewReader(body), boundary)
 	for part, err := in.NextPart(); err == nil; part, err = in.NextPart() {
 		if value, err := io.ReadAll(io.LimitReader(part, valueMax)); err == nil && part.FileName() == "" {
-			l.add(field{name: part.FormName(), value: string(value)})
+			fi.add(field{name: part.FormName(), value: string(value)})
 		}
 	}
 }
 
 // fields returns up to so many of those in a body. JSON is known by its look: many send it as text/html or as a form.
-func (m *message) fields(most int) (l fields) {
+func (m *message) fields(limit int) (l fields) {
 	kind, parameters, _ := mime.ParseMediaType(m.headers["content-type"])
-	switch body := bytes.TrimLeft(decoded(m.body), " \t\r\n\ufeff"); {
+	switch body := bytes.TrimLeft(decodeBody(m.body), " \t\r\n\ufeff"); {
 	case len(body) == 0:
 	case body[0] == '{' || body[0] == '[':
-		l.addJSON(body, most)
+		l.addJSON(body, limit)
 	case strings.HasSuffix(kind, "xml") && !strings.Contains(kind, "html"):
-		l.addXML(body, most)
+		l.addXML(body, limit)
 	case kind == "multipart/form-data":
 		l.addParts(m.body, parameters["boundary"])
 	case kind == "application/x-www-form-urlencoded":
@@ -138,7 +138,7 @@ func (c *Call) route() (template string, parameters fields) {
 	}
 	segments = strings.SplitN(path.Clean("/"+strings.Join(segments, "/")), "/", segmentsMax+1)
 	for i, s := range segments {
-		if i > 0 && variable(s) {
+		if i > 0 && isVariable(s) {
 			segments[i] = wildcard
 			parameters.add(field{name: segments[i-1] + "/" + wildcard, value: strings.TrimSuffix(s, path.Ext(s)), inURL: true})
 		}
@@ -147,8 +147,8 @@ func (c *Call) route() (template string, parameters fields) {
 	return strings.Join(segments, "/"), slices.Concat(parameters, c.request.fields(fieldsMax))
 }
 
-// variable tells that a word is a value, which may be personal, and no name that a programmer chose.
-func variable(word string) bool {
+// isVariable tells that a word is a value, which may be personal, and no name that a programmer chose.
+func isVariable(word string) bool {
 	digits := 0
 	for _, c := range []byte(word) {
 		switch {
@@ -164,7 +164,7 @@ func variable(word string) bool {
 // endpoint names what was called. The Host header is the client's to choose, and counts only where the target was given by it.
 func (c *Call) endpoint(template string) string {
 	method := c.method
-	if variable(method) {
+	if isVariable(method) {
 		method = "OTHER"
 	}
 	return method + " " + cmp.Or(c.host, c.Server.String()) + template

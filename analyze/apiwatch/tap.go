@@ -120,7 +120,7 @@ func (t *Tap) Calls() <-chan *Call {
 // Done frees the room of a call.
 func (t *Tap) Done(c *Call) { t.bytes.Add(-c.size()) }
 
-func (t *Tap) offer(c *Call) {
+func (t *Tap) enqueue(c *Call) {
 	if t.bytes.Add(c.size()) <= queueBytesMax {
 		select {
 		case t.calls <- c:
@@ -154,8 +154,8 @@ func (in inspector) Transaction(_ *packet.Packet, f *flow.Flow, dir flow.Directi
 		return
 	}
 	for i := range in.targets {
-		if t := &in.targets[i]; t.covers(f.Server, tx.Request.Host) && !decoration(tx.Response.Get("content-type")) {
-			in.offer(&Call{
+		if t := &in.targets[i]; t.covers(f.Server, tx.Request.Host) && !isStaticMedia(tx.Response.Get("content-type")) {
+			in.enqueue(&Call{
 				Source: t.Source, Time: f.Last, Client: f.Client, Server: f.Server, FlowID: f.ID,
 				host: t.host, method: string(tx.Request.Method), uri: string(tx.Request.RawURI), status: tx.Response.Status,
 				request: copyOf(&tx.Request.Message), response: copyOf(&tx.Response.Message),
@@ -165,7 +165,7 @@ func (in inspector) Transaction(_ *packet.Packet, f *flow.Flow, dir flow.Directi
 	}
 }
 
-func decoration(mediaType []byte) bool {
+func isStaticMedia(mediaType []byte) bool {
 	kind, sub, _ := bytes.Cut(mediaType, []byte("/"))
 	switch string(kind) {
 	case "image", "audio", "video", "font":

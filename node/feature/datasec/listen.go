@@ -23,7 +23,7 @@ const (
 // listener turns the calls that this node sees into endpoints, vulnerabilities and alerts.
 type listener struct {
 	*Catalog
-	judge   apiwatch.Judge
+	judge   apiwatch.Evaluator
 	tap     *apiwatch.Tap
 	targets []apiwatch.Target
 	watched map[string]*Source
