@@ -1,7 +1,10 @@
-// Package apiwatch learns from HTTP traffic which endpoints an API has, what they give out, and what is wrong with them. It sends nothing.
+// Package apiwatch passively discovers the endpoints of an API from HTTP traffic, with the data that they return and
+// their vulnerabilities. It sends no traffic.
 //
-// A Tap stands in the engine and copies the calls to the watched servers into a bounded queue, so that no packet waits for a body to be searched. A Judge takes
-// them from there and gives a Verdict on each. Remembering verdicts and raising alerts is left to node/feature/datasec. No verdict holds a password or somebody's number.
+// A Tap is a detector in the engine that copies the calls to the watched servers into a bounded queue, so that no
+// packet waits for a body to be searched. An Evaluator takes the calls from the queue and returns a Verdict for each.
+// node/feature/datasec stores the verdicts and raises alerts. A verdict never contains a password or a personal
+// identifier.
 //
-// Concurrency: a Tap serves all workers; a Evaluator belongs to one goroutine.
+// Concurrency: one Tap is shared by all workers. An Evaluator is not safe for concurrent use.
 package apiwatch

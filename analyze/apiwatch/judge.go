@@ -10,35 +10,35 @@ import (
 	"fengsui/analyze/personal"
 )
 
-// Weaknesses.
+// Kinds of vulnerability.
 const (
-	Enumerable    = "enumerable"     // counting a parameter up gives one record after the other
-	NoLogin       = "no-login"       // what needs a login was done without one
-	WeakPassword  = "weak-password"  // one that is easy to guess was accepted
-	PlainPassword = "plain-password" // one can be read on the wire
-	Unmasked      = "unmasked"       // lists show people's numbers in full
+	Enumerable    = "enumerable"     // incrementing a parameter returns one record after another
+	NoLogin       = "no-login"       // an operation that needs a login succeeded without one
+	WeakPassword  = "weak-password"  // a password that is easy to guess was accepted
+	PlainPassword = "plain-password" // a password can be read on the wire
+	Unmasked      = "unmasked"       // lists show personal identifiers in full
 )
 
 const (
-	minListPeople   = 5   // people who make a list
-	minBulkPeople   = 100 // people in one response, which is a leak whoever has asked
-	classifyFirst   = 8   // responses of an endpoint whose members are classed …
-	classifyEvery   = 64  // … and of the later ones, one in so many
+	minListPeople   = 5   // people in a response for it to count as a list
+	minBulkPeople   = 100 // people in one response that count as a leak, regardless of the caller
+	classifyFirst   = 8   // an endpoint's first responses are all classified
+	classifyEvery   = 64  // of later responses, one in this many
 	columnsMax      = 200
-	maxQuickMembers = 32 // members that are read of the others
+	maxQuickMembers = 32 // members parsed from a response that is not classified
 )
 
-// Verdict is what one call tells.
+// Verdict is the result of evaluating one call.
 type Verdict struct {
 	Endpoint string // like "GET 10.1.2.3:80/people/{id}"
-	Path     string // its last part
-	IsAPI    bool   // it has answered with data, not a page
+	Path     string // the path template in Endpoint
+	IsAPI    bool   // the response was data, not a page
 	Labels   []dataclass.Label
-	Flaws    map[string]string // the parameter concerned, if any, by weakness
-	Guarded  bool              // it has turned away somebody without a login
+	Flaws    map[string]string // the affected parameter, if any, by kind of vulnerability
+	Guarded  bool              // the endpoint rejected an unauthenticated client
 
 	Anonymous bool
-	Leaked    personal.Tally // nil: it is no leak
+	Leaked    personal.Tally // nil if the call is not a leak
 }
 
 func (v *Verdict) addVulnerability(kind, parameter string) {
@@ -48,7 +48,7 @@ func (v *Verdict) addVulnerability(kind, parameter string) {
 	v.Flaws[kind] = personal.Redact(strings.ToValidUTF8(parameter, "?"))
 }
 
-// Evaluator remembers as much of earlier calls as it takes to judge the next. The zero value is ready.
+// Evaluator evaluates calls, and keeps the state from earlier calls that this needs. The zero value is ready to use.
 type Evaluator struct {
 	endpoints recentMap[endpointHistory]
 	walks     recentMap[accessSequence]
@@ -56,10 +56,10 @@ type Evaluator struct {
 
 type endpointHistory struct {
 	responses int
-	grade     int // the highest of its members
+	grade     int // highest data grade of its response members
 }
 
-// parsedCall is a call taken apart.
+// parsedCall is a call with its request parameters and response members.
 type parsedCall struct {
 	*Call
 	vocabulary          *dataclass.Vocabulary
@@ -75,11 +75,11 @@ func hash(parts ...string) uint64 {
 }
 
 func decodeBody(body []byte) []byte {
-	text, _ := personal.Encoding(body).NewDecoder().Bytes(body) // decoders replace what they cannot read
+	text, _ := personal.Encoding(body).NewDecoder().Bytes(body) // decoders replace invalid bytes instead of failing
 	return text
 }
 
-// Call judges one.
+// Call evaluates one call.
 func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
 	r := parsedCall{Call: c, vocabulary: &scheme.APIs, members: c.response.fields(maxQuickMembers)}
 	v.Path, r.parameters = c.route()
@@ -112,7 +112,8 @@ func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
 	return v
 }
 
-// disclosedPersonalData returns the numbers of people in the response, without those that the caller sent, and without the phones of a few contacts in a notice.
+// disclosedPersonalData returns the personal identifiers in the response. It leaves out those that the caller sent, and
+// the phone numbers of a few contacts in a notice.
 func (pc *parsedCall) disclosedPersonalData() []personal.Hit {
 	text := personal.Plain(pc.response.body)
 	hits := slices.DeleteFunc(personal.Find(text), func(h personal.Hit) bool {
@@ -128,8 +129,8 @@ func (pc *parsedCall) disclosedPersonalData() []personal.Hit {
 	return nil
 }
 
-// classifyResponse labels the members of some responses. It returns the highest grade that the endpoint is known to give out, and the highest that this response tells
-// in clear of somebody whom it names.
+// classifyResponse labels the members of a sample of responses. It returns the highest data grade that the endpoint is
+// known to return, and the highest that this response discloses in clear about a named person.
 func (e *Evaluator) classifyResponse(scheme *dataclass.Scheme, r *parsedCall, v *Verdict, tally personal.Tally) (known, disclosed int) {
 	if !v.IsAPI {
 		v.Labels = scheme.LabelsOf(tally)
@@ -162,7 +163,7 @@ func columnsOf(members fields) (columns []dataclass.Column) {
 	index := map[string]int{}
 	for _, m := range members {
 		if personal.IsName([]byte(m.name)) || strings.Contains(m.name, "@") || personal.Redact(m.name) != m.name || m.name == "" {
-			m.name = wildcard // a map by person
+			m.name = wildcard // an object keyed by person
 		}
 		if i, ok := index[m.name]; ok {
 			columns[i].Values = append(columns[i].Values, m.value)
@@ -173,7 +174,8 @@ func columnsOf(members fields) (columns []dataclass.Column) {
 	return columns
 }
 
-// trackEnumeration notes by which numbers a caller has got a record. Behind a proxy callers differ only by their proofs.
+// trackEnumeration records the numeric parameter values with which a caller has fetched records. Behind a proxy,
+// callers differ only by their credentials.
 func (e *Evaluator) trackEnumeration(r *parsedCall, v *Verdict, credentials string, hits []personal.Hit) {
 	responseHash, followed := hash(string(r.response.body)), 0
 	if len(hits) > 0 {

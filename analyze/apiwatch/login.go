@@ -14,7 +14,7 @@ func containsAny(text string, parts ...string) bool {
 	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(text, part) })
 }
 
-// credentials returns all by which a request may have proved who sent it; "" for nothing.
+// credentials returns all values in the request that may authenticate the caller, or "" if there are none.
 func (pc *parsedCall) credentials() string {
 	var found []string
 	collect := func(name, value string, anyName bool) {
@@ -30,7 +30,7 @@ func (pc *parsedCall) credentials() string {
 	}
 	for cookie := range strings.FieldsFuncSeq(pc.request.headers["cookie"], func(c rune) bool { return c == ';' || c == ',' }) {
 		name, value, _ := strings.Cut(strings.TrimSpace(cookie), "=")
-		collect(name, value, len(value) >= 16 && !containsAny(name, "_ga", "_gid", "Hm_", "CNZZ", "UM_", "BIGip", "SERVERID")) // sessions have any name; these count visitors
+		collect(name, value, len(value) >= 16 && !containsAny(name, "_ga", "_gid", "Hm_", "CNZZ", "UM_", "BIGip", "SERVERID")) // session cookies may have any name; these are for analytics and load balancers
 	}
 	for _, p := range pc.parameters {
 		collect(p.name, p.value, false)
@@ -39,7 +39,8 @@ func (pc *parsedCall) credentials() string {
 	return strings.Join(found, " ")
 }
 
-// failed tells that the server said no: by its status, or under 200 in the body, as most APIs here do.
+// failed reports whether the server rejected the request, by its status or, as most Chinese APIs do, by an error in the
+// body of a 200 response.
 func (pc *parsedCall) failed() bool {
 	if pc.status >= 300 {
 		return pc.status >= 400 || containsAny(strings.ToLower(pc.response.headers["location"]), "login", "signin", "error", "fail")
@@ -63,7 +64,8 @@ func hasErrorText(text string) bool {
 	return containsAny(text, "错误", "失败", "不正确", "不存在", "未登录", "无权", "fail", "error", "invalid", "incorrect", "wrong", "denied", "unauthor")
 }
 
-// loginSucceeded tells that a login has worked. A page that asks for the password again has not let anybody in, whatever cookie it sets.
+// loginSucceeded reports whether a login worked. A page that asks for the password again is a failure, even if it sets
+// a cookie.
 func (pc *parsedCall) loginSucceeded() bool {
 	if pc.failed() || len(pc.members) > 0 || pc.status >= 300 {
 		return !pc.failed()
@@ -73,7 +75,8 @@ func (pc *parsedCall) loginSucceeded() bool {
 		(len(page) > 1024 || !hasErrorText(string(page)))
 }
 
-// checkPasswords judges those that a request carries. Only one that was accepted tells of the API: anybody can send any.
+// checkPasswords evaluates the passwords in a request. Only an accepted password reveals a vulnerability of the API,
+// because any client can send any password.
 func (pc *parsedCall) checkPasswords(v *Verdict) {
 	if encoded, ok := strings.CutPrefix(pc.request.headers["authorization"], "Basic "); ok && pc.status < 300 && !pc.failed() {
 		if account, secret, ok := strings.Cut(tryDecodeBase64(encoded), ":"); ok {
@@ -101,7 +104,8 @@ func (pc *parsedCall) checkPassword(v *Verdict, account string, p field) {
 	if p.value = tryDecodeBase64(p.value); dataclass.Scrambled(p.value) {
 		return
 	}
-	// Behind a gateway that ends TLS the sensor sees what nobody outside does. A URL is written into logs all the same.
+	// Behind a gateway that terminates TLS, the sensor sees plaintext that is not visible outside. A URL is still
+	// written to logs.
 	if p.inURL || pc.request.headers["x-forwarded-proto"] != "https" {
 		v.addVulnerability(PlainPassword, p.name)
 	}
@@ -110,7 +114,7 @@ func (pc *parsedCall) checkPassword(v *Verdict, account string, p field) {
 	}
 }
 
-// tryDecodeBase64 undoes base64 where that gives text.
+// tryDecodeBase64 decodes value if it is printable text in base64, and otherwise returns it unchanged.
 func tryDecodeBase64(value string) string {
 	plain, err := base64.StdEncoding.DecodeString(value)
 	if err != nil || bytes.ContainsFunc(plain, func(c rune) bool { return c < ' ' || c > '~' }) {
@@ -119,7 +123,8 @@ func tryDecodeBase64(value string) string {
 	return string(plain)
 }
 
-// passwordMember names a member of the response that holds one. The label of a form, "password": "Password", has no digit.
+// passwordMember returns the name of a response member that holds a password, or "". It requires a digit, to skip form
+// labels such as "password": "Password".
 func (pc *parsedCall) passwordMember() string {
 	for _, m := range pc.members {
 		if pc.vocabulary.Passwords.End(m.words) && len(m.value) >= 6 && strings.ContainsAny(m.value, "0123456789") && !dataclass.Scrambled(m.value) &&

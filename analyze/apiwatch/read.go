@@ -30,7 +30,7 @@ type field struct {
 	name, value string
 	words       dataclass.Name
 	inURL       bool
-	depth       int // in JSON
+	depth       int // nesting depth in JSON
 }
 
 type fields []field
@@ -57,7 +57,7 @@ func unescape(s string) string {
 	return s
 }
 
-// addJSON reads as far as it can: sensors keep only the beginning of a long body.
+// addJSON parses as much of body as it can, because sensors keep only the beginning of a long body.
 func (fi *fields) addJSON(body []byte, limit int) {
 	type level struct {
 		name          string
@@ -85,7 +85,7 @@ func (fi *fields) addJSON(body []byte, limit int) {
 
 func (fi *fields) addXML(body []byte, limit int) {
 	in, name := xml.NewDecoder(bytes.NewReader(body)), ""
-	in.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // it has been decoded
+	in.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // the body is already decoded
 	for token, err := in.RawToken(); err == nil && len(*fi) < limit; token, err = in.RawToken() {
 		switch t := token.(type) {
 		case xml.StartElement:
@@ -107,7 +107,8 @@ func (fi *fields) addParts(body []byte, boundary string) {
 	}
 }
 
-// fields returns up to so many of those in a body. JSON is known by its look: many send it as text/html or as a form.
+// fields returns up to limit fields of the body. JSON is recognised by its first byte, because many applications send
+// it as text/html or as a form.
 func (m *message) fields(limit int) (l fields) {
 	kind, parameters, _ := mime.ParseMediaType(m.headers["content-type"])
 	switch body := bytes.TrimLeft(decodeBody(m.body), " \t\r\n\ufeff"); {
@@ -147,7 +148,8 @@ func (c *Call) route() (template string, parameters fields) {
 	return strings.Join(segments, "/"), slices.Concat(parameters, c.request.fields(fieldsMax))
 }
 
-// isVariable tells that a word is a value, which may be personal, and no name that a programmer chose.
+// isVariable reports whether word looks like a value, which may be personal data, rather than a name chosen by a
+// programmer.
 func isVariable(word string) bool {
 	digits := 0
 	for _, c := range []byte(word) {
@@ -161,7 +163,8 @@ func isVariable(word string) bool {
 	return len(word) > 40 || digits > 3 || digits > 0 && word[0]-'0' < 10
 }
 
-// endpoint names what was called. The Host header is the client's to choose, and counts only where the target was given by it.
+// endpoint returns the name of the called endpoint. The client controls the Host header, so it is used only if the
+// target was configured by host name.
 func (c *Call) endpoint(template string) string {
 	method := c.method
 	if isVariable(method) {

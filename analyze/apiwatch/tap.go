@@ -20,7 +20,7 @@ import (
 	"fengsui/capture/stream"
 )
 
-// Target says whose traffic is read.
+// Target selects the servers whose traffic is inspected.
 type Target struct {
 	Source  string // the caller's name for it
 	network netip.Prefix
@@ -67,7 +67,7 @@ type Call struct {
 }
 
 type message struct {
-	headers map[string]string // by their names in small letters
+	headers map[string]string // by lower-case name
 	body    []byte
 }
 
@@ -104,12 +104,13 @@ type Tap struct {
 	bytes   atomic.Int64
 }
 
-// NewTap returns one that counts in missed the calls for which its queue has no room.
+// NewTap returns a Tap that counts in missed the calls that it drops because its queue is full.
 func NewTap(targets []Target, missed *atomic.Uint64) *Tap {
 	return &Tap{targets: targets, missed: missed, calls: make(chan *Call, queueCalls)}
 }
 
-// Calls is the queue; of no tap, one that never delivers. Each call taken from it is handed to Done.
+// Calls returns the queue. For a nil Tap it returns a channel that never delivers. Each received call must be passed to
+// Done.
 func (t *Tap) Calls() <-chan *Call {
 	if t == nil {
 		return nil
@@ -117,7 +118,7 @@ func (t *Tap) Calls() <-chan *Call {
 	return t.calls
 }
 
-// Done frees the room of a call.
+// Done releases the queue space of a call.
 func (t *Tap) Done(c *Call) { t.bytes.Add(-c.size()) }
 
 func (t *Tap) enqueue(c *Call) {
@@ -149,7 +150,7 @@ func (in inspector) Transaction(_ *packet.Packet, f *flow.Flow, dir flow.Directi
 	if second, ok := transaction.(*http2.Transaction); ok {
 		tx = &second.Transaction
 	}
-	// Of a request with a hole nobody knows whether it had a login.
+	// A request with a gap is skipped, because its credentials may be in the missing part.
 	if tx == nil || dir != flow.ToClient || !tx.Complete(dir) || !tx.RequestSeen || tx.Request.Gap || tx.Response.Status < 200 {
 		return
 	}

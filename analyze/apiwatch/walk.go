@@ -8,20 +8,20 @@ import (
 )
 
 const (
-	minEnumerated        = 10 // records with numbers close to each other
-	maxMeanGap           = 10 // how far apart they may lie on average: not every number is taken
+	minEnumerated        = 10 // records with nearby numbers that count as enumeration
+	maxMeanGap           = 10 // average distance between the numbers, since not every number is in use
 	enumerationWindow    = 5 * time.Minute
 	maxAccesses          = 32
 	maxGenerationSize    = 10_000
-	maxTrackedParameters = 8 // of one request
+	maxTrackedParameters = 8 // per request
 )
 
-// accessSequence is the last records that one caller got by one parameter.
+// accessSequence holds the latest records that one caller fetched through one parameter.
 type accessSequence []access
 
 type access struct {
 	number       uint64
-	responseHash uint64 // a hash: the same answer to every number is no record
+	responseHash uint64 // the same response to every number is not a record
 	at           time.Time
 }
 
@@ -32,7 +32,8 @@ func (a accessSequence) with(s access) accessSequence {
 	return append(a[max(0, len(a)+1-maxAccesses):], s)
 }
 
-// isEnumeration does not mind the order: tools ask in parallel, or shuffle.
+// isEnumeration reports whether enough of the numbers are close together. It ignores their order, because tools send
+// requests in parallel or shuffled.
 func (a accessSequence) isEnumeration() bool {
 	numbers := make([]uint64, len(a))
 	for i, s := range a {
@@ -47,14 +48,15 @@ func (a accessSequence) isEnumeration() bool {
 	return false
 }
 
-// splitCounter splits a value such as SB2024000117 into what stays and what may count up.
+// splitCounter splits a value such as SB2024000117 into a fixed prefix and a trailing number.
 func splitCounter(value string) (stem string, number uint64, ok bool) {
 	stem = value[:max(len(strings.TrimRight(value, "0123456789")), len(value)-18)]
 	number, err := strconv.ParseUint(value[len(stem):], 10, 64)
 	return stem, number, err == nil
 }
 
-// recentMap is a map that forgets what was not written while it filled up twice.
+// recentMap is a bounded map of two generations. When the young one is full it replaces the old one, so entries that
+// are not rewritten are evicted.
 type recentMap[V any] struct{ young, old map[uint64]V }
 
 func (m *recentMap[V]) get(key uint64) V {
