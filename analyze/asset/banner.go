@@ -94,20 +94,20 @@ func SystemOf(text string) string {
 }
 
 var (
-	versionAhead = regexp.MustCompile(`^[ /_(v-]*(\d+(?:\.\d+)*)(p\d+|[a-z]\b)?`)
-	ownName      = regexp.MustCompile(`^([A-Za-z][\w .-]{0,40}?)(?:[/_ -]v?(\d+(?:\.\d+)+)|[/(,;]|$)`)
-	serverLine   = regexp.MustCompile(`(?im)^server:[ \t]*([^\r\n]+)`)
-	tomcatPage   = regexp.MustCompile(`<(?:title|h3)>Apache (Tomcat/[\d.]+)`)
-	elasticPage  = regexp.MustCompile(`(?s)"number" ?: ?"([\d.]+)".*"lucene_version"`)
+	leadingVersion     = regexp.MustCompile(`^[ /_(v-]*(\d+(?:\.\d+)*)(p\d+|[a-z]\b)?`)
+	productNamePattern = regexp.MustCompile(`^([A-Za-z][\w .-]{0,40}?)(?:[/_ -]v?(\d+(?:\.\d+)+)|[/(,;]|$)`)
+	serverLine         = regexp.MustCompile(`(?im)^server:[ \t]*([^\r\n]+)`)
+	tomcatPage         = regexp.MustCompile(`<(?:title|h3)>Apache (Tomcat/[\d.]+)`)
+	elasticPage        = regexp.MustCompile(`(?s)"number" ?: ?"([\d.]+)".*"lucene_version"`)
 )
 
 // Recognise names the software that a server of a protocol says it is.
-func Recognise(protocol, says string) OpenPort {
+func Recognise(protocol, banner string) OpenPort {
 	s := OpenPort{Protocol: protocol}
-	says = tidy(says)
-	lower := strings.ToLower(says)
+	banner = sanitize(banner)
+	lower := strings.ToLower(banner)
 	switch {
-	case says == "":
+	case banner == "":
 		return s
 	case protocol == "mysql" && strings.Contains(lower, "-mariadb"):
 		lower = "mariadb " + strings.TrimPrefix(lower, "5.5.5-") // which it says for the sake of old clients
@@ -117,12 +117,12 @@ func Recognise(protocol, says string) OpenPort {
 		lower += "/"
 	}
 	for _, p := range products {
-		_, rest, is := strings.Cut(lower, p.word)
-		if !is {
+		_, rest, found := strings.Cut(lower, p.word)
+		if !found {
 			continue
 		}
 		version, update := "*", "*"
-		if m := versionAhead.FindStringSubmatch(rest); m != nil {
+		if m := leadingVersion.FindStringSubmatch(rest); m != nil {
 			if s.Version, version = m[1]+m[2], m[1]+m[2]; len(m[2]) > 1 {
 				version, update = m[1], m[2]
 			}
@@ -131,7 +131,7 @@ func Recognise(protocol, says string) OpenPort {
 		return s
 	}
 	// Where the protocol has a place for the name, an unknown one is taken as it stands. Greetings are prose, with dates in them.
-	if m := ownName.FindStringSubmatch(says); m != nil && (protocol == "http" || protocol == "ssh" || protocol == "rtsp") {
+	if m := productNamePattern.FindStringSubmatch(banner); m != nil && (protocol == "http" || protocol == "ssh" || protocol == "rtsp") {
 		s.Product, s.Version = strings.TrimSpace(m[1]), m[2]
 	}
 	return s
@@ -139,17 +139,17 @@ func Recognise(protocol, says string) OpenPort {
 
 // ReadAnswer says what has sent these first bytes of a connection, and on which operating system. What it does not know stays empty.
 func ReadAnswer(answer []byte) (s OpenPort, system string) {
-	protocol, says := speaker(string(answer))
-	return Recognise(protocol, says), SystemOf(says)
+	protocol, banner := identifyProtocol(string(answer))
+	return Recognise(protocol, banner), SystemOf(banner)
 }
 
-func speaker(text string) (protocol, says string) {
+func identifyProtocol(text string) (protocol, banner string) {
 	line, _, _ := strings.Cut(text, "\n")
 	begins := func(prefix string) bool { return strings.HasPrefix(text, prefix) }
 	switch upper := strings.ToUpper(text); {
 	case begins("SSH-"):
-		_, says, _ = strings.Cut(line[len("SSH-"):], "-")
-		return "ssh", says
+		_, banner, _ = strings.Cut(line[len("SSH-"):], "-")
+		return "ssh", banner
 	case begins("HTTP/") || begins("RTSP/"):
 		head, body, _ := strings.Cut(text, "\r\n\r\n")
 		if version := submatch(elasticPage, body); version != "" {
@@ -177,10 +177,10 @@ func speaker(text string) (protocol, says string) {
 	case text == "S" || text == "N": // whether it takes TLS
 		return "pgsql", ""
 	}
-	return binarySpeaker(text)
+	return identifyBinaryProtocol(text)
 }
 
-func binarySpeaker(b string) (protocol, says string) {
+func identifyBinaryProtocol(b string) (protocol, banner string) {
 	switch {
 	case len(b) >= 3 && b[0] == 0xff && b[1] >= 0xfb:
 		return "telnet", ""
@@ -190,8 +190,8 @@ func binarySpeaker(b string) (protocol, says string) {
 	case b[:2] == "\x03\x00" && b[5] == 0xd0: // X.224: connection confirmed
 		return "rdp", ""
 	case b[1:5] == "\x00\x00\x00\x0a":
-		says, _, _ = strings.Cut(b[5:], "\x00")
-		return "mysql", says
+		banner, _, _ = strings.Cut(b[5:], "\x00")
+		return "mysql", banner
 	case b[1:5] == "\x00\x00\x00\xff": // this host may not connect
 		return "mysql", ""
 	case b[:2] == "\x04\x01" && b[8] == 0: // TDS: the first option of its PRELOGIN is the version

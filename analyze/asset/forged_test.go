@@ -76,7 +76,7 @@ func TestDHCPTakesNoAddressFromAServer(t *testing.T) {
 				t.Errorf("%d leases were contested; the server: %+v", contested, m)
 			}
 
-			n.now = n.now.Add(serving + time.Hour) // it has gone for good
+			n.now = n.now.Add(servingGracePeriod + time.Hour) // it has gone for good
 			n.lease(leases[1][0], leases[1][1])
 			if contested, _ = n.enter(); contested != 0 || n.At(addr(leases[1][0])).Leased != addr(leases[1][0]) {
 				t.Errorf("after a week: %+v", n.At(addr(leases[1][0])))
@@ -93,7 +93,7 @@ func TestDatagramsLeaveRoomForMachinesThatConnect(t *testing.T) {
 			n.flow("udp", a, outside, 53)
 		}
 	}
-	flood(waitingMax)
+	flood(defaultMaxWaiting)
 	n.flow("tcp", addr("10.0.0.1"), outside, 443)
 	if n.enter(); n.At(addr("10.0.0.1")) == nil || n.Shed() == 0 {
 		t.Fatalf("a flood has filled the queue; %d were shed", n.Shed())

@@ -14,9 +14,9 @@ const MachinesMax = 200_000
 
 // Index holds the machines of one site.
 type Index struct {
-	listed map[netip.Addr]*Machine // by their first address
-	at     map[netip.Addr]*Machine
-	marked map[string]*Machine
+	byPrimary map[netip.Addr]*Machine // by their first address
+	byAddress map[netip.Addr]*Machine
+	byMark    map[string]*Machine
 
 	udpOnly    int // of listed
 	udpOnlyMax int // 0: UDPOnlyMax
@@ -24,52 +24,52 @@ type Index struct {
 
 // NewIndex returns an empty Index.
 func NewIndex() *Index {
-	return &Index{listed: map[netip.Addr]*Machine{}, at: map[netip.Addr]*Machine{}, marked: map[string]*Machine{}}
+	return &Index{byPrimary: map[netip.Addr]*Machine{}, byAddress: map[netip.Addr]*Machine{}, byMark: map[string]*Machine{}}
 }
 
 // LimitUDPOnly sets how many machines See takes from datagrams alone; 0 is UDPOnlyMax.
-func (x *Index) LimitUDPOnly(n int) { x.udpOnlyMax = n }
+func (i *Index) LimitUDPOnly(n int) { i.udpOnlyMax = n }
 
 // UDPOnly is how many machines are known from datagrams alone.
-func (x *Index) UDPOnly() int { return x.udpOnly }
+func (i *Index) UDPOnly() int { return i.udpOnly }
 
 // All yields each machine once, in no order.
-func (x *Index) All() iter.Seq[*Machine] { return maps.Values(x.listed) }
+func (i *Index) All() iter.Seq[*Machine] { return maps.Values(i.byPrimary) }
 
 // At returns the machine that has an address; nil when none has.
-func (x *Index) At(a netip.Addr) *Machine { return x.at[a.Unmap()] }
+func (i *Index) At(a netip.Addr) *Machine { return i.byAddress[a.Unmap()] }
 
 // Set lists a machine in place of the one with the same first address.
-func (x *Index) Set(m *Machine) {
-	x.Remove(m.Addr())
-	if x.listed[m.Addr()] = m; m.UDPOnly {
-		x.udpOnly++
+func (i *Index) Set(m *Machine) {
+	i.Remove(m.Addr())
+	if i.byPrimary[m.Addr()] = m; m.UDPOnly {
+		i.udpOnly++
 	}
 	for _, a := range m.Addresses {
-		x.at[a] = m
+		i.byAddress[a] = m
 	}
 	for _, mark := range m.Marks {
-		x.marked[mark] = m
+		i.byMark[mark] = m
 	}
 }
 
 // Remove forgets the machine that is listed under an address.
-func (x *Index) Remove(listed netip.Addr) {
-	m := x.listed[listed]
+func (i *Index) Remove(listed netip.Addr) {
+	m := i.byPrimary[listed]
 	if m == nil {
 		return
 	}
-	if delete(x.listed, listed); m.UDPOnly {
-		x.udpOnly--
+	if delete(i.byPrimary, listed); m.UDPOnly {
+		i.udpOnly--
 	}
 	for _, a := range m.Addresses {
-		if x.at[a] == m {
-			delete(x.at, a)
+		if i.byAddress[a] == m {
+			delete(i.byAddress, a)
 		}
 	}
 	for _, mark := range m.Marks {
-		if x.marked[mark] == m {
-			delete(x.marked, mark)
+		if i.byMark[mark] == m {
+			delete(i.byMark, mark)
 		}
 	}
 }
@@ -84,44 +84,44 @@ type Effect struct {
 }
 
 // See takes a sighting by the rules in the package's comment.
-func (x *Index) See(s Sighting) Effect {
-	s.Addr, s.At, s.Mark = s.Addr.Unmap(), s.At.UTC(), tidy(s.Mark)
-	holder, known := x.at[s.Addr], x.marked[s.Mark]
+func (i *Index) See(s Sighting) Effect {
+	s.Addr, s.At, s.Mark = s.Addr.Unmap(), s.At.UTC(), sanitize(s.Mark)
+	holder, known := i.byAddress[s.Addr], i.byMark[s.Mark]
 	switch {
 	case !s.Addr.IsValid() || s.Addr.IsUnspecified() || s.Addr.IsMulticast() || s.Silent && holder == nil:
 		return Effect{}
-	case holder == nil && known == nil && (len(x.listed) >= MachinesMax || s.UDPOnly && x.udpOnly >= cmp.Or(x.udpOnlyMax, UDPOnlyMax)):
+	case holder == nil && known == nil && (len(i.byPrimary) >= MachinesMax || s.UDPOnly && i.udpOnly >= cmp.Or(i.udpOnlyMax, UDPOnlyMax)):
 		return Effect{Full: true}
 	}
-	if server := contested(&s, holder, known); server != nil {
+	if server := contestedServer(&s, holder, known); server != nil {
 		return Effect{Contested: server}
 	}
 	e := Effect{Before: known, Writes: map[netip.Addr]*Machine{}}
-	ousted := holder != nil && holder != known && holder.contradicts(s.Mark)
-	if known == nil && !ousted {
+	replaced := holder != nil && holder != known && holder.contradicts(s.Mark)
+	if known == nil && !replaced {
 		e.Before = holder
 	}
 	u := newUpdate(e.Before, &s)
 	if holder != nil && holder != e.Before {
 		e.Writes[holder.Addr()] = nil
-		if !ousted {
-			u.absorb(holder)
-		} else if u.turn(Turn{What: Replaced}); len(holder.Addresses) > 1 {
+		if !replaced {
+			u.mergeFrom(holder)
+		} else if u.recordChange(Turn{What: Replaced}); len(holder.Addresses) > 1 {
 			rest := *holder
 			rest.Addresses = without(holder.Addresses, s.Addr)
 			e.Writes[rest.Addr()] = &rest
 		}
 	}
-	if u.apply(); !u.news {
+	if u.apply(); !u.changed {
 		return Effect{}
 	}
 	if e.Before != nil {
 		e.Writes[e.Before.Addr()] = nil
 	}
-	e.After, e.Turns, e.Writes[u.Addr()] = u.Machine, u.turns, u.Machine
+	e.After, e.Turns, e.Writes[u.Addr()] = u.Machine, u.changes, u.Machine
 	for a, m := range e.Writes {
-		if x.Remove(a); m != nil {
-			x.Set(m)
+		if i.Remove(a); m != nil {
+			i.Set(m)
 		}
 	}
 	return e

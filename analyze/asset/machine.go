@@ -80,14 +80,14 @@ type OpenPort struct {
 }
 
 // Name is such as 443/tcp.
-func (s *OpenPort) Name() string { return strconv.Itoa(int(s.Port)) + "/" + s.Transport }
+func (p *OpenPort) Name() string { return strconv.Itoa(int(p.Port)) + "/" + p.Transport }
 
 // Software is the product with its version, or else the protocol.
-func (s *OpenPort) Software() string {
-	if s.Product == "" {
-		return s.Protocol
+func (p *OpenPort) Software() string {
+	if p.Product == "" {
+		return p.Protocol
 	}
-	return strings.TrimSpace(s.Product + " " + s.Version)
+	return strings.TrimSpace(p.Product + " " + p.Version)
 }
 
 // What can happen to a machine.

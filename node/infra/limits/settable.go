@@ -171,7 +171,7 @@ var settable = [Count]Limit{
 		Lost: Text{"Further ones are not recorded in that hour.", "该小时内不再记录更多漏洞。"},
 	},
 	PendingSightings: {
-		Key: "limits.pending_sightings", Value: 20_000, Source: "analyze/asset.waitingMax", Min: 100, Max: 1 << 20,
+		Key: "limits.pending_sightings", Value: 20_000, Source: "analyze/asset.defaultMaxWaiting", Min: 100, Max: 1 << 20,
 		What: Text{"sightings of machines that wait to be stored, and as many external addresses", "等待保存的主机发现记录，以及同样数量的外部地址"},
 		Lost: Text{
 			"A machine or address is found only with its next traffic. Sightings over UDP are refused from half of it.",
