@@ -7,7 +7,8 @@ import (
 	"strings"
 )
 
-// products says by which word, in lower case, software is known. The first that occurs counts, so forks stand before their origins. Never written.
+// products maps lower-case banner keywords to software. The first match wins, so forks come before their origins. It is
+// read-only.
 var products = [...]struct{ word, name, cpe string }{
 	{"openssh_for_windows", "OpenSSH", "openbsd:openssh"},
 	{"openssh", "OpenSSH", "openbsd:openssh"},
@@ -16,7 +17,7 @@ var products = [...]struct{ word, name, cpe string }{
 	{"openresty", "OpenResty", "openresty:openresty"},
 	{"tengine", "Tengine", "alibaba:tengine"},
 	{"nginx", "nginx", "f5:nginx"},
-	{"apache-coyote/1.1", "Tomcat", "apache:tomcat"}, // the number is the connector's
+	{"apache-coyote/1.1", "Tomcat", "apache:tomcat"}, // the number is the connector's version
 	{"tomcat", "Tomcat", "apache:tomcat"},
 	{"apache/", "Apache httpd", "apache:http_server"},
 	{"apache httpd", "Apache httpd", "apache:http_server"},
@@ -53,7 +54,7 @@ var products = [...]struct{ word, name, cpe string }{
 	{"elasticsearch", "Elasticsearch", "elastic:elasticsearch"},
 }
 
-// systems is the same for operating systems. Never written.
+// systems maps lower-case keywords to operating systems. The first match wins. It is read-only.
 var systems = [...][2]string{
 	{"windows nt 10", "Windows 10 or later"},
 	{"windows nt 6.1", "Windows 7"},
@@ -82,7 +83,8 @@ var systems = [...][2]string{
 	{"cisco", "Cisco IOS"},
 }
 
-// SystemOf guesses the operating system from a banner, a browser's name or a DHCP vendor class; "" when it says nothing of that.
+// SystemOf guesses the operating system from a banner, a user agent or a DHCP vendor class. It returns "" if there is
+// no hint.
 func SystemOf(text string) string {
 	text = strings.ToLower(text)
 	for _, s := range systems {
@@ -101,7 +103,7 @@ var (
 	elasticPage        = regexp.MustCompile(`(?s)"number" ?: ?"([\d.]+)".*"lucene_version"`)
 )
 
-// Recognise names the software that a server of a protocol says it is.
+// Recognise identifies a server's software from its protocol and banner.
 func Recognise(protocol, banner string) OpenPort {
 	s := OpenPort{Protocol: protocol}
 	banner = sanitize(banner)
@@ -110,7 +112,7 @@ func Recognise(protocol, banner string) OpenPort {
 	case banner == "":
 		return s
 	case protocol == "mysql" && strings.Contains(lower, "-mariadb"):
-		lower = "mariadb " + strings.TrimPrefix(lower, "5.5.5-") // which it says for the sake of old clients
+		lower = "mariadb " + strings.TrimPrefix(lower, "5.5.5-") // a prefix that MariaDB sends for old clients
 	case protocol == "mysql" || protocol == "pgsql" || protocol == "mssql":
 		lower = protocol + " " + lower
 	case lower == "apache":
@@ -130,14 +132,16 @@ func Recognise(protocol, banner string) OpenPort {
 		s.Product, s.CPE = p.name, fmt.Sprintf("cpe:2.3:a:%s:%s:%s:*:*:*:*:*:*", p.cpe, version, update)
 		return s
 	}
-	// Where the protocol has a place for the name, an unknown one is taken as it stands. Greetings are prose, with dates in them.
+	// If the protocol has a field for the product name, an unknown name is taken as it is. The greetings of other
+	// protocols are free text, with dates in them.
 	if m := productNamePattern.FindStringSubmatch(banner); m != nil && (protocol == "http" || protocol == "ssh" || protocol == "rtsp") {
 		s.Product, s.Version = strings.TrimSpace(m[1]), m[2]
 	}
 	return s
 }
 
-// ReadAnswer says what has sent these first bytes of a connection, and on which operating system. What it does not know stays empty.
+// ReadAnswer identifies the service and the operating system from the first bytes that a server sent. Unknown fields
+// stay empty.
 func ReadAnswer(answer []byte) (s OpenPort, system string) {
 	protocol, banner := identifyProtocol(string(answer))
 	return Recognise(protocol, banner), SystemOf(banner)
@@ -174,7 +178,7 @@ func identifyProtocol(text string) (protocol, banner string) {
 		return "rfb", ""
 	case begins("@RSYNCD"):
 		return "rsync", ""
-	case text == "S" || text == "N": // whether it takes TLS
+	case text == "S" || text == "N": // the reply to a request for TLS
 		return "pgsql", ""
 	}
 	return identifyBinaryProtocol(text)

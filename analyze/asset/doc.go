@@ -1,15 +1,19 @@
-// Package asset finds the machines of a site: what traffic, scans, clouds and agents say of an address becomes a Sighting, and sightings become one record a
-// machine, with a history of what has changed.
+// Package asset discovers the machines of a site. Each observation of an address, from traffic, scans, clouds or
+// agents, becomes a Sighting. Sightings are merged into one record for each machine, with a history of its changes.
 //
-// # One machine, once
+// # Identity of machines
 //
-//  1. Sightings of one address are of one machine, unless a mark contradicts it: then another machine has taken the address.
-//  2. Sightings with one mark (a hardware address from DHCP, the ID of a cloud's instance or of an agent) are of one machine, whatever their addresses.
-//  3. A lease moves a machine: it gives up the address of its former lease. Other sightings add an address.
-//  4. Names, certificates and keys join nothing, for clones and clusters share them.
-//  5. A lease that was overheard can be forged. It neither replaces, merges nor moves a machine that has lately served over TCP.
+// A mark is a unique identifier: a hardware address from DHCP, or the ID of a cloud instance or of an agent.
 //
-// The package neither sends nor stores, and does not know what people have registered: node/feature/assets joins that by address.
+//   - Sightings of one address belong to one machine, unless a mark contradicts that. Then another machine has taken the address.
+//   - Sightings with the same mark belong to one machine, regardless of their addresses.
+//   - A lease moves a machine, which gives up the address of its former lease. Other sightings add an address.
+//   - Names, certificates and keys never merge machines, because clones and clusters share them.
+//   - A lease seen in traffic can be forged. It never replaces, merges or moves a machine that has recently served over TCP.
 //
-// Concurrency: a Listener may be used by any number of goroutines, an Index by one. A Machine that was handed out is never changed.
+// The package sends and stores nothing, and does not know the manually registered assets. node/feature/assets joins
+// those by address.
+//
+// Concurrency: a Listener is safe for concurrent use, and an Index is not. A Machine is immutable once it has been
+// returned.
 package asset

@@ -5,25 +5,26 @@ import (
 	"time"
 )
 
-// Anybody inside the network can send DHCP and UDP in another's name. These limit what that does to the records.
+// Any host inside the network can spoof DHCP and UDP. These limits bound the effect of that on the records.
 const (
 	// UDPOnlyMax is how many of the MachinesMax machines may be known from datagrams alone, by default.
 	UDPOnlyMax = 20_000
 	// udpServicesMax leaves the rest of a machine's services to TCP.
 	udpServicesMax = ServicesMax / 4
-	// servingGracePeriod is how long after it has last served over TCP a machine keeps its addresses against DHCP.
+	// servingGracePeriod is how long after it last served over TCP a machine keeps its addresses despite conflicting
+	// DHCP leases.
 	servingGracePeriod = 7 * 24 * time.Hour
 )
 
-// recentlyServed tells whether the machine has lately accepted a connection from a client or a scan.
+// recentlyServed reports whether the machine has recently accepted a TCP connection from a client or a scan.
 func (m *Machine) recentlyServed(now time.Time) bool {
 	return m != nil && !m.Offline && slices.ContainsFunc(m.Services, func(s OpenPort) bool {
 		return s.Transport == "tcp" && (s.Reached || len(s.Clients) > 0 || !s.Exposed.IsZero()) && now.Sub(s.Last) < servingGracePeriod
 	})
 }
 
-// contestedServer returns the server that a lease would replace, merge into another machine, or move away; nil when there is none. holder has the
-// lease's address, and known its hardware address.
+// contestedServer returns the server that a lease would replace, merge into another machine, or move, or nil if there
+// is none. holder is the machine with the lease's address, and known the one with its hardware address.
 func contestedServer(s *Sighting, holder, known *Machine) *Machine {
 	switch {
 	case !s.UDPOnly || !s.Leased:
@@ -37,7 +38,7 @@ func contestedServer(s *Sighting, holder, known *Machine) *Machine {
 	return nil
 }
 
-// canAddService tells whether the machine takes one more service.
+// canAddService reports whether s fits within the machine's limits on services.
 func (u *update) canAddService(s OpenPort) bool {
 	udp := 0
 	for i := range u.Services {

@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// MachinesMax is how many machines an Index takes from sightings.
+// MachinesMax is the maximum number of machines that an Index creates from sightings.
 const MachinesMax = 200_000
 
 // Index holds the machines of one site.
@@ -18,7 +18,7 @@ type Index struct {
 	byAddress map[netip.Addr]*Machine
 	byMark    map[string]*Machine
 
-	udpOnly    int // of listed
+	udpOnly    int // machines known from datagrams alone
 	udpOnlyMax int // 0: UDPOnlyMax
 }
 
@@ -27,7 +27,7 @@ func NewIndex() *Index {
 	return &Index{byPrimary: map[netip.Addr]*Machine{}, byAddress: map[netip.Addr]*Machine{}, byMark: map[string]*Machine{}}
 }
 
-// LimitUDPOnly sets how many machines See takes from datagrams alone; 0 is UDPOnlyMax.
+// LimitUDPOnly sets how many machines See creates from datagrams alone; 0 selects UDPOnlyMax.
 func (i *Index) LimitUDPOnly(n int) { i.udpOnlyMax = n }
 
 // UDPOnly is how many machines are known from datagrams alone.
@@ -39,7 +39,7 @@ func (i *Index) All() iter.Seq[*Machine] { return maps.Values(i.byPrimary) }
 // At returns the machine that has an address; nil when none has.
 func (i *Index) At(a netip.Addr) *Machine { return i.byAddress[a.Unmap()] }
 
-// Set lists a machine in place of the one with the same first address.
+// Set adds a machine, replacing the one with the same first address.
 func (i *Index) Set(m *Machine) {
 	i.Remove(m.Addr())
 	if i.byPrimary[m.Addr()] = m; m.UDPOnly {
@@ -53,7 +53,7 @@ func (i *Index) Set(m *Machine) {
 	}
 }
 
-// Remove forgets the machine that is listed under an address.
+// Remove deletes the machine whose first address is listed.
 func (i *Index) Remove(listed netip.Addr) {
 	m := i.byPrimary[listed]
 	if m == nil {
@@ -74,16 +74,16 @@ func (i *Index) Remove(listed netip.Addr) {
 	}
 }
 
-// Effect is what a sighting has done.
+// Effect describes the changes that a sighting caused.
 type Effect struct {
-	Before, After *Machine // Before is nil for a new machine; both are when the sighting was no news
+	Before, After *Machine // Before is nil for a new machine; both are nil if nothing changed
 	Turns         []Turn
-	Writes        map[netip.Addr]*Machine // what to store under which address; nil: nothing any more
-	Full          bool                    // there was no room for it
+	Writes        map[netip.Addr]*Machine // records to store, by address; nil means delete
+	Full          bool                    // the index had reached its limit
 	Contested     *Machine                // the server in whose favour a lease was ignored
 }
 
-// See takes a sighting by the rules in the package's comment.
+// See applies a sighting, by the rules in the package comment.
 func (i *Index) See(s Sighting) Effect {
 	s.Addr, s.At, s.Mark = s.Addr.Unmap(), s.At.UTC(), sanitize(s.Mark)
 	holder, known := i.byAddress[s.Addr], i.byMark[s.Mark]
@@ -127,12 +127,12 @@ func (i *Index) See(s Sighting) Effect {
 	return e
 }
 
-// contradicts tells whether the machine, which has not this mark, has another of its kind.
+// contradicts reports whether the machine, which does not have this mark, has another of the same kind.
 func (m *Machine) contradicts(mark string) bool {
 	return mark != "" && slices.ContainsFunc(m.Marks, func(has string) bool { return kindOf(has) == kindOf(mark) })
 }
 
-// kindOf returns what stands before the colon of a mark or a fingerprint.
+// kindOf returns the prefix before the colon of a mark or a fingerprint.
 func kindOf(mark string) string {
 	kind, _, _ := strings.Cut(mark, ":")
 	return kind

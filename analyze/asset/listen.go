@@ -15,12 +15,12 @@ import (
 )
 
 const (
-	defaultMaxWaiting = 20_000           // by default: sightings between two calls of Drain, and as many outsiders
-	dedupSlots        = 1 << 17          // of what was heard lately
-	dedupPeriod       = 20 * time.Minute // the same thing is worth a sighting once in this time
+	defaultMaxWaiting = 20_000           // sightings between two calls of Drain, and as many external addresses
+	dedupSlots        = 1 << 17          // size of the table of recently seen keys
+	dedupPeriod       = 20 * time.Minute // identical observations give one sighting in this period
 )
 
-// Listener makes sightings of events. An event that says nothing new costs no lock and no memory.
+// Listener turns events into sightings. An event with no new information takes no lock and allocates nothing.
 type Listener struct {
 	inside func(netip.Addr) bool
 	seed   maphash.Seed
@@ -34,7 +34,7 @@ type Listener struct {
 	external   map[netip.Addr]time.Time
 }
 
-// NewListener returns a Listener. Besides what inside says, addresses in a zone are the site's.
+// NewListener returns a Listener. An address belongs to the site if inside returns true for it, or if it is in a zone.
 func NewListener(inside func(netip.Addr) bool) *Listener {
 	return &Listener{
 		inside: inside, maxWaiting: defaultMaxWaiting, seed: maphash.MakeSeed(), wake: make(chan struct{}, 1), external: map[netip.Addr]time.Time{},
@@ -42,27 +42,28 @@ func NewListener(inside func(netip.Addr) bool) *Listener {
 	}
 }
 
-// Waiting receives when there is something to drain.
+// Waiting returns a channel that receives when there is something to drain.
 func (l *Listener) Waiting() <-chan struct{} { return l.wake }
 
-// Shed counts what found no room. It is heard again when it happens again.
+// Shed returns the number of observations dropped because the queue was full. A dropped one is recorded when it recurs.
 func (l *Listener) Shed() uint64 { return l.shed.Load() }
 
-// Limit sets how many sightings, and how many outsiders, may wait for Drain; 0 is the default.
+// Limit sets how many sightings, and how many external addresses, may wait for Drain; 0 selects the default.
 func (l *Listener) Limit(n int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.maxWaiting = cmp.Or(n, defaultMaxWaiting)
 }
 
-// Held tells how many sightings or outsiders wait, whichever are more, and what Shed does.
+// Held returns the number of waiting sightings or external addresses, whichever is larger, and the value of Shed.
 func (l *Listener) Held() (waiting int64, shed uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return int64(max(len(l.sightings), len(l.external))), l.Shed()
 }
 
-// Drain hands out what has gathered: sightings, and when addresses outside had to do with the site.
+// Drain returns and clears the queued sightings, and the external addresses that communicated with the site, each with
+// the time when it was first seen.
 func (l *Listener) Drain() (sightings []Sighting, outsiders map[netip.Addr]time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -71,11 +72,11 @@ func (l *Listener) Drain() (sightings []Sighting, outsiders map[netip.Addr]time.
 	return sightings, outsiders
 }
 
-// eventSummary is what one pass over an event's fields gives.
+// eventSummary holds the values collected in one pass over an event's fields.
 type eventSummary struct {
 	client, server             netip.Addr
 	clientIn, serverIn         bool
-	clientDigest, serverDigest uint64 // digests
+	clientDigest, serverDigest uint64 // hashes of the identifying fields
 	port                       uint16
 	protocol                   []byte
 	tcp, accepted, replied     bool
@@ -116,7 +117,8 @@ func (l *Listener) summarize(e *event.Event) (g eventSummary) {
 
 func unicast(a netip.Addr) bool { return a.IsGlobalUnicast() || a.IsLoopback() }
 
-// showsService tells whether the server has shown a service. To be asked is not enough, or every scanner would fill the network with machines.
+// showsService reports whether the event proves that the server offers a service. A request alone is not enough, or
+// every scanner would fill the index with machines.
 func (s *eventSummary) showsService(e *event.Event) bool {
 	const ephemeral = 32768
 	switch string(s.protocol) {
@@ -133,7 +135,7 @@ func (s *eventSummary) showsService(e *event.Event) bool {
 	return s.accepted || !s.tcp && s.replied && s.protocol != nil && s.port < ephemeral
 }
 
-// dedupKey is what is the same in events that say the same.
+// dedupKey is equal for events that carry the same information.
 type dedupKey struct {
 	addr, peer [16]byte
 	digest     uint64
@@ -142,7 +144,8 @@ type dedupKey struct {
 	tcp        bool
 }
 
-// recordOnce calls keep, with the lock held, unless the fact was heard lately. keep says whether there was room.
+// recordOnce calls record, with the lock held, unless the key was seen recently. record reports whether the queue had
+// space.
 func (l *Listener) recordOnce(e *event.Event, f dedupKey, record func() bool) {
 	f.period = e.Time / int64(dedupPeriod)
 	sum := maphash.Comparable(l.seed, f)
@@ -166,7 +169,7 @@ func (l *Listener) recordOnce(e *event.Event, f dedupKey, record func() bool) {
 func (l *Listener) addSighting(e *event.Event, a netip.Addr, f dedupKey, read func() Sighting) {
 	f.addr = a.As16()
 	l.recordOnce(e, f, func() bool {
-		if len(l.sightings) >= l.maxWaiting || !f.tcp && len(l.sightings) >= l.maxWaiting/2 { // forged datagrams leave room
+		if len(l.sightings) >= l.maxWaiting || !f.tcp && len(l.sightings) >= l.maxWaiting/2 { // datagrams can be forged, so they may fill only half
 			return false
 		}
 		s := read()
@@ -187,7 +190,8 @@ func (l *Listener) addExternal(e *event.Event, a netip.Addr) {
 	})
 }
 
-// Event looks at an event and keeps nothing of its memory. Logs tell of outsiders only: what they say of a machine is hearsay.
+// Event processes an event, and retains none of its memory. Logs contribute only external addresses, because their
+// information about a machine is second-hand.
 func (l *Listener) Event(e *event.Event) {
 	g := l.summarize(e)
 	switch {
@@ -219,7 +223,7 @@ func (l *Listener) Event(e *event.Event) {
 	}
 }
 
-// acknowledged tells that a client has gone on after its SYN, which one with a forged address cannot.
+// acknowledged reports whether a client sent an ACK after its SYN, which one with a forged address cannot do.
 func acknowledged(e *event.Event) bool {
 	f := e.Find(event.FlowTCPFlagsClient)
 	return f == nil || bytes.IndexByte(e.Raw(f), 'A') >= 0
@@ -253,7 +257,7 @@ func clientSighting(e *event.Event) Sighting {
 func serverSighting(e *event.Event, g *eventSummary) Sighting {
 	banner := cmp.Or(e.Text(event.SSHServerSoftwareVersion), e.Text(event.DBServerVersion), e.Text(event.SMBResponseNativeLm))
 	switch {
-	case strings.HasPrefix(e.Text(event.URLOriginal), "/"): // a proxy passes on what others call themselves
+	case strings.HasPrefix(e.Text(event.URLOriginal), "/"): // skips proxy requests, whose Server header belongs to another host
 		banner = e.Text(event.HTTPResponseServer)
 	case strings.HasPrefix(e.Text(event.FTPCompletionCode), "220"):
 		banner = e.Text(event.FTPReply)
@@ -272,14 +276,15 @@ func serverSighting(e *event.Event, g *eventSummary) Sighting {
 	switch serverName := hostName(e.Text(event.TLSClientServerName)); {
 	case serverName == "": // the certificate that a scan gets too
 		service.Print = cmp.Or(service.Print, labelled("cert", strings.ReplaceAll(e.Text(event.TLSServerHashSHA1), ":", "")))
-	case g.clientIn && e.Text(event.TLSEstablished) == "true": // strangers ask for any name
+	case g.clientIn && e.Text(event.TLSEstablished) == "true": // external clients may ask for any name
 		s.Names = []string{serverName}
 	}
 	s.Services = []OpenPort{service}
 	return s
 }
 
-// addLease reads DHCP. The request has the machine's name; it counts once it has chosen a server's offer or renews its own address, for else it may be refused.
+// addLease records a DHCP lease. A request carries the machine's name. It counts only once it selects a server's offer
+// or renews its own address, because any other request may be refused.
 func (l *Listener) addLease(e *event.Event) {
 	field := event.DHCPClientIP
 	switch kind := e.Text(event.DHCPDHCPType); {
@@ -303,7 +308,7 @@ func (l *Listener) addLease(e *event.Event) {
 	})
 }
 
-// mdnsName returns the name that a machine gives its own address by mDNS.
+// mdnsName returns the name that a machine announces for its own address by mDNS.
 func mdnsName(e *event.Event, own netip.Addr) string {
 	var names, data []string
 	for _, f := range e.Fields() {

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Sources of knowledge.
+// Sources of sightings.
 const (
 	Traffic = "traffic"
 	Scan    = "scan"
@@ -16,7 +16,7 @@ const (
 	Agent   = "agent"
 )
 
-// Machine is one machine as it was found.
+// Machine is the record of a discovered machine.
 type Machine struct {
 	Addresses []netip.Addr `json:"addresses" doc:"the first is the one it is listed under"`
 	Leased    netip.Addr   `json:"leased,omitzero" doc:"the one it has from DHCP"`
@@ -36,10 +36,10 @@ type Machine struct {
 	History   []Turn       `json:"history,omitempty" doc:"the latest changes, oldest first"`
 }
 
-// Addr is the address that the machine is listed under.
+// Addr returns the machine's first address, under which it is listed.
 func (m *Machine) Addr() netip.Addr { return m.Addresses[0] }
 
-// Exposed tells whether the machine has served the Internet.
+// Exposed reports whether the machine has served clients on the Internet.
 func (m *Machine) Exposed() bool {
 	for i := range m.Services {
 		if !m.Services[i].Exposed.IsZero() {
@@ -49,13 +49,14 @@ func (m *Machine) Exposed() bool {
 	return false
 }
 
-// Sound tells whether a record that came from elsewhere keeps the bounds of those made here.
+// Sound reports whether a record received from elsewhere is within the limits that apply to local ones.
 func (m *Machine) Sound() bool {
 	return len(m.Addresses) > 0 && !slices.Contains(m.Addresses, netip.Addr{}) && len(m.Services) <= ServicesMax && len(m.History) <= historyMax &&
 		max(len(m.Addresses), len(m.Marks), len(m.Names), len(m.Prints), len(m.Sources)) <= listMax
 }
 
-// Anonymous returns the machine without what may name a person: desktops are called after their users.
+// Anonymous returns a copy without the names and marks, which may identify a person: desktops are often named after
+// their users.
 func (m *Machine) Anonymous() *Machine {
 	c := *m
 	c.Names, c.Marks = nil, nil
@@ -79,7 +80,7 @@ type OpenPort struct {
 	Last      time.Time    `json:"last"`
 }
 
-// Name is such as 443/tcp.
+// Name returns the port and transport, such as 443/tcp.
 func (p *OpenPort) Name() string { return strconv.Itoa(int(p.Port)) + "/" + p.Transport }
 
 // Software is the product with its version, or else the protocol.
@@ -90,7 +91,7 @@ func (p *OpenPort) Software() string {
 	return strings.TrimSpace(p.Product + " " + p.Version)
 }
 
-// What can happen to a machine.
+// Kinds of change, the values of Turn.What.
 const (
 	Found          = "found"
 	Moved          = "moved"    // to another address
@@ -104,7 +105,7 @@ const (
 	BecameExposed  = "exposed"
 )
 
-// Turn is one change of a machine.
+// Turn is one change in the history of a machine.
 type Turn struct {
 	At   time.Time `json:"at"`
 	What string    `json:"what" enum:"found,moved,replaced,offline,online,port_opened,port_closed,service_changed,print_changed,exposed"`
@@ -113,19 +114,19 @@ type Turn struct {
 	To   string    `json:"to,omitempty"`
 }
 
-// Sighting is what one source says of one address.
+// Sighting is one source's observation of one address.
 type Sighting struct {
 	Addr     netip.Addr
 	At       time.Time
 	Source   string
 	Mark     string
-	Leased   bool // the address was given to the machine of that mark, in place of the one it had
+	Leased   bool // the address was leased to the machine with Mark, replacing its former one
 	Names    []string
 	OS       string
 	Prints   []string
 	Zone     string
-	Services []OpenPort // without their times, but for Exposed
+	Services []OpenPort // times are unset, except Exposed
 	Probed   Ports      // TCP ports that were tried: those that are not among the services are closed
-	UDPOnly  bool       // it rests on datagrams, whose sender can be forged
+	UDPOnly  bool       // based on datagrams, whose sender can be forged
 	Silent   bool       // it was probed, and nothing answered
 }

@@ -6,10 +6,11 @@ import (
 	"strings"
 )
 
-// Ports is a list of ports as people write it: "22,80,8000-8100". The word "common" in it stands for what government networks usually run.
+// Ports is a list of ports in text form, such as "22,80,8000-8100". The word "common" stands for the ports that
+// government networks usually use.
 type Ports string
 
-// CommonPorts is what a scan tries unless it is told otherwise.
+// CommonPorts is the default port list of a scan.
 const CommonPorts Ports = "common"
 
 // common leaves out raw printing and industrial control: a mere connection can disturb those.
@@ -51,12 +52,12 @@ func (p Ports) List() (list []uint16, err error) {
 	return list, nil
 }
 
-// Has tells whether a port is in the list. None is in a malformed one.
+// Has reports whether a port is in the list. It returns false for a malformed list.
 func (p Ports) Has(port uint16) (has bool) {
 	return p != "" && p.ranges(func(from, to int) { has = has || from <= int(port) && int(port) <= to }) == nil && has
 }
 
-// with joins two lists while that stays short, and else is the second.
+// with returns the union of two lists, or only more if the union would be too long.
 func (p Ports) with(more Ports) Ports {
 	switch {
 	case strings.Contains(","+string(p)+",", ","+string(more)+","):

@@ -9,7 +9,7 @@ import (
 	"unicode"
 )
 
-// Bounds of one machine.
+// Limits for one machine.
 const (
 	listMax     = 16 // addresses, marks, names, fingerprints, clients of a service
 	ServicesMax = 256
@@ -18,11 +18,13 @@ const (
 )
 
 const (
-	// Learning is how long traffic takes to show what a machine usually serves. A port that turns up before was not opened, only noticed.
+	// Learning is how long traffic takes to reveal a machine's usual services. A port first seen within that time is
+	// not reported as newly opened.
 	Learning = 7 * 24 * time.Hour
-	// lastSeenPrecision is that of "last seen": every finer step would be a write, and travel to the province.
+	// lastSeenPrecision is the resolution of "last seen" times. Every finer step would cause a write that is replicated
+	// up to the province.
 	lastSeenPrecision = time.Hour
-	// staleAfter is after how long without a sign a service, or its being exposed, is no longer believed.
+	// staleAfter is how long after its last sighting a service, or its exposure, expires.
 	staleAfter = 45 * 24 * time.Hour
 )
 
@@ -51,7 +53,8 @@ func (u *update) recordChange(t Turn) {
 	u.History = append(slices.Clip(u.History[max(len(u.History)+1-historyMax, 0):]), t)
 }
 
-// addUnique adds values to a list that others may share, while there is room, and tells whether any was new.
+// addUnique appends new values to a list, up to listMax, and reports whether it added any. It copies the list first,
+// because older versions may share it.
 func addUnique[T comparable](list *[]T, values ...T) (grown bool) {
 	var none T
 	for _, v := range values {
@@ -62,7 +65,7 @@ func addUnique[T comparable](list *[]T, values ...T) (grown bool) {
 	return grown
 }
 
-// sanitize makes what a machine says of itself fit to be shown.
+// sanitize truncates text from a machine and removes unprintable characters, so that it is safe to display.
 func sanitize(text string) string {
 	return strings.TrimSpace(strings.Map(func(r rune) rune {
 		if r == unicode.ReplacementChar || !unicode.IsPrint(r) {
@@ -90,7 +93,7 @@ func (u *update) updateLastSeen(last *time.Time) {
 	}
 }
 
-// mergeFrom takes over the record of what has turned out to be the same machine.
+// mergeFrom merges in the record of another machine that has turned out to be the same one.
 func (u *update) mergeFrom(other *Machine) {
 	u.changed, u.UDPOnly = true, u.UDPOnly && other.UDPOnly
 	addUnique(&u.Addresses, other.Addresses...)
@@ -115,7 +118,7 @@ func byPort(a, b OpenPort) int {
 func (u *update) apply() {
 	s := u.sighting
 	if s.Silent {
-		// A machine that is heard in traffic is only out of the scanner's reach.
+		// A machine that was recently seen in traffic is not offline, only unreachable for the scanner.
 		heard := u.Last.After(u.Scanned) && s.At.Sub(u.Last) < 2*lastSeenPrecision
 		if !u.Offline && !heard && s.Addr == u.Addr() {
 			u.Offline = true
@@ -136,7 +139,7 @@ func (u *update) apply() {
 	u.add(&u.Prints, s.Prints...)
 	u.add(&u.Sources, s.Source)
 	u.set(&u.Zone, s.Zone)
-	if authoritative := s.Source == Agent || s.Source == Cloud; authoritative || strings.HasPrefix(s.OS, u.OS) { // a guess may only make a guess more exact
+	if authoritative := s.Source == Agent || s.Source == Cloud; authoritative || strings.HasPrefix(s.OS, u.OS) { // a guess may only refine the current value
 		u.set(&u.OS, s.OS)
 	}
 	for _, service := range s.Services {
@@ -175,7 +178,7 @@ func (u *update) applyService(seen OpenPort) {
 		u.Services = slices.Insert(u.Services, i, OpenPort{Port: seen.Port, Transport: seen.Transport, First: u.sighting.At})
 	}
 	s := &u.Services[i]
-	if s.Product == "" || !u.sighting.At.Before(s.Last) { // what comes late may fill a gap, and undoes nothing
+	if s.Product == "" || !u.sighting.At.Before(s.Last) { // a late sighting may fill a gap, but overwrites nothing
 		u.identify(s, seen)
 	}
 	if wasClosed := s.Transport == "tcp" && u.Probed.Has(s.Port) && !u.sighting.At.Before(u.Scanned) && u.sighting.Addr == u.Addr(); !known && (pastLearning || wasClosed) {
@@ -192,7 +195,8 @@ func (u *update) applyService(seen OpenPort) {
 	u.updateLastSeen(&s.Last)
 }
 
-// identify notes what runs at a port. To learn more of the same thing is no change, and neither is it that two sources name it differently.
+// identify records the software at a port. More detail about the same software is not a change, and neither is a
+// different name from another source.
 func (u *update) identify(s *OpenPort, seen OpenPort) {
 	seen.Product, seen.Version, seen.Source = sanitize(seen.Product), sanitize(seen.Version), cmp.Or(seen.Source, u.sighting.Source)
 	guess := seen.Source == Traffic
@@ -218,7 +222,8 @@ func (u *update) identify(s *OpenPort, seen OpenPort) {
 
 func differ(a, b string) bool { return a != "" && b != "" && a != b }
 
-// recordUnlessRepeat notes a turn, unless traffic shows again what it has shown before: behind a load balancer several servers take turns all day.
+// recordUnlessRepeat records a change, and reports whether it did. It skips a return to an earlier value seen in
+// traffic, because servers behind a load balancer alternate all day.
 func (u *update) recordUnlessRepeat(t Turn) bool {
 	if u.sighting.Source == Traffic && slices.ContainsFunc(u.History, func(was Turn) bool { return was.What == t.What && was.Port == t.Port && was.From == t.To }) {
 		return false
@@ -227,7 +232,8 @@ func (u *update) recordUnlessRepeat(t Turn) bool {
 	return true
 }
 
-// prune drops services that have ended. A scan closes only what a scan has reached, or what nobody has used for a day: a firewall may stand in its way.
+// prune drops services that have ended. A firewall may block a scan, so a scan closes only a port that a scan has
+// reached before, or that has been unused for a day.
 func (u *update) prune() {
 	seen := u.sighting
 	u.Services = slices.DeleteFunc(u.Services, func(s OpenPort) bool {
