@@ -71,17 +71,17 @@ func ParseSwitches(text string) (Switches, error) {
 }
 
 // String is the document.
-func (l Switches) String() string {
+func (sw Switches) String() string {
 	var b strings.Builder
-	for _, s := range l {
+	for _, s := range sw {
 		b.WriteString(s.String() + "\n")
 	}
 	return b.String()
 }
 
 // Check reports the first switch that names none of the detections.
-func (l Switches) Check(all []Detection) error {
-	for _, s := range l {
+func (sw Switches) Check(all []Detection) error {
+	for _, s := range sw {
 		if !slices.ContainsFunc(all, func(d Detection) bool { return s.Selector.Selects(&d) }) {
 			err := fmt.Errorf("%.60q is no part, category or id of a built-in detection", s.Selector)
 			if s.Line > 0 {
@@ -93,9 +93,9 @@ func (l Switches) Check(all []Detection) error {
 	return nil
 }
 
-// Says tells what the list says of a detection; said is false when no switch selects it.
-func (l Switches) Says(d *Detection) (on, said bool) {
-	for _, s := range slices.Backward(l) {
+// Lookup tells what the list says of a detection; said is false when no switch selects it.
+func (sw Switches) Lookup(d *Detection) (on, found bool) {
+	for _, s := range slices.Backward(sw) {
 		if s.Selector.Selects(d) {
 			return s.On, true
 		}
@@ -104,7 +104,7 @@ func (l Switches) Says(d *Detection) (on, said bool) {
 }
 
 // With appends a switch, and drops the earlier ones that it wholly overrides.
-func (l Switches) With(next Switch, all []Detection) Switches {
+func (sw Switches) With(next Switch, all []Detection) Switches {
 	overridden := func(s Switch) bool {
 		if next.Selector == All || next.Selector == s.Selector {
 			return true
@@ -112,5 +112,5 @@ func (l Switches) With(next Switch, all []Detection) Switches {
 		selected := slices.DeleteFunc(slices.Clone(all), func(d Detection) bool { return !s.Selector.Selects(&d) })
 		return s.Selector != All && len(selected) > 0 && !slices.ContainsFunc(selected, func(d Detection) bool { return !next.Selector.Selects(&d) })
 	}
-	return append(slices.DeleteFunc(slices.Clone(l), overridden), next)
+	return append(slices.DeleteFunc(slices.Clone(sw), overridden), next)
 }

@@ -15,7 +15,7 @@ var sample = []Detection{
 
 func states(l Switches) (out string) {
 	for i := range sample {
-		switch on, said := l.Says(&sample[i]); {
+		switch on, said := l.Lookup(&sample[i]); {
 		case !said:
 			out += "."
 		case on:

@@ -31,7 +31,7 @@ func (s *Service) list(chosen builtin.Switches) api.Builtin {
 	out := api.Builtin{State: state(docs), Version: s.cfg.Version, Digest: catalog.Digest(), Detections: []api.BuiltinDetection{}}
 	for _, d := range catalog.Detections() {
 		one := describe(docs, &d)
-		if _, selected := chosen.Says(&d); selected {
+		if _, selected := chosen.Lookup(&d); selected {
 			out.Detections = append(out.Detections, one)
 		}
 		i := slices.IndexFunc(out.Groups, func(g api.BuiltinGroup) bool { return g.Part == one.Part && g.Category == one.Category })

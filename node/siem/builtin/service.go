@@ -130,7 +130,7 @@ func everything() builtin.Switches { return builtin.Switches{{On: true, Selector
 // decide tells whether a detection runs, and which policy switches it off.
 func decide(docs []document, d *builtin.Detection) (on bool, offBy string) {
 	for _, doc := range docs {
-		switch wanted, said := doc.switches.Says(d); {
+		switch wanted, said := doc.switches.Lookup(d); {
 		case said && !wanted:
 			return false, doc.String()
 		case said:
