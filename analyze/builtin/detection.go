@@ -1,6 +1,8 @@
-// Package builtin describes the detections that come with the program: what each is called, what it means and what to do about it.
+// Package builtin describes the detections that come with the program: the title, meaning and recommended response of
+// each.
 //
-// The detections themselves are in the packages below it, in analyze/webattack and in analyze/scenario. Each of them lists its own as Detection values.
+// The detections themselves are in the packages below it, in analyze/webattack and in analyze/scenario. Each of those
+// lists its own as Detection values.
 package builtin
 
 import "fengsui/analyze/alert"
@@ -27,11 +29,11 @@ type Detection struct {
 	Part Part
 	// Category groups the detections of a part, in lower case with hyphens: reverse-shell.
 	Category string
-	// ID is how alerts name it: the sid of a signature, otherwise Alert.Rule. No two detections share one.
+	// ID is the unique identifier used in alerts: the sid of a signature, otherwise Alert.Rule.
 	ID         string
 	Level      alert.Level
 	Title      Text
 	Meaning    Text
 	Advice     Text
-	Techniques []string // of ATT&CK
+	Techniques []string // ATT&CK technique IDs
 }

@@ -17,7 +17,7 @@ const SwitchesMax = 2000
 // Selector names detections: All, a part, "part/category", or an ID.
 type Selector string
 
-// Selects tells whether d is among them.
+// Selects reports whether the selector matches d.
 func (s Selector) Selects(d *Detection) bool {
 	part, category, both := strings.Cut(string(s), "/")
 	if both {
@@ -33,7 +33,7 @@ type Switch struct {
 	Line     int // where it was read, from 1
 }
 
-// String is its line in a document.
+// String returns the switch as a line of a document.
 func (s Switch) String() string {
 	if s.On {
 		return "on " + string(s.Selector)
@@ -41,11 +41,11 @@ func (s Switch) String() string {
 	return "off " + string(s.Selector)
 }
 
-// Switches are the lines of one document. Of those that select a detection, the last counts.
+// Switches are the lines of one document. The last switch that selects a detection wins.
 type Switches []Switch
 
-// ParseSwitches reads lines of "on SELECTOR…" and "off SELECTOR…"; "#" starts a comment. It takes selectors that name nothing, because the document may
-// come from a newer program: Check finds those.
+// ParseSwitches parses lines of "on SELECTOR…" and "off SELECTOR…"; "#" starts a comment. It accepts selectors that
+// match nothing, because the document may come from a newer release. Check finds those.
 func ParseSwitches(text string) (Switches, error) {
 	var list Switches
 	number := 0
@@ -70,7 +70,7 @@ func ParseSwitches(text string) (Switches, error) {
 	return list, nil
 }
 
-// String is the document.
+// String returns the switches as a document.
 func (sw Switches) String() string {
 	var b strings.Builder
 	for _, s := range sw {
@@ -93,7 +93,7 @@ func (sw Switches) Check(all []Detection) error {
 	return nil
 }
 
-// Lookup tells what the list says of a detection; said is false when no switch selects it.
+// Lookup returns the state that the list gives a detection. found is false if no switch selects it.
 func (sw Switches) Lookup(d *Detection) (on, found bool) {
 	for _, s := range slices.Backward(sw) {
 		if s.Selector.Selects(d) {
