@@ -1,4 +1,4 @@
-// Package catalog joins the parts of built-in detection, and turns a choice among them into what the engines take.
+// Package catalog lists all built-in detections, and converts a selection of them into input for the engines.
 package catalog
 
 import (
@@ -34,7 +34,7 @@ func Find(id string) (builtin.Detection, bool) {
 	return builtin.Detection{}, false
 }
 
-// Set is some of the detections, ready for the engines. The zero Set has none.
+// Set is a selection of detections, in the forms that the engines take. The zero Set is empty.
 type Set struct {
 	Signatures string          // in Suricata's syntax
 	Web        engine.Detector // nil: none
@@ -66,7 +66,7 @@ func Select(on func(*builtin.Detection) bool) (set Set) {
 	return set
 }
 
-// Digest tells apart the built-in detection of two programs.
+// Digest returns a short hash of the built-in detections, to compare those of two builds.
 var Digest = sync.OnceValue(func() string {
 	set := Select(nil)
 	text := fmt.Append(nil, Detections(), set.Signatures, scenario.Shipped)
