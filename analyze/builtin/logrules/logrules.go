@@ -71,7 +71,7 @@ func read(name string) (list []entry, err error) {
 	return list, nil
 }
 
-// Files returns the rules that are not off, one a file.
+// Files returns the rules that are not off, each as a separate file.
 func Files(off func(id string) bool) (list []sigma.File) {
 	for _, e := range entries() {
 		if off == nil || !off(e.ID) {
@@ -81,7 +81,7 @@ func Files(off func(id string) bool) (list []sigma.File) {
 	return list
 }
 
-// Detections describes them all.
+// Detections describes all built-in Sigma rules.
 func Detections() (list []builtin.Detection) {
 	for _, e := range entries() {
 		list = append(list, e.Detection)
