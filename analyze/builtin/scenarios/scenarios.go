@@ -13,9 +13,9 @@ import (
 
 // shipped are those that run, with what their descriptions add.
 var shipped = sync.OnceValue(func() []*scenario.Scenario {
-	list, refused := scenario.Read("shipped", []byte(scenario.Shipped), rule.Options{})
-	if refused != nil {
-		panic(errors.Join(refused...)) // the text is part of the program, and a test reads it
+	list, errs := scenario.Read("shipped", []byte(scenario.Shipped), rule.Options{})
+	if errs != nil {
+		panic(errors.Join(errs...)) // the text is part of the program, and a test reads it
 	}
 	list = scenario.On(list)
 	for _, s := range list {
