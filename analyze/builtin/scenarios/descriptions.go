@@ -5,10 +5,10 @@ import (
 	"fengsui/analyze/builtin"
 )
 
-// description is what the scenario language has no keys for.
+// description holds the details of a scenario that the scenario language cannot express.
 type description struct {
 	category        string
-	victim          alert.Side // of the event that completes the scenario
+	victim          alert.Side // the victim's side in the event that completes the scenario
 	outcome         alert.Outcome
 	meaning, advice builtin.Text
 }

@@ -11,11 +11,11 @@ import (
 	"fengsui/analyze/sigma/rule"
 )
 
-// shipped are those that run, with what their descriptions add.
+// shipped returns the shipped scenarios that are enabled, with the target and outcome from their descriptions.
 var shipped = sync.OnceValue(func() []*scenario.Scenario {
 	list, errs := scenario.Read("shipped", []byte(scenario.Shipped), rule.Options{})
 	if errs != nil {
-		panic(errors.Join(errs...)) // the text is part of the program, and a test reads it
+		panic(errors.Join(errs...)) // a bug: the text is compiled in, and a test parses it
 	}
 	list = scenario.On(list)
 	for _, s := range list {
@@ -24,12 +24,12 @@ var shipped = sync.OnceValue(func() []*scenario.Scenario {
 	return list
 })
 
-// List returns the scenarios that are not off.
+// List returns the shipped scenarios, without those for whose ID off returns true. off may be nil.
 func List(off func(id string) bool) []*scenario.Scenario {
 	return slices.DeleteFunc(slices.Clone(shipped()), func(s *scenario.Scenario) bool { return off != nil && off(s.Name) })
 }
 
-// Detections describes them all.
+// Detections describes all enabled shipped scenarios.
 func Detections() (list []builtin.Detection) {
 	for _, s := range shipped() {
 		d := descriptions[s.Name]
