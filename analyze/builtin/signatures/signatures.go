@@ -48,7 +48,7 @@ func Rules(off func(id string) bool) string {
 	text := detections.String()
 	for _, e := range pack() {
 		// Both isset and isnotset end so.
-		if e.helper && strings.Contains(text, "set,"+e.bit+";") {
+		if e.helper && strings.Contains(text, "set,"+e.flowbit+";") {
 			e.write(&helpers)
 		}
 	}
@@ -59,7 +59,7 @@ var severities = map[alert.Level]string{alert.Critical: "Critical", alert.High: 
 
 func (e *entry) write(b *strings.Builder) {
 	if e.helper {
-		fmt.Fprintf(b, "alert %s (msg:\"Sets %s\"; %s noalert; sid:%s; rev:%s;)\n", e.header, e.bit, e.options, e.ID, e.rev)
+		fmt.Fprintf(b, "alert %s (msg:\"Sets %s\"; %s noalert; sid:%s; rev:%s;)\n", e.header, e.flowbit, e.options, e.ID, e.rev)
 		return
 	}
 	// Priorities are Suricata's 1 to 3, for readers of EVE that know no signature_severity.

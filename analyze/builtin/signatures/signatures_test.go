@@ -158,7 +158,7 @@ func TestRulesLeavesOutWhatIsOff(t *testing.T) {
 		only := Rules(func(id string) bool { return id != e.ID })
 		want := 1
 		for _, h := range pack() {
-			if h.helper && strings.Contains(e.options, ","+h.bit+";") {
+			if h.helper && strings.Contains(e.options, ","+h.flowbit+";") {
 				want++
 			}
 		}
@@ -196,7 +196,7 @@ rule tcp: wide:"a\b"; nocase;
 `
 
 func TestSourceBecomesARule(t *testing.T) {
-	entries, err := read("test", sample)
+	entries, err := parseCategory("test", sample)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -233,7 +233,7 @@ func TestFaultsInTheSourceAreNamed(t *testing.T) {
 func FuzzRead(f *testing.F) {
 	f.Add(sample)
 	f.Fuzz(func(t *testing.T, text string) {
-		entries, _ := read("test", text)
+		entries, _ := parseCategory("test", text)
 		for _, e := range entries {
 			var b strings.Builder
 			if e.write(&b); strings.Count(b.String(), "\n") != 1 {

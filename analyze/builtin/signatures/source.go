@@ -25,7 +25,7 @@ type entry struct {
 	cves                        []string
 	header, options             string
 	helper                      bool
-	bit                         string // that a helper sets
+	flowbit                     string // that a helper sets
 }
 
 var levels = map[string]alert.Level{"critical": alert.Critical, "high": alert.High, "medium": alert.Medium, "low": alert.Low}
@@ -42,7 +42,7 @@ func readAll(from fs.FS) ([]entry, error) {
 		if err != nil {
 			return nil, err
 		}
-		entries, err := read(strings.TrimSuffix(path.Base(name), ".txt"), string(text))
+		entries, err := parseCategory(strings.TrimSuffix(path.Base(name), ".txt"), string(text))
 		if err != nil {
 			return nil, fmt.Errorf("%s:%w", name, err)
 		}
@@ -57,8 +57,8 @@ func readAll(from fs.FS) ([]entry, error) {
 	return all, nil
 }
 
-// read reads the file of one category. Its errors begin with the line's number.
-func read(category, text string) ([]entry, error) {
+// parseCategory reads the file of one category. Its errors begin with the line's number.
+func parseCategory(category, text string) ([]entry, error) {
 	defaults := entry{Detection: builtin.Detection{Part: builtin.Signatures, Category: category}, rev: "1"}
 	var all []entry
 	var starts []int
@@ -153,15 +153,15 @@ func (e *entry) setRule(value string) error {
 	if !strings.Contains(header, " ") {
 		header += " any any -> any any"
 	}
-	e.header, e.options = header, widen(options)
+	e.header, e.options = header, expandWide(options)
 	if _, rest, ok := strings.Cut(options, "flowbits:set,"); ok {
-		e.bit, _, _ = strings.Cut(rest, ";")
+		e.flowbit, _, _ = strings.Cut(rest, ";")
 	}
 	return nil
 }
 
-// widen turns each wide:"text" into a content in UTF-16LE. The zero after the last character is left out, so that the text may also end a buffer.
-func widen(options string) string {
+// expandWide turns each wide:"text" into a content in UTF-16LE. The zero after the last character is left out, so that the text may also end a buffer.
+func expandWide(options string) string {
 	var b strings.Builder
 	for {
 		before, rest, ok := strings.Cut(options, `wide:"`)
@@ -180,9 +180,9 @@ func (e *entry) check() error {
 	switch {
 	case e.options == "":
 		return errors.New("the rule is missing")
-	case e.helper != (e.bit != ""):
+	case e.helper != (e.flowbit != ""):
 		return errors.New("helpers, and only they, set a flowbit")
-	case e.helper && !strings.HasPrefix(e.bit, "fengsui."):
+	case e.helper && !strings.HasPrefix(e.flowbit, "fengsui."):
 		return errors.New(`the name of a flowbit begins with "fengsui."`)
 	case e.helper:
 		return nil
