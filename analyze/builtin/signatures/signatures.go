@@ -15,7 +15,8 @@ import (
 //go:embed rules/*.txt
 var files embed.FS
 
-// pack is every entry of the embedded files. They are part of the program and its tests read them, so a fault in them is a bug.
+// pack returns all entries of the embedded files. The files are compiled in and covered by tests, so a parse error is a
+// bug and panics.
 var pack = sync.OnceValue(func() []entry {
 	all, err := readAll(files)
 	if err != nil {
@@ -37,7 +38,7 @@ func Detections() []builtin.Detection {
 	return all
 }
 
-// Rules returns the rule text, a rule a line, without the detections whose ID off reports. A nil off leaves out none.
+// Rules returns the rule text, one rule per line, without the detections for whose ID off returns true. off may be nil.
 func Rules(off func(id string) bool) string {
 	var detections, helpers strings.Builder
 	for _, e := range pack() {
@@ -47,7 +48,7 @@ func Rules(off func(id string) bool) string {
 	}
 	text := detections.String()
 	for _, e := range pack() {
-		// Both isset and isnotset end so.
+		// This suffix matches both isset and isnotset.
 		if e.helper && strings.Contains(text, "set,"+e.flowbit+";") {
 			e.write(&helpers)
 		}
@@ -62,7 +63,7 @@ func (e *entry) write(b *strings.Builder) {
 		fmt.Fprintf(b, "alert %s (msg:\"Sets %s\"; %s noalert; sid:%s; rev:%s;)\n", e.header, e.flowbit, e.options, e.ID, e.rev)
 		return
 	}
-	// Priorities are Suricata's 1 to 3, for readers of EVE that know no signature_severity.
+	// The priority is Suricata's 1 to 3, for EVE consumers that ignore signature_severity.
 	priority := max(1, int(e.Level)-1)
 	fmt.Fprintf(b, "alert %s (msg:\"%s\"; %s target:%s; classtype:%s; priority:%d; ", e.header, e.Title.EN, e.options, e.target, e.class, priority)
 	for _, cve := range e.cves {

@@ -25,7 +25,7 @@ type entry struct {
 	cves                        []string
 	header, options             string
 	helper                      bool
-	flowbit                     string // that a helper sets
+	flowbit                     string // the flowbit that a helper sets
 }
 
 var levels = map[string]alert.Level{"critical": alert.Critical, "high": alert.High, "medium": alert.Medium, "low": alert.Low}
@@ -57,7 +57,7 @@ func readAll(from fs.FS) ([]entry, error) {
 	return all, nil
 }
 
-// parseCategory reads the file of one category. Its errors begin with the line's number.
+// parseCategory parses the file of one category. Its errors begin with the line number.
 func parseCategory(category, text string) ([]entry, error) {
 	defaults := entry{Detection: builtin.Detection{Part: builtin.Signatures, Category: category}, rev: "1"}
 	var all []entry
@@ -160,7 +160,8 @@ func (e *entry) setRule(value string) error {
 	return nil
 }
 
-// expandWide turns each wide:"text" into a content in UTF-16LE. The zero after the last character is left out, so that the text may also end a buffer.
+// expandWide turns each wide:"text" into a content in UTF-16LE. The zero after the last character is left out, so that
+// the text may also end a buffer.
 func expandWide(options string) string {
 	var b strings.Builder
 	for {
