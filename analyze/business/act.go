@@ -35,18 +35,18 @@ const (
 	AmountMax = 1 << 30
 	textMax   = 96
 	pathMax   = 2048
-	// aheadMax is how far an event may be dated after its arrival. One from next year would age all that is remembered.
-	aheadMax = 24 * time.Hour
+	// maxFutureSkew is how far an event may be dated after its arrival. One from next year would age all that is remembered.
+	maxFutureSkew = 24 * time.Hour
 )
 
 // KindRecord is the kind of an event that was made of a row of an exported audit log.
 const KindRecord = "record"
 
 var (
-	requestLine = regexp.MustCompile(`^([A-Z]{3,7}) (/\S*)(?: HTTP/\S+)?$`)
-	refusal     = regexp.MustCompile(`^(?i:[45]..|fail(ed|ure)?|false|error|denied|forbidden|rejected|否)$|^[^,，]{0,4}(失败|拒绝|无权|异常|不成功)`)
-	// particulars is where an action goes on to name its record, as in 查看详情：张三 or "view case 1234". The colon of s3:getobject is none.
-	particulars = regexp.MustCompile(`[：，（【“《(\[{"=#]|[:,] |[^\x00-\x7f]([:,\d]|\s\d)|[ :]\d|\d{3}`)
+	requestLine   = regexp.MustCompile(`^([A-Z]{3,7}) (/\S*)(?: HTTP/\S+)?$`)
+	refusedStatus = regexp.MustCompile(`^(?i:[45]..|fail(ed|ure)?|false|error|denied|forbidden|rejected|否)$|^[^,，]{0,4}(失败|拒绝|无权|异常|不成功)`)
+	// actionDetails is where an action goes on to name its record, as in 查看详情：张三 or "view case 1234". The colon of s3:getobject is none.
+	actionDetails = regexp.MustCompile(`[：，（【“《(\[{"=#]|[:,] |[^\x00-\x7f]([:,\d]|\s\d)|[ :]\d|\d{3}`)
 )
 
 // Act is one thing that somebody did in a system.
@@ -72,8 +72,8 @@ type Act struct {
 	Rows      int64
 	Bytes     int64
 
-	terms   *Terms
-	allowed []string // roles
+	terms        *Terms
+	allowedRoles []string // roles
 
 	database, table string // as the statement has them
 	asset           string // and as they are known
@@ -101,20 +101,20 @@ func (a *Act) Records() int64 {
 
 // Acts appends what an event of the system tells: mostly one act, and one for each table of each statement.
 func (s *System) Acts(list []Act, e *event.Event) []Act {
-	list, _ = s.acts(list, e)
+	list, _ = s.appendActs(list, e)
 	return list
 }
 
 // Understands tells that an event is a request, an action or a statement, be it one that counts as nothing.
 func (s *System) Understands(e *event.Event) bool {
-	_, understood := s.acts(nil, e)
+	_, understood := s.appendActs(nil, e)
 	return understood
 }
 
-func (s *System) acts(list []Act, e *event.Event) (_ []Act, understood bool) {
+func (s *System) appendActs(list []Act, e *event.Event) (_ []Act, understood bool) {
 	r := s.readRecord(e)
 	sql, method, target := e.Text(event.DBStatement), r.text[slotMethod], r.text[slotPath]
-	module, action := fold(r.text[slotModule]), fold(r.text[slotAction])
+	module, action := lowerAndClip(r.text[slotModule]), lowerAndClip(r.text[slotAction])
 	if m := requestLine.FindStringSubmatch(target); m != nil {
 		method, target = cmp.Or(method, m[1]), m[2]
 	}
@@ -124,7 +124,7 @@ func (s *System) acts(list []Act, e *event.Event) (_ []Act, understood bool) {
 	if action == "" && e.Kind == KindRecord { // in a line of a program's log, a module is where the code stands
 		module, action = "", module
 	}
-	a := Act{At: timeOf(e), Account: fold(r.text[slotAccount]), terms: &s.Terms}
+	a := Act{At: timeOf(e), Account: lowerAndClip(r.text[slotAccount]), terms: &s.Terms}
 	if sql == "" && target == "" && (action == "" || a.Account == "") {
 		return list, false
 	}
@@ -132,43 +132,43 @@ func (s *System) acts(list []Act, e *event.Event) (_ []Act, understood bool) {
 	a.Rows, a.Counted = r.number(slotRows)
 	a.Bytes, _ = r.number(slotBytes)
 	status := r.text[slotStatus]
-	a.Refused = refusal.MatchString(status)
+	a.Refused = refusedStatus.MatchString(status)
 	if a.Account != "" {
-		a.Role = fold(r.text[slotRole])
+		a.Role = lowerAndClip(r.text[slotRole])
 	}
 	if role := s.roleOf(a.Actor(), a.Role); role != nil {
 		a.Role, a.Program, a.terms = role.Name, role.Program, &role.Terms
 	}
 	if sql != "" {
 		a.database = e.Text(event.DBName)
-		return s.statements(list, a, sql, e.Find(event.DBStatementCut) != nil), true
+		return s.appendStatementActs(list, a, sql, e.Find(event.DBStatementCut) != nil), true
 	}
 	a.Method = strings.ToUpper(clip(method))
-	if s.request(&a, target, module, action); a.Verb == Nothing {
+	if s.classifyRequest(&a, target, module, action); a.Verb == Nothing {
 		return list, true
 	}
 	a.Refused = a.Refused || a.Reads() && a.Account == "" && (status == "302" || status == "303") // sent to the login page
 	return append(list, a), true
 }
 
-func (s *System) request(a *Act, target, module, action string) {
-	target, query := plainPath(target)
+func (s *System) classifyRequest(a *Act, target, module, action string) {
+	target, query := normalizePath(target)
 	name := actionName(action)
-	a.Target, a.Query, a.Verb = cmp.Or(target, action), query, guess(a.Method, target, name)
+	a.Target, a.Query, a.Verb = cmp.Or(target, action), query, guessVerb(a.Method, target, name)
 	if module != "" && name != "" {
 		name = clip(module + " " + name)
 	}
-	a.Resource = cmp.Or(template(target), name)
-	s.describe(a, func(r *Resource) bool {
-		return fitsAny(r.actions, action) || fitsAny(r.actions, name) ||
-			target != "" && slices.ContainsFunc(r.pages, func(p page) bool { return p.fits(a.Method, target, query) })
+	a.Resource = cmp.Or(pathTemplate(target), name)
+	s.applyResource(a, func(r *Resource) bool {
+		return matchAnyGlob(r.actions, action) || matchAnyGlob(r.actions, name) ||
+			target != "" && slices.ContainsFunc(r.pages, func(p pagePattern) bool { return p.matchGlob(a.Method, target, query) })
 	})
 }
 
 // actionName puts * for the particulars of an action: they differ each time, and are often a citizen's name or number.
 func actionName(action string) string {
 	_, first := utf8.DecodeRuneInString(action)
-	at := particulars.FindStringIndex(action[first:]) // an action may begin with a bracket or a number
+	at := actionDetails.FindStringIndex(action[first:]) // an action may begin with a bracket or a number
 	if at == nil || strings.Trim(action, "0123456789") == "" {
 		return action
 	}
@@ -179,13 +179,13 @@ func actionName(action string) string {
 	return strings.TrimSpace(action[:end]) + "*"
 }
 
-func (s *System) describe(a *Act, fits func(*Resource) bool) {
-	if i := slices.IndexFunc(s.Resources, fits); i >= 0 {
+func (s *System) applyResource(a *Act, matches func(*Resource) bool) {
+	if i := slices.IndexFunc(s.Resources, matches); i >= 0 {
 		r := s.Resources[i]
 		if a.Verb == Nothing && r.Sensitive { // a scan of an identity card is a picture too
 			a.Verb = View
 		}
-		a.Resource, a.Described, a.Verb, a.Sensitive, a.allowed = r.Name, true, cmp.Or(r.Does, a.Verb), r.Sensitive, r.Roles
+		a.Resource, a.Described, a.Verb, a.Sensitive, a.allowedRoles = r.Name, true, cmp.Or(r.Does, a.Verb), r.Sensitive, r.Roles
 	}
 }
 
@@ -195,9 +195,9 @@ var sqlVerbs = map[string]Verb{
 	"DROP": Alter, "TRUNCATE": Alter, "ALTER": Alter, "RENAME": Alter, "GRANT": Alter, "REVOKE": Alter,
 }
 
-func (s *System) statements(list []Act, base Act, sql string, cut bool) []Act {
+func (s *System) appendStatementActs(list []Act, base Act, sql string, truncated bool) []Act {
 	for _, shape := range database.Shapes([]byte(sql)) {
-		base.Database, base.Method, base.Verb, base.Whole = true, shape.Operation, sqlVerbs[shape.Operation], shape.Whole && !cut
+		base.Database, base.Method, base.Verb, base.Whole = true, shape.Operation, sqlVerbs[shape.Operation], shape.Whole && !truncated
 		if shape.Out {
 			base.Verb = Export
 		}
@@ -205,7 +205,7 @@ func (s *System) statements(list []Act, base Act, sql string, cut bool) []Act {
 			shape.Objects, base.Whole = []string{"database"}, false
 		}
 		for i, object := range shape.Objects {
-			a, name := base, fold(object)
+			a, name := base, lowerAndClip(object)
 			if a.Verb == "" || strings.HasPrefix(name, "pg_") || strings.HasPrefix(name, "information_schema.") {
 				continue
 			}
@@ -213,7 +213,7 @@ func (s *System) statements(list []Act, base Act, sql string, cut bool) []Act {
 				a.Verb, a.Whole, a.Counted = View, false, false
 			}
 			a.table, a.Resource = name, name[strings.LastIndexByte(name, '.')+1:]
-			if s.describe(&a, func(r *Resource) bool { return fitsAny(r.tables, name) || fitsAny(r.tables, a.Resource) }); a.Verb != Nothing {
+			if s.applyResource(&a, func(r *Resource) bool { return matchAnyGlob(r.tables, name) || matchAnyGlob(r.tables, a.Resource) }); a.Verb != Nothing {
 				list = append(list, a)
 			}
 		}
@@ -221,8 +221,8 @@ func (s *System) statements(list []Act, base Act, sql string, cut bool) []Act {
 	return list
 }
 
-// plainPath reads a target as servers do, so that /x/../%41dmin;a=b is /admin.
-func plainPath(target string) (plain, query string) {
+// normalizePath reads a target as servers do, so that /x/../%41dmin;a=b is /admin.
+func normalizePath(target string) (plain, query string) {
 	if target == "" {
 		return "", ""
 	}
@@ -245,8 +245,8 @@ func unescape(text string) string {
 	return strings.ToLower(text)
 }
 
-// template puts * for the segments of a path that look like a record's number or name.
-func template(target string) string {
+// pathTemplate puts * for the segments of a path that look like a record's number or name.
+func pathTemplate(target string) string {
 	segments := strings.Split(target, "/")
 	for i, s := range segments {
 		version := len(s) == 2 && s[0] == 'v' && unicode.IsDigit(rune(s[1]))
@@ -272,20 +272,20 @@ var verbWords = []struct {
 	{View, []string{"query", "search", "list", "find", "get", "view", "detail", "查询", "查看"}},
 }
 
-// looksAt is an action that reads, whatever it reads: 查看登录日志 is no login.
-var looksAt = regexp.MustCompile(`^(查看|查询|浏览)|(查看|查询|浏览)\*?$`)
+// viewAction is an action that reads, whatever it reads: 查看登录日志 is no login.
+var viewAction = regexp.MustCompile(`^(查看|查询|浏览)|(查看|查询|浏览)\*?$`)
 
-var ornaments = []string{".css", ".js", ".map", ".ico", ".png", ".jpg", ".jpeg", ".gif", ".svg", ".webp", ".woff", ".woff2", ".ttf"}
+var staticExtensions = []string{".css", ".js", ".map", ".ico", ".png", ".jpg", ".jpeg", ".gif", ".svg", ".webp", ".woff", ".woff2", ".ttf"}
 
-// guess says what a request does that no resource describes. Many applications ask by POST, so words go before the method.
-func guess(method, target, action string) Verb {
-	if method == "HEAD" || method == "OPTIONS" || method == "GET" && slices.Contains(ornaments, path.Ext(target)) {
+// guessVerb says what a request does that no resource describes. Many applications ask by POST, so words go before the method.
+func guessVerb(method, target, action string) Verb {
+	if method == "HEAD" || method == "OPTIONS" || method == "GET" && slices.Contains(staticExtensions, path.Ext(target)) {
 		return Nothing
 	}
 	if method == "PUT" || method == "PATCH" || method == "DELETE" {
 		return Change
 	}
-	if looksAt.MatchString(action) && !strings.Contains(action, "导出") && !strings.Contains(action, "下载") {
+	if viewAction.MatchString(action) && !strings.Contains(action, "导出") && !strings.Contains(action, "下载") {
 		return View
 	}
 	text := action + " " + target
@@ -314,13 +314,13 @@ func lastAddress(text string) netip.Addr {
 }
 
 func timeOf(e *event.Event) time.Time {
-	if came := time.Unix(0, e.Ingest).UTC(); e.Ingest != 0 && (e.Time == 0 || e.When().Sub(came) > aheadMax) {
-		return came
+	if received := time.Unix(0, e.Ingest).UTC(); e.Ingest != 0 && (e.Time == 0 || e.When().Sub(received) > maxFutureSkew) {
+		return received
 	}
 	return e.When()
 }
 
-func fold(text string) string { return strings.ToLower(clip(text)) }
+func lowerAndClip(text string) string { return strings.ToLower(clip(text)) }
 
 // clip copies, so that what is remembered does not hold on to a long line.
 func clip(text string) string {

@@ -104,13 +104,13 @@ func TestAWrongDescriptionRaisesFewAlertsAndHidesNothing(t *testing.T) {
 		o.line(fmt.Sprint("clerk", i), "path", "/")
 	}
 	o.line("clerk1", "path", "/export", "rows", "5000")
-	if got := o.raised(); got != strings.Repeat("odd-hours ", alertsMax)+"too-many-alerts bulk-export" {
+	if got := o.raised(); got != strings.Repeat("odd-hours ", maxAlertsPerHour)+"too-many-alerts bulk-export" {
 		t.Errorf("%.400s", got)
 	}
 	if o.Actors() != len(o.systems["shop"].actors) {
 		t.Errorf("%d actors are counted", o.Actors())
 	}
-	if o.Withheld.Load() < people-alertsMax || o.Crowded.Load() == 0 || len(o.systems["shop"].actors) > systemActorsMax {
+	if o.Withheld.Load() < people-maxAlertsPerHour || o.Crowded.Load() == 0 || len(o.systems["shop"].actors) > systemActorsMax {
 		t.Errorf("%d withheld, %d crowded out", o.Withheld.Load(), o.Crowded.Load())
 	}
 	var reads int64

@@ -10,212 +10,214 @@ import (
 )
 
 const (
-	learnDays     = 5
-	dormantAfter  = 60 * 24 * time.Hour
-	addressesSpan = 10 * time.Minute
-	// surgeTimes and surgeFloor say when an hour's reading is far above the actor's own busiest hours.
-	surgeTimes = 10
-	surgeFloor = 300
+	learnDays       = 5
+	dormantAfter    = 60 * 24 * time.Hour
+	addressesWindow = 10 * time.Minute
+	// surgeFactor and surgeFloor say when an hour's reading is far above the actor's own busiest hours.
+	surgeFactor = 10
+	surgeFloor  = 300
 )
 
-// scene is an act with all that checks may ask about it.
-type scene struct {
+// checkInput is an act with all that checks may ask about it.
+type checkInput struct {
 	*Act
-	who    *actor
-	system *record
-	site   *Site
-	logged bool // a log tells of it, which would have named the account
+	actor   *actor
+	system  *systemState
+	site    *Site
+	fromLog bool // a log tells of it, which would have named the account
 }
 
 // actChecks each count the act, and say what is wrong with it.
-var actChecks = []func(*scene) *finding{
-	(*scene).schema, (*scene).export, (*scene).dump, (*scene).update, (*scene).rights, (*scene).peers, (*scene).volume,
-	(*scene).repeats, (*scene).burst, (*scene).hours, (*scene).address, (*scene).addresses, (*scene).dormant,
+var actChecks = []func(*checkInput) *finding{
+	(*checkInput).checkSchemaChange, (*checkInput).checkBulkExport, (*checkInput).checkTableDump, (*checkInput).checkMassUpdate, (*checkInput).checkRoleAccess, (*checkInput).checkAgainstPeers, (*checkInput).checkVolume,
+	(*checkInput).checkRepeats, (*checkInput).checkBurst, (*checkInput).checkHours, (*checkInput).checkAddress, (*checkInput).checkAddressCount, (*checkInput).checkDormant,
 }
 
-// public tells a visitor of a system that is open to all: he has no hours and no peers, and may be a whole town behind one address.
-func (s *scene) public() bool { return s.Account == "" && s.Role == "" && len(s.terms.Networks) == 0 }
+// isAnonymousVisitor tells a visitor of a system that is open to all: he has no hours and no peers, and may be a whole town behind one address.
+func (i *checkInput) isAnonymousVisitor() bool {
+	return i.Account == "" && i.Role == "" && len(i.terms.Networks) == 0
+}
 
-// person tells somebody who works by hand. Of a database's accounts only the description can say so.
-func (s *scene) person() bool { return !s.Program && (!s.Database || s.Role != "") }
+// isPerson tells somebody who works by hand. Of a database's accounts only the description can say so.
+func (i *checkInput) isPerson() bool { return !i.Program && (!i.Database || i.Role != "") }
 
-// label is the resource as it may be told above: a path that nobody has described may hold a name.
-func (a *Act) label(unnamed string) string {
+// resourceLabel is the resource as it may be told above: a path that nobody has described may hold a name.
+func (a *Act) resourceLabel(placeholder string) string {
 	if a.Described || a.Database {
 		return a.Resource
 	}
-	return unnamed
+	return placeholder
 }
 
-func (s *scene) schema() *finding {
-	if s.Verb != Alter || s.person() {
+func (i *checkInput) checkSchemaChange() *finding {
+	if i.Verb != Alter || i.isPerson() {
 		return nil
 	}
-	if s.Refused {
-		return found(SchemaChange, "%s on %s was tried, and refused", "试图对 %[2]s 执行 %[1]s，被拒绝", s.Method, s.Resource)
+	if i.Refused {
+		return newFinding(SchemaChange, "%s on %s was tried, and refused", "试图对 %[2]s 执行 %[1]s，被拒绝", i.Method, i.Resource)
 	}
-	return found(SchemaChange, "%s on %s by an account that is no person's", "非人员账号对 %[2]s 执行了 %[1]s", s.Method, s.Resource)
+	return newFinding(SchemaChange, "%s on %s by an account that is no person's", "非人员账号对 %[2]s 执行了 %[1]s", i.Method, i.Resource)
 }
 
-func (s *scene) export() *finding {
-	if s.Verb != Export || s.Refused || s.public() && !s.Described && !s.Database {
+func (i *checkInput) checkBulkExport() *finding {
+	if i.Verb != Export || i.Refused || i.isAnonymousVisitor() && !i.Described && !i.Database {
 		return nil
 	}
-	l := &s.terms.Limits
-	rows, megabytes := s.who.exported.add(s.At, time.Hour, s.Records()), s.who.bytes.add(s.At, time.Hour, s.Bytes)>>20
+	l := &i.terms.Limits
+	rows, megabytes := i.actor.exported.add(i.At, time.Hour, i.Records()), i.actor.bytes.add(i.At, time.Hour, i.Bytes)>>20
 	switch {
 	case rows >= l.Exported:
-		return found(BulkExport, "%d rows exported within an hour; the limit is %d", "1 小时内导出 %d 条，上限 %d 条", rows, l.Exported)
+		return newFinding(BulkExport, "%d rows exported within an hour; the limit is %d", "1 小时内导出 %d 条，上限 %d 条", rows, l.Exported)
 	case megabytes >= l.Megabytes:
-		return found(BulkExport, "%d MB exported within an hour; the limit is %d", "1 小时内导出 %d MB，上限 %d MB", megabytes, l.Megabytes)
-	case s.Whole && !s.Counted:
-		return found(BulkExport, "all of %s was copied out", "%s 被整表导出", s.Resource)
+		return newFinding(BulkExport, "%d MB exported within an hour; the limit is %d", "1 小时内导出 %d MB，上限 %d MB", megabytes, l.Megabytes)
+	case i.Whole && !i.Counted:
+		return newFinding(BulkExport, "all of %s was copied out", "%s 被整表导出", i.Resource)
 	}
 	return nil
 }
 
-func (s *scene) dump() *finding {
-	switch l := &s.terms.Limits; {
-	case s.Verb != View || s.Refused:
-	case s.Whole && (s.Sensitive && !s.Counted || s.Records() >= l.Exported):
-		return found(TableDump, "all of %s was read, without a condition", "不带条件读取了 %s 的全部数据", s.Resource)
-	case s.Records() >= l.Read:
-		return found(TableDump, "%d rows in one answer; the limit is %d", "一次读取 %d 条，上限 %d 条", s.Rows, l.Read)
+func (i *checkInput) checkTableDump() *finding {
+	switch l := &i.terms.Limits; {
+	case i.Verb != View || i.Refused:
+	case i.Whole && (i.Sensitive && !i.Counted || i.Records() >= l.Exported):
+		return newFinding(TableDump, "all of %s was read, without a condition", "不带条件读取了 %s 的全部数据", i.Resource)
+	case i.Records() >= l.Read:
+		return newFinding(TableDump, "%d rows in one answer; the limit is %d", "一次读取 %d 条，上限 %d 条", i.Rows, l.Read)
 	}
 	return nil
 }
 
-func (s *scene) update() *finding {
-	if s.Verb != Change || s.Refused || s.Method == "INSERT" || s.Method == "COPY" {
+func (i *checkInput) checkMassUpdate() *finding {
+	if i.Verb != Change || i.Refused || i.Method == "INSERT" || i.Method == "COPY" {
 		return nil
 	}
-	rows := s.Records()
-	if s.person() && !s.public() {
-		rows = s.who.changed.add(s.At, time.Hour, rows)
+	rows := i.Records()
+	if i.isPerson() && !i.isAnonymousVisitor() {
+		rows = i.actor.changed.add(i.At, time.Hour, rows)
 	}
-	switch most := s.terms.Limits.Changed; {
-	case rows >= most:
-		return found(MassUpdate, "%d rows changed; the limit is %d", "修改了 %d 条，上限 %d 条", rows, most)
-	case s.Whole && (!s.Counted || s.Sensitive) && (s.Method == "UPDATE" || s.Method == "DELETE"):
-		return found(MassUpdate, "%s on all of %s, without a condition", "不带条件对 %[2]s 执行了 %[1]s", s.Method, s.Resource)
+	switch limit := i.terms.Limits.Changed; {
+	case rows >= limit:
+		return newFinding(MassUpdate, "%d rows changed; the limit is %d", "修改了 %d 条，上限 %d 条", rows, limit)
+	case i.Whole && (!i.Counted || i.Sensitive) && (i.Method == "UPDATE" || i.Method == "DELETE"):
+		return newFinding(MassUpdate, "%s on all of %s, without a condition", "不带条件对 %[2]s 执行了 %[1]s", i.Method, i.Resource)
 	}
 	return nil
 }
 
-func (s *scene) rights() *finding {
-	if len(s.allowed) == 0 || slices.Contains(s.allowed, s.Role) || s.Account == "" && (s.Refused || s.Database || !s.logged) {
+func (i *checkInput) checkRoleAccess() *finding {
+	if len(i.allowedRoles) == 0 || slices.Contains(i.allowedRoles, i.Role) || i.Account == "" && (i.Refused || i.Database || !i.fromLog) {
 		return nil
 	}
-	if !s.Refused {
-		return found(SensitivePage, "%s is for %v, and was used by the role %s", "%s 仅限 %v，被角色 %s 使用", s.Resource, s.allowed, cmp.Or(s.Role, "-"))
+	if !i.Refused {
+		return newFinding(SensitivePage, "%s is for %v, and was used by the role %s", "%s 仅限 %v，被角色 %s 使用", i.Resource, i.allowedRoles, cmp.Or(i.Role, "-"))
 	}
-	if tries := s.who.refused.add(s.At, time.Hour, 1); tries >= 5 { // fewer are a wrong click
-		return found(SensitivePage, "%s is for %v; %d tries were refused", "%s 仅限 %v，%d 次尝试被拒绝", s.Resource, s.allowed, tries)
+	if tries := i.actor.refused.add(i.At, time.Hour, 1); tries >= 5 { // fewer are a wrong click
+		return newFinding(SensitivePage, "%s is for %v; %d tries were refused", "%s 仅限 %v，%d 次尝试被拒绝", i.Resource, i.allowedRoles, tries)
 	}
 	return nil
 }
 
-func (s *scene) peers() *finding {
-	if !s.Reads() || !s.person() || s.public() {
+func (i *checkInput) checkAgainstPeers() *finding {
+	if !i.Reads() || !i.isPerson() || i.isAnonymousVisitor() {
 		return nil
 	}
-	views, l := s.who.view(s.At), &s.terms.Limits
-	if views < l.Views || s.who.quiet(BulkViewing, s.At) {
+	views, l := i.actor.countView(i.At), &i.terms.Limits
+	if views < l.Views || i.actor.inCooldown(BulkViewing, i.At) {
 		return nil
 	}
-	y := s.system.yardstick(s.who, s.At)
-	if y.views == 0 || float64(views) < float64(l.Peers*y.views)*y.allowance(s.who) {
+	y := i.system.peerBaseline(i.actor, i.At)
+	if y.views == 0 || float64(views) < float64(l.Peers*y.views)*y.allowance(i.actor) {
 		return nil
 	}
-	return found(BulkViewing, "%d views within an hour, %d times the %d that are usual among %d peers", "1 小时内查询 %d 次，是同岗位 %[4]d 人通常 %[3]d 次的 %[2]d 倍",
+	return newFinding(BulkViewing, "%d views within an hour, %d times the %d that are usual among %d peers", "1 小时内查询 %d 次，是同岗位 %[4]d 人通常 %[3]d 次的 %[2]d 倍",
 		views, views/y.views, y.views, y.people-1)
 }
 
-func (s *scene) volume() *finding {
-	if !s.Reads() || s.Verb == Export || s.public() {
+func (i *checkInput) checkVolume() *finding {
+	if !i.Reads() || i.Verb == Export || i.isAnonymousVisitor() {
 		return nil
 	}
-	verdict, rows := s.who.Volume.Add(s.At, float64(s.Records()), baseline.Limits{LearnDays: learnDays, Times: surgeTimes, Floor: surgeFloor})
-	if verdict != baseline.Surge || s.who.quiet(BulkViewing, s.At) || s.who.quiet(TableDump, s.At) {
+	verdict, rows := i.actor.Volume.Add(i.At, float64(i.Records()), baseline.Limits{LearnDays: learnDays, Times: surgeFactor, Floor: surgeFloor})
+	if verdict != baseline.Surge || i.actor.inCooldown(BulkViewing, i.At) || i.actor.inCooldown(TableDump, i.At) {
 		return nil
 	}
-	return found(UnusualVolume, "%.0f rows read in this hour; the busiest hour of a usual day has %.0f", "本小时读取 %.0f 条，平日最忙的一小时 %.0f 条", rows, s.who.Volume.Usual)
+	return newFinding(UnusualVolume, "%.0f rows read in this hour; the busiest hour of a usual day has %.0f", "本小时读取 %.0f 条，平日最忙的一小时 %.0f 条", rows, i.actor.Volume.Usual)
 }
 
-func (s *scene) repeats() *finding {
-	if !s.person() {
+func (i *checkInput) checkRepeats() *finding {
+	if !i.isPerson() {
 		return nil
 	}
-	if n, most := s.who.resources.touch(s.Resource).add(s.At, time.Minute, 1), s.terms.Limits.Repeats; n >= most {
-		return found(HighFrequency, "%[1]s %[3]d times within a minute", "1 分钟内操作%[2]s %[3]d 次", s.label("one page"), s.label("同一页面"), n)
+	if n, limit := i.actor.resources.getOrAdd(i.Resource).add(i.At, time.Minute, 1), i.terms.Limits.Repeats; n >= limit {
+		return newFinding(HighFrequency, "%[1]s %[3]d times within a minute", "1 分钟内操作%[2]s %[3]d 次", i.resourceLabel("one page"), i.resourceLabel("同一页面"), n)
 	}
 	return nil
 }
 
-func (s *scene) burst() *finding {
-	if s.Database {
+func (i *checkInput) checkBurst() *finding {
+	if i.Database {
 		return nil
 	}
-	if n := s.who.calls.add(s.At, time.Minute, 1); n >= s.terms.Limits.Calls {
-		return found(APIBurst, "%d calls within a minute", "1 分钟内调用 %d 次", n)
+	if n := i.actor.calls.add(i.At, time.Minute, 1); n >= i.terms.Limits.Calls {
+		return newFinding(APIBurst, "%d calls within a minute", "1 分钟内调用 %d 次", n)
 	}
 	return nil
 }
 
-func (s *scene) hours() *finding {
-	if !s.person() || s.public() || s.Refused || s.Verb == Logout || s.Account == "" && s.Verb == Login {
+func (i *checkInput) checkHours() *finding {
+	if !i.isPerson() || i.isAnonymousVisitor() || i.Refused || i.Verb == Logout || i.Account == "" && i.Verb == Login {
 		return nil
 	}
-	check, at := OddHours, Beijing(s.At)
-	if s.Verb == Change || s.Verb == Alter {
+	check, at := OddHours, Beijing(i.At)
+	if i.Verb == Change || i.Verb == Alter {
 		check = OddTimeChange
 	}
 	switch {
-	case !s.terms.Hours.contain(at):
-		return found(check, "at %s; the hours are %s", "发生在 %s，工作时间为 %s", at.Format("15:04"), s.terms.Hours)
-	case s.terms.WorkingDays && !s.site.worked(at):
-		return found(check, "%s is no working day", "%s 不是工作日", at.Format(time.DateOnly))
+	case !i.terms.Hours.contains(at):
+		return newFinding(check, "at %s; the hours are %s", "发生在 %s，工作时间为 %s", at.Format("15:04"), i.terms.Hours)
+	case i.terms.WorkingDays && !i.site.isWorkingDay(at):
+		return newFinding(check, "%s is no working day", "%s 不是工作日", at.Format(time.DateOnly))
 	}
 	return nil
 }
 
-func (s *scene) address() *finding {
-	if !s.Address.IsValid() || s.Refused || s.Address.IsLoopback() && s.Database {
+func (i *checkInput) checkAddress() *finding {
+	if !i.Address.IsValid() || i.Refused || i.Address.IsLoopback() && i.Database {
 		return nil
 	}
-	if networks := s.terms.Networks; len(networks) > 0 {
-		if slices.ContainsFunc(networks, func(p netip.Prefix) bool { return p.Contains(s.Address) }) {
+	if networks := i.terms.Networks; len(networks) > 0 {
+		if slices.ContainsFunc(networks, func(p netip.Prefix) bool { return p.Contains(i.Address) }) {
 			return nil
 		}
-		return found(OddAddress, "the address is in none of the described networks", "地址不在系统描述的任何网段内")
+		return newFinding(OddAddress, "the address is in none of the described networks", "地址不在系统描述的任何网段内")
 	}
-	network := netip.PrefixFrom(s.Address, min(s.Address.BitLen()/2, 32)).Masked()
-	if s.Role != "" && s.who.Networks.Add(s.At, learnDays, network.String()) {
-		return found(OddAddress, "the account does not usually come from %s", "该账号平时不从 %s 访问", network)
+	network := netip.PrefixFrom(i.Address, min(i.Address.BitLen()/2, 32)).Masked()
+	if i.Role != "" && i.actor.Networks.Add(i.At, learnDays, network.String()) {
+		return newFinding(OddAddress, "the account does not usually come from %s", "该账号平时不从 %s 访问", network)
 	}
 	return nil
 }
 
-func (s *scene) addresses() *finding {
-	if s.Account == "" || !s.person() || !s.Address.IsValid() {
+func (i *checkInput) checkAddressCount() *finding {
+	if i.Account == "" || !i.isPerson() || !i.Address.IsValid() {
 		return nil
 	}
-	*s.who.addresses.touch(s.Address) = s.At
+	*i.actor.addresses.getOrAdd(i.Address) = i.At
 	var n int64
-	for _, seen := range s.who.addresses {
-		if s.At.Sub(seen.value).Abs() <= addressesSpan {
+	for _, seen := range i.actor.addresses {
+		if i.At.Sub(seen.value).Abs() <= addressesWindow {
 			n++
 		}
 	}
-	if n < s.terms.Limits.Addresses {
+	if n < i.terms.Limits.Addresses {
 		return nil
 	}
-	return found(ManyAddresses, "%d addresses within ten minutes", "10 分钟内来自 %d 个地址", n)
+	return newFinding(ManyAddresses, "%d addresses within ten minutes", "10 分钟内来自 %d 个地址", n)
 }
 
-func (s *scene) dormant() *finding {
-	if away := s.At.Sub(s.who.Seen); s.Role != "" && !s.Refused && !s.who.Seen.IsZero() && away > dormantAfter {
-		return found(DormantAccount, "not used for %d days", "已有 %d 天未使用", int(away.Hours()/24))
+func (i *checkInput) checkDormant() *finding {
+	if away := i.At.Sub(i.actor.Seen); i.Role != "" && !i.Refused && !i.actor.Seen.IsZero() && away > dormantAfter {
+		return newFinding(DormantAccount, "not used for %d days", "已有 %d 天未使用", int(away.Hours()/24))
 	}
 	return nil
 }

@@ -22,7 +22,7 @@ type Day struct {
 	Alerts int64     `json:"alerts"`
 	Uses   []Use     `json:"uses"`
 
-	places map[Link]int // in Uses
+	indexByLink map[Link]int // in Uses
 }
 
 // Link is somebody and something. An empty name stands for all that have none, or found no room.
@@ -46,19 +46,19 @@ type Use struct {
 
 // Add counts a use. One with an alert finds room a little longer than others.
 func (d *Day) Add(u Use) {
-	if d.places == nil {
-		d.places = map[Link]int{}
+	if d.indexByLink == nil {
+		d.indexByLink = map[Link]int{}
 		for i, known := range d.Uses {
-			d.places[known.Link] = i
+			d.indexByLink[known.Link] = i
 		}
 	}
-	i, known := d.places[u.Link]
+	i, known := d.indexByLink[u.Link]
 	if !known && len(d.Uses) >= usesMax && (u.Alerts == 0 || len(d.Uses) >= usesMax+usesMax/10) {
 		u.Link = Link{}
-		i, known = d.places[u.Link]
+		i, known = d.indexByLink[u.Link]
 	}
 	if !known {
-		i, d.places[u.Link] = len(d.Uses), len(d.Uses)
+		i, d.indexByLink[u.Link] = len(d.Uses), len(d.Uses)
 		d.Uses = append(d.Uses, Use{Link: u.Link})
 	}
 	to := &d.Uses[i]
@@ -83,7 +83,7 @@ func (d *Day) Merge(other *Day) {
 // ByRole returns the day without accounts, and without paths that nobody has described: so it may leave the site.
 func (d *Day) ByRole() Day {
 	out := *d
-	out.Uses, out.places = nil, nil
+	out.Uses, out.indexByLink = nil, nil
 	for _, u := range d.Uses {
 		if u.Account = ""; !u.Described && !u.Table {
 			u.Resource = ""

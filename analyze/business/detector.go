@@ -15,8 +15,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// alertsMax is how many alerts one check raises for one system in an hour. Each has its own, so that noise in one hides nothing in another.
-const alertsMax = 20
+// maxAlertsPerHour is how many alerts one check raises for one system in an hour. Each has its own, so that noise in one hides nothing in another.
+const maxAlertsPerHour = 20
 
 // sensitiveGrade is the grade of data from which a table is sensitive, whatever its description says.
 const sensitiveGrade = 3
@@ -29,7 +29,7 @@ type Site struct {
 	Table func(database, table string) (asset string, grade int, classes []string)
 }
 
-func (s *Site) worked(day time.Time) bool {
+func (s *Site) isWorkingDay(day time.Time) bool {
 	if s.Worked != nil {
 		return s.Worked(day)
 	}
@@ -38,58 +38,58 @@ func (s *Site) worked(day time.Time) bool {
 
 // Detector watches systems.
 type Detector struct {
-	servers map[netip.Addr][]*post
+	servers map[netip.Addr][]*watchedSystem
 	logs    []logIndex
 }
 
 // logIndex finds selectors by their first field, so that a line of no system costs a look-up for each such field, however many systems there are.
 type logIndex struct {
-	field  field
-	claims map[string][]claim
+	field    field
+	matchers map[string][]logMatcher
 }
 
-type claim struct {
-	post *post
-	rest Selector
+type logMatcher struct {
+	system *watchedSystem
+	rest   Selector
 }
 
-// post is a system being watched.
-type post struct {
+// watchedSystem is a system being watched.
+type watchedSystem struct {
 	*System
-	*record
-	site   *Site
-	memory *Memory
-	room   int // for actors
+	*systemState
+	site      *Site
+	memory    *Memory
+	maxActors int // for actors
 }
 
 // NewDetector watches systems with what m knows of them. m forgets all others.
 func NewDetector(systems []*System, site Site, m *Memory) *Detector {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	d, records := &Detector{servers: map[netip.Addr][]*post{}}, map[string]*record{}
+	d, records := &Detector{servers: map[netip.Addr][]*watchedSystem{}}, map[string]*systemState{}
 	for _, s := range systems {
 		records[s.Name] = cmp.Or(m.systems[s.Name], newRecord())
-		p := &post{s, records[s.Name], &site, m, max(cmp.Or(m.ActorsMax, actorsMax)/max(len(systems), systemShare), 1)}
+		p := &watchedSystem{s, records[s.Name], &site, m, max(cmp.Or(m.ActorsMax, actorsMax)/max(len(systems), systemShare), 1)}
 		for _, server := range s.Servers {
 			if a := server.Addr(); !slices.Contains(d.servers[a], p) {
 				d.servers[a] = append(d.servers[a], p)
 			}
 		}
 		for _, selector := range s.Logs {
-			d.index(selector[0], claim{p, selector[1:]})
+			d.addLogMatcher(selector[0], logMatcher{p, selector[1:]})
 		}
 	}
 	m.systems = records
 	return d
 }
 
-func (d *Detector) index(first Condition, c claim) {
+func (d *Detector) addLogMatcher(first Condition, c logMatcher) {
 	i := slices.IndexFunc(d.logs, func(x logIndex) bool { return x.field[0].text == first.Field })
 	if i < 0 {
-		i, d.logs = len(d.logs), append(d.logs, logIndex{fieldOf(first.Field), map[string][]claim{}})
+		i, d.logs = len(d.logs), append(d.logs, logIndex{fieldOf(first.Field), map[string][]logMatcher{}})
 	}
 	for _, value := range first.Values {
-		d.logs[i].claims[value] = append(d.logs[i].claims[value], c)
+		d.logs[i].matchers[value] = append(d.logs[i].matchers[value], c)
 	}
 }
 
@@ -98,74 +98,74 @@ func (d *Detector) Name() string { return Name }
 
 // NewJudge implements engine.EventDetector.
 func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventJudge {
-	return &judge{Detector: d, emit: emit}
+	return &evaluator{Detector: d, emit: emit}
 }
 
-type judge struct {
+type evaluator struct {
 	*Detector
-	emit  func(*alert.Alert)
-	posts []*post
-	acts  []Act
+	emit    func(*alert.Alert)
+	matched []*watchedSystem
+	acts    []Act
 }
 
 // Event implements engine.EventJudge.
-func (j *judge) Event(e *event.Event) {
+func (ev *evaluator) Event(e *event.Event) {
 	if e.Class == event.ClassAlert {
 		return
 	}
-	j.posts = j.posts[:0]
-	j.byServer(e)
+	ev.matched = ev.matched[:0]
+	ev.matchByServer(e)
 	if e.Class == event.ClassLog {
-		j.byLog(e)
+		ev.matchByLog(e)
 	}
-	for _, p := range j.posts {
-		j.acts = p.Acts(j.acts[:0], e)
-		for i := range j.acts {
-			for _, a := range p.judge(&j.acts[i], e.Class == event.ClassLog) {
-				j.raise(a, e, j.acts[i].Address)
+	for _, p := range ev.matched {
+		ev.acts = p.Acts(ev.acts[:0], e)
+		for i := range ev.acts {
+			for _, a := range p.evaluator(&ev.acts[i], e.Class == event.ClassLog) {
+				ev.raise(a, e, ev.acts[i].Address)
 			}
 		}
 	}
 }
 
-// byServer finds the systems whose server was spoken to. A port is odd if none of those on the machine has it.
-func (j *judge) byServer(e *event.Event) {
-	here := j.servers[addressOf(e, event.DestinationIP)]
-	if len(here) == 0 {
+// matchByServer finds the systems whose server was spoken to. A port is odd if none of those on the machine has it.
+func (ev *evaluator) matchByServer(e *event.Event) {
+	candidates := ev.servers[addressOf(e, event.DestinationIP)]
+	if len(candidates) == 0 {
 		return
 	}
 	server := Server(e)
-	for _, p := range here {
+	for _, p := range candidates {
 		if slices.Contains(p.Servers, server) {
-			j.posts = append(j.posts, p)
+			ev.matched = append(ev.matched, p)
 		}
 	}
-	if len(j.posts) == 0 && Answered(e) {
-		for _, p := range here {
-			if a := p.oddPort(server, timeOf(e)); a != nil {
-				j.raise(a, e, addressOf(e, event.SourceIP))
+	if len(ev.matched) == 0 && Answered(e) {
+		for _, p := range candidates {
+			if a := p.checkOddPort(server, timeOf(e)); a != nil {
+				ev.raise(a, e, addressOf(e, event.SourceIP))
 			}
 		}
 	}
 }
 
-func (j *judge) byLog(e *event.Event) {
+func (ev *evaluator) matchByLog(e *event.Event) {
 	fails := func(c Condition) bool { return !slices.Contains(c.Values, e.TextOf(c.Field)) }
-	for _, index := range j.logs {
-		for _, c := range index.claims[index.field.read(e)] {
-			if !slices.Contains(j.posts, c.post) && !slices.ContainsFunc(c.rest, fails) {
-				j.posts = append(j.posts, c.post)
+	for _, index := range ev.logs {
+		for _, c := range index.matchers[index.field.read(e)] {
+			if !slices.Contains(ev.matched, c.system) && !slices.ContainsFunc(c.rest, fails) {
+				ev.matched = append(ev.matched, c.system)
 			}
 		}
 	}
 }
 
 // raise points to the event and does not quote it: the lines of such systems hold citizens' records and session keys.
-func (j *judge) raise(a *alert.Alert, e *event.Event, from netip.Addr) {
+func (ev *evaluator) raise(a *alert.Alert, e *event.Event, from netip.Addr) {
 	if a.Src, a.Dst = netip.AddrPortFrom(from, 0), Server(e); e.Sequence != 0 {
 		a.Events = []uint64{e.Sequence}
 	}
-	j.emit(a)
+	ev.emit(a)
 }
 
 func addressOf(e *event.Event, name event.Name) netip.Addr {
@@ -187,61 +187,61 @@ func Answered(e *event.Event) bool {
 		e.Find(event.HTTPResponseStatusCode) != nil || e.Text(event.EventOutcome) == "success" || strings.Contains(e.Text(event.EventType), "allowed"))
 }
 
-func (p *post) judge(act *Act, logged bool) (alerts []*alert.Alert) {
-	if act.Database && p.site.Table != nil {
-		act.asset, act.grade, _ = p.site.Table(act.database, act.table)
+func (w *watchedSystem) evaluator(act *Act, logged bool) (alerts []*alert.Alert) {
+	if act.Database && w.site.Table != nil {
+		act.asset, act.grade, _ = w.site.Table(act.database, act.table)
 		act.Sensitive = act.Sensitive || act.grade >= sensitiveGrade
 	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
+	w.mu.Lock()
+	defer w.mu.Unlock()
 	if request := !act.Database && act.Method != ""; request && logged {
-		p.logged = act.At
-	} else if request && act.At.Sub(p.logged).Abs() < time.Hour { // the log tells of it too, and knows who it was
+		w.lastLoggedRequest = act.At
+	} else if request && act.At.Sub(w.lastLoggedRequest).Abs() < time.Hour { // the log tells of it too, and knows who it was
 		return nil
 	}
-	s := scene{act, p.actor(act), p.record, p.site, logged}
+	s := checkInput{act, w.actor(act), w.systemState, w.site, logged}
 	for _, check := range actChecks {
 		f := check(&s)
-		if f == nil || s.who.quiet(f.check, act.At) || slices.Contains(act.terms.Off, f.check) {
+		if f == nil || s.actor.inCooldown(f.check, act.At) || slices.Contains(act.terms.Off, f.check) {
 			continue
 		}
-		if s.who.Told == nil {
-			s.who.Told = map[Check]time.Time{}
+		if s.actor.Told == nil {
+			s.actor.Told = map[Check]time.Time{}
 		}
-		s.who.Told[f.check] = act.At
-		if a := p.admit(f, act.At); a != nil {
-			alerts = append(alerts, p.about(a, act))
+		s.actor.Told[f.check] = act.At
+		if a := w.rateLimitedAlert(f, act.At); a != nil {
+			alerts = append(alerts, w.addActDetails(a, act))
 		}
 	}
-	if !act.Refused && act.At.After(s.who.Seen) {
-		s.who.Seen = act.At
+	if !act.Refused && act.At.After(s.actor.Seen) {
+		s.actor.Seen = act.At
 	}
-	p.day(act.At).count(act, len(alerts))
+	w.day(act.At).count(act, len(alerts))
 	return alerts
 }
 
-func (p *post) actor(act *Act) *actor {
+func (w *watchedSystem) actor(act *Act) *actor {
 	name := act.Actor()
-	who := p.actors[name]
+	who := w.actors[name]
 	if who == nil {
-		if len(p.actors) >= p.room {
-			p.memory.Crowded.Add(p.makeRoom())
+		if len(w.actors) >= w.maxActors {
+			w.memory.Crowded.Add(w.evictActors())
 		}
 		who = &actor{}
-		p.actors[name] = who
+		w.actors[name] = who
 	}
-	who.group = group{cmp.Or(act.Role, who.Role), act.Account != ""}
+	who.peerGroup = peerGroup{cmp.Or(act.Role, who.Role), act.Account != ""}
 	return who
 }
 
-// about says in an alert who did it, and to what.
-func (p *post) about(a *alert.Alert, act *Act) *alert.Alert {
+// addActDetails says in an alert who did it, and to what.
+func (w *watchedSystem) addActDetails(a *alert.Alert, act *Act) *alert.Alert {
 	if a.Rule == string(TooManyAlerts) {
 		return a
 	}
 	if account := act.Account; account != "" {
-		if p.site.Mask != nil {
-			account = p.site.Mask(account)
+		if w.site.Mask != nil {
+			account = w.site.Mask(account)
 		}
 		a.Entity = "user:" + account + ", " + a.Entity
 	}
@@ -249,48 +249,48 @@ func (p *post) about(a *alert.Alert, act *Act) *alert.Alert {
 		if act.Sensitive {
 			a.Grade = max(a.Grade-1, alert.Critical)
 		}
-		_ = dataalert.Stamp(a, cmp.Or(act.asset, strings.TrimSpace(p.Title+" "+act.label(""))), act.grade) // rule, level and title are never empty
+		_ = dataalert.Stamp(a, cmp.Or(act.asset, strings.TrimSpace(w.Title+" "+act.resourceLabel(""))), act.grade) // rule, level and title are never empty
 	}
 	return a
 }
 
-// admit makes the alert of a finding, unless its check has used up its hour.
-func (p *post) admit(f *finding, at time.Time) *alert.Alert {
-	q := p.raised[f.check]
+// rateLimitedAlert makes the alert of a finding, unless its check has used up its hour.
+func (w *watchedSystem) rateLimitedAlert(f *finding, at time.Time) *alert.Alert {
+	q := w.quotas[f.check]
 	if q == nil || at.Sub(q.since).Abs() >= time.Hour {
 		q = &quota{since: at}
-		p.raised[f.check] = q
+		w.quotas[f.check] = q
 	}
-	if q.count++; q.count > alertsMax {
-		if p.memory.Withheld.Add(1); q.count > alertsMax+1 {
+	if q.count++; q.count > maxAlertsPerHour {
+		if w.memory.Withheld.Add(1); q.count > maxAlertsPerHour+1 {
 			return nil
 		}
-		f = found(TooManyAlerts, "%s has raised %d alerts within an hour, and further ones are only counted: see whether the description is right",
-			"%s 在 1 小时内已告警 %d 次，其余只计数：核对系统描述是否正确", f.check, alertsMax)
+		f = newFinding(TooManyAlerts, "%s has raised %d alerts within an hour, and further ones are only counted: see whether the description is right",
+			"%s 在 1 小时内已告警 %d 次，其余只计数：核对系统描述是否正确", f.check, maxAlertsPerHour)
 	}
-	p.day(at).Alerts++
-	return f.alert(p.System, at)
+	w.day(at).Alerts++
+	return f.alert(w.System, at)
 }
 
-func (p *post) day(at time.Time) *Day {
+func (w *watchedSystem) day(at time.Time) *Day {
 	date := Beijing(at).Format(time.DateOnly)
-	if p.days[date] == nil {
-		if len(p.days) >= daysMax {
-			delete(p.days, slices.Min(slices.Collect(maps.Keys(p.days))))
-			p.memory.Crowded.Add(1)
+	if w.days[date] == nil {
+		if len(w.days) >= daysMax {
+			delete(w.days, slices.Min(slices.Collect(maps.Keys(w.days))))
+			w.memory.Crowded.Add(1)
 		}
-		p.days[date] = &Day{System: p.Name, Title: p.Title, Date: date}
+		w.days[date] = &Day{System: w.Name, Title: w.Title, Date: date}
 	}
-	return p.days[date]
+	return w.days[date]
 }
 
-func (p *post) oddPort(server netip.AddrPort, at time.Time) *alert.Alert {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	told := p.ports.touch(server)
-	if slices.Contains(p.Off, OddPort) || at.Sub(*told).Abs() < checks[OddPort].quiet {
+func (w *watchedSystem) checkOddPort(server netip.AddrPort, at time.Time) *alert.Alert {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	lastAlert := w.ports.getOrAdd(server)
+	if slices.Contains(w.Off, OddPort) || at.Sub(*lastAlert).Abs() < checks[OddPort].cooldown {
 		return nil
 	}
-	*told = at
-	return p.admit(found(OddPort, "port %d was reached, and is not in the description", "端口 %d 被访问，但不在系统描述中", server.Port()), at)
+	*lastAlert = at
+	return w.rateLimitedAlert(newFinding(OddPort, "port %d was reached, and is not in the description", "端口 %d 被访问，但不在系统描述中", server.Port()), at)
 }

@@ -70,17 +70,17 @@ var vocabulary = [slotCount]struct{ key, fields, headings string }{
 		createtime createdtime createdat createdate gmtcreate`},
 }
 
-// meaning is what a heading stands for. Of two headings for one slot, that of the lower rank counts.
-type meaning struct {
+// headingInfo is what a heading stands for. Of two headings for one slot, that of the lower rank counts.
+type headingInfo struct {
 	slot slot
 	rank int
 }
 
-var meanings = sync.OnceValue(func() map[string]meaning {
-	all := map[string]meaning{}
+var knownHeadings = sync.OnceValue(func() map[string]headingInfo {
+	all := map[string]headingInfo{}
 	for s, v := range vocabulary {
 		for rank, heading := range strings.Fields(v.headings) {
-			all[heading] = meaning{slot(s), rank}
+			all[heading] = headingInfo{slot(s), rank}
 		}
 	}
 	return all
@@ -89,33 +89,33 @@ var meanings = sync.OnceValue(func() map[string]meaning {
 // envelopes are objects in which applications put the record itself.
 var envelopes = []string{"data.", "audit.", "payload.", "context.", "fields.", "mdc."}
 
-// subjects are objects about who acts, and not about what he acts on.
-var subjects = []string{"operator", "user", "actor", "subject", "principal", "client", "source", "request", "req", "http", "response"}
+// actorObjects are objects about who acts, and not about what he acts on.
+var actorObjects = []string{"operator", "user", "actor", "subject", "principal", "client", "source", "request", "req", "http", "response"}
 
-// meaningOf also understands inner members such as operator.loginName and operation.code.
-func meaningOf(name string) (meaning, bool) {
+// lookupMember also understands inner members such as operator.loginName and operation.code.
+func lookupMember(name string) (headingInfo, bool) {
 	for _, envelope := range envelopes {
 		name = strings.TrimPrefix(name, envelope)
 	}
-	m, ok := headingOf(name)
+	m, ok := lookupHeading(name)
 	outer, inner, nested := strings.Cut(name, ".")
 	switch {
 	case ok || !nested:
 		return m, ok
 	case inner == "name" || inner == "code" || inner == "type":
-		m, ok = headingOf(outer)
+		m, ok = lookupHeading(outer)
 		ok = ok && (inner != "type" || m.slot == slotAction)
 		m.rank += membersMax // less certain than any plain heading
-	case slices.Contains(subjects, outer):
-		m, ok = headingOf(inner)
+	case slices.Contains(actorObjects, outer):
+		m, ok = lookupHeading(inner)
 	}
 	return m, ok
 }
 
-// headingOf ignores case, separators and a remark in brackets.
-func headingOf(name string) (meaning, bool) {
-	var room [nameMax]byte
-	key := room[:0]
+// lookupHeading ignores case, separators and a remark in brackets.
+func lookupHeading(name string) (headingInfo, bool) {
+	var buf [nameMax]byte
+	key := buf[:0]
 	for _, r := range name[:min(len(name), nameMax)] {
 		if r >= '！' && r <= '～' {
 			r -= '！' - '!'
@@ -127,7 +127,7 @@ func headingOf(name string) (meaning, bool) {
 			key = utf8.AppendRune(key, unicode.ToLower(r))
 		}
 	}
-	m, ok := meanings()[string(key)]
+	m, ok := knownHeadings()[string(key)]
 	return m, ok
 }
 
@@ -161,7 +161,7 @@ func (f field) read(e *event.Event) (text string) {
 	return ""
 }
 
-var usualFields = sync.OnceValue(func() (all [slotCount]field) {
+var standardFields = sync.OnceValue(func() (all [slotCount]field) {
 	for s, v := range vocabulary {
 		all[s] = fieldOf(strings.Fields(v.fields)...)
 	}
@@ -199,7 +199,7 @@ func (s *System) NamedFields() map[string]string {
 
 // AccountFields lists where an account may stand in the system's events.
 func (s *System) AccountFields() (names []string) {
-	for _, name := range slices.Concat(s.fields[slotAccount], usualFields()[slotAccount]) {
+	for _, name := range slices.Concat(s.fields[slotAccount], standardFields()[slotAccount]) {
 		names = append(names, name.text)
 	}
 	return names
@@ -209,7 +209,7 @@ func (s *System) AccountFields() (names []string) {
 func (s *System) AreHeadings(names []string) bool {
 	var has [slotCount]bool
 	for _, name := range names {
-		if m, ok := meaningOf(name); ok {
+		if m, ok := lookupMember(name); ok {
 			has[m.slot] = true
 		}
 		for i, f := range s.fields {
@@ -235,15 +235,15 @@ func (s *System) GuessedFields(e *event.Event) map[string]string {
 	return guessed
 }
 
-// reading is what one record has in each slot.
-type reading struct {
+// slotValues is what one record has in each slot.
+type slotValues struct {
 	text    [slotCount]string
 	named   [slotCount]bool
 	guessed [slotCount]string // the heading
 }
 
 // readRecord takes first what the description names, then the standard fields, then usual headings.
-func (s *System) readRecord(e *event.Event) (r reading) {
+func (s *System) readRecord(e *event.Event) (r slotValues) {
 	for i, f := range s.fields {
 		r.text[i] = f.read(e)
 		r.named[i] = r.text[i] != ""
@@ -262,11 +262,11 @@ func (s *System) readRecord(e *event.Event) (r reading) {
 			}
 		}
 		// An empty cell of the better column counts: the next best may be about the citizen, not the clerk.
-		if m, ok := meaningOf(name); ok && (best[m.slot].name == "" || m.rank < best[m.slot].rank) && !s.namesField(name) {
+		if m, ok := lookupMember(name); ok && (best[m.slot].name == "" || m.rank < best[m.slot].rank) && !s.isNamedField(name) {
 			best[m.slot].name, best[m.slot].text, best[m.slot].rank = name, text, m.rank
 		}
 	}
-	for i, usual := range usualFields() {
+	for i, usual := range standardFields() {
 		if r.named[i] {
 			continue
 		}
@@ -277,15 +277,15 @@ func (s *System) readRecord(e *event.Event) (r reading) {
 	return r
 }
 
-func (s *System) namesField(name string) bool {
+func (s *System) isNamedField(name string) bool {
 	return slices.ContainsFunc(s.fields[:], func(f field) bool { return len(f) > 0 && f[0].text == name })
 }
 
-func (r *reading) number(s slot) (int64, bool) {
-	if r.text[s] == "" {
+func (v *slotValues) number(s slot) (int64, bool) {
+	if v.text[s] == "" {
 		return 0, false
 	}
-	n, err := strconv.ParseUint(strings.TrimRight(strings.ReplaceAll(r.text[s], ",", ""), " 条行"), 10, 64)
+	n, err := strconv.ParseUint(strings.TrimRight(strings.ReplaceAll(v.text[s], ",", ""), " 条行"), 10, 64)
 	return int64(min(n, AmountMax)), err == nil
 }
 
@@ -301,8 +301,8 @@ func Members(e *event.Event) iter.Seq2[string, string] {
 			p := parsers.Get()
 			defer parsers.Put(p)
 			if v, err := p.ParseBytes(e.Raw(f)); err == nil {
-				room := membersMax
-				flatten("", v, depthMax, &room, yield)
+				remaining := membersMax
+				flatten("", v, depthMax, &remaining, yield)
 				return
 			}
 		}
@@ -317,20 +317,20 @@ func Members(e *event.Event) iter.Seq2[string, string] {
 }
 
 // flatten gives inner members dotted names, and of a list its first item. It ends when room is used up.
-func flatten(name string, v *fastjson.Value, depth int, room *int, yield func(name, text string) bool) {
-	if *room <= 0 || depth < 0 {
+func flatten(name string, v *fastjson.Value, depth int, remaining *int, yield func(name, text string) bool) {
+	if *remaining <= 0 || depth < 0 {
 		return
 	}
 	var text string
 	switch v.Type() {
 	case fastjson.TypeObject:
 		v.GetObject().Visit(func(key []byte, inner *fastjson.Value) {
-			flatten(strings.TrimPrefix(name+"."+string(key), "."), inner, depth-1, room, yield)
+			flatten(strings.TrimPrefix(name+"."+string(key), "."), inner, depth-1, remaining, yield)
 		})
 		return
 	case fastjson.TypeArray:
 		if items := v.GetArray(); len(items) > 0 {
-			flatten(name, items[0], depth-1, room, yield)
+			flatten(name, items[0], depth-1, remaining, yield)
 		}
 		return
 	case fastjson.TypeString:
@@ -339,7 +339,7 @@ func flatten(name string, v *fastjson.Value, depth int, room *int, yield func(na
 	default:
 		text = v.String()
 	}
-	if *room--; !yield(name, text) {
-		*room = 0
+	if *remaining--; !yield(name, text) {
+		*remaining = 0
 	}
 }

@@ -15,12 +15,12 @@ import (
 )
 
 const (
-	actorsMax   = 100_000 // of all systems
-	systemShare = 5       // one system has at most this part of them
-	recentMax   = 16      // addresses and resources of one actor
-	hoursKept   = 40      // of one actor's views: a working week
-	hoursLeast  = 4       // that tell his pace
-	peersLeast  = 3       // with the actor himself
+	actorsMax       = 100_000 // of all systems
+	systemShare     = 5       // one system has at most this part of them
+	recentMax       = 16      // addresses and resources of one actor
+	maxHistoryHours = 40      // of one actor's views: a working week
+	minHistoryHours = 4       // that tell his pace
+	minPeers        = 3       // with the actor himself
 )
 
 // Memory is what a node knows of the actors of all systems. The zero value is ready.
@@ -31,7 +31,7 @@ type Memory struct {
 	Withheld atomic.Uint64 // alerts beyond what one check may raise in an hour
 
 	mu      sync.Mutex
-	systems map[string]*record
+	systems map[string]*systemState
 }
 
 // Actors is how many actors all systems hold.
@@ -46,19 +46,19 @@ func (m *Memory) Actors() (n int) {
 	return n
 }
 
-// record is what is known of one system.
-type record struct {
-	mu         sync.Mutex
-	actors     map[string]*actor
-	yardsticks recent[group, yardstick]
-	ports      recent[netip.AddrPort, time.Time] // odd ones, and when they were told of
-	raised     map[Check]*quota
-	logged     time.Time // when a log last told of a request
-	days       map[string]*Day
+// systemState is what is known of one system.
+type systemState struct {
+	mu                sync.Mutex
+	actors            map[string]*actor
+	peerBaselines     lruCache[peerGroup, peerBaseline]
+	ports             lruCache[netip.AddrPort, time.Time] // odd ones, and when they were told of
+	quotas            map[Check]*quota
+	lastLoggedRequest time.Time // when a log last told of a request
+	days              map[string]*Day
 }
 
-func newRecord() *record {
-	return &record{actors: map[string]*actor{}, raised: map[Check]*quota{}, days: map[string]*Day{}}
+func newRecord() *systemState {
+	return &systemState{actors: map[string]*actor{}, quotas: map[Check]*quota{}, days: map[string]*Day{}}
 }
 
 // quota counts the alerts of one check in one hour.
@@ -67,15 +67,15 @@ type quota struct {
 	count int
 }
 
-// group is those who are compared with each other.
-type group struct {
+// peerGroup is those who are compared with each other.
+type peerGroup struct {
 	Role  string `json:"role,omitempty"`
 	Named bool   `json:"named,omitempty"` // accounts, not addresses
 }
 
 // actor is one account or address. What is exported outlives a restart.
 type actor struct {
-	group
+	peerGroup
 	Seen     time.Time           `json:"seen"`
 	Hours    []int64             `json:"hours,omitempty"` // views in the last hours that had any
 	Hour     int64               `json:"hour,omitempty"`  // the last of them
@@ -85,43 +85,43 @@ type actor struct {
 
 	views, calls, exported, bytes, changed, refused window
 
-	resources recent[string, window]
-	addresses recent[netip.Addr, time.Time]
+	resources lruCache[string, window]
+	addresses lruCache[netip.Addr, time.Time]
 }
 
-// view counts one, and returns those of the last hour.
-func (a *actor) view(at time.Time) int64 {
+// countView counts one, and returns those of the last hour.
+func (a *actor) countView(at time.Time) int64 {
 	if hour := at.Unix() / 3600; len(a.Hours) == 0 || hour != a.Hour && hour != a.Hour-1 {
-		a.Hour, a.Hours = hour, append(a.Hours[max(0, len(a.Hours)-hoursKept):], 0)
+		a.Hour, a.Hours = hour, append(a.Hours[max(0, len(a.Hours)-maxHistoryHours):], 0)
 	}
 	a.Hours[len(a.Hours)-1]++
 	return a.views.add(at, time.Hour, 1)
 }
 
-func (a *actor) quiet(c Check, at time.Time) bool {
-	told, ok := a.Told[c]
-	return ok && at.Sub(told).Abs() < checks[c].quiet
+func (a *actor) inCooldown(c Check, at time.Time) bool {
+	lastAlert, ok := a.Told[c]
+	return ok && at.Sub(lastAlert).Abs() < checks[c].cooldown
 }
 
-// yardstick is how much one of a group views in an hour.
-type yardstick struct {
-	views  int64 // 0: they are too few to tell
-	people int
-	usual  int64 // whatever this hour is like
-	at     time.Time
-	asked  int
+// peerBaseline is how much one of a group views in an hour.
+type peerBaseline struct {
+	views   int64 // 0: they are too few to tell
+	people  int
+	usual   int64 // whatever this hour is like
+	at      time.Time
+	lookups int
 }
 
-// yardstick is the median over the group, of their usual hour or of this one, whichever is more: a rush that all share is nobody's fault, and one person cannot move it.
-func (r *record) yardstick(of *actor, at time.Time) *yardstick {
-	y := r.yardsticks.touch(of.group)
-	if y.asked++; y.asked < len(r.actors) && at.Sub(y.at).Abs() < time.Minute {
+// peerBaseline is the median over the group, of their usual hour or of this one, whichever is more: a rush that all share is nobody's fault, and one person cannot move it.
+func (s *systemState) peerBaseline(of *actor, at time.Time) *peerBaseline {
+	y := s.peerBaselines.getOrAdd(of.peerGroup)
+	if y.lookups++; y.lookups < len(s.actors) && at.Sub(y.at).Abs() < time.Minute {
 		return y
 	}
 	var usual, now []int64
-	*y = yardstick{at: at}
-	for _, a := range r.actors {
-		if a.group != of.group || len(a.Hours) == 0 {
+	*y = peerBaseline{at: at}
+	for _, a := range s.actors {
+		if a.peerGroup != of.peerGroup || len(a.Hours) == 0 {
 			continue
 		}
 		if n := a.views.sum(at, time.Hour); n > 0 {
@@ -133,7 +133,7 @@ func (r *record) yardstick(of *actor, at time.Time) *yardstick {
 	}
 	y.usual = Median(usual)
 	for _, views := range [][]int64{usual, now} {
-		if len(views) >= peersLeast {
+		if len(views) >= minPeers {
 			y.views, y.people = max(y.views, Median(views)), max(y.people, len(views))
 		}
 	}
@@ -141,11 +141,11 @@ func (r *record) yardstick(of *actor, at time.Time) *yardstick {
 }
 
 // allowance is how much busier than the others somebody is known to be. It ends at twice: more cannot be earned by taking a little more each day.
-func (y *yardstick) allowance(a *actor) float64 {
-	if len(a.Hours) <= hoursLeast || y.usual == 0 {
+func (b *peerBaseline) allowance(a *actor) float64 {
+	if len(a.Hours) <= minHistoryHours || b.usual == 0 {
 		return 1.5
 	}
-	return min(max(float64(Median(a.Hours))/float64(y.usual), 1), 2)
+	return min(max(float64(Median(a.Hours))/float64(b.usual), 1), 2)
 }
 
 // Median returns the lower one, and 0 of nothing.
@@ -156,15 +156,15 @@ func Median(values []int64) int64 {
 	return slices.Sorted(slices.Values(values))[(len(values)-1)/2]
 }
 
-// makeRoom forgets a tenth of the actors: those with the shortest past first, so that a flood of new names pushes out its own kind.
-func (r *record) makeRoom() uint64 {
-	names := slices.SortedFunc(maps.Keys(r.actors), func(x, y string) int {
-		a, b := r.actors[x], r.actors[y]
+// evictActors forgets a tenth of the actors: those with the shortest past first, so that a flood of new names pushes out its own kind.
+func (s *systemState) evictActors() uint64 {
+	names := slices.SortedFunc(maps.Keys(s.actors), func(x, y string) int {
+		a, b := s.actors[x], s.actors[y]
 		return cmp.Or(cmp.Compare(len(a.Volume.Peaks), len(b.Volume.Peaks)), a.Seen.Compare(b.Seen))
 	})
 	names = names[:len(names)/10+1]
 	for _, name := range names {
-		delete(r.actors, name)
+		delete(s.actors, name)
 	}
 	return uint64(len(names))
 }
@@ -197,7 +197,7 @@ func (m *Memory) Restore(text []byte) error {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.systems = map[string]*record{}
+	m.systems = map[string]*systemState{}
 	for system, actors := range all {
 		m.systems[system] = newRecord()
 		for name, a := range actors {
@@ -207,7 +207,7 @@ func (m *Memory) Restore(text []byte) error {
 	return nil
 }
 
-const slots = 12
+const windowSlots = 12
 
 // window sums amounts over a span that slides in twelfths. It takes memory from its first amount on.
 type window struct {
@@ -216,11 +216,11 @@ type window struct {
 }
 
 func (w *window) add(at time.Time, span time.Duration, amount int64) int64 {
-	slot := at.UnixNano() / int64(span/slots)
+	slot := at.UnixNano() / int64(span/windowSlots)
 	switch ahead := slot - w.newest; {
 	case w.amounts == nil:
-		w.newest, w.amounts = slot, make([]int64, slots)
-	case ahead >= slots || ahead <= -slots: // backwards too: a clock that was wrong must not blind it
+		w.newest, w.amounts = slot, make([]int64, windowSlots)
+	case ahead >= windowSlots || ahead <= -windowSlots: // backwards too: a clock that was wrong must not blind it
 		w.newest = slot
 		clear(w.amounts)
 	case ahead > 0:
@@ -233,30 +233,30 @@ func (w *window) add(at time.Time, span time.Duration, amount int64) int64 {
 }
 
 func (w *window) sum(at time.Time, span time.Duration) (total int64) {
-	ahead := at.UnixNano()/int64(span/slots) - w.newest
+	ahead := at.UnixNano()/int64(span/windowSlots) - w.newest
 	for i, amount := range w.amounts {
-		if ahead+int64(i) < slots {
+		if ahead+int64(i) < windowSlots {
 			total += amount
 		}
 	}
 	return total
 }
 
-// recent keeps values for the few keys that were used last.
-type recent[K comparable, V any] []entry[K, V]
+// lruCache keeps values for the few keys that were used last.
+type lruCache[K comparable, V any] []entry[K, V]
 
 type entry[K comparable, V any] struct {
 	key   K
 	value V
 }
 
-// touch returns the value of a key, good until the next call.
-func (r *recent[K, V]) touch(key K) *V {
+// getOrAdd returns the value of a key, good until the next call.
+func (c *lruCache[K, V]) getOrAdd(key K) *V {
 	e := entry[K, V]{key: key}
-	if i := slices.IndexFunc(*r, func(e entry[K, V]) bool { return e.key == key }); i >= 0 {
-		e = (*r)[i]
-		*r = slices.Delete(*r, i, i+1)
+	if i := slices.IndexFunc(*c, func(e entry[K, V]) bool { return e.key == key }); i >= 0 {
+		e = (*c)[i]
+		*c = slices.Delete(*c, i, i+1)
 	}
-	*r = slices.Insert((*r)[:min(len(*r), recentMax-1)], 0, e)
-	return &(*r)[0].value
+	*c = slices.Insert((*c)[:min(len(*c), recentMax-1)], 0, e)
+	return &(*c)[0].value
 }

@@ -35,18 +35,18 @@ func Read(file string, text []byte) (list []*System, err error) {
 	if len(text) > FileMax || !utf8.Valid(text) {
 		return nil, fmt.Errorf("%s:1:1: descriptions are UTF-8, at most 1 MiB a file", file)
 	}
-	parsed, wrong := yamltext.Parse(document.PlainText(text))
-	for i := 0; wrong == nil && i < len(parsed.Docs); i++ {
+	parsed, parseErr := yamltext.Parse(document.PlainText(text))
+	for i := 0; parseErr == nil && i < len(parsed.Docs); i++ {
 		if body := parsed.Docs[i].Body; body != nil {
 			r := reader{Reader: &form.Reader{ListMax: ListMax}, s: NewSystem()}
 			r.system(body)
 			r.Need(Named(list, r.s.Name) == nil, body, "%q is there twice", r.s.Name)
 			r.Need(len(list) < SystemsMax, body, "there are more than %d systems", SystemsMax)
-			list, wrong = append(list, r.s), r.Err
+			list, parseErr = append(list, r.s), r.Err
 		}
 	}
-	if wrong != nil {
-		return nil, fmt.Errorf("%s:%d:%d: %s", file, wrong.Line, wrong.Column, wrong.Reason)
+	if parseErr != nil {
+		return nil, fmt.Errorf("%s:%d:%d: %s", file, parseErr.Line, parseErr.Column, parseErr.Reason)
 	}
 	return list, nil
 }
@@ -124,8 +124,8 @@ func (r *reader) fields(n form.Node) {
 // withTerms adds the keys that a system and a role have in common.
 func (r *reader) withTerms(t *Terms, keys form.Keys) form.Keys {
 	l := &t.Limits
-	limit := func(to *int64, most int) func(form.Node) {
-		return func(n form.Node) { *to = int64(r.Number(n, 2, most)) }
+	limit := func(to *int64, upperBound int) func(form.Node) {
+		return func(n form.Node) { *to = int64(r.Number(n, 2, upperBound)) }
 	}
 	maps.Copy(keys, form.Keys{
 		"hours":    func(n form.Node) { t.Hours = r.hours(n) },
@@ -173,8 +173,8 @@ func (r *reader) role(name string, from form.Node) {
 		text := strings.ToLower(r.Text(n))
 		if strings.Contains(text, "*") {
 			role.patterns = append(role.patterns, r.pattern(n))
-		} else if r.Need(cmp.Or(r.s.members[text], role) == role, n, "this account has another role already") {
-			r.s.members[text] = role
+		} else if r.Need(cmp.Or(r.s.roleByAccount[text], role) == role, n, "this account has another role already") {
+			r.s.roleByAccount[text] = role
 		}
 		return text
 	}
@@ -214,13 +214,13 @@ func (r *reader) pattern(n form.Node) string {
 	return text
 }
 
-func (r *reader) page(n form.Node) (p page) {
+func (r *reader) page(n form.Node) (p pagePattern) {
 	p.path = r.pattern(n)
 	if method, rest, ok := strings.Cut(p.path, " /"); ok {
 		p.method, p.path = strings.ToUpper(method), "/"+rest
 	}
 	r.Need(strings.HasPrefix(p.path, "/"), n, "a path is written /citizens/*, /admin/** or POST /do?op=export")
 	p.path, p.parameter, _ = strings.Cut(p.path, "?")
-	p.path, p.below = strings.CutSuffix(path.Clean(p.path), "/**")
+	p.path, p.recursive = strings.CutSuffix(path.Clean(p.path), "/**")
 	return p
 }

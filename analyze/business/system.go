@@ -20,8 +20,8 @@ type System struct {
 	Roles       []*Role
 	Resources   []*Resource // the first that fits counts
 
-	fields  [slotCount]field // that the description names
-	members map[string]*Role // by account
+	fields        [slotCount]field // that the description names
+	roleByAccount map[string]*Role // by account
 }
 
 // Selector chooses the lines in which every condition holds.
@@ -71,7 +71,7 @@ type Resource struct {
 	Sensitive bool
 	Roles     []string // that may use it; none: all
 
-	pages           []page
+	pages           []pagePattern
 	actions, tables []string
 }
 
@@ -82,7 +82,7 @@ func NewSystem() *System {
 			Hours:  Hours{6 * 60, 23 * 60},
 			Limits: Limits{Peers: 8, Views: 30, Repeats: 120, Calls: 600, Addresses: 5, Exported: 1000, Megabytes: 20, Changed: 1000, Read: 10_000},
 		},
-		members: map[string]*Role{},
+		roleByAccount: map[string]*Role{},
 	}
 }
 
@@ -92,16 +92,16 @@ func (s *System) Serves(a netip.Addr) bool {
 }
 
 // roleOf goes by the description first, and then by what the log says. It is nil for a role that is not described.
-func (s *System) roleOf(account, logged string) *Role {
-	if r := s.members[account]; r != nil {
+func (s *System) roleOf(account, loggedRole string) *Role {
+	if r := s.roleByAccount[account]; r != nil {
 		return r
 	}
 	var named *Role
 	for _, r := range s.Roles {
-		if fitsAny(r.patterns, account) {
+		if matchAnyGlob(r.patterns, account) {
 			return r
 		}
-		if r.Name == logged {
+		if r.Name == loggedRole {
 			named = r
 		}
 	}
@@ -114,7 +114,7 @@ func Beijing(t time.Time) time.Time { return t.In(chinatime.Zone()) }
 // Hours are a part of each day, in minutes. They may run over midnight; the zero value is always.
 type Hours struct{ From, To int }
 
-func (h Hours) contain(t time.Time) bool {
+func (h Hours) contains(t time.Time) bool {
 	hour, minute, _ := Beijing(t).Clock()
 	if minute += hour * 60; h.From < h.To {
 		return minute >= h.From && minute < h.To
@@ -130,29 +130,29 @@ func (h Hours) String() string {
 	return fmt.Sprintf("%02d:%02d-%02d:%02d", h.From/60, h.From%60, h.To/60, h.To%60)
 }
 
-// page is a pattern of requests: "POST /citizens/*/notes?op=save".
-type page struct {
+// pagePattern is a pattern of requests: "POST /citizens/*/notes?op=save".
+type pagePattern struct {
 	method, path, parameter string
-	below                   bool // the path ended in /**
+	recursive               bool // the path ended in /**
 }
 
-func (p page) fits(method, target, query string) bool {
+func (p pagePattern) matchGlob(method, target, query string) bool {
 	if p.method != "" && p.method != method || p.parameter != "" && !strings.Contains("&"+query+"&", "&"+p.parameter+"&") {
 		return false
 	}
-	if p.below {
+	if p.recursive {
 		for range strings.Count(target, "/") - strings.Count(p.path, "/") {
 			target = target[:strings.LastIndexByte(target, '/')]
 		}
 	}
-	return fits(p.path, target)
+	return matchGlob(p.path, target)
 }
 
-func fits(pattern, text string) bool {
+func matchGlob(pattern, text string) bool {
 	ok, _ := path.Match(pattern, text) // patterns were checked when they were read
 	return ok
 }
 
-func fitsAny(patterns []string, text string) bool {
-	return text != "" && slices.ContainsFunc(patterns, func(p string) bool { return fits(p, text) })
+func matchAnyGlob(patterns []string, text string) bool {
+	return text != "" && slices.ContainsFunc(patterns, func(p string) bool { return matchGlob(p, text) })
 }
