@@ -16,7 +16,7 @@ import (
 	"fengsui/capture/proto/database"
 )
 
-// Verb is what an act does.
+// Verb is the kind of operation that an act performs.
 type Verb string
 
 // Verbs.
@@ -24,35 +24,37 @@ const (
 	View    Verb = "view"
 	Change  Verb = "change"
 	Export  Verb = "export"
-	Alter   Verb = "alter" // tables and rights themselves
+	Alter   Verb = "alter" // changes the schema or privileges
 	Login   Verb = "login"
 	Logout  Verb = "logout"
-	Nothing Verb = "nothing" // that is worth counting: pictures, polling, BEGIN
+	Nothing Verb = "nothing" // not worth counting: images, polling, BEGIN
 )
 
 const (
-	// AmountMax bounds limits, and what one line may claim of rows or bytes.
+	// AmountMax is the upper bound of configured limits, and of the rows or bytes that one log line may report.
 	AmountMax = 1 << 30
 	textMax   = 96
 	pathMax   = 2048
-	// maxFutureSkew is how far an event may be dated after its arrival. One from next year would age all that is remembered.
+	// maxFutureSkew is how far an event may be dated after its arrival. An event dated next year would expire all
+	// remembered state.
 	maxFutureSkew = 24 * time.Hour
 )
 
-// KindRecord is the kind of an event that was made of a row of an exported audit log.
+// KindRecord is the kind of an event that was created from a row of an exported audit log.
 const KindRecord = "record"
 
 var (
 	requestLine   = regexp.MustCompile(`^([A-Z]{3,7}) (/\S*)(?: HTTP/\S+)?$`)
 	refusedStatus = regexp.MustCompile(`^(?i:[45]..|fail(ed|ure)?|false|error|denied|forbidden|rejected|否)$|^[^,，]{0,4}(失败|拒绝|无权|异常|不成功)`)
-	// actionDetails is where an action goes on to name its record, as in 查看详情：张三 or "view case 1234". The colon of s3:getobject is none.
+	// actionDetails matches the position at which an action starts to name a specific record, as in 查看详情：张三 or "view
+	// case 1234". The colon in s3:getobject does not match.
 	actionDetails = regexp.MustCompile(`[：，（【“《(\[{"=#]|[:,] |[^\x00-\x7f]([:,\d]|\s\d)|[ :]\d|\d{3}`)
 )
 
-// Act is one thing that somebody did in a system.
+// Act is one operation that a person or program performed in a system.
 type Act struct {
 	At      time.Time
-	Account string // in lower case; "" for who has not logged in
+	Account string // in lower case; "" if not logged in
 	Role    string
 	Program bool
 	Session string
@@ -60,27 +62,27 @@ type Act struct {
 
 	Verb      Verb
 	Method    string // GET, SELECT
-	Resource  string // its name in the description; else the table, the action, or the path without what varies in it
-	Target    string // the path or the action, with what varies in it
+	Resource  string // name in the description; otherwise the table, the action, or the path without its variable parts
+	Target    string // the path or the action, including its variable parts
 	Query     string
 	Described bool
 	Sensitive bool
 	Database  bool
-	Whole     bool // a statement about all rows
+	Whole     bool // the statement affects all rows
 	Refused   bool
 	Counted   bool // Rows is known
 	Rows      int64
 	Bytes     int64
 
 	terms        *Terms
-	allowedRoles []string // roles
+	allowedRoles []string // roles that may use the resource
 
-	database, table string // as the statement has them
-	asset           string // and as they are known
+	database, table string // as written in the statement
+	asset           string // the table's name as a data asset
 	grade           int
 }
 
-// Actor is the account, or for want of one the address.
+// Actor returns the account, or the address if there is no account.
 func (a *Act) Actor() string {
 	if a.Account == "" && a.Address.IsValid() {
 		return a.Address.String()
@@ -88,10 +90,10 @@ func (a *Act) Actor() string {
 	return a.Account
 }
 
-// Reads tells that data was given out.
+// Reads reports whether the act returned data.
 func (a *Act) Reads() bool { return !a.Refused && (a.Verb == View || a.Verb == Export) }
 
-// Records is how many rows the act concerns; one where nobody says.
+// Records returns the number of rows that the act affects, or 1 if it is unknown.
 func (a *Act) Records() int64 {
 	if a.Counted {
 		return a.Rows
@@ -99,13 +101,13 @@ func (a *Act) Records() int64 {
 	return 1
 }
 
-// Acts appends what an event of the system tells: mostly one act, and one for each table of each statement.
+// Acts appends the acts of an event to list: usually one, but for SQL one for each table of each statement.
 func (s *System) Acts(list []Act, e *event.Event) []Act {
 	list, _ = s.appendActs(list, e)
 	return list
 }
 
-// Understands tells that an event is a request, an action or a statement, be it one that counts as nothing.
+// Understands reports whether an event is a request, an action or a statement, even one whose verb is [Nothing].
 func (s *System) Understands(e *event.Event) bool {
 	_, understood := s.appendActs(nil, e)
 	return understood
@@ -121,7 +123,7 @@ func (s *System) appendActs(list []Act, e *event.Event) (_ []Act, understood boo
 	if sql == "" && target == "" && e.Text(event.EventCategory) == "authentication" {
 		action = cmp.Or(action, string(Login))
 	}
-	if action == "" && e.Kind == KindRecord { // in a line of a program's log, a module is where the code stands
+	if action == "" && e.Kind == KindRecord { // only in audit records; in a program's log, a module is a location in the code
 		module, action = "", module
 	}
 	a := Act{At: timeOf(e), Account: lowerAndClip(r.text[slotAccount]), terms: &s.Terms}
@@ -147,7 +149,7 @@ func (s *System) appendActs(list []Act, e *event.Event) (_ []Act, understood boo
 	if s.classifyRequest(&a, target, module, action); a.Verb == Nothing {
 		return list, true
 	}
-	a.Refused = a.Refused || a.Reads() && a.Account == "" && (status == "302" || status == "303") // sent to the login page
+	a.Refused = a.Refused || a.Reads() && a.Account == "" && (status == "302" || status == "303") // redirected to the login page
 	return append(list, a), true
 }
 
@@ -165,7 +167,8 @@ func (s *System) classifyRequest(a *Act, target, module, action string) {
 	})
 }
 
-// actionName puts * for the particulars of an action: they differ each time, and are often a citizen's name or number.
+// actionName replaces the details of an action with *. They differ each time, and are often a citizen's name or ID
+// number.
 func actionName(action string) string {
 	_, first := utf8.DecodeRuneInString(action)
 	at := actionDetails.FindStringIndex(action[first:]) // an action may begin with a bracket or a number
@@ -182,7 +185,7 @@ func actionName(action string) string {
 func (s *System) applyResource(a *Act, matches func(*Resource) bool) {
 	if i := slices.IndexFunc(s.Resources, matches); i >= 0 {
 		r := s.Resources[i]
-		if a.Verb == Nothing && r.Sensitive { // a scan of an identity card is a picture too
+		if a.Verb == Nothing && r.Sensitive { // a sensitive image, such as a scanned identity card, counts
 			a.Verb = View
 		}
 		a.Resource, a.Described, a.Verb, a.Sensitive, a.allowedRoles = r.Name, true, cmp.Or(r.Does, a.Verb), r.Sensitive, r.Roles
@@ -201,7 +204,7 @@ func (s *System) appendStatementActs(list []Act, base Act, sql string, truncated
 		if shape.Out {
 			base.Verb = Export
 		}
-		if len(shape.Objects) == 0 && slices.Contains([]string{"DROP", "GRANT", "REVOKE", "FETCH"}, shape.Operation) { // but ALTER SESSION is what drivers say
+		if len(shape.Objects) == 0 && slices.Contains([]string{"DROP", "GRANT", "REVOKE", "FETCH"}, shape.Operation) { // not ALTER: drivers send ALTER SESSION routinely
 			shape.Objects, base.Whole = []string{"database"}, false
 		}
 		for i, object := range shape.Objects {
@@ -209,7 +212,7 @@ func (s *System) appendStatementActs(list []Act, base Act, sql string, truncated
 			if a.Verb == "" || strings.HasPrefix(name, "pg_") || strings.HasPrefix(name, "information_schema.") {
 				continue
 			}
-			if i > 0 && a.Verb == Change { // only the first is written to
+			if i > 0 && a.Verb == Change { // only the first table is written to
 				a.Verb, a.Whole, a.Counted = View, false, false
 			}
 			a.table, a.Resource = name, name[strings.LastIndexByte(name, '.')+1:]
@@ -221,7 +224,7 @@ func (s *System) appendStatementActs(list []Act, base Act, sql string, truncated
 	return list
 }
 
-// normalizePath reads a target as servers do, so that /x/../%41dmin;a=b is /admin.
+// normalizePath decodes a request target as servers do, so that /x/../%41dmin;a=b becomes /admin.
 func normalizePath(target string) (plain, query string) {
 	if target == "" {
 		return "", ""
@@ -245,7 +248,7 @@ func unescape(text string) string {
 	return strings.ToLower(text)
 }
 
-// pathTemplate puts * for the segments of a path that look like a record's number or name.
+// pathTemplate replaces with * the path segments that look like a record's number or name.
 func pathTemplate(target string) string {
 	segments := strings.Split(target, "/")
 	for i, s := range segments {
@@ -257,7 +260,7 @@ func pathTemplate(target string) string {
 	return clip(strings.Join(segments, "/"))
 }
 
-// verbWords are how the words of paths and actions begin; the first row that fits counts.
+// verbWords maps word prefixes in paths and actions to verbs. The first matching row wins.
 var verbWords = []struct {
 	verb  Verb
 	words []string
@@ -272,12 +275,13 @@ var verbWords = []struct {
 	{View, []string{"query", "search", "list", "find", "get", "view", "detail", "查询", "查看"}},
 }
 
-// viewAction is an action that reads, whatever it reads: 查看登录日志 is no login.
+// viewAction matches an action that only reads, whatever its object is: 查看登录日志 (view the login log) is not a login.
 var viewAction = regexp.MustCompile(`^(查看|查询|浏览)|(查看|查询|浏览)\*?$`)
 
 var staticExtensions = []string{".css", ".js", ".map", ".ico", ".png", ".jpg", ".jpeg", ".gif", ".svg", ".webp", ".woff", ".woff2", ".ttf"}
 
-// guessVerb says what a request does that no resource describes. Many applications ask by POST, so words go before the method.
+// guessVerb infers the verb of a request that no resource describes. Many applications query by POST, so keywords take
+// precedence over that method.
 func guessVerb(method, target, action string) Verb {
 	if method == "HEAD" || method == "OPTIONS" || method == "GET" && slices.Contains(staticExtensions, path.Ext(target)) {
 		return Nothing
@@ -302,12 +306,13 @@ func guessVerb(method, target, action string) Verb {
 	return View
 }
 
-// lastAddress takes of a list, as in X-Forwarded-For, the one that the nearest proxy wrote: the others are the client's claim.
+// lastAddress returns the last address of a list such as X-Forwarded-For. The nearest proxy wrote that one; the client
+// can forge the others.
 func lastAddress(text string) netip.Addr {
 	text = strings.TrimSpace(text[strings.LastIndexByte(text, ',')+1:])
 	a, err := netip.ParseAddr(text)
 	if err != nil {
-		withPort, _ := netip.ParseAddrPort(text) // none is an answer
+		withPort, _ := netip.ParseAddrPort(text) // on error, the zero address means unknown
 		a = withPort.Addr()
 	}
 	return a.Unmap().WithZone("")
@@ -322,7 +327,7 @@ func timeOf(e *event.Event) time.Time {
 
 func lowerAndClip(text string) string { return strings.ToLower(clip(text)) }
 
-// clip copies, so that what is remembered does not hold on to a long line.
+// clip truncates text to textMax bytes and copies it, so that stored values do not keep a long line in memory.
 func clip(text string) string {
 	return strings.Clone(strings.ToValidUTF8(text[:min(len(text), textMax)], "?"))
 }

@@ -13,35 +13,38 @@ const (
 	learnDays       = 5
 	dormantAfter    = 60 * 24 * time.Hour
 	addressesWindow = 10 * time.Minute
-	// surgeFactor and surgeFloor say when an hour's reading is far above the actor's own busiest hours.
+	// surgeFactor and surgeFloor define when the rows read in an hour are far above the actor's own busiest hours.
 	surgeFactor = 10
 	surgeFloor  = 300
 )
 
-// checkInput is an act with all that checks may ask about it.
+// checkInput is an act with the context that checks need.
 type checkInput struct {
 	*Act
 	actor   *actor
 	system  *systemState
 	site    *Site
-	fromLog bool // a log tells of it, which would have named the account
+	fromLog bool // the act comes from a log, which would name the account if there were one
 }
 
-// actChecks each count the act, and say what is wrong with it.
+// actChecks are run on every act. Each updates its counters and returns a finding or nil.
 var actChecks = []func(*checkInput) *finding{
 	(*checkInput).checkSchemaChange, (*checkInput).checkBulkExport, (*checkInput).checkTableDump, (*checkInput).checkMassUpdate, (*checkInput).checkRoleAccess, (*checkInput).checkAgainstPeers, (*checkInput).checkVolume,
 	(*checkInput).checkRepeats, (*checkInput).checkBurst, (*checkInput).checkHours, (*checkInput).checkAddress, (*checkInput).checkAddressCount, (*checkInput).checkDormant,
 }
 
-// isAnonymousVisitor tells a visitor of a system that is open to all: he has no hours and no peers, and may be a whole town behind one address.
+// isAnonymousVisitor reports whether the actor is an anonymous visitor of a public system. Such an actor has no working
+// hours and no peers, and may be a whole town behind one address.
 func (i *checkInput) isAnonymousVisitor() bool {
 	return i.Account == "" && i.Role == "" && len(i.terms.Networks) == 0
 }
 
-// isPerson tells somebody who works by hand. Of a database's accounts only the description can say so.
+// isPerson reports whether the actor is a human. A database account counts as one only if the description gives it a
+// role.
 func (i *checkInput) isPerson() bool { return !i.Program && (!i.Database || i.Role != "") }
 
-// resourceLabel is the resource as it may be told above: a path that nobody has described may hold a name.
+// resourceLabel returns the resource name that may be sent to higher sites. An undescribed path may contain a person's
+// name, so it is replaced with placeholder.
 func (a *Act) resourceLabel(placeholder string) string {
 	if a.Described || a.Database {
 		return a.Resource
@@ -111,7 +114,7 @@ func (i *checkInput) checkRoleAccess() *finding {
 	if !i.Refused {
 		return newFinding(SensitivePage, "%s is for %v, and was used by the role %s", "%s 仅限 %v，被角色 %s 使用", i.Resource, i.allowedRoles, cmp.Or(i.Role, "-"))
 	}
-	if tries := i.actor.refused.add(i.At, time.Hour, 1); tries >= 5 { // fewer are a wrong click
+	if tries := i.actor.refused.add(i.At, time.Hour, 1); tries >= 5 { // fewer may be accidental clicks
 		return newFinding(SensitivePage, "%s is for %v; %d tries were refused", "%s 仅限 %v，%d 次尝试被拒绝", i.Resource, i.allowedRoles, tries)
 	}
 	return nil

@@ -6,26 +6,26 @@ import (
 )
 
 const (
-	// usesMax bounds the uses of a day; further ones are counted without a name.
+	// usesMax bounds the uses of a day. Further ones are counted under the empty Link.
 	usesMax = 3000
-	// daysMax bounds the days of a system that wait to be taken.
+	// daysMax bounds the days of one system that are buffered until TakeDays is called.
 	daysMax = 40
 )
 
-// Day is how one system was used on one day.
+// Day holds the usage statistics of one system on one day.
 type Day struct {
 	System string    `json:"system"`
 	Title  string    `json:"title"`
 	Date   string    `json:"date"`
 	Last   time.Time `json:"last"`
-	Hours  [24]int64 `json:"hours"` // acts
+	Hours  [24]int64 `json:"hours"` // acts per hour
 	Alerts int64     `json:"alerts"`
 	Uses   []Use     `json:"uses"`
 
-	indexByLink map[Link]int // in Uses
+	indexByLink map[Link]int // index into Uses
 }
 
-// Link is somebody and something. An empty name stands for all that have none, or found no room.
+// Link is a pair of an account and a resource. An empty name groups all that are unnamed or exceeded the size limit.
 type Link struct {
 	Account  string `json:"account"`
 	Role     string `json:"role"`
@@ -33,7 +33,7 @@ type Link struct {
 	Table    bool   `json:"table,omitempty"`
 }
 
-// Use is what went along a link.
+// Use holds the usage counters of one Link.
 type Use struct {
 	Link
 	Described bool  `json:"described,omitempty"`
@@ -44,7 +44,7 @@ type Use struct {
 	Alerts    int64 `json:"alerts"`
 }
 
-// Add counts a use. One with an alert finds room a little longer than others.
+// Add adds the counters of u to the day. Uses with alerts may exceed the size limit by 10%.
 func (d *Day) Add(u Use) {
 	if d.indexByLink == nil {
 		d.indexByLink = map[Link]int{}
@@ -66,7 +66,7 @@ func (d *Day) Add(u Use) {
 	to.Reads, to.Rows, to.Changes, to.Alerts = to.Reads+u.Reads, to.Rows+u.Rows, to.Changes+u.Changes, to.Alerts+u.Alerts
 }
 
-// Merge adds another count of the same system.
+// Merge adds the counters of another Day of the same system.
 func (d *Day) Merge(other *Day) {
 	if !other.Last.Before(d.Last) {
 		d.System, d.Title, d.Date, d.Last = other.System, other.Title, other.Date, other.Last
@@ -80,7 +80,7 @@ func (d *Day) Merge(other *Day) {
 	}
 }
 
-// ByRole returns the day without accounts, and without paths that nobody has described: so it may leave the site.
+// ByRole returns the day without accounts and undescribed paths, so that it may leave the site.
 func (d *Day) ByRole() Day {
 	out := *d
 	out.Uses, out.indexByLink = nil, nil
@@ -98,7 +98,7 @@ func (d *Day) count(a *Act, alerts int) {
 		d.Last = a.At
 	}
 	u := Use{Link: Link{a.Account, a.Role, a.Resource, a.Database}, Described: a.Described, Sensitive: a.Sensitive, Alerts: int64(alerts)}
-	if len(a.terms.Networks) > 0 { // inside, an address is somebody's desk
+	if len(a.terms.Networks) > 0 { // on an internal network, an address identifies a workstation
 		u.Account = cmp.Or(u.Account, a.Actor())
 	}
 	switch {
@@ -112,7 +112,7 @@ func (d *Day) count(a *Act, alerts int) {
 	d.Add(u)
 }
 
-// TakeDays returns what was counted since the last call.
+// TakeDays returns and clears the statistics collected since the last call.
 func (m *Memory) TakeDays() (days []*Day) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -15,17 +15,19 @@ import (
 	"fengsui/capture/event"
 )
 
-// maxAlertsPerHour is how many alerts one check raises for one system in an hour. Each has its own, so that noise in one hides nothing in another.
+// maxAlertsPerHour is how many alerts one check may raise for one system in an hour. The quota is per check, so that a
+// noisy check cannot hide the others.
 const maxAlertsPerHour = 20
 
-// sensitiveGrade is the grade of data from which a table is sensitive, whatever its description says.
+// sensitiveGrade is the lowest data grade at which a table is sensitive, regardless of its description.
 const sensitiveGrade = 3
 
-// Site is what a detector asks of the place where it runs. Each may be nil, and must be quick.
+// Site holds the callbacks through which a detector gets local information. Each may be nil, and must be fast.
 type Site struct {
-	Worked func(day time.Time) bool    // nil: Monday to Friday
-	Mask   func(account string) string // as an alert may name it
-	// Table says as which data asset a table is known, and its grade from 1 to 4; "" and 0 if it is not.
+	Worked func(day time.Time) bool    // reports whether day is a working day; nil: Monday to Friday
+	Mask   func(account string) string // masks an account for use in an alert
+	// Table returns the data asset that a table belongs to and its grade from 1 to 4, or "" and 0 if the table is
+	// unknown.
 	Table func(database, table string) (asset string, grade int, classes []string)
 }
 
@@ -36,13 +38,14 @@ func (s *Site) isWorkingDay(day time.Time) bool {
 	return day.Weekday() != time.Saturday && day.Weekday() != time.Sunday
 }
 
-// Detector watches systems.
+// Detector runs the checks on the events of a set of systems.
 type Detector struct {
 	servers map[netip.Addr][]*watchedSystem
 	logs    []logIndex
 }
 
-// logIndex finds selectors by their first field, so that a line of no system costs a look-up for each such field, however many systems there are.
+// logIndex indexes selectors by their first field, so that an unrelated line costs one lookup per indexed field,
+// regardless of the number of systems.
 type logIndex struct {
 	field    field
 	matchers map[string][]logMatcher
@@ -53,16 +56,17 @@ type logMatcher struct {
 	rest   Selector
 }
 
-// watchedSystem is a system being watched.
+// watchedSystem is a system together with its runtime state.
 type watchedSystem struct {
 	*System
 	*systemState
 	site      *Site
 	memory    *Memory
-	maxActors int // for actors
+	maxActors int
 }
 
-// NewDetector watches systems with what m knows of them. m forgets all others.
+// NewDetector returns a detector for systems that continues from their state in m. The state of all other systems is
+// removed from m.
 func NewDetector(systems []*System, site Site, m *Memory) *Detector {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -128,7 +132,8 @@ func (ev *evaluator) Event(e *event.Event) {
 	}
 }
 
-// matchByServer finds the systems whose server was spoken to. A port is odd if none of those on the machine has it.
+// matchByServer finds the systems whose server is the event's destination. If no system on that machine has the port,
+// it runs the OddPort check.
 func (ev *evaluator) matchByServer(e *event.Event) {
 	candidates := ev.servers[addressOf(e, event.DestinationIP)]
 	if len(candidates) == 0 {
@@ -160,7 +165,8 @@ func (ev *evaluator) matchByLog(e *event.Event) {
 	}
 }
 
-// raise points to the event and does not quote it: the lines of such systems hold citizens' records and session keys.
+// raise emits an alert that refers to the event without quoting it, because the logs of business systems contain
+// citizens' records and session keys.
 func (ev *evaluator) raise(a *alert.Alert, e *event.Event, from netip.Addr) {
 	if a.Src, a.Dst = netip.AddrPortFrom(from, 0), Server(e); e.Sequence != 0 {
 		a.Events = []uint64{e.Sequence}
@@ -175,13 +181,14 @@ func addressOf(e *event.Event, name event.Name) netip.Addr {
 	return netip.Addr{}
 }
 
-// Server is whom an event's client spoke to.
+// Server returns the destination address and port of an event.
 func Server(e *event.Event) netip.AddrPort {
-	port, _ := strconv.ParseUint(e.Text(event.DestinationPort), 10, 16) // none is 0
+	port, _ := strconv.ParseUint(e.Text(event.DestinationPort), 10, 16) // 0 if missing
 	return netip.AddrPortFrom(addressOf(e, event.DestinationIP), uint16(port))
 }
 
-// Answered tells that a TCP port was open, or that a firewall let somebody through to it. A knock at a closed one is for those who look for scans.
+// Answered reports whether a TCP port was open, or a firewall allowed a connection to it. Attempts on closed ports are
+// left to scan detection.
 func Answered(e *event.Event) bool {
 	return Server(e).Port() != 0 && e.Text(event.NetworkTransport) != "udp" && (strings.Contains(e.Text(event.FlowTCPFlagsServer), "S") ||
 		e.Find(event.HTTPResponseStatusCode) != nil || e.Text(event.EventOutcome) == "success" || strings.Contains(e.Text(event.EventType), "allowed"))
@@ -196,7 +203,7 @@ func (w *watchedSystem) evaluator(act *Act, logged bool) (alerts []*alert.Alert)
 	defer w.mu.Unlock()
 	if request := !act.Database && act.Method != ""; request && logged {
 		w.lastLoggedRequest = act.At
-	} else if request && act.At.Sub(w.lastLoggedRequest).Abs() < time.Hour { // the log tells of it too, and knows who it was
+	} else if request && act.At.Sub(w.lastLoggedRequest).Abs() < time.Hour { // the log reports this request too, and with its account
 		return nil
 	}
 	s := checkInput{act, w.actor(act), w.systemState, w.site, logged}
@@ -234,7 +241,7 @@ func (w *watchedSystem) actor(act *Act) *actor {
 	return who
 }
 
-// addActDetails says in an alert who did it, and to what.
+// addActDetails adds the account and the data asset of an act to an alert.
 func (w *watchedSystem) addActDetails(a *alert.Alert, act *Act) *alert.Alert {
 	if a.Rule == string(TooManyAlerts) {
 		return a
@@ -254,7 +261,8 @@ func (w *watchedSystem) addActDetails(a *alert.Alert, act *Act) *alert.Alert {
 	return a
 }
 
-// rateLimitedAlert makes the alert of a finding, unless its check has used up its hour.
+// rateLimitedAlert returns the alert for a finding. When the check exceeds its hourly quota, it returns one
+// TooManyAlerts alert and then nil.
 func (w *watchedSystem) rateLimitedAlert(f *finding, at time.Time) *alert.Alert {
 	q := w.quotas[f.check]
 	if q == nil || at.Sub(q.since).Abs() >= time.Hour {

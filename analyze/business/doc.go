@@ -1,11 +1,14 @@
-// Package business judges what people and programs do in business systems and their databases. docs/en/business-systems.md describes its YAML and its checks.
+// Package business detects abuse by people and programs in business systems and their databases.
+// docs/en/business-systems.md describes its YAML and its checks.
 //
-// A [System] is a description: which logs and servers are the system's, who has which role, what its pages and tables mean. It turns an event into an [Act]: somebody
-// viewed, changed or exported something. The [Detector] holds each act against the description, against the others of the same role, and against the actor's own past
-// (package baseline), and counts who read what by the [Day].
+// A [System] describes one application: its logs and servers, the roles of its accounts, and the meaning of its pages
+// and tables. It turns an event into an [Act], such as a view, a change or an export. The [Detector] compares each act
+// with the description, with other actors of the same role, and with the actor's own history (package baseline). It
+// also counts the use of resources by account for each [Day].
 //
-// Time is that of the events, in Beijing: last week's log gives what it would have given live. What is counted lies in a [Memory], which is bounded and outlives a
-// change of descriptions.
+// All times are event times, in Beijing time, so replaying an old log gives the same result as live processing.
+// Counters are kept in a [Memory], which is bounded and survives a change of descriptions.
 //
-// Concurrency: a System is never changed once read. A Detector and a Memory may be shared, with a lock for each system. Nothing here does I/O.
+// Concurrency: a System is immutable once read. A Detector and a Memory may be shared; there is a lock for each system.
+// The package does no I/O.
 package business

@@ -17,12 +17,12 @@ import (
 )
 
 const (
-	membersMax = 256 // of one record
+	membersMax = 256 // per record
 	depthMax   = 4
 	nameMax    = 100
 )
 
-// slot is one thing that a record tells about an act.
+// slot identifies one attribute of an act that is read from a log record.
 type slot int
 
 const (
@@ -42,7 +42,8 @@ const (
 	slotCount
 )
 
-// vocabulary has for each slot its key in a description, the event fields that hold it, and the headings that applications give it. The best come first.
+// vocabulary lists for each slot its key in a description, the event fields that hold it, and the column headings that
+// applications use for it, in order of preference.
 var vocabulary = [slotCount]struct{ key, fields, headings string }{
 	slotAccount: {"account", "user.name fengsui.db.user user.id user_id remote_user operator", `操作人账号 操作账号 操作员账号 登录账号 用户账号 登录名 账号 帐号 账户 帐户 用户名
 		操作人 操作员 操作人员 操作用户 操作者 经办人 经办人员 访问人 查询人 登录用户 用户 工号 操作人姓名 用户名称 用户姓名 用户id 操作人id 用户编号
@@ -70,7 +71,8 @@ var vocabulary = [slotCount]struct{ key, fields, headings string }{
 		createtime createdtime createdat createdate gmtcreate`},
 }
 
-// headingInfo is what a heading stands for. Of two headings for one slot, that of the lower rank counts.
+// headingInfo is the slot that a column heading maps to. Of two headings for one slot, the one with the lower rank
+// wins.
 type headingInfo struct {
 	slot slot
 	rank int
@@ -86,13 +88,14 @@ var knownHeadings = sync.OnceValue(func() map[string]headingInfo {
 	return all
 })
 
-// envelopes are objects in which applications put the record itself.
+// envelopes are the prefixes of JSON objects in which applications wrap the actual record.
 var envelopes = []string{"data.", "audit.", "payload.", "context.", "fields.", "mdc."}
 
-// actorObjects are objects about who acts, and not about what he acts on.
+// actorObjects are the JSON objects that describe the actor rather than the data acted on.
 var actorObjects = []string{"operator", "user", "actor", "subject", "principal", "client", "source", "request", "req", "http", "response"}
 
-// lookupMember also understands inner members such as operator.loginName and operation.code.
+// lookupMember is like lookupHeading, but also understands nested members such as operator.loginName and
+// operation.code.
 func lookupMember(name string) (headingInfo, bool) {
 	for _, envelope := range envelopes {
 		name = strings.TrimPrefix(name, envelope)
@@ -112,7 +115,7 @@ func lookupMember(name string) (headingInfo, bool) {
 	return m, ok
 }
 
-// lookupHeading ignores case, separators and a remark in brackets.
+// lookupHeading looks up a column heading, ignoring case, separators and a remark in brackets.
 func lookupHeading(name string) (headingInfo, bool) {
 	var buf [nameMax]byte
 	key := buf[:0]
@@ -131,12 +134,12 @@ func lookupHeading(name string) (headingInfo, bool) {
 	return m, ok
 }
 
-// field is the names under which something may stand in an event.
+// field lists the alternative names of one value in an event.
 type field []fieldName
 
 type fieldName struct {
 	text  string
-	known event.Name // 0: one of the sender's own
+	known event.Name // 0 for a sender-specific field
 }
 
 func fieldOf(names ...string) (f field) {
@@ -168,7 +171,7 @@ var standardFields = sync.OnceValue(func() (all [slotCount]field) {
 	return all
 })
 
-// FieldKeys lists what a description can name a log's field for.
+// FieldKeys returns the keys that a description can map to log fields.
 func FieldKeys() (keys []string) {
 	for _, v := range vocabulary {
 		keys = append(keys, v.key)
@@ -176,7 +179,7 @@ func FieldKeys() (keys []string) {
 	return keys
 }
 
-// SetField says under which name the system's logs have one of FieldKeys.
+// SetField maps key, which is one of FieldKeys, to the named field of the system's logs.
 func (s *System) SetField(key, name string) error {
 	i := slices.Index(FieldKeys(), key)
 	if i < 0 {
@@ -197,7 +200,7 @@ func (s *System) NamedFields() map[string]string {
 	return named
 }
 
-// AccountFields lists where an account may stand in the system's events.
+// AccountFields returns the event fields that may hold the account.
 func (s *System) AccountFields() (names []string) {
 	for _, name := range slices.Concat(s.fields[slotAccount], standardFields()[slotAccount]) {
 		names = append(names, name.text)
@@ -205,7 +208,8 @@ func (s *System) AccountFields() (names []string) {
 	return names
 }
 
-// AreHeadings tells whether names are those of an audit log's columns: when, what, and who or from where.
+// AreHeadings reports whether names look like the columns of an audit log: a time, an operation, and an account or
+// address.
 func (s *System) AreHeadings(names []string) bool {
 	var has [slotCount]bool
 	for _, name := range names {
@@ -219,13 +223,13 @@ func (s *System) AreHeadings(names []string) bool {
 	return (has[slotTime] || has[slotDate]) && (has[slotPath] || has[slotAction] || has[slotModule]) && (has[slotAccount] || has[slotAddress])
 }
 
-// TimeText is what the record has for its time, and whether the description names that field.
+// TimeText returns the record's date and time as text, and whether the description names either field.
 func (s *System) TimeText(e *event.Event) (date, clock string, named bool) {
 	r := s.readRecord(e)
 	return r.text[slotDate], r.text[slotTime], r.named[slotDate] || r.named[slotTime]
 }
 
-// GuessedFields returns, by key, the names in a record that were recognised as usual headings.
+// GuessedFields returns, by key, the names in a record that were recognised as common column headings.
 func (s *System) GuessedFields(e *event.Event) map[string]string {
 	guessed := map[string]string{}
 	for i, name := range s.readRecord(e).guessed {
@@ -235,14 +239,15 @@ func (s *System) GuessedFields(e *event.Event) map[string]string {
 	return guessed
 }
 
-// slotValues is what one record has in each slot.
+// slotValues holds one record's value for each slot.
 type slotValues struct {
 	text    [slotCount]string
 	named   [slotCount]bool
-	guessed [slotCount]string // the heading
+	guessed [slotCount]string // the recognised heading
 }
 
-// readRecord takes first what the description names, then the standard fields, then usual headings.
+// readRecord fills the slots from an event. It prefers the fields that the description names, then the standard fields,
+// then common headings.
 func (s *System) readRecord(e *event.Event) (r slotValues) {
 	for i, f := range s.fields {
 		r.text[i] = f.read(e)
@@ -256,12 +261,13 @@ func (s *System) readRecord(e *event.Event) (r slotValues) {
 		if text == "-" {
 			text = ""
 		}
-		for i, f := range s.fields { // a mapping pack may have renamed it
+		for i, f := range s.fields { // a mapping pack may have renamed the field
 			if len(f) > 0 && !r.named[i] && f[0].text == name && text != "" {
 				r.text[i], r.named[i] = text, true
 			}
 		}
-		// An empty cell of the better column counts: the next best may be about the citizen, not the clerk.
+		// The preferred column wins even if it is empty, because the next best may describe the citizen rather than the
+		// clerk.
 		if m, ok := lookupMember(name); ok && (best[m.slot].name == "" || m.rank < best[m.slot].rank) && !s.isNamedField(name) {
 			best[m.slot].name, best[m.slot].text, best[m.slot].rank = name, text, m.rank
 		}
@@ -291,7 +297,8 @@ func (v *slotValues) number(s slot) (int64, bool) {
 
 var parsers fastjson.ParserPool
 
-// Members gives a log record's values under the names that its sender wrote: those of its JSON, or else the fields that are not standard.
+// Members iterates over a log record's values under their original names: the members of its JSON, or otherwise its
+// non-standard fields.
 func Members(e *event.Event) iter.Seq2[string, string] {
 	return func(yield func(name, text string) bool) {
 		if e.Class != event.ClassLog {
@@ -316,7 +323,8 @@ func Members(e *event.Event) iter.Seq2[string, string] {
 	}
 }
 
-// flatten gives inner members dotted names, and of a list its first item. It ends when room is used up.
+// flatten yields nested members under dotted names, and only the first item of an array. It stops when *remaining
+// reaches 0.
 func flatten(name string, v *fastjson.Value, depth int, remaining *int, yield func(name, text string) bool) {
 	if *remaining <= 0 || depth < 0 {
 		return

@@ -11,13 +11,13 @@ import (
 	"fengsui/analyze/scenario"
 )
 
-// Name is the detector's, in alerts.
+// Name is the detector's name in alerts.
 const Name = "business"
 
 // LabelSystem names the system in an alert's metadata.
 const LabelSystem = "business_system"
 
-// Check is one thing that is looked for: the rule of an alert.
+// Check names one kind of detection. It is used as the rule of an alert.
 type Check string
 
 // Checks.
@@ -45,7 +45,7 @@ const workShift = 12 * time.Hour
 var checks = map[Check]struct {
 	title, titleZH string
 	level          alert.Level
-	cooldown       time.Duration // for one actor, after an alert
+	cooldown       time.Duration // per actor, after an alert
 	data           bool
 	stage          correlate.Stage
 	technique      string
@@ -68,12 +68,13 @@ var checks = map[Check]struct {
 	TooManyAlerts:  {"A description raises too many alerts", "系统描述引发过多告警", alert.Medium, 0, false, "", ""},
 }
 
-// Checks lists those that a description can switch off.
+// Checks returns the checks that a description can disable.
 func Checks() []Check {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(checks)), func(c Check) bool { return c == TooManyAlerts })
 }
 
-// finding is what a check has found. Its reasons name no account and no record: they climb.
+// finding is the result of a failed check. Its reason texts name no account and no record, because alerts are forwarded
+// to higher sites.
 type finding struct {
 	check  Check
 	en, zh string

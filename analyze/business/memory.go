@@ -15,26 +15,26 @@ import (
 )
 
 const (
-	actorsMax       = 100_000 // of all systems
-	systemShare     = 5       // one system has at most this part of them
-	recentMax       = 16      // addresses and resources of one actor
-	maxHistoryHours = 40      // of one actor's views: a working week
-	minHistoryHours = 4       // that tell his pace
-	minPeers        = 3       // with the actor himself
+	actorsMax       = 100_000 // across all systems
+	systemShare     = 5       // one system gets at most 1/systemShare of the actors
+	recentMax       = 16      // addresses and resources per actor
+	maxHistoryHours = 40      // hours of view counts per actor: a working week
+	minHistoryHours = 4       // hours needed to estimate an actor's usual rate
+	minPeers        = 3       // including the actor
 )
 
-// Memory is what a node knows of the actors of all systems. The zero value is ready.
+// Memory holds a node's state about the actors of all systems. The zero value is ready to use.
 type Memory struct {
-	ActorsMax int // of all systems, for detectors made from now on; 0: 100 000
+	ActorsMax int // across all systems, for detectors created afterwards; 0 means 100 000
 
-	Crowded  atomic.Uint64 // actors, and days of use, that were forgotten for want of room
-	Withheld atomic.Uint64 // alerts beyond what one check may raise in an hour
+	Crowded  atomic.Uint64 // actors and days of statistics evicted because of size limits
+	Withheld atomic.Uint64 // alerts suppressed by the hourly quota of a check
 
 	mu      sync.Mutex
 	systems map[string]*systemState
 }
 
-// Actors is how many actors all systems hold.
+// Actors returns the number of actors in all systems.
 func (m *Memory) Actors() (n int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -46,14 +46,14 @@ func (m *Memory) Actors() (n int) {
 	return n
 }
 
-// systemState is what is known of one system.
+// systemState holds the counters and history of one system.
 type systemState struct {
 	mu                sync.Mutex
 	actors            map[string]*actor
 	peerBaselines     lruCache[peerGroup, peerBaseline]
-	ports             lruCache[netip.AddrPort, time.Time] // odd ones, and when they were told of
+	ports             lruCache[netip.AddrPort, time.Time] // undescribed ports, with the time of their last alert
 	quotas            map[Check]*quota
-	lastLoggedRequest time.Time // when a log last told of a request
+	lastLoggedRequest time.Time // time of the last request seen in a log
 	days              map[string]*Day
 }
 
@@ -67,18 +67,19 @@ type quota struct {
 	count int
 }
 
-// peerGroup is those who are compared with each other.
+// peerGroup identifies a set of actors that are compared with each other.
 type peerGroup struct {
 	Role  string `json:"role,omitempty"`
 	Named bool   `json:"named,omitempty"` // accounts, not addresses
 }
 
-// actor is one account or address. What is exported outlives a restart.
+// actor is the state of one account or address. Its exported fields survive a restart. Told holds the time of each
+// check's last alert.
 type actor struct {
 	peerGroup
 	Seen     time.Time           `json:"seen"`
-	Hours    []int64             `json:"hours,omitempty"` // views in the last hours that had any
-	Hour     int64               `json:"hour,omitempty"`  // the last of them
+	Hours    []int64             `json:"hours,omitempty"` // view counts of the most recent active hours
+	Hour     int64               `json:"hour,omitempty"`  // the latest of those hours, as Unix time / 3600
 	Volume   baseline.Volume     `json:"volume,omitzero"`
 	Networks baseline.Habit      `json:"networks,omitzero"`
 	Told     map[Check]time.Time `json:"told,omitempty"`
@@ -89,7 +90,7 @@ type actor struct {
 	addresses lruCache[netip.Addr, time.Time]
 }
 
-// countView counts one, and returns those of the last hour.
+// countView counts one view and returns the number of views in the last hour.
 func (a *actor) countView(at time.Time) int64 {
 	if hour := at.Unix() / 3600; len(a.Hours) == 0 || hour != a.Hour && hour != a.Hour-1 {
 		a.Hour, a.Hours = hour, append(a.Hours[max(0, len(a.Hours)-maxHistoryHours):], 0)
@@ -103,16 +104,17 @@ func (a *actor) inCooldown(c Check, at time.Time) bool {
 	return ok && at.Sub(lastAlert).Abs() < checks[c].cooldown
 }
 
-// peerBaseline is how much one of a group views in an hour.
+// peerBaseline is how many views a typical member of a peer group makes in an hour.
 type peerBaseline struct {
-	views   int64 // 0: they are too few to tell
+	views   int64 // 0 if there are too few peers
 	people  int
-	usual   int64 // whatever this hour is like
+	usual   int64 // median of past hours, ignoring the current one
 	at      time.Time
 	lookups int
 }
 
-// peerBaseline is the median over the group, of their usual hour or of this one, whichever is more: a rush that all share is nobody's fault, and one person cannot move it.
+// peerBaseline returns the baseline of an actor's group: the median of the members' usual hour or of the current hour,
+// whichever is higher. A rush that affects everyone then raises no alert, and one person cannot move the baseline.
 func (s *systemState) peerBaseline(of *actor, at time.Time) *peerBaseline {
 	y := s.peerBaselines.getOrAdd(of.peerGroup)
 	if y.lookups++; y.lookups < len(s.actors) && at.Sub(y.at).Abs() < time.Minute {
@@ -140,7 +142,8 @@ func (s *systemState) peerBaseline(of *actor, at time.Time) *peerBaseline {
 	return y
 }
 
-// allowance is how much busier than the others somebody is known to be. It ends at twice: more cannot be earned by taking a little more each day.
+// allowance returns the factor by which an actor is usually busier than its peers. It is capped at 2, so that an actor
+// cannot raise its threshold by reading a little more each day.
 func (b *peerBaseline) allowance(a *actor) float64 {
 	if len(a.Hours) <= minHistoryHours || b.usual == 0 {
 		return 1.5
@@ -148,7 +151,7 @@ func (b *peerBaseline) allowance(a *actor) float64 {
 	return min(max(float64(Median(a.Hours))/float64(b.usual), 1), 2)
 }
 
-// Median returns the lower one, and 0 of nothing.
+// Median returns the lower median of values, or 0 if there are none.
 func Median(values []int64) int64 {
 	if len(values) == 0 {
 		return 0
@@ -156,7 +159,8 @@ func Median(values []int64) int64 {
 	return slices.Sorted(slices.Values(values))[(len(values)-1)/2]
 }
 
-// evictActors forgets a tenth of the actors: those with the shortest past first, so that a flood of new names pushes out its own kind.
+// evictActors removes a tenth of the actors and returns their number. Those with the shortest history go first, so that
+// a flood of new names evicts only other new names.
 func (s *systemState) evictActors() uint64 {
 	names := slices.SortedFunc(maps.Keys(s.actors), func(x, y string) int {
 		a, b := s.actors[x], s.actors[y]
@@ -169,7 +173,7 @@ func (s *systemState) evictActors() uint64 {
 	return uint64(len(names))
 }
 
-// Save returns what has been learnt; nil if there is no system.
+// Save serializes the learned state. It returns nil if there are no systems.
 func (m *Memory) Save() ([]byte, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -189,7 +193,7 @@ func (m *Memory) Save() ([]byte, error) {
 	return json.Marshal(all)
 }
 
-// Restore reads what Save wrote, before the first detector is made.
+// Restore loads the output of Save. Call it before the first detector is created.
 func (m *Memory) Restore(text []byte) error {
 	var all map[string]map[string]actor
 	if err := json.Unmarshal(text, &all); err != nil {
@@ -209,7 +213,7 @@ func (m *Memory) Restore(text []byte) error {
 
 const windowSlots = 12
 
-// window sums amounts over a span that slides in twelfths. It takes memory from its first amount on.
+// window is a sliding-window sum with twelve slots. It allocates on the first add.
 type window struct {
 	newest  int64
 	amounts []int64 // the newest first
@@ -220,7 +224,7 @@ func (w *window) add(at time.Time, span time.Duration, amount int64) int64 {
 	switch ahead := slot - w.newest; {
 	case w.amounts == nil:
 		w.newest, w.amounts = slot, make([]int64, windowSlots)
-	case ahead >= windowSlots || ahead <= -windowSlots: // backwards too: a clock that was wrong must not blind it
+	case ahead >= windowSlots || ahead <= -windowSlots: // also reset on a jump back, to recover from a wrong clock
 		w.newest = slot
 		clear(w.amounts)
 	case ahead > 0:
@@ -242,7 +246,7 @@ func (w *window) sum(at time.Time, span time.Duration) (total int64) {
 	return total
 }
 
-// lruCache keeps values for the few keys that were used last.
+// lruCache holds the values of the recentMax most recently used keys.
 type lruCache[K comparable, V any] []entry[K, V]
 
 type entry[K comparable, V any] struct {
@@ -250,7 +254,8 @@ type entry[K comparable, V any] struct {
 	value V
 }
 
-// getOrAdd returns the value of a key, good until the next call.
+// getOrAdd marks key as recently used and returns its value, adding a zero value if needed. The pointer is valid until
+// the next call.
 func (c *lruCache[K, V]) getOrAdd(key K) *V {
 	e := entry[K, V]{key: key}
 	if i := slices.IndexFunc(*c, func(e entry[K, V]) bool { return e.key == key }); i >= 0 {

@@ -18,19 +18,20 @@ import (
 )
 
 const (
-	// SystemsMax is how many systems a node watches.
+	// SystemsMax is the maximum number of systems that a node watches.
 	SystemsMax = 200
-	// FileMax bounds a file of descriptions.
+	// FileMax is the maximum size of a description file, in bytes.
 	FileMax = 1 << 20
-	// ListMax bounds each of its lists.
+	// ListMax is the maximum length of each list in a description.
 	ListMax = 5000
-	// patternsMax bounds what each act of a system is compared with, one by one.
+	// patternsMax bounds the patterns, roles, logs and servers of a system, because each act is compared with them one
+	// by one.
 	patternsMax = 500
 )
 
 var systemName = regexp.MustCompile(`^[a-z0-9][a-z0-9_-]{0,47}$`)
 
-// Read reads descriptions, one a YAML document. An error names file, line and column.
+// Read parses system descriptions, one per YAML document. An error names file, line and column.
 func Read(file string, text []byte) (list []*System, err error) {
 	if len(text) > FileMax || !utf8.Valid(text) {
 		return nil, fmt.Errorf("%s:1:1: descriptions are UTF-8, at most 1 MiB a file", file)
@@ -51,7 +52,7 @@ func Read(file string, text []byte) (list []*System, err error) {
 	return list, nil
 }
 
-// Named finds a system; nil if there is none of the name.
+// Named returns the system with the given name, or nil.
 func Named(list []*System, name string) *System {
 	if i := slices.IndexFunc(list, func(s *System) bool { return s.Name == name }); i >= 0 {
 		return list[i]
@@ -67,7 +68,7 @@ type reader struct {
 
 func (r *reader) system(doc form.Node) {
 	s := r.s
-	var roles, resources form.Node // are read last: roles inherit terms, resources name roles
+	var roles, resources form.Node // read last: roles inherit terms, and resources refer to roles
 	r.Members(doc, r.withTerms(&s.Terms, form.Keys{
 		"system": func(n form.Node) {
 			s.Name = r.Text(n)
@@ -93,7 +94,7 @@ func (r *reader) system(doc form.Node) {
 
 func (r *reader) check(n form.Node) Check { return form.OneOf(r.Reader, n, Checks()...) }
 
-// broadFields say what kind of line it is, and nothing about whose.
+// broadFields describe the kind of a log line, and do not identify its system.
 var broadFields = []string{"event.kind", "event.category", "event.outcome", "event.type", "http.request.method", "http.version", "log.level", "fengsui.site", "fengsui.node"}
 
 func (r *reader) selector(n form.Node) (s Selector) {

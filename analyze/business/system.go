@@ -14,17 +14,17 @@ import (
 // System describes one business system.
 type System struct {
 	Name, Title string
-	Logs        []Selector // a line that fits one of them is the system's
+	Logs        []Selector // a line that matches any of them belongs to the system
 	Servers     []netip.AddrPort
-	Terms       // of who has no role, and of a role unless it has its own
+	Terms       // defaults, for actors without a role and for roles that do not override them
 	Roles       []*Role
-	Resources   []*Resource // the first that fits counts
+	Resources   []*Resource // the first match wins
 
-	fields        [slotCount]field // that the description names
-	roleByAccount map[string]*Role // by account
+	fields        [slotCount]field // field names given by the description
+	roleByAccount map[string]*Role
 }
 
-// Selector chooses the lines in which every condition holds.
+// Selector matches the log lines for which every condition holds.
 type Selector []Condition
 
 // Condition holds where a field has one of the values.
@@ -33,49 +33,49 @@ type Condition struct {
 	Values []string
 }
 
-// Terms say when, from where and how much.
+// Terms define permitted use: the hours, the networks and the volume limits.
 type Terms struct {
 	Hours       Hours
-	WorkingDays bool           // and no others
-	Networks    []netip.Prefix // none: anywhere
+	WorkingDays bool           // use is permitted on working days only
+	Networks    []netip.Prefix // empty: any address
 	Limits      Limits
 	Off         []Check
 }
 
 // Limits are the amounts at which one account raises an alert.
 type Limits struct {
-	Peers     int64 // times the views of its peers, in an hour; up to twice that for who has always been busier
-	Views     int64 // fewer in an hour are never too many
-	Repeats   int64 // of one resource in a minute
+	Peers     int64 // multiple of the peers' hourly views; up to doubled for an actor who is usually busier
+	Views     int64 // minimum views in an hour for the peer comparison
+	Repeats   int64 // uses of one resource in a minute
 	Calls     int64 // in a minute
 	Addresses int64 // in ten minutes
 	Exported  int64 // rows in an hour
 	Megabytes int64 // exported in an hour
 	Changed   int64 // rows in a statement, or by a person in an hour
-	Read      int64 // rows in one answer
+	Read      int64 // rows in one response
 }
 
-// Role is people who do the same work, or a program.
+// Role is a group of people who do the same work, or a program.
 type Role struct {
 	Name    string
 	Program bool
 	Terms
 
-	patterns []string // of accounts
+	patterns []string // glob patterns of account names
 }
 
-// Resource is pages, actions or tables under one name.
+// Resource is a named set of pages, actions or tables.
 type Resource struct {
 	Name      string
-	Does      Verb // "": as the request says
+	Does      Verb // "": inferred from the request
 	Sensitive bool
-	Roles     []string // that may use it; none: all
+	Roles     []string // roles that may use it; empty: all
 
 	pages           []pagePattern
 	actions, tables []string
 }
 
-// NewSystem returns a system of which nothing is described yet.
+// NewSystem returns an empty description with the default terms.
 func NewSystem() *System {
 	return &System{
 		Terms: Terms{
@@ -86,12 +86,13 @@ func NewSystem() *System {
 	}
 }
 
-// Serves tells whether one of the system's servers has the address.
+// Serves reports whether one of the system's servers has the address.
 func (s *System) Serves(a netip.Addr) bool {
 	return slices.ContainsFunc(s.Servers, func(server netip.AddrPort) bool { return server.Addr() == a })
 }
 
-// roleOf goes by the description first, and then by what the log says. It is nil for a role that is not described.
+// roleOf returns the role that the description assigns to account, or else the role named in the log. It returns nil
+// for a role that is not described.
 func (s *System) roleOf(account, loggedRole string) *Role {
 	if r := s.roleByAccount[account]; r != nil {
 		return r
@@ -108,10 +109,10 @@ func (s *System) roleOf(account, loggedRole string) *Role {
 	return named
 }
 
-// Beijing is the zone of hours and days.
+// Beijing returns t in Beijing time, in which all hours and days are counted.
 func Beijing(t time.Time) time.Time { return t.In(chinatime.Zone()) }
 
-// Hours are a part of each day, in minutes. They may run over midnight; the zero value is always.
+// Hours is a daily time range, in minutes after midnight. It may span midnight; the zero value means always.
 type Hours struct{ From, To int }
 
 func (h Hours) contains(t time.Time) bool {
@@ -122,7 +123,7 @@ func (h Hours) contains(t time.Time) bool {
 	return minute >= h.From || minute < h.To
 }
 
-// String writes them as a description does.
+// String formats the range in the syntax of a description.
 func (h Hours) String() string {
 	if h.From == h.To {
 		return "always"
@@ -130,7 +131,7 @@ func (h Hours) String() string {
 	return fmt.Sprintf("%02d:%02d-%02d:%02d", h.From/60, h.From%60, h.To/60, h.To%60)
 }
 
-// pagePattern is a pattern of requests: "POST /citizens/*/notes?op=save".
+// pagePattern matches requests, as in "POST /citizens/*/notes?op=save".
 type pagePattern struct {
 	method, path, parameter string
 	recursive               bool // the path ended in /**
