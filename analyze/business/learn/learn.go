@@ -19,44 +19,44 @@ const (
 	usedMax  = 200 // resources of one account
 )
 
-// marks are fields that may tell whose a line is, the best first.
-var marks = []string{"service.name", "app", "application", "system", "fengsui.db.name", "url.domain", "fengsui.collector", "process.name", "host.name"}
+// sourceFields are fields that may tell whose a line is, the best first.
+var sourceFields = []string{"service.name", "app", "application", "system", "fengsui.db.name", "url.domain", "fengsui.collector", "process.name", "host.name"}
 
 // Learner gathers what a description is made from.
 type Learner struct {
 	Events, Acts int
 	Crowded      int // acts of which something found no room
 
-	reader    *business.System
-	acts      []business.Act
-	days      map[string]bool
-	marks     map[[2]string]int // field and value; empty for lines without any
-	servers   map[netip.AddrPort]*presence
-	serving   map[netip.Addr]bool
-	networks  map[netip.Prefix]*presence
-	accounts  map[string]*account
-	resources map[resourceKey]*resource
-	guessed   map[[2]string]int // key and heading
+	reader       *business.System
+	acts         []business.Act
+	days         map[string]bool
+	sourceCounts map[[2]string]int // field and value; empty for lines without any
+	servers      map[netip.AddrPort]*daySet
+	serving      map[netip.Addr]bool
+	networks     map[netip.Prefix]*daySet
+	accounts     map[string]*account
+	resources    map[resourceKey]*resource
+	guessed      map[[2]string]int // key and heading
 
-	timers timers
-	second bool   // the events come for the second time
-	polls  []Poll // found the first time
+	pollDetector pollDetector
+	secondPass   bool   // the events come for the second time
+	polls        []Poll // found the first time
 }
 
-// presence is the days on which something was seen.
-type presence map[string]bool
+// daySet is the days on which something was seen.
+type daySet map[string]bool
 
-func (p *presence) add(day string) {
-	if *p == nil {
-		*p = presence{}
+func (s *daySet) add(day string) {
+	if *s == nil {
+		*s = daySet{}
 	}
-	(*p)[day] = true
+	(*s)[day] = true
 }
 
 type account struct {
 	name, role       string
 	acts, statements int
-	hours            [24]presence
+	hours            [24]daySet
 	used             map[string]int
 	days             map[string]*peaks
 }
@@ -64,14 +64,14 @@ type account struct {
 // peaks are the most that one account did on one day.
 type peaks struct{ calls, exported, bytes, changed, read peak }
 
-type peak struct{ period, sum, most int64 }
+type peak struct{ period, sum, highest int64 }
 
 func (p *peak) add(period, amount int64) {
 	if period != p.period {
 		p.period, p.sum = period, 0
 	}
 	p.sum += amount
-	p.most = max(p.most, p.sum)
+	p.highest = max(p.highest, p.sum)
 }
 
 type resourceKey struct {
@@ -87,17 +87,17 @@ type resource struct {
 // New returns a learner that has seen nothing.
 func New() *Learner {
 	return &Learner{
-		reader: business.NewSystem(), days: map[string]bool{}, marks: map[[2]string]int{}, servers: map[netip.AddrPort]*presence{}, serving: map[netip.Addr]bool{},
-		networks: map[netip.Prefix]*presence{}, accounts: map[string]*account{}, resources: map[resourceKey]*resource{},
-		guessed: map[[2]string]int{}, timers: timers{shapes: map[shapeKey]*shape{}},
+		reader: business.NewSystem(), days: map[string]bool{}, sourceCounts: map[[2]string]int{}, servers: map[netip.AddrPort]*daySet{}, serving: map[netip.Addr]bool{},
+		networks: map[netip.Prefix]*daySet{}, accounts: map[string]*account{}, resources: map[resourceKey]*resource{},
+		guessed: map[[2]string]int{}, pollDetector: pollDetector{shapes: map[shapeKey]*shape{}},
 	}
 }
 
 // System is what the events are read with. Fields that are set on it before the first event become part of the proposal.
 func (l *Learner) System() *business.System { return l.reader }
 
-// slot returns the value of a key; in a full table, one that is thrown away.
-func slot[K comparable, V any](l *Learner, table map[K]*V, key K) *V {
+// getOrAdd returns the value of a key; in a full table, one that is thrown away.
+func getOrAdd[K comparable, V any](l *Learner, table map[K]*V, key K) *V {
 	v := table[key]
 	if v == nil {
 		if v = new(V); len(table) < keysMax {
@@ -119,7 +119,7 @@ func (l *Learner) Event(e *event.Event) {
 	}
 	l.acts = l.reader.Acts(l.acts[:0], e)
 	if server.IsValid() && business.Answered(e) {
-		slot(l, l.servers, server).add(day)
+		getOrAdd(l, l.servers, server).add(day)
 		if l.days[day] = true; len(l.acts) > 0 && l.servers[server] != nil {
 			l.serving[server.Addr()] = true
 		}
@@ -127,15 +127,15 @@ func (l *Learner) Event(e *event.Event) {
 	for i := range l.acts {
 		if a := &l.acts[i]; !a.Refused && !slices.ContainsFunc(l.polls, func(p Poll) bool { return p.covers(a) }) {
 			l.days[day] = true
-			l.act(a, day)
+			l.addAct(a, day)
 		}
 	}
 	if len(l.acts) > 0 && e.Class == event.ClassLog {
-		var mark [2]string
-		if i := slices.IndexFunc(marks, func(field string) bool { return e.TextOf(field) != "" }); i >= 0 && len(l.marks) < keysMax {
-			mark = [2]string{marks[i], e.TextOf(marks[i])}
+		var source [2]string
+		if i := slices.IndexFunc(sourceFields, func(field string) bool { return e.TextOf(field) != "" }); i >= 0 && len(l.sourceCounts) < keysMax {
+			source = [2]string{sourceFields[i], e.TextOf(sourceFields[i])}
 		}
-		l.marks[mark]++
+		l.sourceCounts[source]++
 		for key, heading := range l.reader.GuessedFields(e) {
 			if len(l.guessed) < keysMax {
 				l.guessed[[2]string{key, heading}]++
@@ -144,23 +144,23 @@ func (l *Learner) Event(e *event.Event) {
 	}
 }
 
-func (l *Learner) act(a *business.Act, day string) {
+func (l *Learner) addAct(a *business.Act, day string) {
 	l.Acts++
-	r := slot(l, l.resources, resourceKey{a.Resource, a.Database})
+	r := getOrAdd(l, l.resources, resourceKey{a.Resource, a.Database})
 	if r.acts++; r.verbs == nil {
 		r.verbs = map[business.Verb]int{}
 	}
 	r.verbs[a.Verb]++
-	if !l.second {
-		l.timers.add(a, day)
+	if !l.secondPass {
+		l.pollDetector.add(a, day)
 	}
 	if a.Address.IsValid() {
-		slot(l, l.networks, netip.PrefixFrom(a.Address, min(a.Address.BitLen()*3/4, 56)).Masked()).add(day)
+		getOrAdd(l, l.networks, netip.PrefixFrom(a.Address, min(a.Address.BitLen()*3/4, 56)).Masked()).add(day)
 	}
 	if a.Account == "" {
 		return
 	}
-	who := slot(l, l.accounts, a.Account)
+	who := getOrAdd(l, l.accounts, a.Account)
 	if who.acts++; who.used == nil {
 		who.name, who.used, who.days = a.Account, map[string]int{}, map[string]*peaks{}
 	}
@@ -169,7 +169,7 @@ func (l *Learner) act(a *business.Act, day string) {
 	if a.Verb != business.Login && a.Verb != business.Logout && (len(who.used) < usedMax || who.used[a.Resource] > 0) {
 		who.used[a.Resource]++
 	}
-	p, hour, alone := slot(l, who.days, day), a.At.Unix()/3600, int64(l.Acts)
+	p, hour, uniquePeriod := getOrAdd(l, who.days, day), a.At.Unix()/3600, int64(l.Acts)
 	if a.Database {
 		who.statements++
 	} else {
@@ -180,31 +180,31 @@ func (l *Learner) act(a *business.Act, day string) {
 		p.exported.add(hour, a.Records())
 		p.bytes.add(hour, a.Bytes)
 	case business.Change:
-		p.changed.add(alone, a.Records())
+		p.changed.add(uniquePeriod, a.Records())
 	case business.View:
-		p.read.add(alone, a.Records())
+		p.read.add(uniquePeriod, a.Records())
 	}
 }
 
-// usual tells that something was seen on more than one day, where there were enough of them to tell.
-func (l *Learner) usual(p presence) bool { return len(p) > 1 || len(p) == 1 && len(l.days) < 3 }
+// isUsual tells that something was seen on more than one day, where there were enough of them to tell.
+func (l *Learner) isUsual(p daySet) bool { return len(p) > 1 || len(p) == 1 && len(l.days) < 3 }
 
 // role is accounts that seem to do the same work.
 type role struct {
 	name    string
-	logged  bool // the log names it
+	fromLog bool // the log names it
 	program bool
 	members []*account
 }
 
-// roles takes those that the log names. Other accounts are put together by what they use; a program stands alone.
-func (l *Learner) roles() (list []*role) {
+// inferRoles takes those that the log names. Other accounts are put together by what they use; a program stands alone.
+func (l *Learner) inferRoles() (list []*role) {
 	busiest := slices.SortedFunc(maps.Values(l.accounts), func(a, b *account) int { return cmp.Or(b.acts-a.acts, cmp.Compare(a.name, b.name)) })
 	for _, who := range busiest {
-		program := l.program(who)
+		program := l.isProgram(who)
 		i := slices.IndexFunc(list, func(r *role) bool {
-			if program || r.program || who.role != "" || r.logged {
-				return !program && r.logged && r.name == who.role
+			if program || r.program || who.role != "" || r.fromLog {
+				return !program && r.fromLog && r.name == who.role
 			}
 			return overlap(who, r.members[0]) >= 0.6
 		})
@@ -213,7 +213,7 @@ func (l *Learner) roles() (list []*role) {
 			if program {
 				r.name = fmt.Sprintf("program-%d", len(list)+1)
 			} else if who.role != "" {
-				r.name, r.logged = who.role, true
+				r.name, r.fromLog = who.role, true
 			}
 			i, list = len(list), append(list, r)
 		}
@@ -224,13 +224,13 @@ func (l *Learner) roles() (list []*role) {
 	return list
 }
 
-// program tells an account that never sleeps, or only speaks to the database.
-func (l *Learner) program(who *account) bool {
-	awake := 0
+// isProgram tells an account that never sleeps, or only speaks to the database.
+func (l *Learner) isProgram(who *account) bool {
+	activeHours := 0
 	for _, days := range who.hours {
-		awake += len(days)
+		activeHours += len(days)
 	}
-	return awake >= 18*len(who.days) || who.statements*2 > who.acts
+	return activeHours >= 18*len(who.days) || who.statements*2 > who.acts
 }
 
 // overlap is the share of their work that two accounts have in common.
@@ -248,15 +248,15 @@ func overlap(a, b *account) (share float64) {
 	return share
 }
 
-// hours leaves out the longest time in which a role does not work, but for an hour at each end. It never forbids the day: a week does not show all overtime.
-func (l *Learner) hours(r *role, day business.Hours) business.Hours {
+// proposeHours leaves out the longest time in which a role does not work, but for an hour at each end. It never forbids the day: a week does not show all overtime.
+func (l *Learner) proposeHours(r *role, day business.Hours) business.Hours {
 	var open [24]bool
 	for hour := range open {
-		days := presence{}
+		days := daySet{}
 		for _, who := range r.members {
 			maps.Copy(days, who.hours[hour])
 		}
-		if l.usual(days) {
+		if l.isUsual(days) {
 			open[(hour+23)%24], open[hour], open[(hour+1)%24] = true, true, true
 		}
 		open[hour] = open[hour] || hour*60 >= day.From && hour*60 < day.To
@@ -273,8 +273,8 @@ func (l *Learner) hours(r *role, day business.Hours) business.Hours {
 	return best
 }
 
-// limit is three times the median of a role's daily peaks; 0 if there are too few of them to be a habit.
-func (r *role) limit(of func(*peaks) int64) int64 {
+// proposeLimit is three times the median of a role's daily peaks; 0 if there are too few of them to be a habit.
+func (r *role) proposeLimit(of func(*peaks) int64) int64 {
 	var all []int64
 	for _, who := range r.members {
 		for _, p := range who.days {

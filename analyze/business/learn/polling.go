@@ -25,10 +25,10 @@ const (
 var tolerances = []float64{0.3, 0.15, 0.1, 0.08}
 
 var (
-	cacheBuster = regexp.MustCompile(`^(_+[a-z]*|t|ts|r|rn|rnd|rand|random|nonce|stamp|timestamp|nocache|cachebust(er)?)$`)
-	fraction    = regexp.MustCompile(`^0\.\d{6,}$`)
-	word        = regexp.MustCompile(`^[a-z/][a-z_./-]{0,47}$`)
-	parameter   = regexp.MustCompile(`^[a-z0-9_.-]{1,32}=[a-z0-9_./-]{1,48}$`) // that a description can name
+	cacheBuster          = regexp.MustCompile(`^(_+[a-z]*|t|ts|r|rn|rnd|rand|random|nonce|stamp|timestamp|nocache|cachebust(er)?)$`)
+	fraction             = regexp.MustCompile(`^0\.\d{6,}$`)
+	wordValue            = regexp.MustCompile(`^[a-z/][a-z_./-]{0,47}$`)
+	describableParameter = regexp.MustCompile(`^[a-z0-9_.-]{1,32}=[a-z0-9_./-]{1,48}$`) // that a description can name
 )
 
 // Poll is a request that clients repeat by a timer.
@@ -55,29 +55,29 @@ type shapeKey struct{ resource, parameters string }
 type shape struct {
 	acts     int
 	exports  bool
-	days     presence
+	days     daySet
 	constant []string // parameters that all of them have, with their values
 	clients  map[string]*client
 }
 
 // client is one account at one address.
 type client struct {
-	times            []time.Time // of the open window
-	windows, regular int
-	period           time.Duration
-	targets          [2]string // the last two that differ, the latest first
-	acts             int
-	changes, returns int // of the target; to the one before
+	times               []time.Time // of the open window
+	windows, regular    int
+	period              time.Duration
+	targets             [2]string // the last two that differ, the latest first
+	acts                int
+	changes, reversions int // of the target; to the one before
 }
 
-// timers finds polling among acts.
-type timers struct {
+// pollDetector finds polling among acts.
+type pollDetector struct {
 	shapes  map[shapeKey]*shape
 	clients int
 }
 
-// parameters returns those of a query that say what is asked for, sorted.
-func parameters(a *business.Act) (list []string) {
+// significantParameters returns those of a query that say what is asked for, sorted.
+func significantParameters(a *business.Act) (list []string) {
 	for p := range strings.SplitSeq(a.Query, "&") {
 		name, value, paired := strings.Cut(p, "=")
 		if !paired {
@@ -85,7 +85,7 @@ func parameters(a *business.Act) (list []string) {
 		}
 		n, _ := strconv.ParseInt(value, 10, 64) // no number is no time
 		now := time.Unix(n, 0).Sub(a.At).Abs() < 24*time.Hour || time.UnixMilli(n).Sub(a.At).Abs() < 24*time.Hour
-		buster := now || fraction.MatchString(value) || cacheBuster.MatchString(name) && !word.MatchString(value)
+		buster := now || fraction.MatchString(value) || cacheBuster.MatchString(name) && !wordValue.MatchString(value)
 		if p != "" && !buster && value != a.Account && len(list) < parametersMax {
 			list = append(list, strings.Clone(p[:min(len(p), 100)]))
 		}
@@ -94,35 +94,35 @@ func parameters(a *business.Act) (list []string) {
 	return list
 }
 
-func (t *timers) add(a *business.Act, day string) {
+func (d *pollDetector) add(a *business.Act, day string) {
 	if a.Database || a.Verb == business.Login || a.Verb == business.Logout {
 		return
 	}
-	list, key := parameters(a), shapeKey{resource: a.Resource}
+	list, key := significantParameters(a), shapeKey{resource: a.Resource}
 	for _, p := range list {
-		if name, value, paired := strings.Cut(p, "="); paired && !word.MatchString(value) {
+		if name, value, paired := strings.Cut(p, "="); paired && !wordValue.MatchString(value) {
 			p = name + "="
-		} else if !paired && !word.MatchString(p) {
+		} else if !paired && !wordValue.MatchString(p) {
 			p = "="
 		}
 		key.parameters += "&" + p
 	}
-	s := t.shapes[key]
+	s := d.shapes[key]
 	if s == nil {
-		if len(t.shapes) >= keysMax { // polls notices that acts of the resource are missing
+		if len(d.shapes) >= keysMax { // polls notices that acts of the resource are missing
 			return
 		}
 		s = &shape{constant: slices.Clone(list), clients: map[string]*client{}}
-		t.shapes[key] = s
+		d.shapes[key] = s
 	}
 	s.acts++
 	s.days.add(day)
 	s.exports = s.exports || a.Verb == business.Export
 	s.constant = slices.DeleteFunc(s.constant, func(p string) bool { return !slices.Contains(list, p) })
 	who := a.Account + "@" + a.Address.String()
-	if s.clients[who] == nil && t.clients < clientsMax {
+	if s.clients[who] == nil && d.clients < clientsMax {
 		s.clients[who] = &client{}
-		t.clients++
+		d.clients++
 	}
 	if c := s.clients[who]; c != nil {
 		target := a.Target + "?" + strings.Join(list, "&")
@@ -133,7 +133,7 @@ func (t *timers) add(a *business.Act, day string) {
 func (c *client) add(at time.Time, target string) {
 	if c.acts++; target != c.targets[0] {
 		if target == c.targets[1] {
-			c.returns++
+			c.reversions++
 		}
 		c.changes++
 		c.targets = [2]string{target, c.targets[0]}
@@ -169,30 +169,30 @@ func periodOf(times []time.Time) time.Duration {
 	return 0
 }
 
-// polled judges one shape. Somebody's script is regular too, but it asks for another record each time, and his colleagues' requests are not regular.
-func (l *Learner) polled(s *shape) (p Poll, ok bool) {
+// detectPoll judges one shape. Somebody's script is regular too, but it asks for another record each time, and his colleagues' requests are not regular.
+func (l *Learner) detectPoll(s *shape) (p Poll, ok bool) {
 	var periods []int64
-	var judged, windows, acts, changes, returns int
+	var evaluated, windows, acts, changes, reversions int
 	for _, c := range s.clients {
 		if c.windows > 0 {
-			judged++
+			evaluated++
 		}
 		if c.regular > 0 && 2*c.regular >= c.windows {
 			periods, windows = append(periods, int64(c.period)), windows+c.regular
-			acts, changes, returns = acts+c.acts, changes+c.changes, returns+c.returns
+			acts, changes, reversions = acts+c.acts, changes+c.changes, reversions+c.reversions
 		}
 	}
-	varied := 2*changes > acts && 2*returns < changes
-	if windows < windowsMin || 2*len(periods) <= judged || 4*len(periods) < len(s.clients) || !l.usual(s.days) || varied && len(periods) < 3 {
+	varied := 2*changes > acts && 2*reversions < changes
+	if windows < windowsMin || 2*len(periods) <= evaluated || 4*len(periods) < len(s.clients) || !l.isUsual(s.days) || varied && len(periods) < 3 {
 		return p, false
 	}
-	mixed := returns >= 3 && 4*returns < acts // now and then it is asked for something else
+	mixed := reversions >= 3 && 4*reversions < acts // now and then it is asked for something else
 	period := time.Duration(business.Median(periods))
-	return Poll{Period: max(period.Round(time.Second), time.Second), Clients: len(periods), Acts: s.acts, Counted: s.exports || mixed || varied && !s.bustersOnly()}, true
+	return Poll{Period: max(period.Round(time.Second), time.Second), Clients: len(periods), Acts: s.acts, Counted: s.exports || mixed || varied && !s.variesOnlyInCacheBusters()}, true
 }
 
-// bustersOnly tells that what varies in a regular request is not in its path, and not in a parameter that is named like a record's key.
-func (s *shape) bustersOnly() bool {
+// variesOnlyInCacheBusters tells that what varies in a regular request is not in its path, and not in a parameter that is named like a record's key.
+func (s *shape) variesOnlyInCacheBusters() bool {
 	for _, c := range s.clients {
 		now, query, _ := strings.Cut(c.targets[0], "?")
 		before, earlier, _ := strings.Cut(c.targets[1], "?")
@@ -212,16 +212,16 @@ var recordKey = regexp.MustCompile(`^([^=]*(id|no|num|number|code|key|card|page|
 
 // Polls lists the polling found so far, the most frequent first.
 func (l *Learner) Polls() []Poll {
-	if l.second {
+	if l.secondPass {
 		return l.polls
 	}
 	byResource := map[string][]shapeKey{}
-	for _, key := range slices.SortedFunc(maps.Keys(l.timers.shapes), func(a, b shapeKey) int { return cmp.Compare(a.parameters, b.parameters) }) {
+	for _, key := range slices.SortedFunc(maps.Keys(l.pollDetector.shapes), func(a, b shapeKey) int { return cmp.Compare(a.parameters, b.parameters) }) {
 		byResource[key.resource] = append(byResource[key.resource], key)
 	}
 	var all []Poll
 	for name, keys := range byResource {
-		if l.resources[resourceKey{name: name}] != nil && describable(name) {
+		if l.resources[resourceKey{name: name}] != nil && isDescribable(name) {
 			all = append(all, l.pollsOf(name, keys)...)
 		}
 	}
@@ -233,8 +233,8 @@ func (l *Learner) Polls() []Poll {
 func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
 	found, others, missing := map[shapeKey]Poll{}, []shapeKey{}, l.resources[resourceKey{name: name}].acts
 	for _, key := range keys {
-		missing -= l.timers.shapes[key].acts
-		p, ok := l.polled(l.timers.shapes[key])
+		missing -= l.pollDetector.shapes[key].acts
+		p, ok := l.detectPoll(l.pollDetector.shapes[key])
 		if ok {
 			found[key] = p
 		}
@@ -244,7 +244,7 @@ func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
 	}
 	others = slices.DeleteFunc(others, func(other shapeKey) bool {
 		for key, p := range found {
-			if !p.Counted && l.timers.spellsAWord(other, key) {
+			if !p.Counted && l.pollDetector.isAccidentalWordVariant(other, key) {
 				return true
 			}
 		}
@@ -256,10 +256,10 @@ func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
 			continue
 		}
 		if p.Resource = name; len(others) > 0 || missing > 0 {
-			p.Parameter = l.timers.distinguishing(key, others)
+			p.Parameter = l.pollDetector.distinguishingParameter(key, others)
 			p.Counted = p.Counted || p.Parameter == "" || missing > 0
 		}
-		p.Counted = p.Counted || sensitive.MatchString(path.Base(name)+" "+p.Parameter) || l.hidesOthers(name)
+		p.Counted = p.Counted || sensitiveName.MatchString(path.Base(name)+" "+p.Parameter) || l.matchesOtherResource(name)
 		if i := slices.IndexFunc(list, func(o Poll) bool { return o.Parameter == p.Parameter && o.Counted == p.Counted }); i >= 0 {
 			list[i].Acts, list[i].Clients = list[i].Acts+p.Acts, max(list[i].Clients, p.Clients)
 		} else {
@@ -269,32 +269,32 @@ func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
 	return list
 }
 
-// spellsAWord tells that other is a request of key whose random parameter happened to have no digit.
-func (t *timers) spellsAWord(other, key shapeKey) bool {
-	return t.shapes[other].acts == 1 && slices.EqualFunc(strings.Split(other.parameters, "&"), strings.Split(key.parameters, "&"), func(got, want string) bool {
-		constant := slices.ContainsFunc(t.shapes[key].constant, func(p string) bool { return strings.HasPrefix(p, want) })
+// isAccidentalWordVariant tells that other is a request of key whose random parameter happened to have no digit.
+func (d *pollDetector) isAccidentalWordVariant(other, key shapeKey) bool {
+	return d.shapes[other].acts == 1 && slices.EqualFunc(strings.Split(other.parameters, "&"), strings.Split(key.parameters, "&"), func(got, want string) bool {
+		constant := slices.ContainsFunc(d.shapes[key].constant, func(p string) bool { return strings.HasPrefix(p, want) })
 		return got == want || strings.HasSuffix(want, "=") && strings.HasPrefix(got, want) && !constant
 	})
 }
 
-// distinguishing returns a parameter that all requests of key have and none of the others can have; "" if there is none.
-func (t *timers) distinguishing(key shapeKey, others []shapeKey) string {
-	for _, p := range t.shapes[key].constant {
+// distinguishingParameter returns a parameter that all requests of key have and none of the others can have; "" if there is none.
+func (d *pollDetector) distinguishingParameter(key shapeKey, others []shapeKey) string {
+	for _, p := range d.shapes[key].constant {
 		name, _, _ := strings.Cut(p, "=")
 		shared := func(other shapeKey) bool {
-			constant := t.shapes[other].constant
+			constant := d.shapes[other].constant
 			differs := !slices.Contains(constant, p) && slices.ContainsFunc(constant, func(q string) bool { return strings.HasPrefix(q, name+"=") })
 			return strings.Contains(other.parameters, "&"+name+"=") && !differs
 		}
-		if parameter.MatchString(p) && !slices.ContainsFunc(others, shared) {
+		if describableParameter.MatchString(p) && !slices.ContainsFunc(others, shared) {
 			return p
 		}
 	}
 	return ""
 }
 
-// hidesOthers tells that a pattern with * also matches another resource.
-func (l *Learner) hidesOthers(pattern string) bool {
+// matchesOtherResource tells that a pattern with * also matches another resource.
+func (l *Learner) matchesOtherResource(pattern string) bool {
 	for key := range l.resources {
 		if ok, _ := path.Match(pattern, key.name); ok && key.name != pattern && !key.table {
 			return true
@@ -313,11 +313,11 @@ func (l *Learner) Again() bool {
 			polled += p.Acts
 		}
 	}
-	if l.second || polled == 0 || polled >= l.Acts {
+	if l.secondPass || polled == 0 || polled >= l.Acts {
 		return false
 	}
 	reader := l.reader
 	*l = *New()
-	l.reader, l.polls, l.second = reader, polls, true
+	l.reader, l.polls, l.secondPass = reader, polls, true
 	return true
 }

@@ -19,9 +19,9 @@ import (
 const shownMax = 60
 
 var (
-	bare      = regexp.MustCompile(`^[\pL/][\pL\pN/*._-]*$`)
-	sensitive = regexp.MustCompile(`admin|export|citizen|person|resident|patient|customer|idcard|salary|bank|导出|人口|身份`)
-	polling   = regexp.MustCompile(`/(healthz?|heartbeat|ping|poll|keepalive|metrics)$`)
+	plainScalar   = regexp.MustCompile(`^[\pL/][\pL\pN/*._-]*$`)
+	sensitiveName = regexp.MustCompile(`admin|export|citizen|person|resident|patient|customer|idcard|salary|bank|导出|人口|身份`)
+	pollingPath   = regexp.MustCompile(`/(healthz?|heartbeat|ping|poll|keepalive|metrics)$`)
 )
 
 // Propose writes the description, with comments on what a person should look at.
@@ -52,18 +52,18 @@ func (l *Learner) Propose(name string) ([]byte, error) {
 
 func (l *Learner) writeSources(b *bytes.Buffer, name string) {
 	var logs, servers []string
-	for mark, lines := range l.marks {
-		if mark[0] == "" || strings.Contains(mark[1], "*") || len(mark[1]) > 200 {
+	for source, lines := range l.sourceCounts {
+		if source[0] == "" || strings.Contains(source[1], "*") || len(source[1]) > 200 {
 			logs = append(logs, fmt.Sprintf("  - {fengsui.collector: %s}  # write the name of the input that takes these lines\n", quote(name)))
-		} else if lines*100 >= l.Acts || len(l.marks) < 10 {
-			logs = append(logs, fmt.Sprintf("  - {%s: %s}\n", mark[0], quote(mark[1])))
+		} else if lines*100 >= l.Acts || len(l.sourceCounts) < 10 {
+			logs = append(logs, fmt.Sprintf("  - {%s: %s}\n", source[0], quote(source[1])))
 		}
 	}
 	if slices.Sort(logs); len(logs) > 0 {
 		b.WriteString("logs:\n" + strings.Join(slices.Compact(logs), ""))
 	}
 	for _, server := range slices.SortedFunc(maps.Keys(l.servers), netip.AddrPort.Compare) {
-		if l.serving[server.Addr()] && l.usual(*l.servers[server]) && len(servers) < shownMax {
+		if l.serving[server.Addr()] && l.isUsual(*l.servers[server]) && len(servers) < shownMax {
 			servers = append(servers, server.String())
 		}
 	}
@@ -71,17 +71,17 @@ func (l *Learner) writeSources(b *bytes.Buffer, name string) {
 		b.WriteString("# servers: [10.0.0.5:443]  # every port that may answer; with them traffic is watched too\n")
 		return
 	}
-	fmt.Fprintf(b, "servers: %s\n", list(servers))
+	fmt.Fprintf(b, "servers: %s\n", yamlList(servers))
 }
 
 // writeFields names the fields that were given or recognised: a person can correct them, and a trace searches by them.
 func (l *Learner) writeFields(b *bytes.Buffer) {
 	named, parts := l.reader.NamedFields(), []string{}
 	for _, key := range business.FieldKeys() {
-		heading, most := named[key], 0
+		heading, bestCount := named[key], 0
 		for guess, n := range l.guessed {
-			if named[key] == "" && guess[0] == key && key != "date" && key != "time" && cmp.Or(n-most, cmp.Compare(heading, guess[1])) > 0 {
-				heading, most = guess[1], n
+			if named[key] == "" && guess[0] == key && key != "date" && key != "time" && cmp.Or(n-bestCount, cmp.Compare(heading, guess[1])) > 0 {
+				heading, bestCount = guess[1], n
 			}
 		}
 		if heading != "" {
@@ -96,7 +96,7 @@ func (l *Learner) writeFields(b *bytes.Buffer) {
 func (l *Learner) writeNetworks(b *bytes.Buffer) {
 	var usual, rare []string
 	for _, network := range slices.SortedFunc(maps.Keys(l.networks), netip.Prefix.Compare) {
-		if l.usual(*l.networks[network]) {
+		if l.isUsual(*l.networks[network]) {
 			usual = append(usual, network.String())
 		} else {
 			rare = append(rare, network.String())
@@ -106,58 +106,58 @@ func (l *Learner) writeNetworks(b *bytes.Buffer) {
 		fmt.Fprintf(b, "# networks: []  # %d were seen: the system is taken to be open to all\n", len(l.networks))
 		return
 	}
-	if fmt.Fprintf(b, "networks: %s\n", list(usual)); len(rare) > 0 {
+	if fmt.Fprintf(b, "networks: %s\n", yamlList(usual)); len(rare) > 0 {
 		fmt.Fprintf(b, "# seen on one day only, and left out: %s\n", strings.Join(rare, ", "))
 	}
 }
 
 func (l *Learner) writeRoles(b *bytes.Buffer) {
-	for i, r := range l.roles() {
+	for i, r := range l.inferRoles() {
 		if i == 0 {
 			b.WriteString("roles:\n")
 		}
 		var parts, names []string
 		for _, who := range r.members {
-			if !r.logged && !strings.Contains(who.name, "*") {
+			if !r.fromLog && !strings.Contains(who.name, "*") {
 				names = append(names, who.name)
 			}
 		}
 		if slices.Sort(names); len(names) > 0 {
-			parts = append(parts, "accounts: "+list(names))
+			parts = append(parts, "accounts: "+yamlList(names))
 		}
 		if r.program {
 			parts = append(parts, "program: true")
-		} else if hours := l.hours(r, l.reader.Hours); hours != l.reader.Hours {
+		} else if hours := l.proposeHours(r, l.reader.Hours); hours != l.reader.Hours {
 			parts = append(parts, "hours: "+quote(hours.String()))
 		}
-		if limits := l.limits(r); len(limits) > 0 {
+		if limits := l.raisedLimits(r); len(limits) > 0 {
 			parts = append(parts, "limits: {"+strings.Join(limits, ", ")+"}")
 		}
 		fmt.Fprintf(b, "  %s: {%s}  # %d seen\n", quote(r.name), strings.Join(parts, ", "), len(r.members))
 	}
 }
 
-// limits lists those that a role's ordinary days come too near.
-func (l *Learner) limits(r *role) (raised []string) {
+// raisedLimits lists those that a role's ordinary days come too near.
+func (l *Learner) raisedLimits(r *role) (raised []string) {
 	raise := func(name string, standard int64, of func(*peaks) int64) {
-		if n := r.limit(of); n > standard {
+		if n := r.proposeLimit(of); n > standard {
 			raised = append(raised, fmt.Sprintf("%s: %d", name, n))
 		}
 	}
 	standard := l.reader.Limits
 	if !r.program {
-		raise("repeats", standard.Repeats, func(p *peaks) int64 { return p.calls.most })
+		raise("repeats", standard.Repeats, func(p *peaks) int64 { return p.calls.highest })
 	}
-	raise("calls", standard.Calls, func(p *peaks) int64 { return p.calls.most })
-	raise("exported", standard.Exported, func(p *peaks) int64 { return p.exported.most })
-	raise("megabytes", standard.Megabytes, func(p *peaks) int64 { return p.bytes.most >> 20 })
-	raise("changed", standard.Changed, func(p *peaks) int64 { return p.changed.most })
-	raise("read", standard.Read, func(p *peaks) int64 { return p.read.most })
+	raise("calls", standard.Calls, func(p *peaks) int64 { return p.calls.highest })
+	raise("exported", standard.Exported, func(p *peaks) int64 { return p.exported.highest })
+	raise("megabytes", standard.Megabytes, func(p *peaks) int64 { return p.bytes.highest >> 20 })
+	raise("changed", standard.Changed, func(p *peaks) int64 { return p.changed.highest })
+	raise("read", standard.Read, func(p *peaks) int64 { return p.read.highest })
 	return raised
 }
 
-// describable tells that a resource's name is a pattern for it alone.
-func describable(name string) bool {
+// isDescribable tells that a resource's name is a pattern for it alone.
+func isDescribable(name string) bool {
 	return strings.Trim(name, "/*") != "" && !strings.ContainsAny(name, `[\?`)
 }
 
@@ -185,7 +185,7 @@ func (l *Learner) writeResources(b *bytes.Buffer) {
 		return cmp.Or(l.resources[y].acts-l.resources[x].acts, cmp.Compare(x.name, y.name))
 	})
 	keys = slices.DeleteFunc(keys, func(k resourceKey) bool {
-		return !describable(k.name) || !k.table && slices.ContainsFunc(polls, func(p Poll) bool { return !p.Counted && p.Pattern() == k.name })
+		return !isDescribable(k.name) || !k.table && slices.ContainsFunc(polls, func(p Poll) bool { return !p.Counted && p.Pattern() == k.name })
 	})
 	keys = keys[:min(len(keys), shownMax)]
 	slices.SortStableFunc(keys, func(x, y resourceKey) int { return strings.Count(x.name, "*") - strings.Count(y.name, "*") }) // the first that fits counts
@@ -200,12 +200,12 @@ func (l *Learner) writeResources(b *bytes.Buffer) {
 				name += " (table)"
 			}
 		}
-		if verbs := slices.Collect(maps.Keys(r.verbs)); polling.MatchString(name) {
+		if verbs := slices.Collect(maps.Keys(r.verbs)); pollingPath.MatchString(name) {
 			more = ", does: nothing"
 		} else if len(verbs) == 1 && !k.table && verbs[0] != business.View && verbs[0] != business.Change { // those two follow the method
 			more = ", does: " + string(verbs[0])
 		}
-		if sensitive.MatchString(name) {
+		if sensitiveName.MatchString(name) {
 			more += ", sensitive: true"
 		}
 		fmt.Fprintf(b, "  %s: {%s: %s%s}  # %d acts\n", quote(name), kind, quote(k.name), more, r.acts)
@@ -214,13 +214,13 @@ func (l *Learner) writeResources(b *bytes.Buffer) {
 
 // quote keeps what a log says from being read as YAML.
 func quote(text string) string {
-	if bare.MatchString(text) && !strings.EqualFold(text, "null") {
+	if plainScalar.MatchString(text) && !strings.EqualFold(text, "null") {
 		return text
 	}
 	return strconv.Quote(text)
 }
 
-func list(items []string) string {
+func yamlList(items []string) string {
 	for i := range items {
 		items[i] = quote(items[i])
 	}
