@@ -1,7 +1,7 @@
-// Package learn proposes the description of a business system from some days of its events, for a person to correct.
+// Package learn proposes the description of a business system from a few days of its events, for a person to correct.
 //
-// The days may hold the very abuse that is to be found. So hours, networks and limits are taken from what most days show, not from the extremes; and nothing is
-// forbidden to a role only because it was not seen doing it.
+// The sample may contain the very abuse that is to be detected. Hours, networks and limits are therefore derived from
+// typical days, not from the extremes, and nothing is forbidden to a role only because it was not observed.
 //
-// Concurrency: a Learner belongs to one goroutine.
+// Concurrency: a Learner is not safe for concurrent use.
 package learn

@@ -13,37 +13,37 @@ import (
 )
 
 const (
-	keysMax  = business.ListMax // of each table
+	keysMax  = business.ListMax // entries per map
 	daysMax  = 62
 	rolesMax = 40
-	usedMax  = 200 // resources of one account
+	usedMax  = 200 // resources per account
 )
 
-// sourceFields are fields that may tell whose a line is, the best first.
+// sourceFields are the fields that may identify the system of a log line, in order of preference.
 var sourceFields = []string{"service.name", "app", "application", "system", "fengsui.db.name", "url.domain", "fengsui.collector", "process.name", "host.name"}
 
-// Learner gathers what a description is made from.
+// Learner collects the statistics from which a description is proposed.
 type Learner struct {
 	Events, Acts int
-	Crowded      int // acts of which something found no room
+	Crowded      int // times that a value was dropped because of a size limit
 
 	reader       *business.System
 	acts         []business.Act
 	days         map[string]bool
-	sourceCounts map[[2]string]int // field and value; empty for lines without any
+	sourceCounts map[[2]string]int // lines by field and value; the zero key for lines without a source field
 	servers      map[netip.AddrPort]*daySet
 	serving      map[netip.Addr]bool
 	networks     map[netip.Prefix]*daySet
 	accounts     map[string]*account
 	resources    map[resourceKey]*resource
-	guessed      map[[2]string]int // key and heading
+	guessed      map[[2]string]int // lines by field key and recognised heading
 
 	pollDetector pollDetector
-	secondPass   bool   // the events come for the second time
-	polls        []Poll // found the first time
+	secondPass   bool   // the events are being fed for the second time
+	polls        []Poll // found in the first pass
 }
 
-// daySet is the days on which something was seen.
+// daySet is the set of days on which something was seen.
 type daySet map[string]bool
 
 func (s *daySet) add(day string) {
@@ -61,7 +61,7 @@ type account struct {
 	days             map[string]*peaks
 }
 
-// peaks are the most that one account did on one day.
+// peaks holds the maximum rates of one account on one day.
 type peaks struct{ calls, exported, bytes, changed, read peak }
 
 type peak struct{ period, sum, highest int64 }
@@ -84,7 +84,7 @@ type resource struct {
 	verbs map[business.Verb]int
 }
 
-// New returns a learner that has seen nothing.
+// New returns an empty Learner.
 func New() *Learner {
 	return &Learner{
 		reader: business.NewSystem(), days: map[string]bool{}, sourceCounts: map[[2]string]int{}, servers: map[netip.AddrPort]*daySet{}, serving: map[netip.Addr]bool{},
@@ -93,10 +93,11 @@ func New() *Learner {
 	}
 }
 
-// System is what the events are read with. Fields that are set on it before the first event become part of the proposal.
+// System returns the description that is used to read events. Fields that are set on it before the first event become
+// part of the proposal.
 func (l *Learner) System() *business.System { return l.reader }
 
-// getOrAdd returns the value of a key; in a full table, one that is thrown away.
+// getOrAdd returns the value of key, adding it if needed. If the map is full, it returns a value that is not stored.
 func getOrAdd[K comparable, V any](l *Learner, table map[K]*V, key K) *V {
 	v := table[key]
 	if v == nil {
@@ -109,7 +110,7 @@ func getOrAdd[K comparable, V any](l *Learner, table map[K]*V, key K) *V {
 	return v
 }
 
-// Event takes one event of the system.
+// Event adds one event of the system.
 func (l *Learner) Event(e *event.Event) {
 	l.Events++
 	day, server := business.Beijing(e.When()).Format(time.DateOnly), business.Server(e)
@@ -186,18 +187,19 @@ func (l *Learner) addAct(a *business.Act, day string) {
 	}
 }
 
-// isUsual tells that something was seen on more than one day, where there were enough of them to tell.
+// isUsual reports whether p has more than one day. One day is enough if the sample has fewer than three.
 func (l *Learner) isUsual(p daySet) bool { return len(p) > 1 || len(p) == 1 && len(l.days) < 3 }
 
-// role is accounts that seem to do the same work.
+// role is a group of accounts that seem to do the same work.
 type role struct {
 	name    string
-	fromLog bool // the log names it
+	fromLog bool // the name comes from the log
 	program bool
 	members []*account
 }
 
-// inferRoles takes those that the log names. Other accounts are put together by what they use; a program stands alone.
+// inferRoles groups accounts by the role that the log names, and the others by the resources that they use. Each
+// program gets its own role.
 func (l *Learner) inferRoles() (list []*role) {
 	busiest := slices.SortedFunc(maps.Values(l.accounts), func(a, b *account) int { return cmp.Or(b.acts-a.acts, cmp.Compare(a.name, b.name)) })
 	for _, who := range busiest {
@@ -224,7 +226,7 @@ func (l *Learner) inferRoles() (list []*role) {
 	return list
 }
 
-// isProgram tells an account that never sleeps, or only speaks to the database.
+// isProgram reports whether an account is active at least 18 hours a day, or mostly sends database statements.
 func (l *Learner) isProgram(who *account) bool {
 	activeHours := 0
 	for _, days := range who.hours {
@@ -233,7 +235,7 @@ func (l *Learner) isProgram(who *account) bool {
 	return activeHours >= 18*len(who.days) || who.statements*2 > who.acts
 }
 
-// overlap is the share of their work that two accounts have in common.
+// overlap returns the share of resource use that two accounts have in common, from 0 to 1.
 func overlap(a, b *account) (share float64) {
 	total := func(who *account) (sum float64) {
 		for _, n := range who.used {
@@ -248,7 +250,8 @@ func overlap(a, b *account) (share float64) {
 	return share
 }
 
-// proposeHours leaves out the longest time in which a role does not work, but for an hour at each end. It never forbids the day: a week does not show all overtime.
+// proposeHours returns working hours that exclude the role's longest idle period, less a margin of one hour at each
+// end. The hours in day are always allowed, because one week does not show all overtime.
 func (l *Learner) proposeHours(r *role, day business.Hours) business.Hours {
 	var open [24]bool
 	for hour := range open {
@@ -273,7 +276,7 @@ func (l *Learner) proposeHours(r *role, day business.Hours) business.Hours {
 	return best
 }
 
-// proposeLimit is three times the median of a role's daily peaks; 0 if there are too few of them to be a habit.
+// proposeLimit returns three times the median of a role's daily peaks, or 0 if there are fewer than three peaks.
 func (r *role) proposeLimit(of func(*peaks) int64) int64 {
 	var all []int64
 	for _, who := range r.members {

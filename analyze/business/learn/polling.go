@@ -14,60 +14,61 @@ import (
 )
 
 const (
-	windowGaps    = 24 // between the requests that are judged together
-	windowsMin    = 3  // regular ones, of all clients of a request
+	windowGaps    = 24 // gaps between requests that are evaluated together
+	windowsMin    = 3  // regular windows needed, summed over all clients of a request
 	clientsMax    = 50_000
 	parametersMax = 12
 )
 
-// tolerances are how far the time to the next request, the second next and so on may differ from its median. With two tabs open, every second request is
-// regular. Sums of gaps are more even by chance alone, so they get less.
+// tolerances are the allowed relative deviations from the median for the time to the next request, the second next, and
+// so on. With two tabs open, only every second request is regular. Sums of gaps vary less by chance alone, so their
+// tolerances are tighter.
 var tolerances = []float64{0.3, 0.15, 0.1, 0.08}
 
 var (
 	cacheBuster          = regexp.MustCompile(`^(_+[a-z]*|t|ts|r|rn|rnd|rand|random|nonce|stamp|timestamp|nocache|cachebust(er)?)$`)
 	fraction             = regexp.MustCompile(`^0\.\d{6,}$`)
 	wordValue            = regexp.MustCompile(`^[a-z/][a-z_./-]{0,47}$`)
-	describableParameter = regexp.MustCompile(`^[a-z0-9_.-]{1,32}=[a-z0-9_./-]{1,48}$`) // that a description can name
+	describableParameter = regexp.MustCompile(`^[a-z0-9_.-]{1,32}=[a-z0-9_./-]{1,48}$`) // a name=value pair that a description can express
 )
 
-// Poll is a request that clients repeat by a timer.
+// Poll is a request that clients repeat on a timer.
 type Poll struct {
 	Resource  string // a path or an action
 	Parameter string // such as op=unread, where the path serves other requests too
 	Period    time.Duration
 	Clients   int
 	Acts      int
-	Counted   bool // it may give out data, or cannot be told from other requests: a person has to decide
+	Counted   bool // still counted: it may return data or look like other requests, so a person must decide
 }
 
-// Pattern is the request as a description names it.
+// Pattern returns the request in the syntax of a description.
 func (p Poll) Pattern() string { return strings.TrimSuffix(p.Resource+"?"+p.Parameter, "?") }
 
 func (p Poll) covers(a *business.Act) bool {
 	return !p.Counted && !a.Database && a.Resource == p.Resource && (p.Parameter == "" || strings.Contains("&"+a.Query+"&", "&"+p.Parameter+"&"))
 }
 
-// shapeKey is a resource with the names of its parameters, and the values that are words.
+// shapeKey identifies a kind of request: a resource, its parameter names, and those parameter values that are words.
 type shapeKey struct{ resource, parameters string }
 
-// shape is the requests of one shapeKey.
+// shape holds the statistics of the requests with one shapeKey.
 type shape struct {
 	acts     int
 	exports  bool
 	days     daySet
-	constant []string // parameters that all of them have, with their values
+	constant []string // name=value pairs common to all requests
 	clients  map[string]*client
 }
 
 // client is one account at one address.
 type client struct {
-	times               []time.Time // of the open window
+	times               []time.Time // request times in the current window
 	windows, regular    int
 	period              time.Duration
 	targets             [2]string // the last two that differ, the latest first
 	acts                int
-	changes, reversions int // of the target; to the one before
+	changes, reversions int // changes of the target, and those back to the previous target
 }
 
 // pollDetector finds polling among acts.
@@ -76,14 +77,15 @@ type pollDetector struct {
 	clients int
 }
 
-// significantParameters returns those of a query that say what is asked for, sorted.
+// significantParameters returns the sorted query parameters that select data, without cache busters and the account
+// name.
 func significantParameters(a *business.Act) (list []string) {
 	for p := range strings.SplitSeq(a.Query, "&") {
 		name, value, paired := strings.Cut(p, "=")
 		if !paired {
 			value = name
 		}
-		n, _ := strconv.ParseInt(value, 10, 64) // no number is no time
+		n, _ := strconv.ParseInt(value, 10, 64) // a non-number gives 0, which is not a current timestamp
 		now := time.Unix(n, 0).Sub(a.At).Abs() < 24*time.Hour || time.UnixMilli(n).Sub(a.At).Abs() < 24*time.Hour
 		buster := now || fraction.MatchString(value) || cacheBuster.MatchString(name) && !wordValue.MatchString(value)
 		if p != "" && !buster && value != a.Account && len(list) < parametersMax {
@@ -109,7 +111,7 @@ func (d *pollDetector) add(a *business.Act, day string) {
 	}
 	s := d.shapes[key]
 	if s == nil {
-		if len(d.shapes) >= keysMax { // polls notices that acts of the resource are missing
+		if len(d.shapes) >= keysMax { // pollsOf detects the missing acts
 			return
 		}
 		s = &shape{constant: slices.Clone(list), clients: map[string]*client{}}
@@ -148,7 +150,7 @@ func (c *client) add(at time.Time, target string) {
 	c.times = c.times[:0]
 }
 
-// periodOf is 0 unless two thirds of the gaps are about the same.
+// periodOf returns the period of the requests, or 0 unless two thirds of the gaps are about equal.
 func periodOf(times []time.Time) time.Duration {
 	slices.SortFunc(times, time.Time.Compare)
 	for i, tolerance := range tolerances {
@@ -158,7 +160,7 @@ func periodOf(times []time.Time) time.Duration {
 		}
 		median, near := time.Duration(business.Median(gaps)), 0
 		for _, gap := range gaps {
-			if (time.Duration(gap) - median).Abs() <= max(time.Second, time.Duration(tolerance*float64(median))) { // many logs have whole seconds
+			if (time.Duration(gap) - median).Abs() <= max(time.Second, time.Duration(tolerance*float64(median))) { // many logs have a resolution of one second
 				near++
 			}
 		}
@@ -169,7 +171,8 @@ func periodOf(times []time.Time) time.Duration {
 	return 0
 }
 
-// detectPoll judges one shape. Somebody's script is regular too, but it asks for another record each time, and his colleagues' requests are not regular.
+// detectPoll reports whether the requests of a shape are polling. A scraping script is regular too, but it requests a
+// different record each time, and the other clients are not regular.
 func (l *Learner) detectPoll(s *shape) (p Poll, ok bool) {
 	var periods []int64
 	var evaluated, windows, acts, changes, reversions int
@@ -186,12 +189,13 @@ func (l *Learner) detectPoll(s *shape) (p Poll, ok bool) {
 	if windows < windowsMin || 2*len(periods) <= evaluated || 4*len(periods) < len(s.clients) || !l.isUsual(s.days) || varied && len(periods) < 3 {
 		return p, false
 	}
-	mixed := reversions >= 3 && 4*reversions < acts // now and then it is asked for something else
+	mixed := reversions >= 3 && 4*reversions < acts // the request is occasionally used for something else
 	period := time.Duration(business.Median(periods))
 	return Poll{Period: max(period.Round(time.Second), time.Second), Clients: len(periods), Acts: s.acts, Counted: s.exports || mixed || varied && !s.variesOnlyInCacheBusters()}, true
 }
 
-// variesOnlyInCacheBusters tells that what varies in a regular request is not in its path, and not in a parameter that is named like a record's key.
+// variesOnlyInCacheBusters reports whether the requests vary neither in their path nor in a parameter that is named
+// like a record key.
 func (s *shape) variesOnlyInCacheBusters() bool {
 	for _, c := range s.clients {
 		now, query, _ := strings.Cut(c.targets[0], "?")
@@ -229,7 +233,7 @@ func (l *Learner) Polls() []Poll {
 	return all[:min(len(all), shownMax)]
 }
 
-// pollsOf names the polling of one resource so that no other request to it is covered.
+// pollsOf returns the polls of one resource, with patterns that match no other request to it.
 func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
 	found, others, missing := map[shapeKey]Poll{}, []shapeKey{}, l.resources[resourceKey{name: name}].acts
 	for _, key := range keys {
@@ -269,7 +273,8 @@ func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
 	return list
 }
 
-// isAccidentalWordVariant tells that other is a request of key whose random parameter happened to have no digit.
+// isAccidentalWordVariant reports whether other is really a request of key whose random parameter happened to contain
+// no digit.
 func (d *pollDetector) isAccidentalWordVariant(other, key shapeKey) bool {
 	return d.shapes[other].acts == 1 && slices.EqualFunc(strings.Split(other.parameters, "&"), strings.Split(key.parameters, "&"), func(got, want string) bool {
 		constant := slices.ContainsFunc(d.shapes[key].constant, func(p string) bool { return strings.HasPrefix(p, want) })
@@ -277,7 +282,7 @@ func (d *pollDetector) isAccidentalWordVariant(other, key shapeKey) bool {
 	})
 }
 
-// distinguishingParameter returns a parameter that all requests of key have and none of the others can have; "" if there is none.
+// distinguishingParameter returns a parameter that all requests of key have and none of the others can have, or "".
 func (d *pollDetector) distinguishingParameter(key shapeKey, others []shapeKey) string {
 	for _, p := range d.shapes[key].constant {
 		name, _, _ := strings.Cut(p, "=")
@@ -293,7 +298,7 @@ func (d *pollDetector) distinguishingParameter(key shapeKey, others []shapeKey) 
 	return ""
 }
 
-// matchesOtherResource tells that a pattern with * also matches another resource.
+// matchesOtherResource reports whether a pattern with * also matches another resource.
 func (l *Learner) matchesOtherResource(pattern string) bool {
 	for key := range l.resources {
 		if ok, _ := path.Match(pattern, key.name); ok && key.name != pattern && !key.table {
@@ -303,8 +308,9 @@ func (l *Learner) matchesOtherResource(pattern string) bool {
 	return false
 }
 
-// Again tells whether polling was found. Then the learner has forgotten all else, and wants the same events once more: polling makes roles look alike, and a
-// browser that is left open makes a clerk look like a program.
+// Again reports whether a second pass is needed because polling was found. If so, it resets everything but the polls,
+// and the caller must feed the same events again. Polling makes roles look alike, and a browser that is left open makes
+// a clerk look like a program.
 func (l *Learner) Again() bool {
 	polls := l.Polls()
 	polled := 0

@@ -24,7 +24,7 @@ var (
 	pollingPath   = regexp.MustCompile(`/(healthz?|heartbeat|ping|poll|keepalive|metrics)$`)
 )
 
-// Propose writes the description, with comments on what a person should look at.
+// Propose returns the proposed description as YAML, with comments on the points that a person should review.
 func (l *Learner) Propose(name string) ([]byte, error) {
 	if l.Acts == 0 {
 		return nil, fmt.Errorf("none of %d events is a request, an action or a statement: see how the lines are read with `fengsui normalize test auto`", l.Events)
@@ -74,7 +74,8 @@ func (l *Learner) writeSources(b *bytes.Buffer, name string) {
 	fmt.Fprintf(b, "servers: %s\n", yamlList(servers))
 }
 
-// writeFields names the fields that were given or recognised: a person can correct them, and a trace searches by them.
+// writeFields writes the fields that were given or recognised, so that a person can correct them and a trace can search
+// by them.
 func (l *Learner) writeFields(b *bytes.Buffer) {
 	named, parts := l.reader.NamedFields(), []string{}
 	for _, key := range business.FieldKeys() {
@@ -137,7 +138,7 @@ func (l *Learner) writeRoles(b *bytes.Buffer) {
 	}
 }
 
-// raisedLimits lists those that a role's ordinary days come too near.
+// raisedLimits returns the limits that must be raised because the role's ordinary days come too close to the defaults.
 func (l *Learner) raisedLimits(r *role) (raised []string) {
 	raise := func(name string, standard int64, of func(*peaks) int64) {
 		if n := r.proposeLimit(of); n > standard {
@@ -156,7 +157,7 @@ func (l *Learner) raisedLimits(r *role) (raised []string) {
 	return raised
 }
 
-// isDescribable tells that a resource's name is a pattern for it alone.
+// isDescribable reports whether a resource's name can be used as a pattern that matches only that resource.
 func isDescribable(name string) bool {
 	return strings.Trim(name, "/*") != "" && !strings.ContainsAny(name, `[\?`)
 }
@@ -168,7 +169,7 @@ func kindOf(name string) string {
 	return "action"
 }
 
-// writePolls comes before the other resources, because the first that fits counts.
+// writePolls writes the polls. They must precede the other resources, because the first match wins.
 func writePolls(b *bytes.Buffer, polls []Poll) {
 	for _, p := range polls {
 		if p.Counted {
@@ -188,7 +189,7 @@ func (l *Learner) writeResources(b *bytes.Buffer) {
 		return !isDescribable(k.name) || !k.table && slices.ContainsFunc(polls, func(p Poll) bool { return !p.Counted && p.Pattern() == k.name })
 	})
 	keys = keys[:min(len(keys), shownMax)]
-	slices.SortStableFunc(keys, func(x, y resourceKey) int { return strings.Count(x.name, "*") - strings.Count(y.name, "*") }) // the first that fits counts
+	slices.SortStableFunc(keys, func(x, y resourceKey) int { return strings.Count(x.name, "*") - strings.Count(y.name, "*") }) // the first match wins
 	if len(keys)+len(polls) > 0 {
 		b.WriteString("resources:  # give them the names that people use; `roles: [a]` keeps one for a role\n")
 	}
@@ -202,7 +203,7 @@ func (l *Learner) writeResources(b *bytes.Buffer) {
 		}
 		if verbs := slices.Collect(maps.Keys(r.verbs)); pollingPath.MatchString(name) {
 			more = ", does: nothing"
-		} else if len(verbs) == 1 && !k.table && verbs[0] != business.View && verbs[0] != business.Change { // those two follow the method
+		} else if len(verbs) == 1 && !k.table && verbs[0] != business.View && verbs[0] != business.Change { // View and Change are inferred from the method
 			more = ", does: " + string(verbs[0])
 		}
 		if sensitiveName.MatchString(name) {
@@ -212,7 +213,7 @@ func (l *Learner) writeResources(b *bytes.Buffer) {
 	}
 }
 
-// quote keeps what a log says from being read as YAML.
+// quote quotes text where needed, so that log content is not interpreted as YAML.
 func quote(text string) string {
 	if plainScalar.MatchString(text) && !strings.EqualFold(text, "null") {
 		return text
