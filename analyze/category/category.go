@@ -32,7 +32,7 @@ const (
 
 // In each list the first line that has one of an alert's signs decides. The last line takes the rest.
 var (
-	threats = newList(
+	threats = newClassifier(
 		"data", "data-security|Website leaks personal data",
 		"malware", malware,
 		"violation", "by business|Potential Corporate Privacy Violation|Inappropriate Content was Detected|T1219",
@@ -42,7 +42,7 @@ var (
 		"other", "Website down|Website down from here|Website slow|Website refuses the probe|Website's certificate|Website's name not resolved|Website has a grave weakness",
 		"attack", "",
 	)
-	causes = newList(
+	causes = newClassifier(
 		"dos", "Denial of Service|Attempted Denial of Service|Detection of a Denial of Service Attack|T1498|T1499",
 		"virus", malware,
 		"access", "by business|Attempt to login by a default username and password|An attempted login using a suspicious username was detected|"+
@@ -52,7 +52,7 @@ var (
 			"Successful Administrator Privilege Gain|Exploit Kit Activity Detected|Known client side exploit attempt|T1068|T1190|T1203|T1210",
 		"suspicious", "",
 	)
-	devices = newList(
+	devices = newClassifier(
 		"logs", "by collection",
 		"security", "by decoy|by linkage|Intelligence source silent|firewall|antivirus|fortigate|paloalto",
 		"network", "cisco|huawei|juniper|h3c",
@@ -65,7 +65,7 @@ var (
 		"application", "Web Application Attack|:21|:25|:80|:443|:7001|:8000|:8080|:8443",
 		"host", "",
 	)
-	watches = newList(
+	monitoringKinds = newClassifier(
 		"intel", "by intel|Intelligence source silent",
 		"weakness", "by weakness|T1078.001|T1190|T1210",
 		"entity", "by asset|T1078|T1219",
@@ -74,30 +74,30 @@ var (
 	)
 )
 
-type list struct {
-	buckets []string
-	lines   map[string]int // by sign
+type classifier struct {
+	buckets   []string
+	rowBySign map[string]int // by sign
 }
 
-func newList(bucketsAndSigns ...string) list {
-	l := list{lines: map[string]int{}}
+func newClassifier(bucketsAndSigns ...string) classifier {
+	l := classifier{rowBySign: map[string]int{}}
 	for i := 0; i < len(bucketsAndSigns); i += 2 {
 		for sign := range strings.SplitSeq(bucketsAndSigns[i+1], "|") {
-			l.lines[sign] = len(l.buckets)
+			l.rowBySign[sign] = len(l.buckets)
 		}
 		l.buckets = append(l.buckets, bucketsAndSigns[i])
 	}
 	return l
 }
 
-func (l list) bucket(signs []string) string {
-	first := len(l.buckets) - 1
+func (c classifier) bucket(signs []string) string {
+	first := len(c.buckets) - 1
 	for _, sign := range signs {
-		if line, ok := l.lines[sign]; ok {
+		if line, ok := c.rowBySign[sign]; ok {
 			first = min(first, line)
 		}
 	}
-	return l.buckets[first]
+	return c.buckets[first]
 }
 
 // Of sorts an alert.
@@ -110,5 +110,5 @@ func Of(s Signs) Buckets {
 		parent, _, _ := strings.Cut(technique, ".")
 		signs = append(signs, technique, parent)
 	}
-	return Buckets{threats.bucket(signs), causes.bucket(signs), devices.bucket(signs), watches.bucket(signs)}
+	return Buckets{threats.bucket(signs), causes.bucket(signs), devices.bucket(signs), monitoringKinds.bucket(signs)}
 }
