@@ -1,5 +1,6 @@
-// Package category puts every alert into one bucket of each of the four lists by which the standards want alerts counted. It goes by what an alert says
-// anyway, so those that are stored already, and those of other makers, are sorted too.
+// Package category assigns every alert to one bucket in each of the four classifications by which the standards require
+// alerts to be counted. It uses only fields that every alert has, so it also classifies stored alerts and those of
+// other vendors.
 package category
 
 import (
@@ -7,7 +8,7 @@ import (
 	"strings"
 )
 
-// Buckets are those of one alert.
+// Buckets holds an alert's bucket in each classification.
 type Buckets struct {
 	Threat string `json:"threat" doc:"T/DSAG 003 6.4.2 b: malware, attack, data, violation; other for faults and changes"`
 	Cause  string `json:"cause" doc:"LD/T 04 5.5 a: vulnerability, virus, scan, dos, access, suspicious"`
@@ -15,13 +16,13 @@ type Buckets struct {
 	Watch  string `json:"watch" doc:"LD/T 04 4.2, the kind of monitoring: event, weakness, entity, intel, endpoint"`
 }
 
-// Signs are what is known of an alert.
+// Signs holds the attributes by which an alert is classified.
 type Signs struct {
 	Detector   string
-	Class      string // of a Sigma rule its log source: windows process_creation
+	Class      string // for a Sigma rule, its log source, such as "windows process_creation"
 	Stage      string
-	Techniques string // of ATT&CK, with spaces between
-	Port       uint16 // of the target
+	Techniques string // ATT&CK technique IDs, separated by spaces
+	Port       uint16 // the target's port
 }
 
 const (
@@ -30,7 +31,8 @@ const (
 	hosts = "by host|windows|linux|macos"
 )
 
-// In each list the first line that has one of an alert's signs decides. The last line takes the rest.
+// In each classifier, the first row that has one of the alert's signs decides. The last row is the default. A sign is a
+// class, "by DETECTOR", "in STAGE", ":PORT", a technique or a word of a Sigma log source.
 var (
 	threats = newClassifier(
 		"data", "data-security|Website leaks personal data",
@@ -58,7 +60,7 @@ var (
 		"network", "cisco|huawei|juniper|h3c",
 		"database", "database|mysql|postgresql|:1433|:1521|:3306|:5236|:5432|:6379|:27017|:54321",
 		"application", "by website|by business|data-security|webserver",
-		"host", hosts+"|in control|in exfiltration|by file|by yara|by intel", // the port is the attacker's
+		"host", hosts+"|in control|in exfiltration|by file|by yara|by intel", // before the port rows: here the port is the attacker's
 		"logs", ":514|:6514",
 		"management", ":161|:162|:830|:10050|:10051",
 		"network", ":23|:179",
@@ -76,7 +78,7 @@ var (
 
 type classifier struct {
 	buckets   []string
-	rowBySign map[string]int // by sign
+	rowBySign map[string]int // index into buckets
 }
 
 func newClassifier(bucketsAndSigns ...string) classifier {
@@ -100,7 +102,7 @@ func (c classifier) bucket(signs []string) string {
 	return c.buckets[first]
 }
 
-// Of sorts an alert.
+// Of classifies an alert.
 func Of(s Signs) Buckets {
 	signs := append(make([]string, 0, 16), s.Class, "by "+s.Detector, "in "+s.Stage, ":"+strconv.Itoa(int(s.Port)))
 	if s.Detector == "sigma" {
