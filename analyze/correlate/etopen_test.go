@@ -54,7 +54,7 @@ func alertOf(m *signature.Meta, line string) (a *alert.Alert, target, aimedAt al
 	}
 	a.Src, a.Dst = netip.AddrPortFrom(netip.MustParseAddr("10.0.0.1"), client), netip.AddrPortFrom(netip.MustParseAddr("10.0.0.2"), server)
 	if strings.Contains(line, "flow:") || a.AppProto == "dns" { // or else it does not say who the client is
-		aimedAt = aimOf("", a.Metadata["attack_target"]).of(a.Client)
+		aimedAt = victimRoleOf("", a.Metadata["attack_target"]).side(a.Client)
 	}
 	delete(a.Metadata, "attack_target")
 	return a, alert.ParseSide(m.Target), aimedAt

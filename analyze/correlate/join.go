@@ -15,9 +15,9 @@ const (
 	Gap = 6 * time.Hour
 	// NamesMax bounds the attackers and the victims that an attack names.
 	NamesMax = 32
-	// gravestStages is how many stages make a breach critical.
-	gravestStages = 4
-	dnsPort       = 53
+	// criticalStageCount is how many stages make a breach critical.
+	criticalStageCount = 4
+	dnsPort            = 53
 )
 
 // Finding is an alert, or several like ones.
@@ -33,8 +33,8 @@ type Finding struct {
 	Roles          Roles // of its alerts; left out, they follow from stage and addresses
 }
 
-// alert is as much of an alert as a finding tells.
-func (f *Finding) alert() *alert.Alert {
+// toAlert is as much of an alert as a finding tells.
+func (f *Finding) toAlert() *alert.Alert {
 	src, _ := netip.ParseAddr(f.Source) // either may be missing
 	dst, _ := netip.ParseAddr(f.Target)
 	return &alert.Alert{Src: netip.AddrPortFrom(src, 0), Dst: netip.AddrPortFrom(dst, f.Port), Metadata: map[string][]string{LabelStage: {string(f.Stage)}}}
@@ -60,7 +60,7 @@ func (f *Finding) party(name string) party {
 	return party{f.Site, name}
 }
 
-func (p party) public() bool { return p.name != "" && p.site == "" }
+func (p party) isPublic() bool { return p.name != "" && p.site == "" }
 
 func (f *Finding) host() string {
 	for part := range strings.SplitSeq(f.Entity, ", ") {
@@ -71,43 +71,43 @@ func (f *Finding) host() string {
 	return ""
 }
 
-// hold is how far an attack has got on a machine.
-type hold struct {
+// progress is how far an attack has got on a machine.
+type progress struct {
 	attack *Attack
 	stage  Stage
 }
 
 type joiner struct {
-	attacks   []*Attack
-	attackers map[party]*Attack
-	holds     map[party]hold
+	attacks          []*Attack
+	attackers        map[party]*Attack
+	progressByVictim map[party]progress
 }
 
 // Join returns the attacks among findings, in the order in which they began.
 func Join(findings []Finding) []*Attack {
-	type turn struct { // small, for there may be a hundred thousand to sort
+	type sortKey struct { // small, for there may be a hundred thousand to sort
 		at          int64
 		rank, place int
 	}
-	order := make([]turn, len(findings))
+	order := make([]sortKey, len(findings))
 	for i := range findings {
-		order[i] = turn{findings[i].First.UnixNano(), findings[i].Stage.rank(), i}
+		order[i] = sortKey{findings[i].First.UnixNano(), findings[i].Stage.rank(), i}
 	}
-	slices.SortFunc(order, func(a, b turn) int {
+	slices.SortFunc(order, func(a, b sortKey) int {
 		if c := cmp.Or(cmp.Compare(a.at, b.at), a.rank-b.rank); c != 0 {
 			return c
 		}
 		return strings.Compare(findings[a.place].ID, findings[b.place].ID)
 	})
-	j := joiner{attackers: map[party]*Attack{}, holds: map[party]hold{}}
+	j := joiner{attackers: map[party]*Attack{}, progressByVictim: map[party]progress{}}
 	for _, t := range order {
-		j.place(t.place, &findings[t.place])
+		j.assign(t.place, &findings[t.place])
 	}
 	return slices.DeleteFunc(j.attacks, func(a *Attack) bool { return len(a.Stages) < 2 })
 }
 
-// at returns the attack if it still goes on at a finding.
-func (a *Attack) at(f *Finding) *Attack {
+// ifActiveAt returns the attack if it still goes on at a finding.
+func (a *Attack) ifActiveAt(f *Finding) *Attack {
 	if a == nil || f.First.Sub(a.Last) > Gap {
 		return nil
 	}
@@ -119,20 +119,20 @@ func (j *joiner) roles(f *Finding) (victim, other party, outward bool) {
 	source, target := f.party(f.Source), f.party(cmp.Or(f.Target, f.host()))
 	r := f.Roles
 	if r == (Roles{}) && f.Stage != "" {
-		r = RolesOf(f.alert(), nil)
+		r = RolesOf(f.toAlert(), nil)
 	}
 	unknown := r.Attacker == alert.SideUnknown && r.Victim == alert.SideUnknown
 	switch {
 	case source.name == "":
 		return target, party{}, true
-	case r.Victim == alert.SideSource && r.Attacker == alert.SideUnknown, unknown && f.Port == dnsPort && !source.public():
+	case r.Victim == alert.SideSource && r.Attacker == alert.SideUnknown, unknown && f.Port == dnsPort && !source.isPublic():
 		return source, party{}, true // neither a resolver nor the host that logged a question is an accomplice
 	case r.Victim == alert.SideSource:
 		outward = true
-	case source.public() != target.public():
-		outward = unknown && target.public()
+	case source.isPublic() != target.isPublic():
+		outward = unknown && target.isPublic()
 	default: // on one side, as where a network uses public addresses inside: what goes from a victim to its attacker is an answer
-		outward = j.attackers[target].at(f) != nil && slices.Contains(j.attackers[target].Victims, source.name)
+		outward = j.attackers[target].ifActiveAt(f) != nil && slices.Contains(j.attackers[target].Victims, source.name)
 	}
 	if outward {
 		return source, target, true
@@ -140,14 +140,14 @@ func (j *joiner) roles(f *Finding) (victim, other party, outward bool) {
 	return target, source, false
 }
 
-func (j *joiner) place(i int, f *Finding) {
+func (j *joiner) assign(i int, f *Finding) {
 	victim, other, outward := j.roles(f)
-	a, pivot := j.attackers[other].at(f), false
-	if h := j.holds[other]; !outward && h.attack.at(f) != nil && (a == nil || h.stage.inside()) {
+	a, pivot := j.attackers[other].ifActiveAt(f), false
+	if h := j.progressByVictim[other]; !outward && h.attack.ifActiveAt(f) != nil && (a == nil || h.stage.isBreach()) {
 		a, pivot = h.attack, true
 	}
 	if a == nil && outward && f.Stage != "" {
-		a = j.holds[victim].attack.at(f)
+		a = j.progressByVictim[victim].attack.ifActiveAt(f)
 	}
 	if f.Stage == "" && (a == nil || pivot) { // a victim has its ordinary alerts too
 		return
@@ -158,33 +158,33 @@ func (j *joiner) place(i int, f *Finding) {
 	}
 	a.add(i, f)
 	if other.name != "" && !pivot {
-		j.attackers[other], a.Attackers = a, with(a.Attackers, other.name)
+		j.attackers[other], a.Attackers = a, appendUnique(a.Attackers, other.name)
 	}
 	if victim.name != "" && f.Stage.rank() >= Access.rank() {
-		a.Victims = with(a.Victims, victim.name)
-		if h := j.holds[victim]; h.attack.at(f) == nil || f.Stage.rank() >= h.stage.rank() {
-			j.holds[victim] = hold{a, f.Stage}
+		a.Victims = appendUnique(a.Victims, victim.name)
+		if h := j.progressByVictim[victim]; h.attack.ifActiveAt(f) == nil || f.Stage.rank() >= h.stage.rank() {
+			j.progressByVictim[victim] = progress{a, f.Stage}
 		}
 	}
 }
 
 func (a *Attack) add(i int, f *Finding) {
-	a.Findings, a.Level, a.Breached = append(a.Findings, i), min(a.Level, f.Level), a.Breached || f.Stage.inside()
+	a.Findings, a.Level, a.Breached = append(a.Findings, i), min(a.Level, f.Level), a.Breached || f.Stage.isBreach()
 	if f.Last.After(a.Last) {
 		a.Last = f.Last
 	}
 	if f.Stage != "" {
-		a.Stages = with(a.Stages, f.Stage)
+		a.Stages = appendUnique(a.Stages, f.Stage)
 	}
 	switch {
-	case a.Breached && len(a.Stages) >= gravestStages:
+	case a.Breached && len(a.Stages) >= criticalStageCount:
 		a.Level = alert.Critical
 	case a.Breached:
 		a.Level = min(a.Level, alert.High)
 	}
 }
 
-func with[T comparable](list []T, item T) []T {
+func appendUnique[T comparable](list []T, item T) []T {
 	if len(list) == NamesMax || slices.Contains(list, item) {
 		return list
 	}

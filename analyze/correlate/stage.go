@@ -25,8 +25,8 @@ var Stages = []Stage{Reconnaissance, Access, Execution, Foothold, Control, Movem
 
 func (s Stage) rank() int { return slices.Index(Stages, s) }
 
-// inside tells that the attacker is in.
-func (s Stage) inside() bool { return s.rank() > Access.rank() }
+// isBreach tells that the attacker is in.
+func (s Stage) isBreach() bool { return s.rank() > Access.rank() }
 
 // Labels in the metadata of alerts.
 const (
@@ -36,8 +36,8 @@ const (
 	LabelTechnique = "mitre_technique_id"
 )
 
-// signs are what tells a stage: classes of signatures as alerts spell them, tactics, and the commonest techniques.
-var signs = index(map[Stage]string{
+// stageBySign are what tells a stage: classes of signatures as alerts spell them, tactics, and the commonest techniques.
+var stageBySign = invertLists(map[Stage]string{
 	Reconnaissance: "Attempted Information Leak|Information Leak|Detection of a Network Scan|access to a potentially vulnerable web application|" +
 		"reconnaissance|T1046|T1590|T1592|T1595",
 	Access: "Attempted User Privilege Gain|Attempted Administrator Privilege Gain|Unsuccessful User Privilege Gain|Web Application Attack|" +
@@ -55,7 +55,7 @@ var signs = index(map[Stage]string{
 	Impact:       "Crypto Currency Mining Activity Detected|Denial of Service|impact|T1485|T1486|T1489|T1490|T1491|T1496|T1531|T1565",
 })
 
-func index[T comparable](lists map[T]string) map[string]T {
+func invertLists[T comparable](lists map[T]string) map[string]T {
 	all := map[string]T{}
 	for value, list := range lists {
 		for sign := range strings.SplitSeq(list, "|") {
@@ -68,19 +68,19 @@ func index[T comparable](lists map[T]string) map[string]T {
 // StageOf tells the stage of an alert: what its rule says itself, else by its class, its techniques, its tactic. The class goes first because only it
 // tells an attempt from a success.
 func StageOf(class string, metadata map[string][]string) Stage {
-	if said := metadata[LabelStage]; len(said) > 0 && Stage(said[0]).rank() >= 0 {
-		return Stage(said[0])
+	if declared := metadata[LabelStage]; len(declared) > 0 && Stage(declared[0]).rank() >= 0 {
+		return Stage(declared[0])
 	}
-	if s := signs[class]; s != "" {
+	if s := stageBySign[class]; s != "" {
 		return s
 	}
 	for _, technique := range metadata[LabelTechnique] {
-		if parent, _, _ := strings.Cut(technique, "."); signs[parent] != "" {
-			return signs[parent]
+		if parent, _, _ := strings.Cut(technique, "."); stageBySign[parent] != "" {
+			return stageBySign[parent]
 		}
 	}
 	for _, tactic := range metadata[LabelTactic] {
-		if s := signs[strings.ToLower(tactic)]; s != "" {
+		if s := stageBySign[strings.ToLower(tactic)]; s != "" {
 			return s
 		}
 	}
