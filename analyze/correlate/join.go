@@ -11,46 +11,46 @@ import (
 )
 
 const (
-	// Gap is the silence after which an attack is over.
+	// Gap is the time without findings after which an attack has ended.
 	Gap = 6 * time.Hour
 	// NamesMax bounds the attackers and the victims that an attack names.
 	NamesMax = 32
-	// criticalStageCount is how many stages make a breach critical.
+	// criticalStageCount is the number of stages from which a breach is critical.
 	criticalStageCount = 4
 	dnsPort            = 53
 )
 
-// Finding is an alert, or several like ones.
+// Finding is an alert, or a group of similar alerts.
 type Finding struct {
-	ID             string // orders those of one moment and stage
+	ID             string // tie-breaker for findings with the same time and stage
 	Site           string
 	Source, Target string // addresses
-	Port           uint16 // of the target
+	Port           uint16 // the target's port
 	Entity         string // as in alerts: "host:pc1, user:root"
 	Stage          Stage
 	Level          alert.Level
 	First, Last    time.Time
-	Roles          Roles // of its alerts; left out, they follow from stage and addresses
+	Roles          Roles // from its alerts; if zero, derived from the stage and addresses
 }
 
-// toAlert is as much of an alert as a finding tells.
+// toAlert returns a partial alert with the finding's addresses and stage.
 func (f *Finding) toAlert() *alert.Alert {
 	src, _ := netip.ParseAddr(f.Source) // either may be missing
 	dst, _ := netip.ParseAddr(f.Target)
 	return &alert.Alert{Src: netip.AddrPortFrom(src, 0), Dst: netip.AddrPortFrom(dst, f.Port), Metadata: map[string][]string{LabelStage: {string(f.Stage)}}}
 }
 
-// Attack is findings that belong together.
+// Attack is a group of related findings.
 type Attack struct {
-	Findings           []int   // by their place in what was joined, in the order of time
+	Findings           []int   // indexes into the argument of Join, in time order
 	Stages             []Stage // in the order in which they were reached
 	Attackers, Victims []string
-	Breached           bool        // some stage lies beyond trying
-	Level              alert.Level // that of its gravest finding; a breach is at least high, and critical from four stages on
+	Breached           bool        // a stage after Access was reached
+	Level              alert.Level // of its most severe finding; a breach is at least high, and critical from four stages on
 	Last               time.Time
 }
 
-// party is an address or a host. Private addresses and the names of hosts mean something at one site only.
+// party is an address or a host. Private addresses and host names are unique only within one site.
 type party struct{ site, name string }
 
 func (f *Finding) party(name string) party {
@@ -71,7 +71,7 @@ func (f *Finding) host() string {
 	return ""
 }
 
-// progress is how far an attack has got on a machine.
+// progress is the stage that an attack has reached on a machine.
 type progress struct {
 	attack *Attack
 	stage  Stage
@@ -85,7 +85,7 @@ type joiner struct {
 
 // Join returns the attacks among findings, in the order in which they began.
 func Join(findings []Finding) []*Attack {
-	type sortKey struct { // small, for there may be a hundred thousand to sort
+	type sortKey struct { // kept small, because there may be a hundred thousand to sort
 		at          int64
 		rank, place int
 	}
@@ -106,7 +106,7 @@ func Join(findings []Finding) []*Attack {
 	return slices.DeleteFunc(j.attacks, func(a *Attack) bool { return len(a.Stages) < 2 })
 }
 
-// ifActiveAt returns the attack if it still goes on at a finding.
+// ifActiveAt returns a if the attack is still going on at the time of f, and nil otherwise. a may be nil.
 func (a *Attack) ifActiveAt(f *Finding) *Attack {
 	if a == nil || f.First.Sub(a.Last) > Gap {
 		return nil
@@ -114,7 +114,7 @@ func (a *Attack) ifActiveAt(f *Finding) *Attack {
 	return a
 }
 
-// roles tells the machine that is harmed from the other end, and whether the finding goes out from that machine.
+// roles returns the victim of a finding, the other end, and whether the activity originates from the victim.
 func (j *joiner) roles(f *Finding) (victim, other party, outward bool) {
 	source, target := f.party(f.Source), f.party(cmp.Or(f.Target, f.host()))
 	r := f.Roles
@@ -126,12 +126,12 @@ func (j *joiner) roles(f *Finding) (victim, other party, outward bool) {
 	case source.name == "":
 		return target, party{}, true
 	case r.Victim == alert.SideSource && r.Attacker == alert.SideUnknown, unknown && f.Port == dnsPort && !source.isPublic():
-		return source, party{}, true // neither a resolver nor the host that logged a question is an accomplice
+		return source, party{}, true // neither a resolver nor the host that logged a DNS query is an attacker
 	case r.Victim == alert.SideSource:
 		outward = true
 	case source.isPublic() != target.isPublic():
 		outward = unknown && target.isPublic()
-	default: // on one side, as where a network uses public addresses inside: what goes from a victim to its attacker is an answer
+	default: // both public or both private, as with public addresses used internally: traffic from a victim to its attacker is a response
 		outward = j.attackers[target].ifActiveAt(f) != nil && slices.Contains(j.attackers[target].Victims, source.name)
 	}
 	if outward {
@@ -149,7 +149,7 @@ func (j *joiner) assign(i int, f *Finding) {
 	if a == nil && outward && f.Stage != "" {
 		a = j.progressByVictim[victim].attack.ifActiveAt(f)
 	}
-	if f.Stage == "" && (a == nil || pivot) { // a victim has its ordinary alerts too
+	if f.Stage == "" && (a == nil || pivot) { // a victim also has unrelated alerts
 		return
 	}
 	if a == nil {

@@ -9,20 +9,20 @@ import (
 	"fengsui/analyze/alert"
 )
 
-// activity is what a rule describes, as far as it decides who the victim is.
+// activity is the kind of behaviour that a rule detects. It determines which end is the victim.
 type activity uint8
 
 const (
-	unclear     activity = iota // suspicious, and no more
+	unclear     activity = iota // suspicious, but of no known kind
 	harmless                    // policy, information, the platform's own state
 	attacking                   // scans and exploits: the client attacks
 	luring                      // phishing and exploit kits: the client is attacked
 	controlling                 // malware, mining, tunnels: the compromised host talks to its controller
-	intruding                   // commands and their output, data that leaves
+	intruding                   // commands and their output, exfiltration
 	delivering                  // a malicious file
 )
 
-// victimRole is which part in a connection a rule's victims have.
+// victimRole is the role that a rule's victims have in a connection.
 type victimRole uint8
 
 const (
@@ -31,7 +31,7 @@ const (
 	victimServer
 )
 
-// side returns that end.
+// side returns the victim's side, given the client's.
 func (r victimRole) side(client alert.Side) alert.Side {
 	switch r {
 	case victimClient:
@@ -42,34 +42,34 @@ func (r victimRole) side(client alert.Side) alert.Side {
 	return alert.SideUnknown
 }
 
-// ruleTraits is what an alert's rule says about itself.
+// ruleTraits holds the properties inferred from an alert's rule.
 type ruleTraits struct {
 	activity   activity
 	victimRole victimRole
-	output     bool // it matches what a victim sends
-	inbound    bool // it matches what a victim receives
-	reaction   bool // of a server to an exploit: such rules often name the exploit's target, not the packet's
+	output     bool // matches data that a victim sends
+	inbound    bool // matches data that a victim receives
+	reaction   bool // a server's reaction to an exploit: such rules often name the exploit's target, not the packet's
 	vague      bool // a match is a hint, and proves no compromise
 	success    bool
 	failure    bool
-	refusal    bool // it matches a response that says no
-	blind      bool // the exploit works whatever the response says
+	refusal    bool // matches a response that refuses the request
+	blind      bool // the exploit may work regardless of the response
 }
 
-// Detectors of other packages.
+// Names of detectors in other packages.
 const (
 	detectorHoneypot = "decoy"
 	detectorFile     = "file"
 )
 
-// activityByDetector has the detectors whose alerts are all of one kind.
+// activityByDetector lists the detectors whose alerts are all of one kind.
 var activityByDetector = map[string]activity{
 	detectorHoneypot: attacking, "web": attacking, "business": attacking, "cloud": attacking,
 	alert.Intel: controlling, alert.YARA: delivering, detectorFile: delivering,
 	alert.Collection: harmless, "asset": harmless, "audit": harmless, "linkage": harmless,
 }
 
-// activityByClass has the classes that say more than their stage does, or have none.
+// activityByClass lists the classes that are more specific than their stage, or have no stage.
 var activityByClass = invertLists(map[activity]string{
 	luring: "Exploit Kit Activity Detected|Known client side exploit attempt|Possible Social Engineering Attempted|Successful Credential Theft Detected|" +
 		"Known malicious file or file based exploit",
@@ -79,7 +79,8 @@ var activityByClass = invertLists(map[activity]string{
 	harmless:    "Not Suspicious Traffic|Potential Corporate Privacy Violation|Device Retrieving External IP Address Detected|Inappropriate Content was Detected",
 })
 
-// activityByFamily has the categories with which the messages of Emerging Threats and Snort begin. Their classes are often too wide: trojan-activity on an exploit.
+// activityByFamily lists the categories with which Emerging Threats and Snort messages begin. The classes of those
+// rules are often too broad, such as trojan-activity for an exploit.
 var activityByFamily = invertLists(map[activity]string{
 	attacking: "SCAN|DOS|EXPLOIT|WEB_SERVER|WEB_SPECIFIC_APPS|SQL|SERVER-WEBAPP|SERVER-APACHE|SERVER-IIS|SERVER-OTHER|INDICATOR-SCAN",
 	luring:    "WEB_CLIENT|ACTIVEX|PHISHING|EXPLOIT_KIT|EXPLOIT-KIT|BROWSER-IE|BROWSER-PLUGINS|BROWSER-OTHER",
@@ -112,7 +113,7 @@ func traitsOf(a *alert.Alert) (n ruleTraits) {
 	return n
 }
 
-// readMessage adds what the message of a signature says.
+// readMessage refines the traits from the message of a signature.
 func (t *ruleTraits) readMessage(a *alert.Alert) {
 	family, msg := messageFamily(a.Msg), strings.ToLower(a.Msg)
 	mentions := func(words ...string) bool {
@@ -137,17 +138,17 @@ func (t *ruleTraits) readMessage(a *alert.Alert) {
 
 // adjustActivity weighs the activity that the rule's family implies against the one that its class gave.
 func (t *ruleTraits) adjustActivity(a *alert.Alert, family string, answer, namesBackdoor bool) {
-	classed := activityByClass[a.Class] != unclear || stageBySign[a.Class] != "" || len(a.Metadata[LabelStage]) > 0 // not by its techniques alone
+	classed := activityByClass[a.Class] != unclear || stageBySign[a.Class] != "" || len(a.Metadata[LabelStage]) > 0 // classified by more than its techniques
 	named := activityByFamily[family]
 	switch {
-	case named == harmless, family == "HUNTING": // they also hold rules for an intruder's tools, and for what comes in
+	case named == harmless, family == "HUNTING": // these families also have rules for intruders' tools and inbound traffic
 		if incoming := a.Home == alert.SideDestination && !answer; !incoming && (!classed || t.activity == attacking && !answer) {
 			t.activity = harmless
 		}
 	case named == unclear:
 	case named == attacking && (t.activity == intruding && classed || t.activity == luring):
 	case named == attacking && t.activity == controlling && namesBackdoor:
-	case family == "WEB_SERVER" && t.activity == controlling && a.Home == alert.SideSource && !answer: // a server that calls out
+	case family == "WEB_SERVER" && t.activity == controlling && a.Home == alert.SideSource && !answer: // a server that connects out
 	case (family == "USER_AGENTS" || family == "JA3") && t.activity != controlling:
 		if a.Home == alert.SideSource {
 			t.activity = unclear
@@ -180,10 +181,11 @@ func victimRoleOf(family string, targets []string) victimRole {
 	case strings.Contains(targets[0], "Client"):
 		return victimClient
 	}
-	return victimServer // of any kind, and devices
+	return victimServer // any kind of server or device
 }
 
-// indicatorMatches tells whether an indicator, as alerts spell it, is an address or a network that holds one.
+// indicatorMatches reports whether an indicator, in the notation of alerts, is the address a or a network that contains
+// it.
 func indicatorMatches(indicator string, a netip.Addr) bool {
 	if text, ok := strings.CutPrefix(indicator, "ip:port:"); ok {
 		listed, err := netip.ParseAddrPort(text)

@@ -8,27 +8,29 @@ import (
 	"fengsui/analyze/alert"
 )
 
-// Roles says which end of an alert attacks, which suffers, and how it ended. Each may be unknown: a host that looks up a malicious name is a victim, and its
-// resolver is no attacker.
+// Roles holds the attacking end of an alert, the victim's end, and the outcome. Each may be unknown: a host that looks
+// up a malicious name is a victim, but its resolver is not an attacker.
 type Roles struct {
 	Attacker, Victim alert.Side
 	Outcome          alert.Outcome
 }
 
-// Private is what stands in for the home network where that is not known.
+// Private reports whether a is a private, loopback or link-local address. It is the default for an unknown home
+// network.
 func Private(a netip.Addr) bool { return a.IsPrivate() || a.IsLoopback() || a.IsLinkLocalUnicast() }
 
-// roleContext is what is known of an alert's ends.
+// roleContext holds the facts about an alert's two ends from which roles are decided.
 type roleContext struct {
 	*alert.Alert
 	ruleTraits
-	client alert.Side // opened the connection
-	inside alert.Side // the only end whose address is the site's own
-	home   alert.Side // that, or else the one that the rule takes for the site's own
+	client alert.Side // the end that opened the connection
+	inside alert.Side // the end with an internal address, if exactly one has
+	home   alert.Side // inside, or else the end that the rule treats as the home network
 }
 
-// RolesOf decides the roles of an alert. What its detector says comes first; then what kind of activity the rule describes, who opened the connection, and
-// which end is the site's own. inside tells the site's own addresses; nil stands for [Private].
+// RolesOf decides the roles of an alert. Roles set by the detector take precedence; then it considers the rule's kind
+// of activity, which end opened the connection, and which end is internal. inside reports whether an address is the
+// site's own; nil means [Private].
 func RolesOf(a *alert.Alert, inside func(netip.Addr) bool) Roles {
 	if inside == nil {
 		inside = Private
@@ -62,13 +64,14 @@ func RolesOf(a *alert.Alert, inside func(netip.Addr) bool) Roles {
 	return r
 }
 
-// Ports below the first belong to services, ports from the second on to clients.
+// Ports below servicePortLimit belong to services, and ports from firstEphemeralPort on to clients.
 const servicePortLimit, firstEphemeralPort = 1024, 32768
 
 // adminPorts are those of DCERPC, SMB, RDP and WinRM.
 var adminPorts = []uint16{135, 139, 445, 3389, 5985, 5986}
 
-// clientOf tells the client of an alert that does not say. The source of an event is its client; that of a packet may be either end.
+// clientOf infers the client of an alert that does not name one. The source of an event is its client; that of a packet
+// may be either end.
 func clientOf(a *alert.Alert) alert.Side {
 	serves := func(port, other uint16) bool {
 		return port != 0 && (port < servicePortLimit && other >= servicePortLimit || port < firstEphemeralPort && other >= firstEphemeralPort)
@@ -82,7 +85,7 @@ func clientOf(a *alert.Alert) alert.Side {
 	return alert.SideUnknown
 }
 
-// victim returns the side that suffers, also where the alert has no address for it.
+// victim returns the victim's side, even if the alert has no address for it.
 func (c *roleContext) victim() alert.Side {
 	const src, dst = alert.SideSource, alert.SideDestination
 	if listed := c.indicatorSide(); listed != alert.SideUnknown {
@@ -103,10 +106,10 @@ func (c *roleContext) victim() alert.Side {
 	case luring:
 		return cmp.Or(c.home, c.client)
 	case controlling:
-		if c.Detector == alert.Intel && c.inside == dst && c.Dst.Port() == dnsPort { // an outside address asks the site's name server
+		if c.Detector == alert.Intel && c.inside == dst && c.Dst.Port() == dnsPort { // an outside address queries the site's name server
 			return alert.SideUnknown
 		}
-		if c.home == alert.SideUnknown && slices.Contains(adminPorts, c.Dst.Port()) { // an intruder's tool on its way to the next host
+		if c.home == alert.SideUnknown && slices.Contains(adminPorts, c.Dst.Port()) { // lateral movement of an intruder's tool
 			return dst
 		}
 		return cmp.Or(c.home, c.victimRole.side(c.client), c.client)
@@ -119,7 +122,7 @@ func (c *roleContext) victim() alert.Side {
 		}
 		return cmp.Or(c.home, c.victimRole.side(c.client), c.responder())
 	case delivering:
-		if c.Detector == alert.YARA { // its alerts go the way of the file
+		if c.Detector == alert.YARA { // the source of a YARA alert is the file's sender
 			return cmp.Or(c.inside, dst)
 		}
 		return c.inside
@@ -131,23 +134,24 @@ func (c *roleContext) victim() alert.Side {
 	return alert.SideUnknown
 }
 
-// victimOfOneEnd judges a log line: it names a client, or the host that it is about.
+// victimOfOneEnd returns the victim of an alert with only one address. Such a log line names either a client or the
+// host that it is about.
 func (c *roleContext) victimOfOneEnd() alert.Side {
 	switch {
 	case c.activity == harmless, c.activity == unclear && (!c.Src.IsValid() || c.inside == alert.SideSource):
 		return alert.SideUnknown
 	case c.activity == controlling || c.activity == luring:
-		if c.Src.IsValid() && c.inside == alert.SideUnknown && c.Detector == alert.Intel { // a visitor of the host that wrote the log
+		if c.Src.IsValid() && c.inside == alert.SideUnknown && c.Detector == alert.Intel { // a client of the host that wrote the log
 			return alert.SideUnknown
 		}
-		if c.Src.IsValid() || c.inside == alert.SideUnknown { // the caller, or whom a host without address has called
+		if c.Src.IsValid() || c.inside == alert.SideUnknown { // the address is the caller, or the peer of a calling host whose address is unknown
 			return alert.SideSource
 		}
 	}
 	return alert.SideDestination
 }
 
-// responder is the source when that is a server whose answer shows a success.
+// responder returns the source if it is a server whose response shows a success.
 func (c *roleContext) responder() alert.Side {
 	if c.client == alert.SideDestination && c.success {
 		return alert.SideSource
@@ -155,7 +159,7 @@ func (c *roleContext) responder() alert.Side {
 	return alert.SideUnknown
 }
 
-// indicatorSide returns the end that an indicator names.
+// indicatorSide returns the end whose address matches the alert's threat indicator.
 func (c *roleContext) indicatorSide() alert.Side {
 	if c.Detector != alert.Intel {
 		return alert.SideUnknown
@@ -168,7 +172,8 @@ func (c *roleContext) indicatorSide() alert.Side {
 	return alert.SideUnknown
 }
 
-// isOtherEndBystander tells that the end opposite the victim is no attacker: a resolver, a broadcast, or the receiver of a file that the victim sends.
+// isOtherEndBystander reports whether the end opposite the victim is not an attacker: a resolver, a broadcast address,
+// or the receiver of a file that the victim sends.
 func (c *roleContext) isOtherEndBystander(victim alert.Side) bool {
 	other := c.End(victim.Other())
 	switch at := other.Addr().Unmap(); {
@@ -184,7 +189,7 @@ func (c *roleContext) isOtherEndBystander(victim alert.Side) bool {
 }
 
 func (c *roleContext) outcome(r Roles) alert.Outcome {
-	fromVictim := r.Victim == alert.SideSource // what matched came from the victim
+	fromVictim := r.Victim == alert.SideSource // the matched data came from the victim
 	switch {
 	case r.Victim == alert.SideUnknown || c.activity == harmless:
 		return ""
@@ -192,14 +197,14 @@ func (c *roleContext) outcome(r Roles) alert.Outcome {
 		return alert.OutcomeAttempt
 	case c.failure, c.refusal && fromVictim:
 		return alert.OutcomeFailed
-	case c.Detector != alert.Signature: // an event or an indicator shows a contact, not how it went
+	case c.Detector != alert.Signature: // an event or an indicator shows a contact, not its outcome
 		if c.activity == attacking || c.activity == controlling && c.client == r.Attacker {
 			return alert.OutcomeAttempt
 		}
 		return ""
 	case c.activity == attacking && c.Refused() && !c.blind && r.Victim != c.client:
 		return alert.OutcomeFailed
-	case fromVictim && c.vague, r.Attacker == alert.SideUnknown: // anybody may look a name up
+	case fromVictim && c.vague, r.Attacker == alert.SideUnknown: // a hint or a DNS lookup proves nothing
 		return ""
 	case fromVictim && (c.success || c.activity == controlling || c.activity == intruding || c.output):
 		return alert.OutcomeSucceeded
@@ -207,7 +212,7 @@ func (c *roleContext) outcome(r Roles) alert.Outcome {
 	return alert.OutcomeAttempt
 }
 
-// AwaitsResponse tells whether the status of a response that is still to come may change the outcome of an alert.
+// AwaitsResponse reports whether the status of a pending HTTP response may change the outcome of an alert.
 func AwaitsResponse(a *alert.Alert) bool {
 	if a.Detector != alert.Signature || a.AppProto != "http" || a.Client != alert.SideSource || a.Status != 0 || a.Outcome != "" || a.Target == alert.SideSource {
 		return false

@@ -11,19 +11,19 @@ import (
 )
 
 const (
-	// PayloadBytesMax is how much of a payload is kept and compared.
+	// PayloadBytesMax is the length of the payload prefix that is kept and compared.
 	PayloadBytesMax = 128
-	// SimilarFrom is the similarity, in percent, from which two payloads or two sets of rules count as alike.
+	// SimilarFrom is the minimum similarity, in percent, at which two payloads or two sets of rules count as similar.
 	SimilarFrom = 60
-	// trigramsMin keeps payloads out that are too short to tell anything.
+	// trigramsMin excludes payloads that are too short to compare.
 	trigramsMin = 6
 	sketchBits  = 12
 
 	labelWhy = "why"
 )
 
-// PayloadOf returns the beginning of what an attacker sent, as far as an alert quotes it: a web attack's payload, or the request in the line that a
-// Sigma rule has matched. It is "" for other alerts.
+// PayloadOf returns the beginning of the attacker's payload as quoted in an alert: a web attack's payload, or the
+// request in the line that a Sigma rule matched. It returns "" for other alerts.
 func PayloadOf(detector string, metadata map[string][]string, line string) string {
 	payload := ""
 	for _, why := range metadata[labelWhy] {
@@ -37,7 +37,8 @@ func PayloadOf(detector string, metadata map[string][]string, line string) strin
 	return strings.Clone(payload[:min(len(payload), PayloadBytesMax)])
 }
 
-// requestTarget finds `METHOD target HTTP/` in the line of an access log. Where there is a query it returns that alone: the path is the victim's.
+// requestTarget finds `METHOD target HTTP/` in an access log line and returns the target. If there is a query it
+// returns only that, because the path is specific to the victim.
 func requestTarget(line string) string {
 	request, _, ok := strings.Cut(line, " HTTP/")
 	if !ok {
@@ -59,7 +60,8 @@ type Sketch struct {
 	size int
 }
 
-// Set makes the sketch that of a payload. What tools vary from one request to the next does not count: case, numbers and the amount of white space.
+// Set replaces the sketch with that of payload. It normalizes case, numbers and runs of white space, which tools vary
+// between requests.
 func (s *Sketch) Set(payload string) {
 	*s = Sketch{}
 	var window uint32
@@ -100,7 +102,8 @@ func (s *Sketch) Similarity(other *Sketch) int {
 // Overlap is the Dice coefficient, in percent, of two sets that have some members in common.
 func Overlap(common, a, b int) int { return 200 * common / max(a+b, 1) }
 
-// tools are attack tools as titles of rules call them, without spaces. Those whose names are ordinary words are left out.
+// tools is the sorted list of attack tools as rule titles name them, without spaces. Tools whose names are ordinary
+// words are left out.
 var tools = []string{
 	"acunetix", "antsword", "asyncrat", "behinder", "bloodhound", "burpsuite", "chinachopper", "cobaltstrike", "crackmapexec", "dirbuster", "ffuf", "fscan",
 	"gobuster", "godzilla", "havij", "impacket", "masscan", "metasploit", "meterpreter", "mimikatz", "nessus", "nikto", "nmap", "nuclei", "openvas", "psexec",
@@ -115,7 +118,7 @@ func FamilyOf(metadata map[string][]string) string {
 	return ""
 }
 
-// ToolOf returns the attack tool in a rule's title, written like a family.
+// ToolOf returns the attack tool that a rule's title names, in lower case without spaces; "" for none.
 func ToolOf(title string) string {
 	list := words(title[:min(len(title), 2*PayloadBytesMax)])
 	for i, word := range list {

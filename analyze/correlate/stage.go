@@ -5,38 +5,39 @@ import (
 	"strings"
 )
 
-// Stage is how far an attack has got: the tactics of ATT&CK, with those put together that alerts do not tell apart. "" is unknown.
+// Stage is how far an attack has advanced. Stages are the ATT&CK tactics, merged where alerts cannot distinguish them.
+// "" means unknown.
 type Stage string
 
 // Stages.
 const (
 	Reconnaissance Stage = "reconnaissance"
-	Access         Stage = "access" // tried, whether or not it worked
+	Access         Stage = "access" // attempted, successfully or not
 	Execution      Stage = "execution"
-	Foothold       Stage = "foothold" // persistence, privileges, credentials, hiding, looking round
+	Foothold       Stage = "foothold" // persistence, privilege escalation, credential access, evasion, discovery
 	Control        Stage = "control"
 	Movement       Stage = "movement"
 	Exfiltration   Stage = "exfiltration"
 	Impact         Stage = "impact"
 )
 
-// Stages lists them in their usual order.
+// Stages lists all stages in their usual order.
 var Stages = []Stage{Reconnaissance, Access, Execution, Foothold, Control, Movement, Exfiltration, Impact}
 
 func (s Stage) rank() int { return slices.Index(Stages, s) }
 
-// isBreach tells that the attacker is in.
+// isBreach reports whether the stage implies that the attacker has gained access.
 func (s Stage) isBreach() bool { return s.rank() > Access.rank() }
 
 // Labels in the metadata of alerts.
 const (
 	LabelStage     = "attack_stage"
-	LabelTarget    = "attack_target" // of Emerging Threats: the kind of machine
+	LabelTarget    = "attack_target" // the kind of target machine, in Emerging Threats rules
 	LabelTactic    = "mitre_tactic_name"
 	LabelTechnique = "mitre_technique_id"
 )
 
-// stageBySign are what tells a stage: classes of signatures as alerts spell them, tactics, and the commonest techniques.
+// stageBySign maps signature classes (as spelled in alerts), tactics and the most common techniques to stages.
 var stageBySign = invertLists(map[Stage]string{
 	Reconnaissance: "Attempted Information Leak|Information Leak|Detection of a Network Scan|access to a potentially vulnerable web application|" +
 		"reconnaissance|T1046|T1590|T1592|T1595",
@@ -65,8 +66,8 @@ func invertLists[T comparable](lists map[T]string) map[string]T {
 	return all
 }
 
-// StageOf tells the stage of an alert: what its rule says itself, else by its class, its techniques, its tactic. The class goes first because only it
-// tells an attempt from a success.
+// StageOf returns the stage of an alert: the one that its rule declares, or else the one implied by its class,
+// techniques or tactic, in that order. The class comes first because only it distinguishes an attempt from a success.
 func StageOf(class string, metadata map[string][]string) Stage {
 	if declared := metadata[LabelStage]; len(declared) > 0 && Stage(declared[0]).rank() >= 0 {
 		return Stage(declared[0])
@@ -87,7 +88,7 @@ func StageOf(class string, metadata map[string][]string) Stage {
 	return ""
 }
 
-// IsTechnique tells whether text has the form of an ATT&CK technique: T1110, T1110.003.
+// IsTechnique reports whether text has the form of an ATT&CK technique, such as T1110 or T1110.003.
 func IsTechnique(text string) bool {
 	digits, ok := strings.CutPrefix(text, "T")
 	return ok && (len(digits) == 4 || len(digits) == 8 && digits[4] == '.') && strings.Trim(digits, "0123456789.") == ""
