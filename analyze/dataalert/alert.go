@@ -1,4 +1,5 @@
-// Package dataalert gives the alerts about data one form, whichever detector raises them: each has a type, a level and the data asset it concerns (D-6.5.1-j).
+// Package dataalert gives data security alerts a common form, whichever detector raises them: each has a type, a level
+// and the data asset that it concerns (D-6.5.1-j).
 package dataalert
 
 import (
@@ -9,7 +10,7 @@ import (
 	"fengsui/analyze/alert"
 )
 
-// Category is the class of these alerts, by which they are found.
+// Category is the class of data security alerts, by which they can be searched.
 const Category = "data-security"
 
 // Labels in an alert's metadata.
@@ -19,11 +20,12 @@ const (
 	LabelGrade = "data_grade"
 )
 
-// ErrIncomplete refuses an alert.
+// ErrIncomplete is returned by Stamp for an alert without a type, a level or an asset.
 var ErrIncomplete = errors.New("an alert about data needs a type, a level and an asset")
 
-// Stamp makes a an alert about a data asset, whose grade is 0 if nobody knows it. Its type is a.Rule and its level a.Grade. The asset also becomes the indicator,
-// so that alerts about different assets are neither folded nor grouped.
+// Stamp marks a as an alert about a data asset. grade is the asset's grade, or 0 if unknown. The alert's type is a.Rule
+// and its level a.Grade. The asset also becomes the indicator, so that alerts about different assets are neither
+// aggregated nor grouped.
 func Stamp(a *alert.Alert, asset string, grade int) error {
 	if a.Rule == "" || a.Grade < alert.Critical || a.Grade > alert.Low || asset == "" {
 		return fmt.Errorf("%w: it has %q, %d and %q", ErrIncomplete, a.Rule, a.Grade, asset)
