@@ -141,7 +141,7 @@ func (e *Evaluator) classifyResponse(scheme *dataclass.Scheme, r *parsedCall, v 
 	if h.responses++; h.responses <= classifyFirst || h.responses%classifyEvery == 0 || tally != nil && h.grade == 0 {
 		r.members = r.response.fields(fieldsMax)
 		for _, column := range columnsOf(r.members) {
-			label := scheme.Judge(column)
+			label := scheme.Classify(column)
 			class := scheme.Class(label.Class)
 			if class == nil || label.Basis == dataclass.InText && tally == nil {
 				continue

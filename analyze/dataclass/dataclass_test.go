@@ -57,7 +57,7 @@ func TestColumnsAreJudgedByValuesBeforeNames(t *testing.T) {
 		{"password_changed_at", "2024-01-01", " "},
 		{"template", "", " "},
 	} {
-		if l := Builtin().Judge(column(c.name, c.values)); l.Class+" "+l.Basis != c.want {
+		if l := Builtin().Classify(column(c.name, c.values)); l.Class+" "+l.Basis != c.want {
 			t.Errorf("%+v: got %+v", c, l)
 		}
 	}
@@ -75,7 +75,7 @@ func TestADocumentAddsAndReplaces(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s.Judge(column("x", "DA$#")).Class != "file-number" || s.Class("phone").Grade != 2 || Builtin().Class("phone").Grade != 3 || !s.APIs.Passwords.End(NameOf("kou_ling")) {
+	if s.Classify(column("x", "DA$#")).Class != "file-number" || s.Class("phone").Grade != 2 || Builtin().Class("phone").Grade != 3 || !s.APIs.Passwords.End(NameOf("kou_ling")) {
 		t.Errorf("%+v", s)
 	}
 	text := s.NewText()
@@ -101,7 +101,7 @@ func FuzzWith(f *testing.F) {
 	f.Add(local, "DA1234")
 	f.Fuzz(func(_ *testing.T, document, value string) {
 		if s, err := Builtin().With([]byte(document)); err == nil {
-			s.Judge(Column{Name: value, Values: []string{value}})
+			s.Classify(Column{Name: value, Values: []string{value}})
 		}
 	})
 }

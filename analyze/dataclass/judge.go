@@ -33,10 +33,10 @@ type Label struct {
 	Sampled int    `json:"sampled,omitempty" doc:"different values that were looked at"`
 }
 
-const tellingMin = 5 // different values that tell a class without a name
+const minValuesWithoutName = 5 // different values that tell a class without a name
 
-// Judge labels a column: with the class that has the strongest basis, and of several with that of the highest grade.
-func (s *Scheme) Judge(column Column) Label {
+// Classify labels a column: with the class that has the strongest basis, and of several with that of the highest grade.
+func (s *Scheme) Classify(column Column) Label {
 	values := make([]string, 0, len(column.Values))
 	for _, v := range column.Values {
 		if v = strings.TrimSpace(v); v != "" {
@@ -53,21 +53,21 @@ func (s *Scheme) Judge(column Column) Label {
 	best, grade := Label{Name: column.Name, Sampled: len(values)}, 0
 	for i := range s.Classes {
 		c := &s.Classes[i]
-		if basis, matched := c.judge(name, values, found); basis != "" && cmp.Or(strength(basis)-strength(best.Basis), c.Grade-grade) > 0 {
+		if basis, matched := c.match(name, values, found); basis != "" && cmp.Or(strength(basis)-strength(best.Basis), c.Grade-grade) > 0 {
 			best.Class, best.Basis, best.Matched, grade = c.ID, basis, matched, c.Grade
 		}
 	}
 	return best
 }
 
-func (c *Class) judge(name Name, values []string, found personal.Tally) (basis string, matched int) {
+func (c *Class) match(name Name, values []string, found personal.Tally) (basis string, matched int) {
 	named, inText := c.Columns.In(name), found[personal.Kind(c.Form)]
 	if !named && !c.Telling && inText == 0 || c.Unless.In(name) {
 		return "", 0
 	}
 	hidden := 0
 	for _, v := range values {
-		if c.fits(v, named) {
+		if c.matchesValue(v, named) {
 			matched++
 		} else if strings.Contains(v, "**") || Scrambled(v) {
 			hidden++
@@ -76,7 +76,7 @@ func (c *Class) judge(name Name, values []string, found personal.Tally) (basis s
 	switch {
 	case named && matched*2 > len(values):
 		return ByBoth, matched
-	case (c.Telling || inText > 0) && matched >= tellingMin && matched*5 >= len(values)*4:
+	case (c.Telling || inText > 0) && matched >= minValuesWithoutName && matched*5 >= len(values)*4:
 		return ByValues, matched
 	case inText > 0:
 		return InText, inText
@@ -88,15 +88,15 @@ func (c *Class) judge(name Name, values []string, found personal.Tally) (basis s
 	return "", 0
 }
 
-func (c *Class) fits(value string, named bool) bool {
+func (c *Class) matchesValue(value string, named bool) bool {
 	switch c.Form {
 	case "":
 		return c.pattern != nil && c.pattern.MatchString(value)
 	case formName:
 		return personal.IsName([]byte(value))
 	}
-	kind, faint := personal.Form(value)
-	return string(kind) == c.Form && (named || !faint)
+	kind, weak := personal.Form(value)
+	return string(kind) == c.Form && (named || !weak)
 }
 
 // Scrambled tells that a value looks like a hash or a ciphertext: hexadecimal, base64 or crypt(3), of 16 bytes or more.
@@ -115,40 +115,40 @@ func Scrambled(value string) bool {
 
 // Text labels the UTF-8 text that is written to it, of any length.
 type Text struct {
-	scheme  *Scheme
-	numbers personal.Counter
-	recent  []byte // not yet searched for phrases, behind the end of what was
-	phrased map[string]bool
+	scheme      *Scheme
+	numbers     personal.Counter
+	recent      []byte // not yet searched for phrases, behind the end of what was
+	phraseFound map[string]bool
 }
 
 // NewText begins a text.
-func (s *Scheme) NewText() *Text { return &Text{scheme: s, phrased: map[string]bool{}} }
+func (s *Scheme) NewText() *Text { return &Text{scheme: s, phraseFound: map[string]bool{}} }
 
 // Write never fails.
 func (t *Text) Write(p []byte) (int, error) {
 	if t.recent = append(t.recent, p...); len(t.recent) >= 32<<10 {
-		t.seekPhrases()
+		t.searchPhrases()
 		t.recent = slices.Delete(t.recent, 0, len(t.recent)-phraseMax)
 	}
 	return t.numbers.Write(p)
 }
 
-func (t *Text) seekPhrases() {
+func (t *Text) searchPhrases() {
 	for _, c := range t.scheme.Classes {
-		if !t.phrased[c.ID] && slices.ContainsFunc(c.Phrases, func(p string) bool { return bytes.Contains(t.recent, []byte(p)) }) {
-			t.phrased[c.ID] = true
+		if !t.phraseFound[c.ID] && slices.ContainsFunc(c.Phrases, func(p string) bool { return bytes.Contains(t.recent, []byte(p)) }) {
+			t.phraseFound[c.ID] = true
 		}
 	}
 }
 
 // Labels ends the text and returns one label for each class that it holds.
 func (t *Text) Labels() (labels []Label) {
-	t.seekPhrases()
+	t.searchPhrases()
 	if tally := t.numbers.Tally(); tally.Serious() {
 		labels = t.scheme.LabelsOf(tally)
 	}
 	for _, c := range t.scheme.Classes {
-		if t.phrased[c.ID] && !slices.ContainsFunc(labels, func(l Label) bool { return l.Class == c.ID }) {
+		if t.phraseFound[c.ID] && !slices.ContainsFunc(labels, func(l Label) bool { return l.Class == c.ID }) {
 			labels = append(labels, Label{Name: c.ID, Class: c.ID, Basis: InText})
 		}
 	}

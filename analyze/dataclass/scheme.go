@@ -120,10 +120,10 @@ func parse(document []byte) (s Scheme, err error) {
 	if len(document) > documentMax || !utf8.Valid(document) {
 		return s, fmt.Errorf("classes are UTF-8, at most %d KiB a document", documentMax>>10)
 	}
-	file, wrong := yamltext.Parse(document)
+	file, parseErr := yamltext.Parse(document)
 	switch {
-	case wrong != nil:
-		return s, wrong
+	case parseErr != nil:
+		return s, parseErr
 	case len(file.Docs) != 1 || file.Docs[0].Body == nil:
 		return s, errors.New("write one YAML document with classes, apis or bulk")
 	case len(ast.FilterFile(ast.AliasType, file))+len(ast.FilterFile(ast.TagType, file)) > 0:

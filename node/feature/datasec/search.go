@@ -275,7 +275,7 @@ func (s *search) tables(ctx context.Context) error {
 		}
 		labels := make([]dataclass.Label, len(columns))
 		for i, column := range columns {
-			labels[i] = s.scheme.Judge(column)
+			labels[i] = s.scheme.Classify(column)
 		}
 		s.keep(Asset{Kind: Table, Name: name, Rows: rows, Unread: unreadBecause(err)}, labels)
 	}
