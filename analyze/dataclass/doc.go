@@ -1,9 +1,11 @@
-// Package dataclass says of which class and grade a column or a text is.
+// Package dataclass assigns a data class and a sensitivity grade to a column or a text.
 //
-// All it knows stands in a Scheme, which is YAML: classes.yaml is the built-in one, and documents that come down the tree add classes or replace them by their ID.
-// A column is judged by its values where they have a form, because names lie, and by its name and comment where they have none.
+// All rules are in a Scheme, which is written in YAML. classes.yaml is the built-in scheme, and policy documents from
+// the sites above add classes or replace them by ID. A column is classified by its values if they have a recognizable
+// format, because names can mislead, and otherwise by its name and comment.
 //
-// It keeps no value, reads no database, and knows nothing of what people have corrected: that is node/feature/datasec.
+// The package stores no values, reads no database, and does not know about manual corrections; see node/feature/datasec
+// for those.
 //
-// Concurrency: a Scheme never changes; a Text belongs to one goroutine.
+// Concurrency: a Scheme is immutable. A Text must be used by one goroutine only.
 package dataclass

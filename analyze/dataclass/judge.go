@@ -9,22 +9,22 @@ import (
 	"fengsui/analyze/personal"
 )
 
-// Column is one of a table, or a member of an API's answers, with some of its values.
+// Column is a table column or a field of an API response, with a sample of its values.
 type Column struct {
 	Name, Comment string
 	Values        []string
 }
 
-// Why something is of a class, the weakest first.
+// Values of Label.Basis: the evidence for a class, weakest first.
 const (
 	ByName    = "name"
-	Protected = "protected" // called so, and its values are masked, hashed or encrypted
+	Protected = "protected" // the name matches, and the values are masked, hashed or encrypted
 	InText    = "text"      // found among other words
 	ByValues  = "values"
 	ByBoth    = "both"
 )
 
-// Label is what a column is, or what a text holds.
+// Label is the class of a column, or one class found in a text.
 type Label struct {
 	Name    string `json:"name" doc:"of the column; in a file, the class that was found"`
 	Class   string `json:"class,omitempty"`
@@ -33,9 +33,9 @@ type Label struct {
 	Sampled int    `json:"sampled,omitempty" doc:"different values that were looked at"`
 }
 
-const minValuesWithoutName = 5 // different values that tell a class without a name
+const minValuesWithoutName = 5 // distinct values that determine a class without a matching name
 
-// Classify labels a column: with the class that has the strongest basis, and of several with that of the highest grade.
+// Classify labels a column with the class that has the strongest basis. The highest grade wins a tie.
 func (s *Scheme) Classify(column Column) Label {
 	values := make([]string, 0, len(column.Values))
 	for _, v := range column.Values {
@@ -82,7 +82,7 @@ func (c *Class) match(name Name, values []string, found personal.Tally) (basis s
 		return InText, inText
 	case named && hidden*2 > len(values):
 		return Protected, 0
-	case named && (c.Form == "" && c.pattern == nil || len(values) == 0 && c.Form != formName): // every other table has a "name"
+	case named && (c.Form == "" && c.pattern == nil || len(values) == 0 && c.Form != formName): // a "name" column is too common to count without values
 		return ByName, 0
 	}
 	return "", 0
@@ -99,7 +99,8 @@ func (c *Class) matchesValue(value string, named bool) bool {
 	return string(kind) == c.Form && (named || !weak)
 }
 
-// Scrambled tells that a value looks like a hash or a ciphertext: hexadecimal, base64 or crypt(3), of 16 bytes or more.
+// Scrambled reports whether a value looks like a hash or a ciphertext: hexadecimal, base64 or crypt(3), of 16 bytes or
+// more.
 func Scrambled(value string) bool {
 	const base64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/="
 	switch {
@@ -117,14 +118,14 @@ func Scrambled(value string) bool {
 type Text struct {
 	scheme      *Scheme
 	numbers     personal.Counter
-	recent      []byte // not yet searched for phrases, behind the end of what was
+	recent      []byte // text not yet searched for phrases, preceded by the tail of the searched text
 	phraseFound map[string]bool
 }
 
-// NewText begins a text.
+// NewText returns an empty Text that uses this scheme.
 func (s *Scheme) NewText() *Text { return &Text{scheme: s, phraseFound: map[string]bool{}} }
 
-// Write never fails.
+// Write implements io.Writer. It never fails.
 func (t *Text) Write(p []byte) (int, error) {
 	if t.recent = append(t.recent, p...); len(t.recent) >= 32<<10 {
 		t.searchPhrases()
@@ -155,7 +156,7 @@ func (t *Text) Labels() (labels []Label) {
 	return labels
 }
 
-// LabelsOf names the classes of numbers that were found in a text.
+// LabelsOf returns labels for the kinds of personal numbers that were counted in a text.
 func (s *Scheme) LabelsOf(tally personal.Tally) (labels []Label) {
 	for _, c := range s.Classes {
 		if n := tally[personal.Kind(c.Form)]; n > 0 {

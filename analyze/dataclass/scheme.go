@@ -19,7 +19,7 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Grades.
+// Sensitivity grades, lowest first.
 const (
 	Public = 1 + iota
 	Internal
@@ -27,7 +27,7 @@ const (
 	HighlySensitive
 )
 
-// Personal is the category of which a bulk is graded higher.
+// Personal is the category of personal data, which is graded higher in bulk.
 const Personal = "personal"
 
 const (
@@ -55,31 +55,31 @@ type Class struct {
 	pattern *regexp.Regexp
 }
 
-// Vocabulary is what APIs call things.
+// Vocabulary holds the words by which fields and paths of APIs are recognized.
 type Vocabulary struct {
 	Credentials Words `json:"credentials"` // headers, cookies and parameters that prove a login
 	Passwords   Words `json:"passwords"`
 	Accounts    Words `json:"accounts"`
-	Paging      Words `json:"paging"`  // parameters that count up in honest use
-	Guarded     Words `json:"guarded"` // parts of paths that are never for everybody
+	Paging      Words `json:"paging"`  // parameters that increment in legitimate use
+	Guarded     Words `json:"guarded"` // path segments that are never public
 }
 
 func (v *Vocabulary) lists() []*Words {
 	return []*Words{&v.Credentials, &v.Passwords, &v.Accounts, &v.Paging, &v.Guarded}
 }
 
-// Scheme is all that is known.
+// Scheme holds all classification rules.
 type Scheme struct {
-	Bulk    int64      `json:"bulk"` // personal data of so many people is one grade higher
+	Bulk    int64      `json:"bulk"` // personal data of this many people is one grade higher
 	Classes []Class    `json:"classes"`
 	APIs    Vocabulary `json:"apis"`
-	Digest  string     `json:"-"` // differs between schemes
+	Digest  string     `json:"-"` // identifies the scheme's content
 }
 
 //go:embed classes.yaml
 var builtinText []byte
 
-// Builtin returns the scheme that comes with the program.
+// Builtin returns the embedded default scheme.
 var Builtin = sync.OnceValue(func() *Scheme {
 	s, err := new(Scheme).With(builtinText)
 	if err != nil {
@@ -88,7 +88,7 @@ var Builtin = sync.OnceValue(func() *Scheme {
 	return s
 })
 
-// With returns s as a document changes it.
+// With returns a copy of s with a YAML document applied.
 func (s *Scheme) With(document []byte) (*Scheme, error) {
 	more, err := parse(document)
 	if err != nil {
@@ -138,7 +138,7 @@ func parse(document []byte) (s Scheme, err error) {
 	return s, nil
 }
 
-// Class returns the class of an ID, or nil.
+// Class returns the class with the given ID, or nil.
 func (s *Scheme) Class(id string) *Class {
 	for i := range s.Classes {
 		if s.Classes[i].ID == id {
@@ -174,13 +174,14 @@ func (c *Class) compile() (err error) {
 	return errors.Join(c.Columns.compile(), c.Unless.compile())
 }
 
-// Words are looked for in names, however those are spelt: id_card is in userIDCard2. Chinese ones are found anywhere, others as whole words.
+// Words are keywords that match names in any naming style: id_card matches userIDCard2. Chinese words match anywhere,
+// others only as whole words.
 type Words []string
 
-// Name is a name in the form in which Words are looked for.
+// Name is a name normalized for matching against Words.
 type Name string
 
-// NameOf brings a name into that form.
+// NameOf normalizes a name.
 func NameOf(name string) Name { return Name(personal.AppendWords(nil, []byte(name))) }
 
 func (w Words) compile() error {
@@ -192,7 +193,7 @@ func (w Words) compile() error {
 	return nil
 }
 
-// In tells whether one of the words is in a name.
+// In reports whether one of the words occurs in name.
 func (w Words) In(name Name) bool {
 	for _, word := range w {
 		for before, after, found := strings.Cut(string(name), word); found; before, after, found = strings.Cut(after, word) {
@@ -204,7 +205,7 @@ func (w Words) In(name Name) bool {
 	return false
 }
 
-// End tells whether a name ends with one of the words, as loginPassword does and passwordType does not.
+// End reports whether name ends with one of the words. For "password", loginPassword does and passwordType does not.
 func (w Words) End(name Name) bool {
 	return slices.ContainsFunc(w, func(word string) bool { return strings.HasSuffix(string(name), word) && Words{word}.In(name) })
 }
