@@ -57,12 +57,12 @@ func FuzzNamesAndModels(f *testing.F) {
 	m := model(f)
 	f.Fuzz(func(t *testing.T, text string) {
 		n := Split(text)
-		if m.Judge(n) > m.NameAbove && len(m.Reasons(n)) == 0 {
+		if m.ScoreName(n) > m.NameAbove && len(m.Reasons(n)) == 0 {
 			t.Error("generated, without a reason")
 		}
 		new(Tunnel).Add(m, time.Unix(1, 0), n, text)
 		if read, err := ReadModel([]byte(text)); err == nil {
-			read.Judge(Split("example.com"))
+			read.ScoreName(Split("example.com"))
 		}
 	})
 }
@@ -70,6 +70,6 @@ func FuzzNamesAndModels(f *testing.F) {
 func BenchmarkJudge(b *testing.B) {
 	m, names := model(b), []string{"www.gd.gov.cn", "xkqjzvbwpfhtrm.biz", "mail.example.com", "3fgbyfmxkl5n1f.ddns.net"}
 	for i := 0; b.Loop(); i++ {
-		m.Judge(Split(names[i%len(names)]))
+		m.ScoreName(Split(names[i%len(names)]))
 	}
 }

@@ -32,10 +32,10 @@ type Model struct {
 }
 
 //go:embed names.json.gz
-var shipped []byte
+var embeddedModel []byte
 
 // Shipped returns the model that comes with the program. It is unpacked when it is first asked for.
-var Shipped = sync.OnceValues(func() (*Model, error) { return ReadModel(shipped) })
+var Shipped = sync.OnceValues(func() (*Model, error) { return ReadModel(embeddedModel) })
 
 // ReadModel reads a model, plain or packed with gzip.
 func ReadModel(text []byte) (*Model, error) {
@@ -47,7 +47,7 @@ func ReadModel(text []byte) (*Model, error) {
 	if err := json.NewDecoder(io.LimitReader(in, modelMax)).Decode(m); err != nil {
 		return nil, fmt.Errorf("a model is JSON of at most %d MiB: %w", modelMax>>20, err)
 	}
-	if !m.whole() || !slices.EqualFunc(m.Features, Features[:], func(name string, f Feature) bool { return name == f.Name }) {
+	if !m.isComplete() || !slices.EqualFunc(m.Features, Features[:], func(name string, f Feature) bool { return name == f.Name }) {
 		return nil, errors.New("the model does not have the features that this version measures: train it again with `make model`")
 	}
 	if err := m.Check(); err != nil {
@@ -56,8 +56,8 @@ func ReadModel(text []byte) (*Model, error) {
 	return m, nil
 }
 
-// Judge returns the log odds that a name was generated; the lowest there are for one that is not [Name.Spelt].
-func (m *Model) Judge(n Name) float64 {
+// ScoreName returns the log odds that a name was generated; the lowest there are for one that is not [Name.Spelt].
+func (m *Model) ScoreName(n Name) float64 {
 	if !n.Spelt() {
 		return -scoreMax
 	}

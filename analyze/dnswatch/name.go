@@ -12,15 +12,15 @@ const (
 	labelMax = 63
 )
 
-// dynamic are providers under whose domains anybody picks a name. The private part of the public suffix list is no substitute: it also has the clouds, whose
+// dynamicDNSDomains are providers under whose domains anybody picks a name. The private part of the public suffix list is no substitute: it also has the clouds, whose
 // harmless names are all generated.
-var dynamic = []string{
+var dynamicDNSDomains = []string{
 	"3322.org", "chickenkiller.com", "ddns.net", "duckdns.org", "dyndns.org", "dynserv.com", "dynu.com", "dynu.net", "f3322.net", "gicp.net", "hopto.org",
 	"mooo.com", "myftp.org", "no-ip.biz", "no-ip.info", "no-ip.org", "servehttp.com", "sytes.net", "vicp.net", "yi.org", "zapto.org",
 }
 
-// unregistered are endings under which nobody buys a name.
-var unregistered = []string{"", "arpa", "corp", "home", "internal", "lan", "local", "localdomain", "localhost"}
+// nonPublicTLDs are endings under which nobody buys a name.
+var nonPublicTLDs = []string{"", "arpa", "corp", "home", "internal", "lan", "local", "localdomain", "localhost"}
 
 // Name is a domain name in small letters, cut round the label that somebody registered: www, example, com.cn.
 type Name struct{ Sub, Label, Suffix string }
@@ -34,7 +34,7 @@ func Split(text string) Name {
 		suffix, icann = publicsuffix.PublicSuffix(parent)
 	}
 	n := splitAt(text, suffix)
-	if n.Sub != "" && slices.Contains(dynamic, text[len(n.Sub)+1:]) {
+	if n.Sub != "" && slices.Contains(dynamicDNSDomains, text[len(n.Sub)+1:]) {
 		return splitAt(text, text[len(n.Sub)+1:])
 	}
 	return n
@@ -55,7 +55,7 @@ func (n Name) Domain() string { return strings.TrimSuffix(n.Label+"."+n.Suffix, 
 // Public tells that the name can belong to somebody on the internet.
 func (n Name) Public() bool {
 	top := n.Suffix[strings.LastIndexByte(n.Suffix, '.')+1:]
-	return !slices.Contains(unregistered, strings.Trim(top, "0123456789"))
+	return !slices.Contains(nonPublicTLDs, strings.Trim(top, "0123456789"))
 }
 
 // Spelt tells that the letters of the label say something about it. Those of a Chinese name in Punycode do not.

@@ -14,8 +14,8 @@ const (
 )
 
 const (
-	perBit    = 8 // steps in which surprise is kept
-	quadBytes = symbols*symbols*symbols*symbols/8 + 1
+	stepsPerBit = 8 // steps in which surprise is kept
+	quadBytes   = symbols*symbols*symbols*symbols/8 + 1
 	// smoothing is how many sightings the shorter context is worth.
 	smoothing = 12
 )
@@ -32,8 +32,8 @@ func symbol(label string, i int) int {
 	return other
 }
 
-// gram numbers the n symbols that end at i.
-func gram(label string, i, n int) (number int) {
+// gramIndex numbers the n symbols that end at i.
+func gramIndex(label string, i, n int) (number int) {
 	for k := i - n + 1; k <= i; k++ {
 		number = number*symbols + symbol(label, k)
 	}
@@ -52,16 +52,16 @@ func Learn(names []Name) Spelling {
 	s := Spelling{Quads: make([]byte, quadBytes), Suffixes: map[string]float32{}}
 	shorter := []float64{1.0 / symbols}
 	for order := range s.Surprise {
-		shorter = chances(names, order+1, shorter)
+		shorter = gramProbabilities(names, order+1, shorter)
 		for _, p := range shorter {
-			s.Surprise[order] = append(s.Surprise[order], byte(min(math.Round(-math.Log2(p)*perBit), math.MaxUint8)))
+			s.Surprise[order] = append(s.Surprise[order], byte(min(math.Round(-math.Log2(p)*stepsPerBit), math.MaxUint8)))
 		}
 	}
 	suffixes := map[string]float64{}
 	for _, n := range names {
 		suffixes[n.Suffix]++
 		for i := 2; i <= len(n.Label); i++ {
-			g := gram(n.Label, i, 4)
+			g := gramIndex(n.Label, i, 4)
 			s.Quads[g/8] |= 1 << (g % 8)
 		}
 	}
@@ -73,12 +73,12 @@ func Learn(names []Name) Spelling {
 	return s
 }
 
-// chances returns how likely the last symbol of each n-gram is after the others. Rare contexts lean on the shorter grams.
-func chances(names []Name, n int, shorter []float64) []float64 {
+// gramProbabilities returns how likely the last symbol of each n-gram is after the others. Rare contexts lean on the shorter grams.
+func gramProbabilities(names []Name, n int, shorter []float64) []float64 {
 	grams, contexts := make([]float64, len(shorter)*symbols), make([]float64, len(shorter))
 	for _, name := range names {
 		for i := range len(name.Label) + 1 {
-			g := gram(name.Label, i, n)
+			g := gramIndex(name.Label, i, n)
 			grams[g]++
 			contexts[g/symbols]++
 		}
@@ -89,7 +89,7 @@ func chances(names []Name, n int, shorter []float64) []float64 {
 	return grams
 }
 
-func (s *Spelling) whole() bool {
+func (s *Spelling) isComplete() bool {
 	return len(s.Surprise[0]) == symbols && len(s.Surprise[1]) == symbols*symbols && len(s.Surprise[2]) == symbols*symbols*symbols && len(s.Quads) == quadBytes
 }
 
@@ -97,9 +97,9 @@ func (s *Spelling) whole() bool {
 func (s *Spelling) surprise(label string, n int) float32 {
 	sum := 0
 	for i := range len(label) + 1 {
-		sum += int(s.Surprise[n-1][gram(label, i, n)])
+		sum += int(s.Surprise[n-1][gramIndex(label, i, n)])
 	}
-	return float32(sum) / perBit / float32(len(label)+1)
+	return float32(sum) / stepsPerBit / float32(len(label)+1)
 }
 
 // Feature is something that is measured of a name.
@@ -125,33 +125,33 @@ var Features = [...]Feature{
 	{"ending", "后缀"},
 }
 
-// diceBits is the surprise of a letter that was drawn by lot.
-const diceBits = 4.7
+// randomLetterBits is the surprise of a letter that was drawn by lot.
+const randomLetterBits = 4.7
 
 // Measure returns the features of a name that is [Name.Spelt].
 func (s *Spelling) Measure(n Name) [len(Features)]float32 {
 	label, length := n.Label, float32(len(n.Label))
 	var unknown, run, familiar float32
 	for i := 2; i <= len(label); i++ {
-		if g := gram(label, i, 4); s.Quads[g/8]&(1<<(g%8)) == 0 {
+		if g := gramIndex(label, i, 4); s.Quads[g/8]&(1<<(g%8)) == 0 {
 			unknown, run = unknown+1, 0
 		} else {
 			run++
 			familiar = max(familiar, run)
 		}
 	}
-	triples, c := s.surprise(label, 3), count(label)
+	triples, c := s.surprise(label, 3), countChars(label)
 	return [...]float32{
-		length, s.surprise(label, 1), s.surprise(label, 2), triples, (triples - diceBits) * length, unknown / length, familiar,
+		length, s.surprise(label, 1), s.surprise(label, 2), triples, (triples - randomLetterBits) * length, unknown / length, familiar,
 		c.vowels / length, c.consonantRun, c.turns / max(length-1, 1), c.digits / length, c.mixes, c.hex / length, c.hyphens, c.different / length,
 		s.Suffixes[n.Suffix],
 	}
 }
 
-// characters is what can be counted of a label without knowing a language.
-type characters struct{ vowels, consonantRun, turns, digits, mixes, hex, hyphens, different float32 }
+// charStats is what can be counted of a label without knowing a language.
+type charStats struct{ vowels, consonantRun, turns, digits, mixes, hex, hyphens, different float32 }
 
-func count(label string) (c characters) {
+func countChars(label string) (c charStats) {
 	const vowel, consonant = 0, 1
 	var seen [256]bool
 	before, run := edge, float32(0)

@@ -11,13 +11,13 @@ import (
 // Span is the longest time over which anything here is followed.
 const Span = 6 * time.Hour
 
-// recent remembers the last texts by their checksums.
-type recent []uint32
+// recentSet remembers the last texts by their checksums.
+type recentSet []uint32
 
 const recentMax = 64
 
 // add tells whether text is new.
-func (r *recent) add(text string) bool {
+func (r *recentSet) add(text string) bool {
 	sum := crc32.ChecksumIEEE([]byte(text))
 	if slices.Contains(*r, sum) {
 		return false
@@ -31,7 +31,7 @@ func (r *recent) add(text string) bool {
 
 // Generated follows the domains that one host asks for in vain.
 type Generated struct {
-	seen  recent
+	seen  recentSet
 	batch []scored
 }
 
@@ -47,7 +47,7 @@ func (g *Generated) Add(m *Model, at time.Time, n Name) (worst Name, found bool)
 		return worst, false
 	}
 	g.batch = slices.DeleteFunc(g.batch, func(s scored) bool { return at.Sub(s.at).Abs() > Span })
-	if g.batch = append(g.batch, scored{at, n, m.Judge(n)}); len(g.batch) < Batch {
+	if g.batch = append(g.batch, scored{at, n, m.ScoreName(n)}); len(g.batch) < Batch {
 		return worst, false
 	}
 	sum, top := 0.0, g.batch[0]
@@ -62,15 +62,15 @@ func (g *Generated) Add(m *Model, at time.Time, n Name) (worst Name, found bool)
 
 // A tunnel is so many bytes in so many messages, beyond what ordinary names of clouds carry in the same time.
 const (
-	tunnelBytes    = 2048
-	tunnelMessages = 20
-	tunnelLeak     = 4 * time.Second // a byte
-	encodedMin     = 8               // characters of a label
+	tunnelBytes        = 2048
+	tunnelMessages     = 20
+	tunnelLeakInterval = 4 * time.Second // a byte
+	encodedMin         = 8               // characters of a label
 )
 
 // Tunnel follows what one host exchanges with one domain. It counts data, not length: a name that is asked for again, or made of words, carries none.
 type Tunnel struct {
-	seen     recent
+	seen     recentSet
 	last     time.Time
 	bytes    float64
 	messages int
@@ -81,7 +81,7 @@ func (t *Tunnel) Add(m *Model, at time.Time, n Name, text string) (bytes, messag
 	carried := 0
 	if n.Public() && t.seen.add(n.Sub) {
 		for label := range strings.SplitSeq(n.Sub, ".") {
-			if m.encoded(label) {
+			if m.isEncoded(label) {
 				carried += len(label)
 			}
 		}
@@ -92,16 +92,16 @@ func (t *Tunnel) Add(m *Model, at time.Time, n Name, text string) (bytes, messag
 	if carried == 0 {
 		return 0, 0, false
 	}
-	if t.bytes -= float64(max(at.Sub(t.last), 0)) / float64(tunnelLeak); t.bytes <= 0 {
+	if t.bytes -= float64(max(at.Sub(t.last), 0)) / float64(tunnelLeakInterval); t.bytes <= 0 {
 		t.bytes, t.messages = 0, 0
 	}
 	t.last, t.bytes, t.messages = at, t.bytes+float64(carried), t.messages+1
 	return int(t.bytes), t.messages, t.bytes >= tunnelBytes && t.messages >= tunnelMessages
 }
 
-// encoded tells a label that holds data from one that holds words.
-func (m *Model) encoded(label string) bool {
-	return len(label) >= encodedMin && (m.surprise(label, 3) > diceBits || strings.Trim(label, "0123456789abcdef") == "")
+// isEncoded tells a label that holds data from one that holds words.
+func (m *Model) isEncoded(label string) bool {
+	return len(label) >= encodedMin && (m.surprise(label, 3) > randomLetterBits || strings.Trim(label, "0123456789abcdef") == "")
 }
 
 // Network is the wider network of an address: as a rule, one provider in one region.
@@ -121,7 +121,7 @@ const (
 // Flux follows the addresses of one name. Those of a delivery network are many too, but lie together; hijacked home computers are each in another network.
 type Flux struct {
 	since               time.Time
-	addresses, networks recent
+	addresses, networks recentSet
 	answers             int // that brought something new
 }
 

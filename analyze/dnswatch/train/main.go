@@ -65,8 +65,8 @@ func train(namesFile, wordsFile, python, out string) error {
 	if m.Forest, err = boost(python, measure(ordinary, words, families)); err != nil {
 		return err
 	}
-	m.NameAbove = corpus.Threshold(corpus.Scores(c.Calibrate.All(), m.Judge), falseNames)
-	m.BatchAbove = corpus.Threshold(c.Calibrate.Batches(m.Judge), falseBatches)
+	m.NameAbove = corpus.Threshold(corpus.Scores(c.Calibrate.All(), m.ScoreName), falseNames)
+	m.BatchAbove = corpus.Threshold(c.Calibrate.Batches(m.ScoreName), falseBatches)
 	fmt.Printf("%d ordinary labels, %d families; generated above %.2f, a batch above %.2f\n", len(ordinary), len(c.Trained), m.NameAbove, m.BatchAbove)
 	var packed bytes.Buffer
 	w := gzip.NewWriter(&packed)

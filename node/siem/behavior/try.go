@@ -159,7 +159,7 @@ func JudgeNames(m *dnswatch.Model, text []byte, batches bool, show func(Verdict)
 			continue
 		}
 		name := dnswatch.Split(columns[0])
-		if v.Name, v.Score, rest = cmp.Or(v.Name, columns[0]), v.Score+m.Judge(name)/float64(size), rest+1; rest < size {
+		if v.Name, v.Score, rest = cmp.Or(v.Name, columns[0]), v.Score+m.ScoreName(name)/float64(size), rest+1; rest < size {
 			continue
 		}
 		if v.Generated, v.Score = v.Score > above, math.Round(v.Score*1000)/1000; v.Generated && !batches {

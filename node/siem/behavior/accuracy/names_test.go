@@ -69,9 +69,9 @@ func TestGeneratedNames(t *testing.T) {
 	ruleName, ruleBatch := corpus.Threshold(corpus.Scores(c.Calibrate.All(), entropy), 0.005), corpus.Threshold(c.Calibrate.Batches(entropy), 0.005)
 	type result struct{ names, batches, ruleNames, ruleBatches share }
 	measure := func(title string, l corpus.Lists) result {
-		all, batches := l.All(), l.Batches(m.Judge)
+		all, batches := l.All(), l.Batches(m.ScoreName)
 		r := result{
-			above(corpus.Scores(all, m.Judge), m.NameAbove), above(batches, m.BatchAbove),
+			above(corpus.Scores(all, m.ScoreName), m.NameAbove), above(batches, m.BatchAbove),
 			above(corpus.Scores(all, entropy), ruleName), above(l.Batches(entropy), ruleBatch),
 		}
 		row(title, len(all), r.names, r.batches, above(batches, m.FailingAbove()), r.ruleNames, r.ruleBatches)
