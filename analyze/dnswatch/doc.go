@@ -1,8 +1,10 @@
-// Package dnswatch tells from questions and answers when DNS is abused: generated names, tunnels, fast flux, forged answers.
+// Package dnswatch detects DNS abuse in queries and responses: algorithmically generated names (DGA), tunnels, fast
+// flux and forged responses.
 //
-// A [Model] judges single names by boosted trees (package ml) over how they are spelt. The command in train makes it, of the data that package corpus lists.
-// [Generated], [Tunnel], [Flux] and [Forgery] each follow one host or one name over time, in bounded memory. Package scenario decides which events they see, keeps
-// one for each key and raises the alerts.
+// A [Model] scores single names with boosted trees (package ml) over features of their spelling. The command in train
+// builds it from the data that package corpus lists. [Generated], [Tunnel], [Flux] and [Forgery] each track one host or
+// one name over time, in bounded memory. Package scenario selects their events, keeps one tracker for each key and
+// raises the alerts.
 //
-// Concurrency: a Model may be shared; each of the others belongs to one goroutine at a time. Nothing here does I/O.
+// Concurrency: a Model may be shared. The trackers are not safe for concurrent use. The package does no I/O.
 package dnswatch

@@ -15,29 +15,30 @@ import (
 )
 
 const (
-	// Batch is how many names of one host are judged together.
+	// Batch is the number of one host's names that are evaluated together.
 	Batch = 20
-	// scoreMax bounds scores both ways, so that no single name decides about a batch.
+	// scoreMax limits scores in both directions, so that no single name decides a batch.
 	scoreMax   = 8
 	modelMax   = 8 << 20
 	reasonsMax = 3
 )
 
-// Model tells generated names from those that people chose. As JSON it is a document of the kind "model".
+// Model distinguishes generated names from names that people chose. Its JSON form is a policy document of the kind
+// "model".
 type Model struct {
 	ml.Forest
 	Spelling
-	NameAbove  float64 `json:"name_above"`  // a name that scores more is taken for generated
-	BatchAbove float64 `json:"batch_above"` // the same for the mean of a Batch
+	NameAbove  float64 `json:"name_above"`  // a name with a higher score counts as generated
+	BatchAbove float64 `json:"batch_above"` // the same threshold for the mean score of a Batch
 }
 
 //go:embed names.json.gz
 var embeddedModel []byte
 
-// Shipped returns the model that comes with the program. It is unpacked when it is first asked for.
+// Shipped returns the embedded model. It is decompressed on first use.
 var Shipped = sync.OnceValues(func() (*Model, error) { return ReadModel(embeddedModel) })
 
-// ReadModel reads a model, plain or packed with gzip.
+// ReadModel parses a model, plain or compressed with gzip.
 func ReadModel(text []byte) (*Model, error) {
 	var in io.Reader = bytes.NewReader(text)
 	if packed, err := gzip.NewReader(bytes.NewReader(text)); err == nil {
@@ -56,7 +57,8 @@ func ReadModel(text []byte) (*Model, error) {
 	return m, nil
 }
 
-// ScoreName returns the log odds that a name was generated; the lowest there are for one that is not [Name.Spelt].
+// ScoreName returns the log odds that a name was generated. It returns the minimum score for a name that is not
+// [Name.Spelt].
 func (m *Model) ScoreName(n Name) float64 {
 	if !n.Spelt() {
 		return -scoreMax
@@ -65,11 +67,11 @@ func (m *Model) ScoreName(n Name) float64 {
 	return min(max(m.Score(x[:]), -scoreMax), scoreMax)
 }
 
-// FailingAbove is the threshold for a batch of names that do not exist. The harmless ones among those are mistyped, and so look odder than the names by which
-// BatchAbove was set.
+// FailingAbove returns the threshold for a batch of names that do not exist. Harmless names of that kind are typos, so
+// they look odder than the names with which BatchAbove was calibrated.
 func (m *Model) FailingAbove() float64 { return (m.BatchAbove + m.NameAbove) / 2 }
 
-// Reasons lists the features that speak most against a name, the strongest first.
+// Reasons lists the features that raise a name's score most, strongest first.
 func (m *Model) Reasons(n Name) (list []Feature) {
 	if !n.Spelt() {
 		return nil

@@ -12,20 +12,20 @@ const (
 	labelMax = 63
 )
 
-// dynamicDNSDomains are providers under whose domains anybody picks a name. The private part of the public suffix list is no substitute: it also has the clouds, whose
-// harmless names are all generated.
+// dynamicDNSDomains are the domains of providers under which anyone can choose a name. The private part of the public
+// suffix list is no substitute: it also lists cloud providers, whose harmless names are all generated.
 var dynamicDNSDomains = []string{
 	"3322.org", "chickenkiller.com", "ddns.net", "duckdns.org", "dyndns.org", "dynserv.com", "dynu.com", "dynu.net", "f3322.net", "gicp.net", "hopto.org",
 	"mooo.com", "myftp.org", "no-ip.biz", "no-ip.info", "no-ip.org", "servehttp.com", "sytes.net", "vicp.net", "yi.org", "zapto.org",
 }
 
-// nonPublicTLDs are endings under which nobody buys a name.
+// nonPublicTLDs are top-level domains under which names cannot be registered.
 var nonPublicTLDs = []string{"", "arpa", "corp", "home", "internal", "lan", "local", "localdomain", "localhost"}
 
-// Name is a domain name in small letters, cut round the label that somebody registered: www, example, com.cn.
+// Name is a lower-case domain name, split around its registered label: www, example, com.cn.
 type Name struct{ Sub, Label, Suffix string }
 
-// Split takes a name apart. Of one that is longer than DNS allows it keeps the end.
+// Split parses a domain name. If it is longer than DNS allows, only its end is kept.
 func Split(text string) Name {
 	text = strings.ToLower(strings.Trim(text[max(0, len(text)-nameMax):], "."))
 	suffix, icann := publicsuffix.PublicSuffix(text)
@@ -49,16 +49,17 @@ func splitAt(text, suffix string) Name {
 	return Name{Sub: rest[:max(dot, 0)], Label: rest[dot+1:], Suffix: suffix}
 }
 
-// Domain is the name as it was registered.
+// Domain returns the registered domain: the label and the suffix.
 func (n Name) Domain() string { return strings.TrimSuffix(n.Label+"."+n.Suffix, ".") }
 
-// Public tells that the name can belong to somebody on the internet.
+// Public reports whether the name could be registered on the internet.
 func (n Name) Public() bool {
 	top := n.Suffix[strings.LastIndexByte(n.Suffix, '.')+1:]
 	return !slices.Contains(nonPublicTLDs, strings.Trim(top, "0123456789"))
 }
 
-// Spelt tells that the letters of the label say something about it. Those of a Chinese name in Punycode do not.
+// Spelt reports whether the spelling of the label is meaningful for scoring. It is not for a Chinese name in Punycode,
+// for example.
 func (n Name) Spelt() bool {
 	return n.Public() && n.Label != "" && len(n.Label) <= labelMax && !strings.HasPrefix(n.Label, "xn--") &&
 		strings.Trim(n.Label, "abcdefghijklmnopqrstuvwxyz0123456789-_") == ""

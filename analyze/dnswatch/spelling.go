@@ -5,18 +5,18 @@ import (
 	"strings"
 )
 
-// The alphabet: 26 letters, then these.
+// The alphabet has the 26 letters, followed by these symbols.
 const (
-	digit = 26 + iota // any of the ten
+	digit = 26 + iota // any digit
 	other             // mostly a hyphen
 	edge              // before and after a label
 	symbols
 )
 
 const (
-	stepsPerBit = 8 // steps in which surprise is kept
+	stepsPerBit = 8 // resolution at which surprisal is stored
 	quadBytes   = symbols*symbols*symbols*symbols/8 + 1
-	// smoothing is how many sightings the shorter context is worth.
+	// smoothing is the weight of the shorter context, as a number of observations.
 	smoothing = 12
 )
 
@@ -32,7 +32,7 @@ func symbol(label string, i int) int {
 	return other
 }
 
-// gramIndex numbers the n symbols that end at i.
+// gramIndex returns the index of the n-gram that ends at i.
 func gramIndex(label string, i, n int) (number int) {
 	for k := i - n + 1; k <= i; k++ {
 		number = number*symbols + symbol(label, k)
@@ -40,14 +40,14 @@ func gramIndex(label string, i, n int) (number int) {
 	return number
 }
 
-// Spelling is how people write names.
+// Spelling is a character n-gram model of the names that people choose.
 type Spelling struct {
-	Surprise [3][]byte          `json:"surprise"` // of a symbol after none, one and two others, by gram
-	Quads    []byte             `json:"quads"`    // a bit for each four symbols that were seen in a row
-	Suffixes map[string]float32 `json:"suffixes"` // how common each is: 0 for under one name in a thousand, 1 more for each tripling
+	Surprise [3][]byte          `json:"surprise"` // surprisal of a symbol after zero, one and two others, indexed by n-gram
+	Quads    []byte             `json:"quads"`    // a bit for each 4-gram that was seen
+	Suffixes map[string]float32 `json:"suffixes"` // frequency of each suffix: 0 for under one name in a thousand, plus 1 for each tripling
 }
 
-// Learn counts the spelling of ordinary names. Words of a language may stand among them, without a suffix.
+// Learn builds a Spelling from benign names. The names may include dictionary words, which have no suffix.
 func Learn(names []Name) Spelling {
 	s := Spelling{Quads: make([]byte, quadBytes), Suffixes: map[string]float32{}}
 	shorter := []float64{1.0 / symbols}
@@ -73,7 +73,8 @@ func Learn(names []Name) Spelling {
 	return s
 }
 
-// gramProbabilities returns how likely the last symbol of each n-gram is after the others. Rare contexts lean on the shorter grams.
+// gramProbabilities returns the probability of the last symbol of each n-gram, given the others. Rare contexts are
+// smoothed with the shorter n-grams.
 func gramProbabilities(names []Name, n int, shorter []float64) []float64 {
 	grams, contexts := make([]float64, len(shorter)*symbols), make([]float64, len(shorter))
 	for _, name := range names {
@@ -93,7 +94,7 @@ func (s *Spelling) isComplete() bool {
 	return len(s.Surprise[0]) == symbols && len(s.Surprise[1]) == symbols*symbols && len(s.Surprise[2]) == symbols*symbols*symbols && len(s.Quads) == quadBytes
 }
 
-// surprise is the mean of bits that a symbol of the label takes, judged by n-grams.
+// surprise returns the mean surprisal of the label's symbols under the n-gram model, in bits.
 func (s *Spelling) surprise(label string, n int) float32 {
 	sum := 0
 	for i := range len(label) + 1 {
@@ -102,10 +103,10 @@ func (s *Spelling) surprise(label string, n int) float32 {
 	return float32(sum) / stepsPerBit / float32(len(label)+1)
 }
 
-// Feature is something that is measured of a name.
+// Feature names one input of the model.
 type Feature struct{ Name, NameZH string }
 
-// Features are in the order of [Spelling.Measure]. They are named as they are shown among the reasons.
+// Features lists the features in the order of [Spelling.Measure]. Their names are shown to users as reasons.
 var Features = [...]Feature{
 	{"length", "长度"},
 	{"rare letters", "少见字母"},
@@ -125,7 +126,7 @@ var Features = [...]Feature{
 	{"ending", "后缀"},
 }
 
-// randomLetterBits is the surprise of a letter that was drawn by lot.
+// randomLetterBits is the surprisal of a uniformly random letter.
 const randomLetterBits = 4.7
 
 // Measure returns the features of a name that is [Name.Spelt].
@@ -148,7 +149,7 @@ func (s *Spelling) Measure(n Name) [len(Features)]float32 {
 	}
 }
 
-// charStats is what can be counted of a label without knowing a language.
+// charStats holds the language-independent character counts of a label.
 type charStats struct{ vowels, consonantRun, turns, digits, mixes, hex, hyphens, different float32 }
 
 func countChars(label string) (c charStats) {

@@ -8,15 +8,15 @@ import (
 	"time"
 )
 
-// Span is the longest time over which anything here is followed.
+// Span is the longest time window of any tracker in this package.
 const Span = 6 * time.Hour
 
-// recentSet remembers the last texts by their checksums.
+// recentSet holds the checksums of the most recent strings.
 type recentSet []uint32
 
 const recentMax = 64
 
-// add tells whether text is new.
+// add inserts text and reports whether it was new.
 func (r *recentSet) add(text string) bool {
 	sum := crc32.ChecksumIEEE([]byte(text))
 	if slices.Contains(*r, sum) {
@@ -29,7 +29,7 @@ func (r *recentSet) add(text string) bool {
 	return true
 }
 
-// Generated follows the domains that one host asks for in vain.
+// Generated tracks the domains that one host fails to resolve.
 type Generated struct {
 	seen  recentSet
 	batch []scored
@@ -41,7 +41,8 @@ type scored struct {
 	score float64
 }
 
-// Add tells whether the last Batch different domains look generated, and which of them most.
+// Add records a name. It reports whether the last Batch distinct domains look generated, and returns the one with the
+// highest score.
 func (g *Generated) Add(m *Model, at time.Time, n Name) (worst Name, found bool) {
 	if !n.Spelt() || !g.seen.add(n.Domain()) {
 		return worst, false
@@ -60,15 +61,17 @@ func (g *Generated) Add(m *Model, at time.Time, n Name) (worst Name, found bool)
 	return top.name, sum/Batch > m.FailingAbove()
 }
 
-// A tunnel is so many bytes in so many messages, beyond what ordinary names of clouds carry in the same time.
+// A tunnel is reported at this many bytes in this many messages, after subtracting what ordinary cloud names carry in
+// the same time (a leaky bucket).
 const (
 	tunnelBytes        = 2048
 	tunnelMessages     = 20
-	tunnelLeakInterval = 4 * time.Second // a byte
-	encodedMin         = 8               // characters of a label
+	tunnelLeakInterval = 4 * time.Second // per byte
+	encodedMin         = 8               // minimum length of an encoded label
 )
 
-// Tunnel follows what one host exchanges with one domain. It counts data, not length: a name that is asked for again, or made of words, carries none.
+// Tunnel tracks the data that one host exchanges with one domain. It counts information rather than length: a name that
+// is repeated, or made of words, carries none.
 type Tunnel struct {
 	seen     recentSet
 	last     time.Time
@@ -76,7 +79,8 @@ type Tunnel struct {
 	messages int
 }
 
-// Add takes a name, and the text that it was answered with, if any. It returns what has been carried when that is a tunnel's worth.
+// Add records a queried name and the text of its response, if any. It returns the bytes and messages carried so far,
+// and whether they indicate a tunnel.
 func (t *Tunnel) Add(m *Model, at time.Time, n Name, text string) (bytes, messages int, found bool) {
 	carried := 0
 	if n.Public() && t.seen.add(n.Sub) {
@@ -99,12 +103,12 @@ func (t *Tunnel) Add(m *Model, at time.Time, n Name, text string) (bytes, messag
 	return int(t.bytes), t.messages, t.bytes >= tunnelBytes && t.messages >= tunnelMessages
 }
 
-// isEncoded tells a label that holds data from one that holds words.
+// isEncoded reports whether a label looks like encoded data rather than words.
 func (m *Model) isEncoded(label string) bool {
 	return len(label) >= encodedMin && (m.surprise(label, 3) > randomLetterBits || strings.Trim(label, "0123456789abcdef") == "")
 }
 
-// Network is the wider network of an address: as a rule, one provider in one region.
+// Network returns the /16 (IPv4) or /32 (IPv6) network of an address, which is usually one provider in one region.
 func Network(a netip.Addr) netip.Prefix {
 	if a = a.Unmap(); a.Is4() {
 		return netip.PrefixFrom(a, 16).Masked()
@@ -118,14 +122,15 @@ const (
 	fluxAnswers  = 3
 )
 
-// Flux follows the addresses of one name. Those of a delivery network are many too, but lie together; hijacked home computers are each in another network.
+// Flux tracks the addresses of one name to detect fast flux. A CDN also has many addresses, but in few networks,
+// whereas hijacked home computers are each in a different one.
 type Flux struct {
 	since               time.Time
 	addresses, networks recentSet
-	answers             int // that brought something new
+	answers             int // responses that added a network
 }
 
-// Add takes an answer, and tells whether the name is in flux.
+// Add records a response and reports whether the name shows fast flux.
 func (f *Flux) Add(at time.Time, addresses []netip.Addr, ttl time.Duration) (networks int, found bool) {
 	if ttl > fluxTTL {
 		return 0, false
@@ -146,16 +151,18 @@ func (f *Flux) Add(at time.Time, addresses []netip.Addr, ttl time.Duration) (net
 	return networks, moved && f.answers >= fluxAnswers && networks >= fluxNetworks && networks*5 >= len(f.addresses)*4
 }
 
-// Race is how soon after a forged answer the true one arrives. A question that is sent again comes later.
+// Race is the time after a forged response within which the genuine one arrives. A retransmitted query comes later.
 const Race = 900 * time.Millisecond
 
-// Forgery follows the answers to one question. Whoever forges one from beside the path cannot hold back the true one.
+// Forgery tracks the responses to one query. An off-path attacker can forge a response but cannot suppress the genuine
+// one.
 type Forgery struct {
 	at    time.Time
 	first []netip.Addr
 }
 
-// Add takes an answer. If it has no network in common with the one just before, it returns an address of that.
+// Add records a response. If it shares no network with the response just before it, Add reports a forgery and returns
+// an address from that earlier response.
 func (f *Forgery) Add(at time.Time, addresses []netip.Addr) (earlier netip.Addr, found bool) {
 	if len(addresses) == 0 {
 		return earlier, false
