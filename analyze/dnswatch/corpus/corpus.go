@@ -56,7 +56,7 @@ func Read(path string) (*Corpus, error) {
 	}
 	c := &Corpus{Lists{}, Lists{}, Lists{}, Lists{}, Lists{}, Lists{}}
 	for _, row := range rows {
-		if part := c.part(row[0], row[1], row[2]); part != nil {
+		if part := c.partitionFor(row[0], row[1], row[2]); part != nil {
 			part[row[2]] = append(part[row[2]], row[0])
 		}
 	}
@@ -69,41 +69,41 @@ func Read(path string) (*Corpus, error) {
 	return c, nil
 }
 
-func (c *Corpus) part(name, label, source string) Lists {
-	switch lot := crc32.ChecksumIEEE([]byte(dnswatch.Split(name).Label)) % 100; {
+func (c *Corpus) partitionFor(name, label, source string) Lists {
+	switch percentile := crc32.ChecksumIEEE([]byte(dnswatch.Split(name).Label)) % 100; {
 	case label == "dga" && slices.Contains([]string{"gozi", "nymaim2", "suppobox"}, source):
 		return c.Dictionary
 	case label == "dga":
 		return c.Trained
 	case label != "benign":
 		return nil
-	case lot < 55:
+	case percentile < 55:
 		return c.Train
-	case lot < 75:
+	case percentile < 75:
 		return c.Calibrate
 	}
 	return c.Test
 }
 
 // Scores judges each name.
-func Scores(names []string, judge func(dnswatch.Name) float64) []float64 {
+func Scores(names []string, score func(dnswatch.Name) float64) []float64 {
 	scores := make([]float64, len(names))
 	for i, name := range names {
-		scores[i] = judge(dnswatch.Split(name))
+		scores[i] = score(dnswatch.Split(name))
 	}
 	return scores
 }
 
 // Batches returns the mean scores of a thousand hosts for each source. A host asks for a batch of names, all of that source.
-func (l Lists) Batches(judge func(dnswatch.Name) float64) (means []float64) {
-	lots := rand.New(rand.NewPCG(1, 1))
+func (l Lists) Batches(score func(dnswatch.Name) float64) (means []float64) {
+	rng := rand.New(rand.NewPCG(1, 1))
 	for _, source := range l.Sources() {
-		scores := Scores(l[source], judge)
+		scores := Scores(l[source], score)
 		n := min(dnswatch.Batch, len(scores))
 		for range 1000 {
 			sum := 0.0
 			for i := range n {
-				k := i + lots.IntN(len(scores)-i)
+				k := i + rng.IntN(len(scores)-i)
 				scores[i], scores[k] = scores[k], scores[i]
 				sum += scores[i]
 			}
