@@ -1,5 +1,5 @@
-// Package corpus reads labelled domain names and parts them, the same way for training and for measuring, so that nothing is measured on what it has learnt.
-// README.md lists where the names come from.
+// Package corpus reads labelled domain names and partitions them in the same way for training and for evaluation, so
+// that a model is never evaluated on its training data. README.md lists the sources of the names.
 package corpus
 
 import (
@@ -15,7 +15,7 @@ import (
 	"fengsui/analyze/dnswatch"
 )
 
-// Lists are names by their source: a family of malware, or a list of ordinary names.
+// Lists maps each source, a malware family or a list of benign names, to its names.
 type Lists map[string][]string
 
 // Sources returns the keys in order.
@@ -29,15 +29,16 @@ func (l Lists) All() (names []string) {
 	return names
 }
 
-// Corpus is names in their parts.
+// Corpus holds the partitions of the names.
 type Corpus struct {
-	// Ordinary names go by their registered label: 55, 20 and 25 in a hundred.
+	// Benign names are partitioned by their registered label: 55%, 20% and 25%.
 	Train, Calibrate, Test Lists
-	// Families go whole: those that join words of a dictionary stand apart, and of the others every third by the alphabet is left out of training.
+	// Malware families are never split. Those that join dictionary words are kept separately, and every third of the
+	// others, in alphabetical order, is left out of training.
 	Trained, LeftOut, Dictionary Lists
 }
 
-// Read reads a packed CSV file with the columns domain, label (dga or benign) and source.
+// Read reads a gzip-compressed CSV file with the columns domain, label (dga or benign) and source.
 func Read(path string) (*Corpus, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -85,7 +86,7 @@ func (c *Corpus) partitionFor(name, label, source string) Lists {
 	return c.Test
 }
 
-// Scores judges each name.
+// Scores returns the score of each name.
 func Scores(names []string, score func(dnswatch.Name) float64) []float64 {
 	scores := make([]float64, len(names))
 	for i, name := range names {
@@ -94,7 +95,8 @@ func Scores(names []string, score func(dnswatch.Name) float64) []float64 {
 	return scores
 }
 
-// Batches returns the mean scores of a thousand hosts for each source. A host asks for a batch of names, all of that source.
+// Batches returns the mean scores of a thousand simulated hosts for each source. Each host queries one batch of names
+// from that source.
 func (l Lists) Batches(score func(dnswatch.Name) float64) (means []float64) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	for _, source := range l.Sources() {
@@ -113,7 +115,7 @@ func (l Lists) Batches(score func(dnswatch.Name) float64) (means []float64) {
 	return means
 }
 
-// Threshold returns the score that at most a share of scores exceed.
+// Threshold returns the score that at most the given fraction of scores exceed.
 func Threshold(scores []float64, share float64) float64 {
 	return slices.Sorted(slices.Values(scores))[len(scores)-1-int(share*float64(len(scores)))]
 }
