@@ -28,10 +28,10 @@ var script string
 const (
 	folds = 8
 	// familyWeight is how many names a family counts for at most: a prolific one teaches no more than another.
-	familyWeight = 400
-	madeNames    = 1500 // of each way to make them
+	familyWeight   = 400
+	syntheticNames = 1500 // of each way to make them
 	// Shares of false alarms that thresholds are set for. They lie below the promised 0.5 %, which must hold on other names too.
-	falseNames, falseBatches = 0.0035, 0.001
+	nameFalsePositiveRate, batchFalsePositiveRate = 0.0035, 0.001
 )
 
 func main() {
@@ -57,16 +57,16 @@ func train(namesFile, wordsFile, python, out string) error {
 		return err
 	}
 	ordinary := distinct(c.Train.All())
-	families := made(slices.Concat(ordinary, distinct(c.Trained.All())))
+	families := syntheticFamilies(slices.Concat(ordinary, distinct(c.Trained.All())))
 	for _, family := range c.Trained.Sources() {
 		families = append(families, distinct(c.Trained[family]))
 	}
 	m := &dnswatch.Model{Spelling: dnswatch.Learn(slices.Concat(ordinary, words))}
-	if m.Forest, err = boost(python, measure(ordinary, words, families)); err != nil {
+	if m.Forest, err = boost(python, trainingRows(ordinary, words, families)); err != nil {
 		return err
 	}
-	m.NameAbove = corpus.Threshold(corpus.Scores(c.Calibrate.All(), m.ScoreName), falseNames)
-	m.BatchAbove = corpus.Threshold(c.Calibrate.Batches(m.ScoreName), falseBatches)
+	m.NameAbove = corpus.Threshold(corpus.Scores(c.Calibrate.All(), m.ScoreName), nameFalsePositiveRate)
+	m.BatchAbove = corpus.Threshold(c.Calibrate.Batches(m.ScoreName), batchFalsePositiveRate)
 	fmt.Printf("%d ordinary labels, %d families; generated above %.2f, a batch above %.2f\n", len(ordinary), len(c.Trained), m.NameAbove, m.BatchAbove)
 	var packed bytes.Buffer
 	w := gzip.NewWriter(&packed)
@@ -98,27 +98,27 @@ func distinct(names []string) (list []dnswatch.Name) {
 	return list
 }
 
-// made are families of the plain ways to draw a name, at all lengths and with the suffixes of others. Real ones leave gaps that trees would take for harmless.
-func made(others []dnswatch.Name) (families [][]dnswatch.Name) {
+// syntheticFamilies are families of the plain ways to draw a name, at all lengths and with the suffixes of others. Real ones leave gaps that trees would take for harmless.
+func syntheticFamilies(others []dnswatch.Name) (families [][]dnswatch.Name) {
 	const vowels, consonants, digits = "aeiouy", "bcdfghjklmnpqrstvwxz", "0123456789"
-	lots := rand.New(rand.NewPCG(1, 1))
+	rng := rand.New(rand.NewPCG(1, 1))
 	for _, alphabets := range [][]string{{vowels + consonants}, {vowels + consonants + digits}, {"abcdef" + digits}, {consonants, vowels}} {
-		family := make([]dnswatch.Name, madeNames)
+		family := make([]dnswatch.Name, syntheticNames)
 		for i := range family {
-			label := make([]byte, 7+lots.IntN(1+lots.IntN(26)))
+			label := make([]byte, 7+rng.IntN(1+rng.IntN(26)))
 			for k := range label {
 				from := alphabets[(i+k)%len(alphabets)]
-				label[k] = from[lots.IntN(len(from))]
+				label[k] = from[rng.IntN(len(from))]
 			}
-			family[i] = dnswatch.Name{Label: string(label), Suffix: others[lots.IntN(len(others))].Suffix}
+			family[i] = dnswatch.Name{Label: string(label), Suffix: others[rng.IntN(len(others))].Suffix}
 		}
-		families = slices.AppendSeq(families, slices.Chunk(family, madeNames/2))
+		families = slices.AppendSeq(families, slices.Chunk(family, syntheticNames/2))
 	}
 	return families
 }
 
-// measure returns rows of label, weight and features. Each name is measured by a spelling that was learnt without it, as a new one will be.
-func measure(ordinary, words []dnswatch.Name, families [][]dnswatch.Name) (rows [][]float32) {
+// trainingRows returns rows of label, weight and features. Each name is measured by a spelling that was learnt without it, as a new one will be.
+func trainingRows(ordinary, words []dnswatch.Name, families [][]dnswatch.Name) (rows [][]float32) {
 	for fold := range folds {
 		rest := slices.Clone(words)
 		for i, n := range ordinary {
