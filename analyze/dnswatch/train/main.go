@@ -1,5 +1,6 @@
-// Command train makes the model of generated names: `make model`. Features are measured by the code that will judge; only the boosting is left to XGBoost.
-// It never looks at the test part of the corpus, nor at the families that are left out.
+// Command train builds the model of generated names; run it with `make model`. Features are computed by the same code
+// that later scores names, and only the boosting is left to XGBoost. Training never uses the test partition of the
+// corpus or the families that are left out.
 package main
 
 import (
@@ -27,10 +28,11 @@ var script string
 
 const (
 	folds = 8
-	// familyWeight is how many names a family counts for at most: a prolific one teaches no more than another.
+	// familyWeight caps the weight of a family, in names, so that a large family does not dominate.
 	familyWeight   = 400
-	syntheticNames = 1500 // of each way to make them
-	// Shares of false alarms that thresholds are set for. They lie below the promised 0.5 %, which must hold on other names too.
+	syntheticNames = 1500 // per generation method
+	// The thresholds are calibrated for these false-positive rates. They are below the promised 0.5 %, which must also
+	// hold for other names.
 	nameFalsePositiveRate, batchFalsePositiveRate = 0.0035, 0.001
 )
 
@@ -76,7 +78,8 @@ func train(namesFile, wordsFile, python, out string) error {
 	return os.WriteFile(out, packed.Bytes(), 0o600)
 }
 
-// readWords takes every third word, so that English does not drown pinyin. Neighbours in a dictionary are mostly forms of one word.
+// readWords reads every third word, so that English does not outweigh pinyin. Adjacent dictionary entries are mostly
+// forms of one word.
 func readWords(path string) (words []dnswatch.Name, err error) {
 	text, err := os.ReadFile(path)
 	for i, word := range strings.Fields(strings.ToLower(string(text))) {
@@ -87,7 +90,7 @@ func readWords(path string) (words []dnswatch.Name, err error) {
 	return words, err
 }
 
-// distinct keeps one name of each label, by lot: the first would always have the same suffix.
+// distinct keeps one name for each label. It chooses at random, because the first would always have the same suffix.
 func distinct(names []string) (list []dnswatch.Name) {
 	seen := map[string]bool{}
 	for _, i := range rand.New(rand.NewPCG(1, 1)).Perm(len(names)) {
@@ -98,7 +101,8 @@ func distinct(names []string) (list []dnswatch.Name) {
 	return list
 }
 
-// syntheticFamilies are families of the plain ways to draw a name, at all lengths and with the suffixes of others. Real ones leave gaps that trees would take for harmless.
+// syntheticFamilies generates families with simple random methods, at all lengths and with the suffixes of others. Real
+// families leave gaps that the trees would learn as harmless.
 func syntheticFamilies(others []dnswatch.Name) (families [][]dnswatch.Name) {
 	const vowels, consonants, digits = "aeiouy", "bcdfghjklmnpqrstvwxz", "0123456789"
 	rng := rand.New(rand.NewPCG(1, 1))
@@ -117,7 +121,8 @@ func syntheticFamilies(others []dnswatch.Name) (families [][]dnswatch.Name) {
 	return families
 }
 
-// trainingRows returns rows of label, weight and features. Each name is measured by a spelling that was learnt without it, as a new one will be.
+// trainingRows returns rows of label, weight and features. Each name is measured with a Spelling that was learnt
+// without it, as an unseen name will be.
 func trainingRows(ordinary, words []dnswatch.Name, families [][]dnswatch.Name) (rows [][]float32) {
 	for fold := range folds {
 		rest := slices.Clone(words)
@@ -141,7 +146,7 @@ func trainingRows(ordinary, words []dnswatch.Name, families [][]dnswatch.Name) (
 	return rows
 }
 
-// boost has XGBoost grow the trees, and checks that package ml gets the same scores from them.
+// boost trains the trees with XGBoost, and checks that package ml computes the same scores from them.
 func boost(python string, rows [][]float32) (ml.Forest, error) {
 	var grown struct {
 		ml.Forest
