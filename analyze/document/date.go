@@ -44,7 +44,7 @@ func ParseDate(s string, zone *time.Location) (Date, error) {
 	if len(s) > dateBytesMax {
 		return Date{}, bad
 	}
-	folded := numerals.ReplaceAllStringFunc(FoldName(weekday.ReplaceAllString(Fold(s), " ")), arabic)
+	folded := numerals.ReplaceAllStringFunc(FoldName(weekday.ReplaceAllString(Fold(s), " ")), toArabicNumerals)
 	if serial.MatchString(folded) {
 		n, _ := strconv.ParseFloat(folded, 64) // the pattern has checked it
 		if n < serialMin || n >= serialMax {
@@ -75,21 +75,21 @@ func ParseDate(s string, zone *time.Location) (Date, error) {
 func splitDate(s string) (year, month, day int, rest string, ambiguous bool) {
 	for _, form := range []*regexp.Regexp{yearFirst, compact} {
 		if m := form.FindStringSubmatch(s); m != nil {
-			return number(m[1]), number(m[2]), number(m[3]), m[4], false
+			return atoiOrZero(m[1]), atoiOrZero(m[2]), atoiOrZero(m[3]), m[4], false
 		}
 	}
 	if m := yearLast.FindStringSubmatch(s); m != nil {
-		a, b := number(m[1]), number(m[2])
-		return number(m[3]), min(a, b), max(a, b), m[4], a != b && max(a, b) <= 12
+		a, b := atoiOrZero(m[1]), atoiOrZero(m[2])
+		return atoiOrZero(m[3]), min(a, b), max(a, b), m[4], a != b && max(a, b) <= 12
 	}
 	if m := monthDay.FindStringSubmatch(s); m != nil {
-		return number(m[3]), monthNamed(m[1]), number(m[2]), m[4], false
+		return atoiOrZero(m[3]), parseMonthName(m[1]), atoiOrZero(m[2]), m[4], false
 	}
 	if m := dayMonth.FindStringSubmatch(s); m != nil {
-		if year = number(m[3]); year < 100 {
+		if year = atoiOrZero(m[3]); year < 100 {
 			year += 2000
 		}
-		return year, monthNamed(m[2]), number(m[1]), m[4], false
+		return year, parseMonthName(m[2]), atoiOrZero(m[1]), m[4], false
 	}
 	return 0, 0, 0, "", false
 }
@@ -100,7 +100,7 @@ func parseClock(s string, zone *time.Location) (time.Duration, *time.Location, b
 	if m == nil {
 		return 0, nil, false
 	}
-	hour, minute, second := number(m[2]), number(m[3]+m[6]), number(m[4]+m[7])
+	hour, minute, second := atoiOrZero(m[2]), atoiOrZero(m[3]+m[6]), atoiOrZero(m[4]+m[7])
 	switch half := m[1] + strings.ToLower(m[8]); {
 	case hour == 12 && (half == "am" || half == "上午" || half == "凌晨"):
 		hour = 0
@@ -114,18 +114,18 @@ func parseClock(s string, zone *time.Location) (time.Duration, *time.Location, b
 	if strings.EqualFold(m[9], "CST") && m[10] == "" {
 		zone = chinatime.Zone()
 	} else if m[9]+m[10] != "" {
-		zone = time.FixedZone("", number(m[10]+"1")*(number(m[11])*3600+number(m[12])*60))
+		zone = time.FixedZone("", atoiOrZero(m[10]+"1")*(atoiOrZero(m[11])*3600+atoiOrZero(m[12])*60))
 	}
-	return since, zone, minute < 60 && second < 60 && since <= 24*time.Hour && number(m[11]) <= 14
+	return since, zone, minute < 60 && second < 60 && since <= 24*time.Hour && atoiOrZero(m[11]) <= 14
 }
 
-// number is 0 for an empty text.
-func number(digits string) int {
+// atoiOrZero is 0 for an empty text.
+func atoiOrZero(digits string) int {
 	n, _ := strconv.Atoi(digits)
 	return n
 }
 
-func monthNamed(name string) int {
+func parseMonthName(name string) int {
 	for m := time.January; m <= time.December; m++ {
 		if strings.HasPrefix(strings.ToLower(m.String()), strings.ToLower(name)) {
 			return int(m)
@@ -136,11 +136,11 @@ func monthNamed(name string) int {
 
 var chineseDigits = strings.NewReplacer("〇", "0", "○", "0", "零", "0", "一", "1", "二", "2", "三", "3", "四", "4", "五", "5", "六", "6", "七", "7", "八", "8", "九", "9")
 
-// arabic writes 二〇二六 as 2026, and 二十一 as 21.
-func arabic(s string) string {
+// toArabicNumerals writes 二〇二六 as 2026, and 二十一 as 21.
+func toArabicNumerals(s string) string {
 	tens, ones, counted := strings.Cut(chineseDigits.Replace(s), "十")
 	if !counted {
 		return tens
 	}
-	return strconv.Itoa(10*max(number(tens), 1) + number(ones))
+	return strconv.Itoa(10*max(atoiOrZero(tens), 1) + atoiOrZero(ones))
 }

@@ -74,21 +74,21 @@ func (l *Losses) List() []Loss {
 func (l *Losses) Unread(n *Node) { l.unread(n, "") }
 
 func (l *Losses) unread(n *Node, path string) {
-	left, touched := 0, false
+	unreadCount, anyRead := 0, false
 	n.walk(func(c *Node) {
-		touched = touched || c.taken
-		if c.left() {
-			left++
+		anyRead = anyRead || c.read
+		if c.isUnread() {
+			unreadCount++
 		}
 	})
-	if left == 0 {
+	if unreadCount == 0 {
 		return
 	}
-	if !touched && path != "" {
-		l.add(Loss{What: path, Why: NotRead, Count: left})
+	if !anyRead && path != "" {
+		l.add(Loss{What: path, Why: NotRead, Count: unreadCount})
 		return
 	}
-	if n.left() {
+	if n.isUnread() {
 		l.Add(cmp.Or(path, "text"), NotRead, "")
 	}
 	for _, c := range n.children {
@@ -100,4 +100,4 @@ func (l *Losses) unread(n *Node, path string) {
 	}
 }
 
-func (n *Node) left() bool { return !n.taken && strings.TrimSpace(n.text) != "" }
+func (n *Node) isUnread() bool { return !n.read && strings.TrimSpace(n.text) != "" }

@@ -27,7 +27,7 @@ type Node struct {
 	text     string
 	children []*Node
 	shape    shape
-	taken    bool
+	read     bool
 	row      int32 // of a table; then Name is its sheet
 }
 
@@ -101,7 +101,7 @@ func Take[T comparable](n *Node, paths string, parse func(string) (T, bool)) (va
 	for _, c := range n.All(paths) {
 		if text := strings.TrimSpace(c.text); text != "" {
 			if v, ok := parse(text); ok && (!found || v == value) {
-				value, found, c.taken = v, true, true
+				value, found, c.read = v, true, true
 			}
 		}
 	}
@@ -119,7 +119,7 @@ func (n *Node) Texts(paths string) []string {
 	var texts []string
 	for _, c := range n.All(paths) {
 		if text := strings.TrimSpace(c.text); text != "" {
-			texts, c.taken = append(texts, text), true
+			texts, c.read = append(texts, text), true
 		}
 	}
 	return texts
@@ -143,7 +143,7 @@ func (n *Node) Prose(paths string) string {
 	for _, top := range n.All(paths) {
 		top.walk(func(c *Node) {
 			if text := strings.TrimSpace(c.text); text != "" && (c == top || c.shape != shapeAttribute) {
-				lines, c.taken = append(lines, text), true
+				lines, c.read = append(lines, text), true
 			}
 		})
 	}
@@ -153,7 +153,7 @@ func (n *Node) Prose(paths string) string {
 // Skip counts all at and below a path as read: for what only frames the content, or is reported as a whole.
 func (n *Node) Skip(paths string) {
 	for _, top := range n.All(paths) {
-		top.walk(func(c *Node) { c.taken = true })
+		top.walk(func(c *Node) { c.read = true })
 	}
 }
 
@@ -166,7 +166,7 @@ func (n *Node) walk(visit func(*Node)) {
 
 // Value takes the node whole, in the types of encoding/json with json.Number. Of a name that stands twice the first is taken.
 func (n *Node) Value() any {
-	n.taken = true
+	n.read = true
 	switch n.shape {
 	case shapeNull:
 		return nil

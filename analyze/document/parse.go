@@ -28,15 +28,15 @@ func (f *File) attach(parent *Node, name, text string, s shape) *Node {
 	return n
 }
 
-func (f *File) full() error {
+func (f *File) checkValueLimit() error {
 	if f.values > f.limits.Values {
 		return fmt.Errorf("%w: more than %d values; export it in parts", ErrTooLarge, f.limits.Values)
 	}
 	return nil
 }
 
-// tooWide refuses a text in which mark stands too often between two of end.
-func (f *File) tooWide(end, mark string) error {
+// checkWidth refuses a text in which mark stands too often between two of end.
+func (f *File) checkWidth(end, mark string) error {
 	for part := range bytes.SplitSeq(f.Text, []byte(end)) {
 		if len(part) > widthMax && bytes.Count(part, []byte(mark)) > widthMax {
 			return fmt.Errorf("%w: more than %d fields in one place", ErrTooLarge, widthMax)
@@ -106,14 +106,14 @@ func (f *File) jsonValue(dec *json.Decoder, parent *Node, name string, depth int
 			return err
 		}
 	}
-	return f.full()
+	return f.checkValueLimit()
 }
 
 // controlReference is such as &#x1b;. Tabs and line ends are allowed.
 var controlReference = regexp.MustCompile(`&#(x0*([0-8bcefBCEF]|1[[:xdigit:]])|0*([0-8]|1[124-9]|2\d|3[01]));`)
 
 func (f *File) parseXML() error {
-	if err := errors.Join(f.tooWide("<", `"`), f.tooWide("<", "'")); err != nil {
+	if err := errors.Join(f.checkWidth("<", `"`), f.checkWidth("<", "'")); err != nil {
 		return err
 	}
 	for i, c := range f.Text { // scanners copy banners as they come
@@ -174,7 +174,7 @@ func (f *File) xmlContent(dec *xml.Decoder, n *Node, depth int) error {
 			}
 		case xml.EndElement:
 			flush()
-			return f.full()
+			return f.checkValueLimit()
 		}
 	}
 }

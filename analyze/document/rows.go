@@ -55,9 +55,9 @@ func (f *File) Table(isHeader func(Header) bool) (bool, error) {
 		case table.SkipTitle:
 			f.Losses.Add("lines before the header", NotRead, "")
 		case table.SkipSheet:
-			f.lose("sheet", "it has no row of known headings", skip.Sheet)
+			f.recordLoss("sheet", "it has no row of known headings", skip.Sheet)
 		case table.SkipHidden:
-			f.lose("sheet", "it is hidden", skip.Sheet)
+			f.recordLoss("sheet", "it is hidden", skip.Sheet)
 		}
 	}
 	return true, nil
@@ -65,7 +65,7 @@ func (f *File) Table(isHeader func(Header) bool) (bool, error) {
 
 func (f *File) addRow(root *Node, r table.Row) error {
 	if r.Fault != "" {
-		f.lose("rows", r.Fault, r.Place())
+		f.recordLoss("rows", r.Fault, r.Place())
 	}
 	row := f.attach(root, r.Sheet, "", shapeObject)
 	row.row = int32(min(r.Number, 1<<31-1))
@@ -78,13 +78,13 @@ func (f *File) addRow(root *Node, r table.Row) error {
 			f.attach(row, name, cell, shapeText)
 		}
 	}
-	return f.full()
+	return f.checkValueLimit()
 }
 
-func (f *File) lose(what, why, example string) {
+func (f *File) recordLoss(what, reason, example string) {
 	f.incomplete = true
-	f.Losses.Add(what, why, example)
-	f.unreadParts.Add(what, why, example)
+	f.Losses.Add(what, reason, example)
+	f.unreadParts.Add(what, reason, example)
 }
 
 // UnreadParts returns the losses for which the file is not complete: rows, sheets and characters that could not be read.

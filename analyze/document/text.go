@@ -119,9 +119,9 @@ func unpack(r io.Reader, bytesMax int64) ([]byte, error) {
 	if r = io.LimitReader(r, bytesMax+1); size == 0 {
 		raw, err = io.ReadAll(r)
 	} else { // in one allocation, where ReadAll would need the memory twice
-		whole := bytes.NewBuffer(make([]byte, 0, size+bytes.MinRead))
-		_, err = whole.ReadFrom(r)
-		raw = whole.Bytes()
+		buf := bytes.NewBuffer(make([]byte, 0, size+bytes.MinRead))
+		_, err = buf.ReadFrom(r)
+		raw = buf.Bytes()
 	}
 	if int64(len(raw)) > bytesMax {
 		return nil, tooLarge

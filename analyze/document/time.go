@@ -92,7 +92,7 @@ func lookUpZone(name string, fallback *time.Location) *time.Location {
 		return time.FixedZone(name, hours*3600)
 	}
 	if m := numericZoneName.FindStringSubmatch(name); m != nil {
-		return time.FixedZone(name, number(m[1])*3600)
+		return time.FixedZone(name, atoiOrZero(m[1])*3600)
 	}
 	return fallback
 }
