@@ -11,15 +11,16 @@ import (
 	"fengsui/internal/chinatime"
 )
 
-// Date is a day, or a time of a day.
+// Date is a date with an optional time of day.
 type Date struct {
 	time.Time
-	HasClock bool // otherwise Time is the midnight that begins the day
+	HasClock bool // if false, Time is midnight at the start of the day
 }
 
 const (
 	dateBytesMax = 100
-	// Spreadsheets count days from 1900. Only those of 1954 to 2118 are taken, so that a year or a count is no date.
+	// Spreadsheets count days from 1900. Only serial numbers for 1954 to 2118 are accepted, so that a year or a count
+	// is not mistaken for a date.
 	serialMin, serialMax = 20_000, 80_000
 )
 
@@ -71,7 +72,7 @@ func ParseDate(s string, zone *time.Location) (Date, error) {
 	return Date{time.Date(year, midnight.Month(), day, 0, 0, int(since/time.Second), int(since%time.Second), zone), true}, nil
 }
 
-// splitDate returns zeros for what is no date.
+// splitDate splits s into a date and the remaining text. It returns zeros if s is not a date.
 func splitDate(s string) (year, month, day int, rest string, ambiguous bool) {
 	for _, form := range []*regexp.Regexp{yearFirst, compact} {
 		if m := form.FindStringSubmatch(s); m != nil {
@@ -119,7 +120,7 @@ func parseClock(s string, zone *time.Location) (time.Duration, *time.Location, b
 	return since, zone, minute < 60 && second < 60 && since <= 24*time.Hour && atoiOrZero(m[11]) <= 14
 }
 
-// atoiOrZero is 0 for an empty text.
+// atoiOrZero parses digits, and returns 0 for an empty string.
 func atoiOrZero(digits string) int {
 	n, _ := strconv.Atoi(digits)
 	return n
@@ -136,7 +137,7 @@ func parseMonthName(name string) int {
 
 var chineseDigits = strings.NewReplacer("〇", "0", "○", "0", "零", "0", "一", "1", "二", "2", "三", "3", "四", "4", "五", "5", "六", "6", "七", "7", "八", "8", "九", "9")
 
-// toArabicNumerals writes 二〇二六 as 2026, and 二十一 as 21.
+// toArabicNumerals converts 二〇二六 to 2026, and 二十一 to 21.
 func toArabicNumerals(s string) string {
 	tens, ones, counted := strings.Cut(chineseDigits.Replace(s), "十")
 	if !counted {

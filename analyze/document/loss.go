@@ -11,10 +11,10 @@ const (
 	lossBytesMax = 200
 )
 
-// NotRead is why a field is lost that no reader asked for, or whose value none understood.
+// NotRead is the reason for the loss of a field that no importer read or could parse.
 const NotRead = "not read"
 
-// Loss is one kind of thing that was not carried over.
+// Loss describes one kind of data that was not imported.
 type Loss struct {
 	What    string `json:"what"`
 	Why     string `json:"why"`
@@ -22,7 +22,7 @@ type Loss struct {
 	Example string `json:"example,omitempty"`
 }
 
-// Losses counts losses by kind. Kinds beyond the first thousand are counted as one. The zero value is ready.
+// Losses counts losses by kind. Kinds beyond the first thousand are counted as one. The zero value is ready to use.
 type Losses struct {
 	kinds map[[2]string]Loss
 }
@@ -56,7 +56,7 @@ func shorten(s string) string {
 	return strings.ToValidUTF8(s[:lossBytesMax], "") + "…"
 }
 
-// List gives the losses in a fixed order, the fields that were not read last.
+// List returns the losses in a fixed order, with the unread fields last.
 func (l *Losses) List() []Loss {
 	list := make([]Loss, 0, len(l.kinds))
 	for _, loss := range l.kinds {
@@ -69,8 +69,8 @@ func (l *Losses) List() []Loss {
 	return list
 }
 
-// Unread counts the values below n that nobody took; a part of which nothing was taken is named once. It gives no examples, for scanners write
-// their passwords into their reports.
+// Unread counts the values below n that were not read. A subtree that is entirely unread is listed once. It records no
+// examples, because scanners write their passwords into their reports.
 func (l *Losses) Unread(n *Node) { l.unread(n, "") }
 
 func (l *Losses) unread(n *Node, path string) {

@@ -18,17 +18,18 @@ const (
 	shapeAttribute
 )
 
-// Node is a value with what is below it. A nil Node is empty.
+// Node is a value and its children. A nil Node is empty.
 //
-// Methods take paths: names joined by "/", alternatives by "|". "*" is any name and "." the node itself. A list stands for its members, so that
-// one value and a list of values are read alike. Attributes of XML are children like any other.
+// Methods take paths: names joined by "/", with alternatives joined by "|". "*" matches any name and "." the node
+// itself. Lists are flattened, so a single value and a list of values are read in the same way. XML attributes are
+// ordinary children.
 type Node struct {
 	Name     string
 	text     string
 	children []*Node
 	shape    shape
 	read     bool
-	row      int32 // of a table; then Name is its sheet
+	row      int32 // row number in a table; Name is then the sheet
 }
 
 // All finds the nodes at a path.
@@ -63,7 +64,7 @@ func (n *Node) find(path string, found []*Node) []*Node {
 	return found
 }
 
-// First is the first node at a path, or nil.
+// First returns the first node at a path, or nil.
 func (n *Node) First(paths string) *Node {
 	if all := n.All(paths); len(all) > 0 {
 		return all[0]
@@ -71,7 +72,7 @@ func (n *Node) First(paths string) *Node {
 	return nil
 }
 
-// Has tells whether the node, or a member if it is a list, has a child of one of these names, be it empty.
+// Has reports whether the node, or a member if it is a list, has a child with one of these names, even an empty one.
 func (n *Node) Has(names string) bool {
 	for _, member := range n.All(".") {
 		for _, c := range member.children {
@@ -83,10 +84,10 @@ func (n *Node) Has(names string) bool {
 	return false
 }
 
-// Children are the nodes right below, with lists as they are.
+// Children returns the direct children, without flattening lists.
 func (n *Node) Children() []*Node { return n.children }
 
-// Peek is the first text at a path. It does not count as read.
+// Peek returns the first text at a path without marking it as read.
 func (n *Node) Peek(paths string) string {
 	for _, c := range n.All(paths) {
 		if text := strings.TrimSpace(c.text); text != "" {
@@ -96,7 +97,7 @@ func (n *Node) Peek(paths string) string {
 	return ""
 }
 
-// Take gives the first value at a path that parse understands. That one counts as read, and so do those that say the same.
+// Take returns the first value at a path that parse accepts. It marks that value, and any equal ones, as read.
 func Take[T comparable](n *Node, paths string, parse func(string) (T, bool)) (value T, found bool) {
 	for _, c := range n.All(paths) {
 		if text := strings.TrimSpace(c.text); text != "" {
@@ -108,13 +109,13 @@ func Take[T comparable](n *Node, paths string, parse func(string) (T, bool)) (va
 	return value, found
 }
 
-// Text takes the first text at a path.
+// Text returns the first text at a path and marks it as read.
 func (n *Node) Text(paths string) string {
 	text, _ := Take(n, paths, func(s string) (string, bool) { return s, true })
 	return text
 }
 
-// Texts takes every text at a path.
+// Texts returns every text at a path and marks them as read.
 func (n *Node) Texts(paths string) []string {
 	var texts []string
 	for _, c := range n.All(paths) {
@@ -125,19 +126,19 @@ func (n *Node) Texts(paths string) []string {
 	return texts
 }
 
-// Bool takes a yes or a no.
+// Bool reads a boolean: true, yes or 1, or false, no or 0.
 func (n *Node) Bool(paths string) bool {
 	yes, _ := Take(n, paths, func(s string) (bool, bool) { return Named(s, "true|yes|1"), Named(s, "true|yes|1|false|no|0") })
 	return yes
 }
 
-// Time takes a time; it is zero where there is none.
+// Time reads a time. It returns the zero time if there is none.
 func (n *Node) Time(paths string) time.Time {
 	t, _ := Take(n, paths, ParseTime)
 	return t
 }
 
-// Prose takes all text at and below a path, a line for each piece. Attributes below it are not text.
+// Prose reads all text at and below a path, one piece per line. It skips attributes below the path.
 func (n *Node) Prose(paths string) string {
 	var lines []string
 	for _, top := range n.All(paths) {
@@ -150,7 +151,8 @@ func (n *Node) Prose(paths string) string {
 	return strings.Join(lines, "\n")
 }
 
-// Skip counts all at and below a path as read: for what only frames the content, or is reported as a whole.
+// Skip marks everything at and below a path as read. It is for structural fields, and for parts that are reported as a
+// whole.
 func (n *Node) Skip(paths string) {
 	for _, top := range n.All(paths) {
 		top.walk(func(c *Node) { c.read = true })
@@ -164,7 +166,8 @@ func (n *Node) walk(visit func(*Node)) {
 	}
 }
 
-// Value takes the node whole, in the types of encoding/json with json.Number. Of a name that stands twice the first is taken.
+// Value reads the whole node as the types of encoding/json, with json.Number for numbers. If a name occurs twice, the
+// first is used.
 func (n *Node) Value() any {
 	n.read = true
 	switch n.shape {
@@ -193,7 +196,7 @@ func (n *Node) Value() any {
 	}
 }
 
-// Named tells whether name is one of names, which are joined by "|".
+// Named reports whether name is one of names, which are joined by "|".
 func Named(name, names string) bool {
 	for other := range strings.SplitSeq(names, "|") {
 		if sameName(name, other) {
@@ -214,7 +217,7 @@ func sameName(a, b string) bool {
 	}
 }
 
-// nextLetter gives the next byte that counts in a name, in lower case; 0 at the end.
+// nextLetter returns the next byte that is significant in a name, in lower case, or 0 at the end.
 func nextLetter(s string) (letter byte, rest string) {
 	for i := range len(s) {
 		switch c := s[i]; {

@@ -14,13 +14,14 @@ import (
 
 const (
 	depthMax = 64
-	// widthMax bounds the cells of a line and the attributes of an element, which the standard parsers gather before we can count them.
+	// widthMax limits the cells of a line and the attributes of an element, which the standard parsers allocate before
+	// they can be counted here.
 	widthMax = 100_000
 )
 
 var errTooDeep = fmt.Errorf("%w: nested deeper than %d levels", ErrTooLarge, depthMax)
 
-// attach puts a new node below parent. The parsers ask full after each step.
+// attach adds a new child to parent. The parsers call checkValueLimit after each step.
 func (f *File) attach(parent *Node, name, text string, s shape) *Node {
 	f.values++
 	n := &Node{Name: name, text: text, shape: s}
@@ -35,7 +36,7 @@ func (f *File) checkValueLimit() error {
 	return nil
 }
 
-// checkWidth refuses a text in which mark stands too often between two of end.
+// checkWidth rejects a text in which mark occurs too often between two occurrences of end.
 func (f *File) checkWidth(end, mark string) error {
 	for part := range bytes.SplitSeq(f.Text, []byte(end)) {
 		if len(part) > widthMax && bytes.Count(part, []byte(mark)) > widthMax {
@@ -45,7 +46,7 @@ func (f *File) checkWidth(end, mark string) error {
 	return nil
 }
 
-// danglingEnd is how old versions of masscan end their list.
+// danglingEnd matches the invalid JSON with which old versions of masscan end their list.
 var danglingEnd = regexp.MustCompile(`,\s*(\{finished: 1\}\s*\]?|\])\s*$`)
 
 // parseJSON reads one value, or several one after the other.
@@ -109,14 +110,14 @@ func (f *File) jsonValue(dec *json.Decoder, parent *Node, name string, depth int
 	return f.checkValueLimit()
 }
 
-// controlReference is such as &#x1b;. Tabs and line ends are allowed.
+// controlReference matches a reference to a control character, such as &#x1b;, other than a tab or a line end.
 var controlReference = regexp.MustCompile(`&#(x0*([0-8bcefBCEF]|1[[:xdigit:]])|0*([0-8]|1[124-9]|2\d|3[01]));`)
 
 func (f *File) parseXML() error {
 	if err := errors.Join(f.checkWidth("<", `"`), f.checkWidth("<", "'")); err != nil {
 		return err
 	}
-	for i, c := range f.Text { // scanners copy banners as they come
+	for i, c := range f.Text { // scanners copy banners verbatim
 		if c < ' ' && c != '\t' && c != '\n' && c != '\r' {
 			f.Text[i] = ' '
 			f.Losses.Add("characters", "not allowed in XML", "")
@@ -128,7 +129,7 @@ func (f *File) parseXML() error {
 	})
 	dec := xml.NewDecoder(bytes.NewReader(f.Text))
 	dec.Entity = xml.HTMLEntity
-	dec.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // decode has been there
+	dec.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // decode has already converted the text
 	f.Root = &Node{shape: shapeObject}
 	if err := f.xmlContent(dec, f.Root, 0); !errors.Is(err, io.EOF) {
 		return fmt.Errorf("reading XML: %w", err)
@@ -136,7 +137,8 @@ func (f *File) parseXML() error {
 	return nil
 }
 
-// xmlContent reads up to the end of n. Text before the first inner element is n's own; later text becomes children, so that prose keeps its order.
+// xmlContent reads up to the end of element n. Text before the first inner element belongs to n. Later text becomes
+// child nodes, so that prose keeps its order.
 func (f *File) xmlContent(dec *xml.Decoder, n *Node, depth int) error {
 	if depth > depthMax {
 		return errTooDeep

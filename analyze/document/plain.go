@@ -10,7 +10,8 @@ import (
 // its encoding. Lines keep their numbers. The error names the cause: another format, or the line of a byte that cannot be read.
 func Decode(raw []byte) (decoded []byte, encoding string, err error) { return text.Decode(raw) }
 
-// PlainText is Decode for readers that name a bad byte's place themselves: what is in none of the encodings keeps its bytes.
+// PlainText is like Decode, for parsers that report the position of an invalid byte themselves. Input that is valid in
+// none of the encodings keeps its bytes.
 func PlainText(raw []byte) []byte {
 	decoded, _, bad := text.Convert(raw)
 	if bad > 0 {
@@ -19,10 +20,12 @@ func PlainText(raw []byte) []byte {
 	return text.LineEnds(decoded)
 }
 
-// Fold returns a value as it is matched: full-width forms and dashes in ASCII, without invisible marks and outer spaces. It leaves "。" and "、" alone.
+// Fold normalizes a value for matching: it converts full-width forms and dashes to ASCII, and removes invisible marks
+// and outer spaces. It leaves "。" and "、" alone.
 func Fold(s string) string { return text.Fold(s) }
 
-// FoldName returns a name as it is shown: on one line, with ASCII letters and digits, without invisible marks and without spaces between Chinese characters.
+// FoldName normalizes a name for display: on one line, with ASCII letters and digits, without invisible marks and
+// without spaces between Chinese characters.
 func FoldName(s string) string { return text.FoldName(s) }
 
 // Heading returns the form in which the headings of columns are compared: folded, in lower case, without spaces, "_-.", "*" and "（必填）".

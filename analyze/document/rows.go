@@ -7,17 +7,18 @@ import (
 	"fengsui/analyze/document/table"
 )
 
-// Header is the names of a table's columns.
+// Header holds the names of a table's columns.
 type Header []string
 
-// Has tells whether one of names, joined by "|", is a column.
+// Has reports whether one of names, joined by "|", is a column.
 func (h Header) Has(names string) bool {
 	return slices.ContainsFunc(h, func(column string) bool { return Named(column, names) })
 }
 
-// Table reads the file with package table, on each sheet from the first line that isHeader accepts, and makes the list of its rows the Root. It tells whether
-// there is such a line, and isHeader is last called with the first of them. The header may stand in a comment. A row that may be misread is kept without its
-// error values, and counted among the Losses.
+// Table reads the file with package table and sets Root to the list of its rows. Each sheet is read from the first line
+// that isHeader accepts, which may be a comment. Table reports whether there is such a line, and its last call of
+// isHeader is with the first of them. A row that may be misread is kept without its error values, and counted in
+// Losses.
 func (f *File) Table(isHeader func(Header) bool) (bool, error) {
 	source := f.workbook
 	if source == nil {
@@ -90,10 +91,11 @@ func (f *File) recordLoss(what, reason, example string) {
 // UnreadParts returns the losses for which the file is not complete: rows, sheets and characters that could not be read.
 func (f *File) UnreadParts() []Loss { return f.unreadParts.List() }
 
-// Complete reports that no row, sheet or character of the file was lost or may be misread. What a caller could not understand is for the caller to add.
+// Complete reports whether no row, sheet or character of the file was lost or may be misread. It does not cover values
+// that the caller could not interpret.
 func (f *File) Complete() bool { return !f.incomplete }
 
-// Place names a row of a table for a message, as "row 7" or "sheet 卫健局, row 7". It is empty for other nodes.
+// Place describes a table row for a message, as "row 7" or "sheet 卫健局, row 7". It returns "" for other nodes.
 func (n *Node) Place() string {
 	if n == nil || n.row == 0 {
 		return ""

@@ -15,28 +15,29 @@ import (
 	"fengsui/analyze/document/table"
 )
 
-// Limits bound one file.
+// Limits are the size limits for one file.
 type Limits struct {
-	Bytes  int64 // after unpacking
+	Bytes  int64 // after decompression
 	Values int
-	Rows   int // of a workbook; 0 is Values
+	Rows   int // of a workbook; 0 means the same as Values
 }
 
-// Foreign are the limits for a file that others wrote.
+// Foreign returns the limits for an untrusted file.
 func Foreign() Limits { return Limits{Bytes: 256 << 20, Values: 5_000_000} }
 
-// ErrTooLarge is the error for input beyond a bound.
+// ErrTooLarge is the error for input that exceeds a limit.
 var ErrTooLarge = table.ErrTooLarge
 
 // File is a text in UTF-8 and, for JSON and XML, its tree.
 type File struct {
 	Syntax   Syntax
-	Encoding string // as it came; "XLSX" for a workbook, whose Text is its cells as CSV
+	Encoding string // original encoding; "XLSX" for a workbook, whose Text is its cells as CSV
 	Text     []byte
-	Root     *Node // JSON: the list of the values at the top; XML: what holds the root element; else nil, see Table
+	Root     *Node // JSON: the list of top-level values; XML: the parent of the root element; otherwise nil, see Table
 	Losses   Losses
 
-	// For Table. Mapping renames headings, Fields only describe the columns in Summary, and RowsMax 0 is no limit.
+	// These fields configure Table. Mapping renames headings, Fields only describe the columns in Summary, and a
+	// RowsMax of 0 means no limit.
 	Fields  []table.Field
 	Mapping table.Mapping
 	RowsMax int
@@ -49,7 +50,7 @@ type File struct {
 	unreadParts Losses
 }
 
-// Syntax is how a file is written.
+// Syntax is the format of a file.
 type Syntax string
 
 // The syntaxes.
@@ -59,7 +60,7 @@ const (
 	Lines Syntax = "text"
 )
 
-// opensJSON keeps lines like "[2001:db8::1]:443" and "[template] [http] …" from being taken for JSON.
+// opensJSON matches the start of JSON, but not lines like "[2001:db8::1]:443" and "[template] [http] …".
 var opensJSON = regexp.MustCompile(`^(\{|\[\s*([\[\]{"]|$))`)
 
 // Read reads a whole file.
@@ -74,7 +75,7 @@ func Read(r io.Reader, limits Limits) (*File, error) {
 	return f, nil
 }
 
-// ReadText is the first half of Read: it unpacks and decodes, and builds no tree.
+// ReadText is the first half of Read: it decompresses and decodes, but builds no tree.
 func ReadText(r io.Reader, limits Limits) (*File, error) {
 	raw, err := unpack(r, limits.Bytes)
 	if err != nil {
@@ -84,7 +85,7 @@ func ReadText(r io.Reader, limits Limits) (*File, error) {
 	return f, f.decode(raw)
 }
 
-// Parse is the second half of Read.
+// Parse is the second half of Read: it builds the tree of a JSON or XML file.
 func (f *File) Parse() (err error) {
 	switch start := bytes.TrimSpace(f.Text); {
 	case f.workbook != nil:
@@ -129,7 +130,7 @@ func unpack(r io.Reader, bytesMax int64) ([]byte, error) {
 	return raw, err
 }
 
-// sizeOf is the size of a file or a buffer; 0 if it is not known.
+// sizeOf returns the size of a file or a buffer, or 0 if it is unknown.
 func sizeOf(r io.Reader) int64 {
 	switch r := r.(type) {
 	case interface{ Len() int }:
