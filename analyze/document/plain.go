@@ -17,7 +17,7 @@ func PlainText(raw []byte) []byte {
 	if bad > 0 {
 		decoded = bytes.TrimPrefix(raw, []byte("\ufeff"))
 	}
-	return text.LineEnds(decoded)
+	return text.NormalizeLineEnds(decoded)
 }
 
 // Fold normalizes a value for matching: it converts full-width forms and dashes to ASCII, and removes invisible marks

@@ -152,7 +152,7 @@ func (f *File) decode(raw []byte) (err error) {
 		f.Encoding, f.Text = "XLSX", f.workbook.Text()
 		return nil
 	}
-	if err := text.OtherFormat(raw); err != nil {
+	if err := text.CheckIsText(raw); err != nil {
 		return err
 	}
 	var bad int
@@ -163,7 +163,7 @@ func (f *File) decode(raw []byte) (err error) {
 		f.unreadParts.add(loss)
 	}
 	if start := bytes.TrimSpace(f.Text); !opensJSON.Match(start) && !bytes.HasPrefix(start, []byte("<")) {
-		f.Text = text.LineEnds(f.Text)
+		f.Text = text.NormalizeLineEnds(f.Text)
 	}
 	return nil
 }

@@ -15,18 +15,18 @@ import (
 )
 
 const (
-	mark        = "\ufeff"
-	replacement = "\ufffd"
-	sampleBytes = 4 << 10
+	byteOrderMark = "\ufeff"
+	replacement   = "\ufffd"
+	sampleBytes   = 4 << 10
 )
 
 // Decode returns a text file as UTF-8 with LF, and the name of the encoding that it had. Lines keep their numbers.
 func Decode(raw []byte) (text []byte, name string, err error) {
-	if err := OtherFormat(raw); err != nil {
+	if err := CheckIsText(raw); err != nil {
 		return nil, "", err
 	}
 	text, name, bad := Convert(raw)
-	text = LineEnds(text)
+	text = NormalizeLineEnds(text)
 	if bad > 0 {
 		line := lineOf(text, bytes.Index(text, []byte(replacement)))
 		return nil, "", fmt.Errorf("line %d has bytes that are not valid %s: save the file as UTF-8", line, name)
@@ -39,8 +39,8 @@ func Decode(raw []byte) (text []byte, name string, err error) {
 
 func lineOf(text []byte, at int) int { return 1 + bytes.Count(text[:at], []byte("\n")) }
 
-// OtherFormat names the formats that people bring in place of text.
-func OtherFormat(raw []byte) error {
+// CheckIsText names the formats that people bring in place of text.
+func CheckIsText(raw []byte) error {
 	has := func(prefix string) bool { return bytes.HasPrefix(raw, []byte(prefix)) }
 	switch {
 	case has("\xd0\xcf\x11\xe0"):
@@ -69,17 +69,17 @@ func Convert(raw []byte) (text []byte, name string, bad int) {
 	switch valid := utf8.Valid(raw); {
 	case wide:
 		name, from = "UTF-16", unicode.UTF16(order, unicode.UseBOM)
-	case valid && !gbkByChance(raw):
-		return bytes.TrimLeft(raw, mark), "UTF-8", 0
+	case valid && !isGBKValidAsUTF8(raw):
+		return bytes.TrimLeft(raw, byteOrderMark), "UTF-8", 0
 	case declaresLatin.Match(raw[:min(len(raw), sampleBytes)]):
 		name, from = "Windows-1252", charmap.Windows1252
-	case !valid && damagedUTF8(bytes.TrimPrefix(raw, []byte(mark))):
+	case !valid && isDamagedUTF8(bytes.TrimPrefix(raw, []byte(byteOrderMark))):
 		name, from = "UTF-8", unicode.UTF8
 	default:
-		name, from, raw = "GB 18030", simplifiedchinese.GB18030, bytes.TrimPrefix(raw, []byte(mark))
+		name, from, raw = "GB 18030", simplifiedchinese.GB18030, bytes.TrimPrefix(raw, []byte(byteOrderMark))
 	}
 	text, _ = from.NewDecoder().Bytes(raw) // these decoders replace what they cannot read, and never fail
-	text = bytes.TrimLeft(text, mark)
+	text = bytes.TrimLeft(text, byteOrderMark)
 	return text, name, bytes.Count(text, []byte(replacement))
 }
 
@@ -112,8 +112,8 @@ func utf16Order(raw []byte) (order unicode.Endianness, ok bool) {
 	return order, 20*max(little, big) >= len(sample)/2 && max(little, big) > 2*min(little, big)+1
 }
 
-// gbkByChance recognises the few Chinese characters whose bytes in GBK are valid UTF-8 too, such as 郑伟: they read as letters of rare alphabets.
-func gbkByChance(raw []byte) bool {
+// isGBKValidAsUTF8 recognises the few Chinese characters whose bytes in GBK are valid UTF-8 too, such as 郑伟: they read as letters of rare alphabets.
+func isGBKValidAsUTF8(raw []byte) bool {
 	rare := false
 	for i := 0; i < len(raw); i++ {
 		if raw[i] < utf8.RuneSelf {
@@ -128,8 +128,8 @@ func gbkByChance(raw []byte) bool {
 	return rare
 }
 
-// damagedUTF8 tells UTF-8 with a few stray bytes from Chinese in GB 18030, where the bytes that are not UTF-8 are many and stand side by side.
-func damagedUTF8(raw []byte) bool {
+// isDamagedUTF8 tells UTF-8 with a few stray bytes from Chinese in GB 18030, where the bytes that are not UTF-8 are many and stand side by side.
+func isDamagedUTF8(raw []byte) bool {
 	score := 0
 	for i := 0; i < len(raw); {
 		r, size := utf8.DecodeRune(raw[i:])
@@ -151,8 +151,8 @@ func damagedUTF8(raw []byte) bool {
 
 func isDigit(b byte) bool { return b >= '0' && b <= '9' }
 
-// LineEnds turns CRLF into LF, and CR too where it is the usual line end. It drops the Ctrl-Z with which `copy` ends a file on Windows.
-func LineEnds(text []byte) []byte {
+// NormalizeLineEnds turns CRLF into LF, and CR too where it is the usual line end. It drops the Ctrl-Z with which `copy` ends a file on Windows.
+func NormalizeLineEnds(text []byte) []byte {
 	text = bytes.TrimSuffix(text, []byte("\x1a"))
 	if bytes.IndexByte(text, '\r') < 0 {
 		return text

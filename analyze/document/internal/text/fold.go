@@ -11,8 +11,8 @@ func isASCII(s string) bool {
 	return !strings.ContainsFunc(s, func(r rune) bool { return r >= utf8.RuneSelf })
 }
 
-// visible drops the marks that come with copying, and makes every kind of space an ordinary one.
-func visible(r rune) rune {
+// normalizeInvisible drops the marks that come with copying, and makes every kind of space an ordinary one.
+func normalizeInvisible(r rune) rune {
 	switch {
 	case r < utf8.RuneSelf:
 		return r
@@ -38,7 +38,7 @@ func Fold(s string) string {
 		case r >= '‐' && r <= '―', r == '−':
 			return '-'
 		}
-		return visible(r)
+		return normalizeInvisible(r)
 	}, s))
 }
 
@@ -48,7 +48,7 @@ func FoldName(s string) string {
 		if r >= '０' && r <= 'ｚ' && (unicode.IsLetter(r) || unicode.IsDigit(r)) {
 			return r - fullWidthOffset
 		}
-		return visible(r)
+		return normalizeInvisible(r)
 	}, s))
 	var b strings.Builder
 	for i, word := range words {
