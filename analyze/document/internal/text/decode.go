@@ -1,4 +1,5 @@
-// Package text decodes and folds the text of files that people save. Packages document and table share it; document exports it.
+// Package text decodes and normalizes the text of user-supplied files. Packages document and table share it, and
+// document exports it.
 package text
 
 import (
@@ -39,7 +40,8 @@ func Decode(raw []byte) (text []byte, name string, err error) {
 
 func lineOf(text []byte, at int) int { return 1 + bytes.Count(text[:at], []byte("\n")) }
 
-// CheckIsText names the formats that people bring in place of text.
+// CheckIsText returns an error that names the format if raw is one of the non-text formats that users often supply by
+// mistake.
 func CheckIsText(raw []byte) error {
 	has := func(prefix string) bool { return bytes.HasPrefix(raw, []byte(prefix)) }
 	switch {
@@ -61,8 +63,8 @@ func CheckIsText(raw []byte) error {
 
 var declaresLatin = regexp.MustCompile(`(?i)^\s*<\?xml[^>]{0,60}(iso-8859-1|windows-1252)`)
 
-// Convert returns UTF-8 without a byte order mark, and counts the characters that it had to replace. It trusts the bytes before a declaration, because
-// files are often saved again with the old one in them.
+// Convert returns UTF-8 without a byte order mark, and counts the characters that it had to replace. It trusts the
+// bytes over a declared encoding, because files are often saved again with the old declaration.
 func Convert(raw []byte) (text []byte, name string, bad int) {
 	var from encoding.Encoding
 	order, wide := utf16Order(raw)
@@ -78,15 +80,15 @@ func Convert(raw []byte) (text []byte, name string, bad int) {
 	default:
 		name, from, raw = "GB 18030", simplifiedchinese.GB18030, bytes.TrimPrefix(raw, []byte(byteOrderMark))
 	}
-	text, _ = from.NewDecoder().Bytes(raw) // these decoders replace what they cannot read, and never fail
+	text, _ = from.NewDecoder().Bytes(raw) // these decoders replace invalid input and never fail
 	text = bytes.TrimLeft(text, byteOrderMark)
 	return text, name, bytes.Count(text, []byte(replacement))
 }
 
-// utf16Order recognises UTF-16 by its mark, or by ASCII characters whose other byte is zero.
+// utf16Order recognises UTF-16 by its byte order mark, or by ASCII characters whose other byte is zero.
 func utf16Order(raw []byte) (order unicode.Endianness, ok bool) {
 	if bytes.HasPrefix(raw, []byte("\xff\xfe")) || bytes.HasPrefix(raw, []byte("\xfe\xff")) {
-		return unicode.LittleEndian, true // the mark decides
+		return unicode.LittleEndian, true // the byte order mark overrides this
 	}
 	sample := raw[:min(len(raw), sampleBytes)]
 	if len(raw)%2 != 0 || bytes.IndexByte(sample, 0) < 0 {
@@ -112,7 +114,8 @@ func utf16Order(raw []byte) (order unicode.Endianness, ok bool) {
 	return order, 20*max(little, big) >= len(sample)/2 && max(little, big) > 2*min(little, big)+1
 }
 
-// isGBKValidAsUTF8 recognises the few Chinese characters whose bytes in GBK are valid UTF-8 too, such as 郑伟: they read as letters of rare alphabets.
+// isGBKValidAsUTF8 recognises the few Chinese characters whose GBK bytes are also valid UTF-8, such as 郑伟. As UTF-8
+// they decode to letters of rare alphabets.
 func isGBKValidAsUTF8(raw []byte) bool {
 	rare := false
 	for i := 0; i < len(raw); i++ {
@@ -128,7 +131,8 @@ func isGBKValidAsUTF8(raw []byte) bool {
 	return rare
 }
 
-// isDamagedUTF8 tells UTF-8 with a few stray bytes from Chinese in GB 18030, where the bytes that are not UTF-8 are many and stand side by side.
+// isDamagedUTF8 reports whether raw is UTF-8 with a few stray bytes, rather than Chinese in GB 18030, where invalid
+// UTF-8 bytes are frequent and adjacent.
 func isDamagedUTF8(raw []byte) bool {
 	score := 0
 	for i := 0; i < len(raw); {
@@ -151,7 +155,8 @@ func isDamagedUTF8(raw []byte) bool {
 
 func isDigit(b byte) bool { return b >= '0' && b <= '9' }
 
-// NormalizeLineEnds turns CRLF into LF, and CR too where it is the usual line end. It drops the Ctrl-Z with which `copy` ends a file on Windows.
+// NormalizeLineEnds converts CRLF to LF, and also CR if it is the prevailing line end. It drops the Ctrl-Z with which
+// `copy` ends a file on Windows.
 func NormalizeLineEnds(text []byte) []byte {
 	text = bytes.TrimSuffix(text, []byte("\x1a"))
 	if bytes.IndexByte(text, '\r') < 0 {

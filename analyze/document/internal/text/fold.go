@@ -11,7 +11,8 @@ func isASCII(s string) bool {
 	return !strings.ContainsFunc(s, func(r rune) bool { return r >= utf8.RuneSelf })
 }
 
-// normalizeInvisible drops the marks that come with copying, and makes every kind of space an ordinary one.
+// normalizeInvisible drops the invisible marks that copying and pasting introduces, and maps every kind of space to an
+// ordinary one.
 func normalizeInvisible(r rune) rune {
 	switch {
 	case r < utf8.RuneSelf:
@@ -26,7 +27,8 @@ func normalizeInvisible(r rune) rune {
 
 const fullWidthOffset = '！' - '!'
 
-// Fold returns a value as it is matched: full-width forms and dashes in ASCII, without invisible marks and outer spaces.
+// Fold normalizes a value for matching: it converts full-width forms and dashes to ASCII, and removes invisible marks
+// and outer spaces.
 func Fold(s string) string {
 	if isASCII(s) {
 		return strings.TrimSpace(s)
@@ -42,7 +44,8 @@ func Fold(s string) string {
 	}, s))
 }
 
-// FoldName returns a name as it is shown. It keeps Chinese punctuation, and removes the spaces that pad Chinese characters.
+// FoldName normalizes a name for display. It keeps Chinese punctuation, and removes the spaces that pad Chinese
+// characters.
 func FoldName(s string) string {
 	words := strings.Fields(strings.Map(func(r rune) rune {
 		if r >= '０' && r <= 'ｚ' && (unicode.IsLetter(r) || unicode.IsDigit(r)) {
@@ -65,7 +68,7 @@ func FoldName(s string) string {
 
 var requiredMark = regexp.MustCompile(`(?i)[*★☆]|[(\[【](?:必填|选填|可选|非必填|必选|required|optional)项?[)\]】]|:$`)
 
-// Label returns a heading without the marks that say whether its column must be filled.
+// Label returns a heading without its markers for required or optional columns.
 func Label(s string) string {
 	if s = Fold(s); strings.ContainsAny(s, "*★☆([【:") {
 		s = requiredMark.ReplaceAllString(s, "")

@@ -18,7 +18,7 @@ func UnescapeFormula(cell string) string {
 	return cell
 }
 
-// isFormula looks past apostrophes, so that UnescapeFormula takes off exactly the one that EscapeFormula put on.
+// isFormula ignores leading apostrophes, so that UnescapeFormula removes exactly the one that EscapeFormula added.
 func isFormula(cell string) bool {
 	cell = strings.TrimLeft(cell, "'")
 	return strings.IndexAny(cell, "\t\r") == 0 || strings.IndexAny(strings.TrimLeft(cell, "' \t\r\n"), "=+-@＝＋－＠") == 0
