@@ -21,59 +21,59 @@ var (
 type layout struct {
 	raw, renamed []string
 	keys         map[string]bool // of the headings, to know them again
-	places       map[string]int
-	tie          error
+	fieldColumns map[string]int
+	ambiguityErr error
 	fields       []string // by column
 	columns      []int    // by column, its place in the Summary; -1 for none
 	ragged       bool     // a row so far had fewer cells
 	rows         int
 }
 
-func (c *scan) newLayout(headings []string) *layout {
+func (sc *scan) newLayout(headings []string) *layout {
 	named := slices.Clone(headings)
 	for i, heading := range named {
 		named[i] = cmp.Or(heading, "("+columnName(i)+")")
 	}
-	l := &layout{raw: named, renamed: c.rename(named), keys: map[string]bool{}, fields: make([]string, len(named)), columns: make([]int, len(named))}
-	if l.places, l.tie = c.words.places(named); c.IsHeader != nil {
-		l.tie = nil // the caller chooses its columns
+	l := &layout{raw: named, renamed: sc.rename(named), keys: map[string]bool{}, fields: make([]string, len(named)), columns: make([]int, len(named))}
+	if l.fieldColumns, l.ambiguityErr = sc.vocab.assignColumns(named); sc.IsHeader != nil {
+		l.ambiguityErr = nil // the caller chooses its columns
 	}
-	for field, place := range l.places {
+	for field, place := range l.fieldColumns {
 		l.fields[place] = field
 	}
 	for i, heading := range headings {
 		if l.columns[i] = -1; heading != "" {
 			l.keys[text.Heading(heading)] = true
-			l.columns[i] = c.summary.column(short(heading), l.fields[i])
+			l.columns[i] = sc.summary.addColumn(truncateCell(heading), l.fields[i])
 		}
 	}
 	return l
 }
 
-// body reads the rows below a sheet's headings.
-func (c *scan) body(sheet string, s start) error {
+// readBody reads the rows below a sheet's headings.
+func (sc *scan) readBody(sheet string, s sheetStart) error {
 	for _, title := range s.titles {
 		if !title.comment {
-			c.summary.skip(sheet, title, SkipTitle)
+			sc.summary.recordSkip(sheet, title, SkipTitle)
 		}
 	}
-	l, notes := c.newLayout(s.headings), false
+	l, notes := sc.newLayout(s.headings), false
 	for r, ok := s.next(); ok; r, ok = s.next() {
-		first := slices.IndexFunc(r.cells, filled)
+		first := slices.IndexFunc(r.cells, isNonEmpty)
 		switch {
 		case first < 0, r.comment:
-		case c.areHeadings(l, r, first):
-			c.summary.skip(sheet, r, SkipHeading)
-			if l = c.newLayout(r.cells); s.csv != nil {
+		case sc.isHeadingRow(l, r, first):
+			sc.summary.recordSkip(sheet, r, SkipHeading)
+			if l = sc.newLayout(r.cells); s.csv != nil {
 				s.csv.width = len(r.cells)
 			}
-		case first == 0 && r.filled() == 1 && len(l.raw) > 1 && strings.Trim(r.cells[0], "0123456789") == "" && runningNumber.MatchString(text.Heading(l.raw[0])):
+		case first == 0 && r.nonEmptyCells() == 1 && len(l.raw) > 1 && strings.Trim(r.cells[0], "0123456789") == "" && runningNumber.MatchString(text.Heading(l.raw[0])):
 			// a row of a form that was numbered beforehand and never filled
 		case isFooter(r, first, notes):
 			notes = true
-			c.summary.skip(sheet, r, SkipFooter)
+			sc.summary.recordSkip(sheet, r, SkipFooter)
 		default:
-			if err := c.add(sheet, l, r, s.csv != nil); err != nil {
+			if err := sc.addRow(sheet, l, r, s.csv != nil); err != nil {
 				return err
 			}
 		}
@@ -81,9 +81,9 @@ func (c *scan) body(sheet string, s start) error {
 	return nil
 }
 
-// areHeadings recognises the headings of a further page, report or table: most cells are headings that are known or were seen.
-func (c *scan) areHeadings(l *layout, r record, first int) bool {
-	filled, hits := r.filled(), 0
+// isHeadingRow recognises the headings of a further page, report or table: most cells are headings that are known or were seen.
+func (sc *scan) isHeadingRow(l *layout, r record, first int) bool {
+	filled, hits := r.nonEmptyCells(), 0
 	if filled < min(2, len(l.keys)) {
 		return false
 	}
@@ -91,7 +91,7 @@ func (c *scan) areHeadings(l *layout, r record, first int) bool {
 		if cell == "" || len(cell) > headingBytesMax {
 			continue
 		}
-		if key := text.Heading(cell); l.keys[key] || c.IsHeader == nil && c.words.known[key].field != "" {
+		if key := text.Heading(cell); l.keys[key] || sc.IsHeader == nil && sc.vocab.known[key].field != "" {
 			hits++
 		} else if i >= 2 && hits == 0 { // spares most rows the rest
 			return false
@@ -105,41 +105,41 @@ func isFooter(r record, first int, afterNote bool) bool {
 	if cell[0] < 0x80 && !afterNote && !strings.ContainsAny(cell[:1], "gGsStTnN(") {
 		return false
 	}
-	cell = text.FoldName(text.Fold(short(cell)))
-	return footer.MatchString(cell) || afterNote && r.filled() == 1 && numberedNote.MatchString(cell)
+	cell = text.FoldName(text.Fold(truncateCell(cell)))
+	return footer.MatchString(cell) || afterNote && r.nonEmptyCells() == 1 && numberedNote.MatchString(cell)
 }
 
-func (c *scan) add(sheet string, l *layout, r record, isCSV bool) error {
-	if l.tie != nil {
-		return l.tie
+func (sc *scan) addRow(sheet string, l *layout, r record, isCSV bool) error {
+	if l.ambiguityErr != nil {
+		return l.ambiguityErr
 	}
-	if c.summary.Rows++; c.RowsMax > 0 && c.summary.Rows > c.RowsMax {
-		return tooManyRows(c.RowsMax)
+	if sc.summary.Rows++; sc.RowsMax > 0 && sc.summary.Rows > sc.RowsMax {
+		return tooManyRows(sc.RowsMax)
 	}
-	row := Row{Sheet: sheet, Number: r.number, Fault: r.fault, Headings: l.renamed, Cells: r.cells, places: l.places}
+	row := Row{Sheet: sheet, Number: r.number, Fault: r.fault, Headings: l.renamed, Cells: r.cells, places: l.fieldColumns}
 	for i, cell := range r.cells {
 		switch {
 		case cell == "":
 		case i >= len(l.raw) && isCSV:
 			row.Fault = cmp.Or(row.Fault, fmt.Sprintf("it has more cells than the %d headings: a cell with a separator in it needs quotes", len(l.raw)))
 		case i >= len(l.raw):
-			c.example(c.summary.column("("+columnName(i)+")", ""), cell)
+			sc.addExample(sc.summary.addColumn("("+columnName(i)+")", ""), cell)
 		default:
 			if l.columns[i] < 0 {
-				l.columns[i] = c.summary.column(short(l.raw[i]), l.fields[i])
+				l.columns[i] = sc.summary.addColumn(truncateCell(l.raw[i]), l.fields[i])
 			}
-			c.example(l.columns[i], cell)
-			if IsErrorValue(cell) && (l.fields[i] != "" || c.IsHeader != nil && l.renamed[i] != LeftOut) {
+			sc.addExample(l.columns[i], cell)
+			if IsErrorValue(cell) && (l.fields[i] != "" || sc.IsHeader != nil && l.renamed[i] != LeftOut) {
 				row.Fault = cmp.Or(row.Fault, errorFault(l.raw[i], cell))
 			}
 		}
 	}
 	fewer := isCSV && len(r.cells) < len(l.raw)
-	if fewer && r.unended && !l.ragged && l.rows > 0 {
+	if fewer && r.unterminated && !l.ragged && l.rows > 0 {
 		row.Fault = cmp.Or(row.Fault, "the file ends in the middle of this row")
 	}
 	l.ragged, l.rows = l.ragged || fewer, l.rows+1
-	return c.row(row)
+	return sc.row(row)
 }
 
 func tooManyRows(limit int) error {
@@ -153,11 +153,11 @@ func errorFault(heading, value string) string {
 	return fmt.Sprintf("column %.60q has the spreadsheet's error value %s", heading, value)
 }
 
-func (c *scan) example(column int, cell string) {
+func (sc *scan) addExample(column int, cell string) {
 	if column < 0 {
 		return
 	}
-	if col := &c.summary.Columns[column]; len(col.Examples) < examplesMax {
-		col.Examples = append(col.Examples, short(cell))
+	if col := &sc.summary.Columns[column]; len(col.Examples) < examplesMax {
+		col.Examples = append(col.Examples, truncateCell(cell))
 	}
 }

@@ -37,7 +37,7 @@ func (c *csvReader) next() (record, bool) {
 		c.err = fmt.Errorf("%w: row %d has more than %d fields", ErrTooLarge, c.number, cellsMax)
 		return record{}, false
 	}
-	r := record{number: c.number, unended: !ended}
+	r := record{number: c.number, unterminated: !ended}
 	switch {
 	case c.comments && strings.HasPrefix(line, "#") && !IsErrorValue(strings.SplitN(line, c.separator, 2)[0]):
 		r.comment = true
@@ -46,12 +46,12 @@ func (c *csvReader) next() (record, bool) {
 	case !strings.Contains(line, `"`):
 		r.cells = strings.Split(line, c.separator)
 	default:
-		r.cells, after, r.fault = c.quoted(line, after)
-		r.unended = after == "" && !strings.HasSuffix(c.rest, "\n")
+		r.cells, after, r.fault = c.readQuoted(line, after)
+		r.unterminated = after == "" && !strings.HasSuffix(c.rest, "\n")
 	}
 	c.rest = after
 	for i, cell := range r.cells {
-		r.cells[i] = tidy(cell)
+		r.cells[i] = normalizeCell(cell)
 	}
 	return r, true
 }
@@ -66,16 +66,16 @@ func (c *csvReader) beginsWithRow(s string) bool {
 	return false
 }
 
-// quoted reads a record that has quotes. line is its first line, and after what follows that.
-func (c *csvReader) quoted(line, after string) (cells []string, rest, fault string) {
+// readQuoted reads a record that has quotes. line is its first line, and after what follows that.
+func (c *csvReader) readQuoted(line, after string) (cells []string, rest, fault string) {
 	cells, rest, ok := c.split(c.rest, false)
-	if ok && (len(rest) == len(after) || !c.twoRows(line, after)) {
+	if ok && (len(rest) == len(after) || !c.looksLikeTwoRows(line, after)) {
 		return cells, rest, ""
 	}
 	if cells, _, ok = c.split(line, true); ok && len(cells) == c.width { // "a "b" c": only one reading fits the headings
 		return cells, after, ""
 	}
-	if c.retries++; c.retries <= retriesMax && !c.twoRows(line, after) {
+	if c.retries++; c.retries <= retriesMax && !c.looksLikeTwoRows(line, after) {
 		if cells, rest, ok = c.split(c.rest[:min(len(c.rest), 8*CellBytesMax)], true); ok && len(cells) == c.width && len(c.rest) <= 8*CellBytesMax {
 			return cells, rest, QuoteFault
 		}
@@ -87,8 +87,8 @@ func (c *csvReader) quoted(line, after string) (cells []string, rest, fault stri
 	return cells, after, QuoteFault
 }
 
-// twoRows reports that a line and the next each look like a whole row, so that a cell across them is the work of stray quotes.
-func (c *csvReader) twoRows(line, after string) bool {
+// looksLikeTwoRows reports that a line and the next each look like a whole row, so that a cell across them is the work of stray quotes.
+func (c *csvReader) looksLikeTwoRows(line, after string) bool {
 	second, _, _ := strings.Cut(after, "\n")
 	return c.width >= 3 && strings.Count(line, c.separator) == c.width-1 && strings.Count(second, c.separator) == c.width-1 &&
 		strings.Count(line, `"`) == 1
@@ -135,8 +135,8 @@ func (c *csvReader) untilQuote(s string, lazy bool) (cell, rest string, ok bool)
 	}
 }
 
-// tidy removes outer spaces, and what exporters put around digits to keep a spreadsheet from making a number of them: ="020" or '020.
-func tidy(cell string) string {
+// normalizeCell removes outer spaces, and what exporters put around digits to keep a spreadsheet from making a number of them: ="020" or '020.
+func normalizeCell(cell string) string {
 	cell = strings.TrimSpace(cell)
 	if cell != "" && cell[0] >= 0x80 {
 		cell = strings.TrimLeft(cell, "\ufeff\u200b") // the mark of a second file that was joined to this one

@@ -13,8 +13,8 @@ const headingBytesMax = 200
 
 // match is the field that a heading stands for. The lower its doubt, the more certain that is.
 type match struct {
-	field string
-	doubt int
+	field   string
+	penalty int
 }
 
 // vocabulary finds fields by their headings.
@@ -29,9 +29,9 @@ func newVocabulary(o Options) (*vocabulary, error) {
 	for _, f := range o.Fields {
 		names = append(names, f.Name)
 		for i, heading := range slices.Concat([]string{f.Name, f.ZH}, f.Aliases) {
-			key, doubt := text.Heading(heading), max(i, 1)
-			if old, taken := v.known[key]; key != "" && (!taken || doubt < old.doubt) {
-				v.known[key] = match{f.Name, doubt}
+			key, penalty := text.Heading(heading), max(i, 1)
+			if old, taken := v.known[key]; key != "" && (!taken || penalty < old.penalty) {
+				v.known[key] = match{f.Name, penalty}
 			}
 		}
 	}
@@ -64,7 +64,7 @@ func (v *vocabulary) find(heading string) match {
 	}
 	if at := strings.IndexAny(key, "(【["); at > 0 {
 		m := v.known[key[:at]]
-		return match{m.field, m.doubt + 1000}
+		return match{m.field, m.penalty + 1000}
 	}
 	return match{}
 }
@@ -98,8 +98,8 @@ func (v *vocabulary) join(upper, lower []string) []string {
 	return joined
 }
 
-// places gives each field the column whose heading is the most certain. Two that are equally certain are an error, which comes with the first's place.
-func (v *vocabulary) places(headings []string) (places map[string]int, err error) {
+// assignColumns gives each field the column whose heading is the most certain. Two that are equally certain are an error, which comes with the first's place.
+func (v *vocabulary) assignColumns(headings []string) (places map[string]int, err error) {
 	places = map[string]int{}
 	ties := map[string]int{}
 	for i, heading := range headings {
@@ -108,10 +108,10 @@ func (v *vocabulary) places(headings []string) (places map[string]int, err error
 			continue
 		}
 		at, taken := places[m.field]
-		if doubt := v.find(headings[at]).doubt; !taken || m.doubt < doubt {
+		if penalty := v.find(headings[at]).penalty; !taken || m.penalty < penalty {
 			places[m.field] = i
 			delete(ties, m.field)
-		} else if m.doubt == doubt {
+		} else if m.penalty == penalty {
 			ties[m.field] = i
 		}
 	}

@@ -17,15 +17,15 @@ const titlesMax = 100
 
 // record is a row of the file, whatever it holds.
 type record struct {
-	number    int
-	cells     []string
-	fault     string
-	comment   bool
-	aboveRows bool // a comment that rows follow, so it may have their headings
-	unended   bool // it is the last, and has no line end
+	number       int
+	cells        []string
+	fault        string
+	comment      bool
+	aboveRows    bool // a comment that rows follow, so it may have their headings
+	unterminated bool // it is the last, and has no line end
 }
 
-func (r record) filled() (n int) {
+func (r record) nonEmptyCells() (n int) {
 	for _, cell := range r.cells {
 		if cell != "" {
 			n++
@@ -94,8 +94,8 @@ type Scanner struct {
 	IsHeader func(headings []string) bool
 }
 
-// start is where the rows of a sheet begin.
-type start struct {
+// sheetStart is where the rows of a sheet begin.
+type sheetStart struct {
 	score    int
 	titles   []record
 	headings []string
@@ -106,7 +106,7 @@ type start struct {
 
 type scan struct {
 	Scanner
-	words   *vocabulary
+	vocab   *vocabulary
 	summary Summary
 	row     func(Row) error
 }
@@ -117,13 +117,13 @@ func (s *Source) Scan(o Scanner, row func(Row) error) (Summary, error) {
 	if err != nil {
 		return Summary{}, err
 	}
-	c := &scan{Scanner: o, words: words, row: row}
+	c := &scan{Scanner: o, vocab: words, row: row}
 	c.summary = Summary{Format: "csv", Encoding: s.encoding, Fields: append([]Field{}, o.Fields...), Columns: []Column{}}
 	if s.sheets == nil {
-		err = c.text(string(s.text))
+		err = c.readCSV(string(s.text))
 	} else {
 		c.summary.Format = "xlsx"
-		err = c.workbook(s.sheets)
+		err = c.readSheets(s.sheets)
 	}
 	if err == nil {
 		err = c.checkMapping()
@@ -131,11 +131,11 @@ func (s *Source) Scan(o Scanner, row func(Row) error) (Summary, error) {
 	return c.summary, err
 }
 
-func (c *scan) text(all string) error {
-	var best start
+func (sc *scan) readCSV(all string) error {
+	var best sheetStart
 	for _, separator := range separators {
-		in := &csvReader{rest: all, separator: separator, comments: c.IsHeader != nil}
-		found := c.findHeadings(in.next)
+		in := &csvReader{rest: all, separator: separator, comments: sc.IsHeader != nil}
+		found := sc.findHeadings(in.next)
 		if in.err != nil {
 			return in.err
 		}
@@ -144,50 +144,50 @@ func (c *scan) text(all string) error {
 		}
 	}
 	if best.score == 0 {
-		return c.noHeader(best)
+		return sc.noHeaderError(best)
 	}
 	in := &csvReader{rest: all, separator: best.csv.separator, comments: best.csv.comments} // again, because the width of a row tells stray quotes
 	for range best.last {
 		in.next()
 	}
 	in.width, best.next, best.csv = len(best.headings), in.next, in
-	if err := c.body("", best); err != nil {
+	if err := sc.readBody("", best); err != nil {
 		return err
 	}
 	return in.err
 }
 
 // outranks chooses between separators whose headings name as many fields: the one that finds them first, or else makes more columns of them.
-func (s start) outranks(other start) bool {
+func (s sheetStart) outranks(other sheetStart) bool {
 	if s.score > 0 && len(s.titles) != len(other.titles) {
 		return len(s.titles) < len(other.titles)
 	}
 	return len(s.headings) > len(other.headings)
 }
 
-func (c *scan) workbook(sheets []sheet) error {
-	starts, best := make([]start, len(sheets)), start{}
+func (sc *scan) readSheets(sheets []sheet) error {
+	starts, best := make([]sheetStart, len(sheets)), sheetStart{}
 	for i, sh := range sheets {
 		if !sh.hidden {
-			if starts[i] = c.findHeadings(over(sh.records, nil)); starts[i].score > best.score || best.headings == nil {
+			if starts[i] = sc.findHeadings(replayRecords(sh.records, nil)); starts[i].score > best.score || best.headings == nil {
 				best = starts[i]
 			}
 		}
 	}
 	if best.score == 0 {
-		return c.noHeader(best)
+		return sc.noHeaderError(best)
 	}
 	for i, sh := range sheets {
 		switch name := sh.name; {
 		case sh.hidden:
-			c.summary.skip(name, record{}, SkipHidden)
-		case starts[i].score == 0 || !c.alike(starts[i], best):
-			c.summary.skip(name, record{cells: sh.records[0].cells}, SkipSheet)
+			sc.summary.recordSkip(name, record{}, SkipHidden)
+		case starts[i].score == 0 || !sc.isSameTable(starts[i], best):
+			sc.summary.recordSkip(name, record{cells: sh.records[0].cells}, SkipSheet)
 		default:
 			if len(sheets) == 1 {
 				name = ""
 			}
-			if err := c.body(name, starts[i]); err != nil {
+			if err := sc.readBody(name, starts[i]); err != nil {
 				return err
 			}
 		}
@@ -195,15 +195,15 @@ func (c *scan) workbook(sheets []sheet) error {
 	return nil
 }
 
-// alike tells a sheet of the same table from one of instructions or of choices for a drop-down list, which names a field or two as well.
-func (c *scan) alike(s, best start) bool {
-	if c.IsHeader != nil {
+// isSameTable tells a sheet of the same table from one of instructions or of choices for a drop-down list, which names a field or two as well.
+func (sc *scan) isSameTable(s, best sheetStart) bool {
+	if sc.IsHeader != nil {
 		return true
 	}
-	has, _ := c.words.places(s.headings) // ties are refused when the rows are read
-	wanted, _ := c.words.places(best.headings)
+	has, _ := sc.vocab.assignColumns(s.headings) // ties are refused when the rows are read
+	wanted, _ := sc.vocab.assignColumns(best.headings)
 	required := 0
-	for _, f := range c.Fields {
+	for _, f := range sc.Fields {
 		if _, ok := wanted[f.Name]; ok && f.Required {
 			if _, ok := has[f.Name]; !ok {
 				return false
@@ -214,8 +214,8 @@ func (c *scan) alike(s, best start) bool {
 	return required > 1 || 2*s.score >= best.score
 }
 
-// over gives records, and then those of next if there is one.
-func over(records []record, next func() (record, bool)) func() (record, bool) {
+// replayRecords gives records, and then those of next if there is one.
+func replayRecords(records []record, next func() (record, bool)) func() (record, bool) {
 	return func() (r record, ok bool) {
 		if len(records) > 0 {
 			r, records = records[0], records[1:]
@@ -229,50 +229,50 @@ func over(records []record, next func() (record, bool)) func() (record, bool) {
 }
 
 // findHeadings reads as far as it must. With a score of 0 the headings are only those of the widest row.
-func (c *scan) findHeadings(next func() (record, bool)) start {
+func (sc *scan) findHeadings(next func() (record, bool)) sheetStart {
 	var head []record
-	var best start
+	var best sheetStart
 	at, widest := 0, 0
 	for len(head) <= titlesMax {
 		r, ok := next()
 		if !ok {
 			break
 		}
-		if r.filled() == 0 {
+		if r.nonEmptyCells() == 0 {
 			continue
 		}
 		head = append(head, r)
-		score, headings, rows := c.rate(head)
+		score, headings, rows := sc.scoreHeadings(head)
 		if score > best.score {
-			best, at = start{score: score, titles: head[:len(head)-rows], headings: headings, last: r.number}, len(head)
-		} else if best.score == 0 && r.filled() > widest && !r.comment {
-			best.headings, widest = r.cells, r.filled()
+			best, at = sheetStart{score: score, titles: head[:len(head)-rows], headings: headings, last: r.number}, len(head)
+		} else if best.score == 0 && r.nonEmptyCells() > widest && !r.comment {
+			best.headings, widest = r.cells, r.nonEmptyCells()
 		}
 		// A row that is mostly headings and has data below it ends the search: a later, wider one begins a second table.
-		if best.score > 0 && (c.IsHeader != nil || len(head) > at && score == 0 && 2*best.score > (record{cells: best.headings}).filled() && best.score > 2) {
+		if best.score > 0 && (sc.IsHeader != nil || len(head) > at && score == 0 && 2*best.score > (record{cells: best.headings}).nonEmptyCells() && best.score > 2) {
 			break
 		}
 	}
-	best.next = over(head[at:], next)
+	best.next = replayRecords(head[at:], next)
 	return best
 }
 
-// rate scores the last record as headings, alone or together with the one before, and says how many rows they take.
-func (c *scan) rate(head []record) (score int, headings []string, rows int) {
+// scoreHeadings scores the last record as headings, alone or together with the one before, and says how many rows they take.
+func (sc *scan) scoreHeadings(head []record) (score int, headings []string, rows int) {
 	r := head[len(head)-1]
-	if c.IsHeader != nil {
+	if sc.IsHeader != nil {
 		alone := len(r.cells) == 1 && (r.comment || strings.ContainsAny(r.cells[0], ",;\t|，"))
-		if r.fault != "" || alone || r.comment && !r.aboveRows || !c.IsHeader(c.rename(r.cells)) {
+		if r.fault != "" || alone || r.comment && !r.aboveRows || !sc.IsHeader(sc.rename(r.cells)) {
 			return 0, nil, 0
 		}
 		return 1, r.cells, 1
 	}
-	if score = c.words.score(r.cells); score == 0 || len(head) == 1 {
+	if score = sc.vocab.score(r.cells); score == 0 || len(head) == 1 {
 		return score, r.cells, 1
 	}
-	if upper := head[len(head)-2]; upper.number == r.number-1 && upper.filled() > 1 && 2*score >= r.filled() {
-		joined := c.words.join(upper.cells, r.cells)
-		if both := c.words.score(joined); both > score && c.words.score(upper.cells) > 0 {
+	if upper := head[len(head)-2]; upper.number == r.number-1 && upper.nonEmptyCells() > 1 && 2*score >= r.nonEmptyCells() {
+		joined := sc.vocab.join(upper.cells, r.cells)
+		if both := sc.vocab.score(joined); both > score && sc.vocab.score(upper.cells) > 0 {
 			return both, joined, 2
 		}
 	}
@@ -280,7 +280,7 @@ func (c *scan) rate(head []record) (score int, headings []string, rows int) {
 }
 
 // rename returns headings as IsHeader and the rows show them. A column that is left out keeps no heading.
-func (c *scan) rename(headings []string) []string {
+func (sc *scan) rename(headings []string) []string {
 	renamed := make([]string, len(headings))
 	for i, heading := range headings {
 		renamed[i] = heading
@@ -288,7 +288,7 @@ func (c *scan) rename(headings []string) []string {
 			continue
 		}
 		renamed[i] = text.Label(heading)
-		if field, ok := c.words.mapped[text.Heading(heading)]; ok && c.IsHeader != nil {
+		if field, ok := sc.vocab.mapped[text.Heading(heading)]; ok && sc.IsHeader != nil {
 			renamed[i] = cmp.Or(field, LeftOut)
 		}
 	}
@@ -298,7 +298,7 @@ func (c *scan) rename(headings []string) []string {
 // LeftOut is the heading that IsHeader and the rows show for a column which the Mapping leaves out.
 const LeftOut = "(left out)"
 
-func (c *scan) noHeader(guess start) error {
+func (sc *scan) noHeaderError(guess sheetStart) error {
 	if guess.headings == nil {
 		return fmt.Errorf("%w: the file is empty", ErrNoHeader)
 	}
@@ -307,11 +307,11 @@ func (c *scan) noHeader(guess start) error {
 	}
 	var found, wanted []string
 	for _, heading := range guess.headings {
-		if heading != "" && c.summary.column(short(heading), "") >= 0 && len(found) < 8 {
+		if heading != "" && sc.summary.addColumn(truncateCell(heading), "") >= 0 && len(found) < 8 {
 			found = append(found, fmt.Sprintf("%.30q", heading))
 		}
 	}
-	for _, f := range c.Fields[:min(len(c.Fields), 4)] {
+	for _, f := range sc.Fields[:min(len(sc.Fields), 4)] {
 		wanted = append(wanted, strings.TrimSpace(f.ZH+" "+f.Name))
 	}
 	return fmt.Errorf("%w: the file has %s, and none is like %s; begin with the template, or name the columns with --column HEADING=FIELD",
@@ -319,11 +319,11 @@ func (c *scan) noHeader(guess start) error {
 }
 
 // checkMapping refuses a mapping of a column that the file does not have: it is a typing error.
-func (c *scan) checkMapping() error {
+func (sc *scan) checkMapping() error {
 	var errs []error
-	for heading := range c.Mapping {
+	for heading := range sc.Mapping {
 		key := text.Heading(heading)
-		if !slices.ContainsFunc(c.summary.Columns, func(o Column) bool { return text.Heading(o.Heading) == key }) {
+		if !slices.ContainsFunc(sc.summary.Columns, func(o Column) bool { return text.Heading(o.Heading) == key }) {
 			errs = append(errs, fmt.Errorf("the mapping names the column %.60q, which the file does not have", heading))
 		}
 	}

@@ -72,26 +72,26 @@ func (s Summary) Notes() (lines []string) {
 		case SkipMore:
 			lines = append(lines, "further titles, headings and notes were skipped")
 		default:
-			why := map[string]string{SkipTitle: "it stands above the headings", SkipHeading: "it has headings", SkipFooter: "it is a total or a note"}[k.Code]
-			lines = append(lines, fmt.Sprintf("%s was skipped: %s (%q)", Place(k.Sheet, k.Row), why, k.Text))
+			reason := map[string]string{SkipTitle: "it stands above the headings", SkipHeading: "it has headings", SkipFooter: "it is a total or a note"}[k.Code]
+			lines = append(lines, fmt.Sprintf("%s was skipped: %s (%q)", Place(k.Sheet, k.Row), reason, k.Text))
 		}
 	}
 	return lines
 }
 
-// skip lists every sheet, and the first rows.
-func (s *Summary) skip(sheet string, r record, code string) {
+// recordSkip lists every sheet, and the first rows.
+func (s *Summary) recordSkip(sheet string, r record, code string) {
 	switch {
 	case code == SkipSheet || code == SkipHidden || len(s.Skipped) < skipsMax:
 		cells := slices.DeleteFunc(slices.Clone(r.cells[:min(len(r.cells), ColumnsMax)]), func(c string) bool { return c == "" })
-		s.Skipped = append(s.Skipped, Skip{sheet, r.number, code, short(strings.Join(cells[:min(len(cells), examplesMax)], " "))})
+		s.Skipped = append(s.Skipped, Skip{sheet, r.number, code, truncateCell(strings.Join(cells[:min(len(cells), examplesMax)], " "))})
 	case s.Skipped[len(s.Skipped)-1].Code != SkipMore:
 		s.Skipped = append(s.Skipped, Skip{Code: SkipMore})
 	}
 }
 
-// column returns the place of a heading among the columns, -1 if there is no room for it.
-func (s *Summary) column(heading, field string) int {
+// addColumn returns the place of a heading among the columns, -1 if there is no room for it.
+func (s *Summary) addColumn(heading, field string) int {
 	c := Column{Heading: heading, Field: field}
 	at := slices.IndexFunc(s.Columns, func(o Column) bool { return o.Heading == c.Heading && o.Field == c.Field })
 	if at < 0 && len(s.Columns) < ColumnsMax {
@@ -100,4 +100,4 @@ func (s *Summary) column(heading, field string) int {
 	return at
 }
 
-func short(s string) string { return fmt.Sprintf("%.60s", s) }
+func truncateCell(s string) string { return fmt.Sprintf("%.60s", s) }

@@ -154,13 +154,13 @@ func Template(fields []Field, zh bool) [][]string {
 		}
 		headings, examples = append(headings, heading), append(examples, f.Example)
 	}
-	if !slices.ContainsFunc(examples, filled) {
+	if !slices.ContainsFunc(examples, isNonEmpty) {
 		return [][]string{headings}
 	}
 	return [][]string{headings, examples}
 }
 
-func filled(cell string) bool { return cell != "" }
+func isNonEmpty(cell string) bool { return cell != "" }
 
 // columnName is A for 0, and AA for 26.
 func columnName(i int) string {

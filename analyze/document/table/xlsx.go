@@ -38,7 +38,7 @@ func readWorkbook(data []byte, rowsMax int) (sheets []sheet, err error) {
 		return nil, errDamaged
 	}
 	defer func() { _ = f.Close() }() // it has no files
-	b := &workbook{file: f, formats: map[int]numberFormat{}, rows: rowsMax, room: UnpackedMax}
+	b := &workbook{file: f, formats: map[int]numberFormat{}, maxRows: rowsMax, bytesLeft: UnpackedMax}
 	parts, err := b.sheetParts()
 	if err == nil {
 		err = b.checkSize(parts)
@@ -85,21 +85,21 @@ func checkParts(data []byte) error {
 const sharedStrings = "xl/sharedstrings.xml"
 
 type workbook struct {
-	file    *excelize.File
-	formats map[int]numberFormat // by style
-	texts   int                  // shared ones
-	rows    int                  // the limit
-	room    int                  // bytes that cells may still take
+	file              *excelize.File
+	formats           map[int]numberFormat // by style
+	sharedStringCount int                  // shared ones
+	maxRows           int                  // the limit
+	bytesLeft         int                  // bytes that cells may still take
 }
 
-func (b *workbook) part(name string) []byte {
-	content, _ := b.file.Pkg.Load(name)
+func (w *workbook) part(name string) []byte {
+	content, _ := w.file.Pkg.Load(name)
 	data, _ := content.([]byte) // nil if there is none
 	return data
 }
 
 // sheetParts returns the XML of each sheet that the workbook lists.
-func (b *workbook) sheetParts() ([][]byte, error) {
+func (w *workbook) sheetParts() ([][]byte, error) {
 	var relations struct {
 		All []struct {
 			ID     string `xml:"Id,attr"`
@@ -107,8 +107,8 @@ func (b *workbook) sheetParts() ([][]byte, error) {
 			Target string `xml:",attr"`
 		} `xml:"Relationship"`
 	}
-	listed := b.file.WorkBook.Sheets.Sheet
-	if xml.Unmarshal(b.part("xl/_rels/workbook.xml.rels"), &relations) != nil || len(listed) == 0 {
+	listed := w.file.WorkBook.Sheets.Sheet
+	if xml.Unmarshal(w.part("xl/_rels/workbook.xml.rels"), &relations) != nil || len(listed) == 0 {
 		return nil, errDamaged
 	}
 	if len(listed) > SheetsMax {
@@ -125,7 +125,7 @@ func (b *workbook) sheetParts() ([][]byte, error) {
 		if kind != "" && kind != "worksheet" {
 			continue
 		}
-		if parts[i] = b.part(name); parts[i] == nil || used[name] {
+		if parts[i] = w.part(name); parts[i] == nil || used[name] {
 			return nil, errDamaged
 		}
 		used[name] = true
@@ -134,7 +134,7 @@ func (b *workbook) sheetParts() ([][]byte, error) {
 }
 
 // checkSize refuses by counting bytes, which is many times quicker than parsing.
-func (b *workbook) checkSize(parts [][]byte) (err error) {
+func (w *workbook) checkSize(parts [][]byte) (err error) {
 	rows := 0
 	for _, part := range parts {
 		own := 0
@@ -145,23 +145,23 @@ func (b *workbook) checkSize(parts [][]byte) (err error) {
 		}
 		rows += max(own-1, 0) // without the headings; titles count
 	}
-	if rows > b.rows {
-		return tooManyRows(b.rows)
+	if rows > w.maxRows {
+		return tooManyRows(w.maxRows)
 	}
-	shared := b.part("xl/sharedStrings.xml")
+	shared := w.part("xl/sharedStrings.xml")
 	if bytes.Count(shared, []byte("<")) > tagsMax {
 		return fmt.Errorf("%w: the workbook has more than a million different texts; split it", ErrTooLarge)
 	}
-	b.texts, err = countTexts(shared)
+	w.sharedStringCount, err = countTexts(shared)
 	return err
 }
 
-func (b *workbook) readSheet(name string, part []byte) ([]record, error) {
-	found, err := b.survey(part)
+func (w *workbook) readSheet(name string, part []byte) ([]record, error) {
+	found, err := w.survey(part)
 	if err != nil {
 		return nil, err
 	}
-	rows, err := b.file.Rows(name)
+	rows, err := w.file.Rows(name)
 	if err != nil {
 		return nil, errDamaged
 	}
@@ -173,19 +173,19 @@ func (b *workbook) readSheet(name string, part []byte) ([]record, error) {
 			return nil, errDamaged
 		}
 		for i, cell := range cells {
-			if shown, ok := found.shown[position{number, i}]; ok {
-				cell = shown
+			if displayed, ok := found.displayed[position{number, i}]; ok {
+				cell = displayed
 			}
-			cells[i] = tidy(strings.ReplaceAll(cell, "\r\n", "\n"))
+			cells[i] = normalizeCell(strings.ReplaceAll(cell, "\r\n", "\n"))
 		}
-		own := slices.ContainsFunc(cells, filled) // a row of nothing but merged cells repeats the one above
+		own := slices.ContainsFunc(cells, isNonEmpty) // a row of nothing but merged cells repeats the one above
 		if cells, merging = fillMerged(cells, number, append(merging, found.merged[number]...)); !own {
 			continue
 		}
 		for _, cell := range cells {
-			b.room -= len(cell) + 1
+			w.bytesLeft -= len(cell) + 1
 		}
-		if b.room < 0 {
+		if w.bytesLeft < 0 {
 			return nil, fmt.Errorf("%w: the cells have more than %d MiB; split the workbook", ErrTooLarge, UnpackedMax>>20)
 		}
 		records = append(records, record{number: number, cells: cells})

@@ -27,17 +27,17 @@ const textBytesMax = 128 << 10
 type position struct{ row, column int } // from 1 and from 0
 
 type survey struct {
-	shown  map[position]string // cells whose raw value is not what a person sees
-	merged map[int][]merged    // by their first row
+	displayed map[position]string // cells whose raw value is not what a person sees
+	merged    map[int][]merged    // by their first row
 }
 
 // cell is the one being surveyed.
 type cell struct {
-	at              position
-	kind            string
-	style           int
-	value           []byte
-	formula, valued bool
+	at                position
+	kind              string
+	style             int
+	value             []byte
+	formula, hasValue bool
 }
 
 func attribute(e xml.StartElement, name string) string {
@@ -90,22 +90,22 @@ func countTexts(part []byte) (count int, err error) {
 	return count, err
 }
 
-func (b *workbook) survey(part []byte) (survey, error) {
-	s := survey{shown: map[position]string{}, merged: map[int][]merged{}}
+func (w *workbook) survey(part []byte) (survey, error) {
+	s := survey{displayed: map[position]string{}, merged: map[int][]merged{}}
 	var c cell
 	inValue := false
 	err := walk(part, func(token xml.Token) error {
 		switch t := token.(type) {
 		case xml.StartElement:
 			inValue = t.Name.Local == "v" || t.Name.Local == "t"
-			return s.begin(t, &c)
+			return s.startElement(t, &c)
 		case xml.CharData:
 			if inValue {
 				c.value = append(c.value, t...)
 			}
 		case xml.EndElement:
 			if inValue = false; t.Name.Local == "c" {
-				return b.end(&s, &c)
+				return w.endCell(&s, &c)
 			}
 		}
 		return nil
@@ -113,13 +113,13 @@ func (b *workbook) survey(part []byte) (survey, error) {
 	return s, err
 }
 
-// begin notes an element. Rows and cells that do not say where they are follow the one before.
-func (s *survey) begin(e xml.StartElement, c *cell) error {
+// startElement notes an element. Rows and cells that do not say where they are follow the one before.
+func (s *survey) startElement(e xml.StartElement, c *cell) error {
 	switch e.Name.Local {
 	case "row":
 		number := c.at.row + 1
-		if said := attribute(e, "r"); said != "" {
-			number, _ = strconv.Atoi(said) // 0 is refused below
+		if ref := attribute(e, "r"); ref != "" {
+			number, _ = strconv.Atoi(ref) // 0 is refused below
 		}
 		if number <= c.at.row {
 			return errDamaged
@@ -127,8 +127,8 @@ func (s *survey) begin(e xml.StartElement, c *cell) error {
 		c.at = position{number, -1}
 	case "c":
 		at := position{c.at.row, c.at.column + 1}
-		if said := attribute(e, "r"); said != "" {
-			column, _, err := excelize.CellNameToCoordinates(said)
+		if ref := attribute(e, "r"); ref != "" {
+			column, _, err := excelize.CellNameToCoordinates(ref)
 			if err != nil || column-1 < at.column {
 				return errDamaged
 			}
@@ -139,7 +139,7 @@ func (s *survey) begin(e xml.StartElement, c *cell) error {
 	case "f":
 		c.formula = true
 	case "v", "is":
-		c.valued = true
+		c.hasValue = true
 	case "mergeCell":
 		from, to, _ := strings.Cut(attribute(e, "ref"), ":")
 		column, first, err := excelize.CellNameToCoordinates(from)
@@ -151,25 +151,25 @@ func (s *survey) begin(e xml.StartElement, c *cell) error {
 	return nil
 }
 
-func (b *workbook) end(s *survey, c *cell) error {
+func (w *workbook) endCell(s *survey, c *cell) error {
 	switch {
 	case len(c.value) == 0 && !c.formula:
 	case c.at.column >= ColumnsMax:
 		return fmt.Errorf("%w: row %d has more than %d columns", ErrTooLarge, c.at.row, ColumnsMax)
 	case len(c.value) > textBytesMax:
 		return errLongCell
-	case c.formula && (!c.valued || len(c.value) == 0 && c.kind != "str"):
-		s.shown[c.at] = notCalculated
+	case c.formula && (!c.hasValue || len(c.value) == 0 && c.kind != "str"):
+		s.displayed[c.at] = notCalculated
 	case c.kind == "s":
-		if i, err := strconv.Atoi(strings.TrimSpace(string(c.value))); err != nil || i < 0 || i >= b.texts {
+		if i, err := strconv.Atoi(strings.TrimSpace(string(c.value))); err != nil || i < 0 || i >= w.sharedStringCount {
 			return errDamaged
 		}
 	case c.kind == "b":
-		s.shown[c.at] = strconv.FormatBool(string(c.value) == "1")
+		s.displayed[c.at] = strconv.FormatBool(string(c.value) == "1")
 	case c.kind == "" || c.kind == "n":
 		if n, err := strconv.ParseFloat(string(c.value), 64); err == nil && math.Abs(n) < 1e30 {
-			if shown := b.number(n, c.style); shown != string(c.value) {
-				s.shown[c.at] = shown
+			if displayed := w.formatNumber(n, c.style); displayed != string(c.value) {
+				s.displayed[c.at] = displayed
 			}
 		}
 	}
@@ -185,9 +185,9 @@ type numberFormat struct {
 // literal matches what stands for itself in the format of a number.
 var literal = regexp.MustCompile(`"[^"]*"|\[[^\]]*\]|\\.|(?i:general)|G/通用格式`)
 
-func (b *workbook) format(style int) numberFormat {
-	f, known := b.formats[style]
-	styles := b.file.Styles
+func (w *workbook) format(style int) numberFormat {
+	f, known := w.formats[style]
+	styles := w.file.Styles
 	if known || styles == nil || styles.CellXfs == nil || style < 0 || style >= len(styles.CellXfs.Xf) || styles.CellXfs.Xf[style].NumFmtID == nil {
 		return f
 	}
@@ -201,13 +201,13 @@ func (b *workbook) format(style int) numberFormat {
 			}
 		}
 	}
-	b.formats[style] = f
+	w.formats[style] = f
 	return f
 }
 
-// number writes a value as a person would type it.
-func (b *workbook) number(n float64, style int) string {
-	f := b.format(style)
+// formatNumber writes a value as a person would type it.
+func (w *workbook) formatNumber(n float64, style int) string {
+	f := w.format(style)
 	if !f.date || n < 0 || n >= 3_000_000 {
 		if n != math.Trunc(n) {
 			n, _ = strconv.ParseFloat(strconv.FormatFloat(n, 'g', 15, 64), 64) // a spreadsheet shows 15 digits
@@ -216,7 +216,7 @@ func (b *workbook) number(n float64, style int) string {
 		return strings.Repeat("0", max(0, f.digits-len(digits))) + digits
 	}
 	days, part := math.Modf(n)
-	if settings := b.file.WorkBook.WorkbookPr; settings != nil && settings.Date1904 {
+	if settings := w.file.WorkBook.WorkbookPr; settings != nil && settings.Date1904 {
 		days += 1462
 	}
 	at := time.Date(1899, 12, 30+int(days), 0, 0, int(math.Round(part*86400)), 0, time.UTC)
