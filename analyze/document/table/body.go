@@ -17,15 +17,15 @@ var (
 	runningNumber = regexp.MustCompile(`(?i)^(?:序号|序|行号|no|#|index)$`)
 )
 
-// layout is a row of headings, and what follows from it.
+// layout is a row of headings and the column mapping derived from it.
 type layout struct {
 	raw, renamed []string
-	keys         map[string]bool // of the headings, to know them again
+	keys         map[string]bool // normalized headings, to recognize a repeated heading row
 	fieldColumns map[string]int
 	ambiguityErr error
 	fields       []string // by column
-	columns      []int    // by column, its place in the Summary; -1 for none
-	ragged       bool     // a row so far had fewer cells
+	columns      []int    // by column: its index in the Summary, or -1
+	ragged       bool     // an earlier row had fewer cells than headings
 	rows         int
 }
 
@@ -68,7 +68,7 @@ func (sc *scan) readBody(sheet string, s sheetStart) error {
 				s.csv.width = len(r.cells)
 			}
 		case first == 0 && r.nonEmptyCells() == 1 && len(l.raw) > 1 && strings.Trim(r.cells[0], "0123456789") == "" && runningNumber.MatchString(text.Heading(l.raw[0])):
-			// a row of a form that was numbered beforehand and never filled
+			// This is a pre-numbered row of a form that was never filled in.
 		case isFooter(r, first, notes):
 			notes = true
 			sc.summary.recordSkip(sheet, r, SkipFooter)
@@ -81,7 +81,8 @@ func (sc *scan) readBody(sheet string, s sheetStart) error {
 	return nil
 }
 
-// isHeadingRow recognises the headings of a further page, report or table: most cells are headings that are known or were seen.
+// isHeadingRow reports whether r holds the headings of a further page, report or table: most of its cells are known or
+// previously seen headings.
 func (sc *scan) isHeadingRow(l *layout, r record, first int) bool {
 	filled, hits := r.nonEmptyCells(), 0
 	if filled < min(2, len(l.keys)) {
@@ -93,7 +94,7 @@ func (sc *scan) isHeadingRow(l *layout, r record, first int) bool {
 		}
 		if key := text.Heading(cell); l.keys[key] || sc.IsHeader == nil && sc.vocab.known[key].field != "" {
 			hits++
-		} else if i >= 2 && hits == 0 { // spares most rows the rest
+		} else if i >= 2 && hits == 0 { // early exit for most data rows
 			return false
 		}
 	}

@@ -9,19 +9,19 @@ import (
 var separators = []string{",", "\t", ";", "，", "|"}
 
 const (
-	cellsMax   = 100_000 // of a line
-	retriesMax = 1000    // stray quotes after which no cell is read on across lines; each try may read to the end of the file
+	cellsMax   = 100_000 // per line
+	retriesMax = 1000    // after this many stray quotes, no retry spans lines; each may read to the end of the file
 )
 
 // QuoteFault is the Fault of a row with a quote that is not closed, or that closes too early.
 const QuoteFault = "a quote is out of place, so cells or rows may have run together"
 
-// csvReader differs from encoding/csv in that a stray quote costs one row and not those behind it.
+// csvReader differs from encoding/csv in that a stray quote spoils only one row, not the following ones.
 type csvReader struct {
 	rest      string
 	separator string
 	comments  bool // a line that begins with # is a comment, whatever quotes it has
-	width     int  // of the headings, once they are known
+	width     int  // number of headings, once they are known
 	number    int
 	retries   int
 	err       error
@@ -56,7 +56,7 @@ func (c *csvReader) next() (record, bool) {
 	return r, true
 }
 
-// beginsWithRow reports that the first line which is no comment has several cells.
+// beginsWithRow reports whether the first line that is not a comment has several cells.
 func (c *csvReader) beginsWithRow(s string) bool {
 	for line := range strings.Lines(s[:min(len(s), cellsMax)]) {
 		if strings.TrimSpace(line) != "" && line[0] != '#' {
@@ -66,7 +66,7 @@ func (c *csvReader) beginsWithRow(s string) bool {
 	return false
 }
 
-// readQuoted reads a record that has quotes. line is its first line, and after what follows that.
+// readQuoted reads a record that contains quotes. line is its first line, and after is the text that follows that line.
 func (c *csvReader) readQuoted(line, after string) (cells []string, rest, fault string) {
 	cells, rest, ok := c.split(c.rest, false)
 	if ok && (len(rest) == len(after) || !c.looksLikeTwoRows(line, after)) {
@@ -87,7 +87,8 @@ func (c *csvReader) readQuoted(line, after string) (cells []string, rest, fault 
 	return cells, after, QuoteFault
 }
 
-// looksLikeTwoRows reports that a line and the next each look like a whole row, so that a cell across them is the work of stray quotes.
+// looksLikeTwoRows reports whether line and the next line each look like a complete row, which means that a cell
+// spanning them is caused by stray quotes.
 func (c *csvReader) looksLikeTwoRows(line, after string) bool {
 	second, _, _ := strings.Cut(after, "\n")
 	return c.width >= 3 && strings.Count(line, c.separator) == c.width-1 && strings.Count(second, c.separator) == c.width-1 &&
@@ -135,11 +136,12 @@ func (c *csvReader) untilQuote(s string, lazy bool) (cell, rest string, ok bool)
 	}
 }
 
-// normalizeCell removes outer spaces, and what exporters put around digits to keep a spreadsheet from making a number of them: ="020" or '020.
+// normalizeCell removes outer spaces, and the wrappers with which exporters keep a spreadsheet from converting digits
+// to a number: ="020" or '020.
 func normalizeCell(cell string) string {
 	cell = strings.TrimSpace(cell)
 	if cell != "" && cell[0] >= 0x80 {
-		cell = strings.TrimLeft(cell, "\ufeff\u200b") // the mark of a second file that was joined to this one
+		cell = strings.TrimLeft(cell, "\ufeff\u200b") // byte order mark of a second file that was appended to this one
 	}
 	inner, wrapped := strings.CutPrefix(cell, "'")
 	if len(cell) > 3 && strings.HasPrefix(cell, `="`) {
@@ -151,7 +153,7 @@ func normalizeCell(cell string) string {
 	return cell
 }
 
-// IsErrorValue reports a cell that holds the error of a formula, such as #N/A.
+// IsErrorValue reports whether a cell holds a formula error, such as #N/A.
 func IsErrorValue(cell string) bool {
 	switch cell {
 	case "#N/A", "#REF!", "#VALUE!", "#DIV/0!", "#NAME?", "#NUM!", "#NULL!", "#SPILL!", "#CALC!", "#GETTING_DATA", notCalculated:

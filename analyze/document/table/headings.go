@@ -11,7 +11,7 @@ import (
 
 const headingBytesMax = 200
 
-// match is the field that a heading stands for. The lower its doubt, the more certain that is.
+// match is the field to which a heading maps. A lower penalty means a more certain match.
 type match struct {
 	field   string
 	penalty int
@@ -50,7 +50,8 @@ func newVocabulary(o Options) (*vocabulary, error) {
 	return v, nil
 }
 
-// find returns an empty match for an unknown heading. A remark in brackets is ignored if the heading is unknown with it.
+// find returns the match for a heading, or an empty match if it is unknown. If a heading with a remark in brackets is
+// unknown, it is looked up without the remark.
 func (v *vocabulary) find(heading string) match {
 	if len(heading) > headingBytesMax {
 		return match{}
@@ -69,7 +70,7 @@ func (v *vocabulary) find(heading string) match {
 	return match{}
 }
 
-// score counts the different fields that cells name.
+// score counts the distinct fields that the cells name.
 func (v *vocabulary) score(cells []string) int {
 	fields := map[string]bool{}
 	for _, cell := range cells[:min(len(cells), ColumnsMax)] {
@@ -80,7 +81,7 @@ func (v *vocabulary) score(cells []string) int {
 	return len(fields)
 }
 
-// join makes one row of headings from two, as where 联系人 stands above 姓名 and 电话.
+// join merges two rows of headings into one, as when 联系人 spans 姓名 and 电话 in the row below.
 func (v *vocabulary) join(upper, lower []string) []string {
 	joined, group := make([]string, max(len(upper), len(lower))), ""
 	copy(joined, upper)
@@ -98,7 +99,8 @@ func (v *vocabulary) join(upper, lower []string) []string {
 	return joined
 }
 
-// assignColumns gives each field the column whose heading is the most certain. Two that are equally certain are an error, which comes with the first's place.
+// assignColumns maps each field to the column whose heading matches best. A tie is an error, and the map then has the
+// first of the tied columns.
 func (v *vocabulary) assignColumns(headings []string) (places map[string]int, err error) {
 	places = map[string]int{}
 	ties := map[string]int{}

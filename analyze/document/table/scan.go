@@ -12,17 +12,17 @@ import (
 	"fengsui/analyze/document/internal/text"
 )
 
-// titlesMax is how many rows may stand above the headings.
+// titlesMax is the maximum number of rows above the headings.
 const titlesMax = 100
 
-// record is a row of the file, whatever it holds.
+// record is a raw row of the file, of any kind.
 type record struct {
 	number       int
 	cells        []string
 	fault        string
 	comment      bool
-	aboveRows    bool // a comment that rows follow, so it may have their headings
-	unterminated bool // it is the last, and has no line end
+	aboveRows    bool // a comment that is followed by rows, so it may hold their headings
+	unterminated bool // the last row, without a line end
 }
 
 func (r record) nonEmptyCells() (n int) {
@@ -40,14 +40,14 @@ type sheet struct {
 	records []record // none is blank
 }
 
-// Source is a file that is decoded or unpacked, and not yet read as a table.
+// Source is a file that has been decoded or unpacked, but not yet read as a table.
 type Source struct {
 	encoding string
 	text     []byte
 	sheets   []sheet // not nil for a workbook; none is empty
 }
 
-// IsWorkbook reports that a file looks like XLSX.
+// IsWorkbook reports whether a file looks like XLSX.
 func IsWorkbook(data []byte) bool {
 	return bytes.HasPrefix(data, []byte("PK\x03\x04")) && (bytes.Contains(data, []byte("xl/workbook.xml")) || bytes.Contains(data, []byte(`xl\workbook.xml`)))
 }
@@ -62,7 +62,7 @@ func Open(data []byte, rowsMax int) (*Source, error) {
 	return OpenText(decoded, encoding), err
 }
 
-// OpenText takes a text that is UTF-8 with LF already. encoding is what the Summary says of it.
+// OpenText wraps a text that is already UTF-8 with LF. encoding is the original encoding, which the Summary reports.
 func OpenText(decoded []byte, encoding string) *Source {
 	return &Source{encoding: encoding, text: decoded}
 }
@@ -85,16 +85,17 @@ func (s *Source) Text() []byte {
 	return b.Bytes()
 }
 
-// Scanner says how Scan finds the headings.
+// Scanner configures how Scan finds the headings.
 type Scanner struct {
-	Options // RowsMax 0 is no limit
+	Options // a RowsMax of 0 means no limit
 
-	// IsHeader, if set, is for the output of programs: the first row that it accepts has the headings, which may stand in a comment, and other lines that begin
-	// with # are comments. Headings are renamed by Mapping, and Fields only describe them. If nil, the headings are the row that names most Fields.
+	// IsHeader, if set, is for program output. The first row that it accepts holds the headings, which may be in a
+	// comment, and other lines that begin with # are comments. Headings are renamed by Mapping, and Fields only
+	// describe them. If IsHeader is nil, the headings are the row that names the most Fields.
 	IsHeader func(headings []string) bool
 }
 
-// sheetStart is where the rows of a sheet begin.
+// sheetStart describes the headings of a sheet and where its rows begin.
 type sheetStart struct {
 	score    int
 	titles   []record
@@ -111,7 +112,7 @@ type scan struct {
 	row     func(Row) error
 }
 
-// Scan hands over the rows of every sheet, and keeps none.
+// Scan calls row for each row of every sheet, and retains none.
 func (s *Source) Scan(o Scanner, row func(Row) error) (Summary, error) {
 	words, err := newVocabulary(o.Options)
 	if err != nil {
@@ -146,7 +147,7 @@ func (sc *scan) readCSV(all string) error {
 	if best.score == 0 {
 		return sc.noHeaderError(best)
 	}
-	in := &csvReader{rest: all, separator: best.csv.separator, comments: best.csv.comments} // again, because the width of a row tells stray quotes
+	in := &csvReader{rest: all, separator: best.csv.separator, comments: best.csv.comments} // read again, because the row width helps to detect stray quotes
 	for range best.last {
 		in.next()
 	}
@@ -157,7 +158,8 @@ func (sc *scan) readCSV(all string) error {
 	return in.err
 }
 
-// outranks chooses between separators whose headings name as many fields: the one that finds them first, or else makes more columns of them.
+// outranks breaks a tie between separators whose headings name equally many fields. It prefers the one that finds the
+// headings earlier, and then the one with more columns.
 func (s sheetStart) outranks(other sheetStart) bool {
 	if s.score > 0 && len(s.titles) != len(other.titles) {
 		return len(s.titles) < len(other.titles)
@@ -195,7 +197,8 @@ func (sc *scan) readSheets(sheets []sheet) error {
 	return nil
 }
 
-// isSameTable tells a sheet of the same table from one of instructions or of choices for a drop-down list, which names a field or two as well.
+// isSameTable reports whether a sheet belongs to the same table as best. A sheet of instructions or of drop-down
+// choices does not, though it may also name a field or two.
 func (sc *scan) isSameTable(s, best sheetStart) bool {
 	if sc.IsHeader != nil {
 		return true
@@ -214,7 +217,7 @@ func (sc *scan) isSameTable(s, best sheetStart) bool {
 	return required > 1 || 2*s.score >= best.score
 }
 
-// replayRecords gives records, and then those of next if there is one.
+// replayRecords returns an iterator that yields records, and then those of next if it is not nil.
 func replayRecords(records []record, next func() (record, bool)) func() (record, bool) {
 	return func() (r record, ok bool) {
 		if len(records) > 0 {
@@ -228,7 +231,7 @@ func replayRecords(records []record, next func() (record, bool)) func() (record,
 	}
 }
 
-// findHeadings reads as far as it must. With a score of 0 the headings are only those of the widest row.
+// findHeadings reads only as far as needed. If the score is 0, the headings are merely the cells of the widest row.
 func (sc *scan) findHeadings(next func() (record, bool)) sheetStart {
 	var head []record
 	var best sheetStart
@@ -257,7 +260,8 @@ func (sc *scan) findHeadings(next func() (record, bool)) sheetStart {
 	return best
 }
 
-// scoreHeadings scores the last record as headings, alone or together with the one before, and says how many rows they take.
+// scoreHeadings scores the last record as headings, alone or joined with the one before, and returns how many rows the
+// headings span.
 func (sc *scan) scoreHeadings(head []record) (score int, headings []string, rows int) {
 	r := head[len(head)-1]
 	if sc.IsHeader != nil {
@@ -279,7 +283,7 @@ func (sc *scan) scoreHeadings(head []record) (score int, headings []string, rows
 	return score, r.cells, 1
 }
 
-// rename returns headings as IsHeader and the rows show them. A column that is left out keeps no heading.
+// rename returns the headings as IsHeader and the rows see them. A column that is left out gets the heading LeftOut.
 func (sc *scan) rename(headings []string) []string {
 	renamed := make([]string, len(headings))
 	for i, heading := range headings {
@@ -318,7 +322,7 @@ func (sc *scan) noHeaderError(guess sheetStart) error {
 		ErrNoHeader, strings.Join(found, ", "), strings.Join(wanted, ", "))
 }
 
-// checkMapping refuses a mapping of a column that the file does not have: it is a typing error.
+// checkMapping rejects a mapping for a column that the file does not have, because that is a typo.
 func (sc *scan) checkMapping() error {
 	var errs []error
 	for heading := range sc.Mapping {

@@ -11,17 +11,17 @@ const (
 	examplesMax = 3
 )
 
-// Codes of what is left out.
+// Values of Skip.Code.
 const (
 	SkipTitle   = "title"   // above the headings
-	SkipHeading = "heading" // the headings again
+	SkipHeading = "heading" // repeated headings
 	SkipFooter  = "footer"  // a total, a note or a signature
 	SkipSheet   = "sheet"   // a sheet with rows but without known headings
 	SkipHidden  = "hidden"  // a hidden sheet with rows
 	SkipMore    = "more"    // further titles, headings and footers, which are not listed
 )
 
-// Summary says how a file was read.
+// Summary describes how a file was read.
 type Summary struct {
 	Format   string   `json:"format" enum:"csv,xlsx"`
 	Encoding string   `json:"encoding,omitempty"`
@@ -46,12 +46,12 @@ type Skip struct {
 	Text  string `json:"text,omitempty" doc:"how it begins"`
 }
 
-// Whole reports that no sheet with rows was left out.
+// Whole reports whether no sheet with rows was left out.
 func (s Summary) Whole() bool {
 	return !slices.ContainsFunc(s.Skipped, func(k Skip) bool { return k.Code == SkipSheet || k.Code == SkipHidden })
 }
 
-// Ignored lists the columns that were taken for no field.
+// Ignored lists the columns that map to no field.
 func (s Summary) Ignored() (headings []string) {
 	for _, c := range s.Columns {
 		if c.Field == "" {
@@ -61,7 +61,7 @@ func (s Summary) Ignored() (headings []string) {
 	return headings
 }
 
-// Notes says in a line each what rows and sheets were left out.
+// Notes returns one line for each row or sheet that was left out.
 func (s Summary) Notes() (lines []string) {
 	for _, k := range s.Skipped {
 		switch k.Code {
@@ -79,7 +79,7 @@ func (s Summary) Notes() (lines []string) {
 	return lines
 }
 
-// recordSkip lists every sheet, and the first rows.
+// recordSkip lists every skipped sheet, but only the first skipped rows.
 func (s *Summary) recordSkip(sheet string, r record, code string) {
 	switch {
 	case code == SkipSheet || code == SkipHidden || len(s.Skipped) < skipsMax:
@@ -90,7 +90,7 @@ func (s *Summary) recordSkip(sheet string, r record, code string) {
 	}
 }
 
-// addColumn returns the place of a heading among the columns, -1 if there is no room for it.
+// addColumn adds a column unless it is already listed, and returns its index. It returns -1 if the list is full.
 func (s *Summary) addColumn(heading, field string) int {
 	c := Column{Heading: heading, Field: field}
 	at := slices.IndexFunc(s.Columns, func(o Column) bool { return o.Heading == c.Heading && o.Field == c.Field })

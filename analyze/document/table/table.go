@@ -1,7 +1,8 @@
-// Package table reads the tables that offices save: CSV with any usual separator and encoding, and XLSX.
+// Package table reads tables as office software saves them: CSV with any common separator and encoding, and XLSX.
 //
-// It finds the headings below titles on every sheet, fills merged cells, and passes over repeated headings, totals and notes. Whatever it leaves out is named
-// in the Summary, and a row that may be misread carries a Fault. What the cells mean is left to the caller. No file's name is trusted.
+// It finds the headings below titles on every sheet, fills merged cells, and skips repeated headings, totals and notes.
+// Everything that it leaves out is listed in the Summary, and a row that may be misread carries a Fault. Interpreting
+// the cells is left to the caller. File names are not trusted to indicate the format.
 //
 // Concurrency: there is no shared state.
 package table
@@ -23,7 +24,7 @@ const (
 	RowsDefault  = 100_000
 )
 
-// Errors that callers tell apart.
+// Errors that callers can test for.
 var (
 	ErrNoHeader = errors.New("no row of headings was found")
 	ErrTooLarge = errors.New("too large")
@@ -33,12 +34,12 @@ var (
 type Field struct {
 	Name     string   `json:"name"`
 	ZH       string   `json:"zh" doc:"its usual Chinese heading"`
-	Aliases  []string `json:"-"` // other headings, the most certain first: of two columns for one field the more certain is taken
+	Aliases  []string `json:"-"` // other headings, most certain first; if two columns match one field, the more certain wins
 	Required bool     `json:"required,omitempty"`
 	Example  string   `json:"example,omitempty"`
 }
 
-// Mapping says which field a heading of the file stands for. An empty field leaves the column out.
+// Mapping maps headings of the file to fields. An empty field leaves the column out.
 type Mapping map[string]string
 
 // String implements flag.Value.
@@ -57,14 +58,14 @@ func (m *Mapping) Set(s string) error {
 	return nil
 }
 
-// Options say what Read looks for.
+// Options configure Read.
 type Options struct {
 	Fields  []Field
 	Mapping Mapping
-	RowsMax int // 0 is 100 000
+	RowsMax int // 0 means 100 000
 }
 
-// Table is what a file holds below its headings.
+// Table holds the rows below a file's headings.
 type Table struct {
 	Rows    []Row
 	Summary Summary
@@ -73,7 +74,7 @@ type Table struct {
 // Row is one row that is not blank.
 type Row struct {
 	Sheet  string // "" unless the workbook has several sheets with rows
-	Number int    // as a spreadsheet counts
+	Number int    // as numbered in a spreadsheet
 	Fault  string // why its cells cannot be trusted; "" if they can
 
 	Headings []string // without "*" and the like; shared by the rows below them
@@ -98,10 +99,10 @@ func (r Row) Heading(field string) string {
 	return ""
 }
 
-// Place names the row for a message.
+// Place describes the row's location for a message.
 func (r Row) Place() string { return Place(r.Sheet, r.Number) }
 
-// Place names a row for a message.
+// Place describes a row's location for a message.
 func Place(sheet string, row int) string {
 	if sheet == "" {
 		return fmt.Sprintf("row %d", row)
@@ -162,7 +163,7 @@ func Template(fields []Field, zh bool) [][]string {
 
 func isNonEmpty(cell string) bool { return cell != "" }
 
-// columnName is A for 0, and AA for 26.
+// columnName returns the spreadsheet name of a column: A for 0, and AA for 26.
 func columnName(i int) string {
 	if i < 0 {
 		return ""

@@ -17,7 +17,7 @@ import (
 const (
 	UnpackedMax  = 64 << 20 // all parts together, and the text of all cells
 	SheetsMax    = 200
-	partBytesMax = 4 << 20 // of the parts that excelize turns into structures whole, such as styles
+	partBytesMax = 4 << 20 // of each part that excelize decodes entirely into memory, such as styles
 	tagsMax      = 4_000_000
 )
 
@@ -25,7 +25,7 @@ var errDamaged = errors.New("the workbook is damaged: open it in a spreadsheet a
 
 func readWorkbook(data []byte, rowsMax int) (sheets []sheet, err error) {
 	defer func() {
-		if recover() != nil { // excelize indexes by what the file says
+		if recover() != nil { // excelize uses unchecked indexes from the file
 			sheets, err = nil, errDamaged
 		}
 	}()
@@ -37,7 +37,7 @@ func readWorkbook(data []byte, rowsMax int) (sheets []sheet, err error) {
 	if err != nil {
 		return nil, errDamaged
 	}
-	defer func() { _ = f.Close() }() // it has no files
+	defer func() { _ = f.Close() }() // there are no temporary files to clean up
 	b := &workbook{file: f, formats: map[int]numberFormat{}, maxRows: rowsMax, bytesLeft: UnpackedMax}
 	parts, err := b.sheetParts()
 	if err == nil {
@@ -48,7 +48,7 @@ func readWorkbook(data []byte, rowsMax int) (sheets []sheet, err error) {
 	}
 	sheets = []sheet{}
 	for i, listed := range f.WorkBook.Sheets.Sheet {
-		if parts[i] == nil { // a chart
+		if parts[i] == nil { // a chart sheet
 			continue
 		}
 		records, err := b.readSheet(listed.Name, parts[i])
@@ -62,7 +62,7 @@ func readWorkbook(data []byte, rowsMax int) (sheets []sheet, err error) {
 	return sheets, nil
 }
 
-// checkParts refuses by the sizes in the archive's directory, to which package zip holds the parts.
+// checkParts checks the sizes in the archive's directory, which package zip enforces when it reads the parts.
 func checkParts(data []byte) error {
 	files, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err != nil {
@@ -87,9 +87,9 @@ const sharedStrings = "xl/sharedstrings.xml"
 type workbook struct {
 	file              *excelize.File
 	formats           map[int]numberFormat // by style
-	sharedStringCount int                  // shared ones
-	maxRows           int                  // the limit
-	bytesLeft         int                  // bytes that cells may still take
+	sharedStringCount int
+	maxRows           int
+	bytesLeft         int // remaining budget for cell text
 }
 
 func (w *workbook) part(name string) []byte {
@@ -133,7 +133,7 @@ func (w *workbook) sheetParts() ([][]byte, error) {
 	return parts, nil
 }
 
-// checkSize refuses by counting bytes, which is many times quicker than parsing.
+// checkSize checks the limits by counting byte patterns, which is many times faster than parsing.
 func (w *workbook) checkSize(parts [][]byte) (err error) {
 	rows := 0
 	for _, part := range parts {
@@ -178,7 +178,7 @@ func (w *workbook) readSheet(name string, part []byte) ([]record, error) {
 			}
 			cells[i] = normalizeCell(strings.ReplaceAll(cell, "\r\n", "\n"))
 		}
-		own := slices.ContainsFunc(cells, isNonEmpty) // a row of nothing but merged cells repeats the one above
+		own := slices.ContainsFunc(cells, isNonEmpty) // a row with only merged cells repeats the one above
 		if cells, merging = fillMerged(cells, number, append(merging, found.merged[number]...)); !own {
 			continue
 		}
@@ -196,13 +196,13 @@ func (w *workbook) readSheet(name string, part []byte) ([]record, error) {
 	return records, nil
 }
 
-// merged is a cell that spans rows. Across columns nothing is filled: there a merged cell is a title or a note.
+// merged is a cell that spans rows. Merges across columns are not filled, because they are titles or notes.
 type merged struct {
 	column, first, last int
 	text                string
 }
 
-// fillMerged copies merged cells into a row, and returns those that go on below it.
+// fillMerged copies merged cells into a row, and returns those that continue below it.
 func fillMerged(cells []string, number int, merging []merged) ([]string, []merged) {
 	for i, m := range merging {
 		switch {

@@ -15,23 +15,24 @@ import (
 	"github.com/xuri/excelize/v2"
 )
 
-// excelize's stream of rows ends silently at damaged XML, gives an empty cell for a missing text, and tells neither styles nor merged cells; its other reader
-// holds a whole sheet as structures. So each sheet is first surveyed here, in one pass that keeps little.
+// The row stream of excelize ends silently at damaged XML, returns an empty cell for a missing shared string, and
+// reports neither styles nor merged cells. Its other reader holds a whole sheet in memory. So each sheet is first
+// surveyed here, in one pass that keeps little state.
 
-// notCalculated stands for the value of a formula that no spreadsheet has calculated, as in files that scripts write.
+// notCalculated is the placeholder for a formula that no spreadsheet has calculated, as in files that scripts write.
 const notCalculated = "#FORMULA!"
 
-// textBytesMax is what Excel's limit of 32 767 characters in a cell can take.
+// textBytesMax is enough for Excel's limit of 32 767 characters in a cell.
 const textBytesMax = 128 << 10
 
-type position struct{ row, column int } // from 1 and from 0
+type position struct{ row, column int } // row from 1, column from 0
 
 type survey struct {
-	displayed map[position]string // cells whose raw value is not what a person sees
+	displayed map[position]string // cells whose displayed text differs from the raw value
 	merged    map[int][]merged    // by their first row
 }
 
-// cell is the one being surveyed.
+// cell is the state of the cell being surveyed.
 type cell struct {
 	at                position
 	kind              string
@@ -49,7 +50,7 @@ func attribute(e xml.StartElement, name string) string {
 	return ""
 }
 
-// walk hands over the tokens of a part, which must be well-formed.
+// walk calls each for every token of a part, which must be well-formed XML.
 func walk(part []byte, each func(xml.Token) error) error {
 	const depthMax = 32
 	in, depth := xml.NewDecoder(bytes.NewReader(part)), 0
@@ -113,7 +114,7 @@ func (w *workbook) survey(part []byte) (survey, error) {
 	return s, err
 }
 
-// startElement notes an element. Rows and cells that do not say where they are follow the one before.
+// startElement handles a start tag. A row or cell without an explicit position follows the previous one.
 func (s *survey) startElement(e xml.StartElement, c *cell) error {
 	switch e.Name.Local {
 	case "row":
@@ -176,13 +177,14 @@ func (w *workbook) endCell(s *survey, c *cell) error {
 	return nil
 }
 
-// numberFormat is what matters of a cell's format. excelize's own formatting would drop a date's year where the format hides it.
+// numberFormat is the relevant part of a cell's format. The formatting of excelize is not used, because it drops a
+// date's year if the format hides it.
 type numberFormat struct {
 	date   bool
 	digits int // of a format like 000000, which shows leading zeros
 }
 
-// literal matches what stands for itself in the format of a number.
+// literal matches the literal text in a number format.
 var literal = regexp.MustCompile(`"[^"]*"|\[[^\]]*\]|\\.|(?i:general)|G/通用格式`)
 
 func (w *workbook) format(style int) numberFormat {
@@ -205,7 +207,7 @@ func (w *workbook) format(style int) numberFormat {
 	return f
 }
 
-// formatNumber writes a value as a person would type it.
+// formatNumber formats a value as a person would type it.
 func (w *workbook) formatNumber(n float64, style int) string {
 	f := w.format(style)
 	if !f.date || n < 0 || n >= 3_000_000 {
