@@ -95,7 +95,7 @@ func Table(seed uint64, rows [][]string, o Options) (file []byte, form string) {
 	if !o.NoXLSX && w.chance(3, "XLSX") {
 		file = w.workbook(rows)
 	} else {
-		file = w.encode(w.csv(w.frame(rows)))
+		file = w.encode(w.csv(w.addExtraRows(rows)))
 	}
 	return file, w.form()
 }
@@ -141,8 +141,8 @@ func fullWidth(r rune) rune {
 	return r
 }
 
-// frame adds what stands above, between and below the rows.
-func (w *writer) frame(rows [][]string) [][]string {
+// addExtraRows adds what stands above, between and below the rows.
+func (w *writer) addExtraRows(rows [][]string) [][]string {
 	rows = slices.Clone(rows)
 	if len(rows) > 2 && w.chance(5, "headings repeated") {
 		rows = slices.Insert(rows, 2, rows[0])
@@ -195,7 +195,7 @@ func (w *writer) workbook(rows [][]string) []byte {
 	for n, part := range parts {
 		sheet := "Sheet" + strconv.Itoa(n+1)
 		must(f.NewSheet(sheet))
-		part = w.frame(part)
+		part = w.addExtraRows(part)
 		for i, row := range part {
 			for j, cell := range row {
 				name := must(excelize.CoordinatesToCellName(j+1, i+1))
