@@ -1,4 +1,5 @@
-// Package tabletest writes a clean sample as offices save it, for the seeded tests of importers.
+// Package tabletest writes a clean sample in the many forms in which office software saves it, for the seeded tests of
+// importers.
 package tabletest
 
 import (
@@ -16,7 +17,7 @@ import (
 	"fengsui/analyze/document/table"
 )
 
-// Options say which changes keep a table's meaning. The others always do.
+// Options specify which optional variations preserve a table's meaning. All other variations always do.
 type Options struct {
 	Fields []table.Field // headings may be replaced by another of their field, the Name or ZH
 	Folded []int         // columns that may be written in full-width characters, or with invisible marks
@@ -33,7 +34,7 @@ func newWriter(seed uint64) *writer {
 	return &writer{Rand: rand.New(rand.NewPCG(seed, 25))} //nolint:gosec // a test must repeat
 }
 
-// chance notes and chooses a form one time in n.
+// chance selects a variation with probability 1/n, and records it if selected.
 func (w *writer) chance(n int, form string) bool {
 	if w.IntN(n) != 0 {
 		return false
@@ -44,7 +45,7 @@ func (w *writer) chance(n int, form string) bool {
 
 func (w *writer) form() string { return strings.Join(w.forms, ", ") }
 
-// Text returns a text with another encoding, other line ends or another last line, and names these.
+// Text returns a text with a varied encoding, line ends or last line, and a description of the variations.
 func Text(seed uint64, text string) (file []byte, form string) {
 	w := newWriter(seed)
 	file = w.encode(text)
@@ -78,7 +79,8 @@ func (w *writer) encode(text string) []byte {
 	return must(to.NewEncoder().Bytes([]byte(text)))
 }
 
-// Table returns a table, given with its headings first, as CSV or XLSX in a combination of forms, and names these.
+// Table encodes rows, the first of which holds the headings, as CSV or XLSX with random variations, and describes the
+// variations.
 func Table(seed uint64, rows [][]string, o Options) (file []byte, form string) {
 	w := newWriter(seed)
 	rows = slices.Clone(rows)
@@ -141,7 +143,7 @@ func fullWidth(r rune) rune {
 	return r
 }
 
-// addExtraRows adds what stands above, between and below the rows.
+// addExtraRows adds titles, repeated headings, blank rows and notes around and between the rows.
 func (w *writer) addExtraRows(rows [][]string) [][]string {
 	rows = slices.Clone(rows)
 	if len(rows) > 2 && w.chance(5, "headings repeated") {
