@@ -23,7 +23,7 @@ resources:
 
 type office struct {
 	Memory
-	judge  engine.EventJudge
+	judge  engine.EventEvaluator
 	now    time.Time
 	alerts []*alert.Alert
 }

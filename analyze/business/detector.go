@@ -101,7 +101,7 @@ func (d *Detector) addLogMatcher(first Condition, c logMatcher) {
 func (d *Detector) Name() string { return Name }
 
 // NewJudge implements engine.EventDetector.
-func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventJudge {
+func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
 	return &evaluator{Detector: d, emit: emit}
 }
 
@@ -112,7 +112,7 @@ type evaluator struct {
 	acts    []Act
 }
 
-// Event implements engine.EventJudge.
+// Event implements engine.EventEvaluator.
 func (ev *evaluator) Event(e *event.Event) {
 	if e.Class == event.ClassAlert {
 		return

@@ -35,11 +35,11 @@ type TrafficDetector interface {
 type EventDetector interface {
 	Detector
 	// NewJudge makes the part that one goroutine uses. It calls emit for each finding.
-	NewJudge(emit func(*alert.Alert)) EventJudge
+	NewJudge(emit func(*alert.Alert)) EventEvaluator
 }
 
-// EventJudge looks at one event after the other. It reads e until it returns.
-type EventJudge interface {
+// EventEvaluator looks at one event after the other. It reads e until it returns.
+type EventEvaluator interface {
 	Event(e *event.Event)
 }
 
@@ -50,9 +50,9 @@ type Tap func(e *event.Event)
 func (Tap) Name() string { return "tap" }
 
 // NewJudge implements EventDetector.
-func (t Tap) NewJudge(func(*alert.Alert)) EventJudge { return t }
+func (t Tap) NewJudge(func(*alert.Alert)) EventEvaluator { return t }
 
-// Event implements EventJudge.
+// Event implements EventEvaluator.
 func (t Tap) Event(e *event.Event) { t(e) }
 
 // Ruleset is a list of detectors, never changed after it has been handed to an Engine.

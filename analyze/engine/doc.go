@@ -4,7 +4,7 @@
 // packets. What detectors remember of flows and hosts lives in the flow (flow.Flow.Ext) and in the detector's shared state, so it outlives a swap
 // if the new detector was built with the same shared state and names.
 //
-// Detectors of traffic are called by a Worker, those of events (Sigma rules) by a Judge; both belong to the same Ruleset and are swapped together.
+// Detectors of traffic are called by a Worker, those of events (Sigma rules) by a Evaluator; both belong to the same Ruleset and are swapped together.
 //
 // The engine knows no detector: whoever builds a Ruleset hands them in. It does no I/O and starts no goroutine.
 //

@@ -95,7 +95,7 @@ func (e *Engine) Hits() []Hit {
 // hitsMax bounds the rules counted apart; indicators beyond it are counted together.
 const hitsMax = 1 << 20
 
-func (e *Engine) count(a *alert.Alert) {
+func (e *Engine) countHit(a *alert.Alert) {
 	r := Rule{Detector: a.Detector, GID: a.GID, SID: a.SID, Indicator: a.Indicator, Name: a.Rule}
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -107,21 +107,21 @@ func (e *Engine) count(a *alert.Alert) {
 
 // Worker judges the flows of one goroutine.
 type Worker struct {
-	engine *Engine
-	emit   func(*alert.Alert)
-	rs     *Ruleset
-	insp   []Inspector
-	gate   func()
+	engine     *Engine
+	emit       func(*alert.Alert)
+	rs         *Ruleset
+	inspectors []Inspector
+	gate       func()
 }
 
 // Gate makes detectors that share counts between workers call wait first, see signature.Worker.Gate.
 func (w *Worker) Gate(wait func()) {
 	w.gate = wait
-	w.passGate()
+	w.propagateGate()
 }
 
-func (w *Worker) passGate() {
-	for _, in := range w.insp {
+func (w *Worker) propagateGate() {
+	for _, in := range w.inspectors {
 		if g, ok := in.(interface{ Gate(wait func()) }); ok && w.gate != nil {
 			g.Gate(w.gate)
 		}
@@ -131,58 +131,58 @@ func (w *Worker) passGate() {
 // NewWorker makes a worker that calls emit for each alert, on the worker's goroutine. emit keeps the alert.
 func (e *Engine) NewWorker(emit func(*alert.Alert)) *Worker {
 	w := &Worker{engine: e, emit: emit}
-	w.take(e.current.Load())
+	w.useRuleset(e.current.Load())
 	return w
 }
 
-func (w *Worker) take(rs *Ruleset) {
-	for _, in := range w.insp {
+func (w *Worker) useRuleset(rs *Ruleset) {
+	for _, in := range w.inspectors {
 		if r, ok := in.(interface{ Retire() }); ok { // it holds alerts back
 			r.Retire()
 		}
 	}
 	w.rs = rs
-	w.insp = w.insp[:0]
+	w.inspectors = w.inspectors[:0]
 	for _, d := range rs.Detectors {
 		if t, ok := d.(TrafficDetector); ok {
-			w.insp = append(w.insp, t.NewInspector(w.raise))
+			w.inspectors = append(w.inspectors, t.NewInspector(w.raise))
 		}
 	}
-	w.passGate()
+	w.propagateGate()
 }
 
 func (w *Worker) raise(a *alert.Alert) {
-	w.engine.count(a)
+	w.engine.countHit(a)
 	w.emit(a)
 }
 
 // Packet implements capture's pipeline.Inspector. It is the last call for a packet, so a new ruleset is taken up after it.
 func (w *Worker) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
-	for _, in := range w.insp {
+	for _, in := range w.inspectors {
 		in.Packet(p, f, dir)
 	}
 	if rs := w.engine.current.Load(); rs != w.rs {
-		w.take(rs)
+		w.useRuleset(rs)
 	}
 }
 
 // Stream implements capture's pipeline.Inspector.
 func (w *Worker) Stream(p *packet.Packet, f *flow.Flow, dir flow.Direction, c *stream.Chunk) {
-	for _, in := range w.insp {
+	for _, in := range w.inspectors {
 		in.Stream(p, f, dir, c)
 	}
 }
 
 // Transaction implements capture's pipeline.Inspector.
 func (w *Worker) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
-	for _, in := range w.insp {
+	for _, in := range w.inspectors {
 		in.Transaction(p, f, dir, tx)
 	}
 }
 
 // FlowEnd implements capture's pipeline.Inspector.
 func (w *Worker) FlowEnd(f *flow.Flow) {
-	for _, in := range w.insp {
+	for _, in := range w.inspectors {
 		in.FlowEnd(f)
 	}
 }

@@ -57,15 +57,15 @@ alert udp any any -> any any (content:"two"; flowbits:isset,seen; sid:2;)`)}})
 // loud raises an alert for each event.
 type loud struct{ emit func(*alert.Alert) }
 
-func (loud) Name() string                                       { return "loud" }
-func (loud) NewJudge(emit func(*alert.Alert)) engine.EventJudge { return loud{emit} }
-func (l loud) Event(e *event.Event)                             { l.emit(&alert.Alert{Detector: "loud", Rule: e.Kind}) }
+func (loud) Name() string                                           { return "loud" }
+func (loud) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator { return loud{emit} }
+func (l loud) Event(e *event.Event)                                 { l.emit(&alert.Alert{Detector: "loud", Rule: e.Kind}) }
 
 // TestEvents shows events to those detectors that look at events, and packets to the others.
 func TestEvents(t *testing.T) {
 	e := engine.New(nil)
 	n := 0
-	j := e.NewJudge(func(*alert.Alert) { n++ })
+	j := e.NewEvaluator(func(*alert.Alert) { n++ })
 	var b event.Batch
 	b.Add(&event.Event{Head: event.Head{Kind: "dns"}})
 	b.Add(&event.Event{Head: event.Head{Kind: "http"}})

@@ -92,13 +92,13 @@ type judge struct {
 }
 
 // NewJudge looks for indicators in what others have logged, and for patterns and senders of mail in all events. The node's own traffic has met a Detector.
-func NewJudge(in Finder, patterns func() *Patterns, emit func(*alert.Alert)) engine.EventJudge {
+func NewJudge(in Finder, patterns func() *Patterns, emit func(*alert.Alert)) engine.EventEvaluator {
 	j := &judge{places: Places(), patterns: patterns, emit: emit}
 	j.seek = Seeker{In: in, Found: j.hits.add}
 	return j
 }
 
-// Event implements engine.EventJudge.
+// Event implements engine.EventEvaluator.
 func (j *judge) Event(e *event.Event) {
 	if e.Class != event.ClassTraffic || e.Find(event.Sender) != nil {
 		for _, p := range j.places {

@@ -68,7 +68,7 @@ func On(scenarios []*Scenario) []*Scenario {
 func (d *Detector) Name() string { return Name }
 
 // NewJudge implements engine.EventDetector.
-func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventJudge {
+func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
 	return &judge{posts: d.posts, matcher: d.set.NewJudge(), emit: emit, now: sighting{site: &d.site, model: d.model}}
 }
 
@@ -79,7 +79,7 @@ type judge struct {
 	now     sighting
 }
 
-// Event implements engine.EventJudge.
+// Event implements engine.EventEvaluator.
 func (j *judge) Event(e *event.Event) {
 	j.now.date(e)
 	j.matcher.Judge(e, func(r *sigma.Rule) {

@@ -46,7 +46,7 @@ func (d *Detector) Groups() (most int, evicted uint64) {
 func (d *Detector) Name() string { return alert.Sigma }
 
 // NewJudge implements engine.EventDetector.
-func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventJudge {
+func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
 	return &live{judge: d.set.NewJudge(), counter: d.counter, emit: emit}
 }
 
@@ -56,7 +56,7 @@ type live struct {
 	emit    func(*alert.Alert)
 }
 
-// Event implements engine.EventJudge. Rules of level informational raise nothing: they are written to be counted, not to call people.
+// Event implements engine.EventEvaluator. Rules of level informational raise nothing: they are written to be counted, not to call people.
 func (l *live) Event(e *event.Event) {
 	l.judge.Find(e, l.counter, func(f Finding) {
 		if f.Rule.Level != "informational" {

@@ -20,7 +20,7 @@ type logJudge struct {
 }
 
 // NewJudge implements engine.EventDetector.
-func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventJudge {
+func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
 	return &logJudge{scanner: newScanner(d), emit: emit}
 }
 
@@ -36,7 +36,7 @@ func ownTraffic(e *event.Event) bool {
 	return e.Class == event.ClassTraffic && e.Find(event.Sender) == nil && e.Find(event.EventModule) == nil
 }
 
-// Event implements engine.EventJudge.
+// Event implements engine.EventEvaluator.
 func (j *logJudge) Event(e *event.Event) {
 	if j.detector.on == 0 || ownTraffic(e) {
 		return

@@ -48,7 +48,7 @@ func TestLogsAndSequencesMatch(t *testing.T) {
 	s.decide(Add, "203.0.113.8", claim.Profile{Confidence: 20})
 	s.decide(Add, "203.0.113.9", claim.Profile{Name: "secret", TLP: claim.Red})
 	s.decide(Add, "[network-traffic:dst_port = 445] FOLLOWEDBY [network-traffic:dst_port = 4444]", claim.Profile{})
-	judge := s.engine.NewJudge(s.raise)
+	judge := s.engine.NewEvaluator(s.raise)
 	f := func(from, to string, port uint64, want int) {
 		t.Helper()
 		e := &event.Event{Head: event.Head{Class: event.ClassLog}}

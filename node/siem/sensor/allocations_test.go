@@ -97,7 +97,7 @@ func eventAllocations(t *testing.T, detectors []engine.Detector) float64 {
 	}))
 	judge := engine.New(&engine.Ruleset{Detectors: append(detectors,
 		engine.Tap(asset.NewListener(addresses.Inside).Event), engine.Tap(traffic.New(addresses.Inside, func() {}).Event),
-	)}).NewJudge(func(*alert.Alert) {})
+	)}).NewEvaluator(func(*alert.Alert) {})
 
 	const events = 4000
 	var e event.Event

@@ -26,7 +26,7 @@ type indicators struct {
 	set *intel.Set
 }
 
-func (d indicators) NewJudge(emit func(*alert.Alert)) engine.EventJudge {
+func (d indicators) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
 	return intel.NewJudge(d.set, func() *intel.Patterns { return nil }, emit)
 }
 

@@ -120,7 +120,7 @@ func (o *office) attack(name string, n int) {
 }
 
 // counter runs scenarios and counts their alerts by name.
-func counter(list []*scenario.Scenario, m *scenario.Memory) (engine.EventJudge, map[string]int) {
+func counter(list []*scenario.Scenario, m *scenario.Memory) (engine.EventEvaluator, map[string]int) {
 	raised := map[string]int{}
 	d := scenario.NewDetector(list, scenario.Site{Inside: netip.Addr.IsPrivate}, must(dnswatch.Shipped()), m)
 	return d.NewJudge(func(a *alert.Alert) { raised[a.Rule]++ }), raised

@@ -94,7 +94,7 @@ func replay(t *testing.T, list []*scenario.Scenario, rules *engine.Engine, file 
 		host   netip.Addr
 		minute int64
 	}
-	active, beside := map[hostMinute]bool{}, rules.NewJudge(emit)
+	active, beside := map[hostMinute]bool{}, rules.NewEvaluator(emit)
 	if err := behavior.Play(t.Context(), shared+file, sink(func(e *event.Event) {
 		judge.Event(e)
 		beside.Event(e)

@@ -77,7 +77,7 @@ func (m *Module) openSensor() error {
 		},
 		Inspector: func(emit func(*alert.Alert)) pipeline.Inspector { return m.detection.Worker(emit) },
 		Judge: func(emit func(*alert.Alert)) sensor.Judge {
-			j := m.detection.Rules.Engine.NewJudge(m.detection.Suppressions.Gate(emit))
+			j := m.detection.Rules.Engine.NewEvaluator(m.detection.Suppressions.Gate(emit))
 			j.Cover = m.masking.Cover
 			return j
 		},
