@@ -9,7 +9,7 @@ import (
 	"fengsui/capture/stream"
 )
 
-// Inspector judges traffic; it is capture's pipeline.Inspector.
+// Inspector inspects traffic. It has the methods of capture's pipeline.Inspector.
 type Inspector interface {
 	Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction)
 	Stream(p *packet.Packet, f *flow.Flow, dir flow.Direction, c *stream.Chunk)
@@ -17,33 +17,34 @@ type Inspector interface {
 	FlowEnd(f *flow.Flow)
 }
 
-// Detector is compiled knowledge: immutable, shared by workers. It judges traffic, events, or both: see TrafficDetector and EventDetector. At most one
-// detector of a Ruleset may use the Ext slots of flows and transactions (the signature detector does).
+// Detector is a compiled set of rules, immutable and shared by workers. It evaluates traffic, events, or both; see
+// TrafficDetector and EventDetector. At most one detector of a Ruleset may use the Ext slots of flows and transactions
+// (the signature detector does).
 type Detector interface {
 	// Name is the detector's name in alerts.
 	Name() string
 }
 
-// TrafficDetector judges packets.
+// TrafficDetector is a detector that inspects packets.
 type TrafficDetector interface {
 	Detector
-	// NewInspector makes the part that one goroutine uses. It calls emit for each finding.
+	// NewInspector returns an inspector for use by one goroutine. It calls emit for each finding.
 	NewInspector(emit func(*alert.Alert)) Inspector
 }
 
-// EventDetector judges events: flows and transactions when they are over, and the lines of logs.
+// EventDetector is a detector that evaluates events: finished flows and transactions, and log lines.
 type EventDetector interface {
 	Detector
-	// NewJudge makes the part that one goroutine uses. It calls emit for each finding.
+	// NewJudge returns an evaluator for use by one goroutine. It calls emit for each finding.
 	NewJudge(emit func(*alert.Alert)) EventEvaluator
 }
 
-// EventEvaluator looks at one event after the other. It reads e until it returns.
+// EventEvaluator evaluates events one at a time. Event does not retain e after it returns.
 type EventEvaluator interface {
 	Event(e *event.Event)
 }
 
-// Tap is a detector that raises nothing: it learns from events. Many goroutines call it at once.
+// Tap is a detector that only observes events and raises no alerts. It is called concurrently from many goroutines.
 type Tap func(e *event.Event)
 
 // Name implements Detector.
@@ -55,9 +56,9 @@ func (t Tap) NewJudge(func(*alert.Alert)) EventEvaluator { return t }
 // Event implements EventEvaluator.
 func (t Tap) Event(e *event.Event) { t(e) }
 
-// Ruleset is a list of detectors, never changed after it has been handed to an Engine.
+// Ruleset is a list of detectors. It must not be modified after it has been passed to an Engine.
 type Ruleset struct {
-	// Version says which rules these are, for people: document versions, file names.
+	// Version is a human-readable description of the rules, such as document versions or file names.
 	Version   string
 	Detectors []Detector
 }

@@ -13,7 +13,7 @@ import (
 	"fengsui/capture/stream"
 )
 
-// Engine holds the ruleset in force and the counters of all workers.
+// Engine holds the active ruleset and the counters of all workers.
 type Engine struct {
 	current atomic.Pointer[Ruleset]
 
@@ -22,7 +22,7 @@ type Engine struct {
 	swaps uint64
 }
 
-// Rule names a rule across detectors: by numbers, by the indicator that matched, or by text.
+// Rule identifies a rule across detectors: by its numbers, by the indicator that matched, or by name.
 type Rule struct {
 	Detector  string
 	GID, SID  uint32
@@ -30,13 +30,13 @@ type Rule struct {
 	Name      string
 }
 
-// Hit is how often a rule has alerted.
+// Hit is the number of alerts that a rule has raised.
 type Hit struct {
 	Rule   Rule
 	Alerts uint64
 }
 
-// New makes an engine with a ruleset in force. rs may be nil: nothing is detected until Swap.
+// New returns an engine with rs as its active ruleset. If rs is nil, nothing is detected until Swap is called.
 func New(rs *Ruleset) *Engine {
 	e := &Engine{hits: map[Rule]uint64{}}
 	if rs == nil {
@@ -46,7 +46,7 @@ func New(rs *Ruleset) *Engine {
 	return e
 }
 
-// Swap puts another ruleset in force. Workers take it up at their next packet.
+// Swap activates another ruleset. Workers adopt it at their next packet.
 func (e *Engine) Swap(rs *Ruleset) {
 	if rs == nil {
 		rs = &Ruleset{}
@@ -57,10 +57,11 @@ func (e *Engine) Swap(rs *Ruleset) {
 	e.mu.Unlock()
 }
 
-// Ruleset is the one in force.
+// Ruleset returns the active ruleset.
 func (e *Engine) Ruleset() *Ruleset { return e.current.Load() }
 
-// Frames names the frames of a protocol that the detectors in force look at: only these are cut out of flows.
+// Frames returns the names of the protocol's frames that the active detectors inspect. Only these are extracted from
+// flows.
 func (e *Engine) Frames(app flow.App) (names []string) {
 	for _, d := range e.current.Load().Detectors {
 		if f, ok := d.(interface{ Frames(flow.App) []string }); ok {
@@ -70,7 +71,7 @@ func (e *Engine) Frames(app flow.App) (names []string) {
 	return names
 }
 
-// Swaps counts calls of Swap.
+// Swaps returns the number of calls of Swap.
 func (e *Engine) Swaps() uint64 {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -92,7 +93,8 @@ func (e *Engine) Hits() []Hit {
 	return hits
 }
 
-// hitsMax bounds the rules counted apart; indicators beyond it are counted together.
+// hitsMax limits the rules that are counted separately. Further rules and indicators are counted together for each
+// detector.
 const hitsMax = 1 << 20
 
 func (e *Engine) countHit(a *alert.Alert) {
@@ -105,7 +107,7 @@ func (e *Engine) countHit(a *alert.Alert) {
 	e.hits[r]++
 }
 
-// Worker judges the flows of one goroutine.
+// Worker runs the traffic detectors on the flows of one goroutine.
 type Worker struct {
 	engine     *Engine
 	emit       func(*alert.Alert)
@@ -128,7 +130,8 @@ func (w *Worker) propagateGate() {
 	}
 }
 
-// NewWorker makes a worker that calls emit for each alert, on the worker's goroutine. emit keeps the alert.
+// NewWorker returns a worker that calls emit for each alert, on the worker's goroutine. emit takes ownership of the
+// alert.
 func (e *Engine) NewWorker(emit func(*alert.Alert)) *Worker {
 	w := &Worker{engine: e, emit: emit}
 	w.useRuleset(e.current.Load())
@@ -137,7 +140,7 @@ func (e *Engine) NewWorker(emit func(*alert.Alert)) *Worker {
 
 func (w *Worker) useRuleset(rs *Ruleset) {
 	for _, in := range w.inspectors {
-		if r, ok := in.(interface{ Retire() }); ok { // it holds alerts back
+		if r, ok := in.(interface{ Retire() }); ok { // it may have buffered alerts
 			r.Retire()
 		}
 	}
@@ -156,7 +159,8 @@ func (w *Worker) raise(a *alert.Alert) {
 	w.emit(a)
 }
 
-// Packet implements capture's pipeline.Inspector. It is the last call for a packet, so a new ruleset is taken up after it.
+// Packet implements capture's pipeline.Inspector. It is the last call for a packet, so a new ruleset is adopted after
+// it.
 func (w *Worker) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	for _, in := range w.inspectors {
 		in.Packet(p, f, dir)

@@ -5,24 +5,25 @@ import (
 	"fengsui/capture/event"
 )
 
-// Evaluator shows events to the detectors in force that look at events. It belongs to one goroutine.
+// Evaluator passes events to the active event detectors. It must be used by one goroutine only.
 type Evaluator struct {
-	// Cover, if set, may change what an alert quotes of the event that raised it.
+	// Cover, if set, may modify the parts of the triggering event that an alert quotes, for example to mask them.
 	Cover func(*alert.Alert, *event.Event)
 
 	engine     *Engine
-	event      *event.Event // being judged
+	event      *event.Event // the event being evaluated
 	emit       func(*alert.Alert)
 	rs         *Ruleset
 	evaluators []EventEvaluator
 }
 
-// NewEvaluator makes a judge that calls emit for each alert, on its goroutine. emit keeps the alert.
+// NewEvaluator returns an Evaluator that calls emit for each alert, on the caller's goroutine. emit takes ownership of
+// the alert.
 func (e *Engine) NewEvaluator(emit func(*alert.Alert)) *Evaluator {
 	return &Evaluator{engine: e, emit: emit}
 }
 
-// Event judges one event. Another ruleset is taken up between two events.
+// Event evaluates one event. A new ruleset is adopted between events.
 func (ev *Evaluator) Event(e *event.Event) {
 	ev.refresh()
 	ev.event = e
@@ -31,7 +32,7 @@ func (ev *Evaluator) Event(e *event.Event) {
 	}
 }
 
-// Batch judges the events of a batch, in no time if nobody looks at events.
+// Batch evaluates the events of a batch. It returns immediately if there are no event detectors.
 func (ev *Evaluator) Batch(b *event.Batch) {
 	ev.refresh()
 	var e event.Event
