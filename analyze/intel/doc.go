@@ -24,7 +24,7 @@
 // computed is what Digests says. Each flow or transaction raises at most one alert an indicator.
 //
 // A library (analyze/intel/index) is matched by the same code, through Finder. It also has addresses and names with a port, is looked for in logs
-// (NewJudge), and brings patterns of STIX, which are evaluated on all events (Patterns).
+// (NewEventEvaluator), and brings patterns of STIX, which are evaluated on all events (Patterns).
 //
 // # Sketch
 //

@@ -75,42 +75,42 @@ func portOf(e *event.Event, name event.Name) uint16 {
 	return uint16(port)
 }
 
-func endOf(e *event.Event, address, port event.Name) netip.AddrPort {
+func endpointOf(e *event.Event, address, port event.Name) netip.AddrPort {
 	if f := e.Find(address); f != nil {
 		return netip.AddrPortFrom(e.Address(f), portOf(e, port))
 	}
 	return netip.AddrPort{}
 }
 
-type judge struct {
+type eventEvaluator struct {
 	seek     Seeker
 	places   []Place
 	patterns func() *Patterns
-	event    observed
+	event    eventView
 	hits     hits
 	emit     func(*alert.Alert)
 }
 
-// NewJudge looks for indicators in what others have logged, and for patterns and senders of mail in all events. The node's own traffic has met a Detector.
-func NewJudge(in Finder, patterns func() *Patterns, emit func(*alert.Alert)) engine.EventEvaluator {
-	j := &judge{places: Places(), patterns: patterns, emit: emit}
+// NewEventEvaluator looks for indicators in what others have logged, and for patterns and senders of mail in all events. The node's own traffic has met a Detector.
+func NewEventEvaluator(in Finder, patterns func() *Patterns, emit func(*alert.Alert)) engine.EventEvaluator {
+	j := &eventEvaluator{places: Places(), patterns: patterns, emit: emit}
 	j.seek = Seeker{In: in, Found: j.hits.add}
 	return j
 }
 
 // Event implements engine.EventEvaluator.
-func (j *judge) Event(e *event.Event) {
+func (ee *eventEvaluator) Event(e *event.Event) {
 	if e.Class != event.ClassTraffic || e.Find(event.Sender) != nil {
-		for _, p := range j.places {
-			j.seek.At(p, e)
+		for _, p := range ee.places {
+			ee.seek.At(p, e)
 		}
 	}
-	j.seek.At(Place{Field: event.EmailFromAddress, Kind: Email}, e)
-	j.patterns().step(e, &j.event, func(text string) { j.seek.try(Pattern, []byte(text)) })
-	for _, h := range j.hits {
+	ee.seek.At(Place{Field: event.EmailFromAddress, Kind: Email}, e)
+	ee.patterns().step(e, &ee.event, func(text string) { ee.seek.try(Pattern, []byte(text)) })
+	for _, h := range ee.hits {
 		seen, _, _ := strings.Cut(h.seen, "?") // a query may hold a password, and alerts climb
 		a := h.Alert(e.When(), seen)
-		a.Src, a.Dst = endOf(e, event.SourceIP, event.SourcePort), endOf(e, event.DestinationIP, event.DestinationPort)
+		a.Src, a.Dst = endpointOf(e, event.SourceIP, event.SourcePort), endpointOf(e, event.DestinationIP, event.DestinationPort)
 		a.Proto, a.AppProto = strings.ToUpper(e.Text(event.NetworkTransport)), e.Text(event.NetworkProtocol)
 		if host := e.Text(event.HostName); host != "" && !a.Src.IsValid() {
 			a.Entity = "host:" + host
@@ -118,7 +118,7 @@ func (j *judge) Event(e *event.Event) {
 		if e.Sequence != 0 {
 			a.Events = []uint64{e.Sequence}
 		}
-		j.emit(a)
+		ee.emit(a)
 	}
-	j.hits = j.hits[:0]
+	ee.hits = ee.hits[:0]
 }

@@ -128,13 +128,13 @@ func (in *inspector) report(p *packet.Packet, f *flow.Flow, tx proto.Transaction
 }
 
 // Alert begins the alert of a hit.
-func (x *Indicator) Alert(at time.Time, seen string) *alert.Alert {
+func (i *Indicator) Alert(at time.Time, seen string) *alert.Alert {
 	a := &alert.Alert{
-		ID: alert.NewID(at), Time: at, Detector: alert.Intel, GID: 1, Msg: cmp.Or(x.Name, "Indicator "+x.Kind.String()+" "+x.Value),
-		Class: "Threat Intelligence Match", Severity: x.Severity, Action: "allowed", Indicator: x.Kind.String() + ":" + x.Value, Count: 1, First: at, Last: at,
+		ID: alert.NewID(at), Time: at, Detector: alert.Intel, GID: 1, Msg: cmp.Or(i.Name, "Indicator "+i.Kind.String()+" "+i.Value),
+		Class: "Threat Intelligence Match", Severity: i.Severity, Action: "allowed", Indicator: i.Kind.String() + ":" + i.Value, Count: 1, First: at, Last: at,
 		Metadata: map[string][]string{},
 	}
-	for name, text := range map[string]string{"seen": seen, "source": x.Source, "confidence": x.Confidence} {
+	for name, text := range map[string]string{"seen": seen, "source": i.Source, "confidence": i.Confidence} {
 		if text != "" {
 			a.Metadata[name] = []string{text}
 		}

@@ -32,7 +32,7 @@ func Parse(file, text string) (*Set, []Problem) {
 	problems := eachLine(file, text, func(x *Indicator, _ string, _, _ int) {
 		s.add(x) // a value that is listed twice says nothing new
 	})
-	s.seal()
+	s.sortNetworks()
 	return s, problems
 }
 
@@ -55,8 +55,8 @@ func eachLine(file, text string, visit func(x *Indicator, written string, line, 
 	return problems
 }
 
-// words cuts a line into words; a word may hold a quoted part. # outside quotes starts a comment.
-func words(line string) (list []string, columns []int) {
+// splitWords cuts a line into words; a word may hold a quoted part. # outside quotes starts a comment.
+func splitWords(line string) (list []string, columns []int) {
 	at := 0
 	for at < len(line) {
 		c := line[at]
@@ -85,7 +85,7 @@ func parseLine(line string) (x *Indicator, column int, err error) {
 	if len(line) > lineBytesMax {
 		return nil, 1, fmt.Errorf("line is longer than %d bytes", lineBytesMax)
 	}
-	list, columns := words(line)
+	list, columns := splitWords(line)
 	if len(list) == 0 {
 		return nil, 0, nil
 	}
@@ -109,14 +109,14 @@ func parseLine(line string) (x *Indicator, column int, err error) {
 		x.Kind = IP
 	}
 	for i := 2; i < len(list); i++ {
-		if err := x.field(list[i]); err != nil {
+		if err := x.setField(list[i]); err != nil {
 			return nil, columns[i], err
 		}
 	}
 	return x, columns[1], nil
 }
 
-func (x *Indicator) field(word string) error {
+func (i *Indicator) setField(word string) error {
 	key, value, ok := strings.Cut(word, "=")
 	if !ok {
 		return fmt.Errorf("%q is not key=value", word)
@@ -132,13 +132,13 @@ func (x *Indicator) field(word string) error {
 		if len(value) != 1 || value[0] < '1' || value[0] > '4' {
 			return fmt.Errorf("severity %q is not 1 to 4", value)
 		}
-		x.Severity = int(value[0] - '0')
+		i.Severity = int(value[0] - '0')
 	case "name":
-		x.Name = value
+		i.Name = value
 	case "source":
-		x.Source = value
+		i.Source = value
 	case "confidence":
-		x.Confidence = value
+		i.Confidence = value
 	default:
 		return fmt.Errorf("field %q is not severity, name, source or confidence", key)
 	}

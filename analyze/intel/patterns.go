@@ -15,10 +15,10 @@ import (
 
 // Every event meets every pattern, so they are few.
 const (
-	PatternsMax     = 1000
-	patternBytesMax = 1000 // an alert names it
-	trailsMax       = 256  // hosts that are on their way through one pattern
-	hitsAMinute     = 60   // of one pattern: one that fits everything must not drown the rest
+	PatternsMax        = 1000
+	patternBytesMax    = 1000 // an alert names it
+	maxHostsPerPattern = 256  // hosts that are on their way through one pattern
+	maxHitsPerMinute   = 60   // of one pattern: one that fits everything must not drown the rest
 )
 
 type property struct {
@@ -26,71 +26,71 @@ type property struct {
 	fields []event.Name
 }
 
-func from(paths string, fields ...event.Name) property { return property{paths, fields} }
+func newProperty(paths string, fields ...event.Name) property { return property{paths, fields} }
 
 // properties say what of an event a path means. Never written.
 var properties = [...]property{
-	from("url:value", event.URLFull),
-	from("network-traffic:src_ref.type", event.SourceIP),
-	from("network-traffic:dst_ref.type", event.DestinationIP),
-	from("ipv4-addr:value ipv6-addr:value", event.SourceIP, event.DestinationIP),
-	from("mac-addr:value", event.SourceMAC, event.DestinationMAC),
-	from("domain-name:value", event.DNSQuestionName, event.URLDomain, event.DestinationDomain, event.TLSClientServerName),
-	from("domain-name:resolves_to_refs[*].value", event.DNSResolvedIP),
-	from("network-traffic:src_ref.value", event.SourceIP),
-	from("network-traffic:dst_ref.value", event.DestinationIP, event.DestinationDomain, event.URLDomain, event.TLSClientServerName),
-	from("network-traffic:src_port", event.SourcePort),
-	from("network-traffic:dst_port", event.DestinationPort),
-	from("network-traffic:protocols[*]", event.NetworkType, event.NetworkTransport, event.NetworkProtocol),
-	from("network-traffic:src_byte_count", event.SourceBytes),
-	from("network-traffic:dst_byte_count", event.DestinationBytes),
-	from("network-traffic:src_packets", event.SourcePackets),
-	from("network-traffic:dst_packets", event.DestinationPackets),
-	from("network-traffic:start", event.EventStart),
-	from("network-traffic:end", event.EventEnd),
-	from("network-traffic:x_ja3", event.TLSClientJA3),
-	from("network-traffic:x_ja4", event.TLSClientJA4),
-	from(request+"method", event.HTTPRequestMethod),
-	from(request+"value", event.URLOriginal),
-	from(request+"header.user-agent", event.UserAgentOriginal),
-	from(request+"header.host", event.URLDomain),
-	from(request+"header.referer", event.HTTPRequestReferrer),
-	from("file:name", event.FileName),
-	from("file:size", event.FileSize),
-	from("file:mime_type", event.FileMIMEType),
-	from("file:parent_directory_ref.path directory:path", event.FileDirectory),
-	from("file:hashes.md5 process:image_ref.hashes.md5", event.FileHashMD5, event.ProcessHashMD5),
-	from("file:hashes.sha-1 process:image_ref.hashes.sha-1", event.FileHashSHA1, event.ProcessHashSHA1),
-	from("file:hashes.sha-256 process:image_ref.hashes.sha-256", event.FileHashSHA256, event.ProcessHashSHA256),
-	from("file:hashes.sm3", event.FileHashSM3),
-	from("email-addr:value", event.EmailFromAddress, event.EmailToAddress),
-	from("email-message:from_ref.value email-message:sender_ref.value", event.EmailFromAddress),
-	from("email-message:to_refs[*].value", event.EmailToAddress),
-	from("email-message:subject", event.EmailSubject),
-	from("email-message:body_multipart[*].body_raw_ref.name", event.EmailAttachmentsFileName),
-	from("process:name process:image_ref.name", event.ProcessName),
-	from("process:command_line", event.ProcessCommandLine),
-	from("process:cwd", event.ProcessWorkingDirectory),
-	from("process:parent_ref.name process:parent_ref.image_ref.name", event.ProcessParentName),
-	from("process:parent_ref.command_line", event.ProcessParentCommandLine),
-	from("user-account:account_login", event.UserName),
-	from("user-account:user_id", event.UserID),
-	from("windows-registry-key:key", event.RegistryKey, event.RegistryPath),
-	from("windows-registry-key:values[*].name", event.RegistryValue),
-	from("windows-registry-key:values[*].data", event.RegistryDataStrings),
-	from("x509-certificate:issuer", event.TLSServerIssuer),
-	from("x509-certificate:subject", event.TLSServerSubject),
-	from("x509-certificate:serial_number", event.TLSServerX509SerialNumber),
-	from("x509-certificate:hashes.sha-1", event.TLSServerHashSHA1),
-	from("software:name", event.PackageName),
-	from("software:version", event.PackageVersion),
+	newProperty("url:value", event.URLFull),
+	newProperty("network-traffic:src_ref.type", event.SourceIP),
+	newProperty("network-traffic:dst_ref.type", event.DestinationIP),
+	newProperty("ipv4-addr:value ipv6-addr:value", event.SourceIP, event.DestinationIP),
+	newProperty("mac-addr:value", event.SourceMAC, event.DestinationMAC),
+	newProperty("domain-name:value", event.DNSQuestionName, event.URLDomain, event.DestinationDomain, event.TLSClientServerName),
+	newProperty("domain-name:resolves_to_refs[*].value", event.DNSResolvedIP),
+	newProperty("network-traffic:src_ref.value", event.SourceIP),
+	newProperty("network-traffic:dst_ref.value", event.DestinationIP, event.DestinationDomain, event.URLDomain, event.TLSClientServerName),
+	newProperty("network-traffic:src_port", event.SourcePort),
+	newProperty("network-traffic:dst_port", event.DestinationPort),
+	newProperty("network-traffic:protocols[*]", event.NetworkType, event.NetworkTransport, event.NetworkProtocol),
+	newProperty("network-traffic:src_byte_count", event.SourceBytes),
+	newProperty("network-traffic:dst_byte_count", event.DestinationBytes),
+	newProperty("network-traffic:src_packets", event.SourcePackets),
+	newProperty("network-traffic:dst_packets", event.DestinationPackets),
+	newProperty("network-traffic:start", event.EventStart),
+	newProperty("network-traffic:end", event.EventEnd),
+	newProperty("network-traffic:x_ja3", event.TLSClientJA3),
+	newProperty("network-traffic:x_ja4", event.TLSClientJA4),
+	newProperty(httpRequestPrefix+"method", event.HTTPRequestMethod),
+	newProperty(httpRequestPrefix+"value", event.URLOriginal),
+	newProperty(httpRequestPrefix+"header.user-agent", event.UserAgentOriginal),
+	newProperty(httpRequestPrefix+"header.host", event.URLDomain),
+	newProperty(httpRequestPrefix+"header.referer", event.HTTPRequestReferrer),
+	newProperty("file:name", event.FileName),
+	newProperty("file:size", event.FileSize),
+	newProperty("file:mime_type", event.FileMIMEType),
+	newProperty("file:parent_directory_ref.path directory:path", event.FileDirectory),
+	newProperty("file:hashes.md5 process:image_ref.hashes.md5", event.FileHashMD5, event.ProcessHashMD5),
+	newProperty("file:hashes.sha-1 process:image_ref.hashes.sha-1", event.FileHashSHA1, event.ProcessHashSHA1),
+	newProperty("file:hashes.sha-256 process:image_ref.hashes.sha-256", event.FileHashSHA256, event.ProcessHashSHA256),
+	newProperty("file:hashes.sm3", event.FileHashSM3),
+	newProperty("email-addr:value", event.EmailFromAddress, event.EmailToAddress),
+	newProperty("email-message:from_ref.value email-message:sender_ref.value", event.EmailFromAddress),
+	newProperty("email-message:to_refs[*].value", event.EmailToAddress),
+	newProperty("email-message:subject", event.EmailSubject),
+	newProperty("email-message:body_multipart[*].body_raw_ref.name", event.EmailAttachmentsFileName),
+	newProperty("process:name process:image_ref.name", event.ProcessName),
+	newProperty("process:command_line", event.ProcessCommandLine),
+	newProperty("process:cwd", event.ProcessWorkingDirectory),
+	newProperty("process:parent_ref.name process:parent_ref.image_ref.name", event.ProcessParentName),
+	newProperty("process:parent_ref.command_line", event.ProcessParentCommandLine),
+	newProperty("user-account:account_login", event.UserName),
+	newProperty("user-account:user_id", event.UserID),
+	newProperty("windows-registry-key:key", event.RegistryKey, event.RegistryPath),
+	newProperty("windows-registry-key:values[*].name", event.RegistryValue),
+	newProperty("windows-registry-key:values[*].data", event.RegistryDataStrings),
+	newProperty("x509-certificate:issuer", event.TLSServerIssuer),
+	newProperty("x509-certificate:subject", event.TLSServerSubject),
+	newProperty("x509-certificate:serial_number", event.TLSServerX509SerialNumber),
+	newProperty("x509-certificate:hashes.sha-1", event.TLSServerHashSHA1),
+	newProperty("software:name", event.PackageName),
+	newProperty("software:version", event.PackageVersion),
 }
 
-const request = "network-traffic:extensions.http-request-ext.request_"
+const httpRequestPrefix = "network-traffic:extensions.http-request-ext.request_"
 
 // The first properties are worked out, not just read.
 const (
-	wholeURL = iota
+	fullURL = iota
 	sourceType
 	destinationType
 )
@@ -110,9 +110,9 @@ func CompilePattern(text string) (*pattern.Matcher, error) {
 	})
 }
 
-// observed is an event as patterns see it. A property is read when the first one asks for it.
-type observed struct {
-	ration ration // of the worker
+// eventView is an event as patterns see it. A property is read when the first one asks for it.
+type eventView struct {
+	budget workerBudget // of the worker
 
 	event  *event.Event
 	read   [len(properties)]bool
@@ -120,11 +120,11 @@ type observed struct {
 }
 
 // Values implements pattern.Observed.
-func (o *observed) Values(property int) []string {
-	if o.read[property] {
-		return o.values[property]
+func (v *eventView) Values(property int) []string {
+	if v.read[property] {
+		return v.values[property]
 	}
-	e, values := o.event, o.values[property][:0]
+	e, values := v.event, v.values[property][:0]
 	for i := range e.Fields() {
 		switch f := &e.Fields()[i]; {
 		case !slices.Contains(properties[property].fields, f.Name()):
@@ -139,20 +139,20 @@ func (o *observed) Values(property int) []string {
 	if property == destinationType && cmp.Or(e.Find(event.DestinationDomain), e.Find(event.URLDomain), e.Find(event.TLSClientServerName)) != nil {
 		values = append(values, "domain-name")
 	}
-	if property == wholeURL && len(values) == 0 && e.Find(event.URLOriginal) != nil {
+	if property == fullURL && len(values) == 0 && e.Find(event.URLOriginal) != nil {
 		uri := e.Text(event.URLOriginal)
 		if strings.HasPrefix(uri, "/") {
 			uri = cmp.Or(e.Text(event.URLScheme), "http") + "://" + e.Text(event.URLDomain) + uri
 		}
 		values = append(values, uri)
 	}
-	o.read[property], o.values[property] = true, values
+	v.read[property], v.values[property] = true, values
 	return values
 }
 
 // Patterns evaluates patterns of STIX. An event is one observation; those that a pattern joins must be of one host. nil has none.
 type Patterns struct {
-	all     []*watched
+	all     []*activePattern
 	began   time.Time
 	skipped *atomic.Uint64
 }
@@ -165,10 +165,10 @@ func (p *Patterns) Skipped() uint64 {
 	return p.skipped.Load()
 }
 
-type watched struct {
+type activePattern struct {
 	text    string
 	matcher *pattern.Matcher
-	share   share
+	budget  patternBudget
 
 	mu     sync.Mutex
 	trails map[string]*pattern.Trail // by host
@@ -177,9 +177,9 @@ type watched struct {
 }
 
 // With returns the patterns of the texts, and how many are left out. Those that p has too go on where they are.
-func (p *Patterns) With(texts []string) (next *Patterns, left int) {
+func (p *Patterns) With(texts []string) (next *Patterns, dropped int) {
 	p = cmp.Or(p, &Patterns{began: time.Now(), skipped: new(atomic.Uint64)})
-	known := map[string]*watched{}
+	known := map[string]*activePattern{}
 	for _, w := range p.all {
 		known[w.text] = w
 	}
@@ -188,13 +188,13 @@ func (p *Patterns) With(texts []string) (next *Patterns, left int) {
 		if w := known[text]; w != nil {
 			next.all = append(next.all, w)
 		} else if m, err := CompilePattern(text); err == nil {
-			next.all = append(next.all, &watched{text: text, matcher: m, trails: map[string]*pattern.Trail{}})
+			next.all = append(next.all, &activePattern{text: text, matcher: m, trails: map[string]*pattern.Trail{}})
 		}
 	}
 	return next, len(texts) - len(next.all)
 }
 
-func (p *Patterns) step(e *event.Event, o *observed, fulfilled func(text string)) {
+func (p *Patterns) step(e *event.Event, o *eventView, fulfilled func(text string)) {
 	if p == nil || len(p.all) == 0 {
 		return
 	}
@@ -202,7 +202,7 @@ func (p *Patterns) step(e *event.Event, o *observed, fulfilled func(text string)
 	clear(o.read[:])
 	now := time.Since(p.began)
 	for _, w := range p.all {
-		if w.share.spent(now) {
+		if w.budget.isExhausted(now) {
 			p.skipped.Add(1)
 			continue
 		}
@@ -211,29 +211,29 @@ func (p *Patterns) step(e *event.Event, o *observed, fulfilled func(text string)
 		}
 		before := now
 		now = time.Since(p.began)
-		o.ration.charge(&w.share, len(p.all), before, now)
+		o.budget.charge(&w.budget, len(p.all), before, now)
 	}
 }
 
-func (w *watched) step(host string, at time.Time, fits pattern.Fits) bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.trails[host] == nil {
-		for other := range w.trails { // any gives way: an attacker cannot choose which
-			if len(w.trails) < trailsMax {
+func (p *activePattern) step(host string, at time.Time, fits pattern.Fits) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.trails[host] == nil {
+		for other := range p.trails { // any gives way: an attacker cannot choose which
+			if len(p.trails) < maxHostsPerPattern {
 				break
 			}
-			delete(w.trails, other)
+			delete(p.trails, other)
 		}
-		w.trails[host] = &pattern.Trail{}
+		p.trails[host] = &pattern.Trail{}
 	}
-	if !w.matcher.Step(w.trails[host], at, fits) {
+	if !p.matcher.Step(p.trails[host], at, fits) {
 		return false
 	}
-	delete(w.trails, host)
-	if minute := time.Now().Truncate(time.Minute); !minute.Equal(w.minute) {
-		w.minute, w.hits = minute, 0
+	delete(p.trails, host)
+	if minute := time.Now().Truncate(time.Minute); !minute.Equal(p.minute) {
+		p.minute, p.hits = minute, 0
 	}
-	w.hits++
-	return w.hits <= hitsAMinute
+	p.hits++
+	return p.hits <= maxHitsPerMinute
 }

@@ -9,13 +9,13 @@ func TestCostlyPatternsSitOutAndCheapOnesDoNot(t *testing.T) {
 	// Of 100 patterns the first is cheap; the rest of an event's work takes 1 ms.
 	f := func(cost time.Duration, wantSkipped bool) {
 		t.Helper()
-		var r ration
-		var shares [100]share
+		var r workerBudget
+		var shares [100]patternBudget
 		var skipped [100]bool
 		events := 0
 		for now := time.Duration(0); now < time.Minute; now, events = now+time.Millisecond, events+1 {
 			for i, took := 0, time.Microsecond; i < len(shares); i, took = i+1, cost {
-				if shares[i].spent(now) {
+				if shares[i].isExhausted(now) {
 					skipped[i] = true
 					continue
 				}

@@ -56,16 +56,16 @@ func (s *Seeker) Name(name []byte, port uint16) {
 	s.key = appendName(s.key[:0], name)
 	bare := len(s.key)
 	if port != 0 && s.In.Count(DomainPort) > 0 {
-		if s.key = appendPort(s.key, port); s.upward(DomainPort, s.key, name) {
+		if s.key = appendPort(s.key, port); s.tryDomains(DomainPort, s.key, name) {
 			return
 		}
 	}
 	if s.In.Count(Domain) > 0 {
-		s.upward(Domain, s.key[:bare], name)
+		s.tryDomains(Domain, s.key[:bare], name)
 	}
 }
 
-func (s *Seeker) upward(k Kind, name, seen []byte) bool {
+func (s *Seeker) tryDomains(k Kind, name, seen []byte) bool {
 	for {
 		dot := bytes.IndexByte(name, '.')
 		if dot < 0 || s.try(k, name, seen) {
@@ -77,12 +77,12 @@ func (s *Seeker) upward(k Kind, name, seen []byte) bool {
 
 // Request looks for a URL, then for its host. host comes without port, uri as it was sent.
 func (s *Seeker) Request(host []byte, port uint16, uri []byte) {
-	if s.In.Count(URL) == 0 || len(host) == 0 || (port == 0 || !s.url(host, port, uri)) && !s.url(host, 0, uri) {
+	if s.In.Count(URL) == 0 || len(host) == 0 || (port == 0 || !s.tryURL(host, port, uri)) && !s.tryURL(host, 0, uri) {
 		s.Name(host, port)
 	}
 }
 
-func (s *Seeker) url(host []byte, port uint16, uri []byte) bool {
+func (s *Seeker) tryURL(host []byte, port uint16, uri []byte) bool {
 	if s.key = appendName(s.key[:0], host); host[0] != '[' && bytes.IndexByte(host, ':') >= 0 {
 		s.key = append(slices.Insert(s.key, 0, '['), ']')
 	}

@@ -98,7 +98,7 @@ func Merge(sets ...*Set) *Set {
 	for _, s := range sets {
 		s.each(out.add)
 	}
-	out.seal()
+	out.sortNetworks()
 	return out
 }
 
@@ -157,8 +157,8 @@ func (s *Set) addNetwork(p netip.Prefix, x *Indicator) bool {
 	return true
 }
 
-// seal puts the set in the order look-ups want.
-func (s *Set) seal() {
+// sortNetworks puts the set in the order look-ups want.
+func (s *Set) sortNetworks() {
 	slices.SortFunc(s.networks, func(a, b network) int { return b.bits - a.bits })
 }
 

@@ -24,7 +24,7 @@ func (d detector) NewInspector(emit func(*alert.Alert)) engine.Inspector {
 
 // NewJudge implements engine.EventDetector.
 func (d detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
-	return match.NewJudge(d.finder(), func() *match.Patterns { return d.l.view.Load().patterns }, d.sighted(emit))
+	return match.NewEventEvaluator(d.finder(), func() *match.Patterns { return d.l.view.Load().patterns }, d.sighted(emit))
 }
 
 func (d detector) finder() finder { return finder{d.l.view.Load, (*Entry).indicator} }

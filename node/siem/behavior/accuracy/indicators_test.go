@@ -27,7 +27,7 @@ type indicators struct {
 }
 
 func (d indicators) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
-	return intel.NewJudge(d.set, func() *intel.Patterns { return nil }, emit)
+	return intel.NewEventEvaluator(d.set, func() *intel.Patterns { return nil }, emit)
 }
 
 // publicIndicators are those of ET Open and of the samples, behind MISP's warning lists. None was taken from a recording.

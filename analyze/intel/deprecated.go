@@ -1,0 +1,13 @@
+package intel
+
+import (
+	"fengsui/analyze/alert"
+	"fengsui/analyze/engine"
+)
+
+// NewJudge is the earlier name of [NewEventEvaluator].
+//
+// Deprecated: Use [NewEventEvaluator].
+func NewJudge(in Finder, patterns func() *Patterns, emit func(*alert.Alert)) engine.EventEvaluator {
+	return NewEventEvaluator(in, patterns, emit)
+}
