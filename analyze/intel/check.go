@@ -7,8 +7,9 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// Unmatchable finds the names and URLs of a list that Parse takes, and that can never match as they are written. It is for a list that is about to be
-// issued. Parse cannot refuse them, because lists that were issued with one must still apply; and nodes of earlier releases do not refang.
+// Unmatchable finds the names and URLs in a list that Parse accepts, but that can never match as written. Call it
+// before issuing a list. Parse cannot reject them, because lists already issued with such entries must still apply, and
+// nodes of earlier releases do not refang.
 func Unmatchable(file, text string) (problems []Problem) {
 	eachLine(file, text, func(x *Indicator, written string, line, column int) {
 		if reason := unmatchable(x, written); reason != "" {

@@ -1,9 +1,9 @@
-// Package intel matches traffic against lists of indicators: addresses, networks, domains, URLs, TLS and SSH fingerprints,
-// digests of files.
+// Package intel matches traffic against lists of indicators: addresses, networks, domains, URLs, TLS and SSH
+// fingerprints, and file digests.
 //
-// # The list
+// # List format
 //
-// UTF-8 text, one indicator a line: a type, a value, then optional fields; # starts a comment.
+// A list is UTF-8 text with one indicator per line: a type, a value, then optional fields. # starts a comment.
 //
 //	ip      203.0.113.7                     severity=1 name="Example C2"
 //	cidr    198.51.100.0/24
@@ -14,22 +14,26 @@
 //	hassh   <32 hexadecimal digits>         of an SSH client or server
 //	sha256  <64 hexadecimal digits>         of a file; likewise md5, sha1, sm3
 //
-// severity is 1 (worst) to 4, default 2; name is shown in the alert; confidence and source are read and kept in the alert's metadata. The parser is
-// strict: whatever it does not understand is a problem with line and column, and the caller decides whether a list with problems is used.
+// severity is 1 (worst) to 4, default 2. name is shown in the alert. confidence and source are copied to the alert's
+// metadata. The parser is strict: it reports anything that it does not understand as a Problem with line and column,
+// and the caller decides whether to use a list with problems.
 //
-// # What is matched
+// # Matching
 //
-// Addresses: both ends of a flow, on its first packet. Domains: DNS questions, TLS server names, HTTP hosts. URLs: HTTP requests. Fingerprints: TLS
-// client hellos, SSH key exchanges. Digests: files of every protocol that carries them, seen whole; which digests must be
-// computed is what Digests says. Each flow or transaction raises at most one alert an indicator.
+// Addresses are matched against both ends of a flow, on its first packet. Domains are matched against DNS questions,
+// TLS server names and HTTP hosts, URLs against HTTP requests, and fingerprints against TLS client hellos and SSH key
+// exchanges. Digests are matched against completely seen files of every protocol that carries them; Set.Digests lists
+// the digests that must be computed. Each flow or transaction raises at most one alert per indicator.
 //
-// A library (analyze/intel/index) is matched by the same code, through Finder. It also has addresses and names with a port, is looked for in logs
-// (NewEventEvaluator), and brings patterns of STIX, which are evaluated on all events (Patterns).
+// The intelligence store (analyze/intel/index) is matched by the same code, through Finder. It also holds addresses and
+// names with a port, is matched against logs (NewEventEvaluator), and supplies STIX patterns, which are evaluated on
+// all events (Patterns).
 //
-// # Sketch
+// # Implementation
 //
-// Hash maps keyed by value; networks by a map per prefix length in use, longest first. A million domains take about 130 MB and a look-up of a name
-// with four labels four map accesses (0.3 µs). No allocation when nothing matches.
+// A Set holds hash maps keyed by value. Networks have one map for each prefix length in use, searched longest first. A
+// million domains take about 130 MB, and looking up a name with four labels takes four map accesses (0.3 µs). Nothing
+// is allocated when nothing matches.
 //
-// A Set is immutable and safe for concurrent use; an inspector belongs to one goroutine and keeps no state.
+// A Set is immutable and safe for concurrent use. An inspector belongs to one goroutine and keeps no state.
 package intel

@@ -11,14 +11,14 @@ import (
 	"fengsui/capture/event"
 )
 
-// Place is a field of events in which values of a kind stand.
+// Place is an event field that holds values of one kind of indicator.
 type Place struct {
 	Field event.Name
-	Kind  Kind // IP also stands for networks; URL for the host of one, whose rest is in url.original
-	Port  bool // destination.port belongs to it
+	Kind  Kind // IP includes networks; URL means a URL's host, with the rest in url.original
+	Port  bool // destination.port is the value's port
 }
 
-// Places are where indicators are looked for, in logs as they come and in what is stored.
+// Places returns the fields that are searched for indicators, in incoming logs and in stored events.
 func Places() []Place {
 	return []Place{
 		{event.SourceIP, IP, false},
@@ -41,7 +41,7 @@ func Places() []Place {
 	}
 }
 
-// At looks for what stands at a place of an event.
+// At looks up the value of one field of an event.
 func (s *Seeker) At(p Place, e *event.Event) {
 	f := e.Find(p.Field)
 	if f == nil {
@@ -91,7 +91,8 @@ type eventEvaluator struct {
 	emit     func(*alert.Alert)
 }
 
-// NewEventEvaluator looks for indicators in what others have logged, and for patterns and senders of mail in all events. The node's own traffic has met a Detector.
+// NewEventEvaluator returns an evaluator that matches indicators against logs from other systems, and patterns and mail
+// senders against all events. The node's own traffic has already been matched by a Detector.
 func NewEventEvaluator(in Finder, patterns func() *Patterns, emit func(*alert.Alert)) engine.EventEvaluator {
 	j := &eventEvaluator{places: Places(), patterns: patterns, emit: emit}
 	j.seek = Seeker{In: in, Found: j.hits.add}
@@ -108,7 +109,7 @@ func (ee *eventEvaluator) Event(e *event.Event) {
 	ee.seek.At(Place{Field: event.EmailFromAddress, Kind: Email}, e)
 	ee.patterns().step(e, &ee.event, func(text string) { ee.seek.try(Pattern, []byte(text)) })
 	for _, h := range ee.hits {
-		seen, _, _ := strings.Cut(h.seen, "?") // a query may hold a password, and alerts climb
+		seen, _, _ := strings.Cut(h.seen, "?") // a query may hold a password, and alerts are sent to the sites above
 		a := h.Alert(e.When(), seen)
 		a.Src, a.Dst = endpointOf(e, event.SourceIP, event.SourcePort), endpointOf(e, event.DestinationIP, event.DestinationPort)
 		a.Proto, a.AppProto = strings.ToUpper(e.Text(event.NetworkTransport)), e.Text(event.NetworkProtocol)

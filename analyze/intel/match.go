@@ -47,7 +47,7 @@ type hit struct {
 	seen string
 }
 
-// hits are those of one packet, transaction or event: each indicator once.
+// hits holds the matches of one packet, transaction or event, with each indicator at most once.
 type hits []hit
 
 func (h *hits) add(x *Indicator, seen string) {
@@ -62,7 +62,7 @@ func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) 
 		return
 	}
 	if f == nil && (p.Fragment || p.Invalid != packet.EventNone) {
-		return // the whole packet will come with a flow, or there is nothing to trust
+		return // the reassembled packet will come with a flow; an invalid one cannot be trusted
 	}
 	in.seek.Addr(p.Src, 0)
 	in.seek.Addr(p.Dst, p.DstPort)
@@ -81,7 +81,7 @@ func (in *inspector) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direct
 	switch t := tx.(type) {
 	case *dns.Transaction:
 		if t.Response {
-			return // the question has been judged already
+			return // the query has already been matched
 		}
 		for i := range t.Questions {
 			in.seek.Name(t.Questions[i].Name, 0)
@@ -127,7 +127,7 @@ func (in *inspector) report(p *packet.Packet, f *flow.Flow, tx proto.Transaction
 	in.hits = in.hits[:0]
 }
 
-// Alert begins the alert of a hit.
+// Alert returns the alert for a match on the observed value seen. The caller fills in the endpoints.
 func (i *Indicator) Alert(at time.Time, seen string) *alert.Alert {
 	a := &alert.Alert{
 		ID: alert.NewID(at), Time: at, Detector: alert.Intel, GID: 1, Msg: cmp.Or(i.Name, "Indicator "+i.Kind.String()+" "+i.Value),

@@ -13,7 +13,7 @@ import (
 // lineBytesMax bounds a line.
 const lineBytesMax = 8 << 10
 
-// Problem is a line that is no indicator. Line and Column count from 1, Column in bytes.
+// Problem is a line that is not a valid indicator. Line and Column count from 1, Column in bytes.
 type Problem struct {
 	File   string
 	Line   int
@@ -21,22 +21,22 @@ type Problem struct {
 	Reason string
 }
 
-// Error is "file:line:column: reason".
+// Error returns "file:line:column: reason".
 func (p *Problem) Error() string {
 	return fmt.Sprintf("%s:%d:%d: %s", p.File, p.Line, p.Column, p.Reason)
 }
 
-// Parse reads a list. The set holds what could be read; problems are in the order of lines.
+// Parse parses a list. The set holds the valid indicators, and the problems are in line order.
 func Parse(file, text string) (*Set, []Problem) {
 	s := newSet()
 	problems := eachLine(file, text, func(x *Indicator, _ string, _, _ int) {
-		s.add(x) // a value that is listed twice says nothing new
+		s.add(x) // duplicates are ignored
 	})
 	s.sortNetworks()
 	return s, problems
 }
 
-// eachLine shows each indicator with its value as written, and where that stands.
+// eachLine calls visit for each indicator, with its value as written and the position of that value.
 func eachLine(file, text string, visit func(x *Indicator, written string, line, column int)) (problems []Problem) {
 	for number := 1; text != ""; number++ {
 		var line string
@@ -55,7 +55,7 @@ func eachLine(file, text string, visit func(x *Indicator, written string, line, 
 	return problems
 }
 
-// splitWords cuts a line into words; a word may hold a quoted part. # outside quotes starts a comment.
+// splitWords splits a line into words, which may contain quoted parts. # outside quotes starts a comment.
 func splitWords(line string) (list []string, columns []int) {
 	at := 0
 	for at < len(line) {
@@ -211,7 +211,7 @@ func normalizeDomain(text string) (string, error) {
 	return name, nil
 }
 
-// normalizeURL keeps host and path with query: the scheme is what the traffic shows.
+// normalizeURL keeps the host, path and query. The scheme is dropped, because the traffic determines it.
 func normalizeURL(text string) (string, error) {
 	if !strings.Contains(text, "://") {
 		text = "http://" + text

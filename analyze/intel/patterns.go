@@ -13,22 +13,22 @@ import (
 	"fengsui/capture/event"
 )
 
-// Every event meets every pattern, so they are few.
+// Every pattern is evaluated on every event, so these limits are low.
 const (
 	PatternsMax        = 1000
-	patternBytesMax    = 1000 // an alert names it
-	maxHostsPerPattern = 256  // hosts that are on their way through one pattern
-	maxHitsPerMinute   = 60   // of one pattern: one that fits everything must not drown the rest
+	patternBytesMax    = 1000 // the text is included in alerts
+	maxHostsPerPattern = 256  // hosts with a partial match of one pattern
+	maxHitsPerMinute   = 60   // per pattern, so that one that matches everything cannot drown the rest
 )
 
 type property struct {
-	paths  string // of STIX, in lower case and without quotes
+	paths  string // STIX object paths, in lower case and without quotes
 	fields []event.Name
 }
 
 func newProperty(paths string, fields ...event.Name) property { return property{paths, fields} }
 
-// properties say what of an event a path means. Never written.
+// properties maps STIX object paths to event fields. It is read-only.
 var properties = [...]property{
 	newProperty("url:value", event.URLFull),
 	newProperty("network-traffic:src_ref.type", event.SourceIP),
@@ -88,14 +88,14 @@ var properties = [...]property{
 
 const httpRequestPrefix = "network-traffic:extensions.http-request-ext.request_"
 
-// The first properties are worked out, not just read.
+// Indexes of the first properties, which are computed rather than read from a field.
 const (
 	fullURL = iota
 	sourceType
 	destinationType
 )
 
-// CompilePattern says why a pattern cannot be evaluated on events.
+// CompilePattern compiles a STIX pattern, or returns the reason why it cannot be evaluated on events.
 func CompilePattern(text string) (*pattern.Matcher, error) {
 	if len(text) > patternBytesMax {
 		return nil, fmt.Errorf("it is longer than %d bytes", patternBytesMax)
@@ -110,9 +110,9 @@ func CompilePattern(text string) (*pattern.Matcher, error) {
 	})
 }
 
-// eventView is an event as patterns see it. A property is read when the first one asks for it.
+// eventView presents an event to patterns. Each property is read on first use.
 type eventView struct {
-	budget workerBudget // of the worker
+	budget workerBudget // the worker's time budget
 
 	event  *event.Event
 	read   [len(properties)]bool
@@ -150,14 +150,15 @@ func (v *eventView) Values(property int) []string {
 	return values
 }
 
-// Patterns evaluates patterns of STIX. An event is one observation; those that a pattern joins must be of one host. nil has none.
+// Patterns evaluates STIX patterns. Each event is one observation, and the observations that a pattern combines must
+// come from one host. A nil Patterns is empty.
 type Patterns struct {
 	all     []*activePattern
 	began   time.Time
 	skipped *atomic.Uint64
 }
 
-// Skipped counts how often a costly pattern has sat an event out.
+// Skipped returns how often an expensive pattern was skipped for an event.
 func (p *Patterns) Skipped() uint64 {
 	if p == nil {
 		return 0
@@ -176,7 +177,8 @@ type activePattern struct {
 	hits   int // in that minute
 }
 
-// With returns the patterns of the texts, and how many are left out. Those that p has too go on where they are.
+// With returns a Patterns for the texts, and the number of texts that it dropped. Patterns that p also has keep their
+// partial matches.
 func (p *Patterns) With(texts []string) (next *Patterns, dropped int) {
 	p = cmp.Or(p, &Patterns{began: time.Now(), skipped: new(atomic.Uint64)})
 	known := map[string]*activePattern{}
@@ -219,7 +221,7 @@ func (p *activePattern) step(host string, at time.Time, fits pattern.Fits) bool 
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.trails[host] == nil {
-		for other := range p.trails { // any gives way: an attacker cannot choose which
+		for other := range p.trails { // evict at random, so that an attacker cannot choose which
 			if len(p.trails) < maxHostsPerPattern {
 				break
 			}

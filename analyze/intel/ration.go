@@ -5,27 +5,28 @@ import (
 	"time"
 )
 
-// budgetSlack is how far work may run ahead of its share before that counts.
+// budgetSlack is how far work may exceed its budget before it is throttled.
 const budgetSlack = 2 * time.Second
 
-// workerBudget keeps patterns from taking a worker away from its packets. Each pattern is bounded, but a thousand at their bounds take a second an event.
-// While they use less than half of the worker's time, all are evaluated. Beyond that they share a quarter of a core evenly, and the costly ones sit out.
+// workerBudget keeps patterns from starving a worker's packet processing. Each pattern is bounded, but a thousand at
+// their bounds take a second per event. While patterns use less than half of the worker's time, all are evaluated.
+// Beyond that they share a quarter of a core evenly, and expensive ones are skipped.
 //
-// Moments are durations since any fixed one.
+// Times are durations since an arbitrary fixed instant.
 type workerBudget struct {
-	due time.Duration // when the work done so far is paid for
+	due time.Duration // when the budget catches up with the work done so far
 }
 
-// patternBudget is when one pattern has paid for its work.
+// patternBudget holds the time at which one pattern's budget catches up with its work.
 type patternBudget struct{ due atomic.Int64 }
 
 func (b *patternBudget) isExhausted(now time.Duration) bool {
 	return time.Duration(b.due.Load()) > now+budgetSlack
 }
 
-// charge books the work of one among so many patterns.
+// charge accounts for the time that one pattern took. patterns is the number of patterns that share the budget.
 func (b *workerBudget) charge(s *patternBudget, patterns int, from, to time.Duration) {
-	took := min(to-from, budgetSlack/4) // a machine that stood still once is no overload
+	took := min(to-from, budgetSlack/4) // a single stall of the machine is not an overload
 	if b.due = min(max(b.due, from)+2*took, to+2*budgetSlack); b.due > to+budgetSlack {
 		s.due.Store(max(s.due.Load(), int64(from)) + 4*int64(patterns)*int64(took))
 	}

@@ -8,18 +8,18 @@ import (
 	"strconv"
 )
 
-// Finder holds indicators: a Set, or a library. It is asked by many goroutines.
+// Finder looks up indicators, in a Set or in the intelligence store. It must be safe for concurrent use.
 type Finder interface {
-	// Count is 0 for a kind that need not be asked for.
+	// Count returns the number of indicators of a kind. If it is 0, lookups of that kind can be skipped.
 	Count(Kind) int
-	// Find finds an indicator by its whole value in normal form. That of a URL has no scheme.
+	// Find looks up an indicator by its complete, normalized value. The value of a URL has no scheme.
 	Find(k Kind, value []byte) *Indicator
-	// FindAddr finds that of an address, or of a network around it.
+	// FindAddr looks up the indicator for an address, or for a network that contains it.
 	FindAddr(netip.Addr) *Indicator
 }
 
-// Seeker knows under which values a thing that was seen may be listed, and tries them from the narrowest to the widest. It belongs to one goroutine.
-// A port of 0 is one that is not known.
+// Seeker looks up an observed value under each form in which it may be listed, from the most specific to the least. It
+// is not safe for concurrent use. A port of 0 means unknown.
 type Seeker struct {
 	In    Finder
 	Found func(x *Indicator, seen string)
@@ -27,7 +27,7 @@ type Seeker struct {
 	key []byte
 }
 
-// try tells whether the search is over.
+// try looks up one value, and reports whether the search is over.
 func (s *Seeker) try(k Kind, value []byte, seen ...[]byte) bool {
 	x := s.In.Find(k, value)
 	if x != nil {
@@ -48,7 +48,7 @@ func (s *Seeker) Addr(a netip.Addr, port uint16) {
 	}
 }
 
-// Name looks for a name and the domains above it, with the port and without.
+// Name looks up a name and its parent domains, with the port and without.
 func (s *Seeker) Name(name []byte, port uint16) {
 	if len(name) > nameBytesMax {
 		return
@@ -75,7 +75,7 @@ func (s *Seeker) tryDomains(k Kind, name, seen []byte) bool {
 	}
 }
 
-// Request looks for a URL, then for its host. host comes without port, uri as it was sent.
+// Request looks up a URL, then its host. host has no port, and uri is as it was sent.
 func (s *Seeker) Request(host []byte, port uint16, uri []byte) {
 	if s.In.Count(URL) == 0 || len(host) == 0 || (port == 0 || !s.tryURL(host, port, uri)) && !s.tryURL(host, 0, uri) {
 		s.Name(host, port)
@@ -97,7 +97,7 @@ func (s *Seeker) tryURL(host []byte, port uint16, uri []byte) bool {
 		s.key = append(s.key, '/')
 	}
 	s.key = append(s.key, path...)
-	query := bytes.IndexByte(s.key, '?') // an indicator without one matches whatever query follows its path
+	query := bytes.IndexByte(s.key, '?') // an indicator without a query matches its path with any query
 	return s.try(URL, s.key, host, path) || query >= 0 && s.try(URL, s.key[:query], host, path)
 }
 
@@ -121,7 +121,7 @@ func (s *Seeker) File(sum func(name string) []byte) {
 	}
 }
 
-// appendName appends in lower case, and without a dot at the end.
+// appendName appends name in lower case, without a trailing dot.
 func appendName(to, name []byte) []byte {
 	for _, c := range bytes.TrimSuffix(name, []byte(".")) {
 		if c >= 'A' && c <= 'Z' {
@@ -136,7 +136,7 @@ func appendPort(to []byte, port uint16) []byte {
 	return strconv.AppendUint(append(to, ':'), uint64(port), 10)
 }
 
-// pathOf cuts scheme and host off an absolute URI, as proxies are asked.
+// pathOf strips the scheme and host from an absolute URI, as sent to proxies.
 func pathOf(uri []byte) []byte {
 	i := 0
 	for ; i+2 < len(uri); i++ {

@@ -25,11 +25,11 @@ const (
 	DomainPort
 	SHA512
 	Email
-	Pattern // of STIX
+	Pattern // a STIX pattern
 	Kinds   // how many there are
 )
 
-// kindCount is how many of the kinds a list can hold. The others come from a library.
+// kindCount is the number of kinds that a list can hold. The others occur only in the intelligence store.
 const kindCount = IPPort
 
 // kindNames is indexed by Kind and never written.
@@ -37,13 +37,13 @@ var kindNames = [Kinds]string{
 	"ip", "cidr", "domain", "url", "ja3", "ja4", "hassh", "md5", "sha1", "sha256", "sm3", "ip:port", "domain:port", "sha512", "email", "pattern",
 }
 
-// KindOf reads what String writes.
+// KindOf is the inverse of Kind.String.
 func KindOf(name string) (Kind, bool) {
 	i := slices.Index(kindNames[:], name)
 	return Kind(i), i >= 0
 }
 
-// String is the kind's word in lists.
+// String returns the kind's name as used in lists.
 func (k Kind) String() string {
 	if k < Kinds {
 		return kindNames[k]
@@ -92,7 +92,7 @@ func (s *Set) Len() int { return s.size }
 // Count is the number of indicators of a kind.
 func (s *Set) Count(k Kind) int { return s.counts[k] }
 
-// Merge joins sets; of equal indicators the first stays.
+// Merge returns the union of sets. Of equal indicators, the first is kept.
 func Merge(sets ...*Set) *Set {
 	out := newSet()
 	for _, s := range sets {
@@ -118,7 +118,7 @@ func (s *Set) each(visit func(*Indicator) bool) {
 	}
 }
 
-// add puts an indicator in; false means that its value is there already.
+// add inserts an indicator. It returns false if the value is already present.
 func (s *Set) add(x *Indicator) bool {
 	switch x.Kind {
 	case IP:
@@ -157,7 +157,7 @@ func (s *Set) addNetwork(p netip.Prefix, x *Indicator) bool {
 	return true
 }
 
-// sortNetworks puts the set in the order look-ups want.
+// sortNetworks orders the networks for lookup, longest prefix first.
 func (s *Set) sortNetworks() {
 	slices.SortFunc(s.networks, func(a, b network) int { return b.bits - a.bits })
 }
@@ -212,7 +212,7 @@ func (s *Set) Find(k Kind, value []byte) *Indicator { return s.texts[k][string(v
 // digests are the kinds that name files by digest. Never written.
 var digests = [...]Kind{MD5, SHA1, SHA256, SM3}
 
-// Digests are the names of the digests that the list asks for: files need no other.
+// Digests returns the names of the digests that the list uses. No others need to be computed for files.
 func (s *Set) Digests() []string {
 	var names []string
 	for _, k := range digests {
