@@ -43,7 +43,7 @@ const KindPattern = "pattern"
 // Parse begins a claim with a value as people write it. Without a kind, its looks decide.
 func Parse(kind, value string) (Claim, error) {
 	if x, ok := threat.ParseObservable(kind, value); ok {
-		return of(x, Profile{}), nil
+		return newClaim(x, Profile{}), nil
 	}
 	if kind != KindPattern && (kind != "" || !strings.HasPrefix(strings.TrimLeft(value, "( "), "[")) {
 		return Claim{}, fmt.Errorf("%.100q is no address, network, domain, URL, digest, fingerprint or pattern", strings.TrimSpace(kind+" "+value))
@@ -56,12 +56,12 @@ func Parse(kind, value string) (Claim, error) {
 		return Claim{}, fmt.Errorf("the pattern cannot be evaluated: %w", err)
 	}
 	if values, exact := threat.Alternatives(e); exact && len(values) == 1 {
-		return of(values[0], Profile{}), nil
+		return newClaim(values[0], Profile{}), nil
 	}
-	return of(threat.Observable{Kind: KindPattern, Value: e.String()}, Profile{}), nil
+	return newClaim(threat.Observable{Kind: KindPattern, Value: e.String()}, Profile{}), nil
 }
 
-func of(x threat.Observable, p Profile) Claim {
+func newClaim(x threat.Observable, p Profile) Claim {
 	p.Kind = x.Kind
 	return Claim{Value: x.Value, Profile: p}
 }
@@ -71,8 +71,8 @@ func (c *Claim) Observable() threat.Observable {
 	return threat.Observable{Kind: c.Kind, Value: c.Value}
 }
 
-// Sought is the value as an intel.Seeker asks for it: of a URL, what a request shows.
-func (c *Claim) Sought() string {
+// LookupValue is the value as an intel.Seeker asks for it: of a URL, what a request shows.
+func (c *Claim) LookupValue() string {
 	if c.Kind != threat.URL {
 		return c.Value
 	}
@@ -84,7 +84,7 @@ func (c *Claim) Sought() string {
 }
 
 // Key names what a claim is about, as alerts do. Claims with the same key are one entry.
-func (c *Claim) Key() string { return c.Kind + ":" + c.Sought() }
+func (c *Claim) Key() string { return c.Kind + ":" + c.LookupValue() }
 
 // OfKey begins the claim that has a key.
 func OfKey(key string) Claim {

@@ -31,7 +31,7 @@ func TestWeigh(t *testing.T) {
 	f("37 low watched false", says("a", 80, 90, 89))
 	f("0 low expired false", says("a", 80, 90, 90))
 	f("36 low watched true", says("a", 80, 90, 0), says("b", -50, 100, 0))
-	f("0 low dismissed true", says("a", 100, 100, 0), says(Hand, -100, 100, 999))
+	f("0 low dismissed true", says("a", 100, 100, 0), says(ManualSource, -100, 100, 999))
 }
 
 func TestAnIndicatorLearnsItsFamilyAndActorAndKeepsThemThroughSTIX(t *testing.T) {
@@ -47,7 +47,7 @@ func TestAnIndicatorLearnsItsFamilyAndActorAndKeepsThemThroughSTIX(t *testing.T)
 		c.Add(x, &losses)
 	}
 	claims := Read(c, &losses)
-	want := Profile{Kind: "domain", Type: "ransomware", Stage: "c2", Family: "Foo", Actor: "Bar", Platform: "Linux", Confidence: unstated}
+	want := Profile{Kind: "domain", Type: "ransomware", Stage: "c2", Family: "Foo", Actor: "Bar", Platform: "Linux", Confidence: defaultConfidence}
 	if len(claims) != 2 || !reflect.DeepEqual(claims[0].Profile, want) || claims[1].Kind != KindPattern || !strings.Contains(fmt.Sprint(losses.List()), "no event has mutex:name") {
 		t.Fatalf("%+v\n%v", claims, losses.List())
 	}

@@ -9,24 +9,24 @@ import (
 const Other = "malware"
 
 type class struct {
-	name  string
-	signs *regexp.Regexp
+	name     string
+	keywords *regexp.Regexp
 }
 
-func known(name, latin, chinese string) class {
+func newClass(name, latin, chinese string) class {
 	return class{name, regexp.MustCompile(`(^|[^a-z])(` + latin + `)($|[^a-z])|` + chinese)}
 }
 
 // classes are the library types of LD/T 04-2022 §5.3, with the words and the best known families by which feeds name them. The first that fits counts.
 var classes = []class{
-	known("apt", `apt|nation.state|espionage|oceanlotus|lazarus|sofacy|turla`, "高级持续|海莲花|蔓灵花"),
-	known("ransomware", `ransom(ware)?|lockbit|wannacry|locky|phobos|mallox|tellyouthepass`, "勒索"),
-	known("stealer", `[a-z]*stealer|spyware|keylogger|banker|redline|lumma|agent.?tesla|formbook|vidar`, "窃密|盗号"),
-	known("rat", `(nj|async|dc|quasar)?rat|remote.access(.trojan)?|backdoor|remcos|gh0st|plugx|poison.?ivy`, "远控|远程控制|后门|银狐"),
-	known("hacktool", `hack.?tool|exploit.kit|web.?shell|cobalt.?strike|mimikatz|metasploit|sqlmap|sliver`, "黑客工具|冰蝎|蚁剑"),
-	known("botnet", `bot(net)?|ddos|mirai|mozi|gafgyt|emotet|qakbot`, "僵尸"),
-	known("worm", `worm|conficker|ramnit`, "蠕虫"),
-	known("rogueware", `rogue(ware)?|adware|pu[ap]|riskware`, "流氓|广告软件"),
+	newClass("apt", `apt|nation.state|espionage|oceanlotus|lazarus|sofacy|turla`, "高级持续|海莲花|蔓灵花"),
+	newClass("ransomware", `ransom(ware)?|lockbit|wannacry|locky|phobos|mallox|tellyouthepass`, "勒索"),
+	newClass("stealer", `[a-z]*stealer|spyware|keylogger|banker|redline|lumma|agent.?tesla|formbook|vidar`, "窃密|盗号"),
+	newClass("rat", `(nj|async|dc|quasar)?rat|remote.access(.trojan)?|backdoor|remcos|gh0st|plugx|poison.?ivy`, "远控|远程控制|后门|银狐"),
+	newClass("hacktool", `hack.?tool|exploit.kit|web.?shell|cobalt.?strike|mimikatz|metasploit|sqlmap|sliver`, "黑客工具|冰蝎|蚁剑"),
+	newClass("botnet", `bot(net)?|ddos|mirai|mozi|gafgyt|emotet|qakbot`, "僵尸"),
+	newClass("worm", `worm|conficker|ramnit`, "蠕虫"),
+	newClass("rogueware", `rogue(ware)?|adware|pu[ap]|riskware`, "流氓|广告软件"),
 }
 
 // Types lists the nine.
@@ -42,7 +42,7 @@ func Classify(texts ...string) string {
 	for _, text := range texts {
 		text = strings.ToLower(text)
 		for _, c := range classes {
-			if c.signs.MatchString(text) {
+			if c.keywords.MatchString(text) {
 				return c.name
 			}
 		}

@@ -25,42 +25,42 @@ func Extract(name string, sample []byte, losses *document.Losses) (all []Claim) 
 	sum := sha256.Sum256(sample)
 	p := Profile{Name: threat.Brief(name), Type: Other, Confidence: 95, Description: fmt.Sprintf("from the sample %.100q, SHA-256 %x", name, sum)}
 	digest := func(kind string, sum any) Claim {
-		return of(threat.Observable{Kind: kind, Value: fmt.Sprintf("%x", sum)}, p)
+		return newClaim(threat.Observable{Kind: kind, Value: fmt.Sprintf("%x", sum)}, p)
 	}
 	all = []Claim{digest("md5", md5.Sum(sample)), digest("sha256", sum), digest("sm3", gmcrypto.SM3(sample))} //nolint:gosec // see above
 	p.Confidence = Medium - 5
 	taken := map[threat.Observable]bool{}
-	for word := range bytes.FieldsFuncSeq(narrow(bytes.ReplaceAll(sample, []byte("[.]"), []byte("."))), func(r rune) bool { return r <= ' ' || r > '~' }) {
+	for word := range bytes.FieldsFuncSeq(appendUTF16Strings(bytes.ReplaceAll(sample, []byte("[.]"), []byte("."))), func(r rune) bool { return r <= ' ' || r > '~' }) {
 		if len(word) < len("a.b.c.d") || !bytes.Contains(word, []byte(".")) {
 			continue
 		}
 		for _, text := range mention.FindAll(word, mentionsMax) {
 			x, ok := threat.ParseObservable("", string(text))
-			if !ok || taken[x] || strings.HasPrefix(x.Kind, threat.Domain) && !likeHost(x.Host()) {
+			if !ok || taken[x] || strings.HasPrefix(x.Kind, threat.Domain) && !looksLikeHost(x.Host()) {
 				continue
 			}
 			if len(taken) == mentionsMax {
 				losses.Add("sample", fmt.Sprintf("only the first %d values in it are taken", mentionsMax), name)
 				return all
 			}
-			taken[x], all = true, append(all, of(x, p))
+			taken[x], all = true, append(all, newClaim(x, p))
 		}
 	}
 	return all
 }
 
-var wide = regexp.MustCompile(`(?:[!-~]\x00){7,}`)
+var utf16String = regexp.MustCompile(`(?:[!-~]\x00){7,}`)
 
-// narrow adds the texts that Windows programs keep in UTF-16.
-func narrow(sample []byte) []byte {
-	for _, text := range wide.FindAll(sample, -1) {
+// appendUTF16Strings adds the texts that Windows programs keep in UTF-16.
+func appendUTF16Strings(sample []byte) []byte {
+	for _, text := range utf16String.FindAll(sample, -1) {
 		sample = append(append(sample, ' '), bytes.ReplaceAll(text, []byte{0}, nil)...)
 	}
 	return sample
 }
 
-// likeHost tells evil.com from kernel32.dll and install.sh.
-func likeHost(name string) bool {
+// looksLikeHost tells evil.com from kernel32.dll and install.sh.
+func looksLikeHost(name string) bool {
 	top := name[strings.LastIndexByte(name, '.')+1:]
 	_, delegated := publicsuffix.PublicSuffix(top)
 	return delegated && !strings.Contains(" sh so py pl rs md zip java ", " "+top+" ")

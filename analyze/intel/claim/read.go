@@ -14,14 +14,14 @@ import (
 )
 
 const (
-	unstated  = 75 // the confidence of a source that gives none
-	tagsMax   = 16
-	aroundMax = 16 // objects that lend an indicator their names
-	lastSeen  = "x_last_seen"
+	defaultConfidence = 75 // the confidence of a source that gives none
+	tagsMax           = 16
+	maxRelated        = 16 // objects that lend an indicator their names
+	lastSeen          = "x_last_seen"
 )
 
-// own are the fields for which an indicator of STIX has no property.
-func (p *Profile) own() map[string]*string {
+// customProperties are the fields for which an indicator of STIX has no property.
+func (p *Profile) customProperties() map[string]*string {
 	return map[string]*string{"x_library_type": &p.Type, "x_stage": &p.Stage, "x_family": &p.Family, "x_actor": &p.Actor, "x_platform": &p.Platform}
 }
 
@@ -40,11 +40,11 @@ func (c *Claim) Object(source string, version time.Time) threat.Object {
 	o.Set("description", c.Description)
 	o.Set(threat.Source, source)
 	o.SetInt("confidence", c.Confidence)
-	for key, field := range c.own() {
+	for key, field := range c.customProperties() {
 		o.Set(key, *field)
 	}
 	o.Append("labels", c.Tags...)
-	o.Label(c.Light())
+	o.Label(c.EffectiveTLP())
 	if c.Severity != 0 {
 		o.SetInt(threat.Severity, c.Severity)
 	}
@@ -59,8 +59,8 @@ func (c *Claim) Object(source string, version time.Time) threat.Object {
 
 // Read makes claims of the indicators in a collection. Seen is zero where the source gives no time.
 func Read(c *threat.Collection, losses *document.Losses) (all []Claim) {
-	r := reader{Collection: c, losses: losses, around: map[string][]threat.Object{}, types: map[[3]string]string{}}
-	r.relate()
+	r := reader{Collection: c, losses: losses, related: map[string][]threat.Object{}, types: map[[3]string]string{}}
+	r.indexRelations()
 	for _, o := range c.Objects {
 		switch {
 		case o.Type() != "indicator":
@@ -96,7 +96,7 @@ func Withheld(c *threat.Collection) (all []Claim) {
 		}
 		values, _ := o.Observables()
 		for _, x := range values {
-			all = append(all, of(x, Profile{Revoked: true}))
+			all = append(all, newClaim(x, Profile{Revoked: true}))
 		}
 	}
 	return all
@@ -104,9 +104,9 @@ func Withheld(c *threat.Collection) (all []Claim) {
 
 type reader struct {
 	*threat.Collection
-	losses *document.Losses
-	around map[string][]threat.Object // by id: what says something of that object, the nearest first
-	types  map[[3]string]string       // a feed says the same a million times
+	losses  *document.Losses
+	related map[string][]threat.Object // by id: what says something of that object, the nearest first
+	types   map[[3]string]string       // a feed says the same a million times
 }
 
 // split takes a pattern apart at its ORs: values are found by one look-up, and only the rest has to be evaluated.
@@ -145,12 +145,12 @@ func isActor(o threat.Object) bool {
 func isFamily(o threat.Object) bool { return o.Type() == "malware" || o.Type() == "tool" }
 
 func (r *reader) link(id string, to threat.Object) {
-	if to != nil && to.Type() != "indicator" && len(r.around[id]) < aroundMax {
-		r.around[id] = append(r.around[id], to)
+	if to != nil && to.Type() != "indicator" && len(r.related[id]) < maxRelated {
+		r.related[id] = append(r.related[id], to)
 	}
 }
 
-func (r *reader) relate() {
+func (r *reader) indexRelations() {
 	for _, o := range r.Objects {
 		source, target := r.Get(o.Text("source_ref")), r.Get(o.Text("target_ref"))
 		if source.Type() == "indicator" || isActor(target) || target.Type() == "software" {
@@ -161,14 +161,14 @@ func (r *reader) relate() {
 	}
 	for _, o := range r.Objects {
 		members := o.Texts("object_refs")
-		lent := []threat.Object{o}
+		context := []threat.Object{o}
 		for _, is := range []func(threat.Object) bool{isActor, isFamily} { // of two in a report, nobody can say which one is meant
 			if named := slices.DeleteFunc(slices.Clone(members), func(id string) bool { return !is(r.Get(id)) }); len(named) == 1 {
-				lent = append(lent, r.Get(named[0]))
+				context = append(context, r.Get(named[0]))
 			}
 		}
 		for _, id := range members {
-			for _, to := range lent {
+			for _, to := range context {
 				r.link(id, to)
 			}
 		}
@@ -178,11 +178,11 @@ func (r *reader) relate() {
 // profile goes two steps from an indicator, as to a malware and on to who uses it, and so never round a cycle.
 func (r *reader) profile(o threat.Object) Profile {
 	p := Profile{
-		Name: r.cut("name", o.Text("name"), 200), Description: r.cut("description", o.Text("description"), 500), TLP: r.TLP(o), Confidence: unstated,
+		Name: r.truncate("name", o.Text("name"), 200), Description: r.truncate("description", o.Text("description"), 500), TLP: r.TLP(o), Confidence: defaultConfidence,
 		Benign: slices.Contains(o.Texts("indicator_types"), "benign"), Revoked: o.Bool("revoked"),
 	}
-	for key, field := range p.own() {
-		*field = r.cut(key, o.Text(key), 200)
+	for key, field := range p.customProperties() {
+		*field = r.truncate(key, o.Text(key), 200)
 	}
 	if n, ok := threat.ParseConfidence(o.Text("confidence")); ok {
 		p.Confidence = n
@@ -195,34 +195,34 @@ func (r *reader) profile(o threat.Object) Profile {
 			r.losses.Add("indicator.labels", fmt.Sprintf("only %d are kept", tagsMax), o.ID())
 			break
 		}
-		p.Tags = append(p.Tags, r.cut("labels", label, 100))
+		p.Tags = append(p.Tags, r.truncate("labels", label, 100))
 	}
 	for key := range o {
-		if !slices.Contains(carried, key) {
+		if !slices.Contains(handledProperties, key) {
 			r.losses.Add("indicator."+key, "the library has no field for it", o.ID())
 		}
 	}
-	near := append([]threat.Object{o}, r.around[o.ID()]...)
-	for _, n := range r.around[o.ID()] {
-		near = append(near, r.around[n.ID()]...)
+	near := append([]threat.Object{o}, r.related[o.ID()]...)
+	for _, n := range r.related[o.ID()] {
+		near = append(near, r.related[n.ID()]...)
 	}
-	hints := p.borrow(near)
-	if signs := [3]string{p.Type + " " + p.Family + " " + strings.Join(p.Tags, " "), hints, p.Name + " " + p.Description}; !slices.Contains(Types(), p.Type) {
-		if r.types[signs] == "" {
-			r.types[signs] = Classify(signs[:]...)
+	hints := p.fillFrom(near)
+	if texts := [3]string{p.Type + " " + p.Family + " " + strings.Join(p.Tags, " "), hints, p.Name + " " + p.Description}; !slices.Contains(Types(), p.Type) {
+		if r.types[texts] == "" {
+			r.types[texts] = Classify(texts[:]...)
 		}
-		p.Type = r.types[signs]
+		p.Type = r.types[texts]
 	}
 	return p
 }
 
-// carried are the properties that a claim holds, acts on, or that only frame an indicator.
-var carried = strings.Fields(`type id spec_version created modified created_by_ref pattern pattern_type pattern_version valid_from valid_until revoked name
+// handledProperties are the properties that a claim holds, acts on, or that only frame an indicator.
+var handledProperties = strings.Fields(`type id spec_version created modified created_by_ref pattern pattern_type pattern_version valid_from valid_until revoked name
 description confidence labels indicator_types kill_chain_phases object_marking_refs granular_markings x_mitre_platforms x_severity x_source x_last_seen
 x_library_type x_stage x_family x_actor x_platform`)
 
-// borrow fills empty fields from objects, and returns what they say of the type.
-func (p *Profile) borrow(objects []threat.Object) (hints string) {
+// fillFrom fills empty fields from objects, and returns what they say of the type.
+func (p *Profile) fillFrom(objects []threat.Object) (hints string) {
 	event := ""
 	for _, o := range objects {
 		name := threat.Brief(o.Text("name"))
@@ -264,13 +264,13 @@ func firstOf(o threat.Object, key string) string {
 	return strings.Join(texts, ", ")
 }
 
-func (r *reader) cut(property, text string, most int) string {
-	if len(text) <= most {
+func (r *reader) truncate(property, text string, limit int) string {
+	if len(text) <= limit {
 		return text
 	}
-	short := fmt.Sprintf("%.*s", most, text)
+	short := fmt.Sprintf("%.*s", limit, text)
 	if short != text {
-		r.losses.Add("indicator."+property, fmt.Sprintf("cut to %d characters", most), short)
+		r.losses.Add("indicator."+property, fmt.Sprintf("cut to %d characters", limit), short)
 	}
 	return short
 }

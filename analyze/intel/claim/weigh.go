@@ -9,8 +9,8 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// Hand is the source of what people have entered themselves.
-const Hand = "hand"
+// ManualSource is the source of what people have entered themselves.
+const ManualSource = "hand"
 
 // Voice is a claim with who makes it.
 type Voice struct {
@@ -55,7 +55,7 @@ func Weigh(voices []Voice, now time.Time) (confidence int, s Standing) {
 		v.Weight = int(math.Round(float64(v.Confidence*v.Trust) * v.Freshness(now) / 100))
 	}
 	slices.SortStableFunc(voices, func(a, b Voice) int { return b.Weight - a.Weight })
-	accusersWrong, clearersWrong, forEver := 1.0, 1.0, false
+	pMaliciousFalse, pBenignFalse, forEver := 1.0, 1.0, false
 	for i := range voices {
 		v := &voices[i]
 		if !v.Benign && v.Confidence > 0 {
@@ -64,21 +64,21 @@ func Weigh(voices []Voice, now time.Time) (confidence int, s Standing) {
 				s.Expires = end
 			}
 		}
-		switch wrong := 1 - float64(v.Weight)/100; {
-		case v.Source != Hand && slices.ContainsFunc(voices[:i], func(o Voice) bool { return o.Source == v.Source }):
-		case v.Benign && v.Source == Hand && v.Weight > 0:
-			clearersWrong = 0
+		switch pFalse := 1 - float64(v.Weight)/100; {
+		case v.Source != ManualSource && slices.ContainsFunc(voices[:i], func(o Voice) bool { return o.Source == v.Source }):
+		case v.Benign && v.Source == ManualSource && v.Weight > 0:
+			pBenignFalse = 0
 		case v.Benign:
-			clearersWrong *= wrong
+			pBenignFalse *= pFalse
 		default:
-			accusersWrong *= wrong
+			pMaliciousFalse *= pFalse
 		}
 	}
 	if forEver {
 		s.Expires = time.Time{}
 	}
-	confidence = int(math.Round(100 * (1 - accusersWrong) * clearersWrong))
-	s.State, s.Grade, s.Disputed = Expired, "low", accusersWrong < 1 && clearersWrong < 1
+	confidence = int(math.Round(100 * (1 - pMaliciousFalse) * pBenignFalse))
+	s.State, s.Grade, s.Disputed = Expired, "low", pMaliciousFalse < 1 && pBenignFalse < 1
 	switch {
 	case confidence >= High:
 		s.State, s.Grade = Active, "high"
@@ -86,7 +86,7 @@ func Weigh(voices []Voice, now time.Time) (confidence int, s Standing) {
 		s.State, s.Grade = Active, "medium"
 	case confidence > 0:
 		s.State = Watched
-	case clearersWrong < 1:
+	case pBenignFalse < 1:
 		s.State = Dismissed
 	}
 	return confidence, s
@@ -99,7 +99,7 @@ func Join(voices []Voice) (p Profile) {
 		p.Kind, p.Name, p.Stage, p.Family = v.Kind, cmp.Or(p.Name, v.Name), cmp.Or(p.Stage, v.Stage), cmp.Or(p.Family, v.Family)
 		p.Actor, p.Platform, p.Description = cmp.Or(p.Actor, v.Actor), cmp.Or(p.Platform, v.Platform), cmp.Or(p.Description, v.Description)
 		p.Severity, p.Tags = cmp.Or(p.Severity, v.Severity), append(p.Tags, v.Tags...)
-		p.TLP = threat.Stricter(p.TLP, v.Light())
+		p.TLP = threat.Stricter(p.TLP, v.EffectiveTLP())
 	}
 	slices.Sort(p.Tags)
 	p.Type, p.Severity, p.Tags = TypeOf(voices), cmp.Or(p.Severity, 2), slices.Compact(p.Tags)
@@ -122,8 +122,8 @@ const (
 	Red    = "tlp:red"          // stays at the site
 )
 
-// Light is the stricter of TLP and the sharing marks among the tags, where people put them and where stored claims may have them.
-func (p *Profile) Light() string {
+// EffectiveTLP is the stricter of TLP and the sharing marks among the tags, where people put them and where stored claims may have them.
+func (p *Profile) EffectiveTLP() string {
 	light := p.TLP
 	for _, tag := range p.Tags {
 		light = threat.Stricter(light, threat.MarkOfTag(tag))

@@ -52,7 +52,7 @@ func Load(seed maphash.Seed, part []byte) (t *Table, err error) {
 		switch p.kind {
 		case intel.URL:
 			c := claim.Claim{Value: string(value), Profile: p.Profile}
-			value = []byte(c.Sought())
+			value = []byte(c.LookupValue())
 		case intel.CIDR:
 			if network, err := netip.ParsePrefix(string(value)); err == nil && network.Bits() >= 8 { // no guard lets a wider one pass
 				t.networks, t.Bytes = append(t.networks, network.Masked()), t.Bytes+int(unsafe.Sizeof(network))

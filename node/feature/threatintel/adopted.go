@@ -83,7 +83,7 @@ func (l *Service) watchAdopted() <-chan struct{} {
 // adoptedStocks are of the kind whose claims travel in the catalogue itself. Unlike manual entries, they pass all guards.
 func adoptedStocks(adopted []Adopted) (list []stock) {
 	for _, name := range []string{SourceAdopted, SourceUnconfirmed} {
-		s := stock{Name: name, Kind: claim.Hand, Trust: 100}
+		s := stock{Name: name, Kind: claim.ManualSource, Trust: 100}
 		for _, a := range adopted {
 			if a.AlertOnly == (name == SourceUnconfirmed) {
 				s.Notes = append(s.Notes, dated{a.Claim, a.Added})

@@ -48,7 +48,7 @@ type dated struct {
 // stocks are the site's own sources.
 func stocks(sources map[string]*sourceCard, notes map[string]*note) (list []stock) {
 	if len(notes) > 0 {
-		hand := stock{Name: claim.Hand, Kind: claim.Hand, Trust: 100}
+		hand := stock{Name: claim.ManualSource, Kind: claim.ManualSource, Trust: 100}
 		for _, id := range slices.Sorted(maps.Keys(notes)) {
 			hand.Notes = append(hand.Notes, notes[id].Said)
 		}
@@ -123,7 +123,7 @@ func (l *Service) sign(ctx context.Context, always bool) error {
 		if s.Name == SourceUnconfirmed {
 			s.Notes, s.AlertOnly = nil, s.Notes
 		}
-		if s.Notes = slices.DeleteFunc(s.Notes, func(d dated) bool { return d.Light() == claim.Red }); !s.private {
+		if s.Notes = slices.DeleteFunc(s.Notes, func(d dated) bool { return d.EffectiveTLP() == claim.Red }); !s.private {
 			shared = append(shared, s)
 		}
 	}

@@ -69,7 +69,7 @@ type quarry struct {
 func (l *Service) quarry(v *view, hand bool, done progress) (quarry, error) {
 	q := quarry{known: time.Now(), through: progress{}}
 	for i, s := range v.sources {
-		if (s.Kind == claim.Hand) != hand {
+		if (s.Kind == claim.ManualSource) != hand {
 			continue
 		}
 		q.through[s.id()] = s.newest()

@@ -139,7 +139,7 @@ func (w *writer) checkList(g *guard.Guard) error {
 // sample counts some of a source's indicators, evenly spaced, and those of them that a guard's warning lists have.
 func (w *writer) sample(source int, g *guard.Guard) (sampled, held int) {
 	s, rows := w.sources[source], 0
-	if s.Kind == claim.Hand { // warning lists do not apply
+	if s.Kind == claim.ManualSource { // warning lists do not apply
 		return 0, 0
 	}
 	for _, t := range s.tables {

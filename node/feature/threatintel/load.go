@@ -138,7 +138,7 @@ func (l *Service) read(s, before *source, room int) error {
 		loaded[before.Parts[i].Ref] = t
 	}
 	get := l.parts.get
-	if s.Kind == claim.Hand {
+	if s.Kind == claim.ManualSource {
 		body, _ := packNotes(s.Notes)
 		s.Parts, get = []part{{Ref: refOf(body)}}, func(blob.Ref) ([]byte, error) { return body, nil }
 	}
@@ -196,7 +196,7 @@ func (v *view) patternsInForce() (texts []string) {
 		for _, s := range v.sources {
 			for _, t := range slices.Backward(s.tables) {
 				for _, text := range t.Patterns {
-					if (s.Kind == claim.Hand) == hand && !listed[text] && v.byKey(claim.KindPattern+":"+text, now).inForce() {
+					if (s.Kind == claim.ManualSource) == hand && !listed[text] && v.byKey(claim.KindPattern+":"+text, now).inForce() {
 						listed[text], texts = true, append(texts, text)
 					}
 				}

@@ -22,14 +22,14 @@ const (
 // Marked is an indicator of this site that is marked for the sites above.
 type Marked struct {
 	claim.Claim
-	Source string    // claim.Hand, or the name of an imported source
+	Source string    // claim.ManualSource, or the name of an imported source
 	Since  time.Time // when a manual entry was marked
 }
 
 // Shareable says why an indicator never goes up.
 func Shareable(c *claim.Claim) error {
 	switch {
-	case c.Light() == claim.Red:
+	case c.EffectiveTLP() == claim.Red:
 		return errors.New("TLP:RED stays at its site")
 	case c.Kind == "email":
 		return errors.New("a mail address is personal data, and is not shared")
@@ -128,7 +128,7 @@ func (l *Service) Marked() (list []Marked, unread []string, err error) {
 	marked := slices.DeleteFunc(slices.Collect(maps.Values(notes)), func(n *note) bool { return n.Shared.IsZero() })
 	slices.SortFunc(marked, func(a, b *note) int { return cmp.Or(a.Shared.Compare(b.Shared), cmp.Compare(a.ID, b.ID)) })
 	for _, n := range marked {
-		add(Marked{n.Said.Claim, claim.Hand, n.Shared})
+		add(Marked{n.Said.Claim, claim.ManualSource, n.Shared})
 	}
 	for _, name := range slices.Sorted(maps.Keys(sources)) {
 		c := sources[name]

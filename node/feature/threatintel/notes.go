@@ -88,7 +88,7 @@ func (l *Service) Decide(ctx context.Context, d Decision) (string, error) {
 			changes = append(changes, l.notes.Remove(spent))
 		}
 		object := fmt.Sprintf("indicator %.200s", d.Key())
-		if n.Said.Light() == claim.Red || d.Kind == "email" { // the audit is in clear, and climbs
+		if n.Said.EffectiveTLP() == claim.Red || d.Kind == "email" { // the audit is in clear, and climbs
 			object = "indicator #" + n.ID[:8]
 		}
 		what := map[string]string{Add: "added", Tag: "tagged", Dismiss: "dismissed as harmless", Withdraw: "withdrawn"}[d.Act]
@@ -102,12 +102,12 @@ func (l *Service) Decide(ctx context.Context, d Decision) (string, error) {
 // decided is what the site says after a decision.
 func (l *Service) decided(d Decision, before claim.Claim) (none claim.Claim, err error) {
 	v, said := l.view.Load(), before.Value != "" && !before.Revoked
-	_, hand := v.source(l.cfg.Site, claim.Hand)
+	_, hand := v.source(l.cfg.Site, claim.ManualSource)
 	_, fits := packNotes(append(slices.Clip(hand.Notes), dated{Claim: d.Claim}, dated{}))
 	d.TLP = cmp.Or(d.TLP, before.TLP)
 	switch why := v.handGuard.Check(d.Observable()); {
 	case d.Act == Withdraw && said:
-		return claim.Claim{Value: d.Value, Profile: claim.Profile{Kind: d.Kind, TLP: threat.Stricter(d.TLP, before.Light()), Revoked: true}, Seen: before.Seen}, nil
+		return claim.Claim{Value: d.Value, Profile: claim.Profile{Kind: d.Kind, TLP: threat.Stricter(d.TLP, before.EffectiveTLP()), Revoked: true}, Seen: before.Seen}, nil
 	case d.Act == Withdraw:
 		return none, fmt.Errorf("%w: nobody at this site has entered %.200s; what a source says can be dismissed", docstore.ErrUnknown, d.Key())
 	case !fits:

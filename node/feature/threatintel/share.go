@@ -35,7 +35,7 @@ func (l *Service) Objects(ctx context.Context, collection string, after time.Tim
 	i := slices.IndexFunc(v.sources, func(s *source) bool { return s.collection() == collection })
 	return cmp.Or(l.reader(v).since(i, after, func(d dated) bool {
 		e := v.byKey(d.Key(), now)
-		light := d.Light()
+		light := d.EffectiveTLP()
 		if e != nil && !d.Revoked { // a mark that a person or another source has given the value holds too
 			light = threat.Stricter(light, e.TLP)
 		}

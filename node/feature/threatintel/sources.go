@@ -68,8 +68,8 @@ var sourceName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompil
 
 // card returns a copy of a source's document, or a new one without a kind.
 func (l *Service) card(name string) (sourceCard, error) {
-	if !sourceName().MatchString(name) || len(name) > 96 || name == claim.Hand {
-		return sourceCard{}, docstore.Invalidf("a source cannot be called %.60q: take up to 48 letters, digits, dots and dashes, and not %q", name, claim.Hand)
+	if !sourceName().MatchString(name) || len(name) > 96 || name == claim.ManualSource {
+		return sourceCard{}, docstore.Invalidf("a source cannot be called %.60q: take up to 48 letters, digits, dots and dashes, and not %q", name, claim.ManualSource)
 	}
 	all, err := l.sources.All()
 	return *cmp.Or(all[name], &sourceCard{Head: docstore.Head{ID: name}, Source: Source{Name: name, Trust: trustUsual}, Since: time.Now()}), err

@@ -228,7 +228,7 @@ func (w *writer) writeClaims() error {
 				}
 			default:
 				w.update.Removed++
-				difference = append(difference, claim.Claim{Value: d.Value, Profile: claim.Profile{Kind: d.Kind, TLP: d.Light(), Revoked: true}})
+				difference = append(difference, claim.Claim{Value: d.Value, Profile: claim.Profile{Kind: d.Kind, TLP: d.EffectiveTLP(), Revoked: true}})
 			}
 			return true
 		}); err != nil {

@@ -72,7 +72,7 @@ func (s *source) claim(at index.Place) claim.Claim {
 }
 
 func (s *source) added(at index.Place) time.Time {
-	if s.Kind == claim.Hand {
+	if s.Kind == claim.ManualSource {
 		return s.Notes[at.Row].Added
 	}
 	return s.Parts[at.Part].Added.Add(time.Duration(at.Row) * time.Microsecond)
@@ -110,7 +110,7 @@ func (v *view) places(c *claim.Claim) []index.Place {
 	if !known {
 		return nil
 	}
-	return v.index.Find(nil, kind, []byte(c.Sought()))
+	return v.index.Find(nil, kind, []byte(c.LookupValue()))
 }
 
 // byKey is nil for a value of which nobody says anything.
@@ -126,11 +126,11 @@ func (v *view) entry(key string, places []index.Place, now time.Time) *Entry {
 	}
 	about := claim.OfKey(key)
 	confidence, standing := claim.Weigh(voices, now)
-	e := &Entry{Key: key, Value: about.Sought(), Profile: claim.Join(voices), Standing: standing, Voices: voices}
+	e := &Entry{Key: key, Value: about.LookupValue(), Profile: claim.Join(voices), Standing: standing, Voices: voices}
 	e.Confidence = confidence
 	e.weighUnconfirmed(now)
 	g := &v.guard
-	if slices.ContainsFunc(voices, func(c claim.Voice) bool { return c.Source == claim.Hand && c.Weight > 0 }) {
+	if slices.ContainsFunc(voices, func(c claim.Voice) bool { return c.Source == claim.ManualSource && c.Weight > 0 }) {
 		g = &v.handGuard
 	}
 	if e.Why = g.Check(about.Observable()); e.Why != "" && e.InForce() {
@@ -195,7 +195,7 @@ type reader struct {
 
 func (r *reader) value(at index.Place) string {
 	s := r.sources[at.Source]
-	if s.Kind == claim.Hand {
+	if s.Kind == claim.ManualSource {
 		return s.Notes[at.Row].Value
 	}
 	if t := s.tables[at.Part]; t != r.table && r.err == nil {

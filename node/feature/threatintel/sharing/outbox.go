@@ -112,7 +112,7 @@ func (l *leader) gatherMarked(ctx context.Context) error {
 		marked = marked[:min(len(marked), threatintel.MarkedMax)]
 		e.withdrawUnmarked(marked, unread)
 		for _, m := range marked {
-			if o := outgoingOf(m); m.Source == claim.Hand || !e.get(indicators.id(m.Key())).Person {
+			if o := outgoingOf(m); m.Source == claim.ManualSource || !e.get(indicators.id(m.Key())).Person {
 				_ = e.put(indicators, o) // Shared lists it as left out
 			}
 		}
@@ -122,7 +122,7 @@ func (l *leader) gatherMarked(ctx context.Context) error {
 
 func outgoingOf(m threatintel.Marked) outgoing {
 	evidence := threatintel.Evidence{Basis: BasisImport, Source: m.Source, First: m.Seen, Last: m.Seen}
-	if m.Source == claim.Hand {
+	if m.Source == claim.ManualSource {
 		evidence = threatintel.Evidence{Basis: BasisHand, First: m.Seen, Last: m.Since}
 	}
 	return outgoing{Item: item{Indicator: &m.Claim, Evidence: evidence}, Since: evidence.Last}
