@@ -11,7 +11,7 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// Profile is what is said of a value. Many values share one.
+// Profile holds the attributes that a source gives a value. Many values share one profile.
 type Profile struct {
 	Kind        string   `json:"kind,omitempty" maxLength:"32" doc:"ip, cidr, ip:port, domain, domain:port, url, md5, sha1, sha256, sha512, sm3, ja3, ja4, hassh, email or pattern"`
 	Name        string   `json:"name,omitempty" maxLength:"200"`
@@ -29,7 +29,7 @@ type Profile struct {
 	Revoked     bool     `json:"revoked,omitempty" doc:"the source takes back what it has said"`
 }
 
-// Claim is what one source says of one value.
+// Claim is one source's statement about one value.
 type Claim struct {
 	Value string `json:"value" maxLength:"4096"`
 	Profile
@@ -37,10 +37,10 @@ type Claim struct {
 	Until time.Time `json:"until,omitzero" doc:"none: as long as values of its kind live"`
 }
 
-// KindPattern is the kind whose value is a pattern of STIX.
+// KindPattern is the kind whose value is a STIX pattern.
 const KindPattern = "pattern"
 
-// Parse begins a claim with a value as people write it. Without a kind, its looks decide.
+// Parse returns a claim for a value entered by a user. If kind is empty, it is inferred from the value.
 func Parse(kind, value string) (Claim, error) {
 	if x, ok := threat.ParseObservable(kind, value); ok {
 		return newClaim(x, Profile{}), nil
@@ -71,7 +71,8 @@ func (c *Claim) Observable() threat.Observable {
 	return threat.Observable{Kind: c.Kind, Value: c.Value}
 }
 
-// LookupValue is the value as an intel.Seeker asks for it: of a URL, what a request shows.
+// LookupValue returns the value in the form that an intel.Seeker looks up. For a URL, that is the host and the request
+// URI.
 func (c *Claim) LookupValue() string {
 	if c.Kind != threat.URL {
 		return c.Value
@@ -83,10 +84,10 @@ func (c *Claim) LookupValue() string {
 	return u.Host + u.RequestURI()
 }
 
-// Key names what a claim is about, as alerts do. Claims with the same key are one entry.
+// Key identifies the subject of a claim, in the same form as alerts do. Claims with the same key form one entry.
 func (c *Claim) Key() string { return c.Kind + ":" + c.LookupValue() }
 
-// OfKey begins the claim that has a key.
+// OfKey returns a claim with the kind and value of a key.
 func OfKey(key string) Claim {
 	kind, value, _ := strings.Cut(key, ":")
 	if rest, ok := strings.CutPrefix(value, "port:"); ok {
@@ -98,10 +99,11 @@ func OfKey(key string) Claim {
 	return Claim{Value: value, Profile: Profile{Kind: kind}}
 }
 
-// Day is what lives are counted in.
+// Day is the unit of the lifetimes of claims.
 const Day = 24 * time.Hour
 
-// Expires is zero for a claim that never does. Addresses change hands soon, names later; a file stays what it is.
+// Expires returns when the claim expires, or zero for never. The default lifetime depends on the kind: addresses change
+// owner soon, names later, and a file digest never changes.
 func (c *Claim) Expires() time.Time {
 	if !c.Until.IsZero() || c.Benign {
 		return c.Until

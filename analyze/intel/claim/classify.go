@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// Other is the type of what has none of the other eight.
+// Other is the type of threats that match none of the other eight.
 const Other = "malware"
 
 type class struct {
@@ -17,7 +17,8 @@ func newClass(name, latin, chinese string) class {
 	return class{name, regexp.MustCompile(`(^|[^a-z])(` + latin + `)($|[^a-z])|` + chinese)}
 }
 
-// classes are the library types of LD/T 04-2022 §5.3, with the words and the best known families by which feeds name them. The first that fits counts.
+// classes are the intelligence types of LD/T 04-2022 §5.3, with the keywords and best-known families that feeds use for
+// them. The first match wins.
 var classes = []class{
 	newClass("apt", `apt|nation.state|espionage|oceanlotus|lazarus|sofacy|turla`, "高级持续|海莲花|蔓灵花"),
 	newClass("ransomware", `ransom(ware)?|lockbit|wannacry|locky|phobos|mallox|tellyouthepass`, "勒索"),
@@ -29,7 +30,7 @@ var classes = []class{
 	newClass("rogueware", `rogue(ware)?|adware|pu[ap]|riskware`, "流氓|广告软件"),
 }
 
-// Types lists the nine.
+// Types lists the nine threat types.
 func Types() (names []string) {
 	for _, c := range classes {
 		names = append(names, c.name)

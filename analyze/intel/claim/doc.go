@@ -1,5 +1,7 @@
-// Package claim is intelligence as a library keeps it: what one source says of one value, and what follows when several have spoken.
+// Package claim is the data model of the intelligence store. A Claim is one source's statement about one value, and the
+// claims of several sources combine into a confidence and a state.
 //
-// Read boils the objects of analyze/intel/threat down to claims, Extract finds them in a sample, and Claim.Object goes the way back. Weigh has the
-// arithmetic of confidence, decay and expiry. Nothing here reads a clock or keeps anything.
+// Read converts the objects of analyze/intel/threat to claims, Extract derives claims from a file sample, and
+// Claim.Object converts a claim back. Weigh computes confidence, decay and expiry. The package reads no clock and keeps
+// no state.
 package claim

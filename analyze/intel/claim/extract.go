@@ -19,8 +19,8 @@ const mentionsMax = 1000
 
 var mention = regexp.MustCompile(`(?i)h(tt|xx)ps?://[\w.:/?=&%~+-]+|([a-z0-9-]+\.)+[a-z0-9-]+(:\d+)?`)
 
-// Extract makes claims of a malicious file: its digests, and the URLs, addresses and names in it. A file also names what is innocent, so those are only
-// watched until another source agrees. Each says from which sample it comes.
+// Extract derives claims from a malicious file: its digests, and the URLs, addresses and names in it. A file also
+// mentions harmless values, so those are only watched until another source agrees. Each claim names its sample.
 func Extract(name string, sample []byte, losses *document.Losses) (all []Claim) {
 	sum := sha256.Sum256(sample)
 	p := Profile{Name: threat.Brief(name), Type: Other, Confidence: 95, Description: fmt.Sprintf("from the sample %.100q, SHA-256 %x", name, sum)}
@@ -51,7 +51,7 @@ func Extract(name string, sample []byte, losses *document.Losses) (all []Claim) 
 
 var utf16String = regexp.MustCompile(`(?:[!-~]\x00){7,}`)
 
-// appendUTF16Strings adds the texts that Windows programs keep in UTF-16.
+// appendUTF16Strings appends, as ASCII, the strings that Windows programs store in UTF-16.
 func appendUTF16Strings(sample []byte) []byte {
 	for _, text := range utf16String.FindAll(sample, -1) {
 		sample = append(append(sample, ' '), bytes.ReplaceAll(text, []byte{0}, nil)...)
@@ -59,7 +59,7 @@ func appendUTF16Strings(sample []byte) []byte {
 	return sample
 }
 
-// looksLikeHost tells evil.com from kernel32.dll and install.sh.
+// looksLikeHost distinguishes a host name such as evil.com from file names such as kernel32.dll and install.sh.
 func looksLikeHost(name string) bool {
 	top := name[strings.LastIndexByte(name, '.')+1:]
 	_, delegated := publicsuffix.PublicSuffix(top)

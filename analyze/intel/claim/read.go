@@ -14,18 +14,19 @@ import (
 )
 
 const (
-	defaultConfidence = 75 // the confidence of a source that gives none
+	defaultConfidence = 75 // for a source that gives none
 	tagsMax           = 16
-	maxRelated        = 16 // objects that lend an indicator their names
+	maxRelated        = 16 // related objects from which an indicator takes names
 	lastSeen          = "x_last_seen"
 )
 
-// customProperties are the fields for which an indicator of STIX has no property.
+// customProperties returns the fields that a STIX indicator has no property for, by custom property name.
 func (p *Profile) customProperties() map[string]*string {
 	return map[string]*string{"x_library_type": &p.Type, "x_stage": &p.Stage, "x_family": &p.Family, "x_actor": &p.Actor, "x_platform": &p.Platform}
 }
 
-// Object is the claim as an indicator of STIX, in the version of a moment. Its id is the same for one source and key.
+// Object returns the claim as a STIX indicator, with version as its modification time. The id depends only on the
+// source and the key.
 func (c *Claim) Object(source string, version time.Time) threat.Object {
 	o := threat.New("indicator", source+" "+c.Key())
 	o["spec_version"], o["pattern_type"], o["pattern"] = "2.1", "stix", c.Value
@@ -57,7 +58,7 @@ func (c *Claim) Object(source string, version time.Time) threat.Object {
 	return o
 }
 
-// Read makes claims of the indicators in a collection. Seen is zero where the source gives no time.
+// Read converts the indicators in a collection to claims. Seen is zero if the source gives no time.
 func Read(c *threat.Collection, losses *document.Losses) (all []Claim) {
 	r := reader{Collection: c, losses: losses, related: map[string][]threat.Object{}, types: map[[3]string]string{}}
 	r.indexRelations()
@@ -78,7 +79,7 @@ func Read(c *threat.Collection, losses *document.Losses) (all []Claim) {
 			if one.Seen.Equal(c.Now) || one.Seen.After(c.Now.Add(Day)) {
 				one.Seen = time.Time{}
 			}
-			e, _ := pattern.Parse(o.Text("pattern")) // the collection has checked it
+			e, _ := pattern.Parse(o.Text("pattern")) // the collection has validated it
 			for _, x := range r.split(e) {
 				one.Kind, one.Value = x.Kind, x.Value
 				all = append(all, one)
@@ -88,7 +89,8 @@ func Read(c *threat.Collection, losses *document.Losses) (all []Claim) {
 	return all
 }
 
-// Withheld gives a revoked claim for each value that Read holds back as TLP:RED: what the source has said of it without the mark must go.
+// Withheld returns a revoked claim for each value that Read withholds as TLP:RED, so that the source's earlier,
+// unmarked claims about it are removed.
 func Withheld(c *threat.Collection) (all []Claim) {
 	for _, o := range c.Objects {
 		if o.Type() != "indicator" || c.TLP(o) != Red {
@@ -105,11 +107,11 @@ func Withheld(c *threat.Collection) (all []Claim) {
 type reader struct {
 	*threat.Collection
 	losses  *document.Losses
-	related map[string][]threat.Object // by id: what says something of that object, the nearest first
-	types   map[[3]string]string       // a feed says the same a million times
+	related map[string][]threat.Object // by id: the objects that describe it, nearest first
+	types   map[[3]string]string       // cache for Classify, since a feed repeats the same texts
 }
 
-// split takes a pattern apart at its ORs: values are found by one look-up, and only the rest has to be evaluated.
+// split splits a pattern at its ORs, because plain values need only one lookup, and only the rest has to be evaluated.
 func (r *reader) split(e pattern.Expr) (all []threat.Observable) {
 	either, _ := e.(pattern.Join)
 	brackets, inside := e.(pattern.Observation)
@@ -162,7 +164,7 @@ func (r *reader) indexRelations() {
 	for _, o := range r.Objects {
 		members := o.Texts("object_refs")
 		context := []threat.Object{o}
-		for _, is := range []func(threat.Object) bool{isActor, isFamily} { // of two in a report, nobody can say which one is meant
+		for _, is := range []func(threat.Object) bool{isActor, isFamily} { // if a report names two, it is unclear which is meant
 			if named := slices.DeleteFunc(slices.Clone(members), func(id string) bool { return !is(r.Get(id)) }); len(named) == 1 {
 				context = append(context, r.Get(named[0]))
 			}
@@ -175,7 +177,8 @@ func (r *reader) indexRelations() {
 	}
 }
 
-// profile goes two steps from an indicator, as to a malware and on to who uses it, and so never round a cycle.
+// profile builds an indicator's profile from the objects up to two relations away, such as a malware and the actor that
+// uses it. The limit also rules out cycles.
 func (r *reader) profile(o threat.Object) Profile {
 	p := Profile{
 		Name: r.truncate("name", o.Text("name"), 200), Description: r.truncate("description", o.Text("description"), 500), TLP: r.TLP(o), Confidence: defaultConfidence,
@@ -188,7 +191,7 @@ func (r *reader) profile(o threat.Object) Profile {
 		p.Confidence = n
 	}
 	if o[threat.Severity] != nil {
-		p.Severity, _ = threat.ParseSeverity(o.Text(threat.Severity)) // 0 leaves it to others
+		p.Severity, _ = threat.ParseSeverity(o.Text(threat.Severity)) // 0 lets other sources decide
 	}
 	for i, label := range o.Texts("labels") {
 		if i == tagsMax {
@@ -216,12 +219,12 @@ func (r *reader) profile(o threat.Object) Profile {
 	return p
 }
 
-// handledProperties are the properties that a claim holds, acts on, or that only frame an indicator.
+// handledProperties are the properties that a claim stores or acts on, or that are only STIX boilerplate.
 var handledProperties = strings.Fields(`type id spec_version created modified created_by_ref pattern pattern_type pattern_version valid_from valid_until revoked name
 description confidence labels indicator_types kill_chain_phases object_marking_refs granular_markings x_mitre_platforms x_severity x_source x_last_seen
 x_library_type x_stage x_family x_actor x_platform`)
 
-// fillFrom fills empty fields from objects, and returns what they say of the type.
+// fillFrom fills empty fields from related objects, and returns their hints about the threat type.
 func (p *Profile) fillFrom(objects []threat.Object) (hints string) {
 	event := ""
 	for _, o := range objects {
@@ -252,7 +255,7 @@ func (p *Profile) fillFrom(objects []threat.Object) (hints string) {
 	return hints + " " + p.Actor
 }
 
-// firstOf joins the beginning of a list: one long list may be lent to every indicator of a file.
+// firstOf joins only the first few entries of a list, because one long list may apply to every indicator of a file.
 func firstOf(o threat.Object, key string) string {
 	list, _ := o[key].([]any)
 	var texts []string

@@ -9,10 +9,10 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// ManualSource is the source of what people have entered themselves.
+// ManualSource is the source name of claims that users entered manually.
 const ManualSource = "hand"
 
-// Voice is a claim with who makes it.
+// Voice is a claim together with its source, the trust in that source, and its weight.
 type Voice struct {
 	Claim
 	Site   string `json:"site" doc:"that has the source"`
@@ -25,18 +25,18 @@ type Voice struct {
 const (
 	Active    = "active"    // a hit raises an alert
 	Watched   = "watched"   // a hit is only counted
-	Held      = "held"      // by a guard
-	Dismissed = "dismissed" // as harmless
+	Held      = "held"      // held back by a guard
+	Dismissed = "dismissed" // considered harmless
 	Expired   = "expired"
 )
 
-// Confidence from which a value has a grade. Below Medium it is only watched.
+// Minimum confidence for each grade. Below Medium, a value is only watched.
 const (
 	Medium = 40
 	High   = 75
 )
 
-// Standing is what follows from all voices.
+// Standing is the state of a value, derived from all claims about it.
 type Standing struct {
 	State    string    `json:"state" enum:"active,watched,held,dismissed,expired"`
 	Grade    string    `json:"grade" enum:"low,medium,high"`
@@ -44,11 +44,12 @@ type Standing struct {
 	Disputed bool      `json:"disputed,omitempty" doc:"one source calls it harmless, another does not"`
 }
 
-// InForce tells whether the value is looked for.
+// InForce reports whether the value is matched against traffic and logs.
 func (s Standing) InForce() bool { return s.State == Active || s.State == Watched }
 
-// Weigh gives each voice its weight and sorts the heaviest first. The confidence is the chance that one who accuses the value is right and all who
-// clear it are wrong. Sources count as independent, except those of one name: a city and its province may well take the same feed.
+// Weigh sets the weight of each voice and sorts them, heaviest first. The confidence is the probability that at least
+// one source calling the value malicious is right, and all calling it benign are wrong. Sources count as independent
+// unless they have the same name, since a city and its province may use the same feed.
 func Weigh(voices []Voice, now time.Time) (confidence int, s Standing) {
 	for i := range voices {
 		v := &voices[i]
@@ -92,7 +93,8 @@ func Weigh(voices []Voice, now time.Time) (confidence int, s Standing) {
 	return confidence, s
 }
 
-// Join makes one profile of weighed voices: each field from the heaviest that has it, and the tags of all.
+// Join merges voices sorted by Weigh into one profile. Each field comes from the heaviest voice that has it, and the
+// tags come from all.
 func Join(voices []Voice) (p Profile) {
 	for i := range voices {
 		v := &voices[i]
@@ -106,7 +108,7 @@ func Join(voices []Voice) (p Profile) {
 	return p
 }
 
-// TypeOf is the type that the heaviest voice gives which knows more than that it is malware.
+// TypeOf returns the type given by the heaviest voice that is more specific than Other.
 func TypeOf(voices []Voice) string {
 	for i := range voices {
 		if t := voices[i].Type; t != "" && t != Other {
@@ -116,13 +118,14 @@ func TypeOf(voices []Voice) string {
 	return Other
 }
 
-// Lights that keep a claim from going further.
+// TLP levels that restrict the forwarding of a claim.
 const (
-	Strict = "tlp:amber+strict" // stays in the tree
+	Strict = "tlp:amber+strict" // stays within the tree of sites
 	Red    = "tlp:red"          // stays at the site
 )
 
-// EffectiveTLP is the stricter of TLP and the sharing marks among the tags, where people put them and where stored claims may have them.
+// EffectiveTLP returns the strictest of TLP and the sharing marks among the tags. Users put marks in tags, and stored
+// claims may have them there.
 func (p *Profile) EffectiveTLP() string {
 	light := p.TLP
 	for _, tag := range p.Tags {
