@@ -38,13 +38,13 @@ func ReadFolder(folder fs.FS, c *threat.Collection) (Reading, error) {
 		return reading, errors.Join(err, f.Close())
 	}
 	unread := c.Unread()
-	whole, err := readFile("manifest.json")
+	total, err := readFile("manifest.json")
 	if err != nil {
 		return Reading{}, fmt.Errorf("reading the folder as a MISP feed: %w", err)
 	}
 	var losses document.Losses
-	losses.Merge(whole.Losses)
-	for _, id := range slices.Compact(slices.Sorted(slices.Values(whole.events))) {
+	losses.Merge(total.Losses)
+	for _, id := range slices.Compact(slices.Sorted(slices.Values(total.events))) {
 		event, err := readFile(id + ".json")
 		if c.Err() != nil {
 			return Reading{}, c.Err()
@@ -52,16 +52,16 @@ func ReadFolder(folder fs.FS, c *threat.Collection) (Reading, error) {
 		if err != nil {
 			c.Skip(&losses, "event", "is in the manifest and cannot be read", id+": "+err.Error())
 		}
-		whole.Objects += event.Objects
+		total.Objects += event.Objects
 		losses.Merge(event.Losses)
 	}
-	whole.Losses, whole.Incomplete = losses.List(), c.Unread() > unread
-	return whole, nil
+	total.Losses, total.Incomplete = losses.List(), c.Unread() > unread
+	return total, nil
 }
 
 // Write gives c in a format, and what that could not carry. The guard is for List alone: the other formats pass on what a source said.
 func Write(format string, c *threat.Collection, g *guard.Guard) ([]byte, []document.Loss, error) {
-	var out output
+	var out limitedBuffer
 	var losses document.Losses
 	var err error
 	switch format {
@@ -97,7 +97,7 @@ func WriteFolder(c *threat.Collection) (map[string][]byte, []document.Loss, erro
 	}
 	files := map[string][]byte{}
 	for name, content := range misp.Feed(c) {
-		var out output
+		var out limitedBuffer
 		if err := out.encode(content); err != nil {
 			return nil, nil, err
 		}
@@ -106,20 +106,20 @@ func WriteFolder(c *threat.Collection) (map[string][]byte, []document.Loss, erro
 	return files, losses, nil
 }
 
-// output takes no more than could be read again.
-type output []byte
+// limitedBuffer takes no more than could be read again.
+type limitedBuffer []byte
 
-func (o *output) Write(p []byte) (int, error) {
-	if most := document.Foreign().Bytes; int64(len(*o)+len(p)) > most {
-		return 0, fmt.Errorf("%w: more than %d MiB; convert it in parts", document.ErrTooLarge, most>>20)
+func (b *limitedBuffer) Write(p []byte) (int, error) {
+	if limit := document.Foreign().Bytes; int64(len(*b)+len(p)) > limit {
+		return 0, fmt.Errorf("%w: more than %d MiB; convert it in parts", document.ErrTooLarge, limit>>20)
 	}
-	*o = append(*o, p...)
+	*b = append(*b, p...)
 	return len(p), nil
 }
 
 // encode does not indent: that would multiply what is deeply nested.
-func (o *output) encode(v any) error {
-	enc := json.NewEncoder(o)
+func (b *limitedBuffer) encode(v any) error {
+	enc := json.NewEncoder(b)
 	enc.SetEscapeHTML(false)
 	return enc.Encode(v)
 }

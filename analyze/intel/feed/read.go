@@ -137,8 +137,8 @@ func checkSize(text []byte) error {
 			depth--
 		}
 	}
-	if most := document.Foreign().Values; commas > most {
-		return fmt.Errorf("%w: more than %d values; export it in parts", document.ErrTooLarge, most)
+	if limit := document.Foreign().Values; commas > limit {
+		return fmt.Errorf("%w: more than %d values; export it in parts", document.ErrTooLarge, limit)
 	}
 	if len(text) > 30*threat.ObjectsMax && max(bytes.Count(text, []byte(`"pattern"`)), bytes.Count(text, []byte(`"to_ids"`))) > threat.ObjectsMax {
 		return threat.ErrTooMany
