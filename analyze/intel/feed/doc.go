@@ -1,4 +1,6 @@
-// Package feed is the door to the formats of threat intelligence: it knows a file by its content, reads it into the model, and writes the model out.
+// Package feed reads and writes threat intelligence in all supported formats. It detects the format of a file from its
+// content, and converts it to and from the model in analyze/intel/threat.
 //
-// No writer is trusted to say what it lost. What it wrote is read back and compared with what it was given, and the difference is the report.
+// Writers do not report their own losses. Their output is read back and compared with their input, and the difference
+// is the report.
 package feed

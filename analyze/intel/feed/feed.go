@@ -59,13 +59,14 @@ func ReadFolder(folder fs.FS, c *threat.Collection) (Reading, error) {
 	return total, nil
 }
 
-// Write gives c in a format, and what that could not carry. The guard is for List alone: the other formats pass on what a source said.
+// Write encodes c in a format, and returns the data that the format could not carry as losses. The guard applies only
+// to List; the other formats pass on the source's data unfiltered.
 func Write(format string, c *threat.Collection, g *guard.Guard) ([]byte, []document.Loss, error) {
 	var out limitedBuffer
 	var losses document.Losses
 	var err error
 	switch format {
-	case STIX: // it is the model
+	case STIX: // STIX is the model, so nothing is lost
 		err = out.encode(stix.Write(c))
 	case List:
 		_, err = flat.WriteList(&out, c, g, &losses)
@@ -89,7 +90,7 @@ func Write(format string, c *threat.Collection, g *guard.Guard) ([]byte, []docum
 	return out, losses.List(), nil
 }
 
-// WriteFolder gives the files of a MISP feed by name, and what they could not carry.
+// WriteFolder returns the files of a MISP feed by name, and the data that they could not carry as losses.
 func WriteFolder(c *threat.Collection) (map[string][]byte, []document.Loss, error) {
 	_, losses, err := Write(MISP, c, nil)
 	if err != nil {
@@ -106,7 +107,7 @@ func WriteFolder(c *threat.Collection) (map[string][]byte, []document.Loss, erro
 	return files, losses, nil
 }
 
-// limitedBuffer takes no more than could be read again.
+// limitedBuffer is a buffer that rejects more data than Read would accept.
 type limitedBuffer []byte
 
 func (b *limitedBuffer) Write(p []byte) (int, error) {
@@ -117,7 +118,7 @@ func (b *limitedBuffer) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// encode does not indent: that would multiply what is deeply nested.
+// encode writes v as JSON without indentation, which would multiply the size of deeply nested values.
 func (b *limitedBuffer) encode(v any) error {
 	enc := json.NewEncoder(b)
 	enc.SetEscapeHTML(false)

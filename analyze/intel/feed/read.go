@@ -22,26 +22,26 @@ var ErrUnknown = errors.New("not STIX 2, MISP or GB/T 36643 in JSON, nor a table
 // ErrNothingRead is the error of ReadFile for a file of which no row or object could be read.
 var ErrNothingRead = errors.New("no indicator could be read")
 
-// Reading is what became of one file.
+// Reading is the result of reading one file.
 type Reading struct {
 	File     string          `json:"file"`
 	Format   string          `json:"format"`
 	Encoding string          `json:"encoding"`
-	Objects  int             `json:"objects"` // that were not there before
+	Objects  int             `json:"objects"` // newly added to the collection
 	Losses   []document.Loss `json:"losses"`
 	flat.Account
 	Incomplete bool           `json:"incomplete,omitempty"` // a part that may hold indicators was not read
 	Table      *table.Summary `json:"table,omitempty"`
 
-	taken  int      // values of a table or a list
-	events []string // that a manifest lists
+	taken  int      // values accepted from a table or a list
+	events []string // event ids listed in a manifest
 }
 
 // Read adds a file to c.
 func Read(r io.Reader, c *threat.Collection) (Reading, error) { return readOne(r, c, nil) }
 
-// ReadFile is Read for a file that a person brings: columns maps the headings of a table to flat.Fields, and reading nothing of it is an error.
-// With an error the Reading may still have a Table, whose columns can be mapped.
+// ReadFile is Read for a file supplied by a user. columns maps the headings of a table to flat.Fields. It is an error
+// if nothing in the file could be read. Even with an error, the Reading may have a Table whose columns can be mapped.
 func ReadFile(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, error) {
 	reading, err := readOne(r, c, columns)
 	if err == nil && reading.Objects+reading.taken == 0 && (reading.Incomplete || reading.Skipped > 0) {
@@ -50,7 +50,7 @@ func ReadFile(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading
 	return reading, err
 }
 
-// FirstFault names something that was not read, for a message.
+// FirstFault describes one item that was not read, for an error message.
 func (r *Reading) FirstFault() string {
 	if len(r.Faults) > 0 {
 		f := r.Faults[0]
@@ -104,7 +104,8 @@ func read(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, er
 	return reading, c.Err()
 }
 
-// checkSize counts before anything is built: a tree or a collection takes many times the memory of its text.
+// checkSize rejects an oversized file before parsing, because a syntax tree or a collection takes many times the memory
+// of its text.
 func checkSize(text []byte) error {
 	start := bytes.TrimSpace(text)
 	if isJSON := bytes.HasPrefix(start, []byte("{")) || bytes.HasPrefix(start, []byte("[")) && bytes.Contains(start[:min(len(start), 256)], []byte("{")); !isJSON {
@@ -122,7 +123,7 @@ func checkSize(text []byte) error {
 		case c == '"':
 			quoted = !quoted
 		case quoted:
-		case c == ',': // each stands for a value, as a brace does
+		case c == ',': // each comma or opening brace counts as a value
 			commas++
 		case c == '{':
 			if commas, depth = commas+1, depth+1; depth == 1 {
