@@ -31,36 +31,36 @@ type Reader struct {
 	Account
 	Taken int // values
 
-	into           *threat.Collection
+	collection     *threat.Collection
 	losses         *document.Losses
-	labels         labels
-	plans          []*plan
-	sheets         map[string]*plan // of the last row
+	labels         labelCache
+	plans          []*columnPlan
+	sheets         map[string]*columnPlan // of the last row
 	markColumns    map[string]bool
 	verdictColumns map[string]bool
 	subjects       map[string]subject // by sheet
 	place          func() string
-	faulty         bool // the row is counted in Skipped
-	light          string
-	by             string // the text that states light
+	rowSkipped     bool // the row is counted in Skipped
+	tlp            string
+	tlpText        string // the text that states light
 }
 
 // NewReader returns a reader for one file.
 func NewReader(c *threat.Collection, losses *document.Losses) *Reader {
 	return &Reader{
-		into: c, losses: losses, labels: labels{}, sheets: map[string]*plan{},
+		collection: c, losses: losses, labels: labelCache{}, sheets: map[string]*columnPlan{},
 		markColumns: map[string]bool{}, verdictColumns: map[string]bool{}, subjects: map[string]subject{},
 	}
 }
 
 // Title looks for a sharing mark in a line outside the rows, such as a title. It holds for the whole file, so call it before reading the rows.
 func (r *Reader) Title(text string) {
-	light := threat.MarkInText(text)
-	if light == "" && len(text) < 40 && !isASCII(text) {
-		light = threat.MarkOfTag(text)
+	tlp := threat.MarkInText(text)
+	if tlp == "" && len(text) < 40 && !isASCII(text) {
+		tlp = threat.MarkOfTag(text)
 	}
-	if threat.Stricter(r.light, light) != r.light {
-		r.light, r.by = light, strings.TrimSpace(text)
+	if threat.Stricter(r.tlp, tlp) != r.tlp {
+		r.tlp, r.tlpText = tlp, strings.TrimSpace(text)
 	}
 }
 
@@ -69,39 +69,43 @@ func (r *Reader) Err() error {
 	if r.Taken > threat.ObjectsMax {
 		return threat.ErrTooMany
 	}
-	return r.into.Err()
+	return r.collection.Err()
 }
 
-func (r *Reader) begin(place func() string) { r.Rows, r.place, r.faulty = r.Rows+1, place, false }
+func (r *Reader) beginRow(place func() string) {
+	r.Rows, r.place, r.rowSkipped = r.Rows+1, place, false
+}
 
 // skip reports what may be an indicator and was not read, which makes the reading incomplete.
-func (r *Reader) skip(what, why, value string) {
-	r.into.Skip(r.losses, what, why, r.note(why, value))
+func (r *Reader) skip(what, reason, value string) {
+	r.collection.Skip(r.losses, what, reason, r.addFault(reason, value))
 }
 
-// leave reports what was understood, and is no indicator.
-func (r *Reader) leave(what, why, value string) { r.losses.Add(what, why, r.note(why, value)) }
+// omit reports what was understood, and is no indicator.
+func (r *Reader) omit(what, reason, value string) {
+	r.losses.Add(what, reason, r.addFault(reason, value))
+}
 
-func (r *Reader) note(why, value string) (example string) {
-	if !r.faulty {
-		r.Skipped, r.faulty = r.Skipped+1, true
+func (r *Reader) addFault(reason, value string) (example string) {
+	if !r.rowSkipped {
+		r.Skipped, r.rowSkipped = r.Skipped+1, true
 	}
 	if len(r.Faults) < faultsMax {
-		r.Faults = append(r.Faults, Fault{r.place(), threat.Brief(value), why})
+		r.Faults = append(r.Faults, Fault{r.place(), threat.Brief(value), reason})
 	}
 	return r.place() + ": " + value
 }
 
-// report tells what a phrase holds beside its values.
-func (r *Reader) report(what string, p phrase) {
+// reportPhrase tells what a phrase holds beside its values.
+func (r *Reader) reportPhrase(what string, p phrase) {
 	for _, text := range p.broken {
 		r.skip(what, notValid, text)
 	}
 	for _, text := range p.unsure {
 		r.skip("value", "nothing says that it is hostile; put it on a line of its own if it is", text)
 	}
-	for _, text := range p.others {
-		r.leave("value", "left out: a victim's or a contact's", text)
+	for _, text := range p.bystanders {
+		r.omit("value", "left out: a victim's or a contact's", text)
 	}
 	if p.values != nil && p.remarks != nil {
 		r.losses.Add("words behind a value", document.NotRead, strings.Join(p.remarks, " "))
@@ -109,7 +113,7 @@ func (r *Reader) report(what string, p phrase) {
 }
 
 // mark is a light with the text that states it.
-type mark struct{ light, text string }
+type mark struct{ tlp, text string }
 
 // marksBeside finds the sharing marks in the words of a line or a cell.
 func marksBeside(text string, p phrase) []mark {
@@ -127,7 +131,7 @@ func marksBeside(text string, p phrase) []mark {
 
 func (r *Reader) mark(o threat.Object, marks []mark) {
 	for _, m := range marks {
-		o.Mark(m.light, m.text, r.losses)
+		o.Mark(m.tlp, m.text, r.losses)
 	}
 }
 
@@ -135,12 +139,12 @@ func (r *Reader) add(o threat.Object, values ...threat.Observable) {
 	if len(values) > 0 {
 		o["pattern"] = threat.AnyOf(values...)
 	}
-	o.Mark(r.light, r.by, r.losses)
+	o.Mark(r.tlp, r.tlpText, r.losses)
 	r.Taken += max(1, len(values))
-	if old := r.into.Get(o.ID()); old != nil { // of two rows with one value, the stricter mark stays
-		light := threat.Stricter(r.into.TLP(old), r.into.TLP(o))
-		old.Mark(light, light, r.losses)
-		o.Mark(light, light, r.losses)
+	if old := r.collection.Get(o.ID()); old != nil { // of two rows with one value, the stricter mark stays
+		tlp := threat.Stricter(r.collection.TLP(old), r.collection.TLP(o))
+		old.Mark(tlp, tlp, r.losses)
+		o.Mark(tlp, tlp, r.losses)
 	}
-	r.into.Add(o, r.losses)
+	r.collection.Add(o, r.losses)
 }

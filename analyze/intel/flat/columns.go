@@ -44,12 +44,12 @@ func Fields() []table.Field {
 	}
 }
 
-func named(heading, names string) bool {
+func matchesHeading(heading, names string) bool {
 	return document.Named(heading, names) || !isASCII(heading) && document.Named(document.Heading(heading), names)
 }
 
-func has(h document.Header, names string) bool {
-	return slices.ContainsFunc(h, func(heading string) bool { return named(heading, names) })
+func hasHeading(h document.Header, names string) bool {
+	return slices.ContainsFunc(h, func(heading string) bool { return matchesHeading(heading, names) })
 }
 
 var (
@@ -81,8 +81,8 @@ func IsHeader(h document.Header) bool {
 	}) && len(planOf(h).values) > 0
 }
 
-// plan says which columns of a table hold indicators. It is made of the header and not of a row: an empty cell must not let the victim's column in.
-type plan struct {
+// columnPlan says which columns of a table hold indicators. It is made of the header and not of a row: an empty cell must not let the victim's column in.
+type columnPlan struct {
 	header document.Header
 	values []valueSource
 	typed  bool // the column of types speaks of the values
@@ -91,30 +91,30 @@ type plan struct {
 type valueSource struct {
 	heading string
 	label
-	spare bool // counts only where the columns before it are empty
+	fallback bool // counts only where the columns before it are empty
 }
 
-func planOf(h document.Header) *plan {
-	p := &plan{header: h}
+func planOf(h document.Header) *columnPlan {
+	p := &columnPlan{header: h}
 	for _, names := range []string{"value", strings.Replace(valueColumns, "|data", "", 1)} {
 		for _, heading := range h {
-			if named(heading, names) && !p.reads(heading) {
-				p.values, p.typed = append(p.values, valueSource{heading: heading, spare: names != "value"}), true
+			if matchesHeading(heading, names) && !p.reads(heading) {
+				p.values, p.typed = append(p.values, valueSource{heading: heading, fallback: names != "value"}), true
 			}
 		}
 	}
 	for _, heading := range h {
-		if named(heading, "data|content|内容") && (p.typed || has(h, typeColumns)) && !slices.ContainsFunc(h, isHostileHost) {
-			p.values, p.typed = append(p.values, valueSource{heading: heading, spare: true}), true
+		if matchesHeading(heading, "data|content|内容") && (p.typed || hasHeading(h, typeColumns)) && !slices.ContainsFunc(h, isHostileHost) {
+			p.values, p.typed = append(p.values, valueSource{heading: heading, fallback: true}), true
 		}
 	}
 	if !p.typed {
-		p.byKind()
+		p.selectByKind()
 	}
 	return p
 }
 
-func (p *plan) reads(heading string) bool {
+func (p *columnPlan) reads(heading string) bool {
 	return slices.ContainsFunc(p.values, func(v valueSource) bool { return v.heading == heading })
 }
 
@@ -123,18 +123,18 @@ func isHostileHost(heading string) bool {
 	return l.role == hostile && !isDigest(l.kind)
 }
 
-// byKind takes the columns that name the attacker or a file. One that is merely named after a kind counts only where none names the attacker,
+// selectByKind takes the columns that name the attacker or a file. One that is merely named after a kind counts only where none names the attacker,
 // and only as the first: an address beside a URL is where it is hosted. A mail address beside other values is a contact's.
-func (p *plan) byKind() {
+func (p *columnPlan) selectByKind() {
 	h := p.header
-	ranged := has(h, startColumns) && has(h, endColumns+"|"+maskColumns)
+	ranged := hasHeading(h, startColumns) && hasHeading(h, endColumns+"|"+maskColumns)
 	attacker := ranged || slices.ContainsFunc(h, isHostileHost)
-	bothEnds := has(h, "src_ip|ip-src") && has(h, "dst_ip|ip-dst") // either may be the victim
+	bothEnds := hasHeading(h, "src_ip|ip-src") && hasHeading(h, "dst_ip|ip-dst") // either may be the victim
 	var mail []valueSource
 	for _, heading := range h {
 		switch l := headingLabel(heading); {
 		case p.reads(heading):
-		case ranged && named(heading, startColumns):
+		case ranged && matchesHeading(heading, startColumns):
 			p.values = append(p.values, valueSource{heading: heading})
 		case l.role == hostile, l.role == neutral && isDigest(l.kind) && !fingerprint.MatchString(l.kind):
 			p.values = append(p.values, valueSource{heading: heading, label: l})
@@ -146,7 +146,7 @@ func (p *plan) byKind() {
 		}
 	}
 	if p.values == nil && mail != nil && !slices.ContainsFunc(h[:slices.Index(h, mail[0].heading)], func(heading string) bool {
-		return heading != "" && !named(heading, "序号|编号|no|id|"+fromColumns)
+		return heading != "" && !matchesHeading(heading, "序号|编号|no|id|"+fromColumns)
 	}) {
 		p.values = mail[:1]
 	}
@@ -162,13 +162,13 @@ func isMail(kind string) bool {
 var (
 	markHeading = regexp.MustCompile(`tlp|traffic.?light|交通灯|密级|涉密$|(?:共享|分享|分发|发布|公开|知悉|保密|敏感)(?:范围|级别|等级|属性|程度|要求|标[记识]|限制|类型)$|` +
 		`(?:否|允许|禁止).*(?:共享|分享|外传|外发|公开|保密)$`)
-	// asksSecret is a heading below which 是 forbids sharing, and asksOpen one below which it allows it.
-	asksSecret = regexp.MustCompile(`涉密|否.*保密|禁止|不[得可予宜]`)
-	asksOpen   = regexp.MustCompile(`否|允许`)
+	// yesForbidsSharing is a heading below which 是 forbids sharing, and yesAllowsSharing one below which it allows it.
+	yesForbidsSharing = regexp.MustCompile(`涉密|否.*保密|禁止|不[得可予宜]`)
+	yesAllowsSharing  = regexp.MustCompile(`否|允许`)
 )
 
 func isMarkColumn(heading string) bool {
-	return named(heading, markColumns) || markHeading.MatchString(document.Heading(heading))
+	return matchesHeading(heading, markColumns) || markHeading.MatchString(document.Heading(heading))
 }
 
 // fieldOf names the field that a column was taken for; "" for none.
@@ -191,7 +191,7 @@ func (r *Reader) fieldOf(column table.Column, mapping table.Mapping) string {
 		return "tlp"
 	}
 	for _, f := range Fields()[1:] {
-		if named(heading, strings.Join(append(f.Aliases, f.Name), "|")) {
+		if matchesHeading(heading, strings.Join(append(f.Aliases, f.Name), "|")) {
 			return f.Name
 		}
 	}

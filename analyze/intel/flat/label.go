@@ -35,11 +35,11 @@ var (
 	bystanderWords = regexp.MustCompile(`受害|[被遭受]攻击|[被受]控|被?感染主机|受影响|失陷[主资终i]|目标|目的|资产|本单位|联系|反馈|参考|详[情见]|官网|补丁|白名单|误报|` +
 		`(?:被植入|被挂|存在|含有?)[暗黑]链|[暗黑]链(?:网站|页面|所在)|被篡改|被仿冒|` +
 		`victim|target|destination|contact|reference|whitelist|allowlist`)
-	hostileEnd  = regexp.MustCompile(`(?:` + hostileWords + `)(?:的|以下|下列|如下|主机|服务器|网站|程序|软件|文件|下载|源)*$`)
-	hostileNoun = regexp.MustCompile(`(?:` + hostileNouns + `)(?:主机|服务器|以下|下列)?$`)
-	digestName  = regexp.MustCompile(`^` + digestWords + `$`)
-	labelTail   = regexp.MustCompile(`(?:如下|列表|清单|名单|信息|分别|包括|为|是|有|:)+$`)
-	aside       = regexp.MustCompile(`\([^)]*\)`)
+	hostileEnd    = regexp.MustCompile(`(?:` + hostileWords + `)(?:的|以下|下列|如下|主机|服务器|网站|程序|软件|文件|下载|源)*$`)
+	hostileNoun   = regexp.MustCompile(`(?:` + hostileNouns + `)(?:主机|服务器|以下|下列)?$`)
+	digestName    = regexp.MustCompile(`^` + digestWords + `$`)
+	labelTail     = regexp.MustCompile(`(?:如下|列表|清单|名单|信息|分别|包括|为|是|有|:)+$`)
+	parenthetical = regexp.MustCompile(`\([^)]*\)`)
 )
 
 // labelOf reads a heading, a type word, or the words before a value.
@@ -52,18 +52,18 @@ func labelOf(text string) label {
 	if hostileNoun.MatchString(text) && !bystanderWords.MatchString(text) {
 		return label{role: hostile}
 	}
-	whole := text
-	text = labelTail.ReplaceAllString(aside.ReplaceAllString(text, ""), "")
+	original := text
+	text = labelTail.ReplaceAllString(parenthetical.ReplaceAllString(text, ""), "")
 	before, kind, named := cutKind(text)
-	against := hostileNoun.FindStringIndex(before)
+	hostileMatch := hostileNoun.FindStringIndex(before)
 	if named {
-		against = hostileEnd.FindStringIndex(strings.TrimRight(before, "_-"))
+		hostileMatch = hostileEnd.FindStringIndex(strings.TrimRight(before, "_-"))
 	}
-	others := bystanderWords.FindAllStringIndex(whole, -1)
+	bystanderMatches := bystanderWords.FindAllStringIndex(original, -1)
 	switch {
-	case others != nil && (against == nil || others[len(others)-1][1] > against[0]):
+	case bystanderMatches != nil && (hostileMatch == nil || bystanderMatches[len(bystanderMatches)-1][1] > hostileMatch[0]):
 		return label{bystander, kind}
-	case against != nil:
+	case hostileMatch != nil:
 		return label{hostile, kind}
 	case kind != "" && before == "":
 		return label{neutral, kind}
@@ -95,15 +95,15 @@ func cutKind(text string) (before, kind string, named bool) {
 	return text, "", false
 }
 
-// labels remembers labelOf, for a table repeats its type words in every row.
-type labels map[string]label
+// labelCache remembers labelOf, for a table repeats its type words in every row.
+type labelCache map[string]label
 
-func (known labels) of(text string) label {
-	const most = 4096
-	l, ok := known[text]
+func (c labelCache) of(text string) label {
+	const maxEntries = 4096
+	l, ok := c[text]
 	if !ok {
-		if l = labelOf(text); len(known) < most {
-			known[text] = l
+		if l = labelOf(text); len(c) < maxEntries {
+			c[text] = l
 		}
 	}
 	return l

@@ -23,17 +23,17 @@ func ReadList(text string, c *threat.Collection, losses *document.Losses) bool {
 
 // TooLong tells, before anything is built, whether a text has more rows or listed values than a collection has room for. Lines above the first value do not count.
 func TooLong(text []byte) bool {
-	if bytes.Count(text, []byte("\n"))+joints(text) < threat.ObjectsMax {
+	if bytes.Count(text, []byte("\n"))+countSeparators(text) < threat.ObjectsMax {
 		return false
 	}
-	known, rows, above := labels{}, 0, 0
+	known, rows, above := labelCache{}, 0, 0
 	for line := range bytes.Lines(text) {
 		switch line = bytes.Trim(line, " \t\r\n,"); {
 		case len(line) == 0 || isComment(line[0]):
 		case rows == 0 && above < preambleMax && !known.holdsValue(string(line[:min(len(line), lineBytesMax)])):
 			above++
-		case joints(line) > 0 && bytes.IndexFunc(line, outsideList) < 0:
-			rows += 1 + joints(bytes.TrimRight(line, listSigns))
+		case countSeparators(line) > 0 && bytes.IndexFunc(line, outsideList) < 0:
+			rows += 1 + countSeparators(bytes.TrimRight(line, listSeparators))
 		default:
 			rows++
 		}
@@ -41,23 +41,23 @@ func TooLong(text []byte) bool {
 	return rows > threat.ObjectsMax
 }
 
-// listSigns join the values of one line.
-const listSigns = "、，；"
+// listSeparators join the values of one line.
+const listSeparators = "、，；"
 
-func joints(text []byte) (n int) {
-	for _, sign := range listSigns {
+func countSeparators(text []byte) (n int) {
+	for _, sign := range listSeparators {
 		n += bytes.Count(text, []byte(string(sign)))
 	}
 	return n
 }
 
-func outsideList(r rune) bool { return !inValue(r) && !strings.ContainsRune(listSigns, r) }
+func outsideList(r rune) bool { return !inValue(r) && !strings.ContainsRune(listSeparators, r) }
 
 func isComment(first byte) bool { return first == '#' || first == ';' || first == '!' }
 
-func (known labels) holdsValue(text string) bool {
-	p := known.readPhrase(text, label{})
-	return len(p.values)+len(p.unsure)+len(p.others)+len(p.broken) > 0
+func (c labelCache) holdsValue(text string) bool {
+	p := c.readPhrase(text, label{})
+	return len(p.values)+len(p.unsure)+len(p.bystanders)+len(p.broken) > 0
 }
 
 // List is ReadList with an account.
@@ -73,21 +73,21 @@ func (r *Reader) List(text string) bool {
 		var line string
 		line, rest, _ = strings.Cut(rest, "\n")
 		if number, line = number+1, strings.TrimSpace(line); line != "" && !isComment(line[0]) {
-			r.begin(place)
-			l.line(line, rest)
+			r.beginRow(place)
+			l.readLine(line, rest)
 		}
 	}
 	return r.Taken > 0 || r.Rows == 0 && l.prose == 0
 }
 
 // unknownTable tells whether the first value stands in a row below a row of headings. Which column holds the attacker is then for a person to say.
-func (known labels) unknownTable(text string) bool {
+func (c labelCache) unknownTable(text string) bool {
 	above, lines := "", 0
 	for line := range strings.Lines(text) {
 		if line = strings.TrimSpace(line[:min(len(line), lineBytesMax)]); line == "" || isComment(line[0]) {
 			continue
 		}
-		if lines++; lines <= preambleMax && !known.holdsValue(line) {
+		if lines++; lines <= preambleMax && !c.holdsValue(line) {
 			above = line
 			continue
 		}
@@ -113,47 +113,47 @@ func mayMark(line string) bool {
 
 type listReader struct {
 	*Reader
-	section label
-	number  int  // that the line before had in front
-	listing bool // the line before had a value
-	prose   int
-	files   bool // the last heading announced the names of files
+	section      label
+	prevNumber   int  // that the line before had in front
+	prevHadValue bool // the line before had a value
+	prose        int
+	files        bool // the last heading announced the names of files
 }
 
 var (
 	word = regexp.MustCompile(`(?:"[^"]*"|\S)+`)
 	// tableRow is a row of a table whose header is not known: a rank and a name, or an address and its owner.
 	tableRow = regexp.MustCompile(`^\d+,|^[^,\s/]+,[^,.:\d]+(?:,|$)`)
-	// framing lines of hosts files and Adblock lists name no indicator.
-	framing     = regexp.MustCompile(`^(?:\[Adblock|[\d.:a-f]+(?:%\w+)?\s+(?:localhost|local|broadcasthost|ip6-|0\.0\.0\.0$))`)
-	numbered    = regexp.MustCompile(`^(\d{1,4})[.．]([^.．]+[.．].+)$`)
-	fileHeading = regexp.MustCompile(`(?i)(?:(?:文件|样本|附件|进程)名称?|(?:样本|恶意|木马|释放)文件|file ?names?)(?:如下)?[:：]?$`)
+	// boilerplateLine lines of hosts files and Adblock lists name no indicator.
+	boilerplateLine = regexp.MustCompile(`^(?:\[Adblock|[\d.:a-f]+(?:%\w+)?\s+(?:localhost|local|broadcasthost|ip6-|0\.0\.0\.0$))`)
+	numbered        = regexp.MustCompile(`^(\d{1,4})[.．]([^.．]+[.．].+)$`)
+	fileHeading     = regexp.MustCompile(`(?i)(?:(?:文件|样本|附件|进程)名称?|(?:样本|恶意|木马|释放)文件|file ?names?)(?:如下)?[:：]?$`)
 	// fileName has the endings of files, some of which are top-level domains too.
 	fileName  = regexp.MustCompile(`(?i)^[^/:]*\.(?:zip|mov|sh|py|pl|so|7z|` + strings.Join(fileEndings, "|") + `)$`)
 	anyNumber = regexp.MustCompile(`^\d{1,4}[.．]`)
 )
 
-func (l *listReader) line(line, rest string) {
+func (l *listReader) readLine(line, rest string) {
 	if len(line) > lineBytesMax {
 		l.skip("line", "longer than 8 KiB", line)
 		return
 	}
-	text, fields, comment := splitLine(l.unnumber(line, rest))
+	text, fields, comment := splitLine(l.stripNumber(line, rest))
 	section := l.section
 	if !isDigest(section.kind) { // only digests of one length need a name to tell them apart
 		section.kind = ""
 	}
 	switch host, names, _ := strings.Cut(strings.Replace(text, "\t", " ", 1), " "); {
-	case names != "" && framing.MatchString(text):
+	case names != "" && boilerplateLine.MatchString(text):
 		l.Rows--
 		return
 	case l.files && fileName.MatchString(text) && !strings.Contains(text, " "):
-		l.leave("line", "left out: the name of a file", line)
+		l.omit("line", "left out: the name of a file", line)
 		return
 	case strings.HasPrefix(text, "||") && strings.HasSuffix(text, "^"):
 		text = strings.Trim(text, "|^")
 	case strings.HasPrefix(text, "@@"), strings.HasPrefix(text, "||"):
-		l.leave("line", notValid, line)
+		l.omit("line", notValid, line)
 		return
 	case names != "" && (host == "0.0.0.0" || host == "127.0.0.1"):
 		text, section.kind = strings.TrimSpace(names), threat.Domain
@@ -165,13 +165,13 @@ func (l *listReader) line(line, rest string) {
 	if p.values == nil && section.kind != "" && section.kind != threat.Domain {
 		p = l.labels.readPhrase(text, label{role: section.role})
 	}
-	l.listing = p.values != nil
-	if len(p.values)+len(p.broken)+len(p.unsure)+len(p.others) == 0 {
-		l.heading(line, p)
+	l.prevHadValue = p.values != nil
+	if len(p.values)+len(p.broken)+len(p.unsure)+len(p.bystanders) == 0 {
+		l.readHeading(line, p)
 		return
 	}
-	l.report("line", p)
-	if p.opens.role == hostile && l.section.role == bystander {
+	l.reportPhrase("line", p)
+	if p.sectionLabel.role == hostile && l.section.role == bystander {
 		l.section = label{}
 	}
 	marks := marksBeside(text, p)
@@ -186,9 +186,9 @@ func (l *listReader) line(line, rest string) {
 	}
 }
 
-// heading takes a line without a value. Sentences and headings are a notice's own text; anything else may be a damaged value.
-func (l *listReader) heading(line string, p phrase) {
-	name, detail, _ := strings.Cut(narrow(line), ":")
+// readHeading takes a line without a value. Sentences and headings are a notice's own text; anything else may be a damaged value.
+func (l *listReader) readHeading(line string, p phrase) {
+	name, detail, _ := strings.Cut(normalizeWidth(line), ":")
 	const longest = 60
 	own, words := l.labels.of(name), strings.Fields(line)
 	l.files = fileHeading.MatchString(line)
@@ -198,9 +198,9 @@ func (l *listReader) heading(line string, p phrase) {
 		return
 	case own.role == bystander && len(name) <= longest:
 		l.section = own
-	case p.opens.role == hostile, p.opens.role == neutral && l.section.role != bystander:
-		l.section = p.opens
-	case p.opens.role != unnamed, named(line, valueColumns), threat.MarkInText(line) != "":
+	case p.sectionLabel.role == hostile, p.sectionLabel.role == neutral && l.section.role != bystander:
+		l.section = p.sectionLabel
+	case p.sectionLabel.role != unnamed, matchesHeading(line, valueColumns), threat.MarkInText(line) != "":
 	case isASCII(line) && !strings.Contains(line, " ") && strings.Trim(line, "-=*_,") != "" && !strings.HasSuffix(line, ":"), damaged.MatchString(line):
 		l.skip("line", notValid, line)
 		return
@@ -212,10 +212,10 @@ func (l *listReader) heading(line string, p phrase) {
 // damaged is a line that begins like a name or an address.
 var damaged = regexp.MustCompile(`^(?:[A-Za-z][\w-]*[.,，。][A-Za-z]|\d{1,3}[.,，。]\d{1,3}[.,，。]\d)`)
 
-// unnumber takes "2." from "2.bad.example". That is a name too, so the lines around it must count along.
-func (l *listReader) unnumber(line, rest string) string {
-	before := l.number
-	l.number = 0
+// stripNumber takes "2." from "2.bad.example". That is a name too, so the lines around it must count along.
+func (l *listReader) stripNumber(line, rest string) string {
+	before := l.prevNumber
+	l.prevNumber = 0
 	if line[0] < '0' || line[0] > '9' {
 		return line
 	}
@@ -225,23 +225,23 @@ func (l *listReader) unnumber(line, rest string) string {
 	n, _ := strconv.Atoi(line[:runLength(line, func(r rune) bool { return r >= '0' && r <= '9' })])
 	m := numbered.FindStringSubmatch(line)
 	if m == nil || strings.HasPrefix(m[2], " ") {
-		l.number = n
+		l.prevNumber = n
 		return line
 	}
-	if address := leadingAddress.FindString(narrow(line)); address != "" { // four numbers are an address, and five a numbered one
+	if address := leadingAddress.FindString(normalizeWidth(line)); address != "" { // four numbers are an address, and five a numbered one
 		if strings.Count(address, ".") != 4 || n != before+1 {
 			return line
 		}
-		l.number = n
+		l.prevNumber = n
 		return m[2]
 	}
 	next, _, _ := strings.Cut(strings.TrimSpace(rest[:min(len(rest), lineBytesMax)]), "\n")
 	following := numbered.FindStringSubmatch(strings.TrimSpace(next))
-	starts := n == 1 && !l.listing && following != nil && following[1] == "2" && following[2] != m[2]
+	starts := n == 1 && !l.prevHadValue && following != nil && following[1] == "2" && following[2] != m[2]
 	if !starts && (before == 0 || n != before+1) {
 		return line
 	}
-	l.number = n
+	l.prevNumber = n
 	l.losses.Add("number before a value", "taken as the number of the line", line)
 	return m[2]
 }

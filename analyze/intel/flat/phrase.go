@@ -11,27 +11,27 @@ import (
 
 // phrase is what a line of a list or a cell of a table holds.
 type phrase struct {
-	values  []threat.Observable
-	others  []string // values of victims and contacts
-	unsure  []string // values of which nothing says that they are hostile
-	broken  []string // meant as values, and none
-	remarks []string // the words behind the first value
-	opens   label    // of a line without values: what it says of the lines below
+	values       []threat.Observable
+	bystanders   []string // values of victims and contacts
+	unsure       []string // values of which nothing says that they are hostile
+	broken       []string // meant as values, and none
+	remarks      []string // the words behind the first value
+	sectionLabel label    // of a line without values: what it says of the lines below
 }
 
 // phraseReader takes a value only where it stands first, follows a label such as 恶意域名, or continues a list: any other may be the victim's.
 type phraseReader struct {
 	phrase
-	labels  labels
-	section label  // what holds where the text has no label
-	words   string // since the last value or separator
-	run     *[]string
-	taking  bool // the last value was taken, and no word has followed
-	kind    string
-	last    threat.Observable
-	joined  bool // a separator has followed the last value
-	depth   int
-	seen    bool
+	labels    labelCache
+	section   label  // what holds where the text has no label
+	words     string // since the last value or separator
+	rejected  *[]string
+	accepting bool // the last value was taken, and no word has followed
+	kind      string
+	last      threat.Observable
+	joined    bool // a separator has followed the last value
+	depth     int
+	seen      bool
 }
 
 // cellBytesMax is more than a spreadsheet puts into a cell.
@@ -39,7 +39,7 @@ const cellBytesMax = 64 << 10
 
 var numbering = regexp.MustCompile(`^(?:[\d.:/*+-]*|[一二三四五六七八九十]+)$`)
 
-func (known labels) readPhrase(text string, section label) phrase {
+func (c labelCache) readPhrase(text string, section label) phrase {
 	if isBare(text) && section.role != bystander {
 		if values := parseValue(section.kind, text); values != nil {
 			return phrase{values: values}
@@ -48,7 +48,7 @@ func (known labels) readPhrase(text string, section label) phrase {
 	if len(text) > cellBytesMax {
 		return phrase{broken: []string{threat.Brief(text)}}
 	}
-	r := phraseReader{labels: known, section: section}
+	r := phraseReader{labels: c, section: section}
 	for _, t := range tokens(text) {
 		switch t.kind {
 		case plain:
@@ -56,7 +56,7 @@ func (known labels) readPhrase(text string, section label) phrase {
 		case separator:
 			r.words, r.joined = "", true
 		case column:
-			r.taking, r.run = false, nil
+			r.accepting, r.rejected = false, nil
 		case opening:
 			r.depth++
 		case closing:
@@ -66,10 +66,10 @@ func (known labels) readPhrase(text string, section label) phrase {
 	return r.phrase
 }
 
-var disowns = regexp.MustCompile(`^(?:受害|[被遭受]攻击|白名单|误报|victim)`)
+var notHostile = regexp.MustCompile(`^(?:受害|[被遭受]攻击|白名单|误报|victim)`)
 
 func (r *phraseReader) word(text string) {
-	if r.taking && r.joined && r.depth == 0 && isNumber(text) && strings.HasSuffix(r.last.Kind, ":port") {
+	if r.accepting && r.joined && r.depth == 0 && isNumber(text) && strings.HasSuffix(r.last.Kind, ":port") {
 		text = net.JoinHostPort(r.last.Host(), text)
 	}
 	own := r.labels.of(r.words)
@@ -82,22 +82,22 @@ func (r *phraseReader) word(text string) {
 		values = parseValue(kind, strings.TrimRight(text, "."))
 	}
 	switch {
-	case values != nil && (delegated(values[0]) || own.role == neutral):
+	case values != nil && (hasKnownTLD(values[0]) || own.role == neutral):
 		r.value(text, values, own)
 		return
-	case attempt.MatchString(text) && r.depth == 0, r.taking && r.joined && r.depth == 0 && strings.Contains(strings.Trim(text, "."), ".") && !numbering.MatchString(text):
+	case malformedValue.MatchString(text) && r.depth == 0, r.accepting && r.joined && r.depth == 0 && strings.Contains(strings.Trim(text, "."), ".") && !numbering.MatchString(text):
 		r.broken = append(r.broken, text)
 		return
-	case r.taking && disowns.MatchString(strings.ToLower(text)) && r.depth > 0:
-		r.values, r.others = r.values[:max(0, len(r.values)-1)], append(r.others, r.last.Value)
+	case r.accepting && notHostile.MatchString(strings.ToLower(text)) && r.depth > 0:
+		r.values, r.bystanders = r.values[:max(0, len(r.values)-1)], append(r.bystanders, r.last.Value)
 	}
 	if r.seen {
 		r.remarks = append(r.remarks, text)
 	}
 	if r.depth == 0 && !numbering.MatchString(text) {
-		r.words, r.taking, r.run = r.words+text, false, nil
+		r.words, r.accepting, r.rejected = r.words+text, false, nil
 		if l := r.labels.of(r.words); !r.seen && (l.role != unnamed || l.kind != "") {
-			r.opens = l
+			r.sectionLabel = l
 		}
 	}
 }
@@ -105,21 +105,21 @@ func (r *phraseReader) word(text string) {
 func (r *phraseReader) value(text string, values []threat.Observable, own label) {
 	first, continues := !r.seen, r.words == "" && r.depth == 0 && (r.joined || sameFamily(r.last, values[0]))
 	switch {
-	case own.role == bystander, first && own.role != hostile && (r.section.role == bystander || r.opens.role == bystander):
-		r.taking, r.run = false, &r.others
-	case own.role == hostile, own.role == neutral && r.run != &r.others, first && (r.words == "" && r.opens.role != bystander || own.kind != ""), r.taking && continues:
-		r.taking, r.run = true, nil
-	case r.run != nil && continues:
+	case own.role == bystander, first && own.role != hostile && (r.section.role == bystander || r.sectionLabel.role == bystander):
+		r.accepting, r.rejected = false, &r.bystanders
+	case own.role == hostile, own.role == neutral && r.rejected != &r.bystanders, first && (r.words == "" && r.sectionLabel.role != bystander || own.kind != ""), r.accepting && continues:
+		r.accepting, r.rejected = true, nil
+	case r.rejected != nil && continues:
 	case r.depth > 0: // a remark does not end a list
 		r.unsure = append(r.unsure, text)
 		return
 	default:
-		r.taking, r.run = false, &r.unsure
+		r.accepting, r.rejected = false, &r.unsure
 	}
-	if r.taking {
+	if r.accepting {
 		r.values = append(r.values, values...)
 	} else {
-		*r.run = append(*r.run, text)
+		*r.rejected = append(*r.rejected, text)
 	}
 	if r.words != "" {
 		r.kind, r.remarks = own.kind, dropLabel(r.remarks, r.words)

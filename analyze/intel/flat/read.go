@@ -34,8 +34,8 @@ func ReadCSV(root *document.Node, c *threat.Collection, losses *document.Losses)
 		}
 	}
 	r := NewReader(c, losses)
-	r.expect(header)
-	r.table(root)
+	r.addHeader(header)
+	r.readTable(root)
 }
 
 // File reads a file as a table, and tells whether it has a header. A text of one column is left to List, for further headings may follow.
@@ -45,7 +45,7 @@ func (r *Reader) File(f *document.File) (bool, error) {
 		if len(h) == 1 && f.Encoding != "XLSX" && len(f.Mapping) == 0 || !IsHeader(h) {
 			return false
 		}
-		r.expect(h)
+		r.addHeader(h)
 		return true
 	})
 	if err != nil || !found {
@@ -54,13 +54,13 @@ func (r *Reader) File(f *document.File) (bool, error) {
 	for i, column := range f.Summary.Columns {
 		f.Summary.Columns[i].Field = r.fieldOf(column, f.Mapping)
 	}
-	r.outside(f)
-	r.table(f.Root)
+	r.readOutsideTable(f)
+	r.readTable(f.Root)
 	return true, r.Err()
 }
 
-func (r *Reader) expect(h document.Header) {
-	if !slices.ContainsFunc(r.plans, func(p *plan) bool { return slices.Equal(p.header, h) }) {
+func (r *Reader) addHeader(h document.Header) {
+	if !slices.ContainsFunc(r.plans, func(p *columnPlan) bool { return slices.Equal(p.header, h) }) {
 		r.plans = append(r.plans, planOf(slices.Clone(h)))
 	}
 	for _, heading := range h {
@@ -69,8 +69,8 @@ func (r *Reader) expect(h document.Header) {
 	}
 }
 
-// outside looks for sharing marks and for values in the titles and notes around a table.
-func (r *Reader) outside(f *document.File) {
+// readOutsideTable looks for sharing marks and for values in the titles and notes around a table.
+func (r *Reader) readOutsideTable(f *document.File) {
 	var starts []string
 	for _, skip := range f.Summary.Skipped {
 		if skip.Code != table.SkipTitle && skip.Code != table.SkipFooter {
@@ -82,7 +82,7 @@ func (r *Reader) outside(f *document.File) {
 		}
 		start, _, _ := strings.Cut(skip.Text, " ")
 		if starts = append(starts, start); r.labels.readPhrase(skip.Text, label{}).values != nil {
-			r.into.Skip(r.losses, "value", "stands outside the table", table.Place(skip.Sheet, skip.Row)+": "+skip.Text)
+			r.collection.Skip(r.losses, "value", "stands outside the table", table.Place(skip.Sheet, skip.Row)+": "+skip.Text)
 		}
 	}
 	for raw := range bytes.Lines(f.Text) {
@@ -100,8 +100,8 @@ func (r *Reader) outside(f *document.File) {
 }
 
 // planFor finds the header of a row among those of a workbook's sheets: the one that has most of its cells, and of equal ones that of the row before.
-func (r *Reader) planFor(row *document.Node) *plan {
-	best, most := r.plans[0], -1
+func (r *Reader) planFor(row *document.Node) *columnPlan {
+	best, bestCount := r.plans[0], -1
 	if len(r.plans) == 1 {
 		return best
 	}
@@ -112,15 +112,15 @@ func (r *Reader) planFor(row *document.Node) *plan {
 				n++
 			}
 		}
-		if n > most || n == most && p == r.sheets[row.Name] {
-			best, most = p, n
+		if n > bestCount || n == bestCount && p == r.sheets[row.Name] {
+			best, bestCount = p, n
 		}
 	}
 	r.sheets[row.Name] = best
 	return best
 }
 
-func (r *Reader) table(root *document.Node) {
+func (r *Reader) readTable(root *document.Node) {
 	var last threat.Object
 	var values []threat.Observable
 	certificates := 0
@@ -133,7 +133,7 @@ func (r *Reader) table(root *document.Node) {
 		if r.Err() != nil {
 			return
 		}
-		r.begin(row.Place)
+		r.beginRow(row.Place)
 		found, marks := r.rowValues(row, r.planFor(row))
 		if found == nil {
 			row.Skip(".")
@@ -176,14 +176,14 @@ func cell(row *document.Node, names string) string {
 }
 
 // rowValues also gives the sharing marks that stand beside the values in their cells.
-func (r *Reader) rowValues(row *document.Node, p *plan) (found []threat.Observable, marks []mark) {
+func (r *Reader) rowValues(row *document.Node, p *columnPlan) (found []threat.Observable, marks []mark) {
 	if row.Has("to_ids") && !row.Bool("to_ids") {
 		r.losses.Add("row", "not meant for detection", row.Peek(valueColumns))
 		return nil, nil
 	}
 	subject := r.subjectOf(row.Name)
 	if subject == harmless || r.isCleared(row) {
-		r.leave("row", "left out: it is listed as harmless or withdrawn", rowText(row))
+		r.omit("row", "left out: it is listed as harmless or withdrawn", rowText(row))
 		return nil, nil
 	}
 	word, filled := "", false
@@ -192,7 +192,7 @@ func (r *Reader) rowValues(row *document.Node, p *plan) (found []threat.Observab
 	}
 	for _, source := range p.values {
 		for _, n := range row.Children() {
-			if n.Name != source.heading || source.spare && filled || isBlank(n.Peek(".")) {
+			if n.Name != source.heading || source.fallback && filled || isBlank(n.Peek(".")) {
 				continue
 			}
 			text, l := cell(n, "."), source.label
@@ -202,7 +202,7 @@ func (r *Reader) rowValues(row *document.Node, p *plan) (found []threat.Observab
 			}
 			if filled = true; p.typed {
 				var ok bool
-				if l, text, ok = r.typed(word, text); !ok {
+				if l, text, ok = r.parseTypeWord(word, text); !ok {
 					continue
 				}
 			}
@@ -230,9 +230,9 @@ func isBlank(text string) bool {
 // emptyRow reports a row without a value. If it has one in another column, its cells may have slipped.
 func (r *Reader) emptyRow(row *document.Node) {
 	text := rowText(row)
-	alone := len(row.Children()) == 1 && !r.labels.holdsValue(text) && !attempt.MatchString(text) // a signature, or a number in advance
-	if alone || strings.Trim(text, "-:=/—, ") == "" {                                             // or a rule, as below the headings of Markdown
-		r.leave("row", "has no value", text)
+	alone := len(row.Children()) == 1 && !r.labels.holdsValue(text) && !malformedValue.MatchString(text) // a signature, or a number in advance
+	if alone || strings.Trim(text, "-:=/—, ") == "" {                                                    // or a rule, as below the headings of Markdown
+		r.omit("row", "has no value", text)
 		return
 	}
 	r.skip("row", "has no value", text)
@@ -246,8 +246,8 @@ func rowText(row *document.Node) string {
 	return strings.Join(cells, ", ")
 }
 
-// typed reads the word in the column of types. One in Chinese that names no kind, such as 木马, leaves the kind to the value's looks.
-func (r *Reader) typed(word, text string) (l label, value string, ok bool) {
+// parseTypeWord reads the word in the column of types. One in Chinese that names no kind, such as 木马, leaves the kind to the value's looks.
+func (r *Reader) parseTypeWord(word, text string) (l label, value string, ok bool) {
 	if digest, ok := strings.CutPrefix(word, "filename|"); ok {
 		r.losses.Add("file name beside a digest", document.NotRead, text)
 		word, text = digest, text[1+strings.LastIndexByte(text, '|'):]
@@ -262,7 +262,7 @@ func (r *Reader) typed(word, text string) (l label, value string, ok bool) {
 }
 
 func (r *Reader) cellPhrase(row *document.Node, heading, text string, l label) phrase {
-	if named(heading, startColumns) {
+	if matchesHeading(heading, startColumns) {
 		if end := row.Text(endColumns); end != "" {
 			text += "-" + end
 			row.Skip(maskColumns)
@@ -273,10 +273,10 @@ func (r *Reader) cellPhrase(row *document.Node, heading, text string, l label) p
 		text += "/" + strings.TrimPrefix(row.Text(maskColumns), "/")
 	}
 	p := r.labels.readPhrase(text, l)
-	if len(p.values)+len(p.broken)+len(p.unsure)+len(p.others) == 0 {
+	if len(p.values)+len(p.broken)+len(p.unsure)+len(p.bystanders) == 0 {
 		p.broken = []string{strings.TrimSpace(l.kind + " " + text)}
 	}
-	r.report("value", p)
+	r.reportPhrase("value", p)
 	return p
 }
 
@@ -336,7 +336,7 @@ func (r *Reader) readMarks(row *document.Node, o threat.Object) {
 		case r.markColumns[n.Name]:
 			n.Skip(".")
 			yes, no := document.Named(text, "是|可|可以"), document.Named(text, "否")
-			if secret := asksSecret.MatchString(n.Name); yes && !secret && asksOpen.MatchString(n.Name) || no && secret {
+			if secret := yesForbidsSharing.MatchString(n.Name); yes && !secret && yesAllowsSharing.MatchString(n.Name) || no && secret {
 				continue
 			}
 			light, _ := threat.ParseMark(text)

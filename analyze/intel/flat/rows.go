@@ -29,7 +29,7 @@ func (r *Reader) Headless(text []byte) bool {
 		if r.Err() != nil {
 			break
 		}
-		r.begin(func() string { return "line " + strconv.Itoa(line.number) })
+		r.beginRow(func() string { return "line " + strconv.Itoa(line.number) })
 		values := r.valueAt(line.cells, column)
 		if values == nil {
 			r.skip("row", notValid, line.text)

@@ -37,8 +37,8 @@ var (
 	asciiLabel  = regexp.MustCompile(`^(\d{1,4}\.)?([A-Za-z][\w&-]*)?:?`)
 )
 
-// narrow folds full-width and invisible characters, but keeps the Chinese brackets and commas, which end a URL where ASCII ones do not.
-func narrow(text string) string {
+// normalizeWidth folds full-width and invisible characters, but keeps the Chinese brackets and commas, which end a URL where ASCII ones do not.
+func normalizeWidth(text string) string {
 	dotless := !strings.ContainsAny(text, ".．")
 	text = threat.Refang(strings.Map(func(r rune) rune {
 		switch {
@@ -64,7 +64,7 @@ func inValue(r rune) bool {
 
 // tokens cuts a line of a notice, or a cell, into words, values and punctuation.
 func tokens(text string) (all []token) {
-	for text = narrow(text); text != ""; {
+	for text = normalizeWidth(text); text != ""; {
 		r, size := utf8.DecodeRuneInString(text)
 		switch {
 		case strings.HasPrefix(text, "->"), strings.HasPrefix(text, "=>"), r == '\t', r == '→', r == '>':

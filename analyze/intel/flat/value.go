@@ -18,8 +18,8 @@ var (
 	protocol = regexp.MustCompile(`(?i)(:\d+)/(?:tcp|udp)$`)
 	// portsOrPath may be two ports, or a URL.
 	portsOrPath = regexp.MustCompile(`^[^/]+:\d+(?:/(?:22|80|443|3389|8080|8443))+$`)
-	// attempt is what was meant as a value, if it is none: a mistyped address or digest, a URL, a name with a stray character.
-	attempt = regexp.MustCompile(`^\d{1,3}\.\d{1,3}\.[\d*xX]|^[0-9A-Za-z]{24,}$|://|^[0-9a-fA-F]{1,4}:[0-9a-fA-F]*:[0-9a-fA-F]*:`)
+	// malformedValue is what was meant as a value, if it is none: a mistyped address or digest, a URL, a name with a stray character.
+	malformedValue = regexp.MustCompile(`^\d{1,3}\.\d{1,3}\.[\d*xX]|^[0-9A-Za-z]{24,}$|://|^[0-9a-fA-F]{1,4}:[0-9a-fA-F]*:[0-9a-fA-F]*:`)
 	// fileEndings are no top-level domains, so a name with one is a file's.
 	fileEndings = strings.Fields("exe dll sys bat vbs ps1 lnk scr msi jar apk elf bin dat tmp doc docx docm xls xlsx xlsm ppt pptx pdf rtf txt csv rar gz js jsp php asp aspx htm html")
 	// privateEndings are top-level names that are used without being delegated.
@@ -43,21 +43,21 @@ func parseValue(kind, word string) []threat.Observable {
 		x, ok = threat.ParseObservable("", word)
 		ok = ok && x.Host() != "" && threat.IsKind(kind) && !isDigest(kind)
 	}
-	if !ok || x.Kind == threat.Domain && slices.Contains(fileEndings, ending(x.Value)) || !isASCII(word) && x.Kind != threat.URL && !delegated(x) {
+	if !ok || x.Kind == threat.Domain && slices.Contains(fileEndings, lastLabel(x.Value)) || !isASCII(word) && x.Kind != threat.URL && !hasKnownTLD(x) {
 		return nil
 	}
 	return []threat.Observable{x}
 }
 
-func ending(name string) string { return name[strings.LastIndexByte(name, '.')+1:] }
+func lastLabel(name string) string { return name[strings.LastIndexByte(name, '.')+1:] }
 
-// delegated tells a domain from the words of a text, such as Trojan.Agent. Other kinds pass.
-func delegated(x threat.Observable) bool {
+// hasKnownTLD tells a domain from the words of a text, such as Trojan.Agent. Other kinds pass.
+func hasKnownTLD(x threat.Observable) bool {
 	if x.Kind != threat.Domain {
 		return true
 	}
-	_, icann := publicsuffix.PublicSuffix("a." + ending(x.Value))
-	return icann || slices.Contains(privateEndings, ending(x.Value))
+	_, icann := publicsuffix.PublicSuffix("a." + lastLabel(x.Value))
+	return icann || slices.Contains(privateEndings, lastLabel(x.Value))
 }
 
 func isASCII(s string) bool {
@@ -91,12 +91,12 @@ func parseRange(word string) []threat.Observable {
 	if err != nil || first.Is4() != last.Is4() || last.Less(first) {
 		return nil
 	}
-	return cover(first, last)
+	return coveringPrefixes(first, last)
 }
 
-// cover is nil for a ragged range wider than a /16 (IPv6: a /112): two unrelated addresses with a dash between them are no range.
-func cover(first, last netip.Addr) (all []threat.Observable) {
-	narrow := netip.PrefixFrom(first, first.BitLen()-16).Contains(last)
+// coveringPrefixes is nil for a ragged range wider than a /16 (IPv6: a /112): two unrelated addresses with a dash between them are no range.
+func coveringPrefixes(first, last netip.Addr) (all []threat.Observable) {
+	isSmall := netip.PrefixFrom(first, first.BitLen()-16).Contains(last)
 	for first.IsValid() && !last.Less(first) {
 		p := netip.PrefixFrom(first, first.BitLen())
 		for p.Bits() > 0 {
@@ -107,7 +107,7 @@ func cover(first, last netip.Addr) (all []threat.Observable) {
 			p = wider
 		}
 		x, _ := threat.ParseObservable("", p.String()) // a prefix is always one
-		if all = append(all, x); len(all) > 1 && !narrow {
+		if all = append(all, x); len(all) > 1 && !isSmall {
 			return nil
 		}
 		first = lastOf(p).Next()

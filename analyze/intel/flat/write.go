@@ -73,8 +73,8 @@ func WriteList(w io.Writer, c *threat.Collection, g *guard.Guard, losses *docume
 				continue
 			}
 			listed[x] = true
-			if why := g.Check(x); why != "" {
-				losses.Add(x.Kind, "held back: "+why, x.Value)
+			if reason := g.Check(x); reason != "" {
+				losses.Add(x.Kind, "held back: "+reason, x.Value)
 				continue
 			}
 			line := x.Kind + " " + strings.ReplaceAll(x.Value, `"`, "%22") + fields + "\n"
@@ -96,26 +96,26 @@ func WriteList(w io.Writer, c *threat.Collection, g *guard.Guard, losses *docume
 
 func valuesInForce(c *threat.Collection, o threat.Object, losses *document.Losses) []threat.Observable {
 	values, exact := o.Observables()
-	why := ""
+	reason := ""
 	switch {
 	case o.Type() != "indicator":
 		losses.Add(o.Type(), "not an indicator", "")
 		return nil
 	case o.Bool("revoked"):
-		why = "revoked"
+		reason = "revoked"
 	case o["valid_until"] != nil && !o.Time("valid_until").After(c.Now):
-		why = "expired"
+		reason = "expired"
 	case o.Time("valid_from").After(c.Now.Add(24 * time.Hour)): // a time without a zone may be that far ahead
-		why = "not valid yet"
+		reason = "not valid yet"
 	case slices.Contains(o.Texts("indicator_types"), "benign"):
-		why = "names something benign"
+		reason = "names something benign"
 	case c.TLP(o) == "tlp:red":
-		why = "held back: TLP:RED must not be passed on"
+		reason = "held back: TLP:RED must not be passed on"
 	case values == nil:
-		why = "has no value that a sensor could look for alone"
+		reason = "has no value that a sensor could look for alone"
 	}
-	if why != "" {
-		losses.Add("indicator", why, o.Text("pattern"))
+	if reason != "" {
+		losses.Add("indicator", reason, o.Text("pattern"))
 		return nil
 	}
 	if !exact {
@@ -128,7 +128,7 @@ func valuesInForce(c *threat.Collection, o threat.Object, losses *document.Losse
 		losses.Add(light, "a list has no markings: mind to whom it is issued", "")
 	}
 	for key := range o {
-		if !slices.Contains(accounted, key) {
+		if !slices.Contains(handledProperties, key) {
 			losses.Add("context of an indicator", "a list has only name, severity, confidence and source", "")
 			break
 		}
@@ -136,8 +136,8 @@ func valuesInForce(c *threat.Collection, o threat.Object, losses *document.Losse
 	return values
 }
 
-// accounted are the properties that a list carries, acts on, or that only frame an indicator.
-var accounted = []string{
+// handledProperties are the properties that a list carries, acts on, or that only frame an indicator.
+var handledProperties = []string{
 	"name", threat.Severity, "confidence", threat.Source, "created_by_ref", "pattern", "pattern_type", "valid_from", "valid_until", "revoked",
 	"type", "id", "spec_version", "created", "modified",
 }
