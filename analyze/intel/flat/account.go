@@ -7,19 +7,19 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// faultsMax bounds the rows that an account names; Losses counts them all.
+// faultsMax bounds the faults listed in an Account. Losses counts them all.
 const faultsMax = 100
 
 const notValid = "not a valid value of a known type"
 
-// Fault is a row or a line of which something was not taken.
+// Fault is a row or a line that was not fully read.
 type Fault struct {
 	Place string `json:"place" doc:"such as: line 7; sheet 域名, row 7"`
 	Value string `json:"value"`
 	Text  string `json:"text"`
 }
 
-// Account is what became of the rows of a table or the lines of a list.
+// Account summarizes how the rows of a table or the lines of a list were read.
 type Account struct {
 	Rows    int     `json:"rows,omitempty" doc:"of a table or a list, without headings and comments"`
 	Skipped int     `json:"skipped,omitempty" doc:"rows that were not read, or only in part"`
@@ -29,20 +29,20 @@ type Account struct {
 // Reader adds the indicators of one table or list to a collection.
 type Reader struct {
 	Account
-	Taken int // values
+	Taken int // number of values accepted
 
 	collection     *threat.Collection
 	losses         *document.Losses
 	labels         labelCache
 	plans          []*columnPlan
-	sheets         map[string]*columnPlan // of the last row
+	sheets         map[string]*columnPlan // by sheet: the plan of its last row
 	markColumns    map[string]bool
 	verdictColumns map[string]bool
 	subjects       map[string]subject // by sheet
 	place          func() string
-	rowSkipped     bool // the row is counted in Skipped
+	rowSkipped     bool // the current row is already counted in Skipped
 	tlp            string
-	tlpText        string // the text that states light
+	tlpText        string // the text that states tlp
 }
 
 // NewReader returns a reader for one file.
@@ -53,7 +53,8 @@ func NewReader(c *threat.Collection, losses *document.Losses) *Reader {
 	}
 }
 
-// Title looks for a sharing mark in a line outside the rows, such as a title. It holds for the whole file, so call it before reading the rows.
+// Title looks for a sharing mark in a line outside the rows, such as a title. The mark applies to the whole file, so
+// call Title before reading the rows.
 func (r *Reader) Title(text string) {
 	tlp := threat.MarkInText(text)
 	if tlp == "" && len(text) < 40 && !isASCII(text) {
@@ -64,7 +65,7 @@ func (r *Reader) Title(text string) {
 	}
 }
 
-// Err says whether the file has too many values.
+// Err returns an error if the file has too many values.
 func (r *Reader) Err() error {
 	if r.Taken > threat.ObjectsMax {
 		return threat.ErrTooMany
@@ -76,12 +77,12 @@ func (r *Reader) beginRow(place func() string) {
 	r.Rows, r.place, r.rowSkipped = r.Rows+1, place, false
 }
 
-// skip reports what may be an indicator and was not read, which makes the reading incomplete.
+// skip records a possible indicator that was not read, which marks the result as incomplete.
 func (r *Reader) skip(what, reason, value string) {
 	r.collection.Skip(r.losses, what, reason, r.addFault(reason, value))
 }
 
-// omit reports what was understood, and is no indicator.
+// omit records a value that was understood, but is not an indicator.
 func (r *Reader) omit(what, reason, value string) {
 	r.losses.Add(what, reason, r.addFault(reason, value))
 }
@@ -96,7 +97,7 @@ func (r *Reader) addFault(reason, value string) (example string) {
 	return r.place() + ": " + value
 }
 
-// reportPhrase tells what a phrase holds beside its values.
+// reportPhrase records the parts of a phrase that were not accepted as values.
 func (r *Reader) reportPhrase(what string, p phrase) {
 	for _, text := range p.broken {
 		r.skip(what, notValid, text)
@@ -112,7 +113,7 @@ func (r *Reader) reportPhrase(what string, p phrase) {
 	}
 }
 
-// mark is a light with the text that states it.
+// mark is a TLP level with the text that states it.
 type mark struct{ tlp, text string }
 
 // marksBeside finds the sharing marks in the words of a line or a cell.
@@ -141,7 +142,7 @@ func (r *Reader) add(o threat.Object, values ...threat.Observable) {
 	}
 	o.Mark(r.tlp, r.tlpText, r.losses)
 	r.Taken += max(1, len(values))
-	if old := r.collection.Get(o.ID()); old != nil { // of two rows with one value, the stricter mark stays
+	if old := r.collection.Get(o.ID()); old != nil { // of two rows with the same value, the stricter mark wins
 		tlp := threat.Stricter(r.collection.TLP(old), r.collection.TLP(o))
 		old.Mark(tlp, tlp, r.losses)
 		o.Mark(tlp, tlp, r.losses)

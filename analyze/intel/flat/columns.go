@@ -10,7 +10,7 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// The headings of the columns, with the name of the field first.
+// The accepted headings of each column, with the name of the field first.
 const (
 	valueColumns       = "value|ioc|iocs|ioc_value|indicator_value|observable|indicator|artifact|data|值|指标|指标值|情报值|情报|情报内容|ioc值|ioc内容|威胁指标|失陷指标"
 	typeColumns        = "type|indicator_type|ioc_type|类型|情报类型|指标类型|ioc类型|类别"
@@ -31,7 +31,7 @@ const (
 	utcColumns = "first_seen_utc|dateadded|listing_date"
 )
 
-// Fields are what a column can be mapped to. Those with an example are the columns of the template.
+// Fields returns the fields that a column can be mapped to. Those with an example are the columns of the template.
 func Fields() []table.Field {
 	field := func(names, zh, example string) table.Field {
 		all := strings.Split(names, "|")
@@ -73,7 +73,7 @@ func headingLabel(heading string) label {
 	return label{}
 }
 
-// IsHeader tells whether a line of CSV names a column of values, and holds no value itself, not even a mistyped one.
+// IsHeader reports whether a CSV line names a column of values, and holds no value itself, not even a mistyped one.
 func IsHeader(h document.Header) bool {
 	return len(h) <= table.ColumnsMax && !slices.ContainsFunc(h, func(cell string) bool {
 		_, ok := threat.ParseObservable("", cell)
@@ -81,17 +81,18 @@ func IsHeader(h document.Header) bool {
 	}) && len(planOf(h).values) > 0
 }
 
-// columnPlan says which columns of a table hold indicators. It is made of the header and not of a row: an empty cell must not let the victim's column in.
+// columnPlan lists the columns of a table that hold indicators. It is derived from the header rather than from each
+// row, so that an empty cell cannot cause the victim's column to be read.
 type columnPlan struct {
 	header document.Header
 	values []valueSource
-	typed  bool // the column of types speaks of the values
+	typed  bool // the type column applies to the values
 }
 
 type valueSource struct {
 	heading string
 	label
-	fallback bool // counts only where the columns before it are empty
+	fallback bool // used only if the columns before it are empty
 }
 
 func planOf(h document.Header) *columnPlan {
@@ -123,8 +124,9 @@ func isHostileHost(heading string) bool {
 	return l.role == hostile && !isDigest(l.kind)
 }
 
-// selectByKind takes the columns that name the attacker or a file. One that is merely named after a kind counts only where none names the attacker,
-// and only as the first: an address beside a URL is where it is hosted. A mail address beside other values is a contact's.
+// selectByKind selects the columns that name the attacker or a file. A column that is only named after a kind counts
+// only if no column names the attacker, and then only the first filled one, because an address next to a URL is the
+// URL's host. A mail address next to other values belongs to a contact.
 func (p *columnPlan) selectByKind() {
 	h := p.header
 	ranged := hasHeading(h, startColumns) && hasHeading(h, endColumns+"|"+maskColumns)
@@ -162,7 +164,8 @@ func isMail(kind string) bool {
 var (
 	markHeading = regexp.MustCompile(`tlp|traffic.?light|交通灯|密级|涉密$|(?:共享|分享|分发|发布|公开|知悉|保密|敏感)(?:范围|级别|等级|属性|程度|要求|标[记识]|限制|类型)$|` +
 		`(?:否|允许|禁止).*(?:共享|分享|外传|外发|公开|保密)$`)
-	// yesForbidsSharing is a heading below which 是 forbids sharing, and yesAllowsSharing one below which it allows it.
+	// yesForbidsSharing matches a heading under which 是 forbids sharing, and yesAllowsSharing one under which it allows
+	// it.
 	yesForbidsSharing = regexp.MustCompile(`涉密|否.*保密|禁止|不[得可予宜]`)
 	yesAllowsSharing  = regexp.MustCompile(`否|允许`)
 )
@@ -171,7 +174,7 @@ func isMarkColumn(heading string) bool {
 	return matchesHeading(heading, markColumns) || markHeading.MatchString(document.Heading(heading))
 }
 
-// fieldOf names the field that a column was taken for; "" for none.
+// fieldOf returns the field that a column was mapped to, or "" for none.
 func (r *Reader) fieldOf(column table.Column, mapping table.Mapping) string {
 	heading := document.Heading(column.Heading)
 	for mapped := range mapping {

@@ -9,17 +9,17 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// role is whose value a heading, a label or a type word announces.
+// role is the party that a value belongs to, according to a heading, a label or a type word.
 type role int
 
 const (
-	unnamed   role = iota // it names no kind of value
+	unnamed   role = iota // names no kind of value
 	neutral               // "IP地址"
 	hostile               // "攻击源IP"
 	bystander             // "受害IP", "联系邮箱"
 )
 
-// label is what the words before a value say of it. The kind is "" where the value's looks decide.
+// label is the role and kind given by the words before a value. kind is "" if it must be inferred from the value.
 type label struct {
 	role role
 	kind string
@@ -44,7 +44,7 @@ var (
 
 // labelOf reads a heading, a type word, or the words before a value.
 func labelOf(text string) label {
-	const longest = 96 // of a sentence, only the end says what follows
+	const longest = 96 // only the end of a sentence describes the value after it
 	if threat.IsKind(text) {
 		return label{neutral, text}
 	}
@@ -71,7 +71,7 @@ func labelOf(text string) label {
 	return label{unnamed, kind}
 }
 
-// cutKind takes the longest name of a kind from the end of a text. 地址 and 链接 name a value, but not its kind.
+// cutKind removes the longest name of a kind from the end of text. 地址 and 链接 announce a value, but not its kind.
 func cutKind(text string) (before, kind string, named bool) {
 	for at := max(0, len(text)-24); at < len(text); at++ {
 		if !utf8.RuneStart(text[at]) || text[at] < '0' || text[at] == '_' {
@@ -95,7 +95,7 @@ func cutKind(text string) (before, kind string, named bool) {
 	return text, "", false
 }
 
-// labelCache remembers labelOf, for a table repeats its type words in every row.
+// labelCache caches labelOf, because a table repeats its type words in every row.
 type labelCache map[string]label
 
 func (c labelCache) of(text string) label {
@@ -109,7 +109,7 @@ func (c labelCache) of(text string) label {
 	return l
 }
 
-// isDigest tells the kinds that name a file or a program, which is never the victim.
+// isDigest reports whether a kind identifies a file or a program, which is never the victim.
 func isDigest(kind string) bool {
 	for _, digits := range []int{32, 40, 64, 128} {
 		if _, ok := threat.ParseObservable(kind, strings.Repeat("0", digits)); ok && kind != "" {

@@ -16,12 +16,14 @@ const (
 	preambleMax  = 100 // lines above the first value
 )
 
-// ReadList adds an indicator for each value of a sensor's list, a hosts file, a list of bare values or a notice. It tells whether the text is such a list.
+// ReadList adds an indicator for each value in a sensor's list, a hosts file, a list of bare values or a notice. It
+// reports whether the text is such a list.
 func ReadList(text string, c *threat.Collection, losses *document.Losses) bool {
 	return NewReader(c, losses).List(text)
 }
 
-// TooLong tells, before anything is built, whether a text has more rows or listed values than a collection has room for. Lines above the first value do not count.
+// TooLong reports, without parsing, whether a text has more rows or listed values than a collection can hold. Lines
+// above the first value do not count.
 func TooLong(text []byte) bool {
 	if bytes.Count(text, []byte("\n"))+countSeparators(text) < threat.ObjectsMax {
 		return false
@@ -41,7 +43,7 @@ func TooLong(text []byte) bool {
 	return rows > threat.ObjectsMax
 }
 
-// listSeparators join the values of one line.
+// listSeparators separate the values on one line.
 const listSeparators = "、，；"
 
 func countSeparators(text []byte) (n int) {
@@ -60,7 +62,7 @@ func (c labelCache) holdsValue(text string) bool {
 	return len(p.values)+len(p.unsure)+len(p.bystanders)+len(p.broken) > 0
 }
 
-// List is ReadList with an account.
+// List is like ReadList, and also fills r's Account.
 func (r *Reader) List(text string) bool {
 	if r.labels.unknownTable(text) {
 		return false
@@ -80,7 +82,8 @@ func (r *Reader) List(text string) bool {
 	return r.Taken > 0 || r.Rows == 0 && l.prose == 0
 }
 
-// unknownTable tells whether the first value stands in a row below a row of headings. Which column holds the attacker is then for a person to say.
+// unknownTable reports whether the first value is in a row below a row of headings. The user must then choose the
+// column that holds the attacker.
 func (c labelCache) unknownTable(text string) bool {
 	above, lines := "", 0
 	for line := range strings.Lines(text) {
@@ -114,21 +117,21 @@ func mayMark(line string) bool {
 type listReader struct {
 	*Reader
 	section      label
-	prevNumber   int  // that the line before had in front
-	prevHadValue bool // the line before had a value
+	prevNumber   int // list number of the previous line
+	prevHadValue bool
 	prose        int
 	files        bool // the last heading announced the names of files
 }
 
 var (
 	word = regexp.MustCompile(`(?:"[^"]*"|\S)+`)
-	// tableRow is a row of a table whose header is not known: a rank and a name, or an address and its owner.
+	// tableRow matches a row of a table with an unknown header: a rank and a name, or an address and its owner.
 	tableRow = regexp.MustCompile(`^\d+,|^[^,\s/]+,[^,.:\d]+(?:,|$)`)
-	// boilerplateLine lines of hosts files and Adblock lists name no indicator.
+	// boilerplateLine matches the lines of hosts files and Adblock lists that name no indicator.
 	boilerplateLine = regexp.MustCompile(`^(?:\[Adblock|[\d.:a-f]+(?:%\w+)?\s+(?:localhost|local|broadcasthost|ip6-|0\.0\.0\.0$))`)
 	numbered        = regexp.MustCompile(`^(\d{1,4})[.．]([^.．]+[.．].+)$`)
 	fileHeading     = regexp.MustCompile(`(?i)(?:(?:文件|样本|附件|进程)名称?|(?:样本|恶意|木马|释放)文件|file ?names?)(?:如下)?[:：]?$`)
-	// fileName has the endings of files, some of which are top-level domains too.
+	// fileName matches file extensions, some of which are also top-level domains.
 	fileName  = regexp.MustCompile(`(?i)^[^/:]*\.(?:zip|mov|sh|py|pl|so|7z|` + strings.Join(fileEndings, "|") + `)$`)
 	anyNumber = regexp.MustCompile(`^\d{1,4}[.．]`)
 )
@@ -140,7 +143,7 @@ func (l *listReader) readLine(line, rest string) {
 	}
 	text, fields, comment := splitLine(l.stripNumber(line, rest))
 	section := l.section
-	if !isDigest(section.kind) { // only digests of one length need a name to tell them apart
+	if !isDigest(section.kind) { // only digests of equal length need a kind to distinguish them
 		section.kind = ""
 	}
 	switch host, names, _ := strings.Cut(strings.Replace(text, "\t", " ", 1), " "); {
@@ -186,7 +189,8 @@ func (l *listReader) readLine(line, rest string) {
 	}
 }
 
-// readHeading takes a line without a value. Sentences and headings are a notice's own text; anything else may be a damaged value.
+// readHeading handles a line without a value. Sentences and headings are a notice's own text; anything else may be a
+// damaged value.
 func (l *listReader) readHeading(line string, p phrase) {
 	name, detail, _ := strings.Cut(normalizeWidth(line), ":")
 	const longest = 60
@@ -209,10 +213,11 @@ func (l *listReader) readHeading(line string, p phrase) {
 	l.losses.Add("lines without a value", document.NotRead, line)
 }
 
-// damaged is a line that begins like a name or an address.
+// damaged matches a line that begins like a name or an address.
 var damaged = regexp.MustCompile(`^(?:[A-Za-z][\w-]*[.,，。][A-Za-z]|\d{1,3}[.,，。]\d{1,3}[.,，。]\d)`)
 
-// stripNumber takes "2." from "2.bad.example". That is a name too, so the lines around it must count along.
+// stripNumber removes a list number, such as "2." from "2.bad.example". That is also a valid name, so the number must
+// be in sequence with the adjacent lines.
 func (l *listReader) stripNumber(line, rest string) string {
 	before := l.prevNumber
 	l.prevNumber = 0
@@ -248,7 +253,7 @@ func (l *listReader) stripNumber(line, rest string) string {
 
 var leadingAddress = regexp.MustCompile(`^\d+(?:\.\d+){3,}`)
 
-// splitLine cuts off a comment, and takes out the fields of a sensor's list.
+// splitLine separates a line's text from its comment and from the key=value fields of a sensor's list.
 func splitLine(line string) (text string, fields []string, comment string) {
 	if !strings.ContainsAny(line, " \t") {
 		return line, nil, ""

@@ -9,24 +9,25 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// phrase is what a line of a list or a cell of a table holds.
+// phrase is the parsed content of a line of a list or a cell of a table.
 type phrase struct {
 	values       []threat.Observable
 	bystanders   []string // values of victims and contacts
-	unsure       []string // values of which nothing says that they are hostile
-	broken       []string // meant as values, and none
-	remarks      []string // the words behind the first value
-	sectionLabel label    // of a line without values: what it says of the lines below
+	unsure       []string // values that nothing marks as hostile
+	broken       []string // malformed values
+	remarks      []string // the words after the first value
+	sectionLabel label    // for a line without values: the label of the lines below
 }
 
-// phraseReader takes a value only where it stands first, follows a label such as 恶意域名, or continues a list: any other may be the victim's.
+// phraseReader accepts a value only if it comes first, follows a label such as 恶意域名, or continues a list. Any other
+// value may be the victim's.
 type phraseReader struct {
 	phrase
 	labels    labelCache
-	section   label  // what holds where the text has no label
+	section   label  // default for text without a label
 	words     string // since the last value or separator
 	rejected  *[]string
-	accepting bool // the last value was taken, and no word has followed
+	accepting bool // the last value was accepted, and no word has followed
 	kind      string
 	last      threat.Observable
 	joined    bool // a separator has followed the last value
@@ -34,7 +35,7 @@ type phraseReader struct {
 	seen      bool
 }
 
-// cellBytesMax is more than a spreadsheet puts into a cell.
+// cellBytesMax exceeds the largest cell that a spreadsheet can hold.
 const cellBytesMax = 64 << 10
 
 var numbering = regexp.MustCompile(`^(?:[\d.:/*+-]*|[一二三四五六七八九十]+)$`)
@@ -127,7 +128,7 @@ func (r *phraseReader) value(text string, values []threat.Observable, own label)
 	r.words, r.last, r.joined, r.seen = "", values[0], false, true
 }
 
-// dropLabel takes the words of a label from the end of the remarks.
+// dropLabel removes the words of a label from the end of the remarks.
 func dropLabel(remarks []string, words string) []string {
 	for len(remarks) > 0 && strings.HasSuffix(words, remarks[len(remarks)-1]) {
 		remarks, words = remarks[:len(remarks)-1], strings.TrimSuffix(words, remarks[len(remarks)-1])
@@ -135,7 +136,8 @@ func dropLabel(remarks []string, words string) []string {
 	return remarks
 }
 
-// sameFamily tells whether two values with only a space between them are a list. A name behind an address or a digest describes it.
+// sameFamily reports whether two values separated only by a space form a list. A name after an address or a digest is a
+// description instead.
 func sameFamily(a, b threat.Observable) bool {
 	family := strings.NewReplacer(":port", "", threat.Network, threat.IP)
 	return family.Replace(a.Kind) == family.Replace(b.Kind)

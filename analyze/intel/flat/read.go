@@ -17,10 +17,11 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// certificatesMax keeps one list from crowding out the patterns of all other sources: each certificate needs one, and a node evaluates only so many.
+// certificatesMax keeps one list from displacing the patterns of all other sources. Each certificate needs a pattern,
+// and a node evaluates a limited number of them.
 const certificatesMax = intel.PatternsMax / 5
 
-// ReadCSV adds an indicator for each row. Rows that follow each other with the same id are one.
+// ReadCSV adds an indicator for each row. Consecutive rows with the same id form one indicator.
 func ReadCSV(root *document.Node, c *threat.Collection, losses *document.Losses) {
 	var header document.Header
 	for _, row := range root.All(".") {
@@ -38,7 +39,8 @@ func ReadCSV(root *document.Node, c *threat.Collection, losses *document.Losses)
 	r.readTable(root)
 }
 
-// File reads a file as a table, and tells whether it has a header. A text of one column is left to List, for further headings may follow.
+// File reads a file as a table, and reports whether it has a header. A text with a single column is left to List,
+// because further headings may follow.
 func (r *Reader) File(f *document.File) (bool, error) {
 	f.Fields = Fields()
 	found, err := f.Table(func(h document.Header) bool {
@@ -99,7 +101,8 @@ func (r *Reader) readOutsideTable(f *document.File) {
 	}
 }
 
-// planFor finds the header of a row among those of a workbook's sheets: the one that has most of its cells, and of equal ones that of the row before.
+// planFor selects the plan for a row from those of a workbook's sheets. It picks the header that covers the most cells
+// of the row, and in a tie that of the previous row.
 func (r *Reader) planFor(row *document.Node) *columnPlan {
 	best, bestCount := r.plans[0], -1
 	if len(r.plans) == 1 {
@@ -140,7 +143,7 @@ func (r *Reader) readTable(root *document.Node) {
 			continue
 		}
 		seed := threat.AnyOf(found...)
-		certificate := row.Has("Listingdate") && len(found) == 1 && found[0].Kind == "sha1" // only by this column does SSLBL tell certificates from files
+		certificate := row.Has("Listingdate") && len(found) == 1 && found[0].Kind == "sha1" // only this column distinguishes SSLBL's certificates from files
 		if certificate {
 			if certificates++; certificates > certificatesMax {
 				r.losses.Add("certificate", fmt.Sprintf("only the first %d are kept", certificatesMax), found[0].Value)
@@ -170,12 +173,12 @@ func (r *Reader) readTable(root *document.Node) {
 	flush()
 }
 
-// cell takes a text without the apostrophe that keeps a spreadsheet from running it.
+// cell returns the text of a cell, without the apostrophe that escapes a spreadsheet formula.
 func cell(row *document.Node, names string) string {
 	return document.UnescapeFormula(row.Text(names))
 }
 
-// rowValues also gives the sharing marks that stand beside the values in their cells.
+// rowValues returns the values of a row, and the sharing marks next to them in their cells.
 func (r *Reader) rowValues(row *document.Node, p *columnPlan) (found []threat.Observable, marks []mark) {
 	if row.Has("to_ids") && !row.Bool("to_ids") {
 		r.losses.Add("row", "not meant for detection", row.Peek(valueColumns))
@@ -197,7 +200,7 @@ func (r *Reader) rowValues(row *document.Node, p *columnPlan) (found []threat.Ob
 			}
 			text, l := cell(n, "."), source.label
 			if p.typed && word == "" && len(p.values) > 1 && r.isTypeWord(text) {
-				word = text // vendors head the column of types "Indicator"
+				word = text // some vendors name the type column "Indicator"
 				continue
 			}
 			if filled = true; p.typed {
@@ -227,11 +230,11 @@ func isBlank(text string) bool {
 	return strings.Trim(text, " -/—－") == "" || document.Named(text, "无|暂无|n/a|none|null")
 }
 
-// emptyRow reports a row without a value. If it has one in another column, its cells may have slipped.
+// emptyRow reports a row without a value. If another column has one, the cells may have shifted.
 func (r *Reader) emptyRow(row *document.Node) {
 	text := rowText(row)
-	alone := len(row.Children()) == 1 && !r.labels.holdsValue(text) && !malformedValue.MatchString(text) // a signature, or a number in advance
-	if alone || strings.Trim(text, "-:=/—, ") == "" {                                                    // or a rule, as below the headings of Markdown
+	alone := len(row.Children()) == 1 && !r.labels.holdsValue(text) && !malformedValue.MatchString(text) // a signature, or a pre-filled row number
+	if alone || strings.Trim(text, "-:=/—, ") == "" {                                                    // or a horizontal rule, as under a Markdown header
 		r.omit("row", "has no value", text)
 		return
 	}
@@ -246,7 +249,8 @@ func rowText(row *document.Node) string {
 	return strings.Join(cells, ", ")
 }
 
-// parseTypeWord reads the word in the column of types. One in Chinese that names no kind, such as 木马, leaves the kind to the value's looks.
+// parseTypeWord interprets the word in the type column. If it is a Chinese word that names no kind, such as 木马, the
+// kind is inferred from the value.
 func (r *Reader) parseTypeWord(word, text string) (l label, value string, ok bool) {
 	if digest, ok := strings.CutPrefix(word, "filename|"); ok {
 		r.losses.Add("file name beside a digest", document.NotRead, text)
@@ -280,7 +284,8 @@ func (r *Reader) cellPhrase(row *document.Node, heading, text string, l label) p
 	return p
 }
 
-// readRow is nil for a row whose expiry cannot be read: it would be live again.
+// readRow builds the indicator of a row. It returns nil if the expiry cannot be parsed, because an expired value would
+// otherwise become active again.
 func (r *Reader) readRow(row *document.Node, seed string) threat.Object {
 	o := threat.New("indicator", seed)
 	if id, ok := document.Take(row, "id|uuid", func(s string) (string, bool) {
@@ -328,7 +333,7 @@ func timeIn(row *document.Node, names string, zone *time.Location) time.Time {
 	return t
 }
 
-// readMarks looks in every cell, for people write a mark into the remarks as well.
+// readMarks looks for sharing marks in every cell, because users also write them in the remarks.
 func (r *Reader) readMarks(row *document.Node, o threat.Object) {
 	for _, n := range row.Children() {
 		text := n.Peek(".")

@@ -12,13 +12,13 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// ReadRows adds an indicator for each row of CSV without a header. It tells whether the text is such a table.
-// Only one column is read: nothing says whether another holds the victim, or a link to the report.
+// ReadRows adds an indicator for each row of a CSV without a header, and reports whether the text is such a table. Only
+// one column is read, because another may hold the victim or a link to the report.
 func ReadRows(text []byte, c *threat.Collection, losses *document.Losses) bool {
 	return NewReader(c, losses).Headless(text)
 }
 
-// Headless is ReadRows with an account.
+// Headless is like ReadRows, and also fills r's Account.
 func (r *Reader) Headless(text []byte) bool {
 	column := r.valueColumn(text)
 	if column < 0 {
@@ -49,7 +49,8 @@ func (r *Reader) Headless(text []byte) bool {
 	return true
 }
 
-// valueColumn is where the first row has its value, else -1. A first row without one may be a header that we do not know, so nothing is guessed below it.
+// valueColumn returns the column of the first row's value, or -1. A first row without a value may be an unknown header,
+// so the rows below it are not used to guess.
 func (r *Reader) valueColumn(text []byte) int {
 	const sample = 20
 	var first []string
@@ -82,7 +83,7 @@ func (r *Reader) valueColumn(text []byte) int {
 	return 0
 }
 
-// valueAt reads the first cell by its looks, and any other by the type in the cell before it.
+// valueAt parses a cell. The kind is inferred for the first column, and otherwise taken from the preceding cell.
 func (r *Reader) valueAt(cells []string, column int) []threat.Observable {
 	if column >= len(cells) || strings.ContainsAny(strings.TrimSpace(cells[column]), " \t") {
 		return nil
@@ -100,10 +101,10 @@ func (r *Reader) valueAt(cells []string, column int) []threat.Observable {
 type row struct {
 	number int
 	text   string
-	cells  []string // none for a broken line
+	cells  []string // nil for a malformed line
 }
 
-// rows gives each line that is no comment.
+// rows yields each line that is not a comment.
 func rows(text []byte) iter.Seq[row] {
 	return func(yield func(row) bool) {
 		number := 0
@@ -120,7 +121,7 @@ func cellsOf(line []byte) []string {
 	if len(line) > lineBytesMax {
 		return nil
 	}
-	if bytes.IndexByte(line, '"') < 0 { // spares most lines a reader and its buffer
+	if bytes.IndexByte(line, '"') < 0 { // avoids allocating a CSV reader for most lines
 		return strings.Split(string(line), ",")
 	}
 	r := csv.NewReader(bytes.NewReader(line))

@@ -7,13 +7,13 @@ import (
 	"fengsui/analyze/document"
 )
 
-// subject is what the name or the title of a sheet says that its rows list.
+// subject is the kind of entries in a sheet, according to its name or title.
 type subject int
 
 const (
-	threats  subject = iota // also where it says nothing
+	threats  subject = iota // the default
 	victims                 // only a column that names the attacker holds indicators
-	harmless                // no column does
+	harmless                // no column holds indicators
 )
 
 var (
@@ -45,7 +45,7 @@ func (r *Reader) subjectOf(sheet string) subject {
 	return s
 }
 
-// isCleared tells a row whose verdict is that its value is no threat, or has ceased to be one.
+// isCleared reports whether a row's verdict marks its value as harmless or withdrawn.
 func (r *Reader) isCleared(row *document.Node) bool {
 	for _, n := range row.Children() {
 		if !r.verdictColumns[n.Name] {
@@ -57,7 +57,7 @@ func (r *Reader) isCleared(row *document.Node) bool {
 			words = "是|误报"
 		case heading == "是否恶意":
 			words = "否|非恶意"
-		case strings.Contains(heading, "判"), strings.HasSuffix(heading, "结论"): // as a state, 正常 may say that the entry is in force
+		case strings.Contains(heading, "判"), strings.HasSuffix(heading, "结论"): // in a status column, 正常 may mean that the entry is active
 			words += "|正常|安全"
 		}
 		if document.Named(document.Fold(n.Peek(".")), words) {

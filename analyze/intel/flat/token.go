@@ -13,8 +13,8 @@ type tokenKind int
 
 const (
 	plain     tokenKind = iota // a word or a value
-	separator                  // stands between the members of a list
-	column                     // a tab, or an arrow: what follows is something else
+	separator                  // separates the members of a list
+	column                     // a tab or an arrow, which starts an unrelated field
 	opening
 	closing
 )
@@ -37,7 +37,8 @@ var (
 	asciiLabel  = regexp.MustCompile(`^(\d{1,4}\.)?([A-Za-z][\w&-]*)?:?`)
 )
 
-// normalizeWidth folds full-width and invisible characters, but keeps the Chinese brackets and commas, which end a URL where ASCII ones do not.
+// normalizeWidth folds full-width and invisible characters. It keeps the Chinese brackets and commas, which end a URL
+// where ASCII ones do not.
 func normalizeWidth(text string) string {
 	dotless := !strings.ContainsAny(text, ".．")
 	text = threat.Refang(strings.Map(func(r rune) rune {
@@ -50,7 +51,7 @@ func normalizeWidth(text string) string {
 			return '.'
 		case unicode.Is(unicode.Cf, r):
 			return -1
-		case unicode.IsSpace(r), unicode.Is(unicode.No, r): // No: the numbers in circles
+		case unicode.IsSpace(r), unicode.Is(unicode.No, r): // category No includes circled numbers
 			return ' '
 		}
 		return r
@@ -62,7 +63,7 @@ func inValue(r rune) bool {
 	return r < utf8.RuneSelf && strings.IndexByte("._:/@*|~%+=&^$-", byte(r)) >= 0 || unicode.IsDigit(r) || unicode.IsLetter(r) && !unicode.Is(unicode.Han, r)
 }
 
-// tokens cuts a line of a notice, or a cell, into words, values and punctuation.
+// tokens splits a line of a notice, or a cell, into words, values and punctuation.
 func tokens(text string) (all []token) {
 	for text = normalizeWidth(text); text != ""; {
 		r, size := utf8.DecodeRuneInString(text)
@@ -103,7 +104,8 @@ func runLength(text string, within func(rune) bool) int {
 	return len(text)
 }
 
-// valueLength is the length of the word or value with which text begins. A number or a label that sticks to a value is a word of its own.
+// valueLength returns the length of the word or value at the start of text. A list number or a label attached to a
+// value is a separate word.
 func valueLength(text string) int {
 	m := asciiLabel.FindStringSubmatch(text)
 	switch rest := text[len(m[0]):]; {
@@ -117,7 +119,7 @@ func valueLength(text string) int {
 		return urlLength(text)
 	}
 	n := runLength(text, inValue)
-	if bar := strings.IndexByte(text[:n], '|'); bar > 0 && !isNumber(text[bar+1:n]) { // MISP writes a port behind a bar
+	if bar := strings.IndexByte(text[:n], '|'); bar > 0 && !isNumber(text[bar+1:n]) { // MISP writes a port after a bar
 		return bar
 	}
 	if strings.HasPrefix(text[n-1:], "->") && n > 1 {
@@ -136,7 +138,7 @@ func urlLength(text string) int {
 	if at := urlRemark.FindStringIndex(url); at != nil && !fileEnding.MatchString(url) {
 		url = url[:at[0]]
 	}
-	for _, pair := range [][2]string{{"（", "）"}, {"(", ")"}, {"[", "]"}} { // the URL stands in brackets
+	for _, pair := range [][2]string{{"（", "）"}, {"(", ")"}, {"[", "]"}} { // the URL is enclosed in brackets
 		if at := strings.Index(url, pair[1]); at >= 0 && !strings.Contains(url[:at], pair[0]) {
 			url = url[:at]
 		}

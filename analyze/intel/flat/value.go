@@ -18,15 +18,17 @@ var (
 	protocol = regexp.MustCompile(`(?i)(:\d+)/(?:tcp|udp)$`)
 	// portsOrPath may be two ports, or a URL.
 	portsOrPath = regexp.MustCompile(`^[^/]+:\d+(?:/(?:22|80|443|3389|8080|8443))+$`)
-	// malformedValue is what was meant as a value, if it is none: a mistyped address or digest, a URL, a name with a stray character.
+	// malformedValue matches text that was meant as a value: a mistyped address or digest, a URL, or a name with a
+	// stray character.
 	malformedValue = regexp.MustCompile(`^\d{1,3}\.\d{1,3}\.[\d*xX]|^[0-9A-Za-z]{24,}$|://|^[0-9a-fA-F]{1,4}:[0-9a-fA-F]*:[0-9a-fA-F]*:`)
-	// fileEndings are no top-level domains, so a name with one is a file's.
+	// fileEndings are file extensions that are not top-level domains, so a name with one is a file name.
 	fileEndings = strings.Fields("exe dll sys bat vbs ps1 lnk scr msi jar apk elf bin dat tmp doc docx docm xls xlsx xlsm ppt pptx pdf rtf txt csv rar gz js jsp php asp aspx htm html")
 	// privateEndings are top-level names that are used without being delegated.
 	privateEndings = strings.Fields("example test invalid local lan internal onion bit")
 )
 
-// parseValue reads one word. A type that names the wrong kind of host is overlooked, for a column of domains holds addresses too; a digest must fit its type.
+// parseValue parses one word. It tolerates a kind that names the wrong type of host, because a column of domains often
+// holds addresses too. A digest must match its kind.
 func parseValue(kind, word string) []threat.Observable {
 	if strings.ContainsAny(word, "-~*") {
 		if all := parseRange(word); all != nil && !isDigest(kind) {
@@ -51,7 +53,7 @@ func parseValue(kind, word string) []threat.Observable {
 
 func lastLabel(name string) string { return name[strings.LastIndexByte(name, '.')+1:] }
 
-// hasKnownTLD tells a domain from the words of a text, such as Trojan.Agent. Other kinds pass.
+// hasKnownTLD distinguishes a domain from a word such as Trojan.Agent. It returns true for all other kinds.
 func hasKnownTLD(x threat.Observable) bool {
 	if x.Kind != threat.Domain {
 		return true
@@ -64,7 +66,7 @@ func isASCII(s string) bool {
 	return !strings.ContainsFunc(s, func(r rune) bool { return r >= utf8.RuneSelf })
 }
 
-// isBare tells a text that needs no cutting into words. Nearly every line of a feed is one.
+// isBare reports whether text is a single value that needs no tokenizing, as nearly every line of a feed is.
 func isBare(text string) bool {
 	if strings.Contains(text, "://") && isASCII(text) && !strings.ContainsAny(text, " \t\n\"") { // a URL may have commas and brackets of its own
 		return !nextURL.MatchString(text) && !strings.HasSuffix(text, ",") && !strings.HasSuffix(text, ";") && urlStart.MatchString(text)
@@ -94,7 +96,8 @@ func parseRange(word string) []threat.Observable {
 	return coveringPrefixes(first, last)
 }
 
-// coveringPrefixes is nil for a ragged range wider than a /16 (IPv6: a /112): two unrelated addresses with a dash between them are no range.
+// coveringPrefixes returns the networks that cover a range. It returns nil for an unaligned range wider than a /16
+// (IPv6: a /112), because that is probably two unrelated addresses with a dash between them.
 func coveringPrefixes(first, last netip.Addr) (all []threat.Observable) {
 	isSmall := netip.PrefixFrom(first, first.BitLen()-16).Contains(last)
 	for first.IsValid() && !last.Less(first) {
@@ -106,7 +109,7 @@ func coveringPrefixes(first, last netip.Addr) (all []threat.Observable) {
 			}
 			p = wider
 		}
-		x, _ := threat.ParseObservable("", p.String()) // a prefix is always one
+		x, _ := threat.ParseObservable("", p.String()) // a prefix always parses
 		if all = append(all, x); len(all) > 1 && !isSmall {
 			return nil
 		}

@@ -19,7 +19,8 @@ import (
 	"fengsui/internal/chinatime"
 )
 
-// WriteCSV writes a row for each value of each indicator, behind the mark by which spreadsheets know UTF-8.
+// WriteCSV writes a row for each value of each indicator. It starts with a byte order mark, so that spreadsheets detect
+// UTF-8.
 func WriteCSV(to io.Writer, c *threat.Collection) error {
 	w := csv.NewWriter(to)
 	header := "\ufefftype,value,name,description,severity,confidence,source,tags,tlp,valid_from,valid_until,revoked,created,modified,id"
@@ -58,8 +59,8 @@ func localTime(o threat.Object, key string) string {
 	return t.Format(time.RFC3339Nano)
 }
 
-// WriteList writes the list that sensors take: each value once that is in force now, may be passed on, and that the guard lets pass.
-// It returns how many there are of each kind.
+// WriteList writes the list format that sensors use. It includes, once, each value that is currently valid, may be
+// shared, and passes the guard. It returns the count of each kind.
 func WriteList(w io.Writer, c *threat.Collection, g *guard.Guard, losses *document.Losses) (map[string]int, error) {
 	counts, listed := map[string]int{}, map[threat.Observable]bool{}
 	for _, o := range c.Objects {
@@ -78,7 +79,7 @@ func WriteList(w io.Writer, c *threat.Collection, g *guard.Guard, losses *docume
 				continue
 			}
 			line := x.Kind + " " + strings.ReplaceAll(x.Value, `"`, "%22") + fields + "\n"
-			if _, problems := intel.Parse("", line); problems != nil { // one such line, and the whole list would be refused
+			if _, problems := intel.Parse("", line); problems != nil { // one invalid line would get the whole list rejected
 				losses.Add(x.Kind, "does not fit a list; a node's library keeps it", x.Value)
 				continue
 			}
@@ -136,7 +137,7 @@ func valuesInForce(c *threat.Collection, o threat.Object, losses *document.Losse
 	return values
 }
 
-// handledProperties are the properties that a list carries, acts on, or that only frame an indicator.
+// handledProperties are the properties that a list carries or acts on, or that are only STIX boilerplate.
 var handledProperties = []string{
 	"name", threat.Severity, "confidence", threat.Source, "created_by_ref", "pattern", "pattern_type", "valid_from", "valid_until", "revoked",
 	"type", "id", "spec_version", "created", "modified",
@@ -151,7 +152,7 @@ func listFields(c *threat.Collection, o threat.Object) string {
 		fmt.Fprintf(&b, " confidence=%d", n)
 	}
 	for _, field := range [][2]string{{"name", cmp.Or(o.Text("name"), o.Text("description"))}, {"source", c.SourceOf(o)}} {
-		// The list has no escapes, and a line break in a name would be a line that no guard has seen.
+		// The list format has no escapes, so a line break in a name would inject a line that bypasses the guard.
 		words := strings.FieldsFunc(threat.Brief(field[1]), func(r rune) bool { return r == '"' || r == ' ' || !unicode.IsPrint(r) })
 		if len(words) > 0 {
 			b.WriteString(" " + field[0] + `="` + strings.Join(words, " ") + `"`)
