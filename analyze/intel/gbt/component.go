@@ -46,48 +46,48 @@ func componentOf(o threat.Object) *component {
 	return nil
 }
 
-type shape int
+type fieldType int
 
 const (
-	text shape = iota
+	text fieldType = iota
 	texts
-	moment
+	timestamp
 	percent
 )
 
 // fields are those that the standard and the model share. The first name is the one written; %s is the type of the object.
 var fields = []struct {
 	names, property string
-	shape           shape
+	shape           fieldType
 }{
 	{"title|name|名称|标题", "name", text},
 	{"description|描述", "description", text},
-	{"short_description|简要描述", own + "short_description", text},
+	{"short_description|简要描述", customPrefix + "short_description", text},
 	{"information_source|source|信息来源", threat.Source, text},
-	{"timestamp|时间戳", "modified", moment},
-	{"valid_from|生效时间", "valid_from", moment},
-	{"valid_to|valid_until|失效时间", "valid_until", moment},
+	{"timestamp|时间戳", "modified", timestamp},
+	{"valid_from|生效时间", "valid_from", timestamp},
+	{"valid_to|valid_until|失效时间", "valid_until", timestamp},
 	{"type|类型", "%s_types", texts},
 	{"aliases|别名", "aliases", texts},
 	{"tags|labels|标签", "labels", texts},
 	{"confidence|可信度|置信度", "confidence", percent},
 }
 
-// typed are the types of the model that have a list of sorts. The others keep the standard's "type" as a field of its own.
-var typed = []string{"indicator", "malware", "tool", "infrastructure", "threat-actor"}
+// typesWithSubtypes are the types of the model that have a list of sorts. The others keep the standard's "type" as a field of its own.
+var typesWithSubtypes = []string{"indicator", "malware", "tool", "infrastructure", "threat-actor"}
 
 func propertyOf(o threat.Object, property string) string {
 	switch {
 	case !strings.Contains(property, "%s"):
 		return property
-	case slices.Contains(typed, o.Type()):
+	case slices.Contains(typesWithSubtypes, o.Type()):
 		return fmt.Sprintf(property, strings.ReplaceAll(o.Type(), "-", "_"))
 	}
-	return own + "types"
+	return customPrefix + "types"
 }
 
 const (
-	standard   = "GB/T 36643-2018"
-	own        = "x_gbt_" // begins the properties that only this format has
-	expression = "composite_indicator_expression"
+	standard     = "GB/T 36643-2018"
+	customPrefix = "x_gbt_" // begins the properties that only this format has
+	expression   = "composite_indicator_expression"
 )

@@ -89,15 +89,15 @@ func Read(root *node, c *threat.Collection, losses *document.Losses) {
 	}
 	for _, n := range root.All("relations") {
 		o := threat.Relate("", resolve(n.Text("source_idref")), n.Text("relationship"), resolve(n.Text("target_idref")))
-		maps.Copy(o, whole(n.First("extension")))
+		maps.Copy(o, objectOf(n.First("extension")))
 		c.Add(o, losses)
 	}
 	for _, n := range root.All("extensions") {
-		c.Add(whole(n), losses)
+		c.Add(objectOf(n), losses)
 	}
 }
 
-func whole(n *node) threat.Object {
+func objectOf(n *node) threat.Object {
 	if !n.Has("id") {
 		return nil
 	}
@@ -107,12 +107,12 @@ func whole(n *node) threat.Object {
 
 func readComponent(n *node, kind *component, c *threat.Collection, losses *document.Losses) *entry {
 	e := &entry{node: n}
-	extension, id := whole(n.First("extension")), n.Text(idPaths)
+	extension, id := objectOf(n.First("extension")), n.Text(idPaths)
 	e.readObservables(kind, c, losses)
 	e.object = threat.New(kind.types[0], cmp.Or(id, n.Peek("title|名称")+n.Peek("description|描述")+threat.AnyOf(e.observables...)))
 	o := e.object
 	if extension == nil {
-		o.Set(own+"id", id)
+		o.Set(customPrefix+"id", id)
 	}
 	o.Set("type", extension.Type())
 	for _, f := range fields {
@@ -121,7 +121,7 @@ func readComponent(n *node, kind *component, c *threat.Collection, losses *docum
 			o.Set(property, n.Text(f.names))
 		case texts:
 			o.Append(property, n.Texts(f.names)...)
-		case moment:
+		case timestamp:
 			t, _ := document.Take(n, f.names, func(s string) (time.Time, bool) { return threat.ParseTime(s, threat.China) })
 			o.SetTime(property, t)
 		case percent:
@@ -141,7 +141,7 @@ func readComponent(n *node, kind *component, c *threat.Collection, losses *docum
 		if kind.name != "indicator" && kind.name != "observation" {
 			o["name"] = cmp.Or(o.Text("name"), id) // the model demands one
 		}
-		e.keepTheRest()
+		e.keepUnknownFields()
 	} else {
 		n.Skip("handling|version|object") // all made from the extension
 	}
@@ -149,8 +149,8 @@ func readComponent(n *node, kind *component, c *threat.Collection, losses *docum
 	return e
 }
 
-// keepTheRest keeps the fields that the model has no word for.
-func (e *entry) keepTheRest() {
+// keepUnknownFields keeps the fields that the model has no word for.
+func (e *entry) keepUnknownFields() {
 	known := idPaths + "|revoked|" + expression
 	for _, f := range fields {
 		known += "|" + f.names
@@ -165,7 +165,7 @@ func (e *entry) keepTheRest() {
 		}
 	}
 	if len(rest) > 0 {
-		e.object[own+"fields"] = rest
+		e.object[customPrefix+"fields"] = rest
 	}
 }
 
@@ -201,8 +201,8 @@ func (e *entry) readObservables(kind *component, c *threat.Collection, losses *d
 	}
 }
 
-// borrowedMax bounds what an indicator takes from observations, of which many indicators may name the same.
-const borrowedMax = 100
+// maxInheritedValues bounds what an indicator takes from observations, of which many indicators may name the same.
+const maxInheritedValues = 100
 
 // add puts the component into c, related to those that it mentions. An indicator without values has those of its observations.
 func (e *entry) add(byID map[string]*entry, c *threat.Collection, losses *document.Losses) {
@@ -216,7 +216,7 @@ func (e *entry) add(byID map[string]*entry, c *threat.Collection, losses *docume
 		others = append(others, other.object)
 		switch {
 		case o.Type() != "indicator" || e.observables != nil || other.object.Type() == "indicator":
-		case len(values)+len(other.observables) > borrowedMax:
+		case len(values)+len(other.observables) > maxInheritedValues:
 			losses.Add("observation", "has too many values to become an indicator", id)
 		default:
 			values = append(values, other.observables...)

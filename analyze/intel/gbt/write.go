@@ -50,7 +50,7 @@ func writeComponent(o threat.Object) threat.Object {
 			out.Set(name, strings.TrimSpace(o.Text(property)))
 		case texts:
 			out.Append(name, slices.DeleteFunc(o.Texts(property), func(s string) bool { return s == "" || s != strings.TrimSpace(s) })...)
-		case moment:
+		case timestamp:
 			out.SetTime(name, o.Time(property))
 		case percent:
 			if n, ok := threat.ParseConfidence(o.Text(property)); ok {
@@ -72,7 +72,7 @@ func writeComponent(o threat.Object) threat.Object {
 	}
 	if x, ok := threat.ParseObservable(o.Type(), o.Text("value")); ok {
 		out["object"] = []threat.Object{{"relationship": "or", "value": []threat.Object{{"constraint": "equal", "object_type": x.Kind, "value": x.Value}}}}
-	} else if kept, ok := o[own+"fields"].(map[string]any); ok {
+	} else if kept, ok := o[customPrefix+"fields"].(map[string]any); ok {
 		if object, ok := kept["object"].([]any); ok {
 			out["object"] = object
 		}
