@@ -9,12 +9,12 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// component is one of the standard's eight.
+// component is one of the eight components of the standard.
 type component struct {
-	name    string   // begins its ids
-	list    string   // where it stands in the envelope
-	aliases string   // what else others call either
-	types   []string // of the model; the first, where a file does not say
+	name    string   // prefix of its ids
+	list    string   // its key in the envelope
+	aliases string   // other names for name and list
+	types   []string // types in the model; the first is the default
 }
 
 var components = []component{
@@ -73,7 +73,8 @@ var fields = []struct {
 	{"confidence|可信度|置信度", "confidence", percent},
 }
 
-// typesWithSubtypes are the types of the model that have a list of sorts. The others keep the standard's "type" as a field of its own.
+// typesWithSubtypes are the model's types that have a list of subtypes. The others keep the standard's "type" in a
+// custom property.
 var typesWithSubtypes = []string{"indicator", "malware", "tool", "infrastructure", "threat-actor"}
 
 func propertyOf(o threat.Object, property string) string {
@@ -88,6 +89,6 @@ func propertyOf(o threat.Object, property string) string {
 
 const (
 	standard     = "GB/T 36643-2018"
-	customPrefix = "x_gbt_" // begins the properties that only this format has
+	customPrefix = "x_gbt_" // prefix of the properties that only this format has
 	expression   = "composite_indicator_expression"
 )

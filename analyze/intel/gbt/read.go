@@ -19,14 +19,14 @@ const (
 	markPaths = "handling|handling/*|tlp|密级|共享范围"
 )
 
-// Is tells whether a JSON document says that it is of this standard, or holds a component with an id.
+// Is reports whether a JSON document declares this standard, or holds a component with an id.
 func Is(root *node) bool {
 	found := strings.Contains(root.Peek("standard"), "36643")
 	walk(root, nil, func(n *node, _ *component, _ *node) { found = found || n.Has(idPaths+"|"+expression) })
 	return found
 }
 
-// walk visits the components at and below n. One is known by its id or by the name under which it stands.
+// walk visits the components at and below n. A component is recognized by its id or by its key.
 func walk(n, parent *node, visit func(n *node, c *component, parent *node)) {
 	for _, member := range n.All(".") {
 		inner := parent
@@ -57,7 +57,7 @@ func recognize(n *node) *component {
 	return nil
 }
 
-// entry is a component on its way into the model.
+// entry is a component that is being converted to the model.
 type entry struct {
 	node        *node
 	object      threat.Object
@@ -139,17 +139,17 @@ func readComponent(n *node, kind *component, c *threat.Collection, losses *docum
 			o.Mark(light, mark, losses)
 		}
 		if kind.name != "indicator" && kind.name != "observation" {
-			o["name"] = cmp.Or(o.Text("name"), id) // the model demands one
+			o["name"] = cmp.Or(o.Text("name"), id) // the model requires a name
 		}
 		e.keepUnknownFields()
 	} else {
-		n.Skip("handling|version|object") // all made from the extension
+		n.Skip("handling|version|object") // all derived from the extension
 	}
 	maps.Copy(o, extension)
 	return e
 }
 
-// keepUnknownFields keeps the fields that the model has no word for.
+// keepUnknownFields preserves the fields that the model has no property for.
 func (e *entry) keepUnknownFields() {
 	known := idPaths + "|revoked|" + expression
 	for _, f := range fields {
@@ -201,10 +201,12 @@ func (e *entry) readObservables(kind *component, c *threat.Collection, losses *d
 	}
 }
 
-// maxInheritedValues bounds what an indicator takes from observations, of which many indicators may name the same.
+// maxInheritedValues bounds the values that an indicator takes from observations, since many indicators may refer to
+// the same observation.
 const maxInheritedValues = 100
 
-// add puts the component into c, related to those that it mentions. An indicator without values has those of its observations.
+// add adds the component to c, with relations to those that it mentions. An indicator without values takes those of its
+// observations.
 func (e *entry) add(byID map[string]*entry, c *threat.Collection, losses *document.Losses) {
 	o, values := e.object, e.observables
 	var others []threat.Object

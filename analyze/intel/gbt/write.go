@@ -37,7 +37,8 @@ func idOf(o threat.Object) string {
 	return componentOf(o).name + "-" + strings.ToLower(strings.ReplaceAll(threat.UUID(o.ID()), "-", ""))
 }
 
-// writeComponent leaves in the extension whatever the standard's fields do not give back exactly.
+// writeComponent converts an object to a component. Properties that the standard's fields cannot reproduce exactly stay
+// in the extension.
 func writeComponent(o threat.Object) threat.Object {
 	rest := maps.Clone(o)
 	delete(rest, "spec_version")
