@@ -14,45 +14,45 @@ import (
 
 // What matches a quarter of arbitrary values is too broad, however it is spelt.
 const (
-	broadShare    = 4
+	broadDivisor  = 4
 	listProbes    = 512 // of each kind
 	patternProbes = 64
 )
 
-// dice makes arbitrary values. They are only compared, never looked up or contacted.
-type dice struct{ *rand.Rand }
+// generator makes arbitrary values. They are only compared, never looked up or contacted.
+type generator struct{ *rand.Rand }
 
-func (d dice) pick(choices ...string) string { return choices[d.IntN(len(choices))] }
+func (g generator) pick(choices ...string) string { return choices[g.IntN(len(choices))] }
 
-func (d dice) text(letters string, size int) string {
+func (g generator) text(letters string, size int) string {
 	text := make([]byte, size)
 	for i := range text {
-		text[i] = letters[d.IntN(len(letters))]
+		text[i] = letters[g.IntN(len(letters))]
 	}
 	return string(text)
 }
 
-func (d dice) word() string           { return d.text("abcdefghijklmnopqrstuvwxyz", 4+d.IntN(9)) }
-func (d dice) hex(size int) string    { return d.text("0123456789abcdef", size) }
-func (d dice) domain() string         { return d.pick("", "www.") + d.word() + d.pick(".com", ".cn") }
-func (d dice) path() string           { return "/" + d.word() + "/" + d.word() }
-func (d dice) url() string            { return d.pick("http://", "https://") + d.domain() + d.path() }
-func (d dice) email() string          { return d.word() + "@" + d.domain() }
-func (d dice) number(most int) string { return strconv.Itoa(d.IntN(most)) }
+func (g generator) word() string            { return g.text("abcdefghijklmnopqrstuvwxyz", 4+g.IntN(9)) }
+func (g generator) hex(size int) string     { return g.text("0123456789abcdef", size) }
+func (g generator) domain() string          { return g.pick("", "www.") + g.word() + g.pick(".com", ".cn") }
+func (g generator) path() string            { return "/" + g.word() + "/" + g.word() }
+func (g generator) url() string             { return g.pick("http://", "https://") + g.domain() + g.path() }
+func (g generator) email() string           { return g.word() + "@" + g.domain() }
+func (g generator) number(limit int) string { return strconv.Itoa(g.IntN(limit)) }
 
-func (d dice) ipv4() string {
+func (g generator) ipv4() string {
 	for {
-		n := d.Uint32()
+		n := g.Uint32()
 		a := netip.AddrFrom4([4]byte{byte(n >> 24), byte(n >> 16), byte(n >> 8), byte(n)})
-		if p := netip.PrefixFrom(a, 32); !reserved.overlap(p) && !private.overlap(p) {
+		if p := netip.PrefixFrom(a, 32); !reserved.overlaps(p) && !private.overlaps(p) {
 			return a.String()
 		}
 	}
 }
 
 // ipv6 lies in one of the blocks that the regional registries allocate from.
-func (d dice) ipv6() string {
-	return netip.MustParseAddr(d.pick("240", "260", "280", "2a0", "2c0") + d.hex(1) + ":" + d.hex(4) + ":" + d.hex(4) + "::" + d.hex(4)).String()
+func (g generator) ipv6() string {
+	return netip.MustParseAddr(g.pick("240", "260", "280", "2a0", "2c0") + g.hex(1) + ":" + g.hex(4) + ":" + g.hex(4) + "::" + g.hex(4)).String()
 }
 
 // Listed tells whether a warning list has the value.
@@ -63,7 +63,7 @@ func (g *Guard) Listed(x threat.Observable) bool {
 // CheckLists refuses warning lists that would hold back a quarter of all values of some kind. The values are drawn anew each time, so that no list
 // can be built around them.
 func (g *Guard) CheckLists() error {
-	d := dice{rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64()))}
+	d := generator{rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64()))}
 	for _, k := range []struct {
 		kind, name string
 		draw       func() string
@@ -83,7 +83,7 @@ func (g *Guard) CheckLists() error {
 				held++
 			}
 		}
-		if held >= listProbes/broadShare {
+		if held >= listProbes/broadDivisor {
 			return fmt.Errorf("the warning list is too broad: it would hold back about %d%% of all %s", 100*held/listProbes, k.name)
 		}
 	}
@@ -107,7 +107,7 @@ func Broad(e pattern.Expr) bool {
 }
 
 func broadObservation(e pattern.Observation) bool {
-	o := &ordinary{dice: dice{rand.New(rand.NewPCG(1, 2))}}
+	o := &randomEvent{generator: generator{rand.New(rand.NewPCG(1, 2))}}
 	m, err := pattern.Compile(e, func(path string) int {
 		if path = strings.ToLower(strings.ReplaceAll(path, "'", "")); !slices.Contains(o.paths, path) {
 			o.paths = append(o.paths, path)
@@ -117,41 +117,41 @@ func broadObservation(e pattern.Observation) bool {
 	if err != nil { // then it is not evaluated either
 		return false
 	}
-	for _, has := range []func(path string) bool{func(string) bool { return true }, ofFlow, func(string) bool { return false }} {
+	for _, has := range []func(path string) bool{func(string) bool { return true }, isFlowProperty, func(string) bool { return false }} {
 		fits := 0
 		for range patternProbes {
 			if o.has, o.drawn = has, map[int][]string{}; m.Fits(o) != 0 {
 				fits++
 			}
 		}
-		if fits >= patternProbes/broadShare {
+		if fits >= patternProbes/broadDivisor {
 			return true
 		}
 	}
 	return false
 }
 
-func ofFlow(path string) bool {
+func isFlowProperty(path string) bool {
 	return strings.HasPrefix(path, "ipv") || strings.HasPrefix(path, "network-traffic:") && !strings.Contains(path, "extensions") && !strings.Contains(path, ":x_")
 }
 
-// ordinary is an arbitrary event that has all properties, those of a flow, or none.
-type ordinary struct {
-	dice
+// randomEvent is an arbitrary event that has all properties, those of a flow, or none.
+type randomEvent struct {
+	generator
 	paths []string
 	has   func(path string) bool
 	drawn map[int][]string
 }
 
 // Values implements pattern.Observed.
-func (o *ordinary) Values(property int) []string {
-	if path := o.paths[property]; o.drawn[property] == nil && o.has(path) {
-		o.drawn[property] = o.draw(path)
+func (e *randomEvent) Values(property int) []string {
+	if path := e.paths[property]; e.drawn[property] == nil && e.has(path) {
+		e.drawn[property] = e.draw(path)
 	}
-	return o.drawn[property]
+	return e.drawn[property]
 }
 
-func (o *ordinary) draw(path string) []string {
+func (e *randomEvent) draw(path string) []string {
 	is := func(parts ...string) bool {
 		return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(path, part) })
 	}
@@ -159,38 +159,38 @@ func (o *ordinary) draw(path string) []string {
 	case is("_ref.type"):
 		return []string{"ipv4-addr", "ipv6-addr", "domain-name"}
 	case is("ipv4-addr:", "ipv6-addr:", "src_ref.value", "resolves_to"):
-		inside := "." + o.number(256) + "." + o.number(256)
-		return []string{o.ipv4(), o.ipv6(), "10." + o.number(256) + inside, "192.168" + inside}
+		inside := "." + e.number(256) + "." + e.number(256)
+		return []string{e.ipv4(), e.ipv6(), "10." + e.number(256) + inside, "192.168" + inside}
 	case is("mac-addr:"):
-		return []string{o.hex(2) + strings.Repeat(":"+o.hex(2), 5)}
+		return []string{e.hex(2) + strings.Repeat(":"+e.hex(2), 5)}
 	case is("process:") && is("name", "command_line"):
-		return []string{o.word(), o.word() + ".exe"}
+		return []string{e.word(), e.word() + ".exe"}
 	case is(":subject", ":issuer"):
-		return []string{o.word(), "CN=" + o.domain()}
+		return []string{e.word(), "CN=" + e.domain()}
 	case is("dst_ref.value"):
-		return []string{o.ipv4(), o.ipv6(), o.domain()}
+		return []string{e.ipv4(), e.ipv6(), e.domain()}
 	case is("domain-name:", "header.host"):
-		return []string{o.domain()}
+		return []string{e.domain()}
 	case is("url:", "header.referer"):
-		return []string{o.url()}
+		return []string{e.url()}
 	case is("request_value", "path", "cwd"):
-		return []string{o.path()}
+		return []string{e.path()}
 	case is("request_method"):
 		return []string{"GET", "POST"}
 	case is("user-agent"):
-		return []string{"Mozilla/5.0 (" + o.word() + ") Chrome/" + o.number(200)}
+		return []string{"Mozilla/5.0 (" + e.word() + ") Chrome/" + e.number(200)}
 	case is("dst_port"):
 		return []string{"53", "80", "443"}
 	case is("src_port", "_count", "_packets", ":size"):
-		return []string{o.number(1 << 16)}
+		return []string{e.number(1 << 16)}
 	case is("protocols"):
 		return []string{"ipv4", "ipv6", "tcp", "udp", "dns", "http", "tls"}
 	case is(":start", ":end"):
 		return []string{"2030-01-01T00:00:00Z"}
 	case is("hashes.", "x_ja3"):
-		return []string{o.hex(32), o.hex(40), o.hex(64)}
+		return []string{e.hex(32), e.hex(40), e.hex(64)}
 	case is("email-addr:", "from_ref", "sender_ref", "to_refs"):
-		return []string{o.email()}
+		return []string{e.email()}
 	}
-	return []string{o.word()}
+	return []string{e.word()}
 }

@@ -18,9 +18,9 @@ import (
 type Guard struct {
 	Private bool // let private addresses pass: inside a government network, an attacker has one
 
-	own      list
-	ownAbove map[string]bool // the domains above our names
-	lists    []*list
+	own          list
+	ownAncestors map[string]bool // the domains above our names
+	lists        []*list
 }
 
 // The widest networks that pass. The largest blocks that are known to be hijacked are about this size.
@@ -34,8 +34,8 @@ var (
 	private  = mustNetworks("10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7")
 )
 
-// emptyFile is its MD5, SHA-1, SHA-256 and SM3, which sandboxes put into feeds when a download fails.
-var emptyFile = []string{
+// emptyFileDigests is its MD5, SHA-1, SHA-256 and SM3, which sandboxes put into feeds when a download fails.
+var emptyFileDigests = []string{
 	"d41d8cd98f00b204e9800998ecf8427e", "da39a3ee5e6b4b0d3255bfef95601890afd80709",
 	"e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855", "1ab21d8355cfa17f8e61194831e81a8f22bec8c728fefb747ed035eb5082aa2b",
 }
@@ -46,16 +46,16 @@ func (g *Guard) Own(value string) error {
 	if x.Host() == "" {
 		return fmt.Errorf("%q is not an address, a network or a domain", value)
 	}
-	if g.ownAbove == nil {
-		g.own.values, g.ownAbove = map[string]bool{}, map[string]bool{}
+	if g.ownAncestors == nil {
+		g.own.values, g.ownAncestors = map[string]bool{}, map[string]bool{}
 	}
 	if p, numeric := parseNetwork(x.Host()); numeric {
 		g.own.networks = g.own.networks.with(p)
 		return nil
 	}
 	g.own.add(x.Host())
-	for name := x.Host(); name != ""; name = parent(name) {
-		g.ownAbove[name] = true
+	for name := x.Host(); name != ""; name = parentDomain(name) {
+		g.ownAncestors[name] = true
 	}
 	return nil
 }
@@ -63,12 +63,12 @@ func (g *Guard) Own(value string) error {
 // OwnHost is Own for what others report: it takes one address or name, and passes over a network or a public suffix, which would shield strangers.
 func (g *Guard) OwnHost(value string) {
 	x, _ := threat.ParseObservable("", value)
-	if _, numeric := parseNetwork(x.Host()); x.Kind != threat.Network && (numeric || suffix(x.Host()) != x.Host()) {
+	if _, numeric := parseNetwork(x.Host()); x.Kind != threat.Network && (numeric || publicSuffix(x.Host()) != x.Host()) {
 		_ = g.Own(value) // it has a host
 	}
 }
 
-func parent(name string) string {
+func parentDomain(name string) string {
 	_, above, _ := strings.Cut(name, ".")
 	return above
 }
@@ -79,19 +79,19 @@ func (g *Guard) Check(x threat.Observable) string {
 	p, numeric := parseNetwork(host)
 	domain := x.Kind == threat.Domain || x.Kind == threat.DomainPort
 	switch {
-	case slices.Contains(emptyFile, x.Value):
+	case slices.Contains(emptyFileDigests, x.Value):
 		return "the digest of an empty file"
 	case numeric && (p.Bits() < bitsMin4 || p.Addr().Is6() && p.Bits() < bitsMin6):
 		return "too wide a network"
-	case numeric && reserved.overlap(p):
+	case numeric && reserved.overlaps(p):
 		return "a reserved address"
-	case numeric && g.own.networks.overlap(p):
+	case numeric && g.own.networks.overlaps(p):
 		return "our own address"
-	case numeric && !g.Private && private.overlap(p):
+	case numeric && !g.Private && private.overlaps(p):
 		return "a private address"
-	case g.own.hasName(host, ""), domain && g.ownAbove[host]: // a sensor matches all below a domain
+	case g.own.hasName(host, ""), domain && g.ownAncestors[host]: // a sensor matches all below a domain
 		return "our own name"
-	case domain && suffix(host) == host:
+	case domain && publicSuffix(host) == host:
 		return "a suffix under which anybody has names"
 	}
 	for _, l := range g.lists {
@@ -115,7 +115,7 @@ func (g *Guard) FindList(reason string) (name string, ok bool) {
 }
 
 // CheckPattern says why a pattern must be held back: values that Check refuses are enough to fulfil it.
-func (g *Guard) CheckPattern(e pattern.Expr) (why string) {
+func (g *Guard) CheckPattern(e pattern.Expr) (reason string) {
 	switch e := e.(type) {
 	case pattern.Observation:
 		return g.CheckPattern(e.Of)
@@ -127,18 +127,18 @@ func (g *Guard) CheckPattern(e pattern.Expr) (why string) {
 			if one == "" && e.Op != "OR" {
 				return ""
 			}
-			why = cmp.Or(why, one)
+			reason = cmp.Or(reason, one)
 		}
 	case pattern.Comparison:
 		values, _ := threat.Alternatives(e)
 		for _, x := range values {
-			why = cmp.Or(why, g.Check(x))
+			reason = cmp.Or(reason, g.Check(x))
 		}
 	}
-	return why
+	return reason
 }
 
-func suffix(name string) string {
+func publicSuffix(name string) string {
 	public, _ := publicsuffix.PublicSuffix(name)
 	return public
 }
@@ -176,7 +176,7 @@ func (n networks) sorted() (outer networks) {
 // with sorts anew only where it must: a site may own a hundred thousand addresses.
 func (n networks) with(p netip.Prefix) networks {
 	switch i, _ := slices.BinarySearchFunc(n, p, byAddress); {
-	case !n.overlap(p):
+	case !n.overlaps(p):
 		return slices.Insert(n, i, p)
 	case p.IsSingleIP():
 		return n
@@ -184,7 +184,7 @@ func (n networks) with(p netip.Prefix) networks {
 	return append(n, p).sorted()
 }
 
-func (n networks) overlap(p netip.Prefix) bool {
+func (n networks) overlaps(p netip.Prefix) bool {
 	i, _ := slices.BinarySearchFunc(n, p, byAddress)
 	return i < len(n) && n[i].Overlaps(p) || i > 0 && n[i-1].Overlaps(p)
 }

@@ -25,7 +25,7 @@ func TestWhatIsHeldBack(t *testing.T) {
 	}
 	for want, values := range map[string]string{
 		"too wide": "0.0.0.0/0 128.0.0.0/1 ::/0 ::ffff:0:0/96", "reserved": "127.0.0.1 ::1 255.255.255.255", "private": "10.1.2.3 http://192.168.1.1/a",
-		"own address": "198.51.100.9 198.51.0.0/16 ::ffff:198.51.100.9", "suffix": "gov.cn com.cn gov.cn:443", "empty file": emptyFile[0],
+		"own address": "198.51.100.9 198.51.0.0/16 ::ffff:198.51.100.9", "suffix": "gov.cn com.cn gov.cn:443", "empty file": emptyFileDigests[0],
 		"own name": "PORTAL.gd.example. a.portal.gd.example gd.example gd.example:443 https://x@portal.gd.example:8443/a portal。gd。example",
 		"popular":  "github.com api.github.com https://github.com/", "resolvers": "8.8.8.8 8.8.8.0/24 9.9.200.1",
 		"exact": "exact.example", "parts": "http://a.example/sandbox/1", "forms": "abuse@a.example", "plain": "www.partner.example",

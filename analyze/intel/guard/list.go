@@ -17,12 +17,12 @@ import (
 
 // list is one warning list.
 type list struct {
-	name        string
-	below       bool // a name stands for those below it too
-	values      map[string]bool
-	networks    networks
-	parts       []string
-	expressions []*regexp.Regexp
+	name            string
+	matchSubdomains bool // a name stands for those below it too
+	values          map[string]bool
+	networks        networks
+	substrings      []string
+	expressions     []*regexp.Regexp
 }
 
 // Substrings and expressions are tried one by one on every value.
@@ -50,13 +50,13 @@ func (g *Guard) Read(name string, r io.Reader) error {
 	} else if !file.Root.Has("list") {
 		return errors.New(`not a warning list: it has no "list"`)
 	}
-	l := &list{name: cmp.Or(file.Root.Text("name"), name), below: kind == "hostname", values: map[string]bool{}}
+	l := &list{name: cmp.Or(file.Root.Text("name"), name), matchSubdomains: kind == "hostname", values: map[string]bool{}}
 	for _, entry := range entries {
 		switch kind {
 		case "string", "hostname", "cidr":
 			l.add(entry)
 		case "substring":
-			l.parts = append(l.parts, strings.ToLower(entry))
+			l.substrings = append(l.substrings, strings.ToLower(entry))
 		case "regex":
 			if err := l.addExpression(entry); err != nil {
 				return err
@@ -64,7 +64,7 @@ func (g *Guard) Read(name string, r io.Reader) error {
 		default:
 			return fmt.Errorf("the type %q is not string, hostname, cidr, substring or regex", kind)
 		}
-		if len(l.parts) > partsMax || len(l.expressions) > expressionsMax {
+		if len(l.substrings) > partsMax || len(l.expressions) > expressionsMax {
 			return fmt.Errorf("%w: more than %d substrings or %d expressions", document.ErrTooLarge, partsMax, expressionsMax)
 		}
 	}
@@ -83,7 +83,7 @@ func (l *list) add(entry string) {
 	}
 	value, _ := threat.NormalDomain(strings.TrimSuffix(entry, "/")) // anything else is brought to lower case
 	l.values[value] = true
-	l.below = l.below || strings.HasPrefix(entry, ".")
+	l.matchSubdomains = l.matchSubdomains || strings.HasPrefix(entry, ".")
 }
 
 // delimited is how PHP writes an expression.
@@ -103,7 +103,7 @@ func (l *list) addExpression(entry string) error {
 
 // hasName looks for a name and for the domains above it, short of stop.
 func (l *list) hasName(name, stop string) bool {
-	for ; name != "" && name != stop; name = parent(name) {
+	for ; name != "" && name != stop; name = parentDomain(name) {
 		if l.values[name] {
 			return true
 		}
@@ -113,7 +113,7 @@ func (l *list) hasName(name, stop string) bool {
 
 func (l *list) has(x threat.Observable) bool {
 	value := strings.ToLower(strings.TrimSuffix(x.Value, "/"))
-	if l.values[value] || slices.ContainsFunc(l.parts, func(part string) bool { return strings.Contains(value, part) }) ||
+	if l.values[value] || slices.ContainsFunc(l.substrings, func(part string) bool { return strings.Contains(value, part) }) ||
 		slices.ContainsFunc(l.expressions, func(e *regexp.Regexp) bool { return e.MatchString(x.Value) }) {
 		return true
 	}
@@ -124,7 +124,7 @@ func (l *list) has(x threat.Observable) bool {
 	}
 	host := x.Host()
 	if p, ok := parseNetwork(host); ok {
-		return l.networks.overlap(p)
+		return l.networks.overlaps(p)
 	}
-	return host != "" && (l.values[host] || l.below && l.hasName(host, suffix(host))) // that duckdns.org is popular says nothing of its customers
+	return host != "" && (l.values[host] || l.matchSubdomains && l.hasName(host, publicSuffix(host))) // that duckdns.org is popular says nothing of its customers
 }
