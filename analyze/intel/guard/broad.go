@@ -12,14 +12,14 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// What matches a quarter of arbitrary values is too broad, however it is spelt.
+// A list or pattern is too broad if it matches a quarter of random values, however it is written.
 const (
 	broadDivisor  = 4
-	listProbes    = 512 // of each kind
+	listProbes    = 512 // per kind of value
 	patternProbes = 64
 )
 
-// generator makes arbitrary values. They are only compared, never looked up or contacted.
+// generator produces random values. They are only compared, never looked up or contacted.
 type generator struct{ *rand.Rand }
 
 func (g generator) pick(choices ...string) string { return choices[g.IntN(len(choices))] }
@@ -50,18 +50,18 @@ func (g generator) ipv4() string {
 	}
 }
 
-// ipv6 lies in one of the blocks that the regional registries allocate from.
+// ipv6 returns an address in one of the blocks from which the regional registries allocate.
 func (g generator) ipv6() string {
 	return netip.MustParseAddr(g.pick("240", "260", "280", "2a0", "2c0") + g.hex(1) + ":" + g.hex(4) + ":" + g.hex(4) + "::" + g.hex(4)).String()
 }
 
-// Listed tells whether a warning list has the value.
+// Listed reports whether the value is on a warning list.
 func (g *Guard) Listed(x threat.Observable) bool {
 	return slices.ContainsFunc(g.lists, func(l *list) bool { return l.has(x) })
 }
 
-// CheckLists refuses warning lists that would hold back a quarter of all values of some kind. The values are drawn anew each time, so that no list
-// can be built around them.
+// CheckLists rejects warning lists that would suppress a quarter of all values of some kind. It draws new random values
+// each time, so that a list cannot be crafted to avoid them.
 func (g *Guard) CheckLists() error {
 	d := generator{rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64()))}
 	for _, k := range []struct {
@@ -90,7 +90,8 @@ func (g *Guard) CheckLists() error {
 	return nil
 }
 
-// Broad tells whether ordinary events fulfil a pattern. Its events are the same each time, so that a pattern does not come and go between two pulls.
+// Broad reports whether ordinary events match a pattern. It uses the same test events each time, so that the verdict on
+// a pattern does not change between two pulls of a feed.
 func Broad(e pattern.Expr) bool {
 	switch e := e.(type) {
 	case pattern.Qualified:
@@ -114,7 +115,7 @@ func broadObservation(e pattern.Observation) bool {
 		}
 		return slices.Index(o.paths, path)
 	})
-	if err != nil { // then it is not evaluated either
+	if err != nil { // a pattern that does not compile is never evaluated
 		return false
 	}
 	for _, has := range []func(path string) bool{func(string) bool { return true }, isFlowProperty, func(string) bool { return false }} {
@@ -135,7 +136,7 @@ func isFlowProperty(path string) bool {
 	return strings.HasPrefix(path, "ipv") || strings.HasPrefix(path, "network-traffic:") && !strings.Contains(path, "extensions") && !strings.Contains(path, ":x_")
 }
 
-// randomEvent is an arbitrary event that has all properties, those of a flow, or none.
+// randomEvent is a random event that has all properties, only those of a flow, or none.
 type randomEvent struct {
 	generator
 	paths []string

@@ -1,3 +1,4 @@
-// Package guard says which indicators must not reach a sensor, because they would match what is harmless: half the internet, the site's own names
-// and networks, or what a warning list of MISP's kind names. It only answers; leaving out and reporting is the caller's.
+// Package guard identifies indicators that must not reach a sensor because they would match harmless traffic: overly
+// broad values, the site's own names and networks, and entries of a MISP-style warning list. It only classifies; the
+// caller drops and reports the indicators.
 package guard

@@ -14,16 +14,17 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// Guard holds the lists. The zero value knows only what is never an indicator.
+// Guard holds the warning lists and the site's own addresses and names. The zero value rejects only values that can
+// never be indicators.
 type Guard struct {
-	Private bool // let private addresses pass: inside a government network, an attacker has one
+	Private bool // allow private addresses, which attackers inside a government network have
 
 	own          list
-	ownAncestors map[string]bool // the domains above our names
+	ownAncestors map[string]bool // the site's own names and their parent domains
 	lists        []*list
 }
 
-// The widest networks that pass. The largest blocks that are known to be hijacked are about this size.
+// These are the widest networks allowed. The largest blocks that are known to be hijacked are about this size.
 const (
 	bitsMin4 = 10
 	bitsMin6 = 24
@@ -34,13 +35,14 @@ var (
 	private  = mustNetworks("10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7")
 )
 
-// emptyFileDigests is its MD5, SHA-1, SHA-256 and SM3, which sandboxes put into feeds when a download fails.
+// emptyFileDigests are the MD5, SHA-1, SHA-256 and SM3 of an empty file, which sandboxes put into feeds when a download
+// fails.
 var emptyFileDigests = []string{
 	"d41d8cd98f00b204e9800998ecf8427e", "da39a3ee5e6b4b0d3255bfef95601890afd80709",
 	"e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855", "1ab21d8355cfa17f8e61194831e81a8f22bec8c728fefb747ed035eb5082aa2b",
 }
 
-// Own protects an address, a network, or a domain with all below it.
+// Own protects an address, a network, or a domain with all its subdomains.
 func (g *Guard) Own(value string) error {
 	x, _ := threat.ParseObservable("", value)
 	if x.Host() == "" {
@@ -60,11 +62,12 @@ func (g *Guard) Own(value string) error {
 	return nil
 }
 
-// OwnHost is Own for what others report: it takes one address or name, and passes over a network or a public suffix, which would shield strangers.
+// OwnHost is like Own, for values that others report. It accepts a single address or name, and ignores a network or a
+// public suffix, which would also protect third parties.
 func (g *Guard) OwnHost(value string) {
 	x, _ := threat.ParseObservable("", value)
 	if _, numeric := parseNetwork(x.Host()); x.Kind != threat.Network && (numeric || publicSuffix(x.Host()) != x.Host()) {
-		_ = g.Own(value) // it has a host
+		_ = g.Own(value) // the only error is a missing host, which is excluded above
 	}
 }
 
@@ -73,7 +76,7 @@ func parentDomain(name string) string {
 	return above
 }
 
-// Check says why a value must be held back; "" lets it pass.
+// Check returns the reason why a value must be suppressed, or "" if it is allowed.
 func (g *Guard) Check(x threat.Observable) string {
 	host := x.Host()
 	p, numeric := parseNetwork(host)
@@ -89,7 +92,7 @@ func (g *Guard) Check(x threat.Observable) string {
 		return "our own address"
 	case numeric && !g.Private && private.overlaps(p):
 		return "a private address"
-	case g.own.hasName(host, ""), domain && g.ownAncestors[host]: // a sensor matches all below a domain
+	case g.own.hasName(host, ""), domain && g.ownAncestors[host]: // a sensor matches all subdomains of a domain
 		return "our own name"
 	case domain && publicSuffix(host) == host:
 		return "a suffix under which anybody has names"
@@ -114,7 +117,8 @@ func (g *Guard) FindList(reason string) (name string, ok bool) {
 	return "", false
 }
 
-// CheckPattern says why a pattern must be held back: values that Check refuses are enough to fulfil it.
+// CheckPattern returns the reason why a pattern must be suppressed, which is when values that Check rejects are enough
+// to match it.
 func (g *Guard) CheckPattern(e pattern.Expr) (reason string) {
 	switch e := e.(type) {
 	case pattern.Observation:
@@ -143,7 +147,7 @@ func publicSuffix(name string) string {
 	return public
 }
 
-// networks are sorted, and none lies in another.
+// networks is a sorted list in which no network contains another.
 type networks []netip.Prefix
 
 func mustNetworks(texts ...string) (all networks) {
@@ -173,7 +177,7 @@ func (n networks) sorted() (outer networks) {
 	return outer
 }
 
-// with sorts anew only where it must: a site may own a hundred thousand addresses.
+// with returns n with p added. It sorts again only when necessary, because a site may own a hundred thousand addresses.
 func (n networks) with(p netip.Prefix) networks {
 	switch i, _ := slices.BinarySearchFunc(n, p, byAddress); {
 	case !n.overlaps(p):

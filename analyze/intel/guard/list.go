@@ -18,7 +18,7 @@ import (
 // list is one warning list.
 type list struct {
 	name            string
-	matchSubdomains bool // a name stands for those below it too
+	matchSubdomains bool // a name also matches its subdomains
 	values          map[string]bool
 	networks        networks
 	substrings      []string
@@ -33,8 +33,8 @@ const (
 	instructionsMax    = 1000
 )
 
-// Read adds a warning list: MISP's JSON, or a text with a value on each line. A list that cannot be used whole is refused, for it would guard less
-// than its user believes.
+// Read adds a warning list: MISP's JSON, or a text with one value per line. A list that is only partly usable is
+// rejected, because it would protect less than its user expects.
 func (g *Guard) Read(name string, r io.Reader) error {
 	file, err := document.Read(r, document.Foreign())
 	if err != nil {
@@ -81,12 +81,12 @@ func (l *list) add(entry string) {
 		l.networks = append(l.networks, p)
 		return
 	}
-	value, _ := threat.NormalDomain(strings.TrimSuffix(entry, "/")) // anything else is brought to lower case
+	value, _ := threat.NormalDomain(strings.TrimSuffix(entry, "/")) // a value that is not a domain is still lower-cased
 	l.values[value] = true
 	l.matchSubdomains = l.matchSubdomains || strings.HasPrefix(entry, ".")
 }
 
-// delimited is how PHP writes an expression.
+// delimited matches a regular expression with PHP-style delimiters.
 var delimited = regexp.MustCompile(`^/(.*)/[a-z]*$`)
 
 func (l *list) addExpression(entry string) error {
@@ -101,7 +101,7 @@ func (l *list) addExpression(entry string) error {
 	return nil
 }
 
-// hasName looks for a name and for the domains above it, short of stop.
+// hasName reports whether the list has name or one of its parent domains, up to but excluding stop.
 func (l *list) hasName(name, stop string) bool {
 	for ; name != "" && name != stop; name = parentDomain(name) {
 		if l.values[name] {
@@ -117,7 +117,7 @@ func (l *list) has(x threat.Observable) bool {
 		slices.ContainsFunc(l.expressions, func(e *regexp.Regexp) bool { return e.MatchString(x.Value) }) {
 		return true
 	}
-	if x.Kind == threat.URL { // one file on a popular host can well be malware
+	if x.Kind == threat.URL { // a single file on a popular host may be malware
 		if u, err := url.Parse(x.Value); err == nil && u.RequestURI() != "/" {
 			return false
 		}
@@ -126,5 +126,5 @@ func (l *list) has(x threat.Observable) bool {
 	if p, ok := parseNetwork(host); ok {
 		return l.networks.overlaps(p)
 	}
-	return host != "" && (l.values[host] || l.matchSubdomains && l.hasName(host, publicSuffix(host))) // that duckdns.org is popular says nothing of its customers
+	return host != "" && (l.values[host] || l.matchSubdomains && l.hasName(host, publicSuffix(host))) // stop at the public suffix: listing duckdns.org does not cover its customers
 }
