@@ -8,18 +8,18 @@ type filter []uint64
 
 func newFilter(values int) filter { return scattered[uint64](values*12/64 + 1) }
 
-func (f filter) place(hash [2]uint32) (word *uint64, mask uint64) {
+func (f filter) wordAndMask(hash [2]uint32) (word *uint64, mask uint64) {
 	i, _ := bits.Mul32(hash[0], uint32(len(f)))
 	h := hash[1]
 	return &f[i], 1<<(h>>2&63) | 1<<(h>>8&63) | 1<<(h>>14&63) | 1<<(h>>20&63) | 1<<(h>>26)
 }
 
 func (f filter) add(hash [2]uint32) {
-	word, mask := f.place(hash)
+	word, mask := f.wordAndMask(hash)
 	*word |= mask
 }
 
 func (f filter) mayHave(hash [2]uint32) bool {
-	word, mask := f.place(hash)
+	word, mask := f.wordAndMask(hash)
 	return *word&mask == mask
 }

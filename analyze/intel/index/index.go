@@ -86,7 +86,7 @@ func (t *Table) Len() int { return len(t.rows) }
 // Claim is that of a row, without its value.
 func (t *Table) Claim(i int) claim.Claim {
 	r := &t.rows[i]
-	return claim.Claim{Profile: t.profiles[r.profile].Profile, Seen: moment(r.seen), Until: moment(r.until)}
+	return claim.Claim{Profile: t.profiles[r.profile].Profile, Seen: timeFromSeconds(r.seen), Until: timeFromSeconds(r.until)}
 }
 
 // A slot is the number of a row, counted from 1 through all tables, below a few bits of its hash. Those spare most looks at the row itself.
@@ -152,74 +152,74 @@ func New(seed maphash.Seed, sources [][]*Table) *Index {
 }
 
 // Of tells whether the index is that of these very tables.
-func (x *Index) Of(sources [][]*Table) bool {
-	return slices.EqualFunc(x.sources, sources, slices.Equal)
+func (in *Index) Of(sources [][]*Table) bool {
+	return slices.EqualFunc(in.sources, sources, slices.Equal)
 }
 
-func (x *Index) insert(source, number int, hash [2]uint32) {
-	i := x.home(hash)
-	for ; x.slots[i] != 0; i = x.after(i) {
-		at, same := x.holds(i, hash)
+func (in *Index) insert(source, number int, hash [2]uint32) {
+	i := in.homeSlot(hash)
+	for ; in.slots[i] != 0; i = in.nextSlot(i) {
+		at, same := in.matchSlot(i, hash)
 		if same && at.Source == source { // sources are inserted one after the other, so all others have been passed
-			x.overruled.set(x.number(at))
+			in.overruled.set(in.number(at))
 			break
 		}
 		if same {
-			x.shared.set(x.number(at))
-			x.shared.set(number)
+			in.shared.set(in.number(at))
+			in.shared.set(number)
 		}
 	}
-	x.slots[i] = hash[1]<<numberBits | uint32(number)
+	in.slots[i] = hash[1]<<numberBits | uint32(number)
 }
 
-func (x *Index) home(hash [2]uint32) int {
-	i, _ := bits.Mul32(hash[0], uint32(len(x.slots)))
+func (in *Index) homeSlot(hash [2]uint32) int {
+	i, _ := bits.Mul32(hash[0], uint32(len(in.slots)))
 	return int(i)
 }
 
-func (x *Index) after(i int) int {
-	if i++; i == len(x.slots) {
+func (in *Index) nextSlot(i int) int {
+	if i++; i == len(in.slots) {
 		return 0
 	}
 	return i
 }
 
-// holds tells whether a slot is that of a hash, and where its row stands.
-func (x *Index) holds(slot int, hash [2]uint32) (at Place, same bool) {
-	if x.slots[slot]&^ClaimsMax != hash[1]<<numberBits {
+// matchSlot tells whether a slot is that of a hash, and where its row stands.
+func (in *Index) matchSlot(slot int, hash [2]uint32) (at Place, same bool) {
+	if in.slots[slot]&^ClaimsMax != hash[1]<<numberBits {
 		return at, false
 	}
-	number := int(x.slots[slot] & ClaimsMax)
-	behind, _ := slices.BinarySearch(x.starts, number+1)
-	at = x.places[behind-1]
-	at.Row = number - x.starts[behind-1]
-	return at, x.hashAt(at) == hash
+	number := int(in.slots[slot] & ClaimsMax)
+	next, _ := slices.BinarySearch(in.starts, number+1)
+	at = in.places[next-1]
+	at.Row = number - in.starts[next-1]
+	return at, in.hashAt(at) == hash
 }
 
-func (x *Index) number(at Place) int { return x.starts[x.first[at.Source]+at.Part] + at.Row }
+func (in *Index) number(at Place) int { return in.starts[in.first[at.Source]+at.Part] + at.Row }
 
-func (x *Index) hashAt(at Place) [2]uint32 { return x.sources[at.Source][at.Part].rows[at.Row].hash }
+func (in *Index) hashAt(at Place) [2]uint32 { return in.sources[at.Source][at.Part].rows[at.Row].hash }
 
 // Count is the number of rows of a kind, in force or not.
-func (x *Index) Count(k intel.Kind) int { return x.counts[k] }
+func (in *Index) Count(k intel.Kind) int { return in.counts[k] }
 
 // Find appends where the last word of each source on a value stands, in the order of the sources.
-func (x *Index) Find(to []Place, k intel.Kind, value []byte) []Place {
-	if hash := hashOf(x.seed, k, value); x.filters[k].mayHave(hash) {
-		return x.find(to, hash)
+func (in *Index) Find(to []Place, k intel.Kind, value []byte) []Place {
+	if hash := hashOf(in.seed, k, value); in.filters[k].mayHave(hash) {
+		return in.find(to, hash)
 	}
 	return to
 }
 
 // HasAddr tells whether Find would find an address.
-func (x *Index) HasAddr(a netip.Addr) bool {
-	hash := hashOfAddr(x.seed, a)
-	return x.filters[intel.IP].mayHave(hash) && x.find(nil, hash) != nil
+func (in *Index) HasAddr(a netip.Addr) bool {
+	hash := hashOfAddr(in.seed, a)
+	return in.filters[intel.IP].mayHave(hash) && in.find(nil, hash) != nil
 }
 
-func (x *Index) find(to []Place, hash [2]uint32) []Place {
-	for i := x.home(hash); x.slots[i] != 0; i = x.after(i) {
-		if at, same := x.holds(i, hash); same {
+func (in *Index) find(to []Place, hash [2]uint32) []Place {
+	for i := in.homeSlot(hash); in.slots[i] != 0; i = in.nextSlot(i) {
+		if at, same := in.matchSlot(i, hash); same {
 			to = append(to, at)
 		}
 	}
@@ -227,20 +227,20 @@ func (x *Index) find(to []Place, hash [2]uint32) []Place {
 }
 
 // Overruled tells that the source has spoken of the value again since.
-func (x *Index) Overruled(at Place) bool { return x.overruled.has(x.number(at)) }
+func (in *Index) Overruled(at Place) bool { return in.overruled.has(in.number(at)) }
 
 // All shows what Find would say, for each value once: by sources, and within one the newest first. The slice is used again.
-func (x *Index) All() iter.Seq[[]Place] {
+func (in *Index) All() iter.Seq[[]Place] {
 	return func(yield func([]Place) bool) {
 		var places []Place
-		for s, tables := range x.sources {
+		for s, tables := range in.sources {
 			for p, t := range slices.Backward(tables) {
 				for r := t.Len() - 1; r >= 0; r-- {
 					at := Place{s, p, r}
-					if places = append(places[:0], at); x.shared.has(x.number(at)) {
-						places = x.find(places[:0], x.hashAt(at))
+					if places = append(places[:0], at); in.shared.has(in.number(at)) {
+						places = in.find(places[:0], in.hashAt(at))
 					}
-					if !x.Overruled(at) && places[0] == at && !yield(places) {
+					if !in.Overruled(at) && places[0] == at && !yield(places) {
 						return
 					}
 				}
@@ -249,8 +249,8 @@ func (x *Index) All() iter.Seq[[]Place] {
 	}
 }
 
-// block numbers the first 16 bits of an address, the two families apart.
-func block(a netip.Addr) uint32 {
+// addressBlock numbers the first 16 bits of an address, the two families apart.
+func addressBlock(a netip.Addr) uint32 {
 	b := a.As16()
 	if a.Is4() {
 		return uint32(b[12])<<8 | uint32(b[13])
@@ -258,14 +258,14 @@ func block(a netip.Addr) uint32 {
 	return 1<<16 | uint32(b[0])<<8 | uint32(b[1])
 }
 
-func (x *Index) addNetwork(p netip.Prefix) {
+func (in *Index) addNetwork(p netip.Prefix) {
 	for i := range uint32(1) << max(0, 16-p.Bits()) {
-		b := block(p.Addr()) + i
-		if at, there := slices.BinarySearchFunc(x.lengths[b], p.Bits(), func(have uint8, want int) int { return want - int(have) }); !there {
-			x.lengths[b] = slices.Insert(x.lengths[b], at, uint8(p.Bits()))
+		b := addressBlock(p.Addr()) + i
+		if at, there := slices.BinarySearchFunc(in.lengths[b], p.Bits(), func(have uint8, want int) int { return want - int(have) }); !there {
+			in.lengths[b] = slices.Insert(in.lengths[b], at, uint8(p.Bits()))
 		}
 	}
 }
 
 // Lengths are those of the networks that may lie around an address, the longest first.
-func (x *Index) Lengths(a netip.Addr) []uint8 { return x.lengths[block(a)] }
+func (in *Index) Lengths(a netip.Addr) []uint8 { return in.lengths[addressBlock(a)] }

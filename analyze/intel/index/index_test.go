@@ -56,7 +56,7 @@ func FuzzLoad(f *testing.F) {
 	f.Add(plain)
 	f.Fuzz(func(_ *testing.T, plain []byte) {
 		seed := maphash.MakeSeed()
-		if table, err := Load(seed, append([]byte{format}, s2.Encode(nil, plain)...)); err == nil {
+		if table, err := Load(seed, append([]byte{formatVersion}, s2.Encode(nil, plain)...)); err == nil {
 			for places := range New(seed, [][]*Table{{table}}).All() {
 				table.Claim(places[0].Row)
 			}

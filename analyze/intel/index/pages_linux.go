@@ -13,10 +13,10 @@ func scattered[T uint32 | uint64](n int) []T {
 	if n*size < huge {
 		return make([]T, n)
 	}
-	whole := (n*size + huge - 1) / huge * huge
-	array := make([]T, (whole+huge)/size)
+	roundedSize := (n*size + huge - 1) / huge * huge
+	array := make([]T, (roundedSize+huge)/size)
 	array = array[int(-uintptr(unsafe.Pointer(&array[0]))%huge)/size:]
-	pages := unsafe.Slice((*byte)(unsafe.Pointer(&array[0])), whole)
+	pages := unsafe.Slice((*byte)(unsafe.Pointer(&array[0])), roundedSize)
 	// Both are advice. The second drops small pages that the runtime has touched already; they come back huge, and zero as before.
 	_, _ = unix.Madvise(pages, unix.MADV_HUGEPAGE), unix.Madvise(pages, unix.MADV_DONTNEED)
 	return array[:n]

@@ -21,9 +21,9 @@ const (
 	PartBytes  = 16 << 20 // packed or not
 )
 
-// format begins a part. The rest is packed with S2, and is for each claim: the number of its profile, the profile as JSON if the number is new, the value,
+// formatVersion begins a part. The rest is packed with S2, and is for each claim: the number of its profile, the profile as JSON if the number is new, the value,
 // and the two times in seconds. Numbers are varints, and texts follow their length.
-const format = 1
+const formatVersion = 1
 
 // ErrDamaged is the error for bytes that are no part.
 var ErrDamaged = errors.New("not a part of a library, or one of a later version")
@@ -47,24 +47,24 @@ func Pack(claims []claim.Claim) (part []byte, taken int) {
 			plain = append(binary.AppendUvarint(plain, uint64(len(profile))), profile...)
 		}
 		plain = append(binary.AppendUvarint(plain, uint64(len(c.Value))), c.Value...)
-		plain = binary.AppendUvarint(binary.AppendUvarint(plain, uint64(seconds(c.Seen))), uint64(seconds(c.Until)))
+		plain = binary.AppendUvarint(binary.AppendUvarint(plain, uint64(unixSeconds(c.Seen))), uint64(unixSeconds(c.Until)))
 	}
-	return append([]byte{format}, s2.EncodeBetter(nil, plain)...), taken
+	return append([]byte{formatVersion}, s2.EncodeBetter(nil, plain)...), taken
 }
 
 // Same tells whether two claims of a value would be kept alike.
 func Same(a, b *claim.Claim) bool {
-	return seconds(a.Seen) == seconds(b.Seen) && seconds(a.Until) == seconds(b.Until) && reflect.DeepEqual(&a.Profile, &b.Profile)
+	return unixSeconds(a.Seen) == unixSeconds(b.Seen) && unixSeconds(a.Until) == unixSeconds(b.Until) && reflect.DeepEqual(&a.Profile, &b.Profile)
 }
 
-func seconds(t time.Time) uint32 {
+func unixSeconds(t time.Time) uint32 {
 	if t.IsZero() {
 		return 0
 	}
 	return uint32(min(max(t.Unix(), 1), math.MaxUint32))
 }
 
-func moment(seconds uint32) time.Time {
+func timeFromSeconds(seconds uint32) time.Time {
 	if seconds == 0 {
 		return time.Time{}
 	}
@@ -82,8 +82,8 @@ type profile struct {
 	kind intel.Kind
 }
 
-func unpack(part []byte, show func(p *profile, value []byte, r row)) (profiles []profile, err error) {
-	if len(part) == 0 || part[0] != format {
+func unpack(part []byte, visit func(p *profile, value []byte, r row)) (profiles []profile, err error) {
+	if len(part) == 0 || part[0] != formatVersion {
 		return nil, ErrDamaged
 	}
 	if size, err := s2.DecodedLen(part[1:]); err != nil || size > PartBytes {
@@ -94,39 +94,39 @@ func unpack(part []byte, show func(p *profile, value []byte, r row)) (profiles [
 		return nil, fmt.Errorf("%w: %w", ErrDamaged, err)
 	}
 	for n := 0; len(in.rest) > 0; n++ {
-		r := row{profile: in.number()}
+		r := row{profile: in.readUvarint()}
 		if int(r.profile) == len(profiles) {
 			var p profile
 			var known bool
-			err := json.Unmarshal(in.text(), &p.Profile)
+			err := json.Unmarshal(in.readBytes(), &p.Profile)
 			if p.kind, known = intel.KindOf(p.Kind); err != nil || !known || p.Confidence < 0 || p.Confidence > 100 || p.Severity < 0 || p.Severity > 4 {
 				return nil, ErrDamaged
 			}
 			profiles = append(profiles, p)
 		}
-		value := in.text()
-		if r.seen, r.until = in.number(), in.number(); in.short || int(r.profile) >= len(profiles) || n == PartClaims {
+		value := in.readBytes()
+		if r.seen, r.until = in.readUvarint(), in.readUvarint(); in.truncated || int(r.profile) >= len(profiles) || n == PartClaims {
 			return nil, ErrDamaged
 		}
-		show(&profiles[r.profile], value, r)
+		visit(&profiles[r.profile], value, r)
 	}
 	return profiles, nil
 }
 
 type cursor struct {
-	rest  []byte
-	short bool
+	rest      []byte
+	truncated bool
 }
 
-func (c *cursor) number() uint32 {
+func (c *cursor) readUvarint() uint32 {
 	n, size := binary.Uvarint(c.rest)
-	c.rest, c.short = c.rest[max(size, 0):], c.short || size <= 0 || n > math.MaxUint32
+	c.rest, c.truncated = c.rest[max(size, 0):], c.truncated || size <= 0 || n > math.MaxUint32
 	return uint32(n)
 }
 
-func (c *cursor) text() []byte {
-	size := int(c.number())
+func (c *cursor) readBytes() []byte {
+	size := int(c.readUvarint())
 	text := c.rest[:min(size, len(c.rest))]
-	c.rest, c.short = c.rest[len(text):], c.short || len(text) < size
+	c.rest, c.truncated = c.rest[len(text):], c.truncated || len(text) < size
 	return text
 }
