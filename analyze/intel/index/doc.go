@@ -1,11 +1,13 @@
-// Package index finds claims among millions, in little memory and without a lock.
+// Package index looks up indicator claims among millions, with little memory and without locks.
 //
-// A part is up to PartClaims claims as bytes: the unit that is stored and sent. A source is a row of parts in which the later overrules the earlier, so
-// that a day's difference is one more part. A Table is a part in memory without its values: 20 bytes a claim, however long the value. An Index is one
-// open-addressed array over all tables behind a filter for each kind, together 7 bytes a claim; a value that is not there costs one word of its filter.
-// When a part comes, the tables stay and the index is made anew.
+// A part is up to PartClaims serialized claims, and is the unit of storage and transfer. A source is a sequence of
+// parts in which later parts override earlier ones, so a daily delta is one more part. A Table is a part in memory
+// without its values: 20 bytes per claim, however long the value. An Index is one open-addressed hash table over all
+// tables, behind a Bloom filter for each kind, together 7 bytes per claim. A lookup of an absent value reads one word
+// of its filter. When a part arrives, the existing tables are reused and the index is rebuilt.
 //
-// Values are known by 64 bits of a hash with a secret seed. Among ten million, one look-up in 10^12 takes a value for another.
+// Values are identified by a 64-bit hash with a secret seed. With ten million values, one lookup in 10^12 is a false
+// match.
 //
 // Tables and indexes are immutable.
 package index

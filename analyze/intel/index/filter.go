@@ -2,8 +2,8 @@ package index
 
 import "math/bits"
 
-// filter is a Bloom filter whose five bits for a value lie in one word. It is small enough for the processor's caches, and spares 99 in 100 look-ups the
-// way to main memory.
+// filter is a Bloom filter in which the five bits of a value are in one word. It fits in the CPU caches, and saves 99
+// in 100 lookups an access to main memory.
 type filter []uint64
 
 func newFilter(values int) filter { return scattered[uint64](values*12/64 + 1) }

@@ -13,19 +13,20 @@ import (
 )
 
 type row struct {
-	hash                 [2]uint32 // in halves, or the row would be padded to 24 bytes
+	hash                 [2]uint32 // in two halves, or the row would be padded to 24 bytes
 	profile, seen, until uint32
 }
 
 func hashOf(seed maphash.Seed, k intel.Kind, value []byte) [2]uint32 {
 	if k == intel.IP {
-		a, _ := netip.ParseAddr(string(value)) // what is none is never asked for
+		a, _ := netip.ParseAddr(string(value)) // an invalid address is never looked up
 		return hashOfAddr(seed, a)
 	}
 	return halves(maphash.Bytes(seed, value) + uint64(k))
 }
 
-// hashOfAddr spares the packet path writing addresses as text, which costs more than all the rest.
+// hashOfAddr hashes the binary address, because formatting it as text would cost the packet path more than the rest of
+// the lookup.
 func hashOfAddr(seed maphash.Seed, a netip.Addr) [2]uint32 {
 	raw := a.As16()
 	return halves(maphash.Bytes(seed, raw[:]))
@@ -41,11 +42,11 @@ type Table struct {
 	counts   [intel.Kinds]int
 
 	Patterns  []string // the only values that a table keeps
-	Platforms []string // that its claims say are affected
-	Bytes     int      // of memory, with its share of an index
+	Platforms []string // the platforms that its claims name as affected
+	Bytes     int      // memory use, including its share of an index
 }
 
-// Load reads a part. The tables of an index have its seed.
+// Load decodes a part. All tables of an index must use the seed of that index.
 func Load(seed maphash.Seed, part []byte) (t *Table, err error) {
 	t = &Table{}
 	t.profiles, err = unpack(part, func(p *profile, value []byte, r row) {
@@ -54,7 +55,7 @@ func Load(seed maphash.Seed, part []byte) (t *Table, err error) {
 			c := claim.Claim{Value: string(value), Profile: p.Profile}
 			value = []byte(c.LookupValue())
 		case intel.CIDR:
-			if network, err := netip.ParsePrefix(string(value)); err == nil && network.Bits() >= 8 { // no guard lets a wider one pass
+			if network, err := netip.ParsePrefix(string(value)); err == nil && network.Bits() >= 8 { // package guard rejects wider networks
 				t.networks, t.Bytes = append(t.networks, network.Masked()), t.Bytes+int(unsafe.Sizeof(network))
 			}
 		case intel.Pattern:
@@ -64,7 +65,7 @@ func Load(seed maphash.Seed, part []byte) (t *Table, err error) {
 		t.rows = append(t.rows, r)
 		t.counts[p.kind]++
 	})
-	t.rows, t.profiles = slices.Clone(t.rows), slices.Clone(t.profiles) // without the room that append has left
+	t.rows, t.profiles = slices.Clone(t.rows), slices.Clone(t.profiles) // drop the spare capacity left by append
 	t.Bytes += len(t.rows) * (int(unsafe.Sizeof(row{})) + 7)
 	for _, p := range t.profiles {
 		t.Bytes += int(unsafe.Sizeof(p))
@@ -83,20 +84,21 @@ func Load(seed maphash.Seed, part []byte) (t *Table, err error) {
 // Len is the number of claims.
 func (t *Table) Len() int { return len(t.rows) }
 
-// Claim is that of a row, without its value.
+// Claim returns the claim in row i, without its value.
 func (t *Table) Claim(i int) claim.Claim {
 	r := &t.rows[i]
 	return claim.Claim{Profile: t.profiles[r.profile].Profile, Seen: timeFromSeconds(r.seen), Until: timeFromSeconds(r.until)}
 }
 
-// A slot is the number of a row, counted from 1 through all tables, below a few bits of its hash. Those spare most looks at the row itself.
+// A slot holds a row number, counted from 1 across all tables, in its low bits and a few bits of the row's hash in its
+// high bits. The hash bits avoid most reads of the row itself.
 const (
 	numberBits = 25
 	// ClaimsMax is how many rows the tables of an index may have together.
 	ClaimsMax = 1<<numberBits - 1
 )
 
-// Place is where a claim stands.
+// Place is the location of a claim.
 type Place struct{ Source, Part, Row int }
 
 // Index finds the claims of several sources.
@@ -106,12 +108,12 @@ type Index struct {
 	filters [intel.Kinds]filter
 	slots   []uint32
 	starts  []int   // the number of each table's first row
-	places  []Place // … and its place
-	first   []int   // by source: where its tables begin in those two
+	places  []Place // the place of each table's first row
+	first   []int   // by source: the index of its first table in starts and places
 
-	overruled, shared bitset // by number
+	overruled, shared bitset // by row number
 	counts            [intel.Kinds]int
-	lengths           map[uint32][]uint8 // of the networks in a block, the longest first
+	lengths           map[uint32][]uint8 // by address block: the prefix lengths of its networks, longest first
 }
 
 type bitset []uint64
@@ -119,7 +121,7 @@ type bitset []uint64
 func (b bitset) set(i int)      { b[i/64] |= 1 << (i % 64) }
 func (b bitset) has(i int) bool { return b[i/64]&(1<<(i%64)) != 0 }
 
-// New indexes the tables of each source, the oldest first. The caller keeps them within ClaimsMax.
+// New indexes the tables of each source, which are ordered oldest first. The caller keeps the total within ClaimsMax.
 func New(seed maphash.Seed, sources [][]*Table) *Index {
 	x := &Index{seed: seed, sources: sources, lengths: map[uint32][]uint8{}}
 	next := 1
@@ -151,7 +153,7 @@ func New(seed maphash.Seed, sources [][]*Table) *Index {
 	return x
 }
 
-// Of tells whether the index is that of these very tables.
+// Of reports whether the index was built from exactly these tables.
 func (in *Index) Of(sources [][]*Table) bool {
 	return slices.EqualFunc(in.sources, sources, slices.Equal)
 }
@@ -160,7 +162,7 @@ func (in *Index) insert(source, number int, hash [2]uint32) {
 	i := in.homeSlot(hash)
 	for ; in.slots[i] != 0; i = in.nextSlot(i) {
 		at, same := in.matchSlot(i, hash)
-		if same && at.Source == source { // sources are inserted one after the other, so all others have been passed
+		if same && at.Source == source { // sources are inserted in order, so the slots of all other sources came earlier
 			in.overruled.set(in.number(at))
 			break
 		}
@@ -184,7 +186,7 @@ func (in *Index) nextSlot(i int) int {
 	return i
 }
 
-// matchSlot tells whether a slot is that of a hash, and where its row stands.
+// matchSlot reports whether a slot belongs to a hash, and returns the place of its row.
 func (in *Index) matchSlot(slot int, hash [2]uint32) (at Place, same bool) {
 	if in.slots[slot]&^ClaimsMax != hash[1]<<numberBits {
 		return at, false
@@ -200,10 +202,10 @@ func (in *Index) number(at Place) int { return in.starts[in.first[at.Source]+at.
 
 func (in *Index) hashAt(at Place) [2]uint32 { return in.sources[at.Source][at.Part].rows[at.Row].hash }
 
-// Count is the number of rows of a kind, in force or not.
+// Count returns the number of rows of a kind, including those that are not in force.
 func (in *Index) Count(k intel.Kind) int { return in.counts[k] }
 
-// Find appends where the last word of each source on a value stands, in the order of the sources.
+// Find appends the place of each source's latest claim about a value, in the order of the sources.
 func (in *Index) Find(to []Place, k intel.Kind, value []byte) []Place {
 	if hash := hashOf(in.seed, k, value); in.filters[k].mayHave(hash) {
 		return in.find(to, hash)
@@ -211,7 +213,7 @@ func (in *Index) Find(to []Place, k intel.Kind, value []byte) []Place {
 	return to
 }
 
-// HasAddr tells whether Find would find an address.
+// HasAddr reports whether Find would find an address.
 func (in *Index) HasAddr(a netip.Addr) bool {
 	hash := hashOfAddr(in.seed, a)
 	return in.filters[intel.IP].mayHave(hash) && in.find(nil, hash) != nil
@@ -226,10 +228,11 @@ func (in *Index) find(to []Place, hash [2]uint32) []Place {
 	return to
 }
 
-// Overruled tells that the source has spoken of the value again since.
+// Overruled reports whether the source has a later claim about the same value.
 func (in *Index) Overruled(at Place) bool { return in.overruled.has(in.number(at)) }
 
-// All shows what Find would say, for each value once: by sources, and within one the newest first. The slice is used again.
+// All yields the result of Find once for each value, ordered by source and newest first within a source. The slice is
+// reused.
 func (in *Index) All() iter.Seq[[]Place] {
 	return func(yield func([]Place) bool) {
 		var places []Place
@@ -249,7 +252,7 @@ func (in *Index) All() iter.Seq[[]Place] {
 	}
 }
 
-// addressBlock numbers the first 16 bits of an address, the two families apart.
+// addressBlock returns the first 16 bits of an address, with an extra bit that separates IPv6 from IPv4.
 func addressBlock(a netip.Addr) uint32 {
 	b := a.As16()
 	if a.Is4() {
@@ -267,5 +270,5 @@ func (in *Index) addNetwork(p netip.Prefix) {
 	}
 }
 
-// Lengths are those of the networks that may lie around an address, the longest first.
+// Lengths returns the prefix lengths of the networks that may contain an address, longest first.
 func (in *Index) Lengths(a netip.Addr) []uint8 { return in.lengths[addressBlock(a)] }

@@ -6,7 +6,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// scattered makes an array that is read at random, in huge pages if the kernel will: on a virtual machine, finding a small page costs more than reading it.
+// scattered allocates an array for random access, in huge pages if the kernel allows. On a virtual machine, a TLB miss
+// for a small page costs more than the read itself.
 func scattered[T uint32 | uint64](n int) []T {
 	const huge = 2 << 20
 	size := int(unsafe.Sizeof(T(0)))
@@ -17,7 +18,8 @@ func scattered[T uint32 | uint64](n int) []T {
 	array := make([]T, (roundedSize+huge)/size)
 	array = array[int(-uintptr(unsafe.Pointer(&array[0]))%huge)/size:]
 	pages := unsafe.Slice((*byte)(unsafe.Pointer(&array[0])), roundedSize)
-	// Both are advice. The second drops small pages that the runtime has touched already; they come back huge, and zero as before.
+	// Both calls are only advice. The second drops small pages that the runtime has already touched; they are faulted
+	// in again as huge pages, still zeroed.
 	_, _ = unix.Madvise(pages, unix.MADV_HUGEPAGE), unix.Madvise(pages, unix.MADV_DONTNEED)
 	return array[:n]
 }

@@ -15,20 +15,21 @@ import (
 	"fengsui/analyze/intel/claim"
 )
 
-// Bounds of a part.
+// Limits of a part.
 const (
 	PartClaims = 1 << 16
-	PartBytes  = 16 << 20 // packed or not
+	PartBytes  = 16 << 20 // compressed or not
 )
 
-// formatVersion begins a part. The rest is packed with S2, and is for each claim: the number of its profile, the profile as JSON if the number is new, the value,
-// and the two times in seconds. Numbers are varints, and texts follow their length.
+// formatVersion is the first byte of a part. The rest is compressed with S2, and holds for each claim: the number of
+// its profile, the profile as JSON if the number is new, the value, and the two times in seconds. Numbers are varints,
+// and strings are length-prefixed.
 const formatVersion = 1
 
-// ErrDamaged is the error for bytes that are no part.
+// ErrDamaged is the error for bytes that are not a valid part.
 var ErrDamaged = errors.New("not a part of a library, or one of a later version")
 
-// Pack makes a part of as many claims as one holds, and says how many that were.
+// Pack encodes as many claims as fit into one part, and returns their number.
 func Pack(claims []claim.Claim) (part []byte, taken int) {
 	var plain []byte
 	var number uint64
@@ -37,7 +38,7 @@ func Pack(claims []claim.Claim) (part []byte, taken int) {
 		c, known := &claims[taken], true
 		var profile []byte
 		if taken == 0 || !reflect.DeepEqual(&c.Profile, &claims[taken-1].Profile) {
-			profile, _ = json.Marshal(c.Profile) // texts and numbers
+			profile, _ = json.Marshal(c.Profile) // a profile has only strings and numbers, so this cannot fail
 			if number, known = numbers[string(profile)]; !known {
 				number = uint64(len(numbers))
 				numbers[string(profile)] = number
@@ -52,7 +53,7 @@ func Pack(claims []claim.Claim) (part []byte, taken int) {
 	return append([]byte{formatVersion}, s2.EncodeBetter(nil, plain)...), taken
 }
 
-// Same tells whether two claims of a value would be kept alike.
+// Same reports whether two claims about a value would be stored identically.
 func Same(a, b *claim.Claim) bool {
 	return unixSeconds(a.Seen) == unixSeconds(b.Seen) && unixSeconds(a.Until) == unixSeconds(b.Until) && reflect.DeepEqual(&a.Profile, &b.Profile)
 }
@@ -71,7 +72,7 @@ func timeFromSeconds(seconds uint32) time.Time {
 	return time.Unix(int64(seconds), 0).UTC()
 }
 
-// Values are those of a part, in the order of its table's rows.
+// Values returns the values of a part, in the order of its table's rows.
 func Values(part []byte) (values []string, err error) {
 	_, err = unpack(part, func(_ *profile, value []byte, _ row) { values = append(values, string(value)) })
 	return values, err
