@@ -9,8 +9,8 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// paths are where the types that are no observables stand in a pattern.
-var paths = map[string]string{
+// patternPaths are where the types that are no observables stand in a pattern.
+var patternPaths = map[string]string{
 	"filename": "file:name", "ssdeep": "file:hashes.SSDEEP", "tlsh": "file:hashes.TLSH", "sha224": "file:hashes.'SHA-224'", "sha384": "file:hashes.'SHA-384'",
 	"imphash": "file:extensions.'windows-pebinary-ext'.imphash", "mutex": "mutex:name", "mac-address": "mac-addr:value",
 	"regkey": "windows-registry-key:key", "value": "windows-registry-key:values[*].data",
@@ -20,12 +20,12 @@ var paths = map[string]string{
 	"x509-fingerprint-sha256": "x509-certificate:hashes.'SHA-256'",
 }
 
-// languages are the types whose value is a rule, with their pattern_type.
-var languages = map[string]string{"stix2-pattern": "stix", "snort": "snort", "yara": "yara", "sigma": "sigma", "zeek": "zeek", "bro": "zeek"}
+// patternTypes are the types whose value is a rule, with their pattern_type.
+var patternTypes = map[string]string{"stix2-pattern": "stix", "snort": "snort", "yara": "yara", "sigma": "sigma", "zeek": "zeek", "bro": "zeek"}
 
 // patternOf is "" for an attribute that no pattern can say.
 func patternOf(kind, value string) string {
-	if languages[kind] != "" {
+	if patternTypes[kind] != "" {
 		return value
 	}
 	kinds, values := []string{kind}, []string{value}
@@ -39,8 +39,8 @@ func patternOf(kind, value string) string {
 	for i, part := range kinds {
 		if x, ok := threat.ParseObservable(part, values[i]); ok {
 			terms = append(terms, x.Comparison())
-		} else if paths[part] != "" {
-			terms = append(terms, paths[part]+" = "+pattern.Quote(values[i]))
+		} else if patternPaths[part] != "" {
+			terms = append(terms, patternPaths[part]+" = "+pattern.Quote(values[i]))
 		} else {
 			return ""
 		}
@@ -52,15 +52,15 @@ func patternOf(kind, value string) string {
 }
 
 const (
-	network = "Network activity"
-	payload = "Payload delivery"
+	categoryNetwork = "Network activity"
+	categoryPayload = "Payload delivery"
 )
 
 // types are MISP's type and category for each kind of observable that it knows.
 var types = map[string]struct{ kind, category string }{
-	threat.IP: {"ip-dst", network}, threat.Network: {"ip-dst", network}, threat.Domain: {"domain", network}, threat.URL: {"url", network},
-	threat.IPPort: {"ip-dst|port", network}, threat.DomainPort: {"hostname|port", network}, "ja3": {"ja3-fingerprint-md5", network}, "hassh": {"hassh-md5", network},
-	"md5": {"md5", payload}, "sha1": {"sha1", payload}, "sha256": {"sha256", payload}, "sha512": {"sha512", payload}, "email": {"email", payload},
+	threat.IP: {"ip-dst", categoryNetwork}, threat.Network: {"ip-dst", categoryNetwork}, threat.Domain: {"domain", categoryNetwork}, threat.URL: {"url", categoryNetwork},
+	threat.IPPort: {"ip-dst|port", categoryNetwork}, threat.DomainPort: {"hostname|port", categoryNetwork}, "ja3": {"ja3-fingerprint-md5", categoryNetwork}, "hassh": {"hassh-md5", categoryNetwork},
+	"md5": {"md5", categoryPayload}, "sha1": {"sha1", categoryPayload}, "sha256": {"sha256", categoryPayload}, "sha512": {"sha512", categoryPayload}, "email": {"email", categoryPayload},
 }
 
 // attributeOf gives no kind for an object that is no attribute. What MISP itself said of an indicator holds as long as the pattern agrees with it.
@@ -68,9 +68,9 @@ func attributeOf(o threat.Object) (kind, category, value string) {
 	if slices.Contains(o.Texts("indicator_types"), "benign") { // as an attribute it would be taken for hostile
 		return "", "", ""
 	}
-	kind, value = o.Text(own+"type"), o.Text(own+"value")
+	kind, value = o.Text(mispPropertyPrefix+"type"), o.Text(mispPropertyPrefix+"value")
 	if kind != "" && value != "" && (o.Type() != "indicator" || patternOf(kind, value) == o.Text("pattern")) {
-		return kind, cmp.Or(o.Text(own+"category"), "Other"), value
+		return kind, cmp.Or(o.Text(mispPropertyPrefix+"category"), "Other"), value
 	}
 	if all, exact := o.Observables(); exact && len(all) == 1 && types[all[0].Kind].kind != "" {
 		t, x := types[all[0].Kind], all[0]
@@ -82,19 +82,19 @@ func attributeOf(o threat.Object) (kind, category, value string) {
 	switch language := o.Text("pattern_type"); {
 	case o.Type() != "indicator":
 	case language == "stix":
-		return "stix2-pattern", payload, o.Text("pattern")
+		return "stix2-pattern", categoryPayload, o.Text("pattern")
 	case language == "yara", language == "sigma":
-		return language, payload, o.Text("pattern")
+		return language, categoryPayload, o.Text("pattern")
 	case language == "snort", language == "zeek":
-		return language, network, o.Text("pattern")
+		return language, categoryNetwork, o.Text("pattern")
 	}
 	return "", "", ""
 }
 
 const (
-	own       = "x_misp_"  // begins the properties that only MISP has
-	foreign   = "stix-"    // begins the name of an object that only STIX has
-	tagPrefix = "fengsui:" // begins a tag that carries a property of an indicator
+	mispPropertyPrefix = "x_misp_"  // begins the properties that only MISP has
+	stixObjectPrefix   = "stix-"    // begins the name of an object that only STIX has
+	tagPrefix          = "fengsui:" // begins a tag that carries a property of an indicator
 )
 
 // The fields that are kept as they are. Numbers that mean something only inside one MISP are not.
@@ -104,4 +104,4 @@ var (
 	objectFields    = []string{"meta-category", "description", "template_uuid", "template_version", "distribution", "first_seen", "last_seen"}
 )
 
-func property(field string) string { return own + strings.ReplaceAll(field, "-", "_") }
+func property(field string) string { return mispPropertyPrefix + strings.ReplaceAll(field, "-", "_") }

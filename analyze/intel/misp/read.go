@@ -48,14 +48,14 @@ type reader struct {
 	into   *threat.Collection
 	losses *document.Losses
 	event  threat.Object
-	light  string            // the event's, which holds for all in it
+	tlp    string            // the event's, which holds for all in it
 	ids    map[string]string // of its members, by UUID
 }
 
 func (r *reader) read(n *node) {
-	e := r.begin("report", n, n.Peek("info")+n.Peek("date"), eventFields)
+	e := r.readCommon("report", n, n.Peek("info")+n.Peek("date"), eventFields)
 	e.Set("name", n.Text("info"))
-	e.Set(own+"analysis", cmp.Or(e.Text(own+"analysis"), "0")) // by this the writer knows a report that was an event
+	e.Set(mispPropertyPrefix+"analysis", cmp.Or(e.Text(mispPropertyPrefix+"analysis"), "0")) // by this the writer knows a report that was an event
 	e.SetTime("published", n.Time("publish_timestamp"))
 	if name := n.Text("Orgc/name"); name != "" {
 		org := threat.New("identity", cmp.Or(n.Text("Orgc/uuid"), name))
@@ -63,7 +63,7 @@ func (r *reader) read(n *node) {
 		org.SetTime("modified", e.Time("modified"))
 		defer r.addOnce(org) // last, for the event may hold it in full
 	}
-	r.event, r.light = e, r.into.TLP(e)
+	r.event, r.tlp = e, r.into.TLP(e)
 	for _, a := range n.All("Attribute") {
 		r.attribute(a, nil)
 	}
@@ -80,7 +80,7 @@ func (r *reader) read(n *node) {
 	}
 	r.galaxies(n)
 	for _, report := range n.All("EventReport") {
-		note := r.begin("note", report, report.Peek("content"), nil)
+		note := r.readCommon("note", report, report.Peek("content"), nil)
 		note["content"] = report.Text("content")
 		note.Set("abstract", report.Text("name"))
 		note.Append("object_refs", e.ID())
@@ -95,8 +95,8 @@ func (r *reader) read(n *node) {
 	}
 }
 
-// begin reads what all things in MISP have. The seed stands in for a missing UUID.
-func (r *reader) begin(kind string, n *node, seed string, fields []string) threat.Object {
+// readCommon reads what all things in MISP have. The seed stands in for a missing UUID.
+func (r *reader) readCommon(kind string, n *node, seed string, fields []string) threat.Object {
 	o := threat.New(kind, cmp.Or(n.Text("uuid"), r.event.ID()+seed))
 	o.SetTime("modified", cmp.Or(n.Time("timestamp"), r.event.Time("modified")))
 	o.Set("description", n.Text("comment"))
@@ -110,15 +110,15 @@ func (r *reader) begin(kind string, n *node, seed string, fields []string) threa
 		}
 	}
 	for _, name := range n.Texts("Tag/name") {
-		tag(o, name)
+		applyTag(o, name)
 	}
-	if o["object_marking_refs"] == nil || r.light == threat.Red && r.into.TLP(o) != threat.Red {
-		o.Label(r.light)
+	if o["object_marking_refs"] == nil || r.tlp == threat.Red && r.into.TLP(o) != threat.Red {
+		o.Label(r.tlp)
 	}
 	return o
 }
 
-func tag(o threat.Object, name string) {
+func applyTag(o threat.Object, name string) {
 	key, value, _ := strings.Cut(name, "=")
 	value = strings.Trim(value, `"`)
 	switch key {
@@ -167,25 +167,25 @@ func (r *reader) attribute(n *node, parent threat.Object) {
 	var o threat.Object
 	switch text := patternOf(kind, value); {
 	case detect && text != "":
-		o = r.begin("indicator", n, seed, attributeFields)
-		o["pattern"], o["pattern_type"] = text, cmp.Or(languages[kind], "stix")
+		o = r.readCommon("indicator", n, seed, attributeFields)
+		o["pattern"], o["pattern_type"] = text, cmp.Or(patternTypes[kind], "stix")
 		o.Set("name", threat.Brief(r.event.Text("name")))
 		o.SetTime("valid_from", n.Time("first_seen"))
-		if severity, ok := severities[r.event.Text(own+"threat_level_id")]; ok && o[threat.Severity] == nil {
+		if severity, ok := severities[r.event.Text(mispPropertyPrefix+"threat_level_id")]; ok && o[threat.Severity] == nil {
 			o.SetInt(threat.Severity, severity)
 		}
 	case kind == "vulnerability":
-		o = r.begin("vulnerability", n, seed, attributeFields)
+		o = r.readCommon("vulnerability", n, seed, attributeFields)
 		o["name"] = value
 	default:
-		o = r.begin("x-misp-attribute", n, seed, attributeFields)
+		o = r.readCommon("x-misp-attribute", n, seed, attributeFields)
 		if detect && threat.IsKind(kind) {
 			r.into.Skip(r.losses, "attribute "+kind, "kept, but not as an indicator: no pattern says it", value)
 		} else if detect {
 			r.losses.Add("attribute "+kind, "kept, but not as an indicator: no pattern says it", value)
 		}
 	}
-	o[own+"type"], o[own+"value"], o[own+"to_ids"] = kind, value, detect
+	o[mispPropertyPrefix+"type"], o[mispPropertyPrefix+"value"], o[mispPropertyPrefix+"to_ids"] = kind, value, detect
 	if parent.Bool("revoked") {
 		o["revoked"] = true
 	}
@@ -210,7 +210,7 @@ func (r *reader) sighting(n *node, of string) {
 	if cmp.Or(n.Peek("type"), "0") != "0" { // a false positive or an expiry must not count as seen
 		kind = "x-misp-sighting"
 	}
-	o := r.begin(kind, n, of+n.Peek("date_sighting")+n.Peek("id"), []string{"type", "source"})
+	o := r.readCommon(kind, n, of+n.Peek("date_sighting")+n.Peek("id"), []string{"type", "source"})
 	o["sighting_of_ref"] = of
 	o.SetTime("first_seen", n.Time("date_sighting"))
 	o.Set(threat.Source, n.Text("Organisation/name"))
@@ -219,10 +219,10 @@ func (r *reader) sighting(n *node, of string) {
 
 func (r *reader) object(n *node) (id string) {
 	name := n.Text("name")
-	if kind, ok := strings.CutPrefix(name, foreign); ok && n.Peek("template_uuid") == template(kind) {
-		return r.foreignObject(kind, n)
+	if kind, ok := strings.CutPrefix(name, stixObjectPrefix); ok && n.Peek("template_uuid") == templateUUID(kind) {
+		return r.readSTIXObject(kind, n)
 	}
-	o := r.begin("x-misp-object", n, name+strconv.Itoa(len(r.ids)), objectFields)
+	o := r.readCommon("x-misp-object", n, name+strconv.Itoa(len(r.ids)), objectFields)
 	o.Set("name", name)
 	for _, a := range n.All("Attribute") {
 		r.attribute(a, o)
@@ -231,7 +231,7 @@ func (r *reader) object(n *node) (id string) {
 	return o.ID()
 }
 
-func (r *reader) foreignObject(kind string, n *node) (id string) {
+func (r *reader) readSTIXObject(kind string, n *node) (id string) {
 	o := threat.Object{"type": kind, "id": kind + "--" + n.Text("uuid")}
 	for _, a := range n.All("Attribute") {
 		var value any = a.Text("value")
@@ -251,7 +251,7 @@ func (r *reader) foreignObject(kind string, n *node) (id string) {
 		o["revoked"] = true
 	}
 	if r.into.TLP(o) == "" {
-		o.Label(r.light)
+		o.Label(r.tlp)
 	}
 	r.add(o)
 	return o.ID()
@@ -265,7 +265,7 @@ func (r *reader) references(source string, object *node) {
 			continue
 		}
 		n.Skip("referenced_uuid|object_uuid|source_uuid")
-		o := r.begin("relationship", n, source+n.Peek("relationship_type")+target, nil)
+		o := r.readCommon("relationship", n, source+n.Peek("relationship_type")+target, nil)
 		maps.Copy(o, threat.Relate(threat.UUID(o.ID()), source, n.Text("relationship_type"), target))
 		r.add(o)
 	}
@@ -287,7 +287,7 @@ func (r *reader) galaxies(parent *node) (ids []string) {
 			}
 		}
 		o := threat.New(kind, galaxy+"="+name) // older MISPs give all clusters of a galaxy one UUID
-		o["name"], o[own+"galaxy"] = name, galaxy
+		o["name"], o[mispPropertyPrefix+"galaxy"] = name, galaxy
 		o.Set("description", n.Text("description"))
 		o.SetTime("modified", r.event.Time("modified"))
 		o.Append("labels", n.Texts("tag_name")...)
@@ -297,11 +297,11 @@ func (r *reader) galaxies(parent *node) (ids []string) {
 		if kind == "malware" {
 			o["is_family"] = true
 		}
-		o.Set(own+"uuid", n.Text("uuid"))
+		o.Set(mispPropertyPrefix+"uuid", n.Text("uuid"))
 		o.Set(threat.Source, n.Text("source"))
-		o.Append(own+"authors", n.Texts("authors")...)
+		o.Append(mispPropertyPrefix+"authors", n.Texts("authors")...)
 		if meta := n.First("meta"); meta != nil {
-			o[own+"meta"] = meta.Value()
+			o[mispPropertyPrefix+"meta"] = meta.Value()
 		}
 		r.add(o)
 		ids = append(ids, o.ID())

@@ -49,7 +49,7 @@ func Events(c *threat.Collection) []Event {
 	w := &writer{from: c, placed: map[string]bool{}}
 	var reports []threat.Object
 	for _, o := range c.Objects {
-		if o.Type() == "report" && o[own+"analysis"] != nil {
+		if o.Type() == "report" && o[mispPropertyPrefix+"analysis"] != nil {
 			reports, w.placed[o.ID()] = append(reports, o), true
 		}
 	}
@@ -81,7 +81,7 @@ type writer struct {
 	placed map[string]bool
 }
 
-func put(r record, key string, member record) {
+func appendMember(r record, key string, member record) {
 	list, _ := r[key].([]record)
 	r[key] = append(list, member)
 }
@@ -91,11 +91,11 @@ func (w *writer) event(report threat.Object) Event {
 		"info": cmp.Or(report.Text("name"), "Threat intelligence from Fengsui"), "date": cmp.Or(report.Time("modified"), w.from.Now).Format(time.DateOnly),
 		"threat_level_id": "4", "analysis": "0", "distribution": "0", "published": false,
 	}
-	maps.Copy(e, w.begin(report, eventFields))
+	maps.Copy(e, w.newRecord(report, eventFields))
 	if published := report.Time("published"); e.Bool("published") || !published.Equal(report.Time("created")) {
-		e["publish_timestamp"] = w.stamp(published)
+		e["publish_timestamp"] = w.timestamp(published)
 	}
-	members := w.claim(report.Texts("object_refs"))
+	members := w.takeUnplaced(report.Texts("object_refs"))
 	e["Orgc"] = record{"name": "Fengsui", "uuid": threat.UUID(threat.ID("identity", "Fengsui"))} // a feed's events need one
 	if org := w.from.Get(report.Text("created_by_ref")); org != nil {
 		e["Orgc"], w.placed[org.ID()] = record{"name": threat.Brief(org.Text("name")), "uuid": threat.UUID(org.ID())}, true
@@ -103,9 +103,9 @@ func (w *writer) event(report threat.Object) Event {
 	objects, attributes, parents := map[string]record{}, map[string]record{}, map[string]record{}
 	for _, o := range members {
 		if o.Type() == "x-misp-object" && o["name"] != nil {
-			object := w.begin(o, objectFields)
+			object := w.newRecord(o, objectFields)
 			object["name"], objects[o.ID()] = o["name"], object
-			put(e, "Object", object)
+			appendMember(e, "Object", object)
 			for _, id := range o.Texts("object_refs") {
 				parents[id] = object
 			}
@@ -114,10 +114,10 @@ func (w *writer) event(report threat.Object) Event {
 	for _, o := range members {
 		if a := w.attribute(o); a != nil && parents[o.ID()] != nil {
 			attributes[o.ID()] = a
-			put(parents[o.ID()], "Attribute", a)
+			appendMember(parents[o.ID()], "Attribute", a)
 		} else if a != nil {
 			attributes[o.ID()] = a
-			put(e, "Attribute", a)
+			appendMember(e, "Attribute", a)
 		}
 	}
 	written := func(id string) bool { return objects[id] != nil || attributes[id] != nil }
@@ -125,22 +125,22 @@ func (w *writer) event(report threat.Object) Event {
 		switch source, seen := objects[o.Text("source_ref")], attributes[o.Text("sighting_of_ref")]; {
 		case written(o.ID()):
 		case source != nil && written(o.Text("target_ref")):
-			r := w.begin(o, nil)
+			r := w.newRecord(o, nil)
 			r["object_uuid"], r["referenced_uuid"], r["relationship_type"] = source["uuid"], threat.UUID(o.Text("target_ref")), o["relationship_type"]
-			put(source, "ObjectReference", r)
-		case seen != nil && o[own+"type"] != nil:
-			s := w.begin(o, []string{"type", "source"})
-			s["date_sighting"], s["Organisation"] = w.stamp(o.Time("first_seen")), record{"name": o.Text(threat.Source)}
-			put(seen, "Sighting", s)
+			appendMember(source, "ObjectReference", r)
+		case seen != nil && o[mispPropertyPrefix+"type"] != nil:
+			s := w.newRecord(o, []string{"type", "source"})
+			s["date_sighting"], s["Organisation"] = w.timestamp(o.Time("first_seen")), record{"name": o.Text(threat.Source)}
+			appendMember(seen, "Sighting", s)
 		default:
-			put(e, "Object", w.foreignObject(o))
+			appendMember(e, "Object", w.wrapSTIXObject(o))
 		}
 	}
 	return Event{e}
 }
 
-// claim gives those of the objects that no event has yet.
-func (w *writer) claim(ids []string) (members []threat.Object) {
+// takeUnplaced gives those of the objects that no event has yet.
+func (w *writer) takeUnplaced(ids []string) (members []threat.Object) {
 	for _, id := range ids {
 		if o := w.from.Get(id); o != nil && !w.placed[id] {
 			members, w.placed[id] = append(members, o), true
@@ -149,12 +149,12 @@ func (w *writer) claim(ids []string) (members []threat.Object) {
 	return members
 }
 
-func (w *writer) stamp(t time.Time) string {
+func (w *writer) timestamp(t time.Time) string {
 	return strconv.FormatInt(cmp.Or(t, w.from.Now).Unix(), 10)
 }
 
-func (w *writer) begin(o threat.Object, fields []string) record {
-	r := record{"uuid": threat.UUID(o.ID()), "timestamp": w.stamp(o.Time("modified"))}
+func (w *writer) newRecord(o threat.Object, fields []string) record {
+	r := record{"uuid": threat.UUID(o.ID()), "timestamp": w.timestamp(o.Time("modified"))}
 	r.Set("comment", o.Text("description"))
 	if o.Bool("revoked") {
 		r["deleted"] = true
@@ -165,13 +165,13 @@ func (w *writer) begin(o threat.Object, fields []string) record {
 		}
 	}
 	if o.Type() == "report" {
-		w.tag(r, o)
+		w.addTags(r, o)
 	}
 	return r
 }
 
-// tag is for events and attributes: nothing else has tags in MISP.
-func (w *writer) tag(r record, o threat.Object) {
+// addTags is for events and attributes: nothing else has tags in MISP.
+func (w *writer) addTags(r record, o threat.Object) {
 	names := append(o.Texts("labels"), w.from.TLP(o))
 	for _, key := range []string{"valid_until", "confidence", threat.Severity} { // without the first, what has expired would come back alive
 		if o[key] != nil {
@@ -180,7 +180,7 @@ func (w *writer) tag(r record, o threat.Object) {
 	}
 	for _, name := range names {
 		if name != "" {
-			put(r, "Tag", record{"name": name})
+			appendMember(r, "Tag", record{"name": name})
 		}
 	}
 }
@@ -191,27 +191,29 @@ func (w *writer) attribute(o threat.Object) record {
 	if kind == "" {
 		return nil
 	}
-	a := w.begin(o, attributeFields)
-	a["type"], a["category"], a["value"], a["to_ids"] = kind, category, value, o.Type() == "indicator" || o.Bool(own+"to_ids")
-	if o[own+"type"] == nil {
+	a := w.newRecord(o, attributeFields)
+	a["type"], a["category"], a["value"], a["to_ids"] = kind, category, value, o.Type() == "indicator" || o.Bool(mispPropertyPrefix+"to_ids")
+	if o[mispPropertyPrefix+"type"] == nil {
 		a.Set("comment", cmp.Or(o.Text("description"), o.Text("name")))
 		a.SetTime("first_seen", o.Time("valid_from"))
 	}
-	w.tag(a, o)
+	w.addTags(a, o)
 	return a
 }
 
 // asJSON is the comment on a property that is not plain text.
 const asJSON = "JSON"
 
-func template(kind string) string { return threat.UUID(threat.ID("template", foreign+kind)) }
+func templateUUID(kind string) string {
+	return threat.UUID(threat.ID("template", stixObjectPrefix+kind))
+}
 
-func (w *writer) foreignObject(o threat.Object) record {
+func (w *writer) wrapSTIXObject(o threat.Object) record {
 	r := record{
-		"name": foreign + o.Type(), "uuid": threat.UUID(o.ID()), "timestamp": w.stamp(o.Time("modified")), "meta-category": "misc",
-		"description": "An object of STIX 2.1", "template_uuid": template(o.Type()), "template_version": "1",
+		"name": stixObjectPrefix + o.Type(), "uuid": threat.UUID(o.ID()), "timestamp": w.timestamp(o.Time("modified")), "meta-category": "misc",
+		"description": "An object of STIX 2.1", "template_uuid": templateUUID(o.Type()), "template_version": "1",
 	}
-	light := w.from.TLP(o)
+	tlp := w.from.TLP(o)
 	for _, key := range slices.Sorted(maps.Keys(o)) {
 		if key == "id" || key == "type" {
 			continue
@@ -224,10 +226,10 @@ func (w *writer) foreignObject(o threat.Object) record {
 			encoded, _ := json.Marshal(o[key]) // an object holds only what JSON can say
 			a["value"], a["comment"] = string(encoded), asJSON
 		}
-		if light != "" {
-			put(a, "Tag", record{"name": light})
+		if tlp != "" {
+			appendMember(a, "Tag", record{"name": tlp})
 		}
-		put(r, "Attribute", a)
+		appendMember(r, "Attribute", a)
 	}
 	return r
 }
