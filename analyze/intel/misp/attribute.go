@@ -9,7 +9,7 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// patternPaths are where the types that are no observables stand in a pattern.
+// patternPaths maps the MISP types that are not observables to their paths in a STIX pattern.
 var patternPaths = map[string]string{
 	"filename": "file:name", "ssdeep": "file:hashes.SSDEEP", "tlsh": "file:hashes.TLSH", "sha224": "file:hashes.'SHA-224'", "sha384": "file:hashes.'SHA-384'",
 	"imphash": "file:extensions.'windows-pebinary-ext'.imphash", "mutex": "mutex:name", "mac-address": "mac-addr:value",
@@ -20,10 +20,10 @@ var patternPaths = map[string]string{
 	"x509-fingerprint-sha256": "x509-certificate:hashes.'SHA-256'",
 }
 
-// patternTypes are the types whose value is a rule, with their pattern_type.
+// patternTypes maps the MISP types whose value is a rule to their pattern_type.
 var patternTypes = map[string]string{"stix2-pattern": "stix", "snort": "snort", "yara": "yara", "sigma": "sigma", "zeek": "zeek", "bro": "zeek"}
 
-// patternOf is "" for an attribute that no pattern can say.
+// patternOf returns the pattern for an attribute, or "" if no pattern can express it.
 func patternOf(kind, value string) string {
 	if patternTypes[kind] != "" {
 		return value
@@ -45,7 +45,7 @@ func patternOf(kind, value string) string {
 			return ""
 		}
 	}
-	if kind == "domain|ip" { // MISP's own export to sensors takes either
+	if kind == "domain|ip" { // MISP's own export to sensors matches either part
 		return "[" + strings.Join(terms, "] OR [") + "]"
 	}
 	return "[" + strings.Join(terms, " AND ") + "]"
@@ -56,16 +56,17 @@ const (
 	categoryPayload = "Payload delivery"
 )
 
-// types are MISP's type and category for each kind of observable that it knows.
+// types maps each kind of observable that MISP supports to its MISP type and category.
 var types = map[string]struct{ kind, category string }{
 	threat.IP: {"ip-dst", categoryNetwork}, threat.Network: {"ip-dst", categoryNetwork}, threat.Domain: {"domain", categoryNetwork}, threat.URL: {"url", categoryNetwork},
 	threat.IPPort: {"ip-dst|port", categoryNetwork}, threat.DomainPort: {"hostname|port", categoryNetwork}, "ja3": {"ja3-fingerprint-md5", categoryNetwork}, "hassh": {"hassh-md5", categoryNetwork},
 	"md5": {"md5", categoryPayload}, "sha1": {"sha1", categoryPayload}, "sha256": {"sha256", categoryPayload}, "sha512": {"sha512", categoryPayload}, "email": {"email", categoryPayload},
 }
 
-// attributeOf gives no kind for an object that is no attribute. What MISP itself said of an indicator holds as long as the pattern agrees with it.
+// attributeOf returns the MISP attribute for an object, or an empty kind if there is none. An indicator keeps its
+// original MISP type and value as long as its pattern agrees with them.
 func attributeOf(o threat.Object) (kind, category, value string) {
-	if slices.Contains(o.Texts("indicator_types"), "benign") { // as an attribute it would be taken for hostile
+	if slices.Contains(o.Texts("indicator_types"), "benign") { // as an attribute it would be treated as malicious
 		return "", "", ""
 	}
 	kind, value = o.Text(mispPropertyPrefix+"type"), o.Text(mispPropertyPrefix+"value")
@@ -92,12 +93,12 @@ func attributeOf(o threat.Object) (kind, category, value string) {
 }
 
 const (
-	mispPropertyPrefix = "x_misp_"  // begins the properties that only MISP has
-	stixObjectPrefix   = "stix-"    // begins the name of an object that only STIX has
-	tagPrefix          = "fengsui:" // begins a tag that carries a property of an indicator
+	mispPropertyPrefix = "x_misp_"  // of properties that only MISP has
+	stixObjectPrefix   = "stix-"    // of the name of an object that only STIX has
+	tagPrefix          = "fengsui:" // of a tag that carries a property of an indicator
 )
 
-// The fields that are kept as they are. Numbers that mean something only inside one MISP are not.
+// These fields are kept unchanged. Numeric IDs that are meaningful only inside one MISP instance are dropped.
 var (
 	eventFields     = []string{"date", "threat_level_id", "analysis", "distribution", "published", "extends_uuid", "disable_correlation"}
 	attributeFields = []string{"category", "distribution", "object_relation", "disable_correlation", "first_seen", "last_seen", "data"}

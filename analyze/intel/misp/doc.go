@@ -1,4 +1,5 @@
-// Package misp reads and writes the JSON of MISP: events, answers of its API, and the manifest of a feed.
+// Package misp reads and writes the JSON of MISP: events, API responses, and the manifest of a feed. It maps MISP
+// (left) to STIX types (right):
 //
 //	event                                 report
 //	attribute meant for detection         indicator
@@ -8,5 +9,6 @@
 //	galaxy cluster                        threat-actor, malware, attack-pattern …
 //	organisation, sighting, event report  identity, sighting, note
 //
-// What MISP has no word for is written as an object named stix-TYPE with an attribute for each property, and is read back from there.
+// A STIX object without a MISP equivalent is written as an object named stix-TYPE with an attribute for each property,
+// and is read back from that form.
 package misp

@@ -15,13 +15,13 @@ import (
 
 type node = document.Node
 
-// Is tells whether a JSON document is MISP's.
+// Is reports whether a JSON document is in MISP's format.
 func Is(root *node) bool {
 	return root.Has("Event|Attribute|Orgc|threat_level_id") || root.Has("info") && root.Has("uuid|Object") || root.First("Object").Has("Attribute") ||
 		root.Has("response") && (root.First("response") == nil || root.First("response").Has("Event|Attribute|Object|info"))
 }
 
-// Manifest gives the UUIDs of the events that a feed lists; nil for a document that is no manifest.
+// Manifest returns the UUIDs of the events that a feed lists, or nil if the document is not a manifest.
 func Manifest(root *node) []string {
 	var ids []string
 	for _, n := range root.All("*") {
@@ -48,20 +48,20 @@ type reader struct {
 	into   *threat.Collection
 	losses *document.Losses
 	event  threat.Object
-	tlp    string            // the event's, which holds for all in it
+	tlp    string            // the event's TLP label, which applies to all its members
 	ids    map[string]string // of its members, by UUID
 }
 
 func (r *reader) read(n *node) {
 	e := r.readCommon("report", n, n.Peek("info")+n.Peek("date"), eventFields)
 	e.Set("name", n.Text("info"))
-	e.Set(mispPropertyPrefix+"analysis", cmp.Or(e.Text(mispPropertyPrefix+"analysis"), "0")) // by this the writer knows a report that was an event
+	e.Set(mispPropertyPrefix+"analysis", cmp.Or(e.Text(mispPropertyPrefix+"analysis"), "0")) // marks the report as a former event for the writer
 	e.SetTime("published", n.Time("publish_timestamp"))
 	if name := n.Text("Orgc/name"); name != "" {
 		org := threat.New("identity", cmp.Or(n.Text("Orgc/uuid"), name))
 		org["name"], org["identity_class"], e["created_by_ref"] = name, "organization", org.ID()
 		org.SetTime("modified", e.Time("modified"))
-		defer r.addOnce(org) // last, for the event may hold it in full
+		defer r.addOnce(org) // last, because the event may contain the full object
 	}
 	r.event, r.tlp = e, r.into.TLP(e)
 	for _, a := range n.All("Attribute") {
@@ -71,7 +71,7 @@ func (r *reader) read(n *node) {
 	sources := make([]string, len(objects))
 	for i, object := range objects {
 		sources[i] = r.object(object)
-		if id := object.Peek("uuid"); id != "" && r.into.Get(sources[i]) != nil { // one that STIX does not allow has been replaced
+		if id := object.Peek("uuid"); id != "" && r.into.Get(sources[i]) != nil { // a UUID that STIX does not allow has been replaced
 			r.ids[id] = sources[i]
 		}
 	}
@@ -89,13 +89,14 @@ func (r *reader) read(n *node) {
 	if e["object_refs"] == nil { // a report must refer to something
 		e.Append("object_refs", cmp.Or(e.Text("created_by_ref"), e.ID()))
 	}
-	if e["name"] != nil || n.Has("uuid") { // the answer to a search has no event around it
+	if e["name"] != nil || n.Has("uuid") { // a search response has no enclosing event
 		e["name"] = e.Text("name")
 		r.into.Add(e, r.losses)
 	}
 }
 
-// readCommon reads what all things in MISP have. The seed stands in for a missing UUID.
+// readCommon creates an object from the fields that all MISP records have. If the UUID is missing, the ID is derived
+// from seed.
 func (r *reader) readCommon(kind string, n *node, seed string, fields []string) threat.Object {
 	o := threat.New(kind, cmp.Or(n.Text("uuid"), r.event.ID()+seed))
 	o.SetTime("modified", cmp.Or(n.Time("timestamp"), r.event.Time("modified")))
@@ -154,7 +155,7 @@ func (r *reader) addOnce(o threat.Object) {
 	}
 }
 
-// severities are ours for MISP's high, medium and low.
+// severities maps MISP's threat levels high, medium and low to alert levels.
 var severities = map[string]int{"1": 2, "2": 3, "3": 4}
 
 func (r *reader) attribute(n *node, parent threat.Object) {
@@ -271,7 +272,7 @@ func (r *reader) references(source string, object *node) {
 	}
 }
 
-// clusterTypes are the types of STIX by how the type of a cluster ends.
+// clusterTypes maps the suffix of a galaxy cluster's type to a STIX type.
 var clusterTypes = map[string]string{
 	"threat-actor": "threat-actor", "activity-group": "threat-actor", "intrusion-set": "intrusion-set", "attack-pattern": "attack-pattern",
 	"course-of-action": "course-of-action", "tool": "tool", "exploit-kit": "tool", "malware": "malware", "ransomware": "malware", "rat": "malware",

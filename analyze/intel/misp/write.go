@@ -13,10 +13,10 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// record is an event or a part of one. It borrows the methods of an object.
+// record is a MISP event or a part of one. It is an alias, to reuse the methods of threat.Object.
 type record = threat.Object
 
-// Event is what a file of one event holds.
+// Event is the content of a file with one event.
 type Event struct {
 	Event record `json:"Event"`
 }
@@ -30,7 +30,7 @@ func Write(c *threat.Collection) any {
 	return map[string]any{"response": events}
 }
 
-// Feed makes the files of a feed, by name, ready for encoding/json.
+// Feed returns the files of a feed, by name, ready for encoding/json.
 func Feed(c *threat.Collection) map[string]any {
 	manifest := map[string]record{}
 	files := map[string]any{"manifest.json": manifest}
@@ -43,8 +43,9 @@ func Feed(c *threat.Collection) map[string]any {
 	return files
 }
 
-// Events gives back the events that c was read from, and puts all else into one more, which is neither published nor shared.
-// A UUID may stand in MISP only once, so an object goes to the first event that names it.
+// Events reconstructs the events that c was read from, and puts all other objects into one extra event, which is
+// neither published nor shared. A UUID may occur only once in MISP, so an object goes to the first event that refers to
+// it.
 func Events(c *threat.Collection) []Event {
 	w := &writer{from: c, placed: map[string]bool{}}
 	var reports []threat.Object
@@ -139,7 +140,7 @@ func (w *writer) event(report threat.Object) Event {
 	return Event{e}
 }
 
-// takeUnplaced gives those of the objects that no event has yet.
+// takeUnplaced returns the objects that are in no event yet, and marks them as placed.
 func (w *writer) takeUnplaced(ids []string) (members []threat.Object) {
 	for _, id := range ids {
 		if o := w.from.Get(id); o != nil && !w.placed[id] {
@@ -170,10 +171,10 @@ func (w *writer) newRecord(o threat.Object, fields []string) record {
 	return r
 }
 
-// addTags is for events and attributes: nothing else has tags in MISP.
+// addTags adds tags to an event or an attribute. Nothing else has tags in MISP.
 func (w *writer) addTags(r record, o threat.Object) {
 	names := append(o.Texts("labels"), w.from.TLP(o))
-	for _, key := range []string{"valid_until", "confidence", threat.Severity} { // without the first, what has expired would come back alive
+	for _, key := range []string{"valid_until", "confidence", threat.Severity} { // without valid_until, an expired indicator would become active again
 		if o[key] != nil {
 			names = append(names, fmt.Sprintf("%s%s=%q", tagPrefix, key, o.Text(key)))
 		}
@@ -185,7 +186,7 @@ func (w *writer) addTags(r record, o threat.Object) {
 	}
 }
 
-// attribute is nil for an object that is none.
+// attribute converts an object to a MISP attribute. It returns nil if the object has no such form.
 func (w *writer) attribute(o threat.Object) record {
 	kind, category, value := attributeOf(o)
 	if kind == "" {
@@ -223,7 +224,7 @@ func (w *writer) wrapSTIXObject(o threat.Object) record {
 			"to_ids": false, "disable_correlation": key != "name" && key != "value",
 		}
 		if text, _ := o[key].(string); text == "" || text != strings.TrimSpace(text) {
-			encoded, _ := json.Marshal(o[key]) // an object holds only what JSON can say
+			encoded, _ := json.Marshal(o[key]) // an object holds only JSON values, so this cannot fail
 			a["value"], a["comment"] = string(encoded), asJSON
 		}
 		if tlp != "" {
