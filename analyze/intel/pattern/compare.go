@@ -17,45 +17,45 @@ import (
 // instructionsMax bounds a regular expression: "(.*){1000}" is short, and costs a thousand steps a byte.
 const instructionsMax = 500
 
-// test makes the function that tells whether one value fulfils the comparison, but for its NOT.
-func (c Comparison) test() (func(string) bool, error) {
+// predicate makes the function that tells whether one value fulfils the comparison, but for its NOT.
+func (c Comparison) predicate() (func(string) bool, error) {
 	flags, fold := "(?s)", func(s string) string { return s }
-	if caseless(c.Path) {
+	if isCaseInsensitive(c.Path) {
 		flags, fold = "(?is)", strings.ToLower
 	}
 	switch c.Op {
 	case "LIKE":
-		return matches(flags + "^" + strings.NewReplacer("%", ".*", "_", ".").Replace(regexp.QuoteMeta(c.Values[0].Text)) + "$")
+		return regexpPredicate(flags + "^" + strings.NewReplacer("%", ".*", "_", ".").Replace(regexp.QuoteMeta(c.Values[0].Text)) + "$")
 	case "MATCHES":
-		return matches(flags + c.Values[0].Text)
+		return regexpPredicate(flags + c.Values[0].Text)
 	case "ISSUBSET":
-		outer := network(c.Values[0].Text)
-		return func(v string) bool { return holds(outer, network(v)) }, nil
+		outer := parseNetwork(c.Values[0].Text)
+		return func(v string) bool { return containsNetwork(outer, parseNetwork(v)) }, nil
 	case "ISSUPERSET":
-		inner := network(c.Values[0].Text)
-		return func(v string) bool { return holds(network(v), inner) }, nil
+		inner := parseNetwork(c.Values[0].Text)
+		return func(v string) bool { return containsNetwork(parseNetwork(v), inner) }, nil
 	}
-	signs := map[string][]int{"=": {0}, "IN": {0}, "!=": {-1, 1, unlike}, "<": {-1}, "<=": {-1, 0}, ">": {1}, ">=": {0, 1}}[c.Op]
+	signs := map[string][]int{"=": {0}, "IN": {0}, "!=": {-1, 1, incomparable}, "<": {-1}, "<=": {-1, 0}, ">": {1}, ">=": {0, 1}}[c.Op]
 	var orders []func(string) int
 	for _, l := range c.Values {
-		orders = append(orders, l.order(fold))
+		orders = append(orders, l.comparator(fold))
 	}
 	return func(v string) bool {
 		return slices.ContainsFunc(orders, func(order func(string) int) bool { return slices.Contains(signs, order(v)) })
 	}, nil
 }
 
-// caseless tells the properties that mean the same in either case.
-func caseless(path string) bool {
+// isCaseInsensitive tells the properties that mean the same in either case.
+func isCaseInsensitive(path string) bool {
 	return slices.ContainsFunc([]string{"hashes.", "domain-name:", "_ref.value", "-addr:", "request_method", "protocols", "serial_number", "registry-key:key"},
 		func(part string) bool { return strings.Contains(path, part) })
 }
 
-// unlike is the order of values of different types.
-const unlike = 2
+// incomparable is the order of values of different types.
+const incomparable = 2
 
-// order makes the function that compares a value with the literal.
-func (l Literal) order(fold func(string) string) func(string) int {
+// comparator makes the function that compares a value with the literal.
+func (l Literal) comparator(fold func(string) string) func(string) int {
 	raw := []byte(l.Text)
 	switch l.Kind {
 	case Int, Float:
@@ -70,7 +70,7 @@ func (l Literal) order(fold func(string) string) func(string) int {
 	text := fold(string(raw))
 	block, _ := netip.ParsePrefix(text) // feeds write = '198.51.100.0/24' and mean its addresses
 	return func(v string) int {
-		if block.IsValid() && holds(block, network(v)) {
+		if block.IsValid() && containsNetwork(block, parseNetwork(v)) {
 			return 0
 		}
 		return strings.Compare(fold(v), text)
@@ -82,7 +82,7 @@ func orderAs[T any](literal string, parse func(string) (T, error), compare func(
 	return func(v string) int {
 		got, err := parse(v)
 		if err != nil || bad != nil {
-			return unlike
+			return incomparable
 		}
 		return compare(got, want)
 	}
@@ -90,27 +90,27 @@ func orderAs[T any](literal string, parse func(string) (T, error), compare func(
 
 func parseTime(s string) (time.Time, error) { return time.Parse(time.RFC3339Nano, s) }
 
-func matches(expression string) (func(string) bool, error) {
+func regexpPredicate(expression string) (func(string) bool, error) {
 	e, err := Regexp(expression, instructionsMax)
 	return e.MatchString, err
 }
 
 // Regexp compiles a stranger's regular expression, unless it comes to more than about so many instructions.
-func Regexp(expression string, most int) (*regexp.Regexp, error) {
+func Regexp(expression string, maxInstructions int) (*regexp.Regexp, error) {
 	tree, err := syntax.Parse(expression, syntax.Perl)
 	if err != nil {
 		return nil, errors.New("its regular expression is wrong, or needs backtracking")
 	}
-	if instructions(tree) > most {
+	if countInstructions(tree) > maxInstructions {
 		return nil, errors.New("its regular expression is too costly")
 	}
 	return regexp.Compile(expression)
 }
 
-// instructions counts without multiplying out, which for one line can take a hundred megabytes.
-func instructions(e *syntax.Regexp) (n int) {
+// countInstructions counts without multiplying out, which for one line can take a hundred megabytes.
+func countInstructions(e *syntax.Regexp) (n int) {
 	for _, sub := range e.Sub {
-		n += instructions(sub)
+		n += countInstructions(sub)
 	}
 	switch e.Op {
 	case syntax.OpLiteral:
@@ -124,8 +124,8 @@ func instructions(e *syntax.Regexp) (n int) {
 	}
 }
 
-// network is not valid for what is neither an address nor a network.
-func network(s string) netip.Prefix {
+// parseNetwork is not valid for what is neither an address nor a network.
+func parseNetwork(s string) netip.Prefix {
 	if a, err := netip.ParseAddr(s); err == nil {
 		return netip.PrefixFrom(a, a.BitLen())
 	}
@@ -133,6 +133,6 @@ func network(s string) netip.Prefix {
 	return p
 }
 
-func holds(outer, inner netip.Prefix) bool {
+func containsNetwork(outer, inner netip.Prefix) bool {
 	return outer.Bits() <= inner.Bits() && outer.Contains(inner.Addr())
 }

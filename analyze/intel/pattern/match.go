@@ -10,9 +10,9 @@ import (
 )
 
 const (
-	trailMax = 64 // a set of observations is the bits of a word
-	stepsMax = 10_000
-	memory   = 24 * time.Hour // of a pattern, unless its WITHIN is longer
+	trailMax      = 64 // a set of observations is the bits of a word
+	stepsMax      = 10_000
+	defaultWindow = 24 * time.Hour // of a pattern, unless its WITHIN is longer
 )
 
 // Observed is one thing that was seen.
@@ -26,18 +26,18 @@ type Fits uint64
 
 // Matcher is a compiled pattern. It is immutable.
 type Matcher struct {
-	brackets []func(Observed) bool
-	whole    binder
-	memory   float64 // seconds
+	brackets      []func(Observed) bool
+	root          binder
+	windowSeconds float64 // seconds
 }
 
 // Trail is the latest observations that fit some part of a pattern, by time. The zero value is empty.
 type Trail struct {
-	seen  []sight
-	steps int // that the present search has left
+	seen      []sighting
+	stepsLeft int // that the present search has left
 }
 
-type sight struct {
+type sighting struct {
 	at   time.Time
 	fits Fits
 }
@@ -56,8 +56,8 @@ type compiler struct {
 
 // Compile prepares a pattern. property numbers a path; it is negative for one that is never observed, which refuses the pattern.
 func Compile(e Expr, property func(path string) int) (*Matcher, error) {
-	c := &compiler{Matcher: Matcher{memory: memory.Seconds()}, property: property}
-	if c.whole = c.observations(e); len(c.brackets) > 64 {
+	c := &compiler{Matcher: Matcher{windowSeconds: defaultWindow.Seconds()}, property: property}
+	if c.root = c.observations(e); len(c.brackets) > 64 {
 		c.fail("it has more than 64 observations")
 	}
 	return &c.Matcher, c.err
@@ -79,29 +79,29 @@ func (m *Matcher) Fits(o Observed) (fits Fits) {
 
 // Step adds an observation to a trail, and tells whether the pattern is fulfilled now.
 func (m *Matcher) Step(t *Trail, at time.Time, fits Fits) bool {
-	t.seen = slices.DeleteFunc(t.seen, func(s sight) bool { return at.Sub(s.at).Seconds() > m.memory })
+	t.seen = slices.DeleteFunc(t.seen, func(s sighting) bool { return at.Sub(s.at).Seconds() > m.windowSeconds })
 	if len(t.seen) == trailMax {
-		t.makeRoom()
+		t.evictOne()
 	}
-	t.seen, t.steps = append(t.seen, sight{at, fits}), stepsMax
-	slices.SortStableFunc(t.seen, func(a, b sight) int { return a.at.Compare(b.at) })
-	return m.whole(t, 1<<len(t.seen)-1, func(set) bool { return true })
+	t.seen, t.stepsLeft = append(t.seen, sighting{at, fits}), stepsMax
+	slices.SortStableFunc(t.seen, func(a, b sighting) int { return a.at.Compare(b.at) })
+	return m.root(t, 1<<len(t.seen)-1, func(set) bool { return true })
 }
 
-// makeRoom drops the oldest of the most frequent sort, which thereby cannot push out what is rare.
-func (t *Trail) makeRoom() {
-	counts, oldest, most := map[Fits]int{}, 0, 0
+// evictOne drops the oldest of the most frequent sort, which thereby cannot push out what is rare.
+func (t *Trail) evictOne() {
+	counts, oldest, maxCount := map[Fits]int{}, 0, 0
 	for i, s := range slices.Backward(t.seen) {
-		if counts[s.fits]++; counts[s.fits] >= most {
-			oldest, most = i, counts[s.fits]
+		if counts[s.fits]++; counts[s.fits] >= maxCount {
+			oldest, maxCount = i, counts[s.fits]
 		}
 	}
 	t.seen = slices.Delete(t.seen, oldest, oldest+1)
 }
 
-// where picks among observations. It finds none once the steps are used up, which ends every search.
-func (t *Trail) where(among set, wanted func(sight) bool) (found set) {
-	for t.steps--; among != 0 && t.steps > 0; among &= among - 1 {
+// filter picks among observations. It finds none once the steps are used up, which ends every search.
+func (t *Trail) filter(among set, wanted func(sighting) bool) (found set) {
+	for t.stepsLeft--; among != 0 && t.stepsLeft > 0; among &= among - 1 {
 		if i := bits.TrailingZeros64(among); wanted(t.seen[i]) {
 			found |= 1 << i
 		}
@@ -128,7 +128,7 @@ func (c *compiler) comparisons(e Expr) func(Observed) bool {
 	if one.Op == "EXISTS" {
 		return func(o Observed) bool { return len(o.Values(property)) > 0 != one.Negated }
 	}
-	test, err := one.test()
+	test, err := one.predicate()
 	c.err = cmp.Or(c.err, err)
 	return func(o Observed) bool {
 		return slices.ContainsFunc(o.Values(property), func(v string) bool { return test(v) != one.Negated })
@@ -150,7 +150,7 @@ func (c *compiler) observations(e Expr) binder {
 	bit := Fits(1) << len(c.brackets)
 	c.brackets = append(c.brackets, c.comparisons(one.Of))
 	return func(t *Trail, free set, then func(set) bool) bool {
-		for left := t.where(free, func(s sight) bool { return s.fits&bit != 0 }); left != 0; left &= left - 1 {
+		for left := t.filter(free, func(s sighting) bool { return s.fits&bit != 0 }); left != 0; left &= left - 1 {
 			if then(left & -left) {
 				return true
 			}
@@ -169,7 +169,7 @@ func join(op string, left, right binder) binder {
 			rest := free &^ first
 			if op == "FOLLOWEDBY" {
 				last := t.seen[bits.Len64(first)-1].at
-				rest = t.where(rest, func(s sight) bool { return !s.at.Before(last) })
+				rest = t.filter(rest, func(s sighting) bool { return !s.at.Before(last) })
 			}
 			return right(t, rest, func(second set) bool { return then(first | second) })
 		})
@@ -187,14 +187,14 @@ func (c *compiler) qualified(q Qualified) binder {
 			c.fail("it repeats other than 1 to %d times", trailMax)
 		}
 		return func(t *Trail, free set, then func(set) bool) bool {
-			return repeat(t, of, int(number), t.where(free, func(s sight) bool { return s.fits&inside != 0 }), then)
+			return repeat(t, of, int(number), t.filter(free, func(s sighting) bool { return s.fits&inside != 0 }), then)
 		}
 	case "WITHIN":
-		c.memory = max(c.memory, number)
+		c.windowSeconds = max(c.windowSeconds, number)
 		return func(t *Trail, free set, then func(set) bool) bool {
 			for ; free != 0; free &= free - 1 {
 				from := t.seen[bits.TrailingZeros64(free)].at
-				if of(t, t.where(free, func(s sight) bool { return s.at.Sub(from).Seconds() <= number }), then) {
+				if of(t, t.filter(free, func(s sighting) bool { return s.at.Sub(from).Seconds() <= number }), then) {
 					return true
 				}
 			}
@@ -205,7 +205,7 @@ func (c *compiler) qualified(q Qualified) binder {
 	stop, badStop := parseTime(q.Args[1].Text)
 	c.err = cmp.Or(c.err, badStart, badStop)
 	return func(t *Trail, free set, then func(set) bool) bool {
-		return of(t, t.where(free, func(s sight) bool { return !s.at.Before(start) && s.at.Before(stop) }), then)
+		return of(t, t.filter(free, func(s sighting) bool { return !s.at.Before(start) && s.at.Before(stop) }), then)
 	}
 }
 

@@ -13,8 +13,8 @@ const (
 	depthMax = 32
 )
 
-// joins are in the order of binding, the loosest first. FOLLOWEDBY joins observations only.
-var joins = []string{"FOLLOWEDBY", "OR", "AND"}
+// joinOperators are in the order of binding, the loosest first. FOLLOWEDBY joins observations only.
+var joinOperators = []string{"FOLLOWEDBY", "OR", "AND"}
 
 var (
 	ordered = []Kind{String, Int, Float, Time, Hex, Binary}
@@ -27,7 +27,7 @@ var operators = map[string][]Kind{
 	"LIKE": {String}, "MATCHES": {String}, "ISSUBSET": {String}, "ISSUPERSET": {String},
 }
 
-var spellings = map[string]string{"==": "=", "<>": "!="}
+var operatorAliases = map[string]string{"==": "=", "<>": "!="}
 
 var qualifiers = map[string]struct {
 	takes []Kind
@@ -41,7 +41,7 @@ func Parse(text string) (Expr, error) {
 	}
 	p := &parser{lexer: lexer{text: text}}
 	p.next()
-	e := p.join(joins, p.observation)
+	e := p.join(joinOperators, p.observation)
 	if p.token != (Literal{}) {
 		p.fail("want the end")
 	}
@@ -99,10 +99,10 @@ func (p *parser) group(ops []string, term func() Expr, end string) Expr {
 func (p *parser) observation() Expr {
 	var e Expr
 	if p.accept("(") {
-		e = p.group(joins, p.observation, ")")
+		e = p.group(joinOperators, p.observation, ")")
 	} else {
 		p.expect("[")
-		e = Observation{p.group(joins[1:], p.comparison, "]")}
+		e = Observation{p.group(joinOperators[1:], p.comparison, "]")}
 	}
 	for {
 		op := p.token.Text
@@ -129,7 +129,7 @@ func (p *parser) observation() Expr {
 
 func (p *parser) comparison() Expr {
 	if p.accept("(") {
-		return p.group(joins[1:], p.comparison, ")")
+		return p.group(joinOperators[1:], p.comparison, ")")
 	}
 	negated := p.accept("NOT")
 	if p.accept("EXISTS") {
@@ -139,7 +139,7 @@ func (p *parser) comparison() Expr {
 		p.fail("want EXISTS")
 	}
 	c := Comparison{Path: p.path(), Negated: p.accept("NOT")}
-	c.Op = cmp.Or(spellings[p.token.Text], p.token.Text)
+	c.Op = cmp.Or(operatorAliases[p.token.Text], p.token.Text)
 	takes := operators[c.Op]
 	if takes == nil || !p.accept(p.token.Text) {
 		p.fail("want an operator")

@@ -57,7 +57,7 @@ func (j Join) String() string {
 	terms := make([]string, len(j.Terms))
 	for i, t := range j.Terms {
 		terms[i] = t.String()
-		if inner, ok := t.(Join); ok && slices.Index(joins, inner.Op) <= slices.Index(joins, j.Op) {
+		if inner, ok := t.(Join); ok && slices.Index(joinOperators, inner.Op) <= slices.Index(joinOperators, j.Op) {
 			terms[i] = "(" + terms[i] + ")"
 		}
 	}
