@@ -14,10 +14,10 @@ import (
 	"time"
 )
 
-// instructionsMax bounds a regular expression: "(.*){1000}" is short, and costs a thousand steps a byte.
+// instructionsMax limits the size of a regular expression: "(.*){1000}" is short, but costs a thousand steps per byte.
 const instructionsMax = 500
 
-// predicate makes the function that tells whether one value fulfils the comparison, but for its NOT.
+// predicate returns a function that reports whether one value satisfies the comparison, ignoring its NOT.
 func (c Comparison) predicate() (func(string) bool, error) {
 	flags, fold := "(?s)", func(s string) string { return s }
 	if isCaseInsensitive(c.Path) {
@@ -45,16 +45,16 @@ func (c Comparison) predicate() (func(string) bool, error) {
 	}, nil
 }
 
-// isCaseInsensitive tells the properties that mean the same in either case.
+// isCaseInsensitive reports whether the property at path is compared without regard to case.
 func isCaseInsensitive(path string) bool {
 	return slices.ContainsFunc([]string{"hashes.", "domain-name:", "_ref.value", "-addr:", "request_method", "protocols", "serial_number", "registry-key:key"},
 		func(part string) bool { return strings.Contains(path, part) })
 }
 
-// incomparable is the order of values of different types.
+// incomparable is the comparison result for values of different types.
 const incomparable = 2
 
-// comparator makes the function that compares a value with the literal.
+// comparator returns a function that compares a value with the literal.
 func (l Literal) comparator(fold func(string) string) func(string) int {
 	raw := []byte(l.Text)
 	switch l.Kind {
@@ -95,7 +95,8 @@ func regexpPredicate(expression string) (func(string) bool, error) {
 	return e.MatchString, err
 }
 
-// Regexp compiles a stranger's regular expression, unless it comes to more than about so many instructions.
+// Regexp compiles an untrusted regular expression. It fails if the program would have more than about maxInstructions
+// instructions.
 func Regexp(expression string, maxInstructions int) (*regexp.Regexp, error) {
 	tree, err := syntax.Parse(expression, syntax.Perl)
 	if err != nil {
@@ -107,7 +108,8 @@ func Regexp(expression string, maxInstructions int) (*regexp.Regexp, error) {
 	return regexp.Compile(expression)
 }
 
-// countInstructions counts without multiplying out, which for one line can take a hundred megabytes.
+// countInstructions estimates the program size without expanding repeats, which for a single line can take a hundred
+// megabytes.
 func countInstructions(e *syntax.Regexp) (n int) {
 	for _, sub := range e.Sub {
 		n += countInstructions(sub)
@@ -124,7 +126,7 @@ func countInstructions(e *syntax.Regexp) (n int) {
 	}
 }
 
-// parseNetwork is not valid for what is neither an address nor a network.
+// parseNetwork parses an address or a network. For any other text, it returns an invalid prefix.
 func parseNetwork(s string) netip.Prefix {
 	if a, err := netip.ParseAddr(s); err == nil {
 		return netip.PrefixFrom(a, a.BitLen())

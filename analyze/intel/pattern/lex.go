@@ -11,7 +11,8 @@ import (
 	"unicode"
 )
 
-// lexer cuts a pattern into tokens. A word or a sign is a Literal without a Kind; the end is the zero Literal.
+// lexer splits a pattern into tokens. A word or a symbol is a Literal without a Kind, and the end of input is the zero
+// Literal.
 type lexer struct {
 	text       string
 	start, end int // of the token

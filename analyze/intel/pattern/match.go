@@ -10,31 +10,31 @@ import (
 )
 
 const (
-	trailMax      = 64 // a set of observations is the bits of a word
+	trailMax      = 64 // a set of observations is a 64-bit mask
 	stepsMax      = 10_000
-	defaultWindow = 24 * time.Hour // of a pattern, unless its WITHIN is longer
+	defaultWindow = 24 * time.Hour // how long observations are kept, unless the pattern's WITHIN is longer
 )
 
-// Observed is one thing that was seen.
+// Observed is one observed event.
 type Observed interface {
-	// Values are those of a property, by the number that Compile was given for its path.
+	// Values returns the values of a property, identified by the number that Compile got for its path.
 	Values(property int) []string
 }
 
-// Fits has a bit for each pair of square brackets that an observation fulfils.
+// Fits has a bit for each pair of square brackets in the pattern that an observation matches.
 type Fits uint64
 
 // Matcher is a compiled pattern. It is immutable.
 type Matcher struct {
 	brackets      []func(Observed) bool
 	root          binder
-	windowSeconds float64 // seconds
+	windowSeconds float64
 }
 
-// Trail is the latest observations that fit some part of a pattern, by time. The zero value is empty.
+// Trail holds the latest observations that match some part of a pattern, in time order. The zero value is empty.
 type Trail struct {
 	seen      []sighting
-	stepsLeft int // that the present search has left
+	stepsLeft int // remaining budget of the current search
 }
 
 type sighting struct {
@@ -42,10 +42,11 @@ type sighting struct {
 	fits Fits
 }
 
-// set is some observations of a trail.
+// set is a bit mask of observations in a trail.
 type set = uint64
 
-// binder shows then each set within free that fulfils an expression, until then says true; and tells whether it did.
+// binder calls then for each subset of free that satisfies an expression, until then returns true. It reports whether
+// that happened.
 type binder func(t *Trail, free set, then func(set) bool) bool
 
 type compiler struct {
@@ -54,7 +55,8 @@ type compiler struct {
 	err      error
 }
 
-// Compile prepares a pattern. property numbers a path; it is negative for one that is never observed, which refuses the pattern.
+// Compile prepares a pattern for matching. property maps a path to a number. A negative number means that the path is
+// never observed, and the pattern is rejected.
 func Compile(e Expr, property func(path string) int) (*Matcher, error) {
 	c := &compiler{Matcher: Matcher{windowSeconds: defaultWindow.Seconds()}, property: property}
 	if c.root = c.observations(e); len(c.brackets) > 64 {
@@ -67,7 +69,7 @@ func (c *compiler) fail(format string, args ...any) {
 	c.err = cmp.Or(c.err, fmt.Errorf(format, args...))
 }
 
-// Fits is 0 for an observation that does not concern the pattern.
+// Fits returns the parts of the pattern that an observation matches, or 0 if it is irrelevant to the pattern.
 func (m *Matcher) Fits(o Observed) (fits Fits) {
 	for i, holds := range m.brackets {
 		if holds(o) {
@@ -77,7 +79,7 @@ func (m *Matcher) Fits(o Observed) (fits Fits) {
 	return fits
 }
 
-// Step adds an observation to a trail, and tells whether the pattern is fulfilled now.
+// Step adds an observation to a trail, and reports whether the pattern is satisfied.
 func (m *Matcher) Step(t *Trail, at time.Time, fits Fits) bool {
 	t.seen = slices.DeleteFunc(t.seen, func(s sighting) bool { return at.Sub(s.at).Seconds() > m.windowSeconds })
 	if len(t.seen) == trailMax {
@@ -88,7 +90,8 @@ func (m *Matcher) Step(t *Trail, at time.Time, fits Fits) bool {
 	return m.root(t, 1<<len(t.seen)-1, func(set) bool { return true })
 }
 
-// evictOne drops the oldest of the most frequent sort, which thereby cannot push out what is rare.
+// evictOne drops the oldest observation of the most frequent kind, so that frequent observations cannot push out rare
+// ones.
 func (t *Trail) evictOne() {
 	counts, oldest, maxCount := map[Fits]int{}, 0, 0
 	for i, s := range slices.Backward(t.seen) {
@@ -99,7 +102,8 @@ func (t *Trail) evictOne() {
 	t.seen = slices.Delete(t.seen, oldest, oldest+1)
 }
 
-// filter picks among observations. It finds none once the steps are used up, which ends every search.
+// filter returns the observations in among for which wanted is true. It returns none once the step budget is used up,
+// which ends every search.
 func (t *Trail) filter(among set, wanted func(sighting) bool) (found set) {
 	for t.stepsLeft--; among != 0 && t.stepsLeft > 0; among &= among - 1 {
 		if i := bits.TrailingZeros64(among); wanted(t.seen[i]) {
@@ -159,7 +163,7 @@ func (c *compiler) observations(e Expr) binder {
 	}
 }
 
-// join lets no observation serve both sides.
+// join combines two binders with op. No observation is used by both sides.
 func join(op string, left, right binder) binder {
 	return func(t *Trail, free set, then func(set) bool) bool {
 		if op == "OR" {
@@ -180,7 +184,7 @@ func (c *compiler) qualified(q Qualified) binder {
 	before := len(c.brackets)
 	of := c.observations(q.Of)
 	inside := Fits(1)<<len(c.brackets) - Fits(1)<<before
-	number, _ := strconv.ParseFloat(q.Args[0].Text, 64) // START has none
+	number, _ := strconv.ParseFloat(q.Args[0].Text, 64) // START has no number, and does not use this
 	switch q.Op {
 	case "REPEATS":
 		if number < 1 || number > trailMax {
@@ -209,7 +213,7 @@ func (c *compiler) qualified(q Qualified) binder {
 	}
 }
 
-// repeat takes the repetitions in the order in which they begin, so that each choice of them is tried once.
+// repeat binds the repetitions in the order in which they begin, so that each combination is tried once.
 func repeat(t *Trail, of binder, times int, free set, then func(set) bool) bool {
 	if times == 0 {
 		return then(0)

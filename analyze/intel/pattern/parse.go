@@ -13,7 +13,7 @@ const (
 	depthMax = 32
 )
 
-// joinOperators are in the order of binding, the loosest first. FOLLOWEDBY joins observations only.
+// joinOperators are ordered by precedence, lowest first. FOLLOWEDBY joins observations only.
 var joinOperators = []string{"FOLLOWEDBY", "OR", "AND"}
 
 var (
@@ -21,7 +21,7 @@ var (
 	anyKind = []Kind{String, Int, Float, Time, Hex, Binary, Bool}
 )
 
-// operators says what may stand to the right of each.
+// operators maps each operator to the kinds of literal allowed on its right.
 var operators = map[string][]Kind{
 	"=": anyKind, "!=": anyKind, "IN": anyKind, "<": ordered, "<=": ordered, ">": ordered, ">=": ordered,
 	"LIKE": {String}, "MATCHES": {String}, "ISSUBSET": {String}, "ISSUPERSET": {String},
@@ -51,7 +51,7 @@ func Parse(text string) (Expr, error) {
 	return e, nil
 }
 
-// parser descends by the grammar. After an error there are no more tokens, so every loop ends.
+// parser is a recursive descent parser. After an error the lexer returns no more tokens, so every loop ends.
 type parser struct {
 	lexer
 	depth int
@@ -85,7 +85,7 @@ func (p *parser) join(ops []string, term func() Expr) Expr {
 	return Join{ops[0], terms}
 }
 
-// group reads on behind an opening bracket.
+// group parses the rest of a bracketed expression, after the opening bracket.
 func (p *parser) group(ops []string, term func() Expr, end string) Expr {
 	if p.depth++; p.depth > depthMax {
 		p.fail(fmt.Sprintf("nested deeper than %d levels", depthMax))
@@ -182,7 +182,7 @@ func (p *parser) path() string {
 
 var plainKey = regexp.MustCompile(`^[A-Za-z_]\w*$`)
 
-// key lets hashes.SHA-256 pass without the quotes that it needs: feeds often leave them out.
+// key parses a path key. It accepts hashes.SHA-256 without the required quotes, because feeds often omit them.
 func (p *parser) key() string {
 	key := p.token.Text
 	if p.token.Kind == String {

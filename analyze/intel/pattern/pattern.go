@@ -15,10 +15,10 @@ type Join struct {
 	Terms []Expr
 }
 
-// Observation is what stands in square brackets: comparisons that hold for one thing seen.
+// Observation is an expression in square brackets: comparisons that must hold for a single observed event.
 type Observation struct{ Of Expr }
 
-// Qualified is observations with a condition on their time or number.
+// Qualified is an observation expression with a condition on time or repetition.
 type Qualified struct {
 	Of   Expr
 	Op   string // WITHIN, REPEATS, or START with two arguments
@@ -39,7 +39,7 @@ type Literal struct {
 	Text string // without quotes and escapes
 }
 
-// Kind is the type of a literal. Those that are written with a prefix are that letter.
+// Kind is the type of a literal. For a literal that is written with a prefix, the value is that letter.
 type Kind byte
 
 // The kinds of literals.
