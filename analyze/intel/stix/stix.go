@@ -26,14 +26,14 @@ func Read(root *document.Node, c *threat.Collection, losses *document.Losses) {
 		}
 		for _, n := range objects {
 			o, _ := n.Value().(map[string]any) // anything else has no id, and is counted for that
-			keepBenign(o)
+			upgradeBenignLabel(o)
 			c.Add(o, losses)
 		}
 	}
 }
 
-// keepBenign says as STIX 2.1 does what 2.0 says by a label, lest a harmless value raise alerts. Objects of 2.0 name no version.
-func keepBenign(o threat.Object) {
+// upgradeBenignLabel says as STIX 2.1 does what 2.0 says by a label, lest a harmless value raise alerts. Objects of 2.0 name no version.
+func upgradeBenignLabel(o threat.Object) {
 	if o.Type() == "indicator" && o.Text("spec_version") != "2.1" && o["indicator_types"] == nil && slices.Contains(o.Texts("labels"), "benign") {
 		o.Append("indicator_types", "benign")
 	}
