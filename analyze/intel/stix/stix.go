@@ -8,7 +8,7 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// Is tells whether a JSON document is STIX.
+// Is reports whether a JSON document is STIX.
 func Is(root *document.Node) bool {
 	return root.Has("objects") || root.Peek("type") == "bundle" || strings.HasPrefix(root.Peek("id"), root.Peek("type")+"--")
 }
@@ -25,14 +25,15 @@ func Read(root *document.Node, c *threat.Collection, losses *document.Losses) {
 			objects = top.All("objects")
 		}
 		for _, n := range objects {
-			o, _ := n.Value().(map[string]any) // anything else has no id, and is counted for that
+			o, _ := n.Value().(map[string]any) // any other value has no id, which Add records as a loss
 			upgradeBenignLabel(o)
 			c.Add(o, losses)
 		}
 	}
 }
 
-// upgradeBenignLabel says as STIX 2.1 does what 2.0 says by a label, lest a harmless value raise alerts. Objects of 2.0 name no version.
+// upgradeBenignLabel converts the STIX 2.0 label "benign" to the indicator type of 2.1, so that a harmless value raises
+// no alerts. Objects of 2.0 have no spec_version.
 func upgradeBenignLabel(o threat.Object) {
 	if o.Type() == "indicator" && o.Text("spec_version") != "2.1" && o["indicator_types"] == nil && slices.Contains(o.Texts("labels"), "benign") {
 		o.Append("indicator_types", "benign")
