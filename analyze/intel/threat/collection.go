@@ -25,19 +25,19 @@ type Collection struct {
 	Objects []Object
 	Now     time.Time // stands in for a time that a source does not give, and says what has expired
 
-	places map[string]int
-	err    error
-	unread int
+	indexByID map[string]int
+	err       error
+	unread    int
 }
 
 // NewCollection returns an empty collection.
 func NewCollection(now time.Time) *Collection {
-	return &Collection{Objects: []Object{}, Now: now.UTC().Truncate(time.Second), places: map[string]int{}}
+	return &Collection{Objects: []Object{}, Now: now.UTC().Truncate(time.Second), indexByID: map[string]int{}}
 }
 
 // Get is nil for an id that is not there.
 func (c *Collection) Get(id string) Object {
-	if i, ok := c.places[id]; ok {
+	if i, ok := c.indexByID[id]; ok {
 		return c.Objects[i]
 	}
 	return nil
@@ -47,9 +47,9 @@ func (c *Collection) Get(id string) Object {
 func (c *Collection) Err() error { return c.err }
 
 // Skip reports a part of a file that may hold an indicator and could not be read.
-func (c *Collection) Skip(losses *document.Losses, what, why, example string) {
+func (c *Collection) Skip(losses *document.Losses, what, reason, example string) {
 	c.Miss()
-	losses.Add(what, why, example)
+	losses.Add(what, reason, example)
 }
 
 // Miss is Skip for a part that is reported already.
@@ -81,7 +81,7 @@ func (c *Collection) Add(o Object, losses *document.Losses) bool {
 		losses.Add("relationship", "does not name both its ends", o.ID())
 		return false
 	}
-	c.complete(o)
+	c.fillDefaults(o)
 	if err := o.checkPattern(); err != nil {
 		c.Skip(losses, "indicator", "its pattern cannot be read", o.ID()+": "+err.Error())
 		return false
@@ -91,12 +91,12 @@ func (c *Collection) Add(o Object, losses *document.Losses) bool {
 		c.err = ErrTooMany
 		return false
 	case old == nil:
-		c.places[o.ID()] = len(c.Objects)
+		c.indexByID[o.ID()] = len(c.Objects)
 		c.Objects = append(c.Objects, o)
 	case !reflect.DeepEqual(old, o):
 		losses.Add(o.Type(), "stands more than once; the latest version is kept", o.ID())
 		if !o.Time("modified").Before(old.Time("modified")) {
-			c.Objects[c.places[o.ID()]] = o
+			c.Objects[c.indexByID[o.ID()]] = o
 		}
 	}
 	return true
@@ -109,14 +109,14 @@ func (o Object) checkPattern() (err error) {
 	return err
 }
 
-var facts = strings.Fields(`artifact autonomous-system directory domain-name email-addr email-message file ipv4-addr ipv6-addr mac-addr mutex
+var observableTypes = strings.Fields(`artifact autonomous-system directory domain-name email-addr email-message file ipv4-addr ipv6-addr mac-addr mutex
 	network-traffic process software url user-account windows-registry-key x509-certificate`)
 
 // IsFact tells whether the object is a thing seen, which has no versions, and not somebody's statement.
-func (o Object) IsFact() bool { return slices.Contains(facts, o.Type()) }
+func (o Object) IsFact() bool { return slices.Contains(observableTypes, o.Type()) }
 
-func (c *Collection) complete(o Object) {
-	lacking := func(key string, value any) {
+func (c *Collection) fillDefaults(o Object) {
+	setDefault := func(key string, value any) {
 		if o[key] == nil {
 			o[key] = value
 		}
@@ -128,18 +128,18 @@ func (c *Collection) complete(o Object) {
 	if o["created"] == nil {
 		o.SetTime("created", cmp.Or(o.Time("modified"), c.Now))
 	}
-	lacking("modified", o["created"])
+	setDefault("modified", o["created"])
 	switch o.Type() {
 	case "indicator":
 		if until := o.Time("valid_until"); o["valid_from"] == nil && !until.IsZero() && !until.After(o.Time("created")) {
 			o.SetTime("valid_from", until.Add(-time.Second)) // it must begin before it ends
 		}
-		lacking("valid_from", o["created"])
-		lacking("pattern_type", "stix")
+		setDefault("valid_from", o["created"])
+		setDefault("pattern_type", "stix")
 	case "malware":
-		lacking("is_family", false)
+		setDefault("is_family", false)
 	case "report":
-		lacking("published", o["created"])
+		setDefault("published", o["created"])
 	}
 }
 
@@ -153,7 +153,7 @@ func (c *Collection) Compare(back *Collection, losses *document.Losses) {
 		}
 		for key, value := range o {
 			switch {
-			case o.agrees(other, key):
+			case o.propertyEquals(other, key):
 			case other[key] == nil && value != nil:
 				losses.Add(o.Type()+"."+key, "not carried", o.ID())
 			default:
@@ -163,8 +163,8 @@ func (c *Collection) Compare(back *Collection, losses *document.Losses) {
 	}
 }
 
-// agrees overlooks how a time or a pattern is spelt, and the order of references.
-func (o Object) agrees(other Object, key string) bool {
+// propertyEquals overlooks how a time or a pattern is spelt, and the order of references.
+func (o Object) propertyEquals(other Object, key string) bool {
 	switch {
 	case reflect.DeepEqual(o[key], other[key]):
 		return true

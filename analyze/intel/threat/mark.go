@@ -13,8 +13,8 @@ import (
 // Red is the label of what must not be passed on. A sharing mark that is not understood counts as it.
 const Red = "tlp:red"
 
-// colours are the lights by the words for them, as squeeze leaves these.
-var colours = func() map[string]string {
+// tlpByName are the lights by the words for them, as squeeze leaves these.
+var tlpByName = func() map[string]string {
 	all := map[string]string{}
 	for label, names := range map[string]string{
 		"tlp:clear": "clear 透明 无色", "tlp:white": "white 白 白色", "tlp:green": "green 绿 绿色", "tlp:amber": "amber yellow 黄 黄色 琥珀 琥珀色",
@@ -28,24 +28,24 @@ var colours = func() map[string]string {
 }()
 
 const (
-	// forbidding are phrases that forbid sharing wherever they stand.
-	forbidding = `(?:不得|不可|不能|不予|不宜|不准|不要|禁止|严禁|请勿|切勿|勿|不)(?:对外|向外|擅自|随意)?(?:共享|分享|外传|外发|外泄|公开|扩散)|` +
+	// noSharingPhrases are phrases that forbid sharing wherever they stand.
+	noSharingPhrases = `(?:不得|不可|不能|不予|不宜|不准|不要|禁止|严禁|请勿|切勿|勿|不)(?:对外|向外|擅自|随意)?(?:共享|分享|外传|外发|外泄|公开|扩散)|` +
 		`(?:不得|禁止|严禁|请勿|切勿)(?:对外|向外|擅自|随意)?(?:转发|传播)|不对外|内部(?:资料|使用|文件|掌握|参考|情报)|[仅只][限供](?:内部|本单位)|注意保密|(?:秘密|机密|绝密)[★级]`
-	// restricting are words that do so only as a whole tag: 内部 is a mark, 内部扫描 is none.
-	restricting = "红 红色 内部 内部级 秘密 机密 绝密 涉密 保密 敏感 工作秘密 商密 internal internaluseonly internalonly confidential secret restricted donotshare " +
+	// restrictedTags are words that do so only as a whole tag: 内部 is a mark, 内部扫描 is none.
+	restrictedTags = "红 红色 内部 内部级 秘密 机密 绝密 涉密 保密 敏感 工作秘密 商密 internal internaluseonly internalonly confidential secret restricted donotshare " +
 		"donotdistribute notforsharing noshare nosharing"
-	unrestricted = "无 公开 可公开 共享 可共享 可以共享 允许共享 非密 不涉密 public none na unclassified"
+	unrestrictedTags = "无 公开 可公开 共享 可共享 可以共享 允许共享 非密 不涉密 public none na unclassified"
 )
 
 var (
-	forbids          = regexp.MustCompile(forbidding)
-	lightInText      = regexp.MustCompile(`(?i)(?:^|[^a-z0-9._/-])tlp(?:[ _-]?v?[12]\.0)?(?:[ :=_(\[【"-]*(red|amber[ +_-]*strict|amber|yellow|green|white|clear|红|黄|琥珀|绿|白)| *: *\pL)`)
-	restrictingWords = strings.Fields(restricting)
-	openWords        = strings.Fields(unrestricted)
+	noSharingPattern = regexp.MustCompile(noSharingPhrases)
+	tlpInText        = regexp.MustCompile(`(?i)(?:^|[^a-z0-9._/-])tlp(?:[ _-]?v?[12]\.0)?(?:[ :=_(\[【"-]*(red|amber[ +_-]*strict|amber|yellow|green|white|clear|红|黄|琥珀|绿|白)| *: *\pL)`)
+	restrictingWords = strings.Fields(restrictedTags)
+	openWords        = strings.Fields(unrestrictedTags)
 )
 
-// squeeze keeps the letters of a text, in lower case: "TLP：Red" and "tlp 2.0 RED" both give "tlpred".
-func squeeze(text string) string {
+// lowerLetters keeps the letters of a text, in lower case: "TLP：Red" and "tlp 2.0 RED" both give "tlpred".
+func lowerLetters(text string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) {
 			return unicode.ToLower(r)
@@ -56,15 +56,15 @@ func squeeze(text string) string {
 
 // ParseMark reads a field that holds only a sharing mark, such as a TLP column, and gives its light; "" where sharing is not restricted.
 // A text that is not understood gives Red and false.
-func ParseMark(text string) (light string, understood bool) {
-	word := squeeze(text)
-	switch light = colours[strings.TrimPrefix(word, "tlp")]; {
-	case light != "":
-		return light, true
+func ParseMark(text string) (tlp string, understood bool) {
+	word := lowerLetters(text)
+	switch tlp = tlpByName[strings.TrimPrefix(word, "tlp")]; {
+	case tlp != "":
+		return tlp, true
 	case strings.Trim(document.Fold(text), " -/—") == "", slices.Contains(openWords, word):
 		return "", true
 	}
-	return Red, slices.Contains(restrictingWords, word) || forbids.MatchString(word)
+	return Red, slices.Contains(restrictingWords, word) || noSharingPattern.MatchString(word)
 }
 
 // MarkOfTag gives the light that a tag stands for; "" for a tag that is no sharing mark.
@@ -72,13 +72,13 @@ func MarkOfTag(tag string) string {
 	if len(tag) > valueBytesMax {
 		return MarkInText(tag)
 	}
-	word := squeeze(tag)
-	if rest, ok := strings.CutPrefix(word, "tlp"); ok && (colours[rest] != "" || !continuesWord(tag)) {
+	word := lowerLetters(tag)
+	if rest, ok := strings.CutPrefix(word, "tlp"); ok && (tlpByName[rest] != "" || !continuesWord(tag)) {
 		if rest == "exchr" { // MISP's name for the Chatham House Rule, which hides the source and not the value
 			return ""
 		}
-		light, _ := ParseMark(tag)
-		return light
+		tlp, _ := ParseMark(tag)
+		return tlp
 	}
 	if rest := strings.TrimPrefix(word, "密级"); slices.Contains(restrictingWords, rest) {
 		return Red
@@ -93,32 +93,32 @@ func continuesWord(tag string) bool {
 }
 
 // MarkInText gives the strictest light that a title or a remark states, as "TLP:AMBER" or as a phrase like 不得外传; "" where it states none.
-func MarkInText(text string) (light string) {
+func MarkInText(text string) (tlp string) {
 	if strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf }) {
-		if text = document.Fold(text); forbids.MatchString(text) {
+		if text = document.Fold(text); noSharingPattern.MatchString(text) {
 			return Red
 		}
 	}
 	if !strings.Contains(strings.ToLower(text), "tlp") {
 		return ""
 	}
-	for _, m := range lightInText.FindAllStringSubmatch(text, -1) {
+	for _, m := range tlpInText.FindAllStringSubmatch(text, -1) {
 		if m[1] == "" {
 			return Red
 		}
-		light = Stricter(light, colours[squeeze(m[1])])
+		tlp = Stricter(tlp, tlpByName[lowerLetters(m[1])])
 	}
-	return light
+	return tlp
 }
 
 // Stricter gives the stricter of two lights.
 func Stricter(a, b string) string {
-	if rank(b) > rank(a) {
+	if tlpRank(b) > tlpRank(a) {
 		return b
 	}
 	return a
 }
 
-func rank(label string) int {
-	return slices.IndexFunc(lights, func(l marking) bool { return l.label == label })
+func tlpRank(label string) int {
+	return slices.IndexFunc(tlpMarkings, func(l marking) bool { return l.label == label })
 }

@@ -32,10 +32,10 @@ const (
 )
 
 type kind struct {
-	name    string
-	aliases string
-	path    string // in a pattern
-	normal  func(string) (string, bool)
+	name      string
+	aliases   string
+	path      string // in a pattern
+	normalize func(string) (string, bool)
 }
 
 // kinds are in the order in which a value without a type is tried.
@@ -63,13 +63,13 @@ const (
 	valueBytesMax  = 4096
 )
 
-func (k kind) called(name string) bool {
+func (k kind) hasName(name string) bool {
 	return document.Named(name, k.name) || document.Named(name, k.aliases)
 }
 
 // IsKind tells whether feeds call a kind so.
 func IsKind(name string) bool {
-	return slices.ContainsFunc(kinds, func(k kind) bool { return k.called(name) })
+	return slices.ContainsFunc(kinds, func(k kind) bool { return k.hasName(name) })
 }
 
 // ParseObservable reads a value of a kind under any of its names. Without a name, the value's looks decide.
@@ -81,8 +81,8 @@ func ParseObservable(name, value string) (Observable, bool) {
 		return Observable{}, false
 	}
 	for _, k := range kinds {
-		if name == "" && (k.name != URL || strings.Contains(value, "/")) || name != "" && k.called(name) {
-			if normal, ok := k.normal(value); ok {
+		if name == "" && (k.name != URL || strings.Contains(value, "/")) || name != "" && k.hasName(name) {
+			if normal, ok := k.normalize(value); ok {
 				return Observable{k.name, normal}, true
 			}
 		}
@@ -91,15 +91,15 @@ func ParseObservable(name, value string) (Observable, bool) {
 }
 
 // Host is the address, network or domain in the value; "" for a kind that has none.
-func (x Observable) Host() string {
-	switch x.Kind {
+func (o Observable) Host() string {
+	switch o.Kind {
 	case IP, Network, Domain:
-		return x.Value
+		return o.Value
 	case IPPort, DomainPort:
-		host, _, _ := net.SplitHostPort(x.Value)
+		host, _, _ := net.SplitHostPort(o.Value)
 		return host
 	case URL:
-		if u, err := url.Parse(x.Value); err == nil {
+		if u, err := url.Parse(o.Value); err == nil {
 			return u.Hostname()
 		}
 	}

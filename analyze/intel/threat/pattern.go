@@ -17,16 +17,16 @@ const (
 )
 
 // Comparison is the observable as it stands between the brackets of a pattern.
-func (x Observable) Comparison() string {
-	path := kinds[slices.IndexFunc(kinds, func(k kind) bool { return k.name == x.Kind })].path
+func (o Observable) Comparison() string {
+	path := kinds[slices.IndexFunc(kinds, func(k kind) bool { return k.name == o.Kind })].path
 	if path == "" {
-		host, port, _ := net.SplitHostPort(x.Value)
+		host, port, _ := net.SplitHostPort(o.Value)
 		return fmt.Sprintf("%s = %s AND %s = %s", destination, pattern.Quote(host), destinationPort, port)
 	}
-	if strings.Contains(x.Value, ":") {
+	if strings.Contains(o.Value, ":") {
 		path = strings.Replace(path, "ipv4", "ipv6", 1)
 	}
-	return path + " = " + pattern.Quote(x.Value)
+	return path + " = " + pattern.Quote(o.Value)
 }
 
 // AnyOf is the pattern that each of the observables fulfils.
@@ -57,31 +57,31 @@ func Alternatives(e pattern.Expr) (all []Observable, exact bool) {
 	case pattern.Observation:
 		return Alternatives(e.Of)
 	case pattern.Comparison:
-		return compared(e)
+		return observablesOfComparison(e)
 	case pattern.Join:
 		if e.Op != "OR" {
-			return together(e.Terms)
+			return observablesOfConjunction(e.Terms)
 		}
 		exact = true
 		for _, term := range e.Terms {
-			some, whole := Alternatives(term)
-			all, exact = append(all, some...), exact && whole
+			some, termExact := Alternatives(term)
+			all, exact = append(all, some...), exact && termExact
 		}
 	}
 	return all, exact
 }
 
-// ends are the paths that say more than an observable does: on which side of a connection or a mail it stands.
-var ends = map[string][]string{
+// endpointPaths are the paths that say more than an observable does: on which side of a connection or a mail it stands.
+var endpointPaths = map[string][]string{
 	destination: {IP, Domain}, "network-traffic:src_ref.value": {IP}, "email-message:from_ref.value": {"email"},
 	"hostname:value": {Domain}, "x-opencti-hostname:value": {Domain}, // OpenCTI: that a name is a machine's
 }
 
-func compared(c pattern.Comparison) (all []Observable, exact bool) {
+func observablesOfComparison(c pattern.Comparison) (all []Observable, exact bool) {
 	if c.Negated || c.Op != "=" && c.Op != "IN" && c.Op != "ISSUBSET" {
 		return nil, false
 	}
-	names, path := ends[c.Path], strings.Replace(c.Path, "ipv6", "ipv4", 1)
+	names, path := endpointPaths[c.Path], strings.Replace(c.Path, "ipv6", "ipv4", 1)
 	if i := slices.IndexFunc(kinds, func(k kind) bool { return k.path != "" && document.Named(path, k.path) }); i >= 0 {
 		names, exact = []string{kinds[i].name}, true
 	}
@@ -96,24 +96,24 @@ func compared(c pattern.Comparison) (all []Observable, exact bool) {
 	return all, exact && len(all) == len(c.Values) && len(all) > 0
 }
 
-// together knows the two conjunctions that come down to single values: a file, which its digest names whatever else is said of it, and an end of a
+// observablesOfConjunction knows the two conjunctions that come down to single values: a file, which its digest names whatever else is said of it, and an end of a
 // connection with its type or port.
-func together(terms []pattern.Expr) (all []Observable, exact bool) {
+func observablesOfConjunction(terms []pattern.Expr) (all []Observable, exact bool) {
 	var digests, hosts []Observable
 	var ports []string
-	others, toward := 0, false
+	others, isDestination := 0, false
 	for _, term := range flatten(terms) {
 		c, _ := term.(pattern.Comparison)
 		equal := c.Op == "=" && !c.Negated
 		switch {
-		case aboutFile(term):
+		case isAboutFile(term):
 			some, _ := Alternatives(term)
 			digests, others = append(digests, some...), others+1
-		case equal && ends[c.Path] != nil && hosts == nil:
-			if hosts, _ = compared(c); hosts == nil {
+		case equal && endpointPaths[c.Path] != nil && hosts == nil:
+			if hosts, _ = observablesOfComparison(c); hosts == nil {
 				others++
 			}
-			toward = c.Path == destination
+			isDestination = c.Path == destination
 		case equal && c.Path == destinationPort:
 			ports = append(ports, c.Values[0].Text)
 		case !equal || c.Path != destinationType && c.Path != "network-traffic:src_ref.type":
@@ -126,7 +126,7 @@ func together(terms []pattern.Expr) (all []Observable, exact bool) {
 	case ports == nil:
 		return hosts, false
 	}
-	if x, ok := ParseObservable(hosts[0].Kind+":port", hosts[0].Value+"|"+ports[0]); ok && toward && len(ports) == 1 {
+	if x, ok := ParseObservable(hosts[0].Kind+":port", hosts[0].Value+"|"+ports[0]); ok && isDestination && len(ports) == 1 {
 		return []Observable{x}, true
 	}
 	return nil, false
@@ -143,9 +143,9 @@ func flatten(terms []pattern.Expr) (all []pattern.Expr) {
 	return all
 }
 
-func aboutFile(e pattern.Expr) bool {
+func isAboutFile(e pattern.Expr) bool {
 	if j, ok := e.(pattern.Join); ok {
-		return !slices.ContainsFunc(j.Terms, func(term pattern.Expr) bool { return !aboutFile(term) })
+		return !slices.ContainsFunc(j.Terms, func(term pattern.Expr) bool { return !isAboutFile(term) })
 	}
 	c, _ := e.(pattern.Comparison)
 	return strings.HasPrefix(c.Path, "file:")

@@ -10,8 +10,8 @@ import (
 
 type marking struct{ label, id string }
 
-// lights are the markings of the Traffic Light Protocol, 1 and 2, under the ids that OASIS gave them; the strictest is last.
-var lights = []marking{
+// tlpMarkings are the markings of the Traffic Light Protocol, 1 and 2, under the ids that OASIS gave them; the strictest is last.
+var tlpMarkings = []marking{
 	{"tlp:clear", "marking-definition--94868c89-83c2-464b-929b-a1a8aa3c8487"},
 	{"tlp:white", "marking-definition--613f2e26-407d-48c7-9eca-b8e91df99dc9"},
 	{"tlp:green", "marking-definition--34098fce-860f-48ae-8e50-ebd3cc5e41da"},
@@ -25,7 +25,7 @@ var lights = []marking{
 
 // Label adds a label; one such as "tlp:amber" becomes that marking.
 func (o Object) Label(label string) {
-	for _, l := range lights {
+	for _, l := range tlpMarkings {
 		if strings.EqualFold(label, l.label) {
 			o.Append("object_marking_refs", l.id)
 			return
@@ -38,15 +38,15 @@ func (o Object) Label(label string) {
 
 // TLP is the strictest light on an object or on any part of it, as a label; "" where there is none. Tags count, and a mark that is not understood is Red.
 func (c *Collection) TLP(o Object) string {
-	light, _ := c.mark(o)
-	return light
+	tlp, _ := c.strictestMark(o)
+	return tlp
 }
 
-// mark also gives the text or id that decided.
-func (c *Collection) mark(o Object) (light, by string) {
-	weigh := func(other, text string) {
-		if Stricter(light, other) != light {
-			light, by = other, text
+// strictestMark also gives the text or id that decided.
+func (c *Collection) strictestMark(o Object) (tlp, decidedBy string) {
+	consider := func(other, text string) {
+		if Stricter(tlp, other) != tlp {
+			tlp, decidedBy = other, text
 		}
 	}
 	refs := append(o.Texts("object_marking_refs"), o.Text("object_marking_refs"))
@@ -55,41 +55,41 @@ func (c *Collection) mark(o Object) (light, by string) {
 	}
 	undefined := ""
 	for _, id := range refs {
-		if i := slices.IndexFunc(lights, func(l marking) bool { return strings.EqualFold(l.id, id) }); i >= 0 {
-			weigh(lights[i].label, id)
+		if i := slices.IndexFunc(tlpMarkings, func(l marking) bool { return strings.EqualFold(l.id, id) }); i >= 0 {
+			consider(tlpMarkings[i].label, id)
 		} else if definition := c.Get(id); definition != nil {
-			weigh(defined(definition), id)
+			consider(tlpOfDefinition(definition), id)
 		} else if other := MarkOfTag(id); other != "" { // a name where an id belongs
-			weigh(other, id)
+			consider(other, id)
 		} else {
 			undefined = cmp.Or(undefined, id)
 		}
 	}
 	for _, tag := range append(o.Texts("labels"), o.Text("labels")) {
 		if tag != "" {
-			weigh(MarkOfTag(tag), tag)
+			consider(MarkOfTag(tag), tag)
 		}
 	}
 	for _, key := range []string{"tlp", "x_tlp"} {
 		if text := o.Text(key); text != "" {
 			other, _ := ParseMark(text)
-			weigh(other, text)
+			consider(other, text)
 		}
 	}
-	if light == "" && undefined != "" { // beside a light it is a copyright notice, which TAXII servers send once
+	if tlp == "" && undefined != "" { // beside a light it is a copyright notice, which TAXII servers send once
 		return Red, undefined
 	}
-	return light, by
+	return tlp, decidedBy
 }
 
-// defined is the light of a marking definition. Some feeds define the lights anew; a statement restricts sharing only where it says so.
-func defined(marking Object) string {
+// tlpOfDefinition is the light of a marking definition. Some feeds define the lights anew; a statement restricts sharing only where it says so.
+func tlpOfDefinition(marking Object) string {
 	definition, _ := marking["definition"].(map[string]any)
 	name, statement := marking.Text("name"), Object(definition).Text("statement")
 	switch tlp := Object(definition).Text("tlp"); {
 	case tlp != "":
-		light, _ := ParseMark(tlp)
-		return light
+		label, _ := ParseMark(tlp)
+		return label
 	case statement != "":
 		return Stricter(MarkOfTag(statement), MarkOfTag(name))
 	case strings.HasPrefix(strings.ToLower(name), "pap:"): // limits what is done about a value, not who learns it
@@ -100,12 +100,12 @@ func defined(marking Object) string {
 
 // Mark gives an object the standard marking of a light that text stands for, so that other programs honour it too. What is held back by other
 // words than TLP:RED is reported.
-func (o Object) Mark(light, text string, losses *document.Losses) {
-	if light == "" || slices.ContainsFunc(lights, func(l marking) bool { return l.label == light && slices.Contains(o.Texts("object_marking_refs"), l.id) }) {
+func (o Object) Mark(tlp, text string, losses *document.Losses) {
+	if tlp == "" || slices.ContainsFunc(tlpMarkings, func(l marking) bool { return l.label == tlp && slices.Contains(o.Texts("object_marking_refs"), l.id) }) {
 		return
 	}
-	o.Label(light)
-	if light == Red && colours[strings.TrimPrefix(squeeze(text), "tlp")] != Red {
+	o.Label(tlp)
+	if tlp == Red && tlpByName[strings.TrimPrefix(lowerLetters(text), "tlp")] != Red {
 		losses.Add("sharing mark", "forbids sharing or is not understood: taken as TLP:RED", text)
 	}
 }
@@ -116,8 +116,8 @@ func (c *Collection) SettleMarks(objects []Object, losses *document.Losses) {
 		if o.Type() != "indicator" {
 			continue
 		}
-		if light, by := c.mark(o); rank(light) > rank("tlp:amber") && !slices.Contains(lights, marking{light, by}) {
-			o.Mark(light, by, losses)
+		if tlp, by := c.strictestMark(o); tlpRank(tlp) > tlpRank("tlp:amber") && !slices.Contains(tlpMarkings, marking{tlp, by}) {
+			o.Mark(tlp, by, losses)
 		}
 	}
 }
