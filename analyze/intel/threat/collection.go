@@ -14,16 +14,16 @@ import (
 	"fengsui/analyze/intel/pattern"
 )
 
-// ObjectsMax bounds a collection.
+// ObjectsMax is the maximum number of objects in a collection.
 const ObjectsMax = 1_000_000
 
 // ErrTooMany is the error for more than ObjectsMax. It wraps document.ErrTooLarge.
 var ErrTooMany = fmt.Errorf("%w: more than %d objects; take them in parts", document.ErrTooLarge, ObjectsMax)
 
-// Collection is objects in the order in which they came, each id once.
+// Collection holds objects in insertion order, with unique ids.
 type Collection struct {
 	Objects []Object
-	Now     time.Time // stands in for a time that a source does not give, and says what has expired
+	Now     time.Time // the default for a time that a source omits, and the reference for expiry
 
 	indexByID map[string]int
 	err       error
@@ -35,7 +35,7 @@ func NewCollection(now time.Time) *Collection {
 	return &Collection{Objects: []Object{}, Now: now.UTC().Truncate(time.Second), indexByID: map[string]int{}}
 }
 
-// Get is nil for an id that is not there.
+// Get returns the object with the given id, or nil.
 func (c *Collection) Get(id string) Object {
 	if i, ok := c.indexByID[id]; ok {
 		return c.Objects[i]
@@ -43,27 +43,28 @@ func (c *Collection) Get(id string) Object {
 	return nil
 }
 
-// Err says whether objects found no room.
+// Err returns ErrTooMany if objects were dropped because the collection was full.
 func (c *Collection) Err() error { return c.err }
 
-// Skip reports a part of a file that may hold an indicator and could not be read.
+// Skip records as a loss a part of a file that could not be read and may hold an indicator.
 func (c *Collection) Skip(losses *document.Losses, what, reason, example string) {
 	c.Miss()
 	losses.Add(what, reason, example)
 }
 
-// Miss is Skip for a part that is reported already.
+// Miss is like Skip, for a part whose loss is already recorded.
 func (c *Collection) Miss() { c.unread++ }
 
-// Unread counts those parts. While there is one, a value that is missing here may still stand in its source.
+// Unread returns the number of parts passed to Skip or Miss. If it is not zero, a value that is missing here may still
+// be in the source.
 func (c *Collection) Unread() int { return c.unread }
 
-// SourceOf is the name of who said it, short enough to be repeated on every line of a list.
+// SourceOf returns the name of an object's source, short enough to be repeated on every line of a list.
 func (c *Collection) SourceOf(o Object) string {
 	return Brief(cmp.Or(o.Text(Source), c.Get(o.Text("created_by_ref")).Text("name")))
 }
 
-// Brief cuts a text that many objects are to repeat, lest a small file grow huge.
+// Brief truncates a text that many objects will repeat, so that a small file cannot expand hugely.
 func Brief(text string) string { return fmt.Sprintf("%.200s", text) }
 
 func isID(s string) bool {
@@ -71,7 +72,8 @@ func isID(s string) bool {
 	return ok && kind != "" && len(kind) <= 250 && strings.Trim(kind, "abcdefghijklmnopqrstuvwxyz0123456789-_") == "" && uuid.Validate(UUID(s)) == nil
 }
 
-// Add checks an object and completes what STIX 2.1 demands of it. Of two versions the later stays. It tells whether the id is now there.
+// Add validates an object and fills in the properties that STIX 2.1 requires. Of two versions, the later is kept. Add
+// reports whether the collection has the id afterwards.
 func (c *Collection) Add(o Object, losses *document.Losses) bool {
 	if !isID(o.ID()) || o.ID() != o.Type()+"--"+UUID(o.ID()) {
 		c.Skip(losses, "object", "has no id of the form type--UUID", o.ID())
@@ -112,7 +114,8 @@ func (o Object) checkPattern() (err error) {
 var observableTypes = strings.Fields(`artifact autonomous-system directory domain-name email-addr email-message file ipv4-addr ipv6-addr mac-addr mutex
 	network-traffic process software url user-account windows-registry-key x509-certificate`)
 
-// IsFact tells whether the object is a thing seen, which has no versions, and not somebody's statement.
+// IsFact reports whether the object is a STIX cyber-observable, which has no versions, rather than an assertion by an
+// author.
 func (o Object) IsFact() bool { return slices.Contains(observableTypes, o.Type()) }
 
 func (c *Collection) fillDefaults(o Object) {
@@ -143,7 +146,8 @@ func (c *Collection) fillDefaults(o Object) {
 	}
 }
 
-// Compare counts what of c is missing or different in back, which is c as it came back from a format.
+// Compare records as losses the data of c that is missing or different in back, which is c after a round trip through a
+// format.
 func (c *Collection) Compare(back *Collection, losses *document.Losses) {
 	for _, o := range c.Objects {
 		other := back.Get(o.ID())
@@ -163,7 +167,8 @@ func (c *Collection) Compare(back *Collection, losses *document.Losses) {
 	}
 }
 
-// propertyEquals overlooks how a time or a pattern is spelt, and the order of references.
+// propertyEquals compares one property of two objects, ignoring the formatting of times and patterns and the order of
+// references.
 func (o Object) propertyEquals(other Object, key string) bool {
 	switch {
 	case reflect.DeepEqual(o[key], other[key]):

@@ -10,10 +10,10 @@ import (
 	"fengsui/analyze/document"
 )
 
-// Red is the label of what must not be passed on. A sharing mark that is not understood counts as it.
+// Red is the TLP label of data that must not be shared. An unrecognized sharing mark is treated as Red.
 const Red = "tlp:red"
 
-// tlpByName are the lights by the words for them, as squeeze leaves these.
+// tlpByName maps the names of TLP levels, as normalized by lowerLetters, to their labels.
 var tlpByName = func() map[string]string {
 	all := map[string]string{}
 	for label, names := range map[string]string{
@@ -28,10 +28,10 @@ var tlpByName = func() map[string]string {
 }()
 
 const (
-	// noSharingPhrases are phrases that forbid sharing wherever they stand.
+	// noSharingPhrases forbid sharing wherever they occur in a text.
 	noSharingPhrases = `(?:不得|不可|不能|不予|不宜|不准|不要|禁止|严禁|请勿|切勿|勿|不)(?:对外|向外|擅自|随意)?(?:共享|分享|外传|外发|外泄|公开|扩散)|` +
 		`(?:不得|禁止|严禁|请勿|切勿)(?:对外|向外|擅自|随意)?(?:转发|传播)|不对外|内部(?:资料|使用|文件|掌握|参考|情报)|[仅只][限供](?:内部|本单位)|注意保密|(?:秘密|机密|绝密)[★级]`
-	// restrictedTags are words that do so only as a whole tag: 内部 is a mark, 内部扫描 is none.
+	// restrictedTags forbid sharing only as a whole tag: 内部 (internal) is a mark, but 内部扫描 (internal scan) is not.
 	restrictedTags = "红 红色 内部 内部级 秘密 机密 绝密 涉密 保密 敏感 工作秘密 商密 internal internaluseonly internalonly confidential secret restricted donotshare " +
 		"donotdistribute notforsharing noshare nosharing"
 	unrestrictedTags = "无 公开 可公开 共享 可共享 可以共享 允许共享 非密 不涉密 public none na unclassified"
@@ -44,7 +44,7 @@ var (
 	openWords        = strings.Fields(unrestrictedTags)
 )
 
-// lowerLetters keeps the letters of a text, in lower case: "TLP：Red" and "tlp 2.0 RED" both give "tlpred".
+// lowerLetters returns only the letters of a text, in lower case: "TLP：Red" and "tlp 2.0 RED" both give "tlpred".
 func lowerLetters(text string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) {
@@ -54,8 +54,8 @@ func lowerLetters(text string) string {
 	}, document.Fold(text))
 }
 
-// ParseMark reads a field that holds only a sharing mark, such as a TLP column, and gives its light; "" where sharing is not restricted.
-// A text that is not understood gives Red and false.
+// ParseMark parses a field that holds only a sharing mark, such as a TLP column, and returns its TLP label, or "" if
+// sharing is not restricted. For an unrecognized text it returns Red and false.
 func ParseMark(text string) (tlp string, understood bool) {
 	word := lowerLetters(text)
 	switch tlp = tlpByName[strings.TrimPrefix(word, "tlp")]; {
@@ -67,7 +67,7 @@ func ParseMark(text string) (tlp string, understood bool) {
 	return Red, slices.Contains(restrictingWords, word) || noSharingPattern.MatchString(word)
 }
 
-// MarkOfTag gives the light that a tag stands for; "" for a tag that is no sharing mark.
+// MarkOfTag returns the TLP label for a tag, or "" if the tag is not a sharing mark.
 func MarkOfTag(tag string) string {
 	if len(tag) > valueBytesMax {
 		return MarkInText(tag)
@@ -86,13 +86,14 @@ func MarkOfTag(tag string) string {
 	return MarkInText(tag)
 }
 
-// continuesWord tells a name such as "TLPLoader" from a mark.
+// continuesWord reports whether the "tlp" at the start of tag is part of a longer word, such as "TLPLoader".
 func continuesWord(tag string) bool {
 	tag = strings.ToLower(document.Fold(tag))
 	return len(tag) > 3 && strings.HasPrefix(tag, "tlp") && tag[3] >= 'a' && tag[3] <= 'z'
 }
 
-// MarkInText gives the strictest light that a title or a remark states, as "TLP:AMBER" or as a phrase like 不得外传; "" where it states none.
+// MarkInText returns the strictest TLP label that a title or a remark states, as "TLP:AMBER" or as a phrase like 不得外传
+// (do not distribute). It returns "" if there is none.
 func MarkInText(text string) (tlp string) {
 	if strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf }) {
 		if text = document.Fold(text); noSharingPattern.MatchString(text) {
@@ -111,7 +112,7 @@ func MarkInText(text string) (tlp string) {
 	return tlp
 }
 
-// Stricter gives the stricter of two lights.
+// Stricter returns the stricter of two TLP labels.
 func Stricter(a, b string) string {
 	if tlpRank(b) > tlpRank(a) {
 		return b

@@ -15,20 +15,21 @@ import (
 	"fengsui/analyze/document"
 )
 
-// Object is one piece of intelligence. Its values have the types that encoding/json decodes to, with json.Number. It is open, not a struct, because
-// a site must pass on what it does not understand.
+// Object is one piece of intelligence. Its values have the types that encoding/json decodes to, with json.Number. It is
+// a map rather than a struct, because a site must pass on properties that it does not understand.
 type Object map[string]any
 
-// Properties of our own.
+// Custom properties that Fengsui defines.
 const (
-	Severity = "x_severity" // 1 (worst) to 4, as alerts have it
-	Source   = "x_source"   // who said so, where there is only a name
+	Severity = "x_severity" // 1 (worst) to 4, like alert levels
+	Source   = "x_source"   // the source, if only its name is known
 )
 
-// New begins an object. See ID for the seed.
+// New returns an object with only a type and an id. See ID for the seed.
 func New(kind, seed string) Object { return Object{"type": kind, "id": ID(kind, seed)} }
 
-// ID makes an id of a UUID, or derives one from any other text, so that a file read twice gives the same objects.
+// ID returns an id that uses seed if it is a UUID, and is derived from seed otherwise, so that reading a file twice
+// gives the same objects.
 func ID(kind, seed string) string {
 	u, err := uuid.Parse(seed)
 	if err != nil || u.Variant() != uuid.RFC4122 || u.Version() < 1 || u.Version() > 8 {
@@ -37,16 +38,16 @@ func ID(kind, seed string) string {
 	return kind + "--" + u.String()
 }
 
-// UUID is an id without its type.
+// UUID returns an id without its type.
 func UUID(id string) string { return id[max(0, len(id)-36):] }
 
-// Type is such as "indicator" or "malware".
+// Type returns the object's type, such as "indicator" or "malware".
 func (o Object) Type() string { return o.Text("type") }
 
-// ID is type--UUID.
+// ID returns the object's id, which has the form type--UUID.
 func (o Object) ID() string { return o.Text("id") }
 
-// Text is a property that is a text or a number, else "".
+// Text returns a string or number property as text, or "" for any other.
 func (o Object) Text(key string) string {
 	switch v := o[key].(type) {
 	case string:
@@ -57,13 +58,13 @@ func (o Object) Text(key string) string {
 	return ""
 }
 
-// Bool tells whether a property is true.
+// Bool reports whether a property is true.
 func (o Object) Bool(key string) bool {
 	yes, _ := o[key].(bool)
 	return yes
 }
 
-// Time is zero for a property that is no time.
+// Time returns a property as a time, or zero if it is not one.
 func (o Object) Time(key string) time.Time {
 	if o[key] == nil {
 		return time.Time{}
@@ -72,7 +73,7 @@ func (o Object) Time(key string) time.Time {
 	return t
 }
 
-// Texts are the texts in a list.
+// Texts returns the strings in a list property.
 func (o Object) Texts(key string) []string { return members[string](o[key]) }
 
 func members[T any](value any) []T {
@@ -119,7 +120,7 @@ func (o Object) Append(key string, texts ...string) {
 	}
 }
 
-// Relate makes a relationship. Without a seed its id follows from what it says.
+// Relate returns a relationship. If seed is empty, the id is derived from the source, the type and the target.
 func Relate(seed, source, how, target string) Object {
 	o := New("relationship", cmp.Or(seed, source+how+target))
 	o["source_ref"], o["target_ref"] = source, target

@@ -21,7 +21,7 @@ type Observable struct {
 	Value string `json:"value"`
 }
 
-// The kinds that name a place in a network. The others are in the table below.
+// These are the kinds that identify a network location. The others are in the table below.
 const (
 	IP         = "ip"
 	Network    = "cidr"
@@ -34,7 +34,7 @@ const (
 type kind struct {
 	name      string
 	aliases   string
-	path      string // in a pattern
+	path      string // the property path in a STIX pattern
 	normalize func(string) (string, bool)
 }
 
@@ -67,12 +67,13 @@ func (k kind) hasName(name string) bool {
 	return document.Named(name, k.name) || document.Named(name, k.aliases)
 }
 
-// IsKind tells whether feeds call a kind so.
+// IsKind reports whether name is the name of a kind, or one of the aliases that feeds use.
 func IsKind(name string) bool {
 	return slices.ContainsFunc(kinds, func(k kind) bool { return k.hasName(name) })
 }
 
-// ParseObservable reads a value of a kind under any of its names. Without a name, the value's looks decide.
+// ParseObservable parses a value of the kind with the given name or alias. If name is empty, the kind is inferred from
+// the value.
 func ParseObservable(name, value string) (Observable, bool) {
 	if len(value) > 2*valueBytesMax {
 		return Observable{}, false
@@ -90,7 +91,7 @@ func ParseObservable(name, value string) (Observable, bool) {
 	return Observable{}, false
 }
 
-// Host is the address, network or domain in the value; "" for a kind that has none.
+// Host returns the address, network or domain in the value, or "" for a kind that has none.
 func (o Observable) Host() string {
 	switch o.Kind {
 	case IP, Network, Domain:
@@ -124,7 +125,7 @@ func normalNetwork(s string) (string, bool) {
 
 var domainName = regexp.MustCompile(`^([a-z0-9_-]+\.)+[a-z][a-z0-9-]+$`)
 
-// NormalDomain gives a name of two labels or more as it is on the wire: in lower case and punycode.
+// NormalDomain returns a name of two or more labels as it is on the wire: in lower case and punycode.
 func NormalDomain(s string) (string, bool) {
 	s = strings.ToLower(strings.Trim(strings.TrimPrefix(s, "*."), "."))
 	if len(s) <= valueBytesMax && strings.ContainsFunc(s, func(r rune) bool { return r > unicode.MaxASCII }) {
@@ -161,7 +162,7 @@ var (
 // normalURL also takes the forms without a scheme: IP:URI, IP:Port/URI and domain:Port/URI.
 func normalURL(s string) (string, bool) {
 	if !scheme.MatchString(s) && !likeNetwork.MatchString(s) {
-		if at := strings.Index(s, "://"); at >= 0 && !strings.Contains(s[:at], "/") { // something sticks to the scheme
+		if at := strings.Index(s, "://"); at >= 0 && !strings.Contains(s[:at], "/") { // extra text is attached to the scheme
 			return "", false
 		}
 		s = "http://" + s

@@ -16,7 +16,7 @@ const (
 	destinationPort = "network-traffic:dst_port"
 )
 
-// Comparison is the observable as it stands between the brackets of a pattern.
+// Comparison returns the observable as a comparison, for use between the brackets of a pattern.
 func (o Observable) Comparison() string {
 	path := kinds[slices.IndexFunc(kinds, func(k kind) bool { return k.name == o.Kind })].path
 	if path == "" {
@@ -29,7 +29,7 @@ func (o Observable) Comparison() string {
 	return path + " = " + pattern.Quote(o.Value)
 }
 
-// AnyOf is the pattern that each of the observables fulfils.
+// AnyOf returns a pattern that matches any of the observables.
 func AnyOf(all ...Observable) string {
 	terms := make([]string, len(all))
 	for i, x := range all {
@@ -38,8 +38,9 @@ func AnyOf(all ...Observable) string {
 	return strings.Join(terms, " OR ")
 }
 
-// Observables are the values of an indicator of which each alone is a hit; exact tells whether they say all that its pattern says.
-// A value that counts only together with another, or in some order or number, is not among them: it would raise alerts that the author did not mean.
+// Observables returns the values of an indicator that each match its pattern alone. exact reports whether they express
+// the whole pattern. A value that counts only together with another, or in some order or number, is excluded, because
+// it would raise alerts that the author did not intend.
 func (o Object) Observables() (all []Observable, exact bool) {
 	if o.Type() != "indicator" || o.Text("pattern_type") != "stix" {
 		return nil, false
@@ -51,7 +52,7 @@ func (o Object) Observables() (all []Observable, exact bool) {
 	return Alternatives(e)
 }
 
-// Alternatives is Observables for a pattern, or a part of one.
+// Alternatives is like Object.Observables, for a pattern or a part of one.
 func Alternatives(e pattern.Expr) (all []Observable, exact bool) {
 	switch e := e.(type) {
 	case pattern.Observation:
@@ -71,10 +72,11 @@ func Alternatives(e pattern.Expr) (all []Observable, exact bool) {
 	return all, exact
 }
 
-// endpointPaths are the paths that say more than an observable does: on which side of a connection or a mail it stands.
+// endpointPaths are the paths that are more specific than an observable, because they name one side of a connection or
+// a mail.
 var endpointPaths = map[string][]string{
 	destination: {IP, Domain}, "network-traffic:src_ref.value": {IP}, "email-message:from_ref.value": {"email"},
-	"hostname:value": {Domain}, "x-opencti-hostname:value": {Domain}, // OpenCTI: that a name is a machine's
+	"hostname:value": {Domain}, "x-opencti-hostname:value": {Domain}, // OpenCTI's type for the name of a machine
 }
 
 func observablesOfComparison(c pattern.Comparison) (all []Observable, exact bool) {
@@ -96,8 +98,8 @@ func observablesOfComparison(c pattern.Comparison) (all []Observable, exact bool
 	return all, exact && len(all) == len(c.Values) && len(all) > 0
 }
 
-// observablesOfConjunction knows the two conjunctions that come down to single values: a file, which its digest names whatever else is said of it, and an end of a
-// connection with its type or port.
+// observablesOfConjunction handles the two conjunctions that reduce to single values: a file, which its digest
+// identifies regardless of the other terms, and a connection endpoint with its type or port.
 func observablesOfConjunction(terms []pattern.Expr) (all []Observable, exact bool) {
 	var digests, hosts []Observable
 	var ports []string

@@ -40,8 +40,9 @@ var (
 	padded     = regexp.MustCompile(`^\d{3}\.\d{3}\.\d{3}\.\d{3}$`)
 )
 
-// Repair undoes what copying and typing do to one value, where only one thing can be meant: defanging, full-width and invisible characters,
-// Chinese punctuation at its end, a dotted mask, an address padded with zeros. It leaves a value in its normal form as it is.
+// Repair undoes unambiguous damage from copying and typing a value: defanging, full-width and invisible characters,
+// trailing Chinese punctuation, a dotted netmask, and zero-padded addresses. A value in normal form is returned
+// unchanged.
 func Repair(value string) string {
 	value = Refang(strings.TrimSpace(value))
 	if strings.ContainsFunc(value, func(r rune) bool { return r >= utf8.RuneSelf }) {
@@ -68,7 +69,7 @@ func Repair(value string) string {
 	return value
 }
 
-// foldValue spares the path of a URL, where a full-width character may be part of a file's name.
+// foldValue normalizes full-width characters, except in the path of a URL, where they may be part of a file name.
 func foldValue(value string) string {
 	value = strings.TrimRightFunc(value, func(r rune) bool {
 		return unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) || strings.ContainsRune("，。；、：！？", r)
@@ -85,7 +86,7 @@ func foldValue(value string) string {
 	return strings.ReplaceAll(document.Fold(value), "。", ".") + path
 }
 
-// isPunctuation tells the characters beyond ASCII that no name has.
+// isPunctuation reports whether r is a non-ASCII character that cannot occur in a domain name.
 func isPunctuation(r rune) bool {
 	return r >= utf8.RuneSelf && (unicode.IsPunct(r) || unicode.IsSpace(r) || unicode.Is(unicode.Sm, r))
 }
@@ -95,7 +96,7 @@ var China = chinatime.Zone()
 
 var statesZone = regexp.MustCompile(`^\d{9,13}$|:\d\d(\.\d+)? ?(Z|[+-]\d\d:?\d\d|UTC|GMT)$`)
 
-// ParseTime reads a time as people, spreadsheets and feeds write it. One that names no zone is in the given one.
+// ParseTime parses a time as people, spreadsheets and feeds write it. zone applies unless the text names one.
 func ParseTime(s string, zone *time.Location) (time.Time, bool) {
 	t, ok := document.ParseTimeIn(s, zone)
 	if ok && statesZone.MatchString(s) {

@@ -10,7 +10,8 @@ import (
 
 type marking struct{ label, id string }
 
-// tlpMarkings are the markings of the Traffic Light Protocol, 1 and 2, under the ids that OASIS gave them; the strictest is last.
+// tlpMarkings are the markings of the Traffic Light Protocol (TLP), versions 1 and 2, with the ids that OASIS assigned.
+// The strictest is last.
 var tlpMarkings = []marking{
 	{"tlp:clear", "marking-definition--94868c89-83c2-464b-929b-a1a8aa3c8487"},
 	{"tlp:white", "marking-definition--613f2e26-407d-48c7-9eca-b8e91df99dc9"},
@@ -23,7 +24,7 @@ var tlpMarkings = []marking{
 	{"tlp:red", "marking-definition--e828b379-4e03-4974-9ac4-e53a884c97c1"},
 }
 
-// Label adds a label; one such as "tlp:amber" becomes that marking.
+// Label adds a label. A TLP label such as "tlp:amber" is added as the corresponding marking instead.
 func (o Object) Label(label string) {
 	for _, l := range tlpMarkings {
 		if strings.EqualFold(label, l.label) {
@@ -36,13 +37,14 @@ func (o Object) Label(label string) {
 	}
 }
 
-// TLP is the strictest light on an object or on any part of it, as a label; "" where there is none. Tags count, and a mark that is not understood is Red.
+// TLP returns the strictest TLP label on an object or on any part of it, or "" if there is none. Tags count, and an
+// unrecognized mark is Red.
 func (c *Collection) TLP(o Object) string {
 	tlp, _ := c.strictestMark(o)
 	return tlp
 }
 
-// strictestMark also gives the text or id that decided.
+// strictestMark is like TLP, but also returns the text or id that determined the result.
 func (c *Collection) strictestMark(o Object) (tlp, decidedBy string) {
 	consider := func(other, text string) {
 		if Stricter(tlp, other) != tlp {
@@ -59,7 +61,7 @@ func (c *Collection) strictestMark(o Object) (tlp, decidedBy string) {
 			consider(tlpMarkings[i].label, id)
 		} else if definition := c.Get(id); definition != nil {
 			consider(tlpOfDefinition(definition), id)
-		} else if other := MarkOfTag(id); other != "" { // a name where an id belongs
+		} else if other := MarkOfTag(id); other != "" { // a name in place of an id
 			consider(other, id)
 		} else {
 			undefined = cmp.Or(undefined, id)
@@ -76,13 +78,14 @@ func (c *Collection) strictestMark(o Object) (tlp, decidedBy string) {
 			consider(other, text)
 		}
 	}
-	if tlp == "" && undefined != "" { // beside a light it is a copyright notice, which TAXII servers send once
+	if tlp == "" && undefined != "" { // next to a TLP marking, an undefined one is a copyright notice, which TAXII servers send once
 		return Red, undefined
 	}
 	return tlp, decidedBy
 }
 
-// tlpOfDefinition is the light of a marking definition. Some feeds define the lights anew; a statement restricts sharing only where it says so.
+// tlpOfDefinition returns the TLP label of a marking definition. Some feeds redefine the TLP markings. A statement
+// restricts sharing only if it says so.
 func tlpOfDefinition(marking Object) string {
 	definition, _ := marking["definition"].(map[string]any)
 	name, statement := marking.Text("name"), Object(definition).Text("statement")
@@ -92,14 +95,14 @@ func tlpOfDefinition(marking Object) string {
 		return label
 	case statement != "":
 		return Stricter(MarkOfTag(statement), MarkOfTag(name))
-	case strings.HasPrefix(strings.ToLower(name), "pap:"): // limits what is done about a value, not who learns it
+	case strings.HasPrefix(strings.ToLower(name), "pap:"): // PAP restricts actions on a value, not its sharing
 		return ""
 	}
 	return cmp.Or(MarkOfTag(name), Red)
 }
 
-// Mark gives an object the standard marking of a light that text stands for, so that other programs honour it too. What is held back by other
-// words than TLP:RED is reported.
+// Mark adds the standard marking for a TLP label that was derived from text, so that other programs honour it too. If
+// the label is Red but text is not TLP:RED, that is recorded in losses.
 func (o Object) Mark(tlp, text string, losses *document.Losses) {
 	if tlp == "" || slices.ContainsFunc(tlpMarkings, func(l marking) bool { return l.label == tlp && slices.Contains(o.Texts("object_marking_refs"), l.id) }) {
 		return
@@ -110,7 +113,8 @@ func (o Object) Mark(tlp, text string, losses *document.Losses) {
 	}
 }
 
-// SettleMarks calls Mark for each indicator that a tag, a marking of the source's own or an undefined marking keeps from being shared.
+// SettleMarks calls Mark for each indicator whose sharing is restricted by a tag, a custom marking or an undefined
+// marking.
 func (c *Collection) SettleMarks(objects []Object, losses *document.Losses) {
 	for _, o := range objects {
 		if o.Type() != "indicator" {
