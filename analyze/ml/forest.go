@@ -67,13 +67,13 @@ func (f *Forest) Score(x []float32) (sum float64) {
 
 // Explain returns how far each feature has moved the score of x: every fork credits its feature with the change that it made.
 func (f *Forest) Explain(x []float32) []float64 {
-	shares := make([]float64, len(f.Features))
+	contributions := make([]float64, len(f.Features))
 	for _, tree := range f.Trees {
 		for n := &tree[0]; n.Next != 0; {
 			next := &tree[n.child(x)]
-			shares[n.Feature] += float64(next.Value - n.Value)
+			contributions[n.Feature] += float64(next.Value - n.Value)
 			n = next
 		}
 	}
-	return shares
+	return contributions
 }
