@@ -1,6 +1,7 @@
-// Package ml judges by gradient-boosted trees that were trained elsewhere, and says which features decided.
+// Package ml evaluates gradient-boosted trees that were trained elsewhere, and attributes the score to features.
 //
-// It knows nothing of what the features mean: package dnswatch makes those of names. What is learnt while a node runs is in package baseline.
+// It does not know what the features mean; package dnswatch computes those of domain names. Learning while a node runs
+// is in package baseline.
 //
-// Concurrency: a Forest is never changed and may be shared.
+// Concurrency: a Forest is immutable and may be shared.
 package ml

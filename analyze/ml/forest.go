@@ -5,27 +5,27 @@ import (
 	"fmt"
 )
 
-// Bounds of a forest, and with them of the time that one judgement takes.
+// These limits on a forest also limit the time of one evaluation.
 const (
 	treesMax = 1000
 	nodesMax = 511 // of one tree
 )
 
-// Node is a fork of a tree, or a leaf.
+// Node is a split or a leaf of a tree.
 type Node struct {
 	Feature uint16  `json:"f,omitempty"`
-	Next    uint16  `json:"n,omitempty"` // the node for values under Below; the one after it takes the others. 0 in a leaf
+	Next    uint16  `json:"n,omitempty"` // the child for values under Below; the next node takes the others; 0 in a leaf
 	Below   float32 `json:"b,omitempty"`
-	Value   float32 `json:"v"` // in a fork, the mean of its leaves over the training data
+	Value   float32 `json:"v"` // in a split, the mean of its leaves over the training data
 }
 
-// Forest is trees whose leaves add up to log odds. Each tree begins with its root.
+// Forest is an ensemble of trees whose leaves add up to log odds. The first node of each tree is its root.
 type Forest struct {
 	Features []string `json:"features"`
 	Trees    [][]Node `json:"trees"`
 }
 
-// Check says why a forest cannot be used. In one that passes, every walk ends at a leaf.
+// Check validates a forest. In a valid one, every walk ends at a leaf.
 func (f *Forest) Check() error {
 	if len(f.Trees) == 0 {
 		return errors.New("there are no trees")
@@ -65,7 +65,8 @@ func (f *Forest) Score(x []float32) (sum float64) {
 	return sum
 }
 
-// Explain returns how far each feature has moved the score of x: every fork credits its feature with the change that it made.
+// Explain returns each feature's contribution to the score of x. Every split credits its feature with the change that
+// it made.
 func (f *Forest) Explain(x []float32) []float64 {
 	contributions := make([]float64, len(f.Features))
 	for _, tree := range f.Trees {
