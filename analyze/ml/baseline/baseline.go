@@ -10,8 +10,8 @@ const (
 	valuesMax = 32
 	// reportedDays is on how many days a new value is reported before it is usual.
 	reportedDays = 2
-	// driftTimes is how far the last days may lie above those of learning.
-	driftTimes = 2
+	// driftFactor is how far the last days may lie above those of learning.
+	driftFactor = 2
 )
 
 // hourOf counts the hours since 1970 in Beijing.
@@ -94,7 +94,7 @@ const (
 
 // Add counts an amount. Unless all is ordinary, it returns how much an hour was found.
 func (v *Volume) Add(at time.Time, amount float64, l Limits) (Verdict, float64) {
-	sum, lately := &v.Sum, 0.0
+	sum, recentMedian := &v.Sum, 0.0
 	switch hour := hourOf(at); {
 	case hour == v.Hour:
 	case hour == v.OtherHour:
@@ -103,7 +103,7 @@ func (v *Volume) Add(at time.Time, amount float64, l Limits) (Verdict, float64) 
 		v.OtherHour, v.OtherSum, sum = hour, 0, &v.OtherSum
 	default:
 		if hour/24 > v.Hour/24 && hour/24 != v.OtherHour/24 && v.Peak > 0 {
-			lately = v.closeDay(l.LearnDays)
+			recentMedian = v.closeDay(l.LearnDays)
 		}
 		v.OtherHour, v.OtherSum, v.Hour, v.Sum = v.Hour, v.Sum, hour, 0
 	}
@@ -112,8 +112,8 @@ func (v *Volume) Add(at time.Time, amount float64, l Limits) (Verdict, float64) 
 	switch {
 	case v.Usual > 0 && *sum > max(l.Times*v.Usual, l.Floor):
 		return Surge, *sum
-	case lately > driftTimes*max(v.Usual, l.Floor/l.Times):
-		return Drift, lately
+	case recentMedian > driftFactor*max(v.Usual, l.Floor/l.Times):
+		return Drift, recentMedian
 	}
 	return Ordinary, 0
 }
