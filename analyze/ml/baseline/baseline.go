@@ -8,32 +8,33 @@ import (
 
 const (
 	valuesMax = 32
-	// reportedDays is on how many days a new value is reported before it is usual.
+	// reportedDays is the number of days on which a new value is reported before it becomes usual.
 	reportedDays = 2
-	// driftFactor is how far the last days may lie above those of learning.
+	// driftFactor is the factor by which recent days may exceed the learning period.
 	driftFactor = 2
 )
 
-// hourOf counts the hours since 1970 in Beijing.
+// hourOf returns the hours since 1970 in Beijing time.
 func hourOf(t time.Time) int64 { return t.Unix()/3600 + 8 }
 
 // Hour is the hour of the day in Beijing.
 func Hour(t time.Time) int { return int(hourOf(t)%24+24) % 24 }
 
-// Habit is the values that somebody usually shows.
+// Habit is the set of values that are usual for a person or host.
 type Habit struct {
 	Days   int     `json:"days"`
-	Day    int64   `json:"day"` // the last of them
+	Day    int64   `json:"day"` // the latest of those days
 	Values []value `json:"values"`
 }
 
 type value struct {
 	Text string `json:"text"`
 	Day  int64  `json:"day"`            // when it was last seen
-	Owed int    `json:"owed,omitempty"` // reports before it is usual
+	Owed int    `json:"owed,omitempty"` // remaining reports before it becomes usual
 }
 
-// Add tells whether a value is unusual, once a day. One that has a usual value near it passes, but is not learnt: a habit cannot be moved in small steps.
+// Add records a value and reports whether it is unusual, at most once a day. A new value is accepted if near contains a
+// usual one, but it is not learnt, so that a habit cannot be shifted in small steps.
 func (h *Habit) Add(at time.Time, learnDays int, text string, near ...string) (unusual bool) {
 	day := hourOf(at) / 24
 	if day > h.Day {
@@ -54,7 +55,7 @@ func (h *Habit) Add(at time.Time, learnDays int, text string, near ...string) (u
 		}
 		fresh.Owed = reportedDays - 1
 	}
-	if len(h.Values) >= valuesMax { // a flood of new values pushes out its own kind first
+	if len(h.Values) >= valuesMax { // a flood of new values evicts other new values first
 		slices.SortFunc(h.Values, func(a, b value) int { return cmp.Or(cmp.Compare(a.Owed, b.Owed), cmp.Compare(b.Day, a.Day)) })
 		h.Values = h.Values[:valuesMax-1]
 	}
@@ -62,44 +63,45 @@ func (h *Habit) Add(at time.Time, learnDays int, text string, near ...string) (u
 	return unusual
 }
 
-// Volume is how much somebody does in the busiest hour of a day.
+// Volume tracks the activity of a person or host in the busiest hour of each day.
 type Volume struct {
-	Usual float64   `json:"usual"` // the median over the days of learning; 0 until they are over
+	Usual float64   `json:"usual"` // the median over the learning period; 0 until it is over
 	Peaks []float64 `json:"peaks"` // of the last days
 	Peak  float64   `json:"peak"`  // of today
 	Hour  int64     `json:"hour"`
 	Sum   float64   `json:"sum"` // of that hour
 
-	// A second hour stays open, or one event from a clock that is ahead would make all true ones late.
+	// A second hour stays open, because otherwise one event from a clock that is ahead would make all correct events
+	// late.
 	OtherHour int64   `json:"other_hour,omitempty"`
 	OtherSum  float64 `json:"other_sum,omitempty"`
 }
 
-// Limits say what is too much.
+// Limits are the thresholds for a Volume.
 type Limits struct {
 	LearnDays int
-	Times     float64 // the usual
-	Floor     float64 // less in an hour is no surge
+	Times     float64 // factor over the usual volume that is a surge
+	Floor     float64 // a smaller hourly amount is never a surge
 }
 
-// Verdict is what a Volume finds.
+// Verdict is the result of Volume.Add.
 type Verdict uint8
 
 // Verdicts.
 const (
 	Ordinary Verdict = iota
-	Surge            // this hour
-	Drift            // the last days; told when a day begins
+	Surge            // in this hour
+	Drift            // over the last days; reported when a day begins
 )
 
-// Add counts an amount. Unless all is ordinary, it returns how much an hour was found.
+// Add counts an amount. Unless the verdict is Ordinary, it also returns the hourly amount that caused it.
 func (v *Volume) Add(at time.Time, amount float64, l Limits) (Verdict, float64) {
 	sum, recentMedian := &v.Sum, 0.0
 	switch hour := hourOf(at); {
 	case hour == v.Hour:
 	case hour == v.OtherHour:
 		sum = &v.OtherSum
-	case hour < v.Hour && hour >= v.Hour-24: // late; further back, a clock was set
+	case hour < v.Hour && hour >= v.Hour-24: // a late event; a larger step back means that a clock was changed
 		v.OtherHour, v.OtherSum, sum = hour, 0, &v.OtherSum
 	default:
 		if hour/24 > v.Hour/24 && hour/24 != v.OtherHour/24 && v.Peak > 0 {
@@ -118,7 +120,7 @@ func (v *Volume) Add(at time.Time, amount float64, l Limits) (Verdict, float64) 
 	return Ordinary, 0
 }
 
-// closeDay returns the median of the last days, 0 while they are too few.
+// closeDay records the day's peak and returns the median of the last days, or 0 if there are too few.
 func (v *Volume) closeDay(days int) float64 {
 	if v.Peaks, v.Peak = append(v.Peaks, v.Peak), 0; len(v.Peaks) < days {
 		return 0

@@ -1,9 +1,12 @@
-// Package baseline learns what is usual for one person or host while a node runs: which values ([Habit]) and how much in an hour ([Volume]).
+// Package baseline learns the usual behaviour of one person or host while a node runs: which values occur ([Habit]) and
+// how much per hour ([Volume]).
 //
-// Whoever knows that he is measured can try to teach the measure. So once the days of learning are over, nothing is learnt in silence: a new value is
-// reported on several days before it counts as usual, and an amount that creeps upward is reported as drift and never becomes the yardstick.
+// An attacker who knows about the baseline can try to poison it. So after the learning period, nothing is learnt
+// silently: a new value is reported on several days before it counts as usual, and an amount that creeps upward is
+// reported as drift and never becomes the baseline.
 //
-// Time is that of the events. Only days on which something was seen count, cut at midnight in Beijing. The zero values are ready, and can be kept as JSON.
+// All times are event times. Only days with activity count, and days begin at midnight in Beijing. The zero values are
+// ready to use, and can be stored as JSON.
 //
-// Concurrency: a value belongs to one goroutine at a time.
+// Concurrency: the types are not safe for concurrent use.
 package baseline
