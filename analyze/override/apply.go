@@ -54,12 +54,12 @@ func Apply(sources []signature.Source, opt signature.Options, changes []Change) 
 	a := applier{changes: changes, outcomes: res.Outcomes, opt: res.Options, modified: map[*entry]*rule.Rule{}}
 	a.opt.Names, a.opt.Thresholds = nil, "" // trying rules must leave no trace
 	for i, s := range sources {
-		a.all = append(a.all, entries(i, s.Name, s.Text)...)
+		a.all = append(a.all, parseEntries(i, s.Name, s.Text)...)
 	}
-	a.choose()
+	a.matchChanges()
 	a.modify()
 	a.enable()
-	a.keepBits()
+	a.keepBitSetters()
 	res.Sources = a.write(sources, res.Effects)
 	return res
 }
@@ -72,8 +72,8 @@ type applier struct {
 	modified map[*entry]*rule.Rule
 }
 
-// choose finds for every signature the changes that select it. Selectors read the rule as its source has it.
-func (a *applier) choose() {
+// matchChanges finds for every signature the changes that select it. Selectors read the rule as its source has it.
+func (a *applier) matchChanges() {
 	bySID, patterns := map[uint32][]int{}, []int{}
 	for i, c := range a.changes {
 		if c.selects.matches != nil || c.Action == Class {
@@ -86,7 +86,7 @@ func (a *applier) choose() {
 	for _, e := range a.all {
 		var chosen []int
 		for _, i := range bySID[e.sid] {
-			if slices.ContainsFunc(a.changes[i].selects.ids, func(r idRange) bool { return r.holds(e) }) {
+			if slices.ContainsFunc(a.changes[i].selects.ids, func(r idRange) bool { return r.contains(e) }) {
 				chosen = append(chosen, i)
 			}
 		}
@@ -118,7 +118,7 @@ func (c *Change) selectsByPattern(e *entry) bool {
 	switch {
 	case c.Action == Class:
 		return strings.EqualFold(e.option("classtype"), c.Selector)
-	case c.Action == Enable && !e.shipped && strings.HasSuffix(e.file, "deleted.rules"): // withdrawn by their authors; suricata-update ignores them too
+	case c.Action == Enable && !e.enabledInSource && strings.HasSuffix(e.file, "deleted.rules"): // withdrawn by their authors; suricata-update ignores them too
 		return false
 	case c.Action == Threshold && (e.option("threshold") != "" || e.option("detection_filter") != ""): // as in threshold.config: counting is part of such a rule
 		return false
@@ -141,8 +141,8 @@ func (a *applier) current(e *entry) *rule.Rule {
 	return e.rule
 }
 
-// refused says why the engine would refuse some of these signatures, whose ids differ.
-func (a *applier) refused(list []*entry) map[*entry]string {
+// compileErrors says why the engine would refuse some of these signatures, whose ids differ.
+func (a *applier) compileErrors(list []*entry) map[*entry]string {
 	reasons := map[*entry]string{}
 	if len(list) == 0 {
 		return reasons
@@ -171,7 +171,7 @@ func (a *applier) modify() {
 			altered = append(altered, e)
 		}
 	}
-	reasons := a.refused(altered)
+	reasons := a.compileErrors(altered)
 	for _, e := range altered {
 		if reason, bad := reasons[e]; bad {
 			for _, n := range e.modifies {
@@ -202,7 +202,7 @@ func (a *applier) modifyOne(e *entry, n int) bool {
 	}
 	next := entry{rule: parseRule(after)}
 	switch {
-	case next.rule == nil || !next.identify():
+	case next.rule == nil || !next.readIDs():
 		a.fail(n, e, "what comes out is no rule")
 	case next.id() != e.id() || next.rev < e.rev:
 		a.fail(n, e, "it would change the rule's id, or lower its rev")
@@ -216,16 +216,16 @@ func (a *applier) modifyOne(e *entry, n int) bool {
 // enable leaves those commented out that have an enabled copy, or that the engine refuses.
 func (a *applier) enable() {
 	taken := a.shippedIDs()
-	var woken []*entry
+	var uncommented []*entry
 	for _, e := range a.all {
-		if e.on && !e.shipped {
+		if e.on && !e.enabledInSource {
 			if e.on = !taken[e.id()]; e.on {
-				taken[e.id()], woken = true, append(woken, e)
+				taken[e.id()], uncommented = true, append(uncommented, e)
 			}
 		}
 	}
-	reasons := a.refused(woken)
-	for _, e := range woken {
+	reasons := a.compileErrors(uncommented)
+	for _, e := range uncommented {
 		if reason, bad := reasons[e]; bad {
 			a.fail(e.switched, e, reason)
 			e.on = false
@@ -236,48 +236,48 @@ func (a *applier) enable() {
 func (a *applier) shippedIDs() map[[2]uint32]bool {
 	ids := map[[2]uint32]bool{}
 	for _, e := range a.all {
-		if e.shipped {
+		if e.enabledInSource {
 			ids[e.id()] = true
 		}
 	}
 	return ids
 }
 
-// keepBits keeps the disabled rules running that change a bit which a running rule tests. One that its source has commented out is only brought back
+// keepBitSetters keeps the disabled rules running that change a bit which a running rule tests. One that its source has commented out is only brought back
 // for a rule that an override has enabled: what the source ships is otherwise left as it is.
-func (a *applier) keepBits() {
+func (a *applier) keepBitSetters() {
 	setters, taken := map[string][]*entry{}, a.shippedIDs()
-	var queue, woken []*entry
+	var queue, uncommented []*entry
 	for _, e := range a.all {
 		if e.on {
 			taken[e.id()], queue = true, append(queue, e)
 			continue
 		}
-		changed, _ := bits(e.rule)
+		changed, _ := bitsOf(e.rule)
 		for _, name := range changed {
 			setters[name] = append(setters[name], e)
 		}
 	}
 	for i := 0; i < len(queue); i++ {
-		_, tested := bits(a.current(queue[i]))
+		_, tested := bitsOf(a.current(queue[i]))
 		for _, name := range tested {
 			for _, e := range setters[name] {
-				if e.silent || !e.shipped && (queue[i].shipped || taken[e.id()] || strings.HasSuffix(e.file, "deleted.rules")) {
+				if e.silent || !e.enabledInSource && (queue[i].enabledInSource || taken[e.id()] || strings.HasSuffix(e.file, "deleted.rules")) {
 					continue
 				}
-				if e.silent, taken[e.id()], queue = true, true, append(queue, e); !e.shipped {
-					woken = append(woken, e)
+				if e.silent, taken[e.id()], queue = true, true, append(queue, e); !e.enabledInSource {
+					uncommented = append(uncommented, e)
 				}
 			}
 		}
 	}
-	for e := range a.refused(woken) {
+	for e := range a.compileErrors(uncommented) {
 		e.silent = false
 	}
 }
 
-// text is the signature as it is compiled.
-func (a *applier) text(e *entry) string {
+// finalText is the signature as it is compiled.
+func (a *applier) finalText(e *entry) string {
 	r := a.current(e)
 	if e.silent {
 		return rewrite(r, "alert", []string{"alert", "noalert", "tag", "filestore", "bypass"}, "noalert;")
@@ -308,7 +308,7 @@ func (a *applier) write(sources []signature.Source, effects map[Place]Effect) []
 		if deciding == nil && !e.silent {
 			continue
 		}
-		text := a.text(e)
+		text := a.finalText(e)
 		effects[Place{e.source, e.line}] = Effect{On: e.on, Silent: e.silent, Text: text, Changes: deciding}
 		if e.silent && e.switched != 0 {
 			a.outcomes[e.switched-1].Kept++

@@ -105,7 +105,7 @@ func ParseLine(line string) (Change, error) {
 	if strings.HasPrefix(line, "config") {
 		return parseClass(line)
 	}
-	words, note, err := split(line)
+	words, note, err := splitWords(line)
 	if err != nil {
 		return Change{}, err
 	}
@@ -131,7 +131,7 @@ func New(words []string, note string) (c Change, err error) {
 			return c, fmt.Errorf("the level is %.40q: want critical, high, medium or low", word)
 		}
 	case Threshold:
-		c.Value, err = thresholdOf(strings.Join(rest, " "))
+		c.Value, err = normalizeThreshold(strings.Join(rest, " "))
 	case Modify:
 		if len(rest) != 2 {
 			return c, errors.New(`want: modify SELECTOR "PATTERN" "REPLACEMENT"`)
@@ -153,8 +153,8 @@ func New(words []string, note string) (c Change, err error) {
 	return c, nil
 }
 
-// thresholdOf has the engine judge a threshold, and writes it in one way.
-func thresholdOf(text string) (string, error) {
+// normalizeThreshold has the engine judge a threshold, and writes it in one way.
+func normalizeThreshold(text string) (string, error) {
 	words := strings.Fields(strings.ReplaceAll(width.Narrow.String(text), ",", " "))
 	if len(words) != 8 || strings.ContainsAny(text, `;()\"`) {
 		return "", errors.New("want a threshold such as: type limit, track by_src, count 1, seconds 60")
@@ -194,7 +194,7 @@ func (c *Change) compileModify() (err error) {
 		case group == "":
 			return "$$"
 		}
-		if n, isNumber := number(group); isNumber && int(n) > c.pattern.NumSubexp() || !isNumber && c.pattern.SubexpIndex(group) < 0 {
+		if n, isNumber := parseUint32(group); isNumber && int(n) > c.pattern.NumSubexp() || !isNumber && c.pattern.SubexpIndex(group) < 0 {
 			err = fmt.Errorf("the replacement names the group %s, which the pattern does not have", group)
 		}
 		return "${" + group + "}"
@@ -240,8 +240,8 @@ func quote(word string) string {
 	return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(word) + `"`
 }
 
-// split cuts a line into words as a shell does, but keeps a backslash that escapes nothing: it belongs to a regular expression.
-func split(line string) (words []string, note string, err error) {
+// splitWords cuts a line into words as a shell does, but keeps a backslash that escapes nothing: it belongs to a regular expression.
+func splitWords(line string) (words []string, note string, err error) {
 	var word strings.Builder
 	var open rune
 	begun, runes := false, []rune(line)
@@ -278,8 +278,8 @@ func split(line string) (words []string, note string, err error) {
 
 // Naming returns a test for the changes that a text names: a whole line, an action with its selector, or a selector alone.
 func Naming(text string) func(Change) bool {
-	if whole, err := ParseLine(text); err == nil {
-		return func(c Change) bool { return c.Action == whole.Action && c.Subject() == whole.Subject() }
+	if parsed, err := ParseLine(text); err == nil {
+		return func(c Change) bool { return c.Action == parsed.Action && c.Subject() == parsed.Subject() }
 	}
 	action, selector, _ := strings.Cut(strings.TrimSpace(text), " ")
 	if action != Level && action != Threshold && action != Modify && action != Class {

@@ -62,7 +62,7 @@ var trailingNote = regexp.MustCompile(`[\s\x{3000}]#`)
 
 // parseModify reads `SELECTOR "FROM" "TO"`, Oinkmaster's `modifysid SELECTOR "FROM" | "TO"`, and `metadata-add SELECTOR KEY VALUE`.
 func parseModify(line string) (Change, error) {
-	words, note, err := split(line)
+	words, note, err := splitWords(line)
 	switch {
 	case err != nil:
 		return Change{}, err
@@ -89,7 +89,7 @@ func parseClass(line string) (Change, error) {
 	if m == nil {
 		return Change{}, errors.New("want: config classification: NAME,DESCRIPTION,PRIORITY")
 	}
-	priority, ok := number(width.Narrow.String(m[3]))
+	priority, ok := parseUint32(width.Narrow.String(m[3]))
 	if !ok || priority < 1 || priority > 255 {
 		return Change{}, fmt.Errorf("the priority is %.20s: want 1 to 255", m[3])
 	}
@@ -113,7 +113,7 @@ func ClassLines(text string) (string, []Problem) {
 func Classes(sources []signature.Source, changes []Change) (classes map[string]signature.Class) {
 	add := func(c Change) {
 		i := strings.LastIndexByte(c.Value, ',')
-		priority, _ := number(c.Value[i+1:])
+		priority, _ := parseUint32(c.Value[i+1:])
 		if classes == nil {
 			classes = map[string]signature.Class{}
 		}

@@ -17,9 +17,9 @@ type entry struct {
 	gid, sid, rev uint32
 	lower         string
 
-	shipped bool // enabled in the source
-	on      bool
-	silent  bool // disabled, and kept for the bits that it sets
+	enabledInSource bool // enabled in the source
+	on              bool
+	silent          bool // disabled, and kept for the bits that it sets
 
 	// Numbers of the changes that decide about it, from 1.
 	switched, level, threshold int
@@ -63,8 +63,8 @@ func FileOf(line string) (string, bool) {
 	return name[strings.LastIndexByte(name, ':')+1:], true
 }
 
-// entries lists the signatures of a text. Lines are joined as rule.Read joins them.
-func entries(source int, file, text string) (list []*entry) {
+// parseEntries lists the signatures of a text. Lines are joined as rule.Read joins them.
+func parseEntries(source int, file, text string) (list []*entry) {
 	for at, line := 0, 1; at < len(text); {
 		e := entry{source: source, line: line, start: at}
 		var joined string
@@ -86,26 +86,26 @@ func entries(source int, file, text string) (list []*entry) {
 		if !strings.HasSuffix(joined, ")") {
 			continue
 		}
-		if e.rule = parseRule(strings.TrimLeft(joined, "# \t")); e.rule != nil && e.identify() {
-			e.file, e.shipped = file, joined[0] != '#'
-			e.on = e.shipped
+		if e.rule = parseRule(strings.TrimLeft(joined, "# \t")); e.rule != nil && e.readIDs() {
+			e.file, e.enabledInSource = file, joined[0] != '#'
+			e.on = e.enabledInSource
 			list = append(list, &e)
 		}
 	}
 	return list
 }
 
-func (e *entry) identify() (ok bool) {
-	if e.gid, ok = number(e.option("gid")); !ok {
+func (e *entry) readIDs() (ok bool) {
+	if e.gid, ok = parseUint32(e.option("gid")); !ok {
 		e.gid = 1
 	}
-	e.rev, _ = number(e.option("rev"))
-	e.sid, ok = number(e.option("sid"))
+	e.rev, _ = parseUint32(e.option("rev"))
+	e.sid, ok = parseUint32(e.option("sid"))
 	return ok
 }
 
-// bits lists the flowbits, xbits, hostbits and flowints that a rule changes, and those that it tests.
-func bits(r *rule.Rule) (changed, tested []string) {
+// bitsOf lists the flowbits, xbits, hostbits and flowints that a rule changes, and those that it tests.
+func bitsOf(r *rule.Rule) (changed, tested []string) {
 	for _, o := range r.Options {
 		if o.Name != "flowbits" && o.Name != "xbits" && o.Name != "hostbits" && o.Name != "flowint" {
 			continue

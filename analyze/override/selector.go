@@ -24,7 +24,7 @@ type selector struct {
 
 type idRange struct{ gid, first, last, rev uint32 }
 
-func (r idRange) holds(e *entry) bool {
+func (r idRange) contains(e *entry) bool {
 	return e.gid == r.gid && e.sid >= r.first && e.sid <= r.last && (r.rev == 0 || e.rev == r.rev)
 }
 
@@ -38,7 +38,7 @@ func parseSelector(text string) (s selector, stored string, err error) {
 	}
 	if ids, stored, ok := parseIDs(text); ok {
 		if slices.ContainsFunc(ids, func(r idRange) bool { return r.first != r.last }) {
-			return selector{matches: func(e *entry) bool { return slices.ContainsFunc(ids, func(r idRange) bool { return r.holds(e) }) }}, stored, nil
+			return selector{matches: func(e *entry) bool { return slices.ContainsFunc(ids, func(r idRange) bool { return r.contains(e) }) }}, stored, nil
 		}
 		return selector{ids: ids}, stored, nil
 	}
@@ -81,7 +81,7 @@ func cutSelector(text string) (by, value string) {
 	return strings.ToLower(strings.TrimSpace(text[:i])), strings.TrimSpace(value)
 }
 
-func number(text string) (uint32, bool) {
+func parseUint32(text string) (uint32, bool) {
 	n, err := strconv.ParseUint(strings.TrimSpace(text), 10, 32)
 	return uint32(n), err == nil
 }
@@ -119,7 +119,7 @@ func parseID(text string) (r idRange, ok bool) {
 		return r, false
 	}
 	for i, part := range parts {
-		if *[]*uint32{&r.gid, &r.first, &r.rev}[i], ok = number(part); !ok {
+		if *[]*uint32{&r.gid, &r.first, &r.rev}[i], ok = parseUint32(part); !ok {
 			return r, false
 		}
 	}
@@ -132,12 +132,12 @@ func textMatcher(pattern string) (func(*entry) bool, error) {
 	if err != nil {
 		return nil, fmt.Errorf("re (RE2 syntax): %w", err)
 	}
-	needed := neededText(pattern)
+	needed := requiredLiteral(pattern)
 	return func(e *entry) bool { return strings.Contains(e.lowered(), needed) && re.MatchString(e.rule.Text) }, nil
 }
 
-// neededText is a text that every match holds, in lower case. Looking for it first spares most rules the regular expression.
-func neededText(pattern string) (longest string) {
+// requiredLiteral is a text that every match holds, in lower case. Looking for it first spares most rules the regular expression.
+func requiredLiteral(pattern string) (longest string) {
 	tree, err := syntax.Parse(pattern, syntax.Perl)
 	if err != nil {
 		return ""
