@@ -10,28 +10,28 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// Outcome is what one change has done.
+// Outcome summarizes the effect of one change.
 type Outcome struct {
-	Matched int    // rules that it selects; of a modify, those that it alters
+	Matched int    // rules that it selects; for a modify, those that it alters
 	Kept    int    // of these, disabled ones that keep running without alerts because others need them
-	Failed  int    // of these, left as they were because the engine would refuse them
-	Reason  string // for the first that failed
+	Failed  int    // of these, left unchanged because the engine would reject them
+	Reason  string // of the first failure
 }
 
-// Place is where a signature begins: the number of its source from 0, and its line from 1.
+// Place is the location of a signature: the index of its source from 0, and its first line from 1.
 type Place struct{ Source, Line int }
 
-// Effect is what the changes have made of one signature.
+// Effect is the result of all changes on one signature.
 type Effect struct {
-	On      bool   // it raises alerts, unless it says noalert itself
-	Silent  bool   // it is disabled, and runs for the bits that it sets
+	On      bool   // it raises alerts, unless it has noalert itself
+	Silent  bool   // it is disabled, but runs for the bits that it sets
 	Text    string // with level, threshold and modifications; not commented out
-	Changes []int  // indexes of the changes that decide about it
+	Changes []int  // indexes of the changes that determine the result
 }
 
-// Result is rules with the changes applied.
+// Result holds the rules with the changes applied.
 type Result struct {
-	Sources  []signature.Source // every rule is in the line where it was
+	Sources  []signature.Source // every rule keeps its line number
 	Options  signature.Options  // with the classtypes of sources and changes
 	Outcomes []Outcome          // one for each change
 	Effects  map[Place]Effect
@@ -52,7 +52,7 @@ func Apply(sources []signature.Source, opt signature.Options, changes []Change) 
 		return res
 	}
 	a := applier{changes: changes, outcomes: res.Outcomes, opt: res.Options, modified: map[*entry]*rule.Rule{}}
-	a.opt.Names, a.opt.Thresholds = nil, "" // trying rules must leave no trace
+	a.opt.Names, a.opt.Thresholds = nil, "" // trial compilations must have no side effects
 	for i, s := range sources {
 		a.all = append(a.all, parseEntries(i, s.Name, s.Text)...)
 	}
@@ -72,7 +72,7 @@ type applier struct {
 	modified map[*entry]*rule.Rule
 }
 
-// matchChanges finds for every signature the changes that select it. Selectors read the rule as its source has it.
+// matchChanges finds the changes that select each signature. Selectors see the rule as it is in its source.
 func (a *applier) matchChanges() {
 	bySID, patterns := map[uint32][]int{}, []int{}
 	for i, c := range a.changes {
@@ -120,7 +120,7 @@ func (c *Change) selectsByPattern(e *entry) bool {
 		return strings.EqualFold(e.option("classtype"), c.Selector)
 	case c.Action == Enable && !e.enabledInSource && strings.HasSuffix(e.file, "deleted.rules"): // withdrawn by their authors; suricata-update ignores them too
 		return false
-	case c.Action == Threshold && (e.option("threshold") != "" || e.option("detection_filter") != ""): // as in threshold.config: counting is part of such a rule
+	case c.Action == Threshold && (e.option("threshold") != "" || e.option("detection_filter") != ""): // as in threshold.config: such a rule keeps its own counting
 		return false
 	}
 	return c.selects.matches(e)
@@ -133,7 +133,7 @@ func (a *applier) fail(change int, e *entry, reason string) {
 	}
 }
 
-// current is a signature with its modifications.
+// current returns a signature with its modifications.
 func (a *applier) current(e *entry) *rule.Rule {
 	if r := a.modified[e]; r != nil {
 		return r
@@ -141,7 +141,7 @@ func (a *applier) current(e *entry) *rule.Rule {
 	return e.rule
 }
 
-// compileErrors says why the engine would refuse some of these signatures, whose ids differ.
+// compileErrors returns the reason for each of these signatures that the engine would reject. Their ids must differ.
 func (a *applier) compileErrors(list []*entry) map[*entry]string {
 	reasons := map[*entry]string{}
 	if len(list) == 0 {
@@ -160,7 +160,7 @@ func (a *applier) compileErrors(list []*entry) map[*entry]string {
 	return reasons
 }
 
-// ruleBytesMax bounds what modifications make of a rule: each of them could multiply its length.
+// ruleBytesMax limits the size of a modified rule, because each modification could multiply its length.
 const ruleBytesMax = 64 << 10
 
 func (a *applier) modify() {
@@ -183,7 +183,7 @@ func (a *applier) modify() {
 	}
 }
 
-// modifyOne tells whether the change has altered the rule.
+// modifyOne applies change n to a rule and reports whether it altered the rule.
 func (a *applier) modifyOne(e *entry, n int) bool {
 	c, before := &a.changes[n-1], a.current(e).Text
 	found := len(c.pattern.FindAllStringIndex(before, -1))
@@ -213,7 +213,7 @@ func (a *applier) modifyOne(e *entry, n int) bool {
 	return false
 }
 
-// enable leaves those commented out that have an enabled copy, or that the engine refuses.
+// enable enables commented-out rules, except those that have an enabled copy or that the engine rejects.
 func (a *applier) enable() {
 	taken := a.shippedIDs()
 	var uncommented []*entry
@@ -243,8 +243,8 @@ func (a *applier) shippedIDs() map[[2]uint32]bool {
 	return ids
 }
 
-// keepBitSetters keeps the disabled rules running that change a bit which a running rule tests. One that its source has commented out is only brought back
-// for a rule that an override has enabled: what the source ships is otherwise left as it is.
+// keepBitSetters keeps disabled rules running if they change a bit that a running rule tests. A rule that is commented
+// out in its source is restored only for a rule that an override has enabled; otherwise the source is left as shipped.
 func (a *applier) keepBitSetters() {
 	setters, taken := map[string][]*entry{}, a.shippedIDs()
 	var queue, uncommented []*entry
@@ -276,7 +276,7 @@ func (a *applier) keepBitSetters() {
 	}
 }
 
-// finalText is the signature as it is compiled.
+// finalText returns the text of the signature as it will be compiled.
 func (a *applier) finalText(e *entry) string {
 	r := a.current(e)
 	if e.silent {
@@ -331,7 +331,8 @@ func (a *applier) write(sources []signature.Source, effects map[Place]Effect) []
 	return out
 }
 
-// ApplySigma applies changes to a set of Sigma rules that has not judged an event yet. It returns one outcome for each change.
+// ApplySigma applies changes to a set of Sigma rules that has not evaluated an event yet. It returns one outcome for
+// each change.
 func ApplySigma(set *sigma.Set, changes []Change) []Outcome {
 	outcomes := make([]Outcome, len(changes))
 	set.Disable(func(r *sigma.Rule) bool {
@@ -356,5 +357,5 @@ func ApplySigma(set *sigma.Set, changes []Change) []Outcome {
 	return outcomes
 }
 
-// ForSigma tells whether the change is for Sigma rules.
+// ForSigma reports whether the change is for Sigma rules.
 func (c Change) ForSigma() bool { return c.selects.sigma != nil }

@@ -44,7 +44,7 @@ type Change struct {
 	Action   string
 	Selector string // of a classification: its name
 	Value    string // the level, the threshold, the pattern, or a classification's description and priority
-	With     string // what replaces the pattern
+	With     string // the replacement for the pattern
 	Note     string
 	Line     int
 
@@ -53,21 +53,22 @@ type Change struct {
 	template string
 }
 
-// Problem is a line that is no override.
+// Problem describes a line that is not a valid override.
 type Problem struct {
 	Line   int
 	Reason string
 }
 
-// Error is "line N: reason".
+// Error returns "line N: reason".
 func (p Problem) Error() string { return fmt.Sprintf("line %d: %s", p.Line, p.Reason) }
 
-// levels gives for each level the priority, and the signature_severity that decides an alert's level. Never written.
+// levels maps each level to its priority and to the signature_severity that determines an alert's level. It is
+// read-only.
 var levels = map[string]struct{ priority, severity string }{
 	"critical": {"1", "Critical"}, "high": {"1", "Major"}, "medium": {"2", "Minor"}, "low": {"3", "Informational"},
 }
 
-// chineseLevels are the console's words for them. Never written.
+// chineseLevels maps the console's Chinese level names to levels. It is read-only.
 var chineseLevels = map[string]string{"严重": "critical", "危急": "critical", "高危": "high", "中危": "medium", "低危": "low"}
 
 // Parse reads a list of overrides.
@@ -112,7 +113,7 @@ func ParseLine(line string) (Change, error) {
 	return New(words, note)
 }
 
-// New makes an override of its words: the action, the selector, and what the action needs.
+// New builds an override from its words: the action, the selector, and the action's arguments.
 func New(words []string, note string) (c Change, err error) {
 	if len(words) < 2 {
 		return c, errors.New("want an action and the rules that it is for, such as: disable 2019401")
@@ -153,7 +154,7 @@ func New(words []string, note string) (c Change, err error) {
 	return c, nil
 }
 
-// normalizeThreshold has the engine judge a threshold, and writes it in one way.
+// normalizeThreshold validates a threshold by compiling it, and returns it in canonical form.
 func normalizeThreshold(text string) (string, error) {
 	words := strings.Fields(strings.ReplaceAll(width.Narrow.String(text), ",", " "))
 	if len(words) != 8 || strings.ContainsAny(text, `;()\"`) {
@@ -176,12 +177,13 @@ var (
 	templatePart  = regexp.MustCompile(`\\g<(\w+)>|\\(\d\d?)|\$\{(\d+)\}|\\*\$|\\\\`)
 )
 
-// compileModify takes the replacement as suricata-update does: groups are \1, \g<1> or ${1}, and any other $ is itself.
+// compileModify interprets the replacement as suricata-update does: groups are \1, \g<1> or ${1}, and any other $ is
+// literal.
 func (c *Change) compileModify() (err error) {
 	if c.Value == "" {
 		return errors.New("the pattern is empty")
 	}
-	// Files in use write $HOME_NET with one to three backslashes.
+	// Existing files write $HOME_NET with one to three backslashes.
 	if c.pattern, err = regexp.Compile(escapedDollar.ReplaceAllLiteralString(c.Value, `\$`)); err != nil {
 		return fmt.Errorf("the pattern (RE2 syntax): %w", err)
 	}
@@ -202,7 +204,7 @@ func (c *Change) compileModify() (err error) {
 	return err
 }
 
-// String is the change as a line of a list.
+// String formats the change as a line of a list.
 func (c Change) String() string {
 	if c.Action == Class {
 		return "config classification: " + c.Selector + "," + c.Value
@@ -219,7 +221,7 @@ func (c Change) String() string {
 	return line
 }
 
-// Subject is equal for two changes of which the later leaves nothing of the earlier.
+// Subject returns a key that is equal for two changes if the later completely replaces the earlier.
 func (c Change) Subject() string {
 	switch c.Action {
 	case Enable:
@@ -240,7 +242,8 @@ func quote(word string) string {
 	return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(word) + `"`
 }
 
-// splitWords cuts a line into words as a shell does, but keeps a backslash that escapes nothing: it belongs to a regular expression.
+// splitWords splits a line into words as a shell does, but keeps a backslash that escapes nothing, because it belongs
+// to a regular expression.
 func splitWords(line string) (words []string, note string, err error) {
 	var word strings.Builder
 	var open rune
@@ -276,7 +279,8 @@ func splitWords(line string) (words []string, note string, err error) {
 	return words, "", nil
 }
 
-// Naming returns a test for the changes that a text names: a whole line, an action with its selector, or a selector alone.
+// Naming returns a predicate for the changes that text refers to. text is a whole line, an action with its selector, or
+// a selector alone.
 func Naming(text string) func(Change) bool {
 	if parsed, err := ParseLine(text); err == nil {
 		return func(c Change) bool { return c.Action == parsed.Action && c.Subject() == parsed.Subject() }

@@ -14,10 +14,12 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// confKinds are suricata-update's files and Suricata's classification.config, in the order in which they are applied. Never written.
+// confKinds are suricata-update's files and Suricata's classification.config, in the order in which they are applied.
+// It is read-only.
 var confKinds = []string{Class, Disable, Enable, Modify}
 
-// ConfKind tells by its name which of these a file is, such as disable.conf or local-enable.conf; "" for any other.
+// ConfKind returns the kind of a configuration file from its name, such as disable.conf or local-enable.conf. It
+// returns "" for any other file.
 func ConfKind(name string) string {
 	base := strings.ToLower(path.Base(strings.ReplaceAll(name, `\`, "/")))
 	if !strings.Contains(base, ".conf") {
@@ -31,7 +33,8 @@ func ConfKind(name string) string {
 	return ""
 }
 
-// ConfOrder is the place of a file among others that are read together; a list in our own form comes last.
+// ConfOrder returns the position of a file among those that are read together. A list in this package's own format
+// comes last.
 func ConfOrder(name string) int {
 	if i := slices.Index(confKinds, ConfKind(name)); i >= 0 {
 		return i
@@ -76,7 +79,8 @@ func parseModify(line string) (Change, error) {
 	return New(append([]string{Modify}, words...), note)
 }
 
-// groupName makes the patterns that add different keys differ, so that one does not replace the other in a list.
+// groupName returns a capture group name that makes the pattern unique for each key, so that overrides that add
+// different keys do not replace each other.
 func groupName(key string) string { return "add_" + notWord.ReplaceAllString(key, "_") }
 
 var (
@@ -96,7 +100,8 @@ func parseClass(line string) (Change, error) {
 	return Change{Action: Class, Selector: strings.ToLower(m[1]), Value: fmt.Sprintf("%s,%d", m[2], priority)}, nil
 }
 
-// classMark begins a line of a rule set that defines a classtype. For Suricata, and for versions that do not know it, it is a comment.
+// classMark begins a line of a rule set that defines a classtype. Suricata, and versions that do not support it, treat
+// the line as a comment.
 const classMark = "#@"
 
 // ClassLines writes a classification.config as lines of a rule set.
@@ -109,7 +114,8 @@ func ClassLines(text string) (string, []Problem) {
 	return b.String(), problems
 }
 
-// Classes gathers the classtypes that rule sets define, then those of the changes; nil when there are none.
+// Classes collects the classtypes that the rule sets define, followed by those of the changes. It returns nil if there
+// are none.
 func Classes(sources []signature.Source, changes []Change) (classes map[string]signature.Class) {
 	add := func(c Change) {
 		i := strings.LastIndexByte(c.Value, ',')
@@ -139,7 +145,7 @@ func Classes(sources []signature.Source, changes []Change) (classes map[string]s
 // UnknownClasses lists the classtypes of a set that nothing defines. Their rules have priority 3, unless they give their own.
 func UnknownClasses(set *signature.Set) (names []string) {
 	set.Rules(func(m *signature.Meta) {
-		if m.Class != "" && strings.EqualFold(m.Category, m.Class) { // the engine gives such a class its name for a description
+		if m.Class != "" && strings.EqualFold(m.Category, m.Class) { // the engine uses the name of an undefined class as its description
 			names = append(names, m.Class)
 		}
 	})
@@ -157,6 +163,6 @@ func UndefinedClasses(text string) []string {
 			fmt.Fprintf(&probes, "alert ip any any -> any any (classtype:%s; sid:%d;)\n", name, len(seen))
 		}
 	}, func(*rule.Problem) {})
-	set, _ := signature.Compile([]signature.Source{{Text: probes.String()}}, signature.Options{Classes: Classes([]signature.Source{{Text: text}}, nil)}) // refusals are told elsewhere
+	set, _ := signature.Compile([]signature.Source{{Text: probes.String()}}, signature.Options{Classes: Classes([]signature.Source{{Text: text}}, nil)}) // rejected rules are reported elsewhere
 	return UnknownClasses(set)
 }

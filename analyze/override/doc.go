@@ -1,6 +1,7 @@
-// Package override applies a site's local changes to rules that others maintain, so that the changes survive updates of those rules.
+// Package override applies a site's local changes to third-party rules, so that the changes survive updates of those
+// rules.
 //
-// A list of overrides has one a line; of two that disagree the later wins:
+// A list has one override per line. If two conflict, the later wins:
 //
 //	disable   SELECTOR
 //	enable    SELECTOR
@@ -9,10 +10,12 @@
 //	modify    SELECTOR "PATTERN" "REPLACEMENT"
 //	config classification: NAME,DESCRIPTION,PRIORITY
 //
-// Words are quoted as in a shell, and " #" begins a note. Selectors are those of suricata-update, and a few more: see [Change].
+// Words are quoted as in a shell, and " #" begins a note. Selectors are those of suricata-update, and a few more: see
+// [Change].
 //
-// A disabled signature that sets a flowbit which an enabled one tests keeps running without alerts; so does a Sigma rule that a correlation counts.
-// An override never makes a rule set fail: a rule that the engine would refuse because of it is left as it was, and counted.
+// A disabled signature keeps running without alerts if it sets a flowbit that an enabled one tests. So does a Sigma
+// rule that a correlation counts. An override never makes a rule set fail: if it would make the engine reject a rule,
+// the rule is left unchanged and the failure is counted.
 //
-// Everything here is a pure function of its arguments.
+// All functions are pure.
 package override

@@ -11,17 +11,17 @@ import (
 type entry struct {
 	rule          *rule.Rule
 	source        int
-	line, lines   int // where it begins, and how many it takes
+	line, lines   int // first line and number of lines
 	start, end    int // in the source's text, without the last line break
 	file          string
 	gid, sid, rev uint32
 	lower         string
 
-	enabledInSource bool // enabled in the source
+	enabledInSource bool
 	on              bool
 	silent          bool // disabled, and kept for the bits that it sets
 
-	// Numbers of the changes that decide about it, from 1.
+	// These are the 1-based numbers of the changes that apply to it; 0 means none.
 	switched, level, threshold int
 	modifies                   []int
 }
@@ -40,13 +40,13 @@ func (e *entry) lowered() string {
 
 func (e *entry) id() [2]uint32 { return [2]uint32{e.gid, e.sid} }
 
-// parseRule returns nil for what is not one rule.
+// parseRule returns nil if text is not a rule.
 func parseRule(text string) (parsed *rule.Rule) {
 	rule.Read("", text, func(r *rule.Rule) { parsed = r }, func(*rule.Problem) {})
 	return parsed
 }
 
-// FileLine is the comment that tells from which file the rules behind it are.
+// FileLine returns the comment line that names the file from which the following rules come.
 func FileLine(name string) string {
 	if !strings.HasSuffix(name, ".rules") {
 		name += ".rules"
@@ -54,7 +54,7 @@ func FileLine(name string) string {
 	return "# " + strings.Join(strings.Fields(strings.ToValidUTF8(name, "_")), "_") + "\n"
 }
 
-// FileOf reads a FileLine, without the name of the archive.
+// FileOf parses a FileLine and returns the file name, without the name of the archive.
 func FileOf(line string) (string, bool) {
 	name, ok := strings.CutPrefix(line, "# ")
 	if !ok || !strings.HasSuffix(name, ".rules") || strings.ContainsAny(name, " \t") || strings.Contains(name, "://") {
@@ -129,7 +129,7 @@ func bitsOf(r *rule.Rule) (changed, tested []string) {
 	return changed, tested
 }
 
-// rewrite writes a rule with another action, without some options and with others at its end.
+// rewrite formats a rule with a new action, dropping the options in without and appending those in with.
 func rewrite(r *rule.Rule, action string, without []string, with ...string) string {
 	var b strings.Builder
 	arrow := [...]string{rule.OneWay: "->", rule.BothWays: "<>", rule.BothInTransaction: "=>"}[r.Direction]

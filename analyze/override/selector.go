@@ -15,7 +15,7 @@ import (
 	sigmarule "fengsui/analyze/sigma/rule"
 )
 
-// selector has one of its fields set.
+// selector selects rules. Exactly one of its fields is set.
 type selector struct {
 	ids     []idRange // single ids, which are looked up
 	matches func(*entry) bool
@@ -30,7 +30,7 @@ func (r idRange) contains(e *entry) bool {
 
 var uuidForm = regexp.MustCompile(`^(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
 
-// parseSelector also returns the selector as it is stored.
+// parseSelector parses a selector, and also returns its canonical form for storage.
 func parseSelector(text string) (s selector, stored string, err error) {
 	text = strings.TrimSpace(text)
 	if uuidForm.MatchString(text) {
@@ -68,7 +68,7 @@ func parseSelector(text string) (s selector, stored string, err error) {
 	return s, stored, err
 }
 
-// cutSelector cuts at the first colon, which may be a Chinese one.
+// cutSelector splits at the first colon, which may be full-width.
 func cutSelector(text string) (by, value string) {
 	i := strings.IndexAny(text, ":：")
 	if i < 0 {
@@ -136,7 +136,8 @@ func textMatcher(pattern string) (func(*entry) bool, error) {
 	return func(e *entry) bool { return strings.Contains(e.lowered(), needed) && re.MatchString(e.rule.Text) }, nil
 }
 
-// requiredLiteral is a text that every match holds, in lower case. Looking for it first spares most rules the regular expression.
+// requiredLiteral returns a string, in lower case, that every match contains. Checking it first avoids running the
+// regular expression on most rules.
 func requiredLiteral(pattern string) (longest string) {
 	tree, err := syntax.Parse(pattern, syntax.Perl)
 	if err != nil {
@@ -154,7 +155,7 @@ func requiredLiteral(pattern string) (longest string) {
 	return strings.ToLower(longest)
 }
 
-// glob compiles a pattern as fnmatch reads it: * also passes slashes.
+// glob compiles a pattern with the rules of fnmatch: * also matches slashes.
 func glob(pattern string) (*regexp.Regexp, error) {
 	expr := strings.NewReplacer(`\*`, ".*", `\?`, ".", `\[!`, "[^", `\[`, "[", `\]`, "]").Replace(regexp.QuoteMeta(pattern))
 	re, err := regexp.Compile("(?i)^" + expr + "$")
@@ -220,10 +221,11 @@ func sigmaMatcher(text string) (func(*sigmarule.Rule) bool, error) {
 	}, err
 }
 
-// sigmaGroups lists the folders of a rule, each alone and with those around it, and its file.
+// sigmaGroups lists the names by which a rule can be selected as a group: its file, and every contiguous run of folders
+// in its path.
 func sigmaGroups(r *sigmarule.Rule) []string {
 	file := r.File
-	if _, inner, ok := strings.Cut(file, ": "); ok { // behind the name of its document
+	if _, inner, ok := strings.Cut(file, ": "); ok { // the path follows the name of its document
 		file = inner
 	}
 	names, parts := groupNames(file), strings.Split(path.Dir(file), "/")
