@@ -39,7 +39,7 @@ func Count(hits []Hit) Tally {
 }
 
 const (
-	pieceSize = 256 << 10
+	chunkSize = 256 << 10
 	seenMax   = 100_000 // beyond so many, a number that comes again may be counted again
 )
 
@@ -54,17 +54,17 @@ type Counter struct {
 
 // Write never fails.
 func (c *Counter) Write(p []byte) (int, error) {
-	for piece := range slices.Chunk(p, pieceSize) {
+	for piece := range slices.Chunk(p, chunkSize) {
 		// As much again stays behind, so that the last piece is never too short for its columns to be judged.
-		if c.pending = append(c.pending, piece...); len(c.pending) >= 2*pieceSize {
-			c.search(cut(c.pending[:len(c.pending)-pieceSize]))
+		if c.pending = append(c.pending, piece...); len(c.pending) >= 2*chunkSize {
+			c.search(splitPoint(c.pending[:len(c.pending)-chunkSize]))
 		}
 	}
 	return len(p), nil
 }
 
-// cut finds a place near the end of a text that parts no number from its label.
-func cut(text []byte) int {
+// splitPoint finds a place near the end of a text that parts no number from its label.
+func splitPoint(text []byte) int {
 	for _, mark := range []string{"\n", "。", ",", " "} {
 		if i := bytes.LastIndex(text, []byte(mark)); i > len(text)/2 {
 			return i + len(mark)

@@ -27,10 +27,10 @@ func Redact(text string) string {
 }
 
 const (
-	cellsMax   = 256 // a longer line is no row of a table
-	headingGap = 3   // lines above the first number in which the heading is looked for
-	nameReach  = 48  // bytes on both sides of a number
-	listMin    = 5   // numbers that make a list
+	cellsMax     = 256 // a longer line is no row of a table
+	headingGap   = 3   // lines above the first number in which the heading is looked for
+	nameDistance = 48  // bytes on both sides of a number
+	listMin      = 5   // numbers that make a list
 )
 
 // finder keeps the heading of a table from one piece of a text to the next.
@@ -44,37 +44,37 @@ type finder struct {
 // columnKey tells apart the numbers that are judged together.
 type columnKey struct {
 	cell, size int
-	said       Kind
+	label      Kind
 }
 
 type column struct {
-	all, formed, counting int
-	last                  number
+	all, wellFormed, sequential int
+	last                        number
 }
 
 // add notes a number, and whether it differs from the one before only at its end, as those of a counter do.
 func (c *column) add(n number, formed bool) {
 	c.all++
 	if formed {
-		c.formed++
+		c.wellFormed++
 	}
 	if bytes.HasPrefix(c.last.bytes(), n.digits[:n.size-2]) {
-		c.counting++
+		c.sequential++
 	}
 	c.last = n
 }
 
-func (c *column) random() bool { return c.all >= listMin && c.formed*2 < c.all }
+func (c *column) isRandom() bool { return c.all >= listMin && c.wellFormed*2 < c.all }
 
-func (c *column) list() bool {
-	return c.formed >= listMin && c.formed*10 >= c.all*9 && c.counting*2 < c.all
+func (c *column) isList() bool {
+	return c.wellFormed >= listMin && c.wellFormed*10 >= c.all*9 && c.sequential*2 < c.all
 }
 
 type candidate struct {
 	number
-	kind   Kind
-	called bool // by the name of its kind
-	column *column
+	kind     Kind
+	labelled bool // by the name of its kind
+	column   *column
 }
 
 func (f *finder) find(hits []Hit, text []byte) []Hit {
@@ -87,11 +87,11 @@ func (f *finder) find(hits []Hit, text []byte) []Hit {
 		from, to := lineAround(text, done, n.from, len(text))
 		f.cells = cellEnds(f.cells[:0], text[from:to])
 		f.seekHeading(text[done:from])
-		f.line(text[:to], done, from, n)
+		f.scanLine(text[:to], done, from, n)
 		done = to
 	}
 	for _, c := range f.candidates {
-		if !c.column.random() && (c.called || c.column.list() || named(text, c.number)) {
+		if !c.column.isRandom() && (c.labelled || c.column.isList() || hasNameNearby(text, c.number)) {
 			hits = append(hits, Hit{c.kind, c.from, c.to, strings.ToUpper(string(c.bytes()))})
 		}
 	}
@@ -106,14 +106,14 @@ func lineAround(text []byte, from, at, to int) (int, int) {
 	return from + 1 + bytes.LastIndexByte(text[from:at], '\n'), to
 }
 
-func named(text []byte, n number) bool {
-	from, to := lineAround(text, max(0, n.from-nameReach), n.from, min(len(text), n.to+nameReach))
+func hasNameNearby(text []byte, n number) bool {
+	from, to := lineAround(text, max(0, n.from-nameDistance), n.from, min(len(text), n.to+nameDistance))
 	return hasName(text[from:to])
 }
 
-// line judges the numbers of the last line of text, which begins at start. The first is n; labels are looked for from done on.
-func (f *finder) line(text []byte, done, start int, n number) {
-	var said, last Kind
+// scanLine judges the numbers of the last line of text, which begins at start. The first is n; labels are looked for from done on.
+func (f *finder) scanLine(text []byte, done, start int, n number) {
+	var label, last Kind
 	cell, cellStart := 0, start
 	for ok := true; ok; n, ok = nextNumber(text, done) {
 		for ; cell < len(f.cells) && start+f.cells[cell] <= n.from; cell++ {
@@ -123,21 +123,21 @@ func (f *finder) line(text []byte, done, start int, n number) {
 		if cell < len(f.cells) && len(bytes.TrimLeft(text[cellStart:n.from], " \t,|\"'=+")) == 0 {
 			key.cell = cell
 		}
-		kind, faint := formOf(n.bytes())
+		kind, weak := formOf(n.bytes())
 		switch {
 		case key.cell >= 0 && len(f.heading) == len(f.cells) && f.heading[cell] != "":
-			said = f.heading[cell]
-		case done > start && n.from-done <= len(`", "`) && (kind == last || said == other): // 手机：138…、139…
+			label = f.heading[cell]
+		case done > start && n.from-done <= len(`", "`) && (kind == last || label == otherLabel): // 手机：138…、139…
 		default:
-			said = says(labelIn(text[done:n.from]))
+			label = labelKind(labelIn(text[done:n.from]))
 		}
-		key.said, done, last = said, n.to, kind
-		f.note(key, n, kind, faint)
+		key.label, done, last = label, n.to, kind
+		f.addNumber(key, n, kind, weak)
 	}
 }
 
-func (f *finder) note(key columnKey, n number, kind Kind, faint bool) {
-	if key.said == other || key.said == published || n.digits[0] == '0' { // landlines among mobile phones do not make a column random
+func (f *finder) addNumber(key columnKey, n number, kind Kind, weak bool) {
+	if key.label == otherLabel || key.label == publishedLabel || n.digits[0] == '0' { // landlines among mobile phones do not make a column random
 		return
 	}
 	c := f.columns[key]
@@ -148,11 +148,11 @@ func (f *finder) note(key columnKey, n number, kind Kind, faint bool) {
 		f.columns[key] = c
 	}
 	// People log in with their phone or identity card, and "cardNo" is either card.
-	called := key.said == kind || key.said == Card && !faint || key.said == Identity && kind == Passport
-	formed := kind != "" && (called || !faint)
+	labelled := key.label == kind || key.label == Card && !weak || key.label == Identity && kind == Passport
+	formed := kind != "" && (labelled || !weak)
 	c.add(n, formed)
-	if formed && (key.said != vague || kind == Identity) {
-		f.candidates = append(f.candidates, candidate{n, kind, called, c})
+	if formed && (key.label != vagueLabel || kind == Identity) {
+		f.candidates = append(f.candidates, candidate{n, kind, labelled, c})
 	}
 }
 
@@ -172,8 +172,8 @@ func (f *finder) seekHeading(above []byte) {
 }
 
 func headingOf(line []byte, cells int) (heading []Kind) {
-	var room [cellsMax]int
-	ends, from := cellEnds(room[:0], line), 0
+	var buf [cellsMax]int
+	ends, from := cellEnds(buf[:0], line), 0
 	if len(ends) != cells {
 		return nil
 	}
@@ -182,11 +182,11 @@ func headingOf(line []byte, cells int) (heading []Kind) {
 		if from = to; len(cell) > labelMax {
 			continue
 		}
-		if said := says(cell); said != "" {
+		if label := labelKind(cell); label != "" {
 			if heading == nil {
 				heading = make([]Kind, cells)
 			}
-			heading[i] = said
+			heading[i] = label
 		}
 	}
 	return heading
@@ -200,7 +200,7 @@ func cellEnds(ends []int, line []byte) []int {
 		switch {
 		case c == '"':
 			quoted = !quoted
-		case c == '\t', !tabs && !quoted && (c == ',' || c == '|'), c == ' ' && !tabs && !marks && i > 0 && line[i-1] != ' ' && !groups(line, i):
+		case c == '\t', !tabs && !quoted && (c == ',' || c == '|'), c == ' ' && !tabs && !marks && i > 0 && line[i-1] != ' ' && !isDigitSeparator(line, i):
 			if ends = append(ends, i); len(ends) == cellsMax {
 				return ends[:0]
 			}
@@ -209,8 +209,8 @@ func cellEnds(ends []int, line []byte) []int {
 	return append(ends, len(line))
 }
 
-// groups tells that the space at i stands between a digit and three or four more.
-func groups(line []byte, i int) bool {
+// isDigitSeparator tells that the space at i stands between a digit and three or four more.
+func isDigitSeparator(line []byte, i int) bool {
 	size := endOfDigits(line, i+1) - i - 1
-	return digit(line[i-1]) && (size == 3 || size == 4)
+	return isDigit(line[i-1]) && (size == 3 || size == 4)
 }

@@ -18,17 +18,17 @@ const (
 	Passport Kind = "passport"
 )
 
-func digit(c byte) bool  { return c-'0' < 10 }
-func letter(c byte) bool { return c|0x20-'a' < 26 }
+func isDigit(c byte) bool  { return c-'0' < 10 }
+func isLetter(c byte) bool { return c|0x20-'a' < 26 }
 
-func two(n []byte) int { return int(n[0]-'0')*10 + int(n[1]-'0') }
+func twoDigits(n []byte) int { return int(n[0]-'0')*10 + int(n[1]-'0') }
 
 // IsPhone tells whether digits have the form of a mobile number.
 func IsPhone(n []byte) bool { return len(n) == 11 && n[0] == '1' && n[1] >= '3' }
 
 // IsIdentity checks the birthday and the last character of an identity card.
 func IsIdentity(n []byte) bool {
-	if len(n) != 18 || n[0] == '0' || two(n[6:]) < 18 || two(n[6:]) > 20 || !monthAndDay(n[10:]) {
+	if len(n) != 18 || n[0] == '0' || twoDigits(n[6:]) < 18 || twoDigits(n[6:]) > 20 || !isMonthAndDay(n[10:]) {
 		return false
 	}
 	sum, weight := 0, 1
@@ -39,14 +39,14 @@ func IsIdentity(n []byte) bool {
 	return "10x98765432"[sum%11] == n[17]|0x20
 }
 
-func monthAndDay(n []byte) bool {
-	return two(n) >= 1 && two(n) <= 12 && two(n[2:]) >= 1 && two(n[2:]) <= 31
+func isMonthAndDay(n []byte) bool {
+	return twoDigits(n) >= 1 && twoDigits(n) <= 12 && twoDigits(n[2:]) >= 1 && twoDigits(n[2:]) <= 31
 }
 
-// province tells whether a number begins with the code of one (GB/T 2260), or of a residence permit.
-func province(n []byte) bool {
+// hasProvinceCode tells whether a number begins with the code of one (GB/T 2260), or of a residence permit.
+func hasProvinceCode(n []byte) bool {
 	const last = "0537645130" // second digit, by the first
-	return n[1] >= '1' && n[1] <= last[n[0]-'0'] || two(n) == 50
+	return n[1] >= '1' && n[1] <= last[n[0]-'0'] || twoDigits(n) == 50
 }
 
 // IsCard checks a card of UnionPay, Visa or Mastercard by its first digits and the last one (ISO/IEC 7812).
@@ -54,7 +54,7 @@ func IsCard(n []byte) bool {
 	if len(n) < 16 || len(n) > 19 {
 		return false
 	}
-	return (two(n) == 62 || len(n) == 16 && (n[0] == '4' || two(n) >= 51 && two(n) <= 55)) && luhn(n)
+	return (twoDigits(n) == 62 || len(n) == 16 && (n[0] == '4' || twoDigits(n) >= 51 && twoDigits(n) <= 55)) && luhn(n)
 }
 
 func luhn(n []byte) bool {
@@ -72,32 +72,34 @@ func luhn(n []byte) bool {
 }
 
 // formOf says what a number may be. A faint form is so common that the number counts only where it is called by its name.
-func formOf(n []byte) (k Kind, faint bool) {
+func formOf(n []byte) (k Kind, weak bool) {
 	switch {
-	case letter(n[0]):
+	case isLetter(n[0]):
 		return Passport, true
-	case IsIdentity(n) && province(n):
+	case IsIdentity(n) && hasProvinceCode(n):
 		return Identity, false
-	case !digit(n[len(n)-1]):
-	case IsPhone(n) && !placeholder(n):
+	case !isDigit(n[len(n)-1]):
+	case IsPhone(n) && !isExamplePhone(n):
 		return Phone, false
 	case IsCard(n):
 		return Card, false
 	case len(n) >= 16 && len(n) <= 19 && n[0] >= '3' && luhn(n): // debit cards from before UnionPay
 		return Card, true
-	case len(n) == 20 && IsIdentity(n[:18]) && province(n): // a disability card adds the kind and degree
+	case len(n) == 20 && IsIdentity(n[:18]) && hasProvinceCode(n): // a disability card adds the kind and degree
 		return Identity, true
-	case len(n) == 15 && province(n) && monthAndDay(n[8:]): // issued until 1999, without a check digit
+	case len(n) == 15 && hasProvinceCode(n) && isMonthAndDay(n[8:]): // issued until 1999, without a check digit
 		return Identity, true
 	}
 	return "", false
 }
 
-// placeholder knows the phone numbers that forms show as examples.
-func placeholder(n []byte) bool { return string(n) == "13800138000" || bytes.Count(n[3:], n[3:4]) == 8 }
+// isExamplePhone knows the phone numbers that forms show as examples.
+func isExamplePhone(n []byte) bool {
+	return string(n) == "13800138000" || bytes.Count(n[3:], n[3:4]) == 8
+}
 
 // Form says what a value that stands alone, such as a cell, may be, and whether that form is too common to mean anything without a name.
-func Form(value string) (k Kind, faint bool) {
+func Form(value string) (k Kind, weak bool) {
 	text := []byte(strings.TrimLeft(strings.TrimSpace(value), "'+"))
 	for _, country := range []string{"86 ", "86-"} {
 		text = bytes.TrimPrefix(text, []byte(country))

@@ -10,21 +10,21 @@ import (
 
 // What a label may say beside the kinds.
 const (
-	other     Kind = "other"     // the number of a thing
-	vague     Kind = "vague"     // the same, unless another word says better: 编号, but 身份证编号
-	published Kind = "published" // an office's own or an example, whatever else is said
+	otherLabel     Kind = "other"     // the number of a thing
+	vagueLabel     Kind = "vague"     // the same, unless another word says better: 编号, but 身份证编号
+	publishedLabel Kind = "published" // an office's own or an example, whatever else is said
 )
 
-type word struct {
+type labelWord struct {
 	text []byte
-	says Kind
+	kind Kind
 }
 
 // wordsByEnd holds the words of labels under their last byte.
-var wordsByEnd = sync.OnceValue(func() *[256][]word {
-	var table [256][]word
+var wordsByEnd = sync.OnceValue(func() *[256][]labelWord {
+	var table [256][]labelWord
 	for _, list := range []struct {
-		says  Kind
+		kind  Kind
 		words string
 	}{
 		{Identity, "身份证,身份號,身份證,身份号,证件,社会保障号,社保号,id card,idcard,idcardno,id no,idno,id num,idnum,id number,idnumber,identity,national id,citizen id,cert no,certno," +
@@ -32,17 +32,17 @@ var wordsByEnd = sync.OnceValue(func() *[256][]word {
 		{Phone, "手机,手機,电话,電話,联系方式,联系号码,phone,phones,phoneno,phonenumber,telephone,cellphone,mobile,mobiles,mobilephone,tel,cell,msisdn,contact,sjh,sjhm,lxdh,lxfs,dhhm,aae005"},
 		{Card, "银行卡,銀行卡,卡号,信用卡,借记卡,储蓄卡,一卡通,账号,帐号,账户,card,cardno,bankcard,bank,account,acct,pan,yhk,yhkh,yhzh,aae010"},
 		{Passport, "护照,護照,passport,hzhm"},
-		{other, "订单,单号,流水,运单,快递,序列,批次,条码,条形码,发票,合同,文号,索引号,受理号,办件,税号,注册号,许可证,时间戳,金额,总额,校验,随机,准考证,考号,考生号,学号,工号,报名号,证书号," +
+		{otherLabel, "订单,单号,流水,运单,快递,序列,批次,条码,条形码,发票,合同,文号,索引号,受理号,办件,税号,注册号,许可证,时间戳,金额,总额,校验,随机,准考证,考号,考生号,学号,工号,报名号,证书号," +
 			"order,orderid,orderno,serial,sn,tracking,trace,traceid,transaction,txn,trade,invoice,batch,barcode,imei,iccid,timestamp,time,ts,nonce,seq,amount,size,bytes,random,lsh,ddh"},
-		{vague, "编号,编码,代码,序号,id,ids,no,code,key,ref,uid"},
-		{published, "示例,例如,样例,格式,热线,咨询电话,举报电话,投诉电话,监督电话,值班,客服,办公电话,服务电话,传真,对公,专户,example,placeholder,hotline,fax"},
+		{vagueLabel, "编号,编码,代码,序号,id,ids,no,code,key,ref,uid"},
+		{publishedLabel, "示例,例如,样例,格式,热线,咨询电话,举报电话,投诉电话,监督电话,值班,客服,办公电话,服务电话,传真,对公,专户,example,placeholder,hotline,fax"},
 	} {
 		for text := range strings.SplitSeq(list.words, ",") {
 			end := text[len(text)-1]
 			if end < utf8.RuneSelf {
 				text = " " + text // there is no "tel" in "hotel"
 			}
-			table[end] = append(table[end], word{[]byte(text), list.says})
+			table[end] = append(table[end], labelWord{[]byte(text), list.kind})
 		}
 	}
 	return &table
@@ -66,11 +66,11 @@ func AppendWords(dst, name []byte) []byte {
 			}
 		}
 		wide := c >= utf8.RuneSelf
-		if !wide && !letter(c) && !digit(c) {
+		if !wide && !isLetter(c) && !isDigit(c) {
 			continue
 		}
 		switch {
-		case i == 0, wide != (name[i-1] >= utf8.RuneSelf), !wide && !letter(name[i-1]) && !digit(name[i-1]), upper(i) && (lower(i-1) || lower(i+1)):
+		case i == 0, wide != (name[i-1] >= utf8.RuneSelf), !wide && !isLetter(name[i-1]) && !isDigit(name[i-1]), upper(i) && (lower(i-1) || lower(i+1)):
 			dst = append(dst, ' ')
 		}
 		if upper(i) {
@@ -81,21 +81,21 @@ func AppendWords(dst, name []byte) []byte {
 	return dst
 }
 
-// says reads a label. Its last telling word counts: order_phone is a phone, 手机订单号 an order.
-func says(label []byte) (said Kind) {
-	var room [2 * labelMax]byte
-	text, table := AppendWords(room[:0], label), wordsByEnd()
+// labelKind reads a label. Its last telling word counts: order_phone is a phone, 手机订单号 an order.
+func labelKind(label []byte) (kind Kind) {
+	var buf [2 * labelMax]byte
+	text, table := AppendWords(buf[:0], label), wordsByEnd()
 	for end := len(text); end > 0; end-- {
-		if end < len(text) && (letter(text[end]) || !utf8.RuneStart(text[end])) {
+		if end < len(text) && (isLetter(text[end]) || !utf8.RuneStart(text[end])) {
 			continue
 		}
 		for _, w := range table[text[end-1]] {
-			if (said == "" || said == vague || w.says == published) && bytes.HasSuffix(text[:end], w.text) {
-				said = w.says
+			if (kind == "" || kind == vagueLabel || w.kind == publishedLabel) && bytes.HasSuffix(text[:end], w.text) {
+				kind = w.kind
 			}
 		}
 	}
-	return said
+	return kind
 }
 
 // labelIn returns the last phrase of what stands before a number.

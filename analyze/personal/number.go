@@ -22,7 +22,7 @@ var groupings = [][]int{{4, 4, 4, 4, 3}, {4, 4, 4, 4}, {6, 4, 4, 4}, {6, 8, 4}, 
 // nextNumber finds the first number at or after a place.
 func nextNumber(text []byte, at int) (n number, ok bool) {
 	for ; at < len(text); at++ {
-		if !digit(text[at]) {
+		if !isDigit(text[at]) {
 			continue
 		}
 		from := at
@@ -34,14 +34,14 @@ func nextNumber(text []byte, at int) (n number, ok bool) {
 		case size >= digitsMin && size <= digitsMax:
 		case size == 8 && from >= 1 && (text[from-1] == 'E' || text[from-1] == 'G'):
 			from--
-		case size == 7 && from >= 2 && text[from-2] == 'E' && letter(text[from-1]):
+		case size == 7 && from >= 2 && text[from-2] == 'E' && isLetter(text[from-1]):
 			from -= 2
 		default:
 			if to = endOfGroups(text, from, to); to == 0 {
 				continue
 			}
 		}
-		if !alone(text, from, to) {
+		if !isStandalone(text, from, to) {
 			continue
 		}
 		n.from, n.to = from, to
@@ -62,7 +62,7 @@ func nextNumber(text []byte, at int) (n number, ok bool) {
 
 // endOfDigits takes the X of an identity card for a digit.
 func endOfDigits(text []byte, at int) int {
-	for at < len(text) && digit(text[at]) {
+	for at < len(text) && isDigit(text[at]) {
 		at++
 	}
 	if at < len(text) && text[at]|0x20 == 'x' {
@@ -83,7 +83,7 @@ next:
 		}
 		end := to
 		for _, size := range sizes[1:] {
-			if end == len(text) || text[end] != text[to] || !digit(text[end-1]) || endOfDigits(text, end+1) != end+1+size {
+			if end == len(text) || text[end] != text[to] || !isDigit(text[end-1]) || endOfDigits(text, end+1) != end+1+size {
 				continue next
 			}
 			end += 1 + size
@@ -93,14 +93,14 @@ next:
 	return 0
 }
 
-// alone is false for a part of a word, a hash or a fraction, and for an amount.
-func alone(text []byte, from, to int) bool {
+// isStandalone is false for a part of a word, a hash or a fraction, and for an amount.
+func isStandalone(text []byte, from, to int) bool {
 	before, after := text[:from], text[to:]
-	if from > 0 && (letter(text[from-1]) || digit(text[from-1])) || bytes.HasSuffix(before, []byte(".")) && from > 1 && digit(text[from-2]) {
+	if from > 0 && (isLetter(text[from-1]) || isDigit(text[from-1])) || bytes.HasSuffix(before, []byte(".")) && from > 1 && isDigit(text[from-2]) {
 		return false
 	}
 	if bytes.HasPrefix(after, []byte("元")) {
 		return false
 	}
-	return len(after) == 0 || !letter(after[0]) && !digit(after[0]) && (after[0] != '.' || len(after) == 1 || !digit(after[1]))
+	return len(after) == 0 || !isLetter(after[0]) && !isDigit(after[0]) && (after[0] != '.' || len(after) == 1 || !isDigit(after[1]))
 }

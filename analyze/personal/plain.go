@@ -27,11 +27,11 @@ func Plain(body []byte) []byte {
 	if bytes.Contains(body, []byte("１")) {
 		body = width.Fold.Bytes(body)
 	}
-	return spellX(unescape(body))
+	return normalizeCheckX(unescape(body))
 }
 
-// spellX mends identity cards whose last character was typed as a sign that looks like it.
-func spellX(text []byte) []byte {
+// normalizeCheckX mends identity cards whose last character was typed as a sign that looks like it.
+func normalizeCheckX(text []byte) []byte {
 	const digits = 17
 	for _, sign := range [][]byte{[]byte("×"), []byte("Ⅹ"), []byte("Ｘ")} {
 		if !bytes.Contains(text, sign) {
@@ -85,7 +85,7 @@ func unescape(text []byte) []byte {
 		}
 		escape := string(text[len(before):min(len(text), len(before)+len(`\u0000`))])
 		r, _, tail, err := strconv.UnquoteChar(escape, '"')
-		if err != nil || digit(after[0]) { // in D:\13912345678 nothing is octal
+		if err != nil || isDigit(after[0]) { // in D:\13912345678 nothing is octal
 			r, tail = '\\', escape[1:]
 		}
 		out, text = utf8.AppendRune(append(out, before...), r), text[len(before)+len(escape)-len(tail):]
