@@ -8,10 +8,10 @@ import (
 	"strings"
 )
 
-// Tally is how many different numbers of each kind a text holds.
+// Tally holds the number of distinct identifiers of each kind in a text.
 type Tally map[Kind]int
 
-// People is how many are concerned at least.
+// People returns a lower bound on the number of people affected.
 func (t Tally) People() (n int) {
 	for _, count := range t {
 		n = max(n, count)
@@ -19,10 +19,11 @@ func (t Tally) People() (n int) {
 	return n
 }
 
-// Serious is false for what notices print on purpose, the phones of a few contacts, and true for anything more.
+// Serious reports whether the tally holds more than the phone numbers of a few contacts, which notices publish on
+// purpose.
 func (t Tally) Serious() bool { return t[Identity]+t[Card]+t[Passport] > 0 || t[Phone] >= listMin }
 
-// String is like "identity 3, phone 2".
+// String returns a text such as "identity 3, phone 2".
 func (t Tally) String() string {
 	var parts []string
 	for _, k := range slices.Sorted(maps.Keys(t)) {
@@ -40,7 +41,7 @@ func Count(hits []Hit) Tally {
 
 const (
 	chunkSize = 256 << 10
-	seenMax   = 100_000 // beyond so many, a number that comes again may be counted again
+	seenMax   = 100_000 // beyond this, a repeated number may be counted twice
 )
 
 // Counter tallies the UTF-8 text that is written to it, in bounded memory. The zero value is ready.
@@ -55,7 +56,7 @@ type Counter struct {
 // Write never fails.
 func (c *Counter) Write(p []byte) (int, error) {
 	for piece := range slices.Chunk(p, chunkSize) {
-		// As much again stays behind, so that the last piece is never too short for its columns to be judged.
+		// One chunk stays buffered, so that the last chunk is never too short for its columns to be evaluated.
 		if c.pending = append(c.pending, piece...); len(c.pending) >= 2*chunkSize {
 			c.search(splitPoint(c.pending[:len(c.pending)-chunkSize]))
 		}
@@ -63,7 +64,7 @@ func (c *Counter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// splitPoint finds a place near the end of a text that parts no number from its label.
+// splitPoint returns an offset near the end of text that does not separate a number from its label.
 func splitPoint(text []byte) int {
 	for _, mark := range []string{"\n", "。", ",", " "} {
 		if i := bytes.LastIndex(text, []byte(mark)); i > len(text)/2 {
@@ -73,7 +74,7 @@ func splitPoint(text []byte) int {
 	return len(text)
 }
 
-// Tally ends the text and returns what it held.
+// Tally processes the remaining text and returns the counts.
 func (c *Counter) Tally() Tally {
 	c.search(len(c.pending))
 	return c.tally

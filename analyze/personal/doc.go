@@ -1,13 +1,16 @@
-// Package personal finds the numbers of people in text: identity cards, mobile phones, bank cards and passports.
+// Package personal finds personal identifiers in text: the numbers of identity cards, mobile phones, bank cards and
+// passports.
 //
-// The right form makes a number a candidate and no more: one in ten of all order numbers passes a checksum. What stands around it decides, in this order:
+// The right format only makes a number a candidate, because one in ten of all order numbers passes a checksum. The
+// context decides, in this order:
 //
-//   - the heading of its column, or the words before it, say what it is ("身份证号", "mobile") or that it is something else ("订单号", "举报电话", "示例");
-//   - the name of a person stands beside it;
-//   - it is one of a list in which nearly all have the form, which chance does not bring about.
+//   - its column heading, or the label before it, names its kind ("身份证号", "mobile") or rules it out ("订单号", "举报电话", "示例");
+//   - the name of a person is next to it;
+//   - it is in a list in which nearly all numbers have the format, which does not happen by chance.
 //
-// A column in which most numbers lack the form is silent whatever it is called.
+// A column in which most numbers lack the format gives no hits, regardless of its heading.
 //
-// Plain makes text of what servers send, Find says where the numbers are, and a Counter how many different ones a text of any length holds. Whether that is a
-// leak is for the caller to say. Package privacy, which would rather seal too much than too little, uses the forms alone.
+// Plain converts a server's response to plain text, Find locates the identifiers, and a Counter counts the distinct
+// ones in a text of any length. The caller decides whether they amount to a leak. Package privacy, which prefers to
+// encrypt too much rather than too little, uses only the format checks.
 package personal

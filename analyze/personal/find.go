@@ -5,17 +5,18 @@ import (
 	"strings"
 )
 
-// Hit is somebody's number in a text.
+// Hit is a personal identifier found in a text.
 type Hit struct {
 	Kind     Kind
 	From, To int
-	Value    string // in clear, without spaces or the country's code: Mask it before it is kept
+	Value    string // cleartext, without spaces or country code; Mask it before storing
 }
 
-// Find returns the numbers of people in UTF-8 text, in order.
+// Find returns the personal identifiers in UTF-8 text, in order.
 func Find(text []byte) []Hit { return new(finder).find(nil, text) }
 
-// Redact returns text in which all that has the form of somebody's number is masked, whatever its context: for excerpts that are kept or shown.
+// Redact masks every number that has the format of a personal identifier, regardless of context. Use it for excerpts
+// that are stored or displayed.
 func Redact(text string) string {
 	b := []byte(text)
 	for n, ok := nextNumber(b, 0); ok; n, ok = nextNumber(b, n.to) {
@@ -27,21 +28,21 @@ func Redact(text string) string {
 }
 
 const (
-	cellsMax     = 256 // a longer line is no row of a table
-	headingGap   = 3   // lines above the first number in which the heading is looked for
-	nameDistance = 48  // bytes on both sides of a number
+	cellsMax     = 256 // a line with more is not a table row
+	headingGap   = 3   // lines above the first number that are searched for a heading
+	nameDistance = 48  // bytes searched for a name on each side of a number
 	listMin      = 5   // numbers that make a list
 )
 
-// finder keeps the heading of a table from one piece of a text to the next.
+// finder holds the search state. It keeps a table's heading from one chunk of a text to the next.
 type finder struct {
 	heading    []Kind
-	cells      []int // where those of the present line end
+	cells      []int // end offsets of the current line's cells
 	columns    map[columnKey]*column
 	candidates []candidate
 }
 
-// columnKey tells apart the numbers that are judged together.
+// columnKey identifies a set of numbers that are evaluated together.
 type columnKey struct {
 	cell, size int
 	label      Kind
@@ -52,7 +53,7 @@ type column struct {
 	last                        number
 }
 
-// add notes a number, and whether it differs from the one before only at its end, as those of a counter do.
+// add records a number, and whether it differs from the previous one only in its last digits, as serial numbers do.
 func (c *column) add(n number, formed bool) {
 	c.all++
 	if formed {
@@ -73,7 +74,7 @@ func (c *column) isList() bool {
 type candidate struct {
 	number
 	kind     Kind
-	labelled bool // by the name of its kind
+	labelled bool // its label names its kind
 	column   *column
 }
 
@@ -111,7 +112,8 @@ func hasNameNearby(text []byte, n number) bool {
 	return hasName(text[from:to])
 }
 
-// scanLine judges the numbers of the last line of text, which begins at start. The first is n; labels are looked for from done on.
+// scanLine evaluates the numbers on the last line of text, which begins at start. n is the first of them. Labels are
+// searched from the offset done.
 func (f *finder) scanLine(text []byte, done, start int, n number) {
 	var label, last Kind
 	cell, cellStart := 0, start
@@ -147,7 +149,7 @@ func (f *finder) addNumber(key columnKey, n number, kind Kind, weak bool) {
 		}
 		f.columns[key] = c
 	}
-	// People log in with their phone or identity card, and "cardNo" is either card.
+	// An account number may be a phone or identity number, and "cardNo" may mean either card.
 	labelled := key.label == kind || key.label == Card && !weak || key.label == Identity && kind == Passport
 	formed := kind != "" && (labelled || !weak)
 	c.add(n, formed)
@@ -156,7 +158,7 @@ func (f *finder) addNumber(key columnKey, n number, kind Kind, weak bool) {
 	}
 }
 
-// seekHeading looks among the last lines of above for one that names the cells of the present line.
+// seekHeading searches the last lines of above for a heading that names the cells of the current line.
 func (f *finder) seekHeading(above []byte) {
 	for range headingGap {
 		if above = bytes.TrimRight(above, "\r\n"); len(above) == 0 {
@@ -192,7 +194,8 @@ func headingOf(line []byte, cells int) (heading []Kind) {
 	return heading
 }
 
-// cellEnds cuts a line at its tabs; one without, at commas and bars outside quotes; one without those, at spaces that do not group digits.
+// cellEnds appends the end offsets of a line's cells. It splits at tabs; without tabs, at commas and bars outside
+// quotes; and without those, at spaces that do not group digits.
 func cellEnds(ends []int, line []byte) []int {
 	line = bytes.TrimRight(line, " \r")
 	tabs, marks, quoted := bytes.IndexByte(line, '\t') >= 0, bytes.ContainsAny(line, ",|"), false
@@ -209,7 +212,7 @@ func cellEnds(ends []int, line []byte) []int {
 	return append(ends, len(line))
 }
 
-// isDigitSeparator tells that the space at i stands between a digit and three or four more.
+// isDigitSeparator reports whether the space at i is between a digit and a group of three or four more.
 func isDigitSeparator(line []byte, i int) bool {
 	size := endOfDigits(line, i+1) - i - 1
 	return isDigit(line[i-1]) && (size == 3 || size == 4)

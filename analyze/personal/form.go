@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 )
 
-// Kind is what a number is.
+// Kind is the type of a personal identifier.
 type Kind string
 
 // Kinds.
@@ -23,10 +23,10 @@ func isLetter(c byte) bool { return c|0x20-'a' < 26 }
 
 func twoDigits(n []byte) int { return int(n[0]-'0')*10 + int(n[1]-'0') }
 
-// IsPhone tells whether digits have the form of a mobile number.
+// IsPhone reports whether the digits have the format of a mobile number.
 func IsPhone(n []byte) bool { return len(n) == 11 && n[0] == '1' && n[1] >= '3' }
 
-// IsIdentity checks the birthday and the last character of an identity card.
+// IsIdentity reports whether n is an identity card number with a valid date of birth and check character.
 func IsIdentity(n []byte) bool {
 	if len(n) != 18 || n[0] == '0' || twoDigits(n[6:]) < 18 || twoDigits(n[6:]) > 20 || !isMonthAndDay(n[10:]) {
 		return false
@@ -43,13 +43,13 @@ func isMonthAndDay(n []byte) bool {
 	return twoDigits(n) >= 1 && twoDigits(n) <= 12 && twoDigits(n[2:]) >= 1 && twoDigits(n[2:]) <= 31
 }
 
-// hasProvinceCode tells whether a number begins with the code of one (GB/T 2260), or of a residence permit.
+// hasProvinceCode reports whether a number begins with the code of a province (GB/T 2260) or of a residence permit.
 func hasProvinceCode(n []byte) bool {
-	const last = "0537645130" // second digit, by the first
+	const last = "0537645130" // highest second digit, indexed by the first
 	return n[1] >= '1' && n[1] <= last[n[0]-'0'] || twoDigits(n) == 50
 }
 
-// IsCard checks a card of UnionPay, Visa or Mastercard by its first digits and the last one (ISO/IEC 7812).
+// IsCard reports whether n is a UnionPay, Visa or Mastercard number, by its prefix and check digit (ISO/IEC 7812).
 func IsCard(n []byte) bool {
 	if len(n) < 16 || len(n) > 19 {
 		return false
@@ -71,7 +71,8 @@ func luhn(n []byte) bool {
 	return sum%10 == 0
 }
 
-// formOf says what a number may be. A faint form is so common that the number counts only where it is called by its name.
+// formOf returns the kind whose format a number has. A weak format is so common that the number counts only if its
+// label names the kind.
 func formOf(n []byte) (k Kind, weak bool) {
 	switch {
 	case isLetter(n[0]):
@@ -93,12 +94,13 @@ func formOf(n []byte) (k Kind, weak bool) {
 	return "", false
 }
 
-// isExamplePhone knows the phone numbers that forms show as examples.
+// isExamplePhone reports whether n is one of the phone numbers that forms show as examples.
 func isExamplePhone(n []byte) bool {
 	return string(n) == "13800138000" || bytes.Count(n[3:], n[3:4]) == 8
 }
 
-// Form says what a value that stands alone, such as a cell, may be, and whether that form is too common to mean anything without a name.
+// Form returns the kind whose format a standalone value, such as a cell, has. weak reports that the format is too
+// common to mean anything without a label.
 func Form(value string) (k Kind, weak bool) {
 	text := []byte(strings.TrimLeft(strings.TrimSpace(value), "'+"))
 	for _, country := range []string{"86 ", "86-"} {
@@ -110,14 +112,14 @@ func Form(value string) (k Kind, weak bool) {
 	return "", false
 }
 
-// surnames are borne by some 95 in a hundred.
+// surnames covers about 95 percent of the population.
 const surnames = "王李张刘陈杨黄赵吴周徐孙马朱胡郭何林高罗郑梁谢宋唐许邓韩冯曹彭曾肖田董潘袁蔡蒋余于杜叶程魏苏吕丁任卢姚沈钟姜崔谭陆范汪廖石金韦贾夏付方邹熊白孟秦邱侯江尹薛闫段雷龙黎史陶贺毛郝顾龚邵万" +
 	"覃武钱戴严欧莫孔向常汤康易乔赖文施洪牛樊葛邢安齐伍庞颜倪庄聂章鲁岳翟殷詹申耿关兰焦俞左柳甘祝包宁尚符舒阮柯纪梅童凌毕季裴霍涂苗谷盛曲翁冉骆蓝游辛靳柴蒙鲍喻祁蒲滕屈饶牟艾尤穆卓傅萧阎司诸"
 
 // notNames begin like a name and are common in tables.
 const notNames = " 金额 方式 方法 方案 方向 文件 文号 文章 文档 任务 安全 安装 高级 程序 范围 余额 付款 许可 申请 申报 关于 关闭 关联 常规 常用 周期 万元 符合 包裹 施工 毕业 季度 严重 司法 江苏 江西 安徽 甘肃 宁夏 武汉 "
 
-// IsName tells whether a word may be the Chinese name of a person, also one of which a part is masked.
+// IsName reports whether a word may be a Chinese personal name, possibly partly masked.
 func IsName(word []byte) bool {
 	first, size := utf8.DecodeRune(word)
 	last, _ := utf8.DecodeLastRune(word)

@@ -8,11 +8,11 @@ import (
 	"unicode/utf8"
 )
 
-// What a label may say beside the kinds.
+// Pseudo-kinds that a label may have besides the real ones.
 const (
-	otherLabel     Kind = "other"     // the number of a thing
-	vagueLabel     Kind = "vague"     // the same, unless another word says better: 编号, but 身份证编号
-	publishedLabel Kind = "published" // an office's own or an example, whatever else is said
+	otherLabel     Kind = "other"     // the number identifies a thing, not a person
+	vagueLabel     Kind = "vague"     // the same, unless another word is more specific: 编号, but 身份证编号
+	publishedLabel Kind = "published" // an office's number or an example; overrides all other words
 )
 
 type labelWord struct {
@@ -50,8 +50,8 @@ var wordsByEnd = sync.OnceValue(func() *[256][]labelWord {
 
 const labelMax = 60 // bytes: twenty characters
 
-// AppendWords appends a name in small letters with a space before each of its words: userIDCard and user_id_card become " user id card".
-// Forms stretch short labels, so 姓 名 is one word.
+// AppendWords appends a name in lower case with a space before each of its words: userIDCard and user_id_card become "
+// user id card". Forms pad short labels with spaces, so 姓 名 is one word.
 func AppendWords(dst, name []byte) []byte {
 	upper := func(i int) bool { return i < len(name) && name[i]-'A' < 26 }
 	lower := func(i int) bool { return i < len(name) && name[i]-'a' < 26 }
@@ -81,7 +81,8 @@ func AppendWords(dst, name []byte) []byte {
 	return dst
 }
 
-// labelKind reads a label. Its last telling word counts: order_phone is a phone, 手机订单号 an order.
+// labelKind returns the kind that a label names. The last significant word wins: order_phone is a phone, and 手机订单号 is
+// an order.
 func labelKind(label []byte) (kind Kind) {
 	var buf [2 * labelMax]byte
 	text, table := AppendWords(buf[:0], label), wordsByEnd()
@@ -98,7 +99,7 @@ func labelKind(label []byte) (kind Kind) {
 	return kind
 }
 
-// labelIn returns the last phrase of what stands before a number.
+// labelIn returns the last phrase of the text before a number.
 func labelIn(before []byte) []byte {
 	before = bytes.TrimRight(before, " \t\r\n,|\"'")
 	before = before[max(0, len(before)-labelMax):]
@@ -111,7 +112,7 @@ func labelIn(before []byte) []byte {
 	}):]
 }
 
-// hasName tells whether one of the words of a text may be a person's name.
+// hasName reports whether any word of a text may be a person's name.
 func hasName(text []byte) bool {
 	for w := range bytes.FieldsFuncSeq(text, outsideName) {
 		if IsName(w) || IsName(afterRole(w)) {
@@ -121,7 +122,7 @@ func hasName(text []byte) bool {
 	return false
 }
 
-// afterRole returns what follows a word such as 当事人, which papers join to the name without a space.
+// afterRole returns the text after a role such as 当事人, which official documents join to the name without a space.
 func afterRole(word []byte) []byte {
 	for _, role := range []string{"当事人", "申请人", "执行人", "代表人", "负责人", "监护人", "权利人", "被告人", "被告", "原告", "经营者", "户主", "村民", "居民", "患者", "姓名"} {
 		if _, name, ok := bytes.Cut(word, []byte(role)); ok {

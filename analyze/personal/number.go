@@ -7,19 +7,19 @@ const (
 	digitsMax = 20
 )
 
-// number is a long run of digits that stands for itself, or a passport's letters and digits.
+// number is a long standalone run of digits, or a passport's letters and digits.
 type number struct {
 	from, to int
 	size     int
-	digits   [digitsMax]byte // without what groups them, and without the country's code
+	digits   [digitsMax]byte // without separators and country code
 }
 
 func (n *number) bytes() []byte { return n.digits[:n.size] }
 
-// groupings are how people write long numbers, the longest first. Never written.
+// groupings are the usual digit groups of long numbers, longest first. It is read-only.
 var groupings = [][]int{{4, 4, 4, 4, 3}, {4, 4, 4, 4}, {6, 4, 4, 4}, {6, 8, 4}, {3, 4, 4}, {6, 13}}
 
-// nextNumber finds the first number at or after a place.
+// nextNumber finds the first number at or after the offset at.
 func nextNumber(text []byte, at int) (n number, ok bool) {
 	for ; at < len(text); at++ {
 		if !isDigit(text[at]) {
@@ -60,7 +60,7 @@ func nextNumber(text []byte, at int) (n number, ok bool) {
 	return n, false
 }
 
-// endOfDigits takes the X of an identity card for a digit.
+// endOfDigits returns the end of a run of digits. The X of an identity card counts as a digit.
 func endOfDigits(text []byte, at int) int {
 	for at < len(text) && isDigit(text[at]) {
 		at++
@@ -71,7 +71,7 @@ func endOfDigits(text []byte, at int) int {
 	return at
 }
 
-// endOfGroups returns where a number ends of which text[from:to] is the first group, or 0.
+// endOfGroups returns the end of a grouped number whose first group is text[from:to], or 0.
 func endOfGroups(text []byte, from, to int) int {
 	if to == len(text) || text[to] != ' ' && text[to] != '-' {
 		return 0
@@ -93,7 +93,7 @@ next:
 	return 0
 }
 
-// isStandalone is false for a part of a word, a hash or a fraction, and for an amount.
+// isStandalone reports whether text[from:to] is neither part of a word, a hash or a fraction, nor an amount of money.
 func isStandalone(text []byte, from, to int) bool {
 	before, after := text[:from], text[to:]
 	if from > 0 && (isLetter(text[from-1]) || isDigit(text[from-1])) || bytes.HasSuffix(before, []byte(".")) && from > 1 && isDigit(text[from-2]) {

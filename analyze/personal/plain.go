@@ -13,8 +13,9 @@ import (
 	"golang.org/x/text/width"
 )
 
-// Plain makes the text that Find wants of what a server sent: GB 18030 and UTF-16 are decoded, the escapes of JSON and wide digits resolved, and of markup
-// there remain a line for each row or paragraph and a tab between cells. It may return body itself.
+// Plain converts a server's response into text for Find. It decodes GB 18030 and UTF-16, and resolves JSON escapes and
+// full-width digits. Markup is reduced to a line for each row or paragraph, with tabs between cells. It may return body
+// itself.
 func Plain(body []byte) []byte {
 	if enc := Encoding(body); enc != encoding.Nop {
 		if decoded, err := enc.NewDecoder().Bytes(body); err == nil {
@@ -30,7 +31,7 @@ func Plain(body []byte) []byte {
 	return normalizeCheckX(unescape(body))
 }
 
-// normalizeCheckX mends identity cards whose last character was typed as a sign that looks like it.
+// normalizeCheckX fixes identity card numbers whose final X was typed as a similar symbol.
 func normalizeCheckX(text []byte) []byte {
 	const digits = 17
 	for _, sign := range [][]byte{[]byte("×"), []byte("Ⅹ"), []byte("Ｘ")} {
@@ -50,7 +51,8 @@ func normalizeCheckX(text []byte) []byte {
 	return text
 }
 
-// Encoding guesses from a text, or its beginning, how it is written. For UTF-8, also with a few broken characters, that is encoding.Nop.
+// Encoding guesses the encoding of a text from all of it or its beginning. It returns encoding.Nop for UTF-8, even with
+// a few invalid characters.
 func Encoding(text []byte) encoding.Encoding {
 	if bytes.HasPrefix(text, []byte("\xff\xfe")) || bytes.HasPrefix(text, []byte("\xfe\xff")) {
 		return unicode.UTF16(unicode.LittleEndian, unicode.UseBOM)
@@ -64,7 +66,7 @@ func Encoding(text []byte) encoding.Encoding {
 		if text = text[size:]; size >= 3 {
 			balance++
 		} else if r == utf8.RuneError {
-			balance -= 2 // three bytes of GB 18030 often happen to be a character
+			balance -= 2 // three bytes of GB 18030 often happen to be valid UTF-8
 		}
 	}
 	if balance >= 0 {
@@ -92,7 +94,8 @@ func unescape(text []byte) []byte {
 	}
 }
 
-// flatten keeps what anybody can read who has the source: comments, scripts and the values of inputs too.
+// flatten converts markup to text. It keeps everything readable in the source, including comments, scripts and the
+// values of inputs.
 func flatten(markup []byte) []byte {
 	out := make([]byte, 0, len(markup)/2)
 	inCell := false

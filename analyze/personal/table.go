@@ -6,10 +6,11 @@ import (
 	"golang.org/x/net/html"
 )
 
-// spanColumns is how far merged cells are followed: each costs a tab in every row.
+// spanColumns is the number of columns in which merged cells are tracked. Each costs a tab in every row.
 const spanColumns = 32
 
-// table keeps the cells of HTML under their headings where some are merged, as a roster does with the village or the household.
+// table keeps HTML cells aligned with their headings when some are merged, as the village or household often is in a
+// roster.
 type table struct {
 	row, next, tabs int
 	freeFrom        [spanColumns]int // for each column, the first row that no cell from above reaches
@@ -22,7 +23,7 @@ func (t *table) cell(out []byte, z *html.Tokenizer, more bool) []byte {
 		var key, value []byte
 		switch key, value, more = z.TagAttr(); string(key) {
 		case "rowspan":
-			rows, _ = strconv.Atoi(string(value)) // nonsense merges nothing
+			rows, _ = strconv.Atoi(string(value)) // an invalid value merges nothing
 		case "colspan":
 			columns, _ = strconv.Atoi(string(value))
 		}
