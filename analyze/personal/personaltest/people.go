@@ -8,7 +8,7 @@ import (
 	"fengsui/analyze/personal"
 )
 
-// Person is nobody.
+// Person is a fictitious person.
 type Person struct{ Name, Identity, Phone, Card, Address, Email string }
 
 // Nth returns the same person for the same number.
@@ -25,7 +25,7 @@ func Nth(n int) Person {
 	}
 }
 
-// Digits returns n random ones.
+// Digits returns n random digits.
 func Digits(r *rand.Rand, n int) string {
 	b := make([]byte, n)
 	for i := range b {
