@@ -48,8 +48,8 @@ type Cell struct {
 
 func (m *Matrix) at(row, column int) Cell {
 	c := Cell{Value: m.Cells[row-1][column-1], Grade: 1}
-	for _, most := range m.UpTo {
-		if c.Value > most {
+	for _, upperBound := range m.UpTo {
+		if c.Value > upperBound {
 			c.Grade++
 		}
 	}

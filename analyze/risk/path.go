@@ -43,8 +43,8 @@ type Step struct {
 	Opening string
 }
 
-// keyed are the ports of databases and of remote administration.
-var keyed = []uint16{22, 23, 1433, 1521, 3306, 3389, 5236, 5432, 5900, 5985, 5986, 6379, 9200, 27017, 54321}
+// adminPorts are the ports of databases and of remote administration.
+var adminPorts = []uint16{22, 23, 1433, 1521, 3306, 3389, 5236, 5432, 5900, 5985, 5986, 6379, 9200, 27017, 54321}
 
 // stepsMax is where a path stops being credible.
 const stepsMax = 8
@@ -100,7 +100,7 @@ func newGraph(machines []Machine) graph {
 			step := Step{Machine: i, How: WithAccess, Port: s.Port}
 			if at := slices.IndexFunc(m.Openings, func(o Opening) bool { return o.Port == 0 || o.Port == s.Port }); at >= 0 {
 				step.How, step.Opening = AsClient, m.Openings[at].ID
-			} else if !slices.Contains(keyed, s.Port) {
+			} else if !slices.Contains(adminPorts, s.Port) {
 				continue
 			}
 			for _, client := range s.Clients {

@@ -36,8 +36,8 @@ var markNames = []string{
 func (m Marks) Has(all Marks) bool { return m&all == all }
 
 // Set sets marks if something is so.
-func (m *Marks) Set(marks Marks, so bool) {
-	if so {
+func (m *Marks) Set(marks Marks, cond bool) {
+	if cond {
 		*m |= marks
 	}
 }
