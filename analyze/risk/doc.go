@@ -1,8 +1,8 @@
-// Package risk does the arithmetic of risk, and nothing else: the same facts give the same numbers at every site.
+// Package risk computes risk ratings. Its functions are pure, so the same facts give the same numbers at every site.
 //
-//	matrix.go    one risk, from an asset's value, a threat and a weakness
-//	posture.go   a score in five parts, from shares of assets
-//	path.go      the ways from outside to what matters
+//	matrix.go    rates one risk from an asset's value, a threat and a vulnerability
+//	posture.go   scores security posture in five parts, from proportions of assets
+//	path.go      finds attack paths from outside to important assets
 //
-// Gathering the facts is left to node/feature/vulnmgmt/posture.
+// node/feature/vulnmgmt/posture gathers the facts.
 package risk

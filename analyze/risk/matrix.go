@@ -37,10 +37,10 @@ var method = Method{
 	}, [4]int{6, 12, 18, 23}},
 }
 
-// Matrices returns the method, for who shows it.
+// Matrices returns the method's matrices, for display.
 func Matrices() Method { return method }
 
-// Cell is what a matrix gave.
+// Cell is the result of a matrix lookup.
 type Cell struct {
 	Value int `json:"value"`
 	Grade int `json:"grade"`
@@ -66,7 +66,7 @@ type Factors struct {
 	Controls        int `json:"controls,omitempty" minimum:"0" maximum:"4" doc:"by how many grades what is in place lessens the weakness"`
 }
 
-// Rating is a risk with every step towards it.
+// Rating is a rated risk, with all intermediate results.
 type Rating struct {
 	Value      int  `json:"value" doc:"of the asset: the highest of its three"`
 	Threat     int  `json:"threat"`
@@ -76,7 +76,7 @@ type Rating struct {
 	Risk       Cell `json:"risk"`
 }
 
-// Rate goes through the matrices. A grade beyond the scale counts as its end.
+// Rate applies the matrices. Grades outside 1 to 5 are clamped.
 func (f Factors) Rate() Rating {
 	grade := func(n int) int { return min(max(n, 1), 5) }
 	r := Rating{Value: grade(max(f.Confidentiality, f.Integrity, f.Availability)), Threat: grade(f.Threat), Weakness: grade(f.Weakness - f.Controls)}

@@ -5,39 +5,39 @@ import (
 	"slices"
 )
 
-// Machine is an asset as an attacker meets it.
+// Machine is an asset from an attacker's point of view.
 type Machine struct {
-	Address  netip.Addr // none for what is known by name alone
+	Address  netip.Addr // zero for an asset known only by name
 	Marks    Marks
 	Openings []Opening // the most urgent first
 	Services []Service
 }
 
-// Opening is a weakness by which a machine can be taken over the network.
+// Opening is a vulnerability through which a machine can be compromised over the network.
 type Opening struct {
 	ID      string
-	Port    uint16 // 0: whichever is open
+	Port    uint16 // 0 means any open port
 	Exposed bool
 }
 
-// Service is a port and who has been seen to use it.
+// Service is a port with the clients that have been seen to use it.
 type Service struct {
 	Port    uint16
 	Clients []netip.Addr
 }
 
-// How an attacker gets to a machine.
+// Ways in which an attacker reaches a machine. IsThere means that it is already compromised.
 const (
 	FromOutside = "outside"
 	IsThere     = "fallen"
-	AsClient    = "client"    // the machine before has been seen to use the weak service
-	AsNeighbour = "neighbour" // both lie in one /24 or /64, where seldom anything filters
-	WithAccess  = "access"    // no weakness: the machine before uses its database or administers it, and so holds the keys
+	AsClient    = "client"    // the previous machine has been seen to use the vulnerable service
+	AsNeighbour = "neighbour" // both are in one /24 or /64, where traffic is seldom filtered
+	WithAccess  = "access"    // no vulnerability: the previous machine uses its database or administers it, and so has credentials
 )
 
 // Step is one machine on a path.
 type Step struct {
-	Machine int // its place in the list
+	Machine int // index into the list of machines
 	How     string
 	Port    uint16
 	Opening string
@@ -46,11 +46,11 @@ type Step struct {
 // adminPorts are the ports of databases and of remote administration.
 var adminPorts = []uint16{22, 23, 1433, 1521, 3306, 3389, 5236, 5432, 5900, 5985, 5986, 6379, 9200, 27017, 54321}
 
-// stepsMax is where a path stops being credible.
+// stepsMax is the length beyond which a path is no longer credible.
 const stepsMax = 8
 
-// Paths returns a shortest path to each important machine that has one, from outside or from a machine that has fallen, the shortest first.
-// It takes time in proportion to machines and clients.
+// Paths returns a shortest path to each reachable important machine, from outside or from a compromised machine,
+// shortest first. It runs in time linear in machines and clients.
 func Paths(machines []Machine) (paths [][]Step) {
 	g := newGraph(machines)
 	var queue [][]Step
@@ -77,7 +77,7 @@ func Paths(machines []Machine) (paths [][]Step) {
 	return paths
 }
 
-// graph holds the steps that can be taken, by where from.
+// graph holds the possible steps, indexed by their starting point.
 type graph struct {
 	entries   []Step
 	byClient  map[netip.Addr][]Step

@@ -5,26 +5,26 @@ import (
 	"slices"
 )
 
-// Marks is what is true of an asset.
+// Marks is a bit set of an asset's properties.
 type Marks uint16
 
-// The marks.
+// Asset properties. Fallen means compromised.
 const (
 	Important Marks = 1 << iota
 	HoldsData
 	Unregistered
-	Unowned     // it is registered, and of no unit
+	Unowned     // registered, but assigned to no unit
 	Exposed     // it answers clients from outside
-	Surveyed    // somebody has lately looked for its weaknesses
-	Weak        // it has a high or critical one
-	Exploitable // it has one that is known to be exploited
-	Reachable   // it lies on an attack path
+	Surveyed    // recently checked for vulnerabilities
+	Weak        // has a high or critical vulnerability
+	Exploitable // has a vulnerability that is known to be exploited
+	Reachable   // is on an attack path
 	Attacked
 	Fallen
-	Unanswered // nobody has taken one of its high or critical alerts
-	Untended   // a grave weakness has waited long for a ticket
+	Unanswered // has an unclaimed high or critical alert
+	Untended   // a severe vulnerability has long had no ticket
 	Ticketed
-	Overdue // one of its tickets is
+	Overdue // has an overdue ticket
 )
 
 var markNames = []string{
@@ -32,10 +32,10 @@ var markNames = []string{
 	"untended", "ticketed", "overdue",
 }
 
-// Has tells whether all of some marks are set.
+// Has reports whether all the given marks are set.
 func (m Marks) Has(all Marks) bool { return m&all == all }
 
-// Set sets marks if something is so.
+// Set sets marks if cond is true.
 func (m *Marks) Set(marks Marks, cond bool) {
 	if cond {
 		*m |= marks
@@ -53,7 +53,7 @@ func (m Marks) Names() []string {
 	return names
 }
 
-// Threat grades how often an asset has to expect one.
+// Threat grades how often the asset can expect to be attacked.
 func (m Marks) Threat() int {
 	if m.Has(Fallen) {
 		return 5
@@ -67,14 +67,14 @@ func (m Marks) Threat() int {
 	return grade
 }
 
-// measure is a share of assets that costs points.
+// measure is a proportion of assets that costs points.
 type measure struct {
 	part, name           string
 	among, with, without Marks
 	points               int // of its part's 100
 }
 
-// measures are a judgement, and no setting: a score can be compared only with one that was made the same way.
+// measures are deliberately not configurable, because scores are comparable only if they are computed in the same way.
 var measures = []measure{
 	{"threat", "attacked", 0, Attacked, 0, 30},
 	{"threat", "targeted", 0, Attacked | Weak, 0, 30},
@@ -95,7 +95,8 @@ var measures = []measure{
 
 func (m measure) counts(a Marks) bool { return a.Has(m.among|m.with) && a&m.without == 0 }
 
-// Chooser returns the test for the assets that an input counts or that have a mark, by its name; for "" all pass.
+// Chooser returns a predicate for the assets that the named input counts, or that have the named mark. For "" it
+// accepts all.
 func Chooser(name string) (chosen func(Marks) bool, known bool) {
 	if i := slices.IndexFunc(measures, func(m measure) bool { return m.name == name }); i >= 0 {
 		return measures[i].counts, true
@@ -106,17 +107,18 @@ func Chooser(name string) (chosen func(Marks) bool, known bool) {
 	return measure{}.counts, name == ""
 }
 
-// Census counts assets by their marks. That of a city is the sum of its counties'. It is stored, so marks are only ever appended.
+// Census counts assets by their marks. A city's census is the sum of its counties'. It is stored, so new marks may only
+// be appended.
 type Census map[Marks]int
 
-// Add counts the assets of another in.
+// Add adds the counts of another census.
 func (c Census) Add(other Census) {
 	for marks, n := range other {
 		c[marks] += n
 	}
 }
 
-// Count says how many assets have all of some marks.
+// Count returns the number of assets that have all the given marks.
 func (c Census) Count(all Marks) int { return c.count(measure{with: all}) }
 
 func (c Census) count(m measure) (sum int) {
@@ -128,21 +130,21 @@ func (c Census) count(m measure) (sum int) {
 	return sum
 }
 
-// Posture is how well a set of assets stands, from 0 to 100.
+// Posture is the security score of a set of assets, from 0 to 100.
 type Posture struct {
 	Score  *int   `json:"score,omitempty" doc:"the mean of the parts that have one; absent without assets"`
 	Assets int    `json:"assets"`
 	Parts  []Part `json:"parts"`
 }
 
-// Part is one of the five.
+// Part is one of the five parts of a Posture.
 type Part struct {
 	Name   string  `json:"name" enum:"threat,asset,weakness,data,response"`
 	Score  *int    `json:"score,omitempty" doc:"the share of its points that is left; absent when no input has assets to count among"`
 	Inputs []Input `json:"inputs"`
 }
 
-// Input is what one share of assets has cost.
+// Input is one proportion of assets, with the points that it cost.
 type Input struct {
 	Name   string  `json:"name"`
 	Count  int     `json:"count"`
@@ -151,8 +153,9 @@ type Input struct {
 	Lost   float64 `json:"lost" doc:"points × √(count / among)"`
 }
 
-// Posture scores the assets. Only shares count, so a county of a hundred stands beside one of ten thousand. They count by their root: one fallen
-// machine in a hundred must show, and the worst county must still gain by each that it mends.
+// Posture scores the assets. Only proportions count, so a county with a hundred assets is comparable to one with ten
+// thousand. The square root of each proportion is used, so that one compromised machine in a hundred is visible, and
+// the worst county still gains from each fix.
 func (c Census) Posture() Posture {
 	p := Posture{Assets: c.Count(0)}
 	for i, m := range measures {
