@@ -12,30 +12,30 @@ const (
 	logAheadMax = time.Minute
 )
 
-// date gives the sighting an event and its time.
-func (s *sighting) date(e *event.Event) {
-	s.Event, s.at, s.came = e, e.When(), time.Time{}
+// setEvent gives the sighting an event and its time.
+func (v *eventView) setEvent(e *event.Event) {
+	v.Event, v.at, v.arrived = e, e.When(), time.Time{}
 	if e.Ingest == 0 { // read from a file, without a node
 		return
 	}
 	came, ahead := time.Unix(0, e.Ingest).UTC(), aheadMax
 	if e.Class != event.ClassTraffic || e.Find(event.Sender) != nil {
-		s.came, ahead = came, logAheadMax
+		v.arrived, ahead = came, logAheadMax
 	}
-	if e.Time == 0 || s.at.Sub(came) > ahead {
-		s.at = came
+	if e.Time == 0 || v.at.Sub(came) > ahead {
+		v.at = came
 	}
 }
 
-// logged tells that the event's time is a sender's claim.
-func (s *sighting) logged() bool { return !s.came.IsZero() }
+// isLog tells that the event's time is a sender's claim.
+func (v *eventView) isLog() bool { return !v.arrived.IsZero() }
 
 // earliest is the event's time, but not after its arrival.
-func (s *sighting) earliest() time.Time {
-	if s.logged() && s.came.Before(s.at) {
-		return s.came
+func (v *eventView) earliest() time.Time {
+	if v.isLog() && v.arrived.Before(v.at) {
+		return v.arrived
 	}
-	return s.at
+	return v.at
 }
 
 // lateMax is how far behind a key's newest event one may be dated without making its gauge start again.
@@ -51,13 +51,13 @@ func (st *step) lateMax() time.Duration {
 
 // trackFor returns where an event of t's key counts, and sets that track's clock; called with mu held. A log never turns the clock of a key back: one that
 // is dated long before the newest counts apart, where it empties no gauge.
-func (p *post) trackFor(t *track, s *sighting) *track {
+func (as *activeStep) trackFor(t *keyState, s *eventView) *keyState {
 	switch {
-	case !s.logged() || !s.at.Before(t.seen):
+	case !s.isLog() || !s.at.Before(t.seen):
 		t.seen = s.at
-	case t.seen.Sub(s.at) > p.step.lateMax():
-		if p.backdated.Add(1); t.older == nil {
-			t.older = &track{gauge: gauges[p.table.gauge].make()}
+	case t.seen.Sub(s.at) > as.step.lateMax():
+		if as.backdated.Add(1); t.older == nil {
+			t.older = &keyState{gauge: gauges[as.table.gauge].make()}
 		}
 		t = t.older
 		t.seen = s.at
@@ -66,7 +66,7 @@ func (p *post) trackFor(t *track, s *sighting) *track {
 	return t
 }
 
-// leadsTo tells whether an event at that time follows the passage soon enough.
-func (p *passage) leadsTo(at time.Time, within time.Duration) bool {
-	return p != nil && !at.Before(p.from) && at.Sub(p.at) <= within
+// isFollowedAt tells whether an event at that time follows the passage soon enough.
+func (c *completion) isFollowedAt(at time.Time, within time.Duration) bool {
+	return c != nil && !at.Before(c.from) && at.Sub(c.at) <= within
 }

@@ -21,19 +21,19 @@ type Detector struct {
 	site  Site
 	model *dnswatch.Model
 	set   *sigma.Set
-	posts []*post // by the number of their rule in set
+	steps []*activeStep // by the number of their rule in set
 }
 
-// post is a step at work.
-type post struct {
+// activeStep is a step at work.
+type activeStep struct {
 	*table
 	scenario *Scenario
 	step     *step
-	before   *table // of the step before; nil for the first
+	previous *table // of the step before; nil for the first
 	keep     time.Duration
-	room     int
+	maxKeys  int
 
-	crowded, backdated *atomic.Uint64
+	evicted, backdated *atomic.Uint64
 }
 
 // NewDetector runs scenarios, those that are off too, with the gauges that m has for them. m forgets those of all others.
@@ -46,14 +46,14 @@ func NewDetector(scenarios []*Scenario, site Site, model *dnswatch.Model, m *Mem
 		var before *table
 		for i, st := range s.steps {
 			t := cmp.Or(m.tables[s.id(i)], newTable(st.gauge))
-			d.posts = append(d.posts, &post{table: t, scenario: s, step: st, before: before, keep: st.keep(), crowded: &m.crowded, backdated: &m.backdated})
+			d.steps = append(d.steps, &activeStep{table: t, scenario: s, step: st, previous: before, keep: st.keep(), evicted: &m.evicted, backdated: &m.backdated})
 			tables[s.id(i)], before = t, t
 		}
 	}
-	slices.Reverse(d.posts) // later steps first, so that one event never takes two
+	slices.Reverse(d.steps) // later steps first, so that one event never takes two
 	var matches []*rule.Expr
-	for _, p := range d.posts {
-		p.room, matches = max(cmp.Or(m.KeysMax, keysMax)/max(len(d.posts), stepShare), 1), append(matches, p.step.match)
+	for _, p := range d.steps {
+		p.maxKeys, matches = max(cmp.Or(m.KeysMax, keysMax)/max(len(d.steps), stepShare), 1), append(matches, p.step.match)
 	}
 	m.tables, d.set = tables, sigma.SetOf(matches)
 	return d
@@ -69,58 +69,58 @@ func (d *Detector) Name() string { return Name }
 
 // NewJudge implements engine.EventDetector.
 func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
-	return &judge{posts: d.posts, matcher: d.set.NewJudge(), emit: emit, now: sighting{site: &d.site, model: d.model}}
+	return &evaluator{steps: d.steps, matcher: d.set.NewJudge(), emit: emit, current: eventView{site: &d.site, model: d.model}}
 }
 
-type judge struct {
-	posts   []*post
+type evaluator struct {
+	steps   []*activeStep
 	matcher *sigma.Judge
 	emit    func(*alert.Alert)
-	now     sighting
+	current eventView
 }
 
 // Event implements engine.EventEvaluator.
-func (j *judge) Event(e *event.Event) {
-	j.now.date(e)
-	j.matcher.Judge(e, func(r *sigma.Rule) {
-		p := j.posts[r.Number]
-		if way := p.take(&j.now); way != nil && p.step.last {
-			j.emit(p.alert(&j.now, way))
+func (ev *evaluator) Event(e *event.Event) {
+	ev.current.setEvent(e)
+	ev.matcher.Judge(e, func(r *sigma.Rule) {
+		p := ev.steps[r.Number]
+		if completed := p.observe(&ev.current); completed != nil && p.step.last {
+			ev.emit(p.alert(&ev.current, completed))
 		}
 	})
 }
 
-// take gives a matching event to the gauge of its key, and returns the passage if that runs over.
-func (p *post) take(s *sighting) *passage {
-	key := p.step.key(s)
+// observe gives a matching event to the gauge of its key, and returns the passage if that runs over.
+func (as *activeStep) observe(s *eventView) *completion {
+	key := as.step.key(s)
 	if key == "" {
 		return nil
 	}
-	before := &passage{}
-	if p.before != nil {
-		if before = p.before.passed(key, s.at, p.scenario.within); before == nil {
+	before := &completion{}
+	if as.previous != nil {
+		if before = as.previous.findCompletion(key, s.at, as.scenario.within); before == nil {
 			return nil
 		}
 	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	t := p.find(key, s.at)
+	as.mu.Lock()
+	defer as.mu.Unlock()
+	t := as.find(key, s.at)
 	t.count += sigma.Repeats(s.Event)
-	if t = p.trackFor(t, s); s.Sequence != 0 {
-		t.events = append(newest(t.events, p.step.witnesses()-1), s.Sequence)
+	if t = as.trackFor(t, s); s.Sequence != 0 {
+		t.events = append(newest(t.events, as.step.maxEvidence()-1), s.Sequence)
 	}
-	why := t.gauge.add(p.step, s)
-	if why == nil || p.step.last && t.passed != nil && t.seen.Sub(t.passed.at).Abs() < p.scenario.quiet {
+	reason := t.gauge.add(as.step, s)
+	if reason == nil || as.step.last && t.completed != nil && t.seen.Sub(t.completed.at).Abs() < as.scenario.quiet {
 		return nil
 	}
-	t.passed = &passage{s.earliest(), t.seen, append(slices.Clone(before.reasons), *why), newest(slices.Concat(before.events, t.events), alert.EventsMax)}
-	return t.passed
+	t.completed = &completion{s.earliest(), t.seen, append(slices.Clone(before.reasons), *reason), newest(slices.Concat(before.events, t.events), alert.EventsMax)}
+	return t.completed
 }
 
 func newest(events []uint64, n int) []uint64 { return slices.Delete(events, 0, max(0, len(events)-n)) }
 
-// witnesses is how many of its last events a step gives to the alert.
-func (st *step) witnesses() int {
+// maxEvidence is how many of its last events a step gives to the alert.
+func (st *step) maxEvidence() int {
 	if st.gauge == "once" || st.gauge == "habit" {
 		return 1
 	}
@@ -131,7 +131,7 @@ func (st *step) witnesses() int {
 }
 
 // key says for whom an event counts; "" for nobody.
-func (st *step) key(s *sighting) (key string) {
+func (st *step) key(s *eventView) (key string) {
 	if st.direction != "" && st.direction != s.direction() {
 		return ""
 	}
@@ -145,10 +145,10 @@ func (st *step) key(s *sighting) (key string) {
 	return key
 }
 
-func (p *post) alert(s *sighting, way *passage) *alert.Alert {
-	sc, a := p.scenario, sigma.Quote(s.Event)
+func (as *activeStep) alert(s *eventView, completed *completion) *alert.Alert {
+	sc, a := as.scenario, sigma.Quote(s.Event)
 	a.Detector, a.Rule, a.Msg, a.Class, a.Grade, a.Severity = Name, sc.Name, sc.Title, Name, sc.Level, max(int(sc.Level)-1, 1)
-	a.Time, a.First, a.Last, a.Entity, a.Events = s.at, s.at, s.at, p.step.entity(s), slices.Clone(way.events)
+	a.Time, a.First, a.Last, a.Entity, a.Events = s.at, s.at, s.at, as.step.entity(s), slices.Clone(completed.events)
 	a.Metadata, a.Target, a.Outcome = map[string][]string{}, sc.Target, sc.Outcome
 	label := func(name, value string) {
 		if value != "" {
@@ -160,7 +160,7 @@ func (p *post) alert(s *sighting, way *passage) *alert.Alert {
 	for _, technique := range sc.Techniques {
 		label(correlate.LabelTechnique, technique)
 	}
-	for _, r := range way.reasons {
+	for _, r := range completed.reasons {
 		label(LabelWhy, r.en)
 		label(LabelWhyZH, r.zh)
 	}
@@ -168,7 +168,7 @@ func (p *post) alert(s *sighting, way *passage) *alert.Alert {
 }
 
 // entity names the host, and what the key says beside the ends of the alert. Values stand as in the event, where masking will look for them.
-func (st *step) entity(s *sighting) string {
+func (st *step) entity(s *eventView) string {
 	var parts []string
 	if host := s.host(); host != "" {
 		parts = append(parts, "host:"+clip(host))

@@ -19,26 +19,26 @@ const (
 	internal = "internal"
 )
 
-// sighting is an event as steps see it.
-type sighting struct {
+// eventView is an event as steps see it.
+type eventView struct {
 	*event.Event
-	at     time.Time
-	came   time.Time // when a log arrived; zero for other events
-	newest time.Time // of the events of the key in hand
-	site   *Site
-	model  *dnswatch.Model
+	at      time.Time
+	arrived time.Time // when a log arrived; zero for other events
+	newest  time.Time // of the events of the key in hand
+	site    *Site
+	model   *dnswatch.Model
 }
 
 // field is something that can be said of an event; "" where it cannot.
 type field struct {
 	name string
-	read func(*sighting) string
+	read func(*eventView) string
 }
 
 func (f field) String() string { return f.name }
 
 // value is cut to a size that can be remembered. Case is folded: Admin and admin are one account to most who check a password.
-func (f field) value(s *sighting) string {
+func (f field) value(s *eventView) string {
 	text := f.read(s)
 	if len(text) > textMax {
 		text = text[:textMax/2] + text[len(text)-textMax/2:]
@@ -47,18 +47,18 @@ func (f field) value(s *sighting) string {
 }
 
 // derived are the fields that no event has.
-var derived = map[string]func(*sighting) string{
-	"hour":  func(s *sighting) string { return strconv.Itoa(baseline.Hour(s.at)) },
-	"place": (*sighting).place,
-	"target": func(s *sighting) string {
+var derived = map[string]func(*eventView) string{
+	"hour":  func(s *eventView) string { return strconv.Itoa(baseline.Hour(s.at)) },
+	"place": (*eventView).place,
+	"target": func(s *eventView) string {
 		return cmp.Or(s.Text(event.DestinationIP), s.host(), s.Text(event.Sender), "-")
 	},
-	"domain": func(s *sighting) string { return s.name().Domain() },
-	"file": func(s *sighting) string {
+	"domain": func(s *eventView) string { return s.name().Domain() },
+	"file": func(s *eventView) string {
 		path := s.first(event.FileName, event.FilePath, event.URLPath)
 		return strings.Clone(path[strings.LastIndexAny(path, `/\`)+1:])
 	},
-	"resolved": func(s *sighting) string {
+	"resolved": func(s *eventView) string {
 		if all := s.resolved(); len(all) > 0 {
 			return dnswatch.Network(all[0]).String()
 		}
@@ -68,38 +68,38 @@ var derived = map[string]func(*sighting) string{
 
 func fieldOf(text string) field {
 	if name, ok := event.Lookup(text); ok {
-		return field{text, func(s *sighting) string { return s.Text(name) }}
+		return field{text, func(s *eventView) string { return s.Text(name) }}
 	}
 	return field{text, derived[text]}
 }
 
-func (s *sighting) first(names ...event.Name) string {
+func (v *eventView) first(names ...event.Name) string {
 	for _, name := range names {
-		if s.Find(name) != nil {
-			return s.Text(name)
+		if v.Find(name) != nil {
+			return v.Text(name)
 		}
 	}
 	return ""
 }
 
-func (s *sighting) host() string {
-	return s.first(event.WinlogComputerName, event.HostName, event.HostHostname)
+func (v *eventView) host() string {
+	return v.first(event.WinlogComputerName, event.HostName, event.HostHostname)
 }
 
-func (s *sighting) name() dnswatch.Name {
-	return dnswatch.Split(s.first(event.DNSQuestionName, event.URLDomain, event.TLSClientServerName, event.DestinationDomain))
+func (v *eventView) name() dnswatch.Name {
+	return dnswatch.Split(v.first(event.DNSQuestionName, event.URLDomain, event.TLSClientServerName, event.DestinationDomain))
 }
 
-func (s *sighting) address(name event.Name) netip.Addr {
-	if f := s.Find(name); f != nil {
-		return s.Address(f).Unmap()
+func (v *eventView) address(name event.Name) netip.Addr {
+	if f := v.Find(name); f != nil {
+		return v.Address(f).Unmap()
 	}
 	return netip.Addr{}
 }
 
 // resolved lists the addresses of an answer.
-func (s *sighting) resolved() (all []netip.Addr) {
-	for text := range strings.SplitSeq(s.first(event.DNSResolvedIP, event.DNSAnswersData), ",") {
+func (v *eventView) resolved() (all []netip.Addr) {
+	for text := range strings.SplitSeq(v.first(event.DNSResolvedIP, event.DNSAnswersData), ",") {
 		if a, err := netip.ParseAddr(text); err == nil {
 			all = append(all, a.Unmap())
 		}
@@ -108,28 +108,28 @@ func (s *sighting) resolved() (all []netip.Addr) {
 }
 
 // place is where the source is: inside, in a region, or for want of a table of places in a network.
-func (s *sighting) place() string {
-	a := s.address(event.SourceIP)
+func (v *eventView) place() string {
+	a := v.address(event.SourceIP)
 	if !a.IsValid() {
 		return ""
 	}
-	if !s.outside(a) {
+	if !v.outside(a) {
 		return "inside"
 	}
-	country, region := s.Text(event.SourceGeoCountryName), s.Text(event.SourceGeoRegionName)
-	if s.site.Places != nil {
-		if p, ok := s.site.Places.Find(a); ok {
+	country, region := v.Text(event.SourceGeoCountryName), v.Text(event.SourceGeoRegionName)
+	if v.site.Places != nil {
+		if p, ok := v.site.Places.Find(a); ok {
 			country, region = p.Country, p.Region
 		}
 	}
 	return cmp.Or(strings.TrimSpace(country+" "+region), dnswatch.Network(a).String())
 }
 
-func (s *sighting) outside(a netip.Addr) bool { return a.IsGlobalUnicast() && !s.site.Inside(a) }
+func (v *eventView) outside(a netip.Addr) bool { return a.IsGlobalUnicast() && !v.site.Inside(a) }
 
 // direction takes an end that is not named for inside: a server's log leaves out the server.
-func (s *sighting) direction() string {
-	switch from, to := s.outside(s.address(event.SourceIP)), s.outside(s.address(event.DestinationIP)); {
+func (v *eventView) direction() string {
+	switch from, to := v.outside(v.address(event.SourceIP)), v.outside(v.address(event.DestinationIP)); {
 	case from && to:
 		return ""
 	case from:

@@ -17,18 +17,18 @@ import (
 // gauge follows the events of one step and key.
 type gauge interface {
 	// add returns a reason when the gauge runs over.
-	add(*step, *sighting) *reason
+	add(*step, *eventView) *reason
 }
 
 // reason is what was measured, in words. A step that measures nothing has none.
 type reason struct{ en, zh string }
 
-func because(en, zh string, args ...any) *reason {
+func newReason(en, zh string, args ...any) *reason {
 	return &reason{fmt.Sprintf(en, args...), fmt.Sprintf(zh, args...)}
 }
 
-// learntFor is how long the baseline of somebody is kept who is not seen.
-const learntFor = 180 * 24 * time.Hour
+// baselineTTL is how long the baseline of somebody is kept who is not seen.
+const baselineTTL = 180 * 24 * time.Hour
 
 // gauges are all kinds, and for how long one that gets no event still knows something. That of a bucket follows from its leak.
 var gauges = map[string]struct {
@@ -38,9 +38,9 @@ var gauges = map[string]struct {
 }{
 	"once":      {make: func() gauge { return once{} }},
 	"bucket":    {make: func() gauge { return &bucket{} }},
-	"rhythm":    {make: func() gauge { return &rhythm{} }, keep: beatMax},
-	"habit":     {make: func() gauge { return &habit{} }, keep: learntFor, learns: true},
-	"volume":    {make: func() gauge { return &volume{} }, keep: learntFor, learns: true},
+	"rhythm":    {make: func() gauge { return &rhythm{} }, keep: maxInterval},
+	"habit":     {make: func() gauge { return &habit{} }, keep: baselineTTL, learns: true},
+	"volume":    {make: func() gauge { return &volume{} }, keep: baselineTTL, learns: true},
 	"generated": {make: func() gauge { return &generated{} }, keep: dnswatch.Span},
 	"tunnel":    {make: func() gauge { return &tunnel{} }, keep: time.Hour},
 	"flux":      {make: func() gauge { return &flux{} }, keep: time.Hour},
@@ -49,12 +49,12 @@ var gauges = map[string]struct {
 
 // keep is how long the gauge of a key outlasts its last event.
 func (st *step) keep() time.Duration {
-	return max(gauges[st.gauge].keep, time.Duration(min(float64(st.count)*float64(st.leak), float64(learntFor))))
+	return max(gauges[st.gauge].keep, time.Duration(min(float64(st.count)*float64(st.leak), float64(baselineTTL))))
 }
 
 type once struct{}
 
-func (once) add(*step, *sighting) *reason { return &reason{} }
+func (once) add(*step, *eventView) *reason { return &reason{} }
 
 // lateMax is how late an event may come. What lies further back says that a clock was set.
 const lateMax = time.Hour
@@ -66,7 +66,7 @@ type bucket struct {
 	values        []uint32 // of distinct drops, the oldest first
 }
 
-func (b *bucket) add(st *step, s *sighting) *reason {
+func (b *bucket) add(st *step, s *eventView) *reason {
 	if s.Time == 0 && s.Ingest == 0 { // lines of a file that name no time are not simultaneous
 		b.level = 0
 	}
@@ -95,13 +95,13 @@ func (b *bucket) add(st *step, s *sighting) *reason {
 	b.level = 0
 	took := max(s.at.Sub(b.since).Round(time.Second), time.Second)
 	if st.of.read != nil {
-		return because("%[2]d different %[3]s in %[1]s", "%s 内出现 %d 个不同的 %s", took, b.events, st.of)
+		return newReason("%[2]d different %[3]s in %[1]s", "%s 内出现 %d 个不同的 %s", took, b.events, st.of)
 	}
-	return because("%[2]d times in %[1]s", "%s 内发生 %d 次", took, b.events)
+	return newReason("%[2]d times in %[1]s", "%s 内发生 %d 次", took, b.events)
 }
 
 const (
-	beatMin, beatMax = 3 * time.Second, 2 * time.Hour
+	minInterval, maxInterval = 3 * time.Second, 2 * time.Hour
 	// jitter is how far from their median, as a share of it, nine pauses in ten may lie.
 	jitter = 0.3
 )
@@ -112,15 +112,15 @@ type rhythm struct {
 	pauses []time.Duration
 }
 
-func (r *rhythm) add(st *step, s *sighting) *reason {
+func (r *rhythm) add(st *step, s *eventView) *reason {
 	at := s.at
 	if f := s.Find(event.EventStart); f != nil && f.Type() == event.TypeTime { // a flow is dated by its end
 		at = time.UnixMicro(int64(f.Number()))
 	}
 	switch pause := at.Sub(r.last); {
-	case pause.Abs() > beatMax:
+	case pause.Abs() > maxInterval:
 		*r = rhythm{last: at}
-	case pause >= beatMin:
+	case pause >= minInterval:
 		r.last, r.pauses = at, append(r.pauses, pause)
 	case pause > 0: // a burst is one beat
 		r.last = at
@@ -131,15 +131,15 @@ func (r *rhythm) add(st *step, s *sighting) *reason {
 	sorted := slices.Sorted(slices.Values(r.pauses))
 	r.pauses = slices.Delete(r.pauses, 0, 1)
 	median := sorted[len(sorted)/2]
-	if astray := slices.DeleteFunc(sorted, func(d time.Duration) bool { return (d - median).Abs().Seconds() <= jitter*median.Seconds() }); len(astray) > st.count/10 {
+	if outliers := slices.DeleteFunc(sorted, func(d time.Duration) bool { return (d - median).Abs().Seconds() <= jitter*median.Seconds() }); len(outliers) > st.count/10 {
 		return nil
 	}
-	return because("%d times, about every %s", "连续 %d 次，约每 %s 一次", st.count, median.Round(time.Second))
+	return newReason("%d times, about every %s", "连续 %d 次，约每 %s 一次", st.count, median.Round(time.Second))
 }
 
 type habit struct{ baseline.Habit }
 
-func (h *habit) add(st *step, s *sighting) *reason {
+func (h *habit) add(st *step, s *eventView) *reason {
 	var near []string
 	if st.of.name == "hour" {
 		for _, d := range []time.Duration{-2, -1, 1, 2} {
@@ -151,14 +151,14 @@ func (h *habit) add(st *step, s *sighting) *reason {
 		return nil
 	}
 	if !st.last && derived[st.of.name] == nil { // reasons are masked by the event of the last step, which does not know this value
-		return because("an unusual %s", "%s 不合习惯", st.of)
+		return newReason("an unusual %s", "%s 不合习惯", st.of)
 	}
-	return because("%s %s is not among the habits of %d days", "%s 为 %s，不在此前 %d 天的习惯之内", st.of, clip(st.of.read(s)), h.Days-1)
+	return newReason("%s %s is not among the habits of %d days", "%s 为 %s，不在此前 %d 天的习惯之内", st.of, clip(st.of.read(s)), h.Days-1)
 }
 
 type volume struct{ baseline.Volume }
 
-func (v *volume) add(st *step, s *sighting) *reason {
+func (v *volume) add(st *step, s *eventView) *reason {
 	amount := 1.0
 	if st.of.read != nil {
 		n, err := strconv.ParseUint(st.of.read(s), 10, 64)
@@ -169,9 +169,9 @@ func (v *volume) add(st *step, s *sighting) *reason {
 	}
 	switch verdict, found := v.Add(s.at, amount, st.limits); verdict {
 	case baseline.Surge:
-		return because("%.0f in this hour; the busiest hour of a usual day has %.0f", "本小时已达 %.0f，平日最忙的一小时为 %.0f", found, v.Usual)
+		return newReason("%.0f in this hour; the busiest hour of a usual day has %.0f", "本小时已达 %.0f，平日最忙的一小时为 %.0f", found, v.Usual)
 	case baseline.Drift:
-		return because("drift, not learnt: the busiest hour of a day has crept from %.0f to %.0f", "缓慢漂移，未计入基线：每日最忙的一小时已从 %.0f 升至 %.0f", v.Usual, found)
+		return newReason("drift, not learnt: the busiest hour of a day has crept from %.0f to %.0f", "缓慢漂移，未计入基线：每日最忙的一小时已从 %.0f 升至 %.0f", v.Usual, found)
 	default:
 		return nil
 	}
@@ -179,12 +179,12 @@ func (v *volume) add(st *step, s *sighting) *reason {
 
 type generated struct{ dnswatch.Generated }
 
-func (g *generated) add(_ *step, s *sighting) *reason {
+func (g *generated) add(_ *step, s *eventView) *reason {
 	worst, found := g.Add(s.model, s.at, s.name())
 	if !found {
 		return nil
 	}
-	r := because("%d domains look generated, most of all %s", "%d 个域名像是算法生成的，最明显的是 %s", dnswatch.Batch, worst.Domain())
+	r := newReason("%d domains look generated, most of all %s", "%d 个域名像是算法生成的，最明显的是 %s", dnswatch.Batch, worst.Domain())
 	for _, f := range s.model.Reasons(worst) {
 		r.en, r.zh = r.en+"; "+f.Name, r.zh+"；"+f.NameZH
 	}
@@ -193,36 +193,36 @@ func (g *generated) add(_ *step, s *sighting) *reason {
 
 type tunnel struct{ dnswatch.Tunnel }
 
-func (t *tunnel) add(_ *step, s *sighting) *reason {
+func (t *tunnel) add(_ *step, s *eventView) *reason {
 	text := ""
 	if kind := s.Text(event.DNSQuestionType); kind == "TXT" || kind == "NULL" {
 		text = s.Text(event.DNSAnswersData)
 	}
 	if bytes, messages, found := t.Add(s.model, s.newest, s.name(), text); found {
-		return because("%d bytes of data in %d messages", "%[2]d 条报文夹带了 %[1]d 字节数据", bytes, messages)
+		return newReason("%d bytes of data in %d messages", "%[2]d 条报文夹带了 %[1]d 字节数据", bytes, messages)
 	}
 	return nil
 }
 
 type flux struct{ dnswatch.Flux }
 
-func (f *flux) add(_ *step, s *sighting) *reason {
+func (f *flux) add(_ *step, s *eventView) *reason {
 	var ttl time.Duration // a log that leaves it out is judged by the addresses alone
 	if t := s.Find(event.DNSAnswersTTL); t != nil && t.Type() == event.TypeInt {
 		ttl = time.Duration(min(t.Number(), math.MaxInt32)) * time.Second
 	}
 	if networks, found := f.Add(s.at, s.resolved(), ttl); found {
-		return because("its addresses keep changing, over %d unrelated networks", "解析地址不断变化，分布在 %d 个互不相关的网段", networks)
+		return newReason("its addresses keep changing, over %d unrelated networks", "解析地址不断变化，分布在 %d 个互不相关的网段", networks)
 	}
 	return nil
 }
 
 type forgery struct{ dnswatch.Forgery }
 
-func (f *forgery) add(_ *step, s *sighting) *reason {
+func (f *forgery) add(_ *step, s *eventView) *reason {
 	addresses := s.resolved()
 	if earlier, found := f.Add(s.at, addresses); found {
-		return because("answered twice: first %s, then %s", "同一查询收到两个应答：先是 %s，后是 %s", earlier, addresses[0])
+		return newReason("answered twice: first %s, then %s", "同一查询收到两个应答：先是 %s，后是 %s", earlier, addresses[0])
 	}
 	return nil
 }

@@ -19,14 +19,14 @@ const (
 type Memory struct {
 	KeysMax int // of all steps, for detectors made from now on; 0: 524 288
 
-	crowded, backdated atomic.Uint64
+	evicted, backdated atomic.Uint64
 
 	mu     sync.Mutex
 	tables map[string]*table // by Scenario.id
 }
 
-// Crowded counts the keys that were given up for want of room.
-func (m *Memory) Crowded() uint64 { return m.crowded.Load() }
+// Evicted counts the keys that were given up for want of room.
+func (m *Memory) Evicted() uint64 { return m.evicted.Load() }
 
 // Keys is how many keys all steps hold.
 func (m *Memory) Keys() (n int) {
@@ -54,33 +54,33 @@ type table struct {
 
 func newTable(gauge string) *table { return &table{gauge: gauge, keys: map[string]*list.Element{}} }
 
-// track is what a step knows of one key.
-type track struct {
-	key    string
-	gauge  gauge
-	seen   time.Time
-	count  int      // of its events
-	events []uint64 // the last of them
-	passed *passage // when its gauge last ran over
-	older  *track   // for logs that are dated long before seen; it is not saved
+// keyState is what a step knows of one key.
+type keyState struct {
+	key       string
+	gauge     gauge
+	seen      time.Time
+	count     int         // of its events
+	events    []uint64    // the last of them
+	completed *completion // when its gauge last ran over
+	older     *keyState   // for logs that are dated long before seen; it is not saved
 }
 
-// passage is the way through a step and those before it. It is never changed.
-type passage struct {
+// completion is the way through a step and those before it. It is never changed.
+type completion struct {
 	from    time.Time // of the event that completed it
 	at      time.Time // of the key's newest event then
 	reasons []reason
 	events  []uint64
 }
 
-// passed returns the passage of a key that an event at that time may follow.
-func (t *table) passed(key string, at time.Time, within time.Duration) *passage {
+// findCompletion returns the passage of a key that an event at that time may follow.
+func (t *table) findCompletion(key string, at time.Time, within time.Duration) *completion {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if e := t.keys[key]; e != nil {
-		for one := e.Value.(*track); one != nil; one = one.older {
-			if one.passed.leadsTo(at, within) {
-				return one.passed
+		for one := e.Value.(*keyState); one != nil; one = one.older {
+			if one.completed.isFollowedAt(at, within) {
+				return one.completed
 			}
 		}
 	}
@@ -88,41 +88,41 @@ func (t *table) passed(key string, at time.Time, within time.Duration) *passage 
 }
 
 // find returns the track of a key, a new one if need be; called with mu held.
-func (p *post) find(key string, at time.Time) *track {
-	if e := p.keys[key]; e != nil {
-		p.order.MoveToBack(e)
-		return e.Value.(*track)
+func (as *activeStep) find(key string, at time.Time) *keyState {
+	if e := as.keys[key]; e != nil {
+		as.order.MoveToBack(e)
+		return e.Value.(*keyState)
 	}
-	p.makeRoom(at)
-	t := &track{key: key, gauge: gauges[p.table.gauge].make()}
-	p.keys[key] = p.order.PushBack(t)
+	as.evictKeys(at)
+	t := &keyState{key: key, gauge: gauges[as.table.gauge].make()}
+	as.keys[key] = as.order.PushBack(t)
 	return t
 }
 
-// makeRoom lets idle keys go, and others when the table is full. A key buys another round with half of its events, so a flood of keys that are seen once
+// evictKeys lets idle keys go, and others when the table is full. A key buys another round with half of its events, so a flood of keys that are seen once
 // pushes out its own kind before a filling bucket or a baseline.
-func (p *post) makeRoom(at time.Time) {
-	for gone := 0; len(p.keys) > 0 && (gone < 2 || len(p.keys) >= p.room); {
-		oldest := p.order.Front()
-		t := oldest.Value.(*track)
-		switch idle := at.Sub(t.seen) > p.keep && (t.passed == nil || at.Sub(t.passed.at) > max(p.scenario.within, p.scenario.quiet)); {
+func (as *activeStep) evictKeys(at time.Time) {
+	for removed := 0; len(as.keys) > 0 && (removed < 2 || len(as.keys) >= as.maxKeys); {
+		oldest := as.order.Front()
+		t := oldest.Value.(*keyState)
+		switch idle := at.Sub(t.seen) > as.keep && (t.completed == nil || at.Sub(t.completed.at) > max(as.scenario.within, as.scenario.quiet)); {
 		case idle:
-		case len(p.keys) < p.room:
+		case len(as.keys) < as.maxKeys:
 			return
 		case t.count > 1:
 			t.count /= 2
-			p.order.MoveToBack(oldest)
+			as.order.MoveToBack(oldest)
 			continue
 		default:
-			p.crowded.Add(1)
+			as.evicted.Add(1)
 		}
-		delete(p.keys, p.order.Remove(oldest).(*track).key)
-		gone++
+		delete(as.keys, as.order.Remove(oldest).(*keyState).key)
+		removed++
 	}
 }
 
-// learnt is a baseline as it is kept on disk.
-type learnt struct {
+// savedBaseline is a baseline as it is kept on disk.
+type savedBaseline struct {
 	Step  string          `json:"step"`
 	Gauge string          `json:"gauge"`
 	Key   string          `json:"key"`
@@ -135,7 +135,7 @@ type learnt struct {
 func (m *Memory) Save() ([]byte, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	var all []learnt
+	var all []savedBaseline
 	for id, t := range m.tables {
 		some, err := t.save(id)
 		if err != nil {
@@ -149,23 +149,23 @@ func (m *Memory) Save() ([]byte, error) {
 	return json.Marshal(all)
 }
 
-func (t *table) save(id string) (all []learnt, err error) {
+func (t *table) save(id string) (all []savedBaseline, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for e := t.order.Front(); e != nil && gauges[t.gauge].learns; e = e.Next() {
-		one := e.Value.(*track)
+		one := e.Value.(*keyState)
 		state, err := json.Marshal(one.gauge)
 		if err != nil {
 			return nil, fmt.Errorf("write a baseline of %s: %w", id, err)
 		}
-		all = append(all, learnt{id, t.gauge, one.key, one.seen, one.count, state})
+		all = append(all, savedBaseline{id, t.gauge, one.key, one.seen, one.count, state})
 	}
 	return all, nil
 }
 
 // Restore takes what Save returned, before the first detector is made.
 func (m *Memory) Restore(saved []byte) error {
-	var all []learnt
+	var all []savedBaseline
 	if err := json.Unmarshal(saved, &all); err != nil {
 		return fmt.Errorf("read baselines: %w", err)
 	}
@@ -177,7 +177,7 @@ func (m *Memory) Restore(saved []byte) error {
 		if tables[l.Step] == nil {
 			tables[l.Step] = newTable(l.Gauge)
 		}
-		t, one := tables[l.Step], &track{key: l.Key, gauge: gauges[l.Gauge].make(), seen: l.Seen, count: l.Count}
+		t, one := tables[l.Step], &keyState{key: l.Key, gauge: gauges[l.Gauge].make(), seen: l.Seen, count: l.Count}
 		if err := json.Unmarshal(l.State, one.gauge); err != nil {
 			return fmt.Errorf("read a baseline of %s: %w", l.Step, err)
 		}

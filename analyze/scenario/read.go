@@ -35,9 +35,9 @@ func Read(file string, text []byte, options rule.Options) (list []*Scenario, ref
 	if len(text) > fileMax || !utf8.Valid(text) {
 		return nil, []error{&rule.Error{File: file, Line: 1, Column: 1, Reason: "scenarios are UTF-8, at most 1 MiB a file"}}
 	}
-	parsed, wrong := yamltext.Parse(document.PlainText(text))
-	if wrong != nil {
-		return nil, []error{&rule.Error{File: file, Line: wrong.Line, Column: wrong.Column, Reason: wrong.Reason}}
+	parsed, problem := yamltext.Parse(document.PlainText(text))
+	if problem != nil {
+		return nil, []error{&rule.Error{File: file, Line: problem.Line, Column: problem.Column, Reason: problem.Reason}}
 	}
 	selections := rule.NewSelections(options)
 	for _, doc := range parsed.Docs {
@@ -129,8 +129,8 @@ func (r *reader) step(from ast.Node) *step {
 func (r *reader) match(n ast.Node) *rule.Expr {
 	r.Need(n.Type() != ast.NullType, n, "match is empty")
 	x, err := r.selections.Read(n)
-	if wrong, ok := errors.AsType[*rule.Error](err); ok && r.Err == nil {
-		r.Err = &yamltext.Error{Line: wrong.Line, Column: wrong.Column, Reason: wrong.Reason}
+	if problem, ok := errors.AsType[*rule.Error](err); ok && r.Err == nil {
+		r.Err = &yamltext.Error{Line: problem.Line, Column: problem.Column, Reason: problem.Reason}
 	}
 	r.Need(err == nil, n, "%v", err)
 	return x

@@ -121,10 +121,10 @@ const five = "{scenario: a, title: a, by: user.name, steps: [{match: {user.name:
 func TestAFloodOfKeysIsCountedAndHidesNothing(t *testing.T) {
 	m := &Memory{}
 	d := detector(t, read(t, five), m)
-	d.posts[0].room = 100
+	d.steps[0].maxKeys = 100
 	got := play(d, slices.Concat(series(4, 0, "user.name=li"), series(199, 0, "user.name=u#"), series(1, 0, "user.name=li"))...)
-	if got == "" || len(d.posts[0].keys) != 100 || m.Crowded() != 100 {
-		t.Errorf("alerts %q, %d keys, %d given up", got, len(d.posts[0].keys), m.Crowded())
+	if got == "" || len(d.steps[0].keys) != 100 || m.Evicted() != 100 {
+		t.Errorf("alerts %q, %d keys, %d given up", got, len(d.steps[0].keys), m.Evicted())
 	}
 }
 
@@ -201,7 +201,7 @@ func BenchmarkHundredScenarios(b *testing.B) {
 func TestTheLimitOfKeysIsSharedOut(t *testing.T) {
 	m := &Memory{KeysMax: 1600}
 	play(detector(t, read(t, five), m), series(150, 0, "user.name=u#")...)
-	if m.Keys() != 100 || m.Crowded() != 50 {
-		t.Errorf("%d keys, %d given up", m.Keys(), m.Crowded())
+	if m.Keys() != 100 || m.Evicted() != 50 {
+		t.Errorf("%d keys, %d given up", m.Keys(), m.Evicted())
 	}
 }

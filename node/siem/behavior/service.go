@@ -198,7 +198,7 @@ func (b *Service) change(set func()) (err error) {
 }
 
 // Crowded counts the keys that scenarios gave up for want of room.
-func (b *Service) Crowded() uint64 { return b.memory.Crowded() }
+func (b *Service) Crowded() uint64 { return b.memory.Evicted() }
 
 // Backdated counts the log events that scenarios counted apart because of their date.
 func (b *Service) Backdated() uint64 { return b.memory.Backdated() }

@@ -1,0 +1,8 @@
+package scenario
+
+// Crowded is the earlier name of [Memory.Evicted].
+//
+// Deprecated: Use [Memory.Evicted].
+func (m *Memory) Crowded() uint64 {
+	return m.Evicted()
+}
