@@ -6,13 +6,13 @@ import (
 	"fengsui/capture/event"
 )
 
-// How far an event may be dated after its arrival. One from next year would age all that is remembered.
+// Limits on how far after its arrival an event may be dated. An event from next year would expire all state.
 const (
-	aheadMax    = 24 * time.Hour // a capture whose zone is set wrongly
+	aheadMax    = 24 * time.Hour // allows for a capture with a wrong time zone
 	logAheadMax = time.Minute
 )
 
-// setEvent gives the sighting an event and its time.
+// setEvent sets the event and its effective time.
 func (v *eventView) setEvent(e *event.Event) {
 	v.Event, v.at, v.arrived = e, e.When(), time.Time{}
 	if e.Ingest == 0 { // read from a file, without a node
@@ -27,7 +27,7 @@ func (v *eventView) setEvent(e *event.Event) {
 	}
 }
 
-// isLog tells that the event's time is a sender's claim.
+// isLog reports whether the event's time was supplied by a sender, and so is untrusted.
 func (v *eventView) isLog() bool { return !v.arrived.IsZero() }
 
 // earliest is the event's time, but not after its arrival.
@@ -38,7 +38,7 @@ func (v *eventView) earliest() time.Time {
 	return v.at
 }
 
-// lateMax is how far behind a key's newest event one may be dated without making its gauge start again.
+// lateMax returns how far behind a key's newest event an event may be dated without resetting its gauge.
 func (st *step) lateMax() time.Duration {
 	switch st.gauge {
 	case "habit": // never goes back
@@ -49,8 +49,9 @@ func (st *step) lateMax() time.Duration {
 	return lateMax
 }
 
-// trackFor returns where an event of t's key counts, and sets that track's clock; called with mu held. A log never turns the clock of a key back: one that
-// is dated long before the newest counts apart, where it empties no gauge.
+// trackFor returns the state in which an event of t's key counts, and sets that state's clock. It must be called with
+// mu held. A log never turns a key's clock back: one that is dated long before the newest is counted separately, so
+// that it cannot reset a gauge.
 func (as *activeStep) trackFor(t *keyState, s *eventView) *keyState {
 	switch {
 	case !s.isLog() || !s.at.Before(t.seen):
@@ -66,7 +67,7 @@ func (as *activeStep) trackFor(t *keyState, s *eventView) *keyState {
 	return t
 }
 
-// isFollowedAt tells whether an event at that time follows the passage soon enough.
+// isFollowedAt reports whether an event at the given time comes after the completed step, and soon enough.
 func (c *completion) isFollowedAt(at time.Time, within time.Duration) bool {
 	return c != nil && !at.Before(c.from) && at.Sub(c.at) <= within
 }

@@ -24,19 +24,20 @@ type Detector struct {
 	steps []*activeStep // by the number of their rule in set
 }
 
-// activeStep is a step at work.
+// activeStep is a step together with its runtime state.
 type activeStep struct {
 	*table
 	scenario *Scenario
 	step     *step
-	previous *table // of the step before; nil for the first
+	previous *table // of the previous step; nil for the first
 	keep     time.Duration
 	maxKeys  int
 
 	evicted, backdated *atomic.Uint64
 }
 
-// NewDetector runs scenarios, those that are off too, with the gauges that m has for them. m forgets those of all others.
+// NewDetector returns a detector that runs the scenarios, including those that are off, with the gauges that m has for
+// them. m drops the gauges of all other scenarios.
 func NewDetector(scenarios []*Scenario, site Site, model *dnswatch.Model, m *Memory) *Detector {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -50,7 +51,7 @@ func NewDetector(scenarios []*Scenario, site Site, model *dnswatch.Model, m *Mem
 			tables[s.id(i)], before = t, t
 		}
 	}
-	slices.Reverse(d.steps) // later steps first, so that one event never takes two
+	slices.Reverse(d.steps) // later steps first, so that one event never completes two
 	var matches []*rule.Expr
 	for _, p := range d.steps {
 		p.maxKeys, matches = max(cmp.Or(m.KeysMax, keysMax)/max(len(d.steps), stepShare), 1), append(matches, p.step.match)
@@ -90,7 +91,7 @@ func (ev *evaluator) Event(e *event.Event) {
 	})
 }
 
-// observe gives a matching event to the gauge of its key, and returns the passage if that runs over.
+// observe adds a matching event to the gauge of its key, and returns the completion if the gauge triggers.
 func (as *activeStep) observe(s *eventView) *completion {
 	key := as.step.key(s)
 	if key == "" {
@@ -119,7 +120,7 @@ func (as *activeStep) observe(s *eventView) *completion {
 
 func newest(events []uint64, n int) []uint64 { return slices.Delete(events, 0, max(0, len(events)-n)) }
 
-// maxEvidence is how many of its last events a step gives to the alert.
+// maxEvidence returns how many of its latest events a step contributes to the alert.
 func (st *step) maxEvidence() int {
 	if st.gauge == "once" || st.gauge == "habit" {
 		return 1
@@ -130,7 +131,7 @@ func (st *step) maxEvidence() int {
 	return alert.EventsMax / 2
 }
 
-// key says for whom an event counts; "" for nobody.
+// key returns the key under which an event counts, or "" if it does not count.
 func (st *step) key(s *eventView) (key string) {
 	if st.direction != "" && st.direction != s.direction() {
 		return ""
@@ -167,7 +168,8 @@ func (as *activeStep) alert(s *eventView, completed *completion) *alert.Alert {
 	return a
 }
 
-// entity names the host, and what the key says beside the ends of the alert. Values stand as in the event, where masking will look for them.
+// entity names the host, and the parts of the key other than the alert's endpoints. Values are written exactly as in
+// the event, because masking looks for them in that form.
 func (st *step) entity(s *eventView) string {
 	var parts []string
 	if host := s.host(); host != "" {

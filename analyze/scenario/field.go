@@ -19,17 +19,17 @@ const (
 	internal = "internal"
 )
 
-// eventView is an event as steps see it.
+// eventView is an event with the context that steps need.
 type eventView struct {
 	*event.Event
 	at      time.Time
 	arrived time.Time // when a log arrived; zero for other events
-	newest  time.Time // of the events of the key in hand
+	newest  time.Time // time of the current key's newest event
 	site    *Site
 	model   *dnswatch.Model
 }
 
-// field is something that can be said of an event; "" where it cannot.
+// field is a named attribute of events. read returns "" if an event lacks it.
 type field struct {
 	name string
 	read func(*eventView) string
@@ -37,7 +37,8 @@ type field struct {
 
 func (f field) String() string { return f.name }
 
-// value is cut to a size that can be remembered. Case is folded: Admin and admin are one account to most who check a password.
+// value returns the field's value, shortened for storage and in lower case, since most login systems treat Admin and
+// admin as one account.
 func (f field) value(s *eventView) string {
 	text := f.read(s)
 	if len(text) > textMax {
@@ -46,7 +47,7 @@ func (f field) value(s *eventView) string {
 	return strings.ToLower(text)
 }
 
-// derived are the fields that no event has.
+// derived are the computed fields, which no event has.
 var derived = map[string]func(*eventView) string{
 	"hour":  func(s *eventView) string { return strconv.Itoa(baseline.Hour(s.at)) },
 	"place": (*eventView).place,
@@ -97,7 +98,7 @@ func (v *eventView) address(name event.Name) netip.Addr {
 	return netip.Addr{}
 }
 
-// resolved lists the addresses of an answer.
+// resolved lists the addresses in a DNS answer.
 func (v *eventView) resolved() (all []netip.Addr) {
 	for text := range strings.SplitSeq(v.first(event.DNSResolvedIP, event.DNSAnswersData), ",") {
 		if a, err := netip.ParseAddr(text); err == nil {
@@ -107,7 +108,7 @@ func (v *eventView) resolved() (all []netip.Addr) {
 	return all
 }
 
-// place is where the source is: inside, in a region, or for want of a table of places in a network.
+// place returns the source's location: "inside", a region, or its network if no geolocation is known.
 func (v *eventView) place() string {
 	a := v.address(event.SourceIP)
 	if !a.IsValid() {
@@ -127,7 +128,7 @@ func (v *eventView) place() string {
 
 func (v *eventView) outside(a netip.Addr) bool { return a.IsGlobalUnicast() && !v.site.Inside(a) }
 
-// direction takes an end that is not named for inside: a server's log leaves out the server.
+// direction classifies the event. A missing endpoint counts as inside, because a server's log omits the server.
 func (v *eventView) direction() string {
 	switch from, to := v.outside(v.address(event.SourceIP)), v.outside(v.address(event.DestinationIP)); {
 	case from && to:

@@ -14,27 +14,28 @@ import (
 	"fengsui/capture/event"
 )
 
-// gauge follows the events of one step and key.
+// gauge accumulates the events of one step and key.
 type gauge interface {
-	// add returns a reason when the gauge runs over.
+	// add returns a reason when the gauge triggers.
 	add(*step, *eventView) *reason
 }
 
-// reason is what was measured, in words. A step that measures nothing has none.
+// reason describes a measurement in English and Chinese. It is empty for a step that measures nothing.
 type reason struct{ en, zh string }
 
 func newReason(en, zh string, args ...any) *reason {
 	return &reason{fmt.Sprintf(en, args...), fmt.Sprintf(zh, args...)}
 }
 
-// baselineTTL is how long the baseline of somebody is kept who is not seen.
+// baselineTTL is how long the baseline of an inactive key is kept.
 const baselineTTL = 180 * 24 * time.Hour
 
-// gauges are all kinds, and for how long one that gets no event still knows something. That of a bucket follows from its leak.
+// gauges lists all kinds of gauge, and how long each keeps its state without events. For a bucket, that follows from
+// its leak rate.
 var gauges = map[string]struct {
 	make   func() gauge
 	keep   time.Duration
-	learns bool // it is worth keeping over a restart
+	learns bool // its state is saved across restarts
 }{
 	"once":      {make: func() gauge { return once{} }},
 	"bucket":    {make: func() gauge { return &bucket{} }},
@@ -47,7 +48,7 @@ var gauges = map[string]struct {
 	"forgery":   {make: func() gauge { return &forgery{} }, keep: dnswatch.Race},
 }
 
-// keep is how long the gauge of a key outlasts its last event.
+// keep returns how long the gauge of a key is kept after its last event.
 func (st *step) keep() time.Duration {
 	return max(gauges[st.gauge].keep, time.Duration(min(float64(st.count)*float64(st.leak), float64(baselineTTL))))
 }
@@ -56,18 +57,18 @@ type once struct{}
 
 func (once) add(*step, *eventView) *reason { return &reason{} }
 
-// lateMax is how late an event may come. What lies further back says that a clock was set.
+// lateMax is how late an event may arrive. An earlier timestamp means that a clock was reset.
 const lateMax = time.Hour
 
-// bucket gains a drop with each event and loses one in each leak.
+// bucket is a leaky bucket. Each event adds a drop, and one drop drains in each leak interval.
 type bucket struct {
 	level, events int
 	since, leaked time.Time
-	values        []uint32 // of distinct drops, the oldest first
+	values        []uint32 // hashes of distinct values, oldest first
 }
 
 func (b *bucket) add(st *step, s *eventView) *reason {
-	if s.Time == 0 && s.Ingest == 0 { // lines of a file that name no time are not simultaneous
+	if s.Time == 0 && s.Ingest == 0 { // lines of a file without timestamps are not simultaneous
 		b.level = 0
 	}
 	switch passed := s.at.Sub(b.leaked); {
@@ -102,11 +103,11 @@ func (b *bucket) add(st *step, s *eventView) *reason {
 
 const (
 	minInterval, maxInterval = 3 * time.Second, 2 * time.Hour
-	// jitter is how far from their median, as a share of it, nine pauses in ten may lie.
+	// jitter is the fraction of their median by which nine intervals in ten may deviate.
 	jitter = 0.3
 )
 
-// rhythm finds events that come by a timer.
+// rhythm detects periodic events.
 type rhythm struct {
 	last   time.Time
 	pauses []time.Duration
@@ -122,7 +123,7 @@ func (r *rhythm) add(st *step, s *eventView) *reason {
 		*r = rhythm{last: at}
 	case pause >= minInterval:
 		r.last, r.pauses = at, append(r.pauses, pause)
-	case pause > 0: // a burst is one beat
+	case pause > 0: // a burst counts as one event
 		r.last = at
 	}
 	if len(r.pauses) < st.count-1 {
@@ -150,7 +151,7 @@ func (h *habit) add(st *step, s *eventView) *reason {
 	if value == "" || !h.Add(s.at, st.limits.LearnDays, value, near...) {
 		return nil
 	}
-	if !st.last && derived[st.of.name] == nil { // reasons are masked by the event of the last step, which does not know this value
+	if !st.last && derived[st.of.name] == nil { // masking uses the last step's event, which does not have this value
 		return newReason("an unusual %s", "%s 不合习惯", st.of)
 	}
 	return newReason("%s %s is not among the habits of %d days", "%s 为 %s，不在此前 %d 天的习惯之内", st.of, clip(st.of.read(s)), h.Days-1)
@@ -207,7 +208,7 @@ func (t *tunnel) add(_ *step, s *eventView) *reason {
 type flux struct{ dnswatch.Flux }
 
 func (f *flux) add(_ *step, s *eventView) *reason {
-	var ttl time.Duration // a log that leaves it out is judged by the addresses alone
+	var ttl time.Duration // without a TTL, only the addresses are evaluated
 	if t := s.Find(event.DNSAnswersTTL); t != nil && t.Type() == event.TypeInt {
 		ttl = time.Duration(min(t.Number(), math.MaxInt32)) * time.Second
 	}

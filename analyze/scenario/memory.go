@@ -9,10 +9,10 @@ import (
 	"time"
 )
 
-// Keys of all steps together. Each takes some 300 bytes, and a few thousand at worst.
+// Limits on the keys of all steps together. Each takes about 300 bytes, and a few thousand at worst.
 const (
 	keysMax   = 1 << 19
-	stepShare = 16 // one step has at most this part of them
+	stepShare = 16 // one step gets at most 1/stepShare of them
 )
 
 // Memory holds the gauges of a node. The zero value is ready.
@@ -25,7 +25,7 @@ type Memory struct {
 	tables map[string]*table // by Scenario.id
 }
 
-// Evicted counts the keys that were given up for want of room.
+// Evicted returns the number of keys that were dropped because a table was full.
 func (m *Memory) Evicted() uint64 { return m.evicted.Load() }
 
 // Keys is how many keys all steps hold.
@@ -40,32 +40,33 @@ func (m *Memory) Keys() (n int) {
 	return n
 }
 
-// Backdated counts, once for each step, the log events that were counted apart because they were dated long before the newest of their key.
+// Backdated counts, once for each step, the log events that were counted separately because they were dated long before
+// the newest of their key.
 func (m *Memory) Backdated() uint64 { return m.backdated.Load() }
 
-// table is the keys of one step.
+// table holds the keys of one step.
 type table struct {
 	gauge string
 
 	mu    sync.Mutex
 	keys  map[string]*list.Element
-	order list.List // of *track, the one that was seen longest ago first
+	order list.List // of *keyState, least recently seen first
 }
 
 func newTable(gauge string) *table { return &table{gauge: gauge, keys: map[string]*list.Element{}} }
 
-// keyState is what a step knows of one key.
+// keyState is the state of one step for one key.
 type keyState struct {
 	key       string
 	gauge     gauge
 	seen      time.Time
 	count     int         // of its events
-	events    []uint64    // the last of them
-	completed *completion // when its gauge last ran over
+	events    []uint64    // sequence numbers of the latest ones
+	completed *completion // from the last time that its gauge triggered
 	older     *keyState   // for logs that are dated long before seen; it is not saved
 }
 
-// completion is the way through a step and those before it. It is never changed.
+// completion records that a key has completed a step and all steps before it. It is immutable.
 type completion struct {
 	from    time.Time // of the event that completed it
 	at      time.Time // of the key's newest event then
@@ -73,7 +74,7 @@ type completion struct {
 	events  []uint64
 }
 
-// findCompletion returns the passage of a key that an event at that time may follow.
+// findCompletion returns a completion of the key that an event at the given time may follow, or nil.
 func (t *table) findCompletion(key string, at time.Time, within time.Duration) *completion {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -87,7 +88,7 @@ func (t *table) findCompletion(key string, at time.Time, within time.Duration) *
 	return nil
 }
 
-// find returns the track of a key, a new one if need be; called with mu held.
+// find returns the state of a key, creating it if necessary. It must be called with mu held.
 func (as *activeStep) find(key string, at time.Time) *keyState {
 	if e := as.keys[key]; e != nil {
 		as.order.MoveToBack(e)
@@ -99,8 +100,8 @@ func (as *activeStep) find(key string, at time.Time) *keyState {
 	return t
 }
 
-// evictKeys lets idle keys go, and others when the table is full. A key buys another round with half of its events, so a flood of keys that are seen once
-// pushes out its own kind before a filling bucket or a baseline.
+// evictKeys removes idle keys, and others when the table is full. A key with several events gets a second chance at the
+// cost of half its count, so a flood of keys seen only once evicts its own kind before a filling bucket or a baseline.
 func (as *activeStep) evictKeys(at time.Time) {
 	for removed := 0; len(as.keys) > 0 && (removed < 2 || len(as.keys) >= as.maxKeys); {
 		oldest := as.order.Front()
@@ -121,7 +122,7 @@ func (as *activeStep) evictKeys(at time.Time) {
 	}
 }
 
-// savedBaseline is a baseline as it is kept on disk.
+// savedBaseline is the stored form of a baseline.
 type savedBaseline struct {
 	Step  string          `json:"step"`
 	Gauge string          `json:"gauge"`
@@ -131,7 +132,7 @@ type savedBaseline struct {
 	State json.RawMessage `json:"state"`
 }
 
-// Save returns the baselines, nil when there are none. They name people.
+// Save returns the baselines, or nil if there are none. They contain personal data.
 func (m *Memory) Save() ([]byte, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -163,7 +164,7 @@ func (t *table) save(id string) (all []savedBaseline, err error) {
 	return all, nil
 }
 
-// Restore takes what Save returned, before the first detector is made.
+// Restore loads the output of Save. Call it before the first detector is made.
 func (m *Memory) Restore(saved []byte) error {
 	var all []savedBaseline
 	if err := json.Unmarshal(saved, &all); err != nil {
@@ -171,7 +172,7 @@ func (m *Memory) Restore(saved []byte) error {
 	}
 	tables := map[string]*table{}
 	for _, l := range all {
-		if !gauges[l.Gauge].learns { // of a newer version
+		if !gauges[l.Gauge].learns { // saved by a newer version
 			continue
 		}
 		if tables[l.Step] == nil {

@@ -26,11 +26,11 @@ const (
 	listMax     = 8
 	textMax     = 256
 	countMax    = 1_000_000
-	distinctMax = 256 // each is remembered
+	distinctMax = 256 // each value is kept in memory
 	spanMax     = 30 * 24 * time.Hour
 )
 
-// Read reads the scenarios of a file, one a YAML document. For each that is refused there is a *rule.Error.
+// Read parses the scenarios of a file, one per YAML document. It returns a *rule.Error for each that it rejects.
 func Read(file string, text []byte, options rule.Options) (list []*Scenario, refused []error) {
 	if len(text) > fileMax || !utf8.Valid(text) {
 		return nil, []error{&rule.Error{File: file, Line: 1, Column: 1, Reason: "scenarios are UTF-8, at most 1 MiB a file"}}
@@ -56,7 +56,7 @@ func Read(file string, text []byte, options rule.Options) (list []*Scenario, ref
 	return list, refused
 }
 
-// reader reads one scenario and keeps its first mistake.
+// reader parses one scenario and keeps its first error.
 type reader struct {
 	*form.Reader
 	selections *rule.Selections

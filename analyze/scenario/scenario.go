@@ -16,7 +16,7 @@ import (
 // Name is the detector in alerts.
 const Name = "scenario"
 
-// Labels in the metadata of alerts that say what was measured, one value a step.
+// Metadata keys of alerts that describe the measurements, with one value for each step.
 const (
 	LabelWhy   = "why"
 	LabelWhyZH = "why_zh"
@@ -27,7 +27,7 @@ const (
 //go:embed shipped.yaml
 var Shipped string
 
-// Scenario is one behaviour.
+// Scenario is a rule about behaviour over time.
 type Scenario struct {
 	Name           string
 	Title, TitleZH string
@@ -35,12 +35,12 @@ type Scenario struct {
 	Stage          correlate.Stage
 	Techniques     []string
 	Off            string // why it does not run; "" when it does
-	// Target and Outcome go into its alerts. No file says them: the built-in scenarios have them.
+	// Target and Outcome are copied into its alerts. Only built-in scenarios have them; files cannot set them.
 	Target  alert.Side
 	Outcome alert.Outcome
 
 	within time.Duration // from one step to the next
-	quiet  time.Duration // of a key after its alert
+	quiet  time.Duration // how long a key is suppressed after its alert
 	steps  []*step
 }
 
@@ -54,27 +54,28 @@ func (s *Scenario) Learns() bool {
 	return false
 }
 
-// step is which events count, for whom, and when they are enough.
+// step defines which events count, under which key, and the threshold.
 type step struct {
 	match     *rule.Expr
 	direction string
 	by        []field
 	last      bool // of its scenario
 
-	gauge  string // its word among gauges
-	of     field  // whose values it takes, if any
+	gauge  string // its key in gauges
+	of     field  // the field that the gauge reads, if any
 	count  int
 	leak   time.Duration
 	limits baseline.Limits
 }
 
-// id names what a step remembers. It leaves out the match and the limits, so that tuning them loses nothing that was learnt.
+// id identifies the saved state of step i. It leaves out the match and the limits, so that tuning them keeps the learnt
+// baselines.
 func (s *Scenario) id(i int) string {
 	return fmt.Sprint(s.Name, " ", i, s.steps[i].by, " ", s.steps[i].gauge, " ", s.steps[i].of)
 }
 
-// Site is what scenarios need to know of where they run.
+// Site describes the site in which scenarios run.
 type Site struct {
-	Inside func(netip.Addr) bool // which addresses are its own
+	Inside func(netip.Addr) bool // reports whether an address belongs to the site
 	Places *place.Table          // may be nil
 }
