@@ -70,12 +70,12 @@ func (d *Detector) Name() string { return Name }
 
 // NewJudge implements engine.EventDetector.
 func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
-	return &evaluator{steps: d.steps, matcher: d.set.NewJudge(), emit: emit, current: eventView{site: &d.site, model: d.model}}
+	return &evaluator{steps: d.steps, matcher: d.set.NewEvaluator(), emit: emit, current: eventView{site: &d.site, model: d.model}}
 }
 
 type evaluator struct {
 	steps   []*activeStep
-	matcher *sigma.Judge
+	matcher *sigma.Evaluator
 	emit    func(*alert.Alert)
 	current eventView
 }
@@ -83,7 +83,7 @@ type evaluator struct {
 // Event implements engine.EventEvaluator.
 func (ev *evaluator) Event(e *event.Event) {
 	ev.current.setEvent(e)
-	ev.matcher.Judge(e, func(r *sigma.Rule) {
+	ev.matcher.Evaluate(e, func(r *sigma.Rule) {
 		p := ev.steps[r.Number]
 		if completed := p.observe(&ev.current); completed != nil && p.step.last {
 			ev.emit(p.alert(&ev.current, completed))

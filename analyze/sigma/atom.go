@@ -13,26 +13,26 @@ type shape uint8
 const (
 	shapeOther shape = iota
 	shapeEqual
-	shapeBegins
-	shapeEnds
-	shapeHolds
+	shapePrefix
+	shapeSuffix
+	shapeContains
 	shapeGlob
 )
 
 // atom is one comparison, shared by all rules that make it.
 type atom struct {
-	slot   slot
-	with   slot // of a comparison with another field
-	shape  shape
-	text   string   // of all shapes but glob, folded unless cased
-	pieces []string // of glob
-	clock  bool     // of a moment: the field is the event's own time if nothing else has that name
-	test   *rule.Test
+	slot         slot
+	otherSlot    slot // of a comparison with another field
+	shape        shape
+	text         string   // of all shapes but glob, folded unless cased
+	pieces       []string // of glob
+	useEventTime bool     // of a moment: the field is the event's own time if nothing else has that name
+	test         *rule.Test
 }
 
 // newAtom prepares a comparison and a key that equal ones share.
 func newAtom(t *rule.Test, at, with slot) (atom, string) {
-	a := atom{slot: at, with: with, test: t}
+	a := atom{slot: at, otherSlot: with, test: t}
 	key := fmt.Sprintf("%d %d %d %t", at, with, t.Kind, t.Cased)
 	switch t.Kind {
 	case rule.Like:
@@ -50,7 +50,7 @@ func newAtom(t *rule.Test, at, with slot) (atom, string) {
 	case rule.Network:
 		key += " " + t.Network.String()
 	case rule.Number, rule.Moment:
-		a.clock = t.Kind == rule.Moment && clocks[t.Field]
+		a.useEventTime = t.Kind == rule.Moment && eventTimeFields[t.Field]
 		key += fmt.Sprintf(" %d %d %v", t.Order, t.Part, t.Value)
 	case rule.Other:
 		key += fmt.Sprintf(" %t %t %t %d", t.Before, t.After, t.ByNumber, t.Order)
@@ -78,11 +78,11 @@ func shapeOf(pieces []string) (shape, string) {
 	case n == 1:
 		return shapeEqual, pieces[0]
 	case n == 2 && pieces[1] == "":
-		return shapeBegins, pieces[0]
+		return shapePrefix, pieces[0]
 	case n == 2 && pieces[0] == "":
-		return shapeEnds, pieces[1]
+		return shapeSuffix, pieces[1]
 	case n == 3 && pieces[0] == "" && pieces[2] == "":
-		return shapeHolds, pieces[1]
+		return shapeContains, pieces[1]
 	}
 	return shapeGlob, ""
 }
@@ -108,11 +108,11 @@ func (a *atom) literal() string {
 	return ""
 }
 
-// common are texts that many events have: poor reasons to look at a rule.
-var common = []string{"microsoft", "windows", "system32", "powershell.exe", "cmd.exe", "program files", ".exe", "http", `c:\`, `\appdata\`, "users"}
+// commonTexts are texts that many events have: poor reasons to look at a rule.
+var commonTexts = []string{"microsoft", "windows", "system32", "powershell.exe", "cmd.exe", "program files", ".exe", "http", `c:\`, `\appdata\`, "users"}
 
-// rarity guesses how often the atom holds, from 0 to 1; 1 is for what says nothing.
-func (a *atom) rarity() float64 {
+// frequency guesses how often the atom holds, from 0 to 1; 1 is for what says nothing.
+func (a *atom) frequency() float64 {
 	l := a.literal()
 	switch {
 	case a.shape == shapeEqual:
@@ -122,7 +122,7 @@ func (a *atom) rarity() float64 {
 			return 0.95
 		}
 		return commonness(l)
-	case a.test.Kind == rule.Empty || a.clock: // may hold without a field to look up
+	case a.test.Kind == rule.Empty || a.useEventTime: // may hold without a field to look up
 		return 1
 	}
 	return 0.9
@@ -133,7 +133,7 @@ func commonness(l string) float64 {
 	for range min(len(l), 12) {
 		c *= 0.6
 	}
-	for _, w := range common {
+	for _, w := range commonTexts {
 		if strings.Contains(w, l) || strings.Contains(l, w) && len(l) < len(w)+3 {
 			c = max(c, 0.2)
 		}

@@ -67,12 +67,12 @@ func processorTime(b *testing.B) time.Duration {
 }
 
 func measure(b *testing.B, set *sigma.Set, e *event.Event) {
-	j := set.NewJudge()
-	j.Judge(e, func(*sigma.Rule) {}) // the first event of a log source builds its matcher
+	j := set.NewEvaluator()
+	j.Evaluate(e, func(*sigma.Rule) {}) // the first event of a log source builds its matcher
 	b.ReportAllocs()
 	start := processorTime(b)
 	for b.Loop() {
-		j.Judge(e, func(*sigma.Rule) {})
+		j.Evaluate(e, func(*sigma.Rule) {})
 	}
 	b.ReportMetric(float64(processorTime(b)-start)/float64(b.N), "cpu-ns/op")
 }
@@ -88,10 +88,10 @@ func BenchmarkJudge(b *testing.B) {
 
 func TestJudgingAllocatesNothing(t *testing.T) {
 	set, e := benchRules(300), benchEvent()
-	j := set.NewJudge()
+	j := set.NewEvaluator()
 	hits := 0
 	count := func(*sigma.Rule) { hits++ }
-	if n := testing.AllocsPerRun(100, func() { j.Judge(e, count) }); n > 0 || hits > 0 {
+	if n := testing.AllocsPerRun(100, func() { j.Evaluate(e, count) }); n > 0 || hits > 0 {
 		t.Errorf("%g allocations an event, %d hits", n, hits)
 	}
 }

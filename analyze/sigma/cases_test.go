@@ -28,7 +28,7 @@ func TestMeaning(t *testing.T) {
 		}
 		e.Str(event.LogsourceProduct, "P")
 		got := false
-		set.NewJudge().Judge(&e, func(*sigma.Rule) { got = true })
+		set.NewEvaluator().Evaluate(&e, func(*sigma.Rule) { got = true })
 		if got != want {
 			t.Errorf("%s on %s: %t", sel, json, got)
 		}
@@ -175,7 +175,7 @@ func TestConditions(t *testing.T) {
 			t.Error(refused[0])
 			return
 		}
-		j := set.NewJudge()
+		j := set.NewEvaluator()
 		for _, fields := range []string{"", "a", "b", "c", "ab", "ac", "bc", "abc"} {
 			e := event.Event{Head: event.Head{Class: event.ClassLog}}
 			e.Str(event.LogsourceCategory, "c")
@@ -183,7 +183,7 @@ func TestConditions(t *testing.T) {
 				e.Int(e.Name(string(c)), 1)
 			}
 			got := false
-			j.Judge(&e, func(*sigma.Rule) { got = true })
+			j.Evaluate(&e, func(*sigma.Rule) { got = true })
 			if want := strings.Contains(" "+holds+" ", " "+fields+" "); fields != "" && got != want {
 				t.Errorf("%s with %s: %t", condition, fields, got)
 			}
@@ -234,7 +234,7 @@ detection: {s: {c-uri: '*'}, condition: not s}
 	e.Str(event.DNSQuestionType, "A")
 	e.Uint(event.DestinationPort, 53)
 	var got []string
-	set.NewJudge().Judge(&e, func(r *sigma.Rule) { got = append(got, r.ID) })
+	set.NewEvaluator().Evaluate(&e, func(r *sigma.Rule) { got = append(got, r.ID) })
 	if strings.Join(got, " ") != "name zeek" {
 		t.Errorf("%v", got)
 	}

@@ -11,57 +11,57 @@ import (
 	"fengsui/capture/event"
 )
 
-// try tells whether an atom holds for any value of its field.
-func (j *Judge) try(a *atom) bool {
+// matchesAnyValue tells whether an atom holds for any value of its field.
+func (ev *Evaluator) matchesAnyValue(a *atom) bool {
 	if a.test.Kind == rule.Empty {
-		for l := j.heads[a.slot]; l != 0; l = j.links[l].next {
-			if j.filled(j.links[l].field) {
+		for l := ev.heads[a.slot]; l != 0; l = ev.links[l].next {
+			if ev.isNonEmpty(ev.links[l].field) {
 				return false
 			}
 		}
 		return true
 	}
-	if a.clock && j.heads[a.slot] == 0 && j.e.Time != 0 {
-		return a.test.Order.Holds(part(a.test.Part, j.e.When()), a.test.Value.Near)
+	if a.useEventTime && ev.heads[a.slot] == 0 && ev.e.Time != 0 {
+		return a.test.Order.Holds(timePart(a.test.Part, ev.e.When()), a.test.Value.Near)
 	}
-	for l := j.heads[a.slot]; l != 0; l = j.links[l].next {
-		if j.compare(a, j.links[l].field) {
+	for l := ev.heads[a.slot]; l != 0; l = ev.links[l].next {
+		if ev.compare(a, ev.links[l].field) {
 			return true
 		}
 	}
 	return false
 }
 
-func (j *Judge) filled(i int32) bool {
-	f := &j.e.Fields()[i]
-	return f.Type() != event.TypeText || len(j.e.Raw(f)) > 0
+func (ev *Evaluator) isNonEmpty(i int32) bool {
+	f := &ev.e.Fields()[i]
+	return f.Type() != event.TypeText || len(ev.e.Raw(f)) > 0
 }
 
 // compare tells whether an atom holds for the value of field i.
-func (j *Judge) compare(a *atom, i int32) bool {
+func (ev *Evaluator) compare(a *atom, i int32) bool {
 	t := a.test
 	switch t.Kind {
 	case rule.Like:
 		if t.Cased {
-			return a.like(j.text(i))
+			return a.like(ev.text(i))
 		}
-		return a.like(j.folded(i))
+		return a.like(ev.folded(i))
 	case rule.Exists:
-		return j.filled(i)
+		return ev.isNonEmpty(i)
 	case rule.Regex:
-		return t.Regex.Match(&j.scratch, j.text(i))
+		return t.Regex.Match(&ev.scratch, ev.text(i))
 	case rule.Network:
-		v := j.e.Address(&j.e.Fields()[i])
+		v := ev.e.Address(&ev.e.Fields()[i])
 		return v.IsValid() && t.Network.Contains(v.Unmap().WithZone(""))
 	case rule.Number:
-		n, ok := j.number(i)
+		n, ok := ev.number(i)
 		return ok && t.Order.HoldsExactly(n, t.Value)
 	case rule.Moment:
-		at, ok := j.moment(i)
-		return ok && t.Order.Holds(part(t.Part, at), t.Value.Near)
+		at, ok := ev.timeValue(i)
+		return ok && t.Order.Holds(timePart(t.Part, at), t.Value.Near)
 	case rule.Other:
-		for l := j.heads[a.with]; l != 0; l = j.links[l].next {
-			if j.compareFields(t, i, j.links[l].field) {
+		for l := ev.heads[a.otherSlot]; l != 0; l = ev.links[l].next {
+			if ev.compareFields(t, i, ev.links[l].field) {
 				return true
 			}
 		}
@@ -73,42 +73,42 @@ func (a *atom) like(v []byte) bool {
 	switch a.shape {
 	case shapeEqual:
 		return string(v) == a.text
-	case shapeBegins:
+	case shapePrefix:
 		return len(v) >= len(a.text) && string(v[:len(a.text)]) == a.text
-	case shapeEnds:
+	case shapeSuffix:
 		return len(v) >= len(a.text) && string(v[len(v)-len(a.text):]) == a.text
-	case shapeHolds:
-		return strings.Contains(view(v), a.text)
+	case shapeContains:
+		return strings.Contains(unsafeString(v), a.text)
 	}
 	return glob(a.pieces, v)
 }
 
-func (j *Judge) compareFields(t *rule.Test, i, with int32) bool {
+func (ev *Evaluator) compareFields(t *rule.Test, i, with int32) bool {
 	if t.ByNumber {
-		x, ok := j.number(i)
-		y, also := j.number(with)
+		x, ok := ev.number(i)
+		y, also := ev.number(with)
 		return ok && also && t.Order.HoldsExactly(x, y)
 	}
-	if !j.filled(i) || !j.filled(with) {
+	if !ev.isNonEmpty(i) || !ev.isNonEmpty(with) {
 		return false
 	}
-	if fields := j.e.Fields(); !t.Before && !t.After && (fields[i].Type() != event.TypeText || fields[with].Type() != event.TypeText) { // 5 is 5.0
-		x, ok := j.number(i)
-		if y, also := j.number(with); ok && also {
+	if fields := ev.e.Fields(); !t.Before && !t.After && (fields[i].Type() != event.TypeText || fields[with].Type() != event.TypeText) { // 5 is 5.0
+		x, ok := ev.number(i)
+		if y, also := ev.number(with); ok && also {
 			return x == y
 		}
 	}
 	var x, y []byte
 	if t.Cased {
-		x = j.text(i)
-		if j.e.Fields()[i].Type() != event.TypeText {
+		x = ev.text(i)
+		if ev.e.Fields()[i].Type() != event.TypeText {
 			x = bytes.Clone(x) // the next call uses the same memory
 		}
-		y = j.text(with)
+		y = ev.text(with)
 	} else {
-		j.folded(i)
-		y = j.folded(with)
-		x = j.folded(i)
+		ev.folded(i)
+		y = ev.folded(with)
+		x = ev.folded(i)
 	}
 	switch {
 	case t.Before && t.After:
@@ -122,8 +122,8 @@ func (j *Judge) compareFields(t *rule.Test, i, with int32) bool {
 }
 
 // number reads field i as a number, also one that came as text, in decimal or with 0x.
-func (j *Judge) number(i int32) (rule.Exact, bool) {
-	f := &j.e.Fields()[i]
+func (ev *Evaluator) number(i int32) (rule.Exact, bool) {
+	f := &ev.e.Fields()[i]
 	switch f.Type() {
 	case event.TypeInt:
 		return rule.Signed(int64(f.Number())), true
@@ -132,7 +132,7 @@ func (j *Judge) number(i int32) (rule.Exact, bool) {
 	case event.TypeFloat:
 		return rule.Exact{Near: math.Float64frombits(f.Number())}, true
 	case event.TypeText:
-		text := view(bytes.TrimSpace(j.e.Raw(f)))
+		text := unsafeString(bytes.TrimSpace(ev.e.Raw(f)))
 		if n, ok := rule.ParseExact(text); ok {
 			return n, true
 		}
@@ -142,23 +142,23 @@ func (j *Judge) number(i int32) (rule.Exact, bool) {
 	return rule.Exact{}, false
 }
 
-// layouts are how times stand in events as text. A time without a zone is taken as it is written.
-var layouts = []string{time.RFC3339Nano, "2006-01-02 15:04:05.999999999", "2006-01-02T15:04:05.999999999", "2006-01-02", "15:04:05", "02/Jan/2006:15:04:05 -0700", "1/2/2006 3:04:05 PM"}
+// timeLayouts are how times stand in events as text. A time without a zone is taken as it is written.
+var timeLayouts = []string{time.RFC3339Nano, "2006-01-02 15:04:05.999999999", "2006-01-02T15:04:05.999999999", "2006-01-02", "15:04:05", "02/Jan/2006:15:04:05 -0700", "1/2/2006 3:04:05 PM"}
 
-func (j *Judge) moment(i int32) (time.Time, bool) {
-	f := &j.e.Fields()[i]
+func (ev *Evaluator) timeValue(i int32) (time.Time, bool) {
+	f := &ev.e.Fields()[i]
 	if f.Type() == event.TypeTime {
 		return time.UnixMicro(int64(f.Number())).UTC(), true
 	}
 	if f.Type() == event.TypeText {
-		text := view(j.e.Raw(f))
-		for _, layout := range layouts {
+		text := unsafeString(ev.e.Raw(f))
+		for _, layout := range timeLayouts {
 			if at, err := time.Parse(layout, text); err == nil {
 				return at, true
 			}
 		}
 	}
-	exact, ok := j.number(i)
+	exact, ok := ev.number(i)
 	n := exact.Near
 	if !ok || n < 1e8 || n > 1e18 {
 		return time.Time{}, false
@@ -169,7 +169,7 @@ func (j *Judge) moment(i int32) (time.Time, bool) {
 	return time.Unix(int64(n), 0).UTC(), true
 }
 
-func part(p rule.Part, at time.Time) float64 {
+func timePart(p rule.Part, at time.Time) float64 {
 	switch p {
 	case rule.Minute:
 		return float64(at.Minute())

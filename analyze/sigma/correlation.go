@@ -7,35 +7,35 @@ import (
 	"fengsui/analyze/sigma/rule"
 )
 
-// feed says that hits of a rule count for a correlation, and which of its fields are asked for.
-type feed struct {
+// correlationInput says that hits of a rule count for a correlation, and which of its fields are asked for.
+type correlationInput struct {
 	to            *Rule
 	part          int // which of the correlation's rules this is
 	group, values []string
 }
 
-// tap is a feed with the places of its fields in one matcher.
-type tap struct {
-	*feed
+// boundInput is a feed with the places of its fields in one matcher.
+type boundInput struct {
+	*correlationInput
 	group, values []slot
-	then          []tap // of the correlation, should it fire
+	then          []boundInput // of the correlation, should it fire
 }
 
 // chainMax is how many correlations may stand one upon the other.
 const chainMax = 8
 
-// correlate joins the rules that count to those they name. It refuses what names nothing, itself, or something that cannot be counted.
-func (s *Set) correlate() []*rule.Error {
+// resolveCorrelations joins the rules that count to those they name. It refuses what names nothing, itself, or something that cannot be counted.
+func (s *Set) resolveCorrelations() []*rule.Error {
 	var refused []*rule.Error
 	for {
 		bad := map[*Rule]string{}
 		for _, r := range s.rules {
-			if reason := s.join(r); reason != "" {
+			if reason := s.linkInputs(r); reason != "" {
 				bad[r] = reason
 			}
 		}
 		for _, r := range s.rules {
-			if bad[r] == "" && r.Correlates && r.depth(0) > chainMax {
+			if bad[r] == "" && r.Correlates && r.chainDepth(0) > chainMax {
 				bad[r] = fmt.Sprintf("more than %d correlations stand one upon the other, or in a circle", chainMax)
 			}
 		}
@@ -55,13 +55,13 @@ func (s *Set) correlate() []*rule.Error {
 	}
 }
 
-// join makes the rules that r names count for it. It returns why it cannot.
-func (s *Set) join(r *Rule) string {
+// linkInputs makes the rules that r names count for it. It returns why it cannot.
+func (s *Set) linkInputs(r *Rule) string {
 	if r.Window == nil {
 		return ""
 	}
 	if !r.Correlates { // the old "| count()": it names itself
-		r.feeds = append(r.feeds, feed{to: r, group: r.Window.GroupBy, values: r.Window.Fields})
+		r.feeds = append(r.feeds, correlationInput{to: r, group: r.Window.GroupBy, values: r.Window.Fields})
 		return ""
 	}
 	for part, name := range r.Window.Rules {
@@ -74,7 +74,7 @@ func (s *Set) join(r *Rule) string {
 		}
 		o := s.rules[i]
 		o.Silent = o.Silent || !r.Window.Generate
-		o.feeds = append(o.feeds, feed{r, part, o.fieldsFor(r.Window, r.Window.GroupBy), o.fieldsFor(r.Window, r.Window.Fields)})
+		o.feeds = append(o.feeds, correlationInput{r, part, o.fieldsFor(r.Window, r.Window.GroupBy), o.fieldsFor(r.Window, r.Window.Fields)})
 	}
 	return ""
 }
@@ -92,38 +92,38 @@ func (r *Rule) fieldsFor(w *rule.Correlation, names []string) []string {
 	return out
 }
 
-// depth is how many correlations stand upon a rule.
-func (r *Rule) depth(below int) int {
+// chainDepth is how many correlations stand upon a rule.
+func (r *Rule) chainDepth(below int) int {
 	deepest := below
 	if below > chainMax {
 		return below
 	}
 	for _, f := range r.feeds {
 		if f.to != r {
-			deepest = max(deepest, f.to.depth(below+1))
+			deepest = max(deepest, f.to.chainDepth(below+1))
 		}
 	}
 	return deepest
 }
 
-// tap finds the fields that correlations ask of a rule. One that counts its own hits counts for others only when it fires.
-func (b *builder) tap(r *Rule) []tap {
+// bindInputs finds the fields that correlations ask of a rule. One that counts its own hits counts for others only when it fires.
+func (b *builder) bindInputs(r *Rule) []boundInput {
 	if r.Window == nil || r.Correlates {
-		return b.tapAll(r.feeds)
+		return b.bindAll(r.feeds)
 	}
-	own := func(f feed) bool { return f.to == r }
-	all := b.tapAll(slices.DeleteFunc(slices.Clone(r.feeds), func(f feed) bool { return !own(f) }))
-	all[0].then = b.tapAll(slices.DeleteFunc(slices.Clone(r.feeds), own))
+	own := func(f correlationInput) bool { return f.to == r }
+	all := b.bindAll(slices.DeleteFunc(slices.Clone(r.feeds), func(f correlationInput) bool { return !own(f) }))
+	all[0].then = b.bindAll(slices.DeleteFunc(slices.Clone(r.feeds), own))
 	return all
 }
 
-func (b *builder) tapAll(feeds []feed) []tap {
-	all := make([]tap, len(feeds))
+func (b *builder) bindAll(feeds []correlationInput) []boundInput {
+	all := make([]boundInput, len(feeds))
 	for i := range feeds {
 		f := &feeds[i]
-		all[i] = tap{feed: f, group: b.slotsOf(f.group), values: b.slotsOf(f.values)}
+		all[i] = boundInput{correlationInput: f, group: b.slotsOf(f.group), values: b.slotsOf(f.values)}
 		if f.to.Correlates {
-			all[i].then = b.tapAll(f.to.feeds)
+			all[i].then = b.bindAll(f.to.feeds)
 		}
 	}
 	return all

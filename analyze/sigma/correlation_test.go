@@ -31,7 +31,7 @@ func TestCorrelation(t *testing.T) {
 		for _, e := range refused {
 			t.Error(e)
 		}
-		j, c := set.NewJudge(), set.NewCounter()
+		j, c := set.NewEvaluator(), set.NewCounter()
 		var got []string
 		found := func(f sigma.Finding) {
 			s := f.Rule.Title
@@ -83,7 +83,7 @@ func TestFilters(t *testing.T) {
 		e.Str(event.LogsourceProduct, "p")
 		e.Str(e.Name("a"), "fail")
 		e.Str(e.Name("user"), "root")
-		set.NewJudge().Judge(&e, func(r *sigma.Rule) { got = append(got, r.Title) })
+		set.NewEvaluator().Evaluate(&e, func(r *sigma.Rule) { got = append(got, r.Title) })
 		if s := strings.Join(got, "; "); s != want {
 			t.Errorf("%s\n got %s\nwant %s", filter, s, want)
 		}

@@ -11,18 +11,18 @@ type Cost struct {
 }
 
 // Measure makes the judge note what each rule costs. It is slower from then on.
-func (j *Judge) Measure() { j.costs = make([]Cost, len(j.set.rules)) }
+func (ev *Evaluator) Measure() { ev.costs = make([]Cost, len(ev.set.rules)) }
 
 // Costs lists what rules took, by Rule.Number.
-func (j *Judge) Costs() []Cost { return j.costs }
+func (ev *Evaluator) Costs() []Cost { return ev.costs }
 
-func (j *Judge) measured(r int32, hit func(int32)) {
-	c := &j.costs[j.m.rules[r].Number]
+func (ev *Evaluator) evalMeasured(r int32, hit func(int32)) {
+	c := &ev.costs[ev.m.rules[r].Number]
 	start := time.Now()
-	ok := j.eval(&j.m.conds[r])
+	ok := ev.eval(&ev.m.conds[r])
 	c.Time += time.Since(start)
 	c.Judged++
-	c.Always = c.Always || j.seen[r] != j.round
+	c.Always = c.Always || ev.seen[r] != ev.generation
 	if ok {
 		c.Matched++
 		hit(r)
@@ -30,11 +30,11 @@ func (j *Judge) measured(r int32, hit func(int32)) {
 }
 
 // charge notes the time of a comparison with the rules that wait for it.
-func (j *Judge) charge(a, i int32) {
+func (ev *Evaluator) charge(a, i int32) {
 	start := time.Now()
-	j.compare(&j.m.atoms[a], i)
-	each := time.Since(start) / time.Duration(len(j.m.wakes[a]))
-	for _, r := range j.m.wakes[a] {
-		j.costs[j.m.rules[r].Number].Time += each
+	ev.compare(&ev.m.atoms[a], i)
+	each := time.Since(start) / time.Duration(len(ev.m.triggers[a]))
+	for _, r := range ev.m.triggers[a] {
+		ev.costs[ev.m.rules[r].Number].Time += each
 	}
 }

@@ -38,45 +38,45 @@ func (s *Set) NewCounter() *Counter {
 }
 
 // Find calls found for each rule that e meets on its own, and for each correlation that it completes.
-func (j *Judge) Find(e *event.Event, c *Counter, found func(Finding)) {
-	j.judge(e, func(r int32) {
-		one := j.m.rules[r]
+func (ev *Evaluator) Find(e *event.Event, c *Counter, found func(Finding)) {
+	ev.evaluate(e, func(r int32) {
+		one := ev.m.rules[r]
 		if !one.Silent && one.Window == nil {
 			found(Finding{Rule: one, Event: e})
 		}
-		if taps := j.m.taps[r]; len(taps) > 0 {
+		if taps := ev.m.inputs[r]; len(taps) > 0 {
 			c.mu.Lock()
 			defer c.mu.Unlock()
 			c.events++
-			c.count(j, taps, Repeats(j.e), found)
+			c.count(ev, taps, Repeats(ev.e), found)
 		}
 	})
 }
 
 // Repeats is how many events a log stands for: its event.count, as of "message repeated 5 times", or 1.
 func Repeats(e *event.Event) int {
-	const most = 1 << 30
+	const maxRepeats = 1 << 30
 	if f := e.Find(event.EventCount); f != nil && e.Class == event.ClassLog {
-		return int(min(max(whole(e, f), 1), most))
+		return int(min(max(uintValue(e, f), 1), maxRepeats))
 	}
 	return 1
 }
 
 // A group is its values with between among them. Where a value itself holds one of these two bytes, escape stands before it.
 const (
-	between = 0x1f
-	escape  = 0x1b
+	groupSeparator = 0x1f
+	groupEscape    = 0x1b
 )
 
-// split undoes Judge.joined.
-func split(group string) (values []string) {
+// splitGroup undoes Judge.joined.
+func splitGroup(group string) (values []string) {
 	var v []byte
 	for i := 0; i < len(group); i++ {
 		switch group[i] {
-		case between:
+		case groupSeparator:
 			values, v = append(values, string(v)), v[:0]
 			continue
-		case escape:
+		case groupEscape:
 			i++
 		}
 		v = append(v, group[i])
@@ -85,18 +85,18 @@ func split(group string) (values []string) {
 }
 
 // count adds the present event to windows, as so many.
-func (c *Counter) count(j *Judge, taps []tap, times int, found func(Finding)) {
+func (c *Counter) count(j *Evaluator, taps []boundInput, times int, found func(Finding)) {
 	for i := range taps {
 		t := &taps[i]
 		w := c.windows[t.to]
 		h := correlate.Hit{Time: j.e.Time, Rule: t.part, Event: c.events, Sequence: j.e.Sequence}
 		var ok bool
-		if h.Group, ok = j.joined(t.group); !ok {
+		if h.Group, ok = j.groupKey(t.group); !ok {
 			continue // an event without the field belongs to no group
 		}
 		switch t.to.Window.Type {
 		case rule.ValueCount:
-			v, there := j.joined(t.values)
+			v, there := j.groupKey(t.values)
 			ok, h.Value = there, maphash.String(c.seed, v)
 		case rule.ValueSum, rule.ValueAverage, rule.ValuePercentile, rule.ValueMedian:
 			ok = len(t.values) > 0 && j.heads[t.values[0]] != 0
@@ -125,7 +125,7 @@ func (c *Counter) count(j *Judge, taps []tap, times int, found func(Finding)) {
 func (c *Counter) finding(r *Rule, m correlate.Match) Finding {
 	f := Finding{Rule: r, Match: &m}
 	if len(r.Window.GroupBy) > 0 {
-		f.Group = split(m.Group)
+		f.Group = splitGroup(m.Group)
 	}
 	return f
 }
@@ -151,27 +151,27 @@ func (c *Counter) Evicted() (n uint64) {
 	return n
 }
 
-// joined is the values of fields of the present event as one text; false when one is absent.
-func (j *Judge) joined(fields []slot) (string, bool) {
+// groupKey is the values of fields of the present event as one text; false when one is absent.
+func (ev *Evaluator) groupKey(fields []slot) (string, bool) {
 	var b strings.Builder
 	for i, s := range fields {
 		if i > 0 {
-			b.WriteByte(between)
+			b.WriteByte(groupSeparator)
 		}
-		l := j.heads[s]
+		l := ev.heads[s]
 		if l == 0 {
 			return "", false
 		}
-		for ; l != 0; l = j.links[l].next {
-			value := j.folded(j.links[l].field)
+		for ; l != 0; l = ev.links[l].next {
+			value := ev.folded(ev.links[l].field)
 			b.Grow(len(value))
 			for _, c := range value {
-				if c == between || c == escape {
-					b.WriteByte(escape)
+				if c == groupSeparator || c == groupEscape {
+					b.WriteByte(groupEscape)
 				}
 				b.WriteByte(c)
 			}
-			if j.links[l].next != 0 {
+			if ev.links[l].next != 0 {
 				b.WriteByte(',')
 			}
 		}

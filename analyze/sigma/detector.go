@@ -20,8 +20,8 @@ type Detector struct {
 // NewDetector makes the detector of a set.
 func NewDetector(s *Set) *Detector { return &Detector{set: s, counter: s.NewCounter()} }
 
-// Crowded counts events from more log sources than the set has room for: every rule looked at them.
-func (d *Detector) Crowded() uint64 { return d.set.Crowded() }
+// SourceOverflows counts events from more log sources than the set has room for: every rule looked at them.
+func (d *Detector) SourceOverflows() uint64 { return d.set.SourceOverflows() }
 
 // Limit sets how many groups each correlation holds.
 func (d *Detector) Limit(groups int) {
@@ -33,13 +33,13 @@ func (d *Detector) Limit(groups int) {
 }
 
 // Groups tells how many groups the fullest correlation holds, and how many all have evicted.
-func (d *Detector) Groups() (most int, evicted uint64) {
+func (d *Detector) Groups() (largest int, evicted uint64) {
 	d.counter.mu.Lock()
 	defer d.counter.mu.Unlock()
 	for _, w := range d.counter.windows {
-		most, evicted = max(most, w.Groups()), evicted+w.Evicted
+		largest, evicted = max(largest, w.Groups()), evicted+w.Evicted
 	}
-	return most, evicted
+	return largest, evicted
 }
 
 // Name implements engine.Detector.
@@ -47,18 +47,18 @@ func (d *Detector) Name() string { return alert.Sigma }
 
 // NewJudge implements engine.EventDetector.
 func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
-	return &live{judge: d.set.NewJudge(), counter: d.counter, emit: emit}
+	return &liveEvaluator{evaluator: d.set.NewEvaluator(), counter: d.counter, emit: emit}
 }
 
-type live struct {
-	judge   *Judge
-	counter *Counter
-	emit    func(*alert.Alert)
+type liveEvaluator struct {
+	evaluator *Evaluator
+	counter   *Counter
+	emit      func(*alert.Alert)
 }
 
 // Event implements engine.EventEvaluator. Rules of level informational raise nothing: they are written to be counted, not to call people.
-func (l *live) Event(e *event.Event) {
-	l.judge.Find(e, l.counter, func(f Finding) {
+func (l *liveEvaluator) Event(e *event.Event) {
+	l.evaluator.Find(e, l.counter, func(f Finding) {
 		if f.Rule.Level != "informational" {
 			l.emit(f.alert())
 		}
@@ -80,8 +80,8 @@ const lineMax = 4096
 func Quote(e *event.Event) *alert.Alert {
 	a := &alert.Alert{Action: "allowed", Count: 1}
 	if e != nil {
-		a.Time, a.Line, a.Entity = e.When(), line(e), entity(e)
-		a.Src, a.Dst = end(e, event.SourceIP, event.SourcePort), end(e, event.DestinationIP, event.DestinationPort)
+		a.Time, a.Line, a.Entity = e.When(), eventText(e), entity(e)
+		a.Src, a.Dst = endpointOf(e, event.SourceIP, event.SourcePort), endpointOf(e, event.DestinationIP, event.DestinationPort)
 		if e.Sequence != 0 {
 			a.Events = []uint64{e.Sequence}
 		}
@@ -144,20 +144,20 @@ func entity(e *event.Event) string {
 	return ""
 }
 
-func end(e *event.Event, ip, port event.Name) netip.AddrPort {
+func endpointOf(e *event.Event, ip, port event.Name) netip.AddrPort {
 	f := e.Find(ip)
 	if f == nil {
 		return netip.AddrPort{}
 	}
 	n := uint64(0)
 	if p := e.Find(port); p != nil {
-		n = whole(e, p)
+		n = uintValue(e, p)
 	}
 	return netip.AddrPortFrom(e.Address(f), uint16(n))
 }
 
-// line is what the event says: as it came, or else its fields.
-func line(e *event.Event) string {
+// eventText is what the event says: as it came, or else its fields.
+func eventText(e *event.Event) string {
 	text := e.Text(event.EventOriginal)
 	if text == "" {
 		text = string(e.AppendJSON(nil))

@@ -92,13 +92,13 @@ detection: {s: {user.name: root}, condition: s}
 		t.Fatal(refused[0])
 	}
 	hits := 0
-	j := set.NewJudge()
+	j := set.NewEvaluator()
 	judge := func(product, service string) {
 		e := event.Event{Head: event.Head{Class: event.ClassLog}}
 		e.Str(event.LogsourceProduct, product)
 		e.Str(event.LogsourceService, service)
 		e.Str(event.UserName, "root")
-		j.Judge(&e, func(*sigma.Rule) { hits++ })
+		j.Evaluate(&e, func(*sigma.Rule) { hits++ })
 	}
 	for i := range 1100 {
 		judge(fmt.Sprint("invented", i), "")
@@ -107,7 +107,7 @@ detection: {s: {user.name: root}, condition: s}
 	if judge("linux", "sshd"); hits != before+1 {
 		t.Error("no rule looks at a log source that came late")
 	}
-	if n := set.Crowded(); n != 1100-1024+1 {
+	if n := set.SourceOverflows(); n != 1100-1024+1 {
 		t.Errorf("%d events counted", n)
 	}
 }

@@ -28,7 +28,7 @@ func (r *Rule) Filter(class event.Class) (string, bool) {
 	m := build([]*Rule{r}, o)
 	var wakes []string
 	for a := range m.atoms {
-		if m.wakes[a] != nil {
+		if m.triggers[a] != nil {
 			wakes = append(wakes, m.atoms[a].filter(o))
 		}
 	}
@@ -67,8 +67,8 @@ func (a *atom) filter(o Origin) string {
 func sourceFilter(s rule.Source, class event.Class) (string, bool) {
 	if class == event.ClassTraffic {
 		var kinds []string
-		for _, kind := range slices.Sorted(maps.Keys(traffic)) {
-			if traffic[kind].meets(s) {
+		for _, kind := range slices.Sorted(maps.Keys(trafficOrigins)) {
+			if trafficOrigins[kind].matchesSource(s) {
 				kinds = append(kinds, strconv.Quote(kind))
 			}
 		}
@@ -98,14 +98,14 @@ func windowsFilter(s rule.Source) (string, bool) {
 	var logs, numbers []string
 	add := func(channel string) {
 		if s.Category == "" {
-			if windows(channel, 0).meets(s) {
+			if windowsOrigin(channel, 0).matchesSource(s) {
 				logs = append(logs, regexp.QuoteMeta(channel))
 			}
 			return
 		}
 		found := false
-		for _, id := range numbered {
-			if windows(channel, id).meets(s) {
+		for _, id := range categorizedEventIDs {
+			if windowsOrigin(channel, id).matchesSource(s) {
 				found = true
 				numbers = append(numbers, strconv.FormatUint(id, 10))
 			}
@@ -131,5 +131,5 @@ func windowsFilter(s rule.Source) (string, bool) {
 	return filter, true
 }
 
-// numbered are the events of Windows whose number says the category.
-var numbered = append([]uint64{4103, 4104, 400, 600, 800}, slices.Sorted(maps.Keys(sysmon))...)
+// categorizedEventIDs are the events of Windows whose number says the category.
+var categorizedEventIDs = append([]uint64{4103, 4104, 400, 600, 800}, slices.Sorted(maps.Keys(sysmonCategories))...)

@@ -10,7 +10,7 @@ import (
 // glob tells whether v is the pieces with anything between them. rule.AnyOne in a piece is any one character.
 func glob(pieces []string, v []byte) bool {
 	last := len(pieces) - 1
-	n := here(pieces[0], v)
+	n := matchPrefix(pieces[0], v)
 	if n < 0 {
 		return false
 	}
@@ -18,17 +18,17 @@ func glob(pieces []string, v []byte) bool {
 		return len(v) == 0
 	}
 	for _, p := range pieces[1:last] {
-		at, n := find(p, v)
+		at, n := findPiece(p, v)
 		if at < 0 {
 			return false
 		}
 		v = v[at+n:]
 	}
-	return ends(pieces[last], v)
+	return matchSuffix(pieces[last], v)
 }
 
-// here returns how many bytes of v the piece takes at its beginning, -1 when it does not stand there.
-func here(piece string, v []byte) int {
+// matchPrefix returns how many bytes of v the piece takes at its beginning, -1 when it does not stand there.
+func matchPrefix(piece string, v []byte) int {
 	at := 0
 	for i := 0; i < len(piece); i++ {
 		switch {
@@ -46,20 +46,20 @@ func here(piece string, v []byte) int {
 	return at
 }
 
-// find returns where the piece first stands and how many bytes it takes.
-func find(piece string, v []byte) (at, size int) {
+// findPiece returns where the piece first stands and how many bytes it takes.
+func findPiece(piece string, v []byte) (at, size int) {
 	if strings.IndexByte(piece, rule.AnyOne) < 0 {
-		return strings.Index(view(v), piece), len(piece)
+		return strings.Index(unsafeString(v), piece), len(piece)
 	}
 	for at <= len(v) {
 		if piece[0] != rule.AnyOne { // on to where it can begin
-			next := strings.IndexByte(view(v[at:]), piece[0])
+			next := strings.IndexByte(unsafeString(v[at:]), piece[0])
 			if next < 0 {
 				return -1, 0
 			}
 			at += next
 		}
-		if n := here(piece, v[at:]); n >= 0 {
+		if n := matchPrefix(piece, v[at:]); n >= 0 {
 			return at, n
 		}
 		_, size := utf8.DecodeRune(v[at:])
@@ -68,8 +68,8 @@ func find(piece string, v []byte) (at, size int) {
 	return -1, 0
 }
 
-// ends tells whether v ends with the piece.
-func ends(piece string, v []byte) bool {
+// matchSuffix tells whether v ends with the piece.
+func matchSuffix(piece string, v []byte) bool {
 	if strings.IndexByte(piece, rule.AnyOne) < 0 {
 		return len(v) >= len(piece) && string(v[len(v)-len(piece):]) == piece
 	}

@@ -15,31 +15,31 @@ const (
 
 // index finds the atoms of one field that a value may fulfil.
 type index struct {
-	equal  map[string][]int32
-	begins [keyMax + 1]map[string][]int32 // by length
-	ends   [keyMax + 1]map[string][]int32
-	bits   *[1 << gramBits / 64]uint64 // which windows are in grams
-	grams  map[uint32][]int32
-	each   []int32 // tried on every value
-	load   map[uint32]int
+	equal     map[string][]int32
+	begins    [keyMax + 1]map[string][]int32 // by length
+	ends      [keyMax + 1]map[string][]int32
+	bits      *[1 << gramBits / 64]uint64 // which windows are in grams
+	grams     map[uint32][]int32
+	unindexed []int32 // tried on every value
+	load      map[uint32]int
 }
 
-func (x *index) add(a *atom, n int32) {
+func (in *index) add(a *atom, n int32) {
 	l := a.literal()
 	switch {
 	case a.shape == shapeEqual:
-		if x.equal == nil {
-			x.equal = map[string][]int32{}
+		if in.equal == nil {
+			in.equal = map[string][]int32{}
 		}
-		x.equal[l] = append(x.equal[l], n)
-	case a.shape == shapeBegins && len(l) > 2:
-		put(&x.begins, l[:min(len(l), keyMax)], n)
-	case a.shape == shapeEnds && len(l) > 2:
-		put(&x.ends, l[len(l)-min(len(l), keyMax):], n)
+		in.equal[l] = append(in.equal[l], n)
+	case a.shape == shapePrefix && len(l) > 2:
+		put(&in.begins, l[:min(len(l), keyMax)], n)
+	case a.shape == shapeSuffix && len(l) > 2:
+		put(&in.ends, l[len(l)-min(len(l), keyMax):], n)
 	case len(l) < 4:
-		x.each = append(x.each, n)
+		in.unindexed = append(in.unindexed, n)
 	default:
-		x.window(l, n)
+		in.addGram(l, n)
 	}
 }
 
@@ -50,15 +50,15 @@ func put(by *[keyMax + 1]map[string][]int32, key string, n int32) {
 	by[len(key)][key] = append(by[len(key)][key], n)
 }
 
-// window files an atom under the rarest four bytes of its text: those that fewest others use, then the least usual letters.
-func (x *index) window(l string, n int32) {
-	if x.grams == nil {
-		x.grams, x.bits, x.load = map[uint32][]int32{}, new([1 << gramBits / 64]uint64), map[uint32]int{}
+// addGram files an atom under the rarest four bytes of its text: those that fewest others use, then the least usual letters.
+func (in *index) addGram(l string, n int32) {
+	if in.grams == nil {
+		in.grams, in.bits, in.load = map[uint32][]int32{}, new([1 << gramBits / 64]uint64), map[uint32]int{}
 	}
 	best, score := uint32(0), math.MaxInt
 	for i := 0; i+4 <= len(l); i++ {
 		g := binary.LittleEndian.Uint32([]byte(l[i : i+4]))
-		s := x.load[g] * 4
+		s := in.load[g] * 4
 		for _, c := range []byte(l[i : i+4]) {
 			if strings.IndexByte(`etaoinsrhldcu ._\/-:`, c) >= 0 {
 				s += 2
@@ -68,44 +68,44 @@ func (x *index) window(l string, n int32) {
 			best, score = g, s
 		}
 	}
-	x.load[best]++
-	x.grams[best] = append(x.grams[best], n)
+	in.load[best]++
+	in.grams[best] = append(in.grams[best], n)
 	b := hash(best)
-	x.bits[b>>6] |= 1 << (b & 63)
+	in.bits[b>>6] |= 1 << (b & 63)
 }
 
 func hash(g uint32) uint32 { return g * 2654435761 >> (32 - gramBits) }
 
-// look offers the atoms that the folded value v of field i may fulfil.
-func (x *index) look(j *Judge, i int32, v []byte) {
-	if x.equal != nil {
-		j.offer(x.equal[view(v)], i)
+// lookup offers the atoms that the folded value v of field i may fulfil.
+func (in *index) lookup(j *Evaluator, i int32, v []byte) {
+	if in.equal != nil {
+		j.checkAtoms(in.equal[unsafeString(v)], i)
 	}
 	for n := 3; n <= min(len(v), keyMax); n++ {
-		if m := x.begins[n]; m != nil {
-			j.offer(m[view(v[:n])], i)
+		if m := in.begins[n]; m != nil {
+			j.checkAtoms(m[unsafeString(v[:n])], i)
 		}
-		if m := x.ends[n]; m != nil {
-			j.offer(m[view(v[len(v)-n:])], i)
+		if m := in.ends[n]; m != nil {
+			j.checkAtoms(m[unsafeString(v[len(v)-n:])], i)
 		}
 	}
-	if x.grams != nil && len(v) >= 4 {
+	if in.grams != nil && len(v) >= 4 {
 		g := binary.LittleEndian.Uint32(v) << 8
 		for _, c := range v[3:] {
 			g = g>>8 | uint32(c)<<24
-			if b := hash(g); x.bits[b>>6]>>(b&63)&1 != 0 {
-				j.offer(x.grams[g], i)
+			if b := hash(g); in.bits[b>>6]>>(b&63)&1 != 0 {
+				j.checkAtoms(in.grams[g], i)
 			}
 		}
 	}
-	j.offer(x.each, i)
+	j.checkAtoms(in.unindexed, i)
 }
 
 // trigger returns atoms of which one holds whenever the condition does, and how often that may be; nil when there are none.
 func (m *matcher) trigger(c *cond) ([]int32, float64) {
 	switch c.op {
 	case rule.Is:
-		if r := m.atoms[c.atom].rarity(); r < 1 {
+		if r := m.atoms[c.atom].frequency(); r < 1 {
 			return []int32{c.atom}, r
 		}
 	case rule.And:

@@ -20,17 +20,17 @@ type cond struct {
 
 // matcher judges the events of one origin. It is never changed once built.
 type matcher struct {
-	rules   []*Rule
-	conds   []cond
-	atoms   []atom
-	wakes   [][]int32 // atom → the rules it makes worth a look
-	taps    [][]tap   // by rule: the correlations it counts for
-	always  []int32   // rules that nothing wakes
-	slots   []*index  // by slot; nil where nothing is looked up
-	byName  [][]slot  // by event.Name
-	byText  map[string][]slot
-	anyText bool // some rule has keywords
-	crowd   bool // for all log sources that have no matcher of their own
+	rules      []*Rule
+	conds      []cond
+	atoms      []atom
+	triggers   [][]int32      // atom → the rules it makes worth a look
+	inputs     [][]boundInput // by rule: the correlations it counts for
+	always     []int32        // rules that nothing wakes
+	slots      []*index       // by slot; nil where nothing is looked up
+	byName     [][]slot       // by event.Name
+	byText     map[string][]slot
+	anyText    bool // some rule has keywords
+	isFallback bool // for all log sources that have no matcher of their own
 }
 
 // build compiles the rules for events of one origin.
@@ -41,9 +41,9 @@ func build(all []*Rule, o Origin) *matcher {
 	}
 	for _, r := range b.rules {
 		b.conds = append(b.conds, b.cond(o.condition(r)))
-		b.taps = append(b.taps, b.tap(r))
+		b.inputs = append(b.inputs, b.bindInputs(r))
 	}
-	b.wakes = make([][]int32, len(b.matcher.atoms))
+	b.triggers = make([][]int32, len(b.matcher.atoms))
 	for i := range b.conds {
 		woken, _ := b.trigger(&b.conds[i])
 		if woken == nil {
@@ -51,10 +51,10 @@ func build(all []*Rule, o Origin) *matcher {
 		}
 		slices.Sort(woken)
 		for _, a := range slices.Compact(woken) {
-			if b.wakes[a] == nil {
+			if b.triggers[a] == nil {
 				b.index(a)
 			}
-			b.wakes[a] = append(b.wakes[a], int32(i))
+			b.triggers[a] = append(b.triggers[a], int32(i))
 		}
 	}
 	return b.matcher
@@ -70,7 +70,7 @@ type builder struct {
 func (b *builder) cond(x *rule.Expr) cond {
 	if x.Op == rule.Is {
 		c := cond{op: rule.Is, atom: b.atom(x.Test)}
-		if more := verdict(x.Test, b.origin); more != nil {
+		if more := firewallActionTests(x.Test, b.origin); more != nil {
 			c = cond{op: rule.Or, of: []cond{c}}
 			for _, t := range more {
 				c.of = append(c.of, cond{op: rule.Is, atom: b.atom(t)})

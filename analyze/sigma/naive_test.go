@@ -208,12 +208,12 @@ func TestMatcherIsNaive(t *testing.T) {
 				t.Fatal(e, "\n", string(bytes.TrimSpace(files[0].Text)))
 			}
 		}
-		j := set.NewJudge()
+		j := set.NewEvaluator()
 		var e event.Event
 		for range 100 {
 			randomEvent(r, &e)
 			var got, want []string
-			j.Judge(&e, func(r *sigma.Rule) { got = append(got, r.ID) })
+			j.Evaluate(&e, func(r *sigma.Rule) { got = append(got, r.ID) })
 			for _, r := range set.Rules() {
 				if plain.judge(r.Condition, &e) {
 					want = append(want, r.ID)

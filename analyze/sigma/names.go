@@ -8,14 +8,14 @@ import (
 	"fengsui/capture/normalize"
 )
 
-// naming says under which names of ours the fields of some rules stand. Several names: any of them.
-type naming struct {
+// fieldMapping says under which names of ours the fields of some rules stand. Several names: any of them.
+type fieldMapping struct {
 	product, category, service string // of the event; "" is any
 	names                      map[string]string
 }
 
-// web are the names of the W3C's log format, which Sigma uses for web servers and proxies.
-var web = map[string]string{
+// webFields are the names of the W3C's log format, which Sigma uses for web servers and proxies.
+var webFields = map[string]string{
 	"c-uri": "url.original url.full", "cs-uri": "url.original url.full", "c-uri-query": "url.query url.original", "cs-uri-query": "url.query url.original",
 	"c-uri-stem": "url.path", "cs-uri-stem": "url.path", "c-uri-extension": "url.extension", "cs-method": "http.request.method",
 	"sc-status": "http.response.status_code", "c-useragent": "user_agent.original", "cs-user-agent": "user_agent.original",
@@ -25,13 +25,13 @@ var web = map[string]string{
 	"s-computername": "host.name", "src_ip": "source.ip", "dst_ip": "destination.ip", "src_port": "source.port", "dst_port": "destination.port",
 }
 
-var namings = []naming{
+var fieldMappings = []fieldMapping{
 	{names: map[string]string{
 		"SourceName": "winlog.provider_name", "ComputerName": "winlog.computer_name host.name", "Hostname": "winlog.computer_name host.name",
 		"Message": "message", "User": "user.name", "md5": "process.hash.md5", "sha1": "process.hash.sha1", "sha256": "process.hash.sha256",
 	}},
-	{category: "webserver", names: web},
-	{category: "proxy", names: web},
+	{category: "webserver", names: webFields},
+	{category: "proxy", names: webFields},
 	{category: "dns", names: map[string]string{
 		"query": "dns.question.name", "record_type": "dns.question.type", "answer": "dns.answers.data", "parent_domain": "dns.question.registered_domain",
 		"src_ip": "source.ip", "dst_ip": "destination.ip",
@@ -79,8 +79,8 @@ var namings = []naming{
 	}},
 }
 
-// clocks are fields that mean the moment of the event where it has none of that name.
-var clocks = map[string]bool{"@timestamp": true, "timestamp": true, "TimeCreated": true, "TimeCreated_SystemTime": true, "SystemTime": true, "EventTime": true, "date": true, "time": true, "ts": true}
+// eventTimeFields are fields that mean the moment of the event where it has none of that name.
+var eventTimeFields = map[string]bool{"@timestamp": true, "timestamp": true, "TimeCreated": true, "TimeCreated_SystemTime": true, "SystemTime": true, "EventTime": true, "date": true, "time": true, "ts": true}
 
 // fieldNames lists where the field of a rule may stand in events of one origin.
 func fieldNames(field string, o Origin) []string {
@@ -95,7 +95,7 @@ func fieldNames(field string, o Origin) []string {
 	if n, ok := event.LookupAlias(field); ok {
 		add(n.String())
 	}
-	for _, n := range namings {
+	for _, n := range fieldMappings {
 		if (n.product == "" || o.hasProduct(n.product)) && (n.category == "" || o.hasCategory(n.category)) && (n.service == "" || o.hasService(n.service)) {
 			add(strings.Fields(n.names[field])...)
 		}

@@ -9,16 +9,16 @@ import (
 
 // Security event 4688 is a process_creation with fewer fields than Sysmon's. Its origin has these further categories, which no rule names.
 const (
-	audited       = "security_4688"
+	category4688  = "security_4688"
 	noCommandLine = "no_command_line" // a policy switches it on
 	noParent      = "no_parent"       // before Windows 10 and Server 2016
 	noIntegrity   = "no_integrity"    // likewise
 )
 
-// auditedCategories are the categories of event 4688, by a bit for each field that it lacks. Never written.
-var auditedCategories = func() (all [8]string) {
+// categories4688 are the categories of event 4688, by a bit for each field that it lacks. Never written.
+var categories4688 = func() (all [8]string) {
 	for i := range all {
-		all[i] = "process_creation," + audited
+		all[i] = "process_creation," + category4688
 		for bit, name := range []string{noCommandLine, noParent, noIntegrity} {
 			if i>>bit&1 != 0 {
 				all[i] += "," + name
@@ -28,8 +28,8 @@ var auditedCategories = func() (all [8]string) {
 	return all
 }()
 
-// lacking returns the place in auditedCategories for an event.
-func lacking(e *event.Event) uint8 {
+// missingFieldMask returns the place in categories4688 for an event.
+func missingFieldMask(e *event.Event) uint8 {
 	lacks := uint8(7)
 	fields := e.Fields()
 	for i := range fields {
@@ -58,20 +58,20 @@ func (o Origin) lacks(field string) bool {
 		"EventID", "Channel", "Computer", "ComputerName", "Hostname", "Provider_Name", "process.executable", "process.pid", "process.parent.pid", "user.name", "host.name":
 		return false
 	}
-	return !clocks[field] && !strings.HasPrefix(field, "Subject") && !strings.HasPrefix(field, "TargetUser") && field != "TargetDomainName"
+	return !eventTimeFields[field] && !strings.HasPrefix(field, "Subject") && !strings.HasPrefix(field, "TargetUser") && field != "TargetDomainName"
 }
 
 // condition returns what events of this origin must meet for a rule, nil if none can.
 func (o Origin) condition(r *Rule) *rule.Expr {
-	if r.Condition == nil || r.Source.Category != "process_creation" || !o.hasCategory(audited) {
+	if r.Condition == nil || r.Source.Category != "process_creation" || !o.hasCategory(category4688) {
 		return r.Condition
 	}
-	return o.certain(r.Condition, true)
+	return o.withoutMissingFields(r.Condition, true)
 }
 
-// certain rewrites a condition so that the rule fires only if it would whatever the lacking fields held: a test of one is false where it selects,
+// withoutMissingFields rewrites a condition so that the rule fires only if it would whatever the lacking fields held: a test of one is false where it selects,
 // and true where it filters. It returns nil for a part that thereby always speaks against the rule.
-func (o Origin) certain(x *rule.Expr, selects bool) *rule.Expr {
+func (o Origin) withoutMissingFields(x *rule.Expr, selects bool) *rule.Expr {
 	switch x.Op {
 	case rule.Is:
 		if o.lacks(x.Test.Field) || o.lacks(x.Test.With) {
@@ -84,7 +84,7 @@ func (o Origin) certain(x *rule.Expr, selects bool) *rule.Expr {
 	}
 	out := &rule.Expr{Op: x.Op}
 	for _, part := range x.Of {
-		if c := o.certain(part, selects); c != nil {
+		if c := o.withoutMissingFields(part, selects); c != nil {
 			out.Of = append(out.Of, c)
 		} else if (x.Op == rule.And) == selects {
 			return nil

@@ -38,7 +38,7 @@ func TestSecurity4688IsProcessCreation(t *testing.T) {
 		var e event.Event
 		windows.Object(&e, fastjson.MustParse(`{"EventID":4688,"Channel":"Security",`+c.data+`}`))
 		got := false
-		set.NewJudge().Judge(&e, func(*sigma.Rule) { got = true })
+		set.NewEvaluator().Evaluate(&e, func(*sigma.Rule) { got = true })
 		if got != c.want {
 			t.Errorf("%s with %s on %s: %t", c.condition, c.other, c.data, got)
 		}

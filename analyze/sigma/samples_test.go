@@ -83,10 +83,10 @@ func eachEvent(t testing.TB, path string, do func(*event.Event)) {
 
 func matches(t testing.TB, set *sigma.Set, path string) map[string]int {
 	found := map[string]int{}
-	j := set.NewJudge()
+	j := set.NewEvaluator()
 	eachEvent(t, path, func(e *event.Event) {
 		id := e.Find(event.WinlogEventID)
-		j.Judge(e, func(r *sigma.Rule) {
+		j.Evaluate(e, func(r *sigma.Rule) {
 			if r.Source.Category != "process_creation" || id == nil || id.Number() != 4688 { // the references were made without this mapping
 				found[r.ID]++
 			}

@@ -21,7 +21,7 @@ type Rule struct {
 	*rule.Rule
 	Number int  // its place in the set
 	Silent bool // its hits only count for correlations
-	feeds  []feed
+	feeds  []correlationInput
 }
 
 // originsMax bounds the matchers of a set. A site has tens of log sources; should there ever be more, the others share one that has every rule.
@@ -34,9 +34,9 @@ func (r *Rule) Counted() bool { return len(r.feeds) > 0 }
 type Set struct {
 	rules []*Rule
 
-	mu       sync.Mutex
-	matchers map[Origin]*matcher
-	crowded  atomic.Uint64
+	mu        sync.Mutex
+	matchers  map[Origin]*matcher
+	overflows atomic.Uint64
 }
 
 // Compile reads files of rules, joins filters to the rules they name, and resolves what correlations name. What is refused is left out and listed.
@@ -67,11 +67,11 @@ func Compile(files []File, options rule.Options) (*Set, []*rule.Error) {
 		}
 	}
 	for _, f := range filters {
-		if !s.narrow(f) {
+		if !s.applyFilter(f) {
 			refused = append(refused, refuse(f, "the filter names no rule of this set and log source"))
 		}
 	}
-	refused = append(refused, s.correlate()...)
+	refused = append(refused, s.resolveCorrelations()...)
 	slices.SortStableFunc(refused, func(a, b *rule.Error) int { return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line)) })
 	return s, refused
 }
@@ -89,12 +89,12 @@ func refuse(r *rule.Rule, reason string) *rule.Error {
 	return &rule.Error{File: r.File, Line: r.Line, Column: 1, Reason: reason}
 }
 
-// narrow adds a filter's condition to the rules it names.
-func (s *Set) narrow(f *rule.Rule) bool {
+// applyFilter adds a filter's condition to the rules it names.
+func (s *Set) applyFilter(f *rule.Rule) bool {
 	found := false
 	for _, r := range s.rules {
 		o := Origin{Product: r.Source.Product, Category: r.Source.Category, Service: r.Source.Service}
-		if r.Condition == nil || !o.meets(f.Source) || !named(f.Filters, r.Rule) {
+		if r.Condition == nil || !o.matchesSource(f.Source) || !isNamedIn(f.Filters, r.Rule) {
 			continue
 		}
 		found = true
@@ -103,7 +103,7 @@ func (s *Set) narrow(f *rule.Rule) bool {
 	return found
 }
 
-func named(names []string, r *rule.Rule) bool {
+func isNamedIn(names []string, r *rule.Rule) bool {
 	return slices.ContainsFunc(names, func(n string) bool { return n != "" && (n == r.ID || n == r.Name || n == "any") })
 }
 
@@ -116,19 +116,19 @@ func (s *Set) matcher(o Origin) *matcher {
 	defer s.mu.Unlock()
 	m := s.matchers[o]
 	if m == nil && len(s.matchers) >= originsMax {
-		o = s.anywhere()
+		o = s.catchAllOrigin()
 		m = s.matchers[o]
 	}
 	if m == nil {
 		m = build(s.rules, o)
-		m.crowd = len(s.matchers) >= originsMax
+		m.isFallback = len(s.matchers) >= originsMax
 		s.matchers[o] = m
 	}
 	return m
 }
 
-// anywhere is an origin that every rule looks at.
-func (s *Set) anywhere() Origin {
+// catchAllOrigin is an origin that every rule looks at.
+func (s *Set) catchAllOrigin() Origin {
 	var products, categories, services []string
 	for _, r := range s.rules {
 		products, categories, services = append(products, r.Source.Product), append(categories, r.Source.Category), append(services, r.Source.Service)
@@ -140,5 +140,5 @@ func (s *Set) anywhere() Origin {
 	return Origin{Product: all(products), Category: all(categories), Service: all(services)}
 }
 
-// Crowded counts the events that were judged by every rule, because there were too many log sources.
-func (s *Set) Crowded() uint64 { return s.crowded.Load() }
+// SourceOverflows counts the events that were judged by every rule, because there were too many log sources.
+func (s *Set) SourceOverflows() uint64 { return s.overflows.Load() }

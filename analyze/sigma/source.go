@@ -15,11 +15,11 @@ type Origin struct {
 	Sensor bool
 }
 
-func (o Origin) hasProduct(s string) bool  { return has(o.Product, s) }
-func (o Origin) hasCategory(s string) bool { return has(o.Category, s) }
-func (o Origin) hasService(s string) bool  { return has(o.Service, s) }
+func (o Origin) hasProduct(s string) bool  { return listContains(o.Product, s) }
+func (o Origin) hasCategory(s string) bool { return listContains(o.Category, s) }
+func (o Origin) hasService(s string) bool  { return listContains(o.Service, s) }
 
-func has(list, one string) bool {
+func listContains(list, one string) bool {
 	for item := range strings.SplitSeq(list, ",") {
 		if item == one {
 			return true
@@ -28,8 +28,8 @@ func has(list, one string) bool {
 	return false
 }
 
-// meets tells whether a rule looks at events of this origin.
-func (o Origin) meets(s rule.Source) bool {
+// matchesSource tells whether a rule looks at events of this origin.
+func (o Origin) matchesSource(s rule.Source) bool {
 	return (s.Product == "" || o.hasProduct(s.Product)) && (s.Category == "" || o.hasCategory(s.Category)) && (s.Service == "" || o.hasService(s.Service))
 }
 
@@ -65,8 +65,8 @@ var channelsOfMicrosoft = map[string]string{
 	"winrm/operational": "winrm", "iis-configuration/operational": "iis-configuration",
 }
 
-// sysmon are the categories of what Sysmon reports, by event id.
-var sysmon = map[uint64]string{
+// sysmonCategories are the categories of what Sysmon reports, by event id.
+var sysmonCategories = map[uint64]string{
 	1: "process_creation", 2: "file_change", 3: "network_connection", 4: "sysmon_status", 5: "process_termination", 6: "driver_load", 7: "image_load",
 	8: "create_remote_thread", 9: "raw_access_thread", 10: "process_access", 11: "file_event", 12: "registry_add,registry_delete,registry_event",
 	13: "registry_set,registry_event", 14: "registry_rename,registry_event", 15: "create_stream_hash", 16: "sysmon_status", 17: "pipe_created",
@@ -74,8 +74,8 @@ var sysmon = map[uint64]string{
 	25: "process_tampering", 26: "file_delete", 27: "file_block_executable", 28: "file_block_shredding", 29: "file_executable_detected", 255: "sysmon_error",
 }
 
-// windows tells the origin of an event by the log it stood in. Names compare without regard to case: some forwarders write "security".
-func windows(channel string, id uint64) Origin {
+// windowsOrigin tells the origin of an event by the log it stood in. Names compare without regard to case: some forwarders write "security".
+func windowsOrigin(channel string, id uint64) Origin {
 	channel = strings.TrimPrefix(strings.ToLower(channel), "wineventlog:")
 	o := Origin{Product: "windows", Service: channels[channel]}
 	if rest, ok := strings.CutPrefix(channel, "microsoft-windows-"); ok {
@@ -86,7 +86,7 @@ func windows(channel string, id uint64) Origin {
 	}
 	switch {
 	case o.Service == "sysmon":
-		o.Category = sysmon[id]
+		o.Category = sysmonCategories[id]
 	case o.Service == "powershell" && id == 4103:
 		o.Category = "ps_module"
 	case o.Service == "powershell" && id == 4104:
@@ -101,9 +101,9 @@ func windows(channel string, id uint64) Origin {
 	return o
 }
 
-// traffic are the origins of what the sensor itself saw, by kind: the logs that Zeek would have written, and the category of the logs of a proxy,
+// trafficOrigins are the origins of what the sensor itself saw, by kind: the logs that Zeek would have written, and the category of the logs of a proxy,
 // web server or resolver.
-var traffic = map[string]Origin{
+var trafficOrigins = map[string]Origin{
 	event.KindFlow: {"zeek", "firewall", "conn", true}, event.KindHTTP: {"zeek", "proxy,webserver", "http", true}, event.KindDNS: {"zeek", "dns", "dns", true},
 	event.KindTLS: {"zeek", "", "ssl,x509", true}, "smb": {"zeek", "", "smb_files,smb_mapping", true}, "rdp": {"zeek", "", "rdp", true}, "dcerpc": {"zeek", "", "dce_rpc", true},
 	"krb5": {"zeek", "", "kerberos", true}, "ssh": {"zeek", "", "ssh", true}, "ftp": {"zeek", "", "ftp", true}, "smtp": {"zeek", "", "smtp", true}, "snmp": {"zeek", "", "snmp", true},
@@ -111,55 +111,55 @@ var traffic = map[string]Origin{
 	"mssql": {"", "database", "", true}, "tns": {"", "database", "", true},
 }
 
-// zeek are the logs of a Zeek that tell of the same as events of ours.
-var zeek = map[string]string{"conn": event.KindFlow, "http": event.KindHTTP, "dns": event.KindDNS, "mysql": "mysql", "postgresql": "pgsql"}
+// zeekLogKinds are the logs of a Zeek that tell of the same as events of ours.
+var zeekLogKinds = map[string]string{"conn": event.KindFlow, "http": event.KindHTTP, "dns": event.KindDNS, "mysql": "mysql", "postgresql": "pgsql"}
 
-// also are the logs in which a Linux service's lines stand beside its own; those of all others stand in syslog.
-var also = map[string]string{
+// extraLinuxLogs are the logs in which a Linux service's lines stand beside its own; those of all others stand in syslog.
+var extraLinuxLogs = map[string]string{
 	"sshd": "auth,syslog", "sudo": "auth,syslog", "su": "auth,syslog", "login": "auth,syslog",
 }
 
-// wholly are products that write all their services into one log, so that an event does not say which.
-var wholly = map[string]string{
+// combinedLogServices are products that write all their services into one log, so that an event does not say which.
+var combinedLogServices = map[string]string{
 	"cisco": "aaa,bgp,ldp,syslog", "huawei": "bgp,ldp", "juniper": "bgp,ldp", "fortigate": "event,traffic,utm", "fortios": "event,sslvpnd",
 	"paloalto": "globalprotect", "apache": "apache,access,error",
 }
 
-// place is what an origin is told from. Finding the matcher for one costs a look-up.
-type place struct {
+// sourceKey is what an origin is told from. Finding the matcher for one costs a look-up.
+type sourceKey struct {
 	product, category, service string // as a pack wrote them; for Windows the service is the channel
 	id                         uint64
 	kind                       string // of traffic
 	lacks                      uint8  // of event 4688
 }
 
-func placeOf(e *event.Event) place {
+func sourceKeyOf(e *event.Event) sourceKey {
 	if f := e.Find(event.WinlogChannel); f != nil {
-		p := place{product: "windows", service: view(e.Raw(f))}
+		p := sourceKey{product: "windows", service: unsafeString(e.Raw(f))}
 		if id := e.Find(event.WinlogEventID); id != nil {
-			p.id = whole(e, id)
+			p.id = uintValue(e, id)
 		}
 		if p.id == 4688 {
-			p.lacks = lacking(e)
+			p.lacks = missingFieldMask(e)
 		}
 		return p
 	}
 	if e.Class == event.ClassTraffic && e.Find(event.LogsourceProduct) == nil && e.Find(event.LogsourceCategory) == nil {
-		return place{kind: e.Kind}
+		return sourceKey{kind: e.Kind}
 	}
 	text := func(n event.Name) string {
 		if f := e.Find(n); f != nil {
-			return view(e.Raw(f))
+			return unsafeString(e.Raw(f))
 		}
 		return ""
 	}
-	return place{
+	return sourceKey{
 		product: text(event.LogsourceProduct), category: text(event.LogsourceCategory), service: text(event.LogsourceService),
 	}
 }
 
-// whole reads a number that may have come as text.
-func whole(e *event.Event, f *event.Field) uint64 {
+// uintValue reads a number that may have come as text.
+func uintValue(e *event.Event, f *event.Field) uint64 {
 	if f.Type() != event.TypeText {
 		return f.Number()
 	}
@@ -173,24 +173,24 @@ func whole(e *event.Event, f *event.Field) uint64 {
 	return n
 }
 
-func (p place) origin() Origin {
+func (k sourceKey) origin() Origin {
 	switch {
-	case p.kind != "":
-		return traffic[p.kind]
-	case p.product == "windows" && p.category == "":
-		o := windows(p.service, p.id)
-		if o.Service == "security" && p.id == 4688 {
-			o.Category = auditedCategories[p.lacks]
+	case k.kind != "":
+		return trafficOrigins[k.kind]
+	case k.product == "windows" && k.category == "":
+		o := windowsOrigin(k.service, k.id)
+		if o.Service == "security" && k.id == 4688 {
+			o.Category = categories4688[k.lacks]
 		}
 		return o
 	}
-	o := Origin{Product: strings.ToLower(p.product), Category: strings.ToLower(p.category), Service: strings.ToLower(p.service)}
-	if t, ok := traffic[zeek[o.Service]]; ok && o.Product == "zeek" && o.Category == "" {
+	o := Origin{Product: strings.ToLower(k.product), Category: strings.ToLower(k.category), Service: strings.ToLower(k.service)}
+	if t, ok := trafficOrigins[zeekLogKinds[o.Service]]; ok && o.Product == "zeek" && o.Category == "" {
 		o.Category = t.Category
 	}
-	switch more := also[o.Service]; {
+	switch more := extraLinuxLogs[o.Service]; {
 	case o.Service == "":
-		o.Service = wholly[o.Product]
+		o.Service = combinedLogServices[o.Product]
 	case o.Product != "linux" || o.Service == "auditd" || o.Service == "syslog":
 	case more != "":
 		o.Service += "," + more
@@ -201,22 +201,22 @@ func (p place) origin() Origin {
 }
 
 // clone keeps a place beyond its event.
-func (p place) clone() place {
-	p.product, p.category, p.service, p.kind = strings.Clone(p.product), strings.Clone(p.category), strings.Clone(p.service), strings.Clone(p.kind)
-	return p
+func (k sourceKey) clone() sourceKey {
+	k.product, k.category, k.service, k.kind = strings.Clone(k.product), strings.Clone(k.category), strings.Clone(k.service), strings.Clone(k.kind)
+	return k
 }
 
 // rulesFor lists the rules that look at events of an origin.
 func rulesFor(rules []*Rule, o Origin) []*Rule {
 	return slices.DeleteFunc(slices.Clone(rules), func(r *Rule) bool {
-		return !o.meets(r.Source) || o.condition(r) == nil || o.Sensor && !o.has(r.Condition)
+		return !o.matchesSource(r.Source) || o.condition(r) == nil || o.Sensor && !o.hasAllFields(r.Condition)
 	})
 }
 
-// has tells whether every field of a condition can be there. Where one never is, "not" would be true of all events.
-func (o Origin) has(x *rule.Expr) bool {
+// hasAllFields tells whether every field of a condition can be there. Where one never is, "not" would be true of all events.
+func (o Origin) hasAllFields(x *rule.Expr) bool {
 	if x.Op != rule.Is {
-		return !slices.ContainsFunc(x.Of, func(part *rule.Expr) bool { return !o.has(part) })
+		return !slices.ContainsFunc(x.Of, func(part *rule.Expr) bool { return !o.hasAllFields(part) })
 	}
 	for _, field := range []string{x.Test.Field, x.Test.With} {
 		if field != "" && !slices.ContainsFunc(fieldNames(field, o), func(name string) bool { _, known := event.Lookup(name); return known }) {

@@ -6,12 +6,12 @@ import (
 	"fengsui/capture/normalize"
 )
 
-// passed are the types of events of connections that a firewall let through: some say so, others tell only that one began or ended.
-var passed = []string{"allowed", "start", "end"}
+// allowedEventTypes are the types of events of connections that a firewall let through: some say so, others tell only that one began or ended.
+var allowedEventTypes = []string{"allowed", "start", "end"}
 
-// verdict lists what a rule means as well by its word for what a firewall did. Each vendor has words of its own (accept, forward, pass, 放行), and so has
+// firewallActionTests lists what a rule means as well by its word for what a firewall did. Each vendor has words of its own (accept, forward, pass, 放行), and so has
 // each author of rules; events have the vendor's word in event.action and its meaning in event.type.
-func verdict(t *rule.Test, o Origin) []*rule.Test {
+func firewallActionTests(t *rule.Test, o Origin) []*rule.Test {
 	if !o.hasCategory("firewall") || o.Sensor || t.Kind != rule.Like || t.Cased || len(t.Pattern) != 1 {
 		return nil
 	}
@@ -29,7 +29,7 @@ func verdict(t *rule.Test, o Origin) []*rule.Test {
 	case "":
 		return nil
 	case "allowed":
-		types = passed
+		types = allowedEventTypes
 	}
 	var all []*rule.Test
 	for _, name := range types {

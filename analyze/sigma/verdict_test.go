@@ -36,7 +36,7 @@ func TestVerdict(t *testing.T) {
 		e.Str(event.EventAction, c.action)
 		e.Strs(event.EventType, []string{c.typ})
 		got := false
-		set.NewJudge().Judge(&e, func(*sigma.Rule) { got = true })
+		set.NewEvaluator().Evaluate(&e, func(*sigma.Rule) { got = true })
 		if got != c.want {
 			t.Errorf("%s on %s, %s: %t", c.selection, c.action, c.typ, got)
 		}

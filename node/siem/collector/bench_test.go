@@ -86,7 +86,7 @@ func BenchmarkSyslogToJournal(b *testing.B) {
 	c := New(Config{
 		Inputs:  []Input{{Name: "in", Kind: "syslog", Run: &syslog.Config{Listen: addr, Protocol: syslog.TCP}}},
 		Journal: store, Packs: normalize.NewPacks(set), Kept: 184 * day, Logger: slog.New(slog.DiscardHandler),
-		Judge: func() Judge { return hitter{rules.NewJudge(), &hits} },
+		Judge: func() Judge { return hitter{rules.NewEvaluator(), &hits} },
 	})
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
@@ -129,11 +129,11 @@ func BenchmarkSyslogToJournal(b *testing.B) {
 }
 
 type hitter struct {
-	*sigma.Judge
+	*sigma.Evaluator
 	hits *sync.Map
 }
 
 // Event implements Judge.
 func (h hitter) Event(e *event.Event) {
-	h.Judge.Judge(e, func(r *sigma.Rule) { h.hits.Store(r.Title, true) })
+	h.Evaluator.Evaluate(e, func(r *sigma.Rule) { h.hits.Store(r.Title, true) })
 }

@@ -134,7 +134,7 @@ func (r *Rules) Crowded() uint64 {
 	if r.sigma == nil {
 		return 0
 	}
-	return r.sigma.Crowded()
+	return r.sigma.SourceOverflows()
 }
 
 // swap puts the present sets into force; called with mu held.

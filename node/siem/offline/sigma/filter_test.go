@@ -42,13 +42,13 @@ func TestFiltersMissNothing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	judge := set.NewJudge()
+	judge := set.NewEvaluator()
 	matched, passed, all := 0, 0, 0
 	for _, path := range paths {
 		err := logs.file(path, func(e *event.Event) {
 			var row logsql.Row
 			row.Set(e, "440106/n1")
-			judge.Judge(e, func(r *sigma.Rule) {
+			judge.Evaluate(e, func(r *sigma.Rule) {
 				if matched++; !filters[r].Match(&row) {
 					t.Errorf("%s matches, but its filter does not: %s", r.File, filters[r])
 				}

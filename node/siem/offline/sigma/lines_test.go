@@ -30,9 +30,9 @@ func TestLinesAreJudgedLikeFiles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	judge := set.NewJudge()
+	judge := set.NewEvaluator()
 	matches := func(e *event.Event) (ids []string) {
-		judge.Judge(e, func(r *sigma.Rule) { ids = append(ids, r.ID) })
+		judge.Evaluate(e, func(r *sigma.Rule) { ids = append(ids, r.ID) })
 		return ids
 	}
 	pairs := 0

@@ -42,7 +42,7 @@ type run struct {
 	Config
 	set     *sigma.Set
 	refused []*rule.Error
-	judge   *sigma.Judge
+	judge   *sigma.Evaluator
 	counter *sigma.Counter
 	kept    event.Batch // events that count for correlations
 	events  uint64
@@ -94,7 +94,7 @@ func Run(ctx context.Context, c Config) error {
 		return err
 	}
 	r.logs.encoding = c.Encoding
-	r.judge, r.counter, r.hits = r.set.NewJudge(), r.set.NewCounter(), make([]hits, len(r.set.Rules()))
+	r.judge, r.counter, r.hits = r.set.NewEvaluator(), r.set.NewCounter(), make([]hits, len(r.set.Rules()))
 	if c.Profile {
 		r.judge.Measure()
 	}
@@ -153,7 +153,7 @@ const keptMax = 64 << 20
 func (r *run) one(e *event.Event) {
 	r.events++
 	keep := false
-	r.judge.Judge(e, func(one *sigma.Rule) {
+	r.judge.Evaluate(e, func(one *sigma.Rule) {
 		keep = keep || one.Counted()
 		if !one.Silent && one.Window == nil {
 			r.found(sigma.Finding{Rule: one, Event: e})
@@ -178,7 +178,7 @@ func (r *run) replay() {
 		order[i], times[i] = i, e.Time
 	}
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(times[a], times[b]) })
-	judge := r.set.NewJudge()
+	judge := r.set.NewEvaluator()
 	r.file = ""
 	for _, i := range order {
 		r.kept.Event(i, &e)

@@ -80,7 +80,7 @@ func (r *run) row(one *sigma.Rule, store string, row api.Event) {
 	e := &r.logs.event
 	fill(e, row)
 	e.Class = classes[store]
-	r.judge.Judge(e, func(hit *sigma.Rule) {
+	r.judge.Evaluate(e, func(hit *sigma.Rule) {
 		if hit != one {
 			return
 		}
