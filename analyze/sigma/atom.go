@@ -7,7 +7,7 @@ import (
 	"fengsui/analyze/sigma/rule"
 )
 
-// shape is how an atom of text compares; others go by their rule.Test.
+// shape is the kind of comparison of a text atom. Other atoms compare by their rule.Test.
 type shape uint8
 
 const (
@@ -22,11 +22,11 @@ const (
 // atom is one comparison, shared by all rules that make it.
 type atom struct {
 	slot         slot
-	otherSlot    slot // of a comparison with another field
+	otherSlot    slot // for a comparison with another field
 	shape        shape
-	text         string   // of all shapes but glob, folded unless cased
-	pieces       []string // of glob
-	useEventTime bool     // of a moment: the field is the event's own time if nothing else has that name
+	text         string   // for all shapes but glob; lower case unless case-sensitive
+	pieces       []string // for glob
+	useEventTime bool     // for a time comparison: fall back to the event's time if the field is absent
 	test         *rule.Test
 }
 
@@ -58,7 +58,7 @@ func newAtom(t *rule.Test, at, with slot) (atom, string) {
 	return a, key
 }
 
-// foldPiece folds around the bytes that stand for "?".
+// foldPiece folds the case of p, keeping the bytes that stand for "?".
 func foldPiece(p string) string {
 	one := string([]byte{rule.AnyOne})
 	parts := strings.Split(p, one)
@@ -87,7 +87,7 @@ func shapeOf(pieces []string) (shape, string) {
 	return shapeGlob, ""
 }
 
-// literal is the longest text, folded, that every value has for which the atom holds.
+// literal returns the longest text, in lower case, that every matching value contains.
 func (a *atom) literal() string {
 	switch {
 	case a.shape == shapeGlob:
@@ -108,10 +108,10 @@ func (a *atom) literal() string {
 	return ""
 }
 
-// commonTexts are texts that many events have: poor reasons to look at a rule.
+// commonTexts occur in many events, and so are poor triggers for a rule.
 var commonTexts = []string{"microsoft", "windows", "system32", "powershell.exe", "cmd.exe", "program files", ".exe", "http", `c:\`, `\appdata\`, "users"}
 
-// frequency guesses how often the atom holds, from 0 to 1; 1 is for what says nothing.
+// frequency estimates how often the atom holds, from 0 to 1. An atom with 1 is useless as a trigger.
 func (a *atom) frequency() float64 {
 	l := a.literal()
 	switch {

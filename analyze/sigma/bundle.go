@@ -8,7 +8,8 @@ import (
 // fileMark begins the line before each file of a bundle. For YAML it is a comment.
 const fileMark = "#sigma-file "
 
-// Bundle joins files into one text, as a document that travels down the tree. A file that has a mark of its own inside loses nothing but its name.
+// Bundle joins files into one text, to be issued to the sites below as a policy. A file that itself contains a fileMark
+// line loses only its name.
 func Bundle(files []File) []byte {
 	var b bytes.Buffer
 	for _, f := range files {

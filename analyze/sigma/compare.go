@@ -11,7 +11,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// matchesAnyValue tells whether an atom holds for any value of its field.
+// matchesAnyValue reports whether an atom holds for any value of its field.
 func (ev *Evaluator) matchesAnyValue(a *atom) bool {
 	if a.test.Kind == rule.Empty {
 		for l := ev.heads[a.slot]; l != 0; l = ev.links[l].next {
@@ -37,7 +37,7 @@ func (ev *Evaluator) isNonEmpty(i int32) bool {
 	return f.Type() != event.TypeText || len(ev.e.Raw(f)) > 0
 }
 
-// compare tells whether an atom holds for the value of field i.
+// compare reports whether an atom holds for the value of field i.
 func (ev *Evaluator) compare(a *atom, i int32) bool {
 	t := a.test
 	switch t.Kind {
@@ -142,7 +142,7 @@ func (ev *Evaluator) number(i int32) (rule.Exact, bool) {
 	return rule.Exact{}, false
 }
 
-// timeLayouts are how times stand in events as text. A time without a zone is taken as it is written.
+// timeLayouts are the formats of times in text fields. A time without a zone is used as written.
 var timeLayouts = []string{time.RFC3339Nano, "2006-01-02 15:04:05.999999999", "2006-01-02T15:04:05.999999999", "2006-01-02", "15:04:05", "02/Jan/2006:15:04:05 -0700", "1/2/2006 3:04:05 PM"}
 
 func (ev *Evaluator) timeValue(i int32) (time.Time, bool) {

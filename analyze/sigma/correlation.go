@@ -7,24 +7,26 @@ import (
 	"fengsui/analyze/sigma/rule"
 )
 
-// correlationInput says that hits of a rule count for a correlation, and which of its fields are asked for.
+// correlationInput records that hits of a rule count for a correlation, and which of the rule's fields the correlation
+// uses.
 type correlationInput struct {
 	to            *Rule
 	part          int // which of the correlation's rules this is
 	group, values []string
 }
 
-// boundInput is a feed with the places of its fields in one matcher.
+// boundInput is a correlationInput with the slots of its fields in one matcher.
 type boundInput struct {
 	*correlationInput
 	group, values []slot
-	then          []boundInput // of the correlation, should it fire
+	then          []boundInput // inputs to feed when the correlation fires
 }
 
-// chainMax is how many correlations may stand one upon the other.
+// chainMax is the maximum nesting depth of correlations.
 const chainMax = 8
 
-// resolveCorrelations joins the rules that count to those they name. It refuses what names nothing, itself, or something that cannot be counted.
+// resolveCorrelations links each correlation to the rules that it names. It rejects correlations that name an unknown
+// rule, themselves, or a rule that cannot be counted.
 func (s *Set) resolveCorrelations() []*rule.Error {
 	var refused []*rule.Error
 	for {
@@ -42,7 +44,7 @@ func (s *Set) resolveCorrelations() []*rule.Error {
 		if len(bad) == 0 {
 			return refused
 		}
-		// What is refused may be named by others: try again without it.
+		// Other correlations may name a rejected one, so try again without it.
 		s.rules = slices.DeleteFunc(s.rules, func(r *Rule) bool {
 			if bad[r] != "" {
 				refused = append(refused, refuse(r.Rule, bad[r]))
@@ -55,12 +57,12 @@ func (s *Set) resolveCorrelations() []*rule.Error {
 	}
 }
 
-// linkInputs makes the rules that r names count for it. It returns why it cannot.
+// linkInputs makes the rules that r names count for it. It returns the reason if it cannot.
 func (s *Set) linkInputs(r *Rule) string {
 	if r.Window == nil {
 		return ""
 	}
-	if !r.Correlates { // the old "| count()": it names itself
+	if !r.Correlates { // the legacy "| count()" syntax: the rule counts its own hits
 		r.feeds = append(r.feeds, correlationInput{to: r, group: r.Window.GroupBy, values: r.Window.Fields})
 		return ""
 	}
@@ -92,7 +94,7 @@ func (r *Rule) fieldsFor(w *rule.Correlation, names []string) []string {
 	return out
 }
 
-// chainDepth is how many correlations stand upon a rule.
+// chainDepth returns how many levels of correlations are built on a rule.
 func (r *Rule) chainDepth(below int) int {
 	deepest := below
 	if below > chainMax {
@@ -106,7 +108,8 @@ func (r *Rule) chainDepth(below int) int {
 	return deepest
 }
 
-// bindInputs finds the fields that correlations ask of a rule. One that counts its own hits counts for others only when it fires.
+// bindInputs resolves the fields that correlations need from a rule. A rule that counts its own hits counts for other
+// correlations only when it fires.
 func (b *builder) bindInputs(r *Rule) []boundInput {
 	if r.Window == nil || r.Correlates {
 		return b.bindAll(r.feeds)

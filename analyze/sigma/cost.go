@@ -2,18 +2,18 @@ package sigma
 
 import "time"
 
-// Cost is what a rule took.
+// Cost is the profiling data of one rule.
 type Cost struct {
-	Judged  uint64        // events for which its condition was evaluated, because something it cannot do without was there
+	Judged  uint64        // events for which its condition was evaluated, because one of its triggers held
 	Matched uint64        // of those
-	Time    time.Duration // for that, and for trying the comparisons that wake it
-	Always  bool          // nothing wakes it: it is evaluated for every event of its log source
+	Time    time.Duration // spent on evaluation and on its trigger comparisons
+	Always  bool          // it has no trigger, and is evaluated for every event of its log source
 }
 
-// Measure makes the judge note what each rule costs. It is slower from then on.
+// Measure turns on profiling of each rule, which slows the evaluator down.
 func (ev *Evaluator) Measure() { ev.costs = make([]Cost, len(ev.set.rules)) }
 
-// Costs lists what rules took, by Rule.Number.
+// Costs returns the profiling data, indexed by Rule.Number.
 func (ev *Evaluator) Costs() []Cost { return ev.costs }
 
 func (ev *Evaluator) evalMeasured(r int32, hit func(int32)) {
@@ -29,7 +29,7 @@ func (ev *Evaluator) evalMeasured(r int32, hit func(int32)) {
 	}
 }
 
-// charge notes the time of a comparison with the rules that wait for it.
+// charge times a comparison, and splits that time among the rules that it triggers.
 func (ev *Evaluator) charge(a, i int32) {
 	start := time.Now()
 	ev.compare(&ev.m.atoms[a], i)

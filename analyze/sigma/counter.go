@@ -10,15 +10,16 @@ import (
 	"fengsui/capture/event"
 )
 
-// Finding is a rule that was met, by an event or by several.
+// Finding is a match of a rule, by one event or by several.
 type Finding struct {
 	Rule  *Rule
-	Event *event.Event     // the one that completed it; nil for counts that were known only when their time was over
-	Match *correlate.Match // of rules that count
-	Group []string         // of rules that count: the values of Rule.Window.GroupBy
+	Event *event.Event     // the event that completed it; nil for counts known only at the end of their window
+	Match *correlate.Match // for correlations
+	Group []string         // for correlations: the values of Rule.Window.GroupBy
 }
 
-// Counter counts for the correlations of a set. All judges of a node share one, so it counts what any of them sees.
+// Counter holds the correlation state of a set. All Evaluators of a node share one, so it counts the events of all of
+// them.
 type Counter struct {
 	mu      sync.Mutex
 	windows map[*Rule]*correlate.Window
@@ -37,7 +38,7 @@ func (s *Set) NewCounter() *Counter {
 	return c
 }
 
-// Find calls found for each rule that e meets on its own, and for each correlation that it completes.
+// Find calls found for each rule that e matches on its own, and for each correlation that it completes.
 func (ev *Evaluator) Find(e *event.Event, c *Counter, found func(Finding)) {
 	ev.evaluate(e, func(r int32) {
 		one := ev.m.rules[r]
@@ -62,13 +63,14 @@ func Repeats(e *event.Event) int {
 	return 1
 }
 
-// A group is its values with between among them. Where a value itself holds one of these two bytes, escape stands before it.
+// A group key is its values joined by groupSeparator. If a value contains either of these bytes, groupEscape precedes
+// it.
 const (
 	groupSeparator = 0x1f
 	groupEscape    = 0x1b
 )
 
-// splitGroup undoes Judge.joined.
+// splitGroup is the inverse of Evaluator.groupKey.
 func splitGroup(group string) (values []string) {
 	var v []byte
 	for i := 0; i < len(group); i++ {
@@ -84,7 +86,7 @@ func splitGroup(group string) (values []string) {
 	return append(values, string(v))
 }
 
-// count adds the present event to windows, as so many.
+// count adds the current event to the windows of taps, with the given multiplicity.
 func (c *Counter) count(j *Evaluator, taps []boundInput, times int, found func(Finding)) {
 	for i := range taps {
 		t := &taps[i]
@@ -130,7 +132,7 @@ func (c *Counter) finding(r *Rule, m correlate.Match) Finding {
 	return f
 }
 
-// End closes the windows that wait for their time to be over.
+// End closes the windows that are still waiting for their time to end.
 func (c *Counter) End(set *Set, found func(Finding)) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -141,7 +143,7 @@ func (c *Counter) End(set *Set, found func(Finding)) {
 	}
 }
 
-// Evicted is how many groups made room for others before their time was over.
+// Evicted returns the number of groups that were dropped for lack of space before their window ended.
 func (c *Counter) Evicted() (n uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -151,7 +153,7 @@ func (c *Counter) Evicted() (n uint64) {
 	return n
 }
 
-// groupKey is the values of fields of the present event as one text; false when one is absent.
+// groupKey joins the values of some fields of the current event. It returns false if one is absent.
 func (ev *Evaluator) groupKey(fields []slot) (string, bool) {
 	var b strings.Builder
 	for i, s := range fields {

@@ -11,7 +11,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// Detector judges live events by a set. Correlations count over all its judges, and go on as long as the detector is in force.
+// Detector evaluates a set against live events. Correlations count across all its evaluators, and keep their state for
+// as long as the detector is in use.
 type Detector struct {
 	set     *Set
 	counter *Counter
@@ -20,7 +21,7 @@ type Detector struct {
 // NewDetector makes the detector of a set.
 func NewDetector(s *Set) *Detector { return &Detector{set: s, counter: s.NewCounter()} }
 
-// SourceOverflows counts events from more log sources than the set has room for: every rule looked at them.
+// SourceOverflows counts the events from log sources beyond the set's limit. Every rule was evaluated for them.
 func (d *Detector) SourceOverflows() uint64 { return d.set.SourceOverflows() }
 
 // Limit sets how many groups each correlation holds.
@@ -32,7 +33,7 @@ func (d *Detector) Limit(groups int) {
 	}
 }
 
-// Groups tells how many groups the fullest correlation holds, and how many all have evicted.
+// Groups returns the number of groups in the fullest correlation, and the total number of evicted groups.
 func (d *Detector) Groups() (largest int, evicted uint64) {
 	d.counter.mu.Lock()
 	defer d.counter.mu.Unlock()
@@ -56,7 +57,8 @@ type liveEvaluator struct {
 	emit      func(*alert.Alert)
 }
 
-// Event implements engine.EventEvaluator. Rules of level informational raise nothing: they are written to be counted, not to call people.
+// Event evaluates one event. Rules of level informational raise no alert, because they are meant to be counted, not to
+// notify people.
 func (l *liveEvaluator) Event(e *event.Event) {
 	l.evaluator.Find(e, l.counter, func(f Finding) {
 		if f.Rule.Level != "informational" {
@@ -65,7 +67,7 @@ func (l *liveEvaluator) Event(e *event.Event) {
 	})
 }
 
-// grades are what Sigma's levels are here.
+// grades maps Sigma's levels to alert levels and severities.
 var grades = map[string]struct {
 	grade    alert.Level
 	severity int
@@ -76,7 +78,7 @@ var grades = map[string]struct {
 // lineMax is how much of an event's text an alert carries.
 const lineMax = 4096
 
-// Quote begins an alert with what an event says; e may be nil.
+// Quote returns a partial alert filled from an event. e may be nil.
 func Quote(e *event.Event) *alert.Alert {
 	a := &alert.Alert{Action: "allowed", Count: 1}
 	if e != nil {
@@ -123,7 +125,7 @@ func (f *Finding) group() string {
 	return strings.Join(parts, ", ")
 }
 
-// entity is whom an event is about beside its addresses.
+// entity returns the subject of an event other than its addresses, such as a host or a user.
 func entity(e *event.Event) string {
 	for _, n := range []struct {
 		name event.Name
@@ -156,7 +158,7 @@ func endpointOf(e *event.Event, ip, port event.Name) netip.AddrPort {
 	return netip.AddrPortFrom(e.Address(f), uint16(n))
 }
 
-// eventText is what the event says: as it came, or else its fields.
+// eventText returns the event's original text, or else its fields as JSON.
 func eventText(e *event.Event) string {
 	text := e.Text(event.EventOriginal)
 	if text == "" {

@@ -2,8 +2,8 @@ package sigma
 
 import "slices"
 
-// Disable asks about every rule whether it is switched off. One that takes part in a correlation is still counted, and raises nothing itself; the others
-// leave the set. It must be called before the set judges an event.
+// Disable switches off the rules for which off returns true. A rule that takes part in a correlation is still counted,
+// but raises no alert itself; the others are removed. It must be called before the set evaluates an event.
 func (s *Set) Disable(off func(*Rule) bool) {
 	s.rules = slices.DeleteFunc(s.rules, func(r *Rule) bool {
 		if !off(r) {

@@ -1,21 +1,25 @@
-// Package sigma judges events by Sigma rules: all rules in one pass, field by field.
+// Package sigma evaluates Sigma rules against events: all rules in one pass, field by field.
 //
-// Compile reads rules (package rule), narrows them by filters and gives an immutable Set. What a rule calls CommandLine is found in the event by
-// names.go, and which rules an event concerns by source.go: one matcher for each log source, built when the first such event comes.
+// Compile reads rules (package rule), applies filters to them and returns an immutable Set. names.go maps a rule's
+// field names, such as CommandLine, to event fields, and source.go selects the rules that apply to an event. There is
+// one matcher for each log source, built when its first event arrives.
 //
-//	compile   every comparison of all rules → one table of atoms, equal ones once
+//	compile   every comparison of all rules → one table of atoms, without duplicates
 //	          each rule → the cheapest set of atoms of which one must hold       AND: its best part · OR: all parts · NOT: none
-//	index     by field: equal → map · begins, ends → maps by up to 8 bytes · contains, wildcards, regular expressions → their rarest 4 bytes in a bit table
-//	judge     each indexed value is looked up once → atoms that hold wake their rules → those are evaluated, atoms remembered
+//	index     by field: equals → map · prefix, suffix → maps by up to 8 bytes · contains, wildcards, regular expressions → their rarest 4 bytes in a bit table
+//	evaluate  each indexed value is looked up once → atoms that hold trigger their rules → those are evaluated, with atom results cached
 //
-// The invariant: an indexed atom that was not found does not hold. The tests hold the matcher against a plain evaluator on random rules and events.
+// The invariant is that an indexed atom that was not found does not hold. The tests compare the matcher with a naive
+// evaluator on random rules and events.
 //
-// Absent and empty are the same, since a store cannot tell them apart. A comparison with an absent field does not hold, so its negation does.
-// Of a list in the event one item is enough. Case is folded for letters of every script whose small form is as long.
+// Absent and empty fields are the same, since a store cannot distinguish them. A comparison with an absent field does
+// not hold, so its negation does. If a field is a list, one matching item is enough. Case is folded for letters of
+// every script whose lower-case form has the same length in bytes.
 //
-// Hits that count for correlations go to a Counter, which all judges of a node share (counter.go, package correlate). Detector joins these for live events;
-// Rule.Filter says what to ask a store for, so that the same Judge can look at what returns.
+// Hits that count for correlations go to a Counter, which all Evaluators of a node share (counter.go, package
+// correlate). Detector combines these for live events. Rule.Filter gives the query for stored events, so that the same
+// Evaluator can check the results.
 //
-// Concurrency: a Set, a Counter and a Detector may be shared; a Judge belongs to one goroutine. Findings of a Counter come
-// while it is locked: who takes them must not call it. Nothing here does I/O.
+// Concurrency: a Set, a Counter and a Detector may be shared; an Evaluator belongs to one goroutine. A Counter reports
+// findings while it is locked, so the callback must not call it. The package does no I/O.
 package sigma

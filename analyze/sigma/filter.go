@@ -11,11 +11,12 @@ import (
 	"fengsui/capture/event"
 )
 
-// filterMax is the longest filter; a rule with more texts than that is asked for by its log source alone.
+// filterMax is the maximum length of a filter. A rule that needs more is queried by its log source alone.
 const filterMax = 12 << 10
 
-// Filter writes what every stored event has that the rule can match, in the store's language: where it comes from, and the texts that wake the rule.
-// More events pass than match, so a Judge looks at what returns. false: no event of this class is of the rule's log source.
+// Filter returns an event store query that every event matching the rule passes. It tests the log source and the texts
+// that trigger the rule. More events pass than match, so an Evaluator must check the results. It returns false if no
+// event of this class belongs to the rule's log source.
 func (r *Rule) Filter(class event.Class) (string, bool) {
 	if r.Condition == nil {
 		return "", false
@@ -42,7 +43,8 @@ func (r *Rule) Filter(class event.Class) (string, bool) {
 	return from, true
 }
 
-// filter is what the store can tell of an atom: one of its fields has the longest text that no writer of JSON changes, for lists are stored as such.
+// filter returns the store query for an atom: one of its fields contains the longest part of its literal that no JSON
+// encoder escapes, since lists are stored as JSON.
 func (a *atom) filter(o Origin) string {
 	text := ""
 	for _, piece := range strings.FieldsFunc(a.literal(), func(c rune) bool { return c < ' ' || strings.ContainsRune(`\"/<>&`, c) }) {
@@ -81,7 +83,7 @@ func sourceFilter(s rule.Source, class event.Class) (string, bool) {
 	if s.Product != "" {
 		all = append(all, "fengsui.logsource.product:="+strconv.Quote(s.Product))
 	}
-	if s.Category != "" && s.Product != "linux" { // Sysmon for Linux says it by numbers
+	if s.Category != "" && s.Product != "linux" { // Sysmon for Linux gives the category by event id
 		all = append(all, "fengsui.logsource.category:="+strconv.Quote(s.Category))
 	}
 	if len(all) == 0 {
@@ -90,7 +92,7 @@ func sourceFilter(s rule.Source, class event.Class) (string, bool) {
 	return strings.Join(all, " "), true
 }
 
-// windowsFilter finds the logs and numbers that a rule's log source stands for.
+// windowsFilter returns the query for the channels and event ids that a rule's log source stands for.
 func windowsFilter(s rule.Source) (string, bool) {
 	if s.Category == "" && s.Service == "" {
 		return "winlog.channel:*", true
@@ -131,5 +133,5 @@ func windowsFilter(s rule.Source) (string, bool) {
 	return filter, true
 }
 
-// categorizedEventIDs are the events of Windows whose number says the category.
+// categorizedEventIDs are the Windows event ids that determine a category.
 var categorizedEventIDs = append([]uint64{4103, 4104, 400, 600, 800}, slices.Sorted(maps.Keys(sysmonCategories))...)

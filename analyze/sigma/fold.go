@@ -6,7 +6,8 @@ import (
 	"unicode/utf8"
 )
 
-// fold appends src in small letters, byte for byte as long: ASCII eight at a time, other letters where their small form has the same length.
+// fold appends src in lower case, keeping its length in bytes. It converts ASCII eight bytes at a time, and other
+// letters only if their lower-case form has the same length.
 func fold(dst, src []byte) []byte {
 	at := len(dst)
 	dst = append(dst, src...)

@@ -7,7 +7,8 @@ import (
 	"fengsui/analyze/sigma/rule"
 )
 
-// glob tells whether v is the pieces with anything between them. rule.AnyOne in a piece is any one character.
+// glob reports whether v consists of the pieces with any text between them. rule.AnyOne in a piece matches any one
+// character.
 func glob(pieces []string, v []byte) bool {
 	last := len(pieces) - 1
 	n := matchPrefix(pieces[0], v)
@@ -27,7 +28,7 @@ func glob(pieces []string, v []byte) bool {
 	return matchSuffix(pieces[last], v)
 }
 
-// matchPrefix returns how many bytes of v the piece takes at its beginning, -1 when it does not stand there.
+// matchPrefix returns the number of bytes that the piece matches at the start of v, or -1 if it does not match.
 func matchPrefix(piece string, v []byte) int {
 	at := 0
 	for i := 0; i < len(piece); i++ {
@@ -46,13 +47,13 @@ func matchPrefix(piece string, v []byte) int {
 	return at
 }
 
-// findPiece returns where the piece first stands and how many bytes it takes.
+// findPiece returns the offset and length of the first match of the piece.
 func findPiece(piece string, v []byte) (at, size int) {
 	if strings.IndexByte(piece, rule.AnyOne) < 0 {
 		return strings.Index(unsafeString(v), piece), len(piece)
 	}
 	for at <= len(v) {
-		if piece[0] != rule.AnyOne { // on to where it can begin
+		if piece[0] != rule.AnyOne { // skip to the next possible start
 			next := strings.IndexByte(unsafeString(v[at:]), piece[0])
 			if next < 0 {
 				return -1, 0
@@ -68,7 +69,7 @@ func findPiece(piece string, v []byte) (at, size int) {
 	return -1, 0
 }
 
-// matchSuffix tells whether v ends with the piece.
+// matchSuffix reports whether v ends with the piece.
 func matchSuffix(piece string, v []byte) bool {
 	if strings.IndexByte(piece, rule.AnyOne) < 0 {
 		return len(v) >= len(piece) && string(v[len(v)-len(piece):]) == piece

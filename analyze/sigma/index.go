@@ -9,16 +9,16 @@ import (
 )
 
 const (
-	keyMax   = 8  // bytes by which beginnings and ends are looked up
-	gramBits = 16 // of the table of 4-byte windows: 8 KiB a field
+	keyMax   = 8  // bytes by which prefixes and suffixes are looked up
+	gramBits = 16 // log2 of the size of the 4-gram bit table: 8 KiB per field
 )
 
-// index finds the atoms of one field that a value may fulfil.
+// index finds the atoms of one field that a value may satisfy.
 type index struct {
 	equal     map[string][]int32
 	begins    [keyMax + 1]map[string][]int32 // by length
 	ends      [keyMax + 1]map[string][]int32
-	bits      *[1 << gramBits / 64]uint64 // which windows are in grams
+	bits      *[1 << gramBits / 64]uint64 // Bloom filter for the keys of grams
 	grams     map[uint32][]int32
 	unindexed []int32 // tried on every value
 	load      map[uint32]int
@@ -50,7 +50,8 @@ func put(by *[keyMax + 1]map[string][]int32, key string, n int32) {
 	by[len(key)][key] = append(by[len(key)][key], n)
 }
 
-// addGram files an atom under the rarest four bytes of its text: those that fewest others use, then the least usual letters.
+// addGram indexes an atom under the rarest four bytes of its text: those that the fewest other atoms use, then those
+// with the least common letters.
 func (in *index) addGram(l string, n int32) {
 	if in.grams == nil {
 		in.grams, in.bits, in.load = map[uint32][]int32{}, new([1 << gramBits / 64]uint64), map[uint32]int{}
@@ -76,7 +77,7 @@ func (in *index) addGram(l string, n int32) {
 
 func hash(g uint32) uint32 { return g * 2654435761 >> (32 - gramBits) }
 
-// lookup offers the atoms that the folded value v of field i may fulfil.
+// lookup checks the atoms that v, the lower-case value of field i, may satisfy.
 func (in *index) lookup(j *Evaluator, i int32, v []byte) {
 	if in.equal != nil {
 		j.checkAtoms(in.equal[unsafeString(v)], i)
@@ -101,7 +102,8 @@ func (in *index) lookup(j *Evaluator, i int32, v []byte) {
 	j.checkAtoms(in.unindexed, i)
 }
 
-// trigger returns atoms of which one holds whenever the condition does, and how often that may be; nil when there are none.
+// trigger returns atoms of which at least one holds whenever the condition does, and an estimate of how often that
+// happens. It returns nil if there are none.
 func (m *matcher) trigger(c *cond) ([]int32, float64) {
 	switch c.op {
 	case rule.Is:

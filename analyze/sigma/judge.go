@@ -8,10 +8,10 @@ import (
 	"fengsui/capture/event"
 )
 
-// maxCachedSources bounds the places a Judge remembers; an event from one more costs a longer look-up.
+// maxCachedSources bounds an Evaluator's cache of matchers. An event from any further source costs a slower lookup.
 const maxCachedSources = 4096
 
-// Evaluator finds the rules that events meet. It is working memory: one for each goroutine.
+// Evaluator finds the rules that events match. It holds scratch memory, so each goroutine needs its own.
 type Evaluator struct {
 	set      *Set
 	matchers map[sourceKey]*matcher
@@ -19,32 +19,32 @@ type Evaluator struct {
 
 	m          *matcher
 	e          *event.Event
-	generation uint32   // the event's number; what carries another is forgotten
-	known      []uint32 // by atom: round<<1 | whether it holds
-	tried      []uint64 // by atom: round<<32 | the field it was last tried on
-	seen       []uint32 // by rule: round
+	generation uint32   // incremented for each event; cached entries of other generations are stale
+	known      []uint32 // by atom: generation<<1 | whether it holds
+	tried      []uint64 // by atom: generation<<32 | the field it was last tried on
+	seen       []uint32 // by rule: the generation in which it was triggered
 	triggered  []int32
 	heads      []int32 // by slot: the first of its links, 0 for none
 	links      []link
-	values     []span // by field: its folded text in low
+	values     []span // by field: its range in lowercase
 	lowercase  []byte
-	plain      []byte // a value as text that the event holds as a number
+	plain      []byte // buffer for the text of a non-text value
 	costs      []Cost // by Rule.Number; nil: not measured
 }
 
-// link says that a field of the event belongs to a slot.
+// link is a node in the list of the event's fields that belong to a slot.
 type link struct{ field, next int32 }
 
 type span struct{ from, to int32 } // to 0: not yet folded
 
-// NewEvaluator makes the part of a set that one goroutine uses.
+// NewEvaluator returns an Evaluator of the set, for use by one goroutine.
 func (s *Set) NewEvaluator() *Evaluator {
 	return &Evaluator{set: s, matchers: map[sourceKey]*matcher{}}
 }
 
 func unsafeString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
-// Evaluate calls hit for each rule that e meets, in the order of the set. e is only read.
+// Evaluate calls hit for each rule that e matches, in the order of the set. It does not modify e.
 func (ev *Evaluator) Evaluate(e *event.Event, hit func(*Rule)) {
 	ev.evaluate(e, func(r int32) { hit(ev.m.rules[r]) })
 }
@@ -108,7 +108,7 @@ func (ev *Evaluator) begin(m *matcher, e *event.Event) {
 	}
 }
 
-// isOriginalField tells that a value came with the event: what we added ourselves is nothing for keywords.
+// isOriginalField reports whether a field came with the event. Keywords do not match fields that this program added.
 func isOriginalField(e *event.Event, f *event.Field) bool { return !event.Ours(e.NameOf(f)) }
 
 func (ev *Evaluator) link(s slot, field int32) {
@@ -123,7 +123,7 @@ func grown[T any](s []T, n int) []T {
 	return s
 }
 
-// zeroed is s with n zeroes, in its own memory where that is enough.
+// zeroed returns s resized to n zero elements, reusing its memory if possible.
 func zeroed[T any](s []T, n int) []T {
 	s = slices.Grow(s[:0], n)[:n]
 	clear(s)
@@ -143,12 +143,12 @@ func (ev *Evaluator) search() {
 	}
 }
 
-// checkAtoms checks atoms on field i; those that hold wake their rules.
+// checkAtoms tests atoms against field i. Those that hold trigger their rules.
 func (ev *Evaluator) checkAtoms(atoms []int32, i int32) {
 	for _, a := range atoms {
 		now := uint64(ev.generation)<<32 | uint64(i)
 		if ev.known[a] == ev.generation<<1|1 || ev.tried[a] == now {
-			continue // the same four letters often stand in a value more than once
+			continue // the same 4-gram often occurs in a value more than once
 		}
 		ev.tried[a] = now
 		if ev.costs != nil {
@@ -204,7 +204,7 @@ func (ev *Evaluator) holds(a int32) bool {
 	return k&1 != 0
 }
 
-// folded is the value of field i as text in small letters, good until the next event.
+// folded returns the value of field i as lower-case text, valid until the next event.
 func (ev *Evaluator) folded(i int32) []byte {
 	v := &ev.values[i]
 	if v.to == 0 {
@@ -221,7 +221,7 @@ func (ev *Evaluator) folded(i int32) []byte {
 	return ev.lowercase[v.from:v.to]
 }
 
-// text is the value of field i as it stands in the event, good until the next call.
+// text returns the value of field i as text in its original case, valid until the next call.
 func (ev *Evaluator) text(i int32) []byte {
 	f := &ev.e.Fields()[i]
 	if f.Type() == event.TypeText {

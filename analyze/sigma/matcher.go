@@ -18,14 +18,14 @@ type cond struct {
 	of   []cond
 }
 
-// matcher judges the events of one origin. It is never changed once built.
+// matcher holds the compiled rules for the events of one origin. It is immutable once built.
 type matcher struct {
 	rules      []*Rule
 	conds      []cond
 	atoms      []atom
-	triggers   [][]int32      // atom → the rules it makes worth a look
+	triggers   [][]int32      // by atom: the rules that it triggers
 	inputs     [][]boundInput // by rule: the correlations it counts for
-	always     []int32        // rules that nothing wakes
+	always     []int32        // rules without a trigger
 	slots      []*index       // by slot; nil where nothing is looked up
 	byName     [][]slot       // by event.Name
 	byText     map[string][]slot
@@ -64,7 +64,7 @@ type builder struct {
 	*matcher
 	origin Origin
 	atoms  map[string]int32 // by key
-	fields map[string]slot  // by the names they stand under
+	fields map[string]slot  // by their event field names
 }
 
 func (b *builder) cond(x *rule.Expr) cond {
@@ -100,7 +100,7 @@ func (b *builder) atom(t *rule.Test) int32 {
 	return n
 }
 
-// field gives a rule's field its slot. Two names for the same thing share one.
+// field returns the slot of a rule's field. Names that map to the same event fields share a slot.
 func (b *builder) field(name string) slot {
 	if name == "" {
 		b.anyText = true

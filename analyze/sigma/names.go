@@ -8,13 +8,13 @@ import (
 	"fengsui/capture/normalize"
 )
 
-// fieldMapping says under which names of ours the fields of some rules stand. Several names: any of them.
+// fieldMapping maps the field names of some rules to event field names. If it lists several, any of them may match.
 type fieldMapping struct {
 	product, category, service string // of the event; "" is any
 	names                      map[string]string
 }
 
-// webFields are the names of the W3C's log format, which Sigma uses for web servers and proxies.
+// webFields maps the names of the W3C log format, which Sigma uses for web servers and proxies.
 var webFields = map[string]string{
 	"c-uri": "url.original url.full", "cs-uri": "url.original url.full", "c-uri-query": "url.query url.original", "cs-uri-query": "url.query url.original",
 	"c-uri-stem": "url.path", "cs-uri-stem": "url.path", "c-uri-extension": "url.extension", "cs-method": "http.request.method",
@@ -79,10 +79,10 @@ var fieldMappings = []fieldMapping{
 	}},
 }
 
-// eventTimeFields are fields that mean the moment of the event where it has none of that name.
+// eventTimeFields stand for the event's time if the event has no field of that name.
 var eventTimeFields = map[string]bool{"@timestamp": true, "timestamp": true, "TimeCreated": true, "TimeCreated_SystemTime": true, "SystemTime": true, "EventTime": true, "date": true, "time": true, "ts": true}
 
-// fieldNames lists where the field of a rule may stand in events of one origin.
+// fieldNames lists the event fields that a rule's field may refer to, for events of one origin.
 func fieldNames(field string, o Origin) []string {
 	var all []string
 	add := func(names ...string) {
@@ -105,7 +105,7 @@ func fieldNames(field string, o Origin) []string {
 			add(normalize.Copies(product, field)...)
 		}
 	}
-	if o.hasProduct("zeek") { // of a Zeek elsewhere: what has no name of ours
+	if o.hasProduct("zeek") { // fields from an external Zeek that have no name in our schema
 		for service := range strings.SplitSeq(o.Service, ",") {
 			add("zeek." + service + "." + field)
 		}

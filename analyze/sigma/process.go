@@ -10,12 +10,13 @@ import (
 // Security event 4688 is a process_creation with fewer fields than Sysmon's. Its origin has these further categories, which no rule names.
 const (
 	category4688  = "security_4688"
-	noCommandLine = "no_command_line" // a policy switches it on
+	noCommandLine = "no_command_line" // logged only if a Windows policy enables it
 	noParent      = "no_parent"       // before Windows 10 and Server 2016
 	noIntegrity   = "no_integrity"    // likewise
 )
 
-// categories4688 are the categories of event 4688, by a bit for each field that it lacks. Never written.
+// categories4688 are the categories of event 4688, indexed by a mask with a bit for each missing field. It is
+// read-only.
 var categories4688 = func() (all [8]string) {
 	for i := range all {
 		all[i] = "process_creation," + category4688
@@ -28,7 +29,7 @@ var categories4688 = func() (all [8]string) {
 	return all
 }()
 
-// missingFieldMask returns the place in categories4688 for an event.
+// missingFieldMask returns the index into categories4688 for an event.
 func missingFieldMask(e *event.Event) uint8 {
 	lacks := uint8(7)
 	fields := e.Fields()
@@ -45,7 +46,7 @@ func missingFieldMask(e *event.Event) uint8 {
 	return lacks
 }
 
-// lacks tells that event 4688 says nothing about a field.
+// lacks reports whether event 4688 of this origin has no such field.
 func (o Origin) lacks(field string) bool {
 	switch field {
 	case "CommandLine", "process.command_line":
@@ -61,7 +62,7 @@ func (o Origin) lacks(field string) bool {
 	return !eventTimeFields[field] && !strings.HasPrefix(field, "Subject") && !strings.HasPrefix(field, "TargetUser") && field != "TargetDomainName"
 }
 
-// condition returns what events of this origin must meet for a rule, nil if none can.
+// condition returns the condition of a rule for events of this origin, or nil if none can match.
 func (o Origin) condition(r *Rule) *rule.Expr {
 	if r.Condition == nil || r.Source.Category != "process_creation" || !o.hasCategory(category4688) {
 		return r.Condition
@@ -69,8 +70,9 @@ func (o Origin) condition(r *Rule) *rule.Expr {
 	return o.withoutMissingFields(r.Condition, true)
 }
 
-// withoutMissingFields rewrites a condition so that the rule fires only if it would whatever the lacking fields held: a test of one is false where it selects,
-// and true where it filters. It returns nil for a part that thereby always speaks against the rule.
+// withoutMissingFields rewrites a condition so that the rule fires only if it would fire for any value of the missing
+// fields. A test of such a field is false where it selects, and true where it filters. It returns nil for a part that
+// then always prevents a match.
 func (o Origin) withoutMissingFields(x *rule.Expr, selects bool) *rule.Expr {
 	switch x.Op {
 	case rule.Is:

@@ -19,18 +19,19 @@ type File struct {
 // Rule is a rule of a Set.
 type Rule struct {
 	*rule.Rule
-	Number int  // its place in the set
+	Number int  // its index in the set
 	Silent bool // its hits only count for correlations
 	feeds  []correlationInput
 }
 
-// originsMax bounds the matchers of a set. A site has tens of log sources; should there ever be more, the others share one that has every rule.
+// originsMax bounds the matchers of a set. A site has tens of log sources. Any beyond the limit share one matcher that
+// has every rule.
 const originsMax = 1024
 
-// Counted tells that hits of the rule count for a correlation.
+// Counted reports whether hits of the rule count for a correlation.
 func (r *Rule) Counted() bool { return len(r.feeds) > 0 }
 
-// Set is compiled rules. It may be shared.
+// Set is a set of compiled rules. It is safe for concurrent use.
 type Set struct {
 	rules []*Rule
 
@@ -39,7 +40,8 @@ type Set struct {
 	overflows atomic.Uint64
 }
 
-// Compile reads files of rules, joins filters to the rules they name, and resolves what correlations name. What is refused is left out and listed.
+// Compile parses files of rules, applies filters to the rules that they name, and resolves correlations. Rejected rules
+// are left out and returned as errors.
 func Compile(files []File, options rule.Options) (*Set, []*rule.Error) {
 	s := &Set{matchers: map[Origin]*matcher{}}
 	var filters []*rule.Rule
@@ -76,7 +78,8 @@ func Compile(files []File, options rule.Options) (*Set, []*rule.Error) {
 	return s, refused
 }
 
-// SetOf makes a set of bare conditions, which look at events of every source. Their rules are numbered as they stand.
+// SetOf makes a set from bare conditions, which apply to events of every source. Each rule's Number is the index of its
+// condition.
 func SetOf(conditions []*rule.Expr) *Set {
 	s := &Set{matchers: map[Origin]*matcher{}}
 	for i, x := range conditions {
@@ -89,7 +92,7 @@ func refuse(r *rule.Rule, reason string) *rule.Error {
 	return &rule.Error{File: r.File, Line: r.Line, Column: 1, Reason: reason}
 }
 
-// applyFilter adds a filter's condition to the rules it names.
+// applyFilter adds a filter's condition to the rules that it names, and reports whether there were any.
 func (s *Set) applyFilter(f *rule.Rule) bool {
 	found := false
 	for _, r := range s.rules {
@@ -127,7 +130,7 @@ func (s *Set) matcher(o Origin) *matcher {
 	return m
 }
 
-// catchAllOrigin is an origin that every rule looks at.
+// catchAllOrigin returns an origin to which every rule applies.
 func (s *Set) catchAllOrigin() Origin {
 	var products, categories, services []string
 	for _, r := range s.rules {
@@ -140,5 +143,5 @@ func (s *Set) catchAllOrigin() Origin {
 	return Origin{Product: all(products), Category: all(categories), Service: all(services)}
 }
 
-// SourceOverflows counts the events that were judged by every rule, because there were too many log sources.
+// SourceOverflows counts the events that were evaluated against every rule, because there were too many log sources.
 func (s *Set) SourceOverflows() uint64 { return s.overflows.Load() }

@@ -8,10 +8,10 @@ import (
 	"fengsui/capture/event"
 )
 
-// Origin is what an event is to Sigma. A part may name several, separated by commas.
+// Origin is the Sigma log source of an event. Each part may list several names, separated by commas.
 type Origin struct {
 	Product, Category, Service string
-	// Sensor says that it is traffic that a sensor saw: it has the fields that names.go lists for it and no others.
+	// Sensor marks traffic seen by a sensor, which has only the fields that names.go lists for it.
 	Sensor bool
 }
 
@@ -28,12 +28,12 @@ func listContains(list, one string) bool {
 	return false
 }
 
-// matchesSource tells whether a rule looks at events of this origin.
+// matchesSource reports whether a rule with log source s applies to events of this origin.
 func (o Origin) matchesSource(s rule.Source) bool {
 	return (s.Product == "" || o.hasProduct(s.Product)) && (s.Category == "" || o.hasCategory(s.Category)) && (s.Service == "" || o.hasService(s.Service))
 }
 
-// channels are the services of Windows by the log that they write.
+// channels maps Windows event log channels to Sigma services.
 var channels = map[string]string{
 	"security": "security", "system": "system", "application": "application", "windows powershell": "powershell-classic", "dns server": "dns-server",
 	"msexchange management": "msexchange-management", "openssh/operational": "openssh", "powershellcore/operational": "powershell",
@@ -65,7 +65,7 @@ var channelsOfMicrosoft = map[string]string{
 	"winrm/operational": "winrm", "iis-configuration/operational": "iis-configuration",
 }
 
-// sysmonCategories are the categories of what Sysmon reports, by event id.
+// sysmonCategories maps Sysmon event ids to Sigma categories.
 var sysmonCategories = map[uint64]string{
 	1: "process_creation", 2: "file_change", 3: "network_connection", 4: "sysmon_status", 5: "process_termination", 6: "driver_load", 7: "image_load",
 	8: "create_remote_thread", 9: "raw_access_thread", 10: "process_access", 11: "file_event", 12: "registry_add,registry_delete,registry_event",
@@ -74,7 +74,8 @@ var sysmonCategories = map[uint64]string{
 	25: "process_tampering", 26: "file_delete", 27: "file_block_executable", 28: "file_block_shredding", 29: "file_executable_detected", 255: "sysmon_error",
 }
 
-// windowsOrigin tells the origin of an event by the log it stood in. Names compare without regard to case: some forwarders write "security".
+// windowsOrigin derives an event's origin from its channel and id. Channel names are case-insensitive, because some
+// forwarders write "security".
 func windowsOrigin(channel string, id uint64) Origin {
 	channel = strings.TrimPrefix(strings.ToLower(channel), "wineventlog:")
 	o := Origin{Product: "windows", Service: channels[channel]}
@@ -101,8 +102,8 @@ func windowsOrigin(channel string, id uint64) Origin {
 	return o
 }
 
-// trafficOrigins are the origins of what the sensor itself saw, by kind: the logs that Zeek would have written, and the category of the logs of a proxy,
-// web server or resolver.
+// trafficOrigins are the origins of the sensor's own events, by kind: the logs that Zeek would have written, and the
+// category of the equivalent proxy, web server or resolver logs.
 var trafficOrigins = map[string]Origin{
 	event.KindFlow: {"zeek", "firewall", "conn", true}, event.KindHTTP: {"zeek", "proxy,webserver", "http", true}, event.KindDNS: {"zeek", "dns", "dns", true},
 	event.KindTLS: {"zeek", "", "ssl,x509", true}, "smb": {"zeek", "", "smb_files,smb_mapping", true}, "rdp": {"zeek", "", "rdp", true}, "dcerpc": {"zeek", "", "dce_rpc", true},
@@ -111,26 +112,28 @@ var trafficOrigins = map[string]Origin{
 	"mssql": {"", "database", "", true}, "tns": {"", "database", "", true},
 }
 
-// zeekLogKinds are the logs of a Zeek that tell of the same as events of ours.
+// zeekLogKinds maps Zeek logs to the equivalent kinds of event.
 var zeekLogKinds = map[string]string{"conn": event.KindFlow, "http": event.KindHTTP, "dns": event.KindDNS, "mysql": "mysql", "postgresql": "pgsql"}
 
-// extraLinuxLogs are the logs in which a Linux service's lines stand beside its own; those of all others stand in syslog.
+// extraLinuxLogs are the logs in which a Linux service's lines also appear. The lines of all other services appear in
+// syslog.
 var extraLinuxLogs = map[string]string{
 	"sshd": "auth,syslog", "sudo": "auth,syslog", "su": "auth,syslog", "login": "auth,syslog",
 }
 
-// combinedLogServices are products that write all their services into one log, so that an event does not say which.
+// combinedLogServices lists the services of products that write them all into one log, so that an event does not name
+// its service.
 var combinedLogServices = map[string]string{
 	"cisco": "aaa,bgp,ldp,syslog", "huawei": "bgp,ldp", "juniper": "bgp,ldp", "fortigate": "event,traffic,utm", "fortios": "event,sslvpnd",
 	"paloalto": "globalprotect", "apache": "apache,access,error",
 }
 
-// sourceKey is what an origin is told from. Finding the matcher for one costs a look-up.
+// sourceKey holds the raw fields from which an origin is derived. It is the key for caching matchers.
 type sourceKey struct {
-	product, category, service string // as a pack wrote them; for Windows the service is the channel
+	product, category, service string // as set by a mapping pack; for Windows the service is the channel
 	id                         uint64
-	kind                       string // of traffic
-	lacks                      uint8  // of event 4688
+	kind                       string // for traffic
+	lacks                      uint8  // fields missing from event 4688
 }
 
 func sourceKeyOf(e *event.Event) sourceKey {
@@ -158,7 +161,7 @@ func sourceKeyOf(e *event.Event) sourceKey {
 	}
 }
 
-// uintValue reads a number that may have come as text.
+// uintValue returns a field as an unsigned integer, parsing it if it is text.
 func uintValue(e *event.Event, f *event.Field) uint64 {
 	if f.Type() != event.TypeText {
 		return f.Number()
@@ -200,20 +203,21 @@ func (k sourceKey) origin() Origin {
 	return o
 }
 
-// clone keeps a place beyond its event.
+// clone returns a copy that does not share the event's memory.
 func (k sourceKey) clone() sourceKey {
 	k.product, k.category, k.service, k.kind = strings.Clone(k.product), strings.Clone(k.category), strings.Clone(k.service), strings.Clone(k.kind)
 	return k
 }
 
-// rulesFor lists the rules that look at events of an origin.
+// rulesFor lists the rules that apply to events of an origin.
 func rulesFor(rules []*Rule, o Origin) []*Rule {
 	return slices.DeleteFunc(slices.Clone(rules), func(r *Rule) bool {
 		return !o.matchesSource(r.Source) || o.condition(r) == nil || o.Sensor && !o.hasAllFields(r.Condition)
 	})
 }
 
-// hasAllFields tells whether every field of a condition can be there. Where one never is, "not" would be true of all events.
+// hasAllFields reports whether events of this origin can have every field of a condition. If a field never exists,
+// "not" would be true for all events.
 func (o Origin) hasAllFields(x *rule.Expr) bool {
 	if x.Op != rule.Is {
 		return !slices.ContainsFunc(x.Of, func(part *rule.Expr) bool { return !o.hasAllFields(part) })

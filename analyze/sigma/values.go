@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-// ParseValues reads what placeholders of rules mean, one a line: "Administrators = root, admin*". "#" begins a comment.
+// ParseValues parses the values of rule placeholders, one per line, such as "Administrators = root, admin*". "#" begins
+// a comment.
 func ParseValues(name, text string) (map[string][]string, error) {
 	all := map[string][]string{}
 	for i, line := range strings.Split(text, "\n") {

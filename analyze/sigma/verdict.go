@@ -6,11 +6,13 @@ import (
 	"fengsui/capture/normalize"
 )
 
-// allowedEventTypes are the types of events of connections that a firewall let through: some say so, others tell only that one began or ended.
+// allowedEventTypes are the event types of connections that a firewall allowed. Some firewalls say so, and others only
+// log that a connection began or ended.
 var allowedEventTypes = []string{"allowed", "start", "end"}
 
-// firewallActionTests lists what a rule means as well by its word for what a firewall did. Each vendor has words of its own (accept, forward, pass, 放行), and so has
-// each author of rules; events have the vendor's word in event.action and its meaning in event.type.
+// firewallActionTests returns additional tests that are equivalent to a rule's test of a firewall's action. Vendors and
+// rule authors each use their own words (accept, forward, pass, 放行). Events have the vendor's word in event.action and
+// its normalized meaning in event.type.
 func firewallActionTests(t *rule.Test, o Origin) []*rule.Test {
 	if !o.hasCategory("firewall") || o.Sensor || t.Kind != rule.Like || t.Cased || len(t.Pattern) != 1 {
 		return nil
