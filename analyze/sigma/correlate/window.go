@@ -43,12 +43,12 @@ type Match struct {
 
 // group is what is known of one group.
 type group struct {
-	key   string
-	hits  []Hit // by time
-	begun int64 // its window, for conditions known at the end
-	quiet int64 // until then nothing fires
-	added int64 // the window's latest time when the last hit came
-	gone  bool
+	key         string
+	hits        []Hit // by time
+	windowStart int64 // its window, for conditions known at the end
+	quietUntil  int64 // until then nothing fires
+	added       int64 // the window's latest time when the last hit came
+	deleted     bool
 }
 
 // Window counts for one rule.
@@ -82,29 +82,29 @@ func (w *Window) Groups() int { return len(w.groups) }
 // Add counts a hit and calls match for each group that this brings to an end: its own, or others whose time is over.
 func (w *Window) Add(h Hit, match func(Match)) {
 	w.latest = max(w.latest, h.Time)
-	w.close(w.latest-lateness, match)
+	w.closeExpired(w.latest-lateness, match)
 	g := w.groups[h.Group]
-	if g != nil && w.need == 0 && h.Time > g.begun+w.span {
-		w.end(g, match)
+	if g != nil && w.need == 0 && h.Time > g.windowStart+w.span {
+		w.evaluateAtEnd(g, match)
 		w.forget(g)
 		g = nil
 	}
 	if g == nil {
-		g = &group{key: h.Group, begun: h.Time, quiet: never}
+		g = &group{key: h.Group, windowStart: h.Time, quietUntil: never}
 		w.groups[h.Group] = g
 		w.order = append(w.order, g)
 	}
 	g.added = w.latest
-	if h.Time <= g.quiet {
+	if h.Time <= g.quietUntil {
 		return
 	}
 	if len(g.hits) == 0 {
-		g.begun = h.Time
+		g.windowStart = h.Time
 	}
-	g.begun = min(g.begun, h.Time)
+	g.windowStart = min(g.windowStart, h.Time)
 	at := w.insert(g, h)
 	if w.need > 0 {
-		if first, last, ok := w.full(g, at); ok {
+		if first, last, ok := w.findFullSpan(g, at); ok {
 			w.fire(g, first, last, float64(w.need), match)
 		}
 	}
@@ -119,7 +119,7 @@ const repeatsMax = 1024
 // AddTimes is Add for an event that stands for n equal ones. Correlations of different values or rules take it once.
 func (w *Window) AddTimes(h Hit, n int, match func(Match)) {
 	switch {
-	case w.once() || w.rule.Type == rule.TemporalOrdered:
+	case w.countsDistinct() || w.rule.Type == rule.TemporalOrdered:
 		n = 1
 	case w.need > 0:
 		n = min(n, w.need) // the group is quiet once it has fired
@@ -142,7 +142,7 @@ func (w *Window) insert(g *group, h Hit) int {
 		old, _ := slices.BinarySearchFunc(g.hits, newest-lateness-w.span, func(h Hit, t int64) int { return compareTime(h.Time, t) })
 		w.drop(g, 0, old)
 	}
-	if w.once() {
+	if w.countsDistinct() {
 		if i := slices.IndexFunc(g.hits, func(o Hit) bool { return o.same(&h, w.rule.Type) }); i >= 0 {
 			if g.hits[i].Time > h.Time {
 				return i
@@ -172,8 +172,10 @@ func compareTime(a, b int64) int {
 	return 0
 }
 
-// once tells that only the latest hit of each value, or of each rule, counts.
-func (w *Window) once() bool { return w.rule.Type == rule.ValueCount || w.rule.Type == rule.Temporal }
+// countsDistinct tells that only the latest hit of each value, or of each rule, counts.
+func (w *Window) countsDistinct() bool {
+	return w.rule.Type == rule.ValueCount || w.rule.Type == rule.Temporal
+}
 
 func (h *Hit) same(o *Hit, t rule.CorrelationType) bool {
 	if t == rule.Temporal {
@@ -187,10 +189,10 @@ func (w *Window) drop(g *group, from, to int) {
 	g.hits = slices.Delete(g.hits, from, to)
 }
 
-// full finds a span with enough hits in it, the new one among them.
-func (w *Window) full(g *group, at int) (first, last int, ok bool) {
+// findFullSpan finds a span with enough hits in it, the new one among them.
+func (w *Window) findFullSpan(g *group, at int) (first, last int, ok bool) {
 	if w.rule.Type == rule.TemporalOrdered {
-		return w.steps(g)
+		return w.findOrderedSpan(g)
 	}
 	for first := max(0, at-w.need+1); first <= at && first+w.need <= len(g.hits); first++ {
 		if last := first + w.need - 1; g.hits[last].Time-g.hits[first].Time <= w.span {
@@ -200,8 +202,8 @@ func (w *Window) full(g *group, at int) (first, last int, ok bool) {
 	return 0, 0, false
 }
 
-// steps finds the rules in their order within the span. For each step it knows the latest beginning of a chain that got there.
-func (w *Window) steps(g *group) (first, last int, ok bool) {
+// findOrderedSpan finds the rules in their order within the span. For each step it knows the latest beginning of a chain that got there.
+func (w *Window) findOrderedSpan(g *group) (first, last int, ok bool) {
 	begins := make([]int, w.need) // place of the first hit, +1
 	events := make([]uint64, w.need)
 	for i := range g.hits {
@@ -228,25 +230,25 @@ func (w *Window) fire(g *group, first, last int, count float64, match func(Match
 			m.Events = append(m.Events, h.Sequence)
 		}
 	}
-	g.quiet = m.First + w.span
+	g.quietUntil = m.First + w.span
 	w.drop(g, 0, len(g.hits))
 	match(m)
 }
 
-// close ends the windows that are over at a time, and forgets their groups. Groups that still move go to the end of the row, two with each hit.
-func (w *Window) close(now int64, match func(Match)) {
+// closeExpired ends the windows that are over at a time, and forgets their groups. Groups that still move go to the end of the row, two with each hit.
+func (w *Window) closeExpired(now int64, match func(Match)) {
 	for moved := 0; len(w.order) > 0 && moved < 2; {
 		g := w.order[0]
-		last := max(g.begun, g.quiet-w.span)
+		last := max(g.windowStart, g.quietUntil-w.span)
 		if w.need > 0 {
 			last = g.added
 		}
 		switch {
-		case g.gone:
+		case g.deleted:
 			w.order = w.order[1:]
 		case last < now-w.span:
 			w.order = w.order[1:]
-			w.end(g, match)
+			w.evaluateAtEnd(g, match)
 			w.forget(g)
 		case w.need == 0:
 			return
@@ -258,10 +260,10 @@ func (w *Window) close(now int64, match func(Match)) {
 }
 
 // End ends all windows: no more hits will come.
-func (w *Window) End(match func(Match)) { w.close(math.MaxInt64, match) }
+func (w *Window) End(match func(Match)) { w.closeExpired(math.MaxInt64, match) }
 
-// end judges a window that is over.
-func (w *Window) end(g *group, match func(Match)) {
+// evaluateAtEnd judges a window that is over.
+func (w *Window) evaluateAtEnd(g *group, match func(Match)) {
 	if w.need > 0 || len(g.hits) == 0 {
 		return
 	}
@@ -304,7 +306,7 @@ func (w *Window) measure(hits []Hit) float64 {
 
 func (w *Window) forget(g *group) {
 	w.drop(g, 0, len(g.hits))
-	g.gone = true
+	g.deleted = true
 	delete(w.groups, g.key)
 }
 
@@ -312,7 +314,7 @@ func (w *Window) evict() {
 	for len(w.order) > 0 {
 		g := w.order[0]
 		w.order = w.order[1:]
-		if !g.gone {
+		if !g.deleted {
 			w.Evicted++
 			w.forget(g)
 			return
