@@ -12,21 +12,21 @@ import (
 const (
 	groupsMax = 1 << 16
 	hitsMax   = 1 << 20
-	stepsMax  = 256 // hits a group that are kept of an ordered correlation
+	stepsMax  = 256 // hits kept per group of an ordered correlation
 	lateness  = int64(time.Minute)
 )
 
-// never is long ago, with room to subtract from.
+// never is a time far in the past, from which spans can be subtracted without overflow.
 const never = math.MinInt64 / 2
 
-// Hit is an event that met one of the rules.
+// Hit is an event that matched one of the rules.
 type Hit struct {
 	Time     int64  // ns
 	Group    string // the values of the group-by fields
 	Rule     int    // which of the correlation's rules
 	Value    uint64 // value_count: a hash of the value
 	Number   float64
-	Event    uint64 // tells events apart
+	Event    uint64 // distinguishes events
 	Sequence uint64 // of the event in the store, 0 when it has none
 }
 
@@ -36,17 +36,17 @@ const EventsMax = 16
 // Match is a group that met the condition.
 type Match struct {
 	Group       string
-	Count       float64 // what was compared
+	Count       float64 // the value compared with the condition
 	First, Last int64
-	Events      []uint64 // sequences of the last of them
+	Events      []uint64 // sequence numbers of the latest events
 }
 
-// group is what is known of one group.
+// group is the state of one group.
 type group struct {
 	key         string
 	hits        []Hit // by time
-	windowStart int64 // its window, for conditions known at the end
-	quietUntil  int64 // until then nothing fires
+	windowStart int64 // for conditions evaluated at the end
+	quietUntil  int64
 	added       int64 // the window's latest time when the last hit came
 	deleted     bool
 }
@@ -55,15 +55,15 @@ type group struct {
 type Window struct {
 	rule   *rule.Correlation
 	span   int64
-	need   int // hits that must fall into the span; 0: the condition is known at the end
+	need   int // hits required within the span; 0 if the condition is evaluated at the end
 	latest int64
 	groups map[string]*group
-	order  []*group // as they came: the oldest first
+	order  []*group // oldest first
 	held   int
 
 	groupsMax, hitsMax int
 
-	Evicted uint64 // groups that made room for others
+	Evicted uint64 // groups dropped for lack of space
 }
 
 // New makes the window of a correlation.
@@ -79,7 +79,8 @@ func (w *Window) Limit(groups int) {
 // Groups is how many groups the window holds.
 func (w *Window) Groups() int { return len(w.groups) }
 
-// Add counts a hit and calls match for each group that this brings to an end: its own, or others whose time is over.
+// Add counts a hit, and calls match for each group that matches as a result: the hit's own, or others whose window has
+// ended.
 func (w *Window) Add(h Hit, match func(Match)) {
 	w.latest = max(w.latest, h.Time)
 	w.closeExpired(w.latest-lateness, match)
@@ -113,7 +114,7 @@ func (w *Window) Add(h Hit, match func(Match)) {
 	}
 }
 
-// repeatsMax is how many hits one event gives to a window that is judged at its end.
+// repeatsMax limits the hits that one event adds to a window that is evaluated at its end.
 const repeatsMax = 1024
 
 // AddTimes is Add for an event that stands for n equal ones. Correlations of different values or rules take it once.
@@ -131,8 +132,8 @@ func (w *Window) AddTimes(h Hit, n int, match func(Match)) {
 	}
 }
 
-// insert files a hit by its time and forgets what no window can hold any more. It returns the hit's place. What is old goes by the group's own time:
-// the clock of another group's device may be ahead.
+// insert adds a hit in time order, drops the hits that no window can hold any more, and returns the new hit's index.
+// Age is measured by the group's own time, because the clock of another group's device may be ahead.
 func (w *Window) insert(g *group, h Hit) int {
 	if w.need > 0 {
 		newest := h.Time
@@ -151,7 +152,7 @@ func (w *Window) insert(g *group, h Hit) int {
 		}
 	}
 	if w.rule.Type == rule.TemporalOrdered && len(g.hits) >= stepsMax {
-		w.drop(g, 0, 1) // later beginnings are better ones
+		w.drop(g, 0, 1) // a later start is more likely to fit the span
 	}
 	at := len(g.hits)
 	for at > 0 && g.hits[at-1].Time > h.Time {
@@ -172,7 +173,7 @@ func compareTime(a, b int64) int {
 	return 0
 }
 
-// countsDistinct tells that only the latest hit of each value, or of each rule, counts.
+// countsDistinct reports whether only the latest hit of each value, or of each rule, counts.
 func (w *Window) countsDistinct() bool {
 	return w.rule.Type == rule.ValueCount || w.rule.Type == rule.Temporal
 }
@@ -189,7 +190,7 @@ func (w *Window) drop(g *group, from, to int) {
 	g.hits = slices.Delete(g.hits, from, to)
 }
 
-// findFullSpan finds a span with enough hits in it, the new one among them.
+// findFullSpan finds a span with enough hits that includes the new hit.
 func (w *Window) findFullSpan(g *group, at int) (first, last int, ok bool) {
 	if w.rule.Type == rule.TemporalOrdered {
 		return w.findOrderedSpan(g)
@@ -202,9 +203,10 @@ func (w *Window) findFullSpan(g *group, at int) (first, last int, ok bool) {
 	return 0, 0, false
 }
 
-// findOrderedSpan finds the rules in their order within the span. For each step it knows the latest beginning of a chain that got there.
+// findOrderedSpan finds hits of the rules in their order within the span. For each step, it tracks the latest start of
+// a chain that reached it.
 func (w *Window) findOrderedSpan(g *group) (first, last int, ok bool) {
-	begins := make([]int, w.need) // place of the first hit, +1
+	begins := make([]int, w.need) // index of the first hit, plus 1
 	events := make([]uint64, w.need)
 	for i := range g.hits {
 		h := &g.hits[i]
@@ -235,7 +237,8 @@ func (w *Window) fire(g *group, first, last int, count float64, match func(Match
 	match(m)
 }
 
-// closeExpired ends the windows that are over at a time, and forgets their groups. Groups that still move go to the end of the row, two with each hit.
+// closeExpired ends the windows that are over at the time now, and deletes their groups. Each call moves up to two
+// active groups to the end of the queue.
 func (w *Window) closeExpired(now int64, match func(Match)) {
 	for moved := 0; len(w.order) > 0 && moved < 2; {
 		g := w.order[0]
@@ -262,7 +265,7 @@ func (w *Window) closeExpired(now int64, match func(Match)) {
 // End ends all windows: no more hits will come.
 func (w *Window) End(match func(Match)) { w.closeExpired(math.MaxInt64, match) }
 
-// evaluateAtEnd judges a window that is over.
+// evaluateAtEnd evaluates a group whose window has ended.
 func (w *Window) evaluateAtEnd(g *group, match func(Match)) {
 	if w.need > 0 || len(g.hits) == 0 {
 		return
@@ -277,7 +280,7 @@ func (w *Window) evaluateAtEnd(g *group, match func(Match)) {
 	w.fire(g, 0, len(g.hits)-1, count, match)
 }
 
-// measure is what the conditions of a window that is over compare.
+// measure returns the aggregate that the conditions of an ended window are compared with.
 func (w *Window) measure(hits []Hit) float64 {
 	switch w.rule.Type {
 	case rule.EventCount, rule.ValueCount, rule.Temporal, rule.TemporalOrdered:
