@@ -49,8 +49,8 @@ func newAtom(t *rule.Test, at, with slot) (atom, string) {
 		key += " " + t.Regex.Text
 	case rule.Network:
 		key += " " + t.Network.String()
-	case rule.Number, rule.Moment:
-		a.useEventTime = t.Kind == rule.Moment && eventTimeFields[t.Field]
+	case rule.Number, rule.TimePart:
+		a.useEventTime = t.Kind == rule.TimePart && eventTimeFields[t.Field]
 		key += fmt.Sprintf(" %d %d %v", t.Order, t.Part, t.Value)
 	case rule.Other:
 		key += fmt.Sprintf(" %t %t %t %d", t.Before, t.After, t.ByNumber, t.Order)

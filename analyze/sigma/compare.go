@@ -56,7 +56,7 @@ func (ev *Evaluator) compare(a *atom, i int32) bool {
 	case rule.Number:
 		n, ok := ev.number(i)
 		return ok && t.Order.HoldsExactly(n, t.Value)
-	case rule.Moment:
+	case rule.TimePart:
 		at, ok := ev.timeValue(i)
 		return ok && t.Order.Holds(timePart(t.Part, at), t.Value.Near)
 	case rule.Other:

@@ -6,18 +6,18 @@ import (
 	"strings"
 )
 
-// conditions parses conditions over the selections of one rule.
+// conditionParser parses conditions over the selections of one rule.
 //
 //	or  = and { "or" and }        not  = "not" not | "(" or ")" | ("1"|"any"|"all") "of" ("them" | pattern) | name
 //	and = not { "and" not }       all  = or [ "|" "count" "(" [field] ")" [ "by" field { "," field } ] order number ]
-type conditions struct {
+type conditionParser struct {
 	names      []string // in the order of the file
 	selections map[string]*Expr
 
-	at     *node
-	words  []token
+	source *node
+	tokens []token
 	next   int
-	nested int
+	depth  int
 }
 
 // token is a piece of a condition and where it begins.
@@ -28,45 +28,45 @@ type token struct {
 
 var words = regexp.MustCompile(`[()|,]|[<>!=]=?|[^\s()|,<>!=]+`)
 
-func (c *conditions) parse(n, timeframe *node) (*Expr, *Correlation, error) {
-	c.at, c.words, c.next = n, c.words[:0], 0
+func (c *conditionParser) parse(n, timeframe *node) (*Expr, *Correlation, error) {
+	c.source, c.tokens, c.next = n, c.tokens[:0], 0
 	for _, w := range words.FindAllStringIndex(n.text, -1) {
-		c.words = append(c.words, token{n.text[w[0]:w[1]], w[0]})
+		c.tokens = append(c.tokens, token{n.text[w[0]:w[1]], w[0]})
 	}
 	x, err := c.or()
 	if err != nil {
 		return nil, nil, err
 	}
-	if c.take("|") {
+	if c.accept("|") {
 		w, err := c.aggregation(timeframe)
 		return x, w, err
 	}
-	if c.next < len(c.words) {
+	if c.next < len(c.tokens) {
 		return nil, nil, c.errorf("%q is not expected here", c.peek())
 	}
 	return x, nil, nil
 }
 
 // errorf names the place of the next word.
-func (c *conditions) errorf(format string, args ...any) error {
-	place := *c.at
-	if !strings.Contains(c.at.text, "\n") {
-		place.column += len(c.at.text)
-		if c.next < len(c.words) {
-			place.column = c.at.column + c.words[c.next].at
+func (c *conditionParser) errorf(format string, args ...any) error {
+	place := *c.source
+	if !strings.Contains(c.source.text, "\n") {
+		place.column += len(c.source.text)
+		if c.next < len(c.tokens) {
+			place.column = c.source.column + c.tokens[c.next].at
 		}
 	}
 	return place.errorf("condition: "+format, args...)
 }
 
-func (c *conditions) peek() string {
-	if c.next < len(c.words) {
-		return c.words[c.next].text
+func (c *conditionParser) peek() string {
+	if c.next < len(c.tokens) {
+		return c.tokens[c.next].text
 	}
 	return ""
 }
 
-func (c *conditions) take(word string) bool {
+func (c *conditionParser) accept(word string) bool {
 	if !strings.EqualFold(c.peek(), word) {
 		return false
 	}
@@ -74,10 +74,10 @@ func (c *conditions) take(word string) bool {
 	return true
 }
 
-func (c *conditions) or() (*Expr, error)  { return c.joined("or", Or, c.and) }
-func (c *conditions) and() (*Expr, error) { return c.joined("and", And, c.not) }
+func (c *conditionParser) or() (*Expr, error)  { return c.joined("or", Or, c.and) }
+func (c *conditionParser) and() (*Expr, error) { return c.joined("and", And, c.not) }
 
-func (c *conditions) joined(word string, op Op, part func() (*Expr, error)) (*Expr, error) {
+func (c *conditionParser) joined(word string, op Op, part func() (*Expr, error)) (*Expr, error) {
 	var all []*Expr
 	for {
 		x, err := part()
@@ -85,46 +85,46 @@ func (c *conditions) joined(word string, op Op, part func() (*Expr, error)) (*Ex
 			return nil, err
 		}
 		all = append(all, x)
-		if !c.take(word) {
+		if !c.accept(word) {
 			return join(op, all), nil
 		}
 	}
 }
 
-func (c *conditions) not() (*Expr, error) {
-	if c.nested++; c.nested > 64 {
+func (c *conditionParser) not() (*Expr, error) {
+	if c.depth++; c.depth > 64 {
 		return nil, c.errorf("brackets and nots are nested too deep")
 	}
-	defer func() { c.nested-- }()
+	defer func() { c.depth-- }()
 	switch {
-	case c.take("not"):
+	case c.accept("not"):
 		x, err := c.not()
 		if err != nil {
 			return nil, err
 		}
 		return not(x), nil
-	case c.take("("):
+	case c.accept("("):
 		x, err := c.or()
-		if err == nil && !c.take(")") {
+		if err == nil && !c.accept(")") {
 			err = c.errorf("a bracket is not closed")
 		}
 		return x, err
-	case c.next+1 < len(c.words) && strings.EqualFold(c.words[c.next+1].text, "of"):
-		return c.some()
+	case c.next+1 < len(c.tokens) && strings.EqualFold(c.tokens[c.next+1].text, "of"):
+		return c.quantifier()
 	}
 	x := c.selections[c.peek()]
 	switch {
 	case x != nil:
 		c.next++
 		return x, nil
-	case c.next == len(c.words):
+	case c.next == len(c.tokens):
 		return nil, c.errorf("something is missing at its end")
 	}
 	return nil, c.errorf("there is no selection %q", c.peek())
 }
 
-// some reads "1 of …" and "all of …".
-func (c *conditions) some() (*Expr, error) {
+// quantifier reads "1 of …" and "all of …".
+func (c *conditionParser) quantifier() (*Expr, error) {
 	op := Or
 	switch how := strings.ToLower(c.peek()); how {
 	case "1", "any":
@@ -140,7 +140,7 @@ func (c *conditions) some() (*Expr, error) {
 	}
 	var all []*Expr
 	for _, name := range c.names {
-		if matches(pattern, name) {
+		if matchesSelectionName(pattern, name) {
 			all = append(all, c.selections[name])
 		}
 	}
@@ -151,10 +151,10 @@ func (c *conditions) some() (*Expr, error) {
 	return join(op, all), nil
 }
 
-var signs = map[string]Order{"<": Less, "<=": LessEqual, ">": Greater, ">=": GreaterEqual, "=": Equal, "==": Equal, "!=": Unequal}
+var comparisonOperators = map[string]Order{"<": Less, "<=": LessEqual, ">": Greater, ">=": GreaterEqual, "=": Equal, "==": Equal, "!=": Unequal}
 
 // aggregation reads what the first Sigma wrote behind a "|".
-func (c *conditions) aggregation(timeframe *node) (*Correlation, error) {
+func (c *conditionParser) aggregation(timeframe *node) (*Correlation, error) {
 	types := map[string]CorrelationType{"count": EventCount, "sum": ValueSum, "avg": ValueAverage}
 	w := &Correlation{}
 	var ok bool
@@ -162,13 +162,13 @@ func (c *conditions) aggregation(timeframe *node) (*Correlation, error) {
 		return nil, c.errorf("%q is not known behind |: write count(), or a correlation rule", c.peek())
 	}
 	c.next++
-	if !c.take("(") {
+	if !c.accept("(") {
 		return nil, c.errorf("( is missing")
 	}
-	if !c.take(")") {
+	if !c.accept(")") {
 		w.Fields = []string{c.peek()}
 		c.next++
-		if !c.take(")") {
+		if !c.accept(")") {
 			return nil, c.errorf(") is missing")
 		}
 		if w.Type == EventCount {
@@ -178,16 +178,16 @@ func (c *conditions) aggregation(timeframe *node) (*Correlation, error) {
 	if w.Type != EventCount && len(w.Fields) == 0 {
 		return nil, c.errorf("%s needs a field", w.Type)
 	}
-	if c.take("by") {
-		for more := true; more; more = c.take(",") {
-			if c.next >= len(c.words) {
+	if c.accept("by") {
+		for more := true; more; more = c.accept(",") {
+			if c.next >= len(c.tokens) {
 				return nil, c.errorf("a field is missing behind by")
 			}
 			w.GroupBy = append(w.GroupBy, c.peek())
 			c.next++
 		}
 	}
-	order, ok := signs[c.peek()]
+	order, ok := comparisonOperators[c.peek()]
 	if !ok {
 		return nil, c.errorf("%q is no comparison", c.peek())
 	}
@@ -197,13 +197,13 @@ func (c *conditions) aggregation(timeframe *node) (*Correlation, error) {
 		return nil, c.errorf("%q is no number", c.peek())
 	}
 	c.next++
-	if c.next < len(c.words) {
+	if c.next < len(c.tokens) {
 		return nil, c.errorf("%q is not expected here", c.peek())
 	}
 	w.Bounds = []Bound{{order, n}}
 	if timeframe == nil {
 		return nil, c.errorf("it counts without a timeframe: say within which time")
 	}
-	w.Timespan, err = timespan(timeframe)
+	w.Timespan, err = parseTimespan(timeframe)
 	return w, err
 }

@@ -13,7 +13,7 @@ var types = []CorrelationType{EventCount, ValueCount, Temporal, TemporalOrdered,
 var correlationKeys = []string{"type", "rules", "aliases", "alias", "group-by", "timespan", "timeframe", "condition", "generate"}
 
 func (r *reader) correlation(doc, n *node) (*Correlation, error) {
-	if n.kind != isMap {
+	if n.kind != kindMap {
 		return nil, n.errorf("correlation has members: type, rules, timespan, condition")
 	}
 	for _, e := range n.keys {
@@ -24,60 +24,60 @@ func (r *reader) correlation(doc, n *node) (*Correlation, error) {
 	w := &Correlation{}
 	t := n.get("type")
 	if t == nil || !slices.Contains(types, CorrelationType(t.text)) {
-		return nil, first(t, n).errorf("correlation type is one of %v", types)
+		return nil, firstNonNil(t, n).errorf("correlation type is one of %v", types)
 	}
 	w.Type = CorrelationType(t.text)
 	var err error
-	if w.Rules, err = texts(n.get("rules")); err != nil {
+	if w.Rules, err = parseStrings(n.get("rules")); err != nil {
 		return nil, err
 	}
 	if len(w.Rules) == 0 {
 		return nil, n.errorf("correlation names no rules")
 	}
-	if w.GroupBy, err = texts(n.get("group-by")); err != nil {
+	if w.GroupBy, err = parseStrings(n.get("group-by")); err != nil {
 		return nil, err
 	}
-	if w.Aliases, err = aliases(first(n.get("aliases"), n.get("alias"))); err != nil {
+	if w.Aliases, err = parseAliases(firstNonNil(n.get("aliases"), n.get("alias"))); err != nil {
 		return nil, err
 	}
-	span := first(n.get("timespan"), n.get("timeframe"))
+	span := firstNonNil(n.get("timespan"), n.get("timeframe"))
 	if span == nil {
 		return nil, n.errorf("correlation has no timespan")
 	}
-	if w.Timespan, err = timespan(span); err != nil {
+	if w.Timespan, err = parseTimespan(span); err != nil {
 		return nil, err
 	}
-	if g := first(n.get("generate"), doc.get("generate")); g != nil {
-		if g.kind != isBool {
+	if g := firstNonNil(n.get("generate"), doc.get("generate")); g != nil {
+		if g.kind != kindBool {
 			return nil, g.errorf("generate is true or false")
 		}
 		w.Generate = g.text == "true"
 	}
-	return w, w.condition(n)
+	return w, w.parseCondition(n)
 }
 
-func first(a, b *node) *node {
+func firstNonNil(a, b *node) *node {
 	if a != nil {
 		return a
 	}
 	return b
 }
 
-func aliases(n *node) (map[string]map[string]string, error) {
+func parseAliases(n *node) (map[string]map[string]string, error) {
 	if n == nil {
 		return nil, nil
 	}
-	if n.kind != isMap {
+	if n.kind != kindMap {
 		return nil, n.errorf("aliases are names, each with a field for a rule")
 	}
 	all := map[string]map[string]string{}
 	for _, alias := range n.keys {
-		if alias.value.kind != isMap {
+		if alias.value.kind != kindMap {
 			return nil, alias.value.errorf("alias %s names a field for each rule", alias.key)
 		}
 		fields := map[string]string{}
 		for _, e := range alias.value.keys {
-			if e.value.kind != isText {
+			if e.value.kind != kindText {
 				return nil, e.value.errorf("a field is text")
 			}
 			fields[e.key] = e.value.text
@@ -87,14 +87,14 @@ func aliases(n *node) (map[string]map[string]string, error) {
 	return all, nil
 }
 
-var units = map[byte]time.Duration{
+var timespanUnits = map[byte]time.Duration{
 	's': time.Second, 'm': time.Minute, 'h': time.Hour, 'd': 24 * time.Hour, 'w': 7 * 24 * time.Hour, 'M': 30 * 24 * time.Hour, 'y': 365 * 24 * time.Hour,
 }
 
-// timespan reads "15m".
-func timespan(n *node) (time.Duration, error) {
+// parseTimespan reads "15m".
+func parseTimespan(n *node) (time.Duration, error) {
 	if len(n.text) >= 2 {
-		unit := units[n.text[len(n.text)-1]]
+		unit := timespanUnits[n.text[len(n.text)-1]]
 		count, err := strconv.Atoi(n.text[:len(n.text)-1])
 		if unit > 0 && err == nil && count > 0 && count <= int(10*365*24*time.Hour/unit) {
 			return time.Duration(count) * unit, nil
@@ -103,22 +103,22 @@ func timespan(n *node) (time.Duration, error) {
 	return 0, n.errorf("%q is no timespan: write a number and s, m, h, d, w, M or y", n.text)
 }
 
-var bounds = map[string]Order{"lt": Less, "lte": LessEqual, "gt": Greater, "gte": GreaterEqual, "eq": Equal, "neq": Unequal}
+var boundOperators = map[string]Order{"lt": Less, "lte": LessEqual, "gt": Greater, "gte": GreaterEqual, "eq": Equal, "neq": Unequal}
 
-func (w *Correlation) condition(n *node) error {
+func (co *Correlation) parseCondition(n *node) error {
 	c := n.get("condition")
-	temporal := w.Type == Temporal || w.Type == TemporalOrdered
+	temporal := co.Type == Temporal || co.Type == TemporalOrdered
 	if c == nil {
 		if temporal {
 			return nil
 		}
 		return n.errorf("correlation has no condition")
 	}
-	if c.kind != isMap {
-		return c.errorf("correlation: a condition over the rules' names is not known here; %s wants numbers: gte, gt, …", w.Type)
+	if c.kind != kindMap {
+		return c.errorf("correlation: a condition over the rules' names is not known here; %s wants numbers: gte, gt, …", co.Type)
 	}
 	for _, e := range c.keys {
-		order, isBound := bounds[e.key]
+		order, isBound := boundOperators[e.key]
 		switch {
 		case isBound || e.key == "percentile":
 			v, err := strconv.ParseFloat(e.value.text, 64)
@@ -126,13 +126,13 @@ func (w *Correlation) condition(n *node) error {
 				return e.value.errorf("%q is no number", e.value.text)
 			}
 			if isBound {
-				w.Bounds = append(w.Bounds, Bound{order, v})
-			} else if w.Percentile = v; v <= 0 || v > 100 {
+				co.Bounds = append(co.Bounds, Bound{order, v})
+			} else if co.Percentile = v; v <= 0 || v > 100 {
 				return e.value.errorf("a percentile lies above 0 and up to 100")
 			}
 		case e.key == "field":
 			var err error
-			if w.Fields, err = texts(e.value); err != nil {
+			if co.Fields, err = parseStrings(e.value); err != nil {
 				return err
 			}
 		default:
@@ -141,31 +141,31 @@ func (w *Correlation) condition(n *node) error {
 	}
 	atLeast := func(b Bound) bool { return b.Order == Greater || b.Order == GreaterEqual }
 	switch {
-	case w.Type == TemporalOrdered && slices.ContainsFunc(w.Bounds, func(b Bound) bool { return !atLeast(b) }):
+	case co.Type == TemporalOrdered && slices.ContainsFunc(co.Bounds, func(b Bound) bool { return !atLeast(b) }):
 		return c.errorf("temporal_ordered can only ask for gt or gte")
-	case len(w.Bounds) == 0:
+	case len(co.Bounds) == 0:
 		return c.errorf("correlation: the condition names no number: write gte, gt, lte, lt, eq or neq")
-	case w.Type == ValuePercentile && w.Percentile == 0:
+	case co.Type == ValuePercentile && co.Percentile == 0:
 		return c.errorf("value_percentile needs a percentile")
-	case len(w.Fields) == 0 && w.Type != EventCount && !temporal:
-		return c.errorf("%s needs a field", w.Type)
+	case len(co.Fields) == 0 && co.Type != EventCount && !temporal:
+		return c.errorf("%s needs a field", co.Type)
 	}
 	return nil
 }
 
 // Reached gives the count at which the condition comes true and stays so, 0 when there is none.
-func (w *Correlation) Reached() int {
-	switch w.Type {
+func (co *Correlation) Reached() int {
+	switch co.Type {
 	case EventCount, ValueCount:
 	case Temporal, TemporalOrdered:
-		if len(w.Bounds) == 0 {
-			return len(w.Rules)
+		if len(co.Bounds) == 0 {
+			return len(co.Rules)
 		}
 	default:
 		return 0
 	}
 	need := 1.0
-	for _, b := range w.Bounds {
+	for _, b := range co.Bounds {
 		switch b.Order {
 		case GreaterEqual:
 			need = max(need, math.Ceil(b.Value))

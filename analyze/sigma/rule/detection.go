@@ -4,10 +4,10 @@ import "strings"
 
 // detection reads selections and the condition over them.
 func (r *reader) detection(d *node) (*Expr, *Correlation, error) {
-	if d.kind != isMap {
+	if d.kind != kindMap {
 		return nil, nil, d.errorf("detection has members: selections and a condition")
 	}
-	c := conditions{selections: map[string]*Expr{}}
+	c := conditionParser{selections: map[string]*Expr{}}
 	for _, e := range d.keys {
 		if e.key == "condition" || e.key == "timeframe" {
 			continue
@@ -24,13 +24,13 @@ func (r *reader) detection(d *node) (*Expr, *Correlation, error) {
 		return nil, nil, d.errorf("there is no condition")
 	}
 	list := []*node{n}
-	if n.kind == isList {
+	if n.kind == kindList {
 		list = n.list
 	}
 	var all []*Expr
 	var window *Correlation
 	for _, one := range list {
-		if one.kind == isList || one.kind == isMap || one.text == "" {
+		if one.kind == kindList || one.kind == kindMap || one.text == "" {
 			return nil, nil, one.errorf("a condition is text")
 		}
 		x, w, err := c.parse(one, d.get("timeframe"))
@@ -51,13 +51,13 @@ func (r *reader) detection(d *node) (*Expr, *Correlation, error) {
 // selection reads one search identifier: a map (all of it), a list of maps or keywords (one of them), or a single keyword.
 func (r *reader) selection(n *node) (*Expr, error) {
 	switch n.kind {
-	case isMap:
+	case kindMap:
 		return r.fields(n)
-	case isList:
+	case kindList:
 		var all []*Expr
 		for _, item := range n.list {
 			x, err := r.selection(item)
-			if item.kind == isList {
+			if item.kind == kindList {
 				err = item.errorf("a list within a list has no meaning")
 			}
 			if err != nil {
@@ -99,7 +99,7 @@ func (r *reader) fields(n *node) (*Expr, error) {
 // values reads the value or values under one key.
 func (r *reader) values(m *modifiers, v *node) (*Expr, error) {
 	list := []*node{v}
-	if v.kind == isList {
+	if v.kind == kindList {
 		list = v.list
 	}
 	if len(list) == 0 {
@@ -111,24 +111,24 @@ func (r *reader) values(m *modifiers, v *node) (*Expr, error) {
 		if err != nil {
 			return nil, err
 		}
-		if m.set&gAll != 0 {
+		if m.groups&gAll != 0 {
 			forms = []*Expr{join(Or, forms)}
 		}
 		all = append(all, forms...)
 	}
 	op := Or
-	if m.set&gAll != 0 {
+	if m.groups&gAll != 0 {
 		op = And
 	}
 	x := join(op, all)
-	if m.set&gNeq != 0 {
+	if m.groups&gNeq != 0 {
 		x = not(x)
 	}
 	return x, nil
 }
 
-// matches tells whether a name fits a pattern with "*". Names that begin with "_" are only meant by patterns that do as well.
-func matches(pattern, name string) bool {
+// matchesSelectionName tells whether a name fits a pattern with "*". Names that begin with "_" are only meant by patterns that do as well.
+func matchesSelectionName(pattern, name string) bool {
 	if strings.HasPrefix(name, "_") && !strings.HasPrefix(pattern, "_") {
 		return false
 	}

@@ -8,11 +8,11 @@ import (
 	"unicode/utf8"
 )
 
-// dash are the characters that Windows programs take for the beginning of an option.
-const dash = "-/–—―"
+// dashChars are the characters that Windows programs take for the beginning of an option.
+const dashChars = "-/–—―"
 
-// dashes writes every beginning of an option (a dash before a word, with none before it) in all five ways.
-func dashes(p Pattern) ([]Pattern, bool) {
+// expandDashes writes every beginning of an option (a dash before a word, with none before it) in all five ways.
+func expandDashes(p Pattern) ([]Pattern, bool) {
 	all := []Pattern{{}}
 	for _, piece := range p {
 		forms := []string{""}
@@ -21,13 +21,13 @@ func dashes(p Pattern) ([]Pattern, bool) {
 			c, size := utf8.DecodeRuneInString(piece[i:])
 			after, _ := utf8.DecodeRuneInString(piece[i+size:])
 			ways := []string{piece[i : i+size]}
-			if strings.ContainsRune(dash, c) && !word(before) && word(after) {
-				ways = strings.Split(dash, "")
+			if strings.ContainsRune(dashChars, c) && !isWordChar(before) && isWordChar(after) {
+				ways = strings.Split(dashChars, "")
 			}
 			if len(all)*len(forms)*len(ways) > formsMax {
 				return nil, false
 			}
-			forms = cross(forms, ways)
+			forms = crossProduct(forms, ways)
 			before, i = c, i+size
 		}
 		next := make([]Pattern, 0, len(all)*len(forms))
@@ -41,9 +41,9 @@ func dashes(p Pattern) ([]Pattern, bool) {
 	return all, true
 }
 
-func word(c rune) bool { return c == '_' || unicode.IsLetter(c) || unicode.IsDigit(c) }
+func isWordChar(c rune) bool { return c == '_' || unicode.IsLetter(c) || unicode.IsDigit(c) }
 
-func cross(a, b []string) []string {
+func crossProduct(a, b []string) []string {
 	if len(b) == 1 {
 		for i := range a {
 			a[i] += b[0]
@@ -59,8 +59,8 @@ func cross(a, b []string) []string {
 	return out
 }
 
-// encoded applies the encoding modifiers in the order written.
-func (m *modifiers) encoded(v *node, all []Pattern) ([]Pattern, error) {
+// applyEncodings applies the encoding modifiers in the order written.
+func (m *modifiers) applyEncodings(v *node, all []Pattern) ([]Pattern, error) {
 	var out []Pattern
 	for _, p := range all {
 		text, plain := p.Plain()
@@ -93,13 +93,13 @@ func encode(text, how string) []string {
 	case "base64":
 		return []string{base64.StdEncoding.EncodeToString([]byte(text))}
 	case "base64offset":
-		return []string{shifted(text, 0), shifted(text, 1), shifted(text, 2)}
+		return []string{base64AtOffset(text, 0), base64AtOffset(text, 1), base64AtOffset(text, 2)}
 	}
 	return []string{utf16Text(text, how)}
 }
 
-// shifted is what stays the same of text in base64 when so many bytes stand before it.
-func shifted(text string, shift int) string {
+// base64AtOffset is what stays the same of text in base64 when so many bytes stand before it.
+func base64AtOffset(text string, shift int) string {
 	coded := base64.StdEncoding.EncodeToString(append(make([]byte, shift), text...))
 	from := [3]int{0, 2, 3}[shift]
 	to := len(coded) - [3]int{0, 3, 2}[(len(text)+shift)%3]

@@ -29,11 +29,11 @@ func parsePattern(text string) Pattern {
 			piece.WriteByte(c)
 		}
 	}
-	return append(all, piece.String()).tidy()
+	return append(all, piece.String()).collapseStars()
 }
 
-// tidy makes one "*" of several.
-func (p Pattern) tidy() Pattern {
+// collapseStars makes one "*" of several.
+func (p Pattern) collapseStars() Pattern {
 	if len(p) < 3 {
 		return p
 	}
@@ -49,15 +49,15 @@ func (p Pattern) Plain() (string, bool) {
 	return p[0], true
 }
 
-// anywhere puts "*" before, after, or on both sides.
-func (p Pattern) anywhere(before, after bool) Pattern {
+// withStars puts "*" before, after, or on both sides.
+func (p Pattern) withStars(before, after bool) Pattern {
 	if before {
 		p = append(Pattern{""}, p...)
 	}
 	if after {
 		p = append(slices.Clone(p), "")
 	}
-	return p.tidy()
+	return p.collapseStars()
 }
 
 // String writes the pattern as a rule would.

@@ -35,7 +35,7 @@ func compileRegexp(text, flags string) (*Regexp, error) {
 	case err == nil:
 		r.linear = linear
 		if parsed, err := syntax.Parse(r.Text, syntax.Perl); err == nil {
-			r.Literal = literal(parsed.Simplify())
+			r.Literal = requiredLiteral(parsed.Simplify())
 		}
 	case perlErr != nil:
 		return nil, perlErr
@@ -45,14 +45,14 @@ func compileRegexp(text, flags string) (*Regexp, error) {
 
 // Match tells whether there is a match anywhere in v.
 func (r *Regexp) Match(s *Scratch, v []byte) bool {
-	if r.linear != nil && (r.perl == nil || !ascii(v)) {
+	if r.linear != nil && (r.perl == nil || !isASCII(v)) {
 		return r.linear.Match(v)
 	}
 	s.Reset(len(v))
 	return r.perl.Match(s, v)
 }
 
-func ascii(v []byte) bool {
+func isASCII(v []byte) bool {
 	for _, c := range v {
 		if c >= 0x80 {
 			return false
@@ -61,21 +61,21 @@ func ascii(v []byte) bool {
 	return true
 }
 
-// literal finds the longest text that stands in every match.
-func literal(re *syntax.Regexp) string {
+// requiredLiteral finds the longest text that stands in every match.
+func requiredLiteral(re *syntax.Regexp) string {
 	switch re.Op {
 	case syntax.OpLiteral:
 		return string(re.Rune)
 	case syntax.OpCapture, syntax.OpPlus:
-		return literal(re.Sub[0])
+		return requiredLiteral(re.Sub[0])
 	case syntax.OpRepeat:
 		if re.Min > 0 {
-			return literal(re.Sub[0])
+			return requiredLiteral(re.Sub[0])
 		}
 	case syntax.OpConcat:
 		best := ""
 		for _, sub := range re.Sub {
-			if l := literal(sub); len(l) > len(best) {
+			if l := requiredLiteral(sub); len(l) > len(best) {
 				best = l
 			}
 		}

@@ -97,20 +97,20 @@ type Options struct {
 // Read reads the documents of one file. What is refused comes as *Error, one for each document; the others are read all the same. YAML that has nothing of a
 // rule is passed over.
 func Read(file string, text []byte, options Options) ([]*Rule, []*Error) {
-	docs, err := documents(document.PlainText(text))
+	docs, err := parseDocuments(document.PlainText(text))
 	if err != nil {
-		return nil, []*Error{refusal(file, err)}
+		return nil, []*Error{fileError(file, err)}
 	}
 	var rules []*Rule
 	var refused []*Error
 	r := reader{options: options}
-	for _, doc := range r.actions(docs) {
-		if doc.foreign() {
+	for _, doc := range r.applyActions(docs) {
+		if doc.isUnrelatedYAML() {
 			continue
 		}
 		one, err := r.rule(doc)
 		if err != nil {
-			refused = append(refused, refusal(file, err))
+			refused = append(refused, fileError(file, err))
 			continue
 		}
 		one.File, one.Line = file, doc.line
@@ -119,12 +119,12 @@ func Read(file string, text []byte, options Options) ([]*Rule, []*Error) {
 	return rules, refused
 }
 
-// foreign tells a document that is no rule at all: folders of rules hold other YAML, too.
-func (n *node) foreign() bool {
-	return n.kind == isMap && !slices.ContainsFunc([]string{"title", "logsource", "detection", "correlation", "filter", "action"}, func(key string) bool { return n.get(key) != nil })
+// isUnrelatedYAML tells a document that is no rule at all: folders of rules hold other YAML, too.
+func (n *node) isUnrelatedYAML() bool {
+	return n.kind == kindMap && !slices.ContainsFunc([]string{"title", "logsource", "detection", "correlation", "filter", "action"}, func(key string) bool { return n.get(key) != nil })
 }
 
-func refusal(file string, err error) *Error {
+func fileError(file string, err error) *Error {
 	var e *Error
 	if !errors.As(err, &e) {
 		e = &Error{Line: 1, Column: 1, Reason: err.Error()}
@@ -135,8 +135,8 @@ func refusal(file string, err error) *Error {
 
 type reader struct{ options Options }
 
-// actions applies the old way of writing variants: a document with "action: global" gives its members to those that follow.
-func (r *reader) actions(docs []*node) []*node {
+// applyActions applies the old way of writing variants: a document with "action: global" gives its members to those that follow.
+func (r *reader) applyActions(docs []*node) []*node {
 	var global, last *node
 	var all []*node
 	for _, doc := range docs {
@@ -163,10 +163,10 @@ func (r *reader) actions(docs []*node) []*node {
 
 // merge lays the members of b over those of a.
 func merge(a, b *node) *node {
-	if a == nil || a.kind != isMap || b.kind != isMap {
+	if a == nil || a.kind != kindMap || b.kind != kindMap {
 		return b
 	}
-	out := &node{kind: isMap, line: b.line, column: b.column}
+	out := &node{kind: kindMap, line: b.line, column: b.column}
 	for _, e := range a.keys {
 		if over := b.get(e.key); over != nil {
 			e.value = merge(e.value, over)
@@ -186,7 +186,7 @@ func merge(a, b *node) *node {
 var levels = []string{"", "informational", "low", "medium", "high", "critical"}
 
 func (r *reader) rule(doc *node) (*Rule, error) {
-	if doc.kind != isMap {
+	if doc.kind != kindMap {
 		return nil, doc.errorf("a rule begins with its title, not with a list or a value")
 	}
 	out := &Rule{}
@@ -195,7 +195,7 @@ func (r *reader) rule(doc *node) (*Rule, error) {
 		to  *string
 	}{{"title", &out.Title}, {"title_zh", &out.TitleZH}, {"id", &out.ID}, {"name", &out.Name}, {"status", &out.Status}, {"level", &out.Level}} {
 		if v := doc.get(f.key); v != nil {
-			if v.kind == isList || v.kind == isMap {
+			if v.kind == kindList || v.kind == kindMap {
 				return nil, v.errorf("%s is text", f.key)
 			}
 			*f.to = v.text
@@ -206,10 +206,10 @@ func (r *reader) rule(doc *node) (*Rule, error) {
 		return nil, doc.get("level").errorf("level %q is not known: write informational, low, medium, high or critical", out.Level)
 	}
 	var err error
-	if out.Tags, err = texts(doc.get("tags")); err != nil {
+	if out.Tags, err = parseStrings(doc.get("tags")); err != nil {
 		return nil, err
 	}
-	if out.Fields, err = texts(doc.get("fields")); err != nil {
+	if out.Fields, err = parseStrings(doc.get("fields")); err != nil {
 		return nil, err
 	}
 	switch action := doc.get("action"); {
@@ -222,7 +222,7 @@ func (r *reader) rule(doc *node) (*Rule, error) {
 		out.Window, err = r.correlation(doc, doc.get("correlation"))
 		return out, err
 	}
-	if out.Source, err = source(doc); err != nil {
+	if out.Source, err = parseLogSource(doc); err != nil {
 		return nil, err
 	}
 	if f := doc.get("filter"); f != nil {
@@ -236,19 +236,19 @@ func (r *reader) rule(doc *node) (*Rule, error) {
 	return out, err
 }
 
-// texts reads a text or a list of them.
-func texts(n *node) ([]string, error) {
+// parseStrings reads a text or a list of them.
+func parseStrings(n *node) ([]string, error) {
 	switch {
-	case n == nil || n.kind == isNull:
+	case n == nil || n.kind == kindNull:
 		return nil, nil
-	case n.kind == isMap:
+	case n.kind == kindMap:
 		return nil, n.errorf("a list of texts is wanted")
-	case n.kind != isList:
+	case n.kind != kindList:
 		return []string{n.text}, nil
 	}
 	var all []string
 	for _, item := range n.list {
-		if item.kind == isList || item.kind == isMap {
+		if item.kind == kindList || item.kind == kindMap {
 			return nil, item.errorf("a text is wanted")
 		}
 		all = append(all, item.text)
@@ -256,9 +256,9 @@ func texts(n *node) ([]string, error) {
 	return all, nil
 }
 
-func source(doc *node) (s Source, err error) {
+func parseLogSource(doc *node) (s Source, err error) {
 	n := doc.get("logsource")
-	if n == nil || n.kind != isMap {
+	if n == nil || n.kind != kindMap {
 		return s, doc.errorf("there is no logsource")
 	}
 	for _, f := range []struct {
@@ -266,7 +266,7 @@ func source(doc *node) (s Source, err error) {
 		to  *string
 	}{{"product", &s.Product}, {"category", &s.Category}, {"service", &s.Service}} {
 		if v := n.get(f.key); v != nil {
-			if v.kind == isList || v.kind == isMap {
+			if v.kind == kindList || v.kind == kindMap {
 				return s, v.errorf("%s is text", f.key)
 			}
 			*f.to = strings.ToLower(v.text)
@@ -279,7 +279,7 @@ func source(doc *node) (s Source, err error) {
 }
 
 func (r *reader) filter(out *Rule, f *node) error {
-	if f.kind != isMap {
+	if f.kind != kindMap {
 		return f.errorf("filter has members: rules, selections and a condition")
 	}
 	out.IsFilter = true
@@ -288,13 +288,13 @@ func (r *reader) filter(out *Rule, f *node) error {
 		return f.errorf("the filter names no rules")
 	}
 	var err error
-	if out.Filters, err = texts(rules); err != nil {
+	if out.Filters, err = parseStrings(rules); err != nil {
 		return err
 	}
 	if len(out.Filters) == 0 {
 		return rules.errorf("the filter names no rules")
 	}
-	rest := &node{kind: isMap, line: f.line, column: f.column}
+	rest := &node{kind: kindMap, line: f.line, column: f.column}
 	for _, e := range f.keys {
 		if e.key != "rules" {
 			rest.keys = append(rest.keys, e)

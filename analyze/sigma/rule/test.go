@@ -25,14 +25,14 @@ type Kind uint8
 
 // Kinds of comparisons.
 const (
-	Like    Kind = iota // text with wildcards
-	Regex               // a regular expression
-	Network             // an address in a network
-	Empty               // absent, or without a value
-	Exists              // there, with a value
-	Number              // less, greater
-	Moment              // a part of a time
-	Other               // another field of the same event
+	Like     Kind = iota // text with wildcards
+	Regex                // a regular expression
+	Network              // an address in a network
+	Empty                // absent, or without a value
+	Exists               // there, with a value
+	Number               // less, greater
+	TimePart             // a part of a time
+	Other                // another field of the same event
 )
 
 // Order compares numbers.
@@ -95,7 +95,7 @@ type Test struct {
 	ByNumber      bool
 }
 
-func is(t Test) *Expr { return &Expr{Op: Is, Test: &t} }
+func testExpr(t Test) *Expr { return &Expr{Op: Is, Test: &t} }
 
 func join(op Op, of []*Expr) *Expr {
 	if len(of) == 1 {

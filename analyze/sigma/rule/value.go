@@ -12,42 +12,42 @@ const formsMax = 3125
 // value turns one value under a key into comparisons, of which one must hold.
 func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 	switch {
-	case v.kind == isList || v.kind == isMap:
+	case v.kind == kindList || v.kind == kindMap:
 		return nil, v.errorf("%s wants a value, not more fields", m.name())
-	case v.kind == isNull:
-		if m.set&^(gAll|gNeq) != 0 {
+	case v.kind == kindNull:
+		if m.groups&^(gAll|gNeq) != 0 {
 			return nil, v.errorf("null takes no modifier")
 		}
 		if m.field == "" {
 			return nil, v.errorf("a keyword cannot be null")
 		}
-		return []*Expr{is(Test{Field: m.field, Kind: Empty})}, nil
-	case m.set&gExists != 0:
+		return []*Expr{testExpr(Test{Field: m.field, Kind: Empty})}, nil
+	case m.groups&gExists != 0:
 		return m.exists(v)
-	case m.set&gOther != 0:
-		return []*Expr{is(Test{
-			Field: m.field, Kind: Other, With: v.text, Cased: m.set&gCased != 0, Before: m.before, After: m.after, ByNumber: m.set&gOrder != 0, Order: m.order,
+	case m.groups&gFieldRef != 0:
+		return []*Expr{testExpr(Test{
+			Field: m.field, Kind: Other, With: v.text, Cased: m.groups&gCased != 0, Before: m.before, After: m.after, ByNumber: m.groups&gOrder != 0, Order: m.order,
 		})}, nil
-	case m.set&(gOrder|gMoment) != 0:
+	case m.groups&(gOrder|gTimePart) != 0:
 		text := v.text
-		if v.other != "" {
-			text = v.other
+		if v.decimal != "" {
+			text = v.decimal
 		}
 		n, ok := ParseExact(text)
 		if !ok {
 			return nil, v.errorf("%q is no number", v.text)
 		}
 		t := Test{Field: m.field, Kind: Number, Order: m.order, Value: n}
-		if m.set&gMoment != 0 {
-			t.Kind, t.Part = Moment, m.part
+		if m.groups&gTimePart != 0 {
+			t.Kind, t.Part = TimePart, m.part
 		}
-		return []*Expr{is(t)}, nil
+		return []*Expr{testExpr(t)}, nil
 	}
 	texts := []string{v.text}
-	if v.other != "" { // 0x10 is also 16
-		texts = append(texts, v.other)
+	if v.decimal != "" { // 0x10 is also 16
+		texts = append(texts, v.decimal)
 	}
-	if m.set&gExpand != 0 {
+	if m.groups&gExpand != 0 {
 		var err error
 		if texts, err = r.expand(m, v); err != nil {
 			return nil, err
@@ -55,7 +55,7 @@ func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 	}
 	var all []*Expr
 	for _, text := range texts {
-		forms, err := m.forms(v, text)
+		forms, err := m.comparisons(v, text)
 		if err != nil {
 			return nil, err
 		}
@@ -74,7 +74,7 @@ func (m *modifiers) name() string {
 }
 
 func (m *modifiers) exists(v *node) ([]*Expr, error) {
-	x := is(Test{Field: m.field, Kind: Exists})
+	x := testExpr(Test{Field: m.field, Kind: Exists})
 	switch strings.ToLower(v.text) {
 	case "true", "yes": // the older YAML took yes and no for truths
 		return []*Expr{x}, nil
@@ -84,10 +84,10 @@ func (m *modifiers) exists(v *node) ([]*Expr, error) {
 	return nil, v.errorf("exists wants true or false, not %q", v.text)
 }
 
-// forms compares with one text, after placeholders are gone.
-func (m *modifiers) forms(v *node, text string) ([]*Expr, error) {
+// comparisons compares with one text, after placeholders are gone.
+func (m *modifiers) comparisons(v *node, text string) ([]*Expr, error) {
 	switch {
-	case m.set&gRegex != 0:
+	case m.groups&gRegex != 0:
 		if m.before != m.after { // contains is what a regular expression does anyway
 			text = map[bool]string{true: `^(?:` + text + `)`, false: `(?:` + text + `)$`}[m.after]
 		}
@@ -95,8 +95,8 @@ func (m *modifiers) forms(v *node, text string) ([]*Expr, error) {
 		if err != nil {
 			return nil, v.errorf("regular expression: %v", err)
 		}
-		return []*Expr{is(Test{Field: m.field, Kind: Regex, Regex: re, Cased: true})}, nil
-	case m.set&gNetwork != 0:
+		return []*Expr{testExpr(Test{Field: m.field, Kind: Regex, Regex: re, Cased: true})}, nil
+	case m.groups&gNetwork != 0:
 		p, err := netip.ParsePrefix(text)
 		if err != nil {
 			a, addrErr := netip.ParseAddr(text)
@@ -105,33 +105,33 @@ func (m *modifiers) forms(v *node, text string) ([]*Expr, error) {
 			}
 			p = netip.PrefixFrom(a, a.BitLen())
 		}
-		return []*Expr{is(Test{Field: m.field, Kind: Network, Network: p.Masked()})}, nil
+		return []*Expr{testExpr(Test{Field: m.field, Kind: Network, Network: p.Masked()})}, nil
 	}
 	all := []Pattern{parsePattern(text)}
-	if m.set&gDash != 0 {
+	if m.groups&gDash != 0 {
 		var ok bool
-		if all, ok = dashes(all[0]); !ok {
+		if all, ok = expandDashes(all[0]); !ok {
 			return nil, v.errorf("windash makes more than %d values of this one", formsMax)
 		}
 	}
-	cased := m.set&gCased != 0
+	cased := m.groups&gCased != 0
 	if len(m.encode) > 0 {
 		var err error
-		if all, err = m.encoded(v, all); err != nil {
+		if all, err = m.applyEncodings(v, all); err != nil {
 			return nil, err
 		}
 		cased = cased || strings.HasPrefix(m.encode[len(m.encode)-1], "base64")
 	}
 	out := make([]*Expr, len(all))
 	for i, p := range all {
-		out[i] = is(m.like(p, cased))
+		out[i] = testExpr(m.patternTest(p, cased))
 	}
 	return out, nil
 }
 
-// like compares with a pattern; "" and "*" ask whether there is a value at all.
-func (m *modifiers) like(p Pattern, cased bool) Test {
-	t := Test{Field: m.field, Kind: Like, Cased: cased, Pattern: p.anywhere(m.before || m.field == "", m.after || m.field == "")}
+// patternTest compares with a pattern; "" and "*" ask whether there is a value at all.
+func (m *modifiers) patternTest(p Pattern, cased bool) Test {
+	t := Test{Field: m.field, Kind: Like, Cased: cased, Pattern: p.withStars(m.before || m.field == "", m.after || m.field == "")}
 	switch {
 	case len(t.Pattern) == 1 && t.Pattern[0] == "":
 		return Test{Field: m.field, Kind: Empty}
@@ -175,7 +175,7 @@ func (r *reader) expand(m *modifiers, v *node) ([]string, error) {
 		if len(values) == 0 {
 			return nil, v.errorf("the site gives no value to %s", name)
 		}
-		if m.set&gRegex != 0 {
+		if m.groups&gRegex != 0 {
 			quoted := make([]string, len(values))
 			for i, s := range values {
 				quoted[i] = regexp.QuoteMeta(s)

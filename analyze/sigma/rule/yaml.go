@@ -31,12 +31,12 @@ func (e *Error) Error() string {
 type kind uint8
 
 const (
-	isNull kind = iota
-	isText
-	isNumber
-	isBool
-	isList
-	isMap
+	kindNull kind = iota
+	kindText
+	kindNumber
+	kindBool
+	kindList
+	kindMap
 )
 
 // node is a piece of YAML with its place.
@@ -44,7 +44,7 @@ type node struct {
 	kind         kind
 	line, column int
 	text         string // of a scalar, as written
-	other        string // of a number written unusually (0x10): its decimal digits
+	decimal      string // of a number written unusually (0x10): its decimal digits
 	list         []*node
 	keys         []entry
 }
@@ -77,17 +77,17 @@ type tree struct {
 	budget  int
 }
 
-// documents reads the documents of a YAML text.
-func documents(text []byte) ([]*node, error) {
+// parseDocuments reads the documents of a YAML text.
+func parseDocuments(text []byte) ([]*node, error) {
 	if len(text) > fileMax {
 		return nil, &Error{Line: 1, Column: 1, Reason: fmt.Sprintf("the file has %d bytes; %d are allowed", len(text), fileMax)}
 	}
 	if !utf8.Valid(text) {
 		return nil, &Error{Line: 1, Column: 1, Reason: "the file is not UTF-8"}
 	}
-	file, wrong := yamltext.Parse(text)
-	if wrong != nil {
-		return nil, &Error{Line: wrong.Line, Column: wrong.Column, Reason: wrong.Reason}
+	file, parseErr := yamltext.Parse(text)
+	if parseErr != nil {
+		return nil, &Error{Line: parseErr.Line, Column: parseErr.Column, Reason: parseErr.Reason}
 	}
 	t := tree{anchors: map[string]ast.Node{}, budget: nodesMax}
 	var all []*node
@@ -99,7 +99,7 @@ func documents(text []byte) ([]*node, error) {
 		if err != nil {
 			return nil, err
 		}
-		if n.kind != isNull {
+		if n.kind != kindNull {
 			all = append(all, n)
 		}
 	}
@@ -120,7 +120,7 @@ func (t *tree) node(from ast.Node, depth int) (*node, error) {
 	case *ast.MappingValueNode:
 		return n, t.members(n, []*ast.MappingValueNode{v}, depth)
 	case *ast.SequenceNode:
-		n.kind = isList
+		n.kind = kindList
 		for _, item := range v.Values {
 			sub, err := t.node(item, depth+1)
 			if err != nil {
@@ -140,7 +140,7 @@ func (t *tree) node(from ast.Node, depth int) (*node, error) {
 	case *ast.TagNode:
 		sub, err := t.node(v.Value, depth+1)
 		if err == nil && v.Start.Value == "!!str" {
-			sub.kind, sub.other = isText, ""
+			sub.kind, sub.decimal = kindText, ""
 		}
 		return sub, err
 	default:
@@ -150,13 +150,13 @@ func (t *tree) node(from ast.Node, depth int) (*node, error) {
 }
 
 func (t *tree) members(n *node, values []*ast.MappingValueNode, depth int) error {
-	n.kind = isMap
+	n.kind = kindMap
 	for _, m := range values {
 		key, err := t.node(m.Key, depth+1)
 		if err != nil {
 			return err
 		}
-		if key.kind == isList || key.kind == isMap {
+		if key.kind == kindList || key.kind == kindMap {
 			return key.errorf("a key is text")
 		}
 		if n.get(key.text) != nil {
@@ -166,7 +166,7 @@ func (t *tree) members(n *node, values []*ast.MappingValueNode, depth int) error
 		if err != nil {
 			return err
 		}
-		if value.kind == isNull && value.line == 1 && value.column == 1 { // nothing stands there, so it has no place
+		if value.kind == kindNull && value.line == 1 && value.column == 1 { // nothing stands there, so it has no place
 			value.line, value.column = key.line, key.column
 		}
 		n.keys = append(n.keys, entry{key.text, key, value})
@@ -179,23 +179,23 @@ func (n *node) scalar(from ast.Node) error {
 	switch v := from.(type) {
 	case *ast.NullNode:
 	case *ast.StringNode:
-		n.kind, n.text = isText, v.Value
+		n.kind, n.text = kindText, v.Value
 	case *ast.LiteralNode:
-		n.kind, n.text = isText, v.Value.Value
+		n.kind, n.text = kindText, v.Value.Value
 	case *ast.BoolNode:
-		n.kind, n.text = isBool, fmt.Sprint(v.Value)
+		n.kind, n.text = kindBool, fmt.Sprint(v.Value)
 	case *ast.IntegerNode:
-		n.kind, n.text = isNumber, written
+		n.kind, n.text = kindNumber, written
 		if digits := fmt.Sprint(v.Value); digits != written {
-			n.other = digits
+			n.decimal = digits
 		}
 	case *ast.FloatNode:
-		n.kind, n.text = isNumber, written
+		n.kind, n.text = kindNumber, written
 		if digits := fmt.Sprint(v.Value); digits != written {
-			n.other = digits
+			n.decimal = digits
 		}
 	case *ast.InfinityNode, *ast.NanNode:
-		n.kind, n.text = isText, written
+		n.kind, n.text = kindText, written
 	case *ast.MergeKeyNode:
 		return n.errorf("merge keys (<<) are not of Sigma: write the values out")
 	default:
