@@ -2,18 +2,19 @@ package rule
 
 import "github.com/goccy/go-yaml/ast"
 
-// Selections reads Sigma's way of choosing events where it stands in YAML of another kind. One serves one file: it knows the anchors it has passed.
+// Selections parses Sigma selections that are embedded in another kind of YAML file. Use one for each file, because it
+// remembers the anchors that it has seen.
 type Selections struct {
 	reader reader
 	tree   tree
 }
 
-// NewSelections begins a file.
+// NewSelections returns a parser for one file.
 func NewSelections(options Options) *Selections {
 	return &Selections{reader{options}, tree{anchors: map[string]ast.Node{}, budget: nodesMax}}
 }
 
-// Read reads one selection, or named ones with their condition. Errors are *Error.
+// Read parses one selection, or named selections with their condition. Errors are of type *Error.
 func (s *Selections) Read(from ast.Node) (*Expr, error) {
 	n, err := s.tree.node(from, 0)
 	if err != nil {

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// conditionParser parses conditions over the selections of one rule.
+// conditionParser parses conditions over the selections of one rule, with this grammar:
 //
 //	or  = and { "or" and }        not  = "not" not | "(" or ")" | ("1"|"any"|"all") "of" ("them" | pattern) | name
 //	and = not { "and" not }       all  = or [ "|" "count" "(" [field] ")" [ "by" field { "," field } ] order number ]
@@ -20,7 +20,7 @@ type conditionParser struct {
 	depth  int
 }
 
-// token is a piece of a condition and where it begins.
+// token is a word or symbol of a condition, with its offset.
 type token struct {
 	text string
 	at   int
@@ -47,7 +47,7 @@ func (c *conditionParser) parse(n, timeframe *node) (*Expr, *Correlation, error)
 	return x, nil, nil
 }
 
-// errorf names the place of the next word.
+// errorf returns an error at the position of the next token.
 func (c *conditionParser) errorf(format string, args ...any) error {
 	place := *c.source
 	if !strings.Contains(c.source.text, "\n") {
@@ -123,7 +123,7 @@ func (c *conditionParser) not() (*Expr, error) {
 	return nil, c.errorf("there is no selection %q", c.peek())
 }
 
-// quantifier reads "1 of …" and "all of …".
+// quantifier parses "1 of …" and "all of …".
 func (c *conditionParser) quantifier() (*Expr, error) {
 	op := Or
 	switch how := strings.ToLower(c.peek()); how {
@@ -153,7 +153,7 @@ func (c *conditionParser) quantifier() (*Expr, error) {
 
 var comparisonOperators = map[string]Order{"<": Less, "<=": LessEqual, ">": Greater, ">=": GreaterEqual, "=": Equal, "==": Equal, "!=": Unequal}
 
-// aggregation reads what the first Sigma wrote behind a "|".
+// aggregation parses the Sigma 1 aggregation expression that follows a "|".
 func (c *conditionParser) aggregation(timeframe *node) (*Correlation, error) {
 	types := map[string]CorrelationType{"count": EventCount, "sum": ValueSum, "avg": ValueAverage}
 	w := &Correlation{}

@@ -91,7 +91,7 @@ var timespanUnits = map[byte]time.Duration{
 	's': time.Second, 'm': time.Minute, 'h': time.Hour, 'd': 24 * time.Hour, 'w': 7 * 24 * time.Hour, 'M': 30 * 24 * time.Hour, 'y': 365 * 24 * time.Hour,
 }
 
-// parseTimespan reads "15m".
+// parseTimespan parses a duration such as "15m".
 func parseTimespan(n *node) (time.Duration, error) {
 	if len(n.text) >= 2 {
 		unit := timespanUnits[n.text[len(n.text)-1]]
@@ -153,7 +153,7 @@ func (co *Correlation) parseCondition(n *node) error {
 	return nil
 }
 
-// Reached gives the count at which the condition comes true and stays so, 0 when there is none.
+// Reached returns the count at which the condition becomes true and stays true, or 0 if there is no such count.
 func (co *Correlation) Reached() int {
 	switch co.Type {
 	case EventCount, ValueCount:

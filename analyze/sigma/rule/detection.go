@@ -2,7 +2,7 @@ package rule
 
 import "strings"
 
-// detection reads selections and the condition over them.
+// detection parses the selections and the condition over them.
 func (r *reader) detection(d *node) (*Expr, *Correlation, error) {
 	if d.kind != kindMap {
 		return nil, nil, d.errorf("detection has members: selections and a condition")
@@ -48,7 +48,8 @@ func (r *reader) detection(d *node) (*Expr, *Correlation, error) {
 	return join(Or, all), window, nil
 }
 
-// selection reads one search identifier: a map (all of it), a list of maps or keywords (one of them), or a single keyword.
+// selection parses one search identifier: a map (all entries must match), a list of maps or keywords (any must match),
+// or a single keyword.
 func (r *reader) selection(n *node) (*Expr, error) {
 	switch n.kind {
 	case kindMap:
@@ -127,7 +128,8 @@ func (r *reader) values(m *modifiers, v *node) (*Expr, error) {
 	return x, nil
 }
 
-// matchesSelectionName tells whether a name fits a pattern with "*". Names that begin with "_" are only meant by patterns that do as well.
+// matchesSelectionName reports whether a name matches a pattern with "*" wildcards. A name that begins with "_" matches
+// only patterns that also do.
 func matchesSelectionName(pattern, name string) bool {
 	if strings.HasPrefix(name, "_") && !strings.HasPrefix(pattern, "_") {
 		return false

@@ -1,11 +1,15 @@
-// Package rule reads Sigma: detection rules, correlation rules and filters, as SigmaHQ writes them (specification 2.x), into trees of comparisons.
+// Package rule parses Sigma detection rules, correlation rules and filters, as SigmaHQ writes them (specification 2.x),
+// into trees of comparisons.
 //
-// A rule is read whole or refused: Read says where (line and column) and why. Modifiers are resolved here, so what remains of
+// A rule is either parsed completely or rejected, in which case Read reports the line, the column and the reason.
+// Modifiers are resolved during parsing, so
 //
 //	CommandLine|windash|contains: ' -enc'
 //
-// is five comparisons of one field, joined by "or". Which log line has which field is not known here, and nothing is matched.
+// becomes five comparisons of one field, joined by "or". This package does not map fields to logs and does not match
+// events.
 //
-// Values are read as the specification says: "*" and "?" are wildcards, "\" escapes these and itself and is plain elsewhere. Case is kept: who
-// compares folds it unless the comparison is Cased. Anchors of YAML are followed, within a bound.
+// Values follow the specification: "*" and "?" are wildcards, and "\" escapes these and itself but is literal
+// elsewhere. Case is preserved; the matcher folds it unless the comparison is Cased. YAML anchors are followed, up to a
+// limit.
 package rule

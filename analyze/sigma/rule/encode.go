@@ -8,10 +8,11 @@ import (
 	"unicode/utf8"
 )
 
-// dashChars are the characters that Windows programs take for the beginning of an option.
+// dashChars are the characters that Windows programs accept at the start of an option.
 const dashChars = "-/–—―"
 
-// expandDashes writes every beginning of an option (a dash before a word, with none before it) in all five ways.
+// expandDashes implements the windash modifier. It writes every option prefix (a dash before a word, with no word
+// before it) in all five ways, and returns false if that gives too many patterns.
 func expandDashes(p Pattern) ([]Pattern, bool) {
 	all := []Pattern{{}}
 	for _, piece := range p {
@@ -98,7 +99,8 @@ func encode(text, how string) []string {
 	return []string{utf16Text(text, how)}
 }
 
-// base64AtOffset is what stays the same of text in base64 when so many bytes stand before it.
+// base64AtOffset returns the part of the base64 encoding of text that does not depend on the surrounding bytes, when
+// shift bytes precede it.
 func base64AtOffset(text string, shift int) string {
 	coded := base64.StdEncoding.EncodeToString(append(make([]byte, shift), text...))
 	from := [3]int{0, 2, 3}[shift]

@@ -5,13 +5,14 @@ import (
 	"strconv"
 )
 
-// Exact is a number as the nearest float64, and what that lacks of a whole one: numbers above 2^53 differ by less than a float64 can tell.
+// Exact represents a number as the nearest float64 (Near) plus the integer remainder (Lacks), because a float64 cannot
+// distinguish all integers above 2^53.
 type Exact struct {
 	Near  float64
 	Lacks int64
 }
 
-// Whole is a number without a sign.
+// Whole converts an unsigned integer.
 func Whole(n uint64) Exact {
 	near := float64(n)
 	if near >= 1<<64 {
@@ -20,7 +21,7 @@ func Whole(n uint64) Exact {
 	return Exact{near, int64(n - uint64(near))}
 }
 
-// Signed is a number that may be negative.
+// Signed converts a signed integer.
 func Signed(n int64) Exact {
 	if n >= 0 {
 		return Whole(uint64(n))
@@ -41,7 +42,7 @@ func ParseExact(text string) (Exact, bool) {
 	return Exact{Near: f}, err == nil && !math.IsNaN(f) && !math.IsInf(f, 0)
 }
 
-// HoldsExactly compares a with b.
+// HoldsExactly reports whether the relation holds between a and b, without loss of precision.
 func (o Order) HoldsExactly(a, b Exact) bool {
 	if a.Near != b.Near {
 		return o.Holds(a.Near, b.Near)

@@ -4,7 +4,7 @@ import (
 	"strings"
 )
 
-// modifierGroup sorts modifiers by what they may stand beside.
+// modifierGroup is a bit set that classifies modifiers by which others they can be combined with.
 type modifierGroup uint16
 
 const (
@@ -24,7 +24,7 @@ const (
 	gExpand
 )
 
-// modifierGroups are the modifiers of the specification.
+// modifierGroups maps each modifier of the specification to its group.
 var modifierGroups = map[string]modifierGroup{
 	"all": gAll, "neq": gNeq, "cased": gCased, "contains": gSubstring, "startswith": gSubstring, "endswith": gSubstring,
 	"re": gRegex, "i": gFlag, "m": gFlag, "s": gFlag, "cidr": gNetwork, "exists": gExists,
@@ -34,7 +34,7 @@ var modifierGroups = map[string]modifierGroup{
 	"wide": gEncode, "utf16": gEncode, "utf16le": gEncode, "utf16be": gEncode, "expand": gExpand,
 }
 
-// compatibleGroups says what may stand beside a modifier that changes the kind of the comparison.
+// compatibleGroups lists, for each group that changes the kind of comparison, the groups that it can be combined with.
 var compatibleGroups = []struct{ one, others modifierGroup }{
 	{gRegex, gFlag | gAll | gNeq | gCased | gSubstring | gExpand},
 	{gFlag, gRegex | gFlag | gAll | gNeq | gCased | gSubstring | gExpand},
@@ -49,11 +49,11 @@ var orders = map[string]Order{"lt": Less, "lte": LessEqual, "gt": Greater, "gte"
 
 var timeParts = map[string]Part{"minute": Minute, "hour": Hour, "day": Day, "week": Week, "month": Month, "year": Year}
 
-// modifiers are those of one key.
+// modifiers holds the field and the modifiers of one key.
 type modifiers struct {
 	field         string
 	groups        modifierGroup
-	before, after bool // more text is allowed there
+	before, after bool // extra text is allowed before or after the value
 	flags         string
 	order         Order
 	part          Part

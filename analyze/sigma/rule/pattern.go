@@ -5,10 +5,11 @@ import (
 	"strings"
 )
 
-// Pattern is text with wildcards: the pieces between its "*". One piece is text without any. AnyOne in a piece is a "?".
+// Pattern is text with wildcards, stored as the pieces between its "*". A single piece means that there is no "*".
+// AnyOne in a piece is a "?".
 type Pattern []string
 
-// AnyOne stands for any one character. No UTF-8 text has this byte.
+// AnyOne is the wildcard for any single character. This byte never occurs in UTF-8.
 const AnyOne = '\xf8'
 
 // parsePattern reads wildcards and escapes.
@@ -32,7 +33,7 @@ func parsePattern(text string) Pattern {
 	return append(all, piece.String()).collapseStars()
 }
 
-// collapseStars makes one "*" of several.
+// collapseStars merges consecutive "*" into one.
 func (p Pattern) collapseStars() Pattern {
 	if len(p) < 3 {
 		return p
@@ -41,7 +42,7 @@ func (p Pattern) collapseStars() Pattern {
 	return append(append(Pattern{p[0]}, inner...), p[len(p)-1])
 }
 
-// Plain returns text without wildcards.
+// Plain returns the pattern's text, or false if it has wildcards.
 func (p Pattern) Plain() (string, bool) {
 	if len(p) != 1 || strings.IndexByte(p[0], AnyOne) >= 0 {
 		return "", false
@@ -49,7 +50,7 @@ func (p Pattern) Plain() (string, bool) {
 	return p[0], true
 }
 
-// withStars puts "*" before, after, or on both sides.
+// withStars adds "*" before the pattern, after it, or both.
 func (p Pattern) withStars(before, after bool) Pattern {
 	if before {
 		p = append(Pattern{""}, p...)
@@ -60,7 +61,7 @@ func (p Pattern) withStars(before, after bool) Pattern {
 	return p.collapseStars()
 }
 
-// String writes the pattern as a rule would.
+// String formats the pattern in Sigma syntax.
 func (p Pattern) String() string {
 	all := make([]string, len(p))
 	escape := strings.NewReplacer(`\`, `\\`, "*", `\*`, "?", `\?`, string([]byte{AnyOne}), "?")

@@ -8,19 +8,20 @@ import (
 	"fengsui/analyze/signature/pcre"
 )
 
-// Regexp is a regular expression over one value, with the meaning of Go's package regexp. Values of ASCII, which nearly all are, are given to the engine of
-// the packet rules: it reads each byte once. That one also takes what Go's cannot express (look-around, back references), within its budget of steps.
+// Regexp is a regular expression over one value, with the semantics of Go's package regexp. ASCII values, which are
+// nearly all values, are matched by the engine of the packet rules (package pcre), which reads each byte once. That
+// engine also handles expressions that Go's cannot (look-around, back references), within its step budget.
 type Regexp struct {
 	Text    string         // with its flags
-	Literal string         // text that every match holds, "" when there is none that is sure
-	linear  *regexp.Regexp // nil: only perl can
-	perl    *pcre.Regex    // nil: only linear can
+	Literal string         // text that every match contains; "" if none is certain
+	linear  *regexp.Regexp // nil if only perl supports the expression
+	perl    *pcre.Regex    // nil if only linear supports the expression
 }
 
 // Scratch is the working memory for regular expressions, one for each goroutine.
 type Scratch = pcre.Scratch
 
-// compileRegexp takes the flags i, m and s.
+// compileRegexp compiles an expression with any of the flags i, m and s.
 func compileRegexp(text, flags string) (*Regexp, error) {
 	r := &Regexp{Text: text}
 	if flags != "" {
@@ -43,7 +44,7 @@ func compileRegexp(text, flags string) (*Regexp, error) {
 	return r, nil
 }
 
-// Match tells whether there is a match anywhere in v.
+// Match reports whether there is a match anywhere in v.
 func (r *Regexp) Match(s *Scratch, v []byte) bool {
 	if r.linear != nil && (r.perl == nil || !isASCII(v)) {
 		return r.linear.Match(v)
@@ -61,7 +62,7 @@ func isASCII(v []byte) bool {
 	return true
 }
 
-// requiredLiteral finds the longest text that stands in every match.
+// requiredLiteral returns the longest text that occurs in every match.
 func requiredLiteral(re *syntax.Regexp) string {
 	switch re.Op {
 	case syntax.OpLiteral:

@@ -9,7 +9,7 @@ import (
 	"fengsui/analyze/document"
 )
 
-// Rule is one document: a detection, a correlation of others, or a filter for others.
+// Rule is one YAML document: a detection, a correlation of other rules, or a filter for other rules.
 type Rule struct {
 	File       string
 	Line       int // where its document begins
@@ -19,16 +19,16 @@ type Rule struct {
 	Status     string
 	Level      string // informational, low, medium, high, critical, or ""
 	Tags       []string
-	Fields     []string // those its author wants to be shown
+	Fields     []string // fields that its author wants to be shown
 	Source     Source
-	Condition  *Expr        // of a detection; of a filter what must hold as well
+	Condition  *Expr        // of a detection; for a filter, the additional condition
 	Window     *Correlation // of a correlation, and of a detection with the old "| count() …"
 	Filters    []string     // of a filter: the rules it narrows, by id or name; "any" for all
 	IsFilter   bool
 	Correlates bool // the document is a correlation and has no condition of its own
 }
 
-// Key names a rule for people and machines: its id, else its name, else its title.
+// Key identifies a rule: its id, or else its name, or else its title.
 func (r *Rule) Key() string {
 	switch {
 	case r.ID != "":
@@ -39,7 +39,7 @@ func (r *Rule) Key() string {
 	return r.Title
 }
 
-// Techniques are the ATT&CK techniques among the tags: T1059.001.
+// Techniques returns the ATT&CK techniques among the tags, such as T1059.001.
 func (r *Rule) Techniques() []string {
 	var all []string
 	for _, tag := range r.Tags {
@@ -51,7 +51,7 @@ func (r *Rule) Techniques() []string {
 	return all
 }
 
-// Source is where a rule wants to look; an empty part is any.
+// Source is a rule's logsource. An empty field matches anything.
 type Source struct{ Product, Category, Service string }
 
 // CorrelationType is how events are correlated.
@@ -75,7 +75,7 @@ type Bound struct {
 	Value float64
 }
 
-// Correlation joins the hits of rules within a time.
+// Correlation combines the matches of rules within a time window.
 type Correlation struct {
 	Type       CorrelationType
 	Rules      []string                     // by id or name; none for the old "| count()": the rule itself
@@ -88,14 +88,14 @@ type Correlation struct {
 	Generate   bool    // the rules it names alert on their own as well
 }
 
-// Options are what a site adds to the rules.
+// Options are the site-specific inputs for parsing rules.
 type Options struct {
-	Values map[string][]string // of placeholders: Administrators → their names
-	Check  bool                // only see whether rules can be read: placeholders may lack a value, which each site gives for itself
+	Values map[string][]string // placeholder values, such as Administrators → their names
+	Check  bool                // only validate the rules: placeholders may lack a value, because each site supplies its own
 }
 
-// Read reads the documents of one file. What is refused comes as *Error, one for each document; the others are read all the same. YAML that has nothing of a
-// rule is passed over.
+// Read parses the documents of one file. It returns an *Error for each rejected document and still parses the others.
+// YAML that has none of a rule's keys is skipped.
 func Read(file string, text []byte, options Options) ([]*Rule, []*Error) {
 	docs, err := parseDocuments(document.PlainText(text))
 	if err != nil {
@@ -119,7 +119,7 @@ func Read(file string, text []byte, options Options) ([]*Rule, []*Error) {
 	return rules, refused
 }
 
-// isUnrelatedYAML tells a document that is no rule at all: folders of rules hold other YAML, too.
+// isUnrelatedYAML reports whether a document is not a rule at all. Folders of rules also hold other YAML.
 func (n *node) isUnrelatedYAML() bool {
 	return n.kind == kindMap && !slices.ContainsFunc([]string{"title", "logsource", "detection", "correlation", "filter", "action"}, func(key string) bool { return n.get(key) != nil })
 }
@@ -135,7 +135,8 @@ func fileError(file string, err error) *Error {
 
 type reader struct{ options Options }
 
-// applyActions applies the old way of writing variants: a document with "action: global" gives its members to those that follow.
+// applyActions expands the legacy syntax for rule variants, in which a document with "action: global" passes its
+// members to those that follow.
 func (r *reader) applyActions(docs []*node) []*node {
 	var global, last *node
 	var all []*node
@@ -161,7 +162,7 @@ func (r *reader) applyActions(docs []*node) []*node {
 	return all
 }
 
-// merge lays the members of b over those of a.
+// merge returns a with the members of b merged over it.
 func merge(a, b *node) *node {
 	if a == nil || a.kind != kindMap || b.kind != kindMap {
 		return b
@@ -236,7 +237,7 @@ func (r *reader) rule(doc *node) (*Rule, error) {
 	return out, err
 }
 
-// parseStrings reads a text or a list of them.
+// parseStrings parses a string or a list of strings.
 func parseStrings(n *node) ([]string, error) {
 	switch {
 	case n == nil || n.kind == kindNull:

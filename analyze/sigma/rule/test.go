@@ -7,17 +7,17 @@ type Op uint8
 
 // Ops.
 const (
-	Is  Op = iota // one comparison
+	Is  Op = iota // a single comparison
 	And           // all parts
-	Or            // one of them
-	Not           // not its only part
+	Or            // any part
+	Not           // the negation of its only part
 )
 
-// Expr is a condition: a comparison, or others joined.
+// Expr is a condition: a comparison, or a combination of other conditions.
 type Expr struct {
 	Op   Op
 	Of   []*Expr
-	Test *Test // of Is
+	Test *Test // set if Op is Is
 }
 
 // Kind says how a value is compared.
@@ -29,13 +29,13 @@ const (
 	Regex                // a regular expression
 	Network              // an address in a network
 	Empty                // absent, or without a value
-	Exists               // there, with a value
-	Number               // less, greater
-	TimePart             // a part of a time
+	Exists               // present, with a value
+	Number               // a numeric comparison
+	TimePart             // a part of a timestamp
 	Other                // another field of the same event
 )
 
-// Order compares numbers.
+// Order is a comparison operator for numbers.
 type Order uint8
 
 // Orders.
@@ -48,7 +48,7 @@ const (
 	Unequal
 )
 
-// Holds compares a with b.
+// Holds reports whether the relation holds between a and b.
 func (o Order) Holds(a, b float64) bool {
 	switch o {
 	case Less:
@@ -65,7 +65,7 @@ func (o Order) Holds(a, b float64) bool {
 	return a == b
 }
 
-// Part is a part of a time.
+// Part is a component of a timestamp.
 type Part uint8
 
 // Parts of a time.
@@ -78,18 +78,19 @@ const (
 	Year
 )
 
-// Test is one comparison. Which fields beside Field and Kind have a meaning depends on Kind.
+// Test is one comparison. Kind determines which fields besides Field are used.
 type Test struct {
-	Field   string // as the rule names it; "" is any value of the event
+	Field   string // as the rule names it; "" means any value of the event
 	Kind    Kind
 	Cased   bool
 	Pattern Pattern // Like
 	Regex   *Regexp
 	Network netip.Prefix
-	Order   Order // Number, Moment, Other
-	Value   Exact // Number, Moment
-	Part    Part  // Moment
-	// Other: the field compared with. Before and After allow more text around its value; ByNumber compares with Order.
+	Order   Order // Number, TimePart, Other
+	Value   Exact // Number, TimePart
+	Part    Part  // TimePart
+	// For Other, With is the field to compare with. Before and After allow extra text around its value, and ByNumber
+	// compares numerically with Order.
 	With          string
 	Before, After bool
 	ByNumber      bool

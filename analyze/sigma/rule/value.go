@@ -6,10 +6,10 @@ import (
 	"strings"
 )
 
-// formsMax is the most comparisons that one value may become by windash, base64offset and expand.
+// formsMax is the maximum number of comparisons to which windash, base64offset and expand may expand one value.
 const formsMax = 3125
 
-// value turns one value under a key into comparisons, of which one must hold.
+// value converts one value under a key to comparisons, of which any must hold.
 func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 	switch {
 	case v.kind == kindList || v.kind == kindMap:
@@ -76,7 +76,7 @@ func (m *modifiers) name() string {
 func (m *modifiers) exists(v *node) ([]*Expr, error) {
 	x := testExpr(Test{Field: m.field, Kind: Exists})
 	switch strings.ToLower(v.text) {
-	case "true", "yes": // the older YAML took yes and no for truths
+	case "true", "yes": // YAML 1.1 treats yes and no as booleans
 		return []*Expr{x}, nil
 	case "false", "no":
 		return []*Expr{not(x)}, nil
@@ -84,11 +84,11 @@ func (m *modifiers) exists(v *node) ([]*Expr, error) {
 	return nil, v.errorf("exists wants true or false, not %q", v.text)
 }
 
-// comparisons compares with one text, after placeholders are gone.
+// comparisons returns the comparisons for one text whose placeholders are already expanded.
 func (m *modifiers) comparisons(v *node, text string) ([]*Expr, error) {
 	switch {
 	case m.groups&gRegex != 0:
-		if m.before != m.after { // contains is what a regular expression does anyway
+		if m.before != m.after { // contains needs no anchor, because a regular expression matches anywhere
 			text = map[bool]string{true: `^(?:` + text + `)`, false: `(?:` + text + `)$`}[m.after]
 		}
 		re, err := compileRegexp(text, m.flags)
@@ -129,7 +129,7 @@ func (m *modifiers) comparisons(v *node, text string) ([]*Expr, error) {
 	return out, nil
 }
 
-// patternTest compares with a pattern; "" and "*" ask whether there is a value at all.
+// patternTest returns the test for a pattern. The patterns "" and "*" test whether there is a value at all.
 func (m *modifiers) patternTest(p Pattern, cased bool) Test {
 	t := Test{Field: m.field, Kind: Like, Cased: cased, Pattern: p.withStars(m.before || m.field == "", m.after || m.field == "")}
 	switch {
@@ -143,7 +143,7 @@ func (m *modifiers) patternTest(p Pattern, cased bool) Test {
 
 var placeholder = regexp.MustCompile(`\\%|%\w+%`)
 
-// expand replaces %name% by the values the site gives to that name.
+// expand replaces %name% with the values that the site defines for that name.
 func (r *reader) expand(m *modifiers, v *node) ([]string, error) {
 	texts := []string{""}
 	add := func(more ...string) bool {
@@ -170,7 +170,7 @@ func (r *reader) expand(m *modifiers, v *node) ([]string, error) {
 		}
 		values := r.options.Values[strings.Trim(name, "%")]
 		if len(values) == 0 && r.options.Check {
-			values = []string{"0.0.0.0"} // of every kind that may be wanted
+			values = []string{"0.0.0.0"} // valid for every kind of comparison
 		}
 		if len(values) == 0 {
 			return nil, v.errorf("the site gives no value to %s", name)

@@ -12,11 +12,11 @@ import (
 // Limits of one file.
 const (
 	fileMax  = 1 << 20 // bytes
-	depthMax = 32      // of YAML within YAML
+	depthMax = 32      // nesting depth
 	nodesMax = 1 << 17 // after anchors have been followed
 )
 
-// Error is a refusal: where in the file, and why.
+// Error gives the position and the reason for which a rule was rejected.
 type Error struct {
 	File         string
 	Line, Column int
@@ -27,7 +27,7 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("%s:%d:%d: %s", e.File, e.Line, e.Column, e.Reason)
 }
 
-// kind is what a piece of YAML is.
+// kind is the type of a YAML node.
 type kind uint8
 
 const (
@@ -39,12 +39,12 @@ const (
 	kindMap
 )
 
-// node is a piece of YAML with its place.
+// node is a YAML value with its position.
 type node struct {
 	kind         kind
 	line, column int
 	text         string // of a scalar, as written
-	decimal      string // of a number written unusually (0x10): its decimal digits
+	decimal      string // the decimal form of a number that is written differently, such as 0x10
 	list         []*node
 	keys         []entry
 }
@@ -52,7 +52,7 @@ type node struct {
 // entry is a member of a map, in the order of the file.
 type entry struct {
 	key   string
-	at    *node // the key's place
+	at    *node // the key's position
 	value *node
 }
 
@@ -71,13 +71,13 @@ func (n *node) errorf(format string, args ...any) error {
 	return &Error{Line: n.line, Column: n.column, Reason: fmt.Sprintf(format, args...)}
 }
 
-// tree turns the library's syntax tree into nodes.
+// tree converts the YAML library's syntax tree to nodes.
 type tree struct {
 	anchors map[string]ast.Node
 	budget  int
 }
 
-// parseDocuments reads the documents of a YAML text.
+// parseDocuments parses the documents of a YAML text.
 func parseDocuments(text []byte) ([]*node, error) {
 	if len(text) > fileMax {
 		return nil, &Error{Line: 1, Column: 1, Reason: fmt.Sprintf("the file has %d bytes; %d are allowed", len(text), fileMax)}
@@ -166,7 +166,7 @@ func (t *tree) members(n *node, values []*ast.MappingValueNode, depth int) error
 		if err != nil {
 			return err
 		}
-		if value.kind == kindNull && value.line == 1 && value.column == 1 { // nothing stands there, so it has no place
+		if value.kind == kindNull && value.line == 1 && value.column == 1 { // an omitted value has no position, so use the key's
 			value.line, value.column = key.line, key.column
 		}
 		n.keys = append(n.keys, entry{key.text, key, value})
