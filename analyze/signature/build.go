@@ -24,18 +24,18 @@ type valueError struct {
 
 func (e *valueError) Error() string { return e.reason }
 
-func atOffset(offset int, format string, args ...any) error {
+func errorAt(offset int, format string, args ...any) error {
 	return &valueError{offset: offset, reason: fmt.Sprintf(format, args...)}
 }
 
-// list is a buffer of the rule being built with the keywords on it.
-type list struct {
-	buffer     *buffer // nil: packet or stream bytes
-	names      string
-	transforms []transform.Func
-	steps      []inspect.Step
-	absent     bool
-	orElse     bool
+// stepList is a buffer of the rule being built with the keywords on it.
+type stepList struct {
+	buffer         *buffer // nil: packet or stream bytes
+	transformNames string
+	transforms     []transform.Func
+	steps          []inspect.Step
+	absent         bool
+	orElse         bool
 }
 
 // builder compiles one rule.
@@ -43,39 +43,39 @@ type builder struct {
 	c     *compiler
 	src   *rule.Rule
 	out   *sig
-	lists []*list // lists[0] is the payload
-	cur   *list   // where keywords go now; not in lists before its first keyword
+	lists []*stepList // lists[0] is the payload
+	cur   *stepList   // where keywords go now; not in lists before its first keyword
 	// sticky: a sticky buffer is in force, so relative keywords stay in it whatever came before.
-	sticky  bool
-	last    *list                      // of the last content or pcre
-	lastTo  *inspect.Content           // the last content
-	fast    *inspect.Content           // marked fast_pattern
-	chop    [2]int                     // fast_pattern:offset,length
-	where   map[*inspect.Content]*list // which list a content is in
-	vars    map[string]inspect.Var
-	base64  *inspect.Base64 // base64_data: keywords go into it
-	decoded []inspect.Step
-	inner   bool // inside base64_data
+	sticky           bool
+	lastList         *stepList                      // of the last content or pcre
+	lastContent      *inspect.Content               // the last content
+	fastPattern      *inspect.Content               // marked fast_pattern
+	fastPatternRange [2]int                         // fast_pattern:offset,length
+	listOfContent    map[*inspect.Content]*stepList // which list a content is in
+	vars             map[string]inspect.Var
+	base64           *inspect.Base64 // base64_data: keywords go into it
+	base64Steps      []inspect.Step
+	inBase64Data     bool // inside base64_data
 
-	txApps     appSet // protocols of the header whose transactions the rule may look at; 0: any
-	flowSeen   bool   // looks at the flow or the single packet: never judged once per flow
-	streamSize bool
-	appProto   bool // has app-layer-protocol
+	txApps              appSet // protocols of the header whose transactions the rule may look at; 0: any
+	needsPerPacketCheck bool   // looks at the flow or the single packet: never judged once per flow
+	streamSize          bool
+	appProto            bool // has app-layer-protocol
 }
 
 func newBuilder(c *compiler, src *rule.Rule) *builder {
-	payload := &list{}
+	payload := &stepList{}
 	return &builder{
 		c: c, src: src, out: &sig{Meta: Meta{GID: 1, Priority: 3, File: src.Pos.File, Line: src.Pos.Line}, dirs: bothDirs},
-		lists: []*list{payload}, cur: payload, where: map[*inspect.Content]*list{},
+		lists: []*stepList{payload}, cur: payload, listOfContent: map[*inspect.Content]*stepList{},
 		vars: map[string]inspect.Var{},
 	}
 }
 
 // build compiles the rule or says why not.
 func (b *builder) build() (*sig, *Refusal) {
-	if b.elsewhere() {
-		return b.silent()
+	if b.hasUnmetRequirement() {
+		return b.buildPlaceholder()
 	}
 	if r := b.header(); r != nil {
 		return nil, r
@@ -102,7 +102,7 @@ func (b *builder) option(o rule.Option) *Refusal {
 			b.setBuffer(bf)
 			return nil
 		}
-		if bf := b.c.oneSide(findBuffer(o.Name), strings.TrimSpace(o.Value)); bf != nil {
+		if bf := b.c.directionalBuffer(findBuffer(o.Name), strings.TrimSpace(o.Value)); bf != nil {
 			b.setBuffer(bf)
 			return nil
 		}
@@ -160,35 +160,35 @@ func (b *builder) refuseAt(pos rule.Pos, keyword, reason string) *Refusal {
 	return &Refusal{File: pos.File, Line: pos.Line, Column: pos.Column, SID: sid, Keyword: keyword, Reason: reason}
 }
 
-// oneSide narrows a buffer to a direction, as in file.data:to_client, which => rules need; nil when it has no such side.
-func (c *compiler) oneSide(bf *buffer, side string) *buffer {
+// directionalBuffer narrows a buffer to a direction, as in file.data:to_client, which => rules need; nil when it has no such side.
+func (c *compiler) directionalBuffer(bf *buffer, side string) *buffer {
 	dirs := map[string]field.Dirs{"to_server": field.ToServer, "to_client": field.ToClient}[side]
 	if bf == nil || dirs == 0 {
 		return nil
 	}
 	name := bf.name + ":" + side
-	if known := c.sided[name]; known != nil {
+	if known := c.directionalBuffers[name]; known != nil {
 		return known
 	}
 	one := &buffer{name: name, multi: bf.multi, grows: bf.grows}
 	bf.apps.each(func(app flow.App) {
-		if f := *bf.at[app]; f.Dirs&dirs != 0 {
+		if f := *bf.byApp[app]; f.Dirs&dirs != 0 {
 			f.Dirs = dirs
-			one.at[app] = &f
+			one.byApp[app] = &f
 			one.apps |= appBit(app)
 		}
 	})
 	if one.apps == 0 {
 		return nil
 	}
-	c.sided[name] = one
+	c.directionalBuffers[name] = one
 	return one
 }
 
 // setBuffer makes a sticky buffer current.
 func (b *builder) setBuffer(bf *buffer) {
-	b.sticky, b.inner = true, false
-	b.cur = &list{buffer: bf}
+	b.sticky, b.inBase64Data = true, false
+	b.cur = &stepList{buffer: bf}
 }
 
 func (b *builder) addTransform(o rule.Option) error {
@@ -197,24 +197,24 @@ func (b *builder) addTransform(o rule.Option) error {
 		return err
 	}
 	if b.cur.buffer == nil {
-		return atOffset(0, "transform without a sticky buffer before it")
+		return errorAt(0, "transform without a sticky buffer before it")
 	}
 	if slices.Contains(b.lists, b.cur) { // keywords before it keep the buffer as it was
-		b.cur = &list{buffer: b.cur.buffer}
+		b.cur = &stepList{buffer: b.cur.buffer}
 	}
 	b.cur.transforms = append(b.cur.transforms, f)
-	b.cur.names += "+" + o.Name + ":" + o.Value
+	b.cur.transformNames += "+" + o.Name + ":" + o.Value
 	return nil
 }
 
-// settle puts the current list among those of the rule; a buffer used again goes on with the list it has, unless it has several values.
-func (b *builder) settle() *list {
+// commitList puts the current list among those of the rule; a buffer used again goes on with the list it has, unless it has several values.
+func (b *builder) commitList() *stepList {
 	if slices.Contains(b.lists, b.cur) {
 		return b.cur
 	}
 	if !b.cur.buffer.multi {
 		for _, l := range b.lists {
-			if l.buffer == b.cur.buffer && l.names == b.cur.names {
+			if l.buffer == b.cur.buffer && l.transformNames == b.cur.transformNames {
 				b.cur = l
 				return l
 			}
@@ -226,24 +226,24 @@ func (b *builder) settle() *list {
 
 // addStep adds a keyword to the current buffer; a relative one outside sticky buffers goes where the last content or pcre is.
 func (b *builder) addStep(s inspect.Step, relative bool) {
-	if b.inner {
-		b.decoded = append(b.decoded, s)
+	if b.inBase64Data {
+		b.base64Steps = append(b.base64Steps, s)
 		return
 	}
-	l := b.settle()
-	if relative && !b.sticky && b.last != nil {
-		l = b.last
+	l := b.commitList()
+	if relative && !b.sticky && b.lastList != nil {
+		l = b.lastList
 	}
 	l.steps = append(l.steps, s)
 }
 
-// before gives the content that a relative keyword standing here leans on, nil when it is another keyword.
-func (b *builder) before() *inspect.Content {
-	steps := b.decoded
-	if !b.inner {
+// previousContent gives the content that a relative keyword standing here leans on, nil when it is another keyword.
+func (b *builder) previousContent() *inspect.Content {
+	steps := b.base64Steps
+	if !b.inBase64Data {
 		l := b.cur
-		if !b.sticky && b.last != nil {
-			l = b.last
+		if !b.sticky && b.lastList != nil {
+			l = b.lastList
 		}
 		steps = l.steps
 	}
@@ -263,13 +263,13 @@ func (b *builder) before() *inspect.Content {
 }
 
 // listOf finds or makes the list of a buffer without making it current.
-func (b *builder) listOf(bf *buffer) *list {
+func (b *builder) listOf(bf *buffer) *stepList {
 	for _, l := range b.lists {
-		if l.buffer == bf && l.names == "" {
+		if l.buffer == bf && l.transformNames == "" {
 			return l
 		}
 	}
-	l := &list{buffer: bf}
+	l := &stepList{buffer: bf}
 	b.lists = append(b.lists, l)
 	return l
 }

@@ -15,8 +15,8 @@ type buffer struct {
 	// header gives the bytes of a packet header, for packet buffers.
 	header func(p *packet.Packet) []byte
 
-	apps appSet // protocols that have it
-	at   [appsMax]*field.Buffer
+	apps  appSet // protocols that have it
+	byApp [appsMax]*field.Buffer
 	// multi and grows: true when so in any protocol.
 	multi, grows bool
 	frame        frameKind // for buffers of frames
@@ -41,20 +41,20 @@ type eventSet struct {
 
 // catalog is what the tables of package field say, by keyword. It is never written once made.
 type catalog struct {
-	buffers map[string]*buffer
-	numbers map[string]map[flow.App]*field.Number
-	tests   map[string]map[flow.App]*field.Test
-	frames  map[frameKind]*buffer
-	events  map[string]*eventSet
-	parsed  appSet // protocols whose transactions capture yields
-	files   appSet // protocols that carry files
-	fileIn  [appsMax]field.Dirs
-	stages  [appsMax]field.Stages
-	silent  [appsMax]func(v *field.View) bool
+	buffers  map[string]*buffer
+	numbers  map[string]map[flow.App]*field.Number
+	tests    map[string]map[flow.App]*field.Test
+	frames   map[frameKind]*buffer
+	events   map[string]*eventSet
+	parsed   appSet // protocols whose transactions capture yields
+	files    appSet // protocols that carry files
+	fileDirs [appsMax]field.Dirs
+	stages   [appsMax]field.Stages
+	silent   [appsMax]func(v *field.View) bool
 }
 
-// fields is the catalog of this build. Never written.
-var fields = makeCatalog(field.Protocols())
+// fieldCatalog is the catalog of this build. Never written.
+var fieldCatalog = makeCatalog(field.Protocols())
 
 func makeCatalog(list []field.Protocol) *catalog {
 	c := &catalog{
@@ -69,7 +69,7 @@ func makeCatalog(list []field.Protocol) *catalog {
 		c.parsed |= appBit(p.App)
 		if p.Files != 0 {
 			c.files |= appBit(p.App)
-			c.fileIn[p.App] = p.Files
+			c.fileDirs[p.App] = p.Files
 		}
 		for k := range p.Buffers {
 			for _, name := range p.Buffers[k].Names {
@@ -122,7 +122,7 @@ func addBuffer(m map[string]*buffer, name string, app flow.App, f *field.Buffer)
 		m[name] = b
 	}
 	b.apps |= appBit(app)
-	b.at[app] = f
+	b.byApp[app] = f
 	b.multi = b.multi || f.Multi
 	b.grows = b.grows || f.Grows
 }
@@ -153,23 +153,23 @@ func (c *catalog) isSilent(app flow.App, v *field.View) bool {
 }
 
 // findBuffer looks a sticky buffer up by keyword.
-func findBuffer(name string) *buffer { return fields.buffers[name] }
+func findBuffer(name string) *buffer { return fieldCatalog.buffers[name] }
 
-// known tells whether a keyword stands in the tables.
-func (c *catalog) known(name string) bool {
+// hasKeyword tells whether a keyword stands in the tables.
+func (c *catalog) hasKeyword(name string) bool {
 	return c.buffers[name] != nil || c.numbers[name] != nil || c.tests[name] != nil
 }
 
-// closure is the flows on which transactions of some protocols may be found: those of DNS and HTTP/2 in DNS over HTTP/2 as well.
-func closure(apps appSet) appSet {
+// withCarrierFlows is the flows on which transactions of some protocols may be found: those of DNS and HTTP/2 in DNS over HTTP/2 as well.
+func withCarrierFlows(apps appSet) appSet {
 	if apps&(appBit(flow.AppDNS)|appBit(flow.AppHTTP2)) != 0 {
 		apps |= appBit(flow.AppDoH2)
 	}
 	return apps
 }
 
-// nameApps is what a protocol's name in a rule stands for: the transactions, and the flows.
-func nameApps(app flow.App) (transactions, flows appSet) {
+// appsForName is what a protocol's name in a rule stands for: the transactions, and the flows.
+func appsForName(app flow.App) (transactions, flows appSet) {
 	bit := appBit(app)
 	switch app {
 	case flow.AppHTTP:
@@ -179,7 +179,7 @@ func nameApps(app flow.App) (transactions, flows appSet) {
 	case flow.AppDoH2:
 		return bit | appBit(flow.AppHTTP2) | appBit(flow.AppDNS), bit
 	}
-	return bit, closure(bit)
+	return bit, withCarrierFlows(bit)
 }
 
 // packetBuffers are headers of the packet. Never written.

@@ -7,8 +7,8 @@ import (
 	"fengsui/analyze/signature/transform"
 )
 
-// choice is the pattern that stands for a rule in the prefilter. A nil pattern: the rule has none and is tried wherever its header fits.
-type choice struct {
+// prefilterPattern is the pattern that stands for a rule in the prefilter. A nil pattern: the rule has none and is tried wherever its header fits.
+type prefilterPattern struct {
 	pattern  []byte
 	part     int // index in sig.parts, or one of the two below
 	from, to int // the pattern lies within these bytes of its buffer; to 0: anywhere
@@ -19,10 +19,10 @@ const (
 	onNothing = -2
 )
 
-// choose picks the pattern: the one marked fast_pattern if it can serve, else the longest. Patterns of a rule that has both payload and transaction
+// choosePattern picks the pattern: the one marked fast_pattern if it can serve, else the longest. Patterns of a rule that has both payload and transaction
 // keywords are taken from the payload, where they are seen first.
-func (b *builder) choose() choice {
-	best, bestLength := choice{part: onNothing}, 0
+func (b *builder) choosePattern() prefilterPattern {
+	best, bestLength := prefilterPattern{part: onNothing}, 0
 	var chosen *inspect.Content
 	consider := func(c *inspect.Content, part int) {
 		if c.Negated {
@@ -30,8 +30,8 @@ func (b *builder) choose() choice {
 		}
 		pattern := c.Pattern
 		length := len(pattern)
-		if c == b.fast {
-			pattern = pattern[b.chop[0]:b.chop[1]]
+		if c == b.fastPattern {
+			pattern = pattern[b.fastPatternRange[0]:b.fastPatternRange[1]]
 			length = 1 << 16
 		}
 		// A body is long and most rules on it have a rarer place to look: prefer any other buffer unless told.
@@ -39,7 +39,7 @@ func (b *builder) choose() choice {
 			length /= 2
 		}
 		if length > bestLength {
-			best, bestLength, chosen = choice{pattern: pattern, part: part}, length, c
+			best, bestLength, chosen = prefilterPattern{pattern: pattern, part: part}, length, c
 		}
 	}
 	if b.out.payload != nil {
@@ -73,10 +73,10 @@ func (b *builder) choose() choice {
 	return best
 }
 
-// table is the prefilter of one buffer under one chain of transforms.
-type table struct {
+// bufferPrefilter is the prefilter of one buffer under one chain of transforms.
+type bufferPrefilter struct {
 	field      *field.Buffer
 	transforms []transform.Func
 	name       string
-	found      *prefilter.Table
+	patterns   *prefilter.Table
 }

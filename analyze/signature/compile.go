@@ -13,28 +13,28 @@ import (
 
 // compiler holds what the rules of one set share while they are built.
 type compiler struct {
-	opt        Options
-	addresses  addressCache
-	names      *Names
-	datasets   map[string]*dataset.Set
-	orders     map[*sig]*order
-	prefilter  map[*sig]choice
-	keywords   map[string]keyword
-	sided      map[string]*buffer // see oneSide
-	recognised appSet
+	opt                Options
+	addresses          addressCache
+	names              *Names
+	datasets           map[string]*dataset.Set
+	sortKeys           map[*sig]*sortKey
+	prefilter          map[*sig]prefilterPattern
+	keywords           map[string]keyword
+	directionalBuffers map[string]*buffer // see directionalBuffer
+	recognised         appSet
 }
 
-// order is what decides which of two rules is judged first, besides the action.
-type order struct {
+// sortKey is what decides which of two rules is judged first, besides the action.
+type sortKey struct {
 	flowbits, flowint, variables, xbits, hostbits bitUse
 	line                                          int
 }
 
-func (c *compiler) order(s *sig) *order {
-	o := c.orders[s]
+func (c *compiler) sortKeyOf(s *sig) *sortKey {
+	o := c.sortKeys[s]
 	if o == nil {
-		o = &order{}
-		c.orders[s] = o
+		o = &sortKey{}
+		c.sortKeys[s] = o
 	}
 	return o
 }
@@ -43,8 +43,8 @@ func (c *compiler) order(s *sig) *order {
 // A rule whose gid and sid stood earlier replaces it when its rev is higher, and is refused otherwise.
 func Compile(sources []Source, opt Options) (*Set, []Refusal) {
 	c := &compiler{
-		opt: opt, names: opt.Names, datasets: map[string]*dataset.Set{}, orders: map[*sig]*order{},
-		prefilter: map[*sig]choice{}, keywords: buildKeywords(), sided: map[string]*buffer{}, recognised: recognisedApps(),
+		opt: opt, names: opt.Names, datasets: map[string]*dataset.Set{}, sortKeys: map[*sig]*sortKey{},
+		prefilter: map[*sig]prefilterPattern{}, keywords: buildKeywords(), directionalBuffers: map[string]*buffer{}, recognised: recognisedApps(),
 	}
 	if c.names == nil {
 		c.names = &Names{}
@@ -61,7 +61,7 @@ func Compile(sources []Source, opt Options) (*Set, []Refusal) {
 				refusals = append(refusals, *refusal)
 				return
 			}
-			c.prefilter[s] = b.choose()
+			c.prefilter[s] = b.choosePattern()
 			id := [2]uint32{s.GID, s.SID}
 			if at, ok := byID[id]; ok {
 				if s.Rev <= sigs[at].Rev {
@@ -70,18 +70,18 @@ func Compile(sources []Source, opt Options) (*Set, []Refusal) {
 					return
 				}
 				sigs[at] = s
-				c.order(s).line = at + 1
+				c.sortKeyOf(s).line = at + 1
 				return
 			}
 			byID[id] = len(sigs)
 			sigs = append(sigs, s)
-			c.order(s).line = len(sigs)
+			c.sortKeyOf(s).line = len(sigs)
 		}, func(p *rule.Problem) {
 			refusals = append(refusals, problemRefusal(p))
 		})
 	}
 	loaded := len(sigs)
-	sigs = c.mirror(sigs)
+	sigs = c.addMirrors(sigs)
 	refusals = append(refusals, c.applyThresholds(sigs)...)
 	c.sort(sigs)
 	return c.assemble(sigs, loaded), refusals
@@ -92,8 +92,8 @@ func problemRefusal(p *rule.Problem) Refusal {
 	return Refusal{File: p.Pos.File, Line: p.Pos.Line, Column: p.Pos.Column, SID: uint32(sid), Keyword: p.Keyword, Reason: p.Reason}
 }
 
-// mirror adds the second half of <> rules: the same rule with its two ends exchanged.
-func (c *compiler) mirror(sigs []*sig) []*sig {
+// addMirrors adds the second half of <> rules: the same rule with its two ends exchanged.
+func (c *compiler) addMirrors(sigs []*sig) []*sig {
 	for _, s := range sigs[:len(sigs):len(sigs)] {
 		if !s.bothWays || reflect.DeepEqual(s.src, s.dst) && reflect.DeepEqual(s.srcPort, s.dstPort) { // with equal ends it is its own mirror
 			continue
@@ -102,7 +102,7 @@ func (c *compiler) mirror(sigs []*sig) []*sig {
 		m.src, m.dst, m.srcPort, m.dstPort = s.dst, s.src, s.dstPort, s.srcPort
 		m.Duplicate, m.Home = true, s.Home.Other()
 		sigs = append(sigs, &m)
-		*c.order(&m) = *c.order(s)
+		*c.sortKeyOf(&m) = *c.sortKeyOf(s)
 		c.prefilter[&m] = c.prefilter[s]
 	}
 	return sigs
@@ -112,14 +112,14 @@ func (c *compiler) mirror(sigs []*sig) []*sig {
 // number, whatever file they stand in. This is Suricata's order.
 func (c *compiler) sort(sigs []*sig) {
 	slices.SortStableFunc(sigs, func(a, b *sig) int {
-		x, y := c.order(a), c.order(b)
+		x, y := c.sortKeyOf(a), c.sortKeyOf(b)
 		return cmp.Or(
 			cmp.Compare(a.Action, b.Action),
-			-cmp.Compare(rank(x.flowbits), rank(y.flowbits)),
-			-cmp.Compare(rank(x.flowint), rank(y.flowint)),
-			-cmp.Compare(rank(x.variables), rank(y.variables)),
-			-cmp.Compare(rank(x.hostbits), rank(y.hostbits)),
-			-cmp.Compare(rank(x.xbits), rank(y.xbits)),
+			-cmp.Compare(bitUseRank(x.flowbits), bitUseRank(y.flowbits)),
+			-cmp.Compare(bitUseRank(x.flowint), bitUseRank(y.flowint)),
+			-cmp.Compare(bitUseRank(x.variables), bitUseRank(y.variables)),
+			-cmp.Compare(bitUseRank(x.hostbits), bitUseRank(y.hostbits)),
+			-cmp.Compare(bitUseRank(x.xbits), bitUseRank(y.xbits)),
 			cmp.Compare(a.Priority, b.Priority),
 			cmp.Compare(a.SID, b.SID),
 			cmp.Compare(x.line, y.line),
@@ -130,8 +130,8 @@ func (c *compiler) sort(sigs []*sig) {
 	}
 }
 
-// rank orders rules by their use of bits: those that only change them, those that do both, those that only read, the others.
-func rank(u bitUse) int {
+// bitUseRank orders rules by their use of bits: those that only change them, those that do both, those that only read, the others.
+func bitUseRank(u bitUse) int {
 	switch u {
 	case bitChanges:
 		return 3

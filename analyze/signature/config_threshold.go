@@ -27,8 +27,8 @@ func (s *suppression) covers(src, dst netip.Addr) bool {
 	return true
 }
 
-// rate is a rate_filter: it changes a rule's action while the rule matches too often.
-type rate struct {
+// rateFilter is a rate_filter: it changes a rule's action while the rule matches too often.
+type rateFilter struct {
 	spec    track.Spec
 	timeout time.Duration
 	action  Action
@@ -38,7 +38,7 @@ type rate struct {
 type configLine struct {
 	gid, sid  uint32 // sid 0: all of the gid; gid 0: all
 	threshold *track.Spec
-	rate      *rate
+	rate      *rateFilter
 	suppress  *suppression
 }
 
@@ -49,7 +49,7 @@ func (c *compiler) applyThresholds(sigs []*sig) []Refusal {
 		if text = strings.TrimSpace(text); text == "" || text[0] == '#' {
 			continue
 		}
-		line, err := c.configLine(text)
+		line, err := c.parseConfigLine(text)
 		if err != nil {
 			word, _, _ := strings.Cut(text, " ")
 			refusals = append(refusals, Refusal{File: c.opt.ThresholdName, Line: i + 1, Column: 1, Keyword: word, Reason: err.Error()})
@@ -87,8 +87,8 @@ func joinedLines(text string) []string {
 	return lines
 }
 
-// splitOutside cuts at commas that are in no brackets.
-func splitOutside(text string) []string {
+// splitOutsideBrackets cuts at commas that are in no brackets.
+func splitOutsideBrackets(text string) []string {
 	var parts []string
 	depth, from := 0, 0
 	for i := 0; i < len(text); i++ {
@@ -107,13 +107,13 @@ func splitOutside(text string) []string {
 	return append(parts, strings.TrimSpace(text[from:]))
 }
 
-func (c *compiler) configLine(text string) (configLine, error) {
+func (c *compiler) parseConfigLine(text string) (configLine, error) {
 	var line configLine
 	command, rest, _ := strings.Cut(text, " ")
-	words := splitOutside(rest)
-	var own []string // words for the threshold itself
+	words := splitOutsideBrackets(rest)
+	var thresholdWords []string // words for the threshold itself
 	var suppress suppression
-	var r rate
+	var r rateFilter
 	for _, word := range words {
 		name, value, _ := strings.Cut(word, " ")
 		value = strings.TrimSpace(value)
@@ -147,47 +147,47 @@ func (c *compiler) configLine(text string) (configLine, error) {
 		case command == "rate_filter" && name == "new_action":
 			action, ok := map[string]Action{"alert": Alert, "drop": Drop, "pass": Pass, "reject": Reject}[value]
 			if !ok {
-				return line, atOffset(0, "new_action %q is not alert, drop, pass or reject", value)
+				return line, errorAt(0, "new_action %q is not alert, drop, pass or reject", value)
 			}
 			r.action = action
 		default:
-			own = append(own, word)
+			thresholdWords = append(thresholdWords, word)
 		}
 	}
-	return c.finishLine(line, command, own, suppress, r)
+	return c.finishLine(line, command, thresholdWords, suppress, r)
 }
 
-func (c *compiler) finishLine(line configLine, command string, own []string, suppress suppression, r rate) (configLine, error) {
+func (c *compiler) finishLine(line configLine, command string, thresholdWords []string, suppress suppression, r rateFilter) (configLine, error) {
 	switch command {
 	case "suppress":
 		switch suppress.by {
 		case "":
 		case "by_src", "by_dst", "by_either":
 			if suppress.set == nil {
-				return line, atOffset(0, "suppress with track needs ip")
+				return line, errorAt(0, "suppress with track needs ip")
 			}
 		default:
-			return line, atOffset(0, "track %q is not by_src, by_dst or by_either", suppress.by)
+			return line, errorAt(0, "track %q is not by_src, by_dst or by_either", suppress.by)
 		}
-		if len(own) > 0 {
-			return line, atOffset(0, "%q is not known in suppress", own[0])
+		if len(thresholdWords) > 0 {
+			return line, errorAt(0, "%q is not known in suppress", thresholdWords[0])
 		}
 		line.suppress = &suppress
 	case "threshold", "event_filter":
-		spec, err := parseThreshold(own, true)
+		spec, err := parseThreshold(thresholdWords, true)
 		if err != nil {
 			return line, err
 		}
 		line.threshold = &spec
 	case "rate_filter":
-		spec, err := parseThreshold(own, false)
+		spec, err := parseThreshold(thresholdWords, false)
 		if err != nil {
 			return line, err
 		}
 		r.spec = spec
 		line.rate = &r
 	default:
-		return line, atOffset(0, "%q is not suppress, threshold, event_filter or rate_filter", command)
+		return line, errorAt(0, "%q is not suppress, threshold, event_filter or rate_filter", command)
 	}
 	return line, nil
 }

@@ -28,8 +28,8 @@ func (w *Worker) EachCost(visit func(m *Meta, c Cost)) {
 	}
 }
 
-// charge accounts for a judgement begun at begun that brought so many matches.
-func (w *Worker) charge(s *sig, begun time.Time, matches int) {
+// recordCost accounts for a judgement begun at begun that brought so many matches.
+func (w *Worker) recordCost(s *sig, begun time.Time, matches int) {
 	c := &w.costs[s.num]
 	c.Checks++
 	c.Matches += uint64(matches)

@@ -72,17 +72,17 @@ const (
 // Explainer runs a whole rule set over traffic, as a Worker does, and watches one rule in it. It has the methods of capture's
 // pipeline.Inspector. It is slow: every packet is tried on that rule by a second evaluator that writes down each step.
 type Explainer struct {
-	worker *Worker
-	target []*watched
-	out    Explanation
-	misfit map[string]uint64
-	tries  map[tryKey]*Attempt
-	order  []*Attempt
+	worker       *Worker
+	target       []*tracedRule
+	out          Explanation
+	misfitCounts map[string]uint64
+	attempts     map[attemptKey]*Attempt
+	order        []*Attempt
 
-	chunks []explainChunk
-	views  []txView
-	took   bool // the rule matched on the packet being judged
-	raised bool // and became an alert
+	chunks  []explainChunk
+	views   []txView
+	matched bool // the rule matched on the packet being judged
+	raised  bool // and became an alert
 }
 
 type explainChunk struct {
@@ -90,8 +90,8 @@ type explainChunk struct {
 	seen int
 }
 
-// tryKey is what attempts are gathered by.
-type tryKey struct {
+// attemptKey is what attempts are gathered by.
+type attemptKey struct {
 	flow   uint64
 	tx     uint64
 	dir    flow.Direction
@@ -101,23 +101,23 @@ type tryKey struct {
 
 // NewExplainer compiles the rules and picks the one to watch. A rule that is not there, or is refused, is an error that says so.
 func NewExplainer(sources []Source, opt Options, gid, sid uint32) (*Explainer, error) {
-	x := &describer{sid: strconv.FormatUint(uint64(sid), 10), found: map[*sig]*described{}}
+	x := &describer{sid: strconv.FormatUint(uint64(sid), 10), found: map[*sig]*ruleDescription{}}
 	opt.watch = x.watch
 	set, refusals := Compile(sources, opt)
-	e := &Explainer{misfit: map[string]uint64{}, tries: map[tryKey]*Attempt{}}
-	var d *described
+	e := &Explainer{misfitCounts: map[string]uint64{}, attempts: map[attemptKey]*Attempt{}}
+	var d *ruleDescription
 	for _, s := range set.sigs { // the rule stands before its mirror or behind it
 		if s.GID == gid && s.SID == sid && x.found[s] != nil {
 			d = x.found[s]
 		}
 	}
 	if d == nil {
-		return nil, missing(refusals, gid, sid)
+		return nil, missingRuleError(refusals, gid, sid)
 	}
 	for _, s := range set.sigs {
 		if s.GID == gid && s.SID == sid {
-			s.effects = append(slices.Clone(s.effects), func(*Worker) { e.took = true })
-			e.target = append(e.target, &watched{in: s, described: d})
+			s.effects = append(slices.Clone(s.effects), func(*Worker) { e.matched = true })
+			e.target = append(e.target, &tracedRule{sig: s, ruleDescription: d})
 			e.out.Rule, e.out.Meta, e.out.TxRule = d.src.Text, s.Meta, s.phase == phaseTx
 		}
 	}
@@ -130,8 +130,8 @@ func NewExplainer(sources []Source, opt Options, gid, sid uint32) (*Explainer, e
 	return e, nil
 }
 
-// missing says why there is no such rule.
-func missing(refusals []Refusal, gid, sid uint32) error {
+// missingRuleError says why there is no such rule.
+func missingRuleError(refusals []Refusal, gid, sid uint32) error {
 	for _, r := range refusals {
 		if r.SID == sid {
 			return fmt.Errorf("rule %d is refused, so it can never match: %s:%d:%d: %s%s", sid, r.File, r.Line, r.Column, colon(r.Keyword), r.Reason)
@@ -179,51 +179,51 @@ func (e *Explainer) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 		e.out.Packets++
 	}
 	before := e.trace(p, f, dir)
-	e.took, e.raised = false, false
+	e.matched, e.raised = false, false
 	e.worker.Packet(p, f, dir)
-	if e.took {
+	if e.matched {
 		e.out.Matches++
-	} else if slices.ContainsFunc(before, func(t *try) bool { return t.state }) {
+	} else if slices.ContainsFunc(before, func(t *ruleTrace) bool { return t.failedOnState }) {
 		before = e.trace(p, f, dir)
 	}
 	for _, t := range before {
-		e.note(t, p, f, dir)
+		e.recordAttempt(t, p, f, dir)
 	}
 	e.chunks, e.views = e.chunks[:0], e.views[:0]
 }
 
-// note keeps an attempt, or the better of it and the one of the same flow or transaction.
-func (e *Explainer) note(t *try, p *packet.Packet, f *flow.Flow, dir flow.Direction) {
+// recordAttempt keeps an attempt, or the better of it and the one of the same flow or transaction.
+func (e *Explainer) recordAttempt(t *ruleTrace, p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	if t.misfit != "" {
-		e.misfit[t.misfit]++
+		e.misfitCounts[t.misfit]++
 		return
 	}
 	a := &Attempt{
 		Packet: p.Number, At: p.Time, Src: netip.AddrPortFrom(p.Src, p.SrcPort), Dst: netip.AddrPortFrom(p.Dst, p.DstPort),
-		Proto: protoName(p), ToClient: dir == flow.ToClient, Tx: t.tx, Tried: 1, Steps: t.steps, held: t.held(),
+		Proto: protoName(p), ToClient: dir == flow.ToClient, Tx: t.tx, Tried: 1, Steps: t.steps, held: t.heldCount(),
 	}
 	if f != nil && f.App.Known() {
 		a.Proto += "/" + f.App.String()
 	}
-	a.Matched = e.took && t.complete()
+	a.Matched = e.matched && t.complete()
 	if a.Matched {
 		a.Alerted = e.raised
 		a.Steps = e.afterMatch(t, a)
 	} else if t.failed() == nil {
 		a.Steps = append(a.Steps, ExplainStep{What: "all of it holds here", Detail: "but the rule is not due yet: more of the buffer may come, or it has matched on this side before"})
 	}
-	key := tryKey{dir: dir, mirror: t.of.in.Duplicate, tx: t.txID, hasTx: t.tx != ""}
+	key := attemptKey{dir: dir, mirror: t.target.sig.Duplicate, tx: t.txID, hasTx: t.tx != ""}
 	if f != nil {
 		key.flow = f.ID
 	}
-	have := e.tries[key]
+	have := e.attempts[key]
 	switch {
-	case have == nil && len(e.tries) >= explainAttemptsMax:
+	case have == nil && len(e.attempts) >= explainAttemptsMax:
 		e.out.Overlooked++
 	case have == nil:
-		e.tries[key] = a
+		e.attempts[key] = a
 		e.order = append(e.order, a)
-	case a.better(have):
+	case a.isBetterThan(have):
 		a.Tried += have.Tried
 		*have = *a
 	default:
@@ -231,8 +231,8 @@ func (e *Explainer) note(t *try, p *packet.Packet, f *flow.Flow, dir flow.Direct
 	}
 }
 
-// better tells whether a got further than b.
-func (a *Attempt) better(b *Attempt) bool {
+// isBetterThan tells whether a got further than b.
+func (a *Attempt) isBetterThan(b *Attempt) bool {
 	if a.Alerted != b.Alerted {
 		return a.Alerted
 	}
@@ -243,8 +243,8 @@ func (a *Attempt) better(b *Attempt) bool {
 }
 
 // afterMatch says what became of a match: alert, or what kept it quiet.
-func (e *Explainer) afterMatch(t *try, a *Attempt) []ExplainStep {
-	s := t.of.in
+func (e *Explainer) afterMatch(t *ruleTrace, a *Attempt) []ExplainStep {
+	s := t.target.sig
 	step := ExplainStep{What: "alert", Held: true}
 	switch {
 	case a.Alerted:
@@ -253,7 +253,7 @@ func (e *Explainer) afterMatch(t *try, a *Attempt) []ExplainStep {
 	case s.Action == Pass:
 		step = ExplainStep{What: "pass", Held: true, Detail: "the flow is let go; nothing alerts"}
 	case len(s.suppress) > 0 || s.filter != nil || len(s.thresholds) > 0:
-		step = ExplainStep{What: t.of.limits, Detail: "the rule matched, but its limit kept this match from becoming an alert"}
+		step = ExplainStep{What: t.target.limits, Detail: "the rule matched, but its limit kept this match from becoming an alert"}
 	default:
 		step = ExplainStep{What: "alert", Detail: "a pass rule came before it, or the packet had raised its 15 alerts"}
 	}
@@ -273,7 +273,7 @@ func (e *Explainer) Hits() (list []Attempt, all bool) {
 // Explain is what has been found out so far.
 func (e *Explainer) Explain() *Explanation {
 	out := e.out
-	for reason, n := range e.misfit {
+	for reason, n := range e.misfitCounts {
 		out.Misfits = append(out.Misfits, Misfit{reason, n})
 	}
 	slices.SortFunc(out.Misfits, func(a, b Misfit) int {
@@ -282,9 +282,9 @@ func (e *Explainer) Explain() *Explanation {
 	list := slices.Clone(e.order)
 	slices.SortStableFunc(list, func(a, b *Attempt) int {
 		switch {
-		case a.better(b):
+		case a.isBetterThan(b):
 			return -1
-		case b.better(a):
+		case b.isBetterThan(a):
 			return 1
 		}
 		return 0

@@ -12,19 +12,19 @@ import (
 	"fengsui/capture/proto"
 )
 
-// try is one evaluation of the watched rule, step by step.
-type try struct {
-	of     *watched
-	w      *Worker
-	misfit string // the header does not fit: nothing else was tried
-	tx     string
-	txID   uint64
-	steps  []ExplainStep
-	turned bool // the misfit is only that the packet goes the other way
-	state  bool // what failed is a mark that another rule may set
+// ruleTrace is one evaluation of the watched rule, step by step.
+type ruleTrace struct {
+	target         *tracedRule
+	w              *Worker
+	misfit         string // the header does not fit: nothing else was tried
+	tx             string
+	txID           uint64
+	steps          []ExplainStep
+	wrongDirection bool // the misfit is only that the packet goes the other way
+	failedOnState  bool // what failed is a mark that another rule may set
 }
 
-func (t *try) failed() *ExplainStep {
+func (t *ruleTrace) failed() *ExplainStep {
 	if n := len(t.steps); n > 0 && !t.steps[n-1].Held {
 		return &t.steps[n-1]
 	}
@@ -32,10 +32,10 @@ func (t *try) failed() *ExplainStep {
 }
 
 // complete tells whether nothing failed, or only a mark did, which the engine's own verdict decides.
-func (t *try) complete() bool { return t.misfit == "" && (t.failed() == nil || t.state) }
+func (t *ruleTrace) complete() bool { return t.misfit == "" && (t.failed() == nil || t.failedOnState) }
 
-// held ranks attempts: the steps that held.
-func (t *try) held() int {
+// heldCount ranks attempts: the steps that held.
+func (t *ruleTrace) heldCount() int {
 	n := 0
 	for _, s := range t.steps {
 		if s.Held {
@@ -45,8 +45,8 @@ func (t *try) held() int {
 	return n
 }
 
-// hold adds a condition. It tells whether it held.
-func (t *try) hold(what string, ok bool, detail string) bool {
+// addCondition adds a condition. It tells whether it held.
+func (t *ruleTrace) addCondition(what string, ok bool, detail string) bool {
 	if ok {
 		detail = ""
 	}
@@ -55,16 +55,16 @@ func (t *try) hold(what string, ok bool, detail string) bool {
 }
 
 // trace tries the watched rule, and its mirror, on the packet with everything that came on it.
-func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []*try {
+func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []*ruleTrace {
 	w := e.worker
 	w.p, w.f, w.dir, w.fs = p, f, dir, nil
 	if f != nil {
 		w.fs, _ = f.Ext.(*flowState)
 	}
 	defer func() { w.p, w.f, w.fs = nil, nil, nil }()
-	var out []*try
+	var out []*ruleTrace
 	for _, target := range e.target {
-		s := target.in
+		s := target.sig
 		if s.phase != phaseTx {
 			if s.phase == phaseAddress && p.Pseudo {
 				continue
@@ -72,7 +72,7 @@ func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []
 			if s.payload != nil && len(e.chunks) == 0 && len(w.payload()) == 0 {
 				continue // nothing to look at: an acknowledgement
 			}
-			t := &try{of: target, w: w}
+			t := &ruleTrace{target: target, w: w}
 			if t.header() && t.conditions() && t.packetHeaders() && s.payload != nil {
 				e.payload(t)
 			}
@@ -85,9 +85,9 @@ func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []
 			}
 		}
 	}
-	if len(out) == 0 && len(e.target) > 0 && e.target[0].in.phase == phaseTx { // no transaction came by: at least say whether the header fits
-		t := &try{of: e.target[0], w: w}
-		if !t.header() && !t.turned {
+	if len(out) == 0 && len(e.target) > 0 && e.target[0].sig.phase == phaseTx { // no transaction came by: at least say whether the header fits
+		t := &ruleTrace{target: e.target[0], w: w}
+		if !t.header() && !t.wrongDirection {
 			out = append(out, t)
 		}
 	}
@@ -95,13 +95,13 @@ func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []
 }
 
 // traceTx tries the rule on one side of a transaction, nil when it does not look at such.
-func (e *Explainer) traceTx(target *watched, v *txView) *try {
-	s, w := target.in, e.worker
+func (e *Explainer) traceTx(target *tracedRule, v *txView) *ruleTrace {
+	s, w := target.sig, e.worker
 	app, ok := flow.ParseApp(v.Tx.Protocol())
 	if !ok || w.f == nil {
 		return nil
 	}
-	t := &try{of: target, w: w, tx: fmt.Sprintf("transaction %d (%s)", v.Tx.ID(), v.Tx.Protocol()), txID: v.Tx.ID()}
+	t := &ruleTrace{target: target, w: w, tx: fmt.Sprintf("transaction %d (%s)", v.Tx.ID(), v.Tx.Protocol()), txID: v.Tx.ID()}
 	if frame, ok := v.Tx.(*proto.Frame); ok {
 		if s.plan(appFrames) == nil || s.parts[0].buffer.frame != (frameKind{app, frame.Name}) {
 			return nil
@@ -114,7 +114,7 @@ func (e *Explainer) traceTx(target *watched, v *txView) *try {
 		t.misfit = "the transaction is " + v.Tx.Protocol() + ", the rule looks at others"
 		return t
 	}
-	if !s.txBoth && !plan.dirs.has(v.Dir) {
+	if !s.bothSidesOfTx && !plan.dirs.has(v.Dir) {
 		return nil // the other side's
 	}
 	e.out.Looked++
@@ -126,21 +126,21 @@ func (e *Explainer) traceTx(target *watched, v *txView) *try {
 	}
 	w.scratch.StartRule()
 	if s.payload != nil {
-		if w.fs != nil && slices.Contains(w.fs.paid[v.Dir], s.num) {
-			t.hold("payload", true, "")
+		if w.fs != nil && slices.Contains(w.fs.payloadMatched[v.Dir], s.num) {
+			t.addCondition("payload", true, "")
 		} else if !e.payload(t) {
 			return t
 		}
 	}
 	for i := range s.txs {
-		x := s.txs[i].of(app)
-		if !t.hold(name(target.txs, i, s.txs[i].name), x.test(w.sideOf(s, v, x.dirs)), "does not hold for this transaction") {
+		x := s.txs[i].testFor(app)
+		if !t.addCondition(textAt(target.txs, i, s.txs[i].name), x.test(w.sideOf(s, v, x.dirs)), "does not hold for this transaction") {
 			return t
 		}
 	}
 	for i := range s.parts {
 		part := &s.parts[i]
-		f := part.buffer.at[app]
+		f := part.buffer.byApp[app]
 		if !e.part(t, part, f, w.sideOf(s, v, dirSet(f.Dirs)), plan, v) {
 			return t
 		}
@@ -148,7 +148,7 @@ func (e *Explainer) traceTx(target *watched, v *txView) *try {
 	return t
 }
 
-func name(list []string, i int, other string) string {
+func textAt(list []string, i int, other string) string {
 	if i < len(list) {
 		return list[i]
 	}
@@ -156,14 +156,14 @@ func name(list []string, i int, other string) string {
 }
 
 // header tries protocol, addresses, ports and direction. What fails there is a misfit, not an attempt.
-func (t *try) header() bool {
-	s, w := t.of.in, t.w
+func (t *ruleTrace) header() bool {
+	s, w := t.target.sig, t.w
 	p := w.p
 	src, dst, srcPort, dstPort := p.Src, p.Dst, p.SrcPort, p.DstPort
-	if s.txBoth && w.dir == flow.ToClient {
+	if s.bothSidesOfTx && w.dir == flow.ToClient {
 		src, dst, srcPort, dstPort = dst, src, dstPort, srcPort
 	}
-	r := t.of.src
+	r := t.target.src
 	switch {
 	case s.protos&kindBits[kindOf(p)] == 0:
 		t.misfit = fmt.Sprintf("the packet is %s, the rule asks for %s", protoText(p), r.Proto.Text)
@@ -177,8 +177,8 @@ func (t *try) header() bool {
 		t.misfit = "source port is not in " + r.SrcPorts.Text
 	case !s.dstPort.Contains(dstPort):
 		t.misfit = "destination port is not in " + r.DstPorts.Text
-	case !s.txBoth && !s.dirs.has(w.dir):
-		t.turned = true
+	case !s.bothSidesOfTx && !s.dirs.has(w.dir):
+		t.wrongDirection = true
 		t.misfit = "the packet goes " + [2]string{"to the server", "to the client"}[w.dir] + ", the rule (its flow or its buffers) asks for the other direction"
 	}
 	if t.misfit != "" {
@@ -196,45 +196,45 @@ func protoText(p *packet.Packet) string {
 }
 
 // conditions tries what is no byte keyword, in the engine's order.
-func (t *try) conditions() bool {
-	s, w, p := t.of.in, t.w, t.w.p
+func (t *ruleTrace) conditions() bool {
+	s, w, p := t.target.sig, t.w, t.w.p
 	if s.apps != 0 {
 		app := "not known yet"
 		if w.f != nil && w.f.App != flow.AppUnknown {
 			app = w.f.App.String()
 		}
 		ok := w.f != nil && s.apps&appBit(w.f.App) != 0
-		if !t.hold("application protocol "+apps(s.apps), ok, "that of the flow is "+app) {
+		if !t.addCondition("application protocol "+appListText(s.apps), ok, "that of the flow is "+app) {
 			return false
 		}
 	}
-	if s.realPacket && !t.hold("a packet of its own", !p.Pseudo, "this is the made-up packet at the end of a flow") {
+	if s.realPacket && !t.addCondition("a packet of its own", !p.Pseudo, "this is the made-up packet at the end of a flow") {
 		return false
 	}
-	if s.established && !t.hold("flow:established", w.establishedNow(), "the flow is not established at this packet (no whole handshake was seen; --midstream follows such sessions)") {
+	if s.established && !t.addCondition("flow:established", w.isEstablished(), "the flow is not established at this packet (no whole handshake was seen; --midstream follows such sessions)") {
 		return false
 	}
-	if s.notEstablished && !t.hold("flow:not_established", w.f != nil && !w.establishedNow(), "the flow is established") {
+	if s.notEstablished && !t.addCondition("flow:not_established", w.f != nil && !w.isEstablished(), "the flow is established") {
 		return false
 	}
-	if s.onlyFrag && !t.hold("flow:only_frag", p.Rebuilt, "the packet was not fragmented") || s.noFrag && !t.hold("flow:no_frag", !p.Rebuilt, "the packet was put together from fragments") {
+	if s.onlyFrag && !t.addCondition("flow:only_frag", p.Rebuilt, "the packet was not fragmented") || s.noFrag && !t.addCondition("flow:no_frag", !p.Rebuilt, "the packet was put together from fragments") {
 		return false
 	}
-	if s.pdOnly && s.phase == phasePacket && s.payload == nil && !t.hold("protocol recognition", w.justDecided(), "not decided on this packet") {
+	if s.protocolDetectionOnly && s.phase == phasePacket && s.payload == nil && !t.addCondition("protocol recognition", w.protocolJustDecided(), "not decided on this packet") {
 		return false
 	}
 	for i, c := range s.checks {
-		text := name(t.of.checks, i, "condition")
-		if !t.hold(text, c(w), notHeld(text)) {
-			t.state = isState(text)
+		text := textAt(t.target.checks, i, "condition")
+		if !t.addCondition(text, c(w), failureDetail(text)) {
+			t.failedOnState = isStateKeyword(text)
 			return false
 		}
 	}
 	return true
 }
 
-// isState tells whether a keyword reads what other rules leave.
-func isState(text string) bool {
+// isStateKeyword tells whether a keyword reads what other rules leave.
+func isStateKeyword(text string) bool {
 	word, _, _ := strings.Cut(text, ":")
 	switch word {
 	case "flowbits", "flowint", "xbits", "hostbits", "flowvar", "pktvar":
@@ -243,11 +243,11 @@ func isState(text string) bool {
 	return false
 }
 
-// notHeld says what it means that a condition does not hold.
-func notHeld(text string) string {
+// failureDetail says what it means that a condition does not hold.
+func failureDetail(text string) string {
 	word, value, _ := strings.Cut(text, ":")
 	command, names, _ := strings.Cut(value, ",")
-	if !isState(text) {
+	if !isStateKeyword(text) {
 		return "does not hold for this packet"
 	}
 	switch strings.TrimSpace(command) {
@@ -259,20 +259,20 @@ func notHeld(text string) string {
 	return "the " + word + " have other values"
 }
 
-func apps(s appSet) string {
+func appListText(s appSet) string {
 	var list []string
 	s.each(func(app flow.App) { list = append(list, app.String()) })
 	return strings.Join(list, " or ")
 }
 
 // packetHeaders tries keywords on header buffers.
-func (t *try) packetHeaders() bool {
+func (t *ruleTrace) packetHeaders() bool {
 	t.w.scratch.StartRule()
-	for i := range t.of.in.headers {
-		h := &t.of.in.headers[i]
+	for i := range t.target.sig.headers {
+		h := &t.target.sig.headers[i]
 		data := h.buffer.header(t.w.p)
 		if data == nil {
-			return t.hold(h.buffer.name, false, "the packet has no such header")
+			return t.addCondition(h.buffer.name, false, "the packet has no such header")
 		}
 		if !t.program(h.buffer.name, h.program, [][]byte{t.w.transform(h.transforms, data)}, nil) {
 			return false
@@ -282,31 +282,31 @@ func (t *try) packetHeaders() bool {
 }
 
 // payload tries the payload keywords on what the engine tries them on: stream chunks, then the packet.
-func (e *Explainer) payload(t *try) bool {
-	s, w := t.of.in, t.w
+func (e *Explainer) payload(t *ruleTrace) bool {
+	s, w := t.target.sig, t.w
 	var values [][]byte
 	var names []string
 	if w.p.Kind == packet.KindTCP && (s.wantsStream || s.phase == phaseTx) {
 		for i := range e.chunks {
 			data := e.chunks[i].data
-			if s.placed {
+			if s.usesAbsoluteOffsets {
 				data = data[e.chunks[i].seen:]
 			}
 			values, names = append(values, data), append(names, "stream")
 		}
 	}
 	packets := !s.onlyStream && (s.wantsPacket || !(w.p.Kind == packet.KindTCP && (s.phase == phaseTx || w.inStream())))
-	if packets && len(w.payload()) > 0 || s.holdsNothing && len(values) > 0 && !w.p.Pseudo && !s.onlyStream && s.phase != phaseTx {
+	if packets && len(w.payload()) > 0 || s.matchesEmpty && len(values) > 0 && !w.p.Pseudo && !s.onlyStream && s.phase != phaseTx {
 		values, names = append(values, w.payload()), append(names, "payload")
 	}
 	if len(values) == 0 {
-		return t.hold("payload", false, "nothing new of the stream is visible on this packet")
+		return t.addCondition("payload", false, "nothing new of the stream is visible on this packet")
 	}
 	return t.program(names[0], s.payload, values, names)
 }
 
 // part tries the keywords on one buffer of a transaction.
-func (e *Explainer) part(t *try, p *part, f *field.Buffer, v *field.View, plan *plan, view *txView) bool {
+func (e *Explainer) part(t *ruleTrace, p *part, f *field.Buffer, v *field.View, plan *plan, view *txView) bool {
 	label := p.buffer.name
 	if p.names != "" {
 		label += " (" + strings.TrimPrefix(p.names, "+") + ")"
@@ -342,7 +342,7 @@ func (e *Explainer) part(t *try, p *part, f *field.Buffer, v *field.View, plan *
 }
 
 // program tries keywords on each value of a buffer and keeps the way that got furthest.
-func (t *try) program(label string, p *inspect.Program, values [][]byte, names []string) bool {
+func (t *ruleTrace) program(label string, p *inspect.Program, values [][]byte, names []string) bool {
 	best, at := inspect.Trace{Reached: -1}, 0
 	for i, data := range values {
 		got := p.Trace(&t.w.scratch, &inspect.Buffer{Data: data})
@@ -370,12 +370,12 @@ func (t *try) program(label string, p *inspect.Program, values [][]byte, names [
 				detail = fmt.Sprintf("matches, ends at %d", span.To)
 			}
 		}
-		t.steps = append(t.steps, excerpt(ExplainStep{What: t.of.stepText(steps[i]), Buffer: label, Held: true, Detail: detail}, data, span))
+		t.steps = append(t.steps, excerpt(ExplainStep{What: t.target.stepText(steps[i]), Buffer: label, Held: true, Detail: detail}, data, span))
 	}
 	if best.Matched {
 		return true
 	}
-	t.steps = append(t.steps, excerpt(ExplainStep{What: t.of.stepText(steps[best.Reached]), Buffer: label, Detail: best.Failed}, data, best.Near))
+	t.steps = append(t.steps, excerpt(ExplainStep{What: t.target.stepText(steps[best.Reached]), Buffer: label, Detail: best.Failed}, data, best.Near))
 	return false
 }
 
@@ -386,8 +386,8 @@ func excerpt(s ExplainStep, data []byte, span inspect.Span) ExplainStep {
 	}
 	from, to := max(span.From, 0), max(span.To, 0)
 	from, to = min(from, len(data)), min(max(to, from), len(data))
-	room := max((excerptBytes-(to-from))/2, 8)
-	start := max(from-room, 0)
+	margin := max((excerptBytes-(to-from))/2, 8)
+	start := max(from-margin, 0)
 	end := min(start+max(excerptBytes, to-start), len(data))
 	if end-start > 4*excerptBytes {
 		end = start + 4*excerptBytes

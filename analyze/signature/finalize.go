@@ -14,27 +14,27 @@ import (
 	"fengsui/capture/proto/http"
 )
 
-// take records a match and does at once what the rule does to flows and hosts, so that rules judged later see it.
-func (w *Worker) take(s *sig, tx proto.Transaction, whole bool) {
+// recordMatch records a match and does at once what the rule does to flows and hosts, so that rules judged later see it.
+func (w *Worker) recordMatch(s *sig, tx proto.Transaction, wholeFlow bool) {
 	w.stats.Matches++
-	w.matched = append(w.matched, match{sig: s, tx: tx, whole: whole})
+	w.matched = append(w.matched, match{sig: s, tx: tx, wholeFlow: wholeFlow})
 	for _, effect := range s.effects {
 		effect(w)
 	}
 }
 
-// finish turns matches into alerts: in rule order, pass rules first, thresholds applied, at most alertsPerPacketMax.
-func (w *Worker) finish() {
+// emitAlerts turns matches into alerts: in rule order, pass rules first, thresholds applied, at most alertsPerPacketMax.
+func (w *Worker) emitAlerts() {
 	slices.SortStableFunc(w.matched, func(a, b match) int { return cmp.Compare(a.sig.num, b.sig.num) })
 	first := w.stats.Alerts
 	for i := range w.matched {
 		m := &w.matched[i]
-		action, silent := w.limit(m.sig)
+		action, silent := w.applyLimits(m.sig)
 		if m.sig.Action == Pass || action == Pass {
-			if m.sig.acceptsPass && !silent {
-				w.report(m, action)
+			if m.sig.alertsOnPass && !silent {
+				w.emitAlert(m, action)
 			}
-			if m.whole && w.f != nil {
+			if m.wholeFlow && w.f != nil {
 				w.state().pass = true
 			}
 			break
@@ -44,10 +44,10 @@ func (w *Worker) finish() {
 		case w.stats.Alerts-first >= alertsPerPacketMax:
 			w.stats.Overflow++
 		default:
-			w.report(m, action)
+			w.emitAlert(m, action)
 		}
 		// What drops ends the flow for detection, as in Suricata: a rule when it matched on stream or transaction, a rate filter always.
-		if w.f != nil && (action == Drop || action == Reject) && (m.whole || action != m.sig.Action) {
+		if w.f != nil && (action == Drop || action == Reject) && (m.wholeFlow || action != m.sig.Action) {
 			w.state().pass = true
 		}
 	}
@@ -55,8 +55,8 @@ func (w *Worker) finish() {
 	w.matched = w.matched[:0]
 }
 
-// limit applies thresholds, filters and suppressions. The action may come out changed by a rate filter.
-func (w *Worker) limit(s *sig) (action Action, silent bool) {
+// applyLimits applies thresholds, filters and suppressions. The action may come out changed by a rate filter.
+func (w *Worker) applyLimits(s *sig) (action Action, silent bool) {
 	action = s.Action
 	now, src, dst := w.p.Time, w.p.Src, w.p.Dst
 	var id uint64
@@ -69,10 +69,10 @@ func (w *Worker) limit(s *sig) (action Action, silent bool) {
 		}
 	}
 	if s.filter != nil || len(s.thresholds) > 0 || len(s.rate) > 0 {
-		if w.settled(s, id) {
+		if w.isAlreadySilenced(s, id) {
 			return Alert, true
 		}
-		w.inOrder()
+		w.waitTurn()
 	}
 	if s.filter != nil {
 		key := track.MakeKey(s.GID, s.SID, 0, s.filter.By, src, dst, id)
@@ -94,9 +94,9 @@ func (w *Worker) limit(s *sig) (action Action, silent bool) {
 	return action, silent
 }
 
-// settled tells whether a rule is silent whatever other workers still have to count: most matches of rules with a limit come when it has been reached, and
+// isAlreadySilenced tells whether a rule is silent whatever other workers still have to count: most matches of rules with a limit come when it has been reached, and
 // need not wait for their turn.
-func (w *Worker) settled(s *sig, id uint64) bool {
+func (w *Worker) isAlreadySilenced(s *sig, id uint64) bool {
 	if s.Action != Alert || len(s.rate) > 0 || len(s.thresholds) != 1 {
 		return false
 	}
@@ -111,7 +111,7 @@ func (w *Worker) settled(s *sig, id uint64) bool {
 	return ok && !pass
 }
 
-func (w *Worker) report(m *match, action Action) {
+func (w *Worker) emitAlert(m *match, action Action) {
 	s, p := m.sig, w.p
 	w.stats.Alerts++
 	w.hits[s.num]++
@@ -134,16 +134,16 @@ func (w *Worker) report(m *match, action Action) {
 	w.fillRoles(a, m)
 	w.emit(a)
 	if len(s.tags) > 0 {
-		w.tag(s)
+		w.startTags(s)
 	}
 }
 
 // metadata gives what a rule says about itself: made when it first alerts, then shared by all its alerts.
 func (w *Worker) metadata(s *sig) map[string][]string {
-	m, ok := w.said[s.num]
+	m, ok := w.metadataCache[s.num]
 	if !ok {
 		m = s.Metadata()
-		w.said[s.num] = m
+		w.metadataCache[s.num] = m
 	}
 	return m
 }

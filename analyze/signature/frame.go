@@ -23,7 +23,7 @@ type frameKind struct {
 // frameBuffer makes the buffer that frames of one kind fill.
 func frameBuffer(kind frameKind) *buffer {
 	b := &buffer{name: "frame:" + kind.app.String() + "." + kind.name, apps: appBit(appFrames), grows: true, frame: kind}
-	b.at[appFrames] = &field.Buffer{Dirs: field.Both, Grows: true, Record: true, Get: func(v *field.View, _ int, _ []byte) ([]byte, bool) {
+	b.byApp[appFrames] = &field.Buffer{Dirs: field.Both, Grows: true, Record: true, Get: func(v *field.View, _ int, _ []byte) ([]byte, bool) {
 		f := v.Tx.(*proto.Frame)
 		return f.Data, f.App == kind.app && f.Name == kind.name
 	}}
@@ -39,29 +39,29 @@ func optFrame(b *builder, o rule.Option) error {
 		app, _ := parseApp(protocol)
 		flows := appBit(app)
 		if app == flow.AppDoH2 || app == flow.AppHTTP2 {
-			app, flows = flow.AppHTTP2, closure(flows)
+			app, flows = flow.AppHTTP2, withCarrierFlows(flows)
 		}
-		bf := fields.frames[frameKind{app, short}]
+		bf := fieldCatalog.frames[frameKind{app, short}]
 		if bf == nil {
 			continue
 		}
 		if b.out.apps != 0 {
 			if flows &= b.out.apps; flows == 0 {
-				return atOffset(0, "frame %q is not one of %s", name, own)
+				return errorAt(0, "frame %q is not one of %s", name, own)
 			}
 		}
 		b.out.apps = flows
 		b.setBuffer(bf)
 		return nil
 	}
-	return atOffset(0, "frame %q is not known", name)
+	return errorAt(0, "frame %q is not known", name)
 }
 
 // planFrame plans a rule that looks at a frame.
 func (b *builder) planFrame() error {
 	s := b.out
 	other := func(p part) bool { return p.buffer != s.parts[0].buffer || p.absent }
-	if len(s.txs) > 0 || s.payload != nil || s.txBoth || slices.ContainsFunc(s.parts, other) {
+	if len(s.txs) > 0 || s.payload != nil || s.bothSidesOfTx || slices.ContainsFunc(s.parts, other) {
 		return errors.New("a rule on a frame is judged on that frame alone: join it to other buffers by flowbits")
 	}
 	s.plans = []plan{{app: appFrames, dirs: s.dirs, grows: true}}

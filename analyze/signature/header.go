@@ -44,7 +44,7 @@ func (b *builder) header() *Refusal {
 			return b.refuseAt(src.Proto.Pos, src.Proto.Text, err.Error())
 		}
 	}
-	s.txBoth = src.Direction == rule.BothInTransaction
+	s.bothSidesOfTx = src.Direction == rule.BothInTransaction
 	s.bothWays = src.Direction == rule.BothWays
 	s.Home = homeSide(src.Src.Text, src.Dst.Text)
 	var err error
@@ -110,7 +110,7 @@ func (b *builder) protocol(name string) string {
 		if !ok {
 			return "protocol is not known"
 		}
-		b.txApps, s.apps = nameApps(app)
+		b.txApps, s.apps = appsForName(app)
 		if b.c.recognised&s.apps == 0 {
 			return "protocol is not recognised in this build"
 		}
@@ -119,12 +119,12 @@ func (b *builder) protocol(name string) string {
 	return ""
 }
 
-// appNames are spellings of protocols other than ours. Never written.
-var appNames = map[string]flow.App{"ssl": flow.AppTLS, "http1": flow.AppHTTP, "ikev2": flow.AppIKE}
+// appAliases are spellings of protocols other than ours. Never written.
+var appAliases = map[string]flow.App{"ssl": flow.AppTLS, "http1": flow.AppHTTP, "ikev2": flow.AppIKE}
 
 // parseApp finds a protocol by its name in rules.
 func parseApp(name string) (flow.App, bool) {
-	app, ok := appNames[name]
+	app, ok := appAliases[name]
 	if !ok {
 		app, ok = flow.ParseApp(name)
 	}
@@ -151,7 +151,7 @@ func recognisedApps() appSet {
 	if set.has(flow.AppHTTP2) {
 		set |= appBit(flow.AppDoH2) // what HTTP/2 becomes when it carries DNS
 	}
-	set |= fields.parsed
+	set |= fieldCatalog.parsed
 	return set
 }
 
@@ -159,7 +159,7 @@ func recognisedApps() appSet {
 func parseUint(text string, limit uint64) (uint64, error) {
 	n, err := strconv.ParseUint(text, 10, 64)
 	if err != nil || n > limit {
-		return 0, atOffset(0, "%q is not a number up to %d", text, limit)
+		return 0, errorAt(0, "%q is not a number up to %d", text, limit)
 	}
 	return n, nil
 }
@@ -167,7 +167,7 @@ func parseUint(text string, limit uint64) (uint64, error) {
 // homeSide reads from the names of a header's variables which end its author takes for the defender's. That still holds where both ends of a packet are
 // private addresses and EXTERNAL_NET is any.
 func homeSide(src, dst string) alert.Side {
-	switch from, to := homeliness(src), homeliness(dst); {
+	switch from, to := homeScore(src), homeScore(dst); {
 	case from > to:
 		return alert.SideSource
 	case from < to:
@@ -176,8 +176,8 @@ func homeSide(src, dst string) alert.Side {
 	return alert.SideUnknown
 }
 
-// homeliness is 1 for the home network and its servers, -1 for the outside, and 0 for any other list.
-func homeliness(list string) int {
+// homeScore is 1 for the home network and its servers, -1 for the outside, and 0 for any other list.
+func homeScore(list string) int {
 	for item := range strings.FieldsFuncSeq(list, func(r rune) bool { return r == '[' || r == ']' || r == ',' || r == ' ' }) {
 		switch {
 		case item == "!": // of a whole list

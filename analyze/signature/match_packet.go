@@ -9,17 +9,17 @@ import (
 	"fengsui/capture/packet"
 )
 
-// judge finds the rules that match on the packet, in Suricata's order: addresses once per flow, then packet and stream, then transactions.
-func (w *Worker) judge() {
+// evaluate finds the rules that match on the packet, in Suricata's order: addresses once per flow, then packet and stream, then transactions.
+func (w *Worker) evaluate() {
 	g := &w.set.groups[kindOf(w.p)][w.dir]
-	if len(g.address) > 0 && !w.p.Pseudo && (w.f == nil || w.firstOfSide()) {
+	if len(g.address) > 0 && !w.p.Pseudo && (w.f == nil || w.isFirstInDirection()) {
 		for _, num := range g.address {
-			if s := w.set.sigs[num]; w.fits(s) {
-				w.take(s, nil, true)
+			if s := w.set.sigs[num]; w.conditionsMatch(s) {
+				w.recordMatch(s, nil, true)
 			}
 		}
 	}
-	w.gather(g)
+	w.gatherCandidates(g)
 	if len(w.found.IDs) > 0 {
 		w.stats.Candidates += uint64(len(w.found.IDs))
 		slices.Sort(w.found.IDs)
@@ -28,13 +28,13 @@ func (w *Worker) judge() {
 		}
 	}
 	for i := range w.views {
-		w.judgeTx(&w.views[i])
+		w.evaluateTx(&w.views[i])
 	}
 }
 
-// firstOfSide tells whether the flow's side has had no packet before this one. Without ports nothing tells the sides apart, and the flow counts as
+// isFirstInDirection tells whether the flow's side has had no packet before this one. Without ports nothing tells the sides apart, and the flow counts as
 // one, as in Suricata.
-func (w *Worker) firstOfSide() bool {
+func (w *Worker) isFirstInDirection() bool {
 	c := &w.f.Count
 	if w.f.Kind == packet.KindIP {
 		return c[0].Packets+c[1].Packets <= 1
@@ -42,15 +42,15 @@ func (w *Worker) firstOfSide() bool {
 	return c[w.dir].Packets <= 1
 }
 
-// gather collects the rules worth trying on the packet's own bytes and its stream chunks.
-func (w *Worker) gather(g *group) {
+// gatherCandidates collects the rules worth trying on the packet's own bytes and its stream chunks.
+func (w *Worker) gatherCandidates(g *group) {
 	w.found.Reset(len(w.set.sigs))
-	w.gatherList(&g.bare)
+	w.gatherList(&g.patternless)
 	payload := w.payload()
 	if len(payload) > 0 {
 		w.scan(g.packet, payload)
-		if g.loose != nil && !w.inStream() {
-			w.scan(g.loose, payload)
+		if g.unstreamed != nil && !w.inStream() {
+			w.scan(g.unstreamed, payload)
 		}
 	}
 	for _, c := range w.chunks {
@@ -87,28 +87,28 @@ func (w *Worker) scan(s *slot, data []byte) {
 // inStream tells whether the packet's payload is taken into its stream, so that rules on streams will see it there.
 func (w *Worker) inStream() bool { return w.p.InStream }
 
-// quick looks at what is cheap and fails most often.
-func (w *Worker) quick(s *sig) bool {
+// passesQuickCheck looks at what is cheap and fails most often.
+func (w *Worker) passesQuickCheck(s *sig) bool {
 	if s.apps != 0 && (w.f == nil || s.apps&appBit(w.f.App) == 0) {
 		return false
 	}
 	return s.srcPort.Contains(w.p.SrcPort) && s.dstPort.Contains(w.p.DstPort)
 }
 
-// fits tells whether header, flow and conditions of a rule hold for the packet.
-func (w *Worker) fits(s *sig) bool {
+// conditionsMatch tells whether header, flow and conditions of a rule hold for the packet.
+func (w *Worker) conditionsMatch(s *sig) bool {
 	p := w.p
 	if s.protos&protoV4 != 0 && p.IPVersion != 4 || s.protos&protoV6 != 0 && p.IPVersion != 6 {
 		return false
 	}
-	if s.apps != 0 && (w.f == nil || s.apps&(appBit(w.f.App)|w.judging) == 0) || !s.txBoth && !s.dirs.has(w.dir) {
+	if s.apps != 0 && (w.f == nil || s.apps&(appBit(w.f.App)|w.currentTxApp) == 0) || !s.bothSidesOfTx && !s.dirs.has(w.dir) {
 		return false
 	}
 	if p.Pseudo && (s.realPacket || s.phase == phasePacket && s.payload == nil && !s.addressLike) {
 		return false // it is made up for the sake of streams and transactions
 	}
 	src, dst, srcPort, dstPort := p.Src, p.Dst, p.SrcPort, p.DstPort
-	if s.txBoth && w.dir == flow.ToClient {
+	if s.bothSidesOfTx && w.dir == flow.ToClient {
 		src, dst, srcPort, dstPort = dst, src, dstPort, srcPort
 	}
 	if !s.srcPort.Contains(srcPort) || !s.dstPort.Contains(dstPort) || !s.src.Contains(src) || !s.dst.Contains(dst) {
@@ -120,13 +120,13 @@ func (w *Worker) fits(s *sig) bool {
 // meetsConditions reports whether the rule's flow keywords and packet checks hold.
 func (w *Worker) meetsConditions(s *sig) bool {
 	p := w.p
-	if s.established && !w.establishedNow() || s.notEstablished && (w.f == nil || w.establishedNow()) {
+	if s.established && !w.isEstablished() || s.notEstablished && (w.f == nil || w.isEstablished()) {
 		return false
 	}
 	if s.onlyFrag && !p.Rebuilt || s.noFrag && p.Rebuilt {
 		return false
 	}
-	if s.pdOnly && s.phase == phasePacket && s.payload == nil && !w.justDecided() {
+	if s.protocolDetectionOnly && s.phase == phasePacket && s.payload == nil && !w.protocolJustDecided() {
 		return false
 	}
 	for _, c := range s.checks {
@@ -137,8 +137,8 @@ func (w *Worker) meetsConditions(s *sig) bool {
 	return true
 }
 
-// justDecided tells, once per flow and direction, that the protocol has been recognised or given up.
-func (w *Worker) justDecided() bool {
+// protocolJustDecided tells, once per flow and direction, that the protocol has been recognised or given up.
+func (w *Worker) protocolJustDecided() bool {
 	if w.f == nil || w.f.AppDir[w.dir] == flow.AppUnknown {
 		return false
 	}
@@ -160,26 +160,26 @@ func (w *Worker) justDecided() bool {
 // tryPacket judges a rule on packet and stream bytes.
 func (w *Worker) tryPacket(s *sig) {
 	if w.costs == nil {
-		w.judgePacket(s)
+		w.evaluatePacketRule(s)
 		return
 	}
 	begun, before := time.Now(), len(w.matched)
-	w.judgePacket(s)
-	w.charge(s, begun, len(w.matched)-before)
+	w.evaluatePacketRule(s)
+	w.recordCost(s, begun, len(w.matched)-before)
 }
 
-func (w *Worker) judgePacket(s *sig) {
+func (w *Worker) evaluatePacketRule(s *sig) {
 	if s.phase == phaseTx { // its payload part: remembered until a transaction completes it
-		hosts := s.txBoth || s.src.Contains(w.p.Src) && s.dst.Contains(w.p.Dst)
-		if w.f != nil && s.payload != nil && w.quick(s) && hosts && w.payloadMatches(s) {
+		hosts := s.bothSidesOfTx || s.src.Contains(w.p.Src) && s.dst.Contains(w.p.Dst)
+		if w.f != nil && s.payload != nil && w.passesQuickCheck(s) && hosts && w.payloadMatches(s) {
 			fs := w.state()
-			if !slices.Contains(fs.paid[w.dir], s.num) {
-				fs.paid[w.dir] = append(fs.paid[w.dir], s.num)
+			if !slices.Contains(fs.payloadMatched[w.dir], s.num) {
+				fs.payloadMatched[w.dir] = append(fs.payloadMatched[w.dir], s.num)
 			}
 		}
 		return
 	}
-	if !w.fits(s) {
+	if !w.conditionsMatch(s) {
 		return
 	}
 	w.scratch.StartRule()
@@ -189,14 +189,14 @@ func (w *Worker) judgePacket(s *sig) {
 			return
 		}
 	}
-	whole := false
+	wholeFlow := false
 	if s.payload != nil {
 		if !w.payloadMatches(s) {
 			return
 		}
-		whole = len(w.chunks) > 0
+		wholeFlow = len(w.chunks) > 0
 	}
-	w.take(s, nil, whole || s.pdOnly || s.apps != 0)
+	w.recordMatch(s, nil, wholeFlow || s.protocolDetectionOnly || s.apps != 0)
 }
 
 // payloadMatches tries a rule's payload keywords on stream chunks and then, where it looks at packets, on the packet.
@@ -204,7 +204,7 @@ func (w *Worker) payloadMatches(s *sig) bool {
 	if w.p.Kind == packet.KindTCP && (s.wantsStream || s.phase == phaseTx) {
 		for _, c := range w.chunks {
 			data := w.bytes[c.from:c.to]
-			if s.placed { // places count from where the chunk begins, as in Suricata: a message boundary where a parser knows one
+			if s.usesAbsoluteOffsets { // places count from where the chunk begins, as in Suricata: a message boundary where a parser knows one
 				data = data[c.seen:]
 			}
 			if s.payload.Match(&w.scratch, w.buffer(inspect.Buffer{Data: data})) {
@@ -217,7 +217,7 @@ func (w *Worker) payloadMatches(s *sig) bool {
 	}
 	data := w.payload()
 	if len(data) == 0 { // a bare acknowledgement that has brought stream bytes is a packet like others: it holds what a rule only forbids
-		return s.holdsNothing && len(w.chunks) > 0 && !w.p.Pseudo
+		return s.matchesEmpty && len(w.chunks) > 0 && !w.p.Pseudo
 	}
 	if w.p.Kind == packet.KindTCP && (s.apps != 0 && !w.inStream() || !s.wantsPacket && w.inStream()) {
 		return false // what the stream did not take is nothing of its protocol's; what it took is seen there

@@ -11,8 +11,8 @@ import (
 	"fengsui/capture/proto"
 )
 
-// bodyFirst is how many bytes of a body are gathered before it is first looked at, unless it ends sooner; each further look waits for twice as many.
-const bodyFirst = 4096
+// firstBodyScanBytes is how many bytes of a body are gathered before it is first looked at, unless it ends sooner; each further look waits for twice as many.
+const firstBodyScanBytes = 4096
 
 // txView is a transaction seen from one side.
 type txView struct {
@@ -28,42 +28,42 @@ type txState struct {
 }
 
 type txSide struct {
-	next       int      // fixed tables before it have been scanned
-	nextBare   int      // rules without pattern before it are among the candidates
-	candidates []uint32 // rules to judge
-	decided    []uint32 // rules that have matched
-	grown      []grown  // values of growing buffers that have begun
-	latest     int      // the one of them found last
-	done       bool     // judged to its end
+	next       int            // fixed tables before it have been scanned
+	nextBare   int            // rules without pattern before it are among the candidates
+	candidates []uint32       // rules to judge
+	matched    []uint32       // rules that have matched
+	progress   []scanProgress // values of growing buffers that have begun
+	latest     int            // the one of them found last
+	done       bool           // judged to its end
 }
 
-// grown is how much of one value of a growing buffer has been scanned.
-type grown struct {
+// scanProgress is how much of one value of a growing buffer has been scanned.
+type scanProgress struct {
 	buffer int // index in txGroup.growing
 	value  int
 	seen   int // bytes scanned
 	next   int // size that is worth another look
 }
 
-// growth finds the record of a value. Values are asked for in order, so the search goes on from the last one: a form or mail may have a thousand.
-func (x *txSide) growth(buffer, value int) *grown {
-	for range x.grown {
-		if x.latest++; x.latest >= len(x.grown) {
-			x.latest = 0
+// progressOf finds the record of a value. Values are asked for in order, so the search goes on from the last one: a form or mail may have a thousand.
+func (s *txSide) progressOf(buffer, value int) *scanProgress {
+	for range s.progress {
+		if s.latest++; s.latest >= len(s.progress) {
+			s.latest = 0
 		}
-		if g := &x.grown[x.latest]; g.buffer == buffer && g.value == value {
+		if g := &s.progress[s.latest]; g.buffer == buffer && g.value == value {
 			return g
 		}
 	}
-	x.grown = append(x.grown, grown{buffer: buffer, value: value, seen: -1, next: bodyFirst})
-	return &x.grown[len(x.grown)-1]
+	s.progress = append(s.progress, scanProgress{buffer: buffer, value: value, seen: -1, next: firstBodyScanBytes})
+	return &s.progress[len(s.progress)-1]
 }
 
 func (t *txState) reset(set *Set) {
 	t.set, t.bits = set, t.bits[:0]
 	for i := range t.sides {
 		x := &t.sides[i]
-		*x = txSide{candidates: x.candidates[:0], decided: x.decided[:0], grown: x.grown[:0]}
+		*x = txSide{candidates: x.candidates[:0], matched: x.matched[:0], progress: x.progress[:0]}
 	}
 }
 
@@ -75,9 +75,9 @@ func (w *Worker) txStateOf(t *txView) *txState {
 	base := t.Tx.Base()
 	state, _ := base.Ext.(*txState)
 	if state == nil {
-		if n := len(w.spare); n > 0 {
-			state = w.spare[n-1]
-			w.spare = w.spare[:n-1]
+		if n := len(w.freeTxStates); n > 0 {
+			state = w.freeTxStates[n-1]
+			w.freeTxStates = w.freeTxStates[:n-1]
 		} else {
 			state = &txState{}
 		}
@@ -93,8 +93,8 @@ func (w *Worker) txStateOf(t *txView) *txState {
 // spareMax bounds the states kept for reuse.
 const spareMax = 256
 
-// judgeTx judges the rules on one side of a transaction.
-func (w *Worker) judgeTx(t *txView) {
+// evaluateTx judges the rules on one side of a transaction.
+func (w *Worker) evaluateTx(t *txView) {
 	if w.f == nil {
 		return
 	}
@@ -105,7 +105,7 @@ func (w *Worker) judgeTx(t *txView) {
 			return
 		}
 	}
-	speaks := appBit(t.app)
+	txApp := appBit(t.app)
 	if _, frame := t.Tx.(*proto.Frame); frame {
 		t.app = appFrames
 	}
@@ -113,7 +113,7 @@ func (w *Worker) judgeTx(t *txView) {
 		return
 	}
 	g := &w.set.txs[t.app][t.Dir]
-	if len(g.bare) == 0 && len(g.fixed) == 0 && len(g.growing) == 0 && (w.fs == nil || len(w.fs.paid[t.Dir]) == 0) && !awaited(t) {
+	if len(g.patternless) == 0 && len(g.fixed) == 0 && len(g.growing) == 0 && (w.fs == nil || len(w.fs.payloadMatched[t.Dir]) == 0) && !hasPendingCandidates(t) {
 		return
 	}
 	t.Now = w.p.Time
@@ -121,58 +121,58 @@ func (w *Worker) judgeTx(t *txView) {
 	side := &state.sides[t.Dir]
 	complete := t.Tx.Complete(t.Dir) || w.p.Pseudo
 	progress := t.Tx.Progress(t.Dir)
-	bodyDue := w.collect(g, t, side, progress, complete)
+	bodyDue := w.collectCandidates(g, t, side, progress, complete)
 	if w.fs != nil && w.fs.set == w.set {
-		for _, num := range w.fs.paid[t.Dir] {
+		for _, num := range w.fs.payloadMatched[t.Dir] {
 			if w.set.sigs[num].plan(t.app) != nil {
 				side.add(num)
 			}
 		}
 	}
 	if len(side.candidates) > 0 {
-		w.judging, w.judged = speaks, state
+		w.currentTxApp, w.currentTxState = txApp, state
 		w.tryCandidates(t, state, progress, complete, bodyDue)
-		w.judging, w.judged = 0, nil
+		w.currentTxApp, w.currentTxState = 0, nil
 	}
-	w.settle(t, state)
+	w.releaseTxState(t, state)
 }
 
-// awaited tells whether the other side has left rules for this one.
-func awaited(t *txView) bool {
+// hasPendingCandidates tells whether the other side has left rules for this one.
+func hasPendingCandidates(t *txView) bool {
 	state, _ := t.Tx.Base().Ext.(*txState)
 	return state != nil && len(state.sides[t.Dir].candidates) > 0
 }
 
-// settle gives the state back when both sides are done.
-func (w *Worker) settle(t *txView, state *txState) {
+// releaseTxState gives the state back when both sides are done.
+func (w *Worker) releaseTxState(t *txView, state *txState) {
 	base := t.Tx.Base()
 	if !t.Tx.Complete(flow.ToServer) || !t.Tx.Complete(flow.ToClient) {
 		return
 	}
-	if !base.OneSide && !(state.shown(flow.ToServer, t) && state.shown(flow.ToClient, t)) {
+	if !base.OneSide && !(state.isSideDone(flow.ToServer, t) && state.isSideDone(flow.ToClient, t)) {
 		return
 	}
 	base.Ext = txDone{}
-	if len(w.spare) < spareMax {
-		w.spare = append(w.spare, state)
+	if len(w.freeTxStates) < spareMax {
+		w.freeTxStates = append(w.freeTxStates, state)
 	}
 }
 
-// shown tells whether a side has been judged completely; only then may its state go.
-func (s *txState) shown(dir flow.Direction, t *txView) bool {
+// isSideDone tells whether a side has been judged completely; only then may its state go.
+func (s *txState) isSideDone(dir flow.Direction, t *txView) bool {
 	return dir == t.Dir || s.sides[dir].done
 }
 
 // add puts a rule among the candidates, once.
-func (x *txSide) add(num uint32) {
-	if !slices.Contains(x.candidates, num) && !slices.Contains(x.decided, num) {
-		x.candidates = append(x.candidates, num)
+func (s *txSide) add(num uint32) {
+	if !slices.Contains(s.candidates, num) && !slices.Contains(s.matched, num) {
+		s.candidates = append(s.candidates, num)
 	}
 }
 
-// collect scans the buffers that have become final since the last call, and what grows when enough of it has come. It tells whether anything that
+// collectCandidates scans the buffers that have become final since the last call, and what grows when enough of it has come. It tells whether anything that
 // grows was worth a look.
-func (w *Worker) collect(g *txGroup, t *txView, side *txSide, progress int, complete bool) bool {
+func (w *Worker) collectCandidates(g *txGroup, t *txView, side *txSide, progress int, complete bool) bool {
 	w.txFound.Reset(len(w.set.sigs))
 	base := t.Tx.Base()
 	revised := base.Revised[t.Dir]
@@ -193,13 +193,13 @@ func (w *Worker) collect(g *txGroup, t *txView, side *txSide, progress int, comp
 	for _, num := range w.txFound.IDs {
 		side.add(num)
 	}
-	for ; side.nextBare < len(g.bare); side.nextBare++ {
-		r := g.bare[side.nextBare]
+	for ; side.nextBare < len(g.patternless); side.nextBare++ {
+		r := g.patternless[side.nextBare]
 		if r.need > progress && !complete {
 			break
 		}
 		w.stats.Candidates++
-		if revised || w.set.sigs[r.num].txBoth { // it may have been brought up, or decided, before
+		if revised || w.set.sigs[r.num].bothSidesOfTx { // it may have been brought up, or decided, before
 			side.add(r.num)
 		} else {
 			side.candidates = append(side.candidates, r.num)
@@ -209,7 +209,7 @@ func (w *Worker) collect(g *txGroup, t *txView, side *txSide, progress int, comp
 }
 
 // scanTable runs a prefilter over all values of its buffer.
-func (w *Worker) scanTable(table *table, t *txView) {
+func (w *Worker) scanTable(table *bufferPrefilter, t *txView) {
 	for i := 0; ; i++ {
 		data, ok := table.field.Get(&t.View, i, w.value[:0])
 		if !ok {
@@ -223,12 +223,12 @@ func (w *Worker) scanTable(table *table, t *txView) {
 }
 
 // scanValue runs a prefilter over one value; seen is how much of it has been scanned before.
-func (w *Worker) scanValue(table *table, data []byte, seen int) {
+func (w *Worker) scanValue(table *bufferPrefilter, data []byte, seen int) {
 	if len(table.transforms) > 0 {
 		data = w.transform(table.transforms, data)
 		seen = 0
 	}
-	table.found.ScanNew(data, min(seen, len(data)), &w.txFound)
+	table.patterns.ScanNew(data, min(seen, len(data)), &w.txFound)
 }
 
 // scanGrowing runs the prefilters over what is new of a growing buffer, where enough of a value has come or it has ended. It tells whether that was
@@ -240,7 +240,7 @@ func (w *Worker) scanGrowing(g *txGroup, at int, t *txView, side *txSide, comple
 		if !ok {
 			return due
 		}
-		x := side.growth(at, i)
+		x := side.progressOf(at, i)
 		ended := complete || b.field.Ended != nil && b.field.Ended(&t.View, i)
 		if x.next >= 0 && (ended || len(data) >= x.next) {
 			due = true
@@ -262,7 +262,7 @@ func (w *Worker) scanGrowing(g *txGroup, at int, t *txView, side *txSide, comple
 
 func (w *Worker) transform(list []transform.Func, data []byte) []byte {
 	for i, f := range list {
-		to := &w.forms[i&1]
+		to := &w.transformed[i&1]
 		*to = f((*to)[:0], data)
 		data = *to
 	}
@@ -278,8 +278,8 @@ func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete
 		s := w.set.sigs[num]
 		p := s.plan(t.app)
 		other := t.Dir.Other()
-		ready := complete || p.need[t.Dir] <= progress && !s.final && (!p.grows || bodyDue || p.late)
-		if s.txBoth && ready {
+		ready := complete || p.need[t.Dir] <= progress && !s.needsCompleteSide && (!p.grows || bodyDue || p.late)
+		if s.bothSidesOfTx && ready {
 			state.sides[other].add(num) // its pattern was found on this side, but the other may be the one that completes it
 			ready = p.need[other] <= t.Tx.Progress(other) || t.Tx.Complete(other)
 		}
@@ -288,70 +288,70 @@ func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete
 			continue
 		}
 		if w.txMatches(s, p, t) {
-			side.decided = append(side.decided, num)
-			if s.txBoth {
+			side.matched = append(side.matched, num)
+			if s.bothSidesOfTx {
 				x := &state.sides[other]
-				x.decided = append(x.decided, num)
+				x.matched = append(x.matched, num)
 				x.candidates = slices.DeleteFunc(x.candidates, func(n uint32) bool { return n == num })
 			}
-			w.unpay(s)
-			for _, mark := range s.marks {
+			w.clearPayloadMatch(s)
+			for _, mark := range s.txEffects {
 				mark(&t.View)
 			}
-			w.take(s, t.Tx, true)
+			w.recordMatch(s, t.Tx, true)
 			continue
 		}
-		if !complete && (p.grows || p.late && (p.until == 0 || progress < p.until) || s.payload != nil) || s.txBoth && !t.Tx.Complete(other) {
+		if !complete && (p.grows || p.late && (p.until == 0 || progress < p.until) || s.payload != nil) || s.bothSidesOfTx && !t.Tx.Complete(other) {
 			kept = append(kept, num)
 		}
 	}
 	side.candidates = kept
 }
 
-// unpay forgets that the payload part of a rule has matched: the next transaction needs its own.
-func (w *Worker) unpay(s *sig) {
+// clearPayloadMatch forgets that the payload part of a rule has matched: the next transaction needs its own.
+func (w *Worker) clearPayloadMatch(s *sig) {
 	if s.payload != nil && w.fs != nil && w.fs.set == w.set {
-		w.fs.paid[w.dir] = slices.DeleteFunc(w.fs.paid[w.dir], func(n uint32) bool { return n == s.num })
+		w.fs.payloadMatched[w.dir] = slices.DeleteFunc(w.fs.payloadMatched[w.dir], func(n uint32) bool { return n == s.num })
 	}
 }
 
 // txMatches tells whether all of a rule holds for one side of a transaction (for => rules: for both).
 func (w *Worker) txMatches(s *sig, p *plan, t *txView) bool {
 	if w.costs == nil {
-		return w.holds(s, p, t)
+		return w.evaluateTxRule(s, p, t)
 	}
 	begun, matches := time.Now(), 0
-	ok := w.holds(s, p, t)
+	ok := w.evaluateTxRule(s, p, t)
 	if ok {
 		matches = 1
 	}
-	w.charge(s, begun, matches)
+	w.recordCost(s, begun, matches)
 	return ok
 }
 
-func (w *Worker) holds(s *sig, p *plan, t *txView) bool {
-	if !s.txBoth && !p.dirs.has(t.Dir) || !w.fits(s) {
+func (w *Worker) evaluateTxRule(s *sig, p *plan, t *txView) bool {
+	if !s.bothSidesOfTx && !p.dirs.has(t.Dir) || !w.conditionsMatch(s) {
 		return false
 	}
 	w.scratch.StartRule()
 	if s.dce {
 		w.scratch.Little, _ = field.DCEOrder(&t.View)
 	}
-	if s.payload != nil && !(w.fs != nil && slices.Contains(w.fs.paid[t.Dir], s.num)) && !w.payloadMatches(s) {
+	if s.payload != nil && !(w.fs != nil && slices.Contains(w.fs.payloadMatched[t.Dir], s.num)) && !w.payloadMatches(s) {
 		return false
 	}
 	for i := range s.txs {
-		x := s.txs[i].of(t.app)
+		x := s.txs[i].testFor(t.app)
 		if !x.test(w.sideOf(s, t, x.dirs)) {
 			return false
 		}
 	}
 	for i := range s.parts {
 		part := &s.parts[i]
-		f := part.buffer.at[t.app]
+		f := part.buffer.byApp[t.app]
 		v := w.sideOf(s, t, dirSet(f.Dirs))
 		// Nothing is absent from an answer that may still have come when the capture ended.
-		if !w.partMatches(part, f, v) || part.absent && w.f.State != flow.StateClosed && fields.isSilent(t.app, v) {
+		if !w.partMatches(part, f, v) || part.absent && w.f.State != flow.StateClosed && fieldCatalog.isSilent(t.app, v) {
 			return false
 		}
 	}
@@ -360,7 +360,7 @@ func (w *Worker) holds(s *sig, p *plan, t *txView) bool {
 
 // sideOf gives the side a keyword looks at: for => rules the other one, where it does not exist on this.
 func (w *Worker) sideOf(s *sig, t *txView, dirs dirSet) *field.View {
-	if !s.txBoth || dirs.has(t.Dir) {
+	if !s.bothSidesOfTx || dirs.has(t.Dir) {
 		return &t.View
 	}
 	w.other = t.View
@@ -370,13 +370,13 @@ func (w *Worker) sideOf(s *sig, t *txView, dirs dirSet) *field.View {
 
 // partMatches tries one buffer: any of its values will do.
 func (w *Worker) partMatches(p *part, f *field.Buffer, v *field.View) bool {
-	there := false
+	present := false
 	for i := 0; ; i++ {
 		data, ok := f.Get(v, i, w.value[:0])
 		if !ok {
 			break
 		}
-		there = true
+		present = true
 		data = w.transform(p.transforms, data)
 		if !(p.absent && !p.orElse) && p.program.Match(&w.scratch, w.buffer(inspect.Buffer{Data: data})) {
 			return true
@@ -385,5 +385,5 @@ func (w *Worker) partMatches(p *part, f *field.Buffer, v *field.View) bool {
 			break
 		}
 	}
-	return !there && p.absent
+	return !present && p.absent
 }

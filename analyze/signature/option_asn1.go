@@ -9,8 +9,8 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// asn1Wish is what asn1 looks for in a run of BER elements.
-type asn1Wish struct {
+// asn1Check is what asn1 looks for in a run of BER elements.
+type asn1Check struct {
 	bitString bool // a bit string with more unused bits than it has
 	double    bool // a real number in text form that is longer than a small buffer
 	oversize  uint64
@@ -24,39 +24,39 @@ const asn1ElementsMax = 256
 
 // optASN1 reads asn1:bitstring_overflow, double_overflow, oversize_length N, absolute_offset N, relative_offset N.
 func optASN1(b *builder, o rule.Option) error {
-	var wish asn1Wish
-	for _, part := range split(o.Value) {
+	var spec asn1Check
+	for _, part := range splitCommas(o.Value) {
 		name, value, _ := strings.Cut(part, " ")
 		switch name {
 		case "bitstring_overflow", "double_overflow":
 			if value != "" {
-				return atOffset(0, "%s takes no number", name)
+				return errorAt(0, "%s takes no number", name)
 			}
-			wish.bitString = wish.bitString || name == "bitstring_overflow"
-			wish.double = wish.double || name == "double_overflow"
+			spec.bitString = spec.bitString || name == "bitstring_overflow"
+			spec.double = spec.double || name == "double_overflow"
 		case "oversize_length":
 			n, err := parseUint(strings.TrimSpace(value), 1<<32-1)
 			if err != nil {
 				return err
 			}
-			wish.oversize, wish.sized = n, true
+			spec.oversize, spec.sized = n, true
 		case "absolute_offset", "relative_offset":
 			n, err := b.number(strings.TrimSpace(value), -65535, 65535)
 			if err != nil {
 				return err
 			}
-			wish.offset, wish.relative = int(n.Plain), name == "relative_offset"
+			spec.offset, spec.relative = int(n.Plain), name == "relative_offset"
 		default:
-			return atOffset(0, "%q is not bitstring_overflow, double_overflow, oversize_length, absolute_offset or relative_offset", name)
+			return errorAt(0, "%q is not bitstring_overflow, double_overflow, oversize_length, absolute_offset or relative_offset", name)
 		}
 	}
-	if !wish.bitString && !wish.double && !wish.sized {
-		return atOffset(0, "nothing to look for")
+	if !spec.bitString && !spec.double && !spec.sized {
+		return errorAt(0, "nothing to look for")
 	}
-	b.addStep(&inspect.At{Relative: wish.relative, Test: func(data []byte, offset int) bool {
-		offset += wish.offset
-		return offset >= 0 && offset < len(data) && wish.in(data[offset:])
-	}}, wish.relative)
+	b.addStep(&inspect.At{Relative: spec.relative, Test: func(data []byte, offset int) bool {
+		offset += spec.offset
+		return offset >= 0 && offset < len(data) && spec.matches(data[offset:])
+	}}, spec.relative)
 	return nil
 }
 
@@ -83,12 +83,12 @@ const (
 	doubleMax    = 256 // bytes of a real number that the parsers of old had room for
 )
 
-// in reads one element after the other, each whole with all that is in it. The first that is none ends the reading: any bytes look like the head of an
+// matches reads one element after the other, each whole with all that is in it. The first that is none ends the reading: any bytes look like the head of an
 // element, and only what lies within it tells that they are.
-func (w *asn1Wish) in(data []byte) bool {
+func (c *asn1Check) matches(data []byte) bool {
 	hit := false
 	for range asn1ElementsMax {
-		rest, found, ok := w.element(data, asn1ElementsMax)
+		rest, found, ok := c.element(data, asn1ElementsMax)
 		if !ok {
 			return hit
 		}
@@ -101,7 +101,7 @@ func (w *asn1Wish) in(data []byte) bool {
 }
 
 // element reads the element at the start of data. Sequences and sets are entered, other constructed elements are taken as they are.
-func (w *asn1Wish) element(data []byte, depth int) (rest []byte, hit, ok bool) {
+func (c *asn1Check) element(data []byte, depth int) (rest []byte, hit, ok bool) {
 	head, tag, constructed, universal := berIdentifier(data)
 	if head == 0 || depth == 0 {
 		return nil, false, false
@@ -110,28 +110,28 @@ func (w *asn1Wish) element(data []byte, depth int) (rest []byte, hit, ok bool) {
 	if !ok {
 		return nil, false, false
 	}
-	open := data[head] == 0x80 // ends with an element of its own
+	indefinite := data[head] == 0x80 // ends with an element of its own
 	body := data[head+size:]
 	enter := universal && constructed && (tag == berSequence || tag == berSet)
-	if open && !constructed || length > uint64(len(body)) {
+	if indefinite && !constructed || length > uint64(len(body)) {
 		return nil, false, false
 	}
-	if !open {
+	if !indefinite {
 		body, rest = body[:length], body[length:]
-		hit = w.sized && length > w.oversize
+		hit = c.sized && length > c.oversize
 	}
-	if !enter && !open {
+	if !enter && !indefinite {
 		if !universal || constructed {
 			return rest, hit, true
 		}
-		return rest, hit || w.overflows(tag, body), berHolds(tag, body)
+		return rest, hit || c.overflows(tag, body), berIsValid(tag, body)
 	}
-	for open || len(body) > 0 {
-		if open && len(body) >= 2 && body[0] == berEnd && body[1] == 0 {
+	for indefinite || len(body) > 0 {
+		if indefinite && len(body) >= 2 && body[0] == berEnd && body[1] == 0 {
 			return body[2:], hit, true
 		}
 		var found bool
-		if body, found, ok = w.element(body, depth-1); !ok {
+		if body, found, ok = c.element(body, depth-1); !ok {
 			return nil, false, false
 		}
 		hit = hit || found && enter
@@ -140,20 +140,20 @@ func (w *asn1Wish) element(data []byte, depth int) (rest []byte, hit, ok bool) {
 }
 
 // overflows tells whether a value would have overrun the parsers of old.
-func (w *asn1Wish) overflows(tag uint32, body []byte) bool {
+func (c *asn1Check) overflows(tag uint32, body []byte) bool {
 	switch {
 	case len(body) == 0:
 		return false
 	case tag == berBitString:
-		return w.bitString && int(body[0]) > 8*len(body)
+		return c.bitString && int(body[0]) > 8*len(body)
 	case tag == berReal:
-		return w.double && body[0]&0xc0 == 0 && len(body) > doubleMax
+		return c.double && body[0]&0xc0 == 0 && len(body) > doubleMax
 	}
 	return false
 }
 
-// berHolds tells whether a value is one of its type.
-func berHolds(tag uint32, body []byte) bool {
+// berIsValid tells whether a value is one of its type.
+func berIsValid(tag uint32, body []byte) bool {
 	all := func(test func(c byte) bool) bool {
 		return !slices.ContainsFunc(body, func(c byte) bool { return !test(c) })
 	}

@@ -22,8 +22,8 @@ func byteKeywords() map[string]keyword {
 	}
 }
 
-// split cuts a value at commas and trims.
-func split(text string) []string {
+// splitCommas cuts a value at commas and trims.
+func splitCommas(text string) []string {
 	parts := strings.Split(text, ",")
 	for i := range parts {
 		parts[i] = strings.TrimSpace(parts[i])
@@ -33,7 +33,7 @@ func split(text string) []string {
 
 func optIsDataAt(b *builder, o rule.Option) error {
 	text, negated := strings.CutPrefix(o.Value, "!")
-	parts := split(text)
+	parts := splitCommas(text)
 	d := &inspect.DataAt{Negated: negated}
 	for _, word := range parts[1:] {
 		switch word {
@@ -41,14 +41,14 @@ func optIsDataAt(b *builder, o rule.Option) error {
 			d.Relative = true
 		case "rawbytes":
 		default:
-			return atOffset(0, "%q is not relative or rawbytes", word)
+			return errorAt(0, "%q is not relative or rawbytes", word)
 		}
 	}
 	var err error
 	if d.Offset, err = b.number(parts[0], 0, 65535); err != nil {
 		return err
 	}
-	if c := b.before(); c != nil && d.Negated && d.Relative && d.Offset == inspect.Plain(1) {
+	if c := b.previousContent(); c != nil && d.Negated && d.Relative && d.Offset == inspect.Plain(1) {
 		c.EndsWith = true // nothing behind the content: so of a negated one, too, it is the end that is meant
 		return nil
 	}
@@ -63,7 +63,7 @@ var byteOperators = map[string]inspect.Operator{
 }
 
 // sourceWords reads the words that the byte keywords share. It reports whether the word was one of them.
-func sourceWord(src *inspect.Source, mask *uint64, word string) (bool, error) {
+func parseSourceOption(src *inspect.Source, mask *uint64, word string) (bool, error) {
 	name, value, _ := strings.Cut(word, " ")
 	value = strings.TrimSpace(value)
 	switch name {
@@ -76,7 +76,7 @@ func sourceWord(src *inspect.Source, mask *uint64, word string) (bool, error) {
 	case "string":
 		src.Text = true
 		if value != "" {
-			return sourceWord(src, mask, value)
+			return parseSourceOption(src, mask, value)
 		}
 	case "hex":
 		src.Base = 16
@@ -91,12 +91,12 @@ func sourceWord(src *inspect.Source, mask *uint64, word string) (bool, error) {
 		case "dce":
 			src.DCE = true
 		default:
-			return true, atOffset(0, "endian %q is not big, little or dce", value)
+			return true, errorAt(0, "endian %q is not big, little or dce", value)
 		}
 	case "bitmask":
 		m, err := strconv.ParseUint(strings.TrimPrefix(strings.ToLower(value), "0x"), 16, 64)
 		if err != nil || m == 0 || m > 1<<32-1 {
-			return true, atOffset(0, "bitmask %q is not 1 to 4 bytes in hexadecimal", value)
+			return true, errorAt(0, "bitmask %q is not 1 to 4 bytes in hexadecimal", value)
 		}
 		*mask = m
 	case "dce":
@@ -113,7 +113,7 @@ func (b *builder) useDCE(src *inspect.Source) {
 		return
 	}
 	b.out.dce = true
-	carriers, flows := nameApps(flow.AppDCERPC)
+	carriers, flows := appsForName(flow.AppDCERPC)
 	if b.txApps == 0 {
 		b.txApps, b.out.apps = carriers, flows
 	}
@@ -126,28 +126,28 @@ func (b *builder) checkWidth(src *inspect.Source) error {
 		return nil
 	}
 	if src.Bytes.Plain == 0 && !src.Text {
-		return atOffset(0, "0 bytes make no number")
+		return errorAt(0, "0 bytes make no number")
 	}
 	if n := src.Bytes.Plain; !src.Text && n > 8 || src.Text && n > 23 {
-		return atOffset(0, "%d bytes are too many to read as a number", n)
+		return errorAt(0, "%d bytes are too many to read as a number", n)
 	}
 	if !src.Text && src.Base != 0 {
-		return atOffset(0, "hex, dec and oct need string")
+		return errorAt(0, "hex, dec and oct need string")
 	}
 	return nil
 }
 
 func optByteTest(b *builder, o rule.Option) error {
-	parts := split(o.Value)
+	parts := splitCommas(o.Value)
 	if len(parts) < 4 {
-		return atOffset(0, "want byte_test:bytes,operator,value,offset[,…]")
+		return errorAt(0, "want byte_test:bytes,operator,value,offset[,…]")
 	}
 	t := &inspect.ByteTest{}
 	op, negated := strings.CutPrefix(parts[1], "!")
 	t.Negated = negated
 	var ok bool
 	if t.Op, ok = byteOperators[strings.TrimSpace(op)]; !ok {
-		return atOffset(len(parts[0])+1, "operator %q is not known", parts[1])
+		return errorAt(len(parts[0])+1, "operator %q is not known", parts[1])
 	}
 	var err error
 	if t.Source.Bytes, err = b.number(parts[0], 0, 23); err != nil {
@@ -160,12 +160,12 @@ func optByteTest(b *builder, o rule.Option) error {
 		return err
 	}
 	for _, word := range parts[4:] {
-		known, err := sourceWord(&t.Source, &t.Mask, word)
+		known, err := parseSourceOption(&t.Source, &t.Mask, word)
 		if err != nil {
 			return err
 		}
 		if !known {
-			return atOffset(0, "%q is not known", word)
+			return errorAt(0, "%q is not known", word)
 		}
 	}
 	if err := b.checkWidth(&t.Source); err != nil {
@@ -184,16 +184,16 @@ func (b *builder) unsigned(text string) (inspect.Number, error) {
 	if err != nil {
 		// A leading zero is decimal to rule writers unless it reads as octal.
 		if n, err = strconv.ParseUint(text, 10, 64); err != nil {
-			return inspect.Number{}, atOffset(0, "%q is neither a number nor a variable set before", text)
+			return inspect.Number{}, errorAt(0, "%q is neither a number nor a variable set before", text)
 		}
 	}
 	return inspect.Plain(int64(n)), nil
 }
 
 func optByteJump(b *builder, o rule.Option) error {
-	parts := split(o.Value)
+	parts := splitCommas(o.Value)
 	if len(parts) < 2 {
-		return atOffset(0, "want byte_jump:bytes,offset[,…]")
+		return errorAt(0, "want byte_jump:bytes,offset[,…]")
 	}
 	j := &inspect.ByteJump{Multiplier: 1, PostOffset: inspect.Plain(0)}
 	var err error
@@ -222,12 +222,12 @@ func optByteJump(b *builder, o rule.Option) error {
 				return err
 			}
 		default:
-			known, err := sourceWord(&j.Source, &j.Mask, word)
+			known, err := parseSourceOption(&j.Source, &j.Mask, word)
 			if err != nil {
 				return err
 			}
 			if !known {
-				return atOffset(0, "%q is not known", word)
+				return errorAt(0, "%q is not known", word)
 			}
 		}
 	}
@@ -241,9 +241,9 @@ func optByteJump(b *builder, o rule.Option) error {
 }
 
 func optByteExtract(b *builder, o rule.Option) error {
-	parts := split(o.Value)
+	parts := splitCommas(o.Value)
 	if len(parts) < 3 {
-		return atOffset(0, "want byte_extract:bytes,offset,name[,…]")
+		return errorAt(0, "want byte_extract:bytes,offset,name[,…]")
 	}
 	e := &inspect.ByteExtract{Multiplier: 1}
 	var err error
@@ -266,15 +266,15 @@ func optByteExtract(b *builder, o rule.Option) error {
 			}
 		case "align":
 			if e.Align, err = parseUint(strings.TrimSpace(value), 4); err != nil || e.Align != 2 && e.Align != 4 {
-				return atOffset(0, "align is 2 or 4")
+				return errorAt(0, "align is 2 or 4")
 			}
 		default:
-			known, err := sourceWord(&e.Source, &mask, word)
+			known, err := parseSourceOption(&e.Source, &mask, word)
 			if err != nil {
 				return err
 			}
 			if !known || mask != 0 {
-				return atOffset(0, "%q is not known", word)
+				return errorAt(0, "%q is not known", word)
 			}
 		}
 	}
@@ -294,7 +294,7 @@ func optByteMath(b *builder, o rule.Option) error {
 	m := &inspect.ByteMath{}
 	seen := map[string]bool{}
 	var result string
-	for _, word := range split(o.Value) {
+	for _, word := range splitCommas(o.Value) {
 		name, value, _ := strings.Cut(word, " ")
 		value = strings.TrimSpace(value)
 		seen[name] = true
@@ -307,7 +307,7 @@ func optByteMath(b *builder, o rule.Option) error {
 		case "oper":
 			var ok bool
 			if m.Op, ok = mathOperators[value]; !ok {
-				err = atOffset(0, "operator %q is not known", value)
+				err = errorAt(0, "operator %q is not known", value)
 			}
 		case "rvalue":
 			m.Right, err = b.unsigned(value)
@@ -315,8 +315,8 @@ func optByteMath(b *builder, o rule.Option) error {
 			result = value
 		default:
 			var known bool
-			if known, err = sourceWord(&m.Source, &m.Mask, word); err == nil && !known {
-				err = atOffset(0, "%q is not known", word)
+			if known, err = parseSourceOption(&m.Source, &m.Mask, word); err == nil && !known {
+				err = errorAt(0, "%q is not known", word)
 			}
 		}
 		if err != nil {
@@ -325,7 +325,7 @@ func optByteMath(b *builder, o rule.Option) error {
 	}
 	for _, name := range []string{"bytes", "offset", "oper", "rvalue", "result"} {
 		if !seen[name] {
-			return atOffset(0, "%s is missing", name)
+			return errorAt(0, "%s is missing", name)
 		}
 	}
 	var err error
@@ -341,11 +341,11 @@ func optByteMath(b *builder, o rule.Option) error {
 
 func optBase64Decode(b *builder, o rule.Option) error {
 	if b.base64 != nil {
-		return atOffset(0, "base64_decode stands twice in the rule")
+		return errorAt(0, "base64_decode stands twice in the rule")
 	}
 	d := &inspect.Base64{}
 	if o.HasValue {
-		for _, word := range split(o.Value) {
+		for _, word := range splitCommas(o.Value) {
 			name, value, _ := strings.Cut(word, " ")
 			switch name {
 			case "relative":
@@ -361,7 +361,7 @@ func optBase64Decode(b *builder, o rule.Option) error {
 					d.Offset = int(n)
 				}
 			default:
-				return atOffset(0, "%q is not bytes, offset or relative", word)
+				return errorAt(0, "%q is not bytes, offset or relative", word)
 			}
 		}
 	}
@@ -372,8 +372,8 @@ func optBase64Decode(b *builder, o rule.Option) error {
 
 func optBase64Data(b *builder, _ rule.Option) error {
 	if b.base64 == nil {
-		return atOffset(0, "no base64_decode stands before it")
+		return errorAt(0, "no base64_decode stands before it")
 	}
-	b.inner = true
+	b.inBase64Data = true
 	return nil
 }

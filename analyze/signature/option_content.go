@@ -49,7 +49,7 @@ func parseContent(value string) (pattern []byte, negated bool, err error) {
 		value = trimmed
 	}
 	if len(value) < 2 || value[0] != '"' || value[len(value)-1] != '"' {
-		return nil, false, atOffset(at, "content is not in double quotes")
+		return nil, false, errorAt(at, "content is not in double quotes")
 	}
 	value = value[1 : len(value)-1]
 	at++
@@ -59,7 +59,7 @@ func parseContent(value string) (pattern []byte, negated bool, err error) {
 		switch {
 		case c == '|':
 			if hexMode && high >= 0 {
-				return nil, false, atOffset(at+i, "hexadecimal part has an odd number of digits")
+				return nil, false, errorAt(at+i, "hexadecimal part has an odd number of digits")
 			}
 			hexMode = !hexMode
 		case hexMode:
@@ -68,7 +68,7 @@ func parseContent(value string) (pattern []byte, negated bool, err error) {
 			}
 			digit, err := strconv.ParseUint(string(c), 16, 8)
 			if err != nil {
-				return nil, false, atOffset(at+i, "%q is not hexadecimal", c)
+				return nil, false, errorAt(at+i, "%q is not hexadecimal", c)
 			}
 			if high < 0 {
 				high = int(digit)
@@ -79,22 +79,22 @@ func parseContent(value string) (pattern []byte, negated bool, err error) {
 		case c == '\\':
 			i++
 			if i == len(value) || strings.IndexByte(`:;"\`, value[i]) < 0 {
-				return nil, false, atOffset(at+i-1, `only : ; " and \ may follow a backslash`)
+				return nil, false, errorAt(at+i-1, `only : ; " and \ may follow a backslash`)
 			}
 			pattern = append(pattern, value[i])
 		case c == '"':
-			return nil, false, atOffset(at+i, "double quote without a backslash")
+			return nil, false, errorAt(at+i, "double quote without a backslash")
 		default:
 			pattern = append(pattern, c)
 		}
 	}
 	switch {
 	case hexMode:
-		return nil, false, atOffset(at, "hexadecimal part has no | at its end")
+		return nil, false, errorAt(at, "hexadecimal part has no | at its end")
 	case len(pattern) == 0:
-		return nil, false, atOffset(at, "content is empty")
+		return nil, false, errorAt(at, "content is empty")
 	case len(pattern) > contentBytesMax:
-		return nil, false, atOffset(at, "content is longer than %d bytes", contentBytesMax)
+		return nil, false, errorAt(at, "content is longer than %d bytes", contentBytesMax)
 	}
 	return pattern, negated, nil
 }
@@ -107,10 +107,10 @@ func optContent(b *builder, o rule.Option) error {
 	none := inspect.Plain(0)
 	c := &inspect.Content{Pattern: pattern, Negated: negated, Offset: none, Depth: none, Distance: none, Within: none}
 	b.addStep(c, false)
-	b.lastTo = c
-	if !b.inner {
-		b.last = b.cur
-		b.where[c] = b.cur
+	b.lastContent = c
+	if !b.inBase64Data {
+		b.lastList = b.cur
+		b.listOfContent[c] = b.cur
 	}
 	return nil
 }
@@ -125,52 +125,52 @@ func optURIContent(b *builder, o rule.Option) error {
 // legacyModifier moves the last content into a buffer.
 func legacyModifier(target string) func(*builder, rule.Option) error {
 	return func(b *builder, _ rule.Option) error {
-		if b.sticky && b.lastTo == nil { // written as a sticky buffer after all
+		if b.sticky && b.lastContent == nil { // written as a sticky buffer after all
 			b.setBuffer(findBuffer(target))
 			return nil
 		}
-		from := b.where[b.lastTo]
-		if b.lastTo == nil || from == nil {
-			return atOffset(0, "no content stands before it")
+		from := b.listOfContent[b.lastContent]
+		if b.lastContent == nil || from == nil {
+			return errorAt(0, "no content stands before it")
 		}
 		to := b.listOf(findBuffer(target))
 		if from == to {
 			return nil
 		}
 		for i, step := range from.steps {
-			if step == inspect.Step(b.lastTo) {
+			if step == inspect.Step(b.lastContent) {
 				from.steps = append(from.steps[:i:i], from.steps[i+1:]...)
 				break
 			}
 		}
-		to.steps = append(to.steps, b.lastTo)
-		b.where[b.lastTo] = to
-		b.last = to
+		to.steps = append(to.steps, b.lastContent)
+		b.listOfContent[b.lastContent] = to
+		b.lastList = to
 		return nil
 	}
 }
 
-// content gives the content a modifier belongs to.
-func (b *builder) content() (*inspect.Content, error) {
-	if b.lastTo == nil {
-		return nil, atOffset(0, "no content stands before it")
+// modifiedContent gives the content a modifier belongs to.
+func (b *builder) modifiedContent() (*inspect.Content, error) {
+	if b.lastContent == nil {
+		return nil, errorAt(0, "no content stands before it")
 	}
-	return b.lastTo, nil
+	return b.lastContent, nil
 }
 
 func optNoCase(b *builder, _ rule.Option) error {
-	c, err := b.content()
+	c, err := b.modifiedContent()
 	if err != nil {
 		return err
 	}
 	if !c.NoCase {
 		c.NoCase = true
-		c.Pattern = lowered(c.Pattern)
+		c.Pattern = toLowerASCII(c.Pattern)
 	}
 	return nil
 }
 
-func lowered(p []byte) []byte {
+func toLowerASCII(p []byte) []byte {
 	out := make([]byte, len(p))
 	for i, ch := range p {
 		if ch >= 'A' && ch <= 'Z' {
@@ -182,12 +182,12 @@ func lowered(p []byte) []byte {
 }
 
 func optDepth(b *builder, o rule.Option) error {
-	c, err := b.content()
+	c, err := b.modifiedContent()
 	if err != nil {
 		return err
 	}
 	if c.HasDepth || c.StartsWith {
-		return atOffset(0, "content has a depth already")
+		return errorAt(0, "content has a depth already")
 	}
 	if c.Depth, err = b.number(o.Value, 0, streamBytesMax); err != nil {
 		return err
@@ -195,7 +195,7 @@ func optDepth(b *builder, o rule.Option) error {
 	c.HasDepth = true
 	if c.Depth.Var == inspect.NoVar {
 		if c.Depth.Plain < int64(len(c.Pattern)) {
-			return atOffset(0, "depth is smaller than the content's %d bytes", len(c.Pattern))
+			return errorAt(0, "depth is smaller than the content's %d bytes", len(c.Pattern))
 		}
 		// Plain depths count from the offset: kept summed up, as Suricata does.
 		if c.HasOffset && c.Offset.Var == inspect.NoVar {
@@ -206,12 +206,12 @@ func optDepth(b *builder, o rule.Option) error {
 }
 
 func optOffset(b *builder, o rule.Option) error {
-	c, err := b.content()
+	c, err := b.modifiedContent()
 	if err != nil {
 		return err
 	}
 	if c.HasOffset || c.StartsWith {
-		return atOffset(0, "content has an offset already")
+		return errorAt(0, "content has an offset already")
 	}
 	if c.Offset, err = b.number(o.Value, 0, streamBytesMax); err != nil {
 		return err
@@ -224,12 +224,12 @@ func optOffset(b *builder, o rule.Option) error {
 }
 
 func optDistance(b *builder, o rule.Option) error {
-	c, err := b.content()
+	c, err := b.modifiedContent()
 	if err != nil {
 		return err
 	}
 	if c.HasDistance {
-		return atOffset(0, "content has a distance already")
+		return errorAt(0, "content has a distance already")
 	}
 	c.Distance, err = b.number(o.Value, -relativeMax, relativeMax)
 	c.HasDistance = true
@@ -237,30 +237,30 @@ func optDistance(b *builder, o rule.Option) error {
 }
 
 func optWithin(b *builder, o rule.Option) error {
-	c, err := b.content()
+	c, err := b.modifiedContent()
 	if err != nil {
 		return err
 	}
 	if c.HasWithin {
-		return atOffset(0, "content has a within already")
+		return errorAt(0, "content has a within already")
 	}
 	if c.Within, err = b.number(o.Value, -relativeMax, relativeMax); err != nil {
 		return err
 	}
 	if c.Within.Var == inspect.NoVar && c.Within.Plain < int64(len(c.Pattern)) {
-		return atOffset(0, "within is smaller than the content's %d bytes", len(c.Pattern))
+		return errorAt(0, "within is smaller than the content's %d bytes", len(c.Pattern))
 	}
 	c.HasWithin = true
 	return nil
 }
 
 func optStartsWith(b *builder, _ rule.Option) error {
-	c, err := b.content()
+	c, err := b.modifiedContent()
 	if err != nil {
 		return err
 	}
 	if c.HasDepth || c.HasOffset || c.Relative() {
-		return atOffset(0, "startswith excludes depth, offset, distance and within")
+		return errorAt(0, "startswith excludes depth, offset, distance and within")
 	}
 	c.StartsWith, c.HasDepth, c.HasOffset = true, true, true
 	c.Depth, c.Offset = inspect.Plain(int64(len(c.Pattern))), inspect.Plain(0)
@@ -268,7 +268,7 @@ func optStartsWith(b *builder, _ rule.Option) error {
 }
 
 func optEndsWith(b *builder, _ rule.Option) error {
-	c, err := b.content()
+	c, err := b.modifiedContent()
 	if err != nil {
 		return err
 	}
@@ -277,17 +277,17 @@ func optEndsWith(b *builder, _ rule.Option) error {
 }
 
 func optFastPattern(b *builder, o rule.Option) error {
-	c, err := b.content()
+	c, err := b.modifiedContent()
 	if err != nil {
 		return err
 	}
-	b.fast, b.chop = c, [2]int{0, len(c.Pattern)}
+	b.fastPattern, b.fastPatternRange = c, [2]int{0, len(c.Pattern)}
 	if !o.HasValue || o.Value == "only" {
 		return nil
 	}
 	from, length, ok := strings.Cut(o.Value, ",")
 	if !ok {
-		return atOffset(0, "want fast_pattern, fast_pattern:only or fast_pattern:offset,length")
+		return errorAt(0, "want fast_pattern, fast_pattern:only or fast_pattern:offset,length")
 	}
 	start, err := parseUint(strings.TrimSpace(from), streamBytesMax)
 	if err != nil {
@@ -298,14 +298,14 @@ func optFastPattern(b *builder, o rule.Option) error {
 		return err
 	}
 	if size == 0 || start+size > uint64(len(c.Pattern)) {
-		return atOffset(0, "part %d,%d lies outside the content's %d bytes", start, size, len(c.Pattern))
+		return errorAt(0, "part %d,%d lies outside the content's %d bytes", start, size, len(c.Pattern))
 	}
-	b.chop = [2]int{int(start), int(start + size)}
+	b.fastPatternRange = [2]int{int(start), int(start + size)}
 	return nil
 }
 
 func optPktData(b *builder, _ rule.Option) error {
-	b.cur, b.sticky, b.inner = b.lists[0], false, false
+	b.cur, b.sticky, b.inBase64Data = b.lists[0], false, false
 	return nil
 }
 
@@ -314,8 +314,8 @@ func optBsize(b *builder, o rule.Option) error {
 	if err != nil {
 		return err
 	}
-	if b.cur.buffer == nil && !b.inner {
-		return atOffset(0, "bsize needs a sticky buffer before it")
+	if b.cur.buffer == nil && !b.inBase64Data {
+		return errorAt(0, "bsize needs a sticky buffer before it")
 	}
 	b.addStep(&inspect.Check{Test: func(data []byte) bool { return cond.Match(uint64(len(data))) }}, false)
 	return nil
@@ -323,12 +323,12 @@ func optBsize(b *builder, o rule.Option) error {
 
 func optAbsent(b *builder, o rule.Option) error {
 	if b.cur.buffer == nil || b.cur.buffer.header != nil {
-		return atOffset(0, "absent needs a sticky buffer before it")
+		return errorAt(0, "absent needs a sticky buffer before it")
 	}
 	if o.HasValue && o.Value != "or_else" {
-		return atOffset(0, "absent takes no value but or_else")
+		return errorAt(0, "absent takes no value but or_else")
 	}
-	l := b.settle()
+	l := b.commitList()
 	l.absent, l.orElse = true, o.HasValue
 	return nil
 }
@@ -344,7 +344,7 @@ func optPcre(b *builder, o rule.Option) error {
 	}
 	if strings.HasPrefix(value, `"`) {
 		if len(value) < 2 || value[len(value)-1] != '"' {
-			return atOffset(at, "expression is not in double quotes")
+			return errorAt(at, "expression is not in double quotes")
 		}
 		value = value[1 : len(value)-1]
 		at++
@@ -352,16 +352,16 @@ func optPcre(b *builder, o rule.Option) error {
 	value, captures := cutCaptures(value)
 	end := strings.LastIndexByte(value, '/')
 	if !strings.HasPrefix(value, "/") || end == 0 {
-		return atOffset(at, "expression is not between slashes")
+		return errorAt(at, "expression is not between slashes")
 	}
 	flags, _, _ := strings.Cut(value[end+1:], ",")
 	opt, relative, bufferName, err := pcreFlags(strings.TrimSpace(flags))
 	if err != nil {
-		return atOffset(at+end+1, "%v", err)
+		return errorAt(at+end+1, "%v", err)
 	}
 	expr, err := pcre.Compile(value[1:end], opt)
 	if err != nil {
-		return atOffset(at+1, "%v", err)
+		return errorAt(at+1, "%v", err)
 	}
 	step := &inspect.Regex{Expr: expr, Relative: relative, Negated: negated}
 	if err := b.addCaptures(step, value[1:end], opt, captures); err != nil {
@@ -370,13 +370,13 @@ func optPcre(b *builder, o rule.Option) error {
 	if bufferName != "" && !b.sticky {
 		l := b.listOf(findBuffer(bufferName))
 		l.steps = append(l.steps, step)
-		b.last = l
+		b.lastList = l
 		return nil
 	}
 	// Inside a sticky buffer the flag says nothing: the expression stays there, as in Suricata.
 	b.addStep(step, false)
-	if !b.inner {
-		b.last = b.cur
+	if !b.inBase64Data {
+		b.lastList = b.cur
 	}
 	return nil
 }
@@ -404,10 +404,10 @@ func pcreFlags(flags string) (opt pcre.Options, relative bool, bufferName string
 		default:
 			name, ok := pcreBuffers[c]
 			if !ok {
-				return opt, false, "", atOffset(0, "flag %c is not known", c)
+				return opt, false, "", errorAt(0, "flag %c is not known", c)
 			}
 			if bufferName != "" && bufferName != name {
-				return opt, false, "", atOffset(0, "flags name two buffers")
+				return opt, false, "", errorAt(0, "flags name two buffers")
 			}
 			bufferName = name
 		}

@@ -19,8 +19,8 @@ func dataKeywords() map[string]keyword {
 	}
 }
 
-// dataWish is what a rule says about its data set.
-type dataWish struct {
+// datasetSpec is what a rule says about its data set.
+type datasetSpec struct {
 	name, kind              string
 	load, save, state       string
 	format, value, arrayKey string
@@ -28,15 +28,15 @@ type dataWish struct {
 	scored, subdomains      bool
 }
 
-// dataOptions reads "type string", "load file" and the rest.
-func dataOptions(words []string) (d dataWish, err error) {
+// parseDatasetOptions reads "type string", "load file" and the rest.
+func parseDatasetOptions(words []string) (d datasetSpec, err error) {
 	for _, word := range words {
 		name, value, _ := strings.Cut(word, " ")
 		value = strings.TrimSpace(value)
 		switch name {
 		case "type":
 			if _, ok := dataset.ParseKind(value); !ok {
-				return d, atOffset(0, "type %q is not string, md5, sha256, ipv4 or ip", value)
+				return d, errorAt(0, "type %q is not string, md5, sha256, ipv4 or ip", value)
 			}
 			d.kind = value
 		case "load":
@@ -50,11 +50,11 @@ func dataOptions(words []string) (d dataWish, err error) {
 			case "csv", "json", "jsonline", "ndjson":
 				d.format = value
 			default:
-				return d, atOffset(0, "format %q is not csv, json or jsonline", value)
+				return d, errorAt(0, "format %q is not csv, json or jsonline", value)
 			}
 		case "match":
 			if value != "subdomain" {
-				return d, atOffset(0, "match %q is not subdomain", value)
+				return d, errorAt(0, "match %q is not subdomain", value)
 			}
 			d.subdomains = true
 		case "value_key":
@@ -64,24 +64,24 @@ func dataOptions(words []string) (d dataWish, err error) {
 		case "memcap":
 			cond, err := number.Parse(value, 1<<40)
 			if err != nil {
-				return d, atOffset(0, "memcap %q is no number of bytes", value)
+				return d, errorAt(0, "memcap %q is no number of bytes", value)
 			}
 			d.memory = int(cond.Number())
 		case "hashsize", "enrichment_key", "context_key", "remove_key":
 			// The size of tables is not chosen by rules; what is only for logs asks nothing of detection.
 		default:
-			return d, atOffset(0, "%q is not known", name)
+			return d, errorAt(0, "%q is not known", name)
 		}
 	}
 	switch {
 	case d.state != "" && (d.load != "" || d.save != ""):
-		return d, atOffset(0, "state excludes load and save")
+		return d, errorAt(0, "state excludes load and save")
 	case (d.format == "json" || d.format == "jsonline" || d.format == "ndjson") && d.value == "":
-		return d, atOffset(0, "format %s needs value_key", d.format)
+		return d, errorAt(0, "format %s needs value_key", d.format)
 	}
 	for _, name := range []string{d.save, d.state} {
 		if name != "" && !filepath.IsLocal(name) {
-			return d, atOffset(0, "%q is outside the folder of states", name)
+			return d, errorAt(0, "%q is outside the folder of states", name)
 		}
 	}
 	return d, nil
@@ -89,9 +89,9 @@ func dataOptions(words []string) (d dataWish, err error) {
 
 // openDataset finds or loads the data set of a name. A set that may be written to lives on when rules are loaded anew; one that only loads a file is
 // read again.
-func (b *builder) openDataset(d dataWish) (*dataset.Set, error) {
+func (b *builder) openDataset(d datasetSpec) (*dataset.Set, error) {
 	if d.name == "" {
-		return nil, atOffset(0, "data set has no name")
+		return nil, errorAt(0, "data set has no name")
 	}
 	have := b.c.datasets[d.name]
 	static := d.load != "" && d.save == ""
@@ -100,24 +100,24 @@ func (b *builder) openDataset(d dataWish) (*dataset.Set, error) {
 	}
 	if have != nil {
 		if d.kind != "" && d.kind != have.Kind.String() {
-			return nil, atOffset(0, "data set %s has the type %s elsewhere", d.name, have.Kind)
+			return nil, errorAt(0, "data set %s has the type %s elsewhere", d.name, have.Kind)
 		}
 		b.c.datasets[d.name] = have
 		return have, nil
 	}
 	if d.kind == "" {
-		return nil, atOffset(0, "data set %s has no type", d.name)
+		return nil, errorAt(0, "data set %s has no type", d.name)
 	}
 	kind, _ := dataset.ParseKind(d.kind)
 	set := dataset.New(d.name, kind, d.memory)
 	set.Save = d.save + d.state
 	if d.load != "" {
 		if b.c.opt.ReadFile == nil {
-			return nil, atOffset(0, "files named in rules cannot be read here")
+			return nil, errorAt(0, "files named in rules cannot be read here")
 		}
 		text, err := b.c.opt.ReadFile(b.out.File, d.load)
 		if err == nil {
-			err = fill(set, string(text), d)
+			err = loadDataset(set, string(text), d)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("load %s: %w", d.load, err)
@@ -126,7 +126,7 @@ func (b *builder) openDataset(d dataWish) (*dataset.Set, error) {
 	if d.state != "" && b.c.opt.ReadState != nil {
 		text, err := b.c.opt.ReadState(d.state)
 		if err == nil {
-			err = fill(set, string(text), d)
+			err = loadDataset(set, string(text), d)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("state %s: %w", d.state, err)
@@ -139,7 +139,7 @@ func (b *builder) openDataset(d dataWish) (*dataset.Set, error) {
 	return set, nil
 }
 
-func fill(set *dataset.Set, text string, d dataWish) error {
+func loadDataset(set *dataset.Set, text string, d datasetSpec) error {
 	switch d.format {
 	case "json":
 		return set.LoadJSON(text, d.value, d.arrayKey, false)
@@ -150,31 +150,31 @@ func fill(set *dataset.Set, text string, d dataWish) error {
 }
 
 func optDataset(b *builder, o rule.Option) error {
-	parts := split(o.Value)
+	parts := splitCommas(o.Value)
 	if len(parts) < 2 {
-		return atOffset(0, "want dataset:command,name[,type …][,load …]")
+		return errorAt(0, "want dataset:command,name[,type …][,load …]")
 	}
 	if b.cur.buffer == nil {
-		return atOffset(0, "dataset needs a sticky buffer before it")
+		return errorAt(0, "dataset needs a sticky buffer before it")
 	}
-	wish, err := dataOptions(parts[2:])
+	spec, err := parseDatasetOptions(parts[2:])
 	if err != nil {
 		return err
 	}
 	command := parts[0]
-	wish.name = parts[1]
+	spec.name = parts[1]
 	switch command {
 	case "isset", "isnotset", "set", "unset":
 	default:
-		return atOffset(0, "%q is not isset, isnotset, set or unset", command)
+		return errorAt(0, "%q is not isset, isnotset, set or unset", command)
 	}
-	d, err := b.openDataset(wish)
+	d, err := b.openDataset(spec)
 	if err != nil {
 		return err
 	}
-	if wish.subdomains {
+	if spec.subdomains {
 		if d.Kind != dataset.String || command != "isset" && command != "isnotset" {
-			return atOffset(0, "match subdomain needs isset or isnotset, and type string")
+			return errorAt(0, "match subdomain needs isset or isnotset, and type string")
 		}
 		b.addStep(&inspect.Check{Test: func(data []byte) bool { return d.HasDomain(data) == (command == "isset") }}, false)
 		return nil
@@ -194,26 +194,26 @@ func optDataset(b *builder, o rule.Option) error {
 
 // optDatarep reads datarep:name,operator,score[,type …][,load …].
 func optDatarep(b *builder, o rule.Option) error {
-	parts := split(o.Value)
+	parts := splitCommas(o.Value)
 	if len(parts) < 3 {
-		return atOffset(0, "want datarep:name,operator,score[,load file][,type …]")
+		return errorAt(0, "want datarep:name,operator,score[,load file][,type …]")
 	}
 	if b.cur.buffer == nil {
-		return atOffset(0, "datarep needs a sticky buffer before it")
+		return errorAt(0, "datarep needs a sticky buffer before it")
 	}
 	cond, err := number.Parse(parts[1]+parts[2], 65535)
 	if err != nil {
 		return err
 	}
-	wish, err := dataOptions(parts[3:])
+	spec, err := parseDatasetOptions(parts[3:])
 	if err != nil {
 		return err
 	}
-	if wish.subdomains {
-		return atOffset(0, "match subdomain is for dataset, not datarep")
+	if spec.subdomains {
+		return errorAt(0, "match subdomain is for dataset, not datarep")
 	}
-	wish.name, wish.scored = parts[0], true
-	d, err := b.openDataset(wish)
+	spec.name, spec.scored = parts[0], true
+	d, err := b.openDataset(spec)
 	if err != nil {
 		return err
 	}

@@ -24,12 +24,12 @@ func parseFloatTest(text string) (floatTest, error) {
 	low, high, ranged := strings.Cut(text, "-")
 	lo, err := strconv.ParseFloat(strings.TrimSpace(low), 64)
 	if err != nil {
-		return nil, atOffset(0, "%q is no number", low)
+		return nil, errorAt(0, "%q is no number", low)
 	}
 	if ranged {
 		hi, err := strconv.ParseFloat(strings.TrimSpace(high), 64)
 		if err != nil || hi <= lo || op != "" && op[0] != '!' {
-			return nil, atOffset(0, "range %q is not in order", text)
+			return nil, errorAt(0, "range %q is not in order", text)
 		}
 		negated := op != ""
 		return func(v float64) bool { return (v > lo && v < hi) != negated }, nil
@@ -53,7 +53,7 @@ func parseFloatTest(text string) (floatTest, error) {
 func optEntropy(b *builder, o rule.Option) error {
 	var test floatTest
 	var size, offset uint64
-	for _, word := range split(o.Value) {
+	for _, word := range splitCommas(o.Value) {
 		name, value, _ := strings.Cut(word, " ")
 		var err error
 		switch name {
@@ -64,14 +64,14 @@ func optEntropy(b *builder, o rule.Option) error {
 		case "value":
 			test, err = parseFloatTest(value)
 		default:
-			err = atOffset(0, "%q is not bytes, offset or value", name)
+			err = errorAt(0, "%q is not bytes, offset or value", name)
 		}
 		if err != nil {
 			return err
 		}
 	}
 	if test == nil {
-		return atOffset(0, "want a value to compare with")
+		return errorAt(0, "want a value to compare with")
 	}
 	b.addStep(&inspect.Check{Test: func(data []byte) bool {
 		if offset > uint64(len(data)) {

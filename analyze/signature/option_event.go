@@ -27,7 +27,7 @@ func eventKeywords() map[string]keyword {
 		"icmpv4-csum":     {value: valueNeeded, parse: optChecksum(packet.KindICMP, 4)},
 		"icmpv6-csum":     {value: valueNeeded, parse: optChecksum(packet.KindICMPv6, 6)},
 		"stream_reassembly": {value: valueOptional, parse: func(*builder, rule.Option) error {
-			return atOffset(0, "%s", unsupportedReason("stream_reassembly"))
+			return errorAt(0, "%s", unsupportedReason("stream_reassembly"))
 		}},
 	}
 }
@@ -40,31 +40,31 @@ func optDecodeEvent(b *builder, o rule.Option) error {
 	}
 	e, ok := packet.ParseEvent(name)
 	if name == "afpacket.trunc_pkt" { // rings here take frames whole
-		b.never()
+		b.neverMatch()
 		return nil
 	}
 	if !ok {
-		return atOffset(0, "decoder event %q is not raised here", name)
+		return errorAt(0, "decoder event %q is not raised here", name)
 	}
 	b.addPacketCheck(func(p *packet.Packet) bool { return p.Events.Has(e) })
 	return nil
 }
 
-// silentEvents tell of things that cannot come about in this engine: packets of a flow always meet the worker that owns it, it sets up no state for
+// neverRaisedStreamEvents tell of things that cannot come about in this engine: packets of a flow always meet the worker that owns it, it sets up no state for
 // floods of SYNs beyond its table, and data before the first byte wanted are never kept. Rules on them are loaded and keep silent. Never written.
-var silentEvents = map[string]bool{"wrong_thread": true, "3whs_syn_flood": true, "reassembly_segment_before_base_seq": true}
+var neverRaisedStreamEvents = map[string]bool{"wrong_thread": true, "3whs_syn_flood": true, "reassembly_segment_before_base_seq": true}
 
 func optStreamEvent(b *builder, o rule.Option) error {
 	name := strings.TrimSpace(o.Value)
 	e, ok := stream.ParseEvent(name)
-	if !ok && silentEvents[name] {
-		b.never()
+	if !ok && neverRaisedStreamEvents[name] {
+		b.neverMatch()
 		return nil
 	}
 	if !ok {
-		return atOffset(0, "stream event %q is not raised here", name)
+		return errorAt(0, "stream event %q is not raised here", name)
 	}
-	b.flowSeen = true
+	b.needsPerPacketCheck = true
 	b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.p.StreamEvents[e>>6]&(1<<(e&63)) != 0 })
 	return nil
 }
@@ -73,34 +73,34 @@ func optStreamEvent(b *builder, o rule.Option) error {
 func optAppEvent(b *builder, o rule.Option) error {
 	name, event, ok := strings.Cut(strings.TrimSpace(o.Value), ".")
 	if !ok {
-		odd, known := flow.ParseAppEvent(strings.TrimPrefix(name, "applayer_"))
+		appEvent, known := flow.ParseAppEvent(strings.TrimPrefix(name, "applayer_"))
 		if !known || !strings.HasPrefix(name, "applayer_") {
-			return atOffset(0, "want app-layer-event:protocol.event, or an event of protocol recognition (applayer_…)")
+			return errorAt(0, "want app-layer-event:protocol.event, or an event of protocol recognition (applayer_…)")
 		}
-		b.flowSeen = true
-		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.f != nil && w.f.AppEvents&odd != 0 && w.raisedNow(odd) })
+		b.needsPerPacketCheck = true
+		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.f != nil && w.f.AppEvents&appEvent != 0 && w.raisedNow(appEvent) })
 		return nil
 	}
 	if name == "ikev2" { // its name up to Suricata 6
 		name = "ike"
 	}
-	raised := fields.events[name]
+	raised := fieldCatalog.events[name]
 	if raised == nil && name == "http1" {
-		raised = fields.events["http"]
+		raised = fieldCatalog.events["http"]
 	}
 	if raised == nil {
-		return atOffset(0, "events of %s are not raised: the protocol is not parsed in this build", name)
+		return errorAt(0, "events of %s are not raised: the protocol is not parsed in this build", name)
 	}
-	if other := eventNames[name+"."+event]; other != "" {
+	if other := eventAliases[name+"."+event]; other != "" {
 		event = other
 	}
-	if quiet(name, event) {
-		b.never()
+	if isNeverRaised(name, event) {
+		b.neverMatch()
 		return nil
 	}
 	event, ok = raised.names[event]
 	if !ok {
-		return atOffset(len(name)+1, "event is not raised here")
+		return errorAt(len(name)+1, "event is not raised here")
 	}
 	c := txCheck{name: o.Name, apps: raised.apps}
 	test := func(v *field.View) bool { return slices.Contains(v.Tx.Base().Anomalies, event) }
@@ -113,13 +113,13 @@ func optAppEvent(b *builder, o rule.Option) error {
 
 // optStreamSize reads stream_size:server|client|both|either,operator,number.
 func optStreamSize(b *builder, o rule.Option) error {
-	parts := split(o.Value)
+	parts := splitCommas(o.Value)
 	if len(parts) != 3 {
-		return atOffset(0, "want stream_size:server|client|both|either,operator,number")
+		return errorAt(0, "want stream_size:server|client|both|either,operator,number")
 	}
 	want, err := strconv.ParseUint(parts[2], 10, 32)
 	if err != nil {
-		return atOffset(0, "%q is no number", parts[2])
+		return errorAt(0, "%q is no number", parts[2])
 	}
 	compare := map[string]func(n uint64) bool{
 		"=": func(n uint64) bool { return n == want }, "!=": func(n uint64) bool { return n != want }, "!": func(n uint64) bool { return n != want },
@@ -127,7 +127,7 @@ func optStreamSize(b *builder, o rule.Option) error {
 		"<=": func(n uint64) bool { return n <= want }, ">=": func(n uint64) bool { return n >= want },
 	}[parts[1]]
 	if compare == nil {
-		return atOffset(0, "operator %q is not known", parts[1])
+		return errorAt(0, "operator %q is not known", parts[1])
 	}
 	var test func(client, server uint64) bool
 	switch parts[0] {
@@ -140,9 +140,9 @@ func optStreamSize(b *builder, o rule.Option) error {
 	case "either":
 		test = func(c, s uint64) bool { return compare(c) || compare(s) }
 	default:
-		return atOffset(0, "%q is not server, client, both or either", parts[0])
+		return errorAt(0, "%q is not server, client, both or either", parts[0])
 	}
-	b.flowSeen = true
+	b.needsPerPacketCheck = true
 	b.streamSize = true
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
 		return w.f != nil && w.f.TCP != nil && w.f.TCP.State != stream.StateNone && w.p.Kind == packet.KindTCP && test(w.streamSize(flow.ToServer), w.streamSize(flow.ToClient))
@@ -159,7 +159,7 @@ func optChecksum(kind packet.Kind, version uint8) func(*builder, rule.Option) er
 		case "invalid":
 			want = packet.ChecksumBad
 		default:
-			return atOffset(0, "checksum is valid or invalid")
+			return errorAt(0, "checksum is valid or invalid")
 		}
 		b.addPacketCheck(func(p *packet.Packet) bool {
 			if p.IPVersion != version {
@@ -174,9 +174,9 @@ func optChecksum(kind packet.Kind, version uint8) func(*builder, rule.Option) er
 	}
 }
 
-// quietEvents are events of Suricata's parsers that cannot come about here: they tell of limits that this engine does not have, or of faults that it passes over.
+// neverRaisedAppEvents are events of Suricata's parsers that cannot come about here: they tell of limits that this engine does not have, or of faults that it passes over.
 // Rules on them are loaded and keep silent, so that a set is not refused for what it would never have said. Never written.
-var quietEvents = map[string]string{
+var neverRaisedAppEvents = map[string]string{
 	"ftp":   "too_many_preliminary_responses",
 	"http":  "invalid_server_port_in_request lzma_memlimit_reached request_line_invalid too_many_warnings unknown_error",
 	"http2": "header_table_overflow reassembly_limit_reached too_long_repeated_headers too_many_frames",
@@ -188,15 +188,15 @@ var quietEvents = map[string]string{
 		"certificate_invalid_validity certificate_invalid_x509name error_message_encountered invalid_tls_header too_many_records_in_packet",
 }
 
-// eventNames are other spellings of events. Never written.
-var eventNames = map[string]string{
+// eventAliases are other spellings of events. Never written.
+var eventAliases = map[string]string{
 	"http.compression_bomb_limit_reached": "compression_bomb", "ike.weak_crypto_no_auth": "weak_crypto_noauth", "ike.weak_crypto_no_dh": "weak_crypto_nodh",
 	"mdns.not_request": "not_a_request", "mdns.not_response": "not_a_response",
 }
 
-// quiet tells whether an event is known and never raised.
-func quiet(protocol, event string) bool {
-	for name := range strings.FieldsSeq(quietEvents[protocol]) {
+// isNeverRaised tells whether an event is known and never raised.
+func isNeverRaised(protocol, event string) bool {
+	for name := range strings.FieldsSeq(neverRaisedAppEvents[protocol]) {
 		if name == event {
 			return true
 		}
@@ -204,8 +204,8 @@ func quiet(protocol, event string) bool {
 	return false
 }
 
-// never makes the rule one that does not match.
-func (b *builder) never() {
-	b.flowSeen = true
+// neverMatch makes the rule one that does not match.
+func (b *builder) neverMatch() {
+	b.needsPerPacketCheck = true
 	b.out.checks = append(b.out.checks, func(*Worker) bool { return false })
 }

@@ -36,11 +36,11 @@ func optFileText(name, prefix string, atEnd bool) func(*builder, rule.Option) er
 		text, negated := strings.CutPrefix(o.Value, "!")
 		text = rule.Text(text)
 		if text == "" {
-			return atOffset(0, "text is empty")
+			return errorAt(0, "text is empty")
 		}
 		none := inspect.Plain(0)
 		c := &inspect.Content{
-			Pattern: lowered([]byte(prefix + text)), NoCase: true, Negated: negated, EndsWith: atEnd, Offset: none, Depth: none, Distance: none, Within: none,
+			Pattern: toLowerASCII([]byte(prefix + text)), NoCase: true, Negated: negated, EndsWith: atEnd, Offset: none, Depth: none, Distance: none, Within: none,
 		}
 		l := b.listOf(findBuffer(name))
 		l.steps = append(l.steps, c)
@@ -59,8 +59,8 @@ func (b *builder) addFileCheck(name string, dirs dirSet, test func(f *file.File)
 		}
 		return false
 	}
-	fields.files.each(func(app flow.App) {
-		if in := dirSet(fields.fileIn[app]) & dirs; in != 0 {
+	fieldCatalog.files.each(func(app flow.App) {
+		if in := dirSet(fieldCatalog.fileDirs[app]) & dirs; in != 0 {
 			c.apps |= appBit(app)
 			c.tests = append(c.tests, appTest{app: app, dirs: in, late: true, test: any})
 		}
@@ -92,7 +92,7 @@ func optFileDigest(kind string, sum func([]byte) []byte) func(*builder, rule.Opt
 	return func(b *builder, o rule.Option) error {
 		name, negated := strings.CutPrefix(o.Value, "!")
 		if b.c.opt.ReadFile == nil {
-			return atOffset(0, "files named in rules cannot be read here")
+			return errorAt(0, "files named in rules cannot be read here")
 		}
 		text, err := b.c.opt.ReadFile(b.out.File, strings.TrimSpace(rule.Unquote(name)))
 		if err != nil {
@@ -129,7 +129,7 @@ func optFileStore(b *builder, o rule.Option) error {
 	var dirs dirSet
 	scope := ""
 	if o.HasValue {
-		parts := split(o.Value)
+		parts := splitCommas(o.Value)
 		switch parts[0] {
 		case "request", "to_server":
 			dirs = toServer
@@ -138,7 +138,7 @@ func optFileStore(b *builder, o rule.Option) error {
 		case "both":
 			dirs = bothDirs
 		default:
-			return atOffset(0, "direction %q is not request, response or both", parts[0])
+			return errorAt(0, "direction %q is not request, response or both", parts[0])
 		}
 		if len(parts) > 1 {
 			scope = parts[1]
@@ -146,11 +146,11 @@ func optFileStore(b *builder, o rule.Option) error {
 		switch scope {
 		case "", "file", "tx", "ssn", "flow":
 		default:
-			return atOffset(len(parts[0])+1, "scope %q is not file, tx, ssn or flow", scope)
+			return errorAt(len(parts[0])+1, "scope %q is not file, tx, ssn or flow", scope)
 		}
 	}
 	b.addFileCheck(o.Name, bothDirs, func(*file.File) bool { return true })
-	b.out.marks = append(b.out.marks, func(v *field.View) {
+	b.out.txEffects = append(b.out.txEffects, func(v *field.View) {
 		view := *v
 		for dir := range flow.Direction(2) {
 			if dirs == 0 && dir == v.Dir || dirs.has(dir) {

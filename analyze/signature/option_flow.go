@@ -34,7 +34,7 @@ func flowKeywords() map[string]keyword {
 
 func optFlow(b *builder, o rule.Option) error {
 	s := b.out
-	b.flowSeen = true
+	b.needsPerPacketCheck = true
 	dirs := dirSet(0)
 	for _, word := range strings.Split(o.Value, ",") {
 		switch strings.ToLower(strings.TrimSpace(word)) {
@@ -57,21 +57,21 @@ func optFlow(b *builder, o rule.Option) error {
 		case "no_frag":
 			s.noFrag = true
 		default:
-			return atOffset(strings.Index(o.Value, word), "%q is no state of a flow", strings.TrimSpace(word))
+			return errorAt(strings.Index(o.Value, word), "%q is no state of a flow", strings.TrimSpace(word))
 		}
 	}
 	switch {
 	case dirs == bothDirs:
-		return atOffset(0, "a flow cannot go both ways at once")
+		return errorAt(0, "a flow cannot go both ways at once")
 	case s.established && s.notEstablished, s.wantsStream && s.wantsPacket && s.protos == protoTCP && strings.Contains(o.Value, "_stream"):
-		return atOffset(0, "states exclude each other")
-	case dirs != 0 && s.txBoth:
-		return atOffset(0, "a => rule sees both directions")
+		return errorAt(0, "states exclude each other")
+	case dirs != 0 && s.bothSidesOfTx:
+		return errorAt(0, "a => rule sees both directions")
 	}
 	if dirs != 0 {
 		s.dirs &= dirs
 		if s.dirs == 0 {
-			return atOffset(0, "direction is not the one the rule's other keywords ask for")
+			return errorAt(0, "direction is not the one the rule's other keywords ask for")
 		}
 	}
 	s.checks = append(s.checks, func(w *Worker) bool { return w.f != nil })
@@ -83,7 +83,7 @@ func optFlowAge(b *builder, o rule.Option) error {
 	if err != nil {
 		return err
 	}
-	b.flowSeen = true
+	b.needsPerPacketCheck = true
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
 		return w.f != nil && cond.Match(uint64(w.p.Time.Sub(w.f.First)/time.Second))
 	})
@@ -96,7 +96,7 @@ func optFlowCount(get func(*flow.Flow) uint64) func(*builder, rule.Option) error
 		if err != nil {
 			return err
 		}
-		b.flowSeen = true
+		b.needsPerPacketCheck = true
 		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.f != nil && cond.Match(get(w.f)) })
 		return nil
 	}
@@ -107,7 +107,7 @@ func optFlowSides(get func(*flow.Counters) uint64) func(*builder, rule.Option) e
 	return func(b *builder, o rule.Option) error {
 		side, text, ok := strings.Cut(o.Value, ",")
 		if !ok {
-			return atOffset(0, "want toserver|toclient|both|either,number")
+			return errorAt(0, "want toserver|toclient|both|either,number")
 		}
 		cond, err := number.Parse(text, 1<<62)
 		if err != nil {
@@ -117,9 +117,9 @@ func optFlowSides(get func(*flow.Counters) uint64) func(*builder, rule.Option) e
 		switch side {
 		case "toserver", "toclient", "both", "either":
 		default:
-			return atOffset(0, "%q is not toserver, toclient, both or either", side)
+			return errorAt(0, "%q is not toserver, toclient, both or either", side)
 		}
-		b.flowSeen = true
+		b.needsPerPacketCheck = true
 		b.out.checks = append(b.out.checks, func(w *Worker) bool {
 			if w.f == nil {
 				return false
@@ -142,7 +142,7 @@ func optFlowSides(get func(*flow.Counters) uint64) func(*builder, rule.Option) e
 // optTCPSession reads tcp.session:phase[,phase…]. A session that closes is still established, as for flow:established.
 func optTCPSession(b *builder, o rule.Option) error {
 	var setup, established, closing bool
-	for _, word := range split(o.Value) {
+	for _, word := range splitCommas(o.Value) {
 		switch word {
 		case "setup":
 			setup = true
@@ -151,11 +151,11 @@ func optTCPSession(b *builder, o rule.Option) error {
 		case "closing":
 			closing = true
 		default:
-			return atOffset(strings.Index(o.Value, word), "%q is not setup, established or closing", word)
+			return errorAt(strings.Index(o.Value, word), "%q is not setup, established or closing", word)
 		}
 	}
 	if b.out.protos&protoTCP == 0 {
-		return atOffset(0, "the rule's protocol is not carried by TCP")
+		return errorAt(0, "the rule's protocol is not carried by TCP")
 	}
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
 		if w.f == nil || w.f.TCP == nil || w.p.Kind != packet.KindTCP {
@@ -176,25 +176,25 @@ func (b *builder) namedApps(name string, exact bool) (appSet, error) {
 	case name == "unknown":
 		return appBit(flow.AppUnknown), nil
 	case !ok:
-		return 0, atOffset(0, "protocol %q is not known", name)
+		return 0, errorAt(0, "protocol %q is not known", name)
 	case !b.c.recognised.has(app):
-		return 0, atOffset(0, "protocol %q is not recognised in this build", name)
+		return 0, errorAt(0, "protocol %q is not recognised in this build", name)
 	case exact || name == "http1":
 		return appBit(app), nil
 	}
-	_, flows := nameApps(app)
+	_, flows := appsForName(app)
 	return flows, nil
 }
 
 // optAppProto reads app-layer-protocol:[!]name[|name…][,mode][,exact].
 func optAppProto(b *builder, o rule.Option) error {
-	words := split(o.Value)
+	words := splitCommas(o.Value)
 	get, exact := appModes["direction"], false
 	for _, word := range words[1:] {
 		if word == "exact" {
 			exact = true
 		} else if get = appModes[word]; get == nil {
-			return atOffset(len(words[0])+1, "mode %q is not known", word)
+			return errorAt(len(words[0])+1, "mode %q is not known", word)
 		}
 	}
 	names, negated := strings.CutPrefix(words[0], "!")
@@ -207,9 +207,9 @@ func optAppProto(b *builder, o rule.Option) error {
 		want |= apps
 	}
 	if negated && want.has(flow.AppUnknown) {
-		return atOffset(0, "unknown cannot be negated: name what the protocol should not be")
+		return errorAt(0, "unknown cannot be negated: name what the protocol should not be")
 	}
-	b.flowSeen, b.appProto = true, true
+	b.needsPerPacketCheck, b.appProto = true, true
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
 		if w.f == nil {
 			return false
@@ -238,5 +238,5 @@ var appModes = map[string]func(w *Worker) (one, other flow.App){
 	"either":    func(w *Worker) (flow.App, flow.App) { return w.f.AppDir[flow.ToServer], w.f.AppDir[flow.ToClient] },
 }
 
-// establishedNow tells whether flow:established holds for the packet being judged.
-func (w *Worker) establishedNow() bool { return w.f != nil && w.f.Established() }
+// isEstablished tells whether flow:established holds for the packet being judged.
+func (w *Worker) isEstablished() bool { return w.f != nil && w.f.Established() }

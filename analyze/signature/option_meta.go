@@ -72,7 +72,7 @@ func optClass(b *builder, o rule.Option) error {
 func optPriority(b *builder, o rule.Option) error {
 	n, err := parseUint(rule.Unquote(o.Value), 255)
 	if err != nil || n == 0 {
-		return atOffset(0, "priority is not between 1 and 255")
+		return errorAt(0, "priority is not between 1 and 255")
 	}
 	b.out.Priority = int(n)
 	return nil
@@ -111,7 +111,7 @@ func (m *Meta) Metadata() map[string][]string {
 
 func optTarget(b *builder, o rule.Option) error {
 	if o.Value != "src_ip" && o.Value != "dest_ip" {
-		return atOffset(0, "target is src_ip or dest_ip")
+		return errorAt(0, "target is src_ip or dest_ip")
 	}
 	b.out.Target = o.Value
 	return nil
@@ -125,23 +125,23 @@ func optNoAlert(b *builder, _ rule.Option) error {
 // optAlert makes a pass rule say that it passed.
 func optAlert(b *builder, _ rule.Option) error {
 	if b.out.NoAlert {
-		return atOffset(0, "alert and noalert exclude each other")
+		return errorAt(0, "alert and noalert exclude each other")
 	}
-	b.out.acceptsPass = true
+	b.out.alertsOnPass = true
 	return nil
 }
 
 // optConfig reads config:logging disable,type tx,scope tx: the transaction becomes no event. Other settings are not changed by rules.
 func optConfig(b *builder, o rule.Option) error {
-	parts := split(o.Value)
+	parts := splitCommas(o.Value)
 	if len(parts) != 3 || strings.Join(strings.Fields(parts[0]), " ") != "logging disable" || strings.Join(strings.Fields(parts[1]), " ") != "type tx" {
-		return atOffset(0, "only logging disable, type tx is changed by rules")
+		return errorAt(0, "only logging disable, type tx is changed by rules")
 	}
 	switch strings.Join(strings.Fields(parts[2]), " ") {
 	case "scope tx":
-		b.out.marks = append(b.out.marks, func(v *field.View) { v.Tx.Base().TakeLog() })
+		b.out.txEffects = append(b.out.txEffects, func(v *field.View) { v.Tx.Base().TakeLog() })
 	default:
-		return atOffset(0, "scope is not tx")
+		return errorAt(0, "scope is not tx")
 	}
 	return nil
 }
@@ -149,22 +149,22 @@ func optConfig(b *builder, o rule.Option) error {
 // engineMajor is the Suricata release whose rules we read.
 const engineMajor, engineMinor = 8, 0
 
-// errUnmet says that a rule is for another engine.
-var errUnmet = errors.New("the rule is for another engine")
+// errUnmetRequirement says that a rule is for another engine.
+var errUnmetRequirement = errors.New("the rule is for another engine")
 
-// elsewhere tells whether the rule asks for what is not here: another version, a feature, a keyword. Such a rule is in the set and never judged; it is no
+// hasUnmetRequirement tells whether the rule asks for what is not here: another version, a feature, a keyword. Such a rule is in the set and never judged; it is no
 // fault that the rest of it may not be understood.
-func (b *builder) elsewhere() bool {
+func (b *builder) hasUnmetRequirement() bool {
 	for _, o := range b.src.Options {
-		if o.Name == "requires" && errors.Is(optRequires(b, o), errUnmet) {
+		if o.Name == "requires" && errors.Is(optRequires(b, o), errUnmetRequirement) {
 			return true
 		}
 	}
 	return false
 }
 
-// silent reads what the rule says about itself, and no more.
-func (b *builder) silent() (*sig, *Refusal) {
+// buildPlaceholder reads what the rule says about itself, and no more.
+func (b *builder) buildPlaceholder() (*sig, *Refusal) {
 	for _, o := range b.src.Options {
 		switch o.Name {
 		case "sid", "gid", "rev", "msg":
@@ -176,34 +176,34 @@ func (b *builder) silent() (*sig, *Refusal) {
 	s := b.out
 	s.Action, s.phase, s.protos = Alert, phasePacket, protoTCP
 	s.src, s.dst, s.srcPort, s.dstPort = address.Any(), address.Any(), address.AnyPort(), address.AnyPort()
-	b.never()
+	b.neverMatch()
 	return s, nil
 }
 
-// optRequires reads what a rule asks of the engine; errUnmet when it is not here.
+// optRequires reads what a rule asks of the engine; errUnmetRequirement when it is not here.
 func optRequires(b *builder, o rule.Option) error {
 	for _, clause := range strings.Split(o.Value, ",") {
 		words := strings.Fields(clause)
 		if len(words) < 2 {
-			return atOffset(0, "%q is no requirement", strings.TrimSpace(clause))
+			return errorAt(0, "%q is no requirement", strings.TrimSpace(clause))
 		}
 		switch words[0] {
 		case "feature":
 			switch words[1] {
 			case "ja3", "ja4", "output::file-store":
 			default:
-				return errUnmet
+				return errUnmetRequirement
 			}
 		case "keyword":
-			if b.c.keywords[words[1]].parse == nil && !fields.known(words[1]) {
-				return errUnmet
+			if b.c.keywords[words[1]].parse == nil && !fieldCatalog.hasKeyword(words[1]) {
+				return errUnmetRequirement
 			}
 		case "version":
 			if !versionOK(strings.TrimSpace(strings.TrimPrefix(strings.TrimSpace(clause), "version"))) {
-				return errUnmet
+				return errUnmetRequirement
 			}
 		default:
-			return errUnmet // as new as the engine it is for
+			return errUnmetRequirement // as new as the engine it is for
 		}
 	}
 	return nil

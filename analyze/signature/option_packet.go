@@ -13,28 +13,28 @@ import (
 func packetKeywords() map[string]keyword {
 	return map[string]keyword{
 		"dsize":      {value: valueNeeded, parse: optDsize},
-		"ttl":        {value: valueNeeded, parse: onPacket(255, hasIP, func(p *packet.Packet) uint64 { return uint64(p.TTL) })},
-		"tos":        {value: valueNeeded, parse: onPacket(255, isV4, func(p *packet.Packet) uint64 { return uint64(p.TOS) })},
-		"id":         {value: valueNeeded, parse: onPacket(65535, isV4, func(p *packet.Packet) uint64 { return uint64(p.IPID) })},
-		"itype":      {value: valueNeeded, parse: onPacket(255, isICMP, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Type) })},
-		"icode":      {value: valueNeeded, parse: onPacket(255, isICMP, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Code) })},
-		"icmp_id":    {value: valueNeeded, parse: onPacket(65535, hasICMPID, func(p *packet.Packet) uint64 { return uint64(p.ICMP.ID) })},
-		"icmp_seq":   {value: valueNeeded, parse: onPacket(65535, hasICMPID, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Seq) })},
-		"seq":        {value: valueNeeded, parse: onPacket(1<<32-1, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Seq) })},
-		"tcp.seq":    {value: valueNeeded, parse: onPacket(1<<32-1, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Seq) })},
-		"ack":        {value: valueNeeded, parse: onPacket(1<<32-1, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Ack) })},
-		"tcp.ack":    {value: valueNeeded, parse: onPacket(1<<32-1, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Ack) })},
-		"window":     {value: valueNeeded, parse: onPacket(65535, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Window) })},
-		"tcp.window": {value: valueNeeded, parse: onPacket(65535, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Window) })},
-		"tcp.urp":    {value: valueNeeded, parse: onPacket(65535, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Urgent) })},
-		"tcp.mss":    {value: valueNeeded, parse: onPacket(65535, hasMSS, func(p *packet.Packet) uint64 { return uint64(p.TCP.Options.MSS) })},
-		"tcp.wscale": {value: valueNeeded, parse: onPacket(255, hasWScale, func(p *packet.Packet) uint64 { return uint64(p.TCP.Options.WScale) })},
-		"igmp.type":  {value: valueNeeded, parse: onPacket(255, isIGMP, func(p *packet.Packet) uint64 { return uint64(p.IPPayload[0]) })},
-		"icmpv6.mtu": {value: valueNeeded, parse: onPacket(1<<32-1, isTooBig, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Rest) })},
+		"ttl":        {value: valueNeeded, parse: packetNumberKeyword(255, hasIP, func(p *packet.Packet) uint64 { return uint64(p.TTL) })},
+		"tos":        {value: valueNeeded, parse: packetNumberKeyword(255, isV4, func(p *packet.Packet) uint64 { return uint64(p.TOS) })},
+		"id":         {value: valueNeeded, parse: packetNumberKeyword(65535, isV4, func(p *packet.Packet) uint64 { return uint64(p.IPID) })},
+		"itype":      {value: valueNeeded, parse: packetNumberKeyword(255, isICMP, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Type) })},
+		"icode":      {value: valueNeeded, parse: packetNumberKeyword(255, isICMP, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Code) })},
+		"icmp_id":    {value: valueNeeded, parse: packetNumberKeyword(65535, hasICMPID, func(p *packet.Packet) uint64 { return uint64(p.ICMP.ID) })},
+		"icmp_seq":   {value: valueNeeded, parse: packetNumberKeyword(65535, hasICMPID, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Seq) })},
+		"seq":        {value: valueNeeded, parse: packetNumberKeyword(1<<32-1, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Seq) })},
+		"tcp.seq":    {value: valueNeeded, parse: packetNumberKeyword(1<<32-1, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Seq) })},
+		"ack":        {value: valueNeeded, parse: packetNumberKeyword(1<<32-1, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Ack) })},
+		"tcp.ack":    {value: valueNeeded, parse: packetNumberKeyword(1<<32-1, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Ack) })},
+		"window":     {value: valueNeeded, parse: packetNumberKeyword(65535, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Window) })},
+		"tcp.window": {value: valueNeeded, parse: packetNumberKeyword(65535, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Window) })},
+		"tcp.urp":    {value: valueNeeded, parse: packetNumberKeyword(65535, isTCP, func(p *packet.Packet) uint64 { return uint64(p.TCP.Urgent) })},
+		"tcp.mss":    {value: valueNeeded, parse: packetNumberKeyword(65535, hasMSS, func(p *packet.Packet) uint64 { return uint64(p.TCP.Options.MSS) })},
+		"tcp.wscale": {value: valueNeeded, parse: packetNumberKeyword(255, hasWScale, func(p *packet.Packet) uint64 { return uint64(p.TCP.Options.WScale) })},
+		"igmp.type":  {value: valueNeeded, parse: packetNumberKeyword(255, isIGMP, func(p *packet.Packet) uint64 { return uint64(p.IPPayload[0]) })},
+		"icmpv6.mtu": {value: valueNeeded, parse: packetNumberKeyword(1<<32-1, isTooBig, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Rest) })},
 		"flags":      {value: valueNeeded, parse: optFlags},
 		"tcp.flags":  {value: valueNeeded, parse: optFlags},
 		"fragbits":   {value: valueNeeded, parse: optFragBits},
-		"fragoffset": {value: valueNeeded, parse: onPacket(8191, hasFragOff, func(p *packet.Packet) uint64 { return uint64(p.FragOff / 8) })},
+		"fragoffset": {value: valueNeeded, parse: packetNumberKeyword(8191, hasFragOff, func(p *packet.Packet) uint64 { return uint64(p.FragOff / 8) })},
 		"ip_proto":   {value: valueNeeded, parse: optIPProto, addressOK: true},
 		"l3_proto":   {value: valueNeeded, parse: optL3Proto, addressOK: true},
 		"rpc":        {value: valueNeeded, parse: optRPC},
@@ -42,7 +42,7 @@ func packetKeywords() map[string]keyword {
 		"geoip":      {value: valueNeeded, parse: optGeoIP, addressOK: true},
 		"ipopts":     {value: valueNeeded, parse: optIPOpts},
 		"vlan.id":    {value: valueNeeded, parse: optVLAN},
-		"vlan.layers": {value: valueNeeded, parse: onPacket(3, func(*packet.Packet) bool { return true }, func(p *packet.Packet) uint64 {
+		"vlan.layers": {value: valueNeeded, parse: packetNumberKeyword(3, func(*packet.Packet) bool { return true }, func(p *packet.Packet) uint64 {
 			return uint64(p.VLANs)
 		})},
 	}
@@ -63,12 +63,12 @@ func isTooBig(p *packet.Packet) bool  { return p.Kind == packet.KindICMPv6 && p.
 // addPacketCheck adds a condition on the packet itself, which the made-up packet at a flow's end never meets.
 func (b *builder) addPacketCheck(test func(p *packet.Packet) bool) {
 	b.out.realPacket, b.out.wantsPacket = true, true
-	b.flowSeen = true // never once per flow
+	b.needsPerPacketCheck = true // never once per flow
 	b.out.checks = append(b.out.checks, func(w *Worker) bool { return test(w.p) })
 }
 
-// onPacket makes a keyword out of a number of the packet.
-func onPacket(limit uint64, has func(*packet.Packet) bool, get func(*packet.Packet) uint64) func(*builder, rule.Option) error {
+// packetNumberKeyword makes a keyword out of a number of the packet.
+func packetNumberKeyword(limit uint64, has func(*packet.Packet) bool, get func(*packet.Packet) uint64) func(*builder, rule.Option) error {
 	return func(b *builder, o rule.Option) error {
 		text := rule.Unquote(o.Value)
 		if sign, hex, ok := strings.Cut(text, "x"); ok && (sign == "" || sign == "!") { // as tos may be written
@@ -89,8 +89,8 @@ func optDsize(b *builder, o rule.Option) error {
 		return err
 	}
 	b.addPacketCheck(func(p *packet.Packet) bool { return p.IPVersion != 0 && cond.Match(uint64(len(p.Payload))) })
-	if most, ok := cond.Max(); ok {
-		b.out.dsizeMax = int(most)
+	if maxSize, ok := cond.Max(); ok {
+		b.out.dsizeMax = int(maxSize)
 	}
 	if cond.Unlike() || !cond.Match(0) { // asks for bytes, so for some that may be looked at
 		b.out.checks = append(b.out.checks, func(w *Worker) bool { return len(w.payload()) > 0 })
@@ -116,19 +116,19 @@ func optFlags(b *builder, o rule.Option) error {
 		}
 		bit, ok := flagLetters[toUpperRune(c)]
 		if !ok {
-			return atOffset(i, "%q is no TCP flag", c)
+			return errorAt(i, "%q is no TCP flag", c)
 		}
 		want |= bit
 	}
 	for i, c := range strings.TrimSpace(ignored) {
 		bit, ok := flagLetters[toUpperRune(c)]
 		if !ok {
-			return atOffset(len(text)+1+i, "%q is no TCP flag", c)
+			return errorAt(len(text)+1+i, "%q is no TCP flag", c)
 		}
 		skip |= bit
 	}
 	b.addPacketCheck(func(p *packet.Packet) bool {
-		if p.Kind != packet.KindTCP || !flagGroups(p.TCP.Flags, want) {
+		if p.Kind != packet.KindTCP || !passesFlagGroups(p.TCP.Flags, want) {
 			return false
 		}
 		have := p.TCP.Flags &^ skip
@@ -145,9 +145,9 @@ func optFlags(b *builder, o rule.Option) error {
 	return nil
 }
 
-// flagGroups tells whether a packet is among those that a rule on these flags is tried on, as in Suricata: one that names SYN, FIN or RST, even to exclude it,
+// passesFlagGroups tells whether a packet is among those that a rule on these flags is tried on, as in Suricata: one that names SYN, FIN or RST, even to exclude it,
 // never looks at packets with none of the three; nor one that names URG, ECE or CWR at packets with none of those.
-func flagGroups(have, want uint8) bool {
+func passesFlagGroups(have, want uint8) bool {
 	for _, group := range [...]uint8{packet.SYN | packet.FIN | packet.RST, packet.URG | packet.ECE | packet.CWR} {
 		if want&group != 0 && have&group == 0 {
 			return false
@@ -181,7 +181,7 @@ func optFragBits(b *builder, o rule.Option) error {
 			want |= 4
 		case ' ':
 		default:
-			return atOffset(i, "%q is no fragment bit", c)
+			return errorAt(i, "%q is no fragment bit", c)
 		}
 	}
 	b.addPacketCheck(func(p *packet.Packet) bool {
@@ -259,16 +259,16 @@ func isIGMP(p *packet.Packet) bool {
 func optGeoIP(b *builder, o rule.Option) error {
 	locate := b.c.opt.GeoIP
 	if locate == nil {
-		return atOffset(0, "no location data are loaded")
+		return errorAt(0, "no location data are loaded")
 	}
-	parts := split(rule.Unquote(o.Value))
+	parts := splitCommas(rule.Unquote(o.Value))
 	side := "any"
 	switch strings.ToLower(parts[0]) {
 	case "src", "dst", "dest", "any", "both":
 		side, parts = strings.ToLower(parts[0]), parts[1:]
 	}
 	if len(parts) == 0 {
-		return atOffset(0, "want geoip:src|dst|any|both,country[,country…]")
+		return errorAt(0, "want geoip:src|dst|any|both,country[,country…]")
 	}
 	negated := false
 	countries := map[string]bool{}
@@ -277,7 +277,7 @@ func optGeoIP(b *builder, o rule.Option) error {
 			negated, word = true, rest
 		}
 		if len(word) != 2 {
-			return atOffset(0, "%q is no country of two letters", word)
+			return errorAt(0, "%q is no country of two letters", word)
 		}
 		countries[strings.ToUpper(word)] = true
 	}
@@ -311,7 +311,7 @@ func optIPOpts(b *builder, o rule.Option) error {
 	name := strings.ToLower(strings.TrimSpace(o.Value))
 	want, ok := ipOptions[name]
 	if !ok && name != "any" {
-		return atOffset(0, "IP option %q is not known", name)
+		return errorAt(0, "IP option %q is not known", name)
 	}
 	b.addPacketCheck(func(p *packet.Packet) bool {
 		if name == "any" {
@@ -361,7 +361,7 @@ func optVLAN(b *builder, o rule.Option) error {
 	case "-1", "-2", "-3":
 		index = -int(layer[1] - '0')
 	default:
-		return atOffset(len(text)+1, "layer %q is not 0 to 2, -1 to -3, any or all", layer)
+		return errorAt(len(text)+1, "layer %q is not 0 to 2, -1 to -3, any or all", layer)
 	}
 	b.addPacketCheck(func(p *packet.Packet) bool {
 		if layer == "any" || layer == "all" {
@@ -390,7 +390,7 @@ func optL3Proto(b *builder, o rule.Option) error {
 	case "ipv6", "ip6":
 		version = 6
 	default:
-		return atOffset(0, "%q is not ipv4 or ipv6", o.Value)
+		return errorAt(0, "%q is not ipv4 or ipv6", o.Value)
 	}
 	b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.p.IPVersion == version })
 	return nil
@@ -401,12 +401,12 @@ const rpcCallMin = 24
 
 // optRPC reads rpc:program,version,procedure, the last two a number or *: a call of ONC RPC begins the packet.
 func optRPC(b *builder, o rule.Option) error {
-	parts := split(o.Value)
+	parts := splitCommas(o.Value)
 	if len(parts) > 3 {
-		return atOffset(0, "want rpc:program[,version[,procedure]]")
+		return errorAt(0, "want rpc:program[,version[,procedure]]")
 	}
 	var want [3]uint64
-	var asked [3]bool
+	var specified [3]bool
 	for i, word := range parts {
 		if word == "*" && i > 0 {
 			continue
@@ -415,7 +415,7 @@ func optRPC(b *builder, o rule.Option) error {
 		if err != nil {
 			return err
 		}
-		want[i], asked[i] = n, true
+		want[i], specified[i] = n, true
 	}
 	b.addPacketCheck(func(p *packet.Packet) bool {
 		data := p.Payload
@@ -426,7 +426,7 @@ func optRPC(b *builder, o rule.Option) error {
 			return false
 		}
 		for i := range want {
-			if asked[i] && uint64(binary.BigEndian.Uint32(data[12+4*i:])) != want[i] {
+			if specified[i] && uint64(binary.BigEndian.Uint32(data[12+4*i:])) != want[i] {
 				return false
 			}
 		}

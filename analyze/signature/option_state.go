@@ -46,7 +46,7 @@ func parseBitCommand(word string) (bitCommand, error) {
 	case "isnotset":
 		return bitIsNotSet, nil
 	}
-	return 0, atOffset(0, "%q is not set, unset, toggle, isset or isnotset", word)
+	return 0, errorAt(0, "%q is not set, unset, toggle, isset or isnotset", word)
 }
 
 func isFlowbitsSet(value string) bool {
@@ -63,7 +63,7 @@ const (
 	bitChanges bitUse = 2
 )
 
-func (b *builder) noteBits(use *bitUse, c bitCommand) {
+func (b *builder) recordBitUse(use *bitUse, c bitCommand) {
 	if c == bitIsSet || c == bitIsNotSet {
 		*use |= bitReads
 	} else {
@@ -83,14 +83,14 @@ func optFlowbits(b *builder, o rule.Option) error {
 		return err
 	}
 	if name = strings.TrimSpace(name); name == "" {
-		return atOffset(0, "flowbits:%s needs a name", word)
+		return errorAt(0, "flowbits:%s needs a name", word)
 	}
-	b.noteBits(&b.c.order(b.out).flowbits, command)
+	b.recordBitUse(&b.c.sortKeyOf(b.out).flowbits, command)
 	var nums []uint32
 	for _, n := range strings.Split(name, "|") {
 		n = strings.TrimSpace(n)
 		if n == "" || len(nums) > 0 && command != bitIsSet && command != bitIsNotSet {
-			return atOffset(len(word)+1, "only isset and isnotset take several names")
+			return errorAt(len(word)+1, "only isset and isnotset take several names")
 		}
 		nums = append(nums, b.c.names.number("flowbits", n))
 	}
@@ -105,12 +105,12 @@ func optFlowbits(b *builder, o rule.Option) error {
 	return nil
 }
 
-// defaultExpire is how long an xbit lives without expire.
-const defaultExpire = 30 * time.Second
+// defaultXbitTTL is how long an xbit lives without expire.
+const defaultXbitTTL = 30 * time.Second
 
 // optXbits reads xbits:command,name,track ip_src|ip_dst|ip_pair|tx[,expire seconds].
 func optXbits(b *builder, o rule.Option) error {
-	parts := split(o.Value)
+	parts := splitCommas(o.Value)
 	if len(parts) == 1 && parts[0] == "noalert" {
 		b.out.NoAlert = true
 		return nil
@@ -120,10 +120,10 @@ func optXbits(b *builder, o rule.Option) error {
 		return err
 	}
 	if len(parts) < 3 {
-		return atOffset(0, "want xbits:command,name,track ip_src|ip_dst|ip_pair|tx[,expire seconds]")
+		return errorAt(0, "want xbits:command,name,track ip_src|ip_dst|ip_pair|tx[,expire seconds]")
 	}
 	num := b.c.names.number("xbits", parts[1])
-	by, expire := "", defaultExpire
+	by, expire := "", defaultXbitTTL
 	for _, word := range parts[2:] {
 		name, text, _ := strings.Cut(word, " ")
 		if name == "track" {
@@ -131,11 +131,11 @@ func optXbits(b *builder, o rule.Option) error {
 			continue
 		}
 		if name != "expire" {
-			return atOffset(0, "%q is neither track ip_src, ip_dst or ip_pair nor expire seconds", word)
+			return errorAt(0, "%q is neither track ip_src, ip_dst or ip_pair nor expire seconds", word)
 		}
 		n, err := parseUint(strings.TrimSpace(text), 1<<31)
 		if err != nil || n == 0 {
-			return atOffset(0, "%q is no number of seconds", text)
+			return errorAt(0, "%q is no number of seconds", text)
 		}
 		expire = time.Duration(n) * time.Second
 	}
@@ -150,10 +150,10 @@ func optXbits(b *builder, o rule.Option) error {
 	case "ip_pair":
 		key = func(w *Worker) track.BitKey { return track.PairKey(num, w.p.Src, w.p.Dst) }
 	default:
-		return atOffset(0, "%q is not ip_src, ip_dst, ip_pair or tx", by)
+		return errorAt(0, "%q is not ip_src, ip_dst, ip_pair or tx", by)
 	}
 	b.addBit(command, key, expire)
-	b.noteBits(&b.c.order(b.out).xbits, command)
+	b.recordBitUse(&b.c.sortKeyOf(b.out).xbits, command)
 	return nil
 }
 
@@ -162,25 +162,25 @@ func (b *builder) addTxBit(command bitCommand, num uint32) error {
 	switch command {
 	case bitSet:
 		b.out.effects = append(b.out.effects, func(w *Worker) {
-			if t := w.judged; t != nil && len(t.bits) < flowbitsMax && !slices.Contains(t.bits, num) {
+			if t := w.currentTxState; t != nil && len(t.bits) < flowbitsMax && !slices.Contains(t.bits, num) {
 				t.bits = append(t.bits, num)
 			}
 		})
 	case bitIsSet:
-		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.judged != nil && slices.Contains(w.judged.bits, num) })
+		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.currentTxState != nil && slices.Contains(w.currentTxState.bits, num) })
 	default:
-		return atOffset(0, "bits of a transaction can be set and asked for by isset")
+		return errorAt(0, "bits of a transaction can be set and asked for by isset")
 	}
-	b.noteBits(&b.c.order(b.out).xbits, command)
+	b.recordBitUse(&b.c.sortKeyOf(b.out).xbits, command)
 	return nil
 }
 
-// hostbitExpire is how long a hostbit lives without expire.
-const hostbitExpire = 300 * time.Second
+// defaultHostbitTTL is how long a hostbit lives without expire.
+const defaultHostbitTTL = 300 * time.Second
 
 // optHostbits reads hostbits:command,name[,src|dst|both[,expire]].
 func optHostbits(b *builder, o rule.Option) error {
-	parts := split(o.Value)
+	parts := splitCommas(o.Value)
 	if len(parts) == 1 && parts[0] == "noalert" {
 		b.out.NoAlert = true
 		return nil
@@ -190,17 +190,17 @@ func optHostbits(b *builder, o rule.Option) error {
 		return err
 	}
 	if len(parts) < 2 || len(parts) > 4 || parts[1] == "" {
-		return atOffset(0, "want hostbits:command,name[,src|dst|both[,seconds]]")
+		return errorAt(0, "want hostbits:command,name[,src|dst|both[,seconds]]")
 	}
 	side := "src"
 	if len(parts) > 2 {
 		side = parts[2]
 	}
-	expire := hostbitExpire
+	expire := defaultHostbitTTL
 	if len(parts) > 3 {
 		n, err := parseUint(strings.TrimSpace(strings.TrimPrefix(parts[3], "expire")), 1<<31)
 		if err != nil || n == 0 {
-			return atOffset(0, "%q is no number of seconds", parts[3])
+			return errorAt(0, "%q is no number of seconds", parts[3])
 		}
 		expire = time.Duration(n) * time.Second
 	}
@@ -216,15 +216,15 @@ func optHostbits(b *builder, o rule.Option) error {
 		b.addBit(command, src, expire)
 		b.addBit(command, dst, expire)
 	default:
-		return atOffset(0, "%q is not src, dst or both", side)
+		return errorAt(0, "%q is not src, dst or both", side)
 	}
-	b.noteBits(&b.c.order(b.out).hostbits, command)
+	b.recordBitUse(&b.c.sortKeyOf(b.out).hostbits, command)
 	return nil
 }
 
 // hostBits are the bits of hosts, in the worker's turn.
 func (w *Worker) hostBits() *track.Bits {
-	w.inOrder()
+	w.waitTurn()
 	return &w.shared.bits
 }
 
@@ -251,13 +251,13 @@ func (b *builder) addBit(command bitCommand, key func(w *Worker) track.BitKey, e
 
 // optFlowint reads flowint:name,operation[,value]: +, -, =, >, <, >=, <=, ==, !=, isset, isnotset; the value may be another flowint.
 func optFlowint(b *builder, o rule.Option) error {
-	parts := split(o.Value)
+	parts := splitCommas(o.Value)
 	if len(parts) < 2 || parts[0] == "" {
-		return atOffset(0, "want flowint:name,operation[,value]")
+		return errorAt(0, "want flowint:name,operation[,value]")
 	}
 	num := b.c.names.number("flowint", parts[0])
 	op := parts[1]
-	use := &b.c.order(b.out).flowint
+	use := &b.c.sortKeyOf(b.out).flowint
 	if op == "isset" || op == "isnotset" || op == "notset" {
 		*use |= bitReads
 		b.out.checks = append(b.out.checks, func(w *Worker) bool {
@@ -267,7 +267,7 @@ func optFlowint(b *builder, o rule.Option) error {
 		return nil
 	}
 	if len(parts) != 3 {
-		return atOffset(0, "operation %s needs a value", op)
+		return errorAt(0, "operation %s needs a value", op)
 	}
 	value := func(*Worker) (uint32, bool) { return 0, false }
 	if n, err := parseUint(parts[2], 1<<32-1); err == nil {
@@ -296,7 +296,7 @@ func optFlowint(b *builder, o rule.Option) error {
 	}
 	compare, ok := flowintCompare[op]
 	if !ok {
-		return atOffset(0, "operation %q is not known", op)
+		return errorAt(0, "operation %q is not known", op)
 	}
 	*use |= bitReads
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
@@ -318,29 +318,29 @@ var flowintCompare = map[string]func(a, b uint32) bool{
 func optIPRep(b *builder, o rule.Option) error {
 	rep := b.c.opt.Reputation
 	if rep == nil {
-		return atOffset(0, "no reputation lists are loaded (give --reputation-categories and --reputation)")
+		return errorAt(0, "no reputation lists are loaded (give --reputation-categories and --reputation)")
 	}
-	parts := split(o.Value)
+	parts := splitCommas(o.Value)
 	if len(parts) < 3 || len(parts) > 4 {
-		return atOffset(0, "want iprep:any|src|dst|both,category,operator,score")
+		return errorAt(0, "want iprep:any|src|dst|both,category,operator,score")
 	}
 	side, category, op := parts[0], parts[1], parts[2]
 	if !rep.Known(category) {
-		return atOffset(len(parts[0])+1, "category %q is in no category file", category)
+		return errorAt(len(parts[0])+1, "category %q is in no category file", category)
 	}
 	var want uint64
 	var err error
 	switch op {
 	case "<", ">", "=", "!=", ">=", "<=":
 		if len(parts) != 4 {
-			return atOffset(0, "operator %s needs a score", op)
+			return errorAt(0, "operator %s needs a score", op)
 		}
 		if want, err = parseUint(parts[3], 127); err != nil {
 			return err
 		}
 	case "isset", "isnotset":
 	default:
-		return atOffset(0, "operator %q is not known", op)
+		return errorAt(0, "operator %q is not known", op)
 	}
 	lookup := lookupOf(rep)
 	test := func(addr netip.Addr) bool {
@@ -375,7 +375,7 @@ func optIPRep(b *builder, o rule.Option) error {
 	case "any":
 		match = func(w *Worker) bool { return test(w.p.Src) || test(w.p.Dst) }
 	default:
-		return atOffset(0, "%q is not any, src, dst or both", side)
+		return errorAt(0, "%q is not any, src, dst or both", side)
 	}
 	b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.p.IPVersion != 0 && match(w) })
 	return nil

@@ -28,21 +28,21 @@ var thresholdKinds = map[string]track.Kind{
 // parseThreshold reads the words that threshold, detection_filter and threshold.config share.
 func parseThreshold(words []string, needType bool) (spec track.Spec, err error) {
 	seen := map[string]bool{}
-	whole := 3
+	partCount := 3
 	if needType {
-		whole = 4
+		partCount = 4
 	}
 	for _, word := range words {
 		name, value, _ := strings.Cut(strings.TrimSpace(word), " ")
 		value = strings.TrimSpace(value)
-		if len(seen) == whole { // what stands behind the last part is not read, as in Suricata
+		if len(seen) == partCount { // what stands behind the last part is not read, as in Suricata
 			break
 		}
-		if len(seen) == whole-1 {
+		if len(seen) == partCount-1 {
 			value, _, _ = strings.Cut(value, " ")
 		}
 		if seen[name] {
-			return spec, atOffset(0, "%s stands twice", name)
+			return spec, errorAt(0, "%s stands twice", name)
 		}
 		seen[name] = true
 		var n uint64
@@ -50,32 +50,32 @@ func parseThreshold(words []string, needType bool) (spec track.Spec, err error) 
 		case "type":
 			kind, ok := thresholdKinds[value]
 			if !ok {
-				return spec, atOffset(0, "type %q is not limit, threshold, both or backoff", value)
+				return spec, errorAt(0, "type %q is not limit, threshold, both or backoff", value)
 			}
 			spec.Kind = kind
 		case "track":
 			by, ok := trackWords[value]
 			if !ok {
-				return spec, atOffset(0, "track %q is not by_src, by_dst, by_both, by_rule or by_flow", value)
+				return spec, errorAt(0, "track %q is not by_src, by_dst, by_both, by_rule or by_flow", value)
 			}
 			spec.By = by
 		case "count":
 			if n, err = parseUint(value, 1<<32-1); err != nil || n == 0 {
-				return spec, atOffset(0, "count %q is no number above 0", value)
+				return spec, errorAt(0, "count %q is no number above 0", value)
 			}
 			spec.Count = uint32(n)
 		case "seconds":
 			if n, err = parseUint(value, 1<<31); err != nil || n == 0 {
-				return spec, atOffset(0, "seconds %q is no number above 0", value)
+				return spec, errorAt(0, "seconds %q is no number above 0", value)
 			}
 			spec.Window = time.Duration(n) * time.Second
 		case "multiplier":
 			if n, err = parseUint(value, 1<<31); err != nil || n < 2 {
-				return spec, atOffset(0, "multiplier %q is no number above 1", value)
+				return spec, errorAt(0, "multiplier %q is no number above 1", value)
 			}
 			spec.Multiplier = uint32(n)
 		default:
-			return spec, atOffset(0, "%q is not known", name)
+			return spec, errorAt(0, "%q is not known", name)
 		}
 	}
 	needed := []string{"track", "count", "seconds"}
@@ -87,7 +87,7 @@ func parseThreshold(words []string, needType bool) (spec track.Spec, err error) 
 	}
 	for _, name := range needed {
 		if !seen[name] {
-			return spec, atOffset(0, "%s is missing", name)
+			return spec, errorAt(0, "%s is missing", name)
 		}
 	}
 	return spec, nil
@@ -99,7 +99,7 @@ func optThreshold(b *builder, o rule.Option) error {
 		return err
 	}
 	if len(b.out.thresholds) > 0 || b.out.filter != nil {
-		return atOffset(0, "rule has a threshold already")
+		return errorAt(0, "rule has a threshold already")
 	}
 	b.out.thresholds = append(b.out.thresholds, spec)
 	return nil
@@ -111,7 +111,7 @@ func optDetectionFilter(b *builder, o rule.Option) error {
 		return err
 	}
 	if len(b.out.thresholds) > 0 || b.out.filter != nil {
-		return atOffset(0, "rule has a threshold already")
+		return errorAt(0, "rule has a threshold already")
 	}
 	spec.Kind = track.Filter
 	b.out.filter = &spec

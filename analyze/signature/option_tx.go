@@ -24,9 +24,9 @@ func txKeywords() map[string]keyword {
 // fieldKeyword compiles a numeric or other condition of the tables of package field; done is false when it is none.
 func (b *builder) fieldKeyword(o rule.Option) (done bool, err error) {
 	c := txCheck{name: o.Name}
-	if by := fields.numbers[o.Name]; by != nil {
+	if by := fieldCatalog.numbers[o.Name]; by != nil {
 		err = b.numberTests(&c, by, o)
-	} else if by := fields.tests[o.Name]; by != nil {
+	} else if by := fieldCatalog.tests[o.Name]; by != nil {
 		err = b.otherTests(&c, by, o)
 	} else {
 		return false, nil
@@ -64,7 +64,7 @@ func addApps[T any](c *txCheck, by map[flow.App]*T, make func(k *T) (appTest, er
 
 func (b *builder) numberTests(c *txCheck, by map[flow.App]*field.Number, o rule.Option) error {
 	if o.Value == "" {
-		return atOffset(0, "needs a value")
+		return errorAt(0, "needs a value")
 	}
 	return addApps(c, by, func(k *field.Number) (appTest, error) {
 		m, err := number.ParseMulti(rule.Unquote(o.Value), k.Max, k.Words, k.Bits)
@@ -74,7 +74,7 @@ func (b *builder) numberTests(c *txCheck, by map[flow.App]*field.Number, o rule.
 		t := appTest{dirs: dirSet(k.Dirs), need: k.Need, late: k.Late}
 		get := k.Get
 		if m.Waits() {
-			c.final = true
+			c.needsCompleteSide = true
 			t.test = func(v *field.View) bool { return m.Match(func(i int) (uint64, bool) { return get(v, i) }) }
 			return t, nil
 		}
@@ -98,9 +98,9 @@ func (b *builder) otherTests(c *txCheck, by map[flow.App]*field.Test, o rule.Opt
 	return addApps(c, by, func(k *field.Test) (appTest, error) {
 		switch {
 		case k.Value == field.ValueNeeded && o.Value == "":
-			return appTest{}, atOffset(0, "needs a value")
+			return appTest{}, errorAt(0, "needs a value")
 		case k.Value == field.ValueNone && o.HasValue:
-			return appTest{}, atOffset(0, "takes no value")
+			return appTest{}, errorAt(0, "takes no value")
 		}
 		test, err := k.Parse(o.Value)
 		if err != nil {
@@ -123,7 +123,7 @@ func optURILen(b *builder, o rule.Option) error {
 	case "raw":
 		name = "http.uri.raw"
 	default:
-		return atOffset(len(text)+1, "%q is not norm or raw", which)
+		return errorAt(len(text)+1, "%q is not norm or raw", which)
 	}
 	l := b.listOf(findBuffer(name))
 	l.steps = append(l.steps, &inspect.Check{Test: func(data []byte) bool { return cond.Match(uint64(len(data))) }})
@@ -139,11 +139,11 @@ func (b *builder) hook(name string) error {
 	switch name {
 	case "all", "pre_flow", "pre_stream": // the last two are where a firewall drops early; all packets come by
 	case "flow_start":
-		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.f != nil && w.firstOfSide() })
+		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.f != nil && w.isFirstInDirection() })
 	default:
 		return fmt.Errorf("hook %q is not all, flow_start, pre_flow or pre_stream", name)
 	}
-	b.flowSeen = true
+	b.needsPerPacketCheck = true
 	return nil
 }
 
@@ -166,13 +166,13 @@ func (b *builder) addStage(name string, compile func(stages []field.Stage) appTe
 	if app == flow.AppDoH2 {
 		app = flow.AppHTTP2
 	}
-	if !fields.parsed.has(app) {
+	if !fieldCatalog.parsed.has(app) {
 		return fmt.Errorf("%s has no stages: name an application protocol in the header", protocol)
 	}
 	for dir, side := range [2]string{"request", "response"} {
 		first := field.Stage{Name: side + "_started"}
 		last := field.Stage{Name: side + "_complete", Need: math.MaxInt}
-		stages := slices.Concat([]field.Stage{first}, fields.stages[app][dir], []field.Stage{last})
+		stages := slices.Concat([]field.Stage{first}, fieldCatalog.stages[app][dir], []field.Stage{last})
 		at := slices.IndexFunc(stages, func(s field.Stage) bool { return s.Name == name })
 		if at < 0 {
 			continue
@@ -180,7 +180,7 @@ func (b *builder) addStage(name string, compile func(stages []field.Stage) appTe
 		t := compile(stages[at:])
 		t.app, t.dirs = app, 1<<dir
 		if test := t.test; stages[at].Need > 0 {
-			t.test = func(v *field.View) bool { return !fields.isSilent(app, v) && test(v) }
+			t.test = func(v *field.View) bool { return !fieldCatalog.isSilent(app, v) && test(v) }
 		}
 		b.out.txs = append(b.out.txs, txCheck{name: name, apps: appBit(app), tests: []appTest{t}})
 		return nil

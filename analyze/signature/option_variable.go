@@ -44,14 +44,14 @@ func (w *Worker) variables(scope string) *variables {
 func optVariable(b *builder, o rule.Option) error {
 	name, text, ok := strings.Cut(o.Value, ",")
 	if name = strings.TrimSpace(name); !ok || name == "" {
-		return atOffset(0, "want %s:name,content", o.Name)
+		return errorAt(0, "want %s:name,content", o.Name)
 	}
 	want, _, err := parseContent(`"` + strings.TrimSuffix(strings.TrimPrefix(strings.TrimSpace(text), `"`), `"`) + `"`)
 	if err != nil {
-		return atOffset(len(name)+1, "%v", err)
+		return errorAt(len(name)+1, "%v", err)
 	}
 	scope, num := strings.TrimSuffix(o.Name, "var"), b.c.names.number(o.Name, name)
-	b.c.order(b.out).variables |= bitReads
+	b.c.sortKeyOf(b.out).variables |= bitReads
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
 		if scope == "flow" && (w.fs == nil || w.fs.rare == nil) {
 			return false
@@ -74,7 +74,7 @@ func cutCaptures(value string) (expression string, list []string) {
 		behind := strings.TrimLeft(value[at+1:], "imsxABCDEGHIMOPQRSUVWYZ")
 		names := strings.TrimLeft(behind, ", ")
 		if scope, _, ok := strings.Cut(names, ":"); ok && names != behind && (scope == "flow" || scope == "pkt" || scope == "alert") {
-			return value[:len(value)-len(behind)], split(names)
+			return value[:len(value)-len(behind)], splitCommas(names)
 		}
 	}
 	return value, nil
@@ -90,7 +90,7 @@ func (b *builder) addCaptures(step *inspect.Regex, pattern string, opt pcre.Opti
 		return err
 	}
 	if len(list) > len(groups) {
-		return atOffset(0, "%d variables are named, but the expression has %d groups", len(list), len(groups))
+		return errorAt(0, "%d variables are named, but the expression has %d groups", len(list), len(groups))
 	}
 	separator := ":"
 	if len(list) == 0 {
@@ -102,7 +102,7 @@ func (b *builder) addCaptures(step *inspect.Regex, pattern string, opt pcre.Opti
 			continue // no rule can read it
 		}
 		if len(step.Groups) == capturesMax {
-			return atOffset(0, "more than %d groups are captured", capturesMax)
+			return errorAt(0, "more than %d groups are captured", capturesMax)
 		}
 		group, err := pcre.CompileGroup(pattern, opt, i+1)
 		if err != nil {
@@ -110,7 +110,7 @@ func (b *builder) addCaptures(step *inspect.Regex, pattern string, opt pcre.Opti
 		}
 		num := b.c.names.number(scope+"var", name)
 		step.Groups = append(step.Groups, inspect.Group{Expr: group, Name: num})
-		b.c.order(b.out).variables |= bitChanges
+		b.c.sortKeyOf(b.out).variables |= bitChanges
 		b.out.effects = append(b.out.effects, func(w *Worker) {
 			if text, to := w.scratch.Captured[num], w.variables(scope); text != nil && to != nil {
 				to.set(num, text)

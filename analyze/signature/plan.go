@@ -13,9 +13,9 @@ func (b *builder) finish() (keyword string, err error) {
 	if b.out.SID == 0 {
 		return "sid", errors.New("rule has no sid")
 	}
-	if b.base64 != nil && len(b.decoded) > 0 {
-		b.base64.Then = inspect.NewProgram(b.decoded)
-	} else if b.inner {
+	if b.base64 != nil && len(b.base64Steps) > 0 {
+		b.base64.Then = inspect.NewProgram(b.base64Steps)
+	} else if b.inBase64Data {
 		return "base64_data", errors.New("nothing follows base64_data")
 	}
 	// A sticky buffer that nothing follows asks for nothing.
@@ -34,7 +34,7 @@ func (b *builder) finish() (keyword string, err error) {
 	return b.classify()
 }
 
-func (b *builder) addList(l *list) error {
+func (b *builder) addList(l *stepList) error {
 	if len(l.steps) == 0 && !l.absent {
 		return nil
 	}
@@ -42,15 +42,15 @@ func (b *builder) addList(l *list) error {
 	switch {
 	case l.buffer == nil:
 		b.out.payload = program
-		b.out.anchored, b.out.placed = hasDepth(program), program.Placed()
-		b.out.holdsNothing = program.Match(&inspect.Scratch{}, &inspect.Buffer{})
+		b.out.anchored, b.out.usesAbsoluteOffsets = hasDepth(program), program.Placed()
+		b.out.matchesEmpty = program.Match(&inspect.Scratch{}, &inspect.Buffer{})
 	case l.buffer.header != nil:
 		b.out.realPacket = true
 		b.out.wantsPacket = true
 		b.out.headers = append(b.out.headers, part{buffer: l.buffer, transforms: l.transforms, program: program})
 	default:
 		b.out.parts = append(b.out.parts, part{
-			buffer: l.buffer, transforms: l.transforms, names: l.names, program: program, absent: l.absent, orElse: l.orElse,
+			buffer: l.buffer, transforms: l.transforms, names: l.transformNames, program: program, absent: l.absent, orElse: l.orElse,
 		})
 	}
 	return nil
@@ -63,7 +63,7 @@ func (b *builder) plan() (keyword string, err error) {
 	if len(s.parts) == 0 && len(s.txs) == 0 {
 		return "", nil
 	}
-	if s.looksAtRecords() {
+	if s.inspectsRecords() {
 		return "frame", b.planFrame()
 	}
 	apps := b.txApps
@@ -87,27 +87,27 @@ func (b *builder) plan() (keyword string, err error) {
 	if apps.has(flow.AppDNS) { // nothing is asked of the stream that carries a message, and the message is judged by itself
 		apps &^= appBit(flow.AppHTTP2)
 	}
-	blame := ""
+	badKeyword := ""
 	apps.each(func(app flow.App) {
 		p, at := b.planFor(app)
 		if at != "" {
-			blame = at
+			badKeyword = at
 			return
 		}
 		s.plans = append(s.plans, p)
 	})
 	if len(s.plans) == 0 {
-		return blame, fmt.Errorf("%s is not there in the direction that the rule's flow or other buffers ask for", blame)
+		return badKeyword, fmt.Errorf("%s is not there in the direction that the rule's flow or other buffers ask for", badKeyword)
 	}
 	dirs, flows := dirSet(0), appSet(0)
 	for i := range s.plans {
 		dirs |= s.plans[i].dirs
 		flows |= appBit(s.plans[i].app)
 	}
-	if !s.txBoth {
+	if !s.bothSidesOfTx {
 		s.dirs = dirs
 	}
-	flows = closure(flows)
+	flows = withCarrierFlows(flows)
 	if s.apps != 0 {
 		flows &= s.apps
 	}
@@ -116,11 +116,11 @@ func (b *builder) plan() (keyword string, err error) {
 }
 
 // planFor makes the plan for one protocol; blame names the keyword that has no direction left.
-func (b *builder) planFor(app flow.App) (p plan, blame string) {
+func (b *builder) planFor(app flow.App) (p plan, badKeyword string) {
 	s := b.out
 	p = plan{app: app, dirs: s.dirs}
 	join := func(name string, dirs dirSet, need [2]int) bool {
-		if !s.txBoth {
+		if !s.bothSidesOfTx {
 			p.dirs &= dirs
 		}
 		for dir := range need {
@@ -129,21 +129,21 @@ func (b *builder) planFor(app flow.App) (p plan, blame string) {
 			}
 		}
 		if p.dirs == 0 {
-			blame = name
+			badKeyword = name
 		}
 		return p.dirs != 0
 	}
 	for i := range s.parts {
-		f := s.parts[i].buffer.at[app]
+		f := s.parts[i].buffer.byApp[app]
 		if !join(s.parts[i].buffer.name, dirSet(f.Dirs), f.Need) {
-			return p, blame
+			return p, badKeyword
 		}
 		p.grows = p.grows || f.Grows
 	}
 	for i := range s.txs {
-		t := s.txs[i].of(app)
+		t := s.txs[i].testFor(app)
 		if !join(s.txs[i].name, t.dirs, t.need) {
-			return p, blame
+			return p, badKeyword
 		}
 		switch {
 		case !t.late:
@@ -164,17 +164,17 @@ func (b *builder) planFor(app flow.App) (p plan, blame string) {
 func (b *builder) classify() (keyword string, err error) {
 	s := b.out
 	isTx := len(s.parts) > 0 || len(s.txs) > 0
-	if s.txBoth && !isTx {
+	if s.bothSidesOfTx && !isTx {
 		return "=>", errors.New("a => rule needs a transaction buffer")
 	}
 	if isTx {
 		s.phase = phaseTx
 		for i := range s.parts {
 			p := &s.parts[i]
-			s.final = s.final || p.absent || p.buffer.grows && needsEnd(p.program)
+			s.needsCompleteSide = s.needsCompleteSide || p.absent || p.buffer.grows && needsEnd(p.program)
 		}
 		for i := range s.txs {
-			s.final = s.final || s.txs[i].final
+			s.needsCompleteSide = s.needsCompleteSide || s.txs[i].needsCompleteSide
 		}
 		if s.protos&(protoTCP|protoUDP) == 0 {
 			return "", errors.New("transaction buffers need tcp, udp or an application protocol")
@@ -183,8 +183,8 @@ func (b *builder) classify() (keyword string, err error) {
 	}
 	s.phase = phasePacket
 	s.realPacket = s.realPacket || b.streamSize // a transaction may be completed by a pseudo packet, and is judged there
-	s.pdOnly = b.appProto && s.payload == nil && len(s.headers) == 0 && b.protocolOnly()
-	if s.payload == nil && len(s.headers) == 0 && !b.flowSeen && b.addressOnly() {
+	s.protocolDetectionOnly = b.appProto && s.payload == nil && len(s.headers) == 0 && b.isProtocolOnly()
+	if s.payload == nil && len(s.headers) == 0 && !b.needsPerPacketCheck && b.isAddressOnly() {
 		// Rules with negated addresses are judged on every packet, there as here.
 		if s.addressLike = s.src.Negated() || s.dst.Negated(); !s.addressLike {
 			s.phase = phaseAddress
@@ -200,8 +200,8 @@ func (b *builder) classify() (keyword string, err error) {
 	return "", nil
 }
 
-// addressOnly tells whether the rule only asks who talks to whom: such a rule is judged once per flow and direction, as in Suricata.
-func (b *builder) addressOnly() bool {
+// isAddressOnly tells whether the rule only asks who talks to whom: such a rule is judged once per flow and direction, as in Suricata.
+func (b *builder) isAddressOnly() bool {
 	s := b.out
 	if s.apps != 0 || s.protos&protoPkt != 0 || s.dirs != bothDirs {
 		return false
@@ -217,9 +217,9 @@ func (b *builder) addressOnly() bool {
 	return true
 }
 
-// protocolOnly tells whether a rule with app-layer-protocol asks for nothing else but a direction: it is judged when the protocol has been told, as in
+// isProtocolOnly tells whether a rule with app-layer-protocol asks for nothing else but a direction: it is judged when the protocol has been told, as in
 // Suricata. Anything that looks at packets or at the flow's state makes it a rule for every packet.
-func (b *builder) protocolOnly() bool {
+func (b *builder) isProtocolOnly() bool {
 	s := b.out
 	if s.apps != 0 || s.protos&protoPkt != 0 || s.established || s.notEstablished || s.onlyStream || s.wantsPacket || s.noFrag || s.onlyFrag {
 		return false

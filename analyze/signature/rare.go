@@ -10,11 +10,11 @@ import (
 
 // rareState is what the detector remembers of those few flows that a rare keyword has looked at.
 type rareState struct {
-	tags     []flowTag
-	flowvars variables
-	rates    [2]rateWindow
-	elephant [2]bool
-	odd      [8]uint64 // packets the flow had, plus one, when each event of protocol recognition was first seen
+	tags           []flowTag
+	flowvars       variables
+	rates          [2]rateWindow
+	elephant       [2]bool
+	appEventSeenAt [8]uint64 // packets the flow had, plus one, when each event of protocol recognition was first seen
 }
 
 // rare gives the flow's rare state, made when first needed.
@@ -28,7 +28,7 @@ func (w *Worker) rare() *rareState {
 
 // raisedNow tells, once per flow, that an event of protocol recognition has come up: on the packet on which it is first asked for.
 func (w *Worker) raisedNow(e flow.AppEvent) bool {
-	seen := &w.rare().odd[bits.TrailingZeros8(uint8(e))&7]
+	seen := &w.rare().appEventSeenAt[bits.TrailingZeros8(uint8(e))&7]
 	now := w.f.Count[flow.ToServer].Packets + w.f.Count[flow.ToClient].Packets + 1
 	if *seen == 0 {
 		*seen = now
@@ -69,9 +69,9 @@ func optElephant(b *builder, o rule.Option) error {
 		"both": func(up, down bool) bool { return up && down }, "either": func(up, down bool) bool { return up || down },
 	}[o.Value]
 	if !ok {
-		return atOffset(0, "%q is not toserver, toclient, both or either", o.Value)
+		return errorAt(0, "%q is not toserver, toclient, both or either", o.Value)
 	}
-	b.flowSeen = true
+	b.needsPerPacketCheck = true
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
 		if w.f == nil {
 			return false

@@ -37,23 +37,23 @@ func (a Action) String() string {
 
 // Meta is what a rule says about itself.
 type Meta struct {
-	Action      Action
-	GID         uint32
-	SID         uint32
-	Rev         uint32
-	Msg         string
-	Class       string // the classtype's name
-	Category    string // the classtype's text
-	Priority    int
-	metadata    string // as written
-	References  []string
-	Target      string     // "src_ip", "dest_ip" or ""
-	Home        alert.Side // the end that the header places in the home network
-	File        string
-	Line        int
-	NoAlert     bool
-	Duplicate   bool // the second half of a <> rule
-	acceptsPass bool
+	Action       Action
+	GID          uint32
+	SID          uint32
+	Rev          uint32
+	Msg          string
+	Class        string // the classtype's name
+	Category     string // the classtype's text
+	Priority     int
+	metadata     string // as written
+	References   []string
+	Target       string     // "src_ip", "dest_ip" or ""
+	Home         alert.Side // the end that the header places in the home network
+	File         string
+	Line         int
+	NoAlert      bool
+	Duplicate    bool // the second half of a <> rule
+	alertsOnPass bool
 }
 
 // appSet is a set of application protocols.
@@ -113,10 +113,10 @@ type part struct {
 
 // txCheck is a condition on a transaction that is no byte keyword, by protocol.
 type txCheck struct {
-	name  string
-	apps  appSet
-	tests []appTest
-	final bool // can only be judged when the side is complete
+	name              string
+	apps              appSet
+	tests             []appTest
+	needsCompleteSide bool // can only be judged when the side is complete
 }
 
 // appTest is what a txCheck asks of one protocol's transactions.
@@ -129,8 +129,8 @@ type appTest struct {
 	test  func(v *field.View) bool
 }
 
-// of gives the test for a protocol.
-func (c *txCheck) of(app flow.App) *appTest {
+// testFor gives the test for a protocol.
+func (c *txCheck) testFor(app flow.App) *appTest {
 	for i := range c.tests {
 		if c.tests[i].app == app {
 			return &c.tests[i]
@@ -160,7 +160,7 @@ type sig struct {
 	src, dst         *address.Set
 	srcPort, dstPort *address.Ports
 	dirs             dirSet
-	txBoth           bool // => rules: one transaction, both sides
+	bothSidesOfTx    bool // => rules: one transaction, both sides
 	bothWays         bool // <> rules: judged with the ends exchanged too
 
 	established, notEstablished bool
@@ -168,28 +168,28 @@ type sig struct {
 	realPacket                  bool // cannot match the made-up packet at the end of a flow
 	noFrag, onlyFrag            bool
 	onlyStream                  bool // never looks at single packets
-	holdsNothing                bool // its payload keywords hold of no bytes
+	matchesEmpty                bool // its payload keywords hold of no bytes
 	addressLike                 bool // would be judged once per flow but for a negated address
-	pdOnly                      bool // only protocol recognition: on the packet that decides it
+	protocolDetectionOnly       bool // only protocol recognition: on the packet that decides it
 
-	checks   []check
-	payload  *inspect.Program // on packet or stream bytes
-	anchored bool             // payload has depth or offset
-	placed   bool             // some keyword on payload counts from its start
-	dsizeMax int              // the longest packet payload that dsize allows; 0: no bound
-	headers  []part           // packet header buffers
-	parts    []part           // transaction buffers
-	txs      []txCheck
-	plans    []plan // phaseTx: one for each protocol whose transactions it looks at
-	final    bool   // says what must not be there, or where the end is: judged when the side is complete
+	checks              []check
+	payload             *inspect.Program // on packet or stream bytes
+	anchored            bool             // payload has depth or offset
+	usesAbsoluteOffsets bool             // some keyword on payload counts from its start
+	dsizeMax            int              // the longest packet payload that dsize allows; 0: no bound
+	headers             []part           // packet header buffers
+	parts               []part           // transaction buffers
+	txs                 []txCheck
+	plans               []plan // phaseTx: one for each protocol whose transactions it looks at
+	needsCompleteSide   bool   // says what must not be there, or where the end is: judged when the side is complete
 
 	dce        bool // reads numbers in the byte order of a DCE/RPC call
 	effects    []effect
-	marks      []func(v *field.View)
+	txEffects  []func(v *field.View)
 	tags       []tagSpec
 	thresholds []track.Spec
 	filter     *track.Spec // detection_filter
-	rate       []rate
+	rate       []rateFilter
 	suppress   []suppression
 }
 

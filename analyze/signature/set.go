@@ -60,42 +60,42 @@ const appsMax = 64
 
 // txGroup is what the transactions of one protocol and direction are tried against.
 type txGroup struct {
-	fixed   []table    // buffers that are final once there, by needed progress
-	growing []growing  // bodies
-	bare    []bareRule // rules without a pattern, by needed progress
+	fixed       []bufferPrefilter // buffers that are final once there, by needed progress
+	growing     []growingBuffer   // bodies
+	patternless []patternlessRule // rules without a pattern, by needed progress
 }
 
-// growing is a buffer that gains bytes, with the prefilters over it: as it is, and transformed.
-type growing struct {
+// growingBuffer is a buffer that gains bytes, with the prefilters over it: as it is, and transformed.
+type growingBuffer struct {
 	field  *field.Buffer
-	tables []table
+	tables []bufferPrefilter
 }
 
-// bareRule is a rule without a pattern and the progress from which on it may be judged.
-type bareRule struct {
+// patternlessRule is a rule without a pattern and the progress from which on it may be judged.
+type patternlessRule struct {
 	num  uint32
 	need int
 }
 
-func (g *txGroup) grow(t table) {
+func (g *txGroup) addGrowing(t bufferPrefilter) {
 	for i := range g.growing {
 		if g.growing[i].field == t.field {
 			g.growing[i].tables = append(g.growing[i].tables, t)
 			return
 		}
 	}
-	g.growing = append(g.growing, growing{field: t.field, tables: []table{t}})
+	g.growing = append(g.growing, growingBuffer{field: t.field, tables: []bufferPrefilter{t}})
 }
 
 // group is what packets of one kind and direction are tried against.
 type group struct {
-	address []uint32 // judged once per flow
-	bare    ruleList // judged on every packet
-	packet  *slot    // payload of single packets
-	loose   *slot    // payload of packets that are in no stream, by rules that prefer streams
-	stream  *slot    // stream chunks
-	chunked ruleList // rules without a pattern that look at stream chunks or payload
-	beside  bool     // a rule found by its transaction looks at stream chunks too
+	address       []uint32 // judged once per flow
+	patternless   ruleList // judged on every packet
+	packet        *slot    // payload of single packets
+	unstreamed    *slot    // payload of packets that are in no stream, by rules that prefer streams
+	stream        *slot    // stream chunks
+	chunked       ruleList // rules without a pattern that look at stream chunks or payload
+	txNeedsChunks bool     // a rule found by its transaction looks at stream chunks too
 }
 
 // Set is a compiled rule set, immutable and safe for concurrent use.
@@ -138,7 +138,7 @@ type tableKey struct {
 func (c *compiler) assemble(sigs []*sig, loaded int) *Set {
 	a := &assembler{set: &Set{sigs: sigs, loaded: loaded}, patterns: map[tableKey]*prefilter.Builder{}, parts: map[tableKey]part{}}
 	for _, s := range sigs {
-		a.set.frames = a.set.frames || s.looksAtRecords()
+		a.set.frames = a.set.frames || s.inspectsRecords()
 		choice := c.prefilter[s]
 		switch {
 		case s.phase == phaseAddress:
@@ -150,7 +150,7 @@ func (c *compiler) assemble(sigs []*sig, loaded int) *Set {
 				if s.payload != nil && kind == kindTCP {
 					g.chunked.add(s)
 				} else {
-					g.bare.add(s)
+					g.patternless.add(s)
 				}
 			})
 		case choice.part >= 0:
@@ -158,7 +158,7 @@ func (c *compiler) assemble(sigs []*sig, loaded int) *Set {
 			a.addTx(s, &s.parts[choice.part], choice)
 		default:
 			a.keepChunks(s)
-			a.addBareTx(s)
+			a.addPatternlessTx(s)
 		}
 	}
 	a.finish()
@@ -179,10 +179,10 @@ func (a *assembler) eachGroup(s *sig, visit func(g *group, kind packetKind, dir 
 	}
 }
 
-// looksAtRecords tells whether a rule needs what parsers keep of records.
-func (s *sig) looksAtRecords() bool {
+// inspectsRecords tells whether a rule needs what parsers keep of records.
+func (s *sig) inspectsRecords() bool {
 	for i := range s.parts {
-		for _, f := range s.parts[i].buffer.at {
+		for _, f := range s.parts[i].buffer.byApp {
 			if f != nil && f.Record {
 				return true
 			}
@@ -194,11 +194,11 @@ func (s *sig) looksAtRecords() bool {
 // keepChunks has stream chunks kept for a rule on transactions that looks at them, though no pattern of it is searched there.
 func (a *assembler) keepChunks(s *sig) {
 	if s.payload != nil {
-		a.eachGroup(s, func(g *group, _ packetKind, _ int) { g.beside = true })
+		a.eachGroup(s, func(g *group, _ packetKind, _ int) { g.txNeedsChunks = true })
 	}
 }
 
-func (a *assembler) addPayload(s *sig, c choice) {
+func (a *assembler) addPayload(s *sig, c prefilterPattern) {
 	inPacket := c
 	if s.phase == phasePacket && s.dsizeMax > 0 && (c.to == 0 || s.dsizeMax < c.to) {
 		inPacket.to = s.dsizeMax
@@ -225,13 +225,13 @@ func (a *assembler) addPayload(s *sig, c choice) {
 }
 
 // addTx registers the pattern of a rule in the prefilter of its buffer, for each protocol and the directions the buffer has there.
-func (a *assembler) addTx(s *sig, p *part, c choice) {
+func (a *assembler) addTx(s *sig, p *part, c prefilterPattern) {
 	for i := range s.plans {
 		pl := &s.plans[i]
-		f := p.buffer.at[pl.app]
+		f := p.buffer.byApp[pl.app]
 		for dir := range 2 {
 			d := flow.Direction(dir)
-			if !f.Dirs.Has(d) || !s.txBoth && !pl.dirs.has(d) {
+			if !f.Dirs.Has(d) || !s.bothSidesOfTx && !pl.dirs.has(d) {
 				continue
 			}
 			key := tableKey{pl.app, d, p.buffer.name, p.names}
@@ -246,12 +246,12 @@ func (a *assembler) addTx(s *sig, p *part, c choice) {
 	}
 }
 
-func (a *assembler) addBareTx(s *sig) {
+func (a *assembler) addPatternlessTx(s *sig) {
 	for i := range s.plans {
 		for dir := range 2 {
-			if s.txBoth || s.plans[i].dirs.has(flow.Direction(dir)) {
+			if s.bothSidesOfTx || s.plans[i].dirs.has(flow.Direction(dir)) {
 				g := &a.set.txs[s.plans[i].app][dir]
-				g.bare = append(g.bare, bareRule{num: s.num, need: s.plans[i].need[dir]})
+				g.patternless = append(g.patternless, patternlessRule{num: s.num, need: s.plans[i].need[dir]})
 			}
 		}
 	}
@@ -262,7 +262,7 @@ func (a *assembler) finish() {
 	for kind := range a.packets {
 		for dir := range a.packets[kind] {
 			g := &a.set.groups[kind][dir]
-			for i, to := range []**slot{&g.packet, &g.loose, &g.stream} {
+			for i, to := range []**slot{&g.packet, &g.unstreamed, &g.stream} {
 				if s := a.packets[kind][dir][i]; len(s.entries) > 0 {
 					s.number, s.tcp = slots, packetKind(kind) == kindTCP
 					s.finish()
@@ -274,10 +274,10 @@ func (a *assembler) finish() {
 	}
 	for key, b := range a.patterns {
 		p := a.parts[key]
-		t := table{field: p.buffer.at[key.app], transforms: p.transforms, name: key.name + p.names, found: b.Build()}
+		t := bufferPrefilter{field: p.buffer.byApp[key.app], transforms: p.transforms, name: key.name + p.names, patterns: b.Build()}
 		g := &a.set.txs[key.app][key.dir]
 		if t.field.Grows {
-			g.grow(t)
+			g.addGrowing(t)
 		} else {
 			g.fixed = append(g.fixed, t)
 		}
@@ -285,10 +285,10 @@ func (a *assembler) finish() {
 	for app := range a.set.txs {
 		for dir := range a.set.txs[app] {
 			g := &a.set.txs[app][dir]
-			slices.SortFunc(g.fixed, func(x, y table) int {
+			slices.SortFunc(g.fixed, func(x, y bufferPrefilter) int {
 				return cmp.Or(cmp.Compare(x.field.Need[dir], y.field.Need[dir]), cmp.Compare(x.name, y.name))
 			})
-			slices.SortStableFunc(g.bare, func(x, y bareRule) int { return cmp.Compare(x.need, y.need) })
+			slices.SortStableFunc(g.patternless, func(x, y patternlessRule) int { return cmp.Compare(x.need, y.need) })
 		}
 	}
 }

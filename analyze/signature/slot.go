@@ -13,12 +13,12 @@ import (
 // for protocols and ports, so packets of one class (protocol, class of either port) meet the same few of them: each class
 // has a table of just these, made when its first packet comes, by whichever worker has it.
 type slot struct {
-	entries  []slotEntry
-	whole    *prefilter.Table // of all, when there are too many classes
-	apps     appSet           // protocols that its rules tell apart
-	dst, src portClasses
-	number   uint8 // among the slots of its set
-	tcp      bool  // it tells established flows from others, as nearly all rules on TCP do
+	entries   []slotEntry
+	fullTable *prefilter.Table // of all, when there are too many classes
+	apps      appSet           // protocols that its rules tell apart
+	dst, src  portClasses
+	number    uint8 // among the slots of its set
+	tcp       bool  // it tells established flows from others, as nearly all rules on TCP do
 }
 
 // slotEntry is a rule's pattern.
@@ -43,27 +43,27 @@ const tablesMax = 1024
 
 // portClasses parts ports into classes that no rule of a slot tells apart.
 type portClasses struct {
-	of    []uint16 // class by port; nil: all ports are alike
-	ports []uint16 // the lowest port of each class
+	classOf []uint16 // class by port; nil: all ports are alike
+	ports   []uint16 // the lowest port of each class
 }
 
 func (c *portClasses) class(port uint16) uint16 {
-	if c.of == nil {
+	if c.classOf == nil {
 		return 0
 	}
-	return c.of[port]
+	return c.classOf[port]
 }
 
 // port gives a port of a class.
 func (c *portClasses) port(class uint16) uint16 {
-	if c.of == nil {
+	if c.classOf == nil {
 		return 0
 	}
 	return c.ports[class]
 }
 
-// classify finds the classes that sets of ports make.
-func classify(sets []*address.Ports) portClasses {
+// classifyPorts finds the classes that sets of ports make.
+func classifyPorts(sets []*address.Ports) portClasses {
 	var c portClasses
 	edges := []int{0}
 	for _, s := range sets {
@@ -74,7 +74,7 @@ func classify(sets []*address.Ports) portClasses {
 	if len(edges) == 1 {
 		return c
 	}
-	c.of = make([]uint16, 1<<16)
+	c.classOf = make([]uint16, 1<<16)
 	known := map[string]uint16{}
 	members := make([]byte, len(sets))
 	for i, from := range edges {
@@ -95,14 +95,14 @@ func classify(sets []*address.Ports) portClasses {
 			c.ports = append(c.ports, uint16(from))
 		}
 		for port := from; port < to; port++ {
-			c.of[port] = class
+			c.classOf[port] = class
 		}
 	}
 	return c
 }
 
 // add registers a rule's pattern.
-func (s *slot) add(x *sig, c choice) {
+func (s *slot) add(x *sig, c prefilterPattern) {
 	if p, ok := prefilter.Prepare(c.pattern, x.num, c.from, c.to); ok {
 		s.entries = append(s.entries, slotEntry{p, x})
 	}
@@ -121,8 +121,8 @@ func (s *slot) finish() {
 			src = append(src, x.srcPort)
 		}
 	}
-	s.dst, s.src = classify(dst), classify(src)
-	s.whole = s.build(nil, len(s.entries), func(*sig) bool { return true })
+	s.dst, s.src = classifyPorts(dst), classifyPorts(src)
+	s.fullTable = s.build(nil, len(s.entries), func(*sig) bool { return true })
 }
 
 // build makes a table of the n entries that fit, nil when there are none.
@@ -161,7 +161,7 @@ func (t *tables) get(s *slot, k classKey) *prefilter.Table {
 		return found
 	}
 	if len(t.classes) >= tablesMax {
-		return s.whole
+		return s.fullTable
 	}
 	if t.classes == nil {
 		t.classes, t.members = map[classKey]*prefilter.Table{}, map[membersKey]*prefilter.Table{}
@@ -208,14 +208,14 @@ const (
 // tableFor gives the table for the packet being judged, nil when no rule of the slot can match on it.
 func (w *Worker) tableFor(s *slot) *prefilter.Table {
 	if !prefilter.Parted {
-		return s.whole
+		return s.fullTable
 	}
 	app := flow.AppUnknown
 	if w.f != nil && s.apps&appBit(w.f.App) != 0 {
 		app = w.f.App
 	}
 	var state classKey
-	if s.tcp && !w.establishedNow() {
+	if s.tcp && !w.isEstablished() {
 		state = notEstablished
 	}
 	k := s.key(app, w.p.DstPort, w.p.SrcPort) | state | recentUsed
@@ -233,7 +233,7 @@ func (w *Worker) classTable(s *slot, k classKey) *prefilter.Table {
 		return t
 	}
 	if len(w.tables) >= tablesMax {
-		return s.whole
+		return s.fullTable
 	}
 	t = w.set.tables.get(s, k)
 	w.tables[k] = t
@@ -283,7 +283,7 @@ func (w *Worker) gatherList(l *ruleList) {
 
 func (w *Worker) gatherQuick(nums []uint32) {
 	for _, num := range nums {
-		if w.quick(w.set.sigs[num]) {
+		if w.passesQuickCheck(w.set.sigs[num]) {
 			w.found.Add(num)
 		}
 	}

@@ -21,7 +21,7 @@ func TestClassify(t *testing.T) {
 		return p
 	}
 	sets := []*address.Ports{set("any"), set("80"), set("[80,443,8000:8080]"), set("!1024:"), set("65535")}
-	c := classify(sets)
+	c := classifyPorts(sets)
 	members := map[uint16]string{}
 	for port := range 1 << 16 {
 		now := ""
@@ -40,7 +40,7 @@ func TestClassify(t *testing.T) {
 	if len(members) != 6 { // 80; 443; below 1024; 8000 to 8080; 65535; the rest
 		t.Errorf("%d classes: %v", len(members), members)
 	}
-	if c := classify(sets[:1]); c.of != nil || c.class(80) != 0 {
+	if c := classifyPorts(sets[:1]); c.classOf != nil || c.class(80) != 0 {
 		t.Error("rules for any port tell ports apart")
 	}
 }
@@ -73,10 +73,10 @@ func TestCandidatesAgainstAllRules(t *testing.T) {
 			r.p, r.f, r.dir = p, f, dir
 			for _, s := range r.set.sigs {
 				if s.protos&kindBits[kindOf(p)] != 0 {
-					r.judgePacket(s)
+					r.evaluatePacketRule(s)
 				}
 			}
-			r.finish()
+			r.emitAlerts()
 			want := r.take()
 			r.Packet(p, f, dir)
 			if got := r.take(); !slices.Equal(got, want) {

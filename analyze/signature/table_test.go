@@ -97,10 +97,10 @@ func keywordTable() string {
 		row(p.App.String(), slices.Clone(p.Events))
 	}
 	b.WriteString("\n| protocol | events that never occur: rules on them load, but do not match |\n|---|---|\n")
-	protocols := keys(quietEvents)
+	protocols := keys(neverRaisedAppEvents)
 	slices.Sort(protocols)
 	for _, name := range protocols {
-		row(name, strings.Fields(quietEvents[name]))
+		row(name, strings.Fields(neverRaisedAppEvents[name]))
 	}
 	b.WriteString("\n| refused | why |\n|---|---|\n")
 	refused := keys(unsupported)

@@ -16,7 +16,7 @@ import (
 type TaggedPacket func(p *packet.Packet, f *flow.Flow, gid, sid uint32)
 
 // OnTagged makes the worker show packets that rules have tagged. Without it tags do nothing.
-func (w *Worker) OnTagged(show TaggedPacket) { w.tagged = show }
+func (w *Worker) OnTagged(report TaggedPacket) { w.tagged = report }
 
 // tagMetric is what a tag counts.
 type tagMetric uint8
@@ -27,8 +27,8 @@ const (
 	tagSeconds
 )
 
-// tagDefault is how many packets a tag without count lasts.
-const tagDefault = 256
+// defaultTagPackets is how many packets a tag without count lasts.
+const defaultTagPackets = 256
 
 // tagsMax bounds the tags of one flow or host; hostsTaggedMax the hosts.
 const (
@@ -53,8 +53,8 @@ type flowTag struct {
 	since    uint64    // number of the packet that began it
 }
 
-// counts tells whether the packet falls under the tag, and takes it off; over tells that the tag is used up.
-func (t *flowTag) counts(p *packet.Packet) (yes, over bool) {
+// consume tells whether the packet falls under the tag, and takes it off; over tells that the tag is used up.
+func (t *flowTag) consume(p *packet.Packet) (applies, exhausted bool) {
 	if p.Number == t.since || p.Pseudo {
 		return false, false
 	}
@@ -80,8 +80,8 @@ type hostTags struct {
 	hosts  map[netip.Addr][]flowTag
 }
 
-// tag begins the tags of a rule that has alerted.
-func (w *Worker) tag(s *sig) {
+// startTags begins the tags of a rule that has alerted.
+func (w *Worker) startTags(s *sig) {
 	if w.tagged == nil {
 		return
 	}
@@ -131,13 +131,13 @@ func (h *hostTags) add(addr netip.Addr, t flowTag) {
 	h.active.Store(int64(len(h.hosts)))
 }
 
-// showTagged shows the packet for each tag it falls under.
-func (w *Worker) showTagged() {
+// reportTagged shows the packet for each tag it falls under.
+func (w *Worker) reportTagged() {
 	if w.tagged == nil {
 		return
 	}
 	if w.fs != nil && w.fs.rare != nil {
-		w.fs.rare.tags = w.takeTags(w.fs.rare.tags)
+		w.fs.rare.tags = w.applyTags(w.fs.rare.tags)
 	}
 	h := &w.shared.tags
 	if h.active.Load() == 0 || w.p.IPVersion == 0 {
@@ -150,7 +150,7 @@ func (w *Worker) showTagged() {
 		if tags == nil {
 			continue
 		}
-		if tags = w.takeTags(tags); len(tags) > 0 {
+		if tags = w.applyTags(tags); len(tags) > 0 {
 			h.hosts[addr] = tags
 		} else {
 			delete(h.hosts, addr)
@@ -159,15 +159,15 @@ func (w *Worker) showTagged() {
 	h.active.Store(int64(len(h.hosts)))
 }
 
-func (w *Worker) takeTags(tags []flowTag) []flowTag {
+func (w *Worker) applyTags(tags []flowTag) []flowTag {
 	kept := tags[:0]
 	for i := range tags {
 		t := tags[i]
-		yes, over := t.counts(w.p)
-		if yes {
+		applies, exhausted := t.consume(w.p)
+		if applies {
 			w.tagged(w.p, w.f, t.gid, t.sid)
 		}
-		if !over {
+		if !exhausted {
 			kept = append(kept, t)
 		}
 	}
@@ -176,19 +176,19 @@ func (w *Worker) takeTags(tags []flowTag) []flowTag {
 
 // optTag reads tag:session|host[,count,packets|bytes|seconds][,src|dst].
 func optTag(b *builder, o rule.Option) error {
-	parts := split(o.Value)
-	spec := tagSpec{count: tagDefault}
+	parts := splitCommas(o.Value)
+	spec := tagSpec{count: defaultTagPackets}
 	switch parts[0] {
 	case "session":
 	case "host":
 		spec.host = true
 	default:
-		return atOffset(0, "tag is session or host")
+		return errorAt(0, "tag is session or host")
 	}
 	rest := parts[1:]
 	if n := len(rest); n > 0 && (rest[n-1] == "src" || rest[n-1] == "dst") {
 		if !spec.host {
-			return atOffset(0, "a session has no src or dst")
+			return errorAt(0, "a session has no src or dst")
 		}
 		spec.source = rest[n-1] == "src"
 		rest = rest[:n-1]
@@ -198,15 +198,15 @@ func optTag(b *builder, o rule.Option) error {
 	case 2:
 		n, err := parseUint(rest[0], 1<<32-1)
 		if err != nil || n == 0 {
-			return atOffset(len(parts[0])+1, "count %q is no number above 0", rest[0])
+			return errorAt(len(parts[0])+1, "count %q is no number above 0", rest[0])
 		}
 		metric, ok := map[string]tagMetric{"packets": tagPackets, "bytes": tagBytes, "seconds": tagSeconds}[strings.ToLower(rest[1])]
 		if !ok {
-			return atOffset(0, "tag counts packets, bytes or seconds")
+			return errorAt(0, "tag counts packets, bytes or seconds")
 		}
 		spec.count, spec.metric = n, metric
 	default:
-		return atOffset(0, "want tag:session|host[,count,packets|bytes|seconds][,src|dst]")
+		return errorAt(0, "want tag:session|host[,count,packets|bytes|seconds][,src|dst]")
 	}
 	b.out.tags = append(b.out.tags, spec)
 	return nil

@@ -58,38 +58,38 @@ const alertsPerPacketMax = 15
 
 // Worker judges the flows of one goroutine. It has the methods of capture's pipeline.Inspector.
 type Worker struct {
-	set    *Set
-	shared *Shared
-	emit   func(*alert.Alert)
-	stats  Stats
-	hits   []uint64                       // alerts by rule number of the set
-	said   map[uint32]map[string][]string // metadata of rules that have alerted
+	set           *Set
+	shared        *Shared
+	emit          func(*alert.Alert)
+	stats         Stats
+	hits          []uint64                       // alerts by rule number of the set
+	metadataCache map[uint32]map[string][]string // metadata of rules that have alerted
 
 	p   *packet.Packet
 	f   *flow.Flow
 	dir flow.Direction
 	fs  *flowState
 
-	found   prefilter.Hits
-	txFound prefilter.Hits
-	scratch inspect.Scratch
-	input   inspect.Buffer // of the program being tried
-	value   []byte         // built by buffer getters
-	forms   [2][]byte      // results of transforms
-	chunks  []chunk        // of the packet being judged
-	bytes   []byte         // behind chunks
-	views   []txView       // transactions that advanced on it
-	other   field.View     // the other side of the transaction being judged
-	judging appSet         // the protocol of that transaction, which its flow may have left behind by an upgrade
-	matched []match
-	judged  *txState                      // of the transaction being judged
-	spare   []*txState                    // to be used again
-	tables  map[classKey]*prefilter.Table // those of the set it has asked for
-	recent  [1 << recentBits]recentTable  // the latest of them, by ports
-	cut     uint64                        // searches of scratch that were cut short, as far as shared knows
-	tagged  TaggedPacket
-	costs   []Cost // by rule number of the set; nil unless Profile is on
-	gate    func() // waits for other workers, see Gate
+	found          prefilter.Hits
+	txFound        prefilter.Hits
+	scratch        inspect.Scratch
+	input          inspect.Buffer // of the program being tried
+	value          []byte         // built by buffer getters
+	transformed    [2][]byte      // results of transforms
+	chunks         []chunk        // of the packet being judged
+	bytes          []byte         // behind chunks
+	views          []txView       // transactions that advanced on it
+	other          field.View     // the other side of the transaction being judged
+	currentTxApp   appSet         // the protocol of that transaction, which its flow may have left behind by an upgrade
+	matched        []match
+	currentTxState *txState                      // of the transaction being judged
+	freeTxStates   []*txState                    // to be used again
+	tables         map[classKey]*prefilter.Table // those of the set it has asked for
+	recent         [1 << recentBits]recentTable  // the latest of them, by ports
+	reportedCut    uint64                        // searches of scratch that were cut short, as far as shared knows
+	tagged         TaggedPacket
+	costs          []Cost // by rule number of the set; nil unless Profile is on
+	gate           func() // waits for other workers, see Gate
 
 	pktvars   variables
 	pktvarsOf uint64 // the packet they belong to, by Stats.Packets
@@ -103,19 +103,19 @@ type chunk struct {
 
 // match is a rule that matched on the packet being judged.
 type match struct {
-	sig   *sig
-	tx    proto.Transaction
-	whole bool // its action applies to the flow
+	sig       *sig
+	tx        proto.Transaction
+	wholeFlow bool // its action applies to the flow
 }
 
 // flowState is what the detector remembers of a flow.
 type flowState struct {
-	flowbits []uint32
-	ints     map[uint32]uint32
-	set      *Set        // that the following belong to
-	paid     [2][]uint32 // rules on transactions whose payload part has matched
-	pass     bool        // a pass rule let the flow go
-	rare     *rareState  // nil for nearly all flows
+	flowbits       []uint32
+	ints           map[uint32]uint32
+	set            *Set        // that the following belong to
+	payloadMatched [2][]uint32 // rules on transactions whose payload part has matched
+	pass           bool        // a pass rule let the flow go
+	rare           *rareState  // nil for nearly all flows
 
 	decided     [2]uint64 // packets the flow had, plus one, when the protocol of a direction was seen to be decided; 0 before
 	decidedNext [2]uint64 // the same of the packet after that, where there is no stream
@@ -131,7 +131,7 @@ func NewWorker(set *Set, shared *Shared, emit func(*alert.Alert)) *Worker {
 // Swap makes the worker use another set from the next packet on. What flows and hosts have been marked with stays.
 func (w *Worker) Swap(set *Set) {
 	w.set = set
-	w.hits, w.said = make([]uint64, len(set.sigs)), map[uint32]map[string][]string{}
+	w.hits, w.metadataCache = make([]uint64, len(set.sigs)), map[uint32]map[string][]string{}
 	if w.costs != nil {
 		w.costs = make([]Cost, len(set.sigs))
 	}
@@ -145,8 +145,8 @@ func (w *Worker) Swap(set *Set) {
 // the worker's own have been judged by whoever has them; so the outcome does not depend on how packets are spread over workers.
 func (w *Worker) Gate(wait func()) { w.gate = wait }
 
-// inOrder waits for the worker's turn.
-func (w *Worker) inOrder() {
+// waitTurn waits for the worker's turn.
+func (w *Worker) waitTurn() {
 	if w.gate != nil {
 		w.gate()
 	}
@@ -175,7 +175,7 @@ func (w *Worker) Stream(_ *packet.Packet, f *flow.Flow, dir flow.Direction, c *s
 		return // a session that never was has no stream: its packets have been judged by themselves
 	}
 	g := &w.set.groups[kindTCP][dir]
-	if g.chunked.empty() && g.stream == nil && !g.beside {
+	if g.chunked.empty() && g.stream == nil && !g.txNeedsChunks {
 		return
 	}
 	from := len(w.bytes)
@@ -202,17 +202,17 @@ func (w *Worker) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 		w.fs, _ = f.Ext.(*flowState)
 	}
 	if w.fs == nil || !w.fs.pass {
-		w.judge()
+		w.evaluate()
 		if len(w.matched) > 0 {
-			w.finish()
+			w.emitAlerts()
 		}
 	}
-	if n := w.scratch.Exceeds + w.scratch.Regex.GivenUp; n != w.cut {
-		w.shared.cut.Add(n - w.cut)
-		w.cut = n
+	if n := w.scratch.Exceeds + w.scratch.Regex.GivenUp; n != w.reportedCut {
+		w.shared.cut.Add(n - w.reportedCut)
+		w.reportedCut = n
 	}
 	if w.tagged != nil {
-		w.showTagged()
+		w.reportTagged()
 	}
 	w.chunks, w.views, w.bytes = w.chunks[:0], w.views[:0], w.bytes[:0]
 	w.p, w.f, w.fs = nil, nil, nil
@@ -232,7 +232,7 @@ func (w *Worker) state() *flowState {
 	}
 	if w.fs.set != w.set { // rule numbers of another set mean nothing here
 		w.fs.set = w.set
-		w.fs.paid = [2][]uint32{}
+		w.fs.payloadMatched = [2][]uint32{}
 	}
 	return w.fs
 }
