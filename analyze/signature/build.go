@@ -16,7 +16,7 @@ import (
 	"fengsui/capture/flow"
 )
 
-// valueError is a bad option value with the place of the fault inside it.
+// valueError is an invalid option value, with the offset of the error inside the value.
 type valueError struct {
 	offset int
 	reason string
@@ -28,7 +28,7 @@ func errorAt(offset int, format string, args ...any) error {
 	return &valueError{offset: offset, reason: fmt.Sprintf(format, args...)}
 }
 
-// stepList is a buffer of the rule being built with the keywords on it.
+// stepList is a buffer of the rule being built, with the keywords that apply to it.
 type stepList struct {
 	buffer         *buffer // nil: packet or stream bytes
 	transformNames string
@@ -44,21 +44,22 @@ type builder struct {
 	src   *rule.Rule
 	out   *sig
 	lists []*stepList // lists[0] is the payload
-	cur   *stepList   // where keywords go now; not in lists before its first keyword
-	// sticky: a sticky buffer is in force, so relative keywords stay in it whatever came before.
+	cur   *stepList   // receives new keywords; added to lists at its first keyword
+	// sticky is set while a sticky buffer is in force. Relative keywords then stay in that buffer, regardless of
+	// earlier keywords.
 	sticky           bool
-	lastList         *stepList                      // of the last content or pcre
-	lastContent      *inspect.Content               // the last content
-	fastPattern      *inspect.Content               // marked fast_pattern
-	fastPatternRange [2]int                         // fast_pattern:offset,length
-	listOfContent    map[*inspect.Content]*stepList // which list a content is in
+	lastList         *stepList // the list of the last content or pcre
+	lastContent      *inspect.Content
+	fastPattern      *inspect.Content // the content marked fast_pattern
+	fastPatternRange [2]int           // from fast_pattern:offset,length
+	listOfContent    map[*inspect.Content]*stepList
 	vars             map[string]inspect.Var
-	base64           *inspect.Base64 // base64_data: keywords go into it
+	base64           *inspect.Base64 // the rule's base64_decode, which gets the keywords after base64_data
 	base64Steps      []inspect.Step
-	inBase64Data     bool // inside base64_data
+	inBase64Data     bool
 
-	txApps              appSet // protocols of the header whose transactions the rule may look at; 0: any
-	needsPerPacketCheck bool   // looks at the flow or the single packet: never judged once per flow
+	txApps              appSet // protocols from the header whose transactions the rule may inspect; 0: any
+	needsPerPacketCheck bool   // inspects the flow or the single packet, so once per flow is not enough
 	streamSize          bool
 	appProto            bool // has app-layer-protocol
 }
@@ -72,7 +73,7 @@ func newBuilder(c *compiler, src *rule.Rule) *builder {
 	}
 }
 
-// build compiles the rule or says why not.
+// build compiles the rule, or returns the reason for rejecting it.
 func (b *builder) build() (*sig, *Refusal) {
 	if b.hasUnmetRequirement() {
 		return b.buildPlaceholder()
@@ -94,7 +95,7 @@ func (b *builder) build() (*sig, *Refusal) {
 	return b.out, nil
 }
 
-// option takes one option of the rule.
+// option compiles one option of the rule.
 func (b *builder) option(o rule.Option) *Refusal {
 	k, ok := b.c.keywords[o.Name]
 	if !ok {
@@ -160,7 +161,8 @@ func (b *builder) refuseAt(pos rule.Pos, keyword, reason string) *Refusal {
 	return &Refusal{File: pos.File, Line: pos.Line, Column: pos.Column, SID: sid, Keyword: keyword, Reason: reason}
 }
 
-// directionalBuffer narrows a buffer to a direction, as in file.data:to_client, which => rules need; nil when it has no such side.
+// directionalBuffer restricts a buffer to one direction, as in file.data:to_client, which => rules need. It returns nil
+// if the buffer does not exist in that direction.
 func (c *compiler) directionalBuffer(bf *buffer, side string) *buffer {
 	dirs := map[string]field.Dirs{"to_server": field.ToServer, "to_client": field.ToClient}[side]
 	if bf == nil || dirs == 0 {
@@ -199,7 +201,7 @@ func (b *builder) addTransform(o rule.Option) error {
 	if b.cur.buffer == nil {
 		return errorAt(0, "transform without a sticky buffer before it")
 	}
-	if slices.Contains(b.lists, b.cur) { // keywords before it keep the buffer as it was
+	if slices.Contains(b.lists, b.cur) { // earlier keywords keep the untransformed buffer
 		b.cur = &stepList{buffer: b.cur.buffer}
 	}
 	b.cur.transforms = append(b.cur.transforms, f)
@@ -207,7 +209,8 @@ func (b *builder) addTransform(o rule.Option) error {
 	return nil
 }
 
-// commitList puts the current list among those of the rule; a buffer used again goes on with the list it has, unless it has several values.
+// commitList adds the current list to the rule's lists. A buffer that is used again continues its existing list, unless
+// it has multiple values.
 func (b *builder) commitList() *stepList {
 	if slices.Contains(b.lists, b.cur) {
 		return b.cur
@@ -224,7 +227,8 @@ func (b *builder) commitList() *stepList {
 	return b.cur
 }
 
-// addStep adds a keyword to the current buffer; a relative one outside sticky buffers goes where the last content or pcre is.
+// addStep adds a keyword to the current buffer. Outside sticky buffers, a relative keyword goes to the buffer of the
+// last content or pcre.
 func (b *builder) addStep(s inspect.Step, relative bool) {
 	if b.inBase64Data {
 		b.base64Steps = append(b.base64Steps, s)
@@ -237,7 +241,8 @@ func (b *builder) addStep(s inspect.Step, relative bool) {
 	l.steps = append(l.steps, s)
 }
 
-// previousContent gives the content that a relative keyword standing here leans on, nil when it is another keyword.
+// previousContent returns the content to which a relative keyword at this point would refer, or nil if it would refer
+// to another kind of keyword.
 func (b *builder) previousContent() *inspect.Content {
 	steps := b.base64Steps
 	if !b.inBase64Data {
@@ -262,7 +267,7 @@ func (b *builder) previousContent() *inspect.Content {
 	return nil
 }
 
-// listOf finds or makes the list of a buffer without making it current.
+// listOf finds or creates the list of a buffer without making it current.
 func (b *builder) listOf(bf *buffer) *stepList {
 	for _, l := range b.lists {
 		if l.buffer == bf && l.transformNames == "" {

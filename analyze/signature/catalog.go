@@ -9,15 +9,16 @@ import (
 	"fengsui/capture/proto"
 )
 
-// buffer is one place bytes come from: a part of transactions, under the same name in one or several protocols, or a header of a packet.
+// buffer is a source of bytes for matching: a part of a transaction, which several protocols may have under the same
+// name, or a packet header.
 type buffer struct {
 	name string
-	// header gives the bytes of a packet header, for packet buffers.
+	// header returns the bytes of a packet header. It is set only for packet buffers.
 	header func(p *packet.Packet) []byte
 
 	apps  appSet // protocols that have it
 	byApp [appsMax]*field.Buffer
-	// multi and grows: true when so in any protocol.
+	// multi and grows are true if they are true in any protocol.
 	multi, grows bool
 	frame        frameKind // for buffers of frames
 }
@@ -33,13 +34,13 @@ func (s appSet) each(visit func(app flow.App)) {
 	}
 }
 
-// eventSet are the events of one prefix of app-layer-event.
+// eventSet holds the events of one prefix of app-layer-event.
 type eventSet struct {
 	apps  appSet
-	names map[string]string // as rules write them, to the parser's name
+	names map[string]string // from the name in rules to the parser's name
 }
 
-// catalog is what the tables of package field say, by keyword. It is never written once made.
+// catalog indexes the tables of package field by keyword. It is read-only after construction.
 type catalog struct {
 	buffers  map[string]*buffer
 	numbers  map[string]map[flow.App]*field.Number
@@ -53,7 +54,7 @@ type catalog struct {
 	silent   [appsMax]func(v *field.View) bool
 }
 
-// fieldCatalog is the catalog of this build. Never written.
+// fieldCatalog is the catalog of this build. It is read-only.
 var fieldCatalog = makeCatalog(field.Protocols())
 
 func makeCatalog(list []field.Protocol) *catalog {
@@ -107,7 +108,8 @@ func addKeyword[T any](m map[string]map[flow.App]*T, name string, app flow.App, 
 	m[name][app] = k
 }
 
-// addBuffer joins a protocol's buffer to that of the same name. All spellings are one buffer, so that keywords on either meet.
+// addBuffer merges a protocol's buffer into the buffer of the same name. All spellings share one buffer, so that
+// keywords on either spelling are combined.
 func addBuffer(m map[string]*buffer, name string, app flow.App, f *field.Buffer) {
 	b := m[name]
 	if b == nil {
@@ -147,7 +149,7 @@ func (c *catalog) addEvents(prefix string, p *field.Protocol) {
 	}
 }
 
-// isSilent tells that a side of a transaction was never sent.
+// isSilent reports whether a side of a transaction was never sent.
 func (c *catalog) isSilent(app flow.App, v *field.View) bool {
 	return c.silent[app] != nil && c.silent[app](v)
 }
@@ -155,12 +157,13 @@ func (c *catalog) isSilent(app flow.App, v *field.View) bool {
 // findBuffer looks a sticky buffer up by keyword.
 func findBuffer(name string) *buffer { return fieldCatalog.buffers[name] }
 
-// hasKeyword tells whether a keyword stands in the tables.
+// hasKeyword reports whether a keyword is in the tables.
 func (c *catalog) hasKeyword(name string) bool {
 	return c.buffers[name] != nil || c.numbers[name] != nil || c.tests[name] != nil
 }
 
-// withCarrierFlows is the flows on which transactions of some protocols may be found: those of DNS and HTTP/2 in DNS over HTTP/2 as well.
+// withCarrierFlows returns the flow protocols in which transactions of apps may occur. It adds DNS over HTTP/2 for DNS
+// and for HTTP/2.
 func withCarrierFlows(apps appSet) appSet {
 	if apps&(appBit(flow.AppDNS)|appBit(flow.AppHTTP2)) != 0 {
 		apps |= appBit(flow.AppDoH2)
@@ -168,7 +171,7 @@ func withCarrierFlows(apps appSet) appSet {
 	return apps
 }
 
-// appsForName is what a protocol's name in a rule stands for: the transactions, and the flows.
+// appsForName returns the transaction protocols and the flow protocols that a protocol name in a rule covers.
 func appsForName(app flow.App) (transactions, flows appSet) {
 	bit := appBit(app)
 	switch app {
@@ -182,7 +185,7 @@ func appsForName(app flow.App) (transactions, flows appSet) {
 	return bit, withCarrierFlows(bit)
 }
 
-// packetBuffers are headers of the packet. Never written.
+// packetBuffers are the buffers for packet headers. It is read-only.
 var packetBuffers = map[string]*buffer{
 	"ipv4.hdr": {name: "ipv4.hdr", header: func(p *packet.Packet) []byte {
 		if p.IPVersion != 4 {
@@ -219,7 +222,7 @@ func transportOf(kind packet.Kind) func(*packet.Packet) []byte {
 	}
 }
 
-// legacyModifiers move the content before them into a buffer. Never written.
+// legacyModifiers maps each legacy modifier to the buffer into which it moves the preceding content. It is read-only.
 var legacyModifiers = map[string]string{
 	"http_uri": "http.uri", "http_raw_uri": "http.uri.raw", "http_method": "http.method", "http_client_body": "http.request_body",
 	"http_server_body": "http.response_body", "http_header": "http.header", "http_raw_header": "http.header.raw", "http_cookie": "http.cookie",
@@ -227,7 +230,7 @@ var legacyModifiers = map[string]string{
 	"http_stat_msg": "http.stat_msg",
 }
 
-// pcreBuffers are the flags after an expression that name a buffer. Never written.
+// pcreBuffers maps the flags after an expression to the buffers that they select. It is read-only.
 var pcreBuffers = map[byte]string{
 	'U': "http.uri", 'I': "http.uri.raw", 'P': "http.request_body", 'Q': "http.response_body", 'H': "http.header", 'D': "http.header.raw",
 	'M': "http.method", 'C': "http.cookie", 'S': "http.stat_code", 'Y': "http.stat_msg", 'V': "http.user_agent", 'W': "http.host",

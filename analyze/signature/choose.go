@@ -7,11 +7,12 @@ import (
 	"fengsui/analyze/signature/transform"
 )
 
-// prefilterPattern is the pattern that stands for a rule in the prefilter. A nil pattern: the rule has none and is tried wherever its header fits.
+// prefilterPattern is the pattern that represents a rule in the prefilter. If pattern is nil, the rule has none and is
+// tried whenever its header matches.
 type prefilterPattern struct {
 	pattern  []byte
 	part     int // index in sig.parts, or one of the two below
-	from, to int // the pattern lies within these bytes of its buffer; to 0: anywhere
+	from, to int // the pattern occurs within this range of its buffer; to 0: anywhere
 }
 
 const (
@@ -19,8 +20,8 @@ const (
 	onNothing = -2
 )
 
-// choosePattern picks the pattern: the one marked fast_pattern if it can serve, else the longest. Patterns of a rule that has both payload and transaction
-// keywords are taken from the payload, where they are seen first.
+// choosePattern picks the content marked fast_pattern if it is usable, or else the longest. For a rule with both
+// payload and transaction keywords it picks from the payload, where the pattern is seen first.
 func (b *builder) choosePattern() prefilterPattern {
 	best, bestLength := prefilterPattern{part: onNothing}, 0
 	var chosen *inspect.Content
@@ -34,7 +35,8 @@ func (b *builder) choosePattern() prefilterPattern {
 			pattern = pattern[b.fastPatternRange[0]:b.fastPatternRange[1]]
 			length = 1 << 16
 		}
-		// A body is long and most rules on it have a rarer place to look: prefer any other buffer unless told.
+		// A body is long, and most rules on it have a more selective buffer. Prefer other buffers unless fast_pattern
+		// is set.
 		if part >= 0 && b.out.parts[part].buffer.grows && length < 1<<16 {
 			length /= 2
 		}

@@ -11,7 +11,7 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// compiler holds what the rules of one set share while they are built.
+// compiler holds the state that the rules of one set share while they are built.
 type compiler struct {
 	opt                Options
 	addresses          addressCache
@@ -20,11 +20,11 @@ type compiler struct {
 	sortKeys           map[*sig]*sortKey
 	prefilter          map[*sig]prefilterPattern
 	keywords           map[string]keyword
-	directionalBuffers map[string]*buffer // see directionalBuffer
+	directionalBuffers map[string]*buffer // cache for directionalBuffer
 	recognised         appSet
 }
 
-// sortKey is what decides which of two rules is judged first, besides the action.
+// sortKey holds the values, besides the action, that determine the evaluation order of rules.
 type sortKey struct {
 	flowbits, flowint, variables, xbits, hostbits bitUse
 	line                                          int
@@ -39,8 +39,9 @@ func (c *compiler) sortKeyOf(s *sig) *sortKey {
 	return o
 }
 
-// Compile builds a set out of rule files. Every rule is in the set or among the refusals, whole; the order of refusals is that of the text.
-// A rule whose gid and sid stood earlier replaces it when its rev is higher, and is refused otherwise.
+// Compile builds a set from rule files. Every rule is either loaded completely or listed in the refusals, which are in
+// text order. A rule with the same gid and sid as an earlier one replaces it if its rev is higher, and is rejected
+// otherwise.
 func Compile(sources []Source, opt Options) (*Set, []Refusal) {
 	c := &compiler{
 		opt: opt, names: opt.Names, datasets: map[string]*dataset.Set{}, sortKeys: map[*sig]*sortKey{},
@@ -92,7 +93,7 @@ func problemRefusal(p *rule.Problem) Refusal {
 	return Refusal{File: p.Pos.File, Line: p.Pos.Line, Column: p.Pos.Column, SID: uint32(sid), Keyword: p.Keyword, Reason: p.Reason}
 }
 
-// addMirrors adds the second half of <> rules: the same rule with its two ends exchanged.
+// addMirrors adds the second half of each <> rule: the same rule with source and destination swapped.
 func (c *compiler) addMirrors(sigs []*sig) []*sig {
 	for _, s := range sigs[:len(sigs):len(sigs)] {
 		if !s.bothWays || reflect.DeepEqual(s.src, s.dst) && reflect.DeepEqual(s.srcPort, s.dstPort) { // with equal ends it is its own mirror
@@ -108,8 +109,8 @@ func (c *compiler) addMirrors(sigs []*sig) []*sig {
 	return sigs
 }
 
-// sort puts rules in the order they are judged in: by action, then those that change bits before those that read them, then by priority, then by
-// number, whatever file they stand in. This is Suricata's order.
+// sort puts rules in evaluation order: by action, then those that change bits before those that read them, then by
+// priority, then by sid, regardless of their file. This is Suricata's order.
 func (c *compiler) sort(sigs []*sig) {
 	slices.SortStableFunc(sigs, func(a, b *sig) int {
 		x, y := c.sortKeyOf(a), c.sortKeyOf(b)
@@ -130,7 +131,8 @@ func (c *compiler) sort(sigs []*sig) {
 	}
 }
 
-// bitUseRank orders rules by their use of bits: those that only change them, those that do both, those that only read, the others.
+// bitUseRank ranks rules by their use of bits, highest first: those that only change them, those that do both, those
+// that only read them, and the rest.
 func bitUseRank(u bitUse) int {
 	switch u {
 	case bitChanges:

@@ -27,22 +27,23 @@ func (s *suppression) covers(src, dst netip.Addr) bool {
 	return true
 }
 
-// rateFilter is a rate_filter: it changes a rule's action while the rule matches too often.
+// rateFilter is a rate_filter. It changes a rule's action while the rule matches too often.
 type rateFilter struct {
 	spec    track.Spec
 	timeout time.Duration
 	action  Action
 }
 
-// configLine is one line of a threshold.config, read.
+// configLine is one parsed line of a threshold.config.
 type configLine struct {
-	gid, sid  uint32 // sid 0: all of the gid; gid 0: all
+	gid, sid  uint32 // sid 0: all rules of the gid; gid 0: all rules
 	threshold *track.Spec
 	rate      *rateFilter
 	suppress  *suppression
 }
 
-// applyThresholds reads the threshold file and attaches its lines to the rules they name. A line that cannot be honoured is refused by itself.
+// applyThresholds parses the threshold file and attaches its lines to the rules that they name. An invalid line is
+// rejected without affecting the others.
 func (c *compiler) applyThresholds(sigs []*sig) []Refusal {
 	var refusals []Refusal
 	for i, text := range joinedLines(strings.TrimPrefix(c.opt.Thresholds, "\ufeff")) {
@@ -65,7 +66,7 @@ func (c *compiler) applyThresholds(sigs []*sig) []Refusal {
 			case line.rate != nil:
 				s.rate = append(s.rate, *line.rate)
 			case line.sid == 0 && (len(s.thresholds) > 0 || s.filter != nil):
-				// A line for all rules leaves those alone that have their own.
+				// A line for all rules does not override a rule's own threshold.
 			default:
 				s.thresholds = []track.Spec{*line.threshold}
 			}
@@ -74,7 +75,8 @@ func (c *compiler) applyThresholds(sigs []*sig) []Refusal {
 	return refusals
 }
 
-// joinedLines cuts text into lines; a line that goes on after a backslash stands whole at its first place.
+// joinedLines splits text into lines. A line that is continued with a backslash is joined at the index of its first
+// line.
 func joinedLines(text string) []string {
 	lines := strings.Split(text, "\n")
 	for i := len(lines) - 2; i >= 0; i-- {
@@ -87,7 +89,7 @@ func joinedLines(text string) []string {
 	return lines
 }
 
-// splitOutsideBrackets cuts at commas that are in no brackets.
+// splitOutsideBrackets splits text at the commas that are not inside brackets.
 func splitOutsideBrackets(text string) []string {
 	var parts []string
 	depth, from := 0, 0
@@ -111,7 +113,7 @@ func (c *compiler) parseConfigLine(text string) (configLine, error) {
 	var line configLine
 	command, rest, _ := strings.Cut(text, " ")
 	words := splitOutsideBrackets(rest)
-	var thresholdWords []string // words for the threshold itself
+	var thresholdWords []string
 	var suppress suppression
 	var r rateFilter
 	for _, word := range words {

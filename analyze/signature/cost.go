@@ -2,15 +2,15 @@ package signature
 
 import "time"
 
-// Cost is what a rule has taken of a worker since Profile was turned on.
+// Cost is the work that a rule has caused in a worker since Profile was turned on.
 type Cost struct {
-	Checks  uint64        // times the rule was judged, on a packet or on a side of a transaction
-	Matches uint64        // times all of it held; suppression and thresholds come later
-	Time    time.Duration // spent judging it, not the prefilter's share
+	Checks  uint64        // evaluations, on a packet or on one side of a transaction
+	Matches uint64        // matches, before suppression and thresholds
+	Time    time.Duration // evaluation time, excluding the prefilter
 }
 
-// Profile turns the accounting of costs by rule on or off. It is off at first and costs nothing then; on, each judgement is timed. Turning it on
-// begins at nought.
+// Profile turns per-rule cost accounting on or off. It is off by default and then costs nothing. When it is on, each
+// evaluation is timed. Turning it on resets the costs.
 func (w *Worker) Profile(on bool) {
 	w.costs = nil
 	if on {
@@ -18,8 +18,8 @@ func (w *Worker) Profile(on bool) {
 	}
 }
 
-// EachCost calls visit for each rule that has been judged since Profile was turned on, or since the last Swap. The halves of a <> rule are told apart by
-// Meta.Duplicate.
+// EachCost calls visit for each rule that has been evaluated since Profile was turned on, or since the last Swap.
+// Meta.Duplicate distinguishes the halves of a <> rule.
 func (w *Worker) EachCost(visit func(m *Meta, c Cost)) {
 	for i := range w.costs {
 		if w.costs[i].Checks > 0 {
@@ -28,7 +28,7 @@ func (w *Worker) EachCost(visit func(m *Meta, c Cost)) {
 	}
 }
 
-// recordCost accounts for a judgement begun at begun that brought so many matches.
+// recordCost accounts for an evaluation that started at begun and produced the given number of matches.
 func (w *Worker) recordCost(s *sig, begun time.Time, matches int) {
 	c := &w.costs[s.num]
 	c.Checks++

@@ -6,14 +6,15 @@ import (
 	"fengsui/capture/flow"
 )
 
-// Detector is a set with the state its workers share, ready for an engine.
+// Detector is a set together with the state that its workers share, ready for an engine.
 type Detector struct {
 	set    *Set
 	shared *Shared
 	frames map[flow.App][]string
 }
 
-// NewDetector joins a set with the state of hosts. Give the same shared to the detector that replaces this one, so that thresholds and bits live on.
+// NewDetector combines a set with per-host state. Pass the same shared to the detector that replaces this one, so that
+// thresholds and bits survive.
 func NewDetector(set *Set, shared *Shared) *Detector {
 	return &Detector{set: set, shared: shared, frames: set.wantedFrames()}
 }
@@ -21,10 +22,10 @@ func NewDetector(set *Set, shared *Shared) *Detector {
 // Name implements engine.Detector.
 func (d *Detector) Name() string { return alert.Signature }
 
-// Set is the compiled rules.
+// Set returns the compiled rules.
 func (d *Detector) Set() *Set { return d.set }
 
-// Frames names the frames of a protocol that rules look at.
+// Frames returns the names of the protocol's frames that rules inspect.
 func (d *Detector) Frames(app flow.App) []string { return d.frames[app] }
 
 // NewInspector implements engine.Detector.

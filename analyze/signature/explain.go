@@ -15,62 +15,62 @@ import (
 	"fengsui/capture/stream"
 )
 
-// Explanation is why a rule alerted, or did not, on the traffic an Explainer has seen.
+// Explanation describes why a rule did or did not alert on the traffic that an Explainer has seen.
 type Explanation struct {
 	Rule       string // as written
 	Meta       Meta
 	Packets    uint64 // seen
-	TxRule     bool   // the rule looks at transactions
-	Looked     uint64 // transactions of its protocols that came by, by side
-	Matches    uint64 // times everything the rule asks held
-	Alerts     uint64 // of them, those that became alerts
+	TxRule     bool   // the rule inspects transactions
+	Looked     uint64 // transaction sides of its protocols that were seen
+	Matches    uint64 // times the whole rule matched
+	Alerts     uint64 // matches that became alerts
 	Misfits    []Misfit
-	Attempts   []Attempt // the furthest first
+	Attempts   []Attempt // those that got furthest first
 	Overlooked uint64    // attempts beyond explainAttemptsMax, not kept
 }
 
-// Misfit is a reason why the rule's header kept it from being tried, with how often it did.
+// Misfit is a reason why the rule's header did not match, with the number of packets affected.
 type Misfit struct {
 	Reason  string
 	Packets uint64
 }
 
-// Attempt is one try of the rule: on the packets of one flow and direction, or on one side of a transaction. The packet that got furthest
-// stands for the others.
+// Attempt is one evaluation of the rule: on the packets of one flow and direction, or on one side of a transaction. The
+// packet that got furthest represents the others.
 type Attempt struct {
 	Packet   uint64 // its position in the capture, 0 at the end of a flow
 	At       time.Time
 	Src, Dst netip.AddrPort
 	Proto    string // "TCP/http"
 	ToClient bool
-	Tx       string // "transaction 3 (http)", "" when the rule does not look at them
+	Tx       string // "transaction 3 (http)"; "" if the rule does not inspect transactions
 	Tried    int    // packets it was tried on
 	Matched  bool
 	Alerted  bool
-	Steps    []ExplainStep // in order, up to and with the one that failed
+	Steps    []ExplainStep // in order, up to and including the one that failed
 	held     int
 }
 
-// ExplainStep is one thing the rule asks.
+// ExplainStep is one condition of the rule and its result.
 type ExplainStep struct {
 	What   string // the keyword as written, "header", …
-	Buffer string // the buffer it looks at, "" for conditions
+	Buffer string // the buffer that it inspects; "" for other conditions
 	Held   bool
 	Detail string // where it was found, or why it did not hold
-	Data   []byte // bytes of the buffer round the place, nil when there is none to show
+	Data   []byte // excerpt of the buffer around the position; nil if there is none to show
 	Offset int    // of Data in the buffer
-	Mark   [2]int // the place itself, in Data; equal when there is none
+	Mark   [2]int // the range of the position in Data; empty if there is none
 }
 
 // Limits of an explanation.
 const (
 	explainAttemptsMax = 4096 // attempts kept while traffic runs
 	explainListed      = 32   // attempts in the Explanation
-	excerptBytes       = 64   // bytes shown round a place
+	excerptBytes       = 64   // bytes shown around a position
 )
 
-// Explainer runs a whole rule set over traffic, as a Worker does, and watches one rule in it. It has the methods of capture's
-// pipeline.Inspector. It is slow: every packet is tried on that rule by a second evaluator that writes down each step.
+// Explainer runs a whole rule set over traffic, as a Worker does, and traces one rule in it. It implements capture's
+// pipeline.Inspector. It is slow, because a second evaluator tries every packet on that rule and records each step.
 type Explainer struct {
 	worker       *Worker
 	target       []*tracedRule
@@ -81,8 +81,8 @@ type Explainer struct {
 
 	chunks  []explainChunk
 	views   []txView
-	matched bool // the rule matched on the packet being judged
-	raised  bool // and became an alert
+	matched bool // the rule matched on the current packet
+	raised  bool // the match became an alert
 }
 
 type explainChunk struct {
@@ -90,7 +90,7 @@ type explainChunk struct {
 	seen int
 }
 
-// attemptKey is what attempts are gathered by.
+// attemptKey is the key by which attempts are merged.
 type attemptKey struct {
 	flow   uint64
 	tx     uint64
@@ -99,14 +99,15 @@ type attemptKey struct {
 	mirror bool
 }
 
-// NewExplainer compiles the rules and picks the one to watch. A rule that is not there, or is refused, is an error that says so.
+// NewExplainer compiles the rules and selects the one to trace. It returns an error if that rule is missing or
+// rejected.
 func NewExplainer(sources []Source, opt Options, gid, sid uint32) (*Explainer, error) {
 	x := &describer{sid: strconv.FormatUint(uint64(sid), 10), found: map[*sig]*ruleDescription{}}
 	opt.watch = x.watch
 	set, refusals := Compile(sources, opt)
 	e := &Explainer{misfitCounts: map[string]uint64{}, attempts: map[attemptKey]*Attempt{}}
 	var d *ruleDescription
-	for _, s := range set.sigs { // the rule stands before its mirror or behind it
+	for _, s := range set.sigs { // the rule may come before or after its mirror
 		if s.GID == gid && s.SID == sid && x.found[s] != nil {
 			d = x.found[s]
 		}
@@ -130,7 +131,7 @@ func NewExplainer(sources []Source, opt Options, gid, sid uint32) (*Explainer, e
 	return e, nil
 }
 
-// missingRuleError says why there is no such rule.
+// missingRuleError explains why a rule is not in the set.
 func missingRuleError(refusals []Refusal, gid, sid uint32) error {
 	for _, r := range refusals {
 		if r.SID == sid {
@@ -163,7 +164,7 @@ func (e *Explainer) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Directi
 	e.worker.Transaction(p, f, dir, tx)
 }
 
-// Frames names the frames of a protocol that the rules look at, for pipeline.Config.
+// Frames returns the names of the protocol's frames that the rules inspect, for pipeline.Config.
 func (e *Explainer) Frames(app flow.App) []string { return e.worker.Frames(app) }
 
 // FlowEnd implements capture's pipeline.Inspector.
@@ -172,8 +173,9 @@ func (e *Explainer) FlowEnd(f *flow.Flow) {
 	e.worker.FlowEnd(f)
 }
 
-// Packet implements capture's pipeline.Inspector: the rule is traced on what the rules before it have left, then all rules are judged. Where only
-// a mark (flowbits, …) was missing it is traced once more, for another rule may have set it on this very packet.
+// Packet implements capture's pipeline.Inspector. It traces the rule on the state before this packet, and then
+// evaluates all rules. If only a state condition (flowbits, …) failed, it traces the rule again, because another rule
+// may have set the state on this packet.
 func (e *Explainer) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	if !p.Pseudo {
 		e.out.Packets++
@@ -192,7 +194,7 @@ func (e *Explainer) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	e.chunks, e.views = e.chunks[:0], e.views[:0]
 }
 
-// recordAttempt keeps an attempt, or the better of it and the one of the same flow or transaction.
+// recordAttempt stores an attempt. If there is one for the same flow or transaction, it keeps the better of the two.
 func (e *Explainer) recordAttempt(t *ruleTrace, p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	if t.misfit != "" {
 		e.misfitCounts[t.misfit]++
@@ -231,7 +233,7 @@ func (e *Explainer) recordAttempt(t *ruleTrace, p *packet.Packet, f *flow.Flow, 
 	}
 }
 
-// isBetterThan tells whether a got further than b.
+// isBetterThan reports whether a got further than b.
 func (a *Attempt) isBetterThan(b *Attempt) bool {
 	if a.Alerted != b.Alerted {
 		return a.Alerted
@@ -242,7 +244,7 @@ func (a *Attempt) isBetterThan(b *Attempt) bool {
 	return a.held > b.held
 }
 
-// afterMatch says what became of a match: alert, or what kept it quiet.
+// afterMatch appends a step for the result of a match: an alert, or the reason why there was none.
 func (e *Explainer) afterMatch(t *ruleTrace, a *Attempt) []ExplainStep {
 	s := t.target.sig
 	step := ExplainStep{What: "alert", Held: true}
@@ -260,7 +262,7 @@ func (e *Explainer) afterMatch(t *ruleTrace, a *Attempt) []ExplainStep {
 	return append(t.steps, step)
 }
 
-// Hits lists the attempts that matched, in the order of the traffic, and whether all attempts were kept.
+// Hits returns the attempts that matched, in traffic order, and whether all attempts were kept.
 func (e *Explainer) Hits() (list []Attempt, all bool) {
 	for _, a := range e.order {
 		if a.Matched {
@@ -270,7 +272,7 @@ func (e *Explainer) Hits() (list []Attempt, all bool) {
 	return list, e.out.Overlooked == 0
 }
 
-// Explain is what has been found out so far.
+// Explain returns the findings so far.
 func (e *Explainer) Explain() *Explanation {
 	out := e.out
 	for reason, n := range e.misfitCounts {

@@ -12,16 +12,16 @@ import (
 	"fengsui/capture/proto"
 )
 
-// ruleTrace is one evaluation of the watched rule, step by step.
+// ruleTrace is one step-by-step evaluation of the traced rule.
 type ruleTrace struct {
 	target         *tracedRule
 	w              *Worker
-	misfit         string // the header does not fit: nothing else was tried
+	misfit         string // why the header did not match; nothing else was tried
 	tx             string
 	txID           uint64
 	steps          []ExplainStep
-	wrongDirection bool // the misfit is only that the packet goes the other way
-	failedOnState  bool // what failed is a mark that another rule may set
+	wrongDirection bool // the only mismatch is the packet's direction
+	failedOnState  bool // the failed condition reads state that another rule may set
 }
 
 func (t *ruleTrace) failed() *ExplainStep {
@@ -31,10 +31,10 @@ func (t *ruleTrace) failed() *ExplainStep {
 	return nil
 }
 
-// complete tells whether nothing failed, or only a mark did, which the engine's own verdict decides.
+// complete reports whether nothing failed, or only a state condition, for which the engine's own verdict counts.
 func (t *ruleTrace) complete() bool { return t.misfit == "" && (t.failed() == nil || t.failedOnState) }
 
-// heldCount ranks attempts: the steps that held.
+// heldCount returns the number of steps that held, which ranks attempts.
 func (t *ruleTrace) heldCount() int {
 	n := 0
 	for _, s := range t.steps {
@@ -45,7 +45,7 @@ func (t *ruleTrace) heldCount() int {
 	return n
 }
 
-// addCondition adds a condition. It tells whether it held.
+// addCondition records the result of a condition, and returns ok.
 func (t *ruleTrace) addCondition(what string, ok bool, detail string) bool {
 	if ok {
 		detail = ""
@@ -54,7 +54,7 @@ func (t *ruleTrace) addCondition(what string, ok bool, detail string) bool {
 	return ok
 }
 
-// trace tries the watched rule, and its mirror, on the packet with everything that came on it.
+// trace tries the traced rule and its mirror on the packet, with its stream chunks and transactions.
 func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []*ruleTrace {
 	w := e.worker
 	w.p, w.f, w.dir, w.fs = p, f, dir, nil
@@ -70,7 +70,7 @@ func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []
 				continue
 			}
 			if s.payload != nil && len(e.chunks) == 0 && len(w.payload()) == 0 {
-				continue // nothing to look at: an acknowledgement
+				continue // a bare acknowledgement has nothing to inspect
 			}
 			t := &ruleTrace{target: target, w: w}
 			if t.header() && t.conditions() && t.packetHeaders() && s.payload != nil {
@@ -85,7 +85,7 @@ func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []
 			}
 		}
 	}
-	if len(out) == 0 && len(e.target) > 0 && e.target[0].sig.phase == phaseTx { // no transaction came by: at least say whether the header fits
+	if len(out) == 0 && len(e.target) > 0 && e.target[0].sig.phase == phaseTx { // no transaction was seen, so at least report whether the header matches
 		t := &ruleTrace{target: e.target[0], w: w}
 		if !t.header() && !t.wrongDirection {
 			out = append(out, t)
@@ -94,7 +94,7 @@ func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []
 	return out
 }
 
-// traceTx tries the rule on one side of a transaction, nil when it does not look at such.
+// traceTx tries the rule on one side of a transaction. It returns nil if the rule does not inspect that side.
 func (e *Explainer) traceTx(target *tracedRule, v *txView) *ruleTrace {
 	s, w := target.sig, e.worker
 	app, ok := flow.ParseApp(v.Tx.Protocol())
@@ -115,7 +115,7 @@ func (e *Explainer) traceTx(target *tracedRule, v *txView) *ruleTrace {
 		return t
 	}
 	if !s.bothSidesOfTx && !plan.dirs.has(v.Dir) {
-		return nil // the other side's
+		return nil // the rule is for the other side
 	}
 	e.out.Looked++
 	if !t.header() {
@@ -155,7 +155,7 @@ func textAt(list []string, i int, other string) string {
 	return other
 }
 
-// header tries protocol, addresses, ports and direction. What fails there is a misfit, not an attempt.
+// header checks protocol, addresses, ports and direction. A failure here is a misfit, not an attempt.
 func (t *ruleTrace) header() bool {
 	s, w := t.target.sig, t.w
 	p := w.p
@@ -195,7 +195,7 @@ func protoText(p *packet.Packet) string {
 	return "not IP"
 }
 
-// conditions tries what is no byte keyword, in the engine's order.
+// conditions checks the conditions other than byte keywords, in the engine's order.
 func (t *ruleTrace) conditions() bool {
 	s, w, p := t.target.sig, t.w, t.w.p
 	if s.apps != 0 {
@@ -233,7 +233,7 @@ func (t *ruleTrace) conditions() bool {
 	return true
 }
 
-// isStateKeyword tells whether a keyword reads what other rules leave.
+// isStateKeyword reports whether a keyword reads state that other rules set.
 func isStateKeyword(text string) bool {
 	word, _, _ := strings.Cut(text, ":")
 	switch word {
@@ -243,7 +243,7 @@ func isStateKeyword(text string) bool {
 	return false
 }
 
-// failureDetail says what it means that a condition does not hold.
+// failureDetail explains why a condition did not hold.
 func failureDetail(text string) string {
 	word, value, _ := strings.Cut(text, ":")
 	command, names, _ := strings.Cut(value, ",")
@@ -281,7 +281,7 @@ func (t *ruleTrace) packetHeaders() bool {
 	return true
 }
 
-// payload tries the payload keywords on what the engine tries them on: stream chunks, then the packet.
+// payload tries the payload keywords on the same data as the engine: stream chunks, and then the packet.
 func (e *Explainer) payload(t *ruleTrace) bool {
 	s, w := t.target.sig, t.w
 	var values [][]byte
@@ -341,7 +341,7 @@ func (e *Explainer) part(t *ruleTrace, p *part, f *field.Buffer, v *field.View, 
 	return t.program(label, p.program, values, nil)
 }
 
-// program tries keywords on each value of a buffer and keeps the way that got furthest.
+// program tries keywords on each value of a buffer and keeps the trace that got furthest.
 func (t *ruleTrace) program(label string, p *inspect.Program, values [][]byte, names []string) bool {
 	best, at := inspect.Trace{Reached: -1}, 0
 	for i, data := range values {
@@ -379,7 +379,7 @@ func (t *ruleTrace) program(label string, p *inspect.Program, values [][]byte, n
 	return false
 }
 
-// excerpt adds the bytes round a place; the buffer's beginning when there is no place.
+// excerpt adds the bytes around span to a step, or the start of the buffer if there is no span.
 func excerpt(s ExplainStep, data []byte, span inspect.Span) ExplainStep {
 	if s.Held && span.From < 0 {
 		return s

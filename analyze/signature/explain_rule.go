@@ -7,13 +7,14 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// tracedRule is a rule of the set with its description. A <> rule is there twice, the second time with its ends exchanged.
+// tracedRule is a rule of the set with its description. A <> rule has two, the second with source and destination
+// swapped.
 type tracedRule struct {
 	sig *sig
 	*ruleDescription
 }
 
-// ruleDescription is the text of the option that each part of a rule came from.
+// ruleDescription holds the text of the option from which each part of a rule was compiled.
 type ruleDescription struct {
 	src    *rule.Rule
 	checks []string // by index of sig.checks
@@ -22,13 +23,14 @@ type ruleDescription struct {
 	limits string // threshold, detection_filter and suppressions, as written
 }
 
-// describer gathers the descriptions of one rule while a set is compiled; an older revision of it may come by as well.
+// describer collects the description of one rule while a set is compiled. It may also see an older revision of the
+// rule.
 type describer struct {
 	sid   string
 	found map[*sig]*ruleDescription
 }
 
-// watch is told of each option of each rule.
+// watch is called for each option of each rule.
 func (de *describer) watch(b *builder, o rule.Option) {
 	d := de.found[b.out]
 	if d == nil {
@@ -41,12 +43,12 @@ func (de *describer) watch(b *builder, o rule.Option) {
 	d.watch(b, o)
 }
 
-// contentModifiers belong to the content before them. Never written.
+// contentModifiers are the keywords that apply to the preceding content. It is read-only.
 var contentModifiers = map[string]bool{
 	"nocase": true, "depth": true, "offset": true, "distance": true, "within": true, "startswith": true, "endswith": true, "rawbytes": true,
 }
 
-// watch notes what an option has added.
+// watch records the option's text for the parts that it added to the rule.
 func (d *ruleDescription) watch(b *builder, o rule.Option) {
 	text := optionText(o)
 	for len(d.checks) < len(b.out.checks) {
@@ -85,7 +87,7 @@ func optionText(o rule.Option) string {
 	return o.Name + ":" + o.Value
 }
 
-// stepText is the keyword of a step as written.
+// stepText returns the keyword of a step as written.
 func (d *ruleDescription) stepText(s inspect.Step) string {
 	if text, ok := d.steps[s]; ok {
 		return text

@@ -14,7 +14,8 @@ import (
 	"fengsui/capture/proto/http"
 )
 
-// recordMatch records a match and does at once what the rule does to flows and hosts, so that rules judged later see it.
+// recordMatch records a match and immediately applies the rule's effects on flows and hosts, so that later rules see
+// them.
 func (w *Worker) recordMatch(s *sig, tx proto.Transaction, wholeFlow bool) {
 	w.stats.Matches++
 	w.matched = append(w.matched, match{sig: s, tx: tx, wholeFlow: wholeFlow})
@@ -23,7 +24,8 @@ func (w *Worker) recordMatch(s *sig, tx proto.Transaction, wholeFlow bool) {
 	}
 }
 
-// emitAlerts turns matches into alerts: in rule order, pass rules first, thresholds applied, at most alertsPerPacketMax.
+// emitAlerts turns matches into alerts: in rule order, pass rules first, with thresholds applied, and at most
+// alertsPerPacketMax.
 func (w *Worker) emitAlerts() {
 	slices.SortStableFunc(w.matched, func(a, b match) int { return cmp.Compare(a.sig.num, b.sig.num) })
 	first := w.stats.Alerts
@@ -40,13 +42,14 @@ func (w *Worker) emitAlerts() {
 			break
 		}
 		switch {
-		case silent || m.sig.NoAlert: // takes no place: such matches are easy to provoke, and would hide the alerts behind them
+		case silent || m.sig.NoAlert: // not counted: such matches are easy to provoke, and would hide later alerts
 		case w.stats.Alerts-first >= alertsPerPacketMax:
 			w.stats.Overflow++
 		default:
 			w.emitAlert(m, action)
 		}
-		// What drops ends the flow for detection, as in Suricata: a rule when it matched on stream or transaction, a rate filter always.
+		// As in Suricata, a drop ends detection for the flow: for a rule, if it matched on a stream or transaction, and
+		// for a rate filter always.
 		if w.f != nil && (action == Drop || action == Reject) && (m.wholeFlow || action != m.sig.Action) {
 			w.state().pass = true
 		}
@@ -55,7 +58,7 @@ func (w *Worker) emitAlerts() {
 	w.matched = w.matched[:0]
 }
 
-// applyLimits applies thresholds, filters and suppressions. The action may come out changed by a rate filter.
+// applyLimits applies thresholds, filters and suppressions. A rate filter may change the action.
 func (w *Worker) applyLimits(s *sig) (action Action, silent bool) {
 	action = s.Action
 	now, src, dst := w.p.Time, w.p.Src, w.p.Dst
@@ -65,7 +68,7 @@ func (w *Worker) applyLimits(s *sig) (action Action, silent bool) {
 	}
 	for i := range s.suppress {
 		if s.suppress[i].covers(src, dst) {
-			return Alert, true // whatever the rule asked for is not done
+			return Alert, true // the rule's action is suppressed too
 		}
 	}
 	if s.filter != nil || len(s.thresholds) > 0 || len(s.rate) > 0 {
@@ -94,8 +97,8 @@ func (w *Worker) applyLimits(s *sig) (action Action, silent bool) {
 	return action, silent
 }
 
-// isAlreadySilenced tells whether a rule is silent whatever other workers still have to count: most matches of rules with a limit come when it has been reached, and
-// need not wait for their turn.
+// isAlreadySilenced reports whether a rule is silent regardless of what other workers have yet to count. Most matches
+// of a rule with a limit occur after the limit is reached, and need not wait for the other workers.
 func (w *Worker) isAlreadySilenced(s *sig, id uint64) bool {
 	if s.Action != Alert || len(s.rate) > 0 || len(s.thresholds) != 1 {
 		return false
@@ -121,7 +124,7 @@ func (w *Worker) emitAlert(m *match, action Action) {
 		Src: netip.AddrPortFrom(p.Src, p.SrcPort), Dst: netip.AddrPortFrom(p.Dst, p.DstPort),
 		Metadata: w.metadata(s), Count: 1, First: p.Time, Last: p.Time, PacketNumber: p.Number,
 	}
-	_ = action // detection never blocks: a drop is reported, not done
+	_ = action // detection never blocks: a drop is only reported
 	if w.f != nil {
 		a.FlowID = w.f.ID
 		if w.f.App != flow.AppUnknown {
@@ -138,7 +141,7 @@ func (w *Worker) emitAlert(m *match, action Action) {
 	}
 }
 
-// metadata gives what a rule says about itself: made when it first alerts, then shared by all its alerts.
+// metadata returns a rule's metadata. It is built when the rule first alerts, and then shared by all its alerts.
 func (w *Worker) metadata(s *sig) map[string][]string {
 	m, ok := w.metadataCache[s.num]
 	if !ok {
@@ -169,7 +172,7 @@ func protoName(p *packet.Packet) string {
 	return strconv.Itoa(int(p.Proto))
 }
 
-// fillRoles adds what rule and flow say about the ends of an alert and its outcome.
+// fillRoles sets the roles of an alert's endpoints and its outcome, from the rule and the flow.
 func (w *Worker) fillRoles(a *alert.Alert, m *match) {
 	a.Target, a.Home, a.Outcome = alert.ParseSide(m.sig.Target), m.sig.Home, alert.ParseOutcome(a.Metadata[alert.LabelOutcome]...)
 	if w.f != nil {

@@ -11,10 +11,11 @@ import (
 	"fengsui/capture/proto"
 )
 
-// appFrames stands where tables are by protocol for the frames of all of them: a frame is judged like a transaction with a single buffer.
+// appFrames is a pseudo-protocol under which the per-protocol tables hold the frames of all protocols. A frame is
+// evaluated like a transaction with a single buffer.
 const appFrames flow.App = appsMax - 1
 
-// frameKind is a frame of one protocol.
+// frameKind identifies a frame type of one protocol.
 type frameKind struct {
 	app  flow.App
 	name string
@@ -30,7 +31,7 @@ func frameBuffer(kind frameKind) *buffer {
 	return b
 }
 
-// optFrame reads frame:[protocol.]name: a record of the protocol as sent becomes the buffer.
+// optFrame reads frame:[protocol.]name, which selects a raw record of the protocol as the buffer.
 func optFrame(b *builder, o rule.Option) error {
 	name := strings.TrimSpace(o.Value)
 	own, _, _ := strings.Cut(b.src.Proto.Text, ":")
@@ -57,7 +58,7 @@ func optFrame(b *builder, o rule.Option) error {
 	return errorAt(0, "frame %q is not known", name)
 }
 
-// planFrame plans a rule that looks at a frame.
+// planFrame plans a rule that inspects a frame.
 func (b *builder) planFrame() error {
 	s := b.out
 	other := func(p part) bool { return p.buffer != s.parts[0].buffer || p.absent }
@@ -68,7 +69,7 @@ func (b *builder) planFrame() error {
 	return nil
 }
 
-// wantedFrames lists, by protocol, the frames that rules look at.
+// wantedFrames lists, by protocol, the frames that rules inspect.
 func (s *Set) wantedFrames() map[flow.App][]string {
 	if !s.frames {
 		return nil

@@ -12,7 +12,7 @@ import (
 	"fengsui/capture/proto/registry"
 )
 
-// ipProtocols are names of IP protocols that a header or ip_proto may use. Never written.
+// ipProtocols are the names of IP protocols that a header or ip_proto may use. It is read-only.
 var ipProtocols = map[string]uint8{
 	"icmp": 1, "igmp": 2, "ipip": 4, "tcp": 6, "egp": 8, "igp": 9, "udp": 17, "ipv6": 41, "rsvp": 46, "gre": 47, "esp": 50, "ah": 51,
 	"ipv6-icmp": 58, "icmpv6": 58, "ospf": 89, "pim": 103, "vrrp": 112, "sctp": 132,
@@ -119,7 +119,7 @@ func (b *builder) protocol(name string) string {
 	return ""
 }
 
-// appAliases are spellings of protocols other than ours. Never written.
+// appAliases are alternative protocol names. It is read-only.
 var appAliases = map[string]flow.App{"ssl": flow.AppTLS, "http1": flow.AppHTTP, "ikev2": flow.AppIKE}
 
 // parseApp finds a protocol by its name in rules.
@@ -142,14 +142,14 @@ func (s appSet) String() string {
 	return strings.Join(names, ", ")
 }
 
-// recognisedApps are the protocols capture tells apart: only rules on these can ever match.
+// recognisedApps returns the protocols that capture can identify. Only rules on these can ever match.
 func recognisedApps() appSet {
 	set := appSet(0)
 	for _, p := range registry.Protocols(registry.Limits{}) {
 		set |= appBit(p.App)
 	}
 	if set.has(flow.AppHTTP2) {
-		set |= appBit(flow.AppDoH2) // what HTTP/2 becomes when it carries DNS
+		set |= appBit(flow.AppDoH2) // HTTP/2 that carries DNS
 	}
 	set |= fieldCatalog.parsed
 	return set
@@ -164,8 +164,8 @@ func parseUint(text string, limit uint64) (uint64, error) {
 	return n, nil
 }
 
-// homeSide reads from the names of a header's variables which end its author takes for the defender's. That still holds where both ends of a packet are
-// private addresses and EXTERNAL_NET is any.
+// homeSide infers from the variable names in a header which end the author considers the defender's. This also works
+// when both ends of a packet are private addresses and EXTERNAL_NET is any.
 func homeSide(src, dst string) alert.Side {
 	switch from, to := homeScore(src), homeScore(dst); {
 	case from > to:
@@ -176,11 +176,11 @@ func homeSide(src, dst string) alert.Side {
 	return alert.SideUnknown
 }
 
-// homeScore is 1 for the home network and its servers, -1 for the outside, and 0 for any other list.
+// homeScore returns 1 for the home network and its servers, -1 for the outside, and 0 for any other list.
 func homeScore(list string) int {
 	for item := range strings.FieldsFuncSeq(list, func(r rune) bool { return r == '[' || r == ']' || r == ',' || r == ' ' }) {
 		switch {
-		case item == "!": // of a whole list
+		case item == "!": // negation of a whole list
 			return 0
 		case item == "$EXTERNAL_NET", item == "!$HOME_NET":
 			return -1

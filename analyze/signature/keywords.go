@@ -2,7 +2,7 @@ package signature
 
 import "fengsui/analyze/signature/rule"
 
-// valueRule says whether a keyword has a value.
+// valueRule specifies whether a keyword takes a value.
 type valueRule uint8
 
 const (
@@ -11,11 +11,11 @@ const (
 	valueNone
 )
 
-// keyword is how one option is compiled.
+// keyword describes how one option is compiled.
 type keyword struct {
 	value valueRule
 	parse func(b *builder, o rule.Option) error
-	// addressOK: the keyword may stand in a rule that is judged once per flow.
+	// addressOK means that the keyword is allowed in a rule that is evaluated once per flow.
 	addressOK bool
 }
 
@@ -47,7 +47,7 @@ func buildKeywords() map[string]keyword {
 	return m
 }
 
-// unsupported are keywords of Suricata that are refused here, with the reason an operator reads. Never written.
+// unsupported maps the Suricata keywords that this engine rejects to the reason shown to the operator. It is read-only.
 var unsupported = map[string]string{
 	"lua": "scripts in rules are not run", "luajit": "scripts in rules are not run", "luaxform": "scripts in rules are not run",
 	"stream_reassembly": "is no keyword of rules",

@@ -9,7 +9,8 @@ import (
 	"fengsui/capture/packet"
 )
 
-// evaluate finds the rules that match on the packet, in Suricata's order: addresses once per flow, then packet and stream, then transactions.
+// evaluate finds the rules that match the packet, in Suricata's order: address rules once per flow, then packet and
+// stream rules, then transaction rules.
 func (w *Worker) evaluate() {
 	g := &w.set.groups[kindOf(w.p)][w.dir]
 	if len(g.address) > 0 && !w.p.Pseudo && (w.f == nil || w.isFirstInDirection()) {
@@ -32,8 +33,8 @@ func (w *Worker) evaluate() {
 	}
 }
 
-// isFirstInDirection tells whether the flow's side has had no packet before this one. Without ports nothing tells the sides apart, and the flow counts as
-// one, as in Suricata.
+// isFirstInDirection reports whether this is the flow's first packet in its direction. Without ports the directions
+// cannot be distinguished, so only the flow's first packet counts, as in Suricata.
 func (w *Worker) isFirstInDirection() bool {
 	c := &w.f.Count
 	if w.f.Kind == packet.KindIP {
@@ -66,7 +67,8 @@ func (w *Worker) gatherCandidates(g *group) {
 	}
 }
 
-// payload is what rules may look at of the packet's own bytes: nothing of one that carries another packet, nor of a flow that has gone on encrypted.
+// payload returns the packet bytes that rules may inspect. It returns nil for a packet that encapsulates another, and
+// for a flow that has switched to encryption.
 func (w *Worker) payload() []byte {
 	if w.p.Pseudo || w.p.Carrier || w.f != nil && (w.f.Cut[w.dir] || w.f.NoPayload && w.p.Number > w.f.NoPayloadAt) {
 		return nil
@@ -84,10 +86,10 @@ func (w *Worker) scan(s *slot, data []byte) {
 	}
 }
 
-// inStream tells whether the packet's payload is taken into its stream, so that rules on streams will see it there.
+// inStream reports whether the packet's payload was added to its stream, where stream rules will see it.
 func (w *Worker) inStream() bool { return w.p.InStream }
 
-// passesQuickCheck looks at what is cheap and fails most often.
+// passesQuickCheck checks the conditions that are cheap and fail most often.
 func (w *Worker) passesQuickCheck(s *sig) bool {
 	if s.apps != 0 && (w.f == nil || s.apps&appBit(w.f.App) == 0) {
 		return false
@@ -95,7 +97,7 @@ func (w *Worker) passesQuickCheck(s *sig) bool {
 	return s.srcPort.Contains(w.p.SrcPort) && s.dstPort.Contains(w.p.DstPort)
 }
 
-// conditionsMatch tells whether header, flow and conditions of a rule hold for the packet.
+// conditionsMatch reports whether the header, the flow options and the other conditions of a rule hold for the packet.
 func (w *Worker) conditionsMatch(s *sig) bool {
 	p := w.p
 	if s.protos&protoV4 != 0 && p.IPVersion != 4 || s.protos&protoV6 != 0 && p.IPVersion != 6 {
@@ -105,7 +107,7 @@ func (w *Worker) conditionsMatch(s *sig) bool {
 		return false
 	}
 	if p.Pseudo && (s.realPacket || s.phase == phasePacket && s.payload == nil && !s.addressLike) {
-		return false // it is made up for the sake of streams and transactions
+		return false // a pseudo packet exists only to flush streams and transactions
 	}
 	src, dst, srcPort, dstPort := p.Src, p.Dst, p.SrcPort, p.DstPort
 	if s.bothSidesOfTx && w.dir == flow.ToClient {
@@ -137,7 +139,7 @@ func (w *Worker) meetsConditions(s *sig) bool {
 	return true
 }
 
-// protocolJustDecided tells, once per flow and direction, that the protocol has been recognised or given up.
+// protocolJustDecided reports, once per flow and direction, that protocol detection has succeeded or given up.
 func (w *Worker) protocolJustDecided() bool {
 	if w.f == nil || w.f.AppDir[w.dir] == flow.AppUnknown {
 		return false
@@ -150,14 +152,14 @@ func (w *Worker) protocolJustDecided() bool {
 	if fs.decided[w.dir] == now || w.p.Kind == packet.KindTCP {
 		return fs.decided[w.dir] == now
 	}
-	// Without a stream the packet that tells and the next of its direction count, as in Suricata.
+	// Without a stream, both the deciding packet and the next in its direction count, as in Suricata.
 	if fs.decidedNext[w.dir] == 0 {
 		fs.decidedNext[w.dir] = now
 	}
 	return fs.decidedNext[w.dir] == now
 }
 
-// tryPacket judges a rule on packet and stream bytes.
+// tryPacket evaluates a rule on packet and stream bytes.
 func (w *Worker) tryPacket(s *sig) {
 	if w.costs == nil {
 		w.evaluatePacketRule(s)
@@ -169,7 +171,7 @@ func (w *Worker) tryPacket(s *sig) {
 }
 
 func (w *Worker) evaluatePacketRule(s *sig) {
-	if s.phase == phaseTx { // its payload part: remembered until a transaction completes it
+	if s.phase == phaseTx { // only the payload part; a match is remembered until a transaction completes it
 		hosts := s.bothSidesOfTx || s.src.Contains(w.p.Src) && s.dst.Contains(w.p.Dst)
 		if w.f != nil && s.payload != nil && w.passesQuickCheck(s) && hosts && w.payloadMatches(s) {
 			fs := w.state()
@@ -199,12 +201,13 @@ func (w *Worker) evaluatePacketRule(s *sig) {
 	w.recordMatch(s, nil, wholeFlow || s.protocolDetectionOnly || s.apps != 0)
 }
 
-// payloadMatches tries a rule's payload keywords on stream chunks and then, where it looks at packets, on the packet.
+// payloadMatches tries a rule's payload keywords on the stream chunks and then, if the rule inspects packets, on the
+// packet.
 func (w *Worker) payloadMatches(s *sig) bool {
 	if w.p.Kind == packet.KindTCP && (s.wantsStream || s.phase == phaseTx) {
 		for _, c := range w.chunks {
 			data := w.bytes[c.from:c.to]
-			if s.usesAbsoluteOffsets { // places count from where the chunk begins, as in Suricata: a message boundary where a parser knows one
+			if s.usesAbsoluteOffsets { // offsets count from the start of the new bytes, as in Suricata; that is a message boundary if a parser knows one
 				data = data[c.seen:]
 			}
 			if s.payload.Match(&w.scratch, w.buffer(inspect.Buffer{Data: data})) {
@@ -216,11 +219,11 @@ func (w *Worker) payloadMatches(s *sig) bool {
 		}
 	}
 	data := w.payload()
-	if len(data) == 0 { // a bare acknowledgement that has brought stream bytes is a packet like others: it holds what a rule only forbids
+	if len(data) == 0 { // a bare acknowledgement that delivered stream bytes counts as a packet, so it matches a rule with only negations
 		return s.matchesEmpty && len(w.chunks) > 0 && !w.p.Pseudo
 	}
 	if w.p.Kind == packet.KindTCP && (s.apps != 0 && !w.inStream() || !s.wantsPacket && w.inStream()) {
-		return false // what the stream did not take is nothing of its protocol's; what it took is seen there
+		return false // bytes outside the stream are not protocol data, and bytes inside it are inspected there
 	}
 	return s.payload.Match(&w.scratch, w.buffer(inspect.Buffer{Data: data}))
 }

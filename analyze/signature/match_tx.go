@@ -11,7 +11,8 @@ import (
 	"fengsui/capture/proto"
 )
 
-// firstBodyScanBytes is how many bytes of a body are gathered before it is first looked at, unless it ends sooner; each further look waits for twice as many.
+// firstBodyScanBytes is how many bytes of a body are buffered before its first scan, unless it ends sooner. Each
+// further scan waits for twice as many.
 const firstBodyScanBytes = 4096
 
 // txView is a transaction seen from one side.
@@ -20,7 +21,7 @@ type txView struct {
 	app flow.App
 }
 
-// txState is what the detector remembers of a transaction.
+// txState is the detector's state for a transaction.
 type txState struct {
 	set   *Set
 	sides [2]txSide
@@ -29,23 +30,24 @@ type txState struct {
 
 type txSide struct {
 	next       int            // fixed tables before it have been scanned
-	nextBare   int            // rules without pattern before it are among the candidates
-	candidates []uint32       // rules to judge
+	nextBare   int            // rules without a pattern before this index are among the candidates
+	candidates []uint32       // rules to evaluate
 	matched    []uint32       // rules that have matched
-	progress   []scanProgress // values of growing buffers that have begun
-	latest     int            // the one of them found last
-	done       bool           // judged to its end
+	progress   []scanProgress // for each value of a growing buffer that has begun
+	latest     int            // index of the last entry found in progress
+	done       bool           // evaluated to its end
 }
 
-// scanProgress is how much of one value of a growing buffer has been scanned.
+// scanProgress records how much of one value of a growing buffer has been scanned.
 type scanProgress struct {
 	buffer int // index in txGroup.growing
 	value  int
 	seen   int // bytes scanned
-	next   int // size that is worth another look
+	next   int // size at which to scan again
 }
 
-// progressOf finds the record of a value. Values are asked for in order, so the search goes on from the last one: a form or mail may have a thousand.
+// progressOf finds or creates the record of a value. Values are requested in order and a form or mail may have a
+// thousand, so the search resumes from the last one.
 func (s *txSide) progressOf(buffer, value int) *scanProgress {
 	for range s.progress {
 		if s.latest++; s.latest >= len(s.progress) {
@@ -67,10 +69,11 @@ func (t *txState) reset(set *Set) {
 	}
 }
 
-// txDone marks a transaction that has been judged on all its sides, so that a late word about it judges nothing twice.
+// txDone marks a transaction that has been evaluated on all its sides, so that a late notification does not evaluate it
+// twice.
 type txDone struct{}
 
-// txStateOf gives the state of a transaction, made when first needed.
+// txStateOf returns the state of a transaction, creating it on first use.
 func (w *Worker) txStateOf(t *txView) *txState {
 	base := t.Tx.Base()
 	state, _ := base.Ext.(*txState)
@@ -93,7 +96,7 @@ func (w *Worker) txStateOf(t *txView) *txState {
 // spareMax bounds the states kept for reuse.
 const spareMax = 256
 
-// evaluateTx judges the rules on one side of a transaction.
+// evaluateTx evaluates the rules on one side of a transaction.
 func (w *Worker) evaluateTx(t *txView) {
 	if w.f == nil {
 		return
@@ -137,13 +140,13 @@ func (w *Worker) evaluateTx(t *txView) {
 	w.releaseTxState(t, state)
 }
 
-// hasPendingCandidates tells whether the other side has left rules for this one.
+// hasPendingCandidates reports whether this side has candidate rules, which the other side may have added.
 func hasPendingCandidates(t *txView) bool {
 	state, _ := t.Tx.Base().Ext.(*txState)
 	return state != nil && len(state.sides[t.Dir].candidates) > 0
 }
 
-// releaseTxState gives the state back when both sides are done.
+// releaseTxState returns the state to the pool when both sides are done.
 func (w *Worker) releaseTxState(t *txView, state *txState) {
 	base := t.Tx.Base()
 	if !t.Tx.Complete(flow.ToServer) || !t.Tx.Complete(flow.ToClient) {
@@ -158,20 +161,20 @@ func (w *Worker) releaseTxState(t *txView, state *txState) {
 	}
 }
 
-// isSideDone tells whether a side has been judged completely; only then may its state go.
+// isSideDone reports whether a side has been evaluated completely. Its state may be released only then.
 func (s *txState) isSideDone(dir flow.Direction, t *txView) bool {
 	return dir == t.Dir || s.sides[dir].done
 }
 
-// add puts a rule among the candidates, once.
+// add adds a rule to the candidates, unless it is already one or has matched.
 func (s *txSide) add(num uint32) {
 	if !slices.Contains(s.candidates, num) && !slices.Contains(s.matched, num) {
 		s.candidates = append(s.candidates, num)
 	}
 }
 
-// collectCandidates scans the buffers that have become final since the last call, and what grows when enough of it has come. It tells whether anything that
-// grows was worth a look.
+// collectCandidates scans the buffers that have become final since the last call, and the growing buffers that have
+// enough new data. It reports whether any growing buffer was due for a scan.
 func (w *Worker) collectCandidates(g *txGroup, t *txView, side *txSide, progress int, complete bool) bool {
 	w.txFound.Reset(len(w.set.sigs))
 	base := t.Tx.Base()
@@ -199,7 +202,7 @@ func (w *Worker) collectCandidates(g *txGroup, t *txView, side *txSide, progress
 			break
 		}
 		w.stats.Candidates++
-		if revised || w.set.sigs[r.num].bothSidesOfTx { // it may have been brought up, or decided, before
+		if revised || w.set.sigs[r.num].bothSidesOfTx { // it may already be a candidate or have matched
 			side.add(r.num)
 		} else {
 			side.candidates = append(side.candidates, r.num)
@@ -231,8 +234,8 @@ func (w *Worker) scanValue(table *bufferPrefilter, data []byte, seen int) {
 	table.patterns.ScanNew(data, min(seen, len(data)), &w.txFound)
 }
 
-// scanGrowing runs the prefilters over what is new of a growing buffer, where enough of a value has come or it has ended. It tells whether that was
-// so.
+// scanGrowing runs the prefilters over the new bytes of each value of a growing buffer that has grown enough or has
+// ended. It reports whether there was such a value.
 func (w *Worker) scanGrowing(g *txGroup, at int, t *txView, side *txSide, complete bool) (due bool) {
 	b := &g.growing[at]
 	for i := 0; ; i++ {
@@ -269,7 +272,7 @@ func (w *Worker) transform(list []transform.Func, data []byte) []byte {
 	return data
 }
 
-// tryCandidates judges those candidates of a side for which enough is known.
+// tryCandidates evaluates those candidates of a side for which enough data has arrived.
 func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete, bodyDue bool) {
 	side := &state.sides[t.Dir]
 	slices.Sort(side.candidates)
@@ -308,14 +311,15 @@ func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete
 	side.candidates = kept
 }
 
-// clearPayloadMatch forgets that the payload part of a rule has matched: the next transaction needs its own.
+// clearPayloadMatch forgets that the payload part of a rule has matched, because the next transaction needs its own
+// match.
 func (w *Worker) clearPayloadMatch(s *sig) {
 	if s.payload != nil && w.fs != nil && w.fs.set == w.set {
 		w.fs.payloadMatched[w.dir] = slices.DeleteFunc(w.fs.payloadMatched[w.dir], func(n uint32) bool { return n == s.num })
 	}
 }
 
-// txMatches tells whether all of a rule holds for one side of a transaction (for => rules: for both).
+// txMatches reports whether the whole rule holds for one side of a transaction (for => rules, for both).
 func (w *Worker) txMatches(s *sig, p *plan, t *txView) bool {
 	if w.costs == nil {
 		return w.evaluateTxRule(s, p, t)
@@ -350,7 +354,7 @@ func (w *Worker) evaluateTxRule(s *sig, p *plan, t *txView) bool {
 		part := &s.parts[i]
 		f := part.buffer.byApp[t.app]
 		v := w.sideOf(s, t, dirSet(f.Dirs))
-		// Nothing is absent from an answer that may still have come when the capture ended.
+		// A buffer does not count as absent if the response might still have come when the capture ended.
 		if !w.partMatches(part, f, v) || part.absent && w.f.State != flow.StateClosed && fieldCatalog.isSilent(t.app, v) {
 			return false
 		}
@@ -358,7 +362,8 @@ func (w *Worker) evaluateTxRule(s *sig, p *plan, t *txView) bool {
 	return true
 }
 
-// sideOf gives the side a keyword looks at: for => rules the other one, where it does not exist on this.
+// sideOf returns the side that a keyword inspects. For => rules that is the other side if the keyword does not exist on
+// this one.
 func (w *Worker) sideOf(s *sig, t *txView, dirs dirSet) *field.View {
 	if !s.bothSidesOfTx || dirs.has(t.Dir) {
 		return &t.View
@@ -368,7 +373,7 @@ func (w *Worker) sideOf(s *sig, t *txView, dirs dirSet) *field.View {
 	return &w.other
 }
 
-// partMatches tries one buffer: any of its values will do.
+// partMatches reports whether any value of one buffer matches.
 func (w *Worker) partMatches(p *part, f *field.Buffer, v *field.View) bool {
 	present := false
 	for i := 0; ; i++ {

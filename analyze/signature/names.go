@@ -8,15 +8,16 @@ import (
 	"fengsui/analyze/signature/dataset"
 )
 
-// Names gives numbers to the names rules make up (flowbits, xbits, hostbits, flowints, flowvars), and keeps the data sets that rules write to. A number
-// never changes meaning while the Names lives, so state kept by number survives a swap of sets.
+// Names assigns numbers to the names that rules define (flowbits, xbits, hostbits, flowints, flowvars), and holds the
+// data sets that rules write to. A number keeps its meaning for the lifetime of the Names, so state that is keyed by
+// number survives a swap of sets.
 type Names struct {
 	mu       sync.Mutex
 	nums     map[string]uint32
 	datasets map[string]*dataset.Set
 }
 
-// number gives the number of a name; kinds of names do not mix.
+// number returns the number of a name. Each kind has its own namespace.
 func (n *Names) number(kind, name string) uint32 {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -32,7 +33,7 @@ func (n *Names) number(kind, name string) uint32 {
 	return num
 }
 
-// dataset finds a data set that lives on, nil when there is none of that name.
+// dataset returns the data set of that name that is kept across reloads, or nil.
 func (n *Names) dataset(name string) *dataset.Set {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -48,7 +49,8 @@ func (n *Names) keepDataset(d *dataset.Set) {
 	n.datasets[d.Name] = d
 }
 
-// SaveDatasets gives the content of each data set whose rule says save or state to write, with the name the rule gives its file: a local path.
+// SaveDatasets calls write with the content of each data set whose rule has save or state. name is the file name in the
+// rule, which is a local path.
 func (n *Names) SaveDatasets(write func(name string, text []byte) error) error {
 	n.mu.Lock()
 	var sets []*dataset.Set

@@ -9,7 +9,7 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// asn1Check is what asn1 looks for in a run of BER elements.
+// asn1Check holds the anomalies that the asn1 keyword looks for in a sequence of BER elements.
 type asn1Check struct {
 	bitString bool // a bit string with more unused bits than it has
 	double    bool // a real number in text form that is longer than a small buffer
@@ -60,7 +60,7 @@ func optASN1(b *builder, o rule.Option) error {
 	return nil
 }
 
-// BER identifiers asn1 cares about.
+// BER tags that the asn1 keyword uses.
 const (
 	berEnd       = 0
 	berBoolean   = 1
@@ -80,11 +80,11 @@ const (
 	berVisible   = 26
 	berGeneral   = 27
 	berBMP       = 30
-	doubleMax    = 256 // bytes of a real number that the parsers of old had room for
+	doubleMax    = 256 // buffer size for a real number in old, vulnerable parsers
 )
 
-// matches reads one element after the other, each whole with all that is in it. The first that is none ends the reading: any bytes look like the head of an
-// element, and only what lies within it tells that they are.
+// matches parses complete elements one after the other and reports whether any has an anomaly. It stops at the first
+// invalid one: any bytes look like an element header, and only valid contents show that they are one.
 func (c *asn1Check) matches(data []byte) bool {
 	hit := false
 	for range asn1ElementsMax {
@@ -100,7 +100,8 @@ func (c *asn1Check) matches(data []byte) bool {
 	return false
 }
 
-// element reads the element at the start of data. Sequences and sets are entered, other constructed elements are taken as they are.
+// element parses the element at the start of data. It descends into sequences and sets, but not into other constructed
+// elements.
 func (c *asn1Check) element(data []byte, depth int) (rest []byte, hit, ok bool) {
 	head, tag, constructed, universal := berIdentifier(data)
 	if head == 0 || depth == 0 {
@@ -110,7 +111,7 @@ func (c *asn1Check) element(data []byte, depth int) (rest []byte, hit, ok bool) 
 	if !ok {
 		return nil, false, false
 	}
-	indefinite := data[head] == 0x80 // ends with an element of its own
+	indefinite := data[head] == 0x80 // ends with an end-of-contents element
 	body := data[head+size:]
 	enter := universal && constructed && (tag == berSequence || tag == berSet)
 	if indefinite && !constructed || length > uint64(len(body)) {
@@ -139,7 +140,7 @@ func (c *asn1Check) element(data []byte, depth int) (rest []byte, hit, ok bool) 
 	return rest, hit, true
 }
 
-// overflows tells whether a value would have overrun the parsers of old.
+// overflows reports whether a value would overflow old, vulnerable parsers.
 func (c *asn1Check) overflows(tag uint32, body []byte) bool {
 	switch {
 	case len(body) == 0:
@@ -152,7 +153,7 @@ func (c *asn1Check) overflows(tag uint32, body []byte) bool {
 	return false
 }
 
-// berIsValid tells whether a value is one of its type.
+// berIsValid reports whether a value is valid for its type.
 func berIsValid(tag uint32, body []byte) bool {
 	all := func(test func(c byte) bool) bool {
 		return !slices.ContainsFunc(body, func(c byte) bool { return !test(c) })
@@ -185,7 +186,7 @@ func berIsValid(tag uint32, body []byte) bool {
 	return true
 }
 
-// berIdentifier reads tag and class; head is 0 when they do not fit.
+// berIdentifier parses tag and class. head is 0 if the identifier is truncated or too long.
 func berIdentifier(data []byte) (head int, tag uint32, constructed, universal bool) {
 	if len(data) == 0 {
 		return 0, 0, false, false

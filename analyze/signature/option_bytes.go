@@ -22,7 +22,7 @@ func byteKeywords() map[string]keyword {
 	}
 }
 
-// splitCommas cuts a value at commas and trims.
+// splitCommas splits a value at commas and trims each part.
 func splitCommas(text string) []string {
 	parts := strings.Split(text, ",")
 	for i := range parts {
@@ -49,20 +49,20 @@ func optIsDataAt(b *builder, o rule.Option) error {
 		return err
 	}
 	if c := b.previousContent(); c != nil && d.Negated && d.Relative && d.Offset == inspect.Plain(1) {
-		c.EndsWith = true // nothing behind the content: so of a negated one, too, it is the end that is meant
+		c.EndsWith = true // no data may follow the content; this also means "at the end" for a negated content
 		return nil
 	}
 	b.addStep(d, d.Relative)
 	return nil
 }
 
-// byteOperators are those of byte_test. Never written.
+// byteOperators are the operators of byte_test. It is read-only.
 var byteOperators = map[string]inspect.Operator{
 	"=": inspect.Equal, "": inspect.Equal, "<": inspect.Less, ">": inspect.Greater, "<=": inspect.LessEqual, ">=": inspect.GreaterEqual,
 	"&": inspect.And, "^": inspect.Xor,
 }
 
-// sourceWords reads the words that the byte keywords share. It reports whether the word was one of them.
+// parseSourceOption parses an option that the byte keywords share. It reports whether word was one of them.
 func parseSourceOption(src *inspect.Source, mask *uint64, word string) (bool, error) {
 	name, value, _ := strings.Cut(word, " ")
 	value = strings.TrimSpace(value)
@@ -119,7 +119,7 @@ func (b *builder) useDCE(src *inspect.Source) {
 	}
 }
 
-// checkWidth says whether so many bytes can be read that way.
+// checkWidth validates the number of bytes for the source's number format.
 func (b *builder) checkWidth(src *inspect.Source) error {
 	b.useDCE(src)
 	if src.Bytes.Var != inspect.NoVar {
@@ -285,7 +285,7 @@ func optByteExtract(b *builder, o rule.Option) error {
 	return nil
 }
 
-// mathOperators are those of byte_math. Never written.
+// mathOperators are the operators of byte_math. It is read-only.
 var mathOperators = map[string]inspect.Operator{
 	"+": inspect.Add, "-": inspect.Subtract, "*": inspect.Multiply, "/": inspect.Divide, "<<": inspect.ShiftLeft, ">>": inspect.ShiftRight,
 }

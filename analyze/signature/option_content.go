@@ -10,7 +10,7 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// contentBytesMax bounds one content. Rules in the field stay below 600.
+// contentBytesMax bounds one content. Real-world rules stay below 600.
 const contentBytesMax = 4096
 
 // streamBytesMax bounds depth and offset, as Suricata does.
@@ -31,7 +31,7 @@ func contentKeywords() map[string]keyword {
 		"startswith":   {value: valueNone, parse: optStartsWith},
 		"endswith":     {value: valueNone, parse: optEndsWith},
 		"fast_pattern": {value: valueOptional, parse: optFastPattern},
-		"rawbytes":     {value: valueNone, parse: ignore}, // no buffer is decoded behind the rule's back here
+		"rawbytes":     {value: valueNone, parse: ignore}, // this engine never decodes a buffer implicitly
 		"pkt_data":     {value: valueNone, parse: optPktData},
 		"pcre":         {value: valueNeeded, parse: optPcre},
 		"bsize":        {value: valueNeeded, parse: optBsize},
@@ -125,7 +125,7 @@ func optURIContent(b *builder, o rule.Option) error {
 // legacyModifier moves the last content into a buffer.
 func legacyModifier(target string) func(*builder, rule.Option) error {
 	return func(b *builder, _ rule.Option) error {
-		if b.sticky && b.lastContent == nil { // written as a sticky buffer after all
+		if b.sticky && b.lastContent == nil { // used as a sticky buffer
 			b.setBuffer(findBuffer(target))
 			return nil
 		}
@@ -150,7 +150,7 @@ func legacyModifier(target string) func(*builder, rule.Option) error {
 	}
 }
 
-// modifiedContent gives the content a modifier belongs to.
+// modifiedContent returns the content to which a modifier applies.
 func (b *builder) modifiedContent() (*inspect.Content, error) {
 	if b.lastContent == nil {
 		return nil, errorAt(0, "no content stands before it")
@@ -197,7 +197,7 @@ func optDepth(b *builder, o rule.Option) error {
 		if c.Depth.Plain < int64(len(c.Pattern)) {
 			return errorAt(0, "depth is smaller than the content's %d bytes", len(c.Pattern))
 		}
-		// Plain depths count from the offset: kept summed up, as Suricata does.
+		// A constant depth counts from the offset, so their sum is stored, as in Suricata.
 		if c.HasOffset && c.Offset.Var == inspect.NoVar {
 			c.Depth.Plain += c.Offset.Plain
 		}
@@ -333,7 +333,7 @@ func optAbsent(b *builder, o rule.Option) error {
 	return nil
 }
 
-// optPcre reads /expression/flags with an optional ! in front and the variables for its groups behind.
+// optPcre reads /expression/flags, with an optional leading ! and optional trailing variables for its groups.
 func optPcre(b *builder, o rule.Option) error {
 	value, at := o.Value, 0
 	negated := strings.HasPrefix(value, "!")
@@ -373,7 +373,7 @@ func optPcre(b *builder, o rule.Option) error {
 		b.lastList = l
 		return nil
 	}
-	// Inside a sticky buffer the flag says nothing: the expression stays there, as in Suricata.
+	// Inside a sticky buffer the buffer flag is ignored, as in Suricata.
 	b.addStep(step, false)
 	if !b.inBase64Data {
 		b.lastList = b.cur

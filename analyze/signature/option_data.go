@@ -19,7 +19,7 @@ func dataKeywords() map[string]keyword {
 	}
 }
 
-// datasetSpec is what a rule says about its data set.
+// datasetSpec holds a rule's options for its data set.
 type datasetSpec struct {
 	name, kind              string
 	load, save, state       string
@@ -68,7 +68,7 @@ func parseDatasetOptions(words []string) (d datasetSpec, err error) {
 			}
 			d.memory = int(cond.Number())
 		case "hashsize", "enrichment_key", "context_key", "remove_key":
-			// The size of tables is not chosen by rules; what is only for logs asks nothing of detection.
+			// Rules do not choose the size of tables, and logging options do not affect detection.
 		default:
 			return d, errorAt(0, "%q is not known", name)
 		}
@@ -87,8 +87,8 @@ func parseDatasetOptions(words []string) (d datasetSpec, err error) {
 	return d, nil
 }
 
-// openDataset finds or loads the data set of a name. A set that may be written to lives on when rules are loaded anew; one that only loads a file is
-// read again.
+// openDataset finds or loads the named data set. A writable set survives a reload of the rules, while one that only
+// loads a file is read again.
 func (b *builder) openDataset(d datasetSpec) (*dataset.Set, error) {
 	if d.name == "" {
 		return nil, errorAt(0, "data set has no name")

@@ -49,7 +49,7 @@ func parseFloatTest(text string) (floatTest, error) {
 	return func(v float64) bool { return v == lo }, nil
 }
 
-// optEntropy reads entropy:[bytes N,][offset N,]value test: Shannon's entropy in bits a byte.
+// optEntropy reads entropy:[bytes N,][offset N,]value test, which tests the Shannon entropy in bits per byte.
 func optEntropy(b *builder, o rule.Option) error {
 	var test floatTest
 	var size, offset uint64

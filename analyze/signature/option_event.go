@@ -39,7 +39,7 @@ func optDecodeEvent(b *builder, o rule.Option) error {
 		return optStreamEvent(b, o)
 	}
 	e, ok := packet.ParseEvent(name)
-	if name == "afpacket.trunc_pkt" { // rings here take frames whole
+	if name == "afpacket.trunc_pkt" { // the capture rings never truncate frames
 		b.neverMatch()
 		return nil
 	}
@@ -50,8 +50,9 @@ func optDecodeEvent(b *builder, o rule.Option) error {
 	return nil
 }
 
-// neverRaisedStreamEvents tell of things that cannot come about in this engine: packets of a flow always meet the worker that owns it, it sets up no state for
-// floods of SYNs beyond its table, and data before the first byte wanted are never kept. Rules on them are loaded and keep silent. Never written.
+// neverRaisedStreamEvents cannot occur in this engine: a flow's packets always reach the worker that owns it, no state
+// is set up for SYN floods beyond its table, and data before the first wanted byte is never kept. Rules on them load
+// and never match. It is read-only.
 var neverRaisedStreamEvents = map[string]bool{"wrong_thread": true, "3whs_syn_flood": true, "reassembly_segment_before_base_seq": true}
 
 func optStreamEvent(b *builder, o rule.Option) error {
@@ -174,8 +175,9 @@ func optChecksum(kind packet.Kind, version uint8) func(*builder, rule.Option) er
 	}
 }
 
-// neverRaisedAppEvents are events of Suricata's parsers that cannot come about here: they tell of limits that this engine does not have, or of faults that it passes over.
-// Rules on them are loaded and keep silent, so that a set is not refused for what it would never have said. Never written.
+// neverRaisedAppEvents are events of Suricata's parsers that cannot occur here, because they report limits that this
+// engine does not have or errors that it tolerates. Rules on them load and never match, so that a set is not rejected
+// for rules that would never alert. It is read-only.
 var neverRaisedAppEvents = map[string]string{
 	"ftp":   "too_many_preliminary_responses",
 	"http":  "invalid_server_port_in_request lzma_memlimit_reached request_line_invalid too_many_warnings unknown_error",
@@ -188,13 +190,13 @@ var neverRaisedAppEvents = map[string]string{
 		"certificate_invalid_validity certificate_invalid_x509name error_message_encountered invalid_tls_header too_many_records_in_packet",
 }
 
-// eventAliases are other spellings of events. Never written.
+// eventAliases are alternative spellings of events. It is read-only.
 var eventAliases = map[string]string{
 	"http.compression_bomb_limit_reached": "compression_bomb", "ike.weak_crypto_no_auth": "weak_crypto_noauth", "ike.weak_crypto_no_dh": "weak_crypto_nodh",
 	"mdns.not_request": "not_a_request", "mdns.not_response": "not_a_response",
 }
 
-// isNeverRaised tells whether an event is known and never raised.
+// isNeverRaised reports whether an event is known but never raised.
 func isNeverRaised(protocol, event string) bool {
 	for name := range strings.FieldsSeq(neverRaisedAppEvents[protocol]) {
 		if name == event {
@@ -204,7 +206,7 @@ func isNeverRaised(protocol, event string) bool {
 	return false
 }
 
-// neverMatch makes the rule one that does not match.
+// neverMatch makes the rule never match.
 func (b *builder) neverMatch() {
 	b.needsPerPacketCheck = true
 	b.out.checks = append(b.out.checks, func(*Worker) bool { return false })

@@ -29,8 +29,8 @@ func fileKeywords() map[string]keyword {
 	}
 }
 
-// optFileText reads filename:[!]"text", fileext:[!]"text" and filemagic:[!]"text": part of the name or type, or the end of the name behind a dot,
-// without regard to case.
+// optFileText reads filename:[!]"text", fileext:[!]"text" and filemagic:[!]"text". They match, case-insensitively, a
+// part of the name or type, or the end of the name after a dot.
 func optFileText(name, prefix string, atEnd bool) func(*builder, rule.Option) error {
 	return func(b *builder, o rule.Option) error {
 		text, negated := strings.CutPrefix(o.Value, "!")
@@ -68,7 +68,8 @@ func (b *builder) addFileCheck(name string, dirs dirSet, test func(f *file.File)
 	b.out.txs = append(b.out.txs, c)
 }
 
-// optFileSize reads filesize:[to_server,|to_client,]condition. Of a file that is not complete only a lower bound can be told.
+// optFileSize reads filesize:[to_server,|to_client,]condition. For an incomplete file, only a lower bound can be
+// decided.
 func optFileSize(b *builder, o rule.Option) error {
 	dirs, value := bothDirs, o.Value
 	if side, rest, ok := strings.Cut(value, ","); ok {
@@ -115,7 +116,7 @@ func optFileDigest(kind string, sum func([]byte) []byte) func(*builder, rule.Opt
 				return false
 			}
 			digest := f.Sum(kind)
-			if digest == nil && !f.Cut() { // not computed as it passed, but all of it is here
+			if digest == nil && !f.Cut() { // not computed while streaming, but the whole file is available
 				digest = sum(f.Data)
 			}
 			return digest != nil && digests[string(digest)] != negated
@@ -124,7 +125,8 @@ func optFileDigest(kind string, sum func([]byte) []byte) func(*builder, rule.Opt
 	}
 }
 
-// optFileStore reads filestore[:direction[,scope]]: files of a transaction that matches are marked to be kept. It asks that there be a file.
+// optFileStore reads filestore[:direction[,scope]], which marks the files of a matching transaction for storage. The
+// rule matches only if there is a file.
 func optFileStore(b *builder, o rule.Option) error {
 	var dirs dirSet
 	scope := ""

@@ -47,7 +47,7 @@ func optFlow(b *builder, o rule.Option) error {
 		case "not_established":
 			s.notEstablished = true
 		case "stateless":
-			// No demand on the state.
+			// Any state matches.
 		case "only_stream":
 			s.wantsStream, s.onlyStream = true, true
 		case "no_stream":
@@ -102,7 +102,7 @@ func optFlowCount(get func(*flow.Flow) uint64) func(*builder, rule.Option) error
 	}
 }
 
-// optFlowSides reads flow.pkts:toserver,>3 and its like.
+// optFlowSides reads keywords such as flow.pkts:toserver,>3.
 func optFlowSides(get func(*flow.Counters) uint64) func(*builder, rule.Option) error {
 	return func(b *builder, o rule.Option) error {
 		side, text, ok := strings.Cut(o.Value, ",")
@@ -167,7 +167,8 @@ func optTCPSession(b *builder, o rule.Option) error {
 	return nil
 }
 
-// namedApps gives the flows that a name in app-layer-protocol stands for: unless exact, also those of the protocols that carry it.
+// namedApps returns the flow protocols that a name in app-layer-protocol covers. Unless exact is set, these include the
+// protocols that carry it.
 func (b *builder) namedApps(name string, exact bool) (appSet, error) {
 	app, ok := parseApp(name)
 	switch {
@@ -216,17 +217,18 @@ func optAppProto(b *builder, o rule.Option) error {
 		}
 		one, other := get(w)
 		if negated && one == flow.AppUnknown && other == flow.AppUnknown {
-			return false // what has not been told yet is not another protocol either
+			return false // an undetected protocol does not count as a different one
 		}
 		return (want.has(one) || want.has(other)) != negated
 	})
 	return nil
 }
 
-// has tells whether a set contains a protocol.
+// has reports whether the set contains a protocol.
 func (s appSet) has(app flow.App) bool { return s&appBit(app) != 0 }
 
-// appModes are the places where app-layer-protocol may look for a flow's protocol: one, or either of two. Never written.
+// appModes maps each mode of app-layer-protocol to the flow's protocols that it checks: one, or either of two. It is
+// read-only.
 var appModes = map[string]func(w *Worker) (one, other flow.App){
 	"final":     func(w *Worker) (flow.App, flow.App) { return w.f.App, cmp.Or(w.f.App, w.f.AppDir[w.dir]) },
 	"original":  func(w *Worker) (flow.App, flow.App) { return w.f.AppBefore, w.f.AppBefore },
@@ -238,5 +240,5 @@ var appModes = map[string]func(w *Worker) (one, other flow.App){
 	"either":    func(w *Worker) (flow.App, flow.App) { return w.f.AppDir[flow.ToServer], w.f.AppDir[flow.ToClient] },
 }
 
-// isEstablished tells whether flow:established holds for the packet being judged.
+// isEstablished reports whether flow:established holds for the current packet.
 func (w *Worker) isEstablished() bool { return w.f != nil && w.f.Established() }

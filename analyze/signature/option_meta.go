@@ -24,16 +24,16 @@ func metaKeywords() map[string]keyword {
 		"noalert":      {value: valueNone, parse: optNoAlert, addressOK: true},
 		"alert":        {value: valueNone, parse: optAlert, addressOK: true},
 		"requires":     {value: valueNeeded, parse: optRequires, addressOK: true},
-		"prefilter":    {value: valueNone, parse: ignore, addressOK: true}, // a hint on speed: ours are chosen without it
+		"prefilter":    {value: valueNone, parse: ignore, addressOK: true}, // a performance hint; this engine chooses prefilters itself
 		"config":       {value: valueNeeded, parse: optConfig},
-		"replace":      {value: valueNeeded, parse: ignore}, // for engines that pass packets on
+		"replace":      {value: valueNeeded, parse: ignore}, // for inline engines, which forward packets
 		"nfq_set_mark": {value: valueNeeded, parse: ignore}, // as above
 		"bypass":       {value: valueNone, parse: optBypass},
 		"tag":          {value: valueNeeded, parse: optTag, addressOK: true},
 	}
 }
 
-// ignore accepts a keyword that asks for nothing this engine does differently.
+// ignore accepts a keyword that has no effect in this engine.
 func ignore(*builder, rule.Option) error { return nil }
 
 func optMsg(b *builder, o rule.Option) error {
@@ -92,8 +92,8 @@ func optMetadata(b *builder, o rule.Option) error {
 	return nil
 }
 
-// Metadata gives what the rule says about itself by key. It is made anew each time: few rules ever alert, and a quarter of a million small strings and
-// maps would be looked at by every garbage collection.
+// Metadata returns the rule's metadata by key. It is parsed on each call: few rules ever alert, and keeping a quarter
+// of a million small strings and maps would slow every garbage collection.
 func (m *Meta) Metadata() map[string][]string {
 	var all map[string][]string
 	for item := range strings.SplitSeq(m.metadata, ",") {
@@ -122,7 +122,7 @@ func optNoAlert(b *builder, _ rule.Option) error {
 	return nil
 }
 
-// optAlert makes a pass rule say that it passed.
+// optAlert makes a pass rule also raise an alert.
 func optAlert(b *builder, _ rule.Option) error {
 	if b.out.NoAlert {
 		return errorAt(0, "alert and noalert exclude each other")
@@ -131,7 +131,8 @@ func optAlert(b *builder, _ rule.Option) error {
 	return nil
 }
 
-// optConfig reads config:logging disable,type tx,scope tx: the transaction becomes no event. Other settings are not changed by rules.
+// optConfig reads config:logging disable,type tx,scope tx, which suppresses the transaction's event. Rules cannot
+// change other settings.
 func optConfig(b *builder, o rule.Option) error {
 	parts := splitCommas(o.Value)
 	if len(parts) != 3 || strings.Join(strings.Fields(parts[0]), " ") != "logging disable" || strings.Join(strings.Fields(parts[1]), " ") != "type tx" {
@@ -146,14 +147,14 @@ func optConfig(b *builder, o rule.Option) error {
 	return nil
 }
 
-// engineMajor is the Suricata release whose rules we read.
+// engineMajor and engineMinor are the Suricata release whose rules this engine reads.
 const engineMajor, engineMinor = 8, 0
 
-// errUnmetRequirement says that a rule is for another engine.
+// errUnmetRequirement means that a rule is for another engine.
 var errUnmetRequirement = errors.New("the rule is for another engine")
 
-// hasUnmetRequirement tells whether the rule asks for what is not here: another version, a feature, a keyword. Such a rule is in the set and never judged; it is no
-// fault that the rest of it may not be understood.
+// hasUnmetRequirement reports whether the rule requires another version, or a feature or keyword that this engine
+// lacks. Such a rule is loaded but never matches, and it is not an error if the rest of it cannot be parsed.
 func (b *builder) hasUnmetRequirement() bool {
 	for _, o := range b.src.Options {
 		if o.Name == "requires" && errors.Is(optRequires(b, o), errUnmetRequirement) {
@@ -163,7 +164,7 @@ func (b *builder) hasUnmetRequirement() bool {
 	return false
 }
 
-// buildPlaceholder reads what the rule says about itself, and no more.
+// buildPlaceholder compiles only the rule's ids and message, into a rule that never matches.
 func (b *builder) buildPlaceholder() (*sig, *Refusal) {
 	for _, o := range b.src.Options {
 		switch o.Name {
@@ -180,7 +181,7 @@ func (b *builder) buildPlaceholder() (*sig, *Refusal) {
 	return s, nil
 }
 
-// optRequires reads what a rule asks of the engine; errUnmetRequirement when it is not here.
+// optRequires checks a rule's requirements on the engine, and returns errUnmetRequirement if one is not met.
 func optRequires(b *builder, o rule.Option) error {
 	for _, clause := range strings.Split(o.Value, ",") {
 		words := strings.Fields(clause)
@@ -203,13 +204,13 @@ func optRequires(b *builder, o rule.Option) error {
 				return errUnmetRequirement
 			}
 		default:
-			return errUnmetRequirement // as new as the engine it is for
+			return errUnmetRequirement // an unknown requirement is for a newer engine
 		}
 	}
 	return nil
 }
 
-// versionOK judges ">= 8", ">= 7.0.3 < 8" and "< 8 | >= 9".
+// versionOK evaluates version constraints such as ">= 8", ">= 7.0.3 < 8" and "< 8 | >= 9".
 func versionOK(text string) bool {
 	for _, alternative := range strings.Split(text, "|") {
 		ok := true
@@ -239,7 +240,7 @@ func versionOK(text string) bool {
 	return false
 }
 
-// compareVersion says whether our version is above (1), at (0) or below (-1) text.
+// compareVersion returns 1, 0 or -1 if the engine's version is above, equal to or below text.
 func compareVersion(text string) int {
 	ours := []int{engineMajor, engineMinor, 8}
 	for i, word := range strings.Split(text, ".") {

@@ -60,18 +60,18 @@ func hasMSS(p *packet.Packet) bool    { return p.Kind == packet.KindTCP && p.TCP
 func hasWScale(p *packet.Packet) bool { return p.Kind == packet.KindTCP && p.TCP.Options.HasWScale }
 func isTooBig(p *packet.Packet) bool  { return p.Kind == packet.KindICMPv6 && p.ICMP.Type == 2 }
 
-// addPacketCheck adds a condition on the packet itself, which the made-up packet at a flow's end never meets.
+// addPacketCheck adds a condition on the packet itself. The pseudo packet at a flow's end never meets it.
 func (b *builder) addPacketCheck(test func(p *packet.Packet) bool) {
 	b.out.realPacket, b.out.wantsPacket = true, true
-	b.needsPerPacketCheck = true // never once per flow
+	b.needsPerPacketCheck = true
 	b.out.checks = append(b.out.checks, func(w *Worker) bool { return test(w.p) })
 }
 
-// packetNumberKeyword makes a keyword out of a number of the packet.
+// packetNumberKeyword returns the parser of a keyword that tests a numeric field of the packet.
 func packetNumberKeyword(limit uint64, has func(*packet.Packet) bool, get func(*packet.Packet) uint64) func(*builder, rule.Option) error {
 	return func(b *builder, o rule.Option) error {
 		text := rule.Unquote(o.Value)
-		if sign, hex, ok := strings.Cut(text, "x"); ok && (sign == "" || sign == "!") { // as tos may be written
+		if sign, hex, ok := strings.Cut(text, "x"); ok && (sign == "" || sign == "!") { // tos allows the form xNN
 			text = sign + "0x" + hex
 		}
 		cond, err := number.Parse(text, limit)
@@ -92,13 +92,13 @@ func optDsize(b *builder, o rule.Option) error {
 	if maxSize, ok := cond.Max(); ok {
 		b.out.dsizeMax = int(maxSize)
 	}
-	if cond.Unlike() || !cond.Match(0) { // asks for bytes, so for some that may be looked at
+	if cond.Unlike() || !cond.Match(0) { // the rule needs bytes, so they must be inspectable
 		b.out.checks = append(b.out.checks, func(w *Worker) bool { return len(w.payload()) > 0 })
 	}
 	return nil
 }
 
-// flagLetters are TCP flags as rules write them. Never written.
+// flagLetters are the TCP flags as rules write them. It is read-only.
 var flagLetters = map[rune]uint8{
 	'F': packet.FIN, 'S': packet.SYN, 'R': packet.RST, 'P': packet.PSH, 'A': packet.ACK, 'U': packet.URG, 'E': packet.ECE, 'C': packet.CWR,
 	'1': packet.CWR, '2': packet.ECE, '0': 0,
@@ -145,8 +145,9 @@ func optFlags(b *builder, o rule.Option) error {
 	return nil
 }
 
-// passesFlagGroups tells whether a packet is among those that a rule on these flags is tried on, as in Suricata: one that names SYN, FIN or RST, even to exclude it,
-// never looks at packets with none of the three; nor one that names URG, ECE or CWR at packets with none of those.
+// passesFlagGroups reports whether a rule on the flags want is tried on a packet at all. As in Suricata, a rule that
+// names SYN, FIN or RST, even to exclude it, skips packets with none of the three. The same applies to URG, ECE and
+// CWR.
 func passesFlagGroups(have, want uint8) bool {
 	for _, group := range [...]uint8{packet.SYN | packet.FIN | packet.RST, packet.URG | packet.ECE | packet.CWR} {
 		if want&group != 0 && have&group == 0 {
@@ -170,7 +171,7 @@ func optFragBits(b *builder, o rule.Option) error {
 	for i, c := range o.Value {
 		switch toUpperRune(c) {
 		case '!', '*', '+':
-			if want == 0 { // behind the letters it says nothing
+			if want == 0 { // a modifier after the letters is ignored
 				mode = byte(c)
 			}
 		case 'M':
@@ -204,7 +205,7 @@ func optFragBits(b *builder, o rule.Option) error {
 		case '*':
 			return have&want != 0
 		case '+':
-			return have&want == want && have != want // and others
+			return have&want == want && have != want // at least one other bit must be set
 		}
 		return have == want
 	})
@@ -302,7 +303,7 @@ func optGeoIP(b *builder, o rule.Option) error {
 	return nil
 }
 
-// ipOptions are the names of IPv4 options with their type octets. Never written.
+// ipOptions maps the names of IPv4 options to their type octets. It is read-only.
 var ipOptions = map[string]uint8{
 	"rr": 7, "lsrr": 131, "eol": 0, "nop": 1, "ts": 68, "sec": 130, "ssrr": 137, "satid": 136, "esec": 133, "cipso": 134, "qs": 25, "rtralt": 148,
 }
@@ -322,7 +323,7 @@ func optIPOpts(b *builder, o rule.Option) error {
 	return nil
 }
 
-// hasIPOption walks IPv4 options.
+// hasIPOption reports whether the IPv4 options include the type want.
 func hasIPOption(options []byte, want uint8) bool {
 	for len(options) > 0 {
 		if options[0] == want {
@@ -396,10 +397,11 @@ func optL3Proto(b *builder, o rule.Option) error {
 	return nil
 }
 
-// rpcCallMin is a call of ONC RPC (RFC 5531) up to its procedure.
+// rpcCallMin is the size of an ONC RPC call (RFC 5531) up to and including its procedure number.
 const rpcCallMin = 24
 
-// optRPC reads rpc:program,version,procedure, the last two a number or *: a call of ONC RPC begins the packet.
+// optRPC reads rpc:program,version,procedure, where the last two are a number or *. It matches a packet that begins
+// with an ONC RPC call.
 func optRPC(b *builder, o rule.Option) error {
 	parts := splitCommas(o.Value)
 	if len(parts) > 3 {

@@ -22,7 +22,7 @@ func stateKeywords() map[string]keyword {
 	}
 }
 
-// bitCommand is what a rule does with a bit.
+// bitCommand is an operation on a bit.
 type bitCommand uint8
 
 const (
@@ -54,7 +54,7 @@ func isFlowbitsSet(value string) bool {
 	return strings.TrimSpace(command) == "set"
 }
 
-// bitUse says how a rule uses bits, for the order rules are judged in.
+// bitUse records whether a rule reads or changes bits, which affects the evaluation order.
 type bitUse uint8
 
 const (
@@ -105,7 +105,7 @@ func optFlowbits(b *builder, o rule.Option) error {
 	return nil
 }
 
-// defaultXbitTTL is how long an xbit lives without expire.
+// defaultXbitTTL is the lifetime of an xbit without expire.
 const defaultXbitTTL = 30 * time.Second
 
 // optXbits reads xbits:command,name,track ip_src|ip_dst|ip_pair|tx[,expire seconds].
@@ -157,7 +157,7 @@ func optXbits(b *builder, o rule.Option) error {
 	return nil
 }
 
-// addTxBit adds a bit of the transaction being judged.
+// addTxBit adds an operation on a bit of the current transaction.
 func (b *builder) addTxBit(command bitCommand, num uint32) error {
 	switch command {
 	case bitSet:
@@ -175,7 +175,7 @@ func (b *builder) addTxBit(command bitCommand, num uint32) error {
 	return nil
 }
 
-// defaultHostbitTTL is how long a hostbit lives without expire.
+// defaultHostbitTTL is the lifetime of a hostbit without expire.
 const defaultHostbitTTL = 300 * time.Second
 
 // optHostbits reads hostbits:command,name[,src|dst|both[,expire]].
@@ -222,7 +222,7 @@ func optHostbits(b *builder, o rule.Option) error {
 	return nil
 }
 
-// hostBits are the bits of hosts, in the worker's turn.
+// hostBits waits for the worker's turn and returns the shared bits of hosts.
 func (w *Worker) hostBits() *track.Bits {
 	w.waitTurn()
 	return &w.shared.bits
@@ -307,7 +307,7 @@ func optFlowint(b *builder, o rule.Option) error {
 	return nil
 }
 
-// flowintCompare are the comparing operations of flowint. Never written.
+// flowintCompare holds the comparison operations of flowint. It is read-only.
 var flowintCompare = map[string]func(a, b uint32) bool{
 	"==": func(a, b uint32) bool { return a == b }, "!=": func(a, b uint32) bool { return a != b },
 	"<": func(a, b uint32) bool { return a < b }, ">": func(a, b uint32) bool { return a > b },

@@ -15,12 +15,12 @@ func thresholdKeywords() map[string]keyword {
 	}
 }
 
-// trackWords say what a threshold counts per. Never written.
+// trackWords maps the values of track to the key by which a threshold counts. It is read-only.
 var trackWords = map[string]track.By{
 	"by_src": track.BySource, "by_dst": track.ByDestination, "by_both": track.ByBoth, "by_rule": track.ByRule, "by_flow": track.ByFlow,
 }
 
-// thresholdKinds are the types of threshold. Never written.
+// thresholdKinds are the types of threshold. It is read-only.
 var thresholdKinds = map[string]track.Kind{
 	"limit": track.Limit, "threshold": track.Threshold, "both": track.Both, "backoff": track.Backoff,
 }
@@ -35,7 +35,7 @@ func parseThreshold(words []string, needType bool) (spec track.Spec, err error) 
 	for _, word := range words {
 		name, value, _ := strings.Cut(strings.TrimSpace(word), " ")
 		value = strings.TrimSpace(value)
-		if len(seen) == partCount { // what stands behind the last part is not read, as in Suricata
+		if len(seen) == partCount { // text after the last part is ignored, as in Suricata
 			break
 		}
 		if len(seen) == partCount-1 {

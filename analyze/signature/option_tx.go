@@ -21,7 +21,8 @@ func txKeywords() map[string]keyword {
 	}
 }
 
-// fieldKeyword compiles a numeric or other condition of the tables of package field; done is false when it is none.
+// fieldKeyword compiles a numeric or other condition from the tables of package field. done is false if the option is
+// not one of them.
 func (b *builder) fieldKeyword(o rule.Option) (done bool, err error) {
 	c := txCheck{name: o.Name}
 	if by := fieldCatalog.numbers[o.Name]; by != nil {
@@ -37,7 +38,8 @@ func (b *builder) fieldKeyword(o rule.Option) (done bool, err error) {
 	return true, err
 }
 
-// addApps calls make for each protocol of a keyword. A protocol that cannot read the value is left out; when none can, that is the error.
+// addApps calls make for each protocol of a keyword. It skips a protocol that cannot parse the value, and returns the
+// first error if none can.
 func addApps[T any](c *txCheck, by map[flow.App]*T, make func(k *T) (appTest, error)) error {
 	var first error
 	for app := range flow.App(appsMax) {
@@ -110,7 +112,8 @@ func (b *builder) otherTests(c *txCheck, by map[flow.App]*field.Test, o rule.Opt
 	})
 }
 
-// optURILen reads urilen:condition[,norm|raw]: the length of http.uri or http.uri.raw. It ends a sticky buffer, as in Suricata: what follows is about the payload.
+// optURILen reads urilen:condition[,norm|raw], which tests the length of http.uri or http.uri.raw. As in Suricata it
+// ends a sticky buffer, so later keywords apply to the payload.
 func optURILen(b *builder, o rule.Option) error {
 	text, which, _ := strings.Cut(o.Value, ",")
 	cond, err := number.Parse(text, 65535)
@@ -130,14 +133,14 @@ func optURILen(b *builder, o rule.Option) error {
 	return optPktData(b, o)
 }
 
-// hook reads what stands behind the protocol in the header, as in http1:request_headers: the rule matches once on each transaction, while that side of it
-// is at that stage or when it has just passed it.
+// hook parses the hook after the protocol in the header, as in http1:request_headers. The rule then matches once per
+// transaction, while that side is at that stage or has just passed it.
 func (b *builder) hook(name string) error {
 	if b.txApps != 0 {
 		return b.addStage(name, atStage)
 	}
 	switch name {
-	case "all", "pre_flow", "pre_stream": // the last two are where a firewall drops early; all packets come by
+	case "all", "pre_flow", "pre_stream": // the last two are early drop points of a firewall; here they see all packets
 	case "flow_start":
 		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.f != nil && w.isFirstInDirection() })
 	default:
@@ -188,7 +191,7 @@ func (b *builder) addStage(name string, compile func(stages []field.Stage) appTe
 	return fmt.Errorf("%q is no stage of %s", name, protocol)
 }
 
-// atStage holds from the first of stages on, and is asked until the next one is reached.
+// atStage returns a test that holds from the first of stages on, and is evaluated until the next one is reached.
 func atStage(stages []field.Stage) appTest {
 	if len(stages) == 0 {
 		return appTest{test: func(*field.View) bool { return false }}
@@ -201,7 +204,7 @@ func atStage(stages []field.Stage) appTest {
 	return t
 }
 
-// beforeStage holds of a side that is seen before it has reached the first of stages.
+// beforeStage returns a test that holds for a side that has not reached the first of stages.
 func beforeStage(stages []field.Stage) appTest {
 	return appTest{test: func(v *field.View) bool { return !v.Tx.Complete(v.Dir) && v.Tx.Progress(v.Dir) < stages[0].Need }}
 }

@@ -14,7 +14,7 @@ const (
 	capturesMax  = 8  // of one expression
 )
 
-// variables are texts that expressions have captured, by the numbers of their names.
+// variables holds the texts that expressions have captured, by the numbers of their names.
 type variables map[uint32][]byte
 
 func (v *variables) set(name uint32, text []byte) {
@@ -26,7 +26,8 @@ func (v *variables) set(name uint32, text []byte) {
 	}
 }
 
-// variables gives those of the packet being judged ("pkt") or of its flow ("flow"), nil where it has no flow.
+// variables returns the variables of the current packet ("pkt") or of its flow ("flow"). For "flow" it returns nil if
+// the packet has no flow.
 func (w *Worker) variables(scope string) *variables {
 	switch {
 	case scope == "pkt":
@@ -40,7 +41,8 @@ func (w *Worker) variables(scope string) *variables {
 	return &w.rare().flowvars
 }
 
-// optVariable reads flowvar:name,content and pktvar:name,content: what was captured under that name holds the content.
+// optVariable reads flowvar:name,content and pktvar:name,content, which match if the text captured under that name
+// contains the content.
 func optVariable(b *builder, o rule.Option) error {
 	name, text, ok := strings.Cut(o.Value, ",")
 	if name = strings.TrimSpace(name); !ok || name == "" {
@@ -61,7 +63,7 @@ func optVariable(b *builder, o rule.Option) error {
 	return nil
 }
 
-// cutCaptures parts /expression/flags from the list of variables behind it, whose names may hold slashes.
+// cutCaptures splits /expression/flags from the list of variables that follows it, whose names may contain slashes.
 func cutCaptures(value string) (expression string, list []string) {
 	for at := 1; at < len(value); at++ {
 		if value[at] == '\\' {
@@ -80,7 +82,8 @@ func cutCaptures(value string) (expression string, list []string) {
 	return value, nil
 }
 
-// addCaptures has the groups of an expression kept when the rule matches: in the order of the list, or else those called flow_NAME and pkt_NAME.
+// addCaptures arranges for the groups of an expression to be stored when the rule matches: in the order of list, or
+// else the groups named flow_NAME and pkt_NAME.
 func (b *builder) addCaptures(step *inspect.Regex, pattern string, opt pcre.Options, list []string) error {
 	if len(list) == 0 && !strings.Contains(pattern, "<flow_") && !strings.Contains(pattern, "<pkt_") {
 		return nil

@@ -14,42 +14,45 @@ type Source struct {
 	Text string
 }
 
-// Options are what rules leave to the site.
+// Options are the site-specific settings for compiling rules.
 type Options struct {
 	// HomeNet and ExternalNet are address expressions; defaults: the private networks of RFC 1918, and any.
 	HomeNet     string
 	ExternalNet string
-	// Vars sets further variables, addresses and ports; names without the dollar sign. Those of Suricata's default configuration have
-	// its values unless set here.
+	// Vars sets further address and port variables, named without the dollar sign. The variables of Suricata's default
+	// configuration keep their defaults unless set here.
 	Vars map[string]string
 	// Classes sets classtypes on top of the built-in list.
 	Classes map[string]Class
-	// ReadFile reads a file a rule names. ruleFile is the Source's name. Nil refuses such rules.
+	// ReadFile reads a file that a rule names. ruleFile is the Source's name. If it is nil, such rules are rejected.
 	ReadFile func(ruleFile, name string) ([]byte, error)
-	// ReadState reads what Names.SaveDatasets has written under a name; nothing, without an error, when there is nothing yet. Nil: sets begin empty.
+	// ReadState reads the data that Names.SaveDatasets has written under a name. It returns no data and no error if
+	// there is none yet. If it is nil, sets begin empty.
 	ReadState func(name string) ([]byte, error)
-	// GeoIP gives the country of an address, two capital letters, "" when it is not known. Nil refuses rules that ask.
+	// GeoIP returns the country of an address as two capital letters, or "" if it is unknown. If it is nil, rules with
+	// geoip are rejected.
 	GeoIP func(netip.Addr) string
-	// Reputation answers iprep. Nil refuses such rules.
+	// Reputation provides the data for iprep. If it is nil, such rules are rejected.
 	Reputation Reputation
-	// Names keeps the identity of flowbits across sets. Nil makes a fresh one: right unless sets are swapped.
+	// Names keeps the identity of flowbits across sets. If it is nil a new one is used, which is correct unless sets
+	// are swapped.
 	Names *Names
 	// Thresholds is the text of a threshold.config, "" for none; ThresholdName is its path.
 	Thresholds    string
 	ThresholdName string
 
-	// watch is told of each option as its rule is built, for those who explain rules.
+	// watch is called for each option as its rule is built. The Explainer uses it.
 	watch func(b *builder, o rule.Option)
 }
 
-// Reputation is what iprep asks.
+// Reputation is the source of IP reputation data for iprep.
 type Reputation interface {
-	// Score gives the score of an address in a category, 0 when it is not listed; known is false for an unknown category.
+	// Score returns the score of an address in a category, or 0 if it is not listed.
 	Score(category string, addr netip.Addr) (score uint8)
 	Known(category string) bool
 }
 
-// ReputationLookup is a Reputation that can tell a score of 0 from an address that is not listed.
+// ReputationLookup is a Reputation that distinguishes a score of 0 from an address that is not listed.
 type ReputationLookup interface {
 	Lookup(category string, addr netip.Addr) (score uint8, listed bool)
 }
@@ -64,7 +67,7 @@ func lookupOf(rep Reputation) func(category string, addr netip.Addr) (uint8, boo
 	}
 }
 
-// defaultVars are those of Suricata's default configuration. Never written.
+// defaultVars are the variables of Suricata's default configuration. It is read-only.
 var defaultVars = map[string]string{
 	"HOME_NET": "[192.168.0.0/16,10.0.0.0/8,172.16.0.0/12]", "EXTERNAL_NET": "any",
 	"HTTP_SERVERS": "$HOME_NET", "SMTP_SERVERS": "$HOME_NET", "SQL_SERVERS": "$HOME_NET", "DNS_SERVERS": "$HOME_NET",
@@ -91,7 +94,8 @@ func (o *Options) lookup(name string) (string, bool) {
 	return v, ok
 }
 
-// addressCache shares the compiled form of equal expressions: a rule set has thousands of rules and a dozen of these.
+// addressCache shares the compiled form of equal expressions, because a rule set has thousands of rules but only a
+// dozen distinct expressions.
 type addressCache struct {
 	vars  address.Vars
 	sets  map[string]*address.Set
@@ -126,7 +130,7 @@ type Class struct {
 	Priority int
 }
 
-// classes are those of the classification.config that Suricata and ET Open ship. Never written.
+// classes are the classtypes of the classification.config that Suricata and ET Open ship. It is read-only.
 var classes = map[string]Class{
 	"not-suspicious": {"Not Suspicious Traffic", 3}, "unknown": {"Unknown Traffic", 3}, "bad-unknown": {"Potentially Bad Traffic", 2},
 	"attempted-recon": {"Attempted Information Leak", 2}, "successful-recon-limited": {"Information Leak", 2},

@@ -8,7 +8,7 @@ import (
 	"fengsui/capture/flow"
 )
 
-// finish turns the lists into parts and decides what kind of rule it is. It names the keyword at fault.
+// finish turns the lists into parts and classifies the rule. On error it also returns the offending keyword.
 func (b *builder) finish() (keyword string, err error) {
 	if b.out.SID == 0 {
 		return "sid", errors.New("rule has no sid")
@@ -18,7 +18,7 @@ func (b *builder) finish() (keyword string, err error) {
 	} else if b.inBase64Data {
 		return "base64_data", errors.New("nothing follows base64_data")
 	}
-	// A sticky buffer that nothing follows asks for nothing.
+	// A sticky buffer without keywords imposes no condition.
 	for _, l := range b.lists {
 		if err := b.addList(l); err != nil {
 			name := "content"
@@ -56,8 +56,8 @@ func (b *builder) addList(l *stepList) error {
 	return nil
 }
 
-// plan finds out on whose transactions the rule can match, and when: on those of the protocols that have all its keywords, in a direction that all
-// of them have.
+// plan determines on which transactions the rule can match, and when: on those of the protocols that have all its
+// keywords, in a direction that all the keywords support.
 func (b *builder) plan() (keyword string, err error) {
 	s := b.out
 	if len(s.parts) == 0 && len(s.txs) == 0 {
@@ -84,7 +84,7 @@ func (b *builder) plan() (keyword string, err error) {
 		}
 		apps &= c.apps
 	}
-	if apps.has(flow.AppDNS) { // nothing is asked of the stream that carries a message, and the message is judged by itself
+	if apps.has(flow.AppDNS) { // the DNS message is evaluated by itself, not the HTTP/2 stream that carries it
 		apps &^= appBit(flow.AppHTTP2)
 	}
 	badKeyword := ""
@@ -115,7 +115,7 @@ func (b *builder) plan() (keyword string, err error) {
 	return "", nil
 }
 
-// planFor makes the plan for one protocol; blame names the keyword that has no direction left.
+// planFor makes the plan for one protocol. badKeyword names the keyword that leaves no possible direction.
 func (b *builder) planFor(app flow.App) (p plan, badKeyword string) {
 	s := b.out
 	p = plan{app: app, dirs: s.dirs}
@@ -160,7 +160,7 @@ func (b *builder) planFor(app flow.App) (p plan, badKeyword string) {
 	return p, ""
 }
 
-// classify decides when the rule is judged.
+// classify determines the phase in which the rule is evaluated.
 func (b *builder) classify() (keyword string, err error) {
 	s := b.out
 	isTx := len(s.parts) > 0 || len(s.txs) > 0
@@ -182,10 +182,10 @@ func (b *builder) classify() (keyword string, err error) {
 		return "", nil
 	}
 	s.phase = phasePacket
-	s.realPacket = s.realPacket || b.streamSize // a transaction may be completed by a pseudo packet, and is judged there
+	s.realPacket = s.realPacket || b.streamSize // not for transaction rules, which are also evaluated on the pseudo packet that completes a transaction
 	s.protocolDetectionOnly = b.appProto && s.payload == nil && len(s.headers) == 0 && b.isProtocolOnly()
 	if s.payload == nil && len(s.headers) == 0 && !b.needsPerPacketCheck && b.isAddressOnly() {
-		// Rules with negated addresses are judged on every packet, there as here.
+		// As in Suricata, rules with negated addresses are evaluated on every packet.
 		if s.addressLike = s.src.Negated() || s.dst.Negated(); !s.addressLike {
 			s.phase = phaseAddress
 			return "", nil
@@ -200,7 +200,8 @@ func (b *builder) classify() (keyword string, err error) {
 	return "", nil
 }
 
-// isAddressOnly tells whether the rule only asks who talks to whom: such a rule is judged once per flow and direction, as in Suricata.
+// isAddressOnly reports whether the rule tests only the endpoints. Such a rule is evaluated once per flow and
+// direction, as in Suricata.
 func (b *builder) isAddressOnly() bool {
 	s := b.out
 	if s.apps != 0 || s.protos&protoPkt != 0 || s.dirs != bothDirs {
@@ -217,8 +218,9 @@ func (b *builder) isAddressOnly() bool {
 	return true
 }
 
-// isProtocolOnly tells whether a rule with app-layer-protocol asks for nothing else but a direction: it is judged when the protocol has been told, as in
-// Suricata. Anything that looks at packets or at the flow's state makes it a rule for every packet.
+// isProtocolOnly reports whether a rule with app-layer-protocol tests nothing else but a direction. As in Suricata,
+// such a rule is evaluated when the protocol is detected. Any test of packets or of the flow's state makes it a rule
+// for every packet.
 func (b *builder) isProtocolOnly() bool {
 	s := b.out
 	if s.apps != 0 || s.protos&protoPkt != 0 || s.established || s.notEstablished || s.onlyStream || s.wantsPacket || s.noFrag || s.onlyFrag {
@@ -249,7 +251,7 @@ func hasDepth(p *inspect.Program) bool {
 	return false
 }
 
-// needsEnd tells whether a program on a growing buffer can only be judged when all of it is there.
+// needsEnd reports whether a program on a growing buffer can only be evaluated when the buffer is complete.
 func needsEnd(p *inspect.Program) bool {
 	for _, step := range p.Steps() {
 		switch t := step.(type) {

@@ -8,16 +8,16 @@ import (
 	"fengsui/capture/flow"
 )
 
-// rareState is what the detector remembers of those few flows that a rare keyword has looked at.
+// rareState is the detector's state for the few flows that a rarely used keyword has inspected.
 type rareState struct {
 	tags           []flowTag
 	flowvars       variables
 	rates          [2]rateWindow
 	elephant       [2]bool
-	appEventSeenAt [8]uint64 // packets the flow had, plus one, when each event of protocol recognition was first seen
+	appEventSeenAt [8]uint64 // the flow's packet count, plus one, when each protocol detection event was first seen
 }
 
-// rare gives the flow's rare state, made when first needed.
+// rare returns the flow's rare state, creating it on first use.
 func (w *Worker) rare() *rareState {
 	fs := w.state()
 	if fs.rare == nil {
@@ -26,7 +26,7 @@ func (w *Worker) rare() *rareState {
 	return fs.rare
 }
 
-// raisedNow tells, once per flow, that an event of protocol recognition has come up: on the packet on which it is first asked for.
+// raisedNow reports a protocol detection event once per flow, on the packet on which it is first queried.
 func (w *Worker) raisedNow(e flow.AppEvent) bool {
 	seen := &w.rare().appEventSeenAt[bits.TrailingZeros8(uint8(e))&7]
 	now := w.f.Count[flow.ToServer].Packets + w.f.Count[flow.ToClient].Packets + 1
@@ -36,7 +36,7 @@ func (w *Worker) raisedNow(e flow.AppEvent) bool {
 	return *seen == now
 }
 
-// A direction of a flow that carries so many bytes within such a time makes the flow an elephant.
+// A flow is an elephant if one direction carries this many bytes within this time.
 const (
 	elephantBytes = 1 << 30
 	elephantTime  = 10 * time.Second
@@ -48,13 +48,13 @@ type rateWindow struct {
 	bytes uint64
 }
 
-// isElephant tells whether a direction has ever been so fast, looking at it now.
+// isElephant updates the rate of a direction and reports whether it has ever reached the elephant rate.
 func (w *Worker) isElephant(dir flow.Direction) bool {
 	r, have := w.rare(), w.f.Count[dir].Bytes
 	x := &r.rates[dir]
 	if now := w.p.Time; now.Sub(x.start) > elephantTime {
 		x.start, x.bytes = now, have
-		if now.Sub(w.f.First) <= elephantTime { // a flow seen from its start on counts from its start on
+		if now.Sub(w.f.First) <= elephantTime { // a young flow is measured from its start
 			x.start, x.bytes = w.f.First, 0
 		}
 	}
@@ -82,7 +82,7 @@ func optElephant(b *builder, o rule.Option) error {
 	return nil
 }
 
-// optBypass lets the rest of a flow go once the rule has matched on it.
+// optBypass stops inspection of the rest of a flow once the rule has matched on it.
 func optBypass(b *builder, _ rule.Option) error {
 	b.out.effects = append(b.out.effects, func(w *Worker) {
 		if w.f != nil {

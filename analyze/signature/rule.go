@@ -11,7 +11,7 @@ import (
 	"fengsui/capture/packet"
 )
 
-// Action is what a rule asks for. The order is the order rules are judged in.
+// Action is a rule's action. The constants are in the order in which rules are evaluated.
 type Action uint8
 
 // Actions.
@@ -22,7 +22,7 @@ const (
 	Alert
 )
 
-// String is the action's word in a rule.
+// String returns the action's keyword in a rule.
 func (a Action) String() string {
 	switch a {
 	case Pass:
@@ -35,7 +35,7 @@ func (a Action) String() string {
 	return "alert"
 }
 
-// Meta is what a rule says about itself.
+// Meta holds the descriptive fields of a rule.
 type Meta struct {
 	Action       Action
 	GID          uint32
@@ -80,13 +80,13 @@ const (
 	protoICMPv6
 	protoSCTP
 	protoOther // any other IP protocol
-	protoV4    // asked for by ipv4: nothing else
+	protoV4    // restricts the rule to IPv4
 	protoV6
 	protoAnyIP = protoTCP | protoUDP | protoICMP | protoICMPv6 | protoSCTP | protoOther
 	protoPkt   = protoSet(1 << 8) // pkthdr: packets without IP too
 )
 
-// phase says when a rule is judged.
+// phase is the stage at which a rule is evaluated.
 type phase uint8
 
 const (
@@ -95,41 +95,41 @@ const (
 	phaseTx                   // on transactions
 )
 
-// check is a condition on the packet, the flow, or what has been remembered.
+// check is a condition on the packet, the flow, or stored state.
 type check func(w *Worker) bool
 
-// effect is done when a rule has matched.
+// effect is a side effect that runs when a rule has matched.
 type effect func(w *Worker)
 
-// part is the byte keywords of one buffer.
+// part holds the byte keywords of one buffer.
 type part struct {
 	buffer     *buffer
 	transforms []transform.Func
 	names      string // of the transforms, part of the buffer's identity
 	program    *inspect.Program
 	absent     bool // matches when the buffer is not there
-	orElse     bool // … or when the program matches
+	orElse     bool // with absent: also matches when the program matches
 }
 
-// txCheck is a condition on a transaction that is no byte keyword, by protocol.
+// txCheck is a condition on a transaction other than a byte keyword, with a test for each protocol.
 type txCheck struct {
 	name              string
 	apps              appSet
 	tests             []appTest
-	needsCompleteSide bool // can only be judged when the side is complete
+	needsCompleteSide bool // can only be evaluated when the side is complete
 }
 
-// appTest is what a txCheck asks of one protocol's transactions.
+// appTest is the test of a txCheck for one protocol's transactions.
 type appTest struct {
 	app   flow.App
 	dirs  dirSet
 	need  [2]int
-	late  bool // may become true later: judged again until the side is complete
-	until int  // or until it was judged at this progress; 0 is the end
+	late  bool // may become true later, so it is evaluated again until the side is complete
+	until int  // with late: stop after an evaluation at this progress; 0 is the end
 	test  func(v *field.View) bool
 }
 
-// testFor gives the test for a protocol.
+// testFor returns the test for a protocol.
 func (c *txCheck) testFor(app flow.App) *appTest {
 	for i := range c.tests {
 		if c.tests[i].app == app {
@@ -139,20 +139,20 @@ func (c *txCheck) testFor(app flow.App) *appTest {
 	return nil
 }
 
-// plan says when a rule on transactions is judged on those of one protocol.
+// plan specifies when a transaction rule is evaluated on the transactions of one protocol.
 type plan struct {
 	app   flow.App
 	dirs  dirSet
-	need  [2]int // progress of each side before the rule can be judged
-	grows bool   // a buffer of it may still grow after that
-	late  bool   // a condition of it may become true later: judged again until the side is complete
-	until int    // or until it was judged at this progress; 0 is the end
+	need  [2]int // progress that each side must reach before the rule can be evaluated
+	grows bool   // one of its buffers may still grow after that
+	late  bool   // a condition may become true later, so it is evaluated again until the side is complete
+	until int    // with late: stop after an evaluation at this progress; 0 is the end
 }
 
 // sig is one compiled rule.
 type sig struct {
 	Meta
-	num   uint32 // index in Set.sigs: the order rules are judged in
+	num   uint32 // index in Set.sigs, which is the evaluation order
 	phase phase
 
 	protos           protoSet
@@ -161,27 +161,27 @@ type sig struct {
 	srcPort, dstPort *address.Ports
 	dirs             dirSet
 	bothSidesOfTx    bool // => rules: one transaction, both sides
-	bothWays         bool // <> rules: judged with the ends exchanged too
+	bothWays         bool // <> rules: also evaluated with source and destination swapped
 
 	established, notEstablished bool
 	wantsPacket, wantsStream    bool
-	realPacket                  bool // cannot match the made-up packet at the end of a flow
+	realPacket                  bool // cannot match the pseudo packet at the end of a flow
 	noFrag, onlyFrag            bool
-	onlyStream                  bool // never looks at single packets
-	matchesEmpty                bool // its payload keywords hold of no bytes
-	addressLike                 bool // would be judged once per flow but for a negated address
-	protocolDetectionOnly       bool // only protocol recognition: on the packet that decides it
+	onlyStream                  bool // never inspects single packets
+	matchesEmpty                bool // its payload keywords match an empty payload
+	addressLike                 bool // would be evaluated once per flow if it had no negated address
+	protocolDetectionOnly       bool // evaluated only on the packet that decides the protocol
 
 	checks              []check
 	payload             *inspect.Program // on packet or stream bytes
 	anchored            bool             // payload has depth or offset
-	usesAbsoluteOffsets bool             // some keyword on payload counts from its start
+	usesAbsoluteOffsets bool             // some payload keyword counts from the start of the payload
 	dsizeMax            int              // the longest packet payload that dsize allows; 0: no bound
 	headers             []part           // packet header buffers
 	parts               []part           // transaction buffers
 	txs                 []txCheck
-	plans               []plan // phaseTx: one for each protocol whose transactions it looks at
-	needsCompleteSide   bool   // says what must not be there, or where the end is: judged when the side is complete
+	plans               []plan // phaseTx: one for each protocol whose transactions it inspects
+	needsCompleteSide   bool   // tests for absence or for the end of a buffer
 
 	dce        bool // reads numbers in the byte order of a DCE/RPC call
 	effects    []effect
@@ -193,7 +193,7 @@ type sig struct {
 	suppress   []suppression
 }
 
-// plan gives the rule's plan for transactions of a protocol, nil when it does not look at them.
+// plan returns the rule's plan for transactions of a protocol, or nil if it does not inspect them.
 func (s *sig) plan(app flow.App) *plan {
 	for i := range s.plans {
 		if s.plans[i].app == app {
@@ -203,12 +203,12 @@ func (s *sig) plan(app flow.App) *plan {
 	return nil
 }
 
-// Refusal says why a rule is not loaded. SID is 0 when it could not be read.
+// Refusal explains why a rule was not loaded. SID is 0 if it could not be parsed.
 type Refusal struct {
 	File    string
 	Line    int
 	Column  int
 	SID     uint32
-	Keyword string // "" when the rule's form is at fault
+	Keyword string // "" for an error in the rule's syntax
 	Reason  string
 }

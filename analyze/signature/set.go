@@ -10,7 +10,7 @@ import (
 	"fengsui/capture/packet"
 )
 
-// packetKind groups packets by what rules they can meet.
+// packetKind groups packets by the rules that can apply to them.
 type packetKind uint8
 
 const (
@@ -24,7 +24,7 @@ const (
 	kindCount
 )
 
-// kindBits gives the rule protocol of each packet kind. Never written.
+// kindBits maps each packet kind to its rule protocol. It is read-only.
 var kindBits = [kindCount]protoSet{protoTCP, protoUDP, protoICMP, protoICMPv6, protoSCTP, protoOther, protoPkt}
 
 func kindOf(p *packet.Packet) packetKind {
@@ -58,20 +58,20 @@ func kindOf(p *packet.Packet) packetKind {
 
 const appsMax = 64
 
-// txGroup is what the transactions of one protocol and direction are tried against.
+// txGroup holds the rules and prefilters for the transactions of one protocol and direction.
 type txGroup struct {
-	fixed       []bufferPrefilter // buffers that are final once there, by needed progress
+	fixed       []bufferPrefilter // buffers that are final once present, by needed progress
 	growing     []growingBuffer   // bodies
 	patternless []patternlessRule // rules without a pattern, by needed progress
 }
 
-// growingBuffer is a buffer that gains bytes, with the prefilters over it: as it is, and transformed.
+// growingBuffer is a buffer that gains bytes over time, with the prefilters over its raw and transformed forms.
 type growingBuffer struct {
 	field  *field.Buffer
 	tables []bufferPrefilter
 }
 
-// patternlessRule is a rule without a pattern and the progress from which on it may be judged.
+// patternlessRule is a rule without a prefilter pattern, with the progress from which it can be evaluated.
 type patternlessRule struct {
 	num  uint32
 	need int
@@ -87,15 +87,15 @@ func (g *txGroup) addGrowing(t bufferPrefilter) {
 	g.growing = append(g.growing, growingBuffer{field: t.field, tables: []bufferPrefilter{t}})
 }
 
-// group is what packets of one kind and direction are tried against.
+// group holds the rules and prefilters for the packets of one kind and direction.
 type group struct {
-	address       []uint32 // judged once per flow
-	patternless   ruleList // judged on every packet
+	address       []uint32 // evaluated once per flow
+	patternless   ruleList // evaluated on every packet
 	packet        *slot    // payload of single packets
-	unstreamed    *slot    // payload of packets that are in no stream, by rules that prefer streams
+	unstreamed    *slot    // payload of packets that are in no stream, for rules that prefer streams
 	stream        *slot    // stream chunks
-	chunked       ruleList // rules without a pattern that look at stream chunks or payload
-	txNeedsChunks bool     // a rule found by its transaction looks at stream chunks too
+	chunked       ruleList // rules without a pattern that inspect stream chunks or payload
+	txNeedsChunks bool     // a rule that is prefiltered on its transaction also inspects stream chunks
 }
 
 // Set is a compiled rule set, immutable and safe for concurrent use.
@@ -104,14 +104,14 @@ type Set struct {
 	loaded int
 	groups [kindCount][2]group
 	txs    [appsMax][2]txGroup
-	tables tables // of payload patterns, made as classes of traffic come
-	frames bool   // some rule looks at records as they were sent
+	tables tables // of payload patterns, built lazily for each class of traffic
+	frames bool   // some rule inspects raw records
 }
 
 // Len is the number of rules; a <> rule counts once.
 func (s *Set) Len() int { return s.loaded }
 
-// Rules calls visit for each rule in the order they are judged in.
+// Rules calls visit for each rule, in evaluation order.
 func (s *Set) Rules(visit func(m *Meta)) {
 	for _, r := range s.sigs {
 		if !r.Duplicate {
@@ -123,7 +123,7 @@ func (s *Set) Rules(visit func(m *Meta)) {
 // assembler builds the tables of a set.
 type assembler struct {
 	set      *Set
-	packets  [kindCount][2][3]slot // packet, loose, stream
+	packets  [kindCount][2][3]slot // packet, unstreamed, stream
 	patterns map[tableKey]*prefilter.Builder
 	parts    map[tableKey]part
 }
@@ -179,7 +179,7 @@ func (a *assembler) eachGroup(s *sig, visit func(g *group, kind packetKind, dir 
 	}
 }
 
-// inspectsRecords tells whether a rule needs what parsers keep of records.
+// inspectsRecords reports whether a rule needs the raw records that parsers keep.
 func (s *sig) inspectsRecords() bool {
 	for i := range s.parts {
 		for _, f := range s.parts[i].buffer.byApp {
@@ -191,7 +191,8 @@ func (s *sig) inspectsRecords() bool {
 	return false
 }
 
-// keepChunks has stream chunks kept for a rule on transactions that looks at them, though no pattern of it is searched there.
+// keepChunks makes workers keep stream chunks for a transaction rule that inspects them, although its pattern is not
+// searched there.
 func (a *assembler) keepChunks(s *sig) {
 	if s.payload != nil {
 		a.eachGroup(s, func(g *group, _ packetKind, _ int) { g.txNeedsChunks = true })

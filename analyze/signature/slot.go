@@ -9,16 +9,16 @@ import (
 	"fengsui/capture/flow"
 )
 
-// slot is the payload patterns that one kind of packets meets in one direction and place (packet, stream chunk). Rules ask
-// for protocols and ports, so packets of one class (protocol, class of either port) meet the same few of them: each class
-// has a table of just these, made when its first packet comes, by whichever worker has it.
+// slot holds the payload patterns for one kind of packet, direction and source (packet or stream chunk). Rules specify
+// protocols and ports, so only a few patterns apply to each class of packets (protocol, class of either port). Each
+// class has a table of just those, built by the worker that sees its first packet.
 type slot struct {
 	entries   []slotEntry
-	fullTable *prefilter.Table // of all, when there are too many classes
-	apps      appSet           // protocols that its rules tell apart
+	fullTable *prefilter.Table // all patterns, for when there are too many classes
+	apps      appSet           // protocols that its rules distinguish
 	dst, src  portClasses
-	number    uint8 // among the slots of its set
-	tcp       bool  // it tells established flows from others, as nearly all rules on TCP do
+	number    uint8 // index among the slots of its set
+	tcp       bool  // distinguishes established flows from others, as nearly all TCP rules do
 }
 
 // slotEntry is a rule's pattern.
@@ -27,13 +27,14 @@ type slotEntry struct {
 	sig     *sig
 }
 
-// classKey names a table of a slot: its number, the protocol, and the classes of both ports.
+// classKey identifies a table by its slot's number, the protocol, and the classes of both ports.
 type classKey uint64
 
 // notEstablished marks the key of packets outside established flows.
 const notEstablished classKey = 1 << 48
 
-// key names the table for a protocol, AppUnknown for one that no rule of the slot asks for, and classes of ports.
+// key returns the key of the table for a protocol and port classes. app is AppUnknown for a protocol that no rule of
+// the slot names.
 func (s *slot) key(app flow.App, dst, src uint16) classKey {
 	return classKey(s.number)<<40 | classKey(app)<<32 | classKey(dst)<<16 | classKey(src)
 }
@@ -41,9 +42,9 @@ func (s *slot) key(app flow.App, dst, src uint16) classKey {
 // tablesMax bounds the tables of a set.
 const tablesMax = 1024
 
-// portClasses parts ports into classes that no rule of a slot tells apart.
+// portClasses partitions ports into classes that no rule of a slot distinguishes.
 type portClasses struct {
-	classOf []uint16 // class by port; nil: all ports are alike
+	classOf []uint16 // by port; nil: all ports are in one class
 	ports   []uint16 // the lowest port of each class
 }
 
@@ -54,7 +55,7 @@ func (c *portClasses) class(port uint16) uint16 {
 	return c.classOf[port]
 }
 
-// port gives a port of a class.
+// port returns a representative port of a class.
 func (c *portClasses) port(class uint16) uint16 {
 	if c.classOf == nil {
 		return 0
@@ -62,7 +63,7 @@ func (c *portClasses) port(class uint16) uint16 {
 	return c.ports[class]
 }
 
-// classifyPorts finds the classes that sets of ports make.
+// classifyPorts computes the equivalence classes of ports under the given sets.
 func classifyPorts(sets []*address.Ports) portClasses {
 	var c portClasses
 	edges := []int{0}
@@ -140,20 +141,20 @@ func (s *slot) build(cache *prefilter.Cache, n int, fits func(x *sig) bool) *pre
 	return b.BuildShared(cache)
 }
 
-// tables are those of a set that have been made. Workers share them and remember for themselves which they have asked for.
+// tables caches the class tables of a set. Workers share it, and each also caches the tables that it has requested.
 type tables struct {
 	mu      sync.Mutex
 	classes map[classKey]*prefilter.Table
-	members map[membersKey]*prefilter.Table // by the rules that are in: many classes have the same
+	members map[membersKey]*prefilter.Table // by member rules, because many classes have the same
 	cache   prefilter.Cache
 }
 
 type membersKey struct {
 	slot    *slot
-	members string // a bit an entry
+	members string // one bit per entry
 }
 
-// get gives the table of a class, made when nobody has asked for it yet; nil when no rule is for it.
+// get returns the table of a class, building it on first use. It returns nil if no rule applies to the class.
 func (t *tables) get(s *slot, k classKey) *prefilter.Table {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -169,13 +170,13 @@ func (t *tables) get(s *slot, k classKey) *prefilter.Table {
 	return t.make(s, k)
 }
 
-// make makes the table of a class; called with mu held.
+// make builds the table of a class. The caller holds mu.
 func (t *tables) make(s *slot, k classKey) *prefilter.Table {
 	app, dst, src := flow.App(k>>32), s.dst.port(uint16(k>>16)), s.src.port(uint16(k))
 	in, n := make([]byte, (len(s.entries)+7)/8), 0
 	for i := range s.entries {
 		x := s.entries[i].sig
-		if k&notEstablished != 0 && x.established && x.phase == phasePacket { // a rule on transactions is held to its flow keyword later
+		if k&notEstablished != 0 && x.established && x.phase == phasePacket { // a transaction rule's flow keyword is checked later
 			continue
 		}
 		if (x.apps == 0 || app != flow.AppUnknown && x.apps&appBit(app) != 0) && x.dstPort.Contains(dst) && x.srcPort.Contains(src) {
@@ -205,7 +206,7 @@ const (
 	recentUsed classKey = 1 << 49
 )
 
-// tableFor gives the table for the packet being judged, nil when no rule of the slot can match on it.
+// tableFor returns the table for the current packet, or nil if no rule of the slot can match it.
 func (w *Worker) tableFor(s *slot) *prefilter.Table {
 	if !prefilter.Parted {
 		return s.fullTable
@@ -226,7 +227,7 @@ func (w *Worker) tableFor(s *slot) *prefilter.Table {
 	return r.table
 }
 
-// classTable gives the table of a class, without the set's lock if the worker has asked before.
+// classTable returns the table of a class, without taking the set's lock if the worker has requested it before.
 func (w *Worker) classTable(s *slot, k classKey) *prefilter.Table {
 	t, ok := w.tables[k]
 	if ok {
@@ -240,7 +241,7 @@ func (w *Worker) classTable(s *slot, k classKey) *prefilter.Table {
 	return t
 }
 
-// ruleList is rules without a pattern. Most name a port, so a bitmap of ports spares most packets a look at them.
+// ruleList holds rules without a pattern. Most name a port, so a bitmap of ports lets most packets skip them.
 type ruleList struct {
 	anyPort  []uint32
 	ported   []uint32
@@ -273,7 +274,7 @@ func (l *ruleList) add(s *sig) {
 	}
 }
 
-// gatherList makes candidates of the rules whose protocol and ports fit the packet.
+// gatherList adds to the candidates the rules whose protocol and ports match the packet.
 func (w *Worker) gatherList(l *ruleList) {
 	w.gatherQuick(l.anyPort)
 	if l.ported != nil && (l.dst.has(w.p.DstPort) || l.src.has(w.p.SrcPort)) {

@@ -12,13 +12,14 @@ import (
 	"fengsui/capture/packet"
 )
 
-// TaggedPacket takes a packet that follows an alert whose rule has a tag: the packet, its flow (nil when it has none), and the rule.
+// TaggedPacket is called for a packet that follows an alert whose rule has a tag. It gets the packet, its flow (nil if
+// it has none), and the rule.
 type TaggedPacket func(p *packet.Packet, f *flow.Flow, gid, sid uint32)
 
-// OnTagged makes the worker show packets that rules have tagged. Without it tags do nothing.
+// OnTagged sets the callback for packets that rules have tagged. Without one, tags have no effect.
 func (w *Worker) OnTagged(report TaggedPacket) { w.tagged = report }
 
-// tagMetric is what a tag counts.
+// tagMetric is the unit that a tag counts.
 type tagMetric uint8
 
 const (
@@ -27,10 +28,10 @@ const (
 	tagSeconds
 )
 
-// defaultTagPackets is how many packets a tag without count lasts.
+// defaultTagPackets is the number of packets for which a tag without a count lasts.
 const defaultTagPackets = 256
 
-// tagsMax bounds the tags of one flow or host; hostsTaggedMax the hosts.
+// tagsMax limits the tags of one flow or host, and hostsTaggedMax the tagged hosts.
 const (
 	tagsMax        = 32
 	hostsTaggedMax = 1 << 16
@@ -39,21 +40,21 @@ const (
 // tagSpec is a tag keyword.
 type tagSpec struct {
 	host   bool
-	source bool // host: the packet's source rather than its destination
+	source bool // for host: the packet's source rather than its destination
 	metric tagMetric
 	count  uint64
 }
 
-// flowTag is a tag at work.
+// flowTag is an active tag.
 type flowTag struct {
 	gid, sid uint32
 	metric   tagMetric
 	left     uint64    // packets or bytes
-	until    time.Time // seconds
+	until    time.Time // for the metric seconds
 	since    uint64    // number of the packet that began it
 }
 
-// consume tells whether the packet falls under the tag, and takes it off; over tells that the tag is used up.
+// consume reports whether the tag applies to the packet and whether it is exhausted, and deducts the packet from it.
 func (t *flowTag) consume(p *packet.Packet) (applies, exhausted bool) {
 	if p.Number == t.since || p.Pseudo {
 		return false, false
@@ -75,12 +76,12 @@ func (t *flowTag) consume(p *packet.Packet) (applies, exhausted bool) {
 
 // hostTags are the tags of hosts, shared by the workers of an engine.
 type hostTags struct {
-	active atomic.Int64 // hosts in the map, so that packets need not ask
+	active atomic.Int64 // len(hosts), so that packets can skip the lock
 	mu     sync.Mutex
 	hosts  map[netip.Addr][]flowTag
 }
 
-// startTags begins the tags of a rule that has alerted.
+// startTags activates the tags of a rule that has alerted.
 func (w *Worker) startTags(s *sig) {
 	if w.tagged == nil {
 		return
@@ -131,7 +132,7 @@ func (h *hostTags) add(addr netip.Addr, t flowTag) {
 	h.active.Store(int64(len(h.hosts)))
 }
 
-// reportTagged shows the packet for each tag it falls under.
+// reportTagged reports the packet once for each tag that applies to it.
 func (w *Worker) reportTagged() {
 	if w.tagged == nil {
 		return

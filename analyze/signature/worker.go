@@ -15,8 +15,8 @@ import (
 	"fengsui/capture/stream"
 )
 
-// Shared is what the workers of one engine have in common: counts and bits that belong to hosts, not flows. It outlives the sets. The zero value
-// is ready.
+// Shared is the state that the workers of one engine have in common: counts and bits that belong to hosts rather than
+// flows. It outlives the sets. The zero value is ready to use.
 type Shared struct {
 	thresholds track.Thresholds
 	rates      track.Rate
@@ -25,38 +25,40 @@ type Shared struct {
 	cut        atomic.Uint64
 }
 
-// Cut is how many searches of workers were cut short because they would have taken too long: their rules were taken not to match.
+// Cut returns how many searches were aborted because they would have taken too long. Their rules counted as not
+// matching.
 func (s *Shared) Cut() uint64 { return s.cut.Load() }
 
-// Lost is how many counts and bits of hosts were forgotten before their time because there were too many.
+// Lost returns how many counts and bits of hosts were evicted early because there were too many.
 func (s *Shared) Lost() uint64 { return s.thresholds.Lost() + s.rates.Lost() + s.bits.Lost() }
 
-// Limit sets how many thresholds, rate filters and bits are held, each. Call it before the first worker runs.
+// Limit sets the capacity of each of the tables of thresholds, rate filters and bits. Call it before the first worker
+// runs.
 func (s *Shared) Limit(entries int) {
 	s.thresholds.Limit(entries)
 	s.rates.Limit(entries)
 	s.bits.Limit(entries)
 }
 
-// Held is how many entries the fullest of the three holds.
+// Held returns the number of entries in the fullest of the three tables.
 func (s *Shared) Held() int { return max(s.thresholds.Len(), s.rates.Len(), s.bits.Len()) }
 
 // Stats counts a worker's work.
 type Stats struct {
-	Packets    uint64 // packets judged
-	Candidates uint64 // rules the prefilters and the lists without pattern brought up
+	Packets    uint64 // packets evaluated
+	Candidates uint64 // rules selected by the prefilters and by the lists of rules without a pattern
 	Matches    uint64 // rules that matched
 	Alerts     uint64 // alerts emitted
 	Overflow   uint64 // alerts beyond alertsPerPacketMax
-	Steps      uint64 // that took: patterns compared, keywords tried, turns of expressions; the same in every run
-	GivenUp    uint64 // regular expressions that had used up their steps
-	Exceeds    uint64 // searches cut off
+	Steps      uint64 // deterministic work count: patterns compared, keywords tried, regular expression steps
+	GivenUp    uint64 // regular expressions that exhausted their step budget
+	Exceeds    uint64 // searches that were aborted
 }
 
 // alertsPerPacketMax is how many alerts one packet may raise, as in Suricata.
 const alertsPerPacketMax = 15
 
-// Worker judges the flows of one goroutine. It has the methods of capture's pipeline.Inspector.
+// Worker evaluates the flows of one goroutine. It implements capture's pipeline.Inspector.
 type Worker struct {
 	set           *Set
 	shared        *Shared
@@ -76,17 +78,17 @@ type Worker struct {
 	input          inspect.Buffer // of the program being tried
 	value          []byte         // built by buffer getters
 	transformed    [2][]byte      // results of transforms
-	chunks         []chunk        // of the packet being judged
-	bytes          []byte         // behind chunks
-	views          []txView       // transactions that advanced on it
-	other          field.View     // the other side of the transaction being judged
-	currentTxApp   appSet         // the protocol of that transaction, which its flow may have left behind by an upgrade
+	chunks         []chunk        // of the current packet
+	bytes          []byte         // backing storage for chunks
+	views          []txView       // transactions that advanced on the current packet
+	other          field.View     // the other side of the current transaction
+	currentTxApp   appSet         // the protocol of that transaction, which differs from its flow's after an upgrade
 	matched        []match
-	currentTxState *txState                      // of the transaction being judged
-	freeTxStates   []*txState                    // to be used again
-	tables         map[classKey]*prefilter.Table // those of the set it has asked for
-	recent         [1 << recentBits]recentTable  // the latest of them, by ports
-	reportedCut    uint64                        // searches of scratch that were cut short, as far as shared knows
+	currentTxState *txState
+	freeTxStates   []*txState                    // for reuse
+	tables         map[classKey]*prefilter.Table // local cache of the set's class tables
+	recent         [1 << recentBits]recentTable  // the most recently used of them, by ports
+	reportedCut    uint64                        // aborted searches that have been added to shared
 	tagged         TaggedPacket
 	costs          []Cost // by rule number of the set; nil unless Profile is on
 	gate           func() // waits for other workers, see Gate
@@ -95,40 +97,41 @@ type Worker struct {
 	pktvarsOf uint64 // the packet they belong to, by Stats.Packets
 }
 
-// chunk is a piece of stream kept until the packet is judged.
+// chunk is a piece of stream that is kept until the packet is evaluated.
 type chunk struct {
 	from, to int // in Worker.bytes
-	seen     int // bytes at its start that have been judged before
+	seen     int // leading bytes that have been evaluated before
 }
 
-// match is a rule that matched on the packet being judged.
+// match is a rule that matched on the current packet.
 type match struct {
 	sig       *sig
 	tx        proto.Transaction
 	wholeFlow bool // its action applies to the flow
 }
 
-// flowState is what the detector remembers of a flow.
+// flowState is the detector's state for a flow.
 type flowState struct {
 	flowbits       []uint32
 	ints           map[uint32]uint32
-	set            *Set        // that the following belong to
-	payloadMatched [2][]uint32 // rules on transactions whose payload part has matched
-	pass           bool        // a pass rule let the flow go
+	set            *Set        // the set to which the rule numbers in payloadMatched refer
+	payloadMatched [2][]uint32 // transaction rules whose payload part has matched
+	pass           bool        // a pass rule ended inspection of the flow
 	rare           *rareState  // nil for nearly all flows
 
-	decided     [2]uint64 // packets the flow had, plus one, when the protocol of a direction was seen to be decided; 0 before
-	decidedNext [2]uint64 // the same of the packet after that, where there is no stream
+	decided     [2]uint64 // the flow's packet count, plus one, when the protocol of a direction was first seen as decided; 0 before
+	decidedNext [2]uint64 // the same for the following packet, if there is no stream
 }
 
-// NewWorker makes a worker that emits alerts by calling emit, which keeps them. Shared must be the same for all workers of an engine.
+// NewWorker returns a worker that calls emit for each alert. emit takes ownership of the alert. shared must be the same
+// for all workers of an engine.
 func NewWorker(set *Set, shared *Shared, emit func(*alert.Alert)) *Worker {
 	w := &Worker{shared: shared, emit: emit, value: make([]byte, 0, 4096)}
 	w.Swap(set)
 	return w
 }
 
-// Swap makes the worker use another set from the next packet on. What flows and hosts have been marked with stays.
+// Swap makes the worker use another set from the next packet on. The bits and variables of flows and hosts are kept.
 func (w *Worker) Swap(set *Set) {
 	w.set = set
 	w.hits, w.metadataCache = make([]uint64, len(set.sigs)), map[uint32]map[string][]string{}
@@ -141,11 +144,12 @@ func (w *Worker) Swap(set *Set) {
 	w.chunks, w.views, w.bytes = w.chunks[:0], w.views[:0], w.bytes[:0]
 }
 
-// Gate makes the worker call wait before it uses what it shares with other workers: counts of thresholds, bits of hosts. wait returns when all packets before
-// the worker's own have been judged by whoever has them; so the outcome does not depend on how packets are spread over workers.
+// Gate makes the worker call wait before it uses state shared with other workers: threshold counts and host bits. wait
+// must return once all earlier packets have been evaluated by their workers, so that the result does not depend on how
+// packets are distributed.
 func (w *Worker) Gate(wait func()) { w.gate = wait }
 
-// waitTurn waits for the worker's turn.
+// waitTurn waits until other workers have evaluated all earlier packets.
 func (w *Worker) waitTurn() {
 	if w.gate != nil {
 		w.gate()
@@ -169,10 +173,10 @@ func (w *Worker) EachHit(visit func(m *Meta, alerts uint64)) {
 	}
 }
 
-// Stream takes reassembled bytes; they are judged with the packet they came on.
+// Stream accepts reassembled bytes. They are evaluated with the packet that delivered them.
 func (w *Worker) Stream(_ *packet.Packet, f *flow.Flow, dir flow.Direction, c *stream.Chunk) {
 	if len(c.Data) == 0 || f.TCP != nil && f.TCP.State <= stream.StateSynSent {
-		return // a session that never was has no stream: its packets have been judged by themselves
+		return // a session that was never established has no stream; its packets were evaluated individually
 	}
 	g := &w.set.groups[kindTCP][dir]
 	if g.chunked.empty() && g.stream == nil && !g.txNeedsChunks {
@@ -183,7 +187,7 @@ func (w *Worker) Stream(_ *packet.Packet, f *flow.Flow, dir flow.Direction, c *s
 	w.chunks = append(w.chunks, chunk{from: from, to: len(w.bytes), seen: len(c.Data) - c.New})
 }
 
-// Transaction notes that a side of a transaction has advanced; it is judged with the packet it came on.
+// Transaction records that a side of a transaction has advanced. It is evaluated with the packet that advanced it.
 func (w *Worker) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction, tx proto.Transaction) {
 	w.views = append(w.views, txView{View: field.View{Tx: tx, Dir: dir}})
 }
@@ -194,7 +198,8 @@ func (w *Worker) FlowEnd(f *flow.Flow) {
 	f.Ext = nil
 }
 
-// Packet judges the packet with everything that came on it. f is nil for packets without a flow.
+// Packet evaluates the packet, with the stream chunks and transactions that it delivered. f is nil for packets without
+// a flow.
 func (w *Worker) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	w.stats.Packets++
 	w.p, w.f, w.dir, w.fs = p, f, dir, nil
@@ -218,13 +223,13 @@ func (w *Worker) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	w.p, w.f, w.fs = nil, nil, nil
 }
 
-// buffer keeps what a program is tried on where it costs no allocation.
+// buffer stores a program's input in the worker and returns a pointer to it, which avoids an allocation.
 func (w *Worker) buffer(b inspect.Buffer) *inspect.Buffer {
 	w.input = b
 	return &w.input
 }
 
-// state gives the flow's state, made when first needed.
+// state returns the flow's state, creating it on first use.
 func (w *Worker) state() *flowState {
 	if w.fs == nil {
 		w.fs = &flowState{set: w.set}
