@@ -190,7 +190,7 @@ func merge(spans []span) []span {
 func subtract(in, out []span) []span {
 	var left []span
 	for _, s := range in {
-		rest, gone := s, false
+		rest, covered := s, false
 		for _, o := range out {
 			if o.lo.Is4() != rest.lo.Is4() || o.hi.Less(rest.lo) || rest.hi.Less(o.lo) {
 				continue
@@ -199,12 +199,12 @@ func subtract(in, out []span) []span {
 				left = append(left, span{rest.lo, o.lo.Prev()})
 			}
 			if !o.hi.Less(rest.hi) {
-				gone = true
+				covered = true
 				break
 			}
 			rest.lo = o.hi.Next()
 		}
-		if !gone {
+		if !covered {
 			left = append(left, rest)
 		}
 	}

@@ -52,7 +52,7 @@ func walk(text string, vars Vars, negated bool, depth int, visit visitor) error 
 		if !ok {
 			return failAt(start, "variable %s is not defined", text)
 		}
-		if listed(value) {
+		if isBareList(value) {
 			value = "[" + value + "]"
 		}
 		if err := walk(value, vars, negated, depth+1, visit); err != nil {
@@ -66,8 +66,8 @@ func walk(text string, vars Vars, negated bool, depth int, visit visitor) error 
 	return nil
 }
 
-// listed tells whether a variable's value is a list without the brackets around it, as people write it on a command line.
-func listed(value string) bool {
+// isBareList tells whether a variable's value is a list without the brackets around it, as people write it on a command line.
+func isBareList(value string) bool {
 	nesting := 0
 	for _, c := range value {
 		switch c {
