@@ -1,7 +1,9 @@
-// Package address holds the address and port expressions of rule headers: groups, negation, variables, CIDR networks and ranges.
+// Package address parses the address and port expressions of rule headers: groups, negation, variables, CIDR networks
+// and ranges.
 //
-// An expression becomes a sorted list of disjoint ranges, so a look-up is one binary search and allocates nothing. In a group the negated members
-// are taken away from the others, whatever their order; a group of negated members only starts from everything (Suricata's rule).
+// An expression becomes a sorted list of disjoint ranges, so a lookup is one search and allocates nothing. In a group,
+// the negated members are subtracted from the others, regardless of their order. As in Suricata, a group with only
+// negated members starts from the set of everything.
 //
-// Everything is immutable after parsing and safe for concurrent use.
+// All values are immutable after parsing and safe for concurrent use.
 package address

@@ -18,11 +18,11 @@ type Ports struct {
 // AnyPort is the set of all ports.
 func AnyPort() *Ports { return &Ports{any: true} }
 
-// IsAny tells whether every port is in p.
+// IsAny reports whether every port is in p.
 func (p *Ports) IsAny() bool { return p.any }
 
-// Edges calls visit where membership changes: for the first port of each span of p, and the first behind it when there is
-// one.
+// Edges calls visit at each port where membership changes: the first port of each range of p, and the first port after
+// the range, if there is one.
 func (p *Ports) Edges(visit func(port int)) {
 	for _, s := range p.spans {
 		visit(int(s.lo))
@@ -45,7 +45,7 @@ func (p *Ports) Each(visit func(port uint16)) {
 	}
 }
 
-// Contains tells whether port is in p.
+// Contains reports whether port is in p.
 func (p *Ports) Contains(port uint16) bool {
 	if p.any {
 		return true
@@ -132,7 +132,7 @@ func parsePort(text string) (uint16, error) {
 	return uint16(n), nil
 }
 
-// subtractPorts goes over the ports one by one: there are only 65536.
+// subtractPorts returns the ports that are in in but not in out. It uses a bitmap, since there are only 65536 ports.
 func subtractPorts(in, out []portSpan) []portSpan {
 	slices.SortFunc(in, func(a, b portSpan) int { return int(a.lo) - int(b.lo) })
 	var spans []portSpan

@@ -20,13 +20,13 @@ type Set struct {
 // Any is the set of all addresses.
 func Any() *Set { return &Set{any: true} }
 
-// Negated tells whether the expression took something away.
+// Negated reports whether the expression has a negated member.
 func (s *Set) Negated() bool { return s.negated }
 
-// IsAny tells whether every address is in s.
+// IsAny reports whether every address is in s.
 func (s *Set) IsAny() bool { return s.any }
 
-// Contains tells whether a is in s.
+// Contains reports whether a is in s.
 func (s *Set) Contains(a netip.Addr) bool {
 	if s.any {
 		return true
@@ -167,7 +167,7 @@ func lastOf(p netip.Prefix) netip.Addr {
 	return a
 }
 
-// merge sorts spans and joins those that touch.
+// merge sorts spans and joins those that overlap or are adjacent.
 func merge(spans []span) []span {
 	slices.SortFunc(spans, func(a, b span) int { return a.lo.Compare(b.lo) })
 	var out []span
@@ -186,7 +186,7 @@ func merge(spans []span) []span {
 	return out
 }
 
-// subtract takes the merged spans of out away from those of in.
+// subtract removes the spans of out from those of in. Both must be merged.
 func subtract(in, out []span) []span {
 	var left []span
 	for _, s := range in {

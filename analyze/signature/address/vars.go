@@ -5,29 +5,30 @@ import (
 	"strings"
 )
 
-// variableDepthMax bounds variables that name variables.
+// variableDepthMax bounds the nesting of variables and groups.
 const variableDepthMax = 16
 
 // Vars resolves $NAME; the name comes without the dollar sign.
 type Vars func(name string) (value string, ok bool)
 
-// Error is an expression that cannot be read. Offset counts bytes of the expression as written in the rule.
+// Error is a syntax error in an expression. Offset is in bytes of the expression as written in the rule.
 type Error struct {
 	Offset int
 	Reason string
 }
 
-// Error is the reason.
+// Error returns the reason.
 func (e *Error) Error() string { return e.Reason }
 
 func failAt(offset int, format string, args ...any) error {
 	return &Error{Offset: offset, Reason: fmt.Sprintf(format, args...)}
 }
 
-// visitor receives the members of an expression; negated says whether an odd number of ! stands before one.
+// visitor receives the members of an expression. negated reports whether an odd number of ! applies to the member.
 type visitor func(text string, negated bool) error
 
-// walk takes a group apart. Offsets in errors are those of the outermost text.
+// walk calls visit for each member of an expression, expanding groups and variables. Offsets in errors refer to the
+// outermost text.
 func walk(text string, vars Vars, negated bool, depth int, visit visitor) error {
 	if depth > variableDepthMax {
 		return failAt(0, "variables and groups nest deeper than %d", variableDepthMax)
@@ -66,7 +67,7 @@ func walk(text string, vars Vars, negated bool, depth int, visit visitor) error 
 	return nil
 }
 
-// isBareList tells whether a variable's value is a list without the brackets around it, as people write it on a command line.
+// isBareList reports whether a variable's value is a list without enclosing brackets, as is usual on a command line.
 func isBareList(value string) bool {
 	nesting := 0
 	for _, c := range value {
