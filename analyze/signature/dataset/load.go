@@ -70,8 +70,8 @@ func (s *Set) address(text string) ([]byte, error) {
 	return addr.AsSlice(), nil
 }
 
-// plain reads a value as JSON documents have it: strings are not encoded there.
-func (s *Set) plain(text string) ([]byte, error) {
+// decodeJSONValue reads a value as JSON documents have it: strings are not encoded there.
+func (s *Set) decodeJSONValue(text string) ([]byte, error) {
 	switch s.Kind {
 	case MD5, SHA256:
 		return s.digest(text)
@@ -106,11 +106,11 @@ func (s *Set) LoadJSON(text, valueKey, arrayKey string, lines bool) error {
 	}
 	found := false
 	for i, element := range list {
-		had, err := s.element(element, valueKey)
+		hasValue, err := s.addElement(element, valueKey)
 		if err != nil {
 			return fmt.Errorf("element %d: %w", i, err)
 		}
-		found = found || had
+		found = found || hasValue
 	}
 	if !found {
 		return errNoValue
@@ -131,14 +131,14 @@ func (s *Set) loadLines(text, valueKey string) error {
 		}
 		var element any
 		err := json.Unmarshal(scan.Bytes(), &element)
-		had := false
+		hasValue := false
 		if err == nil {
-			had, err = s.element(element, valueKey)
+			hasValue, err = s.addElement(element, valueKey)
 		}
 		if err != nil {
 			return fmt.Errorf("line %d: %w", line, err)
 		}
-		found = found || had
+		found = found || hasValue
 	}
 	if err := scan.Err(); err != nil {
 		return err
@@ -149,8 +149,8 @@ func (s *Set) loadLines(text, valueKey string) error {
 	return nil
 }
 
-// element takes the value of one object, or a bare string; had tells whether it has one.
-func (s *Set) element(element any, valueKey string) (had bool, err error) {
+// addElement takes the value of one object, or a bare string; had tells whether it has one.
+func (s *Set) addElement(element any, valueKey string) (hasValue bool, err error) {
 	if object, ok := element.(map[string]any); ok {
 		element = any(object)
 		for _, key := range strings.Split(valueKey, ".") {
@@ -162,7 +162,7 @@ func (s *Set) element(element any, valueKey string) (had bool, err error) {
 	if !ok {
 		return false, nil
 	}
-	raw, err := s.plain(text)
+	raw, err := s.decodeJSONValue(text)
 	if err != nil {
 		return false, err
 	}

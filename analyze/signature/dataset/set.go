@@ -46,11 +46,11 @@ type Set struct {
 	// Save is the name of the file the set is to be written to, "" for none.
 	Save string
 
-	mu     sync.RWMutex
-	values map[string]uint16
-	memory int
-	used   int
-	full   uint64
+	mu       sync.RWMutex
+	values   map[string]uint16
+	maxBytes int
+	used     int
+	dropped  uint64
 }
 
 // New makes an empty set that may use so many bytes; 0 is MemoryDefault.
@@ -58,11 +58,11 @@ func New(name string, kind Kind, memory int) *Set {
 	if memory <= 0 {
 		memory = MemoryDefault
 	}
-	return &Set{Name: name, Kind: kind, memory: memory, values: map[string]uint16{}}
+	return &Set{Name: name, Kind: kind, maxBytes: memory, values: map[string]uint16{}}
 }
 
-// normal gives the form in which a value is kept: addresses lose the IPv6 wrapping of IPv4. ok is false for what is no value of the kind.
-func (s *Set) normal(value []byte, room *[16]byte) (form []byte, ok bool) {
+// normalize gives the form in which a value is kept: addresses lose the IPv6 wrapping of IPv4. ok is false for what is no value of the kind.
+func (s *Set) normalize(value []byte, buf *[16]byte) (form []byte, ok bool) {
 	switch s.Kind {
 	case MD5:
 		return value, len(value) == 16
@@ -75,18 +75,18 @@ func (s *Set) normal(value []byte, room *[16]byte) (form []byte, ok bool) {
 		}
 		if addr = addr.Unmap(); addr.Is4() {
 			four := addr.As4()
-			return append(room[:0], four[:]...), true
+			return append(buf[:0], four[:]...), true
 		}
-		*room = addr.As16()
-		return room[:], s.Kind == IP
+		*buf = addr.As16()
+		return buf[:], s.Kind == IP
 	}
 	return value, true
 }
 
 // Has tells whether a value is in the set, with its reputation.
 func (s *Set) Has(value []byte) (reputation uint16, ok bool) {
-	var room [16]byte
-	form, ok := s.normal(value, &room)
+	var buf [16]byte
+	form, ok := s.normalize(value, &buf)
 	if !ok {
 		return 0, false
 	}
@@ -114,26 +114,26 @@ func (s *Set) HasDomain(name []byte) bool {
 
 // Takes tells whether the value is of the set's kind at all.
 func (s *Set) Takes(value []byte) bool {
-	var room [16]byte
-	_, ok := s.normal(value, &room)
+	var buf [16]byte
+	_, ok := s.normalize(value, &buf)
 	return ok
 }
 
 // Add tells whether the value is new and was added.
 func (s *Set) Add(value []byte) bool {
-	var room [16]byte
-	form, ok := s.normal(value, &room)
+	var buf [16]byte
+	form, ok := s.normalize(value, &buf)
 	return ok && s.put(string(form), 0)
 }
 
 func (s *Set) put(form string, reputation uint16) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if _, there := s.values[form]; there {
+	if _, exists := s.values[form]; exists {
 		return false
 	}
-	if s.used+len(form)+entryBytes > s.memory {
-		s.full++
+	if s.used+len(form)+entryBytes > s.maxBytes {
+		s.dropped++
 		return false
 	}
 	s.used += len(form) + entryBytes
@@ -143,8 +143,8 @@ func (s *Set) put(form string, reputation uint16) bool {
 
 // Remove tells whether the value was there.
 func (s *Set) Remove(value []byte) bool {
-	var room [16]byte
-	form, ok := s.normal(value, &room)
+	var buf [16]byte
+	form, ok := s.normalize(value, &buf)
 	if !ok {
 		return false
 	}
@@ -161,7 +161,7 @@ func (s *Set) Remove(value []byte) bool {
 func (s *Set) Len() (values int, full uint64) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	return len(s.values), s.full
+	return len(s.values), s.dropped
 }
 
 // Text is the set as a file: one value a line, sorted.
