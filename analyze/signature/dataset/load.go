@@ -70,7 +70,7 @@ func (s *Set) address(text string) ([]byte, error) {
 	return addr.AsSlice(), nil
 }
 
-// decodeJSONValue reads a value as JSON documents have it: strings are not encoded there.
+// decodeJSONValue parses a value from a JSON document, in which strings are not base64-encoded.
 func (s *Set) decodeJSONValue(text string) ([]byte, error) {
 	switch s.Kind {
 	case MD5, SHA256:
@@ -81,11 +81,11 @@ func (s *Set) decodeJSONValue(text string) ([]byte, error) {
 	return []byte(text), nil
 }
 
-// errNoValue says that a file holds no value under the key that was asked for.
+// errNoValue means that a file has no value under the requested key.
 var errNoValue = errors.New("no element has the value key")
 
-// LoadJSON reads a document: an array, or the array that arrayKey (names joined by dots) leads to, of objects with the value under valueKey. With lines
-// every line is one object.
+// LoadJSON reads an array of objects that have their value under valueKey. The array is the document itself, or is
+// found at arrayKey, a path with dots. If lines is set, each line is one object instead.
 func (s *Set) LoadJSON(text, valueKey, arrayKey string, lines bool) error {
 	if lines {
 		return s.loadLines(text, valueKey)
@@ -149,7 +149,7 @@ func (s *Set) loadLines(text, valueKey string) error {
 	return nil
 }
 
-// addElement takes the value of one object, or a bare string; had tells whether it has one.
+// addElement adds the value of one object, or a bare string. hasValue reports whether the element had a value.
 func (s *Set) addElement(element any, valueKey string) (hasValue bool, err error) {
 	if object, ok := element.(map[string]any); ok {
 		element = any(object)

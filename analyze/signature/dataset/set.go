@@ -21,22 +21,22 @@ const (
 	IP
 )
 
-// kindNames are the words rules use. Never written.
+// kindNames are the names used in rules. It is read-only.
 var kindNames = [...]string{String: "string", MD5: "md5", SHA256: "sha256", IPv4: "ipv4", IP: "ip"}
 
-// ParseKind reads a type.
+// ParseKind looks up a kind by its name.
 func ParseKind(name string) (Kind, bool) {
 	at := slices.Index(kindNames[:], name)
 	return Kind(max(at, 0)), at >= 0
 }
 
-// String is the type's word.
+// String returns the kind's name.
 func (k Kind) String() string { return kindNames[k] }
 
-// MemoryDefault bounds a set for which nothing is said, in bytes, as in Suricata.
+// MemoryDefault is the default memory limit of a set in bytes, as in Suricata.
 const MemoryDefault = 100 << 20
 
-// entryBytes is what a value costs beside its own bytes.
+// entryBytes is the memory overhead of each value.
 const entryBytes = 64
 
 // Set is one data set.
@@ -53,7 +53,7 @@ type Set struct {
 	dropped  uint64
 }
 
-// New makes an empty set that may use so many bytes; 0 is MemoryDefault.
+// New returns an empty set with a memory limit in bytes; 0 selects MemoryDefault.
 func New(name string, kind Kind, memory int) *Set {
 	if memory <= 0 {
 		memory = MemoryDefault
@@ -61,7 +61,8 @@ func New(name string, kind Kind, memory int) *Set {
 	return &Set{Name: name, Kind: kind, maxBytes: memory, values: map[string]uint16{}}
 }
 
-// normalize gives the form in which a value is kept: addresses lose the IPv6 wrapping of IPv4. ok is false for what is no value of the kind.
+// normalize returns the stored form of a value, in which IPv4-mapped IPv6 addresses are plain IPv4. ok is false if the
+// value is not of the set's kind.
 func (s *Set) normalize(value []byte, buf *[16]byte) (form []byte, ok bool) {
 	switch s.Kind {
 	case MD5:
@@ -83,7 +84,7 @@ func (s *Set) normalize(value []byte, buf *[16]byte) (form []byte, ok bool) {
 	return value, true
 }
 
-// Has tells whether a value is in the set, with its reputation.
+// Has reports whether a value is in the set, and returns its reputation.
 func (s *Set) Has(value []byte) (reputation uint16, ok bool) {
 	var buf [16]byte
 	form, ok := s.normalize(value, &buf)
@@ -99,7 +100,7 @@ func (s *Set) Has(value []byte) (reputation uint16, ok bool) {
 // domainBytesMax is the longest domain name with a dot before it. Longer suffixes are not looked up, or a buffer full of dots would cost its length squared.
 const domainBytesMax = 256
 
-// HasDomain tells whether a set of strings holds the name, or a suffix of it that begins with a dot.
+// HasDomain reports whether a set of strings holds the name, or a suffix of it that begins with a dot.
 func (s *Set) HasDomain(name []byte) bool {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -112,14 +113,14 @@ func (s *Set) HasDomain(name []byte) bool {
 	return ok
 }
 
-// Takes tells whether the value is of the set's kind at all.
+// Takes reports whether the value is valid for the set's kind.
 func (s *Set) Takes(value []byte) bool {
 	var buf [16]byte
 	_, ok := s.normalize(value, &buf)
 	return ok
 }
 
-// Add tells whether the value is new and was added.
+// Add adds a value, and reports whether it was new and fitted.
 func (s *Set) Add(value []byte) bool {
 	var buf [16]byte
 	form, ok := s.normalize(value, &buf)
@@ -141,7 +142,7 @@ func (s *Set) put(form string, reputation uint16) bool {
 	return true
 }
 
-// Remove tells whether the value was there.
+// Remove deletes a value, and reports whether it was present.
 func (s *Set) Remove(value []byte) bool {
 	var buf [16]byte
 	form, ok := s.normalize(value, &buf)
@@ -157,14 +158,14 @@ func (s *Set) Remove(value []byte) bool {
 	return ok
 }
 
-// Len is the number of values; Full is how many found no room.
+// Len returns the number of values, and the number dropped because the set was full.
 func (s *Set) Len() (values int, full uint64) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return len(s.values), s.dropped
 }
 
-// Text is the set as a file: one value a line, sorted.
+// Text returns the set in its file format: one value per line, sorted.
 func (s *Set) Text() []byte {
 	s.mu.RLock()
 	lines := make([]string, 0, len(s.values))
