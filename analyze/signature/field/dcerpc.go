@@ -15,8 +15,8 @@ type rpcCarrier interface {
 	RPC() *dcerpc.Call // nil when there is none
 }
 
-// call returns the operation call of a transaction, nil when it is none (a bind, a file).
-func call(v *View) *dcerpc.Call {
+// rpcCall returns the operation call of a transaction, nil when it is none (a bind, a file).
+func rpcCall(v *View) *dcerpc.Call {
 	t, ok := v.Tx.(rpcCarrier)
 	if !ok {
 		return nil
@@ -47,7 +47,7 @@ func rpcBuffers() []Buffer {
 	return []Buffer{{
 		Names: []string{"dcerpc.stub_data", "dce_stub_data"}, Dirs: Both, Need: After(dcerpc.Done),
 		Get: func(v *View, _ int, _ []byte) ([]byte, bool) {
-			c := call(v)
+			c := rpcCall(v)
 			if c == nil || !c.Sides[v.Dir].Seen {
 				return nil, false
 			}
@@ -58,10 +58,10 @@ func rpcBuffers() []Buffer {
 
 // rpcTests are the other keywords of calls, for dcerpc and smb.
 func rpcTests() []Test {
-	asked := Need{flow.ToServer: dcerpc.Begun} // the answering side is judged by what was asked
+	need := Need{flow.ToServer: dcerpc.Begun} // the answering side is judged by what was asked
 	return []Test{
-		{Names: []string{"dcerpc.iface", "dce_iface"}, Dirs: Both, Need: asked, Value: ValueNeeded, Parse: parseInterface},
-		{Names: []string{"dcerpc.opnum", "dce_opnum"}, Dirs: Both, Need: asked, Value: ValueNeeded, Parse: parseOpnum},
+		{Names: []string{"dcerpc.iface", "dce_iface"}, Dirs: Both, Need: need, Value: ValueNeeded, Parse: parseInterface},
+		{Names: []string{"dcerpc.opnum", "dce_opnum"}, Dirs: Both, Need: need, Value: ValueNeeded, Parse: parseOpnum},
 	}
 }
 
@@ -89,7 +89,7 @@ func parseInterface(value string) (func(v *View) bool, error) {
 		}
 	}
 	return func(v *View) bool {
-		c := call(v)
+		c := rpcCall(v)
 		if c == nil {
 			return false
 		}
@@ -145,7 +145,7 @@ func parseOpnum(value string) (func(v *View) bool, error) {
 		list = append(list, span{uint16(from), uint16(to)})
 	}
 	return func(v *View) bool {
-		c := call(v)
+		c := rpcCall(v)
 		if c == nil || !c.Sides[flow.ToServer].Seen {
 			return false
 		}

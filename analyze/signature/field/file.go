@@ -64,8 +64,8 @@ func fileMagicKnown(v *View, i int) bool {
 	return f != nil && (f.State != file.Open || len(f.Data) >= typeBytes)
 }
 
-// atOnce is Ended for values that never grow, though there may be more of them.
-func atOnce(*View, int) bool { return true }
+// alwaysEnded is Ended for values that never grow, though there may be more of them.
+func alwaysEnded(*View, int) bool { return true }
 
 // withFiles adds the file keywords to a protocol whose transactions carry files, but for those it has itself.
 func withFiles(p *Protocol) {
@@ -74,7 +74,7 @@ func withFiles(p *Protocol) {
 	}
 	for _, b := range []Buffer{
 		{Names: []string{"file.data", "file_data"}, Get: fileData, Ended: fileEnded},
-		{Names: []string{"file.name"}, Get: fileName, Ended: atOnce},
+		{Names: []string{"file.name"}, Get: fileName, Ended: alwaysEnded},
 		{Names: []string{"file.magic"}, Get: fileMagic, Ended: fileMagicKnown},
 	} {
 		if slices.ContainsFunc(p.Buffers, func(have Buffer) bool { return have.Names[0] == b.Names[0] }) {

@@ -23,7 +23,7 @@ func ftpCommand(name string, get func(t *ftpproto.Transaction) []byte) Buffer {
 
 // ftpReplies makes a buffer out of the reply lines that have what is asked for.
 func ftpReplies(name string, get func(r *ftpproto.Reply) []byte) Buffer {
-	return Buffer{Names: []string{name}, Dirs: ToClient, Multi: true, Grows: true, Ended: atOnce, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+	return Buffer{Names: []string{name}, Dirs: ToClient, Multi: true, Grows: true, Ended: alwaysEnded, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
 		if ftpOf(v).Command == nil {
 			return nil, false // a greeting replies to nothing
 		}

@@ -40,11 +40,11 @@ func httpHeader(name, header string, dirs Dirs) Buffer {
 			if i > 0 {
 				return nil, false
 			}
-			_, framed := v.Tx.(*http2proto.Transaction)
+			_, isHTTP2 := v.Tx.(*http2proto.Transaction)
 			headers := httpOf(v).Side(v.Dir).Headers
 			for i := range headers {
 				have := headers[i].Name
-				if len(have) != len(exact) || framed && !bytes.Equal(have, exact) || !framed && !bytes.EqualFold(have, exact) {
+				if len(have) != len(exact) || isHTTP2 && !bytes.Equal(have, exact) || !isHTTP2 && !bytes.EqualFold(have, exact) {
 					continue
 				}
 				if value := headers[i].Value; value != nil {
@@ -154,9 +154,9 @@ func httpFields(name string, dirs Dirs) Buffer {
 	}
 }
 
-// httpNames gives the older spellings of the sticky buffers of HTTP. Never written. (The modifiers of contents, http_uri and its like, are the
+// httpLegacyNames gives the older spellings of the sticky buffers of HTTP. Never written. (The modifiers of contents, http_uri and its like, are the
 // engine's: they work backwards.)
-var httpNames = map[string]string{
+var httpLegacyNames = map[string]string{
 	"http.header_names": "http_header_names", "http.protocol": "http_protocol", "http.request_line": "http_request_line",
 	"http.response_line": "http_response_line", "http.accept": "http_accept", "http.accept_enc": "http_accept_enc",
 	"http.accept_lang": "http_accept_lang", "http.referer": "http_referer", "http.connection": "http_connection",
@@ -199,7 +199,7 @@ func http() Protocol {
 	}, Frames: httpproto.Frames, Stages: httpStages(), Silent: httpSilent}
 	for i := range p.Buffers {
 		b := &p.Buffers[i]
-		if old, ok := httpNames[b.Names[0]]; ok {
+		if old, ok := httpLegacyNames[b.Names[0]]; ok {
 			b.Names = append(b.Names, old)
 		}
 	}

@@ -23,9 +23,9 @@ func http2Frames(v *View) *http2proto.Frames {
 }
 
 // http2Number makes a condition on the values of one kind of frame.
-func http2Number(name string, most uint64, words map[string]uint64, get func(f *http2proto.Frames, i int) (uint64, bool)) Number {
+func http2Number(name string, limit uint64, words map[string]uint64, get func(f *http2proto.Frames, i int) (uint64, bool)) Number {
 	return Number{
-		Names: []string{name}, Dirs: Both, Max: most, Words: words,
+		Names: []string{name}, Dirs: Both, Max: limit, Words: words,
 		Get: func(v *View, i int) (uint64, bool) { return get(http2Frames(v), i) },
 	}
 }

@@ -15,7 +15,7 @@ func imapMails(v *View) []*mime.Mail { return imapOf(v).Mails[v.Dir] }
 
 // imapLines makes a buffer out of the lines of a side.
 func imapLines(dirs Dirs, get func(t *imapproto.Transaction) [][]byte, name string) Buffer {
-	return Buffer{Names: []string{name}, Dirs: dirs, Multi: true, Grows: true, Ended: atOnce, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+	return Buffer{Names: []string{name}, Dirs: dirs, Multi: true, Grows: true, Ended: alwaysEnded, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
 		list := get(imapOf(v))
 		if i >= len(list) {
 			return nil, false
@@ -26,7 +26,7 @@ func imapLines(dirs Dirs, get func(t *imapproto.Transaction) [][]byte, name stri
 
 // imapHeader makes a buffer out of each header field of the mails.
 func imapHeader(name string, get func(f *mime.Field, scratch []byte) []byte) Buffer {
-	return Buffer{Names: []string{name}, Dirs: Both, Multi: true, Grows: true, Ended: atOnce, Get: func(v *View, i int, scratch []byte) ([]byte, bool) {
+	return Buffer{Names: []string{name}, Dirs: Both, Multi: true, Grows: true, Ended: alwaysEnded, Get: func(v *View, i int, scratch []byte) ([]byte, bool) {
 		return carriedMails(imapMails).values(v, i, func(m *mime.Mail, k int) ([]byte, bool) {
 			if k >= len(m.Fields) {
 				return nil, false

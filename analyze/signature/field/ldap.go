@@ -34,8 +34,8 @@ func ldapPerResponse(name string, get func(r *ldapproto.Response) []byte) Buffer
 	}
 }
 
-// ldapPlace finds item i of the lists that responses hold, each of a length.
-func ldapPlace(list []ldapproto.Response, i int, size func(r *ldapproto.Response) int) (r *ldapproto.Response, at int) {
+// ldapLocate finds item i of the lists that responses hold, each of a length.
+func ldapLocate(list []ldapproto.Response, i int, size func(r *ldapproto.Response) int) (r *ldapproto.Response, at int) {
 	for k := range list {
 		n := size(&list[k])
 		if i < n {
@@ -46,8 +46,8 @@ func ldapPlace(list []ldapproto.Response, i int, size func(r *ldapproto.Response
 	return nil, 0
 }
 
-// joined writes "type=value".
-func joined(scratch []byte, a *ldapproto.Attribute) []byte {
+// appendAttribute writes "type=value".
+func appendAttribute(scratch []byte, a *ldapproto.Attribute) []byte {
 	return append(append(append(scratch, a.Type...), '='), a.Value...)
 }
 
@@ -80,7 +80,7 @@ func ldapBuffers() []Buffer {
 				if q == nil || i >= len(q.Attributes) {
 					return nil, false
 				}
-				return joined(scratch, &q.Attributes[i]), true
+				return appendAttribute(scratch, &q.Attributes[i]), true
 			},
 		},
 		ldapPerResponse("ldap.responses.dn", func(r *ldapproto.Response) []byte { return r.DN }),
@@ -88,7 +88,7 @@ func ldapBuffers() []Buffer {
 		{
 			Names: []string{"ldap.responses.attribute_type"}, Dirs: ToClient, Need: After(ldapproto.Done), Multi: true,
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-				r, at := ldapPlace(ldapResponses(v), i, func(r *ldapproto.Response) int { return len(r.Types) })
+				r, at := ldapLocate(ldapResponses(v), i, func(r *ldapproto.Response) int { return len(r.Types) })
 				if r == nil {
 					return nil, false
 				}
@@ -98,11 +98,11 @@ func ldapBuffers() []Buffer {
 		{
 			Names: []string{"ldap.responses.attributes"}, Dirs: ToClient, Need: After(ldapproto.Done), Multi: true,
 			Get: func(v *View, i int, scratch []byte) ([]byte, bool) {
-				r, at := ldapPlace(ldapResponses(v), i, func(r *ldapproto.Response) int { return len(r.Attributes) })
+				r, at := ldapLocate(ldapResponses(v), i, func(r *ldapproto.Response) int { return len(r.Attributes) })
 				if r == nil {
 					return nil, false
 				}
-				return joined(scratch, &r.Attributes[at]), true
+				return appendAttribute(scratch, &r.Attributes[at]), true
 			},
 		},
 	}
@@ -146,7 +146,7 @@ func ldap() Protocol {
 			{
 				Names: []string{"ldap.responses.result_code"}, Dirs: ToClient, Need: After(ldapproto.Done), Max: 1<<32 - 1, Words: ldapproto.Results,
 				Get: func(v *View, i int) (uint64, bool) { // places are those among the responses that have a result
-					r, _ := ldapPlace(ldapResponses(v), i, func(r *ldapproto.Response) int {
+					r, _ := ldapLocate(ldapResponses(v), i, func(r *ldapproto.Response) int {
 						if r.HasResult {
 							return 1
 						}

@@ -39,7 +39,7 @@ func parseModbus(value string) (func(v *View) bool, error) {
 		if len(words) < 2 {
 			return nil, fmt.Errorf("%q is not a word and what it asks", strings.TrimSpace(part))
 		}
-		if err := r.part(words[0], strings.Join(words[1:], " ")); err != nil {
+		if err := r.parsePart(words[0], strings.Join(words[1:], " ")); err != nil {
 			return nil, err
 		}
 	}
@@ -57,7 +57,7 @@ func parseModbus(value string) (func(v *View) bool, error) {
 	}, nil
 }
 
-func (r *modbusRule) part(word, text string) error {
+func (r *modbusRule) parsePart(word, text string) error {
 	condition := func(to **number.Condition, limit uint64) error {
 		c, err := number.Parse(text, limit)
 		if err != nil {

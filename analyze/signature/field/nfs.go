@@ -32,7 +32,7 @@ func nfs() Protocol {
 func parseNFSProcedure(value string) (func(v *View) bool, error) {
 	value = strings.ToLower(strings.TrimSpace(value))
 	if old, four, hasOld, hasFour := nfsproto.Procedure(value); hasOld || hasFour {
-		return eachProcedure(func(version, n uint32) bool {
+		return anyProcedure(func(version, n uint32) bool {
 			if version >= 4 {
 				return hasFour && n == four
 			}
@@ -44,11 +44,11 @@ func parseNFSProcedure(value string) (func(v *View) bool, error) {
 		return nil, err
 	}
 	c = c.Inclusive()
-	return eachProcedure(func(_, n uint32) bool { return c.Match(uint64(n)) }), nil
+	return anyProcedure(func(_, n uint32) bool { return c.Match(uint64(n)) }), nil
 }
 
-// eachProcedure holds when one of a transaction's procedures does.
-func eachProcedure(holds func(version, n uint32) bool) func(v *View) bool {
+// anyProcedure holds when one of a transaction's procedures does.
+func anyProcedure(holds func(version, n uint32) bool) func(v *View) bool {
 	return func(v *View) bool {
 		t, ok := v.Tx.(*nfsproto.Transaction)
 		if !ok {

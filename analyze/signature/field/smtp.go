@@ -10,7 +10,7 @@ func smtpOf(v *View) *smtpproto.Transaction { return v.Tx.(*smtpproto.Transactio
 
 // smtpLines makes a buffer out of a list that grows line by line.
 func smtpLines(name string, dirs Dirs, get func(t *smtpproto.Transaction) [][]byte) Buffer {
-	return Buffer{Names: []string{name}, Dirs: dirs, Multi: true, Grows: true, Ended: atOnce, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
+	return Buffer{Names: []string{name}, Dirs: dirs, Multi: true, Grows: true, Ended: alwaysEnded, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
 		list := get(smtpOf(v))
 		if i >= len(list) {
 			return nil, false

@@ -29,14 +29,14 @@ func sshVersion(value string) (func(v *View) bool, error) {
 			return p == "2" || p == "2.0" || p == "1.99"
 		}, nil
 	}
-	if !sshVersionForm.MatchString(value) {
+	if !sshVersionPattern.MatchString(value) {
 		return nil, errors.New("want a version such as 2.0, or 2_compat")
 	}
 	return func(v *View) bool { return string(sshOf(v).Ident[v.Dir].Proto) == value }, nil
 }
 
-// sshVersionForm is never written.
-var sshVersionForm = regexp.MustCompile(`^[0-9](\.[0-9]{1,2})?$`)
+// sshVersionPattern is never written.
+var sshVersionPattern = regexp.MustCompile(`^[0-9](\.[0-9]{1,2})?$`)
 
 // sshSoftware reads what ssh.softwareversion compares with: the whole software version.
 func sshSoftware(value string) (func(v *View) bool, error) {

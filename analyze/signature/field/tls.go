@@ -29,8 +29,8 @@ func tlsText(dirs Dirs, get func(t *tlsproto.Transaction) string, names ...strin
 	}
 }
 
-// leaf is the certificate the side looked at has shown for itself.
-func leaf(v *View) (*tlsproto.Certificate, bool) {
+// leafCertificate is the certificate the side looked at has shown for itself.
+func leafCertificate(v *View) (*tlsproto.Certificate, bool) {
 	chain := tlsOf(v).Chain[v.Dir]
 	if len(chain) == 0 {
 		return nil, false
@@ -43,7 +43,7 @@ func tlsCert(get func(c *tlsproto.Certificate) string, names ...string) Buffer {
 	return Buffer{
 		Names: names, Dirs: Both, Need: After(tlsproto.CertDone),
 		Get: func(v *View, i int, scratch []byte) ([]byte, bool) {
-			c, ok := leaf(v)
+			c, ok := leafCertificate(v)
 			if !ok || i > 0 {
 				return nil, false
 			}
@@ -53,7 +53,7 @@ func tlsCert(get func(c *tlsproto.Certificate) string, names ...string) Buffer {
 	}
 }
 
-func several(b Buffer) Buffer {
+func multiValued(b Buffer) Buffer {
 	b.Multi = true
 	return b
 }
@@ -92,7 +92,7 @@ func tlsAltNames() Buffer {
 	return Buffer{
 		Names: []string{"tls.subjectaltname"}, Dirs: Both, Need: After(tlsproto.CertDone), Multi: true,
 		Get: func(v *View, i int, scratch []byte) ([]byte, bool) {
-			c, ok := leaf(v)
+			c, ok := leafCertificate(v)
 			if !ok || i >= len(c.AltNames) {
 				return nil, false
 			}
@@ -111,7 +111,7 @@ func tls() Protocol {
 			withNames(tlsBuffer("tls.sni", ToServer, tlsproto.HelloDone, func(t *tlsproto.Transaction, _ flow.Direction, i int) ([]byte, bool) {
 				return t.Client.SNI, i == 0 && t.Client.SNI != nil
 			}), "tls_sni"),
-			several(tlsBuffer("tls.alpn", Both, tlsproto.HelloDone, tlsALPN)),
+			multiValued(tlsBuffer("tls.alpn", Both, tlsproto.HelloDone, tlsALPN)),
 			tlsBuffer("tls.random", Both, tlsproto.HelloDone, tlsRandom(0, 32)),
 			tlsBuffer("tls.random_time", Both, tlsproto.HelloDone, tlsRandom(0, 4)),
 			tlsBuffer("tls.random_bytes", Both, tlsproto.HelloDone, tlsRandom(4, 32)),
@@ -124,7 +124,7 @@ func tls() Protocol {
 			tlsCert(func(c *tlsproto.Certificate) string { return c.Issuer }, "tls.cert_issuer", "tls_cert_issuer"),
 			tlsCert(func(c *tlsproto.Certificate) string { return c.Serial }, "tls.cert_serial", "tls_cert_serial"),
 			tlsCert(func(c *tlsproto.Certificate) string { return c.Fingerprint }, "tls.cert_fingerprint", "tls_cert_fingerprint"),
-			several(tlsBuffer("tls.certs", Both, tlsproto.CertDone, tlsChainDER)),
+			multiValued(tlsBuffer("tls.certs", Both, tlsproto.CertDone, tlsChainDER)),
 			tlsAltNames(),
 		},
 		Numbers: []Number{{
@@ -148,13 +148,15 @@ func tls() Protocol {
 			tlsCertWord("tls.issuerdn", func(c *tlsproto.Certificate) string { return c.Issuer }),
 			tlsCertWord("tls.fingerprint", func(c *tlsproto.Certificate) string { return c.Fingerprint }),
 			// The certificate is part of the evidence anyway: storing it asks for nothing more.
-			{Names: []string{"tls.store", "tls_store"}, Dirs: Both, Need: After(tlsproto.CertDone), Value: ValueNone, Parse: always},
+			{Names: []string{"tls.store", "tls_store"}, Dirs: Both, Need: After(tlsproto.CertDone), Value: ValueNone, Parse: parseAlwaysTrue},
 		},
 	}
 }
 
-// always is the condition of keywords that ask for something to be done, not for something to be so.
-func always(string) (func(v *View) bool, error) { return func(*View) bool { return true }, nil }
+// parseAlwaysTrue is the condition of keywords that ask for something to be done, not for something to be so.
+func parseAlwaysTrue(string) (func(v *View) bool, error) {
+	return func(*View) bool { return true }, nil
+}
 
 func withNames(b Buffer, more ...string) Buffer {
 	b.Names = append(b.Names, more...)
@@ -195,8 +197,8 @@ func parseTLSVersion(value string) (func(v *View) bool, error) {
 	return func(v *View) bool { return sideVersion(v) == want }, nil
 }
 
-// words cuts a list at commas, without quotes and blanks.
-func words(value string) []string {
+// splitList cuts a list at commas, without quotes and blanks.
+func splitList(value string) []string {
 	list := strings.Split(strings.Trim(value, `" `), ",")
 	for i := range list {
 		list[i] = strings.TrimSpace(list[i])
@@ -208,7 +210,7 @@ func words(value string) []string {
 func parseSSLVersion(value string) (func(v *View) bool, error) {
 	negated := false
 	var want []uint16
-	for _, word := range words(value) {
+	for _, word := range splitList(value) {
 		if rest, ok := strings.CutPrefix(word, "!"); ok {
 			negated, word = true, strings.TrimSpace(rest)
 		}
@@ -243,7 +245,7 @@ func parseSSLState(value string) (func(v *View) bool, error) {
 		want  bool
 	}
 	var states []state
-	for _, word := range words(strings.ReplaceAll(value, "|", ",")) {
+	for _, word := range splitList(strings.ReplaceAll(value, "|", ",")) {
 		name, negated := strings.CutPrefix(word, "!")
 		stage, ok := sslStates[strings.TrimSpace(name)]
 		if !ok {
@@ -266,7 +268,7 @@ func tlsCertTest(name string, test func(c *tlsproto.Certificate, now time.Time) 
 		Names: []string{name}, Dirs: Both, Need: After(tlsproto.CertDone), Value: ValueNone,
 		Parse: func(string) (func(v *View) bool, error) {
 			return func(v *View) bool {
-				c, ok := leaf(v)
+				c, ok := leafCertificate(v)
 				return ok && test(c, v.Now)
 			}, nil
 		},
@@ -287,7 +289,7 @@ func tlsCertWord(name string, get func(c *tlsproto.Certificate) string) Test {
 				text = strings.ToLower(text)
 			}
 			return func(v *View) bool {
-				c, ok := leaf(v)
+				c, ok := leafCertificate(v)
 				return ok && strings.Contains(get(c), text) != negated
 			}, nil
 		},
@@ -342,7 +344,7 @@ func tlsCertDate(name string, get func(c *tlsproto.Certificate) time.Time) Test 
 				return nil, err
 			}
 			return func(v *View) bool {
-				c, ok := leaf(v)
+				c, ok := leafCertificate(v)
 				return ok && test(get(c))
 			}, nil
 		},

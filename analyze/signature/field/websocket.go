@@ -17,9 +17,9 @@ func wsFrame(v *View) *ws.Transaction {
 }
 
 func webSocket() Protocol {
-	number := func(name string, most uint64, words map[string]uint64, get func(t *ws.Transaction) (uint64, bool)) Number {
+	number := func(name string, limit uint64, words map[string]uint64, get func(t *ws.Transaction) (uint64, bool)) Number {
 		return Number{
-			Names: []string{name}, Dirs: Both, Need: After(ws.Done), Max: most, Words: words,
+			Names: []string{name}, Dirs: Both, Need: After(ws.Done), Max: limit, Words: words,
 			Get: func(v *View, i int) (uint64, bool) {
 				t := wsFrame(v)
 				if t == nil || i > 0 {
