@@ -10,12 +10,13 @@ import (
 	"fengsui/capture/proto/dcerpc"
 )
 
-// rpcCarrier is a transaction that may hold a call: those of packages dcerpc and smb, whose progress constants are alike.
+// rpcCarrier is a transaction that may hold an RPC call. Those of packages dcerpc and smb are such, and have the same
+// progress constants.
 type rpcCarrier interface {
 	RPC() *dcerpc.Call // nil when there is none
 }
 
-// rpcCall returns the operation call of a transaction, nil when it is none (a bind, a file).
+// rpcCall returns the operation call of a transaction, or nil if it is something else, such as a bind or a file.
 func rpcCall(v *View) *dcerpc.Call {
 	t, ok := v.Tx.(rpcCarrier)
 	if !ok {
@@ -28,8 +29,8 @@ func rpcCall(v *View) *dcerpc.Call {
 	return c
 }
 
-// DCEOrder tells whether the side of v sends its numbers in little-endian order, as byte_test and byte_jump with the
-// option dce want to know; known is false when the transaction is no DCE/RPC.
+// DCEOrder reports whether the side of v sends its numbers in little-endian order, which byte_test and byte_jump need
+// for the option dce. known is false if the transaction is not DCE/RPC.
 func DCEOrder(v *View) (little, known bool) {
 	t, ok := v.Tx.(rpcCarrier)
 	if !ok {
@@ -58,7 +59,7 @@ func rpcBuffers() []Buffer {
 
 // rpcTests are the other keywords of calls, for dcerpc and smb.
 func rpcTests() []Test {
-	need := Need{flow.ToServer: dcerpc.Begun} // the answering side is judged by what was asked
+	need := Need{flow.ToServer: dcerpc.Begun} // a response is matched by the values of its request
 	return []Test{
 		{Names: []string{"dcerpc.iface", "dce_iface"}, Dirs: Both, Need: need, Value: ValueNeeded, Parse: parseInterface},
 		{Names: []string{"dcerpc.opnum", "dce_opnum"}, Dirs: Both, Need: need, Value: ValueNeeded, Parse: parseOpnum},

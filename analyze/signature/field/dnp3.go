@@ -9,7 +9,7 @@ import (
 	dnp3proto "fengsui/capture/proto/dnp3"
 )
 
-// dnp3Side is the fragment of the side looked at.
+// dnp3Side returns the fragment of the view's side.
 func dnp3Side(v *View) *dnp3proto.Fragment { return &v.Tx.(*dnp3proto.Transaction).Side[v.Dir] }
 
 // parseDNP3Indications reads dnp3_ind:name[,name…]: any of these internal indications.

@@ -14,7 +14,8 @@ func dnsBuffer(dirs Dirs, get func(m *dnsproto.Message, i int) ([]byte, bool), n
 	}
 }
 
-// The root, which has an empty name, counts as none: the pseudo record of EDNS has it.
+// questionName returns the i-th question name. Empty names are skipped: that is the root, which the EDNS pseudo-record
+// has.
 func questionName(m *dnsproto.Message, i int) ([]byte, bool) {
 	for k := range m.Questions {
 		if name := m.Questions[k].Name; len(name) > 0 {
@@ -27,7 +28,8 @@ func questionName(m *dnsproto.Message, i int) ([]byte, bool) {
 	return nil, false
 }
 
-// queryName gives the names a client asks for. An answer may travel to_server when its question was not captured: it is none.
+// queryName returns the names that a client queries. It skips responses, which may have the direction to_server if
+// their query was not captured.
 func queryName(m *dnsproto.Message, i int) ([]byte, bool) {
 	if m.Response {
 		return nil, false
@@ -69,14 +71,14 @@ func responseName(m *dnsproto.Message, i int) ([]byte, bool) {
 			if i%2 == 0 {
 				return r.Name, true
 			}
-			return r.Data, true // names in the data count too; other data never look like one
+			return r.Data, true // names in the data count too; other data never looks like a name
 		}
 		i -= 2 * len(section)
 	}
 	return nil, false
 }
 
-// dnsNames are the buffers of names that DNS and multicast DNS share.
+// dnsNames returns the name buffers that DNS and multicast DNS share.
 func dnsNames(prefix string) []Buffer {
 	return []Buffer{
 		dnsBuffer(Both, questionName, prefix+"queries.rrname"),
@@ -93,13 +95,13 @@ func dnsNumber(name string, limit uint64, words map[string]uint64, get func(m *d
 	}
 }
 
-// dnsCodes name response codes (IANA DNS RCODEs). Never written.
+// dnsCodes are the response codes by name (IANA DNS RCODEs). It is read-only.
 var dnsCodes = map[string]uint64{
 	"noerror": 0, "formerr": 1, "servfail": 2, "nxdomain": 3, "notimp": 4, "refused": 5, "yxdomain": 6, "yxrrset": 7, "nxrrset": 8, "notauth": 9,
 	"notzone": 10, "badvers": 16, "badsig": 16, "badkey": 17, "badtime": 18, "badmode": 19, "badname": 20, "badalg": 21, "badtrunc": 22,
 }
 
-// dnsTypes name record types (IANA RR TYPEs). Never written.
+// dnsTypes are the record types by name (IANA RR TYPEs). It is read-only.
 var dnsTypes = map[string]uint64{
 	"a": 1, "ns": 2, "md": 3, "mf": 4, "cname": 5, "soa": 6, "mb": 7, "mg": 8, "mr": 9, "null": 10, "wks": 11, "ptr": 12, "hinfo": 13, "minfo": 14,
 	"mx": 15, "txt": 16, "rp": 17, "afsdb": 18, "x25": 19, "isdn": 20, "rt": 21, "nsap": 22, "nsapptr": 23, "sig": 24, "key": 25, "px": 26, "gpos": 27,
@@ -108,7 +110,7 @@ var dnsTypes = map[string]uint64{
 	"cdnskey": 60, "svcb": 64, "https": 65, "spf": 99, "tkey": 249, "tsig": 250, "maila": 254, "any": 255, "uri": 256,
 }
 
-// recordType gives the types asked for, or answered with.
+// recordType returns the i-th question type of a query, or answer type of a response.
 func recordType(m *dnsproto.Message, i int) (uint64, bool) {
 	switch {
 	case m.Response && i < len(m.Answers):

@@ -1,10 +1,10 @@
-// Package field is what rules can ask of application protocols: for each protocol a table of its byte buffers, numbers,
-// other conditions and events under the names of the rule language. One file a protocol; protocols.go lists them.
+// Package field defines the application-layer keywords of the rule language. Each protocol has a table of its byte
+// buffers, numbers, other conditions and events, in a file of its own; protocols.go lists them.
 //
-// A keyword may stand in several tables (http.uri in those of http and http2): the engine takes the one of the flow's
-// protocol. The tables only read transactions of capture/proto; how rules are compiled and judged is package signature's
-// business.
+// A keyword may appear in several tables (http.uri is in those of http and http2), and the engine uses the table of the
+// flow's protocol. The tables only read transactions of capture/proto. Package signature compiles and evaluates the
+// rules.
 //
-// Concurrency: tables are made once and never written. Get and the functions Parse returns are called by the worker that
-// owns the transaction.
+// Concurrency: tables are built once and are read-only. Get and the functions that Parse returns are called by the
+// worker that owns the transaction.
 package field

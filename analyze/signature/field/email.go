@@ -2,7 +2,7 @@ package field
 
 import "fengsui/capture/proto/mime"
 
-// carriedMails are the mails of a transaction whose values keywords ask for: one, or several that come one after the other.
+// carriedMails returns the mails of a transaction: one, or several in sequence.
 type carriedMails func(v *View) []*mime.Mail
 
 // oneMail makes a list of at most one mail.
@@ -13,7 +13,7 @@ func oneMail(m *mime.Mail) []*mime.Mail {
 	return []*mime.Mail{m}
 }
 
-// values goes through the values that get yields of each mail whose header is complete, and returns value i of all.
+// values returns value i of the concatenated values that get yields for each mail with a complete header.
 func (mails carriedMails) values(v *View, i int, get func(m *mime.Mail, k int) ([]byte, bool)) ([]byte, bool) {
 	for _, m := range mails(v) {
 		if !m.HeaderDone {
@@ -33,8 +33,8 @@ func (mails carriedMails) values(v *View, i int, get func(m *mime.Mail, k int) (
 	return nil, false
 }
 
-// emailBuffers are the keywords that look at mails, whatever carries them. A header's values are final at header, what
-// comes of the body at done; several mails make them lists that grow.
+// emailBuffers returns the email keywords, for any protocol that carries mail. Header values are final at the progress
+// header, and values from the body at done. If multiple is set, the buffers are lists that grow with each mail.
 func emailBuffers(dirs Dirs, header, done Need, multiple bool, mails carriedMails) []Buffer {
 	var ended func(*View, int) bool
 	if multiple {

@@ -29,7 +29,7 @@ func enipNumber(names string, limit uint64, words map[string]uint64, get func(p 
 	}}
 }
 
-// enipIdentity is a number of the identity a message carries.
+// enipIdentity defines a number taken from the identity in a message.
 func enipIdentity(name string, limit uint64, get func(d *n.Identity) uint64) Number {
 	return enipNumber(name, limit, nil, func(p *n.PDU) (uint64, bool) {
 		if p.Identity == nil {
@@ -39,7 +39,7 @@ func enipIdentity(name string, limit uint64, get func(d *n.Identity) uint64) Num
 	})
 }
 
-// enipCIP is a number that CIP messages have several of.
+// enipCIP defines a number that occurs several times in CIP messages.
 func enipCIP(name string, limit uint64, get func(m *n.CIP) []uint32) Number {
 	return Number{Names: []string{name}, Dirs: Both, Need: After(n.Done), Max: limit, Get: func(v *View, i int) (uint64, bool) {
 		p := enipPDU(v)
@@ -57,7 +57,7 @@ func enipCIP(name string, limit uint64, get func(m *n.CIP) []uint32) Number {
 	}}
 }
 
-// enipBytes is a text a message may carry.
+// enipBytes defines a buffer for an optional text of a message.
 func enipBytes(name string, get func(p *n.PDU) []byte) Buffer {
 	return Buffer{Names: []string{name}, Dirs: Both, Need: After(n.Done), Get: func(v *View, i int, _ []byte) ([]byte, bool) {
 		p := enipPDU(v)
@@ -91,7 +91,7 @@ func cipService(value string) (func(v *View) bool, error) {
 		}
 		for i := range p.CIP {
 			m := &p.CIP[i]
-			if uint32(m.Service) != want[0] || m.Answer && len(want) > 1 { // answers have no path
+			if uint32(m.Service) != want[0] || m.Answer && len(want) > 1 { // responses have no path
 				continue
 			}
 			if (len(want) < 2 || slices.Contains(m.Classes, want[1])) && (len(want) < 3 || slices.Contains(m.Attributes, want[2])) {

@@ -11,7 +11,7 @@ import (
 type View struct {
 	Tx  proto.Transaction
 	Dir flow.Direction
-	Now time.Time // of the packet being judged
+	Now time.Time // time of the packet being evaluated
 }
 
 // Dirs are the directions a value exists in.
@@ -24,33 +24,35 @@ const (
 	Both          = ToServer | ToClient
 )
 
-// Has tells whether d contains a direction.
+// Has reports whether d contains a direction.
 func (d Dirs) Has(dir flow.Direction) bool { return d&(1<<dir) != 0 }
 
-// Need is, by direction, the progress of that side (proto.Transaction.Progress) from which on a value is final; for a
-// growing one: has begun.
+// Need gives, for each direction, the progress (proto.Transaction.Progress) from which a value is final or, for a
+// growing value, has begun.
 type Need [2]int
 
-// After needs the same progress of both directions.
+// After returns a Need with the same progress for both directions.
 func After(progress int) Need { return Need{progress, progress} }
 
-// Buffer is a place bytes come from: what sticky buffers name.
+// Buffer defines a sticky buffer: a named source of bytes for content matching.
 type Buffer struct {
 	Names []string // the first is canonical, the others are older spellings
 	Dirs  Dirs
 	Need  Need
 	Multi bool // has several values: Get is called with i = 0, 1, … until ok is false
 	Grows bool // may gain bytes, or values, until the side is complete
-	// Record marks a frame: it is cut out of flows only when a rule looks at it.
+	// Record marks a frame, which is extracted from flows only if a rule uses it.
 	Record bool
-	// Ended tells that value i will gain no more bytes though the side is not complete: it is looked at without waiting for more. For Grows; may be nil.
+	// Ended reports that value i will gain no more bytes although the side is not complete, so that it can be matched
+	// without waiting. It applies with Grows, and may be nil.
 	Ended func(v *View, i int) bool
 	// Get returns a value; ok is false when there is none. scratch may be appended to in order to build it.
 	Get func(v *View, i int, scratch []byte) (data []byte, ok bool)
 }
 
-// Number is a numeric condition in the rule language's integer syntax, which the engine reads: 5, !5, <5, >=5, 1-5, &0x40=0x40, words; and, behind a
-// comma, which of several values is meant: any (the default), all, all1, nb and a condition on how many there are, or a place (0 the first, -1 the last).
+// Number defines a numeric keyword. The engine parses its condition in the rule language's integer syntax: 5, !5, <5,
+// >=5, 1-5, &0x40=0x40, or a name. After a comma, a rule may select among several values: any (the default), all, all1,
+// nb with a condition on their count, or an index (0 is the first, -1 the last).
 type Number struct {
 	Names []string
 	Dirs  Dirs
@@ -60,10 +62,10 @@ type Number struct {
 	Bits  map[string]uint64 // bits with a name, lower case: a rule may list them
 	// Get returns value i = 0, 1, …; ok is false when there is none. Any value may match.
 	Get  func(v *View, i int) (n uint64, ok bool)
-	Late bool // may get values later: asked again until the side is complete
+	Late bool // values may appear later, so it is re-evaluated until the side is complete
 }
 
-// ValueRule says whether a keyword has a value.
+// ValueRule specifies whether a keyword takes a value.
 type ValueRule uint8
 
 // Value rules.
@@ -73,15 +75,15 @@ const (
 	ValueNone
 )
 
-// Test is any other condition.
+// Test defines a keyword that is neither a buffer nor a number.
 type Test struct {
 	Names []string
 	Dirs  Dirs
 	Need  Need
 	Value ValueRule
-	Late  bool // may become true later: asked again until the side is complete
-	Until int  // with Late: the answer is final once it was given at this progress; 0 is the end
-	// Parse reads the keyword's value as it stands in the rule. Its error speaks about the value.
+	Late  bool // may become true later, so it is re-evaluated until the side is complete
+	Until int  // with Late: the result at this progress is final; 0 means at the end
+	// Parse parses the keyword's value as written in the rule. Its error describes the value.
 	Parse func(value string) (func(v *View) bool, error)
 	// Mark, if there is one, is called when the whole rule has matched (filestore).
 	Mark func(v *View)
@@ -93,17 +95,20 @@ type Protocol struct {
 	Buffers []Buffer
 	Numbers []Number
 	Tests   []Test
-	// Files are the directions in which transactions carry files, as proto.FileCarrier tells them: the file keywords are added to the table.
+	// Files are the directions in which transactions carry files through proto.FileCarrier. The file keywords are added
+	// to the table for them.
 	Files Dirs
-	// Frames are the records of the protocol that its parser marks, as frame:<protocol>.<name> names them; "stream" is added to them.
+	// Frames are the names of the records that the parser marks, as used in frame:<protocol>.<name>. "stream" is added
+	// to them.
 	Frames []string
-	// Stages lie between request_started and request_complete, response_started and response_complete, which all protocols have.
+	// Stages are the hooks between request_started and request_complete, and between response_started and
+	// response_complete. All protocols have those four.
 	Stages Stages
-	// Silent tells that a side was never sent, though the end of its flow has completed it. May be nil.
+	// Silent reports that a side was never sent, although the end of its flow has marked it complete. It may be nil.
 	Silent func(v *View) bool
-	// Events are the names app-layer-event may ask for behind EventPrefix and a dot: those the parser puts into
-	// proto.State.Anomalies.
+	// Events are the names that app-layer-event accepts after EventPrefix and a dot. They are those that the parser
+	// puts into proto.State.Anomalies.
 	Events      []string
-	EventNames  map[string]string // other spellings, to the parser's name
-	EventPrefix string            // of events; "" is the name of App
+	EventNames  map[string]string // maps other spellings to the parser's name
+	EventPrefix string            // "" means the name of App
 }

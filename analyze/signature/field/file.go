@@ -7,7 +7,7 @@ import (
 	"fengsui/capture/proto"
 )
 
-// FilesOf lists the files the side looked at carries.
+// FilesOf lists the files that the view's side carries.
 func FilesOf(v *View) []*file.File {
 	if c, ok := v.Tx.(proto.FileCarrier); ok {
 		return c.Files(v.Dir)
@@ -22,7 +22,7 @@ func fileAt(v *View, i int) *file.File {
 	return nil
 }
 
-// fileData gives the bytes of a file that are kept.
+// fileData returns the buffered bytes of a file.
 func fileData(v *View, i int, _ []byte) ([]byte, bool) {
 	f := fileAt(v, i)
 	if f == nil {
@@ -44,7 +44,7 @@ func fileName(v *View, i int, _ []byte) ([]byte, bool) {
 	return f.Name, true
 }
 
-// typeBytes is how many bytes of a file tell its type.
+// typeBytes is how many bytes of a file determine its type.
 const typeBytes = 4096
 
 // fileMagic describes the file by its first bytes, once enough of them are there.
@@ -64,10 +64,10 @@ func fileMagicKnown(v *View, i int) bool {
 	return f != nil && (f.State != file.Open || len(f.Data) >= typeBytes)
 }
 
-// alwaysEnded is Ended for values that never grow, though there may be more of them.
+// alwaysEnded is the Ended function for values that never grow, although more of them may follow.
 func alwaysEnded(*View, int) bool { return true }
 
-// withFiles adds the file keywords to a protocol whose transactions carry files, but for those it has itself.
+// withFiles adds the file keywords to a protocol whose transactions carry files, except those that it defines itself.
 func withFiles(p *Protocol) {
 	if p.Files == 0 {
 		return

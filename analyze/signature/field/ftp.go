@@ -21,11 +21,11 @@ func ftpCommand(name string, get func(t *ftpproto.Transaction) []byte) Buffer {
 	}}
 }
 
-// ftpReplies makes a buffer out of the reply lines that have what is asked for.
+// ftpReplies defines a buffer over the reply lines for which get returns a value.
 func ftpReplies(name string, get func(r *ftpproto.Reply) []byte) Buffer {
 	return Buffer{Names: []string{name}, Dirs: ToClient, Multi: true, Grows: true, Ended: alwaysEnded, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
 		if ftpOf(v).Command == nil {
-			return nil, false // a greeting replies to nothing
+			return nil, false // a greeting is not a reply to a command
 		}
 		replies := ftpOf(v).Replies
 		for k := range replies {
@@ -54,7 +54,7 @@ func ftpMode(value string) (func(v *View) bool, error) {
 	return func(v *View) bool { return ftpOf(v).Mode == want }, nil
 }
 
-// ftpReplied reads the value of ftp.reply_received. It is asked of commands only, not of the greeting.
+// ftpReplied parses the value of ftp.reply_received. It matches only commands, not the greeting.
 func ftpReplied(value string) (func(v *View) bool, error) {
 	var want bool
 	switch strings.ToLower(value) {

@@ -16,7 +16,7 @@ func httpOf(v *View) *httpproto.Transaction {
 	return &v.Tx.(*http2proto.Transaction).Transaction
 }
 
-// httpSide makes a buffer out of the message of the side looked at.
+// httpSide defines a buffer over the message of the view's side.
 func httpSide(name string, dirs Dirs, need int, get func(m *httpproto.Message) []byte) Buffer {
 	return Buffer{
 		Names: []string{name}, Dirs: dirs, Need: After(need),
@@ -30,8 +30,8 @@ func httpSide(name string, dirs Dirs, need int, get func(m *httpproto.Message) [
 	}
 }
 
-// httpHeader makes a buffer out of the value of one header. A header without value is an empty buffer, not an absent one. Names
-// are compared without case, but in HTTP/2, where they are lower case (RFC 9113 8.2).
+// httpHeader defines a buffer for the value of one header. A header without a value is an empty buffer, not an absent
+// one. Names are case-insensitive, except in HTTP/2, where they must be lower case (RFC 9113 8.2).
 func httpHeader(name, header string, dirs Dirs) Buffer {
 	exact := []byte(header)
 	return Buffer{
@@ -83,7 +83,8 @@ func httpResponse(name string, get func(r *httpproto.Response) []byte) Buffer {
 	}
 }
 
-// httpHost gives the name without the dot that may end it, and then as it was sent. An empty one is none.
+// httpHost returns the host name without a trailing dot, and as a second value with the dot if it was sent with one. An
+// empty name counts as absent.
 func httpHost(v *View, i int, scratch []byte) ([]byte, bool) {
 	r := &httpOf(v).Request
 	switch {
@@ -99,13 +100,13 @@ func httpHost(v *View, i int, scratch []byte) ([]byte, bool) {
 	return append(append(scratch, r.Host...), '.'), true
 }
 
-// httpResponseLine gives the status line with its end, unlike the request line, as Suricata does.
+// httpResponseLine returns the status line with its line ending, unlike the request line, as Suricata does.
 func httpResponseLine(v *View, i int, scratch []byte) ([]byte, bool) {
 	line := httpOf(v).Response.Line
 	if i > 0 || line == nil {
 		return nil, false
 	}
-	if bytes.HasSuffix(line, []byte{'\n'}) { // put together for HTTP/2
+	if bytes.HasSuffix(line, []byte{'\n'}) { // synthesized for HTTP/2
 		return line, true
 	}
 	return append(append(scratch, line...), "\r\n"...), true
@@ -154,8 +155,8 @@ func httpFields(name string, dirs Dirs) Buffer {
 	}
 }
 
-// httpLegacyNames gives the older spellings of the sticky buffers of HTTP. Never written. (The modifiers of contents, http_uri and its like, are the
-// engine's: they work backwards.)
+// httpLegacyNames gives the older spellings of the HTTP sticky buffers. It is read-only. The engine handles content
+// modifiers such as http_uri, because they apply to the preceding content.
 var httpLegacyNames = map[string]string{
 	"http.header_names": "http_header_names", "http.protocol": "http_protocol", "http.request_line": "http_request_line",
 	"http.response_line": "http_response_line", "http.accept": "http_accept", "http.accept_enc": "http_accept_enc",

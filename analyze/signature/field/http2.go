@@ -12,8 +12,8 @@ import (
 	http2proto "fengsui/capture/proto/http2"
 )
 
-// http2Frames gives what the frames of the side looked at told: the client's, and the server's of the connection itself. Those of its answers are not shown to
-// rules, as in Suricata.
+// http2Frames returns the frame data of the view's side: all of the client's, but only the server's connection-level
+// frames. As in Suricata, rules do not see the frames of responses.
 func http2Frames(v *View) *http2proto.Frames {
 	t := v.Tx.(*http2proto.Transaction)
 	if v.Dir == flow.ToClient && t.Stream != 0 {
@@ -38,12 +38,12 @@ func numberAt[T uint8 | uint32 | uint64](list []T, i int) (uint64, bool) {
 	return uint64(list[i]), true
 }
 
-// http2 is the table of HTTP/2: that of HTTP, whose buffers a stream fills as well, and its own frames.
+// http2 returns the table of HTTP/2: the HTTP keywords, which also apply to a stream, and those for its own frames.
 func http2() Protocol {
 	p := http()
 	p.App, p.Events, p.EventPrefix, p.Frames = flow.AppHTTP2, http2proto.Anomalies, "", http2proto.FrameNames
 	p.Stages, p.Silent = Stages{}, nil
-	p.Buffers = slices.DeleteFunc(p.Buffers, func(b Buffer) bool { // what only messages in text have
+	p.Buffers = slices.DeleteFunc(p.Buffers, func(b Buffer) bool { // these exist only in HTTP/1
 		return b.Names[0] == "http.start" || b.Names[0] == "http.response_header"
 	})
 	p.Buffers = append(p.Buffers, Buffer{
@@ -68,7 +68,7 @@ func http2() Protocol {
 	return p
 }
 
-// withDNS adds the keywords of DNS, for rules that ask about a stream and the message it carries (RFC 8484).
+// withDNS adds the DNS keywords, for rules that match a stream and the DNS message that it carries (RFC 8484).
 func withDNS(p *Protocol) {
 	carried := func(v *View) *View {
 		if t := v.Tx.(*http2proto.Transaction).DNS[v.Dir]; t != nil {
@@ -99,7 +99,7 @@ func withDNS(p *Protocol) {
 	}
 }
 
-// parseHTTP2Settings reads NAME, which a condition on its value may follow.
+// parseHTTP2Settings parses a setting name, optionally followed by a condition on its value.
 func parseHTTP2Settings(value string) (func(v *View) bool, error) {
 	text := strings.Trim(value, `" `)
 	at := strings.IndexAny(text, " =<>!")

@@ -10,7 +10,7 @@ import (
 
 func imapOf(v *View) *imapproto.Transaction { return v.Tx.(*imapproto.Transaction) }
 
-// imapMails are the mails that go the way the side looked at sends.
+// imapMails returns the mails sent by the view's side.
 func imapMails(v *View) []*mime.Mail { return imapOf(v).Mails[v.Dir] }
 
 // imapLines makes a buffer out of the lines of a side.

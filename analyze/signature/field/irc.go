@@ -5,7 +5,8 @@ import (
 	ircproto "fengsui/capture/proto/irc"
 )
 
-// irc has no keywords in Suricata, which does not know the protocol: a message is a frame here.
+// irc returns the table of IRC. Suricata does not know the protocol, so there are no keywords, and each message is a
+// frame.
 func irc() Protocol {
 	return Protocol{
 		App:    flow.AppIRC,

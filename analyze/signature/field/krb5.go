@@ -10,7 +10,7 @@ import (
 	krb5proto "fengsui/capture/proto/krb5"
 )
 
-// krb5Name makes a sticky buffer of the parts of a name. As in Suricata they are looked at in what the server sends.
+// krb5Name defines a sticky buffer for the parts of a name. As in Suricata, it matches only messages from the server.
 func krb5Name(get func(t *krb5proto.Transaction) [][]byte, names ...string) Buffer {
 	return Buffer{
 		Names: names, Dirs: ToClient, Need: After(krb5proto.Done), Multi: true,

@@ -34,7 +34,7 @@ func ldapPerResponse(name string, get func(r *ldapproto.Response) []byte) Buffer
 	}
 }
 
-// ldapLocate finds item i of the lists that responses hold, each of a length.
+// ldapLocate finds item i in the concatenated lists of the responses. size gives the length of one response's list.
 func ldapLocate(list []ldapproto.Response, i int, size func(r *ldapproto.Response) int) (r *ldapproto.Response, at int) {
 	for k := range list {
 		n := size(&list[k])
@@ -46,7 +46,7 @@ func ldapLocate(list []ldapproto.Response, i int, size func(r *ldapproto.Respons
 	return nil, 0
 }
 
-// appendAttribute writes "type=value".
+// appendAttribute appends "type=value".
 func appendAttribute(scratch []byte, a *ldapproto.Attribute) []byte {
 	return append(append(append(scratch, a.Type...), '='), a.Value...)
 }
@@ -145,7 +145,7 @@ func ldap() Protocol {
 			},
 			{
 				Names: []string{"ldap.responses.result_code"}, Dirs: ToClient, Need: After(ldapproto.Done), Max: 1<<32 - 1, Words: ldapproto.Results,
-				Get: func(v *View, i int) (uint64, bool) { // places are those among the responses that have a result
+				Get: func(v *View, i int) (uint64, bool) { // i counts only the responses that have a result
 					r, _ := ldapLocate(ldapResponses(v), i, func(r *ldapproto.Response) int {
 						if r.HasResult {
 							return 1

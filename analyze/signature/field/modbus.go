@@ -10,19 +10,19 @@ import (
 	modbusproto "fengsui/capture/proto/modbus"
 )
 
-// modbusCategories are the words of modbus:function. Never written.
+// modbusCategories are the names that modbus:function accepts. It is read-only.
 var modbusCategories = map[string]modbusproto.Category{
 	"assigned": modbusproto.Assigned, "unassigned": modbusproto.Unassigned, "public": modbusproto.Assigned | modbusproto.Unassigned,
 	"user": modbusproto.User, "reserved": modbusproto.Reserved,
 	"all": modbusproto.Assigned | modbusproto.Unassigned | modbusproto.User | modbusproto.Reserved,
 }
 
-// modbusTypes are what modbus:access may name. Never written.
+// modbusTypes are the data types that modbus:access accepts. It is read-only.
 var modbusTypes = map[string]modbusproto.Access{
 	"discretes": modbusproto.Discretes, "coils": modbusproto.Coils, "input": modbusproto.Input, "holding": modbusproto.Holding,
 }
 
-// modbusRule is one modbus keyword, read. Nil conditions hold always.
+// modbusRule is a parsed modbus keyword. Nil conditions always hold.
 type modbusRule struct {
 	unit, code, sub, address, value *number.Condition
 	category                        modbusproto.Category // 0: any

@@ -5,7 +5,7 @@ import (
 	m "fengsui/capture/proto/mongodb"
 )
 
-// mongodb's keywords are ours: the rule language has none for this protocol.
+// mongodb returns the table of MongoDB. Its keywords are extensions, since Suricata has none for this protocol.
 func mongodb() Protocol {
 	return Protocol{
 		App: flow.AppMongoDB,

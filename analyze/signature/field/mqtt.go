@@ -58,7 +58,7 @@ func mqttNumber(name string, words map[string]uint64, get func(x *m.Message) uin
 	}}
 }
 
-// flagList reads "a,!b" or an integer mask condition over named bits: all must be as said.
+// flagList parses a list of named bits such as "a,!b", all of which must match, or an integer mask condition.
 func flagList(value string, bits map[string]uint64) (func(n uint64) bool, error) {
 	var set, unset uint64
 	if mask, ok := strings.CutPrefix(strings.TrimSpace(value), "&"); ok {

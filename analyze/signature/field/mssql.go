@@ -6,7 +6,7 @@ import (
 	m "fengsui/capture/proto/mssql"
 )
 
-// mssql's keywords are ours: the rule language has none for this protocol.
+// mssql returns the table of SQL Server. Its keywords are extensions, since Suricata has none for this protocol.
 func mssql() Protocol {
 	return Protocol{
 		App: flow.AppMSSQL,

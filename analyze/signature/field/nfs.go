@@ -28,7 +28,7 @@ func nfs() Protocol {
 	}
 }
 
-// parseNFSProcedure reads a name, or a condition on the number. Unlike elsewhere, the ends of a range belong to it.
+// parseNFSProcedure parses a name, or a condition on the number. Unlike in other keywords, a range includes its bounds.
 func parseNFSProcedure(value string) (func(v *View) bool, error) {
 	value = strings.ToLower(strings.TrimSpace(value))
 	if old, four, hasOld, hasFour := nfsproto.Procedure(value); hasOld || hasFour {
@@ -47,7 +47,7 @@ func parseNFSProcedure(value string) (func(v *View) bool, error) {
 	return anyProcedure(func(_, n uint32) bool { return c.Match(uint64(n)) }), nil
 }
 
-// anyProcedure holds when one of a transaction's procedures does.
+// anyProcedure returns a test that holds if holds is true for any procedure of a transaction.
 func anyProcedure(holds func(version, n uint32) bool) func(v *View) bool {
 	return func(v *View) bool {
 		t, ok := v.Tx.(*nfsproto.Transaction)

@@ -2,5 +2,5 @@ package field
 
 import "fengsui/capture/flow"
 
-// rdp has no keywords: rules know its transactions by hooks alone.
+// rdp has no keywords. Rules match its transactions only through hooks.
 func rdp() Protocol { return Protocol{App: flow.AppRDP} }

@@ -5,7 +5,7 @@ import (
 	r "fengsui/capture/proto/redis"
 )
 
-// redis's keywords are ours: the rule language has none for this protocol.
+// redis returns the table of Redis. Its keywords are extensions, since Suricata has none for this protocol.
 func redis() Protocol {
 	return Protocol{
 		App: flow.AppRedis,

@@ -22,7 +22,7 @@ func rfb() Protocol {
 				Names: []string{"rfb.secresult"}, Dirs: ToClient, Need: After(rfbproto.SecurityDone), Max: 1<<32 - 1,
 				Words: map[string]uint64{"ok": rfbproto.ResultOK, "fail": rfbproto.ResultFail, "toomany": rfbproto.ResultTooMany, "unknown": 3},
 				Get: func(v *View, i int) (uint64, bool) {
-					// What has no name is "unknown", whatever its number.
+					// Every result without a name counts as "unknown".
 					return min(uint64(of(v).Result), 3), i == 0 && of(v).ResultSeen
 				},
 			},

@@ -25,7 +25,7 @@ func sipField(name, field string) Buffer {
 	}}
 }
 
-// sdpOne makes a buffer out of something a session description has once.
+// sdpOne defines a buffer for a field that occurs once in a session description.
 func sdpOne(name string, get func(s *sipproto.SDP) []byte) Buffer {
 	return Buffer{Names: []string{name}, Dirs: Both, Need: After(sipproto.Done), Get: func(v *View, i int, _ []byte) ([]byte, bool) {
 		s := sipOf(v).SDP
@@ -37,7 +37,7 @@ func sdpOne(name string, get func(s *sipproto.SDP) []byte) Buffer {
 	}}
 }
 
-// sdpMany makes a buffer out of something a session description may have several times.
+// sdpMany defines a buffer for a field that may occur several times in a session description.
 func sdpMany(name string, get func(s *sipproto.SDP) [][]byte) Buffer {
 	return Buffer{Names: []string{name}, Dirs: Both, Need: After(sipproto.Done), Multi: true, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
 		s := sipOf(v).SDP
@@ -51,7 +51,7 @@ func sdpMany(name string, get func(s *sipproto.SDP) [][]byte) Buffer {
 	}}
 }
 
-// sdpMedia makes a buffer out of something a media description has.
+// sdpMedia defines a buffer for a field of the media descriptions.
 func sdpMedia(get func(m *sipproto.Media) []byte, names ...string) Buffer {
 	return Buffer{Names: names, Dirs: Both, Need: After(sipproto.Done), Multi: true, Get: func(v *View, i int, _ []byte) ([]byte, bool) {
 		s := sipOf(v).SDP

@@ -10,7 +10,7 @@ import (
 	smbproto "fengsui/capture/proto/smb"
 )
 
-// smbText makes a sticky buffer of what requests say.
+// smbText defines a sticky buffer for a field of requests.
 func smbText(get func(t *smbproto.Transaction) []byte, names ...string) Buffer {
 	return Buffer{
 		Names: names, Dirs: ToServer, Need: After(smbproto.Done),

@@ -10,7 +10,7 @@ import (
 
 func sshOf(v *View) *sshproto.Transaction { return v.Tx.(*sshproto.Transaction) }
 
-// sshBuffer makes a buffer out of something each side says about itself.
+// sshBuffer defines a buffer for a value that each side sends about itself.
 func sshBuffer(dirs Dirs, need int, get func(t *sshproto.Transaction, side flow.Direction) []byte, names ...string) Buffer {
 	return Buffer{Names: names, Dirs: dirs, Need: After(need), Get: func(v *View, i int, _ []byte) ([]byte, bool) {
 		if i > 0 {
@@ -21,7 +21,7 @@ func sshBuffer(dirs Dirs, need int, get func(t *sshproto.Transaction, side flow.
 	}}
 }
 
-// sshVersion reads what ssh.protoversion compares with.
+// sshVersion parses the value of ssh.protoversion.
 func sshVersion(value string) (func(v *View) bool, error) {
 	if value == "2_compat" {
 		return func(v *View) bool {
@@ -35,10 +35,9 @@ func sshVersion(value string) (func(v *View) bool, error) {
 	return func(v *View) bool { return string(sshOf(v).Ident[v.Dir].Proto) == value }, nil
 }
 
-// sshVersionPattern is never written.
 var sshVersionPattern = regexp.MustCompile(`^[0-9](\.[0-9]{1,2})?$`)
 
-// sshSoftware reads what ssh.softwareversion compares with: the whole software version.
+// sshSoftware parses the value of ssh.softwareversion, which must equal the complete software version.
 func sshSoftware(value string) (func(v *View) bool, error) {
 	if value == "" {
 		return nil, errors.New("want a software version")

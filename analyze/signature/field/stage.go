@@ -12,11 +12,12 @@ import (
 type Stage struct {
 	Name string
 	Need int // the progress at which it is reached
-	// Passed tells a side that came by here from one whose progress has leapt to the end because its flow is over. May be nil.
+	// Passed reports whether a side really reached this stage, rather than skipping to the end because its flow is
+	// over. It may be nil.
 	Passed func(v *View) bool
 }
 
-// Stages are those of each direction, in their order.
+// Stages lists the stages of each direction, in order.
 type Stages [2][]Stage
 
 // bothSides gives requests and responses the same stages.
@@ -37,7 +38,7 @@ func httpStages() Stages {
 	)
 }
 
-// httpSilent tells that a request got no answer.
+// httpSilent reports whether a request got no response.
 func httpSilent(v *View) bool { return v.Dir == flow.ToClient && !httpOf(v).ResponseSeen }
 
 func smtpStages() Stages {
@@ -75,7 +76,7 @@ func tlsStages() Stages {
 	}
 }
 
-// tlsSilent tells that a side has said no hello.
+// tlsSilent reports whether the view's side has sent no hello.
 func tlsSilent(v *View) bool {
 	if v.Dir == flow.ToServer {
 		return !tlsOf(v).Client.Seen

@@ -29,7 +29,7 @@ func tlsText(dirs Dirs, get func(t *tlsproto.Transaction) string, names ...strin
 	}
 }
 
-// leafCertificate is the certificate the side looked at has shown for itself.
+// leafCertificate returns the certificate that the view's side presented for itself.
 func leafCertificate(v *View) (*tlsproto.Certificate, bool) {
 	chain := tlsOf(v).Chain[v.Dir]
 	if len(chain) == 0 {
@@ -147,13 +147,13 @@ func tls() Protocol {
 			tlsCertWord("tls.subject", func(c *tlsproto.Certificate) string { return c.Subject }),
 			tlsCertWord("tls.issuerdn", func(c *tlsproto.Certificate) string { return c.Issuer }),
 			tlsCertWord("tls.fingerprint", func(c *tlsproto.Certificate) string { return c.Fingerprint }),
-			// The certificate is part of the evidence anyway: storing it asks for nothing more.
+			// The certificate is part of the evidence anyway, so tls.store has nothing to do.
 			{Names: []string{"tls.store", "tls_store"}, Dirs: Both, Need: After(tlsproto.CertDone), Value: ValueNone, Parse: parseAlwaysTrue},
 		},
 	}
 }
 
-// parseAlwaysTrue is the condition of keywords that ask for something to be done, not for something to be so.
+// parseAlwaysTrue is the parser of keywords that request an action rather than test a condition.
 func parseAlwaysTrue(string) (func(v *View) bool, error) {
 	return func(*View) bool { return true }, nil
 }
@@ -163,13 +163,13 @@ func withNames(b Buffer, more ...string) Buffer {
 	return b
 }
 
-// tlsVersions are version words with the number on the wire. Never written.
+// tlsVersions maps version names to their numbers on the wire. It is read-only.
 var tlsVersions = map[string]uint16{
 	"1.0": 0x0301, "1.1": 0x0302, "1.2": 0x0303, "1.3": 0x0304,
 	"sslv2": 0x0002, "sslv3": 0x0300, "tls1.0": 0x0301, "tls1.1": 0x0302, "tls1.2": 0x0303, "tls1.3": 0x0304,
 }
 
-// sideVersion is the version the side looked at speaks, 0 when it has said no hello.
+// sideVersion returns the TLS version of the view's side, or 0 if it has sent no hello.
 func sideVersion(v *View) uint16 {
 	t := tlsOf(v)
 	if v.Dir == flow.ToServer && t.Client.Seen {
@@ -197,7 +197,7 @@ func parseTLSVersion(value string) (func(v *View) bool, error) {
 	return func(v *View) bool { return sideVersion(v) == want }, nil
 }
 
-// splitList cuts a list at commas, without quotes and blanks.
+// splitList splits a list at commas, and removes quotes and blanks.
 func splitList(value string) []string {
 	list := strings.Split(strings.Trim(value, `" `), ",")
 	for i := range list {
@@ -231,14 +231,14 @@ func parseSSLVersion(value string) (func(v *View) bool, error) {
 	}, nil
 }
 
-// sslStates are the messages that ssl_state names; nothing is ever "unknown". Never written.
+// sslStates are the messages that ssl_state names; "unknown" never matches. It is read-only.
 var sslStates = map[string]tlsproto.Stage{
 	"client_hello": tlsproto.ClientHelloStage, "server_hello": tlsproto.ServerHelloStage,
 	"client_keyx": tlsproto.ClientKeyStage, "server_keyx": tlsproto.ServerKeyStage, "unknown": 0xff,
 }
 
-// parseSSLState reads states separated by "|" or a comma, each negated by "!" or not. As in Suricata it asks what the handshake message that came last was, not how far the
-// handshake has got; one of the states must be so.
+// parseSSLState parses states separated by "|" or a comma, each optionally negated by "!". One of them must hold. As in
+// Suricata, it tests the last handshake message, not the progress of the handshake.
 func parseSSLState(value string) (func(v *View) bool, error) {
 	type state struct {
 		stage tlsproto.Stage
@@ -275,7 +275,7 @@ func tlsCertTest(name string, test func(c *tlsproto.Certificate, now time.Time) 
 	}
 }
 
-// tlsCertWord makes the older keywords that take the text they look for as their value.
+// tlsCertWord defines one of the older keywords that take the search text as their value.
 func tlsCertWord(name string, get func(c *tlsproto.Certificate) string) Test {
 	return Test{
 		Names: []string{name}, Dirs: Both, Need: After(tlsproto.CertDone), Value: ValueNeeded,

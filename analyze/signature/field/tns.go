@@ -6,7 +6,7 @@ import (
 	o "fengsui/capture/proto/tns"
 )
 
-// tns's keywords are ours: the rule language has none for this protocol.
+// tns returns the table of Oracle TNS. Its keywords are extensions, since Suricata has none for this protocol.
 func tns() Protocol {
 	return Protocol{
 		App: flow.AppTNS,

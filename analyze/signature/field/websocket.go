@@ -52,7 +52,8 @@ func webSocket() Protocol {
 // webSocketBits are the names of the flags. Never written.
 var webSocketBits = map[string]uint64{"fin": ws.FlagFin, "comp": ws.FlagCompressed}
 
-// parseWebSocketFlags reads a list of fin and comp, each negated by "!" or not; a condition on the number; or a bare &mask, of which any bit is set.
+// parseWebSocketFlags parses a list of fin and comp, each optionally negated by "!"; a condition on the number; or a
+// bare &mask, which matches if any of its bits is set.
 func parseWebSocketFlags(value string) (func(v *View) bool, error) {
 	text := strings.ReplaceAll(strings.Trim(value, `" `), " ", "")
 	if strings.HasPrefix(text, "&") && !strings.Contains(text, "=") {
