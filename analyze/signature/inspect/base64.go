@@ -18,33 +18,33 @@ type Base64 struct {
 	Then     *Program // nil when the rule only asks that something decodes
 }
 
-func (d *Base64) match(p *Program, at int, s *Scratch, b *Buffer) bool {
+func (ba *Base64) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 	data := b.Data
-	if d.Relative {
+	if ba.Relative {
 		data = data[min(s.offset, len(data)):]
 	}
-	if d.Offset > 0 {
-		if d.Offset >= len(data) {
+	if ba.Offset > 0 {
+		if ba.Offset >= len(data) {
 			return false
 		}
-		data = data[d.Offset:]
+		data = data[ba.Offset:]
 	}
-	if d.Bytes > 0 && d.Bytes < len(data) {
-		data = data[:d.Bytes]
+	if ba.Bytes > 0 && ba.Bytes < len(data) {
+		data = data[:ba.Bytes]
 	}
 	s.decoded = AppendBase64(s.decoded[:0], data, Base64RFC4648)
 	if len(s.decoded) == 0 {
 		return false
 	}
-	if d.Then != nil {
+	if ba.Then != nil {
 		saved := s.offset
 		s.offset = 0
 		s.inner = Buffer{Data: s.decoded}
-		ok := d.Then.run(s, &s.inner)
+		ok := ba.Then.run(s, &s.inner)
 		s.offset = saved
 		if !ok {
 			// What failed inside says nothing about another position outside.
-			s.stop = s.cut
+			s.stop = s.overBudget
 			return false
 		}
 	}

@@ -20,28 +20,28 @@ type Source struct {
 }
 
 // read extracts the number. at is where it stood, used how many bytes it took.
-func (r *Source) read(s *Scratch, b *Buffer) (value uint64, at, used int, ok bool) {
-	n := r.Bytes.value(s)
-	start := r.Offset.value(s)
-	if r.Relative {
+func (so *Source) read(s *Scratch, b *Buffer) (value uint64, at, used int, ok bool) {
+	n := so.Bytes.value(s)
+	start := so.Offset.value(s)
+	if so.Relative {
 		start += int64(s.offset)
 	}
 	if start < 0 || n < 0 || n > textBytesMax || start+n > int64(len(b.Data)) {
 		return 0, 0, 0, false
 	}
-	if n == 0 && r.Text { // as many digits as there are
+	if n == 0 && so.Text { // as many digits as there are
 		n = min(textBytesMax, int64(len(b.Data))-start)
 	}
 	data := b.Data[start : start+n]
-	if r.Text {
-		value, used = parseText(data, r.Base)
+	if so.Text {
+		value, used = parseText(data, so.Base)
 		return value, int(start), used, used > 0
 	}
 	if n > 8 {
 		return 0, 0, 0, false
 	}
 	var raw [8]byte
-	if r.Little || r.DCE && s.Little {
+	if so.Little || so.DCE && s.Little {
 		copy(raw[:], data)
 		value = binary.LittleEndian.Uint64(raw[:])
 	} else {
@@ -64,7 +64,7 @@ func parseText(data []byte, base int) (value uint64, used int) {
 	}
 	prefixed := i+1 < len(data) && data[i] == '0' && data[i+1]|0x20 == 'x'
 	switch {
-	case (base == 0 || base == 16) && prefixed && i+2 < len(data) && digit(data[i+2]) < 16:
+	case (base == 0 || base == 16) && prefixed && i+2 < len(data) && digitValue(data[i+2]) < 16:
 		base = 16
 		i += 2
 	case base == 0 && i < len(data) && data[i] == '0':
@@ -73,9 +73,9 @@ func parseText(data []byte, base int) (value uint64, used int) {
 		base = 10
 	}
 	start := i
-	for i < len(data) && digit(data[i]) < base {
+	for i < len(data) && digitValue(data[i]) < base {
 		high, low := bits.Mul64(value, uint64(base))
-		sum, carry := bits.Add64(low, uint64(digit(data[i])), 0)
+		sum, carry := bits.Add64(low, uint64(digitValue(data[i])), 0)
 		if high != 0 || carry != 0 {
 			sum = ^uint64(0)
 		}
@@ -91,7 +91,7 @@ func parseText(data []byte, base int) (value uint64, used int) {
 	return value, i
 }
 
-func digit(c byte) int {
+func digitValue(c byte) int {
 	switch {
 	case c >= '0' && c <= '9':
 		return int(c - '0')

@@ -13,7 +13,7 @@ type Content struct {
 	HasOffset, HasDepth, HasDistance, HasWithin bool
 	Offset, Depth, Distance, Within             Number
 
-	leaned bool
+	hasDependent bool
 }
 
 // Relative tells whether the content starts where the last match ended.
@@ -72,17 +72,17 @@ func (c *Content) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 		ok = false
 	}
 	if !ok {
-		return c.missed(p, at, s, b)
+		return c.onNotFound(p, at, s, b)
 	}
 	first := true
 	for {
 		found := c.find(b.Data[from:to])
-		if !s.spend(c.looked(found, int(to-from)) / scanShare) {
+		if !s.spend(c.bytesScanned(found, int(to-from)) / bytesPerStep) {
 			return false
 		}
 		if found < 0 {
 			if first {
-				return c.missed(p, at, s, b)
+				return c.onNotFound(p, at, s, b)
 			}
 			return false
 		}
@@ -96,7 +96,7 @@ func (c *Content) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 		if p.next(at+1, s, b) {
 			return true
 		}
-		if s.stop || !c.leaned || c.EndsWith || p.decides(at+1) {
+		if s.stop || !c.hasDependent || c.EndsWith || p.failsFromLaterStarts(at+1) {
 			return false
 		}
 		from = start + 1
@@ -106,8 +106,8 @@ func (c *Content) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 	}
 }
 
-// looked is how many bytes a search took that found the pattern at found.
-func (c *Content) looked(found, size int) int {
+// bytesScanned is how many bytes a search took that found the pattern at found.
+func (c *Content) bytesScanned(found, size int) int {
 	switch {
 	case c.EndsWith:
 		return 0
@@ -117,8 +117,8 @@ func (c *Content) looked(found, size int) int {
 	return found
 }
 
-// missed is what follows when the pattern is not there.
-func (c *Content) missed(p *Program, at int, s *Scratch, b *Buffer) bool {
+// onNotFound is what follows when the pattern is not there.
+func (c *Content) onNotFound(p *Program, at int, s *Scratch, b *Buffer) bool {
 	if c.Negated {
 		return p.next(at+1, s, b)
 	}

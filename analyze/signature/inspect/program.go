@@ -9,8 +9,8 @@ import (
 const (
 	// stepsMax bounds the work on one buffer, with a step more for each of its bytes: a rule that needs more does not match. Trying a keyword is a step.
 	stepsMax = 30000
-	// scanShare is how many bytes searched for a content cost a step.
-	scanShare = 16
+	// bytesPerStep is how many bytes searched for a content cost a step.
+	bytesPerStep = 16
 )
 
 // VarsMax is how many byte_extract and byte_math results one rule may name.
@@ -50,13 +50,13 @@ type Scratch struct {
 	decoded  []byte
 	inner    Buffer // of decoded
 
-	offset int // where relative keywords start
-	steps  int
-	limit  int  // of steps
-	stop   bool // an independent keyword failed
-	cut    bool // it took too many
-	lost   lost
-	length int // of the outer buffer
+	offset     int // where relative keywords start
+	steps      int
+	limit      int  // of steps
+	stop       bool // an independent keyword failed
+	overBudget bool // it took too many
+	memo       failureMemo
+	length     int // of the outer buffer
 }
 
 // StartRule clears what one rule leaves behind.
@@ -77,14 +77,14 @@ type Step interface {
 
 // Program is a list of keywords, ready to be tried.
 type Program struct {
-	steps  []Step
-	memory []memory // by keyword
+	steps     []Step
+	memoKinds []memoKind // by keyword
 }
 
 // NewProgram joins steps; it tells each content and pcre whether a relative keyword leans on it.
 func NewProgram(steps []Step) *Program {
 	for i, step := range steps {
-		if !relative(step) {
+		if !isRelative(step) {
 			continue
 		}
 		for _, earlier := range steps[:i] {
@@ -93,15 +93,15 @@ func NewProgram(steps []Step) *Program {
 			}
 		}
 		for j := i - 1; j >= 0; j-- {
-			if leanOn(steps[j]) {
+			if markDependent(steps[j]) {
 				break
 			}
 		}
 	}
-	return &Program{steps: steps, memory: memories(steps)}
+	return &Program{steps: steps, memoKinds: memoKinds(steps)}
 }
 
-func relative(step Step) bool {
+func isRelative(step Step) bool {
 	switch t := step.(type) {
 	case *Content:
 		return t.HasDistance || t.HasWithin
@@ -125,13 +125,13 @@ func relative(step Step) bool {
 	return false
 }
 
-func leanOn(step Step) bool {
+func markDependent(step Step) bool {
 	switch t := step.(type) {
 	case *Content:
-		t.leaned = true
+		t.hasDependent = true
 		return true
 	case *Regex:
-		t.leaned = true
+		t.hasDependent = true
 		return true
 	}
 	return false
@@ -147,7 +147,7 @@ func (p *Program) Steps() []Step { return p.steps }
 func (p *Program) Match(s *Scratch, b *Buffer) bool {
 	s.Regex.Reset(len(b.Data))
 	s.offset, s.steps, s.stop, s.length = 0, 0, false, len(b.Data)
-	s.limit, s.cut = stepsMax+len(b.Data), false
+	s.limit, s.overBudget = stepsMax+len(b.Data), false
 	ok := p.run(s, b)
 	s.Spent += uint64(s.steps)
 	return ok
@@ -155,9 +155,9 @@ func (p *Program) Match(s *Scratch, b *Buffer) bool {
 
 // run tries the program from s.offset on.
 func (p *Program) run(s *Scratch, b *Buffer) bool {
-	run, base := s.lost.begin(len(p.steps))
+	run, base := s.memo.begin(len(p.steps))
 	ok := p.next(0, s, b)
-	s.lost.end(run, base)
+	s.memo.end(run, base)
 	return ok
 }
 
@@ -169,17 +169,17 @@ func (p *Program) next(at int, s *Scratch, b *Buffer) bool {
 	if !s.spend(1) {
 		return false
 	}
-	m, offset := p.memory[at], s.offset
-	if m == forgets {
+	m, offset := p.memoKinds[at], s.offset
+	if m == memoNone {
 		return p.steps[at].match(p, at, s, b)
 	}
-	if s.hopeless(m, at) {
+	if s.isKnownFailure(m, at) {
 		return false
 	}
 	if p.steps[at].match(p, at, s, b) {
 		return true
 	}
-	s.learn(m, at, offset)
+	s.recordFailure(m, at, offset)
 	return false
 }
 
@@ -188,8 +188,8 @@ func (s *Scratch) spend(steps int) bool {
 	if s.steps += steps; s.steps <= s.limit {
 		return true
 	}
-	if !s.cut {
-		s.cut = true
+	if !s.overBudget {
+		s.overBudget = true
 		s.Exceeds++
 	}
 	s.stop = true
@@ -233,12 +233,12 @@ func (d *DataAt) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 
 // Regex is pcre.
 type Regex struct {
-	Expr     *pcre.Regex
-	Relative bool // starts where the last match ended
-	Negated  bool
-	Groups   []Group
-	leaned   bool
-	followed bool // a relative keyword comes later, so where it matched matters
+	Expr         *pcre.Regex
+	Relative     bool // starts where the last match ended
+	Negated      bool
+	Groups       []Group
+	hasDependent bool
+	followed     bool // a relative keyword comes later, so where it matched matters
 }
 
 func (r *Regex) match(p *Program, at int, s *Scratch, b *Buffer) bool {
@@ -268,7 +268,7 @@ func (r *Regex) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 			r.capture(s, subject, start)
 			return true
 		}
-		if s.stop || !r.leaned {
+		if s.stop || !r.hasDependent {
 			return false
 		}
 		from = start + 1

@@ -269,7 +269,7 @@ func TestMemoryChangesNothing(t *testing.T) {
 			steps = append(steps, draw())
 		}
 		learns := NewProgram(steps)
-		forgets := &Program{steps: steps, memory: make([]memory, len(steps))}
+		forgets := &Program{steps: steps, memoKinds: make([]memoKind, len(steps))}
 		for range 4 {
 			data := make([]byte, rng.IntN(30))
 			for i := range data {

@@ -29,11 +29,11 @@ type Span struct{ From, To int }
 type recorder struct {
 	inner Step
 	at    int
-	run   *traced
+	run   *traceState
 }
 
-// traced gathers what the recorders see.
-type traced struct {
+// traceState gathers what the recorders see.
+type traceState struct {
 	path  []int // where relative keywords started, by keyword, on the way being tried
 	best  []int // the same, on the way that got furthest
 	value [][VarsMax]uint64
@@ -50,26 +50,26 @@ func (r *recorder) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 	return r.inner.match(p, at, s, b)
 }
 
-// ending is a last keyword that always holds, so that the end of the last real one is seen.
-type ending struct{}
+// endStep is a last keyword that always holds, so that the end of the last real one is seen.
+type endStep struct{}
 
-func (ending) match(p *Program, at int, s *Scratch, b *Buffer) bool { return p.next(at+1, s, b) }
+func (endStep) match(p *Program, at int, s *Scratch, b *Buffer) bool { return p.next(at+1, s, b) }
 
 // Trace tries the program as Match does and tells what happened. It is slow and allocates; the hot path does not know of it.
 func (p *Program) Trace(s *Scratch, b *Buffer) Trace {
-	run := &traced{}
+	run := &traceState{}
 	q := &Program{}
 	for i, step := range p.steps {
 		q.steps = append(q.steps, &recorder{inner: step, at: i, run: run})
 	}
-	q.steps = append(q.steps, &recorder{inner: ending{}, at: len(p.steps), run: run})
-	q.memory = make([]memory, len(q.steps)) // each way is to be seen
+	q.steps = append(q.steps, &recorder{inner: endStep{}, at: len(p.steps), run: run})
+	q.memoKinds = make([]memoKind, len(q.steps)) // each way is to be seen
 	before := s.Exceeds
 	t := Trace{Matched: q.Match(s, b), Near: Span{-1, -1}}
 	t.Cut = s.Exceeds > before
 	t.Reached = max(len(run.best)-1, 0)
 	for i := range t.Reached {
-		t.Found = append(t.Found, place(p.steps[i], run.best[i+1], b))
+		t.Found = append(t.Found, matchSpan(p.steps[i], run.best[i+1], b))
 	}
 	if t.Matched || t.Reached >= len(p.steps) {
 		return t
@@ -80,15 +80,15 @@ func (p *Program) Trace(s *Scratch, b *Buffer) Trace {
 	if n := len(run.best); n > 0 {
 		s.offset = run.best[n-1]
 	}
-	t.Failed, t.Near = why(p.steps[t.Reached], s, b)
+	t.Failed, t.Near = explainFailure(p.steps[t.Reached], s, b)
 	if t.Cut {
 		t.Failed = fmt.Sprintf("given up after %d steps; %s", s.limit, t.Failed)
 	}
 	return t
 }
 
-// place is where a keyword that held was found; end is where the next one starts.
-func place(step Step, end int, b *Buffer) Span {
+// matchSpan is where a keyword that held was found; end is where the next one starts.
+func matchSpan(step Step, end int, b *Buffer) Span {
 	c, ok := step.(*Content)
 	switch {
 	case !ok:
@@ -102,33 +102,33 @@ func place(step Step, end int, b *Buffer) Span {
 	return Span{max(end-len(c.Pattern), 0), end}
 }
 
-// why says why a keyword does not hold at s.offset.
-func why(step Step, s *Scratch, b *Buffer) (string, Span) {
+// explainFailure says why a keyword does not hold at s.offset.
+func explainFailure(step Step, s *Scratch, b *Buffer) (string, Span) {
 	none := Span{-1, -1}
 	switch t := step.(type) {
 	case *Content:
-		return whyContent(t, s, b)
+		return explainContent(t, s, b)
 	case *Regex:
-		return whyRegex(t, s, b)
+		return explainRegex(t, s, b)
 	case *DataAt:
-		return whyDataAt(t, s, b), none
+		return explainDataAt(t, s, b), none
 	case *ByteTest:
-		return whyByteTest(t, s, b)
+		return explainByteTest(t, s, b)
 	case *ByteJump:
-		return whyJump(t, s, b)
+		return explainJump(t, s, b)
 	case *ByteExtract:
-		return whyNumber(&t.Source, s, b), none
+		return explainNumber(&t.Source, s, b), none
 	case *ByteMath:
-		return whyNumber(&t.Source, s, b), none
+		return explainNumber(&t.Source, s, b), none
 	case *Base64:
-		return whyBase64(t, s, b), none
+		return explainBase64(t, s, b), none
 	case *Check:
 		return fmt.Sprintf("does not hold for these %d bytes", len(b.Data)), none
 	}
 	return "does not hold", none
 }
 
-func whyContent(c *Content, s *Scratch, b *Buffer) (string, Span) {
+func explainContent(c *Content, s *Scratch, b *Buffer) (string, Span) {
 	from, to, ok := c.window(s, b, s.offset)
 	if c.Negated {
 		if at := c.find(b.Data[min(max(from, 0), int64(len(b.Data))):min(max(to, 0), int64(len(b.Data)))]); ok && at >= 0 {
@@ -137,9 +137,9 @@ func whyContent(c *Content, s *Scratch, b *Buffer) (string, Span) {
 		}
 		return "is there", Span{-1, -1}
 	}
-	at := c.first(b.Data, max(int(from), 0))
+	at := c.indexFrom(b.Data, max(int(from), 0))
 	if at < 0 {
-		at = c.first(b.Data, 0)
+		at = c.indexFrom(b.Data, 0)
 	}
 	if at < 0 {
 		if fold := IndexFold(b.Data, bytes.ToLower(c.Pattern)); !c.NoCase && fold >= 0 {
@@ -148,11 +148,11 @@ func whyContent(c *Content, s *Scratch, b *Buffer) (string, Span) {
 		return "not found", Span{-1, -1}
 	}
 	end := at + len(c.Pattern)
-	return fmt.Sprintf("found at %d (ends at %d), but %s", at, end, c.asks(s, from, to, end, len(b.Data))), Span{at, end}
+	return fmt.Sprintf("found at %d (ends at %d), but %s", at, end, c.unmetModifiers(s, from, to, end, len(b.Data))), Span{at, end}
 }
 
-// asks says what the modifiers of a content ask that its nearest occurrence does not fulfil.
-func (c *Content) asks(s *Scratch, from, to int64, end, size int) string {
+// unmetModifiers says what the modifiers of a content ask that its nearest occurrence does not fulfil.
+func (c *Content) unmetModifiers(s *Scratch, from, to int64, end, size int) string {
 	at := int64(end - len(c.Pattern))
 	var parts []string
 	switch {
@@ -185,8 +185,8 @@ func (n Number) valueOr0(s *Scratch, has bool) int64 {
 	return n.value(s)
 }
 
-// first finds the pattern at from or later, wherever its modifiers want it.
-func (c *Content) first(data []byte, from int) int {
+// indexFrom finds the pattern at from or later, wherever its modifiers want it.
+func (c *Content) indexFrom(data []byte, from int) int {
 	if from > len(data) {
 		return -1
 	}
@@ -202,7 +202,7 @@ func (c *Content) first(data []byte, from int) int {
 	return from + at
 }
 
-func whyRegex(r *Regex, s *Scratch, b *Buffer) (string, Span) {
+func explainRegex(r *Regex, s *Scratch, b *Buffer) (string, Span) {
 	base := 0
 	if r.Relative {
 		base = min(s.offset, len(b.Data))
@@ -219,24 +219,24 @@ func whyRegex(r *Regex, s *Scratch, b *Buffer) (string, Span) {
 	return "does not match", Span{-1, -1}
 }
 
-func whyDataAt(d *DataAt, s *Scratch, b *Buffer) string {
-	asked := d.Offset.value(s)
+func explainDataAt(d *DataAt, s *Scratch, b *Buffer) string {
+	offset := d.Offset.value(s)
 	if d.Relative {
-		asked += int64(s.offset)
+		offset += int64(s.offset)
 	}
 	if d.Negated {
-		return fmt.Sprintf("the buffer has %d bytes, so there is something at %d", len(b.Data), asked)
+		return fmt.Sprintf("the buffer has %d bytes, so there is something at %d", len(b.Data), offset)
 	}
-	return fmt.Sprintf("the buffer ends at %d, the rule asks for data at %d", len(b.Data), asked)
+	return fmt.Sprintf("the buffer ends at %d, the rule asks for data at %d", len(b.Data), offset)
 }
 
 // comparisons are the signs of byte_test's operators. Never written.
 var comparisons = map[Operator]string{Less: "<", Greater: ">", LessEqual: "<=", GreaterEqual: ">=", And: "&", Xor: "^", Equal: "="}
 
-func whyByteTest(t *ByteTest, s *Scratch, b *Buffer) (string, Span) {
+func explainByteTest(t *ByteTest, s *Scratch, b *Buffer) (string, Span) {
 	value, at, used, ok := t.Source.read(s, b)
 	if !ok {
-		return whyNumber(&t.Source, s, b), Span{-1, -1}
+		return explainNumber(&t.Source, s, b), Span{-1, -1}
 	}
 	not := ""
 	if t.Negated {
@@ -245,15 +245,15 @@ func whyByteTest(t *ByteTest, s *Scratch, b *Buffer) (string, Span) {
 	return fmt.Sprintf("read %d (0x%x) at %d, the rule asks for %s%s %d", mask(value, t.Mask), mask(value, t.Mask), at, not, comparisons[t.Op], t.Value.value(s)), Span{at, at + used}
 }
 
-func whyJump(j *ByteJump, s *Scratch, b *Buffer) (string, Span) {
+func explainJump(j *ByteJump, s *Scratch, b *Buffer) (string, Span) {
 	value, at, used, ok := j.Source.read(s, b)
 	if !ok {
-		return whyNumber(&j.Source, s, b), Span{-1, -1}
+		return explainNumber(&j.Source, s, b), Span{-1, -1}
 	}
 	return fmt.Sprintf("read %d (0x%x) at %d: the jump leaves the buffer of %d bytes", value, value, at, len(b.Data)), Span{at, at + used}
 }
 
-func whyNumber(r *Source, s *Scratch, b *Buffer) string {
+func explainNumber(r *Source, s *Scratch, b *Buffer) string {
 	start := r.Offset.value(s)
 	if r.Relative {
 		start += int64(s.offset)
@@ -267,7 +267,7 @@ func whyNumber(r *Source, s *Scratch, b *Buffer) string {
 	return "what follows does not hold"
 }
 
-func whyBase64(d *Base64, s *Scratch, b *Buffer) string {
+func explainBase64(d *Base64, s *Scratch, b *Buffer) string {
 	if len(s.decoded) == 0 {
 		return "nothing there decodes"
 	}
