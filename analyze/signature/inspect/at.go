@@ -1,6 +1,7 @@
 package inspect
 
-// At is a keyword with a test of its own on the bytes from some place on: the start of the buffer, or where the last match ended. It moves nothing.
+// At is a keyword with a custom test of the bytes from an offset: the start of the buffer, or the end of the last
+// match. It does not move the match position.
 type At struct {
 	Relative bool
 	Test     func(data []byte, offset int) bool

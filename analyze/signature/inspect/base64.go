@@ -1,6 +1,6 @@
 package inspect
 
-// Base64Mode says what a decoder does with bytes outside the alphabet.
+// Base64Mode selects how a decoder treats bytes outside the alphabet.
 type Base64Mode uint8
 
 // The modes, named as the rule language names them.
@@ -15,7 +15,7 @@ type Base64 struct {
 	Bytes    int // 0 for all
 	Offset   int
 	Relative bool
-	Then     *Program // nil when the rule only asks that something decodes
+	Then     *Program // nil if the rule only requires that something decodes
 }
 
 func (ba *Base64) match(p *Program, at int, s *Scratch, b *Buffer) bool {
@@ -43,7 +43,7 @@ func (ba *Base64) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 		ok := ba.Then.run(s, &s.inner)
 		s.offset = saved
 		if !ok {
-			// What failed inside says nothing about another position outside.
+			// A failure in the decoded data must not stop backtracking in the outer buffer.
 			s.stop = s.overBudget
 			return false
 		}
@@ -51,7 +51,7 @@ func (ba *Base64) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 	return p.next(at+1, s, b)
 }
 
-// AppendBase64 appends what data decodes to. An incomplete last group gives the bytes it holds, except in strict mode.
+// AppendBase64 appends the decoded data. An incomplete last group is decoded as far as possible, except in strict mode.
 func AppendBase64(dst, data []byte, mode Base64Mode) []byte {
 	start := len(dst)
 	var group uint32

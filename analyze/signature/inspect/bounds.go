@@ -2,10 +2,11 @@ package inspect
 
 import "math"
 
-// unbounded is the end of an area without end.
+// unbounded is the end of a range that has no limit.
 const unbounded = math.MaxInt32
 
-// Placed tells whether some keyword says where in the buffer something is, so that it matters where the buffer begins. What is relative to nothing counts from there too.
+// Placed reports whether any keyword depends on an absolute position, so that it matters where the buffer begins. A
+// relative keyword with no predecessor counts as absolute.
 func (p *Program) Placed() bool {
 	for i, step := range p.steps {
 		var relative bool
@@ -34,10 +35,11 @@ func (p *Program) Placed() bool {
 	return false
 }
 
-// Bounds tells where in the buffer a content that is not negated must lie for the program to match: wholly within the bytes from … to-1. ok is false when nothing
-// is known about its end. It follows offset and depth, and distance and within back to a content with known bounds.
+// Bounds returns the range [from, to) that must contain a non-negated content for the program to match. ok is false if
+// the range has no known end. It follows offset and depth, and traces distance and within back to a content with known
+// bounds.
 func (p *Program) Bounds(c *Content) (from, to int, ok bool) {
-	low, high := int64(0), int64(0) // where the last match may have ended
+	low, high := int64(0), int64(0) // range in which the last match may have ended
 	for _, step := range p.steps {
 		switch t := step.(type) {
 		case *Content:
@@ -61,7 +63,7 @@ func (p *Program) Bounds(c *Content) (from, to int, ok bool) {
 	return 0, unbounded, false
 }
 
-// area is where the content may lie when the match before it ended between low and high.
+// area returns the range that may contain the content, if the previous match ended between low and high.
 func (c *Content) area(low, high int64) (from, to int64) {
 	to = unbounded
 	for _, n := range []Number{c.Offset, c.Depth, c.Distance, c.Within} {
@@ -83,7 +85,7 @@ func (c *Content) area(low, high int64) (from, to int64) {
 		distance = c.Distance.Plain
 	}
 	from = max(low+distance, 0)
-	if c.HasWithin && high < unbounded && low+c.Within.Plain+distance >= 0 { // else see window: there may be no end
+	if c.HasWithin && high < unbounded && low+c.Within.Plain+distance >= 0 { // otherwise there may be no end; see window
 		to = high + c.Within.Plain + distance
 	}
 	return from, to

@@ -8,7 +8,7 @@ import (
 // textBytesMax is the longest number in text form.
 const textBytesMax = 23
 
-// Source says where byte_test and its family read a number.
+// Source specifies where and how byte_test and related keywords read a number.
 type Source struct {
 	Bytes    Number
 	Offset   Number
@@ -19,7 +19,7 @@ type Source struct {
 	Base     int
 }
 
-// read extracts the number. at is where it stood, used how many bytes it took.
+// read extracts the number, and returns its offset and its length in bytes.
 func (so *Source) read(s *Scratch, b *Buffer) (value uint64, at, used int, ok bool) {
 	n := so.Bytes.value(s)
 	start := so.Offset.value(s)
@@ -194,7 +194,8 @@ func (j *ByteJump) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 	default:
 		to += int64(start) + int64(used)
 	}
-	// A jump to before the buffer ends at its start. It may go to the very end, where nothing is left to read; one further is no match.
+	// A jump to before the buffer is clamped to its start. A jump to the very end is allowed, and one beyond it does
+	// not match.
 	if to = max(to, 0); to > int64(len(b.Data)) {
 		return false
 	}

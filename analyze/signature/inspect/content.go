@@ -16,10 +16,10 @@ type Content struct {
 	hasDependent bool
 }
 
-// Relative tells whether the content starts where the last match ended.
+// Relative reports whether the content starts where the last match ended.
 func (c *Content) Relative() bool { return c.HasDistance || c.HasWithin }
 
-// window gives the part of the buffer the pattern must lie in. ok is false when nothing can lie there.
+// window returns the range of the buffer that must contain the pattern. ok is false if the range is empty.
 func (c *Content) window(s *Scratch, b *Buffer, base int) (from, to int64, ok bool) {
 	size := int64(len(b.Data))
 	to = size
@@ -32,7 +32,7 @@ func (c *Content) window(s *Scratch, b *Buffer, base int) (from, to int64, ok bo
 			from = max(from+distance, 0)
 		}
 		if c.HasWithin {
-			// An end before the buffer's start is none, as in Suricata.
+			// As in Suricata, an end before the buffer's start means no limit.
 			if end := int64(base) + c.Within.value(s) + distance; end >= 0 {
 				to = min(to, end)
 			}
@@ -57,7 +57,8 @@ func (c *Content) window(s *Scratch, b *Buffer, base int) (from, to int64, ok bo
 			from = c.Offset.value(s)
 		}
 	}
-	// A depth counts from the offset when one of them is a variable: Suricata stores plain ones summed up, variables not.
+	// Depth counts from the offset. For constants the sum is already stored, as in Suricata; for variables it is
+	// computed here.
 	if c.HasOffset && c.Offset.Var != NoVar || c.HasDepth && c.Depth.Var != NoVar {
 		to += from
 	}
@@ -106,7 +107,7 @@ func (c *Content) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 	}
 }
 
-// bytesScanned is how many bytes a search took that found the pattern at found.
+// bytesScanned returns how many bytes a search of size bytes examined, given its result found.
 func (c *Content) bytesScanned(found, size int) int {
 	switch {
 	case c.EndsWith:
@@ -117,7 +118,7 @@ func (c *Content) bytesScanned(found, size int) int {
 	return found
 }
 
-// onNotFound is what follows when the pattern is not there.
+// onNotFound continues or fails the program when the pattern is absent.
 func (c *Content) onNotFound(p *Program, at int, s *Scratch, b *Buffer) bool {
 	if c.Negated {
 		return p.next(at+1, s, b)
@@ -172,7 +173,7 @@ func IndexFold(data, lower []byte) int {
 	return -1
 }
 
-// EqualFold tells whether data is lower, which is in lower case, without regard to ASCII case.
+// EqualFold reports whether data equals lower, which must be in lower case, ignoring ASCII case.
 func EqualFold(data []byte, lower string) bool {
 	if len(data) != len(lower) {
 		return false

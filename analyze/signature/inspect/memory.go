@@ -2,18 +2,19 @@ package inspect
 
 import "math"
 
-// memoKind says what can be learnt from a keyword that led nowhere. Whether a keyword and all that follow hold depends on where relative keywords start and on variables.
-// So where no variable has been written yet, the same start need not be tried again; and a keyword that may lie anywhere behind the start finds less, the later it starts.
+// memoKind is the conclusion that can be drawn when a keyword fails. Whether a keyword and all later ones hold depends
+// only on the start offset and on variables. So until a variable has been written, the same start need not be tried
+// again. And a keyword that may match anywhere after its start also fails from every later start.
 type memoKind uint8
 
 const (
 	memoNone        memoKind = iota
 	memoSameStart            // fails again from the same start
 	memoLaterStarts          // fails from every later start too
-	memoAnyStart             // does not look at the start: the search is over
+	memoAnyStart             // does not depend on the start, so the search is over
 )
 
-// memoKinds finds the memory of each keyword. The first is tried once and needs none.
+// memoKinds returns the memoKind of each keyword. The first keyword is tried only once and needs none.
 func memoKinds(steps []Step) []memoKind {
 	list := make([]memoKind, len(steps))
 	for i, step := range steps {
@@ -22,7 +23,7 @@ func memoKinds(steps []Step) []memoKind {
 		}
 		switch step.(type) {
 		case *ByteExtract, *ByteMath:
-			return list // what follows may depend on what it writes
+			return list // later keywords may depend on the variable that it writes
 		}
 	}
 	return list
@@ -54,25 +55,25 @@ const (
 	keywordsMax   = 1 << 10
 	runsMax       = 1 << 22
 	memoTableSize = 1 << 12
-	// memoAfterSteps is how many steps a program takes before single starts are remembered.
+	// memoAfterSteps is how many steps a program takes before failures at single starts are memoized.
 	memoAfterSteps = 20
 )
 
-// failsFromLaterStarts tells whether a keyword that led nowhere once leads nowhere from any later start.
+// failsFromLaterStarts reports whether a keyword that has failed once also fails from every later start.
 func (p *Program) failsFromLaterStarts(at int) bool {
 	return at < len(p.memoKinds) && p.memoKinds[at] == memoLaterStarts
 }
 
-// failureMemo is what a Scratch remembers of the programs it runs: one may run inside another.
+// failureMemo records the failed attempts of the programs that a Scratch runs. One program may run inside another.
 type failureMemo struct {
-	failsFrom []int32  // by keyword: from this start on it leads nowhere
-	run       int      // the present run
-	base      int      // of its keywords in from
-	runs      int      // begun so far
-	table     []uint64 // single starts, by run and keyword; forgets by overwriting
+	failsFrom []int32  // by keyword: it fails from this start on
+	run       int      // the current run
+	base      int      // offset of the current run's keywords in failsFrom
+	runs      int      // runs started so far
+	table     []uint64 // hash table of failed starts, by run and keyword; collisions overwrite
 }
 
-// begin prepares for a program and returns what end needs to go back to the one around it.
+// begin prepares for a program, and returns the values that end needs to resume the enclosing one.
 func (m *failureMemo) begin(steps int) (run, base int) {
 	run, base = m.run, m.base
 	if m.runs++; m.runs == runsMax {
@@ -91,13 +92,13 @@ func (m *failureMemo) end(run, base int) {
 	m.run, m.base = run, base
 }
 
-// entry names a start and says where in same it stands.
+// entry returns the key of a start and its slot in table.
 func (m *failureMemo) entry(at, offset int) (key uint64, slot int) {
 	key = uint64(m.run)<<42 | uint64(at)<<32 | uint64(uint32(offset))
 	return key, int(key * 0x9E3779B97F4A7C15 >> 52)
 }
 
-// isKnownFailure tells whether a keyword is known to lead nowhere from s.offset.
+// isKnownFailure reports whether a keyword is known to fail from s.offset.
 func (s *Scratch) isKnownFailure(m memoKind, at int) bool {
 	if m != memoSameStart {
 		return s.offset >= int(s.memo.failsFrom[s.memo.base+at])
@@ -109,7 +110,7 @@ func (s *Scratch) isKnownFailure(m memoKind, at int) bool {
 	return s.memo.table[slot] == key
 }
 
-// recordFailure notes that a keyword led nowhere from a start.
+// recordFailure records that a keyword failed from a start.
 func (s *Scratch) recordFailure(m memoKind, at, offset int) {
 	switch {
 	case m == memoAnyStart:

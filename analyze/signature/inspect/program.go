@@ -7,22 +7,23 @@ import (
 )
 
 const (
-	// stepsMax bounds the work on one buffer, with a step more for each of its bytes: a rule that needs more does not match. Trying a keyword is a step.
+	// stepsMax bounds the work on one buffer, plus one step for each of its bytes. A rule that needs more does not
+	// match. Trying a keyword is one step.
 	stepsMax = 30000
-	// bytesPerStep is how many bytes searched for a content cost a step.
+	// bytesPerStep is how many bytes of a content search cost one step.
 	bytesPerStep = 16
 )
 
 // VarsMax is how many byte_extract and byte_math results one rule may name.
 const VarsMax = 32
 
-// Var is the slot of such a result; NoVar means the keyword states a plain number.
+// Var is the index of a byte_extract or byte_math result. NoVar means that the keyword has a constant.
 type Var int8
 
-// NoVar says that a number is plain.
+// NoVar marks a Number as a constant.
 const NoVar Var = -1
 
-// Number is a plain number or a variable.
+// Number is a constant or a variable.
 type Number struct {
 	Plain int64
 	Var   Var
@@ -38,14 +39,14 @@ func (n Number) value(s *Scratch) int64 {
 	return int64(s.Values[n.Var])
 }
 
-// Scratch is the working memory of one goroutine. Values are the variables of the rule being evaluated; they live from buffer to buffer of the
-// same rule and are cleared by StartRule.
+// Scratch is the working memory of one goroutine. Values are the variables of the rule being evaluated. They persist
+// across the buffers of one rule, and StartRule clears them.
 type Scratch struct {
 	Regex    pcre.Scratch
 	Values   [VarsMax]uint64
 	Exceeds  uint64            // searches cut off at stepsMax
 	Spent    uint64            // steps of programs, without those of Regex
-	Little   bool              // byte order of the DCE/RPC call looked at
+	Little   bool              // byte order of the current DCE/RPC call
 	Captured map[uint32][]byte // by Group.Name; cleared by StartRule
 	decoded  []byte
 	inner    Buffer // of decoded
@@ -54,15 +55,15 @@ type Scratch struct {
 	steps      int
 	limit      int  // of steps
 	stop       bool // an independent keyword failed
-	overBudget bool // it took too many
+	overBudget bool // the step limit was exceeded
 	memo       failureMemo
 	length     int // of the outer buffer
 }
 
-// StartRule clears what one rule leaves behind.
+// StartRule clears the variables and captures of the previous rule.
 func (s *Scratch) StartRule() { s.Values, s.Captured = [VarsMax]uint64{}, nil }
 
-// Buffer is what a program is tried on.
+// Buffer is the input of a program.
 type Buffer struct {
 	Data []byte
 	// Start is the position of Data[0] in its stream: depth counts from the start of the stream.
@@ -81,7 +82,7 @@ type Program struct {
 	memoKinds []memoKind // by keyword
 }
 
-// NewProgram joins steps; it tells each content and pcre whether a relative keyword leans on it.
+// NewProgram returns a program of the steps. It marks each content and pcre that a relative keyword depends on.
 func NewProgram(steps []Step) *Program {
 	for i, step := range steps {
 		if !isRelative(step) {
@@ -137,7 +138,7 @@ func markDependent(step Step) bool {
 	return false
 }
 
-// Empty tells whether the program has no keyword.
+// Empty reports whether the program has no keyword.
 func (p *Program) Empty() bool { return p == nil || len(p.steps) == 0 }
 
 // Steps lists the keywords.
@@ -161,7 +162,7 @@ func (p *Program) run(s *Scratch, b *Buffer) bool {
 	return ok
 }
 
-// next goes on with the keyword at at.
+// next runs the program from the keyword with index at.
 func (p *Program) next(at int, s *Scratch, b *Buffer) bool {
 	if at == len(p.steps) {
 		return true
@@ -196,7 +197,7 @@ func (s *Scratch) spend(steps int) bool {
 	return false
 }
 
-// Check is a keyword that looks at the buffer as a whole: bsize, dataset, entropy. It gets the outer buffer's bytes.
+// Check is a keyword that tests the buffer as a whole: bsize, dataset or entropy. It gets the outer buffer's bytes.
 type Check struct {
 	Test func(data []byte) bool
 }
@@ -238,7 +239,7 @@ type Regex struct {
 	Negated      bool
 	Groups       []Group
 	hasDependent bool
-	followed     bool // a relative keyword comes later, so where it matched matters
+	followed     bool // a relative keyword comes later, so the match position matters
 }
 
 func (r *Regex) match(p *Program, at int, s *Scratch, b *Buffer) bool {
@@ -275,7 +276,7 @@ func (r *Regex) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 	}
 }
 
-// Group is a group of an expression whose text is wanted.
+// Group is a capture group whose text is stored.
 type Group struct {
 	Expr *pcre.Capture
 	Name uint32

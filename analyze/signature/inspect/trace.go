@@ -7,35 +7,36 @@ import (
 	"strings"
 )
 
-// Trace is what became of a program on one buffer, for people who ask why a rule matched or did not.
+// Trace explains why a program did or did not match a buffer.
 type Trace struct {
 	Matched bool
-	// Reached is how many keywords held on the way that got furthest.
+	// Reached is how many keywords held in the attempt that got furthest.
 	Reached int
-	// Found are the places of those keywords: where each ended (and, for contents, began). -1 for keywords that have no place.
+	// Found are the positions of those keywords: where each ended and, for contents, began. It is -1 for keywords
+	// without a position.
 	Found []Span
 	// Failed is why the next keyword did not hold, "" when all did.
 	Failed string
-	// Near is where Failed looked last, as far as that can be said; From < 0 when nowhere.
+	// Near is the position that Failed refers to, if there is one. Otherwise From is negative.
 	Near Span
-	// Cut: the search was given up after stepsMax.
+	// Cut reports that the search was abandoned after stepsMax.
 	Cut bool
 }
 
-// Span is a piece of a buffer.
+// Span is a range of a buffer.
 type Span struct{ From, To int }
 
-// recorder stands in front of each keyword while a program is traced.
+// recorder wraps each keyword while a program is traced.
 type recorder struct {
 	inner Step
 	at    int
 	run   *traceState
 }
 
-// traceState gathers what the recorders see.
+// traceState collects the data of the recorders.
 type traceState struct {
-	path  []int // where relative keywords started, by keyword, on the way being tried
-	best  []int // the same, on the way that got furthest
+	path  []int // start offset of each keyword in the current attempt
+	best  []int // the same, for the attempt that got furthest
 	value [][VarsMax]uint64
 }
 
@@ -50,12 +51,12 @@ func (r *recorder) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 	return r.inner.match(p, at, s, b)
 }
 
-// endStep is a last keyword that always holds, so that the end of the last real one is seen.
+// endStep is a final keyword that always holds, so that the end of the last real one is recorded.
 type endStep struct{}
 
 func (endStep) match(p *Program, at int, s *Scratch, b *Buffer) bool { return p.next(at+1, s, b) }
 
-// Trace tries the program as Match does and tells what happened. It is slow and allocates; the hot path does not know of it.
+// Trace runs the program as Match does, and explains the result. It is slow and allocates, but adds no cost to Match.
 func (p *Program) Trace(s *Scratch, b *Buffer) Trace {
 	run := &traceState{}
 	q := &Program{}
@@ -63,7 +64,7 @@ func (p *Program) Trace(s *Scratch, b *Buffer) Trace {
 		q.steps = append(q.steps, &recorder{inner: step, at: i, run: run})
 	}
 	q.steps = append(q.steps, &recorder{inner: endStep{}, at: len(p.steps), run: run})
-	q.memoKinds = make([]memoKind, len(q.steps)) // each way is to be seen
+	q.memoKinds = make([]memoKind, len(q.steps)) // no memoization, so that every attempt is recorded
 	before := s.Exceeds
 	t := Trace{Matched: q.Match(s, b), Near: Span{-1, -1}}
 	t.Cut = s.Exceeds > before
@@ -87,7 +88,7 @@ func (p *Program) Trace(s *Scratch, b *Buffer) Trace {
 	return t
 }
 
-// matchSpan is where a keyword that held was found; end is where the next one starts.
+// matchSpan returns the position of a keyword that held. end is where the next one starts.
 func matchSpan(step Step, end int, b *Buffer) Span {
 	c, ok := step.(*Content)
 	switch {
@@ -102,7 +103,7 @@ func matchSpan(step Step, end int, b *Buffer) Span {
 	return Span{max(end-len(c.Pattern), 0), end}
 }
 
-// explainFailure says why a keyword does not hold at s.offset.
+// explainFailure describes why a keyword does not hold at s.offset.
 func explainFailure(step Step, s *Scratch, b *Buffer) (string, Span) {
 	none := Span{-1, -1}
 	switch t := step.(type) {
@@ -151,7 +152,7 @@ func explainContent(c *Content, s *Scratch, b *Buffer) (string, Span) {
 	return fmt.Sprintf("found at %d (ends at %d), but %s", at, end, c.unmetModifiers(s, from, to, end, len(b.Data))), Span{at, end}
 }
 
-// unmetModifiers says what the modifiers of a content ask that its nearest occurrence does not fulfil.
+// unmetModifiers describes the modifiers of a content that its nearest occurrence violates.
 func (c *Content) unmetModifiers(s *Scratch, from, to int64, end, size int) string {
 	at := int64(end - len(c.Pattern))
 	var parts []string
@@ -185,7 +186,7 @@ func (n Number) valueOr0(s *Scratch, has bool) int64 {
 	return n.value(s)
 }
 
-// indexFrom finds the pattern at from or later, wherever its modifiers want it.
+// indexFrom finds the pattern at from or later, ignoring its modifiers.
 func (c *Content) indexFrom(data []byte, from int) int {
 	if from > len(data) {
 		return -1
