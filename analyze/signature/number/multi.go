@@ -6,29 +6,29 @@ import (
 	"strings"
 )
 
-// which says which values of several a condition speaks of.
-type which uint8
+// selector says which values of several a condition speaks of.
+type selector uint8
 
 const (
-	anyOf        which = iota
-	allOf              // all, and there is one
-	allOrAbsent        // all, or there is none
-	anyOrAbsent        // any, or there is none
-	countOf            // so many meet it
-	placeOf            // the one at a place
-	placeOrOut         // the one at a place, or there is no such place
-	countOfThere       // so many are there, whatever they are
+	anyOf           selector = iota
+	allOf                    // all, and there is one
+	allOrAbsent              // all, or there is none
+	anyOrAbsent              // any, or there is none
+	matchCount               // so many meet it
+	atIndex                  // the one at a place
+	atIndexOrAbsent          // the one at a place, or there is no such place
+	totalCount               // so many are there, whatever they are
 )
 
 // Multi is a condition on a list of numbers.
 type Multi struct {
-	value Condition
-	which which
-	count Condition // countOf
-	place int       // placeOf; negative ones count from the end
+	value    Condition
+	which    selector
+	count    Condition // matchCount
+	position int       // atIndex; negative ones count from the end
 
-	sliced   bool // only the values from low up to high are looked at; negative ones count from the end
-	low, top int
+	sliced    bool // only the values from low up to high are looked at; negative ones count from the end
+	low, high int
 }
 
 // ParseMulti reads value[,index[,from:to]] or "count" and a condition. bitNames may be nil: names of bits, of which a list may stand in place of the
@@ -41,7 +41,7 @@ func ParseMulti(text string, limit uint64, names, bitNames map[string]uint64) (m
 		}
 	}
 	if rest, ok := strings.CutPrefix(text, "count"); ok {
-		m.which = countOfThere
+		m.which = totalCount
 		m.count, err = Parse(rest, 1<<32-1)
 		return m, err
 	}
@@ -78,17 +78,17 @@ func (m *Multi) index(word string) (err error) {
 		return nil
 	}
 	if rest, ok := strings.CutPrefix(word, "nb"); ok {
-		m.which = countOf
+		m.which = matchCount
 		m.count, err = Parse(rest, 1<<32-1)
 		return err
 	}
-	m.which = placeOf
+	m.which = atIndex
 	for _, prefix := range []string{"oob_or ", "or_out_of_bounds "} {
 		if rest, ok := strings.CutPrefix(word, prefix); ok {
-			m.which, word = placeOrOut, strings.TrimSpace(rest)
+			m.which, word = atIndexOrAbsent, strings.TrimSpace(rest)
 		}
 	}
-	if m.place, err = strconv.Atoi(word); err != nil {
+	if m.position, err = strconv.Atoi(word); err != nil {
 		return fmt.Errorf("index %q is not any, all, all_or_absent, or_absent, nb with a condition, or a place", word)
 	}
 	return nil
@@ -100,7 +100,7 @@ func (m *Multi) slice(text string) (err error) {
 		m.low, err = strconv.Atoi(from)
 	}
 	if ok && err == nil {
-		m.top, err = strconv.Atoi(to)
+		m.high, err = strconv.Atoi(to)
 	}
 	if !ok || err != nil {
 		return fmt.Errorf("range %q is not from:to", text)
@@ -117,7 +117,7 @@ func (m *Multi) Value() Condition { return m.value }
 
 // Absent tells that the condition may hold of a list that is empty.
 func (m *Multi) Absent() bool {
-	return m.which == allOrAbsent || m.which == anyOrAbsent || m.which == placeOrOut || m.which >= countOf && m.count.Match(0)
+	return m.which == allOrAbsent || m.which == anyOrAbsent || m.which == atIndexOrAbsent || m.which >= matchCount && m.count.Match(0)
 }
 
 // valuesMax bounds the values looked at.
@@ -145,7 +145,7 @@ func (m *Multi) Match(get func(i int) (uint64, bool)) bool {
 		total++
 	}
 	from, to := m.bounds(total)
-	return m.among(get, from, to)
+	return m.matchRange(get, from, to)
 }
 
 // bounds gives the values that are looked at; none when the range lies outside.
@@ -153,7 +153,7 @@ func (m *Multi) bounds(total int) (from, to int) {
 	if !m.sliced {
 		return 0, total
 	}
-	from, to = m.low, m.top
+	from, to = m.low, m.high
 	if from < 0 {
 		from += total
 	}
@@ -166,17 +166,17 @@ func (m *Multi) bounds(total int) (from, to int) {
 	return from, to
 }
 
-func (m *Multi) among(get func(i int) (uint64, bool), from, to int) bool {
+func (m *Multi) matchRange(get func(i int) (uint64, bool), from, to int) bool {
 	switch m.which {
-	case countOfThere:
+	case totalCount:
 		return m.count.Match(uint64(to - from))
-	case placeOf, placeOrOut:
-		at := from + m.place
-		if m.place < 0 {
-			at = to + m.place
+	case atIndex, atIndexOrAbsent:
+		at := from + m.position
+		if m.position < 0 {
+			at = to + m.position
 		}
 		if at < from || at >= to {
-			return m.which == placeOrOut
+			return m.which == atIndexOrAbsent
 		}
 		n, _ := get(at)
 		return m.value.Match(n)
@@ -194,7 +194,7 @@ func (m *Multi) among(get func(i int) (uint64, bool), from, to int) bool {
 		return met == to-from
 	case anyOrAbsent:
 		return met > 0 || to == from
-	case countOf:
+	case matchCount:
 		return m.count.Match(uint64(met))
 	}
 	return met > 0
