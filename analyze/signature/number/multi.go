@@ -6,33 +6,33 @@ import (
 	"strings"
 )
 
-// selector says which values of several a condition speaks of.
+// selector selects the values of a list to which a condition applies.
 type selector uint8
 
 const (
 	anyOf           selector = iota
-	allOf                    // all, and there is one
-	allOrAbsent              // all, or there is none
-	anyOrAbsent              // any, or there is none
-	matchCount               // so many meet it
-	atIndex                  // the one at a place
-	atIndexOrAbsent          // the one at a place, or there is no such place
-	totalCount               // so many are there, whatever they are
+	allOf                    // all match, and there is at least one
+	allOrAbsent              // all match, or there are none
+	anyOrAbsent              // any matches, or there are none
+	matchCount               // the number of matching values
+	atIndex                  // the value at an index
+	atIndexOrAbsent          // the value at an index, or the index is out of range
+	totalCount               // the number of values
 )
 
 // Multi is a condition on a list of numbers.
 type Multi struct {
 	value    Condition
 	which    selector
-	count    Condition // matchCount
-	position int       // atIndex; negative ones count from the end
+	count    Condition // for matchCount and totalCount
+	position int       // for atIndex; a negative one counts from the end
 
-	sliced    bool // only the values from low up to high are looked at; negative ones count from the end
+	sliced    bool // only the values from low up to high count; negative bounds count from the end
 	low, high int
 }
 
-// ParseMulti reads value[,index[,from:to]] or "count" and a condition. bitNames may be nil: names of bits, of which a list may stand in place of the
-// value.
+// ParseMulti parses value[,index[,from:to]], or "count" and a condition. bitNames may be nil; if not, a list of those
+// names may replace the value.
 func ParseMulti(text string, limit uint64, names, bitNames map[string]uint64) (m Multi, err error) {
 	text = strings.TrimSpace(text)
 	if len(bitNames) > 0 {
@@ -109,13 +109,13 @@ func (m *Multi) slice(text string) (err error) {
 	return nil
 }
 
-// Waits tells that the condition can only be judged when all values are there.
+// Waits reports whether the condition can only be evaluated when all values are known.
 func (m *Multi) Waits() bool { return m.which != anyOf || m.sliced }
 
-// Value is the condition on each value; it alone decides unless Waits.
+// Value returns the condition on each value. It alone decides, unless Waits is true.
 func (m *Multi) Value() Condition { return m.value }
 
-// Absent tells that the condition may hold of a list that is empty.
+// Absent reports whether the condition may hold for an empty list.
 func (m *Multi) Absent() bool {
 	return m.which == allOrAbsent || m.which == anyOrAbsent || m.which == atIndexOrAbsent || m.which >= matchCount && m.count.Match(0)
 }
@@ -123,7 +123,7 @@ func (m *Multi) Absent() bool {
 // valuesMax bounds the values looked at.
 const valuesMax = 1 << 16
 
-// Match judges the values that get yields for 0, 1, … until it says false.
+// Match evaluates the values that get returns for 0, 1, … until it returns false.
 func (m *Multi) Match(get func(i int) (uint64, bool)) bool {
 	if !m.Waits() {
 		for i := range valuesMax {
@@ -148,7 +148,7 @@ func (m *Multi) Match(get func(i int) (uint64, bool)) bool {
 	return m.matchRange(get, from, to)
 }
 
-// bounds gives the values that are looked at; none when the range lies outside.
+// bounds returns the range of values to evaluate, which is empty if the slice is out of range.
 func (m *Multi) bounds(total int) (from, to int) {
 	if !m.sliced {
 		return 0, total

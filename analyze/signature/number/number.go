@@ -1,5 +1,6 @@
-// Package number holds the numeric conditions of rule options: "80", "<70", ">=4", "!0", "10-20", "10<>20", "&0xc0=0x80", hexadecimal too, with the
-// units kb, mb and gb; and those of keywords that have several values, which say behind a comma which of them is meant.
+// Package number parses the numeric conditions of rule options: "80", "<70", ">=4", "!0", "10-20", "10<>20" and
+// "&0xc0=0x80", in decimal or hexadecimal, with the units kb, mb and gb. For keywords with several values, a selector
+// after a comma chooses among them.
 //
 // Both range forms exclude their ends, as Suricata's do. Everything is immutable and safe for concurrent use.
 package number
@@ -30,10 +31,10 @@ const (
 type Condition struct {
 	mode   mode
 	lo, hi uint64 // masked: the value and the mask
-	closed uint64 // 1 when the ends of a range belong to it
+	closed uint64 // 1 if a range includes its ends
 }
 
-// Equal is the condition of being n.
+// Equal returns the condition that a number equals n.
 func Equal(n uint64) Condition { return Condition{lo: n} }
 
 // prefixes are tried in order: the longer ones first. Never written.
@@ -115,7 +116,7 @@ func parseMask(text string, limit uint64) (c Condition, err error) {
 	return c, nil
 }
 
-// ParseBits reads a list of bit names, each with an optional ! in front: all of them must be so.
+// ParseBits parses a list of bit names. Each bit must be set, or clear if it has a ! in front.
 func ParseBits(text string, names map[string]uint64) (c Condition, ok bool) {
 	c.mode = masked
 	for _, word := range strings.Split(text, ",") {
@@ -160,7 +161,7 @@ func parseNumber(text string, limit uint64) (uint64, error) {
 	return n, nil
 }
 
-// Match tells whether n meets the condition.
+// Match reports whether n meets the condition.
 func (c Condition) Match(n uint64) bool {
 	switch c.mode {
 	case notEqual:
@@ -185,7 +186,7 @@ func (c Condition) Match(n uint64) bool {
 	return n == c.lo
 }
 
-// Inclusive is the same condition, to whose range both ends belong.
+// Inclusive returns the same condition, with a range that includes both ends.
 func (c Condition) Inclusive() Condition {
 	if c.mode == between || c.mode == notBetween {
 		c.closed = 1
@@ -193,10 +194,10 @@ func (c Condition) Inclusive() Condition {
 	return c
 }
 
-// Unlike tells that the condition is not to be a number.
+// Unlike reports whether the condition is an inequality (!=).
 func (c Condition) Unlike() bool { return c.mode == notEqual }
 
-// Number is the value that is compared with.
+// Number returns the operand of the comparison.
 func (c Condition) Number() uint64 { return c.lo }
 
 // Max is a bound that no number which meets the condition exceeds; ok is false when there is none.
@@ -210,5 +211,5 @@ func (c Condition) Max() (n uint64, ok bool) {
 	return 0, false
 }
 
-// Rising tells that a number which meets the condition still does when it has grown.
+// Rising reports whether a number that meets the condition still does when it grows.
 func (c Condition) Rising() bool { return c.mode == greater || c.mode == greaterEqual }
