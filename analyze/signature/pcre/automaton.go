@@ -30,20 +30,20 @@ const (
 )
 
 type automaton struct {
-	prog     *program
-	stride   int
-	table    []int32 // state*stride + class: the next state times stride, or one of the above
-	sets     [][]uint16
-	before   []uint8
-	byKey    map[string]int32
-	first    [4]int32 // start state by what stands before, plus one; 0 when not made yet
-	read     int      // bytes since the tables were last emptied
-	age      int      // how often they were
-	restarts int
-	closure  []uint16
-	mark     []uint32
-	round    uint32
-	key      []byte
+	prog        *program
+	stride      int
+	table       []int32 // state*stride + class: the next state times stride, or one of the above
+	sets        [][]uint16
+	before      []uint8
+	byKey       map[string]int32
+	startStates [4]int32 // start state by what stands before, plus one; 0 when not made yet
+	read        int      // bytes since the tables were last emptied
+	resets      int      // how often they were
+	restarts    int
+	closure     []uint16
+	mark        []uint32
+	round       uint32
+	key         []byte
 }
 
 func newAutomaton(p *program) *automaton {
@@ -104,14 +104,14 @@ func (a *automaton) begin(s *Scratch, subject []byte, from int) (int32, bool) {
 	if from > 0 {
 		before = a.kindOf(subject[from-1])
 	}
-	if at := a.first[before]; at > 0 {
+	if at := a.startStates[before]; at > 0 {
 		return at - 1, true
 	}
 	at := a.state(s, []uint16{a.prog.start}, before)
 	if at < 0 {
 		return 0, false
 	}
-	a.first[before] = at + 1
+	a.startStates[before] = at + 1
 	return at, true
 }
 
@@ -134,7 +134,7 @@ func isWord(c byte) bool {
 func (a *automaton) step(s *Scratch, at int32, class int, c byte) int32 {
 	number := int(at) / a.stride
 	end := class == a.prog.count
-	if a.close(a.sets[number], a.before[number], end, c) {
+	if a.epsilonClosure(a.sets[number], a.before[number], end, c) {
 		a.table[int(at)+class] = cellMatch
 		return cellMatch
 	}
@@ -155,9 +155,9 @@ func (a *automaton) step(s *Scratch, at int32, class int, c byte) int32 {
 		a.table[int(at)+class] = cellDead
 		return cellDead
 	}
-	age := a.age
+	age := a.resets
 	to := a.state(s, next, a.kindOf(c))
-	if to >= 0 && a.age == age { // the tables were not emptied in between
+	if to >= 0 && a.resets == age { // the tables were not emptied in between
 		a.table[int(at)+class] = to
 	}
 	return to
@@ -172,8 +172,8 @@ func (a *automaton) onlyAtStart() bool {
 	return i.op == opAssert && i.assert == kindBegin
 }
 
-// close gathers the instructions that can be reached from set without taking a byte. It tells whether a match is among them.
-func (a *automaton) close(set []uint16, before uint8, end bool, c byte) bool {
+// epsilonClosure gathers the instructions that can be reached from set without taking a byte. It tells whether a match is among them.
+func (a *automaton) epsilonClosure(set []uint16, before uint8, end bool, c byte) bool {
 	a.round++
 	a.closure = append(a.closure[:0], set...)
 	matched := false
@@ -194,7 +194,7 @@ func (a *automaton) close(set []uint16, before uint8, end bool, c byte) bool {
 			push(i.x)
 			push(i.y)
 		case opAssert:
-			if holds(i.assert, before, end, c) {
+			if assertionHolds(i.assert, before, end, c) {
 				push(i.x)
 			}
 		}
@@ -202,7 +202,7 @@ func (a *automaton) close(set []uint16, before uint8, end bool, c byte) bool {
 	return matched
 }
 
-func holds(assert kind, before uint8, end bool, c byte) bool {
+func assertionHolds(assert kind, before uint8, end bool, c byte) bool {
 	switch assert {
 	case kindBegin:
 		return before == beforeNothing
@@ -228,7 +228,7 @@ func (a *automaton) state(s *Scratch, set []uint16, before uint8) int32 {
 		return at
 	}
 	if len(a.sets) >= statesMax || s.cells+a.stride > cellsMax {
-		if !a.empty(s) {
+		if !a.resetStates(s) {
 			return cellUnknown
 		}
 	}
@@ -243,14 +243,14 @@ func (a *automaton) state(s *Scratch, set []uint16, before uint8) int32 {
 	return at
 }
 
-// empty drops all states; false when the automaton makes too many of them to be worth its memory.
-func (a *automaton) empty(s *Scratch) bool {
+// resetStates drops all states; false when the automaton makes too many of them to be worth its memory.
+func (a *automaton) resetStates(s *Scratch) bool {
 	if a.read < bytesPerState*len(a.sets) {
 		a.restarts++
 	}
-	a.age++
+	a.resets++
 	s.cells -= len(a.table)
-	a.table, a.sets, a.before, a.first, a.read = a.table[:0], a.sets[:0], a.before[:0], [4]int32{}, 0
+	a.table, a.sets, a.before, a.startStates, a.read = a.table[:0], a.sets[:0], a.before[:0], [4]int32{}, 0
 	clear(a.byKey)
 	return a.restarts <= restartsMax && s.cells+a.stride <= cellsMax
 }

@@ -4,9 +4,9 @@ import "sync"
 
 // Capture is an expression of which one group's text is wanted.
 type Capture struct {
-	code     *code
-	anchored bool
-	spare    sync.Pool // of *Scratch: captures are called without one
+	code        *code
+	anchored    bool
+	scratchPool sync.Pool // of *Scratch: captures are called without one
 }
 
 // CompileCapture compiles an expression for First.
@@ -53,18 +53,18 @@ func (c *Capture) Group(subject []byte, start int) (text []byte, ok bool) {
 }
 
 func (c *Capture) find(subject []byte, start int) (text []byte, grouped, ok bool) {
-	s, _ := c.spare.Get().(*Scratch)
+	s, _ := c.scratchPool.Get().(*Scratch)
 	if s == nil {
 		s = new(Scratch)
 	}
-	defer c.spare.Put(s)
+	defer c.scratchPool.Put(s)
 	s.Reset(len(subject))
 	start, end, ok := s.search.find(c.code, subject, start, c.anchored)
 	if !ok {
 		return nil, false, false
 	}
 	group := s.search.registers[c.code.wanted:]
-	if from, to := group[groupBegin], group[groupEnd]; to != nowhere {
+	if from, to := group[groupBegin], group[groupEnd]; to != noPos {
 		return subject[from:to], true, true
 	}
 	return subject[start:end], false, true

@@ -7,7 +7,7 @@ import (
 
 // class parses a bracket expression after its opening bracket.
 func (p *parser) class() (*node, error) {
-	negated := p.take("^")
+	negated := p.consume("^")
 	var s byteSet
 	first := true
 	for {
@@ -28,7 +28,7 @@ func (p *parser) class() (*node, error) {
 				continue
 			}
 		}
-		if p.take(`\E`) || p.take(`\Q`) {
+		if p.consume(`\E`) || p.consume(`\Q`) {
 			continue
 		}
 		if err := p.classItem(&s); err != nil {
@@ -152,7 +152,7 @@ func (p *parser) charEscape(c byte) (byte, error) {
 }
 
 func (p *parser) hexEscape() (byte, error) {
-	if p.take("{") {
+	if p.consume("{") {
 		name, err := p.until('}')
 		if err != nil {
 			return 0, err

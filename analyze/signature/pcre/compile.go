@@ -19,12 +19,12 @@ type compiler struct {
 // compile writes root as code. group is one the caller wants to read, 0 for none.
 func compile(root *node, group int) (*code, error) {
 	c := &compiler{code: code{registers: 1}, groups: map[int]int32{}}
-	c.least, _ = root.width()
-	c.asked(root)
+	c.minLen, _ = root.width()
+	c.allocReferencedGroups(root)
 	if group > 0 {
 		c.wanted = c.group(group)
 	}
-	c.start = c.build(root, c.add(command{do: doAccept, x: nowhere, y: nowhere}))
+	c.start = c.build(root, c.add(command{do: doAccept, x: noPos, y: noPos}))
 	if c.err != nil {
 		return nil, c.err
 	}
@@ -44,16 +44,16 @@ func (c *compiler) group(index int) int32 {
 	return at
 }
 
-// asked finds the groups that the expression itself asks for.
-func (c *compiler) asked(n *node) {
-	if n.kind == kindBackref || n.kind == kindWhether && n.index > 0 {
+// allocReferencedGroups finds the groups that the expression itself asks for.
+func (c *compiler) allocReferencedGroups(n *node) {
+	if n.kind == kindBackref || n.kind == kindConditional && n.index > 0 {
 		if _, ok := c.groups[n.index]; !ok {
 			at := c.group(n.index)
 			c.context = append(c.context, at, at+1, at+2)
 		}
 	}
 	for _, sub := range n.subs {
-		c.asked(sub)
+		c.allocReferencedGroups(sub)
 	}
 }
 
@@ -72,9 +72,9 @@ func (c *compiler) add(o command) int32 {
 	return int32(len(c.list) - 1)
 }
 
-// plain adds a command with one way on.
-func (c *compiler) plain(o command, next int32) int32 {
-	o.x, o.y = next, nowhere
+// addLinear adds a command with one way on.
+func (c *compiler) addLinear(o command, next int32) int32 {
+	o.x, o.y = next, noPos
 	return c.add(o)
 }
 
@@ -87,9 +87,9 @@ func (c *compiler) build(n *node, next int32) int32 {
 	}
 	if s := c.asSet(n); s != nil {
 		if b, ok := s.single(); ok {
-			return c.plain(command{do: doByte, low: b}, next)
+			return c.addLinear(command{do: doByte, low: b}, next)
 		}
-		return c.plain(command{do: doSet, set: s}, next)
+		return c.addLinear(command{do: doSet, set: s}, next)
 	}
 	switch n.kind {
 	case kindConcat:
@@ -106,30 +106,30 @@ func (c *compiler) build(n *node, next int32) int32 {
 		if !ok {
 			return c.build(n.subs[0], next)
 		}
-		end := c.plain(command{do: doClose, n: at}, next)
-		return c.plain(command{do: doNote, n: at + groupOpen}, c.build(n.subs[0], end))
+		end := c.addLinear(command{do: doClose, n: at}, next)
+		return c.addLinear(command{do: doSave, n: at + groupOpen}, c.build(n.subs[0], end))
 	case kindAtomic:
-		return c.plain(command{do: doAtomic, n: c.alone(n.subs[0], doAccept)}, next)
+		return c.addLinear(command{do: doAtomic, n: c.buildSubSearch(n.subs[0], doAccept)}, next)
 	case kindLook:
-		return c.look(n, next, nowhere)
+		return c.look(n, next, noPos)
 	case kindBackref:
 		o := command{do: doBackref, n: c.group(n.index)}
 		if n.fold {
 			o.low = 1
 		}
-		return c.plain(o, next)
-	case kindWhether:
+		return c.addLinear(o, next)
+	case kindConditional:
 		yes, no := c.build(n.subs[0], next), c.build(n.subs[1], next)
 		if n.index == 0 {
 			return c.look(n.subs[2], yes, no)
 		}
-		return c.add(command{do: doWhether, n: c.group(n.index), x: yes, y: no})
+		return c.add(command{do: doIfGroup, n: c.group(n.index), x: yes, y: no})
 	case kindKeep:
-		return c.plain(command{do: doNote, n: keepAt}, next)
+		return c.addLinear(command{do: doSave, n: keepAt}, next)
 	case kindEmpty:
 		return next
 	}
-	return c.plain(command{do: doAssert, low: byte(n.kind)}, next)
+	return c.addLinear(command{do: doAssert, low: byte(n.kind)}, next)
 }
 
 // alternate writes branches as a tree of forks: the next byte leads through it without trying each branch.
@@ -169,9 +169,9 @@ func (c *compiler) asSet(n *node) *byteSet {
 	return nil
 }
 
-// alone writes a part that is searched on its own.
-func (c *compiler) alone(n *node, end action) int32 {
-	return c.build(n, c.plain(command{do: end}, nowhere))
+// buildSubSearch writes a part that is searched on its own.
+func (c *compiler) buildSubSearch(n *node, end action) int32 {
+	return c.build(n, c.addLinear(command{do: end}, noPos))
 }
 
 // look writes a look-around that goes on at yes when it holds, at no when it does not.
@@ -180,13 +180,13 @@ func (c *compiler) look(n *node, yes, no int32) int32 {
 		yes, no = no, yes
 	}
 	if !n.behind {
-		return c.add(command{do: doAhead, n: c.alone(n.subs[0], doAccept), x: yes, y: no})
+		return c.add(command{do: doLookAhead, n: c.buildSubSearch(n.subs[0], doAccept), x: yes, y: no})
 	}
 	low, high := n.subs[0].width()
 	if high > behindMax {
 		return c.fail("look-behind without a limit of 255 bytes")
 	}
-	return c.add(command{do: doBehind, n: c.alone(n.subs[0], doArrived), x: yes, y: no, low: byte(low), high: byte(high)})
+	return c.add(command{do: doLookBehind, n: c.buildSubSearch(n.subs[0], doBehindEnd), x: yes, y: no, low: byte(low), high: byte(high)})
 }
 
 func (c *compiler) repeat(n *node, next int32) int32 {
@@ -196,20 +196,20 @@ func (c *compiler) repeat(n *node, next int32) int32 {
 	}
 	if s := c.asSet(sub); s != nil {
 		c.spans = append(c.spans, span{set: s, min: int32(low), max: int32(high), form: n.form, stop: stopOf(s)})
-		return c.plain(command{do: doSpan, n: int32(len(c.spans) - 1)}, next)
+		return c.addLinear(command{do: doSpan, n: int32(len(c.spans) - 1)}, next)
 	}
 	if n.form == possessive {
-		whole := *n
-		whole.form = greedy
-		return c.plain(command{do: doAtomic, n: c.alone(&whole, doAccept)}, next)
+		greedyNode := *n
+		greedyNode.form = greedy
+		return c.addLinear(command{do: doAtomic, n: c.buildSubSearch(&greedyNode, doAccept)}, next)
 	}
-	least, most := sub.width()
-	if most == 0 { // the second time all groups are known, and a third says nothing new
+	minWidth, maxWidth := sub.width()
+	if maxWidth == 0 { // the second time all groups are known, and a third says nothing new
 		low, high = min(low, 2), min(high, 2)
 	}
 	at := next
 	if high == spanMax {
-		if at = c.loop(n, next, least == 0, low > 0); low > 0 {
+		if at = c.loop(n, next, minWidth == 0, low > 0); low > 0 {
 			low--
 		}
 	} else {
@@ -229,36 +229,36 @@ func (c *compiler) repeat(n *node, next int32) int32 {
 }
 
 // choice tries another round first, or the way out when the repeat is lazy.
-func (c *compiler) choice(form repeatForm, round, out int32) int32 {
+func (c *compiler) choice(form repeatForm, iteration, out int32) int32 {
 	if form == lazy {
-		return c.fork(out, round)
+		return c.fork(out, iteration)
 	}
-	return c.fork(round, out)
+	return c.fork(iteration, out)
 }
 
 // loop writes an open repeat. once tells that it begins with a round instead of the choice.
 func (c *compiler) loop(n *node, next int32, empty, once bool) int32 {
-	choice := c.choice(n.form, nowhere, next)
+	choice := c.choice(n.form, noPos, next)
 	back, register := choice, int32(c.registers)
 	if empty { // PCRE goes on behind the loop after a round that took nothing
 		c.registers++
-		c.rounds = append(c.rounds, register)
-		back = c.add(command{do: doAgain, n: register, x: choice, y: next})
+		c.loopRegisters = append(c.loopRegisters, register)
+		back = c.add(command{do: doLoopCheck, n: register, x: choice, y: next})
 	}
-	round := c.build(n.subs[0], back)
+	iteration := c.build(n.subs[0], back)
 	if empty {
-		round = c.plain(command{do: doNote, n: register}, round)
+		iteration = c.addLinear(command{do: doSave, n: register}, iteration)
 	}
 	if c.err != nil {
 		return 0
 	}
 	if n.form == lazy {
-		c.list[choice].y = round
+		c.list[choice].y = iteration
 	} else {
-		c.list[choice].x = round
+		c.list[choice].x = iteration
 	}
 	if once {
-		return round
+		return iteration
 	}
 	return choice
 }

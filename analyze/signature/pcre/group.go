@@ -10,35 +10,35 @@ func (p *parser) group() (*node, error) {
 	if p.has("*") {
 		return nil, p.fail("backtracking verbs are not supported")
 	}
-	if !p.take("?") {
+	if !p.consume("?") {
 		p.captures++
 		return p.closeGroup(&node{kind: kindGroup, index: p.captures})
 	}
 	switch {
-	case p.take("#"):
+	case p.consume("#"):
 		end := strings.IndexByte(p.text[p.at:], ')')
 		if end < 0 {
 			return nil, p.fail("comment without end")
 		}
 		p.at += end + 1
 		return nil, nil
-	case p.take(":"):
+	case p.consume(":"):
 		return p.closeGroup(&node{kind: kindGroup})
-	case p.take(">"):
+	case p.consume(">"):
 		return p.closeGroup(&node{kind: kindAtomic})
-	case p.take("="):
+	case p.consume("="):
 		return p.look(&node{kind: kindLook})
-	case p.take("!"):
+	case p.consume("!"):
 		return p.look(&node{kind: kindLook, negated: true})
-	case p.take("<="):
+	case p.consume("<="):
 		return p.look(&node{kind: kindLook, behind: true})
-	case p.take("<!"):
+	case p.consume("<!"):
 		return p.look(&node{kind: kindLook, behind: true, negated: true})
-	case p.take("P<"), p.take("<"):
+	case p.consume("P<"), p.consume("<"):
 		return p.named('>')
-	case p.take("'"):
+	case p.consume("'"):
 		return p.named('\'')
-	case p.take("P="):
+	case p.consume("P="):
 		name, err := p.until(')')
 		if err != nil {
 			return nil, err
@@ -46,7 +46,7 @@ func (p *parser) group() (*node, error) {
 		return p.backrefName(name)
 	case p.has("|"):
 		return nil, p.fail("branch reset groups are not supported")
-	case p.take("("):
+	case p.consume("("):
 		return p.conditional()
 	case p.has("R"), p.has("P>"), p.has("&"), p.has("C"), p.more() && p.text[p.at] >= '0' && p.text[p.at] <= '9':
 		return nil, p.fail("recursion and callouts are not supported")
@@ -59,7 +59,7 @@ func (p *parser) closeGroup(g *node) (*node, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !p.take(")") {
+	if !p.consume(")") {
 		return nil, p.fail("missing )")
 	}
 	g.subs = []*node{sub}
@@ -74,8 +74,8 @@ func (p *parser) look(g *node) (*node, error) {
 
 // conditional parses what follows (?( : a group's number or name, or a look-around, then one or two branches.
 func (p *parser) conditional() (*node, error) {
-	out := &node{kind: kindWhether}
-	var ask *node
+	out := &node{kind: kindConditional}
+	var condition *node
 	if p.has("?") {
 		look, err := p.group()
 		if err != nil {
@@ -84,7 +84,7 @@ func (p *parser) conditional() (*node, error) {
 		if look == nil || look.kind != kindLook {
 			return nil, p.fail("condition is neither a group nor a look-around")
 		}
-		ask = look
+		condition = look
 	} else {
 		name, err := p.until(')')
 		if err != nil {
@@ -98,7 +98,7 @@ func (p *parser) conditional() (*node, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !p.take(")") {
+	if !p.consume(")") {
 		return nil, p.fail("missing )")
 	}
 	switch {
@@ -109,8 +109,8 @@ func (p *parser) conditional() (*node, error) {
 	default:
 		return nil, p.fail("conditional group has more than two branches")
 	}
-	if ask != nil {
-		out.subs = append(out.subs, ask)
+	if condition != nil {
+		out.subs = append(out.subs, condition)
 	}
 	return out, nil
 }
@@ -280,7 +280,7 @@ func (p *parser) backrefDigits() (*node, bool) {
 
 func (p *parser) backrefK() (*node, error) {
 	for _, pair := range []string{"<>", "{}", "''"} {
-		if p.take(pair[:1]) {
+		if p.consume(pair[:1]) {
 			name, err := p.until(pair[1])
 			if err != nil {
 				return nil, err
@@ -293,7 +293,7 @@ func (p *parser) backrefK() (*node, error) {
 
 func (p *parser) backrefG() (*node, error) {
 	var name string
-	if p.take("{") {
+	if p.consume("{") {
 		var err error
 		if name, err = p.until('}'); err != nil {
 			return nil, err

@@ -1,74 +1,74 @@
 package pcre
 
-// ahead is what a search going on at a command needs to find: a byte of first, unless it can also come to its end without taking any.
-type ahead struct {
-	first byteSet
-	open  bool
+// firstSet is what a search going on at a command needs to find: a byte of first, unless it can also come to its end without taking any.
+type firstSet struct {
+	first    byteSet
+	nullable bool
 }
 
 // link finds out what each place asks of the next byte, where several ways meet, and what depends on what groups took.
 func (c *compiler) link() {
 	for i := range c.list {
 		o := &c.list[i]
-		o.bound = o.do == doBackref || o.do == doWhether || o.do == doArrived
-		c.lead(o.x)
-		c.lead(o.y)
+		o.contextual = o.do == doBackref || o.do == doIfGroup || o.do == doBehindEnd
+		c.addEdge(o.x)
+		c.addEdge(o.y)
 		if o.do == doSpan || o.do == doAtomic { // from many places
-			c.lead(o.x)
+			c.addEdge(o.x)
 		}
 	}
-	look := make([]ahead, len(c.list))
+	look := make([]firstSet, len(c.list))
 	for changed := true; changed; { // code is written from its end: only loops need a second round
 		changed = false
 		for i := range c.list {
 			o := &c.list[i]
-			if now := c.ahead(look, o); now != look[i] {
+			if now := c.firstSetOf(look, o); now != look[i] {
 				look[i], changed = now, true
 			}
-			inside := (o.do == doAtomic || o.do == doAhead) && c.list[o.n].bound
-			if !o.bound && (inside || o.x != nowhere && c.list[o.x].bound || o.y != nowhere && c.list[o.y].bound) {
-				o.bound, changed = true, true
+			inside := (o.do == doAtomic || o.do == doLookAhead) && c.list[o.n].contextual
+			if !o.contextual && (inside || o.x != noPos && c.list[o.x].contextual || o.y != noPos && c.list[o.y].contextual) {
+				o.contextual, changed = true, true
 			}
 		}
 	}
 	shared := map[byteSet]*byteSet{}
-	c.first = look[c.start].asked(shared)
+	c.first = look[c.start].requiredBytes(shared)
 	for i := range c.list {
 		switch o := &c.list[i]; o.do {
 		case doSet:
-			o.set = share(*o.set, shared)
+			o.set = internSet(*o.set, shared)
 		case doFork:
-			o.set, o.other = look[o.x].asked(shared), look[o.y].asked(shared)
+			o.set, o.other = look[o.x].requiredBytes(shared), look[o.y].requiredBytes(shared)
 		case doSpan:
 			// Where what follows is nothing the span itself takes, only its full length can lead on.
 			s := &c.spans[o.n]
-			s.set = share(*s.set, shared)
-			if s.follow = look[o.x].asked(shared); s.follow != nil && !s.follow.meets(s.set) {
+			s.set = internSet(*s.set, shared)
+			if s.follow = look[o.x].requiredBytes(shared); s.follow != nil && !s.follow.intersects(s.set) {
 				s.form = possessive
 			}
 		}
 	}
 }
 
-// lead notes a way to a command.
-func (c *compiler) lead(to int32) {
-	if to != nowhere {
+// addEdge notes a way to a command.
+func (c *compiler) addEdge(to int32) {
+	if to != noPos {
 		o := &c.list[to]
 		o.join, o.reached = o.reached, true
 	}
 }
 
-// ahead gives what o needs to find, as far as that of its successors is known.
-func (c *compiler) ahead(look []ahead, o *command) (a ahead) {
+// firstSetOf gives what o needs to find, as far as that of its successors is known.
+func (c *compiler) firstSetOf(look []firstSet, o *command) (a firstSet) {
 	follow := func(pc int32) {
-		if pc != nowhere {
+		if pc != noPos {
 			a.first.addSet(&look[pc].first)
-			a.open = a.open || look[pc].open
+			a.nullable = a.nullable || look[pc].nullable
 		}
 	}
 	switch o.do {
-	case doAccept, doArrived:
-		a.open = true
+	case doAccept, doBehindEnd:
+		a.nullable = true
 	case doByte:
 		a.first.add(o.low)
 	case doSet:
@@ -81,8 +81,8 @@ func (c *compiler) ahead(look []ahead, o *command) (a ahead) {
 			follow(o.x)
 		}
 	case doAtomic:
-		if a = look[o.n]; a.open {
-			a.open = false
+		if a = look[o.n]; a.nullable {
+			a.nullable = false
 			follow(o.x)
 		}
 	case doBackref:
@@ -95,16 +95,16 @@ func (c *compiler) ahead(look []ahead, o *command) (a ahead) {
 	return a
 }
 
-// asked gives the bytes of which one must come, nil when the search may do without.
-func (a *ahead) asked(shared map[byteSet]*byteSet) *byteSet {
-	if a.open || a.first == everything() {
+// requiredBytes gives the bytes of which one must come, nil when the search may do without.
+func (s *firstSet) requiredBytes(shared map[byteSet]*byteSet) *byteSet {
+	if s.nullable || s.first == everything() {
 		return nil
 	}
-	return share(a.first, shared)
+	return internSet(s.first, shared)
 }
 
-// share keeps one copy of equal sets.
-func share(set byteSet, shared map[byteSet]*byteSet) *byteSet {
+// internSet keeps one copy of equal sets.
+func internSet(set byteSet, shared map[byteSet]*byteSet) *byteSet {
 	s, ok := shared[set]
 	if !ok {
 		s = &set

@@ -2,17 +2,17 @@ package pcre
 
 import "bytes"
 
-// run is what a span knows of the subject: how far its set goes on, and where ending it led nowhere.
-type run struct {
-	from, to           int32 // bytes from … to-1 are in the set; from is nowhere at first
-	faultFrom, faultTo int32 // positions faultFrom … faultTo lead nowhere, and all bytes between them are in the set; none when faultTo is less
+// spanState is what a span knows of the subject: how far its set goes on, and where ending it led nowhere.
+type spanState struct {
+	from, to         int32 // bytes from … to-1 are in the set; from is nowhere at first
+	failFrom, failTo int32 // positions failFrom … failTo lead nowhere, and all bytes between them are in the set; none when failTo is less
 }
 
-// reach tells how far the set goes on from at, up to limit.
-func (s *search) reach(r *run, p *span, at, limit int32) int32 {
+// runEnd tells how far the set goes on from at, up to limit.
+func (s *search) runEnd(r *spanState, p *span, at, limit int32) int32 {
 	switch {
-	case r.from != nowhere && at >= r.from && at <= r.to:
-	case r.from != nowhere && at < r.from: // it may go on into what is known
+	case r.from != noPos && at >= r.from && at <= r.to:
+	case r.from != noPos && at < r.from: // it may go on into what is known
 		if to := s.scan(p, at, min(r.from, limit)); to < r.from {
 			r.from, r.to = at, to
 			return to
@@ -44,7 +44,7 @@ func (s *search) scan(p *span, at, limit int32) int32 {
 			at = limit
 		}
 	}
-	s.steps -= int(at-begun) / scanShare
+	s.steps -= int(at-begun) / bytesPerStep
 	return at
 }
 
@@ -60,40 +60,40 @@ func (s *search) span(o *command, pc, at int32) (to int32, ok bool) {
 		high = at + p.max
 	}
 	if p.form == lazy {
-		if s.reach(r, p, at, low) < low {
+		if s.runEnd(r, p, at, low) < low {
 			return 0, false
 		}
-		return s.later(o, pc, low, high)
+		return s.findLazyEnd(o, pc, low, high)
 	}
-	if high = s.reach(r, p, at, high); high < low {
+	if high = s.runEnd(r, p, at, high); high < low {
 		return 0, false
 	}
 	if p.form == possessive {
 		return high, true
 	}
-	return s.sooner(o, pc, high, low)
+	return s.findGreedyEnd(o, pc, high, low)
 }
 
-// again takes up a span whose last length led nowhere.
-func (s *search) again(f frame) (to int32, ok bool) {
+// retrySpan takes up a span whose last length led nowhere.
+func (s *search) retrySpan(f frame) (to int32, ok bool) {
 	o := &s.list[f.pc]
 	p := &s.spans[o.n]
-	if !o.bound && s.lasting(f.at) {
-		s.runs[o.n].fault(f.at, f.at, s.data, p.set)
+	if !o.contextual && s.canMemoize(f.at) {
+		s.runs[o.n].recordFailure(f.at, f.at, s.data, p.set)
 	}
-	if f.what == giveBack {
-		return s.sooner(o, f.pc, f.at-1, f.to)
+	if f.kind == shortenSpan {
+		return s.findGreedyEnd(o, f.pc, f.at-1, f.to)
 	}
 	if f.at < f.to && p.set.has(s.data[f.at]) {
-		return s.later(o, f.pc, f.at+1, f.to)
+		return s.findLazyEnd(o, f.pc, f.at+1, f.to)
 	}
 	return 0, false
 }
 
-// lasting tells whether a fault at a position will be one whenever the search comes there. It will not where the round of a loop has taken nothing yet:
+// canMemoize tells whether a fault at a position will be one whenever the search comes there. It will not where the round of a loop has taken nothing yet:
 // that round may not be followed by another, others may.
-func (s *search) lasting(at int32) bool {
-	for _, register := range s.rounds {
+func (s *search) canMemoize(at int32) bool {
+	for _, register := range s.loopRegisters {
 		if s.registers[register] == at {
 			return false
 		}
@@ -101,133 +101,133 @@ func (s *search) lasting(at int32) bool {
 	return true
 }
 
-// fault notes that ending the span at from … to leads nowhere.
-func (r *run) fault(from, to int32, data []byte, set *byteSet) {
+// recordFailure notes that ending the span at from … to leads nowhere.
+func (s *spanState) recordFailure(from, to int32, data []byte, set *byteSet) {
 	switch {
-	case r.faultTo < r.faultFrom:
-		r.faultFrom, r.faultTo = from, to
-	case from <= r.faultTo && to >= r.faultFrom,
-		from == r.faultTo+1 && set.has(data[r.faultTo]),
-		to == r.faultFrom-1 && set.has(data[to]):
-		r.faultFrom, r.faultTo = min(r.faultFrom, from), max(r.faultTo, to)
+	case s.failTo < s.failFrom:
+		s.failFrom, s.failTo = from, to
+	case from <= s.failTo && to >= s.failFrom,
+		from == s.failTo+1 && set.has(data[s.failTo]),
+		to == s.failFrom-1 && set.has(data[to]):
+		s.failFrom, s.failTo = min(s.failFrom, from), max(s.failTo, to)
 	default:
-		r.faultFrom, r.faultTo = from, to
+		s.failFrom, s.failTo = from, to
 	}
 }
 
-// hopeful tells whether the byte at a position can follow the span.
-func (s *search) hopeful(p *span, at int32) bool {
+// canFollow tells whether the byte at a position can follow the span.
+func (s *search) canFollow(p *span, at int32) bool {
 	return p.follow == nil || int(at) < len(s.data) && p.follow.has(s.data[at])
 }
 
-// sooner finds the last place from high down to low at which the span can end with some hope.
-func (s *search) sooner(o *command, pc, high, low int32) (to int32, ok bool) {
+// findGreedyEnd finds the last place from high down to low at which the span can end with some hope.
+func (s *search) findGreedyEnd(o *command, pc, high, low int32) (to int32, ok bool) {
 	p, r := &s.spans[o.n], &s.runs[o.n]
-	known := !o.bound && r.faultFrom <= r.faultTo
-	looked, at := 0, high
+	known := !o.contextual && r.failFrom <= r.failTo
+	scanned, at := 0, high
 	for ; at >= low; at-- {
-		if known && at >= r.faultFrom && at <= r.faultTo {
-			at = r.faultFrom
+		if known && at >= r.failFrom && at <= r.failTo {
+			at = r.failFrom
 			continue
 		}
-		if s.hopeful(p, at) {
+		if s.canFollow(p, at) {
 			break
 		}
-		looked++
+		scanned++
 	}
-	s.steps -= looked / scanShare
-	if !o.bound && at < high {
-		r.fault(max(at+1, low), high, s.data, p.set)
+	s.steps -= scanned / bytesPerStep
+	if !o.contextual && at < high {
+		r.recordFailure(max(at+1, low), high, s.data, p.set)
 	}
 	if at < low {
 		return 0, false
 	}
-	s.push(frame{giveBack, pc, at, low})
+	s.push(frame{shortenSpan, pc, at, low})
 	return at, true
 }
 
-// later finds the first place from low up to high at which the span can end with some hope.
-func (s *search) later(o *command, pc, low, high int32) (to int32, ok bool) {
+// findLazyEnd finds the first place from low up to high at which the span can end with some hope.
+func (s *search) findLazyEnd(o *command, pc, low, high int32) (to int32, ok bool) {
 	p, r := &s.spans[o.n], &s.runs[o.n]
-	known := !o.bound && r.faultFrom <= r.faultTo
-	looked, at := 0, low
+	known := !o.contextual && r.failFrom <= r.failTo
+	scanned, at := 0, low
 	for ; ; at++ {
-		if known && at >= r.faultFrom && at <= r.faultTo {
-			at = min(r.faultTo, high)
-		} else if s.hopeful(p, at) {
+		if known && at >= r.failFrom && at <= r.failTo {
+			at = min(r.failTo, high)
+		} else if s.canFollow(p, at) {
 			ok = true
 			break
 		}
-		looked++
+		scanned++
 		if at == high || !p.set.has(s.data[at]) {
 			break
 		}
 	}
-	s.steps -= looked / scanShare
-	if last := at; !o.bound {
+	s.steps -= scanned / bytesPerStep
+	if last := at; !o.contextual {
 		if ok {
 			last--
 		}
 		if last >= low {
-			r.fault(low, last, s.data, p.set)
+			r.recordFailure(low, last, s.data, p.set)
 		}
 	}
 	if ok {
-		s.push(frame{takeMore, pc, at, high})
+		s.push(frame{lengthenSpan, pc, at, high})
 	}
 	return at, ok
 }
 
 const (
-	faultsSize = 1 << 16
-	// spread is an odd number with well mixed bits: multiplying with it loses nothing.
-	spread = 0x9E3779B97F4A7C15
+	failureTableSize = 1 << 16
+	// hashMultiplier is an odd number with well mixed bits: multiplying with it loses nothing.
+	hashMultiplier = 0x9E3779B97F4A7C15
 )
 
-// faults are places that led nowhere. The table forgets by overwriting.
-type faults struct {
+// failureTable are places that led nowhere. The table forgets by overwriting.
+type failureTable struct {
 	table []uint64
 	count uint64 // of searches
-	mark  uint64 // mixed into the entries of the present one, so that none of an earlier one is taken for its own
+	salt  uint64 // mixed into the entries of the present one, so that none of an earlier one is taken for its own
 }
 
-func (f *faults) begin() {
-	f.count += spread
+func (f *failureTable) begin() {
+	f.count += hashMultiplier
 	mark := (f.count ^ f.count>>30) * 0xBF58476D1CE4E5B9
 	mark = (mark ^ mark>>27) * 0x94D049BB133111EB
-	f.mark = mark ^ mark>>31
+	f.salt = mark ^ mark>>31
 }
 
-func (f *faults) has(place uint64) bool {
-	return f.table != nil && f.table[place>>48] == place^f.mark
+func (f *failureTable) has(key uint64) bool {
+	return f.table != nil && f.table[key>>48] == key^f.salt
 }
 
-func (f *faults) add(place uint64) {
+func (f *failureTable) add(key uint64) {
 	if f.table == nil {
-		f.table = make([]uint64, faultsSize)
+		f.table = make([]uint64, failureTableSize)
 	}
-	f.table[place>>48] = place ^ f.mark
+	f.table[key>>48] = key ^ f.salt
 }
 
-// place names a command and a position, and what groups took where that matters.
-func (s *search) place(o *command, pc, at int32) uint64 {
-	name := (uint64(uint32(pc))<<32 | uint64(uint32(at)) + 1) * spread
-	if !o.bound {
-		return name
+// stateKey names a command and a position, and what groups took where that matters.
+func (s *search) stateKey(o *command, pc, at int32) uint64 {
+	key := (uint64(uint32(pc))<<32 | uint64(uint32(at)) + 1) * hashMultiplier
+	if !o.contextual {
+		return key
 	}
 	for _, register := range s.context {
-		name = (name ^ name>>29 ^ uint64(uint32(s.registers[register]))) * spread
+		key = (key ^ key>>29 ^ uint64(uint32(s.registers[register]))) * hashMultiplier
 	}
-	return (name ^ name>>29 ^ uint64(uint32(s.origin))) * spread
+	return (key ^ key>>29 ^ uint64(uint32(s.origin))) * hashMultiplier
 }
 
-// remember tells whether a place is worth trying, and sees to it that it is remembered when it fails.
-func (s *search) remember(o *command, pc, at int32) bool {
-	if s.faults.has(s.place(o, pc, at)) {
+// shouldTry tells whether a place is worth trying, and sees to it that it is remembered when it fails.
+func (s *search) shouldTry(o *command, pc, at int32) bool {
+	if s.failures.has(s.stateKey(o, pc, at)) {
 		return false
 	}
-	if s.lasting(at) {
-		s.push(frame{noteFault, pc, at, 0})
+	if s.canMemoize(at) {
+		s.push(frame{memoizeFailure, pc, at, 0})
 	}
 	return true
 }

@@ -13,16 +13,16 @@ const (
 	kindAtomic
 	kindLook // look-around: ahead or behind, negated or not
 	kindBackref
-	kindBegin     // \A, or ^ without m
-	kindBeginLine // ^ with m
-	kindEnd       // \z, or $ with the end-only flag
-	kindEndLF     // \Z, or $ without m: at the end, or before a last line feed
-	kindEndLine   // $ with m
-	kindWord      // \b
-	kindNotWord   // \B
-	kindStart     // \G
-	kindKeep      // \K
-	kindWhether   // subs[0] when group index has matched, else subs[1]; with index 0 the look-around subs[2] decides
+	kindBegin       // \A, or ^ without m
+	kindBeginLine   // ^ with m
+	kindEnd         // \z, or $ with the end-only flag
+	kindEndLF       // \Z, or $ without m: at the end, or before a last line feed
+	kindEndLine     // $ with m
+	kindWord        // \b
+	kindNotWord     // \B
+	kindStart       // \G
+	kindKeep        // \K
+	kindConditional // subs[0] when group index has matched, else subs[1]; with index 0 the look-around subs[2] decides
 )
 
 // repeatForm is how a repeat gives back what it took.
@@ -76,7 +76,7 @@ func (n *node) width() (low, high int) {
 		if high = h * n.max; n.max == noMax && h > 0 {
 			high = widthMax
 		}
-	case kindBackref, kindWhether:
+	case kindBackref, kindConditional:
 		high = widthMax
 	}
 	return min(low, widthMax), min(high, widthMax)
@@ -101,8 +101,8 @@ func (s *byteSet) addSet(o *byteSet) {
 	}
 }
 
-// meets tells whether a byte is in both.
-func (s *byteSet) meets(o *byteSet) bool {
+// intersects tells whether a byte is in both.
+func (s *byteSet) intersects(o *byteSet) bool {
 	return s[0]&o[0]|s[1]&o[1]|s[2]&o[2]|s[3]&o[3] != 0
 }
 

@@ -68,7 +68,7 @@ func (p *parser) more() bool { return p.at < len(p.text) }
 
 func (p *parser) has(prefix string) bool { return strings.HasPrefix(p.text[p.at:], prefix) }
 
-func (p *parser) take(prefix string) bool {
+func (p *parser) consume(prefix string) bool {
 	if p.has(prefix) {
 		p.at += len(prefix)
 		return true
@@ -89,7 +89,7 @@ func (p *parser) alternation() (*node, error) {
 			return nil, err
 		}
 		branches = append(branches, branch)
-		if !p.take("|") {
+		if !p.consume("|") {
 			break
 		}
 	}
@@ -105,13 +105,13 @@ func (p *parser) concat() (*node, error) {
 		if p.opt.Extended && p.skipExtended() {
 			continue
 		}
-		if p.take(`\Q`) {
+		if p.consume(`\Q`) {
 			if err := p.quoted(out); err != nil {
 				return nil, err
 			}
 			continue
 		}
-		if p.take(`\E`) {
+		if p.consume(`\E`) {
 			continue
 		}
 		n, err := p.atom()
@@ -238,9 +238,9 @@ func (p *parser) repeats(n *node) (*node, error) {
 		if p.opt.Ungreedy {
 			form = lazy
 		}
-		if p.take("+") {
+		if p.consume("+") {
 			form = possessive
-		} else if p.take("?") {
+		} else if p.consume("?") {
 			form = lazy - form
 		}
 		n = &node{kind: kindRepeat, subs: []*node{n}, min: minimum, max: maximum, form: form}
@@ -250,11 +250,11 @@ func (p *parser) repeats(n *node) (*node, error) {
 
 func (p *parser) quantifier() (minimum, maximum int, ok bool) {
 	switch {
-	case p.take("*"):
+	case p.consume("*"):
 		return 0, noMax, true
-	case p.take("+"):
+	case p.consume("+"):
 		return 1, noMax, true
-	case p.take("?"):
+	case p.consume("?"):
 		return 0, 1, true
 	case !p.has("{"):
 		return 0, 0, false

@@ -106,7 +106,7 @@ func (p *program) build(n *node, next uint16) uint16 {
 		lf.add('\n')
 		end := p.add(instruction{op: opAssert, assert: kindEnd, x: next})
 		return p.add(instruction{op: opSplit, x: p.add(instruction{op: opSet, set: &lf, x: end}), y: end})
-	case kindWhether: // takes less than either way without the question
+	case kindConditional: // takes less than either way without the question
 		p.exact = false
 		yes := p.build(n.subs[0], next)
 		return p.add(instruction{op: opSplit, x: yes, y: p.build(n.subs[1], next)})

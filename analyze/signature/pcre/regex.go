@@ -11,13 +11,13 @@ type Regex struct {
 
 // Scratch holds one goroutine's working memory.
 type Scratch struct {
-	GivenUp  uint64                // searches that ended because the steps were used up, as no match
-	Spent    uint64                // steps of all subjects before the present one
-	automata map[*Regex]*automaton // nil for an expression without
-	cells    int                   // in their tables
-	search   search
-	budget   int  // of the present subject
-	out      bool // it is used up
+	GivenUp   uint64                // searches that ended because the steps were used up, as no match
+	Spent     uint64                // steps of all subjects before the present one
+	automata  map[*Regex]*automaton // nil for an expression without
+	cells     int                   // in their tables
+	search    search
+	budget    int  // of the present subject
+	exhausted bool // it is used up
 }
 
 const (
@@ -29,8 +29,8 @@ const (
 // Reset gives the budget for a subject of so many bytes, and for all that is done with it until the next Reset.
 func (s *Scratch) Reset(size int) {
 	s.Spent += uint64(s.budget - max(s.search.steps, 0))
-	s.budget, s.out = stepsBase+stepsPerByte*size, false
-	s.search.steps, s.search.short = s.budget, shortSearch
+	s.budget, s.exhausted = stepsBase+stepsPerByte*size, false
+	s.search.steps, s.search.memoAfter = s.budget, shortSearch
 }
 
 // Compile compiles an expression. Errors are *SyntaxError.
@@ -43,7 +43,7 @@ func Compile(pattern string, opt Options) (*Regex, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Regex{code: c, floats: !opt.Anchored && !looksLeft(root), anchored: startsAnchored(root), text: pattern, opt: opt}, nil
+	return &Regex{code: c, floats: !opt.Anchored && !dependsOnPrefix(root), anchored: startsAnchored(root), text: pattern, opt: opt}, nil
 }
 
 // startsAnchored tells whether every way through n begins with the start of the subject.
@@ -64,8 +64,8 @@ func startsAnchored(n *node) bool {
 	return false
 }
 
-// looksLeft tells whether something in n depends on what stands before the match.
-func looksLeft(n *node) bool {
+// dependsOnPrefix tells whether something in n depends on what stands before the match.
+func dependsOnPrefix(n *node) bool {
 	switch n.kind {
 	case kindBegin, kindBeginLine, kindWord, kindNotWord, kindStart:
 		return true
@@ -75,7 +75,7 @@ func looksLeft(n *node) bool {
 		}
 	}
 	for _, sub := range n.subs {
-		if looksLeft(sub) {
+		if dependsOnPrefix(sub) {
 			return true
 		}
 	}
@@ -87,10 +87,10 @@ func (r *Regex) Floats() bool { return r.floats }
 
 // Match tells whether there is a match in subject. It is cheaper than Find.
 func (r *Regex) Match(s *Scratch, subject []byte) bool {
-	if s.spent() {
+	if s.checkExhausted() {
 		return false
 	}
-	switch v, exact := r.look(s, subject, 0); {
+	switch v, exact := r.runAutomaton(s, subject, 0); {
 	case v == cannotMatch:
 		return false
 	case v == canMatch && exact:
@@ -102,32 +102,32 @@ func (r *Regex) Match(s *Scratch, subject []byte) bool {
 
 // Find returns the first match in subject that starts at from or later. Assertions see the whole subject.
 func (r *Regex) Find(s *Scratch, subject []byte, from int) (start, end int, ok bool) {
-	if from > len(subject) || from > 0 && r.anchored || s.spent() {
+	if from > len(subject) || from > 0 && r.anchored || s.checkExhausted() {
 		return 0, 0, false
 	}
-	if v, _ := r.look(s, subject, from); v == cannotMatch {
+	if v, _ := r.runAutomaton(s, subject, from); v == cannotMatch {
 		return 0, 0, false
 	}
 	return r.find(s, subject, from)
 }
 
 func (r *Regex) find(s *Scratch, subject []byte, from int) (start, end int, ok bool) {
-	if s.spent() {
+	if s.checkExhausted() {
 		return 0, 0, false
 	}
 	if start, end, ok = s.search.find(r.code, subject, from, r.anchored || r.opt.Anchored); !ok {
-		s.spent()
+		s.checkExhausted()
 	}
 	return start, end, ok
 }
 
-// spent tells whether the steps are used up, and counts it the first time.
-func (s *Scratch) spent() bool {
+// checkExhausted tells whether the steps are used up, and counts it the first time.
+func (s *Scratch) checkExhausted() bool {
 	if s.search.steps > 0 {
 		return false
 	}
-	if !s.out {
-		s.out = true
+	if !s.exhausted {
+		s.exhausted = true
 		s.GivenUp++
 	}
 	return true
@@ -136,8 +136,8 @@ func (s *Scratch) spent() bool {
 // automataMax bounds the expressions of which a Scratch holds automata; they are made anew when there are more.
 const automataMax = 4096
 
-// look asks the automaton of the expression, made on first use; exact tells that canMatch means a match.
-func (r *Regex) look(s *Scratch, subject []byte, from int) (v verdict, exact bool) {
+// runAutomaton asks the automaton of the expression, made on first use; exact tells that canMatch means a match.
+func (r *Regex) runAutomaton(s *Scratch, subject []byte, from int) (v verdict, exact bool) {
 	a, ok := s.automata[r]
 	if !ok {
 		if len(s.automata) >= automataMax || s.cells >= cellsMax {
@@ -158,7 +158,7 @@ func (r *Regex) look(s *Scratch, subject []byte, from int) (v verdict, exact boo
 		return unknown, false
 	}
 	v, read := a.run(s, subject, from)
-	if s.search.steps -= read / scanShare; v == unknown {
+	if s.search.steps -= read / bytesPerStep; v == unknown {
 		s.cells -= len(a.table)
 		s.automata[r] = nil // too many states: from now on the search alone
 	}

@@ -8,31 +8,31 @@ import "slices"
 
 // frame is what to do when the way being tried fails.
 type frame struct {
-	what recourse
+	kind frameKind
 	pc   int32
 	at   int32
 	to   int32
 }
 
-type recourse uint8
+type frameKind uint8
 
 const (
-	tryOther  recourse = iota // go on at pc
-	putBack                   // register pc held at
-	giveBack                  // the span at pc leads nowhere when it ends at at: end it sooner, down to to
-	takeMore                  // end it later, up to to
-	noteFault                 // nothing leads on from pc at at
+	tryOther        frameKind = iota // go on at pc
+	restoreRegister                  // register pc held at
+	shortenSpan                      // the span at pc leads nowhere when it ends at at: end it sooner, down to to
+	lengthenSpan                     // end it later, up to to
+	memoizeFailure                   // nothing leads on from pc at at
 )
 
 const (
 	// framesMax bounds the ways that wait to be tried; beyond it the search is given up.
 	framesMax = 1 << 18
-	// framesKept is how many a Scratch keeps from one search to the next.
-	framesKept = 1 << 14
+	// maxRetainedFrames is how many a Scratch keeps from one search to the next.
+	maxRetainedFrames = 1 << 14
 	// shortSearch is how many steps a search may take before joins are remembered.
 	shortSearch = 2000
-	// scanShare is how many bytes that are only run over cost one step.
-	scanShare = 16
+	// bytesPerStep is how many bytes that are only run over cost one step.
+	bytesPerStep = 16
 )
 
 // search is the state of one search.
@@ -42,35 +42,35 @@ type search struct {
 	from      int32 // where the caller asked to begin
 	origin    int32 // where the innermost look-behind was asked
 	steps     int   // left
-	short     int   // steps a search may take before joins are remembered
-	patience  int   // steps left when that begins
+	memoAfter int   // steps a search may take before joins are remembered
+	memoBelow int   // steps left when that begins
 	frames    []frame
 	registers []int32
-	runs      []run
-	faults    faults
+	runs      []spanState
+	failures  failureTable
 }
 
 // find looks for the first match that begins at from or later.
 func (s *search) find(c *code, data []byte, from int, anchored bool) (start, end int, ok bool) {
 	s.code, s.data, s.from = c, data, int32(from)
-	s.patience = s.steps - s.short
+	s.memoBelow = s.steps - s.memoAfter
 	s.frames = s.frames[:0]
-	s.registers = fill(s.registers, c.registers, nowhere)
-	s.runs = fill(s.runs, len(c.spans), run{from: nowhere, faultFrom: 1})
-	s.faults.begin()
-	for at := from; at <= len(data)-c.least; at++ {
+	s.registers = fill(s.registers, c.registers, noPos)
+	s.runs = fill(s.runs, len(c.spans), spanState{from: noPos, failFrom: 1})
+	s.failures.begin()
+	for at := from; at <= len(data)-c.minLen; at++ {
 		if c.first != nil {
 			skipped := at
 			for at < len(data) && !c.first.has(data[at]) {
 				at++
 			}
-			if s.steps -= (at - skipped) / scanShare; at == len(data) || anchored && at > from {
+			if s.steps -= (at - skipped) / bytesPerStep; at == len(data) || anchored && at > from {
 				break
 			}
 		}
 		if end, ok := s.run(c.start, int32(at)); ok {
 			start = at
-			if kept := s.registers[keepAt]; kept != nowhere {
+			if kept := s.registers[keepAt]; kept != noPos {
 				start = int(kept)
 			}
 			return start, int(end), true
@@ -79,7 +79,7 @@ func (s *search) find(c *code, data []byte, from int, anchored bool) (start, end
 			break
 		}
 	}
-	if cap(s.frames) > framesKept {
+	if cap(s.frames) > maxRetainedFrames {
 		s.frames = nil
 	}
 	return 0, 0, false
@@ -102,9 +102,9 @@ func (s *search) run(pc, at int32) (end int32, ok bool) {
 			return 0, false
 		}
 		o := &s.list[pc]
-		next := int32(nowhere)
-		if o.join && s.steps < s.patience && !s.remember(o, pc, at) {
-			if pc, at, ok = s.back(base); !ok {
+		next := int32(noPos)
+		if o.join && s.steps < s.memoBelow && !s.shouldTry(o, pc, at) {
+			if pc, at, ok = s.backtrack(base); !ok {
 				return 0, false
 			}
 			continue
@@ -131,27 +131,27 @@ func (s *search) run(pc, at int32) (end int32, ok bool) {
 				next = o.x
 			}
 			if o.other == nil || int(at) < len(data) && o.other.has(data[at]) {
-				if next != nowhere {
+				if next != noPos {
 					s.push(frame{tryOther, o.y, at, 0})
 				} else {
 					next = o.y
 				}
 			}
-		case doArrived:
+		case doBehindEnd:
 			if at == s.origin {
 				return at, true
 			}
 		default:
 			var to int32
-			if to, next = s.rare(o, at); next != nowhere {
+			if to, next = s.runRareCommand(o, at); next != noPos {
 				at = to
 			}
 		}
-		if next != nowhere {
+		if next != noPos {
 			pc = next
 			continue
 		}
-		if pc, at, ok = s.back(base); !ok {
+		if pc, at, ok = s.backtrack(base); !ok {
 			return 0, false
 		}
 	}
@@ -165,29 +165,29 @@ func (s *search) push(f frame) {
 	s.frames = append(s.frames, f)
 }
 
-// put writes a register; going back undoes it.
-func (s *search) put(register, value int32) {
-	s.push(frame{putBack, register, s.registers[register], 0})
+// setRegister writes a register; going back undoes it.
+func (s *search) setRegister(register, value int32) {
+	s.push(frame{restoreRegister, register, s.registers[register], 0})
 	s.registers[register] = value
 }
 
-// back takes up the last way that was left open since base.
-func (s *search) back(base int) (pc, at int32, ok bool) {
+// backtrack takes up the last way that was left open since base.
+func (s *search) backtrack(base int) (pc, at int32, ok bool) {
 	for len(s.frames) > base {
 		top := len(s.frames) - 1
 		f := s.frames[top]
 		s.frames = s.frames[:top]
-		switch f.what {
+		switch f.kind {
 		case tryOther:
 			return f.pc, f.at, true
-		case putBack:
+		case restoreRegister:
 			s.registers[f.pc] = f.at
-		case noteFault:
+		case memoizeFailure:
 			if s.steps > 0 {
-				s.faults.add(s.place(&s.list[f.pc], f.pc, f.at))
+				s.failures.add(s.stateKey(&s.list[f.pc], f.pc, f.at))
 			}
 		default:
-			if at, ok := s.again(f); ok {
+			if at, ok := s.retrySpan(f); ok {
 				return s.list[f.pc].x, at, true
 			}
 		}
@@ -195,53 +195,53 @@ func (s *search) back(base int) (pc, at int32, ok bool) {
 	return 0, 0, false
 }
 
-// rare runs the commands that few expressions have. It returns where to go on, nowhere when the way fails.
-func (s *search) rare(o *command, at int32) (to int32, next int32) {
+// runRareCommand runs the commands that few expressions have. It returns where to go on, nowhere when the way fails.
+func (s *search) runRareCommand(o *command, at int32) (to int32, next int32) {
 	next = o.x
 	switch o.do {
 	case doAssert:
 		if !s.holds(kind(o.low), at) {
-			return at, nowhere
+			return at, noPos
 		}
-	case doNote:
-		s.put(o.n, at)
+	case doSave:
+		s.setRegister(o.n, at)
 	case doClose:
-		s.put(o.n+groupBegin, s.registers[o.n+groupOpen])
-		s.put(o.n+groupEnd, at)
-	case doAgain:
+		s.setRegister(o.n+groupBegin, s.registers[o.n+groupOpen])
+		s.setRegister(o.n+groupEnd, at)
+	case doLoopCheck:
 		if s.registers[o.n] == at {
 			next = o.y
 		}
 	case doBackref:
 		return s.backref(o, at)
-	case doWhether:
-		if s.registers[o.n+groupEnd] == nowhere {
+	case doIfGroup:
+		if s.registers[o.n+groupEnd] == noPos {
 			next = o.y
 		}
 	case doAtomic:
 		base := len(s.frames)
 		end, ok := s.run(o.n, at)
 		if !ok {
-			return at, nowhere
+			return at, noPos
 		}
-		s.decide(base)
+		s.commit(base)
 		return end, next
-	case doAhead:
+	case doLookAhead:
 		base := len(s.frames)
 		if _, ok := s.run(o.n, at); !ok {
 			return at, o.y
 		}
-		s.decide(base)
-	case doBehind:
-		if !s.behind(o, at) {
+		s.commit(base)
+	case doLookBehind:
+		if !s.matchBehind(o, at) {
 			next = o.y
 		}
 	}
 	return at, next
 }
 
-// behind tells whether a look-behind matches what ends at at.
-func (s *search) behind(o *command, at int32) bool {
+// matchBehind tells whether a look-behind matches what ends at at.
+func (s *search) matchBehind(o *command, at int32) bool {
 	outer, base, found := s.origin, len(s.frames), false
 	s.origin = at
 	for width := int32(o.low); width <= min(int32(o.high), at) && !found; width++ {
@@ -249,16 +249,16 @@ func (s *search) behind(o *command, at int32) bool {
 	}
 	s.origin = outer
 	if found {
-		s.decide(base)
+		s.commit(base)
 	}
 	return found
 }
 
-// decide drops the ways left open since base; what registers held stays known.
-func (s *search) decide(base int) {
+// commit drops the ways left open since base; what registers held stays known.
+func (s *search) commit(base int) {
 	kept := s.frames[:base]
 	for _, f := range s.frames[base:] {
-		if f.what == putBack {
+		if f.kind == restoreRegister {
 			kept = append(kept, f)
 		}
 	}
@@ -267,14 +267,14 @@ func (s *search) decide(base int) {
 
 func (s *search) backref(o *command, at int32) (to int32, next int32) {
 	from, end := s.registers[o.n+groupBegin], s.registers[o.n+groupEnd]
-	if end == nowhere || int(at+end-from) > len(s.data) {
-		return at, nowhere
+	if end == noPos || int(at+end-from) > len(s.data) {
+		return at, noPos
 	}
-	s.steps -= int(end-from) / scanShare
+	s.steps -= int(end-from) / bytesPerStep
 	for i, c := range s.data[from:end] {
 		d := s.data[int(at)+i]
 		if c != d && (o.low == 0 || !isLetter(c) || c|0x20 != d|0x20) {
-			return at, nowhere
+			return at, noPos
 		}
 	}
 	return at + end - from, o.x

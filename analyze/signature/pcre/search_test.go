@@ -101,7 +101,7 @@ func compare(t *testing.T, r *Regex, s *Scratch, subject []byte, from int) (exac
 	t.Helper()
 	search := func(short int) (start, end int, ok bool) {
 		s.Reset(len(subject))
-		s.search.short = short
+		s.search.memoAfter = short
 		return r.find(s, subject, from)
 	}
 	given := s.GivenUp
@@ -112,7 +112,7 @@ func compare(t *testing.T, r *Regex, s *Scratch, subject []byte, from int) (exac
 	if start2, end2, ok := search(0); ok != want || start2 != start || end2 != end {
 		t.Fatalf("%q %+v on %q from %d: %d-%d %v, when it remembers all that failed %d-%d %v", r.text, r.opt, subject, from, start, end, want, start2, end2, ok)
 	}
-	switch v, exact := r.look(s, subject, from); {
+	switch v, exact := r.runAutomaton(s, subject, from); {
 	case v == cannotMatch && want:
 		t.Fatalf("%q %+v on %q from %d: refused by the automaton, but it matches", r.text, r.opt, subject, from)
 	case v == canMatch && exact && !want:
