@@ -5,9 +5,10 @@ import (
 	"slices"
 )
 
-// A deterministic automaton is made of a program while subjects are read: a state is the set of instructions the program may be at, and what the byte before was.
-// It says whether an expression can match anywhere, one step a byte, and most subjects are refused here. Memory is bounded; what has too many states
-// is left to the search.
+// A DFA is built lazily from a program while subjects are read. A state is the set of instructions that the program may
+// be at, plus the kind of the previous byte. The DFA decides in one step per byte whether an expression can match
+// anywhere, and rejects most subjects. Its memory is bounded: an expression with too many states is left to the
+// backtracking search.
 
 const (
 	// Kinds of the byte before a state.
@@ -16,12 +17,12 @@ const (
 	beforeLF
 	beforeOther
 
-	statesMax = 2000 // of one automaton, before it begins anew
+	statesMax = 2000 // per automaton, before it is reset
 	// cellsMax bounds the tables of all automata of a Scratch: 4 bytes each.
 	cellsMax = 4 << 20
-	// restartsMax is how often an automaton begins anew before it is given up, unless it earned it.
+	// restartsMax is how many unprofitable resets an automaton may have before it is abandoned.
 	restartsMax = 4
-	// bytesPerState is how much must have been read for each state made for it to have been worth it.
+	// bytesPerState is how many bytes must be read for each state built, for a reset to count as profitable.
 	bytesPerState = 16
 
 	cellUnknown = -1
@@ -32,13 +33,13 @@ const (
 type automaton struct {
 	prog        *program
 	stride      int
-	table       []int32 // state*stride + class: the next state times stride, or one of the above
+	table       []int32 // at state*stride + class: the next state times stride, or one of the cell constants
 	sets        [][]uint16
 	before      []uint8
 	byKey       map[string]int32
-	startStates [4]int32 // start state by what stands before, plus one; 0 when not made yet
-	read        int      // bytes since the tables were last emptied
-	resets      int      // how often they were
+	startStates [4]int32 // start state plus one, by kind of previous byte; 0 if not built yet
+	read        int      // bytes read since the last reset
+	resets      int
 	restarts    int
 	closure     []uint16
 	mark        []uint32
@@ -50,7 +51,7 @@ func newAutomaton(p *program) *automaton {
 	return &automaton{prog: p, stride: p.count + 1, byKey: map[string]int32{}, mark: make([]uint32, len(p.code))}
 }
 
-// verdict of an automaton.
+// verdict is the result of running an automaton.
 type verdict uint8
 
 const (
@@ -59,7 +60,8 @@ const (
 	unknown
 )
 
-// run reads subject from an offset and tells how many bytes that took. Assertions see what stands before it.
+// run scans subject from an offset, and returns the verdict and the number of bytes read. Assertions can see the bytes
+// before the offset.
 func (a *automaton) run(s *Scratch, subject []byte, from int) (v verdict, read int) {
 	at, ok := a.begin(s, subject, from)
 	if !ok {
@@ -115,7 +117,7 @@ func (a *automaton) begin(s *Scratch, subject []byte, from int) (int32, bool) {
 	return at, true
 }
 
-// kindOf tells what a byte is to the assertions the program has.
+// kindOf classifies a byte for the assertions that the program has.
 func (a *automaton) kindOf(c byte) uint8 {
 	switch {
 	case a.prog.lines && c == '\n':
@@ -130,7 +132,8 @@ func isWord(c byte) bool {
 	return c == '_' || c >= '0' && c <= '9' || c|0x20 >= 'a' && c|0x20 <= 'z'
 }
 
-// step makes the transition of a state on a class, of which c is a byte. It returns the filled cell, or cellUnknown when the automaton has been given up.
+// step computes the transition of a state on a class, of which c is a member. It returns the new cell, or cellUnknown
+// if the automaton has been abandoned.
 func (a *automaton) step(s *Scratch, at int32, class int, c byte) int32 {
 	number := int(at) / a.stride
 	end := class == a.prog.count
@@ -157,13 +160,13 @@ func (a *automaton) step(s *Scratch, at int32, class int, c byte) int32 {
 	}
 	age := a.resets
 	to := a.state(s, next, a.kindOf(c))
-	if to >= 0 && a.resets == age { // the tables were not emptied in between
+	if to >= 0 && a.resets == age { // the tables were not reset in between
 		a.table[int(at)+class] = to
 	}
 	return to
 }
 
-// onlyAtStart tells whether a match can only begin where the search or the subject does.
+// onlyAtStart reports whether a match can begin only at the start of the search or of the subject.
 func (a *automaton) onlyAtStart() bool {
 	if a.prog.anchored {
 		return true
@@ -172,7 +175,8 @@ func (a *automaton) onlyAtStart() bool {
 	return i.op == opAssert && i.assert == kindBegin
 }
 
-// epsilonClosure gathers the instructions that can be reached from set without taking a byte. It tells whether a match is among them.
+// epsilonClosure collects the instructions reachable from set without consuming a byte, and reports whether a match is
+// among them.
 func (a *automaton) epsilonClosure(set []uint16, before uint8, end bool, c byte) bool {
 	a.round++
 	a.closure = append(a.closure[:0], set...)
@@ -217,7 +221,7 @@ func assertionHolds(assert kind, before uint8, end bool, c byte) bool {
 	return boundary == (assert == kindWord)
 }
 
-// state finds or makes the state of a set; -1 when the automaton has been given up.
+// state finds or creates the state for a set. It returns -1 if the automaton has been abandoned.
 func (a *automaton) state(s *Scratch, set []uint16, before uint8) int32 {
 	slices.Sort(set)
 	a.key = append(a.key[:0], before)
@@ -243,7 +247,7 @@ func (a *automaton) state(s *Scratch, set []uint16, before uint8) int32 {
 	return at
 }
 
-// resetStates drops all states; false when the automaton makes too many of them to be worth its memory.
+// resetStates drops all states. It returns false if the automaton builds too many to be worth its memory.
 func (a *automaton) resetStates(s *Scratch) bool {
 	if a.read < bytesPerState*len(a.sets) {
 		a.restarts++

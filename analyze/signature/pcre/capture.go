@@ -2,7 +2,7 @@ package pcre
 
 import "sync"
 
-// Capture is an expression of which one group's text is wanted.
+// Capture is an expression compiled to extract the text of one group.
 type Capture struct {
 	code        *code
 	anchored    bool
@@ -40,7 +40,7 @@ func CompileGroup(pattern string, opt Options, group int) (*Capture, error) {
 	return &Capture{code: c, anchored: opt.Anchored}, nil
 }
 
-// First gives what the first group matched, or the whole match when the expression has no group.
+// First returns the text of the first group, or the whole match if the expression has no group.
 func (c *Capture) First(subject []byte) ([]byte, bool) {
 	text, _, ok := c.find(subject, 0)
 	return text, ok

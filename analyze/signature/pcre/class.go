@@ -182,7 +182,7 @@ func isHex(c byte) bool {
 	return c >= '0' && c <= '9' || c >= 'a' && c <= 'f' || c >= 'A' && c <= 'F'
 }
 
-// posix parses [:name:]; ok is false when it is no such class and the bracket stands for itself.
+// posix parses [:name:]. ok is false if the text is not such a class, so that the bracket is a literal.
 func (p *parser) posix(s *byteSet) (ok bool, err error) {
 	end := strings.Index(p.text[p.at:], ":]")
 	if end < 0 {

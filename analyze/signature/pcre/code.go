@@ -1,32 +1,32 @@
 package pcre
 
-// action says what a command of the search does.
+// action is the opcode of a command of the backtracking search.
 type action uint8
 
 const (
-	doAccept     action = iota // the expression has matched, or the group that is searched on its own
-	doByte                     // takes the byte low
-	doSet                      // takes a byte out of set
-	doSpan                     // takes a run of bytes: spans[n]
-	doFork                     // goes on at x, and at y when that fails; set and other are what the next byte must be for either, nil where that is not known
-	doAssert                   // goes on where an assertion holds, whose kind is low
-	doSave                     // writes the position into register n
+	doAccept     action = iota // the expression, or a sub-search, has matched
+	doByte                     // consumes the byte low
+	doSet                      // consumes a byte in set
+	doSpan                     // consumes a run of bytes, as defined by spans[n]
+	doFork                     // tries x, then y; set and other are the possible next bytes for each, or nil if unknown
+	doAssert                   // continues if the assertion of kind low holds
+	doSave                     // saves the position in register n
 	doClose                    // ends the group whose registers begin at n
-	doLoopCheck                // goes on at x; at y when the round of the loop that register n saw begin has taken nothing
-	doBackref                  // takes what the group at n took; without regard to case when low is 1
-	doIfGroup                  // goes on at x when the group at n has matched, else at y
-	doAtomic                   // searches what begins at n on its own and keeps the first way it matches
-	doLookAhead                // the same, but takes nothing: goes on at x when it matches, else at y
-	doLookBehind               // the same for what ends here, low to high bytes before
-	doBehindEnd                // holds where the look-behind was asked
+	doLoopCheck                // continues at x, or at y if the iteration whose start is in register n consumed nothing
+	doBackref                  // consumes the text of the group at n; ignores case if low is 1
+	doIfGroup                  // continues at x if the group at n has matched, else at y
+	doAtomic                   // runs a sub-search at n, and commits to its first match
+	doLookAhead                // runs a sub-search at n without consuming; continues at x if it matches, else at y
+	doLookBehind               // the same for a match of low to high bytes that ends here
+	doBehindEnd                // holds at the position where the look-behind was invoked
 )
 
-// command is one step of a code. x and y are where to go on, nowhere when there is no such way.
+// command is one instruction of a code. x and y are its successors, or noPos.
 type command struct {
 	do         action
-	reached    bool // some way leads here
-	join       bool // several ways lead here: worth remembering that it was tried
-	contextual bool // what follows depends on what groups took, or on where a look-behind was asked
+	reached    bool // has a predecessor
+	join       bool // has several predecessors, so failures are worth memoizing
+	contextual bool // the rest of the match depends on captured groups, or on a look-behind's position
 	low, high  byte
 	x, y, n    int32
 	set        *byteSet
@@ -40,7 +40,7 @@ type span struct {
 	set      *byteSet
 	min, max int32
 	form     repeatForm
-	follow   *byteSet // what the next byte must be for the search to go on behind the span; nil when that is not known
+	follow   *byteSet // the bytes that may follow the span; nil if unknown
 	stop     int16    // the only byte that is not in set; stopNever when all are, stopMany when several are not
 }
 
@@ -50,23 +50,24 @@ const (
 	spanMax   = 1<<31 - 1
 )
 
-// Registers: keepAt holds what \K says, then come three for each group that is asked for, then one for each loop whose rounds may take nothing.
+// Register layout: keepAt holds the position of \K, followed by three registers for each referenced group, then one for
+// each loop whose iterations may be empty.
 const (
 	keepAt     = 0
 	groupBegin = 0 // relative to the group's first register
 	groupEnd   = 1
-	groupOpen  = 2 // where it was entered; begin and end change only when it is left
+	groupOpen  = 2 // where the group was entered; begin and end change only when it is left
 )
 
-// code is an expression as the search runs it. It is immutable.
+// code is an expression compiled for the backtracking search. It is immutable.
 type code struct {
 	list          []command
 	spans         []span
 	start         int32
-	first         *byteSet // bytes a match can begin with; nil when it may take none
-	minLen        int      // bytes a match takes at least
+	first         *byteSet // bytes that a match can begin with; nil if it may be empty
+	minLen        int      // minimum length of a match
 	registers     int
-	context       []int32 // registers of groups that back references and conditions ask for
-	loopRegisters []int32 // registers of loops
-	wanted        int32   // first register of the group the caller wants to read; 0 for none
+	context       []int32 // registers of the groups that back references and conditions use
+	loopRegisters []int32
+	wanted        int32 // first register of the group to capture; 0 for none
 }

@@ -3,20 +3,21 @@ package pcre
 import "slices"
 
 const (
-	// commandsMax is how large an expression may become when its counted repeats are written out. PCRE's own limit is about the same.
+	// commandsMax bounds the size of an expression after its counted repeats are expanded. PCRE's own limit is about
+	// the same.
 	commandsMax = 1 << 16
 	// behindMax is how many bytes a look-behind may look back.
 	behindMax = 255
 )
 
-// compiler writes a tree as code, from the end to the beginning: each part is told where to go on.
+// compiler translates a syntax tree into code, from the end to the beginning, passing each part its successor.
 type compiler struct {
 	code
-	groups map[int]int32 // first register of each group that somebody asks for; the others are plain brackets
+	groups map[int]int32 // first register of each referenced group; other groups do not capture
 	err    error
 }
 
-// compile writes root as code. group is one the caller wants to read, 0 for none.
+// compile translates root into code. group is the group to capture, or 0 for none.
 func compile(root *node, group int) (*code, error) {
 	c := &compiler{code: code{registers: 1}, groups: map[int]int32{}}
 	c.minLen, _ = root.width()
@@ -29,11 +30,11 @@ func compile(root *node, group int) (*code, error) {
 		return nil, c.err
 	}
 	c.link()
-	c.list, c.spans = slices.Clone(c.list), slices.Clone(c.spans) // without the room they grew into
+	c.list, c.spans = slices.Clone(c.list), slices.Clone(c.spans) // drops the spare capacity
 	return &c.code, nil
 }
 
-// group gives the registers of a group.
+// group returns the first register of a group, allocating its registers if necessary.
 func (c *compiler) group(index int) int32 {
 	at, ok := c.groups[index]
 	if !ok {
@@ -44,7 +45,7 @@ func (c *compiler) group(index int) int32 {
 	return at
 }
 
-// allocReferencedGroups finds the groups that the expression itself asks for.
+// allocReferencedGroups allocates registers for the groups that the expression itself refers to.
 func (c *compiler) allocReferencedGroups(n *node) {
 	if n.kind == kindBackref || n.kind == kindConditional && n.index > 0 {
 		if _, ok := c.groups[n.index]; !ok {
@@ -72,7 +73,7 @@ func (c *compiler) add(o command) int32 {
 	return int32(len(c.list) - 1)
 }
 
-// addLinear adds a command with one way on.
+// addLinear adds a command with a single successor.
 func (c *compiler) addLinear(o command, next int32) int32 {
 	o.x, o.y = next, noPos
 	return c.add(o)
@@ -80,7 +81,7 @@ func (c *compiler) addLinear(o command, next int32) int32 {
 
 func (c *compiler) fork(x, y int32) int32 { return c.add(command{do: doFork, x: x, y: y}) }
 
-// build adds the commands of n, which go on at next, and returns where they begin.
+// build adds the commands of n, which continue at next, and returns their entry point.
 func (c *compiler) build(n *node, next int32) int32 {
 	if c.err != nil {
 		return 0
@@ -132,7 +133,8 @@ func (c *compiler) build(n *node, next int32) int32 {
 	return c.addLinear(command{do: doAssert, low: byte(n.kind)}, next)
 }
 
-// alternate writes branches as a tree of forks: the next byte leads through it without trying each branch.
+// alternate compiles branches as a binary tree of forks, so that the next byte selects a path without trying each
+// branch.
 func (c *compiler) alternate(branches []*node, next int32) int32 {
 	if len(branches) == 1 {
 		return c.build(branches[0], next)
@@ -142,7 +144,7 @@ func (c *compiler) alternate(branches []*node, next int32) int32 {
 	return c.fork(c.alternate(branches[:half], next), later)
 }
 
-// asSet gives the set of a node that takes exactly one byte and leaves no trace, nil for others.
+// asSet returns the set of a node that consumes exactly one byte and captures nothing, or nil for other nodes.
 func (c *compiler) asSet(n *node) *byteSet {
 	switch n.kind {
 	case kindSet:
@@ -169,12 +171,12 @@ func (c *compiler) asSet(n *node) *byteSet {
 	return nil
 }
 
-// buildSubSearch writes a part that is searched on its own.
+// buildSubSearch compiles a part that is run as a separate search.
 func (c *compiler) buildSubSearch(n *node, end action) int32 {
 	return c.build(n, c.addLinear(command{do: end}, noPos))
 }
 
-// look writes a look-around that goes on at yes when it holds, at no when it does not.
+// look compiles a look-around that continues at yes if it holds, and otherwise at no.
 func (c *compiler) look(n *node, yes, no int32) int32 {
 	if n.negated {
 		yes, no = no, yes
@@ -204,7 +206,7 @@ func (c *compiler) repeat(n *node, next int32) int32 {
 		return c.addLinear(command{do: doAtomic, n: c.buildSubSearch(&greedyNode, doAccept)}, next)
 	}
 	minWidth, maxWidth := sub.width()
-	if maxWidth == 0 { // the second time all groups are known, and a third says nothing new
+	if maxWidth == 0 { // after two empty iterations all groups are set, so a third changes nothing
 		low, high = min(low, 2), min(high, 2)
 	}
 	at := next
@@ -228,7 +230,7 @@ func (c *compiler) repeat(n *node, next int32) int32 {
 	return at
 }
 
-// choice tries another round first, or the way out when the repeat is lazy.
+// choice adds a fork that prefers another iteration, or the exit if the repeat is lazy.
 func (c *compiler) choice(form repeatForm, iteration, out int32) int32 {
 	if form == lazy {
 		return c.fork(out, iteration)
@@ -236,11 +238,11 @@ func (c *compiler) choice(form repeatForm, iteration, out int32) int32 {
 	return c.fork(iteration, out)
 }
 
-// loop writes an open repeat. once tells that it begins with a round instead of the choice.
+// loop compiles an unbounded repeat. If once is set, it begins with an iteration instead of the choice.
 func (c *compiler) loop(n *node, next int32, empty, once bool) int32 {
 	choice := c.choice(n.form, noPos, next)
 	back, register := choice, int32(c.registers)
-	if empty { // PCRE goes on behind the loop after a round that took nothing
+	if empty { // PCRE leaves the loop after an empty iteration
 		c.registers++
 		c.loopRegisters = append(c.loopRegisters, register)
 		back = c.add(command{do: doLoopCheck, n: register, x: choice, y: next})

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// group parses what follows an opening parenthesis.
+// group parses a group, after its opening parenthesis.
 func (p *parser) group() (*node, error) {
 	if p.has("*") {
 		return nil, p.fail("backtracking verbs are not supported")
@@ -72,7 +72,7 @@ func (p *parser) look(g *node) (*node, error) {
 	return p.closeGroup(g)
 }
 
-// conditional parses what follows (?( : a group's number or name, or a look-around, then one or two branches.
+// conditional parses the text after "(?(": a group's number or name, or a look-around, then one or two branches.
 func (p *parser) conditional() (*node, error) {
 	out := &node{kind: kindConditional}
 	var condition *node
@@ -115,7 +115,7 @@ func (p *parser) conditional() (*node, error) {
 	return out, nil
 }
 
-// groupNumber reads a group's number, counted from here when it has a sign, or its name.
+// groupNumber resolves a group's name or number. A negative number is relative to the current position.
 func (p *parser) groupNumber(name string) (int, error) {
 	n, err := strconv.Atoi(name)
 	if err != nil {
@@ -198,7 +198,7 @@ func (p *parser) flagGroup() (*node, error) {
 	return nil, p.fail("missing )")
 }
 
-// escape parses what follows a backslash outside a class.
+// escape parses an escape sequence outside a class, after its backslash.
 func (p *parser) escape() (*node, error) {
 	if !p.more() {
 		return nil, p.fail("backslash at the end")
@@ -255,7 +255,7 @@ func (p *parser) escape() (*node, error) {
 	return p.literal(value), nil
 }
 
-// lineBreak is \R: CRLF or any vertical space, taken whole.
+// lineBreak returns the node for \R: CRLF or any vertical space, matched atomically.
 func lineBreak() *node {
 	var cr, lf byteSet
 	cr.add('\r')

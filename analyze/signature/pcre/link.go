@@ -1,24 +1,25 @@
 package pcre
 
-// firstSet is what a search going on at a command needs to find: a byte of first, unless it can also come to its end without taking any.
+// firstSet holds the bytes with which a match from a command can begin. If nullable is set, the match can also be
+// empty.
 type firstSet struct {
 	first    byteSet
 	nullable bool
 }
 
-// link finds out what each place asks of the next byte, where several ways meet, and what depends on what groups took.
+// link analyses the code: the first set of each command, the joins, and the commands that depend on captured groups.
 func (c *compiler) link() {
 	for i := range c.list {
 		o := &c.list[i]
 		o.contextual = o.do == doBackref || o.do == doIfGroup || o.do == doBehindEnd
 		c.addEdge(o.x)
 		c.addEdge(o.y)
-		if o.do == doSpan || o.do == doAtomic { // from many places
+		if o.do == doSpan || o.do == doAtomic { // these reach their successor from many positions
 			c.addEdge(o.x)
 		}
 	}
 	look := make([]firstSet, len(c.list))
-	for changed := true; changed; { // code is written from its end: only loops need a second round
+	for changed := true; changed; { // code is emitted back to front, so only loops need a second pass
 		changed = false
 		for i := range c.list {
 			o := &c.list[i]
@@ -40,7 +41,7 @@ func (c *compiler) link() {
 		case doFork:
 			o.set, o.other = look[o.x].requiredBytes(shared), look[o.y].requiredBytes(shared)
 		case doSpan:
-			// Where what follows is nothing the span itself takes, only its full length can lead on.
+			// If no byte that may follow the span is in its set, only the longest run can match.
 			s := &c.spans[o.n]
 			s.set = internSet(*s.set, shared)
 			if s.follow = look[o.x].requiredBytes(shared); s.follow != nil && !s.follow.intersects(s.set) {
@@ -50,7 +51,7 @@ func (c *compiler) link() {
 	}
 }
 
-// addEdge notes a way to a command.
+// addEdge records a predecessor of a command.
 func (c *compiler) addEdge(to int32) {
 	if to != noPos {
 		o := &c.list[to]
@@ -58,7 +59,7 @@ func (c *compiler) addEdge(to int32) {
 	}
 }
 
-// firstSetOf gives what o needs to find, as far as that of its successors is known.
+// firstSetOf computes the first set of o from those known so far for its successors.
 func (c *compiler) firstSetOf(look []firstSet, o *command) (a firstSet) {
 	follow := func(pc int32) {
 		if pc != noPos {
@@ -95,7 +96,7 @@ func (c *compiler) firstSetOf(look []firstSet, o *command) (a firstSet) {
 	return a
 }
 
-// requiredBytes gives the bytes of which one must come, nil when the search may do without.
+// requiredBytes returns the bytes of which one must come next, or nil if there is no such restriction.
 func (s *firstSet) requiredBytes(shared map[byteSet]*byteSet) *byteSet {
 	if s.nullable || s.first == everything() {
 		return nil
@@ -103,7 +104,7 @@ func (s *firstSet) requiredBytes(shared map[byteSet]*byteSet) *byteSet {
 	return internSet(s.first, shared)
 }
 
-// internSet keeps one copy of equal sets.
+// internSet returns a shared copy of a set.
 func internSet(set byteSet, shared map[byteSet]*byteSet) *byteSet {
 	s, ok := shared[set]
 	if !ok {

@@ -2,17 +2,18 @@ package pcre
 
 import "bytes"
 
-// spanState is what a span knows of the subject: how far its set goes on, and where ending it led nowhere.
+// spanState caches, for one span and subject, the extent of its set's current run and the end positions that have
+// failed.
 type spanState struct {
-	from, to         int32 // bytes from … to-1 are in the set; from is nowhere at first
-	failFrom, failTo int32 // positions failFrom … failTo lead nowhere, and all bytes between them are in the set; none when failTo is less
+	from, to         int32 // the bytes in [from, to) are in the set; from is noPos at first
+	failFrom, failTo int32 // inclusive range of failed end positions, with only bytes of the set between them; empty if failTo < failFrom
 }
 
-// runEnd tells how far the set goes on from at, up to limit.
+// runEnd returns the end of the run of the span's set that starts at at, up to limit.
 func (s *search) runEnd(r *spanState, p *span, at, limit int32) int32 {
 	switch {
 	case r.from != noPos && at >= r.from && at <= r.to:
-	case r.from != noPos && at < r.from: // it may go on into what is known
+	case r.from != noPos && at < r.from: // the run may extend into the cached range
 		if to := s.scan(p, at, min(r.from, limit)); to < r.from {
 			r.from, r.to = at, to
 			return to
@@ -48,7 +49,7 @@ func (s *search) scan(p *span, at, limit int32) int32 {
 	return at
 }
 
-// span takes a run of bytes and leaves the other lengths open.
+// span consumes a run of bytes, and pushes a frame to try other lengths.
 func (s *search) span(o *command, pc, at int32) (to int32, ok bool) {
 	p, r := &s.spans[o.n], &s.runs[o.n]
 	size := int32(len(s.data))
@@ -74,7 +75,7 @@ func (s *search) span(o *command, pc, at int32) (to int32, ok bool) {
 	return s.findGreedyEnd(o, pc, high, low)
 }
 
-// retrySpan takes up a span whose last length led nowhere.
+// retrySpan tries the next length of a span whose last length failed.
 func (s *search) retrySpan(f frame) (to int32, ok bool) {
 	o := &s.list[f.pc]
 	p := &s.spans[o.n]
@@ -90,8 +91,8 @@ func (s *search) retrySpan(f frame) (to int32, ok bool) {
 	return 0, false
 }
 
-// canMemoize tells whether a fault at a position will be one whenever the search comes there. It will not where the round of a loop has taken nothing yet:
-// that round may not be followed by another, others may.
+// canMemoize reports whether a failure at a position holds regardless of how the search got there. It does not if a
+// loop's current iteration is still empty, because only a non-empty iteration may be followed by another.
 func (s *search) canMemoize(at int32) bool {
 	for _, register := range s.loopRegisters {
 		if s.registers[register] == at {
@@ -101,7 +102,7 @@ func (s *search) canMemoize(at int32) bool {
 	return true
 }
 
-// recordFailure notes that ending the span at from … to leads nowhere.
+// recordFailure records that the span fails if it ends anywhere from from to to.
 func (s *spanState) recordFailure(from, to int32, data []byte, set *byteSet) {
 	switch {
 	case s.failTo < s.failFrom:
@@ -115,12 +116,12 @@ func (s *spanState) recordFailure(from, to int32, data []byte, set *byteSet) {
 	}
 }
 
-// canFollow tells whether the byte at a position can follow the span.
+// canFollow reports whether the byte at a position can follow the span.
 func (s *search) canFollow(p *span, at int32) bool {
 	return p.follow == nil || int(at) < len(s.data) && p.follow.has(s.data[at])
 }
 
-// findGreedyEnd finds the last place from high down to low at which the span can end with some hope.
+// findGreedyEnd finds the last position from high down to low at which the span may end successfully.
 func (s *search) findGreedyEnd(o *command, pc, high, low int32) (to int32, ok bool) {
 	p, r := &s.spans[o.n], &s.runs[o.n]
 	known := !o.contextual && r.failFrom <= r.failTo
@@ -146,7 +147,7 @@ func (s *search) findGreedyEnd(o *command, pc, high, low int32) (to int32, ok bo
 	return at, true
 }
 
-// findLazyEnd finds the first place from low up to high at which the span can end with some hope.
+// findLazyEnd finds the first position from low up to high at which the span may end successfully.
 func (s *search) findLazyEnd(o *command, pc, low, high int32) (to int32, ok bool) {
 	p, r := &s.spans[o.n], &s.runs[o.n]
 	known := !o.contextual && r.failFrom <= r.failTo
@@ -180,15 +181,15 @@ func (s *search) findLazyEnd(o *command, pc, low, high int32) (to int32, ok bool
 
 const (
 	failureTableSize = 1 << 16
-	// hashMultiplier is an odd number with well mixed bits: multiplying with it loses nothing.
+	// hashMultiplier has well-mixed bits, and is odd so that multiplication is a bijection.
 	hashMultiplier = 0x9E3779B97F4A7C15
 )
 
-// failureTable are places that led nowhere. The table forgets by overwriting.
+// failureTable is a hash table of failed search states. Collisions overwrite.
 type failureTable struct {
 	table []uint64
-	count uint64 // of searches
-	salt  uint64 // mixed into the entries of the present one, so that none of an earlier one is taken for its own
+	count uint64 // advances with each search
+	salt  uint64 // mixed into the current search's entries, so that stale ones do not match
 }
 
 func (f *failureTable) begin() {
@@ -209,7 +210,7 @@ func (f *failureTable) add(key uint64) {
 	f.table[key>>48] = key ^ f.salt
 }
 
-// stateKey names a command and a position, and what groups took where that matters.
+// stateKey hashes a command and a position, and the captured groups if the command depends on them.
 func (s *search) stateKey(o *command, pc, at int32) uint64 {
 	key := (uint64(uint32(pc))<<32 | uint64(uint32(at)) + 1) * hashMultiplier
 	if !o.contextual {
@@ -221,7 +222,7 @@ func (s *search) stateKey(o *command, pc, at int32) uint64 {
 	return (key ^ key>>29 ^ uint64(uint32(s.origin))) * hashMultiplier
 }
 
-// shouldTry tells whether a place is worth trying, and sees to it that it is remembered when it fails.
+// shouldTry reports whether a state is not known to fail. If so, it arranges for a failure to be memoized.
 func (s *search) shouldTry(o *command, pc, at int32) bool {
 	if s.failures.has(s.stateKey(o, pc, at)) {
 		return false

@@ -1,6 +1,6 @@
 package pcre
 
-// kind tells the forms of a node apart.
+// kind is the type of a syntax tree node.
 type kind uint8
 
 const (
@@ -25,7 +25,7 @@ const (
 	kindConditional // subs[0] when group index has matched, else subs[1]; with index 0 the look-around subs[2] decides
 )
 
-// repeatForm is how a repeat gives back what it took.
+// repeatForm is the backtracking behaviour of a repeat.
 type repeatForm uint8
 
 const (
@@ -34,7 +34,7 @@ const (
 	possessive
 )
 
-// noMax is the upper bound of an open repeat.
+// noMax is the upper bound of an unbounded repeat.
 const noMax = -1
 
 type node struct {
@@ -52,7 +52,7 @@ type node struct {
 // widthMax stands for a width without limit.
 const widthMax = 1 << 20
 
-// width is how many bytes n takes, at least and at most.
+// width returns the minimum and maximum number of bytes that n consumes.
 func (n *node) width() (low, high int) {
 	switch n.kind {
 	case kindSet:
@@ -101,7 +101,7 @@ func (s *byteSet) addSet(o *byteSet) {
 	}
 }
 
-// intersects tells whether a byte is in both.
+// intersects reports whether the sets have a byte in common.
 func (s *byteSet) intersects(o *byteSet) bool {
 	return s[0]&o[0]|s[1]&o[1]|s[2]&o[2]|s[3]&o[3] != 0
 }
@@ -124,7 +124,7 @@ func (s *byteSet) fold() {
 
 func everything() byteSet { return byteSet{^uint64(0), ^uint64(0), ^uint64(0), ^uint64(0)} }
 
-// single tells whether s holds exactly one byte.
+// single returns the byte of s, and reports whether it is the only one.
 func (s *byteSet) single() (byte, bool) {
 	found, n := byte(0), 0
 	for c := 0; c < 256; c++ {

@@ -30,7 +30,7 @@ type SyntaxError struct {
 	Reason string
 }
 
-// Error is the reason with its place.
+// Error returns the reason with its offset.
 func (e *SyntaxError) Error() string {
 	return fmt.Sprintf("%s at byte %d of the expression", e.Reason, e.Offset)
 }
@@ -41,7 +41,7 @@ type parser struct {
 	opt      Options
 	depth    int
 	captures int
-	looks    int // look-arounds we are in
+	looks    int // depth of nested look-arounds
 	names    map[string]int
 }
 
@@ -145,7 +145,7 @@ func (p *parser) skipExtended() bool {
 	return true
 }
 
-// quoted takes everything up to \E as it stands; a repeat after it belongs to its last byte.
+// quoted parses literal text up to \E. A repeat after it applies to its last byte.
 func (p *parser) quoted(out *node) error {
 	end := strings.Index(p.text[p.at:], `\E`)
 	stop := len(p.text)
@@ -180,7 +180,7 @@ func (p *parser) setNode(s *byteSet) *node {
 	return &node{kind: kindSet, set: s}
 }
 
-// atom parses one unit. It returns nil for what leaves no node behind (comments, flag settings).
+// atom parses one unit. It returns nil for comments and flag settings, which produce no node.
 func (p *parser) atom() (*node, error) {
 	c := p.text[p.at]
 	p.at++
@@ -269,7 +269,7 @@ func (p *parser) quantifier() (minimum, maximum int, ok bool) {
 	}
 	minimum, err := number(low)
 	if err != nil {
-		return 0, 0, false // PCRE takes { as itself then
+		return 0, 0, false // PCRE then treats { as a literal
 	}
 	switch {
 	case !ranged:

@@ -1,13 +1,13 @@
 package pcre
 
-// opcode says what an instruction of a program does.
+// opcode is the operation of an NFA instruction.
 type opcode uint8
 
 const (
 	opMatch  opcode = iota
-	opSet           // takes a byte out of set, goes on at x
-	opSplit         // goes on at x and y
-	opAssert        // goes on at x where the assertion holds
+	opSet           // consumes a byte in set, and continues at x
+	opSplit         // continues at both x and y
+	opAssert        // continues at x if the assertion holds
 )
 
 type instruction struct {
@@ -19,12 +19,13 @@ type instruction struct {
 
 const (
 	programMax = 2000 // instructions
-	// repeatsMax is how often a counted repeat is written out. What asks for more is taken to be open from there on: such a program accepts more than the
-	// expression.
+	// repeatsMax is the most copies to which a counted repeat is expanded. A larger count is treated as unbounded, so
+	// that the program accepts more than the expression.
 	repeatsMax = 64
 )
 
-// program is an expression as a nondeterministic automaton that says whether there is a match. It accepts whatever the expression does; when it is exact, nothing else.
+// program is an expression as an NFA that decides whether there is a match. It accepts every subject that the
+// expression does and, if exact is set, no others.
 type program struct {
 	code     []instruction
 	start    uint16
@@ -58,7 +59,7 @@ func (p *program) add(i instruction) uint16 {
 	return uint16(len(p.code) - 1)
 }
 
-// build adds the instructions of n, which go on at next, and returns where they begin.
+// build adds the instructions of n, which continue at next, and returns their entry point.
 func (p *program) build(n *node, next uint16) uint16 {
 	if p.tooLarge {
 		return 0
@@ -82,10 +83,10 @@ func (p *program) build(n *node, next uint16) uint16 {
 		return p.repeat(n, next)
 	case kindGroup:
 		return p.build(n.subs[0], next)
-	case kindAtomic: // takes less than the group inside it
+	case kindAtomic: // accepts a subset of the group inside it
 		p.exact = false
 		return p.build(n.subs[0], next)
-	case kindBackref: // what it repeats could be anything
+	case kindBackref: // the referenced text could be anything
 		p.exact = false
 		var any byteSet
 		any.negate()
@@ -94,11 +95,11 @@ func (p *program) build(n *node, next uint16) uint16 {
 			p.code[loop].x = p.add(instruction{op: opSet, set: &any, x: loop})
 		}
 		return loop
-	case kindLook, kindStart: // only restrict
+	case kindLook, kindStart: // these only restrict matches
 		p.exact = false
 		return next
 	case kindEndLF:
-		if next != 0 { // something comes behind it: any line feed may be the last
+		if next != 0 { // more follows, so any line feed may be the last
 			p.exact, p.lines = false, true
 			return p.add(instruction{op: opAssert, assert: kindEndLine, x: next})
 		}
@@ -106,7 +107,7 @@ func (p *program) build(n *node, next uint16) uint16 {
 		lf.add('\n')
 		end := p.add(instruction{op: opAssert, assert: kindEnd, x: next})
 		return p.add(instruction{op: opSplit, x: p.add(instruction{op: opSet, set: &lf, x: end}), y: end})
-	case kindConditional: // takes less than either way without the question
+	case kindConditional: // accepts a subset of its two branches
 		p.exact = false
 		yes := p.build(n.subs[0], next)
 		return p.add(instruction{op: opSplit, x: yes, y: p.build(n.subs[1], next)})
@@ -148,7 +149,7 @@ func (p *program) repeat(n *node, next uint16) uint16 {
 	return at
 }
 
-// classify parts the bytes into classes that no instruction tells apart.
+// classify partitions the bytes into classes that no instruction distinguishes.
 func (p *program) classify() {
 	var sets []*byteSet
 	for i := range p.code {
@@ -166,7 +167,7 @@ func (p *program) classify() {
 	}
 	p.count = 1
 	for _, s := range sets {
-		// Bytes of one class of which only some are in s part.
+		// Split each class of which only some bytes are in s.
 		var inside, outside [256]bool
 		for c := range 256 {
 			if s.has(byte(c)) {

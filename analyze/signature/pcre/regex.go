@@ -11,13 +11,13 @@ type Regex struct {
 
 // Scratch holds one goroutine's working memory.
 type Scratch struct {
-	GivenUp   uint64                // searches that ended because the steps were used up, as no match
+	GivenUp   uint64                // searches that ran out of steps, and so reported no match
 	Spent     uint64                // steps of all subjects before the present one
-	automata  map[*Regex]*automaton // nil for an expression without
-	cells     int                   // in their tables
+	automata  map[*Regex]*automaton // nil for an expression that has none
+	cells     int                   // total size of their tables
 	search    search
-	budget    int  // of the present subject
-	exhausted bool // it is used up
+	budget    int // of the present subject
+	exhausted bool
 }
 
 const (
@@ -26,7 +26,7 @@ const (
 	stepsPerByte = 4
 )
 
-// Reset gives the budget for a subject of so many bytes, and for all that is done with it until the next Reset.
+// Reset sets the step budget for a subject of the given size. It covers all searches until the next Reset.
 func (s *Scratch) Reset(size int) {
 	s.Spent += uint64(s.budget - max(s.search.steps, 0))
 	s.budget, s.exhausted = stepsBase+stepsPerByte*size, false
@@ -46,7 +46,7 @@ func Compile(pattern string, opt Options) (*Regex, error) {
 	return &Regex{code: c, floats: !opt.Anchored && !dependsOnPrefix(root), anchored: startsAnchored(root), text: pattern, opt: opt}, nil
 }
 
-// startsAnchored tells whether every way through n begins with the start of the subject.
+// startsAnchored reports whether every alternative of n is anchored at the start of the subject.
 func startsAnchored(n *node) bool {
 	switch n.kind {
 	case kindBegin:
@@ -64,7 +64,7 @@ func startsAnchored(n *node) bool {
 	return false
 }
 
-// dependsOnPrefix tells whether something in n depends on what stands before the match.
+// dependsOnPrefix reports whether any part of n depends on the text before the match.
 func dependsOnPrefix(n *node) bool {
 	switch n.kind {
 	case kindBegin, kindBeginLine, kindWord, kindNotWord, kindStart:
@@ -82,10 +82,11 @@ func dependsOnPrefix(n *node) bool {
 	return false
 }
 
-// Floats tells whether a match depends only on what stands from its beginning on: where there is none in a subject, there is none in any end of it.
+// Floats reports whether a match depends only on the text from its start on. If so, a subject without a match has none
+// in any of its suffixes.
 func (r *Regex) Floats() bool { return r.floats }
 
-// Match tells whether there is a match in subject. It is cheaper than Find.
+// Match reports whether there is a match in subject. It is cheaper than Find.
 func (r *Regex) Match(s *Scratch, subject []byte) bool {
 	if s.checkExhausted() {
 		return false
@@ -121,7 +122,7 @@ func (r *Regex) find(s *Scratch, subject []byte, from int) (start, end int, ok b
 	return start, end, ok
 }
 
-// checkExhausted tells whether the steps are used up, and counts it the first time.
+// checkExhausted reports whether the step budget is used up, and counts that the first time.
 func (s *Scratch) checkExhausted() bool {
 	if s.search.steps > 0 {
 		return false
@@ -133,10 +134,10 @@ func (s *Scratch) checkExhausted() bool {
 	return true
 }
 
-// automataMax bounds the expressions of which a Scratch holds automata; they are made anew when there are more.
+// automataMax bounds the automata that a Scratch holds. Beyond it, all are dropped and rebuilt on demand.
 const automataMax = 4096
 
-// runAutomaton asks the automaton of the expression, made on first use; exact tells that canMatch means a match.
+// runAutomaton runs the expression's DFA, building it on first use. exact reports that canMatch is a definite match.
 func (r *Regex) runAutomaton(s *Scratch, subject []byte, from int) (v verdict, exact bool) {
 	a, ok := s.automata[r]
 	if !ok {
@@ -160,7 +161,7 @@ func (r *Regex) runAutomaton(s *Scratch, subject []byte, from int) (v verdict, e
 	v, read := a.run(s, subject, from)
 	if s.search.steps -= read / bytesPerStep; v == unknown {
 		s.cells -= len(a.table)
-		s.automata[r] = nil // too many states: from now on the search alone
+		s.automata[r] = nil // too many states: use only the backtracking search from here on
 	}
 	return v, a.prog.exact
 }

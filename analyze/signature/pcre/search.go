@@ -2,11 +2,12 @@ package pcre
 
 import "slices"
 
-// The search tries the ways through a code in order and goes back where one fails, as PCRE does, so it finds the same match. What keeps it from taking the
-// time of PCRE's worst cases: a place in the code that failed at a position fails there again, however it is reached. Spans remember a stretch of such
-// positions each, joins share a table that is used once a search has become long (memory.go). What is left is held by a budget of steps.
+// The search tries the alternatives of a code in order and backtracks on failure, as PCRE does, so it finds the same
+// match. It avoids PCRE's worst cases by memoization: a command that failed at a position fails there again, however it
+// is reached. Each span caches a range of such positions, and joins share a table that is used once a search has become
+// long (memo.go). A budget of steps bounds the remaining cases.
 
-// frame is what to do when the way being tried fails.
+// frame is an entry of the backtracking stack.
 type frame struct {
 	kind frameKind
 	pc   int32
@@ -17,21 +18,21 @@ type frame struct {
 type frameKind uint8
 
 const (
-	tryOther        frameKind = iota // go on at pc
-	restoreRegister                  // register pc held at
-	shortenSpan                      // the span at pc leads nowhere when it ends at at: end it sooner, down to to
-	lengthenSpan                     // end it later, up to to
-	memoizeFailure                   // nothing leads on from pc at at
+	tryOther        frameKind = iota // continue at pc
+	restoreRegister                  // set register pc back to at
+	shortenSpan                      // the span at pc failed with its end at at; try earlier ends, down to to
+	lengthenSpan                     // try later ends, up to to
+	memoizeFailure                   // record that pc fails at at
 )
 
 const (
-	// framesMax bounds the ways that wait to be tried; beyond it the search is given up.
+	// framesMax bounds the backtracking stack. Beyond it, the search is abandoned.
 	framesMax = 1 << 18
-	// maxRetainedFrames is how many a Scratch keeps from one search to the next.
+	// maxRetainedFrames is the stack capacity that a Scratch keeps between searches.
 	maxRetainedFrames = 1 << 14
-	// shortSearch is how many steps a search may take before joins are remembered.
+	// shortSearch is how many steps a search may take before failures at joins are memoized.
 	shortSearch = 2000
-	// bytesPerStep is how many bytes that are only run over cost one step.
+	// bytesPerStep is how many scanned bytes cost one step.
 	bytesPerStep = 16
 )
 
@@ -39,11 +40,11 @@ const (
 type search struct {
 	*code
 	data      []byte
-	from      int32 // where the caller asked to begin
-	origin    int32 // where the innermost look-behind was asked
-	steps     int   // left
-	memoAfter int   // steps a search may take before joins are remembered
-	memoBelow int   // steps left when that begins
+	from      int32 // the caller's start offset
+	origin    int32 // position of the innermost look-behind
+	steps     int   // remaining
+	memoAfter int   // steps before failures at joins are memoized
+	memoBelow int   // remaining steps at which that begins
 	frames    []frame
 	registers []int32
 	runs      []spanState
@@ -85,7 +86,7 @@ func (s *search) find(c *code, data []byte, from int, anchored bool) (start, end
 	return 0, 0, false
 }
 
-// fill gives list n elements of value.
+// fill returns list resized to n copies of value.
 func fill[T any](list []T, n int, value T) []T {
 	list = slices.Grow(list[:0], n)[:n]
 	for i := range list {
@@ -94,7 +95,8 @@ func fill[T any](list []T, n int, value T) []T {
 	return list
 }
 
-// run goes through the code from pc on until it accepts. Frames it leaves behind then belong to the caller: they undo what registers hold and try other ways.
+// run executes the code from pc until it accepts. The frames that it leaves on the stack then belong to the caller,
+// which may use them to restore registers and try other alternatives.
 func (s *search) run(pc, at int32) (end int32, ok bool) {
 	base, data := len(s.frames), s.data
 	for {
@@ -165,13 +167,13 @@ func (s *search) push(f frame) {
 	s.frames = append(s.frames, f)
 }
 
-// setRegister writes a register; going back undoes it.
+// setRegister writes a register. Backtracking restores it.
 func (s *search) setRegister(register, value int32) {
 	s.push(frame{restoreRegister, register, s.registers[register], 0})
 	s.registers[register] = value
 }
 
-// backtrack takes up the last way that was left open since base.
+// backtrack resumes the most recent alternative pushed since base.
 func (s *search) backtrack(base int) (pc, at int32, ok bool) {
 	for len(s.frames) > base {
 		top := len(s.frames) - 1
@@ -195,7 +197,8 @@ func (s *search) backtrack(base int) (pc, at int32, ok bool) {
 	return 0, 0, false
 }
 
-// runRareCommand runs the commands that few expressions have. It returns where to go on, nowhere when the way fails.
+// runRareCommand runs the commands that few expressions have. It returns the new position and the next command, which
+// is noPos on failure.
 func (s *search) runRareCommand(o *command, at int32) (to int32, next int32) {
 	next = o.x
 	switch o.do {
@@ -240,7 +243,7 @@ func (s *search) runRareCommand(o *command, at int32) (to int32, next int32) {
 	return at, next
 }
 
-// matchBehind tells whether a look-behind matches what ends at at.
+// matchBehind reports whether a look-behind matches text that ends at at.
 func (s *search) matchBehind(o *command, at int32) bool {
 	outer, base, found := s.origin, len(s.frames), false
 	s.origin = at
@@ -254,7 +257,7 @@ func (s *search) matchBehind(o *command, at int32) bool {
 	return found
 }
 
-// commit drops the ways left open since base; what registers held stays known.
+// commit drops the alternatives pushed since base, but keeps the frames that restore registers.
 func (s *search) commit(base int) {
 	kept := s.frames[:base]
 	for _, f := range s.frames[base:] {
@@ -282,13 +285,13 @@ func (s *search) backref(o *command, at int32) (to int32, next int32) {
 
 func isLetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
 
-// holds tells whether an assertion holds at a position.
+// holds reports whether an assertion holds at a position.
 func (s *search) holds(assert kind, at int32) bool {
 	data, size := s.data, int32(len(s.data))
 	switch assert {
 	case kindBegin:
 		return at == 0
-	case kindBeginLine: // not behind a line feed that ends the subject
+	case kindBeginLine: // not after a line feed that ends the subject
 		return at == 0 || at < size && data[at-1] == '\n'
 	case kindEnd:
 		return at == size
