@@ -47,8 +47,8 @@ func buildRarity() (t [256]uint8) {
 	return t
 }
 
-// share estimates how often traffic shows a window of folded bytes; zeros stand for any byte.
-func share(key uint32) float64 {
+// windowFrequency estimates how often traffic shows a window of folded bytes; zeros stand for any byte.
+func windowFrequency(key uint32) float64 {
 	quarters, before := 0, byte(0)
 	for ; key != 0; key >>= 8 {
 		c := byte(key)
@@ -61,13 +61,13 @@ func share(key uint32) float64 {
 		}
 		before = c
 	}
-	return shares[quarters]
+	return frequencies[quarters]
 }
 
-// shares gives the share of positions for quarters of a bit of information. Never written.
-var shares = buildShares()
+// frequencies gives the share of positions for quarters of a bit of information. Never written.
+var frequencies = buildFrequencies()
 
-func buildShares() (t [4*rarityOther + 1]float64) {
+func buildFrequencies() (t [4*rarityOther + 1]float64) {
 	for i := range t {
 		t[i] = math.Exp2(-float64(i) / 4)
 	}

@@ -8,19 +8,19 @@ type Hits struct {
 	Tried  uint64 // patterns compared, in all scans
 	stamp  []uint32
 	round  uint32
-	done   [16]exhausted
+	done   [16]exhaustedWindow
 	blocks [vector.BlocksMax]uint16 // hits of the blocks being scanned
 	space  *workspace               //nolint:unused // of accelerators, which builds with the tag hyperscan have
 }
 
-// exhausted is a window all of whose patterns have been found: hostile bytes repeat one that hundreds of rules share.
-type exhausted struct {
+// exhaustedWindow is a window all of whose patterns have been found: hostile bytes repeat one that hundreds of rules share.
+type exhaustedWindow struct {
 	first *window
 	round uint32
 }
 
-// worthNoting is how many patterns a window must have for that.
-const worthNoting = 4
+// minPatternsToMemoize is how many patterns a window must have for that.
+const minPatternsToMemoize = 4
 
 // Reset empties h for identifiers below n.
 func (h *Hits) Reset(n int) {

@@ -24,7 +24,7 @@ type pass struct {
 
 // literals are the needles that windows belong to.
 type literals struct {
-	needles []packed
+	needles []packedNeedle
 	text    string   // of all of them
 	ids     []uint32 // of the patterns that ask for each
 }
@@ -57,8 +57,8 @@ func newWindow(needle uint32, lower string, offset int) window {
 	return w
 }
 
-// packed is a needle as literals keep it.
-type packed struct {
+// packedNeedle is a needle as literals keep it.
+type packedNeedle struct {
 	text, size uint32 // in literals.text
 	from, to   int32
 	ids, count uint32 // in literals.ids
@@ -67,13 +67,13 @@ type packed struct {
 func buildPass(s step) pass {
 	p := pass{window: s.window, stride: s.stride, reach: s.window, mask: uint32(uint64(1)<<(8*s.window) - 1)}
 	needles := p.merge(s.patterns)
-	used := newTally(s.stride * len(needles))
+	used := newWindowCounter(s.stride * len(needles))
 	windows := make([]window, 0, s.stride*len(needles))
 	order := make([]uint64, 0, s.stride*len(needles)) // folded window, number in windows
 	// Long patterns have the most freedom: place the short ones first, so that the others can avoid their windows.
 	for _, n := range byLength(needles) {
 		lower := needles[n].lower
-		at, _ := p.rarest(lower, used)
+		at, _ := p.rarestWindows(lower, used)
 		for i := at; i < at+s.stride; i++ {
 			key := key(lower, i, p.window)
 			used.add(key)
@@ -98,7 +98,7 @@ func buildPass(s step) pass {
 }
 
 // merge fills needles, text and ids: patterns that ask for the same become one.
-func (p *literals) merge(patterns []pattern) (needles []needle) {
+func (l *literals) merge(patterns []pattern) (needles []needle) {
 	number := make(map[needle]uint32, len(patterns))
 	of := make([]uint32, len(patterns))
 	needles = make([]needle, 0, len(patterns))
@@ -113,26 +113,26 @@ func (p *literals) merge(patterns []pattern) (needles []needle) {
 		}
 		of[i] = n
 	}
-	p.needles = make([]packed, len(needles))
+	l.needles = make([]packedNeedle, len(needles))
 	text := make([]byte, 0, size)
 	for i, n := range needles {
-		p.needles[i] = packed{text: uint32(len(text)), size: uint32(len(n.lower)), from: n.from, to: n.to}
+		l.needles[i] = packedNeedle{text: uint32(len(text)), size: uint32(len(n.lower)), from: n.from, to: n.to}
 		text = append(text, n.lower...)
 	}
-	p.text = string(text)
+	l.text = string(text)
 	for _, n := range of {
-		p.needles[n].count++
+		l.needles[n].count++
 	}
 	at := uint32(0)
-	for i := range p.needles {
-		p.needles[i].ids = at
-		at += p.needles[i].count
-		p.needles[i].count = 0
+	for i := range l.needles {
+		l.needles[i].ids = at
+		at += l.needles[i].count
+		l.needles[i].count = 0
 	}
-	p.ids = make([]uint32, len(patterns))
+	l.ids = make([]uint32, len(patterns))
 	for i, n := range of {
-		h := &p.needles[n]
-		p.ids[h.ids+h.count] = patterns[i].id
+		h := &l.needles[n]
+		l.ids[h.ids+h.count] = patterns[i].id
 		h.count++
 	}
 	return needles
@@ -153,7 +153,7 @@ func byLength(needles []needle) []uint32 {
 }
 
 // makeTables makes the tables as large as the windows in use ask for.
-func (p *pass) makeTables(used *tally) {
+func (p *pass) makeTables(used *windowCounter) {
 	windows, n := 0, 0 // n: keys whose bits will be set
 	for _, u := range used.uses {
 		if u.count == 0 {
@@ -161,8 +161,8 @@ func (p *pass) makeTables(used *tally) {
 		}
 		windows++
 		n++
-		if p.open(u.key) {
-			n += anyByte - 1
+		if p.hasWildcard(u.key) {
+			n += foldedByteValues - 1
 		}
 	}
 	slots := 1 << bits.Len(uint(2*windows))
@@ -174,8 +174,8 @@ func (p *pass) makeTables(used *tally) {
 	p.shift, p.bits = 32-5-order, make([]uint32, 1<<order/32)
 }
 
-// home is the slot where the search for a key begins. It comes from the upper bits of the product: the lower ones know only the key's first bytes.
-func (p *pass) home(key uint32) uint32 {
+// homeSlot is the slot where the search for a key begins. It comes from the upper bits of the product: the lower ones know only the key's first bytes.
+func (p *pass) homeSlot(key uint32) uint32 {
 	return uint32(uint64(key*hashFactor) * uint64(len(p.slots)) >> 32)
 }
 
@@ -183,22 +183,22 @@ func (p *pass) home(key uint32) uint32 {
 func (p *pass) put(key, start uint32) {
 	mark := key * markFactor >> p.markShift
 	p.marks[mark>>6] |= 1 << (mark & 63)
-	p.mark(key)
-	at := p.home(key)
+	p.setBits(key)
+	at := p.homeSlot(key)
 	for p.slots[at].start != 0 {
 		at = (at + 1) & p.slotMask
 	}
 	p.slots[at] = slot{key, start}
 }
 
-// mark sets the bits of a key: two, or two for each value of a byte that may be any.
-func (p *pass) mark(key uint32) {
+// setBits sets the bits of a key: two, or two for each value of a byte that may be any.
+func (p *pass) setBits(key uint32) {
 	free := 0
 	switch {
 	case key&0xff == 0:
 		p.before = true
 		free = 1
-	case p.open(key):
+	case p.hasWildcard(key):
 		p.after = true
 		p.reach = p.window - 1
 		free = 1 << (8 * (p.window - 1))
@@ -207,7 +207,7 @@ func (p *pass) mark(key uint32) {
 		if v&0x20 == 0 && free != 0 {
 			continue
 		}
-		word, a, b := place(key|uint32(v*free), p.shift)
+		word, a, b := bitPositions(key|uint32(v*free), p.shift)
 		p.bits[word] |= 1<<a | 1<<b
 		if free == 0 {
 			return
@@ -226,27 +226,27 @@ func key(lower string, offset, size int) uint32 {
 	return binary.LittleEndian.Uint32(four[:])
 }
 
-// open tells whether a key has a byte that may be any.
-func (p *pass) open(key uint32) bool { return key&0xff == 0 || key>>(8*(p.window-1)) == 0 }
+// hasWildcard tells whether a key has a byte that may be any.
+func (p *pass) hasWildcard(key uint32) bool { return key&0xff == 0 || key>>(8*(p.window-1)) == 0 }
 
 const (
 	// sharedCost is what each pattern that uses a window already adds to its estimated share of positions: a hit there compares them all.
 	sharedCost = 1e-7
-	// openCost is what the many bits of a window with a free byte cost.
-	openCost = 3e-4
+	// wildcardCost is what the many bits of a window with a free byte cost.
+	wildcardCost = 3e-4
 )
 
-// rarest picks where to take stride windows in a row: those that traffic shows least often and other patterns use least. The first may begin a byte before
+// rarestWindows picks where to take stride windows in a row: those that traffic shows least often and other patterns use least. The first may begin a byte before
 // the pattern, the last end a byte behind it; short patterns have no other choice, and some that are mostly zeros do well to take it.
-func (p *pass) rarest(lower string, used *tally) (at int, best float64) {
+func (p *pass) rarestWindows(lower string, used *windowCounter) (at int, best float64) {
 	best = -1
 	var costs [4]float64 // of the latest windows
 	for j := -1; j+p.window <= len(lower)+1; j++ {
 		key := key(lower, j, p.window)
 		others := used.count(key)
-		cost := share(key) + sharedCost*float64(others)
-		if others == 0 && p.open(key) {
-			cost += openCost
+		cost := windowFrequency(key) + sharedCost*float64(others)
+		if others == 0 && p.hasWildcard(key) {
+			cost += wildcardCost
 		}
 		costs[(j+1)&(p.stride-1)] = cost
 		first := j - p.stride + 1
@@ -264,37 +264,37 @@ func (p *pass) rarest(lower string, used *tally) (at int, best float64) {
 	return at, best
 }
 
-// tally counts the uses of windows: open addressing, with room for all that will come. nil counts none.
-type tally struct {
+// windowCounter counts the uses of windows: open addressing, with room for all that will come. nil counts none.
+type windowCounter struct {
 	uses []use
 	mask uint32
 }
 
 type use struct{ key, count uint32 }
 
-func newTally(n int) *tally {
+func newWindowCounter(n int) *windowCounter {
 	size := 1 << bits.Len(uint(2*n))
-	return &tally{uses: make([]use, size), mask: uint32(size - 1)}
+	return &windowCounter{uses: make([]use, size), mask: uint32(size - 1)}
 }
 
 // find gives the place of a key, or the empty one it would take.
-func (t *tally) find(key uint32) *use {
+func (c *windowCounter) find(key uint32) *use {
 	for i := key * hashFactor >> 7; ; i++ {
-		if u := &t.uses[i&t.mask]; u.key == key || u.count == 0 {
+		if u := &c.uses[i&c.mask]; u.key == key || u.count == 0 {
 			return u
 		}
 	}
 }
 
-func (t *tally) count(key uint32) uint32 {
-	if t == nil {
+func (c *windowCounter) count(key uint32) uint32 {
+	if c == nil {
 		return 0
 	}
-	return t.find(key).count
+	return c.find(key).count
 }
 
-func (t *tally) add(key uint32) {
-	u := t.find(key)
+func (c *windowCounter) add(key uint32) {
+	u := c.find(key)
 	u.key = key
 	u.count++
 }

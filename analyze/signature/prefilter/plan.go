@@ -18,11 +18,11 @@ func plan(patterns []pattern) []step {
 	}
 	allLong := count[longMin] == len(patterns)
 	middle := 2 * (count[5] + count[6])
-	windows := (anyByte+1)*count[4] + 2*anyByte*count[3] + middle + 2*count[longMin]
+	windows := (foldedByteValues+1)*count[4] + 2*foldedByteValues*count[3] + middle + 2*count[longMin]
 	switch {
 	case len(patterns) == 0:
 		return nil
-	case count[2] == 0 && !allLong && windows <= middleMax:
+	case count[2] == 0 && !allLong && windows <= maxKeysInL1:
 		return []step{{4, 2, patterns}} // looks at half as many places as there are bytes
 	case allLong:
 		return []step{{4, 4, patterns}}
@@ -40,22 +40,22 @@ const longMin = 7
 // commonMax is how common the best windows of a long pattern may be before it is better found by shorter ones, closer together.
 const commonMax = 1e-4
 
-// commonest gives the share of positions that the best windows of a long pattern have.
-func commonest(lower string) float64 {
+// bestWindowsFrequency gives the share of positions that the best windows of a long pattern have.
+func bestWindowsFrequency(lower string) float64 {
 	p := pass{window: 4, stride: 4}
-	_, cost := p.rarest(lower, nil)
+	_, cost := p.rarestWindows(lower, nil)
 	return cost
 }
 
-// anyByte is how many values a byte has after folding.
-const anyByte = 128
+// foldedByteValues is how many values a byte has after folding.
+const foldedByteValues = 128
 
-// middleMax is how many keys a bit table takes that still fits the first level of the cache.
-const middleMax = 1 << 13
+// maxKeysInL1 is how many keys a bit table takes that still fits the first level of the cache.
+const maxKeysInL1 = 1 << 13
 
 // tableOrder is the size of the bit table for so many keys, as a power of two. There are hundreds of tables, and the cache is for all of them.
 func tableOrder(keys int) uint {
-	if keys > middleMax {
+	if keys > maxKeysInL1 {
 		return 20
 	}
 	return uint(min(max(bits.Len(uint(keys))+5, 11), 18))

@@ -10,8 +10,8 @@ import (
 const (
 	// blockSize is how many bytes are looked at in one go.
 	blockSize = 32
-	// blockMore is how many bytes behind the last block are read.
-	blockMore = 2
+	// blockOverread is how many bytes behind the last block are read.
+	blockOverread = 2
 )
 
 // scan looks at every stride-th position of data, by blocks. If the last block cannot be read where it is, it is looked at in a copy.
@@ -20,15 +20,15 @@ func (p *pass) scan(data []byte, anchor, seen int, h *Hits) {
 		return
 	}
 	blocks := (len(data)-p.reach)/blockSize + 1
-	if vector.There && vector.Readable(data, blocks*blockSize+blockMore) {
+	if vector.There && vector.Readable(data, blocks*blockSize+blockOverread) {
 		p.scanBlocks(data, 0, blocks, data, anchor, seen, h)
 		return
 	}
-	whole := max(len(data)-blockMore, 0) / blockSize
-	p.scanBlocks(data, 0, whole, data, anchor, seen, h)
-	var tail [2*blockSize + blockMore]byte
-	copy(tail[:], data[whole*blockSize:])
-	p.scanBlocks(tail[:], whole*blockSize, blocks-whole, data, anchor, seen, h)
+	fullBlocks := max(len(data)-blockOverread, 0) / blockSize
+	p.scanBlocks(data, 0, fullBlocks, data, anchor, seen, h)
+	var tail [2*blockSize + blockOverread]byte
+	copy(tail[:], data[fullBlocks*blockSize:])
+	p.scanBlocks(tail[:], fullBlocks*blockSize, blocks-fullBlocks, data, anchor, seen, h)
 }
 
 // scanBlocks looks at blocks of view, which shows data from at on. What view has beyond the end of data changes nothing.
@@ -90,14 +90,14 @@ func (p *pass) lookPlain(data []byte, blocks int, hits *[vector.BlocksMax]uint16
 func (p *pass) look(block *[blockSize]byte) (hits uint32) {
 	table, mask, shift := p.bits, p.mask, p.shift
 	for at := blockSize - 4; at >= 0; at -= 4 {
-		word, a, b := place((binary.LittleEndian.Uint32(block[at:at+4])|foldBits)&mask, shift)
+		word, a, b := bitPositions((binary.LittleEndian.Uint32(block[at:at+4])|foldBits)&mask, shift)
 		hits = hits<<1 | (table[word]>>a)&(table[word]>>b)&1
 	}
 	return hits
 }
 
-// place gives the word of a bit table and the two bits in it that stand for a key. One fetch has both, and far fewer windows find two set by chance than one.
-func place(key uint32, shift uint) (word, a, b uint32) {
+// bitPositions gives the word of a bit table and the two bits in it that stand for a key. One fetch has both, and far fewer windows find two set by chance than one.
+func bitPositions(key uint32, shift uint) (word, a, b uint32) {
 	h := key * hashFactor >> (shift & 31)
 	return h >> 10, h >> 5 & 31, h & 31
 }
@@ -117,7 +117,7 @@ func (p *pass) compare(data []byte, at, anchor, seen int, key uint32, h *Hits) {
 	if mark := key * markFactor >> p.markShift; p.marks[mark>>6]>>(mark&63)&1 == 0 {
 		return // most windows that set a bit of the first table by chance end here, without a look at slots
 	}
-	i := p.home(key)
+	i := p.homeSlot(key)
 	for p.slots[i].start != 0 && p.slots[i].key != key {
 		i = (i + 1) & p.slotMask
 	}
@@ -134,32 +134,32 @@ func (p *pass) compare(data []byte, at, anchor, seen int, key uint32, h *Hits) {
 	for i := start - 1; ; i++ {
 		w := &p.windows[i]
 		h.Tried++
-		if w.refuted(data, at) || !p.try(w, data, at, anchor, seen, h) {
+		if w.witnessMissing(data, at) || !p.matchNeedle(w, data, at, anchor, seen, h) {
 			all = false
 		}
 		if w.needle&lastWindow != 0 {
 			break
 		}
 	}
-	if all && h.Tried-begun >= worthNoting {
-		*done = exhausted{first, h.round}
+	if all && h.Tried-begun >= minPatternsToMemoize {
+		*done = exhaustedWindow{first, h.round}
 	}
 }
 
-// refuted tells that the witness of a window at data[at] is not there, and so neither is its needle.
-func (w *window) refuted(data []byte, at int) bool {
+// witnessMissing tells that the witness of a window at data[at] is not there, and so neither is its needle.
+func (w *window) witnessMissing(data []byte, at int) bool {
 	at += int(w.witnessAt)
 	return w.witness != 0 && (at < 0 || at+4 > len(data) || binary.LittleEndian.Uint32(data[at:])|foldBits != w.witness)
 }
 
-// try compares the needle of a window at data[at], and tells whether its patterns are among the hits now.
-func (p *literals) try(w *window, data []byte, at, anchor, seen int, h *Hits) bool {
-	n := &p.needles[w.needle&^lastWindow]
-	ids := p.ids[n.ids : n.ids+n.count]
+// matchNeedle compares the needle of a window at data[at], and tells whether its patterns are among the hits now.
+func (l *literals) matchNeedle(w *window, data []byte, at, anchor, seen int, h *Hits) bool {
+	n := &l.needles[w.needle&^lastWindow]
+	ids := l.ids[n.ids : n.ids+n.count]
 	if len(ids) == 1 && h.Has(ids[0]) {
 		return true
 	}
-	if !p.in(n, data, at-int(w.offset), anchor, seen) {
+	if !l.occursAt(n, data, at-int(w.offset), anchor, seen) {
 		return false
 	}
 	for _, id := range ids {
@@ -169,13 +169,13 @@ func (p *literals) try(w *window, data []byte, at, anchor, seen int, h *Hits) bo
 	return true
 }
 
-// in tells whether a needle lies at from.
-func (p *literals) in(n *packed, data []byte, from, anchor, seen int) bool {
+// occursAt tells whether a needle lies at from.
+func (l *literals) occursAt(n *packedNeedle, data []byte, from, anchor, seen int) bool {
 	to := from + int(n.size)
 	if from < 0 || to > len(data) || to <= seen || from-anchor < int(n.from) && (n.from > 0 || n.to != noBound) || to-anchor > int(n.to) {
 		return false
 	}
-	return equalLower(data[from:to], p.text[n.text:n.text+n.size])
+	return equalLower(data[from:to], l.text[n.text:n.text+n.size])
 }
 
 func equalLower(data []byte, lower string) bool {

@@ -56,7 +56,7 @@ func Prepare(text []byte, id uint32, from, to int) (p Pattern, ok bool) {
 		lower[i] = lowerTable[c]
 	}
 	n := needle{lower: string(lower), from: int32(from), to: int32(to)}
-	n.common = len(lower) >= longMin && commonest(n.lower) > commonMax
+	n.common = len(lower) >= longMin && bestWindowsFrequency(n.lower) > commonMax
 	return Pattern{pattern{needle: n, id: id}}, true
 }
 
@@ -81,7 +81,7 @@ type zone struct {
 	limit   int
 	bounded bool
 	singles []single
-	few     *teddy
+	teddy   *teddy
 	passes  []pass
 	accel   *accelerator // does the work of all three where it is there
 }
@@ -173,7 +173,7 @@ func filter(patterns []pattern, keep func(pattern) bool) []pattern {
 
 // buildZone overwrites group. few, unless nil, finds all its patterns that are longer than a byte.
 func buildZone(group []pattern, few *teddy, c *Cache) zone {
-	z := zone{few: few, accel: newAccelerator(group)}
+	z := zone{teddy: few, accel: newAccelerator(group)}
 	for _, p := range group {
 		z.limit = max(z.limit, int(p.to))
 		if isSingle(p) {
@@ -186,7 +186,7 @@ func buildZone(group []pattern, few *teddy, c *Cache) zone {
 	}
 	rest := slices.DeleteFunc(group, isSingle)
 	if z.limit > splitMin { // without its short patterns, the rest is found at every fourth position
-		if z.few = fastTeddy(filter(rest, isShort)); z.few != nil {
+		if z.teddy = fastTeddy(filter(rest, isShort)); z.teddy != nil {
 			rest = slices.DeleteFunc(rest, isShort)
 		}
 	}
@@ -235,19 +235,19 @@ func (z *zone) scan(data []byte, anchor, seen int, h *Hits) {
 		return
 	}
 	for i := range z.singles {
-		if s := &z.singles[i]; !h.Has(s.id) && s.in(data, anchor, seen) {
+		if s := &z.singles[i]; !h.Has(s.id) && s.occursIn(data, anchor, seen) {
 			h.Add(s.id)
 		}
 	}
-	if z.few != nil {
-		z.few.scan(data, anchor, seen, h)
+	if z.teddy != nil {
+		z.teddy.scan(data, anchor, seen, h)
 	}
 	for i := range z.passes {
 		z.passes[i].scan(data, anchor, seen, h)
 	}
 }
 
-func (s *single) in(data []byte, anchor, seen int) bool {
+func (s *single) occursIn(data []byte, anchor, seen int) bool {
 	from := max(seen, anchor+int(s.from), 0)
 	to := len(data)
 	if s.to != noBound {

@@ -218,7 +218,7 @@ func TestSizes(t *testing.T) {
 // checkSkip holds the processor's vectors against the plain form.
 func checkSkip(t *testing.T, p *pass, data []byte) {
 	t.Helper()
-	for blocks := max(len(data)-blockMore, 0) / blockSize; blocks > 0; blocks -= vector.BlocksMax {
+	for blocks := max(len(data)-blockOverread, 0) / blockSize; blocks > 0; blocks -= vector.BlocksMax {
 		var got, want [vector.BlocksMax]uint16
 		n := min(blocks, vector.BlocksMax)
 		some, plain := p.lookAll(data, n, &got), p.lookPlain(data, n, &want)

@@ -21,8 +21,8 @@ const (
 	teddyWindow  = 4
 	// teddyMax is how many patterns are worth a try; at most 64.
 	teddyMax = 48
-	// teddyShareMax is the estimated share of positions admitted beyond which hashed windows are faster.
-	teddyShareMax = 2e-3
+	// maxTeddyFrequency is the estimated share of positions admitted beyond which hashed windows are faster.
+	maxTeddyFrequency = 2e-3
 )
 
 // nibbles are the values that a bucket admits of each byte's low and high nibble, a bit each.
@@ -45,11 +45,11 @@ func (n nibbles) with(window string) nibbles {
 	return n
 }
 
-// runShare is what it costs to admit a run of zeros, which traffic has far more of than the rarity of single bytes says.
-const runShare = 1e-3
+// zeroRunFrequency is what it costs to admit a run of zeros, which traffic has far more of than the rarity of single bytes says.
+const zeroRunFrequency = 1e-3
 
-// share estimates the share of positions that are admitted.
-func (n *nibbles) share() float64 {
+// frequency estimates the share of positions that are admitted.
+func (n *nibbles) frequency() float64 {
 	all, zeros := 1.0, uint16(1)
 	for _, b := range n {
 		zeros &= b.low & b.high
@@ -59,19 +59,19 @@ func (n *nibbles) share() float64 {
 		sum := 0.0
 		for high := b.high; high != 0; high &= high - 1 {
 			for low := b.low; low != 0; low &= low - 1 {
-				sum += shares[rarity[byte(bits.TrailingZeros16(high)<<4|bits.TrailingZeros16(low))]]
+				sum += frequencies[rarity[byte(bits.TrailingZeros16(high)<<4|bits.TrailingZeros16(low))]]
 			}
 		}
 		all *= min(sum, 1)
 	}
-	return all + float64(zeros)*runShare
+	return all + float64(zeros)*zeroRunFrequency
 }
 
 // rarestWindow is where the four bytes of a needle begin that traffic shows least.
 func rarestWindow(lower string) (at int) {
 	best := 2.0
 	for i := 0; i+teddyWindow <= len(lower); i++ {
-		if s := share(key(lower, i, teddyWindow)); s < best {
+		if s := windowFrequency(key(lower, i, teddyWindow)); s < best {
 			best, at = s, i
 		}
 	}
@@ -96,13 +96,13 @@ func newTeddy(patterns []pattern) *teddy {
 		var added [teddyBuckets]float64
 		for b := range buckets {
 			joined := buckets[b].with(lower[at:])
-			added[b] = joined.share() - admitted[b]
+			added[b] = joined.frequency() - admitted[b]
 		}
 		b := slices.Index(added[:], slices.Min(added[:]))
 		buckets[b] = buckets[b].with(lower[at:])
 		admitted[b] += added[b]
 		t.members[b] |= 1 << n
-		if total += added[b]; total > teddyShareMax {
+		if total += added[b]; total > maxTeddyFrequency {
 			return nil
 		}
 	}
@@ -128,11 +128,11 @@ func (t *teddy) scan(data []byte, anchor, seen int, h *Hits) {
 		t.scanBlocks(data, 0, blocks, data, anchor, seen, 0, h)
 		return
 	}
-	whole := max(len(data)-more, 0) / blockSize
-	found := t.scanBlocks(data, 0, whole, data, anchor, seen, 0, h)
+	fullBlocks := max(len(data)-more, 0) / blockSize
+	found := t.scanBlocks(data, 0, fullBlocks, data, anchor, seen, 0, h)
 	var tail [2*blockSize + more]byte
-	copy(tail[:], data[whole*blockSize:])
-	t.scanBlocks(tail[:], whole*blockSize, blocks-whole, data, anchor, seen, found, h)
+	copy(tail[:], data[fullBlocks*blockSize:])
+	t.scanBlocks(tail[:], fullBlocks*blockSize, blocks-fullBlocks, data, anchor, seen, found, h)
 }
 
 // scanBlocks looks at blocks of view, which shows data from at on. found has a bit for each needle that need not be compared again.
@@ -152,7 +152,7 @@ func (t *teddy) scanBlocks(view []byte, at, blocks int, data []byte, anchor, see
 				if from+teddyWindow <= len(data) { // what lies beyond data must not change the count
 					h.Tried++
 				}
-				if w := &t.windows[n]; !w.refuted(data, from) && t.try(w, data, from, anchor, seen, h) {
+				if w := &t.windows[n]; !w.witnessMissing(data, from) && t.matchNeedle(w, data, from, anchor, seen, h) {
 					found |= 1 << n
 				}
 			}
