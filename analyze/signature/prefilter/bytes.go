@@ -2,7 +2,7 @@ package prefilter
 
 import "math"
 
-// lowerTable maps ASCII capitals to small letters and every other byte to itself. Never written.
+// lowerTable maps ASCII upper case to lower case, and every other byte to itself. It is read-only.
 var lowerTable = buildLower()
 
 func buildLower() (t [256]byte) {
@@ -15,13 +15,13 @@ func buildLower() (t [256]byte) {
 	return t
 }
 
-// rarity is how seldom each byte, folded as windows are, stands in the payload of mixed traffic, in quarters of a bit of information. Measured over the
-// captures named in doc.go; bytes that are not listed have rarityOther. Never written.
+// rarity is the information content of each case-folded byte in the payload of mixed traffic, in quarter bits. It was
+// measured over the captures named in doc.go. Bytes that are not listed have rarityOther. It is read-only.
 var rarity = buildRarity()
 
 const (
 	rarityOther  = 35
-	rarityRepeat = 10 // what a byte loses when it stands after itself: padding, tables of zeros
+	rarityRepeat = 10 // deducted for a byte that repeats the previous one, as in padding or tables of zeros
 )
 
 func buildRarity() (t [256]uint8) {
@@ -38,7 +38,7 @@ func buildRarity() (t [256]uint8) {
 	set('0', 27, 27, 28, 29, 30, 29, 31, 32, 31, 30, 32, 34, 33, 33, 34, 35)
 	set('a', 20, 26, 25, 25, 23, 26, 27, 25, 25, 27, 27, 25, 25, 24, 25, 26, 28, 25, 23, 24, 25, 26, 26, 25, 27, 26)
 	t[0x80], t[0xff], t[0xfe] = 31, 29, 34
-	for i := range t { // folding makes two bytes alike: the commoner one decides
+	for i := range t { // folding merges two bytes; use the rarity of the more common
 		if i&foldByte == 0 && (i < 'A' || i > 'Z') {
 			t[i] = min(t[i], t[i|foldByte])
 			t[i|foldByte] = t[i]
@@ -47,7 +47,7 @@ func buildRarity() (t [256]uint8) {
 	return t
 }
 
-// windowFrequency estimates how often traffic shows a window of folded bytes; zeros stand for any byte.
+// windowFrequency estimates how often a window of folded bytes occurs in traffic. A zero byte matches any byte.
 func windowFrequency(key uint32) float64 {
 	quarters, before := 0, byte(0)
 	for ; key != 0; key >>= 8 {
@@ -64,7 +64,7 @@ func windowFrequency(key uint32) float64 {
 	return frequencies[quarters]
 }
 
-// frequencies gives the share of positions for quarters of a bit of information. Never written.
+// frequencies converts information content in quarter bits to a fraction of positions. It is read-only.
 var frequencies = buildFrequencies()
 
 func buildFrequencies() (t [4*rarityOther + 1]float64) {

@@ -2,14 +2,15 @@ package prefilter
 
 import "encoding/binary"
 
-// Cache lets tables share the passes they have in common: tables for different ports differ in few patterns. That saves building them, and room in the
-// processor's cache. In all tables of a Cache an identifier must stand for one text. The zero value is ready; it is not safe for concurrent use.
+// Cache lets tables share the passes that they have in common, since tables for different ports differ in few patterns.
+// That saves build time and space in the CPU cache. Across all tables of a Cache, an identifier must always refer to
+// the same text. The zero value is ready to use. It is not safe for concurrent use.
 type Cache struct {
 	passes map[string]pass
 	key    []byte
 }
 
-// pass gives the pass of a step, built unless it is known. A nil Cache knows none.
+// pass returns the pass for a step, building it unless it is cached. A nil Cache always builds it.
 func (c *Cache) pass(s step) pass {
 	if c == nil {
 		return buildPass(s)

@@ -13,13 +13,14 @@ type Hits struct {
 	space  *workspace               //nolint:unused // of accelerators, which builds with the tag hyperscan have
 }
 
-// exhaustedWindow is a window all of whose patterns have been found: hostile bytes repeat one that hundreds of rules share.
+// exhaustedWindow records a window whose patterns have all been found, so that it can be skipped. Hostile input may
+// repeat a window that hundreds of rules share.
 type exhaustedWindow struct {
 	first *window
 	round uint32
 }
 
-// minPatternsToMemoize is how many patterns a window must have for that.
+// minPatternsToMemoize is the number of patterns from which a window is recorded as exhausted.
 const minPatternsToMemoize = 4
 
 // Reset empties h for identifiers below n.
@@ -45,5 +46,5 @@ func (h *Hits) Add(id uint32) {
 	}
 }
 
-// Has tells whether id has been added since Reset.
+// Has reports whether id has been added since Reset.
 func (h *Hits) Has(id uint32) bool { return h.stamp[id] == h.round }

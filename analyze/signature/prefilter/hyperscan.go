@@ -51,28 +51,31 @@ import (
 	"unsafe"
 )
 
-// Parted tells that fewer patterns are found faster, so that it pays to make tables for parts of them. Here it does not: compiling a database takes some 20 ms, and a search hardly
-// depends on how many patterns it has.
+// Parted reports whether smaller tables are faster, so that it pays to build tables for subsets of the patterns. With
+// Hyperscan it does not: compiling a database takes about 20 ms, and search time hardly depends on the number of
+// patterns.
 const Parted = false
 
-// accelerator is a Hyperscan (or Vectorscan) database of the patterns of a zone. It finds what the tables find.
+// accelerator is a Hyperscan (or Vectorscan) database of the patterns of a zone. It finds the same matches as the
+// tables.
 type accelerator struct {
 	db       *C.hs_database_t
 	patterns *C.bounds
 	count    int
 }
 
-// workspace is what the accelerators of one goroutine's scans need.
+// workspace is the scratch memory for the accelerator scans of one goroutine.
 type workspace struct {
-	scratch  **C.hs_scratch_t // in C memory: the library puts a larger one in its place
+	scratch  **C.hs_scratch_t // in C memory, because the library replaces it with a larger one
 	searches map[*accelerator]*C.search
 	padded   []byte
 }
 
-// overread is the widest vector. Hyperscan 5.4.0 reads past the end of some buffers, which is a crash where the next page is not mapped.
+// overread is the size of the widest vector. Hyperscan 5.4.0 reads past the end of some buffers, which crashes if the
+// next page is not mapped.
 const overread = 64
 
-// readable returns data, or a copy with room behind it if data ends near the end of a page.
+// readable returns data, or a padded copy if data ends near the end of a page.
 func (w *workspace) readable(data []byte) []byte {
 	const smallestPage = 4096
 	end := uintptr(unsafe.Pointer(unsafe.SliceData(data))) + uintptr(len(data))
@@ -83,10 +86,10 @@ func (w *workspace) readable(data []byte) []byte {
 	return w.padded
 }
 
-// acceleratedMin is how short a buffer may be before a call into C costs more than it saves.
+// acceleratedMin is the buffer size below which a call into C costs more than it saves.
 const acceleratedMin = 64
 
-// newAccelerator compiles a database; nil when the library refuses (the tables do the work then).
+// newAccelerator compiles a database. It returns nil if the library fails, and the tables are then used instead.
 func newAccelerator(patterns []pattern) *accelerator {
 	n := len(patterns)
 	texts := make([]*C.char, n)
@@ -104,7 +107,7 @@ func newAccelerator(patterns []pattern) *accelerator {
 			bounds[i].to = -1
 		}
 	}
-	// The list of texts lives in C memory: C may not be handed Go memory that holds pointers to more.
+	// The list of texts is in C memory, because C must not be passed Go memory that contains pointers.
 	list := C.calloc(C.size_t(n), C.size_t(unsafe.Sizeof(texts[0])))
 	copy(unsafe.Slice((**C.char)(list), n), texts)
 	var problem *C.hs_compile_error_t
@@ -121,7 +124,7 @@ func newAccelerator(patterns []pattern) *accelerator {
 	return a
 }
 
-// scan is zone.scan; false leaves it to the tables.
+// scan implements zone.scan. It returns false if the tables must be used instead.
 func (a *accelerator) scan(data []byte, anchor, seen int, h *Hits) bool {
 	if len(data) < acceleratedMin {
 		return false
@@ -157,7 +160,7 @@ func newWorkspace() *workspace {
 	return w
 }
 
-// add makes room for the scans of a database; nil when there is none.
+// add allocates the state for scanning with a database. It returns nil if that fails.
 func (w *workspace) add(a *accelerator) *C.search {
 	if C.hs_alloc_scratch(a.db, w.scratch) != C.HS_SUCCESS {
 		return nil

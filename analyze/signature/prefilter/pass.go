@@ -6,13 +6,14 @@ import (
 	"slices"
 )
 
-// pass finds the patterns of one step. It holds no pointers but to its parts: there are hundreds of tables, and whoever collects garbage goes by them.
+// pass finds the patterns of one step. It holds no pointers except to its own slices, because there are hundreds of
+// tables and the garbage collector scans every pointer.
 type pass struct {
 	window, stride int
-	reach          int      // bytes that must be there for a look at a position
+	reach          int      // bytes needed to examine a position
 	before, after  bool     // some windows begin a byte before their pattern, or end a byte after it
 	mask           uint32   // of the window's bytes in a little-endian load
-	shift          uint     // see place
+	shift          uint     // see bitPositions
 	bits           []uint32 // two for each window
 	marks          []uint64 // a bit for each window, marksPerSlot times as many as slots: small enough to stay in the cache
 	markShift      uint
@@ -22,11 +23,11 @@ type pass struct {
 	literals
 }
 
-// literals are the needles that windows belong to.
+// literals holds the needles to which windows belong.
 type literals struct {
 	needles []packedNeedle
-	text    string   // of all of them
-	ids     []uint32 // of the patterns that ask for each
+	text    string   // all needles, concatenated
+	ids     []uint32 // of the patterns that use each needle
 }
 
 type slot struct {
@@ -34,18 +35,19 @@ type slot struct {
 	start uint32 // first window, plus one; 0 for an empty slot
 }
 
-// window is a place in a needle, -1 for one that begins a byte before it.
+// window is a position in a needle. Its offset is -1 if it begins one byte before the needle.
 type window struct {
-	needle uint32 // its number, with lastWindow at the last of a slot
+	needle uint32 // index, with lastWindow set in the last window of a slot
 	offset int32
-	// Four other bytes of the needle, folded, and how far from the window they lie: they end most comparisons before the needle is fetched. 0: it is too short.
+	// witness holds four other folded bytes of the needle, and witnessAt their distance from the window. They end most
+	// comparisons before the needle is fetched. witness is 0 if the needle is too short.
 	witness   uint32
 	witnessAt int32
 }
 
 const lastWindow = 1 << 31
 
-// newWindow takes for witness the end of the needle that is farther from the window.
+// newWindow uses as witness the end of the needle that is farther from the window.
 func newWindow(needle uint32, lower string, offset int) window {
 	w := window{needle: needle, offset: int32(offset)}
 	if at := len(lower) - 4; at >= 0 {
@@ -57,7 +59,7 @@ func newWindow(needle uint32, lower string, offset int) window {
 	return w
 }
 
-// packedNeedle is a needle as literals keep it.
+// packedNeedle is a needle as stored in literals.
 type packedNeedle struct {
 	text, size uint32 // in literals.text
 	from, to   int32
@@ -97,7 +99,7 @@ func buildPass(s step) pass {
 	return p
 }
 
-// merge fills needles, text and ids: patterns that ask for the same become one.
+// merge fills needles, text and ids. Patterns with the same needle share one entry.
 func (l *literals) merge(patterns []pattern) (needles []needle) {
 	number := make(map[needle]uint32, len(patterns))
 	of := make([]uint32, len(patterns))
@@ -152,7 +154,7 @@ func byLength(needles []needle) []uint32 {
 	return list
 }
 
-// makeTables makes the tables as large as the windows in use ask for.
+// makeTables sizes the tables for the windows in use.
 func (p *pass) makeTables(used *windowCounter) {
 	windows, n := 0, 0 // n: keys whose bits will be set
 	for _, u := range used.uses {
@@ -174,12 +176,13 @@ func (p *pass) makeTables(used *windowCounter) {
 	p.shift, p.bits = 32-5-order, make([]uint32, 1<<order/32)
 }
 
-// homeSlot is the slot where the search for a key begins. It comes from the upper bits of the product: the lower ones know only the key's first bytes.
+// homeSlot returns the slot where the search for a key begins. It uses the upper bits of the product, because the lower
+// ones depend only on the key's first bytes.
 func (p *pass) homeSlot(key uint32) uint32 {
 	return uint32(uint64(key*hashFactor) * uint64(len(p.slots)) >> 32)
 }
 
-// put notes a key and where its windows start.
+// put records a key and the start of its windows.
 func (p *pass) put(key, start uint32) {
 	mark := key * markFactor >> p.markShift
 	p.marks[mark>>6] |= 1 << (mark & 63)
@@ -191,7 +194,7 @@ func (p *pass) put(key, start uint32) {
 	p.slots[at] = slot{key, start}
 }
 
-// setBits sets the bits of a key: two, or two for each value of a byte that may be any.
+// setBits sets the bits of a key: two, or two for each value of a wildcard byte.
 func (p *pass) setBits(key uint32) {
 	free := 0
 	switch {
@@ -215,7 +218,8 @@ func (p *pass) setBits(key uint32) {
 	}
 }
 
-// key is the folded window that begins at an offset of a pattern. Folded bytes are never 0: a zero stands for one outside the pattern, which may be any.
+// key returns the folded window that begins at an offset of a pattern. Folded bytes are never 0, so a zero marks a
+// wildcard byte outside the pattern.
 func key(lower string, offset, size int) uint32 {
 	var four [4]byte
 	for i := range size {
@@ -226,18 +230,20 @@ func key(lower string, offset, size int) uint32 {
 	return binary.LittleEndian.Uint32(four[:])
 }
 
-// hasWildcard tells whether a key has a byte that may be any.
+// hasWildcard reports whether a key has a wildcard byte.
 func (p *pass) hasWildcard(key uint32) bool { return key&0xff == 0 || key>>(8*(p.window-1)) == 0 }
 
 const (
-	// sharedCost is what each pattern that uses a window already adds to its estimated share of positions: a hit there compares them all.
+	// sharedCost is added to a window's estimated frequency for each pattern that already uses it, because a hit there
+	// compares them all.
 	sharedCost = 1e-7
-	// wildcardCost is what the many bits of a window with a free byte cost.
+	// wildcardCost is the cost of the many bits that a window with a wildcard byte sets.
 	wildcardCost = 3e-4
 )
 
-// rarestWindows picks where to take stride windows in a row: those that traffic shows least often and other patterns use least. The first may begin a byte before
-// the pattern, the last end a byte behind it; short patterns have no other choice, and some that are mostly zeros do well to take it.
+// rarestWindows picks the offset of the stride consecutive windows that are rarest in traffic and least used by other
+// patterns. The first may begin one byte before the pattern, and the last may end one byte after it. Short patterns
+// have no other choice, and some that are mostly zeros benefit from it.
 func (p *pass) rarestWindows(lower string, used *windowCounter) (at int, best float64) {
 	best = -1
 	var costs [4]float64 // of the latest windows
@@ -264,7 +270,8 @@ func (p *pass) rarestWindows(lower string, used *windowCounter) (at int, best fl
 	return at, best
 }
 
-// windowCounter counts the uses of windows: open addressing, with room for all that will come. nil counts none.
+// windowCounter counts the uses of windows, in an open-addressed table that is sized for all of them in advance. A nil
+// counter has all counts at zero.
 type windowCounter struct {
 	uses []use
 	mask uint32
@@ -277,7 +284,7 @@ func newWindowCounter(n int) *windowCounter {
 	return &windowCounter{uses: make([]use, size), mask: uint32(size - 1)}
 }
 
-// find gives the place of a key, or the empty one it would take.
+// find returns the entry of a key, or the empty entry that it would use.
 func (c *windowCounter) find(key uint32) *use {
 	for i := key * hashFactor >> 7; ; i++ {
 		if u := &c.uses[i&c.mask]; u.key == key || u.count == 0 {

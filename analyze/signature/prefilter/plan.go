@@ -2,15 +2,15 @@ package prefilter
 
 import "math/bits"
 
-// step is a pass to be built: patterns that are found by the same kind of window.
+// step describes a pass to build: the patterns that are found with the same window size and stride.
 type step struct {
 	window, stride int
 	patterns       []pattern
 }
 
-// plan parts patterns of two bytes and more into as few looks at the buffer as their lengths allow. A pattern of window+stride-1 bytes or more
-// always has a window at a position that is looked at. One that is one or two bytes shorter has windows that reach beyond it by a byte, which may be
-// any: they set bits for each value of that byte.
+// plan partitions the patterns of two or more bytes into passes that examine as few positions as their lengths allow. A
+// pattern of at least window+stride-1 bytes always has a window at an examined position. One that is one or two bytes
+// shorter has windows that extend past it by a wildcard byte, and these set bits for each value of that byte.
 func plan(patterns []pattern) []step {
 	var count [longMin + 1]int // by length, longMin for all that are longer
 	for _, p := range patterns {
@@ -23,37 +23,39 @@ func plan(patterns []pattern) []step {
 	case len(patterns) == 0:
 		return nil
 	case count[2] == 0 && !allLong && windows <= maxKeysInL1:
-		return []step{{4, 2, patterns}} // looks at half as many places as there are bytes
+		return []step{{4, 2, patterns}} // examines every second position
 	case allLong:
 		return []step{{4, 4, patterns}}
 	}
 	steps := []step{{3, 2, filter(patterns, isShort)}}
 	if long := filter(patterns, func(p pattern) bool { return !isShort(p) }); len(long) > 0 {
-		steps = append(steps, step{4, 4, long}) // both together: at three quarters as many
+		steps = append(steps, step{4, 4, long}) // both passes together examine three positions per four bytes
 	}
 	return steps
 }
 
-// longMin is how long a pattern must be to have four windows of four bytes in a row.
+// longMin is the minimum length of a pattern with four consecutive windows of four bytes.
 const longMin = 7
 
-// commonMax is how common the best windows of a long pattern may be before it is better found by shorter ones, closer together.
+// commonMax is the frequency of a long pattern's best windows above which shorter windows at a smaller stride are
+// better.
 const commonMax = 1e-4
 
-// bestWindowsFrequency gives the share of positions that the best windows of a long pattern have.
+// bestWindowsFrequency returns the estimated fraction of positions that match the best windows of a long pattern.
 func bestWindowsFrequency(lower string) float64 {
 	p := pass{window: 4, stride: 4}
 	_, cost := p.rarestWindows(lower, nil)
 	return cost
 }
 
-// foldedByteValues is how many values a byte has after folding.
+// foldedByteValues is the number of values that a byte can have after folding.
 const foldedByteValues = 128
 
-// maxKeysInL1 is how many keys a bit table takes that still fits the first level of the cache.
+// maxKeysInL1 is the number of keys for which a bit table still fits the L1 cache.
 const maxKeysInL1 = 1 << 13
 
-// tableOrder is the size of the bit table for so many keys, as a power of two. There are hundreds of tables, and the cache is for all of them.
+// tableOrder returns log2 of the size of the bit table for the given number of keys. It is kept small, because hundreds
+// of tables share the cache.
 func tableOrder(keys int) uint {
 	if keys > maxKeysInL1 {
 		return 20
@@ -67,7 +69,8 @@ const (
 	marksPerSlot = 8
 )
 
-// foldBits makes letters of both cases alike, and some other pairs of bytes too, which the comparison tells apart.
+// foldBits folds the case of letters. It also merges some other pairs of bytes, which the final comparison
+// distinguishes.
 const (
 	foldBits = 0x20202020
 	foldByte = foldBits & 0xff

@@ -8,13 +8,14 @@ import (
 )
 
 const (
-	// blockSize is how many bytes are looked at in one go.
+	// blockSize is the number of bytes that are examined at once.
 	blockSize = 32
-	// blockOverread is how many bytes behind the last block are read.
+	// blockOverread is the number of bytes that are read past the last block.
 	blockOverread = 2
 )
 
-// scan looks at every stride-th position of data, by blocks. If the last block cannot be read where it is, it is looked at in a copy.
+// scan examines every stride-th position of data, block by block. If the last block cannot be read in place, it is
+// copied first.
 func (p *pass) scan(data []byte, anchor, seen int, h *Hits) {
 	if len(data) < p.reach {
 		return
@@ -31,7 +32,8 @@ func (p *pass) scan(data []byte, anchor, seen int, h *Hits) {
 	p.scanBlocks(tail[:], fullBlocks*blockSize, blocks-fullBlocks, data, anchor, seen, h)
 }
 
-// scanBlocks looks at blocks of view, which shows data from at on. What view has beyond the end of data changes nothing.
+// scanBlocks examines blocks of view, which holds data from offset at. Bytes of view beyond the end of data do not
+// affect the result.
 func (p *pass) scanBlocks(view []byte, at, blocks int, data []byte, anchor, seen int, h *Hits) {
 	for done := 0; done < blocks; done += vector.BlocksMax {
 		for some := p.lookAll(view[done*blockSize:], min(blocks-done, vector.BlocksMax), &h.blocks); some != 0; {
@@ -62,7 +64,7 @@ func (p *pass) verifyEnd(data []byte, at, anchor, seen int, h *Hits) {
 	}
 }
 
-// lookAll is lookPlain by many windows at once, where the processor can.
+// lookAll is lookPlain with SIMD, if the processor supports it.
 func (p *pass) lookAll(data []byte, blocks int, hits *[vector.BlocksMax]uint16) (some uint64) {
 	if !vector.There {
 		return p.lookPlain(data, blocks, hits)
@@ -70,8 +72,9 @@ func (p *pass) lookAll(data []byte, blocks int, hits *[vector.BlocksMax]uint16) 
 	return vector.Look(data, blocks, p.bits, p.mask, uint32(p.shift), p.stride, hits)
 }
 
-// lookPlain sets a bit of some for each block that has windows whose bits are set, the highest for the first block. The block's hits have a bit for each such
-// window: the lower eight for the positions that are multiples of four, the next eight for those two bytes behind. The vectors are tested against it.
+// lookPlain sets a bit of some for each block with a window that passes the bit table; the highest bit is for the first
+// block. The block's entry in hits has a bit for each such window: the lower eight for the positions that are multiples
+// of four, and the next eight for those two bytes later. The SIMD versions are tested against it.
 func (p *pass) lookPlain(data []byte, blocks int, hits *[vector.BlocksMax]uint16) (some uint64) {
 	for i := range blocks {
 		block := data[i*blockSize:]
@@ -86,7 +89,7 @@ func (p *pass) lookPlain(data []byte, blocks int, hits *[vector.BlocksMax]uint16
 	return some
 }
 
-// look gives a bit for each of the eight windows of a block.
+// look returns a bit for each of the eight windows of a block.
 func (p *pass) look(block *[blockSize]byte) (hits uint32) {
 	table, mask, shift := p.bits, p.mask, p.shift
 	for at := blockSize - 4; at >= 0; at -= 4 {
@@ -96,7 +99,8 @@ func (p *pass) look(block *[blockSize]byte) (hits uint32) {
 	return hits
 }
 
-// bitPositions gives the word of a bit table and the two bits in it that stand for a key. One fetch has both, and far fewer windows find two set by chance than one.
+// bitPositions returns the word of a bit table and the two bits in it that represent a key. One load fetches both, and
+// two bits give far fewer false positives than one.
 func bitPositions(key uint32, shift uint) (word, a, b uint32) {
 	h := key * hashFactor >> (shift & 31)
 	return h >> 10, h >> 5 & 31, h & 31
@@ -115,7 +119,7 @@ func (p *pass) verify(data []byte, at, anchor, seen int, key uint32, h *Hits) {
 
 func (p *pass) compare(data []byte, at, anchor, seen int, key uint32, h *Hits) {
 	if mark := key * markFactor >> p.markShift; p.marks[mark>>6]>>(mark&63)&1 == 0 {
-		return // most windows that set a bit of the first table by chance end here, without a look at slots
+		return // most false positives of the first table end here, without touching slots
 	}
 	i := p.homeSlot(key)
 	for p.slots[i].start != 0 && p.slots[i].key != key {
@@ -146,13 +150,14 @@ func (p *pass) compare(data []byte, at, anchor, seen int, key uint32, h *Hits) {
 	}
 }
 
-// witnessMissing tells that the witness of a window at data[at] is not there, and so neither is its needle.
+// witnessMissing reports whether the witness of a window at data[at] is absent, which rules out its needle.
 func (w *window) witnessMissing(data []byte, at int) bool {
 	at += int(w.witnessAt)
 	return w.witness != 0 && (at < 0 || at+4 > len(data) || binary.LittleEndian.Uint32(data[at:])|foldBits != w.witness)
 }
 
-// matchNeedle compares the needle of a window at data[at], and tells whether its patterns are among the hits now.
+// matchNeedle compares the needle of a window at data[at], and reports whether its patterns are among the hits
+// afterwards.
 func (l *literals) matchNeedle(w *window, data []byte, at, anchor, seen int, h *Hits) bool {
 	n := &l.needles[w.needle&^lastWindow]
 	ids := l.ids[n.ids : n.ids+n.count]
@@ -169,7 +174,7 @@ func (l *literals) matchNeedle(w *window, data []byte, at, anchor, seen int, h *
 	return true
 }
 
-// occursAt tells whether a needle lies at from.
+// occursAt reports whether a needle occurs at from, within its bounds.
 func (l *literals) occursAt(n *packedNeedle, data []byte, from, anchor, seen int) bool {
 	to := from + int(n.size)
 	if from < 0 || to > len(data) || to <= seen || from-anchor < int(n.from) && (n.from > 0 || n.to != noBound) || to-anchor > int(n.to) {

@@ -18,31 +18,31 @@ type pattern struct {
 	id uint32
 }
 
-// needle is what is searched; patterns that ask for the same are one.
+// needle is the text and range to search for. Equal patterns share one.
 type needle struct {
 	lower    string
-	from, to int32 // the occurrences that count lie in [from, to) of the buffer
-	common   bool  // its best windows of four, four apart, are common in traffic
+	from, to int32 // only occurrences within [from, to) of the buffer count
+	common   bool  // its best four-byte windows at stride four are common in traffic
 }
 
-// noBound is the end of an area without end.
+// noBound is the end of an unbounded range.
 const noBound = math.MaxInt32
 
-// Add registers a pattern under an identifier; many patterns may share one. Empty patterns are ignored: they say nothing.
+// Add registers a pattern under an identifier, which many patterns may share. Empty patterns are ignored.
 func (b *Builder) Add(text []byte, id uint32) { b.AddWithin(text, id, 0, 0) }
 
-// AddWithin registers a pattern of which only occurrences count that lie wholly within the bytes from … to-1 of the buffer, or of what is new of a
-// chunk; to 0 means no bound. A pattern that cannot lie there is ignored.
+// AddWithin registers a pattern that counts only if it occurs entirely within bytes from to to-1 of the buffer, or of
+// the new part of a chunk. A to of 0 means no bound. A pattern that cannot fit there is ignored.
 func (b *Builder) AddWithin(text []byte, id uint32, from, to int) {
 	if p, ok := Prepare(text, id, from, to); ok {
 		b.AddPrepared(p)
 	}
 }
 
-// Pattern is a pattern made ready for any number of tables, which share its bytes.
+// Pattern is a pattern prepared for any number of tables, which share its bytes.
 type Pattern struct{ p pattern }
 
-// Prepare makes the pattern that AddWithin registers; ok is false for one that cannot lie where it is asked for.
+// Prepare returns the pattern that AddWithin would register. ok is false if it cannot fit in the given range.
 func Prepare(text []byte, id uint32, from, to int) (p Pattern, ok bool) {
 	if to <= 0 || to > noBound {
 		to = noBound
@@ -71,19 +71,19 @@ func (b *Builder) Len() int { return len(b.patterns) }
 
 // Table is a compiled set of patterns.
 type Table struct {
-	zones   []zone // by where their patterns must have ended, farthest first
+	zones   []zone // by where their patterns must end, farthest first
 	size    int
-	longest int // pattern
+	longest int // length of the longest pattern
 }
 
-// zone is the patterns that must lie in the first limit bytes.
+// zone holds the patterns that must occur within the first limit bytes.
 type zone struct {
 	limit   int
 	bounded bool
 	singles []single
 	teddy   *teddy
 	passes  []pass
-	accel   *accelerator // does the work of all three where it is there
+	accel   *accelerator // if set, replaces the three fields above
 }
 
 // single is a pattern of one byte.
@@ -96,16 +96,16 @@ type single struct {
 // Len is the number of patterns.
 func (t *Table) Len() int { return t.size }
 
-// zoneLimits part the patterns by where they must have ended; the last takes those without bound. Never written.
+// zoneLimits partition the patterns by where they must end. The last zone takes the unbounded ones. It is read-only.
 var zoneLimits = [...]int32{24, 96, 512, noBound}
 
 // Build compiles the patterns.
 func (b *Builder) Build() *Table { return b.BuildShared(nil) }
 
-// BuildShared is Build with the parts that a cache has already.
+// BuildShared is like Build, but reuses the passes that are in the cache.
 func (b *Builder) BuildShared(c *Cache) *Table {
 	t := &Table{size: len(b.patterns)}
-	var ends [len(zoneLimits) + 1]int // of each zone's patterns in sorted, behind a zero
+	var ends [len(zoneLimits) + 1]int // end of each zone's patterns in sorted, after a leading zero
 	sorted := make([]pattern, 0, len(b.patterns))
 	low := int32(0)
 	for i, limit := range zoneLimits {
@@ -141,7 +141,8 @@ func (b *Builder) BuildShared(c *Cache) *Table {
 	return t
 }
 
-// fastTeddy makes a teddy of the patterns that are longer than a byte, or nil if it would not be the fastest way.
+// fastTeddy builds a teddy for the patterns that are longer than a byte. It returns nil if that would not be the
+// fastest method.
 func fastTeddy(patterns []pattern) *teddy {
 	if !vector.FastTeddy || len(patterns) > teddyMax {
 		return nil
@@ -151,7 +152,7 @@ func fastTeddy(patterns []pattern) *teddy {
 
 func isSingle(p pattern) bool { return len(p.lower) == 1 }
 
-// isShort tells that a pattern does not suit a stride of four.
+// isShort reports whether a pattern is unsuitable for a stride of four.
 func isShort(p pattern) bool { return len(p.lower) < longMin || p.common }
 
 // filter copies the patterns for which keep holds.
@@ -171,7 +172,8 @@ func filter(patterns []pattern, keep func(pattern) bool) []pattern {
 	return list
 }
 
-// buildZone overwrites group. few, unless nil, finds all its patterns that are longer than a byte.
+// buildZone builds the zone for group, which it overwrites. few, unless nil, finds all its patterns that are longer
+// than a byte.
 func buildZone(group []pattern, few *teddy, c *Cache) zone {
 	z := zone{teddy: few, accel: newAccelerator(group)}
 	for _, p := range group {
@@ -196,7 +198,7 @@ func buildZone(group []pattern, few *teddy, c *Cache) zone {
 	return z
 }
 
-// splitMin is how far a zone must reach for a second, cheaper pass to pay for its call.
+// splitMin is the zone size from which a second, cheaper pass is worth its call overhead.
 const splitMin = 100
 
 // Scan adds the identifiers of all patterns that occur in data.
@@ -206,11 +208,11 @@ func (t *Table) Scan(data []byte, h *Hits) { t.scan(data, 0, 0, h) }
 // count from the beginning of data.
 func (t *Table) ScanNew(data []byte, seen int, h *Hits) { t.scan(data, seen, 0, h) }
 
-// ScanChunk is ScanNew for a piece of a stream whose first seen bytes are a look-back: bounds count from behind them, and a pattern with a bound must not
-// begin in them.
+// ScanChunk is like ScanNew, for a piece of a stream whose first seen bytes are a look-back. Bounds count from the end
+// of the look-back, and a bounded pattern must not begin in it.
 func (t *Table) ScanChunk(data []byte, seen int, h *Hits) { t.scan(data, seen, seen, h) }
 
-// scan looks at data with bounds counted from anchor.
+// scan scans data with bounds counted from anchor.
 func (t *Table) scan(data []byte, seen, anchor int, h *Hits) {
 	for i := range t.zones {
 		z := &t.zones[i]
@@ -229,7 +231,7 @@ func (t *Table) scan(data []byte, seen, anchor int, h *Hits) {
 	}
 }
 
-// scan looks at data; bounds count from anchor in it, which may lie before its start.
+// scan scans data with bounds counted from the offset anchor, which may be negative.
 func (z *zone) scan(data []byte, anchor, seen int, h *Hits) {
 	if z.accel != nil && z.accel.scan(data, anchor, seen, h) {
 		return

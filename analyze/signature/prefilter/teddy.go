@@ -7,8 +7,9 @@ import (
 	"fengsui/analyze/signature/prefilter/vector"
 )
 
-// teddy finds a few patterns by Hyperscan's Teddy method: shuffles look the nibbles of four bytes up in registers, at 32 positions at once. The needles
-// share eight buckets, and a bucket admits any mix of its needles' nibbles, so the method fails as the needles grow in number.
+// teddy finds a few patterns by Hyperscan's Teddy method: shuffles look up the nibbles of four bytes in registers, at
+// 32 positions at once. The needles share eight buckets, and a bucket admits any mix of its needles' nibbles, so the
+// method degrades as the number of needles grows.
 type teddy struct {
 	masks   vector.Masks
 	members [teddyBuckets]uint64 // a bit for each needle
@@ -19,16 +20,16 @@ type teddy struct {
 const (
 	teddyBuckets = 8
 	teddyWindow  = 4
-	// teddyMax is how many patterns are worth a try; at most 64.
+	// teddyMax is the largest number of patterns for which Teddy is tried. It must not exceed 64.
 	teddyMax = 48
-	// maxTeddyFrequency is the estimated share of positions admitted beyond which hashed windows are faster.
+	// maxTeddyFrequency is the estimated fraction of admitted positions above which hashed windows are faster.
 	maxTeddyFrequency = 2e-3
 )
 
-// nibbles are the values that a bucket admits of each byte's low and high nibble, a bit each.
+// nibbles holds, as bit sets, the values that a bucket admits for each byte's low and high nibble.
 type nibbles [teddyWindow]struct{ low, high uint16 }
 
-// with adds a needle's window. Behind a short needle any byte is admitted.
+// with returns n with a needle's window added. Past the end of a short needle, any byte is admitted.
 func (n nibbles) with(window string) nibbles {
 	for i := range n {
 		if i >= len(window) {
@@ -45,10 +46,11 @@ func (n nibbles) with(window string) nibbles {
 	return n
 }
 
-// zeroRunFrequency is what it costs to admit a run of zeros, which traffic has far more of than the rarity of single bytes says.
+// zeroRunFrequency is the cost of admitting a run of zeros, which is far more common in traffic than the rarity of
+// single bytes suggests.
 const zeroRunFrequency = 1e-3
 
-// frequency estimates the share of positions that are admitted.
+// frequency estimates the fraction of positions that are admitted.
 func (n *nibbles) frequency() float64 {
 	all, zeros := 1.0, uint16(1)
 	for _, b := range n {
@@ -67,7 +69,7 @@ func (n *nibbles) frequency() float64 {
 	return all + float64(zeros)*zeroRunFrequency
 }
 
-// rarestWindow is where the four bytes of a needle begin that traffic shows least.
+// rarestWindow returns the offset of the four bytes of a needle that are rarest in traffic.
 func rarestWindow(lower string) (at int) {
 	best := 2.0
 	for i := 0; i+teddyWindow <= len(lower); i++ {
@@ -78,7 +80,7 @@ func rarestWindow(lower string) (at int) {
 	return at
 }
 
-// newTeddy returns nil if the patterns are none, too many or too common.
+// newTeddy returns nil if there are no patterns, or if they are too many or too common.
 func newTeddy(patterns []pattern) *teddy {
 	if len(patterns) == 0 || len(patterns) > teddyMax {
 		return nil
@@ -117,7 +119,7 @@ func newTeddy(patterns []pattern) *teddy {
 	return t
 }
 
-// scan looks at every position of data. If the last block cannot be read where it is, it is looked at in a copy.
+// scan examines every position of data. If the last block cannot be read in place, it is copied first.
 func (t *teddy) scan(data []byte, anchor, seen int, h *Hits) {
 	if len(data) == 0 {
 		return
@@ -135,7 +137,8 @@ func (t *teddy) scan(data []byte, anchor, seen int, h *Hits) {
 	t.scanBlocks(tail[:], fullBlocks*blockSize, blocks-fullBlocks, data, anchor, seen, found, h)
 }
 
-// scanBlocks looks at blocks of view, which shows data from at on. found has a bit for each needle that need not be compared again.
+// scanBlocks examines blocks of view, which holds data from offset at. found has a bit for each needle that need not be
+// compared again.
 func (t *teddy) scanBlocks(view []byte, at, blocks int, data []byte, anchor, seen int, found uint64, h *Hits) uint64 {
 	var buckets [blockSize]byte
 	for block := 0; block < blocks; block++ {
@@ -149,7 +152,7 @@ func (t *teddy) scanBlocks(view []byte, at, blocks int, data []byte, anchor, see
 			}
 			for needles &^= found; needles != 0; needles &= needles - 1 {
 				n := bits.TrailingZeros64(needles)
-				if from+teddyWindow <= len(data) { // what lies beyond data must not change the count
+				if from+teddyWindow <= len(data) { // bytes beyond data must not affect the count
 					h.Tried++
 				}
 				if w := &t.windows[n]; !w.witnessMissing(data, from) && t.matchNeedle(w, data, from, anchor, seen, h) {
