@@ -1,10 +1,12 @@
-// Package vector looks many windows of four bytes up in a table of bits at once: eight by AVX2, four by NEON. It stands apart from prefilter because Go allows no assembly in a
-// package that calls C, which prefilter does when built with the tag hyperscan.
+// Package vector looks up many four-byte windows in a bit table at once: eight with AVX2, four with NEON. It is
+// separate from prefilter because Go allows no assembly in a package that uses cgo, which prefilter does with the build
+// tag hyperscan.
 //
 // Teddy is the shuffle search for a few patterns, with AVX2 only.
 //
-// What Skip finds is told by prefilter's plain form of it, which does the work where there are no vectors; the tests of prefilter hold both to the same results.
+// The plain Go implementation in prefilter defines the results of Skip, and is used where there is no SIMD. The tests
+// of prefilter check that both agree.
 package vector
 
-// BlocksMax is how many blocks Look takes at once.
+// BlocksMax is the maximum number of blocks for one call of Look.
 const BlocksMax = 64

@@ -2,8 +2,9 @@
 
 package vector
 
-// Look looks at 1 to BlocksMax blocks of 32 bytes, which with two bytes more must be Readable. It sets a bit of some for each block that has windows whose two
-// bits are set in table, the highest for the first block, and writes that block's hits.
+// Look examines 1 to BlocksMax blocks of 32 bytes, which must be Readable with two extra bytes. For each block with a
+// window whose two bits are set in table, it sets a bit of some (the highest for the first block) and writes that
+// block's hits.
 func Look(data []byte, blocks int, table []uint32, mask, shift uint32, stride int, hits *[BlocksMax]uint16) (some uint64) {
 	for done := 0; done < blocks; done++ {
 		skipped, found := Skip(data[done*32:], blocks-done, table, mask, shift, stride)
@@ -15,5 +16,5 @@ func Look(data []byte, blocks int, table []uint32, mask, shift uint32, stride in
 	return some
 }
 
-// Readable tells whether Look may read n bytes from the start of data.
+// Readable reports whether Look may read n bytes from the start of data.
 func Readable(data []byte, n int) bool { return n <= len(data) }

@@ -2,7 +2,7 @@
 
 package vector
 
-// There tells whether Skip can be used on this machine.
+// There reports whether Skip can be used on this machine.
 const There = false
 
 // Skip is never called here.

@@ -2,13 +2,13 @@ package vector
 
 import "unsafe"
 
-// FastTeddy tells whether Teddy uses vectors on this machine. Never written.
+// FastTeddy reports whether Teddy uses SIMD on this machine. It is read-only.
 var FastTeddy = There
 
 //go:noescape
 func teddyAVX2(data *byte, blocks int, masks *Masks, buckets *[32]byte) (skipped int, hits uint32)
 
-// Teddy is TeddyPlain for one block or more, which with three bytes more must be Readable.
+// Teddy is like TeddyPlain, for at least one block. The blocks must be Readable with three extra bytes.
 func Teddy(data []byte, blocks int, masks *Masks, buckets *[32]byte) (skipped int, hits uint32) {
 	if !FastTeddy {
 		return TeddyPlain(data, blocks, masks, buckets)

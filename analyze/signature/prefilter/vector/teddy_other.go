@@ -2,7 +2,7 @@
 
 package vector
 
-// FastTeddy tells whether Teddy uses vectors on this machine.
+// FastTeddy reports whether Teddy uses SIMD on this machine.
 const FastTeddy = false
 
 // Teddy is TeddyPlain.
