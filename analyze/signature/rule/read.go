@@ -204,7 +204,7 @@ func (r *reader) option(at, stop int) (Option, *Problem) {
 		return option, r.problem(at, "", "option without a name")
 	}
 	for i := 0; i < len(option.Name); i++ {
-		if !nameByte(option.Name[i]) {
+		if !isNameByte(option.Name[i]) {
 			return option, r.problem(at+i, option.Name, "option name has a character that no keyword has")
 		}
 	}
@@ -217,6 +217,6 @@ func (r *reader) option(at, stop int) (Option, *Problem) {
 	return option, nil
 }
 
-func nameByte(c byte) bool {
+func isNameByte(c byte) bool {
 	return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '_' || c == '-' || c == '.'
 }
