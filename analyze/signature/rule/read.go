@@ -4,13 +4,14 @@ import (
 	"strings"
 )
 
-// ruleBytesMax is the longest logical line read; Suricata's own limit is 8192, rule sets in the field stay below 6000.
+// ruleBytesMax is the longest logical line that is read. Suricata's own limit is 8192, and real-world rules stay below
+// 6000.
 const ruleBytesMax = 64 << 10
 
 // optionsMax bounds the options of one rule.
 const optionsMax = 1024
 
-// Read calls rule for every rule in text and problem for every line that is none, in order of lines.
+// Read calls rule for every rule in text and problem for every line that is not a valid rule, in line order.
 func Read(file, text string, rule func(*Rule), problem func(*Problem)) {
 	r := &reader{file: file, text: text}
 	for r.next() {
@@ -23,7 +24,7 @@ func Read(file, text string, rule func(*Rule), problem func(*Problem)) {
 	}
 }
 
-// piece is where a part of the logical line came from.
+// piece records the file position of a part of the logical line.
 type piece struct {
 	at     int // offset in the logical line
 	line   int
@@ -46,7 +47,7 @@ func (r *reader) next() bool {
 		for {
 			var line string
 			line, r.text, _ = strings.Cut(r.text, "\n")
-			line = strings.TrimPrefix(line, "\ufeff") // also where files were joined
+			line = strings.TrimPrefix(line, "\ufeff") // also in the middle, where files were concatenated
 			r.line++
 			r.pieces = append(r.pieces, piece{at: joined.Len(), line: r.line, column: 1})
 			line = strings.TrimRight(line, " \t\r\f\v")
@@ -138,7 +139,7 @@ func (r *reader) parse() (*Rule, *Problem) {
 	return out, nil
 }
 
-// headerWord finds the next word; blanks inside brackets belong to the word, and an opening parenthesis ends it.
+// headerWord finds the next word. Blanks inside brackets belong to the word, and an opening parenthesis ends it.
 func headerWord(s string, at int) (start, end int, ok bool) {
 	start = skipBlanks(s, at)
 	depth := 0

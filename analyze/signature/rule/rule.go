@@ -21,7 +21,8 @@ type Word struct {
 	Pos  Pos
 }
 
-// Option is one "name:value;" of the option list. Value has the blanks round it removed and keeps quotes and escapes as written.
+// Option is one "name:value;" of the option list. Value has its surrounding blanks removed, and keeps quotes and
+// escapes as written.
 type Option struct {
 	Name     string
 	Value    string
@@ -64,7 +65,7 @@ func (r *Rule) First(name string) (string, bool) {
 	return "", false
 }
 
-// Problem says why a piece of rule text is not a rule. SID is "" when the text has none that can be read.
+// Problem explains why a piece of text is not a valid rule. SID is "" if the text has no readable sid.
 type Problem struct {
 	Pos     Pos
 	SID     string
@@ -75,7 +76,7 @@ type Problem struct {
 // Error is "file:line:column: reason".
 func (p *Problem) Error() string { return p.Pos.String() + ": " + p.Reason }
 
-// Unquote removes the double quotes round a value, if both are there.
+// Unquote removes the double quotes around a value, if both are present.
 func Unquote(s string) string {
 	if len(s) >= 2 && s[0] == '"' && s[len(s)-1] == '"' {
 		return s[1 : len(s)-1]
