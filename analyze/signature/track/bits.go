@@ -22,40 +22,40 @@ func PairKey(name uint32, a, b netip.Addr) BitKey {
 
 // Bits are the xbits and hostbits. The zero value is ready.
 type Bits struct {
-	mu   sync.Mutex
-	ends table[BitKey, end]
+	mu       sync.Mutex
+	expiries table[BitKey, expiry]
 }
 
-// end is when a bit runs out.
-type end time.Time
+// expiry is when a bit runs out.
+type expiry time.Time
 
-func (e end) over(now time.Time) bool { return now.After(time.Time(e)) }
+func (e expiry) expired(now time.Time) bool { return now.After(time.Time(e)) }
 
 // Set sets a bit until now + expire.
 func (b *Bits) Set(key BitKey, now time.Time, expire time.Duration) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.ends.put(key, end(now.Add(expire)), now)
+	b.expiries.put(key, expiry(now.Add(expire)), now)
 }
 
 // Unset clears a bit.
 func (b *Bits) Unset(key BitKey) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.ends.drop(key)
+	b.expiries.drop(key)
 }
 
 // Has tells whether a bit is set.
 func (b *Bits) Has(key BitKey, now time.Time) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	e, ok := b.ends.get(key)
-	return ok && !e.over(now)
+	e, ok := b.expiries.get(key)
+	return ok && !e.expired(now)
 }
 
 // Lost is how many bits were forgotten before their time because there were too many.
 func (b *Bits) Lost() uint64 {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.ends.lost
+	return b.expiries.lost
 }

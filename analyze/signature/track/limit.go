@@ -21,11 +21,11 @@ func (r *Rate) Len() int {
 }
 
 // Limit sets how many entries are held. Call it before the first use.
-func (b *Bits) Limit(entries int) { b.ends.limit = entries }
+func (b *Bits) Limit(entries int) { b.expiries.limit = entries }
 
 // Len is how many entries are held.
 func (b *Bits) Len() int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.ends.len()
+	return b.expiries.len()
 }

@@ -10,14 +10,14 @@ const entriesMax = 1 << 18
 
 // table is a bounded map in two halves. What is written goes into the young half; when that is full the old one is emptied and they change
 // places. So no write walks the table, and what has not been written for longest goes first.
-type table[K comparable, V ending] struct {
+type table[K comparable, V expirer] struct {
 	young, old map[K]V
 	limit      int    // 0: entriesMax
 	lost       uint64 // entries that went before their time
 }
 
-// ending is an entry that means nothing once its time is over.
-type ending interface{ over(now time.Time) bool }
+// expirer is an entry that means nothing once its time is over.
+type expirer interface{ expired(now time.Time) bool }
 
 func (t *table[K, V]) get(key K) (V, bool) {
 	if v, ok := t.young[key]; ok {
@@ -30,7 +30,7 @@ func (t *table[K, V]) get(key K) (V, bool) {
 func (t *table[K, V]) put(key K, value V, now time.Time) {
 	if len(t.young) >= cmp.Or(t.limit, entriesMax)/2 {
 		if _, ok := t.young[key]; !ok {
-			t.turn(now)
+			t.rotate(now)
 		}
 	}
 	if t.young == nil {
@@ -40,10 +40,10 @@ func (t *table[K, V]) put(key K, value V, now time.Time) {
 	delete(t.old, key)
 }
 
-// turn makes room. It looks at each entry once in its life, so a write costs the same on average however full the table is.
-func (t *table[K, V]) turn(now time.Time) {
+// rotate makes room. It looks at each entry once in its life, so a write costs the same on average however full the table is.
+func (t *table[K, V]) rotate(now time.Time) {
 	for _, v := range t.old {
-		if !v.over(now) {
+		if !v.expired(now) {
 			t.lost++
 		}
 	}

@@ -73,12 +73,12 @@ type count struct {
 	next  uint32 // backoff: the count that alerts next
 }
 
-func (c count) over(now time.Time) bool { return now.After(c.end) || setBack(c.start, now) }
+func (c count) expired(now time.Time) bool { return now.After(c.end) || clockWasSetBack(c.start, now) }
 
 // setBackMin is how far time must have gone back to be a clock that was set: packets of one capture may change places.
 const setBackMin = 10 * time.Second
 
-func setBack(start, now time.Time) bool { return start.Sub(now) > setBackMin }
+func clockWasSetBack(start, now time.Time) bool { return start.Sub(now) > setBackMin }
 
 // Thresholds counts matches. The zero value is ready.
 type Thresholds struct {
@@ -101,7 +101,7 @@ func (t *Thresholds) Pass(spec *Spec, key Key, now time.Time) bool {
 	if spec.Kind == Backoff {
 		return t.backoff(spec, key, c, now)
 	}
-	if !ok || c.over(now) {
+	if !ok || c.expired(now) {
 		c = count{start: now, end: now.Add(spec.Window)}
 	}
 	c.n++
@@ -123,8 +123,8 @@ func (t *Thresholds) Pass(spec *Spec, key Key, now time.Time) bool {
 	return pass
 }
 
-// certainFor is how long a window must still last for its outcome to be settled: packets may change places a little.
-const certainFor = time.Second
+// minSettledRemaining is how long a window must still last for its outcome to be settled: packets may change places a little.
+const minSettledRemaining = time.Second
 
 // Settled tells the outcome of Pass where counting this match, or matches before it that are still to come, cannot change it or any later one in the window: a
 // limit that has been reached, a filter that has been passed. ok is false where it could.
@@ -132,7 +132,7 @@ func (t *Thresholds) Settled(spec *Spec, key Key, now time.Time) (pass, ok bool)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	c, known := t.counts.get(key)
-	if !known || c.over(now) || c.end.Sub(now) < certainFor {
+	if !known || c.expired(now) || c.end.Sub(now) < minSettledRemaining {
 		return false, false
 	}
 	switch spec.Kind {
@@ -169,8 +169,8 @@ type rateCount struct {
 	n                 uint32
 }
 
-func (c rateCount) over(now time.Time) bool {
-	return now.After(c.end) && now.After(c.until) || setBack(c.start, now)
+func (c rateCount) expired(now time.Time) bool {
+	return now.After(c.end) && now.After(c.until) || clockWasSetBack(c.start, now)
 }
 
 // Lost is how many counts were forgotten before their time because there were too many.
@@ -185,7 +185,7 @@ func (r *Rate) Over(spec *Spec, timeout time.Duration, key Key, now time.Time) b
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	c, ok := r.counts.get(key)
-	if ok && setBack(c.start, now) {
+	if ok && clockWasSetBack(c.start, now) {
 		c = rateCount{}
 	}
 	if !c.until.IsZero() && !now.After(c.until) {

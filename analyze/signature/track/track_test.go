@@ -114,8 +114,8 @@ func TestFullTable(t *testing.T) {
 		b.Set(key(i), now, time.Hour)
 		b.Set(key(7), now, time.Hour) // in use all the time
 	}
-	if b.ends.len() > entriesMax {
-		t.Errorf("%d entries", b.ends.len())
+	if b.expiries.len() > entriesMax {
+		t.Errorf("%d entries", b.expiries.len())
 	}
 	if !b.Has(key(entriesMax+extra-1), now) || !b.Has(key(entriesMax/2+extra), now) || !b.Has(key(7), now) || b.Has(key(8), now) {
 		t.Error("the wrong bits were forgotten")
