@@ -6,13 +6,13 @@ import (
 	"time"
 )
 
-// BitKey names one bit: a host (B is zero) or a pair of hosts.
+// BitKey identifies one bit of a host (B is zero) or of a pair of hosts.
 type BitKey struct {
 	Name uint32
 	A, B netip.Addr
 }
 
-// PairKey is the bit of two hosts, whichever of them is first.
+// PairKey returns the key of a bit of two hosts, regardless of their order.
 func PairKey(name uint32, a, b netip.Addr) BitKey {
 	if b.Less(a) {
 		a, b = b, a
@@ -20,13 +20,13 @@ func PairKey(name uint32, a, b netip.Addr) BitKey {
 	return BitKey{Name: name, A: a, B: b}
 }
 
-// Bits are the xbits and hostbits. The zero value is ready.
+// Bits holds the xbits and hostbits. The zero value is ready to use.
 type Bits struct {
 	mu       sync.Mutex
 	expiries table[BitKey, expiry]
 }
 
-// expiry is when a bit runs out.
+// expiry is the time at which a bit expires.
 type expiry time.Time
 
 func (e expiry) expired(now time.Time) bool { return now.After(time.Time(e)) }
@@ -45,7 +45,7 @@ func (b *Bits) Unset(key BitKey) {
 	b.expiries.drop(key)
 }
 
-// Has tells whether a bit is set.
+// Has reports whether a bit is set.
 func (b *Bits) Has(key BitKey, now time.Time) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -53,7 +53,7 @@ func (b *Bits) Has(key BitKey, now time.Time) bool {
 	return ok && !e.expired(now)
 }
 
-// Lost is how many bits were forgotten before their time because there were too many.
+// Lost returns how many bits were evicted before they expired.
 func (b *Bits) Lost() uint64 {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -1,29 +1,29 @@
 package track
 
-// Limit sets how many entries are held. Call it before the first use.
+// Limit sets the maximum number of entries. Call it before the first use.
 func (t *Thresholds) Limit(entries int) { t.counts.limit = entries }
 
-// Len is how many entries are held.
+// Len returns the number of entries.
 func (t *Thresholds) Len() int {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.counts.len()
 }
 
-// Limit sets how many entries are held. Call it before the first use.
+// Limit sets the maximum number of entries. Call it before the first use.
 func (r *Rate) Limit(entries int) { r.counts.limit = entries }
 
-// Len is how many entries are held.
+// Len returns the number of entries.
 func (r *Rate) Len() int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.counts.len()
 }
 
-// Limit sets how many entries are held. Call it before the first use.
+// Limit sets the maximum number of entries. Call it before the first use.
 func (b *Bits) Limit(entries int) { b.expiries.limit = entries }
 
-// Len is how many entries are held.
+// Len returns the number of entries.
 func (b *Bits) Len() int {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -8,15 +8,16 @@ import (
 // entriesMax bounds each table by default.
 const entriesMax = 1 << 18
 
-// table is a bounded map in two halves. What is written goes into the young half; when that is full the old one is emptied and they change
-// places. So no write walks the table, and what has not been written for longest goes first.
+// table is a bounded map with two generations. Writes go to the young one. When that is full, the old one is cleared
+// and they swap roles. So an ordinary write never walks the table, and the least recently written entries are evicted
+// first.
 type table[K comparable, V expirer] struct {
 	young, old map[K]V
 	limit      int    // 0: entriesMax
-	lost       uint64 // entries that went before their time
+	lost       uint64 // entries evicted before they expired
 }
 
-// expirer is an entry that means nothing once its time is over.
+// expirer is an entry that expires.
 type expirer interface{ expired(now time.Time) bool }
 
 func (t *table[K, V]) get(key K) (V, bool) {
@@ -40,7 +41,8 @@ func (t *table[K, V]) put(key K, value V, now time.Time) {
 	delete(t.old, key)
 }
 
-// rotate makes room. It looks at each entry once in its life, so a write costs the same on average however full the table is.
+// rotate evicts the old generation. It visits each entry only once, so the amortized cost of a write does not depend on
+// how full the table is.
 func (t *table[K, V]) rotate(now time.Time) {
 	for _, v := range t.old {
 		if !v.expired(now) {

@@ -18,10 +18,10 @@ const (
 	Backoff
 )
 
-// By is what a threshold counts per.
+// By selects the key by which a threshold counts.
 type By uint8
 
-// What is counted separately.
+// Values of By.
 const (
 	BySource By = iota
 	ByDestination
@@ -39,7 +39,7 @@ type Spec struct {
 	Multiplier uint32 // backoff
 }
 
-// Key is whom a count belongs to.
+// Key identifies one counter.
 type Key struct {
 	GID, SID uint32
 	Index    uint8 // a rule may have several thresholds
@@ -55,7 +55,7 @@ func MakeKey(gid, sid uint32, index uint8, by By, src, dst netip.Addr, flow uint
 		k.A = src
 	case ByDestination:
 		k.A = dst
-	case ByBoth: // either way round
+	case ByBoth: // in either order
 		k.A, k.B = src, dst
 		if dst.Less(src) {
 			k.A, k.B = dst, src
@@ -75,25 +75,26 @@ type count struct {
 
 func (c count) expired(now time.Time) bool { return now.After(c.end) || clockWasSetBack(c.start, now) }
 
-// setBackMin is how far time must have gone back to be a clock that was set: packets of one capture may change places.
+// setBackMin is how far time must go back to count as a clock change. Smaller steps occur because the packets of a
+// capture may be reordered.
 const setBackMin = 10 * time.Second
 
 func clockWasSetBack(start, now time.Time) bool { return start.Sub(now) > setBackMin }
 
-// Thresholds counts matches. The zero value is ready.
+// Thresholds counts matches. The zero value is ready to use.
 type Thresholds struct {
 	mu     sync.Mutex
 	counts table[Key, count]
 }
 
-// Lost is how many counts were forgotten before their time because there were too many.
+// Lost returns how many counts were evicted before they expired.
 func (t *Thresholds) Lost() uint64 {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.counts.lost
 }
 
-// Pass counts one match and tells whether it may alert.
+// Pass counts one match and reports whether it may alert.
 func (t *Thresholds) Pass(spec *Spec, key Key, now time.Time) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -123,11 +124,13 @@ func (t *Thresholds) Pass(spec *Spec, key Key, now time.Time) bool {
 	return pass
 }
 
-// minSettledRemaining is how long a window must still last for its outcome to be settled: packets may change places a little.
+// minSettledRemaining is how long a window must still last for its outcome to count as settled, because packets may be
+// slightly reordered.
 const minSettledRemaining = time.Second
 
-// Settled tells the outcome of Pass where counting this match, or matches before it that are still to come, cannot change it or any later one in the window: a
-// limit that has been reached, a filter that has been passed. ok is false where it could.
+// Settled returns the outcome of Pass if counting this match, or earlier matches that are still to come, cannot change
+// it or any later outcome in the window. That is the case for a limit that has been reached and for a filter that has
+// been passed. Otherwise ok is false.
 func (t *Thresholds) Settled(spec *Spec, key Key, now time.Time) (pass, ok bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -158,7 +161,7 @@ func (t *Thresholds) backoff(spec *Spec, key Key, c count, now time.Time) bool {
 	return pass
 }
 
-// Rate counts for rate_filter and tells whether its new action is in force.
+// Rate counts matches for rate_filter and determines whether its new action is in force.
 type Rate struct {
 	mu     sync.Mutex
 	counts table[Key, rateCount]
@@ -173,14 +176,14 @@ func (c rateCount) expired(now time.Time) bool {
 	return now.After(c.end) && now.After(c.until) || clockWasSetBack(c.start, now)
 }
 
-// Lost is how many counts were forgotten before their time because there were too many.
+// Lost returns how many counts were evicted before they expired.
 func (r *Rate) Lost() uint64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.counts.lost
 }
 
-// Over counts one match and tells whether the rate has been exceeded, now or less than timeout ago.
+// Over counts one match and reports whether the rate has been exceeded, now or less than timeout ago.
 func (r *Rate) Over(spec *Spec, timeout time.Duration, key Key, now time.Time) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
