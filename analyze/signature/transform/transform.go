@@ -19,8 +19,8 @@ import (
 // Func transforms in.
 type Func func(dst, in []byte) []byte
 
-// plain are the transforms without argument. Never written.
-var plain = map[string]Func{
+// withoutArgument are the transforms without argument. Never written.
+var withoutArgument = map[string]Func{
 	"dotprefix":            dotPrefix,
 	"strip_whitespace":     stripWhitespace,
 	"compress_whitespace":  compressWhitespace,
@@ -40,12 +40,14 @@ var plain = map[string]Func{
 var withArgument = []string{"from_base64", "gunzip", "pcrexform", "xor", "zlib_deflate"}
 
 // Known tells whether name is a transform.
-func Known(name string) bool { return slices.Contains(withArgument, name) || plain[name] != nil }
+func Known(name string) bool {
+	return slices.Contains(withArgument, name) || withoutArgument[name] != nil
+}
 
 // Names lists the transforms.
 func Names() []string {
 	names := slices.Clone(withArgument)
-	for name := range plain {
+	for name := range withoutArgument {
 		names = append(names, name)
 	}
 	return names
@@ -65,7 +67,7 @@ func Parse(name, argument string, hasArgument bool) (Func, error) {
 	case "zlib_deflate":
 		return parseInflate(argument, openZlib)
 	}
-	f := plain[name]
+	f := withoutArgument[name]
 	if f == nil {
 		return nil, fmt.Errorf("%q is not a transform", name)
 	}
@@ -269,7 +271,7 @@ func parseBase64(argument string) (Func, error) {
 			if bytesMax > 0 {
 				data = data[:bytesMax]
 			}
-			if data = wholeBase64(data, mode); len(data) > 0 {
+			if data = decodableBase64Prefix(data, mode); len(data) > 0 {
 				dst = inspect.AppendBase64(dst, data, mode)
 			}
 		}
@@ -280,14 +282,14 @@ func parseBase64(argument string) (Func, error) {
 	}, nil
 }
 
-// wholeBase64 gives what of data decodes: nothing when one character is left over; in the mode of mail, which passes over others, only groups of four.
-func wholeBase64(data []byte, mode inspect.Base64Mode) []byte {
-	n, whole := 0, 0
+// decodableBase64Prefix gives what of data decodes: nothing when one character is left over; in the mode of mail, which passes over others, only groups of four.
+func decodableBase64Prefix(data []byte, mode inspect.Base64Mode) []byte {
+	n, groupsEnd := 0, 0
 	for i, c := range data {
 		switch {
 		case c >= 'A' && c <= 'Z', c >= 'a' && c <= 'z', c >= '0' && c <= '9', c == '+', c == '/', c == '=' && n > 0:
 			if n++; n%4 == 0 {
-				whole = i + 1
+				groupsEnd = i + 1
 			}
 		case mode == inspect.Base64RFC4648 || c == '=':
 			data = data[:i]
@@ -297,7 +299,7 @@ func wholeBase64(data []byte, mode inspect.Base64Mode) []byte {
 		}
 	}
 	if mode == inspect.Base64RFC2045 {
-		return data[:min(whole, len(data))]
+		return data[:min(groupsEnd, len(data))]
 	}
 	if n%4 == 1 {
 		return nil
