@@ -11,14 +11,15 @@ import (
 	"fengsui/analyze/signature/number"
 )
 
-// How many bytes decompression yields: when nothing is said, and at most. As in Suricata.
+// The default and maximum output sizes of decompression, as in Suricata.
 const (
 	inflatedDefault = 1024
 	inflatedMax     = 16 << 20
 )
 
-// parseInflate reads the argument of gunzip and zlib_deflate: nothing, or max-size N. What does not decompress gives nothing; what is cut off at the
-// limit, or damaged behind it, counts as far as it goes.
+// parseInflate parses the argument of gunzip and zlib_deflate, which is empty or max-size N. Input that does not
+// decompress gives no output. If the output is cut off at the limit, or the input is damaged later on, the part that
+// was decompressed is used.
 func parseInflate(argument string, open func(io.Reader) (io.ReadCloser, error)) (Func, error) {
 	limit := uint64(inflatedDefault)
 	if argument = strings.TrimSpace(argument); argument != "" {

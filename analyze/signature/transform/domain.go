@@ -7,7 +7,8 @@ import (
 	"golang.org/x/net/publicsuffix"
 )
 
-// suffixOf gives the public suffix of a host name, "" when the name has no dot. Of an address it is the last number, as for any name under no known suffix.
+// suffixOf returns the public suffix of a host name, or "" if the name has no dot. For an IP address it returns the
+// last number, as for any name without a known suffix.
 func suffixOf(name string) string {
 	dot := strings.LastIndexByte(name, '.')
 	if dot < 0 {
@@ -20,7 +21,8 @@ func suffixOf(name string) string {
 	return suffix
 }
 
-// domain gives the registered part of a host name, one label below its public suffix; nothing of a name that has none.
+// domain appends the registered domain of a host name, which is its public suffix and one more label. It appends
+// nothing if there is none.
 func domain(dst, in []byte) []byte {
 	name := string(in)
 	suffix := suffixOf(name)
@@ -31,5 +33,5 @@ func domain(dst, in []byte) []byte {
 	return append(dst, name[strings.LastIndexByte(above, '.')+1:]...)
 }
 
-// tld gives the public suffix of a host name ("com", "co.uk"); nothing of a name without a dot.
+// tld appends the public suffix of a host name ("com", "co.uk"). It appends nothing for a name without a dot.
 func tld(dst, in []byte) []byte { return append(dst, suffixOf(string(in))...) }

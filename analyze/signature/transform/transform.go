@@ -19,7 +19,7 @@ import (
 // Func transforms in.
 type Func func(dst, in []byte) []byte
 
-// withoutArgument are the transforms without argument. Never written.
+// withoutArgument holds the transforms that take no argument. It is read-only.
 var withoutArgument = map[string]Func{
 	"dotprefix":            dotPrefix,
 	"strip_whitespace":     stripWhitespace,
@@ -36,10 +36,10 @@ var withoutArgument = map[string]Func{
 	"tld":                  tld,
 }
 
-// withArgument are the transforms that take an argument. Never written.
+// withArgument lists the transforms that take an argument. It is read-only.
 var withArgument = []string{"from_base64", "gunzip", "pcrexform", "xor", "zlib_deflate"}
 
-// Known tells whether name is a transform.
+// Known reports whether name is a transform.
 func Known(name string) bool {
 	return slices.Contains(withArgument, name) || withoutArgument[name] != nil
 }
@@ -209,7 +209,8 @@ func parseXor(argument string) (Func, error) {
 	}, nil
 }
 
-// parsePcre gives the transform to what the first group of an expression captures (the whole match when it has none).
+// parsePcre returns a transform that outputs the first capture group of an expression, or the whole match if it has no
+// group.
 func parsePcre(argument string) (Func, error) {
 	argument = strings.TrimSpace(argument)
 	if len(argument) >= 2 && argument[0] == '"' && argument[len(argument)-1] == '"' {
@@ -275,14 +276,15 @@ func parseBase64(argument string) (Func, error) {
 				dst = inspect.AppendBase64(dst, data, mode)
 			}
 		}
-		if len(dst) == start { // what does not decode stays as it is, and what is not as long as asked
+		if len(dst) == start { // input that does not decode, or is too short for the requested range, is left unchanged
 			return append(dst, in...)
 		}
 		return dst
 	}, nil
 }
 
-// decodableBase64Prefix gives what of data decodes: nothing when one character is left over; in the mode of mail, which passes over others, only groups of four.
+// decodableBase64Prefix returns the part of data that decodes. That is nothing if one character is left over. In RFC
+// 2045 mode, which skips other characters, it is the complete groups of four.
 func decodableBase64Prefix(data []byte, mode inspect.Base64Mode) []byte {
 	n, groupsEnd := 0, 0
 	for i, c := range data {
