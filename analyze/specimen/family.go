@@ -11,8 +11,8 @@ import (
 
 // Distances of TLSH at which two files are the same but for details, and at which they are still akin.
 const (
-	twin = 30
-	Akin = 60
+	nearIdenticalDistance = 30
+	Akin                  = 60
 )
 
 // Files outside these sizes get no fuzzy hash: the small say too little, and large programs are mostly their runtime.
@@ -50,8 +50,8 @@ func Distance(a, b string) int {
 	return x.Diff(y)
 }
 
-// family names the one with the nearest member, if that is near enough.
-func (k *Knowledge) family(hash string) (name string, r Reason) {
+// nearestFamily names the one with the nearest member, if that is near enough.
+func (k *Knowledge) nearestFamily(hash string) (name string, r Reason) {
 	h, nearest := parseFuzzy(hash), Akin+1
 	if h == nil {
 		return "", r
@@ -61,14 +61,14 @@ func (k *Knowledge) family(hash string) (name string, r Reason) {
 			name, nearest = m.family, d
 		}
 	}
-	r = Reason{Trait: "family", Weight: suspiciousFrom, EN: fmt.Sprintf("Resembles %s (distance %d)", name, nearest), ZH: fmt.Sprintf("与 %s 家族相似（距离 %d）", name, nearest)}
-	if nearest <= twin {
-		r.Weight = maliciousFrom
+	r = Reason{Trait: "family", Weight: minSuspiciousScore, EN: fmt.Sprintf("Resembles %s (distance %d)", name, nearest), ZH: fmt.Sprintf("与 %s 家族相似（距离 %d）", name, nearest)}
+	if nearest <= nearIdenticalDistance {
+		r.Weight = minMaliciousScore
 	}
 	return name, r
 }
 
-type member struct {
+type familyMember struct {
 	family string
 	hash   *tlsh.Tlsh
 }

@@ -15,7 +15,7 @@ import (
 )
 
 //go:embed traits.yaml
-var shipped string
+var builtinTraits string
 
 const (
 	documentMax = 1 << 20
@@ -28,7 +28,7 @@ type Knowledge struct {
 	Families map[string][]string `yaml:"families"` // TLSH of known members, by name
 	Harmless []string            `yaml:"harmless"` // SHA-256 of files that a person has cleared
 
-	members []member
+	members []familyMember
 }
 
 // Trait is something that speaks against a part.
@@ -43,19 +43,19 @@ type Trait struct {
 	Words     [][]string `yaml:"words"`  // one of each list
 	Within    int        `yaml:"within"` // characters around the first; 0: anywhere
 
-	plain [][][]byte
+	normalizedWords [][][]byte
 }
 
 // Learn reads the shipped knowledge, then documents: a later trait takes the place of an earlier one of its ID.
 func Learn(documents ...string) (*Knowledge, error) {
 	k := &Knowledge{}
-	for _, text := range append([]string{shipped}, documents...) {
+	for _, text := range append([]string{builtinTraits}, documents...) {
 		if len(text) > documentMax {
 			return nil, errors.New("a document of traits has at most 1 MiB")
 		}
-		parsed, wrong := yamltext.Parse([]byte(text))
-		if wrong != nil {
-			return nil, fmt.Errorf("line %d, column %d: %s", wrong.Line, wrong.Column, wrong.Reason)
+		parsed, parseErr := yamltext.Parse([]byte(text))
+		if parseErr != nil {
+			return nil, fmt.Errorf("line %d, column %d: %s", parseErr.Line, parseErr.Column, parseErr.Reason)
 		}
 		for _, doc := range parsed.Docs {
 			var more Knowledge
@@ -98,7 +98,7 @@ func (k *Knowledge) add(more *Knowledge) error {
 			if h == nil {
 				return fmt.Errorf("family %s: %.80q is no TLSH; `fengsui file judge` prints a file's", family, text)
 			}
-			k.members = append(k.members, member{family, h})
+			k.members = append(k.members, familyMember{family, h})
 		}
 	}
 	for _, sum := range more.Harmless {
@@ -116,32 +116,32 @@ func (t *Trait) compile() error {
 		return errors.New("it needs an id, a weight of 1 to 100, and its reason in en and zh")
 	case len(t.Facts)+len(t.Words) == 0:
 		return errors.New("it would hold for every file: give it facts or words")
-	case !subset(t.In, dissect.Kinds()):
+	case !isSubset(t.In, dissect.Kinds()):
 		return fmt.Errorf("in is %v, want some of %v", t.In, dissect.Kinds())
-	case !subset(t.Facts, dissect.Facts()):
+	case !isSubset(t.Facts, dissect.Facts()):
 		return fmt.Errorf("facts are %v, want some of %v", t.Facts, dissect.Facts())
 	case t.Within < 0 || t.Within > 10_000:
 		return errors.New("within is 0 to 10000")
 	}
-	t.plain = make([][][]byte, len(t.Words))
+	t.normalizedWords = make([][][]byte, len(t.Words))
 	for i, list := range t.Words {
 		for _, word := range list {
-			w := plain([]byte(word))
+			w := normalizeScript([]byte(word))
 			if len(w) < 2 {
 				return fmt.Errorf("nothing is left of the word %q without spaces, quotes and joining signs", word)
 			}
-			t.plain[i] = append(t.plain[i], w)
+			t.normalizedWords[i] = append(t.normalizedWords[i], w)
 		}
 	}
 	return nil
 }
 
-func subset(some, all []string) bool {
+func isSubset(some, all []string) bool {
 	return !slices.ContainsFunc(some, func(s string) bool { return !slices.Contains(all, s) })
 }
 
-// plain undoes the cheap disguises of scripts: case, width, spaces, escapes, short comments, and strings that are cut up and joined again.
-func plain(text []byte) []byte {
+// normalizeScript undoes the cheap disguises of scripts: case, width, spaces, escapes, short comments, and strings that are cut up and joined again.
+func normalizeScript(text []byte) []byte {
 	out := make([]byte, 0, len(text))
 	quoted := false // the last that was no space
 	for i := 0; i < len(text); i++ {
@@ -172,10 +172,10 @@ func plain(text []byte) []byte {
 }
 
 func (k *Knowledge) reasons(p *dissect.Part) (list []Reason) {
-	text := plain(p.Text)
+	text := normalizeScript(p.Text)
 	for i := range k.Traits {
 		t := &k.Traits[i]
-		if len(t.In) > 0 && !slices.Contains(t.In, p.Kind) || !subset(t.Facts, p.Facts) {
+		if len(t.In) > 0 && !slices.Contains(t.In, p.Kind) || !isSubset(t.Facts, p.Facts) {
 			continue
 		}
 		if words, ok := t.find(text); ok {
@@ -187,18 +187,18 @@ func (k *Knowledge) reasons(p *dissect.Part) (list []Reason) {
 
 // find returns a word of each list, if the text has them close enough together.
 func (t *Trait) find(text []byte) ([]string, bool) {
-	words, ok := t.anywhere(text)
+	words, ok := t.findAnywhere(text)
 	if !ok || t.Within == 0 || len(words) == 0 {
 		return words, ok
 	}
-	for _, first := range t.plain[0] {
+	for _, first := range t.normalizedWords[0] {
 		for from := 0; from < len(text); from += 1 + t.Within/4 { // a text of nothing but that word costs eight passes, not thousands
 			at := bytes.Index(text[from:], first)
 			if at < 0 {
 				break
 			}
 			from += at
-			if words, ok := t.anywhere(text[max(0, from-t.Within):min(len(text), from+len(first)+t.Within)]); ok {
+			if words, ok := t.findAnywhere(text[max(0, from-t.Within):min(len(text), from+len(first)+t.Within)]); ok {
 				return words, true
 			}
 		}
@@ -206,8 +206,8 @@ func (t *Trait) find(text []byte) ([]string, bool) {
 	return nil, false
 }
 
-func (t *Trait) anywhere(text []byte) (words []string, ok bool) {
-	for i, list := range t.plain {
+func (t *Trait) findAnywhere(text []byte) (words []string, ok bool) {
+	for i, list := range t.normalizedWords {
 		at := slices.IndexFunc(list, func(word []byte) bool { return bytes.Contains(text, word) })
 		if at < 0 {
 			return nil, false

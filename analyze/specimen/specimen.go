@@ -25,10 +25,10 @@ const (
 )
 
 const (
-	maliciousFrom  = 70
-	suspiciousFrom = 35
-	partsShown     = 100
-	nameMax        = 200
+	minMaliciousScore  = 70
+	minSuspiciousScore = 35
+	maxListedParts     = 100
+	nameMax            = 200
 )
 
 // Report is what was found in a file.
@@ -72,33 +72,33 @@ func (r *Report) Gravest() (gravest Reason) {
 	return gravest
 }
 
-// branch is a part with all that it holds.
-type branch struct {
+// subtree is a part with all that it holds.
+type subtree struct {
 	parts  []Part
-	way    []string // traits on its heaviest way
+	traits []string // traits on its heaviest way
 	score  int
 	family string
 	unread int
 }
 
-// Judge takes a file apart and weighs it.
-func (k *Knowledge) Judge(name string, data []byte) Report {
-	var open []branch // those whose holder is still being read
+// Analyze takes a file apart and weighs it.
+func (k *Knowledge) Analyze(name string, data []byte) Report {
+	var pending []subtree // those whose holder is still being read
 	count := 0
 	dissect.Walk(name, data, func(p *dissect.Part) {
 		count++
-		first := len(open)
-		for first > 0 && open[first-1].parts[0].Depth > p.Depth {
+		first := len(pending)
+		for first > 0 && pending[first-1].parts[0].Depth > p.Depth {
 			first--
 		}
-		open = append(open[:first], k.weigh(p, open[first:]))
+		pending = append(pending[:first], k.scorePart(p, pending[first:]))
 	})
-	all := open[0]
+	all := pending[0]
 	r := Report{Verdict: Clean, Score: min(all.score, 100), Family: all.family, Parts: all.parts, Count: count}
 	switch {
-	case r.Score >= maliciousFrom:
+	case r.Score >= minMaliciousScore:
 		r.Verdict = Malicious
-	case r.Score >= suspiciousFrom:
+	case r.Score >= minSuspiciousScore:
 		r.Verdict = Suspicious
 	case all.unread > 0:
 		r.Verdict = Unknown
@@ -118,27 +118,27 @@ func Describe(name string, data []byte) Part {
 	return Part{Name: shown, Size: len(data), SHA256: hex.EncodeToString(sum[:])}
 }
 
-func (k *Knowledge) weigh(p *dissect.Part, inner []branch) (b branch) {
+func (k *Knowledge) scorePart(p *dissect.Part, inner []subtree) (b subtree) {
 	part := Describe(p.Name, p.Data)
 	part.Depth, part.Type = p.Depth, Describe(p.Type[:min(len(p.Type), nameMax)], nil).Name
 	if slices.Contains(k.Harmless, part.SHA256) {
-		return branch{parts: []Part{part}}
+		return subtree{parts: []Part{part}}
 	}
-	slices.SortStableFunc(inner, func(a, b branch) int { return cmp.Or(b.score-a.score, b.unread-a.unread) })
+	slices.SortStableFunc(inner, func(a, b subtree) int { return cmp.Or(b.score-a.score, b.unread-a.unread) })
 	if len(inner) > 0 {
-		b.way, b.score, b.family = inner[0].way, inner[0].score, inner[0].family
+		b.traits, b.score, b.family = inner[0].traits, inner[0].score, inner[0].family
 	}
 	part.Reasons = k.reasons(p)
 	if slices.Contains([]string{"pe", "elf", "macro", "text", "shortcut"}, p.Kind) { // containers resemble each other whatever they hold
 		part.TLSH = fuzzyHash(p.Data)
-		if family, reason := k.family(part.TLSH); family != "" {
+		if family, reason := k.nearestFamily(part.TLSH); family != "" {
 			b.family, part.Reasons = family, append(part.Reasons, reason)
 		}
 	}
 	slices.SortStableFunc(part.Reasons, func(a, b Reason) int { return b.Weight - a.Weight })
 	for _, r := range part.Reasons {
-		if !slices.Contains(b.way, r.Trait) {
-			b.way, b.score = append(b.way, r.Trait), b.score+r.Weight
+		if !slices.Contains(b.traits, r.Trait) {
+			b.traits, b.score = append(b.traits, r.Trait), b.score+r.Weight
 		}
 	}
 	if part.Unread = p.Unread; p.Unread != "" {
@@ -146,7 +146,7 @@ func (k *Knowledge) weigh(p *dissect.Part, inner []branch) (b branch) {
 	}
 	b.parts = []Part{part}
 	for _, in := range inner {
-		b.parts = append(b.parts, in.parts[:min(len(in.parts), partsShown-len(b.parts))]...)
+		b.parts = append(b.parts, in.parts[:min(len(in.parts), maxListedParts-len(b.parts))]...)
 		b.unread += in.unread
 	}
 	return b

@@ -25,7 +25,7 @@ func learn(t testing.TB, documents ...string) *Knowledge {
 func TestVerdicts(t *testing.T) {
 	k := learn(t)
 	for i, s := range samples() {
-		if r := k.Judge(s.name, []byte(s.data)); r.Verdict != s.verdict || s.trait != "" && r.Gravest().Trait != s.trait {
+		if r := k.Analyze(s.name, []byte(s.data)); r.Verdict != s.verdict || s.trait != "" && r.Gravest().Trait != s.trait {
 			t.Errorf("sample %d, %s: want %s for %s, got %+v", i, s.name, s.verdict, s.trait, r)
 		}
 	}
@@ -40,7 +40,7 @@ func TestAProgramIsFoundInRealWrappings(t *testing.T) {
 		if err != nil {
 			t.Skipf("make debian: %v", err)
 		}
-		return k.Judge(name, data)
+		return k.Analyze(name, data)
 	}
 	want := judge(".exe").Parts[0].SHA256
 	for _, name := range strings.Fields(".7z .zip .bz2.zip .exe.bz2 .tar.gz .exe.html .exe.mbox.base64 .mail .exe.rtf .ole.doc .pdf") {
@@ -57,14 +57,14 @@ func TestAProgramIsFoundInRealWrappings(t *testing.T) {
 
 func TestFamiliesAndWhatPeopleHaveCleared(t *testing.T) {
 	body := noise(1, 8000)
-	known := learn(t).Judge("a", []byte(linux("")+body)).Parts[0]
+	known := learn(t).Analyze("a", []byte(linux("")+body)).Parts[0]
 	k := learn(t, fmt.Sprintf("families: {Grey Fox: [%s]}\nharmless: [%s]\ntraits: [{id: php-shell, weight: 0}]", known.TLSH, known.SHA256))
 	for want, data := range map[string]string{
 		"malicious Grey Fox": linux("") + body[:4000] + "another address" + body[4000:],
 		"clean ":             zipped("cleared", linux("")+body, "stranger", linux("")+noise(2, 8000)),
 		"suspicious ":        webShell,
 	} {
-		if r := k.Judge("a", []byte(data)); r.Verdict+" "+r.Family != want {
+		if r := k.Analyze("a", []byte(data)); r.Verdict+" "+r.Family != want {
 			t.Errorf("want %s, got %+v", want, r)
 		}
 	}
@@ -94,7 +94,7 @@ func TestArchivesThatUnpackToTerabytes(t *testing.T) {
 		vast = through(gzip.NewWriter, strings.Repeat(vast, 128))
 	}
 	for _, data := range []string{deep, vast} {
-		if r := k.Judge("a", []byte(data)); r.Gravest().Trait != "bomb" {
+		if r := k.Analyze("a", []byte(data)); r.Gravest().Trait != "bomb" {
 			t.Errorf("%+v", r)
 		}
 	}
@@ -113,7 +113,7 @@ func BenchmarkMutants(b *testing.B) {
 	k, list, r, slowest := learn(b), samples(), rand.New(rand.NewPCG(1, 2)), time.Duration(0)
 	for b.Loop() {
 		s, began := list[r.IntN(len(list))], time.Now()
-		k.Judge(s.name, mutant(r, s.data))
+		k.Analyze(s.name, mutant(r, s.data))
 		slowest = max(slowest, time.Since(began))
 	}
 	b.ReportMetric(slowest.Seconds(), "s-slowest")
@@ -125,7 +125,7 @@ func FuzzJudge(f *testing.F) {
 		f.Add([]byte(s.data))
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		if r := k.Judge("a", data); len(r.Parts) > partsShown || r.Parts[0].Size != len(data) || r.Verdict == Clean && r.Parts[0].Unread != "" {
+		if r := k.Analyze("a", data); len(r.Parts) > maxListedParts || r.Parts[0].Size != len(data) || r.Verdict == Clean && r.Parts[0].Unread != "" {
 			t.Errorf("%+v", r)
 		}
 	})
@@ -135,7 +135,7 @@ func FuzzLearn(f *testing.F) {
 	f.Add("traits: [{id: a, weight: 9, en: a, zh: a, within: 3, words: [[ab], [cd]]}]")
 	f.Fuzz(func(_ *testing.T, text string) {
 		if k, err := Learn(text); err == nil {
-			k.Judge("a", []byte(text))
+			k.Analyze("a", []byte(text))
 		}
 	})
 }
@@ -149,8 +149,8 @@ func BenchmarkHarmless(b *testing.B) {
 	k, verdicts := learn(b), map[string]float64{}
 	for name := range strings.SplitSeq(string(list), "\n") {
 		if data, err := os.ReadFile(name); err == nil {
-			r := k.Judge(name, data)
-			if verdicts[r.Verdict]++; r.Score >= suspiciousFrom {
+			r := k.Analyze(name, data)
+			if verdicts[r.Verdict]++; r.Score >= minSuspiciousScore {
 				fmt.Println(r.Verdict, name, r.Gravest().Trait, r.Gravest().Words)
 			}
 		}

@@ -54,7 +54,7 @@ func Serve(in io.Reader, out io.Writer) error {
 	if _, err := io.WriteString(out, "\n"); err != nil {
 		return err
 	}
-	report, err := json.Marshal(k.Judge(o.Name, data))
+	report, err := json.Marshal(k.Analyze(o.Name, data))
 	if err == nil {
 		_, err = fmt.Fprintf(out, "\n%s", report) // a line of its own: a library may have printed
 	}
