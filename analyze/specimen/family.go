@@ -9,13 +9,14 @@ import (
 	"github.com/glaslos/tlsh"
 )
 
-// Distances of TLSH at which two files are the same but for details, and at which they are still akin.
+// TLSH distances up to which two files are nearly identical, and up to which they are still related.
 const (
 	nearIdenticalDistance = 30
 	Akin                  = 60
 )
 
-// Files outside these sizes get no fuzzy hash: the small say too little, and large programs are mostly their runtime.
+// Files outside these sizes get no fuzzy hash: small ones carry too little information, and large programs are mostly
+// their runtime.
 const (
 	fuzzyMin = 256
 	fuzzyMax = 8 << 20
@@ -25,7 +26,7 @@ func fuzzyHash(data []byte) string {
 	if len(data) < fuzzyMin || len(data) > fuzzyMax {
 		return ""
 	}
-	defer func() { _ = recover() }() // the library divides by zero where a file has too few different bytes
+	defer func() { _ = recover() }() // the library divides by zero if a file has too few distinct bytes
 	h, err := tlsh.HashBytes(data)
 	if err != nil || strings.Count(h.String(), "0") > 50 {
 		return ""
@@ -41,7 +42,8 @@ func parseFuzzy(text string) *tlsh.Tlsh {
 	return tlsh.New(bits.RotateLeft8(b[0], 4), bits.RotateLeft8(b[1], 4), b[2]>>4, b[2]&15, b[2], [32]byte(b[3:]))
 }
 
-// Distance is how unlike two files are by their fuzzy hashes: 0 for the same, more than Akin for strangers or where one has none.
+// Distance returns the TLSH distance between two fuzzy hashes. It is 0 for equal files, and more than Akin for
+// unrelated files or if a hash is missing.
 func Distance(a, b string) int {
 	x, y := parseFuzzy(a), parseFuzzy(b)
 	if x == nil || y == nil {
@@ -50,7 +52,7 @@ func Distance(a, b string) int {
 	return x.Diff(y)
 }
 
-// nearestFamily names the one with the nearest member, if that is near enough.
+// nearestFamily returns the family of the nearest known member, if that is near enough.
 func (k *Knowledge) nearestFamily(hash string) (name string, r Reason) {
 	h, nearest := parseFuzzy(hash), Akin+1
 	if h == nil {

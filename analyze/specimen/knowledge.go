@@ -19,10 +19,10 @@ var builtinTraits string
 
 const (
 	documentMax = 1 << 20
-	wordsMax    = 2000 // of all traits: each is one pass over a file
+	wordsMax    = 2000 // across all traits, because each word costs one pass over a file
 )
 
-// Knowledge is what files are judged by.
+// Knowledge holds the rules by which files are analyzed.
 type Knowledge struct {
 	Traits   []Trait             `yaml:"traits"`
 	Families map[string][]string `yaml:"families"` // TLSH of known members, by name
@@ -31,22 +31,22 @@ type Knowledge struct {
 	members []familyMember
 }
 
-// Trait is something that speaks against a part.
+// Trait is a suspicious characteristic that a part may have.
 type Trait struct {
 	ID        string     `yaml:"id"`
-	Weight    int        `yaml:"weight"` // 0 puts one of that ID out of force
+	Weight    int        `yaml:"weight"` // 0 disables the trait with that ID
 	EN        string     `yaml:"en"`
 	ZH        string     `yaml:"zh"`
 	Technique string     `yaml:"technique"`
 	In        []string   `yaml:"in"`     // kinds of parts; none: all
-	Facts     []string   `yaml:"facts"`  // all of them
-	Words     [][]string `yaml:"words"`  // one of each list
-	Within    int        `yaml:"within"` // characters around the first; 0: anywhere
+	Facts     []string   `yaml:"facts"`  // all are required
+	Words     [][]string `yaml:"words"`  // one word of each list is required
+	Within    int        `yaml:"within"` // characters around the first word; 0: anywhere
 
 	normalizedWords [][][]byte
 }
 
-// Learn reads the shipped knowledge, then documents: a later trait takes the place of an earlier one of its ID.
+// Learn loads the built-in knowledge and then the documents. A later trait replaces an earlier one with the same ID.
 func Learn(documents ...string) (*Knowledge, error) {
 	k := &Knowledge{}
 	for _, text := range append([]string{builtinTraits}, documents...) {
@@ -140,10 +140,11 @@ func isSubset(some, all []string) bool {
 	return !slices.ContainsFunc(some, func(s string) bool { return !slices.Contains(all, s) })
 }
 
-// normalizeScript undoes the cheap disguises of scripts: case, width, spaces, escapes, short comments, and strings that are cut up and joined again.
+// normalizeScript undoes simple script obfuscation: case, character width, spaces, escapes, short comments, and strings
+// that are split and concatenated.
 func normalizeScript(text []byte) []byte {
 	out := make([]byte, 0, len(text))
-	quoted := false // the last that was no space
+	quoted := false // the last non-space byte was a quote
 	for i := 0; i < len(text); i++ {
 		c := text[i]
 		switch c {
@@ -192,7 +193,7 @@ func (t *Trait) find(text []byte) ([]string, bool) {
 		return words, ok
 	}
 	for _, first := range t.normalizedWords[0] {
-		for from := 0; from < len(text); from += 1 + t.Within/4 { // a text of nothing but that word costs eight passes, not thousands
+		for from := 0; from < len(text); from += 1 + t.Within/4 { // a text that only repeats that word costs eight passes, not thousands
 			at := bytes.Index(text[from:], first)
 			if at < 0 {
 				break

@@ -1,9 +1,12 @@
-// Package specimen judges a file without running it: a verdict, the reasons, and the family that it resembles.
+// Package specimen statically analyzes a file sample, and returns a verdict, the reasons, and the malware family that
+// it resembles.
 //
-// Package dissect takes the file apart. Knowledge, which is data, says what facts and words in a part weigh. Weights add up along the way from the file to
-// each part in it, each trait once, and the heaviest way is the file's score: so a thousand members with one oddity each make no malicious archive.
+// Package dissect splits the file into parts. Knowledge, which is data, assigns weights to the facts and words in a
+// part. Weights add up along the path from the file to each nested part, counting each trait once, and the heaviest
+// path is the file's score. So a thousand members with one oddity each do not make an archive malicious.
 //
-// It is no virus scanner. "Clean" says that all was read and nothing known was in it. Like dissect it belongs in a process that may be killed.
+// It is not a virus scanner. "Clean" means that the whole file was read and nothing known was found. Like dissect, it
+// must run in a process that may be killed.
 package specimen
 
 import (
@@ -20,7 +23,7 @@ import (
 const (
 	Malicious  = "malicious"
 	Suspicious = "suspicious"
-	Unknown    = "unknown" // nothing was found, and not all was read
+	Unknown    = "unknown" // nothing was found, but not everything was read
 	Clean      = "clean"
 )
 
@@ -31,7 +34,7 @@ const (
 	nameMax            = 200
 )
 
-// Report is what was found in a file.
+// Report is the result of analyzing a file.
 type Report struct {
 	Verdict string `json:"verdict" enum:"malicious,suspicious,unknown,clean"`
 	Score   int    `json:"score" doc:"0 to 100; suspicious from 35, malicious from 70"`
@@ -40,7 +43,7 @@ type Report struct {
 	Count   int    `json:"count" doc:"of parts, with those that are not listed"`
 }
 
-// Part is the file or something in it.
+// Part is the file itself or an item nested in it.
 type Part struct {
 	Name    string   `json:"name"`
 	Depth   int      `json:"depth"`
@@ -62,7 +65,7 @@ type Reason struct {
 	Words     []string `json:"words,omitempty" doc:"those of the trait that were found"`
 }
 
-// Gravest is the heaviest reason; zero where there is none.
+// Gravest returns the reason with the highest weight, or the zero Reason if there is none.
 func (r *Report) Gravest() (gravest Reason) {
 	for _, p := range r.Parts {
 		if len(p.Reasons) > 0 && p.Reasons[0].Weight > gravest.Weight {
@@ -72,18 +75,18 @@ func (r *Report) Gravest() (gravest Reason) {
 	return gravest
 }
 
-// subtree is a part with all that it holds.
+// subtree is a part with everything nested in it.
 type subtree struct {
 	parts  []Part
-	traits []string // traits on its heaviest way
+	traits []string // traits on its heaviest path
 	score  int
 	family string
 	unread int
 }
 
-// Analyze takes a file apart and weighs it.
+// Analyze splits a file into parts and scores it.
 func (k *Knowledge) Analyze(name string, data []byte) Report {
-	var pending []subtree // those whose holder is still being read
+	var pending []subtree // subtrees whose container is still being read
 	count := 0
 	dissect.Walk(name, data, func(p *dissect.Part) {
 		count++
@@ -106,10 +109,10 @@ func (k *Knowledge) Analyze(name string, data []byte) Report {
 	return r
 }
 
-// Describe is a part before anything is known of its content.
+// Describe returns a Part with only its name, size and hash.
 func Describe(name string, data []byte) Part {
 	sum := sha256.Sum256(data)
-	shown := strings.Map(func(r rune) rune { // a name must not turn the line around in which it is shown
+	shown := strings.Map(func(r rune) rune { // control and bidi characters in a name could reorder the line that shows it
 		if r < ' ' || r >= 0x7f && r < 0xa0 || r >= '\u202a' && r <= '\u202e' || r >= '\u2066' && r <= '\u2069' {
 			return '\ufffd'
 		}
@@ -129,7 +132,7 @@ func (k *Knowledge) scorePart(p *dissect.Part, inner []subtree) (b subtree) {
 		b.traits, b.score, b.family = inner[0].traits, inner[0].score, inner[0].family
 	}
 	part.Reasons = k.reasons(p)
-	if slices.Contains([]string{"pe", "elf", "macro", "text", "shortcut"}, p.Kind) { // containers resemble each other whatever they hold
+	if slices.Contains([]string{"pe", "elf", "macro", "text", "shortcut"}, p.Kind) { // containers resemble each other regardless of their content
 		part.TLSH = fuzzyHash(p.Data)
 		if family, reason := k.nearestFamily(part.TLSH); family != "" {
 			b.family, part.Reasons = family, append(part.Reasons, reason)
