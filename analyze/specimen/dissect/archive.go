@@ -22,7 +22,7 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 )
 
-func reasonOf(err error) string {
+func unreadReason(err error) string {
 	var seven *sevenzip.ReadError
 	switch {
 	case errors.As(err, &seven) && seven.Encrypted, errors.Is(err, rardecode.ErrArchiveEncrypted), errors.Is(err, rardecode.ErrArchivedFileEncrypted):
@@ -33,29 +33,29 @@ func reasonOf(err error) string {
 	return Damaged
 }
 
-// member opens one file of an archive.
-func (p *Part) member(name string, r io.Reader) {
+// readMember opens one file of an archive.
+func (p *Part) readMember(name string, r io.Reader) {
 	if !utf8.ValidString(name) { // Windows in China
 		name, _ = simplifiedchinese.GB18030.NewDecoder().String(name)
 	}
-	p.note("escapes", strings.HasPrefix(path.Clean(strings.ReplaceAll(name, `\`, "/")), "../"))
+	p.addFactIf("escapes", strings.HasPrefix(path.Clean(strings.ReplaceAll(name, `\`, "/")), "../"))
 	data := p.unpack(r)
 	if p.Kind != "document" || !p.readOfficeXML(name, data) {
-		p.holds(Part{Name: name, Data: data})
+		p.addChild(Part{Name: name, Data: data})
 	}
 }
 
 func (p *Part) openMember(name string, open func() (io.ReadCloser, error)) {
-	if !p.more() {
+	if !p.canAddPart() {
 		return
 	}
 	r, err := open()
 	if err != nil {
-		p.giveUp(reasonOf(err))
+		p.markUnread(unreadReason(err))
 		return
 	}
 	defer r.Close()
-	p.member(name, r)
+	p.readMember(name, r)
 }
 
 func readZip(p *Part) error {
@@ -76,8 +76,8 @@ func readZip(p *Part) error {
 			p.openMember(f.Name, f.Open)
 			continue
 		}
-		p.giveUp(Encrypted)
-		p.note("carries-program", ends(f.Name, runnable))
+		p.markUnread(Encrypted)
+		p.addFactIf("carries-program", hasExtension(f.Name, runnableExtensions))
 	}
 	return nil
 }
@@ -85,28 +85,28 @@ func readZip(p *Part) error {
 func read7z(p *Part) error {
 	z, err := sevenzip.NewReader(bytes.NewReader(p.Data), int64(len(p.Data)))
 	if err != nil {
-		p.giveUp(reasonOf(err))
+		p.markUnread(unreadReason(err))
 		return err
 	}
 	for _, f := range z.File {
-		p.note("carries-program", ends(f.Name, runnable))
+		p.addFactIf("carries-program", hasExtension(f.Name, runnableExtensions))
 		p.openMember(f.Name, f.Open)
 	}
 	return nil
 }
 
-// inTurn reads an archive that is a stream: next moves r to a member and names it. It ends at one that is too large, for to pass it is to unpack it.
-func (p *Part) inTurn(r io.Reader, next func() (string, error)) error {
-	for p.Unread != TooLarge && p.more() {
+// readSequential reads an archive that is a stream: next moves r to a member and names it. It ends at one that is too large, for to pass it is to unpack it.
+func (p *Part) readSequential(r io.Reader, next func() (string, error)) error {
+	for p.Unread != TooLarge && p.canAddPart() {
 		name, err := next()
 		if errors.Is(err, io.EOF) {
 			break
 		} else if err != nil {
-			p.giveUp(reasonOf(err))
+			p.markUnread(unreadReason(err))
 			return err
 		}
-		p.note("carries-program", ends(name, runnable))
-		p.member(name, r)
+		p.addFactIf("carries-program", hasExtension(name, runnableExtensions))
+		p.readMember(name, r)
 	}
 	return nil
 }
@@ -114,10 +114,10 @@ func (p *Part) inTurn(r io.Reader, next func() (string, error)) error {
 func readRAR(p *Part) error {
 	r, err := rardecode.NewReader(bytes.NewReader(p.Data), rardecode.MaxDictionarySize(2*BytesMax))
 	if err != nil {
-		p.giveUp(reasonOf(err))
+		p.markUnread(unreadReason(err))
 		return err
 	}
-	return p.inTurn(r, func() (string, error) {
+	return p.readSequential(r, func() (string, error) {
 		h, err := r.Next()
 		return cmp.Or(h, &rardecode.FileHeader{}).Name, err
 	})
@@ -125,7 +125,7 @@ func readRAR(p *Part) error {
 
 func readTar(p *Part) error {
 	r := tar.NewReader(bytes.NewReader(p.Data))
-	return p.inTurn(r, func() (string, error) {
+	return p.readSequential(r, func() (string, error) {
 		h, err := r.Next()
 		return cmp.Or(h, &tar.Header{}).Name, err
 	})
@@ -153,29 +153,29 @@ func readCompressed(p *Part) error {
 func readISO(p *Part) error {
 	const sector, rootRecord, nameAt = 2048, 16*2048 + 156, 33
 	extent := func(record []byte) []byte {
-		return slice(p.Data, uint64(binary.LittleEndian.Uint32(record[2:]))*sector, uint64(binary.LittleEndian.Uint32(record[10:])))
+		return clampedSlice(p.Data, uint64(binary.LittleEndian.Uint32(record[2:]))*sector, uint64(binary.LittleEndian.Uint32(record[10:])))
 	}
 	if len(p.Data) < rootRecord+nameAt {
 		return errDamaged
 	}
-	for dirs := [][]byte{extent(p.Data[rootRecord:])}; len(dirs) > 0 && p.more(); dirs = dirs[1:] {
-		p.job.room -= len(dirs[0]) // directories may hold each other
-		for rest := dirs[0]; len(rest) > nameAt && p.more(); rest = rest[min(len(rest), max(1, int(rest[0]))):] {
-			switch name := string(slice(rest, nameAt, uint64(rest[nameAt-1]))); {
+	for dirs := [][]byte{extent(p.Data[rootRecord:])}; len(dirs) > 0 && p.canAddPart(); dirs = dirs[1:] {
+		p.job.bytesLeft -= len(dirs[0]) // directories may hold each other
+		for rest := dirs[0]; len(rest) > nameAt && p.canAddPart(); rest = rest[min(len(rest), max(1, int(rest[0]))):] {
+			switch name := string(clampedSlice(rest, nameAt, uint64(rest[nameAt-1]))); {
 			case rest[0] == 0 || name <= "\x01": // padding, itself, its parent
 			case rest[25]&2 != 0:
-				p.job.parts--
+				p.job.partsLeft--
 				dirs = append(dirs, extent(rest))
 			default:
-				p.member(strings.TrimSuffix(name, ";1"), bytes.NewReader(extent(rest)))
+				p.readMember(strings.TrimSuffix(name, ";1"), bytes.NewReader(extent(rest)))
 			}
 		}
 	}
 	return nil
 }
 
-// slice is as much of n bytes from an offset as there is.
-func slice(b []byte, from, n uint64) []byte {
+// clampedSlice is as much of n bytes from an offset as there is.
+func clampedSlice(b []byte, from, n uint64) []byte {
 	b = b[min(from, uint64(len(b))):]
 	return b[:min(n, uint64(len(b)))]
 }

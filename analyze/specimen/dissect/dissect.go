@@ -48,9 +48,9 @@ type Part struct {
 }
 
 type job struct {
-	size        int // of the file
-	room, parts int // that are left
-	visit       func(*Part)
+	size                 int // of the file
+	bytesLeft, partsLeft int // that are left
+	visit                func(*Part)
 }
 
 // format is a kind of part, the beginnings of the descriptions that tell it, and its reader.
@@ -97,23 +97,23 @@ func (p *Part) open() {
 	func() {
 		defer func() {
 			if recover() != nil { // how some libraries refuse
-				p.giveUp(Damaged)
+				p.markUnread(Damaged)
 			}
 		}()
 		if read(p) != nil {
-			p.giveUp(Damaged)
+			p.markUnread(Damaged)
 		}
 	}()
 	p.readAsScript()
-	p.readName()
+	p.checkName()
 	p.job.visit(p)
 }
 
 // readAsScript reads a container once more as text, if its name or its beginning is a script's: an interpreter passes over the marks of a PDF or an archive.
 func (p *Part) readAsScript() {
 	if slices.Contains([]string{"pdf", "document", "archive", "mail"}, p.Kind) &&
-		(ends(p.Name, interpreted) || slices.Contains([]string{"#!", "<?", "<%"}, string(slice(p.Data, 0, 2)))) {
-		p.holds(Part{Name: "as a script", Kind: "text", Type: "text", Data: p.Data})
+		(hasExtension(p.Name, scriptExtensions) || slices.Contains([]string{"#!", "<?", "<%"}, string(clampedSlice(p.Data, 0, 2)))) {
+		p.addChild(Part{Name: "as a script", Kind: "text", Type: "text", Data: p.Data})
 	}
 }
 
@@ -151,30 +151,30 @@ func (p *Part) identify() (read func(*Part) error) {
 func Worth(name string, head []byte) bool {
 	p := Part{Data: head}
 	p.identify()
-	return p.Kind != "text" && p.Kind != "data" || ends(name, runnable) && !ends(name, ".js") ||
+	return p.Kind != "text" && p.Kind != "data" || hasExtension(name, runnableExtensions) && !hasExtension(name, ".js") ||
 		bytes.HasPrefix(head, []byte("#!")) || bytes.Contains(head, []byte("<?php")) || bytes.HasPrefix(head, []byte("<%"))
 }
 
-func (p *Part) note(fact string, holds bool) {
-	if holds && !slices.Contains(p.Facts, fact) {
+func (p *Part) addFactIf(fact string, condition bool) {
+	if condition && !slices.Contains(p.Facts, fact) {
 		p.Facts = append(p.Facts, fact)
 	}
 }
 
-func (p *Part) giveUp(why string) {
-	if p.note("encrypted", why == Encrypted); p.Unread == "" {
-		p.Unread = why
+func (p *Part) markUnread(reason string) {
+	if p.addFactIf("encrypted", reason == Encrypted); p.Unread == "" {
+		p.Unread = reason
 	}
 }
 
-// more says whether the bounds leave room for another part inside this one.
-func (p *Part) more() bool {
+// canAddPart says whether the bounds leave room for another part inside this one.
+func (p *Part) canAddPart() bool {
 	switch {
 	case p.Depth >= depthMax:
-		p.giveUp(TooDeep)
-		p.note("bomb", true)
-	case p.job.room <= 0 || p.job.parts <= 0:
-		p.giveUp(TooLarge)
+		p.markUnread(TooDeep)
+		p.addFactIf("bomb", true)
+	case p.job.bytesLeft <= 0 || p.job.partsLeft <= 0:
+		p.markUnread(TooLarge)
 	default:
 		return true
 	}
@@ -183,29 +183,29 @@ func (p *Part) more() bool {
 
 // unpack reads as much as the bounds allow. What came before an error is kept: programs open damaged files, too.
 func (p *Part) unpack(r io.Reader) []byte {
-	most := max(0, min(BytesMax, p.job.room))
-	data, err := io.ReadAll(io.LimitReader(r, int64(most)+1))
-	if p.job.room -= len(data); len(data) > most {
-		p.giveUp(TooLarge)
-		if (unpackedMax-p.job.room)/200 > p.job.size && len(data) > 1<<20 {
-			p.note("bomb", true)
+	limit := max(0, min(BytesMax, p.job.bytesLeft))
+	data, err := io.ReadAll(io.LimitReader(r, int64(limit)+1))
+	if p.job.bytesLeft -= len(data); len(data) > limit {
+		p.markUnread(TooLarge)
+		if (unpackedMax-p.job.bytesLeft)/200 > p.job.size && len(data) > 1<<20 {
+			p.addFactIf("bomb", true)
 			return data[:1<<20] // the rest is filling
 		}
 	} else if err != nil {
-		p.giveUp(reasonOf(err))
+		p.markUnread(unreadReason(err))
 	}
 	return data
 }
 
-// holds opens something found in this part.
-func (p *Part) holds(inner Part) {
-	if len(inner.Data) == 0 || !p.more() {
+// addChild opens something found in this part.
+func (p *Part) addChild(inner Part) {
+	if len(inner.Data) == 0 || !p.canAddPart() {
 		return
 	}
-	p.job.parts--
+	p.job.partsLeft--
 	inner.Depth, inner.job = p.Depth+1, p.job
 	inner.open()
-	p.note("carries-program", inner.Kind == "pe" || inner.Kind == "elf" || slices.Contains(inner.Facts, "runnable") ||
+	p.addFactIf("carries-program", inner.Kind == "pe" || inner.Kind == "elf" || slices.Contains(inner.Facts, "runnable") ||
 		slices.Contains(inner.Facts, "carries-program") && inner.Kind == "archive")
 }
 
@@ -213,18 +213,18 @@ var errDamaged = errors.New("damaged")
 
 // Endings that a double click runs, those that an interpreter does, and those that promise something to read.
 const (
-	runnable    = ".exe .scr .com .pif .cpl .msi .bat .cmd .ps1 .vbs .vbe .js .jse .wsf .hta .lnk .chm"
-	interpreted = ".php .phtml .jsp .jspx .asp .aspx .ashx .sh .py .pl .bat .cmd .ps1 .vbs .js .wsf .hta"
-	harmless    = ".pdf .doc .docx .xls .xlsx .ppt .pptx .wps .et .ofd .txt .jpg .jpeg .png .gif .bmp .mp4"
+	runnableExtensions = ".exe .scr .com .pif .cpl .msi .bat .cmd .ps1 .vbs .vbe .js .jse .wsf .hta .lnk .chm"
+	scriptExtensions   = ".php .phtml .jsp .jspx .asp .aspx .ashx .sh .py .pl .bat .cmd .ps1 .vbs .js .wsf .hta"
+	documentExtensions = ".pdf .doc .docx .xls .xlsx .ppt .pptx .wps .et .ofd .txt .jpg .jpeg .png .gif .bmp .mp4"
 )
 
-func ends(name, endings string) bool {
-	return slices.Contains(strings.Fields(endings), strings.ToLower(path.Ext(strings.TrimRight(name, " ._"))))
+func hasExtension(name, extensions string) bool {
+	return slices.Contains(strings.Fields(extensions), strings.ToLower(path.Ext(strings.TrimRight(name, " ._"))))
 }
 
-func (p *Part) readName() {
-	runs := ends(p.Name, runnable)
-	p.note("runnable", runs)
-	p.note("false-name", strings.ContainsRune(p.Name, '\u202e') || (p.Kind == "pe" || p.Kind == "elf") && ends(p.Name, harmless))
-	p.note("double-ending", runs && ends(strings.TrimSuffix(p.Name, path.Ext(p.Name)), harmless))
+func (p *Part) checkName() {
+	runs := hasExtension(p.Name, runnableExtensions)
+	p.addFactIf("runnable", runs)
+	p.addFactIf("false-name", strings.ContainsRune(p.Name, '\u202e') || (p.Kind == "pe" || p.Kind == "elf") && hasExtension(p.Name, documentExtensions))
+	p.addFactIf("double-ending", runs && hasExtension(strings.TrimSuffix(p.Name, path.Ext(p.Name)), documentExtensions))
 }

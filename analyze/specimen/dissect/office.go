@@ -26,70 +26,70 @@ func readOLE(p *Part) error {
 	var macros []byte
 	for _, d := range f.Directory {
 		const stream = 2
-		if d.Header.Mse != stream || !p.more() {
+		if d.Header.Mse != stream || !p.canAddPart() {
 			continue
 		}
 		data := f.GetStream(d.Index)
-		p.job.room -= len(data)
+		p.job.bytesLeft -= len(data)
 		switch name := strings.ToLower(d.Name); {
 		case name == "encryptedpackage":
-			p.giveUp(Encrypted)
+			p.markUnread(Encrypted)
 		case name == "equation native":
-			p.note("equation", true)
+			p.addFactIf("equation", true)
 		case name == "\x01ole10native":
-			p.readPackage(slice(data, 4, math.MaxInt))
+			p.readPackage(clampedSlice(data, 4, math.MaxInt))
 		case name == "package", name == "contents", strings.HasPrefix(name, "__substg1.0_37010102"): // an embedded document; Outlook's attachment
-			p.holds(Part{Name: d.Name, Data: data})
+			p.addChild(Part{Name: d.Name, Data: data})
 		case name == "workbook", name == "book":
 			p.readWorkbook(data)
 		default:
 			// A module is found by how its compressed source begins, not by the project's directory, which attackers falsify.
 			if at := bytes.LastIndex(data, []byte("\x00Attribut\x00e ")); at >= 3 {
-				macros = append(macros, p.unpack(bytes.NewReader(oleparse.DecompressStream(slice(data, uint64(at-3), 256<<10))))...)
+				macros = append(macros, p.unpack(bytes.NewReader(oleparse.DecompressStream(clampedSlice(data, uint64(at-3), 256<<10))))...)
 			}
-			p.note("dde", bytes.Contains(data, []byte("\x13 DDEAUTO")) || bytes.Contains(data, []byte("\x13DDEAUTO")))
+			p.addFactIf("dde", bytes.Contains(data, []byte("\x13 DDEAUTO")) || bytes.Contains(data, []byte("\x13DDEAUTO")))
 			p.carve(data)
 		}
 	}
-	p.note("macros", len(macros) > 0)
-	p.holds(Part{Name: "VBA", Kind: "macro", Type: "VBA source", Data: macros})
+	p.addFactIf("macros", len(macros) > 0)
+	p.addChild(Part{Name: "VBA", Kind: "macro", Type: "VBA source", Data: macros})
 	return nil
 }
 
 // readPackage opens a file that was dropped into a document: two bytes, label, path, eight bytes, another path, length, content.
 func (p *Part) readPackage(b []byte) {
-	label, rest, _ := bytes.Cut(slice(b, 2, math.MaxInt), []byte{0})
+	label, rest, _ := bytes.Cut(clampedSlice(b, 2, math.MaxInt), []byte{0})
 	_, rest, _ = bytes.Cut(rest, []byte{0})
-	_, rest, _ = bytes.Cut(slice(rest, 8, math.MaxInt), []byte{0})
+	_, rest, _ = bytes.Cut(clampedSlice(rest, 8, math.MaxInt), []byte{0})
 	if len(rest) < 4 || int(binary.LittleEndian.Uint32(rest)) > len(rest) {
 		p.carve(b)
 		return
 	}
-	p.holds(Part{Name: string(label), Data: slice(rest, 4, uint64(binary.LittleEndian.Uint32(rest)))})
+	p.addChild(Part{Name: string(label), Data: clampedSlice(rest, 4, uint64(binary.LittleEndian.Uint32(rest)))})
 }
 
 // readWorkbook looks through the records of [MS-XLS] for sheets of Excel 4 macros, and for a password.
 func (p *Part) readWorkbook(b []byte) {
 	const filePass, boundSheet = 0x2f, 0x85
-	for ; len(b) >= 10; b = slice(b, 4+uint64(binary.LittleEndian.Uint16(b[2:])), math.MaxInt) {
+	for ; len(b) >= 10; b = clampedSlice(b, 4+uint64(binary.LittleEndian.Uint16(b[2:])), math.MaxInt) {
 		switch binary.LittleEndian.Uint16(b) {
 		case filePass:
-			p.giveUp(Encrypted)
+			p.markUnread(Encrypted)
 			return
 		case boundSheet:
-			p.note("old-macros", b[9] == 1)
+			p.addFactIf("old-macros", b[9] == 1)
 		}
 	}
 }
 
 // readOfficeXML takes the facts from a member that is a newer document's own markup, and says whether it was. Its prose is no code, whatever it tells of.
 func (p *Part) readOfficeXML(name string, data []byte) bool {
-	p.note("old-macros", strings.Contains(name, "macrosheets/"))
-	if !ends(name, ".xml .rels") || !bytes.HasPrefix(bytes.TrimLeft(data, "\ufeff \r\n"), []byte("<")) {
+	p.addFactIf("old-macros", strings.Contains(name, "macrosheets/"))
+	if !hasExtension(name, ".xml .rels") || !bytes.HasPrefix(bytes.TrimLeft(data, "\ufeff \r\n"), []byte("<")) {
 		return false
 	}
-	p.note("dde", bytes.Contains(data, []byte("ddeLink ")))
-	if !ends(name, ".rels") && !bytes.Contains(data, []byte("instr")) {
+	p.addFactIf("dde", bytes.Contains(data, []byte("ddeLink ")))
+	if !hasExtension(name, ".rels") && !bytes.Contains(data, []byte("instr")) {
 		return true
 	}
 	var fields strings.Builder // their instructions may be cut into any number of runs
@@ -109,7 +109,7 @@ func (p *Part) readOfficeXML(name string, data []byte) bool {
 			}
 			if target := attr["Target"]; attr["TargetMode"] == "external" {
 				loaded := slices.Contains([]string{"attachedtemplate", "oleobject", "frame", "subdocument"}, path.Base(attr["Type"]))
-				p.note("remote-object", loaded && (strings.Contains(target, `\\`) || strings.Contains(target, "://") && !strings.HasPrefix(target, "file:///")))
+				p.addFactIf("remote-object", loaded && (strings.Contains(target, `\\`) || strings.Contains(target, "://") && !strings.HasPrefix(target, "file:///")))
 				p.Text = append(p.Text, target...)
 			}
 		case xml.CharData:
@@ -118,30 +118,30 @@ func (p *Part) readOfficeXML(name string, data []byte) bool {
 			}
 		}
 	}
-	p.note("dde", slices.ContainsFunc(strings.Fields(fields.String()), func(w string) bool { return w == "dde" || w == "ddeauto" }))
+	p.addFactIf("dde", slices.ContainsFunc(strings.Fields(fields.String()), func(w string) bool { return w == "dde" || w == "ddeauto" }))
 	p.Text = append(p.Text, fields.String()...)
 	return true
 }
 
 // readRTF opens the objects of a rich text: each is a header that names its class ([MS-OLEDS] §2.2.4), then its data.
 func readRTF(p *Part) error {
-	p.note("starts-itself", bytes.Contains(p.Data, []byte(`\objupdate`)))
-	p.note("dde", bytes.Contains(p.Data, []byte("DDEAUTO")))
-	p.note("remote-object", bytes.Contains(p.Data, []byte(`\template http`)))
+	p.addFactIf("starts-itself", bytes.Contains(p.Data, []byte(`\objupdate`)))
+	p.addFactIf("dde", bytes.Contains(p.Data, []byte("DDEAUTO")))
+	p.addFactIf("remote-object", bytes.Contains(p.Data, []byte(`\template http`)))
 	for i, text := range bytes.SplitN(p.Data, []byte(`\objdata`), partsMax)[1:] {
 		var fields [4][]byte // class, topic, item, data
-		rest := slice(unhex(text), 8, math.MaxInt)
+		rest := clampedSlice(unhex(text), 8, math.MaxInt)
 		for f := 0; f < len(fields) && len(rest) >= 4; f++ {
-			fields[f] = slice(rest, 4, uint64(binary.LittleEndian.Uint32(rest)))
+			fields[f] = clampedSlice(rest, 4, uint64(binary.LittleEndian.Uint32(rest)))
 			rest = rest[4+len(fields[f]):]
 		}
 		class := strings.ToLower(string(fields[0]))
-		p.note("equation", strings.HasPrefix(class, "equation."))
-		p.note("remote-object", strings.HasPrefix(class, "ole2link"))
+		p.addFactIf("equation", strings.HasPrefix(class, "equation."))
+		p.addFactIf("remote-object", strings.HasPrefix(class, "ole2link"))
 		if strings.HasPrefix(class, "package") {
 			p.readPackage(fields[3])
 		} else {
-			p.holds(Part{Name: fmt.Sprint("object ", i+1), Data: fields[3]})
+			p.addChild(Part{Name: fmt.Sprint("object ", i+1), Data: fields[3]})
 		}
 	}
 	return nil

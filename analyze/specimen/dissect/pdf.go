@@ -15,14 +15,14 @@ import (
 // readPDF goes through a PDF from first byte to last, not by its cross-references: viewers mend those, so attackers break them.
 func readPDF(p *Part) error {
 	var text []byte
-	for rest, n := p.Data, 1; len(rest) > 0 && p.more(); n++ {
+	for rest, n := p.Data, 1; len(rest) > 0 && p.canAddPart(); n++ {
 		var before, data []byte
 		before, data, rest = nextStream(rest)
 		p.pdfNames(before)
 		text = append(text, before...)
 		names := p.pdfNames(before[max(0, bytes.LastIndex(before, []byte(" obj"))):])
-		drawn := slices.Contains(names, "Image") && slices.Contains(names, "Width") || slices.Contains(names, "Length1") // pictures and fonts
-		if drawn && !slices.Contains(names, "ObjStm") && !slices.Contains(names, "EmbeddedFile") {
+		isImageOrFont := slices.Contains(names, "Image") && slices.Contains(names, "Width") || slices.Contains(names, "Length1") // pictures and fonts
+		if isImageOrFont && !slices.Contains(names, "ObjStm") && !slices.Contains(names, "EmbeddedFile") {
 			continue
 		}
 		if !slices.Contains(names, "Filter") {
@@ -32,7 +32,7 @@ func readPDF(p *Part) error {
 		case slices.Contains(names, "ObjStm"):
 			p.pdfNames(data)
 		case slices.Contains(names, "EmbeddedFile") || Worth("", data[:min(len(data), 1024)]):
-			p.holds(Part{Name: fmt.Sprint("stream ", n), Data: data})
+			p.addChild(Part{Name: fmt.Sprint("stream ", n), Data: data})
 			continue
 		}
 		text = append(text, data[:min(len(data), max(0, BytesMax-len(text)))]...)
@@ -75,18 +75,18 @@ func (p *Part) pdfNames(b []byte) (names []string) {
 		}
 		switch name {
 		case "JS":
-			p.note("script", true)
+			p.addFactIf("script", true)
 		case "OpenAction", "AA":
-			p.note("starts-itself", true)
+			p.addFactIf("starts-itself", true)
 		case "Launch":
-			p.note("launches", true)
+			p.addFactIf("launches", true)
 		case "Encrypt":
 			p.Unread = Encrypted // which is why its streams seemed damaged
 		case "JavaScript", "EmbeddedFile":
 		default:
 			continue
 		}
-		p.note("hidden-names", len(pieces) > 1)
+		p.addFactIf("hidden-names", len(pieces) > 1)
 	}
 	return names
 }
@@ -96,7 +96,7 @@ func (p *Part) pdfFilters(names []string, data []byte) []byte {
 		switch name {
 		case "FlateDecode", "Fl":
 			if len(data) > 2 {
-				data = p.unpack(flate.NewReader(bytes.NewReader(slice(data, 2, math.MaxInt)))) // without zlib's header and sum, which no viewer checks
+				data = p.unpack(flate.NewReader(bytes.NewReader(clampedSlice(data, 2, math.MaxInt)))) // without zlib's header and sum, which no viewer checks
 			}
 		case "ASCIIHexDecode", "AHx":
 			data = unhex(data)
@@ -104,7 +104,7 @@ func (p *Part) pdfFilters(names []string, data []byte) []byte {
 			data, _, _ = bytes.Cut(data, []byte("~>"))
 			data = p.unpack(ascii85.NewDecoder(bytes.NewReader(data)))
 		case "LZWDecode", "RunLengthDecode":
-			p.giveUp(NoReader)
+			p.markUnread(NoReader)
 		}
 	}
 	return data

@@ -9,8 +9,8 @@ import (
 	"math"
 )
 
-// random says whether bytes are as evenly spread as only compression or a cipher makes them. Machine code has some 6.5 bits a byte.
-func random(b []byte) bool {
+// hasHighEntropy says whether bytes are as evenly spread as only compression or a cipher makes them. Machine code has some 6.5 bits a byte.
+func hasHighEntropy(b []byte) bool {
 	var counts [256]int
 	for _, c := range b {
 		counts[c]++
@@ -29,7 +29,7 @@ func peHeader(b []byte) []byte {
 	if len(b) < 64 {
 		return nil
 	}
-	if rest, ok := bytes.CutPrefix(slice(b, uint64(binary.LittleEndian.Uint32(b[60:])), math.MaxInt), []byte("PE\x00\x00")); ok {
+	if rest, ok := bytes.CutPrefix(clampedSlice(b, uint64(binary.LittleEndian.Uint32(b[60:])), math.MaxInt), []byte("PE\x00\x00")); ok {
 		return rest
 	}
 	return nil
@@ -48,20 +48,20 @@ func readPE(p *Part) error {
 		return err
 	}
 	sections := make([]pe.SectionHeader32, min(h.NumberOfSections, 96))
-	if _, err := binary.Decode(slice(head, 20+uint64(h.SizeOfOptionalHeader), math.MaxInt), binary.LittleEndian, sections); err != nil {
+	if _, err := binary.Decode(clampedSlice(head, 20+uint64(h.SizeOfOptionalHeader), math.MaxInt), binary.LittleEndian, sections); err != nil {
 		return err
 	}
-	entered := h.Entry == 0 // a library of resources
+	entryInCode := h.Entry == 0 // a library of resources
 	for _, s := range sections {
-		code, written := s.Characteristics&pe.IMAGE_SCN_MEM_EXECUTE != 0, s.Characteristics&pe.IMAGE_SCN_MEM_WRITE != 0
-		p.note("writable-code", code && written)
-		p.note("packed", code && written && s.SizeOfRawData == 0 && s.VirtualSize > 0) // room for what will be unpacked
+		code, writable := s.Characteristics&pe.IMAGE_SCN_MEM_EXECUTE != 0, s.Characteristics&pe.IMAGE_SCN_MEM_WRITE != 0
+		p.addFactIf("writable-code", code && writable)
+		p.addFactIf("packed", code && writable && s.SizeOfRawData == 0 && s.VirtualSize > 0) // room for what will be unpacked
 		if h.Entry >= s.VirtualAddress && h.Entry-s.VirtualAddress < max(s.VirtualSize, s.SizeOfRawData) {
-			entered = code
-			p.note("packed", written || random(slice(p.Data, uint64(s.PointerToRawData), uint64(s.SizeOfRawData))))
+			entryInCode = code
+			p.addFactIf("packed", writable || hasHighEntropy(clampedSlice(p.Data, uint64(s.PointerToRawData), uint64(s.SizeOfRawData))))
 		}
 	}
-	p.note("odd-entry", !entered)
+	p.addFactIf("odd-entry", !entryInCode)
 	p.carve(p.Data[2:])
 	return nil
 }
@@ -72,11 +72,11 @@ func readELF(p *Part) error {
 	if err != nil {
 		return err
 	}
-	p.note("no-sections", len(f.Sections) == 0 && f.Type != elf.ET_CORE)
+	p.addFactIf("no-sections", len(f.Sections) == 0 && f.Type != elf.ET_CORE)
 	for _, s := range f.Progs[:min(len(f.Progs), 32)] {
 		if s.Type == elf.PT_LOAD && s.Flags&elf.PF_X != 0 {
-			p.note("writable-code", s.Flags&elf.PF_W != 0)
-			p.note("packed", random(slice(p.Data, s.Off, s.Filesz)))
+			p.addFactIf("writable-code", s.Flags&elf.PF_W != 0)
+			p.addFactIf("packed", hasHighEntropy(clampedSlice(p.Data, s.Off, s.Filesz)))
 		}
 	}
 	return nil
@@ -100,8 +100,8 @@ func (p *Part) carve(b []byte) {
 			found = bytes.HasPrefix(rest, []byte("PK\x03\x04")) && bytes.Contains(rest[max(0, len(rest)-256):], []byte("PK\x05\x06"))
 		}
 		if found {
-			p.job.room -= len(rest)
-			p.holds(Part{Name: fmt.Sprintf("last %d bytes", len(rest)), Data: rest})
+			p.job.bytesLeft -= len(rest)
+			p.addChild(Part{Name: fmt.Sprintf("last %d bytes", len(rest)), Data: rest})
 			return
 		}
 	}

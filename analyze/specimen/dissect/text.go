@@ -23,7 +23,7 @@ const encodedMin = 24
 
 // readText opens what a script has encoded: files each as a part, and all pieces of text as one.
 func readText(p *Part) error {
-	p.Text = narrow(p.Data)
+	p.Text = stripNULs(p.Data)
 	var decoded []byte
 	for at := 0; at < len(p.Text); at++ {
 		run := base64Run(p.Text[at:])
@@ -37,23 +37,23 @@ func readText(p *Part) error {
 		if before := bytes.ToLower(p.Text[max(0, at-len(run)-120) : at-len(run)]); bytes.Contains(before, []byte("gzinflate")) || bytes.Contains(before, []byte("deflatestream")) {
 			data = p.unpack(flate.NewReader(bytes.NewReader(data)))
 		}
-		if text := narrow(data); printable(text) {
+		if text := stripNULs(data); isPrintable(text) {
 			decoded = append(append(decoded, text...), ';')
-		} else if len(data) > 64 && packedOrProgram(data) {
-			p.holds(Part{Name: fmt.Sprint("encoded at ", at-len(run)), Data: data})
+		} else if len(data) > 64 && isContainerOrProgram(data) {
+			p.addChild(Part{Name: fmt.Sprint("encoded at ", at-len(run)), Data: data})
 		}
 	}
-	p.holds(Part{Name: "decoded", Data: decoded})
+	p.addChild(Part{Name: "decoded", Data: decoded})
 	return nil
 }
 
-func packedOrProgram(b []byte) bool {
+func isContainerOrProgram(b []byte) bool {
 	for _, magic := range []string{"\x7fELF", "PK\x03\x04", "\x1f\x8b\x08", "Rar!", "7z\xbc\xaf", "\xd0\xcf\x11\xe0", "%PDF"} {
 		if bytes.HasPrefix(b, []byte(magic)) {
 			return true
 		}
 	}
-	return b[0] == 'M' && peHeader(b) != nil || string(slice(b, 0x8001, 5)) == "CD001"
+	return b[0] == 'M' && peHeader(b) != nil || string(clampedSlice(b, 0x8001, 5)) == "CD001"
 }
 
 // base64Run is the digits with which b begins, over the ends of lines that are full.
@@ -73,15 +73,15 @@ func base64Run(b []byte) []byte {
 	return b
 }
 
-// narrow makes ASCII of what UTF-16 has of it.
-func narrow(b []byte) []byte {
+// stripNULs makes ASCII of what UTF-16 has of it.
+func stripNULs(b []byte) []byte {
 	if bytes.IndexByte(b, 0) < 0 {
 		return b
 	}
 	return bytes.ReplaceAll(b, []byte{0}, nil)
 }
 
-func printable(b []byte) bool {
+func isPrintable(b []byte) bool {
 	odd := 0
 	for _, c := range b {
 		if c >= 0x7f || c < ' ' && c != '\n' && c != '\r' && c != '\t' {
@@ -114,7 +114,7 @@ func readMail(p *Part) error {
 func (p *Part) readEntity(h textproto.MIMEHeader, body io.Reader, depth int) error {
 	media, params, _ := mime.ParseMediaType(h.Get("Content-Type")) // what has no type is judged by its bytes like all else
 	if strings.HasPrefix(media, "multipart/") && depth < depthMax {
-		for parts := multipart.NewReader(body, params["boundary"]); p.more(); {
+		for parts := multipart.NewReader(body, params["boundary"]); p.canAddPart(); {
 			part, err := parts.NextRawPart()
 			if errors.Is(err, io.EOF) {
 				break
@@ -137,6 +137,6 @@ func (p *Part) readEntity(h textproto.MIMEHeader, body io.Reader, depth int) err
 	_, disposition, _ := mime.ParseMediaType(h.Get("Content-Disposition"))
 	name := cmp.Or(disposition["filename"], params["name"], media)
 	words, _ := (&mime.WordDecoder{CharsetReader: charset.NewReaderLabel}).DecodeHeader(name)
-	p.member(cmp.Or(words, name), body)
+	p.readMember(cmp.Or(words, name), body)
 	return nil
 }
