@@ -33,9 +33,9 @@ func unreadReason(err error) string {
 	return Damaged
 }
 
-// readMember opens one file of an archive.
+// readMember reads one file of an archive.
 func (p *Part) readMember(name string, r io.Reader) {
-	if !utf8.ValidString(name) { // Windows in China
+	if !utf8.ValidString(name) { // Chinese Windows uses GB 18030
 		name, _ = simplifiedchinese.GB18030.NewDecoder().String(name)
 	}
 	p.addFactIf("escapes", strings.HasPrefix(path.Clean(strings.ReplaceAll(name, `\`, "/")), "../"))
@@ -69,7 +69,7 @@ func readZip(p *Part) error {
 	}) {
 		p.Kind = "document"
 	}
-	// Small ones first: filling must not use up the room before the payload's turn.
+	// Read the small members first, so that padding cannot use up the budget before the payload is reached.
 	slices.SortStableFunc(z.File, func(a, b *zip.File) int { return cmp.Compare(a.UncompressedSize64, b.UncompressedSize64) })
 	for _, f := range z.File {
 		if f.Flags&1 == 0 {
@@ -95,7 +95,8 @@ func read7z(p *Part) error {
 	return nil
 }
 
-// readSequential reads an archive that is a stream: next moves r to a member and names it. It ends at one that is too large, for to pass it is to unpack it.
+// readSequential reads an archive that is a stream. next advances r to a member and returns its name. It stops at a
+// member that is too large, because skipping it would require unpacking it.
 func (p *Part) readSequential(r io.Reader, next func() (string, error)) error {
 	for p.Unread != TooLarge && p.canAddPart() {
 		name, err := next()
@@ -149,7 +150,8 @@ func readCompressed(p *Part) error {
 	return nil
 }
 
-// readISO reads a disc image by its primary directory (ECMA-119 §9.1). Windows opens one with a click, and forgets that it came from outside.
+// readISO reads a disc image by its primary directory (ECMA-119 §9.1). Windows mounts an image with a click, and its
+// files lose the mark that they came from outside.
 func readISO(p *Part) error {
 	const sector, rootRecord, nameAt = 2048, 16*2048 + 156, 33
 	extent := func(record []byte) []byte {
@@ -159,10 +161,10 @@ func readISO(p *Part) error {
 		return errDamaged
 	}
 	for dirs := [][]byte{extent(p.Data[rootRecord:])}; len(dirs) > 0 && p.canAddPart(); dirs = dirs[1:] {
-		p.job.bytesLeft -= len(dirs[0]) // directories may hold each other
+		p.job.bytesLeft -= len(dirs[0]) // directories may contain each other
 		for rest := dirs[0]; len(rest) > nameAt && p.canAddPart(); rest = rest[min(len(rest), max(1, int(rest[0]))):] {
 			switch name := string(clampedSlice(rest, nameAt, uint64(rest[nameAt-1]))); {
-			case rest[0] == 0 || name <= "\x01": // padding, itself, its parent
+			case rest[0] == 0 || name <= "\x01": // padding, the directory itself, or its parent
 			case rest[25]&2 != 0:
 				p.job.partsLeft--
 				dirs = append(dirs, extent(rest))
@@ -174,7 +176,7 @@ func readISO(p *Part) error {
 	return nil
 }
 
-// clampedSlice is as much of n bytes from an offset as there is.
+// clampedSlice returns up to n bytes of b, starting at from.
 func clampedSlice(b []byte, from, n uint64) []byte {
 	b = b[min(from, uint64(len(b))):]
 	return b[:min(n, uint64(len(b)))]

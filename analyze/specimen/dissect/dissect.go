@@ -1,8 +1,10 @@
-// Package dissect takes a file apart: archives into members, mail into attachments, documents into macros and what they embed, scripts into what they have
-// encoded. Of each part it tells facts of its build. What they mean is for analyze/specimen to say.
+// Package dissect splits a file into parts: archives into members, mail into attachments, documents into macros and
+// embedded objects, and scripts into their encoded content. It reports structural facts about each part, which
+// analyze/specimen interprets.
 //
-// It goes by bytes, not by names, and runs nothing. What is unpacked is bounded over the whole file, and a part that was not read to its end says why.
-// The libraries behind it can still be made to loop or to ask for gigabytes: call it in a process that may be killed.
+// It identifies formats by content rather than by name, and executes nothing. The amount unpacked is limited over the
+// whole file, and a part that was not read completely gives the reason. The underlying libraries can still be made to
+// loop or to allocate gigabytes, so call it in a process that may be killed.
 package dissect
 
 import (
@@ -16,7 +18,7 @@ import (
 	"fengsui/capture/file"
 )
 
-// Bounds over one file.
+// Limits for one file.
 const (
 	BytesMax    = 32 << 20 // of the file, and of each part
 	unpackedMax = 128 << 20
@@ -24,7 +26,7 @@ const (
 	depthMax    = 10
 )
 
-// Why a part was not read to its end.
+// Reasons why a part was not read completely.
 const (
 	Encrypted = "encrypted"
 	Damaged   = "damaged"
@@ -33,13 +35,13 @@ const (
 	NoReader  = "no-reader"
 )
 
-// Part is a file, or something found in one.
+// Part is a file, or an item nested in one.
 type Part struct {
 	Name   string
 	Kind   string // one of Kinds
-	Type   string // in the words of file(1)
+	Type   string // as file(1) describes it
 	Data   []byte
-	Text   []byte // where words are to be looked for
+	Text   []byte // the text in which to search for words
 	Facts  []string
 	Unread string
 	Depth  int
@@ -49,11 +51,11 @@ type Part struct {
 
 type job struct {
 	size                 int // of the file
-	bytesLeft, partsLeft int // that are left
+	bytesLeft, partsLeft int
 	visit                func(*Part)
 }
 
-// format is a kind of part, the beginnings of the descriptions that tell it, and its reader.
+// format holds a kind of part, the prefixes of the type descriptions that identify it, and its reader.
 type format struct {
 	kind, types string
 	read        func(*Part) error
@@ -76,18 +78,18 @@ func formats() []format {
 	}
 }
 
-// Kinds lists what a part can be.
+// Kinds lists the kinds of parts.
 func Kinds() []string {
 	return strings.Fields("pe elf document macro pdf archive mail shortcut text data")
 }
 
-// Facts lists what can be told of a part.
+// Facts lists the facts that can be reported about a part.
 func Facts() []string {
 	return strings.Fields(`false-name double-ending runnable escapes bomb encrypted carries-program
 		packed writable-code odd-entry no-sections macros old-macros remote-object dde equation script starts-itself launches hidden-names`)
 }
 
-// Walk shows every part of a file to visit, each after those that it holds.
+// Walk calls visit for every part of a file, in post-order.
 func Walk(name string, data []byte, visit func(*Part)) {
 	(&Part{Name: name, Data: data, job: &job{len(data), unpackedMax, partsMax, visit}}).open()
 }
@@ -96,7 +98,7 @@ func (p *Part) open() {
 	read := p.identify()
 	func() {
 		defer func() {
-			if recover() != nil { // how some libraries refuse
+			if recover() != nil { // some libraries panic on invalid input
 				p.markUnread(Damaged)
 			}
 		}()
@@ -109,7 +111,8 @@ func (p *Part) open() {
 	p.job.visit(p)
 }
 
-// readAsScript reads a container once more as text, if its name or its beginning is a script's: an interpreter passes over the marks of a PDF or an archive.
+// readAsScript reads a container again as text if its name or its first bytes are those of a script, because an
+// interpreter ignores the markers of a PDF or an archive.
 func (p *Part) readAsScript() {
 	if slices.Contains([]string{"pdf", "document", "archive", "mail"}, p.Kind) &&
 		(hasExtension(p.Name, scriptExtensions) || slices.Contains([]string{"#!", "<?", "<%"}, string(clampedSlice(p.Data, 0, 2)))) {
@@ -117,9 +120,9 @@ func (p *Part) readAsScript() {
 	}
 }
 
-// identify says what the part is, and how it is read.
+// identify sets the part's kind and type, and returns its reader.
 func (p *Part) identify() (read func(*Part) error) {
-	if p.Kind != "" { // its holder knows
+	if p.Kind != "" { // set by its container
 		return readText
 	}
 	p.Type = file.Identify(p.Data).Description
@@ -133,7 +136,7 @@ func (p *Part) identify() (read func(*Part) error) {
 	switch {
 	case bytes.HasPrefix(head, []byte("PK\x03\x04")):
 		p.Kind, read = "archive", readZip
-	case bytes.HasPrefix(head, []byte(`{\rt`)): // Word asks for no more
+	case bytes.HasPrefix(head, []byte(`{\rt`)): // Word checks only this prefix
 		p.Kind, read = "document", readRTF
 	case bytes.Contains(head, []byte("%PDF-")) && bytes.Contains(p.Data, []byte("endobj")):
 		p.Kind, read = "pdf", readPDF
@@ -147,7 +150,8 @@ func (p *Part) identify() (read func(*Part) error) {
 	return read
 }
 
-// Worth says by its name and first bytes whether a file can carry code. Pictures, pages and styles, most of all traffic, are left alone.
+// Worth reports, from its name and first bytes, whether a file can carry code and is worth analyzing. Images, pages and
+// styles, which are most traffic, are skipped.
 func Worth(name string, head []byte) bool {
 	p := Part{Data: head}
 	p.identify()
@@ -167,7 +171,7 @@ func (p *Part) markUnread(reason string) {
 	}
 }
 
-// canAddPart says whether the bounds leave room for another part inside this one.
+// canAddPart reports whether the limits allow another part inside this one. If not, it marks the part as unread.
 func (p *Part) canAddPart() bool {
 	switch {
 	case p.Depth >= depthMax:
@@ -181,7 +185,8 @@ func (p *Part) canAddPart() bool {
 	return false
 }
 
-// unpack reads as much as the bounds allow. What came before an error is kept: programs open damaged files, too.
+// unpack reads as much as the limits allow. It keeps the data read before an error, because programs open damaged files
+// too.
 func (p *Part) unpack(r io.Reader) []byte {
 	limit := max(0, min(BytesMax, p.job.bytesLeft))
 	data, err := io.ReadAll(io.LimitReader(r, int64(limit)+1))
@@ -189,7 +194,7 @@ func (p *Part) unpack(r io.Reader) []byte {
 		p.markUnread(TooLarge)
 		if (unpackedMax-p.job.bytesLeft)/200 > p.job.size && len(data) > 1<<20 {
 			p.addFactIf("bomb", true)
-			return data[:1<<20] // the rest is filling
+			return data[:1<<20] // the rest is padding
 		}
 	} else if err != nil {
 		p.markUnread(unreadReason(err))
@@ -197,7 +202,7 @@ func (p *Part) unpack(r io.Reader) []byte {
 	return data
 }
 
-// addChild opens something found in this part.
+// addChild reads a part that was found inside this one.
 func (p *Part) addChild(inner Part) {
 	if len(inner.Data) == 0 || !p.canAddPart() {
 		return
@@ -211,7 +216,7 @@ func (p *Part) addChild(inner Part) {
 
 var errDamaged = errors.New("damaged")
 
-// Endings that a double click runs, those that an interpreter does, and those that promise something to read.
+// File extensions that a double click runs, that an interpreter runs, and that suggest a harmless document.
 const (
 	runnableExtensions = ".exe .scr .com .pif .cpl .msi .bat .cmd .ps1 .vbs .vbe .js .jse .wsf .hta .lnk .chm"
 	scriptExtensions   = ".php .phtml .jsp .jspx .asp .aspx .ashx .sh .py .pl .bat .cmd .ps1 .vbs .js .wsf .hta"

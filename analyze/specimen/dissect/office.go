@@ -21,7 +21,7 @@ func readOLE(p *Part) error {
 		return err
 	}
 	if len(f.Directory) > 0 && bytes.HasPrefix(f.Directory[0].Header.ClsId[:], []byte{0x84, 0x10, 0x0c, 0}) {
-		p.Kind, p.Unread = "archive", NoReader // an installer: programs are its purpose, and most lie in cabinets
+		p.Kind, p.Unread = "archive", NoReader // an installer is meant to carry programs, most of them in cabinet files
 	}
 	var macros []byte
 	for _, d := range f.Directory {
@@ -56,7 +56,8 @@ func readOLE(p *Part) error {
 	return nil
 }
 
-// readPackage opens a file that was dropped into a document: two bytes, label, path, eight bytes, another path, length, content.
+// readPackage opens a file that is embedded in a document. Its layout is: two bytes, label, path, eight bytes, another
+// path, length, content.
 func (p *Part) readPackage(b []byte) {
 	label, rest, _ := bytes.Cut(clampedSlice(b, 2, math.MaxInt), []byte{0})
 	_, rest, _ = bytes.Cut(rest, []byte{0})
@@ -82,7 +83,8 @@ func (p *Part) readWorkbook(b []byte) {
 	}
 }
 
-// readOfficeXML takes the facts from a member that is a newer document's own markup, and says whether it was. Its prose is no code, whatever it tells of.
+// readOfficeXML extracts facts from a member that is the markup of an XML-based document, and reports whether it was.
+// The document's prose is not treated as code, whatever it mentions.
 func (p *Part) readOfficeXML(name string, data []byte) bool {
 	p.addFactIf("old-macros", strings.Contains(name, "macrosheets/"))
 	if !hasExtension(name, ".xml .rels") || !bytes.HasPrefix(bytes.TrimLeft(data, "\ufeff \r\n"), []byte("<")) {
@@ -92,7 +94,7 @@ func (p *Part) readOfficeXML(name string, data []byte) bool {
 	if !hasExtension(name, ".rels") && !bytes.Contains(data, []byte("instr")) {
 		return true
 	}
-	var fields strings.Builder // their instructions may be cut into any number of runs
+	var fields strings.Builder // field instructions may be split over any number of runs
 	for d, inField := xml.NewDecoder(bytes.NewReader(data)), false; ; {
 		token, err := d.RawToken()
 		if err != nil {
@@ -123,7 +125,8 @@ func (p *Part) readOfficeXML(name string, data []byte) bool {
 	return true
 }
 
-// readRTF opens the objects of a rich text: each is a header that names its class ([MS-OLEDS] §2.2.4), then its data.
+// readRTF opens the objects of an RTF document. Each is a header that names its class ([MS-OLEDS] §2.2.4), followed by
+// its data.
 func readRTF(p *Part) error {
 	p.addFactIf("starts-itself", bytes.Contains(p.Data, []byte(`\objupdate`)))
 	p.addFactIf("dde", bytes.Contains(p.Data, []byte("DDEAUTO")))
@@ -147,7 +150,8 @@ func readRTF(p *Part) error {
 	return nil
 }
 
-// unhex reads hexadecimal digits to the end of their group, past the control words and inner groups that are strewn in to mislead.
+// unhex decodes hexadecimal digits up to the end of their group, skipping the control words and inner groups that are
+// inserted for obfuscation.
 func unhex(text []byte) (out []byte) {
 	depth, half, inWord := 0, false, false
 	for _, c := range text {

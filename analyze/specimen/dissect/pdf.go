@@ -12,7 +12,8 @@ import (
 	"github.com/klauspost/compress/flate"
 )
 
-// readPDF goes through a PDF from first byte to last, not by its cross-references: viewers mend those, so attackers break them.
+// readPDF reads a PDF sequentially rather than by its cross-references, because viewers repair those and so attackers
+// break them.
 func readPDF(p *Part) error {
 	var text []byte
 	for rest, n := p.Data, 1; len(rest) > 0 && p.canAddPart(); n++ {
@@ -21,7 +22,7 @@ func readPDF(p *Part) error {
 		p.pdfNames(before)
 		text = append(text, before...)
 		names := p.pdfNames(before[max(0, bytes.LastIndex(before, []byte(" obj"))):])
-		isImageOrFont := slices.Contains(names, "Image") && slices.Contains(names, "Width") || slices.Contains(names, "Length1") // pictures and fonts
+		isImageOrFont := slices.Contains(names, "Image") && slices.Contains(names, "Width") || slices.Contains(names, "Length1")
 		if isImageOrFont && !slices.Contains(names, "ObjStm") && !slices.Contains(names, "EmbeddedFile") {
 			continue
 		}
@@ -37,13 +38,14 @@ func readPDF(p *Part) error {
 		}
 		text = append(text, data[:min(len(data), max(0, BytesMax-len(text)))]...)
 	}
-	if slices.Contains(p.Facts, "script") || slices.Contains(p.Facts, "launches") { // else it is prose
+	if slices.Contains(p.Facts, "script") || slices.Contains(p.Facts, "launches") { // otherwise the text is only prose
 		p.Text = text
 	}
 	return nil
 }
 
-// nextStream cuts at the keyword that follows a dictionary; the word may stand in a title, too.
+// nextStream splits b at a stream keyword that follows a dictionary. The word may also occur elsewhere, such as in a
+// title.
 func nextStream(b []byte) (before, data, rest []byte) {
 	for from := 0; ; from += len("stream") {
 		at := bytes.Index(b[from:], []byte("stream"))
@@ -57,7 +59,7 @@ func nextStream(b []byte) (before, data, rest []byte) {
 	}
 }
 
-// pdfNames notes what the names in b stand for, and returns the first of them.
+// pdfNames records the facts that the PDF names in b indicate, and returns up to the first 1000 names.
 func (p *Part) pdfNames(b []byte) (names []string) {
 	_, b, _ = bytes.Cut(b, []byte("/"))
 	for written := range bytes.SplitSeq(b, []byte("/")) {
@@ -81,7 +83,7 @@ func (p *Part) pdfNames(b []byte) (names []string) {
 		case "Launch":
 			p.addFactIf("launches", true)
 		case "Encrypt":
-			p.Unread = Encrypted // which is why its streams seemed damaged
+			p.Unread = Encrypted // overrides Damaged, since encrypted streams look damaged
 		case "JavaScript", "EmbeddedFile":
 		default:
 			continue
@@ -96,7 +98,7 @@ func (p *Part) pdfFilters(names []string, data []byte) []byte {
 		switch name {
 		case "FlateDecode", "Fl":
 			if len(data) > 2 {
-				data = p.unpack(flate.NewReader(bytes.NewReader(clampedSlice(data, 2, math.MaxInt)))) // without zlib's header and sum, which no viewer checks
+				data = p.unpack(flate.NewReader(bytes.NewReader(clampedSlice(data, 2, math.MaxInt)))) // skip zlib's header and checksum, which no viewer checks
 			}
 		case "ASCIIHexDecode", "AHx":
 			data = unhex(data)

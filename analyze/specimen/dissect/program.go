@@ -9,7 +9,8 @@ import (
 	"math"
 )
 
-// hasHighEntropy says whether bytes are as evenly spread as only compression or a cipher makes them. Machine code has some 6.5 bits a byte.
+// hasHighEntropy reports whether bytes are as evenly distributed as only compression or encryption makes them. Machine
+// code has about 6.5 bits per byte.
 func hasHighEntropy(b []byte) bool {
 	var counts [256]int
 	for _, c := range b {
@@ -24,7 +25,7 @@ func hasHighEntropy(b []byte) bool {
 	return bits > 7.3
 }
 
-// peHeader is what follows the signature of a Windows program; nil if b begins none.
+// peHeader returns the bytes after the PE signature of a Windows program, or nil if b does not begin one.
 func peHeader(b []byte) []byte {
 	if len(b) < 64 {
 		return nil
@@ -35,7 +36,8 @@ func peHeader(b []byte) []byte {
 	return nil
 }
 
-// readPE reads the headers alone, and as leniently as Windows: packers fill in what debug/pe would refuse. Imports are words of the text.
+// readPE reads only the headers, and as leniently as Windows, because packers write values that debug/pe rejects.
+// Imports are matched as words of the text.
 func readPE(p *Part) error {
 	p.Text = p.Data
 	var h struct {
@@ -51,11 +53,11 @@ func readPE(p *Part) error {
 	if _, err := binary.Decode(clampedSlice(head, 20+uint64(h.SizeOfOptionalHeader), math.MaxInt), binary.LittleEndian, sections); err != nil {
 		return err
 	}
-	entryInCode := h.Entry == 0 // a library of resources
+	entryInCode := h.Entry == 0 // a resource-only library has no entry point
 	for _, s := range sections {
 		code, writable := s.Characteristics&pe.IMAGE_SCN_MEM_EXECUTE != 0, s.Characteristics&pe.IMAGE_SCN_MEM_WRITE != 0
 		p.addFactIf("writable-code", code && writable)
-		p.addFactIf("packed", code && writable && s.SizeOfRawData == 0 && s.VirtualSize > 0) // room for what will be unpacked
+		p.addFactIf("packed", code && writable && s.SizeOfRawData == 0 && s.VirtualSize > 0) // space for the unpacked code
 		if h.Entry >= s.VirtualAddress && h.Entry-s.VirtualAddress < max(s.VirtualSize, s.SizeOfRawData) {
 			entryInCode = code
 			p.addFactIf("packed", writable || hasHighEntropy(clampedSlice(p.Data, uint64(s.PointerToRawData), uint64(s.SizeOfRawData))))
@@ -82,9 +84,10 @@ func readELF(p *Part) error {
 	return nil
 }
 
-// carve opens the first program or archive that lies somewhere in b: in resources, behind a picture, in an installer's tail. Those behind it are its parts.
+// carve opens the first program or archive that is embedded anywhere in b: in resources, after an image, or in an
+// installer's tail. Later ones become its parts.
 func (p *Part) carve(b []byte) {
-	if p.Depth >= depthMax/2 { // a long row of them is no bomb; its words were all in the text of the first
+	if p.Depth >= depthMax/2 { // a long chain of them is not a bomb, and their words were all in the text of the first
 		return
 	}
 	for at := range b {

@@ -21,7 +21,8 @@ import (
 // encodedMin is the shortest run of base64 that is decoded: enough for a web shell of one line.
 const encodedMin = 24
 
-// readText opens what a script has encoded: files each as a part, and all pieces of text as one.
+// readText decodes the encoded content of a script. Each encoded file becomes a part, and all encoded text together
+// becomes one more.
 func readText(p *Part) error {
 	p.Text = stripNULs(p.Data)
 	var decoded []byte
@@ -30,7 +31,7 @@ func readText(p *Part) error {
 		if at += len(run); len(run) < encodedMin {
 			continue
 		}
-		data, _ := base64.RawStdEncoding.AppendDecode(nil, run) // a last digit too many spoils nothing before it
+		data, _ := base64.RawStdEncoding.AppendDecode(nil, run) // an extra final digit does not spoil the data before it
 		if len(bytes.TrimLeft(run, "0123456789abcdefABCDEF\r\n")) == 0 {
 			data = unhex(run)
 		}
@@ -56,7 +57,7 @@ func isContainerOrProgram(b []byte) bool {
 	return b[0] == 'M' && peHeader(b) != nil || string(clampedSlice(b, 0x8001, 5)) == "CD001"
 }
 
-// base64Run is the digits with which b begins, over the ends of lines that are full.
+// base64Run returns the run of base64 digits at the start of b, continuing across the ends of full lines.
 func base64Run(b []byte) []byte {
 	line := 0
 	for i, c := range b {
@@ -73,7 +74,7 @@ func base64Run(b []byte) []byte {
 	return b
 }
 
-// stripNULs makes ASCII of what UTF-16 has of it.
+// stripNULs removes zero bytes, which converts the ASCII characters of UTF-16 text to ASCII.
 func stripNULs(b []byte) []byte {
 	if bytes.IndexByte(b, 0) < 0 {
 		return b
@@ -92,7 +93,7 @@ func isPrintable(b []byte) bool {
 }
 
 func openMail(b []byte) (*mail.Message, error) {
-	if bytes.HasPrefix(b, []byte("From ")) { // of a mailbox
+	if bytes.HasPrefix(b, []byte("From ")) { // mbox format
 		_, b, _ = bytes.Cut(b, []byte("\n"))
 	}
 	return mail.ReadMessage(bytes.NewReader(b))
@@ -112,7 +113,7 @@ func readMail(p *Part) error {
 }
 
 func (p *Part) readEntity(h textproto.MIMEHeader, body io.Reader, depth int) error {
-	media, params, _ := mime.ParseMediaType(h.Get("Content-Type")) // what has no type is judged by its bytes like all else
+	media, params, _ := mime.ParseMediaType(h.Get("Content-Type")) // an entity without a type is identified by its bytes, like any other
 	if strings.HasPrefix(media, "multipart/") && depth < depthMax {
 		for parts := multipart.NewReader(body, params["boundary"]); p.canAddPart(); {
 			part, err := parts.NextRawPart()
