@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// Weakness is one flaw in one place.
-type Weakness struct {
+// Vulnerability is one flaw in one place.
+type Vulnerability struct {
 	Host     string   `json:"host"`
 	Port     uint16   `json:"port,omitempty"`
 	Protocol string   `json:"protocol,omitempty"`
@@ -25,8 +25,8 @@ type Weakness struct {
 	Reasons  []string `json:"reasons,omitempty"`
 }
 
-// flaw is what is wrong with a host: a public number, else a subject.
-type flaw struct{ host, id, subject string }
+// issueKey is what is wrong with a host: a public number, else a subject.
+type issueKey struct{ host, id, subject string }
 
 type socket struct {
 	port     uint16
@@ -39,53 +39,53 @@ type socket struct {
 //   - A finding with several CVEs counts for each. Joining by any shared CVE would chain a host's patches into one lump.
 //   - Without a number, findings are the same by a well-known topic, or by title, page and component.
 //   - A finding without a port joins that with one, if the flaw is on exactly one port.
-func Merge(findings []Finding) []Weakness {
+func Merge(findings []Finding) []Vulnerability {
 	addresses := addressesByName(findings)
-	places := map[flaw]map[socket][]int{}
+	places := map[issueKey]map[socket][]int{}
 	for i, f := range findings {
 		if !f.Status.Stands() {
 			continue
 		}
-		for _, what := range flaws(f, cmp.Or(f.Host.Address, addresses[f.Host.Name], f.Host.Name)) {
-			if places[what] == nil {
-				places[what] = map[socket][]int{}
+		for _, key := range issueKeys(f, cmp.Or(f.Host.Address, addresses[f.Host.Name], f.Host.Name)) {
+			if places[key] == nil {
+				places[key] = map[socket][]int{}
 			}
 			at := socket{f.Port, f.Protocol}
-			places[what][at] = append(places[what][at], i)
+			places[key][at] = append(places[key][at], i)
 		}
 	}
-	merged := make([]Weakness, 0, len(places))
-	for what, sockets := range places {
+	merged := make([]Vulnerability, 0, len(places))
+	for key, sockets := range places {
 		var portless []int
 		if len(sockets) == 2 {
 			portless = sockets[socket{}]
 			delete(sockets, socket{})
 		}
 		for at, members := range sockets {
-			w := Weakness{Host: what.host, Port: at.port, Protocol: at.protocol, ID: what.id, Subject: what.subject, Findings: slices.Concat(members, portless)}
-			w.sumUp(findings)
+			w := Vulnerability{Host: key.host, Port: at.port, Protocol: at.protocol, ID: key.id, Subject: key.subject, Findings: slices.Concat(members, portless)}
+			w.summarize(findings)
 			merged = append(merged, w)
 		}
 	}
-	slices.SortFunc(merged, func(a, b Weakness) int { return cmp.Or(a.Findings[0]-b.Findings[0], cmp.Compare(a.ID, b.ID)) })
+	slices.SortFunc(merged, func(a, b Vulnerability) int { return cmp.Or(a.Findings[0]-b.Findings[0], cmp.Compare(a.ID, b.ID)) })
 	return merged
 }
 
-func (w *Weakness) sumUp(findings []Finding) {
-	for _, i := range w.Findings {
+func (v *Vulnerability) summarize(findings []Finding) {
+	for _, i := range v.Findings {
 		f := &findings[i]
-		if w.Title == "" || w.Title == w.ID {
-			w.Title = f.Title
+		if v.Title == "" || v.Title == v.ID {
+			v.Title = f.Title
 		}
-		if w.Status != Open {
-			w.Status = f.Status
+		if v.Status != Open {
+			v.Status = f.Status
 		}
-		if !slices.Contains(w.Tools, f.Tool) {
-			w.Tools = append(w.Tools, f.Tool)
+		if !slices.Contains(v.Tools, f.Tool) {
+			v.Tools = append(v.Tools, f.Tool)
 		}
-		w.Severity, w.Exploit = max(w.Severity, f.Severity), w.Exploit || f.Exploit
+		v.Severity, v.Exploit = max(v.Severity, f.Severity), v.Exploit || f.Exploit
 	}
-	slices.Sort(w.Tools)
+	slices.Sort(v.Tools)
 }
 
 // addressesByName gives "" for a name with several addresses.
@@ -102,17 +102,17 @@ func addressesByName(findings []Finding) map[string]string {
 	return addresses
 }
 
-func flaws(f Finding, host string) []flaw {
+func issueKeys(f Finding, host string) []issueKey {
 	isCVE := func(id string) bool { return strings.HasPrefix(id, "CVE-") }
 	hasCVE := slices.ContainsFunc(f.IDs, isCVE)
-	var all []flaw
+	var all []issueKey
 	for _, id := range f.IDs {
 		if isCVE(id) || !hasCVE { // a national number beside a CVE is a second name of it
-			all = append(all, flaw{host: host, id: id})
+			all = append(all, issueKey{host: host, id: id})
 		}
 	}
 	if all == nil {
-		return []flaw{{host: host, subject: subject(f)}}
+		return []issueKey{{host: host, subject: subject(f)}}
 	}
 	return all
 }

@@ -20,16 +20,16 @@ var severityPoints = [...]int{Unrated: 10, Low: 5, Medium: 15, High: 25, Critica
 
 // Rank gives each weakness its priority, as a sum that its reasons spell out, and puts the most urgent first. The points are a judgement, made so
 // that a medium flaw under attack comes before a critical one that nobody uses.
-func Rank(weaknesses []Weakness, circumstances func(Weakness) Circumstances) {
-	for i := range weaknesses {
-		weaknesses[i].rank(circumstances(weaknesses[i]))
+func Rank(vulns []Vulnerability, circumstances func(Vulnerability) Circumstances) {
+	for i := range vulns {
+		vulns[i].rank(circumstances(vulns[i]))
 	}
-	slices.SortStableFunc(weaknesses, func(a, b Weakness) int { return b.Priority - a.Priority })
+	slices.SortStableFunc(vulns, func(a, b Vulnerability) int { return b.Priority - a.Priority })
 }
 
-func (w *Weakness) rank(c Circumstances) {
-	points := w.Points(c)
-	w.Priority, w.Reasons = points.Sum(), points.Reasons(w.Severity, c.EPSS)
+func (v *Vulnerability) rank(c Circumstances) {
+	points := v.Points(c)
+	v.Priority, v.Reasons = points.Sum(), points.Reasons(v.Severity, c.EPSS)
 }
 
 // Points are the terms of a priority. Of the three that tell of exploitation one counts.
@@ -44,19 +44,19 @@ type Points struct {
 }
 
 // Points weighs a weakness in its circumstances.
-func (w *Weakness) Points(c Circumstances) (p Points) {
-	if w.Severity == Info && !c.Exploited {
+func (v *Vulnerability) Points(c Circumstances) (p Points) {
+	if v.Severity == Info && !c.Exploited {
 		return p
 	}
-	p.Severity = severityPoints[w.Severity]
+	p.Severity = severityPoints[v.Severity]
 	// Nearly all chances are below a few per cent; the root spreads them out.
-	switch likely := int(math.Round(30 * math.Sqrt(c.EPSS))); {
+	switch epssPoints := int(math.Round(30 * math.Sqrt(c.EPSS))); {
 	case c.Exploited:
 		p.Exploited = 35
-	case w.Exploit && likely < 10:
+	case v.Exploit && epssPoints < 10:
 		p.Exploit = 10
 	default:
-		p.EPSS = likely
+		p.EPSS = epssPoints
 	}
 	if c.Exposed {
 		p.Exposed = 15
@@ -64,7 +64,7 @@ func (w *Weakness) Points(c Circumstances) (p Points) {
 	if c.Important {
 		p.Important = 15
 	}
-	if w.Status == Potential {
+	if v.Status == Potential {
 		p.Unconfirmed = -4
 	}
 	return p
@@ -80,9 +80,9 @@ func (p Points) Sum() int {
 
 // Reasons spells the sum out.
 func (p Points) Reasons(s Severity, epss float64) (reasons []string) {
-	add := func(points int, why string) {
+	add := func(points int, reason string) {
 		if points != 0 {
-			reasons = append(reasons, fmt.Sprintf("%+d %s", points, why))
+			reasons = append(reasons, fmt.Sprintf("%+d %s", points, reason))
 		}
 	}
 	add(p.Severity, s.String())

@@ -47,7 +47,7 @@ type Known struct {
 }
 
 func (k *Known) points(exposed, important bool) vuln.Points {
-	w := vuln.Weakness{Severity: k.Severity, Exploit: k.Exploit}
+	w := vuln.Vulnerability{Severity: k.Severity, Exploit: k.Exploit}
 	if k.Potential {
 		w.Status = vuln.Potential
 	}

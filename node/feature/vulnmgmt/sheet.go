@@ -141,7 +141,7 @@ func (r *Service) read(host string, k *knowledge) (*reading, error) {
 	return all, nil
 }
 
-func lineOf(w vuln.Weakness, findings []vuln.Finding) line {
+func lineOf(w vuln.Vulnerability, findings []vuln.Finding) line {
 	l := line{Flaw: Flaw{
 		Number: cut(w.ID, 40), Title: cut(w.Title, 200), Kind: KindFlaw, Severity: w.Severity, Port: w.Port, Protocol: w.Protocol,
 		Tools: cut(strings.Join(w.Tools, " "), 200), Potential: w.Status == vuln.Potential, Exploit: w.Exploit,

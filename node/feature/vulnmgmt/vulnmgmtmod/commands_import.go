@@ -114,7 +114,7 @@ func runWeaknessImport(ctx context.Context, e command.Env, args []string) error 
 	findings = append(findings, matches...)
 	weaknesses := vuln.Merge(findings)
 	isExposed, isImportant := vuln.Among(exposed, findings), vuln.Among(important, findings)
-	vuln.Rank(weaknesses, func(w vuln.Weakness) vuln.Circumstances {
+	vuln.Rank(weaknesses, func(w vuln.Vulnerability) vuln.Circumstances {
 		entry := known.Entry(w.ID)
 		return vuln.Circumstances{Exploited: entry.Exploited, EPSS: entry.EPSS, Exposed: isExposed[w.Host], Important: isImportant[w.Host]}
 	})
@@ -165,7 +165,7 @@ func (f scanFile) lines(e command.Env, all bool) string {
 		terminal.Clean(f.File), cmp.Or(f.Tool, e.T("empty")), f.Syntax, f.Encoding, len(f.Hosts), f.Count, tableLines(e, f.Table)+scanLosses(e, f.Losses, all))
 }
 
-func printWeaknesses(e command.Env, files []scanFile, findings []vuln.Finding, weaknesses []vuln.Weakness, all bool) error {
+func printWeaknesses(e command.Env, files []scanFile, findings []vuln.Finding, weaknesses []vuln.Vulnerability, all bool) error {
 	for _, f := range files {
 		if f.Report != nil {
 			e.Printf("%s", f.lines(e, all))

@@ -1,0 +1,6 @@
+package vuln
+
+// Weakness is the earlier name of [Vulnerability].
+//
+// Deprecated: Use [Vulnerability].
+type Weakness = Vulnerability
