@@ -1,5 +1,7 @@
-// Package vuln is what is known of weaknesses, whoever found them: a Finding is what one scanner said, a Vulnerability what all of them said about one
-// flaw in one place. It merges the first into the second and ranks them.
+// Package vuln is the scanner-independent model of vulnerabilities. A Finding is the report of one scanner, and a
+// Vulnerability combines all findings about one issue in one place. The package merges findings into vulnerabilities
+// and ranks them.
 //
-// Reports are read by scan; catalog knows which flaws are exploited and which products have them. Nothing here stores or scans.
+// Package scan reads reports, and package catalog knows which vulnerabilities are exploited and which products have
+// them. This package neither stores nor scans.
 package vuln

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Severity is how bad a finding is, on the one scale to which every scanner's is brought.
+// Severity is the severity of a finding, on a common scale to which every scanner's is converted.
 type Severity int
 
 // The severities, in rising order.
@@ -52,22 +52,22 @@ func SeverityOf(score float64) Severity {
 	return Unrated
 }
 
-// Status says whether a finding stands.
+// Status is the state of a finding.
 type Status string
 
-// The statuses. Only the first two make a weakness.
+// The statuses. Only the first two count as a vulnerability.
 const (
 	Open      Status = "open"
-	Potential Status = "potential" // concluded from a version, not tried
+	Potential Status = "potential" // inferred from a version, not tested
 	Fixed     Status = "fixed"
-	Dismissed Status = "dismissed" // called false, or accepted, by a person
-	Passed    Status = "passed"    // tested for and not there
+	Dismissed Status = "dismissed" // marked as false or accepted by a person
+	Passed    Status = "passed"    // tested for and not found
 )
 
-// Stands tells whether there is something to mend.
+// Stands reports whether the finding still needs a fix.
 func (s Status) Stands() bool { return s == Open || s == Potential }
 
-// Host is what was scanned: a machine, or by its name an image or a repository.
+// Host is a scan target: a machine, or an image or a repository identified by its name.
 type Host struct {
 	Address string `json:"address,omitempty"`
 	Name    string `json:"name,omitempty"`
@@ -77,7 +77,7 @@ type Host struct {
 
 func (h Host) String() string { return cmp.Or(h.Address, h.Name) }
 
-// Finding is one statement of one scanner.
+// Finding is one result reported by one scanner.
 type Finding struct {
 	Tool     string   `json:"tool"`
 	Check    string   `json:"check,omitempty"` // the tool's own name for its test
@@ -101,9 +101,9 @@ type Finding struct {
 	CWEs    []string `json:"cwes,omitempty"`
 	Score   float64  `json:"cvss,omitempty"`
 	Vector  string   `json:"cvss_vector,omitempty"`
-	Exploit bool     `json:"exploit,omitempty"` // the tool knows of one
+	Exploit bool     `json:"exploit,omitempty"` // the tool knows of an exploit
 
-	// The texts are the tool's own, and may hold HTML and whatever the scanned machine answered.
+	// These texts come from the tool, and may contain HTML and arbitrary responses of the scanned machine.
 	Description string    `json:"description,omitempty"`
 	Solution    string    `json:"solution,omitempty"`
 	Evidence    string    `json:"evidence,omitempty"`

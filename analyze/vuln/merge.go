@@ -7,25 +7,25 @@ import (
 	"strings"
 )
 
-// Vulnerability is one flaw in one place.
+// Vulnerability is one security issue on one host and port.
 type Vulnerability struct {
 	Host     string   `json:"host"`
 	Port     uint16   `json:"port,omitempty"`
 	Protocol string   `json:"protocol,omitempty"`
 	ID       string   `json:"id,omitempty"`
-	Subject  string   `json:"-"` // what tells it from others when it has no ID
+	Subject  string   `json:"-"` // identifies it if it has no ID
 	Title    string   `json:"title"`
-	Severity Severity `json:"severity"` // the worst that a tool gave
+	Severity Severity `json:"severity"` // the highest that any tool reported
 	Status   Status   `json:"status"`
 	Exploit  bool     `json:"exploit,omitempty"`
 	Tools    []string `json:"tools"`
-	Findings []int    `json:"findings"` // places in the list that was merged
+	Findings []int    `json:"findings"` // indexes into the list that was merged
 
 	Priority int      `json:"priority"` // 0 to 100, see Rank
 	Reasons  []string `json:"reasons,omitempty"`
 }
 
-// issueKey is what is wrong with a host: a public number, else a subject.
+// issueKey identifies an issue on a host: by a public ID, or else by a subject.
 type issueKey struct{ host, id, subject string }
 
 type socket struct {
@@ -33,12 +33,12 @@ type socket struct {
 	protocol string
 }
 
-// Merge joins the findings that stand and say the same about the same place:
+// Merge combines the open and potential findings that report the same issue in the same place:
 //
-//   - A host known by name alone is the one with an address, if the findings give that name exactly one.
-//   - A finding with several CVEs counts for each. Joining by any shared CVE would chain a host's patches into one lump.
-//   - Without a number, findings are the same by a well-known topic, or by title, page and component.
-//   - A finding without a port joins that with one, if the flaw is on exactly one port.
+//   - A host known only by name is merged with an address, if the findings give that name exactly one.
+//   - A finding with several CVEs counts for each. Merging by any shared CVE would chain all of a host's patches into one.
+//   - Findings without an ID are the same if they share a well-known topic, or title, page and component.
+//   - A finding without a port is merged with one that has a port, if the issue is on exactly one port.
 func Merge(findings []Finding) []Vulnerability {
 	addresses := addressesByName(findings)
 	places := map[issueKey]map[socket][]int{}
@@ -88,7 +88,7 @@ func (v *Vulnerability) summarize(findings []Finding) {
 	slices.Sort(v.Tools)
 }
 
-// addressesByName gives "" for a name with several addresses.
+// addressesByName maps host names to addresses. A name with several addresses maps to "".
 func addressesByName(findings []Finding) map[string]string {
 	addresses := map[string]string{}
 	for _, f := range findings {
@@ -107,7 +107,7 @@ func issueKeys(f Finding, host string) []issueKey {
 	hasCVE := slices.ContainsFunc(f.IDs, isCVE)
 	var all []issueKey
 	for _, id := range f.IDs {
-		if isCVE(id) || !hasCVE { // a national number beside a CVE is a second name of it
+		if isCVE(id) || !hasCVE { // a national ID next to a CVE is an alias of it
 			all = append(all, issueKey{host: host, id: id})
 		}
 	}
@@ -117,7 +117,7 @@ func issueKeys(f Finding, host string) []issueKey {
 	return all
 }
 
-// topics are flaws without a number that many scanners report, each in its own words.
+// topics match issues without an ID that many scanners report, each in its own words.
 var topics = []*regexp.Regexp{
 	regexp.MustCompile(`^tcp(/ip)? timestamp`),
 	regexp.MustCompile(`self.signed.*certificate|certificate.*self.signed`),

@@ -8,18 +8,19 @@ import (
 	"strings"
 )
 
-// Circumstances are what makes a weakness urgent beside its severity.
+// Circumstances are the factors besides severity that make a vulnerability urgent.
 type Circumstances struct {
-	Exploited bool    // attacks on this flaw have been seen in the world
-	EPSS      float64 // the chance of such attacks within 30 days
+	Exploited bool    // exploitation has been seen in the wild
+	EPSS      float64 // the probability of exploitation within 30 days
 	Exposed   bool    // the host can be reached from outside
 	Important bool
 }
 
 var severityPoints = [...]int{Unrated: 10, Low: 5, Medium: 15, High: 25, Critical: 35}
 
-// Rank gives each weakness its priority, as a sum that its reasons spell out, and puts the most urgent first. The points are a judgement, made so
-// that a medium flaw under attack comes before a critical one that nobody uses.
+// Rank sets the priority of each vulnerability, as a sum that its reasons itemize, and sorts the most urgent first. The
+// points are a heuristic, chosen so that a medium vulnerability under attack ranks above a critical one that is not
+// exploited.
 func Rank(vulns []Vulnerability, circumstances func(Vulnerability) Circumstances) {
 	for i := range vulns {
 		vulns[i].rank(circumstances(vulns[i]))
@@ -32,7 +33,7 @@ func (v *Vulnerability) rank(c Circumstances) {
 	v.Priority, v.Reasons = points.Sum(), points.Reasons(v.Severity, c.EPSS)
 }
 
-// Points are the terms of a priority. Of the three that tell of exploitation one counts.
+// Points are the terms of a priority. Only one of Exploited, Exploit and EPSS is set.
 type Points struct {
 	Severity    int `json:"severity,omitempty"`
 	Exploited   int `json:"exploited,omitempty"`
@@ -43,13 +44,13 @@ type Points struct {
 	Unconfirmed int `json:"unconfirmed,omitempty"`
 }
 
-// Points weighs a weakness in its circumstances.
+// Points scores a vulnerability in its circumstances.
 func (v *Vulnerability) Points(c Circumstances) (p Points) {
 	if v.Severity == Info && !c.Exploited {
 		return p
 	}
 	p.Severity = severityPoints[v.Severity]
-	// Nearly all chances are below a few per cent; the root spreads them out.
+	// Nearly all probabilities are below a few per cent, and the square root spreads them out.
 	switch epssPoints := int(math.Round(30 * math.Sqrt(c.EPSS))); {
 	case c.Exploited:
 		p.Exploited = 35
@@ -78,7 +79,7 @@ func (p Points) Sum() int {
 	return p.Severity + p.Exploited + p.Exploit + p.EPSS + p.Exposed + p.Important + p.Unconfirmed
 }
 
-// Reasons spells the sum out.
+// Reasons itemizes the sum.
 func (p Points) Reasons(s Severity, epss float64) (reasons []string) {
 	add := func(points int, reason string) {
 		if points != 0 {
@@ -95,11 +96,12 @@ func (p Points) Reasons(s Severity, epss float64) (reasons []string) {
 	return reasons
 }
 
-// Among gives the hosts of the findings, as weaknesses call them, that a list of addresses, networks and names takes in.
+// Among returns the hosts of the findings that a list of addresses, networks and names includes. Hosts are named as in
+// Vulnerability.Host.
 func Among(list []string, findings []Finding) map[string]bool {
 	among := map[string]bool{}
 	for _, entry := range list {
-		network, _ := netip.ParsePrefix(entry) // what is no network contains nothing
+		network, _ := netip.ParsePrefix(entry) // an invalid prefix contains no address
 		for _, f := range findings {
 			address, _ := netip.ParseAddr(f.Host.Address)
 			if network.Contains(address) || strings.EqualFold(entry, f.Host.Address) || strings.EqualFold(entry, f.Host.Name) {

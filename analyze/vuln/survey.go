@@ -5,21 +5,23 @@ import (
 	"time"
 )
 
-// Survey is what one source saw when it looked at some hosts: a scanner's report, a host's inventory, a round over a website.
+// Survey is the result of one source examining some hosts: a scanner's report, a host's inventory, or a check of a
+// website.
 type Survey struct {
-	Source string    // who looked: a scanner's name, or "assets", "agent", "websites", "apis", "traffic"
-	Scope  string    // tells apart the surveys of one source that look at different sides of a host, such as two websites on it
+	Source string    // a scanner's name, or "assets", "agent", "websites", "apis", "traffic"
+	Scope  string    // distinguishes surveys of one source that cover different aspects of a host, such as two websites on it
 	At     time.Time // zero: now
 
-	// Covered lists the hosts that were looked at in full. What the same source and scope said of them before and does not say now is mended, which is
-	// how a retest passes. A look that failed covers nothing; of other hosts a survey only adds.
+	// Covered lists the hosts that were examined completely. Earlier findings of the same source and scope about them
+	// count as fixed unless they are repeated, which is how a retest passes. A failed scan covers nothing. For other
+	// hosts, a survey only adds findings.
 	Covered []Host
 
-	Findings []Finding // one that is Fixed or Passed takes back what the source said before
-	Products []Product // matched against the catalogue now, and whenever that changes
+	Findings []Finding // a Fixed or Passed finding retracts the source's earlier one
+	Products []Product // matched against the catalogue immediately, and whenever that changes
 }
 
-// Product is software that runs on a host, known by its CPE or else by name and version.
+// Product is software that runs on a host, identified by its CPE or else by name and version.
 type Product struct {
 	Host     Host   `json:"host,omitzero"`
 	Port     uint16 `json:"port,omitempty"` // where it listens; 0 for a package
@@ -29,16 +31,16 @@ type Product struct {
 	CPE      string `json:"cpe,omitempty"`
 }
 
-// Intake keeps a survey. It writes to disk, so it is not for the packet path.
+// Intake stores a survey. It writes to disk, so it must not be called on the packet path.
 type Intake func(context.Context, Survey) error
 
-// Tags of findings that are no flaw of a product.
+// Tags of findings that are not vulnerabilities of a product.
 const (
 	TagConfiguration = "configuration"
 	TagPassword      = "password"
 )
 
-// Products lists those that a finding names by CPE, if it stands.
+// Products lists the products that a finding names by CPE, if it is open or potential.
 func (f *Finding) Products() (list []Product) {
 	if f.Status.Stands() {
 		for _, name := range f.CPEs {
