@@ -76,8 +76,8 @@ func (c *Catalog) Canonical(id string) string { return cmp.Or(c.aliases[id], id)
 // Entry is zero for a number that no file named.
 func (c *Catalog) Entry(id string) (e Entry) {
 	id = c.Canonical(id)
-	e.add(c.dated[id])
-	e.add(c.undated[id])
+	e.merge(c.dated[id])
+	e.merge(c.undated[id])
 	return e
 }
 
@@ -92,8 +92,8 @@ func (c *Catalog) Len() int {
 	return n
 }
 
-// add lets what more says stand over what e said.
-func (e *Entry) add(more *Entry) {
+// merge lets what more says stand over what e said.
+func (e *Entry) merge(more *Entry) {
 	if more == nil {
 		return
 	}
@@ -122,7 +122,7 @@ func (c *Catalog) put(e Entry) {
 	case c.undated[e.ID] == nil:
 		c.undated[e.ID] = &e
 	default:
-		c.undated[e.ID].add(&e)
+		c.undated[e.ID].merge(&e)
 	}
 }
 
@@ -139,25 +139,25 @@ func (c *Catalog) entries(yield func(*Entry) bool) {
 
 // Write writes what was read as one Package, a flaw a line, without all that is not used of the files.
 func (c *Catalog) Write(w io.Writer) error {
-	before := "{\"flaws\":[\n"
+	separator := "{\"flaws\":[\n"
 	for e := range c.entries {
 		line, err := json.Marshal(e)
 		if err == nil {
-			_, err = fmt.Fprintf(w, "%s%s", before, line)
+			_, err = fmt.Fprintf(w, "%s%s", separator, line)
 		}
 		if err != nil {
 			return fmt.Errorf("write %s: %w", e.ID, err)
 		}
-		before = ",\n"
+		separator = ",\n"
 	}
 	_, err := io.WriteString(w, "\n]}\n")
 	return err
 }
 
-// namedMax bounds the flaws, rules and indicators of a warning.
-const namedMax = 1000
+// maxWarningItems bounds the flaws, rules and indicators of a warning.
+const maxWarningItems = 1000
 
-var flawNumber = regexp.MustCompile(`^[A-Z][A-Z0-9-]{2,39}$`)
+var vulnIDPattern = regexp.MustCompile(`^[A-Z][A-Z0-9-]{2,39}$`)
 
 // readPackage is strict: people write these files, and a misspelt bound would make every version a weak one.
 func (c *Catalog) readPackage(text []byte) error {
@@ -171,13 +171,13 @@ func (c *Catalog) readPackage(text []byte) error {
 		return errors.New("something follows the package: give each file a document of its own")
 	case len(p.Flaws) == 0:
 		return errors.New("the package names no flaw")
-	case p.Title != "" && len(p.Flaws)+len(p.Rules)+len(p.Indicators) > namedMax:
-		return fmt.Errorf("a warning names at most %d flaws, rules and indicators", namedMax)
+	case p.Title != "" && len(p.Flaws)+len(p.Rules)+len(p.Indicators) > maxWarningItems:
+		return fmt.Errorf("a warning names at most %d flaws, rules and indicators", maxWarningItems)
 	}
 	for i := range p.Flaws {
 		e := &p.Flaws[i]
 		switch e.ID = strings.ToUpper(e.ID); {
-		case !flawNumber.MatchString(e.ID):
+		case !vulnIDPattern.MatchString(e.ID):
 			return fmt.Errorf("flaw %d: %.50q is no number such as CVE-2021-44228; make one up for a flaw that has none", i+1, e.ID)
 		case e.EPSS < 0 || e.EPSS > 1 || e.Score < 0 || e.Score > 10:
 			return fmt.Errorf("%s: epss lies between 0 and 1, cvss between 0 and 10", e.ID)

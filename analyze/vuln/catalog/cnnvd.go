@@ -14,7 +14,7 @@ var nationalSeverities = map[string]vuln.Severity{"超危": vuln.Critical, "高�
 // readCNNVD goes by tags alone, those of the form with <entry> and those of the later one with <cnnvd_items>.
 // The files quote attacks without escaping them, so that no parser of XML takes them.
 func (c *Catalog) readCNNVD(text string, losses *document.Losses) error {
-	err := errNone
+	err := errNoEntries
 	opening := "<entry>"
 	if strings.Contains(text, "<cnnvd_items>") {
 		opening = "<cnnvd_items>"
@@ -30,7 +30,7 @@ func (c *Catalog) readCNNVD(text string, losses *document.Losses) error {
 			Severity:      nationalSeverities[element(entry, "overallseverity", "technicalseverity", "severity")],
 			DescriptionZH: element(entry, "vuln-descript", "vuln_descript"), Solution: element(entry, "vuln-solution", "vuln_solution"),
 		}
-		if !flawNumber.MatchString(e.ID) {
+		if !vulnIDPattern.MatchString(e.ID) {
 			if e.TitleZH != "" {
 				losses.Add("entry", "has no number", e.TitleZH)
 			}

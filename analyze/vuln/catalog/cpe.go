@@ -47,14 +47,14 @@ type rule struct {
 	id string
 }
 
-// portable is OpenSSH's mark, which scanners count to the version and NVD to the update.
-var portable = regexp.MustCompile(`^([\d.]+)(p\d+)$`)
+// opensshPortable is OpenSSH's mark, which scanners count to the version and NVD to the update.
+var opensshPortable = regexp.MustCompile(`^([\d.]+)(p\d+)$`)
 
-func (r rule) match(seen cpe) (why string, ok bool) {
+func (r rule) match(seen cpe) (reason string, ok bool) {
 	if seen.version == "-" && r.version != "-" {
 		return "", false
 	}
-	version := portable.ReplaceAllString(seen.version, "$1")
+	version := opensshPortable.ReplaceAllString(seen.version, "$1")
 	var reasons []string
 	if r.version != "" {
 		anyUpdate := r.update == "" && compareVersions(version, r.version) == 0
@@ -64,26 +64,26 @@ func (r rule) match(seen cpe) (why string, ok bool) {
 		reasons = append(reasons, "listed as "+r.release())
 	}
 	for _, b := range []struct {
-		sign, limit string
-		least, most int
+		sign, limit        string
+		minOrder, maxOrder int
 	}{{"≥", r.From, 0, 1}, {">", r.After, 1, 1}, {"≤", r.UpTo, -1, 0}, {"<", r.Before, -1, -1}} {
 		if b.limit == "" {
 			continue
 		}
 		order := compareVersions(version, b.limit)
-		if portable.MatchString(b.limit) {
+		if opensshPortable.MatchString(b.limit) {
 			order = compareVersions(seen.release(), b.limit)
 		}
-		if order < b.least || order > b.most {
+		if order < b.minOrder || order > b.maxOrder {
 			return "", false
 		}
 		reasons = append(reasons, b.sign+" "+b.limit)
 	}
-	why = fmt.Sprintf("%s %s %s is %s", seen.vendor, seen.name, seen.release(), cmp.Or(strings.Join(reasons, " and "), "affected like all its versions"))
+	reason = fmt.Sprintf("%s %s %s is %s", seen.vendor, seen.name, seen.release(), cmp.Or(strings.Join(reasons, " and "), "affected like all its versions"))
 	if r.Conditional {
-		why += ", on certain platforms only"
+		reason += ", on certain platforms only"
 	}
-	return strings.TrimSpace(why), true
+	return strings.TrimSpace(reason), true
 }
 
 var versionParts = regexp.MustCompile(`\d+|[a-z]+`)

@@ -15,8 +15,8 @@ import (
 // Tool is that of the findings that are concluded from a version.
 const Tool = "cpe"
 
-// otherNames gives NVD's vendor and name for what banners, packages and older CPEs call otherwise.
-var otherNames = invert(map[string]string{
+// productAliases gives NVD's vendor and name for what banners, packages and older CPEs call otherwise.
+var productAliases = invert(map[string]string{
 	"apache:http_server":                "apache apache2 httpd apache_httpd apache_http_server",
 	"apache:log4j":                      "log4j log4j2 log4j-core liblog4j2-java",
 	"apache:shiro":                      "shiro shiro-core",
@@ -51,12 +51,12 @@ func invert(names map[string]string) map[string]product {
 // identify reads a CPE or a bare name, whose vendor may stay unknown.
 func identify(text string) cpe {
 	c, _ := parseCPE(text)
-	called := c.vendor + ":" + c.name
+	key := c.vendor + ":" + c.name
 	if !strings.HasPrefix(text, "cpe:") {
-		called = strings.Join(strings.Fields(strings.ToLower(text)), "_")
-		c = cpe{product: product{name: called}}
+		key = strings.Join(strings.Fields(strings.ToLower(text)), "_")
+		c = cpe{product: product{name: key}}
 	}
-	c.product = cmp.Or(otherNames[called], c.product)
+	c.product = cmp.Or(productAliases[key], c.product)
 	return c
 }
 
@@ -82,19 +82,19 @@ func (c *Catalog) Edition() uint64 {
 	return sum.Sum64()
 }
 
-// packaged takes a version apart: epoch, the maker's version, and what a distribution has added.
-var packaged = regexp.MustCompile(`^(?:\d+:|[vV])?(\d.*?)((?:-\d|\+|[.~]dfsg|-r\d| ).*)?$`)
+// packageVersion takes a version apart: epoch, the maker's version, and what a distribution has added.
+var packageVersion = regexp.MustCompile(`^(?:\d+:|[vV])?(\d.*?)((?:-\d|\+|[.~]dfsg|-r\d| ).*)?$`)
 
 // Affecting concludes findings from a product's version. They are only potential: distributions mend without changing it.
 func (c *Catalog) Affecting(p vuln.Product) (findings []vuln.Finding) {
-	seen, doubt := identify(cmp.Or(p.CPE, p.Name)), ""
+	seen, caveat := identify(cmp.Or(p.CPE, p.Name)), ""
 	rules := c.rules()[seen.name]
 	if len(rules) == 0 {
 		return nil
 	}
-	if parts := packaged.FindStringSubmatch(p.Version); parts != nil {
+	if parts := packageVersion.FindStringSubmatch(p.Version); parts != nil {
 		if seen.version = cmp.Or(seen.version, strings.ToLower(parts[1])); parts[2] != "" {
-			doubt = "; its distribution may have mended it"
+			caveat = "; its distribution may have mended it"
 		}
 	}
 	if seen.version == "" {
@@ -108,16 +108,16 @@ func (c *Catalog) Affecting(p vuln.Product) (findings []vuln.Finding) {
 		if done[r.id] || r.vendor != "" && r.vendor != seen.vendor {
 			continue
 		}
-		why, ok := r.match(seen)
+		reason, ok := r.match(seen)
 		if !ok {
 			continue
 		}
 		e := c.Entry(r.id)
 		done[r.id] = true
 		findings = append(findings, vuln.Finding{
-			Tool: Tool, Title: why, Status: vuln.Potential, Severity: e.Severity, Score: e.Score, Vector: e.Vector, IDs: []string{r.id},
+			Tool: Tool, Title: reason, Status: vuln.Potential, Severity: e.Severity, Score: e.Score, Vector: e.Vector, IDs: []string{r.id},
 			Host: p.Host, Port: p.Port, Protocol: p.Protocol, Component: seen.name, Version: seen.version, FixedIn: r.Before,
-			Description: e.Description, Evidence: why + doubt,
+			Description: e.Description, Evidence: reason + caveat,
 		})
 	}
 	return findings

@@ -21,10 +21,10 @@ const (
 )
 
 var (
-	// opensNVD knows NVD's feeds and API, and the mirrors that list bare records under cve_items.
-	opensNVD    = regexp.MustCompile(`(?s)^\s*\{.*("format"\s*:\s*"NVD_CVE"|"cve_items"\s*:|"vulnerabilities"\s*:\s*\[\s*\{\s*"cve"\s*:\s*\{)`)
-	opensOldNVD = regexp.MustCompile(`^\s*\{\s*"CVE_data_type"`)
-	errOldNVD   = errors.New("this is NVD's retired JSON 1.1: fetch the feed in JSON 2.0 (nvdcve-2.0-YEAR.json.gz)")
+	// nvdPrefix knows NVD's feeds and API, and the mirrors that list bare records under cve_items.
+	nvdPrefix    = regexp.MustCompile(`(?s)^\s*\{.*("format"\s*:\s*"NVD_CVE"|"cve_items"\s*:|"vulnerabilities"\s*:\s*\[\s*\{\s*"cve"\s*:\s*\{)`)
+	oldNVDPrefix = regexp.MustCompile(`^\s*\{\s*"CVE_data_type"`)
+	errOldNVD    = errors.New("this is NVD's retired JSON 1.1: fetch the feed in JSON 2.0 (nvdcve-2.0-YEAR.json.gz)")
 )
 
 // nvdRecord is what is used of a CVE in JSON 2.0.
@@ -63,17 +63,17 @@ type nvdNode struct {
 func (r *nvdRecord) metric() (best nvdMetric) {
 	rank := 0
 	for _, m := range slices.Concat(r.Metrics.CVSSMetricV31, r.Metrics.CVSSMetricV30, r.Metrics.CVSSMetricV40, r.Metrics.CVSSMetricV2) {
-		its := 1
+		priority := 1
 		switch {
 		case m.CVSSData.BaseScore < 0 || m.CVSSData.BaseScore > 10:
 			continue
 		case m.Type == "Primary":
-			its = 3
+			priority = 3
 		case m.Source == "nvd@nist.gov":
-			its = 2
+			priority = 2
 		}
-		if its > rank {
-			best, rank = m, its
+		if priority > rank {
+			best, rank = m, priority
 		}
 	}
 	return best
@@ -128,9 +128,9 @@ type nvdStream struct {
 	from    io.Reader
 	in      *json.Decoder
 
-	read, sinceRecord int64
-	records, kept     int
-	found             bool
+	read, sinceRecord  int64
+	records, keptBytes int
+	found              bool
 }
 
 // Read keeps the decoder, which buffers a whole value, within the limits.
@@ -160,7 +160,7 @@ func (c *Catalog) readNVD(from io.Reader) ([]document.Loss, error) {
 		token, err := s.in.Token()
 		switch {
 		case errors.Is(err, io.EOF) && !s.found:
-			return s.losses.List(), errNone
+			return s.losses.List(), errNoEntries
 		case errors.Is(err, io.EOF):
 			return s.losses.List(), nil
 		case err == nil && token != json.Delim('{'):
@@ -206,18 +206,18 @@ func (s *nvdStream) list() error {
 			CVE *nvdRecord
 		}
 		err := s.in.Decode(&item)
-		bad, misshapen := errors.AsType[*json.UnmarshalTypeError](err)
-		if err != nil && !misshapen {
+		bad, malformed := errors.AsType[*json.UnmarshalTypeError](err)
+		if err != nil && !malformed {
 			return err
 		}
 		s.records, s.sinceRecord = s.records+1, 0
 		switch e := cmp.Or(item.CVE, &item.nvdRecord).entry(&s.losses); {
-		case misshapen:
+		case malformed:
 			s.losses.Add("record", "is not in the form of JSON 2.0", fmt.Sprintf("record %d %s: %s", s.records, e.ID, bad.Field))
 		case !isCVE(e.ID):
 			s.losses.Add("record", "has no CVE number", fmt.Sprint("record ", s.records))
 		default:
-			if s.kept += e.size(); s.kept > nvdKeptMax {
+			if s.keptBytes += e.size(); s.keptBytes > nvdKeptMax {
 				return fmt.Errorf("%w: more than %d MiB after condensing; take a year at a time", document.ErrTooLarge, nvdKeptMax>>20)
 			}
 			s.catalog.put(e)

@@ -19,21 +19,21 @@ import (
 const valuesMax = 12_000_000
 
 var (
-	hasFlaws = regexp.MustCompile(`"flaws"\s*:`)
-	errNone  = errors.New("no entry of KEV (JSON, CSV), EPSS (CSV, JSON), NVD (JSON 2.0), CNNVD (XML) or of a warning's package (JSON) is in it")
+	packageMarker = regexp.MustCompile(`"flaws"\s*:`)
+	errNoEntries  = errors.New("no entry of KEV (JSON, CSV), EPSS (CSV, JSON), NVD (JSON 2.0), CNNVD (XML) or of a warning's package (JSON) is in it")
 )
 
 // Read adds a file, which it knows by its content, and says what it could not use. After an error the catalog may hold a part of it.
 func (c *Catalog) Read(r io.Reader) ([]document.Loss, error) {
-	in, head, err := unpack(r)
+	in, head, err := gunzipAndPeek(r)
 	if err != nil {
 		return nil, err
 	}
 	c.rules = sync.OnceValue(c.compile)
 	switch start := bytes.TrimPrefix(head, []byte("\ufeff")); {
-	case opensOldNVD.Match(start):
+	case oldNVDPrefix.Match(start):
 		return nil, errOldNVD
-	case opensNVD.Match(start):
+	case nvdPrefix.Match(start):
 		_, _ = in.Discard(len(head) - len(start)) // these bytes are in the buffer
 		return c.readNVD(in)
 	}
@@ -44,7 +44,7 @@ func (c *Catalog) Read(r io.Reader) ([]document.Loss, error) {
 	switch {
 	case bytes.HasPrefix(bytes.TrimSpace(file.Text), []byte("<")):
 		err = c.readCNNVD(string(file.Text), &file.Losses)
-	case hasFlaws.Match(file.Text):
+	case packageMarker.Match(file.Text):
 		err = c.readPackage(file.Text)
 	default:
 		err = c.readFeed(file)
@@ -52,8 +52,8 @@ func (c *Catalog) Read(r io.Reader) ([]document.Loss, error) {
 	return file.Losses.List(), err
 }
 
-// unpack takes off gzip, and shows the first bytes of what is to be read.
-func unpack(r io.Reader) (in *bufio.Reader, head []byte, err error) {
+// gunzipAndPeek takes off gzip, and shows the first bytes of what is to be read.
+func gunzipAndPeek(r io.Reader) (in *bufio.Reader, head []byte, err error) {
 	in = bufio.NewReader(r)
 	if head, err = in.Peek(in.Size()); bytes.HasPrefix(head, []byte("\x1f\x8b")) {
 		if r, err = gzip.NewReader(in); err == nil {
@@ -67,7 +67,7 @@ func unpack(r io.Reader) (in *bufio.Reader, head []byte, err error) {
 	return in, head, nil
 }
 
-func isCVE(id string) bool { return strings.HasPrefix(id, "CVE-") && flawNumber.MatchString(id) }
+func isCVE(id string) bool { return strings.HasPrefix(id, "CVE-") && vulnIDPattern.MatchString(id) }
 
 func (c *Catalog) readFeed(file *document.File) error {
 	err := file.Parse()
@@ -77,7 +77,7 @@ func (c *Catalog) readFeed(file *document.File) error {
 	if err != nil {
 		return err
 	}
-	err = errNone
+	err = errNoEntries
 	for _, n := range file.Root.All(".|data|cve_items|vulnerabilities|vulnerabilities/cve") {
 		e := Entry{ID: strings.ToUpper(n.Peek("cveID|cve|id"))}
 		switch {
@@ -95,8 +95,8 @@ func (c *Catalog) readFeed(file *document.File) error {
 				continue
 			}
 		case n.Has("descriptions"):
-			var misshapen error
-			if e, misshapen = nvdEntry(n, &file.Losses); misshapen != nil || !isCVE(e.ID) {
+			var parseErr error
+			if e, parseErr = nvdEntry(n, &file.Losses); parseErr != nil || !isCVE(e.ID) {
 				file.Losses.Add("record", "is not in the form of JSON 2.0", e.ID)
 				continue
 			}
@@ -110,9 +110,9 @@ func (c *Catalog) readFeed(file *document.File) error {
 	return err
 }
 
-func number(n *document.Node, paths string, most float64) (float64, bool) {
+func number(n *document.Node, paths string, limit float64) (float64, bool) {
 	return document.Take(n, paths, func(s string) (float64, bool) {
 		v, err := strconv.ParseFloat(s, 64)
-		return v, err == nil && v >= 0 && v <= most
+		return v, err == nil && v >= 0 && v <= limit
 	})
 }
