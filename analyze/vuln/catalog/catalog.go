@@ -17,7 +17,7 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-// Entry is what is known of one flaw.
+// Entry holds the data on one vulnerability.
 type Entry struct {
 	ID            string        `json:"id"`
 	Alias         string        `json:"alias,omitempty" doc:"the national number of a CVE"`
@@ -35,7 +35,7 @@ type Entry struct {
 	Modified      time.Time     `json:"modified,omitzero" doc:"of two entries with this the later replaces the earlier; those without add to it"`
 }
 
-// Range says which versions of a product have a flaw: all, if it names none.
+// Range gives the affected versions of a product. Without bounds, all versions are affected.
 type Range struct {
 	Product     string `json:"product" doc:"a CPE, or a name"`
 	From        string `json:"from,omitempty"`
@@ -45,7 +45,8 @@ type Range struct {
 	Conditional bool   `json:"conditional,omitempty" doc:"only together with another product, which is not checked"`
 }
 
-// Package is our own file of flaws. With a title it is the package of a warning (预警包), which also says how attacks on them are known.
+// Package is this program's own file format for vulnerabilities. With a title it is a warning package (预警包), which also
+// lists the rules and indicators that detect attacks on them.
 type Package struct {
 	Title      string   `json:"title,omitempty"`
 	Warning    string   `json:"warning,omitempty" doc:"the number of the warning"`
@@ -54,13 +55,13 @@ type Package struct {
 	Flaws      []Entry  `json:"flaws"`
 }
 
-// Catalog is the sum of the files read into it.
+// Catalog holds the merged contents of the files read into it.
 type Catalog struct {
-	Packages []Package // of warnings, in the order read
+	Packages []Package // warning packages, in the order read
 
 	dated, undated map[string]*Entry
 	aliases        map[string]string
-	rules          func() map[string][]rule // by the name of the product
+	rules          func() map[string][]rule // by product name
 }
 
 // New returns an empty catalog.
@@ -70,10 +71,10 @@ func New() *Catalog {
 	return c
 }
 
-// Canonical returns the CVE of a national number if it has one, and any other number as it is.
+// Canonical returns the CVE ID for a national ID that has one, and any other ID unchanged.
 func (c *Catalog) Canonical(id string) string { return cmp.Or(c.aliases[id], id) }
 
-// Entry is zero for a number that no file named.
+// Entry returns the merged data for an ID, or the zero Entry if no file named it.
 func (c *Catalog) Entry(id string) (e Entry) {
 	id = c.Canonical(id)
 	e.merge(c.dated[id])
@@ -81,7 +82,7 @@ func (c *Catalog) Entry(id string) (e Entry) {
 	return e
 }
 
-// Len counts the flaws.
+// Len returns the number of vulnerabilities.
 func (c *Catalog) Len() int {
 	n := len(c.dated)
 	for id := range c.undated {
@@ -92,7 +93,7 @@ func (c *Catalog) Len() int {
 	return n
 }
 
-// merge lets what more says stand over what e said.
+// merge merges more into e. Its non-empty fields take precedence.
 func (e *Entry) merge(more *Entry) {
 	if more == nil {
 		return
@@ -126,7 +127,7 @@ func (c *Catalog) put(e Entry) {
 	}
 }
 
-// entries yields them as they were put, in an order that is always the same.
+// entries yields the stored entries, without merging them, in a deterministic order.
 func (c *Catalog) entries(yield func(*Entry) bool) {
 	for _, part := range []map[string]*Entry{c.dated, c.undated} {
 		for _, id := range slices.Sorted(maps.Keys(part)) {
@@ -137,7 +138,8 @@ func (c *Catalog) entries(yield func(*Entry) bool) {
 	}
 }
 
-// Write writes what was read as one Package, a flaw a line, without all that is not used of the files.
+// Write writes the catalog as one Package, with one vulnerability per line. Unused data of the source files is left
+// out.
 func (c *Catalog) Write(w io.Writer) error {
 	separator := "{\"flaws\":[\n"
 	for e := range c.entries {
@@ -154,12 +156,13 @@ func (c *Catalog) Write(w io.Writer) error {
 	return err
 }
 
-// maxWarningItems bounds the flaws, rules and indicators of a warning.
+// maxWarningItems bounds the vulnerabilities, rules and indicators of a warning together.
 const maxWarningItems = 1000
 
 var vulnIDPattern = regexp.MustCompile(`^[A-Z][A-Z0-9-]{2,39}$`)
 
-// readPackage is strict: people write these files, and a misspelt bound would make every version a weak one.
+// readPackage rejects unknown fields, because these files are written by hand, and a misspelt bound would mark every
+// version as vulnerable.
 func (c *Catalog) readPackage(text []byte) error {
 	var p Package
 	in := json.NewDecoder(bytes.NewReader(text))

@@ -11,8 +11,8 @@ import (
 
 var nationalSeverities = map[string]vuln.Severity{"超危": vuln.Critical, "高危": vuln.High, "中危": vuln.Medium, "低危": vuln.Low}
 
-// readCNNVD goes by tags alone, those of the form with <entry> and those of the later one with <cnnvd_items>.
-// The files quote attacks without escaping them, so that no parser of XML takes them.
+// readCNNVD scans for tags, both of the format with <entry> and of the later one with <cnnvd_items>. The files quote
+// attacks without escaping them, so no XML parser accepts them.
 func (c *Catalog) readCNNVD(text string, losses *document.Losses) error {
 	err := errNoEntries
 	opening := "<entry>"
@@ -20,7 +20,7 @@ func (c *Catalog) readCNNVD(text string, losses *document.Losses) error {
 		opening = "<cnnvd_items>"
 	}
 	for entry := range strings.SplitSeq(text, opening) {
-		if before, rest, ok := strings.Cut(entry, "<PAV>"); ok { // its inner tags could be taken for the entry's
+		if before, rest, ok := strings.Cut(entry, "<PAV>"); ok { // its inner tags could be mistaken for the entry's
 			_, after, _ := strings.Cut(rest[max(0, strings.LastIndex(rest, "</PAV>")):], "</PAV>")
 			entry = before + after
 			losses.Add("PAV", document.NotRead, "")
@@ -56,7 +56,8 @@ func (c *Catalog) readCNNVD(text string, losses *document.Losses) error {
 	return err
 }
 
-// element is the text of the first of these tags that has one. It returns a copy, so that the file is not kept for its sake.
+// element returns the text of the first of the named tags that is not empty. It returns a copy, so that the file's
+// memory can be freed.
 func element(entry string, names ...string) string {
 	for _, name := range names {
 		_, text, _ := strings.Cut(entry, "<"+name+">")

@@ -11,7 +11,7 @@ import (
 
 type product struct{ part, vendor, name string }
 
-// cpe is the part of such a name that scanners can see. "" is any version, or any update.
+// cpe holds the parts of a CPE name that scanners can observe. An empty version or update means any.
 type cpe struct {
 	product
 	version, update string
@@ -37,7 +37,7 @@ func parseCPE(text string) (cpe, bool) {
 	return cpe{product{f[0], f[1], f[2]}, f[3], f[4], f[8] != "" && f[8] != "-"}, ok && f[2] != ""
 }
 
-// release is version and update in one, as banners have them: 7.4p1.
+// release returns the version and update together, as banners have them: 7.4p1.
 func (c cpe) release() string { return strings.TrimRight(c.version+" "+c.update, " -") }
 
 // rule is a Range, ready to be matched.
@@ -47,7 +47,7 @@ type rule struct {
 	id string
 }
 
-// opensshPortable is OpenSSH's mark, which scanners count to the version and NVD to the update.
+// opensshPortable matches OpenSSH's suffix, such as p1, which scanners put in the version and NVD in the update.
 var opensshPortable = regexp.MustCompile(`^([\d.]+)(p\d+)$`)
 
 func (r rule) match(seen cpe) (reason string, ok bool) {
@@ -103,7 +103,8 @@ func compareVersions(a, b string) int {
 
 var prereleases = []string{"dev", "alpha", "beta", "milestone", "pre", "rc"}
 
-// versionPart ranks a part so that those of equal rank compare as text: prereleases, nothing or zero, letters, numbers by their length.
+// versionPart returns part i with a rank, so that parts of equal rank compare as text. The ranks are, in order:
+// prereleases, absent or zero, letters, and numbers by their length.
 func versionPart(parts []string, i int) (part string, rank int) {
 	if i < len(parts) {
 		part = strings.TrimLeft(parts[i], "0")

@@ -1,6 +1,7 @@
-// Package catalog holds what the world knows of flaws, read from files: which are exploited (CISA's KEV), how likely that is (FIRST's EPSS), what
-// they are called in China (CNNVD), and which versions of which products have them (NVD's JSON 2.0, and the packages of warnings). It matches the
-// products that were seen, and says why. It fetches nothing.
+// Package catalog holds public vulnerability data, read from files: known exploitation (CISA's KEV), exploit
+// probability (FIRST's EPSS), Chinese IDs and descriptions (CNNVD), and affected product versions (NVD's JSON 2.0, and
+// warning packages). It matches observed products against that data, and gives the reason for each match. It downloads
+// nothing.
 //
-// Concurrency: once the last file is read, a Catalog may be used by any number of goroutines.
+// Concurrency: once the last file is read, a Catalog is safe for concurrent use.
 package catalog

@@ -12,10 +12,10 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-// Tool is that of the findings that are concluded from a version.
+// Tool is the tool name of findings that are inferred from a version.
 const Tool = "cpe"
 
-// productAliases gives NVD's vendor and name for what banners, packages and older CPEs call otherwise.
+// productAliases maps the names used by banners, packages and older CPEs to NVD's vendor and product.
 var productAliases = invert(map[string]string{
 	"apache:http_server":                "apache apache2 httpd apache_httpd apache_http_server",
 	"apache:log4j":                      "log4j log4j2 log4j-core liblog4j2-java",
@@ -71,7 +71,8 @@ func (c *Catalog) compile() map[string][]rule {
 	return rules
 }
 
-// Edition changes when products would match otherwise or findings merge otherwise; a new day of EPSS leaves it as it is.
+// Edition returns a hash that changes when product matching or the merging of findings would change. A daily EPSS
+// update does not change it.
 func (c *Catalog) Edition() uint64 {
 	sum := fnv.New64a()
 	for e := range c.entries {
@@ -82,10 +83,11 @@ func (c *Catalog) Edition() uint64 {
 	return sum.Sum64()
 }
 
-// packageVersion takes a version apart: epoch, the maker's version, and what a distribution has added.
+// packageVersion splits a version into the epoch, the upstream version and the distribution's suffix.
 var packageVersion = regexp.MustCompile(`^(?:\d+:|[vV])?(\d.*?)((?:-\d|\+|[.~]dfsg|-r\d| ).*)?$`)
 
-// Affecting concludes findings from a product's version. They are only potential: distributions mend without changing it.
+// Affecting infers findings from a product's version. They are only potential, because distributions backport fixes
+// without changing the version.
 func (c *Catalog) Affecting(p vuln.Product) (findings []vuln.Finding) {
 	seen, caveat := identify(cmp.Or(p.CPE, p.Name)), ""
 	rules := c.rules()[seen.name]
@@ -123,7 +125,8 @@ func (c *Catalog) Affecting(p vuln.Product) (findings []vuln.Finding) {
 	return findings
 }
 
-// vendorOf says whose product a bare name means: that of the vendor who is called after it, else of the only one. Plug-ins are never meant.
+// vendorOf picks the vendor for a bare product name: the one named after the product, or else the only one. Plug-ins
+// are never chosen.
 func vendorOf(rules []rule) string {
 	var vendors []string
 	for _, r := range rules {

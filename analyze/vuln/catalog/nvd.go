@@ -13,7 +13,8 @@ import (
 	"fengsui/analyze/document"
 )
 
-// A year of NVD is too large to hold, so it is read a record at a time. These bound the file, one record, and what is kept of all.
+// A year of NVD data is too large to hold in memory, so it is read one record at a time. These bound the file, one
+// record, and the total data kept.
 const (
 	nvdBytesMax  = 4 << 30
 	nvdRecordMax = 32 << 20
@@ -21,13 +22,14 @@ const (
 )
 
 var (
-	// nvdPrefix knows NVD's feeds and API, and the mirrors that list bare records under cve_items.
+	// nvdPrefix matches the start of NVD's feeds and API responses, and of the mirrors that list bare records under
+	// cve_items.
 	nvdPrefix    = regexp.MustCompile(`(?s)^\s*\{.*("format"\s*:\s*"NVD_CVE"|"cve_items"\s*:|"vulnerabilities"\s*:\s*\[\s*\{\s*"cve"\s*:\s*\{)`)
 	oldNVDPrefix = regexp.MustCompile(`^\s*\{\s*"CVE_data_type"`)
 	errOldNVD    = errors.New("this is NVD's retired JSON 1.1: fetch the feed in JSON 2.0 (nvdcve-2.0-YEAR.json.gz)")
 )
 
-// nvdRecord is what is used of a CVE in JSON 2.0.
+// nvdRecord holds the fields of a JSON 2.0 CVE record that are used.
 type nvdRecord struct {
 	ID, LastModified, CISAExploitAdd string
 
@@ -59,7 +61,8 @@ type nvdNode struct {
 	}
 }
 
-// metric chooses the primary score, else NVD's own, else any; among equals in the order CVSS 3.1, 3.0, 4.0, 2. The order in the file means nothing.
+// metric chooses the primary score, else NVD's own, else any. Ties go to CVSS 3.1, 3.0, 4.0 and 2, in that order. The
+// order in the file is irrelevant.
 func (r *nvdRecord) metric() (best nvdMetric) {
 	rank := 0
 	for _, m := range slices.Concat(r.Metrics.CVSSMetricV31, r.Metrics.CVSSMetricV30, r.Metrics.CVSSMetricV40, r.Metrics.CVSSMetricV2) {
@@ -111,7 +114,8 @@ func (r *nvdRecord) entry(losses *document.Losses) Entry {
 	return e
 }
 
-// nvdEntry reads a record that is part of a tree: one that was saved alone, or in another encoding than UTF-8.
+// nvdEntry converts a record from a parsed tree. That applies to a record saved on its own, or in an encoding other
+// than UTF-8.
 func nvdEntry(n *document.Node, losses *document.Losses) (Entry, error) {
 	var record nvdRecord
 	text, err := json.Marshal(n.Value())
@@ -133,7 +137,7 @@ type nvdStream struct {
 	found              bool
 }
 
-// Read keeps the decoder, which buffers a whole value, within the limits.
+// Read enforces the size limits on the decoder, which buffers a whole value.
 func (s *nvdStream) Read(p []byte) (int, error) {
 	switch {
 	case s.read > nvdBytesMax:
@@ -144,7 +148,7 @@ func (s *nvdStream) Read(p []byte) (int, error) {
 	p = p[:min(int64(len(p)), nvdRecordMax-s.sinceRecord)]
 	var n int
 	var err error
-	for n < len(p) && err == nil { // after each short read the decoder would scan pending white space anew
+	for n < len(p) && err == nil { // fill p, since the decoder rescans pending white space after each short read
 		var more int
 		more, err = s.from.Read(p[n:])
 		n += more
@@ -228,7 +232,7 @@ func (s *nvdStream) list() error {
 	return err
 }
 
-// size is about the memory that an entry of NVD takes.
+// size estimates the memory that an NVD entry takes.
 func (e *Entry) size() int {
 	n := 256 + len(e.Description) + len(e.Vector)
 	for _, r := range e.Affects {

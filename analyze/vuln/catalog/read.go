@@ -23,7 +23,8 @@ var (
 	errNoEntries  = errors.New("no entry of KEV (JSON, CSV), EPSS (CSV, JSON), NVD (JSON 2.0), CNNVD (XML) or of a warning's package (JSON) is in it")
 )
 
-// Read adds a file, which it knows by its content, and says what it could not use. After an error the catalog may hold a part of it.
+// Read adds a file, detecting its format from its content, and returns the data that it could not use as losses. After
+// an error, the catalog may hold part of the file.
 func (c *Catalog) Read(r io.Reader) ([]document.Loss, error) {
 	in, head, err := gunzipAndPeek(r)
 	if err != nil {
@@ -52,7 +53,7 @@ func (c *Catalog) Read(r io.Reader) ([]document.Loss, error) {
 	return file.Losses.List(), err
 }
 
-// gunzipAndPeek takes off gzip, and shows the first bytes of what is to be read.
+// gunzipAndPeek decompresses r if it is gzip, and returns its first bytes without consuming them.
 func gunzipAndPeek(r io.Reader) (in *bufio.Reader, head []byte, err error) {
 	in = bufio.NewReader(r)
 	if head, err = in.Peek(in.Size()); bytes.HasPrefix(head, []byte("\x1f\x8b")) {
