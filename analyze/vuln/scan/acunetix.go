@@ -11,7 +11,7 @@ import (
 var acunetixTimes = []string{"2/1/2006, 15:04:05", "2/1/2006 03:04 PM", "2/1/2006 15:04", "1/2/2006 3:04:05 PM -07:00"}
 
 var acunetixItem = layout{
-	path: "Affects", component: "Parameter", check: "ModuleName", title: "Name", severity: "Severity", levels: fromZero,
+	path: "Affects", component: "Parameter", check: "ModuleName", title: "Name", severity: "Severity", levels: levelsFromZero,
 	ids: "CVEList/CVE|CVEList/CVE/Id", cwes: "CWEList/CWE|CWEList/CWE/id|CWE",
 	score: "CVSS3/Score|CVSS4/Score|CVSS/Score", vector: "CVSS3/Descriptor|CVSS4/Descriptor|CVSS/Descriptor",
 	description: "Description|Impact|DetailedInformation", solution: "Recommendation", evidence: "Details", references: "References/Reference/URL", tags: "Type",
@@ -73,7 +73,7 @@ func acunetix360Scan(r *reader, top *node, items []*node) {
 }
 
 var acunetixType = layout{
-	check: "vt_id", title: "name", severity: "severity", levels: fromZero, ids: "tags", cwes: "tags", score: "cvss_score", vector: "cvss3|cvss2",
+	check: "vt_id", title: "name", severity: "severity", levels: levelsFromZero, ids: "tags", cwes: "tags", score: "cvss_score", vector: "cvss3|cvss2",
 	description: "description|impact|long_description", solution: "recommendation", references: "refs/url", tags: "tags",
 }
 
@@ -86,7 +86,7 @@ func acunetixExport(r *reader, top *node) {
 		r.addHost(site.Host)
 		types := r.definitions(run.All("vulnerability_types"), acunetixType)
 		for _, n := range run.All("vulnerabilities/info") {
-			r.add(r.fill(placed(types[strings.ToLower(n.Peek("vt_id"))], site), n, layout{
+			r.add(r.fill(withLocation(types[strings.ToLower(n.Peek("vt_id"))], site), n, layout{
 				check: "vt_id", title: "name", status: "status", url: "url", path: "loc_url", component: "loc_detail", evidence: "details",
 			}))
 		}

@@ -11,46 +11,50 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-// gapsListed bounds the places that one kind of gap names.
-const gapsListed = 5
+// maxGapExamples bounds the places that one kind of gap names.
+const maxGapExamples = 5
 
-// lose counts something that may have been a finding, and could not be read.
-func (r *reader) lose(what, why, example string) {
+// addUnreadable counts something that may have been a finding, and could not be read.
+func (r *reader) addUnreadable(what, reason, example string) {
 	r.unread = true
-	r.gap(what, why, strings.Trim(r.place+": "+example, ": "))
+	r.addGap(what, reason, strings.Trim(r.place+": "+example, ": "))
 }
 
-// gap counts a loss after which the report may not hold all that the scanner found.
-func (r *reader) gap(what, why, example string) { r.Gaps = tally(r.Gaps, what, why, example) }
+// addGap counts a loss after which the report may not hold all that the scanner found.
+func (r *reader) addGap(what, reason, example string) {
+	r.Gaps = countLoss(r.Gaps, what, reason, example)
+}
 
-// doubt counts a sign that the file was cut. Nothing is known to be lost, so only a retest minds.
-func (r *reader) doubt(what, why, example string) { r.doubts = tally(r.doubts, what, why, example) }
+// addTruncationHint counts a sign that the file was cut. Nothing is known to be lost, so only a retest minds.
+func (r *reader) addTruncationHint(what, reason, example string) {
+	r.truncationHints = countLoss(r.truncationHints, what, reason, example)
+}
 
-func tally(list []document.Loss, what, why, example string) []document.Loss {
-	i := slices.IndexFunc(list, func(l document.Loss) bool { return l.What == what && l.Why == why })
+func countLoss(list []document.Loss, what, reason, example string) []document.Loss {
+	i := slices.IndexFunc(list, func(l document.Loss) bool { return l.What == what && l.Why == reason })
 	if i < 0 {
-		i, list = len(list), append(list, document.Loss{What: what, Why: why})
+		i, list = len(list), append(list, document.Loss{What: what, Why: reason})
 	}
 	l := &list[i]
-	if l.Count++; l.Count <= gapsListed && example != "" {
+	if l.Count++; l.Count <= maxGapExamples && example != "" {
 		l.Example = strings.TrimPrefix(fmt.Sprintf("%s; %.120s", l.Example, example), "; ")
 	}
 	return list
 }
 
-// breaksOff is for a report without the last line that its tool always writes.
-func (r *reader) breaksOff() { r.failed("the report breaks off") }
+// markTruncated is for a report without the last line that its tool always writes.
+func (r *reader) markTruncated() { r.failed("the report breaks off") }
 
-// unended is for a last line without a line end. Scanners and spreadsheets end every line, and a line that was cut often still reads well.
-func (r *reader) unended() {
-	r.doubt("last line", "has no line end, so the file may be cut off; if it is whole, add one", "")
+// noteMissingNewline is for a last line without a line end. Scanners and spreadsheets end every line, and a line that was cut often still reads well.
+func (r *reader) noteMissingNewline() {
+	r.addTruncationHint("last line", "has no line end, so the file may be cut off; if it is whole, add one", "")
 }
 
-func (r *reader) loseHost(h vuln.Host, title string) {
+func (r *reader) addBadHost(h vuln.Host, title string) {
 	if h.Name == "" {
-		r.lose("finding", "names no host", title)
+		r.addUnreadable("finding", "names no host", title)
 	} else {
-		r.lose("host", "is not an address, a name or a list of these", h.Name)
+		r.addUnreadable("host", "is not an address, a name or a list of these", h.Name)
 	}
 }
 
@@ -76,7 +80,7 @@ func (r *Report) Complete() error {
 
 func (r *Report) gapList() string {
 	var parts []string
-	for _, g := range r.Gaps[:min(len(r.Gaps), gapsListed)] {
+	for _, g := range r.Gaps[:min(len(r.Gaps), maxGapExamples)] {
 		part := g.What + ": " + g.Why
 		if g.Count > 1 {
 			part = fmt.Sprintf("%s, %d times", part, g.Count)

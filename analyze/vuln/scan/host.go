@@ -26,15 +26,15 @@ var (
 	schemePorts = map[string]uint16{"http": 80, "https": 443}
 	noValue     = []string{"", "-", "--", "—", "——", "/", "n/a", "null", "none", "unknown", "无", "暂无", "未知"}
 
-	brokenAddress = regexp.MustCompile(`^(\d+\.){3}[^.]*$|^[\d.]+[-~][\d.]+$`)
-	addressInText = regexp.MustCompile(`\d+\.\d+\.\d+`)
-	addressRange  = regexp.MustCompile(`^((?:\d+\.){3})(\d+)[-~]((?:\d+\.){3})?(\d+)$`)
-	rangeSign     = regexp.MustCompile(`(\d) *(?:[-~–—至到]|——) *(\d)`)
-	remark        = regexp.MustCompile(`[(【][^()【】]*[)】]|\[[^\[\]:]*\]`)
-	listSign      = regexp.MustCompile(`[,;、|\n]|和|以?及`)
-	slashedList   = regexp.MustCompile(`^((\d+\.){3}\d+ ?/ ?)+(\d+\.){3}\d+$`)
-	secondURL     = regexp.MustCompile(`[\s,;、，；]https?://`)
-	network       = regexp.MustCompile(`^((\d+\.){3}\d+|[\da-fA-F]*:[\da-fA-F]*:[\da-fA-F:]*)/[\d.]+$`)
+	brokenAddress  = regexp.MustCompile(`^(\d+\.){3}[^.]*$|^[\d.]+[-~][\d.]+$`)
+	addressInText  = regexp.MustCompile(`\d+\.\d+\.\d+`)
+	addressRange   = regexp.MustCompile(`^((?:\d+\.){3})(\d+)[-~]((?:\d+\.){3})?(\d+)$`)
+	rangeSeparator = regexp.MustCompile(`(\d) *(?:[-~–—至到]|——) *(\d)`)
+	remark         = regexp.MustCompile(`[(【][^()【】]*[)】]|\[[^\[\]:]*\]`)
+	listSeparator  = regexp.MustCompile(`[,;、|\n]|和|以?及`)
+	slashedList    = regexp.MustCompile(`^((\d+\.){3}\d+ ?/ ?)+(\d+\.){3}\d+$`)
+	secondURL      = regexp.MustCompile(`[\s,;、，；]https?://`)
+	network        = regexp.MustCompile(`^((\d+\.){3}\d+|[\da-fA-F]*:[\da-fA-F]*:[\da-fA-F:]*)/[\d.]+$`)
 )
 
 func isEmpty(s string) bool { return len(s) < 8 && slices.Contains(noValue, strings.ToLower(s)) }
@@ -124,9 +124,9 @@ func parseTargets(text string) (all []target) {
 	if slashedList.MatchString(text) && !strings.Contains(text, "255.255.") && !strings.HasSuffix(text, "255.0.0.0") { // these are masks
 		text = strings.ReplaceAll(text, "/", ",")
 	}
-	text = remark.ReplaceAllStringFunc(text, func(s string) string { return listSign.ReplaceAllString(s, " ") })
+	text = remark.ReplaceAllStringFunc(text, func(s string) string { return listSeparator.ReplaceAllString(s, " ") })
 	short := 0
-	for _, item := range listSign.Split(text, -1) {
+	for _, item := range listSeparator.Split(text, -1) {
 		if item = strings.TrimSpace(item); item == "" {
 			continue
 		}
@@ -172,7 +172,7 @@ func parseItem(item string) []target {
 
 // parseWords reads hosts that spaces separate. Chinese words between them are remarks, unless they say that there are more hosts (等).
 func parseWords(words []string) (all []target, ok bool) {
-	if joined := rangeSign.ReplaceAllString(strings.Join(words, " "), "$1-$2"); addressRange.MatchString(joined) {
+	if joined := rangeSeparator.ReplaceAllString(strings.Join(words, " "), "$1-$2"); addressRange.MatchString(joined) {
 		words = []string{joined}
 	}
 	for _, word := range words {

@@ -33,19 +33,19 @@ func (r *reader) fill(f vuln.Finding, n *node, l layout) vuln.Finding {
 		return vuln.Finding{}
 	}
 	l.fillPlace(&f, n)
-	set(&f.Check, n.Text(l.check))
-	set(&f.Title, n.Text(l.title))
-	set(&f.FixedIn, n.Text(l.fixedIn))
-	take(&f.Severity, n, l.severity, l.parseSeverity)
-	take(&f.Status, n, l.status, parseStatus)
-	take(&f.Score, n, l.score, parseScore)
-	take(&f.Vector, n, l.vector, parseVector)
-	take(&f.FirstSeen, n, l.firstSeen, l.parseTime)
-	take(&f.Seen, n, l.seen, l.parseTime)
+	setIfNonZero(&f.Check, n.Text(l.check))
+	setIfNonZero(&f.Title, n.Text(l.title))
+	setIfNonZero(&f.FixedIn, n.Text(l.fixedIn))
+	setParsed(&f.Severity, n, l.severity, l.parseSeverity)
+	setParsed(&f.Status, n, l.status, parseStatus)
+	setParsed(&f.Score, n, l.score, parseScore)
+	setParsed(&f.Vector, n, l.vector, parseVector)
+	setParsed(&f.FirstSeen, n, l.firstSeen, l.parseTime)
+	setParsed(&f.Seen, n, l.seen, l.parseTime)
 	f.Exploit = n.Bool(l.exploit) || f.Exploit
-	set(&f.Description, n.Prose(l.description))
-	set(&f.Solution, n.Prose(l.solution))
-	set(&f.Evidence, n.Prose(l.evidence))
+	setIfNonZero(&f.Description, n.Prose(l.description))
+	setIfNonZero(&f.Solution, n.Prose(l.solution))
+	setIfNonZero(&f.Evidence, n.Prose(l.evidence))
 	f.IDs = slices.Concat(f.IDs, extract(n, l.ids, publicIDs))
 	f.CWEs = slices.Concat(f.CWEs, extract(n, l.cwes, cwes))
 	f.CPEs = slices.Concat(f.CPEs, extract(n, l.cpes, func(s string) []string { return cpePattern.FindAllString(s, -1) }))
@@ -62,29 +62,29 @@ func (l *layout) fillPlace(f *vuln.Finding, n *node) {
 		locateURL(f, urls[0])
 		f.URLs = urls
 	}
-	take(&f.Port, n, l.port, func(s string) (uint16, bool) {
+	setParsed(&f.Port, n, l.port, func(s string) (uint16, bool) {
 		m := portPattern.FindStringSubmatch(s)
 		if m == nil {
 			return 0, strings.HasPrefix(s, "general/")
 		}
-		set(&f.Protocol, m[2])
+		setIfNonZero(&f.Protocol, m[2])
 		return parsePort(m[1])
 	})
-	set(&f.Protocol, n.Text(l.protocol))
-	set(&f.Service, n.Text(l.service))
-	set(&f.Host.MAC, n.Text(l.mac))
-	set(&f.Host.OS, n.Text(l.os))
-	set(&f.Path, n.Text(l.path))
-	set(&f.Component, n.Text(l.component))
-	set(&f.Version, n.Text(l.version))
+	setIfNonZero(&f.Protocol, n.Text(l.protocol))
+	setIfNonZero(&f.Service, n.Text(l.service))
+	setIfNonZero(&f.Host.MAC, n.Text(l.mac))
+	setIfNonZero(&f.Host.OS, n.Text(l.os))
+	setIfNonZero(&f.Path, n.Text(l.path))
+	setIfNonZero(&f.Component, n.Text(l.component))
+	setIfNonZero(&f.Version, n.Text(l.version))
 }
 
-// set overwrites a field unless there is nothing to write.
-func set[T comparable](field *T, value T) { *field = cmp.Or(value, *field) }
+// setIfNonZero overwrites a field unless there is nothing to write.
+func setIfNonZero[T comparable](field *T, value T) { *field = cmp.Or(value, *field) }
 
-func take[T comparable](field *T, n *node, paths string, parse func(string) (T, bool)) {
+func setParsed[T comparable](field *T, n *node, paths string, parse func(string) (T, bool)) {
 	value, _ := document.Take(n, paths, parse)
-	set(field, value)
+	setIfNonZero(field, value)
 }
 
 // extract gathers what find finds in the texts at a path. A text in which it finds nothing stays unread.
@@ -104,15 +104,15 @@ func extract(n *node, paths string, find func(string) []string) []string {
 func (r *reader) definitions(nodes []*node, l layout) map[string]vuln.Finding {
 	byCheck := map[string]vuln.Finding{}
 	for _, n := range nodes {
-		if f := r.fill(vuln.Finding{}, n, l); r.spend(size(f)) {
+		if f := r.fill(vuln.Finding{}, n, l); r.spend(findingSize(f)) {
 			byCheck[strings.ToLower(f.Check)] = f
 		}
 	}
 	return byCheck
 }
 
-// placed is f at the place and time of another finding.
-func placed(f, at vuln.Finding) vuln.Finding {
+// withLocation is f at the place and time of another finding.
+func withLocation(f, at vuln.Finding) vuln.Finding {
 	f.Host, f.Port, f.Protocol, f.Service, f.Seen = at.Host, at.Port, at.Protocol, at.Service, at.Seen
 	return f
 }
@@ -120,7 +120,7 @@ func placed(f, at vuln.Finding) vuln.Finding {
 // nameByKey turns <tag name="os">…</tag> into <os>…</os>, so that paths and the loss report can name it.
 func nameByKey(nodes []*node, key string) {
 	for _, n := range nodes {
-		set(&n.Name, n.Text(key))
+		setIfNonZero(&n.Name, n.Text(key))
 	}
 }
 
@@ -193,7 +193,7 @@ var severityWords = [...]string{
 	vuln.Critical: "critical|严重|危急|超危|紧急|极高|极危",
 }
 
-var fromZero = []vuln.Severity{vuln.Info, vuln.Low, vuln.Medium, vuln.High, vuln.Critical}
+var levelsFromZero = []vuln.Severity{vuln.Info, vuln.Low, vuln.Medium, vuln.High, vuln.Critical}
 
 func (l *layout) parseSeverity(s string) (vuln.Severity, bool) {
 	if n, err := strconv.Atoi(s); err == nil && n >= 0 && n < len(l.levels) {

@@ -29,8 +29,8 @@ const grepable = `Host: (\S+) \((\S*)\)\s+(?:Status: (\w+)|Ports: ([^\t]*))(.*)`
 
 var (
 	colourCode = regexp.MustCompile(`\x1b\[[\d;?]*[A-Za-z]`)
-	// chatter is what tools print around their findings: nuclei's logo and log, masscan's progress, Nikto's version.
-	chatter = regexp.MustCompile(`^([ _/\\,()]+(v[\d.]+\S*)?$|projectdiscovery\.io$|\[(INF|WRN|VER|DBG)\] |"Nikto - v[^"]*",*$|` +
+	// toolOutputNoise is what tools print around their findings: nuclei's logo and log, masscan's progress, Nikto's version.
+	toolOutputNoise = regexp.MustCompile(`^([ _/\\,()]+(v[\d.]+\S*)?$|projectdiscovery\.io$|\[(INF|WRN|VER|DBG)\] |"Nikto - v[^"]*",*$|` +
 		`Starting masscan|Initiating SYN|Scanning \d+ hosts|rate: .*found=\d+$)`)
 	nucleiFailure = regexp.MustCompile(`^\[(ERR|FTL)\] |^\[(INF|WRN)\] .*(CTRL\+C|resume file|unresponsive)`)
 	// These tools put a comment before and behind their lines.
@@ -52,7 +52,7 @@ func (r *reader) lines(text string) {
 		switch line = strings.TrimSpace(line); {
 		case openingComment.MatchString(line):
 			if running {
-				r.breaksOff()
+				r.markTruncated()
 			}
 			running = true
 		case closingComment.MatchString(line):
@@ -61,18 +61,18 @@ func (r *reader) lines(text string) {
 			r.failed(line)
 		case strings.HasPrefix(line, "[INF] Current nuclei version"):
 			r.Tool = cmp.Or(r.Tool, "nuclei")
-		case line == "" || line[0] == '#' || r.line(line) || chatter.MatchString(line):
+		case line == "" || line[0] == '#' || r.line(line) || toolOutputNoise.MatchString(line):
 		default:
-			r.lose("line", "not understood", "")
+			r.addUnreadable("line", "not understood", "")
 		}
 	}
 	switch {
 	case r.Tool == "":
 		r.err = ErrUnknown
 	case running:
-		r.breaksOff()
+		r.markTruncated()
 	case !strings.HasSuffix(text, "\n") && !closingComment.MatchString(text[strings.LastIndexByte(text, '\n')+1:]):
-		r.unended()
+		r.noteMissingNewline()
 	}
 }
 
@@ -87,8 +87,8 @@ func (r *reader) line(line string) bool {
 	return false
 }
 
-// seenAt begins a finding.
-func seenAt(when, port string, hosts ...string) (f vuln.Finding) {
+// newFinding begins a finding.
+func newFinding(when, port string, hosts ...string) (f vuln.Finding) {
 	f.Seen, _ = document.ParseTimeIn(when, chinatime.Zone()) // nuclei prints local time, masscan Unix time
 	f.Port, _ = parsePort(port)
 	for _, host := range hosts {
@@ -99,14 +99,14 @@ func seenAt(when, port string, hosts ...string) (f vuln.Finding) {
 
 // masscanLine reads state, protocol, port, address, time, service and banner.
 func masscanLine(r *reader, parts []string) {
-	f := seenAt(parts[4], parts[2], parts[3])
+	f := newFinding(parts[4], parts[2], parts[3])
 	f.Protocol, f.Service, f.Evidence = parts[1], parts[5], parts[6]
 	r.addPort(f, strings.Replace(parts[0], "banner", "open", 1))
 }
 
 // discoveredLine reads port, protocol and address.
 func discoveredLine(r *reader, parts []string) {
-	f := seenAt("", parts[0], parts[2])
+	f := newFinding("", parts[0], parts[2])
 	f.Protocol = parts[1]
 	r.addPort(f, "open")
 }
@@ -115,7 +115,7 @@ var grepablePort = regexp.MustCompile(`(\d+)/([^/]*)/([^/]*)/[^/]*/([^/]*)/[^/]*
 
 // grepableLine reads time, address, name, status, ports and the rest.
 func grepableLine(r *reader, parts []string) {
-	f := seenAt(parts[0], "", parts[1], parts[2])
+	f := newFinding(parts[0], "", parts[1], parts[2])
 	switch {
 	case parts[3] == "Timeout" || strings.Contains(parts[5], "Status: Timeout"):
 		r.failed("host timeout: " + parts[1])
@@ -130,7 +130,7 @@ func grepableLine(r *reader, parts []string) {
 			f.Protocol, f.Service, f.Component = m[3], m[4], m[5]
 			r.addPort(f, m[2])
 		} else if entry != "" {
-			r.lose("port", "not understood", entry)
+			r.addUnreadable("port", "not understood", entry)
 		}
 	}
 	if parts[5] != "" {
@@ -140,7 +140,7 @@ func grepableLine(r *reader, parts []string) {
 
 // nucleiLine reads time, template, kind, severity, target and what was extracted.
 func nucleiLine(r *reader, parts []string) {
-	f := seenAt(parts[0], "")
+	f := newFinding(parts[0], "")
 	locateURL(&f, parts[4])
 	f.Check, f.Service, f.URLs, f.Evidence = parts[1], parts[2], parts[4:5], parts[5]
 	if severity, ok := nucleiResult.parseSeverity(parts[3]); ok {
@@ -151,7 +151,7 @@ func nucleiLine(r *reader, parts []string) {
 
 // niktoLine reads name, address, port, references, method, path and message. The line without a method holds the server's banner.
 func niktoLine(r *reader, parts []string) {
-	f := seenAt("", parts[2], parts[0], parts[1])
+	f := newFinding("", parts[2], parts[0], parts[1])
 	if parts[4] == "" {
 		f.Evidence = parts[6]
 		r.addPort(f, "open")

@@ -10,7 +10,7 @@ var nessusHost = layout{
 
 var nessusItem = layout{
 	port: "port", protocol: "protocol", service: "svc_name", cpes: "cpe",
-	check: "pluginID", title: "compliance-check-name|pluginName", severity: "severity|risk_factor", levels: fromZero, status: "compliance-result",
+	check: "pluginID", title: "compliance-check-name|pluginName", severity: "severity|risk_factor", levels: levelsFromZero, status: "compliance-result",
 	ids: "cve", cwes: "cwe|xref", exploit: "exploit_available",
 	score: "cvss3_base_score|cvssV3_base_score|cvss4_base_score|cvss_base_score", vector: "cvss3_vector|cvss4_vector|cvss_vector",
 	description: "synopsis|description|compliance-info", solution: "solution|compliance-solution", evidence: "plugin_output|compliance-actual-value",
@@ -33,7 +33,7 @@ var nessusRow = layout{
 	host: "IP Address|asset.display_ipv4_address|Host|DNS Name|FQDN|asset.name|NetBIOS Name", mac: "MAC Address", os: "OS|asset.operating_system",
 	port: "Port", protocol: "Protocol", url: "URL|URI", cpes: "CPE|definition.cpe",
 	check: "Plugin ID|Plugin|definition.id", title: "Plugin Name|Name|definition.name|Synopsis",
-	severity: "Severity|Risk|Risk Factor", levels: fromZero, status: "Vulnerability State|State|Risk",
+	severity: "Severity|Risk|Risk Factor", levels: levelsFromZero, status: "Vulnerability State|State|Risk",
 	ids: "CVE|definition.cve", cwes: "CWE|XREF|Cross References", exploit: "Exploit?|Exploit Available|Metasploit",
 	score: "CVSS V3 Base Score|CVSS v3.0 Base Score|CVSS3 Base Score|definition.cvss3.base_score|CVSS v4.0 Base Score|" +
 		"CVSS V2 Base Score|CVSS v2.0 Base Score|CVSS Base Score|definition.cvss2.base_score|CVSS",

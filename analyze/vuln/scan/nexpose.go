@@ -32,17 +32,17 @@ func nexposeXML(r *reader, top *node) {
 				if status := test.Peek("status"); strings.HasPrefix(status, "skipped") || document.Named(status, "superseded|overridden-vulnerable-version") {
 					r.losses.Add("test", "has no result: "+status, id)
 				} else {
-					r.lose("test", "failed, or has an unknown result", id+" "+status)
+					r.addUnreadable("test", "failed, or has an unknown result", id+" "+status)
 				}
 				continue
 			}
-			f := r.fill(placed(defined[id], at), test, nexposeTest)
+			f := r.fill(withLocation(defined[id], at), test, nexposeTest)
 			f.Exploit = exploitable[id]
 			r.add(f)
 		}
 	}
 	for _, state := range top.Texts("*/scans/scan/status") {
-		r.ended(state, "finished")
+		r.checkFinished(state, "finished")
 	}
 	run := r.fill(vuln.Finding{}, top, layout{seen: "*/scans/scan/endTime", times: nexposeTimes, utc: true})
 	for _, n := range top.All("*/nodes/node") {
@@ -100,7 +100,7 @@ func nexposeCoded(r *reader, f vuln.Finding, code string) {
 	case "ee", "ev", "ep":
 		f.Status = vuln.Dismissed
 	case "er", "uk":
-		r.lose("test", "failed, or has an unknown result", f.Check+" "+code)
+		r.addUnreadable("test", "failed, or has an unknown result", f.Check+" "+code)
 		return
 	case "ds", "nt", "ov", "sd", "sv":
 		r.losses.Add("test", "has no result: "+code, f.Check)

@@ -22,7 +22,7 @@ func openvasXML(r *reader, top *node) {
 		r.err = ErrUnknown // many programs call their root "report"
 	}
 	for _, report := range reports {
-		r.ended(report.Text("scan_run_status"), "Done")
+		r.checkFinished(report.Text("scan_run_status"), "Done")
 		results := report.All("results/result|result")
 		if all, err := strconv.Atoi(report.Peek("result_count/filtered")); err == nil && all > len(results) {
 			r.failed(fmt.Sprintf("the report holds %d of %d results; export it with rows=-1", len(results), all))

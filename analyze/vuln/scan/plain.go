@@ -24,8 +24,8 @@ const portsPerCellMax = 100
 // vagueTitles head the names of assets and of much else too.
 const vagueTitles = "名称|标题|问题|name|title|issue"
 
-// fixedQuestions head a status that is 是 or 否.
-const fixedQuestions = "是否修复|是否已修复|是否整改|是否已整改|是否完成整改|是否整改完成"
+// isFixedHeadings head a status that is 是 or 否.
+const isFixedHeadings = "是否修复|是否已修复|是否整改|是否已整改|是否完成整改|是否整改完成"
 
 // noteSheets are the sheets of a form that hold no findings.
 const noteSheets = "填表说明|填写说明|填报说明|封面|目录|instructions"
@@ -54,7 +54,7 @@ func TableFields() []table.Field {
 		field("cvss", "CVSS评分", "", "CVSS分值|CVSS分数|CVSS score|CVSS base score|漏洞评分|漏洞风险值|score"),
 		field("component", "组件", "", "影响组件|受影响组件|软件名称|product"),
 		field("version", "版本", "", "当前版本|组件版本"),
-		field("status", "状态", "未修复", "漏洞状态|修复状态|整改状态|整改情况|修复情况|处置状态|复测结果|复测情况|复测结论|state|"+fixedQuestions),
+		field("status", "状态", "未修复", "漏洞状态|修复状态|整改状态|整改情况|修复情况|处置状态|复测结果|复测情况|复测结论|state|"+isFixedHeadings),
 		field("description", "漏洞描述", "", "详细描述|问题描述|漏洞详情|漏洞简介|描述|synopsis|summary"),
 		field("solution", "修复建议", "升级到 2.17.1 或更高版本", "整改建议|加固建议|解决方案|解决办法|修复方案|处置建议|remediation|recommendation"),
 		field("evidence", "验证信息", "", "返回信息|漏洞证明|证据|proof"),
@@ -83,7 +83,7 @@ func (r *reader) plainTable(data []byte, o Options) error {
 			break
 		}
 		if r.checkWidth(row); row.Fault != "" {
-			r.lose("row", "cannot be read", row.Fault)
+			r.addUnreadable("row", "cannot be read", row.Fault)
 		} else {
 			r.plainRow(row)
 		}
@@ -99,7 +99,7 @@ func (r *reader) plainTable(data []byte, o Options) error {
 		case document.Named(skip.Sheet, noteSheets) && !findingInText.MatchString(skip.Text):
 			r.losses.Add("sheet of notes", document.NotRead, skip.Sheet)
 		default:
-			r.gap("sheet", "was left out", skip.Sheet)
+			r.addGap("sheet", "was left out", skip.Sheet)
 		}
 	}
 	return nil
@@ -177,7 +177,7 @@ func plainStatus(s string) (vuln.Status, bool) {
 
 // rowStatus also reads the answer to a heading such as 是否修复.
 func (r *reader) rowStatus(row table.Row) vuln.Status {
-	if document.Named(document.Heading(row.Heading("status")), fixedQuestions) {
+	if document.Named(document.Heading(row.Heading("status")), isFixedHeadings) {
 		switch document.Fold(cell(row, "status")) {
 		case "是":
 			return vuln.Fixed
@@ -212,10 +212,10 @@ func plainValue[T any](r *reader, row table.Row, field string, parse func(string
 }
 
 var (
-	cleanHost = regexp.MustCompile(`(?i)^(无|none|(无|暂无|未发现)(安全)?(漏洞|风险|问题)?|no (vulnerabilities|findings)( found)?)$`)
-	plainPort = regexp.MustCompile(`(?i)^(?:(tcp|udp)[/:]?)?(\d+)(?:\.0+)?(?:/?(tcp|udp))?$`)
-	portSign  = regexp.MustCompile(`[,;、|\s]+|端口`)
-	portSlash = regexp.MustCompile(`(\d)/(\d)`)
+	cleanHost     = regexp.MustCompile(`(?i)^(无|none|(无|暂无|未发现)(安全)?(漏洞|风险|问题)?|no (vulnerabilities|findings)( found)?)$`)
+	plainPort     = regexp.MustCompile(`(?i)^(?:(tcp|udp)[/:]?)?(\d+)(?:\.0+)?(?:/?(tcp|udp))?$`)
+	portSeparator = regexp.MustCompile(`[,;、|\s]+|端口`)
+	portSlash     = regexp.MustCompile(`(\d)/(\d)`)
 )
 
 func (r *reader) plainRow(row table.Row) {
@@ -250,12 +250,12 @@ func (r *reader) plainRow(row table.Row) {
 	}
 	ports, ok := plainPorts(cell(row, "port"))
 	if !ok {
-		r.lose("port", "not understood", cell(row, "port"))
+		r.addUnreadable("port", "not understood", cell(row, "port"))
 	}
 	if ports == nil {
 		r.add(f)
 	}
-	r.multiply(len(ports))
+	r.countExpansion(len(ports))
 	for _, p := range ports {
 		at := f
 		at.Port, at.Protocol = cmp.Or(p.number, f.Port), cmp.Or(p.protocol, f.Protocol)
@@ -271,7 +271,7 @@ type port struct {
 // plainPorts reads such as 443, 53/udp, TCP/80 and 80、443（https）.
 func plainPorts(text string) (ports []port, ok bool) {
 	text = remark.ReplaceAllString(document.Fold(strings.ReplaceAll(text, "\n", ",")), "")
-	for _, item := range portSign.Split(portSlash.ReplaceAllString(text, "$1,$2"), -1) {
+	for _, item := range portSeparator.Split(portSlash.ReplaceAllString(text, "$1,$2"), -1) {
 		if item == "" {
 			continue
 		}

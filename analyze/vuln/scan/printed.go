@@ -35,11 +35,11 @@ func nmapText(r *reader, text string) {
 		}
 		line, r.place = strings.TrimSpace(line), fmt.Sprint("line ", number)
 		if at.Check != "" && !strings.HasPrefix(line, "|") {
-			r.lose("script", "its output breaks off", at.Check)
+			r.addUnreadable("script", "its output breaks off", at.Check)
 			at.Check = ""
 		}
 		if m := nmapHostLine.FindStringSubmatch(line); m != nil {
-			if at = seenAt("", "", m[1], m[2]); m[3] == "" {
+			if at = newFinding("", "", m[1], m[2]); m[3] == "" {
 				r.addHost(at.Host)
 			} else {
 				r.losses.Add("host", "did not answer", m[1])
@@ -63,7 +63,7 @@ func nmapText(r *reader, text string) {
 		} else if nmapProse.MatchString(line) {
 			r.losses.Add("line", document.NotRead, "")
 		} else if line != "" && line[0] != '#' {
-			r.lose("line", "not understood", "")
+			r.addUnreadable("line", "not understood", "")
 		}
 		if at.Check != "" && strings.HasPrefix(line, "|_") {
 			if aboutRun && at.Host.String() == "" {
@@ -76,7 +76,7 @@ func nmapText(r *reader, text string) {
 	}
 	if strings.LastIndex(text, "Nmap done") < strings.LastIndex(text, "Nmap scan report for ") ||
 		strings.Count(text, "Nmap done") < len(nmapStart.FindAllStringIndex(text, -1)) {
-		r.breaksOff()
+		r.markTruncated()
 	}
 }
 
@@ -91,7 +91,7 @@ func niktoText(r *reader, text string) {
 		}
 		line, r.place = strings.TrimSpace(line), fmt.Sprint("line ", number)
 		if host, ok := strings.CutPrefix(line, "+ Target Host: "); ok {
-			at = seenAt("", "", host)
+			at = newFinding("", "", host)
 			r.addHost(at.Host)
 		} else if port, ok := strings.CutPrefix(line, "+ Target Port: "); ok {
 			at.Port, _ = parsePort(port)
@@ -101,10 +101,10 @@ func niktoText(r *reader, text string) {
 			f.References, f.IDs, f.Evidence, f.Path, f.Title = references(m[1]+"\n"+strings.TrimSuffix(see, ":")), publicIDs(line), m[2], m[3], title
 			r.add(f)
 		} else if line != "" && !strings.HasPrefix(line, "- Nikto") {
-			r.lose("line", "not understood", "")
+			r.addUnreadable("line", "not understood", "")
 		}
 	}
 	if !strings.HasSuffix(text, "\n") {
-		r.unended()
+		r.noteMissingNewline()
 	}
 }

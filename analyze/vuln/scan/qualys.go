@@ -42,12 +42,12 @@ func qualysCSV(r *reader, row *node) {
 	state := strings.ToLower(row.Text("IP Status"))
 	clean := strings.HasPrefix(state, "no vulnerabilities") || strings.HasPrefix(state, "host scanned")
 	for address := range strings.FieldsSeq(strings.ReplaceAll(row.Text("IP"), ",", " ")) {
-		switch host := seenAt("", "", address).Host; {
+		switch host := newFinding("", "", address).Host; {
 		case !clean:
 			r.losses.Add("host", state, address)
 		case host.Address == "":
 			r.losses.Add("range of hosts", "has no findings, and does not count as scanned", address)
-		case r.spend(size(vuln.Finding{})):
+		case r.spend(findingSize(vuln.Finding{})):
 			r.addHost(host)
 		}
 	}
@@ -58,13 +58,13 @@ func qualysXML(r *reader, top *node) {
 		r.err = ErrUnknown
 	}
 	nameByKey(top.All("SCAN/HEADER/KEY"), "value")
-	r.ended(top.Text("SCAN/HEADER/STATUS"), "FINISHED")
+	r.checkFinished(top.Text("SCAN/HEADER/STATUS"), "FINISHED")
 	glossary := r.definitions(top.All("*/GLOSSARY/VULN_DETAILS_LIST/VULN_DETAILS"), qualysEntry)
 	for _, h := range top.All("*/HOST_LIST/HOST|*/RESPONSE/HOST_LIST/HOST|SCAN/IP") {
 		host := qualysPlace(r, h)
 		r.addHost(host.Host)
 		for _, n := range h.All("VULN_INFO_LIST/VULN_INFO|DETECTION_LIST/DETECTION") {
-			qualysResult(r, placed(glossary[n.Peek("QID")], host), n)
+			qualysResult(r, withLocation(glossary[n.Peek("QID")], host), n)
 		}
 		for _, category := range h.All("*/CAT") {
 			at := r.fill(host, category, layout{port: "port", protocol: "protocol", tags: "value"})
@@ -86,7 +86,7 @@ func qualysWeb(r *reader, top *node) {
 			qualysResult(r, glossary[n.Peek("QID")], n)
 		}
 		for _, n := range results.All("INFORMATION_GATHERED_LIST/INFORMATION_GATHERED") {
-			qualysResult(r, placed(glossary[n.Peek("QID")], site), n)
+			qualysResult(r, withLocation(glossary[n.Peek("QID")], site), n)
 		}
 	}
 }

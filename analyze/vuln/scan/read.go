@@ -38,7 +38,7 @@ func ReadWith(from io.Reader, o Options) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &reader{losses: &file.Losses, hosts: map[vuln.Host]bool{}, room: bytesMax}
+	r := &reader{losses: &file.Losses, hosts: map[vuln.Host]bool{}, bytesLeft: bytesMax}
 	r.Report = Report{Syntax: string(file.Syntax), Encoding: file.Encoding, Hosts: []vuln.Host{}}
 	switch text := bytes.TrimSpace(file.Text); {
 	case len(text) == 0, string(text) == "null":
@@ -54,10 +54,10 @@ func ReadWith(from io.Reader, o Options) (*Report, error) {
 	}
 	known := file.UnreadParts() // these are in the file's losses already
 	if !file.Complete() && len(known) == 0 {
-		r.gap("file", "a part of it could not be read", "")
+		r.addGap("file", "a part of it could not be read", "")
 	}
 	file.Losses.Merge(r.Gaps)
-	r.Losses, r.Gaps = file.Losses.List(), slices.Concat(known, r.Gaps, r.doubts)
+	r.Losses, r.Gaps = file.Losses.List(), slices.Concat(known, r.Gaps, r.truncationHints)
 	return &r.Report, nil
 }
 
@@ -113,15 +113,15 @@ func (r *reader) tree(file *document.File) {
 		switch {
 		case file.Syntax == document.XML:
 			for _, root := range top.Children() {
-				if !document.Named(root.Name, f.marks) {
-					r.lose("part", "is of another report", root.Name)
+				if !document.Named(root.Name, f.signature) {
+					r.addUnreadable("part", "is of another report", root.Name)
 				}
 			}
 			f.read(r, top)
 		case f.fits(top.Has):
 			f.read(r, top)
 		case top.Peek("finished") == "" && (top.First("*") != nil || top.Peek(".") != ""): // masscan ends with {"finished": 1}
-			r.lose("entry", "is not in the form of the others", "")
+			r.addUnreadable("entry", "is not in the form of the others", "")
 		}
 	}
 	file.Losses.Unread(file.Root)
@@ -146,7 +146,7 @@ func (r *reader) text(file *document.File, workbook []byte, o Options) {
 		return
 	default:
 		if err := r.plainTable(data, o); err != nil {
-			r.noTable(file, err)
+			r.tryLineFormats(file, err)
 			return
 		}
 	}
@@ -154,11 +154,11 @@ func (r *reader) text(file *document.File, workbook []byte, o Options) {
 		return
 	}
 	if workbook == nil && !bytes.HasSuffix(bytes.TrimRight(file.Text, " "), []byte("\n")) && !endsQuoted.Match(file.Text[max(0, len(file.Text)-3):]) {
-		r.unended()
+		r.noteMissingNewline()
 	}
 	for _, skip := range r.Table.Skipped {
 		if skip.Code == table.SkipTitle && r.Tool != "qualys" && findingInText.MatchString(skip.Text) { // Qualys lists its targets there
-			r.gap("row", "stands above the headings, and may be a finding", table.Place(skip.Sheet, skip.Row))
+			r.addGap("row", "stands above the headings, and may be a finding", table.Place(skip.Sheet, skip.Row))
 		}
 	}
 }
@@ -169,8 +169,8 @@ var (
 	findingInText = regexp.MustCompile(`(?i)CVE-\d{4}-\d|(\d+\.){3}\d+( |$)`)
 )
 
-// noTable tries the formats that have a finding in each line. why is what is wrong with the file as a table.
-func (r *reader) noTable(file *document.File, why error) {
+// tryLineFormats tries the formats that have a finding in each line. why is what is wrong with the file as a table.
+func (r *reader) tryLineFormats(file *document.File, tableErr error) {
 	asTable := r.Report
 	r.Table = nil
 	if r.lines(string(file.Text)); !errors.Is(r.err, ErrUnknown) {
@@ -178,10 +178,10 @@ func (r *reader) noTable(file *document.File, why error) {
 	}
 	switch {
 	case asTable.Table != nil && len(asTable.Table.Columns) > 1:
-		r.Report, r.err, r.doubts = asTable, nil, nil
-		r.refusal = why
-	case !errors.Is(why, ErrUnknown):
-		r.err = why
+		r.Report, r.err, r.truncationHints = asTable, nil, nil
+		r.refusal = tableErr
+	case !errors.Is(tableErr, ErrUnknown):
+		r.err = tableErr
 	}
 }
 
@@ -250,5 +250,5 @@ func (r *reader) checkWidth(row table.Row) {
 	if r.Tool == "qualys" && slices.Index(row.Headings, "IP Status") == len(row.Cells)-1 { // its last rows list the hosts without findings
 		return
 	}
-	r.doubt("row", "has fewer cells than the headings, so it may be cut off", row.Place())
+	r.addTruncationHint("row", "has fewer cells than the headings, so it may be cut off", row.Place())
 }

@@ -39,9 +39,9 @@ type node = document.Node
 
 // format is one way in which a tool writes.
 type format struct {
-	tool  string
-	marks string // names at the top, or columns, that give it away: all that spaces separate, one of those that "|" joins
-	read  func(*reader, *node)
+	tool      string
+	signature string // names at the top, or columns, that give it away: all that spaces separate, one of those that "|" joins
+	read      func(*reader, *node)
 }
 
 var formats = map[document.Syntax][]format{
@@ -85,7 +85,7 @@ var formats = map[document.Syntax][]format{
 }
 
 func (f format) fits(has func(names string) bool) bool {
-	return !slices.ContainsFunc(strings.Fields(f.marks), func(names string) bool { return !has(names) })
+	return !slices.ContainsFunc(strings.Fields(f.signature), func(names string) bool { return !has(names) })
 }
 
 func recognize(syntax document.Syntax, has func(names string) bool) (format, bool) {
@@ -103,35 +103,35 @@ const bytesMax = 1 << 30
 // reader gathers a report. After an error it takes nothing more.
 type reader struct {
 	Report
-	losses *document.Losses
-	hosts  map[vuln.Host]bool
-	room   int
-	err    error
+	losses    *document.Losses
+	hosts     map[vuln.Host]bool
+	bytesLeft int
+	err       error
 
-	place  string          // the row, line or entry that is being read
-	doubts []document.Loss // gaps at which nothing is known to be lost
-	copies int             // findings and hosts that lists have added
+	place           string          // the row, line or entry that is being read
+	truncationHints []document.Loss // gaps at which nothing is known to be lost
+	expanded        int             // findings and hosts that lists have added
 }
 
-// copiesMax bounds what the lists of hosts and ports in one report add to it.
-const copiesMax = 100_000
+// maxExpanded bounds what the lists of hosts and ports in one report add to it.
+const maxExpanded = 100_000
 
-// multiply counts a list of n hosts or ports.
-func (r *reader) multiply(n int) {
-	if r.copies += max(n-1, 0); r.copies > copiesMax && r.err == nil {
-		r.err = fmt.Errorf("%w: its lists of hosts and ports come to more than %d entries; split it", document.ErrTooLarge, copiesMax)
+// countExpansion counts a list of n hosts or ports.
+func (r *reader) countExpansion(n int) {
+	if r.expanded += max(n-1, 0); r.expanded > maxExpanded && r.err == nil {
+		r.err = fmt.Errorf("%w: its lists of hosts and ports come to more than %d entries; split it", document.ErrTooLarge, maxExpanded)
 	}
 }
 
 // spend tells whether there is room for more.
 func (r *reader) spend(size int) bool {
-	if r.room -= size; r.room < 0 && r.err == nil {
+	if r.bytesLeft -= size; r.bytesLeft < 0 && r.err == nil {
 		r.err = fmt.Errorf("%w: its findings come to more than %d MiB; export it in parts", document.ErrTooLarge, bytesMax>>20)
 	}
 	return r.err == nil
 }
 
-func size(f vuln.Finding) int {
+func findingSize(f vuln.Finding) int {
 	n := 1024
 	texts := []string{
 		f.Check, f.Title, f.Host.Name, f.Host.MAC, f.Host.OS, f.Protocol, f.Service, f.Path, f.Component, f.Version, f.FixedIn, f.Vector,
@@ -151,8 +151,8 @@ func (r *reader) addHost(h vuln.Host) {
 		return
 	}
 	targets := r.targets(h)
-	if r.multiply(len(targets)); targets == nil {
-		r.loseHost(h, "")
+	if r.countExpansion(len(targets)); targets == nil {
+		r.addBadHost(h, "")
 	}
 	for _, t := range targets {
 		r.keepHost(t.Host)
@@ -168,20 +168,20 @@ func (r *reader) keepHost(h vuln.Host) {
 
 // add completes a finding and keeps it.
 func (r *reader) add(f vuln.Finding) {
-	if r.err != nil || !r.spend(size(f)) {
+	if r.err != nil || !r.spend(findingSize(f)) {
 		return
 	}
 	targets := r.targets(f.Host)
-	r.multiply(len(targets))
+	r.countExpansion(len(targets))
 	for _, t := range targets {
 		r.keepHost(t.Host)
 	}
 	if f.Title = strings.Join(strings.Fields(cmp.Or(f.Title, f.Check)), " "); f.Title == "" {
-		r.lose("entry", "names neither a test nor a finding", f.Host.String())
+		r.addUnreadable("entry", "names neither a test nor a finding", f.Host.String())
 		return
 	}
 	if targets == nil { // it is kept for those who only list findings
-		r.loseHost(f.Host, f.Title)
+		r.addBadHost(f.Host, f.Title)
 		targets = []target{{}}
 	}
 	f.Tool, f.Status, f.Severity = r.Tool, cmp.Or(f.Status, vuln.Open), cmp.Or(f.Severity, vuln.SeverityOf(f.Score))
@@ -192,7 +192,7 @@ func (r *reader) add(f vuln.Finding) {
 		*list = slices.Compact(slices.Sorted(slices.Values(*list)))
 	}
 	for i, t := range targets {
-		if i > 0 && !r.spend(size(f)) {
+		if i > 0 && !r.spend(findingSize(f)) {
 			return
 		}
 		at := f
@@ -221,12 +221,12 @@ func (r *reader) addPort(f vuln.Finding, state string) {
 func (r *reader) failed(message string) {
 	if message != "" {
 		r.Failed = true
-		r.gap("scan", "the scanner reports that a part of it failed", message)
+		r.addGap("scan", "the scanner reports that a part of it failed", message)
 	}
 }
 
-// ended takes the state of a scan, where the report has one. Any but the tool's word for a finished scan is a failure.
-func (r *reader) ended(state, finished string) {
+// checkFinished takes the state of a scan, where the report has one. Any but the tool's word for a finished scan is a failure.
+func (r *reader) checkFinished(state, finished string) {
 	if state != "" && !document.Named(state, finished) {
 		r.failed("its state is " + state)
 	}

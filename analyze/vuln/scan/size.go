@@ -8,8 +8,8 @@ import (
 )
 
 // checkSize counts values before a tree is built, which takes many times the memory of its text. The parsers count again, exactly.
-func checkSize(text []byte, most int) error {
-	if len(text) <= most {
+func checkSize(text []byte, limit int) error {
+	if len(text) <= limit {
 		return nil
 	}
 	count := countCells
@@ -19,8 +19,8 @@ func checkSize(text []byte, most int) error {
 	case bytes.HasPrefix(start, []byte("{")), bytes.HasPrefix(start, []byte("[")) && bytes.HasPrefix(bytes.TrimSpace(start[1:]), []byte("{")):
 		count = countJSON
 	}
-	if count(text) > most {
-		return fmt.Errorf("%w: more than %d values; export it in parts", document.ErrTooLarge, most)
+	if count(text) > limit {
+		return fmt.Errorf("%w: more than %d values; export it in parts", document.ErrTooLarge, limit)
 	}
 	return nil
 }

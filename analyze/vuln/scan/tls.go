@@ -13,7 +13,7 @@ import (
 // testssl reads a row of CSV or of flat JSON.
 func testssl(r *reader, row *node) {
 	name, address, _ := strings.Cut(row.Text("fqdn ip|ip"), "/")
-	testsslResult(r, seenAt("", "", name, address), row)
+	testsslResult(r, newFinding("", "", name, address), row)
 }
 
 func testsslNested(r *reader, top *node) {
@@ -113,7 +113,7 @@ func sslyzeServer(r *reader, at vuln.Finding, commands *node) {
 	r.addHost(at.Host)
 	add := func(title, id string, severity vuln.Severity, evidence []string) {
 		if len(evidence) > 0 {
-			r.add(placed(vuln.Finding{Title: title, IDs: publicIDs(id), Severity: severity, Evidence: strings.Join(slices.Compact(evidence), "\n")}, at))
+			r.add(withLocation(vuln.Finding{Title: title, IDs: publicIDs(id), Severity: severity, Evidence: strings.Join(slices.Compact(evidence), "\n")}, at))
 		}
 	}
 	for _, result := range commands.All("*|*/result|*/certificate_deployments|*/result/certificate_deployments|*/certificateValidation") {

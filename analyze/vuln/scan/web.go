@@ -18,7 +18,7 @@ func nuclei(r *reader, result *node) {
 	f := r.fill(vuln.Finding{}, result, nucleiResult)
 	var matched vuln.Finding // a template may go to another port than the one it was given
 	locateURL(&matched, result.Peek(nucleiResult.url))
-	set(&f.Port, matched.Port)
+	setIfNonZero(&f.Port, matched.Port)
 	if matcher := result.Text("matcher-name|extractor-name"); matcher != "" {
 		f.Title += ": " + matcher
 	}
@@ -46,7 +46,7 @@ func nikto(r *reader, top *node) {
 }
 
 var zapAlert = layout{
-	url: "uri|instances/uri|instances/instance/uri", check: "alertRef|pluginid", title: "alert|name", severity: "riskcode", levels: fromZero,
+	url: "uri|instances/uri|instances/instance/uri", check: "alertRef|pluginid", title: "alert|name", severity: "riskcode", levels: levelsFromZero,
 	ids: "otherinfo|tags/tag/tag|tags/tag", cwes: "cweid", description: "desc|otherinfo", solution: "solution", references: "reference",
 }
 
@@ -138,7 +138,7 @@ func wpscan(r *reader, top *node) {
 	}
 	for _, list := range wpscanLists {
 		for _, n := range top.All(list.path) {
-			r.add(placed(vuln.Finding{Title: list.title, Severity: list.severity, Component: n.Name}, site))
+			r.add(withLocation(vuln.Finding{Title: list.title, Severity: list.severity, Component: n.Name}, site))
 		}
 	}
 }
