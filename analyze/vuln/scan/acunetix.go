@@ -46,7 +46,7 @@ var acunetix360Item = layout{
 	firstSeen: "FirstSeenDate", seen: "LastSeenDate", times: acunetixTimes,
 }
 
-// acunetix360 reads JSON, and XML, in which each list has an element around it.
+// acunetix360 reads both JSON and XML. In XML, each list has an enclosing element.
 func acunetix360(r *reader, top *node) {
 	roots := top.All("acunetix-360")
 	for _, root := range roots {

@@ -11,21 +11,22 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-// maxGapExamples bounds the places that one kind of gap names.
+// maxGapExamples bounds the examples listed for one kind of gap.
 const maxGapExamples = 5
 
-// addUnreadable counts something that may have been a finding, and could not be read.
+// addUnreadable records an entry that may have been a finding, but could not be read.
 func (r *reader) addUnreadable(what, reason, example string) {
 	r.unread = true
 	r.addGap(what, reason, strings.Trim(r.place+": "+example, ": "))
 }
 
-// addGap counts a loss after which the report may not hold all that the scanner found.
+// addGap records a loss after which the report may lack some of the scanner's findings.
 func (r *reader) addGap(what, reason, example string) {
 	r.Gaps = countLoss(r.Gaps, what, reason, example)
 }
 
-// addTruncationHint counts a sign that the file was cut. Nothing is known to be lost, so only a retest minds.
+// addTruncationHint records a sign that the file was cut off. Nothing is known to be lost, so it matters only for a
+// retest.
 func (r *reader) addTruncationHint(what, reason, example string) {
 	r.truncationHints = countLoss(r.truncationHints, what, reason, example)
 }
@@ -42,10 +43,11 @@ func countLoss(list []document.Loss, what, reason, example string) []document.Lo
 	return list
 }
 
-// markTruncated is for a report without the last line that its tool always writes.
+// markTruncated marks a report that lacks the final line that its tool always writes.
 func (r *reader) markTruncated() { r.failed("the report breaks off") }
 
-// noteMissingNewline is for a last line without a line end. Scanners and spreadsheets end every line, and a line that was cut often still reads well.
+// noteMissingNewline records that the last line has no line end. Scanners and spreadsheets end every line, and a
+// truncated line often still parses.
 func (r *reader) noteMissingNewline() {
 	r.addTruncationHint("last line", "has no line end, so the file may be cut off; if it is whole, add one", "")
 }
@@ -69,7 +71,8 @@ func (r *Report) Usable() error {
 // ErrIncomplete is the error of Complete.
 var ErrIncomplete = errors.New("not accepted as a retest")
 
-// Complete returns an error unless what the report lacks was really not found: the scan finished, and every entry was read and has a host.
+// Complete returns an error unless the absence of a finding can be trusted: the scan finished, and every entry was read
+// and has a host.
 func (r *Report) Complete() error {
 	if !r.Failed && len(r.Gaps) == 0 {
 		return nil

@@ -39,7 +39,8 @@ var (
 
 func isEmpty(s string) bool { return len(s) < 8 && slices.Contains(noValue, strings.ToLower(s)) }
 
-// isHostName tells whether an asset or a website could be called so. Chinese is taken in a domain only: alone it is a description.
+// isHostName reports whether s can be the name of an asset or a website. Chinese is accepted only in a domain name; on
+// its own it is a description.
 func isHostName(s string) bool {
 	last := s[strings.LastIndexByte(s, '.')+1:]
 	if len(s) > 253 || !strings.ContainsFunc(last, unicode.IsLetter) || s[0] == '.' || strings.Contains(s, "..") || brokenAddress.MatchString(s) {
@@ -69,7 +70,7 @@ func parseTarget(text string) (t target, ok bool) {
 		if !ok {
 			scheme, rest = "", text
 		}
-		if end := strings.IndexAny(rest, "/?#"); end >= 0 { // what follows is often an attack, and no valid URL
+		if end := strings.IndexAny(rest, "/?#"); end >= 0 { // the rest is often an attack payload, and not a valid URL
 			rest = rest[:end]
 		}
 		host = rest[strings.LastIndexByte(rest, '@')+1:]
@@ -89,7 +90,8 @@ func parseTarget(text string) (t target, ok bool) {
 	return t, isHostName(host)
 }
 
-// locateURL fills in what is still unknown of host and port from a single target. It tells whether the host is now that one.
+// locateURL fills in the missing host and port of f from a single target. It reports whether f's host is now that
+// target.
 func locateURL(f *vuln.Finding, text string) bool {
 	t, ok := parseTarget(text)
 	if !ok {
@@ -99,7 +101,8 @@ func locateURL(f *vuln.Finding, text string) bool {
 	return t.Address != "" && t.Address == f.Host.Address || t.Name != "" && t.Name == f.Host.Name
 }
 
-// locate is locateURL for a field that people may have written. What is not one plain target waits in Host.Name for reader.targets.
+// locate is locateURL for a field that may be handwritten. Text that is not one plain target is kept in Host.Name for
+// reader.targets to parse.
 func locate(f *vuln.Finding, text string) bool {
 	if isEmpty(text) {
 		return false
@@ -107,7 +110,7 @@ func locate(f *vuln.Finding, text string) bool {
 	several := secondURL.MatchString(text) || !strings.Contains(text, "://") && (strings.ContainsAny(text, " \n,;、，；") || slashedList.MatchString(text))
 	if _, ok := parseTarget(text); ok && !several {
 		if name := f.Host.Name; name != "" && !strings.ContainsFunc(name, isASCII) && !isHostName(name) && parseTargets(name) == nil {
-			f.Host.Name = "" // a description, such as 门户网站, gives way to a name
+			f.Host.Name = "" // a real name replaces a description such as 门户网站
 		}
 		return locateURL(f, text)
 	}
@@ -118,7 +121,8 @@ func locate(f *vuln.Finding, text string) bool {
 	return true
 }
 
-// parseTargets reads a list of hosts with remarks, ranges and full-width characters. It gives nothing unless all of the text has one meaning.
+// parseTargets parses a list of hosts with remarks, ranges and full-width characters. It returns nil unless the whole
+// text is unambiguous.
 func parseTargets(text string) (all []target) {
 	text = document.Fold(strings.NewReplacer("\n", ",", "。", ".").Replace(text))
 	if slashedList.MatchString(text) && !strings.Contains(text, "255.255.") && !strings.HasSuffix(text, "255.0.0.0") { // these are masks
@@ -144,7 +148,8 @@ func parseTargets(text string) (all []target) {
 	return all
 }
 
-// parseItem reads one member of a list. Its brackets hold a remark, or the host of which the rest is a name or a description.
+// parseItem parses one member of a list. Its brackets hold either a remark, or the host that the rest names or
+// describes.
 func parseItem(item string) []target {
 	var inner []target
 	for _, s := range remark.FindAllString(item, -1) {
@@ -170,7 +175,8 @@ func parseItem(item string) []target {
 	return []target{{vuln.Host{Address: a.Address + b.Address, Name: a.Name + b.Name}, cmp.Or(a.port, b.port)}}
 }
 
-// parseWords reads hosts that spaces separate. Chinese words between them are remarks, unless they say that there are more hosts (等).
+// parseWords parses hosts separated by spaces. Chinese words between them are remarks, unless they imply further hosts
+// (等).
 func parseWords(words []string) (all []target, ok bool) {
 	if joined := rangeSeparator.ReplaceAllString(strings.Join(words, " "), "$1-$2"); addressRange.MatchString(joined) {
 		words = []string{joined}
@@ -194,8 +200,8 @@ func parseWords(words []string) (all []target, ok bool) {
 	return all, true
 }
 
-// ParseHosts reads hosts as people write them: lists, ranges of addresses, remarks in brackets, full-width characters. It gives nothing for a text that is
-// not wholly understood.
+// ParseHosts parses handwritten hosts: lists, address ranges, remarks in brackets and full-width characters. It returns
+// nil unless it understands the whole text.
 func ParseHosts(text string) (hosts []vuln.Host) {
 	for _, t := range parseTargets(text) {
 		hosts = append(hosts, t.Host)
@@ -203,7 +209,7 @@ func ParseHosts(text string) (hosts []vuln.Host) {
 	return hosts
 }
 
-// targets gives the hosts that h stands for: none if it can match no asset.
+// targets returns the hosts that h stands for, or nil if it cannot match any asset.
 func (r *reader) targets(h vuln.Host) []target {
 	if h.Name == "" || r.Tool == ToolTrivy && r.Table == nil || isHostName(h.Name) {
 		if h.String() == "" {
@@ -217,7 +223,7 @@ func (r *reader) targets(h vuln.Host) []target {
 		all[0].MAC, all[0].OS = h.MAC, h.OS
 	case h.Address == "":
 	case all == nil && addressInText.MatchString(h.Name):
-	case !slices.ContainsFunc(all, func(t target) bool { return t.Address != "" }): // the address decides, and the name is only shown
+	case !slices.ContainsFunc(all, func(t target) bool { return t.Address != "" }): // the address identifies the host; the name is only for display
 		if all != nil {
 			h.Name = all[0].Name
 		}

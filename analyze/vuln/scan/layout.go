@@ -13,7 +13,8 @@ import (
 	"fengsui/internal/chinatime"
 )
 
-// layout says at which paths the parts of a finding stand. Of single values the first that is understood wins; lists and prose take all.
+// layout gives the paths of the fields of a finding. For a single value, the first that parses wins; lists and prose
+// take all.
 type layout struct {
 	host, mac, os, port, protocol, service            string
 	url, path, component, version, fixedIn, cpes      string
@@ -22,12 +23,12 @@ type layout struct {
 	description, solution, evidence, references, tags string
 	firstSeen, seen                                   string
 
-	levels []vuln.Severity // what severities mean that are numbers, from 0
-	times  []string        // the tool's own ways to write a time
+	levels []vuln.Severity // meaning of numeric severities, from 0
+	times  []string        // the tool's own time layouts
 	utc    bool            // times without a zone are in UTC; otherwise they are the scanner's local time, which is taken to be China's
 }
 
-// fill adds what n says to a copy of f.
+// fill returns a copy of f with the fields from n added.
 func (r *reader) fill(f vuln.Finding, n *node, l layout) vuln.Finding {
 	if !r.spend(16 * (len(f.IDs) + len(f.CWEs) + len(f.CPEs) + len(f.References) + len(f.Tags))) { // these are copied
 		return vuln.Finding{}
@@ -79,7 +80,7 @@ func (l *layout) fillPlace(f *vuln.Finding, n *node) {
 	setIfNonZero(&f.Version, n.Text(l.version))
 }
 
-// setIfNonZero overwrites a field unless there is nothing to write.
+// setIfNonZero overwrites a field unless value is zero.
 func setIfNonZero[T comparable](field *T, value T) { *field = cmp.Or(value, *field) }
 
 func setParsed[T comparable](field *T, n *node, paths string, parse func(string) (T, bool)) {
@@ -87,7 +88,7 @@ func setParsed[T comparable](field *T, n *node, paths string, parse func(string)
 	setIfNonZero(field, value)
 }
 
-// extract gathers what find finds in the texts at a path. A text in which it finds nothing stays unread.
+// extract collects the results of find on the texts at a path. A text without results is not marked as read.
 func extract(n *node, paths string, find func(string) []string) []string {
 	var all []string
 	for _, c := range n.All(paths) {
@@ -111,7 +112,7 @@ func (r *reader) definitions(nodes []*node, l layout) map[string]vuln.Finding {
 	return byCheck
 }
 
-// withLocation is f at the place and time of another finding.
+// withLocation returns f with the host, port, service and time of another finding.
 func withLocation(f, at vuln.Finding) vuln.Finding {
 	f.Host, f.Port, f.Protocol, f.Service, f.Seen = at.Host, at.Port, at.Protocol, at.Service, at.Seen
 	return f
@@ -159,7 +160,7 @@ func cwes(s string) []string {
 	return all
 }
 
-// references are the links of a piece of HTML, else the lines of a text.
+// references returns the links in a piece of HTML, or else the lines of a text.
 func references(s string) []string {
 	if strings.HasPrefix(s, "<") {
 		return linkPattern.FindAllString(s, -1)

@@ -29,18 +29,19 @@ const grepable = `Host: (\S+) \((\S*)\)\s+(?:Status: (\w+)|Ports: ([^\t]*))(.*)`
 
 var (
 	colourCode = regexp.MustCompile(`\x1b\[[\d;?]*[A-Za-z]`)
-	// toolOutputNoise is what tools print around their findings: nuclei's logo and log, masscan's progress, Nikto's version.
+	// toolOutputNoise matches the lines that tools print around their findings: nuclei's logo and log, masscan's
+	// progress, Nikto's version.
 	toolOutputNoise = regexp.MustCompile(`^([ _/\\,()]+(v[\d.]+\S*)?$|projectdiscovery\.io$|\[(INF|WRN|VER|DBG)\] |"Nikto - v[^"]*",*$|` +
 		`Starting masscan|Initiating SYN|Scanning \d+ hosts|rate: .*found=\d+$)`)
 	nucleiFailure = regexp.MustCompile(`^\[(ERR|FTL)\] |^\[(INF|WRN)\] .*(CTRL\+C|resume file|unresponsive)`)
-	// These tools put a comment before and behind their lines.
+	// These tools write a comment before and after their results.
 	openingComment = regexp.MustCompile(`^# ?(masscan$|Masscan .*initiated|Nmap .*initiated)`)
 	closingComment = regexp.MustCompile(`^# (end$|Masscan done|Nmap done)`)
 )
 
-// lines reads a report in the format of the first line that has one, which must be near the top.
+// lines reads a line-based report. The first line with a known format, which must be near the top, determines the tool.
 func (r *reader) lines(text string) {
-	if strings.HasPrefix(text, "#masscan") { // all there is when it found nothing
+	if strings.HasPrefix(text, "#masscan") { // the only output if it found nothing
 		r.Tool = "masscan"
 	}
 	number, running := 0, false
@@ -87,7 +88,7 @@ func (r *reader) line(line string) bool {
 	return false
 }
 
-// newFinding begins a finding.
+// newFinding returns a finding with the given time, port and host.
 func newFinding(when, port string, hosts ...string) (f vuln.Finding) {
 	f.Seen, _ = document.ParseTimeIn(when, chinatime.Zone()) // nuclei prints local time, masscan Unix time
 	f.Port, _ = parsePort(port)
@@ -138,7 +139,7 @@ func grepableLine(r *reader, parts []string) {
 	}
 }
 
-// nucleiLine reads time, template, kind, severity, target and what was extracted.
+// nucleiLine reads time, template, kind, severity, target and extracted values.
 func nucleiLine(r *reader, parts []string) {
 	f := newFinding(parts[0], "")
 	locateURL(&f, parts[4])

@@ -89,7 +89,7 @@ func nexposeSimple(r *reader, top *node) {
 	}
 }
 
-// nexposeCoded keeps a finding by the two letters that stand for its result. One with an unknown code stays open.
+// nexposeCoded adds a finding according to its two-letter result code. One with an unknown code stays open.
 func nexposeCoded(r *reader, f vuln.Finding, code string) {
 	switch strings.ToLower(code) {
 	case "", "ve", "vv":

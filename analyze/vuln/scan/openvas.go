@@ -61,7 +61,8 @@ func openvasCSV(r *reader, row *node) {
 	r.add(openvasRated(r.fill(vuln.Finding{}, row, openvasRow), row.Text("QoD")))
 }
 
-// openvasRated marks as potential what lies below the quality of detection that OpenVAS itself shows by default.
+// openvasRated marks a finding as potential if its quality of detection is below the threshold at which OpenVAS shows
+// it by default.
 func openvasRated(f vuln.Finding, quality string) vuln.Finding {
 	if q, err := strconv.Atoi(quality); err == nil && q < 70 && f.Status == "" {
 		f.Status = vuln.Potential

@@ -21,16 +21,17 @@ const ToolTable = "table"
 
 const portsPerCellMax = 100
 
-// vagueTitles head the names of assets and of much else too.
+// vagueTitles are headings that may also mean the name of an asset or of much else.
 const vagueTitles = "名称|标题|问题|name|title|issue"
 
-// isFixedHeadings head a status that is 是 or 否.
+// isFixedHeadings are headings of a status column whose values are 是 or 否.
 const isFixedHeadings = "是否修复|是否已修复|是否整改|是否已整改|是否完成整改|是否整改完成"
 
 // noteSheets are the sheets of a form that hold no findings.
 const noteSheets = "填表说明|填写说明|填报说明|封面|目录|instructions"
 
-// TableFields are the columns of a plain table of vulnerabilities. hostname or url may stand in for host, and a number for title.
+// TableFields returns the columns of a plain table of vulnerabilities. hostname or url may replace host, and a
+// vulnerability ID may replace title.
 func TableFields() []table.Field {
 	field := func(name, zh, example, aliases string) table.Field {
 		return table.Field{Name: name, ZH: zh, Example: example, Aliases: strings.Split(aliases, "|"), Required: name == "host" || name == "title"}
@@ -63,7 +64,7 @@ func TableFields() []table.Field {
 	}
 }
 
-// plainTable reads a table that no scanner's format fits. After an error it has kept nothing but the Summary.
+// plainTable reads a table that matches no scanner's format. After an error, only the Summary is kept.
 func (r *reader) plainTable(data []byte, o Options) error {
 	t, err := table.Read(data, table.Options{Fields: TableFields(), Mapping: o.Columns})
 	if t != nil {
@@ -105,7 +106,7 @@ func (r *reader) plainTable(data []byte, o Options) error {
 	return nil
 }
 
-// missingColumn names what keeps a table from being one of vulnerabilities.
+// missingColumn returns the required column that a table lacks, or "".
 func missingColumn(t *table.Table, mapped table.Mapping) string {
 	var host, title bool
 	for _, c := range t.Summary.Columns {
@@ -129,7 +130,7 @@ func missingColumn(t *table.Table, mapped table.Mapping) string {
 	return ""
 }
 
-// cell is a field's text, without the marks that people put into an empty cell.
+// cell returns a field's text, or "" if it is a placeholder for an empty cell.
 func cell(row table.Row, field string) string {
 	if text, _ := row.Cell(field); !isEmpty(document.Fold(text)) {
 		return text
@@ -139,7 +140,7 @@ func cell(row table.Row, field string) string {
 
 func rowIDs(row table.Row) (ids []string) {
 	for _, field := range []string{"cve", "cnvd", "cnnvd", "id"} {
-		if text := document.Fold(cell(row, field)); field == "cve" || !bareCVE.MatchString(text) { // 2026-0001 is also a running number
+		if text := document.Fold(cell(row, field)); field == "cve" || !bareCVE.MatchString(text) { // 2026-0001 may also be a serial number
 			ids = append(ids, publicIDs(text)...)
 		}
 	}
@@ -175,7 +176,7 @@ func plainStatus(s string) (vuln.Status, bool) {
 	return parseStatus(s)
 }
 
-// rowStatus also reads the answer to a heading such as 是否修复.
+// rowStatus parses a row's status, including a yes or no under a heading such as 是否修复.
 func (r *reader) rowStatus(row table.Row) vuln.Status {
 	if document.Named(document.Heading(row.Heading("status")), isFixedHeadings) {
 		switch document.Fold(cell(row, "status")) {
@@ -190,7 +191,8 @@ func (r *reader) rowStatus(row table.Row) vuln.Status {
 
 var spaceAtHan = regexp.MustCompile(`(\p{Han}) +| +(\p{Han})`)
 
-// plainTitle evens out how a title was typed. Without a number the title is all that tells a retest that "SQL 注入" is still "SQL注入".
+// plainTitle normalizes the spacing and width of a title. Without an ID, a retest matches findings only by title, so
+// "SQL 注入" must equal "SQL注入".
 func plainTitle(s string) string {
 	return spaceAtHan.ReplaceAllString(document.Fold(s), "$1$2")
 }
@@ -200,7 +202,7 @@ func plainTime(s string) (time.Time, bool) {
 	return d.UTC(), err == nil
 }
 
-// plainValue reads a cell that a finding can do without, and reports one that is not understood.
+// plainValue parses an optional cell, and records a loss if it is invalid.
 func plainValue[T any](r *reader, row table.Row, field string, parse func(string) (T, bool)) (value T) {
 	if text := document.Fold(cell(row, field)); text != "" {
 		if parsed, ok := parse(text); ok {
@@ -268,7 +270,7 @@ type port struct {
 	protocol string
 }
 
-// plainPorts reads such as 443, 53/udp, TCP/80 and 80、443（https）.
+// plainPorts parses port lists such as 443, 53/udp, TCP/80 and 80、443（https）.
 func plainPorts(text string) (ports []port, ok bool) {
 	text = remark.ReplaceAllString(document.Fold(strings.ReplaceAll(text, "\n", ",")), "")
 	for _, item := range portSeparator.Split(portSlash.ReplaceAllString(text, "$1,$2"), -1) {

@@ -43,7 +43,8 @@ func nmapXML(r *reader, top *node) {
 	}
 }
 
-// nmapScript reads the tables of the script vulners and of the library vulns; of any other script it keeps what it printed.
+// nmapScript reads the tables of the script vulners and of the library vulns. For any other script, it keeps the output
+// as evidence.
 func nmapScript(r *reader, at vuln.Finding, script *node) {
 	at.Check = script.Text("id")
 	before := len(r.Findings)

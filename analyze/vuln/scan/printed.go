@@ -9,12 +9,12 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-// In what tools print for people, a line belongs to the host and port above it.
+// In human-readable output, a line belongs to the host and port above it.
 var (
 	nmapHostLine   = regexp.MustCompile(`^Nmap scan report for (\S+)(?: \((\S+)\))?( \[host down)?`)
 	nmapPortLine   = regexp.MustCompile(`^(\d+)/(tcp|udp|sctp) +(\S+) +(\S+) *(?:(?:syn-ack|\w+-response)(?: ttl \d+)? *)?(.*)`)
 	nmapScriptLine = regexp.MustCompile(`^\|[ _]([a-z][\w.-]+):(.*)`)
-	// nmapProse is the rest of what nmap prints. None of it is a finding, which an unknown line may have been.
+	// nmapProse matches nmap's other known lines. None of them is a finding, whereas an unknown line may be one.
 	nmapProse = regexp.MustCompile(`^(Starting Nmap|Host is up|Not shown|PORT |All \d+ scanned|Some closed|MAC Address|Service (Info|detection)|OS|Device type|Running|` +
 		`Aggressive OS|No (exact )?OS|Too many fingerprints|Network Distance|TRACEROUTE|HOP |\d+ +(\.\.\.|[\d.]+ ms|-- )|- +Hops? |Uptime guess|TCP|IP ID|rDNS|` +
 		`Read data files|Other addresses|Warning|WARNING|Note|Scanned at|SF|\d+ services? unrecognized|=====|Nmap done|NSE|Initiating|Completed|Scanning|` +
@@ -23,7 +23,7 @@ var (
 	niktoItemLine = regexp.MustCompile(`^\+ (?:(\S+): )?([A-Z]+) (?:(/\S*): )?(.+)`)
 )
 
-// nmapText reads what -oN writes.
+// nmapText reads the output of nmap -oN.
 func nmapText(r *reader, text string) {
 	r.Tool = "nmap"
 	var at vuln.Finding
@@ -80,7 +80,7 @@ func nmapText(r *reader, text string) {
 	}
 }
 
-// niktoText reads what -Format txt writes.
+// niktoText reads the output of nikto -Format txt.
 func niktoText(r *reader, text string) {
 	r.Tool = "nikto"
 	var at vuln.Finding

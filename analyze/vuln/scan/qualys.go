@@ -99,7 +99,7 @@ func qualysResult(r *reader, f vuln.Finding, n *node) {
 		f.Status = vuln.Dismissed
 	case document.Named(kind, "Practice|Potential") && cmp.Or(f.Status, vuln.Open) == vuln.Open:
 		f.Status = vuln.Potential
-	case document.Named(kind, "Ig|Info|Service|Information Gathered"): // their levels are another scale
+	case document.Named(kind, "Ig|Info|Service|Information Gathered"): // their levels use a different scale
 		f.Severity = vuln.Info
 	}
 	r.add(f)

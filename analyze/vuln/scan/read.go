@@ -16,9 +16,9 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-// Options say how a plain table is read.
+// Options control how a plain table is read.
 type Options struct {
-	Columns table.Mapping // headings to TableFields; with any, a scanner's CSV is read as a plain table too
+	Columns table.Mapping // maps headings to TableFields; if set, a scanner's CSV is also read as a plain table
 	Tool    string        // its source; "" is ToolTable
 }
 
@@ -61,10 +61,10 @@ func ReadWith(from io.Reader, o Options) (*Report, error) {
 	return &r.Report, nil
 }
 
-// open also returns the bytes of a workbook, which the File does not give back.
+// open reads and parses the input. It also returns the bytes of a workbook, which the File does not keep.
 func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 	in := bufio.NewReader(from)
-	if magic, _ := in.Peek(2); string(magic) == "\x1f\x8b" { // an error comes again with the next read
+	if magic, _ := in.Peek(2); string(magic) == "\x1f\x8b" { // the next read repeats any error
 		if from, err = gzip.NewReader(in); err != nil {
 			return nil, nil, fmt.Errorf("unpacking: %w", err)
 		}
@@ -79,7 +79,7 @@ func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 			return nil, nil, fmt.Errorf("%w: a workbook of more than %d MiB; split it", document.ErrTooLarge, table.BytesMax>>20)
 		}
 		from = bytes.NewReader(workbook)
-	} else if s, ok := source.(io.Seeker); ok { // a file tells its size, which a buffer hides
+	} else if s, ok := source.(io.Seeker); ok { // read a file directly, since a buffer hides its size
 		if _, err := s.Seek(-int64(in.Buffered()), io.SeekCurrent); err == nil {
 			from = source
 		}
@@ -95,7 +95,7 @@ func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 	return file, workbook, file.Parse()
 }
 
-// tree reads JSON or XML. Files may have been joined, so each value at the top must be the same tool's.
+// tree reads JSON or XML. Files may have been concatenated, so each top-level value must come from the same tool.
 func (r *reader) tree(file *document.File) {
 	f, known := recognize(file.Syntax, file.Root.Has)
 	if !known {
@@ -127,7 +127,7 @@ func (r *reader) tree(file *document.File) {
 	file.Losses.Unread(file.Root)
 }
 
-// text reads what has no tree: a scanner's table, its printed output, or a plain table.
+// text reads a file that is not JSON or XML: a scanner's table, its printed output, or a plain table.
 func (r *reader) text(file *document.File, workbook []byte, o Options) {
 	if bytes.IndexByte(file.Text, '\x1b') >= 0 {
 		file.Text = colourCode.ReplaceAll(file.Text, nil)
@@ -164,12 +164,13 @@ func (r *reader) text(file *document.File, workbook []byte, o Options) {
 }
 
 var (
-	// endsQuoted is a last cell that is closed, and so was not cut.
+	// endsQuoted matches a last cell with a closing quote, which shows that it was not truncated.
 	endsQuoted    = regexp.MustCompile(`([^,;\t"]"|[,;\t]"")$`)
 	findingInText = regexp.MustCompile(`(?i)CVE-\d{4}-\d|(\d+\.){3}\d+( |$)`)
 )
 
-// tryLineFormats tries the formats that have a finding in each line. why is what is wrong with the file as a table.
+// tryLineFormats tries the formats that have a finding on each line. tableErr is the reason why the file is not a
+// table.
 func (r *reader) tryLineFormats(file *document.File, tableErr error) {
 	asTable := r.Report
 	r.Table = nil
@@ -189,7 +190,7 @@ func hasLine(text []byte, beginning string) bool {
 	return bytes.HasPrefix(text, []byte(beginning)) || bytes.Contains(text, []byte("\n"+beginning))
 }
 
-// scannerTable reads a scanner's CSV, or a workbook made of it. It tells whether the file is one.
+// scannerTable reads a scanner's CSV, or a workbook made from it, and reports whether the file is one.
 func (r *reader) scannerTable(file *document.File) bool {
 	var first format
 	isHeader := func(h document.Header) bool {
@@ -220,7 +221,7 @@ func (r *reader) scannerTable(file *document.File) bool {
 		first.read(r, row)
 	}
 	file.Losses.Unread(file.Root)
-	if file.Summary.Format == "csv" { // the tree does not tell a missing cell from an empty one
+	if file.Summary.Format == "csv" { // the tree does not distinguish a missing cell from an empty one
 		_, r.err = table.OpenText(file.Text, file.Encoding).Scan(table.Scanner{IsHeader: func(h []string) bool { return isHeader(h) }}, func(row table.Row) error {
 			r.checkWidth(row)
 			return r.err

@@ -12,16 +12,16 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-// Report is what one file said.
+// Report is the parsed content of one file.
 type Report struct {
-	Tool     string          `json:"tool"`   // "" for an empty report, which several tools write alike
+	Tool     string          `json:"tool"`   // "" for an empty report, which looks the same for several tools
 	Syntax   string          `json:"syntax"` // xml, json, csv, xlsx or text
 	Encoding string          `json:"encoding"`
 	Hosts    []vuln.Host     `json:"hosts"` // also those without findings
 	Findings []vuln.Finding  `json:"-"`
 	Losses   []document.Loss `json:"losses"`
 	Failed   bool            `json:"failed,omitempty"` // the scanner did not finish
-	Gaps     []document.Loss `json:"gaps,omitempty"`   // why a finding that is missing may still stand; see Complete
+	Gaps     []document.Loss `json:"gaps,omitempty"`   // reasons why an absent finding may still exist; see Complete
 	Table    *table.Summary  `json:"table,omitempty"`
 
 	unread  bool  // an entry could not be read
@@ -31,16 +31,16 @@ type Report struct {
 // ToolTrivy is the one tool whose hosts are images and repositories, with names of any form.
 const ToolTrivy = "trivy"
 
-// ErrUnknown is the error for a file that no reader knows.
+// ErrUnknown is the error for a file in an unknown format.
 var ErrUnknown = errors.New("not a report of Acunetix, masscan, Nessus, Nexpose, Nikto, nmap, nuclei, OpenVAS, Qualys, SSLyze, testssl, Trivy, WPScan or ZAP; " +
 	"export it as XML, JSON or CSV")
 
 type node = document.Node
 
-// format is one way in which a tool writes.
+// format is one output format of a tool.
 type format struct {
 	tool      string
-	signature string // names at the top, or columns, that give it away: all that spaces separate, one of those that "|" joins
+	signature string // top-level names or columns that identify it: all space-separated items, each with "|" alternatives
 	read      func(*reader, *node)
 }
 
@@ -97,10 +97,11 @@ func recognize(syntax document.Syntax, has func(names string) bool) (format, boo
 	return format{}, false
 }
 
-// bytesMax bounds the findings of one report as they would be written out. Reports define a text once and refer to it, so a small one can mean much.
+// bytesMax bounds the expanded size of a report's findings. Reports define a text once and refer to it, so a small file
+// can expand greatly.
 const bytesMax = 1 << 30
 
-// reader gathers a report. After an error it takes nothing more.
+// reader builds a report. After an error it accepts nothing more.
 type reader struct {
 	Report
 	losses    *document.Losses
@@ -110,20 +111,20 @@ type reader struct {
 
 	place           string          // the row, line or entry that is being read
 	truncationHints []document.Loss // gaps at which nothing is known to be lost
-	expanded        int             // findings and hosts that lists have added
+	expanded        int             // extra findings and hosts from expanding lists
 }
 
-// maxExpanded bounds what the lists of hosts and ports in one report add to it.
+// maxExpanded bounds the extra entries that the lists of hosts and ports in one report expand to.
 const maxExpanded = 100_000
 
-// countExpansion counts a list of n hosts or ports.
+// countExpansion accounts for a list of n hosts or ports.
 func (r *reader) countExpansion(n int) {
 	if r.expanded += max(n-1, 0); r.expanded > maxExpanded && r.err == nil {
 		r.err = fmt.Errorf("%w: its lists of hosts and ports come to more than %d entries; split it", document.ErrTooLarge, maxExpanded)
 	}
 }
 
-// spend tells whether there is room for more.
+// spend deducts size from the memory budget, and reports whether reading can continue.
 func (r *reader) spend(size int) bool {
 	if r.bytesLeft -= size; r.bytesLeft < 0 && r.err == nil {
 		r.err = fmt.Errorf("%w: its findings come to more than %d MiB; export it in parts", document.ErrTooLarge, bytesMax>>20)
@@ -142,10 +143,10 @@ func findingSize(f vuln.Finding) int {
 			n += 16 + len(s)
 		}
 	}
-	return n + 256*len(f.IDs) // each becomes a weakness
+	return n + 256*len(f.IDs) // each ID becomes a vulnerability
 }
 
-// addHost keeps that a host was scanned.
+// addHost records that a host was scanned.
 func (r *reader) addHost(h vuln.Host) {
 	if r.err != nil || h.String() == "" {
 		return
@@ -180,7 +181,7 @@ func (r *reader) add(f vuln.Finding) {
 		r.addUnreadable("entry", "names neither a test nor a finding", f.Host.String())
 		return
 	}
-	if targets == nil { // it is kept for those who only list findings
+	if targets == nil { // kept for callers that only list findings
 		r.addBadHost(f.Host, f.Title)
 		targets = []target{{}}
 	}
@@ -204,7 +205,7 @@ func (r *reader) add(f vuln.Finding) {
 	}
 }
 
-// addPort keeps that a port is open, and counts one in another state.
+// addPort records an open port as a finding, and a port in another state as a loss.
 func (r *reader) addPort(f vuln.Finding, state string) {
 	if state == "open|filtered" {
 		f.Status = vuln.Potential
@@ -217,7 +218,8 @@ func (r *reader) addPort(f vuln.Finding, state string) {
 	r.add(f)
 }
 
-// failed reports that the scanner did not finish: then no finding does not mean no weakness.
+// failed records that the scanner did not finish, so that the absence of a finding proves nothing. It ignores an empty
+// message.
 func (r *reader) failed(message string) {
 	if message != "" {
 		r.Failed = true
@@ -225,7 +227,8 @@ func (r *reader) failed(message string) {
 	}
 }
 
-// checkFinished takes the state of a scan, where the report has one. Any but the tool's word for a finished scan is a failure.
+// checkFinished checks the state of a scan, if the report has one. Any state but the tool's word for finished is a
+// failure.
 func (r *reader) checkFinished(state, finished string) {
 	if state != "" && !document.Named(state, finished) {
 		r.failed("its state is " + state)

@@ -37,13 +37,14 @@ func testsslResult(r *reader, at vuln.Finding, n *node) {
 		r.failed(f.Title)
 		f.Severity = vuln.Info
 	}
-	if f.Severity == vuln.Info && len(f.IDs) > 0 { // it names what it tested for
+	if f.Severity == vuln.Info && len(f.IDs) > 0 { // the IDs only name the tests that were run
 		f.Status = vuln.Passed
 	}
 	r.add(f)
 }
 
-// SSLyze measures and does not judge, so titles and severities are ours. The paths are those of its versions 2 to 6, below the result of any command.
+// sslyzeChecks assigns titles and severities, because SSLyze only reports measurements. The paths are those of its
+// versions 2 to 6, below the result of any command.
 var sslyzeChecks = []struct {
 	path, bad string
 	title, id string

@@ -32,7 +32,7 @@ var niktoItem = layout{
 	url: "namelink", path: "uri|url", check: "id", title: "description|msg", ids: "references|description|msg", evidence: "method", references: "references|osvdblink",
 }
 
-// nikto reads XML and JSON. Nikto rates nothing.
+// nikto reads XML and JSON. Nikto gives no severities.
 func nikto(r *reader, top *node) {
 	for _, site := range top.All(".|*/scandetails|*/niktoscan/scandetails") {
 		host := r.fill(vuln.Finding{}, site, layout{
@@ -63,7 +63,7 @@ func zap(r *reader, top *node) {
 		host := r.fill(run, site, layout{host: "host|name", port: "port"})
 		r.addHost(host.Host)
 		for _, alert := range site.All("alerts/alertitem|alerts") {
-			if !alert.Has("pluginid|alert|name") { // in XML, "alerts" is what holds them
+			if !alert.Has("pluginid|alert|name") { // in XML, "alerts" is the enclosing element
 				continue
 			}
 			f := r.fill(host, alert, zapAlert)
@@ -103,7 +103,7 @@ var wpscanEntry = layout{
 	evidence: "found_by|interesting_entries", references: "references/url|references/metasploit",
 }
 
-// wpscanLists are what WPScan lists by URL or by name, without a title or a rating of its own.
+// wpscanLists are the results that WPScan lists by URL or by name, without a title or a severity.
 var wpscanLists = []struct {
 	path, title string
 	severity    vuln.Severity
@@ -129,7 +129,7 @@ func wpscan(r *reader, top *node) {
 		if n.Name == "version" {
 			part.Component = "WordPress"
 		}
-		if part.Version == "" { // then WPScan lists the flaws of all versions
+		if part.Version == "" { // WPScan then lists the vulnerabilities of all versions
 			part.Status = vuln.Potential
 		}
 		for _, v := range n.All("vulnerabilities|version/vulnerabilities") {
