@@ -89,7 +89,7 @@ func TestVulnerabilitiesBeyondTheLimitWaitForTheNextHour(t *testing.T) {
 		w := New(netip.Addr.IsPrivate, func() {})
 		w.Limit(2)
 		see := func(port uint16) {
-			w.note(sighting{netip.AddrPortFrom(packettest.Server.Addr(), port), &checks[0]}, &event.Event{})
+			w.record(sighting{netip.AddrPortFrom(packettest.Server.Addr(), port), &checks[0]}, &event.Event{})
 		}
 		for port := range uint16(3) {
 			see(port)
@@ -98,7 +98,7 @@ func TestVulnerabilitiesBeyondTheLimitWaitForTheNextHour(t *testing.T) {
 		if used, missed := w.Held(); found != 2 || used != 2 || missed != 1 {
 			t.Errorf("%d found, %d held, %d missed", found, used, missed)
 		}
-		<-time.After(again + time.Second)
+		<-time.After(reportInterval + time.Second)
 		if used, _ := w.Held(); used != 0 {
 			t.Errorf("%d are held after the hour", used)
 		}

@@ -17,9 +17,9 @@ import (
 const Source = "traffic"
 
 const (
-	// again is how often the same weakness is told while it goes on.
-	again   = time.Hour
-	toldMax = 20_000 // by default
+	// reportInterval is how often the same weakness is told while it goes on.
+	reportInterval = time.Hour
+	defaultLimit   = 20_000 // by default
 )
 
 // Watch gathers what events show about the servers inside.
@@ -31,8 +31,8 @@ type Watch struct {
 	byKind map[string][]*check
 
 	mu       sync.Mutex
-	most     int
-	told     map[sighting]bool
+	limit    int
+	reported map[sighting]bool
 	since    time.Time
 	findings []vuln.Finding
 }
@@ -44,7 +44,7 @@ type sighting struct {
 
 // New returns a Watch that calls found, which must not wait, when there is something to Collect.
 func New(inside func(netip.Addr) bool, found func()) *Watch {
-	w := &Watch{inside: inside, found: found, most: toldMax, byKind: map[string][]*check{}}
+	w := &Watch{inside: inside, found: found, limit: defaultLimit, byKind: map[string][]*check{}}
 	for i := range checks {
 		for kind := range strings.FieldsSeq(checks[i].kinds) {
 			w.byKind[kind] = append(w.byKind[kind], &checks[i])
@@ -57,7 +57,7 @@ func New(inside func(netip.Addr) bool, found func()) *Watch {
 func (w *Watch) Limit(n int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.most = cmp.Or(n, toldMax)
+	w.limit = cmp.Or(n, defaultLimit)
 }
 
 // Held tells how much of the limit is used, and how many sightings found no room.
@@ -65,8 +65,8 @@ func (w *Watch) Held() (used int64, missed uint64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	n := len(w.findings)
-	if time.Since(w.since) <= again {
-		n = max(n, len(w.told))
+	if time.Since(w.since) <= reportInterval {
+		n = max(n, len(w.reported))
 	}
 	return int64(n), w.Missed.Load()
 }
@@ -74,29 +74,29 @@ func (w *Watch) Held() (used int64, missed uint64) {
 // Event looks at one, and keeps nothing of it.
 func (w *Watch) Event(e *event.Event) {
 	for _, c := range w.byKind[e.Kind] {
-		if !c.shows(e) {
+		if !c.matches(e) {
 			continue
 		}
 		if to := e.Find(event.DestinationIP); to != nil && w.inside(e.Address(to)) {
-			w.note(sighting{netip.AddrPortFrom(e.Address(to), uint16(number(e, event.DestinationPort))), c}, e)
+			w.record(sighting{netip.AddrPortFrom(e.Address(to), uint16(number(e, event.DestinationPort))), c}, e)
 		}
 	}
 }
 
-func (w *Watch) note(s sighting, e *event.Event) {
+func (w *Watch) record(s sighting, e *event.Event) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if now := time.Now(); now.Sub(w.since) > again {
-		w.told, w.since = map[sighting]bool{}, now
+	if now := time.Now(); now.Sub(w.since) > reportInterval {
+		w.reported, w.since = map[sighting]bool{}, now
 	}
-	if w.told[s] {
+	if w.reported[s] {
 		return
 	}
-	if max(len(w.told), len(w.findings)) >= w.most {
+	if max(len(w.reported), len(w.findings)) >= w.limit {
 		w.Missed.Add(1)
 		return
 	}
-	w.told[s] = true
+	w.reported[s] = true
 	w.findings = append(w.findings, vuln.Finding{
 		Tool: Source, Check: s.check.name, Title: s.check.en, TitleZH: s.check.zh, Severity: s.check.severity, Status: vuln.Open, Tags: []string{s.check.tag},
 		Host: vuln.Host{Address: s.server.Addr().String()}, Port: s.server.Port(), Protocol: strings.Clone(e.Text(event.NetworkTransport)),

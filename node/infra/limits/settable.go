@@ -166,7 +166,7 @@ var settable = [Count]Limit{
 		},
 	},
 	TrafficVulnerabilities: {
-		Key: "limits.traffic_vulnerabilities", Value: 20_000, Constant: true, Source: "analyze/vuln/traffic.toldMax", Min: 100, Max: 1 << 20,
+		Key: "limits.traffic_vulnerabilities", Value: 20_000, Constant: true, Source: "analyze/vuln/traffic.defaultLimit", Min: 100, Max: 1 << 20,
 		What: Text{"vulnerabilities seen in traffic in an hour", "一小时内从流量中发现的漏洞"},
 		Lost: Text{"Further ones are not recorded in that hour.", "该小时内不再记录更多漏洞。"},
 	},
