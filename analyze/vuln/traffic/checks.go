@@ -11,12 +11,12 @@ import (
 
 type check struct {
 	name     string
-	kinds    string // of events
+	kinds    string // event kinds, separated by spaces
 	matches  func(*event.Event) bool
 	severity vuln.Severity
 	tag      string
 	en, zh   string
-	solution string // tickets are Chinese
+	solution string // in Chinese, as tickets are
 }
 
 var checks = []check{
@@ -56,7 +56,7 @@ var checks = []check{
 		"ssh1", "ssh", func(e *event.Event) bool { return fieldIs(e, event.SSHServerProtoVersion, "1.3", "1.5", "1.99") }, vuln.Medium, vuln.TagConfiguration,
 		"SSH version 1 is offered", "启用了 SSH 第 1 版", "只启用 SSH 第 2 版",
 	},
-	// These titles are the words by which vuln.Merge knows the same findings of scanners.
+	// vuln.Merge uses these titles to match the same findings from scanners.
 	{"ssl3", "tls", negotiated("ssl", "3"), vuln.Medium, vuln.TagConfiguration, "SSL 3 enabled", "启用了 SSL 3", solutionModernTLS},
 	{"tls1.0", "tls", negotiated("tls", "1.0"), vuln.Low, vuln.TagConfiguration, "TLS 1.0 enabled", "启用了 TLS 1.0", solutionModernTLS},
 	{"tls1.1", "tls", negotiated("tls", "1.1"), vuln.Low, vuln.TagConfiguration, "TLS 1.1 enabled", "启用了 TLS 1.1", solutionModernTLS},
@@ -65,7 +65,7 @@ var checks = []check{
 
 const solutionModernTLS = "只启用 TLS 1.2 及以上版本，或 TLCP"
 
-// fieldIs tells whether a field, or the first value of a list, is one of some texts.
+// fieldIs reports whether a field, or the first value of a list, equals one of the texts, ignoring case.
 func fieldIs(e *event.Event, name event.Name, texts ...string) bool {
 	f := e.Find(name)
 	if f == nil || f.Type() != event.TypeText {
@@ -108,7 +108,8 @@ func plainLogin(e *event.Event) bool {
 	return number(e, event.MQTTPasswordSet) == 1 && succeeded(e)
 }
 
-// telnetLogin has no word of success to go by: the server must have answered, and with neither a refusal nor another question.
+// telnetLogin reports whether a telnet login succeeded. Telnet has no success status, so the server must have answered
+// with neither a refusal nor another prompt.
 func telnetLogin(e *event.Event) bool {
 	if e.Find(event.EventOutcome) != nil || e.Find(event.ProcessCommandLine) != nil || !strings.Contains(strings.ToLower(e.Text(event.TelnetPrompt)), "pass") {
 		return false

@@ -1,6 +1,8 @@
-// Package traffic finds weaknesses in what a site's servers are seen to do: passwords in clear, weak ones, default accounts, outdated protocols.
+// Package traffic passively finds vulnerabilities in the traffic of a site's servers: cleartext passwords, weak
+// passwords, default accounts and outdated protocols.
 //
-// Only what a server has accepted counts: an attacker who tries admin/admin shows nothing about it. No password and no account's name is kept.
+// Only logins and settings that a server has accepted count, since an attacker's attempt with admin/admin proves
+// nothing. No password or account name is stored.
 //
-// Concurrency: a Watch may be used by any number of goroutines. An event that shows nothing takes no lock.
+// Concurrency: a Watch is safe for concurrent use. An event without a finding takes no lock.
 package traffic

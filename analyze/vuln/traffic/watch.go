@@ -17,14 +17,14 @@ import (
 const Source = "traffic"
 
 const (
-	// reportInterval is how often the same weakness is told while it goes on.
+	// reportInterval is how often the same vulnerability is reported while it persists.
 	reportInterval = time.Hour
-	defaultLimit   = 20_000 // by default
+	defaultLimit   = 20_000 // findings per reportInterval
 )
 
-// Watch gathers what events show about the servers inside.
+// Watch collects the findings that events reveal about the site's servers.
 type Watch struct {
-	Missed atomic.Uint64 // sightings for which there was no room
+	Missed atomic.Uint64 // findings dropped because of the limit
 
 	inside func(netip.Addr) bool
 	found  func()
@@ -42,7 +42,7 @@ type sighting struct {
 	check  *check
 }
 
-// New returns a Watch that calls found, which must not wait, when there is something to Collect.
+// New returns a Watch that calls found, which must not block, when there is something to Collect.
 func New(inside func(netip.Addr) bool, found func()) *Watch {
 	w := &Watch{inside: inside, found: found, limit: defaultLimit, byKind: map[string][]*check{}}
 	for i := range checks {
@@ -53,14 +53,14 @@ func New(inside func(netip.Addr) bool, found func()) *Watch {
 	return w
 }
 
-// Limit sets how many vulnerabilities are told in an hour; 0 is the default.
+// Limit sets how many vulnerabilities are reported per hour; 0 selects the default.
 func (w *Watch) Limit(n int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.limit = cmp.Or(n, defaultLimit)
 }
 
-// Held tells how much of the limit is used, and how many sightings found no room.
+// Held returns how much of the limit is used, and how many findings were dropped.
 func (w *Watch) Held() (used int64, missed uint64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -71,7 +71,7 @@ func (w *Watch) Held() (used int64, missed uint64) {
 	return int64(n), w.Missed.Load()
 }
 
-// Event looks at one, and keeps nothing of it.
+// Event checks one event, and retains none of its memory.
 func (w *Watch) Event(e *event.Event) {
 	for _, c := range w.byKind[e.Kind] {
 		if !c.matches(e) {
@@ -105,7 +105,8 @@ func (w *Watch) record(s sighting, e *event.Event) {
 	w.found()
 }
 
-// Collect hands over what was found since the last call. It covers no host: that nobody logs in shows nothing about a password.
+// Collect returns the findings since the last call. The survey lists no host as covered, because the absence of logins
+// proves nothing about a password.
 func (w *Watch) Collect() vuln.Survey {
 	w.mu.Lock()
 	defer w.mu.Unlock()
