@@ -19,8 +19,8 @@ const (
 
 var secretWords = []string{"pass", "pwd", "secret", "token", "auth", "session", "credential", "apikey", "api-key", "api_key", "mima", "密码", "口令"}
 
-// secretName tells whether a parameter or header is called like a password.
-func secretName(name string) bool {
+// isSecretName tells whether a parameter or header is called like a password.
+func isSecretName(name string) bool {
 	var low [64]byte
 	n := copy(low[:], name)
 	for i, c := range low[:n] {
@@ -28,28 +28,28 @@ func secretName(name string) bool {
 			low[i] = c | 0x20
 		}
 	}
-	return containsAny(view(low[:n]), secretWords)
+	return containsAny(unsafeString(low[:n]), secretWords)
 }
 
 // excerpt quotes an attack from where it begins: what stands before it is the user's own. It ends at a password that follows.
-func excerpt(value string, from int) string {
-	value = value[from:min(from+4*excerptMax, len(value))]
+func excerpt(value string, start int) string {
+	value = value[start:min(start+4*excerptMax, len(value))]
 	for i := range len(value) {
 		if value[i] != '=' && value[i] != ':' && value[i] != '>' {
 			continue
 		}
 		key := strings.TrimRight(value[:i], `"' `)
 		key = key[strings.LastIndexAny(key, "&;,{<\"' ?\n")+1:]
-		if secretName(key) && !strings.Contains(key, "/") {
+		if isSecretName(key) && !strings.Contains(key, "/") {
 			value = value[:i+1] + "…"
 			break
 		}
 	}
-	return shown(value, excerptMax)
+	return sanitize(value, excerptMax)
 }
 
-// shown returns a copy of at most n printable characters. Numbers as long as those of phones and identity cards are masked.
-func shown(s string, n int) string {
+// sanitize returns a copy of at most n printable characters. Numbers as long as those of phones and identity cards are masked.
+func sanitize(s string, n int) string {
 	var out []rune
 	digits := 0
 	for _, r := range s {
@@ -77,7 +77,7 @@ func requestLine(method, uri string) string {
 	if i := strings.IndexAny(uri, "?;"); i >= 0 {
 		uri = uri[:i]
 	}
-	return strings.TrimSpace(shown(method, 16) + " " + shown(uri, excerptMax))
+	return strings.TrimSpace(sanitize(method, 16) + " " + sanitize(uri, excerptMax))
 }
 
 var partNames = [...]text{
@@ -85,9 +85,9 @@ var partNames = [...]text{
 	partHeader: {ZH: "请求头", EN: "header"}, partCookie: {ZH: "Cookie", EN: "cookie"}, partFile: {ZH: "上传文件", EN: "uploaded file"},
 }
 
-var layersInChinese = map[layer]string{layerOverlong: "超长 UTF-8", layerWide: "全角字符", layerHex: "十六进制"}
+var layersInChinese = map[layer]string{layerOverlong: "超长 UTF-8", layerFullWidth: "全角字符", layerHex: "十六进制"}
 
-func (f *finding) why(request string) text {
+func (f *finding) explanation(request string) text {
 	where := partNames[f.part]
 	switch {
 	case f.name != "":
@@ -97,7 +97,7 @@ func (f *finding) why(request string) text {
 	case f.part != partPath:
 		where.EN = "a " + where.EN
 	}
-	why := text{ZH: fmt.Sprintf("%s：%s中发现：%s", request, where.ZH, f.Form.ZH), EN: fmt.Sprintf("%s: %s has %s", request, where.EN, f.Form.EN)}
+	explanation := text{ZH: fmt.Sprintf("%s：%s中发现：%s", request, where.ZH, f.Form.ZH), EN: fmt.Sprintf("%s: %s has %s", request, where.EN, f.Form.EN)}
 	if len(f.layers) > 0 {
 		var zh, en []string
 		for _, l := range f.layers {
@@ -107,14 +107,14 @@ func (f *finding) why(request string) text {
 			}
 			zh, en = append(zh, name), append(en, string(l))
 		}
-		why.ZH += "（解码：" + strings.Join(zh, " → ") + "）"
-		why.EN += " (decoded: " + strings.Join(en, " → ") + ")"
+		explanation.ZH += "（解码：" + strings.Join(zh, " → ") + "）"
+		explanation.EN += " (decoded: " + strings.Join(en, " → ") + ")"
 	}
-	return why
+	return explanation
 }
 
-// alert words a finding, or returns nil for a doubtful one that nothing confirms. The caller adds where it was seen.
-func (f *finding) alert(at time.Time, request string, status int, v verdict) *alert.Alert {
+// newAlert words a finding, or returns nil for a doubtful one that nothing confirms. The caller adds where it was seen.
+func (f *finding) newAlert(at time.Time, request string, status int, v verdict) *alert.Alert {
 	if f.Doubtful && v.outcome != alert.OutcomeSucceeded {
 		return nil
 	}
@@ -129,8 +129,8 @@ func (f *finding) alert(at time.Time, request string, status int, v verdict) *al
 	default:
 		level = alert.High
 	}
-	why := f.why(request)
-	zh, en := []string{why.ZH}, []string{why.EN}
+	explanation := f.explanation(request)
+	zh, en := []string{explanation.ZH}, []string{explanation.EN}
 	if f.excerpt != "" && f.Class != syntax.Smuggling {
 		zh, en = append(zh, "攻击内容："+f.excerpt), append(en, alert.PayloadPrefix+f.excerpt)
 	}

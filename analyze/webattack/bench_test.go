@@ -34,7 +34,7 @@ var ordinary = []struct{ name, request string }{
 func TestOrdinaryRequestsAllocateNothing(t *testing.T) {
 	for _, o := range ordinary {
 		s, tx := newScanner(New(nil)), parse(o.request)
-		if n := testing.AllocsPerRun(5, func() { clear(s.clean[:]); s.request(tx) }); n > 0 || len(s.found) > 0 {
+		if n := testing.AllocsPerRun(5, func() { clear(s.cleanCache[:]); s.scanRequest(tx) }); n > 0 || len(s.found) > 0 {
 			t.Errorf("%s: %v allocations, found %+v", o.name, n, s.found)
 		}
 	}
@@ -48,7 +48,7 @@ func BenchmarkRequest(b *testing.B) {
 			b.ReportAllocs()
 			b.SetBytes(int64(len(o.request)))
 			for b.Loop() {
-				s.request(tx)
+				s.scanRequest(tx)
 			}
 		})
 	}
@@ -60,7 +60,7 @@ func BenchmarkHostile(b *testing.B) {
 		b.Run(strings.ReplaceAll(unit, "/", "slash"), func(b *testing.B) {
 			s, tx := newScanner(New(nil)), parse(webtest.Request("field", strings.Repeat(unit, 100_000/len(unit))))
 			for b.Loop() {
-				s.request(tx)
+				s.scanRequest(tx)
 			}
 		})
 	}
@@ -73,7 +73,7 @@ func FuzzRequest(f *testing.F) {
 	s := newScanner(New(nil))
 	f.Fuzz(func(t *testing.T, raw string) {
 		if tx := parse(raw); tx != nil {
-			sound(t, s, s.request(tx))
+			sound(t, s, s.scanRequest(tx))
 		}
 	})
 }
@@ -88,12 +88,12 @@ func FuzzValue(f *testing.F) {
 
 func everywhere(t *testing.T, s *scanner, value string) {
 	s.begin()
-	s.target(value)
-	s.header("Cookie", value)
-	s.body(value, "")
+	s.scanTarget(value)
+	s.scanHeader("Cookie", value)
+	s.scanBody(value, "")
 	s.part, s.name = partBody, "text"
-	s.value(value)
-	s.file(value, value)
+	s.scanValue(value)
+	s.scanFile(value, value)
 	sound(t, s, s.end())
 }
 

@@ -18,8 +18,8 @@ import (
 
 // Each decoder appends to dst, and leaves what it cannot read as it is: servers are as tolerant.
 
-// view reads b as a string for as long as b is not changed.
-func view(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
+// unsafeString reads b as a string for as long as b is not changed.
+func unsafeString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
 func hexValue(c byte) int {
 	switch {
@@ -31,8 +31,8 @@ func hexValue(c byte) int {
 	return -1
 }
 
-// hexNumber reads n digits from i on, or returns -1.
-func hexNumber(s string, i, n int) rune {
+// parseHex reads n digits from i on, or returns -1.
+func parseHex(s string, i, n int) rune {
 	if i+n > len(s) {
 		return -1
 	}
@@ -56,9 +56,9 @@ func decodePercent(dst []byte, s string, plus byte) []byte {
 		if c == '+' {
 			c = plus
 		} else if c == '%' {
-			if r := hexNumber(s, i+1, 2); r >= 0 {
+			if r := parseHex(s, i+1, 2); r >= 0 {
 				c, i = byte(r), i+2
-			} else if r = hexNumber(s, i+2, 4); r >= 0 && s[i+1]|0x20 == 'u' {
+			} else if r = parseHex(s, i+2, 4); r >= 0 && s[i+1]|0x20 == 'u' {
 				dst, i = utf8.AppendRune(dst, r), i+5
 				continue
 			}
@@ -92,9 +92,9 @@ func unescape(dst []byte, s string, all bool) []byte {
 			continue
 		}
 		next := s[i+1]
-		if r := hexNumber(s, i+2, 4); next == 'u' && r >= 0 {
+		if r := parseHex(s, i+2, 4); next == 'u' && r >= 0 {
 			dst, i = utf8.AppendRune(dst, r), i+5
-		} else if r = hexNumber(s, i+2, 2); next == 'x' && r >= 0 {
+		} else if r = parseHex(s, i+2, 2); next == 'x' && r >= 0 {
 			dst, i = append(dst, byte(r)), i+3
 		} else if !all && next-'0' < 2 && i+3 < len(s) && s[i+2]-'0' < 8 && s[i+3]-'0' < 8 {
 			dst, i = append(dst, (next-'0')<<6|(s[i+2]-'0')<<3|(s[i+3]-'0')), i+3
@@ -112,8 +112,8 @@ var entities = map[string]byte{
 	"equals": '=', "grave": '`', "semi": ';', "period": '.', "dollar": '$', "lbrace": '{', "rbrace": '}', "num": '#',
 }
 
-func entity(name string, ends bool) (c byte, known bool) {
-	if ends {
+func lookupEntity(name string, terminated bool) (c byte, known bool) {
+	if terminated {
 		c, known = entities[strings.ToLower(name)]
 	}
 	return c, known
@@ -127,8 +127,8 @@ func decodeEntities(dst []byte, s string) []byte {
 			continue
 		}
 		if s[i+1] != '#' {
-			name, _, ends := strings.Cut(s[i+1:min(i+9, len(s))], ";")
-			if c, known := entity(name, ends); known {
+			name, _, terminated := strings.Cut(s[i+1:min(i+9, len(s))], ";")
+			if c, known := lookupEntity(name, terminated); known {
 				dst, i = append(dst, c), i+len(name)+1
 			} else {
 				dst = append(dst, '&')
@@ -169,9 +169,9 @@ func decodeOverlong(dst []byte, s string) []byte {
 	return dst
 }
 
-// decodeWide turns full-width signs into ASCII, as Windows does when it converts text. Chinese is written with them, so a value with other letters that are not
+// decodeFullWidth turns full-width signs into ASCII, as Windows does when it converts text. Chinese is written with them, so a value with other letters that are not
 // ASCII is left as it is.
-func decodeWide(dst []byte, s string) []byte {
+func decodeFullWidth(dst []byte, s string) []byte {
 	begin := len(dst)
 	for _, r := range s {
 		switch {
@@ -191,17 +191,17 @@ func decodeWide(dst []byte, s string) []byte {
 	return dst
 }
 
-// gbk decodes GBK, whose second bytes look like \, | and `.
-type gbk struct{ decoder transform.Transformer }
+// gbkDecoder decodes GBK, whose second bytes look like \, | and `.
+type gbkDecoder struct{ decoder transform.Transformer }
 
-func (g *gbk) decode(dst []byte, s string) []byte {
+func (g *gbkDecoder) decode(dst []byte, s string) []byte {
 	if g.decoder == nil {
 		g.decoder = simplifiedchinese.GBK.NewDecoder()
 	}
 	dst = slices.Grow(dst, 3*len(s))
-	room := dst[len(dst):cap(dst)]
-	n, _, err := g.decoder.Transform(room, unsafe.Slice(unsafe.StringData(s), len(s)), true)
-	if err != nil || bytes.ContainsRune(room[:n], utf8.RuneError) {
+	spare := dst[len(dst):cap(dst)]
+	n, _, err := g.decoder.Transform(spare, unsafe.Slice(unsafe.StringData(s), len(s)), true)
+	if err != nil || bytes.ContainsRune(spare[:n], utf8.RuneError) {
 		return append(dst, s...)
 	}
 	return dst[:len(dst)+n]
@@ -234,8 +234,10 @@ var base64Values = func() (t [256]int8) {
 
 const gzipMagic = "\x1f\x8b\x08"
 
-// packed tells whether bytes that are no text are worth decoding to their end.
-func packed(b []byte) bool { return syntax.IsObject(view(b)) || strings.HasPrefix(view(b), gzipMagic) }
+// isObjectOrGzip tells whether bytes that are no text are worth decoding to their end.
+func isObjectOrGzip(b []byte) bool {
+	return syntax.IsObject(unsafeString(b)) || strings.HasPrefix(unsafeString(b), gzipMagic)
+}
 
 // isBinary tells whether text begins with control bytes among its first n.
 func isBinary(s string, n int) bool {
@@ -247,8 +249,8 @@ func isBinary(s string, n int) bool {
 	return false
 }
 
-// readable tells whether the beginning of what a token decodes to is text. Most tokens are random, and end here.
-func readable(b []byte) bool {
+// looksLikeText tells whether the beginning of what a token decodes to is text. Most tokens are random, and end here.
+func looksLikeText(b []byte) bool {
 	for len(b) > 3 {
 		r, n := utf8.DecodeRune(b)
 		if r == utf8.RuneError || r < '\t' || r > '\r' && r < ' ' {
@@ -259,11 +261,11 @@ func readable(b []byte) bool {
 	return true
 }
 
-const sniffed = 9 // bytes by which a decoded token is told
+const sniffLen = 9 // bytes by which a decoded token is told
 
 // decodeBase64 appends nothing unless the whole of s is Base64 of text or of an object.
 func decodeBase64(dst []byte, s string) []byte {
-	begin, bits, have := len(dst), 0, 0
+	begin, bits, bitCount := len(dst), 0, 0
 	s = strings.TrimRight(s, "=\r\n")
 	for i := range len(s) {
 		v := base64Values[s[i]]
@@ -273,14 +275,14 @@ func decodeBase64(dst []byte, s string) []byte {
 			}
 			return dst[:begin]
 		}
-		if bits, have = bits<<6&0xffff|int(v), have+6; have >= 8 {
-			have -= 8
-			if dst = append(dst, byte(bits>>have)); len(dst)-begin == sniffed && !readable(dst[begin:]) && !packed(dst[begin:]) {
+		if bits, bitCount = bits<<6&0xffff|int(v), bitCount+6; bitCount >= 8 {
+			bitCount -= 8
+			if dst = append(dst, byte(bits>>bitCount)); len(dst)-begin == sniffLen && !looksLikeText(dst[begin:]) && !isObjectOrGzip(dst[begin:]) {
 				return dst[:begin]
 			}
 		}
 	}
-	return keepReadable(dst, begin)
+	return discardUnlessTextOrObject(dst, begin)
 }
 
 // decodeHex is decodeBase64 for hexadecimal digits.
@@ -288,34 +290,34 @@ func decodeHex(dst []byte, s string) []byte {
 	begin := len(dst)
 	s = strings.TrimPrefix(s, "0x")
 	for i := 0; i < len(s); i += 2 {
-		r := hexNumber(s, i, 2)
-		if dst = append(dst, byte(r)); r < 0 || len(dst)-begin == sniffed && !readable(dst[begin:]) && !packed(dst[begin:]) {
+		r := parseHex(s, i, 2)
+		if dst = append(dst, byte(r)); r < 0 || len(dst)-begin == sniffLen && !looksLikeText(dst[begin:]) && !isObjectOrGzip(dst[begin:]) {
 			return dst[:begin]
 		}
 	}
-	return keepReadable(dst, begin)
+	return discardUnlessTextOrObject(dst, begin)
 }
 
-func keepReadable(dst []byte, begin int) []byte {
-	if b := dst[begin:]; !packed(b) && !utf8.Valid(b) {
+func discardUnlessTextOrObject(dst []byte, begin int) []byte {
+	if b := dst[begin:]; !isObjectOrGzip(b) && !utf8.Valid(b) {
 		return dst[:begin]
 	}
 	return dst
 }
 
-const unpackedMax = 128 << 10
+const decompressedMax = 128 << 10
 
-// unzipper unpacks gzip inside a value, as the view states of JSF are sent.
-type unzipper struct {
-	from   strings.Reader
+// gzipDecoder unpacks gzip inside a value, as the view states of JSF are sent.
+type gzipDecoder struct {
+	src    strings.Reader
 	reader gzip.Reader
 }
 
-func (u *unzipper) decode(dst []byte, s string) []byte {
-	if u.from.Reset(s); u.reader.Reset(&u.from) != nil {
+func (d *gzipDecoder) decode(dst []byte, s string) []byte {
+	if d.src.Reset(s); d.reader.Reset(&d.src) != nil {
 		return dst
 	}
-	dst = slices.Grow(dst, unpackedMax)
-	n, _ := io.ReadFull(&u.reader, dst[len(dst):len(dst)+unpackedMax]) // what came before an error is judged
+	dst = slices.Grow(dst, decompressedMax)
+	n, _ := io.ReadFull(&d.reader, dst[len(dst):len(dst)+decompressedMax]) // what came before an error is judged
 	return dst[:len(dst)+n]
 }

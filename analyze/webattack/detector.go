@@ -24,8 +24,8 @@ const Name = "web"
 
 // Detector judges requests. It does not use the Ext slots of flows and transactions.
 type Detector struct {
-	on              syntax.Set
-	partly, hurried atomic.Uint64
+	enabled                      syntax.Set
+	partlyScanned, reportedEarly atomic.Uint64
 
 	mu         sync.Mutex
 	waitingMax int
@@ -38,11 +38,11 @@ var (
 )
 
 // New makes a detector without the detections for whose ID off returns true. off may be nil, and is not kept.
-func New(off func(id string) bool) *Detector {
+func New(isDisabled func(id string) bool) *Detector {
 	d := &Detector{}
 	for class := range syntax.Classes {
-		if off == nil || !off(detections[class].id) {
-			d.on |= class.Set()
+		if isDisabled == nil || !isDisabled(detections[class].id) {
+			d.enabled |= class.Set()
 		}
 	}
 	return d
@@ -59,15 +59,15 @@ func (d *Detector) Limit(attacks int) {
 }
 
 // Waiting is how many attacks wait in the fullest inspector.
-func (d *Detector) Waiting() (most int) {
+func (d *Detector) Waiting() (highest int) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for _, p := range d.inspectors {
 		if in := p.Value(); in != nil {
-			most = max(most, int(in.held.Load()))
+			highest = max(highest, int(in.waitingGauge.Load()))
 		}
 	}
-	return most
+	return highest
 }
 
 // Stats counts where a limit was reached.
@@ -77,4 +77,6 @@ type Stats struct {
 }
 
 // Stats returns the counts of all workers.
-func (d *Detector) Stats() Stats { return Stats{Partly: d.partly.Load(), Hurried: d.hurried.Load()} }
+func (d *Detector) Stats() Stats {
+	return Stats{Partly: d.partlyScanned.Load(), Hurried: d.reportedEarly.Load()}
+}

@@ -13,98 +13,98 @@ import (
 
 const lineMax = 1024
 
-// logJudge judges the requests that web servers, proxies and firewalls have logged.
-type logJudge struct {
+// logEvaluator judges the requests that web servers, proxies and firewalls have logged.
+type logEvaluator struct {
 	*scanner
 	emit func(*alert.Alert)
 }
 
 // NewJudge implements engine.EventDetector.
 func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
-	return &logJudge{scanner: newScanner(d), emit: emit}
+	return &logEvaluator{scanner: newScanner(d), emit: emit}
 }
 
-func field(e *event.Event, name event.Name) string {
+func stringField(e *event.Event, name event.Name) string {
 	if f := e.Find(name); f != nil {
-		return view(e.Raw(f))
+		return unsafeString(e.Raw(f))
 	}
 	return ""
 }
 
-// ownTraffic tells whether an event was made from packets, which the inspector has judged. What Zeek or Suricata sends is traffic too, but has a sender.
-func ownTraffic(e *event.Event) bool {
+// isOwnTraffic tells whether an event was made from packets, which the inspector has judged. What Zeek or Suricata sends is traffic too, but has a sender.
+func isOwnTraffic(e *event.Event) bool {
 	return e.Class == event.ClassTraffic && e.Find(event.Sender) == nil && e.Find(event.EventModule) == nil
 }
 
 // Event implements engine.EventEvaluator.
-func (j *logJudge) Event(e *event.Event) {
-	if j.detector.on == 0 || ownTraffic(e) {
+func (l *logEvaluator) Event(e *event.Event) {
+	if l.detector.enabled == 0 || isOwnTraffic(e) {
 		return
 	}
-	uri := field(e, event.URLOriginal)
+	uri := stringField(e, event.URLOriginal)
 	if uri == "" {
-		if uri = cmp.Or(field(e, event.URLFull), field(e, event.URLPath)); uri == "" {
+		if uri = cmp.Or(stringField(e, event.URLFull), stringField(e, event.URLPath)); uri == "" {
 			return
 		}
 	}
-	j.begin()
-	j.target(j.unquoted(uri))
+	l.begin()
+	l.scanTarget(l.unescapeField(uri))
 	if !strings.Contains(uri, "?") { // IIS has a column for it
-		j.pairs(j.unquoted(field(e, event.URLQuery)))
+		l.scanPairs(l.unescapeField(stringField(e, event.URLQuery)))
 	}
-	j.header("User-Agent", j.unquoted(field(e, event.UserAgentOriginal)))
-	j.header("Referer", j.unquoted(field(e, event.HTTPRequestReferrer)))
-	if body := field(e, event.HTTPRequestBodyContent); body != "" {
-		j.body(body, field(e, event.HTTPRequestMIMEType))
+	l.scanHeader("User-Agent", l.unescapeField(stringField(e, event.UserAgentOriginal)))
+	l.scanHeader("Referer", l.unescapeField(stringField(e, event.HTTPRequestReferrer)))
+	if body := stringField(e, event.HTTPRequestBodyContent); body != "" {
+		l.scanBody(body, stringField(e, event.HTTPRequestMIMEType))
 	}
-	j.arena = j.arena[:0]
-	for _, f := range j.end() {
-		status := number(e, event.HTTPResponseStatusCode)
-		v := f.judge(&response{status: status})
+	l.arena = l.arena[:0]
+	for _, f := range l.end() {
+		status := intField(e, event.HTTPResponseStatusCode)
+		v := f.evaluateResponse(&response{status: status})
 		if strings.Contains(e.Text(event.EventType), "denied") {
 			v = verdict{alert.OutcomeFailed, text{ZH: "请求被拦截", EN: "the request was blocked"}}
 		}
-		if a := f.alert(e.When(), requestLine(field(e, event.HTTPRequestMethod), uri), status, v); a != nil {
-			locate(a, e)
-			j.emit(a)
+		if a := f.newAlert(e.When(), requestLine(stringField(e, event.HTTPRequestMethod), uri), status, v); a != nil {
+			setEventContext(a, e)
+			l.emit(a)
 		}
 	}
 }
 
-// unquoted undoes what nginx and Apache escape when they write a field: \x22, \" and \\.
-func (j *logJudge) unquoted(s string) string {
+// unescapeField undoes what nginx and Apache escape when they write a field: \x22, \" and \\.
+func (l *logEvaluator) unescapeField(s string) string {
 	if !strings.Contains(s, `\x`) && !strings.Contains(s, `\"`) {
 		return s
 	}
-	mark := len(j.arena)
-	j.arena = decodeString(j.arena, s)
-	return view(j.arena[mark:])
+	mark := len(l.arena)
+	l.arena = decodeString(l.arena, s)
+	return unsafeString(l.arena[mark:])
 }
 
-func number(e *event.Event, name event.Name) int {
+func intField(e *event.Event, name event.Name) int {
 	n, _ := strconv.Atoi(e.Text(name)) // 0 for none
 	return n
 }
 
 func endpoint(e *event.Event, ip, port event.Name) netip.AddrPort {
 	if f := e.Find(ip); f != nil {
-		return netip.AddrPortFrom(e.Address(f), uint16(number(e, port)))
+		return netip.AddrPortFrom(e.Address(f), uint16(intField(e, port)))
 	}
 	return netip.AddrPort{}
 }
 
-// locate says whom a logged attack is about. An access log seldom has the server's address, so the server is also named.
-func locate(a *alert.Alert, e *event.Event) {
+// setEventContext says whom a logged attack is about. An access log seldom has the server's address, so the server is also named.
+func setEventContext(a *alert.Alert, e *event.Event) {
 	a.AppProto = "http"
 	a.Src, a.Dst = endpoint(e, event.SourceIP, event.SourcePort), endpoint(e, event.DestinationIP, event.DestinationPort)
 	if host := cmp.Or(e.Text(event.HostName), e.Text(event.HostHostname)); host != "" && e.Find(event.ObserverVendor) == nil {
-		a.Entity = "host:" + shown(host, 253)
+		a.Entity = "host:" + sanitize(host, 253)
 	} else if domain := e.Text(event.URLDomain); domain != "" {
-		a.Entity = "domain:" + shown(domain, 253)
+		a.Entity = "domain:" + sanitize(domain, 253)
 	}
 	if e.Sequence != 0 {
 		a.Events = []uint64{e.Sequence}
 	}
-	line := field(e, event.EventOriginal)
+	line := stringField(e, event.EventOriginal)
 	a.Line = strings.Clone(strings.ToValidUTF8(line[:min(len(line), lineMax)], ""))
 }

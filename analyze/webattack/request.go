@@ -12,40 +12,40 @@ import (
 
 var (
 	formEncodedDots     = syntax.Form{EN: "a step up that is encoded to get past a filter", ZH: "经编码以绕过过滤的上级目录"}
-	formStoredElsewhere = syntax.Form{EN: "a name that leads out of the upload directory", ZH: "指向上传目录之外的文件名"}
+	formUploadTraversal = syntax.Form{EN: "a name that leads out of the upload directory", ZH: "指向上传目录之外的文件名"}
 	formTwoLengths      = syntax.Form{EN: "two different Content-Length values", ZH: "两个不同的 Content-Length"}
 	formBothLengths     = syntax.Form{EN: "both Content-Length and Transfer-Encoding", ZH: "同时带有 Content-Length 和 Transfer-Encoding"}
-	formOddCoding       = syntax.Form{EN: "a disguised Transfer-Encoding", ZH: "变形的 Transfer-Encoding"}
+	formDisguisedCoding = syntax.Form{EN: "a disguised Transfer-Encoding", ZH: "变形的 Transfer-Encoding"}
 )
 
-// request judges all of a request in traffic.
-func (s *scanner) request(t *http.Transaction) []finding {
+// scanRequest judges all of a request in traffic.
+func (s *scanner) scanRequest(t *http.Transaction) []finding {
 	r := &t.Request
 	s.begin()
-	s.target(view(r.RawURI))
+	s.scanTarget(unsafeString(r.RawURI))
 	var contentType, coding []byte
 	for i := range r.Headers {
-		name, value := view(r.Headers[i].Name), r.Headers[i].Value
+		name, value := unsafeString(r.Headers[i].Name), r.Headers[i].Value
 		switch {
 		case strings.EqualFold(name, "content-type"):
 			contentType = value
 		case strings.EqualFold(name, "transfer-encoding"):
 			coding = value
 		}
-		s.header(name, view(value))
+		s.scanHeader(name, unsafeString(value))
 	}
 	if coding != nil || len(t.Anomalies) > 0 {
-		s.framing(t, view(coding))
+		s.checkFraming(t, unsafeString(coding))
 	}
-	if body := view(r.Body.Data); body != "" {
-		s.body(body, view(contentType))
+	if body := unsafeString(r.Body.Data); body != "" {
+		s.scanBody(body, unsafeString(contentType))
 		if string(r.Method) == "PUT" {
 			path, _, _ := bytes.Cut(r.URI, []byte{'?'})
-			s.put(strings.TrimRight(view(path), "/"), body)
+			s.scanUpload(strings.TrimRight(unsafeString(path), "/"), body)
 		}
-		if r.Body.Truncated && hasPrefixFold(view(contentType), "multipart/") {
+		if r.Body.Truncated && hasPrefixFold(unsafeString(contentType), "multipart/") {
 			for _, f := range t.Files(flow.ToServer) { // also those behind what is kept of the body
-				s.file(view(f.Name), view(f.Data))
+				s.scanFile(unsafeString(f.Name), unsafeString(f.Data))
 			}
 		}
 	}
@@ -56,8 +56,8 @@ func hasPrefixFold(s, prefix string) bool {
 	return len(s) >= len(prefix) && strings.EqualFold(s[:len(prefix)], prefix)
 }
 
-// target judges the target of a request line, as it was sent.
-func (s *scanner) target(uri string) {
+// scanTarget judges the target of a request line, as it was sent.
+func (s *scanner) scanTarget(uri string) {
 	path, query, _ := strings.Cut(uri, "?")
 	if scheme := strings.Index(path, "://"); scheme > 0 && scheme < 6 && path[0] != '/' {
 		path = path[scheme+3:]
@@ -65,138 +65,138 @@ func (s *scanner) target(uri string) {
 	}
 	s.part, s.name = partPath, ""
 	if marks := syntax.MarksOf(path); marks&^(syntax.Slash|syntax.Dot) != 0 || strings.Contains(path, "/.") || strings.Contains(path, "../") || strings.Contains(path, "etc/") || strings.Contains(path, "-INF") {
-		s.path(path)
+		s.scanPath(path)
 	}
 	s.part = partQuery
-	s.pairs(query)
+	s.scanPairs(query)
 }
 
-func (s *scanner) path(path string) {
-	s.value(path)
+func (s *scanner) scanPath(path string) {
+	s.scanValue(path)
 	// Routes take parameters from the path: /item/1 and 1=1.
-	if odd := strings.IndexAny(path, "%( +"); odd > 0 {
-		if rest := path[strings.LastIndexByte(path[:odd], '/')+1:]; len(rest) < len(path) {
-			s.encoded(strings.TrimSuffix(rest, "/"))
+	if special := strings.IndexAny(path, "%( +"); special > 0 {
+		if rest := path[strings.LastIndexByte(path[:special], '/')+1:]; len(rest) < len(path) {
+			s.scanURLEncoded(strings.TrimSuffix(rest, "/"))
 		}
 	}
 	if !strings.Contains(path, "/../") && (strings.Contains(path, "%2e") || strings.Contains(path, "%2E")) {
-		s.peel(layerURL, decodePath, path, func(s *scanner, decoded string) {
+		s.decodeLayer(layerURL, decodePath, path, func(s *scanner, decoded string) {
 			if i := strings.Index(decoded, "/../"); i >= 0 {
-				s.note(syntax.Hit{Class: syntax.Traversal, Form: formEncodedDots, At: i}, decoded)
+				s.recordHit(syntax.Hit{Class: syntax.Traversal, Form: formEncodedDots, At: i}, decoded)
 			}
 		})
 	}
 }
 
-// pairs judges name=value&….
-func (s *scanner) pairs(list string) {
-	for list != "" && s.work >= 0 {
+// scanPairs judges name=value&….
+func (s *scanner) scanPairs(list string) {
+	for list != "" && s.budget >= 0 {
 		var pair string
 		pair, list, _ = strings.Cut(list, "&")
 		name, value, has := strings.Cut(pair, "=")
-		if s.name = ""; !has || !plainName(name) {
-			s.secret = secretName(name)
-			s.encoded(pair)
+		if s.name = ""; !has || !isPlainName(name) {
+			s.secret = isSecretName(name)
+			s.scanURLEncoded(pair)
 			if open := strings.LastIndexByte(name, '['); open >= 0 { // PHP makes it a key, which frameworks put into queries
-				s.encoded(strings.TrimSuffix(name[open+1:], "]"))
+				s.scanURLEncoded(strings.TrimSuffix(name[open+1:], "]"))
 			} else if open = max(strings.LastIndex(name, "%5B"), strings.LastIndex(name, "%5b")); open >= 0 {
-				s.encoded(strings.TrimSuffix(strings.TrimSuffix(name[open+3:], "%5D"), "%5d"))
+				s.scanURLEncoded(strings.TrimSuffix(strings.TrimSuffix(name[open+3:], "%5D"), "%5d"))
 			}
 			s.secret = false
 		}
 		if has {
 			s.name = name
-			s.encoded(value)
+			s.scanURLEncoded(value)
 		}
 	}
 }
 
-// plainName tells whether a parameter's name is a name and no more. Otherwise it is judged, with its value: ?1'or'1'='1
-func plainName(name string) bool {
+// isPlainName tells whether a parameter's name is a name and no more. Otherwise it is judged, with its value: ?1'or'1'='1
+func isPlainName(name string) bool {
 	for {
 		i := strings.IndexByte(name, '%')
 		if i < 0 {
 			return syntax.MarksOf(name)&^(syntax.Dot|syntax.Other|syntax.High|syntax.Colon) == 0 && !strings.Contains(name, "Loader") && !strings.Contains(name, "proto")
 		}
-		if c := hexNumber(name, i+1, 2); !plainName(name[:i]) || c != '[' && c != ']' && c != '$' && c != ':' && c < 0x80 {
+		if c := parseHex(name, i+1, 2); !isPlainName(name[:i]) || c != '[' && c != ']' && c != '$' && c != ':' && c < 0x80 {
 			return false
 		}
 		name = name[i+3:]
 	}
 }
 
-// encoded judges a value that every server decodes once.
-func (s *scanner) encoded(text string) {
-	if strings.IndexByte(text, '%') < 0 && strings.IndexByte(text, '+') < 0 || !s.peel(layerURL, decodeForm, text, (*scanner).value) {
-		s.value(text)
+// scanURLEncoded judges a value that every server decodes once.
+func (s *scanner) scanURLEncoded(text string) {
+	if strings.IndexByte(text, '%') < 0 && strings.IndexByte(text, '+') < 0 || !s.decodeLayer(layerURL, decodeForm, text, (*scanner).scanValue) {
+		s.scanValue(text)
 	}
 }
 
-func (s *scanner) header(name, value string) {
+func (s *scanner) scanHeader(name, value string) {
 	if len(value) < 4 || name == ":path" {
 		return
 	}
 	s.part, s.name = partHeader, name
 	switch {
 	case strings.EqualFold(name, "cookie"):
-		s.repeated(value, (*scanner).cookies)
+		s.scanCached(value, (*scanner).scanCookies)
 	case strings.EqualFold(name, "referer"):
-		s.repeated(value, (*scanner).referrer)
+		s.scanCached(value, (*scanner).scanReferrer)
 	case strings.EqualFold(name, "authorization"):
-		s.repeated(value, (*scanner).credentials)
+		s.scanCached(value, (*scanner).scanCredentials)
 	default:
-		s.repeated(value, (*scanner).value)
+		s.scanCached(value, (*scanner).scanValue)
 	}
 }
 
-func (s *scanner) cookies(list string) {
+func (s *scanner) scanCookies(list string) {
 	s.part, s.name = partCookie, ""
 	if strings.Contains(list, "{") { // these hold semicolons of their own
-		s.check(list, syntax.Cookie, syntax.MarksOf(list), s.detector.on&(syntax.JNDI.Set()|syntax.Command.Set()|syntax.Deserialization.Set()))
+		s.check(list, syntax.Cookie, syntax.MarksOf(list), s.detector.enabled&(syntax.JNDI.Set()|syntax.Command.Set()|syntax.Deserialization.Set()))
 	}
-	for list != "" && s.work >= 0 {
+	for list != "" && s.budget >= 0 {
 		var cookie string
 		cookie, list, _ = strings.Cut(list, "; ")
 		name, value, has := strings.Cut(cookie, "=")
-		if s.name = name; !has || !plainName(name) {
+		if s.name = name; !has || !isPlainName(name) {
 			s.name, value = "", cookie
 		}
 		if len(value) > 2 && value[0] == '"' && value[len(value)-1] == '"' {
 			value = value[1 : len(value)-1]
 		}
-		s.repeated(value, (*scanner).value)
+		s.scanCached(value, (*scanner).scanValue)
 	}
 }
 
-// referrer judges the address of the page before. What a browser has encoded in it was meant for that page and is judged with its request, but Log4j reads it
+// scanReferrer judges the address of the page before. What a browser has encoded in it was meant for that page and is judged with its request, but Log4j reads it
 // wherever it is logged.
-func (s *scanner) referrer(url string) {
+func (s *scanner) scanReferrer(url string) {
 	if !strings.HasPrefix(url, "http") || strings.ContainsAny(url, " <\"") {
-		s.value(url)
+		s.scanValue(url)
 		return
 	}
-	s.check(url, syntax.Header, syntax.MarksOf(url), s.detector.on&(syntax.JNDI.Set()|syntax.SQL.Set()))
+	s.check(url, syntax.Header, syntax.MarksOf(url), s.detector.enabled&(syntax.JNDI.Set()|syntax.SQL.Set()))
 	if !strings.Contains(url, "?") {
-		s.peel(layerURL, decodeForm, url, (*scanner).value)
+		s.decodeLayer(layerURL, decodeForm, url, (*scanner).scanValue)
 	}
 }
 
-func (s *scanner) credentials(value string) {
+func (s *scanner) scanCredentials(value string) {
 	scheme, token, _ := strings.Cut(value, " ")
-	if s.value(value); strings.EqualFold(scheme, "basic") {
-		s.peel(layerBase64, decodeBase64, token, func(s *scanner, decoded string) {
+	if s.scanValue(value); strings.EqualFold(scheme, "basic") {
+		s.decodeLayer(layerBase64, decodeBase64, token, func(s *scanner, decoded string) {
 			user, password, _ := strings.Cut(decoded, ":")
-			s.value(decoded)
-			s.value(user)
-			s.value(password)
+			s.scanValue(decoded)
+			s.scanValue(user)
+			s.scanValue(password)
 		})
 	} else {
-		s.value(token)
+		s.scanValue(token)
 	}
 }
 
-// framing finds requests whose length two servers would read differently.
-func (s *scanner) framing(t *http.Transaction, coding string) {
+// checkFraming finds requests whose length two servers would read differently.
+func (s *scanner) checkFraming(t *http.Transaction, coding string) {
 	h := syntax.Hit{Class: syntax.Smuggling}
 	s.part, s.name = partHeader, "Transfer-Encoding"
 	switch r := &t.Request; {
@@ -206,16 +206,16 @@ func (s *scanner) framing(t *http.Transaction, coding string) {
 		return
 	case r.Get("content-length") != nil:
 		h.Form = formBothLengths
-	case disguised(coding) || r.Get(":method") != nil || bytes.Contains(r.RawHeaders, []byte("ncoding :")):
-		h.Form = formOddCoding
+	case isDisguisedCoding(coding) || r.Get(":method") != nil || bytes.Contains(r.RawHeaders, []byte("ncoding :")):
+		h.Form = formDisguisedCoding
 	default:
 		return
 	}
-	s.note(h, "")
+	s.recordHit(h, "")
 }
 
-// disguised tells whether a list of transfer codings is other than known codings with chunked at the end.
-func disguised(list string) bool {
+// isDisguisedCoding tells whether a list of transfer codings is other than known codings with chunked at the end.
+func isDisguisedCoding(list string) bool {
 	for {
 		coding, rest, more := strings.Cut(list, ",")
 		coding = strings.Trim(coding, " \t")

@@ -137,7 +137,7 @@ func TestWaitingAlertIsRaisedWithoutAResponse(t *testing.T) {
 		if swap {
 			e.Swap(nil)
 		} else {
-			c.Now = c.Now.Add(patience + time.Second)
+			c.Now = c.Now.Add(responseTimeout + time.Second)
 		}
 		c.UDP(packettest.Client, packettest.Server, []byte("other traffic"))
 		if p.Frame(&c.Frames[len(c.Frames)-1]); len(got) != 1 || got[0].Outcome != alert.OutcomeAttempt {
@@ -154,7 +154,7 @@ func TestResponseCountsOnAConnectionThatStaysOpen(t *testing.T) {
 	v := c.TCP(packettest.Client, packettest.Server).Handshake()
 	webtest.Send(v, flow.ToServer, webtest.Request("query", ";id"))
 	webtest.Send(v, flow.ToClient, webtest.Response(200, "uid=0(root) gid=0(root)"))
-	c.Now = c.Now.Add(4 * patience)
+	c.Now = c.Now.Add(4 * responseTimeout)
 	v.Close()
 	if got := replayed(t, New(nil), c); len(got) != 1 || got[0].Outcome != alert.OutcomeSucceeded {
 		t.Errorf("%+v", got)

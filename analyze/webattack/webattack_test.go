@@ -37,10 +37,10 @@ func TestMatchesAndNearMisses(t *testing.T) {
 	labels := map[string]bool{}
 	for _, c := range cases(t) {
 		labels[c.Label] = true
-		found := newScanner(New(nil)).request(parse(c.Request))
+		found := newScanner(New(nil)).scanRequest(parse(c.Request))
 		found = slices.DeleteFunc(found, func(f finding) bool { return f.Doubtful })
 		if c.Label[0] == '-' && len(found) > 0 {
-			t.Errorf("%s %s: false alarm: %s", c.Place, c.Value, found[0].why("").EN)
+			t.Errorf("%s %s: false alarm: %s", c.Place, c.Value, found[0].explanation("").EN)
 		} else if c.Label[0] != '-' && !slices.ContainsFunc(found, func(f finding) bool { return detections[f.Class].id == "web-"+c.Label }) {
 			t.Errorf("%s %s: no %s in %+v", c.Place, c.Value, c.Label, found)
 		}
