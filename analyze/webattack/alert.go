@@ -11,7 +11,7 @@ import (
 	"fengsui/analyze/webattack/syntax"
 )
 
-// How many characters an alert quotes.
+// These limit how many characters an alert quotes.
 const (
 	nameMax    = 60
 	excerptMax = 100
@@ -19,7 +19,7 @@ const (
 
 var secretWords = []string{"pass", "pwd", "secret", "token", "auth", "session", "credential", "apikey", "api-key", "api_key", "mima", "密码", "口令"}
 
-// isSecretName tells whether a parameter or header is called like a password.
+// isSecretName reports whether a parameter or header name suggests a password or another secret.
 func isSecretName(name string) bool {
 	var low [64]byte
 	n := copy(low[:], name)
@@ -31,7 +31,8 @@ func isSecretName(name string) bool {
 	return containsAny(unsafeString(low[:n]), secretWords)
 }
 
-// excerpt quotes an attack from where it begins: what stands before it is the user's own. It ends at a password that follows.
+// excerpt returns the text of an attack from offset start. It omits the text before start, which is the user's own
+// data, and stops at a password that follows.
 func excerpt(value string, start int) string {
 	value = value[start:min(start+4*excerptMax, len(value))]
 	for i := range len(value) {
@@ -48,7 +49,8 @@ func excerpt(value string, start int) string {
 	return sanitize(value, excerptMax)
 }
 
-// sanitize returns a copy of at most n printable characters. Numbers as long as those of phones and identity cards are masked.
+// sanitize returns a copy of at most n printable characters of s. It masks digit runs as long as phone and identity
+// card numbers.
 func sanitize(s string, n int) string {
 	var out []rune
 	digits := 0
@@ -72,7 +74,7 @@ func sanitize(s string, n int) string {
 	return string(out)
 }
 
-// requestLine names a request without its query and session id.
+// requestLine returns the method and path of a request, without the query and session ID.
 func requestLine(method, uri string) string {
 	if i := strings.IndexAny(uri, "?;"); i >= 0 {
 		uri = uri[:i]
@@ -113,7 +115,8 @@ func (f *finding) explanation(request string) text {
 	return explanation
 }
 
-// newAlert words a finding, or returns nil for a doubtful one that nothing confirms. The caller adds where it was seen.
+// newAlert builds the alert for a finding. It returns nil for a doubtful finding that the response does not confirm.
+// The caller adds where the attack was seen.
 func (f *finding) newAlert(at time.Time, request string, status int, v verdict) *alert.Alert {
 	if f.Doubtful && v.outcome != alert.OutcomeSucceeded {
 		return nil

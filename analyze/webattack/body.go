@@ -6,7 +6,8 @@ import (
 	"fengsui/analyze/webattack/syntax"
 )
 
-// scanBody judges a body by what it looks like as well as by its declared type: applications do not all ask.
+// scanBody scans a body according to both its content and its declared type, because not all applications check the
+// type.
 func (s *scanner) scanBody(body, contentType string) {
 	s.part, s.name = partBody, ""
 	if hasPrefixFold(contentType, "multipart/") && s.scanMultipart(body) {
@@ -40,7 +41,7 @@ func trimStart(text string) string {
 	return strings.TrimLeft(strings.TrimPrefix(text, "\xef\xbb\xbf"), " \t\r\n")
 }
 
-// scanDocument judges the values in JSON or XML, and tells whether text is such a document.
+// scanDocument scans the values of a JSON or XML document, and reports whether text is such a document.
 func (s *scanner) scanDocument(text string) bool {
 	text = trimStart(text)
 	if len(text) < 4 || len(s.layers) >= layersMax {
@@ -55,7 +56,7 @@ func (s *scanner) scanDocument(text string) bool {
 	return false
 }
 
-// scanXMLBody is document for a whole body, which needs no declaration to be XML.
+// scanXMLBody is like scanDocument for a whole body, which counts as XML even without an XML declaration.
 func (s *scanner) scanXMLBody(body string) bool {
 	body = trimStart(body)
 	return len(body) > 4 && body[0] == '<' && body[1] != '%' && (body[1] != '?' || strings.HasPrefix(body, "<?xml")) && s.scanContainer(layerXML, body, (*scanner).scanXML)
@@ -69,12 +70,12 @@ func (s *scanner) scanContainer(l layer, text string, walk func(*scanner, string
 	return ok
 }
 
-// scanJSON judges the strings of a document. It reads what Fastjson reads (single quotes, comments, bare keys) and what was cut off, and tells whether it met nothing
-// else.
+// scanJSON scans the strings of a JSON document. It accepts Fastjson's extensions (single quotes, comments, bare keys)
+// and truncated input, and reports whether text contained only such syntax.
 func (s *scanner) scanJSON(text string) bool {
 	base := len(s.arena)
 	defer func() { s.arena = s.arena[:base] }()
-	var lastPunct byte // the last punctuation
+	var lastPunct byte // the last punctuation character
 	for i := 0; i < len(text) && s.budget >= 0; i++ {
 		switch c := text[i]; {
 		case c == '"' || c == '\'':
@@ -96,7 +97,7 @@ func (s *scanner) scanJSON(text string) bool {
 				if s.name = ""; !isPlainName(raw) {
 					s.scanValue(raw)
 				}
-				s.name = raw // stays on the arena
+				s.name = raw // the decoded key stays on the arena
 				continue
 			}
 			if hinted := lastPunct == ':' && isTypeKey(s.name); hinted || lastPunct == '[' && strings.HasPrefix(next, ",") && isJacksonWrapper(next[1:], raw) {
@@ -106,7 +107,7 @@ func (s *scanner) scanJSON(text string) bool {
 			}
 			s.scanValue(raw)
 			s.arena = s.arena[:mark]
-		case c == '{' && lastPunct == '{' && !strings.HasPrefix(text[i+1:], `"`): // a template; Fastjson takes an object as a key
+		case c == '{' && lastPunct == '{' && !strings.HasPrefix(text[i+1:], `"`): // a template, unless it is an object used as a key, which Fastjson accepts
 			return false
 		case strings.IndexByte("{}[]:,", c) >= 0:
 			lastPunct = c
@@ -140,13 +141,14 @@ func isTypeKey(key string) bool {
 	return key == "@type" || key == "@class" || key == "$type" || key == "__type" || key == "@c"
 }
 
-// isJacksonWrapper tells whether ["class", …] goes on as Jackson's wrapper does: with the object, or with a URL for its constructor.
+// isJacksonWrapper reports whether ["class", …] continues like Jackson's wrapper array: with the object, or with a URL
+// for its constructor.
 func isJacksonWrapper(rest, class string) bool {
 	rest = trimStart(rest)
 	return strings.HasPrefix(rest, "{") || strings.HasPrefix(rest, `"http`) && strings.HasSuffix(class, "Context")
 }
 
-// scanXML judges a document as a whole, and then its texts and attributes.
+// scanXML scans a document as a whole, and then its text nodes and attribute values.
 func (s *scanner) scanXML(text string) bool {
 	documentClasses := syntax.XXE.Set() | syntax.Deserialization.Set() | syntax.XSS.Set() | syntax.JNDI.Set()
 	s.check(text, syntax.Markup, syntax.MarksOf(text), s.detector.enabled&documentClasses)
@@ -191,7 +193,8 @@ func (s *scanner) scanXMLText(text string) {
 	s.arena = s.arena[:mark]
 }
 
-// scanMultipart judges the fields and files of a form. The boundary is taken from the body: servers differ in how they read it from the header.
+// scanMultipart scans the fields and files of a form. It takes the boundary from the body, because servers differ in
+// how they read it from the header.
 func (s *scanner) scanMultipart(body string) bool {
 	if !strings.HasPrefix(body, "--") {
 		body = body[strings.Index(body, "\n--")+1:]
@@ -229,7 +232,8 @@ func (s *scanner) scanMultipart(body string) bool {
 	return true
 }
 
-// parseDisposition takes the names of field and file from a line of a part's header. Of several the last counts, as in PHP.
+// parseDisposition updates the field name and file name from one header line of a part. If a name is given more than
+// once, the last one wins, as in PHP.
 func parseDisposition(line, name, file string) (string, string) {
 	for {
 		key, rest, has := strings.Cut(line, "=")
@@ -254,9 +258,9 @@ func parseDisposition(line, name, file string) (string, string) {
 	}
 }
 
-// scanFile judges an uploaded file and its name.
+// scanFile scans an uploaded file and its name.
 func (s *scanner) scanFile(name, content string) {
-	if !s.spendBudget(content[:len(content)/8]) { // most of it is only searched for a few bytes
+	if !s.spendBudget(content[:len(content)/8]) { // cheaper, as most of a file is only searched for a few bytes
 		return
 	}
 	s.part, s.name = partFile, name
@@ -276,7 +280,7 @@ func (s *scanner) scanFile(name, content string) {
 	}
 }
 
-// scanUpload judges content that the server is asked to store under a name.
+// scanUpload scans content that the server is asked to store under the given name.
 func (s *scanner) scanUpload(name, content string) {
 	if h, found := s.checker.File(name, content); found && (s.part == partFile || h.At > 0 || strings.HasPrefix(content, "<%") || strings.HasPrefix(content, "<?p") || strings.HasPrefix(content, "<jsp")) {
 		part := s.part

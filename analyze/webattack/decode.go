@@ -16,9 +16,9 @@ import (
 	"fengsui/analyze/webattack/syntax"
 )
 
-// Each decoder appends to dst, and leaves what it cannot read as it is: servers are as tolerant.
+// Each decoder appends to dst and copies input that it cannot decode unchanged, because servers are equally tolerant.
 
-// unsafeString reads b as a string for as long as b is not changed.
+// unsafeString returns b as a string without copying. The string is valid only while b is unchanged.
 func unsafeString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
 func hexValue(c byte) int {
@@ -31,7 +31,7 @@ func hexValue(c byte) int {
 	return -1
 }
 
-// parseHex reads n digits from i on, or returns -1.
+// parseHex parses the n hexadecimal digits at s[i:]. It returns -1 if they are missing or invalid.
 func parseHex(s string, i, n int) rune {
 	if i+n > len(s) {
 		return -1
@@ -78,10 +78,10 @@ func dropPercent(dst []byte, s string) []byte {
 	return dst
 }
 
-// decodeEscapes undoes \uXXXX, \xXX and octal escapes. Other backslashes may be those of a Windows path.
+// decodeEscapes decodes \uXXXX, \xXX and octal escapes. It keeps other backslashes, which may belong to a Windows path.
 func decodeEscapes(dst []byte, s string) []byte { return unescape(dst, s, false) }
 
-// decodeString reads the inside of a string of JSON, or of a quoted field of a log.
+// decodeString decodes the content of a JSON string or of a quoted log field.
 func decodeString(dst []byte, s string) []byte { return unescape(dst, s, true) }
 
 func unescape(dst []byte, s string, all bool) []byte {
@@ -119,7 +119,7 @@ func lookupEntity(name string, terminated bool) (c byte, known bool) {
 	return c, known
 }
 
-// decodeEntities undoes numeric character references, and the named ones that stand for punctuation.
+// decodeEntities decodes numeric character references, and the named references for punctuation.
 func decodeEntities(dst []byte, s string) []byte {
 	for i := 0; i < len(s); i++ {
 		if s[i] != '&' || i+2 >= len(s) {
@@ -154,7 +154,7 @@ func decodeEntities(dst []byte, s string) []byte {
 	return dst
 }
 
-// decodeOverlong turns overlong UTF-8 into the ASCII that careless decoders make of it.
+// decodeOverlong converts overlong UTF-8 sequences to ASCII, as lenient decoders do.
 func decodeOverlong(dst []byte, s string) []byte {
 	for i := 0; i < len(s); i++ {
 		c := s[i]
@@ -169,8 +169,8 @@ func decodeOverlong(dst []byte, s string) []byte {
 	return dst
 }
 
-// decodeFullWidth turns full-width signs into ASCII, as Windows does when it converts text. Chinese is written with them, so a value with other letters that are not
-// ASCII is left as it is.
+// decodeFullWidth converts full-width characters to ASCII, as Windows does when it converts text. Chinese text uses
+// these characters too, so a value with any other non-ASCII character is left unchanged.
 func decodeFullWidth(dst []byte, s string) []byte {
 	begin := len(dst)
 	for _, r := range s {
@@ -191,7 +191,7 @@ func decodeFullWidth(dst []byte, s string) []byte {
 	return dst
 }
 
-// gbkDecoder decodes GBK, whose second bytes look like \, | and `.
+// gbkDecoder decodes GBK, in which the second byte of a character can look like \, | or `.
 type gbkDecoder struct{ decoder transform.Transformer }
 
 func (g *gbkDecoder) decode(dst []byte, s string) []byte {
@@ -234,12 +234,13 @@ var base64Values = func() (t [256]int8) {
 
 const gzipMagic = "\x1f\x8b\x08"
 
-// isObjectOrGzip tells whether bytes that are no text are worth decoding to their end.
+// isObjectOrGzip reports whether b begins like a serialized object or gzip data, the only binary data that is worth
+// decoding in full.
 func isObjectOrGzip(b []byte) bool {
 	return syntax.IsObject(unsafeString(b)) || strings.HasPrefix(unsafeString(b), gzipMagic)
 }
 
-// isBinary tells whether text begins with control bytes among its first n.
+// isBinary reports whether the first n bytes of s include a control byte.
 func isBinary(s string, n int) bool {
 	for i := range min(n, len(s)) {
 		if c := s[i]; c < '\t' || c > '\r' && c < ' ' && c != 0x1b {
@@ -249,7 +250,7 @@ func isBinary(s string, n int) bool {
 	return false
 }
 
-// looksLikeText tells whether the beginning of what a token decodes to is text. Most tokens are random, and end here.
+// looksLikeText reports whether the first decoded bytes of a token are text. Most tokens are random and fail this test.
 func looksLikeText(b []byte) bool {
 	for len(b) > 3 {
 		r, n := utf8.DecodeRune(b)
@@ -261,9 +262,9 @@ func looksLikeText(b []byte) bool {
 	return true
 }
 
-const sniffLen = 9 // bytes by which a decoded token is told
+const sniffLen = 9 // decoded bytes that decide whether a token is decoded further
 
-// decodeBase64 appends nothing unless the whole of s is Base64 of text or of an object.
+// decodeBase64 appends nothing unless all of s is the Base64 encoding of text, a serialized object or gzip data.
 func decodeBase64(dst []byte, s string) []byte {
 	begin, bits, bitCount := len(dst), 0, 0
 	s = strings.TrimRight(s, "=\r\n")
@@ -285,7 +286,7 @@ func decodeBase64(dst []byte, s string) []byte {
 	return discardUnlessTextOrObject(dst, begin)
 }
 
-// decodeHex is decodeBase64 for hexadecimal digits.
+// decodeHex is like decodeBase64 for hexadecimal digits.
 func decodeHex(dst []byte, s string) []byte {
 	begin := len(dst)
 	s = strings.TrimPrefix(s, "0x")
@@ -307,7 +308,7 @@ func discardUnlessTextOrObject(dst []byte, begin int) []byte {
 
 const decompressedMax = 128 << 10
 
-// gzipDecoder unpacks gzip inside a value, as the view states of JSF are sent.
+// gzipDecoder decompresses gzip data inside a value, such as a JSF view state.
 type gzipDecoder struct {
 	src    strings.Reader
 	reader gzip.Reader
@@ -318,6 +319,6 @@ func (d *gzipDecoder) decode(dst []byte, s string) []byte {
 		return dst
 	}
 	dst = slices.Grow(dst, decompressedMax)
-	n, _ := io.ReadFull(&d.reader, dst[len(dst):len(dst)+decompressedMax]) // what came before an error is judged
+	n, _ := io.ReadFull(&d.reader, dst[len(dst):len(dst)+decompressedMax]) // data read before an error is still scanned
 	return dst[:len(dst)+n]
 }

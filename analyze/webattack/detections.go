@@ -10,7 +10,7 @@ type text = builtin.Text
 
 type detection struct {
 	id, category           string
-	level                  alert.Level // of an attempt
+	level                  alert.Level // level of an attempt whose outcome is unknown
 	techniques             []string
 	title, meaning, advice text
 }
@@ -140,7 +140,7 @@ var detections = [syntax.Classes]detection{
 	},
 }
 
-// Detections describes what the detector finds.
+// Detections describes the kinds of attack that the detector finds.
 func Detections() []builtin.Detection {
 	list := make([]builtin.Detection, len(detections))
 	for i, d := range detections {

@@ -1,13 +1,16 @@
-// Package webattack finds attacks on web applications in HTTP requests, whatever the application: in traffic (HTTP/1 and HTTP/2) and in access logs.
+// Package webattack detects attacks on any web application in HTTP requests, both in traffic (HTTP/1 and HTTP/2) and in
+// access logs.
 //
-// A request is taken apart into values (request.go, body.go), each value is decoded layer by layer (value.go, decode.go), and package syntax judges every
-// layer. A request gives at most one alert for each class of attack. In traffic the alert waits for the response, which says how the attack ended
-// (outcome.go).
+// A request is split into values (request.go, body.go), each value is decoded layer by layer (value.go, decode.go), and
+// package syntax checks every layer. A request raises at most one alert for each class of attack. In traffic, the alert
+// waits for the response, which shows the outcome of the attack (outcome.go).
 //
 // # Limits
 //
-// Of a request, what the HTTP parser keeps: by default 100 KiB of a body and of each uploaded file. 6 layers of encoding, 128 KiB of what is unpacked, and
-// 2 MiB of text for all layers together; a request that needs more is counted. An alert waits 15 s for its response, and 4096 requests of a worker wait at once.
+// Only the part of a request that the HTTP parser keeps is scanned: by default 100 KiB of the body and of each uploaded
+// file. Decoding stops at 6 layers of encoding, 128 KiB of decompressed data, and 2 MiB of text for all layers
+// together; a request that needs more is counted. An alert waits 15 s for its response, and each worker has up to 4096
+// requests waiting at once.
 package webattack
 
 import (
@@ -22,14 +25,14 @@ import (
 // Name is the detector's name in alerts.
 const Name = "web"
 
-// Detector judges requests. It does not use the Ext slots of flows and transactions.
+// Detector detects attacks in HTTP requests. It does not use the Ext slots of flows and transactions.
 type Detector struct {
 	enabled                      syntax.Set
 	partlyScanned, reportedEarly atomic.Uint64
 
 	mu         sync.Mutex
 	waitingMax int
-	inspectors []weak.Pointer[inspector] // a worker that ends does not say so
+	inspectors []weak.Pointer[inspector] // weak, because workers do not unregister when they end
 }
 
 var (
@@ -37,7 +40,8 @@ var (
 	_ engine.EventDetector   = (*Detector)(nil)
 )
 
-// New makes a detector without the detections for whose ID off returns true. off may be nil, and is not kept.
+// New returns a detector without the detections for whose ID isDisabled returns true. isDisabled may be nil, and is not
+// retained.
 func New(isDisabled func(id string) bool) *Detector {
 	d := &Detector{}
 	for class := range syntax.Classes {
@@ -51,14 +55,15 @@ func New(isDisabled func(id string) bool) *Detector {
 // Name implements engine.Detector.
 func (*Detector) Name() string { return Name }
 
-// Limit sets how many attacks may wait for their response in each inspector made from now on; 0 is the default.
+// Limit sets how many attacks may wait for their response in each inspector created afterwards. Zero selects the
+// default.
 func (d *Detector) Limit(attacks int) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.waitingMax = attacks
 }
 
-// Waiting is how many attacks wait in the fullest inspector.
+// Waiting returns the largest number of attacks that any one inspector has waiting for a response.
 func (d *Detector) Waiting() (highest int) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -70,9 +75,9 @@ func (d *Detector) Waiting() (highest int) {
 	return highest
 }
 
-// Stats counts where a limit was reached.
+// Stats counts how often a limit was reached.
 type Stats struct {
-	Partly  uint64 // requests that were judged in part only
+	Partly  uint64 // requests that were only partly scanned
 	Hurried uint64 // attacks that were reported without waiting for the response
 }
 

@@ -13,13 +13,13 @@ import (
 
 const lineMax = 1024
 
-// logEvaluator judges the requests that web servers, proxies and firewalls have logged.
+// logEvaluator scans the requests that web servers, proxies and firewalls have logged.
 type logEvaluator struct {
 	*scanner
 	emit func(*alert.Alert)
 }
 
-// NewJudge implements engine.EventDetector.
+// NewJudge returns an evaluator for logged requests. It implements engine.EventDetector.
 func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
 	return &logEvaluator{scanner: newScanner(d), emit: emit}
 }
@@ -31,7 +31,8 @@ func stringField(e *event.Event, name event.Name) string {
 	return ""
 }
 
-// isOwnTraffic tells whether an event was made from packets, which the inspector has judged. What Zeek or Suricata sends is traffic too, but has a sender.
+// isOwnTraffic reports whether an event comes from captured packets, which the inspector has already scanned. Events
+// from Zeek or Suricata are traffic too, but have a sender.
 func isOwnTraffic(e *event.Event) bool {
 	return e.Class == event.ClassTraffic && e.Find(event.Sender) == nil && e.Find(event.EventModule) == nil
 }
@@ -49,7 +50,7 @@ func (l *logEvaluator) Event(e *event.Event) {
 	}
 	l.begin()
 	l.scanTarget(l.unescapeField(uri))
-	if !strings.Contains(uri, "?") { // IIS has a column for it
+	if !strings.Contains(uri, "?") { // IIS logs the query in a separate column
 		l.scanPairs(l.unescapeField(stringField(e, event.URLQuery)))
 	}
 	l.scanHeader("User-Agent", l.unescapeField(stringField(e, event.UserAgentOriginal)))
@@ -71,7 +72,7 @@ func (l *logEvaluator) Event(e *event.Event) {
 	}
 }
 
-// unescapeField undoes what nginx and Apache escape when they write a field: \x22, \" and \\.
+// unescapeField decodes the escapes that nginx and Apache write in log fields: \x22, \" and \\.
 func (l *logEvaluator) unescapeField(s string) string {
 	if !strings.Contains(s, `\x`) && !strings.Contains(s, `\"`) {
 		return s
@@ -82,7 +83,7 @@ func (l *logEvaluator) unescapeField(s string) string {
 }
 
 func intField(e *event.Event, name event.Name) int {
-	n, _ := strconv.Atoi(e.Text(name)) // 0 for none
+	n, _ := strconv.Atoi(e.Text(name)) // 0 if absent
 	return n
 }
 
@@ -93,7 +94,8 @@ func endpoint(e *event.Event, ip, port event.Name) netip.AddrPort {
 	return netip.AddrPort{}
 }
 
-// setEventContext says whom a logged attack is about. An access log seldom has the server's address, so the server is also named.
+// setEventContext copies the endpoints, the affected entity and the log line from e to a. An access log seldom has the
+// server's address, so the server is also identified by name.
 func setEventContext(a *alert.Alert, e *event.Event) {
 	a.AppProto = "http"
 	a.Src, a.Dst = endpoint(e, event.SourceIP, event.SourcePort), endpoint(e, event.DestinationIP, event.DestinationPort)

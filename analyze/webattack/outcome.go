@@ -8,7 +8,7 @@ import (
 	"fengsui/analyze/webattack/syntax"
 )
 
-// verdict is how an attack ended, and what shows it.
+// verdict is the outcome of an attack and the evidence for it.
 type verdict struct {
 	outcome alert.Outcome
 	reason  text
@@ -19,7 +19,7 @@ const (
 	fileReadClasses  = executionClasses | 1<<syntax.XXE | 1<<syntax.SQL
 )
 
-// successProofs are what a response holds when an attack has worked.
+// successProofs lists the strings in a response that show that an attack has succeeded.
 var successProofs = [...]struct {
 	classes syntax.Set
 	reason  text
@@ -40,7 +40,7 @@ var successProofs = [...]struct {
 	}},
 }
 
-// findProofs returns the proofs for a class that a text holds, a bit each.
+// findProofs returns a bit set of the entries of successProofs that apply to class and occur in s.
 func findProofs(s string, class syntax.Class) (set uint32) {
 	for i := range successProofs {
 		if p := &successProofs[i]; p.classes.Has(class) && containsAny(s, p.signs) {
@@ -59,22 +59,23 @@ func containsAny(s string, substrings []string) bool {
 	return false
 }
 
-// blockPageMarkers are what web application firewalls say, often with status 200.
+// blockPageMarkers are phrases from the block pages of web application firewalls, which often have status 200.
 var blockPageMarkers = []string{"safedog.cn", "网站防火墙", "带有不合法参数", "可能对网站造成安全威胁", "已被网站管理员设置拦截", "The requested URL was rejected"}
 
-// maxAckDelay is how long a server may take to acknowledge a request; only then is its time taken.
+// maxAckDelay is how long a server may take to acknowledge a request. The request is timestamped only then, so a
+// measured latency can be this much too short.
 const maxAckDelay = 250 * time.Millisecond
 
-// response is what is known of the answer to an attack.
+// response holds the known parts of the response to an attack.
 type response struct {
 	status   int
 	html     bool
-	body     string        // the part that has not been looked at
-	complete bool          // body is all there is
-	latency  time.Duration // from the request to its first byte
+	body     string        // the part that has not been examined yet
+	complete bool          // body is the entire response body
+	latency  time.Duration // from the request to the first byte of the response
 }
 
-// evaluateResponse tells what a response says about a finding.
+// evaluateResponse derives the outcome of the finding from the response.
 func (f *finding) evaluateResponse(r *response) verdict {
 	if set := findProofs(r.body, f.Class) &^ f.proofsInRequest; set != 0 {
 		for i := range successProofs {
@@ -112,8 +113,9 @@ func containsNumber(body, number string) bool {
 	return false
 }
 
-// isRefusalStatus tells whether a status says that an attack did not reach its aim. A lookup runs when the request is logged, and an object when it is read: an
-// application that then answers "not found" or "bad request" has been hit all the same.
+// isRefusalStatus reports whether an HTTP status shows that an attack failed. A JNDI lookup runs when the request is
+// logged, and a serialized object when it is read, so these attacks may have succeeded even if the application answers
+// "not found" or "bad request".
 func isRefusalStatus(status int, class syntax.Class) bool {
 	switch status {
 	case 403, 406, 412, 413, 414, 418, 429, 431, 444, 451, 501:

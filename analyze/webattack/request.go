@@ -18,7 +18,7 @@ var (
 	formDisguisedCoding = syntax.Form{EN: "a disguised Transfer-Encoding", ZH: "变形的 Transfer-Encoding"}
 )
 
-// scanRequest judges all of a request in traffic.
+// scanRequest scans all parts of a request from captured traffic.
 func (s *scanner) scanRequest(t *http.Transaction) []finding {
 	r := &t.Request
 	s.begin()
@@ -44,7 +44,7 @@ func (s *scanner) scanRequest(t *http.Transaction) []finding {
 			s.scanUpload(strings.TrimRight(unsafeString(path), "/"), body)
 		}
 		if r.Body.Truncated && hasPrefixFold(unsafeString(contentType), "multipart/") {
-			for _, f := range t.Files(flow.ToServer) { // also those behind what is kept of the body
+			for _, f := range t.Files(flow.ToServer) { // includes files beyond the retained part of the body
 				s.scanFile(unsafeString(f.Name), unsafeString(f.Data))
 			}
 		}
@@ -56,7 +56,7 @@ func hasPrefixFold(s, prefix string) bool {
 	return len(s) >= len(prefix) && strings.EqualFold(s[:len(prefix)], prefix)
 }
 
-// scanTarget judges the target of a request line, as it was sent.
+// scanTarget scans the undecoded target of a request line.
 func (s *scanner) scanTarget(uri string) {
 	path, query, _ := strings.Cut(uri, "?")
 	if scheme := strings.Index(path, "://"); scheme > 0 && scheme < 6 && path[0] != '/' {
@@ -73,7 +73,7 @@ func (s *scanner) scanTarget(uri string) {
 
 func (s *scanner) scanPath(path string) {
 	s.scanValue(path)
-	// Routes take parameters from the path: /item/1 and 1=1.
+	// Routes can take parameters from the path, as in "/item/1 and 1=1".
 	if special := strings.IndexAny(path, "%( +"); special > 0 {
 		if rest := path[strings.LastIndexByte(path[:special], '/')+1:]; len(rest) < len(path) {
 			s.scanURLEncoded(strings.TrimSuffix(rest, "/"))
@@ -88,7 +88,7 @@ func (s *scanner) scanPath(path string) {
 	}
 }
 
-// scanPairs judges name=value&….
+// scanPairs scans a list of the form name=value&….
 func (s *scanner) scanPairs(list string) {
 	for list != "" && s.budget >= 0 {
 		var pair string
@@ -97,7 +97,7 @@ func (s *scanner) scanPairs(list string) {
 		if s.name = ""; !has || !isPlainName(name) {
 			s.secret = isSecretName(name)
 			s.scanURLEncoded(pair)
-			if open := strings.LastIndexByte(name, '['); open >= 0 { // PHP makes it a key, which frameworks put into queries
+			if open := strings.LastIndexByte(name, '['); open >= 0 { // PHP uses the bracketed part as an array key, which frameworks put into queries
 				s.scanURLEncoded(strings.TrimSuffix(name[open+1:], "]"))
 			} else if open = max(strings.LastIndex(name, "%5B"), strings.LastIndex(name, "%5b")); open >= 0 {
 				s.scanURLEncoded(strings.TrimSuffix(strings.TrimSuffix(name[open+3:], "%5D"), "%5d"))
@@ -111,7 +111,8 @@ func (s *scanner) scanPairs(list string) {
 	}
 }
 
-// isPlainName tells whether a parameter's name is a name and no more. Otherwise it is judged, with its value: ?1'or'1'='1
+// isPlainName reports whether a parameter name is an ordinary name. Any other name is scanned together with its value,
+// as in ?1'or'1'='1.
 func isPlainName(name string) bool {
 	for {
 		i := strings.IndexByte(name, '%')
@@ -125,7 +126,7 @@ func isPlainName(name string) bool {
 	}
 }
 
-// scanURLEncoded judges a value that every server decodes once.
+// scanURLEncoded scans a value that every server URL-decodes once.
 func (s *scanner) scanURLEncoded(text string) {
 	if strings.IndexByte(text, '%') < 0 && strings.IndexByte(text, '+') < 0 || !s.decodeLayer(layerURL, decodeForm, text, (*scanner).scanValue) {
 		s.scanValue(text)
@@ -151,7 +152,7 @@ func (s *scanner) scanHeader(name, value string) {
 
 func (s *scanner) scanCookies(list string) {
 	s.part, s.name = partCookie, ""
-	if strings.Contains(list, "{") { // these hold semicolons of their own
+	if strings.Contains(list, "{") { // such payloads contain semicolons of their own
 		s.check(list, syntax.Cookie, syntax.MarksOf(list), s.detector.enabled&(syntax.JNDI.Set()|syntax.Command.Set()|syntax.Deserialization.Set()))
 	}
 	for list != "" && s.budget >= 0 {
@@ -168,8 +169,8 @@ func (s *scanner) scanCookies(list string) {
 	}
 }
 
-// scanReferrer judges the address of the page before. What a browser has encoded in it was meant for that page and is judged with its request, but Log4j reads it
-// wherever it is logged.
+// scanReferrer scans the URL of the referring page. Data that a browser encoded in it was meant for that page and is
+// scanned with that page's request, but Log4j interprets the URL wherever it is logged.
 func (s *scanner) scanReferrer(url string) {
 	if !strings.HasPrefix(url, "http") || strings.ContainsAny(url, " <\"") {
 		s.scanValue(url)
@@ -195,7 +196,7 @@ func (s *scanner) scanCredentials(value string) {
 	}
 }
 
-// checkFraming finds requests whose length two servers would read differently.
+// checkFraming detects requests whose length two servers could read differently (request smuggling).
 func (s *scanner) checkFraming(t *http.Transaction, coding string) {
 	h := syntax.Hit{Class: syntax.Smuggling}
 	s.part, s.name = partHeader, "Transfer-Encoding"
@@ -214,7 +215,7 @@ func (s *scanner) checkFraming(t *http.Transaction, coding string) {
 	s.recordHit(h, "")
 }
 
-// isDisguisedCoding tells whether a list of transfer codings is other than known codings with chunked at the end.
+// isDisguisedCoding reports whether a list of transfer codings has an unknown coding or does not end with chunked.
 func isDisguisedCoding(list string) bool {
 	for {
 		coding, rest, more := strings.Cut(list, ",")

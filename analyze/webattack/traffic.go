@@ -21,15 +21,15 @@ import (
 )
 
 const (
-	responseTimeout = 15 * time.Second // for a response
-	waitingMax      = 4096             // by default
+	responseTimeout = 15 * time.Second // how long an alert waits for the response
+	waitingMax      = 4096             // default limit of waiting attacks per inspector
 	lookAheadMax    = 16               // transactions of a flow that are read ahead
-	rescanOverlap   = 128              // bytes of a response that are read again, for a proof that two packets share
+	rescanOverlap   = 128              // response bytes that are scanned again, to find a proof that spans two packets
 )
 
 type exchangeID struct{ flow, tx uint64 }
 
-// network tells flows apart whose alerts may get different zones.
+// network distinguishes flows whose alerts may be assigned different zones.
 type network struct {
 	vlan [3]uint16
 	vni  uint32
@@ -47,20 +47,20 @@ type attack struct {
 	packet              uint64
 	status              int
 	latency             time.Duration
-	bytesScanned        int // bytes of the response's body that were looked at
+	bytesScanned        int // bytes of the response body examined so far
 	delivered, reported bool
 }
 
-// inspector judges the requests of one worker.
+// inspector scans the requests of one worker.
 type inspector struct {
 	*scanner
 	emit         func(*alert.Alert)
-	scanned      [512]exchangeID      // lately: an HTTP/2 stream is shown again for every frame
-	waiting      map[uint64][]*attack // by flow
-	waitingCount int                  // of those in waiting
-	maxWaiting   int                  // of count
-	waitingGauge atomic.Int64         // count, for other goroutines
-	queue        []*attack            // oldest first; reported ones leave it late
+	scanned      [512]exchangeID      // recently scanned requests; an HTTP/2 stream is delivered again for every frame
+	waiting      map[uint64][]*attack // by flow ID
+	waitingCount int                  // number of attacks in waiting
+	maxWaiting   int                  // limit of waitingCount
+	waitingGauge atomic.Int64         // copy of waitingCount for other goroutines
+	queue        []*attack            // oldest first; reported attacks are removed lazily
 }
 
 // NewInspector implements engine.TrafficDetector.
@@ -81,12 +81,12 @@ func (in *inspector) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direct
 	in.inspect(p, f, dir, tx, false)
 }
 
-// lookAhead reads what this packet has acknowledged. The pipeline shows that only with the other side's next packet, and behind a request that hangs, or a
-// response on a connection that is kept open, there is none for a long time.
+// lookAhead inspects the data that this packet acknowledges. The pipeline delivers that data only with the other side's
+// next packet, which can be long in coming after a request that hangs or a response on a keep-alive connection.
 func (in *inspector) lookAhead(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	list := pipeline.Transactions(f)
 	if dir == flow.ToServer && len(list) > 0 && len(in.waiting[f.ID]) == 0 {
-		return // a response that nobody waits for
+		return // no attack is waiting for this response
 	}
 	for _, tx := range list[max(0, len(list)-lookAheadMax):] {
 		if tx.Base().Changed(dir.Other()) {
@@ -95,7 +95,8 @@ func (in *inspector) lookAhead(p *packet.Packet, f *flow.Flow, dir flow.Directio
 	}
 }
 
-// inspect judges a request once it is complete, and follows the response to an attack. ahead says that the pipeline will still show this change.
+// inspect scans a request once it is complete, and follows the response to an attack. ahead is true if the pipeline has
+// yet to deliver this change.
 func (in *inspector) inspect(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction, ahead bool) {
 	var t *http.Transaction
 	switch tx := tx.(type) {
@@ -145,7 +146,7 @@ func (in *inspector) find(id exchangeID) *attack {
 	return nil
 }
 
-// enqueue tells whether there is room for one more attack.
+// enqueue adds a to the attacks that wait for a response. It returns false if the limit is reached.
 func (in *inspector) enqueue(a *attack) bool {
 	a.verdicts = slices.Repeat([]verdict{{outcome: alert.OutcomeAttempt}}, len(a.findings))
 	if in.waitingCount >= in.maxWaiting {
@@ -161,9 +162,9 @@ func (in *inspector) enqueue(a *attack) bool {
 	return true
 }
 
-// observeResponse looks at what has come of the response, and tells whether there is nothing more to wait for.
+// observeResponse evaluates the response received so far, and reports whether the wait is over.
 func (a *attack) observeResponse(t *http.Transaction, now time.Time) bool {
-	if now.Sub(a.at) > responseTimeout { // the same result whether or not another flow's packet came first
+	if now.Sub(a.at) > responseTimeout { // keeps the result independent of whether another flow's packet came first
 		return true
 	}
 	r := &t.Response
@@ -199,7 +200,7 @@ func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) 
 		a := in.queue[0]
 		if !a.reported {
 			waited := p.Time.Sub(a.at)
-			// The sensor takes an alert's VLAN from the flow at hand, so one of the same network is waited for.
+			// The sensor takes an alert's VLAN from the current flow, so wait for a flow of the same network.
 			if waited <= responseTimeout || waited <= 2*responseTimeout && (f == nil || a.network != network{f.VLAN, f.VNI}) {
 				return
 			}
@@ -218,7 +219,7 @@ func (in *inspector) FlowEnd(f *flow.Flow) {
 	}
 }
 
-// Retire reports what still waits: the engine goes on with another ruleset.
+// Retire reports all waiting attacks, because the engine is switching to another rule set.
 func (in *inspector) Retire() {
 	for _, a := range in.queue {
 		if !a.reported {
@@ -228,7 +229,8 @@ func (in *inspector) Retire() {
 	in.waitingGauge.Store(0)
 }
 
-// report raises an attack's alerts, once. It is remembered until the pipeline has shown its request, so as not to be found again.
+// report raises the alerts of an attack once. The attack stays in waiting until the pipeline has delivered its request,
+// so that it is not detected again.
 func (in *inspector) report(a *attack) {
 	if !a.reported {
 		in.raise(a)

@@ -12,11 +12,11 @@ import (
 const (
 	layersMax        = 6
 	scanBudget       = 2 << 20 // bytes of all values and layers of a request
-	costPerValue     = 16      // counted for each value beside its bytes
+	costPerValue     = 16      // charged for each value in addition to its length
 	arenaRetainedMax = 1 << 20
 )
 
-// layer is an encoding or a container that was undone, by the name that alerts give it.
+// layer is a decoded encoding or container format, named as it appears in alerts.
 type layer string
 
 const (
@@ -50,35 +50,36 @@ func (p part) place() syntax.Place {
 	return [...]syntax.Place{syntax.Path, syntax.Query, syntax.Body, syntax.Header, syntax.Cookie, syntax.Body}[p]
 }
 
-// finding is the attack of one class in a request. It holds nothing of the request's memory.
+// finding is an attack of one class in a request. It does not reference the request's memory.
 type finding struct {
 	syntax.Hit
 	part            part
 	name            string
 	layers          []layer
-	excerpt         string // "" where the value is secret
-	proofsInRequest uint32 // the proofs that the value holds itself, which prove nothing when a page repeats them
+	excerpt         string // "" if the value is secret
+	proofsInRequest uint32 // bit set of the successProofs in the value itself, which prove nothing if the response echoes them
 }
 
-// scanner judges one request after another. It allocates only for what it finds.
+// scanner scans one request at a time. It allocates only for findings.
 type scanner struct {
 	detector *Detector
 	checker  syntax.Checker
 	found    []finding
-	hits     int        // counts also those that were not kept
-	want     syntax.Set // classes without a sure finding
+	hits     int        // includes hits that were not kept
+	want     syntax.Set // classes without a certain finding yet
 	budget   int
 
 	part   part
 	name   string
-	secret bool // the value lies inside a secret one
+	secret bool // the value is nested in a secret value
 	layers []layer
-	arena  []byte // decoded texts, a stack
+	arena  []byte // stack of decoded texts
 
 	gbk   gbkDecoder
 	unzip gzipDecoder
 
-	// clean remembers headers and cookies without a hit: clients repeat them in every request. The seed is random, so nobody can make two collide.
+	// cleanCache holds the hashes of headers and cookies that had no hit, because clients repeat them in every request.
+	// The seed is random, so an attacker cannot construct a collision.
 	seed       maphash.Seed
 	cleanCache [2048]uint64
 }
@@ -97,7 +98,7 @@ func (s *scanner) end() []finding {
 	return s.found
 }
 
-// recordHit keeps the first hit of a class; a sure one takes the place of a doubtful one.
+// recordHit keeps the first hit of each class. A certain hit replaces a doubtful one.
 func (s *scanner) recordHit(h syntax.Hit, text string) {
 	s.hits++
 	i := slices.IndexFunc(s.found, func(f finding) bool { return f.Class == h.Class })
@@ -127,7 +128,7 @@ func (s *scanner) check(text string, place syntax.Place, marks syntax.Marks, onl
 	}
 }
 
-// decodeLayer decodes text and, if that changes it, hands the result on.
+// decodeLayer decodes text and, if that changes it, calls then with the result. It reports whether it called then.
 func (s *scanner) decodeLayer(l layer, decode func([]byte, string) []byte, text string, then func(*scanner, string)) bool {
 	if len(s.layers) >= layersMax {
 		return false
@@ -145,13 +146,13 @@ func (s *scanner) decodeLayer(l layer, decode func([]byte, string) []byte, text 
 	return changed
 }
 
-// spendBudget takes from the work that a request may cause, and tells whether there is any left.
+// spendBudget charges text to the request's scan budget, and reports whether the budget covers it.
 func (s *scanner) spendBudget(text string) bool {
 	s.budget -= len(text) + costPerValue
 	return s.budget >= 0
 }
 
-// scanValue judges a value as it is, and then what it decodes to.
+// scanValue scans a value as it is, and then its decoded forms.
 func (s *scanner) scanValue(text string) {
 	if len(text) < 2 || !s.spendBudget(text) {
 		return
@@ -185,7 +186,7 @@ func (s *scanner) scanUnescaped(text string, marks syntax.Marks) {
 		return
 	}
 	escapes := marks&syntax.Backslash != 0
-	entities := marks&syntax.Ampersand != 0 && (s.part != partBody || !strings.Contains(text, "</")) // beside tags they are what an editor has escaped
+	entities := marks&syntax.Ampersand != 0 && (s.part != partBody || !strings.Contains(text, "</")) // next to tags, entities are text that an editor has escaped
 	if (escapes || entities) && !syntax.IsText(text) &&
 		(escapes && s.decodeLayer(layerEscapes, decodeEscapes, text, (*scanner).scanValue) || entities && s.decodeLayer(layerEntities, decodeEntities, text, (*scanner).scanValue)) {
 		return
@@ -195,7 +196,7 @@ func (s *scanner) scanUnescaped(text string, marks syntax.Marks) {
 	}
 }
 
-// scanNonUTF8 judges a value that may be no UTF-8, and tells whether that is all there is to do.
+// scanNonUTF8 scans a value that may not be valid UTF-8, and reports whether the value needs no further scanning.
 func (s *scanner) scanNonUTF8(text string, marks syntax.Marks) bool {
 	switch {
 	case strings.HasPrefix(text, gzipMagic):
@@ -210,13 +211,13 @@ func (s *scanner) scanNonUTF8(text string, marks syntax.Marks) bool {
 		return false
 	}
 	s.decodeLayer(layerOverlong, decodeOverlong, text, (*scanner).scanValue)
-	if strings.IndexByte(text, 0xa0) >= 0 { // a space to MySQL
+	if strings.IndexByte(text, 0xa0) >= 0 { // MySQL treats 0xa0 as a space
 		s.check(text, s.part.place(), marks|syntax.Space, s.detector.enabled&syntax.SQL.Set())
 	}
 	return s.decodeLayer(layerGBK, s.gbk.decode, text, (*scanner).scanValue)
 }
 
-// scanBinary judges bytes that are no text.
+// scanBinary scans binary data.
 func (s *scanner) scanBinary(b string) {
 	if h, found := s.checker.Binary(b); found {
 		s.recordHit(h, b)
@@ -228,7 +229,7 @@ func (s *scanner) scanBinary(b string) {
 	}
 }
 
-// scanCached judges a header or cookie unless it is known to be clean.
+// scanCached calls scan on a header or cookie, unless cleanCache shows that it has no hit.
 func (s *scanner) scanCached(text string, scan func(*scanner, string)) {
 	key := maphash.String(s.seed, text) ^ maphash.String(s.seed, s.name)*31
 	slot := &s.cleanCache[key%uint64(len(s.cleanCache))]
