@@ -97,7 +97,7 @@ const (
 	Other // ASCII punctuation that no check needs
 )
 
-var marksOf = func() (t [256]Marks) {
+var byteMarks = func() (t [256]Marks) {
 	for c := range t {
 		switch {
 		case c >= 0x80:
@@ -120,7 +120,7 @@ var marksOf = func() (t [256]Marks) {
 // MarksOf returns the kinds of bytes in text; none for letters, digits, hyphens and underscores.
 func MarksOf(text string) (m Marks) {
 	for i := range len(text) {
-		m |= marksOf[text[i]]
+		m |= byteMarks[text[i]]
 	}
 	return m
 }
@@ -135,11 +135,11 @@ type Value struct {
 
 // Checker holds the buffers of the checks. The zero value is ready.
 type Checker struct {
-	lowered, scratch, masked []byte
-	hits                     []Hit
+	lowerBuf, scratch, masked []byte
+	hits                      []Hit
 
 	Value
-	low string // Text with ASCII in lower case
+	lower string // Text with ASCII in lower case
 }
 
 var checks = [...]struct {
@@ -147,24 +147,24 @@ var checks = [...]struct {
 	needs Marks // one of these
 	run   func(*Checker) Hit
 }{
-	{JNDI, Brace, (*Checker).jndi},
-	{SQL, Quote | Paren | Space | Separator | Sigil, (*Checker).sql},
-	{XSS, Angle | Paren | Quote | Colon, (*Checker).xss},
-	{Traversal, Slash | Backslash | Colon, (*Checker).traversal},
-	{Command, ^Marks(0), (*Checker).command},
-	{Expression, Brace | Paren | Angle | Sigil | Dot, (*Checker).expression},
-	{Code, ^Marks(0), (*Checker).code},
-	{Deserialization, Control | Brace | Angle | Sigil | Separator, (*Checker).serialized},
-	{XXE, Angle, (*Checker).xxe},
+	{JNDI, Brace, (*Checker).checkJNDI},
+	{SQL, Quote | Paren | Space | Separator | Sigil, (*Checker).checkSQL},
+	{XSS, Angle | Paren | Quote | Colon, (*Checker).checkXSS},
+	{Traversal, Slash | Backslash | Colon, (*Checker).checkTraversal},
+	{Command, ^Marks(0), (*Checker).checkCommand},
+	{Expression, Brace | Paren | Angle | Sigil | Dot, (*Checker).checkExpression},
+	{Code, ^Marks(0), (*Checker).checkCode},
+	{Deserialization, Control | Brace | Angle | Sigil | Separator, (*Checker).checkDeserialization},
+	{XXE, Angle, (*Checker).checkXXE},
 }
 
 // Check returns at most one hit for each class in want. The result is valid until the next call.
 func (c *Checker) Check(v Value, want Set) []Hit {
 	c.hits = c.hits[:0]
-	if v.Marks&^(Dot|High|Other|Equals|Plus|Percent) == 0 && !takesCommand(v.Name) && (v.Marks&(Dot|Other) == 0 || !hasAny(v.Text, "lass", "proto")) {
+	if v.Marks&^(Dot|High|Other|Equals|Plus|Percent) == 0 && !isCommandParam(v.Name) && (v.Marks&(Dot|Other) == 0 || !containsAny(v.Text, "lass", "proto")) {
 		return nil
 	}
-	c.begin(v)
+	c.reset(v)
 	for i := range checks {
 		k := &checks[i]
 		if !want.Has(k.class) || v.Marks&k.needs == 0 && k.class != Command {
@@ -174,9 +174,9 @@ func (c *Checker) Check(v Value, want Set) []Hit {
 		if !h.found() {
 			continue
 		}
-		if h.Class = k.class; c.discussed(h) {
+		if h.Class = k.class; c.isQuotedInProse(h) {
 			if h.Doubtful = true; h.Class == XSS {
-				if h = c.xssInText(h); !h.found() {
+				if h = c.checkXSSInProse(h); !h.found() {
 					continue
 				}
 			}
@@ -186,26 +186,26 @@ func (c *Checker) Check(v Value, want Set) []Hit {
 	return c.hits
 }
 
-func (c *Checker) begin(v Value) {
-	c.lowered = append(c.lowered[:0], v.Text...)
-	for i, b := range c.lowered {
+func (c *Checker) reset(v Value) {
+	c.lowerBuf = append(c.lowerBuf[:0], v.Text...)
+	for i, b := range c.lowerBuf {
 		if b-'A' < 26 {
-			c.lowered[i] = b | 0x20
+			c.lowerBuf[i] = b | 0x20
 		}
 	}
-	c.Value, c.low = v, view(c.lowered)
+	c.Value, c.lower = v, unsafeString(c.lowerBuf)
 }
 
-// view reads b as a string for as long as b is not changed.
-func view(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
+// unsafeString reads b as a string for as long as b is not changed.
+func unsafeString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
-func letter(c byte) bool   { return c|0x20 >= 'a' && c|0x20 <= 'z' }
-func digit(c byte) bool    { return c-'0' < 10 }
-func wordByte(c byte) bool { return letter(c) || digit(c) || c == '_' }
-func blank(c byte) bool    { return c <= ' ' }
+func isLetter(c byte) bool   { return c|0x20 >= 'a' && c|0x20 <= 'z' }
+func isDigit(c byte) bool    { return c-'0' < 10 }
+func isWordByte(c byte) bool { return isLetter(c) || isDigit(c) || c == '_' }
+func isBlank(c byte) bool    { return c <= ' ' }
 
-// at returns s[i], or 0 outside s.
-func at(s string, i int) byte {
+// byteAt returns s[i], or 0 outside s.
+func byteAt(s string, i int) byte {
 	if i < 0 || i >= len(s) {
 		return 0
 	}
@@ -214,15 +214,15 @@ func at(s string, i int) byte {
 
 func oneOf(c byte, set string) bool { return strings.IndexByte(set, c) >= 0 }
 
-// skip returns the position of the first byte from i on that is not of the kind.
-func skip(s string, i int, kind func(byte) bool) int {
-	for i < len(s) && kind(s[i]) {
+// skipWhile returns the position of the first byte from i on that is not of the kind.
+func skipWhile(s string, i int, match func(byte) bool) int {
+	for i < len(s) && match(s[i]) {
 		i++
 	}
 	return i
 }
 
-func allOf(s string, kind func(byte) bool) bool { return s != "" && skip(s, 0, kind) == len(s) }
+func allOf(s string, match func(byte) bool) bool { return s != "" && skipWhile(s, 0, match) == len(s) }
 
 // window returns at most n bytes of s from i on.
 func window(s string, i, n int) string { return s[min(i, len(s)):min(i+n, len(s))] }
@@ -237,9 +237,9 @@ func indexAny(s string, needles []string) int {
 	return -1
 }
 
-func hasAny(s string, needles ...string) bool { return indexAny(s, needles) >= 0 }
+func containsAny(s string, needles ...string) bool { return indexAny(s, needles) >= 0 }
 
-func startsAny(s string, prefixes ...string) bool {
+func hasAnyPrefix(s string, prefixes ...string) bool {
 	for _, p := range prefixes {
 		if strings.HasPrefix(s, p) {
 			return true
@@ -248,7 +248,7 @@ func startsAny(s string, prefixes ...string) bool {
 	return false
 }
 
-func words(list string) map[string]bool {
+func wordSet(list string) map[string]bool {
 	set := map[string]bool{}
 	for w := range strings.FieldsSeq(list) {
 		set[w] = true
@@ -256,14 +256,14 @@ func words(list string) map[string]bool {
 	return set
 }
 
-// named tells whether a parameter's name is in a set of names in lower case.
-func named(name string, set map[string]bool) bool {
+// isNameIn tells whether a parameter's name is in a set of names in lower case.
+func isNameIn(name string, set map[string]bool) bool {
 	var low [16]byte
 	if len(name) > len(low) {
 		return false
 	}
 	for i := range len(name) {
-		if low[i] = name[i]; letter(name[i]) {
+		if low[i] = name[i]; isLetter(name[i]) {
 			low[i] |= 0x20
 		}
 	}

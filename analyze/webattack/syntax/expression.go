@@ -6,19 +6,19 @@ import (
 )
 
 var (
-	formArithmetic = Form{"arithmetic in a template expression", "模板表达式中的算术探测"}
-	formReach      = Form{"a template expression that reaches into the runtime", "访问运行环境的模板表达式"}
-	formJava       = Form{"an OGNL, SpEL or EL expression that calls Java", "调用 Java 类的 OGNL、SpEL 或 EL 表达式"}
-	formLoader     = Form{"a property path to the class loader", "指向类加载器的属性路径"}
+	formArithmetic    = Form{"arithmetic in a template expression", "模板表达式中的算术探测"}
+	formRuntimeAccess = Form{"a template expression that reaches into the runtime", "访问运行环境的模板表达式"}
+	formJava          = Form{"an OGNL, SpEL or EL expression that calls Java", "调用 Java 类的 OGNL、SpEL 或 EL 表达式"}
+	formClassLoader   = Form{"a property path to the class loader", "指向类加载器的属性路径"}
 )
 
-var delimiters = [...]struct{ open, close string }{
+var templateDelimiters = [...]struct{ open, close string }{
 	{"${", "}"}, {"#{", "}"}, {"%{", "}"}, {"*{", "}"}, {"{{", "}}"}, {"{%", "%}"}, {"<%", "%>"}, {"<#", ">"}, {"[#", "]"}, {"#set", "\n"}, {"@(", ")"}, {"{", "}"},
 }
 
 var (
-	// reaches lead from a template's variables to classes, modules or processes. They count inside the delimiters of a template.
-	reaches = []string{
+	// runtimeAccessMarkers lead from a template's variables to classes, modules or processes. They count inside the delimiters of a template.
+	runtimeAccessMarkers = []string{
 		"__class__", "__globals__", "__mro__", "__subclasses__", "__builtins__", "__import__", "__init__", "__base", `\x5f\x5f`, "|attr(", "config.items(", "lipsum.",
 		"getclass(", ".class.", "forname(", "classloader", "getruntime", "processbuilder", "scriptengine", "java.lang.", "java.io.", "java.util.scanner", "t(java",
 		"?new(", "freemarker.template", "?api", "constructor.constructor", "constructor(", "mainmodule", "child_process", "process.env", "_self.env",
@@ -34,16 +34,16 @@ var (
 	loaderPaths = []string{"class.module.classloader", "class.classloader", "class['classloader']", `class["classloader"]`}
 )
 
-func (c *Checker) expression() Hit {
-	s := c.low
+func (c *Checker) checkExpression() Hit {
+	s := c.lower
 	if i := strings.Index(s, "classloader"); i > 0 {
 		if i = indexAny(s, loaderPaths); i >= 0 && !strings.Contains(s[:i], " ") {
-			return Hit{Form: formLoader, At: i}
+			return Hit{Form: formClassLoader, At: i}
 		}
 	}
-	if c.Marks&(Paren|Sigil) != 0 && hasAny(s, "java", "#", "getruntime", "forname", "processbuilder", "@o", "getengine", "context(", "mvel") {
-		if i := c.indexPacked(javaCalls); i >= 0 && c.Marks&(Paren|Equals) != 0 && !strings.Contains(s, ".java:") {
-			return Hit{Form: formJava, At: i, Doubtful: i == 0 && named(c.Name, freeText) && !strings.ContainsAny(s, `'"`)}
+	if c.Marks&(Paren|Sigil) != 0 && containsAny(s, "java", "#", "getruntime", "forname", "processbuilder", "@o", "getengine", "context(", "mvel") {
+		if i := c.indexIgnoringSpace(javaCalls); i >= 0 && c.Marks&(Paren|Equals) != 0 && !strings.Contains(s, ".java:") {
+			return Hit{Form: formJava, At: i, Doubtful: i == 0 && isNameIn(c.Name, freeTextParams) && !strings.ContainsAny(s, `'"`)}
 		}
 	}
 	if c.Marks&(Brace|Angle|Sigil) == 0 {
@@ -54,32 +54,32 @@ func (c *Checker) expression() Hit {
 
 // findTemplateExpression looks between the delimiters of template languages for arithmetic, or for access to the runtime.
 func (c *Checker) findTemplateExpression() Hit {
-	s := c.low
+	s := c.lower
 	read := 0 // what an earlier expression covered is not searched again
 	for i := 0; i < len(s); i++ {
 		if !oneOf(s[i], "$#%*{<[@") {
 			continue
 		}
-		for _, d := range delimiters {
+		for _, d := range templateDelimiters {
 			if !strings.HasPrefix(s[i:], d.open) {
 				continue
 			}
 			body, _, closed := strings.Cut(window(s, i+len(d.open), 40), d.close)
-			if result, is := arithmetic(body); is && (closed || d.open == "#set") && (len(d.open) > 1 || (i == 0 || s[i-1] == '+') && strings.Contains(body, "*")) {
+			if result, is := evalArithmetic(body); is && (closed || d.open == "#set") && (len(d.open) > 1 || (i == 0 || s[i-1] == '+') && strings.Contains(body, "*")) {
 				return Hit{Form: formArithmetic, At: i, Expect: result}
 			}
 			if d.open == "{{" && closed && i == 0 && len(s) == len(body)+4 && (strings.TrimSpace(body) == "config" || strings.TrimSpace(body) == "self") {
-				return Hit{Form: formReach, Doubtful: named(c.Name, freeText)}
+				return Hit{Form: formRuntimeAccess, Doubtful: isNameIn(c.Name, freeTextParams)}
 			}
-			if i < read || d.open == "{" && !startsAny(body, "if ", "if(", "if:", "php", "system(", "$smarty", "pboot:", "literal") {
+			if i < read || d.open == "{" && !hasAnyPrefix(body, "if ", "if(", "if:", "php", "system(", "$smarty", "pboot:", "literal") {
 				break
 			}
 			whole := window(s, i, 2048)
 			if d.open != "{" && d.open != "<#" {
 				whole, _, _ = strings.Cut(whole, d.close)
 			}
-			if read = i + len(whole); indexAny(whole, reaches) >= 0 || d.open == "<%" && strings.Count(whole, "`") == 2 {
-				return Hit{Form: formReach, At: i, Expect: digestOf(c.Text, s)}
+			if read = i + len(whole); indexAny(whole, runtimeAccessMarkers) >= 0 || d.open == "<%" && strings.Count(whole, "`") == 2 {
+				return Hit{Form: formRuntimeAccess, At: i, Expect: expectedMD5(c.Text, s)}
 			}
 			break
 		}
@@ -87,18 +87,18 @@ func (c *Checker) findTemplateExpression() Hit {
 	return Hit{}
 }
 
-// indexPacked searches the value without its white space, and returns the position in the value itself.
-func (c *Checker) indexPacked(needles []string) int {
+// indexIgnoringSpace searches the value without its white space, and returns the position in the value itself.
+func (c *Checker) indexIgnoringSpace(needles []string) int {
 	packed := c.scratch[:0]
-	for i := range len(c.low) {
-		if !blank(c.low[i]) {
-			packed = append(packed, c.low[i])
+	for i := range len(c.lower) {
+		if !isBlank(c.lower[i]) {
+			packed = append(packed, c.lower[i])
 		}
 	}
 	c.scratch = packed
-	n := indexAny(view(packed), needles)
+	n := indexAny(unsafeString(packed), needles)
 	for i := 0; n >= 0; i++ {
-		if !blank(c.low[i]) {
+		if !isBlank(c.lower[i]) {
 			if n--; n < 0 {
 				return i
 			}
@@ -107,8 +107,8 @@ func (c *Checker) indexPacked(needles []string) int {
 	return -1
 }
 
-// arithmetic reads "7*7" or "1000+337". Nobody writes that into a template but to see whether it is evaluated.
-func arithmetic(body string) (result string, is bool) {
+// evalArithmetic reads "7*7" or "1000+337". Nobody writes that into a template but to see whether it is evaluated.
+func evalArithmetic(body string) (result string, is bool) {
 	if _, assigned, has := strings.Cut(body, "="); has {
 		body = assigned
 	}
@@ -121,7 +121,7 @@ func arithmetic(body string) (result string, is bool) {
 		return "", false
 	}
 	left, right := strings.Trim(body[:i], ` '"`), strings.Trim(body[i+1:], ` '"`)
-	if !allOf(left, digit) || !allOf(right, digit) || len(left) > 9 || len(right) > 9 || body[i] == '-' && len(left) < 5 {
+	if !allOf(left, isDigit) || !allOf(right, isDigit) || len(left) > 9 || len(right) > 9 || body[i] == '-' && len(left) < 5 {
 		return "", false
 	}
 	a, _ := strconv.ParseInt(left, 10, 64) // nine digits fit

@@ -9,9 +9,9 @@ var (
 
 const lookupDepthMax = 32
 
-// jndi resolves lookups from the inside out, as Log4j does, and so sees through ${${lower:j}ndi:…} and ${${::-j}ndi:…}.
-func (c *Checker) jndi() Hit {
-	s := c.low
+// checkJNDI resolves lookups from the inside out, as Log4j does, and so sees through ${${lower:j}ndi:…} and ${${::-j}ndi:…}.
+func (c *Checker) checkJNDI() Hit {
+	s := c.lower
 	first := strings.Index(s, "${")
 	if first < 0 {
 		return Hit{}
@@ -21,7 +21,7 @@ func (c *Checker) jndi() Hit {
 	defer func() { c.scratch = out }()
 	for i := first; i < len(s); i++ {
 		switch {
-		case s[i] == '$' && at(s, i+1) == '{', s[i] == '{' && s[i-1] == '}' && at(view(out), len(out)-1) == '$':
+		case s[i] == '$' && byteAt(s, i+1) == '{', s[i] == '{' && s[i-1] == '}' && byteAt(unsafeString(out), len(out)-1) == '$':
 			if depth == len(open) { // the outermost is given up
 				depth = copy(open[:], open[1:])
 			}
@@ -32,13 +32,13 @@ func (c *Checker) jndi() Hit {
 		case depth == 0:
 		case s[i] == '}':
 			depth--
-			lookup := view(out[open[depth].out:])
+			lookup := unsafeString(out[open[depth].out:])
 			if lookup == "java:version" || lookup == "java:os" || lookup == "java:runtime" || lookup == "java:vm" {
 				if depth == 0 {
 					return Hit{Form: formLookup, At: open[0].at}
 				}
 			}
-			out = append(out[:open[depth].out], resolve(lookup)...)
+			out = append(out[:open[depth].out], resolveLookup(lookup)...)
 		case strings.HasPrefix(s[i:], "ı"): // its upper case is I
 			out = append(out, 'i')
 			i++
@@ -47,8 +47,8 @@ func (c *Checker) jndi() Hit {
 		}
 		// Seen before the closing brace, which a log may have cut off.
 		if depth > 0 {
-			if lookup := window(view(out), open[depth-1].out, 16); strings.HasPrefix(lookup, "jndi:") && strings.Contains(lookup[5:], ":") ||
-				startsAny(lookup, ":ldap:/", ":ldaps:/", ":rmi:/", ":dns:/") { // the name came from a lookup that only the server can resolve
+			if lookup := window(unsafeString(out), open[depth-1].out, 16); strings.HasPrefix(lookup, "jndi:") && strings.Contains(lookup[5:], ":") ||
+				hasAnyPrefix(lookup, ":ldap:/", ":ldaps:/", ":rmi:/", ":dns:/") { // the name came from a lookup that only the server can resolve
 				return Hit{Form: formJNDI, At: open[0].at}
 			}
 		}
@@ -56,8 +56,8 @@ func (c *Checker) jndi() Hit {
 	return Hit{}
 }
 
-// resolve returns what a lookup stands for, where that does not depend on the server.
-func resolve(lookup string) string {
+// resolveLookup returns what a lookup stands for, where that does not depend on the server.
+func resolveLookup(lookup string) string {
 	if _, fallback, has := strings.Cut(lookup, ":-"); has {
 		return window(fallback, 0, 64)
 	}

@@ -3,10 +3,10 @@ package syntax
 import "strings"
 
 var (
-	formClimb   = Form{"steps up that leave the directory", "跳出所在目录的路径"}
-	formSystem  = Form{"the path of a system or configuration file", "系统文件或配置文件的路径"}
-	formWrapper = Form{"a URL scheme that reads or runs local content", "可读取或执行本地内容的伪协议"}
-	formRemote  = Form{"a remote file to be included", "远程文件包含"}
+	formTraversal     = Form{"steps up that leave the directory", "跳出所在目录的路径"}
+	formSystemFile    = Form{"the path of a system or configuration file", "系统文件或配置文件的路径"}
+	formWrapper       = Form{"a URL scheme that reads or runs local content", "可读取或执行本地内容的伪协议"}
+	formRemoteInclude = Form{"a remote file to be included", "远程文件包含"}
 )
 
 var (
@@ -18,60 +18,60 @@ var (
 		".ssh/authorized_keys", ".bash_history", ".aws/credentials", ".kube/config", "secrets/kubernetes.io", ".htpasswd", ".git/config", ".git/head", ".git/index", ".svn/entries", ".svn/wc.db",
 	}
 	// privateFiles count one directory up.
-	privateFiles = []string{"web-inf", "meta-inf", "config", "conf/", ".conf", ".env", ".git", ".properties", ".ini", ".yml", ".log", ".sql", ".bak", ".htaccess", "database", "etc/"}
-	pageTypes    = words("jpg jpeg png gif svg webp ico bmp css js map woff woff2 ttf html htm shtml mp4 mp3 pdf doc docx xls xlsx vue ts md")
-	wrappers     = []string{"php://", "expect://", "phar://", "zip://", "glob://", "compress.zlib://", "compress.bzip2://", "data://text/", "netdoc:/", "jar:file:", "jar:http", "gopher://", "dict://", "ssh2.", "rar://", "zlib://", "ogg://"}
-	pageNames    = words("page include inc template tpl module lang view")
-	includeNames = words("file page include inc path template tpl module lang dir root doc document folder load require conf abspath basepath")
+	privateFiles      = []string{"web-inf", "meta-inf", "config", "conf/", ".conf", ".env", ".git", ".properties", ".ini", ".yml", ".log", ".sql", ".bak", ".htaccess", "database", "etc/"}
+	pageTypes         = wordSet("jpg jpeg png gif svg webp ico bmp css js map woff woff2 ttf html htm shtml mp4 mp3 pdf doc docx xls xlsx vue ts md")
+	wrapperSchemes    = []string{"php://", "expect://", "phar://", "zip://", "glob://", "compress.zlib://", "compress.bzip2://", "data://text/", "netdoc:/", "jar:file:", "jar:http", "gopher://", "dict://", "ssh2.", "rar://", "zlib://", "ogg://"}
+	pageParamNames    = wordSet("page include inc template tpl module lang view")
+	includeParamNames = wordSet("file page include inc path template tpl module lang dir root doc document folder load require conf abspath basepath")
 )
 
-func slash(c byte) bool { return c == '/' || c == '\\' }
+func isSlash(c byte) bool { return c == '/' || c == '\\' }
 
-func (c *Checker) traversal() Hit {
-	s := strings.TrimSpace(c.low)
+func (c *Checker) checkTraversal() Hit {
+	s := strings.TrimSpace(c.lower)
 	if s == "" || len(s) > 8192 {
 		return Hit{}
 	}
-	lead, typed := strings.Index(c.low, s[:1]), named(c.Name, freeText)
+	lead, isFreeText := strings.Index(c.lower, s[:1]), isNameIn(c.Name, freeTextParams)
 	if c.Marks&Colon != 0 && c.Place != Path {
-		if startsAny(s, wrappers...) || strings.HasPrefix(s, "data:text/plain") && hasAny(s, "<?", "base64,pd9") {
-			return Hit{Form: formWrapper, At: lead, Doubtful: typed && !hasAny(s, "resource=", ",")}
+		if hasAnyPrefix(s, wrapperSchemes...) || strings.HasPrefix(s, "data:text/plain") && containsAny(s, "<?", "base64,pd9") {
+			return Hit{Form: formWrapper, At: lead, Doubtful: isFreeText && !containsAny(s, "resource=", ",")}
 		}
-		if c.remote(s) {
-			return Hit{Form: formRemote, At: lead}
+		if c.isRemoteInclude(s) {
+			return Hit{Form: formRemoteInclude, At: lead}
 		}
 	}
-	if c.Marks&(Slash|Backslash) == 0 || c.Marks&Dot == 0 && !hasAny(s, "etc", "proc", "system32", "windows") {
+	if c.Marks&(Slash|Backslash) == 0 || c.Marks&Dot == 0 && !containsAny(s, "etc", "proc", "system32", "windows") {
 		return Hit{}
 	}
-	if !strings.Contains(s, "..") && (c.Place == Header || strings.HasPrefix(s, "http") || c.Place == Path && !hasAny(s, "etc/", "web-inf", "proc/", ".ini", "/.")) {
+	if !strings.Contains(s, "..") && (c.Place == Header || strings.HasPrefix(s, "http") || c.Place == Path && !containsAny(s, "etc/", "web-inf", "proc/", ".ini", "/.")) {
 		return Hit{}
 	}
-	clean, above, first, odd := c.walk(s)
-	if first >= 0 && strings.ContainsAny(s[:first], "\n<{") || first > 0 && strings.Count(s[:first], " ") > 1 {
+	clean, levelsUp, firstUp, obfuscated := c.walkPath(s)
+	if firstUp >= 0 && strings.ContainsAny(s[:firstUp], "\n<{") || firstUp > 0 && strings.Count(s[:firstUp], " ") > 1 {
 		return Hit{} // a link in a text
 	}
 	system := indexAny(clean, systemFiles)
 	if system > 0 && clean[system-1] != '/' {
 		system = -1
 	}
-	if first < 0 {
-		if h := c.misplaced(s); h.found() {
+	if firstUp < 0 {
+		if h := c.checkDirectPath(s); h.found() {
 			return h
 		}
 	}
-	if first < 0 {
-		absolute := slash(s[0]) || at(s, 1) == ':' || strings.HasPrefix(s, "file:") || s[0] == '~' || s[0] == '.' || strings.HasPrefix(s, "web-inf")
+	if firstUp < 0 {
+		absolute := isSlash(s[0]) || byteAt(s, 1) == ':' || strings.HasPrefix(s, "file:") || s[0] == '~' || s[0] == '.' || strings.HasPrefix(s, "web-inf")
 		if system >= 0 && absolute && !strings.Contains(clean[:system], " ") && (c.Place != Path || system == 0 || oneOf(clean[system], ".w") || clean[0] == '@') {
-			return Hit{Form: formSystem, At: lead, Doubtful: typed}
+			return Hit{Form: formSystemFile, At: lead, Doubtful: isFreeText}
 		}
 		return Hit{}
 	}
 	page := pageTypes[clean[strings.LastIndexByte(clean, '.')+1:]] && c.Marks&Control == 0
-	h := Hit{Form: formClimb, At: lead + first}
+	h := Hit{Form: formTraversal, At: lead + firstUp}
 	switch {
-	case system >= 0, odd, !page && hasAny(s, "../../../", `..\..\..\`), above >= 4, above >= 2 && !page, above >= 3 && c.Place != Body:
-	case above >= 1 && !page && (c.Place == Path || indexAny(clean, privateFiles) >= 0):
+	case system >= 0, obfuscated, !page && containsAny(s, "../../../", `..\..\..\`), levelsUp >= 4, levelsUp >= 2 && !page, levelsUp >= 3 && c.Place != Body:
+	case levelsUp >= 1 && !page && (c.Place == Path || indexAny(clean, privateFiles) >= 0):
 	case c.Place == Path && (c.Marks&Backslash != 0 || !page && strings.Contains(s, "/../../") || !page && indexAny(clean, privateFiles) >= 0):
 	default:
 		return Hit{}
@@ -79,33 +79,33 @@ func (c *Checker) traversal() Hit {
 	return h
 }
 
-// misplaced judges a path without a step up by where in the request it stands.
-func (c *Checker) misplaced(s string) Hit {
+// checkDirectPath judges a path without a step up by where in the request it stands.
+func (c *Checker) checkDirectPath(s string) Hit {
 	switch {
 	case c.Place == Path && strings.HasSuffix(s, "/.env"):
-		return Hit{Form: formSystem}
+		return Hit{Form: formSystemFile}
 	case c.Place == Path:
-		if i := strings.Index(s, "../"); i > 1 && letter(s[i-1]) && allOf(s[1:i], wordByte) { // nginx's alias without a closing slash
-			return Hit{Form: formClimb, At: i}
+		if i := strings.Index(s, "../"); i > 1 && isLetter(s[i-1]) && allOf(s[1:i], isWordByte) { // nginx's alias without a closing slash
+			return Hit{Form: formTraversal, At: i}
 		}
-	case c.Place == Query && startsAny(s, "/etc/", "/proc/", "/root/.") && c.Marks&Dot != 0 && !hasAny(c.Name, "ath", "dir", "Dir"): // file managers say path
-		return Hit{Form: formSystem, Doubtful: named(c.Name, freeText)}
-	case !named(c.Name, pageNames):
-	case startsAny(s, "/etc/", "/proc/", "/var/log/", "/root/", `c:\windows\`, "c:/windows/"):
-		return Hit{Form: formSystem}
+	case c.Place == Query && hasAnyPrefix(s, "/etc/", "/proc/", "/root/.") && c.Marks&Dot != 0 && !containsAny(c.Name, "ath", "dir", "Dir"): // file managers say path
+		return Hit{Form: formSystemFile, Doubtful: isNameIn(c.Name, freeTextParams)}
+	case !isNameIn(c.Name, pageParamNames):
+	case hasAnyPrefix(s, "/etc/", "/proc/", "/var/log/", "/root/", `c:\windows\`, "c:/windows/"):
+		return Hit{Form: formSystemFile}
 	case strings.HasPrefix(s, `\\`) && scriptTypes[s[strings.LastIndexByte(s, '.')+1:]]:
-		return Hit{Form: formRemote}
+		return Hit{Form: formRemoteInclude}
 	}
 	return Hit{}
 }
 
-// walk follows a path. It returns what is left of it, how far above its start it gets, where its first step up stands (-1: none), and whether a step up is
+// walkPath follows a path. It returns what is left of it, how far above its start it gets, where its first step up stands (-1: none), and whether a step up is
 // spelled to get past a filter.
-func (c *Checker) walk(s string) (clean string, above, first int, odd bool) {
+func (c *Checker) walkPath(s string) (clean string, levelsUp, firstUp int, obfuscated bool) {
 	out, depth := c.scratch[:0], 0
-	first = -1
+	firstUp = -1
 	for i := 0; i < len(s); i++ {
-		end := skip(s, i, func(c byte) bool { return !slash(c) })
+		end := skipWhile(s, i, func(c byte) bool { return !isSlash(c) })
 		name := s[i:end]
 		if equals := strings.LastIndexByte(name, '='); equals >= 0 && strings.HasSuffix(name, "..") {
 			name, depth = name[equals+1:], 0
@@ -114,14 +114,14 @@ func (c *Checker) walk(s string) (clean string, above, first int, odd bool) {
 		switch dots := strings.Trim(bare, ".\x00") == ""; {
 		case name == "" || name == ".":
 		case dots && len(bare) >= 2 && len(bare) <= 5 && (end < len(s) || name == ".."):
-			if first < 0 {
-				first = i
+			if firstUp < 0 {
+				firstUp = i
 			}
-			odd = odd || parameter || len(bare) > 2 && (strings.HasPrefix(s[end:], "/./") || slash(at(s, end+1)) || strings.Contains(bare, "\x00"))
+			obfuscated = obfuscated || parameter || len(bare) > 2 && (strings.HasPrefix(s[end:], "/./") || isSlash(byteAt(s, end+1)) || strings.Contains(bare, "\x00"))
 			if len(bare) != 3 { // three dots stand for what is left out
 				depth--
 			}
-			above = max(above, -depth)
+			levelsUp = max(levelsUp, -depth)
 		default:
 			depth++
 			out = append(append(out, name...), '/')
@@ -129,12 +129,12 @@ func (c *Checker) walk(s string) (clean string, above, first int, odd bool) {
 		i = end
 	}
 	c.scratch = out
-	return strings.TrimSuffix(view(out), "/"), above, first, odd
+	return strings.TrimSuffix(unsafeString(out), "/"), levelsUp, firstUp, obfuscated
 }
 
-// remote tells whether a value is a URL for include(): it names text or script, and cuts off what the application would append.
-func (c *Checker) remote(s string) bool {
-	if c.Place != Query && c.Place != Body || !startsAny(s, "http://", "https://", "ftp://") {
+// isRemoteInclude tells whether a value is a URL for include(): it names text or script, and cuts off what the application would append.
+func (c *Checker) isRemoteInclude(s string) bool {
+	if c.Place != Query && c.Place != Body || !hasAnyPrefix(s, "http://", "https://", "ftp://") {
 		return false
 	}
 	file := strings.TrimRight(s, "?\x00#")
@@ -146,5 +146,5 @@ func (c *Checker) remote(s string) bool {
 	case len(file) < len(s) && (kind == "txt" || kind == "inc" || s[len(s)-1] == 0 || strings.Contains(c.Name, "path")):
 		return true
 	}
-	return named(c.Name, includeNames) && (len(file) < len(s) && s[len(s)-1] == '?' || digit(at(host, 2)) && (kind == "txt" || kind == "php" || kind == "inc"))
+	return isNameIn(c.Name, includeParamNames) && (len(file) < len(s) && s[len(s)-1] == '?' || isDigit(byteAt(host, 2)) && (kind == "txt" || kind == "php" || kind == "inc"))
 }

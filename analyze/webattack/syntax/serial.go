@@ -10,7 +10,7 @@ var (
 	formNETObject  = Form{"a serialized .NET object with a class that exploits use", "含利用链类的 .NET 序列化对象"}
 	formPHPObject  = Form{"a serialized PHP object", "PHP 序列化对象"}
 	formXMLObject  = Form{"XML that builds objects which run code", "可构造代码执行对象的 XML"}
-	formScripted   = Form{"serialized data that calls a function when it is read", "读取时即调用函数的序列化数据"}
+	formCallOnLoad = Form{"serialized data that calls a function when it is read", "读取时即调用函数的序列化数据"}
 	formAutoType   = Form{"a JSON type hint that names a class which exploits use", "指向利用链类的 JSON 类型标记（autoType）"}
 )
 
@@ -36,7 +36,7 @@ var (
 		"java.beans.xmldecoder", "java.lang.processbuilder", "java.lang.runtime", "java.beans.eventhandler", "jdk.nashorn", "templatesimpl", "jdbcrowsetimpl", "imageio$containsfilter",
 		"unitofworkchangeset", "xmlapplicationcontext", "objectdataprovider", "system.diagnostics.process", "java.io.printwriter", "sun.rmi.", "javax.naming.ldap",
 	}
-	scripted = []string{
+	callOnLoadMarkers = []string{
 		"!!python/object/apply", "!!python/object/new", "!!javax.script", "!!com.sun.", "!!java.net.url", "!!org.springframework", "!ruby/object:gem::", "_$$nd_func$$_",
 		"cos\nsystem\n", "cposix\nsystem\n", "cnt\nsystem\n", "cos\npopen\n", "csubprocess\n", "c__builtin__\neval\n", "cbuiltins\neval\n", "cbuiltins\nexec\n", "c__builtin__\nexec\n",
 	}
@@ -49,7 +49,7 @@ const (
 
 // IsObject tells whether bytes begin like a serialized object of Java, Hessian, .NET or Python.
 func IsObject(b string) bool {
-	return startsAny(b, javaMagic, netMagic, "\xff\x01", "\x80\x02", "\x80\x03", "\x80\x04", "\x80\x05", "c\x02\x00", "c\x01\x00", "H\x02\x00")
+	return hasAnyPrefix(b, javaMagic, netMagic, "\xff\x01", "\x80\x02", "\x80\x03", "\x80\x04", "\x80\x05", "c\x02\x00", "c\x01\x00", "H\x02\x00")
 }
 
 // Binary judges bytes that are no text.
@@ -57,22 +57,22 @@ func (c *Checker) Binary(b string) (h Hit, found bool) {
 	if !IsObject(b) && !strings.Contains(b, javaMagic) {
 		return Hit{}, false
 	}
-	c.begin(Value{Text: b})
-	h = c.object()
+	c.reset(Value{Text: b})
+	h = c.checkBinaryObject()
 	h.Class = Deserialization
 	return h, h.found()
 }
 
-func (c *Checker) object() Hit {
-	s := c.low
+func (c *Checker) checkBinaryObject() Hit {
+	s := c.lower
 	switch {
 	case strings.Contains(s, netMagic) || strings.HasPrefix(s, "\xff\x01"):
 		if i := indexAny(s, netGadgets); i >= 0 {
 			return Hit{Form: formNETObject, At: i}
 		}
-	case at(s, 0) == 0x80:
-		if i := indexAny(s, []string{"system", "popen", "subprocess", "eval", "exec"}); i >= 0 && i < 64 && hasAny(s[:i+4], "posix", "os", "nt", "builtin", "subp") {
-			return Hit{Form: formScripted, At: i}
+	case byteAt(s, 0) == 0x80:
+		if i := indexAny(s, []string{"system", "popen", "subprocess", "eval", "exec"}); i >= 0 && i < 64 && containsAny(s[:i+4], "posix", "os", "nt", "builtin", "subp") {
+			return Hit{Form: formCallOnLoad, At: i}
 		}
 	case strings.Contains(s, javaMagic) || IsObject(c.Text):
 		if i := indexAny(s, gadgets); i >= 0 {
@@ -86,42 +86,42 @@ func (c *Checker) object() Hit {
 	return Hit{}
 }
 
-func (c *Checker) serialized() Hit {
-	s := c.low
+func (c *Checker) checkDeserialization() Hit {
+	s := c.lower
 	if c.Marks&Control != 0 {
-		if h := c.object(); h.found() {
+		if h := c.checkBinaryObject(); h.found() {
 			return h
 		}
 	}
 	if c.Marks&Brace != 0 && c.Marks&Colon != 0 {
-		if i := phpObject(s); i >= 0 {
+		if i := indexPHPObject(s); i >= 0 {
 			return Hit{Form: formPHPObject, At: i}
 		}
 	}
-	if c.Marks&Angle != 0 && hasAny(s, "java", "sun.", "jdk.", "system.", "provider", "oracle.", "springframework") {
+	if c.Marks&Angle != 0 && containsAny(s, "java", "sun.", "jdk.", "system.", "provider", "oracle.", "springframework") {
 		if i := indexAny(s, xmlGadgets); i >= 0 && strings.LastIndexByte(s[:i], '<') > strings.LastIndexByte(s[:i], '>') {
 			return Hit{Form: formXMLObject, At: strings.LastIndexByte(s[:i], '<')}
 		}
 	}
-	if hasAny(s, "!!", "!ruby", "_$$") || s[0] == 'c' && strings.Contains(window(s, 0, 16), "\n") {
-		if i := indexAny(s, scripted); i >= 0 {
-			return Hit{Form: formScripted, At: i}
+	if containsAny(s, "!!", "!ruby", "_$$") || s[0] == 'c' && strings.Contains(window(s, 0, 16), "\n") {
+		if i := indexAny(s, callOnLoadMarkers); i >= 0 {
+			return Hit{Form: formCallOnLoad, At: i}
 		}
 	}
 	return Hit{}
 }
 
-// phpObject finds O:4:"Name":1:{ with a length that fits. Plain stdClass has no methods that could run.
-func phpObject(s string) int {
+// indexPHPObject finds O:4:"Name":1:{ with a length that fits. Plain stdClass has no methods that could run.
+func indexPHPObject(s string) int {
 	for i := 0; i+8 < len(s); i++ {
-		if s[i+1] != ':' || s[i] != 'o' && s[i] != 'c' || wordByte(at(s, i-1)) {
+		if s[i+1] != ':' || s[i] != 'o' && s[i] != 'c' || isWordByte(byteAt(s, i-1)) {
 			continue
 		}
 		from := i + 2
 		if s[from] == '+' || s[from] == ' ' {
 			from++
 		}
-		end := skip(s, from, digit)
+		end := skipWhile(s, from, isDigit)
 		if end == from || end-from > 3 || window(s, end, 2) != `:"` {
 			continue
 		}
@@ -138,9 +138,9 @@ func (c *Checker) TypeHint(class string, hinted bool) (h Hit, found bool) {
 	if len(class) > 512 || !strings.Contains(class, ".") || strings.Contains(class, "/") {
 		return Hit{}, false
 	}
-	c.begin(Value{Text: class})
-	s := c.low
+	c.reset(Value{Text: class})
+	s := c.lower
 	found = indexAny(s, gadgets) >= 0 || indexAny(s, netGadgets) >= 0 || hinted && indexAny(s, typeHints) >= 0 ||
-		strings.Count(s, ".") > 1 && hasAny(s, "jndi", "connectionsource", "hikariconfig", "managerlookup")
+		strings.Count(s, ".") > 1 && containsAny(s, "jndi", "connectionsource", "hikariconfig", "managerlookup")
 	return Hit{Class: Deserialization, Form: formAutoType}, found
 }

@@ -4,14 +4,14 @@ import "strings"
 
 // Kinds of SQL tokens. Punctuation is its own kind.
 const (
-	tokenEnd      = 0
-	tokenNumber   = 'n'
-	tokenString   = 's'
-	tokenWord     = 'w'
-	tokenName     = 'q' // in back quotes or brackets
-	tokenVariable = 'v'
-	tokenOperator = 'o'
-	tokenBad      = 'x'
+	tokenEnd        = 0
+	tokenNumber     = 'n'
+	tokenString     = 's'
+	tokenWord       = 'w'
+	tokenQuotedName = 'q' // in back quotes or brackets
+	tokenVariable   = 'v'
+	tokenOperator   = 'o'
+	tokenBad        = 'x'
 )
 
 // sqlLexer reads the union of MySQL, SQL Server, Oracle, PostgreSQL and SQLite, in lower case.
@@ -21,28 +21,28 @@ type sqlLexer struct {
 	kind byte
 	text string
 
-	comment   int  // where the comment that ends the text begins, 0 for none
-	versioned bool // inside or behind MySQL's /*! … */, whose content is run
-	unclosed  bool // the last string runs to the end, where the application closes it
+	trailingComment int  // where the comment that ends the text begins, 0 for none
+	versioned       bool // inside or behind MySQL's /*! … */, whose content is run
+	unclosed        bool // the last string runs to the end, where the application closes it
 }
 
-func (l *sqlLexer) space() {
+func (l *sqlLexer) skipSpace() {
 	for s := l.s; l.pos < len(s); {
 		switch c, rest := s[l.pos], s[l.pos:]; {
-		case blank(c) || c == 0xa0 || c == 0xc2 && at(rest, 1) == 0xa0:
+		case isBlank(c) || c == 0xa0 || c == 0xc2 && byteAt(rest, 1) == 0xa0:
 			l.pos++
 		case c == '/' && strings.HasPrefix(rest, "/*!"):
 			l.pos, l.versioned = l.pos+3, true
-			if end := skip(s, l.pos, digit); end-l.pos >= 5 {
+			if end := skipWhile(s, l.pos, isDigit); end-l.pos >= 5 {
 				l.pos = end
 			}
-		case c == '*' && l.versioned && at(rest, 1) == '/':
+		case c == '*' && l.versioned && byteAt(rest, 1) == '/':
 			l.pos += 2
-		case c == '/' && at(rest, 1) == '*':
+		case c == '/' && byteAt(rest, 1) == '*':
 			l.skipComment(2, "*/")
-		case digit(c) && strings.HasPrefix(rest[1:], ".e") && oneOf(at(rest, 3), "(),."): // MySQL drops this broken number
+		case isDigit(c) && strings.HasPrefix(rest[1:], ".e") && oneOf(byteAt(rest, 3), "(),."): // MySQL drops this broken number
 			l.pos += 3
-		case c == '#', c == '-' && at(rest, 1) == '-':
+		case c == '#', c == '-' && byteAt(rest, 1) == '-':
 			l.skipComment(1, "\n")
 		default:
 			return
@@ -58,15 +58,17 @@ func (l *sqlLexer) skipComment(open int, end string) {
 		l.pos = len(l.s)
 	}
 	if l.pos == len(l.s) {
-		l.comment = begin
+		l.trailingComment = begin
 	}
 }
 
-func sqlWordByte(c byte) bool { return wordByte(c) || c == '$' || c >= 0x80 && c != 0xa0 && c != 0xc2 }
-func hexDigit(c byte) bool    { return digit(c) || c >= 'a' && c <= 'f' }
+func isSQLWordByte(c byte) bool {
+	return isWordByte(c) || c == '$' || c >= 0x80 && c != 0xa0 && c != 0xc2
+}
+func isHexDigit(c byte) bool { return isDigit(c) || c >= 'a' && c <= 'f' }
 
 func (l *sqlLexer) next() {
-	l.space()
+	l.skipSpace()
 	s, i := l.s, l.pos
 	if i >= len(s) {
 		l.kind, l.text = tokenEnd, ""
@@ -76,24 +78,24 @@ func (l *sqlLexer) next() {
 	switch c := s[i]; {
 	case c == '\'' || c == '"':
 		l.kind, end = tokenString, l.stringEnd(i)
-	case digit(c) || c == '.' && digit(at(s, end)) && l.kind != tokenWord:
+	case isDigit(c) || c == '.' && isDigit(byteAt(s, end)) && l.kind != tokenWord:
 		l.kind, end = tokenNumber, numberEnd(s, i)
-	case c == '\\' && at(s, end) == 'n':
+	case c == '\\' && byteAt(s, end) == 'n':
 		l.kind, end = tokenNumber, end+1
-	case c == '$' && at(s, end) == '$':
+	case c == '$' && byteAt(s, end) == '$':
 		l.kind, end = tokenString, len(s)
 		if n := strings.Index(s[i+2:], "$$"); n >= 0 {
 			end = i + n + 4
 		}
-	case sqlWordByte(c):
-		l.kind, end = tokenWord, skip(s, i, sqlWordByte)
+	case isSQLWordByte(c):
+		l.kind, end = tokenWord, skipWhile(s, i, isSQLWordByte)
 	case c == '`' || c == '[':
 		l.kind = tokenBad
 		if n := strings.IndexAny(window(s, end, 64), "`]"); n >= 0 {
-			l.kind, end = tokenName, end+n+1
+			l.kind, end = tokenQuotedName, end+n+1
 		}
 	case c == '@':
-		l.kind, end = tokenVariable, skip(s, end, func(c byte) bool { return wordByte(c) || c == '@' || c == '.' })
+		l.kind, end = tokenVariable, skipWhile(s, end, func(c byte) bool { return isWordByte(c) || c == '@' || c == '.' })
 	case oneOf(c, "(),;.{}"):
 		l.kind = c
 	case oneOf(c, "=<>!|&+-*/%^~:"):
@@ -114,7 +116,7 @@ func (l *sqlLexer) stringEnd(i int) int {
 	s, quote := l.s, l.s[i]
 	for i++; i < len(s); i++ {
 		if s[i] == quote {
-			if at(s, i+1) != quote {
+			if byteAt(s, i+1) != quote {
 				return i + 1
 			}
 			i++
@@ -127,20 +129,20 @@ func (l *sqlLexer) stringEnd(i int) int {
 }
 
 func numberEnd(s string, i int) int {
-	if s[i] == '0' && oneOf(at(s, i+1), "xb") && hexDigit(at(s, i+2)) {
-		return skip(s, i+2, hexDigit)
+	if s[i] == '0' && oneOf(byteAt(s, i+1), "xb") && isHexDigit(byteAt(s, i+2)) {
+		return skipWhile(s, i+2, isHexDigit)
 	}
-	if i = skip(s, i, digit); at(s, i) == '.' {
-		i = skip(s, i+1, digit)
+	if i = skipWhile(s, i, isDigit); byteAt(s, i) == '.' {
+		i = skipWhile(s, i+1, isDigit)
 	}
-	if at(s, i) == 'e' && digit(at(s, i+1)) {
-		i = skip(s, i+1, digit)
+	if byteAt(s, i) == 'e' && isDigit(byteAt(s, i+1)) {
+		i = skipWhile(s, i+1, isDigit)
 	}
 	return i
 }
 
-// take passes over the current token if it is one of these.
-func (l *sqlLexer) take(texts ...string) bool {
+// accept passes over the current token if it is one of these.
+func (l *sqlLexer) accept(texts ...string) bool {
 	for _, t := range texts {
 		if l.text == t {
 			l.next()

@@ -11,52 +11,52 @@ var (
 )
 
 var (
-	scriptTypes  = words("php php3 php4 php5 php7 php8 pht phtml phar jsp jspx jspf jsw jsv asp aspx ashx asmx asa asax ascx cshtml cfm cfml")
-	taggedTypes  = words("cer cdx shtml inc") // scripts for some servers, and other things too
-	pictureTypes = words("jpg jpeg png gif bmp ico webp")
-	articleTypes = words("txt md rst html htm log json xml csv wiki diff patch eml")
+	scriptTypes          = wordSet("php php3 php4 php5 php7 php8 pht phtml phar jsp jspx jspf jsw jsv asp aspx ashx asmx asa asax ascx cshtml cfm cfml")
+	ambiguousScriptTypes = wordSet("cer cdx shtml inc") // scripts for some servers, and other things too
+	imageTypes           = wordSet("jpg jpeg png gif bmp ico webp")
+	textTypes            = wordSet("txt md rst html htm log json xml csv wiki diff patch eml")
 )
 
 // File judges an uploaded file by its name and its first bytes.
 func (c *Checker) File(name, content string) (h Hit, found bool) {
-	c.begin(Value{Text: name})
-	base := c.low[strings.LastIndexAny(c.low, `/\`)+1:]
-	kind := strings.TrimLeft(base[strings.LastIndexByte(base, '.')+1:], " ")
-	script, picture, article, tagged := scriptTypes[kind] && kind != base, pictureTypes[kind], articleTypes[kind], taggedTypes[kind]
+	c.reset(Value{Text: name})
+	base := c.lower[strings.LastIndexAny(c.lower, `/\`)+1:]
+	ext := strings.TrimLeft(base[strings.LastIndexByte(base, '.')+1:], " ")
+	script, image, text, ambiguous := scriptTypes[ext] && ext != base, imageTypes[ext], textTypes[ext], ambiguousScriptTypes[ext]
 	config := base == ".htaccess" || base == ".user.ini" || base == "web.config"
-	hidden, double := hiddenType(base)
-	tag := serverTag(content)
-	if tagged && tag < 0 {
+	hidden, double := hiddenScriptExtension(base)
+	tag := indexServerTag(content)
+	if ambiguous && tag < 0 {
 		tag = strings.Index(content, "<!--#exec")
 	}
 	if tag >= 0 || config {
-		c.begin(Value{Text: content, Place: Body})
+		c.reset(Value{Text: content, Place: Body})
 	}
 	h = Hit{Class: Upload, At: max(tag, 0)}
 	switch {
-	case tag >= 0 && webShell(c.low[tag:]) && (!article || !IsText(c.low[:tag])):
+	case tag >= 0 && isWebShell(c.lower[tag:]) && (!text || !IsText(c.lower[:tag])):
 		h.Form = formShellContent
 	case hidden || double && tag >= 0:
 		h.Form = formHiddenType
-	case script || tagged && tag >= 0:
+	case script || ambiguous && tag >= 0:
 		h.Form = formScriptFile
-	case picture && tag >= 0 && (strings.HasPrefix(c.low[tag:], "<?php") || strings.HasPrefix(c.low[tag:], "<%@ page")):
+	case image && tag >= 0 && (strings.HasPrefix(c.lower[tag:], "<?php") || strings.HasPrefix(c.lower[tag:], "<%@ page")):
 		h.Form = formHiddenScript
-	case config && hasAny(c.low, "x-httpd-php", "sethandler", "addhandler", "auto_prepend_file", "auto_append_file", "scriptprocessor"):
+	case config && containsAny(c.lower, "x-httpd-php", "sethandler", "addhandler", "auto_prepend_file", "auto_append_file", "scriptprocessor"):
 		h.Form = formServerConfig
 	}
 	return h, h.found()
 }
 
-// hiddenType tells whether a script's extension is followed by what servers cut off (a.php., a.asp;.jpg, a.php::$DATA), or by another extension.
-func hiddenType(base string) (hidden, double bool) {
+// hiddenScriptExtension tells whether a script's extension is followed by what servers cut off (a.php., a.asp;.jpg, a.php::$DATA), or by another extension.
+func hiddenScriptExtension(base string) (hidden, double bool) {
 	for i := range len(base) {
 		if base[i] != '.' {
 			continue
 		}
-		end := skip(base, i+1, wordByte)
+		end := skipWhile(base, i+1, isWordByte)
 		if rest := base[end:]; rest != "" && scriptTypes[base[i+1:end]] {
-			hidden = hidden || strings.Trim(rest, ". \t\r\n") == "" || startsAny(rest, ";", "\x00", "%00", "::$", "%20", "%0a", ":")
+			hidden = hidden || strings.Trim(rest, ". \t\r\n") == "" || hasAnyPrefix(rest, ";", "\x00", "%00", "::$", "%20", "%0a", ":")
 			double = true
 		}
 	}

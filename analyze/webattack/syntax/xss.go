@@ -17,45 +17,45 @@ var (
 )
 
 var (
-	// selfFiring events need no click.
-	selfFiring = words("onerror onload onfocus onfocusin ontoggle onbeforetoggle onstart onbegin onanimationstart onanimationend ontransitionend onpageshow " +
+	// selfFiringEvents events need no click.
+	selfFiringEvents = wordSet("onerror onload onfocus onfocusin ontoggle onbeforetoggle onstart onbegin onanimationstart onanimationend ontransitionend onpageshow " +
 		"onloadstart oncanplay onscroll onresize onhashchange onreadystatechange")
-	urlAttributes = words("href src action formaction data xlink:href background poster to values from content code lowsrc dynsrc")
-	loaders       = words("iframe frame object embed applet base meta link form svg math style isindex frameset")
-	dialogs       = words("alert prompt confirm eval settimeout setinterval fetch import print atob function write writeln log fromcharcode")
+	urlAttributes  = wordSet("href src action formaction data xlink:href background poster to values from content code lowsrc dynsrc")
+	loaderElements = wordSet("iframe frame object embed applet base meta link form svg math style isindex frameset")
+	payloadFuncs   = wordSet("alert prompt confirm eval settimeout setinterval fetch import print atob function write writeln log fromcharcode")
 
-	// stealing is what script does to a visitor, or to hide itself; probing is how a tester sees that it runs.
-	stealing = []string{".cookie", "eval(", "atob(", "fromcharcode", "localstorage", "sendbeacon", "unescape(", "constructor"}
-	probing  = []string{"alert", "prompt", "confirm(", "confirm`", "document.domain", "fetch(", "import(", "location=", "top[", "window[", "self[", `\u00`, "[][", "[]+[]", "${eval"}
+	// stealingMarkers is what script does to a visitor, or to hide itself; probing is how a tester sees that it runs.
+	stealingMarkers = []string{".cookie", "eval(", "atob(", "fromcharcode", "localstorage", "sendbeacon", "unescape(", "constructor"}
+	probingMarkers  = []string{"alert", "prompt", "confirm(", "confirm`", "document.domain", "fetch(", "import(", "location=", "top[", "window[", "self[", `\u00`, "[][", "[]+[]", "${eval"}
 )
 
-// interest is how plainly script must be hostile to count.
-type interest uint8
+// scriptThreshold is how plainly script must be hostile to count.
+type scriptThreshold uint8
 
 const (
-	anyScript interest = iota
+	anyScript scriptThreshold = iota
 	hostileScript
 	stealingScript
 )
 
-func (n interest) met(script string) bool {
-	return n == anyScript || indexAny(script, stealing) >= 0 || n == hostileScript && indexAny(script, probing) >= 0
+func (t scriptThreshold) isMetBy(script string) bool {
+	return t == anyScript || indexAny(script, stealingMarkers) >= 0 || t == hostileScript && indexAny(script, probingMarkers) >= 0
 }
 
-func (c *Checker) xss() Hit {
-	need := anyScript
+func (c *Checker) checkXSS() Hit {
+	threshold := anyScript
 	if c.Place == Markup {
-		need = hostileScript
+		threshold = hostileScript
 	}
 	if c.Marks&Angle != 0 {
-		if h := c.elements(c.low, need); h.found() {
+		if h := c.checkElements(c.lower, threshold); h.found() {
 			return h
 		}
 	}
 	if c.Place == Markup {
 		return Hit{}
 	}
-	if script, is := scriptURL(c.low); is && c.Marks&Colon != 0 && (hostileScript.met(script) || c.Place == Query && hasAny(script, "=", "//")) {
+	if script, is := parseScriptURL(c.lower); is && c.Marks&Colon != 0 && (hostileScript.isMetBy(script) || c.Place == Query && containsAny(script, "=", "//")) {
 		return Hit{Form: formScriptURL}
 	}
 	if c.Marks&(Paren|Quote) == 0 {
@@ -63,62 +63,62 @@ func (c *Checker) xss() Hit {
 	}
 	// Markdown and BBCode make links of these.
 	for _, link := range [...]string{"](javascript:", "=javascript:", "]javascript:", `="javascript:`} {
-		if i := strings.Index(c.low, link); i >= 0 && hostileScript.met(window(c.low, i, 200)) {
+		if i := strings.Index(c.lower, link); i >= 0 && hostileScript.isMetBy(window(c.lower, i, 200)) {
 			return Hit{Form: formScriptURL, At: i}
 		}
 	}
-	if startsAny(c.low, "window[", "self[", "top[", "this[", "document.location", "document.write(", "new image", "[].", "[][", "(![]") && hostileScript.met(c.low) {
-		return Hit{Form: formBareScript, Doubtful: named(c.Name, freeText)}
+	if hasAnyPrefix(c.lower, "window[", "self[", "top[", "this[", "document.location", "document.write(", "new image", "[].", "[][", "(![]") && hostileScript.isMetBy(c.lower) {
+		return Hit{Form: formBareScript, Doubtful: isNameIn(c.Name, freeTextParams)}
 	}
-	if h := c.looseHandler(); h.found() {
+	if h := c.checkTagBreakout(); h.found() {
 		return h
 	}
-	return c.looseScript()
+	return c.checkScriptBreakout()
 }
 
-// xssInText looks again at a text for people. Outside its code samples, script counts if it steals, or if it ends a short comment.
-func (c *Checker) xssInText(first Hit) Hit {
-	text := c.withoutSamples()
-	h := c.elements(text, stealingScript)
-	if h.found() && (len(text) > 2000 || prose(text[h.At:]) == 0 || hasAny(window(text, h.At, 300), "//")) {
+// checkXSSInProse looks again at a text for people. Outside its code samples, script counts if it steals, or if it ends a short comment.
+func (c *Checker) checkXSSInProse(first Hit) Hit {
+	text := c.maskCodeSamples()
+	h := c.checkElements(text, stealingScript)
+	if h.found() && (len(text) > 2000 || proseScore(text[h.At:]) == 0 || containsAny(window(text, h.At, 300), "//")) {
 		h.Class = XSS
 		return h
 	}
-	lead := strings.TrimSpace(text[:first.At])
-	if text == c.low && len(text) < 400 && at(text, first.At) == '<' && prose(text[first.At:]) == 0 && !strings.Contains(lead, "<") &&
-		!strings.HasSuffix(lead, ":") && !strings.HasSuffix(lead, "：") {
+	prefix := strings.TrimSpace(text[:first.At])
+	if text == c.lower && len(text) < 400 && byteAt(text, first.At) == '<' && proseScore(text[first.At:]) == 0 && !strings.Contains(prefix, "<") &&
+		!strings.HasSuffix(prefix, ":") && !strings.HasSuffix(prefix, "：") {
 		first.Doubtful = false
 		return first
 	}
 	return Hit{}
 }
 
-// elements reads the tags of a value as a browser does.
-func (c *Checker) elements(s string, need interest) Hit {
+// checkElements reads the tags of a value as a browser does.
+func (c *Checker) checkElements(s string, threshold scriptThreshold) Hit {
 	for i := 0; i < len(s); i++ {
 		n := strings.IndexByte(s[i:], '<')
 		if n < 0 {
 			break
 		}
-		if i += n; !letter(at(s, i+1)) {
+		if i += n; !isLetter(byteAt(s, i+1)) {
 			continue
 		}
-		end := skip(s, i+1, func(c byte) bool { return !blank(c) && c != '/' && c != '>' && c != '<' })
+		end := skipWhile(s, i+1, func(c byte) bool { return !isBlank(c) && c != '/' && c != '>' && c != '<' })
 		name := s[i+1 : end]
 		name = name[strings.LastIndexByte(name, ':')+1:]
-		form, next, attributes := c.attributes(s, end, need)
+		form, next, attributes := c.checkAttributes(s, end, threshold)
 		switch {
 		case form.EN != "":
 		case name == "script":
 			body, _, _ := strings.Cut(window(s, next, 1000), "</script")
-			if !isInertScript(s[:i], s[end:next], body) && need.met(body) {
+			if !isInertScript(s[:i], s[end:next], body) && threshold.isMetBy(body) {
 				form = formScript
 			}
-		case need == anyScript && loaders[name] && attributes > 0 && (c.Place != Body && name != "svg" && name != "math" || leaves(s[:i])):
+		case threshold == anyScript && loaderElements[name] && attributes > 0 && (c.Place != Body && name != "svg" && name != "math" || closesEnclosingTag(s[:i])):
 			if is := libinjection.IsXSS(s[i:next]); is || name == "form" {
 				form = formElement
 			}
-		case need == anyScript && i == 0 && redirectsOrImports(name, s[end:next], s[next:], attributes):
+		case threshold == anyScript && i == 0 && redirectsOrImports(name, s[end:next], s[next:], attributes):
 			form = formElement
 		}
 		if form.EN != "" {
@@ -134,11 +134,11 @@ func (c *Checker) elements(s string, need interest) Hit {
 
 // isInertScript reports whether a script element holds data, or nothing that would run. before is the text before it.
 func isInertScript(before, attributes, body string) bool {
-	if hasAny(attributes, "json", "template") {
+	if containsAny(attributes, "json", "template") {
 		return true
 	}
 	hasSource := strings.Contains(attributes, "src") || strings.Contains(attributes, "href")
-	return !hasSource && !hasAny(body, "(", "=", "`") && !leaves(before)
+	return !hasSource && !containsAny(body, "(", "=", "`") && !closesEnclosingTag(before)
 }
 
 // redirectsOrImports reports whether an element redirects the page or loads foreign content without a script.
@@ -154,82 +154,82 @@ func redirectsOrImports(name, attributes, content string, attributeCount int) bo
 	return false
 }
 
-// leaves tells whether a value begins by closing the tag that it is put into.
-func leaves(lead string) bool {
-	lead = strings.TrimRight(window(lead, 0, 64), " ")
-	open := strings.IndexByte(lead, '<')
-	return len(lead) < 64 && strings.HasSuffix(lead, ">") && (open < 0 || at(lead, open+1) == '/')
+// closesEnclosingTag tells whether a value begins by closing the tag that it is put into.
+func closesEnclosingTag(prefix string) bool {
+	prefix = strings.TrimRight(window(prefix, 0, 64), " ")
+	open := strings.IndexByte(prefix, '<')
+	return len(prefix) < 64 && strings.HasSuffix(prefix, ">") && (open < 0 || byteAt(prefix, open+1) == '/')
 }
 
-// attributes reads the rest of a tag. It returns what is dangerous in it, where it ends, and how many attributes have values.
-func (c *Checker) attributes(s string, i int, need interest) (form Form, end, count int) {
+// checkAttributes reads the rest of a tag. It returns what is dangerous in it, where it ends, and how many attributes have values.
+func (c *Checker) checkAttributes(s string, i int, threshold scriptThreshold) (form Form, end, count int) {
 	for {
-		if i = skip(s, i, func(c byte) bool { return blank(c) || c == '/' }); i >= len(s) || s[i] == '>' {
+		if i = skipWhile(s, i, func(c byte) bool { return isBlank(c) || c == '/' }); i >= len(s) || s[i] == '>' {
 			return form, min(i+1, len(s)), count
 		}
-		nameEnd := skip(s, i+1, func(c byte) bool { return !blank(c) && c != '=' && c != '>' && c != '/' })
+		nameEnd := skipWhile(s, i+1, func(c byte) bool { return !isBlank(c) && c != '=' && c != '>' && c != '/' })
 		name := s[i:nameEnd]
-		if i = skip(s, nameEnd, blank); at(s, i) != '=' {
+		if i = skipWhile(s, nameEnd, isBlank); byteAt(s, i) != '=' {
 			continue
 		}
 		var value string
 		value, i = attributeValue(s, i+1)
 		if count++; form.EN == "" {
-			form = c.attribute(name, value, need)
+			form = c.checkAttribute(name, value, threshold)
 		}
 	}
 }
 
 func attributeValue(s string, i int) (value string, end int) {
-	i = skip(s, i, blank)
-	if quote := at(s, i); quote == '"' || quote == '\'' || quote == '`' {
+	i = skipWhile(s, i, isBlank)
+	if quote := byteAt(s, i); quote == '"' || quote == '\'' || quote == '`' {
 		value, _, _ = strings.Cut(s[i+1:], s[i:i+1])
 		return value, min(i+len(value)+2, len(s))
 	}
-	end = skip(s, i, func(c byte) bool { return !blank(c) && c != '>' })
+	end = skipWhile(s, i, func(c byte) bool { return !isBlank(c) && c != '>' })
 	return s[i:end], end
 }
 
-func (c *Checker) attribute(name, value string, need interest) Form {
+func (c *Checker) checkAttribute(name, value string, threshold scriptThreshold) Form {
 	handler := len(name) > 4 && strings.HasPrefix(name, "on")
 	if !handler && !urlAttributes[name] && name != "srcdoc" && name != "style" {
 		return Form{}
 	}
-	if hasAny(value, "&#", "&colon;", "&tab;", "&newline;", "&lpar;", "&lt;") {
+	if containsAny(value, "&#", "&colon;", "&tab;", "&newline;", "&lpar;", "&lt;") {
 		value = strings.ToLower(html.UnescapeString(strings.NewReplacer("&tab;", "", "&newline;", "").Replace(value)))
 	}
-	if need == anyScript && c.Place == Body && (!selfFiring[name] || strings.HasPrefix(value, "this.") || strings.Contains(value, "(this")) {
-		need = hostileScript // editors write onclick="window.print()" and onload="resize(this)"
+	if threshold == anyScript && c.Place == Body && (!selfFiringEvents[name] || strings.HasPrefix(value, "this.") || strings.Contains(value, "(this")) {
+		threshold = hostileScript // editors write onclick="window.print()" and onload="resize(this)"
 	}
 	switch {
 	case handler:
-		if hasAny(value, "(", "`", "=", "alert", "eval") && need.met(value) {
+		if containsAny(value, "(", "`", "=", "alert", "eval") && threshold.isMetBy(value) {
 			return formHandler
 		}
 	case name == "srcdoc":
-		if strings.Contains(value, "<") && need.met(value) {
+		if strings.Contains(value, "<") && threshold.isMetBy(value) {
 			return formScript
 		}
 	case name == "style":
-		if hasAny(value, "expression(", "javascript:", "-moz-binding") && need.met(value) {
+		if containsAny(value, "expression(", "javascript:", "-moz-binding") && threshold.isMetBy(value) {
 			return formScriptURL
 		}
 	default:
 		if _, url, refresh := strings.Cut(value, "url="); refresh && name == "content" {
 			value = url
 		}
-		if script, is := scriptURL(value); is && need.met(script) {
+		if script, is := parseScriptURL(value); is && threshold.isMetBy(script) {
 			return formScriptURL
 		}
 	}
 	return Form{}
 }
 
-// scriptURL returns the script that a URL runs. Browsers pass over control characters in the scheme.
-func scriptURL(url string) (script string, is bool) {
+// parseScriptURL returns the script that a URL runs. Browsers pass over control characters in the scheme.
+func parseScriptURL(url string) (script string, is bool) {
 	var scheme [10]byte
 	n := 0
-	for i := skip(url, 0, blank); i < len(url); i++ {
+	for i := skipWhile(url, 0, isBlank); i < len(url); i++ {
 		switch c := url[i]; {
 		case c == ':':
 			script = url[i+1:]
@@ -238,16 +238,16 @@ func scriptURL(url string) (script string, is bool) {
 				if strings.Contains(script, "msgbox") {
 					return "alert(", true
 				}
-				return script, hasAny(script, "(", "`", "=") && (!strings.HasPrefix(script, "void") || len(script) > 10) && (at(script, 0) != ' ' || prose(script) == 0)
+				return script, containsAny(script, "(", "`", "=") && (!strings.HasPrefix(script, "void") || len(script) > 10) && (byteAt(script, 0) != ' ' || proseScore(script) == 0)
 			case "data":
-				if startsAny(script, "text/html;base64", "text/javascript", "application/javascript", "application/x-javascript") {
+				if hasAnyPrefix(script, "text/html;base64", "text/javascript", "application/javascript", "application/x-javascript") {
 					return "eval(" + window(script, 0, 64), true
 				}
-				return script, startsAny(script, "text/html", ",") && hasAny(script, "<", "(")
+				return script, hasAnyPrefix(script, "text/html", ",") && containsAny(script, "<", "(")
 			}
 			return "", false
 		case c < ' ':
-		case n == len(scheme) || !letter(c):
+		case n == len(scheme) || !isLetter(c):
 			return "", false
 		default:
 			scheme[n] = c
@@ -257,68 +257,68 @@ func scriptURL(url string) (script string, is bool) {
 	return "", false
 }
 
-// looseHandler finds a handler in a value that lands inside the application's own tag: x" onfocus="…
-func (c *Checker) looseHandler() Hit {
-	s := c.low
+// checkTagBreakout finds a handler in a value that lands inside the application's own tag: x" onfocus="…
+func (c *Checker) checkTagBreakout() Hit {
+	s := c.lower
 	if c.Marks&Equals == 0 {
 		return Hit{}
 	}
-	s = s[:skip(s, 0, func(c byte) bool { return c != '<' })]
+	s = s[:skipWhile(s, 0, func(c byte) bool { return c != '<' })]
 	for i, tries := 1, 0; i < len(s) && tries < 16; i++ {
-		if s[i] != 'o' || at(s, i+1) != 'n' || !blank(s[i-1]) && !oneOf(s[i-1], "\"'`/") {
+		if s[i] != 'o' || byteAt(s, i+1) != 'n' || !isBlank(s[i-1]) && !oneOf(s[i-1], "\"'`/") {
 			continue
 		}
-		end := skip(s, i, letter)
-		equals := skip(s, end, blank)
-		if end-i < 5 || at(s, equals) != '=' {
+		end := skipWhile(s, i, isLetter)
+		equals := skipWhile(s, end, isBlank)
+		if end-i < 5 || byteAt(s, equals) != '=' {
 			continue
 		}
 		tries++
-		value, _ := attributeValue(c.low, equals+1)
-		if hasAny(value, "(", "`", "=") && (strings.ContainsAny(s[:i], `"'`) || hostileScript.met(value)) && libinjection.IsXSS("<a "+s[i:end]+"=x>") {
+		value, _ := attributeValue(c.lower, equals+1)
+		if containsAny(value, "(", "`", "=") && (strings.ContainsAny(s[:i], `"'`) || hostileScript.isMetBy(value)) && libinjection.IsXSS("<a "+s[i:end]+"=x>") {
 			return Hit{Form: formHandler, At: i, Expect: strings.Clone(window(c.Text, max(0, i-2), 60))}
 		}
 	}
 	return Hit{}
 }
 
-// looseScript finds a call in a value that lands inside the application's own script: ';alert(1)//
-func (c *Checker) looseScript() Hit {
-	s := c.low
+// checkScriptBreakout finds a call in a value that lands inside the application's own script: ';alert(1)//
+func (c *Checker) checkScriptBreakout() Hit {
+	s := c.lower
 	quote := strings.IndexAny(s, "'\"`")
-	for _, from := range [...]int{0, quote + 1, skip(s, 0, wordByte)} {
-		i := skip(s, from, func(c byte) bool { return blank(c) || oneOf(c, `'");}]-+*/|&,^%<>=?:(\{$`) })
+	for _, from := range [...]int{0, quote + 1, skipWhile(s, 0, isWordByte)} {
+		i := skipWhile(s, from, func(c byte) bool { return isBlank(c) || oneOf(c, `'");}]-+*/|&,^%<>=?:(\{$`) })
 		if from > 0 && !strings.ContainsAny(s[from:i], ";-+*/|&,^%?") || i == len(s) {
 			continue
 		}
-		end := skip(s, i, func(c byte) bool { return wordByte(c) || c == '.' })
+		end := skipWhile(s, i, func(c byte) bool { return isWordByte(c) || c == '.' })
 		path := s[i:end]
 		name := path[strings.LastIndexByte(path, '.')+1:]
-		left := from > 0 && from == quote+1
-		if at(s, end) == ')' && at(s, i-1) == '(' { // (alert)(1)
+		leftString := from > 0 && from == quote+1
+		if byteAt(s, end) == ')' && byteAt(s, i-1) == '(' { // (alert)(1)
 			end++
 		}
-		switch next := at(s, end); {
-		case next == '[' && left && (path == "top" || path == "window" || path == "self" || path == "this"):
-		case next == '=' && left && (name == "location" || path == "location.href" || name == "onerror"):
-		case next != '(' && next != '`' || !dialogs[name] || len(s) < end+2:
+		switch next := byteAt(s, end); {
+		case next == '[' && leftString && (path == "top" || path == "window" || path == "self" || path == "this"):
+		case next == '=' && leftString && (name == "location" || path == "location.href" || name == "onerror"):
+		case next != '(' && next != '`' || !payloadFuncs[name] || len(s) < end+2:
 			continue
 		case name == "alert" || name == "prompt" || name == "confirm":
-			if !left && !digit(s[end+1]) && !oneOf(s[end+1], `'"/`) && !strings.HasPrefix(s[end+1:], "document.") {
+			if !leftString && !isDigit(s[end+1]) && !oneOf(s[end+1], `'"/`) && !strings.HasPrefix(s[end+1:], "document.") {
 				continue
 			}
-		case !left && (name != "eval" && name != "fetch" || !hasAny(s[end:], "atob(", ".cookie", "fromcharcode", "location.hash")):
+		case !leftString && (name != "eval" && name != "fetch" || !containsAny(s[end:], "atob(", ".cookie", "fromcharcode", "location.hash")):
 			continue
 		case name == "function" || name == "print" || name == "log" && path != "console.log":
 			continue
 		}
-		return Hit{Form: formBreakout, At: max(from-1, 0), Doubtful: from == 0 && i == 0 && named(c.Name, freeText), Expect: c.breakout(left, quote)}
+		return Hit{Form: formBreakout, At: max(from-1, 0), Doubtful: from == 0 && i == 0 && isNameIn(c.Name, freeTextParams), Expect: c.expectedBreakoutEcho(leftString, quote)}
 	}
 	return Hit{}
 }
 
-func (c *Checker) breakout(left bool, quote int) string {
-	if !left {
+func (c *Checker) expectedBreakoutEcho(leftString bool, quote int) string {
+	if !leftString {
 		return ""
 	}
 	return strings.Clone(window(c.Text, quote, 60))

@@ -11,12 +11,12 @@ var (
 	formExpansion = Form{"entities that expand one another many times", "多层嵌套膨胀的实体"}
 )
 
-func (c *Checker) xxe() Hit {
-	s, nested := c.low, 0
+func (c *Checker) checkXXE() Hit {
+	s, nested := c.lower, 0
 	if strings.HasPrefix(s, "<?xml") && strings.Contains(window(s, 0, 64), "utf-7") && strings.Contains(s, "+a") {
 		return Hit{Form: formUTF7}
 	}
-	if i := strings.Index(s, "<xsl:"); i >= 0 && hasAny(s[i:], "document('/", "document('file:", "unparsed-text('/", "php:function(", "java.lang.runtime") {
+	if i := strings.Index(s, "<xsl:"); i >= 0 && containsAny(s[i:], "document('/", "document('file:", "unparsed-text('/", "php:function(", "java.lang.runtime") {
 		return Hit{Form: formXSLT, At: i}
 	}
 	for i := 0; i < len(s); i++ {
@@ -25,10 +25,10 @@ func (c *Checker) xxe() Hit {
 			break
 		}
 		i += n
-		if at(s, i+1) != '!' {
-			if name := s[i+1 : skip(s, i+1, wordByte)]; strings.HasPrefix(s[i+1+len(name):], ":include") {
+		if byteAt(s, i+1) != '!' {
+			if name := s[i+1 : skipWhile(s, i+1, isWordByte)]; strings.HasPrefix(s[i+1+len(name):], ":include") {
 				tag, _, _ := strings.Cut(window(s, i, 400), ">")
-				if _, target, has := strings.Cut(tag, "href="); has && hasAny(window(target, 0, 10), ":/", `"/`, "'/", "../") {
+				if _, target, has := strings.Cut(tag, "href="); has && containsAny(window(target, 0, 10), ":/", `"/`, "'/", "../") {
 					return Hit{Form: formInclude, At: i}
 				}
 			}
@@ -38,13 +38,13 @@ func (c *Checker) xxe() Hit {
 		if !entity && !strings.HasPrefix(s[i:], "<!doctype") {
 			continue
 		}
-		from := skip(s, skip(s, i+2, letter), func(c byte) bool { return blank(c) || c == '%' })
-		from = skip(s, skip(s, from, func(c byte) bool { return !blank(c) && c != '>' && c != '[' && c != '<' }), blank)
+		from := skipWhile(s, skipWhile(s, i+2, isLetter), func(c byte) bool { return isBlank(c) || c == '%' })
+		from = skipWhile(s, skipWhile(s, from, func(c byte) bool { return !isBlank(c) && c != '>' && c != '[' && c != '<' }), isBlank)
 		rest, _, _ := strings.Cut(window(s, from, 600), ">")
-		switch external := startsAny(rest, "system", "public") && strings.ContainsAny(rest, `"'`); {
-		case entity && (external || hasAny(rest, "!entity") && hasAny(rest, "system", "public")):
+		switch external := hasAnyPrefix(rest, "system", "public") && strings.ContainsAny(rest, `"'`); {
+		case entity && (external || containsAny(rest, "!entity") && containsAny(rest, "system", "public")):
 			return Hit{Form: formEntity, At: i}
-		case external && foreignDTD(rest):
+		case external && isUnpublishedDTD(rest):
 			return Hit{Form: formDTD, At: i}
 		case entity && strings.Count(rest, "&") > 4 && !strings.Contains(rest, "&#"):
 			if nested++; nested == 2 {
@@ -55,15 +55,15 @@ func (c *Checker) xxe() Hit {
 	return Hit{}
 }
 
-// foreignDTD tells whether an external identifier is no published document type: those lie on a named host and end in .dtd.
-func foreignDTD(identifier string) bool {
+// isUnpublishedDTD tells whether an external identifier is no published document type: those lie on a named host and end in .dtd.
+func isUnpublishedDTD(identifier string) bool {
 	i := strings.Index(identifier, ":/")
 	if i < 0 {
 		return false
 	}
 	url := identifier[i+2:]
-	url = strings.TrimPrefix(url[:skip(url, 0, func(c byte) bool { return c != '"' && c != '\'' })], "/")
+	url = strings.TrimPrefix(url[:skipWhile(url, 0, func(c byte) bool { return c != '"' && c != '\'' })], "/")
 	host, path, _ := strings.Cut(url, "/")
-	published := strings.HasSuffix(path, ".dtd") && host != "" && !digit(host[0]) && !strings.Contains(host, ":") && (identifier[0] == 'p' || strings.Contains(path, "/"))
+	published := strings.HasSuffix(path, ".dtd") && host != "" && !isDigit(host[0]) && !strings.Contains(host, ":") && (identifier[0] == 'p' || strings.Contains(path, "/"))
 	return !published && !strings.HasSuffix(host, "w3.org")
 }
