@@ -1,9 +1,11 @@
-// Package syntax tells whether one decoded value of an HTTP request is an attack.
+// Package syntax detects attacks in a single decoded value of an HTTP request.
 //
-// Each check reads the value as the attacked interpreter would (SQL, HTML, a shell, a path, a template) and asks whether it leaves the place of data and does
-// something there. A value that only quotes such text, as an article about SQL does, gives a doubtful hit: see prose.go.
+// Each check parses the value as the targeted interpreter would (SQL, HTML, a shell, a path, a template), and tests
+// whether the value breaks out of its data context and performs an action. A value that only quotes such text, such as
+// an article about SQL, gives a doubtful hit; see prose.go.
 //
-// The package knows nothing of HTTP or of encodings. A Checker belongs to one goroutine; its work is linear in the length of a value.
+// The package does not deal with HTTP or encodings. A Checker is not safe for concurrent use. Its running time is
+// linear in the length of a value.
 package syntax
 
 import (
@@ -15,7 +17,7 @@ import (
 // Class is a kind of attack.
 type Class uint8
 
-// The classes.
+// These are the attack classes.
 const (
 	SQL Class = iota
 	XSS
@@ -28,7 +30,7 @@ const (
 	XXE
 	Upload
 	Smuggling
-	Classes // how many there are
+	Classes // number of classes
 )
 
 // Set is a set of classes.
@@ -37,16 +39,16 @@ type Set uint16
 // All holds every class.
 const All Set = 1<<Classes - 1
 
-// Set returns the set of this class alone.
+// Set returns the set that contains only c.
 func (c Class) Set() Set { return 1 << c }
 
-// Has tells whether c is in the set.
+// Has reports whether c is in the set.
 func (s Set) Has(c Class) bool { return s&c.Set() != 0 }
 
-// Place is where in a request a value stands.
+// Place is the part of a request that a value comes from.
 type Place uint8
 
-// The places.
+// These are the places that a value can come from.
 const (
 	Path Place = iota
 	Query
@@ -56,32 +58,34 @@ const (
 	Markup // a whole XML document, in which tags are expected
 )
 
-// Form names the construct that was found.
+// Form describes the detected construct in English and Chinese.
 type Form struct{ EN, ZH string }
 
 // Hit is an attack in a value.
 type Hit struct {
 	Class Class
 	Form  Form
-	At    int // where it begins
-	// Doubtful says that innocent requests look the same: it counts only if the response shows that it worked.
+	At    int // offset at which the attack begins
+	// Doubtful is true if harmless requests look the same. Such a hit counts only if the response shows that the attack
+	// succeeded.
 	Doubtful bool
-	Expect   string        // what a server that ran it would print, if that is known
-	Delay    time.Duration // how long a server that ran it would wait
+	Expect   string        // output of a server that ran the payload, if known
+	Delay    time.Duration // how long a server that ran the payload would wait
 }
 
 func (h Hit) found() bool { return h.Form.EN != "" }
 
-// Marks are the kinds of bytes in a value. A check runs only if the bytes that it needs are there.
+// Marks is a bit set of the character classes in a value. A check runs only if the value has the characters that the
+// check needs.
 type Marks uint32
 
-// The marks.
+// These are the character classes.
 const (
 	Quote Marks = 1 << iota
 	Angle
 	Paren
 	Brace
-	Separator // of shell commands
+	Separator // a separator of shell commands
 	Space
 	Slash
 	Backslash
@@ -117,7 +121,7 @@ var byteMarks = func() (t [256]Marks) {
 	return t
 }()
 
-// MarksOf returns the kinds of bytes in text; none for letters, digits, hyphens and underscores.
+// MarksOf returns the character classes in text. Letters, digits, hyphens and underscores have no class.
 func MarksOf(text string) (m Marks) {
 	for i := range len(text) {
 		m |= byteMarks[text[i]]
@@ -125,15 +129,15 @@ func MarksOf(text string) (m Marks) {
 	return m
 }
 
-// Value is what is judged.
+// Value is a decoded value to be checked.
 type Value struct {
 	Text  string
-	Name  string // of the parameter
+	Name  string // name of the parameter
 	Place Place
-	Marks Marks // of Text
+	Marks Marks // MarksOf(Text)
 }
 
-// Checker holds the buffers of the checks. The zero value is ready.
+// Checker holds the buffers of the checks. The zero value is ready to use.
 type Checker struct {
 	lowerBuf, scratch, masked []byte
 	hits                      []Hit
@@ -144,7 +148,7 @@ type Checker struct {
 
 var checks = [...]struct {
 	class Class
-	needs Marks // one of these
+	needs Marks // the check runs if the value has any of these
 	run   func(*Checker) Hit
 }{
 	{JNDI, Brace, (*Checker).checkJNDI},
@@ -196,7 +200,7 @@ func (c *Checker) reset(v Value) {
 	c.Value, c.lower = v, unsafeString(c.lowerBuf)
 }
 
-// unsafeString reads b as a string for as long as b is not changed.
+// unsafeString returns b as a string without copying. The string is valid only while b is unchanged.
 func unsafeString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
 func isLetter(c byte) bool   { return c|0x20 >= 'a' && c|0x20 <= 'z' }
@@ -204,7 +208,7 @@ func isDigit(c byte) bool    { return c-'0' < 10 }
 func isWordByte(c byte) bool { return isLetter(c) || isDigit(c) || c == '_' }
 func isBlank(c byte) bool    { return c <= ' ' }
 
-// byteAt returns s[i], or 0 outside s.
+// byteAt returns s[i], or 0 if i is out of range.
 func byteAt(s string, i int) byte {
 	if i < 0 || i >= len(s) {
 		return 0
@@ -214,7 +218,7 @@ func byteAt(s string, i int) byte {
 
 func oneOf(c byte, set string) bool { return strings.IndexByte(set, c) >= 0 }
 
-// skipWhile returns the position of the first byte from i on that is not of the kind.
+// skipWhile returns the index of the first byte at or after i that does not satisfy match.
 func skipWhile(s string, i int, match func(byte) bool) int {
 	for i < len(s) && match(s[i]) {
 		i++
@@ -224,10 +228,10 @@ func skipWhile(s string, i int, match func(byte) bool) int {
 
 func allOf(s string, match func(byte) bool) bool { return s != "" && skipWhile(s, 0, match) == len(s) }
 
-// window returns at most n bytes of s from i on.
+// window returns at most n bytes of s, starting at i.
 func window(s string, i, n int) string { return s[min(i, len(s)):min(i+n, len(s))] }
 
-// indexAny returns where the first of the needles that occurs in s stands, or -1.
+// indexAny returns the index in s of the first needle, in list order, that s contains, or -1.
 func indexAny(s string, needles []string) int {
 	for _, n := range needles {
 		if i := strings.Index(s, n); i >= 0 {
@@ -256,7 +260,7 @@ func wordSet(list string) map[string]bool {
 	return set
 }
 
-// isNameIn tells whether a parameter's name is in a set of names in lower case.
+// isNameIn reports whether the lower-case form of name is in set.
 func isNameIn(name string, set map[string]bool) bool {
 	var low [16]byte
 	if len(name) > len(low) {

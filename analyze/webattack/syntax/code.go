@@ -11,12 +11,12 @@ var (
 )
 
 var (
-	// dangerousFuncs run their argument, or touch the file that it names.
+	// dangerousFuncs are functions that execute their argument, or access the file that it names.
 	dangerousFuncs = wordSet("system exec shell_exec passthru popen proc_open pcntl_exec eval assert create_function call_user_func call_user_func_array execute executeglobal " +
 		"file_put_contents file_get_contents readfile highlight_file show_source scandir fputs fwrite fopen include include_once require_once __import__ " +
 		"execsync spawnsync gzinflate base64_decode str_rot13 ini_set set_time_limit")
 	printFuncs = wordSet("print print_r printf echo die exit var_dump write")
-	// dangerousMethods are the same for languages in which they belong to a module.
+	// dangerousMethods are the equivalents of dangerousFuncs in languages where they belong to a module.
 	dangerousMethods = []string{
 		"os.system", "os.popen", "os.execute", "io.popen", "subprocess.call", "subprocess.run", "subprocess.popen", "subprocess.check_output", "subprocess.getoutput",
 		"mainmodule.require", "process.binding", "process.spawn", "constructor._load", "constructor.constructor", "process.start", "pty.spawn", `".execute`, "'.execute", "server.createobject",
@@ -40,7 +40,7 @@ func (c *Checker) checkCode() Hit {
 		return Hit{Form: formServerCode, At: i}
 	}
 	if c.Marks&Angle != 0 {
-		short := !isNameIn(c.Name, freeTextParams) && (c.Place != Body || strings.Count(s, "\n") < 2) // and no pasted file
+		short := !isNameIn(c.Name, freeTextParams) && (c.Place != Body || strings.Count(s, "\n") < 2) // neither free text nor a pasted file
 		if i := indexServerTag(s); i >= 0 && (short && s[i+1] == '?' && containsAny(s[i:], "(", "`", ";", "$", `"`, "'") || isWebShell(s[i:])) {
 			return Hit{Form: formServerCode, At: i, Expect: expectedMD5(c.Text, s)}
 		}
@@ -70,7 +70,7 @@ func (c *Checker) findDangerousCall() Hit {
 	return Hit{}
 }
 
-// findDangerousCall tells where the dangerous call whose parenthesis stands at open begins, or -1.
+// findDangerousCall returns the start of the dangerous call whose opening parenthesis is at index open, or -1.
 func findDangerousCall(s string, open int) (begin int, sure bool) {
 	if begin = findIndirectCall(s, open); begin >= 0 {
 		return begin, true
@@ -112,7 +112,7 @@ func findDangerousCall(s string, open int) (begin int, sure bool) {
 		}
 	case !dangerousFuncs[name] || before == '>' && byteAt(s, begin-2) == '-' || before == ':' && byteAt(s, begin-2) == ':':
 	case literal, first != "" && oneOf(byteAt(argument, len(first)), "(") && end == open, hasAnyPrefix(argument, "request.", "system.text.", "system.convert."):
-		// These are also words, and functions of query languages.
+		// These names are also ordinary words, and functions of query languages.
 		common := name == "include" || name == "execute" || name == "assert" || end != open && name == "system"
 		return begin, !common || containsAny(argument, "$_", "request", "response.", "://", "/etc/", "base64", "chr(")
 	case name == "system" || name == "exec" || name == "passthru" || name == "shell_exec":
@@ -123,7 +123,8 @@ func findDangerousCall(s string, open int) (begin int, sure bool) {
 	return -1, false
 }
 
-// findIndirectCall tells where a call of a computed name begins, or -1: ('sys'.'tem')('id'), $_GET['f']($x).
+// findIndirectCall returns the start of a call to a computed name, such as ('sys'.'tem')('id') or $_GET['f']($x), or
+// -1.
 func findIndirectCall(s string, open int) int {
 	near := max(0, open-32)
 	if hasAnyPrefix(s[open+1:], "$_post[", "$_get[", "$_request[", "$_cookie[") {
@@ -152,7 +153,8 @@ func findIndirectCall(s string, open int) int {
 	return -1
 }
 
-// indexServerTag returns where PHP, JSP or ASP code begins, or -1. Two bytes turn up in any picture, so text must follow them.
+// indexServerTag returns the index at which PHP, JSP or ASP code begins, or -1. A two-byte tag occurs by chance in any
+// image, so text must follow it.
 func indexServerTag(s string) int {
 	for i := 0; i < len(s); i++ {
 		n := strings.IndexByte(s[i:], '<')
@@ -196,7 +198,7 @@ var (
 	}
 )
 
-// isWebShell tells whether script runs what a request gives it.
+// isWebShell reports whether a script executes input from the request.
 func isWebShell(low string) bool {
 	return indexAny(low, webShellSinks[:len(webShellSinks)-2]) >= 0 && indexAny(low, webShellInputs) >= 0 || len(low) < 200 && indexAny(low, webShellSinks) >= 0 && strings.Count(low, "$") > 2
 }

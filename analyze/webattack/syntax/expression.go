@@ -17,7 +17,8 @@ var templateDelimiters = [...]struct{ open, close string }{
 }
 
 var (
-	// runtimeAccessMarkers lead from a template's variables to classes, modules or processes. They count inside the delimiters of a template.
+	// runtimeAccessMarkers lead from a template's variables to classes, modules or processes. They count only inside
+	// template delimiters.
 	runtimeAccessMarkers = []string{
 		"__class__", "__globals__", "__mro__", "__subclasses__", "__builtins__", "__import__", "__init__", "__base", `\x5f\x5f`, "|attr(", "config.items(", "lipsum.",
 		"getclass(", ".class.", "forname(", "classloader", "getruntime", "processbuilder", "scriptengine", "java.lang.", "java.io.", "java.util.scanner", "t(java",
@@ -26,7 +27,7 @@ var (
 		"#context", "#application", "#request", "#attr", "#parameters", "applicationscope", "pagecontext.get", "getsession(", "setattribute(", "getparameter(", "$smarty.", "system.diagnostics",
 		"script:javascript:", "script:js:", "dns:address|", "url:utf-8:", "file:utf-8:", "%x(", "settings.secret_key", "getenv(", "get_flashed_messages.",
 	}
-	// javaCalls need no delimiters: many flaws evaluate a whole parameter.
+	// javaCalls need no delimiters, because many vulnerable applications evaluate a whole parameter.
 	javaCalls = []string{
 		"_memberaccess", "@java.lang.", "@ognl.", "@org.apache.", "#context[", "#context.get(", "#application.get(", "#application[", "#request.get(", "#request[", "t(java.", "t(org.spring", "getruntime().exec(", "getclass().forname(",
 		"class.forname(\"java", "class.forname('java", "newjava.lang.processbuilder(", "newprocessbuilder(", "getenginebyname(", "xwork.methodaccessor", "xmlapplicationcontext(", "mvel2.sh.shellsession(", "java.lang.runtime.getruntime(",
@@ -55,7 +56,7 @@ func (c *Checker) checkExpression() Hit {
 // findTemplateExpression looks between the delimiters of template languages for arithmetic, or for access to the runtime.
 func (c *Checker) findTemplateExpression() Hit {
 	s := c.lower
-	read := 0 // what an earlier expression covered is not searched again
+	read := 0 // end of the previous expression, which is not searched again
 	for i := 0; i < len(s); i++ {
 		if !oneOf(s[i], "$#%*{<[@") {
 			continue
@@ -87,7 +88,8 @@ func (c *Checker) findTemplateExpression() Hit {
 	return Hit{}
 }
 
-// indexIgnoringSpace searches the value without its white space, and returns the position in the value itself.
+// indexIgnoringSpace searches the value with its white space removed, and returns the index in the original value, or
+// -1.
 func (c *Checker) indexIgnoringSpace(needles []string) int {
 	packed := c.scratch[:0]
 	for i := range len(c.lower) {
@@ -107,7 +109,8 @@ func (c *Checker) indexIgnoringSpace(needles []string) int {
 	return -1
 }
 
-// evalArithmetic reads "7*7" or "1000+337". Nobody writes that into a template but to see whether it is evaluated.
+// evalArithmetic evaluates an expression such as "7*7" or "1000+337". The only reason to put one into a template is to
+// probe whether it is evaluated.
 func evalArithmetic(body string) (result string, is bool) {
 	if _, assigned, has := strings.Cut(body, "="); has {
 		body = assigned
@@ -124,7 +127,7 @@ func evalArithmetic(body string) (result string, is bool) {
 	if !allOf(left, isDigit) || !allOf(right, isDigit) || len(left) > 9 || len(right) > 9 || body[i] == '-' && len(left) < 5 {
 		return "", false
 	}
-	a, _ := strconv.ParseInt(left, 10, 64) // nine digits fit
+	a, _ := strconv.ParseInt(left, 10, 64) // nine digits cannot overflow
 	b, _ := strconv.ParseInt(right, 10, 64)
 	switch body[i] {
 	case '*':

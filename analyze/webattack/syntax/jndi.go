@@ -9,7 +9,8 @@ var (
 
 const lookupDepthMax = 32
 
-// checkJNDI resolves lookups from the inside out, as Log4j does, and so sees through ${${lower:j}ndi:…} and ${${::-j}ndi:…}.
+// checkJNDI resolves lookups from the inside out, as Log4j does, and so detects obfuscations such as ${${lower:j}ndi:…}
+// and ${${::-j}ndi:…}.
 func (c *Checker) checkJNDI() Hit {
 	s := c.lower
 	first := strings.Index(s, "${")
@@ -22,7 +23,7 @@ func (c *Checker) checkJNDI() Hit {
 	for i := first; i < len(s); i++ {
 		switch {
 		case s[i] == '$' && byteAt(s, i+1) == '{', s[i] == '{' && s[i-1] == '}' && byteAt(unsafeString(out), len(out)-1) == '$':
-			if depth == len(open) { // the outermost is given up
+			if depth == len(open) { // drop the outermost lookup
 				depth = copy(open[:], open[1:])
 			}
 			open[depth].out, open[depth].at = len(out), i
@@ -39,13 +40,13 @@ func (c *Checker) checkJNDI() Hit {
 				}
 			}
 			out = append(out[:open[depth].out], resolveLookup(lookup)...)
-		case strings.HasPrefix(s[i:], "ı"): // its upper case is I
+		case strings.HasPrefix(s[i:], "ı"): // the upper case of dotless i is I
 			out = append(out, 'i')
 			i++
 		default:
 			out = append(out, s[i])
 		}
-		// Seen before the closing brace, which a log may have cut off.
+		// Match without waiting for the closing brace, which a log may have truncated.
 		if depth > 0 {
 			if lookup := window(unsafeString(out), open[depth-1].out, 16); strings.HasPrefix(lookup, "jndi:") && strings.Contains(lookup[5:], ":") ||
 				hasAnyPrefix(lookup, ":ldap:/", ":ldaps:/", ":rmi:/", ":dns:/") { // the name came from a lookup that only the server can resolve
@@ -56,7 +57,7 @@ func (c *Checker) checkJNDI() Hit {
 	return Hit{}
 }
 
-// resolveLookup returns what a lookup stands for, where that does not depend on the server.
+// resolveLookup returns the value of a lookup, or "" if the value depends on the server.
 func resolveLookup(lookup string) string {
 	if _, fallback, has := strings.Cut(lookup, ":-"); has {
 		return window(fallback, 0, 64)

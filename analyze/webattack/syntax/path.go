@@ -10,14 +10,14 @@ var (
 )
 
 var (
-	// systemFiles are named by absolute paths in attacks only.
+	// systemFiles are files that only attacks name by an absolute path.
 	systemFiles = []string{
 		"etc/passwd", "etc/shadow", "etc/group", "etc/hosts", "etc/hostname", "etc/issue", "etc/sudoers", "etc/crontab", "etc/my.cnf", "etc/mysql/my.cnf", "etc/ssh/ssh",
 		"proc/self/", "proc/1/", "proc/version", "proc/net/", "proc/cmdline", "windows/win.ini", "winnt/win.ini", "windows/system.ini", "boot.ini",
 		"system32/config/", "system32/drivers/etc/", "system32/inetsrv/", "windows/repair/", "web-inf/web.xml", "web-inf/classes/", ".ssh/id_",
 		".ssh/authorized_keys", ".bash_history", ".aws/credentials", ".kube/config", "secrets/kubernetes.io", ".htpasswd", ".git/config", ".git/head", ".git/index", ".svn/entries", ".svn/wc.db",
 	}
-	// privateFiles count one directory up.
+	// privateFiles count as an attack even if the path goes up only one directory.
 	privateFiles      = []string{"web-inf", "meta-inf", "config", "conf/", ".conf", ".env", ".git", ".properties", ".ini", ".yml", ".log", ".sql", ".bak", ".htaccess", "database", "etc/"}
 	pageTypes         = wordSet("jpg jpeg png gif svg webp ico bmp css js map woff woff2 ttf html htm shtml mp4 mp3 pdf doc docx xls xlsx vue ts md")
 	wrapperSchemes    = []string{"php://", "expect://", "phar://", "zip://", "glob://", "compress.zlib://", "compress.bzip2://", "data://text/", "netdoc:/", "jar:file:", "jar:http", "gopher://", "dict://", "ssh2.", "rar://", "zlib://", "ogg://"}
@@ -49,7 +49,7 @@ func (c *Checker) checkTraversal() Hit {
 	}
 	clean, levelsUp, firstUp, obfuscated := c.walkPath(s)
 	if firstUp >= 0 && strings.ContainsAny(s[:firstUp], "\n<{") || firstUp > 0 && strings.Count(s[:firstUp], " ") > 1 {
-		return Hit{} // a link in a text
+		return Hit{} // a link in prose
 	}
 	system := indexAny(clean, systemFiles)
 	if system > 0 && clean[system-1] != '/' {
@@ -79,16 +79,16 @@ func (c *Checker) checkTraversal() Hit {
 	return h
 }
 
-// checkDirectPath judges a path without a step up by where in the request it stands.
+// checkDirectPath checks a path that has no ".." segment, according to the part of the request that it comes from.
 func (c *Checker) checkDirectPath(s string) Hit {
 	switch {
 	case c.Place == Path && strings.HasSuffix(s, "/.env"):
 		return Hit{Form: formSystemFile}
 	case c.Place == Path:
-		if i := strings.Index(s, "../"); i > 1 && isLetter(s[i-1]) && allOf(s[1:i], isWordByte) { // nginx's alias without a closing slash
+		if i := strings.Index(s, "../"); i > 1 && isLetter(s[i-1]) && allOf(s[1:i], isWordByte) { // an nginx alias without a trailing slash
 			return Hit{Form: formTraversal, At: i}
 		}
-	case c.Place == Query && hasAnyPrefix(s, "/etc/", "/proc/", "/root/.") && c.Marks&Dot != 0 && !containsAny(c.Name, "ath", "dir", "Dir"): // file managers say path
+	case c.Place == Query && hasAnyPrefix(s, "/etc/", "/proc/", "/root/.") && c.Marks&Dot != 0 && !containsAny(c.Name, "ath", "dir", "Dir"): // file managers use parameters named path or dir
 		return Hit{Form: formSystemFile, Doubtful: isNameIn(c.Name, freeTextParams)}
 	case !isNameIn(c.Name, pageParamNames):
 	case hasAnyPrefix(s, "/etc/", "/proc/", "/var/log/", "/root/", `c:\windows\`, "c:/windows/"):
@@ -99,8 +99,8 @@ func (c *Checker) checkDirectPath(s string) Hit {
 	return Hit{}
 }
 
-// walkPath follows a path. It returns what is left of it, how far above its start it gets, where its first step up stands (-1: none), and whether a step up is
-// spelled to get past a filter.
+// walkPath follows a path. It returns the path without its dot segments, how many levels it rises above its start, the
+// index of its first ".." segment (or -1), and whether such a segment is obfuscated to evade a filter.
 func (c *Checker) walkPath(s string) (clean string, levelsUp, firstUp int, obfuscated bool) {
 	out, depth := c.scratch[:0], 0
 	firstUp = -1
@@ -118,7 +118,7 @@ func (c *Checker) walkPath(s string) (clean string, levelsUp, firstUp int, obfus
 				firstUp = i
 			}
 			obfuscated = obfuscated || parameter || len(bare) > 2 && (strings.HasPrefix(s[end:], "/./") || isSlash(byteAt(s, end+1)) || strings.Contains(bare, "\x00"))
-			if len(bare) != 3 { // three dots stand for what is left out
+			if len(bare) != 3 { // three dots are an ellipsis
 				depth--
 			}
 			levelsUp = max(levelsUp, -depth)
@@ -132,7 +132,8 @@ func (c *Checker) walkPath(s string) (clean string, levelsUp, firstUp int, obfus
 	return strings.TrimSuffix(unsafeString(out), "/"), levelsUp, firstUp, obfuscated
 }
 
-// isRemoteInclude tells whether a value is a URL for include(): it names text or script, and cuts off what the application would append.
+// isRemoteInclude reports whether a value is a URL meant for include(): it names a text or script file, and cuts off
+// any suffix that the application would append.
 func (c *Checker) isRemoteInclude(s string) bool {
 	if c.Place != Query && c.Place != Body || !hasAnyPrefix(s, "http://", "https://", "ftp://") {
 		return false

@@ -2,23 +2,25 @@ package syntax
 
 import "strings"
 
-// An article that quotes an attack holds the same bytes as the attack. What differs is what stands around them: sentences, or the markup of a code sample.
+// An article that quotes an attack contains the same bytes as the attack. Only the context differs: sentences, or the
+// markup of a code sample.
 
 // functionWords occur in any English sentence and in hardly any payload.
 var functionWords = wordSet("the an to of this that these we you it its is are be can how why was were will your our have has my but what which should would " +
 	"there they here for with about does than because after before please try use using used example following")
 
-// freeTextParams are the names of parameters into which people type whatever they are looking for or writing about.
+// freeTextParams are the names of parameters that hold text typed by users, such as search terms and comments.
 var freeTextParams = wordSet("q s wd kw search srsearch pssearch gpssearch keyword keywords searchword term title post_title titles subject summary wpsummary " +
 	"comment content text wptextbox1 message description excerpt")
 
 const (
-	sentenceScore   = 4  // prose of about one clause
-	paragraphScore  = 10 // prose of a few sentences
-	minListingLines = 5  // lines from which on a value is a pasted file
+	sentenceScore   = 4  // proseScore of about one clause
+	paragraphScore  = 10 // proseScore of a few sentences
+	minListingLines = 5  // a value with this many lines is a pasted file
 )
 
-// proseScore measures natural language, up to paragraph: one for a function word, one for three letters of another script.
+// proseScore measures the natural language in s, up to paragraphScore. It counts one point for each function word, and
+// one for every three letters of a non-Latin script.
 func proseScore(s string) int {
 	thirds := 0
 	for i := 0; i < len(s) && thirds < 3*paragraphScore; i++ {
@@ -36,7 +38,8 @@ func proseScore(s string) int {
 	return thirds / 3
 }
 
-// codeSampleMarkup are the markup of code samples. Those that are no HTML mean nothing to a browser, and so show a text for people by themselves.
+// codeSampleMarkup lists the delimiters of code samples. Those that are not HTML mean nothing to a browser, so they
+// alone show that a text is prose.
 var codeSampleMarkup = [...]struct {
 	open, close string
 	alone       bool
@@ -52,7 +55,8 @@ var codeSampleMarkup = [...]struct {
 	{"`", "`", false},
 }
 
-// nextCodeSample finds the first code sample that begins at from or later. unclosed remembers markup that is never closed, which keeps a walk linear.
+// nextCodeSample finds the first code sample that begins at or after from. unclosed records the markup that is never
+// closed, which keeps a sequence of calls linear.
 func nextCodeSample(low string, from int, unclosed *[len(codeSampleMarkup)]bool) (begin, end int, alone bool) {
 	for i := from; i < len(low); i++ {
 		if c := low[i]; c != '<' && c != '`' && c != '[' {
@@ -85,12 +89,13 @@ func inCodeSample(low string, pos int) (in, alone bool) {
 	}
 }
 
-// IsText tells whether a value is written for people, so that entities and escapes in it are meant to be shown.
+// IsText reports whether a value is written for human readers, so that its entities and escapes are meant to be
+// displayed.
 func IsText(text string) bool {
 	return proseScore(text) >= sentenceScore || containsAny(text, "```", "</syntaxhighlight>", "</nowiki>", "</code>", "</pre>")
 }
 
-// isQuotedInProse tells whether a hit is quoted in a text for people.
+// isQuotedInProse reports whether a hit is only quoted in text for human readers.
 func (c *Checker) isQuotedInProse(h Hit) bool {
 	if c.Place != Body && c.Place != Query && c.Place != Markup {
 		return false
@@ -119,7 +124,8 @@ func (c *Checker) isQuotedInProse(h Hit) bool {
 	return before >= sentenceScore || before > 0 && before+after >= sentenceScore || after >= paragraphScore && h.At > 0 && newlines > 0
 }
 
-// isAppended tells whether what follows lead was put onto the end of an ordinary value, as scanners do, and not introduced by a sentence.
+// isAppended reports whether the text after prefix was appended to an ordinary value, as scanners do, rather than
+// introduced by a sentence.
 func isAppended(prefix string) bool {
 	last := byteAt(prefix, len(prefix)-1)
 	if isBlank(last) || last == ':' || strings.HasSuffix(prefix, "：") {
@@ -128,7 +134,7 @@ func isAppended(prefix string) bool {
 	return last >= 0x80 || !containsAny(prefix, ": ", "：", "，", ", ") && proseScore(prefix) < sentenceScore && (proseScore(prefix) == 0 || strings.Count(prefix, " ") < 6)
 }
 
-// maskCodeSamples returns the value with blanks in place of its code samples.
+// maskCodeSamples returns the value with its code samples replaced by spaces.
 func (c *Checker) maskCodeSamples() string {
 	c.masked = append(c.masked[:0], c.lower...)
 	var unclosed [len(codeSampleMarkup)]bool

@@ -15,7 +15,8 @@ var (
 )
 
 var (
-	// gadgets are parts of the names of classes whose reading has effects. Applications that exchange objects have no reason to send them.
+	// gadgets are name fragments of classes whose deserialization has side effects. Applications that exchange objects
+	// have no reason to send them.
 	gadgets = []string{
 		"functors.", "collections.map.lazymap", "collections4.map.lazymap", "tiedmapentry", "transformingcomparator", "beancomparator", "templatesimpl", "jdbcrowsetimpl",
 		"badattributevalueexpexception", "annotationinvocationhandler", "unicastref", "remoteobjectinvocationhandler", "methodclosure", "convertedclosure", "bsh.xthis",
@@ -47,12 +48,12 @@ const (
 	netMagic  = "\x00\x01\x00\x00\x00\xff\xff\xff\xff"
 )
 
-// IsObject tells whether bytes begin like a serialized object of Java, Hessian, .NET or Python.
+// IsObject reports whether b begins like a serialized Java, Hessian, .NET or Python object.
 func IsObject(b string) bool {
 	return hasAnyPrefix(b, javaMagic, netMagic, "\xff\x01", "\x80\x02", "\x80\x03", "\x80\x04", "\x80\x05", "c\x02\x00", "c\x01\x00", "H\x02\x00")
 }
 
-// Binary judges bytes that are no text.
+// Binary checks binary data for a deserialization attack.
 func (c *Checker) Binary(b string) (h Hit, found bool) {
 	if !IsObject(b) && !strings.Contains(b, javaMagic) {
 		return Hit{}, false
@@ -78,7 +79,7 @@ func (c *Checker) checkBinaryObject() Hit {
 		if i := indexAny(s, gadgets); i >= 0 {
 			return Hit{Form: formJavaObject, At: i}
 		}
-		// A URL as the key of a map is resolved when it is read.
+		// A URL used as a map key triggers a DNS lookup when it is deserialized.
 		if i := strings.Index(s, "\x0cjava.net.url"); i >= 0 && i < 160 && strings.Contains(s[:i], "java.util.hashmap") {
 			return Hit{Form: formJavaObject, At: i + 1}
 		}
@@ -111,7 +112,8 @@ func (c *Checker) checkDeserialization() Hit {
 	return Hit{}
 }
 
-// indexPHPObject finds O:4:"Name":1:{ with a length that fits. Plain stdClass has no methods that could run.
+// indexPHPObject returns the index of an object such as O:4:"Name":1:{ whose name has the stated length, or -1. It
+// ignores stdClass, which has no methods that could run.
 func indexPHPObject(s string) int {
 	for i := 0; i+8 < len(s); i++ {
 		if s[i+1] != ':' || s[i] != 'o' && s[i] != 'c' || isWordByte(byteAt(s, i-1)) {
@@ -125,7 +127,7 @@ func indexPHPObject(s string) int {
 		if end == from || end-from > 3 || window(s, end, 2) != `:"` {
 			continue
 		}
-		n, _ := strconv.Atoi(s[from:end]) // digits
+		n, _ := strconv.Atoi(s[from:end]) // only digits, so it cannot fail
 		if rest := window(s, end+2+n, 10); strings.HasPrefix(rest, `":`) && strings.Contains(rest, ":{") && window(s, end+2, n) != "stdclass" {
 			return i
 		}
@@ -133,7 +135,8 @@ func indexPHPObject(s string) int {
 	return -1
 }
 
-// TypeHint judges the class that a JSON document names for one of its objects. hinted says that a key such as @type names it, and not a place in an array.
+// TypeHint checks the class that a JSON document names for one of its objects. hinted is true if a key such as @type
+// names the class, and false if an array element does.
 func (c *Checker) TypeHint(class string, hinted bool) (h Hit, found bool) {
 	if len(class) > 512 || !strings.Contains(class, ".") || strings.Contains(class, "/") {
 		return Hit{}, false

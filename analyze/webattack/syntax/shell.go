@@ -9,17 +9,18 @@ var (
 	formShellshock   = Form{"a Bash function definition followed by a command (Shellshock)", "Bash 函数定义后跟命令（破壳漏洞）"}
 )
 
-// programTraits says what makes the name of a program a command, and not a word.
+// programTraits is a bit set of the conditions under which a program's name counts as a command rather than an ordinary
+// word.
 type programTraits uint8
 
 const (
-	needsNoArgument   programTraits = 1 << iota // it needs no argument
-	distinctiveName                             // it is no word of any language
-	takesFile                                   // a file's name is argument enough
-	takesHost                                   // and so is a host's
+	needsNoArgument   programTraits = 1 << iota // counts without an argument
+	distinctiveName                             // the name is not a word in any language
+	takesFile                                   // counts with a file name as its argument
+	takesHost                                   // counts with a host name as its argument
 	takesNumber                                 //
-	takesAnyWord                                // and anything
-	needsOptionOrPath                           // it needs an option, a path or a URL
+	takesAnyWord                                // counts with any argument
+	needsOptionOrPath                           // counts only with an option, a path or a URL
 )
 
 var programs = func() map[string]programTraits {
@@ -45,7 +46,7 @@ var programs = func() map[string]programTraits {
 
 var (
 	commandParamNames = wordSet("cmd command exec execute shell cmdline commandline syscmd")
-	// hostileArguments make a command an attack wherever it stands.
+	// hostileArguments make a command an attack in any part of a request.
 	hostileArguments = []string{
 		"/etc/passwd", "/etc/shadow", "/dev/tcp/", "/dev/udp/", "|sh", "| sh", "|bash", "| bash", "-e /bin/", "-e cmd", "-urlcache", " -enc ", " -encodedcommand ",
 		"downloadstring", "win.ini", " /add", "whoami", "${ifs}", "$ifs",
@@ -56,13 +57,13 @@ func isCommandParam(name string) bool {
 	return len(name) >= 3 && oneOf(name[0]|0x20, "ces") && isNameIn(name, commandParamNames)
 }
 
-// shellCall is a command as a shell reads it.
+// shellCall is a command as a shell would parse it.
 type shellCall struct {
 	traits         programTraits
-	disguised      bool   // written with quotes, variables or wildcards that a shell removes, or by its whole path
-	hasCommandArgs bool   // it has arguments that only a command has
-	rest           string // what follows the name
-	name           string // as it was written
+	disguised      bool   // written with quotes, variables or wildcards that a shell removes, or with its full path
+	hasCommandArgs bool   // has arguments that only a command would have
+	rest           string // the text after the name
+	name           string // as written
 }
 
 func (c *Checker) checkCommand() Hit {
@@ -73,7 +74,7 @@ func (c *Checker) checkCommand() Hit {
 	if i := strings.Index(s, "<!--#exec"); i >= 0 && strings.Contains(window(s, i, 24), "=") {
 		return Hit{Form: formWholeCommand, At: i}
 	}
-	// The last are options that make git, ssh and tar run a command.
+	// The later prefixes are options that make git, ssh and tar run a command.
 	if hasAnyPrefix(s, "$shell -c", "${shell} -c", "$0 -c", "--upload-pack=", "-oproxycommand=", "--checkpoint-action=exec", "--open-files-in-pager=", "ext::sh ") {
 		return Hit{Form: formWholeCommand, Doubtful: isNameIn(c.Name, freeTextParams)}
 	}
@@ -111,7 +112,7 @@ func (c *Checker) findChainedCommand() Hit {
 		}
 		k := parseShellCall(window(s, i+1, 256))
 		if k.traits == 0 {
-			if k.name != "" && shellSpaceLen(k.rest) > 0 && containsAny(window(k.rest, 0, 32), " /etc/passwd", " /etc/shadow", "}/etc/", " /bin/sh", " /bin/bash") { // any program will do
+			if k.name != "" && shellSpaceLen(k.rest) > 0 && containsAny(window(k.rest, 0, 32), " /etc/passwd", " /etc/shadow", "}/etc/", " /bin/sh", " /bin/bash") { // these arguments are hostile with any program
 				return Hit{Form: formChained, At: from}
 			}
 			continue
@@ -125,7 +126,7 @@ func (c *Checker) findChainedCommand() Hit {
 	return doubtful
 }
 
-// isSplicedFromVariables tells whether a command is put together from variables: a=who;b=ami;$a$b
+// isSplicedFromVariables reports whether a command is assembled from variables, as in a=who;b=ami;$a$b.
 func isSplicedFromVariables(s string) bool {
 	end := skipWhile(s, 1, isLetter)
 	return byteAt(s, 0) == '$' && end > 1 && byteAt(s, end) == '$' && isLetter(byteAt(s, end+1))
@@ -137,7 +138,8 @@ func endsEntity(s string, semicolon int) bool {
 	return i >= 0 && allOf(strings.TrimPrefix(prefix[i+1:], "#"), isWordByte)
 }
 
-// checkWholeCommand judges a value that is a command line from its start. Tools for operators send those, and people search for them.
+// checkWholeCommand checks a value that is a command line from its first byte. Operations tools send such values, and
+// users search for them.
 func (c *Checker) checkWholeCommand(k shellCall) (h Hit, decided bool) {
 	h = Hit{Form: formWholeCommand, Doubtful: isNameIn(c.Name, freeTextParams)}
 	bare := strings.TrimSpace(k.rest) == ""
@@ -151,13 +153,14 @@ func (c *Checker) checkWholeCommand(k shellCall) (h Hit, decided bool) {
 	return h, true
 }
 
-// runsInterpreter tells whether a command hands script to an interpreter, or is PowerShell's way to fetch some.
+// runsInterpreter reports whether a command passes a script to an interpreter, or is a PowerShell command that fetches
+// one.
 func (s *shellCall) runsInterpreter() bool {
 	name := s.name[strings.LastIndexByte(s.name, '/')+1:]
 	return hasAnyPrefix(name, "iex", "invoke-") || (strings.HasSuffix(name, "sh") || hasAnyPrefix(name, "python", "perl", "php", "ruby")) && hasAnyPrefix(s.rest, " -c ", " -i", " -e ", " -r ")
 }
 
-// checkChainedCommand judges a command behind the separator at from.
+// checkChainedCommand checks a command that follows the separator at index from.
 func (c *Checker) checkChainedCommand(k shellCall, from int, separator string) Hit {
 	h, prefix := Hit{Form: formChained, At: from}, c.lower[:from]
 	rest := strings.TrimLeft(k.rest, " ")
@@ -167,7 +170,7 @@ func (c *Checker) checkChainedCommand(k shellCall, from int, separator string) H
 		if separator == "`" {
 			closer = separator
 		}
-		// SQL quotes names in the same way: `id`.
+		// SQL also quotes names with backquotes, as in `id`.
 		if h.Form = formSubstitution; !strings.Contains(k.rest, closer) || separator == "`" && !k.hasCommandArgs && containsAny(c.lower, "`,", "`=", "` =", "`.", ".`", "select ", " by ") {
 			return Hit{}
 		}
@@ -183,7 +186,7 @@ func (c *Checker) checkChainedCommand(k shellCall, from int, separator string) H
 		}
 	case k.traits&distinctiveName != 0 && (ends || separator != "|" && oneOf(rest[0], ";|&>")), k.disguised && k.traits&needsNoArgument != 0 && ends:
 	case k.traits&needsNoArgument != 0 && (ends || separator != "|" && separator != "\n" && len(rest) > 1 && oneOf(rest[0], ";|&") && parseShellCall(strings.TrimLeft(rest, ";|&")).traits != 0):
-		// Lists of fields look the same: name|id.
+		// Field lists such as name|id look the same.
 		last := prefix[strings.LastIndexAny(prefix, ";|&,=")+1:]
 		listed := allOf(last, func(c byte) bool { return isLetter(c) || c == '_' }) && len(separator) == 1 && byteAt(c.lower, from+1) != ' ' && k.name != "ls"
 		h.Doubtful = listed || strings.Count(prefix, separator) > 1 || separator == "&" && strings.Contains(prefix, "=") || c.Place == Header && k.name == "id" && strings.Contains(prefix, " ")
@@ -194,14 +197,14 @@ func (c *Checker) checkChainedCommand(k shellCall, from int, separator string) H
 	return h
 }
 
-// isEchoMarker tells whether the argument of echo is one word, as the marker of a scanner is.
+// isEchoMarker reports whether the argument of echo is a single word, like the markers that scanners print.
 func isEchoMarker(argument string) bool {
 	n := skipWhile(argument, 0, isWordByte)
 	rest := strings.TrimLeft(argument[n:], " ")
 	return n >= 3 && (rest == "" || oneOf(rest[0], ";|&#>$`)"))
 }
 
-// shellSpaceLen returns the length of what a shell takes for white space at the start of s.
+// shellSpaceLen returns the length of the prefix of s that a shell treats as white space.
 func shellSpaceLen(s string) int {
 	for i := 0; ; {
 		switch rest := s[i:]; {
@@ -223,7 +226,7 @@ func shellSpaceLen(s string) int {
 	}
 }
 
-// parseShellCall reads the name of a program at the start of s, without what a shell removes from it.
+// parseShellCall parses the program name at the start of s, ignoring the characters that a shell removes from it.
 func parseShellCall(s string) (k shellCall) {
 	i := shellSpaceLen(s)
 	braces := byteAt(s, i) == '{'
@@ -275,7 +278,7 @@ func isPositionalParameter(s string, i int) bool {
 	return shellSpaceLen(s[i:]) == 0 && (oneOf(next, "@*") || isDigit(next))
 }
 
-// looksLikeCommandArgs tells whether the first argument is one that a command has and a sentence has not.
+// looksLikeCommandArgs reports whether the first argument is typical of a command rather than of a sentence.
 func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 	n := shellSpaceLen(s.rest)
 	if braces && byteAt(s.rest, 0) == ',' {

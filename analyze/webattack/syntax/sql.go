@@ -21,7 +21,8 @@ var (
 	formLoneQuote = Form{"an unmatched quote", "未闭合的引号"}
 )
 
-// checkSQL reads the value in each place where an application may have put it: bare, as a number is, and inside each kind of quotes.
+// checkSQL parses the value in each context where an application may have inserted it: unquoted, like a number, and
+// inside each kind of quotes.
 func (c *Checker) checkSQL() Hit {
 	h := c.checkUnquotedSQL()
 	if c.Marks&Quote != 0 {
@@ -45,7 +46,7 @@ func (c *Checker) checkSQL() Hit {
 	return h
 }
 
-// conclusiveForm names what no ordinary value holds.
+// conclusiveForm returns the Form for features that no ordinary value has, or the zero Form.
 func conclusiveForm(s sqlFeatures) Form {
 	switch {
 	case s&featureUnion != 0:
@@ -99,7 +100,7 @@ func (c *Checker) classifyBare(p *sqlParser, first byte, word string, lone bool)
 		h.Form = formSubquery
 	case s&featureServerInfo != 0 && (number && !lone || s&(featureCall|featureLogic) != 0 && s&featureCompare != 0 || s&featureCall != 0 && strings.Contains(c.lower, "@@")):
 		h.Form = formCondition
-	case strings.HasPrefix(c.lower, "1=1 and"): // how map servers' clients begin a filter
+	case strings.HasPrefix(c.lower, "1=1 and"): // clients of map servers begin filters this way
 	case number && s&featureLogic != 0 && (s&(featureCompare|featureCall) != 0 || p.trailingComment > 0 && isTruncatingComment(c.lower[p.trailingComment:]) || containsAny(c.lower, " true", " false")):
 		h.Form = formCondition
 	case number && s&featureOrder != 0:
@@ -110,7 +111,7 @@ func (c *Checker) classifyBare(p *sqlParser, first byte, word string, lone bool)
 
 func (c *Checker) checkQuotedSQL(quote int) Hit {
 	p := sqlParser{sqlLexer: sqlLexer{s: c.lower, pos: quote + 1}, constant: true, features: featureLiteral}
-	if p.next(); p.accept(".") || p.kind == '(' || sqlProbeFuncs[p.text] { // a plus between them has become a space
+	if p.next(); p.accept(".") || p.kind == '(' || sqlProbeFuncs[p.text] { // a plus sign after the quote was decoded to a space
 		if p.parseOperand(); p.features&(featureProbe|featureSubquery) == 0 {
 			return Hit{}
 		}
@@ -141,7 +142,7 @@ func (c *Checker) classifyQuoted(p *sqlParser, quote int) Hit {
 	case s&featureCompare != 0 && p.constant && (cut || p.unclosed && len(rest) <= 4) && !containsAny(lead, " ", "="):
 		h.Form = formCondition
 	case cut && (!containsAny(lead, " ", "=", "(", ":", "{", "[") || s&featureClosesParen != 0 && s&featureExtendsList != 0):
-		// People choose such passwords, and an attacker cuts off the statement before the password.
+		// Real passwords can look like this, and an attacker truncates the statement before the password field.
 		h.Form, h.Doubtful = formCutOff, containsAny(c.Name, "pass", "Pass", "pwd", "Pwd")
 	case allOf(lead, isDigit) && strings.Trim(rest, `'")\`) == "":
 		h.Form, h.Doubtful = formLoneQuote, true
@@ -149,14 +150,16 @@ func (c *Checker) classifyQuoted(p *sqlParser, quote int) Hit {
 	return h
 }
 
-// isTruncatingComment tells whether a comment is there to cut off a statement, and is no colour, anchor or dash in a sentence.
+// isTruncatingComment reports whether an SQL comment is meant to cut off a statement, rather than being a colour, an
+// anchor or a dash in a sentence.
 func isTruncatingComment(comment string) bool {
 	text := strings.TrimLeft(comment, "-#/*")
 	rest := strings.Trim(text, " -+\x00\r\n\t*/")
 	return rest == "" || len(rest) <= 8 && comment[0] == '-' && text[0] == ' ' && allOf(rest, isWordByte)
 }
 
-// checkPartialSQL judges a value that stops being SQL, in the dialects that the parser knows, after it has done something.
+// checkPartialSQL checks a value that performs an SQL action and then has a syntax error in all dialects that the
+// parser knows.
 func (c *Checker) checkPartialSQL(p *sqlParser, from int) Hit {
 	form := conclusiveForm(p.features)
 	if form.EN == "" {
@@ -172,7 +175,8 @@ func (c *Checker) checkPartialSQL(p *sqlParser, from int) Hit {
 	return Hit{Form: form, At: from, Delay: p.delay, Doubtful: from == 0 && isNameIn(c.Name, freeTextParams) && isLetter(c.lower[0])}
 }
 
-// checkSQLFingerprint asks libinjection, which knows more oddities of dialects. It takes much ordinary text for SQL, so only its fingerprints of queries count.
+// checkSQLFingerprint uses libinjection, which knows more dialect quirks. It mistakes much ordinary text for SQL, so
+// only its fingerprints of queries count.
 func (c *Checker) checkSQLFingerprint() Hit {
 	i := strings.Index(c.lower, "select")
 	if i <= 0 || i > 128 || isLetter(byteAt(c.lower, i+6)) {
@@ -189,7 +193,8 @@ func (c *Checker) checkSQLFingerprint() Hit {
 	return Hit{}
 }
 
-// expectedMD5 returns the middle of what md5(constant) in a payload gives. Scanners use it to see whether their code has run.
+// expectedMD5 returns the middle of the digest that md5(constant) in a payload would produce. Scanners use it to see
+// whether their code has run.
 func expectedMD5(text, low string) string {
 	i := strings.Index(low, "md5(")
 	if i < 0 {
@@ -203,7 +208,8 @@ func expectedMD5(text, low string) string {
 	return hex.EncodeToString(sum[4:12])
 }
 
-// concatMarker returns the text that concat(0x…, …) puts in front of stolen data, by which the attacker's tool finds it in the page.
+// concatMarker returns the text that concat(0x…, …) puts in front of stolen data, so that the attacker's tool can find
+// the data in the page.
 func concatMarker(low string) string {
 	_, rest, _ := strings.Cut(low, "concat(0x")
 	marker, err := hex.DecodeString(window(rest[:skipWhile(rest, 0, isHexDigit)], 0, 64))

@@ -2,7 +2,7 @@ package syntax
 
 import "strings"
 
-// Kinds of SQL tokens. Punctuation is its own kind.
+// These are the kinds of SQL tokens. The kind of a punctuation token is the character itself.
 const (
 	tokenEnd        = 0
 	tokenNumber     = 'n'
@@ -14,15 +14,15 @@ const (
 	tokenBad        = 'x'
 )
 
-// sqlLexer reads the union of MySQL, SQL Server, Oracle, PostgreSQL and SQLite, in lower case.
+// sqlLexer tokenizes lower-case text in the union of the MySQL, SQL Server, Oracle, PostgreSQL and SQLite dialects.
 type sqlLexer struct {
 	s    string
 	pos  int
 	kind byte
 	text string
 
-	trailingComment int  // where the comment that ends the text begins, 0 for none
-	versioned       bool // inside or behind MySQL's /*! … */, whose content is run
+	trailingComment int  // index of the comment that ends the text, or 0
+	versioned       bool // inside or after MySQL's /*! … */, whose content is executed
 	unclosed        bool // the last string runs to the end, where the application closes it
 }
 
@@ -40,7 +40,7 @@ func (l *sqlLexer) skipSpace() {
 			l.pos += 2
 		case c == '/' && byteAt(rest, 1) == '*':
 			l.skipComment(2, "*/")
-		case isDigit(c) && strings.HasPrefix(rest[1:], ".e") && oneOf(byteAt(rest, 3), "(),."): // MySQL drops this broken number
+		case isDigit(c) && strings.HasPrefix(rest[1:], ".e") && oneOf(byteAt(rest, 3), "(),."): // MySQL ignores this malformed number
 			l.pos += 3
 		case c == '#', c == '-' && byteAt(rest, 1) == '-':
 			l.skipComment(1, "\n")
@@ -141,7 +141,7 @@ func numberEnd(s string, i int) int {
 	return i
 }
 
-// accept passes over the current token if it is one of these.
+// accept consumes the current token if it is one of texts, and reports whether it did.
 func (l *sqlLexer) accept(texts ...string) bool {
 	for _, t := range texts {
 		if l.text == t {

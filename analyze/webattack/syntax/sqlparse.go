@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// sqlFeatures is something that a piece of SQL does.
+// sqlFeatures is a bit set of the constructs found in a piece of SQL.
 type sqlFeatures uint32
 
 const (
@@ -14,16 +14,16 @@ const (
 	featureSymbolicLogic                         // && and ||
 	featureCompare                               //
 	featureTautology                             // a condition that compares two constants
-	featureCall                                  // a function of SQL
+	featureCall                                  // an SQL function call
 	featureProbe                                 // a function that waits, reads files or puts data into an error
 	featureServerInfo                            // the server's version, user or database
-	featureCatalog                               // a table of the system
+	featureCatalog                               // a system table
 	featureSubquery                              //
 	featureUnion                                 //
 	featureStacked                               // a further statement
 	featureOrder                                 // order by a number, group by, having
-	featureClosesParen                           // closes a parenthesis of the application's
-	featureExtendsList                           // goes on with the application's list
+	featureClosesParen                           // closes a parenthesis that the application opened
+	featureExtendsList                           // continues a list that the application began
 	featureLiteral                               // selects more than bare words
 )
 
@@ -44,13 +44,14 @@ var (
 	sqlObjects = wordSet("table database schema user login view function procedure trigger index role or alias extension temporary")
 )
 
-// sqlParser reads as much of a text as is SQL, and notes what it does. Its methods return false at a syntax error.
+// sqlParser parses the longest SQL prefix of a text and records its features. Its parse methods return false on a
+// syntax error.
 type sqlParser struct {
 	sqlLexer
 	features    sqlFeatures
 	depth       int
-	constant    bool // the last operand
-	inCondition bool // an operand of logic, or of a choice, is being read
+	constant    bool // the last operand was a constant
+	inCondition bool // parsing an operand of a logical operator or of a conditional
 	delay       time.Duration
 }
 
@@ -66,7 +67,7 @@ func (p *sqlParser) parseList() bool {
 	return false
 }
 
-// parseOperators reads what follows an operand.
+// parseOperators parses the operators and further operands that follow an operand.
 func (p *sqlParser) parseOperators() bool {
 	for p.kind == tokenWord || p.kind == tokenOperator {
 		left, compare := p.constant, false
@@ -143,7 +144,8 @@ func (p *sqlParser) parseOperand() bool {
 	return ok
 }
 
-// acceptCloseParen takes ")". At the end of the value the application's own may follow.
+// acceptCloseParen consumes ")". It also accepts the end of the value, where the application's own parenthesis may
+// follow.
 func (p *sqlParser) acceptCloseParen() bool { return p.accept(")") || p.kind == tokenEnd }
 
 func (p *sqlParser) parseSubqueryOrList() bool {
@@ -157,7 +159,7 @@ func (p *sqlParser) parseSubqueryOrList() bool {
 	return ok
 }
 
-// parseName reads a column, a table, a call or a case.
+// parseName parses a column, a table, a function call or a CASE expression.
 func (p *sqlParser) parseName() bool {
 	first := p.text
 	if sqlReserved[first] && (first != "like" || byteAt(p.s, p.pos) != '(') {
@@ -201,7 +203,7 @@ func (p *sqlParser) parseName() bool {
 	}
 	p.features |= featureLiteral
 	switch {
-	case last == "sleep" && (argument == ")" || qualified): // a method of some other language
+	case last == "sleep" && (argument == ")" || qualified): // a method in another language
 	case sqlProbeFuncs[last] || hasAnyPrefix(first, "dbms_", "utl_", "ctxsys", "xp_") || first == "sys" && qualified:
 		if p.features |= featureProbe; strings.HasSuffix(last, "sleep") {
 			p.delay = parseSeconds(argument)
@@ -218,7 +220,7 @@ func parseSeconds(number string) time.Duration {
 	if !allOf(number, isDigit) || len(number) > 3 {
 		return 0
 	}
-	n, _ := strconv.Atoi(number) // digits
+	n, _ := strconv.Atoi(number) // only digits, so it cannot fail
 	return time.Duration(n) * time.Second
 }
 
@@ -251,7 +253,7 @@ func (p *sqlParser) parseCase() bool {
 	return p.accept("end") || p.kind == tokenEnd
 }
 
-// parseAliasedList reads a list whose items may have other names.
+// parseAliasedList parses a list whose items may have aliases.
 func (p *sqlParser) parseAliasedList() bool {
 	for p.parseExpr() {
 		if p.accept("as") || p.kind == tokenWord && !sqlReserved[p.text] && !isJoinModifier(p.text) {
@@ -277,7 +279,7 @@ func (p *sqlParser) parseSelect() bool {
 	return p.parseAliasedList() && p.parseClauses()
 }
 
-// parseClauses reads what may follow the columns of a query, in any order.
+// parseClauses parses the clauses that may follow the columns of a query, in any order.
 func (p *sqlParser) parseClauses() bool {
 	if p.depth++; p.depth > sqlDepthMax {
 		return false
@@ -340,7 +342,7 @@ func (p *sqlParser) parseUnion() bool {
 	if p.accept("top") && !p.parseOperand() || !p.parseAliasedList() {
 		return false
 	}
-	// "the credit union select plan" is English.
+	// Require more than bare words, because "the credit union select plan" is plain English.
 	if p.features&featureLiteral != 0 || hadLiteral != 0 && p.text == "from" || p.trailingComment > 0 {
 		p.features |= featureUnion
 	}
@@ -357,7 +359,7 @@ func (p *sqlParser) parseWaitfor() bool {
 	return true
 }
 
-// parseStatement reads a statement. Of those that are no queries the beginning is enough.
+// parseStatement parses a statement. For statements other than queries, it checks only the beginning.
 func (p *sqlParser) parseStatement() bool {
 	verb, ok := p.text, false
 	switch verb {
@@ -413,7 +415,7 @@ func (p *sqlParser) parseStatement() bool {
 	return ok
 }
 
-// parseTail reads what follows a value in the application's statement, and tells whether all of it is SQL.
+// parseTail parses the text that follows a value in the application's statement, and reports whether all of it is SQL.
 func (p *sqlParser) parseTail() bool {
 	for p.kind != tokenEnd {
 		from := p.pos

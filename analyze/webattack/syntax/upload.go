@@ -12,12 +12,12 @@ var (
 
 var (
 	scriptTypes          = wordSet("php php3 php4 php5 php7 php8 pht phtml phar jsp jspx jspf jsw jsv asp aspx ashx asmx asa asax ascx cshtml cfm cfml")
-	ambiguousScriptTypes = wordSet("cer cdx shtml inc") // scripts for some servers, and other things too
+	ambiguousScriptTypes = wordSet("cer cdx shtml inc") // scripts on some servers, but also used for other files
 	imageTypes           = wordSet("jpg jpeg png gif bmp ico webp")
 	textTypes            = wordSet("txt md rst html htm log json xml csv wiki diff patch eml")
 )
 
-// File judges an uploaded file by its name and its first bytes.
+// File checks an uploaded file by its name and its first bytes.
 func (c *Checker) File(name, content string) (h Hit, found bool) {
 	c.reset(Value{Text: name})
 	base := c.lower[strings.LastIndexAny(c.lower, `/\`)+1:]
@@ -48,7 +48,8 @@ func (c *Checker) File(name, content string) (h Hit, found bool) {
 	return h, h.found()
 }
 
-// hiddenScriptExtension tells whether a script's extension is followed by what servers cut off (a.php., a.asp;.jpg, a.php::$DATA), or by another extension.
+// hiddenScriptExtension reports whether a script extension is followed by a suffix that servers strip (hidden: a.php.,
+// a.asp;.jpg, a.php::$DATA), or by any suffix, such as another extension (double).
 func hiddenScriptExtension(base string) (hidden, double bool) {
 	for i := range len(base) {
 		if base[i] != '.' {

@@ -17,19 +17,20 @@ var (
 )
 
 var (
-	// selfFiringEvents events need no click.
+	// selfFiringEvents fire without a click.
 	selfFiringEvents = wordSet("onerror onload onfocus onfocusin ontoggle onbeforetoggle onstart onbegin onanimationstart onanimationend ontransitionend onpageshow " +
 		"onloadstart oncanplay onscroll onresize onhashchange onreadystatechange")
 	urlAttributes  = wordSet("href src action formaction data xlink:href background poster to values from content code lowsrc dynsrc")
 	loaderElements = wordSet("iframe frame object embed applet base meta link form svg math style isindex frameset")
 	payloadFuncs   = wordSet("alert prompt confirm eval settimeout setinterval fetch import print atob function write writeln log fromcharcode")
 
-	// stealingMarkers is what script does to a visitor, or to hide itself; probing is how a tester sees that it runs.
+	// stealingMarkers occur in scripts that steal from a visitor or obfuscate themselves. probingMarkers occur in
+	// scripts with which a tester checks that injected code runs.
 	stealingMarkers = []string{".cookie", "eval(", "atob(", "fromcharcode", "localstorage", "sendbeacon", "unescape(", "constructor"}
 	probingMarkers  = []string{"alert", "prompt", "confirm(", "confirm`", "document.domain", "fetch(", "import(", "location=", "top[", "window[", "self[", `\u00`, "[][", "[]+[]", "${eval"}
 )
 
-// scriptThreshold is how plainly script must be hostile to count.
+// scriptThreshold is how clearly hostile a script must be to count as a hit.
 type scriptThreshold uint8
 
 const (
@@ -61,7 +62,7 @@ func (c *Checker) checkXSS() Hit {
 	if c.Marks&(Paren|Quote) == 0 {
 		return Hit{}
 	}
-	// Markdown and BBCode make links of these.
+	// Markdown and BBCode turn these into links.
 	for _, link := range [...]string{"](javascript:", "=javascript:", "]javascript:", `="javascript:`} {
 		if i := strings.Index(c.lower, link); i >= 0 && hostileScript.isMetBy(window(c.lower, i, 200)) {
 			return Hit{Form: formScriptURL, At: i}
@@ -76,7 +77,8 @@ func (c *Checker) checkXSS() Hit {
 	return c.checkScriptBreakout()
 }
 
-// checkXSSInProse looks again at a text for people. Outside its code samples, script counts if it steals, or if it ends a short comment.
+// checkXSSInProse rechecks an XSS hit in text for human readers. Outside code samples, a script counts if it steals
+// data, or if it ends a short comment.
 func (c *Checker) checkXSSInProse(first Hit) Hit {
 	text := c.maskCodeSamples()
 	h := c.checkElements(text, stealingScript)
@@ -93,7 +95,7 @@ func (c *Checker) checkXSSInProse(first Hit) Hit {
 	return Hit{}
 }
 
-// checkElements reads the tags of a value as a browser does.
+// checkElements parses the tags of a value as a browser does, and returns the first dangerous one.
 func (c *Checker) checkElements(s string, threshold scriptThreshold) Hit {
 	for i := 0; i < len(s); i++ {
 		n := strings.IndexByte(s[i:], '<')
@@ -124,7 +126,7 @@ func (c *Checker) checkElements(s string, threshold scriptThreshold) Hit {
 		if form.EN != "" {
 			return Hit{Form: form, At: i, Expect: strings.Clone(window(c.Text, i, min(max(next-i, 24), 80)))}
 		}
-		// A quote that is never closed would hide what follows.
+		// Search inside a tag that contains "<", because an unclosed quote would hide the tags that follow.
 		if i = end - 1; strings.IndexByte(s[end:next], '<') < 0 || next-end > 512 {
 			i = next - 1
 		}
@@ -154,14 +156,15 @@ func redirectsOrImports(name, attributes, content string, attributeCount int) bo
 	return false
 }
 
-// closesEnclosingTag tells whether a value begins by closing the tag that it is put into.
+// closesEnclosingTag reports whether a value begins by closing the tag that it is inserted into.
 func closesEnclosingTag(prefix string) bool {
 	prefix = strings.TrimRight(window(prefix, 0, 64), " ")
 	open := strings.IndexByte(prefix, '<')
 	return len(prefix) < 64 && strings.HasSuffix(prefix, ">") && (open < 0 || byteAt(prefix, open+1) == '/')
 }
 
-// checkAttributes reads the rest of a tag. It returns what is dangerous in it, where it ends, and how many attributes have values.
+// checkAttributes parses the rest of a tag. It returns the dangerous construct in the tag, if any, the end of the tag,
+// and the number of attributes with values.
 func (c *Checker) checkAttributes(s string, i int, threshold scriptThreshold) (form Form, end, count int) {
 	for {
 		if i = skipWhile(s, i, func(c byte) bool { return isBlank(c) || c == '/' }); i >= len(s) || s[i] == '>' {
@@ -225,7 +228,7 @@ func (c *Checker) checkAttribute(name, value string, threshold scriptThreshold) 
 	return Form{}
 }
 
-// parseScriptURL returns the script that a URL runs. Browsers pass over control characters in the scheme.
+// parseScriptURL returns the script that a URL runs. Like browsers, it skips control characters in the scheme.
 func parseScriptURL(url string) (script string, is bool) {
 	var scheme [10]byte
 	n := 0
@@ -257,7 +260,8 @@ func parseScriptURL(url string) (script string, is bool) {
 	return "", false
 }
 
-// checkTagBreakout finds a handler in a value that lands inside the application's own tag: x" onfocus="…
+// checkTagBreakout finds an event handler in a value that is inserted into one of the application's tags, as in x"
+// onfocus="….
 func (c *Checker) checkTagBreakout() Hit {
 	s := c.lower
 	if c.Marks&Equals == 0 {
@@ -282,7 +286,7 @@ func (c *Checker) checkTagBreakout() Hit {
 	return Hit{}
 }
 
-// checkScriptBreakout finds a call in a value that lands inside the application's own script: ';alert(1)//
+// checkScriptBreakout finds a call in a value that is inserted into the application's script, as in ';alert(1)//.
 func (c *Checker) checkScriptBreakout() Hit {
 	s := c.lower
 	quote := strings.IndexAny(s, "'\"`")

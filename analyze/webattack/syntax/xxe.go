@@ -55,7 +55,8 @@ func (c *Checker) checkXXE() Hit {
 	return Hit{}
 }
 
-// isUnpublishedDTD tells whether an external identifier is no published document type: those lie on a named host and end in .dtd.
+// isUnpublishedDTD reports whether an external identifier does not refer to a published DTD. Published DTDs are on a
+// named host and end in .dtd.
 func isUnpublishedDTD(identifier string) bool {
 	i := strings.Index(identifier, ":/")
 	if i < 0 {
