@@ -1,10 +1,11 @@
-// Package webtest makes HTTP requests from the lines of a list, and shows them to a detector as packets.
+// Package webtest builds HTTP requests from a list of test cases and feeds them to a detector as packets.
 //
-// A line is a label, a place and a value, separated by tabs. In a value ⏎, ⇥ and ␀ stand for a line feed, a tab and a NUL. The places:
+// Each line of the list has a label, a place in the request and a value, separated by tabs. In a value, ⏎, ⇥ and ␀
+// represent a line feed, a tab and a NUL. The places are:
 //
 //	query[:NAME]  form[:NAME]  field[:NAME]  json[:NAME]  xml  cookie[:NAME]   the value is encoded as a client would (field: in a multipart form)
-//	target  header:NAME  body:TYPE  file:NAME  put:PATH                        the value is sent as it stands
-//	bytes:TYPE                                                                 the same after percent-decoding
+//	target  header:NAME  body:TYPE  file:NAME  put:PATH                        the value is sent unchanged
+//	bytes:TYPE                                                                 the value is percent-decoded and sent as the body
 package webtest
 
 import (
@@ -26,10 +27,10 @@ import (
 	"fengsui/capture/source"
 )
 
-// Case is one line of a list.
+// Case is one line of a test case list, with the request built from it.
 type Case struct{ Label, Place, Value, Request string }
 
-// Read reads a list. Empty lines and those that begin with # are passed over.
+// Read parses a test case list. It skips empty lines and lines that begin with #.
 func Read(list string) ([]Case, error) {
 	var cases []Case
 	for n, line := range strings.Split(list, "\n") {
@@ -49,7 +50,8 @@ func Read(list string) ([]Case, error) {
 	return cases, nil
 }
 
-// Request makes a browser's request with value in a place, or "" if there is no such place.
+// Request builds a browser-like request with value in the given place. It returns "" if the place is unknown or value
+// cannot be percent-decoded for it.
 func Request(place, value string) string {
 	kind, detail, _ := strings.Cut(place, ":")
 	name, method, target, contentType, body, extra := cmp.Or(detail, "item"), "POST", "/app/view", "", "", ""
@@ -69,11 +71,11 @@ func Request(place, value string) string {
 	case "form":
 		contentType, body = "application/x-www-form-urlencoded", "page=1&"+name+"="+url.QueryEscape(value)
 	case "json":
-		b, _ := json.Marshal(map[string]any{"page": 1, "data": map[string]string{name: value}}) // strings always can be
+		b, _ := json.Marshal(map[string]any{"page": 1, "data": map[string]string{name: value}}) // marshalling strings cannot fail
 		contentType, body = "application/json", string(b)
 	case "xml":
 		var b bytes.Buffer
-		_ = xml.EscapeText(&b, []byte(value)) // a buffer takes everything
+		_ = xml.EscapeText(&b, []byte(value)) // writing to a buffer cannot fail
 		contentType, body = "application/xml", `<?xml version="1.0"?><request><item>`+b.String()+"</item></request>"
 	case "field":
 		contentType, body = multipart, boundary+"\r\nContent-Disposition: form-data; name=\""+name+"\"\r\n\r\n"+value+"\r\n"+boundary+"--\r\n"
@@ -99,19 +101,19 @@ func Request(place, value string) string {
 	return method + " " + target + " HTTP/1.1\r\nHost: portal.example\r\n" + agent + "Accept: */*\r\n" + extra + "\r\n" + body
 }
 
-// Response makes a response with a page.
+// Response builds an HTTP response with page as its HTML body.
 func Response(status int, page string) string {
 	return fmt.Sprintf("HTTP/1.1 %d X\r\nContent-Type: text/html\r\nContent-Length: %d\r\n\r\n%s", status, len(page), page)
 }
 
-// Send adds what one side says to a conversation, in segments.
+// Send adds data to a conversation in the given direction, split into TCP segments.
 func Send(v *packettest.Conversation, dir flow.Direction, data string) {
 	for ; data != ""; data = data[min(len(data), 1400):] {
 		v.Send(dir, []byte(data[:min(len(data), 1400)]))
 	}
 }
 
-// Exchange returns the alerts of one request and its response, which may be "".
+// Exchange runs d on one request and its response, which may be "", and returns the alerts.
 func Exchange(d engine.Detector, request, response string) ([]*alert.Alert, error) {
 	c := packettest.NewCapture()
 	v := c.TCP(packettest.Client, packettest.Server).Handshake()
@@ -121,7 +123,7 @@ func Exchange(d engine.Detector, request, response string) ([]*alert.Alert, erro
 	return Run(d, source.PcapBytes("exchange", c.Pcap(binary.LittleEndian, false)))
 }
 
-// Run returns the alerts of a capture.
+// Run runs d on a packet source and returns the alerts.
 func Run(d engine.Detector, src source.Source) (alerts []*alert.Alert, err error) {
 	w := engine.New(&engine.Ruleset{Detectors: []engine.Detector{d}}).NewWorker(func(a *alert.Alert) { alerts = append(alerts, a) })
 	err = pipeline.New(pipeline.Config{IgnoreChecksums: true, Midstream: true}, []pipeline.Inspector{w}, nil).Run(context.Background(), src)
