@@ -8,7 +8,7 @@ import (
 // Resolve reads an address as browsers do. They forgive much that package url refuses, and what we could not read would be a place to hide.
 // User and fragment are left out.
 func Resolve(base *url.URL, address string) (*url.URL, error) {
-	address = without(strings.TrimFunc(address, func(r rune) bool { return r <= ' ' }), func(r rune) bool { return r < ' ' || r == 0x7f })
+	address = removeRunes(strings.TrimFunc(address, func(r rune) bool { return r <= ' ' }), func(r rune) bool { return r < ' ' || r == 0x7f })
 	address, _, _ = strings.Cut(address, "#")
 	path, _, _ := strings.Cut(address, "?")
 	query, scheme, origin := address[len(path):], base.Scheme, ""

@@ -26,10 +26,10 @@ type Outline struct {
 // Outline leaves the picture to who has one.
 func (p *Page) Outline() *Outline {
 	o := &Outline{Title: p.Title, Shape: p.Shape[:min(len(p.Shape), shapesMax)]}
-	room := textBytesMax
+	remaining := textBytesMax
 	for _, line := range p.Lines {
-		o.Lines = append(o.Lines, strings.ToValidUTF8(line[:min(len(line), room)], ""))
-		if room -= len(line); room <= 0 {
+		o.Lines = append(o.Lines, strings.ToValidUTF8(line[:min(len(line), remaining)], ""))
+		if remaining -= len(line); remaining <= 0 {
 			break
 		}
 	}
@@ -58,8 +58,8 @@ type Baseline struct {
 	Marks   []string `json:"marks,omitempty"` // of the signs that it is known to have, oldest first
 }
 
-// Judge returns the signs that are cause for alarm, and learns the rest. now is nil where only signs count.
-func (b *Baseline) Judge(now *Outline, signs []Sign) (alarms []Sign) {
+// Evaluate returns the signs that are cause for alarm, and learns the rest. now is nil where only signs count.
+func (b *Baseline) Evaluate(current *Outline, signs []Sign) (alarms []Sign) {
 	for _, s := range Gravest(signs, marksMax/4) {
 		switch {
 		case slices.Contains(b.Marks, s.Mark()):
@@ -70,16 +70,16 @@ func (b *Baseline) Judge(now *Outline, signs []Sign) (alarms []Sign) {
 		}
 	}
 	b.Seen = true
-	if now == nil {
+	if current == nil {
 		return alarms
 	}
 	if b.Outline != nil {
-		if s, ok := replaced(b.Outline, now); ok {
+		if s, ok := detectReplacement(b.Outline, current); ok {
 			alarms = append(alarms, s)
 		}
 	}
 	if !slices.ContainsFunc(alarms, func(s Sign) bool { return s.Kind == Defaced }) {
-		b.Outline = now
+		b.Outline = current
 	}
 	return alarms
 }
@@ -103,30 +103,32 @@ type Change struct {
 }
 
 // Compare measures a change.
-func Compare(was, now *Outline) Change {
-	c := Change{Structure: lost(was.Shape, now.Shape), Picture: was.Picture.Differs(now.Picture)}
-	if !slices.Equal(was.Lines, now.Lines) {
-		c.Text = lost(shingles(was.Lines), shingles(now.Lines))
+func Compare(previous, current *Outline) Change {
+	c := Change{Structure: percentMissing(previous.Shape, current.Shape), Picture: previous.Picture.Differs(current.Picture)}
+	if !slices.Equal(previous.Lines, current.Lines) {
+		c.Text = percentMissing(shingles(previous.Lines), shingles(current.Lines))
 	}
 	return c
 }
 
-// replaced tells a change that editors do not make. They keep the frame and write as much as they remove, in the same language; a new design keeps the text.
-func replaced(was, now *Outline) (Sign, bool) {
-	sign := func(why, whyZH string) (Sign, bool) { return NewSign(Defaced, Odd, why, whyZH, now.Title), true }
-	c := Compare(was, now)
-	removed, added := Missing(was.Lines, now.Lines), Missing(now.Lines, was.Lines)
-	gone, goneHan := letters(removed)
-	come, comeHan := letters(added)
-	renamed := lost(shingles([]string{was.Title}), shingles([]string{now.Title}))
+// detectReplacement tells a change that editors do not make. They keep the frame and write as much as they remove, in the same language; a new design keeps the text.
+func detectReplacement(previous, current *Outline) (Sign, bool) {
+	sign := func(reason, reasonZH string) (Sign, bool) {
+		return NewSign(Defaced, Odd, reason, reasonZH, current.Title), true
+	}
+	c := Compare(previous, current)
+	removed, added := Missing(previous.Lines, current.Lines), Missing(current.Lines, previous.Lines)
+	removedLetters, removedHan := countLetters(removed)
+	addedLetters, addedHan := countLetters(added)
+	titleChange := percentMissing(shingles([]string{previous.Title}), shingles([]string{current.Title}))
 	switch {
-	case c.Text >= 50 && (c.Structure >= 60 || renamed > 80), c.Text >= 97, renamed > 80 && c.Structure >= 50:
+	case c.Text >= 50 && (c.Structure >= 60 || titleChange > 80), c.Text >= 97, titleChange > 80 && c.Structure >= 50:
 		return sign("the page has been replaced", "页面被整体替换")
-	case c.Text >= 60 && come*5 < gone:
+	case c.Text >= 60 && addedLetters*5 < removedLetters:
 		return sign("most of the text has been wiped out", "页面内容被大量清除")
-	case c.Text >= 30 && goneHan*2 > gone && comeHan*10 < come:
+	case c.Text >= 30 && removedHan*2 > removedLetters && addedHan*10 < addedLetters:
 		return sign("the text has given way to another language", "正文被替换为其他语言")
-	case renamed == 100 && !strings.Contains(now.Title, was.Title):
+	case titleChange == 100 && !strings.Contains(current.Title, previous.Title):
 		return sign("the title has been replaced", "标题被替换")
 	case c.Picture >= 60:
 		return sign("the page looks wholly different", "页面外观整体改变")
@@ -134,7 +136,7 @@ func replaced(was, now *Outline) (Sign, bool) {
 	return Sign{}, false
 }
 
-func letters(lines []string) (all, han int) {
+func countLetters(lines []string) (all, han int) {
 	for _, r := range strings.Join(lines, "") {
 		if unicode.IsLetter(r) {
 			all++
@@ -159,21 +161,21 @@ func shingles(lines []string) (set []uint32) {
 	return slices.Compact(set)
 }
 
-func lost(was, now []uint32) int {
+func percentMissing(previous, current []uint32) int {
 	n := 0
-	for _, x := range was {
-		if _, kept := slices.BinarySearch(now, x); !kept {
+	for _, x := range previous {
+		if _, found := slices.BinarySearch(current, x); !found {
 			n++
 		}
 	}
-	return 100 * n / max(len(was), 1)
+	return 100 * n / max(len(previous), 1)
 }
 
 // Missing returns the lines that others do not have.
 func Missing(lines, others []string) []string {
-	there := make(map[string]bool, len(others))
+	present := make(map[string]bool, len(others))
 	for _, line := range others {
-		there[line] = true
+		present[line] = true
 	}
-	return slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return there[line] })
+	return slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return present[line] })
 }

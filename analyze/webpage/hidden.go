@@ -9,20 +9,22 @@ import (
 	"golang.org/x/net/html/atom"
 )
 
-// isFamiliar tells the domains that nobody advertises by hidden links, and that honest pages hide in share buttons and notices.
-func isFamiliar(u *url.URL) bool {
+// isWellKnownDomain tells the domains that nobody advertises by hidden links, and that honest pages hide in share buttons and notices.
+func isWellKnownDomain(u *url.URL) bool {
 	host := "." + strings.ToLower(u.Hostname())
-	return slices.ContainsFunc(ordinaryWords().Familiar, func(d string) bool { return strings.HasSuffix(host, "."+d) })
+	return slices.ContainsFunc(benignWords().Familiar, func(d string) bool { return strings.HasSuffix(host, "."+d) })
 }
 
-// isOrdinary tells a hidden link that honest pages have. It matters only when it is new.
-func (r Ref) isOrdinary() bool {
-	body := slices.ContainsFunc(ordinaryWords().Bodies, func(ending string) bool { return strings.HasSuffix(r.Text, ending) })
-	return isFamiliar(r.URL) || isFolded(r.Hidden) && (r.folded || body) && !containsAny(strings.ToLower(r.Text), ordinaryWords().Adverts...)
+// isBenignHiddenLink tells a hidden link that honest pages have. It matters only when it is new.
+func (r Ref) isBenignHiddenLink() bool {
+	isPublicBody := slices.ContainsFunc(benignWords().Bodies, func(ending string) bool { return strings.HasSuffix(r.Text, ending) })
+	return isWellKnownDomain(r.URL) || isCollapsingMethod(r.Hidden) && (r.collapsed || isPublicBody) && !containsAny(strings.ToLower(r.Text), benignWords().Adverts...)
 }
 
-// isFolded tells the ways in which pages put away what a click brings back. Nothing that is meant to be seen has tiny letters, or those of its background.
-func isFolded(how string) bool { return how == undisplayed || how == transparent || how == noRoom }
+// isCollapsingMethod tells the ways in which pages put away what a click brings back. Nothing that is meant to be seen has tiny letters, or those of its background.
+func isCollapsingMethod(method string) bool {
+	return method == notDisplayed || method == transparent || method == tinySize
+}
 
 // isWidget tells, by its names, an element that is shown on demand, or lies in one: a dialog, a share box, a panel.
 func isWidget(n *html.Node) bool {
@@ -30,7 +32,7 @@ func isWidget(n *html.Node) bool {
 		if n == nil || n.DataAtom == atom.Body {
 			break
 		}
-		if n.DataAtom == atom.Dialog || containsAny(strings.ToLower(attr(n, "class")+" "+attr(n, "id")+" "+attr(n, "role")), ordinaryWords().Widgets...) {
+		if n.DataAtom == atom.Dialog || containsAny(strings.ToLower(attr(n, "class")+" "+attr(n, "id")+" "+attr(n, "role")), benignWords().Widgets...) {
 			return true
 		}
 		n = n.Parent
@@ -56,21 +58,21 @@ func isDropdown(n *html.Node) bool {
 	label, siblings := "", 0
 	for c := n.PrevSibling; c != nil && siblings < 8; c, siblings = c.PrevSibling, siblings+1 {
 		if label += textOf(c); c.Type == html.TextNode {
-			label += Clip(squeeze(c.Data))
+			label += Clip(collapseSpaces(c.Data))
 		}
 	}
 	return siblings < 8 && label != "" && len(label) <= labelMax
 }
 
-// block is a hidden element, and the references from first to last that it holds.
-type block struct {
+// hiddenBlock is a hidden element, and the references from first to last that it holds.
+type hiddenBlock struct {
 	id          string
 	widget      bool
 	first, last int
 }
 
-// markFolded marks the links of blocks that visitors can open: widgets, lists of authorities, and those that a script shows.
-func (p *Page) markFolded(blocks []block) {
+// markCollapsed marks the links of blocks that visitors can open: widgets, lists of authorities, and those that a script shows.
+func (p *Page) markCollapsed(blocks []hiddenBlock) {
 	const searchesMax = 50
 	searches := 0
 	for _, b := range blocks {
@@ -80,19 +82,19 @@ func (p *Page) markFolded(blocks []block) {
 				official++
 			}
 		}
-		folded := b.widget || official*2 >= len(refs)
-		if !folded && b.id != "" && searches < searchesMax {
+		collapsed := b.widget || official*2 >= len(refs)
+		if !collapsed && b.id != "" && searches < searchesMax {
 			searches++
-			folded = slices.ContainsFunc(p.Code, func(code string) bool { return shows(code, b.id) })
+			collapsed = slices.ContainsFunc(p.Code, func(code string) bool { return scriptShowsElement(code, b.id) })
 		}
 		for i := range refs {
-			refs[i].folded = folded
+			refs[i].collapsed = collapsed
 		}
 	}
 }
 
-// shows tells whether code names an element close to a word for showing it.
-func shows(code, id string) bool {
+// scriptShowsElement tells whether code names an element close to a word for showing it.
+func scriptShowsElement(code, id string) bool {
 	const near = 80
 	for _, name := range []string{"'" + id + "'", `"` + id + `"`, "#" + id + "'", "#" + id + `"`} {
 		if at := strings.Index(code, name); at >= 0 &&

@@ -49,20 +49,20 @@ func Builtin() Lexicon { return builtin() }
 
 // Check refuses what would match every page, or trust everybody.
 func (l Lexicon) Check() error {
-	const most, shortest = 5000, 4
-	words := slices.Concat(each(l.Boasts, fold), each(l.Spam, fold), each(l.Doubtful, fold), each(l.Reporting, fold))
+	const maxEntries, minEntryBytes = 5000, 4
+	words := slices.Concat(mapStrings(l.Boasts, normalizeText), mapStrings(l.Spam, normalizeText), mapStrings(l.Doubtful, normalizeText), mapStrings(l.Reporting, normalizeText))
 	for _, p := range l.Code {
 		if !slices.Contains([]Kind{Injected, Mining, Trojan}, p.Kind) || p.Why == "" || p.WhyZH == "" || len(p.Any) == 0 {
 			return fmt.Errorf("the pattern %q needs why, why_zh, any, and the kind script, mining or trojan", p.Why)
 		}
-		words = append(words, each(p.Any, foldCode)...)
+		words = append(words, mapStrings(p.Any, normalizeCode)...)
 	}
-	if len(words)+len(l.Trusted) > most {
-		return fmt.Errorf("a lexicon has at most %d entries", most)
+	if len(words)+len(l.Trusted) > maxEntries {
+		return fmt.Errorf("a lexicon has at most %d entries", maxEntries)
 	}
 	for _, w := range words {
-		if w = strings.TrimSpace(w); len(w) < shortest {
-			return fmt.Errorf("%q would match nearly every page: write at least %d letters or two characters", w, shortest)
+		if w = strings.TrimSpace(w); len(w) < minEntryBytes {
+			return fmt.Errorf("%q would match nearly every page: write at least %d letters or two characters", w, minEntryBytes)
 		}
 	}
 	for _, domain := range l.Trusted {
@@ -75,29 +75,29 @@ func (l Lexicon) Check() error {
 
 // With returns a lexicon that also knows what people have written in another.
 func (l Lexicon) With(more Lexicon) Lexicon {
-	l.Boasts = append(slices.Clip(l.Boasts), each(more.Boasts, fold)...)
-	l.Spam = append(slices.Clip(l.Spam), each(more.Spam, fold)...)
-	l.Doubtful = append(slices.Clip(l.Doubtful), each(more.Doubtful, fold)...)
-	l.Reporting = append(slices.Clip(l.Reporting), each(more.Reporting, fold)...)
-	l.Trusted = append(slices.Clip(l.Trusted), each(more.Trusted, strings.ToLower)...)
+	l.Boasts = append(slices.Clip(l.Boasts), mapStrings(more.Boasts, normalizeText)...)
+	l.Spam = append(slices.Clip(l.Spam), mapStrings(more.Spam, normalizeText)...)
+	l.Doubtful = append(slices.Clip(l.Doubtful), mapStrings(more.Doubtful, normalizeText)...)
+	l.Reporting = append(slices.Clip(l.Reporting), mapStrings(more.Reporting, normalizeText)...)
+	l.Trusted = append(slices.Clip(l.Trusted), mapStrings(more.Trusted, strings.ToLower)...)
 	l.Code = slices.Clip(l.Code)
 	for _, p := range more.Code {
-		p.Any, p.Near = each(p.Any, foldCode), each(p.Near, foldCode)
+		p.Any, p.Near = mapStrings(p.Any, normalizeCode), mapStrings(p.Near, normalizeCode)
 		l.Code = append(l.Code, p)
 	}
 	return l
 }
 
-func each(list []string, f func(string) string) (out []string) {
+func mapStrings(list []string, f func(string) string) (out []string) {
 	for _, s := range list {
 		out = append(out, f(s))
 	}
 	return out
 }
 
-// fold undoes disguises: full width, digits for letters, spaces and marks between characters. Words of an alphabet get a space on either side, so that they
+// normalizeText undoes disguises: full width, digits for letters, spaces and marks between characters. Words of an alphabet get a space on either side, so that they
 // match only whole.
-func fold(s string) string {
+func normalizeText(s string) string {
 	const digits, letters = "013457", "oieast"
 	var out strings.Builder
 	inWord, spaced := false, false
@@ -105,8 +105,8 @@ func fold(s string) string {
 		if unicode.Is(unicode.Cf, r) {
 			continue
 		}
-		stands := unicode.Is(unicode.Han, r) || r == ',' || r == '。' || r == '、'
-		letter := !stands && (unicode.IsLetter(r) || unicode.IsDigit(r))
+		standalone := unicode.Is(unicode.Han, r) || r == ',' || r == '。' || r == '、'
+		letter := !standalone && (unicode.IsLetter(r) || unicode.IsDigit(r))
 		if letter != inWord && !spaced {
 			out.WriteByte(' ')
 			spaced = true
@@ -114,7 +114,7 @@ func fold(s string) string {
 		if i := strings.IndexRune(digits, r); i >= 0 {
 			r = rune(letters[i])
 		}
-		if inWord = letter; letter || stands {
+		if inWord = letter; letter || standalone {
 			out.WriteRune(unicode.ToLower(r))
 			spaced = false
 		}
@@ -122,8 +122,8 @@ func fold(s string) string {
 	return out.String()
 }
 
-// foldCode also joins strings that were cut up to escape a search.
-func foldCode(code string) string {
+// normalizeCode also joins strings that were cut up to escape a search.
+func normalizeCode(code string) string {
 	return strings.ReplaceAll(strings.ReplaceAll(strings.Map(func(r rune) rune {
 		switch {
 		case unicode.IsSpace(r):
@@ -135,15 +135,15 @@ func foldCode(code string) string {
 	}, code), "'+'", ""), `\/`, "/")
 }
 
-// count says how many of the words a folded text has, unless it reports on them or has one by chance.
-func (l Lexicon) count(folded string, words []string) (n int) {
+// countMatches says how many of the words a folded text has, unless it reports on them or has one by chance.
+func (l Lexicon) countMatches(normalized string, words []string) (n int) {
 	var last string
 	for _, w := range words {
-		if strings.Contains(folded, w) {
+		if strings.Contains(normalized, w) {
 			n, last = n+1, w
 		}
 	}
-	if n == 1 && len(folded) > 3*len(last) && slices.Contains(l.Doubtful, last) || n > 0 && containsAny(folded, l.Reporting...) {
+	if n == 1 && len(normalized) > 3*len(last) && slices.Contains(l.Doubtful, last) || n > 0 && containsAny(normalized, l.Reporting...) {
 		return 0
 	}
 	return n
@@ -151,15 +151,15 @@ func (l Lexicon) count(folded string, words []string) (n int) {
 
 // find returns where folded code matches.
 func (p Pattern) find(code string) (excerpt string, found bool) {
-	const near, shown, tries = 300, 60, 100
+	const near, excerptBytes, maxTries = 300, 60, 100
 	for _, word := range p.Any {
-		for at, try := 0, 0; try < tries; at, try = at+len(word), try+1 {
+		for at, try := 0, 0; try < maxTries; at, try = at+len(word), try+1 {
 			i := strings.Index(code[at:], word)
 			if i < 0 {
 				break
 			}
 			if at += i; len(p.Near) == 0 || containsAny(code[max(0, at-near):min(len(code), at+near)], p.Near...) {
-				return code[at:min(len(code), at+shown)], true
+				return code[at:min(len(code), at+excerptBytes)], true
 			}
 		}
 	}

@@ -20,42 +20,42 @@ func pageBudget() budget {
 	return budget{cpu: 10 * time.Second, grace: 250 * time.Millisecond, bytes: 512 << 20}
 }
 
-// meter hands a page to the parser in sips, and ends it when the budget is spent. Its goroutine must stay on one thread.
-type meter struct {
-	source io.Reader
-	until  budget // as the counters will read
-	looked time.Time
-	over   bool
+// meteredReader hands a page to the parser in sips, and ends it when the budget is spent. Its goroutine must stay on one thread.
+type meteredReader struct {
+	source    io.Reader
+	limit     budget // as the counters will read
+	lastCheck time.Time
+	exceeded  bool
 }
 
-func newMeter(source io.Reader, b budget) *meter {
-	now := threadTime()
-	return &meter{source: source, until: budget{now + b.cpu, now + b.grace, allocated() + b.bytes}}
+func newMeteredReader(source io.Reader, b budget) *meteredReader {
+	now := threadCPUTime()
+	return &meteredReader{source: source, limit: budget{now + b.cpu, now + b.grace, allocatedBytes() + b.bytes}}
 }
 
-func (m *meter) Read(p []byte) (int, error) {
-	const sip = 16
+func (m *meteredReader) Read(p []byte) (int, error) {
+	const maxReadBytes = 16
 	if m.exhausted() {
-		return 0, errBomb
+		return 0, errTooComplex
 	}
-	return m.source.Read(p[:min(len(p), sip)])
+	return m.source.Read(p[:min(len(p), maxReadBytes)])
 }
 
-func (m *meter) exhausted() bool {
-	if !m.over && time.Since(m.looked) >= time.Millisecond {
-		now := threadTime()
-		m.looked, m.over = time.Now(), now > m.until.cpu || now >= m.until.grace && allocated() > m.until.bytes
+func (m *meteredReader) exhausted() bool {
+	if !m.exceeded && time.Since(m.lastCheck) >= time.Millisecond {
+		now := threadCPUTime()
+		m.lastCheck, m.exceeded = time.Now(), now > m.limit.cpu || now >= m.limit.grace && allocatedBytes() > m.limit.bytes
 	}
-	return m.over
+	return m.exceeded
 }
 
-func threadTime() time.Duration {
+func threadCPUTime() time.Duration {
 	var t unix.Timespec
 	_ = unix.ClockGettime(unix.CLOCK_THREAD_CPUTIME_ID, &t) // every kernel has this clock
 	return time.Duration(t.Nano())
 }
 
-func allocated() uint64 {
+func allocatedBytes() uint64 {
 	sample := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}}
 	metrics.Read(sample)
 	return sample[0].Value.Uint64()

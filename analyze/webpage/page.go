@@ -24,7 +24,7 @@ const (
 	attributeBytesMax = 8 << 20
 )
 
-var errBomb = errors.New("the page has too many elements")
+var errTooComplex = errors.New("the page has too many elements")
 
 // Use is what a page does with an address.
 type Use string
@@ -42,11 +42,11 @@ const (
 
 // Ref is an address in a page.
 type Ref struct {
-	Use    Use
-	URL    *url.URL
-	Text   string
-	Hidden string // how; "" when a visitor can see it
-	folded bool   // it is hidden in something that visitors can open
+	Use       Use
+	URL       *url.URL
+	Text      string
+	Hidden    string // how; "" when a visitor can see it
+	collapsed bool   // it is hidden in something that visitors can open
 }
 
 // Page is what is left of HTML for judging.
@@ -77,43 +77,45 @@ func Decode(body []byte, contentType string) string {
 }
 
 // Parse reads a page as its server sent it. What is hidden is inferred from the styles within it.
-func Parse(at *url.URL, source string) (*Page, error) { return parse(at, source, false, pageBudget()) }
-
-// ParseRendered reads a page in which a browser has set Attribute.
-func ParseRendered(at *url.URL, source string) (*Page, error) {
-	return parse(at, source, true, pageBudget())
+func Parse(pageURL *url.URL, source string) (*Page, error) {
+	return parse(pageURL, source, false, pageBudget())
 }
 
-func parse(at *url.URL, source string, rendered bool, b budget) (*Page, error) {
-	if !fits(source) {
-		return nil, errBomb
+// ParseRendered reads a page in which a browser has set Attribute.
+func ParseRendered(pageURL *url.URL, source string) (*Page, error) {
+	return parse(pageURL, source, true, pageBudget())
+}
+
+func parse(pageURL *url.URL, source string, rendered bool, b budget) (*Page, error) {
+	if !isWithinTreeLimits(source) {
+		return nil, errTooComplex
 	}
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	m := newMeter(strings.NewReader(source), b)
+	m := newMeteredReader(strings.NewReader(source), b)
 	root, err := html.ParseWithOptions(m, html.ParseOptionEnableScripting(false))
 	if err != nil {
 		return nil, fmt.Errorf("read the page: %w", err)
 	}
-	r := reader{Page: &Page{URL: at}, base: at, meter: m, appearance: func(n *html.Node) string { return attr(n, Attribute) }}
+	r := extractor{Page: &Page{URL: pageURL}, base: pageURL, meter: m, appearance: func(n *html.Node) string { return attr(n, Attribute) }}
 	if !rendered {
-		r.appearance = sheetOf(root).appearance
+		r.appearance = parseStyleSheet(root).appearance
 	}
-	if r.children(root, place{}); r.spent > attributeBytesMax || m.over {
-		return nil, errBomb
+	if r.walkChildren(root, parentContext{}); r.attributeBytes > attributeBytesMax || m.exceeded {
+		return nil, errTooComplex
 	}
 	r.endLine()
-	r.markFolded(r.blocks)
+	r.markCollapsed(r.blocks)
 	slices.Sort(r.Shape)
 	r.Shape = slices.Compact(r.Shape)
 	return r.Page, nil
 }
 
-// fits estimates the tree before it is built. A parser opens unclosed formatting anew in each block, so that a few hundred tags can make millions of elements.
-func fits(source string) bool {
-	const formatting, madeMax = " b big code em font i nobr s small strike strong tt u ", 10 * tagsMax
+// isWithinTreeLimits estimates the tree before it is built. A parser opens unclosed formatting anew in each block, so that a few hundred tags can make millions of elements.
+func isWithinTreeLimits(source string) bool {
+	const formatting, elementsMax = " b big code em font i nobr s small strike strong tt u ", 10 * tagsMax
 	tokens, open, distinct := html.NewTokenizer(strings.NewReader(source)), map[string]int{}, map[string]bool{}
-	for tags, unclosed, made := 0, 0, 0; tags <= tagsMax && made <= madeMax; {
+	for tags, unclosed, elements := 0, 0, 0; tags <= tagsMax && elements <= elementsMax; {
 		kind := tokens.Next()
 		tokens.NextIsNotRawText() // within SVG nothing is
 		switch raw := tokens.Raw(); kind {
@@ -121,7 +123,7 @@ func fits(source string) bool {
 			return true
 		case html.TextToken:
 		default:
-			tags, made = tags+1, made+min(unclosed, 3*len(distinct)) // of the same tag, a parser keeps three
+			tags, elements = tags+1, elements+min(unclosed, 3*len(distinct)) // of the same tag, a parser keeps three
 			if name, _ := tokens.TagName(); !strings.Contains(formatting, " "+string(name)+" ") {
 				continue
 			} else if kind != html.EndTagToken {
@@ -136,131 +138,131 @@ func fits(source string) bool {
 	return false
 }
 
-type reader struct {
+type extractor struct {
 	*Page
-	base       *url.URL
-	meter      *meter
-	appearance func(*html.Node) string
-	line       strings.Builder
-	blocks     []block
-	spent      int // of attributeBytesMax
+	base           *url.URL
+	meter          *meteredReader
+	appearance     func(*html.Node) string
+	line           strings.Builder
+	blocks         []hiddenBlock
+	attributeBytes int // of attributeBytesMax
 }
 
-// place is what an element has from those around it.
-type place struct {
+// parentContext is what an element has from those around it.
+type parentContext struct {
 	parent string
 	hidden string
 	menu   int // for so many levels more, being out of sight is how menus, tabs and sliders work
 	cell   bool
 }
 
-func (r *reader) children(n *html.Node, in place) {
+func (e *extractor) walkChildren(n *html.Node, in parentContext) {
 	for c := range n.ChildNodes() {
 		switch {
 		case c.Type == html.ElementNode:
-			r.element(c, in)
+			e.walkElement(c, in)
 		case c.Type != html.TextNode:
 		case in.hidden == "":
-			r.line.WriteString(strings.ReplaceAll(c.Data, "\t", " "))
+			e.line.WriteString(strings.ReplaceAll(c.Data, "\t", " "))
 		case strings.TrimSpace(c.Data) != "":
-			r.Unseen = append(r.Unseen, squeeze(c.Data))
+			e.Unseen = append(e.Unseen, collapseSpaces(c.Data))
 		}
 	}
 }
 
-func (r *reader) element(n *html.Node, in place) {
+func (e *extractor) walkElement(n *html.Node, in parentContext) {
 	const menuLevels = 4
 	for _, a := range n.Attr {
-		r.spent += len(a.Key) + len(a.Val)
+		e.attributeBytes += len(a.Key) + len(a.Val)
 	}
-	if r.spent > attributeBytesMax || r.meter.exhausted() {
+	if e.attributeBytes > attributeBytesMax || e.meter.exhausted() {
 		return
 	}
 	class, _, _ := strings.Cut(attr(n, "class"), " ")
 	name := n.Data + "." + withoutDigits(Clip(class))
-	r.Shape = append(r.Shape, crc32.ChecksumIEEE([]byte(in.parent+">"+name)))
+	e.Shape = append(e.Shape, crc32.ChecksumIEEE([]byte(in.parent+">"+name)))
 	in.parent, in.menu = name, in.menu-1
 	if isMenu(n) {
 		in.menu = menuLevels
 	}
-	switch how := r.appearance(n); {
+	switch how := e.appearance(n); {
 	case in.hidden != "":
 	case how == covering:
-		r.Covers = append(r.Covers, "<"+n.Data+"> "+cmp.Or(textOf(n), attr(n, "src")))
+		e.Covers = append(e.Covers, "<"+n.Data+"> "+cmp.Or(textOf(n), attr(n, "src")))
 	case in.menu <= 0 || how == tinyText || n.DataAtom == atom.A && attr(n, "style") != "" || n.DataAtom == atom.Iframe:
 		if in.hidden = how; how != "" {
-			defer r.endBlock(n, len(r.Refs))
+			defer e.endBlock(n, len(e.Refs))
 		}
 	}
-	r.references(n, in.hidden)
+	e.collectReferences(n, in.hidden)
 	switch n.DataAtom {
 	case atom.Template, atom.Iframe:
 	case atom.Style:
 		if n.FirstChild != nil {
-			r.Styles = append(r.Styles, n.FirstChild.Data)
+			e.Styles = append(e.Styles, n.FirstChild.Data)
 		}
 	case atom.Title:
-		r.Title = cmp.Or(r.Title, textOf(n))
+		e.Title = cmp.Or(e.Title, textOf(n))
 	case atom.Script:
 		if n.FirstChild != nil && !containsAny(attr(n, "type"), "json", "template", "html") {
-			r.Code = append(r.Code, n.FirstChild.Data)
+			e.Code = append(e.Code, n.FirstChild.Data)
 		}
 	case atom.Td, atom.Th:
 		in.cell = true
-		r.children(n, in)
-		r.line.WriteByte('\t')
+		e.walkChildren(n, in)
+		e.line.WriteByte('\t')
 	case atom.A, atom.Span, atom.B, atom.I, atom.U, atom.Em, atom.Strong, atom.Font, atom.Small, atom.Code, atom.Time, atom.Sup, atom.Sub, atom.Abbr, atom.Bdi:
-		r.children(n, in)
+		e.walkChildren(n, in)
 	default:
 		if in.cell && n.DataAtom == atom.P { // word processors put one into every cell
-			r.children(n, in)
+			e.walkChildren(n, in)
 			return
 		}
-		r.endLine()
+		e.endLine()
 		in.cell = false
-		r.children(n, in)
-		r.endLine()
+		e.walkChildren(n, in)
+		e.endLine()
 	}
 }
 
 // endBlock notes a hidden element whose references begin at first.
-func (r *reader) endBlock(n *html.Node, first int) {
-	if first < len(r.Refs) {
-		r.blocks = append(r.blocks, block{attr(n, "id"), isWidget(n) || isDropdown(n), first, len(r.Refs)})
+func (e *extractor) endBlock(n *html.Node, first int) {
+	if first < len(e.Refs) {
+		e.blocks = append(e.blocks, hiddenBlock{attr(n, "id"), isWidget(n) || isDropdown(n), first, len(e.Refs)})
 	}
 }
 
-func (r *reader) endLine() {
-	if text := strings.TrimSpace(r.line.String()); text != "" {
+func (e *extractor) endLine() {
+	if text := strings.TrimSpace(e.line.String()); text != "" {
 		cells := strings.Split(text, "\t")
 		for i := range cells {
-			cells[i] = squeeze(cells[i])
+			cells[i] = collapseSpaces(cells[i])
 		}
-		r.Lines = append(r.Lines, strings.Join(cells, "\t"))
+		e.Lines = append(e.Lines, strings.Join(cells, "\t"))
 	}
-	r.line.Reset()
+	e.line.Reset()
 }
 
-func (r *reader) references(n *html.Node, hidden string) {
+func (e *extractor) collectReferences(n *html.Node, hidden string) {
 	add := func(use Use, address, text string) {
-		switch to, err := Resolve(r.base, address); {
+		switch to, err := Resolve(e.base, address); {
 		case address == "" || err != nil:
 		case to.Scheme == "javascript" || to.Scheme == "data" && (use == Script || use == Frame):
-			r.Code = append(r.Code, "src="+address)
+			e.Code = append(e.Code, "src="+address)
 		case to.Host != "":
-			r.spent += len(r.base.Path) + len(r.base.RawQuery)
-			r.Refs = append(r.Refs, Ref{Use: use, URL: to, Text: text, Hidden: hidden})
+			e.attributeBytes += len(e.base.Path) + len(e.base.RawQuery)
+			e.Refs = append(e.Refs, Ref{Use: use, URL: to, Text: text, Hidden: hidden})
 		}
 	}
 	for _, a := range n.Attr {
 		if strings.HasPrefix(a.Key, "on") || a.Key == "srcdoc" {
-			r.Code = append(r.Code, a.Val)
+			e.Code = append(e.Code, a.Val)
 		}
 	}
 	switch n.DataAtom {
 	case atom.A, atom.Area:
 		if only := n.FirstChild; only != nil && only == n.LastChild && only.Type == html.ElementNode && len(n.Attr) <= 2 && attr(only, "class") == "" {
-			hidden = cmp.Or(hidden, r.appearance(only))
+			hidden = cmp.Or(hidden, e.appearance(only))
 		}
 		add(Link, attr(n, "href"), cmp.Or(textOf(n), attr(n, "title")))
 	case atom.Script:
@@ -277,15 +279,15 @@ func (r *reader) references(n *html.Node, hidden string) {
 		}
 	case atom.Base:
 		add(Redirect, attr(n, "href"), "")
-		if to, err := Resolve(r.URL, Clip(attr(n, "href"))); err == nil {
-			r.base = to
+		if to, err := Resolve(e.URL, Clip(attr(n, "href"))); err == nil {
+			e.base = to
 		}
 	case atom.Meta:
 		content := attr(n, "content")
 		if _, to, ok := strings.Cut(content, "="); ok && strings.EqualFold(attr(n, "http-equiv"), "refresh") {
 			add(Redirect, strings.Trim(to, `'" `), "")
 		} else if containsAny(strings.ToLower(attr(n, "name")), "keywords", "description") {
-			r.Meta = append(r.Meta, content)
+			e.Meta = append(e.Meta, content)
 		}
 	}
 }
@@ -319,24 +321,24 @@ func textOf(n *html.Node) string {
 			text.WriteString(Clip(d.Data))
 		}
 	}
-	return Clip(squeeze(text.String()))
+	return Clip(collapseSpaces(text.String()))
 }
 
 // Clip cuts foreign text to what fits a message.
 func Clip(s string) string {
-	const most = 300
-	if len(s) <= most {
+	const maxBytes = 300
+	if len(s) <= maxBytes {
 		return s
 	}
-	return strings.ToValidUTF8(s[:most], "") + "…"
+	return strings.ToValidUTF8(s[:maxBytes], "") + "…"
 }
 
-func squeeze(s string) string { return strings.Join(strings.Fields(s), " ") }
+func collapseSpaces(s string) string { return strings.Join(strings.Fields(s), " ") }
 
 // withoutDigits leaves out what clocks, counters and serial numbers change.
-func withoutDigits(s string) string { return without(s, unicode.IsDigit) }
+func withoutDigits(s string) string { return removeRunes(s, unicode.IsDigit) }
 
-func without(s string, drop func(rune) bool) string {
+func removeRunes(s string, drop func(rune) bool) string {
 	return strings.Map(func(r rune) rune {
 		if drop(r) {
 			return -1

@@ -14,13 +14,13 @@ type Grid []byte
 
 // GridOf is nil for what is no picture, as small as an icon, or too large to unpack.
 func GridOf(file []byte) Grid {
-	const side, samples, narrowest, pixelsMax = 24, 6, 200, 4 << 20
-	const scanMark, scansMax = "\xff\xda", 100 // a dozen bytes send the decoder over the whole picture once more
+	const side, samples, minWidth, pixelsMax = 24, 6, 200, 4 << 20
+	const jpegScanMarker, scansMax = "\xff\xda", 100 // a dozen bytes send the decoder over the whole picture once more
 	size, format, err := image.DecodeConfig(bytes.NewReader(file))
-	if err != nil || size.Width < narrowest || size.Height > pixelsMax/size.Width || format == "jpeg" && bytes.Count(file, []byte(scanMark)) > scansMax {
+	if err != nil || size.Width < minWidth || size.Height > pixelsMax/size.Width || format == "jpeg" && bytes.Count(file, []byte(jpegScanMarker)) > scansMax {
 		return nil
 	}
-	picture, _, err := image.Decode(bytes.NewReader(file))
+	img, _, err := image.Decode(bytes.NewReader(file))
 	if err != nil {
 		return nil
 	}
@@ -29,7 +29,7 @@ func GridOf(file []byte) Grid {
 		sum := 0
 		for i := range samples * samples {
 			x, y := cell%side*samples+i%samples, cell/side*samples+i/samples
-			grey, _, _, _ := color.GrayModel.Convert(picture.At(x*size.Width/(side*samples), y*size.Height/(side*samples))).RGBA()
+			grey, _, _, _ := color.GrayModel.Convert(img.At(x*size.Width/(side*samples), y*size.Height/(side*samples))).RGBA()
 			sum += int(grey >> 8)
 		}
 		grid[cell] = byte(sum / (samples * samples))
@@ -39,13 +39,13 @@ func GridOf(file []byte) Grid {
 
 // Differs is the share of cells that are much brighter or darker, in per cent; 0 when either picture is missing.
 func (g Grid) Differs(other Grid) int {
-	const much = 48
+	const threshold = 48
 	if len(g) == 0 || len(g) != len(other) {
 		return 0
 	}
 	n := 0
 	for i := range g {
-		if max(g[i], other[i])-min(g[i], other[i]) > much {
+		if max(g[i], other[i])-min(g[i], other[i]) > threshold {
 			n++
 		}
 	}

@@ -44,34 +44,34 @@ type Sign struct {
 }
 
 // NewSign makes a sign about foreign text.
-func NewSign(kind Kind, weight Weight, why, whyZH, subject string) Sign {
-	return Sign{Kind: kind, Weight: weight, Why: why, WhyZH: whyZH, Subject: Clip(strings.ToValidUTF8(subject, ""))}
+func NewSign(kind Kind, weight Weight, reason, reasonZH, subject string) Sign {
+	return Sign{Kind: kind, Weight: weight, Why: reason, WhyZH: reasonZH, Subject: Clip(strings.ToValidUTF8(subject, ""))}
 }
 
 // Mark is the same for a sign that is seen again.
 func (s Sign) Mark() string { return string(s.Kind) + " " + s.Subject }
 
-const coverWhy = "something lies over the whole page"
+const coverReason = "something lies over the whole page"
 
 // Signs returns all that a page of the website at home shows by itself.
 func (l Lexicon) Signs(home *url.URL, p *Page) []Sign {
-	signs := l.inText(p)
+	signs := l.signsInText(p)
 	for _, ref := range p.Refs {
-		if s, ok := l.inRef(home, ref); ok {
+		if s, ok := l.signInRef(home, ref); ok {
 			signs = append(signs, s)
 		}
 	}
 	for _, code := range p.Code {
-		signs = append(signs, l.inCode(home, unescapeMarkup(foldCode(code)))...)
+		signs = append(signs, l.signsInCode(home, unescapeMarkup(normalizeCode(code)))...)
 	}
 	for _, cover := range p.Covers {
-		signs = append(signs, NewSign(Defaced, Common, coverWhy, "整个页面被覆盖", withoutDigits(cover)))
+		signs = append(signs, NewSign(Defaced, Common, coverReason, "整个页面被覆盖", withoutDigits(cover)))
 	}
 	return signs
 }
 
-func (l Lexicon) inText(p *Page) (signs []Sign) {
-	const slogan = 200 // bytes; a longer line with one such phrase is prose
+func (l Lexicon) signsInText(p *Page) (signs []Sign) {
+	const maxSloganBytes = 200 // bytes; a longer line with one such phrase is prose
 	for _, part := range []struct {
 		lines      []string
 		kind       Kind
@@ -83,10 +83,10 @@ func (l Lexicon) inText(p *Page) (signs []Sign) {
 		{p.Unseen, HiddenLink, 1, "hidden text carries spam", "隐藏文字含违规内容"},
 	} {
 		for _, line := range part.lines {
-			folded := fold(line)
-			if n := l.count(folded, l.Boasts); n > 1 || n == 1 && len(line) < slogan {
+			folded := normalizeText(line)
+			if n := l.countMatches(folded, l.Boasts); n > 1 || n == 1 && len(line) < maxSloganBytes {
 				signs = append(signs, NewSign(Defaced, Sure, "an intruder has left a message", "出现入侵者留言", line))
-			} else if l.count(folded, l.Spam) >= part.spam {
+			} else if l.countMatches(folded, l.Spam) >= part.spam {
 				signs = append(signs, NewSign(part.kind, Sure, part.why, part.whyZH, line))
 			}
 		}
@@ -94,10 +94,10 @@ func (l Lexicon) inText(p *Page) (signs []Sign) {
 	return signs
 }
 
-func (l Lexicon) inRef(home *url.URL, r Ref) (Sign, bool) {
+func (l Lexicon) signInRef(home *url.URL, r Ref) (Sign, bool) {
 	host := r.URL.Host
 	if r.Use == Script {
-		if signs := l.inCode(home, strings.ToLower(host+r.URL.Path)); len(signs) > 0 {
+		if signs := l.signsInCode(home, strings.ToLower(host+r.URL.Path)); len(signs) > 0 {
 			return signs[0], true
 		}
 	}
@@ -106,12 +106,12 @@ func (l Lexicon) inRef(home *url.URL, r Ref) (Sign, bool) {
 		return Download(r.URL), true
 	case !l.Foreign(home, r.URL):
 	case r.Use == Link && r.Hidden != "":
-		weight := Odd + Weight(min(1, l.count(fold(r.Text+" "+host), l.Spam)))
-		if weight == Odd && r.isOrdinary() {
+		weight := Odd + Weight(min(1, l.countMatches(normalizeText(r.Text+" "+host), l.Spam)))
+		if weight == Odd && r.isBenignHiddenLink() {
 			weight = Common
 		}
 		return NewSign(HiddenLink, weight, "a link to another domain is hidden by "+Clip(r.Hidden), "外链被隐藏（"+Clip(r.Hidden)+"）", host), true
-	case (r.Use == Link || r.Use == Image) && l.count(fold(r.Text+" "+host), l.Spam) > 0:
+	case (r.Use == Link || r.Use == Image) && l.countMatches(normalizeText(r.Text+" "+host), l.Spam) > 0:
 		return NewSign(HiddenLink, Sure, "a link leads to spam", "链接指向违规网站", host), true
 	case r.Use == Link && IsProgram(r.URL.Path):
 		return NewSign(Trojan, Common, "a link leads to a program on another domain", "链接指向外站可执行程序", host), true
@@ -137,12 +137,12 @@ func IsProgram(name string) bool {
 	return slices.Contains([]string{".exe", ".scr", ".msi", ".hta", ".vbs", ".bat", ".ps1", ".apk", ".jar", ".lnk"}, strings.ToLower(path.Ext(name)))
 }
 
-// fetches matches the actions of download handlers.
-var fetches = regexp.MustCompile(`(action|do)=(down|attach|file|getfile)`)
+// downloadAction matches the actions of download handlers.
+var downloadAction = regexp.MustCompile(`(action|do)=(down|attach|file|getfile)`)
 
-// Acts tells links that may do something when they are followed.
-func Acts(u *url.URL) bool {
-	return containsAny(fetches.ReplaceAllString(strings.ToLower(u.RequestURI()), ""), "delete", "remove", "logout", "vote", "action=", "do=")
+// MayHaveSideEffects tells links that may do something when they are followed.
+func MayHaveSideEffects(u *url.URL) bool {
+	return containsAny(downloadAction.ReplaceAllString(strings.ToLower(u.RequestURI()), ""), "delete", "remove", "logout", "vote", "action=", "do=")
 }
 
 var (
@@ -157,7 +157,7 @@ func unescapeMarkup(code string) string {
 
 var hostInCode = regexp.MustCompile(`//[a-z0-9-]+(\.[a-z0-9-]+)+(:\d+)?`)
 
-func (l Lexicon) inCode(home *url.URL, code string) (signs []Sign) {
+func (l Lexicon) signsInCode(home *url.URL, code string) (signs []Sign) {
 	for _, p := range l.Code {
 		if excerpt, ok := p.find(code); ok {
 			weight := Odd
@@ -167,9 +167,9 @@ func (l Lexicon) inCode(home *url.URL, code string) (signs []Sign) {
 			signs = append(signs, NewSign(p.Kind, weight, p.Why, p.WhyZH, excerpt))
 		}
 	}
-	const lead, most = 28, 1000
-	for _, at := range hostInCode.FindAllStringIndex(code, most) {
-		before, to := code[max(0, at[0]-lead):at[0]], &url.URL{Host: code[at[0]+len("//") : at[1]]}
+	const contextBytes, maxHosts = 28, 1000
+	for _, at := range hostInCode.FindAllStringIndex(code, maxHosts) {
+		before, to := code[max(0, at[0]-contextBytes):at[0]], &url.URL{Host: code[at[0]+len("//") : at[1]]}
 		loads := containsAny(before, "src=", "'src',", "location=", "location.href=", "n.replace(", "n.assign(", "fetch(", "beacon(", "socket(", "import(", "getscript(", "'post',")
 		if loads && strings.ContainsAny(before[len(before)-1:], ":'=") && l.Foreign(home, to) {
 			signs = append(signs, NewSign(Injected, Common, "a script turns to another domain", "脚本访问外站", to.Host))
@@ -181,14 +181,14 @@ func (l Lexicon) inCode(home *url.URL, code string) (signs []Sign) {
 // Foreign tells whether an address is neither the website's own nor trusted.
 func (l Lexicon) Foreign(home, to *url.URL) bool {
 	host := "." + strings.ToLower(to.Hostname())
-	return domain(home) != domain(to) && !slices.ContainsFunc(l.Trusted, func(d string) bool { return strings.HasSuffix(host, "."+d) })
+	return registeredDomain(home) != registeredDomain(to) && !slices.ContainsFunc(l.Trusted, func(d string) bool { return strings.HasSuffix(host, "."+d) })
 }
 
 // SameOwner tells whether two addresses are under one registered domain.
-func SameOwner(a, b *url.URL) bool { return domain(a) == domain(b) }
+func SameOwner(a, b *url.URL) bool { return registeredDomain(a) == registeredDomain(b) }
 
-// domain is what somebody has registered. Where there are only numbers, the port tells owners apart.
-func domain(u *url.URL) string {
+// registeredDomain is what somebody has registered. Where there are only numbers, the port tells owners apart.
+func registeredDomain(u *url.URL) string {
 	host := strings.ToLower(u.Hostname())
 	if _, err := netip.ParseAddr(host); err == nil {
 		return u.Host
@@ -200,10 +200,10 @@ func domain(u *url.URL) string {
 }
 
 // Gravest returns up to so many signs of each kind, each once, the surest first.
-func Gravest(signs []Sign, each int) (out []Sign) {
+func Gravest(signs []Sign, maxPerKind int) (out []Sign) {
 	seen, kinds := map[string]bool{}, map[Kind]int{}
 	for _, s := range slices.SortedStableFunc(slices.Values(signs), func(a, b Sign) int { return int(b.Weight - a.Weight) }) {
-		if !seen[s.Mark()] && kinds[s.Kind] < each {
+		if !seen[s.Mark()] && kinds[s.Kind] < maxPerKind {
 			seen[s.Mark()] = true
 			kinds[s.Kind]++
 			out = append(out, s)

@@ -17,28 +17,28 @@ import (
 const Attribute = "data-fengsui"
 
 const (
-	undisplayed = "display"
-	transparent = "opacity"
-	offScreen   = "position"
-	noRoom      = "size"
-	tinyText    = "font-size"
-	sameColour  = "color"
-	covering    = "cover"
+	notDisplayed = "display"
+	transparent  = "opacity"
+	offScreen    = "position"
+	tinySize     = "size"
+	tinyText     = "font-size"
+	sameColour   = "color"
+	covering     = "cover"
 )
 
 // style is properties with their values, in lower case and without spaces.
 type style map[string]string
 
 func (s style) read(declarations string) {
-	const most = 64
-	for d := range strings.SplitSeq(without(strings.ToLower(uncomment(declarations)), unicode.IsSpace), ";") {
-		if name, value, ok := strings.Cut(d, ":"); ok && len(s) < most {
+	const maxProperties = 64
+	for d := range strings.SplitSeq(removeRunes(strings.ToLower(stripCSSComments(declarations)), unicode.IsSpace), ";") {
+		if name, value, ok := strings.Cut(d, ":"); ok && len(s) < maxProperties {
 			s[name] = Clip(strings.TrimSuffix(value, "!important"))
 		}
 	}
 }
 
-func uncomment(css string) string {
+func stripCSSComments(css string) string {
 	var out strings.Builder
 	for css != "" {
 		before, rest, _ := strings.Cut(css, "/*")
@@ -60,17 +60,17 @@ func (s style) pixels(name string) float64 {
 	return v
 }
 
-// sheet is the rules of a page's own style elements, by selector. Only those of one class or id are ever asked for: the cascade is the browser's business.
-type sheet map[string]style
+// styleSheet is the rules of a page's own style elements, by selector. Only those of one class or id are ever asked for: the cascade is the browser's business.
+type styleSheet map[string]style
 
-func sheetOf(root *html.Node) sheet {
-	all := sheet{}
+func parseStyleSheet(root *html.Node) styleSheet {
+	all := styleSheet{}
 	for n := range root.Descendants() {
 		if n.DataAtom != atom.Style || n.FirstChild == nil || attr(n, "media") == "print" {
 			continue
 		}
 		depth := 0
-		for rule := range strings.SplitSeq(uncomment(n.FirstChild.Data), "}") {
+		for rule := range strings.SplitSeq(stripCSSComments(n.FirstChild.Data), "}") {
 			opened := strings.Count(rule, "{")
 			if depth == 0 && opened == 1 { // not within @media
 				all.add(rule)
@@ -81,23 +81,23 @@ func sheetOf(root *html.Node) sheet {
 	return all
 }
 
-func (all sheet) add(rule string) {
-	const most = 5000
+func (ss styleSheet) add(rule string) {
+	const maxSelectors = 5000
 	selectors, declarations, _ := strings.Cut(rule, "{")
 	for _, selector := range strings.SplitN(selectors, ",", 8) {
-		if selector = strings.TrimSpace(selector); len(all) < most && !strings.ContainsAny(selector, " :>[") {
-			if all[selector] == nil {
-				all[selector] = style{}
+		if selector = strings.TrimSpace(selector); len(ss) < maxSelectors && !strings.ContainsAny(selector, " :>[") {
+			if ss[selector] == nil {
+				ss[selector] = style{}
 			}
-			all[selector].read(declarations)
+			ss[selector].read(declarations)
 		}
 	}
 }
 
 // appearance says how an element is hidden, that it covers the window, or nothing.
-func (all sheet) appearance(n *html.Node) string {
+func (ss styleSheet) appearance(n *html.Node) string {
 	if n.DataAtom == atom.Noscript || slices.ContainsFunc(n.Attr, func(a html.Attribute) bool { return a.Key == "hidden" }) {
-		return undisplayed
+		return notDisplayed
 	}
 	s := style{}
 	clips := slices.Contains([]atom.Atom{atom.Iframe, atom.Marquee, atom.Embed, atom.Object, atom.Img}, n.DataAtom)
@@ -105,32 +105,32 @@ func (all sheet) appearance(n *html.Node) string {
 		s["width"], s["height"] = attr(n, "width"), attr(n, "height")
 	}
 	for class := range strings.FieldsSeq(Clip(attr(n, "class"))) {
-		maps.Copy(s, all["."+class])
-		maps.Copy(s, all[n.Data+"."+class])
+		maps.Copy(s, ss["."+class])
+		maps.Copy(s, ss[n.Data+"."+class])
 	}
-	maps.Copy(s, all["#"+attr(n, "id")])
+	maps.Copy(s, ss["#"+attr(n, "id")])
 	if s.read(attr(n, "style")); len(s) == 0 {
 		return ""
 	}
 	below := func(limit float64, names ...string) bool {
 		return slices.ContainsFunc(names, func(name string) bool { return s.pixels(name) < limit })
 	}
-	ground := cmp.Or(s["background-color"], s["background"])
-	whole := s["inset"] == "0" || containsAny(s["width"], "100%", "100vw") && containsAny(s["height"], "100%", "100vh")
+	background := cmp.Or(s["background-color"], s["background"])
+	fullWindow := s["inset"] == "0" || containsAny(s["width"], "100%", "100vw") && containsAny(s["height"], "100%", "100vh")
 	switch {
 	case s["display"] == "none" || s["visibility"] == "hidden":
-		return undisplayed
+		return notDisplayed
 	case below(0.1, "opacity") || s["color"] == "transparent":
 		return transparent
 	case below(-500, "left", "top", "right", "text-indent", "margin-left", "margin-top"), s.pixels("left") > 5000 && s["position"] == "fixed":
 		return offScreen
 	case (clips || s["overflow"] == "hidden") && below(6, "width", "height", "max-height") && s["padding-bottom"]+s["padding-top"] == "", s["transform"] == "scale(0)":
-		return noRoom
+		return tinySize
 	case (below(3, "font-size") || strings.HasPrefix(s["font"], "0/") || strings.HasPrefix(s["font"], "0px")) && attr(n, "class") == "": // layouts set 0 on a box and a size again within it
 		return tinyText
-	case ground != "" && ground != "inherit" && s["color"] == ground:
+	case background != "" && background != "inherit" && s["color"] == background:
 		return sameColour
-	case whole && s["position"] == "fixed" && !below(0, "z-index"):
+	case fullWindow && s["position"] == "fixed" && !below(0, "z-index"):
 		return covering
 	}
 	return ""

@@ -23,7 +23,7 @@ func judge(t *testing.T, b *Baseline, source string) (first Kind) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return append(b.Judge(p.Outline(), Builtin().Signs(site(), p)), Sign{})[0].Kind
+	return append(b.Evaluate(p.Outline(), Builtin().Signs(site(), p)), Sign{})[0].Kind
 }
 
 const frame = `<title>青山区</title><header><h1>青山区人民政府门户网站</h1></header><footer><p>主办单位：区政府办公室，承办单位：区政务数据局</p></footer>`
@@ -175,8 +175,8 @@ func FuzzParse(f *testing.F) {
 			return
 		}
 		var b Baseline
-		first := b.Judge(p.Outline(), Builtin().Signs(site(), p))
-		if second := b.Judge(p.Outline(), Builtin().Signs(site(), p)); len(first) != len(second) {
+		first := b.Evaluate(p.Outline(), Builtin().Signs(site(), p))
+		if second := b.Evaluate(p.Outline(), Builtin().Signs(site(), p)); len(first) != len(second) {
 			t.Errorf("the same page gave %v, then %v", first, second)
 		}
 	})
@@ -222,7 +222,7 @@ func TestPagesThatEscapeTheEstimateEndWithTheirBudget(t *testing.T) {
 		"<p><a" + string(attributes) + ">" + strings.Repeat("<p>x", 4000),
 		"<script><!--</script><p>" + string(tags) + strings.Repeat("<p>x", 4000),
 	} {
-		if _, err := parse(site(), source, false, budget{cpu: time.Hour, bytes: 4 << 20}); !errors.Is(err, errBomb) {
+		if _, err := parse(site(), source, false, budget{cpu: time.Hour, bytes: 4 << 20}); !errors.Is(err, errTooComplex) {
 			t.Errorf("%.40s: %v", source, err)
 		}
 	}

@@ -199,7 +199,7 @@ func (p *post) judge(lens Lens, b *webpage.Baseline, v checks.View, whole bool) 
 		v.Signs = slices.DeleteFunc(v.Signs, func(s webpage.Sign) bool { return s.Kind == webpage.Injected }) // error pages are other people's
 	}
 	was := b.Outline
-	alarms := b.Judge(v.Outline, checks.Mask(v.Signs))
+	alarms := b.Evaluate(v.Outline, checks.Mask(v.Signs))
 	for _, f := range p.Findings {
 		if !whole && f.Lens == lens {
 			alarms = append(alarms, f.Sign)

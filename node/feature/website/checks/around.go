@@ -178,7 +178,7 @@ func (l Looker) Links(ctx context.Context, p *webpage.Page, known *Surroundings)
 
 // readable leaves out programs, sound and video, and links that may do something.
 func readable(u *url.URL) bool {
-	return !webpage.Acts(u) && !webpage.IsProgram(u.Path) && !slices.Contains(strings.Fields(".mp4 .mp3 .flv .avi .wmv .mov"), strings.ToLower(path.Ext(u.Path)))
+	return !webpage.MayHaveSideEffects(u) && !webpage.IsProgram(u.Path) && !slices.Contains(strings.Fields(".mp4 .mp3 .flv .avi .wmv .mov"), strings.ToLower(path.Ext(u.Path)))
 }
 
 // linked judges a page and notes its attachments. What turns out to be a file is an attachment itself.

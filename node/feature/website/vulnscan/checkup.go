@@ -153,7 +153,7 @@ func (c *checkup) parameters(ctx context.Context, home *fetch.Answer) {
 	}
 	tried := map[string]bool{}
 	for _, ref := range page.Refs {
-		if ref.Use != webpage.Link || ref.URL.Host != home.URL.Host || webpage.Acts(ref.URL) {
+		if ref.Use != webpage.Link || ref.URL.Host != home.URL.Host || webpage.MayHaveSideEffects(ref.URL) {
 			continue
 		}
 		for _, name := range slices.Sorted(maps.Keys(ref.URL.Query())) {
