@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// Resolve reads an address as browsers do. They forgive much that package url refuses, and what we could not read would be a place to hide.
-// User and fragment are left out.
+// Resolve resolves address against base as browsers do. Browsers accept many URLs that package url rejects, and an
+// attacker could use those to hide a link. User information and the fragment are removed.
 func Resolve(base *url.URL, address string) (*url.URL, error) {
 	address = removeRunes(strings.TrimFunc(address, func(r rune) bool { return r <= ' ' }), func(r rune) bool { return r < ' ' || r == 0x7f })
 	address, _, _ = strings.Cut(address, "#")

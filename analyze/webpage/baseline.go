@@ -8,14 +8,14 @@ import (
 	"unicode"
 )
 
-// What a baseline holds at most.
+// Size limits of a Baseline.
 const (
 	textBytesMax = 128 << 10
 	shapesMax    = 4000
 	marksMax     = 1000
 )
 
-// Outline is what is compared of two versions of a page.
+// Outline holds the features by which two versions of a page are compared.
 type Outline struct {
 	Title   string   `json:"title,omitempty"`
 	Lines   []string `json:"lines,omitempty"`
@@ -23,7 +23,7 @@ type Outline struct {
 	Picture Grid     `json:"picture,omitempty"`
 }
 
-// Outline leaves the picture to who has one.
+// Outline returns the outline of p. Picture is left empty, for the caller to set if it has an image.
 func (p *Page) Outline() *Outline {
 	o := &Outline{Title: p.Title, Shape: p.Shape[:min(len(p.Shape), shapesMax)]}
 	remaining := textBytesMax
@@ -36,14 +36,14 @@ func (p *Page) Outline() *Outline {
 	return o
 }
 
-// Digest changes with a page, but not with its clocks and counters.
+// Digest returns a checksum of the page that ignores volatile content such as clocks and counters.
 func (p *Page) Digest() uint32 {
 	var all strings.Builder
 	fmt.Fprint(&all, p.Title, p.Lines, p.Unseen, p.Covers, p.Code, p.Styles)
 	for _, r := range p.Refs {
 		all.WriteString(r.URL.Host + r.URL.Path + r.Hidden)
 	}
-	// Tokens and nonces are words with a digit in them.
+	// Drop words that contain a digit: they are likely to be tokens or nonces.
 	words := strings.FieldsFunc(all.String(), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 	words = slices.DeleteFunc(words, func(w string) bool { return strings.ContainsAny(w, "0123456789") && !strings.ContainsFunc(w, isHan) })
 	return crc32.ChecksumIEEE(fmt.Append([]byte(withoutDigits(strings.Join(words, ""))), p.Shape))
@@ -51,14 +51,15 @@ func (p *Page) Digest() uint32 {
 
 func isHan(r rune) bool { return unicode.Is(unicode.Han, r) }
 
-// Baseline is how a page is when nothing is wrong. The zero value has seen nothing.
+// Baseline is the known-good state of a page. The zero value describes a page that has not been seen yet.
 type Baseline struct {
 	Seen    bool     `json:"seen"`
 	Outline *Outline `json:"outline,omitempty"`
-	Marks   []string `json:"marks,omitempty"` // of the signs that it is known to have, oldest first
+	Marks   []string `json:"marks,omitempty"` // Sign.Mark of each known sign, oldest first
 }
 
-// Evaluate returns the signs that are cause for alarm, and learns the rest. now is nil where only signs count.
+// Evaluate returns the signs that should raise an alarm, and adds the others to the baseline. If current is nil, only
+// the signs are evaluated and outlines are not compared.
 func (b *Baseline) Evaluate(current *Outline, signs []Sign) (alarms []Sign) {
 	for _, s := range Gravest(signs, marksMax/4) {
 		switch {
@@ -88,21 +89,22 @@ func (b *Baseline) learn(s Sign) {
 	b.Marks = append(b.Marks[max(0, len(b.Marks)+1-marksMax):], s.Mark())
 }
 
-// Accept makes a sign harmless. After one of defacement, the next page is taken as it is.
+// Accept records s as harmless. If s is a sign of defacement, the next version of the page becomes the new baseline
+// outline.
 func (b *Baseline) Accept(s Sign) {
 	if b.learn(s); s.Kind == Defaced {
 		b.Outline = nil
 	}
 }
 
-// Change is how much of a page is gone, in per cent.
+// Change measures how much of a page was removed or altered, in per cent.
 type Change struct {
 	Structure int `json:"structure"`
 	Text      int `json:"text"`
 	Picture   int `json:"picture"`
 }
 
-// Compare measures a change.
+// Compare measures the change between two versions of a page.
 func Compare(previous, current *Outline) Change {
 	c := Change{Structure: percentMissing(previous.Shape, current.Shape), Picture: previous.Picture.Differs(current.Picture)}
 	if !slices.Equal(previous.Lines, current.Lines) {
@@ -111,7 +113,8 @@ func Compare(previous, current *Outline) Change {
 	return c
 }
 
-// detectReplacement tells a change that editors do not make. They keep the frame and write as much as they remove, in the same language; a new design keeps the text.
+// detectReplacement returns a defacement sign if the change does not look like normal editing. Editors keep the layout
+// and add about as much text as they remove, in the same language. A redesign keeps the text.
 func detectReplacement(previous, current *Outline) (Sign, bool) {
 	sign := func(reason, reasonZH string) (Sign, bool) {
 		return NewSign(Defaced, Odd, reason, reasonZH, current.Title), true
@@ -148,7 +151,8 @@ func countLetters(lines []string) (all, han int) {
 	return all, han
 }
 
-// shingles is the sorted set of all runs of nine bytes: three characters, or about two words.
+// shingles returns the sorted set of hashes of all nine-byte substrings. Nine bytes are three Chinese characters, or
+// about two English words.
 func shingles(lines []string) (set []uint32) {
 	const run = 9
 	for _, line := range lines {
@@ -171,7 +175,7 @@ func percentMissing(previous, current []uint32) int {
 	return 100 * n / max(len(previous), 1)
 }
 
-// Missing returns the lines that others do not have.
+// Missing returns the elements of lines that are not in others.
 func Missing(lines, others []string) []string {
 	present := make(map[string]bool, len(others))
 	for _, line := range others {

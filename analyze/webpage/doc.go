@@ -1,8 +1,11 @@
-// Package webpage judges a web page: by itself, and against how it was.
+// Package webpage detects defacement, hidden links and malicious scripts in a web page, both from its content and by
+// comparison with an earlier version.
 //
-// Parse reduces HTML to what a visitor reads, how it is built, and where it leads. A Lexicon finds signs in that. Few signs are sure; most, such as a script
-// from another domain, matter only when they are new. So a Baseline remembers those that a page is known to have, beside its text, structure and picture,
-// and follows the page through ordinary change.
+// Parse reduces HTML to its visible text, its structure and its references. A Lexicon finds signs of compromise in the
+// result. Few signs are conclusive; most, such as a script from another domain, matter only when they are new. A
+// Baseline therefore stores the known signs of a page with its text, structure and image, and is updated as the page
+// goes through ordinary changes.
 //
-// It fetches nothing and runs no script: node/feature/website does both, and hands the outcome in as HTML again.
+// The package fetches nothing and runs no scripts. Package node/feature/website does both, and passes the result in as
+// HTML.
 package webpage

@@ -9,24 +9,28 @@ import (
 	"golang.org/x/net/html/atom"
 )
 
-// isWellKnownDomain tells the domains that nobody advertises by hidden links, and that honest pages hide in share buttons and notices.
+// isWellKnownDomain reports whether u is on a domain that link spam does not advertise, and that legitimate pages hide
+// in share buttons and notices.
 func isWellKnownDomain(u *url.URL) bool {
 	host := "." + strings.ToLower(u.Hostname())
 	return slices.ContainsFunc(benignWords().Familiar, func(d string) bool { return strings.HasSuffix(host, "."+d) })
 }
 
-// isBenignHiddenLink tells a hidden link that honest pages have. It matters only when it is new.
+// isBenignHiddenLink reports whether r is a kind of hidden link that legitimate pages have. Such a link matters only
+// when it is new.
 func (r Ref) isBenignHiddenLink() bool {
 	isPublicBody := slices.ContainsFunc(benignWords().Bodies, func(ending string) bool { return strings.HasSuffix(r.Text, ending) })
 	return isWellKnownDomain(r.URL) || isCollapsingMethod(r.Hidden) && (r.collapsed || isPublicBody) && !containsAny(strings.ToLower(r.Text), benignWords().Adverts...)
 }
 
-// isCollapsingMethod tells the ways in which pages put away what a click brings back. Nothing that is meant to be seen has tiny letters, or those of its background.
+// isCollapsingMethod reports whether pages use this hiding method for content that a click reveals. Such content never
+// has a tiny font or the colour of its background.
 func isCollapsingMethod(method string) bool {
 	return method == notDisplayed || method == transparent || method == tinySize
 }
 
-// isWidget tells, by its names, an element that is shown on demand, or lies in one: a dialog, a share box, a panel.
+// isWidget reports whether n or a close ancestor is an element that is shown on demand, such as a dialog, share box or
+// panel. It goes by tag, class, id and role.
 func isWidget(n *html.Node) bool {
 	for range 3 {
 		if n == nil || n.DataAtom == atom.Body {
@@ -40,7 +44,7 @@ func isWidget(n *html.Node) bool {
 	return false
 }
 
-// isDropdown tells a list that follows a short label in a box of their own.
+// isDropdown reports whether n is a list that follows a short label in a shared container.
 func isDropdown(n *html.Node) bool {
 	const labelMax = 36 // bytes
 	if n.Parent == nil || n.Parent.DataAtom == atom.Body {
@@ -64,14 +68,15 @@ func isDropdown(n *html.Node) bool {
 	return siblings < 8 && label != "" && len(label) <= labelMax
 }
 
-// hiddenBlock is a hidden element, and the references from first to last that it holds.
+// hiddenBlock is a hidden element. It contains the references Page.Refs[first:last].
 type hiddenBlock struct {
 	id          string
 	widget      bool
 	first, last int
 }
 
-// markCollapsed marks the links of blocks that visitors can open: widgets, lists of authorities, and those that a script shows.
+// markCollapsed marks the links in blocks that a user can expand: widgets, lists of government sites, and blocks that a
+// script shows.
 func (p *Page) markCollapsed(blocks []hiddenBlock) {
 	const searchesMax = 50
 	searches := 0
@@ -93,7 +98,7 @@ func (p *Page) markCollapsed(blocks []hiddenBlock) {
 	}
 }
 
-// scriptShowsElement tells whether code names an element close to a word for showing it.
+// scriptShowsElement reports whether code mentions the element id near a keyword such as "show" or "toggle".
 func scriptShowsElement(code, id string) bool {
 	const near = 80
 	for _, name := range []string{"'" + id + "'", `"` + id + `"`, "#" + id + "'", "#" + id + `"`} {

@@ -13,7 +13,8 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// Lexicon is what is known of bad pages; lexicon.yaml explains its lists. One that judges comes from Builtin and With.
+// Lexicon holds the phrases and script patterns that indicate a compromised page; lexicon.yaml explains its lists. Use
+// Builtin and With to get the normalized form that matching requires.
 type Lexicon struct {
 	Boasts    []string  `json:"boasts,omitempty"`
 	Spam      []string  `json:"spam,omitempty"`
@@ -39,15 +40,15 @@ var lexiconText string
 var builtin = sync.OnceValue(func() Lexicon {
 	var l Lexicon
 	if err := yaml.UnmarshalWithOptions([]byte(lexiconText), &l, yaml.Strict()); err != nil {
-		panic(err) // it is part of the program, and every test reads it
+		panic(err) // the file is embedded, and every test parses it
 	}
 	return Lexicon{}.With(l)
 })
 
-// Builtin is the lexicon that the program brings.
+// Builtin returns the lexicon embedded in the program.
 func Builtin() Lexicon { return builtin() }
 
-// Check refuses what would match every page, or trust everybody.
+// Check validates l. It rejects entries that would match nearly every page, and trusted domains that are too broad.
 func (l Lexicon) Check() error {
 	const maxEntries, minEntryBytes = 5000, 4
 	words := slices.Concat(mapStrings(l.Boasts, normalizeText), mapStrings(l.Spam, normalizeText), mapStrings(l.Doubtful, normalizeText), mapStrings(l.Reporting, normalizeText))
@@ -73,7 +74,7 @@ func (l Lexicon) Check() error {
 	return nil
 }
 
-// With returns a lexicon that also knows what people have written in another.
+// With returns l extended by the normalized entries of more, a user-written lexicon.
 func (l Lexicon) With(more Lexicon) Lexicon {
 	l.Boasts = append(slices.Clip(l.Boasts), mapStrings(more.Boasts, normalizeText)...)
 	l.Spam = append(slices.Clip(l.Spam), mapStrings(more.Spam, normalizeText)...)
@@ -95,8 +96,8 @@ func mapStrings(list []string, f func(string) string) (out []string) {
 	return out
 }
 
-// normalizeText undoes disguises: full width, digits for letters, spaces and marks between characters. Words of an alphabet get a space on either side, so that they
-// match only whole.
+// normalizeText undoes obfuscation: full-width forms, digits used as letters, and spaces or punctuation between
+// characters. Alphabetic words get a space on either side, so that only whole words match.
 func normalizeText(s string) string {
 	const digits, letters = "013457", "oieast"
 	var out strings.Builder
@@ -122,7 +123,8 @@ func normalizeText(s string) string {
 	return out.String()
 }
 
-// normalizeCode also joins strings that were cut up to escape a search.
+// normalizeCode lower-cases a script, removes white space and unifies quotes. It also joins string literals that were
+// split to evade a search.
 func normalizeCode(code string) string {
 	return strings.ReplaceAll(strings.ReplaceAll(strings.Map(func(r rune) rune {
 		switch {
@@ -135,7 +137,8 @@ func normalizeCode(code string) string {
 	}, code), "'+'", ""), `\/`, "/")
 }
 
-// countMatches says how many of the words a folded text has, unless it reports on them or has one by chance.
+// countMatches returns how many of words occur in the normalized text. It returns 0 if the text is a news report on the
+// subject, or if the only match is an ambiguous word in a much longer text.
 func (l Lexicon) countMatches(normalized string, words []string) (n int) {
 	var last string
 	for _, w := range words {
@@ -149,7 +152,7 @@ func (l Lexicon) countMatches(normalized string, words []string) (n int) {
 	return n
 }
 
-// find returns where folded code matches.
+// find returns an excerpt of the normalized code where the pattern matches.
 func (p Pattern) find(code string) (excerpt string, found bool) {
 	const near, excerptBytes, maxTries = 300, 60, 100
 	for _, word := range p.Any {

@@ -8,10 +8,12 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// budget is what the reading of one page may cost. No estimate knows all ways to make a parser copy and compare, so the cost is also measured.
+// budget limits the cost of parsing one page. No estimate covers every input that makes the parser copy and compare
+// excessively, so the actual cost is measured too.
 type budget struct {
 	cpu time.Duration
-	// Allocations are counted for the whole process alone. They are held against a page once it has had more of the processor than honest ones need.
+	// Allocations can only be counted for the whole process. The bytes limit therefore applies only after a page has
+	// used grace CPU time, which is more than legitimate pages need.
 	grace time.Duration
 	bytes uint64
 }
@@ -20,10 +22,11 @@ func pageBudget() budget {
 	return budget{cpu: 10 * time.Second, grace: 250 * time.Millisecond, bytes: 512 << 20}
 }
 
-// meteredReader hands a page to the parser in sips, and ends it when the budget is spent. Its goroutine must stay on one thread.
+// meteredReader feeds a page to the parser in small reads, and fails when the budget is spent. Its goroutine must be
+// locked to one OS thread.
 type meteredReader struct {
 	source    io.Reader
-	limit     budget // as the counters will read
+	limit     budget // absolute counter values at which the budget is spent
 	lastCheck time.Time
 	exceeded  bool
 }

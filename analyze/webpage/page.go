@@ -18,7 +18,8 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 )
 
-// Bounds of what is made of a page: a tag of three bytes costs a hundred, and a parser copies attributes and base addresses without end.
+// Limits on the parsed form of a page. A three-byte tag costs about a hundred bytes, and attributes and base URLs can
+// be copied any number of times.
 const (
 	tagsMax           = 100_000
 	attributeBytesMax = 8 << 20
@@ -26,10 +27,10 @@ const (
 
 var errTooComplex = errors.New("the page has too many elements")
 
-// Use is what a page does with an address.
+// Use is the way in which a page uses a URL.
 type Use string
 
-// The uses.
+// Values of Use.
 const (
 	Link     Use = "link"
 	Script   Use = "script"
@@ -40,30 +41,30 @@ const (
 	Redirect Use = "redirect"
 )
 
-// Ref is an address in a page.
+// Ref is a URL that a page refers to.
 type Ref struct {
 	Use       Use
 	URL       *url.URL
 	Text      string
-	Hidden    string // how; "" when a visitor can see it
-	collapsed bool   // it is hidden in something that visitors can open
+	Hidden    string // the hiding method; "" if visible
+	collapsed bool   // hidden in an element that the user can expand
 }
 
-// Page is what is left of HTML for judging.
+// Page is the content extracted from an HTML document for analysis.
 type Page struct {
 	URL    *url.URL
 	Title  string
 	Meta   []string // keywords and description
-	Lines  []string // what a visitor reads, by block; the cells of a row are divided by tabs
-	Unseen []string // text that is hidden
-	Shape  []uint32 // the set of its kinds of elements, each with its parent's, sorted
+	Lines  []string // visible text, one line per block; table cells are separated by tabs
+	Unseen []string // hidden text
+	Shape  []uint32 // sorted set of hashes of each element's tag and class with those of its parent
 	Refs   []Ref
 	Code   []string // scripts and handlers
 	Styles []string
-	Covers []string // elements that lie over the whole window
+	Covers []string // elements that cover the whole window
 }
 
-// Decode turns a body into UTF-8. What names no encoding and is not UTF-8 is taken for GB 18030.
+// Decode converts a body to UTF-8. A body that declares no encoding and is not UTF-8 is decoded as GB 18030.
 func Decode(body []byte, contentType string) string {
 	if utf8.Valid(body) {
 		return string(body)
@@ -72,11 +73,11 @@ func Decode(body []byte, contentType string) string {
 	if !certain && name == "windows-1252" {
 		encoding = simplifiedchinese.GB18030
 	}
-	text, _ := encoding.NewDecoder().Bytes(body) // decoders replace what they cannot read
+	text, _ := encoding.NewDecoder().Bytes(body) // decoders replace invalid bytes instead of failing
 	return strings.ToValidUTF8(string(text), "\ufffd")
 }
 
-// Parse reads a page as its server sent it. What is hidden is inferred from the styles within it.
+// Parse parses a page as its server sent it. Hidden elements are inferred from the styles within the page.
 func Parse(pageURL *url.URL, source string) (*Page, error) {
 	return parse(pageURL, source, false, pageBudget())
 }
@@ -111,19 +112,21 @@ func parse(pageURL *url.URL, source string, rendered bool, b budget) (*Page, err
 	return r.Page, nil
 }
 
-// isWithinTreeLimits estimates the tree before it is built. A parser opens unclosed formatting anew in each block, so that a few hundred tags can make millions of elements.
+// isWithinTreeLimits estimates the size of the DOM tree before it is built, and reports whether it is acceptable. An
+// HTML parser reopens unclosed formatting elements in each block, so a few hundred tags can create millions of
+// elements.
 func isWithinTreeLimits(source string) bool {
 	const formatting, elementsMax = " b big code em font i nobr s small strike strong tt u ", 10 * tagsMax
 	tokens, open, distinct := html.NewTokenizer(strings.NewReader(source)), map[string]int{}, map[string]bool{}
 	for tags, unclosed, elements := 0, 0, 0; tags <= tagsMax && elements <= elementsMax; {
 		kind := tokens.Next()
-		tokens.NextIsNotRawText() // within SVG nothing is
+		tokens.NextIsNotRawText() // inside SVG, no element holds raw text
 		switch raw := tokens.Raw(); kind {
 		case html.ErrorToken:
 			return true
 		case html.TextToken:
 		default:
-			tags, elements = tags+1, elements+min(unclosed, 3*len(distinct)) // of the same tag, a parser keeps three
+			tags, elements = tags+1, elements+min(unclosed, 3*len(distinct)) // a parser reopens at most three identical tags
 			if name, _ := tokens.TagName(); !strings.Contains(formatting, " "+string(name)+" ") {
 				continue
 			} else if kind != html.EndTagToken {
@@ -145,14 +148,14 @@ type extractor struct {
 	appearance     func(*html.Node) string
 	line           strings.Builder
 	blocks         []hiddenBlock
-	attributeBytes int // of attributeBytesMax
+	attributeBytes int // counted against attributeBytesMax
 }
 
-// parentContext is what an element has from those around it.
+// parentContext is the state that an element inherits from its ancestors.
 type parentContext struct {
 	parent string
 	hidden string
-	menu   int // for so many levels more, being out of sight is how menus, tabs and sliders work
+	menu   int // remaining levels in which hiding is normal for a menu, tab or slider
 	cell   bool
 }
 
@@ -214,7 +217,7 @@ func (e *extractor) walkElement(n *html.Node, in parentContext) {
 	case atom.A, atom.Span, atom.B, atom.I, atom.U, atom.Em, atom.Strong, atom.Font, atom.Small, atom.Code, atom.Time, atom.Sup, atom.Sub, atom.Abbr, atom.Bdi:
 		e.walkChildren(n, in)
 	default:
-		if in.cell && n.DataAtom == atom.P { // word processors put one into every cell
+		if in.cell && n.DataAtom == atom.P { // word processors put a <p> into every table cell
 			e.walkChildren(n, in)
 			return
 		}
@@ -225,7 +228,7 @@ func (e *extractor) walkElement(n *html.Node, in parentContext) {
 	}
 }
 
-// endBlock notes a hidden element whose references begin at first.
+// endBlock records a hidden element whose references begin at index first.
 func (e *extractor) endBlock(n *html.Node, first int) {
 	if first < len(e.Refs) {
 		e.blocks = append(e.blocks, hiddenBlock{attr(n, "id"), isWidget(n) || isDropdown(n), first, len(e.Refs)})
@@ -309,7 +312,7 @@ func attr(n *html.Node, key string) string {
 	return ""
 }
 
-// textOf is the beginning of what an element says.
+// textOf returns the beginning of an element's text.
 func textOf(n *html.Node) string {
 	var text strings.Builder
 	nodes := 50
@@ -324,7 +327,7 @@ func textOf(n *html.Node) string {
 	return Clip(collapseSpaces(text.String()))
 }
 
-// Clip cuts foreign text to what fits a message.
+// Clip truncates untrusted text to a length that fits in a message.
 func Clip(s string) string {
 	const maxBytes = 300
 	if len(s) <= maxBytes {
@@ -335,7 +338,7 @@ func Clip(s string) string {
 
 func collapseSpaces(s string) string { return strings.Join(strings.Fields(s), " ") }
 
-// withoutDigits leaves out what clocks, counters and serial numbers change.
+// withoutDigits removes digits, so that clocks, counters and serial numbers do not count as changes.
 func withoutDigits(s string) string { return removeRunes(s, unicode.IsDigit) }
 
 func removeRunes(s string, drop func(rune) bool) string {

@@ -9,13 +9,15 @@ import (
 	_ "image/png"
 )
 
-// Grid is the brightness of a picture in 24 by 24 cells. Colour is left out: on days of mourning, pages turn grey.
+// Grid is the brightness of an image, sampled on a 24 by 24 grid. Colour is ignored, because pages turn grey on days of
+// mourning.
 type Grid []byte
 
-// GridOf is nil for what is no picture, as small as an icon, or too large to unpack.
+// GridOf returns the Grid of an image file. It returns nil if the file is not an image, is as small as an icon, or is
+// too large to decode.
 func GridOf(file []byte) Grid {
 	const side, samples, minWidth, pixelsMax = 24, 6, 200, 4 << 20
-	const jpegScanMarker, scansMax = "\xff\xda", 100 // a dozen bytes send the decoder over the whole picture once more
+	const jpegScanMarker, scansMax = "\xff\xda", 100 // each scan, only a dozen bytes, makes the decoder pass over the whole image
 	size, format, err := image.DecodeConfig(bytes.NewReader(file))
 	if err != nil || size.Width < minWidth || size.Height > pixelsMax/size.Width || format == "jpeg" && bytes.Count(file, []byte(jpegScanMarker)) > scansMax {
 		return nil
@@ -37,7 +39,8 @@ func GridOf(file []byte) Grid {
 	return grid
 }
 
-// Differs is the share of cells that are much brighter or darker, in per cent; 0 when either picture is missing.
+// Differs returns the percentage of grid squares that are much brighter or darker in other. It returns 0 if either grid
+// is missing.
 func (g Grid) Differs(other Grid) int {
 	const threshold = 48
 	if len(g) == 0 || len(g) != len(other) {

@@ -11,10 +11,10 @@ import (
 	"golang.org/x/net/publicsuffix"
 )
 
-// Kind is what a sign points to.
+// Kind is the type of compromise that a Sign indicates.
 type Kind string
 
-// The kinds that a page can show.
+// Values of Kind.
 const (
 	Defaced    Kind = "defaced"
 	HiddenLink Kind = "hidden-link"
@@ -24,17 +24,17 @@ const (
 	Leak       Kind = "leak"
 )
 
-// Weight is what a sign means to somebody who sees the page for the first time.
+// Weight is how suspicious a sign is on a page that has no baseline yet.
 type Weight int
 
-// The weights.
+// Values of Weight, from least to most suspicious.
 const (
-	Common Weight = iota // honest pages have it
+	Common Weight = iota // also found on legitimate pages
 	Odd
 	Sure
 )
 
-// Sign is one reason to worry.
+// Sign is one indication that a page is compromised. Why and WhyZH give the reason in English and Chinese.
 type Sign struct {
 	Kind    Kind   `json:"kind"`
 	Weight  Weight `json:"weight" doc:"0: matters only when it is new, 1: odd, 2: sure"`
@@ -43,17 +43,17 @@ type Sign struct {
 	Subject string `json:"subject,omitempty" doc:"the domain, words or code that it is about: foreign text"`
 }
 
-// NewSign makes a sign about foreign text.
+// NewSign returns a Sign. subject is untrusted text, so it is truncated and made valid UTF-8.
 func NewSign(kind Kind, weight Weight, reason, reasonZH, subject string) Sign {
 	return Sign{Kind: kind, Weight: weight, Why: reason, WhyZH: reasonZH, Subject: Clip(strings.ToValidUTF8(subject, ""))}
 }
 
-// Mark is the same for a sign that is seen again.
+// Mark returns a key that identifies the sign across checks of a page.
 func (s Sign) Mark() string { return string(s.Kind) + " " + s.Subject }
 
 const coverReason = "something lies over the whole page"
 
-// Signs returns all that a page of the website at home shows by itself.
+// Signs returns the signs that p shows without comparison to a baseline. home is the URL of its website.
 func (l Lexicon) Signs(home *url.URL, p *Page) []Sign {
 	signs := l.signsInText(p)
 	for _, ref := range p.Refs {
@@ -71,11 +71,11 @@ func (l Lexicon) Signs(home *url.URL, p *Page) []Sign {
 }
 
 func (l Lexicon) signsInText(p *Page) (signs []Sign) {
-	const maxSloganBytes = 200 // bytes; a longer line with one such phrase is prose
+	const maxSloganBytes = 200 // a longer line with one such phrase is ordinary prose
 	for _, part := range []struct {
 		lines      []string
 		kind       Kind
-		spam       int // so many words of it
+		spam       int // minimum number of spam words
 		why, whyZH string
 	}{
 		{append([]string{p.Title}, p.Meta...), Defaced, 1, "title or keywords carry spam", "标题或关键词被植入违规内容"},
@@ -127,20 +127,20 @@ func (l Lexicon) signInRef(home *url.URL, r Ref) (Sign, bool) {
 	return Sign{}, false
 }
 
-// Download is the sign of a program that is fetched without a click.
+// Download returns the sign for a program that is downloaded without a click.
 func Download(from *url.URL) Sign {
 	return NewSign(Trojan, Sure, "a program is downloaded unasked", "未经点击即下载可执行程序", from.Host+from.Path)
 }
 
-// IsProgram tells the names of files that run when they are opened.
+// IsProgram reports whether name has the extension of an executable file.
 func IsProgram(name string) bool {
 	return slices.Contains([]string{".exe", ".scr", ".msi", ".hta", ".vbs", ".bat", ".ps1", ".apk", ".jar", ".lnk"}, strings.ToLower(path.Ext(name)))
 }
 
-// downloadAction matches the actions of download handlers.
+// downloadAction matches the query parameters of download handlers.
 var downloadAction = regexp.MustCompile(`(action|do)=(down|attach|file|getfile)`)
 
-// MayHaveSideEffects tells links that may do something when they are followed.
+// MayHaveSideEffects reports whether following the link u may change something, such as deleting or logging out.
 func MayHaveSideEffects(u *url.URL) bool {
 	return containsAny(downloadAction.ReplaceAllString(strings.ToLower(u.RequestURI()), ""), "delete", "remove", "logout", "vote", "action=", "do=")
 }
@@ -150,7 +150,8 @@ var (
 	markupEscapes = strings.NewReplacer("unescape", "", "%3c", "<", "%3d", "=", "%3e", ">", "%3f", "?", "%20", "", "%22", "'", "%27", "'")
 )
 
-// unescapeMarkup spells out strings of which only brackets and quotes are escaped. They hide nothing, and the badge of government sites is written so.
+// unescapeMarkup decodes unescape() calls in which only brackets and quotes are escaped. Such strings hide nothing, and
+// the official badge of government sites is written this way.
 func unescapeMarkup(code string) string {
 	return escapedMarkup.ReplaceAllStringFunc(code, markupEscapes.Replace)
 }
@@ -178,16 +179,17 @@ func (l Lexicon) signsInCode(home *url.URL, code string) (signs []Sign) {
 	return signs
 }
 
-// Foreign tells whether an address is neither the website's own nor trusted.
+// Foreign reports whether to is outside both the registered domain of home and the trusted domains.
 func (l Lexicon) Foreign(home, to *url.URL) bool {
 	host := "." + strings.ToLower(to.Hostname())
 	return registeredDomain(home) != registeredDomain(to) && !slices.ContainsFunc(l.Trusted, func(d string) bool { return strings.HasSuffix(host, "."+d) })
 }
 
-// SameOwner tells whether two addresses are under one registered domain.
+// SameOwner reports whether two URLs are under the same registered domain.
 func SameOwner(a, b *url.URL) bool { return registeredDomain(a) == registeredDomain(b) }
 
-// registeredDomain is what somebody has registered. Where there are only numbers, the port tells owners apart.
+// registeredDomain returns the eTLD+1 of u. For an IP address it returns host and port, because different ports may
+// belong to different owners.
 func registeredDomain(u *url.URL) string {
 	host := strings.ToLower(u.Hostname())
 	if _, err := netip.ParseAddr(host); err == nil {
@@ -199,7 +201,7 @@ func registeredDomain(u *url.URL) string {
 	return host
 }
 
-// Gravest returns up to so many signs of each kind, each once, the surest first.
+// Gravest returns up to maxPerKind distinct signs of each kind, ordered by descending weight.
 func Gravest(signs []Sign, maxPerKind int) (out []Sign) {
 	seen, kinds := map[string]bool{}, map[Kind]int{}
 	for _, s := range slices.SortedStableFunc(slices.Values(signs), func(a, b Sign) int { return int(b.Weight - a.Weight) }) {

@@ -12,7 +12,7 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-// benignLists is what harmless pages have; ordinary.yaml explains its lists.
+// benignLists holds the word lists that identify harmless content; ordinary.yaml explains them.
 type benignLists struct {
 	Closed   []string `json:"closed"`
 	Notice   []string `json:"notice"`
@@ -28,13 +28,14 @@ var benignYAML string
 
 var benignWords = sync.OnceValue(func() (o benignLists) {
 	if err := yaml.UnmarshalWithOptions([]byte(benignYAML), &o, yaml.Strict()); err != nil {
-		panic(err) // it is part of the program, and every test reads it
+		panic(err) // the file is embedded, and every test parses it
 	}
 	return o
 })
 
-// StandIn tells whether a page is a notice that its owner or a server shows in its place: of maintenance, a move, a stopped site. It returns what the notice
-// says. Anybody can write "maintenance", so every clause must be one that notices have, and the page must lead nowhere new.
+// StandIn reports whether p is a placeholder that the owner or a server shows instead of the page, such as a notice of
+// maintenance, a move or a closed site. It returns the text of the notice. An attacker can write "maintenance" too, so
+// every clause must be typical of notices, and the page must have no new external references.
 func (b *Baseline) StandIn(l Lexicon, home *url.URL, p *Page) (notice string, ok bool) {
 	const lettersMax = 500
 	current, previous := p.Outline(), b.Outline
@@ -55,7 +56,8 @@ func (b *Baseline) StandIn(l Lexicon, home *url.URL, p *Page) (notice string, ok
 		}
 	}
 	for _, s := range l.Signs(home, p) {
-		// A notice may fill the window, and load a library or a counter from where the website does.
+		// A notice may cover the window, and may load a script library or a visit counter from the same hosts as the
+		// website.
 		if !slices.Contains(b.Marks, s.Mark()) && s.Why != coverReason && (s.Weight > Common || s.Kind != Injected) {
 			return "", false
 		}
@@ -69,13 +71,15 @@ func (b *Baseline) StandIn(l Lexicon, home *url.URL, p *Page) (notice string, ok
 	return strings.Join(lines, " "), true
 }
 
-// contactPattern matches what notices name freely: an authority's address, a place, a person to call.
+// contactPattern matches details that any notice may contain: a government web or mail address, a place name or a
+// contact person.
 var contactPattern = regexp.MustCompile(`[a-z0-9.@:/_-]+\.gov\.cn[a-z0-9./_-]*|联系人[:： ]*\p{Han}{2,3}|\p{Han}{2,3}[省市县区旗州镇乡](?:人民政府|政府)?`)
 
-// endsClause leaves spaces alone, which divide the words of English.
+// endsClause reports whether r ends a clause. A space does not, because it separates English words.
 func endsClause(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != ' ' }
 
-// isNoticeClause is true of a clause that the page had before, or most of which is the website's name and words of notices.
+// isNoticeClause reports whether clause was on the page before, or consists mostly of the website's name and words
+// typical of notices.
 func (l benignLists) isNoticeClause(clause, before, name string) bool {
 	if clause = strings.TrimSpace(clause); strings.Contains(before, clause) {
 		return true
@@ -86,7 +90,7 @@ func (l benignLists) isNoticeClause(clause, before, name string) bool {
 			known[from+i] = true
 		}
 	}
-	const pair = 6 // bytes of two characters
+	const pair = 6 // bytes in two Chinese characters
 	for at, r := range clause {
 		if at+pair <= len(clause) && isHan(r) && strings.Contains(name, clause[at:at+pair]) {
 			mark(at, pair)

@@ -13,7 +13,8 @@ import (
 	"golang.org/x/net/html/atom"
 )
 
-// Attribute is where a browser writes how an element appears, in the words below.
+// Attribute is the HTML attribute in which the rendering browser records how an element is hidden or that it covers the
+// window. Its values are the constants below.
 const Attribute = "data-fengsui"
 
 const (
@@ -26,7 +27,7 @@ const (
 	covering     = "cover"
 )
 
-// style is properties with their values, in lower case and without spaces.
+// style maps CSS properties to their values, in lower case and without spaces.
 type style map[string]string
 
 func (s style) read(declarations string) {
@@ -48,7 +49,8 @@ func stripCSSComments(css string) string {
 	return out.String()
 }
 
-// pixels is NaN, which is neither small nor large, for what is not set.
+// pixels returns a property's value in pixels. It returns NaN if the property is not set, so that every comparison is
+// false.
 func (s style) pixels(name string) float64 {
 	v, err := strconv.ParseFloat(strings.TrimRight(s[name], "pxtremvwh%"), 64)
 	switch {
@@ -60,7 +62,8 @@ func (s style) pixels(name string) float64 {
 	return v
 }
 
-// styleSheet is the rules of a page's own style elements, by selector. Only those of one class or id are ever asked for: the cascade is the browser's business.
+// styleSheet holds the rules of a page's own style elements, by selector. Only selectors of a single class or id are
+// looked up; the full CSS cascade is left to the browser.
 type styleSheet map[string]style
 
 func parseStyleSheet(root *html.Node) styleSheet {
@@ -94,7 +97,7 @@ func (ss styleSheet) add(rule string) {
 	}
 }
 
-// appearance says how an element is hidden, that it covers the window, or nothing.
+// appearance returns the method by which n is hidden, covering if n covers the window, or "" otherwise.
 func (ss styleSheet) appearance(n *html.Node) string {
 	if n.DataAtom == atom.Noscript || slices.ContainsFunc(n.Attr, func(a html.Attribute) bool { return a.Key == "hidden" }) {
 		return notDisplayed
@@ -126,7 +129,7 @@ func (ss styleSheet) appearance(n *html.Node) string {
 		return offScreen
 	case (clips || s["overflow"] == "hidden") && below(6, "width", "height", "max-height") && s["padding-bottom"]+s["padding-top"] == "", s["transform"] == "scale(0)":
 		return tinySize
-	case (below(3, "font-size") || strings.HasPrefix(s["font"], "0/") || strings.HasPrefix(s["font"], "0px")) && attr(n, "class") == "": // layouts set 0 on a box and a size again within it
+	case (below(3, "font-size") || strings.HasPrefix(s["font"], "0/") || strings.HasPrefix(s["font"], "0px")) && attr(n, "class") == "": // layouts set size 0 on a container and reset it on the children
 		return tinyText
 	case background != "" && background != "inherit" && s["color"] == background:
 		return sameColour
