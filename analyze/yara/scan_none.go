@@ -11,9 +11,9 @@ func Compile([]Source) (*Set, []Problem, error) { return nil, nil, ErrNotBuilt }
 // Len is the number of rules.
 func (s *Set) Len() int { return 0 }
 
-func (s *Set) newScanner() scanner { return nothing{} }
+func (s *Set) newScanner() scanner { return noopScanner{} }
 
-// nothing matches nothing.
-type nothing struct{}
+// noopScanner matches nothing.
+type noopScanner struct{}
 
-func (nothing) scan([]byte) ([]Match, error) { return nil, nil }
+func (noopScanner) scan([]byte) ([]Match, error) { return nil, nil }
