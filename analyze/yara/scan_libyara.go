@@ -11,11 +11,12 @@ import (
 // Set is a compiled set of rules.
 type Set struct{ rules *libyara.Rules }
 
-// Compile reads rule files. Files with a fault are in problems and not in the set; includes are refused.
+// Compile compiles rule files. Files with errors are reported as problems and left out of the set. Includes are
+// rejected.
 func Compile(sources []Source) (*Set, []Problem, error) {
 	var problems []Problem
 	good := make([]Source, 0, len(sources))
-	for _, src := range sources { // each alone first: a compiler that met a fault takes no further file
+	for _, src := range sources { // check each file alone first: after an error, a compiler accepts no more files
 		faults, err := check(src)
 		if err != nil {
 			return nil, nil, err
@@ -42,7 +43,7 @@ func Compile(sources []Source) (*Set, []Problem, error) {
 	return &Set{rules: rules}, problems, nil
 }
 
-// check compiles one file by itself for its faults.
+// check compiles one file on its own and returns its errors.
 func check(src Source) ([]Problem, error) {
 	c, err := libyara.NewCompiler()
 	if err != nil {

@@ -2,10 +2,10 @@
 
 package yara
 
-// Set is a compiled set of rules. Without the build tag there is none.
+// Set is a compiled set of rules. Without the yara build tag it is an empty stub.
 type Set struct{}
 
-// Compile refuses: see ErrNotBuilt.
+// Compile always returns ErrNotBuilt.
 func Compile([]Source) (*Set, []Problem, error) { return nil, nil, ErrNotBuilt }
 
 // Len is the number of rules.
@@ -13,7 +13,7 @@ func (s *Set) Len() int { return 0 }
 
 func (s *Set) newScanner() scanner { return noopScanner{} }
 
-// noopScanner matches nothing.
+// noopScanner never matches.
 type noopScanner struct{}
 
 func (noopScanner) scan([]byte) ([]Match, error) { return nil, nil }

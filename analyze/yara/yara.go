@@ -20,16 +20,16 @@ import (
 // ScanTimeout bounds the scan of one file.
 const ScanTimeout = time.Second
 
-// severityDefault is that of a rule whose meta does not say.
+// severityDefault applies to a rule whose meta sets no severity.
 const severityDefault = 2
 
-// ErrNotBuilt says that this program was built without YARA.
+// ErrNotBuilt means that this program was built without YARA.
 var ErrNotBuilt = errors.New("this program was built without YARA: build it with -tags yara and libyara installed")
 
 // Source is one file of rules.
 type Source struct{ Name, Text string }
 
-// Problem is a rule file's fault, with its line.
+// Problem is an error in a rule file, with its line number.
 type Problem struct {
 	File   string
 	Line   int
@@ -46,24 +46,24 @@ type Match struct {
 	Tags []string
 }
 
-// scanner is what one goroutine scans with.
+// scanner scans files. It is used by one goroutine only.
 type scanner interface {
 	scan(data []byte) ([]Match, error)
 }
 
-// Detector is a set ready for an engine.
+// Detector adapts a Set to engine.Detector.
 type Detector struct {
 	set      *Set
 	failures atomic.Uint64
 }
 
-// NewDetector makes a detector of a set.
+// NewDetector returns a detector that matches files against set.
 func NewDetector(set *Set) *Detector { return &Detector{set: set} }
 
 // Name implements engine.Detector.
 func (d *Detector) Name() string { return alert.YARA }
 
-// Failures counts scans that were given up (too slow, or out of memory).
+// Failures returns the number of scans that timed out or ran out of memory.
 func (d *Detector) Failures() uint64 { return d.failures.Load() }
 
 // NewInspector implements engine.Detector.
@@ -77,7 +77,7 @@ type inspector struct {
 	failures *atomic.Uint64
 }
 
-// Packet implements engine.Inspector: only files are looked at.
+// Packet implements engine.Inspector. It does nothing, because only files are scanned.
 func (in *inspector) Packet(*packet.Packet, *flow.Flow, flow.Direction) {}
 
 // Stream implements engine.Inspector.
