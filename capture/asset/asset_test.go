@@ -60,14 +60,14 @@ func TestWhoIsNew(t *testing.T) {
 	if first := s.First(fresh, later.Add(Young)); !first.IsZero() {
 		t.Errorf("it is no longer new: %v", first)
 	}
-	for n := uint32(0); len(s.places) < seenMax; n++ {
+	for n := uint32(0); len(s.addresses) < seenMax; n++ {
 		s.First(netip.AddrFrom4([4]byte(binary.BigEndian.AppendUint32(nil, 0x0b000000+n))), later)
 	}
 	s.First(netip.MustParseAddr("10.0.0.3"), later)
 	if known, full := s.Stats(); known != seenMax || full != 1 {
 		t.Errorf("%d known, no room for %d", known, full)
 	}
-	if first := s.First(netip.MustParseAddr("10.0.0.3"), later.Add(forget+2*time.Hour)); first.IsZero() {
+	if first := s.First(netip.MustParseAddr("10.0.0.3"), later.Add(staleAfter+2*time.Hour)); first.IsZero() {
 		t.Error("nobody made room")
 	}
 }

@@ -8,8 +8,8 @@ import (
 
 // Live is a table from a file together with entries that change while packets flow. Of both, the longest prefix counts; of equal ones, the entry.
 type Live struct {
-	File *Table // may be nil; is set before the first use
-	both atomic.Pointer[Table]
+	File   *Table // may be nil; is set before the first use
+	merged atomic.Pointer[Table]
 }
 
 // Set replaces the entries.
@@ -20,12 +20,12 @@ func (l *Live) Set(entries map[netip.Prefix]Asset) {
 	}
 	maps.Copy(t.assets, entries)
 	t.index()
-	l.both.Store(t)
+	l.merged.Store(t)
 }
 
 // Find implements Directory.
 func (l *Live) Find(a netip.Addr) (Asset, bool) {
-	if t := l.both.Load(); t != nil {
+	if t := l.merged.Load(); t != nil {
 		return t.Find(a)
 	}
 	return l.File.Find(a)

@@ -24,8 +24,8 @@ type Directory interface {
 
 // Table finds assets by address: the longest prefix counts.
 type Table struct {
-	assets map[netip.Prefix]Asset
-	bits   [2][]int // lengths of prefixes, the longest first: of IPv4, of IPv6
+	assets        map[netip.Prefix]Asset
+	prefixLengths [2][]int // lengths of prefixes, the longest first: of IPv4, of IPv6
 }
 
 // Limits of a table.
@@ -47,7 +47,7 @@ func Parse(file, text string) (*Table, error) {
 	number := 0
 	for line := range strings.Lines(text) {
 		number++
-		wrong := func(at int, format string, args ...any) error {
+		errorAt := func(at int, format string, args ...any) error {
 			return fmt.Errorf("%s:%d:%d: %s", file, number, utf8.RuneCountInString(line[:at])+1, fmt.Sprintf(format, args...))
 		}
 		var network netip.Prefix
@@ -63,8 +63,8 @@ func Parse(file, text string) (*Table, error) {
 			}
 			word := line[at:end]
 			if !network.IsValid() {
-				if network = prefix(word); !network.IsValid() {
-					return nil, wrong(at, "%q is no network; write such as 10.20.0.0/16 or 10.20.6.11", word)
+				if network = parsePrefix(word); !network.IsValid() {
+					return nil, errorAt(at, "%q is no network; write such as 10.20.0.0/16 or 10.20.6.11", word)
 				}
 				at = end
 				continue
@@ -73,7 +73,7 @@ func Parse(file, text string) (*Table, error) {
 			value = strings.Trim(value, `"`)
 			to := map[string]*string{"name": &a.Name, "unit": &a.Unit, "owner": &a.Owner}[name]
 			if to == nil || value == "" || len(value) > textMax || strings.Contains(value, `"`) {
-				return nil, wrong(at, "%q: want name=, unit= or owner= and a text of at most %d bytes", word, textMax)
+				return nil, errorAt(at, "%q: want name=, unit= or owner= and a text of at most %d bytes", word, textMax)
 			}
 			*to = value
 			at = end
@@ -82,10 +82,10 @@ func Parse(file, text string) (*Table, error) {
 			continue
 		}
 		if _, again := t.assets[network]; again {
-			return nil, wrong(0, "%s stands in a line before", network)
+			return nil, errorAt(0, "%s stands in a line before", network)
 		}
 		if t.assets[network] = a; len(t.assets) > assetsMax {
-			return nil, wrong(0, "more than %d lines", assetsMax)
+			return nil, errorAt(0, "more than %d lines", assetsMax)
 		}
 	}
 	t.index()
@@ -94,17 +94,17 @@ func Parse(file, text string) (*Table, error) {
 
 func (t *Table) index() {
 	for p := range t.assets {
-		of := &t.bits[family(p.Addr())]
-		if !slices.Contains(*of, p.Bits()) {
-			*of = append(*of, p.Bits())
+		lengths := &t.prefixLengths[family(p.Addr())]
+		if !slices.Contains(*lengths, p.Bits()) {
+			*lengths = append(*lengths, p.Bits())
 		}
 	}
-	for i := range t.bits {
-		slices.SortFunc(t.bits[i], func(a, b int) int { return b - a })
+	for i := range t.prefixLengths {
+		slices.SortFunc(t.prefixLengths[i], func(a, b int) int { return b - a })
 	}
 }
 
-func prefix(s string) netip.Prefix {
+func parsePrefix(s string) netip.Prefix {
 	p, err := netip.ParsePrefix(s)
 	if err != nil {
 		a, err := netip.ParseAddr(s)
@@ -129,7 +129,7 @@ func (t *Table) Find(a netip.Addr) (Asset, bool) {
 		return Asset{}, false
 	}
 	a = a.Unmap()
-	for _, bits := range t.bits[family(a)] {
+	for _, bits := range t.prefixLengths[family(a)] {
 		p, err := a.Prefix(bits)
 		if err != nil {
 			break
@@ -141,11 +141,11 @@ func (t *Table) Find(a netip.Addr) (Asset, bool) {
 	return Asset{}, false
 }
 
-// names are the fields of one end of an event.
-type names struct{ ip, name, unit, owner, seen event.Name }
+// endpointFields are the fields of one end of an event.
+type endpointFields struct{ ip, name, unit, owner, seen event.Name }
 
-func ends() [2]names {
-	return [2]names{
+func endpoints() [2]endpointFields {
+	return [2]endpointFields{
 		{event.SourceIP, event.SourceAsset, event.SourceUnit, event.SourceOwner, event.SourceFirstSeen},
 		{event.DestinationIP, event.DestinationAsset, event.DestinationUnit, event.DestinationOwner, event.DestinationFirstSeen},
 	}
@@ -153,18 +153,18 @@ func ends() [2]names {
 
 // Tag adds what a directory and a memory know of an event's source and destination. Either may be nil.
 func Tag(e *event.Event, d Directory, s *Seen) {
-	for _, end := range ends() {
+	for _, end := range endpoints() {
 		f := e.Find(end.ip)
 		if f == nil || e.Find(end.unit) != nil {
 			continue
 		}
 		a, known := e.Address(f), false
 		if d != nil {
-			var about Asset
-			if about, known = d.Find(a); known {
-				e.Str(end.name, about.Name)
-				e.Str(end.unit, about.Unit)
-				e.Str(end.owner, about.Owner)
+			var info Asset
+			if info, known = d.Find(a); known {
+				e.Str(end.name, info.Name)
+				e.Str(end.unit, info.Unit)
+				e.Str(end.owner, info.Owner)
 			}
 		}
 		if s != nil && (known || a.IsPrivate()) {
