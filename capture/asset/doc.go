@@ -1,8 +1,8 @@
-// Package asset knows whose the addresses of a site are: which unit they belong to, what stands there, and who answers for it; and since when each of them
-// has been seen.
+// Package asset maps a site's IP addresses to their unit, asset name and owner, and tracks when each address was first
+// seen.
 //
-// A Table is what a site writes down of its own networks. Whoever has a better directory gives something else that finds assets: Directory is all that is
-// asked of it.
+// A Table is a site's own description of its networks. Any other source of assets can be used by implementing
+// Directory.
 //
-// Concurrency: a Table is immutable; Seen may be used by any number of goroutines.
+// Concurrency: a Table is immutable; Seen is safe for concurrent use.
 package asset

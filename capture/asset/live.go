@@ -6,9 +6,10 @@ import (
 	"sync/atomic"
 )
 
-// Live is a table from a file together with entries that change while packets flow. Of both, the longest prefix counts; of equal ones, the entry.
+// Live merges a table from a file with entries that change at run time. The longest prefix wins; for equal prefixes,
+// the run-time entry wins.
 type Live struct {
-	File   *Table // may be nil; is set before the first use
+	File   *Table // may be nil; must be set before first use
 	merged atomic.Pointer[Table]
 }
 

@@ -9,40 +9,43 @@ import (
 	"time"
 )
 
-// Times and bounds of what is remembered.
+// Time and size limits of Seen.
 const (
-	// Young is how long an address counts as new, and how long a new memory only learns.
+	// Young is how long an address counts as new. It is also the learning period of a new Seen, during which no address
+	// counts as new.
 	Young = 7 * 24 * time.Hour
-	// staleAfter is after how long without a sign an address is forgotten when there is no more room.
+	// staleAfter is how long an address must be unseen before it can be evicted from a full table.
 	staleAfter = 30 * 24 * time.Hour
 	seenMax    = 1 << 18
 )
 
-// Seen remembers since when addresses of the site have been seen.
+// Seen tracks when each of the site's addresses was first seen.
 type Seen struct {
 	mu        sync.RWMutex
 	startedAt int64
 	addresses map[netip.Addr]*seenRange
-	overflows uint64 // addresses there was no room for
+	overflows uint64 // addresses not recorded because the table was full
 	lastSweep time.Time
 	limit     int
 }
 
 type seenRange struct{ first, last int64 }
 
-// NewSeen begins to learn.
+// NewSeen returns an empty Seen whose learning period starts at now.
 func NewSeen(now time.Time) *Seen {
 	return &Seen{startedAt: now.UnixNano(), addresses: map[netip.Addr]*seenRange{}, limit: seenMax}
 }
 
-// Limit lowers how many addresses are remembered. Those beyond it that are known already stay until they are forgotten.
+// Limit lowers the maximum number of tracked addresses. Known addresses beyond the limit stay until they are evicted as
+// stale.
 func (s *Seen) Limit(addresses int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.limit = min(addresses, seenMax)
 }
 
-// First returns since when an address has been seen if that is news: not longer ago than Young, and not while everything is new. Else it is zero.
+// First records a sighting of a, and returns the time it was first seen if it is new: first seen less than Young ago,
+// and after the learning period. Otherwise it returns the zero time.
 func (s *Seen) First(a netip.Addr, at time.Time) time.Time {
 	now := at.UnixNano()
 	s.mu.RLock()
@@ -77,7 +80,7 @@ func (s *Seen) record(a netip.Addr, now int64) int64 {
 	return now
 }
 
-// evictStaleLocked forgets who has not been seen for long; it looks at most once an hour.
+// evictStaleLocked evicts stale addresses and reports whether there is free capacity. It scans at most once an hour.
 func (s *Seen) evictStaleLocked(now int64) bool {
 	if at := time.Unix(0, now); at.Sub(s.lastSweep) < time.Hour {
 		return false
@@ -91,7 +94,7 @@ func (s *Seen) evictStaleLocked(now int64) bool {
 	return len(s.addresses) < s.limit
 }
 
-// Stats tells how many addresses are remembered, and for how many there was no room.
+// Stats returns the number of tracked addresses, and the number not recorded because the table was full.
 func (s *Seen) Stats() (known int, full uint64) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -100,7 +103,8 @@ func (s *Seen) Stats() (known int, full uint64) {
 
 const seenMagic = "FSEEN1\n"
 
-// Encode writes the memory down: when it began, then for each address 16 bytes, first and last.
+// Encode serializes s: the start of the learning period, then for each address its 16 bytes and its first and last
+// sighting.
 func (s *Seen) Encode() []byte {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -115,7 +119,7 @@ func (s *Seen) Encode() []byte {
 
 var errMalformedSeen = errors.New("it is no list of addresses, or cut off")
 
-// DecodeSeen reads what Encode wrote.
+// DecodeSeen parses the output of Encode.
 func DecodeSeen(b []byte) (*Seen, error) {
 	const headerSize, entrySize = len(seenMagic) + 8, 32
 	if len(b) < headerSize || string(b[:len(seenMagic)]) != seenMagic || (len(b)-headerSize)%entrySize != 0 || (len(b)-headerSize)/entrySize > seenMax {

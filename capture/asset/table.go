@@ -10,11 +10,11 @@ import (
 	"fengsui/capture/event"
 )
 
-// Asset is what is known of an address. An empty text is not known.
+// Asset describes an address. An empty field is unknown.
 type Asset struct {
-	Name  string // what stands there: oa-web-1
-	Unit  string // whose it is: 信息中心
-	Owner string // who answers for it
+	Name  string // host or system name, such as oa-web-1
+	Unit  string // owning unit, such as 信息中心
+	Owner string // responsible person
 }
 
 // Directory finds assets.
@@ -22,10 +22,10 @@ type Directory interface {
 	Find(a netip.Addr) (Asset, bool)
 }
 
-// Table finds assets by address: the longest prefix counts.
+// Table looks up assets by longest prefix match.
 type Table struct {
 	assets        map[netip.Prefix]Asset
-	prefixLengths [2][]int // lengths of prefixes, the longest first: of IPv4, of IPv6
+	prefixLengths [2][]int // for IPv4 and IPv6, longest first
 }
 
 // Limits of a table.
@@ -35,7 +35,8 @@ const (
 	fileBytesMax = 64 << 20
 )
 
-// Parse reads a table, a line each: a network or an address, and what is known of it. What stands in quotes may hold spaces.
+// Parse parses a table. Each line has a network or an address, followed by its attributes. Quoted values may contain
+// spaces.
 //
 //	10.20.0.0/16  unit=信息中心
 //	10.20.6.11    unit=信息中心 name=oa-web-1 owner="李 工"
@@ -123,7 +124,7 @@ func family(a netip.Addr) int {
 	return 1
 }
 
-// Find returns what is known of an address.
+// Find returns the asset with the longest prefix that contains a.
 func (t *Table) Find(a netip.Addr) (Asset, bool) {
 	if t == nil || !a.IsValid() {
 		return Asset{}, false
@@ -141,7 +142,7 @@ func (t *Table) Find(a netip.Addr) (Asset, bool) {
 	return Asset{}, false
 }
 
-// endpointFields are the fields of one end of an event.
+// endpointFields names the fields of an event's source or destination.
 type endpointFields struct{ ip, name, unit, owner, seen event.Name }
 
 func endpoints() [2]endpointFields {
@@ -151,7 +152,7 @@ func endpoints() [2]endpointFields {
 	}
 }
 
-// Tag adds what a directory and a memory know of an event's source and destination. Either may be nil.
+// Tag adds asset details from d and first-seen times from s to an event's source and destination. Either may be nil.
 func Tag(e *event.Event, d Directory, s *Seen) {
 	for _, end := range endpoints() {
 		f := e.Find(end.ip)
