@@ -9,23 +9,23 @@ import (
 const Default = 128 << 20
 
 const (
-	least       = 16 << 20 // below it ordinary flows give way
-	fittingMost = 4 << 30
+	minBytes     = 16 << 20 // below it ordinary flows give way
+	maxAutoBytes = 4 << 30
 )
 
 // Size returns the budget that was asked for, but at least 16 MiB. For 0 it is a thirty-second of the memory that the process may use, from Default to
 // 4 GiB: what is held costs about twice as much in the Go heap.
-func Size(asked int64, memory uint64) int64 {
-	if asked > 0 {
-		return max(asked, least)
+func Size(requested int64, memory uint64) int64 {
+	if requested > 0 {
+		return max(requested, minBytes)
 	}
-	return int64(min(max(memory/32, Default), fittingMost))
+	return int64(min(max(memory/32, Default), maxAutoBytes))
 }
 
 // Budget is the bytes of the process.
 type Budget struct {
 	total   int64
-	members atomic.Int64
+	workers atomic.Int64
 }
 
 // New returns a budget of total bytes; 0 is Default.
@@ -41,10 +41,10 @@ func (b *Budget) Total() int64 { return b.total }
 
 // Join gives a worker its share; those of the others become smaller.
 func (b *Budget) Join() *Share {
-	b.members.Add(1)
+	b.workers.Add(1)
 	s := &Share{budget: b}
-	for i := range s.ring {
-		h := &s.ring[i]
+	for i := range s.rings {
+		h := &s.rings[i]
 		h.next, h.prev = h, h
 	}
 	return s
@@ -105,30 +105,30 @@ func (s Stats) Add(t Stats) Stats {
 	return s
 }
 
-// classes is one for each power of two.
-const classes = 64
+// sizeClasses is one for each power of two.
+const sizeClasses = 64
 
 // Share is what one worker may hold.
 type Share struct {
 	budget *Budget
 	held   int64
 	stats  Stats
-	// ring has the accounts of each size, the one that came first behind its head.
-	ring [classes]Account
+	// rings has the accounts of each size, the one that came first behind its head.
+	rings [sizeClasses]Account
 }
 
 // Leave gives the share to the others. It is called once, after the last packet.
-func (s *Share) Leave() { s.budget.members.Add(-1) }
+func (s *Share) Leave() { s.budget.workers.Add(-1) }
 
 // Part is a worker's part of n things that the process may have.
-func (s *Share) Part(n int) int { return max(n/int(max(s.budget.members.Load(), 1)), 1) }
+func (s *Share) Part(n int) int { return max(n/int(max(s.budget.workers.Load(), 1)), 1) }
 
-func (s *Share) most() int64 { return s.budget.total / max(s.budget.members.Load(), 1) }
+func (s *Share) limit() int64 { return s.budget.total / max(s.budget.workers.Load(), 1) }
 
 // Stats returns the counters.
 func (s *Share) Stats() Stats {
 	st := s.stats
-	st.Most = s.most()
+	st.Most = s.limit()
 	return st
 }
 
@@ -163,8 +163,8 @@ func (a *Account) change(u Use, n int64) {
 	a.share.held += n
 	a.share.stats.Held[u] += n
 	if class := uint8(bits.Len64(uint64(max(a.total, 0)))); class != a.class {
-		a.leave()
-		a.enter(class)
+		a.unlink()
+		a.link(class)
 	}
 }
 
@@ -177,21 +177,21 @@ func (a *Account) Close() {
 		a.share.stats.Held[u] -= n
 	}
 	a.share.held -= a.total
-	a.leave()
+	a.unlink()
 	*a = Account{}
 }
 
-func (a *Account) enter(class uint8) {
+func (a *Account) link(class uint8) {
 	if class == 0 {
 		return
 	}
 	a.class = class
-	h := &a.share.ring[class]
+	h := &a.share.rings[class]
 	a.prev, a.next = h.prev, h
 	a.prev.next, h.prev = a, a
 }
 
-func (a *Account) leave() {
+func (a *Account) unlink() {
 	if a.class == 0 {
 		return
 	}
@@ -202,12 +202,12 @@ func (a *Account) leave() {
 // Settle brings the worker back within its share. It is called between packets, when nobody is at work on what is held.
 func (s *Share) Settle() {
 	s.stats.Peak = max(s.stats.Peak, s.held)
-	if s.held*max(s.budget.members.Load(), 1) <= s.budget.total { // spares each packet the division in most
+	if s.held*max(s.budget.workers.Load(), 1) <= s.budget.total { // spares each packet the division in most
 		return
 	}
-	most := s.most()
-	for s.held > most-most/8 {
-		a := s.greatest()
+	limit := s.limit()
+	for s.held > limit-limit/8 {
+		a := s.largestAccount()
 		if a == nil {
 			return
 		}
@@ -216,14 +216,14 @@ func (s *Share) Settle() {
 		s.stats.Times++
 		s.stats.Bytes += uint64(max(before-s.held, 0))
 		if s.held >= before {
-			a.leave() // nothing is to be had from it until it changes
+			a.unlink() // nothing is to be had from it until it changes
 		}
 	}
 }
 
-func (s *Share) greatest() *Account {
-	for i := len(s.ring) - 1; i > 0; i-- {
-		if h := &s.ring[i]; h.next != h {
+func (s *Share) largestAccount() *Account {
+	for i := len(s.rings) - 1; i > 0; i-- {
+		if h := &s.rings[i]; h.next != h {
 			return h.next
 		}
 	}
