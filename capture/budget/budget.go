@@ -5,16 +5,16 @@ import (
 	"sync/atomic"
 )
 
-// Default is the budget of a process: beside a large rule set it keeps the program below 600 MB.
+// Default is the default budget of a process. Together with a large rule set, it keeps the program below 600 MB.
 const Default = 128 << 20
 
 const (
-	minBytes     = 16 << 20 // below it ordinary flows give way
+	minBytes     = 16 << 20 // below this, ordinary flows are evicted
 	maxAutoBytes = 4 << 30
 )
 
-// Size returns the budget that was asked for, but at least 16 MiB. For 0 it is a thirty-second of the memory that the process may use, from Default to
-// 4 GiB: what is held costs about twice as much in the Go heap.
+// Size returns the requested budget, but at least 16 MiB. For 0 it returns 1/32 of the memory available to the process,
+// clamped between Default and 4 GiB. Accounted bytes cost about twice as much in the Go heap.
 func Size(requested int64, memory uint64) int64 {
 	if requested > 0 {
 		return max(requested, minBytes)
@@ -22,7 +22,7 @@ func Size(requested int64, memory uint64) int64 {
 	return int64(min(max(memory/32, Default), maxAutoBytes))
 }
 
-// Budget is the bytes of the process.
+// Budget is the memory budget of the process, in bytes.
 type Budget struct {
 	total   int64
 	workers atomic.Int64
@@ -50,17 +50,17 @@ func (b *Budget) Join() *Share {
 	return s
 }
 
-// Use says what bytes are held for.
+// Use is the purpose for which bytes are held.
 type Use uint8
 
 // Uses.
 const (
-	Streams   Use = iota // TCP payload that waits for its order, its acknowledgement or its reader
+	Streams   Use = iota // TCP payload awaiting reordering, acknowledgement or its reader
 	Fragments            // IP fragments
 	Messages             // transactions of protocol parsers
-	Files                // first bytes of files, and what is held for the store
+	Files                // first bytes of files, and content buffered for the store
 	Decoders             // windows and tables of content codings
-	Uses                 // how many there are
+	Uses                 // number of uses
 )
 
 // String returns the word for a use in reports.
@@ -70,21 +70,21 @@ func (u Use) String() string {
 
 // Holder owns an account.
 type Holder interface {
-	// GiveWay is asked to hold less; what it lets go it gives back to its account. It is called between packets, again as
-	// long as that helps.
+	// GiveWay asks the holder to release memory and to record that with Account.Give. It is called between packets, and
+	// repeatedly as long as it frees memory.
 	GiveWay()
 }
 
 // Stats are a share's counters, a plain copy.
 type Stats struct {
-	Most  int64       // bytes that may be held
+	Most  int64       // limit, in bytes
 	Held  [Uses]int64 // bytes held now
-	Peak  int64       // the most held after any packet
-	Times uint64      // accounts asked to give way
-	Bytes uint64      // what they gave back
+	Peak  int64       // maximum held after any packet
+	Times uint64      // calls to Holder.GiveWay
+	Bytes uint64      // bytes freed by those calls
 }
 
-// Total is what is held now for all uses.
+// Total returns the bytes currently held for all uses.
 func (s Stats) Total() int64 {
 	var n int64
 	for _, held := range s.Held {
@@ -105,22 +105,22 @@ func (s Stats) Add(t Stats) Stats {
 	return s
 }
 
-// sizeClasses is one for each power of two.
+// sizeClasses is the number of account size classes, one for each power of two.
 const sizeClasses = 64
 
-// Share is what one worker may hold.
+// Share is one worker's part of the budget.
 type Share struct {
 	budget *Budget
 	held   int64
 	stats  Stats
-	// rings has the accounts of each size, the one that came first behind its head.
+	// rings holds the sentinel of a circular list of accounts for each size class, oldest first.
 	rings [sizeClasses]Account
 }
 
 // Leave gives the share to the others. It is called once, after the last packet.
 func (s *Share) Leave() { s.budget.workers.Add(-1) }
 
-// Part is a worker's part of n things that the process may have.
+// Part returns this worker's part of a process-wide limit of n, but at least 1.
 func (s *Share) Part(n int) int { return max(n/int(max(s.budget.workers.Load(), 1)), 1) }
 
 func (s *Share) limit() int64 { return s.budget.total / max(s.budget.workers.Load(), 1) }
@@ -132,26 +132,27 @@ func (s *Share) Stats() Stats {
 	return st
 }
 
-// Account is what one flow, or one table, holds. The zero Account notes nothing until it is opened; so does a nil one.
+// Account tracks the bytes held by one flow or one table. A nil Account, or one that has not been opened, records
+// nothing.
 type Account struct {
 	share      *Share
 	holder     Holder
 	next, prev *Account
-	class      uint8 // the ring it is in; 0 is none
+	class      uint8 // size class whose ring it is in; 0 for none
 	held       [Uses]int64
 	total      int64
 }
 
-// Open begins an account. h is asked when it must give way.
+// Open initializes a as an account of s. h is called when the account must release memory.
 func (s *Share) Open(a *Account, h Holder) { *a = Account{share: s, holder: h} }
 
-// Held tells how much the account holds.
+// Held returns the number of bytes that the account holds.
 func (a *Account) Held() int64 { return a.total }
 
-// Take notes n more bytes.
+// Take records n more bytes as held.
 func (a *Account) Take(u Use, n int) { a.change(u, int64(n)) }
 
-// Give notes n bytes less.
+// Give records n bytes as released.
 func (a *Account) Give(u Use, n int) { a.change(u, -int64(n)) }
 
 func (a *Account) change(u Use, n int64) {
@@ -168,7 +169,7 @@ func (a *Account) change(u Use, n int64) {
 	}
 }
 
-// Close ends the account; what it still holds counts as given back.
+// Close closes the account. Any bytes that it still holds count as released.
 func (a *Account) Close() {
 	if a.share == nil {
 		return
@@ -199,10 +200,10 @@ func (a *Account) unlink() {
 	a.next, a.prev, a.class = nil, nil, 0
 }
 
-// Settle brings the worker back within its share. It is called between packets, when nobody is at work on what is held.
+// Settle brings the worker back within its share. It must be called between packets, when no held data is in use.
 func (s *Share) Settle() {
 	s.stats.Peak = max(s.stats.Peak, s.held)
-	if s.held*max(s.budget.workers.Load(), 1) <= s.budget.total { // spares each packet the division in most
+	if s.held*max(s.budget.workers.Load(), 1) <= s.budget.total { // avoids the division in limit for each packet
 		return
 	}
 	limit := s.limit()
@@ -216,7 +217,7 @@ func (s *Share) Settle() {
 		s.stats.Times++
 		s.stats.Bytes += uint64(max(before-s.held, 0))
 		if s.held >= before {
-			a.unlink() // nothing is to be had from it until it changes
+			a.unlink() // it freed nothing, so skip it until its size changes
 		}
 	}
 }

@@ -1,16 +1,16 @@
-// Package budget keeps what a worker holds for the traffic it reads within a number of bytes, whoever sends that traffic.
+// Package budget bounds the memory that a worker holds for the traffic it reads, regardless of who sends that traffic.
 //
-// The process has one Budget, and each worker that joins it an equal Share: what a worker sees never depends on how much
-// others hold at the time. Whoever keeps bytes of the traffic (streams, fragments, transactions, files,
-// decoders) notes them in an Account, one for each flow and one for each table that is nobody's flow. Taking never fails:
-// nobody has to stop in the middle of a message. Between two packets the worker calls Settle, and if it holds more than its
-// share, accounts give way until an eighth of the share is free again.
+// The process has one Budget, and each worker that joins it gets an equal Share, so a worker's results never depend on
+// how much memory the others hold. Code that retains traffic bytes (streams, fragments, transactions, files, decoders)
+// records them in an Account. There is one for each flow, and one for each table that belongs to no flow. Account.Take
+// never fails, so no parser has to stop in the middle of a message. Between packets the worker calls Settle. If it
+// exceeds its share, accounts release memory until an eighth of the share is free again.
 //
-// # Order of giving way
+// # Eviction order
 //
-// The account that holds the most comes first, by size in powers of two; of those alike the one that has been that large for
-// the longest time. So a sender who fills the memory loses his own flows, and ordinary ones, which hold little, stay whole.
-// What an account gives up first is its Holder's choice; the pipeline says it for flows.
+// The largest account goes first, with sizes compared in powers of two. Within a size class, the account that has been
+// in it longest goes first. A sender that fills the memory therefore loses its own flows, while ordinary flows, which
+// hold little, stay intact. An account's Holder chooses which data to release first; the pipeline does so for flows.
 //
-// Concurrency: a Budget is for all workers; a Share and its accounts belong to one.
+// Concurrency: a Budget is shared by all workers; a Share and its accounts belong to one worker.
 package budget
