@@ -25,41 +25,41 @@ func (l *Logger) writeAlert(a *Alert, p *packet.Packet, f *flow.Flow, dir flow.D
 	}
 	var b []byte
 	if f != nil {
-		b = l.begin(p, f, dir, "alert")
+		b = l.beginRecord(p, f, dir, "alert")
 	} else {
-		b = l.beginPacket(p, "alert")
+		b = l.beginPacketRecord(p, "alert")
 	}
 	if a.HasTx {
-		b = number(b, "tx_id", a.TxID)
+		b = appendUint(b, "tx_id", a.TxID)
 	}
 	b = append(b, `,"alert":{"action":"`...)
 	b = append(b, a.Action...)
 	b = append(b, '"')
-	b = number(b, "gid", uint64(a.GID))
-	b = number(b, "signature_id", uint64(a.SID))
-	b = number(b, "rev", uint64(a.Rev))
+	b = appendUint(b, "gid", uint64(a.GID))
+	b = appendUint(b, "signature_id", uint64(a.SID))
+	b = appendUint(b, "rev", uint64(a.Rev))
 	b = jsontext.WireText(appendKey(b, "signature"), a.Signature)
 	b = jsontext.WireText(appendKey(b, "category"), a.Category)
-	b = number(b, "severity", uint64(max(a.Severity, 0)))
+	b = appendUint(b, "severity", uint64(max(a.Severity, 0)))
 	if len(a.Metadata) > 0 {
-		b = l.metadata(b, a.Metadata)
+		b = l.appendMetadata(b, a.Metadata)
 	}
 	b = append(b, '}')
 	if f != nil {
-		if tx := l.txOf(f, a); tx != nil {
-			b = l.txObject(b, tx)
-			b = l.fileList(b, tx)
+		if tx := l.findTransaction(f, a); tx != nil {
+			b = l.appendTransaction(b, tx)
+			b = l.appendFiles(b, tx)
 		}
-		b = appProto(b, f)
+		b = appendAppProto(b, f)
 		if dir == flow.ToServer {
 			b = append(b, `,"direction":"to_server"`...)
 		} else {
 			b = append(b, `,"direction":"to_client"`...)
 		}
-		b = l.flowSoFar(b, f)
+		b = l.appendFlowSnapshot(b, f)
 	}
 	if l.cfg.Payload && len(p.Payload) > 0 {
-		b = payload(b, p.Payload)
+		b = appendPayload(b, p.Payload)
 	}
 	if l.cfg.Packet && len(p.Data) > 0 {
 		b = append(b, `,"packet":"`...)
@@ -72,50 +72,50 @@ func (l *Logger) writeAlert(a *Alert, p *packet.Packet, f *flow.Flow, dir flow.D
 		b = append(appendKey(b, "fengsui"), a.Extra...)
 	}
 	l.buf = b
-	l.end()
+	l.endRecord()
 }
 
-// beginPacket writes what records of packets without a flow begin with.
-func (l *Logger) beginPacket(p *packet.Packet, kind string) []byte {
+// beginPacketRecord writes what records of packets without a flow begin with.
+func (l *Logger) beginPacketRecord(p *packet.Packet, kind string) []byte {
 	b := append(l.buf, `{"timestamp":"`...)
-	b = l.clock.append(b, p.Time)
+	b = l.timestamps.append(b, p.Time)
 	b = append(b, '"')
 	if l.cfg.Interface != "" {
-		b = field(b, "in_iface", l.cfg.Interface)
+		b = appendString(b, "in_iface", l.cfg.Interface)
 	}
 	if p.Number > 0 {
-		b = number(b, "pcap_cnt", p.Number)
+		b = appendUint(b, "pcap_cnt", p.Number)
 	}
 	b = append(b, `,"event_type":"`...)
 	b = append(b, kind...)
 	b = append(b, '"')
-	b = vlans(b, p.VLAN[:min(p.VLANs, len(p.VLAN))])
+	b = appendVLANs(b, p.VLAN[:min(p.VLANs, len(p.VLAN))])
 	if p.IPVersion != 0 {
 		ports := p.Kind == packet.KindTCP || p.Kind == packet.KindUDP
 		b = append(b, `,"src_ip":"`...)
 		b = appendAddr(b, p.Src)
 		b = append(b, '"')
 		if ports {
-			b = number(b, "src_port", uint64(p.SrcPort))
+			b = appendUint(b, "src_port", uint64(p.SrcPort))
 		}
 		b = append(b, `,"dest_ip":"`...)
 		b = appendAddr(b, p.Dst)
 		b = append(b, '"')
 		if ports {
-			b = number(b, "dest_port", uint64(p.DstPort))
+			b = appendUint(b, "dest_port", uint64(p.DstPort))
 		}
-		b = field(b, "proto", protoName(p.Proto))
+		b = appendString(b, "proto", protoName(p.Proto))
 		if p.IsICMP() {
-			b = number(b, "icmp_type", uint64(p.ICMP.Type))
-			b = number(b, "icmp_code", uint64(p.ICMP.Code))
+			b = appendUint(b, "icmp_type", uint64(p.ICMP.Type))
+			b = appendUint(b, "icmp_code", uint64(p.ICMP.Code))
 		}
-		b = number(b, "ip_v", uint64(p.IPVersion))
+		b = appendUint(b, "ip_v", uint64(p.IPVersion))
 	}
-	return field(b, "pkt_src", packetSource(p))
+	return appendString(b, "pkt_src", packetSource(p))
 }
 
-// metadata writes a rule's metadata, keys in order.
-func (l *Logger) metadata(b []byte, m map[string][]string) []byte {
+// appendMetadata writes a rule's metadata, keys in order.
+func (l *Logger) appendMetadata(b []byte, m map[string][]string) []byte {
 	keys := make([]string, 0, 16) // on the stack
 	for k := range m {
 		keys = append(keys, k)
@@ -138,8 +138,8 @@ func (l *Logger) metadata(b []byte, m map[string][]string) []byte {
 	return append(b, '}')
 }
 
-// payload writes the packet's payload as text, with dots for what cannot be printed, and in base64.
-func payload(b, data []byte) []byte {
+// appendPayload writes the packet's payload as text, with dots for what cannot be printed, and in base64.
+func appendPayload(b, data []byte) []byte {
 	data = data[:min(len(data), payloadBytesMax)]
 	b = append(b, `,"payload":"`...)
 	b = base64.StdEncoding.AppendEncode(b, data)
@@ -161,8 +161,8 @@ func payload(b, data []byte) []byte {
 	return append(b, '"')
 }
 
-// txOf finds the transaction an alert speaks of. An alert on a flow with one transaction and no other word about it gets that one, as in Suricata.
-func (l *Logger) txOf(f *flow.Flow, a *Alert) proto.Transaction {
+// findTransaction finds the transaction an alert speaks of. An alert on a flow with one transaction and no other word about it gets that one, as in Suricata.
+func (l *Logger) findTransaction(f *flow.Flow, a *Alert) proto.Transaction {
 	list := pipeline.Transactions(f)
 	if !a.HasTx {
 		return nil

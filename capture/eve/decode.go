@@ -23,13 +23,13 @@ func (l *Logger) writeDecode(p *packet.Packet, f *flow.Flow, dir flow.Direction)
 func (l *Logger) writePacketAnomaly(p *packet.Packet, f *flow.Flow, dir flow.Direction, kind, name string) {
 	var b []byte
 	if f != nil {
-		b = l.begin(p, f, dir, "anomaly")
+		b = l.beginRecord(p, f, dir, "anomaly")
 	} else {
-		b = l.beginPacket(p, "anomaly")
+		b = l.beginPacketRecord(p, "anomaly")
 	}
-	b = object(b, "anomaly")
-	b = field(b, "type", kind)
-	b = field(b, "event", name)
+	b = beginObject(b, "anomaly")
+	b = appendString(b, "type", kind)
+	b = appendString(b, "event", name)
 	l.buf = append(b, '}')
-	l.end()
+	l.endRecord()
 }

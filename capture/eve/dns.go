@@ -26,24 +26,24 @@ func appendDNS(b []byte, t *dns.Transaction) []byte {
 	}
 	b = append(b, `","tx_id":`...)
 	b = strconv.AppendUint(b, t.TxID, 10)
-	b = number(b, "id", uint64(t.MsgID))
+	b = appendUint(b, "id", uint64(t.MsgID))
 	b = append(b, `,"flags":"`...)
 	b = strconv.AppendUint(b, uint64(t.Flags), 16)
 	b = append(b, '"')
 	for _, x := range headerFlags {
 		if t.Flags&x.bit != 0 {
-			b = boolean(b, x.name, true)
+			b = appendBool(b, x.name, true)
 		}
 	}
-	b = number(b, "opcode", uint64(t.Opcode))
-	b = field(b, "rcode", dns.RCodeName(t.RCode))
-	b = questions(b, t.Questions)
-	b = records(b, "answers", t.Answers)
+	b = appendUint(b, "opcode", uint64(t.Opcode))
+	b = appendString(b, "rcode", dns.RCodeName(t.RCode))
+	b = appendQuestions(b, t.Questions)
+	b = appendRecords(b, "answers", t.Answers)
 	if len(t.Answers) > 0 {
-		b = grouped(b, t.Answers)
+		b = appendGrouped(b, t.Answers)
 	}
-	b = records(b, "authorities", t.Authorities)
-	b = records(b, "additionals", t.Additionals)
+	b = appendRecords(b, "authorities", t.Authorities)
+	b = appendRecords(b, "additionals", t.Additionals)
 	return append(b, '}')
 }
 
@@ -53,7 +53,7 @@ var headerFlags = [...]struct {
 	name string
 }{{0x8000, "qr"}, {0x0400, "aa"}, {0x0200, "tc"}, {0x0100, "rd"}, {0x0080, "ra"}, {0x0040, "z"}}
 
-func questions(b []byte, list []dns.Question) []byte {
+func appendQuestions(b []byte, list []dns.Question) []byte {
 	if len(list) == 0 {
 		return b
 	}
@@ -86,8 +86,8 @@ func appendType(b []byte, t uint16) []byte {
 	return jsontext.WireText(b, name)
 }
 
-// records appends a section.
-func records(b []byte, key string, list []dns.Record) []byte {
+// appendRecords appends a section.
+func appendRecords(b []byte, key string, list []dns.Record) []byte {
 	if len(list) == 0 {
 		return b
 	}
@@ -107,7 +107,7 @@ func records(b []byte, key string, list []dns.Record) []byte {
 			b = jsontext.WireText(b, r.Name)
 			b = append(b, `,"rrtype":`...)
 			b = appendType(b, r.Type)
-			b = number(b, "ttl", uint64(r.TTL))
+			b = appendUint(b, "ttl", uint64(r.TTL))
 			switch key, ok := dataKey(r); {
 			case r.Type == dns.TypeTXT: // one member of the list for each string, as in Suricata
 				var text []byte
@@ -164,20 +164,20 @@ func appendData(b []byte, r *dns.Record) []byte {
 			return append(b, '"')
 		}
 	case dns.TypeSOA:
-		return appendWords(b, r.Data, soaWords[:])
+		return appendParts(b, r.Data, soaParts[:])
 	case dns.TypeSRV:
-		return appendWords(b, r.Data, srvWords[:])
+		return appendParts(b, r.Data, srvParts[:])
 	case typeSSHFP:
 		b = append(b, `{"fingerprint":"`...)
 		for i, c := range r.Raw[2:] {
 			if i > 0 {
 				b = append(b, ':')
 			}
-			b = hexByte(b, c)
+			b = appendHexByte(b, c)
 		}
 		b = append(b, `","algo":`...)
 		b = strconv.AppendUint(b, uint64(r.Raw[0]), 10)
-		b = number(b, "type", uint64(r.Raw[1]))
+		b = appendUint(b, "type", uint64(r.Raw[1]))
 		return append(b, '}')
 	case dns.TypeOPT:
 		return appendOptions(b, r.Raw)
@@ -185,30 +185,30 @@ func appendData(b []byte, r *dns.Record) []byte {
 	return jsontext.WireText(b, r.Data)
 }
 
-// word is one part of record data in text form.
-type word struct {
+// dataPart is one part of record data in text form.
+type dataPart struct {
 	name    string
 	numeric bool
 }
 
 // The parts of SOA and SRV data as package dns writes them, and the place of the one that may hold blanks. Never written.
 var (
-	soaWords = [...]word{
+	soaParts = [...]dataPart{
 		{"mname", false}, {"rname", false}, {"serial", true}, {"refresh", true}, {"retry", true}, {"expire", true}, {"minimum", true},
 	}
-	srvWords = [...]word{{"priority", true}, {"weight", true}, {"port", true}, {"name", false}}
+	srvParts = [...]dataPart{{"priority", true}, {"weight", true}, {"port", true}, {"name", false}}
 )
 
-// appendWords appends an object of the blank-separated parts of data.
-func appendWords(b, data []byte, words []word) []byte {
+// appendParts appends an object of the blank-separated parts of data.
+func appendParts(b, data []byte, parts []dataPart) []byte {
 	b = append(b, '{')
-	for i, w := range words {
+	for i, w := range parts {
 		part := data
-		if i < len(words)-1 {
+		if i < len(parts)-1 {
 			part, data, _ = bytes.Cut(data, []byte{' '})
 		}
 		b = appendKey(b, w.name)
-		if _, ok := decimal(part); w.numeric && ok {
+		if _, ok := parseDecimal(part); w.numeric && ok {
 			b = append(b, part...)
 		} else {
 			b = jsontext.WireText(b, part)
@@ -238,11 +238,11 @@ func appendOptions(b, raw []byte) []byte {
 	return append(b, ']')
 }
 
-// grouped appends the answers' data by type, types in the order of their first answer.
-func grouped(b []byte, list []dns.Record) []byte {
+// appendGrouped appends the answers' data by type, types in the order of their first answer.
+func appendGrouped(b []byte, list []dns.Record) []byte {
 	open := false
 	for i := range list {
-		if key, ok := dataKey(&list[i]); !ok || key == "opt" || seenBefore(list, i) {
+		if key, ok := dataKey(&list[i]); !ok || key == "opt" || typeSeenBefore(list, i) {
 			continue
 		}
 		if !open {
@@ -271,7 +271,7 @@ func grouped(b []byte, list []dns.Record) []byte {
 	return b
 }
 
-func seenBefore(list []dns.Record, i int) bool {
+func typeSeenBefore(list []dns.Record, i int) bool {
 	for j := range i {
 		if list[j].Type == list[i].Type {
 			return true

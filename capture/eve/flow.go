@@ -10,71 +10,71 @@ import (
 
 // writeFlow writes a finished flow.
 func (l *Logger) writeFlow(f *flow.Flow) {
-	h := l.headOf(f)
+	h := l.cachedHeader(f)
 	b := append(l.buf, `{"timestamp":"`...)
-	b = l.clock.append(b, f.Last)
+	b = l.timestamps.append(b, f.Last)
 	b = append(b, `","flow_id":`...)
-	b = strconv.AppendUint(b, flowNumber(f), 10)
+	b = strconv.AppendUint(b, eveFlowID(f), 10)
 	if l.cfg.Interface != "" {
-		b = field(b, "in_iface", l.cfg.Interface)
+		b = appendString(b, "in_iface", l.cfg.Interface)
 	}
 	b = append(b, `,"event_type":"flow"`...)
-	b = vlans(b, f.VLAN[:min(f.VLANs, len(f.VLAN))])
-	b = append(b, h.ends[flow.ToServer]...)
+	b = appendVLANs(b, f.VLAN[:min(f.VLANs, len(f.VLAN))])
+	b = append(b, h.endpoints[flow.ToServer]...)
 	if f.Client.Addr().Is4() {
 		b = append(b, `,"ip_v":4`...)
 	} else {
 		b = append(b, `,"ip_v":6`...)
 	}
-	b = field(b, "proto", protoName(f.Proto))
+	b = appendString(b, "proto", protoName(f.Proto))
 	if f.Kind == packet.KindICMP || f.Kind == packet.KindICMPv6 {
-		b = number(b, "icmp_type", uint64(f.ICMPType))
-		b = number(b, "icmp_code", uint64(f.ICMPCode))
+		b = appendUint(b, "icmp_type", uint64(f.ICMPType))
+		b = appendUint(b, "icmp_code", uint64(f.ICMPCode))
 	}
-	b = appProto(b, f)
+	b = appendAppProto(b, f)
 	b = append(b, `,"flow":{`...)
-	b = counts(b, f)
+	b = appendCounters(b, f)
 	b = append(b, `,"start":"`...)
-	b = l.clock.append(b, f.First)
+	b = l.timestamps.append(b, f.First)
 	b = append(b, `","end":"`...)
-	b = l.clock.append(b, f.Last)
+	b = l.timestamps.append(b, f.Last)
 	b = append(b, `","age":`...)
 	b = strconv.AppendInt(b, f.Last.Unix()-f.First.Unix(), 10)
-	b = field(b, "state", f.State.String())
-	b = field(b, "reason", reason(f.End))
-	_, marked := l.marked[f.ID]
-	b = boolean(b, "alerted", marked)
+	b = appendString(b, "state", f.State.String())
+	b = appendString(b, "reason", endReasonName(f.End))
+	_, alerted := l.alerted[f.ID]
+	b = appendBool(b, "alerted", alerted)
 	if f.TxCount > 0 {
-		b = number(b, "tx_cnt", f.TxCount)
+		b = appendUint(b, "tx_cnt", f.TxCount)
 	}
 	b = append(b, `},"community_id":"`...)
 	b = append(b, h.community...)
 	b = append(b, '"')
 	if f.Kind == packet.KindTCP {
-		b = tcpFields(b, f)
+		b = appendTCP(b, f)
 	}
 	l.buf = b
-	l.end()
+	l.endRecord()
 }
 
-// appProto appends the application protocol; "failed" only where there was something to recognise.
-func appProto(b []byte, f *flow.Flow) []byte {
+// appendAppProto appends the application protocol; "failed" only where there was something to recognise.
+func appendAppProto(b []byte, f *flow.Flow) []byte {
 	if f.App == flow.AppUnknown || f.App == flow.AppFailed && f.Count[0].Payload+f.Count[1].Payload == 0 {
 		return b
 	}
-	return field(b, "app_proto", f.App.String())
+	return appendString(b, "app_proto", f.App.String())
 }
 
-func counts(b []byte, f *flow.Flow) []byte {
+func appendCounters(b []byte, f *flow.Flow) []byte {
 	b = append(b, `"pkts_toserver":`...)
 	b = strconv.AppendUint(b, f.Count[flow.ToServer].Packets, 10)
-	b = number(b, "pkts_toclient", f.Count[flow.ToClient].Packets)
-	b = number(b, "bytes_toserver", f.Count[flow.ToServer].Bytes)
-	return number(b, "bytes_toclient", f.Count[flow.ToClient].Bytes)
+	b = appendUint(b, "pkts_toclient", f.Count[flow.ToClient].Packets)
+	b = appendUint(b, "bytes_toserver", f.Count[flow.ToServer].Bytes)
+	return appendUint(b, "bytes_toclient", f.Count[flow.ToClient].Bytes)
 }
 
-// reason is why a flow ended, in Suricata's words.
-func reason(r flow.EndReason) string {
+// endReasonName is why a flow ended, in Suricata's words.
+func endReasonName(r flow.EndReason) string {
 	switch r {
 	case flow.EndTimeout:
 		return "timeout"
@@ -103,54 +103,56 @@ var flagNames = [...]struct {
 	{packet.CWR, "cwr"},
 }
 
-func tcpFields(b []byte, f *flow.Flow) []byte {
+func appendTCP(b []byte, f *flow.Flow) []byte {
 	ts, tc := f.TCPFlags[flow.ToServer], f.TCPFlags[flow.ToClient]
 	if f.TCP == nil || f.TCP.State == 0 { // a session that was not followed has no flags there
 		ts, tc = 0, 0
 	}
 	b = append(b, `,"tcp":{"tcp_flags":"`...)
-	b = hexByte(b, ts|tc)
+	b = appendHexByte(b, ts|tc)
 	b = append(b, `","tcp_flags_ts":"`...)
-	b = hexByte(b, ts)
+	b = appendHexByte(b, ts)
 	b = append(b, `","tcp_flags_tc":"`...)
-	b = hexByte(b, tc)
+	b = appendHexByte(b, tc)
 	b = append(b, '"')
 	for _, x := range flagNames {
 		if (ts|tc)&x.bit != 0 {
-			b = boolean(b, x.name, true)
+			b = appendBool(b, x.name, true)
 		}
 	}
 	if f.TCP != nil && f.TCP.State != 0 {
-		b = field(b, "state", f.TCP.State.String())
+		b = appendString(b, "state", f.TCP.State.String())
 		if f.TCP.GapBytes(flow.ToServer) > 0 {
-			b = boolean(b, "ts_gap", true)
+			b = appendBool(b, "ts_gap", true)
 		}
 		if f.TCP.GapBytes(flow.ToClient) > 0 {
-			b = boolean(b, "tc_gap", true)
+			b = appendBool(b, "tc_gap", true)
 		}
 	}
 	return append(b, '}')
 }
 
-func hexByte(b []byte, c uint8) []byte { return append(b, hexDigits[c>>4], hexDigits[c&15]) }
+func appendHexByte(b []byte, c uint8) []byte { return append(b, hexDigits[c>>4], hexDigits[c&15]) }
 
-// flowSoFar is the object an alert carries.
-func (l *Logger) flowSoFar(b []byte, f *flow.Flow) []byte {
+// appendFlowSnapshot is the object an alert carries.
+func (l *Logger) appendFlowSnapshot(b []byte, f *flow.Flow) []byte {
 	b = append(b, `,"flow":{`...)
-	b = counts(b, f)
+	b = appendCounters(b, f)
 	b = append(b, `,"start":"`...)
-	b = l.clock.append(b, f.First)
+	b = l.timestamps.append(b, f.First)
 	b = append(b, `","src_ip":"`...)
 	b = appendAddr(b, f.Client.Addr())
 	b = append(b, `","dest_ip":"`...)
 	b = appendAddr(b, f.Server.Addr())
 	b = append(b, '"')
 	if f.Kind == packet.KindTCP || f.Kind == packet.KindUDP || f.Proto == packet.ProtoSCTP {
-		b = number(b, "src_port", uint64(f.Client.Port()))
-		b = number(b, "dest_port", uint64(f.Server.Port()))
+		b = appendUint(b, "src_port", uint64(f.Client.Port()))
+		b = appendUint(b, "dest_port", uint64(f.Server.Port()))
 	}
 	return append(b, '}')
 }
 
-// zulu appends a date as certificates are written: 2014-08-28T00:00:00, in UTC.
-func zulu(b []byte, at time.Time) []byte { return at.UTC().AppendFormat(b, "2006-01-02T15:04:05") }
+// appendUTCTime appends a date as certificates are written: 2014-08-28T00:00:00, in UTC.
+func appendUTCTime(b []byte, at time.Time) []byte {
+	return at.UTC().AppendFormat(b, "2006-01-02T15:04:05")
+}

@@ -7,19 +7,19 @@ import (
 	"fengsui/capture/packet"
 )
 
-// headPlaces is how many flows' texts are kept; a power of two.
-const headPlaces = 1024
+// headerCacheSize is how many flows' texts are kept; a power of two.
+const headerCacheSize = 1024
 
-// head is the text of a flow's ends, by direction, and its Community ID.
-type head struct {
-	id        uint64
-	client    uint16 // ports: a flow may be turned round after it began
-	ends      [2][]byte
-	community []byte
+// flowHeader is the text of a flow's ends, by direction, and its Community ID.
+type flowHeader struct {
+	id         uint64
+	clientPort uint16 // ports: a flow may be turned round after it began
+	endpoints  [2][]byte
+	community  []byte
 }
 
-// flowNumber is the flow_id of a flow: below 2^52, so that JSON readers that use floating point keep it exact.
-func flowNumber(f *flow.Flow) uint64 {
+// eveFlowID is the flow_id of a flow: below 2^52, so that JSON readers that use floating point keep it exact.
+func eveFlowID(f *flow.Flow) uint64 {
 	x := uint64(f.First.UnixNano()) ^ f.ID<<40 ^ f.ID*0x9e3779b97f4a7c15
 	x ^= x >> 31
 	x *= 0xbf58476d1ce4e5b9
@@ -27,61 +27,61 @@ func flowNumber(f *flow.Flow) uint64 {
 	return x&(1<<52-1) | 1
 }
 
-// headOf gives the texts of a flow, made when it is not the last one in its place.
-func (l *Logger) headOf(f *flow.Flow) *head {
-	h := &l.head[f.ID%headPlaces]
-	if h.id == f.ID && h.client == f.Client.Port() && len(h.community) > 0 {
+// cachedHeader gives the texts of a flow, made when it is not the last one in its place.
+func (l *Logger) cachedHeader(f *flow.Flow) *flowHeader {
+	h := &l.headers[f.ID%headerCacheSize]
+	if h.id == f.ID && h.clientPort == f.Client.Port() && len(h.community) > 0 {
 		return h
 	}
-	h.id, h.client = f.ID, f.Client.Port()
+	h.id, h.clientPort = f.ID, f.Client.Port()
 	ports := f.Kind == packet.KindTCP || f.Kind == packet.KindUDP || f.Proto == packet.ProtoSCTP
-	for dir := range h.ends {
+	for dir := range h.endpoints {
 		src, dst := f.Client, f.Server
 		if flow.Direction(dir) == flow.ToClient {
 			src, dst = dst, src
 		}
-		b := append(h.ends[dir][:0], `,"src_ip":"`...)
+		b := append(h.endpoints[dir][:0], `,"src_ip":"`...)
 		b = appendAddr(b, src.Addr())
 		b = append(b, '"')
 		if ports {
-			b = number(b, "src_port", uint64(src.Port()))
+			b = appendUint(b, "src_port", uint64(src.Port()))
 		}
 		b = append(b, `,"dest_ip":"`...)
 		b = appendAddr(b, dst.Addr())
 		b = append(b, '"')
 		if ports {
-			b = number(b, "dest_port", uint64(dst.Port()))
+			b = appendUint(b, "dest_port", uint64(dst.Port()))
 		}
-		h.ends[dir] = b
+		h.endpoints[dir] = b
 	}
 	h.community = f.AppendCommunityID(h.community[:0], 0)
 	return h
 }
 
-// begin writes what all records that belong to a packet of a flow begin with, up to pkt_src.
-func (l *Logger) begin(p *packet.Packet, f *flow.Flow, dir flow.Direction, kind string) []byte {
-	h := l.headOf(f)
+// beginRecord writes what all records that belong to a packet of a flow begin with, up to pkt_src.
+func (l *Logger) beginRecord(p *packet.Packet, f *flow.Flow, dir flow.Direction, kind string) []byte {
+	h := l.cachedHeader(f)
 	b := append(l.buf, `{"timestamp":"`...)
-	b = l.clock.append(b, p.Time)
+	b = l.timestamps.append(b, p.Time)
 	b = append(b, `","flow_id":`...)
-	b = strconv.AppendUint(b, flowNumber(f), 10)
+	b = strconv.AppendUint(b, eveFlowID(f), 10)
 	if l.cfg.Interface != "" {
-		b = field(b, "in_iface", l.cfg.Interface)
+		b = appendString(b, "in_iface", l.cfg.Interface)
 	}
 	if p.Number > 0 {
-		b = number(b, "pcap_cnt", p.Number)
+		b = appendUint(b, "pcap_cnt", p.Number)
 	}
 	b = append(b, `,"event_type":"`...)
 	b = append(b, kind...)
 	b = append(b, '"')
-	b = vlans(b, f.VLAN[:min(f.VLANs, len(f.VLAN))])
-	b = append(b, h.ends[dir]...)
+	b = appendVLANs(b, f.VLAN[:min(f.VLANs, len(f.VLAN))])
+	b = append(b, h.endpoints[dir]...)
 	b = append(b, `,"proto":"`...)
 	b = append(b, protoName(f.Proto)...)
 	b = append(b, '"')
 	if p.IsICMP() && !p.Pseudo {
-		b = number(b, "icmp_type", uint64(p.ICMP.Type))
-		b = number(b, "icmp_code", uint64(p.ICMP.Code))
+		b = appendUint(b, "icmp_type", uint64(p.ICMP.Type))
+		b = appendUint(b, "icmp_code", uint64(p.ICMP.Code))
 	}
 	b = append(b, `,"ip_v":`...)
 	if f.Client.Addr().Is4() {
@@ -96,7 +96,7 @@ func (l *Logger) begin(p *packet.Packet, f *flow.Flow, dir flow.Direction, kind 
 	return append(b, '"')
 }
 
-func vlans(b []byte, ids []uint16) []byte {
+func appendVLANs(b []byte, ids []uint16) []byte {
 	if len(ids) == 0 {
 		return b
 	}

@@ -12,33 +12,33 @@ func appendHTTP(b []byte, t *http.Transaction) []byte {
 	q, r := &t.Request, &t.Response
 	b = append(b, `,"http":{`...)
 	if t.RequestSeen {
-		b = field(b, "hostname", q.Host)
+		b = appendString(b, "hostname", q.Host)
 		if port := hostPort(q.HostRaw); port > 0 {
-			b = number(b, "http_port", port)
+			b = appendUint(b, "http_port", port)
 		}
-		b = field(b, "url", q.RawURI)
-		b = field(b, "http_user_agent", q.Get("user-agent"))
-		b = field(b, "xff", q.Get("x-forwarded-for"))
+		b = appendString(b, "url", q.RawURI)
+		b = appendString(b, "http_user_agent", q.Get("user-agent"))
+		b = appendString(b, "xff", q.Get("x-forwarded-for"))
 	}
 	if t.ResponseSeen {
 		kind, _, _ := bytes.Cut(r.Get("content-type"), []byte{';'})
-		b = field(b, "http_content_type", bytes.TrimRight(kind, " \t"))
-		b = contentRange(b, r.Get("content-range"))
+		b = appendString(b, "http_content_type", bytes.TrimRight(kind, " \t"))
+		b = appendContentRange(b, r.Get("content-range"))
 	}
 	if t.RequestSeen {
-		b = field(b, "http_refer", q.Get("referer"))
-		b = field(b, "http_method", q.Method)
-		b = field(b, "protocol", q.Protocol)
+		b = appendString(b, "http_refer", q.Get("referer"))
+		b = appendString(b, "http_method", q.Method)
+		b = appendString(b, "protocol", q.Protocol)
 	}
 	if t.ResponseSeen {
 		if r.Status > 0 {
-			b = number(b, "status", uint64(r.Status))
+			b = appendUint(b, "status", uint64(r.Status))
 			if r.Status >= 300 && r.Status < 400 {
-				b = field(b, "redirect", r.Get("location"))
+				b = appendString(b, "redirect", r.Get("location"))
 			}
 		}
 	}
-	b = number(b, "length", r.Body.Wire)
+	b = appendUint(b, "length", r.Body.Wire)
 	return append(b, '}')
 }
 
@@ -58,13 +58,13 @@ func hostPort(host []byte) uint64 {
 	return n
 }
 
-// contentRange appends "bytes 0-99/1000" with its numbers.
-func contentRange(b, v []byte) []byte {
+// appendContentRange appends "bytes 0-99/1000" with its numbers.
+func appendContentRange(b, v []byte) []byte {
 	if len(v) == 0 {
 		return b
 	}
-	b = object(b, "content_range")
-	b = field(b, "raw", v)
+	b = beginObject(b, "content_range")
+	b = appendString(b, "raw", v)
 	if rest, ok := bytes.CutPrefix(v, []byte("bytes ")); ok {
 		span, size, _ := bytes.Cut(bytes.TrimSpace(rest), []byte{'/'})
 		from, to, _ := bytes.Cut(span, []byte{'-'})
@@ -72,7 +72,7 @@ func contentRange(b, v []byte) []byte {
 			key string
 			v   []byte
 		}{{"start", from}, {"end", to}, {"size", size}} {
-			if n, ok := decimal(x.v); ok {
+			if n, ok := parseDecimal(x.v); ok {
 				b = strconv.AppendUint(appendKey(b, x.key), n, 10)
 			}
 		}
@@ -80,7 +80,7 @@ func contentRange(b, v []byte) []byte {
 	return append(b, '}')
 }
 
-func decimal(v []byte) (n uint64, ok bool) {
+func parseDecimal(v []byte) (n uint64, ok bool) {
 	for _, c := range v {
 		if c < '0' || c > '9' || n > 1<<59 {
 			return 0, false

@@ -20,22 +20,22 @@ func appendKey(dst []byte, key string) []byte {
 	return append(dst, '"', ':')
 }
 
-// field appends a text field unless the text is empty.
-func field[T string | []byte](dst []byte, key string, v T) []byte {
+// appendString appends a text field unless the text is empty.
+func appendString[T string | []byte](dst []byte, key string, v T) []byte {
 	if len(v) == 0 {
 		return dst
 	}
 	return jsontext.WireText(appendKey(dst, key), v)
 }
 
-// object begins a member that is an object.
-func object(dst []byte, key string) []byte { return append(appendKey(dst, key), '{') }
+// beginObject begins a member that is an object.
+func beginObject(dst []byte, key string) []byte { return append(appendKey(dst, key), '{') }
 
-func number(dst []byte, key string, v uint64) []byte {
+func appendUint(dst []byte, key string, v uint64) []byte {
 	return strconv.AppendUint(appendKey(dst, key), v, 10)
 }
 
-func boolean(dst []byte, key string, v bool) []byte {
+func appendBool(dst []byte, key string, v bool) []byte {
 	return strconv.AppendBool(appendKey(dst, key), v)
 }
 
@@ -60,20 +60,20 @@ func appendAddr6(dst []byte, b [16]byte) []byte {
 	return dst
 }
 
-// clock writes times; it keeps the text of the last second.
-type clock struct {
+// timeFormatter writes times; it keeps the text of the last second.
+type timeFormatter struct {
 	second int64
 	text   [32]byte
 	n      int
 }
 
 // append appends a time as 2021-03-01T05:59:59.853184+0000, in UTC.
-func (c *clock) append(dst []byte, at time.Time) []byte {
-	if s := at.Unix(); s != c.second || c.n == 0 {
-		c.second = s
-		c.n = len(at.UTC().AppendFormat(c.text[:0], "2006-01-02T15:04:05."))
+func (f *timeFormatter) append(dst []byte, at time.Time) []byte {
+	if s := at.Unix(); s != f.second || f.n == 0 {
+		f.second = s
+		f.n = len(at.UTC().AppendFormat(f.text[:0], "2006-01-02T15:04:05."))
 	}
-	dst = append(dst, c.text[:c.n]...)
+	dst = append(dst, f.text[:f.n]...)
 	micro := at.Nanosecond() / 1000
 	dst = append(dst, byte('0'+micro/100000), byte('0'+micro/10000%10), byte('0'+micro/1000%10), byte('0'+micro/100%10),
 		byte('0'+micro/10%10), byte('0'+micro%10))

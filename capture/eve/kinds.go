@@ -17,8 +17,8 @@ type Types struct {
 // All is every event type but decode.
 func All() Types { return Types{all: true} }
 
-// known lists the event types that can be asked for by name: those of ours and one for each protocol.
-func known() []string {
+// knownTypes lists the event types that can be asked for by name: those of ours and one for each protocol.
+func knownTypes() []string {
 	list := []string{"alert", "anomaly", "decode", "fileinfo", "flow", "stats"}
 	for app := flow.AppFailed + 1; app.Known(); app++ {
 		if app != flow.AppDoH2 { // a name for connections; what they carry is dns and http2
@@ -31,7 +31,7 @@ func known() []string {
 
 // ParseTypes reads a list such as "alert,flow,dns". "all" is everything but decode.
 func ParseTypes(list string) (Types, error) {
-	t, all := Types{names: map[string]bool{}}, known()
+	t, all := Types{names: map[string]bool{}}, knownTypes()
 	for _, name := range strings.Split(list, ",") {
 		name = strings.ReplaceAll(strings.TrimSpace(name), "-", "_")
 		switch {

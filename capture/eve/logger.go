@@ -41,37 +41,37 @@ type Alert struct {
 
 // Logger writes the events of one worker. It has the methods of pipeline.Inspector.
 type Logger struct {
-	cfg    Config
-	out    *Output
-	buf    []byte
-	lines  uint64
-	clock  clock
-	head   [headPlaces]head
-	alerts []Alert
-	ready  []done                         // transactions that are over, of the packet being handled
-	ended  []proto.Transaction            // written on the made-up packets at the end of a flow
-	marked map[uint64]struct{}            // flows that have alerted
-	early  map[proto.Transaction]struct{} // written, but still to be shown to the inspectors
-	nest   nest
+	cfg          Config
+	out          *Output
+	buf          []byte
+	lines        uint64
+	timestamps   timeFormatter
+	headers      [headerCacheSize]flowHeader
+	alerts       []Alert
+	ready        []completedTx                  // transactions that are over, of the packet being handled
+	ended        []proto.Transaction            // written on the made-up packets at the end of a flow
+	alerted      map[uint64]struct{}            // flows that have alerted
+	writtenEarly map[proto.Transaction]struct{} // written, but still to be shown to the inspectors
+	nester       nester
 
 	// what is asked for, looked up once
 	alert, flows, files, anomalies, decode bool
 }
 
-// done is a transaction to be written with the packet it ended on.
-type done struct {
+// completedTx is a transaction to be written with the packet it ended on.
+type completedTx struct {
 	tx  proto.Transaction
 	dir flow.Direction
 }
 
 var _ pipeline.Inspector = (*Logger)(nil)
 
-// markedMax bounds the flows remembered as alerted.
-const markedMax = 1 << 16
+// alertedMax bounds the flows remembered as alerted.
+const alertedMax = 1 << 16
 
 // NewLogger makes the logger of one worker.
 func NewLogger(cfg Config, out *Output) *Logger {
-	l := &Logger{cfg: cfg, out: out, buf: make([]byte, 0, bufferBytes+16<<10), marked: map[uint64]struct{}{}, early: map[proto.Transaction]struct{}{}}
+	l := &Logger{cfg: cfg, out: out, buf: make([]byte, 0, bufferBytes+16<<10), alerted: map[uint64]struct{}{}, writtenEarly: map[proto.Transaction]struct{}{}}
 	l.alert, l.flows, l.files = cfg.Types.Has("alert"), cfg.Types.Has("flow"), cfg.Types.Has("fileinfo")
 	l.anomalies, l.decode = cfg.Types.Has("anomaly"), cfg.Types.Has("decode")
 	return l
@@ -87,8 +87,8 @@ func (l *Logger) Flush() error {
 	return l.out.Err()
 }
 
-// end finishes a line.
-func (l *Logger) end() {
+// endRecord finishes a line.
+func (l *Logger) endRecord() {
 	l.buf = append(l.buf, '}', '\n')
 	if l.lines++; len(l.buf) >= bufferBytes {
 		l.out.write(l.buf, l.lines)
@@ -101,17 +101,17 @@ func (l *Logger) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chun
 
 // Transaction implements pipeline.Inspector: it notes the transactions that are over.
 func (l *Logger) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction, tx proto.Transaction) {
-	if _, frame := tx.(*proto.Frame); frame || !over(tx) {
+	if _, frame := tx.(*proto.Frame); frame || !isFinished(tx) {
 		return
 	}
-	if len(l.early) > 0 {
-		if _, ok := l.early[tx]; ok {
-			delete(l.early, tx)
+	if len(l.writtenEarly) > 0 {
+		if _, ok := l.writtenEarly[tx]; ok {
+			delete(l.writtenEarly, tx)
 			l.ended = append(l.ended, tx)
 			return
 		}
 	}
-	l.ready = append(l.ready, done{tx, dir})
+	l.ready = append(l.ready, completedTx{tx, dir})
 }
 
 const (
@@ -121,11 +121,11 @@ const (
 	earlyMax = 1 << 16
 )
 
-// finished notes the transactions that both sides have completed, though not all of it has been shown to the inspectors: an answer is
+// queueCompleted notes the transactions that both sides have completed, though not all of it has been shown to the inspectors: an answer is
 // parsed when its receiver acknowledges it, and judged on the sender's next packet, which may be long in coming.
-func (l *Logger) finished(f *flow.Flow, dir flow.Direction) {
+func (l *Logger) queueCompleted(f *flow.Flow, dir flow.Direction) {
 	list := pipeline.Transactions(f)
-	if len(list) == 0 || len(list) > liveMax || len(l.early) >= earlyMax {
+	if len(list) == 0 || len(list) > liveMax || len(l.writtenEarly) >= earlyMax {
 		return
 	}
 	for _, tx := range list {
@@ -133,15 +133,15 @@ func (l *Logger) finished(f *flow.Flow, dir flow.Direction) {
 		if s.OneSide || !s.Pending() || !tx.Complete(flow.ToServer) || !tx.Complete(flow.ToClient) {
 			continue
 		}
-		if _, ok := l.early[tx]; !ok {
-			l.early[tx] = struct{}{}
-			l.ready = append(l.ready, done{tx, dir})
+		if _, ok := l.writtenEarly[tx]; !ok {
+			l.writtenEarly[tx] = struct{}{}
+			l.ready = append(l.ready, completedTx{tx, dir})
 		}
 	}
 }
 
-// over tells whether both sides are complete and shown: the pipeline lets the transaction go after this packet.
-func over(tx proto.Transaction) bool {
+// isFinished tells whether both sides are complete and shown: the pipeline lets the transaction go after this packet.
+func isFinished(tx proto.Transaction) bool {
 	s := tx.Base()
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
 		if s.OneSide && dir != s.Only {
@@ -162,12 +162,12 @@ func (l *Logger) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 		}
 		clear(l.alerts)
 		l.alerts = l.alerts[:0]
-		if f != nil && len(l.marked) < markedMax {
-			l.marked[f.ID] = struct{}{}
+		if f != nil && len(l.alerted) < alertedMax {
+			l.alerted[f.ID] = struct{}{}
 		}
 	}
 	if f != nil && !p.Pseudo {
-		l.finished(f, dir)
+		l.queueCompleted(f, dir)
 	}
 	if len(l.ready) > 0 {
 		for i := range l.ready {
@@ -196,8 +196,8 @@ func (l *Logger) FlowEnd(f *flow.Flow) {
 		if slices.Contains(l.ended, tx) {
 			continue
 		}
-		if _, ok := l.early[tx]; ok {
-			delete(l.early, tx)
+		if _, ok := l.writtenEarly[tx]; ok {
+			delete(l.writtenEarly, tx)
 			continue
 		}
 		dir := flow.ToServer
@@ -211,5 +211,5 @@ func (l *Logger) FlowEnd(f *flow.Flow) {
 	if l.flows {
 		l.writeFlow(f)
 	}
-	delete(l.marked, f.ID)
+	delete(l.alerted, f.ID)
 }

@@ -16,7 +16,7 @@ func appendMDNS(b []byte, t *dns.Transaction) []byte {
 		b = append(b, "request"...)
 	}
 	b = append(b, '"')
-	b = number(b, "id", uint64(t.MsgID))
+	b = appendUint(b, "id", uint64(t.MsgID))
 	open := false
 	for _, x := range headerFlags[1:] {
 		if t.Flags&x.bit == 0 {
@@ -33,8 +33,8 @@ func appendMDNS(b []byte, t *dns.Transaction) []byte {
 	if open {
 		b = append(b, ']')
 	}
-	b = number(b, "opcode", uint64(t.Opcode))
-	b = number(b, "rcode", uint64(t.RCode))
+	b = appendUint(b, "opcode", uint64(t.Opcode))
+	b = appendUint(b, "rcode", uint64(t.RCode))
 	if len(t.Questions) > 0 {
 		b = append(appendKey(b, "queries"), '[')
 		for i := range t.Questions {
@@ -43,19 +43,19 @@ func appendMDNS(b []byte, t *dns.Transaction) []byte {
 			}
 			b = append(b, `{"rrname":`...)
 			b = jsontext.WireText(b, t.Questions[i].Name)
-			b = field(b, "rrtype", strings.ToLower(dns.TypeName(t.Questions[i].Type)))
+			b = appendString(b, "rrtype", strings.ToLower(dns.TypeName(t.Questions[i].Type)))
 			b = append(b, '}')
 		}
 		b = append(b, ']')
 	}
-	b = multicast(b, "answers", t.Answers)
-	b = multicast(b, "authorities", t.Authorities)
-	b = multicast(b, "additionals", t.Additionals)
+	b = appendMDNSRecords(b, "answers", t.Answers)
+	b = appendMDNSRecords(b, "authorities", t.Authorities)
+	b = appendMDNSRecords(b, "additionals", t.Additionals)
 	return append(b, '}')
 }
 
-// multicast appends a section: one object a record, its data under the name of its type.
-func multicast(b []byte, key string, list []dns.Record) []byte {
+// appendMDNSRecords appends a section: one object a record, its data under the name of its type.
+func appendMDNSRecords(b []byte, key string, list []dns.Record) []byte {
 	if len(list) == 0 {
 		return b
 	}

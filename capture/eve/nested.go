@@ -9,17 +9,17 @@ import (
 	"fengsui/capture/proto"
 )
 
-// nest turns the flat fields of an event into nested objects. It is working memory.
-type nest struct {
+// nester turns the flat fields of an event into nested objects. It is working memory.
+type nester struct {
 	ev      event.Event
 	entries []entry
-	paths   map[string][]route // by event type and number of the name, found when first needed
+	paths   map[string][]cachedPath // by event type and number of the name, found when first needed
 }
 
-// route is a path, once it was looked up.
-type route struct {
-	path  string
-	found bool
+// cachedPath is a path, once it was looked up.
+type cachedPath struct {
+	path     string
+	resolved bool
 }
 
 // entry is one value, or one list, and the path it is written under.
@@ -30,33 +30,33 @@ type entry struct {
 }
 
 // path returns where a field goes in the records of a protocol, "" when it is left out.
-func (n *nest) path(f *event.Field, protocol, kind string) string {
+func (n *nester) path(f *event.Field, protocol, kind string) string {
 	if !f.Name().Known() {
 		return defaultPath(n.ev.NameOf(f), protocol, kind)
 	}
 	list := n.paths[kind]
 	if list == nil {
 		if n.paths == nil {
-			n.paths = map[string][]route{}
+			n.paths = map[string][]cachedPath{}
 		}
-		list = make([]route, event.Names())
+		list = make([]cachedPath, event.Names())
 		n.paths[kind] = list
 	}
 	at := &list[f.Name()]
-	if !at.found {
+	if !at.resolved {
 		name, ok := f.Name().String(), false
-		if at.path, ok = names[kind][name]; !ok {
+		if at.path, ok = pathOverrides[kind][name]; !ok {
 			at.path = defaultPath(name, protocol, kind)
 		}
-		at.found = true
+		at.resolved = true
 	}
 	return at.path
 }
 
-// nested appends a transaction through its event: the object named like the protocol, with the fields below "fengsui.<protocol>."
+// appendNested appends a transaction through its event: the object named like the protocol, with the fields below "fengsui.<protocol>."
 // in it, and the fields of ECS that it has.
-func (l *Logger) nested(b []byte, tx proto.Transaction) []byte {
-	n, kind := &l.nest, typeName(tx)
+func (l *Logger) appendNested(b []byte, tx proto.Transaction) []byte {
+	n, kind := &l.nester, typeName(tx)
 	n.ev.Reset(tx.Protocol(), tx.Base().Begun)
 	tx.Event(&n.ev)
 	n.entries = n.entries[:0]
@@ -69,19 +69,19 @@ func (l *Logger) nested(b []byte, tx proto.Transaction) []byte {
 		i = end
 	}
 	// Members that stand beside the protocol's object ("email" of smtp) have a path that begins with a slash.
-	b = object(b, kind)
+	b = beginObject(b, kind)
 	for i := range n.entries {
 		n.entries[i].done = strings.HasPrefix(n.entries[i].path, "/")
 	}
-	b = append(n.members(b, n.entries, 0), '}')
-	beside := false
+	b = append(n.appendMembers(b, n.entries, 0), '}')
+	hasSiblings := false
 	for i := range n.entries {
 		e := &n.entries[i]
 		e.done = !strings.HasPrefix(e.path, "/")
-		beside = beside || !e.done
+		hasSiblings = hasSiblings || !e.done
 	}
-	if beside {
-		b = n.members(b, n.entries, 1)
+	if hasSiblings {
+		b = n.appendMembers(b, n.entries, 1)
 	}
 	return b
 }
@@ -89,8 +89,8 @@ func (l *Logger) nested(b []byte, tx proto.Transaction) []byte {
 // defaultPath is where a field goes that no table names: below the protocol's prefix the rest of its name, other fields under the name they
 // have in ECS. "" leaves it out.
 func defaultPath(name, protocol, kind string) string {
-	const ours = "fengsui."
-	if rest, ok := strings.CutPrefix(name, ours); ok {
+	const productPrefix = "fengsui."
+	if rest, ok := strings.CutPrefix(name, productPrefix); ok {
 		if len(rest) > len(protocol) && rest[len(protocol)] == '.' && rest[:len(protocol)] == protocol {
 			return rest[len(protocol)+1:]
 		}
@@ -111,42 +111,42 @@ func defaultPath(name, protocol, kind string) string {
 	return name
 }
 
-// members appends the entries that are not done, each at its path from position at on; entries that share the first part of it become one
+// appendMembers appends the entries that are not done, each at its path from position at on; entries that share the first part of it become one
 // object.
-func (n *nest) members(b []byte, list []entry, at int) []byte {
+func (n *nester) appendMembers(b []byte, list []entry, at int) []byte {
 	for i := range list {
 		if e := &list[i]; !e.done {
-			b = n.member(b, list[i:], e, at)
+			b = n.appendMember(b, list[i:], e, at)
 		}
 	}
 	return b
 }
 
-// member appends the entry e and those of the list that share the part of its path at position at.
-func (n *nest) member(b []byte, list []entry, e *entry, at int) []byte {
+// appendMember appends the entry e and those of the list that share the part of its path at position at.
+func (n *nester) appendMember(b []byte, list []entry, e *entry, at int) []byte {
 	head, _, deeper := strings.Cut(e.path[at:], ".")
 	if !deeper {
 		e.done = true
 		if key, first := strings.CutSuffix(head, "!"); first {
-			return n.value(appendKey(b, key), &e.list[0])
+			return n.appendValue(appendKey(b, key), &e.list[0])
 		}
-		return n.values(appendKey(b, head), e.list)
+		return n.appendValues(appendKey(b, head), e.list)
 	}
 	prefix := e.path[:at+len(head)+1]
 	if key, rows := strings.CutSuffix(head, "[]"); rows {
-		return n.table(appendKey(b, key), list, prefix)
+		return n.appendRows(appendKey(b, key), list, prefix)
 	}
-	b = object(b, head)
+	b = beginObject(b, head)
 	for i := range list {
 		if x := &list[i]; !x.done && strings.HasPrefix(x.path, prefix) {
-			b = n.member(b, list[i:], x, len(prefix))
+			b = n.appendMember(b, list[i:], x, len(prefix))
 		}
 	}
 	return append(b, '}')
 }
 
-// table appends lists of equal length as a list of objects.
-func (n *nest) table(b []byte, list []entry, prefix string) []byte {
+// appendRows appends lists of equal length as a list of objects.
+func (n *nester) appendRows(b []byte, list []entry, prefix string) []byte {
 	b = append(b, '[')
 	for row := 0; ; row++ {
 		at := len(b)
@@ -162,7 +162,7 @@ func (n *nest) table(b []byte, list []entry, prefix string) []byte {
 			}
 			x.done = true
 			if row < len(x.list) {
-				b, more = n.value(appendKey(b, x.path[len(prefix):]), &x.list[row]), true
+				b, more = n.appendValue(appendKey(b, x.path[len(prefix):]), &x.list[row]), true
 			}
 		}
 		if !more {
@@ -172,25 +172,25 @@ func (n *nest) table(b []byte, list []entry, prefix string) []byte {
 	}
 }
 
-// values appends a value, or a list as a list.
-func (n *nest) values(b []byte, list []event.Field) []byte {
+// appendValues appends a value, or a list as a list.
+func (n *nester) appendValues(b []byte, list []event.Field) []byte {
 	if !list[0].InList() {
-		return n.value(b, &list[0])
+		return n.appendValue(b, &list[0])
 	}
 	b = append(b, '[')
 	for i := range list {
 		if i > 0 {
 			b = append(b, ',')
 		}
-		b = n.value(b, &list[i])
+		b = n.appendValue(b, &list[i])
 	}
 	return append(b, ']')
 }
 
-// value appends one value; times are written as EVE has those of certificates.
-func (n *nest) value(b []byte, f *event.Field) []byte {
+// appendValue appends one value; times are written as EVE has those of certificates.
+func (n *nester) appendValue(b []byte, f *event.Field) []byte {
 	if f.Type() == event.TypeTime {
-		return append(zulu(append(b, '"'), time.UnixMicro(int64(f.Number()))), '"')
+		return append(appendUTCTime(append(b, '"'), time.UnixMicro(int64(f.Number()))), '"')
 	}
 	if f.Type() == event.TypeText {
 		return jsontext.WireText(b, n.ev.Raw(f))

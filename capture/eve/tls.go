@@ -10,54 +10,54 @@ import (
 func appendTLS(b []byte, t *tls.Transaction) []byte {
 	b = append(b, `,"tls":{`...)
 	if t.Resumed {
-		b = boolean(b, "session_resumed", true)
+		b = appendBool(b, "session_resumed", true)
 	}
 	chain := t.Chain[flow.ToClient]
 	if len(chain) > 0 {
 		leaf := &chain[0]
-		b = field(b, "subject", leaf.Subject)
-		b = field(b, "issuerdn", leaf.Issuer)
-		b = texts(b, "subjectaltname", leaf.ListedNames())
-		b = field(b, "serial", leaf.Serial)
-		b = field(b, "fingerprint", leaf.Fingerprint)
+		b = appendString(b, "subject", leaf.Subject)
+		b = appendString(b, "issuerdn", leaf.Issuer)
+		b = appendStringList(b, "subjectaltname", leaf.ListedNames())
+		b = appendString(b, "serial", leaf.Serial)
+		b = appendString(b, "fingerprint", leaf.Fingerprint)
 	}
-	b = field(b, "sni", t.Client.SNI)
-	b = field(b, "version", version(t.Version))
+	b = appendString(b, "sni", t.Client.SNI)
+	b = appendString(b, "version", tlsVersionName(t.Version))
 	if len(chain) > 0 {
 		leaf := &chain[0]
 		if !leaf.NotBefore.IsZero() {
-			b = append(zulu(append(appendKey(b, "notbefore"), '"'), leaf.NotBefore), '"')
+			b = append(appendUTCTime(append(appendKey(b, "notbefore"), '"'), leaf.NotBefore), '"')
 		}
 		if !leaf.NotAfter.IsZero() {
-			b = append(zulu(append(appendKey(b, "notafter"), '"'), leaf.NotAfter), '"')
+			b = append(appendUTCTime(append(appendKey(b, "notafter"), '"'), leaf.NotAfter), '"')
 		}
 	}
 	if t.Client.JA3Hash != "" {
-		b = object(b, "ja3")
-		b = field(b, "hash", t.Client.JA3Hash)
-		b = field(b, "string", t.Client.JA3)
+		b = beginObject(b, "ja3")
+		b = appendString(b, "hash", t.Client.JA3Hash)
+		b = appendString(b, "string", t.Client.JA3)
 		b = append(b, '}')
 	}
 	if t.Server.JA3SHash != "" {
-		b = object(b, "ja3s")
-		b = field(b, "hash", t.Server.JA3SHash)
-		b = field(b, "string", t.Server.JA3S)
+		b = beginObject(b, "ja3s")
+		b = appendString(b, "hash", t.Server.JA3SHash)
+		b = appendString(b, "string", t.Server.JA3S)
 		b = append(b, '}')
 	}
-	b = field(b, "ja4", t.Client.JA4)
-	b = texts(b, "client_alpns", t.Client.ALPN)
+	b = appendString(b, "ja4", t.Client.JA4)
+	b = appendStringList(b, "client_alpns", t.Client.ALPN)
 	if len(t.Server.ALPN) > 0 {
 		b = append(appendKey(b, "server_alpns"), '[')
 		b = append(jsontext.WireText(b, t.Server.ALPN), ']')
 	}
 	if !t.Established {
-		b = field(b, "alert", t.AlertName())
+		b = appendString(b, "alert", t.AlertName())
 	}
 	return append(b, '}')
 }
 
-// texts appends a list of texts unless it is empty.
-func texts[T string | []byte](b []byte, key string, list []T) []byte {
+// appendStringList appends a list of texts unless it is empty.
+func appendStringList[T string | []byte](b []byte, key string, list []T) []byte {
 	if len(list) == 0 {
 		return b
 	}
@@ -71,8 +71,8 @@ func texts[T string | []byte](b []byte, key string, list []T) []byte {
 	return append(b, ']')
 }
 
-// version is a TLS version in EVE's words: TLS 1.0 is written differently there.
-func version(v uint16) string {
+// tlsVersionName is a TLS version in EVE's words: TLS 1.0 is written differently there.
+func tlsVersionName(v uint16) string {
 	if v == 0x0301 {
 		return "TLSv1"
 	}

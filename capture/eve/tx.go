@@ -25,16 +25,16 @@ func typeName(tx proto.Transaction) string {
 // writeTx writes a transaction that is over, its anomalies and its files.
 func (l *Logger) writeTx(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
 	kind := typeName(tx)
-	if l.cfg.Types.Has(kind) && worth(tx) {
+	if l.cfg.Types.Has(kind) && shouldLog(tx) {
 		at := len(l.buf)
-		b := l.begin(p, f, place(kind, dir, tx), kind)
+		b := l.beginRecord(p, f, recordDirection(kind, dir, tx), kind)
 		switch kind {
 		case "http", "smtp", "smb":
-			b = number(b, "tx_id", tx.ID())
+			b = appendUint(b, "tx_id", tx.ID())
 		}
-		if object := l.txObject(b, tx); len(object) > len(b) {
+		if object := l.appendTransaction(b, tx); len(object) > len(b) {
 			l.buf = object
-			l.end()
+			l.endRecord()
 		} else { // nothing to tell: an empty exchange
 			l.buf = l.buf[:at]
 		}
@@ -56,17 +56,17 @@ func (l *Logger) writeTx(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx 
 	}
 }
 
-// worth tells whether a transaction holds enough for a record: of a TLS session both hellos, or one and the alert that refused it.
-func worth(tx proto.Transaction) bool {
+// shouldLog tells whether a transaction holds enough for a record: of a TLS session both hellos, or one and the alert that refused it.
+func shouldLog(tx proto.Transaction) bool {
 	if t, ok := tx.(*tls.Transaction); ok {
 		return t.Client.Seen && (t.Server.Seen || t.Alert != 0)
 	}
 	return true
 }
 
-// place gives the direction of the addresses of a record: most protocols say client and server, those of single messages who sent
+// recordDirection gives the direction of the addresses of a record: most protocols say client and server, those of single messages who sent
 // them, as in Suricata.
-func place(kind string, dir flow.Direction, tx proto.Transaction) flow.Direction {
+func recordDirection(kind string, dir flow.Direction, tx proto.Transaction) flow.Direction {
 	switch kind {
 	case "dns", "krb5", "snmp", "sip", "dhcp", "quic", "rdp", "tftp", "ntp", "ike":
 		if s := tx.Base(); s.OneSide {
@@ -77,8 +77,8 @@ func place(kind string, dir flow.Direction, tx proto.Transaction) flow.Direction
 	return flow.ToServer
 }
 
-// txObject appends what a transaction holds as members of the record: "http":{…}.
-func (l *Logger) txObject(b []byte, tx proto.Transaction) []byte {
+// appendTransaction appends what a transaction holds as members of the record: "http":{…}.
+func (l *Logger) appendTransaction(b []byte, tx proto.Transaction) []byte {
 	switch t := tx.(type) {
 	case *http.Transaction:
 		return appendHTTP(b, t)
@@ -90,7 +90,7 @@ func (l *Logger) txObject(b []byte, tx proto.Transaction) []byte {
 	case *tls.Transaction:
 		return appendTLS(b, t)
 	}
-	return l.nested(b, tx)
+	return l.appendNested(b, tx)
 }
 
 // writeAnomaly writes an oddity a parser noted.
@@ -98,48 +98,48 @@ func (l *Logger) writeAnomaly(p *packet.Packet, f *flow.Flow, dir flow.Direction
 	if s := tx.Base(); s.OneSide {
 		dir = s.Only
 	}
-	b := l.begin(p, f, dir, "anomaly")
-	b = number(b, "tx_id", tx.ID())
+	b := l.beginRecord(p, f, dir, "anomaly")
+	b = appendUint(b, "tx_id", tx.ID())
 	b = append(b, `,"anomaly":{`...)
-	b = field(b, "app_proto", tx.Protocol())
+	b = appendString(b, "app_proto", tx.Protocol())
 	b = append(b, `,"type":"applayer"`...)
-	b = field(b, "event", name)
+	b = appendString(b, "event", name)
 	b = append(b, `,"layer":"proto_parser"}`...)
 	l.buf = b
-	l.end()
+	l.endRecord()
 }
 
 // fileHashes are the digests written, in Suricata's order; sm3 is ours. Never written.
 var fileHashes = [...]string{"md5", "sha1", "sha256", "sm3"}
 
-// fileMembers appends the members of a file's object.
-func fileMembers(b []byte, tx proto.Transaction, x *file.File) []byte {
+// appendFileMembers appends the members of a file's object.
+func appendFileMembers(b []byte, tx proto.Transaction, x *file.File) []byte {
 	b = jsontext.WireText(appendKey(b, "filename"), x.Name)
-	b = boolean(b, "gaps", x.Gaps())
+	b = appendBool(b, "gaps", x.Gaps())
 	switch x.State {
 	case file.Closed:
-		b = field(b, "state", "CLOSED")
+		b = appendString(b, "state", "CLOSED")
 	case file.Truncated:
-		b = field(b, "state", "TRUNCATED")
+		b = appendString(b, "state", "TRUNCATED")
 	default:
-		b = field(b, "state", "UNKNOWN")
+		b = appendString(b, "state", "UNKNOWN")
 	}
 	for _, name := range fileHashes {
 		if sum := x.Sum(name); len(sum) > 0 {
 			b = append(appendKey(b, name), '"')
 			for _, c := range sum {
-				b = hexByte(b, c)
+				b = appendHexByte(b, c)
 			}
 			b = append(b, '"')
 		}
 	}
-	b = boolean(b, "stored", x.Store)
-	b = number(b, "size", x.Size)
-	return number(b, "tx_id", tx.ID())
+	b = appendBool(b, "stored", x.Store)
+	b = appendUint(b, "size", x.Size)
+	return appendUint(b, "tx_id", tx.ID())
 }
 
-// fileList appends the files of a transaction to an alert.
-func (l *Logger) fileList(b []byte, tx proto.Transaction) []byte {
+// appendFiles appends the files of a transaction to an alert.
+func (l *Logger) appendFiles(b []byte, tx proto.Transaction) []byte {
 	c, ok := tx.(proto.FileCarrier)
 	if !ok {
 		return b
@@ -152,7 +152,7 @@ func (l *Logger) fileList(b []byte, tx proto.Transaction) []byte {
 			} else {
 				b = append(b, ',')
 			}
-			b = append(fileMembers(append(b, '{'), tx, x), '}')
+			b = append(appendFileMembers(append(b, '{'), tx, x), '}')
 		}
 	}
 	if n > 0 {
@@ -163,11 +163,11 @@ func (l *Logger) fileList(b []byte, tx proto.Transaction) []byte {
 
 // writeFile writes a file with the transaction that carried it.
 func (l *Logger) writeFile(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction, x *file.File) {
-	b := l.begin(p, f, dir, "fileinfo")
-	b = l.txObject(b, tx)
-	b = field(b, "app_proto", f.App.String())
+	b := l.beginRecord(p, f, dir, "fileinfo")
+	b = l.appendTransaction(b, tx)
+	b = appendString(b, "app_proto", f.App.String())
 	b = append(b, `,"fileinfo":{`...)
-	b = fileMembers(b, tx, x)
+	b = appendFileMembers(b, tx, x)
 	l.buf = append(b, '}')
-	l.end()
+	l.endRecord()
 }
