@@ -12,13 +12,13 @@ import (
 	"fengsui/capture/proto"
 )
 
-// What an alert carries of the packet at most.
+// Limits on the packet data that an alert includes.
 const (
 	payloadBytesMax = 4 << 10
 	packetBytesMax  = 16 << 10
 )
 
-// writeAlert writes an alert with what its flow and transaction hold by now.
+// writeAlert writes an alert with the current state of its flow and transaction.
 func (l *Logger) writeAlert(a *Alert, p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	if !l.alert {
 		return
@@ -75,7 +75,7 @@ func (l *Logger) writeAlert(a *Alert, p *packet.Packet, f *flow.Flow, dir flow.D
 	l.endRecord()
 }
 
-// beginPacketRecord writes what records of packets without a flow begin with.
+// beginPacketRecord appends the common header of a record for a packet that has no flow.
 func (l *Logger) beginPacketRecord(p *packet.Packet, kind string) []byte {
 	b := append(l.buf, `{"timestamp":"`...)
 	b = l.timestamps.append(b, p.Time)
@@ -114,7 +114,7 @@ func (l *Logger) beginPacketRecord(p *packet.Packet, kind string) []byte {
 	return appendString(b, "pkt_src", packetSource(p))
 }
 
-// appendMetadata writes a rule's metadata, keys in order.
+// appendMetadata appends a rule's metadata, sorted by key.
 func (l *Logger) appendMetadata(b []byte, m map[string][]string) []byte {
 	keys := make([]string, 0, 16) // on the stack
 	for k := range m {
@@ -138,7 +138,7 @@ func (l *Logger) appendMetadata(b []byte, m map[string][]string) []byte {
 	return append(b, '}')
 }
 
-// appendPayload writes the packet's payload as text, with dots for what cannot be printed, and in base64.
+// appendPayload appends the packet's payload in base64, and as text with dots for unprintable bytes.
 func appendPayload(b, data []byte) []byte {
 	data = data[:min(len(data), payloadBytesMax)]
 	b = append(b, `,"payload":"`...)
@@ -161,7 +161,7 @@ func appendPayload(b, data []byte) []byte {
 	return append(b, '"')
 }
 
-// findTransaction finds the transaction an alert speaks of. An alert on a flow with one transaction and no other word about it gets that one, as in Suricata.
+// findTransaction returns the transaction that an alert refers to, or nil if there is none.
 func (l *Logger) findTransaction(f *flow.Flow, a *Alert) proto.Transaction {
 	list := pipeline.Transactions(f)
 	if !a.HasTx {

@@ -6,7 +6,7 @@ import (
 	"fengsui/capture/stream"
 )
 
-// writeDecode writes what is odd about a packet: one anomaly for each decoder and stream event.
+// writeDecode writes one anomaly record for each decoder event and stream event of a packet.
 func (l *Logger) writeDecode(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	for e := packet.Event(1); e < packet.EventCount; e++ {
 		if p.Events.Has(e) || p.Invalid == e {

@@ -10,7 +10,7 @@ import (
 	"fengsui/capture/proto/dns"
 )
 
-// Record types that are written in a form of their own.
+// Record types that have a special output format.
 const (
 	typeHINFO = 13
 	typeSSHFP = 44
@@ -47,7 +47,7 @@ func appendDNS(b []byte, t *dns.Transaction) []byte {
 	return append(b, '}')
 }
 
-// headerFlags are those that are written when set, in Suricata's order. Never written.
+// headerFlags lists the DNS header flags, in Suricata's order. Only flags that are set are logged. Read-only.
 var headerFlags = [...]struct {
 	bit  uint16
 	name string
@@ -71,10 +71,10 @@ func appendQuestions(b []byte, list []dns.Question) []byte {
 	return append(b, ']')
 }
 
-// appendType appends a record type's name, its number where Suricata has no name for it.
+// appendType appends a record type's name, or its number if Suricata has no name for it.
 func appendType(b []byte, t uint16) []byte {
 	switch t {
-	case 251, 252: // transfers
+	case 251, 252: // zone transfers (IXFR, AXFR)
 		b = append(b, '"')
 		b = strconv.AppendUint(b, uint64(t), 10)
 		return append(b, '"')
@@ -86,7 +86,7 @@ func appendType(b []byte, t uint16) []byte {
 	return jsontext.WireText(b, name)
 }
 
-// appendRecords appends a section.
+// appendRecords appends one section of a DNS message.
 func appendRecords(b []byte, key string, list []dns.Record) []byte {
 	if len(list) == 0 {
 		return b
@@ -96,7 +96,7 @@ func appendRecords(b []byte, key string, list []dns.Record) []byte {
 	n := 0
 	for i := range list {
 		r := &list[i]
-		if r.Type == dns.TypeOPT && len(r.Raw) < 4 { // says only what its sender can take
+		if r.Type == dns.TypeOPT && len(r.Raw) < 4 { // no options; only advertises the sender's capabilities
 			continue
 		}
 		for rest := r.Raw; ; {
@@ -109,7 +109,7 @@ func appendRecords(b []byte, key string, list []dns.Record) []byte {
 			b = appendType(b, r.Type)
 			b = appendUint(b, "ttl", uint64(r.TTL))
 			switch key, ok := dataKey(r); {
-			case r.Type == dns.TypeTXT: // one member of the list for each string, as in Suricata
+			case r.Type == dns.TypeTXT: // one list element per string, as in Suricata
 				var text []byte
 				text, rest = nextString(rest)
 				b = jsontext.WireText(appendKey(b, "rdata"), text)
@@ -128,7 +128,7 @@ func appendRecords(b []byte, key string, list []dns.Record) []byte {
 	return append(b, ']')
 }
 
-// nextString cuts the first character string (RFC 1035 3.3) off record data.
+// nextString splits the first character string (RFC 1035 3.3) from record data.
 func nextString(raw []byte) (text, rest []byte) {
 	if len(raw) == 0 {
 		return nil, nil
@@ -137,7 +137,7 @@ func nextString(raw []byte) (text, rest []byte) {
 	return raw[1 : 1+n], raw[1+n:]
 }
 
-// dataKey is the member that holds a record's data; ok is false when it is not written.
+// dataKey returns the JSON key for a record's data. ok is false if the data is not logged.
 func dataKey(r *dns.Record) (key string, ok bool) {
 	switch r.Type {
 	case dns.TypeA, dns.TypeAAAA, dns.TypeNS, dns.TypeCNAME, dns.TypePTR, dns.TypeMX, dns.TypeTXT, dns.TypeNULL:
@@ -185,13 +185,14 @@ func appendData(b []byte, r *dns.Record) []byte {
 	return jsontext.WireText(b, r.Data)
 }
 
-// dataPart is one part of record data in text form.
+// dataPart describes one part of record data in text form.
 type dataPart struct {
 	name    string
 	numeric bool
 }
 
-// The parts of SOA and SRV data as package dns writes them, and the place of the one that may hold blanks. Never written.
+// The parts of SOA and SRV data, in the order in which package dns formats them. Only the last part may contain spaces.
+// Read-only.
 var (
 	soaParts = [...]dataPart{
 		{"mname", false}, {"rname", false}, {"serial", true}, {"refresh", true}, {"retry", true}, {"expire", true}, {"minimum", true},
@@ -199,7 +200,7 @@ var (
 	srvParts = [...]dataPart{{"priority", true}, {"weight", true}, {"port", true}, {"name", false}}
 )
 
-// appendParts appends an object of the blank-separated parts of data.
+// appendParts appends the space-separated parts of data as an object.
 func appendParts(b, data []byte, parts []dataPart) []byte {
 	b = append(b, '{')
 	for i, w := range parts {
@@ -238,7 +239,7 @@ func appendOptions(b, raw []byte) []byte {
 	return append(b, ']')
 }
 
-// appendGrouped appends the answers' data by type, types in the order of their first answer.
+// appendGrouped appends the answers' data grouped by type. Types are ordered by their first answer.
 func appendGrouped(b []byte, list []dns.Record) []byte {
 	open := false
 	for i := range list {

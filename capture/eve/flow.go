@@ -57,7 +57,7 @@ func (l *Logger) writeFlow(f *flow.Flow) {
 	l.endRecord()
 }
 
-// appendAppProto appends the application protocol; "failed" only where there was something to recognise.
+// appendAppProto appends the application protocol. It writes "failed" only if the flow had payload.
 func appendAppProto(b []byte, f *flow.Flow) []byte {
 	if f.App == flow.AppUnknown || f.App == flow.AppFailed && f.Count[0].Payload+f.Count[1].Payload == 0 {
 		return b
@@ -73,7 +73,7 @@ func appendCounters(b []byte, f *flow.Flow) []byte {
 	return appendUint(b, "bytes_toclient", f.Count[flow.ToClient].Bytes)
 }
 
-// endReasonName is why a flow ended, in Suricata's words.
+// endReasonName returns Suricata's name for the reason that a flow ended.
 func endReasonName(r flow.EndReason) string {
 	switch r {
 	case flow.EndTimeout:
@@ -88,7 +88,7 @@ func endReasonName(r flow.EndReason) string {
 	return "unknown"
 }
 
-// flagNames are the words for TCP flags in the order Suricata writes them. Never written.
+// flagNames lists the TCP flags in the order in which Suricata writes them. Read-only.
 var flagNames = [...]struct {
 	bit  uint8
 	name string
@@ -105,7 +105,7 @@ var flagNames = [...]struct {
 
 func appendTCP(b []byte, f *flow.Flow) []byte {
 	ts, tc := f.TCPFlags[flow.ToServer], f.TCPFlags[flow.ToClient]
-	if f.TCP == nil || f.TCP.State == 0 { // a session that was not followed has no flags there
+	if f.TCP == nil || f.TCP.State == 0 { // Suricata writes no flags for an untracked session
 		ts, tc = 0, 0
 	}
 	b = append(b, `,"tcp":{"tcp_flags":"`...)
@@ -134,7 +134,7 @@ func appendTCP(b []byte, f *flow.Flow) []byte {
 
 func appendHexByte(b []byte, c uint8) []byte { return append(b, hexDigits[c>>4], hexDigits[c&15]) }
 
-// appendFlowSnapshot is the object an alert carries.
+// appendFlowSnapshot appends the flow object of an alert record.
 func (l *Logger) appendFlowSnapshot(b []byte, f *flow.Flow) []byte {
 	b = append(b, `,"flow":{`...)
 	b = appendCounters(b, f)
@@ -152,7 +152,7 @@ func (l *Logger) appendFlowSnapshot(b []byte, f *flow.Flow) []byte {
 	return append(b, '}')
 }
 
-// appendUTCTime appends a date as certificates are written: 2014-08-28T00:00:00, in UTC.
+// appendUTCTime appends a time in the format of certificate dates: 2014-08-28T00:00:00, in UTC.
 func appendUTCTime(b []byte, at time.Time) []byte {
 	return at.UTC().AppendFormat(b, "2006-01-02T15:04:05")
 }

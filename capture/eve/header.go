@@ -7,18 +7,19 @@ import (
 	"fengsui/capture/packet"
 )
 
-// headerCacheSize is how many flows' texts are kept; a power of two.
+// headerCacheSize is the number of slots in the cache of flow headers. It is a power of two.
 const headerCacheSize = 1024
 
-// flowHeader is the text of a flow's ends, by direction, and its Community ID.
+// flowHeader caches the JSON text of a flow's endpoints for each direction, and its Community ID.
 type flowHeader struct {
 	id         uint64
-	clientPort uint16 // ports: a flow may be turned round after it began
+	clientPort uint16 // detects a flow whose direction was reversed after it began
 	endpoints  [2][]byte
 	community  []byte
 }
 
-// eveFlowID is the flow_id of a flow: below 2^52, so that JSON readers that use floating point keep it exact.
+// eveFlowID returns the flow_id of a flow. It is below 2^52, so that JSON readers that use floating point keep it
+// exact.
 func eveFlowID(f *flow.Flow) uint64 {
 	x := uint64(f.First.UnixNano()) ^ f.ID<<40 ^ f.ID*0x9e3779b97f4a7c15
 	x ^= x >> 31
@@ -27,7 +28,7 @@ func eveFlowID(f *flow.Flow) uint64 {
 	return x&(1<<52-1) | 1
 }
 
-// cachedHeader gives the texts of a flow, made when it is not the last one in its place.
+// cachedHeader returns the header of a flow, and rebuilds it if the cache slot holds another flow.
 func (l *Logger) cachedHeader(f *flow.Flow) *flowHeader {
 	h := &l.headers[f.ID%headerCacheSize]
 	if h.id == f.ID && h.clientPort == f.Client.Port() && len(h.community) > 0 {
@@ -58,7 +59,7 @@ func (l *Logger) cachedHeader(f *flow.Flow) *flowHeader {
 	return h
 }
 
-// beginRecord writes what all records that belong to a packet of a flow begin with, up to pkt_src.
+// beginRecord appends the common header of a record for a packet that belongs to a flow.
 func (l *Logger) beginRecord(p *packet.Packet, f *flow.Flow, dir flow.Direction, kind string) []byte {
 	h := l.cachedHeader(f)
 	b := append(l.buf, `{"timestamp":"`...)
@@ -110,7 +111,7 @@ func appendVLANs(b []byte, ids []uint16) []byte {
 	return append(b, ']')
 }
 
-// packetSource says where a packet comes from, in Suricata's words.
+// packetSource returns Suricata's pkt_src value for a packet.
 func packetSource(p *packet.Packet) string {
 	switch {
 	case p.Pseudo:
@@ -123,7 +124,7 @@ func packetSource(p *packet.Packet) string {
 	return "wire/pcap"
 }
 
-// protoName is a transport's name in EVE.
+// protoName returns the EVE name of a transport protocol.
 func protoName(p packet.Proto) string {
 	switch p {
 	case packet.ProtoTCP:
@@ -150,7 +151,7 @@ func protoName(p packet.Proto) string {
 	return protoNumbers[uint8(p)]
 }
 
-// protoNumbers names the other transports by number, three digits as in Suricata. Never written.
+// protoNumbers names the other transport protocols by three-digit number, as in Suricata. Read-only.
 var protoNumbers = numberNames()
 
 func numberNames() (names [256]string) {

@@ -42,7 +42,7 @@ func appendHTTP(b []byte, t *http.Transaction) []byte {
 	return append(b, '}')
 }
 
-// hostPort is the port in a Host header, 0 when there is none.
+// hostPort returns the port in a Host header, or 0 if there is none.
 func hostPort(host []byte) uint64 {
 	at := bytes.LastIndexByte(host, ':')
 	if at < 0 || bytes.IndexByte(host[at:], ']') >= 0 || len(host)-at > 6 {
@@ -58,7 +58,7 @@ func hostPort(host []byte) uint64 {
 	return n
 }
 
-// appendContentRange appends "bytes 0-99/1000" with its numbers.
+// appendContentRange appends a Content-Range value such as "bytes 0-99/1000", both raw and parsed.
 func appendContentRange(b, v []byte) []byte {
 	if len(v) == 0 {
 		return b

@@ -20,7 +20,7 @@ func appendKey(dst []byte, key string) []byte {
 	return append(dst, '"', ':')
 }
 
-// appendString appends a text field unless the text is empty.
+// appendString appends a string member unless v is empty.
 func appendString[T string | []byte](dst []byte, key string, v T) []byte {
 	if len(v) == 0 {
 		return dst
@@ -28,7 +28,7 @@ func appendString[T string | []byte](dst []byte, key string, v T) []byte {
 	return jsontext.WireText(appendKey(dst, key), v)
 }
 
-// beginObject begins a member that is an object.
+// beginObject appends a key and the opening brace of its object.
 func beginObject(dst []byte, key string) []byte { return append(appendKey(dst, key), '{') }
 
 func appendUint(dst []byte, key string, v uint64) []byte {
@@ -39,7 +39,7 @@ func appendBool(dst []byte, key string, v bool) []byte {
 	return strconv.AppendBool(appendKey(dst, key), v)
 }
 
-// appendAddr appends an address as Suricata writes it: IPv6 in full.
+// appendAddr appends an address as Suricata writes it, with IPv6 uncompressed.
 func appendAddr(dst []byte, a netip.Addr) []byte {
 	if !a.Is6() || a.Is4In6() {
 		if a.Is4In6() {
@@ -60,7 +60,7 @@ func appendAddr6(dst []byte, b [16]byte) []byte {
 	return dst
 }
 
-// timeFormatter writes times; it keeps the text of the last second.
+// timeFormatter formats timestamps. It caches the text of the most recent second.
 type timeFormatter struct {
 	second int64
 	text   [32]byte

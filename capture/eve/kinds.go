@@ -8,20 +8,20 @@ import (
 	"fengsui/capture/flow"
 )
 
-// Types is a choice of event types.
+// Types is a set of event types.
 type Types struct {
 	all   bool
 	names map[string]bool
 }
 
-// All is every event type but decode.
+// All returns every event type except decode.
 func All() Types { return Types{all: true} }
 
-// knownTypes lists the event types that can be asked for by name: those of ours and one for each protocol.
+// knownTypes returns the event types that can be selected by name: the fixed ones and one for each protocol.
 func knownTypes() []string {
 	list := []string{"alert", "anomaly", "decode", "fileinfo", "flow", "stats"}
 	for app := flow.AppFailed + 1; app.Known(); app++ {
-		if app != flow.AppDoH2 { // a name for connections; what they carry is dns and http2
+		if app != flow.AppDoH2 { // only labels connections; their transactions are dns and http2
 			list = append(list, strings.ReplaceAll(app.String(), "-", "_"))
 		}
 	}
@@ -29,7 +29,7 @@ func knownTypes() []string {
 	return list
 }
 
-// ParseTypes reads a list such as "alert,flow,dns". "all" is everything but decode.
+// ParseTypes parses a list such as "alert,flow,dns". "all" means every type except decode.
 func ParseTypes(list string) (Types, error) {
 	t, all := Types{names: map[string]bool{}}, knownTypes()
 	for _, name := range strings.Split(list, ",") {
@@ -46,5 +46,5 @@ func ParseTypes(list string) (Types, error) {
 	return t, nil
 }
 
-// Has tells whether events of a type are written.
+// Has reports whether the set includes the named event type.
 func (t *Types) Has(name string) bool { return t.all && name != "decode" || t.names[name] }

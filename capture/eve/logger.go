@@ -12,18 +12,18 @@ import (
 	"fengsui/capture/stream"
 )
 
-// bufferBytes is how much gathers before it is written.
+// bufferBytes is the buffer size at which lines are written to the output.
 const bufferBytes = 64 << 10
 
-// Config says what is written.
+// Config selects the event types and optional fields that a Logger writes.
 type Config struct {
 	Types     Types
-	Interface string // in_iface, "" leaves it out
+	Interface string // in_iface; omitted if empty
 	Payload   bool   // alerts carry payload_printable and payload
 	Packet    bool   // alerts carry the frame
 }
 
-// Alert is what a detector found, in EVE's words.
+// Alert is a detection, with the fields of an EVE alert record.
 type Alert struct {
 	Time          time.Time
 	Action        string // "allowed" or "blocked"
@@ -48,17 +48,17 @@ type Logger struct {
 	timestamps   timeFormatter
 	headers      [headerCacheSize]flowHeader
 	alerts       []Alert
-	ready        []completedTx                  // transactions that are over, of the packet being handled
-	ended        []proto.Transaction            // written on the made-up packets at the end of a flow
-	alerted      map[uint64]struct{}            // flows that have alerted
-	writtenEarly map[proto.Transaction]struct{} // written, but still to be shown to the inspectors
+	ready        []completedTx                  // transactions to write with the current packet
+	ended        []proto.Transaction            // already written on the pseudo-packets that end a flow
+	alerted      map[uint64]struct{}            // IDs of flows that raised an alert
+	writtenEarly map[proto.Transaction]struct{} // written, but not yet passed to the inspectors in full
 	nester       nester
 
-	// what is asked for, looked up once
+	// These flags cache the selected event types.
 	alert, flows, files, anomalies, decode bool
 }
 
-// completedTx is a transaction to be written with the packet it ended on.
+// completedTx is a transaction to be written with the packet that completed it.
 type completedTx struct {
 	tx  proto.Transaction
 	dir flow.Direction
@@ -66,10 +66,10 @@ type completedTx struct {
 
 var _ pipeline.Inspector = (*Logger)(nil)
 
-// alertedMax bounds the flows remembered as alerted.
+// alertedMax limits the size of Logger.alerted.
 const alertedMax = 1 << 16
 
-// NewLogger makes the logger of one worker.
+// NewLogger returns a logger for one worker.
 func NewLogger(cfg Config, out *Output) *Logger {
 	l := &Logger{cfg: cfg, out: out, buf: make([]byte, 0, bufferBytes+16<<10), alerted: map[uint64]struct{}{}, writtenEarly: map[proto.Transaction]struct{}{}}
 	l.alert, l.flows, l.files = cfg.Types.Has("alert"), cfg.Types.Has("flow"), cfg.Types.Has("fileinfo")
@@ -77,17 +77,17 @@ func NewLogger(cfg Config, out *Output) *Logger {
 	return l
 }
 
-// Alert takes an alert raised on the packet that the Logger will see next.
+// Alert queues an alert raised on the packet that the Logger will see next.
 func (l *Logger) Alert(a Alert) { l.alerts = append(l.alerts, a) }
 
-// Flush writes what has gathered.
+// Flush writes the buffered lines to the output.
 func (l *Logger) Flush() error {
 	l.out.write(l.buf, l.lines)
 	l.buf, l.lines = l.buf[:0], 0
 	return l.out.Err()
 }
 
-// endRecord finishes a line.
+// endRecord finishes a line, and writes the buffer if it is full.
 func (l *Logger) endRecord() {
 	l.buf = append(l.buf, '}', '\n')
 	if l.lines++; len(l.buf) >= bufferBytes {
@@ -99,7 +99,7 @@ func (l *Logger) endRecord() {
 // Stream implements pipeline.Inspector.
 func (l *Logger) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chunk) {}
 
-// Transaction implements pipeline.Inspector: it notes the transactions that are over.
+// Transaction implements pipeline.Inspector. It queues finished transactions for writing.
 func (l *Logger) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction, tx proto.Transaction) {
 	if _, frame := tx.(*proto.Frame); frame || !isFinished(tx) {
 		return
@@ -115,14 +115,14 @@ func (l *Logger) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction,
 }
 
 const (
-	// liveMax is up to how many live transactions a flow's are looked through on each packet.
+	// liveMax is the most live transactions that a flow may have for queueCompleted to scan them on each packet.
 	liveMax = 16
-	// earlyMax bounds the transactions remembered as written early; beyond it they are written when they have been shown.
+	// earlyMax limits the size of Logger.writtenEarly. Beyond it, transactions are written only after inspection.
 	earlyMax = 1 << 16
 )
 
-// queueCompleted notes the transactions that both sides have completed, though not all of it has been shown to the inspectors: an answer is
-// parsed when its receiver acknowledges it, and judged on the sender's next packet, which may be long in coming.
+// queueCompleted queues the transactions that are complete in both directions but not yet fully inspected. A response
+// is parsed when its receiver acknowledges it, but is inspected on the sender's next packet, which may come much later.
 func (l *Logger) queueCompleted(f *flow.Flow, dir flow.Direction) {
 	list := pipeline.Transactions(f)
 	if len(list) == 0 || len(list) > liveMax || len(l.writtenEarly) >= earlyMax {
@@ -140,7 +140,8 @@ func (l *Logger) queueCompleted(f *flow.Flow, dir flow.Direction) {
 	}
 }
 
-// isFinished tells whether both sides are complete and shown: the pipeline lets the transaction go after this packet.
+// isFinished reports whether both directions are complete and inspected. The pipeline then releases the transaction
+// after the current packet.
 func isFinished(tx proto.Transaction) bool {
 	s := tx.Base()
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
@@ -154,7 +155,7 @@ func isFinished(tx proto.Transaction) bool {
 	return true
 }
 
-// Packet implements pipeline.Inspector: alerts first, then the transactions that ended on it.
+// Packet implements pipeline.Inspector. It writes the packet's alerts, then the transactions that the packet completed.
 func (l *Logger) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	if len(l.alerts) > 0 {
 		for i := range l.alerts {
@@ -189,7 +190,7 @@ func (l *Logger) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	}
 }
 
-// FlowEnd implements pipeline.Inspector: what never ended is written as it stands, then the flow.
+// FlowEnd implements pipeline.Inspector. It writes the unfinished transactions in their current state, then the flow.
 func (l *Logger) FlowEnd(f *flow.Flow) {
 	p := packet.Packet{Time: f.Last, Pseudo: true, Kind: f.Kind, Proto: f.Proto}
 	for _, tx := range pipeline.Transactions(f) {

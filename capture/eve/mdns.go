@@ -7,7 +7,7 @@ import (
 	"fengsui/capture/proto/dns"
 )
 
-// appendMDNS appends the mdns object, which gathers records by name and has their data under the type's name.
+// appendMDNS appends the mdns object, in which each record has its data under the name of its type.
 func appendMDNS(b []byte, t *dns.Transaction) []byte {
 	b = append(b, `,"mdns":{"type":"`...)
 	if t.Response {
@@ -54,7 +54,7 @@ func appendMDNS(b []byte, t *dns.Transaction) []byte {
 	return append(b, '}')
 }
 
-// appendMDNSRecords appends a section: one object a record, its data under the name of its type.
+// appendMDNSRecords appends one section of a message, with one object per record.
 func appendMDNSRecords(b []byte, key string, list []dns.Record) []byte {
 	if len(list) == 0 {
 		return b

@@ -1,8 +1,11 @@
 package eve
 
-// pathOverrides puts right, by event type, the fields whose place in EVE is not the rest of their name. A path that begins with a slash
-// stands beside the protocol's object; one that ends with ! takes only the first of a list; a part that ends with [] makes a list of objects of
-// lists; "" leaves a field out. Never written.
+// pathOverrides maps, for each event type, field names to EVE paths where defaultPath does not apply. Read-only.
+//
+//   - A leading slash places the field next to the protocol's object instead of inside it.
+//   - A trailing ! writes only the first element of a list.
+//   - A component that ends with [] combines parallel lists into a list of objects.
+//   - An empty path omits the field.
 var pathOverrides = map[string]map[string]string{
 	"smtp": mailPaths, "pop3": mailPaths, "imap": mailPaths,
 	"quic": {
@@ -20,7 +23,7 @@ var pathOverrides = map[string]map[string]string{
 	},
 }
 
-// mailPaths are the fields of mails, which EVE has in an object beside that of the protocol that carries them. Never written.
+// mailPaths holds the paths of email fields, which EVE writes in an object next to the protocol's. Read-only.
 var mailPaths = map[string]string{
 	"email.from.address": "/email.from!", "email.to.address": "/email.to", "email.cc.address": "/email.cc", "email.reply_to.address": "/email.reply_to",
 	"email.subject": "/email.subject", "email.message_id": "/email.message_id", "email.x_mailer": "/email.x_mailer", "email.origination_timestamp": "",

@@ -9,14 +9,14 @@ import (
 	"fengsui/capture/proto"
 )
 
-// nester turns the flat fields of an event into nested objects. It is working memory.
+// nester converts the flat fields of an event into nested JSON objects. It holds reusable scratch space.
 type nester struct {
 	ev      event.Event
 	entries []entry
-	paths   map[string][]cachedPath // by event type and number of the name, found when first needed
+	paths   map[string][]cachedPath // by event type, then by event.Name; filled lazily
 }
 
-// cachedPath is a path, once it was looked up.
+// cachedPath is the cached EVE path of a field.
 type cachedPath struct {
 	path     string
 	resolved bool
@@ -29,7 +29,7 @@ type entry struct {
 	done bool
 }
 
-// path returns where a field goes in the records of a protocol, "" when it is left out.
+// path returns the EVE path of a field in a protocol's records, or "" if the field is omitted.
 func (n *nester) path(f *event.Field, protocol, kind string) string {
 	if !f.Name().Known() {
 		return defaultPath(n.ev.NameOf(f), protocol, kind)
@@ -53,8 +53,8 @@ func (n *nester) path(f *event.Field, protocol, kind string) string {
 	return at.path
 }
 
-// appendNested appends a transaction through its event: the object named like the protocol, with the fields below "fengsui.<protocol>."
-// in it, and the fields of ECS that it has.
+// appendNested converts a transaction to an event and appends it as an object named after the protocol. The object
+// holds the fields below "fengsui.<protocol>." and the event's ECS fields.
 func (l *Logger) appendNested(b []byte, tx proto.Transaction) []byte {
 	n, kind := &l.nester, typeName(tx)
 	n.ev.Reset(tx.Protocol(), tx.Base().Begun)
@@ -68,7 +68,7 @@ func (l *Logger) appendNested(b []byte, tx proto.Transaction) []byte {
 		}
 		i = end
 	}
-	// Members that stand beside the protocol's object ("email" of smtp) have a path that begins with a slash.
+	// Members that go next to the protocol's object, such as "email" for smtp, have a path that begins with a slash.
 	b = beginObject(b, kind)
 	for i := range n.entries {
 		n.entries[i].done = strings.HasPrefix(n.entries[i].path, "/")
@@ -86,8 +86,8 @@ func (l *Logger) appendNested(b []byte, tx proto.Transaction) []byte {
 	return b
 }
 
-// defaultPath is where a field goes that no table names: below the protocol's prefix the rest of its name, other fields under the name they
-// have in ECS. "" leaves it out.
+// defaultPath returns the path of a field that is not in pathOverrides, or "" to omit it. A field with the protocol's
+// prefix loses that prefix, and other fields keep their ECS name.
 func defaultPath(name, protocol, kind string) string {
 	const productPrefix = "fengsui."
 	if rest, ok := strings.CutPrefix(name, productPrefix); ok {
@@ -111,8 +111,8 @@ func defaultPath(name, protocol, kind string) string {
 	return name
 }
 
-// appendMembers appends the entries that are not done, each at its path from position at on; entries that share the first part of it become one
-// object.
+// appendMembers appends the entries that are not yet done, using their paths from offset at. Entries that share the
+// next path component become one object.
 func (n *nester) appendMembers(b []byte, list []entry, at int) []byte {
 	for i := range list {
 		if e := &list[i]; !e.done {
@@ -122,7 +122,7 @@ func (n *nester) appendMembers(b []byte, list []entry, at int) []byte {
 	return b
 }
 
-// appendMember appends the entry e and those of the list that share the part of its path at position at.
+// appendMember appends e and the entries of list that share its path component at offset at.
 func (n *nester) appendMember(b []byte, list []entry, e *entry, at int) []byte {
 	head, _, deeper := strings.Cut(e.path[at:], ".")
 	if !deeper {
@@ -145,7 +145,7 @@ func (n *nester) appendMember(b []byte, list []entry, e *entry, at int) []byte {
 	return append(b, '}')
 }
 
-// appendRows appends lists of equal length as a list of objects.
+// appendRows appends parallel lists of equal length as a list of objects.
 func (n *nester) appendRows(b []byte, list []entry, prefix string) []byte {
 	b = append(b, '[')
 	for row := 0; ; row++ {
@@ -172,7 +172,7 @@ func (n *nester) appendRows(b []byte, list []entry, prefix string) []byte {
 	}
 }
 
-// appendValues appends a value, or a list as a list.
+// appendValues appends a single value, or a list as a JSON array.
 func (n *nester) appendValues(b []byte, list []event.Field) []byte {
 	if !list[0].InList() {
 		return n.appendValue(b, &list[0])
@@ -187,7 +187,7 @@ func (n *nester) appendValues(b []byte, list []event.Field) []byte {
 	return append(b, ']')
 }
 
-// appendValue appends one value; times are written as EVE has those of certificates.
+// appendValue appends one value. Times use EVE's format for certificate dates.
 func (n *nester) appendValue(b []byte, f *event.Field) []byte {
 	if f.Type() == event.TypeTime {
 		return append(appendUTCTime(append(b, '"'), time.UnixMicro(int64(f.Number()))), '"')

@@ -6,7 +6,8 @@ import (
 	"sync"
 )
 
-// Output is where the loggers of several workers write; lines stay whole. The first error ends it.
+// Output is a writer shared by the loggers of several workers. Lines are never interleaved. Writing stops at the first
+// error.
 type Output struct {
 	mu    sync.Mutex
 	w     io.Writer
@@ -14,10 +15,10 @@ type Output struct {
 	lines uint64
 }
 
-// NewOutput makes an Output on w.
+// NewOutput returns an Output that writes to w.
 func NewOutput(w io.Writer) *Output { return &Output{w: w} }
 
-// write takes whole lines.
+// write writes b, which must hold complete lines.
 func (o *Output) write(b []byte, lines uint64) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -30,7 +31,7 @@ func (o *Output) write(b []byte, lines uint64) {
 	}
 }
 
-// Flush hands on what the writer holds back, where it does so (a bufio.Writer).
+// Flush flushes the underlying writer if it has a Flush method, as bufio.Writer does.
 func (o *Output) Flush() error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -42,14 +43,14 @@ func (o *Output) Flush() error {
 	return o.err
 }
 
-// Err is the error that ended the output, nil while all is well.
+// Err returns the error that stopped the output, or nil.
 func (o *Output) Err() error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.err
 }
 
-// Lines counts the records written.
+// Lines returns the number of records written.
 func (o *Output) Lines() uint64 {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -9,9 +9,9 @@ import (
 	"fengsui/capture/pipeline"
 )
 
-// Totals are the numbers of a stats record: those of all workers, summed.
+// Totals holds the counters of a stats record, summed over all workers.
 type Totals struct {
-	At            time.Time     // packet time reached
+	At            time.Time     // latest packet time
 	Uptime        time.Duration // since the start of the run
 	KernelPackets uint64
 	KernelDrops   uint64
@@ -21,7 +21,7 @@ type Totals struct {
 	RulesRefused  int
 }
 
-// WriteStats writes a stats record. It does not belong to a worker.
+// WriteStats writes a stats record. It is independent of any worker.
 func WriteStats(out *Output, iface string, t *Totals) {
 	var c timeFormatter
 	s := &t.Pipeline

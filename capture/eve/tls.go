@@ -56,7 +56,7 @@ func appendTLS(b []byte, t *tls.Transaction) []byte {
 	return append(b, '}')
 }
 
-// appendStringList appends a list of texts unless it is empty.
+// appendStringList appends a list of strings unless it is empty.
 func appendStringList[T string | []byte](b []byte, key string, list []T) []byte {
 	if len(list) == 0 {
 		return b
@@ -71,7 +71,7 @@ func appendStringList[T string | []byte](b []byte, key string, list []T) []byte 
 	return append(b, ']')
 }
 
-// tlsVersionName is a TLS version in EVE's words: TLS 1.0 is written differently there.
+// tlsVersionName returns the EVE name of a TLS version. It differs from tls.VersionName only for TLS 1.0.
 func tlsVersionName(v uint16) string {
 	if v == 0x0301 {
 		return "TLSv1"

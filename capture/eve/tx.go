@@ -13,7 +13,7 @@ import (
 	"fengsui/capture/proto/tls"
 )
 
-// typeName is the event type of a transaction: the protocol's name with underscores.
+// typeName returns the event type of a transaction: the protocol's name with underscores for hyphens.
 func typeName(tx proto.Transaction) string {
 	name := tx.Protocol()
 	if strings.IndexByte(name, '-') >= 0 {
@@ -22,7 +22,7 @@ func typeName(tx proto.Transaction) string {
 	return name
 }
 
-// writeTx writes a transaction that is over, its anomalies and its files.
+// writeTx writes a finished transaction, its anomalies and its files.
 func (l *Logger) writeTx(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
 	kind := typeName(tx)
 	if l.cfg.Types.Has(kind) && shouldLog(tx) {
@@ -35,7 +35,7 @@ func (l *Logger) writeTx(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx 
 		if object := l.appendTransaction(b, tx); len(object) > len(b) {
 			l.buf = object
 			l.endRecord()
-		} else { // nothing to tell: an empty exchange
+		} else { // the exchange is empty, so drop the record
 			l.buf = l.buf[:at]
 		}
 	}
@@ -56,7 +56,8 @@ func (l *Logger) writeTx(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx 
 	}
 }
 
-// shouldLog tells whether a transaction holds enough for a record: of a TLS session both hellos, or one and the alert that refused it.
+// shouldLog reports whether a transaction holds enough for a record. A TLS session needs both hellos, or the
+// ClientHello and the alert that rejected it.
 func shouldLog(tx proto.Transaction) bool {
 	if t, ok := tx.(*tls.Transaction); ok {
 		return t.Client.Seen && (t.Server.Seen || t.Alert != 0)
@@ -64,8 +65,8 @@ func shouldLog(tx proto.Transaction) bool {
 	return true
 }
 
-// recordDirection gives the direction of the addresses of a record: most protocols say client and server, those of single messages who sent
-// them, as in Suricata.
+// recordDirection returns the direction of the addresses in a record. As in Suricata, most protocols are logged from
+// client to server, and message-based protocols from sender to receiver.
 func recordDirection(kind string, dir flow.Direction, tx proto.Transaction) flow.Direction {
 	switch kind {
 	case "dns", "krb5", "snmp", "sip", "dhcp", "quic", "rdp", "tftp", "ntp", "ike":
@@ -77,7 +78,7 @@ func recordDirection(kind string, dir flow.Direction, tx proto.Transaction) flow
 	return flow.ToServer
 }
 
-// appendTransaction appends what a transaction holds as members of the record: "http":{…}.
+// appendTransaction appends the protocol object of a transaction, such as "http":{…}.
 func (l *Logger) appendTransaction(b []byte, tx proto.Transaction) []byte {
 	switch t := tx.(type) {
 	case *http.Transaction:
@@ -93,7 +94,7 @@ func (l *Logger) appendTransaction(b []byte, tx proto.Transaction) []byte {
 	return l.appendNested(b, tx)
 }
 
-// writeAnomaly writes an oddity a parser noted.
+// writeAnomaly writes an anomaly that a parser reported.
 func (l *Logger) writeAnomaly(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction, name string) {
 	if s := tx.Base(); s.OneSide {
 		dir = s.Only
@@ -109,7 +110,7 @@ func (l *Logger) writeAnomaly(p *packet.Packet, f *flow.Flow, dir flow.Direction
 	l.endRecord()
 }
 
-// fileHashes are the digests written, in Suricata's order; sm3 is ours. Never written.
+// fileHashes lists the digests to log, in Suricata's order. sm3 is a Fengsui extension. Read-only.
 var fileHashes = [...]string{"md5", "sha1", "sha256", "sm3"}
 
 // appendFileMembers appends the members of a file's object.
@@ -138,7 +139,7 @@ func appendFileMembers(b []byte, tx proto.Transaction, x *file.File) []byte {
 	return appendUint(b, "tx_id", tx.ID())
 }
 
-// appendFiles appends the files of a transaction to an alert.
+// appendFiles appends the files of a transaction to an alert record.
 func (l *Logger) appendFiles(b []byte, tx proto.Transaction) []byte {
 	c, ok := tx.(proto.FileCarrier)
 	if !ok {
