@@ -10,7 +10,7 @@ type Batch struct {
 // entry is an event of a batch: its head, and where its fields and text end.
 type entry struct {
 	Head
-	fields, text uint32
+	fieldsEnd, textEnd uint32
 }
 
 // Reset empties b, keeping its storage.
@@ -42,9 +42,9 @@ func (b *Batch) Number(first uint64) {
 func (b *Batch) Event(i int, e *Event) {
 	var fields, text uint32
 	if i > 0 {
-		fields, text = b.heads[i-1].fields, b.heads[i-1].text
+		fields, text = b.heads[i-1].fieldsEnd, b.heads[i-1].textEnd
 	}
 	at := &b.heads[i]
 	e.Head = at.Head
-	e.fields, e.text = b.fields[fields:at.fields:at.fields], b.text[text:at.text:at.text]
+	e.fields, e.text = b.fields[fields:at.fieldsEnd:at.fieldsEnd], b.text[text:at.textEnd:at.textEnd]
 }

@@ -14,44 +14,44 @@ import (
 //	event = time-difference ingest-difference sequence-difference kind class|severity<<4 fields field…
 //	field = name type|row<<4 (length text | number)
 
-// errCut says that a batch ends before it should, or counts more than it can hold.
-var errCut = errors.New("it is cut off or damaged")
+// errTruncated says that a batch ends before it should, or counts more than it can hold.
+var errTruncated = errors.New("it is cut off or damaged")
 
 // AppendBinary appends the batch as it is kept on disk.
 func (b *Batch) AppendBinary(dst []byte) []byte {
-	var fields, kinds places
+	var fields, kinds stringTable
 	var e Event
 	for i := range b.heads {
 		b.Event(i, &e)
-		kinds.of(e.Kind)
+		kinds.indexOf(e.Kind)
 		for j := range e.fields {
-			if e.fields[j].name&ownName == 0 {
-				fields.known(e.fields[j].name)
+			if e.fields[j].name&customName == 0 {
+				fields.indexOfName(e.fields[j].name)
 			} else {
-				fields.of(e.NameOf(&e.fields[j]))
+				fields.indexOf(e.NameOf(&e.fields[j]))
 			}
 		}
 	}
 	dst = binary.AppendUvarint(dst, uint64(len(b.heads)))
 	dst = kinds.append(fields.append(dst))
-	var before Head
+	var prev Head
 	for i := range b.heads {
 		b.Event(i, &e)
-		dst = binary.AppendVarint(dst, e.Time-before.Time)
-		dst = binary.AppendVarint(dst, e.Ingest-before.Ingest)
-		dst = binary.AppendVarint(dst, int64(e.Sequence-before.Sequence))
-		before = e.Head
-		dst = binary.AppendUvarint(dst, uint64(kinds.of(e.Kind)))
+		dst = binary.AppendVarint(dst, e.Time-prev.Time)
+		dst = binary.AppendVarint(dst, e.Ingest-prev.Ingest)
+		dst = binary.AppendVarint(dst, int64(e.Sequence-prev.Sequence))
+		prev = e.Head
+		dst = binary.AppendUvarint(dst, uint64(kinds.indexOf(e.Kind)))
 		dst = append(dst, byte(e.Class)|byte(e.Severity)<<4)
 		dst = binary.AppendUvarint(dst, uint64(len(e.fields)))
 		for j := range e.fields {
 			f := &e.fields[j]
-			if f.name&ownName == 0 {
-				dst = binary.AppendUvarint(dst, uint64(fields.known(f.name)))
+			if f.name&customName == 0 {
+				dst = binary.AppendUvarint(dst, uint64(fields.indexOfName(f.name)))
 			} else {
-				dst = binary.AppendUvarint(dst, uint64(fields.of(e.NameOf(f))))
+				dst = binary.AppendUvarint(dst, uint64(fields.indexOf(e.NameOf(f))))
 			}
-			dst = append(dst, byte(f.typ)|byte(f.row)<<4)
+			dst = append(dst, byte(f.typ)|byte(f.position)<<4)
 			switch {
 			case f.typ == TypeText || f.typ == TypeIP && f.size == 16:
 				dst = binary.AppendUvarint(dst, uint64(f.size))
@@ -67,39 +67,39 @@ func (b *Batch) AppendBinary(dst []byte) []byte {
 	return dst
 }
 
-// places numbers texts in the order they are met.
-type places struct {
+// stringTable numbers texts in the order they are met.
+type stringTable struct {
 	list   []string
 	byText map[string]int
 	byName []int32 // place of a dictionary name plus one
 }
 
-func (p *places) of(text string) int {
-	at, ok := p.byText[text]
+func (t *stringTable) indexOf(text string) int {
+	at, ok := t.byText[text]
 	if !ok {
-		if p.byText == nil {
-			p.byText = map[string]int{}
+		if t.byText == nil {
+			t.byText = map[string]int{}
 		}
 		text = strings.Clone(text) // it may lie in a batch
-		at = len(p.list)
-		p.byText[text], p.list = at, append(p.list, text)
+		at = len(t.list)
+		t.byText[text], t.list = at, append(t.list, text)
 	}
 	return at
 }
 
-func (p *places) known(n Name) int {
-	if p.byName == nil {
-		p.byName = make([]int32, len(names))
+func (t *stringTable) indexOfName(n Name) int {
+	if t.byName == nil {
+		t.byName = make([]int32, len(names))
 	}
-	if p.byName[n] == 0 {
-		p.byName[n] = int32(p.of(names[n])) + 1
+	if t.byName[n] == 0 {
+		t.byName[n] = int32(t.indexOf(names[n])) + 1
 	}
-	return int(p.byName[n]) - 1
+	return int(t.byName[n]) - 1
 }
 
-func (p *places) append(dst []byte) []byte {
-	dst = binary.AppendUvarint(dst, uint64(len(p.list)))
-	for _, s := range p.list {
+func (t *stringTable) append(dst []byte) []byte {
+	dst = binary.AppendUvarint(dst, uint64(len(t.list)))
+	for _, s := range t.list {
 		dst = append(binary.AppendUvarint(dst, uint64(len(s))), s...)
 	}
 	return dst
@@ -108,57 +108,57 @@ func (p *places) append(dst []byte) []byte {
 // Decode adds the events of what AppendBinary wrote.
 func (b *Batch) Decode(src []byte) error {
 	d := decoder{src: src}
-	count := d.count(5)
-	fields, kinds := d.texts(), d.texts()
+	count := d.readCount(5)
+	fields, kinds := d.readStrings(), d.readStrings()
 	known := make([]Name, len(fields))
 	for i, s := range fields {
-		known[i] = numbers[s]
+		known[i] = nameByText[s]
 	}
 	var e Event
-	var before Head
-	for i := 0; i < count && !d.bad; i++ {
+	var prev Head
+	for i := 0; i < count && !d.failed; i++ {
 		e.fields, e.text = e.fields[:0], e.text[:0]
-		e.Time, e.Ingest = before.Time+d.varint(), before.Ingest+d.varint()
-		e.Sequence = before.Sequence + uint64(d.varint())
-		e.Kind = d.pick(kinds)
+		e.Time, e.Ingest = prev.Time+d.varint(), prev.Ingest+d.varint()
+		e.Sequence = prev.Sequence + uint64(d.varint())
+		e.Kind = d.readTableRef(kinds)
 		flags := d.byte()
 		e.Class, e.Severity = Class(flags&15), Severity(flags>>4)
-		before = e.Head
-		for range d.count(3) {
-			d.field(&e, fields, known)
+		prev = e.Head
+		for range d.readCount(3) {
+			d.readField(&e, fields, known)
 		}
-		if !d.bad {
+		if !d.failed {
 			b.Add(&e)
 		}
 	}
-	if d.bad || d.at < len(d.src) {
-		return fmt.Errorf("read batch of events at byte %d of %d: %w", d.at, len(src), errCut)
+	if d.failed || d.pos < len(d.src) {
+		return fmt.Errorf("read batch of events at byte %d of %d: %w", d.pos, len(src), errTruncated)
 	}
 	return nil
 }
 
 // decoder reads numbers and texts until something is not there.
 type decoder struct {
-	src []byte
-	at  int // moving a slice instead would write a pointer for every number
-	bad bool
+	src    []byte
+	pos    int // moving a slice instead would write a pointer for every number
+	failed bool
 }
 
 func (d *decoder) uvarint() uint64 {
-	if d.at < len(d.src) && d.src[d.at] < 0x80 {
-		d.at++
-		return uint64(d.src[d.at-1])
+	if d.pos < len(d.src) && d.src[d.pos] < 0x80 {
+		d.pos++
+		return uint64(d.src[d.pos-1])
 	}
 	return d.longUvarint()
 }
 
 func (d *decoder) longUvarint() uint64 {
-	v, n := binary.Uvarint(d.src[d.at:])
+	v, n := binary.Uvarint(d.src[d.pos:])
 	if n <= 0 {
-		d.bad, d.at = true, len(d.src)
+		d.failed, d.pos = true, len(d.src)
 		return 0
 	}
-	d.at += n
+	d.pos += n
 	return v
 }
 
@@ -168,56 +168,56 @@ func (d *decoder) varint() int64 {
 }
 
 func (d *decoder) byte() byte {
-	if d.at < len(d.src) {
-		d.at++
-		return d.src[d.at-1]
+	if d.pos < len(d.src) {
+		d.pos++
+		return d.src[d.pos-1]
 	}
-	d.bad = true
+	d.failed = true
 	return 0
 }
 
 func (d *decoder) bytes(n uint64) []byte {
-	if n > uint64(len(d.src)-d.at) {
-		d.bad, d.at = true, len(d.src)
+	if n > uint64(len(d.src)-d.pos) {
+		d.failed, d.pos = true, len(d.src)
 		return nil
 	}
-	d.at += int(n)
-	return d.src[d.at-int(n) : d.at : d.at]
+	d.pos += int(n)
+	return d.src[d.pos-int(n) : d.pos : d.pos]
 }
 
-// count reads how many things follow, each of which takes at least least bytes.
-func (d *decoder) count(least int) int {
+// readCount reads how many things follow, each of which takes at least least bytes.
+func (d *decoder) readCount(minItemBytes int) int {
 	n := d.uvarint()
-	if n > uint64((len(d.src)-d.at)/least) {
-		d.bad, d.at = true, len(d.src)
+	if n > uint64((len(d.src)-d.pos)/minItemBytes) {
+		d.failed, d.pos = true, len(d.src)
 		return 0
 	}
 	return int(n)
 }
 
-func (d *decoder) texts() []string {
-	list := make([]string, d.count(1))
+func (d *decoder) readStrings() []string {
+	list := make([]string, d.readCount(1))
 	for i := range list {
 		list[i] = string(d.bytes(d.uvarint()))
 	}
 	return list
 }
 
-func (d *decoder) pick(list []string) string {
+func (d *decoder) readTableRef(list []string) string {
 	n := d.uvarint()
 	if n >= uint64(len(list)) {
-		d.bad, d.at = true, len(d.src)
+		d.failed, d.pos = true, len(d.src)
 		return ""
 	}
 	return list[n]
 }
 
-func (d *decoder) field(e *Event, fields []string, known []Name) {
+func (d *decoder) readField(e *Event, fields []string, known []Name) {
 	at := d.uvarint()
 	flags := d.byte()
-	t, r := Type(flags&15), row(flags>>4)
-	if at >= uint64(len(fields)) || t > TypeMAC || r > next || r == next && len(e.fields) == 0 {
-		d.bad, d.at = true, len(d.src)
+	t, r := Type(flags&15), listPosition(flags>>4)
+	if at >= uint64(len(fields)) || t > TypeMAC || r > listNext || r == listNext && len(e.fields) == 0 {
+		d.failed, d.pos = true, len(d.src)
 		return
 	}
 	name := known[at]
@@ -228,25 +228,25 @@ func (d *decoder) field(e *Event, fields []string, known []Name) {
 	switch t {
 	case TypeText:
 		if v > TextMax {
-			d.bad, d.at = true, len(d.src)
+			d.failed, d.pos = true, len(d.src)
 			return
 		}
-		put(e, name, r, d.bytes(v))
+		addText(e, name, r, d.bytes(v))
 	case TypeIP:
 		b := d.bytes(v)
 		if v != 4 && v != 16 {
-			d.bad, d.at = true, len(d.src)
+			d.failed, d.pos = true, len(d.src)
 			return
 		}
-		f := Field{name: name, typ: t, row: r, size: uint16(v)}
-		if v == 4 && !d.bad {
+		f := Field{name: name, typ: t, position: r, size: uint16(v)}
+		if v == 4 && !d.failed {
 			f.word = uint64(binary.BigEndian.Uint32(b))
-		} else if !d.bad {
+		} else if !d.failed {
 			f.word = uint64(len(e.text))
 			e.text = append(e.text, b...)
 		}
 		e.fields = append(e.fields, f)
 	default:
-		e.number(name, t, r, v)
+		e.addNumber(name, t, r, v)
 	}
 }

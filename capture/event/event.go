@@ -74,20 +74,20 @@ const (
 
 // Field is one value: 16 bytes without a pointer. What it says can only be read with its event.
 type Field struct {
-	name Name
-	size uint16 // bytes of text; of an address 4 or 16
-	typ  Type
-	row  row
-	word uint64 // a number, or where the text begins
+	name     Name
+	size     uint16 // bytes of text; of an address 4 or 16
+	typ      Type
+	position listPosition
+	word     uint64 // a number, or where the text begins
 }
 
-// row says how a value stands in a list.
-type row uint8
+// listPosition says how a value stands in a list.
+type listPosition uint8
 
 const (
-	alone row = iota
-	first
-	next
+	scalar listPosition = iota
+	listFirst
+	listNext
 )
 
 // TextMax is the longest value; what is longer is cut, and the event says so.
@@ -111,13 +111,13 @@ func (e *Event) When() time.Time { return time.Unix(0, e.Time).UTC() }
 
 // Name gives the number of a name: that of the dictionary, or else one that is good for this event until its Reset.
 func (e *Event) Name(text string) Name {
-	if n, ok := numbers[text]; ok {
+	if n, ok := nameByText[text]; ok {
 		return n
 	}
-	if len(text) > ownNameMax {
-		text = text[:ownNameMax]
+	if len(text) > customNameMax {
+		text = text[:customNameMax]
 	}
-	n := ownName | Name(len(e.text))
+	n := customName | Name(len(e.text))
 	e.text = append(append(e.text, byte(len(text))), text...)
 	return n
 }
@@ -125,52 +125,52 @@ func (e *Event) Name(text string) Name {
 // Str adds a text; an empty one is left out, as ECS does.
 func (e *Event) Str(name Name, v string) {
 	if v != "" {
-		put(e, name, alone, v)
+		addText(e, name, scalar, v)
 	}
 }
 
 // Bytes adds bytes as they were seen. Those that are no text are escaped where the event is written.
 func (e *Event) Bytes(name Name, v []byte) {
 	if len(v) > 0 {
-		put(e, name, alone, v)
+		addText(e, name, scalar, v)
 	}
 }
 
-// put adds a text that may be empty.
-func put[T string | []byte](e *Event, name Name, r row, v T) {
+// addText adds a text that may be empty.
+func addText[T string | []byte](e *Event, name Name, r listPosition, v T) {
 	if len(v) > TextMax {
 		end := TextMax
 		for end > TextMax-utf8.UTFMax && !utf8.RuneStart(v[end]) {
 			end--
 		}
 		v = v[:end]
-		e.once(EventTruncated)
+		e.setFlagOnce(EventTruncated)
 	}
-	e.fields = append(e.fields, Field{name: name, size: uint16(len(v)), row: r, word: uint64(len(e.text))})
+	e.fields = append(e.fields, Field{name: name, size: uint16(len(v)), position: r, word: uint64(len(e.text))})
 	e.text = append(e.text, v...)
 }
 
-// once adds a truth unless it is there.
-func (e *Event) once(name Name) {
+// setFlagOnce adds a truth unless it is there.
+func (e *Event) setFlagOnce(name Name) {
 	if e.Find(name) == nil {
 		e.Bool(name, true)
 	}
 }
 
-func (e *Event) number(name Name, t Type, r row, v uint64) {
-	e.fields = append(e.fields, Field{name: name, typ: t, row: r, word: v})
+func (e *Event) addNumber(name Name, t Type, r listPosition, v uint64) {
+	e.fields = append(e.fields, Field{name: name, typ: t, position: r, word: v})
 }
 
 // Int adds a signed number.
-func (e *Event) Int(name Name, v int64) { e.number(name, TypeInt, alone, uint64(v)) }
+func (e *Event) Int(name Name, v int64) { e.addNumber(name, TypeInt, scalar, uint64(v)) }
 
 // Uint adds an unsigned number.
-func (e *Event) Uint(name Name, v uint64) { e.number(name, TypeUint, alone, v) }
+func (e *Event) Uint(name Name, v uint64) { e.addNumber(name, TypeUint, scalar, v) }
 
 // Float adds a number with a fraction. One that is none, or endless, is left out: JSON cannot say it.
 func (e *Event) Float(name Name, v float64) {
 	if !math.IsNaN(v) && !math.IsInf(v, 0) {
-		e.number(name, TypeFloat, alone, math.Float64bits(v))
+		e.addNumber(name, TypeFloat, scalar, math.Float64bits(v))
 	}
 }
 
@@ -180,27 +180,27 @@ func (e *Event) Bool(name Name, v bool) {
 	if v {
 		n = 1
 	}
-	e.number(name, TypeBool, alone, n)
+	e.addNumber(name, TypeBool, scalar, n)
 }
 
 // At adds a point in time, to the microsecond; the zero time is left out.
 func (e *Event) At(name Name, v time.Time) {
 	if !v.IsZero() {
-		e.number(name, TypeTime, alone, uint64(v.UnixMicro()))
+		e.addNumber(name, TypeTime, scalar, uint64(v.UnixMicro()))
 	}
 }
 
 // Addr adds an address; an invalid one is left out.
-func (e *Event) Addr(name Name, v netip.Addr) { e.addr(name, alone, v) }
+func (e *Event) Addr(name Name, v netip.Addr) { e.addAddr(name, scalar, v) }
 
-func (e *Event) addr(name Name, r row, v netip.Addr) {
+func (e *Event) addAddr(name Name, r listPosition, v netip.Addr) {
 	switch {
 	case v.Is4():
 		b := v.As4()
-		e.fields = append(e.fields, Field{name: name, typ: TypeIP, row: r, size: 4, word: uint64(binary.BigEndian.Uint32(b[:]))})
+		e.fields = append(e.fields, Field{name: name, typ: TypeIP, position: r, size: 4, word: uint64(binary.BigEndian.Uint32(b[:]))})
 	case v.IsValid():
 		b := v.As16()
-		e.fields = append(e.fields, Field{name: name, typ: TypeIP, row: r, size: 16, word: uint64(len(e.text))})
+		e.fields = append(e.fields, Field{name: name, typ: TypeIP, position: r, size: 16, word: uint64(len(e.text))})
 		e.text = append(e.text, b[:]...)
 	}
 }
@@ -208,44 +208,44 @@ func (e *Event) addr(name Name, r row, v netip.Addr) {
 // MAC adds a hardware address of six bytes; others are left out.
 func (e *Event) MAC(name Name, v net.HardwareAddr) {
 	if len(v) == 6 {
-		e.number(name, TypeMAC, alone, uint64(binary.BigEndian.Uint16(v))<<32|uint64(binary.BigEndian.Uint32(v[2:])))
+		e.addNumber(name, TypeMAC, scalar, uint64(binary.BigEndian.Uint16(v))<<32|uint64(binary.BigEndian.Uint32(v[2:])))
 	}
 }
 
 // Strs adds a list of texts; an empty one is left out.
 func (e *Event) Strs(name Name, v []string) {
-	r := first
+	r := listFirst
 	for _, s := range v {
-		put(e, name, r, s)
-		r = next
+		addText(e, name, r, s)
+		r = listNext
 	}
 }
 
 // Further adds another text to the field that was added last, which thereby is a list.
 func (e *Event) Further(v string) {
 	last := &e.fields[len(e.fields)-1]
-	if last.row == alone {
-		last.row = first
+	if last.position == scalar {
+		last.position = listFirst
 	}
-	put(e, last.name, next, v)
+	addText(e, last.name, listNext, v)
 }
 
 // Ints adds a list of numbers; an empty one is left out.
 func (e *Event) Ints(name Name, v []int64) {
-	r := first
+	r := listFirst
 	for _, n := range v {
-		e.number(name, TypeInt, r, uint64(n))
-		r = next
+		e.addNumber(name, TypeInt, r, uint64(n))
+		r = listNext
 	}
 }
 
 // Addrs adds a list of addresses; an empty one is left out.
 func (e *Event) Addrs(name Name, v []netip.Addr) {
-	r := first
+	r := listFirst
 	for _, a := range v {
 		if a.IsValid() {
-			e.addr(name, r, a)
-			r = next
+			e.addAddr(name, r, a)
+			r = listNext
 		}
 	}
 }

@@ -6,14 +6,14 @@ package event
 // other name, good for that event alone.
 type Name uint32
 
-// ownName marks a number that is a place in its event's text: one byte of length, then the name.
-const ownName Name = 1 << 31
+// customName marks a number that is a place in its event's text: one byte of length, then the name.
+const customName Name = 1 << 31
 
-// ownNameMax is the longest name that is no constant; what is longer is cut.
-const ownNameMax = 255
+// customNameMax is the longest name that is no constant; what is longer is cut.
+const customNameMax = 255
 
-// numbers are the numbers of the dictionary's names by their text. Never written.
-var numbers = func() map[string]Name {
+// nameByText are the numbers of the dictionary's names by their text. Never written.
+var nameByText = func() map[string]Name {
 	m := make(map[string]Name, len(names))
 	for n, text := range names[1:] {
 		m[text] = Name(n + 1)
@@ -23,7 +23,7 @@ var numbers = func() map[string]Name {
 
 // Lookup finds a name of the dictionary.
 func Lookup(text string) (Name, bool) {
-	n, ok := numbers[text]
+	n, ok := nameByText[text]
 	return n, ok
 }
 
@@ -80,8 +80,8 @@ func (n Name) Secret() Secret {
 
 // Ours tells that only we write fields of that name: where an event came from, and what it is.
 func Ours(name string) bool {
-	const ours = "fengsui."
-	return len(name) >= len(ours) && name[:len(ours)] == ours
+	const prefix = "fengsui."
+	return len(name) >= len(prefix) && name[:len(prefix)] == prefix
 }
 
 // Names is how many names the dictionary has: all are below it.

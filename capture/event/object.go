@@ -18,10 +18,10 @@ const (
 
 // Reader reads JSON objects into events. It is working memory: one for each goroutine.
 type Reader struct {
-	parser fastjson.Parser
-	path   []byte
-	rest   []byte
-	budget int
+	parser     fastjson.Parser
+	path       []byte
+	rest       []byte
+	fieldsLeft int
 }
 
 // Object adds the members of a JSON object to e, nested ones by their path: {"a":{"b":1}} is a.b. A list of objects becomes lists beside each
@@ -35,47 +35,47 @@ func (r *Reader) Object(e *Event, b []byte) error {
 	if err != nil {
 		return fmt.Errorf("read JSON event: it begins with %s, not with an object", v.Type())
 	}
-	r.path, r.rest, r.budget = r.path[:0], r.rest[:0], fieldsMax
-	r.object(e, o, 1)
+	r.path, r.rest, r.fieldsLeft = r.path[:0], r.rest[:0], fieldsMax
+	r.readObject(e, o, 1)
 	if len(r.rest) > 0 {
 		e.Bytes(EventRest, append(r.rest, '}'))
 	}
 	return nil
 }
 
-func (r *Reader) object(e *Event, o *fastjson.Object, depth int) {
+func (r *Reader) readObject(e *Event, o *fastjson.Object, depth int) {
 	at := len(r.path)
 	o.Visit(func(key []byte, v *fastjson.Value) {
 		if at > 0 {
 			r.path = append(r.path, '.')
 		}
 		r.path = append(r.path, key...)
-		r.member(e, v, depth)
+		r.readMember(e, v, depth)
 		r.path = r.path[:at]
 	})
 }
 
-func (r *Reader) member(e *Event, v *fastjson.Value, depth int) {
-	if v.Type() == fastjson.TypeNull || r.head(e, v) {
+func (r *Reader) readMember(e *Event, v *fastjson.Value, depth int) {
+	if v.Type() == fastjson.TypeNull || r.readHeadMember(e, v) {
 		return
 	}
-	if r.budget == 0 || depth > depthMax || len(r.path) > ownNameMax {
-		r.keep(v)
+	if r.fieldsLeft == 0 || depth > depthMax || len(r.path) > customNameMax {
+		r.addToRest(v)
 		return
 	}
 	switch v.Type() {
 	case fastjson.TypeObject:
-		r.object(e, v.GetObject(), depth+1)
+		r.readObject(e, v.GetObject(), depth+1)
 	case fastjson.TypeArray:
-		r.list(e, v.GetArray(), depth)
+		r.readList(e, v.GetArray(), depth)
 	default:
-		r.budget--
-		e.value(e.Name(view(r.path)), alone, v)
+		r.fieldsLeft--
+		e.addJSONValue(e.Name(unsafeString(r.path)), scalar, v)
 	}
 }
 
-// list adds a list of plain values, or the members of a list of objects beside each other. What mixes them is kept as JSON.
-func (r *Reader) list(e *Event, list []*fastjson.Value, depth int) {
+// readList adds a list of plain values, or the members of a list of objects beside each other. What mixes them is kept as JSON.
+func (r *Reader) readList(e *Event, list []*fastjson.Value, depth int) {
 	if len(list) == 0 {
 		return
 	}
@@ -89,26 +89,26 @@ func (r *Reader) list(e *Event, list []*fastjson.Value, depth int) {
 		}
 	}
 	switch {
-	case objects == 0 && len(list) <= r.budget:
-		r.budget -= len(list)
-		name, place := e.Name(view(r.path)), first
+	case objects == 0 && len(list) <= r.fieldsLeft:
+		r.fieldsLeft -= len(list)
+		name, position := e.Name(unsafeString(r.path)), listFirst
 		for _, v := range list {
 			if v.Type() != fastjson.TypeNull {
-				e.value(name, place, v)
-				place = next
+				e.addJSONValue(name, position, v)
+				position = listNext
 			}
 		}
 	case objects == len(list):
-		r.columns(e, list, depth)
+		r.readColumns(e, list, depth)
 	default:
 		for _, v := range list {
-			r.keep(v)
+			r.addToRest(v)
 		}
 	}
 }
 
-// columns turns [{"a":1,"b":2},{"a":3}] into a: [1,3], b: [2].
-func (r *Reader) columns(e *Event, list []*fastjson.Value, depth int) {
+// readColumns turns [{"a":1,"b":2},{"a":3}] into a: [1,3], b: [2].
+func (r *Reader) readColumns(e *Event, list []*fastjson.Value, depth int) {
 	type column struct {
 		key    string
 		values []*fastjson.Value
@@ -131,18 +131,18 @@ func (r *Reader) columns(e *Event, list []*fastjson.Value, depth int) {
 	for _, c := range columns {
 		r.path = append(append(r.path, '.'), c.key...)
 		if depth < depthMax {
-			r.list(e, c.values, depth+1)
+			r.readList(e, c.values, depth+1)
 		} else {
 			for _, v := range c.values {
-				r.keep(v)
+				r.addToRest(v)
 			}
 		}
 		r.path = r.path[:at]
 	}
 }
 
-// keep writes what has no place into event.rest, until that is full.
-func (r *Reader) keep(v *fastjson.Value) {
+// addToRest writes what has no place into event.rest, until that is full.
+func (r *Reader) addToRest(v *fastjson.Value) {
 	if len(r.rest)+len(r.path) > TextMax/2 {
 		return
 	}
@@ -152,21 +152,21 @@ func (r *Reader) keep(v *fastjson.Value) {
 	} else {
 		r.rest = append(r.rest, ',')
 	}
-	r.rest = append(strconv.AppendQuote(r.rest, view(r.path)), ':')
+	r.rest = append(strconv.AppendQuote(r.rest, unsafeString(r.path)), ':')
 	if r.rest = v.MarshalTo(r.rest); len(r.rest) >= TextMax {
 		r.rest = r.rest[:before]
 	}
 }
 
-// head takes the members that are no fields. What cannot be what its name says is kept under another.
-func (r *Reader) head(e *Event, v *fastjson.Value) bool {
-	text := view(v.GetStringBytes())
+// readHeadMember takes the members that are no fields. What cannot be what its name says is kept under another.
+func (r *Reader) readHeadMember(e *Event, v *fastjson.Value) bool {
+	text := unsafeString(v.GetStringBytes())
 	switch string(r.path) {
 	case "@timestamp":
 		if at, err := time.Parse(time.RFC3339Nano, text); err == nil {
 			e.Time = at.UnixNano()
 		} else {
-			e.value(TimeClaimed, alone, v)
+			e.addJSONValue(TimeClaimed, scalar, v)
 		}
 	case "event.ingested":
 		if at, err := time.Parse(time.RFC3339Nano, text); err == nil {
@@ -180,7 +180,7 @@ func (r *Reader) head(e *Event, v *fastjson.Value) bool {
 		if n := v.GetUint(); n <= uint(SeverityCritical) && v.Type() == fastjson.TypeNumber {
 			e.Severity = Severity(n)
 		} else {
-			e.value(EventSeverityName, alone, v)
+			e.addJSONValue(EventSeverityName, scalar, v)
 		}
 	default:
 		return false
@@ -188,28 +188,28 @@ func (r *Reader) head(e *Event, v *fastjson.Value) bool {
 	return true
 }
 
-// value adds a plain JSON value. Objects and lists are not given to it.
-func (e *Event) value(name Name, place row, v *fastjson.Value) {
+// addJSONValue adds a plain JSON value. Objects and lists are not given to it.
+func (e *Event) addJSONValue(name Name, position listPosition, v *fastjson.Value) {
 	switch v.Type() {
 	case fastjson.TypeTrue:
-		e.number(name, TypeBool, place, 1)
+		e.addNumber(name, TypeBool, position, 1)
 	case fastjson.TypeFalse:
-		e.number(name, TypeBool, place, 0)
+		e.addNumber(name, TypeBool, position, 0)
 	case fastjson.TypeNumber:
 		var storage [64]byte
-		text := view(v.MarshalTo(storage[:0]))
+		text := unsafeString(v.MarshalTo(storage[:0]))
 		if n, err := strconv.ParseInt(text, 10, 64); err == nil {
-			e.number(name, TypeInt, place, uint64(n))
+			e.addNumber(name, TypeInt, position, uint64(n))
 		} else if n, err := strconv.ParseUint(text, 10, 64); err == nil {
-			e.number(name, TypeUint, place, n)
+			e.addNumber(name, TypeUint, position, n)
 		} else if f, err := strconv.ParseFloat(text, 64); err == nil && strconv.FormatFloat(f, 'g', -1, 64) == text {
-			e.number(name, TypeFloat, place, math.Float64bits(f))
+			e.addNumber(name, TypeFloat, position, math.Float64bits(f))
 		} else { // the digits as they came: a float would lose some of them
-			put(e, name, place, text)
+			addText(e, name, position, text)
 		}
 	case fastjson.TypeString:
-		if s := v.GetStringBytes(); len(s) > 0 || place != alone {
-			put(e, name, place, s)
+		if s := v.GetStringBytes(); len(s) > 0 || position != scalar {
+			addText(e, name, position, s)
 		}
 	}
 }

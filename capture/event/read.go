@@ -20,21 +20,21 @@ func (f *Field) Name() Name { return f.name }
 func (f *Field) Type() Type { return f.typ }
 
 // InList tells that the value is an item of a list; Begins, that it is its first or no item at all.
-func (f *Field) InList() bool { return f.row != alone }
+func (f *Field) InList() bool { return f.position != scalar }
 
 // Begins tells that the value is not the continuation of a list.
-func (f *Field) Begins() bool { return f.row != next }
+func (f *Field) Begins() bool { return f.position != listNext }
 
 // Number returns a number, truth value or time (microseconds since 1970) as it is kept.
 func (f *Field) Number() uint64 { return f.word }
 
 // NameOf returns the text of a field's name.
 func (e *Event) NameOf(f *Field) string {
-	if f.name&ownName == 0 {
+	if f.name&customName == 0 {
 		return f.name.String()
 	}
-	at := int(f.name &^ ownName)
-	return view(e.text[at+1:][:e.text[at]])
+	at := int(f.name &^ customName)
+	return unsafeString(e.text[at+1:][:e.text[at]])
 }
 
 // Raw returns the bytes of a text, nil for other values. They are the event's own.
@@ -49,7 +49,7 @@ func (e *Event) Raw(f *Field) []byte {
 func (e *Event) Address(f *Field) netip.Addr {
 	switch {
 	case f.typ == TypeText:
-		a, _ := netip.ParseAddr(view(e.Raw(f)))
+		a, _ := netip.ParseAddr(unsafeString(e.Raw(f)))
 		return a
 	case f.typ != TypeIP:
 		return netip.Addr{}
@@ -61,8 +61,8 @@ func (e *Event) Address(f *Field) netip.Addr {
 	return netip.AddrFrom16([16]byte(e.text[f.word:]))
 }
 
-// view reads bytes as a string without copying them: good until they change.
-func view(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
+// unsafeString reads bytes as a string without copying them: good until they change.
+func unsafeString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
 // Find returns the first field of a name of the dictionary, nil when there is none.
 func (e *Event) Find(name Name) *Field {
@@ -76,27 +76,27 @@ func (e *Event) Find(name Name) *Field {
 
 // End returns the place behind the value that begins at field i: i+1, or where its list ends.
 func (e *Event) End(i int) int {
-	for i++; i < len(e.fields) && e.fields[i].row == next; i++ {
+	for i++; i < len(e.fields) && e.fields[i].position == listNext; i++ {
 	}
 	return i
 }
 
 // Text returns the value of a name as text, the items of a list joined by commas, "" when it is absent.
 func (e *Event) Text(name Name) string {
-	return e.joined(func(f *Field) bool { return f.name == name })
+	return e.joinValues(func(f *Field) bool { return f.name == name })
 }
 
 // TextOf is Text for any name.
 func (e *Event) TextOf(name string) string {
-	if n, ok := numbers[name]; ok {
+	if n, ok := nameByText[name]; ok {
 		return e.Text(n)
 	}
-	return e.joined(func(f *Field) bool { return f.name&ownName != 0 && e.NameOf(f) == name })
+	return e.joinValues(func(f *Field) bool { return f.name&customName != 0 && e.NameOf(f) == name })
 }
 
-func (e *Event) joined(is func(*Field) bool) string {
+func (e *Event) joinValues(match func(*Field) bool) string {
 	for i := range e.fields {
-		if !is(&e.fields[i]) {
+		if !match(&e.fields[i]) {
 			continue
 		}
 		b := e.AppendValue(nil, &e.fields[i])

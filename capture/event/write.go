@@ -24,7 +24,7 @@ func (e *Event) AppendJSON(dst []byte) []byte {
 	}
 	for i := 0; i < len(e.fields); {
 		end := e.End(i)
-		if !e.shadowed(i) {
+		if !e.isDuplicate(i) {
 			dst = append(dst, ',')
 			dst = append(jsontext.Text(dst, e.NameOf(&e.fields[i])), ':')
 			dst = e.appendJSON(dst, e.fields[i:end])
@@ -34,11 +34,11 @@ func (e *Event) AppendJSON(dst []byte) []byte {
 	return append(dst, '}')
 }
 
-// shadowed tells that the name of field i was there before.
-func (e *Event) shadowed(i int) bool {
+// isDuplicate tells that the name of field i was there before.
+func (e *Event) isDuplicate(i int) bool {
 	name := e.fields[i].name
 	for j := range i {
-		if e.fields[j].name == name || name&ownName != 0 && e.NameOf(&e.fields[j]) == e.NameOf(&e.fields[i]) {
+		if e.fields[j].name == name || name&customName != 0 && e.NameOf(&e.fields[j]) == e.NameOf(&e.fields[i]) {
 			return true
 		}
 	}
