@@ -1,13 +1,13 @@
 package event
 
-// Batch holds many events in three pieces of memory.
+// Batch holds many events in three contiguous slices.
 type Batch struct {
 	heads  []entry
 	fields []Field
 	text   []byte
 }
 
-// entry is an event of a batch: its head, and where its fields and text end.
+// entry describes one event of a batch: its header and the end offsets of its fields and text.
 type entry struct {
 	Head
 	fieldsEnd, textEnd uint32
@@ -19,26 +19,27 @@ func (b *Batch) Reset() {
 	b.heads, b.fields, b.text = b.heads[:0], b.fields[:0], b.text[:0]
 }
 
-// Len is how many events b holds; Size, about how many bytes they take.
+// Len returns the number of events in b.
 func (b *Batch) Len() int { return len(b.heads) }
 
-// Size is about how many bytes the events take in memory.
+// Size returns the approximate memory use of the events in bytes.
 func (b *Batch) Size() int { return len(b.heads)*64 + len(b.fields)*16 + len(b.text) }
 
-// Add copies an event.
+// Add appends a copy of e.
 func (b *Batch) Add(e *Event) {
 	b.fields, b.text = append(b.fields, e.fields...), append(b.text, e.text...)
 	b.heads = append(b.heads, entry{e.Head, uint32(len(b.fields)), uint32(len(b.text))})
 }
 
-// Number gives the events their sequence numbers, one after another from first on.
+// Number assigns consecutive sequence numbers to the events, starting at first.
 func (b *Batch) Number(first uint64) {
 	for i := range b.heads {
 		b.heads[i].Sequence = first + uint64(i)
 	}
 }
 
-// Event shows event i: e reads the batch's memory until that is changed, and must not be added to.
+// Event sets e to a view of event i. e shares the batch's memory, is valid until the batch changes, and must not be
+// appended to.
 func (b *Batch) Event(i int, e *Event) {
 	var fields, text uint32
 	if i > 0 {

@@ -7,17 +7,18 @@ import (
 	"strings"
 )
 
-// A batch on disk: the texts it needs more than once (names of fields, kinds), then the events, numbers as varints. Numbers of names hold
-// for one build of the program, so none is written: a field has the place of its name in the list in front.
+// A serialized batch has tables of its repeated strings (field names and kinds), followed by the events. Numbers are
+// varints. Name values are valid for only one build of the program, so a field refers to its name by its index in the
+// table.
 //
 //	batch = count names kinds event…          names, kinds = count (length text)…
 //	event = time-difference ingest-difference sequence-difference kind class|severity<<4 fields field…
 //	field = name type|row<<4 (length text | number)
 
-// errTruncated says that a batch ends before it should, or counts more than it can hold.
+// errTruncated means that a batch ends too early, or declares more items than it can hold.
 var errTruncated = errors.New("it is cut off or damaged")
 
-// AppendBinary appends the batch as it is kept on disk.
+// AppendBinary appends the batch in its on-disk format.
 func (b *Batch) AppendBinary(dst []byte) []byte {
 	var fields, kinds stringTable
 	var e Event
@@ -67,11 +68,11 @@ func (b *Batch) AppendBinary(dst []byte) []byte {
 	return dst
 }
 
-// stringTable numbers texts in the order they are met.
+// stringTable numbers strings in order of first use.
 type stringTable struct {
 	list   []string
 	byText map[string]int
-	byName []int32 // place of a dictionary name plus one
+	byName []int32 // table index plus one, by dictionary Name
 }
 
 func (t *stringTable) indexOf(text string) int {
@@ -80,7 +81,7 @@ func (t *stringTable) indexOf(text string) int {
 		if t.byText == nil {
 			t.byText = map[string]int{}
 		}
-		text = strings.Clone(text) // it may lie in a batch
+		text = strings.Clone(text) // text may alias a batch's buffer
 		at = len(t.list)
 		t.byText[text], t.list = at, append(t.list, text)
 	}
@@ -105,7 +106,7 @@ func (t *stringTable) append(dst []byte) []byte {
 	return dst
 }
 
-// Decode adds the events of what AppendBinary wrote.
+// Decode appends to b the events in src, which AppendBinary produced.
 func (b *Batch) Decode(src []byte) error {
 	d := decoder{src: src}
 	count := d.readCount(5)
@@ -137,10 +138,10 @@ func (b *Batch) Decode(src []byte) error {
 	return nil
 }
 
-// decoder reads numbers and texts until something is not there.
+// decoder reads numbers and strings. It sets failed when the input is short or invalid.
 type decoder struct {
 	src    []byte
-	pos    int // moving a slice instead would write a pointer for every number
+	pos    int // reslicing src instead would write a pointer for every number
 	failed bool
 }
 
@@ -185,7 +186,7 @@ func (d *decoder) bytes(n uint64) []byte {
 	return d.src[d.pos-int(n) : d.pos : d.pos]
 }
 
-// readCount reads how many things follow, each of which takes at least least bytes.
+// readCount reads the number of items that follow, each of which takes at least minItemBytes.
 func (d *decoder) readCount(minItemBytes int) int {
 	n := d.uvarint()
 	if n > uint64((len(d.src)-d.pos)/minItemBytes) {

@@ -1,13 +1,16 @@
-// Package event holds the one form in which everything observed travels: a finished flow, a transaction of some protocol, a file, a line
-// of a log.
+// Package event defines the common representation of everything observed: a finished flow, a protocol transaction, a
+// file or a log line.
 //
-// An Event is a flat list of typed fields with names of the Elastic Common Schema. Names are numbers (dictionary.yaml), all text lies in one
-// piece, and nothing points anywhere: copying an event into a Batch is two copies of memory, whatever it holds. Names that the dictionary
-// does not know lie in the event's text, so a sender that invents names costs nobody else anything.
+// An Event is a flat list of typed fields, named after the Elastic Common Schema (ECS). Names are stored as numbers
+// (see dictionary.yaml), all text is in one buffer, and fields hold no pointers. Copying an event into a Batch
+// therefore takes two memory copies, whatever the event holds. Names that are not in the dictionary are stored in the
+// event's own text buffer, so a sender that invents names uses no shared memory.
 //
-// A Batch goes to disk and comes back (AppendBinary, Decode); an Event is written as flat JSON, and read from any JSON object.
+// A Batch is serialized with AppendBinary and Decode. An Event is written as flat JSON, and can be read from any JSON
+// object.
 //
-// The package does not decide what becomes an event, does not store and does not seal.
+// The package does not select, store or encrypt events.
 //
-// Concurrency: an Event and a Batch belong to whoever holds them. Who is shown an Event reads it until the call returns, and copies what is kept.
+// Concurrency: an Event or a Batch has one owner at a time. A function that is passed an Event may read it until the
+// call returns, and must copy any data that it keeps.
 package event

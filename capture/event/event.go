@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 )
 
-// Kinds of events that capture itself produces; transactions have the name of their protocol.
+// Kinds of events that capture itself produces. The kind of a transaction is the name of its protocol.
 const (
 	KindFlow = "flow"
 	KindHTTP = "http"
@@ -18,14 +18,14 @@ const (
 	KindFile = "fileinfo" // a file seen in a transaction
 )
 
-// Class decides where an event is kept, and how long.
+// Class determines where an event is stored, and for how long.
 type Class uint8
 
 // Classes of events.
 const (
 	ClassTraffic Class = iota // flows, transactions, files, anomalies
-	ClassLog                  // lines that others sent
-	ClassAlert                // what detectors found, ours and others'
+	ClassLog                  // log lines from other systems
+	ClassAlert                // alerts from Fengsui's and other products' detectors
 )
 
 // Severity is one of four grades, or none.
@@ -40,11 +40,11 @@ const (
 	SeverityCritical          // 危急
 )
 
-// Head is what every event has.
+// Head holds the attributes that every event has.
 type Head struct {
 	Time     int64  // when it happened, nanoseconds since 1970
-	Ingest   int64  // when it came in; 0 for what was seen live
-	Sequence uint64 // its number on the node that took it, 0 before it has one
+	Ingest   int64  // when it was received; 0 if it was observed live
+	Sequence uint64 // number on the receiving node; 0 until assigned
 	Kind     string // event.dataset
 	Class    Class
 	Severity Severity
@@ -72,16 +72,16 @@ const (
 	TypeMAC
 )
 
-// Field is one value: 16 bytes without a pointer. What it says can only be read with its event.
+// Field is one value, in 16 bytes without pointers. It can be read only together with its event.
 type Field struct {
 	name     Name
-	size     uint16 // bytes of text; of an address 4 or 16
+	size     uint16 // length of the text in bytes; 4 or 16 for an address
 	typ      Type
 	position listPosition
-	word     uint64 // a number, or where the text begins
+	word     uint64 // a number, or an offset into the event's text
 }
 
-// listPosition says how a value stands in a list.
+// listPosition marks a value as a scalar, the first item of a list, or a later item.
 type listPosition uint8
 
 const (
@@ -90,7 +90,8 @@ const (
 	listNext
 )
 
-// TextMax is the longest value; what is longer is cut, and the event says so.
+// TextMax is the maximum length of a value in bytes. Longer values are truncated, and the event gets the field
+// EventTruncated.
 const TextMax = math.MaxUint16
 
 // Reset empties e for reuse, keeping its storage.
@@ -109,7 +110,8 @@ func (e *Event) Clone() *Event {
 // When returns the time of the event.
 func (e *Event) When() time.Time { return time.Unix(0, e.Time).UTC() }
 
-// Name gives the number of a name: that of the dictionary, or else one that is good for this event until its Reset.
+// Name returns the Name for text. If text is not in the dictionary, the Name is valid only for this event, until its
+// Reset.
 func (e *Event) Name(text string) Name {
 	if n, ok := nameByText[text]; ok {
 		return n
@@ -122,21 +124,21 @@ func (e *Event) Name(text string) Name {
 	return n
 }
 
-// Str adds a text; an empty one is left out, as ECS does.
+// Str adds a string. An empty string is omitted, as in ECS.
 func (e *Event) Str(name Name, v string) {
 	if v != "" {
 		addText(e, name, scalar, v)
 	}
 }
 
-// Bytes adds bytes as they were seen. Those that are no text are escaped where the event is written.
+// Bytes adds raw bytes. Bytes that are not valid text are escaped when the event is written.
 func (e *Event) Bytes(name Name, v []byte) {
 	if len(v) > 0 {
 		addText(e, name, scalar, v)
 	}
 }
 
-// addText adds a text that may be empty.
+// addText adds a text value, even an empty one.
 func addText[T string | []byte](e *Event, name Name, r listPosition, v T) {
 	if len(v) > TextMax {
 		end := TextMax
@@ -150,7 +152,7 @@ func addText[T string | []byte](e *Event, name Name, r listPosition, v T) {
 	e.text = append(e.text, v...)
 }
 
-// setFlagOnce adds a truth unless it is there.
+// setFlagOnce adds the field with the value true, unless it is already present.
 func (e *Event) setFlagOnce(name Name) {
 	if e.Find(name) == nil {
 		e.Bool(name, true)
@@ -167,14 +169,14 @@ func (e *Event) Int(name Name, v int64) { e.addNumber(name, TypeInt, scalar, uin
 // Uint adds an unsigned number.
 func (e *Event) Uint(name Name, v uint64) { e.addNumber(name, TypeUint, scalar, v) }
 
-// Float adds a number with a fraction. One that is none, or endless, is left out: JSON cannot say it.
+// Float adds a floating-point number. NaN and infinities are omitted, because JSON cannot represent them.
 func (e *Event) Float(name Name, v float64) {
 	if !math.IsNaN(v) && !math.IsInf(v, 0) {
 		e.addNumber(name, TypeFloat, scalar, math.Float64bits(v))
 	}
 }
 
-// Bool adds a truth value.
+// Bool adds a boolean.
 func (e *Event) Bool(name Name, v bool) {
 	var n uint64
 	if v {
@@ -212,7 +214,7 @@ func (e *Event) MAC(name Name, v net.HardwareAddr) {
 	}
 }
 
-// Strs adds a list of texts; an empty one is left out.
+// Strs adds a list of strings. An empty list is omitted.
 func (e *Event) Strs(name Name, v []string) {
 	r := listFirst
 	for _, s := range v {
@@ -221,7 +223,7 @@ func (e *Event) Strs(name Name, v []string) {
 	}
 }
 
-// Further adds another text to the field that was added last, which thereby is a list.
+// Further appends a string to the most recently added field, which becomes a list.
 func (e *Event) Further(v string) {
 	last := &e.fields[len(e.fields)-1]
 	if last.position == scalar {
@@ -250,7 +252,7 @@ func (e *Event) Addrs(name Name, v []netip.Addr) {
 	}
 }
 
-// Remove takes away every value of a name.
+// Remove deletes all values of a name.
 func (e *Event) Remove(name Name) {
 	kept := e.fields[:0]
 	for _, f := range e.fields {
@@ -261,7 +263,7 @@ func (e *Event) Remove(name Name) {
 	e.fields = kept
 }
 
-// Disown takes away the names that are ours from what a stranger wrote, but for the time he claims.
+// Disown removes the reserved fields (see [Ours]) from an event that an untrusted sender wrote. It keeps TimeClaimed.
 func (e *Event) Disown() {
 	kept := e.fields[:0]
 	for i := range e.fields {

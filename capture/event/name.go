@@ -2,17 +2,17 @@ package event
 
 //go:generate go run ./generate
 
-// Name is the name of a field, as a number. Constants of this package name the fields of the dictionary; Event.Name gives a number to any
-// other name, good for that event alone.
+// Name identifies a field by number. The constants of this package name the fields of the dictionary. Event.Name
+// assigns a number to any other name, valid only for that event.
 type Name uint32
 
-// customName marks a number that is a place in its event's text: one byte of length, then the name.
+// customName flags a Name that is an offset into its event's text, where a length byte is followed by the name.
 const customName Name = 1 << 31
 
-// customNameMax is the longest name that is no constant; what is longer is cut.
+// customNameMax is the maximum length of a name that is not in the dictionary. Longer names are truncated.
 const customNameMax = 255
 
-// nameByText are the numbers of the dictionary's names by their text. Never written.
+// nameByText maps the text of each dictionary name to its Name. Read-only.
 var nameByText = func() map[string]Name {
 	m := make(map[string]Name, len(names))
 	for n, text := range names[1:] {
@@ -21,19 +21,19 @@ var nameByText = func() map[string]Name {
 	return m
 }()
 
-// Lookup finds a name of the dictionary.
+// Lookup finds a name in the dictionary.
 func Lookup(text string) (Name, bool) {
 	n, ok := nameByText[text]
 	return n, ok
 }
 
-// LookupAlias finds a name by what Windows and Sigma rules call it: "Image" is process.executable.
+// LookupAlias finds a name by its alias in Windows logs and Sigma rules. For example, "Image" is process.executable.
 func LookupAlias(text string) (Name, bool) {
 	n, ok := aliases[text]
 	return n, ok
 }
 
-// String returns a name of the dictionary. Names of one event are told by Event.NameOf.
+// String returns the text of a dictionary name. For a name that is specific to one event, use Event.NameOf.
 func (n Name) String() string {
 	if int(n) < len(names) {
 		return names[n]
@@ -41,16 +41,16 @@ func (n Name) String() string {
 	return "?"
 }
 
-// Known tells that the name is one of the dictionary.
+// Known reports whether the name is in the dictionary.
 func (n Name) Known() bool { return n != 0 && int(n) < len(names) }
 
-// kind is what the dictionary says of a name's values.
+// kind is the value type that the dictionary declares for a name.
 type kind struct {
 	typ  Type
 	list bool
 }
 
-// Type returns the type of the values that the dictionary wants under this name, and whether they form a list.
+// Type returns the value type that the dictionary declares for the name, and whether the field is a list.
 func (n Name) Type() (t Type, list bool) {
 	if int(n) >= len(kinds) {
 		return TypeText, false
@@ -58,19 +58,19 @@ func (n Name) Type() (t Type, list bool) {
 	return kinds[n].typ, kinds[n].list
 }
 
-// Secret is what a field tells of people, or of how they log in.
+// Secret classifies the personal data or credentials that a field contains.
 type Secret uint8
 
-// Secrets. The numbers are those of node/infra/privacy.
+// Categories of sensitive data. The values match those of node/infra/privacy.
 const (
 	SecretNone       Secret = iota
-	SecretCredential        // by which somebody proves who they are
+	SecretCredential        // a password or other proof of identity
 	SecretPerson            // the name of a person
-	SecretAccount           // the name somebody logs in with
-	SecretExcerpt           // a piece of what was transferred
+	SecretAccount           // a login name
+	SecretExcerpt           // a piece of the transferred content
 )
 
-// Secret returns what the dictionary says of the field.
+// Secret returns the field's category of sensitive data in the dictionary.
 func (n Name) Secret() Secret {
 	if int(n) >= len(secrets) {
 		return SecretNone
@@ -78,11 +78,12 @@ func (n Name) Secret() Secret {
 	return secrets[n]
 }
 
-// Ours tells that only we write fields of that name: where an event came from, and what it is.
+// Ours reports whether name is reserved for Fengsui, that is, begins with "fengsui.". Such fields describe an event's
+// source and type.
 func Ours(name string) bool {
 	const prefix = "fengsui."
 	return len(name) >= len(prefix) && name[:len(prefix)] == prefix
 }
 
-// Names is how many names the dictionary has: all are below it.
+// Names returns the size of the dictionary. Every dictionary Name is less than it.
 func Names() int { return len(names) }

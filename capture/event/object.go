@@ -10,13 +10,13 @@ import (
 	"github.com/valyala/fastjson"
 )
 
-// Limits of a JSON object that becomes an event; what is beyond them is kept as JSON text in event.rest.
+// Limits on a JSON object that is converted to an event. Members beyond them are stored as JSON text in event.rest.
 const (
 	depthMax  = 8
 	fieldsMax = 512
 )
 
-// Reader reads JSON objects into events. It is working memory: one for each goroutine.
+// Reader reads JSON objects into events. It holds scratch space, so each goroutine needs its own.
 type Reader struct {
 	parser     fastjson.Parser
 	path       []byte
@@ -24,8 +24,9 @@ type Reader struct {
 	fieldsLeft int
 }
 
-// Object adds the members of a JSON object to e, nested ones by their path: {"a":{"b":1}} is a.b. A list of objects becomes lists beside each
-// other. @timestamp, event.dataset, event.sequence, event.severity and event.ingested are taken as AppendJSON writes them; nulls are left out.
+// Object adds the members of a JSON object to e. Nested members are named by their path: {"a":{"b":1}} is a.b. A list
+// of objects becomes parallel lists. @timestamp, event.dataset, event.sequence, event.severity and event.ingested are
+// read in the format that AppendJSON writes. Nulls are omitted.
 func (r *Reader) Object(e *Event, b []byte) error {
 	v, err := r.parser.ParseBytes(b)
 	if err != nil {
@@ -74,7 +75,8 @@ func (r *Reader) readMember(e *Event, v *fastjson.Value, depth int) {
 	}
 }
 
-// readList adds a list of plain values, or the members of a list of objects beside each other. What mixes them is kept as JSON.
+// readList adds a list of scalars, or a list of objects as parallel lists. A mixed list is stored as JSON in
+// event.rest.
 func (r *Reader) readList(e *Event, list []*fastjson.Value, depth int) {
 	if len(list) == 0 {
 		return
@@ -141,7 +143,7 @@ func (r *Reader) readColumns(e *Event, list []*fastjson.Value, depth int) {
 	}
 }
 
-// addToRest writes what has no place into event.rest, until that is full.
+// addToRest appends a value that cannot become a field to event.rest, unless event.rest is full.
 func (r *Reader) addToRest(v *fastjson.Value) {
 	if len(r.rest)+len(r.path) > TextMax/2 {
 		return
@@ -158,7 +160,8 @@ func (r *Reader) addToRest(v *fastjson.Value) {
 	}
 }
 
-// readHeadMember takes the members that are no fields. What cannot be what its name says is kept under another.
+// readHeadMember reports whether the current member belongs to the event's Head, and stores it if so. An invalid
+// timestamp or severity is kept as an ordinary field under another name.
 func (r *Reader) readHeadMember(e *Event, v *fastjson.Value) bool {
 	text := unsafeString(v.GetStringBytes())
 	switch string(r.path) {
@@ -188,7 +191,7 @@ func (r *Reader) readHeadMember(e *Event, v *fastjson.Value) bool {
 	return true
 }
 
-// addJSONValue adds a plain JSON value. Objects and lists are not given to it.
+// addJSONValue adds a scalar JSON value. v must not be an object or an array.
 func (e *Event) addJSONValue(name Name, position listPosition, v *fastjson.Value) {
 	switch v.Type() {
 	case fastjson.TypeTrue:
@@ -204,7 +207,7 @@ func (e *Event) addJSONValue(name Name, position listPosition, v *fastjson.Value
 			e.addNumber(name, TypeUint, position, n)
 		} else if f, err := strconv.ParseFloat(text, 64); err == nil && strconv.FormatFloat(f, 'g', -1, 64) == text {
 			e.addNumber(name, TypeFloat, position, math.Float64bits(f))
-		} else { // the digits as they came: a float would lose some of them
+		} else { // keep the original digits, because a float would lose precision
 			addText(e, name, position, text)
 		}
 	case fastjson.TypeString:

@@ -10,7 +10,8 @@ import (
 	"unsafe"
 )
 
-// Fields returns the fields in the order they were added; the items of a list stand one after another. The slice is the event's own.
+// Fields returns the fields in the order in which they were added. The items of a list are adjacent. The slice aliases
+// the event's storage.
 func (e *Event) Fields() []Field { return e.fields }
 
 // Name returns the number of the field's name.
@@ -19,13 +20,13 @@ func (f *Field) Name() Name { return f.name }
 // Type returns the type of the field's value.
 func (f *Field) Type() Type { return f.typ }
 
-// InList tells that the value is an item of a list; Begins, that it is its first or no item at all.
+// InList reports whether the value is an item of a list.
 func (f *Field) InList() bool { return f.position != scalar }
 
-// Begins tells that the value is not the continuation of a list.
+// Begins reports whether the value is a scalar or the first item of a list.
 func (f *Field) Begins() bool { return f.position != listNext }
 
-// Number returns a number, truth value or time (microseconds since 1970) as it is kept.
+// Number returns the stored form of a number, boolean or time (microseconds since 1970).
 func (f *Field) Number() uint64 { return f.word }
 
 // NameOf returns the text of a field's name.
@@ -37,7 +38,7 @@ func (e *Event) NameOf(f *Field) string {
 	return unsafeString(e.text[at+1:][:e.text[at]])
 }
 
-// Raw returns the bytes of a text, nil for other values. They are the event's own.
+// Raw returns the bytes of a text value, or nil for other types. The slice aliases the event's storage.
 func (e *Event) Raw(f *Field) []byte {
 	if f.typ != TypeText {
 		return nil
@@ -45,7 +46,8 @@ func (e *Event) Raw(f *Field) []byte {
 	return e.text[f.word:][:f.size]
 }
 
-// Address returns an address, also one that stands as text. It is not valid when there is none.
+// Address returns the value as an IP address, parsing it if it is text. The result is invalid if the value is not an
+// address.
 func (e *Event) Address(f *Field) netip.Addr {
 	switch {
 	case f.typ == TypeText:
@@ -61,10 +63,10 @@ func (e *Event) Address(f *Field) netip.Addr {
 	return netip.AddrFrom16([16]byte(e.text[f.word:]))
 }
 
-// unsafeString reads bytes as a string without copying them: good until they change.
+// unsafeString returns b as a string without copying. The string is valid until b changes.
 func unsafeString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
-// Find returns the first field of a name of the dictionary, nil when there is none.
+// Find returns the first field with the given dictionary name, or nil.
 func (e *Event) Find(name Name) *Field {
 	for i := range e.fields {
 		if e.fields[i].name == name {
@@ -74,7 +76,7 @@ func (e *Event) Find(name Name) *Field {
 	return nil
 }
 
-// End returns the place behind the value that begins at field i: i+1, or where its list ends.
+// End returns the index after the value that begins at field i: i+1 for a scalar, or the end of its list.
 func (e *Event) End(i int) int {
 	for i++; i < len(e.fields) && e.fields[i].position == listNext; i++ {
 	}
@@ -86,7 +88,7 @@ func (e *Event) Text(name Name) string {
 	return e.joinValues(func(f *Field) bool { return f.name == name })
 }
 
-// TextOf is Text for any name.
+// TextOf is like Text, but also accepts names that are not in the dictionary.
 func (e *Event) TextOf(name string) string {
 	if n, ok := nameByText[name]; ok {
 		return e.Text(n)

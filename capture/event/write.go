@@ -7,7 +7,8 @@ import (
 	"fengsui/capture/jsontext"
 )
 
-// AppendJSON appends the event as one flat JSON object without a line end. Equal names are written once, the first wins.
+// AppendJSON appends the event as one flat JSON object without a newline. If a name occurs more than once, only the
+// first is written.
 func (e *Event) AppendJSON(dst []byte) []byte {
 	dst = append(dst, `{"@timestamp":"`...)
 	dst = appendTime(dst, time.Unix(0, e.Time))
@@ -34,7 +35,7 @@ func (e *Event) AppendJSON(dst []byte) []byte {
 	return append(dst, '}')
 }
 
-// isDuplicate tells that the name of field i was there before.
+// isDuplicate reports whether an earlier field has the same name as field i.
 func (e *Event) isDuplicate(i int) bool {
 	name := e.fields[i].name
 	for j := range i {
@@ -60,7 +61,7 @@ func (e *Event) appendJSON(dst []byte, list []Field) []byte {
 	return append(dst, ']')
 }
 
-// AppendJSONValue appends a value as JSON: numbers and truths as they are, everything else as a text.
+// AppendJSONValue appends a value as JSON. Numbers and booleans are literals, and all other types are strings.
 func (e *Event) AppendJSONValue(dst []byte, f *Field) []byte {
 	switch f.typ {
 	case TypeText:
@@ -77,8 +78,8 @@ func (e *Event) MarshalJSON() ([]byte, error) { return e.AppendJSON(nil), nil }
 // timeLayout is RFC 3339 with fixed nine fractional digits, so that encoded times sort as text.
 const timeLayout = "2006-01-02T15:04:05.000000000Z07:00"
 
-// appendTime writes what AppendFormat writes with timeLayout for years of four digits, four times as fast: times are
-// half of an event's cost otherwise.
+// appendTime is equivalent to AppendFormat with timeLayout, but four times as fast for four-digit years. Formatting
+// times would otherwise be half the cost of writing an event.
 func appendTime(dst []byte, at time.Time) []byte {
 	at = at.UTC()
 	year, month, day := at.Date()
