@@ -27,21 +27,21 @@ func main() {
 }
 
 func run() error {
-	list, err := read("dictionary.yaml")
+	list, err := readDictionary("dictionary.yaml")
 	if err != nil {
 		return err
 	}
-	code, err := constants(list)
+	code, err := generateCode(list)
 	if err != nil {
 		return err
 	}
 	if err := os.WriteFile("names_gen.go", code, 0o644); err != nil {
 		return err
 	}
-	return os.WriteFile("../../docs/fields.md", []byte(page(list)), 0o644)
+	return os.WriteFile("../../docs/fields.md", []byte(generateDocs(list)), 0o644)
 }
 
-func read(path string) ([]field, error) {
+func readDictionary(path string) ([]field, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return nil, err
@@ -77,13 +77,13 @@ var typeNames = map[string]string{
 // secretNames are the same of secrets. Never written.
 var secretNames = map[string]string{"credential": "SecretCredential", "person": "SecretPerson", "account": "SecretAccount", "excerpt": "SecretExcerpt"}
 
-// constants writes one constant a field, and the tables that find them.
-func constants(list []field) ([]byte, error) {
+// generateCode writes one constant a field, and the tables that find them.
+func generateCode(list []field) ([]byte, error) {
 	var code, names, kinds, secrets, aliases strings.Builder
 	code.WriteString("// Code generated from dictionary.yaml by generate; DO NOT EDIT.\n\npackage event\n\n// Names of fields; docs/fields.md says what they mean.\nconst (\n\t_ Name = iota\n")
 	seen := map[string]string{}
 	for _, f := range list {
-		c := constant(f.name)
+		c := constantName(f.name)
 		for _, key := range []string{c, "alias " + f.Alias} {
 			if other, ok := seen[key]; ok && key != "alias " {
 				return nil, fmt.Errorf("%s and %s would both be %s", other, f.name, key)
@@ -106,11 +106,11 @@ func constants(list []field) ([]byte, error) {
 	return format.Source([]byte(code.String()))
 }
 
-// constant is the name of a field in Go: source.ip is SourceIP, fengsui.db.user is DBUser.
-func constant(name string) string {
+// constantName is the name of a field in Go: source.ip is SourceIP, fengsui.db.user is DBUser.
+func constantName(name string) string {
 	var b strings.Builder
 	for _, word := range strings.FieldsFunc(strings.TrimPrefix(name, "fengsui."), func(r rune) bool { return r == '.' || r == '_' }) {
-		if known, ok := spelling[word]; ok {
+		if known, ok := initialisms[word]; ok {
 			b.WriteString(known)
 		} else {
 			b.WriteString(strings.ToUpper(word[:1]) + word[1:])
@@ -119,8 +119,8 @@ func constant(name string) string {
 	return b.String()
 }
 
-// spelling has the words that are not just begun with a capital. Never written.
-var spelling = func() map[string]string {
+// initialisms has the words that are not just begun with a capital. Never written.
+var initialisms = func() map[string]string {
 	m := map[string]string{"ttls": "TTLs", "ids": "IDs", "websocket": "WebSocket"}
 	for _, w := range strings.Fields(`ack alpn as asn cve cyu db dcerpc dhcp dht dnp3 dns enip ftp guid hassh http http2 iana icmp icmpv6 id ike imap
 		ip irc ja3 ja3s ja4 krb5 ldap mac md5 mime mqtt nat nfs ntlm ntp os pdu pop3 prf qos quic rdp rfb rpc sha1 sha256 sid sip sm2 sm3 smb smtp
@@ -130,8 +130,8 @@ var spelling = func() map[string]string {
 	return m
 }()
 
-// page is what a person reads.
-func page(list []field) string {
+// generateDocs is what a person reads.
+func generateDocs(list []field) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, `# Fields
 
