@@ -1,4 +1,4 @@
-// Command generate makes of dictionary.yaml the names of fields as constants, and docs/fields.md.
+// Command generate reads dictionary.yaml and writes the field name constants and docs/fields.md.
 package main
 
 import (
@@ -22,7 +22,7 @@ type field struct {
 
 func main() {
 	if err := run(); err != nil {
-		panic(err) // go generate shows it and stops
+		panic(err) // go generate prints it and stops
 	}
 }
 
@@ -69,15 +69,15 @@ func readDictionary(path string) ([]field, error) {
 	return list, nil
 }
 
-// typeNames are the constants of package event by the dictionary's types. Never written.
+// typeNames maps the dictionary's types to constants of package event. Read-only.
 var typeNames = map[string]string{
 	"text": "TypeText", "int": "TypeInt", "uint": "TypeUint", "float": "TypeFloat", "bool": "TypeBool", "time": "TypeTime", "ip": "TypeIP", "mac": "TypeMAC",
 }
 
-// secretNames are the same of secrets. Never written.
+// secretNames maps the dictionary's secret categories to constants of package event. Read-only.
 var secretNames = map[string]string{"credential": "SecretCredential", "person": "SecretPerson", "account": "SecretAccount", "excerpt": "SecretExcerpt"}
 
-// generateCode writes one constant a field, and the tables that find them.
+// generateCode returns Go source with one constant per field, and the lookup tables.
 func generateCode(list []field) ([]byte, error) {
 	var code, names, kinds, secrets, aliases strings.Builder
 	code.WriteString("// Code generated from dictionary.yaml by generate; DO NOT EDIT.\n\npackage event\n\n// Names of fields; docs/fields.md says what they mean.\nconst (\n\t_ Name = iota\n")
@@ -106,7 +106,7 @@ func generateCode(list []field) ([]byte, error) {
 	return format.Source([]byte(code.String()))
 }
 
-// constantName is the name of a field in Go: source.ip is SourceIP, fengsui.db.user is DBUser.
+// constantName returns the Go name of a field: source.ip is SourceIP, and fengsui.db.user is DBUser.
 func constantName(name string) string {
 	var b strings.Builder
 	for _, word := range strings.FieldsFunc(strings.TrimPrefix(name, "fengsui."), func(r rune) bool { return r == '.' || r == '_' }) {
@@ -119,7 +119,7 @@ func constantName(name string) string {
 	return b.String()
 }
 
-// initialisms has the words that are not just begun with a capital. Never written.
+// initialisms holds the words that need more than an initial capital. Read-only.
 var initialisms = func() map[string]string {
 	m := map[string]string{"ttls": "TTLs", "ids": "IDs", "websocket": "WebSocket"}
 	for _, w := range strings.Fields(`ack alpn as asn cve cyu db dcerpc dhcp dht dnp3 dns enip ftp guid hassh http http2 iana icmp icmpv6 id ike imap
@@ -130,7 +130,7 @@ var initialisms = func() map[string]string {
 	return m
 }()
 
-// generateDocs is what a person reads.
+// generateDocs returns the Markdown reference of the fields.
 func generateDocs(list []field) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, `# Fields
