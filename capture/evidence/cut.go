@@ -16,11 +16,11 @@ const (
 
 // cut is a file in the making.
 type cut struct {
-	file     stored
+	file     fileInfo
 	rule     uint64
 	limits   *Limits
 	end      time.Time // of packet time
-	mark     uint64    // the frame the alert was raised on
+	alertSeq uint64    // the frame the alert was raised on
 	comments []string
 
 	ifaces  []iface
@@ -29,10 +29,10 @@ type cut struct {
 	bytes   int
 	full    bool
 
-	draft bool      // its alert may yet turn out to be a repeat
-	long  bool      // it has a place among the open cuts
-	early time.Time // of packet time, when it is written for the first time; zero: at its end
-	saved bool      // nothing was added since that
+	draft        bool      // its alert may yet turn out to be a repeat
+	long         bool      // it has a place among the open cuts
+	earlyWriteAt time.Time // of packet time, when it is written for the first time; zero: at its end
+	saved        bool      // nothing was added since that
 }
 
 type iface struct {
@@ -43,7 +43,7 @@ type iface struct {
 // interfacesMax bounds the interfaces of a cut: a flow comes from one, or from two where a bond is watched.
 const interfacesMax = 16
 
-func (c *cut) comment(s string) {
+func (c *cut) addComment(s string) {
 	if len(c.comments) < commentsMax {
 		if len(s) > commentBytes {
 			s = strings.ToValidUTF8(s[:commentBytes], "") + "…"
@@ -82,10 +82,10 @@ func (c *cut) add(r *ring, e *entry) {
 	body = o.AppendUint32(body, uint32(uint64(e.time)>>32))
 	body = o.AppendUint32(body, uint32(e.time))
 	body = o.AppendUint32(body, e.size)
-	body = o.AppendUint32(body, e.orig)
+	body = o.AppendUint32(body, e.origLen)
 	body = pad(append(body, r.bytes(e)...))
-	if e.seq == c.mark && len(c.comments) > 0 {
-		body = endOptions(option(body, optComment, c.comments[0]))
+	if e.seq == c.alertSeq && len(c.comments) > 0 {
+		body = endOptions(appendOption(body, optComment, c.comments[0]))
 	}
 	c.blocks = appendBlock(c.blocks, blockEnhanced, body)
 }
@@ -110,17 +110,17 @@ func (c *cut) encode() []byte {
 	head = o.AppendUint16(head, 0)
 	head = o.AppendUint64(head, ^uint64(0)) // length of the section: not told
 	for _, s := range c.comments {
-		head = option(head, optComment, s)
+		head = appendOption(head, optComment, s)
 	}
-	out := appendBlock(make([]byte, 0, len(c.blocks)+1024), blockSection, endOptions(option(head, optUserAppl, "fengsui")))
+	out := appendBlock(make([]byte, 0, len(c.blocks)+1024), blockSection, endOptions(appendOption(head, optUserAppl, "fengsui")))
 	for _, f := range c.ifaces {
 		body := o.AppendUint16(nil, uint16(f.link))
 		body = o.AppendUint16(body, 0)
 		body = o.AppendUint32(body, 0) // no limit to packets
 		if f.name != "" {
-			body = option(body, optIfName, f.name)
+			body = appendOption(body, optIfName, f.name)
 		}
-		out = appendBlock(out, blockInterface, endOptions(option(body, optTSResol, "\x09")))
+		out = appendBlock(out, blockInterface, endOptions(appendOption(body, optTSResol, "\x09")))
 	}
 	return append(out, c.blocks...)
 }
@@ -132,7 +132,7 @@ func pad(b []byte) []byte {
 	return b
 }
 
-func option(b []byte, code uint16, v string) []byte {
+func appendOption(b []byte, code uint16, v string) []byte {
 	if code != optTSResol && !utf8.ValidString(v) {
 		v = strings.ToValidUTF8(v, "�")
 	}

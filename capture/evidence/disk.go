@@ -22,7 +22,7 @@ func (s *Store) write(j *job, flush bool) error {
 	if s.cfg.Vault == nil {
 		_, err = f.Write(j.data)
 	} else {
-		out := &counted{f: f}
+		out := &countingWriter{f: f}
 		var w io.WriteCloser
 		if w, err = s.cfg.Vault.Create(out, name); err == nil {
 			_, err = w.Write(j.data)
@@ -34,11 +34,11 @@ func (s *Store) write(j *job, flush bool) error {
 	}
 	if err = errors.Join(err, f.Close()); err == nil {
 		j.blocks = blocksOf(size)
-		if at, again := s.find(j.id); again {
+		if at, exists := s.find(j.id); exists {
 			j.incident = s.files[at].incident
 		}
-		s.record(flush && j.level.known() <= High, j.stored) // first, so that a crash leaves no file without its rank
-		err = os.Rename(f.Name(), s.file(name))
+		s.addToIndex(flush && j.level.effective() <= High, j.fileInfo) // first, so that a crash leaves no file without its rank
+		err = os.Rename(f.Name(), s.filePath(name))
 	}
 	if err != nil {
 		return errors.Join(err, os.Remove(f.Name()))
@@ -46,14 +46,14 @@ func (s *Store) write(j *job, flush bool) error {
 	return nil
 }
 
-// counted counts the bytes written to a file.
-type counted struct {
+// countingWriter counts the bytes written to a file.
+type countingWriter struct {
 	f    *os.File
 	size int64
 }
 
 // Write implements io.Writer.
-func (w *counted) Write(p []byte) (int, error) {
+func (w *countingWriter) Write(p []byte) (int, error) {
 	n, err := w.f.Write(p)
 	w.size += int64(n)
 	return n, err
@@ -70,30 +70,30 @@ func (s *Store) scan() error {
 		if !e.Type().IsRegular() {
 			continue
 		}
-		id, ours := s.parseName(e.Name())
+		id, valid := s.parseName(e.Name())
 		if hidden, ok := strings.CutPrefix(e.Name(), "."); ok {
 			name, _, ok := strings.Cut(hidden, extension+".")
 			id, _ = parseName(name + extension)
-			ours = ok && s.half(name+extension, e.Name())
+			valid = ok && s.recoverPartial(name+extension, e.Name())
 		}
-		if ours {
-			s.files = append(s.files, stored{id: id})
+		if valid {
+			s.files = append(s.files, fileInfo{id: id})
 		}
 	}
-	slices.SortFunc(s.files, func(a, b stored) int { return slices.Compare(a.id[:], b.id[:]) })
-	if err := s.index.read(func(f stored) {
-		if at, there := s.find(f.id); there {
+	slices.SortFunc(s.files, func(a, b fileInfo) int { return slices.Compare(a.id[:], b.id[:]) })
+	if err := s.index.read(func(f fileInfo) {
+		if at, found := s.find(f.id); found {
 			s.files[at] = f
 		} else if f.id == [16]byte{} {
-			s.removedUpTo[f.level.known()-1] = f.at
+			s.removedUpTo[f.level.effective()-1] = f.at
 		}
 	}); err != nil { // the packets can be read without it
 		s.index.torn = true
-		s.fault(err)
+		s.recordError(err)
 	}
 	for i := range s.files {
 		if f := &s.files[i]; f.blocks == 0 {
-			if info, err := os.Stat(s.file(Name(f.id))); err == nil { // else removed by somebody since
+			if info, err := os.Stat(s.filePath(Name(f.id))); err == nil { // else removed by somebody since
 				f.at, f.blocks = info.ModTime().UnixNano(), blocksOf(info.Size())
 			}
 		}
@@ -102,20 +102,20 @@ func (s *Store) scan() error {
 	return nil
 }
 
-// half puts what an interrupted write left into its place, or removes it.
-func (s *Store) half(name, as string) (kept bool) {
-	path := filepath.Join(s.cfg.Dir, as)
-	if _, ours := parseName(name); !ours {
+// recoverPartial puts what an interrupted write left into its place, or removes it.
+func (s *Store) recoverPartial(name, tempName string) (recovered bool) {
+	path := filepath.Join(s.cfg.Dir, tempName)
+	if _, valid := parseName(name); !valid {
 		return false
 	}
-	if _, err := os.Stat(s.file(name)); s.cfg.Vault != nil && errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Stat(s.filePath(name)); s.cfg.Vault != nil && errors.Is(err, fs.ErrNotExist) {
 		if f, err := os.Open(path); err == nil {
 			r, err := s.cfg.Vault.Unseal(f, name)
 			if err == nil {
 				_, err = io.ReadFull(r, make([]byte, 1))
 			}
 			_ = f.Close()
-			if err == nil && os.Rename(path, s.file(name)) == nil {
+			if err == nil && os.Rename(path, s.filePath(name)) == nil {
 				return true
 			}
 		}

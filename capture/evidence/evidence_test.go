@@ -321,7 +321,7 @@ func TestDiskRefuses(t *testing.T) {
 	if st := w.store.Stats(); st.Failed != 1 || st.Error == "" {
 		t.Errorf("%+v", st)
 	}
-	w.store.put(job{})
+	w.store.enqueue(job{})
 	if st := w.store.Stats(); st.Lost != 1 {
 		t.Errorf("after closing: %+v", st)
 	}

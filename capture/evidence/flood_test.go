@@ -194,7 +194,7 @@ func TestTheOrderOfGivingWay(t *testing.T) {
 	for _, name := range []string{closedLow, middle, closedCritical, newest} {
 		b.has("before its turn", name)
 		b.crowd(Critical, 1)
-		b.lacks(name, GaveWay)
+		b.lacks(name, Evicted)
 	}
 	b.crowd(Critical, 10)
 	if b.has("protected", incident, low, reopened, first); b.bounded().Displaced > 0 {
@@ -257,7 +257,7 @@ func TestRanksSurviveARestart(t *testing.T) {
 	}
 	b.lacks(lost, Unknown)
 	b.crowd(High, 16)
-	b.lacks(old, GaveWay)
+	b.lacks(old, Evicted)
 
 	// With a lower limit nothing goes before the decisions are known.
 	b.cfg.FilesMax = 2
@@ -271,14 +271,14 @@ func TestRanksSurviveARestart(t *testing.T) {
 }
 
 func TestTheIndexIsBounded(t *testing.T) {
-	x, one := index{dir: t.TempDir(), vault: vault(t)}, []stored{{id: [16]byte{1}, at: 2, origin: origin{3, 4, 5, High}, blocks: 6, incident: true}}
+	x, one := index{dir: t.TempDir(), vault: vault(t)}, []fileInfo{{id: [16]byte{1}, at: 2, origin: origin{3, 4, 5, High}, blocks: 6, incident: true}}
 	for range 3000 {
-		if err := x.add(one, false, 1, func() []stored { return nil }); err != nil {
+		if err := x.add(one, false, 1, func() []fileInfo { return nil }); err != nil {
 			t.Fatal(err)
 		}
 	}
 	n := 0
-	if err := x.read(func(f stored) {
+	if err := x.read(func(f fileInfo) {
 		if n++; f != one[0] {
 			t.Fatalf("%+v", f)
 		}
@@ -293,15 +293,15 @@ type plain struct{ Vault }
 func (plain) Unseal(r io.Reader, _ string) (io.Reader, error) { return r, nil }
 
 func FuzzIndex(f *testing.F) {
-	f.Add(appendRecord([]byte{recordBytes, 0, 0, 0}, stored{id: [16]byte{1}, blocks: 1, origin: origin{1, 1, 1, 9}}))
+	f.Add(appendRecord([]byte{recordBytes, 0, 0, 0}, fileInfo{id: [16]byte{1}, blocks: 1, origin: origin{1, 1, 1, 9}}))
 	f.Add([]byte{255, 255, 255, 255})
 	f.Fuzz(func(t *testing.T, data []byte) {
 		x := index{dir: t.TempDir(), vault: plain{}}
 		if err := os.WriteFile(x.path(), data, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		var files []stored
-		if err := x.read(func(f stored) { files = append(files, f) }); err != nil {
+		var files []fileInfo
+		if err := x.read(func(f fileInfo) { files = append(files, f) }); err != nil {
 			t.Fatal(err)
 		}
 		if r := newRanking(files, small, 8, Decisions{}, start).arrange(); len(r.order) != len(files) || len(files) > len(data)/recordBytes {
@@ -335,8 +335,8 @@ func TestAFloodLeavesOpenCutsToOthers(t *testing.T) {
 			t.Errorf("alert %d lacks what followed it: %v", i, err)
 		}
 	}
-	if st := b.store.Stats(); st.Refused != 350-64 || st.LastNotKept.IsZero() || b.rec.long.used != 0 || len(b.rec.long.held) != 0 {
-		t.Errorf("%+v, %+v", st, b.rec.long)
+	if st := b.store.Stats(); st.Refused != 350-64 || st.LastNotKept.IsZero() || b.rec.longQuota.used != 0 || len(b.rec.longQuota.held) != 0 {
+		t.Errorf("%+v, %+v", st, b.rec.longQuota)
 	}
 }
 
@@ -349,7 +349,7 @@ func TestTheDefaultsKeepAll350AlertsASecond(t *testing.T) {
 			t.Fatalf("alert %d is refused", i)
 		}
 		if long {
-			b.rec.long.add(q.origin(), 1)
+			b.rec.longQuota.add(q.origin(), 1)
 		}
 	}
 	if st := b.store.Stats(); st.FilesMax*blockBytes < st.BytesMax {
@@ -364,17 +364,17 @@ func TestASlowDiskLosesTheFloodOnly(t *testing.T) {
 		defer func() { b.rec.FlowEnd(&flow.Flow{ID: b.n}) }()
 		return b.alert(level, rule, src)
 	}
-	b.store.work.Lock() // the disk stands still
+	b.store.dirMu.Lock() // the disk stands still
 	var last string
 	for i := range 350 {
 		last = alert(High, "scan", fmt.Sprint(i))
 	}
 	others := []string{alert(Low, "policy", "pc1"), alert(Critical, "ETERNALBLUE", "attacker")}
-	b.store.work.Unlock()
+	b.store.dirMu.Unlock()
 	b.store.Flush()
 	b.has("of the others", others...)
 	b.lacks(last, DiskSlow)
-	if err := os.Remove(b.store.file(others[0])); err != nil {
+	if err := os.Remove(b.store.filePath(others[0])); err != nil {
 		t.Fatal(err)
 	}
 	b.lacks(others[0], Vanished)
@@ -419,9 +419,9 @@ func TestADraftTakesAFileOnlyWhenItIsKept(t *testing.T) {
 
 // BenchmarkRank ranks the most files that the largest default holds.
 func BenchmarkRank(b *testing.B) {
-	files := make([]stored, 1<<20)
+	files := make([]fileInfo, 1<<20)
 	for i := range files {
-		files[i] = stored{blocks: 1, origin: origin{uint64(i/2 + 1), uint32(i%500 + 1), uint32(i/8 + 1), Level(i/2%4 + 1)}}
+		files[i] = fileInfo{blocks: 1, origin: origin{uint64(i/2 + 1), uint32(i%500 + 1), uint32(i/8 + 1), Level(i/2%4 + 1)}}
 	}
 	b.ReportAllocs()
 	for b.Loop() {

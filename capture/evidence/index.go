@@ -23,7 +23,7 @@ const (
 	frameBytesMax = 1 << 20
 )
 
-func appendRecord(b []byte, f stored) []byte {
+func appendRecord(b []byte, f fileInfo) []byte {
 	o := binary.LittleEndian
 	b = o.AppendUint64(o.AppendUint64(append(b, f.id[:]...), uint64(f.at)), f.group)
 	b = append(o.AppendUint32(o.AppendUint32(o.AppendUint32(b, f.rule), f.source), f.blocks), byte(f.level), 0)
@@ -33,9 +33,9 @@ func appendRecord(b []byte, f stored) []byte {
 	return b
 }
 
-func parseRecord(b []byte) stored {
+func parseRecord(b []byte) fileInfo {
 	o := binary.LittleEndian
-	return stored{
+	return fileInfo{
 		id: [16]byte(b), at: int64(o.Uint64(b[16:])), blocks: o.Uint32(b[40:]), incident: b[45]&1 != 0,
 		origin: origin{group: o.Uint64(b[24:]), rule: o.Uint32(b[32:]), source: o.Uint32(b[36:]), level: min(Level(b[44]), Low)},
 	}
@@ -49,14 +49,14 @@ type index struct {
 	torn    bool // its end is no end of a frame: nothing can be appended
 }
 
-func (x *index) path() string { return filepath.Join(x.dir, IndexFile) }
+func (i *index) path() string { return filepath.Join(i.dir, IndexFile) }
 
 // read shows the records that can be read. A frame that cannot costs the ranks of its files, not the files.
-func (x *index) read(each func(stored)) error {
-	if x.vault == nil {
+func (i *index) read(each func(fileInfo)) error {
+	if i.vault == nil {
 		return nil
 	}
-	f, err := os.Open(x.path())
+	f, err := os.Open(i.path())
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -67,35 +67,35 @@ func (x *index) read(each func(stored)) error {
 	for in := bufio.NewReader(f); ; {
 		var length uint32
 		if err := binary.Read(in, binary.LittleEndian, &length); err != nil || length > frameBytesMax {
-			x.torn = !errors.Is(err, io.EOF)
+			i.torn = !errors.Is(err, io.EOF)
 			return nil
 		}
 		frame := make([]byte, length)
 		if n, _ := io.ReadFull(in, frame); n < len(frame) {
-			x.torn = true
+			i.torn = true
 			return nil
 		}
 		var plain []byte
-		r, err := x.vault.Unseal(bytes.NewReader(frame), IndexFile)
+		r, err := i.vault.Unseal(bytes.NewReader(frame), IndexFile)
 		if err == nil {
 			plain, err = io.ReadAll(r)
 		}
-		x.torn = x.torn || err != nil
+		i.torn = i.torn || err != nil
 		for ; len(plain) >= recordBytes; plain = plain[recordBytes:] {
-			x.records++
+			i.records++
 			each(parseRecord(plain))
 		}
 	}
 }
 
-func (x *index) writeFrames(f *os.File, list []stored) error {
+func (i *index) writeFrames(f *os.File, list []fileInfo) error {
 	for part := range slices.Chunk(list, frameRecords) {
 		var plain []byte
 		for _, one := range part {
 			plain = appendRecord(plain, one)
 		}
 		frame := bytes.NewBuffer(make([]byte, 4, len(plain)+256))
-		w, err := x.vault.Create(frame, IndexFile)
+		w, err := i.vault.Create(frame, IndexFile)
 		if err != nil {
 			return err
 		}
@@ -112,52 +112,52 @@ func (x *index) writeFrames(f *os.File, list []stored) error {
 }
 
 // add appends records. all returns everything that the index must hold besides, for when it is written anew.
-func (x *index) add(list []stored, flush bool, files int, all func() []stored) error {
-	if x.vault == nil || len(list) == 0 {
+func (i *index) add(list []fileInfo, flush bool, files int, all func() []fileInfo) error {
+	if i.vault == nil || len(list) == 0 {
 		return nil
 	}
-	if x.torn || x.records > 2*files+frameRecords/4 {
-		return x.rewrite(append(all(), list...))
+	if i.torn || i.records > 2*files+frameRecords/4 {
+		return i.rewrite(append(all(), list...))
 	}
-	f, err := os.OpenFile(x.path(), os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
+	f, err := os.OpenFile(i.path(), os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
 	if err != nil {
 		return err
 	}
-	if err = x.writeFrames(f, list); err == nil && flush {
+	if err = i.writeFrames(f, list); err == nil && flush {
 		err = f.Sync()
 	}
 	err = errors.Join(err, f.Close())
-	x.records, x.torn = x.records+len(list), err != nil
+	i.records, i.torn = i.records+len(list), err != nil
 	return err
 }
 
-func (x *index) rewrite(list []stored) error {
-	f, err := os.OpenFile(x.path()+".tmp", os.O_WRONLY|os.O_TRUNC|os.O_CREATE, 0o600)
+func (i *index) rewrite(list []fileInfo) error {
+	f, err := os.OpenFile(i.path()+".tmp", os.O_WRONLY|os.O_TRUNC|os.O_CREATE, 0o600)
 	if err != nil {
 		return err
 	}
-	if err = errors.Join(x.writeFrames(f, list), f.Sync(), f.Close()); err == nil {
-		err = os.Rename(f.Name(), x.path())
+	if err = errors.Join(i.writeFrames(f, list), f.Sync(), f.Close()); err == nil {
+		err = os.Rename(f.Name(), i.path())
 	}
 	if err != nil {
 		return errors.Join(err, os.Remove(f.Name()))
 	}
-	x.records, x.torn = len(list), false
+	i.records, i.torn = len(list), false
 	return nil
 }
 
-// record adds to the index; called with work held. A failure costs ranks after a restart, not packets.
-func (s *Store) record(flush bool, list ...stored) {
-	if err := s.index.add(list, flush, len(s.files), func() []stored { return append(s.horizons(), s.files...) }); err != nil {
-		s.fault(err)
+// addToIndex adds to the index; called with work held. A failure costs ranks after a restart, not packets.
+func (s *Store) addToIndex(flush bool, list ...fileInfo) {
+	if err := s.index.add(list, flush, len(s.files), func() []fileInfo { return append(s.watermarkRecords(), s.files...) }); err != nil {
+		s.recordError(err)
 	}
 }
 
-// horizons returns the records that tell up to when each level gave way.
-func (s *Store) horizons() (list []stored) {
+// watermarkRecords returns the records that tell up to when each level gave way.
+func (s *Store) watermarkRecords() (list []fileInfo) {
 	for i, at := range s.removedUpTo {
 		if at != 0 {
-			list = append(list, stored{at: at, origin: origin{level: Level(i + 1)}})
+			list = append(list, fileInfo{at: at, origin: origin{level: Level(i + 1)}})
 		}
 	}
 	return list

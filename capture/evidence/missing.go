@@ -16,10 +16,10 @@ const (
 	TooMany         // too many alerts at once
 	DiskSlow        // the queue to the disk was full
 	DiskError       // the disk refused it
-	GaveWay         // it was deleted to make room
+	Evicted         // it was deleted to make room
 	Flooded         // the same, because its rule or source held more than its share
 	Vanished        // something else has deleted it
-	NoRoom          // protected files left no room for its level, rule or source
+	NoSpace         // protected files left no room for its level, rule or source
 )
 
 // MissingError is what Open returns for a file that is not there. It wraps fs.ErrNotExist.
@@ -42,14 +42,14 @@ type loss struct {
 	cause Cause
 }
 
-// losses remembers the last lossesMax.
-type losses struct {
+// lossLog remembers the last lossesMax.
+type lossLog struct {
 	byID map[[16]byte]loss
 	ring [][16]byte
 	next int
 }
 
-func (l *losses) add(id [16]byte, cause Cause, at time.Time) {
+func (l *lossLog) add(id [16]byte, cause Cause, at time.Time) {
 	if l.byID == nil {
 		l.byID = map[[16]byte]loss{}
 	}
@@ -62,17 +62,17 @@ func (l *losses) add(id [16]byte, cause Cause, at time.Time) {
 	l.byID[id] = loss{at.UnixNano(), cause}
 }
 
-// missing says why a file cannot be found.
-func (s *Store) missing(id [16]byte) *MissingError {
+// missingError says why a file cannot be found.
+func (s *Store) missingError(id [16]byte) *MissingError {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	e := &MissingError{Name: Name(id)}
-	l, known := s.gaveWay.byID[id]
+	l, known := s.evicted.byID[id]
 	if !known {
-		l, known = s.notKept.byID[id]
+		l, known = s.dropped.byID[id]
 	}
 	switch _, listed := s.find(id); {
-	case s.begun[id]:
+	case s.pending[id]:
 		e.Cause = Recording
 	case known:
 		e.Cause, e.At = l.cause, time.Unix(0, l.at)
@@ -82,9 +82,9 @@ func (s *Store) missing(id [16]byte) *MissingError {
 	return e
 }
 
-// lose notes that an alert's packets were not kept; called with mu held.
-func (s *Store) lose(id [16]byte, cause Cause) {
+// recordLoss notes that an alert's packets were not kept; called with mu held.
+func (s *Store) recordLoss(id [16]byte, cause Cause) {
 	s.stats.LastNotKept = s.cfg.Hooks.Now()
-	s.notKept.add(id, cause, s.stats.LastNotKept)
-	delete(s.begun, id)
+	s.dropped.add(id, cause, s.stats.LastNotKept)
+	delete(s.pending, id)
 }

@@ -13,11 +13,11 @@ func (q *quota) admits(o origin, cost int64) bool {
 	if q.used+cost <= q.limit {
 		return true
 	}
-	little := max(q.limit/32, 1)
-	if o.level == 0 || q.held[o.ruleHolder()] >= little || q.held[o.sourceHolder()] >= little {
+	smallUsage := max(q.limit/32, 1)
+	if o.level == 0 || q.held[o.ruleHolder()] >= smallUsage || q.held[o.sourceHolder()] >= smallUsage {
 		return false
 	}
-	return q.used < q.limit+max(q.limit/8, 1)*int64(Low+1-o.level.known())
+	return q.used < q.limit+max(q.limit/8, 1)*int64(Low+1-o.level.effective())
 }
 
 // add takes room, or gives it back when cost is negative.

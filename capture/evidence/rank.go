@@ -16,7 +16,7 @@ const (
 	Low
 )
 
-func (l Level) known() Level {
+func (l Level) effective() Level {
 	if l == 0 {
 		return Medium
 	}
@@ -45,7 +45,7 @@ func hash(s string) uint64 {
 	return h.Sum64() | 1
 }
 
-func short(h uint64) uint32 {
+func shortHash(h uint64) uint32 {
 	if h == 0 {
 		return 0
 	}
@@ -59,11 +59,11 @@ type holder struct {
 	source bool
 }
 
-func (o origin) ruleHolder() holder   { return holder{o.rule, o.level.known(), false} }
-func (o origin) sourceHolder() holder { return holder{o.source, o.level.known(), true} }
+func (o origin) ruleHolder() holder   { return holder{o.rule, o.level.effective(), false} }
+func (o origin) sourceHolder() holder { return holder{o.source, o.level.effective(), true} }
 
-// stored is a file on the disk.
-type stored struct {
+// fileInfo is a file on the disk.
+type fileInfo struct {
 	id [16]byte
 	at int64 // when it was begun, in Unix nanoseconds
 	origin
@@ -76,11 +76,11 @@ const blockBytes = 4096
 
 func blocksOf(size int64) uint32 { return uint32((size + blockBytes - 1) / blockBytes) }
 
-func (f *stored) bytes() int64 { return int64(f.blocks) * blockBytes }
+func (f *fileInfo) bytes() int64 { return int64(f.blocks) * blockBytes }
 
 const (
-	// incidentKept is how long a file stays protected when its incident is no longer listed: the six months for which logs must be kept.
-	incidentKept = 184 * 24 * time.Hour
+	// incidentRetention is how long a file stays protected when its incident is no longer listed: the six months for which logs must be kept.
+	incidentRetention = 184 * 24 * time.Hour
 	// floodFiles is what a rule or source may always hold, however large they are.
 	floodFiles = 8
 )
@@ -101,34 +101,34 @@ func (r role) protected() bool { return r >= firstOfOpen }
 
 // Ranks: the lowest gives way first. Each level, from Low upward, has the first three, and one each of rankNewest and rankFirst.
 const (
-	rankFlood   = iota // beyond the share of its rule or source
-	rankClosed         // its group is closed
-	rankMiddle         // of an open group
-	ranksALevel        // how many those are
+	rankFlood     = iota // beyond the share of its rule or source
+	rankClosed           // its group is closed
+	rankMiddle           // of an open group
+	ranksPerLevel        // how many those are
 
-	rankNewest   = 4 * ranksALevel
+	rankNewest   = 4 * ranksPerLevel
 	rankFirst    = rankNewest + 4 // from here on, only when the limits have been lowered
 	rankIncident = rankFirst + 4
 )
 
 // ranking orders the files of a store.
 type ranking struct {
-	files  []stored // the oldest first
-	total  int64    // the store's limit in bytes
-	least  int64    // what a file counts at least, so that shares also hold where the number of files is the limit
-	roles  []role
-	ranks  []uint8
-	groups map[uint64]span
-	order  []int32 // of files, the first to give way first
+	files   []fileInfo // the oldest first
+	total   int64      // the store's limit in bytes
+	minCost int64      // what a file counts at least, so that shares also hold where the number of files is the limit
+	roles   []role
+	ranks   []uint8
+	groups  map[uint64]span
+	order   []int32 // of files, the first to give way first
 }
 
 // span is the files of a group.
 type span struct{ first, last int32 }
 
 // newRanking gives each file its role; arrange orders them.
-func newRanking(files []stored, bytesMax int64, filesMax int, d Decisions, now time.Time) *ranking {
+func newRanking(files []fileInfo, bytesMax int64, filesMax int, d Decisions, now time.Time) *ranking {
 	r := &ranking{
-		files: files, total: bytesMax, least: bytesMax / int64(filesMax),
+		files: files, total: bytesMax, minCost: bytesMax / int64(filesMax),
 		roles: make([]role, len(files)), ranks: make([]uint8, len(files)), groups: map[uint64]span{},
 	}
 	r.assignRoles(d, now)
@@ -143,10 +143,10 @@ func (r *ranking) arrange() *ranking {
 	return r
 }
 
-func (r *ranking) cost(i int32) int64 { return max(r.files[i].bytes(), r.least) }
+func (r *ranking) cost(i int32) int64 { return max(r.files[i].bytes(), r.minCost) }
 
-// step counts levels from Low, which is 0.
-func (r *ranking) step(i int32) uint8 { return uint8(Low - r.files[i].level.known()) }
+// levelIndex counts levels from Low, which is 0.
+func (r *ranking) levelIndex(i int32) uint8 { return uint8(Low - r.files[i].level.effective()) }
 
 func (r *ranking) assignRoles(d Decisions, now time.Time) {
 	for i, f := range r.files {
@@ -156,36 +156,36 @@ func (r *ranking) assignRoles(d Decisions, now time.Time) {
 		}
 		r.groups[f.group] = span{s.first, int32(i)}
 	}
-	closed, incidents := map[uint64]bool{}, hashes(d.Incidents)
+	closed, incidents := map[uint64]bool{}, hashSet(d.Incidents)
 	for name, upTo := range d.Closed {
 		if s, ok := r.groups[hash(name)]; ok && !time.Unix(0, r.files[s.last].at).After(upTo) {
 			closed[hash(name)] = true
 		}
 	}
-	begun := map[groupLevel]bool{}
+	hasFirst := map[groupLevel]bool{}
 	for n, f := range r.files {
 		i, s := int32(n), r.groups[f.group]
 		end := f.group == 0 || i == s.first || i == s.last // a file of no known group may be the only one of an open one
 		age := now.Sub(time.Unix(0, f.at))
-		switch incident := incidents[f.group] || f.incident && age < incidentKept; {
+		switch incident := incidents[f.group] || f.incident && age < incidentRetention; {
 		case incident && end:
 			r.roles[i], r.ranks[i] = endOfIncident, rankIncident+1
 		case incident:
 			r.roles[i], r.ranks[i] = middleOfIncident, rankIncident
-		case closed[f.group] || age >= openFor:
-			r.roles[i], r.ranks[i] = ofClosed, r.step(i)*ranksALevel+rankClosed
-		case f.group != 0 && !begun[f.groupLevel()]:
-			begun[f.groupLevel()] = true
-			r.roles[i], r.ranks[i] = firstOfOpen, rankFirst+r.step(i)
+		case closed[f.group] || age >= openGroupTTL:
+			r.roles[i], r.ranks[i] = ofClosed, r.levelIndex(i)*ranksPerLevel+rankClosed
+		case f.group != 0 && !hasFirst[f.groupLevel()]:
+			hasFirst[f.groupLevel()] = true
+			r.roles[i], r.ranks[i] = firstOfOpen, rankFirst+r.levelIndex(i)
 		case !end:
-			r.roles[i], r.ranks[i] = middleOfOpen, r.step(i)*ranksALevel+rankMiddle
+			r.roles[i], r.ranks[i] = middleOfOpen, r.levelIndex(i)*ranksPerLevel+rankMiddle
 		default:
-			r.roles[i], r.ranks[i] = newestOfOpen, rankNewest+r.step(i)
+			r.roles[i], r.ranks[i] = newestOfOpen, rankNewest+r.levelIndex(i)
 		}
 	}
 }
 
-func hashes(groups []string) map[uint64]bool {
+func hashSet(groups []string) map[uint64]bool {
 	set := make(map[uint64]bool, len(groups))
 	for _, g := range groups {
 		set[hash(g)] = g != ""
@@ -210,22 +210,22 @@ func (r *ranking) sort() {
 }
 
 // markFloods puts first in their level the files with which a holder exceeds its share: one part of the store, twice that at High, four times at Critical.
-func (r *ranking) markFloods(of func(origin) holder, parts int64) {
+func (r *ranking) markFloods(holderOf func(origin) holder, parts int64) {
 	type use struct{ cost, files int64 }
 	uses := map[holder]use{}
 	counts := func(i int32) bool {
-		return !r.roles[i].protected() && r.ranks[i] != r.step(i)*ranksALevel+rankFlood
+		return !r.roles[i].protected() && r.ranks[i] != r.levelIndex(i)*ranksPerLevel+rankFlood
 	}
 	for _, i := range r.order {
-		if h := of(r.files[i].origin); h.hash != 0 && counts(i) {
+		if h := holderOf(r.files[i].origin); h.hash != 0 && counts(i) {
 			uses[h] = use{uses[h].cost + r.cost(i), uses[h].files + 1}
 		}
 	}
 	for _, i := range r.order {
-		h := of(r.files[i].origin)
+		h := holderOf(r.files[i].origin)
 		if u := uses[h]; u.files > floodFiles && u.cost > r.total/parts<<(Medium-min(h.level, Medium)) && counts(i) {
 			uses[h] = use{u.cost - r.cost(i), u.files - 1}
-			r.ranks[i] = r.step(i)*ranksALevel + rankFlood
+			r.ranks[i] = r.levelIndex(i)*ranksPerLevel + rankFlood
 		}
 	}
 }

@@ -26,7 +26,7 @@ type Limits struct {
 	Short         int           // further cuts in the time of After, which end with the alert's packet, 16384
 }
 
-func (l *Limits) fill() {
+func (l *Limits) setDefaults() {
 	set := func(p *int, v int) {
 		if *p <= 0 {
 			*p = v
@@ -64,24 +64,24 @@ type Request struct {
 	Early bool // somebody may be waiting: the file is also written a second after the alert
 }
 
-// earlyAfter is time enough for the server's answer.
-const earlyAfter = time.Second
+// earlyWriteDelay is time enough for the server's answer.
+const earlyWriteDelay = time.Second
 
-func (q *Request) origin() origin {
-	return origin{group: hash(q.Group), rule: short(cmp.Or(hash(q.Kind), q.Rule)), source: short(hash(q.Source)), level: min(q.Level, Low)}
+func (r *Request) origin() origin {
+	return origin{group: hash(r.Group), rule: shortHash(cmp.Or(hash(r.Kind), r.Rule)), source: shortHash(hash(r.Source)), level: min(r.Level, Low)}
 }
 
 // Recorder keeps the recent frames of one worker and cuts evidence out of them. It is a pipeline.Inspector.
 type Recorder struct {
-	limits Limits
-	store  *Store
-	ring   *ring
-	open   map[uint64][]*cut // by flow
-	count  int               // open cuts
-	due    time.Time         // when the first of them ends or is written early
-	long   quota             // those of them that are no drafts
+	limits       Limits
+	store        *Store
+	ring         *ring
+	open         map[uint64][]*cut // by flow
+	count        int               // open cuts
+	nextDeadline time.Time         // when the first of them ends or is written early
+	longQuota    quota             // those of them that are no drafts
 
-	short      quota // short cuts made in the time that ends at shortUntil
+	shortQuota quota // short cuts made in the time that ends at shortUntil
 	shortUntil time.Time
 
 	stats recorderStats
@@ -93,7 +93,7 @@ type recorderStats struct {
 
 // Frame takes the next frame, before the pipeline does.
 func (r *Recorder) Frame(f *source.Frame) {
-	if r.count > 0 && !f.Time.Before(r.due) {
+	if r.count > 0 && !f.Time.Before(r.nextDeadline) {
 		r.expire(f.Time)
 	}
 	if len(f.Data) == 0 {
@@ -113,18 +113,18 @@ func (r *Recorder) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
 	}
 	if f == nil {
 		if p.Fragment {
-			e.frag = fragment(p)
+			e.frag = fragmentKey(p)
 		}
 		return
 	}
 	if p.Rebuilt {
-		r.fragments(p, f.ID)
+		r.assignFragments(p, f.ID)
 	}
-	r.take(e, f.ID)
+	r.assignFrame(e, f.ID)
 }
 
-// take gives a frame to its flow, and to the cuts that wait for it.
-func (r *Recorder) take(e *entry, flowID uint64) {
+// assignFrame gives a frame to its flow, and to the cuts that wait for it.
+func (r *Recorder) assignFrame(e *entry, flowID uint64) {
 	if !r.ring.claim(e, flowID) || r.count == 0 {
 		return
 	}
@@ -134,8 +134,8 @@ func (r *Recorder) take(e *entry, flowID uint64) {
 	r.sweep(flowID)
 }
 
-// fragment tells fragments of one packet from others, well enough: it is compared only with recent ones.
-func fragment(p *packet.Packet) uint32 {
+// fragmentKey tells fragments of one packet from others, well enough: it is compared only with recent ones.
+func fragmentKey(p *packet.Packet) uint32 {
 	a, b := p.Src.As16(), p.Dst.As16()
 	h := uint32(2166136261)
 	for i := range a {
@@ -145,14 +145,14 @@ func fragment(p *packet.Packet) uint32 {
 	return (h^p.IPID)*16777619 | 1
 }
 
-// fragmentsBack is how many frames back the pieces of a packet are looked for.
-const fragmentsBack = 1024
+// fragmentLookback is how many frames back the pieces of a packet are looked for.
+const fragmentLookback = 1024
 
-// fragments gives the frames a packet was put together from to its flow, oldest first.
-func (r *Recorder) fragments(p *packet.Packet, flowID uint64) {
-	want := fragment(p)
+// assignFragments gives the frames a packet was put together from to its flow, oldest first.
+func (r *Recorder) assignFragments(p *packet.Packet, flowID uint64) {
+	want := fragmentKey(p)
 	var found []*entry
-	for seq := r.ring.seq; seq > 0 && r.ring.seq-seq < fragmentsBack; seq-- {
+	for seq := r.ring.seq; seq > 0 && r.ring.seq-seq < fragmentLookback; seq-- {
 		e := r.ring.get(seq)
 		if e == nil {
 			break
@@ -162,7 +162,7 @@ func (r *Recorder) fragments(p *packet.Packet, flowID uint64) {
 		}
 	}
 	for i := len(found) - 1; i >= 0; i-- {
-		r.take(found[i], flowID)
+		r.assignFrame(found[i], flowID)
 	}
 }
 
@@ -178,7 +178,7 @@ func (r *Recorder) FlowEnd(f *flow.Flow) {
 	if r.count == 0 {
 		return
 	}
-	r.end(f.ID)
+	r.finishFlow(f.ID)
 }
 
 // Cut begins a file for an alert and returns its name, "" when there are too many cuts; for a Critical alert there never are. It is called by the worker,
@@ -191,7 +191,7 @@ func (r *Recorder) Cut(q Request) string {
 	if !ok {
 		return ""
 	}
-	return r.keep(r.start(&q), &q, long)
+	return r.commitDraft(r.startCut(&q), &q, long)
 }
 
 // Draft is a cut that takes no file until Keep is called. Its caller bounds how many there are, and calls Keep or Discard before the recorder is closed.
@@ -202,14 +202,14 @@ type Draft struct {
 }
 
 // Draft is Cut for an alert of which it is not yet known whether it needs a file.
-func (r *Recorder) Draft(q Request) *Draft { return &Draft{r, r.start(&q), q} }
+func (r *Recorder) Draft(q Request) *Draft { return &Draft{r, r.startCut(&q), q} }
 
 // Keep returns what Cut would have.
 func (d *Draft) Keep() string {
 	name := d.r.join(&d.q)
 	if name == "" {
 		if long, ok := d.r.admit(&d.q); ok {
-			return d.r.keep(d.c, &d.q, long)
+			return d.r.commitDraft(d.c, &d.q, long)
 		}
 	}
 	d.Discard()
@@ -226,8 +226,8 @@ func (d *Draft) Discard() {
 func (r *Recorder) join(q *Request) string {
 	o := q.origin()
 	for _, c := range r.open[q.FlowID] {
-		if q.Rule != 0 && c.rule == q.Rule && !c.draft && c.file.group == o.group && c.file.level.known() <= o.level.known() {
-			c.comment(q.Comment)
+		if q.Rule != 0 && c.rule == q.Rule && !c.draft && c.file.group == o.group && c.file.level.effective() <= o.level.effective() {
+			c.addComment(q.Comment)
 			r.stats.joined.Add(1)
 			return Name(c.file.id)
 		}
@@ -239,46 +239,46 @@ func (r *Recorder) join(q *Request) string {
 // a scan must not leave the attack behind it without evidence.
 func (r *Recorder) admit(q *Request) (long, ok bool) {
 	o := q.origin()
-	if long = r.long.admits(o, 1); !long {
-		if !q.Time.Before(r.shortUntil) || r.short.held == nil {
-			r.short, r.shortUntil = newQuota(int64(r.limits.Short)), q.Time.Add(r.limits.After)
+	if long = r.longQuota.admits(o, 1); !long {
+		if !q.Time.Before(r.shortUntil) || r.shortQuota.held == nil {
+			r.shortQuota, r.shortUntil = newQuota(int64(r.limits.Short)), q.Time.Add(r.limits.After)
 		}
-		if ok = o.level == Critical || r.short.admits(o, 1); ok {
-			r.short.add(o, 1)
+		if ok = o.level == Critical || r.shortQuota.admits(o, 1); ok {
+			r.shortQuota.add(o, 1)
 		} else {
 			r.stats.refused.Add(1)
 		}
 	}
-	r.store.begin(q.ID, long || ok)
+	r.store.recordAdmission(q.ID, long || ok)
 	return long, long || ok
 }
 
-// start returns a draft with the packets up to the alert's. Unless it is full, it is listed under its flow.
-func (r *Recorder) start(q *Request) *cut {
+// startCut returns a draft with the packets up to the alert's. Unless it is full, it is listed under its flow.
+func (r *Recorder) startCut(q *Request) *cut {
 	c := &cut{
-		file: stored{id: q.ID, at: r.store.cfg.Hooks.Now().UnixNano(), origin: q.origin()}, rule: q.Rule, limits: &r.limits,
-		end: q.Time.Add(r.limits.After), mark: r.ring.seq, draft: true,
+		file: fileInfo{id: q.ID, at: r.store.cfg.Hooks.Now().UnixNano(), origin: q.origin()}, rule: q.Rule, limits: &r.limits,
+		end: q.Time.Add(r.limits.After), alertSeq: r.ring.seq, draft: true,
 	}
-	c.comment(q.Comment)
+	c.addComment(q.Comment)
 	if q.FlowID == 0 {
 		c.add(r.ring, r.ring.get(r.ring.seq))
 		c.full = true
 		return c
 	}
-	for _, seq := range slices.Backward(r.ring.before(q.FlowID, q.Time.Add(-r.limits.Before), r.limits.BeforePackets, r.limits.BeforeBytes)) {
+	for _, seq := range slices.Backward(r.ring.recentFrames(q.FlowID, q.Time.Add(-r.limits.Before), r.limits.BeforePackets, r.limits.BeforeBytes)) {
 		c.add(r.ring, r.ring.get(seq))
 	}
 	if !c.full {
 		r.open[q.FlowID] = append(r.open[q.FlowID], c)
-		if r.count++; r.count == 1 || c.end.Before(r.due) {
-			r.due = c.end
+		if r.count++; r.count == 1 || c.end.Before(r.nextDeadline) {
+			r.nextDeadline = c.end
 		}
 	}
 	return c
 }
 
-// keep makes a file of a draft.
-func (r *Recorder) keep(c *cut, q *Request, long bool) string {
+// commitDraft makes a file of a draft.
+func (r *Recorder) commitDraft(c *cut, q *Request, long bool) string {
 	r.stats.cuts.Add(1)
 	switch c.draft = false; {
 	case c.full: // and no longer listed
@@ -288,10 +288,10 @@ func (r *Recorder) keep(c *cut, q *Request, long bool) string {
 		r.sweep(q.FlowID)
 	default:
 		c.long = true
-		r.long.add(c.file.origin, 1)
+		r.longQuota.add(c.file.origin, 1)
 		if q.Early {
-			if c.early = q.Time.Add(earlyAfter); c.early.Before(r.due) {
-				r.due = c.early
+			if c.earlyWriteAt = q.Time.Add(earlyWriteDelay); c.earlyWriteAt.Before(r.nextDeadline) {
+				r.nextDeadline = c.earlyWriteAt
 			}
 		}
 	}
@@ -301,15 +301,15 @@ func (r *Recorder) keep(c *cut, q *Request, long bool) string {
 // finish hands a cut to the store, unless it is a draft or its early file is complete.
 func (r *Recorder) finish(c *cut) {
 	if c.long {
-		r.long.add(c.file.origin, -1)
+		r.longQuota.add(c.file.origin, -1)
 	}
 	if !c.draft && !c.saved {
-		r.store.put(job{stored: c.file, data: c.encode()})
+		r.store.enqueue(job{fileInfo: c.file, data: c.encode()})
 	}
 }
 
-// end finishes the cuts of a flow.
-func (r *Recorder) end(flowID uint64) {
+// finishFlow finishes the cuts of a flow.
+func (r *Recorder) finishFlow(flowID uint64) {
 	for _, c := range r.open[flowID] {
 		c.full = true
 	}
@@ -319,37 +319,37 @@ func (r *Recorder) end(flowID uint64) {
 // sweep finishes the full cuts of a flow.
 func (r *Recorder) sweep(flowID uint64) {
 	list := r.open[flowID]
-	kept := list[:0]
+	remaining := list[:0]
 	for _, c := range list {
 		if c.full {
 			r.count--
 			r.finish(c)
 		} else {
-			kept = append(kept, c)
+			remaining = append(remaining, c)
 		}
 	}
-	if len(kept) == 0 {
+	if len(remaining) == 0 {
 		delete(r.open, flowID)
 		return
 	}
-	clear(list[len(kept):])
-	r.open[flowID] = kept
+	clear(list[len(remaining):])
+	r.open[flowID] = remaining
 }
 
 // expire finishes the cuts whose time is over, and writes those early that ask for it.
 func (r *Recorder) expire(now time.Time) {
-	r.due = time.Time{}
+	r.nextDeadline = time.Time{}
 	for id, list := range r.open {
 		for _, c := range list {
 			if c.full = !now.Before(c.end); c.full {
 				continue
 			}
-			if !c.early.IsZero() && !now.Before(c.early) {
-				c.early, c.saved = time.Time{}, r.store.put(job{stored: c.file, data: c.encode(), early: true})
+			if !c.earlyWriteAt.IsZero() && !now.Before(c.earlyWriteAt) {
+				c.earlyWriteAt, c.saved = time.Time{}, r.store.enqueue(job{fileInfo: c.file, data: c.encode(), early: true})
 			}
-			for _, t := range [...]time.Time{c.early, c.end} {
-				if !t.IsZero() && (r.due.IsZero() || t.Before(r.due)) {
-					r.due = t
+			for _, t := range [...]time.Time{c.earlyWriteAt, c.end} {
+				if !t.IsZero() && (r.nextDeadline.IsZero() || t.Before(r.nextDeadline)) {
+					r.nextDeadline = t
 				}
 			}
 		}
@@ -360,7 +360,7 @@ func (r *Recorder) expire(now time.Time) {
 // Close finishes all open cuts; the worker has ended.
 func (r *Recorder) Close() {
 	for id := range r.open {
-		r.end(id)
+		r.finishFlow(id)
 	}
 	r.stats.frames.Store(r.ring.seq)
 }

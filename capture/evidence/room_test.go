@@ -27,7 +27,7 @@ func TestOpenGroupsKeepTheirFilesAndLeaveRoomAbove(t *testing.T) {
 				t.Errorf("level %d got %d files, want %d", Low-Level(i), len(got), want)
 			}
 		}
-		b.lacks(b.alert(Critical, "one more", "a"), NoRoom)
+		b.lacks(b.alert(Critical, "one more", "a"), NoSpace)
 		b.has("of an open group", kept...)
 		if st := b.bounded(); st.Removed > 0 || st.NoRoom != 801-128 || st.LastNoRoom.IsZero() {
 			t.Errorf("%+v", st)
@@ -65,7 +65,7 @@ func TestClosedAndForgottenGroupsMakeRoom(t *testing.T) {
 		t.Error("a closed group did not make room for one")
 	}
 	for month := range 4 {
-		b.clock = b.clock.Add(openFor)
+		b.clock = b.clock.Add(openGroupTTL)
 		review()
 		kept := b.crowd(Low, 100)
 		if b.has("of this month", append(kept, incident)...); len(kept) != 63 || b.bounded().Displaced > 0 {
@@ -84,7 +84,7 @@ func TestAnIncidentKeepsAFloodThatFilledTheStore(t *testing.T) {
 		t.Fatal(err)
 	}
 	before := b.store.Stats()
-	b.lacks(b.alert(Low, "scan", "scanner"), NoRoom)
+	b.lacks(b.alert(Low, "scan", "scanner"), NoSpace)
 	if high, critical := b.crowd(High, 50), b.crowd(Critical, 50); len(high) < 8 || len(critical) < 8 || b.bounded().Removed != before.Removed {
 		t.Errorf("%d high and %d critical files, %+v", len(high), len(critical), b.store.Stats())
 	}

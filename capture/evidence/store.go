@@ -72,8 +72,8 @@ type Reach struct {
 }
 
 const (
-	extension = ".pcapng"
-	sealed    = ".sealed" // behind it, when it is
+	extension       = ".pcapng"
+	encryptedSuffix = ".sealed" // behind it, when it is
 )
 
 // Name returns the file name for an alert: its id as events and the command line write it.
@@ -82,9 +82,9 @@ func Name(id [16]byte) string {
 }
 
 // parseName tells our files from others.
-func (s *Store) parseName(name string) (id [16]byte, ours bool) {
+func (s *Store) parseName(name string) (id [16]byte, valid bool) {
 	if s.cfg.Vault != nil {
-		if name, ours = strings.CutSuffix(name, sealed); !ours {
+		if name, valid = strings.CutSuffix(name, encryptedSuffix); !valid {
 			return id, false
 		}
 	}
@@ -108,10 +108,10 @@ type Store struct {
 	cfg  StoreConfig
 	done chan struct{}
 
-	work    sync.Mutex // held while the directory is changed; taken before mu
-	index   index
-	decided Decisions
-	room    room
+	dirMu     sync.Mutex // held while the directory is changed; taken before mu
+	index     index
+	decisions Decisions
+	budget    protectedBudget
 
 	mu        sync.Mutex
 	changed   sync.Cond // of queue, writing and closed
@@ -121,18 +121,18 @@ type Store struct {
 	queued    quota
 	recorders []*Recorder
 	stats     Stats
-	begun     map[[16]byte]bool // named, and not yet written
+	pending   map[[16]byte]bool // named, and not yet written
 
-	notKept, gaveWay losses
+	dropped, evicted lossLog
 
 	// Changed with both locks held, read with either.
-	files       []stored // by id, which is by time
+	files       []fileInfo // by id, which is by time
 	bytes       int64
 	removedUpTo [4]int64
 }
 
 type job struct {
-	stored
+	fileInfo
 	data  []byte
 	early bool // the cut goes on
 }
@@ -158,16 +158,16 @@ func NewStore(cfg StoreConfig) (*Store, error) {
 	if hooks.ExpiryNow == nil {
 		hooks.ExpiryNow = hooks.Now
 	}
-	cfg.Limits.fill()
+	cfg.Limits.setDefaults()
 	if err := os.MkdirAll(cfg.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("evidence: %w", err)
 	}
-	s := &Store{cfg: cfg, done: make(chan struct{}), index: index{dir: cfg.Dir, vault: cfg.Vault}, queued: newQuota(cfg.QueueBytes), begun: map[[16]byte]bool{}}
+	s := &Store{cfg: cfg, done: make(chan struct{}), index: index{dir: cfg.Dir, vault: cfg.Vault}, queued: newQuota(cfg.QueueBytes), pending: map[[16]byte]bool{}}
 	s.changed.L = &s.mu
 	if err := s.scan(); err != nil {
 		return nil, fmt.Errorf("evidence: %w", err)
 	}
-	if s.account(); cfg.Hooks.Decisions == nil {
+	if s.recomputeBudget(); cfg.Hooks.Decisions == nil {
 		s.trim()
 	}
 	go s.run()
@@ -177,7 +177,7 @@ func NewStore(cfg StoreConfig) (*Store, error) {
 // NewRecorder returns the recorder of one worker.
 func (s *Store) NewRecorder() *Recorder {
 	l := s.cfg.Limits
-	r := &Recorder{limits: l, store: s, ring: newRing(l.RingBytes), open: map[uint64][]*cut{}, long: newQuota(int64(l.Open))}
+	r := &Recorder{limits: l, store: s, ring: newRing(l.RingBytes), open: map[uint64][]*cut{}, longQuota: newQuota(int64(l.Open))}
 	s.mu.Lock()
 	s.recorders = append(s.recorders, r)
 	s.mu.Unlock()
@@ -194,16 +194,16 @@ func (s *Store) Release(r *Recorder) {
 		return
 	}
 	s.recorders = slices.Delete(s.recorders, i, i+1)
-	past := &Recorder{}
+	totals := &Recorder{}
 	if len(s.recorders) > 0 && s.recorders[0].ring == nil {
-		past = s.recorders[0]
+		totals = s.recorders[0]
 	} else {
-		s.recorders = slices.Insert(s.recorders, 0, past)
+		s.recorders = slices.Insert(s.recorders, 0, totals)
 	}
-	past.stats.frames.Add(r.stats.frames.Load())
-	past.stats.cuts.Add(r.stats.cuts.Load())
-	past.stats.joined.Add(r.stats.joined.Load())
-	past.stats.refused.Add(r.stats.refused.Load())
+	totals.stats.frames.Add(r.stats.frames.Load())
+	totals.stats.cuts.Add(r.stats.cuts.Load())
+	totals.stats.joined.Add(r.stats.joined.Load())
+	totals.stats.refused.Add(r.stats.refused.Load())
 }
 
 // Dir is where the files are.
@@ -229,42 +229,42 @@ func (s *Store) Stats() Stats {
 	return st
 }
 
-// begin notes that an alert names a file that is yet to come, or that it gets none.
-func (s *Store) begin(id [16]byte, admitted bool) {
+// recordAdmission notes that an alert names a file that is yet to come, or that it gets none.
+func (s *Store) recordAdmission(id [16]byte, admitted bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if admitted {
-		s.begun[id] = true
+		s.pending[id] = true
 	} else {
-		s.lose(id, TooMany)
+		s.recordLoss(id, TooMany)
 	}
 }
 
-// cost makes one limit of the queue's two.
-func (s *Store) cost(j job) int64 {
+// queueCost makes one limit of the queue's two.
+func (s *Store) queueCost(j job) int64 {
 	return max(int64(len(j.data)), s.cfg.QueueBytes/int64(s.cfg.Queue))
 }
 
-// put queues a cut, or counts it as lost. An early one takes only room that nobody needs.
-func (s *Store) put(j job) bool {
+// enqueue queues a cut, or counts it as lost. An early one takes only room that nobody needs.
+func (s *Store) enqueue(j job) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.closed || !s.queued.admits(j.origin, s.cost(j)) || j.early && j.level != Critical && s.queued.used > s.queued.limit/4 {
+	if s.closed || !s.queued.admits(j.origin, s.queueCost(j)) || j.early && j.level != Critical && s.queued.used > s.queued.limit/4 {
 		if !j.early {
 			s.stats.Lost++
-			s.lose(j.id, DiskSlow)
+			s.recordLoss(j.id, DiskSlow)
 		}
 		return false
 	}
-	s.queued.add(j.origin, s.cost(j))
-	q := &s.queue[j.level.known()-1]
+	s.queued.add(j.origin, s.queueCost(j))
+	q := &s.queue[j.level.effective()-1]
 	*q = append(*q, j)
 	s.changed.Broadcast()
 	return true
 }
 
-// next waits for a job; false when the store is closed and none is left. idle tells that there is time to flush it.
-func (s *Store) next() (j job, idle, ok bool) {
+// dequeue waits for a job; false when the store is closed and none is left. idle tells that there is time to flush it.
+func (s *Store) dequeue() (j job, idle, ok bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.writing = false
@@ -274,7 +274,7 @@ func (s *Store) next() (j job, idle, ok bool) {
 			if len(q) > 0 {
 				j, q[0] = q[0], job{}
 				s.queue[i], s.writing = q[1:], true
-				s.queued.add(j.origin, -s.cost(j))
+				s.queued.add(j.origin, -s.queueCost(j))
 				return j, s.queued.used <= s.queued.limit/32, true
 			}
 		}
@@ -297,12 +297,12 @@ func (s *Store) Flush() {
 // Close writes what is queued and ends. Recorders must have been closed before. A second call does nothing.
 func (s *Store) Close() error {
 	s.mu.Lock()
-	again := s.closed
+	wasClosed := s.closed
 	s.closed = true
 	s.changed.Broadcast()
 	s.mu.Unlock()
 	<-s.done
-	if st := s.Stats(); st.Failed > 0 && !again {
+	if st := s.Stats(); st.Failed > 0 && !wasClosed {
 		return fmt.Errorf("evidence: %d files could not be written; the last: %s", st.Failed, st.Error)
 	}
 	return nil
@@ -310,45 +310,45 @@ func (s *Store) Close() error {
 
 func (s *Store) run() {
 	defer close(s.done)
-	for j, idle, ok := s.next(); ok; j, idle, ok = s.next() {
-		s.work.Lock()
+	for j, idle, ok := s.dequeue(); ok; j, idle, ok = s.dequeue() {
+		s.dirMu.Lock()
 		if s.admit(&j) {
-			s.store(j, idle)
+			s.writeJob(j, idle)
 			s.trim()
 		}
-		s.work.Unlock()
+		s.dirMu.Unlock()
 	}
 }
 
-// store writes a file and counts it; called with work held.
-func (s *Store) store(j job, flush bool) {
+// writeJob writes a file and counts it; called with work held.
+func (s *Store) writeJob(j job, flush bool) {
 	err := s.write(&j, flush)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	delete(s.begun, j.id)
-	switch at, again := s.find(j.id); {
+	delete(s.pending, j.id)
+	switch at, exists := s.find(j.id); {
 	case err != nil:
 		s.stats.Failed++
 		s.stats.Error = err.Error()
-		s.lose(j.id, DiskError)
-	case again:
-		if s.room.protects(&j.stored) {
-			s.room.add(&j.stored, s.room.cost(j.blocks)-s.room.cost(s.files[at].blocks))
+		s.recordLoss(j.id, DiskError)
+	case exists:
+		if s.budget.isProtected(&j.fileInfo) {
+			s.budget.add(&j.fileInfo, s.budget.cost(j.blocks)-s.budget.cost(s.files[at].blocks))
 		}
 		s.bytes += j.bytes() - s.files[at].bytes()
 		s.files[at].blocks = j.blocks
 	default:
-		if s.room.protects(&j.stored) {
-			s.room.add(&j.stored, s.room.cost(j.blocks))
-			s.room.files++
+		if s.budget.isProtected(&j.fileInfo) {
+			s.budget.add(&j.fileInfo, s.budget.cost(j.blocks))
+			s.budget.files++
 		}
-		s.files = slices.Insert(s.files, at, j.stored)
-		s.count(&j.stored)
+		s.files = slices.Insert(s.files, at, j.fileInfo)
+		s.countFile(&j.fileInfo)
 		s.stats.Written++
 	}
 }
 
-func (s *Store) fault(err error) {
+func (s *Store) recordError(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.stats.Failed++
@@ -356,13 +356,13 @@ func (s *Store) fault(err error) {
 }
 
 func (s *Store) find(id [16]byte) (int, bool) {
-	return slices.BinarySearchFunc(s.files, id, func(f stored, id [16]byte) int { return bytes.Compare(f.id[:], id[:]) })
+	return slices.BinarySearchFunc(s.files, id, func(f fileInfo, id [16]byte) int { return bytes.Compare(f.id[:], id[:]) })
 }
 
-// file is where an alert's packets lie.
-func (s *Store) file(name string) string {
+// filePath is where an alert's packets lie.
+func (s *Store) filePath(name string) string {
 	if s.cfg.Vault != nil {
-		name += sealed
+		name += encryptedSuffix
 	}
 	return filepath.Join(s.cfg.Dir, name)
 }
@@ -370,15 +370,15 @@ func (s *Store) file(name string) string {
 // Open reads the packets kept for an alert, by the name that its metadata tells. What an interrupted write left ends with the vault's error.
 // A *MissingError says why there is none.
 func (s *Store) Open(name string) (io.ReadCloser, error) {
-	id, ours := parseName(name)
-	if !ours {
+	id, valid := parseName(name)
+	if !valid {
 		return nil, fmt.Errorf("evidence: %q is no name of a file: %w", name, fs.ErrNotExist)
 	}
-	f, err := os.Open(s.file(name))
+	f, err := os.Open(s.filePath(name))
 	if errors.Is(err, fs.ErrNotExist) {
-		why := s.missing(id)
-		if f, err = os.Open(s.file(name)); errors.Is(err, fs.ErrNotExist) { // it may have been written meanwhile
-			return nil, why
+		missingErr := s.missingError(id)
+		if f, err = os.Open(s.filePath(name)); errors.Is(err, fs.ErrNotExist) { // it may have been written meanwhile
+			return nil, missingErr
 		}
 	}
 	if err != nil {

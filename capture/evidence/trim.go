@@ -11,23 +11,23 @@ import (
 const (
 	// slackParts: a full store frees this part of its limits at once, so that it is ranked once for many files.
 	slackParts = 64
-	// faultsMax files that cannot be removed end a round: one must not keep all others, and a read-only disk refuses all.
-	faultsMax = 8
+	// removeErrorsMax files that cannot be removed end a round: one must not keep all others, and a read-only disk refuses all.
+	removeErrorsMax = 8
 )
 
 // Review asks for the decisions, marks the files of incidents so that they stay protected, and enforces the limits. With Hooks.Decisions, call it at the
 // start and now and then. The limits are enforced also when it returns an error, by the decisions last known.
 func (s *Store) Review() error {
-	s.work.Lock()
-	defer s.work.Unlock()
-	err := s.ask()
-	s.account()
+	s.dirMu.Lock()
+	defer s.dirMu.Unlock()
+	err := s.refreshDecisions()
+	s.recomputeBudget()
 	s.trim()
 	return err
 }
 
-// ask is called with work held.
-func (s *Store) ask() error {
+// refreshDecisions is called with work held.
+func (s *Store) refreshDecisions() error {
 	if s.cfg.Hooks.Decisions == nil {
 		return nil
 	}
@@ -35,11 +35,11 @@ func (s *Store) ask() error {
 	if err != nil {
 		return err
 	}
-	if s.decided = d; len(d.Incidents) == 0 {
+	if s.decisions = d; len(d.Incidents) == 0 {
 		return nil
 	}
-	incidents := hashes(d.Incidents)
-	var marked []stored
+	incidents := hashSet(d.Incidents)
+	var marked []fileInfo
 	s.mu.Lock()
 	for i := range s.files {
 		if f := &s.files[i]; !f.incident && incidents[f.group] {
@@ -48,7 +48,7 @@ func (s *Store) ask() error {
 		}
 	}
 	s.mu.Unlock()
-	s.record(true, marked...)
+	s.addToIndex(true, marked...)
 	return nil
 }
 
@@ -61,65 +61,65 @@ func (s *Store) excess(reserve bool) (files int, bytes int64) {
 	return files, bytes
 }
 
-// crowded tells whether files must give way once so many more are there.
-func (s *Store) crowded(moreFiles int, moreBytes int64) bool {
-	files, bytes := s.excess(len(s.files) > s.room.files)
-	return files+moreFiles > 0 || bytes+moreBytes > 0 || s.room.surplus > 0
+// needsEviction tells whether files must give way once so many more are there.
+func (s *Store) needsEviction(moreFiles int, moreBytes int64) bool {
+	files, bytes := s.excess(len(s.files) > s.budget.files)
+	return files+moreFiles > 0 || bytes+moreBytes > 0 || s.budget.surplus > 0
 }
 
 // trim removes files in the order of their ranks until the limits hold; called with work held.
 func (s *Store) trim() {
-	if !s.crowded(0, 0) {
+	if !s.needsEviction(0, 0) {
 		return
 	}
-	now, r := s.cfg.Hooks.Now(), s.account().arrange()
+	now, r := s.cfg.Hooks.Now(), s.recomputeBudget().arrange()
 	files, bytes := s.excess(true)
 	files, bytes = files+s.cfg.FilesMax/slackParts, bytes+s.cfg.BytesMax/slackParts
 	overFiles, overBytes := s.excess(false)
-	gone, faults := map[[16]byte]bool{}, 0
+	deleted, failures := map[[16]byte]bool{}, 0
 	for _, i := range r.order {
 		if r.roles[i].protected() {
-			if faults > 0 || overFiles <= 0 && overBytes <= 0 && s.room.surplus <= 0 {
+			if failures > 0 || overFiles <= 0 && overBytes <= 0 && s.budget.surplus <= 0 {
 				break
 			}
-			s.room.surplus -= r.cost(i)
+			s.budget.surplus -= r.cost(i)
 		} else if files <= 0 && bytes <= 0 {
 			break
 		}
 		f := &s.files[i]
-		if err := os.Remove(s.file(Name(f.id))); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			s.fault(err) // it stays listed, and is tried again
-			if faults++; faults == faultsMax {
+		if err := os.Remove(s.filePath(Name(f.id))); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			s.recordError(err) // it stays listed, and is tried again
+			if failures++; failures == removeErrorsMax {
 				break
 			}
 			continue
 		}
-		files, bytes, gone[f.id] = files-1, bytes-f.bytes(), true
+		files, bytes, deleted[f.id] = files-1, bytes-f.bytes(), true
 		overFiles, overBytes = overFiles-1, overBytes-f.bytes()
-		s.noteRemoved(f, r.roles[i], r.ranks[i] == r.step(i)*ranksALevel+rankFlood, now)
+		s.recordEviction(f, r.roles[i], r.ranks[i] == r.levelIndex(i)*ranksPerLevel+rankFlood, now)
 	}
 	s.mu.Lock()
-	s.files = slices.DeleteFunc(s.files, func(f stored) bool { return gone[f.id] })
+	s.files = slices.DeleteFunc(s.files, func(f fileInfo) bool { return deleted[f.id] })
 	s.recount()
 	s.mu.Unlock()
-	if len(s.files) < s.room.files {
-		s.account()
+	if len(s.files) < s.budget.files {
+		s.recomputeBudget()
 	}
-	s.record(false, s.horizons()...)
+	s.addToIndex(false, s.watermarkRecords()...)
 }
 
-func (s *Store) noteRemoved(f *stored, as role, flood bool, now time.Time) {
+func (s *Store) recordEviction(f *fileInfo, fileRole role, flood bool, now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	cause := GaveWay
+	cause := Evicted
 	if flood {
 		cause = Flooded
 	}
-	s.gaveWay.add(f.id, cause, now)
+	s.evicted.add(f.id, cause, now)
 	s.stats.Removed++
-	upTo := &s.removedUpTo[f.level.known()-1]
+	upTo := &s.removedUpTo[f.level.effective()-1]
 	*upTo = max(*upTo, f.at)
-	if as.protected() {
+	if fileRole.protected() {
 		s.stats.Displaced++
 		s.stats.LastDisplaced = now
 	}
@@ -129,13 +129,13 @@ func (s *Store) noteRemoved(f *stored, as role, flood bool, now time.Time) {
 func (s *Store) recount() {
 	s.bytes, s.stats.Levels = 0, [4]Reach{}
 	for i := range s.files {
-		s.count(&s.files[i])
+		s.countFile(&s.files[i])
 	}
 }
 
-func (s *Store) count(f *stored) {
+func (s *Store) countFile(f *fileInfo) {
 	s.bytes += f.bytes()
-	l := &s.stats.Levels[f.level.known()-1]
+	l := &s.stats.Levels[f.level.effective()-1]
 	if at := time.Unix(0, f.at); l.Files == 0 || at.Before(l.Oldest) {
 		l.Oldest = at
 	}

@@ -85,9 +85,9 @@ func explainLoss(id string, e *evidence.MissingError) *api.Problem {
 		return api.Problemf(api.CodeNotFound, hintFlood, "the packets of %s were not kept: the disk was too slow", id)
 	case evidence.DiskError:
 		return api.Problemf(api.CodeNotFound, "`fengsui node status` shows the disk's error", "the packets of %s were not kept: the disk refused them", id)
-	case evidence.NoRoom:
+	case evidence.NoSpace:
 		return api.Problemf(api.CodeNotFound, hintRoom, "the packets of %s were not kept: open alert groups and incidents hold the room that its level, rule or source may use", id)
-	case evidence.GaveWay:
+	case evidence.Evicted:
 		return api.Problemf(api.CodeNotFound, hintFull, "the packets of %s were deleted at %s: evidence was full", id, beijing.Stamp(e.At))
 	case evidence.Flooded:
 		return api.Problemf(api.CodeNotFound, hintFlood,
