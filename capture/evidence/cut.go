@@ -14,13 +14,13 @@ const (
 	commentBytes = 1024
 )
 
-// cut is a file in the making.
+// cut is an evidence file whose packets are still being collected.
 type cut struct {
 	file     fileInfo
 	rule     uint64
 	limits   *Limits
-	end      time.Time // of packet time
-	alertSeq uint64    // the frame the alert was raised on
+	end      time.Time // deadline, in packet time
+	alertSeq uint64    // sequence number of the frame that raised the alert
 	comments []string
 
 	ifaces  []iface
@@ -29,10 +29,10 @@ type cut struct {
 	bytes   int
 	full    bool
 
-	draft        bool      // its alert may yet turn out to be a repeat
-	long         bool      // it has a place among the open cuts
-	earlyWriteAt time.Time // of packet time, when it is written for the first time; zero: at its end
-	saved        bool      // nothing was added since that
+	draft        bool      // the alert may still turn out to be a repeat
+	long         bool      // counts against the quota of open cuts
+	earlyWriteAt time.Time // packet time of the first write; zero means only at the end
+	saved        bool      // unchanged since the early write
 }
 
 type iface struct {
@@ -40,7 +40,7 @@ type iface struct {
 	name string
 }
 
-// interfacesMax bounds the interfaces of a cut: a flow comes from one, or from two where a bond is watched.
+// interfacesMax limits the interfaces of a cut. A flow normally uses one, or two on a bonded link.
 const interfacesMax = 16
 
 func (c *cut) addComment(s string) {
@@ -90,7 +90,7 @@ func (c *cut) add(r *ring, e *entry) {
 	c.blocks = appendBlock(c.blocks, blockEnhanced, body)
 }
 
-// Numbers of pcapng (draft-ietf-opsawg-pcapng).
+// Block types and option codes of pcapng (draft-ietf-opsawg-pcapng).
 const (
 	blockSection   = 0x0a0d0d0a
 	blockInterface = 0x00000001
@@ -108,7 +108,7 @@ func (c *cut) encode() []byte {
 	head := o.AppendUint32(nil, 0x1a2b3c4d)
 	head = o.AppendUint16(head, 1)
 	head = o.AppendUint16(head, 0)
-	head = o.AppendUint64(head, ^uint64(0)) // length of the section: not told
+	head = o.AppendUint64(head, ^uint64(0)) // section length: unspecified
 	for _, s := range c.comments {
 		head = appendOption(head, optComment, s)
 	}
@@ -116,7 +116,7 @@ func (c *cut) encode() []byte {
 	for _, f := range c.ifaces {
 		body := o.AppendUint16(nil, uint16(f.link))
 		body = o.AppendUint16(body, 0)
-		body = o.AppendUint32(body, 0) // no limit to packets
+		body = o.AppendUint32(body, 0) // snap length: unlimited
 		if f.name != "" {
 			body = appendOption(body, optIfName, f.name)
 		}

@@ -10,8 +10,9 @@ import (
 	"strings"
 )
 
-// write puts a file in place whole. A sealed one is flushed, as long as the queue lets it: its packets are for whoever asks what happened before the
-// power went. One flush is enough, because all of it is written at once.
+// write creates a file atomically. An encrypted file is synced if flush is set, which it is while the queue is short,
+// because its packets may be needed to investigate the time before a power failure. One sync is enough, because the
+// file is written all at once.
 func (s *Store) write(j *job, flush bool) error {
 	name := Name(j.id)
 	f, err := os.CreateTemp(s.cfg.Dir, "."+name+".*")
@@ -37,7 +38,7 @@ func (s *Store) write(j *job, flush bool) error {
 		if at, exists := s.find(j.id); exists {
 			j.incident = s.files[at].incident
 		}
-		s.addToIndex(flush && j.level.effective() <= High, j.fileInfo) // first, so that a crash leaves no file without its rank
+		s.addToIndex(flush && j.level.effective() <= High, j.fileInfo) // before the rename, so that a crash leaves no file without an index record
 		err = os.Rename(f.Name(), s.filePath(name))
 	}
 	if err != nil {
@@ -59,8 +60,9 @@ func (w *countingWriter) Write(p []byte) (int, error) {
 	return n, err
 }
 
-// scan finds what is there from before. Files that are not ours are left alone. Of an interrupted write, what was sealed is kept: it can be read up to
-// where it was cut off. A file that the index does not know has its time of change, and no level or group.
+// scan loads the existing evidence files and ignores all other files. An encrypted file from an interrupted write is
+// kept, because it is readable up to the point of truncation. A file that is not in the index gets its modification
+// time, and no level or group.
 func (s *Store) scan() error {
 	entries, err := os.ReadDir(s.cfg.Dir)
 	if err != nil {
@@ -87,13 +89,13 @@ func (s *Store) scan() error {
 		} else if f.id == [16]byte{} {
 			s.removedUpTo[f.level.effective()-1] = f.at
 		}
-	}); err != nil { // the packets can be read without it
+	}); err != nil { // the packets are readable without the index
 		s.index.torn = true
 		s.recordError(err)
 	}
 	for i := range s.files {
 		if f := &s.files[i]; f.blocks == 0 {
-			if info, err := os.Stat(s.filePath(Name(f.id))); err == nil { // else removed by somebody since
+			if info, err := os.Stat(s.filePath(Name(f.id))); err == nil { // otherwise it has been deleted meanwhile
 				f.at, f.blocks = info.ModTime().UnixNano(), blocksOf(info.Size())
 			}
 		}
@@ -102,7 +104,7 @@ func (s *Store) scan() error {
 	return nil
 }
 
-// recoverPartial puts what an interrupted write left into its place, or removes it.
+// recoverPartial renames the temporary file of an interrupted write to its final name, or removes it.
 func (s *Store) recoverPartial(name, tempName string) (recovered bool) {
 	path := filepath.Join(s.cfg.Dir, tempName)
 	if _, valid := parseName(name); !valid {
@@ -120,6 +122,6 @@ func (s *Store) recoverPartial(name, tempName string) (recovered bool) {
 			}
 		}
 	}
-	_ = os.Remove(path) // tried again at the next start
+	_ = os.Remove(path) // retried at the next start
 	return false
 }

@@ -13,8 +13,10 @@ import (
 	"slices"
 )
 
-// IndexFile, in the directory of a store with a Vault, holds what ranks the files. It is a row of frames: a length, then records sealed by the vault. A later
-// record replaces an earlier one of its id. The record with the zero id tells up to when files of its level gave way.
+// IndexFile is the name of the file that holds the metadata for ranking evidence files. It exists only in a store with
+// a Vault. It is a sequence of frames, each a length followed by records encrypted by the vault. A later record
+// replaces an earlier one with the same id. A record with the zero id holds the time up to which files of its level
+// were evicted.
 const IndexFile = "index"
 
 const (
@@ -41,17 +43,19 @@ func parseRecord(b []byte) fileInfo {
 	}
 }
 
-// index writes IndexFile. Without a vault it does nothing: a directory in clear is the analyst's own, and holds captures only.
+// index reads and writes IndexFile. Without a vault it does nothing, because a plaintext directory belongs to an
+// analyst and holds only captures.
 type index struct {
 	dir     string
 	vault   Vault
-	records int  // in the file
-	torn    bool // its end is no end of a frame: nothing can be appended
+	records int  // number of records in the file
+	torn    bool // the file is damaged and must be rewritten before an append
 }
 
 func (i *index) path() string { return filepath.Join(i.dir, IndexFile) }
 
-// read shows the records that can be read. A frame that cannot costs the ranks of its files, not the files.
+// read calls each for every readable record. An unreadable frame loses the ranking metadata of its files, but not the
+// files.
 func (i *index) read(each func(fileInfo)) error {
 	if i.vault == nil {
 		return nil
@@ -111,7 +115,7 @@ func (i *index) writeFrames(f *os.File, list []fileInfo) error {
 	return nil
 }
 
-// add appends records. all returns everything that the index must hold besides, for when it is written anew.
+// add appends records. If the index needs to be rewritten, it calls all to get the other records.
 func (i *index) add(list []fileInfo, flush bool, files int, all func() []fileInfo) error {
 	if i.vault == nil || len(list) == 0 {
 		return nil
@@ -146,14 +150,15 @@ func (i *index) rewrite(list []fileInfo) error {
 	return nil
 }
 
-// addToIndex adds to the index; called with work held. A failure costs ranks after a restart, not packets.
+// addToIndex appends records to the index. A failure loses ranking metadata after a restart, but no packets. s.dirMu
+// must be held.
 func (s *Store) addToIndex(flush bool, list ...fileInfo) {
 	if err := s.index.add(list, flush, len(s.files), func() []fileInfo { return append(s.watermarkRecords(), s.files...) }); err != nil {
 		s.recordError(err)
 	}
 }
 
-// watermarkRecords returns the records that tell up to when each level gave way.
+// watermarkRecords returns the index records that hold, for each level, the time up to which files were evicted.
 func (s *Store) watermarkRecords() (list []fileInfo) {
 	for i, at := range s.removedUpTo {
 		if at != 0 {

@@ -6,27 +6,28 @@ import (
 	"time"
 )
 
-// Cause is why there is no file under a name.
+// Cause is the reason that an evidence file does not exist.
 type Cause uint8
 
-// The causes. A store remembers those of the last 32768 files that gave way, and of as many that were not kept, until it is closed.
+// The causes. Until it is closed, a store remembers the causes for the last 32768 evicted files, and for as many files
+// that were never written.
 const (
 	Unknown   Cause = iota
-	Recording       // it is not written yet
+	Recording       // not written yet
 	TooMany         // too many alerts at once
-	DiskSlow        // the queue to the disk was full
-	DiskError       // the disk refused it
-	Evicted         // it was deleted to make room
-	Flooded         // the same, because its rule or source held more than its share
-	Vanished        // something else has deleted it
-	NoSpace         // protected files left no room for its level, rule or source
+	DiskSlow        // the write queue was full
+	DiskError       // the write failed
+	Evicted         // deleted to free space
+	Flooded         // evicted because its rule or source exceeded its share
+	Vanished        // deleted from outside the store
+	NoSpace         // protected files left no space for its level, rule or source
 )
 
-// MissingError is what Open returns for a file that is not there. It wraps fs.ErrNotExist.
+// MissingError is returned by Open for a file that does not exist. It wraps fs.ErrNotExist.
 type MissingError struct {
 	Name  string
 	Cause Cause
-	At    time.Time // of the loss; zero when it is not known
+	At    time.Time // time of the loss; zero if unknown
 }
 
 // Error implements error.
@@ -42,7 +43,7 @@ type loss struct {
 	cause Cause
 }
 
-// lossLog remembers the last lossesMax.
+// lossLog remembers the time and cause of the last lossesMax losses.
 type lossLog struct {
 	byID map[[16]byte]loss
 	ring [][16]byte
@@ -62,7 +63,7 @@ func (l *lossLog) add(id [16]byte, cause Cause, at time.Time) {
 	l.byID[id] = loss{at.UnixNano(), cause}
 }
 
-// missingError says why a file cannot be found.
+// missingError returns an error that explains why a file does not exist.
 func (s *Store) missingError(id [16]byte) *MissingError {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -82,7 +83,7 @@ func (s *Store) missingError(id [16]byte) *MissingError {
 	return e
 }
 
-// recordLoss notes that an alert's packets were not kept; called with mu held.
+// recordLoss records that an alert's packets were not stored. s.mu must be held.
 func (s *Store) recordLoss(id [16]byte, cause Cause) {
 	s.stats.LastNotKept = s.cfg.Hooks.Now()
 	s.dropped.add(id, cause, s.stats.LastNotKept)

@@ -1,7 +1,8 @@
 package evidence
 
-// quota bounds open cuts, short cuts or the queue to the disk. Up to its limit it admits everybody. Above it lies a reserve for rules and sources that hold
-// little: an eighth of the limit for Low, and another for each level above.
+// quota limits open cuts, short cuts or the write queue. Up to its limit it admits every request. Above the limit is a
+// reserve for rules and sources with low usage: an eighth of the limit for Low, and another eighth for each more severe
+// level.
 type quota struct {
 	limit, used int64
 	held        map[holder]int64
@@ -20,7 +21,7 @@ func (q *quota) admits(o origin, cost int64) bool {
 	return q.used < q.limit+max(q.limit/8, 1)*int64(Low+1-o.level.effective())
 }
 
-// add takes room, or gives it back when cost is negative.
+// add charges cost to the quota. A negative cost releases it.
 func (q *quota) add(o origin, cost int64) {
 	q.used += cost
 	for _, h := range [...]holder{o.ruleHolder(), o.sourceHolder()} {

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Level is the level of an alert, 1 the most severe. 0 is not known and ranks as Medium.
+// Level is the severity of an alert, where 1 is the most severe. 0 means unknown and ranks as Medium.
 type Level uint8
 
 // The levels, numbered as those of alerts.
@@ -23,13 +23,13 @@ func (l Level) effective() Level {
 	return min(l, Low)
 }
 
-// Decisions is what people have decided about alert groups, by Request.Group. All other groups are open.
+// Decisions holds the triage decisions about alert groups, keyed by Request.Group. Groups that are not listed are open.
 type Decisions struct {
-	Closed    map[string]time.Time // a group with a file of a later time is open again
+	Closed    map[string]time.Time // a group with a later file counts as reopened
 	Incidents []string
 }
 
-// origin is whose a file is, as hashes; 0 is not known.
+// origin identifies the alert group, rule and source of a file by their hashes, and holds its level. 0 means unknown.
 type origin struct {
 	group        uint64
 	rule, source uint32
@@ -41,7 +41,7 @@ func hash(s string) uint64 {
 		return 0
 	}
 	h := fnv.New64a()
-	_, _ = h.Write([]byte(s)) // a hash takes everything
+	_, _ = h.Write([]byte(s)) // writing to a hash never fails
 	return h.Sum64() | 1
 }
 
@@ -52,7 +52,8 @@ func shortHash(h uint64) uint32 {
 	return uint32(h*0x9e3779b97f4a7c15>>32) | 1
 }
 
-// holder is a rule or a source at one level. A source's flood of low alerts does not count against its critical one.
+// holder is a rule or a source at one level, to which usage is charged. A source's flood of low alerts therefore does
+// not count against its critical ones.
 type holder struct {
 	hash   uint32
 	level  Level
@@ -62,16 +63,17 @@ type holder struct {
 func (o origin) ruleHolder() holder   { return holder{o.rule, o.level.effective(), false} }
 func (o origin) sourceHolder() holder { return holder{o.source, o.level.effective(), true} }
 
-// fileInfo is a file on the disk.
+// fileInfo is the metadata of an evidence file.
 type fileInfo struct {
 	id [16]byte
-	at int64 // when it was begun, in Unix nanoseconds
+	at int64 // start time, in Unix nanoseconds
 	origin
 	blocks   uint32
-	incident bool // its group has been part of one
+	incident bool // its group has been part of an incident
 }
 
-// blockBytes is the unit in which files are counted, as file systems do: small files cannot take more of the disk than the limit says.
+// blockBytes is the unit of file size accounting. Sizes are rounded up as in a file system, so that small files cannot
+// use more disk space than the limit.
 const blockBytes = 4096
 
 func blocksOf(size int64) uint32 { return uint32((size + blockBytes - 1) / blockBytes) }
@@ -79,53 +81,56 @@ func blocksOf(size int64) uint32 { return uint32((size + blockBytes - 1) / block
 func (f *fileInfo) bytes() int64 { return int64(f.blocks) * blockBytes }
 
 const (
-	// incidentRetention is how long a file stays protected when its incident is no longer listed: the six months for which logs must be kept.
+	// incidentRetention is how long a file stays protected when its incident is no longer listed: the six months for
+	// which logs must be kept.
 	incidentRetention = 184 * 24 * time.Hour
-	// floodFiles is what a rule or source may always hold, however large they are.
+	// floodFiles is the number of files that a rule or source may hold, whatever their size, before it counts as a
+	// flood.
 	floodFiles = 8
 )
 
-// role is what a file is to its group.
+// role classifies a file by the state of its alert group and its position in that group.
 type role uint8
 
 const (
 	ofClosed role = iota
 	middleOfOpen
-	newestOfOpen // which the console opens
-	firstOfOpen  // at its level
+	newestOfOpen // the file that the console opens
+	firstOfOpen  // the first at its level
 	middleOfIncident
 	endOfIncident
 )
 
 func (r role) protected() bool { return r >= firstOfOpen }
 
-// Ranks: the lowest gives way first. Each level, from Low upward, has the first three, and one each of rankNewest and rankFirst.
+// Eviction ranks. The lowest rank is evicted first. Each level, from Low upward, has its own copy of the first three
+// ranks, and its own rankNewest and rankFirst.
 const (
 	rankFlood     = iota // beyond the share of its rule or source
 	rankClosed           // its group is closed
-	rankMiddle           // of an open group
-	ranksPerLevel        // how many those are
+	rankMiddle           // intermediate file of an open group
+	ranksPerLevel        // number of the ranks above
 
 	rankNewest   = 4 * ranksPerLevel
-	rankFirst    = rankNewest + 4 // from here on, only when the limits have been lowered
+	rankFirst    = rankNewest + 4 // from here on, evicted only if the limits were lowered
 	rankIncident = rankFirst + 4
 )
 
-// ranking orders the files of a store.
+// ranking computes the eviction order of a store's files.
 type ranking struct {
-	files   []fileInfo // the oldest first
+	files   []fileInfo // oldest first
 	total   int64      // the store's limit in bytes
-	minCost int64      // what a file counts at least, so that shares also hold where the number of files is the limit
+	minCost int64      // minimum cost of a file, so that shares also apply when the file count is the limit
 	roles   []role
 	ranks   []uint8
 	groups  map[uint64]span
-	order   []int32 // of files, the first to give way first
+	order   []int32 // indexes into files, in eviction order
 }
 
-// span is the files of a group.
+// span holds the indexes of a group's first and last file.
 type span struct{ first, last int32 }
 
-// newRanking gives each file its role; arrange orders them.
+// newRanking assigns each file its role. Call arrange to compute the order.
 func newRanking(files []fileInfo, bytesMax int64, filesMax int, d Decisions, now time.Time) *ranking {
 	r := &ranking{
 		files: files, total: bytesMax, minCost: bytesMax / int64(filesMax),
@@ -137,7 +142,7 @@ func newRanking(files []fileInfo, bytesMax int64, filesMax int, d Decisions, now
 
 func (r *ranking) arrange() *ranking {
 	r.sort()
-	r.markFloods(origin.sourceHolder, 16) // the smaller share, so that one source does not use up the share of a rule
+	r.markFloods(origin.sourceHolder, 16) // the smaller share first, so that one source does not use up a rule's share
 	r.markFloods(origin.ruleHolder, 8)
 	r.sort()
 	return r
@@ -145,7 +150,7 @@ func (r *ranking) arrange() *ranking {
 
 func (r *ranking) cost(i int32) int64 { return max(r.files[i].bytes(), r.minCost) }
 
-// levelIndex counts levels from Low, which is 0.
+// levelIndex returns the level of file i, counted from Low, which is 0.
 func (r *ranking) levelIndex(i int32) uint8 { return uint8(Low - r.files[i].level.effective()) }
 
 func (r *ranking) assignRoles(d Decisions, now time.Time) {
@@ -165,7 +170,7 @@ func (r *ranking) assignRoles(d Decisions, now time.Time) {
 	hasFirst := map[groupLevel]bool{}
 	for n, f := range r.files {
 		i, s := int32(n), r.groups[f.group]
-		end := f.group == 0 || i == s.first || i == s.last // a file of no known group may be the only one of an open one
+		end := f.group == 0 || i == s.first || i == s.last // a file without a group may be the only file of an open group
 		age := now.Sub(time.Unix(0, f.at))
 		switch incident := incidents[f.group] || f.incident && age < incidentRetention; {
 		case incident && end:
@@ -193,7 +198,8 @@ func hashSet(groups []string) map[uint64]bool {
 	return set
 }
 
-// sort orders by rank, then by age. There are few ranks and may be a million files, so it counts.
+// sort orders the files by rank, then by age. It uses a counting sort, because there are few ranks and may be a million
+// files.
 func (r *ranking) sort() {
 	var next [rankIncident + 3]int32
 	for _, rank := range r.ranks {
@@ -209,7 +215,8 @@ func (r *ranking) sort() {
 	}
 }
 
-// markFloods puts first in their level the files with which a holder exceeds its share: one part of the store, twice that at High, four times at Critical.
+// markFloods moves the files by which a holder exceeds its share to the lowest rank of their level. The share is
+// 1/parts of the store, twice that at High, and four times that at Critical.
 func (r *ranking) markFloods(holderOf func(origin) holder, parts int64) {
 	type use struct{ cost, files int64 }
 	uses := map[holder]use{}

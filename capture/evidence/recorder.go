@@ -13,17 +13,17 @@ import (
 	"fengsui/capture/stream"
 )
 
-// Limits bound a Recorder and its cuts. A zero field takes the default in its comment.
+// Limits bounds a Recorder and its cuts (evidence files in progress). A zero field takes the default in its comment.
 type Limits struct {
-	RingBytes     int           // recent frames, for each worker, 32 MiB
+	RingBytes     int           // buffer of recent frames, per worker, 32 MiB
 	Before        time.Duration // packet time before the alert, 60 s
-	After         time.Duration // and after it, 30 s
+	After         time.Duration // packet time after the alert, 30 s
 	BeforePackets int           // packets before the alert, 64
 	BeforeBytes   int           // bytes before the alert, 256 KiB
-	Packets       int           // packets in all, 1000
-	Bytes         int           // bytes of packets in all, 1 MiB
+	Packets       int           // total packets, 1000
+	Bytes         int           // total packet bytes, 1 MiB
 	Open          int           // cuts that wait for more packets, 256
-	Short         int           // further cuts in the time of After, which end with the alert's packet, 16384
+	Short         int           // additional cuts per After interval, which end with the alert's packet, 16384
 }
 
 func (l *Limits) setDefaults() {
@@ -47,41 +47,41 @@ func (l *Limits) setDefaults() {
 	}
 }
 
-// Request is an alert that wants its packets kept.
+// Request asks for the packets of an alert to be stored.
 type Request struct {
 	ID      [16]byte  // names the file
 	Rule    uint64    // alerts of one rule in one flow share a file while its cut is open; 0 never shares
-	FlowID  uint64    // 0: no flow, the current frame alone
+	FlowID  uint64    // 0 means no flow: only the current frame is stored
 	Time    time.Time // packet time
-	Comment string    // the alert, for people
+	Comment string    // human-readable description of the alert
 
-	// These rank the file, and share out room among alerts. Each may be left out.
+	// The following fields rank the file and divide the space among alerts. All are optional.
 	Level  Level
 	Group  string // the alert group
-	Source string // who sent it
-	Kind   string // the rule whose share it counts against; Rule when that is ""
+	Source string // the sender of the traffic
+	Kind   string // the rule whose share is charged; if empty, Rule is used
 
-	Early bool // somebody may be waiting: the file is also written a second after the alert
+	Early bool // also write the file one second after the alert, since a user may be waiting
 }
 
-// earlyWriteDelay is time enough for the server's answer.
+// earlyWriteDelay is long enough to include the server's response.
 const earlyWriteDelay = time.Second
 
 func (r *Request) origin() origin {
 	return origin{group: hash(r.Group), rule: shortHash(cmp.Or(hash(r.Kind), r.Rule)), source: shortHash(hash(r.Source)), level: min(r.Level, Low)}
 }
 
-// Recorder keeps the recent frames of one worker and cuts evidence out of them. It is a pipeline.Inspector.
+// Recorder buffers the recent frames of one worker and extracts evidence files from them. It is a pipeline.Inspector.
 type Recorder struct {
 	limits       Limits
 	store        *Store
 	ring         *ring
 	open         map[uint64][]*cut // by flow
-	count        int               // open cuts
-	nextDeadline time.Time         // when the first of them ends or is written early
-	longQuota    quota             // those of them that are no drafts
+	count        int               // number of open cuts
+	nextDeadline time.Time         // earliest end or early write of an open cut
+	longQuota    quota             // open cuts other than drafts
 
-	shortQuota quota // short cuts made in the time that ends at shortUntil
+	shortQuota quota // short cuts in the interval that ends at shortUntil
 	shortUntil time.Time
 
 	stats recorderStats
@@ -91,13 +91,13 @@ type recorderStats struct {
 	frames, cuts, joined, refused atomic.Uint64
 }
 
-// Frame takes the next frame, before the pipeline does.
+// Frame records the next frame. Call it before the pipeline processes the frame.
 func (r *Recorder) Frame(f *source.Frame) {
 	if r.count > 0 && !f.Time.Before(r.nextDeadline) {
 		r.expire(f.Time)
 	}
 	if len(f.Data) == 0 {
-		return // it only tells the time
+		return // an empty frame only advances the time
 	}
 	r.ring.put(f)
 	if r.ring.seq&0x3ff == 0 {
@@ -105,7 +105,7 @@ func (r *Recorder) Frame(f *source.Frame) {
 	}
 }
 
-// Packet implements pipeline.Inspector: the current frame belongs to f.
+// Packet implements pipeline.Inspector. It assigns the current frame to f.
 func (r *Recorder) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
 	e := r.ring.get(r.ring.seq)
 	if e == nil || p.Pseudo {
@@ -123,7 +123,7 @@ func (r *Recorder) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
 	r.assignFrame(e, f.ID)
 }
 
-// assignFrame gives a frame to its flow, and to the cuts that wait for it.
+// assignFrame assigns a frame to a flow and adds it to the flow's open cuts.
 func (r *Recorder) assignFrame(e *entry, flowID uint64) {
 	if !r.ring.claim(e, flowID) || r.count == 0 {
 		return
@@ -134,7 +134,8 @@ func (r *Recorder) assignFrame(e *entry, flowID uint64) {
 	r.sweep(flowID)
 }
 
-// fragmentKey tells fragments of one packet from others, well enough: it is compared only with recent ones.
+// fragmentKey returns a hash that is shared by the fragments of one IP packet. It is unique enough, because it is
+// compared only with recent frames.
 func fragmentKey(p *packet.Packet) uint32 {
 	a, b := p.Src.As16(), p.Dst.As16()
 	h := uint32(2166136261)
@@ -145,10 +146,10 @@ func fragmentKey(p *packet.Packet) uint32 {
 	return (h^p.IPID)*16777619 | 1
 }
 
-// fragmentLookback is how many frames back the pieces of a packet are looked for.
+// fragmentLookback is the number of recent frames that are searched for a packet's fragments.
 const fragmentLookback = 1024
 
-// assignFragments gives the frames a packet was put together from to its flow, oldest first.
+// assignFragments assigns the fragments of a reassembled packet to its flow, oldest first.
 func (r *Recorder) assignFragments(p *packet.Packet, flowID uint64) {
 	want := fragmentKey(p)
 	var found []*entry
@@ -172,8 +173,8 @@ func (r *Recorder) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Ch
 // Transaction implements pipeline.Inspector.
 func (r *Recorder) Transaction(*packet.Packet, *flow.Flow, flow.Direction, proto.Transaction) {}
 
-// FlowEnd implements pipeline.Inspector: nothing more can come for the flow's cuts. An alert that is raised in FlowEnd,
-// after this call, gets the packets before it and ends by time.
+// FlowEnd implements pipeline.Inspector. It finishes the flow's cuts. An alert that a later inspector raises in FlowEnd
+// gets the earlier packets, and its cut ends by timeout.
 func (r *Recorder) FlowEnd(f *flow.Flow) {
 	if r.count == 0 {
 		return
@@ -181,8 +182,8 @@ func (r *Recorder) FlowEnd(f *flow.Flow) {
 	r.finishFlow(f.ID)
 }
 
-// Cut begins a file for an alert and returns its name, "" when there are too many cuts; for a Critical alert there never are. It is called by the worker,
-// from within the pipeline's call for the packet the alert was raised on.
+// Cut starts an evidence file for an alert and returns its name. It returns "" if there are too many cuts, which never
+// happens for a Critical alert. The worker calls it while the pipeline processes the packet that raised the alert.
 func (r *Recorder) Cut(q Request) string {
 	if name := r.join(&q); name != "" {
 		return name
@@ -194,17 +195,18 @@ func (r *Recorder) Cut(q Request) string {
 	return r.commitDraft(r.startCut(&q), &q, long)
 }
 
-// Draft is a cut that takes no file until Keep is called. Its caller bounds how many there are, and calls Keep or Discard before the recorder is closed.
+// Draft is a cut that gets a file only if Keep is called. The caller must limit the number of drafts, and call Keep or
+// Discard before the recorder is closed.
 type Draft struct {
 	r *Recorder
 	c *cut
 	q Request
 }
 
-// Draft is Cut for an alert of which it is not yet known whether it needs a file.
+// Draft is like Cut, for an alert that may turn out not to need a file.
 func (r *Recorder) Draft(q Request) *Draft { return &Draft{r, r.startCut(&q), q} }
 
-// Keep returns what Cut would have.
+// Keep commits the draft and returns the name that Cut would have returned.
 func (d *Draft) Keep() string {
 	name := d.r.join(&d.q)
 	if name == "" {
@@ -222,7 +224,8 @@ func (d *Draft) Discard() {
 	d.r.sweep(d.q.FlowID)
 }
 
-// join adds an alert to an open cut of its flow and rule, if that is ranked as well as its own would be.
+// join adds an alert to an open cut of the same flow, rule and group whose level is at least as severe. It returns the
+// file's name, or "" if there is no such cut.
 func (r *Recorder) join(q *Request) string {
 	o := q.origin()
 	for _, c := range r.open[q.FlowID] {
@@ -235,8 +238,9 @@ func (r *Recorder) join(q *Request) string {
 	return ""
 }
 
-// admit tells whether an alert gets a file, and whether that waits for more packets. One that finds all places taken still gets the packets that led to it:
-// a scan must not leave the attack behind it without evidence.
+// admit reports whether an alert gets a file (ok), and whether its cut waits for more packets (long). When the quota of
+// open cuts is full, an alert still gets the packets that led to it, so that a scan cannot deprive a later attack of
+// evidence.
 func (r *Recorder) admit(q *Request) (long, ok bool) {
 	o := q.origin()
 	if long = r.longQuota.admits(o, 1); !long {
@@ -253,7 +257,7 @@ func (r *Recorder) admit(q *Request) (long, ok bool) {
 	return long, long || ok
 }
 
-// startCut returns a draft with the packets up to the alert's. Unless it is full, it is listed under its flow.
+// startCut returns a draft with the packets up to the alert's. The draft is added to r.open unless it is full.
 func (r *Recorder) startCut(q *Request) *cut {
 	c := &cut{
 		file: fileInfo{id: q.ID, at: r.store.cfg.Hooks.Now().UnixNano(), origin: q.origin()}, rule: q.Rule, limits: &r.limits,
@@ -277,11 +281,11 @@ func (r *Recorder) startCut(q *Request) *cut {
 	return c
 }
 
-// commitDraft makes a file of a draft.
+// commitDraft turns a draft into a real cut and returns its file name.
 func (r *Recorder) commitDraft(c *cut, q *Request, long bool) string {
 	r.stats.cuts.Add(1)
 	switch c.draft = false; {
-	case c.full: // and no longer listed
+	case c.full: // already removed from r.open
 		r.finish(c)
 	case !long:
 		c.full = true
@@ -298,7 +302,7 @@ func (r *Recorder) commitDraft(c *cut, q *Request, long bool) string {
 	return Name(q.ID)
 }
 
-// finish hands a cut to the store, unless it is a draft or its early file is complete.
+// finish queues a cut for writing, unless it is a draft or is unchanged since its early write.
 func (r *Recorder) finish(c *cut) {
 	if c.long {
 		r.longQuota.add(c.file.origin, -1)
@@ -336,7 +340,7 @@ func (r *Recorder) sweep(flowID uint64) {
 	r.open[flowID] = remaining
 }
 
-// expire finishes the cuts whose time is over, and writes those early that ask for it.
+// expire finishes the cuts whose deadline has passed, and performs the early writes that are due.
 func (r *Recorder) expire(now time.Time) {
 	r.nextDeadline = time.Time{}
 	for id, list := range r.open {
@@ -357,7 +361,7 @@ func (r *Recorder) expire(now time.Time) {
 	}
 }
 
-// Close finishes all open cuts; the worker has ended.
+// Close finishes all open cuts. Call it after the worker has stopped.
 func (r *Recorder) Close() {
 	for id := range r.open {
 		r.finishFlow(id)

@@ -9,33 +9,34 @@ import (
 
 // entry is one frame in the ring.
 type entry struct {
-	seq     uint64 // from 1; 0 is an empty slot
-	offset  uint64 // virtual position of its bytes: physical position modulo the size
+	seq     uint64 // starts at 1; 0 marks an empty slot
+	offset  uint64 // virtual offset of its bytes; modulo the ring size it indexes data
 	time    int64  // Unix nanoseconds
 	size    uint32
 	origLen uint32
 	link    packet.LinkType
-	flow    [2]uint64   // the flow of the frame, and that of a packet in its tunnel; 0 none
-	prev    [2]chainRef // frame before it in the chain of either
-	frag    uint32      // tells fragments of one packet from others; 0 no fragment
+	flow    [2]uint64   // the frame's flow and the flow inside its tunnel; 0 for none
+	prev    [2]chainRef // previous frame in the hash chain of each flow
+	frag    uint32      // key shared by the fragments of one packet; 0 if not a fragment
 	iface   string
 }
 
-// chainRef names a frame and which of its two flows a chain goes on with; 0 ends the chain.
+// chainRef refers to a frame and to one of its two flow slots. 0 ends the chain.
 type chainRef uint64
 
 func makeChainRef(seq uint64, slot int) chainRef { return chainRef(seq<<1 | uint64(slot)) }
 
-// ring holds recent frames. Positions only grow, so what has been overwritten is known by its position.
+// ring is a circular buffer of recent frames. Virtual offsets only increase, so a frame's offset shows whether it was
+// overwritten.
 type ring struct {
 	data    []byte
-	pos     uint64 // virtual end of what has been written
+	pos     uint64 // virtual offset of the next write
 	entries []entry
-	seq     uint64     // of the newest frame
-	heads   []chainRef // newest frame by flow, hashed
+	seq     uint64     // sequence number of the newest frame
+	heads   []chainRef // newest frame of each chain, by flow hash
 }
 
-const typicalFrameBytes = 256 // bytes a frame is expected to take, for the number of entries
+const typicalFrameBytes = 256 // used to size the entry table
 
 func newRing(size int) *ring {
 	n := 1
@@ -50,10 +51,10 @@ func (r *ring) put(f *source.Frame) {
 	n := uint64(len(f.Data))
 	size := uint64(len(r.data))
 	if n > size {
-		return // a ring smaller than one frame keeps nothing of it
+		return // a frame larger than the ring is dropped
 	}
 	if off := r.pos % size; off+n > size {
-		r.pos += size - off // a frame is not split: the rest of the turn stays empty
+		r.pos += size - off // frames do not wrap, so skip the rest of the buffer
 	}
 	r.seq++
 	e := &r.entries[r.seq&uint64(len(r.entries)-1)]
@@ -62,7 +63,7 @@ func (r *ring) put(f *source.Frame) {
 	r.pos += n
 }
 
-// get returns a frame that is still there.
+// get returns a frame, or nil if it was overwritten.
 func (r *ring) get(seq uint64) *entry {
 	e := &r.entries[seq&uint64(len(r.entries)-1)]
 	if seq == 0 || e.seq != seq || e.offset+uint64(len(r.data)) < r.pos {
@@ -80,7 +81,7 @@ func (r *ring) head(flow uint64) *chainRef {
 	return &r.heads[flow*0x9e3779b97f4a7c15>>32&uint64(len(r.heads)-1)]
 }
 
-// claim notes that a frame belongs to a flow; false when it does already, or belongs to two others.
+// claim assigns a frame to a flow. It returns false if the frame already belongs to that flow or to two others.
 func (r *ring) claim(e *entry, flow uint64) bool {
 	slot := 0
 	switch {
@@ -90,7 +91,7 @@ func (r *ring) claim(e *entry, flow uint64) bool {
 	case e.flow[1] == 0:
 		slot = 1
 	default:
-		return false // deeper tunnels keep to the two outermost flows
+		return false // in nested tunnels, only the two outermost flows are tracked
 	}
 	h := r.head(flow)
 	e.flow[slot], e.prev[slot] = flow, *h
@@ -98,11 +99,11 @@ func (r *ring) claim(e *entry, flow uint64) bool {
 	return true
 }
 
-// recentFrames lists the frames of a flow, newest first, within the limits.
+// recentFrames returns the sequence numbers of a flow's frames, newest first, within the given limits.
 func (r *ring) recentFrames(flow uint64, since time.Time, packets, bytes int) []uint64 {
 	var out []uint64
 	oldest := since.UnixNano()
-	// Other flows share the chain: the walk is bounded by the chain's frames, and those by what is still in the ring.
+	// Other flows share the hash chain. The walk ends at the latest at the oldest frame that is still in the ring.
 	for at, steps := *r.head(flow), 0; at != 0 && steps < walkMax; steps++ {
 		e := r.get(uint64(at >> 1))
 		if e == nil || e.time < oldest {
@@ -120,5 +121,5 @@ func (r *ring) recentFrames(flow uint64, since time.Time, packets, bytes int) []
 	return out
 }
 
-// walkMax bounds the look-back of one cut.
+// walkMax limits the number of chain entries visited for one cut.
 const walkMax = 1 << 16

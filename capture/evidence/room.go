@@ -3,13 +3,16 @@ package evidence
 import "time"
 
 const (
-	// openGroupTTL is how long a group that nobody closes counts as open. Groups never close by themselves, and would hold the store for ever.
+	// openGroupTTL is how long a group counts as open if it is never closed. Groups do not close automatically, and
+	// would otherwise occupy the store forever.
 	openGroupTTL = 30 * 24 * time.Hour
-	// reserveParts: this part of the store takes no unprotected files, since an incident or a reopened group can turn them all into protected ones.
+	// reserveParts keeps 1/reserveParts of the store free of unprotected files, because an incident or a reopened group
+	// can make all of them protected.
 	reserveParts = 8
 )
 
-// groupLevel is a group's files of one level: the alert of an attack that worked is graded above the attempts before it.
+// groupLevel identifies a group's files of one level. Levels are kept apart because the alert for a successful attack
+// is more severe than those for the attempts before it.
 type groupLevel struct {
 	group uint64
 	level Level
@@ -17,26 +20,27 @@ type groupLevel struct {
 
 func (o origin) groupLevel() groupLevel { return groupLevel{o.group, o.level.effective()} }
 
-// protectedBudget accounts for the protected files. They never give way, so a new one is admitted only where it leaves room for others.
+// protectedBudget tracks the space used by protected files. They are never evicted, so a new one is admitted only if it
+// leaves space for others.
 type protectedBudget struct {
-	total, minCost int64 // see ranking
+	total, minCost int64 // as in ranking
 	used           int64
 	files          int
-	surplus        int64 // by how much the first files of Low and Medium groups reach into the reserve, as after the limits were lowered
+	surplus        int64 // bytes by which the first files of Low and Medium groups extend into the reserve, as after the limits were lowered
 	held           map[holder]int64
-	firsts         map[groupLevel][16]byte // of open groups
+	firsts         map[groupLevel][16]byte // first file of each open group and level
 	incidents      map[uint64]bool
 }
 
 func (b *protectedBudget) cost(blocks uint32) int64 { return max(int64(blocks)*blockBytes, b.minCost) }
 
-// isProtected tells whether a file, stored or new, is protected.
+// isProtected reports whether a stored or new file is protected.
 func (b *protectedBudget) isProtected(f *fileInfo) bool {
 	first, taken := b.firsts[f.groupLevel()]
 	return f.incident || b.incidents[f.group] || f.group != 0 && (!taken || first == f.id)
 }
 
-// add counts a protected file, or what it has grown by.
+// add charges the size of a protected file, or its growth.
 func (b *protectedBudget) add(f *fileInfo, cost int64) {
 	b.used += cost
 	b.firsts[f.groupLevel()] = f.id
@@ -47,7 +51,8 @@ func (b *protectedBudget) add(f *fileInfo, cost int64) {
 	}
 }
 
-// admits tells whether a file may take cost more. The share of a rule or source shrinks with what is free, so no flood takes the last of it.
+// admits reports whether a file may use cost more bytes. The share of a rule or source shrinks with the free space, so
+// a flood cannot use all of it.
 func (b *protectedBudget) admits(f *fileInfo, cost int64) bool {
 	if !b.isProtected(f) {
 		return b.used == 0 || b.used+cost <= b.total-b.total/reserveParts-b.total/slackParts
@@ -57,12 +62,13 @@ func (b *protectedBudget) admits(f *fileInfo, cost int64) bool {
 	return free >= max(2*b.held[f.ruleHolder()], 4*b.held[f.sourceHolder()])
 }
 
-// recomputeBudget counts the protected files anew, as groups are closed, reopened or grow old; called with work held.
+// recomputeBudget recounts the protected files, which change as groups are closed, reopened or expire. s.dirMu must be
+// held.
 func (s *Store) recomputeBudget() *ranking {
 	r := newRanking(s.files, s.cfg.BytesMax, s.cfg.FilesMax, s.decisions, s.cfg.Hooks.ExpiryNow())
 	s.budget = protectedBudget{total: r.total, minCost: r.minCost, held: map[holder]int64{}, firsts: map[groupLevel][16]byte{}, incidents: hashSet(s.decisions.Incidents)}
 	if r.minCost > blockBytes {
-		s.budget.total = r.minCost * int64(s.cfg.FilesMax) // least is rounded down
+		s.budget.total = r.minCost * int64(s.cfg.FilesMax) // minCost is rounded down
 	}
 	s.budget.surplus = r.total/reserveParts - r.total
 	for i, fileRole := range r.roles {
@@ -77,11 +83,12 @@ func (s *Store) recomputeBudget() *ranking {
 	return r
 }
 
-// admit tells whether a cut is written. One that was written early and may not grow stays as it is. Called with work held.
+// admit reports whether a cut may be written. If a file that was written early may not grow, it is left unchanged.
+// s.dirMu must be held.
 func (s *Store) admit(j *job) bool {
 	size := int64(len(j.data))
 	if s.cfg.Vault != nil {
-		size += size/1024 + 256 // more than encryption adds
+		size += size/1024 + 256 // upper bound on the encryption overhead
 	}
 	cost := s.budget.cost(blocksOf(size))
 	at, exists := s.find(j.id)
@@ -92,7 +99,7 @@ func (s *Store) admit(j *job) bool {
 	}
 	admitted := s.budget.admits(&j.fileInfo, cost)
 	if admitted && s.needsEviction(1, size) {
-		_ = s.refreshDecisions() // the decisions last known hold, and Review reports the error
+		_ = s.refreshDecisions() // the last known decisions apply, and Review reports the error
 		s.recomputeBudget()
 		admitted = s.budget.admits(&j.fileInfo, cost)
 	}

@@ -16,72 +16,73 @@ import (
 	"time"
 )
 
-// Vault seals what lies on the disk; gmcrypto/sealfile has one. Each chunk of a sealed file is one write.
+// Vault encrypts files on disk. Package gmcrypto/sealfile implements it. Each chunk of an encrypted file is one write.
 type Vault interface {
 	Create(w io.Writer, name string) (io.WriteCloser, error)
 	Unseal(r io.Reader, name string) (io.Reader, error)
 }
 
-// StoreConfig says where evidence goes. A zero field takes the default in its comment.
+// StoreConfig configures a Store. A zero field takes the default in its comment.
 type StoreConfig struct {
-	Dir        string // made when it is not there, mode 0700
-	FilesMax   int    // as many as BytesMax has blocks of 4 KiB, so that it is never the limit
+	Dir        string // created with mode 0700 if missing
+	FilesMax   int    // BytesMax / 4 KiB, so that it is never the limit
 	BytesMax   int64  // 1 GiB
-	Queue      int    // cuts that wait for the disk, 4096
-	QueueBytes int64  // and their bytes, 64 MiB
+	Queue      int    // cuts in the write queue, 4096
+	QueueBytes int64  // bytes in the write queue, 64 MiB
 	Limits     Limits
-	Vault      Vault // nil: the files lie in clear, for whoever may read the directory, and their ranks are not stored
+	Vault      Vault // if nil, files are plaintext and their ranking metadata is not stored
 	Hooks      *Hooks
 }
 
-// Hooks are what a store calls. They stand apart so that a StoreConfig stays comparable.
+// Hooks holds the callbacks of a store. It is a separate type so that StoreConfig stays comparable.
 type Hooks struct {
-	// Decisions is asked before files give way, never by two goroutines at once and not by NewStore; see Review. nil: all groups are open.
+	// Decisions is called before files are evicted; see Review. It is never called concurrently, nor by NewStore. If it
+	// is nil, all groups are open.
 	Decisions func() (Decisions, error)
-	Now       func() time.Time // time.Now
+	Now       func() time.Time // defaults to time.Now
 	// ExpiryNow is the clock by which the protection of an open group ends. Nil means Now.
 	ExpiryNow func() time.Time
 }
 
-// Stats count since the store was opened.
+// Stats holds counters since the store was opened.
 type Stats struct {
-	Frames  uint64 // recorded
-	Cuts    uint64 // files begun
+	Frames  uint64 // frames recorded
+	Cuts    uint64 // files started
 	Joined  uint64 // alerts that share another's file
 	Refused uint64 // alerts without a file: too many cuts were open
 	Lost    uint64 // files not written: the disk was too slow
-	NoRoom  uint64 // files not written: protected ones left no room
-	Failed  uint64 // files the disk refused
-	Written uint64 // files
-	Removed uint64 // files that gave way
-	Files   uint64 // now there
-	Bytes   uint64 // now there, in whole blocks of 4 KiB
-	Error   string // of the last write that failed
+	NoRoom  uint64 // files not written: protected files left no space
+	Failed  uint64 // files not written: disk error
+	Written uint64 // files written
+	Removed uint64 // files evicted
+	Files   uint64 // files currently stored
+	Bytes   uint64 // current size, rounded up to blocks of 4 KiB
+	Error   string // error of the last failed write
 
-	Displaced                              uint64 // of Removed, the protected, which did not fit into lowered limits
+	Displaced                              uint64 // protected files among Removed, evicted because the limits were lowered
 	LastNotKept, LastNoRoom, LastDisplaced time.Time
 	FilesMax, BytesMax                     uint64
 	Levels                                 [4]Reach // from Critical to Low
 }
 
-// Reach is how far back the files of a level go.
+// Reach describes how far back the files of one level go.
 type Reach struct {
 	Files       uint64
-	Oldest      time.Time // zero: there is none
-	RemovedUpTo time.Time // no later file gave way; zero: none has
+	Oldest      time.Time // zero if there are no files
+	RemovedUpTo time.Time // time of the newest evicted file; zero if none was evicted
 }
 
 const (
 	extension       = ".pcapng"
-	encryptedSuffix = ".sealed" // behind it, when it is
+	encryptedSuffix = ".sealed" // follows extension in encrypted files
 )
 
-// Name returns the file name for an alert: its id as events and the command line write it.
+// Name returns the file name for an alert. It uses the id in the same format as events and the command line.
 func Name(id [16]byte) string {
 	return hex.EncodeToString(id[:]) + extension
 }
 
-// parseName tells our files from others.
+// parseName returns the alert id in a file name, and whether the name is that of an evidence file of this store.
 func (s *Store) parseName(name string) (id [16]byte, valid bool) {
 	if s.cfg.Vault != nil {
 		if name, valid = strings.CutSuffix(name, encryptedSuffix); !valid {
@@ -103,7 +104,7 @@ func parseName(name string) ([16]byte, bool) {
 	return id, Name(id) == name
 }
 
-// Store writes finished cuts into a directory it owns, and keeps that within its bounds.
+// Store writes finished cuts to a directory that it owns, and keeps the directory within its limits.
 type Store struct {
 	cfg  StoreConfig
 	done chan struct{}
@@ -114,19 +115,19 @@ type Store struct {
 	budget    protectedBudget
 
 	mu        sync.Mutex
-	changed   sync.Cond // of queue, writing and closed
+	changed   sync.Cond // signals changes of queue, writing and closed
 	closed    bool
 	writing   bool
 	queue     [4][]job // by level: the most severe is written first
 	queued    quota
 	recorders []*Recorder
 	stats     Stats
-	pending   map[[16]byte]bool // named, and not yet written
+	pending   map[[16]byte]bool // files whose name was returned but that are not yet written
 
 	dropped, evicted lossLog
 
-	// Changed with both locks held, read with either.
-	files       []fileInfo // by id, which is by time
+	// Writing the following fields requires both locks. Reading requires either.
+	files       []fileInfo // sorted by id, and so by time
 	bytes       int64
 	removedUpTo [4]int64
 }
@@ -134,10 +135,10 @@ type Store struct {
 type job struct {
 	fileInfo
 	data  []byte
-	early bool // the cut goes on
+	early bool // an early write; the cut is still open
 }
 
-// NewStore opens a directory and starts writing. Close ends it.
+// NewStore opens a directory and starts the writer goroutine. Close stops it.
 func NewStore(cfg StoreConfig) (*Store, error) {
 	if cfg.BytesMax <= 0 {
 		cfg.BytesMax = 1 << 30
@@ -184,7 +185,7 @@ func (s *Store) NewRecorder() *Recorder {
 	return r
 }
 
-// Release takes a recorder whose worker has ended out of the store's books, after closing it; its counts stay.
+// Release closes a recorder whose worker has stopped, and removes it from the store. Its counters remain in Stats.
 func (s *Store) Release(r *Recorder) {
 	r.Close()
 	s.mu.Lock()
@@ -206,10 +207,10 @@ func (s *Store) Release(r *Recorder) {
 	totals.stats.refused.Add(r.stats.refused.Load())
 }
 
-// Dir is where the files are.
+// Dir returns the store's directory.
 func (s *Store) Dir() string { return s.cfg.Dir }
 
-// Stats counts what recorders and the store have done.
+// Stats returns the counters of the store and its recorders.
 func (s *Store) Stats() Stats {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -229,7 +230,7 @@ func (s *Store) Stats() Stats {
 	return st
 }
 
-// recordAdmission notes that an alert names a file that is yet to come, or that it gets none.
+// recordAdmission records that an alert's file is pending, or that the alert gets no file.
 func (s *Store) recordAdmission(id [16]byte, admitted bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -240,12 +241,13 @@ func (s *Store) recordAdmission(id [16]byte, admitted bool) {
 	}
 }
 
-// queueCost makes one limit of the queue's two.
+// queueCost returns a job's cost in bytes. Its minimum makes one quota enforce both Queue and QueueBytes.
 func (s *Store) queueCost(j job) int64 {
 	return max(int64(len(j.data)), s.cfg.QueueBytes/int64(s.cfg.Queue))
 }
 
-// enqueue queues a cut, or counts it as lost. An early one takes only room that nobody needs.
+// enqueue queues a cut for writing, or counts it as lost. An early write uses only spare capacity, and is not counted
+// if it is dropped.
 func (s *Store) enqueue(j job) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -263,7 +265,8 @@ func (s *Store) enqueue(j job) bool {
 	return true
 }
 
-// dequeue waits for a job; false when the store is closed and none is left. idle tells that there is time to flush it.
+// dequeue waits for a job. ok is false if the store is closed and the queue is empty. idle reports whether the queue is
+// short enough to sync the file.
 func (s *Store) dequeue() (j job, idle, ok bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -285,7 +288,7 @@ func (s *Store) dequeue() (j job, idle, ok bool) {
 	}
 }
 
-// Flush waits until nothing is queued for the disk. Cuts that are open stay so.
+// Flush waits until the write queue is empty. Open cuts stay open.
 func (s *Store) Flush() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -294,7 +297,7 @@ func (s *Store) Flush() {
 	}
 }
 
-// Close writes what is queued and ends. Recorders must have been closed before. A second call does nothing.
+// Close writes the queued cuts and stops the store. All recorders must be closed first. A second call does nothing.
 func (s *Store) Close() error {
 	s.mu.Lock()
 	wasClosed := s.closed
@@ -320,7 +323,7 @@ func (s *Store) run() {
 	}
 }
 
-// writeJob writes a file and counts it; called with work held.
+// writeJob writes a file and updates the counters. s.dirMu must be held.
 func (s *Store) writeJob(j job, flush bool) {
 	err := s.write(&j, flush)
 	s.mu.Lock()
@@ -359,7 +362,7 @@ func (s *Store) find(id [16]byte) (int, bool) {
 	return slices.BinarySearchFunc(s.files, id, func(f fileInfo, id [16]byte) int { return bytes.Compare(f.id[:], id[:]) })
 }
 
-// filePath is where an alert's packets lie.
+// filePath returns the path of the named evidence file.
 func (s *Store) filePath(name string) string {
 	if s.cfg.Vault != nil {
 		name += encryptedSuffix
@@ -367,8 +370,8 @@ func (s *Store) filePath(name string) string {
 	return filepath.Join(s.cfg.Dir, name)
 }
 
-// Open reads the packets kept for an alert, by the name that its metadata tells. What an interrupted write left ends with the vault's error.
-// A *MissingError says why there is none.
+// Open opens the evidence file that is named in an alert's metadata. Reading a file from an interrupted write ends with
+// the vault's error. If the file does not exist, a *MissingError gives the reason.
 func (s *Store) Open(name string) (io.ReadCloser, error) {
 	id, valid := parseName(name)
 	if !valid {

@@ -9,14 +9,16 @@ import (
 )
 
 const (
-	// slackParts: a full store frees this part of its limits at once, so that it is ranked once for many files.
+	// slackParts makes a full store free 1/slackParts of its limits at once, so that one ranking serves many new files.
 	slackParts = 64
-	// removeErrorsMax files that cannot be removed end a round: one must not keep all others, and a read-only disk refuses all.
+	// removeErrorsMax is the number of failed removals that ends an eviction round. One bad file must not block the
+	// others, but on a read-only disk all removals fail.
 	removeErrorsMax = 8
 )
 
-// Review asks for the decisions, marks the files of incidents so that they stay protected, and enforces the limits. With Hooks.Decisions, call it at the
-// start and now and then. The limits are enforced also when it returns an error, by the decisions last known.
+// Review fetches the decisions, marks the files of incidents so that they stay protected, and enforces the limits. If
+// Hooks.Decisions is set, call it at startup and periodically. If it returns an error, the limits were still enforced,
+// using the last known decisions.
 func (s *Store) Review() error {
 	s.dirMu.Lock()
 	defer s.dirMu.Unlock()
@@ -26,7 +28,7 @@ func (s *Store) Review() error {
 	return err
 }
 
-// refreshDecisions is called with work held.
+// refreshDecisions calls Hooks.Decisions and marks the files of incidents. s.dirMu must be held.
 func (s *Store) refreshDecisions() error {
 	if s.cfg.Hooks.Decisions == nil {
 		return nil
@@ -52,7 +54,8 @@ func (s *Store) refreshDecisions() error {
 	return nil
 }
 
-// excess is by how much the store is beyond its limits; with reserve, beyond what unprotected files may fill.
+// excess returns the amount by which the store exceeds its limits. If reserve is set, it uses the lower limits for
+// unprotected files.
 func (s *Store) excess(reserve bool) (files int, bytes int64) {
 	files, bytes = len(s.files)-s.cfg.FilesMax, s.bytes-s.cfg.BytesMax
 	if reserve && s.cfg.Hooks.Decisions != nil {
@@ -61,13 +64,13 @@ func (s *Store) excess(reserve bool) (files int, bytes int64) {
 	return files, bytes
 }
 
-// needsEviction tells whether files must give way once so many more are there.
+// needsEviction reports whether adding moreFiles and moreBytes would require evicting files.
 func (s *Store) needsEviction(moreFiles int, moreBytes int64) bool {
 	files, bytes := s.excess(len(s.files) > s.budget.files)
 	return files+moreFiles > 0 || bytes+moreBytes > 0 || s.budget.surplus > 0
 }
 
-// trim removes files in the order of their ranks until the limits hold; called with work held.
+// trim evicts files in rank order until the store is within its limits. s.dirMu must be held.
 func (s *Store) trim() {
 	if !s.needsEviction(0, 0) {
 		return
@@ -88,7 +91,7 @@ func (s *Store) trim() {
 		}
 		f := &s.files[i]
 		if err := os.Remove(s.filePath(Name(f.id))); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			s.recordError(err) // it stays listed, and is tried again
+			s.recordError(err) // the file stays listed and is retried
 			if failures++; failures == removeErrorsMax {
 				break
 			}
@@ -125,7 +128,7 @@ func (s *Store) recordEviction(f *fileInfo, fileRole role, flood bool, now time.
 	}
 }
 
-// recount adds up the files; called with mu held.
+// recount recomputes the total size and the per-level statistics. s.mu must be held.
 func (s *Store) recount() {
 	s.bytes, s.stats.Levels = 0, [4]Reach{}
 	for i := range s.files {
