@@ -6,15 +6,15 @@ import (
 	"strings"
 )
 
-// compressed reads single-stream compression formats.
-func compressed(b []byte) (Type, bool) {
+// identifyCompressed reads single-stream compression formats.
+func identifyCompressed(b []byte) (Type, bool) {
 	w := window(b)
 	switch {
-	case prefix(b, "\x1f\x8b"):
-		return Type{"application/gzip", gzipText(w)}, true
-	case prefix(b, "BZh") && w.u8(3) >= '1' && w.u8(3) <= '9':
+	case hasPrefix(b, "\x1f\x8b"):
+		return Type{"application/gzip", describeGzip(w)}, true
+	case hasPrefix(b, "BZh") && w.u8(3) >= '1' && w.u8(3) <= '9':
 		return Type{"application/x-bzip2", fmt.Sprintf("bzip2 compressed data, block size = %d00k", w.u8(3)-'0')}, true
-	case prefix(b, "\xfd7zXZ\x00"):
+	case hasPrefix(b, "\xfd7zXZ\x00"):
 		text := "XZ compressed data"
 		switch w.u8(7) & 0xf {
 		case 1:
@@ -27,20 +27,20 @@ func compressed(b []byte) (Type, bool) {
 			text += ", checksum NONE"
 		}
 		return Type{"application/x-xz", text}, true
-	case prefix(b, "\x28\xb5\x2f\xfd"):
+	case hasPrefix(b, "\x28\xb5\x2f\xfd"):
 		return Type{"application/zstd", "Zstandard compressed data (v0.8+), Dictionary ID: None"}, true
-	case prefix(b, "\x04\x22\x4d\x18"):
+	case hasPrefix(b, "\x04\x22\x4d\x18"):
 		return Type{"application/x-lz4", "LZ4 compressed data (v1.4+)"}, true
-	case prefix(b, "\x02\x21\x4c\x18"):
+	case hasPrefix(b, "\x02\x21\x4c\x18"):
 		return Type{"application/x-lz4", "LZ4 compressed data (v0.1-v0.9)"}, true
-	case prefix(b, "\x5d\x00\x00") && len(b) > 13 && (w.u8(12) == 0xff || w.u8(12) == 0):
+	case hasPrefix(b, "\x5d\x00\x00") && len(b) > 13 && (w.u8(12) == 0xff || w.u8(12) == 0):
 		return Type{"application/x-lzma", "LZMA compressed data"}, true
 	}
 	return Type{}, false
 }
 
-// gzipText describes a gzip member (RFC 1952 2.3).
-func gzipText(w window) string {
+// describeGzip describes a gzip member (RFC 1952 2.3).
+func describeGzip(w window) string {
 	var s strings.Builder
 	s.WriteString("gzip compressed data")
 	flags, at := w.u8(3), 10
@@ -84,36 +84,36 @@ func printable(b []byte) string {
 	}, string(b))
 }
 
-// archive reads archive formats with a version or contents worth saying.
-func archive(b []byte) (Type, bool) {
+// identifyArchive reads archive formats with a version or contents worth saying.
+func identifyArchive(b []byte) (Type, bool) {
 	w := window(b)
 	switch {
-	case prefix(b, "Rar!\x1a\x07\x00"):
-		return Type{"application/x-rar", "RAR archive data, v4" + rarSystem(w)}, true
-	case prefix(b, "Rar!\x1a\x07\x01\x00"):
+	case hasPrefix(b, "Rar!\x1a\x07\x00"):
+		return Type{"application/x-rar", "RAR archive data, v4" + describeRAROS(w)}, true
+	case hasPrefix(b, "Rar!\x1a\x07\x01\x00"):
 		return Type{"application/x-rar", "RAR archive data, v5"}, true
-	case prefix(b, "7z\xbc\xaf\x27\x1c"):
+	case hasPrefix(b, "7z\xbc\xaf\x27\x1c"):
 		return Type{"application/x-7z-compressed", fmt.Sprintf("7-zip archive data, version %d.%d", w.u8(6), w.u8(7))}, true
-	case prefix(b, "MSCF\x00\x00\x00\x00"):
-		return Type{"application/vnd.ms-cab-compressed", fmt.Sprintf("Microsoft Cabinet archive data, %d bytes, %d file%s", w.le32(8), w.le16(28), plural(w.le16(28)))}, true
-	case prefix(b, "ISc("):
+	case hasPrefix(b, "MSCF\x00\x00\x00\x00"):
+		return Type{"application/vnd.ms-cab-compressed", fmt.Sprintf("Microsoft Cabinet archive data, %d bytes, %d file%s", w.le32(8), w.le16(28), pluralSuffix(w.le16(28)))}, true
+	case hasPrefix(b, "ISc("):
 		return Type{"application/x-installshield", "InstallShield CAB"}, true
-	case prefix(b, "L\x00\x00\x00\x01\x14\x02\x00\x00\x00\x00\x00\xc0\x00\x00\x00\x00\x00\x00\x46"):
-		return Type{"application/x-ms-shortcut", shortcut(w)}, true
-	case prefix(b, "SQLite format 3\x00"):
+	case hasPrefix(b, "L\x00\x00\x00\x01\x14\x02\x00\x00\x00\x00\x00\xc0\x00\x00\x00\x00\x00\x00\x46"):
+		return Type{"application/x-ms-shortcut", describeShortcut(w)}, true
+	case hasPrefix(b, "SQLite format 3\x00"):
 		return Type{"application/vnd.sqlite3", "SQLite 3.x database"}, true
 	}
 	return Type{}, false
 }
 
-func plural(n int) string {
+func pluralSuffix(n int) string {
 	if n == 1 {
 		return ""
 	}
 	return "s"
 }
 
-func rarSystem(w window) string {
+func describeRAROS(w window) string {
 	// The archive header is followed by the first file's, whose 15th byte after its size fields names the system.
 	at := 7 + 13
 	if w.u8(at+2) != 0x74 {
@@ -132,8 +132,8 @@ func rarSystem(w window) string {
 	return ""
 }
 
-// shortcut describes a Windows shortcut ([MS-SHLLINK] 2.1).
-func shortcut(w window) string {
+// describeShortcut describes a Windows shortcut ([MS-SHLLINK] 2.1).
+func describeShortcut(w window) string {
 	s := "MS Windows shortcut"
 	for i, word := range []string{
 		"Item id list present", "Points to a file or directory", "Has Description string", "Has Relative path",
@@ -146,19 +146,19 @@ func shortcut(w window) string {
 	return s
 }
 
-// zipFamily reads ZIP archives and tells the documents and programs that are such.
-func zipFamily(b []byte) (Type, bool) {
+// identifyZip reads ZIP archives and tells the documents and programs that are such.
+func identifyZip(b []byte) (Type, bool) {
 	w := window(b)
 	switch {
-	case prefix(b, "PK\x05\x06"):
+	case hasPrefix(b, "PK\x05\x06"):
 		return Type{"application/zip", "Zip archive data (empty)"}, true
-	case prefix(b, "PK00PK\x03\x04"):
+	case hasPrefix(b, "PK00PK\x03\x04"):
 		return Type{"application/zip", "ZIP archive data, at least v2.0 to extract"}, true
-	case !prefix(b, "PK\x03\x04"):
+	case !hasPrefix(b, "PK\x03\x04"):
 		return Type{}, false
 	}
 	names := zipNames(w)
-	if t, ok := zipDocument(w, names); ok {
+	if t, ok := identifyZipDocument(w, names); ok {
 		return t, true
 	}
 	version, method := w.u8(4), map[int]string{0: "store", 6: "implode", 8: "deflate", 9: "deflate64", 12: "bzip2", 14: "lzma", 93: "zstd", 95: "xz", 99: "AES encrypted"}[w.le16(8)]
@@ -172,7 +172,7 @@ func zipFamily(b []byte) (Type, bool) {
 // zipNames reads the names of the members whose local headers are in view, at most 64.
 func zipNames(w window) []string {
 	var names []string
-	for at := 0; len(names) < 64 && w.has(at, "PK\x03\x04"); {
+	for at := 0; len(names) < 64 && w.hasAt(at, "PK\x03\x04"); {
 		n, extra := w.le16(at+26), w.le16(at+28)
 		if at+30+n > len(w) {
 			break
@@ -196,13 +196,13 @@ func zipNames(w window) []string {
 	return names
 }
 
-func zipDocument(w window, names []string) (Type, bool) {
+func identifyZipDocument(w window, names []string) (Type, bool) {
 	const office = "application/vnd.openxmlformats-officedocument."
 	if len(names) > 0 && names[0] == "mimetype" {
 		n := int(w.le32(18))
 		at := 30 + w.le16(26) + w.le16(28)
 		if n > 0 && n < 100 && at+n <= len(w) {
-			return openDocument(string(w[at : at+n]))
+			return identifyOpenDocument(string(w[at : at+n]))
 		}
 	}
 	macro := false
@@ -226,7 +226,7 @@ func zipDocument(w window, names []string) (Type, bool) {
 			return Type{office + "presentationml.presentation", "Microsoft PowerPoint 2007+" + note}, true
 		case n == "AndroidManifest.xml":
 			return Type{"application/vnd.android.package-archive", "Android package (APK), with AndroidManifest.xml"}, true
-		case n == "META-INF/MANIFEST.MF" && i < 2, strings.HasPrefix(n, "META-INF/") && i == 0 && w.le16(28) == 4 && w.has(30+w.le16(26), "\xfe\xca"):
+		case n == "META-INF/MANIFEST.MF" && i < 2, strings.HasPrefix(n, "META-INF/") && i == 0 && w.le16(28) == 4 && w.hasAt(30+w.le16(26), "\xfe\xca"):
 			if !containsName(names, "AndroidManifest.xml") {
 				return Type{"application/java-archive", "Java archive data (JAR)"}, true
 			}
@@ -249,7 +249,7 @@ func containsName(names []string, name string) bool {
 	return false
 }
 
-func openDocument(mime string) (Type, bool) {
+func identifyOpenDocument(mime string) (Type, bool) {
 	const prefix = "application/vnd.oasis.opendocument."
 	if mime == "application/epub+zip" {
 		return Type{mime, "EPUB document"}, true
@@ -268,14 +268,14 @@ func openDocument(mime string) (Type, bool) {
 	return Type{mime, "OpenDocument " + name}, true
 }
 
-// compound reads OLE2 compound files ([MS-CFB]): the names in its directory tell what program wrote it.
-func compound(b []byte) (Type, bool) {
-	if !prefix(b, "\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1") {
+// identifyOLE2 reads OLE2 compound files ([MS-CFB]): the names in its directory tell what program wrote it.
+func identifyOLE2(b []byte) (Type, bool) {
+	if !hasPrefix(b, "\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1") {
 		return Type{}, false
 	}
 	const text = "Composite Document File V2 Document"
 	note := ""
-	if bytes.Contains(b, wide("VBA")) && bytes.Contains(b, wide("PROJECT")) || bytes.Contains(b, wide("_VBA_PROJECT")) {
+	if bytes.Contains(b, toUTF16LE("VBA")) && bytes.Contains(b, toUTF16LE("PROJECT")) || bytes.Contains(b, toUTF16LE("_VBA_PROJECT")) {
 		note = ", with macros"
 	}
 	for _, k := range [...]struct{ entry, mime, name string }{
@@ -287,7 +287,7 @@ func compound(b []byte) (Type, bool) {
 		{"EncryptedPackage", "application/encrypted", "encrypted Microsoft OOXML"},
 		{"EquationNative", "application/x-ole-storage", "Microsoft Equation"},
 	} {
-		if bytes.Contains(b, wide(k.entry)) {
+		if bytes.Contains(b, toUTF16LE(k.entry)) {
 			return Type{k.mime, text + ", Little Endian, Name of Creating Application: " + k.name + note}, true
 		}
 	}
@@ -295,14 +295,14 @@ func compound(b []byte) (Type, bool) {
 	if bytes.Contains(b, []byte("\x84\x10\x0c\x00\x00\x00\x00\x00\xc0\x00\x00\x00\x00\x00\x00\x46")) {
 		return Type{"application/x-msi", text + ", Little Endian, MSI Installer"}, true
 	}
-	if bytes.Contains(b, wide("Book")) {
+	if bytes.Contains(b, toUTF16LE("Book")) {
 		return Type{"application/vnd.ms-excel", text + ", Little Endian, Name of Creating Application: Microsoft Excel" + note}, true
 	}
 	return Type{"application/x-ole-storage", text + ", Little Endian" + note}, true
 }
 
-// wide is ASCII text as UTF-16LE.
-func wide(s string) []byte {
+// toUTF16LE is ASCII text as UTF-16LE.
+func toUTF16LE(s string) []byte {
 	out := make([]byte, 0, 2*len(s))
 	for i := range len(s) {
 		out = append(out, s[i], 0)

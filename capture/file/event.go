@@ -42,7 +42,7 @@ func (c *Config) Finish(f *File, e *event.Event) {
 	}
 	f.done = true
 	if f.Size > 0 && (f.Store || c.StoreAll || c.Wanted != nil && c.Wanted(string(f.Name), f.Data)) {
-		e.Bool(event.FileStored, c.Store.put(f, e))
+		e.Bool(event.FileStored, c.Store.enqueue(f, e))
 	}
 	f.Release()
 }

@@ -6,46 +6,46 @@ import (
 	"strings"
 )
 
-// executable reads DOS, Windows and OS/2 programs, which begin with MZ.
-func executable(b []byte) (Type, bool) {
-	if !prefix(b, "MZ") && !prefix(b, "ZM") {
+// identifyMZ reads DOS, Windows and OS/2 programs, which begin with MZ.
+func identifyMZ(b []byte) (Type, bool) {
+	if !hasPrefix(b, "MZ") && !hasPrefix(b, "ZM") {
 		return Type{}, false
 	}
 	w := window(b)
 	const mime = "application/x-dosexec"
 	at := int(w.le32(0x3c))
-	if w.le16(0x18) < 0x40 && !w.has(at, "PE\x00\x00") || at <= 0 || at > len(b)-4 {
+	if w.le16(0x18) < 0x40 && !w.hasAt(at, "PE\x00\x00") || at <= 0 || at > len(b)-4 {
 		if at > 0 && at < 1<<24 && at > len(b)-4 && w.le16(0x18) >= 0x40 {
 			return Type{mime, "MS-DOS executable, MZ for MS-DOS"}, true // its second header is not in view
 		}
 		return Type{mime, "MS-DOS executable"}, true
 	}
 	switch {
-	case w.has(at, "PE\x00\x00"):
-		return portable(w, at), true
-	case w.has(at, "NE"):
+	case w.hasAt(at, "PE\x00\x00"):
+		return describePE(w, at), true
+	case w.hasAt(at, "NE"):
 		kind := "executable"
 		if w.le16(at+0x0c)&0x8000 != 0 {
 			kind = "DLL"
 		}
 		return Type{mime, "MS-DOS executable, NE for MS Windows 3.x (" + kind + ")"}, true
-	case w.has(at, "LE"):
+	case w.hasAt(at, "LE"):
 		return Type{mime, "MS-DOS executable, LE executable"}, true
-	case w.has(at, "LX"):
+	case w.hasAt(at, "LX"):
 		return Type{mime, "MS-DOS executable, LX for OS/2"}, true
 	}
 	return Type{mime, "MS-DOS executable"}, true
 }
 
-// portable describes a PE file, its header at an offset (Microsoft PE Format).
-func portable(w window, at int) Type {
+// describePE describes a PE file, its header at an offset (Microsoft PE Format).
+func describePE(w window, at int) Type {
 	var s strings.Builder
 	optional := at + 24
 	characteristics := w.le16(at + 22)
-	wide := false
+	is64Bit := false
 	switch w.le16(optional) {
 	case 0x20b:
-		wide = true
+		is64Bit = true
 		s.WriteString("PE32+ executable")
 	case 0x107:
 		s.WriteString("PE ROM image")
@@ -80,7 +80,7 @@ func portable(w window, at int) Type {
 		s.WriteString(" (stripped to external PDB)")
 	}
 	directories := optional + 96
-	if wide {
+	if is64Bit {
 		directories = optional + 112
 	}
 	if w.le32(directories+14*8) != 0 && w.le32(directories-4) > 14 {
@@ -91,11 +91,11 @@ func portable(w window, at int) Type {
 	table := optional + w.le16(at+20)
 	for i := range min(sections, 96) {
 		switch {
-		case w.has(table+40*i, "UPX0"):
+		case w.hasAt(table+40*i, "UPX0"):
 			s.WriteString(", UPX compressed")
-		case w.has(table+40*i, ".petite"):
+		case w.hasAt(table+40*i, ".petite"):
 			s.WriteString(", Petite compressed")
-		case w.has(table+40*i, ".aspack"):
+		case w.hasAt(table+40*i, ".aspack"):
 			s.WriteString(", ASPack compressed")
 		}
 	}
@@ -131,9 +131,9 @@ func peMachine(n int) string {
 	return "unknown processor"
 }
 
-// elf reads ELF headers (System V ABI, chapter 4).
-func elf(b []byte) (Type, bool) {
-	if !prefix(b, "\x7fELF") {
+// identifyELF reads ELF headers (System V ABI, chapter 4).
+func identifyELF(b []byte) (Type, bool) {
+	if !hasPrefix(b, "\x7fELF") {
 		return Type{}, false
 	}
 	w := window(b)
@@ -263,8 +263,8 @@ func elfMachine(n int) string {
 	return fmt.Sprintf("*unknown arch 0x%x*", n)
 }
 
-// macho reads Mach-O headers and universal binaries.
-func macho(b []byte) (Type, bool) {
+// identifyMachO reads Mach-O headers and universal binaries.
+func identifyMachO(b []byte) (Type, bool) {
 	w := window(b)
 	const mime = "application/x-mach-binary"
 	var u32 func(int) uint32
@@ -299,8 +299,8 @@ func macho(b []byte) (Type, bool) {
 	return Type{mime, strings.TrimSpace("Mach-O " + word + cpu + " " + kind)}, true
 }
 
-// javaClass reads the version of a class file (JVM specification 4.1).
-func javaClass(b []byte) (Type, bool) {
+// identifyJavaClass reads the version of a class file (JVM specification 4.1).
+func identifyJavaClass(b []byte) (Type, bool) {
 	w := window(b)
 	major := w.be16(6)
 	if w.be32(0) != 0xcafebabe || len(b) < 8 || major < 45 {

@@ -29,22 +29,22 @@ type File struct {
 	Start, Whole uint64
 	Store        bool // a rule asked for it to be kept; see Config.Store
 
-	cfg     *Config
-	keep    int
-	expect  int // bytes of Data that are said to come
-	account *budget.Account
-	charged int // bytes of the account
-	hashes  []hash.Hash
-	sums    [][]byte
-	tail    []byte // what follows Data, held for the store
-	held    int    // of the store's budget
-	gap     bool
-	lost    bool // some bytes were not held
-	logged  bool
-	done    bool // handed over by Finish
+	cfg           *Config
+	keep          int
+	expectedBytes int // bytes of Data that are said to come
+	account       *budget.Account
+	charged       int // bytes of the account
+	hashes        []hash.Hash
+	sums          [][]byte
+	tail          []byte // what follows Data, held for the store
+	reservedBytes int    // of the store's budget
+	gap           bool
+	tailDropped   bool // some bytes were not held
+	logged        bool
+	done          bool // handed over by Finish
 
-	kind   Type
-	kindOf int // bytes that kind was told from
+	cachedType    Type
+	cachedTypeLen int // bytes that kind was told from
 }
 
 // New begins a file. cfg may be nil.
@@ -64,24 +64,24 @@ func New(cfg *Config, dir flow.Direction, name []byte) *File {
 // Charge has the file note what it keeps in an account, which may be nil, until Release. It returns the file.
 func (f *File) Charge(a *budget.Account) *File {
 	f.account = a
-	f.note(cap(f.Name))
+	f.adjustCharge(cap(f.Name))
 	return f
 }
 
-func (f *File) note(n int) {
+func (f *File) adjustCharge(n int) {
 	f.charged += n
 	f.account.Take(budget.Files, n)
 }
 
-// hintMax bounds what Expect sets aside: a size that is declared need not come.
-const hintMax = 32 << 10
+// maxPreallocBytes bounds what Expect sets aside: a size that is declared need not come.
+const maxPreallocBytes = 32 << 10
 
 // Expect tells how many bytes are said to come, so that room for the first of them is made once.
 func (f *File) Expect(n int64) {
 	if n > 0 && f.Data == nil {
-		f.expect = int(min(n, int64(f.keep)))
-		f.Data = make([]byte, 0, min(f.expect, hintMax))
-		f.note(cap(f.Data))
+		f.expectedBytes = int(min(n, int64(f.keep)))
+		f.Data = make([]byte, 0, min(f.expectedBytes, maxPreallocBytes))
+		f.adjustCharge(cap(f.Data))
 	}
 }
 
@@ -97,24 +97,24 @@ func (f *File) Write(b []byte) {
 	if f.gap {
 		return
 	}
-	if room := f.keep - len(f.Data); room > 0 {
-		n, had := min(room, len(b)), cap(f.Data)
-		if need := len(f.Data) + n; need > had { // append grows large slices by a quarter, which copies a file five times
-			f.Data = append(make([]byte, 0, f.grown(need)), f.Data...)
+	if free := f.keep - len(f.Data); free > 0 {
+		n, oldCap := min(free, len(b)), cap(f.Data)
+		if need := len(f.Data) + n; need > oldCap { // append grows large slices by a quarter, which copies a file five times
+			f.Data = append(make([]byte, 0, f.nextCapacity(need)), f.Data...)
 		}
 		f.Data = append(f.Data, b[:n]...)
-		f.note(cap(f.Data) - had)
+		f.adjustCharge(cap(f.Data) - oldCap)
 		b = b[n:]
 	}
 	if len(b) > 0 && f.cfg != nil && f.cfg.Store != nil {
-		f.hold(b)
+		f.bufferTail(b)
 	}
 }
 
-// grown is the capacity that Data gets to hold need bytes. Towards a declared size it grows faster, and not beyond it.
-func (f *File) grown(need int) int {
-	if need <= f.expect {
-		return min(max(need, 4*cap(f.Data)), f.expect)
+// nextCapacity is the capacity that Data gets to hold need bytes. Towards a declared size it grows faster, and not beyond it.
+func (f *File) nextCapacity(need int) int {
+	if need <= f.expectedBytes {
+		return min(max(need, 4*cap(f.Data)), f.expectedBytes)
 	}
 	return min(max(need, 2*cap(f.Data)), f.keep)
 }
@@ -140,21 +140,21 @@ func (f *File) Pass(n int) {
 	}
 }
 
-// hold keeps bytes behind Data for the store, as far as its limits allow.
-func (f *File) hold(b []byte) {
+// bufferTail keeps bytes behind Data for the store, as far as its limits allow.
+func (f *File) bufferTail(b []byte) {
 	s := f.cfg.Store
-	if f.lost {
+	if f.tailDropped {
 		return
 	}
 	if len(f.Data)+len(f.tail)+len(b) > s.cfg.FileBytesMax || !s.reserve(len(b)) {
-		f.lost = true
-		f.drop()
+		f.tailDropped = true
+		f.dropTail()
 		return
 	}
-	f.held += len(b)
-	had := cap(f.tail)
+	f.reservedBytes += len(b)
+	oldCap := cap(f.tail)
 	f.tail = append(f.tail, b...)
-	f.note(cap(f.tail) - had)
+	f.adjustCharge(cap(f.tail) - oldCap)
 }
 
 // Gap tells that n bytes are missing.
@@ -175,18 +175,18 @@ func (f *File) Close() {
 	if f.gap {
 		f.State = Truncated
 	}
-	f.sum()
+	f.finishDigests()
 }
 
 // Abort ends the file before its end. Its digests are those of what has come.
 func (f *File) Abort() {
 	if f.State == Open {
 		f.State = Truncated
-		f.sum()
+		f.finishDigests()
 	}
 }
 
-func (f *File) sum() {
+func (f *File) finishDigests() {
 	for _, h := range f.hashes {
 		f.sums = append(f.sums, h.Sum(nil))
 	}
@@ -221,16 +221,16 @@ func (f *File) TakeLog() bool {
 
 // Release gives up what is held for the store and leaves the account: the file's transaction is over.
 func (f *File) Release() {
-	f.drop()
+	f.dropTail()
 	f.account.Give(budget.Files, f.charged)
 	f.account, f.charged = nil, 0
 }
 
-// drop gives up what is held for the store.
-func (f *File) drop() {
-	f.note(-cap(f.tail))
-	if f.held > 0 {
-		f.cfg.Store.release(f.held)
+// dropTail gives up what is held for the store.
+func (f *File) dropTail() {
+	f.adjustCharge(-cap(f.tail))
+	if f.reservedBytes > 0 {
+		f.cfg.Store.release(f.reservedBytes)
 	}
-	f.held, f.tail = 0, nil
+	f.reservedBytes, f.tail = 0, nil
 }

@@ -15,7 +15,7 @@ func TestDataGrowsTowardsTheDeclaredSize(t *testing.T) {
 		f.Expect(declared)
 		for at := 0; at < size; at += 1000 {
 			f.Write(body[at : at+1000])
-			if cap(f.Data) > max(hintMax, 4*len(f.Data)) {
+			if cap(f.Data) > max(maxPreallocBytes, 4*len(f.Data)) {
 				t.Fatalf("declared %d: room for %d bytes after %d", declared, cap(f.Data), len(f.Data))
 			}
 		}

@@ -97,7 +97,7 @@ func samples(t testing.TB) map[string][]byte {
 		"Unicode text, UTF-16, little-endian text":                                          []byte("\xff\xfeh\x00i\x00\n\x00"),
 		"data":  []byte("\x00\x01\x02\x03"),
 		"empty": nil,
-		"Composite Document File V2 Document, Little Endian, Name of Creating Application: Microsoft Word, with macros": append(append([]byte("\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"), wide("WordDocument")...), wide("_VBA_PROJECT")...),
+		"Composite Document File V2 Document, Little Endian, Name of Creating Application: Microsoft Word, with macros": append(append([]byte("\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"), toUTF16LE("WordDocument")...), toUTF16LE("_VBA_PROJECT")...),
 	}
 }
 

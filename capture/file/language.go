@@ -2,62 +2,62 @@ package file
 
 import "bytes"
 
-// tongue is a language or markup found in a text.
-type tongue struct {
+// textLanguage is a language or markup found in a text.
+type textLanguage struct {
 	Type
-	runs bool // file(1) calls it executable
-	bare bool // the description stands alone
+	executable   bool // file(1) calls it executable
+	omitEncoding bool // the description stands alone
 }
 
-// language guesses what a text is written in. b is its beginning.
-func language(b []byte) tongue {
+// detectLanguage guesses what a text is written in. b is its beginning.
+func detectLanguage(b []byte) textLanguage {
 	trimmed := bytes.TrimLeft(b, " \t\r\n\f\v")
 	switch {
-	case prefix(b, "#!"):
-		if t, ok := interpreter(b); ok {
+	case hasPrefix(b, "#!"):
+		if t, ok := parseShebang(b); ok {
 			return t
 		}
-	case foldPrefix(trimmed, "<?xml"):
-		if bytes.Contains(lower(trimmed, 1024), []byte("<svg")) {
-			return tongue{Type: Type{"image/svg+xml", "SVG Scalable Vector Graphics image"}, bare: true}
+	case hasPrefixFold(trimmed, "<?xml"):
+		if bytes.Contains(lowerHead(trimmed, 1024), []byte("<svg")) {
+			return textLanguage{Type: Type{"image/svg+xml", "SVG Scalable Vector Graphics image"}, omitEncoding: true}
 		}
 		version := "1.0"
 		if i := bytes.Index(trimmed[:min(len(trimmed), 64)], []byte("version=")); i >= 0 && i+12 <= len(trimmed) {
 			version = printable(trimmed[i+9 : i+12])
 		}
-		return tongue{Type: Type{"text/xml", "XML " + version + " document"}}
-	case foldPrefix(trimmed, "<svg"):
-		return tongue{Type: Type{"image/svg+xml", "SVG Scalable Vector Graphics image"}, bare: true}
-	case prefix(trimmed, "<?php"), prefix(trimmed, "<?\n"), prefix(trimmed, "<?="):
-		return tongue{Type: Type{"text/x-php", "PHP script"}}
-	case prefix(trimmed, "<%@ "), foldPrefix(trimmed, "<%@"):
-		return tongue{Type: Type{"text/plain", "ASP or JSP page"}}
+		return textLanguage{Type: Type{"text/xml", "XML " + version + " document"}}
+	case hasPrefixFold(trimmed, "<svg"):
+		return textLanguage{Type: Type{"image/svg+xml", "SVG Scalable Vector Graphics image"}, omitEncoding: true}
+	case hasPrefix(trimmed, "<?php"), hasPrefix(trimmed, "<?\n"), hasPrefix(trimmed, "<?="):
+		return textLanguage{Type: Type{"text/x-php", "PHP script"}}
+	case hasPrefix(trimmed, "<%@ "), hasPrefixFold(trimmed, "<%@"):
+		return textLanguage{Type: Type{"text/plain", "ASP or JSP page"}}
 	case isHTML(trimmed):
-		return tongue{Type: Type{"text/html", "HTML document"}}
+		return textLanguage{Type: Type{"text/html", "HTML document"}}
 	case isJSON(trimmed):
-		return tongue{Type: Type{"application/json", "JSON text data"}, bare: true}
-	case foldPrefix(trimmed, "@echo off"), foldPrefix(trimmed, "@echo "), foldPrefix(trimmed, "rem "), foldPrefix(trimmed, "@rem "), foldPrefix(trimmed, "setlocal"):
-		return tongue{Type: Type{"text/x-msdos-batch", "DOS batch file"}}
-	case prefix(trimmed, "[InternetShortcut]"):
-		return tongue{Type: Type{"application/x-mswinurl", "MS Windows 95 Internet shortcut text"}}
-	case foldPrefix(trimmed, "[autorun]"):
-		return tongue{Type: Type{"application/x-setupscript", "Microsoft Windows Autorun file"}}
-	case prefix(trimmed, "Windows Registry Editor Version 5.00"), prefix(trimmed, "REGEDIT4"):
-		return tongue{Type: Type{"text/x-ms-regedit", "Windows Registry text"}}
-	case prefix(trimmed, "BEGIN:VCARD"):
-		return tongue{Type: Type{"text/vcard", "vCard visiting card"}}
-	case prefix(trimmed, "BEGIN:VCALENDAR"):
-		return tongue{Type: Type{"text/calendar", "vCalendar calendar file"}}
-	case prefix(trimmed, "#EXTM3U"):
-		return tongue{Type: Type{"application/vnd.apple.mpegurl", "M3U playlist"}}
-	case mailLike(b):
-		return tongue{Type: Type{"message/rfc822", "news or mail"}}
+		return textLanguage{Type: Type{"application/json", "JSON text data"}, omitEncoding: true}
+	case hasPrefixFold(trimmed, "@echo off"), hasPrefixFold(trimmed, "@echo "), hasPrefixFold(trimmed, "rem "), hasPrefixFold(trimmed, "@rem "), hasPrefixFold(trimmed, "setlocal"):
+		return textLanguage{Type: Type{"text/x-msdos-batch", "DOS batch file"}}
+	case hasPrefix(trimmed, "[InternetShortcut]"):
+		return textLanguage{Type: Type{"application/x-mswinurl", "MS Windows 95 Internet shortcut text"}}
+	case hasPrefixFold(trimmed, "[autorun]"):
+		return textLanguage{Type: Type{"application/x-setupscript", "Microsoft Windows Autorun file"}}
+	case hasPrefix(trimmed, "Windows Registry Editor Version 5.00"), hasPrefix(trimmed, "REGEDIT4"):
+		return textLanguage{Type: Type{"text/x-ms-regedit", "Windows Registry text"}}
+	case hasPrefix(trimmed, "BEGIN:VCARD"):
+		return textLanguage{Type: Type{"text/vcard", "vCard visiting card"}}
+	case hasPrefix(trimmed, "BEGIN:VCALENDAR"):
+		return textLanguage{Type: Type{"text/calendar", "vCalendar calendar file"}}
+	case hasPrefix(trimmed, "#EXTM3U"):
+		return textLanguage{Type: Type{"application/vnd.apple.mpegurl", "M3U playlist"}}
+	case isMail(b):
+		return textLanguage{Type: Type{"message/rfc822", "news or mail"}}
 	}
-	return script(b)
+	return detectScript(b)
 }
 
-// interpreter reads a #! line.
-func interpreter(b []byte) (tongue, bool) {
+// parseShebang reads a #! line.
+func parseShebang(b []byte) (textLanguage, bool) {
 	line, _, _ := bytes.Cut(b[2:], []byte{'\n'})
 	line = bytes.TrimSpace(line[:min(len(line), 128)])
 	for _, s := range [...]struct{ word, mime, name string }{
@@ -76,15 +76,15 @@ func interpreter(b []byte) (tongue, bool) {
 		{"sh", "text/x-shellscript", "POSIX shell script"},
 	} {
 		if bytes.Contains(line, []byte(s.word)) {
-			return tongue{Type: Type{s.mime, s.name}, runs: true}, true
+			return textLanguage{Type: Type{s.mime, s.name}, executable: true}, true
 		}
 	}
-	return tongue{Type: Type{"text/plain", "a " + printable(line) + " script"}, runs: true}, len(line) > 0
+	return textLanguage{Type: Type{"text/plain", "a " + printable(line) + " script"}, executable: true}, len(line) > 0
 }
 
 func isHTML(b []byte) bool {
 	for range 8 { // comments may come first
-		if !prefix(b, "<!--") {
+		if !hasPrefix(b, "<!--") {
 			break
 		}
 		_, rest, ok := bytes.Cut(b, []byte("-->"))
@@ -94,7 +94,7 @@ func isHTML(b []byte) bool {
 		b = bytes.TrimLeft(rest, " \t\r\n")
 	}
 	for _, s := range [...]string{"<!doctype html", "<html", "<head", "<title", "<body", "<script", "<iframe", "<table", "<h1", "<style", "<div", "<meta", "<br>", "<a href"} {
-		if foldPrefix(b, s) {
+		if hasPrefixFold(b, s) {
 			return true
 		}
 	}
@@ -118,7 +118,7 @@ func isJSON(b []byte) bool {
 			return false
 		}
 		i := bytes.IndexByte(rest[1:], '"')
-		return i >= 0 && prefix(bytes.TrimLeft(rest[i+2:], " \t\r\n"), ":")
+		return i >= 0 && hasPrefix(bytes.TrimLeft(rest[i+2:], " \t\r\n"), ":")
 	}
 	switch c := rest[0]; {
 	case c == '{':
@@ -139,10 +139,10 @@ func isJSON(b []byte) bool {
 	return false
 }
 
-// mailLike tells a message by its first header.
-func mailLike(b []byte) bool {
+// isMail tells a message by its first header.
+func isMail(b []byte) bool {
 	for _, s := range [...]string{"Return-Path:", "Received:", "Delivered-To:", "Message-ID:", "From:", "To: ", "Relay-Version:", "Date: ", "Subject: "} {
-		if foldPrefix(b, lowerText(s)) {
+		if hasPrefixFold(b, lowerText(s)) {
 			return bytes.Contains(b, []byte("\n"))
 		}
 	}
@@ -151,11 +151,11 @@ func mailLike(b []byte) bool {
 
 func lowerText(s string) string { return string(bytes.ToLower([]byte(s))) }
 
-func lower(b []byte, most int) []byte { return bytes.ToLower(b[:min(len(b), most)]) }
+func lowerHead(b []byte, limit int) []byte { return bytes.ToLower(b[:min(len(b), limit)]) }
 
-// script weighs words that scripts without a mark have: at least two different ones, or one that no prose has.
-func script(b []byte) tongue {
-	text := lower(b, 8192)
+// detectScript weighs words that scripts without a mark have: at least two different ones, or one that no prose has.
+func detectScript(b []byte) textLanguage {
+	text := lowerHead(b, 8192)
 	for _, s := range [...]struct {
 		mime, name string
 		runs       bool
@@ -189,7 +189,7 @@ func script(b []byte) tongue {
 	} {
 		for _, w := range s.sure {
 			if bytes.Contains(text, []byte(w)) {
-				return tongue{Type: Type{s.mime, s.name}, runs: s.runs}
+				return textLanguage{Type: Type{s.mime, s.name}, executable: s.runs}
 			}
 		}
 		found := 0
@@ -199,8 +199,8 @@ func script(b []byte) tongue {
 			}
 		}
 		if found >= 2 {
-			return tongue{Type: Type{s.mime, s.name}, runs: s.runs}
+			return textLanguage{Type: Type{s.mime, s.name}, executable: s.runs}
 		}
 	}
-	return tongue{}
+	return textLanguage{}
 }

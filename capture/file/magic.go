@@ -17,10 +17,10 @@ const identifyBytesMax = 64 << 10
 
 // Type identifies the file by its first bytes. It is worked out when asked for, and again while more bytes come.
 func (f *File) Type() Type {
-	if n := min(len(f.Data), identifyBytesMax); f.kind.Description == "" || n != f.kindOf {
-		f.kind, f.kindOf = Identify(f.Data), n
+	if n := min(len(f.Data), identifyBytesMax); f.cachedType.Description == "" || n != f.cachedTypeLen {
+		f.cachedType, f.cachedTypeLen = Identify(f.Data), n
 	}
-	return f.kind
+	return f.cachedType
 }
 
 // Identify tells the type of the file that begins with b. It answers "data" when it does not know.
@@ -32,18 +32,18 @@ func Identify(b []byte) Type {
 	case 1:
 		return Type{"application/octet-stream", "very short file (no magic)"}
 	}
-	for _, look := range identifiers {
-		if t, ok := look(b); ok {
+	for _, identify := range identifiers {
+		if t, ok := identify(b); ok {
 			return t
 		}
 	}
-	for i := range marks {
-		m := &marks[i]
+	for i := range magicSignatures {
+		m := &magicSignatures[i]
 		if m.at+len(m.magic) <= len(b) && string(b[m.at:m.at+len(m.magic)]) == m.magic {
 			return Type{m.mime, m.description}
 		}
 	}
-	if t, ok := text(b); ok {
+	if t, ok := identifyText(b); ok {
 		return t
 	}
 	return Type{"application/octet-stream", "data"}
@@ -51,18 +51,18 @@ func Identify(b []byte) Type {
 
 // identifiers read formats whose description holds more than a name. Each looks at its own magic first. Never written.
 var identifiers = []func(b []byte) (Type, bool){
-	executable, elf, macho, javaClass, zipFamily, compound, compressed, archive, image, media, document, capture, keys,
+	identifyMZ, identifyELF, identifyMachO, identifyJavaClass, identifyZip, identifyOLE2, identifyCompressed, identifyArchive, identifyImage, identifyMedia, identifyDocument, identifyPcap, identifyKeys,
 }
 
-// mark is a format told by bytes at a fixed place.
-type mark struct {
+// magicSignature is a format told by bytes at a fixed place.
+type magicSignature struct {
 	at                int
 	magic             string
 	mime, description string
 }
 
-// marks are looked through in order. Never written.
-var marks = []mark{
+// magicSignatures are looked through in order. Never written.
+var magicSignatures = []magicSignature{
 	{0, "\x1f\x9d", "application/x-compress", "compress'd data"},
 	{0, "LZIP", "application/x-lzip", "lzip compressed data"},
 	{0, "\x89LZO\x00\r\n\x1a\n", "application/x-lzop", "lzop compressed data"},
@@ -127,11 +127,11 @@ var marks = []mark{
 	{0, "\xa1\xb2\xcd\x34", "application/octet-stream", "extended tcpdump capture file (big-endian)"},
 }
 
-// prefix tells whether b begins with s.
-func prefix(b []byte, s string) bool { return len(b) >= len(s) && string(b[:len(s)]) == s }
+// hasPrefix tells whether b begins with s.
+func hasPrefix(b []byte, s string) bool { return len(b) >= len(s) && string(b[:len(s)]) == s }
 
-// foldPrefix compares without case; s is lower case.
-func foldPrefix(b []byte, s string) bool {
+// hasPrefixFold compares without case; s is lower case.
+func hasPrefixFold(b []byte, s string) bool {
 	return len(b) >= len(s) && bytes.EqualFold(b[:len(s)], []byte(s))
 }
 
@@ -155,7 +155,7 @@ func (w window) be32(at int) uint32 {
 	return uint32(w.be16(at))<<16 | uint32(w.be16(at+2))
 }
 
-// has tells whether s stands at an offset.
-func (w window) has(at int, s string) bool {
+// hasAt tells whether s stands at an offset.
+func (w window) hasAt(at int, s string) bool {
 	return at >= 0 && at+len(s) <= len(w) && string(w[at:at+len(s)]) == s
 }

@@ -81,7 +81,7 @@ const (
 // sighting. OpenStore makes one, Run writes.
 type Store struct {
 	cfg    StoreConfig
-	queue  chan *stored
+	queue  chan *pendingFile
 	memory atomic.Int64
 	total  atomic.Int64 // bytes on disk
 
@@ -92,12 +92,12 @@ type Store struct {
 	order   []*entry // oldest first
 }
 
-// stored is a file on its way to the disk.
-type stored struct {
-	head, tail []byte
-	held       int
-	sidecar    []byte
-	seen       Sighting
+// pendingFile is a file on its way to the disk.
+type pendingFile struct {
+	head, tail    []byte
+	reservedBytes int
+	sidecar       []byte
+	sighting      Sighting
 }
 
 // entry is a file on disk.
@@ -121,7 +121,7 @@ func OpenStore(cfg StoreConfig) (*Store, error) {
 	if cfg.MemoryBytesMax <= 0 {
 		cfg.MemoryBytesMax = 128 << 20
 	}
-	s := &Store{cfg: cfg, queue: make(chan *stored, queueMax), entries: map[string]*entry{}}
+	s := &Store{cfg: cfg, queue: make(chan *pendingFile, queueMax), entries: map[string]*entry{}}
 	if err := os.MkdirAll(cfg.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("opening the file store: %w", err)
 	}
@@ -186,7 +186,7 @@ func (s *Store) Open(digest string) (io.ReadCloser, error) {
 		return nil, fmt.Errorf("%q is no SHA-256: %w", digest, fs.ErrNotExist)
 	}
 	path := s.path(digest)
-	f, err := os.Open(s.onDisk(path))
+	f, err := os.Open(s.diskPath(path))
 	if err != nil {
 		return nil, fmt.Errorf("opening a kept file: %w", err)
 	}
@@ -206,8 +206,8 @@ func (s *Store) Open(digest string) (io.ReadCloser, error) {
 	}{r, f}, nil
 }
 
-// onDisk is the name under which a file lies.
-func (s *Store) onDisk(path string) string {
+// diskPath is the name under which a file lies.
+func (s *Store) diskPath(path string) string {
 	if s.cfg.Vault != nil {
 		path += sealedSuffix
 	}
@@ -236,17 +236,17 @@ func (s *Store) reserve(n int) bool {
 
 func (s *Store) release(n int) { s.memory.Add(-int64(n)) }
 
-// put queues a whole file. It tells whether it will be kept.
-func (s *Store) put(f *File, e *event.Event) bool {
-	if f.gap || f.lost || f.State != Closed || uint64(len(f.Data)+len(f.tail)) != f.Size || !s.reserve(len(f.Data)) {
+// enqueue queues a whole file. It tells whether it will be kept.
+func (s *Store) enqueue(f *File, e *event.Event) bool {
+	if f.gap || f.tailDropped || f.State != Closed || uint64(len(f.Data)+len(f.tail)) != f.Size || !s.reserve(len(f.Data)) {
 		s.refused.Add(1)
 		return false
 	}
 	// Data is not copied: nothing writes it after Close.
-	q := &stored{head: f.Data, tail: f.tail, held: f.held + len(f.Data), sidecar: e.AppendJSON(nil), seen: sightingOf(f, e)}
+	q := &pendingFile{head: f.Data, tail: f.tail, reservedBytes: f.reservedBytes + len(f.Data), sidecar: e.AppendJSON(nil), sighting: sightingOf(f, e)}
 	select {
 	case s.queue <- q:
-		f.held, f.tail = 0, nil // the queue's now
+		f.reservedBytes, f.tail = 0, nil // the queue's now
 		return true
 	default:
 		s.release(len(f.Data))
@@ -275,15 +275,15 @@ func (s *Store) Run(ctx context.Context) error {
 	}
 }
 
-func (s *Store) save(q *stored) {
-	defer s.release(q.held)
+func (s *Store) save(q *pendingFile) {
+	defer s.release(q.reservedBytes)
 	h := sha256.New()
 	h.Write(q.head)
 	h.Write(q.tail)
 	name := hex.EncodeToString(h.Sum(nil))
 	defer func() {
-		if q.seen.Digest = name; s.cfg.Kept != nil && s.entries[name] != nil {
-			s.cfg.Kept(q.seen)
+		if q.sighting.Digest = name; s.cfg.Kept != nil && s.entries[name] != nil {
+			s.cfg.Kept(q.sighting)
 		}
 	}()
 	if s.entries[name] != nil {
@@ -301,16 +301,16 @@ func (s *Store) save(q *stored) {
 	s.total.Add(size)
 	s.written.Add(1)
 	s.bytes.Add(uint64(len(q.head) + len(q.tail)))
-	s.trim()
+	s.evictOldest()
 }
 
-func (s *Store) write(name string, q *stored) (int64, error) {
+func (s *Store) write(name string, q *pendingFile) (int64, error) {
 	dir := filepath.Join(s.cfg.Dir, name[:2])
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return 0, fmt.Errorf("making %s: %w", dir, err)
 	}
 	path := s.path(name)
-	n, err := s.place(path, func(f io.Writer) error {
+	n, err := s.writeAtomic(path, func(f io.Writer) error {
 		if !s.cfg.Gzip {
 			if _, err := f.Write(q.head); err != nil {
 				return fmt.Errorf("writing: %w", err)
@@ -330,12 +330,12 @@ func (s *Store) write(name string, q *stored) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	m, err := s.place(filepath.Join(dir, name+sidecarSuffix), func(f io.Writer) error {
+	m, err := s.writeAtomic(filepath.Join(dir, name+sidecarSuffix), func(f io.Writer) error {
 		_, err := f.Write(append(q.sidecar, '\n'))
 		return err
 	})
 	if err != nil {
-		os.Remove(s.onDisk(path)) //nolint:errcheck // the first error is the one to tell
+		os.Remove(s.diskPath(path)) //nolint:errcheck // the first error is the one to tell
 		return 0, err
 	}
 	return n + m, nil
@@ -349,8 +349,8 @@ func (s *Store) path(name string) string {
 	return filepath.Join(s.cfg.Dir, name[:2], name)
 }
 
-// place writes a file beside its place and moves it there, so that a reader never sees half of it. It returns its size.
-func (s *Store) place(path string, fill func(io.Writer) error) (int64, error) {
+// writeAtomic writes a file beside its place and moves it there, so that a reader never sees half of it. It returns its size.
+func (s *Store) writeAtomic(path string, fill func(io.Writer) error) (int64, error) {
 	f, err := os.CreateTemp(filepath.Dir(path), tempPrefix)
 	if err != nil {
 		return 0, fmt.Errorf("making a file: %w", err)
@@ -363,7 +363,7 @@ func (s *Store) place(path string, fill func(io.Writer) error) (int64, error) {
 		if w, err = s.cfg.Vault.Create(f, filepath.Base(path)); err == nil {
 			err = errors.Join(fill(w), w.Close())
 		}
-		path = s.onDisk(path)
+		path = s.diskPath(path)
 	}
 	if err == nil {
 		if info, e := f.Stat(); e == nil {
@@ -381,8 +381,8 @@ func (s *Store) place(path string, fill func(io.Writer) error) (int64, error) {
 	return size, nil
 }
 
-// trim removes the oldest files until the limits hold.
-func (s *Store) trim() {
+// evictOldest removes the oldest files until the limits hold.
+func (s *Store) evictOldest() {
 	n := 0
 	for len(s.order)-n > 1 && (s.total.Load() > s.cfg.BytesMax || len(s.order)-n > s.cfg.FilesMax) {
 		e := s.order[n]
@@ -392,7 +392,7 @@ func (s *Store) trim() {
 		s.removed.Add(1)
 		dir := filepath.Join(s.cfg.Dir, e.name[:2])
 		for _, suffix := range [...]string{"", gzipSuffix, sidecarSuffix} {
-			if err := os.Remove(s.onDisk(filepath.Join(dir, e.name+suffix))); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			if err := os.Remove(s.diskPath(filepath.Join(dir, e.name+suffix))); err != nil && !errors.Is(err, fs.ErrNotExist) {
 				s.failed.Add(1)
 			}
 		}

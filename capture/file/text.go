@@ -6,8 +6,8 @@ import (
 	"unicode/utf8"
 )
 
-// document reads documents that begin with readable marks but need not be text.
-func document(b []byte) (Type, bool) {
+// identifyDocument reads documents that begin with readable marks but need not be text.
+func identifyDocument(b []byte) (Type, bool) {
 	w := window(b)
 	if i := bytes.Index(b[:min(len(b), 1024)], []byte("%PDF-")); i >= 0 && (i == 0 || i < 1019) {
 		v := b[i+5:]
@@ -18,26 +18,26 @@ func document(b []byte) (Type, bool) {
 		return Type{"application/pdf", "PDF document, version " + string(v[:end])}, true
 	}
 	switch {
-	case prefix(b, "{\\rtf"):
+	case hasPrefix(b, "{\\rtf"):
 		s := "Rich Text Format data"
 		if w.u8(5) >= '0' && w.u8(5) <= '9' {
 			s += fmt.Sprintf(", version %c", w.u8(5))
 		}
 		switch {
-		case w.has(6, "\\ansi"):
+		case w.hasAt(6, "\\ansi"):
 			s += ", ANSI"
-		case w.has(6, "\\mac"):
+		case w.hasAt(6, "\\mac"):
 			s += ", Apple Macintosh"
 		}
 		return Type{"text/rtf", s}, true
-	case prefix(b, "{\\rt"): // what Word still opens
+	case hasPrefix(b, "{\\rt"): // what Word still opens
 		return Type{"text/rtf", "Rich Text Format data, unknown version"}, true
 	}
 	return Type{}, false
 }
 
-// capture reads packet captures.
-func capture(b []byte) (Type, bool) {
+// identifyPcap reads packet captures.
+func identifyPcap(b []byte) (Type, bool) {
 	w := window(b)
 	const mime = "application/vnd.tcpdump.pcap"
 	line := func(resolution, order string, u16 func(int) int, u32 func(int) uint32) (Type, bool) {
@@ -60,9 +60,9 @@ func capture(b []byte) (Type, bool) {
 	return Type{}, false
 }
 
-// keys reads certificates and keys, PEM and DER, and OpenPGP.
-func keys(b []byte) (Type, bool) {
-	if prefix(b, "-----BEGIN ") {
+// identifyKeys reads certificates and keys, PEM and DER, and OpenPGP.
+func identifyKeys(b []byte) (Type, bool) {
+	if hasPrefix(b, "-----BEGIN ") {
 		end := bytes.Index(b[:min(len(b), 80)], []byte("-----\n"))
 		if end < 0 {
 			end = bytes.Index(b[:min(len(b), 80)], []byte("-----\r"))
@@ -100,34 +100,34 @@ func keys(b []byte) (Type, bool) {
 	w := window(b)
 	if w.be16(0) == 0x3082 && len(b) > 32 {
 		switch {
-		case w.be16(4) == 0x3082 && w.has(8, "\xa0\x03\x02\x01"):
+		case w.be16(4) == 0x3082 && w.hasAt(8, "\xa0\x03\x02\x01"):
 			return Type{"application/pkix-cert", fmt.Sprintf("Certificate, Version=%d", w.u8(12)+1)}, true
-		case w.has(4, "\x06\x09\x2a\x86\x48\x86\xf7\x0d\x01\x07\x02"):
+		case w.hasAt(4, "\x06\x09\x2a\x86\x48\x86\xf7\x0d\x01\x07\x02"):
 			return Type{"application/pkcs7-mime", "DER Encoded PKCS#7 Signed Data"}, true
-		case w.has(4, "\x02\x01\x03\x30"):
+		case w.hasAt(4, "\x02\x01\x03\x30"):
 			return Type{"application/x-pkcs12", "DER Encoded PKCS#12"}, true
-		case w.has(4, "\x02\x01\x00\x30\x0d\x06\x09\x2a\x86\x48\x86\xf7\x0d\x01\x01\x01"):
+		case w.hasAt(4, "\x02\x01\x00\x30\x0d\x06\x09\x2a\x86\x48\x86\xf7\x0d\x01\x01\x01"):
 			return Type{"application/octet-stream", "DER Encoded Key Pair, RSA"}, true
 		}
 	}
 	return Type{}, false
 }
 
-// text tells text from data, its encoding, and the languages that can be told.
-func text(b []byte) (Type, bool) {
+// identifyText tells text from data, its encoding, and the languages that can be told.
+func identifyText(b []byte) (Type, bool) {
 	encoding, plain, ok := encodingOf(b)
 	if !ok {
 		return Type{}, false
 	}
 	head := plain[:min(len(plain), 8192)]
-	t := language(head)
-	lines := lineNotes(plain)
+	t := detectLanguage(head)
+	lines := describeLines(plain)
 	switch {
 	case t.Description == "":
 		return Type{"text/plain", encoding + lines}, true
-	case t.bare:
+	case t.omitEncoding:
 		return Type{t.MIME, t.Description}, true
-	case t.runs:
+	case t.executable:
 		return Type{t.MIME, t.Description + ", " + encoding + " executable" + lines}, true
 	}
 	return Type{t.MIME, t.Description + ", " + encoding + lines}, true
@@ -136,17 +136,17 @@ func text(b []byte) (Type, bool) {
 // encodingOf names the character set; plain is the text to look at (UTF-16 narrowed).
 func encodingOf(b []byte) (name string, plain []byte, ok bool) {
 	switch {
-	case prefix(b, "\xef\xbb\xbf"):
-		if textual(b[3:]) {
+	case hasPrefix(b, "\xef\xbb\xbf"):
+		if isText(b[3:]) {
 			return "Unicode text, UTF-8 (with BOM) text", b[3:], true
 		}
 		return "", nil, false
-	case prefix(b, "\xff\xfe"):
-		return "Unicode text, UTF-16, little-endian text", narrow(b[2:], 0), true
-	case prefix(b, "\xfe\xff"):
-		return "Unicode text, UTF-16, big-endian text", narrow(b[2:], 1), true
+	case hasPrefix(b, "\xff\xfe"):
+		return "Unicode text, UTF-16, little-endian text", narrowUTF16(b[2:], 0), true
+	case hasPrefix(b, "\xfe\xff"):
+		return "Unicode text, UTF-16, big-endian text", narrowUTF16(b[2:], 1), true
 	}
-	if !textual(b) {
+	if !isText(b) {
 		return "", nil, false
 	}
 	high := false
@@ -159,7 +159,7 @@ func encodingOf(b []byte) (name string, plain []byte, ok bool) {
 	switch {
 	case !high:
 		return "ASCII text", b, true
-	case utf8.Valid(wholeRunes(b)):
+	case utf8.Valid(trimPartialRune(b)):
 		return "Unicode text, UTF-8 text", b, true
 	}
 	for _, c := range b {
@@ -170,8 +170,8 @@ func encodingOf(b []byte) (name string, plain []byte, ok bool) {
 	return "ISO-8859 text", b, true
 }
 
-// wholeRunes leaves out a character that the window cuts.
-func wholeRunes(b []byte) []byte {
+// trimPartialRune leaves out a character that the window cuts.
+func trimPartialRune(b []byte) []byte {
 	for i := 1; i <= 3 && i <= len(b); i++ {
 		c := b[len(b)-i]
 		if c >= 0xc0 {
@@ -187,8 +187,8 @@ func wholeRunes(b []byte) []byte {
 	return b
 }
 
-// textual tells that no byte is one that text does not have.
-func textual(b []byte) bool {
+// isText tells that no byte is one that text does not have.
+func isText(b []byte) bool {
 	for _, c := range b {
 		if c < ' ' && (c < 7 || c > 13) && c != 0x1b || c == 0x7f {
 			return false
@@ -197,7 +197,7 @@ func textual(b []byte) bool {
 	return true
 }
 
-func narrow(b []byte, low int) []byte {
+func narrowUTF16(b []byte, low int) []byte {
 	out := make([]byte, 0, min(len(b)/2, 8192))
 	for i := 0; i+1 < len(b) && len(out) < 8192; i += 2 {
 		c := b[i+low]
@@ -209,8 +209,8 @@ func narrow(b []byte, low int) []byte {
 	return out
 }
 
-// lineNotes describes line lengths and ends as file(1) does.
-func lineNotes(b []byte) string {
+// describeLines describes line lengths and ends as file(1) does.
+func describeLines(b []byte) string {
 	longest, crlf, lf, cr := 0, 0, 0, 0
 	for rest := b; len(rest) > 0; {
 		i := bytes.IndexByte(rest, '\n')
