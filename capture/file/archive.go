@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// identifyCompressed reads single-stream compression formats.
+// identifyCompressed identifies single-stream compression formats.
 func identifyCompressed(b []byte) (Type, bool) {
 	w := window(b)
 	switch {
@@ -74,7 +74,7 @@ func describeGzip(w window) string {
 	return s.String()
 }
 
-// printable makes bytes of a file fit for a description.
+// printable replaces control characters and invalid UTF-8 with dots, for use in a description.
 func printable(b []byte) string {
 	return strings.Map(func(r rune) rune {
 		if r < ' ' || r == 0x7f || r == 0xfffd {
@@ -84,7 +84,7 @@ func printable(b []byte) string {
 	}, string(b))
 }
 
-// identifyArchive reads archive formats with a version or contents worth saying.
+// identifyArchive identifies archive formats whose description includes a version or contents.
 func identifyArchive(b []byte) (Type, bool) {
 	w := window(b)
 	switch {
@@ -114,7 +114,7 @@ func pluralSuffix(n int) string {
 }
 
 func describeRAROS(w window) string {
-	// The archive header is followed by the first file's, whose 15th byte after its size fields names the system.
+	// The archive header is followed by the first file header, which has the host OS at offset 15.
 	at := 7 + 13
 	if w.u8(at+2) != 0x74 {
 		return ""
@@ -146,7 +146,7 @@ func describeShortcut(w window) string {
 	return s
 }
 
-// identifyZip reads ZIP archives and tells the documents and programs that are such.
+// identifyZip identifies ZIP archives, and the document and program formats that are based on ZIP.
 func identifyZip(b []byte) (Type, bool) {
 	w := window(b)
 	switch {
@@ -169,7 +169,7 @@ func identifyZip(b []byte) (Type, bool) {
 	return Type{"application/zip", text}, true
 }
 
-// zipNames reads the names of the members whose local headers are in view, at most 64.
+// zipNames returns the names of up to 64 members whose local headers are within w.
 func zipNames(w window) []string {
 	var names []string
 	for at := 0; len(names) < 64 && w.hasAt(at, "PK\x03\x04"); {
@@ -183,7 +183,7 @@ func zipNames(w window) []string {
 			at = body + int(w.le32(at+18))
 			continue
 		}
-		// The size stands behind the data: look for the next header.
+		// The size follows the data, so search for the next header.
 		if body >= len(w) {
 			break
 		}
@@ -268,7 +268,8 @@ func identifyOpenDocument(mime string) (Type, bool) {
 	return Type{mime, "OpenDocument " + name}, true
 }
 
-// identifyOLE2 reads OLE2 compound files ([MS-CFB]): the names in its directory tell what program wrote it.
+// identifyOLE2 identifies OLE2 compound files ([MS-CFB]). The names in the file's directory show which program wrote
+// it.
 func identifyOLE2(b []byte) (Type, bool) {
 	if !hasPrefix(b, "\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1") {
 		return Type{}, false
@@ -301,7 +302,7 @@ func identifyOLE2(b []byte) (Type, bool) {
 	return Type{"application/x-ole-storage", text + ", Little Endian" + note}, true
 }
 
-// toUTF16LE is ASCII text as UTF-16LE.
+// toUTF16LE encodes ASCII text as UTF-16LE.
 func toUTF16LE(s string) []byte {
 	out := make([]byte, 0, 2*len(s))
 	for i := range len(s) {

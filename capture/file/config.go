@@ -8,12 +8,13 @@ type Digest struct {
 	New  func() hash.Hash
 }
 
-// Config says what is kept and computed. It is shared by all workers and never written.
+// Config selects the data to keep and compute for each file. It is shared by all workers and read-only.
 type Config struct {
-	Keep    int      // first bytes kept for inspection, 0 is KeepDefault
+	Keep    int      // leading bytes kept for inspection; 0 means KeepDefault
 	Digests []Digest // computed over every file
-	Magic   bool     // the type of each file goes into its event
-	// Store takes files that rules ask for (File.Store); nil when none are kept. StoreAll keeps every whole file.
+	Magic   bool     // add each file's type to its event
+	// Store receives the files that rules request (File.Store); nil disables storing. StoreAll stores every complete
+	// file.
 	Store    *Store
 	StoreAll bool
 	// Wanted, if set, chooses more files for the store by their names and first bytes.
@@ -21,7 +22,7 @@ type Config struct {
 }
 
 const (
-	// KeepDefault is how many bytes of a file are kept when nothing else is said.
+	// KeepDefault is the default for Config.Keep.
 	KeepDefault = 100 << 10
 	// NameBytesMax bounds a file's name.
 	NameBytesMax = 4096

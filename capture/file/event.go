@@ -6,7 +6,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// String returns the state's word in events.
+// String returns the state's name as used in events.
 func (s State) String() string { return [...]string{"open", "closed", "truncated"}[s] }
 
 // Event adds the file's fields to e.
@@ -34,8 +34,8 @@ func (f *File) Event(e *event.Event) {
 	}
 }
 
-// Finish hands a file whose event is being made to the store if it is wanted there, notes it in the event, and lets go
-// of what was held. c may be nil.
+// Finish passes a file to the store if it should be stored, records the outcome in the file's event e, and releases the
+// file's buffers. c may be nil.
 func (c *Config) Finish(f *File, e *event.Event) {
 	if c == nil || c.Store == nil || f.done {
 		return
@@ -47,5 +47,5 @@ func (c *Config) Finish(f *File, e *event.Event) {
 	f.Release()
 }
 
-// digestFields are the fields of digests by their names. Never written.
+// digestFields maps digest names to event fields. It is read-only.
 var digestFields = map[string]event.Name{"md5": event.FileHashMD5, "sha1": event.FileHashSHA1, "sha256": event.FileHashSHA256, "sm3": event.FileHashSM3}

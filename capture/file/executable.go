@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// identifyMZ reads DOS, Windows and OS/2 programs, which begin with MZ.
+// identifyMZ identifies DOS, Windows and OS/2 programs, which begin with MZ.
 func identifyMZ(b []byte) (Type, bool) {
 	if !hasPrefix(b, "MZ") && !hasPrefix(b, "ZM") {
 		return Type{}, false
@@ -16,7 +16,7 @@ func identifyMZ(b []byte) (Type, bool) {
 	at := int(w.le32(0x3c))
 	if w.le16(0x18) < 0x40 && !w.hasAt(at, "PE\x00\x00") || at <= 0 || at > len(b)-4 {
 		if at > 0 && at < 1<<24 && at > len(b)-4 && w.le16(0x18) >= 0x40 {
-			return Type{mime, "MS-DOS executable, MZ for MS-DOS"}, true // its second header is not in view
+			return Type{mime, "MS-DOS executable, MZ for MS-DOS"}, true // the second header is beyond the available bytes
 		}
 		return Type{mime, "MS-DOS executable"}, true
 	}
@@ -37,7 +37,7 @@ func identifyMZ(b []byte) (Type, bool) {
 	return Type{mime, "MS-DOS executable"}, true
 }
 
-// describePE describes a PE file, its header at an offset (Microsoft PE Format).
+// describePE describes a PE file whose header is at the given offset (Microsoft PE Format).
 func describePE(w window, at int) Type {
 	var s strings.Builder
 	optional := at + 24

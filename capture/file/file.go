@@ -7,7 +7,7 @@ import (
 	"fengsui/capture/flow"
 )
 
-// State says how far a file is.
+// State indicates whether a file is still open, complete or truncated.
 type State uint8
 
 // States.
@@ -17,37 +17,37 @@ const (
 	Truncated       // bytes are missing
 )
 
-// File is one file.
+// File is a file seen in network traffic.
 type File struct {
 	Name  []byte // as the protocol names it, without interpretation; empty when it has none; at most NameBytesMax
 	Dir   flow.Direction
 	Size  uint64 // bytes seen, gaps included
 	State State
 	Data  []byte // its first bytes, see Config.Keep
-	// Start is where this piece begins in the whole (a byte range of HTTP), 0 for whole files; Whole is the size of the
-	// whole as the protocol declares it, 0 when it does not say.
+	// Start is the offset of this piece in the complete file (an HTTP byte range), or 0 for a complete file. Whole is
+	// the size of the complete file as the protocol declares it, or 0 if it is not declared.
 	Start, Whole uint64
-	Store        bool // a rule asked for it to be kept; see Config.Store
+	Store        bool // a rule requested storing it; see Config.Store
 
 	cfg           *Config
 	keep          int
-	expectedBytes int // bytes of Data that are said to come
+	expectedBytes int // expected length of Data, from the declared size
 	account       *budget.Account
-	charged       int // bytes of the account
+	charged       int // bytes charged to account
 	hashes        []hash.Hash
 	sums          [][]byte
-	tail          []byte // what follows Data, held for the store
-	reservedBytes int    // of the store's budget
+	tail          []byte // the bytes after Data, buffered for the store
+	reservedBytes int    // taken from the store's memory budget
 	gap           bool
-	tailDropped   bool // some bytes were not held
+	tailDropped   bool // tail exceeded a limit of the store
 	logged        bool
-	done          bool // handed over by Finish
+	done          bool // Finish has run
 
 	cachedType    Type
-	cachedTypeLen int // bytes that kind was told from
+	cachedTypeLen int // number of bytes from which cachedType was identified
 }
 
-// New begins a file. cfg may be nil.
+// New returns an open file. cfg may be nil.
 func New(cfg *Config, dir flow.Direction, name []byte) *File {
 	f := &File{Dir: dir, Name: append([]byte(nil), name[:min(len(name), NameBytesMax)]...), keep: KeepDefault, cfg: cfg}
 	if cfg != nil {
@@ -61,7 +61,7 @@ func New(cfg *Config, dir flow.Direction, name []byte) *File {
 	return f
 }
 
-// Charge has the file note what it keeps in an account, which may be nil, until Release. It returns the file.
+// Charge makes the file charge its memory use to a, which may be nil, until Release. It returns f.
 func (f *File) Charge(a *budget.Account) *File {
 	f.account = a
 	f.adjustCharge(cap(f.Name))
@@ -73,10 +73,10 @@ func (f *File) adjustCharge(n int) {
 	f.account.Take(budget.Files, n)
 }
 
-// maxPreallocBytes bounds what Expect sets aside: a size that is declared need not come.
+// maxPreallocBytes limits the allocation in Expect, because a declared size may never arrive.
 const maxPreallocBytes = 32 << 10
 
-// Expect tells how many bytes are said to come, so that room for the first of them is made once.
+// Expect gives the declared size of the file, so that the buffer for its first bytes is allocated only once.
 func (f *File) Expect(n int64) {
 	if n > 0 && f.Data == nil {
 		f.expectedBytes = int(min(n, int64(f.keep)))
@@ -85,7 +85,7 @@ func (f *File) Expect(n int64) {
 	}
 }
 
-// Write takes the next bytes.
+// Write appends the next bytes of the file.
 func (f *File) Write(b []byte) {
 	if f.State != Open || len(b) == 0 {
 		return
@@ -111,7 +111,8 @@ func (f *File) Write(b []byte) {
 	}
 }
 
-// nextCapacity is the capacity that Data gets to hold need bytes. Towards a declared size it grows faster, and not beyond it.
+// nextCapacity returns the capacity that Data needs for need bytes. Below a declared size it grows faster, but not
+// beyond that size.
 func (f *File) nextCapacity(need int) int {
 	if need <= f.expectedBytes {
 		return min(max(need, 4*cap(f.Data)), f.expectedBytes)
@@ -119,8 +120,8 @@ func (f *File) nextCapacity(need int) int {
 	return min(max(need, 2*cap(f.Data)), f.keep)
 }
 
-// Wants tells how many of n bytes at an offset would be kept or go into a digest. Who holds bytes until their turn has come may let go of the others, and
-// say that they have come by Pass.
+// Wants returns how many of the n bytes at offset would be kept or hashed. A caller that buffers out-of-order data may
+// discard the other bytes, and report them with Pass.
 func (f *File) Wants(offset uint64, n int) int {
 	switch {
 	case f.State != Open || f.gap:
@@ -133,14 +134,14 @@ func (f *File) Wants(offset uint64, n int) int {
 	return min(n, f.keep-int(offset))
 }
 
-// Pass counts the next n bytes, which nobody wants.
+// Pass counts the next n bytes without receiving them. It is for the bytes that Wants excludes.
 func (f *File) Pass(n int) {
 	if f.State == Open {
 		f.Size += uint64(n)
 	}
 }
 
-// bufferTail keeps bytes behind Data for the store, as far as its limits allow.
+// bufferTail buffers the bytes after Data for the store, within the store's limits.
 func (f *File) bufferTail(b []byte) {
 	s := f.cfg.Store
 	if f.tailDropped {
@@ -157,7 +158,7 @@ func (f *File) bufferTail(b []byte) {
 	f.adjustCharge(cap(f.tail) - oldCap)
 }
 
-// Gap tells that n bytes are missing.
+// Gap records that n bytes are missing.
 func (f *File) Gap(n int64) {
 	if f.State != Open {
 		return
@@ -166,7 +167,7 @@ func (f *File) Gap(n int64) {
 	f.gap, f.hashes = true, nil
 }
 
-// Close ends the file: all of it was written, but for gaps.
+// Close ends the file after all its bytes, except for gaps, have been written.
 func (f *File) Close() {
 	if f.State != Open {
 		return
@@ -178,7 +179,7 @@ func (f *File) Close() {
 	f.finishDigests()
 }
 
-// Abort ends the file before its end. Its digests are those of what has come.
+// Abort ends the file prematurely. Its digests cover the bytes received so far.
 func (f *File) Abort() {
 	if f.State == Open {
 		f.State = Truncated
@@ -206,27 +207,28 @@ func (f *File) Sum(name string) []byte {
 	return nil
 }
 
-// Gaps tells whether bytes in the middle are missing.
+// Gaps reports whether bytes in the middle are missing.
 func (f *File) Gaps() bool { return f.gap }
 
-// Cut tells whether Data is not the whole file as far as it was seen.
+// Cut reports whether Data lacks some of the bytes seen so far.
 func (f *File) Cut() bool { return f.gap || f.Size > uint64(len(f.Data)) }
 
-// TakeLog tells, once, that the file's event is due.
+// TakeLog reports whether the file's event is still to be logged. It returns true only on the first call.
 func (f *File) TakeLog() bool {
 	was := f.logged
 	f.logged = true
 	return !was
 }
 
-// Release gives up what is held for the store and leaves the account: the file's transaction is over.
+// Release frees the bytes buffered for the store and returns the file's charge to its account. Call it when the file's
+// transaction has ended.
 func (f *File) Release() {
 	f.dropTail()
 	f.account.Give(budget.Files, f.charged)
 	f.account, f.charged = nil, 0
 }
 
-// dropTail gives up what is held for the store.
+// dropTail frees the bytes buffered for the store.
 func (f *File) dropTail() {
 	f.adjustCharge(-cap(f.tail))
 	if f.reservedBytes > 0 {

@@ -2,14 +2,14 @@ package file
 
 import "bytes"
 
-// textLanguage is a language or markup found in a text.
+// textLanguage is the language or markup of a text.
 type textLanguage struct {
 	Type
 	executable   bool // file(1) calls it executable
-	omitEncoding bool // the description stands alone
+	omitEncoding bool // the description gets no encoding suffix
 }
 
-// detectLanguage guesses what a text is written in. b is its beginning.
+// detectLanguage guesses the language of the text that begins with b.
 func detectLanguage(b []byte) textLanguage {
 	trimmed := bytes.TrimLeft(b, " \t\r\n\f\v")
 	switch {
@@ -101,7 +101,7 @@ func isHTML(b []byte) bool {
 	return false
 }
 
-// isJSON tells an object or array that begins as one.
+// isJSON reports whether b begins like a JSON object or array.
 func isJSON(b []byte) bool {
 	if len(b) < 2 || b[0] != '{' && b[0] != '[' {
 		return false
@@ -139,7 +139,7 @@ func isJSON(b []byte) bool {
 	return false
 }
 
-// isMail tells a message by its first header.
+// isMail reports whether b begins with a mail header.
 func isMail(b []byte) bool {
 	for _, s := range [...]string{"Return-Path:", "Received:", "Delivered-To:", "Message-ID:", "From:", "To: ", "Relay-Version:", "Date: ", "Subject: "} {
 		if hasPrefixFold(b, lowerText(s)) {
@@ -153,7 +153,8 @@ func lowerText(s string) string { return string(bytes.ToLower([]byte(s))) }
 
 func lowerHead(b []byte, limit int) []byte { return bytes.ToLower(b[:min(len(b), limit)]) }
 
-// detectScript weighs words that scripts without a mark have: at least two different ones, or one that no prose has.
+// detectScript identifies a script without a signature by its keywords: at least two different ones, or one that does
+// not occur in prose.
 func detectScript(b []byte) textLanguage {
 	text := lowerHead(b, 8192)
 	for _, s := range [...]struct {

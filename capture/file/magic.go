@@ -4,18 +4,19 @@ import (
 	"bytes"
 )
 
-// Type is what a file's bytes say it is.
+// Type is a file's format, identified from its content.
 type Type struct {
 	MIME string // "application/pdf"
-	// Description is worded as the file(1) program words it, so that rules written for it match: "PE32 executable
-	// (GUI) Intel 80386, for MS Windows, 5 sections".
+	// Description uses the wording of file(1), so that rules written for that program match: "PE32 executable (GUI)
+	// Intel 80386, for MS Windows, 5 sections".
 	Description string
 }
 
-// identifyBytesMax is how much of a file is looked at to tell its type.
+// identifyBytesMax is the number of leading bytes that are examined to identify a file's type.
 const identifyBytesMax = 64 << 10
 
-// Type identifies the file by its first bytes. It is worked out when asked for, and again while more bytes come.
+// Type identifies the file by its first bytes. The result is computed on demand, and recomputed when more bytes have
+// arrived.
 func (f *File) Type() Type {
 	if n := min(len(f.Data), identifyBytesMax); f.cachedType.Description == "" || n != f.cachedTypeLen {
 		f.cachedType, f.cachedTypeLen = Identify(f.Data), n
@@ -23,7 +24,7 @@ func (f *File) Type() Type {
 	return f.cachedType
 }
 
-// Identify tells the type of the file that begins with b. It answers "data" when it does not know.
+// Identify returns the type of the file that begins with b. The description of an unknown type is "data".
 func Identify(b []byte) Type {
 	b = b[:min(len(b), identifyBytesMax)]
 	switch len(b) {
@@ -49,19 +50,20 @@ func Identify(b []byte) Type {
 	return Type{"application/octet-stream", "data"}
 }
 
-// identifiers read formats whose description holds more than a name. Each looks at its own magic first. Never written.
+// identifiers handle the formats whose description has more than a name. Each checks its own magic bytes first. The
+// slice is read-only.
 var identifiers = []func(b []byte) (Type, bool){
 	identifyMZ, identifyELF, identifyMachO, identifyJavaClass, identifyZip, identifyOLE2, identifyCompressed, identifyArchive, identifyImage, identifyMedia, identifyDocument, identifyPcap, identifyKeys,
 }
 
-// magicSignature is a format told by bytes at a fixed place.
+// magicSignature identifies a format by the bytes at a fixed offset.
 type magicSignature struct {
 	at                int
 	magic             string
 	mime, description string
 }
 
-// magicSignatures are looked through in order. Never written.
+// magicSignatures are tried in order. The slice is read-only.
 var magicSignatures = []magicSignature{
 	{0, "\x1f\x9d", "application/x-compress", "compress'd data"},
 	{0, "LZIP", "application/x-lzip", "lzip compressed data"},
@@ -127,15 +129,14 @@ var magicSignatures = []magicSignature{
 	{0, "\xa1\xb2\xcd\x34", "application/octet-stream", "extended tcpdump capture file (big-endian)"},
 }
 
-// hasPrefix tells whether b begins with s.
 func hasPrefix(b []byte, s string) bool { return len(b) >= len(s) && string(b[:len(s)]) == s }
 
-// hasPrefixFold compares without case; s is lower case.
+// hasPrefixFold reports whether b begins with s, ignoring case. s is lower case.
 func hasPrefixFold(b []byte, s string) bool {
 	return len(b) >= len(s) && bytes.EqualFold(b[:len(s)], []byte(s))
 }
 
-// window gives numbers at offsets; what lies behind the end is zero.
+// window reads integers at byte offsets. Bytes out of range read as zero.
 type window []byte
 
 func (w window) u8(at int) int {
@@ -155,7 +156,7 @@ func (w window) be32(at int) uint32 {
 	return uint32(w.be16(at))<<16 | uint32(w.be16(at+2))
 }
 
-// hasAt tells whether s stands at an offset.
+// hasAt reports whether s occurs at the given offset.
 func (w window) hasAt(at int, s string) bool {
 	return at >= 0 && at+len(s) <= len(w) && string(w[at:at+len(s)]) == s
 }

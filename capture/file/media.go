@@ -6,7 +6,6 @@ import (
 	"strings"
 )
 
-// identifyImage reads pictures.
 func identifyImage(b []byte) (Type, bool) {
 	w := window(b)
 	switch {
@@ -100,7 +99,7 @@ func describeBitmap(w window) string {
 	return fmt.Sprintf("PC bitmap, Windows 3.x format, %d x %d x %d", w.le32(18), int32(w.le32(22)), w.le16(28))
 }
 
-// identifyMedia reads sound and video.
+// identifyMedia identifies audio and video formats.
 func identifyMedia(b []byte) (Type, bool) {
 	w := window(b)
 	switch {

@@ -21,7 +21,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// Vault seals what lies on the disk; gmcrypto/sealfile has one. Each chunk of a sealed file is one write.
+// Vault encrypts the files on disk; gmcrypto/sealfile implements it. Each chunk of an encrypted file is one write.
 type Vault interface {
 	Create(w io.Writer, name string) (io.WriteCloser, error)
 	Unseal(r io.Reader, name string) (io.Reader, error)
@@ -35,12 +35,12 @@ type StoreConfig struct {
 	FileBytesMax   int   // of one file, 16 MiB
 	MemoryBytesMax int64 // of files not written yet, 128 MiB
 	Gzip           bool  // files are compressed on disk (name.gz)
-	Vault          Vault // nil: files lie in clear; else sealed (name.sealed), the events beside them too
+	Vault          Vault // nil stores plaintext; otherwise files and their sidecar events are encrypted (name.sealed)
 
-	Kept func(Sighting) // hears of every file that is on disk now, also one that was before; it must not wait. nil: nobody does
+	Kept func(Sighting) // optional; called for each stored file, including duplicates; must not block
 }
 
-// Sighting is a kept file, and the flow that carried it.
+// Sighting describes a stored file and the flow that carried it.
 type Sighting struct {
 	Digest, Name, Protocol string
 	Src, Dst               netip.AddrPort
@@ -60,12 +60,12 @@ func sightingOf(f *File, e *event.Event) Sighting {
 	return s
 }
 
-// StoreStats counts what a store did.
+// StoreStats holds the counters of a Store.
 type StoreStats struct {
 	Written, Bytes uint64 // files and bytes written
-	Known          uint64 // files that were there already
-	Refused        uint64 // not kept: too large, cut off, or memory or queue full
-	Removed        uint64 // removed to make room
+	Known          uint64 // files that were already stored
+	Refused        uint64 // not stored: too large, truncated, or memory or queue full
+	Removed        uint64 // evicted to free space
 	Failed         uint64 // disk errors
 }
 
@@ -77,8 +77,8 @@ const (
 	sealedSuffix  = ".sealed"
 )
 
-// Store keeps files on disk by their SHA-256: dir/ab/abcdef…, beside each a JSON line with the event of its first
-// sighting. OpenStore makes one, Run writes.
+// Store keeps files on disk by their SHA-256, as dir/ab/abcdef…. Each has a sidecar file with one JSON line: the event
+// of its first sighting. OpenStore creates a Store, and Run writes the files.
 type Store struct {
 	cfg    StoreConfig
 	queue  chan *pendingFile
@@ -92,7 +92,7 @@ type Store struct {
 	order   []*entry // oldest first
 }
 
-// pendingFile is a file on its way to the disk.
+// pendingFile is a file that is queued for writing.
 type pendingFile struct {
 	head, tail    []byte
 	reservedBytes int
@@ -107,7 +107,7 @@ type entry struct {
 	at   time.Time
 }
 
-// OpenStore opens or makes the directory and reads what is there. It removes what an interrupted run left half written.
+// OpenStore opens or creates the directory and indexes its files. It removes partial files left by an interrupted run.
 func OpenStore(cfg StoreConfig) (*Store, error) {
 	if cfg.BytesMax <= 0 {
 		cfg.BytesMax = 2 << 30
@@ -131,7 +131,7 @@ func OpenStore(cfg StoreConfig) (*Store, error) {
 	return s, nil
 }
 
-// scan lists the files that are there.
+// scan indexes the files on disk.
 func (s *Store) scan() error {
 	err := filepath.WalkDir(s.cfg.Dir, func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
@@ -150,13 +150,13 @@ func (s *Store) scan() error {
 		}
 		if s.cfg.Vault != nil {
 			if !strings.HasSuffix(name, sealedSuffix) {
-				return nil // not ours
+				return nil // not a file of the store
 			}
 			name = strings.TrimSuffix(name, sealedSuffix)
 		}
 		digest := strings.TrimSuffix(strings.TrimSuffix(name, sidecarSuffix), gzipSuffix)
 		if !isDigest(digest) {
-			return nil // not ours
+			return nil // not a file of the store
 		}
 		e := s.entries[digest]
 		if e == nil {
@@ -180,7 +180,7 @@ func isDigest(name string) bool {
 	return err == nil && len(raw) == sha256.Size
 }
 
-// Open reads a kept file by its SHA-256. Any goroutine may call it.
+// Open opens a stored file by its SHA-256. It is safe for concurrent use.
 func (s *Store) Open(digest string) (io.ReadCloser, error) {
 	if !isDigest(digest) {
 		return nil, fmt.Errorf("%q is no SHA-256: %w", digest, fs.ErrNotExist)
@@ -206,7 +206,7 @@ func (s *Store) Open(digest string) (io.ReadCloser, error) {
 	}{r, f}, nil
 }
 
-// diskPath is the name under which a file lies.
+// diskPath adds the suffix of encrypted files to path, if the store has a Vault.
 func (s *Store) diskPath(path string) string {
 	if s.cfg.Vault != nil {
 		path += sealedSuffix
@@ -225,7 +225,7 @@ func (s *Store) Stats() StoreStats {
 // Size is how many bytes the files take on disk. Any goroutine may call it.
 func (s *Store) Size() int64 { return s.total.Load() }
 
-// reserve takes n bytes of the memory all files may hold together.
+// reserve takes n bytes from the memory budget that all files share, and reports whether they were available.
 func (s *Store) reserve(n int) bool {
 	if s.memory.Add(int64(n)) > s.cfg.MemoryBytesMax {
 		s.memory.Add(-int64(n))
@@ -236,7 +236,7 @@ func (s *Store) reserve(n int) bool {
 
 func (s *Store) release(n int) { s.memory.Add(-int64(n)) }
 
-// enqueue queues a whole file. It tells whether it will be kept.
+// enqueue queues a complete file for writing, and reports whether it was accepted.
 func (s *Store) enqueue(f *File, e *event.Event) bool {
 	if f.gap || f.tailDropped || f.State != Closed || uint64(len(f.Data)+len(f.tail)) != f.Size || !s.reserve(len(f.Data)) {
 		s.refused.Add(1)
@@ -246,7 +246,7 @@ func (s *Store) enqueue(f *File, e *event.Event) bool {
 	q := &pendingFile{head: f.Data, tail: f.tail, reservedBytes: f.reservedBytes + len(f.Data), sidecar: e.AppendJSON(nil), sighting: sightingOf(f, e)}
 	select {
 	case s.queue <- q:
-		f.reservedBytes, f.tail = 0, nil // the queue's now
+		f.reservedBytes, f.tail = 0, nil // the queue owns the buffer
 		return true
 	default:
 		s.release(len(f.Data))
@@ -255,7 +255,7 @@ func (s *Store) enqueue(f *File, e *event.Event) bool {
 	}
 }
 
-// Run writes files until ctx is done, then what is queued. It returns nil when ctx ends it; disk errors are counted, for a
+// Run writes files until ctx is done, then drains the queue and returns nil. Disk errors are only counted, because a
 // full disk must not stop a sensor.
 func (s *Store) Run(ctx context.Context) error {
 	for {
@@ -341,7 +341,7 @@ func (s *Store) write(name string, q *pendingFile) (int64, error) {
 	return n + m, nil
 }
 
-// path is where a file lies.
+// path returns the path of the file with the given digest, without the suffix that diskPath adds.
 func (s *Store) path(name string) string {
 	if s.cfg.Gzip {
 		name += gzipSuffix
@@ -349,7 +349,8 @@ func (s *Store) path(name string) string {
 	return filepath.Join(s.cfg.Dir, name[:2], name)
 }
 
-// writeAtomic writes a file beside its place and moves it there, so that a reader never sees half of it. It returns its size.
+// writeAtomic writes a temporary file and renames it to path, so that a reader never sees a partial file. It returns
+// the size on disk.
 func (s *Store) writeAtomic(path string, fill func(io.Writer) error) (int64, error) {
 	f, err := os.CreateTemp(filepath.Dir(path), tempPrefix)
 	if err != nil {

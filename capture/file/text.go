@@ -6,7 +6,7 @@ import (
 	"unicode/utf8"
 )
 
-// identifyDocument reads documents that begin with readable marks but need not be text.
+// identifyDocument identifies documents that begin with a readable signature but need not be text.
 func identifyDocument(b []byte) (Type, bool) {
 	w := window(b)
 	if i := bytes.Index(b[:min(len(b), 1024)], []byte("%PDF-")); i >= 0 && (i == 0 || i < 1019) {
@@ -30,13 +30,13 @@ func identifyDocument(b []byte) (Type, bool) {
 			s += ", Apple Macintosh"
 		}
 		return Type{"text/rtf", s}, true
-	case hasPrefix(b, "{\\rt"): // what Word still opens
+	case hasPrefix(b, "{\\rt"): // Word still opens this shortened signature
 		return Type{"text/rtf", "Rich Text Format data, unknown version"}, true
 	}
 	return Type{}, false
 }
 
-// identifyPcap reads packet captures.
+// identifyPcap identifies packet captures.
 func identifyPcap(b []byte) (Type, bool) {
 	w := window(b)
 	const mime = "application/vnd.tcpdump.pcap"
@@ -60,7 +60,7 @@ func identifyPcap(b []byte) (Type, bool) {
 	return Type{}, false
 }
 
-// identifyKeys reads certificates and keys, PEM and DER, and OpenPGP.
+// identifyKeys identifies certificates and keys in PEM and DER, and OpenPGP data.
 func identifyKeys(b []byte) (Type, bool) {
 	if hasPrefix(b, "-----BEGIN ") {
 		end := bytes.Index(b[:min(len(b), 80)], []byte("-----\n"))
@@ -96,7 +96,8 @@ func identifyKeys(b []byte) (Type, bool) {
 			}
 		}
 	}
-	// A certificate is a sequence of a sequence that begins with [0] version, or PKCS#7 and #12, which name themselves.
+	// A certificate is a sequence of a sequence that begins with [0] version. PKCS#7 and PKCS#12 have their own
+	// identifying first fields.
 	w := window(b)
 	if w.be16(0) == 0x3082 && len(b) > 32 {
 		switch {
@@ -113,7 +114,7 @@ func identifyKeys(b []byte) (Type, bool) {
 	return Type{}, false
 }
 
-// identifyText tells text from data, its encoding, and the languages that can be told.
+// identifyText distinguishes text from binary data, and identifies its encoding and, if possible, its language.
 func identifyText(b []byte) (Type, bool) {
 	encoding, plain, ok := encodingOf(b)
 	if !ok {
@@ -133,7 +134,7 @@ func identifyText(b []byte) (Type, bool) {
 	return Type{t.MIME, t.Description + ", " + encoding + lines}, true
 }
 
-// encodingOf names the character set; plain is the text to look at (UTF-16 narrowed).
+// encodingOf returns the name of the character set, and the text to examine, with UTF-16 narrowed to single bytes.
 func encodingOf(b []byte) (name string, plain []byte, ok bool) {
 	switch {
 	case hasPrefix(b, "\xef\xbb\xbf"):
@@ -170,7 +171,7 @@ func encodingOf(b []byte) (name string, plain []byte, ok bool) {
 	return "ISO-8859 text", b, true
 }
 
-// trimPartialRune leaves out a character that the window cuts.
+// trimPartialRune removes an incomplete UTF-8 sequence from the end of b.
 func trimPartialRune(b []byte) []byte {
 	for i := 1; i <= 3 && i <= len(b); i++ {
 		c := b[len(b)-i]
@@ -187,7 +188,7 @@ func trimPartialRune(b []byte) []byte {
 	return b
 }
 
-// isText tells that no byte is one that text does not have.
+// isText reports whether b contains only bytes that occur in text.
 func isText(b []byte) bool {
 	for _, c := range b {
 		if c < ' ' && (c < 7 || c > 13) && c != 0x1b || c == 0x7f {
