@@ -9,14 +9,14 @@ import (
 // scratchSlots is how many words of memory the machine has.
 const scratchSlots = 16
 
-// relation tests arithmetic; the protocols whose bytes are read must be there.
-func (b *builder) relation(n *node) (*cond, error) {
+// buildRelation tests arithmetic; the protocols whose bytes are read must be there.
+func (b *builder) buildRelation(n *node) (*cond, error) {
 	var needs []*cond
-	x, err := b.fold(n.a, &needs)
+	x, err := b.foldConstants(n.a, &needs)
 	if err != nil {
 		return nil, err
 	}
-	y, err := b.fold(n.b, &needs)
+	y, err := b.foldConstants(n.b, &needs)
 	if err != nil {
 		return nil, err
 	}
@@ -27,32 +27,32 @@ func (b *builder) relation(n *node) (*cond, error) {
 	b.slot = 0
 	if y.op == "" {
 		c.val = y.k
-		if c.load, err = b.compute(x); err != nil {
+		if c.load, err = b.compileArith(x); err != nil {
 			return nil, err
 		}
 	} else {
-		c.x = true
-		if c.load, err = b.pair(x, y); err != nil {
+		c.compareX = true
+		if c.load, err = b.compileOperands(x, y); err != nil {
 			return nil, err
 		}
 	}
-	return all(append(needs, c)...), nil
+	return allOf(append(needs, c)...), nil
 }
 
-// fold computes constants, and gathers what must hold for the loads to have meaning.
-func (b *builder) fold(a *arith, needs *[]*cond) (*arith, error) {
+// foldConstants computes constants, and gathers what must hold for the loads to have meaning.
+func (b *builder) foldConstants(a *arith, needs *[]*cond) (*arith, error) {
 	switch a.op {
 	case "", "len":
 		return a, nil
 	case "[":
-		need, err := b.presence(a)
+		need, err := b.protocolGuard(a)
 		if err != nil {
 			return nil, err
 		}
 		if need != nil {
 			*needs = append(*needs, need)
 		}
-		index, err := b.fold(a.l, needs)
+		index, err := b.foldConstants(a.l, needs)
 		if err != nil {
 			return nil, err
 		}
@@ -62,7 +62,7 @@ func (b *builder) fold(a *arith, needs *[]*cond) (*arith, error) {
 	}
 	c := *a
 	var err error
-	if c.l, err = b.fold(a.l, needs); err != nil {
+	if c.l, err = b.foldConstants(a.l, needs); err != nil {
 		return nil, err
 	}
 	if a.op == "neg" {
@@ -71,7 +71,7 @@ func (b *builder) fold(a *arith, needs *[]*cond) (*arith, error) {
 		}
 		return &c, nil
 	}
-	if c.r, err = b.fold(a.r, needs); err != nil {
+	if c.r, err = b.foldConstants(a.r, needs); err != nil {
 		return nil, err
 	}
 	if c.r.op == "" && c.r.k == 0 && (a.op == "/" || a.op == "%") {
@@ -86,21 +86,21 @@ func (b *builder) fold(a *arith, needs *[]*cond) (*arith, error) {
 	return &c, nil
 }
 
-// presence is what must hold for proto[...] to be read.
-func (b *builder) presence(a *arith) (*cond, error) {
+// protocolGuard is what must hold for proto[...] to be read.
+func (b *builder) protocolGuard(a *arith) (*cond, error) {
 	switch a.proto {
 	case "ether", "link":
 		return nil, nil
 	case "ip":
-		return b.network(typeIP), nil
+		return b.matchEtherType(typeIP), nil
 	case "ip6":
-		return b.network(typeIP6), nil
+		return b.matchEtherType(typeIP6), nil
 	case "arp", "rarp", "decnet", "lat", "moprc", "mopdl", "aarp", "atalk", "sca", "loopback":
-		return b.network(etherTypes[a.proto]), nil
+		return b.matchEtherType(etherTypes[a.proto]), nil
 	case "icmp6":
-		return b.ip6(58), nil
+		return b.matchIPv6Proto(58), nil
 	}
-	return all(b.ip4(ipProtocols[a.proto]), b.unfragmented()), nil
+	return allOf(b.matchIPv4Proto(ipProtocols[a.proto]), b.matchFirstFragment()), nil
 }
 
 func calculate(op string, x, y uint32) uint32 {
@@ -133,40 +133,40 @@ var aluOps = map[string]bpf.ALUOp{
 	"&": bpf.ALUOpAnd, "|": bpf.ALUOpOr, "^": bpf.ALUOpXor, "<<": bpf.ALUOpShiftLeft, ">>": bpf.ALUOpShiftRight,
 }
 
-// compute leaves the value of a in A.
-func (b *builder) compute(a *arith) ([]bpf.Instruction, error) {
+// compileArith leaves the value of a in A.
+func (b *builder) compileArith(a *arith) ([]bpf.Instruction, error) {
 	switch a.op {
 	case "":
 		return []bpf.Instruction{bpf.LoadConstant{Dst: bpf.RegA, Val: a.k}}, nil
 	case "len":
 		return []bpf.Instruction{bpf.LoadExtension{Num: bpf.ExtLen}}, nil
 	case "[":
-		return b.read(a)
+		return b.compileLoad(a)
 	case "neg":
-		code, err := b.compute(a.l)
+		code, err := b.compileArith(a.l)
 		return append(code, bpf.NegateA{}), err
 	}
 	op := aluOps[a.op]
 	if a.r.op == "" {
-		code, err := b.compute(a.l)
+		code, err := b.compileArith(a.l)
 		return append(code, bpf.ALUOpConstant{Op: op, Val: a.r.k}), err
 	}
-	code, err := b.pair(a.l, a.r)
+	code, err := b.compileOperands(a.l, a.r)
 	return append(code, bpf.ALUOpX{Op: op}), err
 }
 
-// pair leaves x in A and y in X.
-func (b *builder) pair(x, y *arith) ([]bpf.Instruction, error) {
-	code, err := b.compute(x)
+// compileOperands leaves x in A and y in X.
+func (b *builder) compileOperands(x, y *arith) ([]bpf.Instruction, error) {
+	code, err := b.compileArith(x)
 	if err != nil {
 		return nil, err
 	}
-	slot, err := b.reserve(x)
+	slot, err := b.reserveSlot(x)
 	if err != nil {
 		return nil, err
 	}
 	code = append(code, bpf.StoreScratch{Src: bpf.RegA, N: slot})
-	more, err := b.compute(y)
+	more, err := b.compileArith(y)
 	if err != nil {
 		return nil, err
 	}
@@ -174,7 +174,7 @@ func (b *builder) pair(x, y *arith) ([]bpf.Instruction, error) {
 	return append(append(code, more...), bpf.TAX{}, bpf.LoadScratch{Dst: bpf.RegA, N: slot}), nil
 }
 
-func (b *builder) reserve(a *arith) (int, error) {
+func (b *builder) reserveSlot(a *arith) (int, error) {
 	if b.slot >= scratchSlots {
 		return 0, &Error{b.e.text, a.at, fmt.Sprintf("the arithmetic needs more than %d intermediate results", scratchSlots)}
 	}
@@ -182,9 +182,9 @@ func (b *builder) reserve(a *arith) (int, error) {
 	return b.slot - 1, nil
 }
 
-// read loads proto[index:size] into A.
-func (b *builder) read(a *arith) ([]bpf.Instruction, error) {
-	base, behind := b.st.net, false // behind: after an IPv4 header of unknown length
+// compileLoad loads proto[index:size] into A.
+func (b *builder) compileLoad(a *arith) ([]bpf.Instruction, error) {
+	base, afterIPv4 := b.layout.netOffset, false // behind: after an IPv4 header of unknown length
 	switch a.proto {
 	case "ether", "link":
 		base = 0
@@ -192,25 +192,25 @@ func (b *builder) read(a *arith) ([]bpf.Instruction, error) {
 	case "icmp6":
 		base += 40
 	default:
-		behind = true
+		afterIPv4 = true
 	}
-	shift := bpf.LoadMemShift{Off: uint32(b.st.net)}
+	shift := bpf.LoadMemShift{Off: uint32(b.layout.netOffset)}
 	if a.l.op == "" {
 		off := uint32(base) + a.l.k
 		if off < a.l.k || off > 1<<20 {
 			return nil, &Error{b.e.text, a.at, "the offset is behind every packet"}
 		}
-		if !behind {
+		if !afterIPv4 {
 			return []bpf.Instruction{bpf.LoadAbsolute{Off: off, Size: int(a.size)}}, nil
 		}
 		return []bpf.Instruction{shift, bpf.LoadIndirect{Off: off, Size: int(a.size)}}, nil
 	}
-	code, err := b.compute(a.l)
+	code, err := b.compileArith(a.l)
 	if err != nil {
 		return nil, err
 	}
-	if behind {
-		slot, err := b.reserve(a)
+	if afterIPv4 {
+		slot, err := b.reserveSlot(a)
 		if err != nil {
 			return nil, err
 		}

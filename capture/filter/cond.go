@@ -7,10 +7,10 @@ type cond struct {
 	op   condOp
 	list []*cond // condAnd, condOr; one for condNot
 
-	load []bpf.Instruction // leaves what is compared in A, and in X when x is set
-	jump bpf.JumpTest
-	val  uint32
-	x    bool
+	load     []bpf.Instruction // leaves what is compared in A, and in X when x is set
+	jump     bpf.JumpTest
+	val      uint32
+	compareX bool
 }
 
 type condOp uint8
@@ -27,12 +27,12 @@ const (
 func always() *cond { return &cond{op: condTrue} }
 func never() *cond  { return &cond{op: condFalse} }
 
-func all(list ...*cond) *cond  { return &cond{op: condAnd, list: list} }
-func some(list ...*cond) *cond { return &cond{op: condOr, list: list} }
-func not(c *cond) *cond        { return &cond{op: condNot, list: []*cond{c}} }
+func allOf(list ...*cond) *cond { return &cond{op: condAnd, list: list} }
+func anyOf(list ...*cond) *cond { return &cond{op: condOr, list: list} }
+func not(c *cond) *cond         { return &cond{op: condNot, list: []*cond{c}} }
 
-// absolute tests size bytes at a fixed offset: masked, equal to val.
-func absolute(off, size int, mask, val uint32) *cond {
+// matchBytes tests size bytes at a fixed offset: masked, equal to val.
+func matchBytes(off, size int, mask, val uint32) *cond {
 	c := &cond{load: []bpf.Instruction{bpf.LoadAbsolute{Off: uint32(off), Size: size}}, jump: bpf.JumpEqual, val: val}
 	if mask != 0xffffffff>>(32-8*size) {
 		c.load = append(c.load, bpf.ALUOpConstant{Op: bpf.ALUOpAnd, Val: mask})
@@ -49,25 +49,25 @@ const (
 
 // step is one instruction with symbolic targets.
 type step struct {
-	ins  bpf.Instruction // nil: a jump
-	jump bpf.JumpTest
-	val  uint32
-	x    bool
-	t, f int // labels; equal for an unconditional jump
+	ins      bpf.Instruction // nil: a jump
+	jump     bpf.JumpTest
+	val      uint32
+	compareX bool
+	t, f     int // labels; equal for an unconditional jump
 }
 
 // emitter turns conditions into code. Labels are numbers; marks[l] is the index of the step a label stands before.
 type emitter struct {
-	steps []step
-	marks []int
+	steps      []step
+	labelSteps []int
 }
 
-func (e *emitter) label() int {
-	e.marks = append(e.marks, -1)
-	return len(e.marks) - 1
+func (e *emitter) newLabel() int {
+	e.labelSteps = append(e.labelSteps, -1)
+	return len(e.labelSteps) - 1
 }
 
-func (e *emitter) mark(l int) { e.marks[l] = len(e.steps) }
+func (e *emitter) placeLabel(l int) { e.labelSteps[l] = len(e.steps) }
 
 // emit writes c so that control goes on at t when it holds, else at f. All jumps lead forward.
 func (e *emitter) emit(c *cond, t, f int) {
@@ -84,19 +84,19 @@ func (e *emitter) emit(c *cond, t, f int) {
 				e.emit(sub, t, f)
 				return
 			}
-			next := e.label()
+			next := e.newLabel()
 			if c.op == condAnd {
 				e.emit(sub, next, f)
 			} else {
 				e.emit(sub, t, next)
 			}
-			e.mark(next)
+			e.placeLabel(next)
 		}
 	default:
 		for _, ins := range c.load {
 			e.steps = append(e.steps, step{ins: ins})
 		}
-		e.steps = append(e.steps, step{jump: c.jump, val: c.val, x: c.x, t: t, f: f})
+		e.steps = append(e.steps, step{jump: c.jump, val: c.val, compareX: c.compareX, t: t, f: f})
 	}
 }
 
@@ -106,10 +106,10 @@ func (e *emitter) emit(c *cond, t, f int) {
 func (e *emitter) assemble(snapLen uint32) []bpf.Instruction {
 	var out []bpf.Instruction // backward
 	out = append(out, bpf.RetConstant{Val: 0}, bpf.RetConstant{Val: snapLen})
-	place := make([]int, len(e.marks)) // instructions from the label to the end
-	place[1], place[0] = 1, 2
+	distToEnd := make([]int, len(e.labelSteps)) // instructions from the label to the end
+	distToEnd[1], distToEnd[0] = 1, 2
 	at := map[int][]int{}
-	for l, i := range e.marks {
+	for l, i := range e.labelSteps {
 		if l > 1 && i >= 0 {
 			at[i] = append(at[i], l)
 		}
@@ -120,11 +120,11 @@ func (e *emitter) assemble(snapLen uint32) []bpf.Instruction {
 			if s.ins != nil {
 				out = append(out, s.ins)
 			} else {
-				out = s.append(out, place)
+				out = s.appendJump(out, distToEnd)
 			}
 		}
 		for _, l := range at[i] {
-			place[l] = len(out)
+			distToEnd[l] = len(out)
 		}
 		if len(out) > programMax {
 			return nil
@@ -136,14 +136,14 @@ func (e *emitter) assemble(snapLen uint32) []bpf.Instruction {
 	return out
 }
 
-func (s step) append(out []bpf.Instruction, place []int) []bpf.Instruction {
+func (s step) appendJump(out []bpf.Instruction, distToEnd []int) []bpf.Instruction {
 	if s.t == s.f {
-		if d := len(out) - place[s.t]; d > 0 {
+		if d := len(out) - distToEnd[s.t]; d > 0 {
 			out = append(out, bpf.Jump{Skip: uint32(d)})
 		}
 		return out
 	}
-	t, f := place[s.t], place[s.f]
+	t, f := distToEnd[s.t], distToEnd[s.f]
 	if len(out)-t > 250 {
 		out = append(out, bpf.Jump{Skip: uint32(len(out) - t)})
 		t = len(out)
@@ -153,7 +153,7 @@ func (s step) append(out []bpf.Instruction, place []int) []bpf.Instruction {
 		f = len(out)
 	}
 	skipT, skipF := uint8(len(out)-t), uint8(len(out)-f)
-	if s.x {
+	if s.compareX {
 		return append(out, bpf.JumpIfX{Cond: s.jump, SkipTrue: skipT, SkipFalse: skipF})
 	}
 	return append(out, bpf.JumpIf{Cond: s.jump, Val: s.val, SkipTrue: skipT, SkipFalse: skipF})

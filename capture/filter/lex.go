@@ -73,7 +73,7 @@ func lex(text string) ([]token, error) {
 			}
 			out = append(out, token{kind, strings.ToLower(text[from:i]), start})
 		default:
-			n := operator(text[i:])
+			n := operatorLen(text[i:])
 			if n == 0 {
 				return nil, &Error{text, i, fmt.Sprintf("%q means nothing here", c)}
 			}
@@ -90,7 +90,7 @@ func lex(text string) ([]token, error) {
 	return append(out, token{kind: tokEnd, at: len(text)}), nil
 }
 
-func operator(s string) int {
+func operatorLen(s string) int {
 	if len(s) > 1 {
 		switch s[:2] {
 		case "&&", "||", "<<", ">>", "<=", ">=", "==", "!=":

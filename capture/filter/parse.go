@@ -35,10 +35,10 @@ type node struct {
 	at   int
 	l, r *node
 
-	q    qualifiers
-	id   value
-	word string
-	has  bool // id is given (nodeWord)
+	q          qualifiers
+	operand    value
+	word       string
+	hasOperand bool // id is given (nodeWord)
 
 	op   string
 	a, b *arith
@@ -78,7 +78,7 @@ var (
 	plainWords = map[string]bool{
 		"vlan": true, "mpls": true, "pppoed": true, "pppoes": true, "broadcast": true, "multicast": true, "less": true, "greater": true, "inbound": true, "outbound": true,
 	}
-	refusedWords = map[string]string{
+	unsupportedWords = map[string]string{
 		"gateway": "gateway needs a look-up of the gateway's link address", "protochain": "protochain needs a loop, which no kernel runs",
 		"wlan": "IEEE 802.11 frames are not read", "type": "IEEE 802.11 frames are not read", "subtype": "IEEE 802.11 frames are not read",
 		"ra": "IEEE 802.11 frames are not read", "ta": "IEEE 802.11 frames are not read", "fddi": "FDDI is not read", "tr": "Token Ring is not read",
@@ -108,7 +108,7 @@ func Parse(text string) (*Expr, error) {
 	if p.peek().kind == tokEnd {
 		return e, nil
 	}
-	if e.root, err = p.expression(); err != nil {
+	if e.root, err = p.parseExpression(); err != nil {
 		return nil, err
 	}
 	if t := p.peek(); t.kind != tokEnd {
@@ -123,7 +123,7 @@ func Parse(text string) (*Expr, error) {
 
 func (p *parser) peek() token { return p.toks[p.pos] }
 
-func (p *parser) take() token {
+func (p *parser) next() token {
 	t := p.toks[p.pos]
 	if t.kind != tokEnd {
 		p.pos++
@@ -137,8 +137,8 @@ func (p *parser) isOp(text string) bool { t := p.peek(); return t.kind == tokOp 
 
 func (p *parser) isWord(text string) bool { t := p.peek(); return t.kind == tokWord && t.text == text }
 
-// join reads a connective and tells which.
-func (p *parser) join() (nodeKind, bool) {
+// parseConnective reads a connective and tells which.
+func (p *parser) parseConnective() (nodeKind, bool) {
 	switch {
 	case p.isWord("and") || p.isOp("&&"):
 		p.pos++
@@ -150,54 +150,54 @@ func (p *parser) join() (nodeKind, bool) {
 	return 0, false
 }
 
-func (p *parser) enter() error {
+func (p *parser) enterNested() error {
 	if p.depth++; p.depth > nestingMax {
 		return p.fail(p.peek(), fmt.Sprintf("nested deeper than %d", nestingMax))
 	}
 	return nil
 }
 
-// expression reads terms joined by and, or: equally strong, from the left.
-func (p *parser) expression() (*node, error) {
-	if err := p.enter(); err != nil {
+// parseExpression reads terms joined by and, or: equally strong, from the left.
+func (p *parser) parseExpression() (*node, error) {
+	if err := p.enterNested(); err != nil {
 		return nil, err
 	}
 	defer func() { p.depth-- }()
-	left, err := p.term()
+	left, err := p.parseTerm()
 	for err == nil {
 		at := p.peek().at
-		kind, ok := p.join()
+		kind, ok := p.parseConnective()
 		if !ok {
 			return left, nil
 		}
 		var right *node
-		if right, err = p.term(); err == nil {
+		if right, err = p.parseTerm(); err == nil {
 			left = &node{kind: kind, at: at, l: left, r: right}
 		}
 	}
 	return nil, err
 }
 
-func (p *parser) term() (*node, error) {
+func (p *parser) parseTerm() (*node, error) {
 	t := p.peek()
 	if p.isWord("not") || p.isOp("!") {
 		p.pos++
-		if err := p.enter(); err != nil {
+		if err := p.enterNested(); err != nil {
 			return nil, err
 		}
 		defer func() { p.depth-- }()
-		x, err := p.term()
+		x, err := p.parseTerm()
 		if err != nil {
 			return nil, err
 		}
 		return &node{kind: nodeNot, at: t.at, l: x}, nil
 	}
-	if n, ok, err := p.relation(); ok || err != nil {
+	if n, ok, err := p.parseRelation(); ok || err != nil {
 		return n, err
 	}
 	if p.isOp("(") {
 		p.pos++
-		x, err := p.expression()
+		x, err := p.parseExpression()
 		if err != nil {
 			return nil, err
 		}
@@ -207,19 +207,19 @@ func (p *parser) term() (*node, error) {
 		p.pos++
 		return x, nil
 	}
-	return p.primitive()
+	return p.parsePrimitive()
 }
 
-// relation reads arithmetic and a comparison, or puts everything back.
-func (p *parser) relation() (*node, bool, error) {
+// parseRelation reads arithmetic and a comparison, or puts everything back.
+func (p *parser) parseRelation() (*node, bool, error) {
 	start, depth, t := p.pos, p.depth, p.peek()
-	a, err := p.sum(0)
+	a, err := p.parseBinary(0)
 	if err == nil {
 		if op := p.peek(); op.kind == tokOp {
 			switch op.text {
 			case "=", "==", "!=", "<", "<=", ">", ">=":
 				p.pos++
-				b, err := p.sum(0)
+				b, err := p.parseBinary(0)
 				if err != nil {
 					return nil, false, err
 				}
@@ -230,24 +230,24 @@ func (p *parser) relation() (*node, bool, error) {
 			return nil, false, p.fail(p.peek(), "a comparison is missing: write such as tcp[13] & 2 != 0")
 		}
 	}
-	if err != nil && t.kind == tokWord && (protoWords[t.text] || refusedWords[t.text] != "") && start+1 < len(p.toks) && p.toks[start+1].text == "[" {
+	if err != nil && t.kind == tokWord && (protoWords[t.text] || unsupportedWords[t.text] != "") && start+1 < len(p.toks) && p.toks[start+1].text == "[" {
 		return nil, false, err
 	}
 	p.pos, p.depth = start, depth
 	return nil, false, nil
 }
 
-// levels are the binary operators of arithmetic from weak to strong. Never written.
-var levels = [][]string{{"|"}, {"^"}, {"&"}, {"<<", ">>"}, {"+", "-"}, {"*", "/", "%"}}
+// precedenceLevels are the binary operators of arithmetic from weak to strong. Never written.
+var precedenceLevels = [][]string{{"|"}, {"^"}, {"&"}, {"<<", ">>"}, {"+", "-"}, {"*", "/", "%"}}
 
-func (p *parser) sum(level int) (*arith, error) {
-	if level == len(levels) {
-		return p.factor()
+func (p *parser) parseBinary(level int) (*arith, error) {
+	if level == len(precedenceLevels) {
+		return p.parseFactor()
 	}
-	left, err := p.sum(level + 1)
+	left, err := p.parseBinary(level + 1)
 	for err == nil {
 		t, found := p.peek(), false
-		for _, op := range levels[level] {
+		for _, op := range precedenceLevels[level] {
 			found = found || t.kind == tokOp && t.text == op
 		}
 		if !found {
@@ -255,22 +255,22 @@ func (p *parser) sum(level int) (*arith, error) {
 		}
 		p.pos++
 		var right *arith
-		if right, err = p.sum(level + 1); err == nil {
+		if right, err = p.parseBinary(level + 1); err == nil {
 			left = &arith{at: t.at, op: t.text, l: left, r: right}
 		}
 	}
 	return nil, err
 }
 
-func (p *parser) factor() (*arith, error) {
-	if err := p.enter(); err != nil {
+func (p *parser) parseFactor() (*arith, error) {
+	if err := p.enterNested(); err != nil {
 		return nil, err
 	}
 	defer func() { p.depth-- }()
-	t := p.take()
+	t := p.next()
 	switch {
 	case t.kind == tokOp && t.text == "(":
-		x, err := p.sum(0)
+		x, err := p.parseBinary(0)
 		if err != nil {
 			return nil, err
 		}
@@ -280,7 +280,7 @@ func (p *parser) factor() (*arith, error) {
 		p.pos++
 		return x, nil
 	case t.kind == tokOp && t.text == "-":
-		x, err := p.factor()
+		x, err := p.parseFactor()
 		if err != nil {
 			return nil, err
 		}
@@ -288,7 +288,7 @@ func (p *parser) factor() (*arith, error) {
 	case t.kind == tokWord && t.text == "len":
 		return &arith{at: t.at, op: "len"}, nil
 	case t.kind == tokWord && p.isOp("["):
-		return p.load(t)
+		return p.parseLoad(t)
 	case t.kind == tokWord:
 		if k, ok := constants[t.text]; ok {
 			return &arith{at: t.at, k: k}, nil
@@ -300,23 +300,23 @@ func (p *parser) factor() (*arith, error) {
 	return nil, p.fail(t, "a number is missing")
 }
 
-// load reads proto[offset:size].
-func (p *parser) load(t token) (*arith, error) {
-	if why := refusedWords[t.text]; why != "" {
-		return nil, p.fail(t, why)
+// parseLoad reads proto[offset:size].
+func (p *parser) parseLoad(t token) (*arith, error) {
+	if reason := unsupportedWords[t.text]; reason != "" {
+		return nil, p.fail(t, reason)
 	}
 	if !protoWords[t.text] {
 		return nil, p.fail(t, fmt.Sprintf("%q is no protocol with bytes to read", t.text))
 	}
 	p.pos++
-	index, err := p.sum(0)
+	index, err := p.parseBinary(0)
 	if err != nil {
 		return nil, err
 	}
 	a := &arith{at: t.at, op: "[", proto: t.text, size: 1, l: index}
 	if p.isOp(":") {
 		p.pos++
-		s := p.take()
+		s := p.next()
 		switch s.text {
 		case "1", "2", "4":
 			a.size = uint32(s.text[0] - '0')
@@ -331,8 +331,8 @@ func (p *parser) load(t token) (*arith, error) {
 	return a, nil
 }
 
-// number reads a plain number.
-func number(text string, most uint64) (uint32, bool) {
+// parseNumber reads a plain number.
+func parseNumber(text string, limit uint64) (uint32, bool) {
 	n, err := strconv.ParseUint(text, 0, 64)
-	return uint32(n), err == nil && n <= min(most, math.MaxUint32)
+	return uint32(n), err == nil && n <= min(limit, math.MaxUint32)
 }

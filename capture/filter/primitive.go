@@ -6,18 +6,18 @@ import (
 	"strings"
 )
 
-// primitive reads qualifiers and a value, a protocol alone, or a keyword.
-func (p *parser) primitive() (*node, error) {
+// parsePrimitive reads qualifiers and a value, a protocol alone, or a keyword.
+func (p *parser) parsePrimitive() (*node, error) {
 	t := p.peek()
 	if t.kind == tokWord {
-		if why := refusedWords[t.text]; why != "" {
-			return nil, p.fail(t, why)
+		if reason := unsupportedWords[t.text]; reason != "" {
+			return nil, p.fail(t, reason)
 		}
 		if plainWords[t.text] {
-			return p.keyword()
+			return p.parseKeyword()
 		}
 	}
-	q, given := p.qualifiers()
+	q, given := p.parseQualifiers()
 	next := p.peek()
 	if !given {
 		if t.kind == tokEnd {
@@ -29,15 +29,15 @@ func (p *parser) primitive() (*node, error) {
 		if q = p.last; q == (qualifiers{}) {
 			q.kind = "host" // a value alone, with nothing before it to carry over
 		}
-		return p.value(q)
+		return p.parseValue(q)
 	}
 	if q.dir == "" && q.kind == "" {
 		switch {
 		case next.kind == tokWord && (next.text == "broadcast" || next.text == "multicast"):
 			p.pos++
 			return &node{kind: nodeWord, at: t.at, word: next.text, q: q}, nil
-		case next.kind == tokWord && refusedWords[next.text] != "":
-			return nil, p.fail(next, refusedWords[next.text])
+		case next.kind == tokWord && unsupportedWords[next.text] != "":
+			return nil, p.fail(next, unsupportedWords[next.text])
 		}
 		p.last = qualifiers{}
 		return &node{kind: nodeWord, at: t.at, word: "proto", q: q}, nil
@@ -47,22 +47,22 @@ func (p *parser) primitive() (*node, error) {
 	}
 	p.last = q
 	if p.isOp("(") {
-		return p.values(q)
+		return p.parseValueList(q)
 	}
-	return p.value(q)
+	return p.parseValue(q)
 }
 
-// qualifiers reads proto, direction and kind, as far as they are given.
-func (p *parser) qualifiers() (q qualifiers, given bool) {
+// parseQualifiers reads proto, direction and kind, as far as they are given.
+func (p *parser) parseQualifiers() (q qualifiers, given bool) {
 	if t := p.peek(); t.kind == tokWord && protoWords[t.text] {
 		q.proto, given = t.text, true
 		p.pos++
 	}
 	if p.isWord("src") || p.isWord("dst") {
-		q.dir, given = p.take().text, true
+		q.dir, given = p.next().text, true
 		// "src or dst" and "src and dst" are one direction; "src or host x" is not.
 		if save := p.pos; true {
-			if kind, ok := p.join(); ok && (p.isWord("src") || p.isWord("dst")) && p.peek().text != q.dir {
+			if kind, ok := p.parseConnective(); ok && (p.isWord("src") || p.isWord("dst")) && p.peek().text != q.dir {
 				p.pos++
 				q.dir = map[nodeKind]string{nodeAnd: "both", nodeOr: "either"}[kind]
 			} else {
@@ -77,30 +77,30 @@ func (p *parser) qualifiers() (q qualifiers, given bool) {
 	return q, given
 }
 
-// values reads (80 or 443) after qualifiers.
-func (p *parser) values(q qualifiers) (*node, error) {
-	if err := p.enter(); err != nil {
+// parseValueList reads (80 or 443) after qualifiers.
+func (p *parser) parseValueList(q qualifiers) (*node, error) {
+	if err := p.enterNested(); err != nil {
 		return nil, err
 	}
 	defer func() { p.depth-- }()
 	if !p.isOp("(") {
 		if t := p.peek(); p.isWord("not") || p.isOp("!") {
 			p.pos++
-			x, err := p.values(q)
+			x, err := p.parseValueList(q)
 			return &node{kind: nodeNot, at: t.at, l: x}, err
 		}
-		return p.value(q)
+		return p.parseValue(q)
 	}
 	p.pos++
-	left, err := p.values(q)
+	left, err := p.parseValueList(q)
 	for err == nil {
 		at := p.peek().at
-		kind, ok := p.join()
+		kind, ok := p.parseConnective()
 		if !ok {
 			break
 		}
 		var right *node
-		right, err = p.values(q)
+		right, err = p.parseValueList(q)
 		left = &node{kind: kind, at: at, l: left, r: right}
 	}
 	if err != nil {
@@ -113,60 +113,60 @@ func (p *parser) values(q qualifiers) (*node, error) {
 	return left, nil
 }
 
-// keyword reads a word that stands for itself, and its number.
-func (p *parser) keyword() (*node, error) {
-	t := p.take()
+// parseKeyword reads a word that stands for itself, and its number.
+func (p *parser) parseKeyword() (*node, error) {
+	t := p.next()
 	n := &node{kind: nodeWord, at: t.at, word: t.text}
-	most, needed := uint64(0), false
+	limit, needed := uint64(0), false
 	switch t.text {
 	case "vlan":
-		most = 4095
+		limit = 4095
 	case "mpls":
-		most = 1<<20 - 1
+		limit = 1<<20 - 1
 	case "pppoes":
-		most = 0xffff
+		limit = 0xffff
 	case "less", "greater":
-		most, needed = 1<<32-1, true
+		limit, needed = 1<<32-1, true
 	default:
 		return n, nil
 	}
 	next := p.peek()
 	if next.kind == tokWord && next.text[0] >= '0' && next.text[0] <= '9' {
-		k, ok := number(next.text, most)
+		k, ok := parseNumber(next.text, limit)
 		if !ok {
-			return nil, p.fail(next, fmt.Sprintf("%s takes a number up to %d", t.text, most))
+			return nil, p.fail(next, fmt.Sprintf("%s takes a number up to %d", t.text, limit))
 		}
 		p.pos++
-		n.id, n.has = value{lo: k, num: true}, true
+		n.operand, n.hasOperand = value{lo: k, num: true}, true
 	} else if needed {
 		return nil, p.fail(next, t.text+" needs a length in bytes")
 	}
 	return n, nil
 }
 
-// value reads what a primitive compares with.
-func (p *parser) value(q qualifiers) (*node, error) {
-	t := p.take()
+// parseValue reads what a primitive compares with.
+func (p *parser) parseValue(q qualifiers) (*node, error) {
+	t := p.next()
 	if t.kind == tokEnd {
 		return nil, p.fail(t, fmt.Sprintf("%s needs a value", q.kind))
 	}
 	if t.kind == tokOp {
 		return nil, p.fail(t, fmt.Sprintf("%s needs a value, not %q", q.kind, t.text))
 	}
-	n := &node{kind: nodePrimitive, at: t.at, q: q, id: value{text: t.text, at: t.at}}
+	n := &node{kind: nodePrimitive, at: t.at, q: q, operand: value{text: t.text, at: t.at}}
 	var reason string
 	switch {
 	case q.kind == "port" || q.kind == "portrange":
-		reason = n.id.ports(q.kind == "portrange")
+		reason = n.operand.parsePorts(q.kind == "portrange")
 	case q.kind == "proto":
-		reason = n.id.protocol(q.proto)
+		reason = n.operand.parseProtocol(q.proto)
 	case q.proto == "ether" || q.proto == "link":
-		reason = n.id.hardware()
+		reason = n.operand.parseMAC()
 	case q.kind == "net":
-		reason = p.network(&n.id)
+		reason = p.parseNetwork(&n.operand)
 	default:
 		if a, err := netip.ParseAddr(t.text); err == nil && a.Zone() == "" {
-			n.id.addr, n.id.bits = a.Unmap(), a.Unmap().BitLen()
+			n.operand.addr, n.operand.bits = a.Unmap(), a.Unmap().BitLen()
 		} else if t.kind == tokWord && (protoWords[t.text] || kindWords[t.text] || plainWords[t.text]) {
 			reason = fmt.Sprintf("%q stands where an address should", t.text)
 		} else {
@@ -179,7 +179,7 @@ func (p *parser) value(q qualifiers) (*node, error) {
 	return n, nil
 }
 
-func (v *value) ports(isRange bool) string {
+func (v *value) parsePorts(isRange bool) string {
 	lo, hi, cut := v.text, v.text, false
 	if isRange {
 		if lo, hi, cut = strings.Cut(v.text, "-"); !cut {
@@ -187,7 +187,7 @@ func (v *value) ports(isRange bool) string {
 		}
 	}
 	for i, text := range []string{lo, hi} {
-		n, ok := number(text, 65535)
+		n, ok := parseNumber(text, 65535)
 		if !ok {
 			if n, ok = services[text]; !ok {
 				return fmt.Sprintf("%q is no port (0 to 65535) and no service known here", text)
@@ -204,12 +204,12 @@ func (v *value) ports(isRange bool) string {
 	return ""
 }
 
-func (v *value) protocol(of string) string {
-	table, most, what := ipProtocols, uint64(255), "an IP protocol"
+func (v *value) parseProtocol(of string) string {
+	table, limit, what := ipProtocols, uint64(255), "an IP protocol"
 	if of == "ether" || of == "link" {
-		table, most, what = etherTypes, 0xffff, "an Ethernet type"
+		table, limit, what = etherTypes, 0xffff, "an Ethernet type"
 	}
-	if n, ok := number(v.text, most); ok {
+	if n, ok := parseNumber(v.text, limit); ok {
 		v.lo = n
 		return ""
 	}
@@ -221,8 +221,8 @@ func (v *value) protocol(of string) string {
 	return ""
 }
 
-// hardware reads a MAC address: aa:bb:cc:dd:ee:ff, also with dashes or dots, or aabb.ccdd.eeff.
-func (v *value) hardware() string {
+// parseMAC reads a MAC address: aa:bb:cc:dd:ee:ff, also with dashes or dots, or aabb.ccdd.eeff.
+func (v *value) parseMAC() string {
 	text := v.text
 	parts := strings.FieldsFunc(text, func(r rune) bool { return r == ':' || r == '-' || r == '.' })
 	if len(parts) == 3 && len(text) == 14 {
@@ -232,7 +232,7 @@ func (v *value) hardware() string {
 		return fmt.Sprintf("%q is no hardware address; write such as 02:00:00:00:00:01", v.text)
 	}
 	for i, s := range parts {
-		n, ok := number("0x"+s, 255)
+		n, ok := parseNumber("0x"+s, 255)
 		if !ok || len(s) > 2 {
 			return fmt.Sprintf("%q is no hardware address; write such as 02:00:00:00:00:01", v.text)
 		}
@@ -241,8 +241,8 @@ func (v *value) hardware() string {
 	return ""
 }
 
-// network reads 10.0.0.0/8, 10.0.0.0 mask 255.0.0.0, 192.168 (which means /16), 2001:db8::/32.
-func (p *parser) network(v *value) string {
+// parseNetwork reads 10.0.0.0/8, 10.0.0.0 mask 255.0.0.0, 192.168 (which means /16), 2001:db8::/32.
+func (p *parser) parseNetwork(v *value) string {
 	text := v.text
 	if !strings.Contains(text, ":") {
 		if n := strings.Count(text, "."); n < 3 {
@@ -262,14 +262,14 @@ func (p *parser) network(v *value) string {
 	switch {
 	case p.isOp("/"):
 		p.pos++
-		n, ok := number(p.take().text, uint64(a.BitLen()))
+		n, ok := parseNumber(p.next().text, uint64(a.BitLen()))
 		if !ok {
 			return fmt.Sprintf("the prefix length of %s is 0 to %d", v.text, a.BitLen())
 		}
 		v.bits = int(n)
 	case p.isWord("mask"):
 		p.pos++
-		m, err := netip.ParseAddr(p.take().text)
+		m, err := netip.ParseAddr(p.next().text)
 		if err != nil || !m.Is4() || !a.Is4() {
 			return "mask takes an IPv4 mask such as 255.255.0.0"
 		}

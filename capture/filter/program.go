@@ -33,7 +33,7 @@ const (
 	opSt, opStx                  = 0x02, 0x03
 	opTax, opTxa, opNeg          = 0x07, 0x87, 0x84
 	opRetK, opRetA, opJa         = 0x06, 0x16, 0x05
-	extensions                   = 0xfffff000 // loads from here on ask the kernel
+	extensionOffset              = 0xfffff000 // loads from here on ask the kernel
 )
 
 // Match runs the program over a frame of a file; wireLen is its length before it was cut. Bytes that are not there refuse
@@ -54,7 +54,7 @@ func (p *Program) Match(b []byte, wireLen int) bool {
 				off += uint64(x)
 			}
 			size := uint64(4) >> ((in.Op & 0x18) >> 3) // W 0, H 8, B 16
-			if off+size > uint64(len(b)) || in.K >= extensions {
+			if off+size > uint64(len(b)) || in.K >= extensionOffset {
 				return false
 			}
 			switch size {
