@@ -6,7 +6,7 @@ import (
 	"golang.org/x/net/bpf"
 )
 
-// byDirection joins a test of the source and one of the destination as the direction says.
+// byDirection combines a source test and a destination test according to the direction qualifier.
 func byDirection(dir string, src, dst *cond) *cond {
 	switch dir {
 	case "src":
@@ -58,7 +58,7 @@ func (b *builder) matchHost(n *node) (*cond, error) {
 	return nil, b.fail(n, "%s goes with port, not with %s; write such as %s and host …", q.proto, q.kind, q.proto)
 }
 
-// matchAddress compares an address or network in pieces of four bytes.
+// matchAddress compares an address or network in 32-bit words.
 func (b *builder) matchAddress(off int, v value) *cond {
 	raw, left := v.addr.AsSlice(), v.bits
 	var list []*cond
@@ -106,7 +106,7 @@ func (b *builder) matchPort(n *node) (*cond, error) {
 	), nil
 }
 
-// matchFirstFragment tests that a transport header can stand in this IPv4 packet.
+// matchFirstFragment tests that an IPv4 packet has fragment offset 0, and so can contain a transport header.
 func (b *builder) matchFirstFragment() *cond {
 	return not(&cond{load: []bpf.Instruction{bpf.LoadAbsolute{Off: uint32(b.layout.netOffset + 6), Size: 2}}, jump: bpf.JumpBitsSet, val: 0x1fff})
 }

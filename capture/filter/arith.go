@@ -6,10 +6,10 @@ import (
 	"golang.org/x/net/bpf"
 )
 
-// scratchSlots is how many words of memory the machine has.
+// scratchSlots is the number of words of BPF scratch memory.
 const scratchSlots = 16
 
-// buildRelation tests arithmetic; the protocols whose bytes are read must be there.
+// buildRelation builds an arithmetic comparison. The protocols whose bytes it reads must be present in the packet.
 func (b *builder) buildRelation(n *node) (*cond, error) {
 	var needs []*cond
 	x, err := b.foldConstants(n.a, &needs)
@@ -39,7 +39,7 @@ func (b *builder) buildRelation(n *node) (*cond, error) {
 	return allOf(append(needs, c)...), nil
 }
 
-// foldConstants computes constants, and gathers what must hold for the loads to have meaning.
+// foldConstants evaluates constant subexpressions, and appends to needs the conditions under which the loads are valid.
 func (b *builder) foldConstants(a *arith, needs *[]*cond) (*arith, error) {
 	switch a.op {
 	case "", "len":
@@ -86,7 +86,7 @@ func (b *builder) foldConstants(a *arith, needs *[]*cond) (*arith, error) {
 	return &c, nil
 }
 
-// protocolGuard is what must hold for proto[...] to be read.
+// protocolGuard returns the condition under which proto[...] may be read, or nil if there is none.
 func (b *builder) protocolGuard(a *arith) (*cond, error) {
 	switch a.proto {
 	case "ether", "link":
@@ -127,13 +127,13 @@ func calculate(op string, x, y uint32) uint32 {
 	return x >> y
 }
 
-// aluOps are the machine's names of operators. Never written.
+// aluOps maps operators to BPF ALU operations. It is read-only.
 var aluOps = map[string]bpf.ALUOp{
 	"+": bpf.ALUOpAdd, "-": bpf.ALUOpSub, "*": bpf.ALUOpMul, "/": bpf.ALUOpDiv, "%": bpf.ALUOpMod,
 	"&": bpf.ALUOpAnd, "|": bpf.ALUOpOr, "^": bpf.ALUOpXor, "<<": bpf.ALUOpShiftLeft, ">>": bpf.ALUOpShiftRight,
 }
 
-// compileArith leaves the value of a in A.
+// compileArith returns code that leaves the value of a in register A.
 func (b *builder) compileArith(a *arith) ([]bpf.Instruction, error) {
 	switch a.op {
 	case "":
@@ -155,7 +155,7 @@ func (b *builder) compileArith(a *arith) ([]bpf.Instruction, error) {
 	return append(code, bpf.ALUOpX{Op: op}), err
 }
 
-// compileOperands leaves x in A and y in X.
+// compileOperands returns code that leaves x in register A and y in register X.
 func (b *builder) compileOperands(x, y *arith) ([]bpf.Instruction, error) {
 	code, err := b.compileArith(x)
 	if err != nil {
@@ -182,9 +182,9 @@ func (b *builder) reserveSlot(a *arith) (int, error) {
 	return b.slot - 1, nil
 }
 
-// compileLoad loads proto[index:size] into A.
+// compileLoad returns code that loads proto[index:size] into register A.
 func (b *builder) compileLoad(a *arith) ([]bpf.Instruction, error) {
-	base, afterIPv4 := b.layout.netOffset, false // behind: after an IPv4 header of unknown length
+	base, afterIPv4 := b.layout.netOffset, false // afterIPv4: the data follows a variable-length IPv4 header
 	switch a.proto {
 	case "ether", "link":
 		base = 0

@@ -8,36 +8,38 @@ import (
 	"fengsui/capture/packet"
 )
 
-// Target says what a program will look at.
+// Target describes the frames on which a program will run.
 type Target struct {
 	Link packet.LinkType
-	// Metadata: the program runs in the kernel, which keeps the outermost VLAN tag and the packet's direction beside it.
+	// Metadata is set if the program runs in the kernel, which provides the outermost VLAN tag and the packet's
+	// direction as metadata.
 	Metadata bool
-	// SnapLen is what the program returns for a packet it passes, 262144 when zero.
+	// SnapLen is the value that the program returns for an accepted packet. Zero means 262144.
 	SnapLen uint32
 }
 
-// framing is how the network protocol is told.
+// framing is the link-layer framing: the way in which a frame identifies its network protocol.
 type framing uint8
 
 const (
-	framingEther framing = iota // sixteen bits of Ethernet type at st.kind
+	framingEther framing = iota // 16-bit Ethernet type at typeOffset
 	framingRaw                  // by the version nibble
 	framingIP4                  // always IPv4
 	framingIP6                  // always IPv6
 	framingNull                 // BSD's address family
-	framingPPP                  // sixteen bits of PPP protocol at st.kind
-	framingMPLS                 // behind labels: by the version nibble
-	framingNone                 // a link type without network protocols we know
+	framingPPP                  // 16-bit PPP protocol at typeOffset
+	framingMPLS                 // by the version nibble after the labels
+	framingNone                 // a link type without known network protocols
 )
 
-// frameLayout is where things stand in the packet, which vlan, mpls and pppoes change for what follows them.
+// frameLayout holds the header offsets in a packet. The keywords vlan, mpls and pppoes change it for the rest of the
+// expression.
 type frameLayout struct {
 	framing         framing
-	typeOffset      int // offset of the field that tells the protocol
+	typeOffset      int // offset of the field that identifies the protocol
 	netOffset       int // offset of the network header
 	hasMAC          bool
-	metadataTagUsed bool // the tag beside the packet has been asked about
+	metadataTagUsed bool // the VLAN tag in the kernel's metadata has been tested
 }
 
 type builder struct {
@@ -47,7 +49,7 @@ type builder struct {
 	slot   int // scratch memory in use
 }
 
-// linkLayouts say where things stand at the start, by link type. Never written.
+// linkLayouts holds the initial layout of each link type. It is read-only.
 var linkLayouts = map[packet.LinkType]frameLayout{
 	packet.LinkEthernet: {framing: framingEther, typeOffset: 12, netOffset: 14, hasMAC: true},
 	packet.LinkSLL:      {framing: framingEther, typeOffset: 14, netOffset: 16},
@@ -90,7 +92,7 @@ func (b *builder) fail(n *node, format string, args ...any) error {
 	return &Error{b.e.text, n.at, fmt.Sprintf(format, args...)}
 }
 
-// build makes conditions in the order of the text: vlan and its kin change what follows.
+// build generates conditions in source order, because vlan, mpls and pppoes change the layout for later tests.
 func (b *builder) build(n *node) (*cond, error) {
 	switch n.kind {
 	case nodeAnd, nodeOr:
@@ -148,7 +150,7 @@ func (b *builder) matchEtherType(etherType uint32) *cond {
 			return always()
 		}
 	case framingNull:
-		switch etherType { // the family stands in the capturing host's order
+		switch etherType { // the family is in the capturing host's byte order
 		case 0x0800:
 			return anyOf(matchBytes(0, 4, 0xffffffff, 2), matchBytes(0, 4, 0xffffffff, 2<<24))
 		case 0x86dd:
@@ -171,7 +173,7 @@ const (
 	typeMPLS, typePPPoED, typePPPoES   = 0x8847, 0x8863, 0x8864
 )
 
-// matchIPv4Proto and ip6 test the protocol in the IP header.
+// matchIPv4Proto and matchIPv6Proto test the protocol in the IP header.
 func (b *builder) matchIPv4Proto(proto uint32) *cond {
 	return allOf(b.matchEtherType(typeIP), matchBytes(b.layout.netOffset+9, 1, 0xff, proto))
 }
@@ -181,7 +183,7 @@ func (b *builder) matchIPv6Proto(proto uint32) *cond {
 	return allOf(b.matchEtherType(typeIP6), anyOf(matchBytes(n+6, 1, 0xff, proto), allOf(matchBytes(n+6, 1, 0xff, 44), matchBytes(n+40, 1, 0xff, proto))))
 }
 
-// matchProtoName is a protocol that stands alone: tcp, ip6, arp.
+// matchProtoName tests for a protocol that is named without a value: tcp, ip6, arp.
 func (b *builder) matchProtoName(word string) (*cond, bool) {
 	switch word {
 	case "tcp", "udp", "sctp", "pim", "ah", "esp":
@@ -241,7 +243,7 @@ func (b *builder) buildKeyword(n *node) (*cond, error) {
 	return c, nil
 }
 
-// matchVLAN tests a tag and looks behind it from here on.
+// matchVLAN tests a VLAN tag, and shifts the layout past it for later tests.
 func (b *builder) matchVLAN(n *node) (*cond, error) {
 	st := &b.layout
 	if st.framing != framingEther || st.typeOffset+2 != st.netOffset && !st.hasMAC {
@@ -266,7 +268,7 @@ func (b *builder) matchVLAN(n *node) (*cond, error) {
 	return c, nil
 }
 
-// matchMPLS tests a label and looks behind it from here on.
+// matchMPLS tests an MPLS label, and shifts the layout past it for later tests.
 func (b *builder) matchMPLS(n *node) (*cond, error) {
 	st := &b.layout
 	var c *cond
@@ -310,7 +312,7 @@ func (b *builder) matchBroadcastOrMulticast(n *node) (*cond, error) {
 	return nil, b.fail(n, "%s %s has no meaning", n.q.proto, n.word)
 }
 
-// matchProtoNumber is ip proto 6, ether proto 0x0800, proto 17.
+// matchProtoNumber handles "ip proto 6", "ether proto 0x0800" and "proto 17".
 func (b *builder) matchProtoNumber(n *node) (*cond, error) {
 	if n.q.dir != "" {
 		return nil, b.fail(n, "a protocol has no direction")

@@ -2,12 +2,12 @@ package filter
 
 import "golang.org/x/net/bpf"
 
-// cond is a condition over a packet: a test, or conditions joined.
+// cond is a condition on a packet: a single test, or a Boolean combination of conditions.
 type cond struct {
 	op   condOp
 	list []*cond // condAnd, condOr; one for condNot
 
-	load     []bpf.Instruction // leaves what is compared in A, and in X when x is set
+	load     []bpf.Instruction // loads the operands into A and, if compareX is set, into X
 	jump     bpf.JumpTest
 	val      uint32
 	compareX bool
@@ -31,7 +31,7 @@ func allOf(list ...*cond) *cond { return &cond{op: condAnd, list: list} }
 func anyOf(list ...*cond) *cond { return &cond{op: condOr, list: list} }
 func not(c *cond) *cond         { return &cond{op: condNot, list: []*cond{c}} }
 
-// matchBytes tests size bytes at a fixed offset: masked, equal to val.
+// matchBytes tests that size bytes at a fixed offset equal val after masking.
 func matchBytes(off, size int, mask, val uint32) *cond {
 	c := &cond{load: []bpf.Instruction{bpf.LoadAbsolute{Off: uint32(off), Size: size}}, jump: bpf.JumpEqual, val: val}
 	if mask != 0xffffffff>>(32-8*size) {
@@ -41,7 +41,7 @@ func matchBytes(off, size int, mask, val uint32) *cond {
 }
 
 const (
-	// programMax is the kernel's limit.
+	// programMax is the kernel's limit on the number of instructions.
 	programMax = 4096
 	accept     = -1
 	reject     = -2
@@ -56,7 +56,7 @@ type step struct {
 	t, f     int // labels; equal for an unconditional jump
 }
 
-// emitter turns conditions into code. Labels are numbers; marks[l] is the index of the step a label stands before.
+// emitter turns conditions into code. Labels are numbers; labelSteps[l] is the index of the step that follows label l.
 type emitter struct {
 	steps      []step
 	labelSteps []int
@@ -69,7 +69,7 @@ func (e *emitter) newLabel() int {
 
 func (e *emitter) placeLabel(l int) { e.labelSteps[l] = len(e.steps) }
 
-// emit writes c so that control goes on at t when it holds, else at f. All jumps lead forward.
+// emit generates code for c that jumps to label t if c is true, and to label f otherwise. All jumps go forward.
 func (e *emitter) emit(c *cond, t, f int) {
 	switch c.op {
 	case condTrue:
@@ -100,11 +100,11 @@ func (e *emitter) emit(c *cond, t, f int) {
 	}
 }
 
-// assemble resolves labels. It works from the end: every target is known when its jump is written. Conditional jumps
-// reach 255 instructions; where a target is farther an unconditional jump is put between. (t and f of the program are
-// labels 0 and 1.)
+// assemble resolves labels. It works backward, so every target is known when its jump is written. A conditional jump
+// reaches 255 instructions; a farther target is reached through an unconditional jump. Label 0 accepts the packet and
+// label 1 rejects it.
 func (e *emitter) assemble(snapLen uint32) []bpf.Instruction {
-	var out []bpf.Instruction // backward
+	var out []bpf.Instruction // in reverse order
 	out = append(out, bpf.RetConstant{Val: 0}, bpf.RetConstant{Val: snapLen})
 	distToEnd := make([]int, len(e.labelSteps)) // instructions from the label to the end
 	distToEnd[1], distToEnd[0] = 1, 2

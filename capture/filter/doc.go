@@ -1,32 +1,40 @@
-// Package filter compiles tcpdump's filter expressions (pcap-filter(7)) to classic BPF programs, in Go alone: the kernel
-// runs them for live capture, Program.Match runs them over frames of files.
+// Package filter compiles tcpdump's filter expressions (pcap-filter(7)) to classic BPF programs, in pure Go. The kernel
+// runs them for live capture, and Program.Match runs them over frames from capture files.
 //
-// It owns the language, the code and the machine. It reads no packet beyond the offsets an expression names, looks up no
-// names in DNS (a filter that means something else tomorrow is no filter), and knows services by a short table.
+// The package contains the parser, the code generator and a BPF interpreter. It reads only the packet offsets that an
+// expression names. It does no DNS lookups, because a filter's meaning must not change over time, and it resolves
+// service names with a short built-in table.
 //
-// Understood: host, net, port, portrange, proto with src, dst, "src or dst" and "src and dst"; ether host, ether proto;
-// ip, ip6, arp, rarp, tcp, udp, sctp, icmp, icmp6, igmp, pim, vrrp, ah, esp and others; broadcast and multicast; less,
-// greater; vlan, mpls, pppoed, pppoes (each moves the offsets of what follows, as in tcpdump); arithmetic over
-// proto[offset:size] and len with + - * / % & | ^ << >> and the named constants (tcpflags, tcp-syn, icmptype, …);
-// and, or, not, parentheses, qualifiers carried over ("port 80 or 443"). and and or bind equally strong, from the left,
-// as they do in tcpdump.
+// Supported syntax:
+//   - host, net, port, portrange and proto, with src, dst, "src or dst" and "src and dst"
+//   - ether host, ether proto
+//   - ip, ip6, arp, rarp, tcp, udp, sctp, icmp, icmp6, igmp, pim, vrrp, ah, esp and others
+//   - broadcast, multicast, less, greater
+//   - vlan, mpls, pppoed, pppoes (each shifts the offsets of later tests, as in tcpdump)
+//   - arithmetic over proto[offset:size] and len, with + - * / % & | ^ << >>
+//   - the named constants (tcpflags, tcp-syn, icmptype, …)
+//   - and, or, not, parentheses, and carried-over qualifiers ("port 80 or 443")
 //
-// Refused by name, because they need what a packet does not tell or what nobody captures here: gateway, protochain,
-// "ip broadcast", IEEE 802.11, ATM, LLC, PF, geneve and vxlan (the decoder looks into tunnels, a filter on ports does for
-// capture).
+// As in tcpdump, "and" and "or" have equal precedence and associate to the left.
 //
-// Where tcpdump and its manual differ, the manual is followed: proto[...] is read only where that protocol is, also on the
-// right side of an operator; % and ^ bind like * and between | and &; a service name stands for its port over every transport.
+// These are rejected with a specific error, because they need information that is not in the packet or concern traffic
+// that is not captured here: gateway, protochain, "ip broadcast", IEEE 802.11, ATM, LLC, PF, geneve and vxlan. The
+// decoder unwraps tunnels, so a port filter is enough to capture them.
+//
+// Where tcpdump and its manual differ, this package follows the manual. proto[...] is read only if the packet has that
+// protocol, also on the right side of an operator. % has the precedence of *, and ^ is between | and &. A service name
+// matches its port on every transport.
 //
 // # VLAN tags of live interfaces
 //
-// The kernel takes the outermost tag off a frame before a filter sees it and keeps it beside the packet. With
-// Target.Metadata the first vlan of an expression asks there, and "tcp port 80" alone also matches tagged frames; in a
-// file the tag stands in the frame, and only "vlan and tcp port 80" does. tcpdump behaves the same way.
+// The kernel strips the outermost tag from a frame before a filter sees it, and keeps it as packet metadata. With
+// Target.Metadata, the first vlan of an expression tests that metadata, and "tcp port 80" alone also matches tagged
+// frames. In a file the tag is part of the frame, so only "vlan and tcp port 80" matches. tcpdump behaves the same way.
 //
 // # Limits
 //
-// 16 KiB of text, nesting of 64, 4096 instructions (the kernel's limit).
+// An expression has at most 16 KiB of text and a nesting depth of 64. A program has at most 4096 instructions (the
+// kernel's limit).
 //
 // Concurrency: an Expr and a Program are immutable and may be shared.
 package filter

@@ -7,10 +7,10 @@ import (
 
 const textBytesMax = 16 << 10
 
-// Error is what is wrong with an expression, and where.
+// Error is an error in a filter expression, with its position.
 type Error struct {
 	Text   string // the expression
-	Offset int    // byte offset of the trouble, from 0
+	Offset int    // zero-based byte offset of the error
 	Reason string
 }
 

@@ -1,6 +1,6 @@
 package filter
 
-// constants are the named numbers of arithmetic. Never written.
+// constants are the named numbers of arithmetic expressions. The map is read-only.
 var constants = map[string]uint32{
 	"tcpflags": 13, "tcp-fin": 1, "tcp-syn": 2, "tcp-rst": 4, "tcp-push": 8, "tcp-ack": 16, "tcp-urg": 32, "tcp-ece": 64, "tcp-cwr": 128,
 	"icmptype": 0, "icmpcode": 1, "icmp6type": 0, "icmp6code": 1,
@@ -13,19 +13,19 @@ var constants = map[string]uint32{
 	"icmp6-multicastlistenerreportv2": 143,
 }
 
-// ipProtocols are IP protocol numbers by name. Never written.
+// ipProtocols maps names to IP protocol numbers. It is read-only.
 var ipProtocols = map[string]uint32{
 	"icmp": 1, "igmp": 2, "ipip": 4, "tcp": 6, "igrp": 9, "udp": 17, "ipv6": 41, "gre": 47, "esp": 50, "ah": 51, "icmp6": 58, "ipv6-icmp": 58,
 	"ospf": 89, "pim": 103, "vrrp": 112, "carp": 112, "sctp": 132,
 }
 
-// etherTypes are Ethernet types by name. Never written.
+// etherTypes maps names to Ethernet types. It is read-only.
 var etherTypes = map[string]uint32{
 	"ip": 0x0800, "arp": 0x0806, "rarp": 0x8035, "ip6": 0x86dd, "aarp": 0x80f3, "atalk": 0x809b, "decnet": 0x6003, "sca": 0x6007, "lat": 0x6004,
 	"mopdl": 0x6001, "moprc": 0x6002, "loopback": 0x9000,
 }
 
-// services are ports by name: the names people write into filters. Never written.
+// services maps the service names that are common in filters to ports. It is read-only.
 var services = map[string]uint32{
 	"ftp-data": 20, "ftp": 21, "ssh": 22, "telnet": 23, "smtp": 25, "domain": 53, "bootps": 67, "bootpc": 68, "tftp": 69, "gopher": 70, "finger": 79,
 	"http": 80, "www": 80, "kerberos": 88, "pop3": 110, "sunrpc": 111, "auth": 113, "nntp": 119, "ntp": 123, "epmap": 135, "loc-srv": 135, "netbios-ns": 137,

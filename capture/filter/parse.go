@@ -12,7 +12,7 @@ const nestingMax = 64
 // Expr is a parsed expression.
 type Expr struct {
 	text string
-	root *node // nil passes everything
+	root *node // nil matches every packet
 }
 
 // String returns the expression as it was given.
@@ -38,7 +38,7 @@ type node struct {
 	q          qualifiers
 	operand    value
 	word       string
-	hasOperand bool // id is given (nodeWord)
+	hasOperand bool // operand is given (nodeWord)
 
 	op   string
 	a, b *arith
@@ -46,14 +46,14 @@ type node struct {
 
 type qualifiers struct{ proto, dir, kind string }
 
-// value is what a primitive compares with.
+// value is the operand of a primitive.
 type value struct {
 	text   string
 	at     int
 	lo, hi uint32 // numbers, ports
 	num    bool
 	addr   netip.Addr
-	bits   int // of a network
+	bits   int // prefix length of a network
 	mac    [6]byte
 }
 
@@ -67,7 +67,7 @@ type arith struct {
 	l, r  *arith
 }
 
-// Words of the language. Never written.
+// The keywords of the language. The maps are read-only.
 var (
 	protoWords = map[string]bool{
 		"ether": true, "link": true, "ip": true, "ip6": true, "arp": true, "rarp": true, "tcp": true, "udp": true, "sctp": true, "icmp": true,
@@ -94,10 +94,10 @@ type parser struct {
 	toks  []token
 	pos   int
 	depth int
-	last  qualifiers // for values that stand alone: port 80 or 443
+	last  qualifiers // carried over to bare values: port 80 or 443
 }
 
-// Parse reads an expression. The error is an *Error. An expression of blanks passes everything.
+// Parse parses an expression. The error is an *Error. A blank expression matches every packet.
 func Parse(text string) (*Expr, error) {
 	toks, err := lex(text)
 	if err != nil {
@@ -114,7 +114,8 @@ func Parse(text string) (*Expr, error) {
 	if t := p.peek(); t.kind != tokEnd {
 		return nil, p.fail(t, fmt.Sprintf("%q does not follow here; join tests with and, or", t.text))
 	}
-	// What depends on the link type is found when the expression is compiled; what does not must be found here.
+	// A trial compilation for Ethernet finds the errors that do not depend on the link type. The others are found by
+	// Compile.
 	if _, err := e.Compile(Target{Link: 1, Metadata: true}); err != nil {
 		return nil, err
 	}
@@ -137,7 +138,7 @@ func (p *parser) isOp(text string) bool { t := p.peek(); return t.kind == tokOp 
 
 func (p *parser) isWord(text string) bool { t := p.peek(); return t.kind == tokWord && t.text == text }
 
-// parseConnective reads a connective and tells which.
+// parseConnective consumes an "and" or an "or", and returns its kind.
 func (p *parser) parseConnective() (nodeKind, bool) {
 	switch {
 	case p.isWord("and") || p.isOp("&&"):
@@ -157,7 +158,7 @@ func (p *parser) enterNested() error {
 	return nil
 }
 
-// parseExpression reads terms joined by and, or: equally strong, from the left.
+// parseExpression parses terms joined by "and" and "or", which have equal precedence and associate to the left.
 func (p *parser) parseExpression() (*node, error) {
 	if err := p.enterNested(); err != nil {
 		return nil, err
@@ -210,7 +211,7 @@ func (p *parser) parseTerm() (*node, error) {
 	return p.parsePrimitive()
 }
 
-// parseRelation reads arithmetic and a comparison, or puts everything back.
+// parseRelation parses an arithmetic comparison. If the input is not one, it restores the position and returns false.
 func (p *parser) parseRelation() (*node, bool, error) {
 	start, depth, t := p.pos, p.depth, p.peek()
 	a, err := p.parseBinary(0)
@@ -226,7 +227,7 @@ func (p *parser) parseRelation() (*node, bool, error) {
 				return &node{kind: nodeRelation, at: t.at, op: op.text, a: a, b: b}, true, nil
 			}
 		}
-		if a.op != "" && start != p.pos && a.op != "len" { // a load or an operator can be nothing else
+		if a.op != "" && start != p.pos && a.op != "len" { // a load or an operator can only be part of a comparison
 			return nil, false, p.fail(p.peek(), "a comparison is missing: write such as tcp[13] & 2 != 0")
 		}
 	}
@@ -237,7 +238,7 @@ func (p *parser) parseRelation() (*node, bool, error) {
 	return nil, false, nil
 }
 
-// precedenceLevels are the binary operators of arithmetic from weak to strong. Never written.
+// precedenceLevels lists the binary arithmetic operators from lowest to highest precedence. It is read-only.
 var precedenceLevels = [][]string{{"|"}, {"^"}, {"&"}, {"<<", ">>"}, {"+", "-"}, {"*", "/", "%"}}
 
 func (p *parser) parseBinary(level int) (*arith, error) {
@@ -331,7 +332,7 @@ func (p *parser) parseLoad(t token) (*arith, error) {
 	return a, nil
 }
 
-// parseNumber reads a plain number.
+// parseNumber parses an unsigned number that is at most limit.
 func parseNumber(text string, limit uint64) (uint32, bool) {
 	n, err := strconv.ParseUint(text, 0, 64)
 	return uint32(n), err == nil && n <= min(limit, math.MaxUint32)

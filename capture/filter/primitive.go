@@ -27,7 +27,7 @@ func (p *parser) parsePrimitive() (*node, error) {
 			return nil, p.fail(t, fmt.Sprintf("%q stands where a test should", t.text))
 		}
 		if q = p.last; q == (qualifiers{}) {
-			q.kind = "host" // a value alone, with nothing before it to carry over
+			q.kind = "host" // a bare value, with no earlier qualifiers to carry over
 		}
 		return p.parseValue(q)
 	}
@@ -113,7 +113,7 @@ func (p *parser) parseValueList(q qualifiers) (*node, error) {
 	return left, nil
 }
 
-// parseKeyword reads a word that stands for itself, and its number.
+// parseKeyword parses a standalone keyword, such as vlan, and its number if there is one.
 func (p *parser) parseKeyword() (*node, error) {
 	t := p.next()
 	n := &node{kind: nodeWord, at: t.at, word: t.text}
@@ -144,7 +144,7 @@ func (p *parser) parseKeyword() (*node, error) {
 	return n, nil
 }
 
-// parseValue reads what a primitive compares with.
+// parseValue parses the operand of a primitive.
 func (p *parser) parseValue(q qualifiers) (*node, error) {
 	t := p.next()
 	if t.kind == tokEnd {

@@ -23,7 +23,7 @@ func newProgram(code []bpf.Instruction) (*Program, error) {
 // Raw returns the program for a socket. It must not be changed.
 func (p *Program) Raw() []bpf.RawInstruction { return p.raw }
 
-// Operations of the machine, as the kernel numbers them (linux/filter.h). All jumps lead forward, so a run ends.
+// BPF opcodes, as the kernel numbers them (linux/filter.h). All jumps go forward, so every program terminates.
 const (
 	opLdImm, opLdxImm            = 0x00, 0x01
 	opLdAbsW, opLdAbsH, opLdAbsB = 0x20, 0x28, 0x30
@@ -33,11 +33,11 @@ const (
 	opSt, opStx                  = 0x02, 0x03
 	opTax, opTxa, opNeg          = 0x07, 0x87, 0x84
 	opRetK, opRetA, opJa         = 0x06, 0x16, 0x05
-	extensionOffset              = 0xfffff000 // loads from here on ask the kernel
+	extensionOffset              = 0xfffff000 // loads at or above this offset read kernel metadata
 )
 
-// Match runs the program over a frame of a file; wireLen is its length before it was cut. Bytes that are not there refuse
-// the frame, as in the kernel.
+// Match runs the program over a frame from a capture file; wireLen is the frame's length before truncation. A load
+// beyond the captured bytes rejects the frame, as in the kernel.
 func (p *Program) Match(b []byte, wireLen int) bool {
 	var a, x uint32
 	var mem [scratchSlots]uint32
@@ -126,7 +126,7 @@ func branch(in *bpf.RawInstruction, a, k uint32) int {
 	return int(in.Jf)
 }
 
-// alu computes; false is a division by zero, which refuses the packet.
+// alu applies an arithmetic operation to a. It returns false for a division by zero, which rejects the packet.
 func alu(op uint16, a *uint32, k uint32) bool {
 	switch op & 0xf0 {
 	case 0x00:
