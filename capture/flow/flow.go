@@ -132,14 +132,14 @@ func (f *Flow) SeenBoth() bool { return f.Count[0].Packets > 0 && f.Count[1].Pac
 func (f *Flow) Duration() time.Duration { return f.Last.Sub(f.First) }
 
 type links struct {
-	next, prev *Flow         // in the timeout list
-	chain      *Flow         // in the hash bucket, or in the free list
-	seen       time.Duration // age of the capture at its latest packet
-	list       uint8
-	clientB    bool   // the client is the pair that stands second in the key
-	hash       uint64 // decides its bucket
-	spilled    bool   // hashed with its tags, see siblingsMax
-	joined     bool   // one direction has other tags than the key
-	joinedB    bool   // it is that of the pair that stands second
-	vlan       uint64 // those tags
+	next, prev     *Flow         // in the timeout list
+	chain          *Flow         // in the hash bucket, or in the free list
+	lastSeen       time.Duration // age of the capture at its latest packet
+	list           uint8
+	clientIsB      bool   // the client is the pair that stands second in the key
+	hash           uint64 // decides its bucket
+	spilled        bool   // hashed with its tags, see siblingsMax
+	asymmetricVLAN bool   // one direction has other tags than the key
+	otherVLANFromB bool   // it is that of the pair that stands second
+	otherVLAN      uint64 // those tags
 }

@@ -24,7 +24,7 @@ func MakeKey(p *packet.Packet) (k Key, swapped, ok bool) {
 
 // set is MakeKey in place. It keeps to single words: a copy of an array that has just been written word by word stalls the processor.
 func (k *Key) set(p *packet.Packet) (swapped, ok bool) {
-	src, dst := words(p.Src), words(p.Dst)
+	src, dst := addressWords(p.Src), addressWords(p.Dst)
 	sport, dport := p.SrcPort, p.DstPort
 	proto := p.Proto
 	switch p.Kind {
@@ -60,10 +60,10 @@ func (k *Key) set(p *packet.Packet) (swapped, ok bool) {
 // address is an IP address in the form of netip.Addr.As16, big-endian.
 type address struct{ hi, lo uint64 }
 
-func words(a netip.Addr) address {
+func addressWords(a netip.Addr) address {
 	if a.Is4() {
 		b := a.As4()
-		return v4words(b[:])
+		return ipv4Words(b[:])
 	}
 	b := a.As16()
 	return address{binary.BigEndian.Uint64(b[:8]), binary.BigEndian.Uint64(b[8:])}
@@ -75,12 +75,12 @@ func (k *Key) Hash(seed uint64) uint64 { return k.hash(seed, k.vlan) }
 
 // hash is Hash of the key with other VLAN tags.
 func (k *Key) hash(seed, vlan uint64) uint64 {
-	h := mul(k.a.hi^seed, k.a.lo^0xa0761d6478bd642f)
-	h = mul(h^k.b.hi, k.b.lo^0xe7037ed1a0b428db)
-	return mul(h^k.rest, vlan^seed^0x8ebc6af09c88c6e3)
+	h := mix(k.a.hi^seed, k.a.lo^0xa0761d6478bd642f)
+	h = mix(h^k.b.hi, k.b.lo^0xe7037ed1a0b428db)
+	return mix(h^k.rest, vlan^seed^0x8ebc6af09c88c6e3)
 }
 
-func mul(a, b uint64) uint64 {
+func mix(a, b uint64) uint64 {
 	hi, lo := bits.Mul64(a, b)
 	return hi ^ lo ^ a
 }
@@ -88,15 +88,15 @@ func mul(a, b uint64) uint64 {
 // icmpPorts makes ports of ICMP types, so that a request and its answer are one flow.
 func icmpPorts(p *packet.Packet) (sport, dport uint16) {
 	t := uint16(p.ICMP.Type)
-	other, paired := counterpart(p)
+	other, paired := icmpCounterpart(p)
 	if !paired {
 		return t, uint16(p.ICMP.Code)
 	}
 	return t, uint16(other)
 }
 
-// counterpart returns the type that answers a packet's ICMP type.
-func counterpart(p *packet.Packet) (uint8, bool) {
+// icmpCounterpart returns the type that answers a packet's ICMP type.
+func icmpCounterpart(p *packet.Packet) (uint8, bool) {
 	t := p.ICMP.Type
 	if p.Kind == packet.KindICMP {
 		switch t {
@@ -146,14 +146,14 @@ func counterpart(p *packet.Packet) (uint8, bool) {
 	return 0, false
 }
 
-type quoted struct {
+type quotedTuple struct {
 	src, dst     address
 	sport, dport uint16
 	proto        packet.Proto
 }
 
 // quotedPorts reads the packet that an ICMP destination-unreachable message quotes (RFC 792: header and 8 bytes).
-func quotedPorts(p *packet.Packet) (q quoted, ok bool) {
+func quotedPorts(p *packet.Packet) (q quotedTuple, ok bool) {
 	if p.Kind != packet.KindICMP || p.ICMP.Type != 3 {
 		return q, false
 	}
@@ -170,7 +170,7 @@ func quotedPorts(p *packet.Packet) (q quoted, ok bool) {
 		return q, false
 	}
 	// The message travels against the packet it quotes.
-	q.src, q.dst = v4words(b[16:20]), v4words(b[12:16])
+	q.src, q.dst = ipv4Words(b[16:20]), ipv4Words(b[12:16])
 	q.sport = binary.BigEndian.Uint16(b[n+2:])
 	q.dport = binary.BigEndian.Uint16(b[n:])
 	return q, true
@@ -184,7 +184,7 @@ func Quoted(p *packet.Packet) (src, dst netip.Addr, ok bool) {
 	return netip.AddrFrom4([4]byte(p.Payload[12:16])), netip.AddrFrom4([4]byte(p.Payload[16:20])), true
 }
 
-// v4words gives an IPv4 address the form netip.Addr.As16 gives it.
-func v4words(b []byte) address {
+// ipv4Words gives an IPv4 address the form netip.Addr.As16 gives it.
+func ipv4Words(b []byte) address {
 	return address{0, 0xffff<<32 | uint64(binary.BigEndian.Uint32(b))}
 }

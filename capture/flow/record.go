@@ -127,7 +127,7 @@ func (f *Flow) AppendCommunityID(b []byte, seed uint16) []byte {
 	case packet.KindTCP, packet.KindUDP:
 	case packet.KindICMP, packet.KindICMPv6:
 		p := packet.Packet{Kind: f.Kind, ICMP: packet.ICMPHeader{Type: f.ICMPType, Code: f.ICMPCode}}
-		other, paired := counterpart(&p)
+		other, paired := icmpCounterpart(&p)
 		sport, dport = uint16(f.ICMPType), uint16(other)
 		if !paired {
 			dport, oneWay = uint16(f.ICMPCode), true

@@ -26,7 +26,7 @@ type Config struct {
 	VLAN     VLANMode
 }
 
-func (c *Config) fill() {
+func (c *Config) setDefaults() {
 	if c.FlowsMax <= 0 {
 		c.FlowsMax = FlowsMax
 	}
@@ -55,51 +55,51 @@ type Stats struct {
 	VLANMismatch                    uint64 // flows whose directions carry different tags
 }
 
-// list is a chain of flows that share a timeout, least recently used first.
-type list struct {
+// timeoutList is a chain of flows that share a timeout, least recently used first.
+type timeoutList struct {
 	head, tail *Flow
 	timeout    time.Duration
 	count      int
 }
 
 const (
-	groups     = 4 // TCP, UDP, ICMP, other
-	states     = 3
-	lists      = groups * states
-	bucketsMin = 1024
-	sweepGap   = 100 * time.Millisecond // packet time between looks at the lists' heads
+	numGroups     = 4 // TCP, UDP, ICMP, other
+	numStates     = 3
+	lists         = numGroups * numStates
+	bucketsMin    = 1024
+	sweepInterval = 100 * time.Millisecond // packet time between looks at the lists' heads
 )
 
 // Table is the bounded flow table of one worker.
 type Table struct {
-	cfg     Config
-	buckets []*Flow
-	mask    uint64
-	seed    uint64
-	lists   [lists]list
-	count   int
-	spilled int // flows that are hashed with their tags
-	free    *Flow
-	nextID  uint64
-	clock   packet.Clock
-	age     time.Duration // of the capture, by which flows grow old
-	swept   time.Duration
-	end     func(*Flow)
-	stats   Stats
+	cfg       Config
+	buckets   []*Flow
+	mask      uint64
+	seed      uint64
+	lists     [lists]timeoutList
+	count     int
+	spilled   int // flows that are hashed with their tags
+	free      *Flow
+	nextID    uint64
+	clock     packet.Clock
+	age       time.Duration // of the capture, by which flows grow old
+	lastSweep time.Duration
+	onEnd     func(*Flow)
+	stats     Stats
 }
 
 // NewTable returns an empty table. end is called once for each flow that ends, with Flow.End set.
 func NewTable(cfg Config, end func(*Flow)) *Table {
-	cfg.fill()
+	cfg.setDefaults()
 	t := &Table{
-		cfg: cfg, buckets: make([]*Flow, bucketsMin), mask: bucketsMin - 1, end: end,
+		cfg: cfg, buckets: make([]*Flow, bucketsMin), mask: bucketsMin - 1, onEnd: end,
 		seed:   maphash.Bytes(maphash.MakeSeed(), []byte("flow table")),
 		nextID: uint64(cfg.Worker)<<48 | 1,
 	}
-	for g, o := range [groups]Timeouts{cfg.TCP, cfg.UDP, cfg.ICMP, cfg.Other} {
-		t.lists[g*states+int(StateNew)].timeout = o.New
-		t.lists[g*states+int(StateEstablished)].timeout = o.Established
-		t.lists[g*states+int(StateClosed)].timeout = o.Closed
+	for g, o := range [numGroups]Timeouts{cfg.TCP, cfg.UDP, cfg.ICMP, cfg.Other} {
+		t.lists[g*numStates+int(StateNew)].timeout = o.New
+		t.lists[g*numStates+int(StateEstablished)].timeout = o.Established
+		t.lists[g*numStates+int(StateClosed)].timeout = o.Closed
 	}
 	return t
 }
@@ -133,7 +133,7 @@ func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, fresh bool) {
 		hash, spilled = f.link.hash, f.link.spilled
 		dir = f.direction(swapped)
 		switch {
-		case t.age-f.link.seen > t.lists[f.link.list].timeout:
+		case t.age-f.link.lastSeen > t.lists[f.link.list].timeout:
 			t.stats.TimedOut++
 			t.finish(f, EndTimeout)
 			f = nil
@@ -146,7 +146,7 @@ func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, fresh bool) {
 		}
 	}
 	if f == nil {
-		if isError(p) {
+		if isICMPError(p) {
 			return nil, ToServer, false
 		}
 		f = t.create(key, hash, swapped, p)
@@ -157,7 +157,7 @@ func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, fresh bool) {
 		dir = f.direction(swapped)
 		fresh = true
 	}
-	t.count1(f, p, dir)
+	t.countPacket(f, p, dir)
 	return f, dir, fresh
 }
 
@@ -171,8 +171,8 @@ func (t *Table) Peek(p *packet.Packet) *Flow {
 	return f
 }
 
-// isError tells ICMP errors, which belong to the flow they speak of and begin none.
-func isError(p *packet.Packet) bool {
+// isICMPError tells ICMP errors, which belong to the flow they speak of and begin none.
+func isICMPError(p *packet.Packet) bool {
 	if p.Kind != packet.KindICMP {
 		return false
 	}
@@ -184,7 +184,7 @@ func isError(p *packet.Packet) bool {
 }
 
 func (f *Flow) direction(swapped bool) Direction {
-	if swapped == f.link.clientB {
+	if swapped == f.link.clientIsB {
 		return ToServer
 	}
 	return ToClient
@@ -193,7 +193,7 @@ func (f *Flow) direction(swapped bool) Direction {
 func (t *Table) create(key Key, hash uint64, swapped bool, p *packet.Packet) *Flow {
 	for n := 0; t.count >= t.cfg.FlowsMax && n < evictMax; n++ {
 		t.stats.Evicted++
-		t.finish(t.least(), EndEvicted)
+		t.finish(t.evictionCandidate(), EndEvicted)
 	}
 	f := t.free
 	if f != nil {
@@ -203,7 +203,7 @@ func (t *Table) create(key Key, hash uint64, swapped bool, p *packet.Packet) *Fl
 	}
 	*f = Flow{ID: t.nextID, Key: key, Kind: p.Kind, Proto: p.Proto, VLAN: p.VLAN, VLANs: p.VLANs, VNI: p.VNI, First: p.Time, Last: p.Time}
 	t.nextID++
-	f.link.clientB, f.link.hash = swapped, hash
+	f.link.clientIsB, f.link.hash = swapped, hash
 	src, dst := netip.AddrPortFrom(p.Src, p.SrcPort), netip.AddrPortFrom(p.Dst, p.DstPort)
 	f.Client, f.Server = src, dst
 	group := 3
@@ -213,7 +213,7 @@ func (t *Table) create(key Key, hash uint64, swapped bool, p *packet.Packet) *Fl
 		group = 0
 		if p.TCP.Flags&(packet.SYN|packet.ACK) == packet.SYN|packet.ACK {
 			f.Client, f.Server = dst, src
-			f.link.clientB = !swapped
+			f.link.clientIsB = !swapped
 		}
 	case packet.KindUDP:
 		t.stats.UDP++
@@ -235,8 +235,8 @@ func (t *Table) create(key Key, hash uint64, swapped bool, p *packet.Packet) *Fl
 	b := &t.buckets[hash&t.mask]
 	f.link.chain = *b
 	*b = f
-	f.link.list = uint8(group * states)
-	t.append(f)
+	f.link.list = uint8(group * numStates)
+	t.pushBack(f)
 	t.count++
 	t.stats.Created++
 	t.stats.Peak = max(t.stats.Peak, uint64(t.count))
@@ -259,8 +259,8 @@ func (t *Table) grow() {
 	}
 }
 
-// count1 counts a packet of a flow and moves the flow to the end of its list.
-func (t *Table) count1(f *Flow, p *packet.Packet, dir Direction) {
+// countPacket counts a packet of a flow and moves the flow to the end of its list.
+func (t *Table) countPacket(f *Flow, p *packet.Packet, dir Direction) {
 	c := &f.Count[dir]
 	c.Packets++
 	c.Bytes += uint64(max(p.OrigLen, len(p.Data)))
@@ -268,7 +268,7 @@ func (t *Table) count1(f *Flow, p *packet.Packet, dir Direction) {
 	if p.Time.After(f.Last) {
 		f.Last = p.Time
 	}
-	f.link.seen = t.age
+	f.link.lastSeen = t.age
 	f.TCPFlags[dir] |= p.TCP.Flags
 	f.established = f.State == StateEstablished
 	if f.Kind == packet.KindTCP {
@@ -281,7 +281,7 @@ func (t *Table) count1(f *Flow, p *packet.Packet, dir Direction) {
 	l := &t.lists[f.link.list]
 	if l.tail != f {
 		t.unlink(f)
-		t.append(f)
+		t.pushBack(f)
 	}
 }
 
@@ -293,7 +293,7 @@ func (t *Table) SetState(f *Flow, s State) {
 	t.unlink(f)
 	f.link.list = f.link.list - uint8(f.State) + uint8(s)
 	f.State = s
-	t.append(f)
+	t.pushBack(f)
 }
 
 // Swap exchanges client and server of a flow whose beginning was not seen.
@@ -303,7 +303,7 @@ func (t *Table) Swap(f *Flow) {
 	f.TCPFlags[0], f.TCPFlags[1] = f.TCPFlags[1], f.TCPFlags[0]
 	f.AppDir[0], f.AppDir[1] = f.AppDir[1], f.AppDir[0]
 	f.AppDone[0], f.AppDone[1] = f.AppDone[1], f.AppDone[0]
-	f.link.clientB = !f.link.clientB
+	f.link.clientIsB = !f.link.clientIsB
 	if f.TCP != nil {
 		f.TCP.SwapSides()
 	}
@@ -321,45 +321,45 @@ func (t *Table) Flush() {
 // advance moves the clock and ends flows whose time is up.
 func (t *Table) advance(now time.Time) {
 	t.age = t.clock.At(now)
-	if t.age-t.swept < sweepGap {
+	if t.age-t.lastSweep < sweepInterval {
 		return
 	}
-	t.swept = t.age
+	t.lastSweep = t.age
 	for i := range t.lists {
 		l := &t.lists[i]
-		for l.head != nil && t.age-l.head.link.seen > l.timeout {
+		for l.head != nil && t.age-l.head.link.lastSeen > l.timeout {
 			t.stats.TimedOut++
 			t.finish(l.head, EndTimeout)
 		}
 	}
 }
 
-// least is the flow that gives way in a full table: of those that one side only has begun, or that are over, the one silent for longest. A flood of single
+// evictionCandidate is the flow that gives way in a full table: of those that one side only has begun, or that are over, the one silent for longest. A flood of single
 // packets displaces itself, not the conversations. Where such flows are few, the one silent for longest of all.
-func (t *Table) least() *Flow {
-	loose := 0
+func (t *Table) evictionCandidate() *Flow {
+	unestablished := 0
 	for i := range t.lists {
-		if State(i%states) != StateEstablished {
-			loose += t.lists[i].count
+		if State(i%numStates) != StateEstablished {
+			unestablished += t.lists[i].count
 		}
 	}
 	var f *Flow
 	for i := range t.lists {
 		h := t.lists[i].head
-		if h == nil || loose > t.count/8 && State(i%states) == StateEstablished {
+		if h == nil || unestablished > t.count/8 && State(i%numStates) == StateEstablished {
 			continue
 		}
-		if f == nil || h.link.seen < f.link.seen {
+		if f == nil || h.link.lastSeen < f.link.lastSeen {
 			f = h
 		}
 	}
 	return f
 }
 
-func (t *Table) finish(f *Flow, why EndReason) {
-	f.End = why
+func (t *Table) finish(f *Flow, reason EndReason) {
+	f.End = reason
 	t.stats.Ends++
-	t.end(f)
+	t.onEnd(f)
 	t.unlink(f)
 	b := &t.buckets[f.link.hash&t.mask]
 	for *b != f {
@@ -375,7 +375,7 @@ func (t *Table) finish(f *Flow, why EndReason) {
 	t.free = f
 }
 
-func (t *Table) append(f *Flow) {
+func (t *Table) pushBack(f *Flow) {
 	l := &t.lists[f.link.list]
 	l.count++
 	f.link.prev, f.link.next = l.tail, nil

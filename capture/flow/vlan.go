@@ -23,14 +23,14 @@ func (t *Table) find(key *Key, swapped, join bool) (f *Flow, hash uint64, spille
 		if f.Key.rest != key.rest || f.Key.a != key.a || f.Key.b != key.b {
 			continue
 		}
-		if f.Key.vlan == key.vlan || t.cfg.VLAN == VLANIgnore && f.link.joined {
+		if f.Key.vlan == key.vlan || t.cfg.VLAN == VLANIgnore && f.link.asymmetricVLAN {
 			return f, hash, false
 		}
 		siblings++
 		switch {
-		case f.link.joined && f.link.vlan == key.vlan && f.link.joinedB == swapped:
+		case f.link.asymmetricVLAN && f.link.otherVLAN == key.vlan && f.link.otherVLANFromB == swapped:
 			answered = f
-		case t.cfg.VLAN == VLANIgnore || !f.link.joined && f.Count[f.direction(swapped)].Packets == 0:
+		case t.cfg.VLAN == VLANIgnore || !f.link.asymmetricVLAN && f.Count[f.direction(swapped)].Packets == 0:
 			unanswered = f
 		}
 	}
@@ -47,7 +47,7 @@ func (t *Table) find(key *Key, swapped, join bool) (f *Flow, hash uint64, spille
 	if f = unanswered; f != nil && join {
 		t.stats.VLANMismatch++
 		if t.cfg.VLAN != VLANStrict {
-			f.link.joined, f.link.joinedB, f.link.vlan = true, swapped, key.vlan
+			f.link.asymmetricVLAN, f.link.otherVLANFromB, f.link.otherVLAN = true, swapped, key.vlan
 			return f, hash, false
 		}
 	}
