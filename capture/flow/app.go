@@ -6,8 +6,8 @@ type App uint8
 
 // Application protocols. Fewer than 64, so that a set fits a uint64.
 const (
-	AppUnknown App = iota // not decided yet
-	AppFailed             // decided: none we know
+	AppUnknown App = iota // not detected yet
+	AppFailed             // detection found no known protocol
 	AppHTTP
 	AppHTTP2
 	AppDNS
@@ -72,7 +72,7 @@ func (a App) String() string {
 	return "unknown"
 }
 
-// Known tells whether a names a protocol (neither undecided nor failed).
+// Known reports whether a is a detected protocol, rather than AppUnknown or AppFailed.
 func (a App) Known() bool { return a > AppFailed && a < appCount }
 
 // ParseApp finds a protocol by name.

@@ -27,7 +27,7 @@ const (
 	StateClosed                   // TCP closed by FIN or RST
 )
 
-// String returns the state's word in flow records.
+// String returns the state's name as used in flow records.
 func (s State) String() string {
 	switch s {
 	case StateNew:
@@ -52,7 +52,7 @@ const (
 	EndReused             // a new TCP connection began on the same addresses and ports
 )
 
-// String returns the reason's word in flow records.
+// String returns the reason's name as used in flow records.
 func (r EndReason) String() string {
 	switch r {
 	case EndTimeout:
@@ -67,7 +67,7 @@ func (r EndReason) String() string {
 	return ""
 }
 
-// Counters count what one side sent.
+// Counters holds the traffic counts of one direction.
 type Counters struct {
 	Packets, Bytes uint64 // Bytes: whole frames on the wire
 	Payload        uint64 // transport payload
@@ -88,26 +88,27 @@ type Flow struct {
 
 	State       State
 	First, Last time.Time
-	Count       [2]Counters // by Direction: what the client sent, what the server sent
+	Count       [2]Counters // indexed by the Direction of the traffic
 	TCPFlags    [2]uint8    // flags seen, by Direction
 	ICMPType    uint8       // of the first packet
 	ICMPCode    uint8
 	App         App       // application protocol of the flow
-	AppBefore   App       // what it spoke before its latest change of protocol
+	AppBefore   App       // the protocol before the latest protocol change
 	AppDir      [2]App    // as recognised in each direction
 	AppDone     [2]bool   // recognition has ended for this direction
-	AppEvents   AppEvent  // oddities of recognition
+	AppEvents   AppEvent  // anomalies of protocol detection
 	End         EndReason // set when FlowEnd is called
 	NoPayload   bool      // encrypted or bypassed: payload is no longer inspected, from the packet after NoPayloadAt on
 	NoPayloadAt uint64    // number of the packet on which that became known
-	Cut         [2]bool   // payload of this direction is no longer matched, for load
-	LetGo       bool      // neither parsed nor inspected any more, for load
+	Cut         [2]bool   // this direction's payload is no longer matched, to shed load
+	LetGo       bool      // no longer parsed or inspected, to shed load
 	TxCount     uint64    // transactions begun
 
 	// TCP is the stream tracking of a TCP flow, nil otherwise.
 	TCP *stream.Session
 
-	// Opening is the SYN of a session that took the place of another one; the zero value where the first packet is its own beginning.
+	// Opening is the SYN of a session that replaced an earlier one. It is the zero value if the flow's first packet
+	// began the session.
 	Opening stream.Opening
 
 	// Layer belongs to the pipeline (parser and live transactions).
@@ -120,12 +121,12 @@ type Flow struct {
 	link        links
 }
 
-// Established tells whether rules with flow:established apply to the packet being inspected. It is the state before
-// that packet for TCP (the last packet of a handshake is not yet in an established flow); other protocols are established
-// from the first answer on.
+// Established reports whether rules with flow:established apply to the packet being inspected. For TCP it is the state
+// before that packet, so the last packet of a handshake is not yet in an established flow. Other protocols are
+// established from the first reply on.
 func (f *Flow) Established() bool { return f.established }
 
-// SeenBoth tells whether both sides have sent something.
+// SeenBoth reports whether both sides have sent a packet.
 func (f *Flow) SeenBoth() bool { return f.Count[0].Packets > 0 && f.Count[1].Packets > 0 }
 
 // Duration is the time from the first to the last packet.
@@ -134,12 +135,12 @@ func (f *Flow) Duration() time.Duration { return f.Last.Sub(f.First) }
 type links struct {
 	next, prev     *Flow         // in the timeout list
 	chain          *Flow         // in the hash bucket, or in the free list
-	lastSeen       time.Duration // age of the capture at its latest packet
+	lastSeen       time.Duration // the table's age at the flow's latest packet
 	list           uint8
-	clientIsB      bool   // the client is the pair that stands second in the key
-	hash           uint64 // decides its bucket
-	spilled        bool   // hashed with its tags, see siblingsMax
-	asymmetricVLAN bool   // one direction has other tags than the key
-	otherVLANFromB bool   // it is that of the pair that stands second
-	otherVLAN      uint64 // those tags
+	clientIsB      bool   // the client is endpoint b of the key
+	hash           uint64 // selects the bucket
+	spilled        bool   // hashed with its VLAN tags; see siblingsMax
+	asymmetricVLAN bool   // one direction has different VLAN tags from the key
+	otherVLANFromB bool   // that direction is the one from endpoint b
+	otherVLAN      uint64 // that direction's tags
 }

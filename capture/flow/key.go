@@ -15,14 +15,15 @@ type Key struct {
 	vlan uint64
 }
 
-// MakeKey returns the key of a packet, whether the packet's source is the pair that stands first in it (swapped =
-// false), and whether the packet belongs to a flow at all.
+// MakeKey returns the key of a packet. swapped is true if the packet's source is the second endpoint of the key, and ok
+// is false if the packet belongs to no flow.
 func MakeKey(p *packet.Packet) (k Key, swapped, ok bool) {
 	swapped, ok = k.set(p)
 	return k, swapped, ok
 }
 
-// set is MakeKey in place. It keeps to single words: a copy of an array that has just been written word by word stalls the processor.
+// set is MakeKey in place. It works on single words, because copying an array that has just been written word by word
+// stalls the processor.
 func (k *Key) set(p *packet.Packet) (swapped, ok bool) {
 	src, dst := addressWords(p.Src), addressWords(p.Dst)
 	sport, dport := p.SrcPort, p.DstPort
@@ -69,8 +70,8 @@ func addressWords(a netip.Addr) address {
 	return address{binary.BigEndian.Uint64(b[:8]), binary.BigEndian.Uint64(b[8:])}
 }
 
-// Hash mixes the key with a seed. The same seed spreads flows over workers; it should be secret where senders may be
-// hostile, so that they cannot aim at one chain.
+// Hash mixes the key with a seed. The same seed spreads flows over workers. It should be secret where senders may be
+// hostile, to prevent hash flooding.
 func (k *Key) Hash(seed uint64) uint64 { return k.hash(seed, k.vlan) }
 
 // hash is Hash of the key with other VLAN tags.
@@ -85,7 +86,7 @@ func mix(a, b uint64) uint64 {
 	return hi ^ lo ^ a
 }
 
-// icmpPorts makes ports of ICMP types, so that a request and its answer are one flow.
+// icmpPorts derives pseudo-ports from the ICMP type, so that a request and its reply are one flow.
 func icmpPorts(p *packet.Packet) (sport, dport uint16) {
 	t := uint16(p.ICMP.Type)
 	other, paired := icmpCounterpart(p)
@@ -95,7 +96,7 @@ func icmpPorts(p *packet.Packet) (sport, dport uint16) {
 	return t, uint16(other)
 }
 
-// icmpCounterpart returns the type that answers a packet's ICMP type.
+// icmpCounterpart returns the reply type for an ICMP request, or the request type for a reply.
 func icmpCounterpart(p *packet.Packet) (uint8, bool) {
 	t := p.ICMP.Type
 	if p.Kind == packet.KindICMP {
@@ -169,7 +170,7 @@ func quotedPorts(p *packet.Packet) (q quotedTuple, ok bool) {
 	if q.proto != packet.ProtoTCP && q.proto != packet.ProtoUDP {
 		return q, false
 	}
-	// The message travels against the packet it quotes.
+	// The ICMP message travels in the opposite direction to the packet it quotes.
 	q.src, q.dst = ipv4Words(b[16:20]), ipv4Words(b[12:16])
 	q.sport = binary.BigEndian.Uint16(b[n+2:])
 	q.dport = binary.BigEndian.Uint16(b[n:])

@@ -37,7 +37,7 @@ func TransportName(p packet.Proto) string {
 	return strconv.Itoa(int(p))
 }
 
-// Header fills e with what all events of a flow carry: addresses, transport, its number.
+// Header fills e with the fields common to all events of a flow, such as addresses, transport and flow ID.
 func (f *Flow) Header(e *event.Event) {
 	e.Addr(event.SourceIP, f.Client.Addr())
 	e.Addr(event.DestinationIP, f.Server.Addr())
@@ -61,8 +61,8 @@ func (f *Flow) Header(e *event.Event) {
 	}
 }
 
-// Record fills e (already Reset) with the finished flow. What follows from other fields (sums, the end) is not written: a column costs its
-// place in the store for years.
+// Record fills e, which must already be Reset, with the finished flow. Derived fields (totals, the end time) are
+// omitted, because every column takes space in the store for years.
 func (f *Flow) Record(e *event.Event) {
 	f.Header(e)
 	e.Str(event.NetworkCommunityID, f.CommunityID(0))

@@ -9,7 +9,7 @@ import (
 	"fengsui/capture/stream"
 )
 
-// Timeouts say how long a flow may be silent in each state.
+// Timeouts holds the idle timeout for each flow state.
 type Timeouts struct{ New, Established, Closed time.Duration }
 
 // FlowsMax is how many flows a process holds by default.
@@ -17,7 +17,7 @@ const FlowsMax = 200_000
 
 // Config bounds a Table. A zero field takes the default in its comment.
 type Config struct {
-	FlowsMax int      // 200 000, shared out where a process has several tables: see Limit
+	FlowsMax int      // 200 000, divided among the tables of a process; see Limit
 	TCP      Timeouts // 60 s, 600 s, 60 s
 	UDP      Timeouts // 30 s, 300 s
 	ICMP     Timeouts // 30 s, 300 s
@@ -47,7 +47,7 @@ func (c *Config) setDefaults() {
 	set(&c.Other, 30*time.Second, 300*time.Second, 10*time.Second)
 }
 
-// Stats count what a Table did.
+// Stats holds the counters of a Table.
 type Stats struct {
 	Created, Now, Peak              uint64
 	TCP, UDP, ICMP, ICMPv6, Others  uint64 // created, by transport
@@ -55,7 +55,7 @@ type Stats struct {
 	VLANMismatch                    uint64 // flows whose directions carry different tags
 }
 
-// timeoutList is a chain of flows that share a timeout, least recently used first.
+// timeoutList is a linked list of flows that share a timeout, least recently used first.
 type timeoutList struct {
 	head, tail *Flow
 	timeout    time.Duration
@@ -67,7 +67,7 @@ const (
 	numStates     = 3
 	lists         = numGroups * numStates
 	bucketsMin    = 1024
-	sweepInterval = 100 * time.Millisecond // packet time between looks at the lists' heads
+	sweepInterval = 100 * time.Millisecond // packet time between checks for expired flows
 )
 
 // Table is the bounded flow table of one worker.
@@ -82,7 +82,7 @@ type Table struct {
 	free      *Flow
 	nextID    uint64
 	clock     packet.Clock
-	age       time.Duration // of the capture, by which flows grow old
+	age       time.Duration // elapsed capture time, by which flows expire
 	lastSweep time.Duration
 	onEnd     func(*Flow)
 	stats     Stats
@@ -111,14 +111,15 @@ func (t *Table) Stats() Stats {
 	return s
 }
 
-// evictMax is how many flows give way to a new one at most: a table whose limit was lowered shrinks step by step.
+// evictMax is the maximum number of flows evicted for one new flow, so a table whose limit was lowered shrinks
+// gradually.
 const evictMax = 4
 
 // Limit changes how many flows the table may hold.
 func (t *Table) Limit(flows int) { t.cfg.FlowsMax = flows }
 
-// Packet finds or makes the flow of a packet and counts the packet. It returns nil for packets without a flow. fresh
-// tells that the flow is new: the caller attaches what it needs.
+// Packet finds or creates the flow of a packet, and counts the packet. It returns nil for packets without a flow. fresh
+// is true for a new flow, to which the caller then attaches its own state.
 func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, fresh bool) {
 	var key Key
 	swapped, ok := key.set(p)
@@ -171,7 +172,7 @@ func (t *Table) Peek(p *packet.Packet) *Flow {
 	return f
 }
 
-// isICMPError tells ICMP errors, which belong to the flow they speak of and begin none.
+// isICMPError reports whether p is an ICMP error, which belongs to the flow it quotes and never starts one.
 func isICMPError(p *packet.Packet) bool {
 	if p.Kind != packet.KindICMP {
 		return false
@@ -334,8 +335,9 @@ func (t *Table) advance(now time.Time) {
 	}
 }
 
-// evictionCandidate is the flow that gives way in a full table: of those that one side only has begun, or that are over, the one silent for longest. A flood of single
-// packets displaces itself, not the conversations. Where such flows are few, the one silent for longest of all.
+// evictionCandidate returns the flow to evict from a full table: the longest idle of the new and closed flows. A flood
+// of single packets thus displaces itself, not established flows. If new and closed flows are few, it returns the
+// longest idle flow of all.
 func (t *Table) evictionCandidate() *Flow {
 	unestablished := 0
 	for i := range t.lists {

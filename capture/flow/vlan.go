@@ -1,20 +1,21 @@
 package flow
 
-// VLANMode says what VLAN tags mean for telling flows apart.
+// VLANMode selects how VLAN tags distinguish flows.
 type VLANMode uint8
 
 // Modes of VLAN tracking.
 const (
-	VLANStrict VLANMode = iota // other tags, other flow
-	VLANAuto                   // the same, but the first answer to a flow may carry other tags, as many mirror ports deliver it
-	VLANIgnore                 // tags do not count
+	VLANStrict VLANMode = iota // different tags mean different flows
+	VLANAuto                   // like VLANStrict, but a flow's first reply may have different tags, as on many mirror ports
+	VLANIgnore                 // tags are ignored
 )
 
-// siblingsMax bounds the flows of one chain that differ only in their tags. Further ones are hashed with their tags, or a sender could make a chain
-// as long as it likes.
+// siblingsMax limits the flows in one hash chain that differ only in their VLAN tags. Further ones are hashed with
+// their tags; otherwise a sender could make a chain arbitrarily long.
 const siblingsMax = 8
 
-// find returns the flow of a packet's key. Without one, hash and spilled say where a new flow belongs. join lets a first answer with other tags count.
+// find returns the flow for a packet's key. If there is none, hash and spilled give the place for a new flow. join
+// allows a first reply with different VLAN tags to join an existing flow.
 func (t *Table) find(key *Key, swapped, join bool) (f *Flow, hash uint64, spilled bool) {
 	hash = key.hash(t.seed, 0)
 	var answered, unanswered *Flow
