@@ -5,14 +5,14 @@ import "unicode/utf8"
 const hexDigits = "0123456789abcdef"
 
 // Text appends a JSON string. A byte that is no part of valid UTF-8 becomes the four characters \xNN, so the rest stays readable.
-func Text[T string | []byte](dst []byte, s T) []byte { return text(dst, s, false) }
+func Text[T string | []byte](dst []byte, s T) []byte { return appendString(dst, s, false) }
 
 // WireText appends a JSON string as Suricata does: in a text that is not valid UTF-8 every byte beyond ASCII becomes \xNN.
-func WireText[T string | []byte](dst []byte, s T) []byte { return text(dst, s, true) }
+func WireText[T string | []byte](dst []byte, s T) []byte { return appendString(dst, s, true) }
 
-func text[T string | []byte](dst []byte, s T, whole bool) []byte {
+func appendString[T string | []byte](dst []byte, s T, validateAll bool) []byte {
 	dst = append(dst, '"')
-	from, spoilt, judged := 0, false, !whole
+	from, invalid, validated := 0, false, !validateAll
 	for i := 0; i < len(s); {
 		c := s[i]
 		if c >= 0x20 && c < utf8.RuneSelf && c != '"' && c != '\\' {
@@ -20,10 +20,10 @@ func text[T string | []byte](dst []byte, s T, whole bool) []byte {
 			continue
 		}
 		if c >= utf8.RuneSelf {
-			if !judged {
-				judged, spoilt = true, !valid(s, i)
+			if !validated {
+				validated, invalid = true, !isValidFrom(s, i)
 			}
-			if n := letter(s, i); n > 0 && !spoilt {
+			if n := runeLen(s, i); n > 0 && !invalid {
 				i += n
 				continue
 			}
@@ -54,8 +54,8 @@ func text[T string | []byte](dst []byte, s T, whole bool) []byte {
 	return append(dst, '"')
 }
 
-// letter is how many bytes the character at i has, 0 when there is none.
-func letter[T string | []byte](s T, i int) int {
+// runeLen is how many bytes the character at i has, 0 when there is none.
+func runeLen[T string | []byte](s T, i int) int {
 	var b [utf8.UTFMax]byte
 	r, size := utf8.DecodeRune(b[:copy(b[:], s[i:min(len(s), i+utf8.UTFMax)])])
 	if r == utf8.RuneError && size <= 1 {
@@ -64,14 +64,14 @@ func letter[T string | []byte](s T, i int) int {
 	return size
 }
 
-// valid tells whether s is UTF-8 from i on; what stands before is ASCII.
-func valid[T string | []byte](s T, i int) bool {
+// isValidFrom tells whether s is UTF-8 from i on; what stands before is ASCII.
+func isValidFrom[T string | []byte](s T, i int) bool {
 	for i < len(s) {
 		if s[i] < utf8.RuneSelf {
 			i++
 			continue
 		}
-		n := letter(s, i)
+		n := runeLen(s, i)
 		if n == 0 {
 			return false
 		}
