@@ -1,5 +1,6 @@
-// Package jsontext appends pieces of JSON to a line. Events, EVE records and alerts are written by it: a reflecting encoder costs five times as
-// much, and text from the wire that is no UTF-8 has to come out as Suricata writes it.
+// Package jsontext appends JSON fragments to a byte slice. It is used for events, EVE records and alerts, because an
+// encoder based on reflection costs five times as much, and invalid UTF-8 from the wire must be written as Suricata
+// writes it.
 //
-// It does not know what is written. Keys are trusted to need no escape unless they are written by Text.
+// The package knows no schema. Keys are assumed to need no escaping, unless they are written by Text.
 package jsontext

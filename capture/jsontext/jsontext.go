@@ -54,7 +54,7 @@ func appendString[T string | []byte](dst []byte, s T, validateAll bool) []byte {
 	return append(dst, '"')
 }
 
-// runeLen is how many bytes the character at i has, 0 when there is none.
+// runeLen returns the length of the UTF-8 sequence at i, or 0 if it is invalid.
 func runeLen[T string | []byte](s T, i int) int {
 	var b [utf8.UTFMax]byte
 	r, size := utf8.DecodeRune(b[:copy(b[:], s[i:min(len(s), i+utf8.UTFMax)])])
@@ -64,7 +64,7 @@ func runeLen[T string | []byte](s T, i int) int {
 	return size
 }
 
-// isValidFrom tells whether s is UTF-8 from i on; what stands before is ASCII.
+// isValidFrom reports whether s is valid UTF-8 from i on. The bytes before i are ASCII.
 func isValidFrom[T string | []byte](s T, i int) bool {
 	for i < len(s) {
 		if s[i] < utf8.RuneSelf {
