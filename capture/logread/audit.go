@@ -14,58 +14,58 @@ const kindAudit = "auditd"
 // argsMax is how many arguments of a process are kept; their text is bounded by event.TextMax.
 const argsMax = 1024
 
-// audit joins the records that the kernel writes for one new process. Each is an event of its own at once, so none is held back. The last, PROCTITLE,
+// joinAuditRecord joins the records that the kernel writes for one new process. Each is an event of its own at once, so none is held back. The last, PROCTITLE,
 // also gets what the others said; where none comes, Flush makes a further event.
-func (r *Reader) audit(line []byte, e *event.Event) {
+func (r *Reader) joinAuditRecord(line []byte, e *event.Event) {
 	kind := e.Text(event.EventCode)
 	last := kind == "PROCTITLE" || kind == "EOE"
 	if !last && kind != "SYSCALL" && kind != "EXECVE" && kind != "CWD" && kind != "PATH" {
 		return
 	}
 	key := r.stream()
-	key.part += "\x00" + tail(e.Text(event.HostName)) + "\x00" + serial(line)
+	key.part += "\x00" + truncateKeyPart(e.Text(event.HostName)) + "\x00" + auditEventID(line)
 	m := r.memory
-	m.joining.Lock()
-	defer m.joining.Unlock()
+	m.joinMu.Lock()
+	defer m.joinMu.Unlock()
 	if last {
 		if p := m.find(key); p != nil {
 			if m.remove(p); p.args != nil {
-				p.started(e)
+				p.fillProcessStart(e)
 			}
 		}
 		return
 	}
-	p := r.wait(key, len(line))
+	p := r.reservePending(key, len(line))
 	if p == nil {
 		return
 	}
 	p.fields.Time = e.Time
-	p.take(e, event.HostName, event.HostIP, event.Sender, event.LogFilePath)
+	p.copyFields(e, event.HostName, event.HostIP, event.Sender, event.LogFilePath)
 	switch kind {
 	case "SYSCALL":
-		p.take(e, event.ProcessExecutable, event.ProcessName, event.ProcessPid, event.ProcessParentPid, event.UserID, event.UserName, event.EventOutcome)
+		p.copyFields(e, event.ProcessExecutable, event.ProcessName, event.ProcessPid, event.ProcessParentPid, event.UserID, event.UserName, event.EventOutcome)
 	case "CWD":
-		p.take(e, event.ProcessWorkingDirectory)
+		p.copyFields(e, event.ProcessWorkingDirectory)
 	case "PATH":
 		if bytes.Contains(line, []byte(" item=0 ")) { // the file that was run; its interpreter and the loader follow
-			p.take(e, event.FilePath)
+			p.copyFields(e, event.FilePath)
 		}
 	case "EXECVE":
-		p.arguments(line)
+		p.parseArguments(line)
 	}
 }
 
-// serial returns what the records of one event share: the node's name, if any, and audit(time:serial). The journal passes records on without it,
+// auditEventID returns what the records of one event share: the node's name, if any, and audit(time:serial). The journal passes records on without it,
 // one event after the other.
-func serial(line []byte) string {
+func auditEventID(line []byte) string {
 	before, rest, _ := bytes.Cut(line, []byte("audit("))
 	id, _, _ := bytes.Cut(rest, []byte(")"))
 	_, node, _ := bytes.Cut(before, []byte("node="))
 	node, _, _ = bytes.Cut(node, []byte(" "))
-	return tail(string(node) + " " + string(id))
+	return truncateKeyPart(string(node) + " " + string(id))
 }
 
-func (p *pending) take(e *event.Event, names ...event.Name) {
+func (p *pending) copyFields(e *event.Event, names ...event.Name) {
 	fields := e.Fields()
 	for i := 0; i < len(fields); i = e.End(i) {
 		if name := fields[i].Name(); slices.Contains(names, name) && p.fields.Find(name) == nil {
@@ -74,8 +74,8 @@ func (p *pending) take(e *event.Event, names ...event.Name) {
 	}
 }
 
-// arguments reads a0="text" and a1=HEX. A long argument comes as a1[0]=… a1[1]=…, and a long list in several records.
-func (p *pending) arguments(line []byte) {
+// parseArguments reads a0="text" and a1=HEX. A long argument comes as a1[0]=… a1[1]=…, and a long list in several records.
+func (p *pending) parseArguments(line []byte) {
 	for word := range bytes.FieldsSeq(line) {
 		name, value, ok := bytes.Cut(word, []byte("="))
 		if !ok || len(name) < 2 || name[0] != 'a' || name[1]-'0' > 9 || bytes.HasSuffix(name, []byte("_len")) {
@@ -99,8 +99,8 @@ func (p *pending) arguments(line []byte) {
 	}
 }
 
-// started makes e the start of the process, as Sigma's rules for Linux expect it.
-func (p *pending) started(e *event.Event) {
+// fillProcessStart makes e the start of the process, as Sigma's rules for Linux expect it.
+func (p *pending) fillProcessStart(e *event.Event) {
 	overlay(e, &p.fields, 0, 0)
 	e.Remove(event.EventCategory)
 	e.Str(event.EventCategory, "process")

@@ -19,15 +19,15 @@ import (
 
 // charset makes text of bytes so that the bytes can always be made again: from the text and log.charset, or from fengsui.raw.
 type charset struct {
-	decoded, back []byte
-	converted     bool // the present line has been converted
+	decoded, reencoded []byte
+	converted          bool // the present line has been converted
 }
 
-// rawPart is how many bytes make one value of base64 that is not cut.
-const rawPart = event.TextMax / 4 * 3
+// rawChunkBytes is how many bytes make one value of base64 that is not cut.
+const rawChunkBytes = event.TextMax / 4 * 3
 
-// ascii returns how many bytes at the beginning of b are ASCII.
-func ascii(b []byte) int {
+// asciiPrefixLen returns how many bytes at the beginning of b are ASCII.
+func asciiPrefixLen(b []byte) int {
 	const high = 0x8080808080808080
 	n := 0
 	for ; len(b) >= 16 && (binary.LittleEndian.Uint64(b)|binary.LittleEndian.Uint64(b[8:]))&high == 0; b = b[16:] {
@@ -44,27 +44,27 @@ func ascii(b []byte) int {
 
 // decode returns a line as UTF-8. What is needed to get the bytes back goes into the envelope.
 func (r *Reader) decode(raw []byte) []byte {
-	plain := ascii(raw)
-	if plain == len(raw) {
+	asciiLen := asciiPrefixLen(raw)
+	if asciiLen == len(raw) {
 		return raw
 	}
-	raw, marked := bytes.CutPrefix(raw, []byte("\ufeff"))
+	raw, hasBOM := bytes.CutPrefix(raw, []byte("\ufeff"))
 	if r.converted {
 		return raw
 	}
-	valid, name := utf8.Valid(raw[plain:]), r.from.Encoding
+	valid, name := utf8.Valid(raw[asciiLen:]), r.from.Encoding
 	switch {
-	case marked && valid:
+	case hasBOM && valid:
 		return raw
 	case name == "" || name == logs.UTF16: // the file reader has converted UTF-16; other files of the input may be anything
-		name = r.guess(raw, plain, valid)
-	case valid && (name == logs.Latin1 || weigh(raw, plain) == wide): // a shipper has converted it
+		name = r.guessEncoding(raw, asciiLen, valid)
+	case valid && (name == logs.Latin1 || classifyUTF8(raw, asciiLen) == wide): // a shipper has converted it
 		return raw
 	}
 	if name != logs.UTF8 && r.transcode(raw, name) {
 		r.converted = true
-		if r.outer.Str(event.LogCharset, name); len(r.decoded) > event.TextMax {
-			keep(raw, &r.outer)
+		if r.envelope.Str(event.LogCharset, name); len(r.decoded) > event.TextMax {
+			storeRaw(raw, &r.envelope)
 		}
 		if !valid && name == logs.GB18030 {
 			r.memory.setGBK(r.stream(), true)
@@ -77,19 +77,19 @@ func (r *Reader) decode(raw []byte) []byte {
 	return r.escape(raw)
 }
 
-// guess names the encoding to try. plain is where the first byte stands that is not ASCII.
-func (r *Reader) guess(raw []byte, plain int, valid bool) string {
+// guessEncoding names the encoding to try. plain is where the first byte stands that is not ASCII.
+func (r *Reader) guessEncoding(raw []byte, asciiLen int, valid bool) string {
 	if !valid {
-		if cutUTF8(raw[plain:]) {
+		if isTruncatedUTF8(raw[asciiLen:]) {
 			return logs.UTF8
 		}
 		return logs.GB18030
 	}
 	known := r.memory.anyGBK.Load()
-	switch weigh(raw, plain) {
+	switch classifyUTF8(raw, asciiLen) {
 	case unlikely:
 		return logs.GB18030
-	case either:
+	case ambiguous:
 		if known && r.memory.isGBK(r.stream()) {
 			return logs.GB18030
 		}
@@ -101,8 +101,8 @@ func (r *Reader) guess(raw []byte, plain int, valid bool) string {
 	return logs.UTF8
 }
 
-// cutUTF8 tells that b is Chinese text in UTF-8 whose last character was cut, as senders with a size limit leave it. Half of these are valid GBK.
-func cutUTF8(b []byte) bool {
+// isTruncatedUTF8 tells that b is Chinese text in UTF-8 whose last character was cut, as senders with a size limit leave it. Half of these are valid GBK.
+func isTruncatedUTF8(b []byte) bool {
 	for n := 1; n < utf8.UTFMax && n < len(b); n++ {
 		if before := b[:len(b)-n]; !utf8.FullRune(b[len(before):]) && utf8.Valid(before) {
 			last, _ := utf8.DecodeLastRune(before)
@@ -114,22 +114,22 @@ func cutUTF8(b []byte) bool {
 
 // again returns the bytes of a line that an agent has converted, where the input names another encoding than the agent guessed.
 func (r *Reader) again(text []byte) []byte {
-	guessed, kept := r.outer.Text(event.LogCharset), r.outer.Text(event.Raw)
-	if r.converted = guessed != "" || kept != ""; !r.converted || r.from.Encoding == "" || r.from.Encoding == guessed {
+	guessed, encodedRaw := r.envelope.Text(event.LogCharset), r.envelope.Text(event.Raw)
+	if r.converted = guessed != "" || encodedRaw != ""; !r.converted || r.from.Encoding == "" || r.from.Encoding == guessed {
 		return text
 	}
 	var raw []byte
 	var err error
-	if kept != "" {
-		raw, err = base64.StdEncoding.DecodeString(strings.ReplaceAll(kept, ",", ""))
+	if encodedRaw != "" {
+		raw, err = base64.StdEncoding.DecodeString(strings.ReplaceAll(encodedRaw, ",", ""))
 	} else {
 		raw, err = simplifiedchinese.GB18030.NewEncoder().Bytes(text)
 	}
 	if err != nil {
 		return text
 	}
-	r.outer.Remove(event.LogCharset)
-	r.outer.Remove(event.Raw)
+	r.envelope.Remove(event.LogCharset)
+	r.envelope.Remove(event.Raw)
 	r.converted = false
 	return raw
 }
@@ -137,7 +137,7 @@ func (r *Reader) again(text []byte) []byte {
 // escape writes bytes that are no text as \xff.
 func (r *Reader) escape(raw []byte) []byte {
 	const hex = "0123456789abcdef"
-	keep(raw, &r.outer)
+	storeRaw(raw, &r.envelope)
 	r.decoded, r.converted = r.decoded[:0], true
 	for len(raw) > 0 {
 		c, n := utf8.DecodeRune(raw)
@@ -151,11 +151,11 @@ func (r *Reader) escape(raw []byte) []byte {
 	return r.decoded
 }
 
-// keep stores the bytes beside the text.
-func keep(raw []byte, e *event.Event) {
+// storeRaw stores the bytes beside the text.
+func storeRaw(raw []byte, e *event.Event) {
 	var parts []string
 	for len(raw) > 0 {
-		n := min(len(raw), rawPart)
+		n := min(len(raw), rawChunkBytes)
 		parts = append(parts, base64.StdEncoding.EncodeToString(raw[:n]))
 		raw = raw[n:]
 	}
@@ -174,15 +174,15 @@ func (c *charset) transcode(raw []byte, name string) bool {
 		set = simplifiedchinese.GB18030
 	}
 	var ok bool
-	if c.decoded, ok = run(c.decoded, raw, set.NewDecoder()); !ok || bytes.ContainsRune(c.decoded, utf8.RuneError) {
+	if c.decoded, ok = transformBytes(c.decoded, raw, set.NewDecoder()); !ok || bytes.ContainsRune(c.decoded, utf8.RuneError) {
 		return false
 	}
-	c.back, ok = run(c.back, c.decoded, set.NewEncoder())
-	return ok && bytes.Equal(c.back, raw)
+	c.reencoded, ok = transformBytes(c.reencoded, c.decoded, set.NewEncoder())
+	return ok && bytes.Equal(c.reencoded, raw)
 }
 
-// run transforms src into dst, which it may replace.
-func run(dst, src []byte, t transform.Transformer) ([]byte, bool) {
+// transformBytes transforms src into dst, which it may replace.
+func transformBytes(dst, src []byte, t transform.Transformer) ([]byte, bool) {
 	if need := 4*len(src) + 16; cap(dst) < need { // at most three bytes of UTF-8 for two, four for one
 		dst = make([]byte, need)
 	}

@@ -13,27 +13,27 @@ import (
 // kindAgent is the transport whose hosts are known by their token or key, and whose times are times of reading.
 const kindAgent = "agent"
 
-// headed gives a bare message the header that its envelope describes, as syslog would have, and returns the line to read.
-func (r *Reader) headed(line []byte) []byte {
-	h, program := &r.header, raw(&r.outer, event.LogSyslogAppname)
+// prependEnvelopeHeader gives a bare message the header that its envelope describes, as syslog would have, and returns the line to read.
+func (r *Reader) prependEnvelopeHeader(line []byte) []byte {
+	h, program := &r.header, rawField(&r.envelope, event.LogSyslogAppname)
 	if program == nil {
-		program = raw(&r.outer, event.ProcessName)
+		program = rawField(&r.envelope, event.ProcessName)
 	}
 	if program == nil || h.Priority >= 0 || h.Program != nil && (h.Host != nil || bytes.Equal(h.Program, program)) {
 		return line
 	}
-	b := r.whole[:0]
+	b := r.withHeader[:0]
 	for _, name := range []event.Name{event.HostName, event.HostHostname, event.HostIP} {
-		if f := r.outer.Find(name); f != nil {
-			b = r.outer.AppendValue(b, f)
+		if f := r.envelope.Find(name); f != nil {
+			b = r.envelope.AppendValue(b, f)
 			break
 		}
 	}
 	host := len(b)
 	b = append(append(b, ' '), program...)
 	name, pid := len(b), len(b)
-	if f := r.outer.Find(event.ProcessPid); f != nil {
-		b = r.outer.AppendValue(append(b, '['), f)
+	if f := r.envelope.Find(event.ProcessPid); f != nil {
+		b = r.envelope.AppendValue(append(b, '['), f)
 		pid = len(b)
 		b = append(b, ']')
 	}
@@ -47,46 +47,46 @@ func (r *Reader) headed(line []byte) []byte {
 	if pid > name {
 		h.PID = b[name+1 : pid]
 	}
-	r.whole = b
+	r.withHeader = b
 	return b
 }
 
 // addEnvelope adds what was said beside the line. That counts more than a pack's reading, except for the host in the line's header and a time with a zone.
 func (r *Reader) addEnvelope(e *event.Event) {
-	o, h := &r.outer, &r.header
+	o, h := &r.envelope, &r.header
 	if len(o.Fields()) == 0 && o.Time == 0 {
 		return
 	}
 	agent := r.from.Kind == kindAgent
-	if name := raw(o, event.HostHostname); o.Find(event.HostName) == nil {
+	if name := rawField(o, event.HostHostname); o.Find(event.HostName) == nil {
 		o.Bytes(event.HostName, name)
 	}
-	named := r.windows || h.Priority >= 0 || h.Program != nil
-	if !agent && (named && e.Find(event.HostName) != nil || bytes.Equal(raw(e, event.ObserverHostname), raw(o, event.HostName))) {
+	lineNamesHost := r.isWindowsEvent || h.Priority >= 0 || h.Program != nil
+	if !agent && (lineNamesHost && e.Find(event.HostName) != nil || bytes.Equal(rawField(e, event.ObserverHostname), rawField(o, event.HostName))) {
 		o.Remove(event.HostName)
 	}
 	overlay(e, o, 0, 0)
-	ofReading := agent && o.Find(event.LogSyslogPriority) == nil && !r.dated
+	isReadTime := agent && o.Find(event.LogSyslogPriority) == nil && !r.dated
 	switch {
 	case o.Time == 0 || o.Time == e.Time:
-	case e.Time != 0 && (r.assumed == nil || r.from.Zone != nil || ofReading):
+	case e.Time != 0 && (r.assumedZone == nil || r.from.Zone != nil || isReadTime):
 		if e.Find(event.EventCreated) == nil {
 			e.At(event.EventCreated, time.Unix(0, o.Time))
 		}
 	default:
-		e.Time, r.assumed = o.Time, r.outerZone
+		e.Time, r.assumedZone = o.Time, r.envelopeZone
 	}
 }
 
-func raw(e *event.Event, name event.Name) []byte {
+func rawField(e *event.Event, name event.Name) []byte {
 	if f := e.Find(name); f != nil {
 		return e.Raw(f)
 	}
 	return nil
 }
 
-// find returns the first field of any name.
-func find(e *event.Event, name string) *event.Field {
+// findField returns the first field of any name.
+func findField(e *event.Event, name string) *event.Field {
 	fields := e.Fields()
 	for i := range fields {
 		if e.NameOf(&fields[i]) == name {
@@ -96,8 +96,8 @@ func find(e *event.Event, name string) *event.Field {
 	return nil
 }
 
-func remove(e *event.Event, name string) {
-	for f := find(e, name); f != nil; f = find(e, name) {
+func removeField(e *event.Event, name string) {
+	for f := findField(e, name); f != nil; f = findField(e, name) {
 		e.Remove(f.Name())
 	}
 }
@@ -120,7 +120,7 @@ next:
 			}
 			dst.Remove(name)
 		default:
-			remove(dst, src.NameOf(&fields[i]))
+			removeField(dst, src.NameOf(&fields[i]))
 			name = dst.Name(src.NameOf(&fields[i]))
 		}
 		copyField(dst, name, src, i)

@@ -9,8 +9,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// command reads the columns in which the FTP server of IIS writes a command, its argument and the reply. They have the names of HTTP's.
-func (r *Reader) command(l *layout, e *event.Event) {
+// parseFTPCommand reads the columns in which the FTP server of IIS writes a command, its argument and the reply. They have the names of HTTP's.
+func (r *Reader) parseFTPCommand(l *layout, e *event.Event) {
 	column := func(name string) string {
 		if i := slices.Index(l.names, name); i >= 0 && !bytes.Equal(r.values[i], []byte("-")) {
 			return string(r.values[i])

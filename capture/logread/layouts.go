@@ -11,13 +11,13 @@ import (
 	"time"
 )
 
-// savedMax bounds what Layouts returns.
-const savedMax = 4 << 20
+// maxSavedLayoutBytes bounds what Layouts returns.
+const maxSavedLayoutBytes = 4 << 20
 
-// declared is the layout of a stream.
-type declared struct {
+// layoutEntry is the layout of a stream.
+type layoutEntry struct {
 	*layout
-	used atomic.Int64 // seconds since 1970
+	lastUsed atomic.Int64 // seconds since 1970
 }
 
 func (m *Memory) layout(s stream, now time.Time) *layout {
@@ -27,7 +27,7 @@ func (m *Memory) layout(s stream, now time.Time) *layout {
 	if d == nil {
 		return nil
 	}
-	d.used.Store(now.Unix())
+	d.lastUsed.Store(now.Unix())
 	return d.layout
 }
 
@@ -41,17 +41,17 @@ func (m *Memory) setLayout(s stream, l *layout, now time.Time) {
 	}
 	if before == nil && len(m.layouts) >= layoutsMax {
 		var oldest stream
-		var least *declared
+		var oldestEntry *layoutEntry
 		for other, d := range m.layouts {
-			if least == nil || d.used.Load() < least.used.Load() {
-				oldest, least = other, d
+			if oldestEntry == nil || d.lastUsed.Load() < oldestEntry.lastUsed.Load() {
+				oldest, oldestEntry = other, d
 			}
 		}
 		delete(m.layouts, oldest)
 	}
-	d := &declared{layout: l}
-	d.used.Store(now.Unix())
-	put(&m.layouts, layoutsMax, s, d)
+	d := &layoutEntry{layout: l}
+	d.lastUsed.Store(now.Unix())
+	putBounded(&m.layouts, layoutsMax, s, d)
 	m.anyLayout.Store(true)
 	m.changes.Add(1)
 }
@@ -79,7 +79,7 @@ func (m *Memory) Layouts() ([]byte, error) {
 	all := make([]savedLayout, 0, len(m.layouts))
 	for s, d := range m.layouts {
 		all = append(all, savedLayout{
-			Input: s.input, Sender: []byte(s.sender), Part: []byte(s.part), Used: d.used.Load(),
+			Input: s.input, Sender: []byte(s.sender), Part: []byte(s.part), Used: d.lastUsed.Load(),
 			Software: d.software, Day: d.day, Local: d.local, Commas: d.commas, Fields: strings.Join(d.names, " "), Kind: d.kind,
 		})
 	}
@@ -92,7 +92,7 @@ func (m *Memory) Layouts() ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		if len(text)+1+len(one)+len(end) > savedMax {
+		if len(text)+1+len(one)+len(end) > maxSavedLayoutBytes {
 			break
 		}
 		if i > 0 {

@@ -23,7 +23,7 @@ func TestLayoutsAreBoundedAndThoseInUseStay(t *testing.T) {
 		}
 	}
 	text, err := m.Layouts()
-	if err != nil || len(text) > savedMax || len(m.layouts) != layoutsMax {
+	if err != nil || len(text) > maxSavedLayoutBytes || len(m.layouts) != layoutsMax {
 		t.Fatalf("%d layouts, saved in %d bytes: %v", len(m.layouts), len(text), err)
 	}
 	m = &Memory{}

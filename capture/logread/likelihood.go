@@ -2,21 +2,21 @@ package logread
 
 import "unicode/utf8"
 
-// verdict says how likely it is that valid UTF-8 was meant as UTF-8. About one common Chinese character in seven has a GBK code that is also a
+// utf8Likelihood says how likely it is that valid UTF-8 was meant as UTF-8. About one common Chinese character in seven has a GBK code that is also a
 // two-byte character of UTF-8, so a short name can be both. Read as UTF-8, such names mix alphabets or use letters that hardly any text has.
-type verdict uint8
+type utf8Likelihood uint8
 
 const (
-	unlikely verdict = iota // 谢伟 is "лΰ"
-	either                  // 写邪 is "да": the sender's other lines decide
-	likely                  // José, Иванов
-	wide                    // it has characters of three bytes or more
+	unlikely  utf8Likelihood = iota // 谢伟 is "лΰ"
+	ambiguous                       // 写邪 is "да": the sender's other lines decide
+	likely                          // José, Иванов
+	wide                            // it has characters of three bytes or more
 )
 
-// weigh judges valid UTF-8, whose first plain bytes are ASCII.
-func weigh(b []byte, plain int) verdict {
+// classifyUTF8 judges valid UTF-8, whose first plain bytes are ASCII.
+func classifyUTF8(b []byte, asciiLen int) utf8Likelihood {
 	odd, sure := false, false
-	for i := plain; i < len(b); {
+	for i := asciiLen; i < len(b); {
 		if b[i] < utf8.RuneSelf {
 			i++
 			continue
@@ -28,7 +28,7 @@ func weigh(b []byte, plain int) verdict {
 			}
 			sure = sure || b[i+1] < 0xa1 // no character of GB 2312
 		}
-		v := weighWord(b[from:i], from > 0 && letter(b[from-1]) || i < len(b) && letter(b[i]))
+		v := classifyWord(b[from:i], from > 0 && isASCIILetter(b[from-1]) || i < len(b) && isASCIILetter(b[i]))
 		odd, sure = odd || v == unlikely, sure || v == likely
 	}
 	switch {
@@ -37,13 +37,13 @@ func weigh(b []byte, plain int) verdict {
 	case odd:
 		return unlikely
 	}
-	return either
+	return ambiguous
 }
 
-func letter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
+func isASCIILetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
 
-// weighWord judges a run of two-byte characters. attached says that an ASCII letter stands next to it.
-func weighWord(word []byte, attached bool) verdict {
+// classifyWord judges a run of two-byte characters. attached says that an ASCII letter stands next to it.
+func classifyWord(word []byte, attached bool) utf8Likelihood {
 	const long = 4 // letters of one alphabet, which chance hardly brings together
 	kind, n := neutral, 0
 	for _, c := range string(word) {
@@ -62,10 +62,10 @@ func weighWord(word []byte, attached bool) verdict {
 	switch {
 	case kind == latin && attached, kind > latin && n >= long:
 		return likely
-	case kind == latin && n > 1, kind == sign && n > 1 && !attached, kind == armenian && n < 3:
+	case kind == latin && n > 1, kind == symbol && n > 1 && !attached, kind == armenian && n < 3:
 		return unlikely
 	}
-	return either
+	return ambiguous
 }
 
 type script uint8
@@ -73,7 +73,7 @@ type script uint8
 const (
 	neutral script = iota // stands next to any alphabet
 	rare
-	sign
+	symbol
 	accent // ordinary only within a Latin word
 	latin
 	greek
@@ -96,7 +96,7 @@ func scriptOf(c rune) script {
 	}
 	switch {
 	case c < 0xc0 || c == '÷':
-		return sign
+		return symbol
 	case c < 0x180:
 		return latin
 	case c < 0x2b0 || c == 0x2bb || c == 0x2bc || c >= 0x300 && c < 0x329:

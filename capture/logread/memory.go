@@ -13,10 +13,10 @@ import (
 
 // Bounds of a Memory. Beyond the first two an entry is forgotten for the new one; beyond the others, records and parts of lines stay unjoined.
 const (
-	gbkMax       = 16384
-	layoutsMax   = 4096
-	pendingMax   = 4096 // by default
-	pendingBytes = 32 << 20
+	gbkMax          = 16384
+	layoutsMax      = 4096
+	pendingMax      = 4096 // by default
+	maxPendingBytes = 32 << 20
 )
 
 // JoinWithin is how long a node waits for the rest of a line, or for the other audit records of a process.
@@ -25,19 +25,19 @@ const JoinWithin = 3 * time.Second
 // stream names lines that belong together: those of a sender, or of one file of a sender that ships several.
 type stream struct{ input, sender, part string }
 
-// partMax bounds what a sender can make a Memory keep as a name.
-const partMax = 512
+// maxKeyPartBytes bounds what a sender can make a Memory keep as a name.
+const maxKeyPartBytes = 512
 
 // stream names that of the present line.
 func (r *Reader) stream() stream {
 	s := stream{input: r.from.Input, sender: r.from.Name}
 	if r.wrapped {
-		s.part = tail(r.outer.Text(event.HostName)) + "\x00" + tail(r.outer.Text(event.Sender)) + tail(r.outer.Text(event.LogFilePath))
+		s.part = truncateKeyPart(r.envelope.Text(event.HostName)) + "\x00" + truncateKeyPart(r.envelope.Text(event.Sender)) + truncateKeyPart(r.envelope.Text(event.LogFilePath))
 	}
 	return s
 }
 
-func tail(s string) string { return s[max(0, len(s)-partMax):] }
+func truncateKeyPart(s string) string { return s[max(0, len(s)-maxKeyPartBytes):] }
 
 // Memory is what earlier lines have told about their senders. The zero value is empty.
 type Memory struct {
@@ -47,24 +47,24 @@ type Memory struct {
 
 	mu      sync.RWMutex
 	gbk     map[stream]bool
-	layouts map[stream]*declared
+	layouts map[stream]*layoutEntry
 	changes atomic.Uint64 // of layouts
 
 	previous previousLines
 
-	joining sync.Mutex
-	pending map[stream]*list.Element // of *pending
-	order   list.List                // the oldest first
-	bytes   int
-	most    int // of pending; 0: pendingMax
+	joinMu     sync.Mutex
+	pending    map[stream]*list.Element // of *pending
+	order      list.List                // the oldest first
+	bytes      int
+	maxPending int // of pending; 0: pendingMax
 }
 
-// put adds to a map of limited size.
-func put[V any](m *map[stream]V, most int, s stream, v V) {
+// putBounded adds to a map of limited size.
+func putBounded[V any](m *map[stream]V, limit int, s stream, v V) {
 	if *m == nil {
 		*m = map[stream]V{}
 	}
-	if _, there := (*m)[s]; !there && len(*m) >= most {
+	if _, exists := (*m)[s]; !exists && len(*m) >= limit {
 		for other := range *m {
 			delete(*m, other)
 			break
@@ -86,7 +86,7 @@ func (m *Memory) setGBK(s stream, is bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if is {
-		put(&m.gbk, gbkMax, s, true)
+		putBounded(&m.gbk, gbkMax, s, true)
 	} else {
 		delete(m.gbk, s)
 	}
@@ -107,10 +107,10 @@ type pending struct {
 	args []string // of the process
 }
 
-// wait finds what is pending under a key and charges it size more bytes; nil when there is no room. joining is held.
-func (r *Reader) wait(key stream, size int) *pending {
+// reservePending finds what is pending under a key and charges it size more bytes; nil when there is no room. joining is held.
+func (r *Reader) reservePending(key stream, size int) *pending {
 	m := r.memory
-	if m.bytes+size > pendingBytes || m.pending[key] == nil && len(m.pending) >= cmp.Or(m.most, pendingMax) {
+	if m.bytes+size > maxPendingBytes || m.pending[key] == nil && len(m.pending) >= cmp.Or(m.maxPending, pendingMax) {
 		m.unjoined.Add(1)
 		return nil
 	}
@@ -146,9 +146,9 @@ func (m *Memory) Waiting() bool { return m.waiting.Load() > 0 }
 
 // Limit sets how many records may wait for their further lines; 0 is the default.
 func (m *Memory) Limit(records int) {
-	m.joining.Lock()
-	defer m.joining.Unlock()
-	m.most = records
+	m.joinMu.Lock()
+	defer m.joinMu.Unlock()
+	m.maxPending = records
 }
 
 // Held tells how many records wait, and how many lines and records could not for want of room.
@@ -156,14 +156,14 @@ func (m *Memory) Held() (waiting int64, unjoined uint64) {
 	return int64(m.waiting.Load()), m.unjoined.Load()
 }
 
-// due takes out what has waited since before then, and the oldest while more than half of the room is used.
-func (m *Memory) due(then time.Time) (all []*pending) {
-	m.joining.Lock()
-	defer m.joining.Unlock()
+// popExpired takes out what has waited since before then, and the oldest while more than half of the room is used.
+func (m *Memory) popExpired(cutoff time.Time) (all []*pending) {
+	m.joinMu.Lock()
+	defer m.joinMu.Unlock()
 	for m.order.Len() > 0 {
 		p, _ := m.order.Front().Value.(*pending)
-		if p.since.After(then) {
-			if len(m.pending) <= cmp.Or(m.most, pendingMax)/2 && m.bytes <= pendingBytes/2 {
+		if p.since.After(cutoff) {
+			if len(m.pending) <= cmp.Or(m.maxPending, pendingMax)/2 && m.bytes <= maxPendingBytes/2 {
 				break
 			}
 			m.unjoined.Add(1)
@@ -174,10 +174,10 @@ func (m *Memory) due(then time.Time) (all []*pending) {
 	return all
 }
 
-// unsaved copies the parts of lines of a sender that are in no event yet. They stay, so that the whole line can still be read.
-func (m *Memory) unsaved(from *logs.Sender) (all []*pending) {
-	m.joining.Lock()
-	defer m.joining.Unlock()
+// copyUnsaved copies the parts of lines of a sender that are in no event yet. They stay, so that the whole line can still be read.
+func (m *Memory) copyUnsaved(from *logs.Sender) (all []*pending) {
+	m.joinMu.Lock()
+	defer m.joinMu.Unlock()
 	for at := m.order.Front(); at != nil; at = at.Next() {
 		if p, _ := at.Value.(*pending); p.saved < len(p.text) && p.key.input == from.Input && p.key.sender == from.Name {
 			all = append(all, &pending{from: p.from, fields: *p.fields.Clone(), text: append([]byte(nil), p.text[p.saved:]...)})
@@ -188,30 +188,30 @@ func (m *Memory) unsaved(from *logs.Sender) (all []*pending) {
 }
 
 // Flush makes events of what has waited in vain since before then, and calls take for each with e filled.
-func (r *Reader) Flush(then, now time.Time, e *event.Event, take func(from *logs.Sender)) {
+func (r *Reader) Flush(cutoff, now time.Time, e *event.Event, emit func(from *logs.Sender)) {
 	if r.memory.Waiting() {
-		r.give(r.memory.due(then), now, e, take)
+		r.emitPending(r.memory.popExpired(cutoff), now, e, emit)
 	}
 }
 
 // Save makes events of a sender's lines that were Held. Whoever acknowledges them calls it first.
-func (r *Reader) Save(from *logs.Sender, now time.Time, e *event.Event, take func(from *logs.Sender)) {
-	r.give(r.memory.unsaved(from), now, e, take)
+func (r *Reader) Save(from *logs.Sender, now time.Time, e *event.Event, emit func(from *logs.Sender)) {
+	r.emitPending(r.memory.copyUnsaved(from), now, e, emit)
 }
 
-func (r *Reader) give(all []*pending, now time.Time, e *event.Event, take func(*logs.Sender)) {
+func (r *Reader) emitPending(all []*pending, now time.Time, e *event.Event, emit func(*logs.Sender)) {
 	for _, p := range all {
 		r.begin(p.from, now)
 		switch {
 		case p.args != nil:
-			r.empty(e, nil)
+			r.resetEvent(e, nil)
 			e.Kind, e.Time = kindAudit, p.fields.Time
 			e.Str(event.EventKind, "event")
 			e.Str(event.LogsourceProduct, "linux")
-			p.started(e)
+			p.fillProcessStart(e)
 		case p.saved < len(p.text):
-			r.outer, r.wrapped, r.converted = p.fields, true, p.fields.Find(event.LogCharset) != nil
-			if !r.text(r.decode(p.text[p.saved:]), e).IsEvent() {
+			r.envelope, r.wrapped, r.converted = p.fields, true, p.fields.Find(event.LogCharset) != nil
+			if !r.parseText(r.decode(p.text[p.saved:]), e).IsEvent() {
 				continue
 			}
 			e.Remove(event.EventTruncated)
@@ -219,7 +219,7 @@ func (r *Reader) give(all []*pending, now time.Time, e *event.Event, take func(*
 		default:
 			continue
 		}
-		take(p.from)
+		emit(p.from)
 	}
 }
 
@@ -231,9 +231,9 @@ func (r *Reader) join(part []byte, more bool) ([]byte, bool) {
 		return part, true
 	}
 	key := r.stream()
-	key.part += "\x00" + tail(r.outer.TextOf("stream"))
-	m.joining.Lock()
-	defer m.joining.Unlock()
+	key.part += "\x00" + truncateKeyPart(r.envelope.TextOf("stream"))
+	m.joinMu.Lock()
+	defer m.joinMu.Unlock()
 	p, have := m.find(key), 0
 	if p != nil {
 		have = len(p.text)
@@ -241,11 +241,11 @@ func (r *Reader) join(part []byte, more bool) ([]byte, bool) {
 	if more && have+len(part)+partBytes <= event.TextMax {
 		size := len(part)
 		if p == nil {
-			size += sizeOf(&r.outer)
+			size += sizeOf(&r.envelope)
 		}
-		if q := r.wait(key, size); q != nil {
+		if q := r.reservePending(key, size); q != nil {
 			if p == nil {
-				q.fields = *r.outer.Clone()
+				q.fields = *r.envelope.Clone()
 			}
 			q.text = append(q.text, part...)
 			return nil, false
@@ -255,7 +255,7 @@ func (r *Reader) join(part []byte, more bool) ([]byte, bool) {
 		return part, true
 	}
 	m.remove(p)
-	r.outer.Time = p.fields.Time
+	r.envelope.Time = p.fields.Time
 	return append(p.text, part...), true
 }
 

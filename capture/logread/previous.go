@@ -11,9 +11,9 @@ import (
 
 // Bounds of the lines that are kept for "last message repeated". BSD's syslogd cuts its lines at 1 or 2 KiB.
 const (
-	previousShards   = 16
-	previousPerShard = 512
-	previousBytes    = 2048
+	previousShards       = 16
+	maxPreviousPerShard  = 512
+	maxPreviousLineBytes = 2048
 )
 
 var previousSeed = maphash.MakeSeed()
@@ -28,22 +28,22 @@ func (p *previousLines) set(key uint64, line []byte) {
 	s := &p[key%previousShards]
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if len(line) > previousBytes {
+	if len(line) > maxPreviousLineBytes {
 		delete(s.lines, key) // or an earlier line would pass for the repeated one
 		return
 	}
 	if s.lines == nil {
 		s.lines = map[uint64][]byte{}
 	}
-	room, known := s.lines[key]
-	if !known && len(s.lines) >= previousPerShard {
+	buf, known := s.lines[key]
+	if !known && len(s.lines) >= maxPreviousPerShard {
 		for other := range s.lines {
-			room = s.lines[other]
+			buf = s.lines[other]
 			delete(s.lines, other)
 			break
 		}
 	}
-	s.lines[key] = append(room[:0], line...)
+	s.lines[key] = append(buf[:0], line...)
 }
 
 func (p *previousLines) appendTo(dst []byte, key uint64) []byte {
@@ -58,7 +58,7 @@ func (r *Reader) hostKey() uint64 {
 	key := maphash.Comparable(previousSeed, [2]string{r.from.Input, r.from.Name})
 	parts := [4][]byte{r.header.Host}
 	if r.wrapped {
-		parts[1], parts[2], parts[3] = raw(&r.outer, event.HostName), raw(&r.outer, event.Sender), raw(&r.outer, event.LogFilePath)
+		parts[1], parts[2], parts[3] = rawField(&r.envelope, event.HostName), rawField(&r.envelope, event.Sender), rawField(&r.envelope, event.LogFilePath)
 	}
 	for _, part := range parts {
 		if key *= 31; len(part) > 0 {
@@ -68,14 +68,14 @@ func (r *Reader) hostKey() uint64 {
 	return key
 }
 
-// lastRepeated undoes BSD's "last message repeated 5 times". It returns the host's previous line, with its header read, and the count. Any other line
+// expandLastRepeated undoes BSD's "last message repeated 5 times". It returns the host's previous line, with its header read, and the count. Any other line
 // is returned as it is, with 0; so is a notice whose line is not known.
-func (r *Reader) lastRepeated(line []byte) ([]byte, uint64) {
+func (r *Reader) expandLastRepeated(line []byte) ([]byte, uint64) {
 	h := &r.header
 	if h.Priority < 0 && h.Host == nil { // no syslog
 		return line, 0
 	}
-	count := r.repeatNotice()
+	count := r.repeatNoticeCount()
 	if count == 0 {
 		r.memory.previous.set(r.hostKey(), line)
 		return line, 0
@@ -87,8 +87,8 @@ func (r *Reader) lastRepeated(line []byte) ([]byte, uint64) {
 	return r.previous, count
 }
 
-// repeatNotice returns the count of a notice, 0 for another line. Under any tag but syslogd's the words are a program's own.
-func (r *Reader) repeatNotice() uint64 {
+// repeatNoticeCount returns the count of a notice, 0 for another line. Under any tag but syslogd's the words are a program's own.
+func (r *Reader) repeatNoticeCount() uint64 {
 	h := &r.header
 	if h.Program != nil && string(h.Program) != "syslogd" {
 		return 0

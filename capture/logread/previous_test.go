@@ -47,16 +47,16 @@ func TestLastMessageRepeated(t *testing.T) {
 	lastEvent(t, r, none, first+"gw "+guess, later+"db "+notice)
 	lastEvent(t, r, none, first+"gw "+guess, later+"gw mallory: "+notice)
 	lastEvent(t, r, none, first+"gw "+guess, later+"gw last message repeated 99999999999 times")
-	lastEvent(t, r, none, first+"gw "+guess, first+"gw app[1]: "+strings.Repeat("x", previousBytes), later+"gw "+notice)
+	lastEvent(t, r, none, first+"gw "+guess, first+"gw app[1]: "+strings.Repeat("x", maxPreviousLineBytes), later+"gw "+notice)
 }
 
 func TestPreviousLinesAreBounded(t *testing.T) {
 	var p previousLines
-	for key := range uint64(3 * previousShards * previousPerShard) {
+	for key := range uint64(3 * previousShards * maxPreviousPerShard) {
 		p.set(key, []byte("line"))
 	}
 	for i := range p {
-		if n := len(p[i].lines); n != previousPerShard {
+		if n := len(p[i].lines); n != maxPreviousPerShard {
 			t.Errorf("%d lines in a shard", n)
 		}
 	}

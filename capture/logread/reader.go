@@ -35,15 +35,15 @@ type Reader struct {
 	charset
 	wrappers
 
-	from    *logs.Sender
-	now     time.Time
-	header  logs.Header
-	assumed *time.Location
-	trace   Trace
+	from        *logs.Sender
+	now         time.Time
+	header      logs.Header
+	assumedZone *time.Location
+	trace       Trace
 
-	whole, single []byte   // the line with its envelope's header; without "message repeated"
-	previous      []byte   // the line that "last message repeated" stands for
-	values        [][]byte // of a W3C line
+	withHeader, withoutRepeat []byte   // the line with its envelope's header; without "message repeated"
+	previous                  []byte   // the line that "last message repeated" stands for
+	values                    [][]byte // of a W3C line
 }
 
 // Trace tells how the last line was read. It is good until the next.
@@ -62,12 +62,12 @@ func New(packs *normalize.Packs, m *Memory) *Reader {
 func (r *Reader) Trace() *Trace { return &r.trace }
 
 // AssumedZone returns the zone in which the last event's time was read, nil when the time named its own.
-func (r *Reader) AssumedZone() *time.Location { return r.assumed }
+func (r *Reader) AssumedZone() *time.Location { return r.assumedZone }
 
 func (r *Reader) begin(from *logs.Sender, now time.Time) {
-	r.from, r.now, r.assumed, r.converted, r.wrapped, r.windows = from, now, nil, false, false, false
-	r.posted, r.dated, r.outerZone = false, false, nil
-	r.outer.Reset("", time.Time{})
+	r.from, r.now, r.assumedZone, r.converted, r.wrapped, r.isWindowsEvent = from, now, nil, false, false, false
+	r.isPosted, r.dated, r.envelopeZone = false, false, nil
+	r.envelope.Reset("", time.Time{})
 	if r.Explain {
 		r.trace = Trace{}
 	}
@@ -91,13 +91,13 @@ func (r *Reader) Fields(from *logs.Sender, now time.Time, e *event.Event) Result
 		r.convert(e)
 		return Read
 	}
-	r.wrapped, r.outer.Time = true, e.Time
+	r.wrapped, r.envelope.Time = true, e.Time
 	line, rest := e.Raw(f), 0
-	if doc, at := posted(e); doc != nil {
-		line, rest, r.posted = doc, at, true
+	if doc, at := postedDocument(e); doc != nil {
+		line, rest, r.isPosted = doc, at, true
 	}
-	if overlay(&r.outer, e, rest, event.EventOriginal); from.Kind == kindHTTP && len(r.outer.Fields()) > 0 {
-		origin(&r.outer)
+	if overlay(&r.envelope, e, rest, event.EventOriginal); from.Kind == kindHTTP && len(r.envelope.Fields()) > 0 {
+		normalizeOrigin(&r.envelope)
 	}
 	r.first = append(r.first[:0], line...) // e is about to be emptied
 	return r.unwrap(r.decode(r.again(r.first)), e)
@@ -128,35 +128,35 @@ func (r *Reader) convert(e *event.Event) []byte {
 	if r.converted || len(text) != len(raw) {
 		e.Remove(event.EventOriginal)
 		e.Bytes(event.EventOriginal, text)
-		overlay(e, &r.outer, 0, 0)
+		overlay(e, &r.envelope, 0, 0)
 	}
 	return text
 }
 
 func (r *Reader) zone() *time.Location { return cmp.Or(r.from.Zone, logs.China()) }
 
-// text reads a line that has no wrapper left.
-func (r *Reader) text(line []byte, e *event.Event) Result {
-	r.empty(e, line)
+// parseText reads a line that has no wrapper left.
+func (r *Reader) parseText(line []byte, e *event.Event) Result {
+	r.resetEvent(e, line)
 	h := &r.header
 	h.Read(line, r.now, r.zone())
 	at, zoned := h.Time, h.Zoned
-	line, again := r.lastRepeated(line)
+	line, lastRepeatCount := r.expandLastRepeated(line)
 	if r.wrapped {
-		line = r.headed(line)
+		line = r.prependEnvelopeHeader(line)
 	}
-	line, count := r.repeated(line)
-	result, done := r.w3c(e)
+	line, count := r.expandRepeated(line)
+	result, done := r.parseW3C(e)
 	if !done {
-		result = r.pack(line, r.from.Pack, e)
+		result = r.applyPacks(line, r.from.Pack, e)
 	} else if r.Explain {
 		r.trace = Trace{Line: line}
 	}
-	if again > 0 { // the repetitions happened by the time of the notice
-		count, e.Time, r.assumed = again, 0, nil
+	if lastRepeatCount > 0 { // the repetitions happened by the time of the notice
+		count, e.Time, r.assumedZone = lastRepeatCount, 0, nil
 		if !at.IsZero() {
 			if e.Time = at.UnixNano(); !zoned {
-				r.assumed = r.zone()
+				r.assumedZone = r.zone()
 			}
 		}
 	}
@@ -164,26 +164,26 @@ func (r *Reader) text(line []byte, e *event.Event) Result {
 		e.Remove(event.EventCount)
 		e.Uint(event.EventCount, count)
 	}
-	if r.addEnvelope(e); e.Kind == kindAudit && again == 0 {
-		r.audit(line, e)
+	if r.addEnvelope(e); e.Kind == kindAudit && lastRepeatCount == 0 {
+		r.joinAuditRecord(line, e)
 	}
 	return result
 }
 
-func (r *Reader) empty(e *event.Event, line []byte) {
+func (r *Reader) resetEvent(e *event.Event, line []byte) {
 	e.Reset(r.from.Kind, time.Time{})
 	e.Class = event.ClassLog
 	e.Bytes(event.EventOriginal, line)
 }
 
-// pack gives a line, whose header has been read, to the mapping packs.
-func (r *Reader) pack(line []byte, first string, e *event.Event) Result {
+// applyPacks gives a line, whose header has been read, to the mapping packs.
+func (r *Reader) applyPacks(line []byte, first string, e *event.Event) Result {
 	if r.Explain {
 		r.trace = Trace{Line: line, Header: r.header}
 		r.packs.Listen(&r.trace.Packs)
 	}
 	fate := r.packs.Line(line, &r.header, normalize.Hints{Pack: first, Zone: r.from.Zone, Received: r.now}, e)
-	r.assumed, r.trace.Packs.Fate = r.packs.AssumedZone(), fate
+	r.assumedZone, r.trace.Packs.Fate = r.packs.AssumedZone(), fate
 	switch fate {
 	case normalize.Read:
 		return Read
@@ -193,8 +193,8 @@ func (r *Reader) pack(line []byte, first string, e *event.Event) Result {
 	return Unread
 }
 
-// repeated undoes rsyslog's "message repeated 5 times: [ text]". It returns the line with the text alone, and the count; 0 for any other line.
-func (r *Reader) repeated(line []byte) ([]byte, uint64) {
+// expandRepeated undoes rsyslog's "message repeated 5 times: [ text]". It returns the line with the text alone, and the count; 0 for any other line.
+func (r *Reader) expandRepeated(line []byte) ([]byte, uint64) {
 	message := r.header.Message
 	if len(message) > 0 && message[0] == ' ' {
 		message = message[1:]
@@ -210,14 +210,14 @@ func (r *Reader) repeated(line []byte) ([]byte, uint64) {
 	}
 	text = bytes.TrimSuffix(bytes.TrimSpace(text), []byte("]"))
 	at := len(line) - len(message)
-	r.single = append(append(r.single[:0], line[:at]...), text...)
+	r.withoutRepeat = append(append(r.withoutRepeat[:0], line[:at]...), text...)
 	h := &r.header
 	for _, part := range []*[]byte{&h.Host, &h.Program, &h.PID, &h.MsgID, &h.Data} {
 		if from := cap(line) - cap(*part); *part != nil && from >= 0 && from+len(*part) <= at {
-			*part = r.single[from : from+len(*part)]
+			*part = r.withoutRepeat[from : from+len(*part)]
 		}
 	}
-	h.Line, h.Body = r.single[min(at, len(line)-len(h.Line)):], r.single[min(at, len(line)-len(h.Body)):]
-	h.Message = r.single[at:]
-	return r.single, count
+	h.Line, h.Body = r.withoutRepeat[min(at, len(line)-len(h.Line)):], r.withoutRepeat[min(at, len(line)-len(h.Body)):]
+	h.Message = r.withoutRepeat[at:]
+	return r.withoutRepeat, count
 }

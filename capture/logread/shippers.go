@@ -31,8 +31,8 @@ var (
 	otherNames = []string{"stream", "tag", "tags", "facility", "offset", "attrs", "container_id", "container_name", "logtag", "_p"}
 
 	// Members by which a wrapper is certain.
-	journalMarks = []string{"__REALTIME_TIMESTAMP", "__CURSOR", "SYSLOG_IDENTIFIER", "_HOSTNAME", "_TRANSPORT", "_SYSTEMD_UNIT", "_COMM"}
-	shipperMarks = []string{
+	journalMarkers = []string{"__REALTIME_TIMESTAMP", "__CURSOR", "SYSLOG_IDENTIFIER", "_HOSTNAME", "_TRANSPORT", "_SYSTEMD_UNIT", "_COMM"}
+	shipperMarkers = []string{
 		"fromhost", "fromhost-ip", "syslogtag", "programname", "timereported", "PROGRAM", "HOST_FROM", "ISODATE", "SYSLOG_IDENTIFIER", "source_type",
 		"SourceModuleType", "kubernetes", "logtag", "_p",
 	}
@@ -42,8 +42,8 @@ func hasAny(v *fastjson.Value, names []string) bool {
 	return slices.ContainsFunc(names, func(name string) bool { return v.Exists(name) })
 }
 
-// onlyEnvelope tells that an object says nothing but a line and where and when it was written.
-func onlyEnvelope(v *fastjson.Value) bool {
+// isOnlyEnvelope tells that an object says nothing but a line and where and when it was written.
+func isOnlyEnvelope(v *fastjson.Value) bool {
 	only := true
 	v.GetObject().Visit(func(key []byte, _ *fastjson.Value) {
 		name := string(key)
@@ -62,10 +62,10 @@ func programOf(v *fastjson.Value) []byte {
 	return nil
 }
 
-// member returns the first of some members that says something.
-func member(e *event.Event, names []string) []byte {
+// firstNonEmpty returns the first of some members that says something.
+func firstNonEmpty(e *event.Event, names []string) []byte {
 	for _, name := range names {
-		if f := find(e, name); f != nil {
+		if f := findField(e, name); f != nil {
 			if text := e.AppendValue(nil, f); len(text) > 0 && string(text) != "-" {
 				return text
 			}
@@ -74,37 +74,37 @@ func member(e *event.Event, names []string) []byte {
 	return nil
 }
 
-// describe gives program, process id, host and file of a wrapper the names that all events use. The shipper's own names stay.
-func describe(e *event.Event) {
-	origin(e)
-	if file := member(e, fileNames); bytes.ContainsAny(file, `/\`) && e.Find(event.LogFilePath) == nil {
+// normalizeEnvelope gives program, process id, host and file of a wrapper the names that all events use. The shipper's own names stay.
+func normalizeEnvelope(e *event.Event) {
+	normalizeOrigin(e)
+	if file := firstNonEmpty(e, fileNames); bytes.ContainsAny(file, `/\`) && e.Find(event.LogFilePath) == nil {
 		e.Bytes(event.LogFilePath, file)
 	}
 }
 
-// origin does so for program, process id and host.
-func origin(e *event.Event) {
-	program, pid, _ := bytes.Cut(bytes.TrimRight(member(e, programNames), "]: "), []byte("[")) // a tag is "sshd[811]:"
+// normalizeOrigin does so for program, process id and host.
+func normalizeOrigin(e *event.Event) {
+	program, pid, _ := bytes.Cut(bytes.TrimRight(firstNonEmpty(e, programNames), "]: "), []byte("[")) // a tag is "sshd[811]:"
 	if e.Find(event.LogSyslogAppname) == nil {
 		e.Bytes(event.LogSyslogAppname, program)
 	}
 	if len(pid) == 0 {
-		pid = member(e, pidNames)
+		pid = firstNonEmpty(e, pidNames)
 	}
 	if len(pid) == 0 {
-		_, pid, _ = bytes.Cut(bytes.TrimRight(member(e, []string{"syslogtag", "syslog-tag", "syslog_tag"}), "]: "), []byte("["))
+		_, pid, _ = bytes.Cut(bytes.TrimRight(firstNonEmpty(e, []string{"syslogtag", "syslog-tag", "syslog_tag"}), "]: "), []byte("["))
 	}
 	if n, err := strconv.ParseUint(string(pid), 10, 32); err == nil && e.Find(event.ProcessPid) == nil {
 		e.Uint(event.ProcessPid, n)
 	}
-	host := member(e, hostNames[:1]) // of the sender, where host.name is that of the Filebeat that listened
+	host := firstNonEmpty(e, hostNames[:1]) // of the sender, where host.name is that of the Filebeat that listened
 	if host == nil {
-		host = member(e, nodeNames) // in Kubernetes the shipper's own host is its pod
+		host = firstNonEmpty(e, nodeNames) // in Kubernetes the shipper's own host is its pod
 	}
 	if host != nil {
 		e.Remove(event.HostName)
 	} else if e.Find(event.HostName) == nil {
-		host = member(e, hostNames)
+		host = firstNonEmpty(e, hostNames)
 	}
 	if addr, err := netip.ParseAddr(string(host)); err != nil {
 		e.Bytes(event.HostName, host)

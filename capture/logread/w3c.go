@@ -35,8 +35,8 @@ const (
 	kindW3C      = "w3c"
 )
 
-// columns are the places of columns, by their names in small letters. Others are kept as w3c.NAME. Never written.
-var columns = map[string]event.Name{
+// columnFields are the places of columns, by their names in small letters. Others are kept as w3c.NAME. Never written.
+var columnFields = map[string]event.Name{
 	"s-sitename": event.ServiceName, "s-computername": event.HostName, "s-ip": event.DestinationIP, "s-port": event.DestinationPort, "c-ip": event.SourceIP,
 	"c-port": event.SourcePort, "cs-method": event.HTTPRequestMethod, "cs-uri-stem": event.URLPath, "cs-uri-query": event.URLQuery, "cs-uri": event.URLOriginal,
 	"cs-username": event.UserName, "cs(user-agent)": event.UserAgentOriginal, "cs(referer)": event.HTTPRequestReferrer, "cs(referrer)": event.HTTPRequestReferrer,
@@ -47,37 +47,37 @@ var columns = map[string]event.Name{
 	"pid": event.ProcessPid, "client-ip": event.SourceIP, "server-ip": event.DestinationIP, "server-hostname": event.HostName,
 }
 
-// w3c reads the present line if it is a directive, or fits the columns that its stream has declared.
-func (r *Reader) w3c(e *event.Event) (result Result, done bool) {
+// parseW3C reads the present line if it is a directive, or fits the columns that its stream has declared.
+func (r *Reader) parseW3C(e *event.Event) (result Result, done bool) {
 	h := &r.header
 	for _, text := range [...][]byte{h.Line, h.Message} { // the line first: "#Date: 2020-11-12 02:00:00" also passes for a host and a date
-		if len(text) > 0 && text[0] == '#' && r.directive(text) {
+		if len(text) > 0 && text[0] == '#' && r.applyDirective(text) {
 			return Dropped, len(text) == len(h.Line) && h.Priority < 0 // inside a syslog message it is somebody's log all the same
 		}
 	}
-	if !r.memory.anyLayout.Load() || h.Priority >= 0 && !digitFirst(h.Message) && !digitFirst(h.Line) || r.from.Pack != "" && r.from.Pack != kindIIS {
+	if !r.memory.anyLayout.Load() || h.Priority >= 0 && !startsWithDigit(h.Message) && !startsWithDigit(h.Line) || r.from.Pack != "" && r.from.Pack != kindIIS {
 		return 0, false
 	}
 	l := r.memory.layout(r.stream(), r.now)
 	if l == nil || l.names == nil {
 		return 0, false
 	}
-	if r.fits(l, h.Line) {
+	if r.matchLayout(l, h.Line) {
 		*h = logs.Header{Priority: -1} // it was made of the first columns
-	} else if !r.fits(l, h.Message) {
+	} else if !r.matchLayout(l, h.Message) {
 		return 0, false
 	}
-	r.row(l, e)
+	r.mapRow(l, e)
 	if e.Find(event.HostName) == nil {
 		e.Bytes(event.HostName, h.Host)
 	}
 	return Read, true
 }
 
-func digitFirst(b []byte) bool { return len(b) > 0 && b[0]-'0' <= 9 }
+func startsWithDigit(b []byte) bool { return len(b) > 0 && b[0]-'0' <= 9 }
 
-// directive notes what a line such as "#Fields: date time" says, and tells whether it is one.
-func (r *Reader) directive(line []byte) bool {
+// applyDirective notes what a line such as "#Fields: date time" says, and tells whether it is one.
+func (r *Reader) applyDirective(line []byte) bool {
 	name, value, _ := strings.Cut(string(line[1:]), ":")
 	if !slices.Contains([]string{"Fields", "Software", "Version", "Date", "Time Format", "Log-type", "Start-Date", "End-Date", "Remark"}, name) {
 		return false
@@ -95,7 +95,7 @@ func (r *Reader) directive(line []byte) bool {
 	case "Time Format":
 		l.local = strings.EqualFold(value, "local")
 	case "Fields":
-		l.declare(value)
+		l.setColumns(value)
 	default:
 		return true
 	}
@@ -103,7 +103,7 @@ func (r *Reader) directive(line []byte) bool {
 	return true
 }
 
-func (l *layout) declare(fields string) {
+func (l *layout) setColumns(fields string) {
 	l.names = nil
 	if len(fields) > directiveMax || strings.HasPrefix(l.software, "SGOS") { // Blue Coat has a pack
 		return
@@ -127,17 +127,17 @@ func (l *layout) declare(fields string) {
 	}
 }
 
-// fits cuts a line into r.values, and tells whether they can be those of the layout.
-func (r *Reader) fits(l *layout, line []byte) bool {
-	sign := byte(' ')
+// matchLayout cuts a line into r.values, and tells whether they can be those of the layout.
+func (r *Reader) matchLayout(l *layout, line []byte) bool {
+	separator := byte(' ')
 	if l.commas {
-		sign = ','
+		separator = ','
 	} else if bytes.Count(line, []byte("\t")) == len(l.names)-1 {
-		sign = '\t'
+		separator = '\t'
 	}
 	line = bytes.TrimRight(line, " \r\n")
-	if r.values = split(r.values[:0], line, sign, false); len(r.values) != len(l.names) { // IIS quotes nothing: a client's quotes must not move columns
-		r.values = split(r.values[:0], line, sign, true)
+	if r.values = splitColumns(r.values[:0], line, separator, false); len(r.values) != len(l.names) { // IIS quotes nothing: a client's quotes must not move columns
+		r.values = splitColumns(r.values[:0], line, separator, true)
 	}
 	if len(r.values) != len(l.names) {
 		return false
@@ -145,20 +145,20 @@ func (r *Reader) fits(l *layout, line []byte) bool {
 	for i, name := range l.names {
 		v := r.values[i]
 		if name == "date" || name == "time" || name == "date-time" {
-			if !digitFirst(v) {
+			if !startsWithDigit(v) {
 				return false
 			}
-		} else if (name == "c-ip" || name == "s-ip") && string(v) != "-" && !address(v).IsValid() {
+		} else if (name == "c-ip" || name == "s-ip") && string(v) != "-" && !parseAddress(v).IsValid() {
 			return false
 		}
 	}
 	return true
 }
 
-func split(values [][]byte, line []byte, sign byte, quotes bool) [][]byte {
+func splitColumns(values [][]byte, line []byte, separator byte, quotes bool) [][]byte {
 	for len(values) <= columnsMax {
 		end := 0
-		for quoted := false; end < len(line) && (quoted || line[end] != sign); end++ {
+		for quoted := false; end < len(line) && (quoted || line[end] != separator); end++ {
 			if quotes && line[end] == '"' && line[0] == '"' {
 				quoted = !quoted
 			}
@@ -175,8 +175,8 @@ func split(values [][]byte, line []byte, sign byte, quotes bool) [][]byte {
 	return values
 }
 
-// address reads one that may have a port or an interface behind it.
-func address(text []byte) netip.Addr {
+// parseAddress reads one that may have a port or an interface behind it.
+func parseAddress(text []byte) netip.Addr {
 	a, err := netip.ParseAddr(string(text))
 	if err != nil {
 		withPort, _ := netip.ParseAddrPort(string(text)) // invalid where it is none
@@ -185,8 +185,8 @@ func address(text []byte) netip.Addr {
 	return a.WithZone("").Unmap()
 }
 
-// row makes fields of r.values.
-func (r *Reader) row(l *layout, e *event.Event) {
+// mapRow makes fields of r.values.
+func (r *Reader) mapRow(l *layout, e *event.Event) {
 	e.Kind = l.kind
 	day, clock := l.day, ""
 	ftp := slices.Contains(l.names, "x-session")
@@ -201,14 +201,14 @@ func (r *Reader) row(l *layout, e *event.Event) {
 			day, clock, _ = strings.Cut(string(v), "T")
 		case ftp && strings.HasPrefix(name, "cs-uri"), ftp && (name == "cs-method" || name == "sc-status"): // see command
 		default:
-			l.column(e, name, v)
+			l.mapColumn(e, name, v)
 		}
 	}
 	zone := time.UTC
 	if l.local {
-		zone, r.assumed = r.zone(), r.zone()
+		zone, r.assumedZone = r.zone(), r.zone()
 	} else {
-		r.assumed = nil
+		r.assumedZone = nil
 	}
 	if at, _, n := logs.ReadTime([]byte(day+" "+clock), r.now, zone); n > 0 {
 		e.Time = at.UnixNano()
@@ -220,18 +220,18 @@ func (r *Reader) row(l *layout, e *event.Event) {
 		e.Str(event.LogsourceProduct, "windows")
 		e.Str(event.LogsourceCategory, "firewall")
 	case ftp:
-		r.command(l, e)
+		r.parseFTPCommand(l, e)
 	case l.kind == kindIIS || e.Find(event.URLPath) != nil || e.Find(event.URLOriginal) != nil:
-		l.request(e)
+		l.addWebFields(e)
 	}
 }
 
-func (l *layout) column(e *event.Event, name string, v []byte) {
-	to, known := columns[name]
+func (l *layout) mapColumn(e *event.Event, name string, v []byte) {
+	to, known := columnFields[name]
 	typ, _ := to.Type()
 	switch {
-	case known && e.Find(to) == nil && typ == event.TypeIP && address(v).IsValid():
-		e.Addr(to, address(v))
+	case known && e.Find(to) == nil && typ == event.TypeIP && parseAddress(v).IsValid():
+		e.Addr(to, parseAddress(v))
 	case known && e.Find(to) == nil:
 		logs.Put(e, to, v)
 	case name == "cs-version":
@@ -248,9 +248,9 @@ func (l *layout) column(e *event.Event, name string, v []byte) {
 	case strings.Contains(name, "forwarded-for") || strings.Contains(name, "x-real-ip") || name == "originalip":
 		var all []netip.Addr
 		for item := range bytes.SplitSeq(v, []byte(",")) {
-			all = append(all, address(bytes.Trim(item, "+ ")))
+			all = append(all, parseAddress(bytes.Trim(item, "+ ")))
 		}
-		if find(e, forwardedIP) == nil {
+		if findField(e, forwardedIP) == nil {
 			e.Addrs(e.Name(forwardedIP), all)
 		}
 	case l.kind == kindFirewall && name == "action":
@@ -269,14 +269,14 @@ func (l *layout) column(e *event.Event, name string, v []byte) {
 
 const forwardedIP = "network.forwarded_ip"
 
-// request adds what follows from the columns of a web server, as the iis pack does.
-func (l *layout) request(e *event.Event) {
+// addWebFields adds what follows from the columns of a web server, as the iis pack does.
+func (l *layout) addWebFields(e *event.Event) {
 	e.Str(event.EventCategory, "web")
 	if f := e.Find(event.HTTPResponseStatusCode); f != nil && f.Type() == event.TypeUint {
 		e.Str(event.EventOutcome, map[bool]string{true: "success", false: "failure"}[f.Number() < 400])
 	}
-	path := raw(e, event.URLPath)
-	if url := raw(e, event.URLOriginal); url == nil {
+	path := rawField(e, event.URLPath)
+	if url := rawField(e, event.URLOriginal); url == nil {
 		e.Bytes(event.URLOriginal, path)
 	} else if path == nil {
 		var query []byte

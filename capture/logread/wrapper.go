@@ -16,17 +16,17 @@ import (
 // wrappersMax is how many wrappers are taken off one line: Loki around Fluent Bit around Docker around the journal makes three.
 const wrappersMax = 4
 
-// dockerPart is the size at which Docker cuts a line, less a character that did not fit.
-const dockerPart = 16<<10 - 4
+// dockerPartBytes is the size at which Docker cuts a line, less a character that did not fit.
+const dockerPartBytes = 16<<10 - 4
 
 // wrappers is the working memory for taking them off.
 type wrappers struct {
-	outer     event.Event    // the envelope: what all wrappers so far have said
-	outerZone *time.Location // in which its time was read; nil: it named one
-	wrapped   bool           // the line came in a wrapper, or in fields
-	dated     bool           // a wrapper has named a time
-	posted    bool           // the outermost document was posted as such, not as a line
-	windows   bool           // the line is a Windows event in JSON
+	envelope       event.Event    // the envelope: what all wrappers so far have said
+	envelopeZone   *time.Location // in which its time was read; nil: it named one
+	wrapped        bool           // the line came in a wrapper, or in fields
+	dated          bool           // a wrapper has named a time
+	isPosted       bool           // the outermost document was posted as such, not as a line
+	isWindowsEvent bool           // the line is a Windows event in JSON
 
 	parser fastjson.Parser
 	object event.Reader
@@ -35,8 +35,8 @@ type wrappers struct {
 	inner  [wrappersMax][]byte
 }
 
-// posted returns the document of which an event was made (logs.Settle), and where the fields begin that its transport added.
-func posted(e *event.Event) (doc []byte, rest int) {
+// postedDocument returns the document of which an event was made (logs.Settle), and where the fields begin that its transport added.
+func postedDocument(e *event.Event) (doc []byte, rest int) {
 	fields, seen := e.Fields(), false
 	for i := range fields {
 		if f := &fields[i]; f.Name() == event.EventOriginal && !f.InList() {
@@ -54,7 +54,7 @@ func isJSON(line []byte) bool { return len(line) > 1 && line[0] == '{' }
 // unwrap takes the wrappers off a line, and reads what is left.
 func (r *Reader) unwrap(line []byte, e *event.Event) Result {
 	for depth := range wrappersMax {
-		inner, more, ok := r.cri(line)
+		inner, more, ok := r.unwrapCRI(line)
 		if !ok {
 			if !isJSON(line) {
 				break
@@ -63,11 +63,11 @@ func (r *Reader) unwrap(line []byte, e *event.Event) Result {
 			if err != nil {
 				break
 			}
-			if inner, more, ok = r.document(line, v, e); !ok {
-				return r.record(line, e)
+			if inner, more, ok = r.unwrapDocument(line, v, e); !ok {
+				return r.parseRecord(line, e)
 			}
 		}
-		r.wrapped, r.posted = true, false
+		r.wrapped, r.isPosted = true, false
 		r.inner[depth] = append(r.inner[depth][:0], inner...)
 		if line, ok = r.join(r.inner[depth], more); !ok {
 			return Held
@@ -77,16 +77,16 @@ func (r *Reader) unwrap(line []byte, e *event.Event) Result {
 	if r.wrapped {
 		line = bytes.TrimRight(line, "\r\n")
 	}
-	return r.text(line, e)
+	return r.parseText(line, e)
 }
 
-// cri reads a line of containerd or CRI-O: "2026-11-12T02:00:01.5Z stdout F text", with P for F where the text goes on in the next.
-func (r *Reader) cri(line []byte) (text []byte, more, ok bool) {
-	const timeMost = len(time.RFC3339Nano) + 1
+// unwrapCRI reads a line of containerd or CRI-O: "2026-11-12T02:00:01.5Z stdout F text", with P for F where the text goes on in the next.
+func (r *Reader) unwrapCRI(line []byte) (text []byte, more, ok bool) {
+	const maxTimeLen = len(time.RFC3339Nano) + 1
 	if len(line) < 29 || line[10] != 'T' || line[4] != '-' {
 		return nil, false, false
 	}
-	n := bytes.IndexByte(line[:min(len(line), timeMost)], ' ')
+	n := bytes.IndexByte(line[:min(len(line), maxTimeLen)], ' ')
 	if n < 0 || len(line) < n+9 {
 		return nil, false, false
 	}
@@ -98,34 +98,34 @@ func (r *Reader) cri(line []byte) (text []byte, more, ok bool) {
 	if size == 0 {
 		return nil, false, false
 	}
-	r.outer.Time, r.outerZone, r.dated = at.UnixNano(), nil, true
-	remove(&r.outer, "stream")
-	r.outer.Bytes(r.outer.Name("stream"), name)
+	r.envelope.Time, r.envelopeZone, r.dated = at.UnixNano(), nil, true
+	removeField(&r.envelope, "stream")
+	r.envelope.Bytes(r.envelope.Name("stream"), name)
 	return text[min(1, len(text)):], tag == 'P', true
 }
 
-// document takes a JSON object for a wrapper if it is one: its members join the envelope, and its line is returned. e is working memory. Of any other
+// unwrapDocument takes a JSON object for a wrapper if it is one: its members join the envelope, and its line is returned. e is working memory. Of any other
 // object the members are left in r.layer.
-func (r *Reader) document(doc []byte, v *fastjson.Value, e *event.Event) (line []byte, more, ok bool) {
+func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (line []byte, more, ok bool) {
 	l := &r.layer
 	l.Reset("", time.Time{})
-	if r.windows = windows.IsObject(v); r.windows {
+	if r.isWindowsEvent = windows.IsObject(v); r.isWindowsEvent {
 		if v.Exists("winlog") {
-			r.members(doc)
+			r.loadMembers(doc)
 		} else if at, err := time.Parse(time.RFC3339Nano, string(v.GetStringBytes("@timestamp"))); err == nil {
 			l.Time = at.UnixNano()
 		}
 		return nil, false, false
 	}
-	if v.Exists("MESSAGE") && hasAny(v, journalMarks) {
+	if v.Exists("MESSAGE") && hasAny(v, journalMarkers) {
 		logs.JournalEntry(l, v)
-		if line = raw(l, event.EventOriginal); line != nil {
-			r.enclose(v)
+		if line = rawField(l, event.EventOriginal); line != nil {
+			r.mergeIntoEnvelope(v)
 			return line, false, true
 		}
 		l.Reset("", time.Time{})
 	}
-	r.members(doc)
+	r.loadMembers(doc)
 	name, line := logs.LineOf(l)
 	if line == nil {
 		return nil, false, false
@@ -134,21 +134,21 @@ func (r *Reader) document(doc []byte, v *fastjson.Value, e *event.Event) (line [
 	if whole := v.GetStringBytes(name); len(whole) > len(line) {
 		line = whole
 	}
-	if !r.wraps(doc, v, line, e) {
+	if !r.isWrapper(doc, v, line, e) {
 		return nil, false, false
 	}
-	if remove(l, name); bytes.Equal(raw(l, event.Message), line) { // Logstash sends it twice
+	if removeField(l, name); bytes.Equal(rawField(l, event.Message), line) { // Logstash sends it twice
 		l.Remove(event.Message)
 	}
-	describe(l)
-	r.enclose(v)
-	more = name == "log" && v.Exists("stream") && len(line) >= dockerPart && line[len(line)-1] != '\n' ||
+	normalizeEnvelope(l)
+	r.mergeIntoEnvelope(v)
+	more = name == "log" && v.Exists("stream") && len(line) >= dockerPartBytes && line[len(line)-1] != '\n' ||
 		string(v.GetStringBytes("logtag")) == "P" || string(v.GetStringBytes("_p")) == "P"
 	return line, more, true
 }
 
-// members puts those of a document into r.layer, without what only a node may say.
-func (r *Reader) members(doc []byte) {
+// loadMembers puts those of a document into r.layer, without what only a node may say.
+func (r *Reader) loadMembers(doc []byte) {
 	l := &r.layer
 	if r.object.Object(l, doc) != nil {
 		return // it has been parsed before
@@ -160,24 +160,24 @@ func (r *Reader) members(doc []byte) {
 	}
 }
 
-// enclose adds r.layer to the envelope. The inner wrapper was closer to the event, so it counts more.
-func (r *Reader) enclose(v *fastjson.Value) {
+// mergeIntoEnvelope adds r.layer to the envelope. The inner wrapper was closer to the event, so it counts more.
+func (r *Reader) mergeIntoEnvelope(v *fastjson.Value) {
 	l := &r.layer
 	var zone *time.Location
 	if l.Time == 0 {
-		l.Time, zone = r.moment(v)
+		l.Time, zone = r.documentTime(v)
 	}
 	if l.Time != 0 {
-		r.outer.Time, r.outerZone, r.dated = l.Time, zone, true
+		r.envelope.Time, r.envelopeZone, r.dated = l.Time, zone, true
 	}
 	if r.from.Kind == kindAgent { // a host speaks only for itself
 		l.Remove(event.HostName)
 	}
-	overlay(&r.outer, l, 0, event.EventOriginal)
+	overlay(&r.envelope, l, 0, event.EventOriginal)
 }
 
-// moment finds the time of a document, and the zone that had to be assumed for it.
-func (r *Reader) moment(v *fastjson.Value) (int64, *time.Location) {
+// documentTime finds the time of a document, and the zone that had to be assumed for it.
+func (r *Reader) documentTime(v *fastjson.Value) (int64, *time.Location) {
 	for _, name := range timeNames {
 		member := v.Get(name)
 		if member == nil {
@@ -197,34 +197,34 @@ func (r *Reader) moment(v *fastjson.Value) (int64, *time.Location) {
 	return 0, nil
 }
 
-// wraps tells a shipper's wrapper from the record of an application or a device, which may have a member "message" too.
-func (r *Reader) wraps(doc []byte, v *fastjson.Value, line []byte, e *event.Event) bool {
-	if hasAny(v, shipperMarks) || v.Exists("agent", "type") || v.Exists("log", "file") || isJSON(line) || line[0] == '#' {
+// isWrapper tells a shipper's wrapper from the record of an application or a device, which may have a member "message" too.
+func (r *Reader) isWrapper(doc []byte, v *fastjson.Value, line []byte, e *event.Event) bool {
+	if hasAny(v, shipperMarkers) || v.Exists("agent", "type") || v.Exists("log", "file") || isJSON(line) || line[0] == '#' {
 		return true
 	}
 	h := &r.header
 	if h.Read(line, r.now, r.zone()); h.Priority >= 0 || !h.Time.IsZero() && h.Host != nil && h.Program != nil {
 		return true
 	}
-	if r.plain(doc, r.from.Pack, e); r.packs.Known() && r.packs.Structured() {
+	if r.applyPacksToDocument(doc, r.from.Pack, e); r.packs.Known() && r.packs.Structured() {
 		return false
 	}
-	if onlyEnvelope(v) {
+	if isOnlyEnvelope(v) {
 		return true
 	}
-	r.empty(e, nil)
+	r.resetEvent(e, nil)
 	if h.Read(line, r.now, r.zone()); h.Program == nil && hasAny(v, programNames) {
 		line = append(append(programOf(v), ": "...), line...)
 		h.Read(line, r.now, r.zone())
 	}
-	if r.pack(line, r.from.Pack, e); r.packs.Known() {
+	if r.applyPacks(line, r.from.Pack, e); r.packs.Known() {
 		return true
 	}
-	return r.posted && !r.tellsMore(v, e)
+	return r.isPosted && !r.hasRecordFields(v, e)
 }
 
-// tellsMore says whether the members beside the message name a user, an address, a request or a level.
-func (r *Reader) tellsMore(v *fastjson.Value, e *event.Event) bool {
+// hasRecordFields says whether the members beside the message name a user, an address, a request or a level.
+func (r *Reader) hasRecordFields(v *fastjson.Value, e *event.Event) bool {
 	var a fastjson.Arena
 	rest := a.NewObject()
 	name, _ := logs.LineOf(&r.layer)
@@ -233,39 +233,39 @@ func (r *Reader) tellsMore(v *fastjson.Value, e *event.Event) bool {
 			rest.Set(string(key), member)
 		}
 	})
-	r.plain(rest.MarshalTo(nil), "", e)
+	r.applyPacksToDocument(rest.MarshalTo(nil), "", e)
 	return e.Severity != event.SeverityNone || e.Find(event.UserName) != nil || e.Find(event.SourceIP) != nil || e.Find(event.URLOriginal) != nil
 }
 
-// plain gives the packs a document, which has no header.
-func (r *Reader) plain(doc []byte, first string, e *event.Event) Result {
-	r.empty(e, doc)
+// applyPacksToDocument gives the packs a document, which has no header.
+func (r *Reader) applyPacksToDocument(doc []byte, first string, e *event.Event) Result {
+	r.resetEvent(e, doc)
 	r.header = logs.Header{Priority: -1, Line: doc, Body: doc, Message: doc}
-	return r.pack(doc, first, e)
+	return r.applyPacks(doc, first, e)
 }
 
-// record reads a document that is no wrapper. Its members are in r.layer.
-func (r *Reader) record(doc []byte, e *event.Event) Result {
+// parseRecord reads a document that is no wrapper. Its members are in r.layer.
+func (r *Reader) parseRecord(doc []byte, e *event.Event) Result {
 	first, l := r.from.Pack, &r.layer
-	if r.windows && first == "" {
+	if r.isWindowsEvent && first == "" {
 		first = "windows"
 	}
-	result := r.plain(doc, first, e)
+	result := r.applyPacksToDocument(doc, first, e)
 	for _, name := range []string{"@timestamp", "event.dataset", "event.sequence", "event.severity", "event.ingested"} { // no fields
-		remove(e, name)
+		removeField(e, name)
 	}
 	if e.Time == 0 && l.Time == 0 {
 		if v, err := r.parser.ParseBytes(doc); err == nil {
-			e.Time, r.assumed = r.moment(v)
+			e.Time, r.assumedZone = r.documentTime(v)
 		}
 	}
-	if l.Time != 0 && (e.Time == 0 || r.assumed != nil || !r.packs.Known()) {
-		e.Time, r.assumed = l.Time, nil
+	if l.Time != 0 && (e.Time == 0 || r.assumedZone != nil || !r.packs.Known()) {
+		e.Time, r.assumedZone = l.Time, nil
 	}
-	if r.windows { // what Winlogbeat adds to the event
+	if r.isWindowsEvent { // what Winlogbeat adds to the event
 		fields := l.Fields()
 		for i := 0; i < len(fields); i = l.End(i) {
-			if name := l.NameOf(&fields[i]); find(e, name) == nil && !strings.HasPrefix(name, "winlog.event_data.") {
+			if name := l.NameOf(&fields[i]); findField(e, name) == nil && !strings.HasPrefix(name, "winlog.event_data.") {
 				copyField(e, e.Name(name), l, i)
 			}
 		}
