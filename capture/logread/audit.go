@@ -14,8 +14,9 @@ const kindAudit = "auditd"
 // argsMax is how many arguments of a process are kept; their text is bounded by event.TextMax.
 const argsMax = 1024
 
-// joinAuditRecord joins the records that the kernel writes for one new process. Each is an event of its own at once, so none is held back. The last, PROCTITLE,
-// also gets what the others said; where none comes, Flush makes a further event.
+// joinAuditRecord merges the auditd records that the kernel writes for one new process. Each record also becomes an
+// event immediately, so none is delayed. The last one, PROCTITLE, also gets the fields of the others; if it never
+// arrives, Flush emits an extra event.
 func (r *Reader) joinAuditRecord(line []byte, e *event.Event) {
 	kind := e.Text(event.EventCode)
 	last := kind == "PROCTITLE" || kind == "EOE"
@@ -55,8 +56,8 @@ func (r *Reader) joinAuditRecord(line []byte, e *event.Event) {
 	}
 }
 
-// auditEventID returns what the records of one event share: the node's name, if any, and audit(time:serial). The journal passes records on without it,
-// one event after the other.
+// auditEventID returns the key shared by the records of one audit event: the node name, if any, and audit(time:serial).
+// The systemd journal forwards records without it, one event after another.
 func auditEventID(line []byte) string {
 	before, rest, _ := bytes.Cut(line, []byte("audit("))
 	id, _, _ := bytes.Cut(rest, []byte(")"))
@@ -74,7 +75,8 @@ func (p *pending) copyFields(e *event.Event, names ...event.Name) {
 	}
 }
 
-// parseArguments reads a0="text" and a1=HEX. A long argument comes as a1[0]=… a1[1]=…, and a long list in several records.
+// parseArguments parses a0="text" and a1=HEX. A long argument is split as a1[0]=… a1[1]=…, and a long list spans
+// several records.
 func (p *pending) parseArguments(line []byte) {
 	for word := range bytes.FieldsSeq(line) {
 		name, value, ok := bytes.Cut(word, []byte("="))
@@ -99,7 +101,7 @@ func (p *pending) parseArguments(line []byte) {
 	}
 }
 
-// fillProcessStart makes e the start of the process, as Sigma's rules for Linux expect it.
+// fillProcessStart turns e into a process creation event, as Sigma's rules for Linux expect it.
 func (p *pending) fillProcessStart(e *event.Event) {
 	overlay(e, &p.fields, 0, 0)
 	e.Remove(event.EventCategory)

@@ -17,13 +17,14 @@ import (
 	"fengsui/capture/logs"
 )
 
-// charset makes text of bytes so that the bytes can always be made again: from the text and log.charset, or from fengsui.raw.
+// charset holds the state for converting lines to UTF-8. The conversion is reversible: the original bytes can be
+// recovered from the text and log.charset, or from fengsui.raw.
 type charset struct {
 	decoded, reencoded []byte
-	converted          bool // the present line has been converted
+	converted          bool // the current line has been converted
 }
 
-// rawChunkBytes is how many bytes make one value of base64 that is not cut.
+// rawChunkBytes is the most bytes whose base64 form fits in one field value without truncation.
 const rawChunkBytes = event.TextMax / 4 * 3
 
 // asciiPrefixLen returns how many bytes at the beginning of b are ASCII.
@@ -42,7 +43,7 @@ func asciiPrefixLen(b []byte) int {
 	return n
 }
 
-// decode returns a line as UTF-8. What is needed to get the bytes back goes into the envelope.
+// decode returns a line as UTF-8, and adds the fields needed to recover the original bytes to the envelope.
 func (r *Reader) decode(raw []byte) []byte {
 	asciiLen := asciiPrefixLen(raw)
 	if asciiLen == len(raw) {
@@ -77,7 +78,7 @@ func (r *Reader) decode(raw []byte) []byte {
 	return r.escape(raw)
 }
 
-// guessEncoding names the encoding to try. plain is where the first byte stands that is not ASCII.
+// guessEncoding returns the encoding to try. asciiLen is the offset of the first non-ASCII byte.
 func (r *Reader) guessEncoding(raw []byte, asciiLen int, valid bool) string {
 	if !valid {
 		if isTruncatedUTF8(raw[asciiLen:]) {
@@ -101,7 +102,8 @@ func (r *Reader) guessEncoding(raw []byte, asciiLen int, valid bool) string {
 	return logs.UTF8
 }
 
-// isTruncatedUTF8 tells that b is Chinese text in UTF-8 whose last character was cut, as senders with a size limit leave it. Half of these are valid GBK.
+// isTruncatedUTF8 reports whether b is Chinese UTF-8 text whose last character was cut off, as happens with senders
+// that limit the line length. Half of such lines are also valid GBK.
 func isTruncatedUTF8(b []byte) bool {
 	for n := 1; n < utf8.UTFMax && n < len(b); n++ {
 		if before := b[:len(b)-n]; !utf8.FullRune(b[len(before):]) && utf8.Valid(before) {
@@ -112,7 +114,8 @@ func isTruncatedUTF8(b []byte) bool {
 	return false
 }
 
-// again returns the bytes of a line that an agent has converted, where the input names another encoding than the agent guessed.
+// withRepeats undoes an agent's conversion of a line, so that it can be decoded again: it returns the original bytes if
+// the input is configured with a different encoding than the agent guessed. Otherwise it returns text.
 func (r *Reader) again(text []byte) []byte {
 	guessed, encodedRaw := r.envelope.Text(event.LogCharset), r.envelope.Text(event.Raw)
 	if r.converted = guessed != "" || encodedRaw != ""; !r.converted || r.from.Encoding == "" || r.from.Encoding == guessed {
@@ -134,7 +137,7 @@ func (r *Reader) again(text []byte) []byte {
 	return raw
 }
 
-// escape writes bytes that are no text as \xff.
+// escape returns raw with each invalid byte written in the form \xff.
 func (r *Reader) escape(raw []byte) []byte {
 	const hex = "0123456789abcdef"
 	storeRaw(raw, &r.envelope)
@@ -151,7 +154,7 @@ func (r *Reader) escape(raw []byte) []byte {
 	return r.decoded
 }
 
-// storeRaw stores the bytes beside the text.
+// storeRaw adds the original bytes to e, in base64.
 func storeRaw(raw []byte, e *event.Event) {
 	var parts []string
 	for len(raw) > 0 {
@@ -162,7 +165,7 @@ func storeRaw(raw []byte, e *event.Event) {
 	e.Strs(event.Raw, parts)
 }
 
-// transcode decodes raw, and tells whether the text encodes back to the same bytes.
+// transcode decodes raw and reports whether the text encodes back to the same bytes.
 func (c *charset) transcode(raw []byte, name string) bool {
 	var set encoding.Encoding
 	switch name {
@@ -181,7 +184,7 @@ func (c *charset) transcode(raw []byte, name string) bool {
 	return ok && bytes.Equal(c.reencoded, raw)
 }
 
-// transformBytes transforms src into dst, which it may replace.
+// transformBytes transforms src into dst, reallocating dst if it is too small.
 func transformBytes(dst, src []byte, t transform.Transformer) ([]byte, bool) {
 	if need := 4*len(src) + 16; cap(dst) < need { // at most three bytes of UTF-8 for two, four for one
 		dst = make([]byte, need)

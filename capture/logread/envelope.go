@@ -10,10 +10,12 @@ import (
 	"fengsui/capture/logs"
 )
 
-// kindAgent is the transport whose hosts are known by their token or key, and whose times are times of reading.
+// kindAgent is the agent transport. Its hosts are authenticated by token or key, and its timestamps say when a line was
+// read.
 const kindAgent = "agent"
 
-// prependEnvelopeHeader gives a bare message the header that its envelope describes, as syslog would have, and returns the line to read.
+// prependEnvelopeHeader gives a bare message a syslog-style header built from its envelope, and returns the line to
+// parse.
 func (r *Reader) prependEnvelopeHeader(line []byte) []byte {
 	h, program := &r.header, rawField(&r.envelope, event.LogSyslogAppname)
 	if program == nil {
@@ -51,7 +53,8 @@ func (r *Reader) prependEnvelopeHeader(line []byte) []byte {
 	return b
 }
 
-// addEnvelope adds what was said beside the line. That counts more than a pack's reading, except for the host in the line's header and a time with a zone.
+// addEnvelope merges the envelope into e. Envelope fields override those parsed by a pack, except for the host in the
+// line's header and a time with a zone.
 func (r *Reader) addEnvelope(e *event.Event) {
 	o, h := &r.envelope, &r.header
 	if len(o.Fields()) == 0 && o.Time == 0 {
@@ -85,7 +88,7 @@ func rawField(e *event.Event, name event.Name) []byte {
 	return nil
 }
 
-// findField returns the first field of any name.
+// findField returns the first field with the given name, which need not be in the dictionary.
 func findField(e *event.Event, name string) *event.Field {
 	fields := e.Fields()
 	for i := range fields {
@@ -102,8 +105,8 @@ func removeField(e *event.Event, name string) {
 	}
 }
 
-// overlay copies the fields of src from a place on, except those of one name, in the place of dst's fields of the same names. Where src has a name
-// twice the first counts.
+// overlay copies the fields of src to dst, starting at index from and skipping those named except. They replace dst's
+// fields of the same name. If src has a name twice, the first wins.
 func overlay(dst, src *event.Event, from int, except event.Name) {
 	fields := src.Fields()
 next:
@@ -127,7 +130,7 @@ next:
 	}
 }
 
-// copyField copies the value that begins at field i. Text gets the type that the dictionary wants.
+// copyField copies the value that begins at field i. Text is converted to the type that the field dictionary specifies.
 func copyField(dst *event.Event, name event.Name, src *event.Event, i int) {
 	f := &src.Fields()[i]
 	typ, _ := name.Type()
@@ -141,7 +144,7 @@ func copyField(dst *event.Event, name event.Name, src *event.Event, i int) {
 	case f.Type() == event.TypeInt:
 		dst.Int(name, int64(f.Number()))
 	case f.Type() == event.TypeFloat:
-		n, _ := strconv.ParseFloat(string(src.AppendValue(nil, f)), 64) // it was just written
+		n, _ := strconv.ParseFloat(string(src.AppendValue(nil, f)), 64) // cannot fail: it was just formatted
 		dst.Float(name, n)
 	case f.Type() == event.TypeBool:
 		dst.Bool(name, f.Number() != 0)

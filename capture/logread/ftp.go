@@ -9,7 +9,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// parseFTPCommand reads the columns in which the FTP server of IIS writes a command, its argument and the reply. They have the names of HTTP's.
+// parseFTPCommand parses the columns in which the IIS FTP server logs a command, its argument and the reply. They reuse
+// the HTTP column names.
 func (r *Reader) parseFTPCommand(l *layout, e *event.Event) {
 	column := func(name string) string {
 		if i := slices.Index(l.names, name); i >= 0 && !bytes.Equal(r.values[i], []byte("-")) {
@@ -36,7 +37,7 @@ func (r *Reader) parseFTPCommand(l *layout, e *event.Event) {
 	e.Str(event.EventCategory, category)
 	e.Str(event.EventAction, verb)
 	e.Str(event.EventCode, reply)
-	if len(reply) == 3 { // 1xx and 3xx wait for more
+	if len(reply) == 3 { // 1xx and 3xx replies are not final
 		e.Str(event.EventOutcome, map[byte]string{'2': "success", '4': "failure", '5': "failure"}[reply[0]])
 	}
 	e.Str(event.NetworkProtocol, "ftp")

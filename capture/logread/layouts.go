@@ -11,10 +11,10 @@ import (
 	"time"
 )
 
-// maxSavedLayoutBytes bounds what Layouts returns.
+// maxSavedLayoutBytes bounds the output of Layouts.
 const maxSavedLayoutBytes = 4 << 20
 
-// layoutEntry is the layout of a stream.
+// layoutEntry is a stream's W3C layout and the time of its last use.
 type layoutEntry struct {
 	*layout
 	lastUsed atomic.Int64 // seconds since 1970
@@ -31,7 +31,8 @@ func (m *Memory) layout(s stream, now time.Time) *layout {
 	return d.layout
 }
 
-// setLayout makes room by forgetting the stream that was silent for longest: IIS begins a new file every day.
+// setLayout stores a stream's layout. If the table is full it evicts the least recently used stream, because IIS starts
+// a new file every day.
 func (m *Memory) setLayout(s stream, l *layout, now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -70,10 +71,10 @@ type savedLayout struct {
 	Kind     string `json:"kind,omitempty"`
 }
 
-// LayoutChanges counts how often a directive of a W3C log has said something new.
+// LayoutChanges returns how many times a W3C directive has changed a layout.
 func (m *Memory) LayoutChanges() uint64 { return m.changes.Load() }
 
-// Layouts returns what the directives of W3C logs have said, for LoadLayouts: of the streams that were last heard, as many as fit 4 MiB.
+// Layouts serializes the W3C column layouts for LoadLayouts, most recently used first, up to 4 MiB.
 func (m *Memory) Layouts() ([]byte, error) {
 	m.mu.RLock()
 	all := make([]savedLayout, 0, len(m.layouts))
@@ -103,7 +104,7 @@ func (m *Memory) Layouts() ([]byte, error) {
 	return append(text, end...), nil
 }
 
-// LoadLayouts takes what Layouts has returned.
+// LoadLayouts restores the layouts serialized by Layouts.
 func (m *Memory) LoadLayouts(text []byte) error {
 	var saved struct {
 		Layouts []savedLayout `json:"layouts"`

@@ -2,8 +2,9 @@ package logread
 
 import "unicode/utf8"
 
-// utf8Likelihood says how likely it is that valid UTF-8 was meant as UTF-8. About one common Chinese character in seven has a GBK code that is also a
-// two-byte character of UTF-8, so a short name can be both. Read as UTF-8, such names mix alphabets or use letters that hardly any text has.
+// utf8Likelihood is how likely it is that valid UTF-8 was meant as UTF-8. About one common Chinese character in seven
+// has a GBK code that is also a two-byte UTF-8 character, so a short name can be valid in both. Read as UTF-8, such
+// names mix alphabets or use very rare letters.
 type utf8Likelihood uint8
 
 const (
@@ -13,7 +14,7 @@ const (
 	wide                            // it has characters of three bytes or more
 )
 
-// classifyUTF8 judges valid UTF-8, whose first plain bytes are ASCII.
+// classifyUTF8 rates valid UTF-8 whose first asciiLen bytes are ASCII.
 func classifyUTF8(b []byte, asciiLen int) utf8Likelihood {
 	odd, sure := false, false
 	for i := asciiLen; i < len(b); {
@@ -42,9 +43,9 @@ func classifyUTF8(b []byte, asciiLen int) utf8Likelihood {
 
 func isASCIILetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
 
-// classifyWord judges a run of two-byte characters. attached says that an ASCII letter stands next to it.
+// classifyWord rates a run of two-byte characters. attached is true if the run is adjacent to an ASCII letter.
 func classifyWord(word []byte, attached bool) utf8Likelihood {
-	const long = 4 // letters of one alphabet, which chance hardly brings together
+	const long = 4 // this many letters of one alphabet rarely occur by chance
 	kind, n := neutral, 0
 	for _, c := range string(word) {
 		s := scriptOf(c)
@@ -71,7 +72,7 @@ func classifyWord(word []byte, attached bool) utf8Likelihood {
 type script uint8
 
 const (
-	neutral script = iota // stands next to any alphabet
+	neutral script = iota // may appear with any alphabet
 	rare
 	symbol
 	accent // ordinary only within a Latin word

@@ -11,7 +11,8 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Bounds of a Memory. Beyond the first two an entry is forgotten for the new one; beyond the others, records and parts of lines stay unjoined.
+// Limits of a Memory. At the first two, an entry is evicted for the new one; at the others, records and partial lines
+// are left unjoined.
 const (
 	gbkMax          = 16384
 	layoutsMax      = 4096
@@ -22,13 +23,13 @@ const (
 // JoinWithin is how long a node waits for the rest of a line, or for the other audit records of a process.
 const JoinWithin = 3 * time.Second
 
-// stream names lines that belong together: those of a sender, or of one file of a sender that ships several.
+// stream identifies related lines: those of one sender, or of one file if the sender ships several.
 type stream struct{ input, sender, part string }
 
-// maxKeyPartBytes bounds what a sender can make a Memory keep as a name.
+// maxKeyPartBytes bounds each sender-supplied part of a stream key.
 const maxKeyPartBytes = 512
 
-// stream names that of the present line.
+// stream returns the stream of the current line.
 func (r *Reader) stream() stream {
 	s := stream{input: r.from.Input, sender: r.from.Name}
 	if r.wrapped {
@@ -39,16 +40,16 @@ func (r *Reader) stream() stream {
 
 func truncateKeyPart(s string) string { return s[max(0, len(s)-maxKeyPartBytes):] }
 
-// Memory is what earlier lines have told about their senders. The zero value is empty.
+// Memory is the per-sender state learned from earlier lines. The zero value is empty and ready to use.
 type Memory struct {
-	anyGBK, anyLayout atomic.Bool // ordinary lines ask these, and take no lock
+	anyGBK, anyLayout atomic.Bool // let ordinary lines skip the lock
 	waiting           atomic.Int32
 	unjoined          atomic.Uint64
 
 	mu      sync.RWMutex
 	gbk     map[stream]bool
 	layouts map[stream]*layoutEntry
-	changes atomic.Uint64 // of layouts
+	changes atomic.Uint64 // counts layout changes
 
 	previous previousLines
 
@@ -56,10 +57,10 @@ type Memory struct {
 	pending    map[stream]*list.Element // of *pending
 	order      list.List                // the oldest first
 	bytes      int
-	maxPending int // of pending; 0: pendingMax
+	maxPending int // limit on len(pending); 0 means pendingMax
 }
 
-// putBounded adds to a map of limited size.
+// putBounded adds to a map, first evicting an arbitrary entry if it has limit entries.
 func putBounded[V any](m *map[stream]V, limit int, s stream, v V) {
 	if *m == nil {
 		*m = map[stream]V{}
@@ -93,7 +94,7 @@ func (m *Memory) setGBK(s stream, is bool) {
 	m.anyGBK.Store(len(m.gbk) > 0)
 }
 
-// pending is the beginning of a line, or what the audit records so far have said of a process.
+// pending is an incomplete line, or the data collected so far from a process's audit records.
 type pending struct {
 	key    stream
 	from   *logs.Sender
@@ -101,13 +102,14 @@ type pending struct {
 	size   int
 	fields event.Event // the line's envelope, or the process
 
-	text  []byte // of the line
-	saved int    // how much of it has become an event already
+	text  []byte // the line so far
+	saved int    // bytes of text already emitted as an event
 
-	args []string // of the process
+	args []string // the process's arguments
 }
 
-// reservePending finds what is pending under a key and charges it size more bytes; nil when there is no room. joining is held.
+// reservePending finds or creates the pending entry for key and charges it size more bytes. It returns nil if a limit
+// is reached. The caller must hold joinMu.
 func (r *Reader) reservePending(key stream, size int) *pending {
 	m := r.memory
 	if m.bytes+size > maxPendingBytes || m.pending[key] == nil && len(m.pending) >= cmp.Or(m.maxPending, pendingMax) {
@@ -141,7 +143,7 @@ func (m *Memory) remove(p *pending) {
 	m.waiting.Add(-1)
 }
 
-// Waiting tells that there is something for Reader.Flush.
+// Waiting reports whether any entries are pending for Reader.Flush.
 func (m *Memory) Waiting() bool { return m.waiting.Load() > 0 }
 
 // Limit sets how many records may wait for their further lines; 0 is the default.
@@ -151,12 +153,13 @@ func (m *Memory) Limit(records int) {
 	m.maxPending = records
 }
 
-// Held tells how many records wait, and how many lines and records could not for want of room.
+// Held returns the number of pending entries, and the number of lines and records left unjoined for lack of capacity.
 func (m *Memory) Held() (waiting int64, unjoined uint64) {
 	return int64(m.waiting.Load()), m.unjoined.Load()
 }
 
-// popExpired takes out what has waited since before then, and the oldest while more than half of the room is used.
+// popExpired removes and returns the entries pending since before cutoff, and then the oldest ones while more than half
+// of the capacity is used.
 func (m *Memory) popExpired(cutoff time.Time) (all []*pending) {
 	m.joinMu.Lock()
 	defer m.joinMu.Unlock()
@@ -174,7 +177,8 @@ func (m *Memory) popExpired(cutoff time.Time) (all []*pending) {
 	return all
 }
 
-// copyUnsaved copies the parts of lines of a sender that are in no event yet. They stay, so that the whole line can still be read.
+// copyUnsaved copies the parts of a sender's pending lines that have not been emitted yet. The entries remain, so that
+// the complete line can still be parsed.
 func (m *Memory) copyUnsaved(from *logs.Sender) (all []*pending) {
 	m.joinMu.Lock()
 	defer m.joinMu.Unlock()
@@ -187,14 +191,14 @@ func (m *Memory) copyUnsaved(from *logs.Sender) (all []*pending) {
 	return all
 }
 
-// Flush makes events of what has waited in vain since before then, and calls take for each with e filled.
+// Flush emits the incomplete entries that have been pending since before cutoff. For each it fills e and calls emit.
 func (r *Reader) Flush(cutoff, now time.Time, e *event.Event, emit func(from *logs.Sender)) {
 	if r.memory.Waiting() {
 		r.emitPending(r.memory.popExpired(cutoff), now, e, emit)
 	}
 }
 
-// Save makes events of a sender's lines that were Held. Whoever acknowledges them calls it first.
+// Save emits events for a sender's Held lines. It must be called before those lines are acknowledged.
 func (r *Reader) Save(from *logs.Sender, now time.Time, e *event.Event, emit func(from *logs.Sender)) {
 	r.emitPending(r.memory.copyUnsaved(from), now, e, emit)
 }
@@ -223,7 +227,8 @@ func (r *Reader) emitPending(all []*pending, now time.Time, e *event.Event, emit
 	}
 }
 
-// join puts the parts of a container's line together. It returns the whole line, or false while more is to come.
+// join reassembles the parts of a container's log line. It returns the complete line, or false if more parts are
+// expected.
 func (r *Reader) join(part []byte, more bool) ([]byte, bool) {
 	const partBytes = 17 << 10 // runtimes cut at 16 KiB
 	m := r.memory

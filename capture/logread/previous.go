@@ -29,7 +29,7 @@ func (p *previousLines) set(key uint64, line []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(line) > maxPreviousLineBytes {
-		delete(s.lines, key) // or an earlier line would pass for the repeated one
+		delete(s.lines, key) // otherwise an earlier line would be taken for the repeated one
 		return
 	}
 	if s.lines == nil {
@@ -53,7 +53,7 @@ func (p *previousLines) appendTo(dst []byte, key uint64) []byte {
 	return append(dst, s.lines[key]...)
 }
 
-// hostKey names the host of the present line within its stream: a relay mixes the lines of many.
+// hostKey identifies the host of the current line within its stream, because a relay mixes the lines of many hosts.
 func (r *Reader) hostKey() uint64 {
 	key := maphash.Comparable(previousSeed, [2]string{r.from.Input, r.from.Name})
 	parts := [4][]byte{r.header.Host}
@@ -68,11 +68,12 @@ func (r *Reader) hostKey() uint64 {
 	return key
 }
 
-// expandLastRepeated undoes BSD's "last message repeated 5 times". It returns the host's previous line, with its header read, and the count. Any other line
-// is returned as it is, with 0; so is a notice whose line is not known.
+// expandLastRepeated resolves BSD's "last message repeated 5 times". It returns the host's previous line, with its
+// header parsed, and the count. Any other line, or a notice whose previous line is unknown, is returned unchanged with
+// a count of 0.
 func (r *Reader) expandLastRepeated(line []byte) ([]byte, uint64) {
 	h := &r.header
-	if h.Priority < 0 && h.Host == nil { // no syslog
+	if h.Priority < 0 && h.Host == nil { // not syslog
 		return line, 0
 	}
 	count := r.repeatNoticeCount()
@@ -87,7 +88,8 @@ func (r *Reader) expandLastRepeated(line []byte) ([]byte, uint64) {
 	return r.previous, count
 }
 
-// repeatNoticeCount returns the count of a notice, 0 for another line. Under any tag but syslogd's the words are a program's own.
+// repeatNoticeCount returns the count in a repeat notice, or 0 for any other line. With a tag other than syslogd, the
+// text is a program's own message.
 func (r *Reader) repeatNoticeCount() uint64 {
 	h := &r.header
 	if h.Program != nil && string(h.Program) != "syslogd" {

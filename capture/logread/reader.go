@@ -11,21 +11,21 @@ import (
 	"fengsui/capture/normalize"
 )
 
-// Result is what became of a line.
+// Result is the outcome of parsing a line.
 type Result uint8
 
 // Results. Only the first two give an event.
 const (
-	Unread  Result = iota // no pack knows the line
-	Read                  // it was understood
+	Unread  Result = iota // no pack matches the line
+	Read                  // the line was parsed
 	Dropped               // a pack drops it, or it is a directive of a W3C log
 	Held                  // it is part of a line: see Reader.Save
 )
 
-// IsEvent tells that there is an event to store.
+// IsEvent reports whether there is an event to store.
 func (r Result) IsEvent() bool { return r <= Read }
 
-// Reader is the working memory of one goroutine.
+// Reader parses log lines. It holds scratch buffers and belongs to one goroutine.
 type Reader struct {
 	// Explain makes the reader keep a Trace of each line.
 	Explain bool
@@ -41,12 +41,12 @@ type Reader struct {
 	assumedZone *time.Location
 	trace       Trace
 
-	withHeader, withoutRepeat []byte   // the line with its envelope's header; without "message repeated"
-	previous                  []byte   // the line that "last message repeated" stands for
-	values                    [][]byte // of a W3C line
+	withHeader, withoutRepeat []byte   // the line with its envelope's header; the line without "message repeated"
+	previous                  []byte   // the line that "last message repeated" refers to
+	values                    [][]byte // column values of a W3C line
 }
 
-// Trace tells how the last line was read. It is good until the next.
+// Trace describes how the last line was parsed. It is valid until the next line.
 type Trace struct {
 	Line   []byte // without its wrappers
 	Header logs.Header
@@ -61,7 +61,7 @@ func New(packs *normalize.Packs, m *Memory) *Reader {
 // Trace returns how the last line was read, if Explain is set.
 func (r *Reader) Trace() *Trace { return &r.trace }
 
-// AssumedZone returns the zone in which the last event's time was read, nil when the time named its own.
+// AssumedZone returns the time zone assumed for the last event's timestamp, or nil if the timestamp had its own.
 func (r *Reader) AssumedZone() *time.Location { return r.assumedZone }
 
 func (r *Reader) begin(from *logs.Sender, now time.Time) {
@@ -73,14 +73,15 @@ func (r *Reader) begin(from *logs.Sender, now time.Time) {
 	}
 }
 
-// Line makes e the event of a line as it came. now is when that was.
+// Line parses a raw line into e. now is the time at which the line arrived.
 func (r *Reader) Line(from *logs.Sender, raw []byte, now time.Time, e *event.Event) Result {
 	r.begin(from, now)
 	return r.unwrap(r.decode(raw), e)
 }
 
-// Fields reads an event that arrived in fields: its event.original is the line, the rest its envelope. An event of another kind than its sender's,
-// or of another class than log, has been read by its input already and only has its text converted.
+// Fields parses an event that arrived as fields: event.original is the line, and the other fields are its envelope. If
+// the event's kind differs from its sender's, or its class is not log, its input has already parsed it and only its
+// text is converted to UTF-8.
 func (r *Reader) Fields(from *logs.Sender, now time.Time, e *event.Event) Result {
 	r.begin(from, now)
 	f := e.Find(event.EventOriginal)
@@ -103,7 +104,8 @@ func (r *Reader) Fields(from *logs.Sender, now time.Time, e *event.Event) Result
 	return r.unwrap(r.decode(r.again(r.first)), e)
 }
 
-// Forward makes e the event of a line that another node will read: its text, and the time in its header, which older nodes rely on.
+// Forward fills e for a line that another node will parse. It sets the text, and the time from the header, which older
+// nodes rely on.
 func (r *Reader) Forward(from *logs.Sender, raw []byte, now time.Time, e *event.Event) {
 	e.Reset(from.Kind, time.Time{})
 	e.Class = event.ClassLog
@@ -114,14 +116,14 @@ func (r *Reader) Forward(from *logs.Sender, raw []byte, now time.Time, e *event.
 	}
 }
 
-// Convert only makes text of the line of an event that arrived in fields.
+// Convert converts the line of an event that arrived as fields to UTF-8, without parsing it.
 func (r *Reader) Convert(from *logs.Sender, e *event.Event) {
 	if r.begin(from, time.Time{}); e.Find(event.EventOriginal) != nil {
 		r.convert(e)
 	}
 }
 
-// convert turns an event's own line into text, and returns that.
+// convert converts e's event.original to UTF-8 and returns it.
 func (r *Reader) convert(e *event.Event) []byte {
 	raw := e.Raw(e.Find(event.EventOriginal))
 	text := r.decode(raw)
@@ -135,7 +137,7 @@ func (r *Reader) convert(e *event.Event) []byte {
 
 func (r *Reader) zone() *time.Location { return cmp.Or(r.from.Zone, logs.China()) }
 
-// parseText reads a line that has no wrapper left.
+// parseText parses a line whose wrappers have been removed.
 func (r *Reader) parseText(line []byte, e *event.Event) Result {
 	r.resetEvent(e, line)
 	h := &r.header
@@ -152,7 +154,7 @@ func (r *Reader) parseText(line []byte, e *event.Event) Result {
 	} else if r.Explain {
 		r.trace = Trace{Line: line}
 	}
-	if lastRepeatCount > 0 { // the repetitions happened by the time of the notice
+	if lastRepeatCount > 0 { // the repetitions take the time of the notice
 		count, e.Time, r.assumedZone = lastRepeatCount, 0, nil
 		if !at.IsZero() {
 			if e.Time = at.UnixNano(); !zoned {
@@ -176,7 +178,7 @@ func (r *Reader) resetEvent(e *event.Event, line []byte) {
 	e.Bytes(event.EventOriginal, line)
 }
 
-// applyPacks gives a line, whose header has been read, to the mapping packs.
+// applyPacks runs the mapping packs on a line whose header has been parsed.
 func (r *Reader) applyPacks(line []byte, first string, e *event.Event) Result {
 	if r.Explain {
 		r.trace = Trace{Line: line, Header: r.header}
@@ -193,7 +195,8 @@ func (r *Reader) applyPacks(line []byte, first string, e *event.Event) Result {
 	return Unread
 }
 
-// expandRepeated undoes rsyslog's "message repeated 5 times: [ text]". It returns the line with the text alone, and the count; 0 for any other line.
+// expandRepeated resolves rsyslog's "message repeated 5 times: [ text]". It returns the line with only the text, and
+// the count, which is 0 for any other line.
 func (r *Reader) expandRepeated(line []byte) ([]byte, uint64) {
 	message := r.header.Message
 	if len(message) > 0 && message[0] == ' ' {

@@ -12,10 +12,12 @@ import (
 	"fengsui/capture/logs"
 )
 
-// kindHTTP is the transport whose senders choose the names of what stands beside a line: OTLP's attributes, Loki's labels, Splunk's fields.
+// kindHTTP is the HTTP transport, whose senders choose the names of a line's metadata: OTLP attributes, Loki labels,
+// Splunk fields.
 const kindHTTP = "http"
 
-// What rsyslog, syslog-ng, Filebeat, Logstash, Fluent Bit, Vector and NXLog call the things they say of a line, the best first. Never written.
+// Member names that rsyslog, syslog-ng, Filebeat, Logstash, Fluent Bit, Vector and NXLog use for a line's metadata, in
+// order of preference. They are read-only.
 var (
 	programNames = []string{
 		"SYSLOG_IDENTIFIER", "syslog_identifier", "syslog.identifier", "PROGRAM", "program", "programname", "process.program", "app-name", "appname", "app_name",
@@ -27,10 +29,10 @@ var (
 	fileNames = []string{"file", "FILE_NAME", "filename", "filepath", "path", "source", "SourceFile"}
 	timeNames = []string{"@timestamp", "timereported", "ISODATE", "EventTime", "timestamp", "time", "date", "DATE", "ts", "timegenerated", "EventReceivedTime"}
 
-	// otherNames may stand in a wrapper too, and say nothing of the event.
+	// otherNames may also appear in a wrapper, and carry no information about the event.
 	otherNames = []string{"stream", "tag", "tags", "facility", "offset", "attrs", "container_id", "container_name", "logtag", "_p"}
 
-	// Members by which a wrapper is certain.
+	// These members identify an object as a wrapper.
 	journalMarkers = []string{"__REALTIME_TIMESTAMP", "__CURSOR", "SYSLOG_IDENTIFIER", "_HOSTNAME", "_TRANSPORT", "_SYSTEMD_UNIT", "_COMM"}
 	shipperMarkers = []string{
 		"fromhost", "fromhost-ip", "syslogtag", "programname", "timereported", "PROGRAM", "HOST_FROM", "ISODATE", "SYSLOG_IDENTIFIER", "source_type",
@@ -42,7 +44,7 @@ func hasAny(v *fastjson.Value, names []string) bool {
 	return slices.ContainsFunc(names, func(name string) bool { return v.Exists(name) })
 }
 
-// isOnlyEnvelope tells that an object says nothing but a line and where and when it was written.
+// isOnlyEnvelope reports whether an object holds only a line and metadata on where and when it was written.
 func isOnlyEnvelope(v *fastjson.Value) bool {
 	only := true
 	v.GetObject().Visit(func(key []byte, _ *fastjson.Value) {
@@ -62,7 +64,7 @@ func programOf(v *fastjson.Value) []byte {
 	return nil
 }
 
-// firstNonEmpty returns the first of some members that says something.
+// firstNonEmpty returns the value of the first named field that is neither empty nor "-".
 func firstNonEmpty(e *event.Event, names []string) []byte {
 	for _, name := range names {
 		if f := findField(e, name); f != nil {
@@ -74,7 +76,8 @@ func firstNonEmpty(e *event.Event, names []string) []byte {
 	return nil
 }
 
-// normalizeEnvelope gives program, process id, host and file of a wrapper the names that all events use. The shipper's own names stay.
+// normalizeEnvelope copies a wrapper's program, process ID, host and file to the standard event fields. The shipper's
+// own fields remain.
 func normalizeEnvelope(e *event.Event) {
 	normalizeOrigin(e)
 	if file := firstNonEmpty(e, fileNames); bytes.ContainsAny(file, `/\`) && e.Find(event.LogFilePath) == nil {
@@ -82,7 +85,7 @@ func normalizeEnvelope(e *event.Event) {
 	}
 }
 
-// normalizeOrigin does so for program, process id and host.
+// normalizeOrigin copies a wrapper's program, process ID and host to the standard event fields.
 func normalizeOrigin(e *event.Event) {
 	program, pid, _ := bytes.Cut(bytes.TrimRight(firstNonEmpty(e, programNames), "]: "), []byte("[")) // a tag is "sshd[811]:"
 	if e.Find(event.LogSyslogAppname) == nil {
@@ -97,7 +100,7 @@ func normalizeOrigin(e *event.Event) {
 	if n, err := strconv.ParseUint(string(pid), 10, 32); err == nil && e.Find(event.ProcessPid) == nil {
 		e.Uint(event.ProcessPid, n)
 	}
-	host := firstNonEmpty(e, hostNames[:1]) // of the sender, where host.name is that of the Filebeat that listened
+	host := firstNonEmpty(e, hostNames[:1]) // the original sender; host.name is then the Filebeat that listened
 	if host == nil {
 		host = firstNonEmpty(e, nodeNames) // in Kubernetes the shipper's own host is its pod
 	}

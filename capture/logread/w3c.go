@@ -12,18 +12,18 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Bounds of a #Fields line. The lines behind a longer one are left to the packs.
+// Limits of a #Fields line. The lines that follow a longer one are left to the mapping packs.
 const (
 	columnsMax   = 128
 	directiveMax = 4096
 )
 
-// layout is what the directives of a W3C log have said. It is replaced, never changed.
+// layout is the format declared by the directives of a W3C log. It is replaced, never modified.
 type layout struct {
 	software string
-	day      string // of #Date, for logs without that column
+	day      string // from #Date, for logs without a date column
 	local    bool   // its times are not UTC
-	commas   bool   // Exchange separates by them
+	commas   bool   // columns are comma-separated, as in Exchange
 	names    []string
 	kind     string
 }
@@ -35,7 +35,7 @@ const (
 	kindW3C      = "w3c"
 )
 
-// columnFields are the places of columns, by their names in small letters. Others are kept as w3c.NAME. Never written.
+// columnFields maps lower-case column names to event fields. Other columns are stored as w3c.NAME. It is read-only.
 var columnFields = map[string]event.Name{
 	"s-sitename": event.ServiceName, "s-computername": event.HostName, "s-ip": event.DestinationIP, "s-port": event.DestinationPort, "c-ip": event.SourceIP,
 	"c-port": event.SourcePort, "cs-method": event.HTTPRequestMethod, "cs-uri-stem": event.URLPath, "cs-uri-query": event.URLQuery, "cs-uri": event.URLOriginal,
@@ -47,12 +47,12 @@ var columnFields = map[string]event.Name{
 	"pid": event.ProcessPid, "client-ip": event.SourceIP, "server-ip": event.DestinationIP, "server-hostname": event.HostName,
 }
 
-// parseW3C reads the present line if it is a directive, or fits the columns that its stream has declared.
+// parseW3C parses the current line if it is a directive or matches the columns declared for its stream.
 func (r *Reader) parseW3C(e *event.Event) (result Result, done bool) {
 	h := &r.header
-	for _, text := range [...][]byte{h.Line, h.Message} { // the line first: "#Date: 2020-11-12 02:00:00" also passes for a host and a date
+	for _, text := range [...][]byte{h.Line, h.Message} { // try the whole line first: "#Date: 2020-11-12 02:00:00" also parses as a host and a date
 		if len(text) > 0 && text[0] == '#' && r.applyDirective(text) {
-			return Dropped, len(text) == len(h.Line) && h.Priority < 0 // inside a syslog message it is somebody's log all the same
+			return Dropped, len(text) == len(h.Line) && h.Priority < 0 // inside a syslog message, a directive is also parsed as an ordinary log
 		}
 	}
 	if !r.memory.anyLayout.Load() || h.Priority >= 0 && !startsWithDigit(h.Message) && !startsWithDigit(h.Line) || r.from.Pack != "" && r.from.Pack != kindIIS {
@@ -63,7 +63,7 @@ func (r *Reader) parseW3C(e *event.Event) (result Result, done bool) {
 		return 0, false
 	}
 	if r.matchLayout(l, h.Line) {
-		*h = logs.Header{Priority: -1} // it was made of the first columns
+		*h = logs.Header{Priority: -1} // the supposed header was really the first columns
 	} else if !r.matchLayout(l, h.Message) {
 		return 0, false
 	}
@@ -76,7 +76,8 @@ func (r *Reader) parseW3C(e *event.Event) (result Result, done bool) {
 
 func startsWithDigit(b []byte) bool { return len(b) > 0 && b[0]-'0' <= 9 }
 
-// applyDirective notes what a line such as "#Fields: date time" says, and tells whether it is one.
+// applyDirective applies a line such as "#Fields: date time" to the stream's layout, and reports whether it is a
+// directive.
 func (r *Reader) applyDirective(line []byte) bool {
 	name, value, _ := strings.Cut(string(line[1:]), ":")
 	if !slices.Contains([]string{"Fields", "Software", "Version", "Date", "Time Format", "Log-type", "Start-Date", "End-Date", "Remark"}, name) {
@@ -127,7 +128,7 @@ func (l *layout) setColumns(fields string) {
 	}
 }
 
-// matchLayout cuts a line into r.values, and tells whether they can be those of the layout.
+// matchLayout splits a line into r.values and reports whether they match the layout.
 func (r *Reader) matchLayout(l *layout, line []byte) bool {
 	separator := byte(' ')
 	if l.commas {
@@ -175,17 +176,17 @@ func splitColumns(values [][]byte, line []byte, separator byte, quotes bool) [][
 	return values
 }
 
-// parseAddress reads one that may have a port or an interface behind it.
+// parseAddress parses an IP address that may be followed by a port or an interface.
 func parseAddress(text []byte) netip.Addr {
 	a, err := netip.ParseAddr(string(text))
 	if err != nil {
-		withPort, _ := netip.ParseAddrPort(string(text)) // invalid where it is none
+		withPort, _ := netip.ParseAddrPort(string(text)) // the zero value if it does not parse
 		a = withPort.Addr()
 	}
 	return a.WithZone("").Unmap()
 }
 
-// mapRow makes fields of r.values.
+// mapRow converts r.values to event fields.
 func (r *Reader) mapRow(l *layout, e *event.Event) {
 	e.Kind = l.kind
 	day, clock := l.day, ""
@@ -199,7 +200,7 @@ func (r *Reader) mapRow(l *layout, e *event.Event) {
 			clock = string(v)
 		case name == "date-time":
 			day, clock, _ = strings.Cut(string(v), "T")
-		case ftp && strings.HasPrefix(name, "cs-uri"), ftp && (name == "cs-method" || name == "sc-status"): // see command
+		case ftp && strings.HasPrefix(name, "cs-uri"), ftp && (name == "cs-method" || name == "sc-status"): // see parseFTPCommand
 		default:
 			l.mapColumn(e, name, v)
 		}
@@ -237,14 +238,14 @@ func (l *layout) mapColumn(e *event.Event, name string, v []byte) {
 	case name == "cs-version":
 		e.Bytes(event.HTTPVersion, bytes.TrimPrefix(v, []byte("HTTP/")))
 	case name == "time-taken":
-		unit := time.Millisecond // of IIS; the standard says seconds
+		unit := time.Millisecond // for IIS; the standard specifies seconds
 		if l.kind != kindIIS {
 			unit = time.Second
 		}
 		if n, err := strconv.ParseFloat(string(v), 64); err == nil && n >= 0 && n < 1e9 {
 			e.Int(event.EventDuration, int64(n*float64(unit)))
 		}
-	case name == "cs(cookie)": // a credential, which only the line keeps
+	case name == "cs(cookie)": // a credential, so it is kept only in the original line
 	case strings.Contains(name, "forwarded-for") || strings.Contains(name, "x-real-ip") || name == "originalip":
 		var all []netip.Addr
 		for item := range bytes.SplitSeq(v, []byte(",")) {
@@ -269,7 +270,7 @@ func (l *layout) mapColumn(e *event.Event, name string, v []byte) {
 
 const forwardedIP = "network.forwarded_ip"
 
-// addWebFields adds what follows from the columns of a web server, as the iis pack does.
+// addWebFields adds the fields derived from a web server's columns, as the iis pack does.
 func (l *layout) addWebFields(e *event.Event) {
 	e.Str(event.EventCategory, "web")
 	if f := e.Find(event.HTTPResponseStatusCode); f != nil && f.Type() == event.TypeUint {

@@ -13,18 +13,19 @@ import (
 	"fengsui/capture/windows"
 )
 
-// wrappersMax is how many wrappers are taken off one line: Loki around Fluent Bit around Docker around the journal makes three.
+// wrappersMax is the maximum number of wrappers removed from one line. Loki around Fluent Bit around Docker around the
+// journal makes three.
 const wrappersMax = 4
 
 // dockerPartBytes is the size at which Docker cuts a line, less a character that did not fit.
 const dockerPartBytes = 16<<10 - 4
 
-// wrappers is the working memory for taking them off.
+// wrappers is the scratch state for unwrapping a line.
 type wrappers struct {
-	envelope       event.Event    // the envelope: what all wrappers so far have said
-	envelopeZone   *time.Location // in which its time was read; nil: it named one
+	envelope       event.Event    // metadata from all wrappers removed so far
+	envelopeZone   *time.Location // zone assumed for the envelope's time; nil if it had its own
 	wrapped        bool           // the line came in a wrapper, or in fields
-	dated          bool           // a wrapper has named a time
+	dated          bool           // a wrapper supplied a time
 	isPosted       bool           // the outermost document was posted as such, not as a line
 	isWindowsEvent bool           // the line is a Windows event in JSON
 
@@ -35,7 +36,8 @@ type wrappers struct {
 	inner  [wrappersMax][]byte
 }
 
-// postedDocument returns the document of which an event was made (logs.Settle), and where the fields begin that its transport added.
+// postedDocument returns the document from which e was built (see logs.Settle), and the index of the first field added
+// by its transport.
 func postedDocument(e *event.Event) (doc []byte, rest int) {
 	fields, seen := e.Fields(), false
 	for i := range fields {
@@ -51,7 +53,7 @@ func postedDocument(e *event.Event) (doc []byte, rest int) {
 
 func isJSON(line []byte) bool { return len(line) > 1 && line[0] == '{' }
 
-// unwrap takes the wrappers off a line, and reads what is left.
+// unwrap removes a line's wrappers and parses the innermost line.
 func (r *Reader) unwrap(line []byte, e *event.Event) Result {
 	for depth := range wrappersMax {
 		inner, more, ok := r.unwrapCRI(line)
@@ -80,7 +82,8 @@ func (r *Reader) unwrap(line []byte, e *event.Event) Result {
 	return r.parseText(line, e)
 }
 
-// unwrapCRI reads a line of containerd or CRI-O: "2026-11-12T02:00:01.5Z stdout F text", with P for F where the text goes on in the next.
+// unwrapCRI unwraps a line of containerd or CRI-O: "2026-11-12T02:00:01.5Z stdout F text". P instead of F means that
+// the text continues on the next line.
 func (r *Reader) unwrapCRI(line []byte) (text []byte, more, ok bool) {
 	const maxTimeLen = len(time.RFC3339Nano) + 1
 	if len(line) < 29 || line[10] != 'T' || line[4] != '-' {
@@ -104,8 +107,8 @@ func (r *Reader) unwrapCRI(line []byte) (text []byte, more, ok bool) {
 	return text[min(1, len(text)):], tag == 'P', true
 }
 
-// unwrapDocument takes a JSON object for a wrapper if it is one: its members join the envelope, and its line is returned. e is working memory. Of any other
-// object the members are left in r.layer.
+// unwrapDocument unwraps a JSON object if it is a wrapper: it adds the members to the envelope and returns the inner
+// line. For any other object, it leaves the members in r.layer. e is scratch space.
 func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (line []byte, more, ok bool) {
 	l := &r.layer
 	l.Reset("", time.Time{})
@@ -130,7 +133,7 @@ func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (
 	if line == nil {
 		return nil, false, false
 	}
-	// The line as it was parsed: a field holds only 64 KiB of it.
+	// Prefer the line from the parsed JSON, because a field holds only 64 KiB of it.
 	if whole := v.GetStringBytes(name); len(whole) > len(line) {
 		line = whole
 	}
@@ -147,11 +150,11 @@ func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (
 	return line, more, true
 }
 
-// loadMembers puts those of a document into r.layer, without what only a node may say.
+// loadMembers loads a document's members into r.layer, dropping the fields that only a node may set.
 func (r *Reader) loadMembers(doc []byte) {
 	l := &r.layer
 	if r.object.Object(l, doc) != nil {
-		return // it has been parsed before
+		return // not expected: doc has already been parsed
 	}
 	l.Disown()
 	l.Str(event.EventProvider, l.Kind)
@@ -160,7 +163,8 @@ func (r *Reader) loadMembers(doc []byte) {
 	}
 }
 
-// mergeIntoEnvelope adds r.layer to the envelope. The inner wrapper was closer to the event, so it counts more.
+// mergeIntoEnvelope adds r.layer to the envelope. An inner wrapper is closer to the event, so its fields override those
+// of outer ones.
 func (r *Reader) mergeIntoEnvelope(v *fastjson.Value) {
 	l := &r.layer
 	var zone *time.Location
@@ -170,13 +174,13 @@ func (r *Reader) mergeIntoEnvelope(v *fastjson.Value) {
 	if l.Time != 0 {
 		r.envelope.Time, r.envelopeZone, r.dated = l.Time, zone, true
 	}
-	if r.from.Kind == kindAgent { // a host speaks only for itself
+	if r.from.Kind == kindAgent { // an agent may not claim another host's name
 		l.Remove(event.HostName)
 	}
 	overlay(&r.envelope, l, 0, event.EventOriginal)
 }
 
-// documentTime finds the time of a document, and the zone that had to be assumed for it.
+// documentTime returns a document's time, and the zone assumed for it, if any.
 func (r *Reader) documentTime(v *fastjson.Value) (int64, *time.Location) {
 	for _, name := range timeNames {
 		member := v.Get(name)
@@ -197,7 +201,8 @@ func (r *Reader) documentTime(v *fastjson.Value) (int64, *time.Location) {
 	return 0, nil
 }
 
-// isWrapper tells a shipper's wrapper from the record of an application or a device, which may have a member "message" too.
+// isWrapper reports whether v is a shipper's wrapper rather than a record of an application or device, which may also
+// have a "message" member.
 func (r *Reader) isWrapper(doc []byte, v *fastjson.Value, line []byte, e *event.Event) bool {
 	if hasAny(v, shipperMarkers) || v.Exists("agent", "type") || v.Exists("log", "file") || isJSON(line) || line[0] == '#' {
 		return true
@@ -223,7 +228,7 @@ func (r *Reader) isWrapper(doc []byte, v *fastjson.Value, line []byte, e *event.
 	return r.isPosted && !r.hasRecordFields(v, e)
 }
 
-// hasRecordFields says whether the members beside the message name a user, an address, a request or a level.
+// hasRecordFields reports whether the members other than the message contain a user, an address, a request or a level.
 func (r *Reader) hasRecordFields(v *fastjson.Value, e *event.Event) bool {
 	var a fastjson.Arena
 	rest := a.NewObject()
@@ -237,21 +242,21 @@ func (r *Reader) hasRecordFields(v *fastjson.Value, e *event.Event) bool {
 	return e.Severity != event.SeverityNone || e.Find(event.UserName) != nil || e.Find(event.SourceIP) != nil || e.Find(event.URLOriginal) != nil
 }
 
-// applyPacksToDocument gives the packs a document, which has no header.
+// applyPacksToDocument runs the mapping packs on a document, which has no header.
 func (r *Reader) applyPacksToDocument(doc []byte, first string, e *event.Event) Result {
 	r.resetEvent(e, doc)
 	r.header = logs.Header{Priority: -1, Line: doc, Body: doc, Message: doc}
 	return r.applyPacks(doc, first, e)
 }
 
-// parseRecord reads a document that is no wrapper. Its members are in r.layer.
+// parseRecord parses a document that is not a wrapper. Its members are in r.layer.
 func (r *Reader) parseRecord(doc []byte, e *event.Event) Result {
 	first, l := r.from.Pack, &r.layer
 	if r.isWindowsEvent && first == "" {
 		first = "windows"
 	}
 	result := r.applyPacksToDocument(doc, first, e)
-	for _, name := range []string{"@timestamp", "event.dataset", "event.sequence", "event.severity", "event.ingested"} { // no fields
+	for _, name := range []string{"@timestamp", "event.dataset", "event.sequence", "event.severity", "event.ingested"} { // these are not stored as fields
 		removeField(e, name)
 	}
 	if e.Time == 0 && l.Time == 0 {
@@ -262,7 +267,7 @@ func (r *Reader) parseRecord(doc []byte, e *event.Event) Result {
 	if l.Time != 0 && (e.Time == 0 || r.assumedZone != nil || !r.packs.Known()) {
 		e.Time, r.assumedZone = l.Time, nil
 	}
-	if r.isWindowsEvent { // what Winlogbeat adds to the event
+	if r.isWindowsEvent { // copy the fields that Winlogbeat adds to the event
 		fields := l.Fields()
 		for i := 0; i < len(fields); i = l.End(i) {
 			if name := l.NameOf(&fields[i]); findField(e, name) == nil && !strings.HasPrefix(name, "winlog.event_data.") {
