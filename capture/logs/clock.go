@@ -12,15 +12,15 @@ type ClockOffset struct {
 	Zone  string // the time_zone that would correct it, such as "+00:00"; "" when its times name their zone
 }
 
-// A sender is flagged when clockLeast more of its recent lines were off by the same hours than were not. A backlog passes such an offset only briefly.
+// A sender is flagged when minOffsetScore more of its recent lines were off by the same hours than were not. A backlog passes such an offset only briefly.
 const (
-	clockSlack = 3 * time.Minute
-	clockLeast = 5
-	clockMost  = 20
-	clockFor   = time.Hour // after the last such line
+	offsetTolerance = 3 * time.Minute
+	minOffsetScore  = 5
+	maxOffsetScore  = 20
+	offsetTTL       = time.Hour // after the last such line
 )
 
-type clock struct {
+type offsetTracker struct {
 	score atomic.Int32 // lines on time only read this
 
 	mu     sync.Mutex
@@ -34,9 +34,9 @@ type clock struct {
 func (s *Sender) Dated(at, now time.Time, assumed *time.Location) {
 	c, off := &s.clock, at.Sub(now)
 	hours := 0
-	if off.Abs() > time.Hour-clockSlack && off.Abs() < 23*time.Hour {
-		if whole := off.Round(time.Hour); (off - whole).Abs() <= clockSlack {
-			hours = int(whole / time.Hour)
+	if off.Abs() > time.Hour-offsetTolerance && off.Abs() < 23*time.Hour {
+		if rounded := off.Round(time.Hour); (off - rounded).Abs() <= offsetTolerance {
+			hours = int(rounded / time.Hour)
 		}
 	}
 	if hours == 0 && c.score.Load() == 0 {
@@ -49,7 +49,7 @@ func (s *Sender) Dated(at, now time.Time, assumed *time.Location) {
 		c.score.Store(max(score-1, 0))
 		return
 	}
-	c.score.Store(min(score+1, clockMost))
+	c.score.Store(min(score+1, maxOffsetScore))
 	if c.hours, c.zoned, c.last = hours, assumed == nil, now; assumed != nil {
 		_, c.offset = at.In(assumed).Zone()
 	}
@@ -60,7 +60,7 @@ func (s *Sender) ClockOffset(now time.Time) (o ClockOffset) {
 	c := &s.clock
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.score.Load() < clockLeast || now.Sub(c.last) > clockFor {
+	if c.score.Load() < minOffsetScore || now.Sub(c.last) > offsetTTL {
 		return o
 	}
 	o.Hours = c.hours

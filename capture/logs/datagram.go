@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	receiveBuffer = 8 << 20 // asked of the kernel for each socket; it gives what net.core.rmem_max allows
-	sendersKept   = 4096    // of a socket, before it asks anew
+	receiveBuffer    = 8 << 20 // asked of the kernel for each socket; it gives what net.core.rmem_max allows
+	maxCachedSenders = 4096    // of a socket, before it asks anew
 )
 
 // Datagram is what one sender sent at once.
@@ -30,12 +30,12 @@ func (d *Datagram) Answer(b []byte) error {
 	return err
 }
 
-// Taker takes one datagram, good until it returns.
-type Taker func(from *Sender, d *Datagram) error
+// DatagramHandler takes one datagram, good until it returns.
+type DatagramHandler func(from *Sender, d *Datagram) error
 
 // Datagrams reads one socket a core until ctx ends, so that nothing crosses from one to another. open is called once for each. A sender's datagrams
 // come to one socket as long as it sends from one port.
-func Datagrams(ctx context.Context, in Intake, listen string, open func(Out) Taker) error {
+func Datagrams(ctx context.Context, in Intake, listen string, open func(Out) DatagramHandler) error {
 	var sockets []*net.UDPConn
 	defer func() {
 		for _, s := range sockets {
@@ -63,47 +63,47 @@ func Datagrams(ctx context.Context, in Intake, listen string, open func(Out) Tak
 		}
 	})()
 	all := task.Group{Stop: cancel}
-	faults := make([]error, len(sockets))
+	errs := make([]error, len(sockets))
 	for i, s := range sockets {
 		all.Go(func() {
 			defer cancel()
-			if err := datagrams(in, s, open(in.Open(Shed))); ctx.Err() == nil {
-				faults[i] = err
+			if err := readDatagrams(in, s, open(in.Open(Shed))); ctx.Err() == nil {
+				errs[i] = err
 			}
 		})
 	}
 	all.Wait()
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
-// datagrams reads one socket until it fails.
-func datagrams(in Intake, s *net.UDPConn, take Taker) error {
-	buf, beside := make([]byte, 65536), make([]byte, 64)
+// readDatagrams reads one socket until it fails.
+func readDatagrams(in Intake, s *net.UDPConn, handle DatagramHandler) error {
+	buf, oob := make([]byte, 65536), make([]byte, 64)
 	senders := map[netip.Addr]*Sender{}
 	lost := uint32(0)
 	d := Datagram{socket: s}
 	for {
-		n, more, _, peer, err := s.ReadMsgUDPAddrPort(buf, beside)
+		n, oobLen, _, peer, err := s.ReadMsgUDPAddrPort(buf, oob)
 		if err != nil {
 			return err
 		}
 		addr := peer.Addr().Unmap()
 		from := senders[addr]
 		if from == nil || from.Left() {
-			if len(senders) >= sendersKept {
+			if len(senders) >= maxCachedSenders {
 				clear(senders)
 			}
 			from = in.Sender(addr.String(), addr)
 			senders[addr] = from
 		}
-		if more > 0 { // the kernel says how many it dropped in all; who sent them it does not know
-			if total, ok := dropped(beside[:more]); ok && total != lost {
+		if oobLen > 0 { // the kernel says how many it dropped in all; who sent them it does not know
+			if total, ok := dropped(oob[:oobLen]); ok && total != lost {
 				from.Dropped(uint64(total - lost))
 				lost = total
 			}
 		}
 		d.Bytes, d.peer = buf[:n], peer
-		if err := take(from, &d); err != nil {
+		if err := handle(from, &d); err != nil {
 			return err
 		}
 	}

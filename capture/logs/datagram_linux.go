@@ -9,21 +9,21 @@ import (
 
 // shared lets several sockets have one port; the kernel gives each sender to one of them. It also asks to be told of drops.
 func shared(_, _ string, raw syscall.RawConn) error {
-	var fault error
+	var sockErr error
 	err := raw.Control(func(fd uintptr) {
-		if fault = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_REUSEPORT, 1); fault == nil {
-			fault = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_RXQ_OVFL, 1)
+		if sockErr = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_REUSEPORT, 1); sockErr == nil {
+			sockErr = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_RXQ_OVFL, 1)
 		}
 	})
 	if err != nil {
 		return err
 	}
-	return fault
+	return sockErr
 }
 
 // dropped reads how many datagrams the kernel dropped since the socket was opened.
-func dropped(beside []byte) (uint32, bool) {
-	messages, err := unix.ParseSocketControlMessage(beside)
+func dropped(oob []byte) (uint32, bool) {
+	messages, err := unix.ParseSocketControlMessage(oob)
 	if err != nil {
 		return 0, false
 	}

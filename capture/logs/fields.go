@@ -16,18 +16,18 @@ type Names map[string]event.Name
 
 // Bounds of a foreign record; what is beyond them is left out of the fields and stands in its line only.
 const (
-	memberDepth = 6
-	membersMax  = 256
-	pathMax     = 200
+	maxMemberDepth = 6
+	membersMax     = 256
+	pathMax        = 200
 )
 
 // Members adds the members of a JSON object: those that names knows under its names, the others under prefix and their path.
 func (names Names) Members(e *event.Event, prefix string, o *fastjson.Object) {
-	w := members{e: e, names: names, prefix: prefix}
+	w := memberWalker{e: e, names: names, prefix: prefix}
 	w.object(o, 0)
 }
 
-type members struct {
+type memberWalker struct {
 	e      *event.Event
 	names  Names
 	prefix string
@@ -35,7 +35,7 @@ type members struct {
 	count  int
 }
 
-func (w *members) object(o *fastjson.Object, depth int) {
+func (w *memberWalker) object(o *fastjson.Object, depth int) {
 	at := len(w.path)
 	o.Visit(func(key []byte, v *fastjson.Value) {
 		if at > 0 {
@@ -47,36 +47,36 @@ func (w *members) object(o *fastjson.Object, depth int) {
 	})
 }
 
-func (w *members) member(v *fastjson.Value, depth int) {
+func (w *memberWalker) member(v *fastjson.Value, depth int) {
 	if w.count++; w.count > membersMax || len(w.path) > pathMax {
 		return
 	}
 	switch v.Type() {
 	case fastjson.TypeNull:
 	case fastjson.TypeObject:
-		if depth < memberDepth {
+		if depth < maxMemberDepth {
 			w.object(v.GetObject(), depth+1)
 		}
 	case fastjson.TypeArray:
 		list := v.GetArray()
 		texts := make([]string, 0, len(list))
 		for _, item := range list {
-			texts = append(texts, string(plain(item)))
+			texts = append(texts, string(jsonText(item)))
 		}
 		w.e.Strs(w.name(), texts)
 	default:
-		Put(w.e, w.name(), plain(v))
+		Put(w.e, w.name(), jsonText(v))
 	}
 }
 
-func (w *members) name() event.Name {
+func (w *memberWalker) name() event.Name {
 	if n, ok := w.names[string(w.path)]; ok {
 		return n
 	}
 	return w.e.Name(w.prefix + string(w.path))
 }
 
-func plain(v *fastjson.Value) []byte {
+func jsonText(v *fastjson.Value) []byte {
 	if v.Type() == fastjson.TypeString {
 		return v.GetStringBytes()
 	}

@@ -2,9 +2,9 @@ package logs
 
 import "time"
 
-// form reads what begins with digits and is neither a year nor seconds since 1970: 07/Dec/2026:16:59:13 and 07-Dec-2026 16:59:13 of servers,
+// otherNumericTime reads what begins with digits and is neither a year nor seconds since 1970: 07/Dec/2026:16:59:13 and 07-Dec-2026 16:59:13 of servers,
 // 20261207165913, 20261207:165913 and 20261207 16:59:13 without signs.
-func (s *scan) form(d *date) bool {
+func (s *timeScanner) otherNumericTime(d *date) bool {
 	run := 0
 	for s.at+run < len(s.b) && s.b[s.at+run] >= '0' && s.b[s.at+run] <= '9' {
 		run++
@@ -12,25 +12,25 @@ func (s *scan) form(d *date) bool {
 	switch run {
 	case 1, 2:
 		d.day = s.number(2)
-		if !s.between("/- ") {
+		if !s.skipAny("/- ") {
 			return false
 		}
 		if d.month = monthOf(s.b[s.at:]); d.month == 0 {
 			return false
 		}
 		s.at += 3
-		if !s.between("/- ") {
+		if !s.skipAny("/- ") {
 			return false
 		}
 		d.year = s.number(4)
-		return d.year >= 1970 && s.between(": ") && s.clock(d)
+		return d.year >= 1970 && s.skipAny(": ") && s.clock(d)
 	case 8, 14, 17:
 		d.year, d.month, d.day = s.number(4), s.number(2), s.number(2)
 		if d.year < 1970 || d.year > 2262 {
 			return false
 		}
 		if run == 8 {
-			return s.between(" T-:") && (s.compactClock(d) || s.clock(d))
+			return s.skipAny(" T-:") && (s.compactClock(d) || s.clock(d))
 		}
 		d.hour, d.minute, d.second = s.number(2), s.number(2), s.number(2)
 		if run == 17 {
@@ -43,19 +43,19 @@ func (s *scan) form(d *date) bool {
 
 // shortYear reads a time whose year has two digits: "26-12-07 9:59:13" and "12/7/26 9:59:13" of WebSphere, "26/12/07 09:59:13" of log4j,
 // "261207  9:59:13" of MySQL. Where slashes allow two dates, it is the later one that is not in the future.
-func (s *scan) shortYear(d *date, now time.Time) bool {
+func (s *timeScanner) shortYear(d *date, now time.Time) bool {
 	s.at = 0
 	a := s.number(2)
-	sign, wide := s.peek(), s.at == 2
-	signed := s.between("-/")
+	sep, wide := s.peek(), s.at == 2
+	hasSep := s.skipAny("-/")
 	b := s.number(2)
-	if signed && !s.skip(sign) {
+	if hasSep && !s.skip(sep) {
 		return false
 	}
 	from := s.at
 	c := s.number(2)
-	yearLast := sign == '/' && s.at-from == 2
-	if !signed && s.at != 6 || !s.skip(' ') {
+	yearLast := sep == '/' && s.at-from == 2
+	if !hasSep && s.at != 6 || !s.skip(' ') {
 		return false
 	}
 	if s.spaces(); !s.clock(d) {
@@ -78,7 +78,7 @@ func (s *scan) shortYear(d *date, now time.Time) bool {
 }
 
 // compactClock reads "165913", and a fraction behind it.
-func (s *scan) compactClock(d *date) bool {
+func (s *timeScanner) compactClock(d *date) bool {
 	from := s.at
 	n := s.number(7)
 	if s.at-from != 6 || s.b[from-1] == ' ' || s.b[from-1] == '-' { // behind those it is more often a serial number
@@ -91,10 +91,10 @@ func (s *scan) compactClock(d *date) bool {
 	return true
 }
 
-// between passes one of several signs.
-func (s *scan) between(signs string) bool {
-	for i := range len(signs) {
-		if s.skip(signs[i]) {
+// skipAny passes one of several signs.
+func (s *timeScanner) skipAny(chars string) bool {
+	for i := range len(chars) {
+		if s.skip(chars[i]) {
 			return true
 		}
 	}

@@ -32,7 +32,7 @@ type Frames struct {
 	Framing Framing
 	r       *bufio.Reader
 	syslog  bool   // a NUL may end a message too
-	own     []byte // a line that does not fit the reader's buffer
+	buf     []byte // a line that does not fit the reader's buffer
 }
 
 // NewFrames reads from r.
@@ -48,14 +48,14 @@ func (f *Frames) Waiting() int { return f.r.Buffered() }
 func (f *Frames) Next() (line []byte, cut bool, err error) {
 	for {
 		if f.Framing == Unknown {
-			if f.Framing, err = f.tell(); err != nil {
+			if f.Framing, err = f.detectFraming(); err != nil {
 				return nil, false, err
 			}
 		}
 		if f.Framing == Counted {
-			line, cut, err = f.counted()
+			line, cut, err = f.readCounted()
 		} else {
-			line, cut, err = f.line()
+			line, cut, err = f.readLine()
 		}
 		if len(line) > 0 || err != nil {
 			return line, cut, err
@@ -63,11 +63,11 @@ func (f *Frames) Next() (line []byte, cut bool, err error) {
 	}
 }
 
-// countDigits is how many digits a length may have.
-const countDigits = 9
+// maxLengthDigits is how many digits a length may have.
+const maxLengthDigits = 9
 
-// tell looks at what comes next: digits, a space and '<' are a length.
-func (f *Frames) tell() (Framing, error) {
+// detectFraming looks at what comes next: digits, a space and '<' are a length.
+func (f *Frames) detectFraming() (Framing, error) {
 	for n := 1; ; n++ {
 		b, err := f.r.Peek(n)
 		if err != nil {
@@ -77,7 +77,7 @@ func (f *Frames) tell() (Framing, error) {
 			return Unknown, err
 		}
 		switch c := b[n-1]; {
-		case c >= '0' && c <= '9' && n <= countDigits:
+		case c >= '0' && c <= '9' && n <= maxLengthDigits:
 		case c == ' ' && n > 1:
 			if b, err = f.r.Peek(n + 1); err == nil && b[n] == '<' {
 				return Counted, nil
@@ -89,7 +89,7 @@ func (f *Frames) tell() (Framing, error) {
 	}
 }
 
-func (f *Frames) counted() (line []byte, cut bool, err error) {
+func (f *Frames) readCounted() (line []byte, cut bool, err error) {
 	size, n := 0, 0
 	for ; ; n++ {
 		c, err := f.r.ReadByte()
@@ -103,10 +103,10 @@ func (f *Frames) counted() (line []byte, cut bool, err error) {
 			n--
 			continue
 		}
-		if c < '0' || c > '9' || n == countDigits {
+		if c < '0' || c > '9' || n == maxLengthDigits {
 			f.Framing = Unknown
 			_ = f.r.UnreadByte() // nothing was read since
-			line, _, err = f.line()
+			line, _, err = f.readLine()
 			if err == nil {
 				err = ErrFrame
 			}
@@ -115,23 +115,23 @@ func (f *Frames) counted() (line []byte, cut bool, err error) {
 		size = size*10 + int(c-'0')
 	}
 	keep := min(size, FrameMax)
-	if cap(f.own) < keep {
-		f.own = make([]byte, max(keep, 4096))
+	if cap(f.buf) < keep {
+		f.buf = make([]byte, max(keep, 4096))
 	}
-	line = f.own[:keep]
+	line = f.buf[:keep]
 	if _, err = io.ReadFull(f.r, line); err != nil {
-		return nil, false, unexpected(err)
+		return nil, false, asUnexpectedEOF(err)
 	}
 	if size > keep {
 		if _, err = f.r.Discard(size - keep); err != nil {
-			return line, true, unexpected(err)
+			return line, true, asUnexpectedEOF(err)
 		}
 	}
 	return trimEnd(line), size > keep, nil
 }
 
-// unexpected says that a stream ended inside a frame.
-func unexpected(err error) error {
+// asUnexpectedEOF says that a stream ended inside a frame.
+func asUnexpectedEOF(err error) error {
 	if errors.Is(err, io.EOF) {
 		return io.ErrUnexpectedEOF
 	}
@@ -141,33 +141,33 @@ func unexpected(err error) error {
 	return err
 }
 
-// line reads up to a line feed.
-func (f *Frames) line() (line []byte, cut bool, err error) {
-	line, err = f.slice()
+// readLine reads up to a line feed.
+func (f *Frames) readLine() (line []byte, cut bool, err error) {
+	line, err = f.readSlice()
 	if err == nil {
 		return trimEnd(line), false, nil
 	}
-	f.own = f.own[:0]
+	f.buf = f.buf[:0]
 	for {
-		room := FrameMax - len(f.own)
-		if len(line) > room {
-			cut = cut || len(trimEnd(line)) > room
-			line = line[:room]
+		remaining := FrameMax - len(f.buf)
+		if len(line) > remaining {
+			cut = cut || len(trimEnd(line)) > remaining
+			line = line[:remaining]
 		}
-		f.own = append(f.own, line...)
+		f.buf = append(f.buf, line...)
 		if !errors.Is(err, bufio.ErrBufferFull) {
 			break
 		}
-		line, err = f.slice()
+		line, err = f.readSlice()
 	}
-	if errors.Is(err, io.EOF) && len(f.own) > 0 {
+	if errors.Is(err, io.EOF) && len(f.buf) > 0 {
 		err = nil // the last line may lack its end
 	}
-	return trimEnd(f.own), cut, err
+	return trimEnd(f.buf), cut, err
 }
 
-// slice is ReadSlice for either end of a message.
-func (f *Frames) slice() ([]byte, error) {
+// readSlice is ReadSlice for either end of a message.
+func (f *Frames) readSlice() ([]byte, error) {
 	if !f.syslog {
 		return f.r.ReadSlice('\n')
 	}

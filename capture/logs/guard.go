@@ -9,69 +9,69 @@ import (
 
 // Connections that are open at once.
 const (
-	connectionsMax   = 2048 // of an input
-	connectionsOfOne = 256  // of one address: a relay with many lines, or an office behind a translated one
+	connectionsMax        = 2048 // of an input
+	maxConnectionsPerAddr = 256  // of one address: a relay with many lines, or an office behind a translated one
 )
 
 // Guard returns a listener that accepts no more than 2048 connections at once, and 256 from one address. The others are closed and counted for their
 // sender.
 func Guard(in Intake, l net.Listener) net.Listener {
-	return &guard{Listener: l, in: in, open: map[netip.Addr]int{}}
+	return &limitListener{Listener: l, in: in, open: map[netip.Addr]int{}}
 }
 
-type guard struct {
+type limitListener struct {
 	net.Listener
 	in Intake
 
-	mu   sync.Mutex
-	open map[netip.Addr]int
-	all  int
+	mu    sync.Mutex
+	open  map[netip.Addr]int
+	total int
 }
 
 // Accept implements net.Listener.
-func (g *guard) Accept() (net.Conn, error) {
+func (l *limitListener) Accept() (net.Conn, error) {
 	for {
-		conn, err := g.Listener.Accept()
+		conn, err := l.Listener.Accept()
 		if err != nil {
 			return nil, err
 		}
 		addr := Peer(conn.RemoteAddr())
-		if g.enter(addr) {
-			return &guarded{Conn: conn, leave: sync.OnceFunc(func() { g.leave(addr) })}, nil
+		if l.acquire(addr) {
+			return &limitedConn{Conn: conn, release: sync.OnceFunc(func() { l.release(addr) })}, nil
 		}
 		_ = conn.Close()
-		g.in.Sender(addr.String(), addr).Malformed("too many connections", nil, time.Now())
+		l.in.Sender(addr.String(), addr).Malformed("too many connections", nil, time.Now())
 	}
 }
 
-func (g *guard) enter(addr netip.Addr) bool {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	if g.all >= connectionsMax || g.open[addr] >= connectionsOfOne {
+func (l *limitListener) acquire(addr netip.Addr) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.total >= connectionsMax || l.open[addr] >= maxConnectionsPerAddr {
 		return false
 	}
-	g.all++
-	g.open[addr]++
+	l.total++
+	l.open[addr]++
 	return true
 }
 
-func (g *guard) leave(addr netip.Addr) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.all--
-	if g.open[addr]--; g.open[addr] == 0 {
-		delete(g.open, addr)
+func (l *limitListener) release(addr netip.Addr) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.total--
+	if l.open[addr]--; l.open[addr] == 0 {
+		delete(l.open, addr)
 	}
 }
 
-// guarded gives its place back when it is closed.
-type guarded struct {
+// limitedConn gives its place back when it is closed.
+type limitedConn struct {
 	net.Conn
-	leave func()
+	release func()
 }
 
 // Close implements net.Conn.
-func (c *guarded) Close() error {
-	c.leave()
+func (c *limitedConn) Close() error {
+	c.release()
 	return c.Conn.Close()
 }

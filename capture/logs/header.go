@@ -34,13 +34,13 @@ const (
 // time zone.
 func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 	*h = Header{Priority: -1}
-	rest := h.priority(line)
+	rest := h.parsePriority(line)
 	h.Line = rest
-	if h.rfc5424(rest, now, zone) {
+	if h.parseRFC5424(rest, now, zone) {
 		return
 	}
 	rest = bytes.TrimLeft(rest, " ")
-	dated := h.date(rest, now, zone)
+	dated := h.parseDate(rest, now, zone)
 	if dated < 0 { // a counter, and perhaps the host, before the date: Cisco, Ruijie
 		for at, tries := 0, 0; tries < 2 && dated < 0; tries++ {
 			n := bytes.Index(rest[at:min(len(rest), at+hostMax)], []byte(": "))
@@ -49,8 +49,8 @@ func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 			}
 			word := rest[at : at+n]
 			at += n + 2
-			if dated = h.date(rest[at:], now, zone); dated >= 0 {
-				if !digits(word) {
+			if dated = h.parseDate(rest[at:], now, zone); dated >= 0 {
+				if !allDigits(word) {
 					h.Host = word
 				}
 				dated += at
@@ -58,20 +58,20 @@ func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 		}
 	}
 	if dated < 0 {
-		if h.inline(rest, now, zone); !h.Inline && h.Priority < 0 {
-			h.prefixed(rest, now, zone)
+		if h.parseInlineTime(rest, now, zone); !h.Inline && h.Priority < 0 {
+			h.parsePrefixedTime(rest, now, zone)
 		}
 		h.Body = rest
-		h.Message = h.program(rest)
+		h.Message = h.parseProgram(rest)
 		return
 	}
 	date := rest[:dated]
-	rest = verbose(bytes.TrimLeft(rest[dated:], " "))
+	rest = skipVerbosePriority(bytes.TrimLeft(rest[dated:], " "))
 	if h.Host == nil {
-		rest = h.hostOrText(date, rest)
+		rest = h.parseHostIfSyslog(date, rest)
 	}
 	h.Body = rest
-	h.Message = h.program(rest)
+	h.Message = h.parseProgram(rest)
 	if h.Host == nil {
 		h.Level = levelIn(rest)
 		if h.PID == nil && isLevel(h.Program) {
@@ -80,8 +80,8 @@ func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 	}
 }
 
-// priority takes <13> away.
-func (h *Header) priority(b []byte) []byte {
+// parsePriority takes <13> away.
+func (h *Header) parsePriority(b []byte) []byte {
 	if len(b) < 3 || b[0] != '<' {
 		return b
 	}
@@ -104,8 +104,8 @@ func (h *Header) priority(b []byte) []byte {
 	return b[i+1:]
 }
 
-// rfc5424 reads the whole header of version 1, or nothing.
-func (h *Header) rfc5424(b []byte, now time.Time, zone *time.Location) bool {
+// parseRFC5424 reads the whole header of version 1, or nothing.
+func (h *Header) parseRFC5424(b []byte, now time.Time, zone *time.Location) bool {
 	if len(b) < 2 || b[0] != '1' || b[1] != ' ' {
 		return false
 	}
@@ -118,27 +118,27 @@ func (h *Header) rfc5424(b []byte, now time.Time, zone *time.Location) bool {
 		}
 		words[i], rest = rest[:n], rest[n+1:]
 	}
-	n := structured(rest)
+	n := structuredDataLen(rest)
 	if n < 0 {
 		return false
 	}
 	h.Time, h.Zoned, _ = ReadTime(words[0], now, zone) // some send a word for a time: the rest is good all the same
-	h.Host, h.Program, h.PID, h.MsgID = said(words[1]), said(words[2]), said(words[3]), said(words[4])
-	h.Data = said(rest[:n])
+	h.Host, h.Program, h.PID, h.MsgID = nilIfDash(words[1]), nilIfDash(words[2]), nilIfDash(words[3]), nilIfDash(words[4])
+	h.Data = nilIfDash(rest[:n])
 	rest = bytes.TrimPrefix(bytes.TrimPrefix(rest[n:], []byte(" ")), []byte("\xef\xbb\xbf"))
 	h.Body, h.Message = rest, rest
 	return true
 }
 
-func said(b []byte) []byte {
+func nilIfDash(b []byte) []byte {
 	if string(b) == "-" {
 		return nil
 	}
 	return b
 }
 
-// structured returns the length of structured data at the beginning of b, -1 when there is none.
-func structured(b []byte) int {
+// structuredDataLen returns the length of structured data at the beginning of b, -1 when there is none.
+func structuredDataLen(b []byte) int {
 	if len(b) > 0 && b[0] == '-' && (len(b) == 1 || b[1] == ' ') {
 		return 1
 	}
@@ -165,8 +165,8 @@ func structured(b []byte) int {
 	return i
 }
 
-// date reads a date, perhaps behind a mark of Cisco's or H3C's, and returns where it ends, -1 when there is none.
-func (h *Header) date(b []byte, now time.Time, zone *time.Location) int {
+// parseDate reads a date, perhaps behind a mark of Cisco's or H3C's, and returns where it ends, -1 when there is none.
+func (h *Header) parseDate(b []byte, now time.Time, zone *time.Location) int {
 	at := 0
 	for at < len(b) && at < 2 && (b[at] == '*' || b[at] == '.' || b[at] == '%' || at > 0 && b[at] == ' ') {
 		at++
@@ -186,8 +186,8 @@ func (h *Header) date(b []byte, now time.Time, zone *time.Location) int {
 	return at
 }
 
-// host takes the host away, if the next word can be one.
-func (h *Header) host(b []byte) []byte {
+// parseHost takes the host away, if the next word can be one.
+func (h *Header) parseHost(b []byte) []byte {
 	n := bytes.IndexByte(b, ' ')
 	if n <= 0 || n > hostMax {
 		return b
@@ -201,15 +201,15 @@ func (h *Header) host(b []byte) []byte {
 		return b
 	}
 	if bytes.ContainsAny(word, "=[]{}%|;\"'<>,\t") || word[0] >= utf8.RuneSelf && bytes.ContainsAny(word, "【：，。") ||
-		h.Priority < 0 && digits(word) { // in a file a number follows the date: of a thread, of milliseconds
+		h.Priority < 0 && allDigits(word) { // in a file a number follows the date: of a thread, of milliseconds
 		return b
 	}
 	h.Host = word
 	return bytes.TrimLeft(b[n:], " ")
 }
 
-// verbose passes <auth.info> or <4.6>, which syslogd of BSD writes behind the date when it is asked to.
-func verbose(b []byte) []byte {
+// skipVerbosePriority passes <auth.info> or <4.6>, which syslogd of BSD writes behind the date when it is asked to.
+func skipVerbosePriority(b []byte) []byte {
 	if len(b) == 0 || b[0] != '<' {
 		return b
 	}
@@ -220,10 +220,10 @@ func verbose(b []byte) []byte {
 	return b[end+2:]
 }
 
-// program finds "name[123]: " or "name: " and returns what follows it, b when there is none.
-func (h *Header) program(b []byte) []byte {
+// parseProgram finds "name[123]: " or "name: " and returns what follows it, b when there is none.
+func (h *Header) parseProgram(b []byte) []byte {
 	i := 0
-	for i < len(b) && i < programMax && nameByte(b[i]) {
+	for i < len(b) && i < programMax && isNameByte(b[i]) {
 		i++
 	}
 	if i == 0 || i == len(b) {
@@ -261,11 +261,11 @@ func (h *Header) program(b []byte) []byte {
 	return bytes.TrimPrefix(b[i+1:], []byte(" "))
 }
 
-func nameByte(c byte) bool {
+func isNameByte(c byte) bool {
 	return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '_' || c == '-' || c == '.' || c == '/' || c == '@' || c == '+'
 }
 
-func digits(b []byte) bool {
+func allDigits(b []byte) bool {
 	for _, c := range b {
 		if c < '0' || c > '9' {
 			return false

@@ -5,25 +5,25 @@ import (
 	"time"
 )
 
-// inline reads a time that begins an application's line in brackets or quotes, or with a separator behind it. It stays part of the message.
-func (h *Header) inline(b []byte, now time.Time, zone *time.Location) {
-	s := scan{b: b}
-	opened := s.word("[", "(", `"`, "【") >= 0
+// parseInlineTime reads a time that begins an application's line in brackets or quotes, or with a separator behind it. It stays part of the message.
+func (h *Header) parseInlineTime(b []byte, now time.Time, zone *time.Location) {
+	s := timeScanner{b: b}
+	opened := s.skipWord("[", "(", `"`, "【") >= 0
 	from := s.at
 	t, zoned, n := ReadTime(b[from:], now, zone)
-	if n == 0 || digits(b[s.at:s.at+n]) && !opened { // a bare number before a comma is more often an id
+	if n == 0 || allDigits(b[s.at:s.at+n]) && !opened { // a bare number before a comma is more often an id
 		return
 	}
 	s.at += n
 	if opened {
-		if s.word(" Asia/Shanghai", " Asia/Chongqing", " PRC") >= 0 {
+		if s.skipWord(" Asia/Shanghai", " Asia/Chongqing", " PRC") >= 0 {
 			t, _, _ = ReadTime(b[from:], now, China())
 			zoned = true
 		}
-		if s.word("]", ")", `"`, "】") < 0 {
+		if s.skipWord("]", ")", `"`, "】") < 0 {
 			return
 		}
-	} else if s.word(",", "\t", "，", "[", "【", "：") < 0 && (h.Priority >= 0 || !s.between("|;")) {
+	} else if s.skipWord(",", "\t", "，", "[", "【", "：") < 0 && (h.Priority >= 0 || !s.skipAny("|;")) {
 		return
 	}
 	h.Time, h.Zoned, h.Inline = t, zoned, true
@@ -36,33 +36,33 @@ func (h *Header) TakeHost() {
 		return
 	}
 	h.Doubtful, h.Level, h.Program, h.PID = false, nil, nil, nil
-	h.Body = h.host(h.Body)
-	h.Message = h.program(h.Body)
+	h.Body = h.parseHost(h.Body)
+	h.Message = h.parseProgram(h.Body)
 }
 
-// hostOrText takes the host from the text behind a date, unless the line is an application's: there a level, a thread or a sentence follows.
-func (h *Header) hostOrText(date, b []byte) []byte {
+// parseHostIfSyslog takes the host from the text behind a date, unless the line is an application's: there a level, a thread or a sentence follows.
+func (h *Header) parseHostIfSyslog(date, b []byte) []byte {
 	if bytes.HasPrefix(bytes.TrimPrefix(b, []byte("--- ")), []byte("last message repeated ")) { // older syslogds forward without a host
 		return b
 	}
-	rest := h.host(b)
+	rest := h.parseHost(b)
 	word := h.Host
 	if word == nil || len(rest) > 0 && rest[0] == '%' {
 		return rest
 	}
-	classic, offset := syslogDate(date)
+	classic, offset := classifySyslogDate(date)
 	var next Header
-	next.program(rest)
+	next.parseProgram(rest)
 	tagged := next.Program != nil && !isLevel(next.Program)
 	switch {
 	case (classic || offset) && tagged && next.PID != nil && word[0] >= 'a':
 		return rest
-	case isLevel(word) || ofProgram(word):
+	case isLevel(word) || isProgramInternalName(word):
 	case classic || h.Priority >= 0 && !bytes.Contains(date[len(date)/2:], []byte(",")) && !bytes.HasPrefix(b[len(word):], []byte("   ")):
 		return rest
 	case bytes.HasPrefix(b[len(word):], []byte("  ")): // a column, as in SQL Server's log
 		h.Doubtful = true
-	case tagged && (offset || next.PID != nil || systemProgram(next.Program) || bytes.ContainsAny(word, "0123456789")) || untagged(rest):
+	case tagged && (offset || next.PID != nil || isSystemProgram(next.Program) || bytes.ContainsAny(word, "0123456789")) || isUntaggedSyslog(rest):
 		return rest
 	default:
 		h.Doubtful = true
@@ -71,8 +71,8 @@ func (h *Header) hostOrText(date, b []byte) []byte {
 	return b
 }
 
-// syslogDate tells the two forms in which syslog daemons write files: "Nov 12 10:01:02", and RFC 3339 with an offset.
-func syslogDate(date []byte) (classic, offset bool) {
+// classifySyslogDate tells the two forms in which syslog daemons write files: "Nov 12 10:01:02", and RFC 3339 with an offset.
+func classifySyslogDate(date []byte) (classic, offset bool) {
 	n := len(date)
 	if n > 19 && date[10] == 'T' {
 		return false, bytes.ContainsAny(date[19:], "+-")
@@ -80,22 +80,22 @@ func syslogDate(date []byte) (classic, offset bool) {
 	if monthOf(date) != 0 {
 		return bytes.IndexByte(date, ',') < 0, false
 	}
-	if n >= 10 && digits(date[:10]) { // seconds since 1970 have no zone to doubt either
+	if n >= 10 && allDigits(date[:10]) { // seconds since 1970 have no zone to doubt either
 		return false, true
 	}
 	const longest = len("十一月 12 10:01:02")
-	return n >= 8 && n <= longest && date[n-3] == ':' && date[n-6] == ':' && !digits(date[:4]) && bytes.Count(date, []byte(" ")) >= 2 && date[0] != '0' &&
+	return n >= 8 && n <= longest && date[n-3] == ':' && date[n-6] == ':' && !allDigits(date[:4]) && bytes.Count(date, []byte(" ")) >= 2 && date[0] != '0' &&
 		!bytes.ContainsAny(date, "-/,"), false
 }
 
-// untagged tells the syslog messages that have no program before them.
-func untagged(b []byte) bool {
-	s := scan{b: b}
-	return s.word("CEF:", "LEEF:", "MSWinEventLog", "last message repeated", "-- MARK --") >= 0
+// isUntaggedSyslog tells the syslog messages that have no program before them.
+func isUntaggedSyslog(b []byte) bool {
+	s := timeScanner{b: b}
+	return s.skipWord("CEF:", "LEEF:", "MSWinEventLog", "last message repeated", "-- MARK --") >= 0
 }
 
-// systemProgram tells the programs that usually log without a process id, and the MODULE/LEVEL/NAME of network devices.
-func systemProgram(name []byte) bool {
+// isSystemProgram tells the programs that usually log without a process id, and the MODULE/LEVEL/NAME of network devices.
+func isSystemProgram(name []byte) bool {
 	switch string(name) {
 	case "kernel", "sudo", "su", "systemd", "sshd", "login", "passwd", "crond", "audispd", "auditd", "rsyslogd", "syslogd", "dhcpd", "dovecot", "nginx", "httpd", "root":
 		return true
@@ -103,8 +103,8 @@ func systemProgram(name []byte) bool {
 	return bytes.IndexByte(name, '/') > 0
 }
 
-// ofProgram tells the names of output streams, threads and classes.
-func ofProgram(word []byte) bool {
+// isProgramInternalName tells the names of output streams, threads and classes.
+func isProgramInternalName(word []byte) bool {
 	switch string(word) {
 	case "stdout", "stderr", "MainThread", "MainProcess":
 		return true
@@ -138,20 +138,20 @@ func isLevel(word []byte) bool {
 	return false
 }
 
-// levelWithin is how many words behind its time a line names its level at most.
-const levelWithin = 5
+// maxLevelWordOffset is how many words behind its time a line names its level at most.
+const maxLevelWordOffset = 5
 
 // levelIn finds the level among the first words of b. In a sentence "error" is a word like any other: a level is first, in capitals, in brackets, or Chinese.
 func levelIn(b []byte) []byte {
-	const signs = " \t[]()<>|,;:\"【】：，"
+	const separators = " \t[]()<>|,;:\"【】：，"
 	b = b[:min(len(b), 160)]
-	for n := 0; n < levelWithin; {
-		rest := bytes.TrimLeft(b, signs)
+	for n := 0; n < maxLevelWordOffset; {
+		rest := bytes.TrimLeft(b, separators)
 		if len(rest) == 0 {
 			break
 		}
 		bracket := len(rest) < len(b) && b[len(b)-len(rest)-1] == '['
-		end := bytes.IndexAny(rest, signs)
+		end := bytes.IndexAny(rest, separators)
 		if end < 0 {
 			end = len(rest)
 		}

@@ -6,32 +6,32 @@ import (
 	"unicode/utf8"
 )
 
-// chineseWithin is how far into a time its first Chinese character stands at most.
-const chineseWithin = 13
+// maxChineseOffset is how far into a time its first Chinese character stands at most.
+const maxChineseOffset = 13
 
 // readChinese reads a time as Chinese locales write it: "11月 12 10:01:02", "2026年11月12日 星期四 下午3时01分02秒", "十一月 12, 2026 3:01:02 下午",
 // "12-十一月-2026 10:01:02", "2026/11/12 周四 10:01:02".
 func readChinese(b []byte, now time.Time, zone *time.Location) (at time.Time, zoned bool, size int) {
-	wide := false
-	for _, c := range b[:min(len(b), chineseWithin)] {
-		wide = wide || c >= utf8.RuneSelf
+	nonASCII := false
+	for _, c := range b[:min(len(b), maxChineseOffset)] {
+		nonASCII = nonASCII || c >= utf8.RuneSelf
 	}
-	if !wide {
+	if !nonASCII {
 		return time.Time{}, false, 0
 	}
-	s := scan{b: b}
+	s := timeScanner{b: b}
 	var d date
 	s.chineseWeekday()
 	if !s.chineseDate(&d) {
 		return time.Time{}, false, 0
 	}
-	s.between(",:")
+	s.skipAny(",:")
 	s.spaces()
 	if d.year == 0 && s.year(&d) {
 		s.spaces()
 	}
 	s.chineseWeekday()
-	half := s.word("上午", "凌晨", "早上", "下午", "晚上", "中午")
+	half := s.skipWord("上午", "凌晨", "早上", "下午", "晚上", "中午")
 	s.spaces()
 	if before := s.at; !s.clock(&d) {
 		if s.at = before; !s.chineseClock(&d) {
@@ -39,34 +39,34 @@ func readChinese(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 		}
 	}
 	if half >= 0 {
-		d.twelveHours(half >= 3 && (half != 5 || d.hour != 11))
+		d.convertFrom12Hour(half >= 3 && (half != 5 || d.hour != 11))
 	}
 	return s.finish(&d, now, zone)
 }
 
 // finish reads what may follow the clock: the half of the day, the zone and the year.
-func (s *scan) finish(d *date, now time.Time, zone *time.Location) (at time.Time, zoned bool, size int) {
-	if !d.possible() {
+func (s *timeScanner) finish(d *date, now time.Time, zone *time.Location) (at time.Time, zoned bool, size int) {
+	if !d.isValid() {
 		return time.Time{}, false, 0
 	}
 	if before := s.at; d.year != 0 { // syslog has no year, and its host may be called PM
 		s.skip(' ')
-		if half := s.word("AM", "PM", "上午", "下午"); half >= 0 && !nameByte(s.peek()) && d.hour <= 12 {
-			d.twelveHours(half%2 == 1)
+		if half := s.skipWord("AM", "PM", "上午", "下午"); half >= 0 && !isNameByte(s.peek()) && d.hour <= 12 {
+			d.convertFrom12Hour(half%2 == 1)
 		} else {
 			s.at = before
 		}
 	}
 	if offset, ok := s.zone(); ok {
-		zone, zoned = fixed(offset), true
+		zone, zoned = fixedZone(offset), true
 	}
 	if before := s.at; d.year == 0 && (!s.skip(' ') || !s.year(d)) {
 		s.at = before
 	}
-	return d.in(zone, now), zoned, s.at
+	return d.toTime(zone, now), zoned, s.at
 }
 
-func (d *date) twelveHours(afternoon bool) {
+func (d *date) convertFrom12Hour(afternoon bool) {
 	if d.hour > 12 {
 		return
 	}
@@ -75,8 +75,8 @@ func (d *date) twelveHours(afternoon bool) {
 	}
 }
 
-// word passes the first of the words that stands here and returns its place in the list, or -1.
-func (s *scan) word(words ...string) int {
+// skipWord passes the first of the words that stands here and returns its place in the list, or -1.
+func (s *timeScanner) skipWord(words ...string) int {
 	rest := s.b[s.at:]
 	for i, w := range words {
 		if len(rest) >= len(w) && string(rest[:len(w)]) == w {
@@ -88,10 +88,10 @@ func (s *scan) word(words ...string) int {
 }
 
 // chineseWeekday passes "星期四 ", "周四 " and "四 ".
-func (s *scan) chineseWeekday() {
+func (s *timeScanner) chineseWeekday() {
 	before := s.at
-	named := s.word("星期", "周") >= 0
-	if s.word("一", "二", "三", "四", "五", "六", "日", "天") < 0 || !named && s.peek() != ' ' {
+	named := s.skipWord("星期", "周") >= 0
+	if s.skipWord("一", "二", "三", "四", "五", "六", "日", "天") < 0 || !named && s.peek() != ' ' {
 		s.at = before
 		return
 	}
@@ -100,26 +100,26 @@ func (s *scan) chineseWeekday() {
 }
 
 // chineseMonth reads "11月" and "十一月".
-func (s *scan) chineseMonth(d *date) bool {
+func (s *timeScanner) chineseMonth(d *date) bool {
 	if d.month = s.number(2); d.month >= 0 {
 		s.skip(' ')
-		return s.word("月") == 0
+		return s.skipWord("月") == 0
 	}
-	d.month = 1 + s.word("一月", "二月", "三月", "四月", "五月", "六月", "七月", "八月", "九月", "十月", "十一月", "十二月")
+	d.month = 1 + s.skipWord("一月", "二月", "三月", "四月", "五月", "六月", "七月", "八月", "九月", "十月", "十一月", "十二月")
 	return d.month > 0
 }
 
 // chineseDate reads a date that begins with its year, its month or its day.
-func (s *scan) chineseDate(d *date) bool {
+func (s *timeScanner) chineseDate(d *date) bool {
 	from := s.at
 	if y := s.number(4); y >= 1970 && y <= 2262 {
 		d.year = y
-		if s.numeric(d) {
+		if s.numericMonthDay(d) {
 			return true
 		}
 		s.at = from + 4
 		s.spaces()
-		s.word("年")
+		s.skipWord("年")
 		s.spaces()
 		from = s.at
 	}
@@ -129,11 +129,11 @@ func (s *scan) chineseDate(d *date) bool {
 		if bytes.HasPrefix(s.b[s.at:], []byte(" 日")) {
 			s.at++
 		}
-		s.word("日", "号")
+		s.skipWord("日", "号")
 		return d.day > 0
 	}
 	s.at = from
-	if d.day = s.number(2); d.year != 0 || !s.between("/- ") || !s.chineseMonth(d) || !s.between("/- ") {
+	if d.day = s.number(2); d.year != 0 || !s.skipAny("/- ") || !s.chineseMonth(d) || !s.skipAny("/- ") {
 		return false
 	}
 	d.year = s.number(4)
@@ -141,11 +141,11 @@ func (s *scan) chineseDate(d *date) bool {
 }
 
 // chineseClock reads "10时01分02秒" and "10：01：02".
-func (s *scan) chineseClock(d *date) bool {
-	if d.hour = s.number(2); d.hour < 0 || s.word("时", "点", "：") < 0 {
+func (s *timeScanner) chineseClock(d *date) bool {
+	if d.hour = s.number(2); d.hour < 0 || s.skipWord("时", "点", "：") < 0 {
 		return false
 	}
-	if d.minute = s.number(2); d.minute < 0 || s.word("分", "：") < 0 {
+	if d.minute = s.number(2); d.minute < 0 || s.skipWord("分", "：") < 0 {
 		return false
 	}
 	d.second = s.number(2)
@@ -153,6 +153,6 @@ func (s *scan) chineseClock(d *date) bool {
 		s.at++
 		d.nano = s.fraction()
 	}
-	s.word("秒")
+	s.skipWord("秒")
 	return d.second >= 0
 }

@@ -5,19 +5,19 @@ import (
 	"time"
 )
 
-// prefixWords is how many levels, numbers and names in brackets may stand before the time of a line.
-const prefixWords = 2
+// maxPrefixWords is how many levels, numbers and names in brackets may stand before the time of a line.
+const maxPrefixWords = 2
 
-// prefixed reads the time of an application's line that has a level, a process id, a name in brackets or signs before it: "WARN [main] ", "812:M " of Redis,
+// parsePrefixedTime reads the time of an application's line that has a level, a process id, a name in brackets or signs before it: "WARN [main] ", "812:M " of Redis,
 // "####<" of WebLogic. All of it stays part of the message.
-func (h *Header) prefixed(b []byte, now time.Time, zone *time.Location) {
-	if len(b) < 16 || h.glog(b, now, zone) {
+func (h *Header) parsePrefixedTime(b []byte, now time.Time, zone *time.Location) {
+	if len(b) < 16 || h.parseGlog(b, now, zone) {
 		return
 	}
 	var level []byte
-	s := scan{b: b}
+	s := timeScanner{b: b}
 	for words := 0; ; words++ {
-		for s.between(" \t[]()<>#|:,-") || s.peek() == "【"[0] && s.word("【", "】") >= 0 {
+		for s.skipAny(" \t[]()<>#|:,-") || s.peek() == "【"[0] && s.skipWord("【", "】") >= 0 {
 		}
 		if s.at > 0 {
 			t, zoned, n := ReadTime(b[s.at:], now, zone)
@@ -30,34 +30,34 @@ func (h *Header) prefixed(b []byte, now time.Time, zone *time.Location) {
 			}
 		}
 		from := s.at
-		for s.at-from <= programMax && (nameByte(s.peek()) || s.peek() > "【"[0] && s.at+3 <= len(b)) {
+		for s.at-from <= programMax && (isNameByte(s.peek()) || s.peek() > "【"[0] && s.at+3 <= len(b)) {
 			if s.at++; b[s.at-1] > "【"[0] { // a Chinese character
 				s.at += 2
 			}
 		}
 		switch word := b[from:s.at]; {
-		case words == prefixWords:
+		case words == maxPrefixWords:
 			return
 		case isLevel(word):
 			level = word
 		case from > 0 && b[from-1] == '[' && s.peek() == ']': // a thread or a component
-		case !digits(word) && (len(word) != 1 || word[0]-'A' >= 26): // one capital is a role or a level
+		case !allDigits(word) && (len(word) != 1 || word[0]-'A' >= 26): // one capital is a role or a level
 			return
 		}
 	}
 }
 
-// glog reads "E1220 10:00:05.123456 " of Kubernetes and other users of glog, which may have a year before the month.
-func (h *Header) glog(b []byte, now time.Time, zone *time.Location) bool {
-	s := scan{b: b}
-	if !s.between("IWEF") {
+// parseGlog reads "E1220 10:00:05.123456 " of Kubernetes and other users of glog, which may have a year before the month.
+func (h *Header) parseGlog(b []byte, now time.Time, zone *time.Location) bool {
+	s := timeScanner{b: b}
+	if !s.skipAny("IWEF") {
 		return false
 	}
 	n := s.number(8)
 	d := date{year: n / 10000, month: n / 100 % 100, day: n % 100}
-	if s.at != 5 && (s.at != 9 || d.year < 1970 || d.year > 2262) || !s.skip(' ') || !s.clock(&d) || !d.possible() {
+	if s.at != 5 && (s.at != 9 || d.year < 1970 || d.year > 2262) || !s.skip(' ') || !s.clock(&d) || !d.isValid() {
 		return false
 	}
-	h.Time, h.Inline = d.in(zone, now), true
+	h.Time, h.Inline = d.toTime(zone, now), true
 	return true
 }

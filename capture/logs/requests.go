@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// lastAnswers is how long a server that stops waits for answers to be written, and for bodies that it will refuse.
-const lastAnswers = 2 * time.Second
+// shutdownGracePeriod is how long a server that stops waits for answers to be written, and for bodies that it will refuse.
+const shutdownGracePeriod = 2 * time.Second
 
 // ErrStopping refuses a request of which nothing was stored.
 var ErrStopping = errors.New("the input is stopping: send the request again")
@@ -51,7 +51,7 @@ func (r *Requests) Stop(ctx context.Context, server HTTPServer) {
 	}
 	_ = shutdown(0) // what is left is waited for below
 	r.storing.Wait()
-	if shutdown(lastAnswers) != nil { // nothing of theirs is stored
+	if shutdown(shutdownGracePeriod) != nil { // nothing of theirs is stored
 		_ = server.Close()
 	}
 }

@@ -21,20 +21,20 @@ type Sender struct {
 
 	Encoding string // of its lines, as ParseEncoding returns it; "" = found from them
 
-	clock clock
+	clock offsetTracker
 
 	lines, bytes, shed, cut, unread atomic.Uint64
 
-	last  atomic.Int64 // when it last sent, nanoseconds since 1970
-	heard atomic.Int64 // when it was last asked for
-	gap   atomic.Int64 // its longest pause, halved in weight every day
+	lastSent   atomic.Int64 // when it last sent, nanoseconds since 1970
+	lastLookup atomic.Int64 // when it was last asked for
+	longestGap atomic.Int64 // its longest pause, halved in weight every day
 
 	tag atomic.Uint64 // of the next line
 
-	ends   atomic.Bool // its silence is no news
-	left   atomic.Bool // nobody remembers it
-	mu     sync.Mutex
-	faults map[string]*Fault
+	finite    atomic.Bool // its silence is no news
+	evicted   atomic.Bool // nobody remembers it
+	mu        sync.Mutex
+	malformed map[string]*Fault
 }
 
 // Fault is one kind of malformed input from one sender.
@@ -55,8 +55,8 @@ const (
 func (s *Sender) Took(size int, now int64) {
 	s.lines.Add(1)
 	s.bytes.Add(uint64(size))
-	if before := s.last.Swap(now); before != 0 && now-before > s.gap.Load() {
-		s.gap.Store(now - before)
+	if before := s.lastSent.Swap(now); before != 0 && now-before > s.longestGap.Load() {
+		s.longestGap.Store(now - before)
 	}
 }
 
@@ -73,18 +73,18 @@ func (s *Sender) Unread() { s.unread.Add(1) }
 func (s *Sender) Malformed(kind string, sample []byte, now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	f := s.faults[kind]
+	f := s.malformed[kind]
 	if f == nil {
-		if len(s.faults) >= kindsMax {
+		if len(s.malformed) >= kindsMax {
 			kind = "other"
-			f = s.faults[kind]
+			f = s.malformed[kind]
 		}
 		if f == nil {
 			f = &Fault{Kind: kind}
-			if s.faults == nil {
-				s.faults = map[string]*Fault{}
+			if s.malformed == nil {
+				s.malformed = map[string]*Fault{}
 			}
-			s.faults[kind] = f
+			s.malformed[kind] = f
 		}
 	}
 	f.Count++
@@ -112,12 +112,12 @@ func (s *Sender) Status() SenderStatus {
 		Lines: s.lines.Load(), Bytes: s.bytes.Load(), Shed: s.shed.Load(), Cut: s.cut.Load(), Unread: s.unread.Load(),
 	}
 	out.Clock = s.ClockOffset(time.Now())
-	if n := s.last.Load(); n != 0 {
+	if n := s.lastSent.Load(); n != 0 {
 		out.Last = time.Unix(0, n)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, f := range s.faults {
+	for _, f := range s.malformed {
 		out.Faults = append(out.Faults, *f)
 	}
 	slices.SortFunc(out.Faults, func(a, b Fault) int { return strings.Compare(a.Kind, b.Kind) })
@@ -126,52 +126,52 @@ func (s *Sender) Status() SenderStatus {
 
 // A sender is silent when it has paused ten times as long as it ever did before, and at least a quarter of an hour.
 const (
-	silenceTimes = 10
-	silenceLeast = 15 * time.Minute
+	silenceFactor = 10
+	minSilence    = 15 * time.Minute
 )
 
 // Silent tells since when a sender has sent nothing, and whether that is long for it.
 func (s *Sender) Silent(now time.Time) (since time.Time, silent bool) {
-	last := s.last.Load()
+	last := s.lastSent.Load()
 	if last == 0 {
-		last = s.heard.Load()
+		last = s.lastLookup.Load()
 	}
 	since = time.Unix(0, last)
-	return since, now.Sub(since) > max(silenceLeast, silenceTimes*time.Duration(s.gap.Load()))
+	return since, now.Sub(since) > max(minSilence, silenceFactor*time.Duration(s.longestGap.Load()))
 }
 
 // Ends says that the sender is something that comes to an end, such as a file: nobody is told of its silence.
-func (s *Sender) Ends() { s.ends.Store(true) }
+func (s *Sender) Ends() { s.finite.Store(true) }
 
 // Expected tells that more ought to come from the sender: who sent once has no habit.
-func (s *Sender) Expected() bool { return !s.ends.Load() && s.lines.Load() > 1 }
+func (s *Sender) Expected() bool { return !s.finite.Load() && s.lines.Load() > 1 }
 
 // Heard notes that somebody asked for the sender.
-func (s *Sender) Heard(now time.Time) { s.heard.Store(now.UnixNano()) }
+func (s *Sender) Heard(now time.Time) { s.lastLookup.Store(now.UnixNano()) }
 
 // Leave returns what was counted and begins anew: the sender is about to be forgotten. Should it send again, Back says so once.
 func (s *Sender) Leave() SenderStatus {
-	s.left.Store(true)
+	s.evicted.Store(true)
 	out := s.Status()
 	for _, c := range []struct {
-		of  *atomic.Uint64
-		was uint64
+		counter *atomic.Uint64
+		was     uint64
 	}{{&s.lines, out.Lines}, {&s.bytes, out.Bytes}, {&s.shed, out.Shed}, {&s.cut, out.Cut}, {&s.unread, out.Unread}} {
-		c.of.Add(-c.was)
+		c.counter.Add(-c.was)
 	}
-	s.last.Store(0)
-	s.gap.Store(0)
+	s.lastSent.Store(0)
+	s.longestGap.Store(0)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.faults = nil
+	s.malformed = nil
 	return out
 }
 
 // Left tells that the sender was forgotten: whoever holds it should ask for it anew.
-func (s *Sender) Left() bool { return s.left.Load() }
+func (s *Sender) Left() bool { return s.evicted.Load() }
 
 // Back tells once that a sender is to be remembered again.
-func (s *Sender) Back() bool { return s.left.Load() && s.left.CompareAndSwap(true, false) }
+func (s *Sender) Back() bool { return s.evicted.Load() && s.evicted.CompareAndSwap(true, false) }
 
 // Add adds what was counted of another sender.
 func (s *SenderStatus) Add(o SenderStatus) {
@@ -191,4 +191,4 @@ func (s *SenderStatus) Add(o SenderStatus) {
 }
 
 // Forget halves the memory of the longest pause, so that one long night does not count for ever. It is called once a day.
-func (s *Sender) Forget() { s.gap.Store(s.gap.Load() / 2) }
+func (s *Sender) Forget() { s.longestGap.Store(s.longestGap.Load() / 2) }

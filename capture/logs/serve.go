@@ -19,7 +19,7 @@ import (
 // Limits of streams that senders open.
 const (
 	handshakeTimeout = 10 * time.Second
-	acceptPause      = 100 * time.Millisecond // after an error such as too many open files
+	acceptRetryDelay = 100 * time.Millisecond // after an error such as too many open files
 )
 
 // Serve hands each connection to handle in a goroutine of its own, until ctx ends or l fails. It returns when all have returned; connections are
@@ -31,9 +31,9 @@ func Serve(ctx context.Context, in Intake, l net.Listener, handle func(ctx conte
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { _ = l.Close() })()
 	in.Listening(l.Addr())
-	door := Guard(in, l)
+	limited := Guard(in, l)
 	for {
-		conn, err := door.Accept()
+		conn, err := limited.Accept()
 		if err != nil {
 			if ctx.Err() != nil {
 				return nil
@@ -44,7 +44,7 @@ func Serve(ctx context.Context, in Intake, l net.Listener, handle func(ctx conte
 			in.Log().Warn("a connection could not be accepted", "error", err)
 			select {
 			case <-ctx.Done():
-			case <-time.After(acceptPause):
+			case <-time.After(acceptRetryDelay):
 			}
 			continue
 		}
@@ -118,7 +118,7 @@ func CheckListen(s string) string {
 // CheckReach accepts host:port.
 func CheckReach(s string) string {
 	host, port, err := net.SplitHostPort(s)
-	if n, bad := strconv.ParseUint(port, 10, 16); err != nil || host == "" || bad != nil || n == 0 {
+	if n, portErr := strconv.ParseUint(port, 10, 16); err != nil || host == "" || portErr != nil || n == 0 {
 		return "is not an address to reach; write host:port, such as 10.20.0.11:9092"
 	}
 	return ""

@@ -22,26 +22,26 @@ func readEnglish(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 	if len(b) < 8 {
 		return time.Time{}, false, 0
 	}
-	s := scan{b: b}
+	s := timeScanner{b: b}
 	var d date
 	if c := b[0]; c >= '0' && c <= '9' {
-		if t, n := epoch(b); n > 0 {
+		if t, n := parseUnixTime(b); n > 0 {
 			return t, true, n
 		}
 		d.year = s.number(4)
 		if s.at < 4 || s.peek() >= '0' && s.peek() <= '9' {
 			s.at = 0
-			if d = (date{}); !s.form(&d) && !s.shortYear(&d, now) {
+			if d = (date{}); !s.otherNumericTime(&d) && !s.shortYear(&d, now) {
 				return time.Time{}, false, 0
 			}
-		} else if d.year < 1970 || d.year > 2262 || !s.numeric(&d) && (!s.skip(' ') || !s.named(&d)) || !s.separator() || !s.clock(&d) {
+		} else if d.year < 1970 || d.year > 2262 || !s.numericMonthDay(&d) && (!s.skip(' ') || !s.namedMonthDay(&d)) || !s.separator() || !s.clock(&d) {
 			return time.Time{}, false, 0
 		}
 	} else {
-		if s.weekday(); s.at > 0 && s.peek()-'0' < 10 && s.form(&d) { // "Thu, 12 Nov 2026 10:01:02"
+		if s.weekday(); s.at > 0 && s.peek()-'0' < 10 && s.otherNumericTime(&d) { // "Thu, 12 Nov 2026 10:01:02"
 			return s.finish(&d, now, zone)
 		}
-		if !s.named(&d) {
+		if !s.namedMonthDay(&d) {
 			return time.Time{}, false, 0
 		}
 		s.skip(',')
@@ -70,15 +70,15 @@ type date struct {
 	year, month, day, hour, minute, second, nano int
 }
 
-func (d *date) possible() bool {
+func (d *date) isValid() bool {
 	return d.month >= 1 && d.month <= 12 && d.day >= 1 && d.day <= 31 && d.hour <= 23 && d.minute <= 59 && d.second <= 60
 }
 
-// leapCycle is how many years may lie between two 29ths of February.
-const leapCycle = 8
+// maxLeapYearGap is how many years may lie between two 29ths of February.
+const maxLeapYearGap = 8
 
-// in makes a time of it. Without a year it is the last such day that is not in the future, a day of wrong clocks allowed.
-func (d *date) in(zone *time.Location, now time.Time) time.Time {
+// toTime makes a time of it. Without a year it is the last such day that is not in the future, a day of wrong clocks allowed.
+func (d *date) toTime(zone *time.Location, now time.Time) time.Time {
 	day := func(year int) time.Time {
 		return time.Date(year, time.Month(d.month), d.day, d.hour, d.minute, d.second, d.nano, zone)
 	}
@@ -87,7 +87,7 @@ func (d *date) in(zone *time.Location, now time.Time) time.Time {
 	}
 	limit := now.Add(24 * time.Hour)
 	year := limit.In(zone).Year()
-	for y := year; y > year-leapCycle; y-- {
+	for y := year; y > year-maxLeapYearGap; y-- {
 		if t := day(y); !t.After(limit) && (d.day < 29 || t.Day() == d.day || d.month != 2) {
 			return t
 		}
@@ -95,8 +95,8 @@ func (d *date) in(zone *time.Location, now time.Time) time.Time {
 	return day(year)
 }
 
-// epoch reads 10 digits of seconds, perhaps with a fraction, 13 of milliseconds or 16 of microseconds.
-func epoch(b []byte) (time.Time, int) {
+// parseUnixTime reads 10 digits of seconds, perhaps with a fraction, 13 of milliseconds or 16 of microseconds.
+func parseUnixTime(b []byte) (time.Time, int) {
 	n, v := 0, int64(0)
 	for n < len(b) && n < 17 && b[n] >= '0' && b[n] <= '9' {
 		v = v*10 + int64(b[n]-'0')
@@ -112,27 +112,27 @@ func epoch(b []byte) (time.Time, int) {
 	}
 	nano := 0
 	if n < len(b) && b[n] == '.' {
-		s := scan{b: b, at: n + 1}
+		s := timeScanner{b: b, at: n + 1}
 		nano = s.fraction()
 		n = s.at
 	}
 	return time.Unix(v, int64(nano)), n
 }
 
-// scan reads b from at on.
-type scan struct {
+// timeScanner reads b from at on.
+type timeScanner struct {
 	b  []byte
 	at int
 }
 
-func (s *scan) peek() byte {
+func (s *timeScanner) peek() byte {
 	if s.at < len(s.b) {
 		return s.b[s.at]
 	}
 	return 0
 }
 
-func (s *scan) skip(c byte) bool {
+func (s *timeScanner) skip(c byte) bool {
 	if s.peek() != c {
 		return false
 	}
@@ -140,15 +140,15 @@ func (s *scan) skip(c byte) bool {
 	return true
 }
 
-func (s *scan) spaces() {
+func (s *timeScanner) spaces() {
 	for s.skip(' ') {
 	}
 }
 
 // number reads up to most digits; -1 when there is none.
-func (s *scan) number(most int) int {
+func (s *timeScanner) number(maxDigits int) int {
 	n, from := 0, s.at
-	for s.at-from < most && s.peek() >= '0' && s.peek() <= '9' {
+	for s.at-from < maxDigits && s.peek() >= '0' && s.peek() <= '9' {
 		n = n*10 + int(s.b[s.at]-'0')
 		s.at++
 	}
@@ -158,8 +158,8 @@ func (s *scan) number(most int) int {
 	return n
 }
 
-// numeric reads "-12-07", "/12/07", ".12.07", " 12 07".
-func (s *scan) numeric(d *date) bool {
+// numericMonthDay reads "-12-07", "/12/07", ".12.07", " 12 07".
+func (s *timeScanner) numericMonthDay(d *date) bool {
 	c := s.peek()
 	if c != '-' && c != '/' && c != '.' && (c != ' ' || s.at+1 == len(s.b) || s.b[s.at+1] > '1') {
 		return false
@@ -174,19 +174,19 @@ func (s *scan) numeric(d *date) bool {
 }
 
 // separator reads what stands between date and time.
-func (s *scan) separator() bool {
+func (s *timeScanner) separator() bool {
 	switch s.peek() {
 	case 'T', 't', ' ', ':', '-':
 		s.at++
 		s.spaces()
-		s.word("- ")
+		s.skipWord("- ")
 		return true
 	}
 	return false
 }
 
 // clock reads "10:13:06", and a fraction behind it.
-func (s *scan) clock(d *date) bool {
+func (s *timeScanner) clock(d *date) bool {
 	if d.hour = s.number(2); d.hour < 0 {
 		return false
 	}
@@ -209,7 +209,7 @@ func (s *scan) clock(d *date) bool {
 }
 
 // fraction reads digits as nanoseconds.
-func (s *scan) fraction() int {
+func (s *timeScanner) fraction() int {
 	n, unit := 0, int(time.Second)
 	for s.peek() >= '0' && s.peek() <= '9' {
 		unit /= 10
@@ -220,7 +220,7 @@ func (s *scan) fraction() int {
 }
 
 // year reads four digits that end there.
-func (s *scan) year(d *date) bool {
+func (s *timeScanner) year(d *date) bool {
 	before := s.at
 	y := s.number(4)
 	if s.at-before == 4 && y >= 1970 && y <= 2262 && (s.at == len(s.b) || s.b[s.at] < '0' || s.b[s.at] > '9') && s.peek() != ':' && s.peek() != '-' {
@@ -232,7 +232,7 @@ func (s *scan) year(d *date) bool {
 }
 
 // weekday skips "Mon ", "Mon, " and "Monday, ".
-func (s *scan) weekday() {
+func (s *timeScanner) weekday() {
 	if len(s.b) < 8 || monthOf(s.b) != 0 {
 		return
 	}
@@ -252,8 +252,8 @@ func (s *scan) weekday() {
 	}
 }
 
-// named reads "Dec  7" and "December 7".
-func (s *scan) named(d *date) bool {
+// namedMonthDay reads "Dec  7" and "December 7".
+func (s *timeScanner) namedMonthDay(d *date) bool {
 	if d.month = monthOf(s.b[s.at:]); d.month == 0 {
 		return false
 	}
@@ -284,7 +284,7 @@ func monthOf(b []byte) int {
 }
 
 // zone reads "Z", "+08:00", "+0800", "+08", " +0800", " UTC", " GMT+8", " CST" and returns seconds east of Greenwich. CST is China's.
-func (s *scan) zone() (offset int, ok bool) {
+func (s *timeScanner) zone() (offset int, ok bool) {
 	before := s.at
 	spaced := s.skip(' ')
 	hourDigits := 2
@@ -311,7 +311,7 @@ func (s *scan) zone() (offset int, ok bool) {
 			}
 			return offset, m < 60
 		}
-	case spaced && s.at+3 <= len(s.b) && (s.at+3 == len(s.b) || !nameByte(s.b[s.at+3])):
+	case spaced && s.at+3 <= len(s.b) && (s.at+3 == len(s.b) || !isNameByte(s.b[s.at+3])):
 		word := string(s.b[s.at : s.at+3])
 		s.at += 3
 		switch word {
@@ -325,8 +325,8 @@ func (s *scan) zone() (offset int, ok bool) {
 	return 0, false
 }
 
-// fixed returns the zone of an offset; those of whole hours are made once.
-func fixed(offset int) *time.Location {
+// fixedZone returns the zone of an offset; those of whole hours are made once.
+func fixedZone(offset int) *time.Location {
 	if offset == 0 {
 		return time.UTC
 	}
@@ -345,12 +345,12 @@ var zones = func() (out [29]*time.Location) {
 }()
 
 // China is the zone of times that name none, unless the sender's setting says otherwise.
-func China() *time.Location { return fixed(chinatime.OffsetSeconds) }
+func China() *time.Location { return fixedZone(chinatime.OffsetSeconds) }
 
-// aheadMax is how far clocks of senders may be ahead. What they claim beyond it would end windows in which others are counted.
-const aheadMax = time.Minute
+// maxClockAhead is how far clocks of senders may be ahead. What they claim beyond it would end windows in which others are counted.
+const maxClockAhead = time.Minute
 
 // Plausible tells whether a time can be the time of an event that is kept from oldest on; later than a minute from now it cannot.
 func Plausible(at time.Time, oldest, now time.Time) bool {
-	return at.Unix() > 0 && at.Unix() < math.MaxInt64/int64(time.Second) && at.After(oldest) && at.Before(now.Add(aheadMax))
+	return at.Unix() > 0 && at.Unix() < math.MaxInt64/int64(time.Second) && at.After(oldest) && at.Before(now.Add(maxClockAhead))
 }

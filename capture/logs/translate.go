@@ -32,15 +32,15 @@ type translator struct {
 
 // Line implements Out.
 func (t *translator) Line(from *Sender, raw []byte) error {
-	var wrong error
+	var parseErr error
 	err := t.out.Event(from, func(e *event.Event) error {
-		wrong = t.read(from, raw, e)
-		return wrong
+		parseErr = t.read(from, raw, e)
+		return parseErr
 	})
-	if errors.Is(wrong, ErrSkip) {
+	if errors.Is(parseErr, ErrSkip) {
 		return nil
 	}
-	if wrong != nil {
+	if parseErr != nil {
 		from.Malformed("record", raw, time.Now())
 		return nil
 	}

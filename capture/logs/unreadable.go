@@ -11,14 +11,14 @@ type UnreadableFile struct {
 type unreadableKey struct{}
 
 // WithUnreadable gives an input's Run somebody to tell which files it cannot read. Each list replaces the one before.
-func WithUnreadable(ctx context.Context, tell func([]UnreadableFile)) context.Context {
-	return context.WithValue(ctx, unreadableKey{}, tell)
+func WithUnreadable(ctx context.Context, report func([]UnreadableFile)) context.Context {
+	return context.WithValue(ctx, unreadableKey{}, report)
 }
 
 // UnreadableOf returns whom to tell; never nil.
 func UnreadableOf(ctx context.Context) func([]UnreadableFile) {
-	if tell, ok := ctx.Value(unreadableKey{}).(func([]UnreadableFile)); ok {
-		return tell
+	if report, ok := ctx.Value(unreadableKey{}).(func([]UnreadableFile)); ok {
+		return report
 	}
 	return func([]UnreadableFile) {}
 }

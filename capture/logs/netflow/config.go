@@ -22,5 +22,7 @@ func (c *Config) Check() string { return "" }
 
 // Run implements logs.Input.
 func (c *Config) Run(ctx context.Context, in logs.Intake) error {
-	return logs.Datagrams(ctx, in, c.Listen, func(out logs.Out) logs.Taker { return (&decoder{out: out, exporters: map[string]*templates{}}).take })
+	return logs.Datagrams(ctx, in, c.Listen, func(out logs.Out) logs.DatagramHandler {
+		return (&decoder{out: out, exporters: map[string]*templates{}}).take
+	})
 }

@@ -40,7 +40,7 @@ func (c *Traps) Run(ctx context.Context, in logs.Intake) error {
 	if err != nil {
 		return err
 	}
-	return logs.Datagrams(ctx, in, c.Listen, func(out logs.Out) logs.Taker { return newReceiver(s).taker(out) })
+	return logs.Datagrams(ctx, in, c.Listen, func(out logs.Out) logs.DatagramHandler { return newReceiver(s).taker(out) })
 }
 
 // Poll is an input that asks devices.

@@ -35,7 +35,7 @@ func newReceiver(s *secrets) *receiver {
 	return r
 }
 
-func (r *receiver) taker(out logs.Out) logs.Taker {
+func (r *receiver) taker(out logs.Out) logs.DatagramHandler {
 	return func(from *logs.Sender, d *logs.Datagram) error {
 		p, err := r.decode(d.Bytes)
 		if err != nil {

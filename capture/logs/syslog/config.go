@@ -56,7 +56,7 @@ func (c *Config) Check() string {
 // Run implements logs.Input.
 func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	if c.Protocol == UDP {
-		return logs.Datagrams(ctx, in, c.Listen, func(out logs.Out) logs.Taker {
+		return logs.Datagrams(ctx, in, c.Listen, func(out logs.Out) logs.DatagramHandler {
 			return func(from *logs.Sender, d *logs.Datagram) error {
 				line := bytes.TrimRight(d.Bytes, "\r\n\x00")
 				if len(line) == 0 {
