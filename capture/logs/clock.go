@@ -8,20 +8,21 @@ import (
 
 // ClockOffset says that a sender's times are off by whole hours, as when its zone is not the one assumed.
 type ClockOffset struct {
-	Hours int    // ahead of this node's clock; 0: nothing is wrong
+	Hours int    // ahead of this node's clock; 0 means no offset
 	Zone  string // the time_zone that would correct it, such as "+00:00"; "" when its times name their zone
 }
 
-// A sender is flagged when minOffsetScore more of its recent lines were off by the same hours than were not. A backlog passes such an offset only briefly.
+// A sender is flagged when its recent lines with the same whole-hour offset outnumber the others by minOffsetScore. A
+// backlog shows such an offset only briefly.
 const (
 	offsetTolerance = 3 * time.Minute
 	minOffsetScore  = 5
 	maxOffsetScore  = 20
-	offsetTTL       = time.Hour // after the last such line
+	offsetTTL       = time.Hour // counted from the last line with the offset
 )
 
 type offsetTracker struct {
-	score atomic.Int32 // lines on time only read this
+	score atomic.Int32 // atomic, so that lines without an offset take no lock
 
 	mu     sync.Mutex
 	hours  int
@@ -30,7 +31,8 @@ type offsetTracker struct {
 	last   time.Time
 }
 
-// Dated notes the time of a line that arrived now. assumed is the zone it was read in, nil when it named one.
+// Dated records the timestamp of a line that arrived at now. assumed is the zone assumed for it, or nil if it had its
+// own.
 func (s *Sender) Dated(at, now time.Time, assumed *time.Location) {
 	c, off := &s.clock, at.Sub(now)
 	hours := 0
@@ -55,7 +57,7 @@ func (s *Sender) Dated(at, now time.Time, assumed *time.Location) {
 	}
 }
 
-// ClockOffset tells whether the sender's recent times were off by whole hours.
+// ClockOffset returns the whole-hour offset of the sender's recent timestamps, or the zero value if there is none.
 func (s *Sender) ClockOffset(now time.Time) (o ClockOffset) {
 	c := &s.clock
 	c.mu.Lock()

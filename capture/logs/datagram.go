@@ -13,28 +13,28 @@ import (
 )
 
 const (
-	receiveBuffer    = 8 << 20 // asked of the kernel for each socket; it gives what net.core.rmem_max allows
-	maxCachedSenders = 4096    // of a socket, before it asks anew
+	receiveBuffer    = 8 << 20 // requested for each socket; the kernel caps it at net.core.rmem_max
+	maxCachedSenders = 4096    // per socket; the cache is cleared when full
 )
 
-// Datagram is what one sender sent at once.
+// Datagram is a received UDP datagram.
 type Datagram struct {
 	Bytes  []byte
 	socket *net.UDPConn
 	peer   netip.AddrPort
 }
 
-// Answer sends something back.
+// Answer sends b back to the datagram's sender.
 func (d *Datagram) Answer(b []byte) error {
 	_, err := d.socket.WriteToUDPAddrPort(b, d.peer)
 	return err
 }
 
-// DatagramHandler takes one datagram, good until it returns.
+// DatagramHandler handles one datagram, which is valid only until it returns.
 type DatagramHandler func(from *Sender, d *Datagram) error
 
-// Datagrams reads one socket a core until ctx ends, so that nothing crosses from one to another. open is called once for each. A sender's datagrams
-// come to one socket as long as it sends from one port.
+// Datagrams reads from one socket per core until ctx ends, so that no data is passed between cores. open is called once
+// for each socket. A sender's datagrams arrive on the same socket as long as it sends from the same port.
 func Datagrams(ctx context.Context, in Intake, listen string, open func(Out) DatagramHandler) error {
 	var sockets []*net.UDPConn
 	defer func() {
@@ -49,7 +49,7 @@ func Datagrams(ctx context.Context, in Intake, listen string, open func(Out) Dat
 		}
 		socket := s.(*net.UDPConn)
 		sockets = append(sockets, socket)
-		listen = socket.LocalAddr().String() // port 0 was chosen for the first
+		listen = socket.LocalAddr().String() // with port 0, reuse the port chosen for the first socket
 		if err := socket.SetReadBuffer(receiveBuffer); err != nil {
 			return fmt.Errorf("set the buffer of %s: %w", listen, err)
 		}
@@ -96,7 +96,7 @@ func readDatagrams(in Intake, s *net.UDPConn, handle DatagramHandler) error {
 			from = in.Sender(addr.String(), addr)
 			senders[addr] = from
 		}
-		if oobLen > 0 { // the kernel says how many it dropped in all; who sent them it does not know
+		if oobLen > 0 { // the kernel reports only the total dropped, not their senders
 			if total, ok := dropped(oob[:oobLen]); ok && total != lost {
 				from.Dropped(uint64(total - lost))
 				lost = total

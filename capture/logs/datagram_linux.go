@@ -7,7 +7,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// shared lets several sockets have one port; the kernel gives each sender to one of them. It also asks to be told of drops.
+// shared sets SO_REUSEPORT, so that several sockets can share a port and the kernel assigns each sender to one of them.
+// It also enables the kernel's drop counter.
 func shared(_, _ string, raw syscall.RawConn) error {
 	var sockErr error
 	err := raw.Control(func(fd uintptr) {

@@ -4,7 +4,8 @@ package logs
 
 import "syscall"
 
-// shared does nothing: only Linux shares a port fairly. The second socket says that the port is taken.
+// shared does nothing, because only Linux balances a shared port fairly. Opening a second socket fails with the port in
+// use.
 func shared(_, _ string, _ syscall.RawConn) error { return nil }
 
 func dropped([]byte) (uint32, bool) { return 0, false }

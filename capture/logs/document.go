@@ -8,10 +8,10 @@ import (
 	"fengsui/capture/event"
 )
 
-// lineNames are the members in which shippers put the line, the best first. Never written.
+// lineNames are the members in which shippers put the log line, in order of preference. It is read-only.
 var lineNames = []string{"event.original", "message", "log", "MESSAGE", "msg", "Message", "short_message", "@message"}
 
-// IsLineName tells that shippers put the line into a member of this name.
+// IsLineName reports whether shippers put the log line in a member of this name.
 func IsLineName(name string) bool { return slices.Contains(lineNames, name) }
 
 // LineOf finds the line among the members of a document; nil when there is none.
@@ -27,8 +27,9 @@ func LineOf(e *event.Event) (name string, line []byte) {
 	return "", nil
 }
 
-// Settle makes a log of an event that has the members of a document: it finds the time, and adds the line as event.original. A second event.original
-// is the document itself, so that it can be read as it would be from a file. Fields that the transport adds afterwards are its envelope.
+// Settle completes an event that holds the members of a document: it finds the time, and adds the line as
+// event.original. A second event.original holds the document itself, so that it can be parsed as if it came from a
+// file. Fields that the transport adds afterwards are its envelope.
 func Settle(e *event.Event, doc []byte) {
 	if e.Time == 0 {
 		e.Time = timeOf(e)

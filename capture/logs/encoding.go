@@ -5,13 +5,13 @@ import (
 	"strings"
 )
 
-// Encodings that a sender can be said to use.
+// Encodings that can be configured for a sender.
 const (
 	UTF8    = "utf-8"
 	GB18030 = "gb18030" // which contains GBK and GB 2312
 	Big5    = "big5"
 	Latin1  = "latin1"
-	UTF16   = "utf-16" // of files, whose reader finds it by itself
+	UTF16   = "utf-16" // for files only; the file reader detects it
 )
 
 // ParseEncoding returns the constant for a name as people write it; "" for "" and "auto".

@@ -11,17 +11,18 @@ import (
 	"fengsui/capture/event"
 )
 
-// Names says where the members of a foreign record belong, by their path ("flow.bytes_toserver").
+// Names maps the member paths of a third-party record, such as "flow.bytes_toserver", to event fields.
 type Names map[string]event.Name
 
-// Bounds of a foreign record; what is beyond them is left out of the fields and stands in its line only.
+// Limits of a third-party record. Members beyond them get no field and remain only in the original line.
 const (
 	maxMemberDepth = 6
 	membersMax     = 256
 	pathMax        = 200
 )
 
-// Members adds the members of a JSON object: those that names knows under its names, the others under prefix and their path.
+// Members adds the members of a JSON object to e. A member listed in names goes to its mapped field; any other is named
+// prefix plus its path.
 func (names Names) Members(e *event.Event, prefix string, o *fastjson.Object) {
 	w := memberWalker{e: e, names: names, prefix: prefix}
 	w.object(o, 0)
@@ -83,7 +84,8 @@ func jsonText(v *fastjson.Value) []byte {
 	return v.MarshalTo(nil)
 }
 
-// Put adds a value that came as text, as the type the dictionary wants; as text where it is none of that.
+// Put adds a text value to e, converted to the type that the field dictionary specifies. If the conversion fails, it is
+// added as text.
 func Put(e *event.Event, name event.Name, text []byte) {
 	if len(text) == 0 {
 		return

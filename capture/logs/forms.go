@@ -2,8 +2,9 @@ package logs
 
 import "time"
 
-// otherNumericTime reads what begins with digits and is neither a year nor seconds since 1970: 07/Dec/2026:16:59:13 and 07-Dec-2026 16:59:13 of servers,
-// 20261207165913, 20261207:165913 and 20261207 16:59:13 without signs.
+// otherNumericTime parses a time that begins with digits other than a separate year or Unix seconds:
+// 07/Dec/2026:16:59:13 and 07-Dec-2026 16:59:13 as servers write them, and the compact forms 20261207165913,
+// 20261207:165913 and 20261207 16:59:13.
 func (s *timeScanner) otherNumericTime(d *date) bool {
 	run := 0
 	for s.at+run < len(s.b) && s.b[s.at+run] >= '0' && s.b[s.at+run] <= '9' {
@@ -81,7 +82,7 @@ func (s *timeScanner) shortYear(d *date, now time.Time) bool {
 func (s *timeScanner) compactClock(d *date) bool {
 	from := s.at
 	n := s.number(7)
-	if s.at-from != 6 || s.b[from-1] == ' ' || s.b[from-1] == '-' { // behind those it is more often a serial number
+	if s.at-from != 6 || s.b[from-1] == ' ' || s.b[from-1] == '-' { // after a space or hyphen it is more often a serial number
 		s.at = from
 		return false
 	}
@@ -91,7 +92,7 @@ func (s *timeScanner) compactClock(d *date) bool {
 	return true
 }
 
-// skipAny passes one of several signs.
+// skipAny skips the next byte if it is one of chars.
 func (s *timeScanner) skipAny(chars string) bool {
 	for i := range len(chars) {
 		if s.skip(chars[i]) {

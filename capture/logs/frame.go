@@ -11,23 +11,24 @@ import (
 	"fengsui/capture/event"
 )
 
-// FrameMax is the longest line that is taken whole; what is longer is cut, counted, and skipped to the next.
+// FrameMax is the maximum line length. A longer line is truncated and counted, and its remainder is skipped.
 const FrameMax = event.TextMax
 
-// ErrFrame is returned for a stream on which no frame begins where one should.
+// ErrFrame is returned when a frame does not begin with the expected length.
 var ErrFrame = errors.New("a length was expected")
 
-// Framing is how lines stand on a stream.
+// Framing is the way that lines are delimited in a stream.
 type Framing uint8
 
 // Framings of syslog over TCP (RFC 6587).
 const (
-	Unknown Framing = iota // told by the next bytes
+	Unknown Framing = iota // detected from the next bytes
 	Lines                  // each ends with a line feed
 	Counted                // each begins with its length
 )
 
-// Frames cuts a stream into lines. The two framings of syslog are told apart by the first bytes, and again after an error.
+// Frames splits a stream into lines. It detects which of the two syslog framings is in use from the first bytes, and
+// again after an error.
 type Frames struct {
 	Framing Framing
 	r       *bufio.Reader
@@ -40,11 +41,11 @@ func NewFrames(r io.Reader, framing Framing) *Frames {
 	return &Frames{Framing: framing, syslog: framing == Unknown, r: bufio.NewReaderSize(r, 64<<10)}
 }
 
-// Waiting tells how many bytes are here already: at 0 the next call may wait for the sender.
+// Waiting returns the number of buffered bytes. If it is 0, Next may block.
 func (f *Frames) Waiting() int { return f.r.Buffered() }
 
-// Next returns the next line without its end, good until the next call. cut tells that it was longer. After ErrFrame the line holds what was skipped
-// and the next call goes on.
+// Next returns the next line without its terminator. The line is valid until the next call, and cut reports whether it
+// was truncated. With ErrFrame, line holds the skipped bytes and reading can continue.
 func (f *Frames) Next() (line []byte, cut bool, err error) {
 	for {
 		if f.Framing == Unknown {
@@ -63,10 +64,10 @@ func (f *Frames) Next() (line []byte, cut bool, err error) {
 	}
 }
 
-// maxLengthDigits is how many digits a length may have.
+// maxLengthDigits is the maximum number of digits in a length prefix.
 const maxLengthDigits = 9
 
-// detectFraming looks at what comes next: digits, a space and '<' are a length.
+// detectFraming peeks at the next bytes. Digits followed by a space and '<' are a length prefix.
 func (f *Frames) detectFraming() (Framing, error) {
 	for n := 1; ; n++ {
 		b, err := f.r.Peek(n)
@@ -130,7 +131,7 @@ func (f *Frames) readCounted() (line []byte, cut bool, err error) {
 	return trimEnd(line), size > keep, nil
 }
 
-// asUnexpectedEOF says that a stream ended inside a frame.
+// asUnexpectedEOF converts an EOF or a connection reset inside a frame to io.ErrUnexpectedEOF.
 func asUnexpectedEOF(err error) error {
 	if errors.Is(err, io.EOF) {
 		return io.ErrUnexpectedEOF
@@ -166,7 +167,7 @@ func (f *Frames) readLine() (line []byte, cut bool, err error) {
 	return trimEnd(f.buf), cut, err
 }
 
-// readSlice is ReadSlice for either end of a message.
+// readSlice is like bufio.Reader.ReadSlice, but in syslog a message may end with a line feed or a NUL.
 func (f *Frames) readSlice() ([]byte, error) {
 	if !f.syslog {
 		return f.r.ReadSlice('\n')
@@ -186,8 +187,9 @@ func (f *Frames) readSlice() ([]byte, error) {
 	}
 }
 
-// messageEnd returns the length of the first message in b with its end, which is not before from; 0 if it has none yet. Python's SysLogHandler and
-// others end each with a NUL (RFC 6587, 3.4.2), and may have line feeds inside it. A NUL in the middle of a text ends nothing.
+// messageEnd returns the length of the first message in b, including its terminator, or 0 if it is incomplete. The
+// search starts at from. Python's SysLogHandler and others end each message with a NUL (RFC 6587, 3.4.2), and may have
+// line feeds inside it. A NUL in the middle of text does not end a message.
 func messageEnd(b []byte, from int) int {
 	end, limit := 0, len(b)
 	if feed := bytes.IndexByte(b[from:], '\n'); feed >= 0 {

@@ -7,10 +7,10 @@ import (
 	"time"
 )
 
-// Connections that are open at once.
+// Limits on concurrent connections.
 const (
-	connectionsMax        = 2048 // of an input
-	maxConnectionsPerAddr = 256  // of one address: a relay with many lines, or an office behind a translated one
+	connectionsMax        = 2048 // per input
+	maxConnectionsPerAddr = 256  // allows for a relay with many connections, or many hosts behind NAT
 )
 
 // Guard returns a listener that accepts no more than 2048 connections at once, and 256 from one address. The others are closed and counted for their
@@ -64,7 +64,7 @@ func (l *limitListener) release(addr netip.Addr) {
 	}
 }
 
-// limitedConn gives its place back when it is closed.
+// limitedConn releases its connection slot when it is closed.
 type limitedConn struct {
 	net.Conn
 	release func()

@@ -6,10 +6,10 @@ import (
 	"unicode/utf8"
 )
 
-// Header is what a line says before its message. All texts are parts of the line; what it does not say is nil.
+// Header is the part of a log line before its message. All byte slices point into the line; absent fields are nil.
 type Header struct {
-	Priority int       // -1 when there is none; vendors send more than RFC 5424 knows
-	Time     time.Time // zero when it says none
+	Priority int       // -1 if absent; vendors send values beyond the range of RFC 5424
+	Time     time.Time // zero if absent
 	Zoned    bool      // the line names the zone of its time
 	Host     []byte
 	Program  []byte
@@ -17,10 +17,10 @@ type Header struct {
 	MsgID    []byte // RFC 5424
 	Data     []byte // structured data of RFC 5424, with its brackets
 	Line     []byte // the line without priority
-	Body     []byte // that without date and host
+	Body     []byte // Line without date and host
 	Message  []byte // the body without the program
 	Level    []byte // the word for its level, in an application's line that has a time and no host
-	Inline   bool   // the time stands in brackets, behind a level or before a separator, and is still part of Body
+	Inline   bool   // the time is in brackets, after a level or before a separator, and remains part of Body
 	Doubtful bool   // the first word of Body could be a host, but nothing shows that the line is syslog: see TakeHost
 }
 
@@ -30,8 +30,8 @@ const (
 	hostMax        = 255
 )
 
-// Read reads the header of a line: RFC 5424, RFC 3164, what vendors make of it, or none. now gives the year where the line has none, zone the
-// time zone.
+// Read parses the header of a line: RFC 5424, RFC 3164, a vendor's variant, or none. now supplies the year and zone the
+// time zone if the line lacks them.
 func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 	*h = Header{Priority: -1}
 	rest := h.parsePriority(line)
@@ -80,7 +80,7 @@ func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 	}
 }
 
-// parsePriority takes <13> away.
+// parsePriority parses a priority such as <13> and returns the rest of b.
 func (h *Header) parsePriority(b []byte) []byte {
 	if len(b) < 3 || b[0] != '<' {
 		return b
@@ -104,7 +104,7 @@ func (h *Header) parsePriority(b []byte) []byte {
 	return b[i+1:]
 }
 
-// parseRFC5424 reads the whole header of version 1, or nothing.
+// parseRFC5424 parses a complete version 1 header. If b has none, it returns false and leaves h unchanged.
 func (h *Header) parseRFC5424(b []byte, now time.Time, zone *time.Location) bool {
 	if len(b) < 2 || b[0] != '1' || b[1] != ' ' {
 		return false
@@ -122,7 +122,7 @@ func (h *Header) parseRFC5424(b []byte, now time.Time, zone *time.Location) bool
 	if n < 0 {
 		return false
 	}
-	h.Time, h.Zoned, _ = ReadTime(words[0], now, zone) // some send a word for a time: the rest is good all the same
+	h.Time, h.Zoned, _ = ReadTime(words[0], now, zone) // some senders put a word here; the rest is still valid
 	h.Host, h.Program, h.PID, h.MsgID = nilIfDash(words[1]), nilIfDash(words[2]), nilIfDash(words[3]), nilIfDash(words[4])
 	h.Data = nilIfDash(rest[:n])
 	rest = bytes.TrimPrefix(bytes.TrimPrefix(rest[n:], []byte(" ")), []byte("\xef\xbb\xbf"))
@@ -165,7 +165,8 @@ func structuredDataLen(b []byte) int {
 	return i
 }
 
-// parseDate reads a date, perhaps behind a mark of Cisco's or H3C's, and returns where it ends, -1 when there is none.
+// parseDate parses a date, optionally preceded by a Cisco or H3C marker. It returns the offset of its end, or -1 if
+// there is none.
 func (h *Header) parseDate(b []byte, now time.Time, zone *time.Location) int {
 	at := 0
 	for at < len(b) && at < 2 && (b[at] == '*' || b[at] == '.' || b[at] == '%' || at > 0 && b[at] == ' ') {
@@ -186,7 +187,7 @@ func (h *Header) parseDate(b []byte, now time.Time, zone *time.Location) int {
 	return at
 }
 
-// parseHost takes the host away, if the next word can be one.
+// parseHost takes the next word as the host if it can be one, and returns the rest of b.
 func (h *Header) parseHost(b []byte) []byte {
 	n := bytes.IndexByte(b, ' ')
 	if n <= 0 || n > hostMax {
@@ -201,14 +202,14 @@ func (h *Header) parseHost(b []byte) []byte {
 		return b
 	}
 	if bytes.ContainsAny(word, "=[]{}%|;\"'<>,\t") || word[0] >= utf8.RuneSelf && bytes.ContainsAny(word, "【：，。") ||
-		h.Priority < 0 && allDigits(word) { // in a file a number follows the date: of a thread, of milliseconds
+		h.Priority < 0 && allDigits(word) { // in a file, a number after the date is a thread ID or milliseconds
 		return b
 	}
 	h.Host = word
 	return bytes.TrimLeft(b[n:], " ")
 }
 
-// skipVerbosePriority passes <auth.info> or <4.6>, which syslogd of BSD writes behind the date when it is asked to.
+// skipVerbosePriority skips <auth.info> or <4.6>, which BSD syslogd can be configured to write after the date.
 func skipVerbosePriority(b []byte) []byte {
 	if len(b) == 0 || b[0] != '<' {
 		return b
@@ -220,7 +221,7 @@ func skipVerbosePriority(b []byte) []byte {
 	return b[end+2:]
 }
 
-// parseProgram finds "name[123]: " or "name: " and returns what follows it, b when there is none.
+// parseProgram parses "name[123]: " or "name: " and returns the rest of b, or all of b if there is no such tag.
 func (h *Header) parseProgram(b []byte) []byte {
 	i := 0
 	for i < len(b) && i < programMax && isNameByte(b[i]) {

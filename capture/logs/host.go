@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// parseInlineTime reads a time that begins an application's line in brackets or quotes, or with a separator behind it. It stays part of the message.
+// parseInlineTime parses a time that begins an application's line and is in brackets or quotes, or followed by a
+// separator. The time remains part of the message.
 func (h *Header) parseInlineTime(b []byte, now time.Time, zone *time.Location) {
 	s := timeScanner{b: b}
 	opened := s.skipWord("[", "(", `"`, "【") >= 0
@@ -40,7 +41,8 @@ func (h *Header) TakeHost() {
 	h.Message = h.parseProgram(h.Body)
 }
 
-// parseHostIfSyslog takes the host from the text behind a date, unless the line is an application's: there a level, a thread or a sentence follows.
+// parseHostIfSyslog parses the host from the text after a date, unless the line comes from an application, where a
+// level, a thread or a sentence follows the date.
 func (h *Header) parseHostIfSyslog(date, b []byte) []byte {
 	if bytes.HasPrefix(bytes.TrimPrefix(b, []byte("--- ")), []byte("last message repeated ")) { // older syslogds forward without a host
 		return b
@@ -71,7 +73,8 @@ func (h *Header) parseHostIfSyslog(date, b []byte) []byte {
 	return b
 }
 
-// classifySyslogDate tells the two forms in which syslog daemons write files: "Nov 12 10:01:02", and RFC 3339 with an offset.
+// classifySyslogDate recognizes the two date forms that syslog daemons write to files: "Nov 12 10:01:02", and RFC 3339
+// with an offset.
 func classifySyslogDate(date []byte) (classic, offset bool) {
 	n := len(date)
 	if n > 19 && date[10] == 'T' {
@@ -80,7 +83,7 @@ func classifySyslogDate(date []byte) (classic, offset bool) {
 	if monthOf(date) != 0 {
 		return bytes.IndexByte(date, ',') < 0, false
 	}
-	if n >= 10 && allDigits(date[:10]) { // seconds since 1970 have no zone to doubt either
+	if n >= 10 && allDigits(date[:10]) { // Unix seconds are as unambiguous as a time with an offset
 		return false, true
 	}
 	const longest = len("十一月 12 10:01:02")
@@ -88,13 +91,14 @@ func classifySyslogDate(date []byte) (classic, offset bool) {
 		!bytes.ContainsAny(date, "-/,"), false
 }
 
-// isUntaggedSyslog tells the syslog messages that have no program before them.
+// isUntaggedSyslog reports whether b is a known syslog message that has no program tag.
 func isUntaggedSyslog(b []byte) bool {
 	s := timeScanner{b: b}
 	return s.skipWord("CEF:", "LEEF:", "MSWinEventLog", "last message repeated", "-- MARK --") >= 0
 }
 
-// isSystemProgram tells the programs that usually log without a process id, and the MODULE/LEVEL/NAME of network devices.
+// isSystemProgram reports whether name is a program that usually logs without a process ID, or the MODULE/LEVEL/NAME of
+// a network device.
 func isSystemProgram(name []byte) bool {
 	switch string(name) {
 	case "kernel", "sudo", "su", "systemd", "sshd", "login", "passwd", "crond", "audispd", "auditd", "rsyslogd", "syslogd", "dhcpd", "dovecot", "nginx", "httpd", "root":
@@ -103,7 +107,7 @@ func isSystemProgram(name []byte) bool {
 	return bytes.IndexByte(name, '/') > 0
 }
 
-// isProgramInternalName tells the names of output streams, threads and classes.
+// isProgramInternalName reports whether word is the name of an output stream, a thread or a class.
 func isProgramInternalName(word []byte) bool {
 	switch string(word) {
 	case "stdout", "stderr", "MainThread", "MainProcess":
@@ -118,7 +122,7 @@ func isProgramInternalName(word []byte) bool {
 	return dot > 0 && dot+2 < len(word) && word[0] >= 'a' && word[dot+1]-'A' < 26 && word[dot+2]-'a' < 26
 }
 
-// isLevel tells the words for the level of a message, in English or Chinese and in any case.
+// isLevel reports whether word is a log level, in English or Chinese, ignoring case.
 func isLevel(word []byte) bool {
 	var small [len("informational")]byte
 	if len(word) > len(small) {
@@ -138,10 +142,11 @@ func isLevel(word []byte) bool {
 	return false
 }
 
-// maxLevelWordOffset is how many words behind its time a line names its level at most.
+// maxLevelWordOffset is how many words after the time are searched for a level.
 const maxLevelWordOffset = 5
 
-// levelIn finds the level among the first words of b. In a sentence "error" is a word like any other: a level is first, in capitals, in brackets, or Chinese.
+// levelIn finds the log level among the first words of b. Because "error" can also be an ordinary word, a level must
+// come first, or be in capitals, in brackets, or in Chinese.
 func levelIn(b []byte) []byte {
 	const separators = " \t[]()<>|,;:\"【】：，"
 	b = b[:min(len(b), 160)]

@@ -11,13 +11,13 @@ import (
 	"fengsui/capture/event"
 )
 
-// Input is one configured way in.
+// Input is a configured log source.
 type Input interface {
-	// Settings lists what can be set. Each points into the input.
+	// Settings lists the input's configuration keys. Each points to a field of the input.
 	Settings() []Setting
-	// Check says what is wrong with the settings taken together; "" is nothing.
+	// Check validates the settings as a whole. It returns a description of the problem, or "" if there is none.
 	Check() string
-	// Run takes logs until ctx ends. An error is why it cannot go on; whoever runs it tries again later.
+	// Run receives logs until ctx ends. It returns an error if it cannot continue, and the caller retries later.
 	Run(ctx context.Context, in Intake) error
 }
 
@@ -26,48 +26,48 @@ type Setting struct {
 	Name  string
 	Doc   string
 	To    any                 // *string, *bool, *int, *int64 (a size), *time.Duration, *[]string or *map[string]string
-	Check func(string) string // "" or what is wrong with a text, and what to do
+	Check func(string) string // validates a value; returns "" or the problem and how to fix it
 	File  bool                // the value names a file: relative names are relative to the configuration
 }
 
-// Intake is where an input's goroutines get what they need.
+// Intake is the interface through which an input delivers logs and uses the node's services.
 type Intake interface {
-	// Open returns a way in for one goroutine.
+	// Open returns an Out for use by one goroutine.
 	Open(when Full) Out
-	// Sender returns the one sender of this input with that name. An address may be given beside it.
+	// Sender returns this input's unique Sender with the given name. addr is optional.
 	Sender(name string, addr netip.Addr) *Sender
-	// Position reads what was last given to Keep under that key; nil when nothing was.
+	// Position returns the position last stored with Keep under key, or nil if there is none.
 	Position(key string) ([]byte, error)
-	// Keep stores a position on disk. Only what was committed may be behind it.
+	// Keep stores a read position on disk. All data before the position must already be committed.
 	Keep(key string, position []byte) error
-	// Listening tells where the input can be reached.
+	// Listening reports the address on which the input listens.
 	Listening(at net.Addr)
-	// TLS returns how this site proves itself to senders.
+	// TLS returns the TLS configuration that authenticates this site to senders.
 	TLS() (*tls.Config, error)
-	// Log is the input's own log. Lines of senders are never in it.
+	// Log returns the input's own logger. Senders' lines are never written to it.
 	Log() *slog.Logger
 }
 
-// Full says what an Out does while nothing more can be taken.
+// Full is the backpressure policy of an Out, which applies when it cannot accept more lines.
 type Full uint8
 
-// What to do while nothing more can be taken.
+// Backpressure policies.
 const (
-	Wait   Full = iota // the caller stops reading, and so, at last, the sender stops sending
+	Wait   Full = iota // the caller blocks, which eventually stops the sender
 	Refuse             // the caller gets ErrFull and tells the sender to come back later
-	Shed               // the newest are dropped and counted: the sender cannot be told anything
+	Shed               // the newest lines are dropped and counted; for senders that cannot be slowed down
 )
 
 // ErrFull is returned by an Out that was opened with Refuse.
 var ErrFull = errors.New("nothing more can be taken now: the store is behind")
 
-// Out takes what one goroutine read. Errors other than ErrFull mean that the program is stopping.
+// Out receives the logs read by one goroutine. Errors other than ErrFull mean that the program is stopping.
 type Out interface {
-	// Line takes a line as it came. It is copied.
+	// Line accepts a raw line, and copies it.
 	Line(from *Sender, raw []byte) error
-	// Event takes what arrives in fields: fill adds them, or returns an error, which Event returns without having taken anything. What fill adds
-	// as event.original is read like a line.
+	// Event accepts a log that arrives as fields, which fill adds to the event. If fill fails, Event stores nothing and
+	// returns its error. An event.original added by fill is parsed like a line.
 	Event(from *Sender, fill func(*event.Event) error) error
-	// Commit returns nil when all that this goroutine gave is on disk. Many share one flush.
+	// Commit returns nil once everything given to this Out is on disk. Concurrent commits share one flush.
 	Commit(ctx context.Context) error
 }

@@ -9,7 +9,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// journalNames are the places of the journal's own fields.
+// journalNames maps the systemd journal's own fields to event fields.
 var journalNames = Names{
 	"_HOSTNAME": event.HostHostname, "SYSLOG_IDENTIFIER": event.LogSyslogAppname, "SYSLOG_PID": event.LogSyslogProcid, "_PID": event.ProcessPid,
 	"_COMM": event.ProcessName, "_EXE": event.ProcessExecutable, "_CMDLINE": event.ProcessCommandLine, "_UID": event.UserID, "_GID": event.GroupID,
@@ -36,7 +36,7 @@ func JournalEntry(e *event.Event, v *fastjson.Value) {
 		}
 		if n, ok := journalNames[name]; ok {
 			Put(e, n, journalText(v))
-		} else if !strings.HasPrefix(name, "_") { // the journal's own are many and the same in every entry
+		} else if !strings.HasPrefix(name, "_") { // the other trusted fields are numerous and the same in every entry
 			e.Bytes(e.Name("journald."+strings.ToLower(name)), journalText(v))
 		}
 	})

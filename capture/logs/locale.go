@@ -6,7 +6,7 @@ import (
 	"unicode/utf8"
 )
 
-// maxChineseOffset is how far into a time its first Chinese character stands at most.
+// maxChineseOffset is how many bytes of a time are searched for its first Chinese character.
 const maxChineseOffset = 13
 
 // readChinese reads a time as Chinese locales write it: "11月 12 10:01:02", "2026年11月12日 星期四 下午3时01分02秒", "十一月 12, 2026 3:01:02 下午",
@@ -44,7 +44,7 @@ func readChinese(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 	return s.finish(&d, now, zone)
 }
 
-// finish reads what may follow the clock: the half of the day, the zone and the year.
+// finish parses the optional parts after the time of day: AM or PM, the zone and the year.
 func (s *timeScanner) finish(d *date, now time.Time, zone *time.Location) (at time.Time, zoned bool, size int) {
 	if !d.isValid() {
 		return time.Time{}, false, 0
@@ -75,7 +75,7 @@ func (d *date) convertFrom12Hour(afternoon bool) {
 	}
 }
 
-// skipWord passes the first of the words that stands here and returns its place in the list, or -1.
+// skipWord skips the first of words that matches at the current position and returns its index, or -1 if none matches.
 func (s *timeScanner) skipWord(words ...string) int {
 	rest := s.b[s.at:]
 	for i, w := range words {
@@ -87,7 +87,7 @@ func (s *timeScanner) skipWord(words ...string) int {
 	return -1
 }
 
-// chineseWeekday passes "星期四 ", "周四 " and "四 ".
+// chineseWeekday skips "星期四 ", "周四 " and "四 ".
 func (s *timeScanner) chineseWeekday() {
 	before := s.at
 	named := s.skipWord("星期", "周") >= 0

@@ -5,11 +5,11 @@ import (
 	"time"
 )
 
-// maxPrefixWords is how many levels, numbers and names in brackets may stand before the time of a line.
+// maxPrefixWords is how many levels, numbers and bracketed names may precede the time of a line.
 const maxPrefixWords = 2
 
-// parsePrefixedTime reads the time of an application's line that has a level, a process id, a name in brackets or signs before it: "WARN [main] ", "812:M " of Redis,
-// "####<" of WebLogic. All of it stays part of the message.
+// parsePrefixedTime parses the time of an application's line when a level, a process ID, a bracketed name or
+// punctuation precedes it: "WARN [main] ", Redis's "812:M ", WebLogic's "####<". All of it remains part of the message.
 func (h *Header) parsePrefixedTime(b []byte, now time.Time, zone *time.Location) {
 	if len(b) < 16 || h.parseGlog(b, now, zone) {
 		return

@@ -17,14 +17,15 @@ func WithReceipts(ctx context.Context, r Receipts) context.Context {
 	return context.WithValue(ctx, receiptsKey{}, r)
 }
 
-// ReceiptsOf returns nil where lines do not go to a journal, as in an agent.
+// ReceiptsOf returns the Receipts in ctx, or nil where lines do not go to a journal, as in an agent.
 func ReceiptsOf(ctx context.Context) Receipts {
 	r, _ := ctx.Value(receiptsKey{}).(Receipts)
 	return r
 }
 
-// SetTag names the next line of a sender that only one goroutine reads, for Receipts.Since; 0 is no tag.
+// SetTag tags the sender's next line for Receipts.Since; 0 means no tag. Only one goroutine may be reading from the
+// sender.
 func (s *Sender) SetTag(tag uint64) { s.tag.Store(tag) }
 
-// Tag returns what SetTag was given.
+// Tag returns the tag set by SetTag.
 func (s *Sender) Tag() uint64 { return s.tag.Load() }

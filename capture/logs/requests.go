@@ -7,13 +7,15 @@ import (
 	"time"
 )
 
-// shutdownGracePeriod is how long a server that stops waits for answers to be written, and for bodies that it will refuse.
+// shutdownGracePeriod is how long a stopping server waits for responses to be written, and for request bodies that it
+// will reject.
 const shutdownGracePeriod = 2 * time.Second
 
 // ErrStopping refuses a request of which nothing was stored.
 var ErrStopping = errors.New("the input is stopping: send the request again")
 
-// Requests lets an HTTP input stop without doubling logs: a request that is cut off while it is stored would be sent again. The zero value is ready.
+// Requests lets an HTTP input stop without duplicating logs: a request that is cut off while it is being stored would
+// be sent again. The zero value is ready to use.
 type Requests struct {
 	mu       sync.Mutex
 	stopping bool
@@ -33,13 +35,14 @@ func (r *Requests) Store(store func() error) error {
 	return store()
 }
 
-// HTTPServer is what Stop needs of an http.Server.
+// HTTPServer is the subset of http.Server that Stop uses.
 type HTTPServer interface {
 	Shutdown(ctx context.Context) error
 	Close() error
 }
 
-// Stop closes the server's port at once, and its connections when the requests that are being stored have their answers.
+// Stop closes the server's port at once, and its connections after the requests that are being stored have been
+// answered.
 func (r *Requests) Stop(ctx context.Context, server HTTPServer) {
 	r.mu.Lock()
 	r.stopping = true
@@ -49,9 +52,9 @@ func (r *Requests) Stop(ctx context.Context, server HTTPServer) {
 		defer cancel()
 		return server.Shutdown(ctx)
 	}
-	_ = shutdown(0) // what is left is waited for below
+	_ = shutdown(0) // active requests are awaited below
 	r.storing.Wait()
-	if shutdown(shutdownGracePeriod) != nil { // nothing of theirs is stored
+	if shutdown(shutdownGracePeriod) != nil { // nothing of the remaining requests has been stored
 		_ = server.Close()
 	}
 }

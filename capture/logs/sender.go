@@ -9,30 +9,31 @@ import (
 	"time"
 )
 
-// Sender is who lines come from: an address, a file, a topic of one input. Its exported fields do not change.
+// Sender is a source of lines within one input, such as an address, a file or a topic. Its exported fields do not
+// change.
 type Sender struct {
 	Input string         // name of the input in the configuration
 	Kind  string         // its transport
 	Name  string         // address, path, topic, …
 	Addr  netip.Addr     // not valid where there is none
 	Unit  string         // the organization it belongs to; "" = not known
-	Pack  string         // the mapping pack its lines are read by; "" = found by the line
-	Zone  *time.Location // of times that name none; nil = as the pack says, or +08:00
+	Pack  string         // mapping pack for its lines; "" = detect from each line
+	Zone  *time.Location // for times without a zone; nil = the pack's zone, or +08:00
 
-	Encoding string // of its lines, as ParseEncoding returns it; "" = found from them
+	Encoding string // as returned by ParseEncoding; "" = detect from the lines
 
 	clock offsetTracker
 
 	lines, bytes, shed, cut, unread atomic.Uint64
 
-	lastSent   atomic.Int64 // when it last sent, nanoseconds since 1970
-	lastLookup atomic.Int64 // when it was last asked for
-	longestGap atomic.Int64 // its longest pause, halved in weight every day
+	lastSent   atomic.Int64 // nanoseconds since 1970
+	lastLookup atomic.Int64 // when the sender was last looked up
+	longestGap atomic.Int64 // longest pause between lines, halved every day
 
 	tag atomic.Uint64 // of the next line
 
-	finite    atomic.Bool // its silence is no news
-	evicted   atomic.Bool // nobody remembers it
+	finite    atomic.Bool // it is expected to end, so silence is not reported
+	evicted   atomic.Bool // it was removed from the table of senders
 	mu        sync.Mutex
 	malformed map[string]*Fault
 }
@@ -45,13 +46,13 @@ type Fault struct {
 	At     time.Time
 }
 
-// Bounds of what is kept of malformed input.
+// Limits on the retained samples of malformed input.
 const (
 	SampleMax = 256
 	kindsMax  = 16
 )
 
-// Took counts a line.
+// Took counts a received line.
 func (s *Sender) Took(size int, now int64) {
 	s.lines.Add(1)
 	s.bytes.Add(uint64(size))
@@ -60,13 +61,13 @@ func (s *Sender) Took(size int, now int64) {
 	}
 }
 
-// Dropped counts lines that found no room.
+// Dropped counts lines that were dropped for lack of capacity.
 func (s *Sender) Dropped(n uint64) { s.shed.Add(n) }
 
 // Cut counts a line that was longer than FrameMax.
 func (s *Sender) Cut() { s.cut.Add(1) }
 
-// Unread counts a line that no mapping pack knew.
+// Unread counts a line that matched no mapping pack.
 func (s *Sender) Unread() { s.unread.Add(1) }
 
 // Malformed counts input that could not be read, and keeps one sample an hour. kind is a constant of the transport.
@@ -93,13 +94,13 @@ func (s *Sender) Malformed(kind string, sample []byte, now time.Time) {
 	}
 }
 
-// SenderStatus is what is known of a sender now.
+// SenderStatus is a snapshot of a sender's counters.
 type SenderStatus struct {
 	Input, Kind, Name string
 	Lines, Bytes      uint64
-	Shed              uint64 // found no room
-	Cut               uint64 // were longer than FrameMax
-	Unread            uint64 // no mapping pack knew them
+	Shed              uint64 // lines dropped for lack of capacity
+	Cut               uint64 // lines longer than FrameMax
+	Unread            uint64 // lines that matched no mapping pack
 	Last              time.Time
 	Faults            []Fault
 	Clock             ClockOffset
@@ -130,7 +131,8 @@ const (
 	minSilence    = 15 * time.Minute
 )
 
-// Silent tells since when a sender has sent nothing, and whether that is long for it.
+// Silent returns the time since which the sender has sent nothing, and reports whether that pause is unusually long for
+// it.
 func (s *Sender) Silent(now time.Time) (since time.Time, silent bool) {
 	last := s.lastSent.Load()
 	if last == 0 {
@@ -140,16 +142,17 @@ func (s *Sender) Silent(now time.Time) (since time.Time, silent bool) {
 	return since, now.Sub(since) > max(minSilence, silenceFactor*time.Duration(s.longestGap.Load()))
 }
 
-// Ends says that the sender is something that comes to an end, such as a file: nobody is told of its silence.
+// Ends marks the sender as finite, like a file, so that its silence is not reported.
 func (s *Sender) Ends() { s.finite.Store(true) }
 
-// Expected tells that more ought to come from the sender: who sent once has no habit.
+// Expected reports whether more lines are expected from the sender. A single line does not establish that it sends
+// regularly.
 func (s *Sender) Expected() bool { return !s.finite.Load() && s.lines.Load() > 1 }
 
-// Heard notes that somebody asked for the sender.
+// Heard records that the sender was looked up at now.
 func (s *Sender) Heard(now time.Time) { s.lastLookup.Store(now.UnixNano()) }
 
-// Leave returns what was counted and begins anew: the sender is about to be forgotten. Should it send again, Back says so once.
+// Leave marks the sender as evicted, and returns and resets its counters. If it sends again, Back returns true once.
 func (s *Sender) Leave() SenderStatus {
 	s.evicted.Store(true)
 	out := s.Status()
@@ -167,13 +170,13 @@ func (s *Sender) Leave() SenderStatus {
 	return out
 }
 
-// Left tells that the sender was forgotten: whoever holds it should ask for it anew.
+// Left reports whether the sender was evicted. A caller that has cached it should look it up again.
 func (s *Sender) Left() bool { return s.evicted.Load() }
 
-// Back tells once that a sender is to be remembered again.
+// Back clears the evicted mark and reports whether it was set, in which case the sender must be tracked again.
 func (s *Sender) Back() bool { return s.evicted.Load() && s.evicted.CompareAndSwap(true, false) }
 
-// Add adds what was counted of another sender.
+// Add adds another sender's counters to s.
 func (s *SenderStatus) Add(o SenderStatus) {
 	s.Lines, s.Bytes, s.Shed, s.Cut, s.Unread = s.Lines+o.Lines, s.Bytes+o.Bytes, s.Shed+o.Shed, s.Cut+o.Cut, s.Unread+o.Unread
 	if o.Last.After(s.Last) {
@@ -190,5 +193,5 @@ func (s *SenderStatus) Add(o SenderStatus) {
 	}
 }
 
-// Forget halves the memory of the longest pause, so that one long night does not count for ever. It is called once a day.
+// Forget halves the recorded longest pause, so that one long night does not count forever. It is called once a day.
 func (s *Sender) Forget() { s.longestGap.Store(s.longestGap.Load() / 2) }

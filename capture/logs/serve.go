@@ -22,8 +22,8 @@ const (
 	acceptRetryDelay = 100 * time.Millisecond // after an error such as too many open files
 )
 
-// Serve hands each connection to handle in a goroutine of its own, until ctx ends or l fails. It returns when all have returned; connections are
-// closed under those that read. Guard says how many there may be.
+// Serve calls handle for each connection in its own goroutine, until ctx ends or l fails. It then closes the
+// connections, which interrupts their reads, and waits for all handlers. Guard limits the number of connections.
 func Serve(ctx context.Context, in Intake, l net.Listener, handle func(ctx context.Context, conn net.Conn, from *Sender) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	var all sync.WaitGroup
@@ -60,7 +60,7 @@ func Serve(ctx context.Context, in Intake, l net.Listener, handle func(ctx conte
 	}
 }
 
-// Secure speaks TLS on a connection, and says who did not.
+// Secure performs the server side of a TLS handshake on conn. A failure is counted as malformed input from the sender.
 func Secure(ctx context.Context, conn net.Conn, config *tls.Config, from *Sender) (net.Conn, error) {
 	secured := tls.Server(conn, config)
 	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
@@ -72,7 +72,8 @@ func Secure(ctx context.Context, conn net.Conn, config *tls.Config, from *Sender
 	return secured, nil
 }
 
-// ServerTLS is the site's proof to senders; with clients, a file of PEM certificates, senders must prove themselves to one of those as well.
+// ServerTLS returns the TLS configuration that authenticates the site to senders. If clients names a file of PEM
+// certificates, senders must present a client certificate that verifies against one of them.
 func ServerTLS(in Intake, clients string) (*tls.Config, error) {
 	config, err := in.TLS()
 	if err != nil {

@@ -8,9 +8,9 @@ import (
 	"fengsui/internal/chinatime"
 )
 
-// ReadTime reads the time at the beginning of b, in any of the forms that headers have: RFC 3339 and its relatives, "Dec  7 10:13:06" with a
-// year before, behind or not at all, seconds since 1970, and those of Chinese locales. It returns how long it was, 0 when there is none, and whether
-// it names its zone.
+// ReadTime parses the time at the beginning of b, in any form found in log headers: RFC 3339 and its variants, "Dec 7
+// 10:13:06" with a year before, after or absent, Unix time, and the forms of Chinese locales. It returns the time,
+// whether it specifies its zone, and its length in bytes, which is 0 if there is none.
 func ReadTime(b []byte, now time.Time, zone *time.Location) (at time.Time, zoned bool, size int) {
 	if at, zoned, size = readEnglish(b, now, zone); size > 0 {
 		return at, zoned, size
@@ -55,7 +55,7 @@ func readEnglish(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 		if !s.clock(&d) {
 			return time.Time{}, false, 0
 		}
-		if d.year == 0 { // the year may stand behind: H3C, asctime
+		if d.year == 0 { // the year may follow: H3C, asctime
 			before = s.at
 			if !s.skip(' ') || !s.year(&d) {
 				s.at = before
@@ -65,7 +65,7 @@ func readEnglish(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 	return s.finish(&d, now, zone)
 }
 
-// date is a date as it is read. Year 0 is none.
+// date holds the parsed components of a time. Year 0 means that the year is absent.
 type date struct {
 	year, month, day, hour, minute, second, nano int
 }
@@ -74,10 +74,11 @@ func (d *date) isValid() bool {
 	return d.month >= 1 && d.month <= 12 && d.day >= 1 && d.day <= 31 && d.hour <= 23 && d.minute <= 59 && d.second <= 60
 }
 
-// maxLeapYearGap is how many years may lie between two 29ths of February.
+// maxLeapYearGap is the maximum number of years between two leap days.
 const maxLeapYearGap = 8
 
-// toTime makes a time of it. Without a year it is the last such day that is not in the future, a day of wrong clocks allowed.
+// toTime converts d to a time. Without a year, it chooses the latest such date that is not in the future, allowing a
+// day for clock errors.
 func (d *date) toTime(zone *time.Location, now time.Time) time.Time {
 	day := func(year int) time.Time {
 		return time.Date(year, time.Month(d.month), d.day, d.hour, d.minute, d.second, d.nano, zone)
@@ -119,7 +120,7 @@ func parseUnixTime(b []byte) (time.Time, int) {
 	return time.Unix(v, int64(nano)), n
 }
 
-// timeScanner reads b from at on.
+// timeScanner is a cursor over b; at is the current offset.
 type timeScanner struct {
 	b  []byte
 	at int
@@ -145,7 +146,7 @@ func (s *timeScanner) spaces() {
 	}
 }
 
-// number reads up to most digits; -1 when there is none.
+// number parses up to maxDigits digits. It returns -1 if there are none.
 func (s *timeScanner) number(maxDigits int) int {
 	n, from := 0, s.at
 	for s.at-from < maxDigits && s.peek() >= '0' && s.peek() <= '9' {
@@ -173,7 +174,7 @@ func (s *timeScanner) numericMonthDay(d *date) bool {
 	return d.day > 0
 }
 
-// separator reads what stands between date and time.
+// separator skips the separator between date and time.
 func (s *timeScanner) separator() bool {
 	switch s.peek() {
 	case 'T', 't', ' ', ':', '-':
@@ -185,7 +186,7 @@ func (s *timeScanner) separator() bool {
 	return false
 }
 
-// clock reads "10:13:06", and a fraction behind it.
+// clock parses a time of day such as "10:13:06", with an optional fraction.
 func (s *timeScanner) clock(d *date) bool {
 	if d.hour = s.number(2); d.hour < 0 {
 		return false
@@ -219,7 +220,7 @@ func (s *timeScanner) fraction() int {
 	return n
 }
 
-// year reads four digits that end there.
+// year parses a year of exactly four digits.
 func (s *timeScanner) year(d *date) bool {
 	before := s.at
 	y := s.number(4)
@@ -336,7 +337,7 @@ func fixedZone(offset int) *time.Location {
 	return time.FixedZone("", offset)
 }
 
-// zones are those of whole hours, from -14 to 14. Never written.
+// zones holds the whole-hour time zones from -14 to 14. It is read-only.
 var zones = func() (out [29]*time.Location) {
 	for i := range out {
 		out[i] = time.FixedZone("", (i-14)*3600)
@@ -344,13 +345,15 @@ var zones = func() (out [29]*time.Location) {
 	return out
 }()
 
-// China is the zone of times that name none, unless the sender's setting says otherwise.
+// China returns the zone assumed for times that specify none, unless the sender is configured otherwise.
 func China() *time.Location { return fixedZone(chinatime.OffsetSeconds) }
 
-// maxClockAhead is how far clocks of senders may be ahead. What they claim beyond it would end windows in which others are counted.
+// maxClockAhead is how far a sender's clock may be ahead. A later timestamp would close the time windows in which other
+// events are counted.
 const maxClockAhead = time.Minute
 
-// Plausible tells whether a time can be the time of an event that is kept from oldest on; later than a minute from now it cannot.
+// Plausible reports whether at is an acceptable event time: after oldest, where retention begins, and less than a
+// minute after now.
 func Plausible(at time.Time, oldest, now time.Time) bool {
 	return at.Unix() > 0 && at.Unix() < math.MaxInt64/int64(time.Second) && at.After(oldest) && at.Before(now.Add(maxClockAhead))
 }

@@ -11,8 +11,8 @@ import (
 // ErrSkip is returned for lines that are no logs, such as the names of columns.
 var ErrSkip = errors.New("not a log")
 
-// Translated returns an intake whose lines are turned into fields by read before they go in. What read refuses is counted as malformed. read belongs
-// to the goroutine that opened the Out.
+// Translated wraps an Intake so that each line is parsed into fields by the function that open returns. Lines that fail
+// to parse are counted as malformed. Each parse function belongs to the goroutine that opened the Out.
 func Translated(in Intake, open func() func(from *Sender, line []byte, e *event.Event) error) Intake {
 	return translated{in, open}
 }

@@ -10,12 +10,13 @@ type UnreadableFile struct {
 
 type unreadableKey struct{}
 
-// WithUnreadable gives an input's Run somebody to tell which files it cannot read. Each list replaces the one before.
+// WithUnreadable gives an input's Run a callback for reporting the files that it cannot read. Each list replaces the
+// previous one.
 func WithUnreadable(ctx context.Context, report func([]UnreadableFile)) context.Context {
 	return context.WithValue(ctx, unreadableKey{}, report)
 }
 
-// UnreadableOf returns whom to tell; never nil.
+// UnreadableOf returns the callback set by WithUnreadable, or one that does nothing.
 func UnreadableOf(ctx context.Context) func([]UnreadableFile) {
 	if report, ok := ctx.Value(unreadableKey{}).(func([]UnreadableFile)); ok {
 		return report
