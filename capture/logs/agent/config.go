@@ -26,7 +26,7 @@ type Config struct {
 }
 
 // Handler serves one stream. proved is called when the agent has shown its token.
-type Handler func(ctx context.Context, conn net.Conn, proved func()) error
+type Handler func(ctx context.Context, conn net.Conn, onAuthenticated func()) error
 
 // New returns the default.
 func New() *Config { return &Config{} }
@@ -44,18 +44,18 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	if c.Streams == nil {
 		return errors.New("agents come through the secure port of a node, and this is none")
 	}
-	known, err := hosts(c.Tokens)
+	known, err := loadTokens(c.Tokens)
 	if err != nil {
 		return err
 	}
 	c.setRunning(in)
 	defer c.setRunning(nil)
-	return c.Streams(ctx, func(ctx context.Context, conn net.Conn, proved func()) error {
+	return c.Streams(ctx, func(ctx context.Context, conn net.Conn, onAuthenticated func()) error {
 		return serve(ctx, in, conn, func(token []byte) (string, bool) {
 			sum := sha256.Sum256(token)
 			for digest, name := range known {
 				if subtle.ConstantTimeCompare(digest[:], sum[:]) == 1 {
-					proved()
+					onAuthenticated()
 					return name, true
 				}
 			}
@@ -64,8 +64,8 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	})
 }
 
-// hosts maps the digests of tokens to the names of their hosts.
-func hosts(path string) (map[[32]byte]string, error) {
+// loadTokens maps the digests of tokens to the names of their hosts.
+func loadTokens(path string) (map[[32]byte]string, error) {
 	if path == "" {
 		return nil, nil
 	}

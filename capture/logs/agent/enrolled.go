@@ -31,7 +31,7 @@ func (c *Config) Take(ctx context.Context, host string, batches []byte) error {
 	var r event.Reader
 	for rest, unpacked := bytes.NewReader(batches), 0; ; {
 		text, err := readEvents(rest)
-		if unpacked += len(text); unpacked > textMax {
+		if unpacked += len(text); unpacked > maxDecompressedBytes {
 			err = errors.New("the events unpack to too much")
 		}
 		if err != nil {
@@ -40,7 +40,7 @@ func (c *Config) Take(ctx context.Context, host string, batches []byte) error {
 			}
 			return out.Commit(ctx)
 		}
-		if err := store(&r, out, from, text); err != nil {
+		if err := storeBatch(&r, out, from, text); err != nil {
 			return err
 		}
 	}
@@ -52,8 +52,8 @@ func (c *Config) setRunning(in logs.Intake) {
 	c.running = in
 }
 
-// nameSource lets Sigma rules for Linux find what the kernel has told.
-func nameSource(e *event.Event) {
+// setSigmaLogsource lets Sigma rules for Linux find what the kernel has told.
+func setSigmaLogsource(e *event.Event) {
 	switch e.Text(event.EventAction) {
 	case Started:
 		e.Str(event.LogsourceCategory, "process_creation")

@@ -14,9 +14,9 @@ import (
 
 // Bounds of what an agent may send at once.
 const (
-	tokenMax  = 256
-	packedMax = 16 << 20
-	textMax   = 64 << 20
+	tokenMax             = 256
+	maxCompressedBytes   = 16 << 20
+	maxDecompressedBytes = 64 << 20
 )
 
 // AppendToken appends how an agent begins.
@@ -39,7 +39,7 @@ func readToken(r io.Reader) ([]byte, error) {
 }
 
 // AppendEvents appends a batch as agents send it. text is working memory, returned for the next call.
-func AppendEvents(dst, text []byte, b *event.Batch) (out, again []byte) {
+func AppendEvents(dst, text []byte, b *event.Batch) (out, scratch []byte) {
 	text = text[:0]
 	var e event.Event
 	for i := range b.Len() {
@@ -59,14 +59,14 @@ func readEvents(r io.Reader) ([]byte, error) {
 		return nil, err
 	}
 	n := binary.BigEndian.Uint32(head[:])
-	if n > packedMax {
+	if n > maxCompressedBytes {
 		return nil, fmt.Errorf("%d packed bytes are too many", n)
 	}
 	packed, err := io.ReadAll(io.LimitReader(r, int64(n)))
 	if err != nil || len(packed) < int(n) {
 		return nil, errors.Join(io.ErrUnexpectedEOF, err)
 	}
-	if size, err := s2.DecodedLen(packed); err != nil || size > textMax {
+	if size, err := s2.DecodedLen(packed); err != nil || size > maxDecompressedBytes {
 		return nil, errors.New("the events cannot be unpacked")
 	}
 	text, err := s2.Decode(nil, packed)
@@ -76,8 +76,8 @@ func readEvents(r io.Reader) ([]byte, error) {
 	return text, nil
 }
 
-// read makes an event of a line. Its sender is a file or journal of the agent's host; what else only a node may say is taken away.
-func read(r *event.Reader, e *event.Event, line []byte, from *logs.Sender) error {
+// parseEvent makes an event of a line. Its sender is a file or journal of the agent's host; what else only a node may say is taken away.
+func parseEvent(r *event.Reader, e *event.Event, line []byte, from *logs.Sender) error {
 	if err := r.Object(e, line); err != nil {
 		return err
 	}
@@ -88,6 +88,6 @@ func read(r *event.Reader, e *event.Event, line []byte, from *logs.Sender) error
 	e.Str(event.Raw, raw)
 	e.Remove(event.HostName) // a host speaks only for itself
 	e.Str(event.HostName, from.Name)
-	nameSource(e)
+	setSigmaLogsource(e)
 	return nil
 }

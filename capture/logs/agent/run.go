@@ -18,12 +18,12 @@ import (
 var ErrToken = errors.New("the agent's token is not known")
 
 // serve takes what one agent sends.
-func serve(ctx context.Context, in logs.Intake, conn net.Conn, who func(token []byte) (string, bool)) error {
+func serve(ctx context.Context, in logs.Intake, conn net.Conn, authenticate func(token []byte) (string, bool)) error {
 	token, err := readToken(conn)
 	if err != nil {
 		return err
 	}
-	host, known := who(token)
+	host, known := authenticate(token)
 	if !known {
 		in.Sender("(unknown)", netip.Addr{}).Malformed("token", nil, time.Now())
 		return ErrToken
@@ -39,7 +39,7 @@ func serve(ctx context.Context, in logs.Intake, conn net.Conn, who func(token []
 			from.Malformed("events", []byte(err.Error()), time.Now())
 			return err
 		}
-		if err := store(&r, out, from, text); err != nil {
+		if err := storeBatch(&r, out, from, text); err != nil {
 			return err
 		}
 		if err := out.Commit(ctx); err != nil {
@@ -51,18 +51,18 @@ func serve(ctx context.Context, in logs.Intake, conn net.Conn, who func(token []
 	}
 }
 
-// store takes the lines of one batch.
-func store(r *event.Reader, out logs.Out, from *logs.Sender, text []byte) error {
+// storeBatch takes the lines of one batch.
+func storeBatch(r *event.Reader, out logs.Out, from *logs.Sender, text []byte) error {
 	for line := range bytes.SplitSeq(text, []byte("\n")) {
 		if len(line) == 0 {
 			continue
 		}
-		var wrong error
+		var parseErr error
 		err := out.Event(from, func(e *event.Event) error {
-			wrong = read(r, e, line, from)
-			return wrong
+			parseErr = parseEvent(r, e, line, from)
+			return parseErr
 		})
-		if wrong != nil {
+		if parseErr != nil {
 			from.Malformed("event", line, time.Now())
 		} else if err != nil {
 			return err
