@@ -18,14 +18,15 @@ import (
 // Config is the input for agents. There is one at most.
 type Config struct {
 	Tokens string // file with a token a line, and the name of its host; "" = enrolled hosts only
-	// Streams hands every stream that an agent opens to handle, until ctx ends. Whoever owns the secure port sets it.
+	// Streams calls handle for every stream that an agent opens, until ctx ends. It is set by the owner of the secure
+	// port.
 	Streams func(ctx context.Context, handle Handler) error
 
 	mu      sync.RWMutex
 	running logs.Intake
 }
 
-// Handler serves one stream. proved is called when the agent has shown its token.
+// Handler serves one stream. It calls its last argument once the agent has presented a valid token.
 type Handler func(ctx context.Context, conn net.Conn, onAuthenticated func()) error
 
 // New returns the default.
@@ -64,7 +65,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	})
 }
 
-// loadTokens maps the digests of tokens to the names of their hosts.
+// loadTokens reads the token file and maps the digest of each token to its host name.
 func loadTokens(path string) (map[[32]byte]string, error) {
 	if path == "" {
 		return nil, nil

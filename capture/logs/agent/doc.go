@@ -1,7 +1,7 @@
-// Package agent receives logs of hosts on which this program runs as an agent. They come through the node's one secure port; the package sees a
-// stream each, on which an agent first shows its token.
+// Package agent receives logs from hosts on which this program runs as an agent. Agents connect through the node's
+// single secure port. The package sees one stream for each agent, which begins with the agent's token.
 //
 //	agent → node   length(2) token                    at the beginning
-//	agent → node   length(4) events                   a JSON object a line, packed with s2
-//	node → agent   1                                  they are on disk
+//	agent → node   length(4) events                   one JSON object per line, compressed with s2
+//	node → agent   1                                  the events are on disk
 package agent

@@ -12,14 +12,14 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Actions of the events that an agent hears from its kernel.
+// Actions of the events that an agent receives from its kernel.
 const (
 	Started   = "process-started"
 	Connected = "connection-attempted"
 )
 
-// Take stores batches of an enrolled host, whose name the caller vouches for, and returns nil when they are on disk. What cannot be read is counted and is no
-// error: the host would only bring it again.
+// Take stores batches from an enrolled host, whose name the caller has authenticated, and returns nil once they are on
+// disk. Malformed data is counted but is not an error, because the host would only send it again.
 func (c *Config) Take(ctx context.Context, host string, batches []byte) error {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -27,7 +27,7 @@ func (c *Config) Take(ctx context.Context, host string, batches []byte) error {
 		return errors.New("the input of agents does not run")
 	}
 	from, out := c.running.Sender(host, netip.Addr{}), c.running.Open(logs.Wait)
-	from.Ends() // a host with nothing to say still visits, and is missed by that
+	from.Ends() // an idle host still checks in, and missed check-ins reveal its absence
 	var r event.Reader
 	for rest, unpacked := bytes.NewReader(batches), 0; ; {
 		text, err := readEvents(rest)
@@ -52,7 +52,7 @@ func (c *Config) setRunning(in logs.Intake) {
 	c.running = in
 }
 
-// setSigmaLogsource lets Sigma rules for Linux find what the kernel has told.
+// setSigmaLogsource sets the logsource fields by which Sigma rules for Linux match kernel events.
 func setSigmaLogsource(e *event.Event) {
 	switch e.Text(event.EventAction) {
 	case Started:

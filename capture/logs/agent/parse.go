@@ -12,14 +12,14 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Bounds of what an agent may send at once.
+// Size limits of an agent's token and of one batch.
 const (
 	tokenMax             = 256
 	maxCompressedBytes   = 16 << 20
 	maxDecompressedBytes = 64 << 20
 )
 
-// AppendToken appends how an agent begins.
+// AppendToken appends the token message with which an agent's stream begins.
 func AppendToken(dst []byte, token string) []byte {
 	return append(binary.BigEndian.AppendUint16(dst, uint16(len(token))), token...)
 }
@@ -76,7 +76,8 @@ func readEvents(r io.Reader) ([]byte, error) {
 	return text, nil
 }
 
-// parseEvent makes an event of a line. Its sender is a file or journal of the agent's host; what else only a node may say is taken away.
+// parseEvent parses a line into e. It keeps the sender field, which names a file or journal on the agent's host, and
+// the raw bytes, and removes the other fields that only a node may set.
 func parseEvent(r *event.Reader, e *event.Event, line []byte, from *logs.Sender) error {
 	if err := r.Object(e, line); err != nil {
 		return err
@@ -86,7 +87,7 @@ func parseEvent(r *event.Reader, e *event.Event, line []byte, from *logs.Sender)
 	e.Disown()
 	e.Str(event.Sender, file)
 	e.Str(event.Raw, raw)
-	e.Remove(event.HostName) // a host speaks only for itself
+	e.Remove(event.HostName) // an agent may not claim another host's name
 	e.Str(event.HostName, from.Name)
 	setSigmaLogsource(e)
 	return nil

@@ -14,10 +14,10 @@ import (
 	"fengsui/capture/logs"
 )
 
-// ErrToken is what an agent hears whose token is not known: nothing, and the end of the stream.
+// ErrToken means that an agent's token is unknown. The agent gets no reply, only the end of the stream.
 var ErrToken = errors.New("the agent's token is not known")
 
-// serve takes what one agent sends.
+// serve authenticates one agent and stores the batches that it sends.
 func serve(ctx context.Context, in logs.Intake, conn net.Conn, authenticate func(token []byte) (string, bool)) error {
 	token, err := readToken(conn)
 	if err != nil {
@@ -51,7 +51,7 @@ func serve(ctx context.Context, in logs.Intake, conn net.Conn, authenticate func
 	}
 }
 
-// storeBatch takes the lines of one batch.
+// storeBatch passes the events of one batch to out.
 func storeBatch(r *event.Reader, out logs.Out, from *logs.Sender, text []byte) error {
 	for line := range bytes.SplitSeq(text, []byte("\n")) {
 		if len(line) == 0 {
