@@ -82,16 +82,16 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	if err != nil {
 		return fmt.Errorf("read the journal: %w", err)
 	}
-	var said tailBuffer
-	cmd.Stderr = &said
+	var stderr tailBuffer
+	cmd.Stderr = &stderr
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("read the journal: %w; is systemd installed?", err)
 	}
-	err = entries(ctx, in, out)
+	err = readEntries(ctx, in, out)
 	ended := ctx.Err() != nil
 	cancel()
 	if wait := cmd.Wait(); !ended && errors.Is(err, io.EOF) {
-		return fmt.Errorf("journalctl has ended: %w: %s", wait, said)
+		return fmt.Errorf("journalctl has ended: %w: %s", wait, stderr)
 	}
 	if ended {
 		return nil

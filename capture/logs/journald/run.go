@@ -12,18 +12,18 @@ import (
 	"fengsui/capture/logs"
 )
 
-// commitMost is how many entries may wait for one commit.
-const commitMost = 4096
+// maxEntriesPerCommit is how many entries may wait for one commit.
+const maxEntriesPerCommit = 4096
 
-// entries reads the journal from a stream of JSON until it ends.
-func entries(ctx context.Context, in logs.Intake, r io.Reader) error {
+// readEntries reads the journal from a stream of JSON until it ends.
+func readEntries(ctx context.Context, in logs.Intake, r io.Reader) error {
 	out, lines := in.Open(logs.Wait), logs.NewFrames(r, logs.Lines)
 	var p fastjson.Parser
 	var cursor []byte
 	from := in.Sender("journal", netip.Addr{})
 	waiting := 0
 	for {
-		if waiting > 0 && (lines.Waiting() == 0 || waiting >= commitMost) {
+		if waiting > 0 && (lines.Waiting() == 0 || waiting >= maxEntriesPerCommit) {
 			if err := out.Commit(ctx); err != nil {
 				return err
 			}
