@@ -11,7 +11,7 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Config is an input of one journal.
+// Config is an input that reads one systemd journal.
 type Config struct {
 	Directory string   // "" = this machine's
 	Units     []string // none = all
@@ -51,7 +51,7 @@ func (c *Config) Check() string { return "" }
 
 const positionKey = "cursor"
 
-// arguments say where to begin.
+// arguments returns the journalctl arguments, resuming after cursor if it is set.
 func (c *Config) arguments(cursor string) []string {
 	args := []string{"--output=json", "--follow", "--quiet", "--all"}
 	if c.Directory != "" {
@@ -99,7 +99,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	return err
 }
 
-// tailBuffer keeps the end of what a program said.
+// tailBuffer keeps the last 512 bytes written to it.
 type tailBuffer []byte
 
 func (b *tailBuffer) Write(p []byte) (int, error) {

@@ -12,7 +12,6 @@ import (
 	"fengsui/capture/logs"
 )
 
-// maxEntriesPerCommit is how many entries may wait for one commit.
 const maxEntriesPerCommit = 4096
 
 // readEntries reads the journal from a stream of JSON until it ends.
