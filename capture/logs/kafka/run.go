@@ -16,24 +16,24 @@ import (
 )
 
 const (
-	fetchBytes = 16 << 20
-	pollMost   = 4096 // records that wait for one commit
-	quietMax   = 15 * time.Second
-	reachMax   = 10 * time.Second
+	fetchBytes          = 16 << 20
+	maxRecordsPerCommit = 4096 // records that wait for one commit
+	pollTimeout         = 15 * time.Second
+	metadataTimeout     = 10 * time.Second
 )
 
-// reach asks the cluster whether it has the topics.
-func (c *Config) reach(ctx context.Context, client *kgo.Client) error {
-	ask, cancel := context.WithTimeout(ctx, reachMax)
+// checkTopics asks the cluster whether it has the topics.
+func (c *Config) checkTopics(ctx context.Context, client *kgo.Client) error {
+	reqCtx, cancel := context.WithTimeout(ctx, metadataTimeout)
 	defer cancel()
 	request := kmsg.NewPtrMetadataRequest()
 	for _, name := range c.Topics {
 		request.Topics = append(request.Topics, kmsg.MetadataRequestTopic{Topic: &name})
 	}
 	var answer *kmsg.MetadataResponse
-	err := client.Ping(ask) // fails at once, where a request is retried
+	err := client.Ping(reqCtx) // fails at once, where a request is retried
 	if err == nil {
-		answer, err = request.RequestWith(ask, client)
+		answer, err = request.RequestWith(reqCtx, client)
 	}
 	if ctx.Err() != nil {
 		return nil
@@ -41,16 +41,16 @@ func (c *Config) reach(ctx context.Context, client *kgo.Client) error {
 	if err != nil {
 		return fmt.Errorf("cannot reach Kafka at %s: %w", strings.Join(c.Brokers, ", "), err)
 	}
-	var faults []error
+	var errs []error
 	for _, topic := range answer.Topics {
 		if err := kerr.ErrorForCode(topic.ErrorCode); err != nil && topic.Topic != nil {
-			faults = append(faults, fmt.Errorf("read topic %q: %w", *topic.Topic, err))
+			errs = append(errs, fmt.Errorf("read topic %q: %w", *topic.Topic, err))
 		}
 	}
-	if len(faults) < len(answer.Topics) { // one missing topic must not stop the others
+	if len(errs) < len(answer.Topics) { // one missing topic must not stop the others
 		return nil
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
 // Run implements logs.Input.
@@ -64,29 +64,29 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 		return fmt.Errorf("reach Kafka: %w", err)
 	}
 	defer client.CloseAllowingRebalance()
-	if err := c.reach(ctx, client); err != nil {
+	if err := c.checkTopics(ctx, client); err != nil {
 		return err
 	}
 	out := in.Open(logs.Wait)
 	for {
-		poll, cancel := context.WithTimeout(ctx, quietMax)
-		fetches := client.PollRecords(poll, pollMost)
+		poll, cancel := context.WithTimeout(ctx, pollTimeout)
+		fetches := client.PollRecords(poll, maxRecordsPerCommit)
 		cancel()
 		if ctx.Err() != nil {
 			return nil
 		}
 		if errors.Is(fetches.Err0(), context.DeadlineExceeded) { // the library retries a dead broker without a word
 			client.AllowRebalance()
-			if err := c.reach(ctx, client); err != nil {
+			if err := c.checkTopics(ctx, client); err != nil {
 				return err
 			}
 			continue
 		}
-		var faults []error
+		var errs []error
 		fetches.EachError(func(topic string, _ int32, err error) {
-			faults = append(faults, fmt.Errorf("read topic %q: %w", topic, err))
+			errs = append(errs, fmt.Errorf("read topic %q: %w", topic, err))
 		})
-		if err := errors.Join(faults...); err != nil {
+		if err := errors.Join(errs...); err != nil {
 			return err
 		}
 		for records := fetches.RecordIter(); !records.Done(); {
