@@ -14,7 +14,7 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Config is an input of topics.
+// Config is an input that reads Kafka topics.
 type Config struct {
 	Brokers  []string
 	Topics   []string
@@ -22,7 +22,7 @@ type Config struct {
 	Start    string // beginning or end, where the group has no position
 	TLS      bool
 	User     string
-	Password string // file
+	Password string // path of the password file
 	Login    string // plain, scram-sha-256, scram-sha-512
 }
 
@@ -74,7 +74,7 @@ func (c *Config) Check() string {
 	return ""
 }
 
-// options are the settings in the library's words.
+// options converts the settings to options of the Kafka client.
 func (c *Config) options() ([]kgo.Opt, error) {
 	start := kgo.NewOffset().AtStart()
 	if c.Start == "end" {
@@ -82,7 +82,7 @@ func (c *Config) options() ([]kgo.Opt, error) {
 	}
 	out := []kgo.Opt{
 		kgo.SeedBrokers(c.Brokers...), kgo.ConsumeTopics(c.Topics...), kgo.ConsumerGroup(c.Group),
-		kgo.ConsumeStartOffset(start), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), // after an expired position, all that is left
+		kgo.ConsumeStartOffset(start), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), // if the offset has expired, read all remaining records
 		kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll(), kgo.FetchMaxBytes(fetchBytes), kgo.ClientID("fengsui"),
 	}
 	if c.TLS {

@@ -17,12 +17,12 @@ import (
 
 const (
 	fetchBytes          = 16 << 20
-	maxRecordsPerCommit = 4096 // records that wait for one commit
+	maxRecordsPerCommit = 4096 // also the limit of one poll
 	pollTimeout         = 15 * time.Second
 	metadataTimeout     = 10 * time.Second
 )
 
-// checkTopics asks the cluster whether it has the topics.
+// checkTopics checks that the cluster is reachable and has at least one of the topics.
 func (c *Config) checkTopics(ctx context.Context, client *kgo.Client) error {
 	reqCtx, cancel := context.WithTimeout(ctx, metadataTimeout)
 	defer cancel()
@@ -31,7 +31,7 @@ func (c *Config) checkTopics(ctx context.Context, client *kgo.Client) error {
 		request.Topics = append(request.Topics, kmsg.MetadataRequestTopic{Topic: &name})
 	}
 	var answer *kmsg.MetadataResponse
-	err := client.Ping(reqCtx) // fails at once, where a request is retried
+	err := client.Ping(reqCtx) // fails at once, whereas a request would be retried
 	if err == nil {
 		answer, err = request.RequestWith(reqCtx, client)
 	}
@@ -75,7 +75,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 		if ctx.Err() != nil {
 			return nil
 		}
-		if errors.Is(fetches.Err0(), context.DeadlineExceeded) { // the library retries a dead broker without a word
+		if errors.Is(fetches.Err0(), context.DeadlineExceeded) { // the library silently retries a dead broker
 			client.AllowRebalance()
 			if err := c.checkTopics(ctx, client); err != nil {
 				return err
