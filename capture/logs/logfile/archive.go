@@ -49,23 +49,23 @@ func Packing(head []byte) string {
 
 // Archive yields the decompressed files in a stream. A stream that is no archive is one file without a name.
 type Archive struct {
-	levels []level
+	levels []archiveLevel
 }
 
-// level yields the members of one open archive.
-type level struct {
+// archiveLevel yields the members of one open archive.
+type archiveLevel struct {
 	depth int
 	next  func() (string, io.Reader, error)
 }
 
 // NewArchive reads nothing yet.
 func NewArchive(r io.Reader) *Archive {
-	given := false
-	return &Archive{[]level{{next: func() (string, io.Reader, error) {
-		if given {
+	returned := false
+	return &Archive{[]archiveLevel{{next: func() (string, io.Reader, error) {
+		if returned {
 			return "", nil, io.EOF
 		}
-		given = true
+		returned = true
 		return "", r, nil
 	}}}}
 }
@@ -83,7 +83,7 @@ func (a *Archive) Next() (string, io.Reader, error) {
 			r, err = a.unwrap(r, top.depth)
 		}
 		if err != nil {
-			return "", nil, named(name, err)
+			return "", nil, wrapMemberError(name, err)
 		}
 		if r != nil {
 			return name, r, nil
@@ -118,10 +118,10 @@ func (a *Archive) unwrap(r io.Reader, depth int) (io.Reader, error) {
 			r, err = decompress(format, b)
 		}
 		if err != nil {
-			return nil, damaged(format, err)
+			return nil, wrapDamaged(format, err)
 		}
 		if next != nil {
-			a.levels = append(a.levels, level{depth + 1, next})
+			a.levels = append(a.levels, archiveLevel{depth + 1, next})
 			return nil, nil
 		}
 	}
@@ -143,29 +143,29 @@ func decompress(format string, src io.Reader) (r io.Reader, err error) {
 	if err != nil {
 		return nil, err
 	}
-	return &checked{r: r, format: format}, nil
+	return &stickyErrorReader{r: r, format: format}, nil
 }
 
-// checked names the format in the errors of a decompressor, and repeats the last: bufio.Reader.Peek hands an error out only once.
-type checked struct {
+// stickyErrorReader names the format in the errors of a decompressor, and repeats the last: bufio.Reader.Peek hands an error out only once.
+type stickyErrorReader struct {
 	r      io.Reader
 	format string
 	err    error
 }
 
-func (c *checked) Read(p []byte) (n int, err error) {
-	if c.err == nil {
-		if n, c.err = c.r.Read(p); c.err != nil && !errors.Is(c.err, io.EOF) {
-			c.err = damaged(c.format, c.err)
+func (r *stickyErrorReader) Read(p []byte) (n int, err error) {
+	if r.err == nil {
+		if n, r.err = r.r.Read(p); r.err != nil && !errors.Is(r.err, io.EOF) {
+			r.err = wrapDamaged(r.format, r.err)
 		}
 	}
-	return n, c.err
+	return n, r.err
 }
 
 // ErrDamaged marks an archive that is incomplete or damaged.
 var ErrDamaged = errors.New("incomplete or damaged")
 
-func damaged(format string, err error) error {
+func wrapDamaged(format string, err error) error {
 	if errors.Is(err, ErrDamaged) || errors.Is(err, ErrUnreadable) {
 		return err
 	}
@@ -175,8 +175,8 @@ func damaged(format string, err error) error {
 	return fmt.Errorf("the %s file is %w: %w", format, ErrDamaged, err)
 }
 
-// resourceFork tells the metadata that macOS adds to archives.
-func resourceFork(name string) bool { return strings.HasPrefix(path.Base(name), "._") }
+// isResourceFork tells the metadata that macOS adds to archives.
+func isResourceFork(name string) bool { return strings.HasPrefix(path.Base(name), "._") }
 
 func tarMembers(src io.Reader) func() (string, io.Reader, error) {
 	t := tar.NewReader(src)
@@ -189,10 +189,10 @@ func tarMembers(src io.Reader) func() (string, io.Reader, error) {
 				}
 			}
 			if err != nil {
-				return "", nil, damaged("tar", err)
+				return "", nil, wrapDamaged("tar", err)
 			}
-			if h.FileInfo().Mode().IsRegular() && h.Size > 0 && !resourceFork(h.Name) {
-				return h.Name, &checked{r: t, format: "tar"}, nil
+			if h.FileInfo().Mode().IsRegular() && h.Size > 0 && !isResourceFork(h.Name) {
+				return h.Name, &stickyErrorReader{r: t, format: "tar"}, nil
 			}
 		}
 	}
@@ -200,16 +200,16 @@ func tarMembers(src io.Reader) func() (string, io.Reader, error) {
 
 // zipMembers reads in place if the source allows it: the directory of a zip file is at its end.
 func zipMembers(source, buffered io.Reader) (func() (string, io.Reader, error), error) {
-	whole, _ := source.(interface {
+	randomAccess, _ := source.(interface {
 		io.ReaderAt
 		Size() int64
 	})
 	if f, ok := source.(*os.File); ok {
 		if info, err := f.Stat(); err == nil && info.Mode().IsRegular() {
-			whole = io.NewSectionReader(f, 0, info.Size())
+			randomAccess = io.NewSectionReader(f, 0, info.Size())
 		}
 	}
-	if whole == nil {
+	if randomAccess == nil {
 		b, err := io.ReadAll(io.LimitReader(buffered, memoryMax+1))
 		if err != nil {
 			return nil, err
@@ -217,17 +217,17 @@ func zipMembers(source, buffered io.Reader) (func() (string, io.Reader, error), 
 		if len(b) > memoryMax {
 			return nil, fmt.Errorf("%w: it is a zip file of more than %d MiB in a stream; unpack it first", ErrUnreadable, memoryMax>>20)
 		}
-		whole = bytes.NewReader(b)
+		randomAccess = bytes.NewReader(b)
 	}
-	z, err := zip.NewReader(whole, whole.Size())
+	z, err := zip.NewReader(randomAccess, randomAccess.Size())
 	if err != nil {
-		return nil, damaged("zip", err)
+		return nil, wrapDamaged("zip", err)
 	}
 	files := z.File
 	return func() (string, io.Reader, error) {
 		for len(files) > 0 {
 			f := files[0]
-			if files = files[1:]; !f.Mode().IsRegular() || resourceFork(f.Name) {
+			if files = files[1:]; !f.Mode().IsRegular() || isResourceFork(f.Name) {
 				continue
 			}
 			if f.Flags&1 != 0 {
@@ -235,9 +235,9 @@ func zipMembers(source, buffered io.Reader) (func() (string, io.Reader, error), 
 			}
 			r, err := f.Open()
 			if err != nil {
-				return f.Name, nil, damaged("zip", err)
+				return f.Name, nil, wrapDamaged("zip", err)
 			}
-			return f.Name, &checked{r: r, format: "zip"}, nil
+			return f.Name, &stickyErrorReader{r: r, format: "zip"}, nil
 		}
 		return "", nil, io.EOF
 	}, nil

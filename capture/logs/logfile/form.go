@@ -23,13 +23,13 @@ var errEVTX = fmt.Errorf("%w: it is a Windows EVTX file; export it as XML", ErrU
 
 // Form is how a file is written. The zero value is lines of UTF-8, or of another encoding that includes ASCII.
 type Form struct {
-	wide, big bool // UTF-16, and its byte order
-	xml       bool // Windows events
-	cr        bool // a carriage return alone ends a line; in a file with line feeds it is part of the line
+	isUTF16, bigEndian bool // UTF-16, and its byte order
+	xml                bool // Windows events
+	bareCR             bool // a carriage return alone ends a line; in a file with line feeds it is part of the line
 }
 
 var (
-	binaries = []struct{ magic, what string }{
+	binaryFormats = []struct{ magic, what string }{
 		{"7z\xbc\xaf\x27\x1c", "a 7z archive; unpack it first"},
 		{"Rar!\x1a\x07", "a RAR archive; unpack it first"},
 		{"\x1f\x9d", "packed with compress (.Z); unpack it first"},
@@ -53,7 +53,7 @@ func Detect(head []byte) (Form, error) {
 	if bytes.HasPrefix(head, []byte("ElfFile\x00")) {
 		return Form{}, errEVTX
 	}
-	for _, b := range binaries {
+	for _, b := range binaryFormats {
 		if bytes.HasPrefix(head, []byte(b.magic)) {
 			return Form{}, fmt.Errorf("%w: it is %s", ErrUnreadable, b.what)
 		}
@@ -63,14 +63,14 @@ func Detect(head []byte) (Form, error) {
 	if isBinary(text) {
 		return Form{}, fmt.Errorf("%w: it holds binary data", ErrUnreadable)
 	}
-	f.xml, f.cr = windowsXML.Match(text), bytes.IndexByte(bytes.TrimLeft(text, "\n"), '\n') < 0
+	f.xml, f.bareCR = windowsXML.Match(text), bytes.IndexByte(bytes.TrimLeft(text, "\n"), '\n') < 0
 	return f, nil
 }
 
 // encodingOf knows UTF-16 without a byte order mark by two ASCII characters in a row, which every time stamp and CRLF has.
 func encodingOf(head []byte) Form {
 	if bytes.HasPrefix(head, []byte("\xff\xfe")) || bytes.HasPrefix(head, []byte("\xfe\xff")) {
-		return Form{wide: true, big: head[0] == 0xfe}
+		return Form{isUTF16: true, bigEndian: head[0] == 0xfe}
 	}
 	ascii := func(low, high byte) bool {
 		return high == 0 && (low >= ' ' && low < 0x7f || low == '\r' || low == '\n')
@@ -87,12 +87,12 @@ func encodingOf(head []byte) Form {
 	if max(little, big)*64 <= len(bytes.TrimRight(head, "\x00")) {
 		return Form{}
 	}
-	return Form{wide: true, big: big > little}
+	return Form{isUTF16: true, bigEndian: big > little}
 }
 
 // isBinary tells data by its control characters, or by short fields between NUL bytes, as in wtmp. Separators and terminal colours are text.
 func isBinary(text []byte) bool {
-	controls, fields, filled := 0, 0, 0
+	controls, fields, nonNUL := 0, 0, 0
 	for i, c := range text {
 		if c == 0 {
 			if i > 0 && text[i-1] != 0 && text[i-1] != '\n' {
@@ -100,26 +100,26 @@ func isBinary(text []byte) bool {
 			}
 			continue
 		}
-		if filled++; c > 1 && c < 7 || c > '\r' && c < 0x1b {
+		if nonNUL++; c > 1 && c < 7 || c > '\r' && c < 0x1b {
 			controls++
 		}
 	}
-	return controls >= 4 && controls*32 > filled || fields >= 4 && filled < fields*12 && bytes.Contains(text, []byte{0, 0})
+	return controls >= 4 && controls*32 > nonNUL || fields >= 4 && nonNUL < fields*12 && bytes.Contains(text, []byte{0, 0})
 }
 
-func (f Form) width() int {
-	if f.wide {
+func (f Form) unitSize() int {
+	if f.isUTF16 {
 		return 2
 	}
 	return 1
 }
 
-// unit returns the byte or the UTF-16 unit at b[i].
-func (f Form) unit(b []byte, i int) rune {
+// codeUnitAt returns the byte or the UTF-16 unit at b[i].
+func (f Form) codeUnitAt(b []byte, i int) rune {
 	switch {
-	case !f.wide:
+	case !f.isUTF16:
 		return rune(b[i])
-	case f.big:
+	case f.bigEndian:
 		return rune(b[i])<<8 | rune(b[i+1])
 	}
 	return rune(b[i+1])<<8 | rune(b[i])
@@ -127,13 +127,13 @@ func (f Form) unit(b []byte, i int) rune {
 
 // decode appends b to dst, UTF-16 as UTF-8.
 func (f Form) decode(dst, b []byte) []byte {
-	if !f.wide {
+	if !f.isUTF16 {
 		return append(dst, b...)
 	}
 	for i := 0; i+1 < len(b); i += 2 {
-		r := f.unit(b, i)
+		r := f.codeUnitAt(b, i)
 		if utf16.IsSurrogate(r) && i+3 < len(b) {
-			if r = utf16.DecodeRune(r, f.unit(b, i+2)); r != utf8.RuneError {
+			if r = utf16.DecodeRune(r, f.codeUnitAt(b, i+2)); r != utf8.RuneError {
 				i += 2
 			}
 		}
@@ -142,14 +142,14 @@ func (f Form) decode(dst, b []byte) []byte {
 	return dst
 }
 
-// text is decode for a stream; it drops the byte order mark.
-func (f Form) text(r io.Reader) io.Reader {
+// newTextReader is decode for a stream; it drops the byte order mark.
+func (f Form) newTextReader(r io.Reader) io.Reader {
 	var plain transform.Transformer = transform.Nop
-	if f.wide {
-		plain = unicode.UTF16(unicode.Endianness(!f.big), unicode.IgnoreBOM).NewDecoder()
+	if f.isUTF16 {
+		plain = unicode.UTF16(unicode.Endianness(!f.bigEndian), unicode.IgnoreBOM).NewDecoder()
 	}
 	return transform.NewReader(r, unicode.BOMOverride(plain))
 }
 
 // Align rounds an offset up to the beginning of a UTF-16 unit.
-func (f Form) Align(offset int64) int64 { return offset + offset%int64(f.width()) }
+func (f Form) Align(offset int64) int64 { return offset + offset%int64(f.unitSize()) }

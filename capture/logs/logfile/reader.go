@@ -20,61 +20,61 @@ type Reader struct {
 	// Max is the length at which records are cut; 0 is logs.FrameMax. Set it before the first Next.
 	Max int
 
-	archive *Archive
-	name    string
-	src     io.Reader
-	split   Splitter
-	buf     []byte
-	at      int
-	end     error // of src
-	cut     bool
-	skipped error // the first member that is no text
+	archive    *Archive
+	name       string
+	src        io.Reader
+	splitter   Splitter
+	buf        []byte
+	offset     int
+	readErr    error // of src
+	truncated  bool
+	skippedErr error // the first member that is no text
 }
 
 // NewReader fails if r is neither text nor an archive that can be read.
 func NewReader(r io.Reader) (*Reader, error) {
 	out := &Reader{archive: NewArchive(r)}
-	if err := out.open(); errors.Is(err, io.EOF) {
-		out.end = io.EOF
+	if err := out.openNext(); errors.Is(err, io.EOF) {
+		out.readErr = io.EOF
 	} else if err != nil {
 		return nil, err
 	}
 	return out, nil
 }
 
-// open goes to the next member that is text. One that is not does not hide the others: it is reported at the end.
-func (r *Reader) open() error {
+// openNext goes to the next member that is text. One that is not does not hide the others: it is reported at the end.
+func (r *Reader) openNext() error {
 	for {
 		name, src, err := r.archive.Next()
-		if errors.Is(err, io.EOF) && r.skipped != nil {
-			return r.skipped
+		if errors.Is(err, io.EOF) && r.skippedErr != nil {
+			return r.skippedErr
 		}
 		if err != nil {
 			return err
 		}
-		text, form, err := begin(src)
+		text, form, err := detectForm(src)
 		if err == nil {
-			r.name, r.src, r.split, r.buf, r.at, r.end = name, text, Splitter{Form: form}, r.buf[:0], 0, nil
+			r.name, r.src, r.splitter, r.buf, r.offset, r.readErr = name, text, Splitter{Form: form}, r.buf[:0], 0, nil
 			return nil
 		}
 		if !errors.Is(err, ErrUnreadable) {
-			return named(name, err)
+			return wrapMemberError(name, err)
 		}
-		if r.skipped == nil {
-			r.skipped = named(name, err)
+		if r.skippedErr == nil {
+			r.skippedErr = wrapMemberError(name, err)
 		}
 	}
 }
 
-func named(member string, err error) error {
+func wrapMemberError(member string, err error) error {
 	if member == "" {
 		return err
 	}
 	return fmt.Errorf("%s: %w", member, err)
 }
 
-// begin skips a hole at the start and detects the form of what follows.
-func begin(src io.Reader) (io.Reader, Form, error) {
+// detectForm skips a hole at the start and detects the form of what follows.
+func detectForm(src io.Reader) (io.Reader, Form, error) {
 	b := bufio.NewReaderSize(src, readBytes)
 	for {
 		head, err := b.Peek(HeadBytes)
@@ -93,36 +93,36 @@ func begin(src io.Reader) (io.Reader, Form, error) {
 // Next returns the next record, which is good until the next call, and io.EOF at the end. Empty lines are skipped.
 func (r *Reader) Next() ([]byte, error) {
 	for {
-		r.split.Max = r.Max
-		ended := errors.Is(r.end, io.EOF)
-		n, record, cut := r.split.Split(r.buf[r.at:], ended)
-		r.at, r.cut = r.at+n, cut
+		r.splitter.Max = r.Max
+		ended := errors.Is(r.readErr, io.EOF)
+		n, record, cut := r.splitter.Split(r.buf[r.offset:], ended)
+		r.offset, r.truncated = r.offset+n, cut
 		switch {
 		case len(record) > 0:
 			return record, nil
 		case n > 0:
 		case ended:
-			if err := r.open(); err != nil {
+			if err := r.openNext(); err != nil {
 				return nil, err
 			}
-		case r.end != nil:
-			return nil, named(r.name, r.end)
+		case r.readErr != nil:
+			return nil, wrapMemberError(r.name, r.readErr)
 		default:
-			r.buf, r.at = slices.Grow(append(r.buf[:0], r.buf[r.at:]...), readBytes), 0
-			n, r.end = r.src.Read(r.buf[len(r.buf):cap(r.buf)])
+			r.buf, r.offset = slices.Grow(append(r.buf[:0], r.buf[r.offset:]...), readBytes), 0
+			n, r.readErr = r.src.Read(r.buf[len(r.buf):cap(r.buf)])
 			r.buf = r.buf[:len(r.buf)+n]
 		}
 	}
 }
 
 // Cut tells whether the last record was longer than Max and has lost its end.
-func (r *Reader) Cut() bool { return r.cut }
+func (r *Reader) Cut() bool { return r.truncated }
 
 // Unpack returns the text of r as one stream: decompressed, without byte order mark, UTF-16 as UTF-8, and a line feed for each run of NUL bytes and
 // between the files of an archive. An EVTX file is only decompressed.
 func Unpack(r io.Reader) (io.Reader, error) {
 	u := &unpacker{archive: NewArchive(r), buf: make([]byte, readBytes)}
-	if u.err = u.open(); u.err != nil && !errors.Is(u.err, io.EOF) {
+	if u.err = u.openNext(); u.err != nil && !errors.Is(u.err, io.EOF) {
 		return nil, u.err
 	}
 	return u, nil
@@ -132,22 +132,22 @@ type unpacker struct {
 	archive  *Archive
 	src      io.Reader
 	raw      bool
-	hole     bool
+	inNULRun bool
 	buf, out []byte
 	err      error
 }
 
-func (u *unpacker) open() error {
+func (u *unpacker) openNext() error {
 	name, src, err := u.archive.Next()
 	if err != nil {
 		return err
 	}
-	text, form, err := begin(src)
+	text, form, err := detectForm(src)
 	if u.raw = errors.Is(err, errEVTX); err != nil && !u.raw {
-		return named(name, err)
+		return wrapMemberError(name, err)
 	}
 	if u.src = text; !u.raw {
-		u.src = form.text(text)
+		u.src = form.newTextReader(text)
 	}
 	return nil
 }
@@ -160,11 +160,11 @@ func (u *unpacker) Read(p []byte) (int, error) {
 		}
 		n, err := u.src.Read(u.buf)
 		if u.out = u.buf[:n]; !u.raw {
-			u.closeHoles()
+			u.replaceNULRuns()
 		}
 		if u.err = err; errors.Is(err, io.EOF) {
 			raw := u.raw
-			if u.err = u.open(); u.err == nil && !raw {
+			if u.err = u.openNext(); u.err == nil && !raw {
 				u.out = append(u.out, '\n')
 			}
 		}
@@ -174,19 +174,19 @@ func (u *unpacker) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-func (u *unpacker) closeHoles() {
+func (u *unpacker) replaceNULRuns() {
 	if bytes.IndexByte(u.out, 0) < 0 {
-		u.hole = u.hole && len(u.out) == 0
+		u.inNULRun = u.inNULRun && len(u.out) == 0
 		return
 	}
-	kept := u.out[:0]
+	cleaned := u.out[:0]
 	for _, c := range u.out {
 		if c != 0 {
-			kept = append(kept, c)
-		} else if !u.hole {
-			kept = append(kept, '\n')
+			cleaned = append(cleaned, c)
+		} else if !u.inNULRun {
+			cleaned = append(cleaned, '\n')
 		}
-		u.hole = c == 0
+		u.inNULRun = c == 0
 	}
-	u.out = kept
+	u.out = cleaned
 }

@@ -32,72 +32,72 @@ const (
 
 // Split returns how many bytes of data it has used, and the record in them, if any, which is good until the next call. 0 asks for more data. ended
 // says that there is none.
-func (s *Splitter) Split(data []byte, ended bool) (n int, record []byte, cut bool) {
-	w := s.Form.width()
-	if len(data) < w && ended {
+func (s *Splitter) Split(data []byte, atEOF bool) (n int, record []byte, cut bool) {
+	w := s.Form.unitSize()
+	if len(data) < w && atEOF {
 		return len(data), nil, false
 	}
 	if data = data[:len(data)/w*w]; len(data) == 0 {
 		return 0, nil, false
 	}
 	if s.Skip {
-		return s.skip(data, ended), nil, false
+		return s.skipRest(data, atEOF), nil, false
 	}
-	if n = s.blank(data); n > 0 {
+	if n = s.separatorLen(data); n > 0 {
 		return n, nil, false
 	}
-	most := cmp.Or(s.Max, logs.FrameMax)
-	var whole, element bool
+	maxLen := cmp.Or(s.Max, logs.FrameMax)
+	var complete, element bool
 	if s.Form.xml {
-		if n = s.wrapper(data); n > 0 {
+		if n = s.wrapperLen(data); n > 0 {
 			return n, nil, false
 		}
-		element = s.opens(data, "<Event")
+		element = s.startsWithTag(data, "<Event")
 	}
 	if element {
-		n, whole = s.element(data)
-	} else if n, whole = s.lineEnd(data); whole && s.First != nil && !s.Form.xml {
-		n, whole = s.together(data, n, most*w, ended)
+		n, complete = s.elementEnd(data)
+	} else if n, complete = s.lineEnd(data); complete && s.First != nil && !s.Form.xml {
+		n, complete = s.multilineEnd(data, n, maxLen*w, atEOF)
 	}
-	if whole = whole || ended; !whole && n <= (most+len(eventEnd))*w {
+	if complete = complete || atEOF; !complete && n <= (maxLen+len(eventEnd))*w {
 		return 0, nil, false
 	}
 	record = data[:n]
-	if s.Form.wide || element {
+	if s.Form.isUTF16 || element {
 		s.text = s.Form.decode(s.text[:0], record)
 		record = s.text
 	}
 	if element {
-		s.line = oneLine(s.line[:0], record)
+		s.line = appendAsOneLine(s.line[:0], record)
 		record = s.line
 	}
-	if s.Skip = !whole; s.Skip && element {
+	if s.Skip = !complete; s.Skip && element {
 		n -= len(eventEnd) * w // the end tag may have begun
 	}
-	record, cut = limit(bytes.TrimRight(record, "\r\n\x00"), most)
+	record, cut = truncateRecord(bytes.TrimRight(record, "\r\n\x00"), maxLen)
 	return n, record, cut || s.Skip
 }
 
-// limit cuts a record, but not inside a character of UTF-8.
-func limit(record []byte, most int) ([]byte, bool) {
-	if len(record) <= most {
+// truncateRecord cuts a record, but not inside a character of UTF-8.
+func truncateRecord(record []byte, maxLen int) ([]byte, bool) {
+	if len(record) <= maxLen {
 		return record, false
 	}
-	for n := most; n > max(0, most-utf8.UTFMax); n-- {
+	for n := maxLen; n > max(0, maxLen-utf8.UTFMax); n-- {
 		if utf8.RuneStart(record[n]) && utf8.Valid(record[:n]) {
 			return record[:n], true
 		}
 	}
-	return record[:most], true
+	return record[:maxLen], true
 }
 
-// blank returns the length of what stands between records.
-func (s *Splitter) blank(data []byte) (n int) {
-	if !s.Form.wide && bytes.HasPrefix(data, []byte(bom)) {
+// separatorLen returns the length of what stands between records.
+func (s *Splitter) separatorLen(data []byte) (n int) {
+	if !s.Form.isUTF16 && bytes.HasPrefix(data, []byte(bom)) {
 		return len(bom)
 	}
-	for ; n < len(data); n += s.Form.width() {
-		c := s.Form.unit(data, n)
+	for ; n < len(data); n += s.Form.unitSize() {
+		c := s.Form.codeUnitAt(data, n)
 		if between := c == 0 || c == '\n' || c == '\r' || c == 0xfeff || s.Form.xml && (c == ' ' || c == '\t'); !between {
 			break
 		}
@@ -108,30 +108,30 @@ func (s *Splitter) blank(data []byte) (n int) {
 // lineEnd returns the length of the first line with its end, and whether it has one.
 func (s *Splitter) lineEnd(data []byte) (int, bool) {
 	f := s.Form
-	if !f.wide && !f.cr {
+	if !f.isUTF16 && !f.bareCR {
 		n := bytes.IndexByte(data, '\n') + 1
 		if nul := bytes.IndexByte(data[:cmp.Or(n, len(data))], 0); nul >= 0 {
 			n = nul + 1
 		}
 		return cmp.Or(n, len(data)), n > 0
 	}
-	for i, w := 0, f.width(); i < len(data); i += w {
-		if c := f.unit(data, i); c == '\n' || c == 0 || c == '\r' && f.cr && (i+w == len(data) || f.unit(data, i+w) != '\n') {
+	for i, w := 0, f.unitSize(); i < len(data); i += w {
+		if c := f.codeUnitAt(data, i); c == '\n' || c == 0 || c == '\r' && f.bareCR && (i+w == len(data) || f.codeUnitAt(data, i+w) != '\n') {
 			return i + w, true
 		}
 	}
 	return len(data), false
 }
 
-// together returns the length of the record whose first line has n bytes, and whether it is complete.
-func (s *Splitter) together(data []byte, n, most int, ended bool) (int, bool) {
+// multilineEnd returns the length of the record whose first line has n bytes, and whether it is complete.
+func (s *Splitter) multilineEnd(data []byte, n, maxLen int, atEOF bool) (int, bool) {
 	for n < len(data) {
-		if n > most || s.Form.unit(data, n) == 0 {
+		if n > maxLen || s.Form.codeUnitAt(data, n) == 0 {
 			return n, true
 		}
-		next, whole := s.lineEnd(data[n:])
-		if !whole && !ended {
-			return n, s.Quiet || next > most
+		next, complete := s.lineEnd(data[n:])
+		if !complete && !atEOF {
+			return n, s.Quiet || next > maxLen
 		}
 		s.text = s.Form.decode(s.text[:0], data[n:n+next])
 		if s.First.Match(s.text) {
@@ -139,30 +139,30 @@ func (s *Splitter) together(data []byte, n, most int, ended bool) (int, bool) {
 		}
 		n += next
 	}
-	return n, s.Quiet || n > most
+	return n, s.Quiet || n > maxLen
 }
 
-func (s *Splitter) skip(data []byte, ended bool) int {
+func (s *Splitter) skipRest(data []byte, atEOF bool) int {
 	if !s.Form.xml {
-		n, whole := s.lineEnd(data)
-		s.Skip = !whole
+		n, complete := s.lineEnd(data)
+		s.Skip = !complete
 		return n
 	}
 	if at := s.index(data, eventEnd); at >= 0 {
 		s.Skip = false
-		return at + len(eventEnd)*s.Form.width()
+		return at + len(eventEnd)*s.Form.unitSize()
 	}
-	if ended {
+	if atEOF {
 		return len(data)
 	}
-	return max(0, len(data)-len(eventEnd)*s.Form.width())
+	return max(0, len(data)-len(eventEnd)*s.Form.unitSize())
 }
 
-// has tells whether data begins with an ASCII text.
-func (s *Splitter) has(data []byte, text string) bool {
-	w := s.Form.width()
+// hasPrefix tells whether data begins with an ASCII text.
+func (s *Splitter) hasPrefix(data []byte, text string) bool {
+	w := s.Form.unitSize()
 	for i := range len(text) {
-		if (i+1)*w > len(data) || s.Form.unit(data, i*w) != rune(text[i]) {
+		if (i+1)*w > len(data) || s.Form.codeUnitAt(data, i*w) != rune(text[i]) {
 			return false
 		}
 	}
@@ -170,37 +170,37 @@ func (s *Splitter) has(data []byte, text string) bool {
 }
 
 func (s *Splitter) index(data []byte, text string) int {
-	if !s.Form.wide {
+	if !s.Form.isUTF16 {
 		return bytes.Index(data, []byte(text))
 	}
 	for i := 0; i < len(data); i += 2 {
-		if s.has(data[i:], text) {
+		if s.hasPrefix(data[i:], text) {
 			return i
 		}
 	}
 	return -1
 }
 
-// opens tells whether data begins with that tag, and not with one of a longer name.
-func (s *Splitter) opens(data []byte, tag string) bool {
-	at := len(tag) * s.Form.width()
-	if at >= len(data) || !s.has(data, tag) {
+// startsWithTag tells whether data begins with that tag, and not with one of a longer name.
+func (s *Splitter) startsWithTag(data []byte, tag string) bool {
+	at := len(tag) * s.Form.unitSize()
+	if at >= len(data) || !s.hasPrefix(data, tag) {
 		return false
 	}
-	c := s.Form.unit(data, at)
+	c := s.Form.codeUnitAt(data, at)
 	return c <= ' ' || c == '>'
 }
 
 var rootTag = regexp.MustCompile(`^<(?:\?xml[^>]*|/?Events\b[^>]*|/?\w+)>$`)
 
-// wrapper returns the length of the declaration, comment or root tag that data begins with. wevtutil lets its user name the root.
-func (s *Splitter) wrapper(data []byte) int {
-	w := s.Form.width()
-	if !s.has(data, "<") || s.opens(data, "<Event") {
+// wrapperLen returns the length of the declaration, comment or root tag that data begins with. wevtutil lets its user name the root.
+func (s *Splitter) wrapperLen(data []byte) int {
+	w := s.Form.unitSize()
+	if !s.hasPrefix(data, "<") || s.startsWithTag(data, "<Event") {
 		return 0
 	}
 	data = data[:min(len(data), tagMax*w)]
-	if s.has(data, "<!--") {
+	if s.hasPrefix(data, "<!--") {
 		if at := s.index(data, "-->"); at >= 0 {
 			return at + 3*w
 		}
@@ -213,25 +213,25 @@ func (s *Splitter) wrapper(data []byte) int {
 	return at + w
 }
 
-// element returns the length of the event that data begins with. One that lacks its end tag ends where the next begins.
-func (s *Splitter) element(data []byte) (int, bool) {
-	w := s.Form.width()
+// elementEnd returns the length of the event that data begins with. One that lacks its end tag ends where the next begins.
+func (s *Splitter) elementEnd(data []byte) (int, bool) {
+	w := s.Form.unitSize()
 	for at := w; ; at += w {
 		next := s.index(data[at:], "<")
 		if next < 0 {
 			return len(data), false
 		}
 		switch at += next; {
-		case s.has(data[at:], eventEnd):
+		case s.hasPrefix(data[at:], eventEnd):
 			return at + len(eventEnd)*w, true
-		case s.opens(data[at:], "<Event") && s.has(data[at+len("<Event ")*w:], "xmlns"):
+		case s.startsWithTag(data[at:], "<Event") && s.hasPrefix(data[at+len("<Event ")*w:], "xmlns"):
 			return at, true
 		}
 	}
 }
 
-// oneLine drops the indentation between tags, and writes the line ends in values as character references.
-func oneLine(dst, text []byte) []byte {
+// appendAsOneLine drops the indentation between tags, and writes the line ends in values as character references.
+func appendAsOneLine(dst, text []byte) []byte {
 	inTag := false
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; {
