@@ -19,13 +19,14 @@ import (
 	"github.com/ulikunitz/xz"
 )
 
-// Limits of unpacking.
+// These are the limits on unpacking.
 const (
-	depthMax  = 4         // archives and compressions inside each other
-	memoryMax = 128 << 20 // a zstd window, or a zip file that comes as a stream
+	depthMax  = 4         // nesting depth of archives and compression formats
+	memoryMax = 128 << 20 // bytes for a zstd window, or for a zip file that is read from a stream
 )
 
-// Packing names the compression or archive format of a file that begins with head; "" is none. It needs 512 bytes, if the file has them.
+// Packing returns the name of the compression or archive format of a file that begins with head, or "" if there is
+// none. head must hold the first 512 bytes, or all of a shorter file.
 func Packing(head []byte) string {
 	has := func(at int, magic string) bool { return len(head) >= at && bytes.HasPrefix(head[at:], []byte(magic)) }
 	switch {
@@ -47,18 +48,19 @@ func Packing(head []byte) string {
 	return ""
 }
 
-// Archive yields the decompressed files in a stream. A stream that is no archive is one file without a name.
+// Archive iterates over the decompressed files in a stream. A stream that is not an archive yields one file without a
+// name.
 type Archive struct {
 	levels []archiveLevel
 }
 
-// archiveLevel yields the members of one open archive.
+// archiveLevel iterates over the members of one open archive.
 type archiveLevel struct {
 	depth int
 	next  func() (string, io.Reader, error)
 }
 
-// NewArchive reads nothing yet.
+// NewArchive returns an Archive for r. It does not read from r until the first call of Next.
 func NewArchive(r io.Reader) *Archive {
 	returned := false
 	return &Archive{[]archiveLevel{{next: func() (string, io.Reader, error) {
@@ -70,7 +72,8 @@ func NewArchive(r io.Reader) *Archive {
 	}}}}
 }
 
-// Next returns the next file, which can be read until the next call, and io.EOF after the last.
+// Next returns the name and content of the next file, or io.EOF after the last one. The content can be read until the
+// next call.
 func (a *Archive) Next() (string, io.Reader, error) {
 	for len(a.levels) > 0 {
 		top := a.levels[len(a.levels)-1]
@@ -92,7 +95,7 @@ func (a *Archive) Next() (string, io.Reader, error) {
 	return "", nil, io.EOF
 }
 
-// unwrap decompresses r. If that gives an archive, it opens a level and returns nil.
+// unwrap decompresses r. If the result is an archive, it pushes an archiveLevel and returns a nil reader.
 func (a *Archive) unwrap(r io.Reader, depth int) (io.Reader, error) {
 	for ; ; depth++ {
 		b := bufio.NewReaderSize(r, readBytes)
@@ -146,7 +149,8 @@ func decompress(format string, src io.Reader) (r io.Reader, err error) {
 	return &stickyErrorReader{r: r, format: format}, nil
 }
 
-// stickyErrorReader names the format in the errors of a decompressor, and repeats the last: bufio.Reader.Peek hands an error out only once.
+// stickyErrorReader adds the format name to the errors of a decompressor. It returns the last error on every later
+// read, because bufio.Reader.Peek returns an error only once.
 type stickyErrorReader struct {
 	r      io.Reader
 	format string
@@ -175,7 +179,7 @@ func wrapDamaged(format string, err error) error {
 	return fmt.Errorf("the %s file is %w: %w", format, ErrDamaged, err)
 }
 
-// isResourceFork tells the metadata that macOS adds to archives.
+// isResourceFork reports whether name is a metadata file that macOS adds to archives.
 func isResourceFork(name string) bool { return strings.HasPrefix(path.Base(name), "._") }
 
 func tarMembers(src io.Reader) func() (string, io.Reader, error) {
@@ -184,7 +188,7 @@ func tarMembers(src io.Reader) func() (string, io.Reader, error) {
 		for {
 			h, err := t.Next()
 			if errors.Is(err, io.EOF) {
-				if _, err = io.Copy(io.Discard, src); err == nil { // the checksum of a compression comes last
+				if _, err = io.Copy(io.Discard, src); err == nil { // read to the end, where a compressed stream has its checksum
 					return "", nil, io.EOF
 				}
 			}
@@ -198,7 +202,8 @@ func tarMembers(src io.Reader) func() (string, io.Reader, error) {
 	}
 }
 
-// zipMembers reads in place if the source allows it: the directory of a zip file is at its end.
+// zipMembers returns an iterator over the files of a zip archive. The zip directory is at the end, so it reads in place
+// if the source allows random access, and loads the archive into memory otherwise.
 func zipMembers(source, buffered io.Reader) (func() (string, io.Reader, error), error) {
 	randomAccess, _ := source.(interface {
 		io.ReaderAt

@@ -13,7 +13,7 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// HeadBytes is how much of a file's beginning Detect wants.
+// HeadBytes is the number of leading bytes of a file that Detect needs.
 const HeadBytes = 1024
 
 // ErrUnreadable marks a file that is not text.
@@ -21,10 +21,11 @@ var ErrUnreadable = errors.New("not a text log")
 
 var errEVTX = fmt.Errorf("%w: it is a Windows EVTX file; export it as XML", ErrUnreadable)
 
-// Form is how a file is written. The zero value is lines of UTF-8, or of another encoding that includes ASCII.
+// Form is the encoding and record format of a file. The zero value means lines in UTF-8 or another ASCII-compatible
+// encoding.
 type Form struct {
-	isUTF16, bigEndian bool // UTF-16, and its byte order
-	xml                bool // Windows events
+	isUTF16, bigEndian bool // encoding and byte order
+	xml                bool // Windows events exported as XML
 	bareCR             bool // a carriage return alone ends a line; in a file with line feeds it is part of the line
 }
 
@@ -45,10 +46,10 @@ var (
 	windowsXML = regexp.MustCompile(`^[\s\x00\x{feff}]*(?:<\?xml[^>]*>\s*$|(?:<\?xml[^>]*>\s*|<!--(?s:.*?)-->\s*)*(?:<\w+>\s*)?<Events?[\s>/])`)
 )
 
-// Hole returns how many NUL bytes b begins with, rounded down so that UTF-16 stays aligned.
+// Hole returns the number of leading NUL bytes in b, rounded down to an even number so that UTF-16 stays aligned.
 func Hole(b []byte) int { return (len(b) - len(bytes.TrimLeft(b, "\x00"))) &^ 1 }
 
-// Detect finds the form of a file from its first HeadBytes after any Hole.
+// Detect determines the Form of a file from its first HeadBytes bytes after any leading NUL bytes (see Hole).
 func Detect(head []byte) (Form, error) {
 	if bytes.HasPrefix(head, []byte("ElfFile\x00")) {
 		return Form{}, errEVTX
@@ -67,7 +68,8 @@ func Detect(head []byte) (Form, error) {
 	return f, nil
 }
 
-// encodingOf knows UTF-16 without a byte order mark by two ASCII characters in a row, which every time stamp and CRLF has.
+// encodingOf detects UTF-16. Without a byte order mark, it looks for two consecutive ASCII characters, which every
+// timestamp and CRLF has.
 func encodingOf(head []byte) Form {
 	if bytes.HasPrefix(head, []byte("\xff\xfe")) || bytes.HasPrefix(head, []byte("\xfe\xff")) {
 		return Form{isUTF16: true, bigEndian: head[0] == 0xfe}
@@ -90,7 +92,8 @@ func encodingOf(head []byte) Form {
 	return Form{isUTF16: true, bigEndian: big > little}
 }
 
-// isBinary tells data by its control characters, or by short fields between NUL bytes, as in wtmp. Separators and terminal colours are text.
+// isBinary reports whether text is binary data: it has many control characters, or short fields between NUL bytes, as
+// in wtmp. Separators and terminal colour codes count as text.
 func isBinary(text []byte) bool {
 	controls, fields, nonNUL := 0, 0, 0
 	for i, c := range text {
@@ -114,7 +117,7 @@ func (f Form) unitSize() int {
 	return 1
 }
 
-// codeUnitAt returns the byte or the UTF-16 unit at b[i].
+// codeUnitAt returns the byte or the UTF-16 code unit at b[i].
 func (f Form) codeUnitAt(b []byte, i int) rune {
 	switch {
 	case !f.isUTF16:
@@ -125,7 +128,7 @@ func (f Form) codeUnitAt(b []byte, i int) rune {
 	return rune(b[i+1])<<8 | rune(b[i])
 }
 
-// decode appends b to dst, UTF-16 as UTF-8.
+// decode appends b to dst, converting UTF-16 to UTF-8.
 func (f Form) decode(dst, b []byte) []byte {
 	if !f.isUTF16 {
 		return append(dst, b...)
@@ -142,7 +145,7 @@ func (f Form) decode(dst, b []byte) []byte {
 	return dst
 }
 
-// newTextReader is decode for a stream; it drops the byte order mark.
+// newTextReader is the streaming form of decode. It also drops the byte order mark.
 func (f Form) newTextReader(r io.Reader) io.Reader {
 	var plain transform.Transformer = transform.Nop
 	if f.isUTF16 {
@@ -151,5 +154,5 @@ func (f Form) newTextReader(r io.Reader) io.Reader {
 	return transform.NewReader(r, unicode.BOMOverride(plain))
 }
 
-// Align rounds an offset up to the beginning of a UTF-16 unit.
+// Align rounds an offset up to a code unit boundary.
 func (f Form) Align(offset int64) int64 { return offset + offset%int64(f.unitSize()) }

@@ -1,7 +1,8 @@
-// Package logfile turns the bytes of a log file into records. It decompresses by content, converts UTF-16 to UTF-8, drops byte order marks and runs of
-// NUL bytes, and splits at line ends or, in a Windows XML export, around each Event element. What is no text is refused with an error that names it.
+// Package logfile splits a log file into records. It detects compression from the content, converts UTF-16 to UTF-8,
+// drops byte order marks and runs of NUL bytes, and splits at line ends or, in a Windows XML export, around each Event
+// element. A file that is not text is rejected with an error that names its type.
 //
-// Other encodings, such as GB 18030, pass unchanged: they are decided for each line.
+// Other encodings, such as GB 18030, pass through unchanged, because they are detected later for each line.
 package logfile
 
 import (
@@ -17,7 +18,7 @@ const readBytes = 64 << 10
 
 // Reader reads the records of a file, or of all files in an archive.
 type Reader struct {
-	// Max is the length at which records are cut; 0 is logs.FrameMax. Set it before the first Next.
+	// Max is the length at which records are truncated; 0 means logs.FrameMax. Set it before the first call of Next.
 	Max int
 
 	archive    *Archive
@@ -26,12 +27,12 @@ type Reader struct {
 	splitter   Splitter
 	buf        []byte
 	offset     int
-	readErr    error // of src
+	readErr    error // last error from src
 	truncated  bool
-	skippedErr error // the first member that is no text
+	skippedErr error // error for the first member that is not text
 }
 
-// NewReader fails if r is neither text nor an archive that can be read.
+// NewReader returns a Reader for r. It fails if r is neither text nor a readable archive.
 func NewReader(r io.Reader) (*Reader, error) {
 	out := &Reader{archive: NewArchive(r)}
 	if err := out.openNext(); errors.Is(err, io.EOF) {
@@ -42,7 +43,8 @@ func NewReader(r io.Reader) (*Reader, error) {
 	return out, nil
 }
 
-// openNext goes to the next member that is text. One that is not does not hide the others: it is reported at the end.
+// openNext advances to the next archive member that is text. It skips other members, and reports the first of them at
+// the end.
 func (r *Reader) openNext() error {
 	for {
 		name, src, err := r.archive.Next()
@@ -73,7 +75,7 @@ func wrapMemberError(member string, err error) error {
 	return fmt.Errorf("%s: %w", member, err)
 }
 
-// detectForm skips a hole at the start and detects the form of what follows.
+// detectForm skips leading NUL bytes and detects the Form of the remaining data.
 func detectForm(src io.Reader) (io.Reader, Form, error) {
 	b := bufio.NewReaderSize(src, readBytes)
 	for {
@@ -82,7 +84,7 @@ func detectForm(src io.Reader) (io.Reader, Form, error) {
 			return nil, Form{}, err
 		}
 		if n := Hole(head); n > 0 {
-			_, _ = b.Discard(n) // they are in the buffer
+			_, _ = b.Discard(n) // cannot fail, as the bytes are buffered
 			continue
 		}
 		form, err := Detect(head)
@@ -90,7 +92,7 @@ func detectForm(src io.Reader) (io.Reader, Form, error) {
 	}
 }
 
-// Next returns the next record, which is good until the next call, and io.EOF at the end. Empty lines are skipped.
+// Next returns the next record, or io.EOF at the end. The record is valid until the next call. Empty lines are skipped.
 func (r *Reader) Next() ([]byte, error) {
 	for {
 		r.splitter.Max = r.Max
@@ -115,11 +117,12 @@ func (r *Reader) Next() ([]byte, error) {
 	}
 }
 
-// Cut tells whether the last record was longer than Max and has lost its end.
+// Cut reports whether the last record was longer than Max and was truncated.
 func (r *Reader) Cut() bool { return r.truncated }
 
-// Unpack returns the text of r as one stream: decompressed, without byte order mark, UTF-16 as UTF-8, and a line feed for each run of NUL bytes and
-// between the files of an archive. An EVTX file is only decompressed.
+// Unpack returns the text of r as one decompressed stream, without a byte order mark and with UTF-16 converted to
+// UTF-8. A line feed replaces each run of NUL bytes and separates the files of an archive. An EVTX file is only
+// decompressed.
 func Unpack(r io.Reader) (io.Reader, error) {
 	u := &unpacker{archive: NewArchive(r), buf: make([]byte, readBytes)}
 	if u.err = u.openNext(); u.err != nil && !errors.Is(u.err, io.EOF) {

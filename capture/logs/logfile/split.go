@@ -9,16 +9,18 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Splitter finds records in the bytes of a file. It counts in those bytes, whatever the encoding, so reading can resume behind any record.
+// Splitter splits the bytes of a file into records. It counts the file's raw bytes, whatever the encoding, so reading
+// can resume after any record.
 type Splitter struct {
 	Form Form
-	// First matches the first line of a record that has several; nil makes each line a record.
+	// First matches the first line of a multi-line record. If it is nil, each line is a record.
 	First *regexp.Regexp
-	// Quiet says that the writer has paused: a record of several lines is complete without the first line of the next.
+	// Quiet is set when the writer has paused. A multi-line record is then complete without the first line of the next
+	// record.
 	Quiet bool
-	// Max is the length at which records are cut; 0 is logs.FrameMax.
+	// Max is the length at which records are truncated; 0 means logs.FrameMax.
 	Max int
-	// Skip is set while the rest of a cut record is dropped. It belongs to the position.
+	// Skip is set while the rest of a truncated record is being dropped. It is part of the read position.
 	Skip bool
 
 	text, line []byte
@@ -30,8 +32,9 @@ const (
 	tagMax   = 1024
 )
 
-// Split returns how many bytes of data it has used, and the record in them, if any, which is good until the next call. 0 asks for more data. ended
-// says that there is none.
+// Split returns the number of bytes of data that it consumed, the record in them, if any, and whether the record was
+// truncated. The record is valid until the next call. If n is 0, Split needs more data. atEOF is true if no more data
+// will follow.
 func (s *Splitter) Split(data []byte, atEOF bool) (n int, record []byte, cut bool) {
 	w := s.Form.unitSize()
 	if len(data) < w && atEOF {
@@ -72,13 +75,14 @@ func (s *Splitter) Split(data []byte, atEOF bool) (n int, record []byte, cut boo
 		record = s.line
 	}
 	if s.Skip = !complete; s.Skip && element {
-		n -= len(eventEnd) * w // the end tag may have begun
+		n -= len(eventEnd) * w // the data may end inside the end tag
 	}
 	record, cut = truncateRecord(bytes.TrimRight(record, "\r\n\x00"), maxLen)
 	return n, record, cut || s.Skip
 }
 
-// truncateRecord cuts a record, but not inside a character of UTF-8.
+// truncateRecord cuts record to at most maxLen bytes without splitting a UTF-8 character, and reports whether it was
+// cut.
 func truncateRecord(record []byte, maxLen int) ([]byte, bool) {
 	if len(record) <= maxLen {
 		return record, false
@@ -91,7 +95,7 @@ func truncateRecord(record []byte, maxLen int) ([]byte, bool) {
 	return record[:maxLen], true
 }
 
-// separatorLen returns the length of what stands between records.
+// separatorLen returns the length of the record separators at the start of data.
 func (s *Splitter) separatorLen(data []byte) (n int) {
 	if !s.Form.isUTF16 && bytes.HasPrefix(data, []byte(bom)) {
 		return len(bom)
@@ -105,7 +109,7 @@ func (s *Splitter) separatorLen(data []byte) (n int) {
 	return n
 }
 
-// lineEnd returns the length of the first line with its end, and whether it has one.
+// lineEnd returns the length of the first line including its terminator, and whether the line is terminated.
 func (s *Splitter) lineEnd(data []byte) (int, bool) {
 	f := s.Form
 	if !f.isUTF16 && !f.bareCR {
@@ -123,7 +127,8 @@ func (s *Splitter) lineEnd(data []byte) (int, bool) {
 	return len(data), false
 }
 
-// multilineEnd returns the length of the record whose first line has n bytes, and whether it is complete.
+// multilineEnd returns the length of the multi-line record whose first line has n bytes, and whether the record is
+// complete.
 func (s *Splitter) multilineEnd(data []byte, n, maxLen int, atEOF bool) (int, bool) {
 	for n < len(data) {
 		if n > maxLen || s.Form.codeUnitAt(data, n) == 0 {
@@ -158,7 +163,7 @@ func (s *Splitter) skipRest(data []byte, atEOF bool) int {
 	return max(0, len(data)-len(eventEnd)*s.Form.unitSize())
 }
 
-// hasPrefix tells whether data begins with an ASCII text.
+// hasPrefix reports whether data begins with the ASCII string text, in the file's encoding.
 func (s *Splitter) hasPrefix(data []byte, text string) bool {
 	w := s.Form.unitSize()
 	for i := range len(text) {
@@ -181,7 +186,7 @@ func (s *Splitter) index(data []byte, text string) int {
 	return -1
 }
 
-// startsWithTag tells whether data begins with that tag, and not with one of a longer name.
+// startsWithTag reports whether data begins with the given tag, and not with a tag that has a longer name.
 func (s *Splitter) startsWithTag(data []byte, tag string) bool {
 	at := len(tag) * s.Form.unitSize()
 	if at >= len(data) || !s.hasPrefix(data, tag) {
@@ -193,7 +198,8 @@ func (s *Splitter) startsWithTag(data []byte, tag string) bool {
 
 var rootTag = regexp.MustCompile(`^<(?:\?xml[^>]*|/?Events\b[^>]*|/?\w+)>$`)
 
-// wrapperLen returns the length of the declaration, comment or root tag that data begins with. wevtutil lets its user name the root.
+// wrapperLen returns the length of the XML declaration, comment or root tag at the start of data. wevtutil lets the
+// user choose the root's name.
 func (s *Splitter) wrapperLen(data []byte) int {
 	w := s.Form.unitSize()
 	if !s.hasPrefix(data, "<") || s.startsWithTag(data, "<Event") {
@@ -213,7 +219,8 @@ func (s *Splitter) wrapperLen(data []byte) int {
 	return at + w
 }
 
-// elementEnd returns the length of the event that data begins with. One that lacks its end tag ends where the next begins.
+// elementEnd returns the length of the Event element at the start of data, and whether it is complete. An event without
+// an end tag ends where the next one begins.
 func (s *Splitter) elementEnd(data []byte) (int, bool) {
 	w := s.Form.unitSize()
 	for at := w; ; at += w {
@@ -230,7 +237,8 @@ func (s *Splitter) elementEnd(data []byte) (int, bool) {
 	}
 }
 
-// appendAsOneLine drops the indentation between tags, and writes the line ends in values as character references.
+// appendAsOneLine appends XML text to dst without the indentation between tags, and with the line ends in values
+// written as character references.
 func appendAsOneLine(dst, text []byte) []byte {
 	inTag := false
 	for i := 0; i < len(text); i++ {
