@@ -29,7 +29,7 @@ type Intake struct {
 	committed int
 	senders   map[string]*logs.Sender
 	positions map[string][]byte
-	at        []string
+	addrs     []string
 	full      bool
 	stop      context.CancelFunc
 	done      chan error
@@ -43,12 +43,12 @@ func New(t testing.TB) *Intake {
 // Start runs an input until the test ends, or Stop.
 func (in *Intake) Start(input logs.Input) {
 	in.t.Helper()
-	if why := input.Check(); why != "" {
-		in.t.Fatalf("settings: %s", why)
+	if problem := input.Check(); problem != "" {
+		in.t.Fatalf("settings: %s", problem)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	in.stop, in.done = cancel, make(chan error, 1)
-	in.at = nil
+	in.addrs = nil
 	go func() { in.done <- input.Run(ctx, in) }()
 	in.t.Cleanup(in.Stop)
 }
@@ -65,13 +65,13 @@ func (in *Intake) Stop() {
 	}
 }
 
-// patience is how long something may take that happens at once.
-const patience = 20 * time.Second
+// waitTimeout is how long something may take that happens at once.
+const waitTimeout = 20 * time.Second
 
 // wait returns when ready does, which is called with mu held.
-func (in *Intake) wait(what string, ready func() bool) {
+func (in *Intake) wait(description string, ready func() bool) {
 	in.t.Helper()
-	limit := time.After(patience)
+	timeout := time.After(waitTimeout)
 	for {
 		in.mu.Lock()
 		ok, changed := ready(), in.changed
@@ -83,9 +83,9 @@ func (in *Intake) wait(what string, ready func() bool) {
 		case <-changed:
 		case err := <-in.done:
 			in.done <- err
-			in.t.Fatalf("the input ended while waiting for %s: %v", what, err)
-		case <-limit:
-			in.t.Fatalf("no %s in %v; lines: %q", what, patience, in.lines)
+			in.t.Fatalf("the input ended while waiting for %s: %v", description, err)
+		case <-timeout:
+			in.t.Fatalf("no %s in %v; lines: %q", description, waitTimeout, in.lines)
 		}
 	}
 }
@@ -94,10 +94,10 @@ func (in *Intake) wait(what string, ready func() bool) {
 func (in *Intake) At() (addr string) {
 	in.t.Helper()
 	in.wait("address", func() bool {
-		if len(in.at) > 0 {
-			addr = in.at[0]
+		if len(in.addrs) > 0 {
+			addr = in.addrs[0]
 		}
-		return len(in.at) > 0
+		return len(in.addrs) > 0
 	})
 	return addr
 }
@@ -145,7 +145,7 @@ func (in *Intake) Faults() (out []string) {
 	return out
 }
 
-func (in *Intake) change(f func()) {
+func (in *Intake) update(f func()) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	f()
@@ -154,7 +154,7 @@ func (in *Intake) change(f func()) {
 }
 
 // Open implements logs.Intake.
-func (in *Intake) Open(when logs.Full) logs.Out { return &out{in: in, when: when} }
+func (in *Intake) Open(whenFull logs.Full) logs.Out { return &out{in: in, whenFull: whenFull} }
 
 // Sender implements logs.Intake.
 func (in *Intake) Sender(name string, addr netip.Addr) *logs.Sender {
@@ -171,12 +171,14 @@ func (in *Intake) Position(key string) ([]byte, error) { return in.Positions()[k
 
 // Keep implements logs.Intake.
 func (in *Intake) Keep(key string, position []byte) error {
-	in.change(func() { in.positions[key] = slices.Clone(position) })
+	in.update(func() { in.positions[key] = slices.Clone(position) })
 	return nil
 }
 
 // Listening implements logs.Intake.
-func (in *Intake) Listening(at net.Addr) { in.change(func() { in.at = append(in.at, at.String()) }) }
+func (in *Intake) Listening(at net.Addr) {
+	in.update(func() { in.addrs = append(in.addrs, at.String()) })
+}
 
 // TLS implements logs.Intake.
 func (in *Intake) TLS() (*tls.Config, error) { return in.Secured, nil }
@@ -185,21 +187,21 @@ func (in *Intake) TLS() (*tls.Config, error) { return in.Secured, nil }
 func (in *Intake) Log() *slog.Logger { return slog.New(slog.NewTextHandler(in.t.Output(), nil)) }
 
 type out struct {
-	in    *Intake
-	when  logs.Full
-	given int
+	in          *Intake
+	whenFull    logs.Full
+	uncommitted int
 }
 
 func (o *out) add(from *logs.Sender, text string) error {
 	o.in.mu.Lock()
 	full := o.in.full
 	o.in.mu.Unlock()
-	if full && o.when == logs.Refuse {
+	if full && o.whenFull == logs.Refuse {
 		return logs.ErrFull
 	}
 	from.Took(len(text), time.Now().UnixNano())
-	o.in.change(func() { o.in.lines = append(o.in.lines, from.Name+"|"+text) })
-	o.given++
+	o.in.update(func() { o.in.lines = append(o.in.lines, from.Name+"|"+text) })
+	o.uncommitted++
 	return nil
 }
 
@@ -222,10 +224,10 @@ func (o *out) Commit(context.Context) error {
 	o.in.mu.Lock()
 	full := o.in.full
 	o.in.mu.Unlock()
-	if full && o.when == logs.Refuse {
+	if full && o.whenFull == logs.Refuse {
 		return logs.ErrFull
 	}
-	o.in.change(func() { o.in.committed += o.given })
-	o.given = 0
+	o.in.update(func() { o.in.committed += o.uncommitted })
+	o.uncommitted = 0
 	return nil
 }
