@@ -1,4 +1,5 @@
-// Package logstest stands in for the rest of the node where a transport is tested: it remembers what it was given, and what was committed.
+// Package logstest provides an in-memory logs.Intake for testing log inputs without a node. It records the lines and
+// events that it receives, and how many were committed.
 package logstest
 
 import (
@@ -21,7 +22,7 @@ import (
 // Intake implements logs.Intake in memory.
 type Intake struct {
 	t       testing.TB
-	Secured *tls.Config // what TLS returns
+	Secured *tls.Config // returned by TLS
 
 	mu        sync.Mutex
 	changed   chan struct{} // closed and replaced with every change
@@ -40,7 +41,7 @@ func New(t testing.TB) *Intake {
 	return &Intake{t: t, changed: make(chan struct{}), senders: map[string]*logs.Sender{}, positions: map[string][]byte{}}
 }
 
-// Start runs an input until the test ends, or Stop.
+// Start runs an input until the test ends or Stop is called.
 func (in *Intake) Start(input logs.Input) {
 	in.t.Helper()
 	if problem := input.Check(); problem != "" {
@@ -53,7 +54,7 @@ func (in *Intake) Start(input logs.Input) {
 	in.t.Cleanup(in.Stop)
 }
 
-// Stop ends the input and fails the test if it ended badly.
+// Stop stops the input, and fails the test if the input returned an error.
 func (in *Intake) Stop() {
 	if in.stop == nil {
 		return
@@ -65,10 +66,10 @@ func (in *Intake) Stop() {
 	}
 }
 
-// waitTimeout is how long something may take that happens at once.
+// waitTimeout bounds the wait for a condition that should become true almost at once.
 const waitTimeout = 20 * time.Second
 
-// wait returns when ready does, which is called with mu held.
+// wait blocks until ready returns true. It calls ready with mu held.
 func (in *Intake) wait(description string, ready func() bool) {
 	in.t.Helper()
 	timeout := time.After(waitTimeout)
@@ -90,7 +91,7 @@ func (in *Intake) wait(description string, ready func() bool) {
 	}
 }
 
-// At returns the address the input listens at.
+// At waits until the input is listening, and returns its address.
 func (in *Intake) At() (addr string) {
 	in.t.Helper()
 	in.wait("address", func() bool {
@@ -102,7 +103,8 @@ func (in *Intake) At() (addr string) {
 	return addr
 }
 
-// Lines returns what was taken, as soon as it is n lines or more: "sender|line", and events as JSON.
+// Lines waits until at least n lines have been received, and returns all of them as "sender|line". Events are written
+// as JSON.
 func (in *Intake) Lines(n int) (out []string) {
 	in.t.Helper()
 	in.wait(fmt.Sprintf("%d lines", n), func() bool {
@@ -112,27 +114,27 @@ func (in *Intake) Lines(n int) (out []string) {
 	return out
 }
 
-// Committed returns when n lines were committed.
+// Committed waits until at least n lines have been committed.
 func (in *Intake) Committed(n int) {
 	in.t.Helper()
 	in.wait(fmt.Sprintf("commit of %d lines", n), func() bool { return in.committed >= n })
 }
 
-// SetFull makes what refuses refuse.
+// SetFull simulates a full store. While full is true, outputs opened with logs.Refuse return logs.ErrFull.
 func (in *Intake) SetFull(full bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	in.full = full
 }
 
-// Positions returns what was kept.
+// Positions returns the positions that were saved with Keep.
 func (in *Intake) Positions() map[string][]byte {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	return maps.Clone(in.positions)
 }
 
-// Faults returns the malformed input of all senders: "sender: kind count".
+// Faults returns the counts of malformed input for all senders, as "sender: kind count".
 func (in *Intake) Faults() (out []string) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
