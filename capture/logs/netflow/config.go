@@ -23,6 +23,6 @@ func (c *Config) Check() string { return "" }
 // Run implements logs.Input.
 func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	return logs.Datagrams(ctx, in, c.Listen, func(out logs.Out) logs.DatagramHandler {
-		return (&decoder{out: out, exporters: map[string]*templates{}}).take
+		return (&decoder{out: out, exporters: map[string]*exporterState{}}).handleDatagram
 	})
 }

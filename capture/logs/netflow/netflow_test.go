@@ -102,7 +102,7 @@ func TestEveryVersion(t *testing.T) {
 }
 
 func TestRecordsWithoutLengthAreRefused(t *testing.T) {
-	d := decoder{out: nowhere{}, exporters: map[string]*templates{}}
+	d := decoder{out: nowhere{}, exporters: map[string]*exporterState{}}
 	endless := big(uint16(9), uint16(1), uint32(0), uint32(at), uint32(1), uint32(7), set(0, big(uint16(256), uint16(1), uint16(8), uint16(0))))
 	if wrong, _ := d.decode(&logs.Sender{}, endless); wrong == nil {
 		t.Error("a template that makes endless records is accepted")
@@ -110,7 +110,7 @@ func TestRecordsWithoutLengthAreRefused(t *testing.T) {
 }
 
 func TestTemplatesAreBoundedInBytes(t *testing.T) {
-	d := decoder{out: nowhere{}, exporters: map[string]*templates{}}
+	d := decoder{out: nowhere{}, exporters: map[string]*exporterState{}}
 	taken := func(from string, b []byte) bool {
 		wrong, _ := d.decode(&logs.Sender{Name: from}, b)
 		return wrong == nil
@@ -132,7 +132,7 @@ func TestTemplatesAreBoundedInBytes(t *testing.T) {
 	if !taken("router", data9()) || !taken("router", template9()) {
 		t.Error("the flood displaced a router")
 	}
-	if d.sweep(time.Now().Add(2 * silenceMax)); !taken("late", huge(256)) {
+	if d.evictIdle(time.Now().Add(2 * exporterIdleMax)); !taken("late", huge(256)) {
 		t.Error("the silent make no room")
 	}
 }
@@ -143,7 +143,7 @@ func FuzzDecode(f *testing.F) {
 	}
 	from := &logs.Sender{Name: "x"}
 	f.Fuzz(func(t *testing.T, b []byte) {
-		d := decoder{out: nowhere{}, exporters: map[string]*templates{}}
+		d := decoder{out: nowhere{}, exporters: map[string]*exporterState{}}
 		for range 2 { // the second time its templates are known
 			if _, err := d.decode(from, b); err != nil {
 				t.Fatal(err)

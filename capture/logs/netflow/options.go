@@ -25,25 +25,25 @@ const (
 	optionCost     = 64
 )
 
-// sampler names what a sampling rate holds for. With by = 0 it is the whole observation domain.
-type sampler struct {
-	domain uint32
-	by     uint16 // elementSamplerID or elementIngress
-	id     uint64
+// samplerKey names what a sampling rate holds for. With by = 0 it is the whole observation domain.
+type samplerKey struct {
+	domain  uint32
+	element uint16 // elementSamplerID or elementIngress
+	id      uint64
 }
 
-// options is what one exporter has said of itself.
-type options struct {
-	rates map[sampler]uint64
-	boots map[uint32]time.Time // by observation domain
+// exporterOptions is what one exporter has said of itself.
+type exporterOptions struct {
+	rates     map[samplerKey]uint64
+	bootTimes map[uint32]time.Time // by observation domain
 }
 
-// find returns the value of a standard element.
-func find(list []netflow.DataField, elements ...uint16) (uint64, bool) {
+// findElement returns the value of a standard element.
+func findElement(list []netflow.DataField, elements ...uint16) (uint64, bool) {
 	for _, f := range list {
 		for _, want := range elements {
 			if b, ok := f.Value.([]byte); f.Type == want && ok && !f.PenProvided && len(b) > 0 {
-				return number(b), true
+				return decodeUint(b), true
 			}
 		}
 	}
@@ -53,25 +53,25 @@ func find(list []netflow.DataField, elements ...uint16) (uint64, bool) {
 // statedRate returns for how many packets one stands according to a record; 0 if it does not say.
 func statedRate(list []netflow.DataField) uint64 {
 	rate := 0.0
-	if taken, _ := find(list, elementPacketInterval); taken > 0 {
-		if space, ok := find(list, elementPacketSpace); ok {
-			rate = 1 + float64(space)/float64(taken)
+	if interval, _ := findElement(list, elementPacketInterval); interval > 0 {
+		if space, ok := findElement(list, elementPacketSpace); ok {
+			rate = 1 + float64(space)/float64(interval)
 		} else {
-			rate = float64(taken) // some exporters give the rate itself here
+			rate = float64(interval) // some exporters give the rate itself here
 		}
-	} else if size, _ := find(list, elementSampleSize); size > 0 {
-		population, _ := find(list, elementPopulation)
+	} else if size, _ := findElement(list, elementSampleSize); size > 0 {
+		population, _ := findElement(list, elementPopulation)
 		rate = float64(population) / float64(size)
-	} else if bits, _ := find(list, elementProbability); bits != 0 {
+	} else if bits, _ := findElement(list, elementProbability); bits != 0 {
 		if bits <= math.MaxUint32 { // the reduced size
 			rate = 1 / float64(math.Float32frombits(uint32(bits)))
 		} else {
 			rate = 1 / math.Float64frombits(bits)
 		}
-	} else if n, _ := find(list, elementRandomInterval); n > 0 {
+	} else if n, _ := findElement(list, elementRandomInterval); n > 0 {
 		rate = float64(n)
 	} else {
-		n, _ := find(list, elementSamplingInterval)
+		n, _ := findElement(list, elementSamplingInterval)
 		rate = float64(n)
 	}
 	if rate >= 1 && rate <= math.MaxUint32 {
@@ -80,14 +80,14 @@ func statedRate(list []netflow.DataField) uint64 {
 	return 0
 }
 
-// learn takes in an option record. Options count towards the exporter's memory; beyond it no new ones are kept.
-func (t *templates) learn(version uint16, domain uint32, r netflow.OptionsDataRecord) {
-	if t.rates == nil {
-		t.rates, t.boots = map[sampler]uint64{}, map[uint32]time.Time{}
+// applyOptions takes in an option record. Options count towards the exporter's memory; beyond it no new ones are kept.
+func (s *exporterState) applyOptions(version uint16, domain uint32, r netflow.OptionsDataRecord) {
+	if s.rates == nil {
+		s.rates, s.bootTimes = map[samplerKey]uint64{}, map[uint32]time.Time{}
 	}
-	if ms, _ := find(r.OptionsValues, elementSystemInit); ms > 0 {
-		if _, known := t.boots[domain]; known || t.charge(optionCost) == nil {
-			t.boots[domain] = time.UnixMilli(int64(ms & (1<<62 - 1)))
+	if ms, _ := findElement(r.OptionsValues, elementSystemInit); ms > 0 {
+		if _, known := s.bootTimes[domain]; known || s.reserveMemory(optionCost) == nil {
+			s.bootTimes[domain] = time.UnixMilli(int64(ms & (1<<62 - 1)))
 		}
 	}
 	rate := statedRate(r.OptionsValues)
@@ -98,37 +98,37 @@ func (t *templates) learn(version uint16, domain uint32, r netflow.OptionsDataRe
 	if version == 9 {
 		ingress = scopeInterface
 	}
-	keys := []sampler{{domain: domain}}
-	id, named := find(r.OptionsValues, elementSamplerID, elementSelectorID)
-	if !named && version != 9 {
-		id, named = find(r.ScopesValues, elementSamplerID, elementSelectorID)
+	keys := []samplerKey{{domain: domain}}
+	id, hasID := findElement(r.OptionsValues, elementSamplerID, elementSelectorID)
+	if !hasID && version != 9 {
+		id, hasID = findElement(r.ScopesValues, elementSamplerID, elementSelectorID)
 	}
-	if named { // the domain's rate too: flows often do not name their sampler
-		keys = append(keys, sampler{domain, elementSamplerID, id})
+	if hasID { // the domain's rate too: flows often do not name their sampler
+		keys = append(keys, samplerKey{domain, elementSamplerID, id})
 	}
-	if port, ok := find(r.ScopesValues, ingress); ok && port != 0 {
-		keys[0] = sampler{domain, elementIngress, port}
+	if port, ok := findElement(r.ScopesValues, ingress); ok && port != 0 {
+		keys[0] = samplerKey{domain, elementIngress, port}
 	}
 	for _, key := range keys {
-		if _, known := t.rates[key]; known || t.charge(optionCost) == nil {
-			t.rates[key] = rate
+		if _, known := s.rates[key]; known || s.reserveMemory(optionCost) == nil {
+			s.rates[key] = rate
 		}
 	}
 }
 
-// rate returns for how many packets one of a flow stands.
-func (o *options) rate(domain uint32, flow []netflow.DataField) uint64 {
+// samplingRate returns for how many packets one of a flow stands.
+func (o *exporterOptions) samplingRate(domain uint32, flow []netflow.DataField) uint64 {
 	if rate := statedRate(flow); rate > 0 || len(o.rates) == 0 {
 		return rate
 	}
-	if id, ok := find(flow, elementSamplerID, elementSelectorID); ok {
+	if id, ok := findElement(flow, elementSamplerID, elementSelectorID); ok {
 		// Some devices describe their samplers in domain 0 only.
-		if rate := cmp.Or(o.rates[sampler{domain, elementSamplerID, id}], o.rates[sampler{0, elementSamplerID, id}]); rate > 0 {
+		if rate := cmp.Or(o.rates[samplerKey{domain, elementSamplerID, id}], o.rates[samplerKey{0, elementSamplerID, id}]); rate > 0 {
 			return rate
 		}
 	}
-	if port, ok := find(flow, elementIngress); ok && o.rates[sampler{domain, elementIngress, port}] > 0 {
-		return o.rates[sampler{domain, elementIngress, port}]
+	if port, ok := findElement(flow, elementIngress); ok && o.rates[samplerKey{domain, elementIngress, port}] > 0 {
+		return o.rates[samplerKey{domain, elementIngress, port}]
 	}
-	return o.rates[sampler{domain: domain}]
+	return o.rates[samplerKey{domain: domain}]
 }

@@ -30,7 +30,7 @@ func (l *lastFlow) number(name event.Name) uint64 {
 func decoded(t *testing.T, datagrams ...[]byte) *lastFlow {
 	t.Helper()
 	out := &lastFlow{}
-	d := decoder{out: out, exporters: map[string]*templates{}}
+	d := decoder{out: out, exporters: map[string]*exporterState{}}
 	for _, b := range datagrams {
 		if wrong, err := d.decode(&logs.Sender{}, b); wrong != nil || err != nil {
 			t.Fatal(wrong, err)

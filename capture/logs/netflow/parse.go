@@ -14,8 +14,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// names are the places of the information elements (IANA's IPFIX registry; NetFlow v9 has the same numbers).
-var names = map[uint16]event.Name{
+// elementFields are the places of the information elements (IANA's IPFIX registry; NetFlow v9 has the same numbers).
+var elementFields = map[uint16]event.Name{
 	1: event.SourceBytes, 2: event.SourcePackets, 23: event.DestinationBytes, 24: event.DestinationPackets, 85: event.SourceBytes, 86: event.SourcePackets,
 	7: event.SourcePort, 11: event.DestinationPort, 8: event.SourceIP, 12: event.DestinationIP, 27: event.SourceIP, 28: event.DestinationIP,
 	56: event.SourceMAC, 80: event.DestinationMAC, 58: event.NetworkVLANID, 225: event.SourceNATIP, 226: event.DestinationNATIP,
@@ -25,32 +25,32 @@ var names = map[uint16]event.Name{
 
 // Elements that are no plain value.
 const (
-	elementProtocol  = 4
-	elementLast      = 21 // milliseconds since the device started
-	elementFirst     = 22
-	elementIngress   = 10
-	elementEgress    = 14
-	elementStartSec  = 150 // seconds, milliseconds, microseconds, nanoseconds: start and end in turn
-	elementEndNano   = 157
-	elementEndReason = 136
-	elementStartAgo  = 158 // microseconds before the export
-	elementEndAgo    = 159
-	elementLasted    = 161 // milliseconds
-	elementLastedUs  = 162
-	elementObserved  = 323 // milliseconds; firewalls give it alone
+	elementProtocol       = 4
+	elementLastSwitched   = 21 // milliseconds since the device started
+	elementFirstSwitched  = 22
+	elementIngress        = 10
+	elementEgress         = 14
+	elementStartSec       = 150 // seconds, milliseconds, microseconds, nanoseconds: start and end in turn
+	elementEndNano        = 157
+	elementEndReason      = 136
+	elementStartDelta     = 158 // microseconds before the export
+	elementEndDelta       = 159
+	elementDurationMillis = 161 // milliseconds
+	elementDurationMicros = 162
+	elementObserved       = 323 // milliseconds; firewalls give it alone
 )
 
 var endReasons = [...]string{1: "idle timeout", 2: "active timeout", 3: "end of flow", 4: "forced end", 5: "lack of resources"}
 
-// clock is what an exporter's relative times refer to.
-type clock struct {
-	export time.Time
-	uptime uint32 // milliseconds at export
-	known  bool   // uptime is
+// exporterClock is what an exporter's relative times refer to.
+type exporterClock struct {
+	export    time.Time
+	uptime    uint32 // milliseconds at export
+	hasUptime bool   // uptime is
 }
 
-// at converts an uptime. It wraps after 49.7 days, so the difference is taken in 32 bits.
-func (c clock) at(uptime uint32) time.Time {
+// timeAt converts an uptime. It wraps after 49.7 days, so the difference is taken in 32 bits.
+func (c exporterClock) timeAt(uptime uint32) time.Time {
 	ago := time.Duration(c.uptime-uptime) * time.Millisecond
 	if ahead := time.Duration(uptime-c.uptime) * time.Millisecond; ahead < 24*time.Hour { // the header is often a little behind its records
 		ago = -ahead
@@ -58,40 +58,40 @@ func (c clock) at(uptime uint32) time.Time {
 	return c.export.Add(-ago)
 }
 
-// since returns the clock of a device that started at boot.
-func (c clock) since(boot time.Time) clock {
-	return clock{export: c.export, uptime: uint32(c.export.Sub(boot).Milliseconds()), known: true}
+// withBootTime returns the clock of a device that started at boot.
+func (c exporterClock) withBootTime(boot time.Time) exporterClock {
+	return exporterClock{export: c.export, uptime: uint32(c.export.Sub(boot).Milliseconds()), hasUptime: true}
 }
 
 // relativeTimes reads the times that count from the device's start or back from the export.
-func relativeTimes(list []netflow.DataField, c clock) (start, end time.Time) {
-	if ms, _ := find(list, elementSystemInit); ms > 0 {
-		c = c.since(time.UnixMilli(int64(ms & (1<<62 - 1))))
+func relativeTimes(list []netflow.DataField, c exporterClock) (start, end time.Time) {
+	if ms, _ := findElement(list, elementSystemInit); ms > 0 {
+		c = c.withBootTime(time.UnixMilli(int64(ms & (1<<62 - 1))))
 	}
-	if last, ok := find(list, elementLast); ok {
-		if !c.known { // the duration is still right
+	if last, ok := findElement(list, elementLastSwitched); ok {
+		if !c.hasUptime { // the duration is still right
 			c.uptime = uint32(last)
 		}
-		end = c.at(uint32(last))
-		c.known = true
-	} else if ago, ok := find(list, elementEndAgo); ok {
+		end = c.timeAt(uint32(last))
+		c.hasUptime = true
+	} else if ago, ok := findElement(list, elementEndDelta); ok {
 		end = c.export.Add(-time.Duration(uint32(ago)) * time.Microsecond)
-	} else if ms, ok := find(list, elementObserved); ok {
+	} else if ms, ok := findElement(list, elementObserved); ok {
 		end = time.UnixMilli(int64(ms & (1<<62 - 1)))
 	}
-	if first, ok := find(list, elementFirst); ok && c.known {
-		start = c.at(uint32(first))
-	} else if ago, ok := find(list, elementStartAgo); ok {
+	if first, ok := findElement(list, elementFirstSwitched); ok && c.hasUptime {
+		start = c.timeAt(uint32(first))
+	} else if ago, ok := findElement(list, elementStartDelta); ok {
 		start = c.export.Add(-time.Duration(uint32(ago)) * time.Microsecond)
 	}
 	return start, end
 }
 
-// record makes a flow of the fields of one record, whose packets were sampled at rate.
-func record(e *event.Event, list []netflow.DataField, c clock, rate uint64) {
+// fillFlow makes a flow of the fields of one record, whose packets were sampled at rate.
+func fillFlow(e *event.Event, list []netflow.DataField, c exporterClock, rate uint64) {
 	start, end := relativeTimes(list, c)
-	var lasted time.Duration
-	rate = sampled(e, rate)
+	var duration time.Duration
+	rate = setSamplingRate(e, rate)
 	for _, f := range list {
 		b, ok := f.Value.([]byte)
 		if !ok || f.PenProvided || len(b) == 0 {
@@ -99,54 +99,54 @@ func record(e *event.Event, list []netflow.DataField, c clock, rate uint64) {
 		}
 		switch {
 		case f.Type == elementProtocol:
-			protocol(e, b[len(b)-1])
-		case f.Type == elementLasted:
-			lasted = time.Duration(uint32(number(b))) * time.Millisecond
-		case f.Type == elementLastedUs:
-			lasted = time.Duration(uint32(number(b))) * time.Microsecond
+			setProtocol(e, b[len(b)-1])
+		case f.Type == elementDurationMillis:
+			duration = time.Duration(uint32(decodeUint(b))) * time.Millisecond
+		case f.Type == elementDurationMicros:
+			duration = time.Duration(uint32(decodeUint(b))) * time.Microsecond
 		case f.Type >= elementStartSec && f.Type <= elementEndNano:
-			if at := moment(f.Type, b); f.Type%2 == 0 {
+			if at := decodeTimestamp(f.Type, b); f.Type%2 == 0 {
 				start = at
 			} else {
 				end = at
 			}
 		case f.Type == elementIngress:
-			e.Str(event.ObserverIngressInterfaceName, strconv.FormatUint(number(b), 10))
+			e.Str(event.ObserverIngressInterfaceName, strconv.FormatUint(decodeUint(b), 10))
 		case f.Type == elementEgress:
-			e.Str(event.ObserverEgressInterfaceName, strconv.FormatUint(number(b), 10))
+			e.Str(event.ObserverEgressInterfaceName, strconv.FormatUint(decodeUint(b), 10))
 		case f.Type == elementEndReason:
-			if n := number(b); n < uint64(len(endReasons)) {
+			if n := decodeUint(b); n < uint64(len(endReasons)) {
 				e.Str(event.FlowEndReason, endReasons[n])
 			}
 		default:
-			if name, ok := names[f.Type]; ok {
-				value(e, name, b, rate)
+			if name, ok := elementFields[f.Type]; ok {
+				setField(e, name, b, rate)
 			}
 		}
 	}
 	switch {
-	case lasted > 0 && start.IsZero():
+	case duration > 0 && start.IsZero():
 		if end.IsZero() {
 			end = c.export
 		}
-		start = end.Add(-lasted)
-	case lasted > 0 && end.IsZero():
-		end = start.Add(lasted)
+		start = end.Add(-duration)
+	case duration > 0 && end.IsZero():
+		end = start.Add(duration)
 	}
-	times(e, start, end)
+	setTimes(e, start, end)
 }
 
-// sampled notes a sampling rate, and returns what counts are multiplied by.
-func sampled(e *event.Event, rate uint64) uint64 {
+// setSamplingRate notes a sampling rate, and returns what counts are multiplied by.
+func setSamplingRate(e *event.Event, rate uint64) uint64 {
 	if rate > 1 {
 		e.Uint(event.FlowSamplingRate, rate)
 	}
 	return max(rate, 1)
 }
 
-// moment reads a time of the elements 150 to 157.
-func moment(element uint16, b []byte) time.Time {
-	n := number(b)
+// decodeTimestamp reads a time of the elements 150 to 157.
+func decodeTimestamp(element uint16, b []byte) time.Time {
+	n := decodeUint(b)
 	switch (element - elementStartSec) / 2 {
 	case 0:
 		return time.Unix(int64(uint32(n)), 0)
@@ -157,7 +157,7 @@ func moment(element uint16, b []byte) time.Time {
 	return time.Unix(int64(n>>32)-ntpOffset, int64((n&0xffffffff)*1e9>>32))
 }
 
-func times(e *event.Event, start, end time.Time) {
+func setTimes(e *event.Event, start, end time.Time) {
 	e.At(event.EventStart, start)
 	e.At(event.EventEnd, end)
 	if !end.IsZero() {
@@ -168,8 +168,8 @@ func times(e *event.Event, start, end time.Time) {
 	}
 }
 
-// value adds a field as the dictionary wants it.
-func value(e *event.Event, name event.Name, b []byte, rate uint64) {
+// setField adds a field as the dictionary wants it.
+func setField(e *event.Event, name event.Name, b []byte, rate uint64) {
 	typ, _ := name.Type()
 	switch typ {
 	case event.TypeIP:
@@ -183,7 +183,7 @@ func value(e *event.Event, name event.Name, b []byte, rate uint64) {
 			rate = 1
 		}
 		if e.Find(name) == nil { // some devices send a count twice, the second time for what left them
-			e.Uint(name, min(number(b), math.MaxInt64/rate)*rate)
+			e.Uint(name, min(decodeUint(b), math.MaxInt64/rate)*rate)
 		}
 	default:
 		for len(b) > 0 && b[len(b)-1] == 0 {
@@ -193,8 +193,8 @@ func value(e *event.Event, name event.Name, b []byte, rate uint64) {
 	}
 }
 
-// number reads up to eight bytes.
-func number(b []byte) uint64 {
+// decodeUint reads up to eight bytes.
+func decodeUint(b []byte) uint64 {
 	var all [8]byte
 	if len(b) > 8 {
 		b = b[len(b)-8:]
@@ -203,7 +203,7 @@ func number(b []byte) uint64 {
 	return binary.BigEndian.Uint64(all[:])
 }
 
-func protocol(e *event.Event, n uint8) {
+func setProtocol(e *event.Event, n uint8) {
 	name := ""
 	switch n {
 	case 1:
@@ -225,8 +225,8 @@ func protocol(e *event.Event, n uint8) {
 	e.Uint(event.NetworkIANANumber, uint64(n))
 }
 
-// legacy makes a flow of a record of version 5.
-func legacy(e *event.Event, p *netflowlegacy.PacketNetFlowV5, r *netflowlegacy.RecordsNetFlowV5) {
+// fillFlowV5 makes a flow of a record of version 5.
+func fillFlowV5(e *event.Event, p *netflowlegacy.PacketNetFlowV5, r *netflowlegacy.RecordsNetFlowV5) {
 	address := func(a netflowlegacy.IPAddress) netip.Addr {
 		return netip.AddrFrom4([4]byte(binary.BigEndian.AppendUint32(nil, uint32(a))))
 	}
@@ -234,12 +234,12 @@ func legacy(e *event.Event, p *netflowlegacy.PacketNetFlowV5, r *netflowlegacy.R
 	e.Addr(event.DestinationIP, address(r.DstAddr))
 	e.Uint(event.SourcePort, uint64(r.SrcPort))
 	e.Uint(event.DestinationPort, uint64(r.DstPort))
-	protocol(e, r.Proto)
-	rate := sampled(e, uint64(p.SamplingInterval&(1<<14-1))) // the first two bits are the mode
+	setProtocol(e, r.Proto)
+	rate := setSamplingRate(e, uint64(p.SamplingInterval&(1<<14-1))) // the first two bits are the mode
 	e.Uint(event.SourceBytes, uint64(r.DOctets)*rate)
 	e.Uint(event.SourcePackets, uint64(r.DPkts)*rate)
 	e.Str(event.ObserverIngressInterfaceName, strconv.Itoa(int(r.Input)))
 	e.Str(event.ObserverEgressInterfaceName, strconv.Itoa(int(r.Output)))
-	c := clock{export: time.Unix(int64(p.UnixSecs), int64(p.UnixNSecs)), uptime: p.SysUptime}
-	times(e, c.at(r.First), c.at(r.Last))
+	c := exporterClock{export: time.Unix(int64(p.UnixSecs), int64(p.UnixNSecs)), uptime: p.SysUptime}
+	setTimes(e, c.timeAt(r.First), c.timeAt(r.Last))
 }

@@ -9,23 +9,23 @@ import (
 	"fengsui/capture/packet"
 )
 
-// words reads a datagram of sFlow, which is made of 32 bit words. After the end all are 0 and short is set.
-type words struct {
-	b     []byte
-	short bool
+// wordReader reads a datagram of sFlow, which is made of 32 bit words. After the end all are 0 and short is set.
+type wordReader struct {
+	b         []byte
+	truncated bool
 }
 
-func (w *words) next() uint32 {
-	b := w.take(4)
+func (w *wordReader) next() uint32 {
+	b := w.readBytes(4)
 	if b == nil {
 		return 0
 	}
 	return binary.BigEndian.Uint32(b)
 }
 
-func (w *words) take(n uint32) []byte {
+func (w *wordReader) readBytes(n uint32) []byte {
 	if uint64(n) > uint64(len(w.b)) {
-		w.b, w.short = nil, true
+		w.b, w.truncated = nil, true
 		return nil
 	}
 	b := w.b[:n]
@@ -34,7 +34,7 @@ func (w *words) take(n uint32) []byte {
 }
 
 // skip passes over n words.
-func (w *words) skip(n uint32) { w.take(4 * n) }
+func (w *wordReader) skip(n uint32) { w.readBytes(4 * n) }
 
 // What a datagram holds. Counters of interfaces are left out.
 const (
@@ -44,46 +44,46 @@ const (
 	rawEthernet        = 1
 )
 
-// sflow gives the packets that were sampled. Each stands for as many as the device says it passed over.
-func (d *decoder) sflow(b []byte, add func(func(*event.Event))) error {
-	w := words{b: b}
+// decodeSFlow gives the packets that were sampled. Each stands for as many as the device says it passed over.
+func (d *decoder) decodeSFlow(b []byte, add func(func(*event.Event))) error {
+	w := wordReader{b: b}
 	w.skip(1)
 	if w.next() == 2 { // the device has an IPv6 address
 		w.skip(3)
 	}
 	w.skip(4) // address, part, number, uptime
-	for n := w.next(); n > 0 && !w.short; n-- {
+	for n := w.next(); n > 0 && !w.truncated; n-- {
 		kind := w.next()
-		s := words{b: w.take(w.next())}
+		s := wordReader{b: w.readBytes(w.next())}
 		switch kind {
 		case flowSample:
 			s.skip(2)
 			rate := s.next()
 			s.skip(4)
-			d.samples(&s, rate, add)
+			d.decodeFlowSample(&s, rate, add)
 		case flowSampleExpanded:
 			s.skip(3)
 			rate := s.next()
 			s.skip(6)
-			d.samples(&s, rate, add)
+			d.decodeFlowSample(&s, rate, add)
 		}
 	}
-	if w.short {
+	if w.truncated {
 		return errors.New("sFlow: the datagram ends inside a sample")
 	}
 	return nil
 }
 
-func (d *decoder) samples(s *words, rate uint32, add func(func(*event.Event))) {
-	for n := s.next(); n > 0 && !s.short; n-- {
+func (d *decoder) decodeFlowSample(s *wordReader, rate uint32, add func(func(*event.Event))) {
+	for n := s.next(); n > 0 && !s.truncated; n-- {
 		kind := s.next()
-		r := words{b: s.take(s.next())}
+		r := wordReader{b: s.readBytes(s.next())}
 		if kind != rawHeader || r.next() != rawEthernet {
 			continue
 		}
 		length := r.next()
 		r.skip(1)
-		head := r.take(r.next())
+		head := r.readBytes(r.next())
 		p := &d.packet
 		*p = packet.Packet{}
 		if p.Decode(time.Time{}, head, int(length), packet.LinkEthernet); !p.Src.IsValid() {
@@ -94,8 +94,8 @@ func (d *decoder) samples(s *words, rate uint32, add func(func(*event.Event))) {
 			e.Addr(event.DestinationIP, p.Dst)
 			e.Uint(event.SourcePort, uint64(p.SrcPort))
 			e.Uint(event.DestinationPort, uint64(p.DstPort))
-			protocol(e, uint8(p.Proto))
-			sampled(e, uint64(rate))
+			setProtocol(e, uint8(p.Proto))
+			setSamplingRate(e, uint64(rate))
 			e.Uint(event.SourcePackets, uint64(rate))
 			e.Uint(event.SourceBytes, uint64(rate)*uint64(length))
 		})
