@@ -6,10 +6,10 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Config is an input of flow records.
+// Config configures an input that receives flow records.
 type Config struct{ Listen string }
 
-// New returns the default.
+// New returns the default configuration.
 func New() *Config { return &Config{Listen: "0.0.0.0:2055"} }
 
 // Settings implements logs.Input.

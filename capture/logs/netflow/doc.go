@@ -1,6 +1,7 @@
-// Package netflow receives flow records of switches, routers and firewalls: NetFlow v5 and v9, IPFIX, and sFlow, told apart by their first bytes. They
-// become flows like our own, without what only the packets would tell.
+// Package netflow receives flow records from switches, routers and firewalls: NetFlow v5 and v9, IPFIX and sFlow,
+// distinguished by their first bytes. The records become flow events like the sensor's, without the fields that need
+// the packets themselves.
 //
-// Versions 9 and 10 send what their records are made of now and then: what comes before that cannot be read and is counted. sFlow sends samples; each
-// counts for as many packets as the device says.
+// NetFlow v9 and IPFIX exporters send templates periodically. Records that arrive before their template cannot be
+// decoded, and are counted. sFlow sends packet samples, which are scaled by the sampling rate that the device reports.
 package netflow

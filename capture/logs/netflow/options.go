@@ -8,37 +8,37 @@ import (
 	"github.com/netsampler/goflow2/v2/decoders/netflow"
 )
 
-// Elements by which an exporter describes itself, in option records or in each flow.
+// These are the information elements with which an exporter describes itself, in option records or in each flow.
 const (
 	elementSamplingInterval = 34
 	elementSamplerID        = 48
 	elementRandomInterval   = 50
 	elementSystemInit       = 160
 	elementSelectorID       = 302
-	elementPacketInterval   = 305 // so many packets are taken,
-	elementPacketSpace      = 306 // then so many are passed over
+	elementPacketInterval   = 305 // number of consecutive packets that are sampled
+	elementPacketSpace      = 306 // number of packets that are then skipped
 	elementSampleSize       = 309
 	elementPopulation       = 310
 	elementProbability      = 311
 
-	scopeInterface = 2 // version 9 numbers its scopes apart from its elements
+	scopeInterface = 2 // NetFlow v9 numbers scopes separately from elements
 	optionCost     = 64
 )
 
-// samplerKey names what a sampling rate holds for. With by = 0 it is the whole observation domain.
+// samplerKey identifies the scope of a sampling rate. If element is 0, the scope is the whole observation domain.
 type samplerKey struct {
 	domain  uint32
 	element uint16 // elementSamplerID or elementIngress
 	id      uint64
 }
 
-// exporterOptions is what one exporter has said of itself.
+// exporterOptions holds the sampling rates and boot times that one exporter has reported.
 type exporterOptions struct {
 	rates     map[samplerKey]uint64
 	bootTimes map[uint32]time.Time // by observation domain
 }
 
-// findElement returns the value of a standard element.
+// findElement returns the value of the first field in list that is one of the given standard elements.
 func findElement(list []netflow.DataField, elements ...uint16) (uint64, bool) {
 	for _, f := range list {
 		for _, want := range elements {
@@ -50,7 +50,7 @@ func findElement(list []netflow.DataField, elements ...uint16) (uint64, bool) {
 	return 0, false
 }
 
-// statedRate returns for how many packets one stands according to a record; 0 if it does not say.
+// statedRate returns the sampling rate that a record states, as packets per sample, or 0 if it states none.
 func statedRate(list []netflow.DataField) uint64 {
 	rate := 0.0
 	if interval, _ := findElement(list, elementPacketInterval); interval > 0 {
@@ -63,7 +63,7 @@ func statedRate(list []netflow.DataField) uint64 {
 		population, _ := findElement(list, elementPopulation)
 		rate = float64(population) / float64(size)
 	} else if bits, _ := findElement(list, elementProbability); bits != 0 {
-		if bits <= math.MaxUint32 { // the reduced size
+		if bits <= math.MaxUint32 { // reduced-size encoding as a float32
 			rate = 1 / float64(math.Float32frombits(uint32(bits)))
 		} else {
 			rate = 1 / math.Float64frombits(bits)
@@ -80,7 +80,8 @@ func statedRate(list []netflow.DataField) uint64 {
 	return 0
 }
 
-// applyOptions takes in an option record. Options count towards the exporter's memory; beyond it no new ones are kept.
+// applyOptions stores the content of an option record. Options count towards the exporter's memory limit, and new ones
+// are dropped once it is reached.
 func (s *exporterState) applyOptions(version uint16, domain uint32, r netflow.OptionsDataRecord) {
 	if s.rates == nil {
 		s.rates, s.bootTimes = map[samplerKey]uint64{}, map[uint32]time.Time{}
@@ -103,7 +104,7 @@ func (s *exporterState) applyOptions(version uint16, domain uint32, r netflow.Op
 	if !hasID && version != 9 {
 		id, hasID = findElement(r.ScopesValues, elementSamplerID, elementSelectorID)
 	}
-	if hasID { // the domain's rate too: flows often do not name their sampler
+	if hasID { // also set the domain's rate, as flows often do not name their sampler
 		keys = append(keys, samplerKey{domain, elementSamplerID, id})
 	}
 	if port, ok := findElement(r.ScopesValues, ingress); ok && port != 0 {
@@ -116,7 +117,7 @@ func (s *exporterState) applyOptions(version uint16, domain uint32, r netflow.Op
 	}
 }
 
-// samplingRate returns for how many packets one of a flow stands.
+// samplingRate returns how many packets each sampled packet of a flow represents, or 0 if that is unknown.
 func (o *exporterOptions) samplingRate(domain uint32, flow []netflow.DataField) uint64 {
 	if rate := statedRate(flow); rate > 0 || len(o.rates) == 0 {
 		return rate

@@ -14,7 +14,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// elementFields are the places of the information elements (IANA's IPFIX registry; NetFlow v9 has the same numbers).
+// elementFields maps information elements to event fields. The numbers are from IANA's IPFIX registry, and NetFlow v9
+// uses the same ones.
 var elementFields = map[uint16]event.Name{
 	1: event.SourceBytes, 2: event.SourcePackets, 23: event.DestinationBytes, 24: event.DestinationPackets, 85: event.SourceBytes, 86: event.SourcePackets,
 	7: event.SourcePort, 11: event.DestinationPort, 8: event.SourceIP, 12: event.DestinationIP, 27: event.SourceIP, 28: event.DestinationIP,
@@ -23,33 +24,33 @@ var elementFields = map[uint16]event.Name{
 	231: event.SourceBytes, 232: event.DestinationBytes, 298: event.SourcePackets, 299: event.DestinationPackets,
 }
 
-// Elements that are no plain value.
+// These information elements need special handling.
 const (
 	elementProtocol       = 4
 	elementLastSwitched   = 21 // milliseconds since the device started
 	elementFirstSwitched  = 22
 	elementIngress        = 10
 	elementEgress         = 14
-	elementStartSec       = 150 // seconds, milliseconds, microseconds, nanoseconds: start and end in turn
+	elementStartSec       = 150 // first of the start and end pairs in seconds, milliseconds, microseconds and nanoseconds
 	elementEndNano        = 157
 	elementEndReason      = 136
 	elementStartDelta     = 158 // microseconds before the export
 	elementEndDelta       = 159
 	elementDurationMillis = 161 // milliseconds
 	elementDurationMicros = 162
-	elementObserved       = 323 // milliseconds; firewalls give it alone
+	elementObserved       = 323 // milliseconds; firewalls send no other time
 )
 
 var endReasons = [...]string{1: "idle timeout", 2: "active timeout", 3: "end of flow", 4: "forced end", 5: "lack of resources"}
 
-// exporterClock is what an exporter's relative times refer to.
+// exporterClock is the reference for an exporter's relative timestamps.
 type exporterClock struct {
 	export    time.Time
 	uptime    uint32 // milliseconds at export
-	hasUptime bool   // uptime is
+	hasUptime bool   // uptime is valid
 }
 
-// timeAt converts an uptime. It wraps after 49.7 days, so the difference is taken in 32 bits.
+// timeAt converts an uptime to a time. The uptime wraps after 49.7 days, so the difference is computed in 32 bits.
 func (c exporterClock) timeAt(uptime uint32) time.Time {
 	ago := time.Duration(c.uptime-uptime) * time.Millisecond
 	if ahead := time.Duration(uptime-c.uptime) * time.Millisecond; ahead < 24*time.Hour { // the header is often a little behind its records
@@ -63,13 +64,13 @@ func (c exporterClock) withBootTime(boot time.Time) exporterClock {
 	return exporterClock{export: c.export, uptime: uint32(c.export.Sub(boot).Milliseconds()), hasUptime: true}
 }
 
-// relativeTimes reads the times that count from the device's start or back from the export.
+// relativeTimes decodes the timestamps that are relative to the device's boot or to the export time.
 func relativeTimes(list []netflow.DataField, c exporterClock) (start, end time.Time) {
 	if ms, _ := findElement(list, elementSystemInit); ms > 0 {
 		c = c.withBootTime(time.UnixMilli(int64(ms & (1<<62 - 1))))
 	}
 	if last, ok := findElement(list, elementLastSwitched); ok {
-		if !c.hasUptime { // the duration is still right
+		if !c.hasUptime { // without the uptime, the duration is still correct
 			c.uptime = uint32(last)
 		}
 		end = c.timeAt(uint32(last))
@@ -87,7 +88,7 @@ func relativeTimes(list []netflow.DataField, c exporterClock) (start, end time.T
 	return start, end
 }
 
-// fillFlow makes a flow of the fields of one record, whose packets were sampled at rate.
+// fillFlow fills e from the fields of one flow record, whose packets were sampled at rate.
 func fillFlow(e *event.Event, list []netflow.DataField, c exporterClock, rate uint64) {
 	start, end := relativeTimes(list, c)
 	var duration time.Duration
@@ -136,7 +137,7 @@ func fillFlow(e *event.Event, list []netflow.DataField, c exporterClock, rate ui
 	setTimes(e, start, end)
 }
 
-// setSamplingRate notes a sampling rate, and returns what counts are multiplied by.
+// setSamplingRate records a sampling rate in e, and returns the factor by which to multiply packet and byte counts.
 func setSamplingRate(e *event.Event, rate uint64) uint64 {
 	if rate > 1 {
 		e.Uint(event.FlowSamplingRate, rate)
@@ -144,7 +145,7 @@ func setSamplingRate(e *event.Event, rate uint64) uint64 {
 	return max(rate, 1)
 }
 
-// decodeTimestamp reads a time of the elements 150 to 157.
+// decodeTimestamp decodes the value of one of the elements 150 to 157.
 func decodeTimestamp(element uint16, b []byte) time.Time {
 	n := decodeUint(b)
 	switch (element - elementStartSec) / 2 {
@@ -168,7 +169,7 @@ func setTimes(e *event.Event, start, end time.Time) {
 	}
 }
 
-// setField adds a field as the dictionary wants it.
+// setField adds a field to e, decoding b according to the field's type in the event dictionary.
 func setField(e *event.Event, name event.Name, b []byte, rate uint64) {
 	typ, _ := name.Type()
 	switch typ {
@@ -182,7 +183,7 @@ func setField(e *event.Event, name event.Name, b []byte, rate uint64) {
 		if name != event.SourceBytes && name != event.SourcePackets && name != event.DestinationBytes && name != event.DestinationPackets {
 			rate = 1
 		}
-		if e.Find(name) == nil { // some devices send a count twice, the second time for what left them
+		if e.Find(name) == nil { // some devices send a count twice, the second time for egress
 			e.Uint(name, min(decodeUint(b), math.MaxInt64/rate)*rate)
 		}
 	default:
@@ -193,7 +194,7 @@ func setField(e *event.Event, name event.Name, b []byte, rate uint64) {
 	}
 }
 
-// decodeUint reads up to eight bytes.
+// decodeUint decodes a big-endian integer of up to eight bytes.
 func decodeUint(b []byte) uint64 {
 	var all [8]byte
 	if len(b) > 8 {
@@ -225,7 +226,7 @@ func setProtocol(e *event.Event, n uint8) {
 	e.Uint(event.NetworkIANANumber, uint64(n))
 }
 
-// fillFlowV5 makes a flow of a record of version 5.
+// fillFlowV5 fills e from a NetFlow v5 record.
 func fillFlowV5(e *event.Event, p *netflowlegacy.PacketNetFlowV5, r *netflowlegacy.RecordsNetFlowV5) {
 	address := func(a netflowlegacy.IPAddress) netip.Addr {
 		return netip.AddrFrom4([4]byte(binary.BigEndian.AppendUint32(nil, uint32(a))))

@@ -16,11 +16,12 @@ import (
 	"fengsui/capture/packet"
 )
 
-// Bounds of what exporters can make a decoder remember. Addresses can be forged, so a newcomer never displaces an exporter that still sends.
+// These limit the state that exporters can make a decoder hold. Source addresses can be forged, so a new exporter never
+// evicts one that is still sending.
 const (
 	memoryMax         = 32 << 20
 	exporterMemoryMax = 512 << 10
-	templateCost      = 512 // bytes, about, with those of an exporter that has no other
+	templateCost      = 512 // approximate bytes, including the overhead of an exporter with no other template
 	fieldCost         = 12
 	exporterIdleMax   = 30 * time.Minute
 )
@@ -30,7 +31,7 @@ type templateKey struct {
 	domain      uint32
 }
 
-// exporterState are the descriptions of one exporter's records.
+// exporterState holds the templates and options of one exporter.
 type exporterState struct {
 	netflow.NetFlowTemplateSystem
 	exporterOptions
@@ -41,7 +42,8 @@ type exporterState struct {
 	lastSeen time.Time
 }
 
-// AddTemplate implements netflow.NetFlowTemplateSystem. The library would read records without length for ever.
+// AddTemplate implements netflow.NetFlowTemplateSystem. It rejects templates of zero-length records, on which the
+// library would loop forever.
 func (s *exporterState) AddTemplate(version uint16, domain uint32, id uint16, template any) error {
 	var fields []netflow.Field
 	switch r := template.(type) {
@@ -69,7 +71,7 @@ func (s *exporterState) AddTemplate(version uint16, domain uint32, id uint16, te
 	return s.NetFlowTemplateSystem.AddTemplate(version, domain, id, template)
 }
 
-// reserveMemory counts memory against the exporter and the socket.
+// reserveMemory counts delta bytes against the memory limits of the exporter and of the socket.
 func (s *exporterState) reserveMemory(delta int) error {
 	d := s.decoder
 	switch {
@@ -86,10 +88,10 @@ func (s *exporterState) reserveMemory(delta int) error {
 // decoder reads the datagrams of one socket.
 type decoder struct {
 	out       logs.Out
-	exporters map[string]*exporterState // those that have any
+	exporters map[string]*exporterState // exporters that have at least one template
 	memory    int
 	lastSweep time.Time
-	packet    packet.Packet // of sFlow
+	packet    packet.Packet // reused to decode sFlow samples
 }
 
 func (d *decoder) handleDatagram(from *logs.Sender, g *logs.Datagram) error {
@@ -100,7 +102,8 @@ func (d *decoder) handleDatagram(from *logs.Sender, g *logs.Datagram) error {
 	return err
 }
 
-// decode gives every flow of a datagram to the node. wrong is what is the matter with the datagram, err why nothing can be taken.
+// decode passes every flow in a datagram to d.out. decodeErr describes a malformed datagram, and err is a failure of
+// d.out.
 func (d *decoder) decode(from *logs.Sender, b []byte) (decodeErr, err error) {
 	if len(b) < 4 {
 		return errors.New("it is too short"), nil
@@ -141,7 +144,8 @@ func (d *decoder) decode(from *logs.Sender, b []byte) (decodeErr, err error) {
 	return decodeErr, err
 }
 
-// exporterState are kept apart by exporter, or their numbers would mix.
+// exporterState returns the state of an exporter. Each exporter has its own, because template IDs are not unique across
+// exporters.
 func (d *decoder) exporterState(exporter string) *exporterState {
 	now := time.Now()
 	t := d.exporters[exporter]
@@ -155,7 +159,7 @@ func (d *decoder) exporterState(exporter string) *exporterState {
 	return t
 }
 
-// evictIdle forgets the exporters that have fallen silent.
+// evictIdle removes the exporters that have stopped sending.
 func (d *decoder) evictIdle(now time.Time) {
 	d.lastSweep = now
 	for name, t := range d.exporters {
@@ -166,7 +170,8 @@ func (d *decoder) evictIdle(now time.Time) {
 	}
 }
 
-// addFlows adds the data records of a message. Its option records are read first, wherever they stand.
+// addFlows adds the data records of a message. It first applies the message's option records, wherever they are in the
+// message.
 func (s *exporterState) addFlows(version uint16, domain uint32, sets []any, c exporterClock, add func(func(*event.Event))) {
 	for _, set := range sets {
 		if data, ok := set.(netflow.OptionsDataFlowSet); ok {

@@ -9,7 +9,8 @@ import (
 	"fengsui/capture/packet"
 )
 
-// wordReader reads a datagram of sFlow, which is made of 32 bit words. After the end all are 0 and short is set.
+// wordReader reads an sFlow datagram, which consists of 32-bit words. Past the end, it returns zeros and sets
+// truncated.
 type wordReader struct {
 	b         []byte
 	truncated bool
@@ -33,10 +34,10 @@ func (w *wordReader) readBytes(n uint32) []byte {
 	return b
 }
 
-// skip passes over n words.
+// skip discards n words.
 func (w *wordReader) skip(n uint32) { w.readBytes(4 * n) }
 
-// What a datagram holds. Counters of interfaces are left out.
+// These are the sample, record and header types that are decoded. Interface counters are ignored.
 const (
 	flowSample         = 1
 	flowSampleExpanded = 3
@@ -44,14 +45,14 @@ const (
 	rawEthernet        = 1
 )
 
-// decodeSFlow gives the packets that were sampled. Each stands for as many as the device says it passed over.
+// decodeSFlow adds a flow for each sampled packet, scaled by the sampling rate that the device reports.
 func (d *decoder) decodeSFlow(b []byte, add func(func(*event.Event))) error {
 	w := wordReader{b: b}
 	w.skip(1)
 	if w.next() == 2 { // the device has an IPv6 address
 		w.skip(3)
 	}
-	w.skip(4) // address, part, number, uptime
+	w.skip(4) // address, sub-agent ID, sequence number, uptime
 	for n := w.next(); n > 0 && !w.truncated; n-- {
 		kind := w.next()
 		s := wordReader{b: w.readBytes(w.next())}
