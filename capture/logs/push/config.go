@@ -69,22 +69,22 @@ func readTokens(path string) (tokens, error) {
 	return out, nil
 }
 
-// who returns the name of the token a request carries, in any of the ways in which senders do.
-func (t tokens) who(r *http.Request) (name string, ok bool) {
+// authenticate returns the name of the token a request carries, in any of the ways in which senders do.
+func (t tokens) authenticate(r *http.Request) (name string, ok bool) {
 	if t == nil {
 		return "", true
 	}
 	kind, value, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 	value = strings.TrimSpace(value)
-	forms := []string{value}
+	candidates := []string{value}
 	if kind = strings.ToLower(kind); kind == "basic" || kind == "apikey" { // the password, the second half of the key, or all of it
 		if b, err := base64.StdEncoding.DecodeString(value); err == nil {
 			_, second, _ := strings.Cut(string(b), ":")
-			forms = append(forms, second, strings.TrimSuffix(string(b), ":"))
+			candidates = append(candidates, second, strings.TrimSuffix(string(b), ":"))
 		}
 	}
-	for _, form := range forms {
-		sum := sha256.Sum256([]byte(strings.TrimSpace(form)))
+	for _, candidate := range candidates {
+		sum := sha256.Sum256([]byte(strings.TrimSpace(candidate)))
 		for known, name := range t {
 			if subtle.ConstantTimeCompare(known[:], sum[:]) == 1 {
 				return name, true

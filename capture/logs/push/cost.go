@@ -7,19 +7,19 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
-// workMax bounds the labels that are sent once and gone through for every line: they cost the sender next to nothing.
-const workMax = 1 << 30
+// sharedLabelBytesMax bounds the labels that are sent once and gone through for every line: they cost the sender next to nothing.
+const sharedLabelBytesMax = 1 << 30
 
 // What decoders take in memory, about.
 const (
-	nodeCost    = 192 // a message of protobuf, a value of fastjson
-	itemCost    = 32  // a text in a list
-	messagesMax = 100 // within each other
+	nodeCost        = 192 // a message of protobuf, a value of fastjson
+	itemCost        = 32  // a text in a list
+	messageDepthMax = 100 // within each other
 )
 
-// spend counts the bytes of shared labels.
-func (q *request) spend(bytes int) error {
-	if q.spent += int64(bytes); q.spent > workMax {
+// chargeSharedLabels counts the bytes of shared labels.
+func (re *request) chargeSharedLabels(bytes int) error {
+	if re.sharedLabelBytes += int64(bytes); re.sharedLabelBytes > sharedLabelBytesMax {
 		return fmt.Errorf("%w: too many logs with too many labels; send smaller batches", errTooLarge)
 	}
 	return nil
@@ -46,14 +46,14 @@ func countJSON(text []byte) (objects, others int) {
 }
 
 // messageCost is the memory that a decoded message takes beside its texts.
-func messageCost(b []byte, of protoreflect.MessageDescriptor, depth int) (int, error) {
-	if depth > messagesMax {
-		return 0, fmt.Errorf("%w: protobuf is nested deeper than %d", errMalformed, messagesMax)
+func messageCost(b []byte, desc protoreflect.MessageDescriptor, depth int) (int, error) {
+	if depth > messageDepthMax {
+		return 0, fmt.Errorf("%w: protobuf is nested deeper than %d", errMalformed, messageDepthMax)
 	}
 	cost := nodeCost
-	err := fields(b, func(n protowire.Number, text []byte, _ uint64) error {
-		switch f := of.Fields().ByNumber(n); {
-		case f == nil, cost > memoryOfOne:
+	err := forEachProtoField(b, func(n protowire.Number, text []byte, _ uint64) error {
+		switch f := desc.Fields().ByNumber(n); {
+		case f == nil, cost > memoryPerAddrMax:
 		case f.Message() != nil:
 			inner, err := messageCost(text, f.Message(), depth+1)
 			cost += inner

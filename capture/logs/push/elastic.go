@@ -16,13 +16,13 @@ import (
 // elasticVersion is what clients are told: they refuse servers that are much older than they.
 const elasticVersion = "8.17.0"
 
-// ask answers what clients ask before they send, as an Elasticsearch would that has all they want to install. It returns false for other requests.
-func ask(w http.ResponseWriter, r *http.Request) bool {
+// serveClientProbe answers what clients ask before they send, as an Elasticsearch would that has all they want to install. It returns false for other requests.
+func serveClientProbe(w http.ResponseWriter, r *http.Request) bool {
 	w.Header().Set("X-Elastic-Product", "Elasticsearch") // official clients look for it
 	w.Header().Set("Content-Type", "application/json")
 	text := ""
 	switch p := path.Clean("/" + r.URL.Path); {
-	case isSetup(p), r.Method == http.MethodPut && strings.Count(p, "/") == 1 && isIndex(p[1:]):
+	case isSetupPath(p), r.Method == http.MethodPut && strings.Count(p, "/") == 1 && isIndexName(p[1:]):
 		text = `{"acknowledged":true}`
 	case r.Method != http.MethodGet && r.Method != http.MethodHead:
 		return false
@@ -51,33 +51,33 @@ func ask(w http.ResponseWriter, r *http.Request) bool {
 	return true
 }
 
-// isSetup tells the paths of templates, policies and pipelines.
-func isSetup(p string) bool {
+// isSetupPath tells the paths of templates, policies and pipelines.
+func isSetupPath(p string) bool {
 	return slices.ContainsFunc([]string{"/_index_template", "/_template", "/_component_template", "/_ilm", "/_ingest", "/_data_stream", "/_alias"},
 		func(prefix string) bool { return strings.HasPrefix(p, prefix) })
 }
 
-// isIndex tells a name that may be an index or a type, and is not the beginning of another protocol's path.
-func isIndex(name string) bool {
+// isIndexName tells a name that may be an index or a type, and is not the beginning of another protocol's path.
+func isIndexName(name string) bool {
 	return name != "" && name[0] != '_' && !slices.Contains([]string{"v1", "api", "loki", "otlp", "services"}, name)
 }
 
-// isDocument tells the paths that take one document: /INDEX/_doc[/ID], /INDEX/_create/ID and /INDEX/TYPE[/ID[/_create]].
-func isDocument(r *http.Request) bool {
+// isDocumentPath tells the paths that take one document: /INDEX/_doc[/ID], /INDEX/_create/ID and /INDEX/TYPE[/ID[/_create]].
+func isDocumentPath(r *http.Request) bool {
 	parts := strings.Split(path.Clean("/" + r.URL.EscapedPath())[1:], "/") // an id may hold an escaped slash
 	if len(parts) == 4 && parts[3] == "_create" {
 		parts = parts[:3]
 	}
-	if len(parts) < 2 || len(parts) > 3 || !isIndex(parts[0]) {
+	if len(parts) < 2 || len(parts) > 3 || !isIndexName(parts[0]) {
 		return false
 	}
 	if parts[1] == "_doc" || parts[1] == "_create" {
 		return true
 	}
-	return isIndex(parts[1]) && (len(parts) == 2 || parts[2][0] != '_')
+	return isIndexName(parts[1]) && (len(parts) == 2 || parts[2][0] != '_')
 }
 
-func answerDocument(w http.ResponseWriter, q *request) {
+func respondDocument(w http.ResponseWriter, q *request) {
 	w.Header().Set("X-Elastic-Product", "Elasticsearch")
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(http.StatusCreated)
@@ -85,38 +85,38 @@ func answerDocument(w http.ResponseWriter, q *request) {
 		q.body.sum.Sum64())
 }
 
-// answerCost is the memory that the answer to one action takes until the request ends.
-const answerCost = 256
+// bulkResultCost is the memory that the answer to one action takes until the request ends.
+const bulkResultCost = 256
 
 // Why an item of a bulk request is refused.
 const (
-	notAction = "the action is not one of index, create, update and delete"
-	notObject = "it is no JSON object to be created"
-	tooLong   = "the document is longer than 1 MiB"
-	unchanged = "stored logs cannot be updated or deleted"
+	reasonBadAction = "the action is not one of index, create, update and delete"
+	reasonNotObject = "it is no JSON object to be created"
+	reasonTooLong   = "the document is longer than 1 MiB"
+	reasonImmutable = "stored logs cannot be updated or deleted"
 )
 
-// takeBulk reads pairs of lines: what to do, and the document. Clients match the answers to their items by position, so each pair gets exactly one.
-func takeBulk(q *request) error {
+// readBulk reads pairs of lines: what to do, and the document. Clients match the answers to their items by position, so each pair gets exactly one.
+func readBulk(q *request) error {
 	var p fastjson.Parser
-	q.items = []byte{}
-	understood, orphan := false, false // orphan: the line before was a broken action, so this one may be its document
+	q.bulkResults = []byte{}
+	sawAction, orphan := false, false // orphan: the line before was a broken action, so this one may be its document
 	for {
-		line, err := q.body.line()
+		line, err := q.body.readLine()
 		if errors.Is(err, io.EOF) {
 			break
 		}
-		if err != nil && !errors.Is(err, errLong) {
+		if err != nil && !errors.Is(err, errDocumentTooLong) {
 			return err
 		}
 		if len(bytes.TrimSpace(line)) == 0 {
 			continue
 		}
-		action, why := actionOf(&p, line), notAction
+		action, reason := actionOf(&p, line), reasonBadAction
 		switch {
 		case action != "":
-			understood, orphan = true, false
-			if why, err = q.act(action); err != nil {
+			sawAction, orphan = true, false
+			if reason, err = q.readBulkDocument(action); err != nil {
 				return err
 			}
 		case orphan:
@@ -124,14 +124,14 @@ func takeBulk(q *request) error {
 			continue
 		default:
 			action, orphan = "index", true
-			q.malformed("bulk action", line)
+			q.countMalformed("bulk action", line)
 		}
-		if err := q.seat.hold(answerCost); err != nil {
+		if err := q.reservation.reserveMemory(bulkResultCost); err != nil {
 			return err
 		}
-		q.item(action, why)
+		q.appendBulkResult(action, reason)
 	}
-	if q.refused && !understood {
+	if q.bulkHasErrors && !sawAction {
 		return fmt.Errorf(`%w: it has no action; put a line {"index":{}} before each document, or send it to /`, errMalformed)
 	}
 	return nil
@@ -149,43 +149,43 @@ func actionOf(p *fastjson.Parser, line []byte) string {
 	return ""
 }
 
-// act reads the document of an action, and returns why it is refused; "" when it is taken.
-func (q *request) act(action string) (why string, err error) {
+// readBulkDocument reads the document of an action, and returns why it is refused; "" when it is taken.
+func (re *request) readBulkDocument(action string) (reason string, err error) {
 	var doc []byte
 	if action != "delete" {
-		doc, err = q.body.line()
+		doc, err = re.body.readLine()
 	}
 	switch {
-	case errors.Is(err, errLong):
-		q.malformed(kindLong, doc)
-		return tooLong, nil
+	case errors.Is(err, errDocumentTooLong):
+		re.countMalformed(kindTooLong, doc)
+		return reasonTooLong, nil
 	case err != nil && !errors.Is(err, io.EOF):
 		return "", err
 	case action == "update" || action == "delete":
-		q.malformed("bulk action", []byte(action))
-		return unchanged, nil
+		re.countMalformed("bulk action", []byte(action))
+		return reasonImmutable, nil
 	}
-	if good, err := q.document(doc); !good {
-		return notObject, err
+	if good, err := re.stageDocument(doc); !good {
+		return reasonNotObject, err
 	}
 	return "", nil
 }
 
-func (q *request) item(action, why string) {
-	if len(q.items) > 0 {
-		q.items = append(q.items, ',')
+func (re *request) appendBulkResult(action, reason string) {
+	if len(re.bulkResults) > 0 {
+		re.bulkResults = append(re.bulkResults, ',')
 	}
-	q.items = append(append(append(q.items, `{"`...), action...), `":{"_index":"logs","status":`...)
-	if why == "" {
-		q.items = append(q.items, `201,"result":"created"}}`...)
+	re.bulkResults = append(append(append(re.bulkResults, `{"`...), action...), `":{"_index":"logs","status":`...)
+	if reason == "" {
+		re.bulkResults = append(re.bulkResults, `201,"result":"created"}}`...)
 	} else {
-		q.refused = true
-		q.items = fmt.Appendf(q.items, `400,"error":{"type":"document_parsing_exception","reason":%q}}}`, why)
+		re.bulkHasErrors = true
+		re.bulkResults = fmt.Appendf(re.bulkResults, `400,"error":{"type":"document_parsing_exception","reason":%q}}}`, reason)
 	}
 }
 
-func answerBulk(w http.ResponseWriter, q *request) {
+func respondBulk(w http.ResponseWriter, q *request) {
 	w.Header().Set("X-Elastic-Product", "Elasticsearch")
 	w.Header().Set("Content-Type", "application/json")
-	fmt.Fprintf(w, `{"took":0,"errors":%t,"items":[%s]}`+"\n", q.refused, q.items)
+	fmt.Fprintf(w, `{"took":0,"errors":%t,"items":[%s]}`+"\n", q.bulkHasErrors, q.bulkResults)
 }

@@ -97,20 +97,20 @@ func TestOneAddressLeavesRoom(t *testing.T) {
 		}
 		end.Close()
 		synctest.Wait()
-		if s.room.all != (share{}) || len(s.room.of) != 0 {
-			t.Errorf("still taken: %v, %v", s.room.all, s.room.of)
+		if s.limiter.total != (usage{}) || len(s.limiter.byAddr) != 0 {
+			t.Errorf("still taken: %v, %v", s.limiter.total, s.limiter.byAddr)
 		}
 	})
 }
 
 func TestMemoryIsShared(t *testing.T) {
-	r := &newServer(nil, nil).room
+	r := &newServer(nil, nil).limiter
 	for i, c := range []struct {
 		addr string
 		want error
 	}{{"::1", nil}, {"::1", logs.ErrFull}, {"::2", nil}, {"::3", logs.ErrFull}} {
-		s := seat{room: r, addr: netip.MustParseAddr(c.addr)}
-		if err := s.hold(memoryOfOne); !errors.Is(err, c.want) {
+		s := reservation{limiter: r, addr: netip.MustParseAddr(c.addr)}
+		if err := s.reserveMemory(memoryPerAddrMax); !errors.Is(err, c.want) {
 			t.Errorf("request %d: %v", i, err)
 		}
 	}
@@ -123,7 +123,7 @@ func TestBodiesMustKeepComing(t *testing.T) {
 			var err error
 			go func() {
 				defer near.Close()
-				_, err = io.ReadAll(&paced{ReadCloser: near, deadline: near.SetReadDeadline, end: time.Now().Add(readTimeout)})
+				_, err = io.ReadAll(&pacedBody{ReadCloser: near, setDeadline: near.SetReadDeadline, end: time.Now().Add(readTimeout)})
 			}()
 			for range 60 {
 				<-time.After(time.Second)

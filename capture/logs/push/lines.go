@@ -11,21 +11,21 @@ import (
 	"fengsui/capture/logs"
 )
 
-// takeLines reads JSON objects, or text where the sender says that it is text.
-func takeLines(q *request) error {
+// readJSONLines reads JSON objects, or text where the sender says that it is text.
+func readJSONLines(q *request) error {
 	if strings.HasPrefix(q.Header.Get("Content-Type"), "text/") {
-		return takeText(q)
+		return readTextLines(q)
 	}
 	if strings.Contains(q.Header.Get("Content-Type"), "msgpack") {
 		return fmt.Errorf("%w: MessagePack is not read; in Fluent Bit's http output, set format json_lines", errMalformed)
 	}
 	for {
-		doc, err := q.value()
+		doc, err := q.nextDocument()
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
 		if err == nil {
-			_, err = q.document(doc)
+			_, err = q.stageDocument(doc)
 		}
 		if err != nil {
 			return err
@@ -33,29 +33,29 @@ func takeLines(q *request) error {
 	}
 }
 
-// takeText reads a log a line.
-func takeText(q *request) error {
+// readTextLines reads a log a line.
+func readTextLines(q *request) error {
 	for {
-		line, err := q.body.line()
+		line, err := q.body.readLine()
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
-		if errors.Is(err, errLong) {
-			q.cut++
+		if errors.Is(err, errDocumentTooLong) {
+			q.truncated++
 		} else if err != nil {
 			return err
 		}
 		if len(line) == 0 {
 			continue
 		}
-		if err := q.line(line); err != nil {
+		if err := q.stageLine(line); err != nil {
 			return err
 		}
 	}
 }
 
-// foreign is the place of a name that a sender chose. Those by which the node tells events apart are moved aside.
-func foreign(e *event.Event, name string) event.Name {
+// senderFieldName is the place of a name that a sender chose. Those by which the node tells events apart are moved aside.
+func senderFieldName(e *event.Event, name string) event.Name {
 	switch name {
 	case "event.dataset":
 		return event.EventProvider
@@ -67,8 +67,8 @@ func foreign(e *event.Event, name string) event.Name {
 	return e.Name(name)
 }
 
-// disown takes from a sender's event what only the node may say.
-func disown(e *event.Event, kind string) {
+// stripReservedFields takes from a sender's event what only the node may say.
+func stripReservedFields(e *event.Event, kind string) {
 	e.Disown()
 	if e.Kind != kind { // kinds are few: a sender's own become a field
 		e.Str(event.EventProvider, e.Kind)
@@ -81,5 +81,5 @@ func disown(e *event.Event, kind string) {
 	e.Sequence, e.Ingest = 0, 0
 }
 
-// settle makes a log of a foreign document: which of its members is the line, and when it was.
-func settle(e *event.Event, doc []byte) { logs.Settle(e, doc) }
+// setLineAndTime makes a log of a foreign document: which of its members is the line, and when it was.
+func setLineAndTime(e *event.Event, doc []byte) { logs.Settle(e, doc) }

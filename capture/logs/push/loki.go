@@ -13,70 +13,70 @@ import (
 
 // labelSet is names with their values, no more than attributesMax.
 type labelSet struct {
-	pairs [][2]string
-	bytes int
-	cut   bool
+	pairs     [][2]string
+	bytes     int
+	truncated bool
 }
 
 func (l *labelSet) add(name, value string) {
 	if len(l.pairs) == attributesMax {
-		l.cut = true
+		l.truncated = true
 		return
 	}
 	l.pairs = append(l.pairs, [2]string{name, value})
 	l.bytes += itemCost + len(name) + len(value)
 }
 
-// entry is one line of a stream: its labels, and what stands beside the line.
-type entry struct {
-	labels labelSet
-	more   labelSet
-	time   int64
-	line   []byte
+// lokiLogEntry is one line of a stream: its labels, and what stands beside the line.
+type lokiLogEntry struct {
+	labels   labelSet
+	metadata labelSet
+	time     int64
+	line     []byte
 }
 
-// takeLoki reads streams of labelled lines, as JSON or as protobuf packed with snappy.
-func takeLoki(q *request) error {
+// readLoki reads streams of labelled lines, as JSON or as protobuf packed with snappy.
+func readLoki(q *request) error {
 	if strings.HasPrefix(q.Header.Get("Content-Type"), "application/json") {
-		text, err := q.body.whole()
+		text, err := q.body.readAll()
 		if err != nil {
 			return err
 		}
-		return q.lokiJSON(text)
+		return q.readLokiJSON(text)
 	}
-	read := q.body.snappy
+	read := q.body.readSnappy
 	if strings.EqualFold(q.Header.Get("Content-Encoding"), "snappy") { // it names the one packing there is, which is undone already
-		read = q.body.all
+		read = q.body.readAllFrom
 	}
 	text, err := read(q.body.Reader)
 	if err != nil {
 		return err
 	}
-	return lokiPush(text, q.labelled, func(entry []byte) { q.malformed("Loki", entry) })
+	return decodeLokiPush(text, q.stageLokiEntry, func(entry []byte) { q.countMalformed("Loki", entry) })
 }
 
-// labelled gives one entry to the node.
-func (q *request) labelled(in *entry) error {
-	if err := q.spend(in.labels.bytes); err != nil {
+// stageLokiEntry gives one entry to the node.
+func (re *request) stageLokiEntry(in *lokiLogEntry) error {
+	if err := re.chargeSharedLabels(in.labels.bytes); err != nil {
 		return err
 	}
-	return q.event(func(e *event.Event) error {
+	return re.stageEvent(func(e *event.Event) error {
 		e.Time = in.time
 		e.Bytes(event.EventOriginal, in.line)
-		if in.labels.cut || in.more.cut {
+		if in.labels.truncated || in.metadata.truncated {
 			e.Bool(event.EventTruncated, true)
 		}
-		for _, list := range [][][2]string{in.labels.pairs, in.more.pairs} {
+		for _, list := range [][][2]string{in.labels.pairs, in.metadata.pairs} {
 			for _, l := range list {
-				e.Str(labelName(e, l[0]), l[1])
+				e.Str(labelFieldName(e, l[0]), l[1])
 			}
 		}
 		return nil
 	})
 }
 
-// labelName gives common labels their place.
-func labelName(e *event.Event, label string) event.Name {
+// labelFieldName gives common labels their place.
+func labelFieldName(e *event.Event, label string) event.Name {
 	switch label {
 	case "host", "hostname", "instance":
 		return event.HostName
@@ -89,12 +89,12 @@ func labelName(e *event.Event, label string) event.Name {
 	case "level", "detected_level":
 		return event.LogLevel
 	}
-	return foreign(e, label)
+	return senderFieldName(e, label)
 }
 
-func (q *request) lokiJSON(text []byte) error {
+func (re *request) readLokiJSON(text []byte) error {
 	objects, others := countJSON(text)
-	if err := q.seat.hold(len(text) + (objects+others)*nodeCost); err != nil {
+	if err := re.reservation.reserveMemory(len(text) + (objects+others)*nodeCost); err != nil {
 		return err
 	}
 	var p fastjson.Parser
@@ -106,19 +106,19 @@ func (q *request) lokiJSON(text []byte) error {
 		return fmt.Errorf(`%w: it has no "streams"`, errMalformed)
 	}
 	for _, stream := range v.GetArray("streams") {
-		labels := pairs(stream.Get("stream"))
+		labels := labelsFromJSON(stream.Get("stream"))
 		for _, value := range stream.GetArray("values") {
 			parts := value.GetArray()
 			if len(parts) < 2 || parts[1].Type() != fastjson.TypeString {
-				q.malformed("Loki", value.MarshalTo(nil))
+				re.countMalformed("Loki", value.MarshalTo(nil))
 				continue
 			}
-			in := entry{labels: labels, line: parts[1].GetStringBytes()}
+			in := lokiLogEntry{labels: labels, line: parts[1].GetStringBytes()}
 			in.time, _ = strconv.ParseInt(string(parts[0].GetStringBytes()), 10, 64) // 0 is the time of arrival
 			if len(parts) > 2 {
-				in.more = pairs(parts[2])
+				in.metadata = labelsFromJSON(parts[2])
 			}
-			if err := q.labelled(&in); err != nil {
+			if err := re.stageLokiEntry(&in); err != nil {
 				return err
 			}
 		}
@@ -126,15 +126,15 @@ func (q *request) lokiJSON(text []byte) error {
 	return nil
 }
 
-func pairs(v *fastjson.Value) (out labelSet) {
+func labelsFromJSON(v *fastjson.Value) (out labelSet) {
 	v.GetObject().Visit(func(key []byte, v *fastjson.Value) {
 		out.add(string(key), string(v.GetStringBytes()))
 	})
 	return out
 }
 
-// fields calls f for each field of a protobuf message: bytes of those that have a length, numbers of the others.
-func fields(b []byte, f func(n protowire.Number, text []byte, number uint64) error) error {
+// forEachProtoField calls f for each field of a protobuf message: bytes of those that have a length, numbers of the others.
+func forEachProtoField(b []byte, f func(n protowire.Number, text []byte, number uint64) error) error {
 	for len(b) > 0 {
 		n, kind, size := protowire.ConsumeTag(b)
 		if size < 0 {
@@ -162,21 +162,21 @@ func fields(b []byte, f func(n protowire.Number, text []byte, number uint64) err
 	return nil
 }
 
-// lokiPush reads Loki's PushRequest: streams=1 {labels=1, entries=2 {timestamp=1 {seconds=1, nanos=2}, line=2, structuredMetadata=3 {name=1, value=2}}}.
-func lokiPush(b []byte, take func(*entry) error, skip func(entry []byte)) error {
-	return fields(b, func(n protowire.Number, stream []byte, _ uint64) error {
+// decodeLokiPush reads Loki's PushRequest: streams=1 {labels=1, entries=2 {timestamp=1 {seconds=1, nanos=2}, line=2, structuredMetadata=3 {name=1, value=2}}}.
+func decodeLokiPush(b []byte, handle func(*lokiLogEntry) error, skip func(entry []byte)) error {
+	return forEachProtoField(b, func(n protowire.Number, stream []byte, _ uint64) error {
 		if n != 1 {
 			return nil
 		}
 		var labels labelSet
-		return fields(stream, func(n protowire.Number, text []byte, _ uint64) error {
+		return forEachProtoField(stream, func(n protowire.Number, text []byte, _ uint64) error {
 			switch n {
 			case 1:
-				labels = lokiLabels(string(text))
+				labels = parseLokiLabels(string(text))
 			case 2:
-				in := entry{labels: labels}
-				if lokiEntry(text, &in) == nil {
-					return take(&in)
+				in := lokiLogEntry{labels: labels}
+				if decodeLokiEntry(text, &in) == nil {
+					return handle(&in)
 				}
 				skip(text)
 			}
@@ -185,11 +185,11 @@ func lokiPush(b []byte, take func(*entry) error, skip func(entry []byte)) error 
 	})
 }
 
-func lokiEntry(b []byte, in *entry) error {
-	return fields(b, func(n protowire.Number, text []byte, _ uint64) error {
+func decodeLokiEntry(b []byte, in *lokiLogEntry) error {
+	return forEachProtoField(b, func(n protowire.Number, text []byte, _ uint64) error {
 		switch n {
 		case 1:
-			return fields(text, func(n protowire.Number, _ []byte, number uint64) error {
+			return forEachProtoField(text, func(n protowire.Number, _ []byte, number uint64) error {
 				switch n {
 				case 1:
 					in.time += int64(number) * 1e9
@@ -202,21 +202,21 @@ func lokiEntry(b []byte, in *entry) error {
 			in.line = text
 		case 3:
 			var pair [2]string
-			err := fields(text, func(n protowire.Number, text []byte, _ uint64) error {
+			err := forEachProtoField(text, func(n protowire.Number, text []byte, _ uint64) error {
 				if n == 1 || n == 2 {
 					pair[n-1] = string(text)
 				}
 				return nil
 			})
-			in.more.add(pair[0], pair[1])
+			in.metadata.add(pair[0], pair[1])
 			return err
 		}
 		return nil
 	})
 }
 
-// lokiLabels reads {app="x", host="y"}. What it cannot read it leaves out.
-func lokiLabels(s string) (out labelSet) {
+// parseLokiLabels reads {app="x", host="y"}. What it cannot read it leaves out.
+func parseLokiLabels(s string) (out labelSet) {
 	s = strings.Trim(s, "{} ")
 	for s != "" {
 		name, rest, ok := strings.Cut(s, "=")

@@ -16,21 +16,21 @@ import (
 
 // Bounds of attributes; what is beyond them is left out.
 const (
-	attributesMax = 512
-	pathMax       = 255 // bytes of the name that nested ones begin with
-	nestedMax     = 8
+	attributesMax     = 512
+	attributePathMax  = 255 // bytes of the name that nested ones begin with
+	attributeDepthMax = 8
 )
 
-// takeOTLP reads an export request, which has the form of LogsData.
-func takeOTLP(q *request) error {
-	text, err := q.body.whole()
+// readOTLPLogs reads an export request, which has the form of LogsData.
+func readOTLPLogs(q *request) error {
+	text, err := q.body.readAll()
 	if err != nil {
 		return err
 	}
 	var data otlp.LogsData
 	if strings.HasPrefix(q.Header.Get("Content-Type"), "application/json") {
 		objects, others := countJSON(text)
-		if err := q.seat.hold(len(text) + objects*nodeCost + others*itemCost); err != nil {
+		if err := q.reservation.reserveMemory(len(text) + objects*nodeCost + others*itemCost); err != nil {
 			return err
 		}
 		err = protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal(text, &data)
@@ -39,7 +39,7 @@ func takeOTLP(q *request) error {
 		if cost, err = messageCost(text, data.ProtoReflect().Descriptor(), 0); err != nil {
 			return err
 		}
-		if err := q.seat.hold(len(text) + cost); err != nil {
+		if err := q.reservation.reserveMemory(len(text) + cost); err != nil {
 			return err
 		}
 		err = proto.Unmarshal(text, &data)
@@ -53,12 +53,12 @@ func takeOTLP(q *request) error {
 		shared := proto.Size(resource.GetResource())
 		for _, scope := range resource.GetScopeLogs() {
 			for _, record := range scope.GetLogRecords() {
-				if err := q.spend(shared + len(scope.GetScope().GetName())); err != nil {
+				if err := q.chargeSharedLabels(shared + len(scope.GetScope().GetName())); err != nil {
 					return err
 				}
-				if err := q.event(func(e *event.Event) error {
-					logRecord(e, record)
-					attributes(e, "", resource.GetResource().GetAttributes(), 0)
+				if err := q.stageEvent(func(e *event.Event) error {
+					fillLogRecord(e, record)
+					addAttributes(e, "", resource.GetResource().GetAttributes(), 0)
 					e.Str(event.LogLogger, scope.GetScope().GetName())
 					return nil
 				}); err != nil {
@@ -70,66 +70,66 @@ func takeOTLP(q *request) error {
 	return nil
 }
 
-func logRecord(e *event.Event, r *otlp.LogRecord) {
+func fillLogRecord(e *event.Event, r *otlp.LogRecord) {
 	e.Time = int64(r.GetTimeUnixNano())
 	if e.Time == 0 {
 		e.Time = int64(r.GetObservedTimeUnixNano())
 	}
 	if body, nested := r.GetBody().GetValue().(*common.AnyValue_KvlistValue); nested {
-		attributes(e, "", body.KvlistValue.GetValues(), 0)
-		settle(e, appendJSON(nil, r.GetBody(), 0))
+		addAttributes(e, "", body.KvlistValue.GetValues(), 0)
+		setLineAndTime(e, appendJSON(nil, r.GetBody(), 0))
 	} else {
-		attribute(e, event.EventOriginal.String(), r.GetBody(), 0)
+		addAttribute(e, event.EventOriginal.String(), r.GetBody(), 0)
 	}
 	e.Str(event.LogLevel, r.GetSeverityText())
-	e.Str(event.TraceID, identity(r.GetTraceId()))
-	e.Str(event.SpanID, identity(r.GetSpanId()))
-	attributes(e, "", r.GetAttributes(), 0)
+	e.Str(event.TraceID, formatID(r.GetTraceId()))
+	e.Str(event.SpanID, formatID(r.GetSpanId()))
+	addAttributes(e, "", r.GetAttributes(), 0)
 }
 
-// identity writes an id in hexadecimal. JSON brings it that way already, but the library takes it for base64.
-func identity(b []byte) string {
+// formatID writes an id in hexadecimal. JSON brings it that way already, but the library takes it for base64.
+func formatID(b []byte) string {
 	if len(b) == 24 || len(b) == 12 {
 		return base64.StdEncoding.EncodeToString(b)
 	}
 	return hex.EncodeToString(b)
 }
 
-func attributes(e *event.Event, path string, list []*common.KeyValue, depth int) {
+func addAttributes(e *event.Event, path string, list []*common.KeyValue, depth int) {
 	for _, a := range list {
 		if len(e.Fields()) < attributesMax {
-			attribute(e, path+a.GetKey(), a.GetValue(), depth)
+			addAttribute(e, path+a.GetKey(), a.GetValue(), depth)
 		}
 	}
 }
 
-func attribute(e *event.Event, name string, v *common.AnyValue, depth int) {
+func addAttribute(e *event.Event, name string, v *common.AnyValue, depth int) {
 	switch v := v.GetValue().(type) {
 	case *common.AnyValue_StringValue:
-		e.Str(foreign(e, name), v.StringValue)
+		e.Str(senderFieldName(e, name), v.StringValue)
 	case *common.AnyValue_BoolValue:
-		e.Bool(foreign(e, name), v.BoolValue)
+		e.Bool(senderFieldName(e, name), v.BoolValue)
 	case *common.AnyValue_IntValue:
-		e.Int(foreign(e, name), v.IntValue)
+		e.Int(senderFieldName(e, name), v.IntValue)
 	case *common.AnyValue_DoubleValue:
-		e.Float(foreign(e, name), v.DoubleValue)
+		e.Float(senderFieldName(e, name), v.DoubleValue)
 	case *common.AnyValue_BytesValue:
-		e.Str(foreign(e, name), base64.StdEncoding.EncodeToString(v.BytesValue))
+		e.Str(senderFieldName(e, name), base64.StdEncoding.EncodeToString(v.BytesValue))
 	case *common.AnyValue_KvlistValue:
-		if depth < nestedMax && len(name) < pathMax {
-			attributes(e, name+".", v.KvlistValue.GetValues(), depth+1)
+		if depth < attributeDepthMax && len(name) < attributePathMax {
+			addAttributes(e, name+".", v.KvlistValue.GetValues(), depth+1)
 		}
 	case *common.AnyValue_ArrayValue:
 		var texts []string
 		for _, item := range v.ArrayValue.GetValues() {
-			texts = append(texts, plain(item))
+			texts = append(texts, formatValue(item))
 		}
-		e.Strs(foreign(e, name), texts)
+		e.Strs(senderFieldName(e, name), texts)
 	}
 }
 
-// plain writes an item of a list.
-func plain(v *common.AnyValue) string {
+// formatValue writes an item of a list.
+func formatValue(v *common.AnyValue) string {
 	switch v := v.GetValue().(type) {
 	case *common.AnyValue_StringValue:
 		return v.StringValue

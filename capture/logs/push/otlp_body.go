@@ -12,7 +12,7 @@ import (
 
 // appendJSON writes a body as the JSON that its sender would have written into a file. What is nested too deeply becomes null.
 func appendJSON(dst []byte, v *common.AnyValue, depth int) []byte {
-	if depth > nestedMax {
+	if depth > attributeDepthMax {
 		return append(dst, "null"...)
 	}
 	switch value := v.GetValue().(type) {
@@ -21,7 +21,7 @@ func appendJSON(dst []byte, v *common.AnyValue, depth int) []byte {
 	case *common.AnyValue_BytesValue:
 		return jsontext.Text(dst, base64.StdEncoding.EncodeToString(value.BytesValue))
 	case *common.AnyValue_BoolValue, *common.AnyValue_IntValue:
-		return append(dst, plain(v)...)
+		return append(dst, formatValue(v)...)
 	case *common.AnyValue_DoubleValue:
 		if !math.IsNaN(value.DoubleValue) && !math.IsInf(value.DoubleValue, 0) {
 			return strconv.AppendFloat(dst, value.DoubleValue, 'f', -1, 64)

@@ -37,17 +37,17 @@ type distribution interface {
 	GetSum() float64
 }
 
-func sentAsJSON(q *request) bool {
+func isJSONRequest(q *request) bool {
 	return strings.HasPrefix(q.Header.Get("Content-Type"), "application/json")
 }
 
-// takeMetrics reads an OTLP export request, which has the form of MetricsData. A bad data point costs only itself.
-func takeMetrics(q *request) error {
+// readOTLPMetrics reads an OTLP export request, which has the form of MetricsData. A bad data point costs only itself.
+func readOTLPMetrics(q *request) error {
 	var data metrics.MetricsData
 	if err := q.decodeMetrics(&data); err != nil {
 		return err
 	}
-	var first error
+	var firstErr error
 	for i, resource := range data.GetResourceMetrics() {
 		shared := proto.Size(resource.GetResource())
 		for j, scope := range resource.GetScopeMetrics() {
@@ -56,38 +56,38 @@ func takeMetrics(q *request) error {
 					if p.GetFlags()&uint32(metrics.DataPointFlags_DATA_POINT_FLAGS_NO_RECORDED_VALUE_MASK) != 0 { // marks the end of a series
 						continue
 					}
-					if err := q.spend(shared + len(m.GetName()) + len(m.GetUnit())); err != nil {
+					if err := q.chargeSharedLabels(shared + len(m.GetName()) + len(m.GetUnit())); err != nil {
 						return err
 					}
-					wrong := fillReading(&q.staged.scratch, m, p, resource.GetResource().GetAttributes())
-					if wrong == nil {
-						if err := q.stageReading(); err != nil {
+					pointErr := fillDataPoint(&q.staged.scratch, m, p, resource.GetResource().GetAttributes())
+					if pointErr == nil {
+						if err := q.stageDataPoint(); err != nil {
 							return err
 						}
 						continue
 					}
-					if q.bad++; first == nil {
-						first = fmt.Errorf("resourceMetrics[%d].scopeMetrics[%d].metrics[%d].dataPoints[%d]: %w", i, j, k, n, wrong)
+					if q.rejected++; firstErr == nil {
+						firstErr = fmt.Errorf("resourceMetrics[%d].scopeMetrics[%d].metrics[%d].dataPoints[%d]: %w", i, j, k, n, pointErr)
 					}
-					q.from.Malformed("metric", []byte(first.Error()), time.Now())
+					q.from.Malformed("metric", []byte(firstErr.Error()), time.Now())
 				}
 			}
 		}
 	}
-	if q.taken == 0 && first != nil {
-		return fmt.Errorf("%w: %w", errMalformed, first)
+	if q.accepted == 0 && firstErr != nil {
+		return fmt.Errorf("%w: %w", errMalformed, firstErr)
 	}
 	return nil
 }
 
 // decodeMetrics reserves the memory that the decoder will take before it runs.
-func (q *request) decodeMetrics(data *metrics.MetricsData) error {
-	text, err := q.body.whole()
+func (re *request) decodeMetrics(data *metrics.MetricsData) error {
+	text, err := re.body.readAll()
 	if err != nil {
 		return err
 	}
 	decode, cost := proto.Unmarshal, 0
-	if sentAsJSON(q) {
+	if isJSONRequest(re) {
 		objects, others := countJSON(text)
 		decode, cost = protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal, objects*nodeCost+others*itemCost
 	} else if cost, err = messageCost(text, data.ProtoReflect().Descriptor(), 0); err != nil {
@@ -95,7 +95,7 @@ func (q *request) decodeMetrics(data *metrics.MetricsData) error {
 	} else {
 		cost += 8 * len(text) // a packed bucket count of one byte becomes eight
 	}
-	if err := q.seat.hold(len(text) + cost); err != nil {
+	if err := re.reservation.reserveMemory(len(text) + cost); err != nil {
 		return err
 	}
 	if err := decode(text, data); err != nil {
@@ -119,8 +119,8 @@ func appendPoints[P dataPoint](list []dataPoint, points []P) []dataPoint {
 	return list
 }
 
-// fillReading makes e the event of a data point.
-func fillReading(e *event.Event, m *metrics.Metric, p dataPoint, resource []*common.KeyValue) error {
+// fillDataPoint makes e the event of a data point.
+func fillDataPoint(e *event.Event, m *metrics.Metric, p dataPoint, resource []*common.KeyValue) error {
 	if m.GetName() == "" {
 		return errNoName
 	}
@@ -132,13 +132,13 @@ func fillReading(e *event.Event, m *metrics.Metric, p dataPoint, resource []*com
 	if err := addValue(e, p); err != nil {
 		return err
 	}
-	attributes(e, "labels.", p.GetAttributes(), 0)
+	addAttributes(e, "labels.", p.GetAttributes(), 0)
 	for i, a := range resource {
 		path := ""
 		if family, _, _ := strings.Cut(a.GetKey(), "."); family == "metric" || family == "event" { // must not pass for the reading's own fields
 			path = "labels."
 		}
-		attributes(e, path, resource[i:i+1], 0)
+		addAttributes(e, path, resource[i:i+1], 0)
 	}
 	e.Disown()
 	return nil
@@ -164,20 +164,20 @@ func addValue(e *event.Event, p dataPoint) error {
 	return errNoValue
 }
 
-// stageReading stages the scratch event. Unlike a log, it keeps its own dataset.
-func (q *request) stageReading() error {
-	before := q.staged.events.Size()
-	q.staged.events.Add(&q.staged.scratch)
-	q.taken++
-	return q.seat.hold(logCost + q.staged.events.Size() - before)
+// stageDataPoint stages the scratch event. Unlike a log, it keeps its own dataset.
+func (re *request) stageDataPoint() error {
+	before := re.staged.events.Size()
+	re.staged.events.Add(&re.staged.scratch)
+	re.accepted++
+	return re.reservation.reserveMemory(logCost + re.staged.events.Size() - before)
 }
 
-// answerMetrics differs from the answer to logs only in a name that JSON has.
-func answerMetrics(w http.ResponseWriter, q *request) {
-	if q.bad == 0 || !sentAsJSON(q) {
-		answerOTLP(w, q)
+// respondOTLPMetrics differs from the answer to logs only in a name that JSON has.
+func respondOTLPMetrics(w http.ResponseWriter, q *request) {
+	if q.rejected == 0 || !isJSONRequest(q) {
+		respondOTLP(w, q)
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")
-	fmt.Fprintf(w, `{"partialSuccess":{"rejectedDataPoints":"%d","errorMessage":"data points without a name or a finite value"}}`, q.bad)
+	fmt.Fprintf(w, `{"partialSuccess":{"rejectedDataPoints":"%d","errorMessage":"data points without a name or a finite value"}}`, q.rejected)
 }

@@ -87,7 +87,7 @@ func FuzzMetrics(f *testing.F) {
 			for _, scope := range resource.GetScopeMetrics() {
 				for _, m := range scope.GetMetrics() {
 					for _, p := range pointsOf(m) {
-						if fillReading(&e, m, p, resource.GetResource().GetAttributes()) == nil && (e.Kind != DatasetMetric || e.Text(event.EventKind) != DatasetMetric) {
+						if fillDataPoint(&e, m, p, resource.GetResource().GetAttributes()) == nil && (e.Kind != DatasetMetric || e.Text(event.EventKind) != DatasetMetric) {
 							t.Errorf("%s", e.AppendJSON(nil))
 						}
 					}

@@ -16,15 +16,15 @@ import (
 )
 
 // salvageOTLP reads a request that did not decode as a whole record by record. Records that cannot be read are counted.
-func (q *request) salvageOTLP(text []byte, data *otlp.LogsData) error {
+func (re *request) salvageOTLP(text []byte, data *otlp.LogsData) error {
 	data.Reset()
-	read := q.salvageProtobuf
-	if strings.HasPrefix(q.Header.Get("Content-Type"), "application/json") {
+	read := re.salvageProtobuf
+	if strings.HasPrefix(re.Header.Get("Content-Type"), "application/json") {
 		objects, others := countJSON(text)
-		if err := q.seat.hold(2*len(text) + (objects+others)*nodeCost); err != nil {
+		if err := re.reservation.reserveMemory(2*len(text) + (objects+others)*nodeCost); err != nil {
 			return err
 		}
-		read = q.salvageJSON
+		read = re.salvageJSON
 	}
 	if err := read(text, data); err != nil {
 		return fmt.Errorf("%w: OTLP: %w", errMalformed, err)
@@ -32,7 +32,7 @@ func (q *request) salvageOTLP(text []byte, data *otlp.LogsData) error {
 	return nil
 }
 
-func (q *request) salvageJSON(text []byte, data *otlp.LogsData) error {
+func (re *request) salvageJSON(text []byte, data *otlp.LogsData) error {
 	v, err := fastjson.ParseBytes(text)
 	if err != nil {
 		return err
@@ -44,7 +44,7 @@ func (q *request) salvageJSON(text []byte, data *otlp.LogsData) error {
 			for _, record := range scope.GetArray("logRecords") {
 				one := record.MarshalTo(nil)
 				if lenient.Unmarshal(one, &otlp.LogRecord{}) != nil {
-					q.malformed("OTLP", one)
+					re.countMalformed("OTLP", one)
 					continue
 				}
 				if len(good) > 1 {
@@ -65,18 +65,18 @@ func (q *request) salvageJSON(text []byte, data *otlp.LogsData) error {
 }
 
 // salvageProtobuf follows resource_logs=1 {scope_logs=2 {log_records=2}}.
-func (q *request) salvageProtobuf(text []byte, data *otlp.LogsData) error {
-	return decodeAround(text, data, 1, func(text []byte) error {
+func (re *request) salvageProtobuf(text []byte, data *otlp.LogsData) error {
+	return unmarshalExcept(text, data, 1, func(text []byte) error {
 		resource := &otlp.ResourceLogs{}
 		data.ResourceLogs = append(data.ResourceLogs, resource)
-		return decodeAround(text, resource, 2, func(text []byte) error {
+		return unmarshalExcept(text, resource, 2, func(text []byte) error {
 			scope := &otlp.ScopeLogs{}
 			resource.ScopeLogs = append(resource.ScopeLogs, scope)
-			return decodeAround(text, scope, 2, func(text []byte) error {
+			return unmarshalExcept(text, scope, 2, func(text []byte) error {
 				if record, err := decodeRecord(text); err == nil {
 					scope.LogRecords = append(scope.LogRecords, record)
 				} else {
-					q.malformed("OTLP", text)
+					re.countMalformed("OTLP", text)
 				}
 				return nil
 			})
@@ -87,17 +87,17 @@ func (q *request) salvageProtobuf(text []byte, data *otlp.LogsData) error {
 // decodeRecord also takes a body=5 {string_value=1} that is not UTF-8, as a collector sends it for a file in GBK.
 func decodeRecord(text []byte) (*otlp.LogRecord, error) {
 	r := &otlp.LogRecord{}
-	return r, decodeAround(text, r, 5, func(text []byte) error {
+	return r, unmarshalExcept(text, r, 5, func(text []byte) error {
 		r.Body = &common.AnyValue{}
-		return decodeAround(text, r.GetBody(), 1, func(text []byte) error {
+		return unmarshalExcept(text, r.GetBody(), 1, func(text []byte) error {
 			r.Body.Value = &common.AnyValue_StringValue{StringValue: string(text)}
 			return nil
 		})
 	})
 }
 
-// decodeAround decodes all fields of a message into m but one, whose values go to each.
-func decodeAround(b []byte, m proto.Message, field protowire.Number, each func([]byte) error) error {
+// unmarshalExcept decodes all fields of a message into m but one, whose values go to each.
+func unmarshalExcept(b []byte, m proto.Message, field protowire.Number, each func([]byte) error) error {
 	for len(b) > 0 {
 		n, kind, size := protowire.ConsumeField(b)
 		if size < 0 {
@@ -105,7 +105,7 @@ func decodeAround(b []byte, m proto.Message, field protowire.Number, each func([
 		}
 		var err error
 		if n == field && kind == protowire.BytesType {
-			err = fields(b[:size], func(_ protowire.Number, text []byte, _ uint64) error { return each(text) })
+			err = forEachProtoField(b[:size], func(_ protowire.Number, text []byte, _ uint64) error { return each(text) })
 		} else {
 			err = proto.UnmarshalOptions{Merge: true}.Unmarshal(b[:size], m)
 		}
@@ -117,19 +117,19 @@ func decodeAround(b []byte, m proto.Message, field protowire.Number, each func([
 	return nil
 }
 
-// answerOTLP reports skipped records as partial_success=1 {rejected_log_records=1, error_message=2}, after which a client does not send again.
-func answerOTLP(w http.ResponseWriter, q *request) {
-	const why = "records could not be decoded"
+// respondOTLP reports skipped records as partial_success=1 {rejected_log_records=1, error_message=2}, after which a client does not send again.
+func respondOTLP(w http.ResponseWriter, q *request) {
+	const reason = "records could not be decoded"
 	kind := q.Header.Get("Content-Type")
 	w.Header().Set("Content-Type", kind)
 	switch asJSON := strings.HasPrefix(kind, "application/json"); {
-	case asJSON && q.bad == 0:
+	case asJSON && q.rejected == 0:
 		_, _ = io.WriteString(w, "{}")
 	case asJSON:
-		fmt.Fprintf(w, `{"partialSuccess":{"rejectedLogRecords":"%d","errorMessage":%q}}`, q.bad, why)
-	case q.bad > 0:
-		partial := protowire.AppendVarint(protowire.AppendTag(nil, 1, protowire.VarintType), uint64(q.bad))
-		partial = protowire.AppendString(protowire.AppendTag(partial, 2, protowire.BytesType), why)
+		fmt.Fprintf(w, `{"partialSuccess":{"rejectedLogRecords":"%d","errorMessage":%q}}`, q.rejected, reason)
+	case q.rejected > 0:
+		partial := protowire.AppendVarint(protowire.AppendTag(nil, 1, protowire.VarintType), uint64(q.rejected))
+		partial = protowire.AppendString(protowire.AppendTag(partial, 2, protowire.BytesType), reason)
 		_, _ = w.Write(protowire.AppendBytes(protowire.AppendTag(nil, 1, protowire.BytesType), partial))
 	}
 }

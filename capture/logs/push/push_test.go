@@ -227,7 +227,7 @@ func TestTokensAndBackPressure(t *testing.T) {
 func FuzzLoki(f *testing.F) {
 	f.Add([]byte("\x0a\x10\x0a\x07{a=\"b\"}\x12\x05\x12\x03abc"))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		_ = lokiPush(b, func(e *entry) error {
+		_ = decodeLokiPush(b, func(e *lokiLogEntry) error {
 			if len(e.line) > len(b) {
 				t.Error("a line longer than its request")
 			}
@@ -242,11 +242,11 @@ func FuzzValues(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
 		q := request{Request: &http.Request{Body: io.NopCloser(bytes.NewReader(b)), Header: http.Header{}}}
-		if err := q.open(); err != nil {
+		if err := q.openBody(); err != nil {
 			t.Fatal(err)
 		}
 		for total := 0; ; {
-			v, err := q.body.value()
+			v, err := q.body.readValue()
 			if err != nil {
 				return
 			}

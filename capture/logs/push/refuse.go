@@ -17,8 +17,8 @@ const (
 	KindDeferred = "deferred" // the sender is told to send it again
 )
 
-// kindLong counts single documents that were skipped.
-const kindLong = "longer than 1 MiB"
+// kindTooLong counts single documents that were skipped.
+const kindTooLong = "longer than 1 MiB"
 
 var (
 	errToken = errors.New("a token is wanted: send one of tokens_file as bearer token, password, API key or Splunk token")

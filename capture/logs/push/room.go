@@ -13,84 +13,84 @@ import (
 
 // What the requests that are being read may take together, and those of one address. The others are told to come back.
 const (
-	requestsMax   = 64
-	requestsOfOne = 8
-	memoryMax     = 256 << 20
-	memoryOfOne   = 128 << 20
+	requestsMax        = 64
+	requestsPerAddrMax = 8
+	memoryMax          = 256 << 20
+	memoryPerAddrMax   = 128 << 20
 )
 
-// share is a part of the room.
-type share struct{ requests, memory int }
+// usage is a part of the room.
+type usage struct{ requests, memory int }
 
-func (s share) plus(o share) share { return share{s.requests + o.requests, s.memory + o.memory} }
+func (u usage) plus(o usage) usage { return usage{u.requests + o.requests, u.memory + o.memory} }
 
-// room shares the server out, so that no address can take all of it.
-type room struct {
-	mu  sync.Mutex
-	all share
-	of  map[netip.Addr]share
+// limiter shares the server out, so that no address can take all of it.
+type limiter struct {
+	mu     sync.Mutex
+	total  usage
+	byAddr map[netip.Addr]usage
 }
 
-// seat is what one request has of the room.
-type seat struct {
-	room *room
-	addr netip.Addr
-	has  share
+// reservation is what one request has of the room.
+type reservation struct {
+	limiter *limiter
+	addr    netip.Addr
+	held    usage
 }
 
-func (s *seat) take(more share) error {
-	r := s.room
+func (re *reservation) acquire(delta usage) error {
+	r := re.limiter
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	all, one := r.all.plus(more), r.of[s.addr].plus(more)
-	if all.requests > requestsMax || one.requests > requestsOfOne || all.memory > memoryMax || one.memory > memoryOfOne {
+	total, perAddr := r.total.plus(delta), r.byAddr[re.addr].plus(delta)
+	if total.requests > requestsMax || perAddr.requests > requestsPerAddrMax || total.memory > memoryMax || perAddr.memory > memoryPerAddrMax {
 		return logs.ErrFull
 	}
-	r.all, r.of[s.addr], s.has = all, one, s.has.plus(more)
-	if one == (share{}) {
-		delete(r.of, s.addr)
+	r.total, r.byAddr[re.addr], re.held = total, perAddr, re.held.plus(delta)
+	if perAddr == (usage{}) {
+		delete(r.byAddr, re.addr)
 	}
 	return nil
 }
 
-// hold books memory until the request ends. It is called before the memory is taken.
-func (s *seat) hold(bytes int) error {
-	if bytes > memoryOfOne-s.has.memory {
-		return fmt.Errorf("%w: reading it takes more than %d MiB; send smaller batches", errTooLarge, memoryOfOne>>20)
+// reserveMemory books memory until the request ends. It is called before the memory is taken.
+func (re *reservation) reserveMemory(bytes int) error {
+	if bytes > memoryPerAddrMax-re.held.memory {
+		return fmt.Errorf("%w: reading it takes more than %d MiB; send smaller batches", errTooLarge, memoryPerAddrMax>>20)
 	}
-	return s.take(share{memory: bytes})
+	return re.acquire(usage{memory: bytes})
 }
 
-func (s *seat) leave() {
-	_ = s.take(share{-s.has.requests, -s.has.memory}) // less always fits
+func (re *reservation) release() {
+	_ = re.acquire(usage{-re.held.requests, -re.held.memory}) // less always fits
 }
 
-// A body keeps its seat while it is no more than lagMax behind a byte every bytePace.
+// A body keeps its seat while it is no more than lagMax behind a byte every timePerByte.
 const (
-	bytePace = time.Millisecond
-	lagMax   = 15 * time.Second
+	timePerByte = time.Millisecond
+	lagMax      = 15 * time.Second
 )
 
-// paced is a body that must keep coming. Only the time spent waiting for the sender counts against it.
-type paced struct {
+// pacedBody is a body that must keep coming. Only the time spent waiting for the sender counts against it.
+type pacedBody struct {
 	io.ReadCloser
-	deadline func(time.Time) error
-	end      time.Time
-	lag      time.Duration
-	cut      error // why the body did not arrive whole
-	done     bool  // a deadline set after the last byte would cancel the request while it waits for the disk
+	setDeadline func(time.Time) error
+	end         time.Time
+	lag         time.Duration
+	readErr     error // why the body did not arrive whole
+	done        bool  // a deadline set after the last byte would cancel the request while it waits for the disk
 }
 
-func (p *paced) Read(b []byte) (int, error) {
+func (p *pacedBody) Read(b []byte) (int, error) {
 	if p.done {
 		return 0, io.EOF
 	}
 	began := time.Now()
-	_ = p.deadline(began.Add(min(lagMax-p.lag, p.end.Sub(began)))) // where it fails the server's own stays
+	_ = p.setDeadline(began.Add(min(lagMax-p.lag, p.end.Sub(began)))) // where it fails the server's own stays
 	n, err := p.ReadCloser.Read(b)
-	p.lag, p.done = max(p.lag+time.Since(began)-time.Duration(n)*bytePace, 0), errors.Is(err, io.EOF)
+	p.lag, p.done = max(p.lag+time.Since(began)-time.Duration(n)*timePerByte, 0), errors.Is(err, io.EOF)
 	if err != nil && !p.done {
-		p.cut = err
+		p.readErr = err
 	}
 	return n, err
 }

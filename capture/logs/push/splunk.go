@@ -13,11 +13,11 @@ import (
 	"fengsui/capture/event"
 )
 
-// takeSplunk reads events of Splunk's HTTP event collector: envelopes around a text or an object.
-func takeSplunk(q *request) error {
+// readSplunk reads events of Splunk's HTTP event collector: envelopes around a text or an object.
+func readSplunk(q *request) error {
 	var p fastjson.Parser
 	for {
-		doc, err := q.value()
+		doc, err := q.nextDocument()
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
@@ -26,27 +26,27 @@ func takeSplunk(q *request) error {
 		}
 		v, err := p.ParseBytes(doc)
 		if err != nil || v.Get("event") == nil {
-			q.malformed("HEC", doc)
+			q.countMalformed("HEC", doc)
 			continue
 		}
-		if _, err := q.attempt(doc, func(e *event.Event) error { return q.envelope(e, v) }); err != nil {
+		if _, err := q.tryStageEvent(doc, func(e *event.Event) error { return q.fillFromEnvelope(e, v) }); err != nil {
 			return err
 		}
 	}
 }
 
-func (q *request) envelope(e *event.Event, v *fastjson.Value) error {
-	what := v.Get("event")
-	if what.Type() == fastjson.TypeObject {
-		text := what.MarshalTo(nil)
-		if err := q.reader.Object(e, text); err != nil {
+func (re *request) fillFromEnvelope(e *event.Event, v *fastjson.Value) error {
+	payload := v.Get("event")
+	if payload.Type() == fastjson.TypeObject {
+		text := payload.MarshalTo(nil)
+		if err := re.reader.Object(e, text); err != nil {
 			return err
 		}
-		settle(e, text)
+		setLineAndTime(e, text)
 	} else {
-		text := what.GetStringBytes()
+		text := payload.GetStringBytes()
 		if text == nil {
-			text = what.MarshalTo(nil)
+			text = payload.MarshalTo(nil)
 		}
 		e.Bytes(event.EventOriginal, text)
 	}
@@ -54,7 +54,7 @@ func (q *request) envelope(e *event.Event, v *fastjson.Value) error {
 	e.Bytes(event.LogFilePath, v.GetStringBytes("source"))
 	e.Bytes(event.EventProvider, v.GetStringBytes("sourcetype"))
 	if fields := v.Get("fields"); fields != nil && fields.Type() == fastjson.TypeObject {
-		if err := q.reader.Object(e, fields.MarshalTo(nil)); err != nil {
+		if err := re.reader.Object(e, fields.MarshalTo(nil)); err != nil {
 			return err
 		}
 	}
@@ -63,14 +63,14 @@ func (q *request) envelope(e *event.Event, v *fastjson.Value) error {
 		if err != nil { // some send it as a text; 0 is the time of arrival
 			seconds, _ = strconv.ParseFloat(string(t.GetStringBytes()), 64)
 		}
-		if whole, part := math.Modf(seconds); whole > 0 && whole < math.MaxInt32*4 {
-			e.Time = time.Unix(int64(whole), int64(math.Round(part*1e6))*1000).UnixNano()
+		if sec, frac := math.Modf(seconds); sec > 0 && sec < math.MaxInt32*4 {
+			e.Time = time.Unix(int64(sec), int64(math.Round(frac*1e6))*1000).UnixNano()
 		}
 	}
 	return nil
 }
 
-func answerSplunk(w http.ResponseWriter, _ *request) {
+func respondSplunk(w http.ResponseWriter, _ *request) {
 	w.Header().Set("Content-Type", "application/json")
 	_, _ = io.WriteString(w, `{"text":"Success","code":0}`+"\n")
 }

@@ -22,124 +22,124 @@ type staged struct {
 	scratch event.Event
 }
 
-// line stages a line of text.
-func (q *request) line(line []byte) error {
-	if err := q.seat.hold(logCost + len(line)); err != nil {
+// stageLine stages a line of text.
+func (re *request) stageLine(line []byte) error {
+	if err := re.reservation.reserveMemory(logCost + len(line)); err != nil {
 		return err
 	}
-	q.staged.lines = append(q.staged.lines, bytes.Clone(line))
-	q.taken++
+	re.staged.lines = append(re.staged.lines, bytes.Clone(line))
+	re.accepted++
 	return nil
 }
 
-// event stages fields, without those that only the node may write.
-func (q *request) event(fill func(*event.Event) error) error {
-	e := &q.staged.scratch
-	e.Reset(q.from.Kind, time.Time{})
+// stageEvent stages fields, without those that only the node may write.
+func (re *request) stageEvent(fill func(*event.Event) error) error {
+	e := &re.staged.scratch
+	e.Reset(re.from.Kind, time.Time{})
 	e.Class = event.ClassLog
 	if err := fill(e); err != nil {
 		return err
 	}
-	disown(e, q.from.Kind)
-	before := q.staged.events.Size()
-	q.staged.events.Add(e)
-	q.taken++
-	return q.seat.hold(logCost + q.staged.events.Size() - before)
+	stripReservedFields(e, re.from.Kind)
+	before := re.staged.events.Size()
+	re.staged.events.Add(e)
+	re.accepted++
+	return re.reservation.reserveMemory(logCost + re.staged.events.Size() - before)
 }
 
-// admit returns logs.ErrFull while the store is behind.
-func (q *request) admit() error { return q.s.in.Open(logs.Refuse).Commit(q.Context()) }
+// checkBackpressure returns logs.ErrFull while the store is behind.
+func (re *request) checkBackpressure() error { return re.s.in.Open(logs.Refuse).Commit(re.Context()) }
 
 // store hands all staged logs to the node. Once it has begun it waits for the store instead of refusing: the sender would send the first part again.
-func (q *request) store() error {
-	if err := q.admit(); err != nil {
+func (re *request) store() error {
+	if err := re.checkBackpressure(); err != nil {
 		return err
 	}
-	if err := q.Context().Err(); err != nil { // the sender has given up already
+	if err := re.Context().Err(); err != nil { // the sender has given up already
 		return err
 	}
-	mine := &attempt{from: q.from.Name, sum: q.body.sum.Sum64(), size: q.body.out, gone: q.Context().Err}
-	if again, err := q.s.unheard.begin(mine); again || err != nil {
+	current := &storeAttempt{from: re.from.Name, sum: re.body.sum.Sum64(), size: re.body.size, disconnectErr: re.Context().Err}
+	if isRetry, err := re.s.retries.begin(current); isRetry || err != nil {
 		return err
 	}
-	err := q.handOver()
-	q.s.unheard.end(mine, err == nil)
+	err := re.writeAndCommit()
+	re.s.retries.end(current, err == nil)
 	return err
 }
 
-func (q *request) handOver() error {
-	out := q.s.in.Open(logs.Wait)
-	for _, line := range q.staged.lines {
-		if err := out.Line(q.from, line); err != nil {
+func (re *request) writeAndCommit() error {
+	out := re.s.in.Open(logs.Wait)
+	for _, line := range re.staged.lines {
+		if err := out.Line(re.from, line); err != nil {
 			return err
 		}
 	}
 	var view event.Event
-	for i := range q.staged.events.Len() {
-		q.staged.events.Event(i, &view)
-		if err := out.Event(q.from, func(e *event.Event) error { *e = *view.Clone(); return nil }); err != nil {
+	for i := range re.staged.events.Len() {
+		re.staged.events.Event(i, &view)
+		if err := out.Event(re.from, func(e *event.Event) error { *e = *view.Clone(); return nil }); err != nil {
 			return err
 		}
 	}
-	for range q.cut {
-		q.from.Cut()
+	for range re.truncated {
+		re.from.Cut()
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(q.Context()), readTimeout) // the outcome matters also when the sender has left
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(re.Context()), readTimeout) // the outcome matters also when the sender has left
 	defer cancel()
 	return out.Commit(ctx)
 }
 
 // How many requests whose senders left before the answer are remembered, and how long.
 const (
-	unheardMax = 1024
-	unheardFor = time.Hour
+	retryEntriesMax = 1024
+	retryEntryTTL   = time.Hour
 )
 
 var digestSeed = maphash.MakeSeed()
 
-// attempt is a request that is being stored, or was stored without its sender hearing of it.
-type attempt struct {
-	from   string
-	sum    uint64
-	size   int64
-	gone   func() error // not nil when the sender has hung up
-	stored time.Time
+// storeAttempt is a request that is being stored, or was stored without its sender hearing of it.
+type storeAttempt struct {
+	from          string
+	sum           uint64
+	size          int64
+	disconnectErr func() error // not nil when the sender has hung up
+	storedAt      time.Time
 }
 
-// unheard keeps a sender that timed out from doubling its logs. Equal requests that were answered are not touched: equal logs are ordinary.
-type unheard struct {
+// retryFilter keeps a sender that timed out from doubling its logs. Equal requests that were answered are not touched: equal logs are ordinary.
+type retryFilter struct {
 	mu   sync.Mutex
-	list []*attempt
+	list []*storeAttempt
 }
 
 // begin tells whether a is the repetition of a stored request. If not, and without an error, end must follow.
-func (u *unheard) begin(a *attempt) (again bool, err error) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	u.list = slices.DeleteFunc(u.list, func(o *attempt) bool { return !o.stored.IsZero() && time.Since(o.stored) > unheardFor })
-	for i, o := range u.list {
+func (f *retryFilter) begin(a *storeAttempt) (isRetry bool, err error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.list = slices.DeleteFunc(f.list, func(o *storeAttempt) bool { return !o.storedAt.IsZero() && time.Since(o.storedAt) > retryEntryTTL })
+	for i, o := range f.list {
 		switch {
 		case o.sum != a.sum || o.size != a.size || o.from != a.from:
-		case !o.stored.IsZero():
-			u.list = slices.Delete(u.list, i, i+1)
+		case !o.storedAt.IsZero():
+			f.list = slices.Delete(f.list, i, i+1)
 			return true, nil
-		case o.gone() != nil: // its outcome is still open
+		case o.disconnectErr() != nil: // its outcome is still open
 			return false, logs.ErrFull
 		}
 	}
-	if len(u.list) >= unheardMax {
-		u.list = slices.Delete(u.list, 0, 1)
+	if len(f.list) >= retryEntriesMax {
+		f.list = slices.Delete(f.list, 0, 1)
 	}
-	u.list = append(u.list, a)
+	f.list = append(f.list, a)
 	return false, nil
 }
 
-func (u *unheard) end(a *attempt, stored bool) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	if stored && a.gone() != nil {
-		a.stored, a.gone = time.Now(), nil
+func (f *retryFilter) end(a *storeAttempt, stored bool) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if stored && a.disconnectErr() != nil {
+		a.storedAt, a.disconnectErr = time.Now(), nil
 		return
 	}
-	u.list = slices.DeleteFunc(u.list, func(o *attempt) bool { return o == a })
+	f.list = slices.DeleteFunc(f.list, func(o *storeAttempt) bool { return o == a })
 }
