@@ -15,34 +15,35 @@ import (
 	"github.com/klauspost/compress/zstd"
 )
 
-// Bounds of one body.
+// These are the limits on one request body.
 const (
 	unpackedMax     = 128 << 20
-	documentMax     = 1 << 20 // of one JSON document or line
+	documentMax     = 1 << 20 // bytes of one JSON document or line
 	bufferedBodyMax = 32 << 20
 	zstdWindowMax   = 8 << 20
 )
 
-// errTooLarge is wrapped by what says which bound was passed.
+// errTooLarge is wrapped by errors that name the exceeded limit.
 var errTooLarge = errors.New("too large")
 
-// errDocumentTooLong comes with the beginning of a line or document above documentMax. Its rest was skipped, so the next one can be read.
+// errDocumentTooLong is returned with the beginning of a line or document that exceeds documentMax. The rest has been
+// skipped, so reading can continue.
 var errDocumentTooLong = errors.New("longer than 1 MiB")
 
-// body is an unpacked stream that knows its bounds.
+// body is a decompressed request body that enforces the size limits.
 type body struct {
 	*bufio.Reader
 	src         io.Reader
 	reservation *reservation
 	size        int64
-	sum         maphash.Hash // of the unpacked bytes
-	stickyErr   error        // stays: net/http reports a cut body once, and then a clean end
+	sum         maphash.Hash // hash of the decompressed bytes
+	stickyErr   error        // sticky, because net/http reports a truncated body once and then a clean EOF
 	closeSrc    func()
 	docBuf      []byte
-	pending     [][]byte // of own: documents that a broken one had swallowed
+	pending     [][]byte // slices of docBuf: documents found inside an unclosed one
 }
 
-// openBody prepares the body for reading, whatever it is packed with.
+// openBody sets q.body to a reader that decodes the request's Content-Encoding.
 func (re *request) openBody() error {
 	b := &body{reservation: &re.reservation, closeSrc: func() {}}
 	b.sum.SetSeed(digestSeed)
@@ -71,7 +72,7 @@ func (re *request) openBody() error {
 			return fmt.Errorf("%w: zstd: %w", errMalformed, err)
 		}
 		b.src, b.closeSrc = r, r.Close
-	case "snappy": // a block, as Prometheus and Loki send it
+	case "snappy": // block format, as Prometheus and Loki send it
 		text, err := b.readSnappy(raw)
 		if err != nil {
 			return err
@@ -87,7 +88,7 @@ func (re *request) openBody() error {
 
 func (b *body) close() { b.closeSrc() }
 
-// Read implements io.Reader for the buffer in front of it.
+// Read implements io.Reader as the source of the embedded bufio.Reader.
 func (b *body) Read(p []byte) (int, error) {
 	if b.stickyErr != nil {
 		return 0, b.stickyErr
@@ -104,17 +105,17 @@ func (b *body) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// skipBOM drops the mark that Windows programs put before UTF-8.
+// skipBOM drops the byte order mark that Windows programs put before UTF-8.
 func (b *body) skipBOM() {
-	if head, _ := b.Peek(3); string(head) == "\xef\xbb\xbf" { // an error comes again with the next read
+	if head, _ := b.Peek(3); string(head) == "\xef\xbb\xbf" { // the next read returns any error again
 		_, _ = b.Discard(3)
 	}
 }
 
-// readAll reads a body that can only be read as one.
+// readAll reads the whole body into memory, for formats that cannot be streamed.
 func (b *body) readAll() ([]byte, error) { return b.readAllFrom(b.Reader) }
 
-// readAllFrom reads r into memory that is booked as it grows.
+// readAllFrom reads r into memory, reserving the memory as the buffer grows.
 func (b *body) readAllFrom(r io.Reader) ([]byte, error) {
 	var text []byte
 	for {
@@ -137,7 +138,7 @@ func (b *body) readAllFrom(r io.Reader) ([]byte, error) {
 	}
 }
 
-// readSnappy unpacks a block, whose length stands at its beginning.
+// readSnappy reads and decompresses a snappy block, which begins with its decoded length.
 func (b *body) readSnappy(r io.Reader) ([]byte, error) {
 	packed, err := b.readAllFrom(r)
 	if err != nil {
@@ -153,14 +154,15 @@ func (b *body) readSnappy(r io.Reader) ([]byte, error) {
 	if err := b.reservation.reserveMemory(n); err != nil {
 		return nil, err
 	}
-	text, err := snappy.DecodeStrict(nil, packed) // Decode also takes the repeats of S2, which make megabytes of five bytes
+	text, err := snappy.DecodeStrict(nil, packed) // Decode also accepts S2 repeats, which expand five bytes to megabytes
 	if err != nil {
 		return nil, fmt.Errorf("%w: snappy: %w", errMalformed, err)
 	}
 	return text, nil
 }
 
-// readLine returns the next line without its end, good until the next call; io.EOF after the last.
+// readLine returns the next line without its terminator, or io.EOF after the last one. The line is valid until the next
+// call.
 func (b *body) readLine() ([]byte, error) {
 	line, err := b.ReadSlice('\n')
 	if errors.Is(err, bufio.ErrBufferFull) {
@@ -181,8 +183,8 @@ func (b *body) readLine() ([]byte, error) {
 	return bytes.TrimRight(line, "\r\n"), err
 }
 
-// readValue returns the next JSON object, good until the next call, or a line that begins with something else; io.EOF after the last. Objects may stand
-// in an array, a line each, or one after another.
+// readValue returns the next JSON object, or the next line if that is not an object, or io.EOF after the last one. The
+// result is valid until the next call. Objects may be in an array, one per line, or concatenated.
 func (b *body) readValue() ([]byte, error) {
 	if len(b.pending) > 0 {
 		piece := b.pending[0]
@@ -200,12 +202,13 @@ func (b *body) readValue() ([]byte, error) {
 		case '{':
 			return b.readObject()
 		}
-		_ = b.UnreadByte() // it was read just now
+		_ = b.UnreadByte() // cannot fail directly after ReadByte
 		return b.readLine()
 	}
 }
 
-// readObject reads the rest of an object whose brace has been read. One that is never closed ends where a line begins with a brace that cannot belong to it.
+// readObject reads the rest of an object whose opening brace has been read. An unclosed object ends where a line begins
+// with a brace that cannot belong to it.
 func (b *body) readObject() ([]byte, error) {
 	b.docBuf = append(b.docBuf[:0], '{')
 	depth, inString, escaped, long, last := 1, false, false, false, byte('{')
@@ -215,7 +218,7 @@ func (b *body) readObject() ([]byte, error) {
 			return nil, err
 		}
 		if err != nil || c == '\n' && (inString || last != ':' && last != ',' && last != '[') && b.atBrace() {
-			break // whoever reads it says what is missing
+			break // the JSON parser will report the error
 		}
 		if long = len(b.docBuf) == documentMax; !long {
 			b.docBuf = append(b.docBuf, c)
@@ -246,11 +249,12 @@ func (b *body) readObject() ([]byte, error) {
 }
 
 func (b *body) atBrace() bool {
-	next, _ := b.Peek(1) // an error comes again with the next read
+	next, _ := b.Peek(1) // the next read returns any error again
 	return string(next) == "{"
 }
 
-// splitUnclosed returns the first line of an unclosed object, and keeps the lines that begin with a brace as documents of their own.
+// splitUnclosed splits an unclosed object before each line that begins with a brace. It returns the first piece and
+// queues the others as separate documents.
 func (b *body) splitUnclosed() []byte {
 	rest := b.docBuf
 	for at := bytes.Index(rest, []byte("\n{")); at >= 0; at = bytes.Index(rest, []byte("\n{")) {

@@ -15,15 +15,15 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Config is one HTTP input.
+// Config configures an input that receives logs over HTTP.
 type Config struct {
 	Listen  string // IP:port
 	TLS     bool
-	Clients string // PEM file: senders must have a certificate of one of these; "" = any
-	Tokens  string // file with a token a line, and a name for it; "" = everybody may send
+	Clients string // PEM file with the CAs that must have issued a sender's certificate; "" = any sender
+	Tokens  string // file with one token and its name per line; "" = no token is required
 }
 
-// New returns the default.
+// New returns the default configuration.
 func New() *Config { return &Config{Listen: "0.0.0.0:9200", TLS: true} }
 
 // Settings implements logs.Input.
@@ -44,7 +44,7 @@ func (c *Config) Check() string {
 	return ""
 }
 
-// tokens maps the digests of tokens to the names of those who have them.
+// tokens maps the SHA-256 digest of each token to the name of its sender.
 type tokens map[[32]byte]string
 
 func readTokens(path string) (tokens, error) {
@@ -69,7 +69,7 @@ func readTokens(path string) (tokens, error) {
 	return out, nil
 }
 
-// authenticate returns the name of the token a request carries, in any of the ways in which senders do.
+// authenticate returns the name of the token in a request's Authorization header, whichever scheme the sender uses.
 func (t tokens) authenticate(r *http.Request) (name string, ok bool) {
 	if t == nil {
 		return "", true
@@ -77,7 +77,7 @@ func (t tokens) authenticate(r *http.Request) (name string, ok bool) {
 	kind, value, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 	value = strings.TrimSpace(value)
 	candidates := []string{value}
-	if kind = strings.ToLower(kind); kind == "basic" || kind == "apikey" { // the password, the second half of the key, or all of it
+	if kind = strings.ToLower(kind); kind == "basic" || kind == "apikey" { // the token is the password, the second half of the key, or the whole value
 		if b, err := base64.StdEncoding.DecodeString(value); err == nil {
 			_, second, _ := strings.Cut(string(b), ":")
 			candidates = append(candidates, second, strings.TrimSuffix(string(b), ":"))

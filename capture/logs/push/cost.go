@@ -7,17 +7,18 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
-// sharedLabelBytesMax bounds the labels that are sent once and gone through for every line: they cost the sender next to nothing.
+// sharedLabelBytesMax limits the total size of labels that are sent once but processed for every line, because they
+// cost the sender almost nothing.
 const sharedLabelBytesMax = 1 << 30
 
-// What decoders take in memory, about.
+// These are estimates of the memory that decoders use, and the limit on nesting.
 const (
-	nodeCost        = 192 // a message of protobuf, a value of fastjson
-	itemCost        = 32  // a text in a list
-	messageDepthMax = 100 // within each other
+	nodeCost        = 192 // bytes per protobuf message or fastjson value
+	itemCost        = 32  // bytes per string in a list
+	messageDepthMax = 100 // nesting depth of protobuf messages
 )
 
-// chargeSharedLabels counts the bytes of shared labels.
+// chargeSharedLabels counts bytes of shared labels against sharedLabelBytesMax.
 func (re *request) chargeSharedLabels(bytes int) error {
 	if re.sharedLabelBytes += int64(bytes); re.sharedLabelBytes > sharedLabelBytesMax {
 		return fmt.Errorf("%w: too many logs with too many labels; send smaller batches", errTooLarge)
@@ -25,7 +26,7 @@ func (re *request) chargeSharedLabels(bytes int) error {
 	return nil
 }
 
-// countJSON counts the objects of a text, and its other values from above.
+// countJSON returns the number of objects in a JSON text, and an upper bound on the number of its other values.
 func countJSON(text []byte) (objects, others int) {
 	quoted := false
 	for i := 0; i < len(text); i++ {
@@ -45,7 +46,7 @@ func countJSON(text []byte) (objects, others int) {
 	return objects, others
 }
 
-// messageCost is the memory that a decoded message takes beside its texts.
+// messageCost estimates the memory that a decoded message needs in addition to its strings.
 func messageCost(b []byte, desc protoreflect.MessageDescriptor, depth int) (int, error) {
 	if depth > messageDepthMax {
 		return 0, fmt.Errorf("%w: protobuf is nested deeper than %d", errMalformed, messageDepthMax)

@@ -13,12 +13,13 @@ import (
 	"github.com/valyala/fastjson"
 )
 
-// elasticVersion is what clients are told: they refuse servers that are much older than they.
+// elasticVersion is the version reported to clients, which reject servers that are much older than they are.
 const elasticVersion = "8.17.0"
 
-// serveClientProbe answers what clients ask before they send, as an Elasticsearch would that has all they want to install. It returns false for other requests.
+// serveClientProbe answers the discovery, health and setup requests that clients make before they send logs. It
+// responds like an Elasticsearch that already has everything they want to install. It returns false for other requests.
 func serveClientProbe(w http.ResponseWriter, r *http.Request) bool {
-	w.Header().Set("X-Elastic-Product", "Elasticsearch") // official clients look for it
+	w.Header().Set("X-Elastic-Product", "Elasticsearch") // official clients check this header
 	w.Header().Set("Content-Type", "application/json")
 	text := ""
 	switch p := path.Clean("/" + r.URL.Path); {
@@ -51,18 +52,19 @@ func serveClientProbe(w http.ResponseWriter, r *http.Request) bool {
 	return true
 }
 
-// isSetupPath tells the paths of templates, policies and pipelines.
+// isSetupPath reports whether p is a path for templates, policies or pipelines.
 func isSetupPath(p string) bool {
 	return slices.ContainsFunc([]string{"/_index_template", "/_template", "/_component_template", "/_ilm", "/_ingest", "/_data_stream", "/_alias"},
 		func(prefix string) bool { return strings.HasPrefix(p, prefix) })
 }
 
-// isIndexName tells a name that may be an index or a type, and is not the beginning of another protocol's path.
+// isIndexName reports whether name can be an index or a type, rather than the start of another protocol's path.
 func isIndexName(name string) bool {
 	return name != "" && name[0] != '_' && !slices.Contains([]string{"v1", "api", "loki", "otlp", "services"}, name)
 }
 
-// isDocumentPath tells the paths that take one document: /INDEX/_doc[/ID], /INDEX/_create/ID and /INDEX/TYPE[/ID[/_create]].
+// isDocumentPath reports whether r has a path that accepts one document: /INDEX/_doc[/ID], /INDEX/_create/ID or
+// /INDEX/TYPE[/ID[/_create]].
 func isDocumentPath(r *http.Request) bool {
 	parts := strings.Split(path.Clean("/" + r.URL.EscapedPath())[1:], "/") // an id may hold an escaped slash
 	if len(parts) == 4 && parts[3] == "_create" {
@@ -85,10 +87,10 @@ func respondDocument(w http.ResponseWriter, q *request) {
 		q.body.sum.Sum64())
 }
 
-// bulkResultCost is the memory that the answer to one action takes until the request ends.
+// bulkResultCost is the memory that the result of one bulk action occupies until the request ends.
 const bulkResultCost = 256
 
-// Why an item of a bulk request is refused.
+// These are the reasons for rejecting an item of a bulk request.
 const (
 	reasonBadAction = "the action is not one of index, create, update and delete"
 	reasonNotObject = "it is no JSON object to be created"
@@ -96,11 +98,12 @@ const (
 	reasonImmutable = "stored logs cannot be updated or deleted"
 )
 
-// readBulk reads pairs of lines: what to do, and the document. Clients match the answers to their items by position, so each pair gets exactly one.
+// readBulk reads pairs of lines, each an action and its document. Clients match results to their items by position, so
+// each pair gets exactly one result.
 func readBulk(q *request) error {
 	var p fastjson.Parser
 	q.bulkResults = []byte{}
-	sawAction, orphan := false, false // orphan: the line before was a broken action, so this one may be its document
+	sawAction, orphan := false, false // orphan: the previous line was a malformed action, so this one may be its document
 	for {
 		line, err := q.body.readLine()
 		if errors.Is(err, io.EOF) {
@@ -137,7 +140,7 @@ func readBulk(q *request) error {
 	return nil
 }
 
-// actionOf returns what a line of a bulk request says to do; "" when it is no action.
+// actionOf returns the action in a line of a bulk request, or "" if the line is not an action.
 func actionOf(p *fastjson.Parser, line []byte) string {
 	if v, err := p.ParseBytes(line); err == nil {
 		for _, action := range []string{"index", "create", "update", "delete"} {
@@ -149,7 +152,8 @@ func actionOf(p *fastjson.Parser, line []byte) string {
 	return ""
 }
 
-// readBulkDocument reads the document of an action, and returns why it is refused; "" when it is taken.
+// readBulkDocument reads and stages the document of an action. It returns the reason for rejecting the item, or "" if
+// it is accepted.
 func (re *request) readBulkDocument(action string) (reason string, err error) {
 	var doc []byte
 	if action != "delete" {

@@ -11,7 +11,7 @@ import (
 	"fengsui/capture/logs"
 )
 
-// readJSONLines reads JSON objects, or text where the sender says that it is text.
+// readJSONLines reads JSON objects, or plain text if the Content-Type is text.
 func readJSONLines(q *request) error {
 	if strings.HasPrefix(q.Header.Get("Content-Type"), "text/") {
 		return readTextLines(q)
@@ -33,7 +33,7 @@ func readJSONLines(q *request) error {
 	}
 }
 
-// readTextLines reads a log a line.
+// readTextLines reads one log per line.
 func readTextLines(q *request) error {
 	for {
 		line, err := q.body.readLine()
@@ -54,7 +54,8 @@ func readTextLines(q *request) error {
 	}
 }
 
-// senderFieldName is the place of a name that a sender chose. Those by which the node tells events apart are moved aside.
+// senderFieldName returns the event field for a name that a sender chose. Names that the node reserves for identifying
+// events are mapped to other fields.
 func senderFieldName(e *event.Event, name string) event.Name {
 	switch name {
 	case "event.dataset":
@@ -67,19 +68,20 @@ func senderFieldName(e *event.Event, name string) event.Name {
 	return e.Name(name)
 }
 
-// stripReservedFields takes from a sender's event what only the node may say.
+// stripReservedFields removes from a sender's event the fields that only the node may set.
 func stripReservedFields(e *event.Event, kind string) {
 	e.Disown()
-	if e.Kind != kind { // kinds are few: a sender's own become a field
+	if e.Kind != kind { // the set of kinds stays small, so a sender's own kind becomes a field
 		e.Str(event.EventProvider, e.Kind)
 		e.Kind = kind
 	}
-	if e.Severity != event.SeverityNone { // on whose scale?
+	if e.Severity != event.SeverityNone { // the sender's severity scale is unknown
 		e.Str(event.EventSeverityName, strconv.Itoa(int(e.Severity)))
 		e.Severity = event.SeverityNone
 	}
 	e.Sequence, e.Ingest = 0, 0
 }
 
-// setLineAndTime makes a log of a foreign document: which of its members is the line, and when it was.
+// setLineAndTime turns a sender's document into a log event by choosing the members that hold the log line and the
+// time.
 func setLineAndTime(e *event.Event, doc []byte) { logs.Settle(e, doc) }

@@ -11,7 +11,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// labelSet is names with their values, no more than attributesMax.
+// labelSet is a list of at most attributesMax name and value pairs.
 type labelSet struct {
 	pairs     [][2]string
 	bytes     int
@@ -27,7 +27,7 @@ func (l *labelSet) add(name, value string) {
 	l.bytes += itemCost + len(name) + len(value)
 }
 
-// lokiLogEntry is one line of a stream: its labels, and what stands beside the line.
+// lokiLogEntry is one line of a Loki stream, with the stream's labels and the line's structured metadata.
 type lokiLogEntry struct {
 	labels   labelSet
 	metadata labelSet
@@ -35,7 +35,7 @@ type lokiLogEntry struct {
 	line     []byte
 }
 
-// readLoki reads streams of labelled lines, as JSON or as protobuf packed with snappy.
+// readLoki reads Loki streams of labelled lines, as JSON or as snappy-compressed protobuf.
 func readLoki(q *request) error {
 	if strings.HasPrefix(q.Header.Get("Content-Type"), "application/json") {
 		text, err := q.body.readAll()
@@ -45,7 +45,7 @@ func readLoki(q *request) error {
 		return q.readLokiJSON(text)
 	}
 	read := q.body.readSnappy
-	if strings.EqualFold(q.Header.Get("Content-Encoding"), "snappy") { // it names the one packing there is, which is undone already
+	if strings.EqualFold(q.Header.Get("Content-Encoding"), "snappy") { // the header names the only compression layer, which openBody has already decoded
 		read = q.body.readAllFrom
 	}
 	text, err := read(q.body.Reader)
@@ -55,7 +55,7 @@ func readLoki(q *request) error {
 	return decodeLokiPush(text, q.stageLokiEntry, func(entry []byte) { q.countMalformed("Loki", entry) })
 }
 
-// stageLokiEntry gives one entry to the node.
+// stageLokiEntry stages one entry as an event.
 func (re *request) stageLokiEntry(in *lokiLogEntry) error {
 	if err := re.chargeSharedLabels(in.labels.bytes); err != nil {
 		return err
@@ -75,7 +75,7 @@ func (re *request) stageLokiEntry(in *lokiLogEntry) error {
 	})
 }
 
-// labelFieldName gives common labels their place.
+// labelFieldName returns the event field for a label, mapping common labels to standard fields.
 func labelFieldName(e *event.Event, label string) event.Name {
 	switch label {
 	case "host", "hostname", "instance":
@@ -114,7 +114,7 @@ func (re *request) readLokiJSON(text []byte) error {
 				continue
 			}
 			in := lokiLogEntry{labels: labels, line: parts[1].GetStringBytes()}
-			in.time, _ = strconv.ParseInt(string(parts[0].GetStringBytes()), 10, 64) // 0 is the time of arrival
+			in.time, _ = strconv.ParseInt(string(parts[0].GetStringBytes()), 10, 64) // 0 means the time of arrival
 			if len(parts) > 2 {
 				in.metadata = labelsFromJSON(parts[2])
 			}
@@ -133,7 +133,8 @@ func labelsFromJSON(v *fastjson.Value) (out labelSet) {
 	return out
 }
 
-// forEachProtoField calls f for each field of a protobuf message: bytes of those that have a length, numbers of the others.
+// forEachProtoField calls f for each field of a protobuf message, with text set for length-delimited fields and number
+// for varints.
 func forEachProtoField(b []byte, f func(n protowire.Number, text []byte, number uint64) error) error {
 	for len(b) > 0 {
 		n, kind, size := protowire.ConsumeTag(b)
@@ -162,7 +163,8 @@ func forEachProtoField(b []byte, f func(n protowire.Number, text []byte, number 
 	return nil
 }
 
-// decodeLokiPush reads Loki's PushRequest: streams=1 {labels=1, entries=2 {timestamp=1 {seconds=1, nanos=2}, line=2, structuredMetadata=3 {name=1, value=2}}}.
+// decodeLokiPush decodes Loki's PushRequest: streams=1 {labels=1, entries=2 {timestamp=1 {seconds=1, nanos=2}, line=2,
+// structuredMetadata=3 {name=1, value=2}}}.
 func decodeLokiPush(b []byte, handle func(*lokiLogEntry) error, skip func(entry []byte)) error {
 	return forEachProtoField(b, func(n protowire.Number, stream []byte, _ uint64) error {
 		if n != 1 {
@@ -215,7 +217,7 @@ func decodeLokiEntry(b []byte, in *lokiLogEntry) error {
 	})
 }
 
-// parseLokiLabels reads {app="x", host="y"}. What it cannot read it leaves out.
+// parseLokiLabels parses a label set such as {app="x", host="y"}. It omits the labels that it cannot parse.
 func parseLokiLabels(s string) (out labelSet) {
 	s = strings.Trim(s, "{} ")
 	for s != "" {

@@ -14,14 +14,14 @@ import (
 	"fengsui/capture/event"
 )
 
-// Bounds of attributes; what is beyond them is left out.
+// These are the limits on attributes. Attributes beyond them are dropped.
 const (
 	attributesMax     = 512
-	attributePathMax  = 255 // bytes of the name that nested ones begin with
+	attributePathMax  = 255 // bytes of the name prefix of nested attributes
 	attributeDepthMax = 8
 )
 
-// readOTLPLogs reads an export request, which has the form of LogsData.
+// readOTLPLogs reads an OTLP export request, which has the same layout as LogsData.
 func readOTLPLogs(q *request) error {
 	text, err := q.body.readAll()
 	if err != nil {
@@ -87,7 +87,8 @@ func fillLogRecord(e *event.Event, r *otlp.LogRecord) {
 	addAttributes(e, "", r.GetAttributes(), 0)
 }
 
-// formatID writes an id in hexadecimal. JSON brings it that way already, but the library takes it for base64.
+// formatID returns a trace or span ID in hexadecimal. In JSON the ID is already hexadecimal, but the library decodes it
+// as Base64, so formatID reverses that.
 func formatID(b []byte) string {
 	if len(b) == 24 || len(b) == 12 {
 		return base64.StdEncoding.EncodeToString(b)
@@ -128,7 +129,7 @@ func addAttribute(e *event.Event, name string, v *common.AnyValue, depth int) {
 	}
 }
 
-// formatValue writes an item of a list.
+// formatValue returns the text form of a list item.
 func formatValue(v *common.AnyValue) string {
 	switch v := v.GetValue().(type) {
 	case *common.AnyValue_StringValue:

@@ -10,7 +10,8 @@ import (
 	"fengsui/capture/jsontext"
 )
 
-// appendJSON writes a body as the JSON that its sender would have written into a file. What is nested too deeply becomes null.
+// appendJSON appends an OTLP log body as the JSON that its sender would have written to a file. Values that are nested
+// too deeply become null.
 func appendJSON(dst []byte, v *common.AnyValue, depth int) []byte {
 	if depth > attributeDepthMax {
 		return append(dst, "null"...)

@@ -24,14 +24,14 @@ var (
 	errNoValue = errors.New("the data point has no finite value")
 )
 
-// dataPoint is what the points of all kinds of metrics have.
+// dataPoint has the methods that the data points of all metric types share.
 type dataPoint interface {
 	GetAttributes() []*common.KeyValue
 	GetTimeUnixNano() uint64
 	GetFlags() uint32
 }
 
-// distribution is a point of a histogram or a summary. Its buckets and quantiles are not kept.
+// distribution is a data point of a histogram or a summary. Its buckets and quantiles are not stored.
 type distribution interface {
 	GetCount() uint64
 	GetSum() float64
@@ -41,7 +41,8 @@ func isJSONRequest(q *request) bool {
 	return strings.HasPrefix(q.Header.Get("Content-Type"), "application/json")
 }
 
-// readOTLPMetrics reads an OTLP export request, which has the form of MetricsData. A bad data point costs only itself.
+// readOTLPMetrics reads an OTLP export request, which has the same layout as MetricsData. An invalid data point does
+// not affect the others.
 func readOTLPMetrics(q *request) error {
 	var data metrics.MetricsData
 	if err := q.decodeMetrics(&data); err != nil {
@@ -80,7 +81,7 @@ func readOTLPMetrics(q *request) error {
 	return nil
 }
 
-// decodeMetrics reserves the memory that the decoder will take before it runs.
+// decodeMetrics decodes the body into data. It first reserves the memory that the decoder will need.
 func (re *request) decodeMetrics(data *metrics.MetricsData) error {
 	text, err := re.body.readAll()
 	if err != nil {
@@ -119,7 +120,7 @@ func appendPoints[P dataPoint](list []dataPoint, points []P) []dataPoint {
 	return list
 }
 
-// fillDataPoint makes e the event of a data point.
+// fillDataPoint resets e and fills it from a data point.
 func fillDataPoint(e *event.Event, m *metrics.Metric, p dataPoint, resource []*common.KeyValue) error {
 	if m.GetName() == "" {
 		return errNoName
@@ -135,7 +136,7 @@ func fillDataPoint(e *event.Event, m *metrics.Metric, p dataPoint, resource []*c
 	addAttributes(e, "labels.", p.GetAttributes(), 0)
 	for i, a := range resource {
 		path := ""
-		if family, _, _ := strings.Cut(a.GetKey(), "."); family == "metric" || family == "event" { // must not pass for the reading's own fields
+		if family, _, _ := strings.Cut(a.GetKey(), "."); family == "metric" || family == "event" { // must not be mistaken for the data point's own fields
 			path = "labels."
 		}
 		addAttributes(e, path, resource[i:i+1], 0)
@@ -164,7 +165,7 @@ func addValue(e *event.Event, p dataPoint) error {
 	return errNoValue
 }
 
-// stageDataPoint stages the scratch event. Unlike a log, it keeps its own dataset.
+// stageDataPoint stages the scratch event. Unlike a log, a data point keeps its own dataset.
 func (re *request) stageDataPoint() error {
 	before := re.staged.events.Size()
 	re.staged.events.Add(&re.staged.scratch)
@@ -172,7 +173,7 @@ func (re *request) stageDataPoint() error {
 	return re.reservation.reserveMemory(logCost + re.staged.events.Size() - before)
 }
 
-// respondOTLPMetrics differs from the answer to logs only in a name that JSON has.
+// respondOTLPMetrics is like respondOTLP, except for one field name in the JSON response.
 func respondOTLPMetrics(w http.ResponseWriter, q *request) {
 	if q.rejected == 0 || !isJSONRequest(q) {
 		respondOTLP(w, q)

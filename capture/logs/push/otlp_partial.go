@@ -15,7 +15,8 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// salvageOTLP reads a request that did not decode as a whole record by record. Records that cannot be read are counted.
+// salvageOTLP decodes a request record by record, after decoding it as a whole has failed. It counts the records that
+// cannot be decoded.
 func (re *request) salvageOTLP(text []byte, data *otlp.LogsData) error {
 	data.Reset()
 	read := re.salvageProtobuf
@@ -84,7 +85,8 @@ func (re *request) salvageProtobuf(text []byte, data *otlp.LogsData) error {
 	})
 }
 
-// decodeRecord also takes a body=5 {string_value=1} that is not UTF-8, as a collector sends it for a file in GBK.
+// decodeRecord decodes a log record. It also accepts a body=5 {string_value=1} that is not UTF-8, as a collector sends
+// for a file in GBK.
 func decodeRecord(text []byte) (*otlp.LogRecord, error) {
 	r := &otlp.LogRecord{}
 	return r, unmarshalExcept(text, r, 5, func(text []byte) error {
@@ -96,7 +98,7 @@ func decodeRecord(text []byte) (*otlp.LogRecord, error) {
 	})
 }
 
-// unmarshalExcept decodes all fields of a message into m but one, whose values go to each.
+// unmarshalExcept decodes all fields of a message into m, except for the given field, whose values it passes to each.
 func unmarshalExcept(b []byte, m proto.Message, field protowire.Number, each func([]byte) error) error {
 	for len(b) > 0 {
 		n, kind, size := protowire.ConsumeField(b)
@@ -117,7 +119,8 @@ func unmarshalExcept(b []byte, m proto.Message, field protowire.Number, each fun
 	return nil
 }
 
-// respondOTLP reports skipped records as partial_success=1 {rejected_log_records=1, error_message=2}, after which a client does not send again.
+// respondOTLP reports skipped records as partial_success=1 {rejected_log_records=1, error_message=2}, so that the
+// client does not retry.
 func respondOTLP(w http.ResponseWriter, q *request) {
 	const reason = "records could not be decoded"
 	kind := q.Header.Get("Content-Type")

@@ -9,15 +9,16 @@ import (
 	"fengsui/capture/logs"
 )
 
-// The kinds under which a sender's refused requests are counted. Their samples are the method, the path, the status and the reason.
+// These are the kinds under which a sender's refused requests are counted. The sample for each kind holds the method,
+// the path, the status and the reason.
 const (
 	KindToken    = "token"
 	KindPath     = "unknown path"
 	KindRequest  = "request"
-	KindDeferred = "deferred" // the sender is told to send it again
+	KindDeferred = "deferred" // the sender is asked to retry
 )
 
-// kindTooLong counts single documents that were skipped.
+// kindTooLong is the kind under which oversized documents are counted.
 const kindTooLong = "longer than 1 MiB"
 
 var (
@@ -25,7 +26,8 @@ var (
 	errPath  = errors.New("there is nothing at this address; logs go to /, /_bulk, /INDEX/_doc, /loki/api/v1/push, /v1/logs or /services/collector")
 )
 
-// refuse answers and counts a request that was not taken. Senders throw away what is answered with 4xx other than 429, so what may pass later is 503.
+// refuse counts a rejected request and writes the error response. Senders discard data after a 4xx status other than
+// 429, so temporary failures get 503.
 func refuse(w http.ResponseWriter, r *http.Request, from *logs.Sender, err error) {
 	code, kind := http.StatusServiceUnavailable, KindDeferred
 	switch {
@@ -43,8 +45,8 @@ func refuse(w http.ResponseWriter, r *http.Request, from *logs.Sender, err error
 	if kind == KindDeferred {
 		w.Header().Set("Retry-After", retryAfter)
 	}
-	from.Malformed(kind, fmt.Appendf(nil, "%.10s %.80s: %d %v", r.Method, r.URL.EscapedPath(), code, err), time.Now()) // no query: it may hold a token
-	w.Header().Set("X-Elastic-Product", "Elasticsearch")                                                               // or official clients report a wrong product instead of the reason
+	from.Malformed(kind, fmt.Appendf(nil, "%.10s %.80s: %d %v", r.Method, r.URL.EscapedPath(), code, err), time.Now()) // omits the query, which may hold a token
+	w.Header().Set("X-Elastic-Product", "Elasticsearch")                                                               // otherwise official clients report a wrong product instead of the reason
 	text := err.Error()
 	if kind == KindPath {
 		text = fmt.Sprintf(`{"error":%q}`, text)

@@ -11,7 +11,7 @@ import (
 	"fengsui/capture/logs"
 )
 
-// What the requests that are being read may take together, and those of one address. The others are told to come back.
+// These limit the requests in progress, in total and per address. Further requests are asked to retry later.
 const (
 	requestsMax        = 64
 	requestsPerAddrMax = 8
@@ -19,19 +19,19 @@ const (
 	memoryPerAddrMax   = 128 << 20
 )
 
-// usage is a part of the room.
+// usage is a number of requests and an amount of memory in bytes.
 type usage struct{ requests, memory int }
 
 func (u usage) plus(o usage) usage { return usage{u.requests + o.requests, u.memory + o.memory} }
 
-// limiter shares the server out, so that no address can take all of it.
+// limiter divides the server's capacity, so that no single address can use all of it.
 type limiter struct {
 	mu     sync.Mutex
 	total  usage
 	byAddr map[netip.Addr]usage
 }
 
-// reservation is what one request has of the room.
+// reservation is the capacity that one request holds in a limiter.
 type reservation struct {
 	limiter *limiter
 	addr    netip.Addr
@@ -53,7 +53,7 @@ func (re *reservation) acquire(delta usage) error {
 	return nil
 }
 
-// reserveMemory books memory until the request ends. It is called before the memory is taken.
+// reserveMemory reserves memory until the request ends. Call it before allocating the memory.
 func (re *reservation) reserveMemory(bytes int) error {
 	if bytes > memoryPerAddrMax-re.held.memory {
 		return fmt.Errorf("%w: reading it takes more than %d MiB; send smaller batches", errTooLarge, memoryPerAddrMax>>20)
@@ -62,22 +62,22 @@ func (re *reservation) reserveMemory(bytes int) error {
 }
 
 func (re *reservation) release() {
-	_ = re.acquire(usage{-re.held.requests, -re.held.memory}) // less always fits
+	_ = re.acquire(usage{-re.held.requests, -re.held.memory}) // releasing cannot exceed a limit
 }
 
-// A body keeps its seat while it is no more than lagMax behind a byte every timePerByte.
+// A request is aborted when its body falls more than lagMax behind a rate of one byte per timePerByte.
 const (
 	timePerByte = time.Millisecond
 	lagMax      = 15 * time.Second
 )
 
-// pacedBody is a body that must keep coming. Only the time spent waiting for the sender counts against it.
+// pacedBody enforces a minimum transfer rate on a request body. Only the time spent waiting for the sender counts.
 type pacedBody struct {
 	io.ReadCloser
 	setDeadline func(time.Time) error
 	end         time.Time
 	lag         time.Duration
-	readErr     error // why the body did not arrive whole
+	readErr     error // the error that truncated the body
 	done        bool  // a deadline set after the last byte would cancel the request while it waits for the disk
 }
 
@@ -86,7 +86,7 @@ func (p *pacedBody) Read(b []byte) (int, error) {
 		return 0, io.EOF
 	}
 	began := time.Now()
-	_ = p.setDeadline(began.Add(min(lagMax-p.lag, p.end.Sub(began)))) // where it fails the server's own stays
+	_ = p.setDeadline(began.Add(min(lagMax-p.lag, p.end.Sub(began)))) // if this fails, the server's own deadline applies
 	n, err := p.ReadCloser.Read(b)
 	p.lag, p.done = max(p.lag+time.Since(began)-time.Duration(n)*timePerByte, 0), errors.Is(err, io.EOF)
 	if err != nil && !p.done {

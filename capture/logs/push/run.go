@@ -16,7 +16,8 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Limits of the server. What a request may bring is bounded in body.go and cost.go, what all may take in room.go.
+// These are the server's timeouts. The limits on one request are in body.go and cost.go, and those on all requests
+// together in limiter.go.
 const (
 	headerTimeout   = 10 * time.Second
 	readTimeout     = 5 * time.Minute
@@ -25,7 +26,7 @@ const (
 	retryAfter      = "5" // seconds
 )
 
-// errMalformed is wrapped by what is wrong with a request as a whole.
+// errMalformed is wrapped by errors that make a whole request unreadable.
 var errMalformed = errors.New("the request cannot be read")
 
 type server struct {
@@ -68,7 +69,7 @@ func (s *server) run(ctx context.Context, l net.Listener) error {
 	return nil
 }
 
-// request is one body on its way in.
+// request holds the state of one HTTP request while it is read and stored.
 type request struct {
 	*http.Request
 	s                *server
@@ -81,18 +82,18 @@ type request struct {
 	accepted         int
 	rejected         int
 	truncated        int
-	bulkResults      []byte // what the answer says of each document: Elasticsearch
+	bulkResults      []byte // JSON results of the items of an Elasticsearch bulk request
 
-	bulkHasErrors bool // one of the items was
+	bulkHasErrors bool // at least one bulk item was rejected
 }
 
-// protocolHandler is how one kind of sender speaks.
+// protocolHandler reads the requests and writes the responses of one log protocol.
 type protocolHandler struct {
 	read    func(*request) error
 	respond func(http.ResponseWriter, *request)
 }
 
-// handlerFor finds out who speaks; nil when the path is none to send to.
+// handlerFor returns the handler for a request's method and path, or nil if they do not accept logs.
 func handlerFor(r *http.Request) *protocolHandler {
 	if r.Method != http.MethodPost && r.Method != http.MethodPut {
 		return nil
@@ -137,7 +138,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 		return
 	}
-	q := &request{Request: r.WithContext(r.Context()), s: s, from: s.in.Sender(name, addr), reservation: reservation{limiter: &s.limiter, addr: addr}} // a copy: the server goes on using its own Body
+	q := &request{Request: r.WithContext(r.Context()), s: s, from: s.in.Sender(name, addr), reservation: reservation{limiter: &s.limiter, addr: addr}} // copy r, because the server keeps using the original Body
 	if err := q.reservation.acquire(usage{requests: 1}); err != nil {
 		refuse(w, r, q.from, err)
 		return
@@ -148,13 +149,13 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	q.Body, q.reader = sent, s.readers.Get().(*event.Reader)
 	defer s.readers.Put(q.reader)
 	err := q.read(d)
-	if sent.readErr != nil { // whatever a decoder made of it, the sender should try again
+	if sent.readErr != nil { // overrides any decoding error, so that the sender retries
 		err = fmt.Errorf("the request did not arrive whole: %w", sent.readErr)
 	}
 	if err == nil {
 		err = s.requests.Store(q.store)
 	}
-	_ = conn.SetWriteDeadline(time.Now().Add(responseTimeout)) // or who never reads would keep the seat
+	_ = conn.SetWriteDeadline(time.Now().Add(responseTimeout)) // otherwise a client that never reads would hold its reservation
 	if err != nil {
 		refuse(w, r, q.from, err)
 		return
@@ -164,14 +165,14 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // read stages the logs of the whole body. Nothing is stored yet.
 func (re *request) read(d *protocolHandler) error {
-	if err := re.checkBackpressure(); err != nil { // spares the work
+	if err := re.checkBackpressure(); err != nil { // fail early if the store is behind
 		return err
 	}
 	if err := re.openBody(); err != nil {
 		return err
 	}
 	defer re.body.close()
-	if !strings.Contains(re.URL.Path, "/loki/") { // the length of a snappy block may look like the mark
+	if !strings.Contains(re.URL.Path, "/loki/") { // the length prefix of a snappy block can look like a byte order mark
 		re.body.skipBOM()
 	}
 	if err := d.read(re); err != nil {
@@ -183,7 +184,7 @@ func (re *request) read(d *protocolHandler) error {
 	return nil
 }
 
-// nextDocument returns the next document that is not too long.
+// nextDocument returns the next document, counting and skipping those that are too long.
 func (re *request) nextDocument() ([]byte, error) {
 	for {
 		doc, err := re.body.readValue()
@@ -194,7 +195,7 @@ func (re *request) nextDocument() ([]byte, error) {
 	}
 }
 
-// parseRemoteAddr reads the address the server gives as text.
+// parseRemoteAddr parses the value of http.Request.RemoteAddr.
 func parseRemoteAddr(s string) net.Addr {
 	a, err := net.ResolveTCPAddr("tcp", s)
 	if err != nil {
@@ -203,13 +204,13 @@ func parseRemoteAddr(s string) net.Addr {
 	return a
 }
 
-// countMalformed counts a document that is none; the others of its request are taken.
+// countMalformed counts a malformed document. The other documents of the request are still accepted.
 func (re *request) countMalformed(kind string, doc []byte) {
 	re.rejected++
 	re.from.Malformed(kind, doc, time.Now())
 }
 
-// tryStageEvent is event for a document that may turn out to be none: it is counted then, and false is returned.
+// tryStageEvent is like stageEvent, but if fill fails, it counts doc as malformed and returns false without an error.
 func (re *request) tryStageEvent(doc []byte, fill func(*event.Event) error) (good bool, err error) {
 	var fillErr error
 	err = re.stageEvent(func(e *event.Event) error { fillErr = fill(e); return fillErr })
@@ -220,7 +221,7 @@ func (re *request) tryStageEvent(doc []byte, fill func(*event.Event) error) (goo
 	return err == nil, err
 }
 
-// stageDocument gives a JSON object to the node.
+// stageDocument stages a JSON object as an event.
 func (re *request) stageDocument(doc []byte) (good bool, err error) {
 	return re.tryStageEvent(doc, func(e *event.Event) error {
 		err := re.reader.Object(e, doc)

@@ -13,7 +13,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// readSplunk reads events of Splunk's HTTP event collector: envelopes around a text or an object.
+// readSplunk reads events of Splunk's HTTP event collector, which are JSON envelopes around a string or an object.
 func readSplunk(q *request) error {
 	var p fastjson.Parser
 	for {
@@ -60,7 +60,7 @@ func (re *request) fillFromEnvelope(e *event.Event, v *fastjson.Value) error {
 	}
 	if t := v.Get("time"); t != nil {
 		seconds, err := t.Float64()
-		if err != nil { // some send it as a text; 0 is the time of arrival
+		if err != nil { // some senders send a string; 0 means the time of arrival
 			seconds, _ = strconv.ParseFloat(string(t.GetStringBytes()), 64)
 		}
 		if sec, frac := math.Modf(seconds); sec > 0 && sec < math.MaxInt32*4 {

@@ -12,10 +12,11 @@ import (
 	"fengsui/capture/logs"
 )
 
-// logCost is the memory that a staged log counts for beside its bytes. It also bounds how many empty logs a request brings.
+// logCost is the memory charged for each staged log in addition to its bytes. It also limits the number of empty logs
+// in a request.
 const logCost = 512
 
-// staged is what a request has brought so far: events or lines, never both.
+// staged holds the logs read from a request so far: events or lines, never both.
 type staged struct {
 	events  event.Batch
 	lines   [][]byte
@@ -32,7 +33,7 @@ func (re *request) stageLine(line []byte) error {
 	return nil
 }
 
-// stageEvent stages fields, without those that only the node may write.
+// stageEvent stages the event that fill builds, without the fields that only the node may set.
 func (re *request) stageEvent(fill func(*event.Event) error) error {
 	e := &re.staged.scratch
 	e.Reset(re.from.Kind, time.Time{})
@@ -50,12 +51,13 @@ func (re *request) stageEvent(fill func(*event.Event) error) error {
 // checkBackpressure returns logs.ErrFull while the store is behind.
 func (re *request) checkBackpressure() error { return re.s.in.Open(logs.Refuse).Commit(re.Context()) }
 
-// store hands all staged logs to the node. Once it has begun it waits for the store instead of refusing: the sender would send the first part again.
+// store writes all staged logs to the intake. Once it has begun, it waits for the store instead of refusing, because
+// the sender would resend the first part.
 func (re *request) store() error {
 	if err := re.checkBackpressure(); err != nil {
 		return err
 	}
-	if err := re.Context().Err(); err != nil { // the sender has given up already
+	if err := re.Context().Err(); err != nil { // the sender has already disconnected
 		return err
 	}
 	current := &storeAttempt{from: re.from.Name, sum: re.body.sum.Sum64(), size: re.body.size, disconnectErr: re.Context().Err}
@@ -84,12 +86,12 @@ func (re *request) writeAndCommit() error {
 	for range re.truncated {
 		re.from.Cut()
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(re.Context()), readTimeout) // the outcome matters also when the sender has left
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(re.Context()), readTimeout) // the outcome matters even if the sender has disconnected
 	defer cancel()
 	return out.Commit(ctx)
 }
 
-// How many requests whose senders left before the answer are remembered, and how long.
+// These limit how many stored but unacknowledged requests retryFilter remembers, and for how long.
 const (
 	retryEntriesMax = 1024
 	retryEntryTTL   = time.Hour
@@ -97,22 +99,23 @@ const (
 
 var digestSeed = maphash.MakeSeed()
 
-// storeAttempt is a request that is being stored, or was stored without its sender hearing of it.
+// storeAttempt is a request that is being stored, or that was stored but whose sender disconnected before the response.
 type storeAttempt struct {
 	from          string
 	sum           uint64
 	size          int64
-	disconnectErr func() error // not nil when the sender has hung up
+	disconnectErr func() error // returns an error once the sender has disconnected
 	storedAt      time.Time
 }
 
-// retryFilter keeps a sender that timed out from doubling its logs. Equal requests that were answered are not touched: equal logs are ordinary.
+// retryFilter prevents duplicate logs when a sender times out and retries. It does not filter repeats of requests that
+// were answered, because identical logs are normal.
 type retryFilter struct {
 	mu   sync.Mutex
 	list []*storeAttempt
 }
 
-// begin tells whether a is the repetition of a stored request. If not, and without an error, end must follow.
+// begin reports whether a is a retry of a stored request. If it returns false and no error, the caller must call end.
 func (f *retryFilter) begin(a *storeAttempt) (isRetry bool, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -123,7 +126,7 @@ func (f *retryFilter) begin(a *storeAttempt) (isRetry bool, err error) {
 		case !o.storedAt.IsZero():
 			f.list = slices.Delete(f.list, i, i+1)
 			return true, nil
-		case o.disconnectErr() != nil: // its outcome is still open
+		case o.disconnectErr() != nil: // the earlier attempt is still being stored
 			return false, logs.ErrFull
 		}
 	}
