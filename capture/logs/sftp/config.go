@@ -77,8 +77,8 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	return nil
 }
 
-// login is what the user proves himself with.
-func (c *Config) login() (ssh.AuthMethod, error) {
+// authMethod is what the user proves himself with.
+func (c *Config) authMethod() (ssh.AuthMethod, error) {
 	name := c.Password + c.Key // one of them is given
 	text, err := os.ReadFile(name)
 	if err != nil {
@@ -94,14 +94,14 @@ func (c *Config) login() (ssh.AuthMethod, error) {
 	return ssh.PublicKeys(key), nil
 }
 
-func (c *Config) settings() (*ssh.ClientConfig, error) {
+func (c *Config) clientConfig() (*ssh.ClientConfig, error) {
 	known, err := knownhosts.New(c.Hosts)
 	if err != nil {
 		return nil, fmt.Errorf("read known_hosts: %w", err)
 	}
-	login, err := c.login()
+	login, err := c.authMethod()
 	if err != nil {
 		return nil, err
 	}
-	return &ssh.ClientConfig{User: c.User, Auth: []ssh.AuthMethod{login}, HostKeyCallback: known, Timeout: dialTime}, nil
+	return &ssh.ClientConfig{User: c.User, Auth: []ssh.AuthMethod{login}, HostKeyCallback: known, Timeout: dialTimeout}, nil
 }
