@@ -15,18 +15,18 @@ import (
 	"fengsui/capture/logs/tail"
 )
 
-// Config is an input of files on another machine.
+// Config configures an input that follows files on another machine.
 type Config struct {
 	Address  string // host:port
 	User     string
-	Password string // file
-	Key      string // file with a private key
-	Hosts    string // file in the form of known_hosts
+	Password string // path of a file with the password
+	Key      string // path of a file with a private key
+	Hosts    string // path of a known_hosts file
 	Paths    []string
 	tail.Rules
 }
 
-// New returns the default.
+// New returns the default configuration.
 func New() *Config {
 	c := &Config{Rules: tail.DefaultRules()}
 	c.Every = time.Minute
@@ -77,9 +77,9 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	return nil
 }
 
-// authMethod is what the user proves himself with.
+// authMethod reads the user's password or private key.
 func (c *Config) authMethod() (ssh.AuthMethod, error) {
-	name := c.Password + c.Key // one of them is given
+	name := c.Password + c.Key // exactly one of them is set
 	text, err := os.ReadFile(name)
 	if err != nil {
 		return nil, fmt.Errorf("read what to log in with: %w", err)

@@ -1,4 +1,4 @@
-// Package sftp fetches logs from other machines over SSH: files that grow there, as package tail follows them here.
+// Package sftp follows growing log files on other machines over SSH, as package tail does for local files.
 //
-// The server is believed by its key, which must be known beforehand.
+// The server is authenticated by its host key, which must be known in advance.
 package sftp

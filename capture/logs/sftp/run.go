@@ -15,7 +15,7 @@ import (
 
 const dialTimeout = 20 * time.Second
 
-// remoteFiles is another machine's files.
+// remoteFiles gives access to the files of another machine over SFTP.
 type remoteFiles struct {
 	conn   *ssh.Client
 	client *sftp.Client
@@ -46,12 +46,13 @@ func (c *Config) connect(ctx context.Context) (*remoteFiles, error) {
 	return s, nil
 }
 
-// close ends everything that is under way. It may be called again.
+// close closes the connection, which aborts all operations in progress. It is idempotent.
 func (f *remoteFiles) close() { _ = f.conn.Close() }
 
-// List implements tail.Place. The protocol knows no identity beside the path: renamed files are known by how they begin.
+// List implements tail.Place. SFTP has no file identity other than the path, so renamed files are recognized by their
+// first bytes.
 func (f *remoteFiles) List() (out []tail.Entry, err error) {
-	if _, err := f.client.Getwd(); err != nil { // Glob takes a broken line for an empty directory
+	if _, err := f.client.Getwd(); err != nil { // Glob treats a broken connection as an empty directory
 		return nil, fmt.Errorf("list files: %w", err)
 	}
 	for _, pattern := range f.paths {
@@ -59,7 +60,7 @@ func (f *remoteFiles) List() (out []tail.Entry, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("find %s: %w", pattern, err)
 		}
-		if len(names) == 0 { // its directory may not be listed
+		if len(names) == 0 { // listing the directory may be forbidden
 			names = []string{path.Clean(pattern)}
 		}
 		for _, name := range names {
