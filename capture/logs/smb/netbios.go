@@ -44,7 +44,7 @@ func openSession(conn io.ReadWriter, name string) error {
 	if _, err := conn.Write(append([]byte{typeRequest, 0, 0, byte(len(names))}, names...)); err != nil {
 		return err
 	}
-	head, err := readHead(conn)
+	head, err := readHeader(conn)
 	switch {
 	case err != nil:
 		return err
@@ -56,7 +56,7 @@ func openSession(conn io.ReadWriter, name string) error {
 	return errors.New("it is no NetBIOS session service: remove netbios_name, or use port 139")
 }
 
-func readHead(r io.Reader) (head [4]byte, err error) {
+func readHeader(r io.Reader) (head [4]byte, err error) {
 	for {
 		if _, err = io.ReadFull(r, head[:]); err != nil || head != [4]byte{typeKeepAlive} {
 			return head, err
@@ -67,27 +67,27 @@ func readHead(r io.Reader) (head [4]byte, err error) {
 // transport leaves out keep-alives, which the SMB library takes for an error, and gives up on a server that does not answer.
 type transport struct {
 	net.Conn
-	head    []byte // what is left of the packet's first bytes
-	left    int    // and of the rest
-	timeout time.Duration
+	header    []byte // what is left of the packet's first bytes
+	remaining int    // and of the rest
+	timeout   time.Duration
 }
 
 // Read implements net.Conn.
 func (t *transport) Read(p []byte) (n int, err error) {
-	if len(t.head) == 0 && t.left == 0 {
-		head, err := readHead(t.Conn)
+	if len(t.header) == 0 && t.remaining == 0 {
+		head, err := readHeader(t.Conn)
 		if err != nil {
 			return 0, err
 		}
-		t.head, t.left = head[:], int(binary.BigEndian.Uint32(head[:])&(1<<24-1))
+		t.header, t.remaining = head[:], int(binary.BigEndian.Uint32(head[:])&(1<<24-1))
 	}
-	if len(t.head) > 0 {
-		n = copy(p, t.head)
-		t.head = t.head[n:]
+	if len(t.header) > 0 {
+		n = copy(p, t.header)
+		t.header = t.header[n:]
 		return n, nil
 	}
-	n, err = t.Conn.Read(p[:min(len(p), t.left)])
-	t.left -= n
+	n, err = t.Conn.Read(p[:min(len(p), t.remaining)])
+	t.remaining -= n
 	return n, err
 }
 

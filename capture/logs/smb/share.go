@@ -16,7 +16,7 @@ import (
 	"fengsui/capture/logs/tail"
 )
 
-const dialTime = 20 * time.Second
+const dialTimeout = 20 * time.Second
 
 // share implements tail.Place.
 type share struct {
@@ -30,7 +30,7 @@ func (c *Config) connect(ctx context.Context) (*share, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read what to log in with: %w", err)
 	}
-	conn, err := (&net.Dialer{Timeout: dialTime}).DialContext(ctx, "tcp", c.Address)
+	conn, err := (&net.Dialer{Timeout: dialTimeout}).DialContext(ctx, "tcp", c.Address)
 	if err != nil {
 		return nil, fmt.Errorf("reach %s: %w", c.Address, err)
 	}
@@ -45,7 +45,7 @@ func (c *Config) connect(ctx context.Context) (*share, error) {
 
 func (c *Config) mount(ctx context.Context, conn net.Conn, password string) (*smb2.Share, error) {
 	if c.NetBIOS != "" {
-		_ = conn.SetDeadline(time.Now().Add(dialTime))
+		_ = conn.SetDeadline(time.Now().Add(dialTimeout))
 		if err := openSession(conn, c.NetBIOS); err != nil {
 			return nil, err
 		}
@@ -72,7 +72,7 @@ func (s *share) List() (out []tail.Entry, err error) {
 		return nil, fmt.Errorf("list files: %w", err)
 	}
 	for _, pattern := range s.paths {
-		names, err := fs.Glob(directories{s.files}, tail.Around(pattern))
+		names, err := fs.Glob(globFS{s.files}, tail.Around(pattern))
 		if err != nil {
 			return nil, fmt.Errorf("find %s: %w", pattern, err)
 		}
@@ -93,11 +93,11 @@ func (s *share) List() (out []tail.Entry, err error) {
 	return out, nil
 }
 
-// directories lets fs.Glob match as tail.Match does; the library's own Glob leaves that to the server.
-type directories struct{ files *smb2.Share }
+// globFS lets fs.Glob match as tail.Match does; the library's own Glob leaves that to the server.
+type globFS struct{ files *smb2.Share }
 
 // Open implements fs.FS.
-func (d directories) Open(name string) (fs.File, error) { return d.files.DirFS("").Open(name) }
+func (f globFS) Open(name string) (fs.File, error) { return f.files.DirFS("").Open(name) }
 
 // Open implements tail.Place.
 func (s *share) Open(name string) (tail.File, error) { return file{s.files, name}, nil }
