@@ -11,18 +11,18 @@ import (
 	"fengsui/capture/logs/tail"
 )
 
-// Config is an input of files in a share.
+// Config configures an input that follows files in an SMB share.
 type Config struct {
 	Address  string // host:port
 	NetBIOS  string // the server's name in the session service; "" = SMB directly over TCP
 	Share    string
 	User     string // may be DOMAIN\name
-	Password string // file
+	Password string // path of a file with the password
 	Paths    []string
 	tail.Rules
 }
 
-// New returns the default.
+// New returns the default configuration.
 func New() *Config {
 	c := &Config{Rules: tail.DefaultRules()}
 	c.Every = time.Minute

@@ -10,7 +10,8 @@ import (
 	"time"
 )
 
-// Packets of the session service. Each begins with its type and a length of three bytes.
+// These constants describe the packets of the NetBIOS session service. Each packet begins with its type and a
+// three-byte length.
 const (
 	typeRequest   = 0x81
 	typePositive  = 0x82
@@ -29,7 +30,7 @@ func checkName(s string) string {
 	return ""
 }
 
-// appendName writes each half of a byte as a letter from A on.
+// appendName appends an encoded NetBIOS name, in which each nibble is a letter counted from A.
 func appendName(b []byte, name string, suffix byte) []byte {
 	b = append(b, 2*(nameBytes+1))
 	for _, c := range append(fmt.Appendf(nil, "%-*s", nameBytes, strings.ToUpper(name)), suffix) {
@@ -38,7 +39,8 @@ func appendName(b []byte, name string, suffix byte) []byte {
 	return append(b, 0)
 }
 
-// openSession asks for a session with the server of that name. Afterwards the packets are those of SMB over TCP, and keep-alives.
+// openSession requests a session with the named server. Afterwards the packets are those of SMB over TCP, plus
+// keep-alives.
 func openSession(conn io.ReadWriter, name string) error {
 	names := appendName(appendName(nil, name, suffixServer), "FENGSUI", suffixMachine)
 	if _, err := conn.Write(append([]byte{typeRequest, 0, 0, byte(len(names))}, names...)); err != nil {
@@ -64,11 +66,11 @@ func readHeader(r io.Reader) (head [4]byte, err error) {
 	}
 }
 
-// transport leaves out keep-alives, which the SMB library takes for an error, and gives up on a server that does not answer.
+// transport drops keep-alives, which the SMB library treats as an error, and times out if the server does not answer.
 type transport struct {
 	net.Conn
-	header    []byte // what is left of the packet's first bytes
-	remaining int    // and of the rest
+	header    []byte // unread bytes of the current packet's header
+	remaining int    // unread bytes of the current packet's payload
 	timeout   time.Duration
 }
 

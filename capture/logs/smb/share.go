@@ -55,7 +55,7 @@ func (c *Config) mount(ctx context.Context, conn net.Conn, password string) (*sm
 		login.Domain, login.User = domain, user
 	}
 	dialer := smb2.Dialer{Initiator: login, Negotiator: smb2.Negotiator{RequireMessageSigning: true}}
-	session, err := dialer.DialConn(ctx, &transport{Conn: conn, timeout: c.Every + time.Minute}, c.Address) // the library reads between two looks, too
+	session, err := dialer.DialConn(ctx, &transport{Conn: conn, timeout: c.Every + time.Minute}, c.Address) // the library also reads between polls
 	if err != nil {
 		return nil, err
 	}
@@ -66,9 +66,10 @@ func (c *Config) mount(ctx context.Context, conn net.Conn, password string) (*sm
 	return files.WithContext(ctx), nil
 }
 
-// List implements tail.Place. Each file is asked for its size: the directory's is out of date while Windows writes it.
+// List implements tail.Place. It stats each file, because the size in the directory entry is stale while Windows writes
+// the file.
 func (s *share) List() (out []tail.Entry, err error) {
-	if _, err := s.files.Stat(""); err != nil { // Glob takes a broken connection for an empty directory
+	if _, err := s.files.Stat(""); err != nil { // Glob treats a broken connection as an empty directory
 		return nil, fmt.Errorf("list files: %w", err)
 	}
 	for _, pattern := range s.paths {
@@ -93,7 +94,8 @@ func (s *share) List() (out []tail.Entry, err error) {
 	return out, nil
 }
 
-// globFS lets fs.Glob match as tail.Match does; the library's own Glob leaves that to the server.
+// globFS adapts a share for fs.Glob, which matches names as tail.Match does. The library's own Glob leaves matching to
+// the server.
 type globFS struct{ files *smb2.Share }
 
 // Open implements fs.FS.
@@ -102,13 +104,14 @@ func (f globFS) Open(name string) (fs.File, error) { return f.files.DirFS("").Op
 // Open implements tail.Place.
 func (s *share) Open(name string) (tail.File, error) { return file{s.files, name}, nil }
 
-// file is open only during a read: Windows cannot rename or delete a file that the library holds open. tail checks after each read that it is the same file.
+// file opens the remote file only for the duration of each read, because Windows cannot rename or delete a file that
+// the library holds open. Package tail checks after each read that it is still the same file.
 type file struct {
 	files *smb2.Share
 	name  string
 }
 
-// ReadAt implements io.ReaderAt. A file that is gone is empty.
+// ReadAt implements io.ReaderAt. A deleted file reads as empty.
 func (f file) ReadAt(p []byte, at int64) (int, error) {
 	open, err := f.files.Open(f.name)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -116,7 +119,7 @@ func (f file) ReadAt(p []byte, at int64) (int, error) {
 	} else if err != nil {
 		return 0, err
 	}
-	defer func() { _ = open.Close() }() // only read
+	defer func() { _ = open.Close() }() // the file was only read
 	n, err := open.ReadAt(p, at)
 	if err == nil && n < len(p) {
 		err = io.EOF
