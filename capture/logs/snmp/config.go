@@ -24,23 +24,23 @@ type Traps struct {
 func NewTraps() *Traps { return &Traps{Listen: "0.0.0.0:162"} }
 
 // Settings implements logs.Input.
-func (c *Traps) Settings() []logs.Setting {
+func (t *Traps) Settings() []logs.Setting {
 	return []logs.Setting{
-		{Name: "listen", Doc: "address devices send to", To: &c.Listen, Check: logs.CheckListen},
-		{Name: "secrets_file", Doc: "communities and users, one a line", To: &c.Secrets, File: true},
+		{Name: "listen", Doc: "address devices send to", To: &t.Listen, Check: logs.CheckListen},
+		{Name: "secrets_file", Doc: "communities and users, one a line", To: &t.Secrets, File: true},
 	}
 }
 
 // Check implements logs.Input.
-func (c *Traps) Check() string { return "" }
+func (t *Traps) Check() string { return "" }
 
 // Run implements logs.Input.
-func (c *Traps) Run(ctx context.Context, in logs.Intake) error {
-	s, err := readSecrets(c.Secrets)
+func (t *Traps) Run(ctx context.Context, in logs.Intake) error {
+	s, err := readSecrets(t.Secrets)
 	if err != nil {
 		return err
 	}
-	return logs.Datagrams(ctx, in, c.Listen, func(out logs.Out) logs.DatagramHandler { return newReceiver(s).taker(out) })
+	return logs.Datagrams(ctx, in, t.Listen, func(out logs.Out) logs.DatagramHandler { return newReceiver(s).datagramHandler(out) })
 }
 
 // Poll is an input that asks devices.
@@ -57,28 +57,28 @@ func NewPoll() *Poll {
 }
 
 // Settings implements logs.Input.
-func (c *Poll) Settings() []logs.Setting {
+func (p *Poll) Settings() []logs.Setting {
 	return []logs.Setting{
-		{Name: "targets", Doc: "devices, host:port", To: &c.Targets, Check: logs.CheckReach},
-		{Name: "objects", Doc: "subtrees to read, by number", To: &c.Objects, Check: func(s string) string {
+		{Name: "targets", Doc: "devices, host:port", To: &p.Targets, Check: logs.CheckReach},
+		{Name: "objects", Doc: "subtrees to read, by number", To: &p.Objects, Check: func(s string) string {
 			if strings.Trim(s, ".0123456789") != "" || s == "" {
 				return "is no object; write such as 1.3.6.1.2.1.1"
 			}
 			return ""
 		}},
-		{Name: "every", Doc: "how often", To: &c.Every},
-		{Name: "secrets_file", Doc: "the community or user to ask with", To: &c.Secrets, File: true},
+		{Name: "every", Doc: "how often", To: &p.Every},
+		{Name: "secrets_file", Doc: "the community or user to ask with", To: &p.Secrets, File: true},
 	}
 }
 
 // Check implements logs.Input.
-func (c *Poll) Check() string {
+func (p *Poll) Check() string {
 	switch {
-	case len(c.Targets) == 0:
+	case len(p.Targets) == 0:
 		return "targets is not given"
-	case c.Secrets == "":
+	case p.Secrets == "":
 		return "secrets_file is not given"
-	case c.Every < time.Second:
+	case p.Every < time.Second:
 		return "every must be at least 1s"
 	}
 	return ""
@@ -130,7 +130,7 @@ func newUser(words []string) (*gosnmp.UsmSecurityParameters, error) {
 		known := map[string]gosnmp.SnmpV3AuthProtocol{
 			"MD5": gosnmp.MD5, "SHA": gosnmp.SHA, "SHA224": gosnmp.SHA224, "SHA256": gosnmp.SHA256, "SHA384": gosnmp.SHA384, "SHA512": gosnmp.SHA512,
 		}
-		p, ok := known[algorithm(words[1])]
+		p, ok := known[normalizeAlgorithm(words[1])]
 		if !ok {
 			return nil, errors.New("the authentication is one of MD5, SHA, SHA224, SHA256, SHA384, SHA512")
 		}
@@ -138,7 +138,7 @@ func newUser(words []string) (*gosnmp.UsmSecurityParameters, error) {
 	}
 	if len(words) > 4 {
 		known := map[string]gosnmp.SnmpV3PrivProtocol{"DES": gosnmp.DES, "AES": gosnmp.AES, "AES192": gosnmp.AES192, "AES256": gosnmp.AES256}
-		p, ok := known[algorithm(words[3])]
+		p, ok := known[normalizeAlgorithm(words[3])]
 		if !ok {
 			return nil, errors.New("the privacy is one of DES, AES, AES192, AES256")
 		}
@@ -147,11 +147,13 @@ func newUser(words []string) (*gosnmp.UsmSecurityParameters, error) {
 	return u, nil
 }
 
-// algorithm takes SHA-256 for SHA256, as others write it.
-func algorithm(word string) string { return strings.ReplaceAll(strings.ToUpper(word), "-", "") }
+// normalizeAlgorithm takes SHA-256 for SHA256, as others write it.
+func normalizeAlgorithm(word string) string {
+	return strings.ReplaceAll(strings.ToUpper(word), "-", "")
+}
 
-// flags say how a user's messages are protected.
-func flags(u *gosnmp.UsmSecurityParameters) gosnmp.SnmpV3MsgFlags {
+// securityFlags say how a user's messages are protected.
+func securityFlags(u *gosnmp.UsmSecurityParameters) gosnmp.SnmpV3MsgFlags {
 	switch {
 	case u.PrivacyProtocol != gosnmp.NoPriv:
 		return gosnmp.AuthPriv

@@ -14,17 +14,17 @@ import (
 )
 
 const (
-	trapObject       = "1.3.6.1.6.3.1.1.4.1.0" // which trap it is, in version 2 and 3
-	enterpriseObject = "1.3.6.1.6.3.1.1.4.3.0"
-	trapsPrefix      = "1.3.6.1.6.3.1.1.5." // of those that every device knows
-	valuesPerEvent   = 256
+	trapOID           = "1.3.6.1.6.3.1.1.4.1.0" // which trap it is, in version 2 and 3
+	enterpriseOID     = "1.3.6.1.6.3.1.1.4.3.0"
+	genericTrapPrefix = "1.3.6.1.6.3.1.1.5." // of those that every device knows
+	valuesPerEvent    = 256
 )
 
-// traps are the names of the common ones, from 1 on.
-var traps = [...]string{"coldStart", "warmStart", "linkDown", "linkUp", "authenticationFailure", "egpNeighborLoss"}
+// genericTrapNames are the names of the common ones, from 1 on.
+var genericTrapNames = [...]string{"coldStart", "warmStart", "linkDown", "linkUp", "authenticationFailure", "egpNeighborLoss"}
 
-// columns are the names of common objects, by all but the row.
-var columns = map[string]string{
+// objectNames are the names of common objects, by all but the row.
+var objectNames = map[string]string{
 	"1.3.6.1.2.1.1.1": "sysDescr", "1.3.6.1.2.1.1.2": "sysObjectID", "1.3.6.1.2.1.1.3": "sysUpTime", "1.3.6.1.2.1.1.4": "sysContact",
 	"1.3.6.1.2.1.1.5": "sysName", "1.3.6.1.2.1.1.6": "sysLocation", "1.3.6.1.2.1.1.7": "sysServices",
 	"1.3.6.1.2.1.2.2.1.1": "ifIndex", "1.3.6.1.2.1.2.2.1.2": "ifDescr", "1.3.6.1.2.1.2.2.1.3": "ifType", "1.3.6.1.2.1.2.2.1.4": "ifMtu",
@@ -37,53 +37,53 @@ var columns = map[string]string{
 	"1.3.6.1.2.1.25.2.3.1.6": "hrStorageUsed", "1.3.6.1.2.1.25.3.3.1.2": "hrProcessorLoad",
 }
 
-// called splits an object into its name and row. What has no name is its number.
-func called(object string) (name, row string) {
+// splitOID splits an object into its name and row. What has no name is its number.
+func splitOID(object string) (name, row string) {
 	object = strings.TrimPrefix(object, ".")
 	for at := len(object); at > 0; at = strings.LastIndexByte(object[:at], '.') {
-		if name, ok := columns[object[:at]]; ok {
+		if name, ok := objectNames[object[:at]]; ok {
 			return name, strings.TrimPrefix(object[at:], ".")
 		}
 	}
 	return object, ""
 }
 
-// trap makes an event of a trap.
-func trap(e *event.Event, sender string, p *gosnmp.SnmpPacket) {
-	which, rest := "", make([]gosnmp.SnmpPDU, 0, len(p.Variables))
+// fillTrap makes an event of a trap.
+func fillTrap(e *event.Event, sender string, p *gosnmp.SnmpPacket) {
+	oid, rest := "", make([]gosnmp.SnmpPDU, 0, len(p.Variables))
 	for _, v := range p.Variables {
 		switch strings.TrimPrefix(v.Name, ".") {
-		case trapObject:
-			which = strings.TrimPrefix(text(v.Value), ".")
-		case enterpriseObject:
+		case trapOID:
+			oid = strings.TrimPrefix(formatValue(v.Value), ".")
+		case enterpriseOID:
 		default:
 			rest = append(rest, v)
 		}
 	}
 	if p.PDUType == gosnmp.Trap { // version 1, in the words of RFC 3584
-		which = strings.TrimPrefix(p.Enterprise, ".") + ".0." + strconv.Itoa(p.SpecificTrap)
-		if p.GenericTrap >= 0 && p.GenericTrap < len(traps) {
-			which = trapsPrefix + strconv.Itoa(p.GenericTrap+1)
+		oid = strings.TrimPrefix(p.Enterprise, ".") + ".0." + strconv.Itoa(p.SpecificTrap)
+		if p.GenericTrap >= 0 && p.GenericTrap < len(genericTrapNames) {
+			oid = genericTrapPrefix + strconv.Itoa(p.GenericTrap+1)
 		}
 		if a, err := netip.ParseAddr(p.AgentAddress); err == nil {
 			e.Addr(event.ObserverIP, a)
 		}
 	}
-	name := which
-	if n, err := strconv.Atoi(strings.TrimPrefix(which, trapsPrefix)); err == nil && n >= 1 && n <= len(traps) {
-		name = traps[n-1]
+	name := oid
+	if n, err := strconv.Atoi(strings.TrimPrefix(oid, genericTrapPrefix)); err == nil && n >= 1 && n <= len(genericTrapNames) {
+		name = genericTrapNames[n-1]
 	}
-	e.Str(event.EventCode, which)
+	e.Str(event.EventCode, oid)
 	e.Str(event.EventAction, name)
-	values(e, sender+" "+name, rest)
+	addValues(e, sender+" "+name, rest)
 }
 
-// values adds a field for each value, and the line that names them all behind its begin.
-func values(e *event.Event, begin string, list []gosnmp.SnmpPDU) {
-	line := []byte(begin)
+// addValues adds a field for each value, and the line that names them all behind its begin.
+func addValues(e *event.Event, prefix string, list []gosnmp.SnmpPDU) {
+	line := []byte(prefix)
 	for _, v := range list[:min(len(list), valuesPerEvent)] {
-		name, row := called(v.Name)
-		value := text(v.Value)
+		name, row := splitOID(v.Name)
+		value := formatValue(v.Value)
 		line = fmt.Appendf(line, " %s=%s", name, value)
 		if row != "" && row != "0" && e.TextOf("snmp.row") == "" {
 			e.Str(e.Name("snmp.row"), row)
@@ -105,8 +105,8 @@ func values(e *event.Event, begin string, list []gosnmp.SnmpPDU) {
 	e.Bytes(event.EventOriginal, line)
 }
 
-// text writes a value for people. Bytes that are no text are hexadecimal.
-func text(v any) string {
+// formatValue writes a value for people. Bytes that are no text are hexadecimal.
+func formatValue(v any) string {
 	switch v := v.(type) {
 	case []byte:
 		if strings.ContainsFunc(string(v), func(r rune) bool { return unicode.IsControl(r) && r != '\n' && r != '\r' && r != '\t' }) {

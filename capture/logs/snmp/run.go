@@ -35,14 +35,14 @@ func newReceiver(s *secrets) *receiver {
 	return r
 }
 
-func (r *receiver) taker(out logs.Out) logs.DatagramHandler {
+func (r *receiver) datagramHandler(out logs.Out) logs.DatagramHandler {
 	return func(from *logs.Sender, d *logs.Datagram) error {
 		p, err := r.decode(d.Bytes)
 		if err != nil {
 			from.Malformed("trap", []byte(err.Error()), time.Now())
 			return nil
 		}
-		if err := out.Event(from, func(e *event.Event) error { trap(e, from.Name, p); return nil }); err != nil || p.PDUType != gosnmp.InformRequest {
+		if err := out.Event(from, func(e *event.Event) error { fillTrap(e, from.Name, p); return nil }); err != nil || p.PDUType != gosnmp.InformRequest {
 			return err
 		}
 		p.PDUType, p.Error, p.ErrorIndex = gosnmp.GetResponse, gosnmp.NoError, 0
@@ -56,7 +56,7 @@ func (r *receiver) taker(out logs.Out) logs.DatagramHandler {
 // decode reads a trap from somebody who may send them. The library ends some hostile messages in a panic.
 func (r *receiver) decode(datagram []byte) (p *gosnmp.SnmpPacket, err error) {
 	defer func() {
-		if fault := recover(); fault != nil {
+		if recovered := recover(); recovered != nil {
 			p, err = nil, errors.New("the message cannot be read")
 		}
 	}()
@@ -75,34 +75,34 @@ func (r *receiver) decode(datagram []byte) (p *gosnmp.SnmpPacket, err error) {
 }
 
 // Run implements logs.Input.
-func (c *Poll) Run(ctx context.Context, in logs.Intake) error {
-	s, err := readSecrets(c.Secrets)
+func (p *Poll) Run(ctx context.Context, in logs.Intake) error {
+	s, err := readSecrets(p.Secrets)
 	if err != nil {
 		return err
 	}
 	var all sync.WaitGroup
 	defer all.Wait()
-	for _, target := range c.Targets {
-		all.Go(func() { c.ask(ctx, in, s, target) })
+	for _, target := range p.Targets {
+		all.Go(func() { p.pollLoop(ctx, in, s, target) })
 	}
 	return nil
 }
 
 const (
-	answerTime = 5 * time.Second
-	valuesMax  = 100_000 // of one round
+	responseTimeout = 5 * time.Second
+	valuesMax       = 100_000 // of one round
 )
 
-// ask reads one device again and again.
-func (c *Poll) ask(ctx context.Context, in logs.Intake, s *secrets, target string) {
+// pollLoop reads one device again and again.
+func (p *Poll) pollLoop(ctx context.Context, in logs.Intake, s *secrets, target string) {
 	host, port, _ := net.SplitHostPort(target) // checked when it was configured
 	n, _ := strconv.ParseUint(port, 10, 16)
 	addr, _ := netip.ParseAddr(host)
 	from, out := in.Sender(target, addr), in.Open(logs.Wait)
-	tick := time.NewTicker(c.Every)
+	tick := time.NewTicker(p.Every)
 	defer tick.Stop()
 	for {
-		if err := c.round(ctx, s, host, uint16(n), from, out); err != nil && ctx.Err() == nil {
+		if err := p.pollOnce(ctx, s, host, uint16(n), from, out); err != nil && ctx.Err() == nil {
 			from.Malformed("no answer", []byte(err.Error()), time.Now())
 			in.Log().Warn("a device did not answer", "target", target, "error", err)
 		}
@@ -114,12 +114,12 @@ func (c *Poll) ask(ctx context.Context, in logs.Intake, s *secrets, target strin
 	}
 }
 
-// round asks for everything once. The rows of a table become an event each.
-func (c *Poll) round(ctx context.Context, s *secrets, host string, port uint16, from *logs.Sender, out logs.Out) error {
-	client := &gosnmp.GoSNMP{Target: host, Port: port, Transport: "udp", Timeout: answerTime, Retries: 1, MaxOids: gosnmp.MaxOids, Context: ctx, Version: gosnmp.Version2c}
+// pollOnce asks for everything once. The rows of a table become an event each.
+func (p *Poll) pollOnce(ctx context.Context, s *secrets, host string, port uint16, from *logs.Sender, out logs.Out) error {
+	client := &gosnmp.GoSNMP{Target: host, Port: port, Transport: "udp", Timeout: responseTimeout, Retries: 1, MaxOids: gosnmp.MaxOids, Context: ctx, Version: gosnmp.Version2c}
 	if len(s.users) > 0 {
 		client.Version, client.SecurityModel = gosnmp.Version3, gosnmp.UserSecurityModel
-		client.SecurityParameters, client.MsgFlags = s.users[0].Copy(), flags(s.users[0])
+		client.SecurityParameters, client.MsgFlags = s.users[0].Copy(), securityFlags(s.users[0])
 	}
 	for name := range s.communities {
 		client.Community = name
@@ -129,12 +129,12 @@ func (c *Poll) round(ctx context.Context, s *secrets, host string, port uint16, 
 	}
 	defer client.Conn.Close()
 	rows, order, count := map[string][]gosnmp.SnmpPDU{}, []string(nil), 0
-	for _, object := range c.Objects {
+	for _, object := range p.Objects {
 		err := client.BulkWalk("."+strings.Trim(object, "."), func(v gosnmp.SnmpPDU) error {
 			if count++; count > valuesMax {
 				return errors.New("it has more than 100000 values: ask for smaller subtrees")
 			}
-			_, row := called(v.Name)
+			_, row := splitOID(v.Name)
 			if _, seen := rows[row]; !seen {
 				order = append(order, row)
 			}
@@ -146,7 +146,7 @@ func (c *Poll) round(ctx context.Context, s *secrets, host string, port uint16, 
 		}
 	}
 	for _, row := range order {
-		if err := out.Event(from, func(e *event.Event) error { values(e, from.Name+" row="+row, rows[row]); return nil }); err != nil {
+		if err := out.Event(from, func(e *event.Event) error { addValues(e, from.Name+" row="+row, rows[row]); return nil }); err != nil {
 			return err
 		}
 	}

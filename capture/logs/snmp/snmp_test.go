@@ -49,7 +49,7 @@ func TestTraps(t *testing.T) {
 	in := logstest.New(t)
 	in.Start(&Traps{Listen: "127.0.0.1:0", Secrets: secretsFile(t, "# ours\ncommunity agency\nuser ops SHA256 authentic-phrase AES private-phrase\n")})
 	linkDown := []gosnmp.SnmpPDU{
-		{Name: trapObject, Type: gosnmp.ObjectIdentifier, Value: trapsPrefix + "3"},
+		{Name: trapOID, Type: gosnmp.ObjectIdentifier, Value: genericTrapPrefix + "3"},
 		{Name: "1.3.6.1.2.1.2.2.1.2.7", Type: gosnmp.OctetString, Value: "端口7"},
 		{Name: "1.3.6.1.4.1.9.9.1", Type: gosnmp.Integer, Value: 42},
 	}
@@ -98,7 +98,7 @@ func TestRowsOfTables(t *testing.T) {
 	for object, want := range map[string]string{
 		".1.3.6.1.2.1.2.2.1.10.3": "ifInOctets 3", ".1.3.6.1.2.1.1.5.0": "sysName 0", ".1.3.6.1.4.1.9.1": "1.3.6.1.4.1.9.1 ",
 	} {
-		if name, row := called(object); name+" "+row != want {
+		if name, row := splitOID(object); name+" "+row != want {
 			t.Errorf("%s is %q row %q, want %q", object, name, row, want)
 		}
 	}
@@ -115,7 +115,7 @@ func TestSecretsThatAreNone(t *testing.T) {
 func FuzzTrap(f *testing.F) {
 	packet, err := (&gosnmp.SnmpPacket{
 		Version: gosnmp.Version2c, Community: "c", PDUType: gosnmp.SNMPv2Trap,
-		Variables: []gosnmp.SnmpPDU{{Name: trapObject, Type: gosnmp.ObjectIdentifier, Value: trapsPrefix + "3"}},
+		Variables: []gosnmp.SnmpPDU{{Name: trapOID, Type: gosnmp.ObjectIdentifier, Value: genericTrapPrefix + "3"}},
 	}).MarshalMsg()
 	if err != nil {
 		f.Fatal(err)
@@ -129,6 +129,6 @@ func FuzzTrap(f *testing.F) {
 		}
 		var e event.Event
 		e.Reset("snmptrap", time.Time{})
-		trap(&e, "x", p)
+		fillTrap(&e, "x", p)
 	})
 }
