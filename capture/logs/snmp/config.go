@@ -20,7 +20,7 @@ type Traps struct {
 	Secrets string // file with communities and users; "" = any community, no v3
 }
 
-// NewTraps returns the default.
+// NewTraps returns the default configuration.
 func NewTraps() *Traps { return &Traps{Listen: "0.0.0.0:162"} }
 
 // Settings implements logs.Input.
@@ -43,7 +43,7 @@ func (t *Traps) Run(ctx context.Context, in logs.Intake) error {
 	return logs.Datagrams(ctx, in, t.Listen, func(out logs.Out) logs.DatagramHandler { return newReceiver(s).datagramHandler(out) })
 }
 
-// Poll is an input that asks devices.
+// Poll is an input that polls devices.
 type Poll struct {
 	Targets []string
 	Objects []string
@@ -51,7 +51,7 @@ type Poll struct {
 	Secrets string
 }
 
-// NewPoll returns the default: who the device is, its interfaces, its processors and disks.
+// NewPoll returns the default configuration, which reads a device's identity, interfaces, processors and disks.
 func NewPoll() *Poll {
 	return &Poll{Every: 5 * time.Minute, Objects: []string{"1.3.6.1.2.1.1", "1.3.6.1.2.1.2.2", "1.3.6.1.2.1.31.1.1", "1.3.6.1.2.1.25.2.3", "1.3.6.1.2.1.25.3.3"}}
 }
@@ -84,7 +84,7 @@ func (p *Poll) Check() string {
 	return ""
 }
 
-// secrets are what devices and we prove ourselves with.
+// secrets holds the communities and SNMPv3 users that authenticate traps and polls.
 type secrets struct {
 	communities map[string]bool
 	users       []*gosnmp.UsmSecurityParameters
@@ -147,12 +147,12 @@ func newUser(words []string) (*gosnmp.UsmSecurityParameters, error) {
 	return u, nil
 }
 
-// normalizeAlgorithm takes SHA-256 for SHA256, as others write it.
+// normalizeAlgorithm converts a name such as SHA-256, as other products write it, to SHA256.
 func normalizeAlgorithm(word string) string {
 	return strings.ReplaceAll(strings.ToUpper(word), "-", "")
 }
 
-// securityFlags say how a user's messages are protected.
+// securityFlags returns the security level of a user's messages.
 func securityFlags(u *gosnmp.UsmSecurityParameters) gosnmp.SnmpV3MsgFlags {
 	switch {
 	case u.PrivacyProtocol != gosnmp.NoPriv:

@@ -1,5 +1,5 @@
-// Package snmp receives traps and informs (v1, v2c, v3), and asks devices for what they only tell when asked.
+// Package snmp receives SNMP traps and informs (v1, v2c, v3), and polls devices.
 //
-// An event has the line "sender trap name=value …", so that it can be found by its words, and a field for each value, called by the names of the
-// common MIBs or by its number.
+// Each event has the line "sender trap name=value …" for full-text search, and one field for each value, named as in
+// the common MIBs or by its OID.
 package snmp

@@ -14,16 +14,16 @@ import (
 )
 
 const (
-	trapOID           = "1.3.6.1.6.3.1.1.4.1.0" // which trap it is, in version 2 and 3
+	trapOID           = "1.3.6.1.6.3.1.1.4.1.0" // its value identifies the trap in v2c and v3
 	enterpriseOID     = "1.3.6.1.6.3.1.1.4.3.0"
-	genericTrapPrefix = "1.3.6.1.6.3.1.1.5." // of those that every device knows
+	genericTrapPrefix = "1.3.6.1.6.3.1.1.5." // OID prefix of the standard traps
 	valuesPerEvent    = 256
 )
 
-// genericTrapNames are the names of the common ones, from 1 on.
+// genericTrapNames are the names of the standard traps, whose OIDs are numbered from 1.
 var genericTrapNames = [...]string{"coldStart", "warmStart", "linkDown", "linkUp", "authenticationFailure", "egpNeighborLoss"}
 
-// objectNames are the names of common objects, by all but the row.
+// objectNames maps the OIDs of common objects, without the row index, to their names.
 var objectNames = map[string]string{
 	"1.3.6.1.2.1.1.1": "sysDescr", "1.3.6.1.2.1.1.2": "sysObjectID", "1.3.6.1.2.1.1.3": "sysUpTime", "1.3.6.1.2.1.1.4": "sysContact",
 	"1.3.6.1.2.1.1.5": "sysName", "1.3.6.1.2.1.1.6": "sysLocation", "1.3.6.1.2.1.1.7": "sysServices",
@@ -37,7 +37,7 @@ var objectNames = map[string]string{
 	"1.3.6.1.2.1.25.2.3.1.6": "hrStorageUsed", "1.3.6.1.2.1.25.3.3.1.2": "hrProcessorLoad",
 }
 
-// splitOID splits an object into its name and row. What has no name is its number.
+// splitOID splits an OID into the object's name and its row index. For an unknown object, the name is the whole OID.
 func splitOID(object string) (name, row string) {
 	object = strings.TrimPrefix(object, ".")
 	for at := len(object); at > 0; at = strings.LastIndexByte(object[:at], '.') {
@@ -48,7 +48,7 @@ func splitOID(object string) (name, row string) {
 	return object, ""
 }
 
-// fillTrap makes an event of a trap.
+// fillTrap fills e from a trap.
 func fillTrap(e *event.Event, sender string, p *gosnmp.SnmpPacket) {
 	oid, rest := "", make([]gosnmp.SnmpPDU, 0, len(p.Variables))
 	for _, v := range p.Variables {
@@ -60,7 +60,7 @@ func fillTrap(e *event.Event, sender string, p *gosnmp.SnmpPacket) {
 			rest = append(rest, v)
 		}
 	}
-	if p.PDUType == gosnmp.Trap { // version 1, in the words of RFC 3584
+	if p.PDUType == gosnmp.Trap { // a v1 trap, translated as in RFC 3584
 		oid = strings.TrimPrefix(p.Enterprise, ".") + ".0." + strconv.Itoa(p.SpecificTrap)
 		if p.GenericTrap >= 0 && p.GenericTrap < len(genericTrapNames) {
 			oid = genericTrapPrefix + strconv.Itoa(p.GenericTrap+1)
@@ -78,7 +78,7 @@ func fillTrap(e *event.Event, sender string, p *gosnmp.SnmpPacket) {
 	addValues(e, sender+" "+name, rest)
 }
 
-// addValues adds a field for each value, and the line that names them all behind its begin.
+// addValues adds a field for each value to e, and a log line that lists all values after prefix.
 func addValues(e *event.Event, prefix string, list []gosnmp.SnmpPDU) {
 	line := []byte(prefix)
 	for _, v := range list[:min(len(list), valuesPerEvent)] {
@@ -105,14 +105,14 @@ func addValues(e *event.Event, prefix string, list []gosnmp.SnmpPDU) {
 	e.Bytes(event.EventOriginal, line)
 }
 
-// formatValue writes a value for people. Bytes that are no text are hexadecimal.
+// formatValue returns a readable form of a value. Bytes that are not text are written in hexadecimal.
 func formatValue(v any) string {
 	switch v := v.(type) {
 	case []byte:
 		if strings.ContainsFunc(string(v), func(r rune) bool { return unicode.IsControl(r) && r != '\n' && r != '\r' && r != '\t' }) {
 			return hex.EncodeToString(v)
 		}
-		return string(v) // perhaps in GB 18030: who takes the event finds that out
+		return string(v) // may be GB 18030, which the receiver of the event detects
 	case nil:
 		return ""
 	}

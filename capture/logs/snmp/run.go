@@ -28,7 +28,7 @@ func newReceiver(s *secrets) *receiver {
 	if len(s.users) > 0 {
 		table := gosnmp.NewSnmpV3SecurityParametersTable(gosnmp.Logger{})
 		for _, u := range s.users {
-			_ = table.Add(u.UserName, u.Copy()) // a passphrase that makes no key fits no trap, which is counted then
+			_ = table.Add(u.UserName, u.Copy()) // if no key can be derived, the user's traps fail to decode and are counted
 		}
 		r.snmp.SetTrapSecurityParametersTable(table)
 	}
@@ -53,7 +53,7 @@ func (r *receiver) datagramHandler(out logs.Out) logs.DatagramHandler {
 	}
 }
 
-// decode reads a trap from somebody who may send them. The library ends some hostile messages in a panic.
+// decode decodes and authenticates a trap. It recovers from panics, which some hostile messages cause in the library.
 func (r *receiver) decode(datagram []byte) (p *gosnmp.SnmpPacket, err error) {
 	defer func() {
 		if recovered := recover(); recovered != nil {
@@ -90,12 +90,12 @@ func (p *Poll) Run(ctx context.Context, in logs.Intake) error {
 
 const (
 	responseTimeout = 5 * time.Second
-	valuesMax       = 100_000 // of one round
+	valuesMax       = 100_000 // values per poll
 )
 
-// pollLoop reads one device again and again.
+// pollLoop polls one device until ctx is done.
 func (p *Poll) pollLoop(ctx context.Context, in logs.Intake, s *secrets, target string) {
-	host, port, _ := net.SplitHostPort(target) // checked when it was configured
+	host, port, _ := net.SplitHostPort(target) // validated with the configuration
 	n, _ := strconv.ParseUint(port, 10, 16)
 	addr, _ := netip.ParseAddr(host)
 	from, out := in.Sender(target, addr), in.Open(logs.Wait)
@@ -114,7 +114,7 @@ func (p *Poll) pollLoop(ctx context.Context, in logs.Intake, s *secrets, target 
 	}
 }
 
-// pollOnce asks for everything once. The rows of a table become an event each.
+// pollOnce reads all configured objects once. Each table row becomes an event.
 func (p *Poll) pollOnce(ctx context.Context, s *secrets, host string, port uint16, from *logs.Sender, out logs.Out) error {
 	client := &gosnmp.GoSNMP{Target: host, Port: port, Transport: "udp", Timeout: responseTimeout, Retries: 1, MaxOids: gosnmp.MaxOids, Context: ctx, Version: gosnmp.Version2c}
 	if len(s.users) > 0 {
