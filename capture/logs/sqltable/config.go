@@ -128,25 +128,25 @@ func (c *Config) Connect(password string, zone *time.Location) (*sql.DB, error) 
 	return sql.Open("pgx", u.String())
 }
 
-// question is the statement for the next rows, from a value on if there is one.
-func (c *Config) question(from bool) string {
-	open, end, mark := `"`, `"`, "?"
+// selectQuery is the statement for the next rows, from a value on if there is one.
+func (c *Config) selectQuery(hasLowerBound bool) string {
+	open, end, placeholder := `"`, `"`, "?"
 	switch c.Driver {
 	case MySQL:
 		open, end = "`", "`"
 	case SQLServer:
-		open, end, mark = "[", "]", "@p1"
+		open, end, placeholder = "[", "]", "@p1"
 	case PostgreSQL:
-		mark = "$1"
+		placeholder = "$1"
 	}
 	quoted := func(name string) string { return open + strings.ReplaceAll(name, ".", end+"."+open) + end }
-	column, most := quoted(c.Column), fmt.Sprint(rowsMost)
+	column, limit := quoted(c.Column), fmt.Sprint(maxRowsPerQuery)
 	where := ""
-	if from {
-		where = " WHERE " + column + " >= " + mark
+	if hasLowerBound {
+		where = " WHERE " + column + " >= " + placeholder
 	}
 	if c.Driver == SQLServer {
-		return "SELECT TOP (" + most + ") * FROM " + quoted(c.Table) + where + " ORDER BY " + column
+		return "SELECT TOP (" + limit + ") * FROM " + quoted(c.Table) + where + " ORDER BY " + column
 	}
-	return "SELECT * FROM " + quoted(c.Table) + where + " ORDER BY " + column + " LIMIT " + most
+	return "SELECT * FROM " + quoted(c.Table) + where + " ORDER BY " + column + " LIMIT " + limit
 }

@@ -11,54 +11,54 @@ import (
 	"fengsui/capture/jsontext"
 )
 
-// value is the highest value of the growing column: a number, a time, or a text.
-type value struct {
+// watermark is the highest value of the growing column: a number, a time, or a text.
+type watermark struct {
 	Number int64     `json:"number,omitzero"`
 	Time   time.Time `json:"time,omitzero"`
 	Text   string    `json:"text,omitempty"`
 	Any    bool      `json:"any,omitempty"` // there was one
 }
 
-func (v *value) set() bool { return v.Any }
+func (w *watermark) isSet() bool { return w.Any }
 
-// grow keeps the higher of two values.
-func (v *value) grow(next any) {
+// advance keeps the higher of two values.
+func (w *watermark) advance(next any) {
 	if next == nil {
 		return
 	}
-	v.Any = true
+	w.Any = true
 	switch n := next.(type) {
 	case int64:
-		v.Number = max(v.Number, n)
+		w.Number = max(w.Number, n)
 	case float64:
-		v.Number = max(v.Number, int64(n))
+		w.Number = max(w.Number, int64(n))
 	case time.Time:
-		if n.After(v.Time) {
-			v.Time = n
+		if n.After(w.Time) {
+			w.Time = n
 		}
 	default:
-		text := plain(next)
+		text := formatValue(next)
 		if i, err := strconv.ParseInt(text, 10, 64); err == nil { // decimals come as text
-			v.Number = max(v.Number, i)
+			w.Number = max(w.Number, i)
 		} else {
-			v.Text = max(v.Text, text)
+			w.Text = max(w.Text, text)
 		}
 	}
 }
 
-// before is where the next question begins.
-func (v *value) before() any {
+// lowerBound is where the next question begins.
+func (w *watermark) lowerBound() any {
 	switch {
-	case !v.Time.IsZero():
-		return v.Time.Add(-overtime)
-	case v.Text != "":
-		return v.Text
+	case !w.Time.IsZero():
+		return w.Time.Add(-timeOverlap)
+	case w.Text != "":
+		return w.Text
 	}
-	return v.Number - overlap
+	return w.Number - numberOverlap
 }
 
-// plain writes a value as text.
-func plain(v any) string {
+// formatValue writes a value as text.
+func formatValue(v any) string {
 	switch v := v.(type) {
 	case []byte:
 		return string(v)
@@ -72,8 +72,8 @@ func plain(v any) string {
 	return fmt.Sprint(v)
 }
 
-// object writes a row as a JSON object, without what is null.
-func object(names []string, values []any) []byte {
+// rowToJSON writes a row as a JSON object, without what is null.
+func rowToJSON(names []string, values []any) []byte {
 	b := []byte{'{'}
 	for i, v := range values {
 		if v == nil {
@@ -87,7 +87,7 @@ func object(names []string, values []any) []byte {
 		case int64, bool:
 			b = fmt.Append(b, v)
 		default:
-			b = jsontext.Text(b, plain(v))
+			b = jsontext.Text(b, formatValue(v))
 		}
 	}
 	return append(b, '}')
@@ -99,8 +99,8 @@ func digest(b []byte) uint64 {
 	return h.Sum64()
 }
 
-// row makes an event of a row. Its time is that of the growing column, or of the first column that is one.
-func row(e *event.Event, names []string, values []any, column int, line []byte) {
+// fillRow makes an event of a row. Its time is that of the growing column, or of the first column that is one.
+func fillRow(e *event.Event, names []string, values []any, column int, line []byte) {
 	e.Bytes(event.EventOriginal, line)
 	if at, ok := values[column].(time.Time); ok {
 		e.Time = at.UnixNano()
@@ -120,7 +120,7 @@ func row(e *event.Event, names []string, values []any, column int, line []byte) 
 				e.Time = v.UnixNano()
 			}
 		default:
-			e.Str(name, plain(v))
+			e.Str(name, formatValue(v))
 		}
 	}
 }

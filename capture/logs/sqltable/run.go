@@ -16,17 +16,17 @@ import (
 )
 
 const (
-	rowsMost  = 5000 // of one question
-	seenMost  = 8192 // rows remembered, so that the next question may begin before them
-	overlap   = 1000 // how far before the last value it begins: numbers …
-	overtime  = time.Minute
-	answerMax = time.Minute
+	maxRowsPerQuery = 5000 // of one question
+	maxSeenRows     = 8192 // rows remembered, so that the next question may begin before them
+	numberOverlap   = 1000 // how far before the last value it begins: numbers …
+	timeOverlap     = time.Minute
+	queryTimeout    = time.Minute
 )
 
-// place is how far a table was read.
-type place struct {
-	Last value    `json:"last"`
-	Seen []uint64 `json:"seen"` // digests of the newest rows, the oldest first
+// position is how far a table was read.
+type position struct {
+	Last watermark `json:"last"`
+	Seen []uint64  `json:"seen"` // digests of the newest rows, the oldest first
 }
 
 const positionKey = "row"
@@ -40,7 +40,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	}
 	defer func() { _ = db.Close() }() // only read
 	db.SetMaxOpenConns(1)
-	var p place
+	var p position
 	text, err := in.Position(positionKey)
 	if err == nil && text != nil {
 		err = json.Unmarshal(text, &p)
@@ -48,14 +48,14 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	if err != nil {
 		return fmt.Errorf("read where the table was left: %w", err)
 	}
-	reach, cancel := context.WithTimeout(ctx, answerMax)
+	pingCtx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
-	if err := db.PingContext(reach); err != nil && ctx.Err() == nil {
+	if err := db.PingContext(pingCtx); err != nil && ctx.Err() == nil {
 		return fmt.Errorf("cannot reach %s: %w", c.Address, err)
 	}
 	out := in.Open(logs.Wait)
 	for {
-		rows, fresh, err := c.round(ctx, db, &p, from, out)
+		rows, fresh, err := c.pollOnce(ctx, db, &p, from, out)
 		if ctx.Err() != nil {
 			return nil
 		}
@@ -69,9 +69,9 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 		if err != nil {
 			return err
 		}
-		if rows == rowsMost {
+		if rows == maxRowsPerQuery {
 			if fresh == 0 {
-				return fmt.Errorf("more than %d rows of %s have nearly the same %s: choose a column that grows faster", rowsMost, c.Table, c.Column)
+				return fmt.Errorf("more than %d rows of %s have nearly the same %s: choose a column that grows faster", maxRowsPerQuery, c.Table, c.Column)
 			}
 			continue
 		}
@@ -83,15 +83,15 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	}
 }
 
-// round reads the next rows and returns how many there were, and how many were new.
-func (c *Config) round(ctx context.Context, db *sql.DB, p *place, from *logs.Sender, out logs.Out) (rows, fresh int, err error) {
-	ctx, cancel := context.WithTimeout(ctx, answerMax)
+// pollOnce reads the next rows and returns how many there were, and how many were new.
+func (c *Config) pollOnce(ctx context.Context, db *sql.DB, p *position, from *logs.Sender, out logs.Out) (rows, fresh int, err error) {
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	var args []any
-	if p.Last.set() {
-		args = append(args, p.Last.before())
+	if p.Last.isSet() {
+		args = append(args, p.Last.lowerBound())
 	}
-	list, err := db.QueryContext(ctx, c.question(p.Last.set()), args...)
+	list, err := db.QueryContext(ctx, c.selectQuery(p.Last.isSet()), args...)
 	if err != nil {
 		return 0, 0, fmt.Errorf("read %s: %w", c.Table, err)
 	}
@@ -122,20 +122,20 @@ func (c *Config) round(ctx context.Context, db *sql.DB, p *place, from *logs.Sen
 			return rows, fresh, fmt.Errorf("read a row of %s: %w", c.Table, err)
 		}
 		rows++
-		line := object(names, values)
+		line := rowToJSON(names, values)
 		d := digest(line)
 		if seen[d] {
 			continue
 		}
-		if err := out.Event(from, func(e *event.Event) error { row(e, names, values, column, line); return nil }); err != nil {
+		if err := out.Event(from, func(e *event.Event) error { fillRow(e, names, values, column, line); return nil }); err != nil {
 			return rows, fresh, err
 		}
 		fresh++
 		seen[d] = true
 		p.Seen = append(p.Seen, d)
-		p.Last.grow(values[column])
+		p.Last.advance(values[column])
 	}
-	p.Seen = p.Seen[max(0, len(p.Seen)-seenMost):]
+	p.Seen = p.Seen[max(0, len(p.Seen)-maxSeenRows):]
 	if err := list.Err(); err != nil {
 		return rows, fresh, fmt.Errorf("read %s: %w", c.Table, err)
 	}
