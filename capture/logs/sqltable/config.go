@@ -17,20 +17,20 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Config is an input of one table.
+// Config configures an input that reads one table.
 type Config struct {
 	Driver   string
-	Address  string // host:port; of SQLite the file
+	Address  string // host:port, or the file's path for SQLite
 	Database string
 	User     string
-	Password string // file
+	Password string // path of a file with the password
 	TLS      bool
 	Table    string
-	Column   string // grows from row to row
+	Column   string // a column that increases from row to row
 	Every    time.Duration
 }
 
-// Databases.
+// These are the values of Config.Driver.
 const (
 	PostgreSQL = "postgresql"
 	MySQL      = "mysql"
@@ -38,7 +38,7 @@ const (
 	SQLite     = "sqlite"
 )
 
-// New returns the default.
+// New returns the default configuration.
 func New() *Config { return &Config{Every: 10 * time.Second} }
 
 // Settings implements logs.Input.
@@ -85,7 +85,7 @@ func (c *Config) Check() string {
 	return ""
 }
 
-// open connects to the database when it is first asked.
+// open reads the password file and opens the database. The connection is made on first use.
 func (c *Config) open(zone *time.Location) (*sql.DB, error) {
 	password := ""
 	if c.Password != "" {
@@ -98,7 +98,7 @@ func (c *Config) open(zone *time.Location) (*sql.DB, error) {
 	return c.Connect(password, zone)
 }
 
-// Connect opens the database with a password that is at hand. zone is that of times which name none.
+// Connect opens the database with the given password. zone applies to times that have no time zone.
 func (c *Config) Connect(password string, zone *time.Location) (*sql.DB, error) {
 	u := url.URL{Host: c.Address, User: url.UserPassword(c.User, password)}
 	switch c.Driver {
@@ -128,7 +128,8 @@ func (c *Config) Connect(password string, zone *time.Location) (*sql.DB, error) 
 	return sql.Open("pgx", u.String())
 }
 
-// selectQuery is the statement for the next rows, from a value on if there is one.
+// selectQuery returns the SQL statement that reads the next rows. If hasLowerBound is true, the statement takes the
+// lowest column value as a parameter.
 func (c *Config) selectQuery(hasLowerBound bool) string {
 	open, end, placeholder := `"`, `"`, "?"
 	switch c.Driver {

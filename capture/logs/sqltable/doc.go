@@ -1,7 +1,9 @@
-// Package sqltable reads the new rows of a table, such as the audit trail of a database: PostgreSQL, MySQL and MariaDB, SQL Server, SQLite.
+// Package sqltable reads the new rows of a table, such as a database's audit trail, from PostgreSQL, MySQL, MariaDB,
+// SQL Server or SQLite.
 //
-// One column must grow from row to row. Rows may become visible later than others with a higher value, because their transaction took longer; so each
-// round begins a little before the last value and leaves out the rows it has seen.
+// One column must increase from row to row. A row can become visible later than rows with a higher value if its
+// transaction takes longer, so each poll starts a little before the last value and skips the rows that it has already
+// seen.
 //
-// A row becomes a JSON object as its line, and a field a column.
+// Each row becomes an event with the row as a JSON object for its log line, and with one field per column.
 package sqltable

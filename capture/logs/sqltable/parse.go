@@ -11,17 +11,17 @@ import (
 	"fengsui/capture/jsontext"
 )
 
-// watermark is the highest value of the growing column: a number, a time, or a text.
+// watermark is the highest value seen in the increasing column: a number, a time or a string.
 type watermark struct {
 	Number int64     `json:"number,omitzero"`
 	Time   time.Time `json:"time,omitzero"`
 	Text   string    `json:"text,omitempty"`
-	Any    bool      `json:"any,omitempty"` // there was one
+	Any    bool      `json:"any,omitempty"` // a value has been seen
 }
 
 func (w *watermark) isSet() bool { return w.Any }
 
-// advance keeps the higher of two values.
+// advance raises the watermark to next, if next is higher.
 func (w *watermark) advance(next any) {
 	if next == nil {
 		return
@@ -38,7 +38,7 @@ func (w *watermark) advance(next any) {
 		}
 	default:
 		text := formatValue(next)
-		if i, err := strconv.ParseInt(text, 10, 64); err == nil { // decimals come as text
+		if i, err := strconv.ParseInt(text, 10, 64); err == nil { // drivers return decimals as text
 			w.Number = max(w.Number, i)
 		} else {
 			w.Text = max(w.Text, text)
@@ -46,7 +46,7 @@ func (w *watermark) advance(next any) {
 	}
 }
 
-// lowerBound is where the next question begins.
+// lowerBound returns the value at which the next query starts.
 func (w *watermark) lowerBound() any {
 	switch {
 	case !w.Time.IsZero():
@@ -57,7 +57,7 @@ func (w *watermark) lowerBound() any {
 	return w.Number - numberOverlap
 }
 
-// formatValue writes a value as text.
+// formatValue returns a column value as text.
 func formatValue(v any) string {
 	switch v := v.(type) {
 	case []byte:
@@ -72,7 +72,7 @@ func formatValue(v any) string {
 	return fmt.Sprint(v)
 }
 
-// rowToJSON writes a row as a JSON object, without what is null.
+// rowToJSON encodes a row as a JSON object, omitting null columns.
 func rowToJSON(names []string, values []any) []byte {
 	b := []byte{'{'}
 	for i, v := range values {
@@ -99,7 +99,8 @@ func digest(b []byte) uint64 {
 	return h.Sum64()
 }
 
-// fillRow makes an event of a row. Its time is that of the growing column, or of the first column that is one.
+// fillRow fills e from a row. The event's time is that of the increasing column, or else of the first column that holds
+// a time.
 func fillRow(e *event.Event, names []string, values []any, column int, line []byte) {
 	e.Bytes(event.EventOriginal, line)
 	if at, ok := values[column].(time.Time); ok {

@@ -16,14 +16,14 @@ import (
 )
 
 const (
-	maxRowsPerQuery = 5000 // of one question
-	maxSeenRows     = 8192 // rows remembered, so that the next question may begin before them
-	numberOverlap   = 1000 // how far before the last value it begins: numbers …
+	maxRowsPerQuery = 5000
+	maxSeenRows     = 8192 // row digests kept, so that consecutive queries can overlap
+	numberOverlap   = 1000 // how far below the last value a query starts, in a numeric column
 	timeOverlap     = time.Minute
 	queryTimeout    = time.Minute
 )
 
-// position is how far a table was read.
+// position records how far a table has been read.
 type position struct {
 	Last watermark `json:"last"`
 	Seen []uint64  `json:"seen"` // digests of the newest rows, the oldest first
@@ -38,7 +38,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	if err != nil {
 		return fmt.Errorf("open %s: %w", c.Address, err)
 	}
-	defer func() { _ = db.Close() }() // only read
+	defer func() { _ = db.Close() }() // the database was only read
 	db.SetMaxOpenConns(1)
 	var p position
 	text, err := in.Position(positionKey)
@@ -83,7 +83,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	}
 }
 
-// pollOnce reads the next rows and returns how many there were, and how many were new.
+// pollOnce reads the next rows, and returns how many there were and how many of them were new.
 func (c *Config) pollOnce(ctx context.Context, db *sql.DB, p *position, from *logs.Sender, out logs.Out) (rows, fresh int, err error) {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
@@ -95,7 +95,7 @@ func (c *Config) pollOnce(ctx context.Context, db *sql.DB, p *position, from *lo
 	if err != nil {
 		return 0, 0, fmt.Errorf("read %s: %w", c.Table, err)
 	}
-	defer func() { _ = list.Close() }() // its error is that of list.Err
+	defer func() { _ = list.Close() }() // list.Err reports the same error
 	names, err := list.Columns()
 	if err != nil {
 		return 0, 0, fmt.Errorf("read the columns of %s: %w", c.Table, err)
