@@ -141,8 +141,8 @@ func (s *Server) serve(t testing.TB, cmd *exec.Cmd, stop os.Signal, driver, sour
 		select {
 		case <-time.After(50 * time.Millisecond):
 		case <-ctx.Done():
-			said, _ := os.ReadFile(s.Log)
-			t.Fatalf("%s does not answer:\n%s", cmd.Args[1], said)
+			output, _ := os.ReadFile(s.Log)
+			t.Fatalf("%s does not answer:\n%s", cmd.Args[1], output)
 		}
 	}
 }
