@@ -1,4 +1,5 @@
-// Package sqltest starts Debian's PostgreSQL and MariaDB, unpacked by deploy/unpack, for a test, on loopback, and ends them with it. Each costs a second or two: share one among subtests.
+// Package sqltest runs Debian's PostgreSQL and MariaDB, unpacked by deploy/unpack, on the loopback interface for the
+// duration of a test. Each takes a second or two to start, so share one among subtests.
 package sqltest
 
 import (
@@ -22,9 +23,9 @@ import (
 // Server is a running database.
 type Server struct {
 	Address  string
-	Database string  // one that exists and is empty
-	User     string  // may do everything, without a password
-	DB       *sql.DB // as User, in Database
+	Database string  // name of an existing, empty database
+	User     string  // a superuser without a password
+	DB       *sql.DB // connected to Database as User
 	Log      string  // the file into which the server writes its standard error
 
 	files     testenv.Server
@@ -32,7 +33,7 @@ type Server struct {
 	owner     *syscall.Credential
 }
 
-// PostgreSQL starts one that trusts every user it knows. Settings are like "log_statement=all".
+// PostgreSQL starts a PostgreSQL server that trusts every known user. Settings have the form "log_statement=all".
 func PostgreSQL(t testing.TB, settings ...string) *Server {
 	t.Helper()
 	s := prepare(t, "postgresql", "postgres", "postgres")
@@ -46,7 +47,7 @@ func PostgreSQL(t testing.TB, settings ...string) *Server {
 	return s
 }
 
-// MariaDB starts one. Options are like "--general-log".
+// MariaDB starts a MariaDB server. Options have the form "--general-log".
 func MariaDB(t testing.TB, options ...string) *Server {
 	t.Helper()
 	s := prepare(t, "mariadb", "root", "test")
@@ -86,7 +87,7 @@ func prepare(t testing.TB, server, user, database string) *Server {
 	check(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
 	s := &Server{User: user, Database: database, Log: filepath.Join(dir, "log"), files: files, dir: dir}
-	if os.Getuid() == 0 { // neither runs as root
+	if os.Getuid() == 0 { // neither server will run as root
 		const nobody = 65534
 		s.files, s.owner = files.ForEverybody(t), &syscall.Credential{Uid: nobody, Gid: nobody}
 		check(t, os.Chown(dir, nobody, nobody))
