@@ -11,8 +11,8 @@ import (
 	"fengsui/capture/logs"
 )
 
-// names are the places of EVE's members.
-var names = logs.Names{
+// fieldNames are the places of EVE's members.
+var fieldNames = logs.Names{
 	"src_ip": event.SourceIP, "src_port": event.SourcePort, "dest_ip": event.DestinationIP, "dest_port": event.DestinationPort,
 	"proto": event.NetworkTransport, "app_proto": event.NetworkProtocol, "community_id": event.NetworkCommunityID, "vlan": event.NetworkVLANID,
 	"host": event.ObserverName, "in_iface": event.ObserverIngressInterfaceName,
@@ -69,7 +69,7 @@ func (r *reader) read(line []byte, e *event.Event) error {
 	}
 	o.Del("event_type")
 	o.Del("timestamp")
-	names.Members(e, "suricata.", o)
+	fieldNames.Members(e, "suricata.", o)
 	return nil
 }
 
