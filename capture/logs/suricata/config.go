@@ -8,10 +8,10 @@ import (
 	"fengsui/capture/logs/tail"
 )
 
-// Config is an input of EVE files.
+// Config configures an input that follows EVE files.
 type Config struct{ tail.Config }
 
-// New returns the default.
+// New returns the default configuration.
 func New() *Config { return &Config{*tail.New()} }
 
 // Run implements logs.Input.
@@ -22,5 +22,5 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	}))
 }
 
-// NewReader makes what one goroutine reads lines with: it adds to e what a line says.
+// NewReader returns a function that parses one EVE line into e. The function is not safe for concurrent use.
 func NewReader() func(line []byte, e *event.Event) error { return (&reader{}).read }

@@ -1,3 +1,3 @@
-// Package suricata reads what a Suricata elsewhere has seen: its EVE files. Its alerts become alerts of another vendor's device, its flows and
-// transactions become traffic like our own.
+// Package suricata reads the EVE files of an external Suricata sensor. Its alerts are stored as third-party alerts, and
+// its flows and transactions as ordinary traffic events.
 package suricata

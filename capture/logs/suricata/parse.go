@@ -11,7 +11,7 @@ import (
 	"fengsui/capture/logs"
 )
 
-// fieldNames are the places of EVE's members.
+// fieldNames maps EVE members to event fields.
 var fieldNames = logs.Names{
 	"src_ip": event.SourceIP, "src_port": event.SourcePort, "dest_ip": event.DestinationIP, "dest_port": event.DestinationPort,
 	"proto": event.NetworkTransport, "app_proto": event.NetworkProtocol, "community_id": event.NetworkCommunityID, "vlan": event.NetworkVLANID,
@@ -38,7 +38,7 @@ var fieldNames = logs.Names{
 
 type reader struct{ parser fastjson.Parser }
 
-// read makes an event of a line of EVE.
+// read parses one EVE line into e.
 func (r *reader) read(line []byte, e *event.Event) error {
 	v, err := r.parser.ParseBytes(line)
 	if err != nil {
@@ -73,7 +73,7 @@ func (r *reader) read(line []byte, e *event.Event) error {
 	return nil
 }
 
-// kindOf keeps the number of kinds small: a foreign record must not invent any.
+// kindOf maps an EVE event type to a fixed set of kinds, so that external input cannot create new ones.
 func kindOf(kind string) string {
 	switch kind {
 	case event.KindFlow, event.KindDNS, event.KindHTTP, event.KindTLS, event.KindFile:
@@ -82,7 +82,8 @@ func kindOf(kind string) string {
 	return "suricata"
 }
 
-// severity is that of the rule's author where he says it, else the priority of the rule's class.
+// severity returns the severity from the rule's metadata if present, and otherwise from the priority of the rule's
+// class.
 func severity(v *fastjson.Value) event.Severity {
 	switch string(v.GetStringBytes("alert", "metadata", "signature_severity", "0")) {
 	case "Critical":
