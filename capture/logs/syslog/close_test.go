@@ -85,7 +85,7 @@ func TestAResetLosesNothingThatHadArrived(t *testing.T) {
 	} {
 		in := logstest.New(t)
 		conn := resetAfter(t, c.sent)
-		if err := lines(t.Context(), in, conn, in.Sender("sender", logs.Peer(conn.RemoteAddr()))); err == nil {
+		if err := serveTCP(t.Context(), in, conn, in.Sender("sender", logs.Peer(conn.RemoteAddr()))); err == nil {
 			t.Errorf("%q: the reset is not reported", c.sent)
 		}
 		got, faults := in.Lines(len(c.want)), strings.Join(in.Faults(), ",")

@@ -66,9 +66,9 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 			}
 		})
 	}
-	handle := lines
+	handle := serveTCP
 	if c.Protocol == RELP {
-		handle = session
+		handle = serveRELP
 	}
 	var l net.Listener
 	l, err := (&net.ListenConfig{}).Listen(ctx, "tcp", c.Listen)

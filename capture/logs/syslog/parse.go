@@ -12,15 +12,15 @@ import (
 
 // frame is one frame of RELP: a number, a command, data.
 type frame struct {
-	number  int
-	command string
-	data    []byte // good until the next frame
-	cut     bool
+	number    int
+	command   string
+	data      []byte // good until the next frame
+	truncated bool
 }
 
 const (
-	numberDigits = 9
-	commandMax   = 32
+	maxNumberDigits = 9
+	commandMax      = 32
 )
 
 // reader cuts a stream into frames: "3 syslog 5 hello\n".
@@ -31,24 +31,24 @@ type reader struct {
 
 func newReader(r io.Reader) *reader { return &reader{r: bufio.NewReaderSize(r, 64<<10)} }
 
-func (r *reader) waiting() int { return r.r.Buffered() }
+func (r *reader) buffered() int { return r.r.Buffered() }
 
 func (r *reader) next() (f frame, err error) {
 	var end byte
-	if f.number, end, err = r.number(); err != nil {
+	if f.number, end, err = r.readNumber(); err != nil {
 		return f, err
 	}
 	if end != ' ' {
 		return f, fmt.Errorf("a command was expected behind %d", f.number)
 	}
-	word, err := r.word()
+	word, err := r.readCommand()
 	if err != nil {
-		return f, inside(err)
+		return f, unexpectedEOF(err)
 	}
 	f.command = word
-	size, end, err := r.number()
+	size, end, err := r.readNumber()
 	if err != nil {
-		return f, inside(err)
+		return f, unexpectedEOF(err)
 	}
 	if size > 0 {
 		if end != ' ' {
@@ -58,20 +58,20 @@ func (r *reader) next() (f frame, err error) {
 		if cap(r.buf) < keep {
 			r.buf = make([]byte, max(keep, 4096))
 		}
-		f.data, f.cut = r.buf[:keep], size > keep
-		if _, err = io.ReadFull(r.r, f.data); err == nil && f.cut {
+		f.data, f.truncated = r.buf[:keep], size > keep
+		if _, err = io.ReadFull(r.r, f.data); err == nil && f.truncated {
 			_, err = r.r.Discard(size - keep)
 		}
 		if err != nil {
-			return f, inside(err)
+			return f, unexpectedEOF(err)
 		}
 		if end, err = r.r.ReadByte(); err != nil {
-			return f, inside(err)
+			return f, unexpectedEOF(err)
 		}
 	}
 	if end == ' ' { // "0 " and a line feed: seen where there is no data
 		if end, err = r.r.ReadByte(); err != nil {
-			return f, inside(err)
+			return f, unexpectedEOF(err)
 		}
 	}
 	if end != '\n' {
@@ -80,13 +80,13 @@ func (r *reader) next() (f frame, err error) {
 	return f, nil
 }
 
-// number reads digits and the byte behind them.
-func (r *reader) number() (n int, end byte, err error) {
+// readNumber reads digits and the byte behind them.
+func (r *reader) readNumber() (n int, end byte, err error) {
 	for i := 0; ; i++ {
 		c, err := r.r.ReadByte()
 		if err != nil {
 			if i > 0 {
-				err = inside(err)
+				err = unexpectedEOF(err)
 			}
 			return 0, 0, err
 		}
@@ -96,14 +96,14 @@ func (r *reader) number() (n int, end byte, err error) {
 			}
 			return n, c, nil
 		}
-		if i == numberDigits {
+		if i == maxNumberDigits {
 			return 0, 0, errors.New("a number has too many digits")
 		}
 		n = n*10 + int(c-'0')
 	}
 }
 
-func (r *reader) word() (string, error) {
+func (r *reader) readCommand() (string, error) {
 	var b [commandMax]byte
 	for i := range b {
 		c, err := r.r.ReadByte()
@@ -118,16 +118,16 @@ func (r *reader) word() (string, error) {
 	return "", errors.New("a command is too long")
 }
 
-// inside turns the end of the stream into what it is inside a frame.
-func inside(err error) error {
+// unexpectedEOF turns the end of the stream into what it is inside a frame.
+func unexpectedEOF(err error) error {
 	if errors.Is(err, io.EOF) {
 		return io.ErrUnexpectedEOF
 	}
 	return err
 }
 
-// answer appends the answer to a frame.
-func answer(dst []byte, number int, text string) []byte {
+// appendResponse appends the answer to a frame.
+func appendResponse(dst []byte, number int, text string) []byte {
 	dst = strconv.AppendInt(dst, int64(number), 10)
 	dst = append(dst, " rsp "...)
 	dst = strconv.AppendInt(dst, int64(len(text)), 10)

@@ -10,11 +10,11 @@ import (
 	"fengsui/capture/logs"
 )
 
-// lines reads plain syslog over TCP.
-func lines(_ context.Context, in logs.Intake, conn net.Conn, from *logs.Sender) error {
+// serveTCP reads plain syslog over TCP.
+func serveTCP(_ context.Context, in logs.Intake, conn net.Conn, from *logs.Sender) error {
 	out, frames := in.Open(logs.Wait), logs.NewFrames(conn, logs.Unknown)
 	for {
-		line, cut, err := frames.Next()
+		line, truncated, err := frames.Next()
 		switch {
 		case errors.Is(err, logs.ErrFrame):
 			from.Malformed("frame", line, time.Now())
@@ -26,7 +26,7 @@ func lines(_ context.Context, in logs.Intake, conn net.Conn, from *logs.Sender) 
 		case err != nil:
 			return errors.Join(err, keepUnfinished(out, from, line, err))
 		}
-		if cut {
+		if truncated {
 			from.Cut()
 		}
 		if err := out.Line(from, line); err != nil {
@@ -48,27 +48,27 @@ func keepUnfinished(out logs.Out, from *logs.Sender, line []byte, cause error) e
 	return nil
 }
 
-// answersMax bounds the lines that wait for one commit.
-const answersMax = 1024
+// maxPendingAcks bounds the lines that wait for one commit.
+const maxPendingAcks = 1024
 
-// session speaks RELP: lines are answered when they are on disk, all that are here at once.
-func session(ctx context.Context, in logs.Intake, conn net.Conn, from *logs.Sender) error {
+// serveRELP speaks RELP: lines are answered when they are on disk, all that are here at once.
+func serveRELP(ctx context.Context, in logs.Intake, conn net.Conn, from *logs.Sender) error {
 	out, r := in.Open(logs.Wait), newReader(conn)
-	var answers []byte
-	waiting := 0
+	var acks []byte
+	pending := 0
 	flush := func() error {
-		if waiting == 0 {
+		if pending == 0 {
 			return nil
 		}
 		if err := out.Commit(ctx); err != nil {
 			return err // the sender gets no answer, and sends them again
 		}
-		_, err := conn.Write(answers)
-		answers, waiting = answers[:0], 0
+		_, err := conn.Write(acks)
+		acks, pending = acks[:0], 0
 		return err
 	}
 	for {
-		if r.waiting() == 0 || waiting >= answersMax {
+		if r.buffered() == 0 || pending >= maxPendingAcks {
 			if err := flush(); err != nil {
 				return err
 			}
@@ -83,7 +83,7 @@ func session(ctx context.Context, in logs.Intake, conn net.Conn, from *logs.Send
 		}
 		switch f.command {
 		case "syslog":
-			if f.cut {
+			if f.truncated {
 				from.Cut()
 			}
 			if len(f.data) > 0 {
@@ -91,20 +91,20 @@ func session(ctx context.Context, in logs.Intake, conn net.Conn, from *logs.Send
 					return err
 				}
 			}
-			answers = answer(answers, f.number, "200 OK")
-			waiting++
+			acks = appendResponse(acks, f.number, "200 OK")
+			pending++
 		case "open":
-			if _, err := conn.Write(answer(nil, f.number, "200 OK\nrelp_version=0\nrelp_software=fengsui\ncommands=syslog")); err != nil {
+			if _, err := conn.Write(appendResponse(nil, f.number, "200 OK\nrelp_version=0\nrelp_software=fengsui\ncommands=syslog")); err != nil {
 				return err
 			}
 		case "close":
 			if err := flush(); err != nil {
 				return err
 			}
-			_, err := conn.Write(append(answer(nil, f.number, ""), "0 serverclose 0\n"...))
+			_, err := conn.Write(append(appendResponse(nil, f.number, ""), "0 serverclose 0\n"...))
 			return err
 		default:
-			if _, err := conn.Write(answer(nil, f.number, "500 unknown command")); err != nil {
+			if _, err := conn.Write(appendResponse(nil, f.number, "500 unknown command")); err != nil {
 				return err
 			}
 		}
