@@ -9,12 +9,12 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Config is one syslog input.
+// Config configures one syslog input.
 type Config struct {
 	Listen   string // IP:port
 	Protocol string // udp, tcp or relp
-	TLS      bool   // of tcp and relp
-	Clients  string // PEM file: senders must have a certificate of one of these; "" = any sender
+	TLS      bool   // for tcp and relp only
+	Clients  string // PEM file of the CAs that must have issued a sender's certificate; "" = any sender
 }
 
 // Protocols.
@@ -24,7 +24,7 @@ const (
 	RELP = "relp"
 )
 
-// New returns the default: UDP on the port that RFC 5426 names.
+// New returns the default configuration: UDP on the port of RFC 5426.
 func New() *Config { return &Config{Listen: "0.0.0.0:514", Protocol: UDP} }
 
 // Settings implements logs.Input.

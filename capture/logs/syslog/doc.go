@@ -1,6 +1,6 @@
-// Package syslog receives syslog: over UDP, TCP and RELP, the latter two also inside TLS.
+// Package syslog receives syslog over UDP, TCP and RELP, the latter two optionally inside TLS.
 //
-// Over TCP, lines that end with a line feed and lines that begin with their length are told apart by themselves. RELP answers a sender when its
-// lines are on disk, so nothing is lost when this node stops in between; over plain TCP the sender learns of trouble only by not getting rid of
-// more, over UDP never. What a line says is read by package logs.
+// Over TCP, newline-terminated and length-prefixed messages are detected automatically. RELP acknowledges messages once
+// they are on disk, so nothing is lost if this node stops. Over plain TCP a sender notices problems only through
+// backpressure, and over UDP not at all. Package logs parses the content of the messages.
 package syslog

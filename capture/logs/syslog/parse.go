@@ -10,11 +10,11 @@ import (
 	"fengsui/capture/logs"
 )
 
-// frame is one frame of RELP: a number, a command, data.
+// frame is one RELP frame: a transaction number, a command and data.
 type frame struct {
 	number    int
 	command   string
-	data      []byte // good until the next frame
+	data      []byte // valid until the next frame is read
 	truncated bool
 }
 
@@ -23,7 +23,7 @@ const (
 	commandMax      = 32
 )
 
-// reader cuts a stream into frames: "3 syslog 5 hello\n".
+// reader splits a stream into RELP frames, such as "3 syslog 5 hello\n".
 type reader struct {
 	r   *bufio.Reader
 	buf []byte
@@ -69,7 +69,7 @@ func (r *reader) next() (f frame, err error) {
 			return f, unexpectedEOF(err)
 		}
 	}
-	if end == ' ' { // "0 " and a line feed: seen where there is no data
+	if end == ' ' { // some senders write "0 " before the line feed of an empty frame
 		if end, err = r.r.ReadByte(); err != nil {
 			return f, unexpectedEOF(err)
 		}
@@ -80,7 +80,7 @@ func (r *reader) next() (f frame, err error) {
 	return f, nil
 }
 
-// readNumber reads digits and the byte behind them.
+// readNumber reads a decimal number and the byte that follows it.
 func (r *reader) readNumber() (n int, end byte, err error) {
 	for i := 0; ; i++ {
 		c, err := r.r.ReadByte()
@@ -118,7 +118,7 @@ func (r *reader) readCommand() (string, error) {
 	return "", errors.New("a command is too long")
 }
 
-// unexpectedEOF turns the end of the stream into what it is inside a frame.
+// unexpectedEOF converts io.EOF to io.ErrUnexpectedEOF, for errors in the middle of a frame.
 func unexpectedEOF(err error) error {
 	if errors.Is(err, io.EOF) {
 		return io.ErrUnexpectedEOF
@@ -126,7 +126,7 @@ func unexpectedEOF(err error) error {
 	return err
 }
 
-// appendResponse appends the answer to a frame.
+// appendResponse appends the rsp frame for a transaction number to dst.
 func appendResponse(dst []byte, number int, text string) []byte {
 	dst = strconv.AppendInt(dst, int64(number), 10)
 	dst = append(dst, " rsp "...)

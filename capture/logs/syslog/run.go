@@ -10,7 +10,7 @@ import (
 	"fengsui/capture/logs"
 )
 
-// serveTCP reads plain syslog over TCP.
+// serveTCP reads plain syslog from a TCP connection.
 func serveTCP(_ context.Context, in logs.Intake, conn net.Conn, from *logs.Sender) error {
 	out, frames := in.Open(logs.Wait), logs.NewFrames(conn, logs.Unknown)
 	for {
@@ -35,8 +35,8 @@ func serveTCP(_ context.Context, in logs.Intake, conn net.Conn, from *logs.Sende
 	}
 }
 
-// keepUnfinished accounts for the message that was being read when the connection broke with cause. A line that lacks its end is stored and counted
-// as cut. A message that is shorter than its stated length is counted as malformed.
+// keepUnfinished accounts for the message that was being read when the connection broke with cause. An unterminated
+// line is stored and counted as truncated. A message that is shorter than its stated length is counted as malformed.
 func keepUnfinished(out logs.Out, from *logs.Sender, line []byte, cause error) error {
 	if len(line) > 0 {
 		from.Cut()
@@ -48,10 +48,10 @@ func keepUnfinished(out logs.Out, from *logs.Sender, line []byte, cause error) e
 	return nil
 }
 
-// maxPendingAcks bounds the lines that wait for one commit.
+// maxPendingAcks bounds the messages that wait for one commit.
 const maxPendingAcks = 1024
 
-// serveRELP speaks RELP: lines are answered when they are on disk, all that are here at once.
+// serveRELP runs a RELP session. Messages are acknowledged in batches, once they are on disk.
 func serveRELP(ctx context.Context, in logs.Intake, conn net.Conn, from *logs.Sender) error {
 	out, r := in.Open(logs.Wait), newReader(conn)
 	var acks []byte
@@ -61,7 +61,7 @@ func serveRELP(ctx context.Context, in logs.Intake, conn net.Conn, from *logs.Se
 			return nil
 		}
 		if err := out.Commit(ctx); err != nil {
-			return err // the sender gets no answer, and sends them again
+			return err // without an acknowledgement, the sender resends the messages
 		}
 		_, err := conn.Write(acks)
 		acks, pending = acks[:0], 0
