@@ -100,16 +100,16 @@ func (r *Rules) Check() string {
 // Run implements logs.Input.
 func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	if c.scope != nil {
-		return Follow(ctx, in, confined{local(c.Paths), c.scope}, c.Rules)
+		return Follow(ctx, in, confinedFiles{localFiles(c.Paths), c.scope}, c.Rules)
 	}
-	return Follow(ctx, in, local(c.Paths), c.Rules)
+	return Follow(ctx, in, localFiles(c.Paths), c.Rules)
 }
 
-// local is this machine's files.
-type local []string
+// localFiles is this machine's files.
+type localFiles []string
 
 // List implements Place.
-func (l local) List() (out []Entry, err error) {
+func (l localFiles) List() (out []Entry, err error) {
 	for _, pattern := range l {
 		names, err := filepath.Glob(Around(pattern))
 		if err != nil {
@@ -118,7 +118,7 @@ func (l local) List() (out []Entry, err error) {
 		if _, err := os.Lstat(pattern); len(names) == 0 && err == nil { // its directory may not be listed
 			names = []string{filepath.Clean(pattern)}
 		} else if len(names) == 0 {
-			if err := unlisted(pattern); err != nil {
+			if err := listingError(pattern); err != nil {
 				out = append(out, Entry{Path: pattern, Err: err})
 			}
 		}
@@ -128,38 +128,38 @@ func (l local) List() (out []Entry, err error) {
 				continue
 			}
 			info, err := os.Stat(name)
-			if denied(err) {
+			if isAccessError(err) {
 				out = append(out, Entry{Path: name, Rotated: rotated, Err: err})
 			}
 			if err != nil || !info.Mode().IsRegular() {
 				continue // gone meanwhile, or a directory
 			}
-			out = append(out, Entry{Path: name, ID: identity(name, info), Size: info.Size(), Modified: info.ModTime(), Rotated: rotated})
+			out = append(out, Entry{Path: name, ID: fileID(name, info), Size: info.Size(), Modified: info.ModTime(), Rotated: rotated})
 		}
 	}
 	return out, nil
 }
 
-// denied tells an error from the absence of a file.
-func denied(err error) bool {
+// isAccessError tells an error from the absence of a file.
+func isAccessError(err error) bool {
 	return err != nil && !errors.Is(err, os.ErrNotExist) && !errors.Is(err, syscall.ENOTDIR)
 }
 
-// unlisted says why a pattern can find nothing: Glob takes a directory that may not be read for an empty one.
-func unlisted(pattern string) error {
+// listingError says why a pattern can find nothing: Glob takes a directory that may not be read for an empty one.
+func listingError(pattern string) error {
 	var err error
 	if wild := strings.IndexAny(pattern, "*?["); wild < 0 {
 		_, err = os.Lstat(pattern)
 	} else {
 		_, err = os.ReadDir(filepath.Dir(pattern[:wild+1]))
 	}
-	if denied(err) {
+	if isAccessError(err) {
 		return err
 	}
 	return nil
 }
 
-func identity(path string, info os.FileInfo) string {
+func fileID(path string, info os.FileInfo) string {
 	if st, ok := info.Sys().(*syscall.Stat_t); ok {
 		return fmt.Sprintf("%d:%d", st.Dev, st.Ino)
 	}
@@ -167,4 +167,4 @@ func identity(path string, info os.FileInfo) string {
 }
 
 // Open implements Place.
-func (l local) Open(path string) (File, error) { return os.Open(path) }
+func (l localFiles) Open(path string) (File, error) { return os.Open(path) }

@@ -42,20 +42,20 @@ func (s *Scope) Allows(path string) bool {
 	return err == nil
 }
 
-// confined is the files of this machine within a scope.
-type confined struct {
-	local
+// confinedFiles is the files of this machine within a scope.
+type confinedFiles struct {
+	localFiles
 	scope *Scope
 }
 
 // List implements Place.
-func (c confined) List() ([]Entry, error) {
-	list, err := c.local.List()
+func (c confinedFiles) List() ([]Entry, error) {
+	list, err := c.localFiles.List()
 	return slices.DeleteFunc(list, func(e Entry) bool { return !c.scope.Allows(e.Path) }), err
 }
 
 // Open implements Place. A link that is put in the file's place meanwhile cannot lead out of the directory.
-func (c confined) Open(path string) (File, error) {
+func (c confinedFiles) Open(path string) (File, error) {
 	dir, name, err := c.scope.locate(path)
 	if err != nil {
 		return nil, err

@@ -16,7 +16,7 @@ func TestLinksDoNotLeadOutOfAScope(t *testing.T) {
 	); err != nil {
 		t.Fatal(err)
 	}
-	place := confined{local{at("logs/*"), at("logs/*/*")}, &Scope{Within: []string{at("logs")}, Except: []string{at("logs/keys")}}}
+	place := confinedFiles{localFiles{at("logs/*"), at("logs/*/*")}, &Scope{Within: []string{at("logs")}, Except: []string{at("logs/keys")}}}
 	if list, err := place.List(); err != nil || len(list) != 2 || list[0].Path != at("logs/a.log") || list[1].Path != at("logs/inside.log") {
 		t.Errorf("%v, %v", list, err)
 	}

@@ -31,8 +31,8 @@ type Mark struct {
 	Done     bool   `json:"done,omitempty"`     // packed, and read to its end
 }
 
-// saved is an element of the position. One has no mark, and holds what belongs to the whole input.
-type saved struct {
+// positionEntry is an element of the position. One has no mark, and holds what belongs to the whole input.
+type positionEntry struct {
 	Mark
 	Since map[string]int64 `json:"since,omitempty"`
 	From  uint64           `json:"from,omitempty"`  // lines behind the marks may be in the journal from this point on
@@ -40,10 +40,10 @@ type saved struct {
 }
 
 const (
-	positionKey = "files"
-	tailBytes   = 256
-	checkDigits = 8
-	givenFor    = time.Hour // after which a stored line is not expected in any file
+	positionKey  = "files"
+	tailBytes    = 256
+	checkDigits  = 8
+	storedTagTTL = time.Hour // after which a stored line is not expected in any file
 )
 
 func digest(b []byte) uint64 {
@@ -52,15 +52,15 @@ func digest(b []byte) uint64 {
 	return h.Sum64()
 }
 
-// tag names a record by its place and content, which rotation does not change. It fits a number in JavaScript.
-func tag(offset int64, record []byte) uint64 {
+// recordTag names a record by its place and content, which rotation does not change. It fits a number in JavaScript.
+func recordTag(offset int64, record []byte) uint64 {
 	return uint64(offset%(1<<20)+1)<<32 | uint64(crc32.ChecksumIEEE(record))
 }
 
 // checkpoint returns the offset of the i-th check.
 func (m *Mark) checkpoint(i int) int64 { return m.Lead + 16<<(i+max(0, i-8)) }
 
-func check(b []byte) string { return fmt.Sprintf("%08x", crc32.ChecksumIEEE(b)) }
+func checksum(b []byte) string { return fmt.Sprintf("%08x", crc32.ChecksumIEEE(b)) }
 
 // readAt returns up to n bytes; fewer only at the end of the file.
 func readAt(r io.ReaderAt, at int64, n int) ([]byte, error) {
@@ -72,118 +72,118 @@ func readAt(r io.ReaderAt, at int64, n int) ([]byte, error) {
 	return b[:n], err
 }
 
-// before returns the bytes that a digest at this offset is made of.
-func before(r io.ReaderAt, offset int64) ([]byte, error) {
+// bytesBefore returns the bytes that a digest at this offset is made of.
+func bytesBefore(r io.ReaderAt, offset int64) ([]byte, error) {
 	return readAt(r, max(0, offset-tailBytes), int(min(offset, tailBytes)))
 }
 
 // advance moves the mark. r need only have the bytes from tailBytes before the last checkpoint that is passed.
 func (m *Mark) advance(r io.ReaderAt, offset int64) error {
 	for i := len(m.Checks) / checkDigits; m.checkpoint(i) <= offset; i++ {
-		b, err := before(r, m.checkpoint(i))
+		b, err := bytesBefore(r, m.checkpoint(i))
 		if err != nil {
 			return err
 		}
-		m.Checks += check(b)
+		m.Checks += checksum(b)
 	}
-	b, err := before(r, offset)
+	b, err := bytesBefore(r, offset)
 	if err == nil {
 		m.Offset, m.Tail = offset, digest(b)
 	}
 	return err
 }
 
-// ends tells whether r has the bytes that stood before the mark's offset.
-func (m *Mark) ends(r io.ReaderAt) (bool, error) {
+// matchesTail tells whether r has the bytes that stood before the mark's offset.
+func (m *Mark) matchesTail(r io.ReaderAt) (bool, error) {
 	if m.Offset == 0 {
 		return true, nil
 	}
-	b, err := before(r, m.Offset)
+	b, err := bytesBefore(r, m.Offset)
 	return int64(len(b)) == min(m.Offset, tailBytes) && (m.Tail == 0 || digest(b) == m.Tail), err
 }
 
-// fits tells whether r is the content that the mark was made of.
-func (m *Mark) fits(r io.ReaderAt) (bool, error) {
+// matches tells whether r is the content that the mark was made of.
+func (m *Mark) matches(r io.ReaderAt) (bool, error) {
 	head, err := readAt(r, m.Lead, m.Length)
 	if err != nil || m.Length > 0 && digest(head) != m.Head {
 		return false, err
 	}
-	return m.ends(r)
+	return m.matchesTail(r)
 }
 
-// load reads the position, and finds the lines that were stored after it was written.
-func (f *follower) load() error {
+// loadPosition reads the position, and finds the lines that were stored after it was written.
+func (f *follower) loadPosition() error {
 	text, err := f.in.Position(positionKey)
-	if f.fresh = text == nil; err != nil || f.fresh {
+	if f.firstRun = text == nil; err != nil || f.firstRun {
 		return err
 	}
-	var all []saved
+	var all []positionEntry
 	if err := json.Unmarshal(text, &all); err != nil {
 		return fmt.Errorf("read where files were left: %w", err)
 	}
 	for _, s := range all {
 		if s.Length > 0 {
-			f.gone = append(f.gone, s.Mark)
+			f.retired = append(f.retired, s.Mark)
 		}
-		maps.Copy(f.since, s.Since)
+		maps.Copy(f.firstSeenModTime, s.Since)
 		if s.From != 0 && f.receipts != nil {
 			tags, err := f.receipts.Since(s.From)
 			if err != nil {
 				return fmt.Errorf("find the lines that were stored last: %w", err)
 			}
-			s.Given, f.armed = append(s.Given, tags...), true
+			s.Given, f.journalPointSaved = append(s.Given, tags...), true
 		}
 		for _, t := range s.Given {
-			f.given[t]++
+			f.storedTags[t]++
 		}
 	}
-	f.loaded, f.met = time.Now(), true
+	f.loaded, f.hasUnsavedFile = time.Now(), true
 	return nil
 }
 
-// arm is called before lines are given: a restart must know their files, and where to look for them in the journal.
-func (f *follower) arm() error {
-	if f.receipts == nil || f.armed && !f.met {
+// prepareToEmit is called before lines are given: a restart must know their files, and where to look for them in the journal.
+func (f *follower) prepareToEmit() error {
+	if f.receipts == nil || f.journalPointSaved && !f.hasUnsavedFile {
 		return nil
 	}
-	return f.keep(true)
+	return f.savePosition(true)
 }
 
-// keep stores how far everything was read, as soon as that is on disk. more says that lines may be given before the next call.
-func (f *follower) keep(more bool) error {
+// savePosition stores how far everything was read, as soon as that is on disk. more says that lines may be given before the next call.
+func (f *follower) savePosition(more bool) error {
 	if err := f.out.Commit(context.Background()); err != nil {
 		return err
 	}
-	var all []saved
-	for _, m := range f.gone {
-		all = append(all, saved{Mark: m})
+	var all []positionEntry
+	for _, m := range f.retired {
+		all = append(all, positionEntry{Mark: m})
 	}
 	for _, s := range f.sources() {
 		for _, k := range s.parts {
-			all = append(all, saved{Mark: k.Mark})
+			all = append(all, positionEntry{Mark: k.Mark})
 		}
 	}
-	if len(f.since) > 2*(filesMax+goneMax) {
+	if len(f.firstSeenModTime) > 2*(filesMax+maxRetiredMarks) {
 		used := map[string]bool{}
 		for _, s := range all {
-			used[family(s.Path)] = true
+			used[unrotatedPath(s.Path)] = true
 		}
-		maps.DeleteFunc(f.since, func(name string, _ int64) bool { return !used[name] })
+		maps.DeleteFunc(f.firstSeenModTime, func(name string, _ int64) bool { return !used[name] })
 	}
-	state := saved{Since: f.since}
+	state := positionEntry{Since: f.firstSeenModTime}
 	if more && f.receipts != nil {
 		state.From = f.receipts.Next()
 	}
-	if time.Since(f.loaded) > givenFor {
-		clear(f.given)
+	if time.Since(f.loaded) > storedTagTTL {
+		clear(f.storedTags)
 	}
-	for t, n := range f.given {
+	for t, n := range f.storedTags {
 		state.Given = append(state.Given, slices.Repeat([]uint64{t}, n)...)
 	}
 	text, err := json.Marshal(append(all, state))
 	if err != nil {
 		return fmt.Errorf("write where files were left: %w", err)
 	}
-	f.change, f.met, f.armed = false, false, state.From != 0
+	f.dirty, f.hasUnsavedFile, f.journalPointSaved = false, false, state.From != 0
 	return f.in.Keep(positionKey, text)
 }

@@ -12,8 +12,8 @@ import (
 // membersMax bounds the files of one archive: each is decompressed from the archive's beginning.
 const membersMax = 256
 
-// member reads one file of an archive. Going back before the last read begins anew.
-type member struct {
+// memberReader reads one file of an archive. Going back before the last read begins anew.
+type memberReader struct {
 	file  File
 	size  int64 // of the archive
 	index int
@@ -24,7 +24,7 @@ type member struct {
 }
 
 // ReadAt implements io.ReaderAt.
-func (m *member) ReadAt(p []byte, at int64) (n int, err error) {
+func (m *memberReader) ReadAt(p []byte, at int64) (n int, err error) {
 	if m.r == nil || at < m.start {
 		archive := logfile.NewArchive(io.NewSectionReader(m.file, 0, m.size))
 		for range m.index + 1 {
@@ -44,8 +44,8 @@ func (m *member) ReadAt(p []byte, at int64) (n int, err error) {
 	return copy(p, m.window.Bytes()), err
 }
 
-// unpack lists the files of an archive. With an error it returns what could be read before it.
-func unpack(s *source) (parts []*followed, err error) {
+// listMembers lists the files of an archive. With an error it returns what could be read before it.
+func listMembers(s *source) (parts []*filePart, err error) {
 	archive := logfile.NewArchive(io.NewSectionReader(s.file, 0, s.Size))
 	for {
 		name, r, err := archive.Next()
@@ -58,7 +58,7 @@ func unpack(s *source) (parts []*followed, err error) {
 		if len(parts) == membersMax {
 			return parts, fmt.Errorf("only the first %d files of an archive are read", membersMax)
 		}
-		k := &followed{Mark: Mark{Packed: s.Size}, member: name, index: len(parts)}
+		k := &filePart{Mark: Mark{Packed: s.Size}, member: name, index: len(parts)}
 		k.size, err = io.Copy(io.Discard, r)
 		k.partial = err != nil
 		if parts = append(parts, k); err != nil {
@@ -68,12 +68,12 @@ func unpack(s *source) (parts []*followed, err error) {
 }
 
 // content returns the bytes of a part.
-func (s *source) content(k *followed) io.ReaderAt {
+func (s *source) content(k *filePart) io.ReaderAt {
 	if !s.packed {
 		return s.file
 	}
 	if k.unpacked == nil {
-		k.unpacked = io.NewSectionReader(&member{file: s.file, size: s.Size, index: k.index}, 0, k.size)
+		k.unpacked = io.NewSectionReader(&memberReader{file: s.file, size: s.Size, index: k.index}, 0, k.size)
 	}
 	return k.unpacked
 }

@@ -16,7 +16,7 @@ import (
 
 // guarded refuses to open a file; root could open any.
 type guarded struct {
-	local
+	localFiles
 	locked string
 }
 
@@ -24,7 +24,7 @@ func (g *guarded) Open(path string) (File, error) {
 	if filepath.Base(path) == g.locked {
 		return nil, &os.PathError{Op: "open", Path: path, Err: os.ErrPermission}
 	}
-	return g.local.Open(path)
+	return g.localFiles.Open(path)
 }
 
 func TestUnreadableFilesAreNamedWhileTheyAre(t *testing.T) {
@@ -50,14 +50,14 @@ func TestUnreadableFilesAreNamedWhileTheyAre(t *testing.T) {
 			told = append(told, file.Path[len(f.dir)+1:])
 		}
 	})
-	rules, place := DefaultRules(), &guarded{local{at("*.log"), at("dir/*.txt"), at("absent/*.txt"), at("absent.txt")}, "locked.log"}
+	rules, place := DefaultRules(), &guarded{localFiles{at("*.log"), at("dir/*.txt"), at("absent/*.txt"), at("absent.txt")}, "locked.log"}
 	rules.Exclude = []string{"excluded.*"}
 	follow := newFollower(ctx, in, place, rules)
 	defer follow.close()
 	wants := func(want ...string) {
 		t.Helper()
 		for range 5 {
-			if _, err := follow.look(); err != nil {
+			if _, err := follow.poll(); err != nil {
 				t.Fatal(err)
 			}
 			if !slices.Equal(told, want) {

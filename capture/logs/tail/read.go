@@ -12,17 +12,17 @@ import (
 )
 
 const (
-	readBytes  = 512 << 10 // holds the longest record, also in UTF-16
-	idleMost   = 2         // looks after which a log of several lines is complete
-	endAfter   = time.Minute
-	fieldsLine = "#Fields:"
+	readBytes          = 512 << 10 // holds the longest record, also in UTF-16
+	maxIdlePolls       = 2         // looks after which a log of several lines is complete
+	rotatedIdleTimeout = time.Minute
+	fieldsLine         = "#Fields:"
 )
 
-// followed is a file that is read, or one file of an archive.
-type followed struct {
+// filePart is a file that is read, or one file of an archive.
+type filePart struct {
 	Mark
-	form logfile.Form
-	from *logs.Sender
+	form   logfile.Form
+	sender *logs.Sender
 
 	size     int64 // when it was met
 	member   string
@@ -31,15 +31,15 @@ type followed struct {
 	unpacked io.ReaderAt
 }
 
-func (k *followed) name() string {
-	if k.member == "" {
-		return k.Path
+func (p *filePart) name() string {
+	if p.member == "" {
+		return p.Path
 	}
-	return k.Path + "/" + k.member
+	return p.Path + "/" + p.member
 }
 
-// stopped wraps an error of the node, which ends the input; an error of a file does not.
-type stopped struct{ error }
+// fatalError wraps an error of the node, which ends the input; an error of a file does not.
+type fatalError struct{ error }
 
 // window is the part of a file that was read last.
 type window struct {
@@ -57,14 +57,14 @@ func (w window) ReadAt(p []byte, at int64) (int, error) {
 
 // read gives the new records of a file to the node, about as many as fit a turn, and returns whether there are more. last means that there will be no
 // other turn: all is read, and a line without end is one unless the file is continued elsewhere.
-func (f *follower) read(s *source, k *followed, last bool) (more bool, err error) {
+func (f *follower) read(s *source, k *filePart, last bool) (more bool, err error) {
 	r := s.content(k)
-	if err := f.refresh(s, k); err != nil {
+	if err := f.refreshHead(s, k); err != nil {
 		return false, err
 	}
 	// A rotated file gets no more lines after a while.
-	final := last && !s.continued || s.packed && !k.partial || s.Path != s.family && s.moved && time.Duration(s.idle)*f.rules.Every >= endAfter
-	split := logfile.Splitter{Form: k.form, First: f.first, Skip: k.Skip}
+	final := last && !s.continued || s.packed && !k.partial || s.Path != s.unrotatedPath && s.moved && time.Duration(s.idlePolls)*f.rules.Every >= rotatedIdleTimeout
+	split := logfile.Splitter{Form: k.form, First: f.firstLine, Skip: k.Skip}
 	first := k.Offset
 	for at := max(k.Offset, k.Lead); last || k.Offset-first < turnBytes; {
 		start := max(0, at-tailBytes)
@@ -83,33 +83,33 @@ func (f *follower) read(s *source, k *followed, last bool) (more bool, err error
 		if int64(n) <= at-start {
 			return false, nil
 		}
-		split.Quiet = end && s.idle >= idleMost
-		if at, err = f.giveAll(k, &split, window{f.buf[:n], start}, at, end && final); err != nil || end {
+		split.Quiet = end && s.idlePolls >= maxIdlePolls
+		if at, err = f.emitRecords(k, &split, window{f.buf[:n], start}, at, end && final); err != nil || end {
 			return false, err
 		}
 	}
 	return true, nil
 }
 
-func (k *followed) verify(r io.ReaderAt) error {
-	ok, err := k.fits(r)
+func (p *filePart) verify(r io.ReaderAt) error {
+	ok, err := p.matches(r)
 	if err == nil && !ok {
 		return errReplaced
 	}
 	return err
 }
 
-// refresh reads more of a short file's beginning.
-func (f *follower) refresh(s *source, k *followed) error {
+// refreshHead reads more of a short file's beginning.
+func (f *follower) refreshHead(s *source, k *filePart) error {
 	if s.packed || k.Length >= headBytes-1 {
 		return nil
 	}
-	now := followed{Mark: Mark{Lead: k.Lead}}
-	head, err := now.begin(s.file)
+	now := filePart{Mark: Mark{Lead: k.Lead}}
+	head, err := now.readHead(s.file)
 	if changed := k.verify(s.file); changed != nil {
 		return changed
 	}
-	if k.Length == 0 && now.Length > 0 && !s.draining || k.Length > 0 && err == nil && !k.begins(&now, head) {
+	if k.Length == 0 && now.Length > 0 && !s.draining || k.Length > 0 && err == nil && !k.matchesHead(&now, head) {
 		return errReplaced // an empty file can become anything, such as a copy
 	}
 	if err != nil && k.Offset == 0 {
@@ -121,18 +121,18 @@ func (f *follower) refresh(s *source, k *followed) error {
 	return nil
 }
 
-// giveAll gives the records of a window from at on, and returns where it stopped. The mark stays behind the last record: what follows may be overwritten.
-func (f *follower) giveAll(k *followed, split *logfile.Splitter, w window, at int64, ended bool) (int64, error) {
+// emitRecords gives the records of a window from at on, and returns where it stopped. The mark stays behind the last record: what follows may be overwritten.
+func (f *follower) emitRecords(k *filePart, split *logfile.Splitter, w window, at int64, ended bool) (int64, error) {
 	done := k.Offset
 	for {
 		skipping := split.Skip
-		n, record, cut := split.Split(w.b[at-w.start:], ended)
+		n, record, truncated := split.Split(w.b[at-w.start:], ended)
 		if n == 0 {
 			break
 		}
 		if len(record) > 0 {
-			if err := f.give(k, at, record, cut); err != nil {
-				return at, stopped{err}
+			if err := f.emitRecord(k, at, record, truncated); err != nil {
+				return at, fatalError{err}
 			}
 		}
 		if at += int64(n); len(record) > 0 || skipping {
@@ -142,38 +142,38 @@ func (f *follower) giveAll(k *followed, split *logfile.Splitter, w window, at in
 	if done == k.Offset {
 		return at, nil
 	}
-	k.Skip, f.change = split.Skip, true
+	k.Skip, f.dirty = split.Skip, true
 	return at, k.advance(w, done)
 }
 
-func (f *follower) give(k *followed, at int64, record []byte, cut bool) error {
-	if err := f.arm(); err != nil {
+func (f *follower) emitRecord(k *filePart, at int64, record []byte, truncated bool) error {
+	if err := f.prepareToEmit(); err != nil {
 		return err
 	}
-	f.gave = true
+	f.emitted = true
 	if bytes.HasPrefix(record, []byte(fieldsLine)) {
 		k.Fields = string(record)
 	}
-	if k.from == nil || k.from.Left() {
-		k.from = f.in.Sender(k.name(), netip.Addr{})
-		k.from.Ends()
+	if k.sender == nil || k.sender.Left() {
+		k.sender = f.in.Sender(k.name(), netip.Addr{})
+		k.sender.Ends()
 		if k.Fields != "" && k.Fields != string(record) { // this sender has not seen the columns
-			if err := f.out.Line(k.from, []byte(k.Fields)); err != nil {
+			if err := f.out.Line(k.sender, []byte(k.Fields)); err != nil {
 				return err
 			}
 		}
 	}
 	if f.receipts != nil {
-		t := tag(at, record)
-		if f.given[t] > 0 && k.Fields != string(record) {
-			f.given[t]--
+		t := recordTag(at, record)
+		if f.storedTags[t] > 0 && k.Fields != string(record) {
+			f.storedTags[t]--
 			return nil
 		}
-		k.from.SetTag(t)
-		defer k.from.SetTag(0)
+		k.sender.SetTag(t)
+		defer k.sender.SetTag(0)
 	}
-	if cut {
-		k.from.Cut()
+	if truncated {
+		k.sender.Cut()
 	}
-	return f.out.Line(k.from, record)
+	return f.out.Line(k.sender, record)
 }

@@ -13,8 +13,8 @@ var (
 	numberInfix = regexp.MustCompile(`^(.+?)(?:\.\d{1,3}|[._-]\d{4}-?\d\d-?\d\d[\d._T-]*)(\.[A-Za-z]+)$`)
 )
 
-// family returns the path that a file had before it was rotated, judging by its name.
-func family(file string) string {
+// unrotatedPath returns the path that a file had before it was rotated, judging by its name.
+func unrotatedPath(file string) string {
 	dir, name := path.Split(packedSuffix.ReplaceAllString(file, ""))
 	if m := numberSuffix.FindStringSubmatch(name); m != nil {
 		return dir + m[1]
@@ -34,7 +34,7 @@ func Match(pattern, file string) (matches, rotated bool) {
 	if is(file) {
 		return true, false
 	}
-	rotated = is(family(file)) || is(packedSuffix.ReplaceAllString(file, ""))
+	rotated = is(unrotatedPath(file)) || is(packedSuffix.ReplaceAllString(file, ""))
 	return rotated, rotated
 }
 

@@ -74,10 +74,10 @@ func (m *mortal) Since(point uint64) (tags []uint64, err error) {
 }
 
 // byPath is a place that knows no inodes, like SFTP.
-type byPath struct{ local }
+type byPath struct{ localFiles }
 
 func (p byPath) List() ([]Entry, error) {
-	list, err := p.local.List()
+	list, err := p.localFiles.List()
 	for i := range list {
 		list[i].ID = list[i].Path
 	}
@@ -194,9 +194,9 @@ func rotateAndKill(t *testing.T, seed int) {
 	random := rand.New(rand.NewPCG(uint64(seed), 24))
 	r := &rotator{folder: folder{t, t.TempDir()}, rand: random, clock: time.Unix(1e9, 0), wide: random.IntN(4) == 0, dated: random.IntN(2) == 0}
 	r.header = []string{"", "# header\n", strings.Repeat("# header\n", 150)}[random.IntN(3)]
-	var place Place = local{r.path([]string{"a.log", "a.log*"}[seed%2])}
+	var place Place = localFiles{r.path([]string{"a.log", "a.log*"}[seed%2])}
 	if seed%4 >= 2 {
-		place = byPath{place.(local)}
+		place = byPath{place.(localFiles)}
 	}
 	node := &mortal{Intake: logstest.New(t), rand: random}
 	var f *follower
@@ -205,9 +205,9 @@ func rotateAndKill(t *testing.T, seed int) {
 			var err error
 			if f == nil {
 				f = newFollower(logs.WithReceipts(t.Context(), node), node, place, DefaultRules())
-				r.must(f.load())
+				r.must(f.loadPosition())
 			}
-			if more, err = f.look(); errors.Is(err, errKilled) {
+			if more, err = f.poll(); errors.Is(err, errKilled) {
 				f.close()
 				f = nil
 			} else {

@@ -31,7 +31,7 @@ type Entry struct {
 	Err      error // why the path, which may be a pattern, cannot be looked at; it is not read then
 }
 
-func (e Entry) same(o Entry) bool { return e.Size == o.Size && e.Modified.Equal(o.Modified) }
+func (e Entry) sameSizeAndTime(o Entry) bool { return e.Size == o.Size && e.Modified.Equal(o.Modified) }
 
 // File is an open file.
 type File interface {
@@ -50,7 +50,7 @@ func stat(file File, e Entry) Entry {
 // sameFile tells that no other file took the path between listing and opening.
 func sameFile(file File, e Entry) bool {
 	info := infoOf(file)
-	return info == nil || e.ID == e.Path || identity(e.Path, info) == e.ID
+	return info == nil || e.ID == e.Path || fileID(e.Path, info) == e.ID
 }
 
 func infoOf(file File) fs.FileInfo {
@@ -64,23 +64,23 @@ func infoOf(file File) fs.FileInfo {
 
 // Bounds.
 const (
-	filesMax  = 1024 // open at once
-	goneMax   = 1024 // remembered by their content
-	headBytes = logfile.HeadBytes
-	turnBytes = 4 << 20
+	filesMax        = 1024 // open at once
+	maxRetiredMarks = 1024 // remembered by their content
+	headBytes       = logfile.HeadBytes
+	turnBytes       = 4 << 20
 )
 
 // source is a file of the place that is followed.
 type source struct {
 	Entry
-	family    string
-	file      File // of an archive only while it is read
-	packed    bool
-	parts     []*followed // one, unless it is an archive
-	idle      int         // looks since it changed
-	continued bool        // it may live on under a rotated name, where its last line can still be completed
-	draining  bool        // it is gone, and read for the last time
-	moved     bool        // it was rotated, and is not just named after a date
+	unrotatedPath string
+	file          File // of an archive only while it is read
+	packed        bool
+	parts         []*filePart // one, unless it is an archive
+	idlePolls     int         // looks since it changed
+	continued     bool        // it may live on under a rotated name, where its last line can still be completed
+	draining      bool        // it is gone, and read for the last time
+	moved         bool        // it was rotated, and is not just named after a date
 }
 
 func (s *source) close() {
@@ -90,45 +90,45 @@ func (s *source) close() {
 	s.file = nil
 }
 
-// waiting is a file that is not followed. One that is parked is not opened again until it changes or another file goes.
-type waiting struct {
+// waitingFile is a file that is not followed. One that is parked is not opened again until it changes or another file goes.
+type waitingFile struct {
 	Entry
 	parked bool
 }
 
 // follower reads the files of one place.
 type follower struct {
-	in       logs.Intake
-	out      logs.Out
-	receipts logs.Receipts
-	tell     func([]logs.UnreadableFile)
-	place    Place
-	rules    Rules
-	first    *regexp.Regexp
-	buf      []byte
+	in               logs.Intake
+	out              logs.Out
+	receipts         logs.Receipts
+	reportUnreadable func([]logs.UnreadableFile)
+	place            Place
+	rules            Rules
+	firstLine        *regexp.Regexp
+	buf              []byte
 
-	known    map[string]*source // by ID
-	waiting  map[string]waiting // by ID
-	problems map[string]problem // by name
-	gone     []Mark
-	since    map[string]int64 // by family: the time that its file had when it was first seen
-	given    map[uint64]int   // tags of lines that were stored before a crash
-	loaded   time.Time
+	known            map[string]*source     // by ID
+	waiting          map[string]waitingFile // by ID
+	problems         map[string]problem     // by name
+	retired          []Mark
+	firstSeenModTime map[string]int64 // by family: the time that its file had when it was first seen
+	storedTags       map[uint64]int   // tags of lines that were stored before a crash
+	loaded           time.Time
 
-	fresh  bool // nothing was ever read: start says where to begin
-	change bool // since the position was stored
-	met    bool // a file is not in the stored position
-	armed  bool // the stored position names a point in the journal
-	gave   bool // in this look
+	firstRun          bool // nothing was ever read: start says where to begin
+	dirty             bool // since the position was stored
+	hasUnsavedFile    bool // a file is not in the stored position
+	journalPointSaved bool // the stored position names a point in the journal
+	emitted           bool // in this look
 }
 
 func newFollower(ctx context.Context, in logs.Intake, place Place, rules Rules) *follower {
 	f := &follower{
-		in: in, out: in.Open(logs.Wait), receipts: logs.ReceiptsOf(ctx), tell: logs.UnreadableOf(ctx), place: place, rules: rules, buf: make([]byte, readBytes),
-		known: map[string]*source{}, waiting: map[string]waiting{}, problems: map[string]problem{}, since: map[string]int64{}, given: map[uint64]int{},
+		in: in, out: in.Open(logs.Wait), receipts: logs.ReceiptsOf(ctx), reportUnreadable: logs.UnreadableOf(ctx), place: place, rules: rules, buf: make([]byte, readBytes),
+		known: map[string]*source{}, waiting: map[string]waitingFile{}, problems: map[string]problem{}, firstSeenModTime: map[string]int64{}, storedTags: map[uint64]int{},
 	}
 	if rules.First != "" {
-		f.first = regexp.MustCompile(rules.First)
+		f.firstLine = regexp.MustCompile(rules.First)
 	}
 	return f
 }
@@ -143,11 +143,11 @@ func (f *follower) close() {
 func Follow(ctx context.Context, in logs.Intake, place Place, rules Rules) error {
 	f := newFollower(ctx, in, place, rules)
 	defer f.close()
-	if err := f.load(); err != nil {
+	if err := f.loadPosition(); err != nil {
 		return err
 	}
 	for {
-		more, err := f.look()
+		more, err := f.poll()
 		if err != nil {
 			return err
 		}
@@ -158,8 +158,8 @@ func Follow(ctx context.Context, in logs.Intake, place Place, rules Rules) error
 			}
 		}
 		if ctx.Err() != nil {
-			if f.armed {
-				return f.keep(false)
+			if f.journalPointSaved {
+				return f.savePosition(false)
 			}
 			return nil
 		}
@@ -173,54 +173,54 @@ func (f *follower) sources() []*source {
 	})
 }
 
-// look lists the place and reads what is new. It returns whether there is more to read at once.
-func (f *follower) look() (more bool, err error) {
+// poll lists the place and reads what is new. It returns whether there is more to read at once.
+func (f *follower) poll() (more bool, err error) {
 	list, err := f.place.List()
 	if err != nil {
 		return false, err
 	}
-	here, paths := map[string]Entry{}, map[string]bool{}
-	defer f.tellProblems(paths)
+	listed, paths := map[string]Entry{}, map[string]bool{}
+	defer f.publishProblems(paths)
 	for _, e := range list {
 		if e.Err != nil {
-			if !e.Rotated && !f.excluded(e.Path) {
+			if !e.Rotated && !f.isExcluded(e.Path) {
 				f.report(e.Path, e.Err)
 			}
 			continue
 		}
-		if had, ok := here[e.ID]; (!ok || had.Rotated && !e.Rotated) && (f.known[e.ID] != nil || !f.excluded(e.Path)) {
-			here[e.ID], paths[e.Path] = e, true
+		if had, ok := listed[e.ID]; (!ok || had.Rotated && !e.Rotated) && (f.known[e.ID] != nil || !f.isExcluded(e.Path)) {
+			listed[e.ID], paths[e.Path] = e, true
 		}
 	}
-	maps.DeleteFunc(f.waiting, func(id string, _ waiting) bool { return here[id].ID == "" })
-	f.gave = false
+	maps.DeleteFunc(f.waiting, func(id string, _ waitingFile) bool { return listed[id].ID == "" })
+	f.emitted = false
 	for _, s := range f.sources() { // before new ones are met: they may be these
-		if err := f.settle(s, f.update(s, here)); err != nil {
+		if err := f.handleError(s, f.update(s, listed)); err != nil {
 			return false, err
 		}
 	}
-	f.meetAll(here)
-	f.change, f.fresh = f.change || f.fresh, false
+	f.followNewFiles(listed)
+	f.dirty, f.firstRun = f.dirty || f.firstRun, false
 	unpacking := false // one archive at a time, for the memory it takes
 	for _, s := range f.sources() {
 		if s.packed && unpacking {
 			continue
 		}
-		rest, err := f.turn(s)
-		if err := f.settle(s, err); err != nil {
+		rest, err := f.readBatch(s)
+		if err := f.handleError(s, err); err != nil {
 			return false, err
 		}
 		more, unpacking = more || rest, unpacking || rest && s.packed
 	}
-	if f.change || f.armed {
-		return more, f.keep(f.gave)
+	if f.dirty || f.journalPointSaved {
+		return more, f.savePosition(f.emitted)
 	}
 	return more, nil
 }
 
-// settle deals with the error of a file, and returns one of the node.
-func (f *follower) settle(s *source, err error) error {
-	var stop stopped
+// handleError deals with the error of a file, and returns one of the node.
+func (f *follower) handleError(s *source, err error) error {
+	var stop fatalError
 	switch {
 	case errors.As(err, &stop):
 		return stop.error
@@ -233,22 +233,22 @@ func (f *follower) settle(s *source, err error) error {
 }
 
 // update takes a file's entry in the list, and returns errReplaced if the file or its content is no longer there.
-func (f *follower) update(s *source, here map[string]Entry) error {
-	e := here[s.ID]
-	changed := !s.same(e)
-	if s.idle++; changed {
-		s.idle = 0
+func (f *follower) update(s *source, listed map[string]Entry) error {
+	e := listed[s.ID]
+	changed := !s.sameSizeAndTime(e)
+	if s.idlePolls++; changed {
+		s.idlePolls = 0
 	}
 	if s.packed && (changed || e.ID == "") {
 		return errReplaced
 	}
 	if e.ID == "" {
-		return f.drain(s, here)
+		return f.drain(s, listed)
 	}
 	if e.Path != s.Path {
-		s.family, s.moved, f.change = family(e.Path), true, true
+		s.unrotatedPath, s.moved, f.dirty = unrotatedPath(e.Path), true, true
 		for _, k := range s.parts {
-			k.Path, k.from = e.Path, nil
+			k.Path, k.sender = e.Path, nil
 		}
 	}
 	if s.Entry = e; s.packed {
@@ -256,7 +256,7 @@ func (f *follower) update(s *source, here map[string]Entry) error {
 	}
 	k := s.parts[0]
 	if e.ID == e.Path { // the open file may no longer be the one at this path
-		if s.idle > idleMost {
+		if s.idlePolls > maxIdlePolls {
 			return nil
 		}
 		file, err := f.place.Open(e.Path)
@@ -266,7 +266,7 @@ func (f *follower) update(s *source, here map[string]Entry) error {
 		if err := k.verify(file); err != nil {
 			_ = file.Close()
 			if errors.Is(err, errReplaced) {
-				return f.drain(s, here)
+				return f.drain(s, listed)
 			}
 			return err
 		}
@@ -280,19 +280,19 @@ func (f *follower) update(s *source, here map[string]Entry) error {
 }
 
 // drain reads what is left of a file that can only be reached while it is open.
-func (f *follower) drain(s *source, here map[string]Entry) error {
+func (f *follower) drain(s *source, listed map[string]Entry) error {
 	k := s.parts[0]
-	if k.Length == 0 && s.Path != s.family { // an empty copy has become a whole one
+	if k.Length == 0 && s.Path != s.unrotatedPath { // an empty copy has become a whole one
 		return errReplaced
 	}
-	for id, e := range here {
-		if o := f.known[id]; id != s.ID && (o == nil || !o.same(e) || o.idle == 0) && e.Path != s.family && family(e.Path) == s.family && !e.Modified.Before(s.Modified) {
+	for id, e := range listed {
+		if o := f.known[id]; id != s.ID && (o == nil || !o.sameSizeAndTime(e) || o.idlePolls == 0) && e.Path != s.unrotatedPath && unrotatedPath(e.Path) == s.unrotatedPath && !e.Modified.Before(s.Modified) {
 			s.continued = true
 		}
 	}
 	s.draining = true
 	_, err := f.read(s, k, true)
-	if errors.As(err, new(stopped)) {
+	if errors.As(err, new(fatalError)) {
 		return err
 	}
 	if err != nil && !errors.Is(err, errReplaced) {
@@ -301,21 +301,21 @@ func (f *follower) drain(s *source, here map[string]Entry) error {
 	return errReplaced
 }
 
-// meetAll meets originals before their copies: a file under its own name first, archives last, and longer before shorter.
-func (f *follower) meetAll(here map[string]Entry) {
+// followNewFiles meets originals before their copies: a file under its own name first, archives last, and longer before shorter.
+func (f *follower) followNewFiles(listed map[string]Entry) {
 	var ranks [3][]Entry
-	for id, e := range here {
-		if w := f.waiting[id]; f.known[id] != nil || w.parked && w.same(e) && w.Path == e.Path {
+	for id, e := range listed {
+		if w := f.waiting[id]; f.known[id] != nil || w.parked && w.sameSizeAndTime(e) && w.Path == e.Path {
 			continue
 		}
-		rank, name := 1, family(e.Path)
+		rank, name := 1, unrotatedPath(e.Path)
 		if name == e.Path {
 			rank = 0
 		} else if packedSuffix.MatchString(e.Path) {
 			rank = 2
 		}
-		if _, ok := f.since[name]; !ok && !e.Rotated {
-			f.since[name] = e.Modified.UnixNano()
+		if _, ok := f.firstSeenModTime[name]; !ok && !e.Rotated {
+			f.firstSeenModTime[name] = e.Modified.UnixNano()
 		}
 		ranks[rank] = append(ranks[rank], e)
 	}
@@ -328,27 +328,27 @@ func (f *follower) meetAll(here map[string]Entry) {
 	for _, entries := range ranks {
 		slices.SortFunc(entries, func(a, b Entry) int { return cmp.Or(cmp.Compare(b.Size, a.Size), cmp.Compare(a.Path, b.Path)) })
 		for _, e := range entries {
-			if since, ok := f.since[family(e.Path)]; e.Rotated && (!ok || e.Modified.UnixNano() < since) {
-				f.waiting[e.ID] = waiting{e, true}
+			if since, ok := f.firstSeenModTime[unrotatedPath(e.Path)]; e.Rotated && (!ok || e.Modified.UnixNano() < since) {
+				f.waiting[e.ID] = waitingFile{e, true}
 				continue
 			}
-			if open >= filesMax || len(f.known) >= filesMax+goneMax {
-				f.report(others, errTooMany)
+			if open >= filesMax || len(f.known) >= filesMax+maxRetiredMarks {
+				f.report(otherFilesName, errTooMany)
 				return
 			}
-			f.retry(e.Path)
-			switch err := f.meet(e); {
+			f.resetProblems(e.Path)
+			switch err := f.startFollowing(e); {
 			case err == nil && !f.known[e.ID].packed:
 				open++
 			case err == nil, errors.Is(err, errReplaced), errors.Is(err, fs.ErrNotExist):
-			case errors.Is(err, errLater):
-				f.waiting[e.ID] = waiting{e, true}
+			case errors.Is(err, errDeferred):
+				f.waiting[e.ID] = waitingFile{e, true}
 			case errors.Is(err, logfile.ErrUnreadable):
 				f.reportContent(e.Path, e.Path, err)
-				f.waiting[e.ID] = waiting{e, true}
+				f.waiting[e.ID] = waitingFile{e, true}
 			default:
 				f.report(e.Path, err)
-				f.waiting[e.ID] = waiting{Entry: e}
+				f.waiting[e.ID] = waitingFile{Entry: e}
 			}
 		}
 	}
@@ -356,16 +356,16 @@ func (f *follower) meetAll(here map[string]Entry) {
 
 var errTooMany = errors.New("there are more files than the 1024 that an input follows: some are not read")
 
-// turn reads a file, or the first unfinished part of an archive.
-func (f *follower) turn(s *source) (more bool, err error) {
+// readBatch reads a file, or the first unfinished part of an archive.
+func (f *follower) readBatch(s *source) (more bool, err error) {
 	if !s.packed {
 		k := s.parts[0]
-		if s.idle > idleMost && s.Size == k.Offset {
+		if s.idlePolls > maxIdlePolls && s.Size == k.Offset {
 			return false, nil
 		}
 		return f.read(s, k, false)
 	}
-	i := slices.IndexFunc(s.parts, func(k *followed) bool { return !k.Done })
+	i := slices.IndexFunc(s.parts, func(k *filePart) bool { return !k.Done })
 	if i < 0 {
 		s.close()
 		return false, nil
@@ -377,7 +377,7 @@ func (f *follower) turn(s *source) (more bool, err error) {
 		} else if err != nil {
 			return false, err
 		}
-		if s.file = file; !sameFile(file, s.Entry) || !s.same(stat(file, s.Entry)) {
+		if s.file = file; !sameFile(file, s.Entry) || !s.sameSizeAndTime(stat(file, s.Entry)) {
 			return false, errReplaced
 		}
 	}
@@ -389,12 +389,12 @@ func (f *follower) turn(s *source) (more bool, err error) {
 		}
 	}
 	if !more {
-		k.Done, k.unpacked, f.change = true, nil, true
+		k.Done, k.unpacked, f.dirty = true, nil, true
 	}
 	return true, nil
 }
 
-func (f *follower) excluded(name string) bool {
+func (f *follower) isExcluded(name string) bool {
 	return slices.ContainsFunc(f.rules.Exclude, func(p string) bool {
 		ok, _ := path.Match(p, path.Base(name)) // checked when it was configured
 		return ok
@@ -407,9 +407,9 @@ func (f *follower) forget(s *source) {
 	delete(f.known, s.ID)
 	for _, k := range s.parts {
 		if k.Length > 0 {
-			f.gone = append(f.gone, k.Mark)
+			f.retired = append(f.retired, k.Mark)
 		}
 	}
-	f.gone, f.change = f.gone[max(0, len(f.gone)-goneMax):], true
-	maps.DeleteFunc(f.waiting, func(_ string, w waiting) bool { return w.parked })
+	f.retired, f.dirty = f.retired[max(0, len(f.retired)-maxRetiredMarks):], true
+	maps.DeleteFunc(f.waiting, func(_ string, w waitingFile) bool { return w.parked })
 }

@@ -109,12 +109,12 @@ func TestWhatLeavesThePatternIsReadToItsEnd(t *testing.T) {
 	lines := 3 * turnBytes / len(line)
 	f.add("a.log", strings.Repeat(line, lines))
 	in, c := logstest.New(t), config(f, nil)
-	follow := newFollower(t.Context(), in, local(c.Paths), c.Rules)
-	if more, err := follow.look(); err != nil || !more {
+	follow := newFollower(t.Context(), in, localFiles(c.Paths), c.Rules)
+	if more, err := follow.poll(); err != nil || !more {
 		t.Fatalf("more %v, %v", more, err)
 	}
 	f.move("a.log", "old-a")
-	if _, err := follow.look(); err != nil {
+	if _, err := follow.poll(); err != nil {
 		t.Fatal(err)
 	}
 	in.Committed(lines)
