@@ -14,7 +14,7 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Config is an input of files on this machine.
+// Config configures an input that follows local files.
 type Config struct {
 	Paths []string
 	Rules
@@ -22,24 +22,24 @@ type Config struct {
 	scope *Scope // nil: any file
 }
 
-// Rules say how files are read, wherever they lie.
+// Rules holds the read settings shared by local and remote files. Every is the poll interval.
 type Rules struct {
 	Exclude []string
 	Start   string // end or beginning
-	First   string // regular expression of a first line; "" = each line is a log
+	First   string // regular expression for the first line of a multi-line record; "" = each line is a record
 	Every   time.Duration
 }
 
-// Where reading begins in files that were there before the input.
+// Values of Rules.Start: where reading begins in files that existed before the input.
 const (
 	Beginning = "beginning"
 	End       = "end"
 )
 
-// DefaultRules are those of an empty configuration.
+// DefaultRules returns the rules of an empty configuration.
 func DefaultRules() Rules { return Rules{Start: Beginning, Every: time.Second} }
 
-// New returns the default.
+// New returns the default configuration.
 func New() *Config { return &Config{Rules: DefaultRules()} }
 
 // Settings implements logs.Input.
@@ -47,7 +47,7 @@ func (c *Config) Settings() []logs.Setting {
 	return append([]logs.Setting{{Name: "paths", Doc: "files, with * and ? as in a shell", To: &c.Paths, Check: checkPath}}, c.Rules.Settings()...)
 }
 
-// Settings lists what can be set for files anywhere.
+// Settings returns the settings shared by local and remote files.
 func (r *Rules) Settings() []logs.Setting {
 	return []logs.Setting{
 		{Name: "exclude", Doc: "names to leave out, such as *.tmp", To: &r.Exclude, Check: checkPattern},
@@ -89,7 +89,7 @@ func (c *Config) Check() string {
 	return c.Rules.Check()
 }
 
-// Check says what is wrong with the rules.
+// Check returns a message if the rules are invalid, and "" otherwise.
 func (r *Rules) Check() string {
 	if r.Every <= 0 {
 		return "every must be more than 0"
@@ -105,7 +105,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	return Follow(ctx, in, localFiles(c.Paths), c.Rules)
 }
 
-// localFiles is this machine's files.
+// localFiles is the Place of the local files that match a list of glob patterns.
 type localFiles []string
 
 // List implements Place.
@@ -115,7 +115,7 @@ func (l localFiles) List() (out []Entry, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("find %s: %w", pattern, err)
 		}
-		if _, err := os.Lstat(pattern); len(names) == 0 && err == nil { // its directory may not be listed
+		if _, err := os.Lstat(pattern); len(names) == 0 && err == nil { // the file exists, but its directory cannot be listed
 			names = []string{filepath.Clean(pattern)}
 		} else if len(names) == 0 {
 			if err := listingError(pattern); err != nil {
@@ -132,7 +132,7 @@ func (l localFiles) List() (out []Entry, err error) {
 				out = append(out, Entry{Path: name, Rotated: rotated, Err: err})
 			}
 			if err != nil || !info.Mode().IsRegular() {
-				continue // gone meanwhile, or a directory
+				continue // deleted meanwhile, or a directory
 			}
 			out = append(out, Entry{Path: name, ID: fileID(name, info), Size: info.Size(), Modified: info.ModTime(), Rotated: rotated})
 		}
@@ -140,12 +140,13 @@ func (l localFiles) List() (out []Entry, err error) {
 	return out, nil
 }
 
-// isAccessError tells an error from the absence of a file.
+// isAccessError reports whether err is an error other than the absence of a file.
 func isAccessError(err error) bool {
 	return err != nil && !errors.Is(err, os.ErrNotExist) && !errors.Is(err, syscall.ENOTDIR)
 }
 
-// listingError says why a pattern can find nothing: Glob takes a directory that may not be read for an empty one.
+// listingError returns the error that keeps a pattern from matching, if any. Glob treats an unreadable directory as
+// empty.
 func listingError(pattern string) error {
 	var err error
 	if wild := strings.IndexAny(pattern, "*?["); wild < 0 {

@@ -10,14 +10,15 @@ import (
 
 // Scope limits which files an input reads, wherever its patterns and symbolic links lead.
 type Scope struct {
-	Within []string // directories; a file must lie below one of them
+	Within []string // directories; a file must be below one of them
 	Except []string // files and directories that are never read
 }
 
-// Confine makes the input read only what the scope allows.
+// Confine restricts the input to the files that s allows.
 func (c *Config) Confine(s Scope) { c.scope = &s }
 
-// locate follows the links in a path that exists, and returns the allowed directory in which it ends and its name there.
+// locate resolves the symbolic links in an existing path, and returns the allowed directory that contains the target
+// and the target's relative name.
 func (s *Scope) locate(path string) (dir, name string, err error) {
 	target, err := filepath.EvalSymlinks(path)
 	if err != nil {
@@ -36,13 +37,13 @@ func (s *Scope) locate(path string) (dir, name string, err error) {
 	return dir, name, nil
 }
 
-// Allows tells whether a path exists and may be read.
+// Allows reports whether path exists and is within the scope.
 func (s *Scope) Allows(path string) bool {
 	_, _, err := s.locate(path)
 	return err == nil
 }
 
-// confinedFiles is the files of this machine within a scope.
+// confinedFiles is the Place of the local files within a scope.
 type confinedFiles struct {
 	localFiles
 	scope *Scope
@@ -54,7 +55,7 @@ func (c confinedFiles) List() ([]Entry, error) {
 	return slices.DeleteFunc(list, func(e Entry) bool { return !c.scope.Allows(e.Path) }), err
 }
 
-// Open implements Place. A link that is put in the file's place meanwhile cannot lead out of the directory.
+// Open implements Place. A symbolic link that replaces the file after the check cannot lead out of the directory.
 func (c confinedFiles) Open(path string) (File, error) {
 	dir, name, err := c.scope.locate(path)
 	if err != nil {

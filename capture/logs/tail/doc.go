@@ -1,10 +1,13 @@
-// Package tail follows files that grow, here or at another place that can list and read files: each line once, also when files are renamed, copied
-// and truncated, replaced or compressed, and when this node stops or is killed in between. Package logfile turns their bytes into records.
+// Package tail follows growing files, locally or in any [Place] that can list and read files. It delivers each line
+// once, even if files are renamed, copied and truncated, replaced or compressed, or this node stops or is killed.
+// Package logfile splits their bytes into records.
 //
-// A file is known by its content: its first bytes, and the bytes before the position. Both are checked after every read. When they no longer match, or
-// the file is gone, its mark is remembered, and the file in which they are found again continues from it. The rotated names of a file are looked at even
-// if no pattern matches them. A copy whose original is still there waits until the original is gone.
+// A file is identified by its content: its first bytes, and the bytes before the read offset. Both are checked after
+// every read. When they no longer match, or the file disappears, its [Mark] is retained, and the file in which those
+// bytes are found again resumes from it. The rotated names of a file are examined even if no pattern matches them. A
+// copy is not read until its original has disappeared.
 //
-// The marks of an input are stored as one position, after the lines are on disk. Before lines are given, the position also names a point in the node's
-// journal. After a crash, the lines that the journal holds from that point on are not given again (logs.Receipts).
+// The marks of an input are stored together as one position, after the lines are on disk. Before lines are emitted, the
+// position also records a point in the node's journal. After a crash, the lines that the journal holds from that point
+// on are not emitted again (logs.Receipts).
 package tail

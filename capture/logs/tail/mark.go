@@ -13,37 +13,39 @@ import (
 	"time"
 )
 
-// Mark is what is remembered of a file. Offsets count its decompressed bytes. Earlier releases wrote, and read, only the first five fields.
+// Mark is the stored read state of a file. Offsets count decompressed bytes. Older releases write and read only the
+// first five fields.
 type Mark struct {
 	Path   string `json:"path"`
 	ID     string `json:"id"`
 	Offset int64  `json:"offset"` // everything before it was committed
-	Head   uint64 `json:"head"`   // digest of Length bytes from Lead on
+	Head   uint64 `json:"head"`   // digest of the Length bytes that start at Lead
 	Length int    `json:"length"`
 
-	Lead     int64  `json:"lead,omitempty"`     // NUL bytes at the beginning
+	Lead     int64  `json:"lead,omitempty"`     // number of leading NUL bytes
 	Tail     uint64 `json:"tail,omitempty"`     // digest of the bytes before Offset
-	Skip     bool   `json:"skip,omitempty"`     // Offset is inside a record that was cut
+	Skip     bool   `json:"skip,omitempty"`     // Offset is inside a truncated record
 	Fields   string `json:"fields,omitempty"`   // the last W3C #Fields line
-	Checks   string `json:"checks,omitempty"`   // digests at the checkpoints before Offset, to know a copy that ends earlier
-	Modified int64  `json:"modified,omitempty"` // the file's time when it was last read, in nanoseconds
-	Packed   int64  `json:"packed,omitempty"`   // size of the archive that it is in
-	Done     bool   `json:"done,omitempty"`     // packed, and read to its end
+	Checks   string `json:"checks,omitempty"`   // checksums at the checkpoints before Offset, to recognise a shorter copy
+	Modified int64  `json:"modified,omitempty"` // the file's modification time at the last read, in nanoseconds
+	Packed   int64  `json:"packed,omitempty"`   // size of the containing archive
+	Done     bool   `json:"done,omitempty"`     // in an archive, and completely read
 }
 
-// positionEntry is an element of the position. One has no mark, and holds what belongs to the whole input.
+// positionEntry is an element of the stored position. One element has an empty Mark and holds the state of the whole
+// input.
 type positionEntry struct {
 	Mark
 	Since map[string]int64 `json:"since,omitempty"`
-	From  uint64           `json:"from,omitempty"`  // lines behind the marks may be in the journal from this point on
-	Given []uint64         `json:"given,omitempty"` // tags of lines behind the marks that are stored
+	From  uint64           `json:"from,omitempty"`  // from this point on, the journal may hold lines that follow the marks
+	Given []uint64         `json:"given,omitempty"` // tags of the lines after the marks that are already stored
 }
 
 const (
 	positionKey  = "files"
 	tailBytes    = 256
 	checkDigits  = 8
-	storedTagTTL = time.Hour // after which a stored line is not expected in any file
+	storedTagTTL = time.Hour // after this, an already stored line is not expected in any file
 )
 
 func digest(b []byte) uint64 {
@@ -52,12 +54,13 @@ func digest(b []byte) uint64 {
 	return h.Sum64()
 }
 
-// recordTag names a record by its place and content, which rotation does not change. It fits a number in JavaScript.
+// recordTag identifies a record by its offset and content, which rotation does not change. The tag fits in a JavaScript
+// number.
 func recordTag(offset int64, record []byte) uint64 {
 	return uint64(offset%(1<<20)+1)<<32 | uint64(crc32.ChecksumIEEE(record))
 }
 
-// checkpoint returns the offset of the i-th check.
+// checkpoint returns the offset of the i-th checksum in Checks.
 func (m *Mark) checkpoint(i int) int64 { return m.Lead + 16<<(i+max(0, i-8)) }
 
 func checksum(b []byte) string { return fmt.Sprintf("%08x", crc32.ChecksumIEEE(b)) }
@@ -72,12 +75,13 @@ func readAt(r io.ReaderAt, at int64, n int) ([]byte, error) {
 	return b[:n], err
 }
 
-// bytesBefore returns the bytes that a digest at this offset is made of.
+// bytesBefore returns up to tailBytes bytes before offset. Tail digests and checkpoint checksums are computed from
+// them.
 func bytesBefore(r io.ReaderAt, offset int64) ([]byte, error) {
 	return readAt(r, max(0, offset-tailBytes), int(min(offset, tailBytes)))
 }
 
-// advance moves the mark. r need only have the bytes from tailBytes before the last checkpoint that is passed.
+// advance moves the mark to offset. r need only hold the bytes from tailBytes before the checkpoints that are passed.
 func (m *Mark) advance(r io.ReaderAt, offset int64) error {
 	for i := len(m.Checks) / checkDigits; m.checkpoint(i) <= offset; i++ {
 		b, err := bytesBefore(r, m.checkpoint(i))
@@ -93,7 +97,7 @@ func (m *Mark) advance(r io.ReaderAt, offset int64) error {
 	return err
 }
 
-// matchesTail tells whether r has the bytes that stood before the mark's offset.
+// matchesTail reports whether r has the expected bytes before the mark's offset.
 func (m *Mark) matchesTail(r io.ReaderAt) (bool, error) {
 	if m.Offset == 0 {
 		return true, nil
@@ -102,7 +106,7 @@ func (m *Mark) matchesTail(r io.ReaderAt) (bool, error) {
 	return int64(len(b)) == min(m.Offset, tailBytes) && (m.Tail == 0 || digest(b) == m.Tail), err
 }
 
-// matches tells whether r is the content that the mark was made of.
+// matches reports whether r has the content from which the mark was made.
 func (m *Mark) matches(r io.ReaderAt) (bool, error) {
 	head, err := readAt(r, m.Lead, m.Length)
 	if err != nil || m.Length > 0 && digest(head) != m.Head {
@@ -111,7 +115,7 @@ func (m *Mark) matches(r io.ReaderAt) (bool, error) {
 	return m.matchesTail(r)
 }
 
-// loadPosition reads the position, and finds the lines that were stored after it was written.
+// loadPosition reads the stored position, and finds the lines that were stored after it was written.
 func (f *follower) loadPosition() error {
 	text, err := f.in.Position(positionKey)
 	if f.firstRun = text == nil; err != nil || f.firstRun {
@@ -141,7 +145,8 @@ func (f *follower) loadPosition() error {
 	return nil
 }
 
-// prepareToEmit is called before lines are given: a restart must know their files, and where to look for them in the journal.
+// prepareToEmit saves the position if needed before lines are emitted: a restart must know their files, and where to
+// look for them in the journal.
 func (f *follower) prepareToEmit() error {
 	if f.receipts == nil || f.journalPointSaved && !f.hasUnsavedFile {
 		return nil
@@ -149,7 +154,8 @@ func (f *follower) prepareToEmit() error {
 	return f.savePosition(true)
 }
 
-// savePosition stores how far everything was read, as soon as that is on disk. more says that lines may be given before the next call.
+// savePosition waits until the emitted lines are on disk, and then stores the marks. more means that lines may be
+// emitted before the next call.
 func (f *follower) savePosition(more bool) error {
 	if err := f.out.Commit(context.Background()); err != nil {
 		return err

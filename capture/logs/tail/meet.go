@@ -10,13 +10,13 @@ import (
 	"fengsui/capture/logs/logfile"
 )
 
-// errDeferred means that a file is not read yet: it is being written, or is a copy of one that is followed.
+// errDeferred means that a file is not read yet: it is being written, or is a copy of a followed file.
 var errDeferred = errors.New("not yet")
 
 // errReplaced means that a file no longer has the content that was read.
 var errReplaced = errors.New("the file was replaced")
 
-// startFollowing begins to follow a file, where it was left if its content is known.
+// startFollowing opens a new file and resumes at a retained mark if its content is known.
 func (f *follower) startFollowing(e Entry) (err error) {
 	s := &source{Entry: e, unrotatedPath: unrotatedPath(e.Path), moved: e.Rotated}
 	if f.adoptFinishedArchive(s) {
@@ -43,7 +43,7 @@ func (f *follower) startFollowing(e Entry) (err error) {
 		if s.parts, err = listMembers(s); err != nil {
 			if w, ok := f.waiting[e.ID]; !ok || !w.sameSizeAndTime(e) {
 				f.waiting[e.ID] = waitingFile{Entry: e}
-				return errReplaced // it may still be written
+				return errReplaced // the archive may still be being written
 			}
 			f.reportContent(e.Path, e.Path, err)
 		}
@@ -59,7 +59,8 @@ func (f *follower) startFollowing(e Entry) (err error) {
 	return nil
 }
 
-// adoptFinishedArchive takes over the marks of an archive that is read and unchanged, without decompressing it again.
+// adoptFinishedArchive takes over the marks of an unchanged, completely read archive without decompressing it again. It
+// reports whether it did.
 func (f *follower) adoptFinishedArchive(s *source) bool {
 	own := func(m Mark) bool {
 		return m.ID == s.ID && m.Packed == s.Size && m.Modified == s.Modified.UnixNano() && m.Packed > 0
@@ -81,7 +82,7 @@ func (f *follower) adoptFinishedArchive(s *source) bool {
 	return true
 }
 
-// locateParts finds the position of each part, and leaves out those that are no text.
+// locateParts finds the resume offset of each part, and drops the parts that are not text.
 func (f *follower) locateParts(s *source) error {
 	var parts []*filePart
 	for _, k := range s.parts {
@@ -107,7 +108,7 @@ func (f *follower) locateParts(s *source) error {
 	return nil
 }
 
-// readHead reads the first bytes after a leading hole, and detects the form from them.
+// readHead reads the first bytes after any leading NUL bytes, and detects the file's format from them.
 func (p *filePart) readHead(r io.ReaderAt) (head []byte, err error) {
 	lead := p.Lead
 	for n := headBytes; ; n = readBytes {
@@ -134,7 +135,7 @@ func (p *filePart) readHead(r io.ReaderAt) (head []byte, err error) {
 
 // checkNotCopy returns errDeferred if k is only a copy of the beginning of a followed file.
 func (f *follower) checkNotCopy(s *source, k *filePart, head []byte) error {
-	if k.Length == 0 || s.Path == s.unrotatedPath && k.size < headBytes { // short files may well begin alike
+	if k.Length == 0 || s.Path == s.unrotatedPath && k.size < headBytes { // unrelated short files often start with the same bytes
 		return nil
 	}
 	for _, o := range f.known {
@@ -154,10 +155,10 @@ func (f *follower) checkNotCopy(s *source, k *filePart, head []byte) error {
 			return err
 		}
 		fullMark.Tail = digest(tail)
-		if ok, _ := fullMark.matches(o.file); ok { // an error of the other file is reported when that is read
+		if ok, _ := fullMark.matches(o.file); ok { // an error of the other file is reported when that file is read
 			return errDeferred
 		}
-		if ok, err := theirs.matches(o.file); err == nil && !ok { // truncated a moment ago: the copy is complete only now
+		if ok, err := theirs.matches(o.file); err == nil && !ok { // the original was just truncated, so the copy may have grown since it was examined
 			f.forget(o)
 			return errReplaced
 		}
@@ -165,15 +166,15 @@ func (f *follower) checkNotCopy(s *source, k *filePart, head []byte) error {
 	return nil
 }
 
-// matchesHead tells whether k, whose first bytes are head, begins as the mark says.
+// matchesHead reports whether k, whose first bytes are head, starts with the bytes that the mark recorded.
 func (m *Mark) matchesHead(k *filePart, head []byte) bool {
-	if m.Lead != k.Lead { // earlier releases took the digest of a hole
+	if m.Lead != k.Lead { // marks of older releases include leading NUL bytes in the digest
 		return m.Tail == 0 && m.Lead == 0 && m.ID == k.ID
 	}
 	return m.Length > 0 && m.Length <= len(head) && digest(head[:m.Length]) == m.Head
 }
 
-// resume continues from the mark that covers most of k.
+// resume positions k at the matching mark with the highest offset.
 func (f *follower) resume(s *source, k *filePart, head []byte) error {
 	r, marks := s.content(k), slices.Clip(f.retired)
 	for _, o := range f.known {
@@ -221,7 +222,8 @@ func (f *follower) resume(s *source, k *filePart, head []byte) error {
 	return k.advance(r, min(k.form.Align(from.Offset), k.size))
 }
 
-// isAlreadyReadCopy tells whether k is a copy that was made before the last lines were read from its original, which is gone. known is how far another mark fits.
+// isAlreadyReadCopy reports whether k is a copy that was made before the last lines were read from its original, which
+// has disappeared. matchedOffset is how far another mark matches k.
 func (f *follower) isAlreadyReadCopy(s *source, k *filePart, head []byte, matchedOffset int64) (bool, error) {
 	if s.Path == s.unrotatedPath {
 		return false, nil
@@ -231,7 +233,7 @@ func (f *follower) isAlreadyReadCopy(s *source, k *filePart, head []byte, matche
 			m.Length <= k.Length && !m.matchesHead(k, head) || unrotatedPath(m.Path) != s.unrotatedPath {
 			continue
 		}
-		if m.Tail == 0 && m.Length == headBytes && matchedOffset == 0 { // an earlier release stored no more than that
+		if m.Tail == 0 && m.Length == headBytes && matchedOffset == 0 { // marks of older releases allow no further check
 			return true, nil
 		}
 		verified := int64(0)
@@ -252,11 +254,12 @@ func (f *follower) isAlreadyReadCopy(s *source, k *filePart, head []byte, matche
 	return false, nil
 }
 
-// isCommonHeader tells whether the bytes before an offset are also in the file that now has the original's name. Then they prove nothing.
+// isCommonHeader reports whether the bytes before offset are also in the current file with the original's name. If so,
+// they do not identify a copy.
 func (f *follower) isCommonHeader(s *source, k *filePart, offset int64) bool {
 	for _, o := range f.known {
 		if o.Path == s.unrotatedPath && !o.packed {
-			ours, _ := bytesBefore(s.content(k), offset) // read a moment ago
+			ours, _ := bytesBefore(s.content(k), offset) // these bytes were just read successfully
 			theirs, err := bytesBefore(o.file, offset)
 			return err == nil && offset >= headBytes && bytes.Equal(ours, theirs)
 		}
@@ -264,7 +267,7 @@ func (f *follower) isCommonHeader(s *source, k *filePart, offset int64) bool {
 	return false
 }
 
-// isSharedPrefix tells whether another file had the same checks as m up to an offset.
+// isSharedPrefix reports whether another file has the same checksums as m up to offset.
 func (f *follower) isSharedPrefix(m Mark, offset int64) bool {
 	n := 0
 	for m.checkpoint(n) <= offset {
@@ -279,7 +282,7 @@ func (f *follower) isSharedPrefix(m Mark, offset int64) bool {
 	return slices.ContainsFunc(marks, func(o Mark) bool { return o.Tail != m.Tail && strings.HasPrefix(o.Checks, m.Checks[:n*checkDigits]) })
 }
 
-// lastFields finds the line that names the columns, for a position that was not reached by reading.
+// lastFields returns the last #Fields line in r. It is needed for an offset that was not reached by reading.
 func lastFields(r io.Reader) (last string) {
 	records, err := logfile.NewReader(r)
 	for err == nil {

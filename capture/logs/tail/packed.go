@@ -9,18 +9,18 @@ import (
 	"fengsui/capture/logs/logfile"
 )
 
-// membersMax bounds the files of one archive: each is decompressed from the archive's beginning.
+// membersMax bounds the files of one archive, because each is decompressed from the archive's beginning.
 const membersMax = 256
 
-// memberReader reads one file of an archive. Going back before the last read begins anew.
+// memberReader reads one file of an archive. Reading before the previous offset restarts decompression.
 type memberReader struct {
 	file  File
-	size  int64 // of the archive
+	size  int64 // size of the archive
 	index int
 
 	r      io.Reader
 	start  int64
-	window bytes.Buffer // from start on
+	window bytes.Buffer // decompressed bytes from offset start
 }
 
 // ReadAt implements io.ReaderAt.
@@ -44,7 +44,7 @@ func (m *memberReader) ReadAt(p []byte, at int64) (n int, err error) {
 	return copy(p, m.window.Bytes()), err
 }
 
-// listMembers lists the files of an archive. With an error it returns what could be read before it.
+// listMembers lists the files of an archive. On error, it also returns the files found so far.
 func listMembers(s *source) (parts []*filePart, err error) {
 	archive := logfile.NewArchive(io.NewSectionReader(s.file, 0, s.Size))
 	for {
@@ -67,7 +67,7 @@ func listMembers(s *source) (parts []*filePart, err error) {
 	}
 }
 
-// content returns the bytes of a part.
+// content returns a reader for the decompressed bytes of a part.
 func (s *source) content(k *filePart) io.ReaderAt {
 	if !s.packed {
 		return s.file

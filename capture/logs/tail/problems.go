@@ -11,26 +11,26 @@ import (
 	"fengsui/capture/logs"
 )
 
-// otherFilesName stands for the files beyond the limit.
+// otherFilesName is the name under which the files beyond the limit are reported.
 const otherFilesName = "(others)"
 
-// problem is why a file, or a member of an archive, is not read.
+// problem is the reason why a file, or a member of an archive, is not read.
 type problem struct {
 	reason     string
-	path       string // of the file or its archive
-	persistent bool   // the file is not tried again until it changes
-	seenInPoll bool   // it was seen in this look
+	path       string // path of the file or its archive
+	persistent bool   // the file is not retried until it changes
+	seenInPoll bool   // occurred in the current poll
 }
 
-// report notes an error of a file that is tried again in the next look.
+// report records an error of a file that is retried in the next poll.
 func (f *follower) report(path string, err error) { f.recordProblem(path, problem{path: path}, err) }
 
-// reportContent notes an error that holds until the file at path is met anew.
+// reportContent records an error that persists until the file at path is examined again.
 func (f *follower) reportContent(path, name string, err error) {
 	f.recordProblem(name, problem{path: path, persistent: true}, err)
 }
 
-// recordProblem logs and counts a problem once.
+// recordProblem stores a problem. It logs and counts it only if it is new.
 func (f *follower) recordProblem(name string, p problem, err error) {
 	if of, ok := errors.AsType[*fs.PathError](err); ok && of.Path == name {
 		err = of.Err
@@ -46,7 +46,7 @@ func (f *follower) recordProblem(name string, p problem, err error) {
 	from.Malformed("unreadable file", []byte(p.reason), time.Now())
 }
 
-// resetProblems lets the problems of a file end unless this look finds them again.
+// resetProblems makes the problems of a file expire unless they recur in the current poll.
 func (f *follower) resetProblems(path string) {
 	for name, p := range f.problems {
 		if p.path == path {
@@ -56,7 +56,8 @@ func (f *follower) resetProblems(path string) {
 	}
 }
 
-// publishProblems ends a look, in which paths were listed.
+// publishProblems drops expired problems at the end of a poll and reports the rest. paths holds the files that the poll
+// listed.
 func (f *follower) publishProblems(paths map[string]bool) {
 	var list []logs.UnreadableFile
 	for _, name := range slices.Sorted(maps.Keys(f.problems)) {

@@ -12,22 +12,22 @@ import (
 )
 
 const (
-	readBytes          = 512 << 10 // holds the longest record, also in UTF-16
-	maxIdlePolls       = 2         // looks after which a log of several lines is complete
+	readBytes          = 512 << 10 // fits the longest record, even in UTF-16
+	maxIdlePolls       = 2         // idle polls after which a multi-line record is complete
 	rotatedIdleTimeout = time.Minute
 	fieldsLine         = "#Fields:"
 )
 
-// filePart is a file that is read, or one file of an archive.
+// filePart is the read state of a plain file, or of one member of an archive.
 type filePart struct {
 	Mark
 	form   logfile.Form
 	sender *logs.Sender
 
-	size     int64 // when it was met
+	size     int64 // size at discovery
 	member   string
 	index    int
-	partial  bool // its archive ends too early
+	partial  bool // its archive is truncated
 	unpacked io.ReaderAt
 }
 
@@ -38,16 +38,17 @@ func (p *filePart) name() string {
 	return p.Path + "/" + p.member
 }
 
-// fatalError wraps an error of the node, which ends the input; an error of a file does not.
+// fatalError wraps an error of the node, which stops the input. An error of a file does not.
 type fatalError struct{ error }
 
-// window is the part of a file that was read last.
+// window is the most recently read range of a file.
 type window struct {
 	b     []byte
 	start int64
 }
 
-// ReadAt implements io.ReaderAt. What lies before the window and was not passed with a record is a hole.
+// ReadAt implements io.ReaderAt. Bytes before the window read as NUL: any that were not part of a record belong to a
+// hole in the file.
 func (w window) ReadAt(p []byte, at int64) (int, error) {
 	hole := min(max(0, w.start-at), int64(len(p)))
 	clear(p[:hole])
@@ -55,14 +56,15 @@ func (w window) ReadAt(p []byte, at int64) (int, error) {
 	return int(hole) + n, err
 }
 
-// read gives the new records of a file to the node, about as many as fit a turn, and returns whether there are more. last means that there will be no
-// other turn: all is read, and a line without end is one unless the file is continued elsewhere.
+// read emits about turnBytes of a file's new records, and reports whether there are more. last means that the file will
+// not be read again: everything is read, and an unterminated line is emitted unless the file continues under another
+// name.
 func (f *follower) read(s *source, k *filePart, last bool) (more bool, err error) {
 	r := s.content(k)
 	if err := f.refreshHead(s, k); err != nil {
 		return false, err
 	}
-	// A rotated file gets no more lines after a while.
+	// A rotated file is considered complete once it has been idle for a while.
 	final := last && !s.continued || s.packed && !k.partial || s.Path != s.unrotatedPath && s.moved && time.Duration(s.idlePolls)*f.rules.Every >= rotatedIdleTimeout
 	split := logfile.Splitter{Form: k.form, First: f.firstLine, Skip: k.Skip}
 	first := k.Offset
@@ -72,7 +74,7 @@ func (f *follower) read(s *source, k *filePart, last bool) (more bool, err error
 		if err != nil && !errors.Is(err, io.EOF) {
 			return false, err
 		}
-		if !s.packed { // after the read: the file may have been truncated during it
+		if !s.packed { // verify after the read: the file may have been truncated during it
 			modified := stat(s.file, s.Entry).Modified.UnixNano()
 			if err := k.verify(r); err != nil {
 				return false, err
@@ -99,7 +101,7 @@ func (p *filePart) verify(r io.ReaderAt) error {
 	return err
 }
 
-// refreshHead reads more of a short file's beginning.
+// refreshHead extends the head digest of a file that was shorter than headBytes.
 func (f *follower) refreshHead(s *source, k *filePart) error {
 	if s.packed || k.Length >= headBytes-1 {
 		return nil
@@ -110,7 +112,7 @@ func (f *follower) refreshHead(s *source, k *filePart) error {
 		return changed
 	}
 	if k.Length == 0 && now.Length > 0 && !s.draining || k.Length > 0 && err == nil && !k.matchesHead(&now, head) {
-		return errReplaced // an empty file can become anything, such as a copy
+		return errReplaced // an empty file may have become anything, such as a copy
 	}
 	if err != nil && k.Offset == 0 {
 		return err
@@ -121,7 +123,8 @@ func (f *follower) refreshHead(s *source, k *filePart) error {
 	return nil
 }
 
-// emitRecords gives the records of a window from at on, and returns where it stopped. The mark stays behind the last record: what follows may be overwritten.
+// emitRecords emits the records of w from offset at, and returns where it stopped. The mark advances only to the end of
+// the last record, because the bytes after it may be overwritten.
 func (f *follower) emitRecords(k *filePart, split *logfile.Splitter, w window, at int64, ended bool) (int64, error) {
 	done := k.Offset
 	for {
@@ -157,7 +160,7 @@ func (f *follower) emitRecord(k *filePart, at int64, record []byte, truncated bo
 	if k.sender == nil || k.sender.Left() {
 		k.sender = f.in.Sender(k.name(), netip.Addr{})
 		k.sender.Ends()
-		if k.Fields != "" && k.Fields != string(record) { // this sender has not seen the columns
+		if k.Fields != "" && k.Fields != string(record) { // the new sender has not seen the #Fields line
 			if err := f.out.Line(k.sender, []byte(k.Fields)); err != nil {
 				return err
 			}

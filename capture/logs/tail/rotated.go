@@ -7,13 +7,13 @@ import (
 
 var (
 	packedSuffix = regexp.MustCompile(`(?:\.tar)?\.(?:gz|tgz|bz2|xz|zst|zstd|lz4|zip)$`)
-	// a.log.1, a.log-20260101, a.log.2026-01-01.3, messages-20260101
+	// Matches a.log.1, a.log-20260101, a.log.2026-01-01.3 and messages-20260101.
 	numberSuffix = regexp.MustCompile(`^(.+?)(?:\.\d+|[._-]\d{4}-?\d\d-?\d\d[\d._T-]*|-\d{10}|\.old)$`)
-	// a.1.log, a-2026-01-01.log; but a-2.log is another instance's log
+	// Matches a.1.log and a-2026-01-01.log, but not a-2.log, which is another instance's log.
 	numberInfix = regexp.MustCompile(`^(.+?)(?:\.\d{1,3}|[._-]\d{4}-?\d\d-?\d\d[\d._T-]*)(\.[A-Za-z]+)$`)
 )
 
-// unrotatedPath returns the path that a file had before it was rotated, judging by its name.
+// unrotatedPath infers from a file's name the path that it had before it was rotated.
 func unrotatedPath(file string) string {
 	dir, name := path.Split(packedSuffix.ReplaceAllString(file, ""))
 	if m := numberSuffix.FindStringSubmatch(name); m != nil {
@@ -25,10 +25,11 @@ func unrotatedPath(file string) string {
 	return dir + name
 }
 
-// Match tells whether a pattern matches a file, or else a name that the file had before it was rotated or compressed.
+// Match reports whether pattern matches file, or a name that file had before it was rotated or compressed. rotated is
+// true in the second case.
 func Match(pattern, file string) (matches, rotated bool) {
 	is := func(name string) bool {
-		ok, _ := path.Match(path.Clean(pattern), name) // checked when it was configured
+		ok, _ := path.Match(path.Clean(pattern), name) // validated with the configuration
 		return ok
 	}
 	if is(file) {
@@ -38,7 +39,7 @@ func Match(pattern, file string) (matches, rotated bool) {
 	return rotated, rotated
 }
 
-// Around returns a pattern for all that Match can accept.
+// Around returns a wider glob pattern that matches every file that Match can accept for pattern.
 func Around(pattern string) string {
 	dir, name := path.Split(path.Clean(pattern))
 	return dir + name[:len(name)-len(variablePart.FindString(name))] + "*"

@@ -22,13 +22,13 @@ type Place interface {
 	Open(path string) (File, error)
 }
 
-// Entry is a file of a place. ID stays with it when it is renamed, if the place knows such a thing; else it is the path.
+// Entry is a file listed by a Place. ID is stable across renames if the place supports that; otherwise it is the path.
 type Entry struct {
 	Path, ID string
 	Size     int64
 	Modified time.Time
-	Rotated  bool  // only its former name matches a pattern: it is read if it was written since that name is followed
-	Err      error // why the path, which may be a pattern, cannot be looked at; it is not read then
+	Rotated  bool  // only its pre-rotation name matches a pattern; it is read if it was modified since that name has been followed
+	Err      error // why the path, which may be a pattern, cannot be examined; if set, the entry is not read
 }
 
 func (e Entry) sameSizeAndTime(o Entry) bool { return e.Size == o.Size && e.Modified.Equal(o.Modified) }
@@ -39,7 +39,7 @@ type File interface {
 	io.Closer
 }
 
-// stat returns e with the size and time that its open file has now.
+// stat returns e with the current size and modification time of its open file.
 func stat(file File, e Entry) Entry {
 	if info := infoOf(file); info != nil {
 		e.Size, e.Modified = info.Size(), info.ModTime()
@@ -47,7 +47,7 @@ func stat(file File, e Entry) Entry {
 	return e
 }
 
-// sameFile tells that no other file took the path between listing and opening.
+// sameFile reports whether file is the listed one, and was not replaced between listing and opening.
 func sameFile(file File, e Entry) bool {
 	info := infoOf(file)
 	return info == nil || e.ID == e.Path || fileID(e.Path, info) == e.ID
@@ -62,25 +62,25 @@ func infoOf(file File) fs.FileInfo {
 	return nil
 }
 
-// Bounds.
+// Limits of one input.
 const (
-	filesMax        = 1024 // open at once
-	maxRetiredMarks = 1024 // remembered by their content
+	filesMax        = 1024 // files open at once
+	maxRetiredMarks = 1024 // marks retained for files that have disappeared
 	headBytes       = logfile.HeadBytes
 	turnBytes       = 4 << 20
 )
 
-// source is a file of the place that is followed.
+// source is a followed file.
 type source struct {
 	Entry
 	unrotatedPath string
-	file          File // of an archive only while it is read
+	file          File // an archive is open only while it is read
 	packed        bool
 	parts         []*filePart // one, unless it is an archive
-	idlePolls     int         // looks since it changed
-	continued     bool        // it may live on under a rotated name, where its last line can still be completed
-	draining      bool        // it is gone, and read for the last time
-	moved         bool        // it was rotated, and is not just named after a date
+	idlePolls     int         // polls since the file changed
+	continued     bool        // it may continue under a rotated name, where its last line can still be completed
+	draining      bool        // it has disappeared, and is being read for the last time
+	moved         bool        // it was rotated, rather than just named after a date
 }
 
 func (s *source) close() {
@@ -90,7 +90,8 @@ func (s *source) close() {
 	s.file = nil
 }
 
-// waitingFile is a file that is not followed. One that is parked is not opened again until it changes or another file goes.
+// waitingFile is a listed file that is not followed. A parked one is not opened again until it changes or another file
+// disappears.
 type waitingFile struct {
 	Entry
 	parked bool
@@ -111,15 +112,15 @@ type follower struct {
 	waiting          map[string]waitingFile // by ID
 	problems         map[string]problem     // by name
 	retired          []Mark
-	firstSeenModTime map[string]int64 // by family: the time that its file had when it was first seen
+	firstSeenModTime map[string]int64 // by unrotated path: the file's modification time when it was first seen
 	storedTags       map[uint64]int   // tags of lines that were stored before a crash
 	loaded           time.Time
 
-	firstRun          bool // nothing was ever read: start says where to begin
-	dirty             bool // since the position was stored
-	hasUnsavedFile    bool // a file is not in the stored position
-	journalPointSaved bool // the stored position names a point in the journal
-	emitted           bool // in this look
+	firstRun          bool // no position is stored: Rules.Start decides where to begin
+	dirty             bool // the marks have changed since the position was stored
+	hasUnsavedFile    bool // a followed file is missing from the stored position
+	journalPointSaved bool // the stored position records a point in the journal
+	emitted           bool // a record was emitted in the current poll
 }
 
 func newFollower(ctx context.Context, in logs.Intake, place Place, rules Rules) *follower {
@@ -173,7 +174,7 @@ func (f *follower) sources() []*source {
 	})
 }
 
-// poll lists the place and reads what is new. It returns whether there is more to read at once.
+// poll lists the place and reads new data. It reports whether more data is ready.
 func (f *follower) poll() (more bool, err error) {
 	list, err := f.place.List()
 	if err != nil {
@@ -194,14 +195,14 @@ func (f *follower) poll() (more bool, err error) {
 	}
 	maps.DeleteFunc(f.waiting, func(id string, _ waitingFile) bool { return listed[id].ID == "" })
 	f.emitted = false
-	for _, s := range f.sources() { // before new ones are met: they may be these
+	for _, s := range f.sources() { // before following new files, which may be renamed known ones
 		if err := f.handleError(s, f.update(s, listed)); err != nil {
 			return false, err
 		}
 	}
 	f.followNewFiles(listed)
 	f.dirty, f.firstRun = f.dirty || f.firstRun, false
-	unpacking := false // one archive at a time, for the memory it takes
+	unpacking := false // one archive at a time, to limit memory use
 	for _, s := range f.sources() {
 		if s.packed && unpacking {
 			continue
@@ -218,7 +219,7 @@ func (f *follower) poll() (more bool, err error) {
 	return more, nil
 }
 
-// handleError deals with the error of a file, and returns one of the node.
+// handleError handles an error from reading s. It returns only errors of the node, which stop the input.
 func (f *follower) handleError(s *source, err error) error {
 	var stop fatalError
 	switch {
@@ -232,7 +233,7 @@ func (f *follower) handleError(s *source, err error) error {
 	return nil
 }
 
-// update takes a file's entry in the list, and returns errReplaced if the file or its content is no longer there.
+// update refreshes s from the listing. It returns errReplaced if the file or its content has disappeared.
 func (f *follower) update(s *source, listed map[string]Entry) error {
 	e := listed[s.ID]
 	changed := !s.sameSizeAndTime(e)
@@ -276,13 +277,13 @@ func (f *follower) update(s *source, listed map[string]Entry) error {
 	if err := k.verify(s.file); err != nil || k.Length > 0 || !changed {
 		return err
 	}
-	return errReplaced // it was empty, and is met anew in this look
+	return errReplaced // it was empty; rediscover it in this poll
 }
 
-// drain reads what is left of a file that can only be reached while it is open.
+// drain reads the rest of a file that is reachable only through its open handle.
 func (f *follower) drain(s *source, listed map[string]Entry) error {
 	k := s.parts[0]
-	if k.Length == 0 && s.Path != s.unrotatedPath { // an empty copy has become a whole one
+	if k.Length == 0 && s.Path != s.unrotatedPath { // an empty copy was replaced by the complete one
 		return errReplaced
 	}
 	for id, e := range listed {
@@ -301,7 +302,8 @@ func (f *follower) drain(s *source, listed map[string]Entry) error {
 	return errReplaced
 }
 
-// followNewFiles meets originals before their copies: a file under its own name first, archives last, and longer before shorter.
+// followNewFiles starts following the new files, originals before their copies: unrotated names first, archives last,
+// and longer files before shorter ones.
 func (f *follower) followNewFiles(listed map[string]Entry) {
 	var ranks [3][]Entry
 	for id, e := range listed {
@@ -356,7 +358,7 @@ func (f *follower) followNewFiles(listed map[string]Entry) {
 
 var errTooMany = errors.New("there are more files than the 1024 that an input follows: some are not read")
 
-// readBatch reads a file, or the first unfinished part of an archive.
+// readBatch reads the next batch from a file, or from the first unfinished part of an archive.
 func (f *follower) readBatch(s *source) (more bool, err error) {
 	if !s.packed {
 		k := s.parts[0]
@@ -372,7 +374,7 @@ func (f *follower) readBatch(s *source) (more bool, err error) {
 	}
 	if s.file == nil {
 		file, err := f.place.Open(s.Path)
-		if errors.Is(err, fs.ErrNotExist) { // renamed since the list was made
+		if errors.Is(err, fs.ErrNotExist) { // renamed since the listing
 			return false, nil
 		} else if err != nil {
 			return false, err
@@ -396,12 +398,12 @@ func (f *follower) readBatch(s *source) (more bool, err error) {
 
 func (f *follower) isExcluded(name string) bool {
 	return slices.ContainsFunc(f.rules.Exclude, func(p string) bool {
-		ok, _ := path.Match(p, path.Base(name)) // checked when it was configured
+		ok, _ := path.Match(p, path.Base(name)) // validated with the configuration
 		return ok
 	})
 }
 
-// forget stops following a file and remembers its marks.
+// forget stops following a file and retains its marks.
 func (f *follower) forget(s *source) {
 	s.close()
 	delete(f.known, s.ID)
